@@ -15,29 +15,29 @@ import (
 //
 // Body, version 1: a tuple of What (a string of at most 32 bytes) and the mint and serial of
 // the person or household; both are 0 for a list.
-const KindLook = 1
+const KindAccess = 1
 
-const lookVersion = 1
+const accessVersion = 1
 
 // maxAccessWhat is the maximum length of AccessEvent.What in bytes.
-const maxLook = 32
+const maxAccessWhat = 32
 
 // An AccessEvent describes one read of personal data, for the access log.
-type Look struct {
+type AccessEvent struct {
 	What string // such as "person", "household", "list", "export"
 	Of   population.ID
 }
 
 // ErrBadAccessEvent is wrapped by errors about an invalid AccessEvent or encoding.
-var ErrLook = errors.New("invalid access log event")
+var ErrBadAccessEvent = errors.New("invalid access log event")
 
 // Body returns the encoding of the event as a record body.
-func (l Look) Body() ([]byte, error) {
-	if l.What == "" || len(l.What) > maxLook {
-		return nil, fmt.Errorf("%w: the type of data accessed must have 1 to %d bytes", ErrLook, maxLook)
+func (l AccessEvent) Body() ([]byte, error) {
+	if l.What == "" || len(l.What) > maxAccessWhat {
+		return nil, fmt.Errorf("%w: the type of data accessed must have 1 to %d bytes", ErrBadAccessEvent, maxAccessWhat)
 	}
 	if l.Of != 0 && !l.Of.Valid() { // ParseAccessEvent would reject it
-		return nil, fmt.Errorf("%w: invalid person or household id", ErrLook)
+		return nil, fmt.Errorf("%w: invalid person or household id", ErrBadAccessEvent)
 	}
 	var w tuple.Writer
 	w.String(l.What)
@@ -47,15 +47,15 @@ func (l Look) Body() ([]byte, error) {
 }
 
 // ParseAccessEvent decodes the output of Body and rejects any other input.
-func ParseLook(b []byte) (Look, error) {
+func ParseAccessEvent(b []byte) (AccessEvent, error) {
 	r := tuple.NewReader(b)
-	l := Look{What: r.String(maxLook)}
+	l := AccessEvent{What: r.String(maxAccessWhat)}
 	mint, serial := r.Uint(1<<32-1), r.Uint(1<<32-1)
 	if err := r.Close(); err != nil {
-		return Look{}, fmt.Errorf("%w: %w", ErrLook, err)
+		return AccessEvent{}, fmt.Errorf("%w: %w", ErrBadAccessEvent, err)
 	}
 	if l.What == "" || (mint == 0) != (serial == 0) {
-		return Look{}, ErrLook
+		return AccessEvent{}, ErrBadAccessEvent
 	}
 	if serial != 0 {
 		l.Of = population.NewID(population.Mint(mint), uint32(serial))
@@ -65,14 +65,14 @@ func ParseLook(b []byte) (Look, error) {
 
 // LogAccess records in the access log that the user actor read personal data. The record is
 // durable when LogAccess returns nil.
-func (s *Station) Looked(ctx context.Context, actor uint32, l Look) error {
+func (s *Station) LogAccess(ctx context.Context, actor uint32, l AccessEvent) error {
 	body, err := l.Body()
 	if err != nil {
 		return err
 	}
 	now, trusted := s.clock.Time()
 	return s.store.Access(ctx, journal.Draft{
-		Envelope: journal.Envelope{Class: journal.ClassOrdinary, Trusted: trusted, At: now.Unix(), Kind: KindLook, Version: lookVersion, Actor: actor},
+		Envelope: journal.Envelope{Class: journal.ClassOrdinary, Trusted: trusted, At: now.Unix(), Kind: KindAccess, Version: accessVersion, Actor: actor},
 		Body:     body,
 	})
 }

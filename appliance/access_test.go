@@ -10,13 +10,13 @@ import (
 	"tramxa/appliance/population"
 )
 
-func TestLooksKeepTheirBytes(t *testing.T) {
+func TestAccessEventEncodingIsFrozen(t *testing.T) {
 	for _, c := range []struct {
-		look Look
+		look AccessEvent
 		hex  string // version 1, for ever
 	}{
-		{Look{What: "person", Of: population.NewID(3, 70)}, "1a706572736f6e0c9802"},
-		{Look{What: "list"}, "126c697374"},
+		{AccessEvent{What: "person", Of: population.NewID(3, 70)}, "1a706572736f6e0c9802"},
+		{AccessEvent{What: "list"}, "126c697374"},
 	} {
 		b, err := c.look.Body()
 		if err != nil {
@@ -25,19 +25,19 @@ func TestLooksKeepTheirBytes(t *testing.T) {
 		if got := hex.EncodeToString(b); got != c.hex {
 			t.Errorf("%v is written %s, was %s", c.look, got, c.hex)
 		}
-		if back, err := ParseLook(b); err != nil || back != c.look {
+		if back, err := ParseAccessEvent(b); err != nil || back != c.look {
 			t.Errorf("%v comes back as %v, %v", c.look, back, err)
 		}
 	}
-	for _, bad := range []Look{{}, {What: strings.Repeat("x", 33)}, {What: "person", Of: 7}, {What: "person", Of: 7 << 32}} {
-		if _, err := bad.Body(); !errors.Is(err, ErrLook) {
+	for _, bad := range []AccessEvent{{}, {What: strings.Repeat("x", 33)}, {What: "person", Of: 7}, {What: "person", Of: 7 << 32}} {
+		if _, err := bad.Body(); !errors.Is(err, ErrBadAccessEvent) {
 			t.Errorf("%v: %v", bad, err)
 		}
 	}
 }
 
-func FuzzParseLook(f *testing.F) {
-	for _, l := range []Look{{What: "person", Of: population.NewID(3, 70)}, {What: "list"}} {
+func FuzzParseAccessEvent(f *testing.F) {
+	for _, l := range []AccessEvent{{What: "person", Of: population.NewID(3, 70)}, {What: "list"}} {
 		b, err := l.Body()
 		if err != nil {
 			f.Fatal(err)
@@ -45,7 +45,7 @@ func FuzzParseLook(f *testing.F) {
 		f.Add(b)
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		l, err := ParseLook(b)
+		l, err := ParseAccessEvent(b)
 		if err != nil {
 			return
 		}

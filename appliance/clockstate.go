@@ -152,7 +152,7 @@ func (s *Station) ConfirmClock(t time.Time) error {
 		return err
 	}
 	s.log.Warn("appliance: a user confirmed the time", "time", t, "system", was.Wall, "floor", was.Floor)
-	defer s.store.Announce()
+	defer s.store.Notify()
 	return s.saveClock()
 }
 
@@ -163,7 +163,7 @@ func (s *Station) watchClock(was clock.Doubt) clock.Doubt {
 	st := s.clock.Status()
 	if st.Doubt != was {
 		s.log.Warn("appliance: trust in the clock changed", "doubt", string(st.Doubt), "system", st.Wall, "floor", st.Floor)
-		s.store.Announce()
+		s.store.Notify()
 	}
 	return st.Doubt
 }

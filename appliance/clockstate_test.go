@@ -64,7 +64,7 @@ func (s *clockStation) want(today string, trusted bool) {
 	}
 }
 
-func TestASaveUnderAClockAYearAheadLeavesNoTrace(t *testing.T) {
+func TestSaveWithClockAYearAheadDoesNotMoveFloor(t *testing.T) {
 	s := newClockStation(t)
 	s.restart(365, false)
 	s.want("2027-03-05", false)
@@ -74,7 +74,7 @@ func TestASaveUnderAClockAYearAheadLeavesNoTrace(t *testing.T) {
 	s.want("2027-03-06", true)
 }
 
-func TestAStationThatWasOffSavesAtOnceAndClosesAfterConfirmation(t *testing.T) {
+func TestClosingMonthAfterDowntimeNeedsConfirmedTime(t *testing.T) {
 	s := newClockStation(t)
 	s.restart(92, false)
 	s.want("2027-06-05", false)
@@ -88,7 +88,7 @@ func TestAStationThatWasOffSavesAtOnceAndClosesAfterConfirmation(t *testing.T) {
 	s.record(closing, registrar.StatusRecorded)
 }
 
-func TestAStationLeftInTheWrongYearRecovers(t *testing.T) {
+func TestRecoveryFromWrongYear(t *testing.T) {
 	for name, c := range map[string]struct {
 		days    int
 		recover func(*clockStation) error

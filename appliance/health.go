@@ -24,8 +24,8 @@ const (
 
 // CheckHealth returns nil if the journal is writable and the register includes every record
 // that was durable at the time of the call. It writes nothing, and may block if the disk hangs.
-func (s *Station) Answers(ctx context.Context) error {
-	if err := s.store.Answers(ctx); err != nil {
+func (s *Station) CheckHealth(ctx context.Context) error {
+	if err := s.store.CheckHealth(ctx); err != nil {
 		return fmt.Errorf("journal: %w", err)
 	}
 	head, _ := s.store.Head()
@@ -39,7 +39,7 @@ func (s *Station) Answers(ctx context.Context) error {
 
 // SelfTest appends the program's version to the access log and reads it back from the disk, to
 // verify that a new version can write and read this journal.
-func (s *Station) Try(ctx context.Context, version string) error {
+func (s *Station) SelfTest(ctx context.Context, version string) error {
 	if version == "" || len(version) > maxProgram {
 		return fmt.Errorf("program version must have 1 to %d bytes", maxProgram)
 	}
@@ -57,7 +57,7 @@ func (s *Station) Try(ctx context.Context, version string) error {
 	lane := s.store.Journal(journal.LaneAccess)
 	head, _ := lane.Head()
 	found := false
-	back := head - min(head-1, tryBack)
+	back := head - min(head-1, selfTestWindow)
 	err = lane.Read(ctx, back, func(r journal.Record) error {
 		e, err := r.Envelope()
 		found = found || err == nil && e.Kind == KindProgram && bytes.Equal(r.Body, body)
@@ -71,4 +71,4 @@ func (s *Station) Try(ctx context.Context, version string) error {
 
 // selfTestWindow is the maximum number of records that other goroutines may append to the
 // access log between SelfTest's write and read.
-const tryBack = 1000
+const selfTestWindow = 1000

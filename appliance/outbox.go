@@ -43,7 +43,7 @@ func (o Outbox) SetAcked(ctx context.Context, seq journal.Seq, hash journal.Hash
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if hubTime.IsZero() || !o.s.clock.Hub(hubTime) {
+	if hubTime.IsZero() || !o.s.clock.SyncToHub(hubTime) {
 		hubTime, _ = o.s.clock.Time()
 	}
 	o.s.saveClockIfStale()
@@ -52,7 +52,7 @@ func (o Outbox) SetAcked(ctx context.Context, seq journal.Seq, hash journal.Hash
 
 // SetAckedByCourier is like SetAcked for an acknowledgment that arrived in a courier file after
 // hours or weeks, so that hubTime is a past time, not the current one.
-func (o Outbox) SetCarried(ctx context.Context, seq journal.Seq, hash journal.Hash, hubTime time.Time) error {
+func (o Outbox) SetAckedByCourier(ctx context.Context, seq journal.Seq, hash journal.Hash, hubTime time.Time) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}

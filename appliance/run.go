@@ -29,9 +29,9 @@ func (s *Station) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-watch.C:
-			full, doubt = s.watch(full), s.watchClock(doubt)
+			full, doubt = s.watchDisk(full), s.watchClock(doubt)
 		case <-night.C:
-			if err := s.Night(ctx); err != nil && ctx.Err() == nil {
+			if err := s.RunNightly(ctx); err != nil && ctx.Err() == nil {
 				s.log.Error("appliance: nightly verification failed", "cause", err)
 			}
 			now, _ := s.clock.Time()
@@ -49,7 +49,7 @@ func untilNight(now time.Time) time.Duration {
 }
 
 // watchDisk logs once when writing stops for lack of disk space, and once when it resumes.
-func (s *Station) watch(was bool) (full bool) {
+func (s *Station) watchDisk(was bool) (full bool) {
 	st := s.store.Status()
 	switch {
 	case st.Full && !was:
@@ -62,7 +62,7 @@ func (s *Station) watch(was bool) (full bool) {
 
 // RunNightly verifies that the journal, checkpoints and view are intact and consistent, and
 // then writes a checkpoint, which also replaces a damaged one.
-func (s *Station) Night(ctx context.Context) error {
+func (s *Station) RunNightly(ctx context.Context) error {
 	begin := time.Now()
 	r, err := s.store.Verify(ctx, nil)
 	if err := errors.Join(err, s.store.Checkpoint(ctx)); err != nil {

@@ -63,7 +63,7 @@ func firstUser(t *testing.T, s *appliance.Station, actor uint32) registrar.Answe
 	return a
 }
 
-func TestAStationRecordsStopsAndKnows(t *testing.T) {
+func TestRecordsSurviveRestart(t *testing.T) {
 	o := options(t, at(begun))
 	s := open(t, o)
 	changed := s.Changed()
@@ -96,7 +96,7 @@ func TestAStationRecordsStopsAndKnows(t *testing.T) {
 
 // TestWrongClockIsDetectedAndAllowsSaves starts the station with its clock in 1970 and in 2080,
 // after records made at the right time.
-func TestAWrongClockIsSeenAndStopsNobody(t *testing.T) {
+func TestWrongClockIsDetectedAndAllowsSaves(t *testing.T) {
 	o := options(t, at(begun))
 	s := open(t, o)
 	firstUser(t, s, 0)
@@ -139,7 +139,7 @@ func TestAWrongClockIsSeenAndStopsNobody(t *testing.T) {
 	}
 }
 
-func TestTheHubsAcknowledgementMovesCursorAndClock(t *testing.T) {
+func TestSetAckedMovesCursorAndClock(t *testing.T) {
 	o := options(t, at(time.Unix(20, 0)))
 	s := open(t, o)
 	firstUser(t, s, 0)
@@ -165,11 +165,11 @@ func TestTheHubsAcknowledgementMovesCursorAndClock(t *testing.T) {
 	}
 }
 
-func TestTheNightProvesTheStation(t *testing.T) {
+func TestNightlyVerification(t *testing.T) {
 	o := options(t, at(begun))
 	s := open(t, o)
 	firstUser(t, s, 0)
-	if err := s.Night(context.Background()); err != nil {
+	if err := s.RunNightly(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	if st := s.Status(); st.Checkpoint != 1 {
@@ -188,10 +188,10 @@ func TestTheNightProvesTheStation(t *testing.T) {
 	if err := os.WriteFile(names[0], b, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Night(context.Background()); !errors.Is(err, store.ErrBadCheckpoint) {
+	if err := s.RunNightly(context.Background()); !errors.Is(err, store.ErrBadCheckpoint) {
 		t.Errorf("the night says %v", err)
 	}
-	if err := s.Night(context.Background()); err != nil {
+	if err := s.RunNightly(context.Background()); err != nil {
 		t.Errorf("the night after: %v", err)
 	}
 }
@@ -207,7 +207,7 @@ func TestRunEndsWithItsContext(t *testing.T) {
 	}
 }
 
-func TestTheNightComesAtTwo(t *testing.T) {
+func TestUntilNight(t *testing.T) {
 	for _, c := range []struct{ now, wait string }{
 		{"2027-03-05T18:59:00Z", "1m"}, // 01:59 in Vietnam
 		{"2027-03-05T19:00:00Z", "24h"},
@@ -243,13 +243,13 @@ func mustDuration(t *testing.T, s string) time.Duration {
 	return d
 }
 
-func TestNoNameGetsIntoTheLog(t *testing.T) {
+func TestLogContainsNoNames(t *testing.T) {
 	var log strings.Builder
 	o := options(t, at(begun))
 	o.Log = textLog(&log)
 	s := open(t, o)
 	firstUser(t, s, 0)
-	if err := s.Night(context.Background()); err != nil {
+	if err := s.RunNightly(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Close(); err != nil {

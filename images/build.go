@@ -16,17 +16,17 @@ import (
 
 // Options configures an image build.
 type Options struct {
-	Out string    // output directory, created if missing
-	Log io.Writer // receives the tools' output; nil: discarded
-	Say func(step string)
+	Out      string    // output directory, created if missing
+	Log      io.Writer // receives the tools' output; nil: discarded
+	Progress func(step string)
 }
 
 type builder struct {
-	plan Plan
-	out  string
-	work string
-	log  io.Writer
-	say  func(string)
+	plan     Plan
+	out      string
+	work     string
+	log      io.Writer
+	progress func(string)
 }
 
 // tools maps each program that a build needs to its Debian package.
@@ -62,12 +62,12 @@ func newBuilder(p Plan, o Options) (*builder, error) {
 	if !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("program named in the plan: %s is not a regular file", p.path(p.Program))
 	}
-	b := &builder{plan: p, out: o.Out, work: filepath.Join(o.Out, "work"), log: o.Log, say: o.Say}
+	b := &builder{plan: p, out: o.Out, work: filepath.Join(o.Out, "work"), log: o.Log, progress: o.Progress}
 	if b.log == nil {
 		b.log = io.Discard
 	}
-	if b.say == nil {
-		b.say = func(string) {}
+	if b.progress == nil {
+		b.progress = func(string) {}
 	}
 	return b, os.MkdirAll(b.work, 0o755)
 }
@@ -98,7 +98,7 @@ func BuildRoot(ctx context.Context, p Plan, o Options) (Parts, error) {
 
 func (b *builder) root(ctx context.Context) (Parts, outputs, error) {
 	base := filepath.Join(b.work, "base.tar")
-	b.say("lấy gói của Debian, dựng hệ thống / packages of Debian")
+	b.progress("lấy gói của Debian, dựng hệ thống / packages of Debian")
 	if err := b.baseTar(ctx, base); err != nil {
 		return Parts{}, nil, err
 	}
@@ -107,7 +107,7 @@ func (b *builder) root(ctx context.Context) (Parts, outputs, error) {
 		return Parts{}, nil, err
 	}
 	parts := Parts{filepath.Join(b.out, RootFile), filepath.Join(b.out, KernelFile), filepath.Join(b.out, RamdiskFile)}
-	b.say("nén hệ thống / packing the root")
+	b.progress("nén hệ thống / packing the root")
 	if err := b.squash(ctx, base, parts.Squash, o); err != nil {
 		return Parts{}, nil, err
 	}
@@ -130,13 +130,13 @@ func BuildDisk(ctx context.Context, p Plan, o Options) (Manifest, error) {
 	if err != nil {
 		return Manifest{}, err
 	}
-	b.say("ghép đĩa / putting the disk together")
+	b.progress("ghép đĩa / putting the disk together")
 	img := filepath.Join(b.out, p.Name+".img")
 	seedAt, err := b.disk(ctx, img, parts, outs)
 	if err != nil {
 		return Manifest{}, err
 	}
-	b.say("nén ảnh đĩa / compressing the image")
+	b.progress("nén ảnh đĩa / compressing the image")
 	if err := compress(img, img+".zst"); err != nil {
 		return Manifest{}, err
 	}

@@ -30,7 +30,7 @@ const (
 
 // SeedSize is the fixed size of the seed file in an image. The file is padded with newlines, so
 // that images for different communes differ only in these bytes and the disk ID.
-const SeedRoom = 8 << 10
+const SeedSize = 8 << 10
 
 // seedHead is the first line of every seed file in an image.
 const seedHead = "# tramxa seed, version 1. See docs: what the station should know before its first start.\n"
@@ -45,10 +45,10 @@ func paddedSeed(s *seed.Seed) ([]byte, error) {
 		}
 		b = append(b, text...)
 	}
-	if len(b) > SeedRoom {
-		return nil, fmt.Errorf("%w: seed has %d bytes, the limit is %d", ErrPlan, len(b), SeedRoom)
+	if len(b) > SeedSize {
+		return nil, fmt.Errorf("%w: seed has %d bytes, the limit is %d", ErrPlan, len(b), SeedSize)
 	}
-	return append(b, bytes.Repeat([]byte{'\n'}, SeedRoom-len(b))...), nil
+	return append(b, bytes.Repeat([]byte{'\n'}, SeedSize-len(b))...), nil
 }
 
 // diskID derives a nonzero disk ID from words.

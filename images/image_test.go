@@ -61,12 +61,12 @@ func TestBootMenu(t *testing.T) {
 func TestBuildScript(t *testing.T) { golden(t, "build.sh", buildScript()) }
 
 // TestOverlayIsComplete checks that the enabled units exist and that nothing prompts for a password.
-func TestOverlayIsWhole(t *testing.T) {
+func TestOverlayIsComplete(t *testing.T) {
 	list, err := overlay(plan(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	has := map[string]placed{}
+	has := map[string]overlayEntry{}
 	for _, p := range list {
 		if _, twice := has[p.path]; twice {
 			t.Errorf("%s is there twice", p.path)
@@ -195,7 +195,7 @@ func TestRootHoldsWhatAStationNeeds(t *testing.T) {
 	}
 }
 
-func TestRootIsTheSameOnAnotherDay(t *testing.T) {
+func TestRootIsReproducible(t *testing.T) {
 	a, b := rootOf(t, 1, baseNames), rootOf(t, 9, baseNames)
 	for name := range a {
 		if a[name] != b[name] {
@@ -257,7 +257,7 @@ func built(t *testing.T) (dir string, m Manifest) {
 
 var testKey = ed25519.NewKeyFromSeed(bytes.Repeat([]byte{7}, ed25519.SeedSize))
 
-func TestImageIsTheSameTwice(t *testing.T) {
+func TestImageIsReproducible(t *testing.T) {
 	_, a := built(t)
 	_, b := built(t)
 	for i := range a.Files {
@@ -301,7 +301,7 @@ func TestManifestIsSigned(t *testing.T) {
 	}
 }
 
-func TestSheetMakesASticksForEachCommune(t *testing.T) {
+func TestUSBImagePerStation(t *testing.T) {
 	dir, m := built(t)
 	sheet := "\ufeffstation,unit,name,address,gateway\n1,23764,Xã Ia Grai,,\n2,23767,\"Xã Ia Hrung, thôn 2\",192.168.1.10/24,192.168.1.1\n"
 	common := &seed.Seed{Version: 1, Hub: []string{"hub.example:8470"}, HubPin: "pin"}
@@ -319,15 +319,15 @@ func TestSheetMakesASticksForEachCommune(t *testing.T) {
 	}
 	ids := map[uint32]bool{}
 	for i, s := range list {
-		out := filepath.Join(t.TempDir(), StickName(s))
-		if err := WriteStick(dir, read, s, out); err != nil {
+		out := filepath.Join(t.TempDir(), USBImageName(s))
+		if err := WriteUSBImage(dir, read, s, out); err != nil {
 			t.Fatal(err)
 		}
 		b, err := os.ReadFile(out)
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := seed.Parse(b[m.SeedAt : m.SeedAt+SeedRoom])
+		got, err := seed.Parse(b[m.SeedAt : m.SeedAt+SeedSize])
 		if err != nil || got.Station != uint32(i+1) || got.Hub[0] != "hub.example:8470" {
 			t.Errorf("stick %d: %+v, %v", i, got, err)
 		}
@@ -337,11 +337,11 @@ func TestSheetMakesASticksForEachCommune(t *testing.T) {
 		}
 		ids[tab.ID] = true
 		copy(b[440:444], original[440:444])
-		copy(b[m.SeedAt:m.SeedAt+SeedRoom], original[m.SeedAt:])
+		copy(b[m.SeedAt:m.SeedAt+SeedSize], original[m.SeedAt:])
 		if !bytes.Equal(b, original) {
 			t.Error("more than seed and number differ")
 		}
-		if err := WriteStick(dir, read, s, out); err == nil {
+		if err := WriteUSBImage(dir, read, s, out); err == nil {
 			t.Error("a stick's image was overwritten")
 		}
 	}
@@ -392,7 +392,7 @@ func FuzzReadSheet(f *testing.F) {
 		}
 		for _, s := range list {
 			b, err := paddedSeed(&s)
-			if err != nil && len(text) < SeedRoom/8 {
+			if err != nil && len(text) < SeedSize/8 {
 				t.Errorf("read but not written: %v", err)
 			}
 			if got, perr := seed.Parse(bytes.TrimRight(b, "\n")); err == nil && (perr != nil || !reflect.DeepEqual(got, s)) {

@@ -30,7 +30,7 @@ type Manifest struct {
 	Suite    string    `json:"suite"`
 	Mirror   string    `json:"mirror"`
 	SeedAt   int64     `json:"seed_at"`   // offset of the seed file in the image
-	SeedRoom int       `json:"seed_room"` // size of the seed file
+	SeedSize int       `json:"seed_room"` // size of the seed file
 	Files    []Sum     `json:"files"`
 	Loader   []Sum     `json:"loader"` // parts of the boot loader, inside the image
 	Packages []Package `json:"packages"`
@@ -69,7 +69,7 @@ func parsePackages(b []byte) ([]Package, error) {
 // manifest writes the SBOM, manifest, signatures and checksums of a build.
 func (b *builder) manifest(parts Parts, o outputs, seedAt int64) (Manifest, error) {
 	p := b.plan
-	m := Manifest{Version: ManifestVersion, Name: p.Name, Release: p.Release, Time: p.Time.UTC(), Suite: p.Suite, Mirror: p.Mirror, SeedAt: seedAt, SeedRoom: SeedRoom}
+	m := Manifest{Version: ManifestVersion, Name: p.Name, Release: p.Release, Time: p.Time.UTC(), Suite: p.Suite, Mirror: p.Mirror, SeedAt: seedAt, SeedSize: SeedSize}
 	var err error
 	if m.Packages, err = parsePackages(slices.Concat(o["packages.tsv"], o["loader.tsv"])); err != nil { // the loaders are on the disk but not in the root
 		return m, err

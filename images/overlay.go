@@ -19,7 +19,7 @@ import (
 var overlayFS embed.FS
 
 // overlayEntry is a file, link or directory that the image adds to Debian.
-type placed struct {
+type overlayEntry struct {
 	path string // without a leading slash
 	mode int64
 	data []byte
@@ -38,14 +38,16 @@ var wanted = map[string][]string{
 
 // overlay returns the entries that the image adds to Debian: the files in overlay/, links, and
 // files generated from the plan.
-func overlay(p Plan) ([]placed, error) {
+func overlay(p Plan) ([]overlayEntry, error) {
 	list, err := embedded("overlay")
 	if err != nil {
 		return nil, err
 	}
-	link := func(name, target string) { list = append(list, placed{path: name, link: target, mode: 0o777}) }
-	file := func(name, text string) { list = append(list, placed{path: name, data: []byte(text), mode: 0o644}) }
-	dir := func(name string, mode int64) { list = append(list, placed{path: name, dir: true, mode: mode}) }
+	link := func(name, target string) { list = append(list, overlayEntry{path: name, link: target, mode: 0o777}) }
+	file := func(name, text string) {
+		list = append(list, overlayEntry{path: name, data: []byte(text), mode: 0o644})
+	}
+	dir := func(name string, mode int64) { list = append(list, overlayEntry{path: name, dir: true, mode: mode}) }
 
 	for target, units := range wanted {
 		for _, u := range units {
@@ -98,8 +100,8 @@ func overlay(p Plan) ([]placed, error) {
 }
 
 // embedded returns the embedded files under root.
-func embedded(root string) ([]placed, error) {
-	var list []placed
+func embedded(root string) ([]overlayEntry, error) {
+	var list []overlayEntry
 	err := fs.WalkDir(overlayFS, root, func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -112,7 +114,7 @@ func embedded(root string) ([]placed, error) {
 		if strings.HasPrefix(string(b), "#!") {
 			mode = 0o755
 		}
-		list = append(list, placed{path: strings.TrimPrefix(name, root+"/"), data: b, mode: mode})
+		list = append(list, overlayEntry{path: strings.TrimPrefix(name, root+"/"), data: b, mode: mode})
 		return nil
 	})
 	return list, err
@@ -136,7 +138,7 @@ func writeEarly(name string, at time.Time) error {
 	for _, p := range list {
 		for _, prefix := range early {
 			if strings.HasPrefix(p.path, prefix) {
-				if err := writePlaced(w, p, at); err != nil {
+				if err := writeEntry(w, p, at); err != nil {
 					return err
 				}
 			}
@@ -149,7 +151,7 @@ func writeEarly(name string, at time.Time) error {
 }
 
 // writeEntry writes one entry, owned by root.
-func writePlaced(w *tar.Writer, p placed, at time.Time) error {
+func writeEntry(w *tar.Writer, p overlayEntry, at time.Time) error {
 	h := &tar.Header{Name: "./" + p.path, Mode: p.mode, ModTime: at, Typeflag: tar.TypeReg, Size: int64(len(p.data)), Format: tar.FormatPAX}
 	switch {
 	case p.dir:
@@ -174,7 +176,7 @@ func parents(w *tar.Writer, name string, there map[string]bool, at time.Time) er
 		return err
 	}
 	there[dir] = true
-	return writePlaced(w, placed{path: dir, dir: true, mode: 0o755}, at)
+	return writeEntry(w, overlayEntry{path: dir, dir: true, mode: 0o755}, at)
 }
 
 // writeProgram writes the tramxa binary from the file from.

@@ -71,7 +71,7 @@ func ReadPlan(name string) (Plan, error) {
 }
 
 // ReleaseInfo holds the plan values that a release build supplies.
-type OfRelease struct {
+type ReleaseInfo struct {
 	Version  string
 	At       time.Time
 	Sequence uint64
@@ -80,7 +80,7 @@ type OfRelease struct {
 
 // ReadReleasePlan is like [ReadPlan] but takes the release, time, program and sequence from r.
 // The error wraps ErrPlan if the file sets any of them.
-func ReadPlanOfRelease(name string, r OfRelease) (Plan, error) {
+func ReadReleasePlan(name string, r ReleaseInfo) (Plan, error) {
 	return readPlan(name, func(p *Plan) error {
 		if p.Release != "" || !p.Time.IsZero() || p.Program != "" || p.Sequence != 0 {
 			return fmt.Errorf("%w: release, time, program and sequence come from the release: remove them", ErrPlan)

@@ -50,7 +50,7 @@ func TestPlanHasDefaults(t *testing.T) {
 }
 
 func TestPlanOfARelease(t *testing.T) {
-	of := OfRelease{Version: "2.1.0", At: time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC), Sequence: 9, Program: "/r/tramxa"}
+	of := ReleaseInfo{Version: "2.1.0", At: time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC), Sequence: 9, Program: "/r/tramxa"}
 	name := filepath.Join(t.TempDir(), "plan.toml")
 	write := func(text string) {
 		t.Helper()
@@ -59,19 +59,19 @@ func TestPlanOfARelease(t *testing.T) {
 		}
 	}
 	write("version = 1\nname = \"tramxa-pc\"\n")
-	p, err := ReadPlanOfRelease(name, of)
+	p, err := ReadReleasePlan(name, of)
 	if err != nil || p.Release != "2.1.0" || p.Sequence != 9 || p.path(p.Program) != "/r/tramxa" || !p.Time.Equal(of.At) {
 		t.Errorf("%+v, %v", p, err)
 	}
 	write(plainPlan)
-	if _, err := ReadPlanOfRelease(name, of); !errors.Is(err, ErrPlan) {
+	if _, err := ReadReleasePlan(name, of); !errors.Is(err, ErrPlan) {
 		t.Errorf("a plan that names its own program: %v", err)
 	}
 }
 
 // TestReleasePlanFile checks that plans/release.toml is valid.
-func TestPlanOfTheRepositoryForReleases(t *testing.T) {
-	if _, err := ReadPlanOfRelease("plans/release.toml", OfRelease{Version: "1.4.0", At: time.Now(), Sequence: 3, Program: "/r/tramxa"}); err != nil {
+func TestReleasePlanFile(t *testing.T) {
+	if _, err := ReadReleasePlan("plans/release.toml", ReleaseInfo{Version: "1.4.0", At: time.Now(), Sequence: 3, Program: "/r/tramxa"}); err != nil {
 		t.Error(err)
 	}
 }
@@ -136,7 +136,7 @@ func FuzzParsePlan(f *testing.F) {
 	})
 }
 
-func TestPlanOfThisRepositoryReads(t *testing.T) {
+func TestPCPlanFile(t *testing.T) {
 	p, err := ReadPlan("plans/pc.toml")
 	if err != nil {
 		t.Fatal(err)

@@ -60,7 +60,7 @@ func keep(name, zone string) bool {
 }
 
 // emptied lists the dropped directories that must exist, empty.
-var emptied = []placed{
+var emptied = []overlayEntry{
 	{path: "boot", dir: true, mode: 0o755}, {path: "dev", dir: true, mode: 0o755}, {path: "proc", dir: true, mode: 0o555}, {path: "sys", dir: true, mode: 0o555}, {path: "run", dir: true, mode: 0o755},
 	{path: "tmp", dir: true, mode: 0o1777}, {path: "var/tmp", dir: true, mode: 0o1777}, {path: "var/cache", dir: true, mode: 0o755}, {path: "var/log", dir: true, mode: 0o755},
 	{path: "var/lib/systemd", dir: true, mode: 0o755}, {path: "var/lib/dpkg/info", dir: true, mode: 0o755},
@@ -124,8 +124,8 @@ func writeRoot(w io.Writer, base string, out outputs, p Plan) error {
 	if err != nil {
 		return err
 	}
-	add = append(add, placed{path: "var/lib/dpkg/status", data: out["status"], mode: 0o644},
-		placed{path: "usr/share/tramxa/packages.tsv", data: out["packages.tsv"], mode: 0o644})
+	add = append(add, overlayEntry{path: "var/lib/dpkg/status", data: out["status"], mode: 0o644},
+		overlayEntry{path: "usr/share/tramxa/packages.tsv", data: out["packages.tsv"], mode: 0o644})
 	replaced, listed := map[string]bool{}, map[string]bool{}
 	for _, a := range add {
 		replaced[a.path] = true
@@ -151,14 +151,14 @@ func writeRoot(w io.Writer, base string, out outputs, p Plan) error {
 	if err != nil {
 		return err
 	}
-	for _, a := range append(append([]placed{}, emptied...), add...) {
+	for _, a := range append(append([]overlayEntry{}, emptied...), add...) {
 		if a.dir && there[a.path] {
 			continue
 		}
 		if err := parents(t, a.path, there, at); err != nil {
 			return err
 		}
-		if err := writePlaced(t, a, at); err != nil {
+		if err := writeEntry(t, a, at); err != nil {
 			return err
 		}
 		there[a.path] = a.dir || there[a.path]

@@ -40,7 +40,7 @@ func readList(t *testing.T, text []byte) sbom.BOM {
 }
 
 // checkSBOM checks that b lists exactly the manifest's packages, the binary and the image.
-func wholeList(t *testing.T, m Manifest, b sbom.BOM) {
+func checkSBOM(t *testing.T, m Manifest, b sbom.BOM) {
 	t.Helper()
 	parts := map[string]sbom.Component{}
 	for _, c := range b.Components {
@@ -82,7 +82,7 @@ func TestContents(t *testing.T) {
 		t.Fatal(err)
 	}
 	golden(t, "contents.cdx.json", string(one))
-	wholeList(t, m, readList(t, one))
+	checkSBOM(t, m, readList(t, one))
 	slices.Reverse(m.Packages)
 	if two, err := contents(m); err != nil || !bytes.Equal(one, two) {
 		t.Errorf("the same packages give two lists, %v", err)
@@ -103,7 +103,7 @@ func TestContents(t *testing.T) {
 
 // TestImageSBOM checks that the SBOM is written next to the manifest and that the manifest and
 // SHA256SUMS have its checksum.
-func TestListOfTheImage(t *testing.T) {
+func TestImageSBOM(t *testing.T) {
 	dir, m := built(t)
 	if len(m.Packages) != 2 || m.Packages[1].Name != "grub-pc-bin" {
 		t.Errorf("root and loader are made of %+v", m.Packages)
@@ -112,7 +112,7 @@ func TestListOfTheImage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wholeList(t, m, readList(t, text))
+	checkSBOM(t, m, readList(t, text))
 	if f, err := m.file(m.Name + ".cdx.json"); err != nil || f != bytesSum(f.Name, text) {
 		t.Errorf("in the manifest: %+v, %v", f, err)
 	}

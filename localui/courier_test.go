@@ -26,16 +26,16 @@ import (
 )
 
 // stationCourier implements courier files for a station's pages.
-type carrying struct{ w *pagetest.Station }
+type stationCourier struct{ w *pagetest.Station }
 
-func (c carrying) open() (*spoke.Carrier, error) {
+func (c stationCourier) open() (*spoke.Courier, error) {
 	s := c.w.App.Store()
-	k, err := spoke.NewCarrier(spoke.Options{Outbox: c.w.App.Outbox(), Origin: s.Origin(), Secret: s.Keys().Secret, Signer: s.Keys().Signer, Install: [16]byte{7}})
-	k.Keep = c.w.App.Outbox().SetCarried
+	k, err := spoke.NewCourier(spoke.Options{Outbox: c.w.App.Outbox(), Origin: s.Origin(), Secret: s.Keys().Secret, Signer: s.Keys().Signer, Install: [16]byte{7}})
+	k.SetAcked = c.w.App.Outbox().SetAckedByCourier
 	return k, err
 }
 
-func (c carrying) Export(ctx context.Context, to io.Writer) (uint64, error) {
+func (c stationCourier) Export(ctx context.Context, to io.Writer) (uint64, error) {
 	k, err := c.open()
 	if err != nil {
 		return 0, err
@@ -43,7 +43,7 @@ func (c carrying) Export(ctx context.Context, to io.Writer) (uint64, error) {
 	return k.Write(ctx, to)
 }
 
-func (c carrying) Import(ctx context.Context, file []byte) (*adminpages.LateFile, error) {
+func (c stationCourier) Import(ctx context.Context, file []byte) (*adminpages.LateFile, error) {
 	k, err := c.open()
 	if err == nil {
 		_, err = k.Read(ctx, file)
@@ -53,7 +53,7 @@ func (c carrying) Import(ctx context.Context, file []byte) (*adminpages.LateFile
 
 // lateCourier returns the result that a test has queued for a replaced PC's file.
 type lateCourier struct {
-	carrying
+	stationCourier
 	results chan adminpages.LateFile
 }
 
@@ -67,7 +67,9 @@ func TestLateFileCounts(t *testing.T) {
 	results := make(chan adminpages.LateFile, 2)
 	results <- adminpages.LateFile{Recorded: 2, Present: 1, NotRecorded: 4}
 	results <- adminpages.LateFile{Present: 7}
-	b := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = lateCourier{carrying{w}, results} }).WithUsers().Login("nam")
+	b := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Courier = lateCourier{stationCourier{w}, results}
+	}).WithUsers().Login("nam")
 	page := b.Upload("/mang-di/tra-loi", []byte("x")).Is(http.StatusOK).
 		Has("⚠ Đã đọc tệp của máy cũ. Vừa ghi lại: 2 việc. Sổ đã có sẵn: 1 việc. Chưa ghi được: 4 việc.", `href="/ghi-lai"`)
 	if strings.Contains(page.Body, "note good") {
@@ -77,13 +79,13 @@ func TestLateFileCounts(t *testing.T) {
 }
 
 // hubCourier implements courier files for the hub's pages, on the current leader.
-type taking struct{ w *replicationtest.World }
+type hubCourier struct{ w *replicationtest.Cluster }
 
-func (c taking) Take(_ context.Context, file []byte) (got hubpages.Carried, refused error) {
-	c.w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+func (c hubCourier) Import(_ context.Context, file []byte) (got hubpages.CourierResult, refused error) {
+	c.w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		var b bytes.Buffer
-		t, err := h.Courier(ctx, file, &b)
-		got, refused = hubpages.Carried{Station: uint32(t.Station), Records: uint64(t.Records), Answer: b.Bytes()}, nil
+		t, err := h.ImportCourier(ctx, file, &b)
+		got, refused = hubpages.CourierResult{Station: uint32(t.Station), Records: uint64(t.Records), Response: b.Bytes()}, nil
 		if errors.Is(err, hub.ErrRefused) {
 			refused, err = errors.Join(localui.ErrBadInput, err), nil
 		}
@@ -94,8 +96,8 @@ func (c taking) Take(_ context.Context, file []byte) (got hubpages.Carried, refu
 
 // TestCourierFileRoundTrip saves a courier file at an offline station, uploads it to the hub
 // and returns the reply.
-func TestRecordsGoByStick(t *testing.T) {
-	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = carrying{w} }).WithUsers()
+func TestCourierFileRoundTrip(t *testing.T) {
+	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = stationCourier{w} }).WithUsers()
 	w.AddFamily()
 	far := replicationtest.New(t, replicationtest.Options{})
 	s := w.App.Store()
@@ -103,7 +105,7 @@ func TestRecordsGoByStick(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	far.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error { return h.RegisterStation(ctx, known, "Ia Grai") })
+	far.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.RegisterStation(ctx, known, "Ia Grai") })
 
 	officer := w.Login("nam")
 	officer.Get("/trang-thai").Is(http.StatusOK).Has("Không có mạng?")
@@ -115,7 +117,7 @@ func TestRecordsGoByStick(t *testing.T) {
 	officer.Upload("/mang-di/tra-loi", []byte(file.Body)).Is(http.StatusUnprocessableEntity).Has("Đây là tệp gửi đi")
 	officer.Upload("/mang-di/tra-loi", []byte("một bức ảnh")).Is(http.StatusUnprocessableEntity).Has("không phải của tramxa")
 
-	pages, err := hubpages.New(hubpages.Options{Board: &board{w}, Courier: taking{far}, Auth: w.Auth, Place: "Tỉnh Gia Lai", Now: func() time.Time { return pagetest.Start }})
+	pages, err := hubpages.New(hubpages.Options{Board: &board{w}, Courier: hubCourier{far}, Auth: w.Auth, Place: "Tỉnh Gia Lai", Now: func() time.Time { return pagetest.Start }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,11 +13,11 @@ import (
 
 // TestForgottenAndReplacedStationsShowHints checks the pages of a station that the hub no
 // longer knows, online and offline, and of a replaced PC.
-func TestForgottenAndReplacedSayWhatToDo(t *testing.T) {
+func TestForgottenAndReplacedStationsShowHints(t *testing.T) {
 	var state atomic.Value
 	state.Store([2]string{})
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Courier = carrying{w}
+		o.Courier = stationCourier{w}
 		o.Status = func() pagekit.Status {
 			s, now := w.Status(), state.Load().([2]string)
 			s.Line, s.Stopped, s.Acked = now[0], now[1], 0

@@ -25,7 +25,7 @@ func Guard(hosts []string, next http.Handler) http.Handler {
 	checked := protection.Handler(next)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		setHeaders(w.Header())
-		if r.TLS == nil && !FromHere(r) {
+		if r.TLS == nil && !IsLoopback(r) {
 			http.Error(w, "chỉ qua https / over https only", http.StatusForbidden)
 			return
 		}
@@ -84,7 +84,7 @@ func ownHost(r *http.Request) bool {
 }
 
 // IsLoopback reports whether the request comes from a loopback address.
-func FromHere(r *http.Request) bool {
+func IsLoopback(r *http.Request) bool {
 	host, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
 		return false
@@ -94,41 +94,41 @@ func FromHere(r *http.Request) bool {
 }
 
 // uploads are the paths that accept a file, and therefore a larger body.
-var uploads = []string{"/dia-gioi", "/nhap/tep", "/so-lieu-truoc/tep", "/so-danh-sach/tep", PaperAt, LettersAt, PictureAt, AnswerAt, CarriedAt, OutlinesAt, InvitationAt, VitalAt, MappingAt, StaffListAt, SignersAt}
+var uploads = []string{"/dia-gioi", "/nhap/tep", "/so-lieu-truoc/tep", "/so-danh-sach/tep", SignedReportPath, PhoneMessagesPath, ScanQRPath, CourierReplyPath, CourierUploadPath, OutlinesPath, InvitationPath, VitalPath, DHIS2MappingPath, StaffListPath, SignersPath}
 
 // Upload paths for files carried by hand: messages from phones, the hub's reply to a courier
 // file, and, at the hub, a station's courier file.
 const (
-	LettersAt = "/dien-thoai/thu"
-	AnswerAt  = "/mang-di/tra-loi"
-	CarriedAt = "/mang-den"
+	PhoneMessagesPath = "/dien-thoai/thu"
+	CourierReplyPath  = "/mang-di/tra-loi"
+	CourierUploadPath = "/mang-den"
 )
 
 // InvitationPath is the setup's upload path for an invitation, as a file or a photo of its QR code.
-const InvitationAt = "/cai-dat/giay-moi"
+const InvitationPath = "/cai-dat/giay-moi"
 
 // VitalPath is the upload path for birth and death certificates in XML.
-const VitalAt = "/giay-to/tep"
+const VitalPath = "/giay-to/tep"
 
 // DHIS2MappingPath is the upload path for the table that maps communes and report rows to DHIS2 IDs.
-const MappingAt = "/co-quan/dhis2/bang-ma"
+const DHIS2MappingPath = "/co-quan/dhis2/bang-ma"
 
 // OutlinesPath is the upload path for the map outlines of a province's communes.
-const OutlinesAt = "/ban-do/ranh-gioi"
+const OutlinesPath = "/ban-do/ranh-gioi"
 
 // SignersPath is the hub's upload path for trusted root certificates.
-const SignersAt = "/goc-ky-so"
+const SignersPath = "/goc-ky-so"
 
 // StaffListPath is the upload path for a list of collaborators.
-const StaffListAt = "/cong-tac-vien/nhap"
+const StaffListPath = "/cong-tac-vien/nhap"
 
 // ScanQRPath accepts a camera image and responds with the text of its QR code.
-const PictureAt = "/doc-ma"
+const ScanQRPath = "/doc-ma"
 
 // SignedReportPath is the upload path for a signed report of at most MaxSignedReport bytes.
 const (
-	PaperAt  = "/thang/ban-ky"
-	MaxPaper = 4 << 20
+	SignedReportPath = "/thang/ban-ky"
+	MaxSignedReport  = 4 << 20
 )
 
 // bodyLimit returns the size limit for the request's body.

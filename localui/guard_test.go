@@ -29,7 +29,7 @@ func request(w *pagetest.Station, method, target string, body string, set func(*
 	return rec
 }
 
-func TestOnlyKnownHostsAreAnswered(t *testing.T) {
+func TestGuardRejectsUnknownHosts(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	for host, want := range map[string]int{
 		"127.0.0.1:8480": http.StatusOK, "localhost": http.StatusOK, "[::1]:8480": http.StatusOK, "tram.lan:8443": http.StatusOK, "TRAM.LAN": http.StatusOK,
@@ -43,7 +43,7 @@ func TestOnlyKnownHostsAreAnswered(t *testing.T) {
 	}
 }
 
-func TestInTheClearOnlyThisMachineIsAnswered(t *testing.T) {
+func TestPlainHTTPIsLoopbackOnly(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	if rec := request(w, http.MethodGet, "/dang-nhap", "", func(r *http.Request) { r.RemoteAddr = "192.168.1.20:4000" }); rec.Code != http.StatusForbidden {
 		t.Fatalf("in the clear from the LAN: %d", rec.Code)
@@ -61,7 +61,7 @@ func TestInTheClearOnlyThisMachineIsAnswered(t *testing.T) {
 	}
 }
 
-func TestFormsOfOtherSitesAreRefused(t *testing.T) {
+func TestGuardRejectsCrossOriginForms(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	for _, h := range []http.Header{{"Sec-Fetch-Site": {"cross-site"}}, {"Origin": {"https://evil.example"}}, {"Origin": {"null"}}} {
 		rec := request(w, http.MethodPost, "/dang-nhap", "_login=huong&_password=x", func(r *http.Request) {

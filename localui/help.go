@@ -32,7 +32,7 @@ func NewHelp(o HelpOptions) (http.Handler, error) {
 		}
 		return b
 	}
-	h, err := Leaflet{Page: "help", Place: o.Place, Body: body, Log: o.Log}.Handler()
+	h, err := PublicPage{Page: "help", Place: o.Place, Body: body, Log: o.Log}.Handler()
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func NewHelp(o HelpOptions) (http.Handler, error) {
 
 // PublicPage is a single page with downloadable files that needs neither login nor TLS. It sets
 // no cookies and accepts no forms.
-type Leaflet struct {
+type PublicPage struct {
 	Page  string // template name; the title is the locale key PAGE.title
 	Place string
 	Body  func() any
@@ -57,8 +57,8 @@ type Leaflet struct {
 }
 
 // Handler returns a handler that serves the page at / and each file at /NAME.
-func (l Leaflet) Handler() (http.Handler, error) {
-	r, err := TheRenderer()
+func (l PublicPage) Handler() (http.Handler, error) {
+	r, err := SharedRenderer()
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,7 @@ func (l Leaflet) Handler() (http.Handler, error) {
 		})
 	}
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, q *http.Request) {
-		lang := First(Known(q.URL.Query().Get("lang")), Languages[0])
+		lang := First(SupportedLanguage(q.URL.Query().Get("lang")), Languages[0])
 		other := Languages[0]
 		if lang == other {
 			other = Languages[1]

@@ -45,7 +45,7 @@ func TestHubPages(t *testing.T) {
 }
 
 // TestHubShowsHealthCountsWithoutNames checks the hub's pages for mục II.
-func TestHealthInAHub(t *testing.T) {
+func TestHubShowsHealthCountsWithoutNames(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	w.AddHealth(w.Login("nam"), ids)
@@ -79,7 +79,7 @@ func TestHealthInAHub(t *testing.T) {
 
 // TestStationAndHubCookiesDoNotCollide runs both on one host, where browsers share cookies
 // between ports.
-func TestTwoPlacesOnOneMachine(t *testing.T) {
+func TestStationAndHubCookiesDoNotCollide(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	a, err := auth.Open(auth.Options{File: t.TempDir() + "/accounts.json"})
 	if err != nil {

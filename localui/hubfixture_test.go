@@ -20,7 +20,7 @@ import (
 func hubPages(w *pagetest.Station) (http.Handler, string) {
 	w.T.Helper()
 	a := w.Auth
-	h, err := hubpages.New(hubpages.Options{Board: &board{w}, Releases: invented(), Courier: taking{}, Auth: a, Place: "Tỉnh Gia Lai", Now: func() time.Time { return pagetest.Start }})
+	h, err := hubpages.New(hubpages.Options{Board: &board{w}, Releases: sampleReleases(), Courier: hubCourier{}, Auth: a, Place: "Tỉnh Gia Lai", Now: func() time.Time { return pagetest.Start }})
 	if err != nil {
 		w.T.Fatal(err)
 	}

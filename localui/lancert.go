@@ -30,15 +30,15 @@ type LANCert struct {
 	own   func() []net.IP // addresses of this machine
 	now   func() time.Time
 
-	mu     sync.Mutex
-	key    *ecdsa.PrivateKey
-	cert   tls.Certificate
-	looked time.Time
+	mu        sync.Mutex
+	key       *ecdsa.PrivateKey
+	cert      tls.Certificate
+	checkedAt time.Time
 }
 
 const (
-	lanLook   = 5 * time.Second // how often the addresses are checked
-	maxLANIPs = 12              // addresses per certificate; the oldest unused ones are dropped
+	lanCheckInterval = 5 * time.Second // how often the addresses are checked
+	maxLANIPs        = 12              // addresses per certificate; the oldest unused ones are dropped
 )
 
 // LANCertificate loads or creates the certificate in dir/lan.pem (mode 0600), reusing an
@@ -70,7 +70,7 @@ func openLANCert(dir string, names []string, log *slog.Logger, own func() []net.
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if err := c.fit(); err != nil {
+	if err := c.refresh(); err != nil {
 		return nil, fmt.Errorf("certificate for the LAN: %w", err)
 	}
 	return c, nil
@@ -78,8 +78,8 @@ func openLANCert(dir string, names []string, log *slog.Logger, own func() []net.
 
 // refresh reissues the certificate if it lacks one of this machine's names or addresses.
 // Failure to save it is only logged; the next start may then use a new key.
-func (c *LANCert) fit() error {
-	c.looked = c.now()
+func (c *LANCert) refresh() error {
+	c.checkedAt = c.now()
 	names, ips := append(slices.Clone(c.names), machineNames()...), c.own()
 	if c.cert.Leaf != nil && covers(c.cert.Leaf, names, ips) {
 		return nil
@@ -114,8 +114,8 @@ func (c *LANCert) GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error)
 func (c *LANCert) current() (tls.Certificate, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if d := c.now().Sub(c.looked); d > lanLook || d < 0 {
-		if err := c.fit(); err != nil {
+	if d := c.now().Sub(c.checkedAt); d > lanCheckInterval || d < 0 {
+		if err := c.refresh(); err != nil {
 			return c.cert, err
 		}
 	}
@@ -194,7 +194,7 @@ func ownIPs() []net.IP {
 		}
 	}
 	all := append(private, other...)
-	if way := wayOut(); way != nil {
+	if way := outboundIP(); way != nil {
 		slices.SortStableFunc(all, func(a, b net.IP) int { return notFirst(a, way) - notFirst(b, way) })
 	}
 	return all[:min(len(all), maxLANIPs)]
@@ -202,7 +202,7 @@ func ownIPs() []net.IP {
 
 // outboundIP returns the source address of the default route, or nil. It sends no packet;
 // 192.0.2.1 is a documentation address (RFC 5737).
-func wayOut() net.IP {
+func outboundIP() net.IP {
 	conn, err := net.Dial("udp4", "192.0.2.1:9")
 	if err != nil {
 		return nil

@@ -134,7 +134,7 @@ func TestLANCertificateServesOverTLS(t *testing.T) {
 
 // TestGuardAcceptsOwnAddress checks that the local address and host name need no configuration,
 // and that other hosts are rejected.
-func TestOwnAddressIsAnswered(t *testing.T) {
+func TestGuardAcceptsOwnAddress(t *testing.T) {
 	h := Guard(nil, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	name, err := os.Hostname()
 	if err != nil {

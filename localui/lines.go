@@ -44,7 +44,7 @@ func (w Words) state(p *population.Person) string {
 	switch p.Stays[len(p.Stays)-1].Out {
 	case population.CauseDeparture:
 		return w.Text("state.departed")
-	case population.CauseDouble:
+	case population.CauseDuplicate:
 		return w.Text("state.double")
 	}
 	return w.Text("state.out")
@@ -120,7 +120,7 @@ func (w Words) HouseholdLine(v rules.View, h *population.Household) HouseholdLin
 }
 
 // HouseholdLabel returns a household's area number and its own, such as "3-12".
-func HomeName(v rules.View, h *population.Household) string {
+func HouseholdLabel(v rules.View, h *population.Household) string {
 	if a := v.Area(h.Area); a != nil {
 		return strconv.FormatUint(uint64(a.Number), 10) + "-" + h.Number.String()
 	}
@@ -131,7 +131,7 @@ func HomeName(v rules.View, h *population.Household) string {
 func (w Words) InHousehold(v *register.View, p *population.Person, today population.Date) PersonLine {
 	l := w.PersonLine(p, today)
 	if h := v.Household(p.Household()); h != nil && p.Active() {
-		l.Home, l.HomeHref = HomeName(v, h), "/ho/"+h.ID.String()
+		l.Home, l.HomeHref = HouseholdLabel(v, h), "/ho/"+h.ID.String()
 		l.Head = h.Head == p.ID
 	}
 	return l

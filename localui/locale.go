@@ -75,13 +75,13 @@ const LangCookie = "lang"
 // cookie, else from the cookie, else Vietnamese. It ignores Accept-Language because commune PCs
 // are often set to English.
 func Language(w http.ResponseWriter, r *http.Request) string {
-	if lang := Known(r.URL.Query().Get("lang")); lang != "" {
+	if lang := SupportedLanguage(r.URL.Query().Get("lang")); lang != "" {
 		http.SetCookie(w, &http.Cookie{Name: LangCookie, Value: lang, Path: "/", MaxAge: 365 * 24 * 3600,
 			HttpOnly: true, SameSite: http.SameSiteStrictMode})
 		return lang
 	}
 	if c, err := r.Cookie(LangCookie); err == nil {
-		if lang := Known(c.Value); lang != "" {
+		if lang := SupportedLanguage(c.Value); lang != "" {
 			return lang
 		}
 	}
@@ -89,7 +89,7 @@ func Language(w http.ResponseWriter, r *http.Request) string {
 }
 
 // SupportedLanguage returns lang if it is in Languages, and "" otherwise.
-func Known(lang string) string {
+func SupportedLanguage(lang string) string {
 	for _, l := range Languages {
 		if l == lang {
 			return l

@@ -30,7 +30,7 @@ func CookieName(r *http.Request, practice bool) string {
 }
 
 // CookieName returns the name of the site's session cookie.
-func (s *Site) CookieName(r *http.Request) string { return CookieName(r, s.Entered) }
+func (s *Site) CookieName(r *http.Request) string { return CookieName(r, s.InPractice) }
 
 // SetSession sets the session cookie for the real register or the practice commune. An empty
 // token deletes the cookie.
@@ -46,11 +46,11 @@ func SetSession(w http.ResponseWriter, r *http.Request, practice bool, token str
 func (s *Site) session(r *http.Request) (string, auth.Session, error) {
 	c, err := r.Cookie(s.CookieName(r))
 	if err != nil {
-		return "", auth.Session{}, auth.ErrEnded
+		return "", auth.Session{}, auth.ErrSessionEnded
 	}
 	sess, err := s.Auth.Session(c.Value)
-	if err == nil && s.Keeper != nil {
-		_, err = s.Keeper.User(sess)
+	if err == nil && s.Accounts != nil {
+		_, err = s.Accounts.User(sess)
 	}
 	return c.Value, sess, err
 }
@@ -75,14 +75,14 @@ func forgetFirstLogin(w http.ResponseWriter, r *http.Request) {
 
 // knownLogin returns the name set by SetFirstLogin, or "".
 func knownLogin(r *http.Request) string {
-	if c, err := r.Cookie(firstLogin); err == nil && LoginFormed(c.Value) {
+	if c, err := r.Cookie(firstLogin); err == nil && ValidLogin(c.Value) {
 		return c.Value
 	}
 	return ""
 }
 
 // ClientIP returns the client's address without the port.
-func From(r *http.Request) string {
+func ClientIP(r *http.Request) string {
 	from, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
 		return r.RemoteAddr
@@ -93,33 +93,33 @@ func From(r *http.Request) string {
 // tryLogin checks the login fields of a form and sets the cookie.
 func (s *Site) tryLogin(w http.ResponseWriter, r *http.Request) (token string, sess auth.Session, err error) {
 	login, password := r.PostForm.Get("_login"), r.PostForm.Get("_password")
-	if s.Keeper != nil {
-		token, sess, err = s.Keeper.Login(r.Context(), login, password, r.PostForm.Get("_code"), From(r))
+	if s.Accounts != nil {
+		token, sess, err = s.Accounts.Login(r.Context(), login, password, r.PostForm.Get("_code"), ClientIP(r))
 	} else {
-		token, sess, err = s.Auth.Login(r.Context(), login, password, From(r))
+		token, sess, err = s.Auth.Login(r.Context(), login, password, ClientIP(r))
 	}
 	if err != nil {
 		return "", auth.Session{}, err
 	}
-	SetSession(w, r, s.Entered, token)
+	SetSession(w, r, s.InPractice, token)
 	forgetFirstLogin(w, r)
 	return token, sess, nil
 }
 
 // loginBody is the data of the login page. Kept holds the fields of a form posted after its
 // session expired; they are posted again with the login.
-type doorBody struct {
+type loginBody struct {
 	Action string
 	Login  string
 	Error  string
 	Next   string
-	Kept   []KeptField
+	Kept   []HiddenField
 	Ended  bool
 	Hub    bool // also ask for the second factor
 }
 
 // HiddenField is a form field that a page posts again unchanged.
-type KeptField struct{ Name, Value string }
+type HiddenField struct{ Name, Value string }
 
 func (s *Site) loginPage(w http.ResponseWriter, r *http.Request) {
 	lang := Language(w, r)
@@ -127,21 +127,21 @@ func (s *Site) loginPage(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, LocalPath(r.URL.Query().Get("next")), http.StatusSeeOther)
 		return
 	}
-	body := doorBody{Hub: s.Keeper != nil, Action: "/dang-nhap", Login: knownLogin(r), Next: LocalPath(r.URL.Query().Get("next"))}
-	if err := s.Write(w, http.StatusOK, "login", s.bare(r, lang, s.Locales[lang].Text("login.title"), body)); err != nil {
-		s.problem(w, r, nil, lang, err)
+	body := loginBody{Hub: s.Accounts != nil, Action: "/dang-nhap", Login: knownLogin(r), Next: LocalPath(r.URL.Query().Get("next"))}
+	if err := s.Write(w, http.StatusOK, "login", s.anonymousPage(r, lang, s.Locales[lang].Text("login.title"), body)); err != nil {
+		s.writeError(w, r, nil, lang, err)
 	}
 }
 
 func (s *Site) loginPost(w http.ResponseWriter, r *http.Request) {
 	lang := Language(w, r)
 	if err := ParseForm(r); err != nil {
-		s.problem(w, r, nil, lang, err)
+		s.writeError(w, r, nil, lang, err)
 		return
 	}
 	if _, _, err := s.tryLogin(w, r); err != nil {
-		if err := s.door(w, r, lang, err, nil); err != nil {
-			s.problem(w, r, nil, lang, err)
+		if err := s.writeLoginPage(w, r, lang, err, nil); err != nil {
+			s.writeError(w, r, nil, lang, err)
 		}
 		return
 	}
@@ -150,13 +150,13 @@ func (s *Site) loginPost(w http.ResponseWriter, r *http.Request) {
 
 // writeLoginPage writes the login page after a failed login or a post without a session. kept
 // holds the posted fields.
-func (s *Site) door(w http.ResponseWriter, r *http.Request, lang string, cause error, kept url.Values) error {
+func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang string, cause error, kept url.Values) error {
 	l := Words{s.Locales[lang], lang}
 	status := http.StatusUnauthorized
-	body := doorBody{Hub: s.Keeper != nil, Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: LocalPath(r.PostForm.Get("next"))}
-	if kept != nil && keepable(r.URL.Path) {
+	body := loginBody{Hub: s.Accounts != nil, Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: LocalPath(r.PostForm.Get("next"))}
+	if kept != nil && isReplayable(r.URL.Path) {
 		body.Action, body.Ended, body.Next = r.URL.RequestURI(), true, ""
-		body.Kept = keptFields(kept)
+		body.Kept = hiddenFields(kept)
 	}
 	var locked *auth.LockedError
 	switch {
@@ -165,32 +165,32 @@ func (s *Site) door(w http.ResponseWriter, r *http.Request, lang string, cause e
 		body.Error = l.Text("login.locked", "minutes", l.Num(int(locked.Wait.Minutes())+1))
 	case errors.Is(cause, auth.ErrSuspended):
 		status, body.Error = http.StatusForbidden, l.Text("login.suspended")
-	case errors.Is(cause, auth.ErrWrong):
+	case errors.Is(cause, auth.ErrBadCredentials):
 		body.Error = l.Text(s.key("login.wrong"))
 	case cause != nil:
 		return cause
 	}
-	return s.Write(w, status, "login", s.bare(r, lang, l.Text("login.title"), body))
+	return s.Write(w, status, "login", s.anonymousPage(r, lang, l.Text("login.title"), body))
 }
 
 // isReplayable reports whether a form posted to path is reposted after login. Only register
 // forms are, never forms with passwords.
-func keepable(path string) bool {
+func isReplayable(path string) bool {
 	return strings.HasPrefix(path, "/ghi/") || strings.HasPrefix(path, "/dinh-chinh/") || strings.HasPrefix(path, "/huy/")
 }
 
 // hiddenFields returns a form's fields except the credentials.
-func keptFields(form url.Values) []KeptField {
-	var out []KeptField
+func hiddenFields(form url.Values) []HiddenField {
+	var out []HiddenField
 	for name, values := range form {
 		if name == "_login" || name == "_password" || name == "_code" {
 			continue
 		}
 		for _, value := range values {
-			out = append(out, KeptField{name, value})
+			out = append(out, HiddenField{name, value})
 		}
 	}
-	slices.SortStableFunc(out, func(a, b KeptField) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortStableFunc(out, func(a, b HiddenField) int { return strings.Compare(a.Name, b.Name) })
 	return out
 }
 
@@ -198,8 +198,8 @@ func (s *Site) logout(w http.ResponseWriter, r *http.Request) {
 	if c, err := r.Cookie(s.CookieName(r)); err == nil {
 		s.Auth.Logout(c.Value)
 	}
-	SetSession(w, r, s.Entered, "")
-	if s.Entered { // log out of the real register too
+	SetSession(w, r, s.InPractice, "")
+	if s.InPractice { // log out of the real register too
 		http.Redirect(w, r, "/dang-xuat", http.StatusTemporaryRedirect)
 		return
 	}
@@ -231,12 +231,12 @@ func (s *Site) firstPage(w http.ResponseWriter, r *http.Request) { s.firstShow(w
 
 func (s *Site) firstShow(w http.ResponseWriter, r *http.Request, body firstBody) {
 	lang := Language(w, r)
-	if !s.empty() {
+	if !s.hasNoAccounts() {
 		http.Redirect(w, r, "/dang-nhap", http.StatusSeeOther)
 		return
 	}
 	body.Key = s.key
-	body.Far, body.Min, body.Password = !FromHere(r), auth.MinPassword, ""
+	body.Far, body.Min, body.Password = !IsLoopback(r), auth.MinPassword, ""
 	status := http.StatusOK
 	switch {
 	case body.Far && s.code == "":
@@ -244,8 +244,8 @@ func (s *Site) firstShow(w http.ResponseWriter, r *http.Request, body firstBody)
 	case body.Error != "":
 		status = http.StatusUnprocessableEntity
 	}
-	if err := s.Write(w, status, "first", s.bare(r, lang, s.Locales[lang].Text("first.title"), body)); err != nil {
-		s.problem(w, r, nil, lang, err)
+	if err := s.Write(w, status, "first", s.anonymousPage(r, lang, s.Locales[lang].Text("first.title"), body)); err != nil {
+		s.writeError(w, r, nil, lang, err)
 	}
 }
 
@@ -253,17 +253,17 @@ func (s *Site) firstPost(w http.ResponseWriter, r *http.Request) {
 	lang := Language(w, r)
 	l := s.Locales[lang]
 	if err := ParseForm(r); err != nil {
-		s.problem(w, r, nil, lang, err)
+		s.writeError(w, r, nil, lang, err)
 		return
 	}
-	if !s.empty() {
+	if !s.hasNoAccounts() {
 		http.Redirect(w, r, "/dang-nhap", http.StatusSeeOther)
 		return
 	}
 	f := r.PostForm
 	body := firstBody{FirstAccount: FirstAccount{strings.TrimSpace(f.Get("name")), strings.ToLower(strings.TrimSpace(f.Get("login"))), f.Get("password")}}
-	switch fault := (Words{l, lang}).PasswordFault(body.Password, body.Login, body.Name); {
-	case !s.mayFound(r):
+	switch fault := (Words{l, lang}).PasswordError(body.Password, body.Login, body.Name); {
+	case !s.mayCreateFirstAccount(r):
 		body.Error = l.Text(s.key("first.code_wrong"))
 	case body.Name == "" || body.Login == "":
 		body.Error = l.Text("first.missing")
@@ -273,12 +273,12 @@ func (s *Site) firstPost(w http.ResponseWriter, r *http.Request) {
 		body.Error = l.Text("first.differ")
 	}
 	if body.Error == "" {
-		var said *SayError
-		switch err := s.foundOnce(r.Context(), body.FirstAccount); {
+		var said *UserError
+		switch err := s.createFirstAccountOnce(r.Context(), body.FirstAccount); {
 		case errors.As(err, &said):
 			body.Error = said.In(Words{l, lang})
 		case err != nil:
-			s.problem(w, r, nil, lang, err)
+			s.writeError(w, r, nil, lang, err)
 			return
 		}
 	}
@@ -297,19 +297,19 @@ func (s *Site) firstPost(w http.ResponseWriter, r *http.Request) {
 
 // createFirstAccountOnce creates the first account unless one exists. It serializes requests,
 // so that after a double click the second just logs in.
-func (s *Site) foundOnce(ctx context.Context, f FirstAccount) error {
-	s.founding.Lock()
-	defer s.founding.Unlock()
-	if !s.empty() {
+func (s *Site) createFirstAccountOnce(ctx context.Context, f FirstAccount) error {
+	s.firstAccountMu.Lock()
+	defer s.firstAccountMu.Unlock()
+	if !s.hasNoAccounts() {
 		return nil
 	}
-	return s.Found(ctx, f)
+	return s.CreateFirstAccount(ctx, f)
 }
 
 // mayCreateFirstAccount reports whether the request is from loopback or has the code shown on
 // this machine's screen.
-func (s *Site) mayFound(r *http.Request) bool {
-	if FromHere(r) {
+func (s *Site) mayCreateFirstAccount(r *http.Request) bool {
+	if IsLoopback(r) {
 		return true
 	}
 	given := strings.TrimSpace(r.PostForm.Get("code"))
@@ -317,6 +317,6 @@ func (s *Site) mayFound(r *http.Request) bool {
 }
 
 // UserError is an error with a localized message for the user.
-type SayError struct{ In func(Words) string }
+type UserError struct{ In func(Words) string }
 
-func (*SayError) Error() string { return "refused" }
+func (*UserError) Error() string { return "refused" }

@@ -10,7 +10,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-func TestFirstAccountIsMadeOnceHere(t *testing.T) {
+func TestFirstAccountIsCreatedOnce(t *testing.T) {
 	w := pagetest.New(t)
 	b := w.NewBrowser()
 	b.Get("/").Is(http.StatusOK).Has(`action="/bat-dau"`)
@@ -32,7 +32,7 @@ func TestFirstAccountIsMadeOnceHere(t *testing.T) {
 
 // TestPrefilledLoginIsClearedAfterUse checks that the login from the setup is prefilled until
 // the first successful login.
-func TestTheLoginOfTheSetupIsForgotten(t *testing.T) {
+func TestPrefilledLoginIsClearedAfterUse(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddAccount("nam")
 	b := w.NewBrowser()

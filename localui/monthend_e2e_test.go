@@ -17,7 +17,7 @@ import (
 
 // TestMonthEndClickBudget limits the clicks from the last slip to the signed report and its
 // cover letter. Free text in the letter is not counted.
-func TestFromTheLastSlipToTheLetter(t *testing.T) {
+func TestMonthEndClickBudget(t *testing.T) {
 	const mostClicks, mostKeys = 7, 0
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	w := pagetest.New(t)
@@ -37,21 +37,21 @@ func TestFromTheLastSlipToTheLetter(t *testing.T) {
 	}))
 	defer srv.Close()
 	began := time.Now()
-	h.Size(1366, 768)
+	h.SetViewport(1366, 768)
 	h.Go(srv.URL + "/")
-	h.At("/", "#buoc-sign")
+	h.WaitPage("/", "#buoc-sign")
 	h.Click(`#buoc-sign a[href="/thang/khoa?ky=2027-02"]`)
-	h.At("/thang/khoa", "form[action='/thang/khoa'] .main-act")
+	h.WaitPage("/thang/khoa", "form[action='/thang/khoa'] .main-act")
 	h.Click("form[action='/thang/khoa'] .main-act")
-	h.At("/thang", `a[href^="/thang/cong-van"]`)
+	h.WaitPage("/thang", `a[href^="/thang/cong-van"]`)
 	h.Click(`a[href^="/thang/cong-van"]`)
-	h.At("/thang/cong-van", "form.letter .main-act")
+	h.WaitPage("/thang/cong-van", "form.letter .main-act")
 	h.Click("form.letter .main-act")
 	if at := <-printed; at != "/thang/cong-van" {
 		t.Errorf("%s was printed, not the letter", at)
 	}
 	h.Click(`form.letter a[href="/thang?ky=2027-02"]`)
-	h.At("/thang", `a[href^="/thang.pdf"]`)
+	h.WaitPage("/thang", `a[href^="/thang.pdf"]`)
 	h.Click(`a[href^="/thang.pdf"]`)
 	if at := <-printed; at != "/thang.pdf" {
 		t.Errorf("%s was printed, not the report", at)

@@ -75,7 +75,7 @@ type Renderer struct {
 }
 
 // SharedRenderer returns the process's Renderer, which is immutable.
-var TheRenderer = sync.OnceValues(newRenderer)
+var SharedRenderer = sync.OnceValues(newRenderer)
 
 func newRenderer() (*Renderer, error) {
 	locales, err := LoadLocales()

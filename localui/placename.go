@@ -9,7 +9,7 @@ import (
 )
 
 // StationName returns the default name of the station of an administrative unit.
-func PlaceOf(unitName string) string {
+func StationName(unitName string) string {
 	if unitName == "" {
 		return ""
 	}
@@ -27,7 +27,7 @@ const placeBegin = "Trạm y tế "
 var unitKinds = []string{"Xã ", "Phường ", "Đặc khu "}
 
 // UnitName is the inverse of StationName. It returns "" if the name has another form.
-func UnitOf(place string) string {
+func UnitName(place string) string {
 	rest := strings.TrimPrefix(CleanLine(place), placeBegin) // the prefix is optional
 	r, size := utf8.DecodeRuneInString(rest)
 	name := string(unicode.ToUpper(r)) + rest[size:]

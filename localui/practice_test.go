@@ -8,7 +8,7 @@ import (
 
 // TestEveryFormHasPracticeField checks that every station form carries the marker that keeps
 // practice input out of the real register.
-func TestEveryFormSaysItsBook(t *testing.T) {
+func TestEveryFormHasPracticeField(t *testing.T) {
 	form := regexp.MustCompile(`(?s)<form method="post" action="([^"]+)"[^>]*>(.{0,60})`)
 	free := map[string]bool{"/tap-lam": true, "/tap-lam/ra": true, "/dang-xuat": true, "/bat-dau": true, // these write to no register
 		"{{.At}}/tep": true, "{{.At}}/cot": true, "{{.At}}/bo": true, "{{$b.At}}/cot": true, "{{$b.At}}/xong": true, "{{$b.At}}/vao": true, "{{$b.At}}/lay-lai": true, // the practice commune has no list import

@@ -15,24 +15,24 @@ import (
 )
 
 // fakeReleases holds releases in memory. The tests of cmd/tramxa use a real hub.
-type shelf struct {
+type fakeReleases struct {
 	list []hubpages.ReleaseLine
 	set  []string
 	err  error
 }
 
-func (s *shelf) List(context.Context) ([]hubpages.ReleaseLine, error) { return s.list, nil }
+func (s *fakeReleases) List(context.Context) ([]hubpages.ReleaseLine, error) { return s.list, nil }
 
-func (s *shelf) SetRing(_ context.Context, sequence uint64, ring int, by string) error {
+func (s *fakeReleases) SetRing(_ context.Context, sequence uint64, ring int, by string) error {
 	if s.err == nil {
 		s.set = append(s.set, fmt.Sprintf("%d to %d by %s", sequence, ring, by))
 	}
 	return s.err
 }
 
-func invented() *shelf {
+func sampleReleases() *fakeReleases {
 	ago := func(d time.Duration) time.Time { return pagetest.Start.Add(-d) }
-	return &shelf{list: []hubpages.ReleaseLine{
+	return &fakeReleases{list: []hubpages.ReleaseLine{
 		{Sequence: 9, Version: "1.9.0", By: "lan", Published: ago(30 * time.Hour), Ring: 1, Stopped: true, Parts: 12, Held: 12, Bytes: 140 << 20,
 			Stop:  hubpages.ReleaseStop{Ring: 1, Bad: 1, Tried: 2, Station: 12, Text: "trang không trả lời trong 3 phút"},
 			Rings: [3]hubpages.RingLine{{Stations: 2, Confirmed: 1, Bad: 1}, {Stations: 12}, {Stations: 121}}},
@@ -48,7 +48,7 @@ func invented() *shelf {
 // TestReleasesPage checks each release's ring, halt reason and buttons.
 func TestReleasesPage(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
-	s := invented()
+	s := sampleReleases()
 	options := hubpages.Options{Board: &board{w}, Auth: w.Auth, Now: func() time.Time { return pagetest.Start }}
 	without, err := hubpages.New(options)
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 func TestScriptInABrowser(t *testing.T) {
 	b := browsertest.Start(t, browsertest.Options{})
 	part := func(name string, do func(*testing.T, *browsertest.Browser)) {
-		t.Run(name, func(t *testing.T) { do(t, b.In(t)) })
+		t.Run(name, func(t *testing.T) { do(t, b.ForSubtest(t)) })
 	}
 	part("the recovery sheet", sheetInABrowser)
 	part("a key held down", heldKeyInABrowser)
@@ -80,23 +80,23 @@ func sheetInABrowser(t *testing.T, b *browsertest.Browser) {
 	h := b.Open(f.Station.Server.URL + "/cai-dat/phieu")
 	box := func(n string) string { return `document.querySelector("[name=group` + n + `]").value` }
 	for _, pasted := range []string{"ABC123DEF456", "ABC123-DEF456", " ABC 123 - DEF 456 "} {
-		h.At("/cai-dat/phieu", "#proof")
+		h.WaitPage("/cai-dat/phieu", "#proof")
 		h.Eval(`(() => { document.querySelector("[name=group1]").focus(); return ""; })()`)
 		h.Write(pasted)
-		h.Focus("[name=group2]")
+		h.WaitFocus("[name=group2]")
 		h.Until(box("1")+" + '|' + "+box("2"), "ABC123|DEF456")
 		h.Reload()
 		h.Until(`document.readyState + "|" + `+box("1")+` + "|" + document.activeElement.id`, "complete||print")
 	}
 	h.Eval(`(() => { document.querySelector("[name=group1]").focus(); return ""; })()`)
 	h.Write("ABC12")
-	h.Focus("[name=group1]") // not full yet
+	h.WaitFocus("[name=group1]") // not full yet
 	h.Write("3")
-	h.Focus("[name=group2]")
+	h.WaitFocus("[name=group2]")
 	h.Write("D")
 	h.Eval(`(() => { const b = document.querySelector("[name=group1]"); b.focus(); b.value = "ABC12"; b.setSelectionRange(1, 1); return ""; })()`)
 	h.Write("X")
-	h.Focus("[name=group1]") // in the middle of it
+	h.WaitFocus("[name=group1]") // in the middle of it
 	h.Until(box("1")+" + '|' + "+box("2"), "AXBC12|D")
 }
 
@@ -105,8 +105,8 @@ func heldKeyInABrowser(t *testing.T, b *browsertest.Browser) {
 	f := newFirstStart(t, nil)
 	f.through("dong-ho")
 	h := b.Open(f.Station.Server.URL + "/cai-dat/may")
-	h.At("/cai-dat/may", "form")
-	h.Focus("button")
+	h.WaitPage("/cai-dat/may", "form")
+	h.WaitFocus("button")
 	h.Eval(`addEventListener("submit", () => { document.title = "sent"; })`) // it comes before the key's answer
 	for range 5 {
 		h.Hold("Enter")
@@ -114,9 +114,9 @@ func heldKeyInABrowser(t *testing.T, b *browsertest.Browser) {
 	if h.Eval(`document.title`) == "sent" {
 		t.Error("a key held down sends the form")
 	}
-	h.At("/cai-dat/may", "form")
+	h.WaitPage("/cai-dat/may", "form")
 	h.Press("Enter")
-	h.At("/cai-dat/noi-tinh", "form")
+	h.WaitPage("/cai-dat/noi-tinh", "form")
 }
 
 // filledInABrowser checks that typing replaces a prefilled, focused value.
@@ -124,8 +124,8 @@ func filledInABrowser(t *testing.T, b *browsertest.Browser) {
 	f := newFirstStart(t, nil)
 	f.through("don-vi")
 	h := b.Open(f.Station.Server.URL + "/cai-dat/dong-ho")
-	h.At("/cai-dat/dong-ho", "form")
-	h.Focus("[name=date]")
+	h.WaitPage("/cai-dat/dong-ho", "form")
+	h.WaitFocus("[name=date]")
 	h.Until(`document.activeElement.selectionStart + "-" + document.activeElement.selectionEnd`, "0-10")
 	h.Write("21/03/2027")
 	h.Until(`"|" + document.activeElement.value + "|"`, "|21/03/2027|")
@@ -135,27 +135,27 @@ func filledInABrowser(t *testing.T, b *browsertest.Browser) {
 // that a digit selects an option there.
 func leftOutInABrowser(t *testing.T, b *browsertest.Browser) {
 	_, _, h := pagetest.OfficerAt(t, b, func(ids []population.ID) string { return "/ghi/sinh?ho=" + ids[0].String() })
-	h.At("/ghi/sinh", "#form")
-	h.Focus("[name='child.name']")
+	h.WaitPage("/ghi/sinh", "#form")
+	h.WaitFocus("[name='child.name']")
 	h.Write("Nguyễn Ngọc Mai") // a boy or a girl
 	h.Press("Enter")
-	h.Focus("[name='child.sex']")
+	h.WaitFocus("[name='child.sex']")
 	h.Press("Enter")
-	h.Focus("[name='child.born']")
+	h.WaitFocus("[name='child.born']")
 	h.Write("05032027")
 	h.Press("Ctrl+Enter")
-	h.Focus("#summary")
+	h.WaitFocus("#summary")
 	h.Press("Tab", "Enter")
-	h.Focus("[name='child.sex']")
+	h.WaitFocus("[name='child.sex']")
 	h.Press("2", "Ctrl+Enter")
 	h.Until(`document.readyState + location.pathname`, "complete/da-luu/")
 	h.Click("a[href^='/dinh-chinh/']")
-	h.Focus("[name='child.name']") // a correction begins at the first field
+	h.WaitFocus("[name='child.name']") // a correction begins at the first field
 	h.Press("Escape")
 	h.Until(`document.readyState + location.pathname`, "complete/ho/")
 	h.Press("1")
-	h.At("/ghi/sinh", "#form")
-	h.Focus("[name='child.name']")
+	h.WaitPage("/ghi/sinh", "#form")
+	h.WaitFocus("[name='child.name']")
 	h.Write("Gái") // has no name yet
 	h.Press("Enter")
 	h.Until(`document.querySelector("[name='child.sex']:checked").value`, "female")
@@ -165,8 +165,8 @@ func leftOutInABrowser(t *testing.T, b *browsertest.Browser) {
 // death can be annulled by keyboard.
 func deadHeadInABrowser(t *testing.T, b *browsertest.Browser) {
 	w, ids, h := pagetest.OfficerAt(t, b, func(ids []population.ID) string { return "/ghi/chet?nguoi=" + ids[1].String() })
-	h.At("/ghi/chet", "#form")
-	h.Focus("[name=date]")
+	h.WaitPage("/ghi/chet", "#form")
+	h.WaitFocus("[name=date]")
 	h.Until(`(e => e.offsetParent ? e.selectedOptions[0].text : "not seen")(document.querySelector("[name='hc.head']"))`, "Trần Thị Bình")
 	h.Write("04032027")
 	h.Press("Ctrl+Enter")
@@ -179,7 +179,7 @@ func deadHeadInABrowser(t *testing.T, b *browsertest.Browser) {
 		t.Errorf("the head is %s, not his wife %s", got, ids[2])
 	}
 	h.Click("a[href^='/huy/']")
-	h.Focus("#reason")
+	h.WaitFocus("#reason")
 	h.Write("ghi nhầm người")
 	h.Press("Enter")
 	h.Until(`location.pathname + (document.querySelector(".saved") || {}).innerText`, "đã hủy")

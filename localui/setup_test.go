@@ -152,7 +152,7 @@ func (f *firstStart) through(last string) pagetest.Response {
 	return page
 }
 
-func TestSetupGoesThrough(t *testing.T) {
+func TestSetupCompletes(t *testing.T) {
 	f := newFirstStart(t, nil)
 	if page := f.Get("/").Is(http.StatusOK); page.Path != "/cai-dat/ngon-ngu" {
 		t.Fatalf("begins at %s", page.Path)
@@ -228,7 +228,7 @@ func TestSetupKeepsNoSecret(t *testing.T) {
 }
 
 // TestSetupStepsCannotBeSkipped checks that later steps redirect to the current one and ignore posts.
-func TestSetupStepsAreNotJumpedOver(t *testing.T) {
+func TestSetupStepsCannotBeSkipped(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("dong-ho")
 	for _, slug := range []string{"noi-tinh", "truong-tram", "phieu", "du-lieu", "xong"} {
@@ -305,7 +305,7 @@ func TestEverySetupPage(t *testing.T) {
 	f := newFirstStart(t, func(o *setuppages.Options) {
 		o.Machine = machineFacts
 		o.DiskTest = func(context.Context, localui.Progress) error { return nil }
-		o.Take = func(context.Context, []byte) (setuppages.Taken, error) { return setuppages.Taken{}, nil }
+		o.ImportFile = func(context.Context, []byte) (setuppages.ImportedFile, error) { return setuppages.ImportedFile{}, nil }
 	})
 	f.through("phieu")
 	for _, lang := range []string{"vi", "en"} {
@@ -334,7 +334,7 @@ func TestEverySetupPage(t *testing.T) {
 }
 
 // TestSetupURLRedirectsAfterSetup checks that a tab left on a setup page reaches the login.
-func TestATabLeftFromTheSetupGoesOn(t *testing.T) {
+func TestSetupURLRedirectsAfterSetup(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	if page := w.NewBrowser().Get("/cai-dat/xong").Is(http.StatusOK); !strings.HasPrefix(page.Path, "/dang-nhap") {
 		t.Fatal(page.Path)

@@ -20,7 +20,7 @@ import (
 
 // TestSetupToFirstBirthByKeyboard completes a prefilled setup in a browser by keyboard, records
 // a birth and logs the keystrokes. Package boottest does the same on the booted image.
-func TestFromStickToFirstBirth(t *testing.T) {
+func TestSetupToFirstBirthByKeyboard(t *testing.T) {
 	var w *pagetest.Station
 	var serving atomic.Value // of handlers
 	f := newFirstStart(t, func(o *setuppages.Options) {
@@ -38,15 +38,15 @@ func TestFromStickToFirstBirth(t *testing.T) {
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL)
 	groups := strings.Split(recoveryCode, "-")
-	h.FromStickToFirstBirth(browsertest.Way{
+	h.SetUpAndRecordBirth(browsertest.Walkthrough{
 		Groups: func(first, second int) [2]string {
 			return [2]string{strings.ToLower(groups[first-1]), groups[second-1]}
 		},
 		Born: "5/3/2027", Shots: os.Getenv("TRAMXA_SHOTS"),
 	})
 	h.Log()
-	if sum := h.Total(); sum.Keys+sum.Clicks > browsertest.MostPressed {
-		t.Errorf("%d clicks and keys, at most %d are wanted", sum.Keys+sum.Clicks, browsertest.MostPressed)
+	if sum := h.Total(); sum.Keys+sum.Clicks > browsertest.MaxInputs {
+		t.Errorf("%d clicks and keys, at most %d are wanted", sum.Keys+sum.Clicks, browsertest.MaxInputs)
 	}
 	births := 0
 	w.View(func(v *register.View) {

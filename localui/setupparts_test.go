@@ -98,7 +98,7 @@ func TestClockIsConfirmedOrCorrected(t *testing.T) {
 }
 
 // TestSetupAsksAgainAfterClockReset simulates a dead CMOS battery between two starts.
-func TestClockGoneBackIsAskedAgain(t *testing.T) {
+func TestSetupAsksAgainAfterClockReset(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("may")
 	f.now = f.now.AddDate(-8, 0, 0)
@@ -123,13 +123,13 @@ func machineFacts() []localui.Section {
 
 // TestDiskTestRunsInBackground checks that the disk test starts once, shows progress and
 // failure, and does not block the setup.
-func TestDiskTestRunsBesideThePage(t *testing.T) {
+func TestDiskTestRunsInBackground(t *testing.T) {
 	release, begun := make(chan error), 0
 	f := newFirstStart(t, func(o *setuppages.Options) {
 		o.Machine = machineFacts
-		o.DiskTest = func(_ context.Context, say localui.Progress) error {
+		o.DiskTest = func(_ context.Context, progress localui.Progress) error {
 			begun++
-			say(i18n.Text{Vi: "Ghi thử", En: "Writing"}, 30, 100)
+			progress(i18n.Text{Vi: "Ghi thử", En: "Writing"}, 30, 100)
 			return <-release
 		}
 	})
@@ -171,26 +171,26 @@ func (f *firstStart) until(path, want string) pagetest.Response {
 
 // TestSetupImportsSeedAndKeyFiles checks that a seed file prefills fields, a key file goes to
 // the caller, and other files are rejected.
-func TestFilesOfTheProvince(t *testing.T) {
+func TestSetupImportsSeedAndKeyFiles(t *testing.T) {
 	var took [][]byte
 	f := newFirstStart(t, func(o *setuppages.Options) {
-		o.Take = func(_ context.Context, b []byte) (setuppages.Taken, error) {
+		o.ImportFile = func(_ context.Context, b []byte) (setuppages.ImportedFile, error) {
 			took = append(took, b)
 			switch string(b) {
 			case "seed":
-				return setuppages.Taken{Prefill: setuppages.Prefill{Station: 136, Hub: []string{"hub3.example:8470"}, HubPin: "hub-fedcba9876543210"}}, nil
+				return setuppages.ImportedFile{Prefill: setuppages.Prefill{Station: 136, Hub: []string{"hub3.example:8470"}, HubPin: "hub-fedcba9876543210"}}, nil
 			case "other":
-				return setuppages.Taken{Prefill: setuppages.Prefill{Station: 9, Unit: "23767"}}, nil
+				return setuppages.ImportedFile{Prefill: setuppages.Prefill{Station: 9, Unit: "23767"}}, nil
 			case "key":
-				return setuppages.Taken{KeyFile: true}, nil
+				return setuppages.ImportedFile{KeyFile: true}, nil
 			}
-			return setuppages.Taken{}, i18n.NewError("Không phải tệp của tỉnh. Chọn seed.toml.", "Not a file of the province.")
+			return setuppages.ImportedFile{}, i18n.NewError("Không phải tệp của tỉnh. Chọn seed.toml.", "Not a file of the province.")
 		}
-		o.Sticks = func(context.Context) []setuppages.StickFile {
-			return []setuppages.StickFile{{ID: "sdb1/seed.toml", Label: i18n.Text{Vi: "USB KINGSTON: seed.toml"}}}
+		o.USBFiles = func(context.Context) []setuppages.USBFile {
+			return []setuppages.USBFile{{ID: "sdb1/seed.toml", Label: i18n.Text{Vi: "USB KINGSTON: seed.toml"}}}
 		}
-		o.TakeFrom = func(_ context.Context, id string) (setuppages.Taken, error) {
-			return o.Take(context.Background(), []byte("seed"))
+		o.ImportUSBFile = func(_ context.Context, id string) (setuppages.ImportedFile, error) {
+			return o.ImportFile(context.Background(), []byte("seed"))
 		}
 	})
 	f.through("noi-tinh")
@@ -239,8 +239,8 @@ func TestRestoreInsteadOfANewStation(t *testing.T) {
 		o.Backups = func(context.Context) ([]setuppages.BackupChoice, error) {
 			return []setuppages.BackupChoice{{ID: "a", Label: i18n.Text{Vi: "Xã Ia Grai, 19/03/2027"}, Detail: i18n.Text{Vi: "USB, 12 MB"}, NeedsCode: true}}, nil
 		}
-		o.Restore = func(_ context.Context, id, code string, say localui.Progress) error {
-			say(i18n.Text{Vi: "Dựng lại sổ"}, 1, 2)
+		o.Restore = func(_ context.Context, id, code string, progress localui.Progress) error {
+			progress(i18n.Text{Vi: "Dựng lại sổ"}, 1, 2)
 			got = id + " " + code
 			return <-release
 		}
@@ -265,13 +265,13 @@ func TestRestoreInsteadOfANewStation(t *testing.T) {
 }
 
 // TestSetupWarnsOfRestoreMismatch checks that the setup completes, with a warning.
-func TestARestoreThatDiffersIsInPlaceAndSaysSo(t *testing.T) {
+func TestSetupWarnsOfRestoreMismatch(t *testing.T) {
 	f := newFirstStart(t, func(o *setuppages.Options) {
 		o.Backups = func(context.Context) ([]setuppages.BackupChoice, error) {
 			return []setuppages.BackupChoice{{ID: "a#1"}}, nil
 		}
 		o.Restore = func(context.Context, string, string, localui.Progress) error {
-			return fmt.Errorf("restored: %w", setuppages.ErrDiffers)
+			return fmt.Errorf("restored: %w", setuppages.ErrRegisterMismatch)
 		}
 	})
 	f.Get("/cai-dat/ngon-ngu")

@@ -23,16 +23,16 @@ func setupShots(t *testing.T) []shot {
 	add := func(name, after, path string, form url.Values, tune func(*setuppages.Options)) {
 		f := newFirstStart(t, func(o *setuppages.Options) {
 			o.Machine = machineFacts
-			o.DiskTest = func(_ context.Context, say localui.Progress) error {
-				say(i18n.Text{Vi: "Ghi rồi đọc lại", En: "Writing and reading back"}, 45, 100)
+			o.DiskTest = func(_ context.Context, progress localui.Progress) error {
+				progress(i18n.Text{Vi: "Ghi rồi đọc lại", En: "Writing and reading back"}, 45, 100)
 				<-t.Context().Done()
 				return nil
 			}
-			o.Take = func(context.Context, []byte) (setuppages.Taken, error) { return setuppages.Taken{}, nil }
-			o.Sticks = func(context.Context) []setuppages.StickFile {
-				return []setuppages.StickFile{{ID: "a", Label: i18n.Text{Vi: "USB KINGSTON: seed.toml (trạm 135)"}}}
+			o.ImportFile = func(context.Context, []byte) (setuppages.ImportedFile, error) { return setuppages.ImportedFile{}, nil }
+			o.USBFiles = func(context.Context) []setuppages.USBFile {
+				return []setuppages.USBFile{{ID: "a", Label: i18n.Text{Vi: "USB KINGSTON: seed.toml (trạm 135)"}}}
 			}
-			o.TakeFrom = func(context.Context, string) (setuppages.Taken, error) { return setuppages.Taken{}, nil }
+			o.ImportUSBFile = func(context.Context, string) (setuppages.ImportedFile, error) { return setuppages.ImportedFile{}, nil }
 			o.Backups = func(context.Context) ([]setuppages.BackupChoice, error) {
 				return []setuppages.BackupChoice{
 					{ID: "a", Label: i18n.Text{Vi: "Xã Ia Grai, trạm 135, ngày 19/03/2027"}, Detail: i18n.Text{Vi: "USB KINGSTON · 12 MB · đã kiểm tra"}, NeedsCode: true},

@@ -11,7 +11,7 @@ import (
 )
 
 // TestUnitSearch searches without diacritics, by code and by province. A single match is preselected.
-func TestUnitIsFoundAsPeopleType(t *testing.T) {
+func TestUnitSearch(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("ngon-ngu")
 	for _, c := range []struct{ q, tinh, chosen, listed, not string }{
@@ -62,7 +62,7 @@ func TestUnitNotInTheList(t *testing.T) {
 }
 
 // TestPrefilledSetupNeedsOnlyConfirmation checks that with a seed file each step is one click.
-func TestPrefillOnlyNeedsToBeAgreedTo(t *testing.T) {
+func TestPrefilledSetupNeedsOnlyConfirmation(t *testing.T) {
 	f := newFirstStart(t, func(o *setuppages.Options) {
 		o.Prefill = setuppages.Prefill{Language: "en", Station: 135, Mint: 7, Unit: "23764", Place: "Trạm Ia Grai", Hub: []string{"hub1.example:8470"}, HubPin: "hub-0123456789abcdef"}
 	})
@@ -82,7 +82,7 @@ func TestPrefillOnlyNeedsToBeAgreedTo(t *testing.T) {
 }
 
 // TestUnitNameFromSeed derives the unit's name from the station name in the seed file.
-func TestUnitNameFromTheStick(t *testing.T) {
+func TestUnitNameFromSeed(t *testing.T) {
 	for place, c := range map[string]struct{ name, focus string }{
 		"Trạm y tế xã Ia Grai":        {"Xã Ia Grai", `name="place"`},
 		"Trạm y tế phường Diên Hồng":  {"Phường Diên Hồng", `name="place"`},

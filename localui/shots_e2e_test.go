@@ -36,7 +36,7 @@ func TestScreenshots(t *testing.T) {
 	}
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	var p pagetest.FakeProvince
-	w := pagetest.New(t, pagetest.WithProvince(&p), func(w *pagetest.Station, o *stationpages.Options) { o.Care = w.FakeCare(new([]string)) }, pagetest.WithPapers, pagetest.WithMovingSlips(new(string)), pagetest.WithNotice, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = carrying{w} },
+	w := pagetest.New(t, pagetest.WithProvince(&p), func(w *pagetest.Station, o *stationpages.Options) { o.Maintenance = w.FakeMaintenance(new([]string)) }, pagetest.WithDocuments, pagetest.WithMovingSlips(new(string)), pagetest.WithNotice, func(w *pagetest.Station, o *stationpages.Options) { o.Courier = stationCourier{w} },
 		func(_ *pagetest.Station, o *stationpages.Options) {
 			o.SyncNow, o.SetMetered = func() {}, func(bool) error { return nil }
 		})
@@ -115,10 +115,10 @@ func TestScreenshots(t *testing.T) {
 			continue
 		}
 		for _, size := range [][2]int{{1366, 768}, {1024, 768}, {360, 740}} {
-			h.Size(size[0], size[1])
+			h.SetViewport(size[0], size[1])
 			h.Go(shot.url)
-			h.Loaded()
-			h.Shot(filepath.Join(dir, fmt.Sprintf("%s-%d.png", shot.name, size[0])))
+			h.WaitLoaded()
+			h.Screenshot(filepath.Join(dir, fmt.Sprintf("%s-%d.png", shot.name, size[0])))
 			for _, line := range h.Console() {
 				t.Errorf("%s: %s", shot.name, line)
 			}
@@ -171,8 +171,8 @@ func commune(w *pagetest.Station, persons int) *population.Household {
 	for p := population.PeriodOf(pagetest.Day(2027, 1, 1)); p <= population.PeriodOf(pagetest.Day(2027, 3, 1)); p = p.Next() {
 		var act []population.Entry
 		last := -1
-		for _, ev := range slices.Concat(c.Month(p), []synthetic.Event{{Act: -2}}, c.Health(p), []synthetic.Event{{Act: -3}}) {
-			if ev.Act != last && act != nil {
+		for _, ev := range slices.Concat(c.Month(p), []synthetic.Event{{Command: -2}}, c.Health(p), []synthetic.Event{{Command: -3}}) {
+			if ev.Command != last && act != nil {
 				// What would be after the station's today is left out.
 				a, err := w.App.Registrar().Record(context.Background(), 2, registrar.Command{Entries: act, ConfirmAll: "đã hỏi lại"})
 				if err != nil {
@@ -184,7 +184,7 @@ func commune(w *pagetest.Station, persons int) *population.Household {
 			if ev.Entry != nil {
 				act = append(act, ev.Entry)
 			}
-			last = ev.Act
+			last = ev.Command
 		}
 	}
 	var best *population.Household
@@ -207,7 +207,7 @@ func commune(w *pagetest.Station, persons int) *population.Household {
 func followed(w *pagetest.Station) (who population.Person) {
 	most := 0
 	w.View(func(v *register.View) {
-		_ = v.Healths(func(h *population.HealthState) bool { // a failure sticks in v
+		_ = v.EachHealth(func(h *population.HealthState) bool { // a failure sticks in v
 			if n := len(h.Methods) + 3*len(h.Pregnancies); n > most && v.Person(h.ID).Active() {
 				most, who = n, *v.Person(h.ID)
 			}
@@ -246,14 +246,14 @@ func signedMonth(w *pagetest.Station, p population.Period) {
 			w.T.Fatal(err)
 		}
 		e = report.Sign(r)
-		err = v.EntriesOfPeriod(p, func(l population.Located) bool { death = l.Seq; return false }, population.KindDeath)
+		err = v.EntriesOfPeriod(p, func(l population.LiveEntry) bool { death = l.Seq; return false }, population.KindDeath)
 		if err != nil || death == 0 {
 			w.T.Fatal("nobody died: ", err)
 		}
 	})
 	e.Issue, e.Date, e.Signers = 1, p.Next().First(), []population.Signer{{As: 1, Name: "Trần Văn Nam", User: 1}, {As: 2, Name: "Nguyễn Thị Hương"}}
 	w.MustRecord(1, population.PeriodClosed{Period: p}, e)
-	if _, err := w.App.Registrar().TakeBack(context.Background(), 1, registrar.Key{}, death, "ghi nhầm người"); err != nil {
+	if _, err := w.App.Registrar().AnnulAct(context.Background(), 1, registrar.Key{}, death, "ghi nhầm người"); err != nil {
 		w.T.Fatal(err)
 	}
 }

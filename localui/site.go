@@ -30,41 +30,41 @@ var (
 // Site is the base of the station's and the hub's web interface: routing, layout, languages and login.
 type Site struct {
 	*Renderer
-	Auth     *auth.Auth
-	hosts    []string
-	place    string
-	code     string
-	Practice bool
-	Entered  bool // a station's practice commune, entered from the real register
-	Log      *slog.Logger
-	Mux      *http.ServeMux
-	founding sync.Mutex // serializes the creation of the first account
+	Auth           *auth.Auth
+	hosts          []string
+	place          string
+	code           string
+	Practice       bool
+	InPractice     bool // a station's practice commune, entered from the real register
+	Log            *slog.Logger
+	Mux            *http.ServeMux
+	firstAccountMu sync.Mutex // serializes the creation of the first account
 
-	User  func(ctx context.Context, number uint32, login string) (population.User, error) // looks up the current user; ErrForbidden if disabled
-	Found func(ctx context.Context, f FirstAccount) error                                 // creates the first user and account
-	Frame func(v *Visit) Frame                                                            // returns the menu and status for a page
+	User               func(ctx context.Context, number uint32, login string) (population.User, error) // looks up the current user; ErrForbidden if disabled
+	CreateFirstAccount func(ctx context.Context, f FirstAccount) error                                 // creates the first user and account
+	Frame              func(v *Visit) Frame                                                            // returns the menu and status for a page
 
-	Keeper Keeper // set on a hub; if nil, Auth and User are used
+	Accounts Accounts // set on a hub; if nil, Auth and User are used
 }
 
 // Accounts authenticates a hub's operators. Their sessions are still stored in Site.Auth.
-type Keeper interface {
+type Accounts interface {
 	Empty() bool
 	Login(ctx context.Context, login, password, code, from string) (token string, s auth.Session, err error)
-	User(auth.Session) (population.User, error) // auth.ErrEnded if the account changed after login
+	User(auth.Session) (population.User, error) // auth.ErrSessionEnded if the account changed after login
 }
 
 // hasNoAccounts reports whether the first account has yet to be created.
-func (s *Site) empty() bool {
-	if s.Keeper != nil {
-		return s.Keeper.Empty()
+func (s *Site) hasNoAccounts() bool {
+	if s.Accounts != nil {
+		return s.Accounts.Empty()
 	}
 	return s.Auth.Empty()
 }
 
 // key returns the hub's variant of a locale key if this is a hub and one exists.
 func (s *Site) key(key string) string {
-	if s.Keeper != nil && s.Locales[Languages[0]]["hub."+key] != "" {
+	if s.Accounts != nil && s.Locales[Languages[0]]["hub."+key] != "" {
 		return "hub." + key
 	}
 	return key
@@ -97,7 +97,7 @@ func NewSite(a *auth.Auth, hosts []string, place, code string, practice bool, lo
 	if a == nil {
 		return nil, errors.New("localui: Auth is required")
 	}
-	r, err := TheRenderer()
+	r, err := SharedRenderer()
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func NewSite(a *auth.Auth, hosts []string, place, code string, practice bool, lo
 // the first-account page.
 func (s *Site) Handler() http.Handler {
 	return Guard(s.hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !openWithoutAccount(r.URL.Path) && s.empty() {
+		if !openWithoutAccount(r.URL.Path) && s.hasNoAccounts() {
 			http.Redirect(w, r, "/bat-dau", http.StatusSeeOther)
 			return
 		}
@@ -141,18 +141,18 @@ func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 	s.Mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 		lang := Language(w, r)
 		if err := ParseForm(r); err != nil {
-			s.problem(w, r, nil, lang, err)
+			s.writeError(w, r, nil, lang, err)
 			return
 		}
 		composeForm(r.PostForm)
 		if !s.ownForm(r) {
-			s.problem(w, r, nil, lang, errOtherBook)
+			s.writeError(w, r, nil, lang, errOtherBook)
 			return
 		}
-		v, err := s.enter(w, r, lang)
+		v, err := s.authenticate(w, r, lang)
 		if v == nil {
 			if err != nil {
-				s.problem(w, r, nil, lang, err)
+				s.writeError(w, r, nil, lang, err)
 			}
 			return
 		}
@@ -166,7 +166,7 @@ func (s *Site) Handle(pattern string, roles []population.Role, h Handler) {
 			err = h(w, r, v)
 		}
 		if err != nil {
-			s.problem(w, r, v, lang, err)
+			s.writeError(w, r, v, lang, err)
 		}
 	})
 }
@@ -197,11 +197,11 @@ func composeForm(form url.Values) {
 // authenticate returns the Visit for a request. Without a session it responds itself and
 // returns nil: a GET is redirected to the login, and a POST gets a login page that preserves
 // its fields.
-func (s *Site) enter(w http.ResponseWriter, r *http.Request, lang string) (*Visit, error) {
+func (s *Site) authenticate(w http.ResponseWriter, r *http.Request, lang string) (*Visit, error) {
 	l := s.Locales[lang]
 	v := &Visit{Words: Words{l, lang}, r: r}
 	token, sess, err := s.session(r)
-	if err != nil && s.Entered { // the practice commune has no login page
+	if err != nil && s.InPractice { // the practice commune has no login page
 		SetSession(w, r, true, "")
 		http.Redirect(w, r, "/", http.StatusSeeOther)
 		return nil, nil
@@ -209,25 +209,25 @@ func (s *Site) enter(w http.ResponseWriter, r *http.Request, lang string) (*Visi
 	if err != nil && r.Method == http.MethodPost && r.PostForm.Has("_login") {
 		token, sess, err = s.tryLogin(w, r)
 		if err != nil {
-			return nil, s.door(w, r, lang, err, r.PostForm)
+			return nil, s.writeLoginPage(w, r, lang, err, r.PostForm)
 		}
 	}
 	if err != nil {
 		if r.Method == http.MethodPost {
-			return nil, s.door(w, r, lang, nil, r.PostForm)
+			return nil, s.writeLoginPage(w, r, lang, nil, r.PostForm)
 		}
 		http.Redirect(w, r, "/dang-nhap?next="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
 		return nil, nil
 	}
 	v.Token, v.Session = token, sess
-	if s.Keeper != nil {
-		v.User, err = s.Keeper.User(sess)
+	if s.Accounts != nil {
+		v.User, err = s.Accounts.User(sess)
 	} else {
 		v.User, err = s.User(r.Context(), sess.User, sess.Login)
 	}
-	if errors.Is(err, ErrForbidden) || errors.Is(err, auth.ErrEnded) {
+	if errors.Is(err, ErrForbidden) || errors.Is(err, auth.ErrSessionEnded) {
 		s.Auth.Logout(token)
-		return nil, s.door(w, r, lang, auth.ErrWrong, nil)
+		return nil, s.writeLoginPage(w, r, lang, auth.ErrBadCredentials, nil)
 	}
 	if err != nil {
 		return nil, err
@@ -242,7 +242,7 @@ func (s *Site) Show(w http.ResponseWriter, v *Visit, status int, name, title str
 
 // Page returns the template data for a logged-in user, including the site's Frame.
 func (s *Site) Page(v *Visit, title string, body any) Page {
-	p := s.bare(v.r, v.Lang, title, body)
+	p := s.anonymousPage(v.r, v.Lang, title, body)
 	p.User = userView{Number: v.User.Number, Login: v.User.Login, Name: v.User.Name}
 	f := s.Frame(v)
 	p.Menu, p.Search, p.Pill, p.Live, p.Alert = f.Menu, f.Search, f.Pill, f.Live, f.Alert
@@ -252,7 +252,7 @@ func (s *Site) Page(v *Visit, title string, body any) Page {
 }
 
 // anonymousPage returns the template data for a user who is not logged in.
-func (s *Site) bare(r *http.Request, lang, title string, body any) Page {
+func (s *Site) anonymousPage(r *http.Request, lang, title string, body any) Page {
 	other := Languages[0]
 	if lang == other {
 		other = Languages[1]
@@ -263,11 +263,11 @@ func (s *Site) bare(r *http.Request, lang, title string, body any) Page {
 	if r.Method != http.MethodGet {
 		href = "/?lang=" + other
 	}
-	return Page{Lang: lang, OtherLang: other, LangHref: href, Title: title, Place: s.place, Practice: s.Practice, Entered: s.Entered, Body: body}
+	return Page{Lang: lang, OtherLang: other, LangHref: href, Title: title, Place: s.place, Practice: s.Practice, Entered: s.InPractice, Body: body}
 }
 
 // writeError sends the error page for err.
-func (s *Site) problem(w http.ResponseWriter, r *http.Request, v *Visit, lang string, err error) {
+func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang string, err error) {
 	status, key := http.StatusInternalServerError, "internal"
 	switch {
 	case errors.Is(err, ErrNotFound), errors.Is(err, ErrNoStation):
@@ -293,7 +293,7 @@ func (s *Site) problem(w http.ResponseWriter, r *http.Request, v *Visit, lang st
 	}
 	l := s.Locales[lang]
 	body := ProblemBody{Title: l.Text(s.key("problem." + key)), Hint: l.Text(s.key("problem." + key + ".hint"))}
-	p := s.bare(r, lang, body.Title, body)
+	p := s.anonymousPage(r, lang, body.Title, body)
 	if v != nil {
 		p = s.Page(v, body.Title, body)
 	}

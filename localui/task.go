@@ -33,7 +33,7 @@ type TaskView struct {
 
 // Start runs work in the background, independent of any request, and then calls after if it is
 // not nil. It returns false if the task is already running.
-func (t *Task) Start(work func(ctx context.Context, say Progress) error, after func(error)) bool {
+func (t *Task) Start(work func(ctx context.Context, progress Progress) error, after func(error)) bool {
 	t.Mu.Lock()
 	defer t.Mu.Unlock()
 	if t.running {
@@ -41,7 +41,7 @@ func (t *Task) Start(work func(ctx context.Context, say Progress) error, after f
 	}
 	t.running, t.ended, t.began, t.stage, t.done, t.total, t.err = true, false, time.Now(), i18n.Text{}, 0, 0, nil
 	go func() {
-		err := work(context.Background(), t.say)
+		err := work(context.Background(), t.setProgress)
 		if after != nil {
 			after(err)
 		}
@@ -52,7 +52,7 @@ func (t *Task) Start(work func(ctx context.Context, say Progress) error, after f
 	return true
 }
 
-func (t *Task) say(stage i18n.Text, done, total int64) {
+func (t *Task) setProgress(stage i18n.Text, done, total int64) {
 	t.Mu.Lock()
 	defer t.Mu.Unlock()
 	t.stage, t.done, t.total = stage, done, total

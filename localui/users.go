@@ -24,7 +24,7 @@ type UserLine struct {
 
 // PasswordError returns the localized reason why a new password is rejected, or "". known holds
 // the user's login and name.
-func (w Words) PasswordFault(password string, known ...string) string {
+func (w Words) PasswordError(password string, known ...string) string {
 	switch err := auth.CheckNewPassword(password, known...); {
 	case errors.Is(err, auth.ErrCommon):
 		return w.Text("password.common")
@@ -41,7 +41,7 @@ func SortUsers(list []UserLine) {
 
 // ValidLogin reports whether s has 1 to 32 characters from a–z, 0–9, dot and hyphen, and starts
 // with a letter.
-func LoginFormed(s string) bool {
+func ValidLogin(s string) bool {
 	if s == "" || len(s) > 32 || s[0] < 'a' || s[0] > 'z' {
 		return false
 	}

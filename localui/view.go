@@ -27,4 +27,4 @@ type Check struct {
 }
 
 // ImportPath is the path of the register import page, to which the setup redirects.
-const ImportAt = "/nhap"
+const ImportPath = "/nhap"

@@ -6,7 +6,7 @@ import (
 	"tramxa/localui"
 )
 
-func TestNumbersAreWrittenAsThePaperHasThem(t *testing.T) {
+func TestNumberFormatting(t *testing.T) {
 	all, err := localui.LoadLocales()
 	if err != nil {
 		t.Fatal(err)
@@ -30,7 +30,7 @@ func TestNumbersAreWrittenAsThePaperHasThem(t *testing.T) {
 	}
 }
 
-func TestOnlyPathsOfThisSiteAreGoneTo(t *testing.T) {
+func TestLocalPath(t *testing.T) {
 	for next, want := range map[string]string{"/ho/12-1-A": "/ho/12-1-A", "/tim?q=a": "/tim?q=a", "": "/", "https://evil.example/": "/", "//evil.example": "/",
 		`/\evil.example`: "/", "/dang-xuat": "/", "javascript:alert(1)": "/", "ho": "/"} {
 		if got := localui.LocalPath(next); got != want {

@@ -8,7 +8,7 @@ import (
 )
 
 // TestAnyTwoBadStartsRollBackInThreeMinutes covers versions that fail differently on their two starts.
-func TestNoTwoBadStartsTakeMoreThanThreeMinutes(t *testing.T) {
+func TestAnyTwoBadStartsRollBackInThreeMinutes(t *testing.T) {
 	p := newTrialPC(t)
 	var worst time.Duration
 	var how [2]life

@@ -24,7 +24,7 @@ const promised = 3 * time.Minute
 // limits against simulated bad versions. It uses a fake clock, so the durations are exact and
 // show the effect of changing a limit. They exclude time in which the version reported alive,
 // and disk time.
-func TestABadVersionIsLeftInThreeMinutes(t *testing.T) {
+func TestBadVersionRollsBackInThreeMinutes(t *testing.T) {
 	p := newTrialPC(t)
 	for _, c := range []struct {
 		name string

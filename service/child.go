@@ -29,21 +29,21 @@ type process interface {
 }
 
 // osProcess is a real operating system process.
-type running struct {
+type osProcess struct {
 	cmd  *exec.Cmd
-	tree *holder // the process and its descendants
+	tree *treeGuard // the process and its descendants
 }
 
 // treeGuard prevents use of a process tree after the process has exited, when its ID or handle
 // may have been reused.
-type holder struct {
+type treeGuard struct {
 	mu   sync.Mutex
 	tree tree
 	over bool
 }
 
 // kill kills all remaining processes.
-func (h *holder) kill() {
+func (h *treeGuard) kill() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !h.over {
@@ -52,7 +52,7 @@ func (h *holder) kill() {
 }
 
 // end kills any leftover descendants and releases the tree.
-func (h *holder) end() {
+func (h *treeGuard) end() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.tree.kill()
@@ -89,7 +89,7 @@ func startChild(p Program, args []string, stderr io.Writer) (*child, error) {
 		return nil, err
 	}
 	lines, gone := make(chan message), make(chan struct{})
-	r := running{cmd, &holder{tree: t}}
+	r := osProcess{cmd, &treeGuard{tree: t}}
 	go func() {
 		defer close(lines)
 		readLines(out, lines)
@@ -152,7 +152,7 @@ func readLines(r io.ReadCloser, to chan<- message) {
 // askToStop closes the child's standard input.
 func (c *child) askToStop() { _ = c.stdin.Close() }
 
-func (r running) kill() {
+func (r osProcess) kill() {
 	r.tree.kill()
 	_ = r.cmd.Process.Kill()
 }
@@ -165,6 +165,6 @@ func (c *child) drop() {
 	}()
 }
 
-func (r running) code() int { return r.cmd.ProcessState.ExitCode() }
+func (r osProcess) code() int { return r.cmd.ProcessState.ExitCode() }
 
-func (r running) how() string { return "ended with " + r.cmd.ProcessState.String() }
+func (r osProcess) how() string { return "ended with " + r.cmd.ProcessState.String() }

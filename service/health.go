@@ -9,16 +9,16 @@ import (
 
 // Probe is a health check of one component of the program.
 type Probe struct {
-	Name  string                      // shown in the log and sent to the launcher; no personal data
-	Limit time.Duration               // timeout of one check; 0: 20 s
-	Ask   func(context.Context) error // returns nil if the component is healthy
+	Name    string                      // shown in the log and sent to the launcher; no personal data
+	Timeout time.Duration               // timeout of one check; 0: 20 s
+	Check   func(context.Context) error // returns nil if the component is healthy
 }
 
 // HealthOptions configures [Reporter.Health]. The zero value gives the timing of protocol 1.
 type HealthOptions struct {
-	Every  time.Duration // interval between rounds; 0: 10 s
-	Rounds int           // consecutive good rounds that confirm a trial; 0: 18, three minutes
-	Log    *slog.Logger  // nil: discarded
+	Interval time.Duration // interval between rounds; 0: 10 s
+	Rounds   int           // consecutive good rounds that confirm a trial; 0: 18, three minutes
+	Log      *slog.Logger  // nil: discarded
 }
 
 // Health runs all probes periodically until ctx is done. It reports the program as alive to the
@@ -28,8 +28,8 @@ type HealthOptions struct {
 // A probe that ignores its context counts as failing and is not run again until it returns.
 // Without a launcher Health only logs.
 func (r *Reporter) Health(ctx context.Context, probes []Probe, o HealthOptions) {
-	if o.Every <= 0 {
-		o.Every = 10 * time.Second
+	if o.Interval <= 0 {
+		o.Interval = 10 * time.Second
 	}
 	if o.Rounds <= 0 {
 		o.Rounds = 18
@@ -39,12 +39,12 @@ func (r *Reporter) Health(ctx context.Context, probes []Probe, o HealthOptions) 
 	}
 	h := &health{reporter: r, o: o, open: r.Trial()}
 	for _, p := range probes {
-		if p.Limit <= 0 {
-			p.Limit = 20 * time.Second
+		if p.Timeout <= 0 {
+			p.Timeout = 20 * time.Second
 		}
 		h.probes = append(h.probes, &probe{Probe: p})
 	}
-	tick := time.NewTicker(o.Every)
+	tick := time.NewTicker(o.Interval)
 	defer tick.Stop()
 	for ctx.Err() == nil {
 		h.round(ctx)
@@ -70,7 +70,7 @@ func (h *health) round(ctx context.Context) {
 	done := make(chan struct{})
 	for i, p := range h.probes {
 		go func() {
-			answers[i] = p.ask(ctx)
+			answers[i] = p.run(ctx)
 			done <- struct{}{}
 		}()
 	}
@@ -123,8 +123,8 @@ type probe struct {
 
 // run runs the probe within its timeout and returns the failure, or "" on success. The late
 // result of an earlier call is discarded.
-func (p *probe) ask(ctx context.Context) string {
-	limited, cancel := context.WithTimeout(ctx, p.Limit)
+func (p *probe) run(ctx context.Context) string {
+	limited, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
 	if p.pending != nil {
 		select {
@@ -136,7 +136,7 @@ func (p *probe) ask(ctx context.Context) string {
 	}
 	answer := make(chan error, 1)
 	p.pending, p.since = answer, time.Now()
-	go func() { answer <- p.Ask(limited) }()
+	go func() { answer <- p.Check(limited) }()
 	select {
 	case err := <-answer:
 		p.pending = nil
@@ -150,8 +150,8 @@ func (p *probe) ask(ctx context.Context) string {
 	select {
 	case err := <-answer:
 		p.pending = nil
-		return oneLine(fmt.Sprintf("%s: no answer within %s: %v", p.Name, p.Limit, err))
-	case <-time.After(p.Limit/10 + time.Millisecond):
+		return oneLine(fmt.Sprintf("%s: no answer within %s: %v", p.Name, p.Timeout, err))
+	case <-time.After(p.Timeout/10 + time.Millisecond):
 		return p.hangs()
 	}
 }

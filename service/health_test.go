@@ -43,7 +43,7 @@ func healthIn(t *testing.T, trial bool, probes []Probe, during time.Duration) *s
 }
 
 func answering(name string) Probe {
-	return Probe{Name: name, Ask: func(context.Context) error { return nil }}
+	return Probe{Name: name, Check: func(context.Context) error { return nil }}
 }
 
 func TestAliveEach10SecondsWhileAllAnswer(t *testing.T) {
@@ -62,9 +62,9 @@ func TestTrialIsConfirmedAfterThreeGoodMinutes(t *testing.T) {
 	}
 }
 
-func TestOneBadRoundBeginsTheTrialAnew(t *testing.T) {
+func TestBadRoundRestartsTrialCount(t *testing.T) {
 	var n atomic.Int32
-	once := Probe{Name: "view", Ask: func(context.Context) error {
+	once := Probe{Name: "view", Check: func(context.Context) error {
 		if n.Add(1) == 17 {
 			return errors.New("two records behind")
 		}
@@ -80,9 +80,9 @@ func TestOneBadRoundBeginsTheTrialAnew(t *testing.T) {
 	}
 }
 
-func TestOneSilentProbeKeepsTheWatchdogHungry(t *testing.T) {
+func TestHungProbeSuppressesAlive(t *testing.T) {
 	asked := 0
-	hung := Probe{Name: "journal", Limit: 5 * time.Second, Ask: func(context.Context) error {
+	hung := Probe{Name: "journal", Timeout: 5 * time.Second, Check: func(context.Context) error {
 		asked++
 		time.Sleep(32 * time.Second) // ignores its context
 		return nil
@@ -96,8 +96,8 @@ func TestOneSilentProbeKeepsTheWatchdogHungry(t *testing.T) {
 	}
 }
 
-func TestProbeThatHeedsItsLimitSaysWhatItWaitsFor(t *testing.T) {
-	slow := Probe{Name: "journal", Limit: time.Second, Ask: func(ctx context.Context) error {
+func TestProbeTimeoutIncludesItsError(t *testing.T) {
+	slow := Probe{Name: "journal", Timeout: time.Second, Check: func(ctx context.Context) error {
 		<-ctx.Done()
 		return errors.New("waiting for the disk")
 	}}
@@ -108,13 +108,13 @@ func TestProbeThatHeedsItsLimitSaysWhatItWaitsFor(t *testing.T) {
 }
 
 func TestStoppingIsNoFailure(t *testing.T) {
-	waits := Probe{Name: "page", Ask: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }}
+	waits := Probe{Name: "page", Check: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }}
 	if out := healthIn(t, false, []Probe{waits}, 3*time.Second); out.Len() != 0 {
 		t.Errorf("said:\n%s", out)
 	}
 }
 
-func TestReporterOfAProgramInTheForegroundSaysNothing(t *testing.T) {
+func TestNilReporter(t *testing.T) {
 	var r *Reporter
 	r.Starting("x")
 	r.Ready()

@@ -9,13 +9,13 @@ import "time"
 // Time is counted in launcher ticks of at most one second rather than by the clock, so time in
 // which the PC is suspended or too busy to run the launcher does not count against the program.
 type Limits struct {
-	Start   time.Duration // maximum silence before "ready": 60 s
-	Alive   time.Duration // maximum time without "alive", after "ready": 45 s
-	Trial   time.Duration // from "ready" to "confirmed", on trial: 15 min
-	Stop    time.Duration // from closing standard input to exit: 25 s
-	Backoff time.Duration // first delay after a failure, doubled each time: 2 s
-	MaxOff  time.Duration // longest delay: 60 s
-	Steady  time.Duration // uptime after "ready" that resets the backoff: 2 min
+	Start      time.Duration // maximum silence before "ready": 60 s
+	Alive      time.Duration // maximum time without "alive", after "ready": 45 s
+	Trial      time.Duration // from "ready" to "confirmed", on trial: 15 min
+	Stop       time.Duration // from closing standard input to exit: 25 s
+	Backoff    time.Duration // first delay after a failure, doubled each time: 2 s
+	MaxBackoff time.Duration // longest delay: 60 s
+	Steady     time.Duration // uptime after "ready" that resets the backoff: 2 min
 }
 
 func (l Limits) withDefaults() Limits {
@@ -29,7 +29,7 @@ func (l Limits) withDefaults() Limits {
 	set(&l.Trial, 15*time.Minute)
 	set(&l.Stop, 25*time.Second)
 	set(&l.Backoff, 2*time.Second)
-	set(&l.MaxOff, 60*time.Second)
+	set(&l.MaxBackoff, 60*time.Second)
 	set(&l.Steady, 2*time.Minute)
 	return l
 }
@@ -44,5 +44,5 @@ func (l Limits) next(pause time.Duration) time.Duration {
 	if pause == 0 {
 		return l.Backoff
 	}
-	return min(2*pause, l.MaxOff)
+	return min(2*pause, l.MaxBackoff)
 }

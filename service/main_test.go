@@ -72,7 +72,7 @@ func play(role string) int {
 	if role == "stuck probe" {
 		limit = 50 * time.Millisecond
 	}
-	probe := service.Probe{Name: "journal", Limit: limit, Ask: func(ctx context.Context) error {
+	probe := service.Probe{Name: "journal", Timeout: limit, Check: func(ctx context.Context) error {
 		switch role {
 		case "sick":
 			return errors.New("disk full")
@@ -81,7 +81,7 @@ func play(role string) int {
 		}
 		return nil
 	}}
-	go r.Health(ctx, []service.Probe{probe}, service.HealthOptions{Every: 20 * time.Millisecond, Rounds: 5})
+	go r.Health(ctx, []service.Probe{probe}, service.HealthOptions{Interval: 20 * time.Millisecond, Rounds: 5})
 	<-r.Stopped()
 	if role == "deaf" {
 		time.Sleep(time.Hour)

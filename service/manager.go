@@ -38,7 +38,7 @@ func NewManager(c Config) (*Manager, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.sys, err = kardianos.New(nothing{}, k)
+	m.sys, err = kardianos.New(noProgram{}, k)
 	if errors.Is(err, kardianos.ErrNoServiceSystemDetected) {
 		return nil, ErrNoManager
 	}
@@ -152,7 +152,7 @@ func (m *Manager) Status(ctx context.Context) (Status, error) {
 
 // applyLauncherStatus corrects State when the launcher is running but its child is starting or
 // has failed.
-func (s *Status) lookBehindLauncher() {
+func (s *Status) applyLauncherStatus() {
 	switch {
 	case s.State != StateRunning:
 	case strings.HasPrefix(s.Text, statusDown):
@@ -167,12 +167,12 @@ func (m *Manager) Print() (string, error) { return m.print() }
 
 // noProgram satisfies the service library's interface. The library never runs it, because the
 // launcher starts programs itself.
-type nothing struct{}
+type noProgram struct{}
 
-func (nothing) Start(kardianos.Service) error {
+func (noProgram) Start(kardianos.Service) error {
 	return errors.New("the service library must not run the program")
 }
-func (nothing) Stop(kardianos.Service) error {
+func (noProgram) Stop(kardianos.Service) error {
 	return errors.New("the service library must not run the program")
 }
 

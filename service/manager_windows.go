@@ -65,7 +65,7 @@ func (m *Manager) installNew(c *mgr.Mgr) error {
 		return err
 	}
 	defer s.Close()
-	return furnish(s, Windows(m.config))
+	return setRecovery(s, Windows(m.config))
 }
 
 // update applies the current settings to an existing service.
@@ -79,13 +79,13 @@ func (m *Manager) update(s *mgr.Service) (Change, error) {
 		return "", m.explain(err)
 	}
 	if old != w.wanted() {
-		return Updated, furnish(s, w)
+		return Updated, setRecovery(s, w)
 	}
-	return Unchanged, furnish(s, w)
+	return Unchanged, setRecovery(s, w)
 }
 
 // setRecovery sets the recovery actions and shutdown timeout, which the library does not support.
-func furnish(s *mgr.Service, w WindowsSettings) error {
+func setRecovery(s *mgr.Service, w WindowsSettings) error {
 	actions := []mgr.RecoveryAction{{Type: mgr.ServiceRestart, Delay: w.RestartAfter}} // the last action repeats
 	if err := s.SetRecoveryActions(actions, uint32(w.ResetAfter/time.Second)); err != nil {
 		return fmt.Errorf("recovery actions: %w", err)
@@ -221,7 +221,7 @@ func (m *Manager) status(_ context.Context, st *Status) error {
 	st.PID = int(q.ProcessId)
 	if st.State == StateRunning {
 		st.Text = readStatusFile(m.config)
-		st.lookBehindLauncher()
+		st.applyLauncherStatus()
 	}
 	if q.Win32ExitCode != 0 && st.State != StateStopped {
 		st.LastError = syscall.Errno(q.Win32ExitCode).Error()

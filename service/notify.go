@@ -32,7 +32,7 @@ func SystemdNotify() Notify {
 }
 
 // send sends the lines unless n is nil.
-func (n Notify) say(lines ...string) {
+func (n Notify) send(lines ...string) {
 	if n != nil {
 		n(strings.Join(lines, "\n"))
 	}

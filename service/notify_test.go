@@ -13,7 +13,7 @@ import (
 	"tramxa/service"
 )
 
-func TestSystemdHearsTheState(t *testing.T) {
+func TestSystemdNotify(t *testing.T) {
 	for _, name := range []string{filepath.Join(t.TempDir(), "notify"), fmt.Sprintf("@tramxa-notify-test-%d", os.Getpid())} {
 		l, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: name, Net: "unixgram"})
 		if err != nil {

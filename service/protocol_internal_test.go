@@ -64,7 +64,7 @@ func TestLongLineIsDroppedWhole(t *testing.T) {
 	}
 }
 
-func TestSaidTextStaysOneLineWithinTheBound(t *testing.T) {
+func TestMessageIsOneBoundedLine(t *testing.T) {
 	for _, text := range []string{"two\nlines\r\n", "\x00\x1b[31m", strings.Repeat("ệ", 2000), "bad \xff utf8", "sep\u2028arator"} {
 		line := message{word: wordFailing, text: text}.String()
 		if len(line) >= MaxLine || strings.ContainsFunc(line, unicode.IsControl) || !utf8.ValidString(line) {

@@ -56,32 +56,32 @@ func (r *Reporter) Stopped() <-chan struct{} {
 }
 
 // Starting reports the progress of a long start. Call it at least every 20 s while the start advances.
-func (r *Reporter) Starting(text string) { r.say(wordStarting, text) }
+func (r *Reporter) Starting(text string) { r.send(wordStarting, text) }
 
 // Ready reports that the program is serving requests.
-func (r *Reporter) Ready() { r.say(wordReady, "") }
+func (r *Reporter) Ready() { r.send(wordReady, "") }
 
 // Alive reports that all probes have just passed. [Reporter.Health] calls it.
-func (r *Reporter) Alive() { r.say(wordAlive, "") }
+func (r *Reporter) Alive() { r.send(wordAlive, "") }
 
 // Failing reports a failed probe. [Reporter.Health] calls it.
-func (r *Reporter) Failing(text string) { r.say(wordFailing, text) }
+func (r *Reporter) Failing(text string) { r.send(wordFailing, text) }
 
 // Confirmed reports that the program has passed its trial. [Reporter.Health] calls it.
 func (r *Reporter) Confirmed() {
 	if r != nil {
 		r.trial.Store(false)
 	}
-	r.say(wordConfirmed, "")
+	r.send(wordConfirmed, "")
 }
 
 // Restart reports why the program is about to exit with ExitAgain.
-func (r *Reporter) Restart(text string) { r.say(wordRestart, text) }
+func (r *Reporter) Restart(text string) { r.send(wordRestart, text) }
 
 // Stopping reports that the program is stopping on request.
-func (r *Reporter) Stopping() { r.say(wordStopping, "") }
+func (r *Reporter) Stopping() { r.send(wordStopping, "") }
 
-func (r *Reporter) say(w word, text string) {
+func (r *Reporter) send(w word, text string) {
 	if r == nil {
 		return
 	}

@@ -27,7 +27,7 @@ func (l *RotatedLog) Write(b []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.file != nil && l.size > 0 && l.size+int64(len(b)) > l.max() {
-		l.turn()
+		l.rotate()
 	}
 	if l.file == nil && l.open() != nil {
 		return len(b), nil
@@ -79,7 +79,7 @@ func (l *RotatedLog) open() error {
 
 // rotate renames each file to the next number, overwriting the oldest. If the current file
 // cannot be renamed it is truncated, because the size limit matters more than a complete log.
-func (l *RotatedLog) turn() {
+func (l *RotatedLog) rotate() {
 	l.file.Close()
 	l.file = nil
 	keep := l.Keep

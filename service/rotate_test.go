@@ -32,7 +32,7 @@ func TestLogStaysBounded(t *testing.T) {
 	}
 }
 
-func TestLogGoesOnWhereItStopped(t *testing.T) {
+func TestLogAppendsAfterReopen(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "tramxa.log")
 	for _, s := range []string{"one\n", "two\n"} {
 		l := &service.RotatedLog{Path: name}
@@ -44,7 +44,7 @@ func TestLogGoesOnWhereItStopped(t *testing.T) {
 	}
 }
 
-func TestLogThatCannotBeWrittenStopsNobody(t *testing.T) {
+func TestLogIgnoresWriteErrors(t *testing.T) {
 	blocked := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(blocked, nil, 0o600); err != nil {
 		t.Fatal(err)

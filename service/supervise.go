@@ -96,7 +96,7 @@ type supervisor struct {
 }
 
 // runResult is the outcome of one run of a program.
-type end struct {
+type runResult struct {
 	asked  bool   // ctx was done
 	again  bool   // it requested a restart
 	failed string // why, in one line
@@ -110,12 +110,12 @@ func (s *supervisor) once(ctx context.Context) {
 	p, err := s.Source.Next(ctx)
 	if err != nil {
 		s.Log.Error("no program to start", "err", err)
-		s.verdict("no program to start: " + err.Error())
+		s.notifyFailure("no program to start: " + err.Error())
 		s.wait(ctx)
 		return
 	}
 	s.Log.Info("starting", "program", p.Path, "version", p.Label, "trial", p.Trial)
-	e := s.live(ctx, p)
+	e := s.runChild(ctx, p)
 	if e.steady {
 		s.pause = 0
 	}
@@ -130,13 +130,13 @@ func (s *supervisor) once(ctx context.Context) {
 	case e.again:
 		s.Log.Info("restarting program at its request", "version", p.Label)
 		if e.ready {
-			s.rest(ctx, s.Limits.Backoff/4)
+			s.sleep(ctx, s.Limits.Backoff/4)
 		} else { // avoid a tight loop if it always requests a restart
 			s.wait(ctx)
 		}
 	default:
 		s.Log.Error("program failed", "version", p.Label, "trial", p.Trial, "reason", e.failed)
-		s.verdict(fmt.Sprintf("%s: %s", p.Label, e.failed))
+		s.notifyFailure(fmt.Sprintf("%s: %s", p.Label, e.failed))
 		err := s.Source.Failed(p, e.failed)
 		if err != nil {
 			s.Log.Error("cannot record failure", "err", err)
@@ -144,7 +144,7 @@ func (s *supervisor) once(ctx context.Context) {
 		if !p.Trial || err != nil {
 			s.wait(ctx)
 		} else { // retry soon, but give a virus scanner time to release a new file
-			s.rest(ctx, s.Limits.Backoff)
+			s.sleep(ctx, s.Limits.Backoff)
 		}
 	}
 }
@@ -156,15 +156,15 @@ const (
 )
 
 // notifyFailure reports a failure to the service manager and completes its start job.
-func (s *supervisor) verdict(text string) {
-	s.Notify.say(sdStatus(statusDown + text))
-	s.sayReady()
+func (s *supervisor) notifyFailure(text string) {
+	s.Notify.send(sdStatus(statusDown + text))
+	s.notifyReady()
 }
 
-func (s *supervisor) sayReady() {
+func (s *supervisor) notifyReady() {
 	if !s.ready {
 		s.ready = true
-		s.Notify.say(sdReady)
+		s.Notify.send(sdReady)
 	}
 }
 
@@ -172,15 +172,15 @@ func (s *supervisor) sayReady() {
 func (s *supervisor) wait(ctx context.Context) {
 	s.pause = s.Limits.next(s.pause)
 	s.Log.Info("waiting before the next start", "pause", s.pause)
-	s.rest(ctx, s.pause)
+	s.sleep(ctx, s.pause)
 }
 
 // sleep waits for pause while pinging the watchdog.
-func (s *supervisor) rest(ctx context.Context, pause time.Duration) {
+func (s *supervisor) sleep(ctx context.Context, pause time.Duration) {
 	tick := time.NewTicker(s.Limits.tick())
 	defer tick.Stop()
 	for left := pause; left > 0; left -= s.Limits.tick() {
-		s.Notify.say(sdWatchdog)
+		s.Notify.send(sdWatchdog)
 		select {
 		case <-ctx.Done():
 			return

@@ -24,7 +24,7 @@ func TestConfirmedProgramOnASlowDiskGetsMoreTime(t *testing.T) {
 	}
 }
 
-func TestFrozenProgramIsEndedAndStartedAgain(t *testing.T) {
+func TestFrozenProgramIsRestarted(t *testing.T) {
 	t.Parallel()
 	s := beginWith(t, &source{programs: []service.Program{program("freeze", "v1", false), program("good", "v1", false)}}, soonDead())
 	s.until(failures(1))
@@ -38,7 +38,7 @@ func TestFrozenProgramIsEndedAndStartedAgain(t *testing.T) {
 	}
 }
 
-func TestSickProgramIsEndedWithItsOwnReason(t *testing.T) {
+func TestUnhealthyProgramIsKilledWithReason(t *testing.T) {
 	t.Parallel()
 	s := runWith(t, soonDead(), failures(1), program("sick", "v1", false), program("good", "v1", false))
 	if !strings.Contains(s.src.failed[0], "journal: disk full") {
@@ -54,7 +54,7 @@ func TestHangingProbeIsNoticed(t *testing.T) {
 	}
 }
 
-func TestDeafProgramIsEndedAtTheStop(t *testing.T) {
+func TestProgramIgnoringStopIsKilled(t *testing.T) {
 	t.Parallel()
 	limits := quick
 	limits.Stop = 2 * time.Second

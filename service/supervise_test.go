@@ -21,7 +21,7 @@ import (
 // quick has short backoffs, and timeouts that a working program never hits even on a busy
 // machine. A timeout test shortens only the timeout that it tests.
 var quick = service.Limits{Start: 40 * time.Second, Alive: 40 * time.Second, Stop: 40 * time.Second, Trial: 50 * time.Second,
-	Backoff: 20 * time.Millisecond, MaxOff: 80 * time.Millisecond, Steady: time.Hour}
+	Backoff: 20 * time.Millisecond, MaxBackoff: 80 * time.Millisecond, Steady: time.Hour}
 
 // soonDead returns limits with a short alive timeout. A working program reports every 20 ms.
 func soonDead() service.Limits {
@@ -176,7 +176,7 @@ func TestGoodProgramIsReadyAliveAndStopsCleanly(t *testing.T) {
 	}
 }
 
-func TestCrashedProgramIsStartedAgainForEver(t *testing.T) {
+func TestCrashedProgramIsAlwaysRestarted(t *testing.T) {
 	t.Parallel()
 	s := run(t, failures(8), program("crash", "v1", false))
 	for _, f := range s.src.failed {
@@ -205,7 +205,7 @@ func TestFailureBeforeReadyStillAnswersTheServiceManager(t *testing.T) {
 	}
 }
 
-func TestProgramThatLeavesUnaskedHasFailed(t *testing.T) {
+func TestUnrequestedExitIsFailure(t *testing.T) {
 	t.Parallel()
 	s := run(t, failures(2), program("leave early", "v1", false))
 	if !strings.Contains(s.src.failed[0], "without being asked") {
@@ -213,7 +213,7 @@ func TestProgramThatLeavesUnaskedHasFailed(t *testing.T) {
 	}
 }
 
-func TestMuteProgramIsEndedBeforeReady(t *testing.T) {
+func TestSilentStartTimesOut(t *testing.T) {
 	t.Parallel()
 	limits := quick
 	limits.Start = time.Second
@@ -237,7 +237,7 @@ func TestSlowTrialGetsNoMoreTime(t *testing.T) {
 	}
 }
 
-func TestProgramIsStartedAgainAtItsWish(t *testing.T) {
+func TestRestartOnRequest(t *testing.T) {
 	t.Parallel()
 	s := begin(t, program("again", "v1", false), program("again", "v2", true), program("good", "v3", false))
 	s.until(func(s *supervision) bool { return s.src.starts == 3 && s.heard("WATCHDOG=1") > 15 })
@@ -250,7 +250,7 @@ func TestProgramIsStartedAgainAtItsWish(t *testing.T) {
 	}
 }
 
-func TestProgramThatOnlyWantsToStartAgainDoesNotSpin(t *testing.T) {
+func TestRepeatedRestartRequestsBackOff(t *testing.T) {
 	t.Parallel()
 	s := run(t, func(s *supervision) bool { return s.src.starts >= 6 }, program("spin again", "v1", false))
 	if !strings.Contains(s.log.String(), "pause=80ms") {
@@ -276,7 +276,7 @@ func TestConfirmedProgramIsNotConfirmedAgain(t *testing.T) {
 	}
 }
 
-func TestFailedTrialLeadsOnAtOnce(t *testing.T) {
+func TestFailedTrialSkipsBackoff(t *testing.T) {
 	t.Parallel()
 	for role, reason := range map[string]string{
 		"crash early": "exit status 3", "crash": "exit status 3", "sick": "disk full", "leave early": "without being asked",
@@ -301,7 +301,7 @@ func TestFailedTrialLeadsOnAtOnce(t *testing.T) {
 	}
 }
 
-func TestTrialWhoseFailureCannotBeNotedDoesNotSpin(t *testing.T) {
+func TestUnrecordedTrialFailureBacksOff(t *testing.T) {
 	t.Parallel()
 	s := beginWith(t, &source{programs: []service.Program{program("crash early", "v2", true)}, failErr: errors.New("disk full")}, quick)
 	s.until(failures(4))
@@ -311,7 +311,7 @@ func TestTrialWhoseFailureCannotBeNotedDoesNotSpin(t *testing.T) {
 	}
 }
 
-func TestTrialThatNeverProvesItselfIsEnded(t *testing.T) {
+func TestUnconfirmedTrialTimesOut(t *testing.T) {
 	t.Parallel()
 	limits := quick
 	limits.Trial = 300 * time.Millisecond
@@ -324,7 +324,7 @@ func TestTrialThatNeverProvesItselfIsEnded(t *testing.T) {
 	}
 }
 
-func TestNothingIsLeftOfAProgramThatCrashed(t *testing.T) {
+func TestCrashKillsDescendants(t *testing.T) {
 	t.Parallel()
 	s := begin(t, program("noisy grandchild", "v1", false), program("good", "v1", false))
 	s.until(func(s *supervision) bool { return s.src.starts == 2 })
@@ -368,7 +368,7 @@ func TestMissingProgramIsAFailure(t *testing.T) {
 	}
 }
 
-func TestSourceWithoutAProgramIsAskedAgain(t *testing.T) {
+func TestSourceErrorIsRetried(t *testing.T) {
 	t.Parallel()
 	s := beginWith(t, &source{nextErr: errors.New("the state cannot be read")}, quick)
 	s.until(func(s *supervision) bool { return s.src.starts >= 4 })

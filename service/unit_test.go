@@ -13,7 +13,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden files")
 
-func TestUnitsAreAsTheGoldenFiles(t *testing.T) {
+func TestGoldenUnits(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("skipped: paths of Linux are not absolute here")
 	}
@@ -55,7 +55,7 @@ func golden(t *testing.T, name, got string) {
 	}
 }
 
-func TestUnitRefusesWhatAServiceManagerMisreads(t *testing.T) {
+func TestUnitRejectsUnsafePaths(t *testing.T) {
 	for name, c := range map[string]service.Config{
 		"relative base":    {Base: "data", Program: "/usr/lib/tramxa/tramxa"},
 		"relative program": {Base: "/var/lib/tramxa", Program: "./tramxa"},
@@ -73,7 +73,7 @@ func TestUnitRefusesWhatAServiceManagerMisreads(t *testing.T) {
 	}
 }
 
-func TestInstallRefusesPlacesThatAreClosedToAService(t *testing.T) {
+func TestInstallRejectsInaccessibleDirectories(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("skipped: the closed places are those of Linux")
 	}

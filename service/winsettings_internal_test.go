@@ -6,7 +6,7 @@ import (
 )
 
 // TestServiceSID compares with the well-known SID of Windows Modules Installer.
-func TestServiceSIDIsWindows(t *testing.T) {
+func TestServiceSID(t *testing.T) {
 	want := "S-1-5-80-956008885-3418522649-1831038044-1853292631-2271478464"
 	if got := serviceSID("TrustedInstaller"); got != want {
 		t.Errorf("got %s", got)

@@ -23,11 +23,11 @@ import (
 
 // Errors returned by Auth.
 var (
-	ErrWrong   = errors.New("login or password is wrong")
-	ErrLocked  = errors.New("too many failed logins; wait and try again")
-	ErrTaken   = errors.New("login is already in use")
-	ErrUnknown = errors.New("no such login")
-	ErrEnded   = errors.New("login session has ended")
+	ErrBadCredentials = errors.New("login or password is wrong")
+	ErrLocked         = errors.New("too many failed logins; wait and try again")
+	ErrLoginExists    = errors.New("login is already in use")
+	ErrUnknownLogin   = errors.New("no such login")
+	ErrSessionEnded   = errors.New("login session has ended")
 	// ErrSuspended is returned only to a caller whose credentials were right.
 	ErrSuspended = errors.New("the account is suspended until it is confirmed after the hub's restore")
 )
@@ -170,7 +170,7 @@ func (a *Auth) save(f file) error {
 }
 
 // NormalizeLogin returns login in NFC and lower case, without surrounding space.
-func Plain(login string) string {
+func NormalizeLogin(login string) string {
 	return strings.ToLower(norm.NFC.String(strings.TrimSpace(login)))
 }
 
@@ -192,18 +192,18 @@ func (a *Auth) Empty() bool {
 
 // Add creates an account for a user who is recorded in the register.
 func (a *Auth) Add(ctx context.Context, user uint32, login, password string) error {
-	login = Plain(login)
+	login = NormalizeLogin(login)
 	if user == 0 || login == "" || len(login) > 64 {
 		return errors.New("login must have 1 to 64 characters")
 	}
-	s, err := a.hasher.seal(ctx, password, a.cost)
+	s, err := a.hasher.newSecret(ctx, password, a.cost)
 	if err != nil {
 		return err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.file.find(login) >= 0 {
-		return ErrTaken
+		return ErrLoginExists
 	}
 	f := a.file
 	f.Accounts = append(append([]Account(nil), f.Accounts...), Account{User: user, Login: login, Secret: s})
@@ -212,15 +212,15 @@ func (a *Auth) Add(ctx context.Context, user uint32, login, password string) err
 
 // SetPassword gives a login a new password and ends its sessions.
 func (a *Auth) SetPassword(ctx context.Context, login, password string) error {
-	s, err := a.hasher.seal(ctx, password, a.cost)
+	s, err := a.hasher.newSecret(ctx, password, a.cost)
 	if err != nil {
 		return err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	i := a.file.find(Plain(login))
+	i := a.file.find(NormalizeLogin(login))
 	if i < 0 {
-		return ErrUnknown
+		return ErrUnknownLogin
 	}
 	f := a.file
 	f.Accounts = append([]Account(nil), f.Accounts...)
@@ -248,18 +248,18 @@ func (a *Auth) ChangePassword(ctx context.Context, login, old, password, from st
 // to user.
 func (a *Auth) Set(ctx context.Context, user uint32, login, password string) error {
 	err := a.Add(ctx, user, login, password)
-	if !errors.Is(err, ErrTaken) {
+	if !errors.Is(err, ErrLoginExists) {
 		return err
 	}
-	s, err := a.hasher.seal(ctx, password, a.cost)
+	s, err := a.hasher.newSecret(ctx, password, a.cost)
 	if err != nil {
 		return err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	i := a.file.find(Plain(login))
+	i := a.file.find(NormalizeLogin(login))
 	if i < 0 {
-		return ErrUnknown
+		return ErrUnknownLogin
 	}
 	f := a.file
 	f.Accounts = append([]Account(nil), f.Accounts...)

@@ -11,20 +11,20 @@ import (
 )
 
 // fixture is an Auth in a real directory, with a fake clock and cheap hashing.
-type world struct {
+type fixture struct {
 	*Auth
 	file string
 	now  time.Time
 }
 
-func newWorld(t *testing.T) *world {
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	w := &world{file: filepath.Join(t.TempDir(), "accounts.json"), now: time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC)}
+	w := &fixture{file: filepath.Join(t.TempDir(), "accounts.json"), now: time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC)}
 	w.open(t)
 	return w
 }
 
-func (w *world) open(t *testing.T) {
+func (w *fixture) open(t *testing.T) {
 	t.Helper()
 	a, err := Open(Options{File: w.file, Now: func() time.Time { return w.now }})
 	if err != nil {
@@ -34,8 +34,8 @@ func (w *world) open(t *testing.T) {
 	w.Auth = a
 }
 
-func TestLoginOpensAndAccountsSurviveRestart(t *testing.T) {
-	w := newWorld(t)
+func TestAccountsSurviveRestart(t *testing.T) {
+	w := newFixture(t)
 	ctx := context.Background()
 	if !w.Empty() {
 		t.Fatal("a new station has an account")
@@ -62,49 +62,49 @@ func TestLoginOpensAndAccountsSurviveRestart(t *testing.T) {
 	}
 }
 
-func TestWeakDoubledAndUnknownAreRefused(t *testing.T) {
-	w := newWorld(t)
+func TestRejectsBadLengthDuplicateAndUnknownLogin(t *testing.T) {
+	w := newFixture(t)
 	ctx := context.Background()
-	if err := w.Add(ctx, 1, "lan", "1234567"); !errors.Is(err, ErrWeak) {
+	if err := w.Add(ctx, 1, "lan", "1234567"); !errors.Is(err, ErrPasswordLength) {
 		t.Fatalf("seven characters: %v", err)
 	}
-	if err := w.Add(ctx, 1, "lan", strings.Repeat("a", 129)); !errors.Is(err, ErrWeak) {
+	if err := w.Add(ctx, 1, "lan", strings.Repeat("a", 129)); !errors.Is(err, ErrPasswordLength) {
 		t.Fatalf("129 characters: %v", err)
 	}
 	if err := w.Add(ctx, 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.Add(ctx, 2, "LAN", "12345678"); !errors.Is(err, ErrTaken) {
+	if err := w.Add(ctx, 2, "LAN", "12345678"); !errors.Is(err, ErrLoginExists) {
 		t.Fatalf("doubled login: %v", err)
 	}
-	if _, _, err := w.Login(ctx, "nobody", "12345678", "x"); !errors.Is(err, ErrWrong) {
+	if _, _, err := w.Login(ctx, "nobody", "12345678", "x"); !errors.Is(err, ErrBadCredentials) {
 		t.Fatalf("unknown login: %v", err)
 	}
-	if err := w.SetPassword(ctx, "nobody", "12345678"); !errors.Is(err, ErrUnknown) {
+	if err := w.SetPassword(ctx, "nobody", "12345678"); !errors.Is(err, ErrUnknownLogin) {
 		t.Fatalf("unknown login: %v", err)
 	}
 }
 
-func TestLockoutGrowsEndsAndKnowsTheAddress(t *testing.T) {
-	w := newWorld(t)
+func TestLockoutBacksOffPerAddress(t *testing.T) {
+	w := newFixture(t)
 	ctx := context.Background()
 	if err := w.Add(ctx, 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
 	}
-	for range Free {
-		if _, _, err := w.Login(ctx, "lan", "wrong-wrong", "10.0.0.9"); !errors.Is(err, ErrWrong) {
+	for range FreeAttempts {
+		if _, _, err := w.Login(ctx, "lan", "wrong-wrong", "10.0.0.9"); !errors.Is(err, ErrBadCredentials) {
 			t.Fatalf("want wrong, got %v", err)
 		}
 	}
 	var locked *LockedError
 	if _, _, err := w.Login(ctx, "lan", "12345678", "10.0.0.9"); !errors.As(err, &locked) || locked.Wait != time.Minute {
-		t.Fatalf("after %d failures: %v", Free, err)
+		t.Fatalf("after %d failures: %v", FreeAttempts, err)
 	}
 	if _, _, err := w.Login(ctx, "lan", "12345678", "127.0.0.1"); err != nil {
 		t.Fatalf("the officer's own PC is locked by a stranger: %v", err)
 	}
 	w.now = w.now.Add(time.Minute)
-	if _, _, err := w.Login(ctx, "lan", "wrong-wrong", "10.0.0.9"); !errors.Is(err, ErrWrong) {
+	if _, _, err := w.Login(ctx, "lan", "wrong-wrong", "10.0.0.9"); !errors.Is(err, ErrBadCredentials) {
 		t.Fatalf("lock did not end: %v", err)
 	}
 	if _, _, err := w.Login(ctx, "lan", "12345678", "10.0.0.9"); !errors.As(err, &locked) || locked.Wait != 2*time.Minute {
@@ -117,7 +117,7 @@ func TestLockoutGrowsEndsAndKnowsTheAddress(t *testing.T) {
 }
 
 func TestSessionsEnd(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	ctx := context.Background()
 	if err := w.Add(ctx, 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
@@ -131,38 +131,38 @@ func TestSessionsEnd(t *testing.T) {
 		return token
 	}
 	idle := login()
-	w.now = w.now.Add(Idle + time.Second)
-	if _, err := w.Session(idle); !errors.Is(err, ErrEnded) {
+	w.now = w.now.Add(IdleTimeout + time.Second)
+	if _, err := w.Session(idle); !errors.Is(err, ErrSessionEnded) {
 		t.Fatalf("idle session lives: %v", err)
 	}
 	long := login()
-	for range int(Absolute/Idle) + 2 {
-		w.now = w.now.Add(Idle - time.Second)
+	for range int(MaxSessionAge/IdleTimeout) + 2 {
+		w.now = w.now.Add(IdleTimeout - time.Second)
 		_, _ = w.Session(long)
 	}
-	if _, err := w.Session(long); !errors.Is(err, ErrEnded) {
+	if _, err := w.Session(long); !errors.Is(err, ErrSessionEnded) {
 		t.Fatalf("session outlives its absolute time: %v", err)
 	}
 	out, other := login(), login()
 	w.Logout(out)
-	if _, err := w.Session(out); !errors.Is(err, ErrEnded) {
+	if _, err := w.Session(out); !errors.Is(err, ErrSessionEnded) {
 		t.Fatalf("logged out session lives: %v", err)
 	}
 	if err := w.SetPassword(ctx, "lan", "87654321"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := w.Session(other); !errors.Is(err, ErrEnded) {
+	if _, err := w.Session(other); !errors.Is(err, ErrSessionEnded) {
 		t.Fatalf("session outlives a new password: %v", err)
 	}
 	for _, bad := range []string{"", "x", strings.Repeat("A", 43), strings.Repeat("A", 5000)} {
-		if _, err := w.Session(bad); !errors.Is(err, ErrEnded) {
+		if _, err := w.Session(bad); !errors.Is(err, ErrSessionEnded) {
 			t.Fatalf("token %.8q opens: %v", bad, err)
 		}
 	}
 }
 
 func TestFormsOfASessionNeverShareAKey(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	ctx := context.Background()
 	if err := w.Add(ctx, 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
@@ -184,7 +184,7 @@ func TestFormsOfASessionNeverShareAKey(t *testing.T) {
 }
 
 func TestDamagedFileIsRefusedNotReplaced(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	if err := w.Add(context.Background(), 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 func TestCheckNewPassword(t *testing.T) {
 	known := []string{"huong", "Trương Thị Lan", "Trạm y tế xã Ia Grai"}
 	for want, passwords := range map[error][]string{
-		ErrWeak: {"", "ngắn", "1234567"},
+		ErrPasswordLength: {"", "ngắn", "1234567"},
 		ErrCommon: {
 			"password", "Password1", "P@ssw0rd", "P@ssw0rd123!", "iloveyou", "football", "trustno1", "sunshine2027", "admin123", "Admin@123", "passwordpassword",
 			"matkhau123", "MatKhau123", "Mật khẩu 123", "mật khẩu", "123matkhau", "anhyeuem", "Anh yêu em 1990", "Đăng nhập 1", "vietnam@2026", "tramyte123",

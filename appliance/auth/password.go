@@ -18,7 +18,7 @@ const (
 )
 
 // ErrPasswordLength is returned for a password that is too short or too long.
-var ErrWeak = fmt.Errorf("password must have %d to %d characters", MinPassword, MaxPassword)
+var ErrPasswordLength = fmt.Errorf("password must have %d to %d characters", MinPassword, MaxPassword)
 
 // cost holds the argon2id parameters. They are stored with each hash, so that raising them does
 // not invalidate existing passwords.
@@ -42,7 +42,7 @@ type hasher struct{ turn chan struct{} }
 func newHasher() hasher { return hasher{turn: make(chan struct{}, 1)} }
 
 // acquire waits for exclusive use of the hasher. The caller must call done.
-func (h hasher) take(ctx context.Context) (done func(), err error) {
+func (h hasher) acquire(ctx context.Context) (done func(), err error) {
 	select {
 	case h.turn <- struct{}{}:
 		return func() { <-h.turn }, nil
@@ -73,12 +73,12 @@ func (s Secret) valid() bool {
 // CheckNewPassword when a user chooses a password.
 func CheckPassword(password string) error {
 	if n := utf8.RuneCountInString(norm.NFC.String(password)); n < MinPassword || n > MaxPassword {
-		return ErrWeak
+		return ErrPasswordLength
 	}
 	return nil
 }
 
-func (h hasher) seal(ctx context.Context, password string, c cost) (Secret, error) {
+func (h hasher) newSecret(ctx context.Context, password string, c cost) (Secret, error) {
 	if err := CheckPassword(password); err != nil {
 		return Secret{}, err
 	}
@@ -86,7 +86,7 @@ func (h hasher) seal(ctx context.Context, password string, c cost) (Secret, erro
 	if _, err := rand.Read(salt); err != nil {
 		return Secret{}, err
 	}
-	done, err := h.take(ctx)
+	done, err := h.acquire(ctx)
 	if err != nil {
 		return Secret{}, err
 	}
@@ -95,6 +95,6 @@ func (h hasher) seal(ctx context.Context, password string, c cost) (Secret, erro
 }
 
 // matches reports whether s is the hash of password. The caller must have acquired the hasher.
-func (s Secret) opens(password string) bool {
+func (s Secret) matches(password string) bool {
 	return utf8.RuneCountInString(password) <= 4*MaxPassword && subtle.ConstantTimeCompare(hash(password, s.Salt, s.Cost), s.Hash) == 1
 }

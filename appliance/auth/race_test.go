@@ -12,8 +12,8 @@ import (
 
 // TestConcurrentGuessesAreCounted checks that concurrent guesses get no more attempts than
 // sequential ones.
-func TestGuessesAtOnceAreCounted(t *testing.T) {
-	w := newWorld(t)
+func TestConcurrentGuessesAreCounted(t *testing.T) {
+	w := newFixture(t)
 	ctx := context.Background()
 	if err := w.Add(ctx, 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
@@ -22,20 +22,20 @@ func TestGuessesAtOnceAreCounted(t *testing.T) {
 	var all sync.WaitGroup
 	for range 60 {
 		all.Go(func() {
-			if _, _, err := w.Login(ctx, "lan", "wrong-wrong", "10.0.0.9"); errors.Is(err, ErrWrong) {
+			if _, _, err := w.Login(ctx, "lan", "wrong-wrong", "10.0.0.9"); errors.Is(err, ErrBadCredentials) {
 				tried.Add(1)
 			}
 		})
 	}
 	all.Wait()
-	if n := tried.Load(); n != Free {
-		t.Fatalf("%d of 60 guesses were tried before the lock, %d are free", n, Free)
+	if n := tried.Load(); n != FreeAttempts {
+		t.Fatalf("%d of 60 guesses were tried before the lock, %d are free", n, FreeAttempts)
 	}
 }
 
 // TestLostFileDoesNotReuseDeviceNumbers checks that device numbers are not reused after the
 // accounts file is lost. A form with a reused key would be dropped as a duplicate.
-func TestALostFileStartsElsewhere(t *testing.T) {
+func TestLostFileDoesNotReuseDeviceNumbers(t *testing.T) {
 	seen := make(map[uint32]bool)
 	for range 20 {
 		a, err := Open(Options{File: filepath.Join(t.TempDir(), "accounts.json")})
@@ -51,7 +51,7 @@ func TestALostFileStartsElsewhere(t *testing.T) {
 		}
 		seen[n] = true
 	}
-	w := newWorld(t)
+	w := newFixture(t)
 	first, err := w.NextDevice()
 	if err != nil {
 		t.Fatal(err)

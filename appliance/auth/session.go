@@ -11,15 +11,15 @@ import (
 
 // A session expires after IdleTimeout without activity, and MaxSessionAge after login.
 const (
-	Idle     = 15 * time.Minute
-	Absolute = 10 * time.Hour
+	IdleTimeout   = 15 * time.Minute
+	MaxSessionAge = 10 * time.Hour
 )
 
 // After FreeAttempts failed logins, the login is locked for one minute. Each further failure
 // doubles the wait, up to MaxLock.
 const (
-	Free    = 5
-	MaxLock = 15 * time.Minute
+	FreeAttempts = 5
+	MaxLock      = 15 * time.Minute
 )
 
 // maxTracked limits the table of failed logins, in case an attacker tries many names.
@@ -47,14 +47,14 @@ type failure struct {
 // address. Lockout is per login and address, so that an attacker cannot lock the officer out of
 // her own PC.
 func (a *Auth) Login(ctx context.Context, login, password, from string) (token string, s Session, err error) {
-	return a.Admit(ctx, login, from, func(opens Opens) (uint32, Grant, error) {
+	return a.LoginWith(ctx, login, from, func(matches PasswordMatcher) (uint32, Grant, error) {
 		var secrets []Secret
 		acc, ok := a.Account(login)
 		if ok {
 			secrets = append(secrets, acc.Secret)
 		}
-		if !opens(password, secrets) {
-			return 0, Grant{}, ErrWrong
+		if !matches(password, secrets) {
+			return 0, Grant{}, ErrBadCredentials
 		}
 		return acc.User, Grant{}, nil
 	})
@@ -63,12 +63,12 @@ func (a *Auth) Login(ctx context.Context, login, password, from string) (token s
 // LoginWith is like Login for accounts in an external store: check verifies the credentials and
 // returns the user. Checks run one at a time. If check returns ErrBadCredentials, the attempt
 // counts toward the lockout.
-func (a *Auth) Admit(ctx context.Context, login, from string, check func(Opens) (uint32, Grant, error)) (token string, s Session, err error) {
-	login = Plain(login)
+func (a *Auth) LoginWith(ctx context.Context, login, from string, check func(PasswordMatcher) (uint32, Grant, error)) (token string, s Session, err error) {
+	login = NormalizeLogin(login)
 	key := login + "\x00" + from
 	// Hold the hasher from the lockout check until this attempt is counted, so that concurrent
 	// guesses are counted like sequential ones.
-	done, err := a.hasher.take(ctx)
+	done, err := a.hasher.acquire(ctx)
 	if err != nil {
 		return "", Session{}, err
 	}
@@ -76,10 +76,10 @@ func (a *Auth) Admit(ctx context.Context, login, from string, check func(Opens) 
 	if err := a.locked(key); err != nil {
 		return "", Session{}, err
 	}
-	user, grant, err := check(a.opens)
+	user, grant, err := check(a.matches)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if errors.Is(err, ErrWrong) {
+	if errors.Is(err, ErrBadCredentials) {
 		a.failed(key)
 	}
 	if err != nil {
@@ -126,7 +126,7 @@ func (a *Auth) failed(key string) {
 	}
 	f := a.failures[key]
 	f.count++
-	if over := f.count - Free; over >= 0 {
+	if over := f.count - FreeAttempts; over >= 0 {
 		wait := time.Minute << min(over, 4)
 		f.until = now.Add(min(wait, MaxLock))
 	}
@@ -146,15 +146,15 @@ func keyOf(token string) (sessionKey, bool) {
 func (a *Auth) Session(token string) (Session, error) {
 	k, ok := keyOf(token)
 	if !ok {
-		return Session{}, ErrEnded
+		return Session{}, ErrSessionEnded
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	s, ok := a.sessions[k]
 	now := a.now()
-	if !ok || s.over(now) {
+	if !ok || s.expired(now) {
 		delete(a.sessions, k)
-		return Session{}, ErrEnded
+		return Session{}, ErrSessionEnded
 	}
 	s.seen = now
 	return *s, nil
@@ -170,11 +170,11 @@ func (a *Auth) Alive(token string) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	s, ok := a.sessions[k]
-	return ok && !s.over(a.now())
+	return ok && !s.expired(a.now())
 }
 
-func (s *Session) over(now time.Time) bool {
-	return now.Sub(s.seen) > Idle || now.Sub(s.began) > Absolute
+func (s *Session) expired(now time.Time) bool {
+	return now.Sub(s.seen) > IdleTimeout || now.Sub(s.began) > MaxSessionAge
 }
 
 // NextForm allocates the next command key of a session. Each form gets its own key, so that a
@@ -182,13 +182,13 @@ func (s *Session) over(now time.Time) bool {
 func (a *Auth) NextForm(token string) (device uint32, seq uint64, err error) {
 	k, ok := keyOf(token)
 	if !ok {
-		return 0, 0, ErrEnded
+		return 0, 0, ErrSessionEnded
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	s, ok := a.sessions[k]
 	if !ok {
-		return 0, 0, ErrEnded
+		return 0, 0, ErrSessionEnded
 	}
 	s.forms++
 	return s.Device, s.forms, nil
@@ -220,7 +220,7 @@ func (a *Auth) endSessions(user uint32) {
 
 func (a *Auth) sweep(now time.Time) {
 	for k, s := range a.sessions {
-		if s.over(now) {
+		if s.expired(now) {
 			delete(a.sessions, k)
 		}
 	}

@@ -89,7 +89,7 @@ func New(o Options) *Clock {
 	if c.offset > day && !c.corrected().After(c.floor) {
 		c.offset = 0 // a dead battery has reset the system clock again
 	}
-	c.judge()
+	c.evaluate()
 	return c
 }
 
@@ -126,13 +126,13 @@ func (c *Clock) update() {
 		c.floor = c.corrected()
 		return
 	}
-	c.judge()
+	c.evaluate()
 }
 
 func (c *Clock) corrected() time.Time { return c.wall.Round(0).Add(c.offset) }
 
 // evaluate decides whether to trust the system clock after a start or a jump.
-func (c *Clock) judge() {
+func (c *Clock) evaluate() {
 	gap := c.o.MaxGap
 	if !c.history {
 		gap = Horizon
@@ -178,7 +178,7 @@ func (c *Clock) set(t time.Time) {
 // SyncToHub passes the hub's current time to the Clock and reports whether the Clock adopted
 // it. The hub can be wrong too, so the Clock adopts only a time that agrees with the system
 // clock or that the last restart or jump can explain.
-func (c *Clock) Hub(t time.Time) bool {
+func (c *Clock) SyncToHub(t time.Time) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.update()
@@ -224,7 +224,7 @@ func (c *Clock) Observe(t time.Time) {
 		c.set(c.wall)
 	case t.Sub(c.floor) > Tolerance && !c.synced && c.follows(t):
 		c.floor, c.history = t.Round(0), true
-		c.judge()
+		c.evaluate()
 	}
 }
 

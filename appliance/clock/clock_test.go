@@ -16,7 +16,7 @@ func at(s string) time.Time {
 	return t
 }
 
-func TestTrustLiesBetweenTheFloorAndTenYearsAboveIt(t *testing.T) {
+func TestTrustedUpToTenYearsAfterFloor(t *testing.T) {
 	floor := at("2027-03-05T10:00:00Z")
 	for _, c := range []struct {
 		wall  string
@@ -45,7 +45,7 @@ func TestTrustLiesBetweenTheFloorAndTenYearsAboveIt(t *testing.T) {
 	}
 }
 
-func TestWithoutAFloorTheProgramsOwnDateIsOne(t *testing.T) {
+func TestFloorDefaultsToEarliest(t *testing.T) {
 	wall := at("2020-06-01T00:00:00Z")
 	k := clock.New(clock.Options{Now: func() time.Time { return wall }})
 	if _, trusted := k.Now(); trusted {
@@ -56,11 +56,11 @@ func TestWithoutAFloorTheProgramsOwnDateIsOne(t *testing.T) {
 	}
 }
 
-func TestTheHubsWordCorrectsADeadClock(t *testing.T) {
+func TestHubTimeCorrectsDeadClock(t *testing.T) {
 	wall := at("1970-01-01T00:00:00Z")
 	k := clock.New(clock.Options{Now: func() time.Time { return wall }})
 	hub := at("2027-07-01T03:00:00Z")
-	k.Hub(hub)
+	k.SyncToHub(hub)
 	r := k.Read()
 	if !r.Trusted || time.Unix(r.At+int64(r.Offset), 0).UTC() != hub {
 		t.Errorf("reading after the hub's word: %+v", r)
@@ -87,7 +87,7 @@ type pc struct {
 func newPC() *pc {
 	p := &pc{now: at("2027-03-05T03:00:00Z")}
 	p.start(clock.State{})
-	p.Hub(p.now)
+	p.SyncToHub(p.now)
 	return p
 }
 
@@ -111,7 +111,7 @@ func (p *pc) want(t *testing.T, doubt clock.Doubt, wrongBy time.Duration) {
 	}
 }
 
-func TestAJumpIsDoubtedUntilTheClockIsRight(t *testing.T) {
+func TestJumpIsDistrustedUntilCorrected(t *testing.T) {
 	for _, c := range []struct {
 		skew, wrongBy time.Duration
 		doubt         clock.Doubt
@@ -143,12 +143,12 @@ func TestAJumpIsDoubtedUntilTheClockIsRight(t *testing.T) {
 	}
 }
 
-func TestAPCThatWasOff(t *testing.T) {
+func TestLongDowntime(t *testing.T) {
 	p := newPC()
 	p.restart(10*day, 0)
 	p.want(t, "", 0)
 	for name, end := range map[string]func(){
-		"hub":     func() { p.Hub(p.now) },
+		"hub":     func() { p.SyncToHub(p.now) },
 		"courier": func() { p.Observe(p.now.Add(-3 * day)) },
 		"user":    func() { _ = p.Confirm(p.now) },
 	} {
@@ -166,7 +166,7 @@ func TestTheHubCorrectsAWrongClock(t *testing.T) {
 	for _, skew := range []time.Duration{365 * day, 10 * day, 7 * time.Hour, -3 * day, -17 * 365 * day} {
 		p := newPC()
 		p.restart(3*day, skew)
-		p.Hub(p.now)
+		p.SyncToHub(p.now)
 		p.want(t, "", 0)
 		p.restart(time.Hour, skew)
 		p.want(t, "", 0)
@@ -175,18 +175,18 @@ func TestTheHubCorrectsAWrongClock(t *testing.T) {
 	}
 }
 
-func TestAWrongHubMovesNoHealthyClock(t *testing.T) {
+func TestWrongHubTimeIsIgnored(t *testing.T) {
 	for _, skew := range []time.Duration{365 * day, 30 * day, -2 * day, -365 * day} {
 		p := newPC()
 		p.restart(time.Hour, 0)
-		p.Hub(p.now.Add(skew))
+		p.SyncToHub(p.now.Add(skew))
 		p.Observe(p.now.Add(skew))
 		p.want(t, "", 0)
 		if got := p.Status().Hub.Sub(p.now); got != skew {
 			t.Errorf("the hub is shown as wrong by %v, want %v", got, skew)
 		}
-		p.Hub(p.now)
-		if p.Hub(p.now.Add(2 * time.Hour)) {
+		p.SyncToHub(p.now)
+		if p.SyncToHub(p.now.Add(2 * time.Hour)) {
 			t.Error("a clock that has run since it agreed with the hub follows the hub's jump")
 		}
 	}
@@ -201,6 +201,6 @@ func TestAWrongConfirmationIsUndone(t *testing.T) {
 	_ = p.Confirm(p.now.Add(p.skew))
 	p.restart(0, 0)
 	p.want(t, clock.Behind, 365*day)
-	p.Hub(p.now)
+	p.SyncToHub(p.now)
 	p.want(t, "", 0)
 }

@@ -99,12 +99,12 @@ func validOn(from, to, on population.Date) bool {
 	if on == (population.Date{}) {
 		return to == (population.Date{})
 	}
-	n := number(on)
-	return (from == (population.Date{}) || number(from) <= n) && (to == (population.Date{}) || n <= number(to))
+	n := dateKey(on)
+	return (from == (population.Date{}) || dateKey(from) <= n) && (to == (population.Date{}) || n <= dateKey(to))
 }
 
 // dateKey returns a sort key for d. An unknown month or day sorts before the known ones.
-func number(d population.Date) int {
+func dateKey(d population.Date) int {
 	return int(d.Year)*10000 + int(d.Month)*100 + int(d.Day)
 }
 

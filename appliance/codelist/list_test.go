@@ -56,7 +56,7 @@ func TestEveryListIsWellFormed(t *testing.T) {
 }
 
 // The code constants of package population must match the lists.
-func TestCodesKnownByNameMeanTheSame(t *testing.T) {
+func TestCodeConstantsMatchLists(t *testing.T) {
 	for _, c := range []struct {
 		list codelist.List
 		code population.Code
@@ -67,7 +67,7 @@ func TestCodesKnownByNameMeanTheSame(t *testing.T) {
 		{codelist.Relation, population.RelChild, "Con đẻ"},
 		{codelist.Relation, population.RelInLaw, "Con nuôi/dâu/rể"},
 		{codelist.Relation, population.RelParent, "Bố/Mẹ"},
-		{codelist.Relation, population.RelGrandch, "Cháu"},
+		{codelist.Relation, population.RelGrandchild, "Cháu"},
 		{codelist.Relation, population.RelSibling, "Anh/Chị/Em"},
 		{codelist.Relation, population.RelOther, "Khác"},
 		{codelist.Marital, population.NeverMarried, "Chưa kết hôn"},
@@ -78,7 +78,7 @@ func TestCodesKnownByNameMeanTheSame(t *testing.T) {
 		{codelist.Residence, population.ResPresent, "Thường trú có mặt"},
 		{codelist.Residence, population.ResAway, "Thường trú tạm vắng"},
 		{codelist.Residence, population.ResTemporary, "Tạm trú"},
-		{codelist.Verified, population.NobodyMet, "Chưa gặp ai"},
+		{codelist.Verified, population.NobodyHome, "Chưa gặp ai"},
 	} {
 		if got := codelist.Label(c.list, c.code, "vi"); got != c.vi {
 			t.Errorf("%s %d is %q, want %q", c.list, c.code, got, c.vi)

@@ -56,12 +56,12 @@ func pick(list List, codes []population.Code) []Item {
 }
 
 // spellings maps the comparison keys of a list's labels and aliases to codes.
-type words struct {
+type spellings struct {
 	main, alias, loose map[string][]population.Code
 }
 
-func newWords(items []Item) words {
-	w := words{
+func newSpellings(items []Item) spellings {
+	w := spellings{
 		main:  make(map[string][]population.Code),
 		alias: make(map[string][]population.Code),
 		loose: make(map[string][]population.Code),

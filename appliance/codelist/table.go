@@ -21,18 +21,18 @@ var files embed.FS
 // table holds all lists. It is immutable: Extend replaces it with a modified copy.
 type table struct {
 	lists     map[List][]Item
-	words     map[List]words
+	words     map[List]spellings
 	provinces []Province
 	prefixes  []NumberPrefix
 }
 
-var learned struct {
+var extended struct {
 	sync.Mutex // serializes writers
 	table      atomic.Pointer[table]
 }
 
 func tables() *table {
-	if t := learned.table.Load(); t != nil {
+	if t := extended.table.Load(); t != nil {
 		return t
 	}
 	return builtIn()
@@ -40,22 +40,22 @@ func tables() *table {
 
 // Extend adds items to the lists. An item replaces the existing item with the same code and
 // From date. The change is global and lasts until the process exits.
-func Learn(changes map[List][]Item) {
+func Extend(changes map[List][]Item) {
 	if len(changes) == 0 {
 		return
 	}
-	learned.Lock()
-	defer learned.Unlock()
+	extended.Lock()
+	defer extended.Unlock()
 	t := *tables()
 	t.lists, t.words = maps.Clone(t.lists), maps.Clone(t.words)
 	for l, items := range changes {
-		t.lists[l] = with(t.lists[l], items)
-		t.words[l] = newWords(t.lists[l])
+		t.lists[l] = mergeItems(t.lists[l], items)
+		t.words[l] = newSpellings(t.lists[l])
 	}
-	learned.table.Store(&t)
+	extended.table.Store(&t)
 }
 
-func with(list, changes []Item) []Item {
+func mergeItems(list, changes []Item) []Item {
 	list = slices.Clone(list)
 	for _, it := range changes {
 		same := func(old Item) bool { return old.Code == it.Code && old.From == it.From }
@@ -67,18 +67,18 @@ func with(list, changes []Item) []Item {
 
 // byCode sorts items by code, the newest meaning of a code first.
 func byCode(a, b Item) int {
-	return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(number(b.From), number(a.From)))
+	return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(dateKey(b.From), dateKey(a.From)))
 }
 
 var builtIn = sync.OnceValue(func() *table {
-	t := &table{lists: make(map[List][]Item), words: make(map[List]words)}
+	t := &table{lists: make(map[List][]Item), words: make(map[List]spellings)}
 	for _, l := range Lists() {
 		items, err := readItems(l)
 		if err != nil {
 			panic("codelist: internal error: " + err.Error())
 		}
 		t.lists[l] = items
-		t.words[l] = newWords(items)
+		t.words[l] = newSpellings(items)
 	}
 	var err error
 	if t.provinces, err = readProvinces(); err == nil {

@@ -78,7 +78,7 @@ func (u *Units) named(key string) []Unit {
 
 func (u *Units) index() {
 	slices.SortFunc(u.rows, func(a, b Unit) int {
-		return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(number(a.From), number(b.From)))
+		return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(dateKey(a.From), dateKey(b.From)))
 	})
 	u.byName = make(map[string][]int, 2*len(u.rows))
 	for i, r := range u.rows {

@@ -67,7 +67,7 @@ func TestUnitsAreFoundInEverySpelling(t *testing.T) {
 	}
 }
 
-func TestWrongUnitLinesAreReported(t *testing.T) {
+func TestReadUnitsReportsInvalidLines(t *testing.T) {
 	in := "commune_code,kind,name,province_code,province\n" +
 		"00004,Phường,Ba Đình,01,Hà Nội\n" +
 		"0004,Phường,Ba Đình,01,Hà Nội\n" +
@@ -94,7 +94,7 @@ func TestWrongUnitLinesAreReported(t *testing.T) {
 }
 
 // Spreadsheets save CSV with semicolons, a byte-order mark and no leading zeros.
-func TestUnitsAsSpreadsheetsSaveThem(t *testing.T) {
+func TestReadUnitsSpreadsheetCSV(t *testing.T) {
 	u := mustUnits(t, "\ufeffprovince_code;province;commune_code;kind;name\r\n1;Hà Nội;4;Phường;Ba Đình\r\n66;Đắk Lắk;24415;Xã;M'Đrắk\r\n")
 	if got, ok := u.ByCode("00004", population.Date{}); !ok || got.ProvinceCode != "01" || u.Len() != 2 {
 		t.Errorf("%d units, %+v", u.Len(), got)
@@ -126,7 +126,7 @@ func TestUnitsJoinThePopulationFile(t *testing.T) {
 }
 
 // The number of rows per code is limited, because the overlap check is quadratic.
-func TestUnitHasFewStretches(t *testing.T) {
+func TestReadUnitsLimitsRowsPerCode(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("province_code,province,commune_code,kind,name,valid_from,valid_to\n")
 	for year := 1900; year < 2000; year++ {

@@ -18,9 +18,9 @@ import (
 
 // Limits on a list of units. The country has 3,321 units and once had 10,035.
 const (
-	maxUnitRows  = 50_000
-	maxUnitName  = 100
-	maxStretches = 64 // real communes have had up to five
+	maxUnitRows    = 50_000
+	maxUnitName    = 100
+	maxRowsPerCode = 64 // real communes have had up to five
 )
 
 // ErrUnitFile indicates that a file is not a list of administrative units.
@@ -111,7 +111,7 @@ func ReadUnits(r io.Reader) (*Units, []LineError, error) {
 
 // padZeros restores the leading zeros of an n-digit code. A code that already starts with 0 has
 // lost none and is returned unchanged.
-func withZeros(code string, n int) string {
+func padZeros(code string, n int) string {
 	if code == "" || code[0] == '0' || len(code) >= n || strings.Trim(code, "0123456789") != "" {
 		return code
 	}
@@ -134,11 +134,11 @@ func cutKind(name string) (kind, rest string) {
 
 func parseUnit(rec grid.Record) (Unit, error) {
 	get := func(field string) string { return rec.Get(field).Text }
-	u := Unit{Code: withZeros(get("commune_code"), 5)}
+	u := Unit{Code: padZeros(get("commune_code"), 5)}
 	if !digits(u.Code, 5) {
 		return u, errors.New("commune code is not five digits")
 	}
-	code, key := withZeros(get("province_code"), 2), provinceKey(get("province"))
+	code, key := padZeros(get("province_code"), 2), provinceKey(get("province"))
 	i := slices.IndexFunc(tables().provinces, func(p Province) bool { return p.Code == code || code == "" && provinceKey(p.Name) == key })
 	if i < 0 {
 		return u, errors.New("unknown province")
@@ -171,7 +171,7 @@ func parseUnit(rec grid.Record) (Unit, error) {
 	if u.To, err = parseUnitDay(get("valid_to")); err != nil {
 		return u, errors.New("valid_to is not yyyy-mm-dd or dd/mm/yyyy")
 	}
-	if u.From != (population.Date{}) && u.To != (population.Date{}) && number(u.To) < number(u.From) {
+	if u.From != (population.Date{}) && u.To != (population.Date{}) && dateKey(u.To) < dateKey(u.From) {
 		return u, errors.New("valid_to is before valid_from")
 	}
 	return u, nil
@@ -187,13 +187,13 @@ func parseUnitDay(s string) (population.Date, error) {
 // add adds row unless its dates overlap those of another row with the same code. The check is
 // quadratic, so the number of rows per code is limited.
 func (u *Units) add(row Unit, seen map[string][]int) error {
-	if len(seen[row.Code]) >= maxStretches {
+	if len(seen[row.Code]) >= maxRowsPerCode {
 		return errors.New("too many rows with this unit code")
 	}
 	for _, i := range seen[row.Code] {
 		o := u.rows[i]
-		if (o.To == (population.Date{}) || number(row.From) <= number(o.To)) &&
-			(row.To == (population.Date{}) || number(o.From) <= number(row.To)) {
+		if (o.To == (population.Date{}) || dateKey(row.From) <= dateKey(o.To)) &&
+			(row.To == (population.Date{}) || dateKey(o.From) <= dateKey(row.To)) {
 			return errors.New("duplicate unit code with overlapping dates")
 		}
 	}

@@ -11,7 +11,7 @@ import (
 // active is the segment being written. Only the writer uses it.
 type active struct {
 	header    header
-	sealer    *sealer
+	sealer    *frameCipher
 	file      vfs.File
 	end       int64 // offset after the last frame
 	allocated int64 // size of the file
@@ -58,7 +58,7 @@ func (j *Journal) append(recs []Record) (first Seq, err error) {
 	}
 	first = chain.Seq - Seq(len(recs)) + 1
 	size := int64(frameHeaderLen + len(j.plain) + tagLen + crcLen)
-	if err := j.room(size); err != nil {
+	if err := j.reserve(size); err != nil {
 		return 0, err
 	}
 	a := j.active
@@ -113,18 +113,18 @@ func (j *Journal) publish(chain Chain, end int64) {
 
 // reserve ensures that the active segment has allocated disk space for size bytes and a seal.
 // It starts a new segment if necessary.
-func (j *Journal) room(size int64) error {
+func (j *Journal) reserve(size int64) error {
 	a := j.active
 	if a == nil || (a.end > headerLen && a.end+size+trailerLen > j.o.SegmentSize) {
-		return j.begin(size)
+		return j.startSegment(size)
 	}
 	err := j.allocate(a, size)
-	return j.refused(err)
+	return j.prewriteError(err)
 }
 
 // prewriteError classifies an error that occurred before any record was written: a full disk is
 // ErrNoSpace, and any other error stops the journal.
-func (j *Journal) refused(err error) error {
+func (j *Journal) prewriteError(err error) error {
 	if err == nil || errors.Is(err, ErrStopped) {
 		return err
 	}
@@ -152,19 +152,19 @@ func (j *Journal) allocate(a *active, size int64) error {
 
 // startSegment durably creates the next segment, with its header and space for size bytes, and
 // then seals the previous one. In this order, a full disk changes nothing.
-func (j *Journal) begin(size int64) error {
+func (j *Journal) startSegment(size int64) error {
 	seq, hash := j.Head()
 	h, err := j.o.newHeader(j.genesis, j.number+1, seq+1, hash)
 	if err != nil {
 		return err
 	}
-	s, err := newSealer(h, j.o.Key)
+	s, err := newFrameCipher(h, j.o.Key)
 	if err != nil {
 		return err
 	}
 	a := &active{header: h, sealer: s, end: headerLen}
 	if err := j.create(a, size); err != nil {
-		return j.refused(err)
+		return j.prewriteError(err)
 	}
 	if old := j.active; old != nil {
 		if err := j.seal(old); err != nil {

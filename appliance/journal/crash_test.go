@@ -14,7 +14,7 @@ import (
 )
 
 // crashRun tracks a journal across many power cuts, kills and disk failures.
-type life struct {
+type crashRun struct {
 	rng      *rand.Rand
 	disk     *crashfs.FS
 	o        journal.Options
@@ -25,7 +25,7 @@ type life struct {
 
 // TestPowerCutKeepsAcknowledgedGroups repeatedly cuts the power, kills the process or fails a
 // call at a random point, including during Open, on the same disk.
-func TestPowerCutKeepsEveryAnsweredGroup(t *testing.T) {
+func TestPowerCutKeepsAcknowledgedGroups(t *testing.T) {
 	want := 400
 	if long() {
 		want = 12_000
@@ -34,7 +34,7 @@ func TestPowerCutKeepsEveryAnsweredGroup(t *testing.T) {
 	}
 	cuts, records := 0, journal.Seq(0)
 	for seed := uint64(1); cuts < want; seed++ {
-		l := &life{rng: rand.New(rand.NewPCG(seed, 42)), disk: crashfs.New(crashfs.Options{Seed: seed})}
+		l := &crashRun{rng: rand.New(rand.NewPCG(seed, 42)), disk: crashfs.New(crashfs.Options{Seed: seed})}
 		l.o = small(options(l.disk, dir))
 		create(t, l.o)
 		for range 12 {
@@ -52,7 +52,7 @@ func TestPowerCutKeepsEveryAnsweredGroup(t *testing.T) {
 }
 
 // live opens the journal, appends until a fault occurs, and chooses how the process ends.
-func (l *life) live() error {
+func (l *crashRun) live() error {
 	switch l.rng.IntN(8) {
 	case 0: // ends by itself
 	case 1:
@@ -73,17 +73,17 @@ func (l *life) live() error {
 	return nil
 }
 
-func (l *life) run() error {
+func (l *crashRun) run() error {
 	j, r, err := journal.Open(context.Background(), l.o)
 	if err != nil {
-		return faulty(err)
+		return ignoreInjected(err)
 	}
 	if r.Head != l.answered && (l.asked == 0 || r.Head != l.answered+l.asked) {
 		return fmt.Errorf("head is %d, answered %d, asked %d more", r.Head, l.answered, l.asked)
 	}
 	l.answered, l.asked = r.Head, 0
 	if err := check(j, l.o, 1); err != nil {
-		return faulty(err)
+		return ignoreInjected(err)
 	}
 	for range 1 + l.rng.IntN(15) {
 		n := 1 + l.rng.IntN(4)
@@ -94,25 +94,25 @@ func (l *life) run() error {
 				return err
 			}
 			_ = j.Close() // must not write after a stop; whether it can is of no interest
-			return faulty(err)
+			return ignoreInjected(err)
 		}
 		l.answered += journal.Seq(n)
 	}
 	if l.rng.IntN(2) == 0 {
-		return faulty(j.Close())
+		return ignoreInjected(j.Close())
 	}
 	return nil
 }
 
 // ignoreInjected returns nil for errors that the test injected.
-func faulty(err error) error {
+func ignoreInjected(err error) error {
 	if errors.Is(err, crashfs.ErrPower) || errors.Is(err, syscall.EIO) {
 		return nil
 	}
 	return err
 }
 
-func TestSyncErrorStopsForGood(t *testing.T) {
+func TestSyncErrorStopsJournal(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	o := options(disk, dir)
 	create(t, o)
@@ -175,7 +175,7 @@ func TestGroupSeenAfterAFailedSyncIsMadeDurable(t *testing.T) {
 	}
 }
 
-func TestFullDiskRefusesAndGoesOnWhenThereIsRoom(t *testing.T) {
+func TestAppendResumesAfterFullDisk(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{Quota: 9000})
 	o := small(options(disk, dir))
 	create(t, o)
@@ -212,7 +212,7 @@ func TestFullDiskRefusesAndGoesOnWhenThereIsRoom(t *testing.T) {
 	}
 }
 
-func TestSealHasRoomOnAFullDisk(t *testing.T) {
+func TestSealSucceedsOnFullDisk(t *testing.T) {
 	for records := journal.Seq(1); records < 40; records++ {
 		disk := crashfs.New(crashfs.Options{})
 		o := small(options(disk, dir))
@@ -227,7 +227,7 @@ func TestSealHasRoomOnAFullDisk(t *testing.T) {
 	}
 }
 
-func TestStartFreesWhatWasPreallocated(t *testing.T) {
+func TestOpenFreesPreallocatedSpace(t *testing.T) {
 	disk, o := build(t, 30, false)
 	o = on(o, disk)
 	files := segments(disk)
@@ -242,7 +242,7 @@ func TestStartFreesWhatWasPreallocated(t *testing.T) {
 }
 
 // Some file systems report a full disk only at write time.
-func TestFullDiskMetInTheWrite(t *testing.T) {
+func TestFullDiskDuringWrite(t *testing.T) {
 	went, ended := 0, 0
 	for seed := range uint64(200) {
 		disk := crashfs.New(crashfs.Options{Seed: seed})
@@ -274,7 +274,7 @@ func TestFullDiskMetInTheWrite(t *testing.T) {
 	}
 }
 
-func TestTornTailIsKeptAsideAndAFullDiskDoesNotPreventAStart(t *testing.T) {
+func TestOpenSavesTornTailUnlessDiskIsFull(t *testing.T) {
 	for _, full := range []bool{false, true} {
 		disk, o := build(t, 30, false)
 		o = on(o, disk)

@@ -75,7 +75,7 @@ func places(t *testing.T, disk *crashfs.FS) map[string][]place {
 // TestEveryFlippedBitIsLocated flips bits one at a time, in sealed and unsealed segments, and
 // expects the exact damaged records to be reported. The exception is a flip that looks like a
 // torn write; see looksTorn.
-func TestEveryFlippedBitIsFoundAndNamed(t *testing.T) {
+func TestEveryFlippedBitIsLocated(t *testing.T) {
 	step := 29
 	if long() {
 		step = 1
@@ -93,7 +93,7 @@ func TestEveryFlippedBitIsFoundAndNamed(t *testing.T) {
 					t.Fatal(err)
 				}
 				flips++
-				if !at.dead && leavesACut(t, d, file, off) {
+				if !at.dead && looksTorn(t, d, file, off) {
 					cut++
 					cutShort(t, on(o, d), disk, file, at)
 					continue
@@ -112,7 +112,7 @@ func TestEveryFlippedBitIsFoundAndNamed(t *testing.T) {
 // looksTorn reports whether a flip at off left only zeros from there to the end of the file.
 // The last group or seal is then indistinguishable from a torn write. For a given flip of the
 // last byte, this happens with one salt in 256.
-func leavesACut(t testing.TB, disk *crashfs.FS, file string, off int) bool {
+func looksTorn(t testing.TB, disk *crashfs.FS, file string, off int) bool {
 	t.Helper()
 	seg, err := vfs.ReadFile(disk, file, 1<<23)
 	must(t, err)
@@ -145,7 +145,7 @@ func cutShort(t *testing.T, o journal.Options, whole *crashfs.FS, file string, a
 
 // TestFlipResemblingTornWriteIsTreatedAsOne searches for salts with which one flip zeroes the
 // last byte of a group or seal.
-func TestAFlipThatLeavesACutIsTakenAsOne(t *testing.T) {
+func TestFlipResemblingTornWriteIsTreatedAsOne(t *testing.T) {
 	met := map[string]bool{}
 	const kinds = 3 // the group at the end, the seal at the end, a seal before
 	for seed := uint64(1); len(met) < kinds; seed++ {
@@ -171,7 +171,7 @@ func TestAFlipThatLeavesACutIsTakenAsOne(t *testing.T) {
 			met[kind] = true
 			d := disk.Clone()
 			must(t, d.FlipBit(file, int64(off), bits.TrailingZeros8(seg[off])))
-			if !leavesACut(t, d, file, off) {
+			if !looksTorn(t, d, file, off) {
 				t.Fatalf("seed %d: something follows byte %d of %s", seed, off, path.Base(file))
 			}
 			cutShort(t, on(o, d), disk, file, at[file][off])
@@ -288,14 +288,14 @@ func overwrite(t testing.TB, disk *crashfs.FS, name string, data []byte) {
 }
 
 // unreadableFS fails reads of one file.
-type blind struct {
+type unreadableFS struct {
 	*crashfs.FS
 	name string
 }
 
 type blindFile struct{ vfs.File }
 
-func (b blind) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
+func (b unreadableFS) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {
 	f, err := b.FS.OpenFile(name, flag, perm)
 	if err == nil && name == b.name {
 		return blindFile{f}, nil
@@ -305,13 +305,13 @@ func (b blind) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, erro
 
 func (blindFile) ReadAt([]byte, int64) (int, error) { return 0, syscall.EIO }
 
-func TestUnreadableSegmentIsNamedAndTheRestIsVerified(t *testing.T) {
+func TestVerifyContinuesAfterUnreadableSegment(t *testing.T) {
 	disk, o := build(t, 45, true)
 	all, err := journal.Verify(context.Background(), on(o, disk), nil)
 	must(t, err)
 	for i, name := range segments(disk) {
 		at := places(t, disk)[name][0]
-		o.FS = blind{disk, name}
+		o.FS = unreadableFS{disk, name}
 		r, err := journal.Verify(context.Background(), o, nil)
 		d := damageIn(t, err)
 		if i == len(segments(disk))-1 {

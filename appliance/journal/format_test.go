@@ -23,7 +23,7 @@ func envelopes() []journal.Envelope {
 	}
 }
 
-func TestEnvelopesAreSmallAndComeBack(t *testing.T) {
+func TestEnvelopeRoundTripAndSize(t *testing.T) {
 	for i, e := range envelopes() {
 		head := e.Append(nil)
 		if got, err := journal.ParseEnvelope(head); err != nil || got != e {
@@ -41,7 +41,7 @@ func TestEnvelopesAreSmallAndComeBack(t *testing.T) {
 	}
 }
 
-func TestEnvelopeRefusesWhatIsNotCanonical(t *testing.T) {
+func TestParseEnvelopeRejectsNonCanonical(t *testing.T) {
 	good := envelopes()[1].Append(nil)
 	for name, head := range map[string][]byte{
 		"empty":            {},
@@ -62,7 +62,7 @@ func TestEnvelopeRefusesWhatIsNotCanonical(t *testing.T) {
 	}
 }
 
-func TestRecordWithANewerEnvelopeIsCarried(t *testing.T) {
+func TestRecordWithNewerEnvelopeRoundTrips(t *testing.T) {
 	rec := journal.Record{Seq: 8, Head: []byte{0x25, 0xff, 0xff}, Body: []byte("body")}
 	got, rest, err := journal.ParseRecord(journal.AppendRecord(nil, rec), 8)
 	if err != nil || len(rest) != 0 || !bytes.Equal(got.Head, rec.Head) || !bytes.Equal(got.Body, rec.Body) {
@@ -77,7 +77,7 @@ func TestRecordWithANewerEnvelopeIsCarried(t *testing.T) {
 }
 
 // TestChainMatchesSpecification computes the chain independently, as DESIGN.md specifies it.
-func TestChainIsWhatTheDesignSays(t *testing.T) {
+func TestChainMatchesSpecification(t *testing.T) {
 	g, secret := genesis(), journal.Secret{1, 1, 2, 3, 5}
 	sum := sha256.Sum256(g.Marshal())
 	want := sha256.Sum256(append([]byte("tramxa chain base v1\x00\x00\x00\x0c\x00\x00\x00\x03\x01"), sum[:]...))
@@ -103,7 +103,7 @@ func TestChainIsWhatTheDesignSays(t *testing.T) {
 	}
 }
 
-func TestGenesisComesBackAndRefusesChange(t *testing.T) {
+func TestGenesisRoundTripAndTampering(t *testing.T) {
 	g := genesis()
 	b := g.Marshal()
 	got, err := journal.ParseGenesis(b)

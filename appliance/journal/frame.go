@@ -26,7 +26,7 @@ const (
 
 // errInvalid reports bytes that fail a check. It never leaves the package: scan.go classifies
 // the bytes as a torn write or as damage.
-var errBytes = errors.New("bytes do not verify")
+var errInvalid = errors.New("bytes do not verify")
 
 // frame is the position of one group in its segment.
 type frame struct {
@@ -58,12 +58,12 @@ func appendFrameHeader(b []byte, first Seq, count, length int) []byte {
 // frame is present.
 func parseFrameHeader(seg []byte, off int) (frame, error) {
 	if off < 0 || len(seg)-off < frameHeaderLen {
-		return frame{}, errBytes
+		return frame{}, errInvalid
 	}
 	b := seg[off : off+frameHeaderLen]
 	if string(b[:4]) != frameMarker ||
 		crc32.Checksum(b[:frameHeaderLen-crcLen], castagnoli) != binary.BigEndian.Uint32(b[frameHeaderLen-crcLen:]) {
-		return frame{}, errBytes
+		return frame{}, errInvalid
 	}
 	f := frame{
 		first:  Seq(binary.BigEndian.Uint64(b[4:])),
@@ -73,7 +73,7 @@ func parseFrameHeader(seg []byte, off int) (frame, error) {
 	}
 	if f.first == 0 || f.count == 0 || f.count > MaxGroup || f.length <= tagLen || f.length > maxCipher ||
 		f.last() < f.first {
-		return frame{}, errBytes
+		return frame{}, errInvalid
 	}
 	return f, nil
 }
@@ -86,7 +86,7 @@ func parseFrame(seg []byte, off int) (frame, error) {
 	}
 	if f.end() > len(seg) ||
 		crc32.Checksum(f.cipherText(seg), castagnoli) != binary.BigEndian.Uint32(seg[f.end()-crcLen:]) {
-		return f, errBytes
+		return f, errInvalid
 	}
 	return f, nil
 }
@@ -97,14 +97,14 @@ func nonce(first Seq) []byte {
 	return n
 }
 
-func (s *sealer) additional(frameHeader []byte) []byte {
+func (s *frameCipher) additional(frameHeader []byte) []byte {
 	ad := make([]byte, 0, len(s.head)+frameHeaderLen)
 	ad = append(ad, s.head[:]...)
 	return append(ad, frameHeader...)
 }
 
 // seal appends to b the encrypted frame for the encoded records in plain.
-func (s *sealer) seal(b []byte, first Seq, count int, plain []byte) []byte {
+func (s *frameCipher) seal(b []byte, first Seq, count int, plain []byte) []byte {
 	from := len(b)
 	b = appendFrameHeader(b, first, count, len(plain)+tagLen)
 	text := len(b)
@@ -114,11 +114,11 @@ func (s *sealer) seal(b []byte, first Seq, count int, plain []byte) []byte {
 
 // open decrypts f in place and returns the encoded records, which alias seg. It returns
 // errInvalid if the ciphertext was altered.
-func (s *sealer) open(seg []byte, f frame) ([]byte, error) {
+func (s *frameCipher) open(seg []byte, f frame) ([]byte, error) {
 	text := f.cipherText(seg)
 	plain, err := s.aead.Open(text[:0], nonce(f.first), text, s.additional(seg[f.off:f.off+frameHeaderLen]))
 	if err != nil {
-		return nil, errBytes
+		return nil, errInvalid
 	}
 	return plain, nil
 }
@@ -129,7 +129,7 @@ func eachRecord(f frame, plain []byte, fn func(Record) error) error {
 	for seq := f.first; seq <= f.last(); seq++ {
 		rec, rest, err := ParseRecord(plain, seq)
 		if err != nil {
-			return errBytes
+			return errInvalid
 		}
 		if err := fn(rec); err != nil {
 			return err
@@ -137,7 +137,7 @@ func eachRecord(f frame, plain []byte, fn func(Record) error) error {
 		plain = rest
 	}
 	if len(plain) != 0 {
-		return errBytes
+		return errInvalid
 	}
 	return nil
 }

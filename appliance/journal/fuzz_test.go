@@ -80,7 +80,7 @@ func FuzzSegment(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	s, err := newSealer(h, Key{ID: 5, Bytes: [32]byte{9, 8, 7}})
+	s, err := newFrameCipher(h, Key{ID: 5, Bytes: [32]byte{9, 8, 7}})
 	if err != nil {
 		f.Fatal(err)
 	}

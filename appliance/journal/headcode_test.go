@@ -11,7 +11,7 @@ import (
 
 // TestHeadCodeIdentifiesHistory checks that a printed code stays valid as the journal grows,
 // and is rejected by a journal with a different history.
-func TestHeadCodeProvesPaper(t *testing.T) {
+func TestHeadCodeIdentifiesHistory(t *testing.T) {
 	o := options(crashfs.New(crashfs.Options{}), dir)
 	create(t, o)
 	j, _ := open(t, o)

@@ -64,7 +64,7 @@ func (h header) marshal() []byte {
 func parseHeader(b []byte) (header, error) {
 	if len(b) < headerLen || string(b[:4]) != segmentMagic ||
 		crc32.Checksum(b[:headerLen-crcLen], castagnoli) != binary.BigEndian.Uint32(b[headerLen-crcLen:]) {
-		return header{}, errBytes
+		return header{}, errInvalid
 	}
 	if b[4] > segmentVersion {
 		return header{}, fmt.Errorf("%w: %w: segment version %d", ErrFormat, ErrNewer, b[4])
@@ -90,13 +90,13 @@ func keyCheck(key Key, salt [saltLen]byte) (c [8]byte, err error) {
 }
 
 // frameCipher encrypts and decrypts the frames of one segment.
-type sealer struct {
+type frameCipher struct {
 	aead cipher.AEAD
 	head Hash // SHA-256 of the segment header, authenticated with every frame
 }
 
 // newFrameCipher returns the cipher for a segment, or ErrWrongKey if key does not match the header.
-func newSealer(h header, key Key) (*sealer, error) {
+func newFrameCipher(h header, key Key) (*frameCipher, error) {
 	check, err := keyCheck(key, h.salt)
 	if err != nil {
 		return nil, err
@@ -108,5 +108,5 @@ func newSealer(h header, key Key) (*sealer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &sealer{aead: aead, head: sha256.Sum256(h.marshal())}, nil
+	return &frameCipher{aead: aead, head: sha256.Sum256(h.marshal())}, nil
 }

@@ -93,7 +93,7 @@ func TestReadBeginsAnywhereInALargeSegment(t *testing.T) {
 	}
 }
 
-func TestReadersRunBesideTheWriter(t *testing.T) {
+func TestConcurrentReadAndAppend(t *testing.T) {
 	o := small(options(nil, filepath.Join(t.TempDir(), "j")))
 	create(t, o)
 	j, _ := open(t, o)
@@ -234,7 +234,7 @@ func TestCreateRefusesAnExistingJournalAndAnUnsignedGenesis(t *testing.T) {
 	}
 }
 
-func TestWhatDoesNotBelongIsRefused(t *testing.T) {
+func TestOpenRejectsMismatchedOptions(t *testing.T) {
 	disk, o := build(t, 20, true)
 	o = on(o, disk)
 	tests := []struct {
@@ -325,7 +325,7 @@ func TestPreallocationIsFreedOnClose(t *testing.T) {
 	}
 }
 
-func TestJournalKnowsItsOrigin(t *testing.T) {
+func TestOriginAndGenesis(t *testing.T) {
 	o := options(crashfs.New(crashfs.Options{}), dir)
 	o.Lane = journal.LaneAccess
 	create(t, o)

@@ -41,7 +41,7 @@ func appendForever(dir string) error {
 
 // TestKilledProcessKeepsAcknowledgedGroups kills a real process while it appends on the real
 // file system.
-func TestKilledProcessKeepsWhatItAnswered(t *testing.T) {
+func TestKilledProcessKeepsAcknowledgedGroups(t *testing.T) {
 	kills := 6
 	if long() {
 		kills = 100

@@ -6,7 +6,7 @@ import (
 )
 
 // TestNewerFormatsAreNotDamage checks that such a journal is rejected rather than repaired.
-func TestLaterFormatsAreNotDamage(t *testing.T) {
+func TestNewerFormatsAreNotDamage(t *testing.T) {
 	b := header{number: 1, first: 1}.marshal()
 	b[4]++
 	b = appendCRC(b[:headerLen-crcLen], 0)

@@ -40,8 +40,8 @@ func (o Options) defaults() Options {
 	if o.FS == nil {
 		o.FS = vfs.OS
 	}
-	if o.SegmentSize <= 0 || o.SegmentSize > SegmentSz {
-		o.SegmentSize = SegmentSz
+	if o.SegmentSize <= 0 || o.SegmentSize > MaxSegmentSize {
+		o.SegmentSize = MaxSegmentSize
 	}
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)

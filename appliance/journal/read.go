@@ -13,7 +13,7 @@ import (
 // Read stops and returns it. Read returns a *Damage for bytes that fail verification.
 func (j *Journal) Read(ctx context.Context, from Seq, fn func(Record) error) error {
 	from = max(from, 1)
-	segments, head := j.table()
+	segments, head := j.snapshot()
 	i, found := slices.BinarySearchFunc(segments, from, func(s segment, seq Seq) int {
 		switch {
 		case s.last < seq:
@@ -52,7 +52,7 @@ func (j *Journal) Read(ctx context.Context, from Seq, fn func(Record) error) err
 }
 
 // snapshot returns a consistent copy of the segment list and the head.
-func (j *Journal) table() ([]segment, Seq) {
+func (j *Journal) snapshot() ([]segment, Seq) {
 	j.mu.RLock()
 	defer j.mu.RUnlock()
 	return slices.Clone(j.segments), j.chain.Seq
@@ -60,7 +60,7 @@ func (j *Journal) table() ([]segment, Seq) {
 
 // readSegment visits the frames of s from m to s.end. It returns its buffer for reuse.
 func (j *Journal) readSegment(ctx context.Context, s segment, m mark, buf []byte, visit func(frame, []byte) error) ([]byte, error) {
-	sealer, err := newSealer(s.header, j.o.Key)
+	fc, err := newFrameCipher(s.header, j.o.Key)
 	if err != nil {
 		return buf, err
 	}
@@ -68,7 +68,7 @@ func (j *Journal) readSegment(ctx context.Context, s segment, m mark, buf []byte
 	if err != nil {
 		return buf, err
 	}
-	end, next, _, err := walk(ctx, buf, 0, m.seq+1, sealer, visit)
+	end, next, _, err := walk(ctx, buf, 0, m.seq+1, fc, visit)
 	if err != nil {
 		return buf, err
 	}
@@ -83,8 +83,8 @@ func (j *Journal) readSegment(ctx context.Context, s segment, m mark, buf []byte
 	return buf, nil
 }
 
-// errEnough ends a walk early; it never leaves the package.
-var errEnough = errors.New("enough")
+// errStopWalk ends a walk early; it never leaves the package.
+var errStopWalk = errors.New("enough")
 
 // HashAt returns the chain hash after record seq, or Base if seq is 0. It returns ErrNotFound
 // if seq is beyond the head.
@@ -96,7 +96,7 @@ func (j *Journal) HashAt(seq Seq) (Hash, error) {
 	case seq > head:
 		return Hash{}, fmt.Errorf("%w: %d is beyond the head %d", ErrNotFound, seq, head)
 	}
-	segments, _ := j.table()
+	segments, _ := j.snapshot()
 	for _, s := range segments {
 		if s.header.first == seq+1 {
 			return s.header.pre, nil
@@ -119,7 +119,7 @@ func (j *Journal) hashIn(ctx context.Context, s segment, seq Seq) (Hash, error) 
 	_, err := j.readSegment(ctx, s, m, nil, func(f frame, plain []byte) error {
 		if err := eachRecord(f, plain, func(r Record) error {
 			if chain.Add(r.Head, r.Body); r.Seq == seq {
-				return errEnough
+				return errStopWalk
 			}
 			return nil
 		}); err != nil {
@@ -130,18 +130,18 @@ func (j *Journal) hashIn(ctx context.Context, s segment, seq Seq) (Hash, error) 
 		}
 		return nil
 	})
-	if !errors.Is(err, errEnough) {
+	if !errors.Is(err, errStopWalk) {
 		if err == nil {
 			err = fmt.Errorf("%w: %d", ErrNotFound, seq)
 		}
 		return Hash{}, err
 	}
-	j.keepMarks(s.header.number, marks)
+	j.cacheMarks(s.header.number, marks)
 	return chain.Hash, nil
 }
 
 // cacheMarks stores the marks of a sealed segment unless it already has as many.
-func (j *Journal) keepMarks(number uint32, marks []mark) {
+func (j *Journal) cacheMarks(number uint32, marks []mark) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for i := range j.segments {

@@ -36,21 +36,21 @@ func (s *survey) repair(r *Recovery) error {
 	if err != nil {
 		return err
 	}
-	if err := s.keepTorn(r, seg); err != nil {
+	if err := s.saveTornTail(r, seg); err != nil {
 		return err
 	}
 	if r.Torn > 0 && r.TornFile == "" {
-		return s.refresh(seg, int64(len(seg))) // disk full: leave the tail in place
+		return s.syncLastFrame(seg, int64(len(seg))) // disk full: leave the tail in place
 	}
 	if s.last.empty() {
 		s.segments = s.segments[:len(s.segments)-1]
 		return s.remove(s.last.name())
 	}
-	return s.refresh(seg, s.last.end)
+	return s.syncLastFrame(seg, s.last.end)
 }
 
 // saveTornTail copies the bytes after the last valid frame to a separate file.
-func (s *survey) keepTorn(r *Recovery, seg []byte) error {
+func (s *survey) saveTornTail(r *Recovery, seg []byte) error {
 	tail := seg[s.last.end:]
 	tail = tail[:contentEnd(tail)]
 	if len(tail) == 0 {
@@ -73,7 +73,7 @@ func (s *survey) keepTorn(r *Recovery, seg []byte) error {
 // frame may be only in the page cache: the process may have died before the fsync, or the fsync
 // may have failed and the kernel marked the pages clean. No earlier frame can be in that state,
 // because a failed fsync stops the journal.
-func (s *survey) refresh(seg []byte, size int64) error {
+func (s *survey) syncLastFrame(seg []byte, size int64) error {
 	f, err := s.o.FS.OpenFile(s.o.path(s.last.name()), os.O_RDWR, 0)
 	if err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 )
 
 // A Range identifies consecutive records of one epoch and lane, and the chain hash that precedes them.
-type Stretch struct {
+type Range struct {
 	Epoch    Epoch
 	Lane     Lane
 	From, To Seq  // To 0: up to the last record
@@ -56,7 +56,7 @@ func Salvage(ctx context.Context, o Options, record func(Record) error, stated f
 
 // salvage visits one segment.
 func (o Options) salvage(ctx context.Context, seg []byte, h header, record func(Record) error, stated func(Seq, Hash) error) error {
-	sealer, err := newSealer(h, o.Key)
+	fc, err := newFrameCipher(h, o.Key)
 	if err != nil {
 		return err
 	}
@@ -72,7 +72,7 @@ func (o Options) salvage(ctx context.Context, seg []byte, h header, record func(
 	}
 	off, next := headerLen, h.first
 	for {
-		end, after, bad, err := walk(ctx, seg, off, next, sealer, visit)
+		end, after, bad, err := walk(ctx, seg, off, next, fc, visit)
 		if err != nil {
 			return err
 		}

@@ -28,14 +28,14 @@ const (
 const maxCandidates = 256
 
 // classifyEnd classifies the bytes at off, where the frame with sequence next is expected.
-func after(seg []byte, off int, next Seq) (ending, trailer) {
+func classifyEnd(seg []byte, off int, next Seq) (ending, trailer) {
 	if allZero(seg[off:]) {
 		return endClean, trailer{}
 	}
 	if t, err := parseTrailer(seg, off); err == nil && t.last+1 == next && allZero(seg[off+trailerLen:]) {
 		return endSealed, t
 	}
-	if _, _, found := resync(seg, off, next); !found && tornExplains(seg, off, next) {
+	if _, _, found := resync(seg, off, next); !found && isTorn(seg, off, next) {
 		return endTorn, trailer{}
 	}
 	return endBad, trailer{}
@@ -64,17 +64,17 @@ func resync(seg []byte, off int, next Seq) (at int, first Seq, found bool) {
 }
 
 // isTorn reports whether a power cut can explain the bytes at off.
-func tornExplains(seg []byte, off int, next Seq) bool {
+func isTorn(seg []byte, off int, next Seq) bool {
 	f, err := parseFrameHeader(seg, off)
 	if err == nil {
 		// The header's sector was written, so only later sectors can be missing.
 		body := f.off + frameHeaderLen
-		return f.first == next && unfinished(seg, body, f.end(), roundUp(body, sectorLen))
+		return f.first == next && isPartialWrite(seg, body, f.end(), roundUp(body, sectorLen))
 	}
-	if looksLikeTrailer(seg, off, next) && unfinished(seg, off, off+trailerLen, off) {
+	if looksLikeTrailer(seg, off, next) && isPartialWrite(seg, off, off+trailerLen, off) {
 		return true
 	}
-	return unfinished(seg, off, off+frameHeaderLen, off)
+	return isPartialWrite(seg, off, off+frameHeaderLen, off)
 }
 
 // looksLikeTrailer reports whether the bytes at off are a trailer, possibly with a flipped bit,
@@ -90,10 +90,10 @@ func looksLikeTrailer(seg []byte, off int, next Seq) bool {
 // isPartialWrite reports whether seg[a:b], which ends with its 4-byte checksum, was only partly
 // written: either its part of some sector at or after offset sectors is all zero, or the write
 // ended early. Bytes beyond the file count as zero.
-func unfinished(seg []byte, a, b, sectors int) bool {
+func isPartialWrite(seg []byte, a, b, sectors int) bool {
 	for p := sectors; p < b; {
 		q := min(roundUp(p+1, sectorLen), b)
-		if zeroIn(seg, p, q) && (q < b || cutExplains(seg, a, b, q-p)) {
+		if zeroIn(seg, p, q) && (q < b || zerosAreUnwritten(seg, a, b, q-p)) {
 			return true
 		}
 		p = q
@@ -102,13 +102,13 @@ func unfinished(seg []byte, a, b, sectors int) bool {
 	for z > a && zeroIn(seg, z-1, z) {
 		z--
 	}
-	return z < b && zeroIn(seg, b, len(seg)) && cutExplains(seg, a, b, b-z)
+	return z < b && zeroIn(seg, b, len(seg)) && zerosAreUnwritten(seg, a, b, b-z)
 }
 
 // zerosAreUnwritten reports whether the trailing zeros of seg[a:b] are unwritten bytes, not
 // part of a checksum that happens to end in zeros. If there are fewer than four, the remaining
 // checksum bytes must match the data.
-func cutExplains(seg []byte, a, b, zeros int) bool {
+func zerosAreUnwritten(seg []byte, a, b, zeros int) bool {
 	if zeros >= crcLen {
 		return true
 	}

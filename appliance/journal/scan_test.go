@@ -6,10 +6,10 @@ import (
 )
 
 // group returns a zero-padded segment with one valid frame that spans sectors.
-func group(t *testing.T, pad, body int) (seg []byte, s *sealer, at, end int) {
+func group(t *testing.T, pad, body int) (seg []byte, s *frameCipher, at, end int) {
 	t.Helper()
 	h := header{origin: Origin{Station: 1, Epoch: 1}, number: 1, first: 1}
-	s, err := newSealer(withCheck(t, h), Key{})
+	s, err := newFrameCipher(withCheck(t, h), Key{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,10 +40,10 @@ func TestAWriteThatEndedEarlyIsTornAtEveryLength(t *testing.T) {
 			if bytes.Equal(b, seg) {
 				continue // what was not written was zero anyway
 			}
-			if got, _ := after(b, at, 1); got != want {
+			if got, _ := classifyEnd(b, at, 1); got != want {
 				t.Fatalf("frame %d to %d cut at %d: %d", at, end, cut, got)
 			}
-			if got, _ := after(b[:cut], at, 1); got != want {
+			if got, _ := classifyEnd(b[:cut], at, 1); got != want {
 				t.Fatalf("frame %d to %d, file ends at %d: %d", at, end, cut, got)
 			}
 		}
@@ -56,14 +56,14 @@ func TestAMissingSectorIsTornAndAFlippedBitIsNot(t *testing.T) {
 		for sector := at / sectorLen; sector*sectorLen < end; sector++ {
 			b := bytes.Clone(seg)
 			clear(b[max(at, sector*sectorLen):min(end, (sector+1)*sectorLen)])
-			if got, _ := after(b, at, 1); got != endTorn {
+			if got, _ := classifyEnd(b, at, 1); got != endTorn {
 				t.Fatalf("frame %d to %d without sector %d: %d", at, end, sector, got)
 			}
 		}
 		for off := at; off < end; off++ {
 			b := bytes.Clone(seg)
 			b[off] ^= 1 << (off % 8)
-			if got, _ := after(b, at, 1); got != endBad {
+			if got, _ := classifyEnd(b, at, 1); got != endBad {
 				t.Fatalf("frame %d to %d, bit flipped at %d: %d", at, end, off, got)
 			}
 		}
@@ -83,7 +83,7 @@ func TestAChecksumEndingInZeroHidesNoFlip(t *testing.T) {
 		for _, off := range []int{at + frameHeaderLen, (at + end) / 2, end - 2} {
 			b := bytes.Clone(seg)
 			b[off] ^= 0x80
-			if got, _ := after(b, at, 1); got != endBad {
+			if got, _ := classifyEnd(b, at, 1); got != endBad {
 				t.Fatalf("body of %d bytes, bit flipped at %d: %d", body, off, got)
 			}
 		}
@@ -101,19 +101,19 @@ func TestATornSealIsNoDamage(t *testing.T) {
 			tr.signature[i] = byte(i + 1)
 		}
 		copy(seg[end:], tr.marshal())
-		if got, _ := after(seg, end, 2); got != endSealed {
+		if got, _ := classifyEnd(seg, end, 2); got != endSealed {
 			t.Fatalf("whole seal: %d", got)
 		}
 		for _, cut := range []int{1, 4, 30, trailerLen - 4, trailerLen - 1} {
 			b := bytes.Clone(seg)
 			clear(b[end+cut:])
-			if got, _ := after(b, end, 2); got != endTorn && !bytes.Equal(b, seg) {
+			if got, _ := classifyEnd(b, end, 2); got != endTorn && !bytes.Equal(b, seg) {
 				t.Fatalf("seal at %d cut at %d: %d", end, cut, got)
 			}
 		}
 		b := bytes.Clone(seg)
 		b[end+60] ^= 4
-		if got, _ := after(b, end, 2); got != endBad {
+		if got, _ := classifyEnd(b, end, 2); got != endBad {
 			t.Fatalf("seal at %d with a flipped bit: %d", end, got)
 		}
 	}

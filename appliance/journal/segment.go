@@ -12,7 +12,7 @@ import (
 
 // maxSegmentFile limits how much of one segment is read: the maximum segment size, plus one
 // frame that exceeds a small SegmentSize, plus one preallocation step.
-const maxSegmentFile = SegmentSz + maxFrameLen + AllocStep
+const maxSegmentFile = MaxSegmentSize + maxFrameLen + AllocStep
 
 // segment is the in-memory index entry of a segment file.
 type segment struct {
@@ -94,7 +94,7 @@ func (o Options) readRange(name string, from, to int64, buf []byte) ([]byte, err
 // an error at the first bytes that are not the expected frame; bad reports that a frame with
 // valid checksums failed to decrypt or parse. Errors from visit, except errInvalid, are
 // returned.
-func walk(ctx context.Context, seg []byte, off int, next Seq, s *sealer,
+func walk(ctx context.Context, seg []byte, off int, next Seq, s *frameCipher,
 	visit func(frame, []byte) error) (end int, want Seq, bad bool, err error) {
 	for {
 		f, err := parseFrame(seg, off)
@@ -108,7 +108,7 @@ func walk(ctx context.Context, seg []byte, off int, next Seq, s *sealer,
 		if err == nil {
 			err = visit(f, plain)
 		}
-		if errors.Is(err, errBytes) {
+		if errors.Is(err, errInvalid) {
 			return off, next, true, nil
 		}
 		if err != nil {
@@ -132,7 +132,7 @@ type inspection struct {
 
 // inspect decrypts in place and chains every frame of seg, and classifies its ending. It
 // continues after damage.
-func inspect(ctx context.Context, seg []byte, h header, s *sealer, secret Secret) (*inspection, error) {
+func inspect(ctx context.Context, seg []byte, h header, s *frameCipher, secret Secret) (*inspection, error) {
 	in := &inspection{
 		segment: segment{header: h, last: h.first - 1, end: headerLen},
 		chain:   Chain{Secret: secret, Lane: h.origin.Lane, Seq: h.first - 1, Hash: h.pre},
@@ -140,13 +140,13 @@ func inspect(ctx context.Context, seg []byte, h header, s *sealer, secret Secret
 	}
 	off := headerLen
 	for {
-		end, next, bad, err := walk(ctx, seg, off, in.chain.Seq+1, s, in.take)
+		end, next, bad, err := walk(ctx, seg, off, in.chain.Seq+1, s, in.addFrame)
 		if err != nil {
 			return nil, err
 		}
 		in.end = int64(end)
 		if !bad {
-			in.ending, in.trailer = after(seg, end, next)
+			in.ending, in.trailer = classifyEnd(seg, end, next)
 			if in.ending != endBad {
 				return in, nil
 			}
@@ -160,7 +160,7 @@ func inspect(ctx context.Context, seg []byte, h header, s *sealer, secret Secret
 }
 
 // addFrame adds the records of one valid frame to the chain.
-func (in *inspection) take(f frame, plain []byte) error {
+func (in *inspection) addFrame(f frame, plain []byte) error {
 	chain := in.chain
 	err := eachRecord(f, plain, func(r Record) error {
 		chain.Add(r.Head, r.Body)
@@ -223,7 +223,7 @@ func (o Options) header(name string) (header, error) {
 	b := make([]byte, headerLen)
 	if err := vfs.ReadFull(f, b, 0); err != nil {
 		if errors.Is(err, io.ErrUnexpectedEOF) {
-			return header{}, errBytes
+			return header{}, errInvalid
 		}
 		return header{}, fmt.Errorf("segment %s: %w", name, err)
 	}

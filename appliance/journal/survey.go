@@ -55,7 +55,7 @@ func (s *survey) run(ctx context.Context, seen func(name string)) error {
 
 func (s *survey) segment(ctx context.Context, name string, newest bool) error {
 	h, err := s.o.header(name)
-	if errors.Is(err, errBytes) {
+	if errors.Is(err, errInvalid) {
 		return s.noHeader(name, newest)
 	}
 	if errors.Is(err, ErrFormat) {
@@ -69,22 +69,22 @@ func (s *survey) segment(ctx context.Context, name string, newest bool) error {
 	if number, _ := segmentNumber(name); h.origin != want || h.number != number {
 		return fmt.Errorf("%w: segment %s belongs to another journal", ErrFormat, name)
 	}
-	sealer, err := newSealer(h, s.o.Key)
+	fc, err := newFrameCipher(h, s.o.Key)
 	if err != nil {
 		return err
 	}
 	s.link(h)
-	if !s.full && s.sealed(h) {
+	if !s.full && s.acceptSealed(h) {
 		return nil
 	}
 	if s.buf, err = s.o.readRange(name, 0, -1, s.buf); err != nil {
 		return s.unreadable(name, err)
 	}
-	in, err := inspect(ctx, s.buf, h, sealer, s.o.Secret)
+	in, err := inspect(ctx, s.buf, h, fc, s.o.Secret)
 	if err != nil {
 		return err
 	}
-	s.take(in)
+	s.addInspection(in)
 	return nil
 }
 
@@ -92,7 +92,7 @@ func (s *survey) segment(ctx context.Context, name string, newest bool) error {
 func (s *survey) link(h header) {
 	name := segmentName(h.number)
 	if n := len(s.damage); n > 0 && s.damage[n-1].From != 0 && s.next == s.damage[n-1].From {
-		s.settle(s.damage[n-1], h.first)
+		s.boundDamage(s.damage[n-1], h.first)
 	}
 	switch {
 	case h.first > s.next:
@@ -107,7 +107,7 @@ func (s *survey) link(h header) {
 
 // boundDamage sets the last sequence of damage at the end of a segment, given the next
 // segment's first sequence.
-func (s *survey) settle(d *Damage, first Seq) {
+func (s *survey) boundDamage(d *Damage, first Seq) {
 	d.Open = false
 	if first <= d.From {
 		d.From, d.To = 0, 0
@@ -122,7 +122,7 @@ func (s *survey) add(d *Damage) { s.damage = append(s.damage, d) }
 
 // acceptSealed reports whether the segment ends with a valid signed trailer and, if so, accepts
 // it without reading its frames.
-func (s *survey) sealed(h header) bool {
+func (s *survey) acceptSealed(h header) bool {
 	size, err := s.o.FS.Stat(s.o.path(segmentName(h.number)))
 	if err != nil || size < headerLen+trailerLen {
 		return false
@@ -141,7 +141,7 @@ func (s *survey) sealed(h header) bool {
 }
 
 // addInspection adds the result of inspecting one segment to the survey.
-func (s *survey) take(in *inspection) {
+func (s *survey) addInspection(in *inspection) {
 	s.damage = append(s.damage, in.damage...)
 	s.records += in.records
 	s.next, s.hash, s.known, s.last = in.chain.Seq+1, in.chain.Hash, in.known, nil
@@ -190,7 +190,7 @@ func (s *survey) noHeader(name string, newest bool) error {
 		return s.unreadable(name, err)
 	}
 	s.buf = seg
-	if newest && unfinished(seg, 0, headerLen, 0) && zeroIn(seg, headerLen, len(seg)) {
+	if newest && isPartialWrite(seg, 0, headerLen, 0) && zeroIn(seg, headerLen, len(seg)) {
 		s.dropped = name
 		return nil
 	}

@@ -15,10 +15,10 @@ import (
 //	   the segment header's 112 bytes ‖ bytes 0..51
 //	116 CRC32C over bytes 0..115
 const (
-	trailerMarker = "TXE1"
-	trailerFacts  = 52
-	trailerLen    = trailerFacts + ed25519.SignatureSize + crcLen
-	sealDomain    = "tramxa segment seal v1"
+	trailerMarker    = "TXE1"
+	trailerSignedLen = 52
+	trailerLen       = trailerSignedLen + ed25519.SignatureSize + crcLen
+	sealDomain       = "tramxa segment seal v1"
 )
 
 // trailer is a segment's seal: its last sequence, record count and final chain hash, signed.
@@ -29,7 +29,7 @@ type trailer struct {
 	signature [ed25519.SignatureSize]byte
 }
 
-func (t trailer) facts() []byte {
+func (t trailer) signedFields() []byte {
 	b := make([]byte, 0, trailerLen)
 	b = append(b, trailerMarker...)
 	b = binary.BigEndian.AppendUint64(b, uint64(t.last))
@@ -38,12 +38,12 @@ func (t trailer) facts() []byte {
 }
 
 func (t trailer) marshal() []byte {
-	return appendCRC(append(t.facts(), t.signature[:]...), 0)
+	return appendCRC(append(t.signedFields(), t.signature[:]...), 0)
 }
 
 func (t trailer) message(h header) []byte {
 	m := append([]byte(sealDomain), h.marshal()...)
-	return append(m, t.facts()...)
+	return append(m, t.signedFields()...)
 }
 
 func (t *trailer) sign(h header, key ed25519.PrivateKey) {
@@ -64,12 +64,12 @@ func (t trailer) verify(h header, key ed25519.PublicKey) error {
 // parseTrailer decodes the trailer at off, or returns errInvalid.
 func parseTrailer(seg []byte, off int) (trailer, error) {
 	if off < 0 || len(seg)-off < trailerLen {
-		return trailer{}, errBytes
+		return trailer{}, errInvalid
 	}
 	b := seg[off : off+trailerLen]
 	if string(b[:4]) != trailerMarker ||
 		crc32.Checksum(b[:trailerLen-crcLen], castagnoli) != binary.BigEndian.Uint32(b[trailerLen-crcLen:]) {
-		return trailer{}, errBytes
+		return trailer{}, errInvalid
 	}
 	r := reader{b: b[4:]}
 	t := trailer{last: Seq(r.u64()), count: r.u64(), post: r.hash()}

@@ -82,12 +82,12 @@ type Draft struct {
 
 // Limits of one record and one group.
 const (
-	MaxBody   = 64 << 10
-	MaxHead   = 64
-	MaxGroup  = 64      // records
-	MaxFrame  = 1 << 20 // bytes of one group's records
-	SegmentSz = 4 << 20 // bytes of a segment file at most
-	AllocStep = 1 << 20 // bytes preallocated at a time
+	MaxBody        = 64 << 10
+	MaxHead        = 64
+	MaxGroup       = 64      // records
+	MaxFrame       = 1 << 20 // bytes of one group's records
+	MaxSegmentSize = 4 << 20 // bytes of a segment file at most
+	AllocStep      = 1 << 20 // bytes preallocated at a time
 )
 
 // Errors returned by this package.

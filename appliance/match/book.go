@@ -9,7 +9,7 @@ import (
 // it also returns persons who left, died or were removed. It omits records that are linked to
 // another record as duplicates. Ref and Household are register ids; Household is 0 in a
 // collective household, whose members are not a family.
-func Book(v *register.View, gone bool) ([]Person, error) {
+func ReadPersons(v *register.View, gone bool) ([]Person, error) {
 	areas := make(map[population.ID]population.ID)
 	shared := make(map[uint64]bool)
 	err := v.Households(func(h *population.Household) bool {
@@ -25,7 +25,7 @@ func Book(v *register.View, gone bool) ([]Person, error) {
 	var out []Person
 	err = v.Persons(func(p *population.Person) bool {
 		if p.Same == 0 && (p.Active() || gone && p.Exists()) {
-			q := Of(p, areas[p.Household()])
+			q := NewPerson(p, areas[p.Household()])
 			if shared[q.Household] {
 				q.Household = 0
 			}
@@ -37,7 +37,7 @@ func Book(v *register.View, gone bool) ([]Person, error) {
 }
 
 // NewPerson converts a person of the register, who lives in the given area, to a Person for matching.
-func Of(p *population.Person, area population.ID) Person {
+func NewPerson(p *population.Person, area population.ID) Person {
 	return Person{
 		Ref: uint64(p.ID), Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number, Insurance: p.Insurance,
 		Household: uint64(p.Household()), Area: uint64(area), Relation: p.Relation, Ethnicity: p.Ethnicity, Education: p.Education, Marital: p.Marital,

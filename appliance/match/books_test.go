@@ -144,7 +144,7 @@ func (b *book) household() {
 	for n, young := b.IntN(5), age-22-b.IntN(6); n > 0 && young >= 0; n, young = n-1, young-2-b.IntN(3) {
 		relation := population.RelChild
 		if young > 30 {
-			relation, young = population.RelGrandch, young%18
+			relation, young = population.RelGrandchild, young%18
 		}
 		p := person(his, relation, population.Sex(1+b.IntN(2)), young)
 		b.add(p, home, -1, "")
@@ -296,7 +296,7 @@ func newBook(r recipe, seed uint64) *book {
 		}
 		relation := []population.Code{population.RelOther, population.RelInLaw, population.RelChild, population.RelSibling}[b.IntN(4)]
 		if p.Born.Year > thisYear-16 {
-			relation = population.RelGrandch
+			relation = population.RelGrandchild
 		}
 		if r.keepRole {
 			relation = max(p.Relation, population.RelChild)

@@ -10,7 +10,7 @@ func weighBorn(a, b *record) (evidence, Reason) {
 		return evidence{}, ""
 	case x == y && x.Exact():
 		return evidence{min(a.dayBits, b.dayBits), 6.3}, BornSame
-	case fits(x, y):
+	case compatibleDates(x, y):
 		return weighPart(a, b), BornPart
 	case !x.Exact() || !y.Exact():
 		switch {
@@ -26,7 +26,7 @@ func weighBorn(a, b *record) (evidence, Reason) {
 
 // compatibleDates reports whether two dates may be the same day because one is partial. 1
 // January counts as partial: it is often written for an unknown day.
-func fits(x, y population.Date) bool {
+func compatibleDates(x, y population.Date) bool {
 	if x.Year != y.Year {
 		return false
 	}

@@ -4,11 +4,11 @@ import "tramxa/appliance/population"
 
 // Line is the result of matching one row of an external list.
 type Line struct {
-	Person   int // position of the matching person in the index; -1 if there is none
-	Likeness float64
-	Reasons  []Reason
-	Differs  []population.Field // fields that have different values in the list and the register
-	Lacks    []population.Field // fields that only the list has
+	Person     int // position of the matching person in the index; -1 if there is none
+	Similarity float64
+	Reasons    []Reason
+	Differs    []population.Field // fields that have different values in the list and the register
+	Missing    []population.Field // fields that only the list has
 }
 
 // Compare returns the matching person of the index for each row of an external list. A person
@@ -20,11 +20,11 @@ func (x *Index) Compare(list []Person) []Line {
 		out[i].Person = -1
 	}
 	taken := make([]bool, len(x.list))
-	for _, p := range x.Between(list) {
+	for _, p := range x.SearchAll(list) {
 		if l := &out[p.B]; l.Person < 0 && !taken[p.A] {
 			taken[p.A] = true
-			l.Person, l.Likeness, l.Reasons = p.A, p.Likeness, p.Reasons
-			l.Differs, l.Lacks = x.differences(p.A, &list[p.B])
+			l.Person, l.Similarity, l.Reasons = p.A, p.Similarity, p.Reasons
+			l.Differs, l.Missing = x.differences(p.A, &list[p.B])
 		}
 	}
 	return out
@@ -32,7 +32,7 @@ func (x *Index) Compare(list []Person) []Line {
 
 // differences compares the fields as written, so a different tone is a difference.
 func (x *Index) differences(at int, p *Person) (differs, lacks []population.Field) {
-	have, said := &x.list[at], fold(p)
+	have, said := &x.list[at], newRecord(p)
 	look := func(f population.Field, book, list, same bool) {
 		switch {
 		case !list:
@@ -44,7 +44,7 @@ func (x *Index) differences(at int, p *Person) (differs, lacks []population.Fiel
 	}
 	look(population.FieldName, have.key3 != 0, said.key3 != 0, have.key1 == said.key1)
 	look(population.FieldSex, have.sex != 0, said.sex != 0, have.sex == said.sex)
-	look(population.FieldBorn, have.born.Exact() || !p.Born.Exact() && !have.born.IsZero(), !p.Born.IsZero(), fits(have.born, said.born) || have.born == said.born)
+	look(population.FieldBorn, have.born.Exact() || !p.Born.Exact() && !have.born.IsZero(), !p.Born.IsZero(), compatibleDates(have.born, said.born) || have.born == said.born)
 	look(population.FieldNumber, have.number != "", said.number != "", have.number == said.number || len(have.number) != len(said.number))
 	look(population.FieldInsurance, have.insurance != "", said.insurance != "", have.insurance == said.insurance || len(have.insurance) != len(said.insurance))
 	return differs, lacks

@@ -152,13 +152,13 @@ func weighNumber(r, o *record) (evidence, Reason) {
 		return evidence{}, ""
 	case a == b:
 		return evidence{16, 16}, NumberSame
-	case slip(a, b) && r.born.Year != o.born.Year: // the number encodes the year, so one of the dates is wrong
+	case isTypo(a, b) && r.born.Year != o.born.Year: // the number encodes the year, so one of the dates is wrong
 		return evidence{16, 10}, NumberClose
-	case slip(a, b) && a[:len(a)-1] == b[:len(b)-1]: // twins get consecutive numbers
+	case isTypo(a, b) && a[:len(a)-1] == b[:len(b)-1]: // twins get consecutive numbers
 		return evidence{11, 0}, NumberClose
-	case slip(a, b):
+	case isTypo(a, b):
 		return evidence{11, 5}, NumberClose
-	case r.owns && o.owns: // a person has one number for life
+	case r.numberAgrees && o.numberAgrees: // a person has one number for life
 		return evidence{-8, -8}, NumberDiffers
 	}
 	return evidence{-5, -5}, NumberDiffers
@@ -173,7 +173,7 @@ func weighInsurance(a, b *record) (evidence, Reason) {
 		return evidence{14, 14}, InsuranceSame
 	case x == "" || len(x) != len(y):
 		return evidence{}, ""
-	case slip(x, y):
+	case isTypo(x, y):
 		return evidence{12, 5}, InsuranceClose
 	}
 	return evidence{-1, -1}, ""

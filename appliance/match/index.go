@@ -19,7 +19,7 @@ type Index struct {
 func NewIndex(people []Person) *Index {
 	x := &Index{list: make([]record, len(people)), refs: make(map[uint64]int, len(people))}
 	for i := range people {
-		x.list[i] = fold(&people[i])
+		x.list[i] = newRecord(&people[i])
 		if people[i].Ref != 0 {
 			x.refs[people[i].Ref] = i
 		}

@@ -81,20 +81,20 @@ func (s *search) learn() {
 	for k := range s.pairs {
 		c := &s.pairs[k]
 		if c.name == nameOneMissing {
-			unnamed[c.setting] += c.likeness
+			unnamed[c.setting] += c.similarity
 		} else {
-			named[c.setting] += c.likeness
+			named[c.setting] += c.similarity
 		}
 		if c.name >= nameOneMissing {
 			continue // too little evidence to learn from
 		}
-		name[c.name] += c.likeness
+		name[c.name] += c.similarity
 		if c.born < bornBothRough {
-			born[c.born] += c.likeness
+			born[c.born] += c.similarity
 		}
 		for f, level := range c.profile {
 			if f < featureArea || c.setting == apart {
-				profile[f][level] += c.likeness
+				profile[f][level] += c.similarity
 			}
 		}
 	}
@@ -124,7 +124,7 @@ func (s *search) learn() {
 	w.named = [...]float64{
 		apart:    math.Log2(2 * max(named[apart]/s.size, minApart) / s.size),
 		together: math.Log2(2 * max(named[together]/s.size, minTogether) / housemates),
-		joined:   housesTwice,
+		joined:   joinedPrior,
 	}
 	placeholders := 0.0
 	for i := range s.list {
@@ -136,7 +136,7 @@ func (s *search) learn() {
 	w.unnamed = [...]float64{
 		apart:    math.Log2((unnamed[apart] + 0.5 + placeholders/20) / single / s.size),
 		together: math.Log2((unnamed[together] + 0.5 + placeholders/20) / single / housemates),
-		joined:   housesTwice,
+		joined:   joinedPrior,
 	}
 }
 

@@ -17,7 +17,7 @@ func born(s string) population.Date {
 }
 
 // TestMatchesVariants checks common ways in which one person is written twice.
-func TestOnePersonWrittenTwice(t *testing.T) {
+func TestMatchesVariants(t *testing.T) {
 	man, woman := population.Male, population.Female
 	mother := match.Kin{Name: "Rơ Châm H'Lan"}
 	for name, p := range map[string][2]match.Person{
@@ -57,7 +57,7 @@ func TestOnePersonWrittenTwice(t *testing.T) {
 }
 
 // TestRejectsSimilarPersons checks different persons whose records have much in common.
-func TestTwoPersonsWhoAreAlike(t *testing.T) {
+func TestRejectsSimilarPersons(t *testing.T) {
 	man, woman := population.Male, population.Female
 	mother, father := match.Kin{Name: "Trần Thị Bình"}, match.Kin{Name: "Nguyễn Văn An"}
 	for name, p := range map[string][2]match.Person{
@@ -87,7 +87,7 @@ func TestTwoPersonsWhoAreAlike(t *testing.T) {
 }
 
 // A list of births has the mother's name and the child's current name.
-func TestBetweenFindsWhoIsMissing(t *testing.T) {
+func TestSearchAllMatchesUnnamedBaby(t *testing.T) {
 	book := []match.Person{
 		{Ref: 4, Name: "Trần Thị Bình", Sex: population.Female, Born: born("1990-01-20"), Household: 1},
 		{Ref: 5, Name: "Trai", Sex: population.Male, Born: born("2025-11-30"), Mother: match.Kin{Ref: 4}, Household: 1},
@@ -96,7 +96,7 @@ func TestBetweenFindsWhoIsMissing(t *testing.T) {
 		{Ref: 1, Name: "Lê Thị Nở", Sex: population.Female, Born: born("2025-11-30"), Mother: match.Kin{Name: "Phạm Thị Mận"}},
 		{Ref: 2, Name: "Nguyễn Gia Bảo", Sex: population.Male, Born: born("2025-11-30"), Mother: match.Kin{Name: "Trần Thị Bình"}},
 	}
-	pairs := match.NewIndex(book).Between(list)
+	pairs := match.NewIndex(book).SearchAll(list)
 	if len(pairs) != 1 || pairs[0].A != 1 || pairs[0].B != 1 {
 		t.Fatalf("pairs: %+v", pairs)
 	}
@@ -107,7 +107,7 @@ func TestBetweenFindsWhoIsMissing(t *testing.T) {
 
 // Compare reports differing fields, missing fields and missing persons, and matches a person to
 // only one row.
-func TestCompareSaysWhatDiffers(t *testing.T) {
+func TestCompareReportsDifferences(t *testing.T) {
 	man := population.Male
 	book := []match.Person{
 		{Ref: 1, Name: "Nguyễn Văn Tài", Sex: man, Born: born("1981-05-02"), Number: "064081000001"},
@@ -125,7 +125,7 @@ func TestCompareSaysWhatDiffers(t *testing.T) {
 	if lines[1].Person != -1 {
 		t.Errorf("one person taken for two lines: %+v", lines[1])
 	}
-	if lines[2].Person != 1 || !slices.Equal(lines[2].Lacks, []population.Field{population.FieldBorn, population.FieldNumber}) {
+	if lines[2].Person != 1 || !slices.Equal(lines[2].Missing, []population.Field{population.FieldBorn, population.FieldNumber}) {
 		t.Errorf("the year alone, no number: %+v", lines[2])
 	}
 }

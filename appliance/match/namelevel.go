@@ -76,7 +76,7 @@ func (s *search) compareNames(i, j int32) (level nameLevel, stranger, family flo
 	} else {
 		level, stranger, doubt = s.compareShortened(x, y, p, q)
 	}
-	if level >= nameOtherMiddle && slip(a.plain, b.plain) { // the typo changed how the name folds
+	if level >= nameOtherMiddle && isTypo(a.plain, b.plain) { // the typo changed how the name folds
 		level, stranger, doubt = nameTypo, max(p, q)*3*typoFloor, 0
 	}
 	return level, min(stranger, 1), nameLevels[level].family * (1 + doubt)
@@ -194,7 +194,7 @@ const typoFloor = 0.1
 
 // alike reports whether one word may be a mistyped or misheard form of the other.
 func (s *search) alike(v, w string) bool {
-	return slip(v, w) || s.words[v].sound == s.words[w].sound
+	return isTypo(v, w) || s.words[v].sound == s.words[w].sound
 }
 
 // typoDoubt measures how much likelier two alike words are two names than one name
@@ -229,7 +229,7 @@ func (s *search) comparePlaceholder(a, b *record) (level nameLevel, stranger, fa
 	case h.parent != "":
 		stranger = 8
 		for _, k := range s.members[b.household] {
-			if m := &s.list[k]; m != b && m.key3 != 0 && m.words[len(m.words)-1].text == h.parent && m.relation != population.RelGrandch {
+			if m := &s.list[k]; m != b && m.key3 != 0 && m.words[len(m.words)-1].text == h.parent && m.relation != population.RelGrandchild {
 				stranger = 0.05
 			}
 		}

@@ -7,7 +7,7 @@ import (
 
 // Pairs returns the pairs that reach [DuplicateThreshold], likeliest first.
 func (x *Index) Pairs() []Pair {
-	return slices.DeleteFunc(x.AllPairs(), func(p Pair) bool { return p.Likeness < Found })
+	return slices.DeleteFunc(x.AllPairs(), func(p Pair) bool { return p.Similarity < DuplicateThreshold })
 }
 
 // AllPairs returns the result of Pairs followed by the less sure pairs.
@@ -22,8 +22,8 @@ func (x *Index) AllPairs() []Pair {
 	s.score()
 	var out []Pair
 	for i := range s.pairs {
-		if c := &s.pairs[i]; c.likeness >= Possible {
-			out = append(out, Pair{A: int(c.i), B: int(c.j), Likeness: c.likeness, Reasons: s.reasons(c)})
+		if c := &s.pairs[i]; c.similarity >= PossibleThreshold {
+			out = append(out, Pair{A: int(c.i), B: int(c.j), Similarity: c.similarity, Reasons: s.reasons(c)})
 		}
 	}
 	sortPairs(out)
@@ -32,7 +32,7 @@ func (x *Index) AllPairs() []Pair {
 
 func sortPairs(list []Pair) {
 	slices.SortFunc(list, func(p, q Pair) int {
-		return cmp.Or(cmp.Compare(q.Likeness, p.Likeness), cmp.Compare(p.A, q.A), cmp.Compare(p.B, q.B))
+		return cmp.Or(cmp.Compare(q.Similarity, p.Similarity), cmp.Compare(p.A, q.A), cmp.Compare(p.B, q.B))
 	})
 }
 
@@ -43,18 +43,18 @@ func related(i, j int, a, b *record) bool {
 }
 
 // Search returns the persons of the index that may be p, likeliest first. B is 0 in every pair.
-func (x *Index) Like(p Person) []Pair {
-	r := x.ready(&p)
+func (x *Index) Search(p Person) []Pair {
+	r := x.externalRecord(&p)
 	var near []int32
 	for _, k := range r.keys(nil) {
-		near = x.sharing(near, k, &r)
+		near = x.appendCandidates(near, k, &r)
 	}
 	slices.Sort(near)
-	before := fromList(len(x.list))
+	before := listPriors(len(x.list))
 	var out []Pair
 	for _, at := range slices.Compact(near) {
-		if v := weigh(&x.list[at], &r, before); likeness(v.bits) >= Likely {
-			out = append(out, Pair{A: int(at), Likeness: likeness(v.bits), Reasons: v.reasons})
+		if v := weigh(&x.list[at], &r, before); probability(v.bits) >= MatchThreshold {
+			out = append(out, Pair{A: int(at), Similarity: probability(v.bits), Reasons: v.reasons})
 		}
 	}
 	sortPairs(out)
@@ -62,8 +62,8 @@ func (x *Index) Like(p Person) []Pair {
 }
 
 // externalRecord returns the record for a person who is not in the index.
-func (x *Index) ready(p *Person) record {
-	r := fold(p)
+func (x *Index) externalRecord(p *Person) record {
+	r := newRecord(p)
 	r.readPlaceholder(p.Name, x.newest)
 	x.freq.weigh(&r)
 	r.mother, r.father, r.spouse = x.named(p.Mother.Name), x.named(p.Father.Name), x.named(p.Spouse.Name)
@@ -72,7 +72,7 @@ func (x *Index) ready(p *Person) record {
 
 // appendCandidates appends the positions of the records that have the key. If there are many,
 // it appends only those nearest to r.
-func (x *Index) sharing(out []int32, key uint64, r *record) []int32 {
+func (x *Index) appendCandidates(out []int32, key uint64, r *record) []int32 {
 	i, ok := slices.BinarySearchFunc(x.keys, key, func(k keyed, key uint64) int { return cmp.Compare(k.key, key) })
 	if !ok {
 		return out
@@ -91,10 +91,10 @@ func (x *Index) sharing(out []int32, key uint64, r *record) []int32 {
 // SearchAll calls [Index.Search] for each row of an external list. In each pair, A is a
 // position in the index and B a position in list. A row may occur in no pair or in several. The
 // relatives of a row are compared by name.
-func (x *Index) Between(list []Person) []Pair {
+func (x *Index) SearchAll(list []Person) []Pair {
 	var out []Pair
 	for i := range list {
-		for _, p := range x.Like(list[i]) {
+		for _, p := range x.Search(list[i]) {
 			p.B = i
 			out = append(out, p)
 		}

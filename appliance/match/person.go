@@ -28,18 +28,18 @@ type Kin struct {
 
 // Pair is two records that may describe the same person.
 type Pair struct {
-	A, B     int     // positions in the compared lists; A < B within one list
-	Likeness float64 // probability that both are the same person; above 0 and below 1
-	Reasons  []Reason
+	A, B       int     // positions in the compared lists; A < B within one list
+	Similarity float64 // probability that both are the same person; above 0 and below 1
+	Reasons    []Reason
 }
 
 // MatchThreshold is the minimum similarity at which a row of an external list matches a person.
-const Likely = 0.5
+const MatchThreshold = 0.5
 
 // DuplicateThreshold is the minimum similarity at which two records of one register count as
 // duplicates. It is below one half because a missed duplicate costs more than a needless
 // question.
-const Found = 0.3
+const DuplicateThreshold = 0.3
 
 // PossibleThreshold is the minimum similarity at which a pair is listed as less sure.
-const Possible = 0.08
+const PossibleThreshold = 0.08

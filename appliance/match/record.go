@@ -8,22 +8,22 @@ import (
 
 // record is a Person normalized for comparison.
 type record struct {
-	words     []word // from foldName
-	key1      uint64 // hash of population.Key1
-	key3      uint64 // hash of the words in any order; 0 for an unnamed person
-	nameBits  float64
-	sex       population.Sex
-	born      population.Date
-	dayBits   float64 // how rare the day of birth is, if exact
-	yearBits  float64
-	number    string
-	owns      bool // the number encodes this record's sex and year of birth
-	insurance string
-	household uint64
-	area      uint64
-	mother    kin
-	father    kin
-	spouse    kin
+	words        []word // from foldName
+	key1         uint64 // hash of population.Key1
+	key3         uint64 // hash of the words in any order; 0 for an unnamed person
+	nameBits     float64
+	sex          population.Sex
+	born         population.Date
+	dayBits      float64 // how rare the day of birth is, if exact
+	yearBits     float64
+	number       string
+	numberAgrees bool // the number encodes this record's sex and year of birth
+	insurance    string
+	household    uint64
+	area         uint64
+	mother       kin
+	father       kin
+	spouse       kin
 
 	relation population.Code
 	traits   [3]population.Code // ethnicity, education, marital status
@@ -56,15 +56,15 @@ func hashText(s string) uint64 {
 }
 
 // newRecord normalizes the fields of p that do not depend on other records.
-func fold(p *Person) record {
+func newRecord(p *Person) record {
 	r := record{sex: p.Sex, born: p.Born, household: p.Household, area: p.Area,
 		number: cleanNumber(p.Number), insurance: cleanInsurance(p.Insurance)}
 	r.words, r.key3 = foldName(p.Name)
 	r.relation, r.traits = p.Relation, [...]population.Code{p.Ethnicity, p.Education, p.Marital}
 	r.plain, r.marks = population.Key2(p.Name), marksOf(p.Name)
 	r.key1 = hashText(population.Key1(p.Name))
-	if m, ok := population.NumberFacts(r.number); ok && m.Year <= population.MaxYear {
-		r.owns = m.Sex == r.sex && m.Year == int(r.born.Year)
+	if m, ok := population.DecodeNumber(r.number); ok && m.Year <= population.MaxYear {
+		r.numberAgrees = m.Sex == r.sex && m.Year == int(r.born.Year)
 		if r.born.IsZero() {
 			r.born.Year = uint16(m.Year)
 		}
@@ -79,7 +79,7 @@ func cleanNumber(s string) string {
 	if !ok && (len(n) == 10 || len(n) == 11) {
 		n, ok = population.NormNumber(strings.Repeat("0", 12-len(n)) + n)
 	}
-	if !ok || filler(n) {
+	if !ok || isFiller(n) {
 		return ""
 	}
 	return n
@@ -87,11 +87,11 @@ func cleanNumber(s string) string {
 
 func cleanInsurance(s string) string {
 	n, _ := population.NormInsurance(s)
-	if n = population.InsuranceCore(n); filler(n) {
+	if n = population.InsuranceCore(n); isFiller(n) {
 		return ""
 	}
 	return n
 }
 
 // isFiller reports whether s is empty or one repeated character, as typed to satisfy a required field.
-func filler(s string) bool { return s == "" || strings.Count(s, s[:1]) == len(s) }
+func isFiller(s string) bool { return s == "" || strings.Count(s, s[:1]) == len(s) }

@@ -34,20 +34,20 @@ const (
 
 // A comparison is the evidence about two records, i < j.
 type comparison struct {
-	i, j     int32
-	name     nameLevel
-	born     bornLevel
-	setting  setting
-	siblings bool // the records name the same parent
-	distinct bool // each has its own valid personal number
-	profile  profile
-	fixed    evidence // the part that is not learned
-	kin      float64  // bits from parents and spouses
-	likeness float64
+	i, j       int32
+	name       nameLevel
+	born       bornLevel
+	setting    setting
+	siblings   bool // the records name the same parent
+	distinct   bool // each has its own valid personal number
+	profile    profile
+	fixed      evidence // the part that is not learned
+	kin        float64  // bits from parents and spouses
+	similarity float64
 }
 
 func newSearch(x *Index) *search {
-	s := &search{Index: x, size: float64(max(len(x.list), fewest)), members: make(map[uint64][]int32), roles: make([]uint8, len(x.list))}
+	s := &search{Index: x, size: float64(max(len(x.list), minListSize)), members: make(map[uint64][]int32), roles: make([]uint8, len(x.list))}
 	for i := range x.list {
 		if h := x.list[i].household; h != 0 {
 			s.members[h] = append(s.members[h], int32(i))
@@ -87,7 +87,7 @@ func (s *search) compare(i, j int32) (c comparison, ok bool) {
 	if why == NumberDiffers && differingDigits(a.number, b.number) <= 2 {
 		number = evidence{1, -3}
 	} else {
-		c.distinct = why == NumberDiffers && a.owns && b.owns
+		c.distinct = why == NumberDiffers && a.numberAgrees && b.numberAgrees
 	}
 	sex, _ := weighSex(a, b)
 	c.fixed = evidence{-math.Log2(nameStranger * bornStranger), -math.Log2(nameFamily * bornFamily)}
@@ -198,7 +198,7 @@ func (s *search) score() {
 	of := make(map[int32][]int) // the pairs of a record that can be rivals
 	for k := range s.pairs {
 		c := &s.pairs[k]
-		if odds[k] = math.Exp2(s.weights.bits(c)); odds[k] >= Possible {
+		if odds[k] = math.Exp2(s.weights.bits(c)); odds[k] >= PossibleThreshold {
 			for _, at := range [...]int32{c.i, c.j} {
 				if len(of[at]) < window {
 					of[at] = append(of[at], k)
@@ -224,7 +224,7 @@ func (s *search) score() {
 				}
 			}
 		}
-		c.likeness = min(odds[k]/(1+odds[k]+rivals), 1-1e-9)
+		c.similarity = min(odds[k]/(1+odds[k]+rivals), 1-1e-9)
 	}
 }
 

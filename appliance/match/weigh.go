@@ -9,30 +9,30 @@ type priors struct {
 }
 
 const (
-	housesTwice = -3 // prior for members of two households that have a person in common
+	joinedPrior = -3 // prior for members of two households that have a person in common
 	inList      = 0.9
 )
 
 // minListSize is the smallest list size that the priors assume, so that a short list does not
 // turn every resemblance into a duplicate.
-const fewest = 500
+const minListSize = 500
 
 // listPriors returns the priors for matching an external list against n persons. Most rows of
 // such a list are in the register.
-func fromList(n int) priors {
-	return priors{math.Log2(inList / float64(max(n, fewest))), math.Log2(inList)}
+func listPriors(n int) priors {
+	return priors{math.Log2(inList / float64(max(n, minListSize))), math.Log2(inList)}
 }
 
 // weighResult is the result of comparing two records.
-type verdict struct {
+type weighResult struct {
 	bits    float64 // log odds of a match
 	family  float64 // the same evidence between two of one family, without a prior
 	reasons []Reason
 }
 
 // weigh compares two records.
-func weigh(a, b *record, p priors) verdict {
-	var v verdict
+func weigh(a, b *record, p priors) weighResult {
+	var v weighResult
 	var e evidence
 	take := func(x evidence, why Reason) {
 		e.add(x.stranger, x.kin)
@@ -89,4 +89,4 @@ const rare = 13
 func (r *record) hasNoName() bool { return r.key3 == 0 }
 
 // probability converts log odds in bits to a probability.
-func likeness(bits float64) float64 { return 1 / (1 + math.Exp2(-bits)) }
+func probability(bits float64) float64 { return 1 / (1 + math.Exp2(-bits)) }

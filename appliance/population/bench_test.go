@@ -37,7 +37,7 @@ func BenchmarkDecodeHouseholdOfFive(b *testing.B) {
 
 func BenchmarkFoldPersonOfThreeEntries(b *testing.B) {
 	b.ReportAllocs()
-	live := []Located{
+	live := []LiveEntry{
 		{1, fiveMembers()},
 		{20, Departure{Household: own(100), Persons: []ID{own(102)}, Date: day(2026, 3, 1), Period: MonthPeriod(2026, 3)}},
 		{30, Arrival{Household: own(200), Member: Member{own(102), RelOther, sampleHusband}, Date: day(2026, 5, 1), Period: MonthPeriod(2026, 5)}},
@@ -51,7 +51,7 @@ func BenchmarkFoldPersonOfThreeEntries(b *testing.B) {
 
 func BenchmarkFoldHousehold(b *testing.B) {
 	b.ReportAllocs()
-	live := []Located{{1, fiveMembers()}, {20, Departure{Household: own(100), Persons: []ID{own(102)}, Date: day(2026, 3, 1), Period: MonthPeriod(2026, 3)}}}
+	live := []LiveEntry{{1, fiveMembers()}, {20, Departure{Household: own(100), Persons: []ID{own(102)}, Date: day(2026, 3, 1), Period: MonthPeriod(2026, 3)}}}
 	for b.Loop() {
 		FoldHousehold(own(100), live)
 	}

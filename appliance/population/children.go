@@ -19,7 +19,7 @@ func (e *ChildrenReported) visit(v visitor) {
 	e.Sons = uint8(v.num("sons", uint64(e.Sons), 255))
 	e.Daughters = uint8(v.num("daughters", uint64(e.Daughters), 255))
 	e.Period = v.period("period", e.Period, e.Date)
-	e.Common.visitAnswered(v)
+	e.Common.visitRuleIDs(v)
 }
 
 func (ChildrenReported) Kind() Kind        { return KindChildrenReported }

@@ -37,7 +37,7 @@ func EncodeBody(m Mint, e Entry) (kind Kind, version uint8, body []byte, err err
 	if visit(w, e); w.failed() {
 		return 0, 0, nil, w.first
 	}
-	if f := fault(e); f != nil {
+	if f := validateEntry(e); f != nil {
 		f.kind = ErrInvalid
 		return 0, 0, nil, f
 	}
@@ -50,19 +50,19 @@ func EncodeBody(m Mint, e Entry) (kind Kind, version uint8, body []byte, err err
 
 // Supported reports whether this release can decode and fold a body of the given kind and
 // version. [DecodeBody] returns any other body as an Unknown.
-func Understood(kind Kind, version uint8) bool { return kind.Known() && version <= Version }
+func Supported(kind Kind, version uint8) bool { return kind.Known() && version <= Version }
 
 // DecodeBody decodes a body that [EncodeBody] wrote with mint m. An unsupported kind or version
 // yields an Unknown and no error. Any input that EncodeBody would not produce yields an error
 // that wraps [ErrMalformed]. The entry shares no memory with body.
 func DecodeBody(m Mint, kind Kind, version uint8, body []byte) (Entry, error) {
-	return DecodeBodyAs(Understood, m, kind, version, body)
+	return DecodeBodyAs(Supported, m, kind, version, body)
 }
 
 // DecodeBodyAs is like [DecodeBody] but decodes only the kinds and versions for which supported
 // returns true, also inside an amendment. These must be a subset of those that [Supported]
 // accepts.
-func DecodeBodyAs(knows func(Kind, uint8) bool, m Mint, kind Kind, version uint8, body []byte) (Entry, error) {
+func DecodeBodyAs(supported func(Kind, uint8) bool, m Mint, kind Kind, version uint8, body []byte) (Entry, error) {
 	switch {
 	case version == 0:
 		return nil, fmt.Errorf("%w: version 0", ErrMalformed)
@@ -70,10 +70,10 @@ func DecodeBodyAs(knows func(Kind, uint8) bool, m Mint, kind Kind, version uint8
 		return nil, fmt.Errorf("%w: no mint", ErrMalformed)
 	case len(body) > MaxBody:
 		return nil, fmt.Errorf("%w: larger than %d bytes", ErrMalformed, MaxBody)
-	case !knows(kind, version):
+	case !supported(kind, version):
 		return Unknown{Of: kind, Version: version, Body: bytes.Clone(body)}, nil
 	}
-	r := &bodyReader{r: tuple.NewReader(body), mint: m, knows: knows}
+	r := &bodyReader{r: tuple.NewReader(body), mint: m, supported: supported}
 	e := visit(r, kinds[kind].blank)
 	if r.failed() {
 		return nil, r.first
@@ -81,7 +81,7 @@ func DecodeBodyAs(knows func(Kind, uint8) bool, m Mint, kind Kind, version uint8
 	if err := r.r.Close(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
-	if f := fault(e); f != nil {
+	if f := validateEntry(e); f != nil {
 		f.kind = ErrMalformed
 		return nil, f
 	}
@@ -92,7 +92,7 @@ func DecodeBodyAs(knows func(Kind, uint8) bool, m Mint, kind Kind, version uint8
 const notAmending = "must not be an amendment or annulment"
 
 // validateEntry checks the constraints that span several fields of e. It returns nil if they hold.
-func fault(e Entry) *FieldError {
+func validateEntry(e Entry) *FieldError {
 	switch e := e.(type) {
 	case InformationChanged:
 		if _, only := e.only(); !only {
@@ -107,7 +107,7 @@ func fault(e Entry) *FieldError {
 			return &FieldError{Field: "by", Reason: notAmending}
 		}
 	}
-	if field := words(e); field != "" {
+	if field := freeTextField(e); field != "" {
 		return &FieldError{Field: field, Reason: "free text is not allowed in a health entry"}
 	}
 	if len(e.Refs()) > MaxEntities {

@@ -49,7 +49,7 @@ func checkRoundTrip(t *testing.T, m Mint, e Entry) {
 }
 
 // Entries written by a newer release must pass through unchanged.
-func TestUnknownIsCarried(t *testing.T) {
+func TestUnknownRoundTrip(t *testing.T) {
 	body := []byte("whatever it is, not even a tuple")
 	for _, u := range []Unknown{{Of: 4000, Version: 1, Body: body}, {Of: KindBirth, Version: 2, Body: body}} {
 		e, err := DecodeBody(testMint, u.Of, u.Version, body)
@@ -67,7 +67,7 @@ func TestUnknownIsCarried(t *testing.T) {
 }
 
 // A decoded entry shares no memory with its buffer, nor a body with its entry.
-func TestBodiesShareNothing(t *testing.T) {
+func TestCodecDoesNotAlias(t *testing.T) {
 	for _, e := range samples() {
 		kind, version, body, err := EncodeBody(testMint, e)
 		if err != nil {
@@ -88,7 +88,7 @@ func TestBodiesShareNothing(t *testing.T) {
 }
 
 // EncodeBody rejects entries that could not be decoded. The error names the field but not the value.
-func TestEncodeRefuses(t *testing.T) {
+func TestEncodeRejectsInvalid(t *testing.T) {
 	long := strings.Repeat("x", 600)
 	many := make([]ID, MaxEntities+1)
 	for i := range many {
@@ -189,7 +189,7 @@ func TestLargestEntries(t *testing.T) {
 
 // DecodeBody rejects any body that EncodeBody would not produce, even a longer encoding of a
 // valid entry.
-func TestDecodeRefuses(t *testing.T) {
+func TestDecodeRejectsNonCanonical(t *testing.T) {
 	body := func(write func(*tuple.Writer)) []byte {
 		var w tuple.Writer
 		write(&w)

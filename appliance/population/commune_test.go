@@ -72,11 +72,11 @@ func encodeAll(t *testing.T, m population.Mint, entries []population.Entry) [][]
 // foldAll folds every person and checks that the final population equals additions minus removals.
 func foldAll(t *testing.T, entries []population.Entry) {
 	t.Helper()
-	byPerson := map[population.ID][]population.Located{}
+	byPerson := map[population.ID][]population.LiveEntry{}
 	for i, e := range entries {
 		for _, r := range e.Refs() {
 			if r.Type == population.TypePerson {
-				byPerson[r.ID] = append(byPerson[r.ID], population.Located{Seq: uint64(i + 1), Entry: e})
+				byPerson[r.ID] = append(byPerson[r.ID], population.LiveEntry{Seq: uint64(i + 1), Entry: e})
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // TestDaysMatchPackageTime compares every day from MinYear to MaxYear with package time.
-func TestDaysOfAllDays(t *testing.T) {
+func TestDaysMatchPackageTime(t *testing.T) {
 	at := time.Date(MinYear, 1, 1, 0, 0, 0, 0, time.UTC)
 	for n := firstDay; n <= lastDay; n, at = n+1, at.AddDate(0, 0, 1) {
 		d := DateOf(at)

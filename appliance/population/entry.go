@@ -38,7 +38,7 @@ type Entry interface {
 const MaxEntities = 500
 
 // MaxCommandEntries is the maximum number of entries in one command. They are committed atomically.
-const MaxTogether = 16
+const MaxCommandEntries = 16
 
 // HouseholdOpened adds a household and its members at first registration (đăng ký ban đầu, đổi
 // sổ, import).
@@ -224,9 +224,9 @@ type Scope uint8
 
 // The scopes; the numbers are part of the format.
 const (
-	ScopeMissed Scope = 1 // a person living here was not in the book (+1)
-	ScopeDouble Scope = 2 // the person is registered twice (−1)
-	ScopeOut    Scope = 3 // the person does not belong in this register (−1)
+	ScopeMissed    Scope = 1 // a person living here was not in the book (+1)
+	ScopeDuplicate Scope = 2 // the person is registered twice (−1)
+	ScopeOut       Scope = 3 // the person does not belong in this register (−1)
 )
 
 // ScopeCorrection adds or removes a person because a review found a registration error. It is a

@@ -86,7 +86,7 @@ func runTable(t *testing.T, table string) string {
 }
 
 // situation holds the live entries of one scenario.
-type situation struct{ live []Located }
+type situation struct{ live []LiveEntry }
 
 // record adds, amends or annuls an entry.
 func (s *situation) record(words []string) error {
@@ -96,13 +96,13 @@ func (s *situation) record(words []string) error {
 	}
 	if words[1] == "annuls" {
 		gone, err := strconv.ParseUint(words[2], 10, 64)
-		s.live = slices.DeleteFunc(s.live, func(l Located) bool { return l.Seq == gone })
+		s.live = slices.DeleteFunc(s.live, func(l LiveEntry) bool { return l.Seq == gone })
 		return err
 	}
-	at := slices.IndexFunc(s.live, func(l Located) bool { return l.Seq == seq })
+	at := slices.IndexFunc(s.live, func(l LiveEntry) bool { return l.Seq == seq })
 	if words[1] == "amends" {
 		target, err := strconv.ParseUint(words[2], 10, 64)
-		if at = slices.IndexFunc(s.live, func(l Located) bool { return l.Seq == target }); err != nil || at < 0 {
+		if at = slices.IndexFunc(s.live, func(l LiveEntry) bool { return l.Seq == target }); err != nil || at < 0 {
 			return fmt.Errorf("nothing to amend: %v", err)
 		}
 		e, err := parseSituation(words[3:])
@@ -113,14 +113,14 @@ func (s *situation) record(words []string) error {
 		return fmt.Errorf("sequence %d twice", seq)
 	}
 	e, err := parseSituation(words[1:])
-	s.live = append(s.live, Located{seq, e})
+	s.live = append(s.live, LiveEntry{seq, e})
 	return err
 }
 
 // about returns the live entries that refer to the entity, newest first, so that the fold has
 // to sort them.
-func (s *situation) about(r Ref) []Located {
-	var out []Located
+func (s *situation) about(r Ref) []LiveEntry {
+	var out []LiveEntry
 	for _, l := range s.live {
 		if slices.Contains(l.Entry.Refs(), r) {
 			out = append(out, l)

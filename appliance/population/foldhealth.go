@@ -45,7 +45,7 @@ type Pregnancy struct {
 //   - A pregnancy noticed while another has no recorded end is a new pregnancy; the earlier one
 //     is over, with an unknown outcome.
 //   - Periods never decrease, as in [FoldPerson].
-func FoldHealth(id ID, live []Located) HealthState {
+func FoldHealth(id ID, live []LiveEntry) HealthState {
 	h := HealthState{ID: id}
 	for _, l := range inOrder(live) {
 		switch e := l.Entry.(type) {
@@ -67,7 +67,7 @@ func FoldHealth(id ID, live []Located) HealthState {
 }
 
 // HasHistory reports whether any method of contraception or pregnancy is recorded.
-func (h *HealthState) Told() bool { return len(h.Methods)+len(h.Pregnancies) > 0 }
+func (h *HealthState) HasHistory() bool { return len(h.Methods)+len(h.Pregnancies) > 0 }
 
 // Method returns the method in use, or nil.
 func (h *HealthState) Method() *MethodSpell {
@@ -86,7 +86,7 @@ func (h *HealthState) Pregnancy() *Pregnancy {
 	return nil
 }
 
-func (h *HealthState) start(l Located, e ContraceptionStarted) {
+func (h *HealthState) start(l LiveEntry, e ContraceptionStarted) {
 	s := MethodSpell{Method: e.Method, How: e.How, Place: e.Place, From: e.Date, FromPer: periodOf(e), FromSeq: l.Seq}
 	if m := h.Method(); m != nil {
 		m.stop(l, 0)
@@ -100,12 +100,12 @@ func (h *HealthState) start(l Located, e ContraceptionStarted) {
 	}
 }
 
-func (m *MethodSpell) stop(l Located, reason Code) {
+func (m *MethodSpell) stop(l LiveEntry, reason Code) {
 	m.To, m.ToPer, m.ToSeq, m.Reason = l.Entry.When(), max(periodOf(l.Entry), m.FromPer), l.Seq, reason
 }
 
 // end ends the current pregnancy. If none is recorded, it adds one.
-func (h *HealthState) end(l Located, e PregnancyEnded) {
+func (h *HealthState) end(l LiveEntry, e PregnancyEnded) {
 	if h.Pregnancy() == nil {
 		h.Pregnancies = append(h.Pregnancies, Pregnancy{FromPer: h.notBefore(periodOf(e))})
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // summary formats the methods and then the pregnancies, each with its dates.
-func (h *HealthState) said() string {
+func (h *HealthState) summary() string {
 	var out []string
 	for _, m := range h.Methods {
 		out = append(out, fmt.Sprintf("method %d %s–%s", m.Method, m.From, m.To))
@@ -45,12 +45,12 @@ func TestFoldHealth(t *testing.T) {
 		{"only checks", []Entry{HealthChecked{Person: w, Date: day(2026, 1, 5)}}, ""},
 	}
 	for _, test := range tests {
-		var live []Located
+		var live []LiveEntry
 		for i, e := range test.entries {
-			live = append([]Located{{uint64(i + 1), e}}, live...) // newest first
+			live = append([]LiveEntry{{uint64(i + 1), e}}, live...) // newest first
 		}
 		h := FoldHealth(w, live)
-		if got := h.said(); got != test.want || h.Told() != (test.want != "") {
+		if got := h.summary(); got != test.want || h.HasHistory() != (test.want != "") {
 			t.Errorf("%s: %s\nwant %s", test.name, got, test.want)
 		}
 	}
@@ -58,7 +58,7 @@ func TestFoldHealth(t *testing.T) {
 
 // UnitOn returns the unit that a reassigned household belonged to on each day.
 func TestUnitOn(t *testing.T) {
-	u := FoldUpkeep(own(100), []Located{
+	u := FoldUpkeep(own(100), []LiveEntry{
 		{9, UnitChanged{Households: []ID{own(100)}, FromUnit: 2, Unit: 3, Date: day(2026, 4, 30)}},
 		{5, UnitChanged{Households: []ID{own(100)}, FromUnit: 1, Unit: 2, Date: day(2025, 7, 1)}},
 	})
@@ -70,9 +70,9 @@ func TestUnitOn(t *testing.T) {
 }
 
 // The last figure for a month, hamlet, Target flag and code wins.
-func TestTheLastFigureCounts(t *testing.T) {
+func TestFoldMonthLastFigureWins(t *testing.T) {
 	in := MonthPeriod(2026, 12)
-	m := FoldMonth(in, []Located{
+	m := FoldMonth(in, []LiveEntry{
 		{1, FiguresGiven{Period: in, Figures: []Figure{{2, 4}, {9, 30}}}},
 		{2, FiguresGiven{Period: in, Hamlet: "Làng Ốp", Figures: []Figure{{2, 1}}}},
 		{3, FiguresGiven{Period: in, Target: true, Figures: []Figure{{2, 12}}}},

@@ -3,7 +3,7 @@ package population
 // FoldHousehold computes a household's state from the live entries that refer to it, given in
 // any order. It has no side effects and never fails. Only the first opening entry counts.
 // Adding a person to a closed household reopens it.
-func FoldHousehold(id ID, live []Located) Household {
+func FoldHousehold(id ID, live []LiveEntry) Household {
 	h := Household{ID: id}
 	for _, l := range inOrder(live) {
 		h.apply(l)
@@ -15,7 +15,7 @@ func FoldHousehold(id ID, live []Located) Household {
 // Exists reports whether any live entry ever opened the household.
 func (h *Household) Exists() bool { return len(h.Moves) > 0 }
 
-func (h *Household) apply(l Located) {
+func (h *Household) apply(l LiveEntry) {
 	switch e := l.Entry.(type) {
 	case HouseholdOpened:
 		h.open(l, e.Type, e.Area, e.Number, e.Address, headOf(e.Members))
@@ -28,16 +28,16 @@ func (h *Household) apply(l Located) {
 			h.open(l, e.Type, e.Area, e.Number, e.Address, head)
 			return
 		}
-		h.lose(e.Persons)
+		h.removeMembers(e.Persons)
 	case PersonRegistered:
-		h.gain(e.Member.ID, e.Member.Relation)
+		h.addMember(e.Member.ID, e.Member.Relation)
 	case Birth:
-		h.gain(e.Child.ID, 0)
+		h.addMember(e.Child.ID, 0)
 	case Arrival:
-		h.gain(e.Member.ID, e.Member.Relation)
+		h.addMember(e.Member.ID, e.Member.Relation)
 	case ScopeCorrection:
 		if e.Scope == ScopeMissed {
-			h.gain(e.Member.ID, e.Member.Relation)
+			h.addMember(e.Member.ID, e.Member.Relation)
 		} else if e.Person == h.Head {
 			h.Head = 0
 		}
@@ -49,7 +49,7 @@ func (h *Household) apply(l Located) {
 }
 
 // applyInside applies moves inside the commune and changes of the household.
-func (h *Household) applyInside(l Located) {
+func (h *Household) applyInside(l LiveEntry) {
 	switch e := l.Entry.(type) {
 	case MoveInside:
 		h.exchange(e.From, e.Into, e.Persons)
@@ -78,16 +78,16 @@ func headOf(ms []Member) ID {
 	return 0
 }
 
-func (h *Household) open(l Located, t HouseholdKind, area ID, n HouseholdNumber, address string, head ID) {
+func (h *Household) open(l LiveEntry, t HouseholdKind, area ID, n HouseholdNumber, address string, head ID) {
 	if h.Exists() {
 		return
 	}
 	h.Type, h.Number, h.Address, h.Head = t, n, address, head
 	h.Opened = l.Entry.When()
-	h.settle(l, area)
+	h.moveToArea(l, area)
 }
 
-func (h *Household) settle(l Located, area ID) {
+func (h *Household) moveToArea(l LiveEntry, area ID) {
 	s := AreaStay{Area: area, FromPer: periodOf(l.Entry), FromSeq: l.Seq}
 	if n := len(h.Moves); n > 0 {
 		s.FromPer = max(s.FromPer, h.Moves[n-1].FromPer)
@@ -97,7 +97,7 @@ func (h *Household) settle(l Located, area ID) {
 }
 
 // addMember reopens the household and makes the person its head if relation is RelHead.
-func (h *Household) gain(person ID, relation Code) {
+func (h *Household) addMember(person ID, relation Code) {
 	h.Closed = false
 	if relation == RelHead {
 		h.Head = person
@@ -105,7 +105,7 @@ func (h *Household) gain(person ID, relation Code) {
 }
 
 // removeMembers clears Head if the head is among the persons.
-func (h *Household) lose(persons []Placed) {
+func (h *Household) removeMembers(persons []Placed) {
 	for i := range persons {
 		if persons[i].Person == h.Head {
 			h.Head = 0
@@ -115,13 +115,13 @@ func (h *Household) lose(persons []Placed) {
 
 func (h *Household) exchange(from, into ID, persons []Placed) {
 	if from == h.ID && into != h.ID {
-		h.lose(persons)
+		h.removeMembers(persons)
 	}
 	if into != h.ID {
 		return
 	}
 	for i := range persons {
-		h.gain(persons[i].Person, persons[i].Relation)
+		h.addMember(persons[i].Person, persons[i].Relation)
 	}
 }
 
@@ -136,9 +136,9 @@ func (h *Household) depart(e Departure) {
 	}
 }
 
-func (h *Household) change(l Located, e HouseholdChanged) {
+func (h *Household) change(l LiveEntry, e HouseholdChanged) {
 	if e.Area != 0 && e.Area != h.Area && h.Exists() {
-		h.settle(l, e.Area)
+		h.moveToArea(l, e.Area)
 	}
 	if !e.Number.IsZero() {
 		h.Number = e.Number

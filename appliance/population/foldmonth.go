@@ -3,9 +3,9 @@ package population
 // Month holds the figures, signed reports and documents recorded for a month.
 type Month struct {
 	Period    Period
-	Figures   []GivenFigure // one for each hamlet, code and Target flag, in the order first given
-	Reports   []KeptReport  // in the order signed
-	Documents []KeptDocument
+	Figures   []GivenFigure  // one for each hamlet, code and Target flag, in the order first given
+	Reports   []StoredReport // in the order signed
+	Documents []StoredDocument
 }
 
 // GivenFigure is the current value of a figure from a FiguresGiven entry.
@@ -17,38 +17,38 @@ type GivenFigure struct {
 }
 
 // StoredReport is a ReportSigned entry with its sequence number.
-type KeptReport struct {
+type StoredReport struct {
 	ReportSigned
 	Seq uint64
 }
 
 // StoredDocument is a DocumentKept entry with its sequence number.
-type KeptDocument struct {
+type StoredDocument struct {
 	DocumentKept
 	Seq uint64
 }
 
 // FoldMonth computes a Month from the live entries that refer to it, given in any order. It has
 // no side effects and never fails.
-func FoldMonth(p Period, live []Located) Month {
+func FoldMonth(p Period, live []LiveEntry) Month {
 	m := Month{Period: p}
 	for _, l := range inOrder(live) {
 		switch e := l.Entry.(type) {
 		case FiguresGiven:
 			for _, f := range e.Figures {
-				m.give(GivenFigure{e.Hamlet, e.Target, f, l.Seq})
+				m.setFigure(GivenFigure{e.Hamlet, e.Target, f, l.Seq})
 			}
 		case ReportSigned:
-			m.Reports = append(m.Reports, KeptReport{e, l.Seq})
+			m.Reports = append(m.Reports, StoredReport{e, l.Seq})
 		case DocumentKept:
-			m.Documents = append(m.Documents, KeptDocument{e, l.Seq})
+			m.Documents = append(m.Documents, StoredDocument{e, l.Seq})
 		}
 	}
 	return m
 }
 
 // setFigure adds f or replaces its previous value.
-func (m *Month) give(f GivenFigure) {
+func (m *Month) setFigure(f GivenFigure) {
 	for i := range m.Figures {
 		if g := &m.Figures[i]; g.Hamlet == f.Hamlet && g.Target == f.Target && g.What == f.What {
 			*g = f

@@ -3,7 +3,7 @@ package population
 import "slices"
 
 // FoldArea returns the state of an area: its last live definition.
-func FoldArea(id ID, live []Located) Area {
+func FoldArea(id ID, live []LiveEntry) Area {
 	a := Area{ID: id}
 	for _, l := range inOrder(live) {
 		if e, ok := l.Entry.(AreaDefined); ok {
@@ -16,7 +16,7 @@ func FoldArea(id ID, live []Located) Area {
 }
 
 // FoldUser returns the state of the user with the given number.
-func FoldUser(number uint32, live []Located) User {
+func FoldUser(number uint32, live []LiveEntry) User {
 	u := User{Number: number}
 	for _, l := range inOrder(live) {
 		switch e := l.Entry.(type) {
@@ -33,7 +33,7 @@ func FoldUser(number uint32, live []Located) User {
 // FoldOperation returns the state of the operation that began at sequence number id. It reads
 // the operation's OperationBegun and OperationEnded entries, and the OperationBegun of any
 // operation that undoes it.
-func FoldOperation(id uint64, live []Located) Operation {
+func FoldOperation(id uint64, live []LiveEntry) Operation {
 	o := Operation{ID: id}
 	for _, l := range inOrder(live) {
 		switch e := l.Entry.(type) {
@@ -63,7 +63,7 @@ type Phone struct {
 }
 
 // FoldPhone returns the state of a phone. Pairing a closed phone again reopens it.
-func FoldPhone(number uint32, live []Located) Phone {
+func FoldPhone(number uint32, live []LiveEntry) Phone {
 	p := Phone{Number: number}
 	for _, l := range inOrder(live) {
 		switch e := l.Entry.(type) {
@@ -80,13 +80,13 @@ func FoldPhone(number uint32, live []Located) Phone {
 type Case struct {
 	Number uint32
 	What   Code
-	Person ID        // the requester, or 0
-	Due    Date      // deadline of the next step; zero if there is none
-	Steps  []Located // CaseNoted, oldest first
+	Person ID          // the requester, or 0
+	Due    Date        // deadline of the next step; zero if there is none
+	Steps  []LiveEntry // CaseNoted, oldest first
 }
 
 // FoldCase returns the state of a case.
-func FoldCase(number uint32, live []Located) Case {
+func FoldCase(number uint32, live []LiveEntry) Case {
 	c := Case{Number: number}
 	for _, l := range inOrder(live) {
 		if e, ok := l.Entry.(CaseNoted); ok {

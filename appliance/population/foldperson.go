@@ -11,7 +11,7 @@ package population
 //     before it began. Population counts and movements therefore balance in every period,
 //     whatever the dates.
 //   - Only the last stay can be open.
-func FoldPerson(id ID, live []Located) Person {
+func FoldPerson(id ID, live []LiveEntry) Person {
 	p := personFold{Person: Person{ID: id}, live: live}
 	for _, l := range inOrder(live) {
 		p.apply(l)
@@ -26,10 +26,10 @@ func (p *Person) Exists() bool { return len(p.Stays) > 0 }
 // personFold is a Person being folded.
 type personFold struct {
 	Person
-	live []Located
+	live []LiveEntry
 }
 
-func (p *personFold) apply(l Located) {
+func (p *personFold) apply(l LiveEntry) {
 	switch e := l.Entry.(type) {
 	case HouseholdOpened:
 		for i := range e.Members {
@@ -67,7 +67,7 @@ func (p *personFold) apply(l Located) {
 }
 
 // applyFacts applies changes to the person's Facts, and same-person links.
-func (p *personFold) applyFacts(l Located) {
+func (p *personFold) applyFacts(l LiveEntry) {
 	switch e := l.Entry.(type) {
 	case Marriage:
 		p.Marital, p.Spouse = Married, e.A+e.B-p.ID
@@ -104,13 +104,13 @@ func (p *personFold) undone(seq uint64, link SamePerson) bool {
 }
 
 // correct applies a scope correction.
-func (p *personFold) correct(l Located, e ScopeCorrection) {
+func (p *personFold) correct(l LiveEntry, e ScopeCorrection) {
 	switch {
 	case e.subject() != p.ID:
 	case e.Scope == ScopeMissed:
 		p.enter(l, 0, CauseMissed, e.Household, &e.Member)
-	case e.Scope == ScopeDouble:
-		p.leave(l, CauseDouble)
+	case e.Scope == ScopeDuplicate:
+		p.leave(l, CauseDuplicate)
 		if e.Canonical != p.ID {
 			p.Same = e.Canonical
 		}
@@ -120,15 +120,15 @@ func (p *personFold) correct(l Located, e ScopeCorrection) {
 }
 
 // enter opens a stay, unless one is open or the person is dead or a duplicate.
-func (p *personFold) enter(l Located, place int, cause Cause, household ID, m *Member) {
+func (p *personFold) enter(l LiveEntry, place int, cause Cause, household ID, m *Member) {
 	if m.ID != p.ID || household == 0 || p.Dead || p.Same != 0 || p.Active() {
 		return
 	}
-	p.Facts = known(m.Facts, p.Facts)
+	p.Facts = mergeFacts(m.Facts, p.Facts)
 	p.open(l, place, cause, household, m.Relation)
 }
 
-func (p *personFold) open(l Located, place int, cause Cause, household ID, relation Code) {
+func (p *personFold) open(l LiveEntry, place int, cause Cause, household ID, relation Code) {
 	s := Stay{Household: household, In: cause, From: l.Entry.When(), FromPer: periodOf(l.Entry), FromSeq: l.Seq}
 	if n := len(p.Stays); n > 0 {
 		s.FromPer = max(s.FromPer, p.Stays[n-1].ToPer)
@@ -142,7 +142,7 @@ func (p *personFold) open(l Located, place int, cause Cause, household ID, relat
 const placeBits = 10
 
 // leave closes the open stay, if there is one.
-func (p *personFold) leave(l Located, cause Cause) {
+func (p *personFold) leave(l LiveEntry, cause Cause) {
 	if !p.Active() {
 		return
 	}
@@ -152,7 +152,7 @@ func (p *personFold) leave(l Located, cause Cause) {
 
 // move closes the open stay and opens one in another household. A move to the current household
 // changes only the relation.
-func (p *personFold) move(l Located, into ID, persons []Placed) {
+func (p *personFold) move(l LiveEntry, into ID, persons []Placed) {
 	for i := range persons {
 		if persons[i].Person != p.ID || !p.Active() || into == 0 {
 			continue
@@ -186,7 +186,7 @@ func (p *personFold) relate(e HeadChanged) {
 
 // mergeFacts fills the unknown fields of facts from before, so that a returning person keeps
 // earlier details.
-func known(facts, before Facts) Facts {
+func mergeFacts(facts, before Facts) Facts {
 	if before == (Facts{}) {
 		return facts
 	}

@@ -24,7 +24,7 @@ type UnitStay struct {
 
 // FoldUpkeep computes a household's Upkeep from the live entries that refer to it, given in any
 // order. It has no side effects and never fails.
-func FoldUpkeep(id ID, live []Located) Upkeep {
+func FoldUpkeep(id ID, live []LiveEntry) Upkeep {
 	u := Upkeep{ID: id}
 	for _, l := range inOrder(live) {
 		switch e := l.Entry.(type) {

@@ -29,7 +29,7 @@ func (e *ContraceptionStarted) visit(v visitor) {
 	e.Place = v.code("place", "service_place", e.Place)
 	e.Children = uint8(v.num("children", uint64(e.Children), 255))
 	e.Period = v.period("period", e.Period, e.Date)
-	e.Common.visitAnswered(v)
+	e.Common.visitRuleIDs(v)
 }
 
 func (ContraceptionStarted) Kind() Kind        { return KindContraceptionStarted }
@@ -56,7 +56,7 @@ func (e *ContraceptionStopped) visit(v visitor) {
 	e.Reason = v.code("reason", "contraception_stop", e.Reason)
 	e.Place = v.code("place", "service_place", e.Place)
 	e.Period = v.period("period", e.Period, e.Date)
-	e.Common.visitAnswered(v)
+	e.Common.visitRuleIDs(v)
 }
 
 func (ContraceptionStopped) Kind() Kind        { return KindContraceptionStopped }
@@ -80,7 +80,7 @@ func (e *PregnancyNoticed) visit(v visitor) {
 	e.Due = v.date("due", e.Due)
 	e.Order = uint8(v.num("order", uint64(e.Order), 255))
 	e.Period = v.period("period", e.Period, e.Date)
-	e.Common.visitAnswered(v)
+	e.Common.visitRuleIDs(v)
 }
 
 func (PregnancyNoticed) Kind() Kind        { return KindPregnancyNoticed }
@@ -106,7 +106,7 @@ func (e *PregnancyEnded) visit(v visitor) {
 	e.Outcome = v.code("outcome", "pregnancy_end", e.Outcome)
 	e.Order = uint8(v.num("order", uint64(e.Order), 255))
 	e.Period = v.period("period", e.Period, e.Date)
-	e.Common.visitAnswered(v)
+	e.Common.visitRuleIDs(v)
 }
 
 func (PregnancyEnded) Kind() Kind        { return KindPregnancyEnded }
@@ -166,7 +166,7 @@ func (e *HealthChecked) visit(v visitor) {
 	e.FollowUp = v.flag("follow_up", e.FollowUp)
 	e.Place = v.code("place", "service_place", e.Place)
 	e.Period = v.period("period", e.Period, e.Date)
-	e.Common.visitAnswered(v)
+	e.Common.visitRuleIDs(v)
 }
 
 func (HealthChecked) Kind() Kind        { return KindHealthChecked }
@@ -176,7 +176,7 @@ func (e HealthChecked) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Per
 
 // visitRuleIDs visits the Common part of a health entry, which holds only the rule ids of its
 // confirmations.
-func (c *Common) visitAnswered(v visitor) {
+func (c *Common) visitRuleIDs(v visitor) {
 	c.Confirmed = sized(c.Confirmed, v.list("confirmed", len(c.Confirmed), maxConfirmed))
 	for i := range c.Confirmed {
 		v.item(i)
@@ -190,7 +190,7 @@ func (c *Common) visitAnswered(v visitor) {
 // withoutReasons returns c with the reasons of its confirmations cleared, as a health entry
 // requires. It keeps the note, so that the encoder rejects the entry instead of silently
 // dropping the user's input.
-func wordless(c Common) Common {
+func withoutReasons(c Common) Common {
 	c.Confirmed = sized(c.Confirmed, len(c.Confirmed))
 	for i := range c.Confirmed {
 		c.Confirmed[i].Reason = ""
@@ -200,7 +200,7 @@ func wordless(c Common) Common {
 
 // freeTextField returns the name of a field that holds free text in a health entry or an
 // amendment of one, or "" if there is none.
-func words(e Entry) string {
+func freeTextField(e Entry) string {
 	by := e
 	if a, ok := e.(Amendment); ok {
 		by = a.By

@@ -20,7 +20,7 @@ func NewID(m Mint, serial uint32) ID { return ID(m)<<32 | ID(serial) }
 
 // PlaceholderID returns a placeholder for the n-th id (from 1) that the enclosing command will
 // allocate.
-func StandIn(n int) ID { return ID(n) }
+func PlaceholderID(n int) ID { return ID(n) }
 
 // Mint returns the mint number of the id.
 func (id ID) Mint() Mint { return Mint(id >> 32) }

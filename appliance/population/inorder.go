@@ -2,8 +2,8 @@ package population
 
 // EffectivePeriod returns the later of the month in which e is counted and the month of its
 // date. The date can be later because older releases left an amended entry in its closed month.
-func PeriodIn(e Entry) Period { return max(periodOf(e), PeriodOf(e.When())) }
+func EffectivePeriod(e Entry) Period { return max(periodOf(e), PeriodOf(e.When())) }
 
 // InOrder returns the live entries of one entity in the order in which the Fold functions apply
 // them. It does not modify live, which may be in any order.
-func InOrder(live []Located) []Located { return inOrder(live) }
+func InOrder(live []LiveEntry) []LiveEntry { return inOrder(live) }

@@ -61,7 +61,7 @@ func TestJSONForm(t *testing.T) {
 }
 
 // The error must name the field and never include the value.
-func TestUnmarshalRefuses(t *testing.T) {
+func TestUnmarshalRejectsInvalid(t *testing.T) {
 	tests := []struct{ field, text string }{
 		{"", ``},
 		{"", `secret`},

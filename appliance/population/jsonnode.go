@@ -19,7 +19,7 @@ type node struct {
 	yes   bool
 	items []node
 	keys  []string // object keys, parallel to items
-	taken []bool   // whether the visitor has read each key
+	used  []bool   // whether the visitor has read each key
 }
 
 // parseNode parses exactly one JSON value. reason describes the error, or is "". It never
@@ -63,7 +63,7 @@ func readNode(d *json.Decoder, depth int) (n node, reason string) {
 		if _, err := d.Token(); err != nil {
 			return n, "not one JSON value"
 		}
-		n.taken = make([]bool, len(n.keys))
+		n.used = make([]bool, len(n.keys))
 		return n, ""
 	}
 	return node{kind: 'n'}, ""
@@ -96,10 +96,10 @@ const maxJSONFields = 64
 
 // field returns the named field of an object and marks it as used. It returns nil if the field
 // is missing.
-func (n *node) take(name string) *node {
+func (n *node) field(name string) *node {
 	for i, key := range n.keys {
 		if key == name {
-			n.taken[i] = true
+			n.used[i] = true
 			return &n.items[i]
 		}
 	}
@@ -107,8 +107,8 @@ func (n *node) take(name string) *node {
 }
 
 // unusedField returns the name of a field that the visitor did not read.
-func (n *node) left() (name string, ok bool) {
-	for i, taken := range n.taken {
+func (n *node) unusedField() (name string, ok bool) {
+	for i, taken := range n.used {
 		if !taken {
 			return n.keys[i], true
 		}

@@ -21,7 +21,7 @@ func Key1(s string) string {
 	b := make([]byte, 0, len(s)+8)
 	tones := make([]rune, 0, 2) // tones of the current word, moved to its end
 	var base rune
-	for _, r := range norm.NFD.String(squeeze(s)) {
+	for _, r := range norm.NFD.String(collapseSpaces(s)) {
 		switch {
 		case r == ' ':
 			b = append(appendRunes(b, tones), ' ')
@@ -157,7 +157,7 @@ func appendPlain(b []byte, r rune) []byte {
 // normalizes the clan prefix in Rơ Lan, Rah Lan and R'Lan. Equal keys only suggest that two
 // names are the same.
 func Key3(s string) string {
-	words := strings.Fields(strings.Map(divide, norm.NFC.String(s)))
+	words := strings.Fields(strings.Map(separatorToSpace, norm.NFC.String(s)))
 	b := make([]byte, 0, len(s))
 	join := false
 	for i, w := range words {
@@ -183,7 +183,7 @@ func Key3(s string) string {
 }
 
 // separatorToSpace maps hyphens and dots to a space.
-func divide(r rune) rune {
+func separatorToSpace(r rune) rune {
 	if r == '.' || isHyphen(r) {
 		return ' '
 	}

@@ -20,14 +20,14 @@ type CodeList string
 // Codes that this package and the rules refer to by name. Package codelist marks the lists that
 // are provisional.
 const (
-	RelHead    Code = 1 // chủ hộ
-	RelSpouse  Code = 2 // vợ/chồng
-	RelChild   Code = 3 // con đẻ
-	RelInLaw   Code = 4 // con nuôi/dâu/rể
-	RelParent  Code = 5 // bố/mẹ
-	RelGrandch Code = 6 // cháu
-	RelSibling Code = 7 // anh/chị/em
-	RelOther   Code = 8 // khác
+	RelHead       Code = 1 // chủ hộ
+	RelSpouse     Code = 2 // vợ/chồng
+	RelChild      Code = 3 // con đẻ
+	RelInLaw      Code = 4 // con nuôi/dâu/rể
+	RelParent     Code = 5 // bố/mẹ
+	RelGrandchild Code = 6 // cháu
+	RelSibling    Code = 7 // anh/chị/em
+	RelOther      Code = 8 // khác
 
 	NeverMarried Code = 1
 	Married      Code = 2
@@ -39,7 +39,7 @@ const (
 	ResAway      Code = 2 // thường trú tạm vắng, counted at home
 	ResTemporary Code = 3 // tạm trú, not counted
 
-	NobodyMet Code = 3 // in list "verified": the household must be visited again
+	NobodyHome Code = 3 // in list "verified": the household must be visited again
 )
 
 // HouseholdKind is the kind of a household.

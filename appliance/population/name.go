@@ -27,7 +27,7 @@ func CleanName(s string) (string, error) {
 	if len(s) > 16*MaxNameRunes || !utf8.ValidString(s) {
 		return "", ErrName
 	}
-	s = norm.NFC.String(squeeze(s)) // collapse first: a dropped character may separate a letter from its mark
+	s = norm.NFC.String(collapseSpaces(s)) // collapse first: a dropped character may separate a letter from its mark
 	letters, marks := 0, 0
 	for i, r := range s {
 		switch {
@@ -49,7 +49,7 @@ func CleanName(s string) (string, error) {
 
 // collapseSpaces trims s, replaces each run of spaces with one U+0020, and drops zero-width
 // characters that are not part of a word.
-func squeeze(s string) string {
+func collapseSpaces(s string) string {
 	clean := !strings.Contains(s, "  ") && strings.TrimSpace(s) == s
 	for i := 0; clean && i < len(s); i++ {
 		clean = s[i] >= ' ' && s[i] != 0xC2 && s[i] != 0xE2 && s[i] != 0xE3 && s[i] != 0xEF

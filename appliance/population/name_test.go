@@ -24,7 +24,7 @@ func TestCleanName(t *testing.T) {
 		if again, err := CleanName(got); err != nil || again != got {
 			t.Errorf("%q is not stable: %q, %v", got, again, err)
 		}
-		if reason := badName(got); reason != "" {
+		if reason := checkName(got); reason != "" {
 			t.Errorf("%q cannot be stored: %s", got, reason)
 		}
 	}

@@ -6,7 +6,7 @@ import "strings"
 // whether the result is a số định danh (12 digits) or a CMND (9 digits). If not, norm is s with
 // surrounding spaces trimmed.
 func NormNumber(s string) (norm string, ok bool) {
-	norm = bare(s)
+	norm = stripSeparators(s)
 	if (len(norm) == 12 || len(norm) == 9) && allDigits(norm) {
 		return norm, true
 	}
@@ -14,7 +14,7 @@ func NormNumber(s string) (norm string, ok bool) {
 }
 
 // NumberInfo holds the details encoded in a 12-digit personal number (Nghị định 137/2015/NĐ-CP).
-type NumberMeaning struct {
+type NumberInfo struct {
 	Place uint16 // where the birth was registered: the province at that time, or a country from 100 up
 	Sex   Sex
 	Year  int // of birth
@@ -22,13 +22,13 @@ type NumberMeaning struct {
 
 // DecodeNumber decodes a normalized personal number. ok is false unless it has 12 digits; a
 // CMND encodes no details.
-func NumberFacts(norm string) (m NumberMeaning, ok bool) {
+func DecodeNumber(norm string) (m NumberInfo, ok bool) {
 	if len(norm) != 12 || !allDigits(norm) {
-		return NumberMeaning{}, false
+		return NumberInfo{}, false
 	}
 	six, _ := digits(norm, 0, 6)
 	g := six / 100 % 10
-	return NumberMeaning{
+	return NumberInfo{
 		Place: uint16(six / 1000),
 		Sex:   Male + Sex(g%2),
 		Year:  1900 + g/2*100 + six%100,
@@ -49,7 +49,7 @@ func numberDigits(sex Sex, born Date) (three int, ok bool) {
 // reports whether the result has a valid form: ten digits, twelve digits, or 15 characters (two
 // letters, rate, province, ten digits). If not, norm is s with surrounding spaces trimmed.
 func NormInsurance(s string) (norm string, ok bool) {
-	norm = strings.ToUpper(bare(s))
+	norm = strings.ToUpper(stripSeparators(s))
 	if InsuranceCore(norm) != "" {
 		return norm, true
 	}
@@ -85,7 +85,7 @@ func allDigits(s string) bool {
 }
 
 // stripSeparators removes spaces, dots, apostrophes and hyphens from a number.
-func bare(s string) string {
+func stripSeparators(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r == ' ' || r == '.' || r == 0x00A0 || r == '\t' || isApostrophe(r) || isHyphen(r) {
 			return -1

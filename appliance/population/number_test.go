@@ -19,11 +19,11 @@ func TestNormNumber(t *testing.T) {
 }
 
 func TestNumberFacts(t *testing.T) {
-	for n, want := range map[string]NumberMeaning{
+	for n, want := range map[string]NumberInfo{
 		"064185012345": {64, Female, 1985}, "034080000001": {34, Male, 1980}, "001226000001": {1, Male, 2026},
 		"079326000001": {79, Female, 2026}, "100499000001": {100, Male, 2199}, "075500000001": {75, Female, 2100},
 	} {
-		got, ok := NumberFacts(n)
+		got, ok := DecodeNumber(n)
 		if !ok || got != want {
 			t.Errorf("%s: %+v, %v", n, got, ok)
 		}
@@ -33,7 +33,7 @@ func TestNumberFacts(t *testing.T) {
 		}
 	}
 	for _, n := range []string{"", "231045678", "06418501234", "06418501234a"} {
-		if m, ok := NumberFacts(n); ok {
+		if m, ok := DecodeNumber(n); ok {
 			t.Errorf("%s: %+v", n, m)
 		}
 	}

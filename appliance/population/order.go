@@ -11,7 +11,7 @@ import (
 // A partial date sorts as its day nearest to that of the preceding entry by sequence number. An
 // entry dated "2026-03" therefore sorts within March, and otherwise follows the order in which
 // it was entered.
-func inOrder(live []Located) []Located {
+func inOrder(live []LiveEntry) []LiveEntry {
 	if len(live) < 2 {
 		return live
 	}
@@ -37,7 +37,7 @@ func inOrder(live []Located) []Located {
 		order[i] = i
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return days[a] - days[b] })
-	out := make([]Located, len(live))
+	out := make([]LiveEntry, len(live))
 	for i, k := range order {
 		out[i] = live[k]
 	}
@@ -47,7 +47,7 @@ func inOrder(live []Located) []Located {
 // EntriesUntil returns the entries of live that had happened by the given day. live holds one
 // entity's entries by sequence number and is filtered in place. A partial date counts as its
 // earliest day, and an entry without a date takes the date of the preceding entry.
-func Until(live []Located, on Date) []Located {
+func EntriesUntil(live []LiveEntry, on Date) []LiveEntry {
 	limit, day := on.Last().Days(), Date{}.Days()
 	then := live[:0]
 	for _, l := range live {
@@ -61,7 +61,7 @@ func Until(live []Located, on Date) []Located {
 	return then
 }
 
-func bySeq(a, b Located) int {
+func bySeq(a, b LiveEntry) int {
 	switch {
 	case a.Seq < b.Seq:
 		return -1

@@ -82,13 +82,13 @@ func (c crowd) entry() Entry {
 
 // For random entries, periods never decrease, only the last stay is open, dead persons never
 // return, and the result does not depend on the order of the input.
-func TestFoldsOfAnything(t *testing.T) {
+func TestFoldInvariants(t *testing.T) {
 	c := crowd{rand.New(rand.NewPCG(11, 12))}
 	stays := 0
 	for range 1500 {
-		live := make([]Located, 1+c.IntN(14))
+		live := make([]LiveEntry, 1+c.IntN(14))
 		for i := range live {
-			live[i] = Located{uint64(3*i + 1), c.entry()}
+			live[i] = LiveEntry{uint64(3*i + 1), c.entry()}
 		}
 		for i := range 4 {
 			stays += checkPerson(t, c.Rand, own(uint32(101+i)), live)
@@ -102,7 +102,7 @@ func TestFoldsOfAnything(t *testing.T) {
 	}
 }
 
-func checkPerson(t *testing.T, rnd *rand.Rand, id ID, live []Located) int {
+func checkPerson(t *testing.T, rnd *rand.Rand, id ID, live []LiveEntry) int {
 	t.Helper()
 	mine := concerning(live, Ref{TypePerson, id})
 	before := slices.Clone(mine)
@@ -121,7 +121,7 @@ func checkPerson(t *testing.T, rnd *rand.Rand, id ID, live []Located) int {
 	return len(p.Stays)
 }
 
-func checkHousehold(t *testing.T, rnd *rand.Rand, id ID, live []Located) {
+func checkHousehold(t *testing.T, rnd *rand.Rand, id ID, live []LiveEntry) {
 	t.Helper()
 	mine := concerning(live, Ref{TypeHousehold, id})
 	h := FoldHousehold(id, mine)
@@ -139,8 +139,8 @@ func checkHousehold(t *testing.T, rnd *rand.Rand, id ID, live []Located) {
 	}
 }
 
-func concerning(live []Located, r Ref) []Located {
-	var out []Located
+func concerning(live []LiveEntry, r Ref) []LiveEntry {
+	var out []LiveEntry
 	for _, l := range live {
 		if slices.Contains(l.Entry.Refs(), r) {
 			out = append(out, l)
@@ -149,7 +149,7 @@ func concerning(live []Located, r Ref) []Located {
 	return out
 }
 
-func shuffled(rnd *rand.Rand, live []Located) {
+func shuffled(rnd *rand.Rand, live []LiveEntry) {
 	rnd.Shuffle(len(live), func(i, j int) { live[i], live[j] = live[j], live[i] })
 }
 
@@ -157,11 +157,11 @@ func shuffled(rnd *rand.Rand, live []Located) {
 func TestFoldsOfAllKinds(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(13, 14))
 	for range 300 {
-		var live []Located
+		var live []LiveEntry
 		for i, k := range Kinds() {
-			live = append(live, Located{uint64(i + 1), randomEntry(rnd, k)})
+			live = append(live, LiveEntry{uint64(i + 1), randomEntry(rnd, k)})
 		}
-		live = append(live, Located{100, Unknown{Of: 4000, Version: 1}})
+		live = append(live, LiveEntry{100, Unknown{Of: 4000, Version: 1}})
 		for _, l := range live {
 			for _, r := range l.Entry.Refs() {
 				switch r.Type {
@@ -183,21 +183,21 @@ func TestFoldsOfAllKinds(t *testing.T) {
 }
 
 func TestFoldsOfAreasUsersOperations(t *testing.T) {
-	areas := []Located{
+	areas := []LiveEntry{
 		{1, AreaDefined{ID: own(3), Number: 5, Unit: 23764, Hamlet: "Làng Ốp", Date: day(2026, 1, 1)}},
 		{9, AreaDefined{ID: own(3), Number: 5, Unit: 23764, Hamlet: "Làng Ốp", Collaborator: 4, Date: day(2026, 2, 1)}},
 	}
 	if got, want := FoldArea(own(3), areas), (Area{own(3), 5, 23764, "Làng Ốp", 4, false, 9}); got != want {
 		t.Errorf("area %+v", got)
 	}
-	users := []Located{
+	users := []LiveEntry{
 		{8, UserChanged{Number: 4, Name: "Siu Blik", Role: RoleOfficer, Disabled: true}},
 		{2, UserCreated{Number: 4, Login: "ctv4", Name: "Blik", Role: RoleCollaborator, Areas: []ID{own(3)}}},
 	}
 	if got, want := FoldUser(4, users), (User{Number: 4, Login: "ctv4", Name: "Siu Blik", Role: RoleOfficer, Disabled: true, Last: 8}); !reflect.DeepEqual(got, want) {
 		t.Errorf("user %+v", got)
 	}
-	operation := []Located{
+	operation := []LiveEntry{
 		{10, OperationBegun{What: "import", Source: "a0.csv", Rows: 100}},
 		{60, OperationEnded{Operation: 10, Taken: 48, Refused: 52, Broken: true}},
 	}
@@ -206,7 +206,7 @@ func TestFoldsOfAreasUsersOperations(t *testing.T) {
 		t.Errorf("operation %+v", got)
 	}
 	want.Undone = true
-	if got := FoldOperation(10, append(operation, Located{70, OperationBegun{What: "undo", Undoes: 10}})); !reflect.DeepEqual(got, want) {
+	if got := FoldOperation(10, append(operation, LiveEntry{70, OperationBegun{What: "undo", Undoes: 10}})); !reflect.DeepEqual(got, want) {
 		t.Errorf("operation undone %+v", got)
 	}
 }

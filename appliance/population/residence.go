@@ -8,4 +8,4 @@ const (
 
 // IsVisitor reports whether the person is registered but is not a usual resident (nhân khẩu
 // thực tế thường trú). A temporary resident is a visitor until the stay is known to be long.
-func (f *Facts) Visitor() bool { return f.Residence == ResTemporary || f.Residence == ResVisitor }
+func (f *Facts) IsVisitor() bool { return f.Residence == ResTemporary || f.Residence == ResVisitor }

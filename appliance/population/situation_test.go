@@ -160,7 +160,7 @@ func (p *sentence) other(a, b ID, d Date, in Period, area ID, number HouseholdNu
 	case "missed":
 		return ScopeCorrection{Scope: ScopeMissed, Household: a, Member: p.member(), Date: d, Period: in}, true
 	case "double":
-		return ScopeCorrection{Scope: ScopeDouble, Person: a, Canonical: b, Date: d, Period: in}, true
+		return ScopeCorrection{Scope: ScopeDuplicate, Person: a, Canonical: b, Date: d, Period: in}, true
 	case "out":
 		e := ScopeCorrection{Scope: ScopeOut, Person: a, Date: d, Period: in}
 		if n := p.number("household"); n != 0 {

@@ -2,7 +2,7 @@ package population
 
 // LiveEntry is an entry that is not annulled, with its sequence number. It is the input of the
 // Fold functions. An amended entry has its new body and its original sequence number.
-type Located struct {
+type LiveEntry struct {
 	Seq   uint64
 	Entry Entry
 }
@@ -20,7 +20,7 @@ const (
 	CauseMoved      Cause = 5 // inside the commune, in or out
 	CauseDeath      Cause = 6
 	CauseDeparture  Cause = 7
-	CauseDouble     Cause = 8  // removed by ScopeDuplicate
+	CauseDuplicate  Cause = 8  // removed by ScopeDuplicate
 	CauseOut        Cause = 9  // removed by ScopeOut
 	CauseSame       Cause = 10 // same-person link: this id is no longer counted
 )

@@ -11,7 +11,7 @@ func (v *View) ActOf(seq uint64) []uint64 {
 		return nil
 	}
 	if m.Envelope.Device != 0 || m.Envelope.DeviceSeq != 0 {
-		if seqs, ok := v.Repeat(m.Envelope.Device, m.Envelope.DeviceSeq); ok {
+		if seqs, ok := v.LookupKey(m.Envelope.Device, m.Envelope.DeviceSeq); ok {
 			return seqs
 		}
 	}
@@ -21,7 +21,7 @@ func (v *View) ActOf(seq uint64) []uint64 {
 // MainEntry returns the entry that best describes an act or part of one: for example, the death
 // rather than the resulting change of household head. e is nil if none of the entries can be
 // read.
-func (v *View) LeadOf(act []uint64) (lead uint64, e population.Entry) {
+func (v *View) MainEntry(act []uint64) (lead uint64, e population.Entry) {
 	best := 0
 	for _, seq := range act {
 		entry, _ := v.Entry(seq)
@@ -37,7 +37,7 @@ func (v *View) LeadOf(act []uint64) (lead uint64, e population.Entry) {
 
 // IsSecondary reports whether e is usually a consequence of another entry, such as a change of
 // household head or of a person's details.
-func Follows(e population.Entry) bool { return rankOf(e) == 2 }
+func IsSecondary(e population.Entry) bool { return rankOf(e) == 2 }
 
 // rankOf orders entries for MainEntry: causes rank lower than their consequences.
 func rankOf(e population.Entry) int {

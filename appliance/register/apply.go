@@ -51,29 +51,29 @@ func (b *book) apply(m record) (Outcome, error) {
 	if err != nil {
 		return Outcome{}, err
 	}
-	b.decided = level
-	out, err := b.decide(m)
+	b.rowLevel = level
+	out, err := b.foldRecord(m)
 	if err != nil {
 		return Outcome{}, err
 	}
-	b.setApplied(m.Seq, b.decided)
+	b.setApplied(m.Seq, b.rowLevel)
 	out.Quarantined, out.Pending = out.Reason.Quarantined(), out.Reason.Pending()
 	return out, nil
 }
 
-func (b *book) decide(m record) (Outcome, error) {
+func (b *book) foldRecord(m record) (Outcome, error) {
 	if m.Outside != Folded {
-		return b.outside(m)
+		return b.storeUnfolded(m)
 	}
 	seq, kind := m.Seq, population.Kind(m.Envelope.Kind)
-	e, err := population.DecodeBodyAs(b.knows, m.Mint, kind, m.Envelope.Version, m.body)
+	e, err := population.DecodeBodyAs(b.supports, m.Mint, kind, m.Envelope.Version, m.body)
 	if err != nil {
 		m.Outside = BadBody
-		return b.outside(m)
+		return b.storeUnfolded(m)
 	}
 	if _, ok := e.(population.Unknown); ok {
 		m.Outside = UnknownKind
-		return b.outside(m)
+		return b.storeUnfolded(m)
 	}
 	step, err := b.plan(seq, e)
 	if err != nil {
@@ -81,20 +81,20 @@ func (b *book) decide(m record) (Outcome, error) {
 	}
 	if step.reason != Folded {
 		m.Outside = step.reason
-		return b.outside(m)
+		return b.storeUnfolded(m)
 	}
-	if err := errors.Join(b.keep(m), b.index(m.Meta)); err != nil {
+	if err := errors.Join(b.storeRecord(m), b.index(m.Meta)); err != nil {
 		return Outcome{}, err
 	}
-	refs, err := b.enter(seq, e, step)
+	refs, err := b.applyEntry(seq, e, step)
 	return Outcome{Kind: kind, Touched: refs}, err
 }
 
 // storeUnfolded stores a pending or quarantined record. It still indexes the idempotency key,
 // because the command was acknowledged.
-func (b *book) outside(m record) (Outcome, error) {
+func (b *book) storeUnfolded(m record) (Outcome, error) {
 	b.set(b.num(tabOutside, m.Seq), []byte{byte(m.Outside)})
-	err := errors.Join(b.keep(m), b.index(m.Meta))
+	err := errors.Join(b.storeRecord(m), b.index(m.Meta))
 	return Outcome{Kind: population.Kind(m.Envelope.Kind), Reason: m.Outside}, err
 }
 
@@ -112,7 +112,7 @@ func (b *book) index(m Meta) error {
 
 // applyEntry applies a planned entry and returns the affected entities. Their states are
 // recomputed before the next read.
-func (b *book) enter(seq uint64, e population.Entry, s step) ([]population.Ref, error) {
+func (b *book) applyEntry(seq uint64, e population.Entry, s step) ([]population.Ref, error) {
 	b.remember(seq, e)
 	if population.GroupOf(e) == population.Office {
 		b.territory = nil
@@ -121,19 +121,19 @@ func (b *book) enter(seq uint64, e population.Entry, s step) ([]population.Ref, 
 	if len(s.bases) == 0 && len(s.targets) == 0 {
 		refs := refsOf(seq, e)
 		touched.add(refs)
-		if err := b.enlist(seq, refs); err != nil {
+		if err := b.addRefs(seq, refs); err != nil {
 			return nil, err
 		}
-		if err := b.markEntry(seq, nil, e); err != nil {
+		if err := b.indexEntry(seq, nil, e); err != nil {
 			return nil, err
 		}
 		b.touch(touched.list)
 		return touched.list, nil
 	}
-	before := make([]standing, len(s.bases))
+	before := make([]resolvedEntry, len(s.bases))
 	for i, base := range s.bases {
 		var err error
-		if before[i], err = b.standing(base, everything); err != nil {
+		if before[i], err = b.resolve(base, latest); err != nil {
 			return nil, err
 		}
 	}
@@ -141,16 +141,16 @@ func (b *book) enter(seq uint64, e population.Entry, s step) ([]population.Ref, 
 		return nil, err
 	}
 	for i, base := range s.bases {
-		after, err := b.standing(base, everything)
+		after, err := b.resolve(base, latest)
 		if err != nil {
 			return nil, err
 		}
-		for _, side := range [...]standing{before[i], after} {
+		for _, side := range [...]resolvedEntry{before[i], after} {
 			if side.entry != nil {
 				touched.add(refsOf(base, side.entry))
 			}
 		}
-		if err := b.markEntry(base, inForce(before[i]), inForce(after)); err != nil {
+		if err := b.indexEntry(base, inForce(before[i]), inForce(after)); err != nil {
 			return nil, err
 		}
 	}
@@ -158,7 +158,7 @@ func (b *book) enter(seq uint64, e population.Entry, s step) ([]population.Ref, 
 	return touched.list, nil
 }
 
-func inForce(s standing) population.Entry {
+func inForce(s resolvedEntry) population.Entry {
 	if s.live() {
 		return s.entry
 	}
@@ -174,7 +174,7 @@ func (b *book) link(seq uint64, e population.Entry, s step) error {
 		}
 		l.amends = append(l.amends, seq)
 		b.setLinks(a.Target, l)
-		return b.enlist(a.Target, refsOf(a.Target, a.By))
+		return b.addRefs(a.Target, refsOf(a.Target, a.By))
 	}
 	for _, target := range s.targets {
 		l, err := b.links(target)
@@ -191,13 +191,13 @@ func (b *book) link(seq uint64, e population.Entry, s step) error {
 }
 
 // addRefs adds seq to the entry list of each entity in refs.
-func (b *book) enlist(seq uint64, refs []population.Ref) error {
+func (b *book) addRefs(seq uint64, refs []population.Ref) error {
 	for _, ref := range refs {
 		if err := b.include(b.refs(ref), seq); err != nil {
 			return err
 		}
 	}
-	return b.note(refs)
+	return b.markSerialsUsed(refs)
 }
 
 // refSet is a set of entities in insertion order.

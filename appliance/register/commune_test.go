@@ -40,9 +40,9 @@ func book(t testing.TB, c *synthetic.Commune, months int) []journal.Record {
 
 // A synthetic year must give the same rows however its records are grouped, and the states must
 // match the generator's.
-func TestAGeneratedYearFolds(t *testing.T) {
-	c := synthetic.New(synthetic.Options{Seed: 4, Persons: 800, Mint: mint, Errors: synthetic.Published()})
-	whole, groups := newScribe(t), newScribe(t)
+func TestFoldSyntheticYear(t *testing.T) {
+	c := synthetic.New(synthetic.Options{Seed: 4, Persons: 800, Mint: mint, Errors: synthetic.PublishedRates()})
+	whole, groups := newTestJournal(t), newTestJournal(t)
 	whole.records = book(t, c, 12)
 	for i, o := range whole.apply() {
 		if o.Reason != register.Folded {
@@ -59,7 +59,7 @@ func TestAGeneratedYearFolds(t *testing.T) {
 		t.Fatal("groups give other rows:\n" + firstDifference(got, want))
 	}
 	whole.view(func(v *register.View) {
-		want := make(map[population.ID]synthetic.Line)
+		want := make(map[population.ID]synthetic.Resident)
 		for l := range c.People() {
 			want[l.ID] = l
 		}
@@ -86,7 +86,7 @@ func TestAGeneratedYearFolds(t *testing.T) {
 }
 
 // load applies records in transactions of bounded size.
-func load(t testing.TB, s *scribe, records []journal.Record) {
+func load(t testing.TB, s *testJournal, records []journal.Record) {
 	t.Helper()
 	for len(records) > 0 {
 		s.update(func(tx *register.Tx) {
@@ -109,7 +109,7 @@ func BenchmarkRefold(b *testing.B) {
 	records := book(b, c, 12)
 	b.ResetTimer()
 	for range b.N {
-		s := newScribe(b)
+		s := newTestJournal(b)
 		load(b, s, records)
 	}
 	b.ReportMetric(float64(len(records))*float64(b.N)/b.Elapsed().Seconds(), "records/s")
@@ -119,7 +119,7 @@ func BenchmarkRefold(b *testing.B) {
 func BenchmarkView(b *testing.B) {
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 60_000, Mint: mint})
 	records := book(b, c, 1)
-	s := newScribe(b)
+	s := newTestJournal(b)
 	load(b, s, records)
 	b.Run("state row bytes", func(b *testing.B) {
 		txn := s.db.NewTransactionAt(^uint64(0)>>1, false)
@@ -171,7 +171,7 @@ func BenchmarkView(b *testing.B) {
 	b.Run("lives", func(b *testing.B) {
 		for range b.N {
 			s.view(func(v *register.View) {
-				if err := v.Lives(func(*population.Person) bool { return true }); err != nil {
+				if err := v.PersonSummaries(func(*population.Person) bool { return true }); err != nil {
 					b.Fatal(err)
 				}
 			})

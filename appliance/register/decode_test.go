@@ -47,7 +47,7 @@ func FuzzRows(f *testing.F) {
 	})
 }
 
-func TestCutRowsAreNoticed(t *testing.T) {
+func TestDecodeRejectsTruncatedRows(t *testing.T) {
 	p := population.Person{ID: population.NewID(3, 7), Facts: population.Facts{Name: "Lê Thị Xuân", Mother: population.NewID(5, 2)},
 		Stays: []population.Stay{{Household: population.NewID(3, 1), In: population.CauseBirth, Out: population.CauseDeath, ToPer: 9}}, Last: 700}
 	row := encodePerson(&p)

@@ -92,7 +92,7 @@ func (v *View) sameLinks(from, to uint64) bool {
 
 func (v *View) scanDuplicates() *duplicateIndex {
 	var seqs []uint64
-	v.stick(v.book.scan(v.book.of(tabCounted, 0), true, func(r row) (bool, error) {
+	v.setErr(v.book.scan(v.book.of(tabCounted, 0), true, func(r row) (bool, error) {
 		if len(r.key) != 15 || len(r.val) != 2 {
 			return false, ErrRow
 		}

@@ -16,7 +16,7 @@ type candidate struct {
 }
 
 // find looks up t in the indexes. cut reports whether there were more than maxSeen candidates.
-func (v *View) find(t text) (found []candidate, cut bool, err error) {
+func (v *View) find(t parsedQuery) (found []candidate, cut bool, err error) {
 	seen := make(map[population.ID]bool)
 	whole := false
 	add := func(rank Rank, ids ...population.ID) {
@@ -49,7 +49,7 @@ func (v *View) find(t text) (found []candidate, cut bool, err error) {
 		}
 	}
 	if len(t.words) > 0 {
-		ids, err := v.named(t)
+		ids, err := v.findByName(t)
 		if err != nil {
 			return nil, false, err
 		}
@@ -137,7 +137,7 @@ func (v *View) bornAt(prefix []byte, limit int) ([]population.ID, error) {
 
 // findByName returns the candidates whose normalized name has each query word as a word prefix,
 // in either normalization.
-func (v *View) named(t text) ([]population.ID, error) {
+func (v *View) findByName(t parsedQuery) ([]population.ID, error) {
 	ids, err := v.withWords(t.words)
 	if err != nil || slices.Equal(t.words, t.variant) || len(t.variant) == 0 {
 		return ids, err

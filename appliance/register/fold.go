@@ -11,19 +11,19 @@ import (
 func (b *book) touch(refs []population.Ref) {
 	b.touched.add(refs)
 	if len(b.touched.list) > 0 {
-		b.late = b.settle
+		b.lazyFold = b.foldTouched
 	}
 }
 
 // foldTouched recomputes each marked entity once.
-func (b *book) settle() error {
+func (b *book) foldTouched() error {
 	refs := b.touched.list
-	b.forget()
+	b.clearTouched()
 	return b.refold(refs)
 }
 
 // clearTouched unmarks all entities without recomputing them.
-func (b *book) forget() { b.touched, b.late = refSet{}, nil }
+func (b *book) clearTouched() { b.touched, b.lazyFold = refSet{}, nil }
 
 // refold recomputes the states of entities from their live entries and updates the indexes.
 // Other entity types have no state row and are folded on each read (entities.go).
@@ -55,7 +55,7 @@ func (b *book) refold(refs []population.Ref) error {
 // its state row is deleted.
 func refoldOne[T any](b *book, ref population.Ref, t table,
 	parse func(population.ID, []byte) (*T, error),
-	fold func(population.ID, []population.Located) *T,
+	fold func(population.ID, []population.LiveEntry) *T,
 	encode func(*T) []byte,
 	index func(b *book, id population.ID, was, is *T) error,
 ) error {
@@ -64,7 +64,7 @@ func refoldOne[T any](b *book, ref population.Ref, t table,
 	if err != nil {
 		return err
 	}
-	live, err := b.located(ref, everything)
+	live, err := b.liveEntries(ref, latest)
 	if err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func refoldOne[T any](b *book, ref population.Ref, t table,
 	return index(b, ref.ID, was, is)
 }
 
-func foldPerson(id population.ID, live []population.Located) *population.Person {
+func foldPerson(id population.ID, live []population.LiveEntry) *population.Person {
 	p := population.FoldPerson(id, live)
 	if !p.Exists() {
 		return nil
@@ -98,7 +98,7 @@ func foldPerson(id population.ID, live []population.Located) *population.Person 
 	return &p
 }
 
-func foldHousehold(id population.ID, live []population.Located) *population.Household {
+func foldHousehold(id population.ID, live []population.LiveEntry) *population.Household {
 	h := population.FoldHousehold(id, live)
 	if !h.Exists() {
 		return nil
@@ -106,7 +106,7 @@ func foldHousehold(id population.ID, live []population.Located) *population.Hous
 	return &h
 }
 
-func foldArea(id population.ID, live []population.Located) *population.Area {
+func foldArea(id population.ID, live []population.LiveEntry) *population.Area {
 	if len(live) == 0 {
 		return nil
 	}
@@ -114,7 +114,7 @@ func foldArea(id population.ID, live []population.Located) *population.Area {
 	return &a
 }
 
-func foldUser(id population.ID, live []population.Located) *population.User {
+func foldUser(id population.ID, live []population.LiveEntry) *population.User {
 	u := population.FoldUser(uint32(id), live)
 	if u.Login == "" {
 		return nil
@@ -122,7 +122,7 @@ func foldUser(id population.ID, live []population.Located) *population.User {
 	return &u
 }
 
-func foldOperation(id population.ID, live []population.Located) *population.Operation {
+func foldOperation(id population.ID, live []population.LiveEntry) *population.Operation {
 	if len(live) == 0 {
 		return nil
 	}
@@ -130,9 +130,9 @@ func foldOperation(id population.ID, live []population.Located) *population.Oper
 	return &o
 }
 
-func foldHealth(id population.ID, live []population.Located) *population.HealthState {
+func foldHealth(id population.ID, live []population.LiveEntry) *population.HealthState {
 	h := population.FoldHealth(id, live)
-	if !h.Told() {
+	if !h.HasHistory() {
 		return nil
 	}
 	return &h
@@ -140,7 +140,7 @@ func foldHealth(id population.ID, live []population.Located) *population.HealthS
 
 // indexEntry updates the period indexes when entry seq changes from was to is. A nil entry is
 // one that is not live.
-func (b *book) markEntry(seq uint64, was, is population.Entry) error {
+func (b *book) indexEntry(seq uint64, was, is population.Entry) error {
 	for side, e := range [...]population.Entry{was, is} {
 		if e == nil {
 			continue

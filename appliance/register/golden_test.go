@@ -15,7 +15,7 @@ var update = flag.Bool("update", false, "write the golden files anew")
 // The rows of data level 1 must never change: checkpoints store them, and station and hub
 // compare their hashes. New data needs a new entry kind and level.
 func TestRowsOfFoldVersion1(t *testing.T) {
-	s := newScribe(t)
+	s := newTestJournal(t)
 	s.enter(village()...)
 	s.write(
 		population.UserCreated{Number: 3, Login: "lan", Name: "Nguyễn Thị Lan", Role: population.RoleCollaborator, Areas: []population.ID{id(1)}},

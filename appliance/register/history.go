@@ -7,27 +7,27 @@ import (
 )
 
 // HistoryEntry is one entry in the history of an entity.
-type Past struct {
-	population.Located                  // with its amendment applied
-	First              population.Entry // as originally written
-	Meta               Meta
-	AmendedBy          uint64 // the effective amendment, or 0
-	AnnulledBy         uint64 // the effective annulment, or 0 if the entry is live
+type HistoryEntry struct {
+	population.LiveEntry                  // with its amendment applied
+	First                population.Entry // as originally written
+	Meta                 Meta
+	AmendedBy            uint64 // the effective amendment, or 0
+	AnnulledBy           uint64 // the effective annulment, or 0 if the entry is live
 }
 
 // Live reports whether the entry is not annulled.
-func (p Past) Live() bool { return p.AnnulledBy == 0 }
+func (p HistoryEntry) Live() bool { return p.AnnulledBy == 0 }
 
 // History returns all entries ever written about an entity, in journal order. It includes
 // annulled entries and entries from which an amendment removed the entity.
-func (v *View) History(ref population.Ref) ([]Past, error) {
+func (v *View) History(ref population.Ref) ([]HistoryEntry, error) {
 	seqs, err := v.book.list(v.book.refs(ref))
 	if err != nil {
 		return nil, err
 	}
-	list := make([]Past, 0, len(seqs))
+	list := make([]HistoryEntry, 0, len(seqs))
 	for _, seq := range seqs {
-		p, err := v.Past(seq)
+		p, err := v.HistoryEntry(seq)
 		if err != nil {
 			return nil, err
 		}
@@ -37,24 +37,24 @@ func (v *View) History(ref population.Ref) ([]Past, error) {
 }
 
 // HistoryEntry returns entry seq in the form that History uses, or ErrRow if it does not exist.
-func (v *View) Past(seq uint64) (Past, error) {
-	s, err := v.book.standing(seq, everything)
+func (v *View) HistoryEntry(seq uint64) (HistoryEntry, error) {
+	s, err := v.book.resolve(seq, latest)
 	if err != nil {
-		return Past{}, err
+		return HistoryEntry{}, err
 	}
 	first, err := v.book.written(seq)
 	if err != nil {
-		return Past{}, err
+		return HistoryEntry{}, err
 	}
 	rec, ok, err := v.book.record(seq)
 	if err != nil {
-		return Past{}, err
+		return HistoryEntry{}, err
 	}
 	if !ok || s.entry == nil {
-		return Past{}, ErrRow
+		return HistoryEntry{}, ErrRow
 	}
-	return Past{
-		Located: population.Located{Seq: seq, Entry: s.entry}, First: first, Meta: rec.Meta,
+	return HistoryEntry{
+		LiveEntry: population.LiveEntry{Seq: seq, Entry: s.entry}, First: first, Meta: rec.Meta,
 		AmendedBy: s.amendedBy, AnnulledBy: s.annulledBy,
 	}, nil
 }
@@ -74,9 +74,9 @@ func (v *View) PersonAsOf(id population.ID, on population.Date, known uint64) (*
 // PersonIn returns the state of a person after the entries that count in period p or earlier,
 // or nil if the person was not yet registered.
 func (v *View) PersonIn(id population.ID, p population.Period) *population.Person {
-	live, err := v.book.located(population.Ref{Type: population.TypePerson, ID: id}, everything)
-	v.stick(err)
-	return foldPerson(id, slices.DeleteFunc(live, func(l population.Located) bool { return population.PeriodIn(l.Entry) > p }))
+	live, err := v.book.liveEntries(population.Ref{Type: population.TypePerson, ID: id}, latest)
+	v.setErr(err)
+	return foldPerson(id, slices.DeleteFunc(live, func(l population.LiveEntry) bool { return population.EffectivePeriod(l.Entry) > p }))
 }
 
 // HouseholdAsOf is like PersonAsOf for a household.
@@ -88,15 +88,15 @@ func (v *View) HouseholdAsOf(id population.ID, on population.Date, known uint64)
 	return foldHousehold(id, live), nil
 }
 
-func (v *View) asOf(ref population.Ref, on population.Date, known uint64) ([]population.Located, error) {
+func (v *View) asOf(ref population.Ref, on population.Date, known uint64) ([]population.LiveEntry, error) {
 	if known == 0 {
-		known = everything
+		known = latest
 	}
-	live, err := v.book.located(ref, known)
+	live, err := v.book.liveEntries(ref, known)
 	if err != nil || on.IsZero() {
 		return live, err
 	}
-	return population.Until(live, on), nil
+	return population.EntriesUntil(live, on), nil
 }
 
 // Used reports whether any entry, even an annulled one, refers to id.

@@ -76,12 +76,12 @@ func (b *book) indexPerson(id population.ID, was, is *population.Person) error {
 		return nil
 	}
 	if o.household != 0 {
-		if err := b.unseat(o.household, place{o.order, id}); err != nil {
+		if err := b.removeMember(o.household, place{o.order, id}); err != nil {
 			return err
 		}
 	}
 	if n.household != 0 {
-		return b.seat(n.household, place{n.order, id})
+		return b.addMember(n.household, place{n.order, id})
 	}
 	return nil
 }

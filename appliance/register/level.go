@@ -20,24 +20,24 @@ import (
 const FoldVersion = 5
 
 // UnknownLevel is the level that LevelOf returns for an unknown entry kind or version.
-const Unknown = 255
+const UnknownLevel = 255
 
 // MaxLevel returns the highest data level that this program can fold: FoldVersion, except in tests.
-func Newest() uint8 { return newest }
+func MaxLevel() uint8 { return maxLevel }
 
-var newest uint8 = FoldVersion
+var maxLevel uint8 = FoldVersion
 
 // Kinds returns the entry kinds that this program can fold, in ascending order. It omits the
 // kinds of unreleased levels, which are neither written nor shown.
 func Kinds() []population.Kind {
-	return slices.DeleteFunc(population.Kinds(), func(k population.Kind) bool { return LevelOf(k, 1) > newest })
+	return slices.DeleteFunc(population.Kinds(), func(k population.Kind) bool { return LevelOf(k, 1) > maxLevel })
 }
 
 // LevelOf returns the data level that introduced an entry kind and version, or UnknownLevel.
 // The result exceeds MaxLevel for an unreleased level.
 func LevelOf(kind population.Kind, version uint8) uint8 {
-	if !population.Understood(kind, version) {
-		return Unknown
+	if !population.Supported(kind, version) {
+		return UnknownLevel
 	}
 	return max(levelOfKind(kind), version) // level n introduces encoding version n
 }
@@ -47,20 +47,20 @@ var levelOfKind = func(k population.Kind) uint8 { return uint8(k.Level()) }
 
 // SetLevelsForTest overrides MaxLevel and the data level of each kind, and returns a function
 // that restores them. It must not run concurrently with a fold.
-func Pretend(highest uint8, levels func(population.Kind) uint8) (undo func()) {
-	n, l := newest, levelOfKind
-	newest, levelOfKind = highest, levels
-	return func() { newest, levelOfKind = n, l }
+func SetLevelsForTest(highest uint8, levels func(population.Kind) uint8) (undo func()) {
+	n, l := maxLevel, levelOfKind
+	maxLevel, levelOfKind = highest, levels
+	return func() { maxLevel, levelOfKind = n, l }
 }
 
 // supports reports whether the active level includes a kind and version. If so, it raises
 // b.rowLevel to their level.
-func (b *book) knows(kind population.Kind, version uint8) bool {
+func (b *book) supports(kind population.Kind, version uint8) bool {
 	l := LevelOf(kind, version)
 	if l > b.inForce {
 		return false
 	}
-	b.decided = max(b.decided, l)
+	b.rowLevel = max(b.rowLevel, l)
 	return true
 }
 

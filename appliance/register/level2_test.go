@@ -12,7 +12,7 @@ import (
 
 // level2 enables the entry kinds of data level 2.
 func level2() (undo func()) {
-	return register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })
+	return register.SetLevelsForTest(2, func(k population.Kind) uint8 { return uint8(k.Level()) })
 }
 
 func (c *chaos) code(n int) population.Code { return population.Code(c.rnd.IntN(n)) }
@@ -77,7 +77,7 @@ func TestLevel2IsTheFoldOfLiveEntries(t *testing.T) {
 	defer level2()()
 	told, methods, ended := 0, 0, 0
 	for seed := range uint64(12) {
-		s := newScribe(t)
+		s := newTestJournal(t)
 		c := play(s, 700+seed, 250)
 		for _, o := range s.apply() {
 			if o.Reason != register.Folded && o.Reason != register.BadTarget {
@@ -87,17 +87,17 @@ func TestLevel2IsTheFoldOfLiveEntries(t *testing.T) {
 		m := newModel(c.said)
 		s.view(func(v *register.View) {
 			all := make(map[population.ID]bool)
-			if err := v.Healths(func(h *population.HealthState) bool { all[h.ID] = true; return true }); err != nil {
+			if err := v.EachHealth(func(h *population.HealthState) bool { all[h.ID] = true; return true }); err != nil {
 				t.Fatal(err)
 			}
 			for n := range uint32(12) {
 				want := population.FoldHealth(id(1+n), m.located(population.Ref{Type: population.TypeHealth, ID: id(1 + n)}))
 				got := v.Health(id(1 + n))
-				if want.Told() != (got != nil) || all[want.ID] != want.Told() || got != nil && !reflect.DeepEqual(got, &want) {
+				if want.HasHistory() != (got != nil) || all[want.ID] != want.HasHistory() || got != nil && !reflect.DeepEqual(got, &want) {
 					t.Fatalf("seed %d: health of %v\n got %+v\nwant %+v", seed, want.ID, got, want)
 				}
 				checkHealth(t, &want)
-				if want.Told() {
+				if want.HasHistory() {
 					told++
 				}
 				if want.Method() != nil {
@@ -160,18 +160,18 @@ func checkHealth(t *testing.T, h *population.HealthState) {
 
 // Persons, households and their indexes must have the same rows whether level 2 entries are
 // folded or pending.
-func TestLevel2LeavesStatesAlone(t *testing.T) {
+func TestLevel2DoesNotChangeLevel1Rows(t *testing.T) {
 	const states = "phruomnxdijcwtgz"
 	for seed := range uint64(8) {
 		undo := level2()
-		s := newScribe(t)
+		s := newTestJournal(t)
 		play(s, 800+seed, 250)
 		s.apply()
 		folded := only(s.dump(), states)
 		undo()
 
-		undo = register.Pretend(1, func(k population.Kind) uint8 { return uint8(k.Level()) })
-		before := newScribe(t)
+		undo = register.SetLevelsForTest(1, func(k population.Kind) uint8 { return uint8(k.Level()) })
+		before := newTestJournal(t)
 		before.records = s.records
 		pending := 0
 		for _, o := range before.apply() {
@@ -201,16 +201,16 @@ func only(dump, tables string) string {
 }
 
 // Raising the level at any point must give the same rows as folding at level 2 from the start.
-func TestLevel2IsFoldedFromTheStart(t *testing.T) {
+func TestRefoldToLevel2MatchesFreshFold(t *testing.T) {
 	defer level2()()
 	for seed := range uint64(8) {
-		want := newScribe(t)
+		want := newTestJournal(t)
 		play(want, 900+seed, 200)
 		want.apply()
 		rnd := rand.New(rand.NewPCG(seed, 3))
 		at := rnd.IntN(len(want.records) + 1)
 
-		s := newScribe(t)
+		s := newTestJournal(t)
 		s.level, s.records = 1, want.records[:at:at]
 		s.apply()
 		s.raise(2, rnd)
@@ -228,7 +228,7 @@ func TestLevel2IsFoldedFromTheStart(t *testing.T) {
 // TestRowsOfLevel2 pins the rows of data level 2, which must never change.
 func TestRowsOfLevel2(t *testing.T) {
 	defer level2()()
-	s := newScribe(t)
+	s := newTestJournal(t)
 	s.enter(village()...)
 	feb := month("2026-02")
 	s.enter(

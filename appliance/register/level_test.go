@@ -33,23 +33,23 @@ func TestEveryKindHasALevel(t *testing.T) {
 	folded := register.Kinds()
 	for _, k := range population.Kinds() {
 		l := register.LevelOf(k, 1)
-		if l < 1 || l > register.Newest()+1 {
+		if l < 1 || l > register.MaxLevel()+1 {
 			t.Errorf("%s is of level %d", k, l)
 		}
-		if slices.Contains(folded, k) != (l <= register.Newest()) {
+		if slices.Contains(folded, k) != (l <= register.MaxLevel()) {
 			t.Errorf("%s of level %d is folded: %v", k, l, slices.Contains(folded, k))
 		}
 	}
-	if l := register.LevelOf(population.KindBirth, population.Version+1); l <= register.Newest() {
+	if l := register.LevelOf(population.KindBirth, population.Version+1); l <= register.MaxLevel() {
 		t.Errorf("a later layout is of level %d", l)
 	}
 }
 
 // A newer program must produce the same rows and hash as an older one at the same active level.
-func TestTheLevelInForceDecides(t *testing.T) {
+func TestRowsDependOnActiveLevelOnly(t *testing.T) {
 	for seed := range uint64(8) {
-		old := newScribe(t)
-		undo := register.Pretend(1, before)
+		old := newTestJournal(t)
+		undo := register.SetLevelsForTest(1, before)
 		play(old, 500+seed, 250)
 		pending := 0
 		for _, o := range old.apply() {
@@ -63,8 +63,8 @@ func TestTheLevelInForceDecides(t *testing.T) {
 			t.Fatalf("seed %d: nothing is pending, so this says nothing", seed)
 		}
 
-		undo = register.Pretend(2, later)
-		s := newScribe(t)
+		undo = register.SetLevelsForTest(2, later)
+		s := newTestJournal(t)
 		s.level, s.records = 1, old.records
 		s.apply()
 		got, same := s.dump(), s.hash() == hash
@@ -82,16 +82,16 @@ func TestTheLevelInForceDecides(t *testing.T) {
 
 // Raising the level at any point, with any interruptions, must give the same rows as folding at
 // that level from the start.
-func TestRaisedAnywhereIsFoldedFromTheStart(t *testing.T) {
-	defer register.Pretend(2, later)()
+func TestInterruptedRefoldMatchesFreshFold(t *testing.T) {
+	defer register.SetLevelsForTest(2, later)()
 	for seed := range uint64(12) {
-		want := newScribe(t)
+		want := newTestJournal(t)
 		play(want, 600+seed, 200)
 		want.apply()
 		rnd := rand.New(rand.NewPCG(seed, 3))
 		at := rnd.IntN(len(want.records) + 1)
 
-		s := newScribe(t)
+		s := newTestJournal(t)
 		s.level, s.records = 1, want.records[:at:at]
 		s.apply()
 		s.raise(2, rnd)
@@ -110,12 +110,12 @@ func TestRaisedAnywhereIsFoldedFromTheStart(t *testing.T) {
 }
 
 // raise refolds the register at a level, in transactions of random size.
-func (s *scribe) raise(level uint8, rnd *rand.Rand) {
+func (s *testJournal) raise(level uint8, rnd *rand.Rand) {
 	s.t.Helper()
 	var waits bool
 	s.view(func(v *register.View) {
 		var err error
-		if waits, err = v.Waits(s.level, level); err != nil {
+		if waits, err = v.NeedsRefold(s.level, level); err != nil {
 			s.t.Fatal(err)
 		}
 	})
@@ -143,8 +143,8 @@ func (s *scribe) raise(level uint8, rnd *rand.Rand) {
 	}
 }
 
-func TestWhatNobodyReadsStaysOutside(t *testing.T) {
-	s := newScribe(t)
+func TestRefoldKeepsQuarantinedRecords(t *testing.T) {
+	s := newTestJournal(t)
 	s.enter(village()...)
 	good := record(t, 1, journal.Envelope{}, population.Death{Person: id(11), Date: day("2026-02-01")})
 	for _, rec := range []journal.Record{

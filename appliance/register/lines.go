@@ -17,7 +17,7 @@ import (
 // same name is written again, as happens when a slip is undone and approved again.
 func (v *View) Lines(household population.ID) []population.ID {
 	added, err := v.entrants(household)
-	if v.stick(err); err != nil {
+	if v.setErr(err); err != nil {
 		return nil
 	}
 	var lines []population.ID

@@ -117,7 +117,7 @@ func (r *rows) setPlaces(household population.ID, list []place) {
 	r.set(r.num(tabMembers, uint64(household)), w.b)
 }
 
-func (r *rows) seat(household population.ID, p place) error {
+func (r *rows) addMember(household population.ID, p place) error {
 	list, err := r.places(household)
 	if err != nil {
 		return err
@@ -129,7 +129,7 @@ func (r *rows) seat(household population.ID, p place) error {
 	return nil
 }
 
-func (r *rows) unseat(household population.ID, p place) error {
+func (r *rows) removeMember(household population.ID, p place) error {
 	list, err := r.places(household)
 	if err != nil {
 		return err

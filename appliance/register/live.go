@@ -8,7 +8,7 @@ import (
 )
 
 // latest is a sequence number limit that includes all records.
-const everything = math.MaxUint64
+const latest = math.MaxUint64
 
 // maxDecoded bounds the cache of decoded entries.
 const maxDecoded = 512
@@ -20,7 +20,7 @@ type book struct {
 	territory *territory.Map              // cached by View.Territory; dropped by any office entry and by a rollback
 	touched   refSet                      // entities whose state rows are out of date
 	inForce   uint8                       // active data level of a Tx; 0 in a read-only view
-	decided   uint8                       // data level of the rows, including the record being applied
+	rowLevel  uint8                       // data level of the rows, including the record being applied
 
 	duplicates duplicates
 }
@@ -77,21 +77,21 @@ func (b *book) annulledBy(l links, known uint64) (uint64, error) {
 }
 
 // resolvedEntry is an entry with its effective amendment and annulment.
-type standing struct {
+type resolvedEntry struct {
 	entry      population.Entry // as amended; nil if the entry does not exist
 	annulledBy uint64           // 0 if live
 	amendedBy  uint64           // 0 if not amended
 }
 
-func (s standing) live() bool { return s.entry != nil && s.annulledBy == 0 }
+func (s resolvedEntry) live() bool { return s.entry != nil && s.annulledBy == 0 }
 
 // resolve returns entry seq as amended and annulled by the records up to known.
-func (b *book) standing(seq, known uint64) (standing, error) {
+func (b *book) resolve(seq, known uint64) (resolvedEntry, error) {
 	e, err := b.written(seq)
 	if err != nil || e == nil || seq > known {
-		return standing{}, err
+		return resolvedEntry{}, err
 	}
-	s := standing{entry: e}
+	s := resolvedEntry{entry: e}
 	l, err := b.links(seq)
 	if err != nil {
 		return s, err
@@ -133,19 +133,19 @@ func refsOf(seq uint64, e population.Entry) []population.Ref {
 }
 
 // liveEntries returns the live entries about an entity among the records up to known, in journal order.
-func (b *book) located(ref population.Ref, known uint64) ([]population.Located, error) {
+func (b *book) liveEntries(ref population.Ref, known uint64) ([]population.LiveEntry, error) {
 	seqs, err := b.list(b.refs(ref))
 	if err != nil {
 		return nil, err
 	}
-	out := make([]population.Located, 0, len(seqs))
+	out := make([]population.LiveEntry, 0, len(seqs))
 	for _, seq := range seqs {
-		s, err := b.standing(seq, known)
+		s, err := b.resolve(seq, known)
 		if err != nil {
 			return nil, err
 		}
 		if s.live() && concerns(seq, s.entry, ref) {
-			out = append(out, population.Located{Seq: seq, Entry: s.entry})
+			out = append(out, population.LiveEntry{Seq: seq, Entry: s.entry})
 		}
 	}
 	return out, nil

@@ -25,7 +25,7 @@ func (o Opening) Precedes(d population.Date) bool {
 func (v *View) Opening() Opening {
 	var period population.Period
 	var seq uint64
-	v.stick(v.book.scan(v.book.of(tabCounted, 0), false, func(r row) (bool, error) {
+	v.setErr(v.book.scan(v.book.of(tabCounted, 0), false, func(r row) (bool, error) {
 		if len(r.key) != 15 {
 			return false, ErrRow
 		}

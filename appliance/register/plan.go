@@ -45,7 +45,7 @@ func (b *book) planAmendment(seq uint64, e population.Amendment) (step, error) {
 		return step{reason: BadTarget}, nil
 	}
 	s := step{bases: []uint64{e.Target}}
-	return s, b.bound(&s, len(refsOf(e.Target, e.By)))
+	return s, b.checkRefLimit(&s, len(refsOf(e.Target, e.By)))
 }
 
 func amendable(e population.Entry) bool {
@@ -77,7 +77,7 @@ func (b *book) planAnnulment(seq uint64, e population.Annulment) (step, error) {
 		if err != nil {
 			return step{}, err
 		}
-		by, err := b.annulledBy(l, everything)
+		by, err := b.annulledBy(l, latest)
 		if err != nil {
 			return step{}, err
 		}
@@ -88,7 +88,7 @@ func (b *book) planAnnulment(seq uint64, e population.Annulment) (step, error) {
 		if _, annulment := w.(population.Annulment); annulment {
 			s.depth = max(s.depth, max(l.depth, 1)+1)
 		}
-		if err := b.reach(target, w, seen, &s); err != nil {
+		if err := b.collectBases(target, w, seen, &s); err != nil {
 			return step{}, err
 		}
 		if s.reason != Folded {
@@ -98,11 +98,11 @@ func (b *book) planAnnulment(seq uint64, e population.Annulment) (step, error) {
 	if s.depth > maxDepth {
 		return step{reason: TooMany}, nil
 	}
-	return s, b.bound(&s, 0)
+	return s, b.checkRefLimit(&s, 0)
 }
 
 // collectBases adds to s.bases the ordinary entries that change when seq is annulled or restored.
-func (b *book) reach(seq uint64, e population.Entry, seen map[uint64]bool, s *step) error {
+func (b *book) collectBases(seq uint64, e population.Entry, seen map[uint64]bool, s *step) error {
 	if s.reason != Folded || seen[seq] {
 		return nil
 	}
@@ -117,7 +117,7 @@ func (b *book) reach(seq uint64, e population.Entry, seen map[uint64]bool, s *st
 		if err != nil || target == nil {
 			return err
 		}
-		return b.reach(e.Target, target, seen, s)
+		return b.collectBases(e.Target, target, seen, s)
 	case population.Annulment:
 		for target := e.First; target <= e.Last; target++ {
 			l, err := b.links(target)
@@ -131,7 +131,7 @@ func (b *book) reach(seq uint64, e population.Entry, seen map[uint64]bool, s *st
 			if err != nil {
 				return err
 			}
-			if err := b.reach(target, w, seen, s); err != nil {
+			if err := b.collectBases(target, w, seen, s); err != nil {
 				return err
 			}
 		}
@@ -142,10 +142,10 @@ func (b *book) reach(seq uint64, e population.Entry, seen map[uint64]bool, s *st
 }
 
 // checkRefLimit sets s.reason to TooMany if the entities of s.bases, plus extra, exceed maxRefs.
-func (b *book) bound(s *step, extra int) error {
+func (b *book) checkRefLimit(s *step, extra int) error {
 	total := extra
 	for _, base := range s.bases {
-		refs, err := b.everRefs(base)
+		refs, err := b.allRefs(base)
 		if err != nil {
 			return err
 		}
@@ -158,7 +158,7 @@ func (b *book) bound(s *step, extra int) error {
 }
 
 // allRefs returns the entities that entry seq or any of its amendments, live or annulled, refers to.
-func (b *book) everRefs(seq uint64) ([]population.Ref, error) {
+func (b *book) allRefs(seq uint64) ([]population.Ref, error) {
 	e, err := b.written(seq)
 	if err != nil || e == nil {
 		return nil, err

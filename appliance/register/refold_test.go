@@ -13,7 +13,7 @@ import (
 )
 
 // play appends n random entries to the journal and returns their generator.
-func play(s *scribe, seed uint64, n int) *chaos {
+func play(s *testJournal, seed uint64, n int) *chaos {
 	c := newChaos(seed)
 	for range n {
 		s.write(c.next())
@@ -24,11 +24,11 @@ func play(s *scribe, seed uint64, n int) *chaos {
 // The rows must depend only on the journal, not on transaction boundaries or on rolled-back records.
 func TestRefoldRebuildsTheRegister(t *testing.T) {
 	for seed := range testsize.Pick[uint64](2, 8) {
-		one := newScribe(t)
+		one := newTestJournal(t)
 		play(one, seed, 250)
 		one.apply() // all in one transaction
 
-		single, groups := newScribe(t), newScribe(t)
+		single, groups := newTestJournal(t), newTestJournal(t)
 		for _, rec := range one.records { // one record per transaction, so nothing is cached
 			single.records = append(single.records, rec)
 			single.apply()
@@ -133,12 +133,12 @@ func (m *model) entry(seq uint64) population.Entry {
 	return e
 }
 
-func (m *model) located(ref population.Ref) []population.Located {
-	var list []population.Located
+func (m *model) located(ref population.Ref) []population.LiveEntry {
+	var list []population.LiveEntry
 	for i := range m.said {
 		seq := uint64(i + 1)
 		if e := m.entry(seq); m.live(seq) && slices.Contains(e.Refs(), ref) {
-			list = append(list, population.Located{Seq: seq, Entry: e})
+			list = append(list, population.LiveEntry{Seq: seq, Entry: e})
 		}
 	}
 	return list
@@ -147,7 +147,7 @@ func (m *model) located(ref population.Ref) []population.Located {
 // Every state must be the fold of the entity's live entries, and every index must be exact.
 func TestStatesAreTheFoldOfLiveEntries(t *testing.T) {
 	for seed := range uint64(12) {
-		s := newScribe(t)
+		s := newTestJournal(t)
 		c := play(s, 100+seed, 150)
 		for _, o := range s.apply() {
 			if o.Reason != register.Folded && o.Reason != register.BadTarget {
@@ -232,7 +232,7 @@ func checkPeriods(t *testing.T, v *register.View, m *model) {
 	}
 	for p := month("2024-01"); p <= month("2025-12"); p++ {
 		var got []uint64
-		err := v.EntriesOfPeriod(p, func(l population.Located) bool {
+		err := v.EntriesOfPeriod(p, func(l population.LiveEntry) bool {
 			got = append(got, l.Seq)
 			return true
 		})
@@ -249,9 +249,9 @@ func checkPeriods(t *testing.T, v *register.View, m *model) {
 }
 
 // The state as of a sequence number must equal the state in a register that ends there.
-func TestAsKnownIsTheRegisterOfThatTime(t *testing.T) {
+func TestPersonAsOfMatchesJournalPrefix(t *testing.T) {
 	for seed := range uint64(4) {
-		all, then := newScribe(t), newScribe(t)
+		all, then := newTestJournal(t), newTestJournal(t)
 		play(all, 300+seed, 120)
 		all.apply()
 		for _, rec := range all.records {

@@ -15,21 +15,21 @@ import (
 // returns 0.
 
 // Buffered returns the number of rows and bytes that Spill would write now.
-func (t *Tx) Held() (rows, bytes int) { return len(t.book.over), t.book.bytes }
+func (t *Tx) Buffered() (rows, bytes int) { return len(t.book.overlay), t.book.bytes }
 
 // StaleEntities returns the number of entities whose state has yet to be recomputed.
-func (t *Tx) Waiting() int { return len(t.book.touched.list) }
+func (t *Tx) StaleEntities() int { return len(t.book.touched.list) }
 
 // Fold recomputes up to n stale entities, in order of type and id.
 func (t *Tx) Fold(n int) error {
 	b := t.book
-	late := b.late
-	b.late = nil
+	late := b.lazyFold
+	b.lazyFold = nil
 	if err := b.refold(b.touched.take(n)); err != nil {
 		return err
 	}
 	if len(b.touched.list) > 0 {
-		b.late = late
+		b.lazyFold = late
 	}
 	return nil
 }

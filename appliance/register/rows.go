@@ -35,16 +35,16 @@ type undo struct {
 // rows is a badger transaction with a write buffer, the overlay. Reads check the overlay first.
 type rows struct {
 	key
-	txn   *badger.Txn
-	over  map[string]change
-	bytes int // size of the keys and values in overlay
-	log   []undo
-	marks []int // length of log at each open savepoint
-	sum   *rowsum.Sum
-	known uint64       // last sequence number stored in txn; set during flush
-	again bool         // a refold is in progress, so rows may exist beyond known and the highest serials
-	late  func() error // updates the folded tables; nil if they are current
-	met   readRows     // used only by a Tx
+	txn       *badger.Txn
+	overlay   map[string]change
+	bytes     int // size of the keys and values in overlay
+	log       []undo
+	marks     []int // length of log at each open savepoint
+	sum       *rowsum.Sum
+	known     uint64       // last sequence number stored in txn; set during flush
+	refolding bool         // a refold is in progress, so rows may exist beyond known and the highest serials
+	lazyFold  func() error // updates the folded tables; nil if they are current
+	cache     readCache    // used only by a Tx
 }
 
 func newRows(txn *badger.Txn, station journal.Station) *rows {
@@ -57,7 +57,7 @@ func (r *rows) get(key []byte) ([]byte, error) {
 	if err := r.ready(key); err != nil {
 		return nil, err
 	}
-	if c, ok := r.over[string(key)]; ok {
+	if c, ok := r.overlay[string(key)]; ok {
 		return c.val, nil
 	}
 	return r.stored(key)
@@ -65,15 +65,15 @@ func (r *rows) get(key []byte) ([]byte, error) {
 
 // stored is like get but ignores the overlay.
 func (r *rows) stored(key []byte) ([]byte, error) {
-	if val, ok := r.met.vals[string(key)]; ok {
+	if val, ok := r.cache.vals[string(key)]; ok {
 		return val, nil
 	}
-	if r.unnamed(key) {
+	if r.isUnallocated(key) {
 		return nil, nil
 	}
 	item, err := r.txn.Get(key)
 	if errors.Is(err, badger.ErrKeyNotFound) {
-		r.met.keep(key, nil)
+		r.cache.put(key, nil)
 		return nil, nil
 	}
 	if err != nil {
@@ -86,15 +86,15 @@ func (r *rows) stored(key []byte) ([]byte, error) {
 	if val == nil {
 		val = []byte{}
 	}
-	r.met.keep(key, val)
+	r.cache.put(key, val)
 	return val, nil
 }
 
 // isUnallocated reports whether key belongs to a person, household or area whose serial is
 // above the highest one stored (see markSerialsUsed). Such a row cannot exist, so writing a new
 // entity needs no lookups.
-func (r *rows) unnamed(key []byte) bool {
-	if r.met.vals == nil || r.again {
+func (r *rows) isUnallocated(key []byte) bool {
+	if r.cache.vals == nil || r.refolding {
 		return false
 	}
 	switch table(key[4]) {
@@ -109,33 +109,33 @@ func (r *rows) unnamed(key []byte) bool {
 		return false
 	}
 	id := population.ID(binary.BigEndian.Uint64(key[len(key)-8:]))
-	if !r.met.serials || r.met.mint != id.Mint() {
+	if !r.cache.serials || r.cache.mint != id.Mint() {
 		b, err := r.stored(r.serial(id.Mint()))
 		if err != nil {
 			return false // fall back to reading the row
 		}
 		row := reader{b: b}
-		r.met.serials, r.met.mint, r.met.highest = true, id.Mint(), 0
+		r.cache.serials, r.cache.mint, r.cache.highest = true, id.Mint(), 0
 		if b != nil {
-			r.met.highest = uint32(row.uint())
+			r.cache.highest = uint32(row.uint())
 		}
 	}
-	return id.Serial() > r.met.highest
+	return id.Serial() > r.cache.highest
 }
 
 // ready runs any deferred fold that the table of a key or prefix depends on.
 func (r *rows) ready(prefix []byte) error {
-	if r.late == nil || len(prefix) > 4 && !table(prefix[4]).folded() {
+	if r.lazyFold == nil || len(prefix) > 4 && !table(prefix[4]).folded() {
 		return nil
 	}
-	late := r.late
-	r.late = nil
+	late := r.lazyFold
+	r.lazyFold = nil
 	return late()
 }
 
 // readCache caches the rows read from the transaction, so that validation, the fold and the
 // checksum read each row only once.
-type readRows struct {
+type readCache struct {
 	vals  map[string][]byte // nil disables the cache; a nil value is a missing row
 	bytes int
 
@@ -147,7 +147,7 @@ type readRows struct {
 // maxRead bounds the size of a readCache in bytes.
 const maxRead = 2 << 20
 
-func (r *readRows) keep(key, val []byte) {
+func (r *readCache) put(key, val []byte) {
 	if r.vals == nil || r.bytes > maxRead {
 		return
 	}
@@ -155,7 +155,7 @@ func (r *readRows) keep(key, val []byte) {
 	r.bytes += len(key) + len(val) + 64
 }
 
-func (r *readRows) forget() {
+func (r *readCache) reset() {
 	clear(r.vals)
 	r.bytes, r.serials = 0, false
 }
@@ -172,12 +172,12 @@ func (r *rows) del(key []byte) { r.put(key, change{deleted: true}) }
 
 func (r *rows) put(key []byte, c change) {
 	k := string(key)
-	was, had := r.over[k]
+	was, had := r.overlay[k]
 	if len(r.marks) > 0 {
 		r.log = append(r.log, undo{key: k, was: was, had: had})
 	}
-	if r.over == nil {
-		r.over = make(map[string]change)
+	if r.overlay == nil {
+		r.overlay = make(map[string]change)
 	}
 	if had {
 		r.bytes -= len(was.val)
@@ -185,7 +185,7 @@ func (r *rows) put(key []byte, c change) {
 		r.bytes += len(k)
 	}
 	r.bytes += len(c.val)
-	r.over[k] = c
+	r.overlay[k] = c
 }
 
 func (r *rows) savepoint() { r.marks = append(r.marks, len(r.log)) }
@@ -209,14 +209,14 @@ func (r *rows) rollback() error {
 	r.marks = r.marks[:len(r.marks)-1]
 	for i := len(r.log) - 1; i >= mark; i-- {
 		u := r.log[i]
-		r.bytes -= len(r.over[u.key].val)
+		r.bytes -= len(r.overlay[u.key].val)
 		if u.had {
 			r.bytes += len(u.was.val)
-			r.over[u.key] = u.was
+			r.overlay[u.key] = u.was
 			continue
 		}
 		r.bytes -= len(u.key)
-		delete(r.over, u.key)
+		delete(r.overlay, u.key)
 	}
 	r.log = r.log[:mark]
 	return nil
@@ -227,26 +227,26 @@ func (r *rows) flush(write func(key, val []byte) error) error {
 	if len(r.marks) > 0 {
 		return ErrNested
 	}
-	if err := r.learn(); err != nil {
+	if err := r.loadKnown(); err != nil {
 		return err
 	}
 	for _, k := range r.pending(nil) {
-		c := r.over[k]
-		if err := r.count([]byte(k), c); err != nil {
+		c := r.overlay[k]
+		if err := r.updateSum([]byte(k), c); err != nil {
 			return err
 		}
 		if err := write([]byte(k), c.val); err != nil {
 			return fmt.Errorf("write register row: %w", err)
 		}
 	}
-	clear(r.over)
+	clear(r.overlay)
 	r.bytes = 0
-	r.met.forget()
+	r.cache.reset()
 	return nil
 }
 
 // loadKnown sets r.known to the last sequence number stored in the transaction.
-func (r *rows) learn() error {
+func (r *rows) loadKnown() error {
 	if r.sum == nil {
 		return nil
 	}
@@ -259,7 +259,7 @@ func (r *rows) learn() error {
 
 // fresh reports whether key belongs to a record after r.known, so that the row cannot exist yet.
 func (r *rows) fresh(key []byte) bool {
-	if r.again {
+	if r.refolding {
 		return false
 	}
 	switch table(key[4]) {
@@ -270,7 +270,7 @@ func (r *rows) fresh(key []byte) bool {
 }
 
 // updateSum applies one row change to the checksum.
-func (r *rows) count(key []byte, c change) error {
+func (r *rows) updateSum(key []byte, c change) error {
 	if r.sum == nil {
 		return nil
 	}
@@ -294,7 +294,7 @@ func (r *rows) count(key []byte, c change) error {
 func (r *rows) pending(prefix []byte) []string {
 	var keys []string
 	p := string(prefix)
-	for k := range r.over {
+	for k := range r.overlay {
 		if len(k) >= len(p) && k[:len(p)] == p {
 			keys = append(keys, k)
 		}
@@ -333,7 +333,7 @@ func (r *rows) scanFrom(prefix, seek []byte, values bool, fn func(row) (bool, er
 				if len(chunk) > 0 && over[0] == string(chunk[0].key) {
 					chunk = chunk[1:]
 				}
-				c, ok := r.over[over[0]]
+				c, ok := r.overlay[over[0]]
 				item = row{key: []byte(over[0]), val: c.val}
 				over = over[1:]
 				if !ok || c.deleted {
@@ -360,7 +360,7 @@ func (r *rows) keys(prefix []byte, fn func(key []byte) (bool, error)) error {
 	if err := r.ready(prefix); err != nil {
 		return err
 	}
-	if len(r.over) > 0 {
+	if len(r.overlay) > 0 {
 		return r.scan(prefix, false, func(r row) (bool, error) { return fn(r.key) })
 	}
 	it := r.txn.NewIterator(badger.IteratorOptions{Prefix: prefix})

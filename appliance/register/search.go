@@ -64,7 +64,7 @@ func (v *View) Search(q Query) (hits []Hit, more bool, err error) {
 	}
 	for _, f := range found {
 		h := Hit{Person: v.Person(f.id), Rank: f.rank}
-		if h.Person == nil || !t.fits(&h) || q.Active && !h.Person.Active() || q.Area != 0 && !v.lives(&h, q.Area) {
+		if h.Person == nil || !t.matches(&h) || q.Active && !h.Person.Active() || q.Area != 0 && !v.livesIn(&h, q.Area) {
 			continue
 		}
 		if len(hits) >= maxHits && !f.whole {
@@ -75,13 +75,13 @@ func (v *View) Search(q Query) (hits []Hit, more bool, err error) {
 	}
 	hits, rest := page(rankHits(hits), q)
 	for i := range hits {
-		v.house(&hits[i])
+		v.loadHousehold(&hits[i])
 	}
 	return hits, cut || rest, v.err
 }
 
 // FindPersons returns up to limit persons that Search finds for text.
-func (v *View) Found(text string, active bool, limit int) (list []*population.Person, err error) {
+func (v *View) FindPersons(text string, active bool, limit int) (list []*population.Person, err error) {
 	hits, _, err := v.Search(Query{Text: text, Active: active, Limit: limit})
 	for _, h := range hits {
 		list = append(list, h.Person)
@@ -91,8 +91,8 @@ func (v *View) Found(text string, active bool, limit int) (list []*population.Pe
 
 // HouseholdsByNumber returns the households that match s, which has the syntax of
 // [ParseHouseholdQuery].
-func (v *View) Numbered(s string) ([]population.ID, error) {
-	area, n, ok := HouseholdNamed(s)
+func (v *View) HouseholdsByNumber(s string) ([]population.ID, error) {
+	area, n, ok := ParseHouseholdQuery(s)
 	if !ok {
 		return nil, v.err
 	}
@@ -106,21 +106,21 @@ func (v *View) Numbered(s string) ([]population.ID, error) {
 // ParseHouseholdQuery parses search text that consists only of a household number: 12, hộ 12,
 // 12.1 or 3-12. area is 0 if s has no area number. ok is false for a number that could be a
 // year of birth.
-func HouseholdNamed(s string) (area uint32, n population.HouseholdNumber, ok bool) {
+func ParseHouseholdQuery(s string) (area uint32, n population.HouseholdNumber, ok bool) {
 	t := parseText(s)
 	return t.area, t.sheet, t.sheet.Number != 0 && t.born.Year == 0 && len(t.words) == 0
 }
 
 // loadHousehold sets h.Household.
-func (v *View) house(h *Hit) {
+func (v *View) loadHousehold(h *Hit) {
 	if at := h.Person.Household(); at != 0 && h.Household == nil {
 		h.Household = v.Household(at)
 	}
 }
 
 // livesIn reports whether the person of h lives in the given area.
-func (v *View) lives(h *Hit, area population.ID) bool {
-	v.house(h)
+func (v *View) livesIn(h *Hit, area population.ID) bool {
+	v.loadHousehold(h)
 	return h.Household != nil && h.Household.Area == area
 }
 

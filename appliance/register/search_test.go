@@ -12,7 +12,7 @@ import (
 
 // Each case lists the expected hits, best first.
 func TestSearchFindsByAnySpelling(t *testing.T) {
-	s := newScribe(t)
+	s := newTestJournal(t)
 	s.enter(village()...)
 	s.enter(
 		population.PersonRegistered{Household: id(20), Date: day("2026-01-02"), Period: month("2026-01"), Member: numbered(
@@ -94,7 +94,7 @@ func TestSearchFindsByAnySpelling(t *testing.T) {
 
 // A renamed person must be found by the new name only.
 func TestSearchFollowsChanges(t *testing.T) {
-	s := newScribe(t)
+	s := newTestJournal(t)
 	s.enter(village()...)
 	s.enter(population.InformationChanged{Person: id(13), Changed: []population.Field{population.FieldName},
 		To: population.Facts{Name: "Nguyễn Văn Quân"}, Date: day("2026-02-01"), Period: month("2026-02")})
@@ -119,7 +119,7 @@ func TestSearchFollowsChanges(t *testing.T) {
 
 // An exact name match must rank first, however many names match by prefix.
 func TestSearchFindsTheExactNameAmongThousands(t *testing.T) {
-	s := newScribe(t)
+	s := newTestJournal(t)
 	s.enter(village()...)
 	for n := range uint32(8) {
 		e := population.HouseholdOpened{ID: id(1000 * (n + 1)), Type: population.KindCollective, Area: id(1), Number: population.HouseholdNumber{Number: 200 + n}}

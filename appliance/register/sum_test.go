@@ -8,16 +8,16 @@ import (
 	"tramxa/appliance/register"
 )
 
-func TestTheSumIsThatOfAllRows(t *testing.T) {
+func TestTrackedSumMatchesFullScan(t *testing.T) {
 	for seed := range uint64(4) {
-		s := newScribe(t)
+		s := newTestJournal(t)
 		play(s, seed, 250)
 		rnd := rand.New(rand.NewPCG(seed, 3))
 		var kept rowsum.Sum
 		for left := s.records; len(left) > 0; {
 			n := min(1+rnd.IntN(40), len(left))
 			s.update(func(tx *register.Tx) {
-				tx.Count(&kept)
+				tx.TrackSum(&kept)
 				for _, rec := range left[:n] {
 					if rnd.IntN(4) == 0 {
 						tryAndTakeBack(t, tx, rnd)

@@ -23,7 +23,7 @@ func (v *View) Territory() *territory.Map {
 	var entries []territory.Entry
 	for _, ref := range refs {
 		for _, l := range v.Live(ref) {
-			e := territory.Entry{Located: l}
+			e := territory.Entry{LiveEntry: l}
 			if ref.Type == population.TypeUser {
 				e.Recorded = population.DateOf(v.recordedAt(l.Seq))
 			}
@@ -56,7 +56,7 @@ func (v *View) recordedAt(seq uint64) time.Time {
 func (v *View) currentHamlet(a *population.Area) {
 	if v.book.territory == nil {
 		row, err := v.book.get(v.book.refs(population.TerritoryRef))
-		if v.stick(err); row == nil {
+		if v.setErr(err); row == nil {
 			return
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // parsedQuery is the parsed form of Query.Text.
-type text struct {
+type parsedQuery struct {
 	raw     string   // the words of the name as typed
 	words   []string // normalized by population.Key2
 	variant []string // normalized by population.Key3
@@ -20,22 +20,22 @@ type text struct {
 
 // parseText parses search text. Any field that is not a number, date or household number is
 // part of the name. A lone four-digit number may be both a year and a household number.
-func parseText(s string) text {
+func parseText(s string) parsedQuery {
 	if len(s) > maxQuery {
 		s = strings.ToValidUTF8(s[:maxQuery], "")
 	}
-	var t text
+	var t parsedQuery
 	fields := strings.Fields(s)
 	if isLongNumber(strings.Join(fields, "")) {
 		t.number = strings.Join(fields, "")
 		return t
 	}
-	if n := homeWords(fields); n > 0 && t.takeSheet(fields[n]) {
+	if n := householdPrefixLen(fields); n > 0 && t.parseHouseholdField(fields[n]) {
 		return t
 	}
 	var name []string
 	for _, f := range fields {
-		if !t.take(f, len(fields) == 1) {
+		if !t.parseField(f, len(fields) == 1) {
 			name = append(name, f)
 		}
 	}
@@ -48,7 +48,7 @@ func parseText(s string) text {
 // householdPrefixLen returns the number of words before the household number in "hộ 12" or "hộ
 // số 1-3", or 0 for other text. "ho" without tones is also a family name, so a year after it is
 // a year of birth.
-func homeWords(fields []string) int {
+func householdPrefixLen(fields []string) int {
 	if len(fields) < 2 || population.Key2(fields[0]) != "ho" {
 		return 0
 	}
@@ -66,7 +66,7 @@ func homeWords(fields []string) int {
 }
 
 // parseHouseholdField parses f strictly as a household number.
-func (t *text) takeSheet(f string) (ok bool) {
+func (t *parsedQuery) parseHouseholdField(f string) (ok bool) {
 	t.area, t.sheet, ok = parseSheet(f)
 	return ok
 }
@@ -83,7 +83,7 @@ func isLongNumber(s string) bool {
 }
 
 // parseField parses f as a number or date and reports whether it is one.
-func (t *text) take(f string, alone bool) bool {
+func (t *parsedQuery) parseField(f string, alone bool) bool {
 	if f[0] < '0' || f[0] > '9' {
 		return false
 	}
@@ -141,7 +141,7 @@ func parseSheet(f string) (area uint32, n population.HouseholdNumber, ok bool) {
 }
 
 // matches reports whether a candidate matches the whole query, and sets its rank.
-func (t text) fits(h *Hit) bool {
+func (t parsedQuery) matches(h *Hit) bool {
 	if h.Rank == RankNumber || h.Rank == RankHousehold {
 		return len(t.words) == 0 || hasPrefixes(nameWords(h.Person.Name), t.words)
 	}
@@ -149,7 +149,7 @@ func (t text) fits(h *Hit) bool {
 		return false
 	}
 	if len(t.words) == 0 {
-		if !fully(h.Person.Born, t.born) {
+		if !isAsPrecise(h.Person.Born, t.born) {
 			h.Rank = RankYear
 		}
 		return true
@@ -179,6 +179,6 @@ func bornWithin(born, asked population.Date) bool {
 }
 
 // isAsPrecise reports whether born has every date component that asked has.
-func fully(born, asked population.Date) bool {
+func isAsPrecise(born, asked population.Date) bool {
 	return (asked.Month == 0 || born.Month != 0) && (asked.Day == 0 || born.Day != 0)
 }

@@ -20,14 +20,14 @@ type Tx struct {
 
 // Begin returns a Tx for a station's register in txn. Its active data level is MaxLevel.
 func Begin(txn *badger.Txn, station journal.Station) *Tx {
-	b := &book{rows: newRows(txn, station), inForce: newest}
-	b.met.vals = make(map[string][]byte)
+	b := &book{rows: newRows(txn, station), inForce: maxLevel}
+	b.cache.vals = make(map[string][]byte)
 	return &Tx{view: &View{book: b}, book: b}
 }
 
 // SetLevel sets the active data level, which must not exceed MaxLevel. Records above it are
 // stored as pending.
-func (t *Tx) InForce(level uint8) { t.book.inForce = level }
+func (t *Tx) SetLevel(level uint8) { t.book.inForce = level }
 
 // View returns a view that includes all records applied so far. It always returns the same
 // View, which shares its Err with t.
@@ -43,7 +43,7 @@ func (t *Tx) Applied() journal.Seq { return t.view.Applied() }
 // Serials in annulled entries count as used.
 func (t *Tx) NextSerial(m population.Mint) uint32 {
 	high, err := t.book.highest(m)
-	t.view.stick(err)
+	t.view.setErr(err)
 	if err != nil || high == math.MaxUint32 {
 		return 0
 	}
@@ -52,25 +52,25 @@ func (t *Tx) NextSerial(m population.Mint) uint32 {
 
 // LookupKey returns the sequence numbers of the entries written by the command with the given
 // idempotency key. ok is false for an unknown key and for (0, 0).
-func (t *Tx) Repeat(device uint32, seq uint64) (seqs []uint64, ok bool) {
-	return t.view.Repeat(device, seq)
+func (t *Tx) LookupKey(device uint32, seq uint64) (seqs []uint64, ok bool) {
+	return t.view.LookupKey(device, seq)
 }
 
 // Savepoint marks the state that Rollback restores. Savepoints can be nested.
 func (t *Tx) Savepoint() {
-	t.settle()
+	t.foldTouched()
 	t.book.savepoint()
 }
 
 // foldTouched recomputes the stale entities. Flush and Err report any error.
-func (t *Tx) settle() { t.view.stick(t.book.ready(nil)) }
+func (t *Tx) foldTouched() { t.view.setErr(t.book.ready(nil)) }
 
 // Rollback discards all changes since the latest savepoint and closes it. It returns ErrNested
 // if no savepoint is open.
 func (t *Tx) Rollback() error {
 	t.book.decoded, t.book.duplicates.index = nil, nil
 	t.book.territory = nil
-	t.book.forget()
+	t.book.clearTouched()
 	return t.book.rollback()
 }
 
@@ -80,21 +80,21 @@ func (t *Tx) Release() error { return t.book.release() }
 
 // TrackSum makes each later Flush update sum with the rows that it writes. After a failed
 // Flush, sum is invalid.
-func (t *Tx) Count(sum *rowsum.Sum) { t.book.sum = sum }
+func (t *Tx) TrackSum(sum *rowsum.Sum) { t.book.sum = sum }
 
 // Size returns the number of rows, and the bytes of keys and values, that Flush would write
 // now. They must stay below badger.DB.MaxBatchCount and MaxBatchSize. A single record always
 // fits if the memtable is 8 MiB.
 func (t *Tx) Size() (rows, bytes int) {
-	t.settle()
-	return len(t.book.over), t.book.bytes
+	t.foldTouched()
+	return len(t.book.overlay), t.book.bytes
 }
 
 // Flush writes the buffered rows to the badger transaction. The Tx remains usable. Flush
 // returns ErrNested if a savepoint is open. After any error, such as badger.ErrTxnTooBig, the
 // transaction must be discarded.
 func (t *Tx) Flush() error {
-	t.settle()
+	t.foldTouched()
 	return t.Spill(func(key, val []byte) error {
 		if val == nil {
 			return t.book.txn.Delete(key)
@@ -115,7 +115,7 @@ func (b *book) highest(m population.Mint) (uint32, error) {
 }
 
 // markSerialsUsed raises the highest stored serial of each mint to cover the ids in refs.
-func (b *book) note(refs []population.Ref) error {
+func (b *book) markSerialsUsed(refs []population.Ref) error {
 	high := make(map[population.Mint]uint32, 1)
 	for _, ref := range refs {
 		switch ref.Type {

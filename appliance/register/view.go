@@ -27,7 +27,7 @@ func NewView(txn *badger.Txn, station journal.Station) *View {
 // Err returns the first error encountered by a method that has no error result.
 func (v *View) Err() error { return v.err }
 
-func (v *View) stick(err error) {
+func (v *View) setErr(err error) {
 	if v.err == nil {
 		v.err = err
 	}
@@ -45,7 +45,7 @@ func (v *View) Hash() (journal.Hash, error) {
 // Applied returns the sequence number of the last applied record, or 0.
 func (v *View) Applied() journal.Seq {
 	n, _, err := v.book.applied()
-	v.stick(err)
+	v.setErr(err)
 	return journal.Seq(n)
 }
 
@@ -56,21 +56,21 @@ func (v *View) Newest() uint64 { return uint64(v.Applied()) }
 // records above it are pending.
 func (v *View) Level() uint8 {
 	_, level, err := v.book.applied()
-	v.stick(err)
+	v.setErr(err)
 	return level
 }
 
 // Person returns the state of a current or former resident, or nil.
 func (v *View) Person(id population.ID) *population.Person {
 	p, err := state(v.book.rows, tabPerson, id, parsePerson)
-	v.stick(err)
+	v.setErr(err)
 	return p
 }
 
 // Household returns the state of a household.
 func (v *View) Household(id population.ID) *population.Household {
 	h, err := state(v.book.rows, tabHousehold, id, parseHousehold)
-	v.stick(err)
+	v.setErr(err)
 	return h
 }
 
@@ -78,7 +78,7 @@ func (v *View) Household(id population.ID) *population.Household {
 // the area form; use Territory for the actual assignment.
 func (v *View) Area(id population.ID) *population.Area {
 	a, err := state(v.book.rows, tabArea, id, parseArea)
-	v.stick(err)
+	v.setErr(err)
 	if a != nil {
 		v.currentHamlet(a)
 	}
@@ -88,7 +88,7 @@ func (v *View) Area(id population.ID) *population.Area {
 // User returns the state of a user.
 func (v *View) User(number uint32) *population.User {
 	u, err := state(v.book.rows, tabUser, population.ID(number), parseUser)
-	v.stick(err)
+	v.setErr(err)
 	return u
 }
 
@@ -100,14 +100,14 @@ func (v *View) UserByLogin(login string) uint32 {
 // Operation returns the state of the operation that began at seq.
 func (v *View) Operation(seq uint64) *population.Operation {
 	o, err := state(v.book.rows, tabOperation, population.ID(seq), parseOperation)
-	v.stick(err)
+	v.setErr(err)
 	return o
 }
 
 // Members returns the current members of a household, in the order of its A0 sheet.
 func (v *View) Members(household population.ID) []population.ID {
 	list, err := v.book.places(household)
-	v.stick(err)
+	v.setErr(err)
 	var ids []population.ID
 	for _, p := range list {
 		ids = append(ids, p.id)
@@ -161,7 +161,7 @@ func (v *View) AreaByNumber(n uint32) population.ID {
 
 func (v *View) ids(key []byte) []population.ID {
 	list, err := v.book.list(key)
-	v.stick(err)
+	v.setErr(err)
 	var ids []population.ID
 	for _, n := range list {
 		ids = append(ids, population.ID(n))
@@ -179,38 +179,38 @@ func first(ids []population.ID) population.ID {
 // Entry returns entry seq as amended and reports whether it is live (not annulled). e is nil if
 // the record is missing or quarantined, and a population.Unknown if it is pending.
 func (v *View) Entry(seq uint64) (e population.Entry, live bool) {
-	s, err := v.book.standing(seq, everything)
-	v.stick(err)
+	s, err := v.book.resolve(seq, latest)
+	v.setErr(err)
 	return s.entry, s.live()
 }
 
 // Live returns the live entries about an entity, as amended, in journal order. The entity's
 // state is computed from them.
-func (v *View) Live(ref population.Ref) []population.Located {
-	list, err := v.book.located(ref, everything)
-	v.stick(err)
+func (v *View) Live(ref population.Ref) []population.LiveEntry {
+	list, err := v.book.liveEntries(ref, latest)
+	v.setErr(err)
 	return list
 }
 
 // Meta returns the metadata of record seq. ok is false if it has not been applied.
 func (v *View) Meta(seq uint64) (m Meta, ok bool) {
 	rec, ok, err := v.book.record(seq)
-	v.stick(err)
+	v.setErr(err)
 	return rec.Meta, ok
 }
 
 // LookupKey returns the sequence numbers of the entries written by the command with the given
 // idempotency key. ok is false for an unknown key.
-func (v *View) Repeat(device uint32, seq uint64) (seqs []uint64, ok bool) {
+func (v *View) LookupKey(device uint32, seq uint64) (seqs []uint64, ok bool) {
 	seqs, err := v.book.list(v.book.command(device, seq))
-	v.stick(err)
+	v.setErr(err)
 	return seqs, len(seqs) > 0
 }
 
 // LastClosed returns the latest closed period, or 0.
 func (v *View) LastClosed() population.Period {
 	list, err := v.book.list(v.book.of(tabClosed, 0))
-	v.stick(err)
+	v.setErr(err)
 	if len(list) == 0 {
 		return 0
 	}
@@ -223,7 +223,7 @@ func (v *View) PeriodClosed(p population.Period) bool { return p != 0 && p <= v.
 
 // Quarantined returns the numbers of quarantined and of pending records.
 func (v *View) Quarantined() (quarantined, pending int) {
-	err := v.Outside(func(_ uint64, why Reason) bool {
+	err := v.EachUnfolded(func(_ uint64, why Reason) bool {
 		if why.Pending() {
 			pending++
 		} else {
@@ -231,13 +231,13 @@ func (v *View) Quarantined() (quarantined, pending int) {
 		}
 		return true
 	})
-	v.stick(err)
+	v.setErr(err)
 	return quarantined, pending
 }
 
 // EachUnfolded calls fn for each quarantined or pending record in journal order, until fn
 // returns false.
-func (v *View) Outside(fn func(seq uint64, why Reason) bool) error {
+func (v *View) EachUnfolded(fn func(seq uint64, why Reason) bool) error {
 	return v.book.scan(v.book.of(tabOutside, 0), true, func(r row) (bool, error) {
 		if len(r.key) != 13 || len(r.val) != 1 {
 			return false, ErrRow

@@ -19,7 +19,7 @@ func serials(ids []population.ID) []uint32 {
 
 // Later members are listed last, and former members are omitted.
 func TestHouseholdKeepsTheOrderOfTheSheet(t *testing.T) {
-	s := newScribe(t)
+	s := newTestJournal(t)
 	s.enter(village()...)
 	s.enter(
 		population.MoveInside{From: id(30), Into: id(10), Persons: []population.Placed{{Person: id(32), Relation: population.RelOther}}, Date: day("2026-02-03"), Period: month("2026-02")},
@@ -55,8 +55,8 @@ func TestHouseholdKeepsTheOrderOfTheSheet(t *testing.T) {
 }
 
 // A late entry must keep its event date without changing the state as of earlier records.
-func TestAsOfADayAndAsKnown(t *testing.T) {
-	s := newScribe(t)
+func TestPersonAsOfDateAndSequence(t *testing.T) {
+	s := newTestJournal(t)
 	s.enter(village()...)
 	before := uint64(len(s.records))
 	s.enter( // a February departure, recorded in April
@@ -92,7 +92,7 @@ func TestAsOfADayAndAsKnown(t *testing.T) {
 // An amendment replaces an entry, an annulment cancels it, annulling the annulment restores it,
 // and History lists each step.
 func TestAmendAndAnnul(t *testing.T) {
-	s := newScribe(t)
+	s := newTestJournal(t)
 	s.enter(village()...)
 	death := uint64(len(s.records) + 1)
 	s.enter(population.Death{Person: id(11), Date: day("2026-02-01"), Period: month("2026-02")})
@@ -132,7 +132,7 @@ func TestAmendAndAnnul(t *testing.T) {
 // An import is one operation: its entries are listed, and an annulment under
 // an operation of its own marks it undone.
 func TestOperationsListTheirEntries(t *testing.T) {
-	s := newScribe(t)
+	s := newTestJournal(t)
 	s.enter(population.OperationBegun{What: "import", Source: "so-a0.csv", Rows: 6, Digest: make([]byte, 32)})
 	for _, e := range village() {
 		seq := uint64(len(s.records) + 1)
@@ -142,7 +142,7 @@ func TestOperationsListTheirEntries(t *testing.T) {
 	s.enter(population.OperationBegun{What: "undo", Undoes: 1})
 	s.view(func(v *register.View) {
 		var series []uint64
-		if err := v.Series(1, func(seq uint64) bool { series = append(series, seq); return true }); err != nil {
+		if err := v.OperationSeqs(1, func(seq uint64) bool { series = append(series, seq); return true }); err != nil {
 			t.Fatal(err)
 		}
 		if !slices.Equal(series, []uint64{2, 3, 4, 5, 6}) {
@@ -155,17 +155,17 @@ func TestOperationsListTheirEntries(t *testing.T) {
 		if len(v.Operations()) != 2 || len(v.Areas()) != 2 {
 			t.Errorf("%d operations, %d areas", len(v.Operations()), len(v.Areas()))
 		}
-		if seqs, ok := v.Repeat(8, 3); !ok || !slices.Equal(seqs, []uint64{3}) {
+		if seqs, ok := v.LookupKey(8, 3); !ok || !slices.Equal(seqs, []uint64{3}) {
 			t.Errorf("command key: %v %v", seqs, ok)
 		}
-		if _, ok := v.Repeat(8, 99); ok {
+		if _, ok := v.LookupKey(8, 99); ok {
 			t.Error("a key never used was found")
 		}
 	})
 }
 
-func TestSerialsAreNeverGivenTwice(t *testing.T) {
-	s := newScribe(t)
+func TestSerialsAreNeverReused(t *testing.T) {
+	s := newTestJournal(t)
 	next := func() (n uint32) {
 		s.update(func(tx *register.Tx) { n = tx.NextSerial(mint) })
 		return n
@@ -189,8 +189,8 @@ func TestSerialsAreNeverGivenTwice(t *testing.T) {
 }
 
 // Annulling the closing entry reopens the months.
-func TestClosingAMonthClosesThoseBefore(t *testing.T) {
-	s := newScribe(t)
+func TestClosingMonthClosesEarlierMonths(t *testing.T) {
+	s := newTestJournal(t)
 	s.enter(village()...)
 	check := func(closed, open string) {
 		t.Helper()

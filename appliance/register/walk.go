@@ -28,7 +28,7 @@ func (v *View) Persons(fn func(*population.Person) bool) error {
 
 // PersonSummaries is like Persons but about three times faster. It sets only the fields that
 // reports use: ID, Sex, Born, Stays and Residence. fn must not retain its argument.
-func (v *View) Lives(fn func(*population.Person) bool) error {
+func (v *View) PersonSummaries(fn func(*population.Person) bool) error {
 	var p population.Person
 	return walk(v, tabPerson, func(id population.ID, b []byte) (*population.Person, error) {
 		p.ID = id
@@ -50,7 +50,7 @@ func (v *View) Households(fn func(*population.Household) bool) error {
 // HouseholdsOf returns the open households of an area, ordered by number.
 func (v *View) HouseholdsOf(area population.ID) []*population.Household {
 	var list []*population.Household
-	v.stick(v.book.scan(v.book.num(tabSheet, uint64(area)), true, func(r row) (bool, error) {
+	v.setErr(v.book.scan(v.book.num(tabSheet, uint64(area)), true, func(r row) (bool, error) {
 		ids, err := parseList(r.val)
 		if err != nil {
 			return false, err
@@ -68,7 +68,7 @@ func (v *View) HouseholdsOf(area population.ID) []*population.Household {
 // Areas returns all areas, including closed ones, ordered by number.
 func (v *View) Areas() []*population.Area {
 	var list []*population.Area
-	v.stick(v.book.scan(v.book.of(tabAreaNo, 0), true, func(r row) (bool, error) {
+	v.setErr(v.book.scan(v.book.of(tabAreaNo, 0), true, func(r row) (bool, error) {
 		ids, err := parseList(r.val)
 		if err != nil {
 			return false, err
@@ -91,7 +91,7 @@ func (v *View) Operations() []*population.Operation { return collect(v, tabOpera
 
 func collect[T any](v *View, t table, parse func(population.ID, []byte) (*T, error)) []*T {
 	var list []*T
-	v.stick(walk(v, t, parse, func(s *T) bool {
+	v.setErr(walk(v, t, parse, func(s *T) bool {
 		list = append(list, s)
 		return true
 	}))
@@ -100,18 +100,18 @@ func collect[T any](v *View, t table, parse func(population.ID, []byte) (*T, err
 
 // EntriesOfPeriod calls fn for each live entry, as amended, that counts in the report of period
 // p, in journal order, until fn returns false. If kinds are given, it skips other kinds.
-func (v *View) EntriesOfPeriod(p population.Period, fn func(population.Located) bool, kinds ...population.Kind) error {
+func (v *View) EntriesOfPeriod(p population.Period, fn func(population.LiveEntry) bool, kinds ...population.Kind) error {
 	return v.entriesIn(tabCounted, p, fn, kinds)
 }
 
 // EntriesOfMonth is like EntriesOfPeriod but selects entries by the month of their event,
 // regardless of the period they count in.
-func (v *View) EntriesOfMonth(p population.Period, fn func(population.Located) bool, kinds ...population.Kind) error {
+func (v *View) EntriesOfMonth(p population.Period, fn func(population.LiveEntry) bool, kinds ...population.Kind) error {
 	return v.entriesIn(tabMonth, p, fn, kinds)
 }
 
 // EntriesAfter is like EntriesOfPeriod for all periods after p.
-func (v *View) EntriesAfter(p population.Period, fn func(population.Located) bool, kinds ...population.Kind) error {
+func (v *View) EntriesAfter(p population.Period, fn func(population.LiveEntry) bool, kinds ...population.Kind) error {
 	return v.book.scanFrom(v.book.of(tabCounted, 0), v.book.period(tabCounted, p+1, 0), true, func(r row) (bool, error) {
 		if len(r.key) != 15 || len(r.val) != 2 {
 			return false, ErrRow
@@ -120,15 +120,15 @@ func (v *View) EntriesAfter(p population.Period, fn func(population.Located) boo
 			return true, nil
 		}
 		seq := binary.BigEndian.Uint64(r.key[7:])
-		s, err := v.book.standing(seq, everything)
+		s, err := v.book.resolve(seq, latest)
 		if err != nil {
 			return false, err
 		}
-		return fn(population.Located{Seq: seq, Entry: s.entry}), nil
+		return fn(population.LiveEntry{Seq: seq, Entry: s.entry}), nil
 	})
 }
 
-func (v *View) entriesIn(t table, p population.Period, fn func(population.Located) bool, kinds []population.Kind) error {
+func (v *View) entriesIn(t table, p population.Period, fn func(population.LiveEntry) bool, kinds []population.Kind) error {
 	prefix := binary.BigEndian.AppendUint16(v.book.of(t, 2), uint16(p))
 	return v.book.scan(prefix, true, func(r row) (bool, error) {
 		if len(r.key) != 15 || len(r.val) != 2 {
@@ -138,20 +138,20 @@ func (v *View) entriesIn(t table, p population.Period, fn func(population.Locate
 			return true, nil
 		}
 		seq := binary.BigEndian.Uint64(r.key[7:])
-		s, err := v.book.standing(seq, everything)
+		s, err := v.book.resolve(seq, latest)
 		if err != nil {
 			return false, err
 		}
 		if !s.live() {
 			return false, ErrRow
 		}
-		return fn(population.Located{Seq: seq, Entry: s.entry}), nil
+		return fn(population.LiveEntry{Seq: seq, Entry: s.entry}), nil
 	})
 }
 
 // OperationSeqs calls fn with the sequence number of each record of an operation except its
 // OperationBegun, in order, until fn returns false.
-func (v *View) Series(op uint64, fn func(seq uint64) bool) error {
+func (v *View) OperationSeqs(op uint64, fn func(seq uint64) bool) error {
 	return v.book.scan(v.book.num(tabSeries, op), false, func(r row) (bool, error) {
 		if len(r.key) != 21 {
 			return false, ErrRow

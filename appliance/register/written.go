@@ -6,7 +6,7 @@ import "tramxa/appliance/population"
 // returns nil if the record is missing or quarantined.
 func (v *View) Written(seq uint64) population.Entry {
 	e, err := v.book.written(seq)
-	v.stick(err)
+	v.setErr(err)
 	return e
 }
 

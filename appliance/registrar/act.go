@@ -14,7 +14,7 @@ import (
 // restores its targets. reason is stored as the note and confirms every soft finding. If a
 // later entry depends on the annulled ones, the command is refused with a finding that
 // identifies it.
-func (r *Registrar) TakeBack(ctx context.Context, actor uint32, key Key, seq uint64, reason string) (Answer, error) {
+func (r *Registrar) AnnulAct(ctx context.Context, actor uint32, key Key, seq uint64, reason string) (Answer, error) {
 	var es []population.Entry
 	err := r.store.View(ctx, func(v *register.View) error {
 		es = annulments(v, seq, reason)
@@ -53,7 +53,7 @@ func annulments(v *register.View, seq uint64, reason string) []population.Entry 
 				more++
 			}
 		}
-		if len(touched) > 0 && len(touched)+more > annulled {
+		if len(touched) > 0 && len(touched)+more > maxAnnulRefs {
 			add(act[i+1], last)
 			last = act[i]
 			clear(touched)
@@ -68,18 +68,18 @@ func annulments(v *register.View, seq uint64, reason string) []population.Entry 
 
 // maxAnnulRefs bounds the entities of one annulment. It leaves a margin below
 // population.MaxEntities for the persons' former households.
-const annulled = population.MaxEntities * 9 / 10
+const maxAnnulRefs = population.MaxEntities * 9 / 10
 
 // dependentAmendments returns the amendments that a change to the date of an act's main entry
 // implies. For example, redating a death also redates the widowhood and the new household head
 // recorded with it.
-func follow(v *register.View, a population.Amendment) []population.Entry {
+func dependentAmendments(v *register.View, a population.Amendment) []population.Entry {
 	old, live := v.Entry(a.Target)
 	if old == nil || !live || a.By == nil || a.By.When() == old.When() {
 		return nil
 	}
 	act := v.ActOf(a.Target)
-	if lead, _ := v.LeadOf(act); lead != a.Target {
+	if lead, _ := v.MainEntry(act); lead != a.Target {
 		return nil
 	}
 	var out []population.Entry
@@ -88,7 +88,7 @@ func follow(v *register.View, a population.Amendment) []population.Entry {
 		if seq == a.Target || !live || e.When() != old.When() {
 			continue
 		}
-		if moved, ok := onDay(e, a.By.When()); ok {
+		if moved, ok := withDate(e, a.By.When()); ok {
 			out = append(out, population.Amendment{Target: seq, By: moved})
 		}
 	}
@@ -96,7 +96,7 @@ func follow(v *register.View, a population.Amendment) []population.Entry {
 }
 
 // areDependentAmendments reports whether rest could be the result of dependentAmendments for first.
-func followed(first population.Entry, rest []population.Entry) bool {
+func areDependentAmendments(first population.Entry, rest []population.Entry) bool {
 	a, ok := first.(population.Amendment)
 	if !ok {
 		return false
@@ -108,7 +108,7 @@ func followed(first population.Entry, rest []population.Entry) bool {
 }
 
 // withDate returns e with its date set to d. ok is false for kinds that it does not redate.
-func onDay(e population.Entry, d population.Date) (moved population.Entry, ok bool) {
+func withDate(e population.Entry, d population.Date) (moved population.Entry, ok bool) {
 	switch e := e.(type) {
 	case population.HouseholdOpened:
 		e.Date = d
@@ -153,7 +153,7 @@ func onDay(e population.Entry, d population.Date) (moved population.Entry, ok bo
 // orientLink orders the two ids of a duplicate link so that the canonical record is the active
 // one, or the head of a shared household. For an undone link it uses the order of the existing
 // link.
-func orient(v rules.View, e population.Entry) population.Entry {
+func orientLink(v rules.View, e population.Entry) population.Entry {
 	switch e := e.(type) {
 	case population.SamePerson:
 		keep, other := v.Person(e.Canonical), v.Person(e.Other)
@@ -175,7 +175,7 @@ func orient(v rules.View, e population.Entry) population.Entry {
 }
 
 // orientLike orders the two ids of the duplicate link e as in was.
-func asWritten(e, was population.Entry) population.Entry {
+func orientLike(e, was population.Entry) population.Entry {
 	switch e := e.(type) {
 	case population.SamePerson:
 		if w, ok := was.(population.SamePerson); ok && w.Canonical == e.Other && w.Other == e.Canonical {
@@ -193,7 +193,7 @@ func asWritten(e, was population.Entry) population.Entry {
 
 // withKnownBirthDate replaces a returning person's partial birth date with the registered one,
 // if they agree.
-func remembered(v rules.View, e population.Entry) population.Entry {
+func withKnownBirthDate(v rules.View, e population.Entry) population.Entry {
 	born := func(m population.Member) population.Date {
 		p := v.Person(m.ID)
 		if p == nil || m.Born.Exact() || m.Born.Year != p.Born.Year || m.Born.Month != 0 && m.Born.Month != p.Born.Month {

@@ -38,7 +38,7 @@ func (s *station) state(ids ...population.ID) (out []any) {
 
 func same(a, b []any) bool { return reflect.DeepEqual(a, b) }
 
-func TestADeathIsTakenBackWhole(t *testing.T) {
+func TestAnnulActAnnulsAllEntries(t *testing.T) {
 	s := newStation(t).withOfficer()
 	ctx := context.Background()
 	f := s.must(2, family(population.NewID(mint, 1), 1))
@@ -51,7 +51,7 @@ func TestADeathIsTakenBackWhole(t *testing.T) {
 	s.view(func(v *register.View) {
 		for _, seq := range a.Seqs {
 			act := v.ActOf(seq)
-			if lead, e := v.LeadOf(act); len(act) != 3 || lead != a.Seqs[1] || e.Kind() != population.KindDeath {
+			if lead, e := v.MainEntry(act); len(act) != 3 || lead != a.Seqs[1] || e.Kind() != population.KindDeath {
 				t.Errorf("entry %d: act %v led by %d", seq, act, lead)
 			}
 		}
@@ -59,7 +59,7 @@ func TestADeathIsTakenBackWhole(t *testing.T) {
 	gone := s.state(f.IDs...)
 	key := registrar.Key{Device: 3, Seq: 2}
 	for _, seq := range []uint64{a.Seqs[2], a.Seqs[0]} { // any entry of the act; the second time it is a repeat
-		u, err := s.TakeBack(ctx, 2, key, seq, "ghi nhầm người")
+		u, err := s.AnnulAct(ctx, 2, key, seq, "ghi nhầm người")
 		if err != nil || u.Status != registrar.StatusRecorded || len(u.Seqs) != 1 {
 			t.Fatalf("%+v %v", u, err)
 		}
@@ -68,19 +68,19 @@ func TestADeathIsTakenBackWhole(t *testing.T) {
 		}
 		a.Seqs = append(a.Seqs, u.Seqs[0])
 	}
-	r, err := s.TakeBack(ctx, 2, registrar.Key{Device: 3, Seq: 3}, a.Seqs[3], "đúng là đã chết")
+	r, err := s.AnnulAct(ctx, 2, registrar.Key{Device: 3, Seq: 3}, a.Seqs[3], "đúng là đã chết")
 	if err != nil || r.Status != registrar.StatusRecorded || !same(gone, s.state(f.IDs...)) {
 		t.Fatalf("restored: %+v %v", r, err)
 	}
 }
 
-func TestWhatRestsOnAnActIsNamed(t *testing.T) {
+func TestAnnulActReportsDependentEntries(t *testing.T) {
 	s := newStation(t).withOfficer()
 	f := s.must(2, family(population.NewID(mint, 1), 1))
 	house, man, wife, child := f.IDs[0], f.IDs[1], f.IDs[2], f.IDs[3]
 	a := s.record(2, registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: widowed(house, man, wife, child, day(2026, 3, 1))})
 	left := s.must(2, population.Departure{Household: house, Persons: []population.ID{wife, child}, Whole: true, Date: day(2026, 3, 5)})
-	u, err := s.TakeBack(context.Background(), 2, registrar.Key{Device: 3, Seq: 2}, a.Seqs[0], "nhầm")
+	u, err := s.AnnulAct(context.Background(), 2, registrar.Key{Device: 3, Seq: 2}, a.Seqs[0], "nhầm")
 	if err != nil || u.Status != registrar.StatusRefused {
 		t.Fatalf("%+v %v", u, err)
 	}
@@ -89,7 +89,7 @@ func TestWhatRestsOnAnActIsNamed(t *testing.T) {
 	}
 }
 
-func TestAnAmendedDateTakesTheRestAlong(t *testing.T) {
+func TestAmendingDateMovesDependentEntries(t *testing.T) {
 	s := newStation(t).withOfficer()
 	f := s.must(2, family(population.NewID(mint, 1), 1))
 	house, man, wife, child := f.IDs[0], f.IDs[1], f.IDs[2], f.IDs[3]
@@ -119,7 +119,7 @@ func TestAnAmendedDateTakesTheRestAlong(t *testing.T) {
 
 // The active record must stay canonical, regardless of argument order and age, and Unmerge must
 // restore the previous state.
-func TestJoiningKeepsTheLiving(t *testing.T) {
+func TestMergeKeepsActiveRecord(t *testing.T) {
 	ctx := context.Background()
 	for _, swapped := range []bool{false, true} {
 		s := newStation(t).withOfficer()
@@ -140,7 +140,7 @@ func TestJoiningKeepsTheLiving(t *testing.T) {
 		}
 		key := registrar.Key{Device: 3, Seq: 1}
 		for range 2 {
-			if a, err := s.Join(ctx, 2, key, keep, other, ""); err != nil || a.Status != registrar.StatusRecorded {
+			if a, err := s.Merge(ctx, 2, key, keep, other, ""); err != nil || a.Status != registrar.StatusRecorded {
 				t.Fatalf("%+v %v", a, err)
 			}
 		}
@@ -148,7 +148,7 @@ func TestJoiningKeepsTheLiving(t *testing.T) {
 			t.Fatalf("the living: %+v\nthe other: %+v", p, q)
 		}
 		for range 2 {
-			if a, err := s.Unjoin(ctx, 2, registrar.Key{Device: 3, Seq: 2}, keep, other, "hai chị em"); err != nil || a.Status != registrar.StatusRecorded {
+			if a, err := s.Unmerge(ctx, 2, registrar.Key{Device: 3, Seq: 2}, keep, other, "hai chị em"); err != nil || a.Status != registrar.StatusRecorded {
 				t.Fatalf("%+v %v", a, err)
 			}
 		}
@@ -158,13 +158,13 @@ func TestJoiningKeepsTheLiving(t *testing.T) {
 	}
 }
 
-func TestNotTheSame(t *testing.T) {
+func TestMarkDistinct(t *testing.T) {
 	ctx := context.Background()
 	s := newStation(t).withOfficer()
 	f := s.must(2, family(population.NewID(mint, 1), 1))
 	g := s.must(2, family(population.NewID(mint, 1), 2))
 	before := s.state(append(f.IDs, g.IDs...)...)
-	a, err := s.NotSame(ctx, 2, registrar.Key{Device: 3, Seq: 1}, f.IDs[1], g.IDs[1], "hai anh em họ") // both are heads
+	a, err := s.MarkDistinct(ctx, 2, registrar.Key{Device: 3, Seq: 1}, f.IDs[1], g.IDs[1], "hai anh em họ") // both are heads
 	if err != nil || a.Status != registrar.StatusRecorded || len(a.Seqs) != 2 {
 		t.Fatalf("%+v %v", a, err)
 	}
@@ -172,7 +172,7 @@ func TestNotTheSame(t *testing.T) {
 		t.Errorf("before %+v\nafter  %+v", before, after)
 	}
 	// The one who is head stays, for the household needs one.
-	if a, err := s.Join(ctx, 2, registrar.Key{Device: 3, Seq: 2}, f.IDs[3], f.IDs[1], ""); err != nil || a.Status != registrar.StatusRecorded {
+	if a, err := s.Merge(ctx, 2, registrar.Key{Device: 3, Seq: 2}, f.IDs[3], f.IDs[1], ""); err != nil || a.Status != registrar.StatusRecorded {
 		t.Fatalf("%+v %v", a, err)
 	}
 	if p := s.person(f.IDs[1]); !p.Active() {

@@ -13,7 +13,7 @@ import (
 
 // Limits of a command.
 const (
-	MaxEntries = population.MaxTogether
+	MaxEntries = population.MaxCommandEntries
 	MaxConfirm = 32
 )
 
@@ -21,7 +21,7 @@ const (
 var (
 	ErrForbidden  = errors.New("permission denied")
 	ErrBadCommand = errors.New("command is not understood")
-	ErrDecided    = errors.New("the register changed concurrently") // the caller may retry
+	ErrConflict   = errors.New("the register changed concurrently") // the caller may retry
 )
 
 // Key is the idempotency key of a command: a device number assigned by the station and the
@@ -71,11 +71,11 @@ type Command struct {
 	// store.Tx.NextID. An id that has been used meanwhile is replaced.
 	Reserved bool
 
-	again *journal.Envelope // envelope of a replayed command (see Replayer); nil for a new one
+	original *journal.Envelope // envelope of a replayed command (see Replayer); nil for a new one
 }
 
 // NewID returns a placeholder for the n-th id (starting at 1) that the command mints.
-func NewID(n int) population.ID { return population.StandIn(n) }
+func NewID(n int) population.ID { return population.PlaceholderID(n) }
 
 // Status is the outcome of a command.
 type Status string

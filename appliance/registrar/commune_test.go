@@ -14,7 +14,7 @@ import (
 
 // A synthetic commune without planted errors must cause no findings, and the register must
 // match the generator's state.
-func TestAnInventedHalfYearRaisesNoFinding(t *testing.T) {
+func TestSyntheticHalfYearHasNoFindings(t *testing.T) {
 	for _, f := range []synthetic.Flavour{synthetic.GiaLai, synthetic.DongNai} {
 		s := newStation(t)
 		s.now = time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC)
@@ -34,7 +34,7 @@ func TestAnInventedHalfYearRaisesNoFinding(t *testing.T) {
 			list := c.Month(p)
 			for len(list) > 0 {
 				n := 1
-				for n < len(list) && list[n].Act == list[0].Act {
+				for n < len(list) && list[n].Command == list[0].Command {
 					n++
 				}
 				var act []population.Entry

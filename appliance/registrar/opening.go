@@ -34,7 +34,7 @@ func (r *Registrar) CorrectOpening(ctx context.Context, actor uint32, date popul
 		return 0, ErrOpeningDate
 	}
 	mark := func(done bool) error {
-		_, err := r.station(ctx, actor, func(tx *store.Tx) (population.Entry, error) {
+		_, err := r.writeSystemEntry(ctx, actor, func(tx *store.Tx) (population.Entry, error) {
 			switch o := tx.View().Opening(); {
 			case tx.View().LastClosed() != 0 && !done:
 				return nil, ErrOpeningClosed
@@ -54,7 +54,7 @@ func (r *Registrar) CorrectOpening(ctx context.Context, actor uint32, date popul
 	var seqs []uint64
 	err = r.store.View(ctx, func(v *register.View) error {
 		c := correctionOf(v)
-		return v.EntriesAfter(0, func(l population.Located) bool {
+		return v.EntriesAfter(0, func(l population.LiveEntry) bool {
 			if c.apply(v, l) != nil {
 				seqs = append(seqs, l.Seq)
 			}
@@ -77,7 +77,7 @@ func (r *Registrar) CorrectOpening(ctx context.Context, actor uint32, date popul
 // moveEntries amends entries to fit the opening date. It runs no rules: an earlier registration
 // or another period cannot contradict a later entry.
 func (r *Registrar) moveEntries(tx *store.Tx, actor uint32, seqs []uint64) error {
-	v, t := tx.View(), &turn{r: r, tx: tx, actor: actor}
+	v, t := tx.View(), &attempt{r: r, tx: tx, actor: actor}
 	if v.LastClosed() != 0 {
 		return ErrOpeningClosed
 	}
@@ -87,7 +87,7 @@ func (r *Registrar) moveEntries(tx *store.Tx, actor uint32, seqs []uint64) error
 		if !live {
 			continue
 		}
-		a := population.Amendment{Target: seq, By: c.apply(v, population.Located{Seq: seq, Entry: e})}
+		a := population.Amendment{Target: seq, By: c.apply(v, population.LiveEntry{Seq: seq, Entry: e})}
 		if a.By == nil {
 			continue
 		}
@@ -124,7 +124,7 @@ func correctionOf(v *register.View) correction {
 
 // apply returns the entry as it is under the new opening date, or nil if it does not change.
 // Dates only move back: a later registration could pass the person's death or departure.
-func (c correction) apply(v *register.View, l population.Located) population.Entry {
+func (c correction) apply(v *register.View, l population.LiveEntry) population.Entry {
 	e, period := l.Entry, l.Entry.Counted()
 	if period > max(c.latest, c.Period) {
 		return nil
@@ -143,7 +143,7 @@ func (c correction) apply(v *register.View, l population.Located) population.Ent
 
 // redate gives the opening date to an entry that describes the opening state: a first
 // registration, or a fact of unknown date, which imports date on the opening day or the day before.
-func (c correction) redate(v *register.View, l population.Located) population.Entry {
+func (c correction) redate(v *register.View, l population.LiveEntry) population.Entry {
 	const inUseBefore = 3 // of the list contraception_start
 	when := l.Entry.When()
 	undated := when.IsZero() || slices.ContainsFunc(c.former, func(d population.Date) bool { return when == d || when == d.AddDays(-1) })

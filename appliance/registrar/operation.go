@@ -22,13 +22,13 @@ func SeriesKey(op journal.Seq, n uint64) Key {
 // Begin durably starts an operation and returns its id, which each of its commands must carry
 // in Command.Op.
 func (r *Registrar) Begin(ctx context.Context, actor uint32, e population.OperationBegun) (journal.Seq, error) {
-	got, err := r.station(ctx, actor, func(*store.Tx) (population.Entry, error) { return e, nil }, 0)
+	got, err := r.writeSystemEntry(ctx, actor, func(*store.Tx) (population.Entry, error) { return e, nil }, 0)
 	return got.First, err
 }
 
 // End marks an operation as finished. It does nothing if the operation has already ended.
 func (r *Registrar) End(ctx context.Context, actor uint32, e population.OperationEnded) error {
-	_, err := r.station(ctx, actor, func(tx *store.Tx) (population.Entry, error) {
+	_, err := r.writeSystemEntry(ctx, actor, func(tx *store.Tx) (population.Entry, error) {
 		o := tx.View().Operation(e.Operation)
 		switch {
 		case o == nil:
@@ -43,14 +43,14 @@ func (r *Registrar) End(ctx context.Context, actor uint32, e population.Operatio
 
 // writeSystemEntry writes a bookkeeping entry on behalf of actor. It checks the user's role but
 // runs no rules.
-func (r *Registrar) station(ctx context.Context, actor uint32, make func(*store.Tx) (population.Entry, error), op journal.Seq) (store.Committed, error) {
+func (r *Registrar) writeSystemEntry(ctx context.Context, actor uint32, make func(*store.Tx) (population.Entry, error), op journal.Seq) (store.Committed, error) {
 	return r.store.Update(ctx, func(tx *store.Tx) error {
 		e, err := make(tx)
 		if err != nil || e == nil {
 			return err
 		}
-		t := &turn{r: r, tx: tx, actor: actor, cmd: Command{Entries: []population.Entry{e}, Op: op}}
-		if err := authorise(tx.View(), actor, t.cmd); err != nil {
+		t := &attempt{r: r, tx: tx, actor: actor, cmd: Command{Entries: []population.Entry{e}, Op: op}}
+		if err := authorize(tx.View(), actor, t.cmd); err != nil {
 			return err
 		}
 		kind, version, body, err := population.EncodeBody(tx.Mint(), e)

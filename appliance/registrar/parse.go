@@ -124,7 +124,7 @@ func object(b []byte, names ...string) (map[string]json.RawMessage, error) {
 		}
 		out[name] = raw
 	}
-	return out, closing(dec)
+	return out, expectEnd(dec)
 }
 
 // array splits a JSON array of 1 to max items.
@@ -147,11 +147,11 @@ func array(b []byte, max int) ([]json.RawMessage, error) {
 	if len(out) == 0 {
 		return nil, errors.New("empty")
 	}
-	return out, closing(dec)
+	return out, expectEnd(dec)
 }
 
 // expectEnd consumes the closing delimiter and checks that no data follows.
-func closing(dec *json.Decoder) error {
+func expectEnd(dec *json.Decoder) error {
 	if _, err := dec.Token(); err != nil {
 		return errors.New("malformed JSON")
 	}

@@ -30,7 +30,7 @@ func TestParseCommand(t *testing.T) {
 	}
 }
 
-func TestParseCommandRefuses(t *testing.T) {
+func TestParseCommandErrors(t *testing.T) {
 	entry := `{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Thôn 1"}`
 	for name, line := range map[string]string{
 		"nothing":              ``,
@@ -62,7 +62,7 @@ func TestParseCommandRefuses(t *testing.T) {
 	}
 }
 
-func TestErrorsDoNotRepeatTheLine(t *testing.T) {
+func TestParseErrorsOmitInput(t *testing.T) {
 	for _, line := range []string{
 		`{"entry":{"kind":"death","person":"BímậtSecret"}}`, `{"Secret":1}`, `{"key":"Secret","entry":{}}`, `{"entry":{"kind":"Secret"}}`,
 	} {

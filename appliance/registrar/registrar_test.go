@@ -88,7 +88,7 @@ func TestIDsPeriodsAndState(t *testing.T) {
 	})
 }
 
-func TestRefusedAndAskedLeaveNoTrace(t *testing.T) {
+func TestUnrecordedCommandsWriteNothing(t *testing.T) {
 	s := newStation(t).withOfficer()
 	a := s.must(2, family(population.NewID(mint, 1), 1))
 	before, hash := s.store.Head()
@@ -167,7 +167,7 @@ func TestSameKeyTwiceRecordsOnce(t *testing.T) {
 	}
 }
 
-func TestSeveralEntriesStandOrFallTogether(t *testing.T) {
+func TestCommandIsAtomic(t *testing.T) {
 	s := newStation(t).withOfficer()
 	f := s.must(2, family(population.NewID(mint, 1), 1))
 	house, man, wife, child := f.IDs[0], f.IDs[1], f.IDs[2], f.IDs[3]
@@ -198,7 +198,7 @@ func TestSeveralEntriesStandOrFallTogether(t *testing.T) {
 	}
 }
 
-func TestIDsAreNotTakenFromTheCaller(t *testing.T) {
+func TestCallerCannotChooseIDs(t *testing.T) {
 	s := newStation(t).withOfficer()
 	h := family(population.NewID(mint, 1), 1)
 	h.ID = population.NewID(mint, 77)
@@ -263,7 +263,7 @@ func TestUndoAndRedo(t *testing.T) {
 	}
 }
 
-func TestUndoIsRefusedWhenSomethingRestsOnIt(t *testing.T) {
+func TestUndoIsRefusedWithDependentEntries(t *testing.T) {
 	s := newStation(t).withOfficer()
 	ctx := context.Background()
 	op, err := s.Begin(ctx, 2, population.OperationBegun{What: "import"})
@@ -277,7 +277,7 @@ func TestUndoIsRefusedWhenSomethingRestsOnIt(t *testing.T) {
 	s.must(2, population.Death{Person: a.IDs[3], Date: day(2026, 3, 1)})
 	head, _ := s.store.Head()
 	u, err := s.Undo(ctx, 2, op, nil)
-	if err != nil || !rules.Hard(u.Findings) || u.Op != 0 {
+	if err != nil || !rules.AnyHard(u.Findings) || u.Op != 0 {
 		t.Fatalf("%+v %v", u, err)
 	}
 	if now, _ := s.store.Head(); now != head {
@@ -285,7 +285,7 @@ func TestUndoIsRefusedWhenSomethingRestsOnIt(t *testing.T) {
 	}
 }
 
-func TestUndoBrokenOff(t *testing.T) {
+func TestUndoResumesAfterInterruption(t *testing.T) {
 	s := newStation(t).withOfficer()
 	op, err := s.Begin(context.Background(), 2, population.OperationBegun{What: "import"})
 	if err != nil {
@@ -335,7 +335,7 @@ func TestUndoBrokenOff(t *testing.T) {
 	})
 }
 
-func TestDeadClockOnlyAsks(t *testing.T) {
+func TestUntrustedClockGivesSoftFinding(t *testing.T) {
 	s := newStation(t).withOfficer()
 	f := s.must(2, family(population.NewID(mint, 1), 1))
 	s.now = start.AddDate(-50, 0, 0)                                   // the battery is dead
@@ -352,10 +352,10 @@ func TestDeadClockOnlyAsks(t *testing.T) {
 
 // A handover's id is minted like a person's, so it has a check letter. A retry must not mint a
 // second one.
-func TestAHandoverGetsANumber(t *testing.T) {
-	defer register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
+func TestHandoverGetsID(t *testing.T) {
+	defer register.SetLevelsForTest(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
 	s := newStation(t).withOfficer()
-	if err := s.store.Raise(2); err != nil {
+	if err := s.store.RaiseLevel(2); err != nil {
 		t.Fatal(err)
 	}
 	f := s.must(2, family(population.NewID(mint, 1), 1))
@@ -378,9 +378,9 @@ func TestAHandoverGetsANumber(t *testing.T) {
 
 // A person who arrives with a handover keeps the id from the old commune. Without a handover, a
 // foreign id is rejected.
-func TestAFamilyKeepsItsNumbers(t *testing.T) {
+func TestHandoverPreservesPersonIDs(t *testing.T) {
 	s := newStation(t).withOfficer()
-	if err := s.store.Raise(2); err != nil {
+	if err := s.store.RaiseLevel(2); err != nil {
 		t.Fatal(err)
 	}
 	far := func(n uint32) population.ID { return population.NewID(mint+1, n) }
@@ -420,7 +420,7 @@ func TestAFamilyKeepsItsNumbers(t *testing.T) {
 	})
 }
 
-func TestWhatIsPreparedIsNotRecorded(t *testing.T) {
+func TestEntryAboveDataLevelIsRejected(t *testing.T) {
 	s := newStation(t).withOfficer()
 	f := s.must(2, family(population.NewID(mint, 1), 1))
 	before, _ := s.store.Head()

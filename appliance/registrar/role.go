@@ -9,7 +9,7 @@ import (
 
 // authorize checks that actor may write all entries of cmd. Actor 0 may only create the first
 // user of a station.
-func authorise(v rules.View, actor uint32, cmd Command) error {
+func authorize(v rules.View, actor uint32, cmd Command) error {
 	if actor == 0 {
 		if _, first := cmd.Entries[0].(population.UserCreated); first && len(cmd.Entries) == 1 && v.User(1) == nil {
 			return nil
@@ -21,7 +21,7 @@ func authorise(v rules.View, actor uint32, cmd Command) error {
 		return fmt.Errorf("%w: user %d is unknown or disabled", ErrForbidden, actor)
 	}
 	for _, e := range cmd.Entries {
-		if !may(u.Role, e) {
+		if !mayWrite(u.Role, e) {
 			return fmt.Errorf("%w: this role may not write %s", ErrForbidden, e.Kind())
 		}
 	}
@@ -30,7 +30,7 @@ func authorise(v rules.View, actor uint32, cmd Command) error {
 
 // mayWrite reports whether a role may write e. Collaborators write nothing directly; they
 // submit a monthly slip that an officer approves.
-func may(role population.Role, e population.Entry) bool {
+func mayWrite(role population.Role, e population.Entry) bool {
 	switch e.(type) {
 	case population.UserCreated, population.UserChanged:
 		return role == population.RoleHead

@@ -13,7 +13,7 @@ import (
 )
 
 // UndoResult is the result of [Registrar.Undo].
-type Undone struct {
+type UndoResult struct {
 	Op       journal.Seq     // the operation that holds the annulments; undoing it redoes the original
 	Entries  int             // number of entries annulled
 	Kept     int             // number of areas kept because other households now use them
@@ -26,40 +26,40 @@ type Undone struct {
 //
 // Undo writes nothing if a later entry depends on the operation or a closed period counts it.
 // progress may be nil.
-func (r *Registrar) Undo(ctx context.Context, actor uint32, op journal.Seq, progress func(done, total int)) (Undone, error) {
+func (r *Registrar) Undo(ctx context.Context, actor uint32, op journal.Seq, progress func(done, total int)) (UndoResult, error) {
 	if progress == nil {
 		progress = func(int, int) {}
 	}
 	o, err := r.operation(ctx, op)
 	if err != nil {
-		return Undone{}, err
+		return UndoResult{}, err
 	}
 	if !o.Ended {
-		return Undone{}, fmt.Errorf("%w: operation %d has not ended; end it first", ErrBadCommand, op)
+		return UndoResult{}, fmt.Errorf("%w: operation %d has not ended; end it first", ErrBadCommand, op)
 	}
 	under, err := r.openUndo(ctx, op)
 	if err != nil {
-		return Undone{}, err
+		return UndoResult{}, err
 	}
 	if under == 0 {
 		if undone, err := r.undone(ctx, op); err != nil || undone {
-			return Undone{}, errors.Join(err, fmt.Errorf("%w: operation %d is undone", ErrBadCommand, op))
+			return UndoResult{}, errors.Join(err, fmt.Errorf("%w: operation %d is undone", ErrBadCommand, op))
 		}
 	}
 	ranges, err := r.ranges(ctx, op)
 	if err != nil {
-		return Undone{}, err
+		return UndoResult{}, err
 	}
 	if under == 0 {
 		if err := r.checkHealth(ctx, op); err != nil {
-			return Undone{}, err
+			return UndoResult{}, err
 		}
-		if fs, err := r.foresee(ctx, actor, op, ranges, progress); err != nil || rules.Hard(fs) {
-			return Undone{Findings: fs}, err
+		if fs, err := r.checkUndo(ctx, actor, op, ranges, progress); err != nil || rules.AnyHard(fs) {
+			return UndoResult{Findings: fs}, err
 		}
 		under, err = r.Begin(ctx, actor, population.OperationBegun{What: "undo", Source: o.Source, Undoes: uint64(op), Rows: uint32(len(ranges))})
 		if err != nil {
-			return Undone{}, err
+			return UndoResult{}, err
 		}
 	}
 	return r.annul(ctx, actor, under, ranges, progress)
@@ -85,11 +85,11 @@ func (healthRemains) Text(lang string) string {
 func (r *Registrar) checkHealth(ctx context.Context, op journal.Seq) error {
 	return r.store.View(ctx, func(v *register.View) error {
 		remains := false
-		foreign := func(l population.Located) bool {
+		foreign := func(l population.LiveEntry) bool {
 			m, _ := v.Meta(l.Seq)
 			return m.Envelope.Op != op
 		}
-		err := v.Series(uint64(op), func(seq uint64) bool {
+		err := v.OperationSeqs(uint64(op), func(seq uint64) bool {
 			if e, live := v.Entry(seq); live {
 				remains = slices.ContainsFunc(newIDs(e), func(id population.ID) bool {
 					return slices.ContainsFunc(v.Live(population.Ref{Type: population.TypeHealth, ID: id}), foreign) ||
@@ -109,7 +109,7 @@ func (r *Registrar) checkHealth(ctx context.Context, op journal.Seq) error {
 type span struct {
 	first, last uint64
 	entries     int
-	base        bool // the entry defines an area, which is annulled only once it is empty
+	isArea      bool // the entry defines an area, which is annulled only once it is empty
 }
 
 // ranges splits an operation into spans, newest first. A span contains no records of other
@@ -125,7 +125,7 @@ func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) 
 			}
 			cur, entities = span{}, 0
 		}
-		err := v.Series(uint64(op), func(seq uint64) bool {
+		err := v.OperationSeqs(uint64(op), func(seq uint64) bool {
 			e := v.Written(seq)
 			n := weight(e)
 			if n == 0 { // the OperationEnded, or another entry that cannot be annulled
@@ -133,11 +133,11 @@ func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) 
 				return true
 			}
 			_, area := e.(population.AreaDefined)
-			if cur.entries > 0 && (seq != cur.last+1 || entities+n > population.MaxEntities || area || cur.base) {
+			if cur.entries > 0 && (seq != cur.last+1 || entities+n > population.MaxEntities || area || cur.isArea) {
 				flush()
 			}
 			if cur.entries == 0 {
-				cur.first, cur.base = seq, area
+				cur.first, cur.isArea = seq, area
 			}
 			cur.last = seq
 			cur.entries++
@@ -167,22 +167,22 @@ func weight(e population.Entry) int {
 
 // checkUndo does a dry run of each annulment and returns the first hard findings. It skips
 // areas, which become empty once their households are annulled.
-func (r *Registrar) foresee(ctx context.Context, actor uint32, op journal.Seq, ranges []span, progress func(done, total int)) ([]rules.Finding, error) {
+func (r *Registrar) checkUndo(ctx context.Context, actor uint32, op journal.Seq, ranges []span, progress func(done, total int)) ([]rules.Finding, error) {
 	for i, s := range ranges {
 		progress(i, 2*len(ranges))
-		if s.base {
+		if s.isArea {
 			continue
 		}
 		a, err := r.Check(ctx, actor, s.command())
 		if err != nil {
 			return nil, err
 		}
-		if !rules.Hard(a.Findings) || gone(a.Findings) {
+		if !rules.AnyHard(a.Findings) || alreadyAnnulled(a.Findings) {
 			continue
 		}
 		// The obstacle may be later entries of the same operation, which will be annulled first.
 		for seq := s.first; seq <= s.last; seq++ {
-			if fs, err := r.foreseeEntry(ctx, actor, op, seq); err != nil || fs != nil {
+			if fs, err := r.checkUndoEntry(ctx, actor, op, seq); err != nil || fs != nil {
 				return fs, err
 			}
 		}
@@ -192,7 +192,7 @@ func (r *Registrar) foresee(ctx context.Context, actor uint32, op journal.Seq, r
 
 // checkUndoEntry returns the hard findings against annulling entry seq together with the
 // operation's later entries about the same persons, or about persons named in a finding.
-func (r *Registrar) foreseeEntry(ctx context.Context, actor uint32, op journal.Seq, seq uint64) ([]rules.Finding, error) {
+func (r *Registrar) checkUndoEntry(ctx context.Context, actor uint32, op journal.Seq, seq uint64) ([]rules.Finding, error) {
 	seqs := []uint64{seq}
 	var found []rules.Finding
 	for tried := 0; ; tried = len(seqs) {
@@ -231,7 +231,7 @@ func (r *Registrar) foreseeEntry(ctx context.Context, actor uint32, op journal.S
 			cmd.Entries = append(cmd.Entries, population.Annulment{First: s, Last: s})
 		}
 		a, err := r.Check(ctx, actor, cmd)
-		if found = a.Findings; err != nil || !rules.Hard(found) || gone(found) {
+		if found = a.Findings; err != nil || !rules.AnyHard(found) || alreadyAnnulled(found) {
 			return nil, err
 		}
 	}
@@ -242,12 +242,12 @@ func (s span) command() Command {
 }
 
 // alreadyAnnulled reports whether the only finding is that nothing is left to annul.
-func gone(fs []rules.Finding) bool {
+func alreadyAnnulled(fs []rules.Finding) bool {
 	return len(fs) == 1 && fs[0].Rule == "A01"
 }
 
-func (r *Registrar) annul(ctx context.Context, actor uint32, under journal.Seq, ranges []span, progress func(done, total int)) (Undone, error) {
-	out := Undone{Op: under}
+func (r *Registrar) annul(ctx context.Context, actor uint32, under journal.Seq, ranges []span, progress func(done, total int)) (UndoResult, error) {
+	out := UndoResult{Op: under}
 	refused := 0
 	for i, s := range ranges {
 		progress(len(ranges)+i, 2*len(ranges))
@@ -260,8 +260,8 @@ func (r *Registrar) annul(ctx context.Context, actor uint32, under journal.Seq, 
 		switch {
 		case a.Status == StatusRecorded:
 			out.Entries += s.entries
-		case gone(a.Findings):
-		case s.base:
+		case alreadyAnnulled(a.Findings):
+		case s.isArea:
 			out.Kept += s.entries
 		default:
 			refused++

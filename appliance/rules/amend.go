@@ -91,7 +91,7 @@ func (x *Examination) target(e population.Entry) bool {
 			if t == nil || live {
 				continue
 			}
-			if !x.mayTakeBack(t.Counted()) {
+			if !x.mayAnnul(t.Counted()) {
 				return false
 			}
 			x.touch(t)
@@ -102,7 +102,7 @@ func (x *Examination) target(e population.Entry) bool {
 		x.add("A02", "first", nil)
 		return false
 	}
-	if !x.mayTakeBack(e.Counted()) {
+	if !x.mayAnnul(e.Counted()) {
 		return false
 	}
 	x.touch(e)
@@ -111,7 +111,7 @@ func (x *Examination) target(e population.Entry) bool {
 
 // mayAnnul reports whether an entry that counts in month p may be annulled or restored. It adds
 // a finding if p is closed.
-func (x *Examination) mayTakeBack(p population.Period) bool {
+func (x *Examination) mayAnnul(p population.Period) bool {
 	if p == 0 || !x.v.PeriodClosed(p) {
 		return true
 	}
@@ -126,7 +126,7 @@ func (x *Examination) mayTakeBack(p population.Period) bool {
 // lastIsSigned reports whether the last closed month has a signed report.
 func (x *Examination) lastIsSigned() bool {
 	last := x.v.LastClosed()
-	return slices.ContainsFunc(x.v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(last)}), func(l population.Located) bool {
+	return slices.ContainsFunc(x.v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(last)}), func(l population.LiveEntry) bool {
 		r, ok := l.Entry.(population.ReportSigned)
 		return ok && r.From == last && r.To == last
 	})

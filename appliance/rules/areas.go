@@ -64,12 +64,12 @@ func ruleClockTrusted(x *Examination) {
 }
 
 // areaViolations (A04) checks that an area with open households is open.
-func (x *Examination) areaTroubles(id population.ID) []trouble {
+func (x *Examination) areaViolations(id population.ID) []violation {
 	if a := x.v.Area(id); a != nil && !a.Closed {
 		return nil
 	}
 	if len(x.v.HouseholdsOf(id)) == 0 {
 		return nil
 	}
-	return []trouble{{troubleKey: troubleKey{rule: "A04", id: id}, about: []population.ID{id}}}
+	return []violation{{violationKey: violationKey{rule: "A04", id: id}, about: []population.ID{id}}}
 }

@@ -97,7 +97,7 @@ func ruleBirthOrder(x *Examination) {
 	// She may have reported children who are not in the book.
 	low, high := before+own+1, max(before+perhaps+twins+1, timeline.ReportedBirths(x.v, m.ID, b.Child.ID)+1)
 	switch n := int(b.Order); {
-	case n < low || n > high && x.boreHere(m.ID, b.Child.ID):
+	case n < low || n > high && x.hasRecordedBirth(m.ID, b.Child.ID):
 		x.add("B05", "order", args("order", itoa(n), "known", itoa(before+own)))
 	case twins > 0 && n > 2 && before+perhaps == 1:
 		x.add("B15", "order", args("order", itoa(n)))
@@ -106,7 +106,7 @@ func ruleBirthOrder(x *Examination) {
 
 // hasRecordedBirth reports whether the register has another Birth entry for the mother.
 // Imported children do not count, because their siblings may have died or live elsewhere.
-func (x *Examination) boreHere(mother, child population.ID) bool {
+func (x *Examination) hasRecordedBirth(mother, child population.ID) bool {
 	for _, id := range x.v.Children(mother) {
 		if c := x.v.Person(id); id != child && c != nil && c.Stays[0].In == population.CauseBirth {
 			return true
@@ -149,7 +149,7 @@ func (x *Examination) motherless(m *population.Person, child population.Member) 
 			perhaps++
 		case couple && c.Relation == population.RelChild: // the father is recorded, but not she
 			perhaps++
-		case !couple && (c.Relation == population.RelGrandch || c.Relation == population.RelOther):
+		case !couple && (c.Relation == population.RelGrandchild || c.Relation == population.RelOther):
 			perhaps++
 		}
 	}

@@ -53,7 +53,7 @@ func (b *book) write(now rules.Now, e population.Entry, keep func([]rules.Findin
 	}
 	kind, version, body, err := population.EncodeBody(mint, e)
 	if err != nil {
-		if !rules.Hard(x.Findings()) {
+		if !rules.AnyHard(x.Findings()) {
 			b.t.Fatalf("an entry that cannot be written passes: %v", err)
 		}
 		return x.Findings()

@@ -178,7 +178,7 @@ func ruleTakesEffect(x *Examination) {
 
 // overriding returns the last entry after the examined one, in fold order, that sets the
 // same field. For a person it may also be an event that implies the field, such as a marriage.
-func (x *Examination) overriding(s setting) (by population.Located) {
+func (x *Examination) overriding(s setting) (by population.LiveEntry) {
 	live := x.v.Live(s.of)
 	if s.of.Type == population.TypeArea {
 		live = slices.Concat(live, x.v.Live(population.TerritoryRef))

@@ -42,7 +42,7 @@ func ViDates(f Finding) Finding {
 }
 
 // AnyHard reports whether any of the findings is hard.
-func Hard(fs []Finding) bool {
+func AnyHard(fs []Finding) bool {
 	for _, f := range fs {
 		if f.Hard {
 			return true
@@ -52,7 +52,7 @@ func Hard(fs []Finding) bool {
 }
 
 // Unconfirmed returns the soft findings whose rule has no confirmation with a reason.
-func Open(fs []Finding, confirmed []population.Confirmation) []Finding {
+func Unconfirmed(fs []Finding, confirmed []population.Confirmation) []Finding {
 	var open []Finding
 	for _, f := range fs {
 		if !f.Hard && !answered(f.Rule, confirmed) {

@@ -30,7 +30,7 @@ func TestGuards(t *testing.T) {
 // One annulment can affect at most 500 persons and households.
 func TestAnnulmentIsBounded(t *testing.T) {
 	b := newBook(t, newDB(t))
-	keep := func(fs []rules.Finding) bool { return !rules.Hard(fs) }
+	keep := func(fs []rules.Finding) bool { return !rules.AnyHard(fs) }
 	area := population.NewID(mint, 1)
 	b.write(today, population.AreaDefined{ID: area, Number: 1, Unit: 23764, Hamlet: "Thôn 1"}, keep)
 	serial := uint32(2)
@@ -44,7 +44,7 @@ func TestAnnulmentIsBounded(t *testing.T) {
 			}
 			e.Members = append(e.Members, m)
 		}
-		if fs := b.write(today, e, keep); rules.Hard(fs) {
+		if fs := b.write(today, e, keep); rules.AnyHard(fs) {
 			t.Fatal(fs)
 		}
 	}
@@ -89,9 +89,9 @@ func TestTexts(t *testing.T) {
 	}
 }
 
-func TestOpen(t *testing.T) {
+func TestUnconfirmed(t *testing.T) {
 	fs := []rules.Finding{{Rule: "B03"}, {Rule: "B04"}, {Rule: "B01", Hard: true}}
-	open := rules.Open(fs, []population.Confirmation{{Rule: "B03", Reason: "seen the papers"}, {Rule: "B04"}})
+	open := rules.Unconfirmed(fs, []population.Confirmation{{Rule: "B03", Reason: "seen the papers"}, {Rule: "B04"}})
 	if len(open) != 1 || open[0].Rule != "B04" {
 		t.Errorf("got %v", open)
 	}

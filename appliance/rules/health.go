@@ -9,30 +9,30 @@ import (
 
 // HealthLimits holds the ages, durations and codes that the health rules use.
 type HealthLimits struct {
-	MethodMin     int               `json:"method_min"` // age range in which contraception is tracked
-	MethodMax     int               `json:"method_max"`
-	OfMen         []population.Code `json:"of_men"`     // methods used by men
-	Lasting       []population.Code `json:"lasting"`    // methods that no other method should follow
-	StopFirst     []population.Code `json:"stop_first"` // methods that must be removed before another starts
-	Lasts         map[string]int    `json:"lasts"`      // months until renewal, by method
-	Replaced      population.Code   `json:"replaced"`   // start code for replacing the previous method
-	Before        population.Code   `json:"before"`     // start code for a method in use before it was recorded
-	PregnancyDays int               `json:"pregnancy_days"`
-	NewbornDays   int               `json:"newborn_days"`
-	OverdueDays   int               `json:"overdue_days"` // days after the due date
-	OldAge        int               `json:"old_age"`
-	AgainDays     int               `json:"again_days"` // a similar entry within this many days may be a duplicate
-	Prenatal      population.Code   `json:"prenatal"`   // codes of the list health_check
-	Newborn       population.Code   `json:"newborn"`
-	Old           population.Code   `json:"old"`
+	MethodMin        int               `json:"method_min"` // age range in which contraception is tracked
+	MethodMax        int               `json:"method_max"`
+	MaleMethods      []population.Code `json:"of_men"`     // methods used by men
+	PermanentMethods []population.Code `json:"lasting"`    // methods that no other method should follow
+	NeedRemoval      []population.Code `json:"stop_first"` // methods that must be removed before another starts
+	RenewalMonths    map[string]int    `json:"lasts"`      // months until renewal, by method
+	Replaced         population.Code   `json:"replaced"`   // start code for replacing the previous method
+	Before           population.Code   `json:"before"`     // start code for a method in use before it was recorded
+	PregnancyDays    int               `json:"pregnancy_days"`
+	NewbornDays      int               `json:"newborn_days"`
+	OverdueDays      int               `json:"overdue_days"` // days after the due date
+	OldAge           int               `json:"old_age"`
+	RepeatDays       int               `json:"again_days"` // a similar entry within this many days may be a duplicate
+	Prenatal         population.Code   `json:"prenatal"`   // codes of the list health_check
+	Newborn          population.Code   `json:"newborn"`
+	Old              population.Code   `json:"old"`
 }
 
 // healthSubject returns the person and date of the entry, if it is a health entry.
-func (x *Examination) ofHealth() (p *population.Person, day population.Date, ok bool) {
+func (x *Examination) healthSubject() (p *population.Person, day population.Date, ok bool) {
 	if population.GroupOf(x.e) != population.Health {
 		return nil, day, false
 	}
-	if ids := population.About(x.e); len(ids) > 0 {
+	if ids := population.Subjects(x.e); len(ids) > 0 {
 		p = x.v.Person(ids[0])
 	}
 	return p, x.e.When(), p != nil
@@ -40,11 +40,11 @@ func (x *Examination) ofHealth() (p *population.Person, day population.Date, ok 
 
 // healthOn returns a person's timeline up to a day (zero: all of it), without the entry under examination.
 func (x *Examination) healthOn(id population.ID, day population.Date) timeline.Timeline {
-	return timeline.Until(timeline.Without(x.v, func(l population.Located) bool { return l.Seq == x.seq }), id, day)
+	return timeline.Until(timeline.Without(x.v, func(l population.LiveEntry) bool { return l.Seq == x.seq }), id, day)
 }
 
 // healthOf returns the entries about the health of a person and the person's duplicates.
-func (x *Examination) healthOf(id population.ID) []population.Located {
+func (x *Examination) healthOf(id population.ID) []population.LiveEntry {
 	return timeline.Live(x.v, population.TypeHealth, id)
 }
 
@@ -59,7 +59,7 @@ func (x *Examination) daysBetween(from, to population.Date) int {
 // ruleHealthPresent (L02, L03, L06, D02) checks that a health entry is not dated before the
 // person's birth, or after death or departure. A date before arrival is allowed.
 func ruleHealthPresent(x *Examination) {
-	p, day, ok := x.ofHealth()
+	p, day, ok := x.healthSubject()
 	if !ok {
 		return
 	}
@@ -78,7 +78,7 @@ func ruleHealthPresent(x *Examination) {
 
 // healthAfter (L02, L03) returns a violation for each health entry dated after the person's
 // death or departure.
-func (x *Examination) healthAfter(p *population.Person) (out []trouble) {
+func (x *Examination) healthAfter(p *population.Person) (out []violation) {
 	n := len(p.Stays)
 	if p.Active() || p.Same != 0 || n == 0 {
 		return nil
@@ -89,7 +89,7 @@ func (x *Examination) healthAfter(p *population.Person) (out []trouble) {
 	}
 	for _, l := range append(x.healthOf(p.ID), x.v.Live(population.Ref{Type: population.TypeChildren, ID: p.ID})...) {
 		if w := l.Entry.When(); surelyBefore(end, w) {
-			out = append(out, trouble{troubleKey: troubleKey{rule: rule, id: p.ID, seq: l.Seq}, args: args("date", w.String())})
+			out = append(out, violation{violationKey: violationKey{rule: rule, id: p.ID, seq: l.Seq}, args: args("date", w.String())})
 		}
 	}
 	return out
@@ -99,14 +99,14 @@ func (x *Examination) healthAfter(p *population.Person) (out []trouble) {
 // person's sex, age, pregnancy and current method.
 func ruleMethodStarted(x *Examination) {
 	e, ok := x.e.(population.ContraceptionStarted)
-	p, day, found := x.ofHealth()
+	p, day, found := x.healthSubject()
 	if !ok || !found {
 		return
 	}
 	lim := x.pack.Limits.Health
 	least, most, known := ages(p.Born, day)
 	wife := p.Sex != population.Male && (p.Marital == population.Married || p.Marital == 0) && (!known || most >= lim.MethodMin && least <= lim.MethodMax)
-	if !wife && !(p.Sex == population.Male && slices.Contains(lim.OfMen, e.Method)) {
+	if !wife && !(p.Sex == population.Male && slices.Contains(lim.MaleMethods, e.Method)) {
 		x.add("K01", "person", args("min", itoa(lim.MethodMin), "max", itoa(lim.MethodMax)))
 	}
 	h := x.healthOn(p.ID, day)
@@ -124,9 +124,9 @@ func ruleMethodStarted(x *Examination) {
 		x.add("K07", "date", nil)
 	case until != 0:
 		x.add("K08", "date", args("period", until.String()))
-	case slices.Contains(lim.Lasting, m.Method):
+	case slices.Contains(lim.PermanentMethods, m.Method):
 		x.add("K02", "method", from)
-	case slices.Contains(lim.StopFirst, m.Method) && !again:
+	case slices.Contains(lim.NeedRemoval, m.Method) && !again:
 		x.add("K03", "method", from)
 	}
 }
@@ -146,7 +146,7 @@ func (x *Examination) stoppedAfter(id population.ID, m *timeline.Spell, day popu
 // changed, the new one may be entered first.
 func ruleMethodStopped(x *Examination) {
 	e, ok := x.e.(population.ContraceptionStopped)
-	p, day, found := x.ofHealth()
+	p, day, found := x.healthSubject()
 	if !ok || !found || e.Method == 0 {
 		return
 	}
@@ -165,7 +165,7 @@ func ruleMethodStopped(x *Examination) {
 // rulePregnancy (T01–T06) checks the woman's sex and age, the dates of a pregnancy, and that it
 // is not entered twice.
 func rulePregnancy(x *Examination) {
-	p, day, ok := x.ofHealth()
+	p, day, ok := x.healthSubject()
 	if !ok {
 		return
 	}
@@ -214,12 +214,12 @@ func (x *Examination) endedNear(id population.ID, day population.Date) populatio
 
 // near reports whether two exact dates are close enough for their entries to be duplicates.
 func (x *Examination) near(a, b population.Date) bool {
-	return a.Exact() && b.Exact() && max(a.Days()-b.Days(), b.Days()-a.Days()) <= x.pack.Limits.Health.AgainDays
+	return a.Exact() && b.Exact() && max(a.Days()-b.Days(), b.Days()-a.Days()) <= x.pack.Limits.Health.RepeatDays
 }
 
 // OverduePregnancy returns the pregnancy that must have ended by day but has no recorded birth
 // or other end, or nil.
-func Overdue(t timeline.Timeline, day population.Date) *timeline.Pregnancy {
+func OverduePregnancy(t timeline.Timeline, day population.Date) *timeline.Pregnancy {
 	x := &Examination{pack: PackOn(day)}
 	lim, g := x.pack.Limits.Health, t.Unended()
 	if g != nil && (x.daysBetween(g.Due, day) > lim.OverdueDays || x.daysBetween(g.From, day) > lim.PregnancyDays) {
@@ -249,7 +249,7 @@ func (x *Examination) samePregnancy(id population.ID, day population.Date) (popu
 // that no check or disease is entered twice.
 func ruleChecked(x *Examination) {
 	e, ok := x.e.(population.HealthChecked)
-	p, day, found := x.ofHealth()
+	p, day, found := x.healthSubject()
 	if !ok || !found {
 		return
 	}

@@ -71,7 +71,7 @@ func (n *names) seq(label string) (uint64, error) {
 
 var relations = map[string]population.Code{
 	"head": population.RelHead, "spouse": population.RelSpouse, "child": population.RelChild, "inlaw": population.RelInLaw,
-	"parent": population.RelParent, "grandchild": population.RelGrandch, "sibling": population.RelSibling, "other": population.RelOther,
+	"parent": population.RelParent, "grandchild": population.RelGrandchild, "sibling": population.RelSibling, "other": population.RelOther,
 }
 
 var maritals = map[string]population.Code{

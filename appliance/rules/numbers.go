@@ -7,7 +7,7 @@ import (
 
 // ruleNumberFormats (N01, N03) checks the formats of personal and insurance numbers. Both are
 // optional, because a newborn has none.
-func ruleNumbersFormed(x *Examination) {
+func ruleNumberFormats(x *Examination) {
 	for _, m := range membersOf(x.e) {
 		x.numbers(m.path+".", m.Facts)
 	}
@@ -30,7 +30,7 @@ func (x *Examination) numbers(path string, f population.Facts) {
 }
 
 // ruleNumberUnique (N02, N05) checks that no two persons share a personal number.
-func ruleNumberUnique(x *Examination, p *population.Person) []trouble {
+func ruleNumberUnique(x *Examination, p *population.Person) []violation {
 	if p.Number == "" {
 		return nil
 	}
@@ -39,7 +39,7 @@ func ruleNumberUnique(x *Examination, p *population.Person) []trouble {
 
 // ruleInsuranceUnique (N04, N05) checks that no two persons share an insurance number. The
 // 15-character and 10-digit forms of a number are equal.
-func ruleInsuranceUnique(x *Examination, p *population.Person) []trouble {
+func ruleInsuranceUnique(x *Examination, p *population.Person) []violation {
 	if p.Insurance == "" {
 		return nil
 	}
@@ -47,8 +47,8 @@ func ruleInsuranceUnique(x *Examination, p *population.Person) []trouble {
 	return x.unique(p, x.v.ByInsurance(core), "insurance", core, "N04")
 }
 
-func (x *Examination) unique(p *population.Person, ids []population.ID, field, value, rule string) []trouble {
-	var out []trouble
+func (x *Examination) unique(p *population.Person, ids []population.ID, field, value, rule string) []violation {
+	var out []violation
 	for _, id := range ids {
 		if id == p.ID {
 			continue
@@ -57,9 +57,9 @@ func (x *Examination) unique(p *population.Person, ids []population.ID, field, v
 		switch {
 		case q == nil || q.Same == p.ID:
 		case q.Active():
-			out = append(out, personal(rule, p, field, value, nil, id))
+			out = append(out, personViolation(rule, p, field, value, nil, id))
 		default:
-			out = append(out, personal("N05", p, field, value, nil, id))
+			out = append(out, personViolation("N05", p, field, value, nil, id))
 		}
 	}
 	return out
@@ -68,20 +68,20 @@ func (x *Examination) unique(p *population.Person, ids []population.ID, field, v
 // ruleNumberAgrees (N06, N07, N08) checks the sex, year of birth and province encoded in a
 // personal number. The findings are soft, because the officer cannot change a wrongly issued
 // card (NĐ 137/2015, Luật Căn cước 26/2023 Điều 12).
-func ruleNumberAgrees(_ *Examination, p *population.Person) []trouble {
-	m, ok := population.NumberFacts(p.Number)
+func ruleNumberAgrees(_ *Examination, p *population.Person) []violation {
+	m, ok := population.DecodeNumber(p.Number)
 	if !ok {
 		return nil
 	}
-	var out []trouble
+	var out []violation
 	if _, known := codelist.NumberPrefixOf(p.Number[:3]); !known && m.Place < abroad {
-		out = append(out, personal("N08", p, "number", p.Number, nil))
+		out = append(out, personViolation("N08", p, "number", p.Number, nil))
 	}
 	if p.Sex != population.SexUnknown && p.Sex != m.Sex {
-		out = append(out, personal("N06", p, "number", p.Number, nil))
+		out = append(out, personViolation("N06", p, "number", p.Number, nil))
 	}
 	if !p.Born.IsZero() && int(p.Born.Year) != m.Year {
-		out = append(out, personal("N07", p, "number", p.Number, nil))
+		out = append(out, personViolation("N07", p, "number", p.Number, nil))
 	}
 	return out
 }

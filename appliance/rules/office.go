@@ -7,7 +7,7 @@ import (
 )
 
 // officeRules check entries of the group population.Office.
-var officeRules = []rule{ruleVerified, ruleUnitChanged, ruleFigures, ruleSigned, ruleAdopted, rulePhone, ruleTaken, ruleNotice, ruleCase}
+var officeRules = []rule{ruleVerified, ruleUnitChanged, ruleFigures, ruleSigned, ruleAdopted, rulePhone, ruleHandoverOnce, ruleNotice, ruleCase}
 
 func ruleOffice(x *Examination) {
 	for _, r := range officeRules {
@@ -142,13 +142,13 @@ func rulePhone(x *Examination) {
 }
 
 // ruleHandoverOnce (V07) checks that a handover slip is accepted only once.
-func ruleTaken(x *Examination) {
+func ruleHandoverOnce(x *Examination) {
 	e, ok := x.e.(population.HandoverTaken)
 	if !ok {
 		return
 	}
 	x.need(e.Handover != 0, "handover")
-	if TakenBefore(x.v, e, x.seq) != nil {
+	if PriorHandover(x.v, e, x.seq) != nil {
 		x.add("V07", "handover", nil)
 	}
 }
@@ -156,7 +156,7 @@ func ruleTaken(x *Examination) {
 // PriorHandover returns an entry other than seq that accepted the same handover slip as e, or
 // nil. Stations of two provinces may issue the same slip id, so the digests must match too, or
 // the communes if an entry has no digest.
-func TakenBefore(v View, e population.HandoverTaken, seq uint64) *population.HandoverTaken {
+func PriorHandover(v View, e population.HandoverTaken, seq uint64) *population.HandoverTaken {
 	for _, l := range v.Live(population.Ref{Type: population.TypeHandover, ID: e.Handover}) {
 		was, ok := l.Entry.(population.HandoverTaken)
 		if !ok || l.Seq == seq {

@@ -65,15 +65,15 @@ func reachesAPhone(e population.Entry) bool {
 }
 
 // onPhone loads the register's live entries into a phone and examines e there.
-func (b *book) onPhone(h *browsertest.Hand, now rules.Now, e population.Entry) (found []rules.Finding) {
+func (b *book) onPhone(h *browsertest.Tab, now rules.Now, e population.Entry) (found []rules.Finding) {
 	b.t.Helper()
-	var list []population.Located
+	var list []population.LiveEntry
 	for seq := uint64(1); seq <= uint64(b.seq); seq++ {
 		if e, live := b.tx.View().Entry(seq); live {
-			list = append(list, population.Located{Seq: seq, Entry: offlinebook.WithKin(b.tx.View(), e)})
+			list = append(list, population.LiveEntry{Seq: seq, Entry: offlinebook.WithKin(b.tx.View(), e)})
 		}
 	}
-	cut, err := offlinebook.Write(mint, now.Day, list)
+	cut, err := offlinebook.Encode(mint, now.Day, list)
 	if err != nil {
 		b.t.Fatal(err)
 	}

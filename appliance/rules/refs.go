@@ -162,6 +162,6 @@ func ruleTextsShort(x *Examination) {
 		long = append(long, population.TooLong(x.given)...)
 	}
 	for _, t := range long {
-		x.add("G05", t.Path, args("max", itoa(t.Most)))
+		x.add("G05", t.Path, args("max", itoa(t.Max)))
 	}
 }

@@ -14,52 +14,52 @@ func spouses(h *population.Household, members []*population.Person) []*populatio
 }
 
 // ruleSpouseAge (R01) checks that the head's spouse is at least 15.
-func ruleSpouseAge(x *Examination, h *population.Household, members []*population.Person) []trouble {
-	var out []trouble
+func ruleSpouseAge(x *Examination, h *population.Household, members []*population.Person) []violation {
+	var out []violation
 	for _, p := range spouses(h, members) {
 		if _, most, ok := ages(p.Born, x.today); ok && most < x.pack.Limits.MinSpouseAge {
-			out = append(out, personal("R01", p, "born", "", args("age", itoa(most))))
+			out = append(out, personViolation("R01", p, "born", "", args("age", itoa(most))))
 		}
 	}
 	return out
 }
 
 // ruleSpouseSex (R02) reports a head and spouse of the same sex, which is usually a typing error.
-func ruleSpouseSex(_ *Examination, h *population.Household, members []*population.Person) []trouble {
+func ruleSpouseSex(_ *Examination, h *population.Household, members []*population.Person) []violation {
 	head := headOf(h, members)
 	if head == nil || head.Sex == population.SexUnknown {
 		return nil
 	}
-	var out []trouble
+	var out []violation
 	for _, p := range spouses(h, members) {
 		if p.Sex == head.Sex {
-			out = append(out, pair("R02", p, head, "sex", nil))
+			out = append(out, pairViolation("R02", p, head, "sex", nil))
 		}
 	}
 	return out
 }
 
 // ruleSpouseOne (R03) reports a head with more than one spouse.
-func ruleSpouseOne(_ *Examination, h *population.Household, members []*population.Person) []trouble {
-	var out []trouble
+func ruleSpouseOne(_ *Examination, h *population.Household, members []*population.Person) []violation {
+	var out []violation
 	for i, p := range spouses(h, members) {
 		if i > 0 {
-			out = append(out, personal("R03", p, "relation", "", nil))
+			out = append(out, personViolation("R03", p, "relation", "", nil))
 		}
 	}
 	return out
 }
 
 // ruleSpouseGap (R04) reports a large age gap between head and spouse.
-func ruleSpouseGap(x *Examination, h *population.Household, members []*population.Person) []trouble {
+func ruleSpouseGap(x *Examination, h *population.Household, members []*population.Person) []violation {
 	head := headOf(h, members)
 	if head == nil {
 		return nil
 	}
-	var out []trouble
+	var out []violation
 	for _, p := range spouses(h, members) {
 		if n, ok := yearsApart(head.Born, p.Born); ok && n > x.pack.Limits.AskSpouseGap {
-			out = append(out, pair("R04", p, head, "born", args("gap", itoa(n))))
+			out = append(out, pairViolation("R04", p, head, "born", args("gap", itoa(n))))
 		}
 	}
 	return out
@@ -82,18 +82,18 @@ func yearsApart(a, b population.Date) (int, bool) {
 
 // ruleSpouseMarried (R05, R08) checks that head and spouse are both recorded as married. It
 // does not apply to Divorce entries.
-func ruleSpouseMarried(x *Examination, h *population.Household, members []*population.Person) []trouble {
+func ruleSpouseMarried(x *Examination, h *population.Household, members []*population.Person) []violation {
 	if _, ok := x.e.(population.Divorce); ok {
 		return nil
 	}
-	var out []trouble
+	var out []violation
 	head := headOf(h, members)
 	for _, p := range spouses(h, members) {
 		if p.Marital != 0 && p.Marital != population.Married {
-			out = append(out, personal("R05", p, "marital", "", nil))
+			out = append(out, personViolation("R05", p, "marital", "", nil))
 		}
 		if head != nil && head.Marital != 0 && head.Marital != population.Married {
-			out = append(out, personal("R08", head, "marital", "", nil))
+			out = append(out, personViolation("R08", head, "marital", "", nil))
 		}
 	}
 	return out
@@ -101,18 +101,18 @@ func ruleSpouseMarried(x *Examination, h *population.Household, members []*popul
 
 // ruleChildYounger (R06) checks that the head's own child is at least eight years younger.
 // Adopted children and in-laws have another code and are not checked.
-func ruleChildYounger(x *Examination, h *population.Household, members []*population.Person) []trouble {
+func ruleChildYounger(x *Examination, h *population.Household, members []*population.Person) []violation {
 	head := headOf(h, members)
 	if head == nil {
 		return nil
 	}
-	var out []trouble
+	var out []violation
 	for _, p := range members {
 		if p.Relation != population.RelChild {
 			continue
 		}
 		if _, most, ok := ages(head.Born, p.Born); ok && most < x.pack.Limits.MinChildGap {
-			out = append(out, pair("R06", p, head, "born", args("min", itoa(x.pack.Limits.MinChildGap))))
+			out = append(out, pairViolation("R06", p, head, "born", args("min", itoa(x.pack.Limits.MinChildGap))))
 		}
 	}
 	return out
@@ -120,21 +120,21 @@ func ruleChildYounger(x *Examination, h *population.Household, members []*popula
 
 // ruleParentOlder (R07) reports a parent younger than the head. The finding is soft, because a
 // stepmother is also listed as mother.
-func ruleParentOlder(_ *Examination, h *population.Household, members []*population.Person) []trouble {
+func ruleParentOlder(_ *Examination, h *population.Household, members []*population.Person) []violation {
 	head := headOf(h, members)
 	if head == nil {
 		return nil
 	}
-	var out []trouble
+	var out []violation
 	for _, p := range members {
 		if p.Relation == population.RelParent && surelyBefore(head.Born, p.Born) {
-			out = append(out, pair("R07", p, head, "born", nil))
+			out = append(out, pairViolation("R07", p, head, "born", nil))
 		}
 	}
 	return out
 }
 
 // pairViolation returns a violation that involves a member and the head.
-func pair(rule string, p, head *population.Person, field string, a map[string]string) trouble {
-	return trouble{troubleKey: troubleKey{rule: rule, id: p.ID, other: head.ID}, field: field, args: a, about: []population.ID{head.ID}}
+func pairViolation(rule string, p, head *population.Person, field string, a map[string]string) violation {
+	return violation{violationKey: violationKey{rule: rule, id: p.ID, other: head.ID}, field: field, args: a, about: []population.ID{head.ID}}
 }

@@ -26,7 +26,7 @@ func ruleReturned(x *Examination) {
 		if p == nil || len(p.Stays) != 1 {
 			continue // not new: the old id is already used
 		}
-		ids := slices.DeleteFunc(Left(x.v, m.Facts), func(id population.ID) bool { return x.v.Person(id).Number == m.Number && m.Number != "" })
+		ids := slices.DeleteFunc(FindDeparted(x.v, m.Facts), func(id population.ID) bool { return x.v.Person(id).Number == m.Number && m.Number != "" })
 		if len(ids) > 0 {
 			x.add("X09", m.path+".name", nil, ids...)
 		}
@@ -36,7 +36,7 @@ func ruleReturned(x *Examination) {
 // FindDeparted returns up to three former residents who may be the person with facts f,
 // likeliest first. It matches by personal number, or by name and year of birth. It never
 // returns dead or active persons.
-func Left(v View, f population.Facts) []population.ID {
+func FindDeparted(v View, f population.Facts) []population.ID {
 	var found []population.ID
 	add := func(ids []population.ID, like func(*population.Person) bool) {
 		for _, id := range ids {

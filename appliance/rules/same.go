@@ -42,7 +42,7 @@ func ruleBothLive(x *Examination) {
 
 // linkCycle (X04) reports a cycle of same-person links, which would leave no record to count.
 // Annulling a SamePersonUndone can create one.
-func (x *Examination) linkedRound(p *population.Person) []trouble {
+func (x *Examination) linkCycle(p *population.Person) []violation {
 	at := p
 	for range population.MaxEntities {
 		if at = x.v.Person(at.Same); at == nil || at.Same == 0 {
@@ -52,13 +52,13 @@ func (x *Examination) linkedRound(p *population.Person) []trouble {
 			break
 		}
 	}
-	return []trouble{personal("X04", p, "", "", nil)}
+	return []violation{personViolation("X04", p, "", "", nil)}
 }
 
 // ruleCanonicalStays (X05) checks that when a duplicate is removed, the other record is active.
 func ruleCanonicalStays(x *Examination) {
 	e, ok := x.e.(population.ScopeCorrection)
-	if !ok || e.Scope != population.ScopeDouble {
+	if !ok || e.Scope != population.ScopeDuplicate {
 		return
 	}
 	p := x.v.Person(e.Canonical)

@@ -3,21 +3,21 @@ package rules
 import "tramxa/appliance/population"
 
 // violations returns the violations in the state of every affected entity.
-func (x *Examination) troubles() []trouble {
-	var out []trouble
+func (x *Examination) violations() []violation {
+	var out []violation
 	for _, id := range x.persons {
-		out = append(out, x.personTroubles(id)...)
+		out = append(out, x.personViolations(id)...)
 	}
 	for _, id := range x.houses {
-		out = append(out, x.householdTroubles(id)...)
+		out = append(out, x.householdViolations(id)...)
 	}
 	for _, id := range x.areas {
-		out = append(out, x.areaTroubles(id)...)
+		out = append(out, x.areaViolations(id)...)
 	}
 	return out
 }
 
-func (x *Examination) personTroubles(id population.ID) []trouble {
+func (x *Examination) personViolations(id population.ID) []violation {
 	for _, m := range x.missing {
 		if m == id {
 			return nil // already reported as G02
@@ -28,16 +28,16 @@ func (x *Examination) personTroubles(id population.ID) []trouble {
 		return nil // the examined entry creates the person
 	}
 	live := x.v.Live(population.Ref{Type: population.TypePerson, ID: id})
-	out := lifeline(id, live)
+	out := historyViolations(id, live)
 	if p != nil {
 		out = append(out, bornBefore(p, live)...)
 		out = append(out, x.healthAfter(p)...)
 	}
 	if p == nil || len(p.Stays) == 0 {
-		return append(out, x.vanishedTroubles(id)...)
+		return append(out, x.removedPersonViolations(id)...)
 	}
 	if p.Same != 0 {
-		return append(out, x.linkedRound(p)...)
+		return append(out, x.linkCycle(p)...)
 	}
 	if !p.Active() {
 		return out
@@ -49,22 +49,22 @@ func (x *Examination) personTroubles(id population.ID) []trouble {
 }
 
 // A personRule checks the state of an active person.
-type personRule func(x *Examination, p *population.Person) []trouble
+type personRule func(x *Examination, p *population.Person) []violation
 
 var personRules = []personRule{
 	ruleAge, ruleSexGiven, ruleNameOfSex, ruleSchooling, ruleEverMarriedUnderAge,
-	ruleNumberUnique, ruleInsuranceUnique, ruleNumberAgrees, ruleDoubles,
+	ruleNumberUnique, ruleInsuranceUnique, ruleNumberAgrees, ruleDuplicates,
 }
 
 // A householdRule checks the state of a household and its members.
-type householdRule func(x *Examination, h *population.Household, members []*population.Person) []trouble
+type householdRule func(x *Examination, h *population.Household, members []*population.Person) []violation
 
 var householdRules = []householdRule{
-	ruleHeadThere, ruleHeadAge, ruleSpouseAge, ruleSpouseSex, ruleSpouseOne, ruleSpouseGap, ruleSpouseMarried,
+	ruleOneHead, ruleHeadAge, ruleSpouseAge, ruleSpouseSex, ruleSpouseOne, ruleSpouseGap, ruleSpouseMarried,
 	ruleChildYounger, ruleParentOlder,
 }
 
-func (x *Examination) householdTroubles(id population.ID) []trouble {
+func (x *Examination) householdViolations(id population.ID) []violation {
 	h := x.v.Household(id)
 	if h == nil && !x.past && !x.after {
 		return nil
@@ -72,7 +72,7 @@ func (x *Examination) householdTroubles(id population.ID) []trouble {
 	ids := x.v.Members(id)
 	if h == nil || h.Area == 0 {
 		if len(ids) > 0 {
-			return []trouble{{troubleKey: troubleKey{rule: "A04", id: id}}}
+			return []violation{{violationKey: violationKey{rule: "A04", id: id}}}
 		}
 		return nil
 	}
@@ -80,7 +80,7 @@ func (x *Examination) householdTroubles(id population.ID) []trouble {
 		return nil
 	}
 	if h.Closed {
-		return []trouble{{troubleKey: troubleKey{rule: "H06", id: id}, about: []population.ID{id}}}
+		return []violation{{violationKey: violationKey{rule: "H06", id: id}, about: []population.ID{id}}}
 	}
 	members := make([]*population.Person, 0, len(ids))
 	for _, m := range ids {
@@ -88,7 +88,7 @@ func (x *Examination) householdTroubles(id population.ID) []trouble {
 			members = append(members, p)
 		}
 	}
-	var out []trouble
+	var out []violation
 	for _, r := range householdRules {
 		out = append(out, r(x, h, members)...)
 	}
@@ -97,22 +97,22 @@ func (x *Examination) householdTroubles(id population.ID) []trouble {
 
 // removedPersonViolations (A04) checks that a person whom no live entry registers is not
 // referenced as a mother.
-func (x *Examination) vanishedTroubles(id population.ID) []trouble {
+func (x *Examination) removedPersonViolations(id population.ID) []violation {
 	if len(x.v.Children(id)) == 0 {
 		return nil
 	}
-	return []trouble{{troubleKey: troubleKey{rule: "A04", id: id}, about: []population.ID{id}}}
+	return []violation{{violationKey: violationKey{rule: "A04", id: id}, about: []population.ID{id}}}
 }
 
 // bornBefore (D02) returns a violation for each entry dated before the person's birth.
-func bornBefore(p *population.Person, live []population.Located) []trouble {
-	var out []trouble
+func bornBefore(p *population.Person, live []population.LiveEntry) []violation {
+	var out []violation
 	for _, l := range live {
 		w := l.Entry.When()
 		if surelyBefore(w, p.Born) {
-			out = append(out, trouble{
-				troubleKey: troubleKey{rule: "D02", id: p.ID, seq: l.Seq},
-				field:      "date", args: args("date", w.String(), "born", p.Born.String()),
+			out = append(out, violation{
+				violationKey: violationKey{rule: "D02", id: p.ID, seq: l.Seq},
+				field:        "date", args: args("date", w.String(), "born", p.Born.String()),
 			})
 		}
 	}
@@ -121,7 +121,7 @@ func bornBefore(p *population.Person, live []population.Located) []trouble {
 
 // report turns a new violation into a finding on the field that caused it. A violation that
 // occurs at another entry is reported as a conflict with that entry (L05), whatever its rule.
-func (x *Examination) report(t trouble) {
+func (x *Examination) report(t violation) {
 	if t.seq != 0 && (t.seq != x.seq || x.isAnnulment()) {
 		x.contradiction(t)
 		return
@@ -134,7 +134,7 @@ func (x *Examination) report(t trouble) {
 	n := len(x.out)
 	x.add(t.rule, field, t.args, about...)
 	if len(x.out) > n {
-		x.out[n].Who, x.out[n].Entries = x.who(t.id), x.since(t.id)
+		x.out[n].Who, x.out[n].Entries = x.who(t.id), x.laterEntries(t.id)
 	}
 }
 
@@ -153,11 +153,11 @@ func (x *Examination) who(id population.ID) population.ID {
 }
 
 // maxConflicts is the maximum number of entries listed as conflicting with an annulment.
-const maxInTheWay = 8
+const maxConflicts = 8
 
 // laterEntries returns the entries about a person or household that were written after those
 // being annulled and may depend on them, newest first.
-func (x *Examination) since(id population.ID) []uint64 {
+func (x *Examination) laterEntries(id population.ID) []uint64 {
 	a, ok := x.given.(population.Annulment)
 	if !ok {
 		return nil
@@ -176,7 +176,7 @@ func (x *Examination) since(id population.ID) []uint64 {
 		about(population.TypePerson, child)
 	}
 	out = union(out, nil)
-	return out[:min(len(out), maxInTheWay)]
+	return out[:min(len(out), maxConflicts)]
 }
 
 func (x *Examination) isAnnulment() bool {
@@ -184,7 +184,7 @@ func (x *Examination) isAnnulment() bool {
 	return ok
 }
 
-func (x *Examination) contradiction(t trouble) {
+func (x *Examination) contradiction(t violation) {
 	a := args("seq", utoa(t.seq), "kind", "", "date", "")
 	if e, _ := x.v.Entry(t.seq); e != nil {
 		a["kind"], a["date"] = e.Kind().String(), e.When().String()

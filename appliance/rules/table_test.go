@@ -39,7 +39,7 @@ func runTables(t *testing.T, ask question) {
 	if err != nil || len(files) == 0 {
 		t.Fatal("no tables", err)
 	}
-	defer register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
+	defer register.SetLevelsForTest(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
 	db := newDB(t)
 	for _, f := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(f), ".txt"), func(t *testing.T) {
@@ -123,9 +123,9 @@ func (c situation) step(t *testing.T, b *book, n *names, now rules.Now, s step, 
 		ask(b, now, e, s)
 		return
 	}
-	fs := b.write(now, e, func(fs []rules.Finding) bool { return mode == '!' || !rules.Hard(fs) })
+	fs := b.write(now, e, func(fs []rules.Finding) bool { return mode == '!' || !rules.AnyHard(fs) })
 	switch {
-	case mode == ' ' && rules.Hard(fs):
+	case mode == ' ' && rules.AnyHard(fs):
 		t.Fatalf("line %d: %s: refused: %v", s.no, s.text, fs)
 	case label != "":
 		n.labels[label] = uint64(b.seq)

@@ -28,7 +28,7 @@ func ruleUser(x *Examination) {
 }
 
 func (x *Examination) newUser(e population.UserCreated) {
-	if !loginFormed(e.Login) {
+	if !validLogin(e.Login) {
 		x.add("U02", "login", nil)
 	}
 	next := uint32(1)
@@ -79,7 +79,7 @@ func (x *Examination) otherHead(n uint32) bool {
 
 // validLogin reports whether s has 1 to 32 characters from a–z, 0–9, dot and hyphen, and starts
 // with a letter.
-func loginFormed(s string) bool {
+func validLogin(s string) bool {
 	if s == "" || len(s) > maxLogin || s[0] < 'a' || s[0] > 'z' {
 		return false
 	}

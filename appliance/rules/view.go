@@ -38,7 +38,7 @@ type View interface {
 	// (not annulled). It returns nil if seq is not in the journal.
 	Entry(seq uint64) (e population.Entry, live bool)
 	// Live returns the live entries that refer to an entity, with amendments applied, in any order.
-	Live(ref population.Ref) []population.Located
+	Live(ref population.Ref) []population.LiveEntry
 	PeriodClosed(p population.Period) bool
 	LastClosed() population.Period
 }

@@ -40,5 +40,5 @@ func (l AccessLog) append(ctx context.Context, group []journal.Draft) error {
 		return err
 	}
 	_, err := l.s.lanes[journal.LaneAccess].Append(group)
-	return full(err)
+	return wrapFull(err)
 }

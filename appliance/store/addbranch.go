@@ -23,7 +23,7 @@ func (s *Store) AddBranch(ctx context.Context, records []journal.Record) error {
 	if err != nil {
 		return err
 	}
-	h := healer{o: s.o, keys: s.keys, lane: journal.LaneRegister, dir: laneDir(s.dir, s.keys.Epoch, journal.LaneRegister), genesis: s.Genesis()}
+	h := repairer{o: s.o, keys: s.keys, lane: journal.LaneRegister, dir: laneDir(s.dir, s.keys.Epoch, journal.LaneRegister), genesis: s.Genesis()}
 	name := fmt.Sprintf("%s%s%d-%s-%d", h.dir, branchExt, first, time.Unix(last.At, 0).UTC().Format("20060102T150405"), len(records))
 	if _, err := s.fs.ReadDir(name); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -43,12 +43,12 @@ func (s *Store) AddBranch(ctx context.Context, records []journal.Record) error {
 	if first > 1 {
 		err = s.lanes[journal.LaneRegister].Read(ctx, 1, func(r journal.Record) error {
 			if r.Seq >= first {
-				return errEnough
+				return errStopRead
 			}
 			return w.add(journal.Record{Seq: r.Seq, Head: bytes.Clone(r.Head), Body: bytes.Clone(r.Body)})
 		})
 	}
-	if errors.Is(err, errEnough) {
+	if errors.Is(err, errStopRead) {
 		err = nil
 	}
 	for i := 0; err == nil && i < len(records); i++ {

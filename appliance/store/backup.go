@@ -29,9 +29,9 @@ type Sink interface {
 	// Put durably stores the data from open under name (relative, with slashes), and returns
 	// its size and hash. Each call of open yields the same bytes. Put should be fast, because
 	// writes are blocked during some calls.
-	Keep(name string, open func() (io.ReadCloser, error)) (ManifestFile, error)
+	Put(name string, open func() (io.ReadCloser, error)) (ManifestFile, error)
 	// Previous returns the files with the given name in earlier backups, newest first.
-	Earlier(name string) iter.Seq[[]byte]
+	Previous(name string) iter.Seq[[]byte]
 }
 
 // Backup backs the station up to the folder to, which must be empty or absent. It writes a
@@ -77,7 +77,7 @@ func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) 
 	if err := b.segments(ctx, false); err != nil {
 		return Manifest{}, State{}, err
 	}
-	if err := s.between(ctx, func() error { return b.last(ctx) }); err != nil {
+	if err := s.runInWriter(ctx, func() error { return b.copyTail(ctx) }); err != nil {
 		return Manifest{}, State{}, err
 	}
 	state, err := b.state()
@@ -98,7 +98,7 @@ type folderSink struct {
 	dir string
 }
 
-func (f folderSink) Keep(name string, open func() (io.ReadCloser, error)) (ManifestFile, error) {
+func (f folderSink) Put(name string, open func() (io.ReadCloser, error)) (ManifestFile, error) {
 	to := filepath.Join(f.dir, filepath.FromSlash(name))
 	if err := f.fs.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return ManifestFile{}, err
@@ -115,7 +115,7 @@ func (f folderSink) Keep(name string, open func() (io.ReadCloser, error)) (Manif
 	return got, syncParent(f.fs, to)
 }
 
-func (folderSink) Earlier(string) iter.Seq[[]byte] { return slices.Values([][]byte(nil)) }
+func (folderSink) Previous(string) iter.Seq[[]byte] { return slices.Values([][]byte(nil)) }
 
 func emptyDir(fsys vfs.FS, dir string) error {
 	if err := fsys.MkdirAll(dir, 0o700); err != nil {
@@ -152,7 +152,7 @@ func (b *backup) copy(name string) error {
 		return err
 	}
 	rel = filepath.ToSlash(rel)
-	f, err := b.to.Keep(rel, func() (io.ReadCloser, error) { return b.s.fs.OpenFile(name, os.O_RDONLY, 0) })
+	f, err := b.to.Put(rel, func() (io.ReadCloser, error) { return b.s.fs.OpenFile(name, os.O_RDONLY, 0) })
 	if err != nil {
 		return fmt.Errorf("copy %s: %w", rel, err)
 	}
@@ -182,7 +182,7 @@ func (b *backup) segments(ctx context.Context, newest bool) error {
 			return err
 		}
 		if !newest {
-			names = settled(names)
+			names = withoutNewest(names)
 		}
 		for _, name := range names {
 			if err := ctx.Err(); err != nil {
@@ -201,7 +201,7 @@ func (b *backup) segments(ctx context.Context, newest bool) error {
 }
 
 // withoutNewest removes the two newest segments from names, which are sorted by age.
-func settled(names []string) []string {
+func withoutNewest(names []string) []string {
 	isSegment := func(name string) bool { return filepath.Ext(name) == segmentExt }
 	count := 0
 	for _, name := range names {
@@ -219,12 +219,12 @@ func settled(names []string) []string {
 }
 
 // copyTail copies the newest segments. It runs in the writer, with appends blocked.
-func (b *backup) last(ctx context.Context) error {
+func (b *backup) copyTail(ctx context.Context) error {
 	b.s.access.Lock()
 	defer b.s.access.Unlock()
 	b.seq, b.chain = b.s.lanes[journal.LaneRegister].Head()
 	b.access, _ = b.s.lanes[journal.LaneAccess].Head()
-	if err := b.hold(); err != nil {
+	if err := b.snapshot(); err != nil {
 		return err
 	}
 	return b.segments(ctx, true)
@@ -232,7 +232,7 @@ func (b *backup) last(ctx context.Context) error {
 
 // snapshot pins the current register for the state method. It runs in the writer, so it must
 // not wait for the writer's own lock on the view. Any goroutine may call release.
-func (b *backup) hold() error {
+func (b *backup) snapshot() error {
 	b.s.viewMu.RLock()
 	v := b.s.view
 	if v == nil || v.seq() != b.seq {
@@ -268,8 +268,8 @@ func (b *backup) items(ctx context.Context) error {
 	if err := b.s.expectItems(ctx); err != nil {
 		return err
 	}
-	return b.s.inventory.Export(ctx, b.to.Earlier, func(name string, file []byte) error {
-		f, err := b.to.Keep(name, func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(file)), nil })
+	return b.s.inventory.Export(ctx, b.to.Previous, func(name string, file []byte) error {
+		f, err := b.to.Put(name, func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(file)), nil })
 		if err != nil {
 			return fmt.Errorf("copy %s: %w", name, err)
 		}
@@ -380,7 +380,7 @@ func restore(ctx context.Context, src vfs.FS, from string, o Options, lenient bo
 	if err := emptyDir(o.FS, o.Dir); err != nil {
 		return m, err
 	}
-	if err := BeginCopy(o.FS, o.Dir); err != nil {
+	if err := ResetCopyID(o.FS, o.Dir); err != nil {
 		return m, err
 	}
 	if err := restoreFiles(ctx, src, from, o.FS, o.Dir, good); err != nil {
@@ -433,7 +433,7 @@ func verifyFor(ctx context.Context, src vfs.FS, dir string, m Manifest, keys Key
 	if err := verifyBackup(ctx, src, dir, m, keys); err != nil {
 		return err
 	}
-	return understoodIn(ctx, src, dir, keys)
+	return rejectNewerIn(ctx, src, dir, keys)
 }
 
 // ReadManifest reads the manifest of the backup in dir. A nil fsys means vfs.OS.

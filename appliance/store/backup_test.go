@@ -13,7 +13,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-func TestARestoredBackupIsTheStation(t *testing.T) {
+func TestBackupAndRestore(t *testing.T) {
 	root, want := template(t)
 	o := inRoot(root)
 	s := open(t, o)
@@ -44,7 +44,7 @@ func TestARestoredBackupIsTheStation(t *testing.T) {
 	if h, _ := s.Journal(journal.LaneAccess).Head(); h != 4 {
 		t.Errorf("access log ends at %d", h)
 	}
-	checkWhole(t, s, 1, flipCommands)
+	checkIntact(t, s, 1, flipCommands)
 	mustSave(t, s, 1, flipCommands+1, flipCommands+2)
 
 	_, err = store.Restore(context.Background(), to, o)
@@ -78,7 +78,7 @@ func whileClerksSave(t *testing.T, s *store.Store, fn func()) {
 	fn()
 }
 
-func TestABackupIsTakenWhileClerksSave(t *testing.T) {
+func TestBackupDuringWrites(t *testing.T) {
 	o := onDisk(t)
 	o.SegmentSize = 8 << 10
 	s := open(t, o)
@@ -101,13 +101,13 @@ func TestABackupIsTakenWhileClerksSave(t *testing.T) {
 			if head, _ := r.Head(); head != m.Seq {
 				t.Errorf("restored to %d, the manifest says %d", head, m.Seq)
 			}
-			checkWhole(t, r, 9, 30)
+			checkIntact(t, r, 9, 30)
 			closeStore(t, r)
 		}
 	})
 }
 
-func TestNothingIsFoundWrongWhileClerksSave(t *testing.T) {
+func TestVerifyDuringWrites(t *testing.T) {
 	root := quickDir(t)
 	o := inRoot(root)
 	o.CheckpointEvery = 50
@@ -160,7 +160,7 @@ func TestADamagedBackupIsNotRestored(t *testing.T) {
 	wantError(t, err, store.ErrBadBackup)
 }
 
-func TestAnInterruptedRestoreIsNoStation(t *testing.T) {
+func TestInterruptedRestoreCannotBeOpened(t *testing.T) {
 	root, _ := template(t)
 	o := inRoot(root)
 	s := open(t, o)
@@ -177,5 +177,5 @@ func TestAnInterruptedRestoreIsNoStation(t *testing.T) {
 	wantError(t, err, context.Canceled)
 	// Its files are there, and a restart completes what was begun.
 	second.Progress = nil
-	checkWhole(t, open(t, second), 1, flipCommands)
+	checkIntact(t, open(t, second), 1, flipCommands)
 }

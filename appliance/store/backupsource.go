@@ -51,7 +51,7 @@ func OpenBackupWith(src vfs.FS, dir string, keys Keys) (*BackupSource, error) {
 
 // Records implements Source. It verifies the lane's whole hash chain before it returns the
 // first record.
-func (b *BackupSource) Records(ctx context.Context, s journal.Stretch, fn func(journal.Record) error) error {
+func (b *BackupSource) Records(ctx context.Context, s journal.Range, fn func(journal.Record) error) error {
 	if s.Epoch != b.m.Epoch {
 		return nil
 	}
@@ -72,14 +72,14 @@ func (b *BackupSource) Records(ctx context.Context, s journal.Stretch, fn func(j
 			return fmt.Errorf("%w: the backup differs at or before record %d", journal.ErrForked, chain.Seq)
 		}
 		if s.To > 0 && r.Seq > s.To {
-			return errEnough
+			return errStopRead
 		}
 		if chain.Add(r.Head, r.Body); r.Seq < s.From {
 			return nil
 		}
 		return fn(journal.Record{Seq: r.Seq, Head: bytes.Clone(r.Head), Body: bytes.Clone(r.Body)})
 	}, func(journal.Seq, journal.Hash) error { return nil })
-	if errors.Is(err, errEnough) {
+	if errors.Is(err, errStopRead) {
 		return nil
 	}
 	return err

@@ -12,7 +12,7 @@ import (
 
 // A Branch holds the records that a restored station wrote before it rejoined the hub's
 // history, under sequences for which the hub has other records. They are not in the register
-// until they are recorded again (see registrar.Again).
+// until they are recorded again (see registrar.Replayer).
 type Branch struct {
 	Lane   journal.Lane
 	From   journal.Seq // its first record

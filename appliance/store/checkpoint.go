@@ -21,21 +21,21 @@ import (
 )
 
 const (
-	keptCheckpoints = 2
-	rejectedExt     = ".bad"
-	dueAfter        = 5000
+	keptCheckpoints        = 2
+	rejectedExt            = ".bad"
+	defaultCheckpointEvery = 5000
 	// rowsPerRecord is the approximate number of rows per person. checkpointAfter uses it to
 	// estimate the number of persons.
 	rowsPerRecord = 16
 	// maxReplayRecords limits the number of records that are replayed after a crash.
-	mostAfter = 40_000
+	maxReplayRecords = 40_000
 )
 
 // checkpointAfter returns the number of records between checkpoints for a register with the
 // given number of rows. The interval grows with the register, so that a large import writes few
 // checkpoints; after a crash the rest is replayed from the journal.
 func (s *Store) checkpointAfter(rows uint64) uint64 {
-	return max(uint64(s.o.CheckpointEvery), min(rows/rowsPerRecord/3, mostAfter))
+	return max(uint64(s.o.CheckpointEvery), min(rows/rowsPerRecord/3, maxReplayRecords))
 }
 
 // Checkpoint durably writes a snapshot of the register to a file and removes all but the two
@@ -174,7 +174,7 @@ func (s *Store) newestCheckpoint() (journal.Seq, error) {
 		return 0, err
 	}
 	for _, seq := range seqs {
-		if info, err := readCheckpointInfo(s.fs, ckptPath(s.dir, seq)); err == nil && s.acceptable(info, seq) == nil {
+		if info, err := readCheckpointInfo(s.fs, ckptPath(s.dir, seq)); err == nil && s.checkCheckpointInfo(info, seq) == nil {
 			return seq, nil
 		}
 	}
@@ -190,13 +190,13 @@ func (s *Store) forgetCheckpoint() {
 
 // checkCheckpointInfo returns an error if a checkpoint does not belong to this journal or has
 // an unsupported level.
-func (s *Store) acceptable(info CheckpointInfo, seq journal.Seq) error {
+func (s *Store) checkCheckpointInfo(info CheckpointInfo, seq journal.Seq) error {
 	chain, err := s.lanes[journal.LaneRegister].HashAt(seq)
 	switch {
-	case info.Seq != seq || !s.ours(info):
+	case info.Seq != seq || !s.sameOrigin(info):
 		return fmt.Errorf("%w: its header has the wrong sequence or station", ErrBadCheckpoint)
-	case info.Fold < 1 || info.Fold > uint32(register.Newest()):
-		return fmt.Errorf("%w: its rows have data level %d, this program supports up to %d", ErrBadCheckpoint, info.Fold, register.Newest())
+	case info.Fold < 1 || info.Fold > uint32(register.MaxLevel()):
+		return fmt.Errorf("%w: its rows have data level %d, this program supports up to %d", ErrBadCheckpoint, info.Fold, register.MaxLevel())
 	case err != nil:
 		return err
 	case chain != info.Chain:
@@ -217,20 +217,20 @@ func (s *Store) fromCheckpoint(ctx context.Context, key []byte, seq journal.Seq)
 		return nil, err
 	}
 	l := newLoader(v, seq, func(rows int64) { s.o.Progress(Progress{Stage: StageCheckpoint, Done: rows}) })
-	_, rows, err := readCheckpoint(ctx, f, s.keys.Data, func(info CheckpointInfo) error { return s.acceptable(info, seq) }, l.row)
+	_, rows, err := readCheckpoint(ctx, f, s.keys.Data, func(info CheckpointInfo) error { return s.checkCheckpointInfo(info, seq) }, l.row)
 	if err == nil {
 		err = l.finish()
 	} else {
 		l.cancel()
 	}
 	if err == nil {
-		err = v.adopt(s.origin.Station)
+		err = v.loadState(s.origin.Station)
 	}
 	if err == nil && v.seq() != seq {
 		err = fmt.Errorf("%w: its rows are at record %d", ErrBadCheckpoint, v.seq())
 	}
-	if err == nil && v.waits(s.origin.Station) {
-		err = fmt.Errorf("%w: %w", ErrBadCheckpoint, errWaits)
+	if err == nil && v.hasFoldablePending(s.origin.Station) {
+		err = fmt.Errorf("%w: %w", ErrBadCheckpoint, errPendingRecords)
 	}
 	if err != nil {
 		return nil, errors.Join(err, v.close(), os.RemoveAll(v.dir))

@@ -8,7 +8,7 @@ import (
 
 // TestImportWritesFewCheckpoints checks that the checkpoint interval grows with the register,
 // as a checkpoint's cost does.
-func TestAGrowingBookIsWrittenFewTimes(t *testing.T) {
+func TestImportWritesFewCheckpoints(t *testing.T) {
 	const households, rows = 70_000, 61 // a ward of 270,000 persons
 	for _, every := range []int{0, 10_000, 20_000} {
 		o, err := Options{Dir: "d", KeyFile: "k", CheckpointEvery: every}.defaults()

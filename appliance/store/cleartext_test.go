@@ -44,7 +44,7 @@ func recordHer(t *testing.T, s *store.Store, n uint64) {
 
 func nothingInClear(t *testing.T, o store.Options, when string) {
 	t.Helper()
-	if found, err := leaktest.In(filepath.Dir(o.Dir), herName, herKey, herNumber, herCard); err != nil || len(found) > 0 {
+	if found, err := leaktest.Find(filepath.Dir(o.Dir), herName, herKey, herNumber, herCard); err != nil || len(found) > 0 {
 		t.Errorf("%s: %q, %v", when, found, err)
 	}
 }
@@ -78,7 +78,7 @@ func TestNoFileOfAStationNamesAPerson(t *testing.T) {
 
 // TestUnencryptedViewIsRebuiltOnce checks that the first start replaces an earlier version's
 // unencrypted view and deletes it, along with any that was set aside.
-func TestAViewInClearIsMadeAgainOnce(t *testing.T) {
+func TestUnencryptedViewIsRebuiltOnce(t *testing.T) {
 	o := onDisk(t)
 	s := open(t, o)
 	recordHer(t, s, 1)
@@ -91,7 +91,7 @@ func TestAViewInClearIsMadeAgainOnce(t *testing.T) {
 	if err := os.CopyFS(filepath.Join(o.Dir, "view.bad-20270101T000000"), os.DirFS(view)); err != nil {
 		t.Fatal(err)
 	}
-	if found, err := leaktest.In(view, herNumber); err != nil || len(found) == 0 {
+	if found, err := leaktest.Find(view, herNumber); err != nil || len(found) == 0 {
 		t.Fatalf("an earlier version's view does not say the number, so this test says nothing: %v", err)
 	}
 	for _, first := range []bool{true, false} {

@@ -20,15 +20,15 @@ func (s *Store) Close() error {
 }
 
 func (s *Store) close() error {
-	s.end()
+	s.cancel()
 	<-s.ended
-	s.keeper.Wait()
+	s.checkpointer.Wait()
 	var errs []error
 	failed := s.failure()
 	closed := s.closeView()
 	var m cleanMarker
 	if failed == nil && closed == nil {
-		m, closed = s.lastLook()
+		m, closed = s.finalCheck()
 	}
 	lanes := s.closeLanes()
 	errs = append(errs, closed, lanes)
@@ -38,7 +38,7 @@ func (s *Store) close() error {
 		}
 	}
 	errs = append(errs, s.lock.release())
-	s.announce()
+	s.notify()
 	return errors.Join(errs...)
 }
 
@@ -52,7 +52,7 @@ func (s *Store) closeView() error {
 	}
 	v := s.view
 	s.view = nil
-	if err := s.makeRoom(viewRoom); err != nil {
+	if err := s.ensureSpace(viewHeadroom); err != nil {
 		return err
 	}
 	return v.close()
@@ -62,7 +62,7 @@ func (s *Store) closeView() error {
 // returns the clean marker. The tables are checksummed before they are read, so that a bit flip
 // at any moment is detected now or at the next start. If both m and err are set, the view is
 // intact but the checkpoint failed.
-func (s *Store) lastLook() (m cleanMarker, err error) {
+func (s *Store) finalCheck() (m cleanMarker, err error) {
 	tables, err := sumFiles(s.o.ViewDir, func(int64) {})
 	if err != nil {
 		return m, err
@@ -71,13 +71,13 @@ func (s *Store) lastLook() (m cleanMarker, err error) {
 	if err != nil {
 		return m, err
 	}
-	v, err := openStill(s.o.ViewDir, s.o.View, key, s.log)
+	v, err := openWithoutCompaction(s.o.ViewDir, s.o.View, key, s.log)
 	if err != nil {
 		return m, fmt.Errorf("%w: %w", errBadView, err)
 	}
 	var missed error
-	if err = v.adopt(s.origin.Station); err == nil {
-		missed, err = s.keepLast(v)
+	if err = v.loadState(s.origin.Station); err == nil {
+		missed, err = s.finalCheckpoint(v)
 	}
 	seq, level := v.seq(), uint32(0)
 	if err == nil {
@@ -108,7 +108,7 @@ func onlyTables(files []viewFile) []viewFile {
 
 // finalCheckpoint reads all of v, into a checkpoint if one is due. missed is the error from
 // writing the checkpoint; bad reports damage in the view.
-func (s *Store) keepLast(v *view) (missed, bad error) {
+func (s *Store) finalCheckpoint(v *view) (missed, bad error) {
 	s.checkpointing.Lock()
 	defer s.checkpointing.Unlock()
 	_, made, err := s.checkpointOf(context.Background(), v)
@@ -116,7 +116,7 @@ func (s *Store) keepLast(v *view) (missed, bad error) {
 		return nil, err
 	}
 	if !made {
-		bad = v.whole(s.origin.Station)
+		bad = v.verify(s.origin.Station)
 	}
 	return err, bad
 }
@@ -135,7 +135,7 @@ func (s *Store) closeLanes() error {
 
 // abandon releases the resources of a failed Open.
 func (s *Store) abandon() error {
-	s.end()
+	s.cancel()
 	var errs []error
 	if s.view != nil {
 		errs = append(errs, s.view.close())

@@ -41,7 +41,7 @@ func readCursor(fsys vfs.FS, dir string) (c Cursor, ok bool, err error) {
 		return c, false, fmt.Errorf("read cursor: %w", err)
 	}
 	var f cursorFile
-	if unseal(b, &f) != nil || f.Version != cursorVersion {
+	if decodeJSON(b, &f) != nil || f.Version != cursorVersion {
 		return c, false, nil
 	}
 	return Cursor{Seq: f.Seq, Hash: journal.Hash(f.Chain), At: fromUnix(f.At)}, true, nil
@@ -52,7 +52,7 @@ func writeCursor(fsys vfs.FS, dir string, c Cursor) error {
 	if !c.At.IsZero() {
 		f.At = c.At.Unix()
 	}
-	b, err := seal(f)
+	b, err := encodeJSON(f)
 	if err != nil {
 		return err
 	}
@@ -93,6 +93,6 @@ func (s *Store) SetAcked(c Cursor) error {
 		return fmt.Errorf("write cursor: %w", err)
 	}
 	s.cursor = c
-	s.announce()
+	s.notify()
 	return nil
 }

@@ -105,7 +105,7 @@ func ViewAsBefore(o Options) error {
 	if err != nil {
 		return err
 	}
-	if err := now.adopt(keys.Station); err != nil {
+	if err := now.loadState(keys.Station); err != nil {
 		return err
 	}
 	dir := o.ViewDir + ".before"
@@ -134,11 +134,11 @@ func ViewAsBefore(o Options) error {
 
 // Dry runs a command in memory, with or without the row checksum, and discards the result.
 func (s *Store) Dry(fn func(*Tx) error, summed bool) error {
-	return s.between(context.Background(), func() error {
+	return s.runInWriter(context.Background(), func() error {
 		g := s.newGroup()
 		defer g.txn.Discard()
 		if !summed {
-			g.reg.Count(nil)
+			g.reg.TrackSum(nil)
 		}
 		return errors.Join(fn(&Tx{g: g}), g.reg.Flush())
 	})

@@ -17,7 +17,7 @@ import (
 
 // TestRealDiskFull fills a real file system under a station. The station must reject writes,
 // restart by deleting its ballast, and resume once there is space. Badger alone would crash.
-func TestASmallDiskFullToTheBrim(t *testing.T) {
+func TestRealDiskFull(t *testing.T) {
 	disk := smallDisk(t)
 	o := store.Options{
 		Dir: filepath.Join(disk, "station"), KeyFile: filepath.Join(t.TempDir(), "k"), Now: fixedNow,

@@ -26,7 +26,7 @@ func onCrashFS(t *testing.T) (store.Options, *crashfs.FS) {
 	return o, disk
 }
 
-func TestAFailedSyncStopsWritingForGoodAndReadingGoesOn(t *testing.T) {
+func TestFailedSyncStopsWritesButNotReads(t *testing.T) {
 	o, disk := onCrashFS(t)
 	s := open(t, o)
 	mustSave(t, s, 1, 1, 10)
@@ -51,10 +51,10 @@ func TestAFailedSyncStopsWritingForGoodAndReadingGoesOn(t *testing.T) {
 		t.Errorf("after the next start: %d missing, %v", n, err)
 	}
 	mustSave(t, s, 1, 11, 12)
-	checkWhole(t, s, 1, 12)
+	checkIntact(t, s, 1, 12)
 }
 
-func TestAFullDiskRefusesAndLaterGoesOn(t *testing.T) {
+func TestWritesResumeAfterFullDisk(t *testing.T) {
 	o, disk := onCrashFS(t)
 	o.Reserve = 1 << 20
 	s := open(t, o)
@@ -71,11 +71,11 @@ func TestAFullDiskRefusesAndLaterGoesOn(t *testing.T) {
 	}
 	disk.SetQuota(1 << 30)
 	mustSave(t, s, 1, 6, 8)
-	checkWhole(t, s, 1, 8)
+	checkIntact(t, s, 1, 8)
 }
 
 // TestENOSPCFailsOnlyOneGroup makes the journal hit a full disk despite the reserve.
-func TestADiskThatFillsBehindTheReserveRefusesTheGroupOnly(t *testing.T) {
+func TestENOSPCFailsOnlyOneGroup(t *testing.T) {
 	o, disk := onCrashFS(t)
 	s := open(t, o)
 	mustSave(t, s, 1, 1, 3)
@@ -87,10 +87,10 @@ func TestADiskThatFillsBehindTheReserveRefusesTheGroupOnly(t *testing.T) {
 	}
 	wantError(t, refused, store.ErrFull)
 	mustSave(t, s, 1, n-1, n+3)
-	checkWhole(t, s, 1, n+3)
+	checkIntact(t, s, 1, n+3)
 }
 
-func TestBothCheckpointsBadIsARefoldFromTheBeginning(t *testing.T) {
+func TestBadCheckpointsCauseFullReplay(t *testing.T) {
 	root, want := template(t)
 	o := inRoot(root)
 	files, err := filepath.Glob(filepath.Join(o.Dir, "checkpoints", "*.txc"))
@@ -129,7 +129,7 @@ func TestBothCheckpointsBadIsARefoldFromTheBeginning(t *testing.T) {
 	}
 }
 
-func TestAnOlderCopyOfTheViewIsNotBelieved(t *testing.T) {
+func TestStaleViewIsNotTrusted(t *testing.T) {
 	root, want := template(t)
 	o := inRoot(root)
 	view, older := filepath.Join(o.Dir, "view"), filepath.Join(root, "older")
@@ -158,7 +158,7 @@ func TestAnOlderCopyOfTheViewIsNotBelieved(t *testing.T) {
 	}
 }
 
-func TestCheckpointsAreMadeByThemselvesAndTwoAreKept(t *testing.T) {
+func TestAutomaticCheckpointsKeepTwo(t *testing.T) {
 	root := quickDir(t)
 	o := inRoot(root)
 	o.CheckpointEvery = 10
@@ -181,7 +181,7 @@ func TestCheckpointsAreMadeByThemselvesAndTwoAreKept(t *testing.T) {
 	}
 }
 
-func TestReadersSeeOneMomentWhileOthersWrite(t *testing.T) {
+func TestViewIsASnapshot(t *testing.T) {
 	s := open(t, onDisk(t))
 	mustSave(t, s, 1, 1, 5)
 	reading, written, read := make(chan struct{}), make(chan struct{}), make(chan error)
@@ -190,10 +190,10 @@ func TestReadersSeeOneMomentWhileOthersWrite(t *testing.T) {
 			before := v.Applied()
 			close(reading)
 			<-written
-			if _, ok := v.Repeat(1, 59); ok || v.Applied() != before {
+			if _, ok := v.LookupKey(1, 59); ok || v.Applied() != before {
 				return errors.New("a reader sees what was committed after it began")
 			}
-			if _, ok := v.Repeat(1, 3); !ok {
+			if _, ok := v.LookupKey(1, 3); !ok {
 				return errors.New("a reader does not see what was committed before")
 			}
 			return nil
@@ -205,5 +205,5 @@ func TestReadersSeeOneMomentWhileOthersWrite(t *testing.T) {
 	if err := <-read; err != nil {
 		t.Error(err)
 	}
-	checkWhole(t, s, 1, 59)
+	checkIntact(t, s, 1, 59)
 }

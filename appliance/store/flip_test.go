@@ -58,7 +58,7 @@ func inRoot(root string) store.Options {
 // TestFlippedBitIsDetectedOrRepaired flips a random bit in a random file of a stopped station.
 // Journal damage must be reported with its range, other damage repaired automatically, and no
 // result may be wrong.
-func TestEveryFlippedBitIsFoundAndTheViewHealsItself(t *testing.T) {
+func TestFlippedBitIsDetectedOrRepaired(t *testing.T) {
 	flips := testsize.Pick(10, 50)
 	if long() {
 		flips = 500
@@ -146,7 +146,7 @@ func namedDamage(t *testing.T, name string, err error) string {
 }
 
 // TestViewDamagedWhileOpenIsRebuilt damages the table files of an open store.
-func TestAViewThatGoesBadWhileItIsReadIsMadeAgain(t *testing.T) {
+func TestViewDamagedWhileOpenIsRebuilt(t *testing.T) {
 	root, want := template(t)
 	o := inRoot(root)
 	s := open(t, o)
@@ -155,7 +155,7 @@ func TestAViewThatGoesBadWhileItIsReadIsMadeAgain(t *testing.T) {
 		t.Fatal("a destroyed view is proven whole")
 	}
 	mustSave(t, s, 1, flipCommands+1, flipCommands+1)
-	waitHealed(t, s)
+	waitRebuilt(t, s)
 	if n, err := missing(s, 1, flipCommands+1); n != 0 || err != nil {
 		t.Errorf("command %d is not there, %v", n, err)
 	}
@@ -165,7 +165,7 @@ func TestAViewThatGoesBadWhileItIsReadIsMadeAgain(t *testing.T) {
 	if _, err := s.Verify(context.Background(), nil); err != nil {
 		t.Errorf("after healing: %v", err)
 	}
-	if st := s.Status(); st.Heals == 0 || st.View.SetAside == "" {
+	if st := s.Status(); st.Rebuilds == 0 || st.View.SetAside == "" {
 		t.Errorf("status after healing: %+v", st)
 	}
 }
@@ -193,7 +193,7 @@ func destroy(t *testing.T, o store.Options) {
 
 // TestNoCommandRunsOnDamagedView blocks the writer until both a command and a damage report are
 // pending. The view must be rebuilt first.
-func TestNoCommandIsDecidedOnAViewKnownToBeBad(t *testing.T) {
+func TestNoCommandRunsOnDamagedView(t *testing.T) {
 	from, _ := template(t)
 	for n := range 6 { // select would pick one at random
 		if heals := decidedOnBad(t, from); heals == 0 {
@@ -221,7 +221,7 @@ func decidedOnBad(t *testing.T, from string) (heals int) {
 	decided := make(chan error, 1)
 	go func() {
 		_, err := s.Update(ctx, func(tx *store.Tx) error {
-			heals = int(s.Status().Heals)
+			heals = int(s.Status().Rebuilds)
 			return content(tx, 1, flipCommands+1)
 		})
 		decided <- err
@@ -235,12 +235,12 @@ func decidedOnBad(t *testing.T, from string) (heals int) {
 	return heals
 }
 
-func waitHealed(t *testing.T, s *store.Store) {
+func waitRebuilt(t *testing.T, s *store.Store) {
 	t.Helper()
 	ctx := bounded(t)
 	for {
 		changed := s.Changed()
-		if st := s.Status(); st.Heals > 0 && !st.Rebuilding {
+		if st := s.Status(); st.Rebuilds > 0 && !st.Rebuilding {
 			return
 		}
 		select {
@@ -253,7 +253,7 @@ func waitHealed(t *testing.T, s *store.Store) {
 
 // TestMissingLastSegmentIsDamage removes the last segment after a clean shutdown, which no
 // checksum can detect.
-func TestATailThatIsKnownToHaveBeenLongerIsDamage(t *testing.T) {
+func TestMissingLastSegmentIsDamage(t *testing.T) {
 	root, _ := template(t)
 	o := inRoot(root)
 	segments, err := filepath.Glob(filepath.Join(o.Dir, "journal", "e1", "lane0", "*.txj"))

@@ -12,7 +12,7 @@ import (
 
 // TestVerifyReplacesViewFromIncompleteCheckpoint loads a checkpoint that lacks rows, as earlier
 // versions could write. Verify must detect the wrong view and replace it.
-func TestAViewOfADamagedCheckpointGivesWayToTheFold(t *testing.T) {
+func TestVerifyReplacesViewFromIncompleteCheckpoint(t *testing.T) {
 	root, want := template(t)
 	o := inRoot(root)
 	o.CheckpointEvery = 1 << 20
@@ -43,11 +43,11 @@ func TestAViewOfADamagedCheckpointGivesWayToTheFold(t *testing.T) {
 	if hashOf(t, s) != want {
 		t.Error("after the proof the register is not the fold of the journal")
 	}
-	checkWhole(t, s, 1, flipCommands)
+	checkIntact(t, s, 1, flipCommands)
 	mustSave(t, s, 1, flipCommands+1, flipCommands+2)
 	closeStore(t, s)
 	if err := os.Remove(filepath.Join(o.Dir, "clean.json")); err != nil {
 		t.Fatal(err)
 	}
-	checkWhole(t, open(t, o), 1, flipCommands+2) // from the checkpoint of the stop
+	checkIntact(t, open(t, o), 1, flipCommands+2) // from the checkpoint of the stop
 }

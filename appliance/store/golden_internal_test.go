@@ -75,24 +75,24 @@ func TestKeysAreNeverPrinted(t *testing.T) {
 
 func TestCursorFormatIsFrozen(t *testing.T) {
 	f := cursorFile{Version: 1, Seq: 4711, Chain: hexHash{0xab, 31: 0xcd}, At: 1_800_000_000}
-	b, err := seal(f)
+	b, err := encodeJSON(f)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var got cursorFile
-	if err := unseal(golden(t, "cursor-v1.json", b), &got); err != nil || got != f {
+	if err := decodeJSON(golden(t, "cursor-v1.json", b), &got); err != nil || got != f {
 		t.Errorf("cursor read back: %+v, %v", got, err)
 	}
 }
 
 func TestCleanMarkerFormatIsFrozen(t *testing.T) {
 	m := cleanMarker{Version: 1, Seq: 9, Chain: hexHash{1}, Fold: 1, Boot: "b", Files: []viewFile{{"000001.sst", 12, 99}}}
-	b, err := seal(m)
+	b, err := encodeJSON(m)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var got cleanMarker
-	if err := unseal(golden(t, "clean-v1.json", b), &got); err != nil || got.Seq != 9 || got.Files[0] != m.Files[0] || got.Chain != m.Chain {
+	if err := decodeJSON(golden(t, "clean-v1.json", b), &got); err != nil || got.Seq != 9 || got.Files[0] != m.Files[0] || got.Chain != m.Chain {
 		t.Errorf("marker read back: %+v, %v", got, err)
 	}
 }
@@ -102,7 +102,7 @@ func TestManifestFormatIsFrozen(t *testing.T) {
 		Version: 1, Station: 7, Epoch: 2, Mint: 12, Unit: "23764", Seq: 9, Chain: hexHash{1}, Access: 3,
 		Made: time.Date(2027, 1, 4, 8, 0, 0, 0, time.UTC).Format(time.RFC3339), Files: []ManifestFile{{"cursor.json", 3, hexHash{2}}},
 	}
-	b, err := seal(m)
+	b, err := encodeJSON(m)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +114,7 @@ func TestManifestFormatIsFrozen(t *testing.T) {
 
 func TestAManifestNamesNoFileOutside(t *testing.T) {
 	for _, name := range []string{"../x", "/etc/passwd", "a/../../x", "", `a\b`, `..\x`} {
-		b, err := seal(Manifest{Version: 1, Files: []ManifestFile{{Name: name}}})
+		b, err := encodeJSON(Manifest{Version: 1, Files: []ManifestFile{{Name: name}}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -300,7 +300,7 @@ func FuzzCheckpoint(f *testing.F) {
 }
 
 // FuzzSmallFiles fuzzes the decoders of the checksummed JSON files.
-func FuzzSealed(f *testing.F) {
+func FuzzSmallFiles(f *testing.F) {
 	keys, err := testKeys(f).Marshal()
 	if err != nil {
 		f.Fatal(err)
@@ -319,6 +319,6 @@ func FuzzSealed(f *testing.F) {
 			}
 		}
 		var c cleanMarker
-		_ = unseal(b, &c)
+		_ = decodeJSON(b, &c)
 	})
 }

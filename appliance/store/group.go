@@ -39,7 +39,7 @@ type request struct {
 func (s *Store) Update(ctx context.Context, fn func(*Tx) error) (Committed, error) {
 	r := &request{fn: fn, done: make(chan struct{})}
 	select {
-	case <-s.life.Done():
+	case <-s.lifetime.Done():
 		return Committed{}, ErrClosed
 	default:
 	}
@@ -47,7 +47,7 @@ func (s *Store) Update(ctx context.Context, fn func(*Tx) error) (Committed, erro
 	case s.requests <- r:
 	case <-ctx.Done():
 		return Committed{}, ctx.Err()
-	case <-s.life.Done():
+	case <-s.lifetime.Done():
 		return Committed{}, ErrClosed
 	}
 	why := ErrClosed
@@ -84,7 +84,7 @@ func (s *Store) newGroup() *group {
 	head, _ := s.lanes[journal.LaneRegister].Head()
 	g := &group{s: s, txn: s.view.write(), sum: s.view.sum, next: head + 1}
 	g.reg = register.Begin(g.txn, s.origin.Station)
-	g.reg.Count(&g.sum)
+	g.reg.TrackSum(&g.sum)
 	g.reg.View().ShareDuplicates(&s.duplicates)
 	return g
 }
@@ -95,21 +95,21 @@ func (s *Store) serve(reqs []*request) {
 	heals := 0
 	for len(reqs) > 0 {
 		n, err := s.group(reqs)
-		if errors.Is(err, errBadView) && heals < mostHeals {
+		if errors.Is(err, errBadView) && heals < maxRebuilds {
 			heals++
-			if err = s.heal(err); err == nil {
+			if err = s.repairView(err); err == nil {
 				continue
 			}
 		}
 		if err != nil {
 			n = len(reqs)
-			answer(reqs, err)
+			failAll(reqs, err)
 		}
 		reqs = reqs[n:]
 	}
 }
 
-func answer(reqs []*request, err error) {
+func failAll(reqs []*request, err error) {
 	for _, r := range reqs {
 		r.got, r.err, r.panicked = Committed{}, err, nil
 		close(r.done)
@@ -118,7 +118,7 @@ func answer(reqs []*request, err error) {
 
 // group executes and completes the first n of reqs. On error it completes none.
 func (s *Store) group(reqs []*request) (n int, err error) {
-	if err := s.writable(); err != nil {
+	if err := s.checkWritable(); err != nil {
 		return 0, err
 	}
 	g := s.newGroup()
@@ -127,24 +127,24 @@ func (s *Store) group(reqs []*request) (n int, err error) {
 		err = g.flush()
 	}
 	if err == nil {
-		err = s.view.doubt()
+		err = s.view.checkBadBlocks()
 	}
 	if err != nil {
 		return 0, fmt.Errorf("%w: %w", errBadView, err)
 	}
-	g.answer(reqs[:n], g.commit())
+	g.complete(reqs[:n], g.commit())
 	return n, nil
 }
 
 func (g *group) flush() (err error) {
-	defer caught(&err)
+	defer recoverBadView(&err)
 	return g.reg.Flush()
 }
 
 // complete delivers the results of the group's commands. The commit error err applies to the
 // first command that added records and to all later ones, which may depend on records that did
 // not become durable.
-func (g *group) answer(reqs []*request, err error) {
+func (g *group) complete(reqs []*request, err error) {
 	for i, r := range reqs {
 		if err != nil && g.taken > 0 && i >= g.since {
 			r.got, r.err, r.panicked = Committed{}, err, nil
@@ -166,7 +166,7 @@ func (g *group) run(reqs []*request) (int, error) {
 			return 0, err
 		}
 		if r.panicked != nil { // possibly badger, on a corrupt block
-			g.s.suspect(g.s.view, errDoubt)
+			g.s.suspect(g.s.view, errBadBlock)
 		}
 		tx.over = tx.over || g.tooBig()
 		if r.err == nil && r.panicked == nil && tx.first != 0 && !tx.over {
@@ -220,7 +220,7 @@ func (g *group) commit() error {
 		if errors.Is(err, journal.ErrStopped) {
 			s.fail(err)
 		}
-		return full(err)
+		return wrapFull(err)
 	}
 	if want := g.next - journal.Seq(len(g.drafts)); first != want {
 		panic(fmt.Sprintf("store: internal error: journal assigned sequence %d, the register expects %d", first, want))
@@ -228,14 +228,14 @@ func (g *group) commit() error {
 	if err := s.view.commit(g.txn, last, g.sum); err != nil {
 		// The records are durable in the journal, so the commands succeed regardless of the
 		// view. If the rebuild fails, the next command gets the error.
-		_ = s.heal(err)
+		_ = s.repairView(err)
 	}
 	s.committed(last, len(g.drafts), g.sum.Rows)
 	return nil
 }
 
 // wrapFull wraps journal.ErrNoSpace in ErrFull.
-func full(err error) error {
+func wrapFull(err error) error {
 	if errors.Is(err, journal.ErrNoSpace) {
 		return fmt.Errorf("%w: %w", ErrFull, err)
 	}

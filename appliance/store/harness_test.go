@@ -101,8 +101,8 @@ func content(tx *store.Tx, dev uint32, n uint64) error {
 			ID: id(0), Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: uint32(n/8) + 1},
 			Date: day, Period: population.MonthPeriod(2027, 1),
 			Members: []population.Member{
-				member(id(1), population.RelHead, fmt.Sprintf("Nguyễn Văn %s", given(n)), population.Male, 1980),
-				member(id(2), population.RelSpouse, fmt.Sprintf("Rơ Châm %s", given(n+3)), population.Female, 1984),
+				member(id(1), population.RelHead, fmt.Sprintf("Nguyễn Văn %s", cachedRange(n)), population.Male, 1980),
+				member(id(2), population.RelSpouse, fmt.Sprintf("Rơ Châm %s", cachedRange(n+3)), population.Female, 1984),
 			},
 		})
 	case n%5 == 0:
@@ -114,12 +114,12 @@ func content(tx *store.Tx, dev uint32, n uint64) error {
 	default:
 		return add(population.PersonRegistered{
 			Household: house, Date: day, Period: population.MonthPeriod(2027, 1),
-			Member: member(id(0), population.RelChild, "Nguyễn Thị "+given(n), population.Female, uint16(2000+n%20)),
+			Member: member(id(0), population.RelChild, "Nguyễn Thị "+cachedRange(n), population.Female, uint16(2000+n%20)),
 		})
 	}
 }
 
-func given(n uint64) string {
+func cachedRange(n uint64) string {
 	return [...]string{"Lan", "Hường", "Hùng", "Đức", "Ánh", "Thủy", "Kiệt"}[n%7]
 }
 
@@ -148,7 +148,7 @@ func mustSave(t testing.TB, s *store.Store, dev uint32, from, to uint64) {
 func missing(s *store.Store, dev uint32, last uint64) (n uint64, err error) {
 	err = s.View(context.Background(), func(v *register.View) error {
 		for i := uint64(1); i <= last; i++ {
-			if _, ok := v.Repeat(dev, i); !ok {
+			if _, ok := v.LookupKey(dev, i); !ok {
 				n = i
 				return nil
 			}
@@ -159,7 +159,7 @@ func missing(s *store.Store, dev uint32, last uint64) (n uint64, err error) {
 }
 
 // checkIntact fails the test unless all saved commands are present and the view matches the journal.
-func checkWhole(t testing.TB, s *store.Store, dev uint32, last uint64) {
+func checkIntact(t testing.TB, s *store.Store, dev uint32, last uint64) {
 	t.Helper()
 	if n, err := missing(s, dev, last); n != 0 || err != nil {
 		t.Fatalf("command %d of %d is not there, %v", n, last, err)

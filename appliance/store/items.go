@@ -33,7 +33,7 @@ func (s *Store) expectItems(ctx context.Context) error {
 	err := s.View(ctx, func(v *register.View) error {
 		for p := population.MonthPeriod(firstReportYear, 1); p.Year() <= lastReportYear; p++ {
 			for _, d := range v.Month(p).Documents {
-				past, err := v.Past(d.Seq)
+				past, err := v.HistoryEntry(d.Seq)
 				if err != nil {
 					return err
 				}

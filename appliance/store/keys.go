@@ -72,7 +72,7 @@ func NewKeys(station journal.Station, epoch journal.Epoch, rand io.Reader) (Keys
 
 // Marshal returns the content of a key file.
 func (k Keys) Marshal() ([]byte, error) {
-	return seal(keyFile{
+	return encodeJSON(keyFile{
 		Format: keyFormat, Version: keyVersion, Station: k.Station, Epoch: k.Epoch,
 		KeyID: k.Data.ID, Data: k.Data.Bytes[:], Secret: k.Secret[:], Seed: k.Signer.Seed(),
 	})
@@ -81,7 +81,7 @@ func (k Keys) Marshal() ([]byte, error) {
 // ParseKeys decodes the contents of a key file. Any error wraps ErrBadKeys.
 func ParseKeys(b []byte) (Keys, error) {
 	var f keyFile
-	if err := unseal(b, &f); err != nil {
+	if err := decodeJSON(b, &f); err != nil {
 		return Keys{}, fmt.Errorf("%w: %w", ErrBadKeys, err)
 	}
 	switch {

@@ -17,7 +17,7 @@ import (
 
 // TestKillKeepsAcknowledgedCommands kills a real process under load at random moments,
 // including startup and checkpoints.
-func TestKilledProcessesLoseNothingAnswered(t *testing.T) {
+func TestKillKeepsAcknowledgedCommands(t *testing.T) {
 	kills := 20
 	if long() {
 		kills = 200

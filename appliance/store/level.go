@@ -58,8 +58,8 @@ func (s *Store) openLevel() error {
 	if err != nil {
 		return err
 	}
-	s.level.Store(min(max(level, uint32(kept)), uint32(register.Newest())))
-	return s.Raise(s.o.Level)
+	s.level.Store(min(max(level, uint32(kept)), uint32(register.MaxLevel())))
+	return s.RaiseLevel(s.o.Level)
 }
 
 // readLevel returns the level in level.json, or 0 if the file is missing or corrupt.
@@ -72,7 +72,7 @@ func readLevel(fsys vfs.FS, dir string) (uint8, error) {
 		return 0, fmt.Errorf("read level: %w", err)
 	}
 	var f levelFile
-	if unseal(b, &f) != nil || f.Version != levelVersion {
+	if decodeJSON(b, &f) != nil || f.Version != levelVersion {
 		return 0, nil
 	}
 	return f.Level, nil
@@ -84,13 +84,13 @@ func (s *Store) Level() uint8 { return uint8(s.level.Load()) }
 // RaiseLevel durably raises the data level, at most to the highest that this version supports.
 // It never lowers it. The caller must ensure that the station will not be rolled back to an
 // older version, and that the hub, if any, supports the level.
-func (s *Store) Raise(level uint8) error {
+func (s *Store) RaiseLevel(level uint8) error {
 	s.levelMu.Lock()
 	defer s.levelMu.Unlock()
-	if level = min(level, register.Newest()); level <= s.Level() {
+	if level = min(level, register.MaxLevel()); level <= s.Level() {
 		return nil
 	}
-	b, err := seal(levelFile{Version: levelVersion, Level: level})
+	b, err := encodeJSON(levelFile{Version: levelVersion, Level: level})
 	if err == nil {
 		err = vfs.WriteFileAtomic(s.fs, filepath.Join(s.dir, levelName), b, 0o600)
 	}
@@ -98,15 +98,15 @@ func (s *Store) Raise(level uint8) error {
 		return fmt.Errorf("write level: %w", err)
 	}
 	s.level.Store(uint32(level))
-	s.announce()
+	s.notify()
 	return nil
 }
 
 // checkLevel returns a *LevelError for an entry above the station's data level. Kinds unknown
 // to this version are allowed.
-func (s *Store) mayWrite(e journal.Envelope) error {
+func (s *Store) checkLevel(e journal.Envelope) error {
 	kind := population.Kind(e.Kind)
-	if l := register.LevelOf(kind, e.Version); l > s.Level() && l != register.Unknown {
+	if l := register.LevelOf(kind, e.Version); l > s.Level() && l != register.UnknownLevel {
 		return &LevelError{Kind: kind, Needs: l, InForce: s.Level()}
 	}
 	return nil
@@ -114,17 +114,17 @@ func (s *Store) mayWrite(e journal.Envelope) error {
 
 // errPendingRecords means that an older version folded the rows and left records pending that
 // this version can fold.
-var errWaits = errors.New("it has pending records that this version can fold")
+var errPendingRecords = errors.New("it has pending records that this version can fold")
 
 // hasFoldablePending reports whether the committed rows have a pending record that this version
 // can fold. Read errors are left for the next reader to report.
-func (v *view) waits(station journal.Station) (waits bool) {
+func (v *view) hasFoldablePending(station journal.Station) (waits bool) {
 	txn, _, done := v.read()
 	defer done()
 	reg := register.NewView(txn, station)
-	err := reg.Outside(func(seq uint64, why register.Reason) bool {
+	err := reg.EachUnfolded(func(seq uint64, why register.Reason) bool {
 		if m, ok := reg.Meta(seq); ok && why.Pending() {
-			waits = register.LevelOf(population.Kind(m.Envelope.Kind), m.Envelope.Version) <= register.Newest()
+			waits = register.LevelOf(population.Kind(m.Envelope.Kind), m.Envelope.Version) <= register.MaxLevel()
 		}
 		return !waits
 	})

@@ -25,8 +25,8 @@ func birthsAt(level uint8) func(population.Kind) uint8 {
 
 // TestEntriesAboveLevelAreRejected also checks that a raised level survives a restart, lost
 // files and a rebuild.
-func TestEntriesOfALevelWaitForIt(t *testing.T) {
-	defer register.Pretend(2, birthsAt(2))()
+func TestEntriesAboveLevelAreRejected(t *testing.T) {
+	defer register.SetLevelsForTest(2, birthsAt(2))()
 	o := onDisk(t)
 	s := open(t, o)
 	mustSave(t, s, 1, 1, 4)
@@ -38,7 +38,7 @@ func TestEntriesOfALevelWaitForIt(t *testing.T) {
 	if n, err := missing(s, 1, 5); n != 5 || err != nil {
 		t.Fatalf("something of it was written: %d %v", n, err)
 	}
-	if err := s.Raise(2); err != nil {
+	if err := s.RaiseLevel(2); err != nil {
 		t.Fatal(err)
 	}
 	closeStore(t, s) // before anything of the level was written
@@ -52,7 +52,7 @@ func TestEntriesOfALevelWaitForIt(t *testing.T) {
 	if err != nil || want.Fold != 2 {
 		t.Errorf("rows with a birth are of level %d, %v", want.Fold, err)
 	}
-	checkWhole(t, s, 1, 12)
+	checkIntact(t, s, 1, 12)
 	closeStore(t, s)
 
 	if err := os.Remove(filepath.Join(o.Dir, "level.json")); err != nil {
@@ -70,14 +70,14 @@ func TestEntriesOfALevelWaitForIt(t *testing.T) {
 
 // TestOpenFoldsPendingRecords checks that a view and checkpoints in which an older version left
 // births pending are rebuilt.
-func TestTheStartFoldsWhatWaited(t *testing.T) {
+func TestOpenFoldsPendingRecords(t *testing.T) {
 	o := onDisk(t)
-	undo := register.Pretend(1, birthsAt(255))
+	undo := register.SetLevelsForTest(1, birthsAt(255))
 	s := open(t, o)
 	mustSave(t, s, 1, 1, 20)
 	closeStore(t, s)
 	undo()
-	defer register.Pretend(2, birthsAt(2))()
+	defer register.SetLevelsForTest(2, birthsAt(2))()
 	for _, marker := range []bool{true, false} {
 		if !marker {
 			if err := os.Remove(filepath.Join(o.Dir, "clean.json")); err != nil {
@@ -97,18 +97,18 @@ func TestTheStartFoldsWhatWaited(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		checkWhole(t, s, 1, 20)
+		checkIntact(t, s, 1, 20)
 		closeStore(t, s)
 	}
 }
 
 // TestKindsOfFutureLevelsAreRejected checks that kinds defined for a later level cannot be written.
-func TestWhatIsPreparedIsRefused(t *testing.T) {
+func TestKindsOfFutureLevelsAreRejected(t *testing.T) {
 	s := open(t, onDisk(t))
 	mustSave(t, s, 1, 1, 4)
 	before, _ := s.Head()
 	for _, k := range population.Kinds() {
-		if k.Level() <= int(register.Newest()) {
+		if k.Level() <= int(register.MaxLevel()) {
 			continue
 		}
 		_, err := s.Update(context.Background(), func(tx *store.Tx) error {

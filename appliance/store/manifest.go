@@ -55,7 +55,7 @@ func (m Manifest) Marshal() ([]byte, error) {
 	if err := m.Check(); err != nil {
 		return nil, err
 	}
-	b, err := seal(m)
+	b, err := encodeJSON(m)
 	if len(b) > MaxManifest {
 		return nil, fmt.Errorf("%w: the manifest of %d files", vfs.ErrTooLarge, len(m.Files))
 	}
@@ -64,8 +64,8 @@ func (m Manifest) Marshal() ([]byte, error) {
 
 // CheckManifestVersion returns an error that wraps journal.ErrNewer if b is a JSON manifest,
 // without checksum, of a later version. It returns nil for any other input.
-func NewerManifest(b []byte) error {
-	if err := newerJSON(b, manifestVersion); err != nil {
+func CheckManifestVersion(b []byte) error {
+	if err := checkJSONVersion(b, manifestVersion); err != nil {
 		return fmt.Errorf("manifest of the backup: %w", err)
 	}
 	return nil
@@ -86,10 +86,10 @@ func (m Manifest) Check() error {
 
 func parseManifest(b []byte) (Manifest, error) {
 	var m Manifest
-	if err := NewerSealed(b, manifestVersion); err != nil {
+	if err := CheckFileVersion(b, manifestVersion); err != nil {
 		return m, fmt.Errorf("manifest of the backup: %w", err)
 	}
-	if err := unseal(b, &m); err != nil {
+	if err := decodeJSON(b, &m); err != nil {
 		return m, fmt.Errorf("%w: manifest: %w", ErrBadBackup, err)
 	}
 	return m, m.Check()

@@ -36,13 +36,13 @@ const cleanVersion = 1
 
 // stillValid reports whether the marker can be trusted: badger's files survive a reboot, or
 // there has been none.
-func (m cleanMarker) believable() bool {
+func (m cleanMarker) stillValid() bool {
 	return survivesReboot || m.Boot != "" && m.Boot == bootID()
 }
 
 func writeMarker(fsys vfs.FS, dir string, m cleanMarker) error {
 	m.Version, m.Boot = cleanVersion, bootID()
-	b, err := seal(m)
+	b, err := encodeJSON(m)
 	if err != nil {
 		return err
 	}
@@ -51,14 +51,14 @@ func writeMarker(fsys vfs.FS, dir string, m cleanMarker) error {
 
 // readMarker reads the clean marker. ok is false if it is missing or corrupt.
 func readMarker(fsys vfs.FS, dir string) (m cleanMarker, ok bool, err error) {
-	b, err := vfs.ReadFile(fsys, filepath.Join(dir, cleanName), maxSealed)
+	b, err := vfs.ReadFile(fsys, filepath.Join(dir, cleanName), maxSmallFile)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, vfs.ErrTooLarge) {
 		return m, false, nil
 	}
 	if err != nil {
 		return m, false, fmt.Errorf("read clean marker: %w", err)
 	}
-	if unseal(b, &m) != nil || m.Version != cleanVersion {
+	if decodeJSON(b, &m) != nil || m.Version != cleanVersion {
 		return cleanMarker{}, false, nil
 	}
 	return m, true, nil

@@ -20,16 +20,16 @@ import (
 
 // A CopyID identifies one copy of a station's data directory. Restoring or moving a station
 // makes a new copy. The zero CopyID is the original, which Init created.
-type Copy [16]byte
+type CopyID [16]byte
 
 // String returns the id in the form that is sent to the hub.
-func (c Copy) String() string { return base64.RawURLEncoding.EncodeToString(c[:]) }
+func (c CopyID) String() string { return base64.RawURLEncoding.EncodeToString(c[:]) }
 
 // ownMints is the start of the range of self-assigned mints. The hub never grants these.
 const ownMints population.Mint = 1 << 31
 
 // mint returns the mint that the copy uses until the hub grants one.
-func (c Copy) mint() population.Mint {
+func (c CopyID) mint() population.Mint {
 	return ownMints | population.Mint(c[0])<<24 | population.Mint(c[1])<<16 | population.Mint(c[2])<<8 | population.Mint(c[3])
 }
 
@@ -45,14 +45,14 @@ const mintVersion = 1
 
 // minting is the state that determines the mint of new ids.
 type minting struct {
-	copy    Copy
+	copy    CopyID
 	granted population.Mint // by the hub; 0 if not yet
 }
 
 // number returns the mint in use; first is the mint of the genesis.
 func (m minting) number(first population.Mint) population.Mint {
 	switch {
-	case m.copy == Copy{}:
+	case m.copy == CopyID{}:
 		return first
 	case m.granted != 0:
 		return m.granted
@@ -62,12 +62,12 @@ func (m minting) number(first population.Mint) population.Mint {
 
 // ResetCopyID durably gives the stopped station in dir a new random CopyID, and thus a new
 // mint. The ids that it allocates afterward cannot collide with those of any earlier copy.
-func BeginCopy(fsys vfs.FS, dir string) error {
-	_, err := beginCopy(fsys, dir)
+func ResetCopyID(fsys vfs.FS, dir string) error {
+	_, err := resetCopyID(fsys, dir)
 	return err
 }
 
-func beginCopy(fsys vfs.FS, dir string) (m minting, err error) {
+func resetCopyID(fsys vfs.FS, dir string) (m minting, err error) {
 	if _, err := rand.Read(m.copy[:]); err != nil {
 		return m, err
 	}
@@ -75,7 +75,7 @@ func beginCopy(fsys vfs.FS, dir string) (m minting, err error) {
 }
 
 func writeMinting(fsys vfs.FS, dir string, m minting) error {
-	b, err := seal(mintFile{Version: mintVersion, Copy: m.copy[:], Granted: uint32(m.granted)})
+	b, err := encodeJSON(mintFile{Version: mintVersion, Copy: m.copy[:], Granted: uint32(m.granted)})
 	if err == nil {
 		err = vfs.WriteFileAtomic(fsys, filepath.Join(dir, mintName), b, 0o600)
 	}
@@ -96,19 +96,19 @@ func (s *Store) openMinting() error {
 		return fmt.Errorf("read the mint file: %w", err)
 	}
 	var f mintFile
-	if err != nil || unseal(b, &f) != nil || f.Version != mintVersion || len(f.Copy) != len(Copy{}) {
+	if err != nil || decodeJSON(b, &f) != nil || f.Version != mintVersion || len(f.Copy) != len(CopyID{}) {
 		s.log.Warn("store: " + mintName + " is damaged; new ids get a new mint")
-		return s.BeginCopy()
+		return s.ResetCopyID()
 	}
-	s.minting = minting{copy: Copy(f.Copy), granted: population.Mint(f.Granted)}
+	s.minting = minting{copy: CopyID(f.Copy), granted: population.Mint(f.Granted)}
 	return nil
 }
 
 // ResetCopyID is like the function ResetCopyID for an open station.
-func (s *Store) BeginCopy() error {
+func (s *Store) ResetCopyID() error {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
-	m, err := beginCopy(s.fs, s.dir)
+	m, err := resetCopyID(s.fs, s.dir)
 	if err == nil {
 		s.minting = m
 	}
@@ -117,18 +117,18 @@ func (s *Store) BeginCopy() error {
 
 // CopyID returns the id of this copy of the station, and whether the copy is still waiting for
 // the hub to grant it a mint. The original never waits.
-func (s *Store) Copy() (c Copy, waits bool) {
+func (s *Store) CopyID() (c CopyID, waits bool) {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
-	return s.minting.copy, s.minting.copy != Copy{} && s.minting.granted == 0
+	return s.minting.copy, s.minting.copy != CopyID{} && s.minting.granted == 0
 }
 
 // SetGrantedMint stores the mint that the hub has granted to copy c. It ignores a grant for
 // another copy, a second grant, and a number outside the hub's range.
-func (s *Store) Grant(c Copy, number population.Mint) error {
+func (s *Store) SetGrantedMint(c CopyID, number population.Mint) error {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
-	if c != s.minting.copy || c == (Copy{}) || s.minting.granted != 0 || number == 0 || number >= ownMints {
+	if c != s.minting.copy || c == (CopyID{}) || s.minting.granted != 0 || number == 0 || number >= ownMints {
 		return nil
 	}
 	m := minting{copy: c, granted: number}
@@ -152,7 +152,7 @@ func (s *Store) WantsNationalMint() bool {
 }
 
 func (s *Store) wantsNationalMint() bool {
-	confirmed := s.minting.copy == Copy{} && s.minting.granted != 0
+	confirmed := s.minting.copy == CopyID{} && s.minting.granted != 0
 	return !confirmed && s.minting.number(population.Mint(s.origin.Mint)) < minNationalMint
 }
 
@@ -160,15 +160,15 @@ func (s *Store) wantsNationalMint() bool {
 // national one under the id c. A national mint is used for all later ids, and the original copy
 // becomes copy c. The mint of the genesis confirms that the original keeps it. Other responses,
 // such as a local mint from an older hub, are ignored.
-func (s *Store) ChangeMint(c Copy, number population.Mint) error {
+func (s *Store) ChangeMint(c CopyID, number population.Mint) error {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
-	first, m := s.minting.copy == Copy{}, minting{copy: c, granted: number}
+	first, m := s.minting.copy == CopyID{}, minting{copy: c, granted: number}
 	switch {
-	case !s.wantsNationalMint() || c == Copy{} || !first && c != s.minting.copy:
+	case !s.wantsNationalMint() || c == CopyID{} || !first && c != s.minting.copy:
 		return nil
 	case first && number == population.Mint(s.origin.Mint):
-		m.copy = Copy{}
+		m.copy = CopyID{}
 	case number < minNationalMint || number >= ownMints:
 		return nil
 	}

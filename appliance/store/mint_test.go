@@ -26,7 +26,7 @@ func givenOut(t testing.TB, s *store.Store, after journal.Seq) (ids []population
 		if err != nil {
 			return err
 		}
-		for _, n := range population.Names(e) {
+		for _, n := range population.RefFields(e) {
 			if n.New {
 				ids = append(ids, n.ID)
 			}
@@ -42,7 +42,7 @@ func givenOut(t testing.TB, s *store.Store, after journal.Seq) (ids []population
 // TestCopiesAllocateDistinctIDs restores two copies from one backup, copies one of them again,
 // and lets all write without a hub. No id may be allocated twice, even after hub grants and
 // restarts.
-func TestNoIDIsGivenTwice(t *testing.T) {
+func TestCopiesAllocateDistinctIDs(t *testing.T) {
 	root := quickDir(t)
 	o := inRoot(root)
 	initStation(t, o)
@@ -69,7 +69,7 @@ func TestNoIDIsGivenTwice(t *testing.T) {
 	note("the common past", s, 0)
 	mustSave(t, s, 1, 21, 40)
 	note("the lost disk", s, head)
-	if c, waits := s.Copy(); c != (store.Copy{}) || waits {
+	if c, waits := s.CopyID(); c != (store.CopyID{}) || waits {
 		t.Fatal("the first copy is not taken for it")
 	}
 	closeStore(t, s)
@@ -86,21 +86,21 @@ func TestNoIDIsGivenTwice(t *testing.T) {
 		ro := restore(old, name)
 		s := open(t, ro)
 		mustSave(t, s, 2, 1, 10)
-		c, waits := s.Copy()
+		c, waits := s.CopyID()
 		if !waits {
 			t.Fatal("a restored copy waits for no number")
 		}
-		if err := s.Grant(store.Copy{1}, 99); err != nil { // of another copy
+		if err := s.SetGrantedMint(store.CopyID{1}, 99); err != nil { // of another copy
 			t.Fatal(err)
 		}
 		granted := population.Mint(100_001 + i)
-		if err := s.Grant(c, granted); err != nil {
+		if err := s.SetGrantedMint(c, granted); err != nil {
 			t.Fatal(err)
 		}
 		closeStore(t, s)
 		s = open(t, ro)
 		mustSave(t, s, 2, 11, 20)
-		if again, waits := s.Copy(); again != c || waits {
+		if again, waits := s.CopyID(); again != c || waits {
 			t.Fatal("what was granted is forgotten")
 		}
 		ids := givenOut(t, s, head)
@@ -108,7 +108,7 @@ func TestNoIDIsGivenTwice(t *testing.T) {
 			t.Fatalf("ids from %v to %v", ids[0], ids[len(ids)-1])
 		}
 		note(name, s, head)
-		checkWhole(t, s, 2, 20)
+		checkIntact(t, s, 2, 20)
 		if name == "a" {
 			if _, err := s.Backup(context.Background(), filepath.Join(root, "later")); err != nil {
 				t.Fatal(err)
@@ -124,10 +124,10 @@ func TestNoIDIsGivenTwice(t *testing.T) {
 }
 
 // TestDamagedMintFileResetsCopyID checks that a copy that has lost its mint does not reuse an old one.
-func TestDamagedMintBeginsACopy(t *testing.T) {
+func TestDamagedMintFileResetsCopyID(t *testing.T) {
 	p := newPast(t)
 	s := open(t, p.restored)
-	was, _ := s.Copy()
+	was, _ := s.CopyID()
 	closeStore(t, s)
 	name := filepath.Join(p.restored.Dir, "mint.json")
 	b, err := os.ReadFile(name)
@@ -139,8 +139,8 @@ func TestDamagedMintBeginsACopy(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := open(t, p.restored)
-		is, waits := s.Copy()
-		if is == was || is == (store.Copy{}) || !waits {
+		is, waits := s.CopyID()
+		if is == was || is == (store.CopyID{}) || !waits {
 			t.Fatal("a damaged number is used")
 		}
 		closeStore(t, s)
@@ -150,7 +150,7 @@ func TestDamagedMintBeginsACopy(t *testing.T) {
 
 // TestMintSurvivesPowerCut cuts the power during a restore and a grant. The result must be no
 // station, or one with a new CopyID.
-func TestMintCutAnywhere(t *testing.T) {
+func TestMintSurvivesPowerCut(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	o := store.Options{Dir: "station", KeyFile: "keys/station.key", FS: disk, ViewDir: filepath.Join(quickDir(t), "view"), Reserve: 1, Now: fixedNow}
 	initStation(t, o)
@@ -171,8 +171,8 @@ func TestMintCutAnywhere(t *testing.T) {
 		if err != nil {
 			return co, err
 		}
-		c, _ := s.Copy()
-		return co, errors.Join(s.Grant(c, granted), s.Close())
+		c, _ := s.CopyID()
+		return co, errors.Join(s.SetGrantedMint(c, granted), s.Close())
 	}
 	whole := disk.Clone()
 	before := whole.Calls()
@@ -195,7 +195,7 @@ func TestMintCutAnywhere(t *testing.T) {
 			t.Fatalf("cut %d of %d: %v", cut, calls, err)
 		}
 		stations++
-		if c, _ := s.Copy(); c == (store.Copy{}) {
+		if c, _ := s.CopyID(); c == (store.CopyID{}) {
 			t.Fatalf("cut %d of %d: a copy gives out ids as the first", cut, calls)
 		}
 		if _, err := save(s, 2, 1); err != nil {
@@ -211,7 +211,7 @@ func TestMintCutAnywhere(t *testing.T) {
 func TestChangeMint(t *testing.T) {
 	const national = 52_000_007
 	p := newPast(t)
-	step := func(s *store.Store, c store.Copy, answer, want population.Mint, wants bool) {
+	step := func(s *store.Store, c store.CopyID, answer, want population.Mint, wants bool) {
 		t.Helper()
 		var got population.Mint
 		err := s.ChangeMint(c, answer)
@@ -221,12 +221,12 @@ func TestChangeMint(t *testing.T) {
 		}
 	}
 	s := open(t, p.restored)
-	c, _ := s.Copy()
+	c, _ := s.CopyID()
 	first := population.Mint(s.Origin().Mint)
-	if err := s.Grant(c, 100_001); err != nil { // by a released hub
+	if err := s.SetGrantedMint(c, 100_001); err != nil { // by a released hub
 		t.Fatal(err)
 	}
-	step(s, store.Copy{1}, national, 100_001, true)
+	step(s, store.CopyID{1}, national, 100_001, true)
 	step(s, c, first, 100_001, true)
 	step(s, c, national, national, false)
 	closeStore(t, s)
@@ -237,11 +237,11 @@ func TestChangeMint(t *testing.T) {
 			t.Fatal(err)
 		}
 		s = open(t, p.restored)
-		step(s, store.Copy{1}, 100_002, first, true)
-		step(s, store.Copy{1}, answer, want, false)
+		step(s, store.CopyID{1}, 100_002, first, true)
+		step(s, store.CopyID{1}, answer, want, false)
 		closeStore(t, s)
 		s = open(t, p.restored)
-		step(s, store.Copy{1}, national+1, want, false)
+		step(s, store.CopyID{1}, national+1, want, false)
 		closeStore(t, s)
 	}
 }

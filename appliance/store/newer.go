@@ -17,20 +17,20 @@ import (
 
 // rejectNewer returns journal.ErrNewer if a checkpoint has a newer data level and the journal
 // has an unsupported record. It runs before the view is modified.
-func (s *Store) refuseNewer(ctx context.Context) error {
-	if later, err := laterFold(s.fs, s.dir); err != nil || !later {
+func (s *Store) rejectNewer(ctx context.Context) error {
+	if later, err := hasNewerCheckpoint(s.fs, s.dir); err != nil || !later {
 		return err
 	}
-	return s.lanes[journal.LaneRegister].Read(ctx, 1, notUnderstood)
+	return s.lanes[journal.LaneRegister].Read(ctx, 1, rejectNewerRecord)
 }
 
 // rejectPending returns journal.ErrNewer if the register has records pending for a newer
 // version, which no checkpoint revealed.
-func (s *Store) understood() error {
+func (s *Store) rejectPending() error {
 	txn, _, done := s.view.read()
 	defer done()
 	var first uint64
-	err := register.NewView(txn, s.origin.Station).Outside(func(seq uint64, why register.Reason) bool {
+	err := register.NewView(txn, s.origin.Station).EachUnfolded(func(seq uint64, why register.Reason) bool {
 		if why.Pending() {
 			first = seq
 		}
@@ -46,8 +46,8 @@ func (s *Store) understood() error {
 	return nil
 }
 
-func notUnderstood(r journal.Record) error {
-	if e, err := r.Envelope(); err == nil && register.LevelOf(population.Kind(e.Kind), e.Version) > register.Newest() {
+func rejectNewerRecord(r journal.Record) error {
+	if e, err := r.Envelope(); err == nil && register.LevelOf(population.Kind(e.Kind), e.Version) > register.MaxLevel() {
 		return newerRecord(r.Seq)
 	}
 	return nil
@@ -58,8 +58,8 @@ func newerRecord(seq journal.Seq) error {
 }
 
 // rejectNewerIn is like rejectNewer for a backup or a stopped station.
-func understoodIn(ctx context.Context, fsys vfs.FS, dir string, keys Keys) error {
-	if later, err := laterFold(fsys, dir); err != nil || !later {
+func rejectNewerIn(ctx context.Context, fsys vfs.FS, dir string, keys Keys) error {
+	if later, err := hasNewerCheckpoint(fsys, dir); err != nil || !later {
 		return err
 	}
 	o := journal.Options{FS: fsys, Dir: laneDir(dir, keys.Epoch, journal.LaneRegister), Lane: journal.LaneRegister, Key: keys.Data, Secret: keys.Secret}
@@ -67,20 +67,20 @@ func understoodIn(ctx context.Context, fsys vfs.FS, dir string, keys Keys) error
 	if o.Genesis, err = journal.ReadGenesis(fsys, o.Dir); err != nil {
 		return err
 	}
-	return journal.Salvage(ctx, o, notUnderstood, func(journal.Seq, journal.Hash) error { return nil })
+	return journal.Salvage(ctx, o, rejectNewerRecord, func(journal.Seq, journal.Hash) error { return nil })
 }
 
 // hasNewerCheckpoint reports whether a checkpoint in dir has a data level that this version
 // does not support. Only then is the journal searched for unsupported records. Corrupt
 // checkpoints are ignored.
-func laterFold(fsys vfs.FS, dir string) (bool, error) {
+func hasNewerCheckpoint(fsys vfs.FS, dir string) (bool, error) {
 	seqs, err := checkpoints(fsys, dir)
 	if err != nil {
 		return false, err
 	}
 	for _, seq := range seqs {
 		info, err := readCheckpointInfo(fsys, ckptPath(dir, seq))
-		if err == nil && info.Fold > uint32(register.Newest()) {
+		if err == nil && info.Fold > uint32(register.MaxLevel()) {
 			return true, nil
 		}
 	}

@@ -10,8 +10,8 @@ import (
 )
 
 // TestNewerFormatsAreNotDamage checks that the two errors, which need different remedies, are distinct.
-func TestLaterFormatsAreNotCalledDamaged(t *testing.T) {
-	b, err := seal(map[string]any{"version": manifestVersion + 1, "station": 7, "something": "new"})
+func TestNewerFormatsAreNotDamage(t *testing.T) {
+	b, err := encodeJSON(map[string]any{"version": manifestVersion + 1, "station": 7, "something": "new"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -83,7 +83,7 @@ func later(t *testing.T, unknown bool) (o store.Options, backup string, hash jou
 
 // TestNewerRecordsAreRejected checks that such a station is not opened: its records would be
 // missing from the register, and their serials reused.
-func TestWhatANewerProgramWroteIsRefused(t *testing.T) {
+func TestNewerRecordsAreRejected(t *testing.T) {
 	o, backup, _ := later(t, true)
 	before := filesOf(t, o.Dir)
 	if _, err := store.Open(context.Background(), o); !errors.Is(err, journal.ErrNewer) {
@@ -123,7 +123,7 @@ func TestWhatANewerProgramWroteIsRefused(t *testing.T) {
 
 // TestNewerCheckpointWithKnownRecordsIsAccepted simulates rolling back an update that wrote no
 // new kinds of record.
-func TestALaterFoldOfKnownRecordsIsTaken(t *testing.T) {
+func TestNewerCheckpointWithKnownRecordsIsAccepted(t *testing.T) {
 	o, backup, want := later(t, false)
 	second := o
 	second.Dir = filepath.Join(filepath.Dir(o.Dir), "second")

@@ -82,7 +82,7 @@ func (o Options) defaults() (Options, error) {
 		return o, err
 	}
 	if o.CheckpointEvery <= 0 {
-		o.CheckpointEvery = dueAfter
+		o.CheckpointEvery = defaultCheckpointEvery
 	}
 	if o.Progress == nil {
 		o.Progress = func(Progress) {}

@@ -22,7 +22,7 @@ import (
 // startup and shutdown, on the same disk. In between, the view is retained, lost, replaced by
 // an older copy or corrupted. Every acknowledged command must survive, and the view must match
 // the journal.
-func TestPowerCutKeepsWhatWasAnswered(t *testing.T) {
+func TestPowerCutKeepsAcknowledgedCommands(t *testing.T) {
 	want := testsize.Pick(30, 200)
 	if long() {
 		want = 10_000
@@ -31,7 +31,7 @@ func TestPowerCutKeepsWhatWasAnswered(t *testing.T) {
 	}
 	total := tally{found: map[string]int{}}
 	for seed := uint64(1); total.cuts < want; seed++ {
-		l := newLife(t, seed)
+		l := newCrashRun(t, seed)
 		for range 10 {
 			if err := l.live(); err != nil {
 				t.Fatalf("seed %d, after %d cuts, %d answered: %v", seed, l.cuts, l.answered, err)
@@ -69,7 +69,7 @@ func (t *tally) add(o tally) {
 }
 
 // crashRun tracks one station across many power cuts.
-type life struct {
+type crashRun struct {
 	tally
 	rng      *rand.Rand
 	disk     *crashfs.FS
@@ -79,8 +79,8 @@ type life struct {
 	older    string // copy of the view's folder at some earlier stop; "" none
 }
 
-func newLife(t *testing.T, seed uint64) *life {
-	l := &life{rng: rand.New(rand.NewPCG(seed, 7)), disk: crashfs.New(crashfs.Options{Seed: seed}), root: quickDir(t)}
+func newCrashRun(t *testing.T, seed uint64) *crashRun {
+	l := &crashRun{rng: rand.New(rand.NewPCG(seed, 7)), disk: crashfs.New(crashfs.Options{Seed: seed}), root: quickDir(t)}
 	l.found = map[string]int{}
 	l.o = store.Options{
 		Dir: "/station", KeyFile: "/keys/station.key", FS: l.disk, ViewDir: filepath.Join(l.root, "view"),
@@ -91,7 +91,7 @@ func newLife(t *testing.T, seed uint64) *life {
 }
 
 // live opens the station, runs some commands, and stops or crashes it.
-func (l *life) live() error {
+func (l *crashRun) live() error {
 	switch l.rng.IntN(8) {
 	case 0: // ends by itself
 	case 1:
@@ -111,10 +111,10 @@ func (l *life) live() error {
 	return l.spoil()
 }
 
-func (l *life) run() error {
+func (l *crashRun) run() error {
 	s, err := store.Open(context.Background(), l.o)
 	if err != nil {
-		return faulty(err)
+		return ignoreInjected(err)
 	}
 	closed := false
 	defer func() {
@@ -122,28 +122,28 @@ func (l *life) run() error {
 			_ = s.Close() // faulty
 		}
 	}()
-	if err := l.look(s); err != nil {
+	if err := l.check(s); err != nil {
 		return err
 	}
 	for range l.rng.IntN(30) {
 		next := l.answered + 1
 		if _, err := save(s, 1, next); err != nil {
-			return faulty(err)
+			return ignoreInjected(err)
 		}
 		l.answered = next
 		l.answers++
 		if l.rng.IntN(12) == 0 {
 			if err := l.side(s); err != nil {
-				return faulty(err)
+				return ignoreInjected(err)
 			}
 		}
 	}
 	closed = true
-	return faulty(s.Close())
+	return ignoreInjected(s.Close())
 }
 
 // side performs one operation other than a save.
-func (l *life) side(s *store.Store) error {
+func (l *crashRun) side(s *store.Store) error {
 	switch l.rng.IntN(3) {
 	case 0:
 		return s.Checkpoint(context.Background())
@@ -155,7 +155,7 @@ func (l *life) side(s *store.Store) error {
 }
 
 // check checks the station's state after a start.
-func (l *life) look(s *store.Store) error {
+func (l *crashRun) check(s *store.Store) error {
 	st := s.Status()
 	kind := "trusted"
 	if !st.View.Trusted {
@@ -197,7 +197,7 @@ func sameAsFold(s *store.Store) error {
 }
 
 // spoil damages the view's folder as a power cut may damage unsynced files.
-func (l *life) spoil() error {
+func (l *crashRun) spoil() error {
 	dir := l.o.ViewDir
 	if l.older == "" || l.rng.IntN(4) == 0 {
 		l.older = filepath.Join(l.root, "older")
@@ -225,12 +225,12 @@ func (l *life) spoil() error {
 	return nil
 }
 
-func (l *life) final() error {
+func (l *crashRun) final() error {
 	s, err := store.Open(context.Background(), l.o)
 	if err != nil {
 		return err
 	}
-	if err := l.look(s); err != nil {
+	if err := l.check(s); err != nil {
 		return errors.Join(err, s.Close())
 	}
 	_, err = s.Verify(context.Background(), nil)
@@ -238,8 +238,8 @@ func (l *life) final() error {
 }
 
 // ignoreInjected returns nil only for errors that the injected faults explain.
-func faulty(err error) error {
-	for _, expected := range []error{crashfs.ErrPower, crashfs.ErrDead, syscall.EIO, journal.ErrStopped} {
+func ignoreInjected(err error) error {
+	for _, expected := range []error{crashfs.ErrPower, crashfs.ErrStale, syscall.EIO, journal.ErrStopped} {
 		if errors.Is(err, expected) {
 			return nil
 		}

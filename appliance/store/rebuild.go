@@ -32,12 +32,12 @@ func (s *Store) openView(ctx context.Context) error {
 	if err := s.sweep(); err != nil {
 		return err
 	}
-	if err := s.makeRoom(viewRoom); err != nil {
+	if err := s.ensureSpace(viewHeadroom); err != nil {
 		return err
 	}
-	v, err := s.trusted(key)
+	v, err := s.openTrusted(key)
 	if err == nil {
-		s.found, s.view = ViewState{Trusted: true}, v
+		s.viewState, s.view = ViewState{Trusted: true}, v
 		if s.stats.checkpoint, err = s.newestCheckpoint(); err != nil {
 			return err
 		}
@@ -62,7 +62,7 @@ func (s *Store) sweep() error {
 
 // openTrusted opens the view that the last clean shutdown left. It removes the marker first,
 // because opening the view changes its files.
-func (s *Store) trusted(key []byte) (*view, error) {
+func (s *Store) openTrusted(key []byte) (*view, error) {
 	m, ok, err := readMarker(s.fs, s.dir)
 	if err != nil {
 		return nil, err
@@ -73,10 +73,10 @@ func (s *Store) trusted(key []byte) (*view, error) {
 	switch {
 	case !ok:
 		return nil, fmt.Errorf("%w: no clean stop", errNotTrusted)
-	case !m.believable():
+	case !m.stillValid():
 		return nil, fmt.Errorf("%w: the system was restarted since", errNotTrusted)
-	case m.Fold < 1 || m.Fold > uint32(register.Newest()):
-		return nil, fmt.Errorf("%w: its rows have data level %d, this program supports up to %d", errNotTrusted, m.Fold, register.Newest())
+	case m.Fold < 1 || m.Fold > uint32(register.MaxLevel()):
+		return nil, fmt.Errorf("%w: its rows have data level %d, this program supports up to %d", errNotTrusted, m.Fold, register.MaxLevel())
 	}
 	chain, err := s.lanes[journal.LaneRegister].HashAt(m.Seq)
 	if err != nil {
@@ -88,18 +88,18 @@ func (s *Store) trusted(key []byte) (*view, error) {
 	if err := s.compareFiles(m.Files); err != nil {
 		return nil, err
 	}
-	if inClear(s.o.ViewDir, key) {
+	if isUnencrypted(s.o.ViewDir, key) {
 		return nil, fmt.Errorf("%w: an earlier version wrote it without a key", errNotTrusted)
 	}
 	v, err := openView(s.o.ViewDir, s.o.View, key, s.log)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errBadView, err)
 	}
-	if err := v.adopt(s.origin.Station); err != nil || v.seq() != m.Seq {
+	if err := v.loadState(s.origin.Station); err != nil || v.seq() != m.Seq {
 		return nil, errors.Join(fmt.Errorf("%w: it is at record %d, the clean stop was at %d", errBadView, v.seq(), m.Seq), err, v.close())
 	}
-	if v.waits(s.origin.Station) {
-		return nil, errors.Join(fmt.Errorf("%w: %w", errNotTrusted, errWaits), v.close())
+	if v.hasFoldablePending(s.origin.Station) {
+		return nil, errors.Join(fmt.Errorf("%w: %w", errNotTrusted, errPendingRecords), v.close())
 	}
 	return v, nil
 }
@@ -124,7 +124,7 @@ func (s *Store) compareFiles(want []viewFile) error {
 }
 
 // loadState reads the view's applied sequence and row checksum.
-func (v *view) adopt(station journal.Station) (err error) {
+func (v *view) loadState(station journal.Station) (err error) {
 	txn := v.db.NewTransactionAt(^uint64(0)-1, false)
 	defer txn.Discard()
 	reg := register.Begin(txn, station)
@@ -153,7 +153,7 @@ func (s *Store) rebuild(ctx context.Context, key []byte, why error) (*view, erro
 	if err != nil {
 		return nil, err
 	}
-	if err := s.makeRoom(need); err != nil {
+	if err := s.ensureSpace(need); err != nil {
 		return nil, err
 	}
 	if !had {
@@ -195,7 +195,7 @@ func (s *Store) finish(ctx context.Context, v *view, state ViewState) (*view, er
 	}
 	state.Replayed = uint64(v.seq() - from)
 	s.statusMu.Lock()
-	s.found = state
+	s.viewState = state
 	s.stats.checkpoint = state.Checkpoint
 	s.statusMu.Unlock()
 	return v, nil
@@ -211,7 +211,7 @@ func (s *Store) setAside(key []byte) (name string, had bool, err error) {
 	if err := s.dropAside(filepath.Dir(dir)); err != nil {
 		return "", true, fmt.Errorf("remove an older damaged view: %w", err)
 	}
-	if inClear(dir, key) {
+	if isUnencrypted(dir, key) {
 		return "", true, os.RemoveAll(dir)
 	}
 	name = badName + s.o.Now().UTC().Format("20060102T150405")
@@ -239,7 +239,7 @@ func (s *Store) replay(ctx context.Context, v *view) error {
 		return fmt.Errorf("%w: view is at record %d, the journal at %d", journal.ErrDamaged, from, head)
 	}
 	total := int64(head - from)
-	r := newFolder(v, s.origin)
+	r := newReplayer(v, s.origin)
 	defer r.discard()
 	err := j.Read(ctx, from+1, func(rec journal.Record) error {
 		if rec.Seq%1024 == 0 {

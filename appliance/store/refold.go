@@ -18,11 +18,11 @@ func Refold(ctx context.Context, o Options) (seq journal.Seq, state State, err e
 	if err != nil {
 		return 0, State{}, err
 	}
-	keys, release, err := offline(o)
+	keys, release, err := lockOffline(o)
 	if err != nil {
 		return 0, State{}, err
 	}
-	if err := understoodIn(ctx, o.FS, o.Dir, keys); err != nil {
+	if err := rejectNewerIn(ctx, o.FS, o.Dir, keys); err != nil {
 		return 0, State{}, errors.Join(err, release())
 	}
 	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
@@ -76,7 +76,7 @@ func InitFrom(o Options, g journal.Genesis) error {
 	if err := emptyDir(o.FS, o.Dir); err != nil {
 		return errors.Join(fs.ErrExist, err)
 	}
-	if err := BeginCopy(o.FS, o.Dir); err != nil {
+	if err := ResetCopyID(o.FS, o.Dir); err != nil {
 		return err
 	}
 	for _, lane := range []journal.Lane{journal.LaneAccess, journal.LaneRegister} { // lane 0 last: it marks the station as complete

@@ -20,7 +20,7 @@ type RejoinOptions struct {
 type RejoinedLane struct {
 	Lane     journal.Lane
 	Common   journal.Seq // last record both histories have
-	Taken    uint64      // records fetched from the hub
+	Fetched  uint64      // records fetched from the hub
 	Branched uint64      // local records after Common, which were moved to a Branch
 	Head     journal.Seq
 	Aside    string // new path of the old journal; "" if there is no branch
@@ -42,13 +42,13 @@ func Rejoin(ctx context.Context, ro RejoinOptions) (done []RejoinedLane, err err
 	if ro.Hub == nil {
 		return nil, errors.New("store: rejoin requires a source for the hub's records")
 	}
-	keys, release, err := offline(o)
+	keys, release, err := lockOffline(o)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, release()) }()
 	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
-		h := healer{o: o, keys: keys, sources: []Source{ro.Hub}, lane: lane, dir: laneDir(o.Dir, keys.Epoch, lane)}
+		h := repairer{o: o, keys: keys, sources: []Source{ro.Hub}, lane: lane, dir: laneDir(o.Dir, keys.Epoch, lane)}
 		if h.genesis, err = journal.ReadGenesis(o.FS, h.dir); err != nil {
 			return done, err
 		}
@@ -56,12 +56,12 @@ func Rejoin(ctx context.Context, ro RejoinOptions) (done []RejoinedLane, err err
 		if err != nil {
 			return done, fmt.Errorf("lane %d: %w", lane, err)
 		}
-		r := rejoiner{h: &h, own: j, hub: ro.Hub, did: RejoinedLane{Lane: lane}}
+		r := rejoiner{h: &h, own: j, hub: ro.Hub, result: RejoinedLane{Lane: lane}}
 		if err := r.rejoin(ctx); err != nil {
 			return done, fmt.Errorf("lane %d: %w", lane, err)
 		}
-		if r.did.Taken > 0 {
-			done = append(done, r.did)
+		if r.result.Fetched > 0 {
+			done = append(done, r.result)
 		}
 	}
 	return done, nil
@@ -69,10 +69,10 @@ func Rejoin(ctx context.Context, ro RejoinOptions) (done []RejoinedLane, err err
 
 // A rejoiner rejoins one lane.
 type rejoiner struct {
-	h   *healer
-	own *journal.Journal
-	hub Source
-	did RejoinedLane
+	h      *repairer
+	own    *journal.Journal
+	hub    Source
+	result RejoinedLane
 }
 
 func (r *rejoiner) rejoin(ctx context.Context) error {
@@ -84,29 +84,29 @@ func (r *rejoiner) rejoin(ctx context.Context) error {
 	}()
 	behind, err := r.compare(ctx)
 	if err == nil && behind { // another copy has written, and may have allocated ids that it never sent
-		err = BeginCopy(r.h.o.FS, r.h.o.Dir)
+		err = ResetCopyID(r.h.o.FS, r.h.o.Dir)
 	}
 	if err != nil || !behind {
 		closed = true
 		return errors.Join(err, r.own.Close())
 	}
-	r.h.known = r.did.Common + 1 // the hub has at least this record
+	r.h.known = r.result.Common + 1 // the hub has at least this record
 	head, _ := r.own.Head()
-	if r.did.Common < head {
+	if r.result.Common < head {
 		closed = true
 		return r.replace(ctx)
 	}
 	w := rewriter{h: r.h, to: r.own}
 	err = w.fetch(ctx, 0)
-	r.did.Taken = r.h.did.Fetched
-	r.did.Head, _ = r.own.Head()
+	r.result.Fetched = r.h.result.Fetched
+	r.result.Head, _ = r.own.Head()
 	closed = true
 	return errors.Join(err, r.own.Close())
 }
 
 // compare finds the last common record and reports whether the hub has records after it.
 func (r *rejoiner) compare(ctx context.Context) (behind bool, err error) {
-	if _, some, err := r.at(ctx, 1); err != nil || !some {
+	if _, some, err := r.hubHashAt(ctx, 1); err != nil || !some {
 		return false, err
 	}
 	low, high := journal.Seq(0), journal.Seq(0)
@@ -129,14 +129,14 @@ func (r *rejoiner) compare(ctx context.Context) (behind bool, err error) {
 			high = mid - 1
 		}
 	}
-	r.did.Common = low
-	_, behind, err = r.at(ctx, low+1)
+	r.result.Common = low
+	_, behind, err = r.hubHashAt(ctx, low+1)
 	return behind, err
 }
 
 // same reports whether the hub's record seq equals this journal's.
 func (r *rejoiner) same(ctx context.Context, seq journal.Seq) (bool, error) {
-	hash, there, err := r.at(ctx, seq)
+	hash, there, err := r.hubHashAt(ctx, seq)
 	if errors.Is(err, journal.ErrForked) {
 		return false, nil
 	}
@@ -149,12 +149,12 @@ func (r *rejoiner) same(ctx context.Context, seq journal.Seq) (bool, error) {
 
 // hubHashAt returns the hub's chain hash after record seq, if the hub has that record and it
 // follows this journal's previous one.
-func (r *rejoiner) at(ctx context.Context, seq journal.Seq) (hash journal.Hash, there bool, err error) {
+func (r *rejoiner) hubHashAt(ctx context.Context, seq journal.Seq) (hash journal.Hash, there bool, err error) {
 	pre, err := r.own.HashAt(seq - 1)
 	if err != nil {
 		return hash, false, err
 	}
-	s := journal.Stretch{Epoch: r.h.genesis.Origin.Epoch, Lane: r.h.lane, From: seq, To: seq, Pre: pre}
+	s := journal.Range{Epoch: r.h.genesis.Origin.Epoch, Lane: r.h.lane, From: seq, To: seq, Pre: pre}
 	err = r.hub.Records(ctx, s, func(rec journal.Record) error {
 		chain := journal.Chain{Secret: r.h.keys.Secret, Lane: r.h.lane, Seq: seq - 1, Hash: pre}
 		hash, there = chain.Add(rec.Head, rec.Body), true
@@ -165,9 +165,9 @@ func (r *rejoiner) at(ctx context.Context, seq journal.Seq) (hash journal.Hash, 
 
 // replace builds the joined journal in a temporary folder and swaps it in.
 func (r *rejoiner) replace(ctx context.Context) error {
-	temp := r.h.dir + healingExt
+	temp := r.h.dir + repairingExt
 	var err error
-	for _, left := range []string{temp, r.h.dir + healedExt} {
+	for _, left := range []string{temp, r.h.dir + repairedExt} {
 		if err == nil {
 			err = removeFolder(r.h.o.FS, left)
 		}
@@ -186,10 +186,10 @@ func (r *rejoiner) replace(ctx context.Context) error {
 			return err
 		}
 	}
-	r.did.Taken = r.h.did.Fetched
+	r.result.Fetched = r.h.result.Fetched
 	head, _ := r.own.Head()
-	r.did.Branched = uint64(head - r.did.Common)
-	r.did.Aside, err = swapFolder(r.h.o.FS, r.h.dir, fmt.Sprintf("%s%d-", branchExt, r.did.Common+1), r.h.o.Now())
+	r.result.Branched = uint64(head - r.result.Common)
+	r.result.Aside, err = swapFolder(r.h.o.FS, r.h.dir, fmt.Sprintf("%s%d-", branchExt, r.result.Common+1), r.h.o.Now())
 	return err
 }
 
@@ -204,15 +204,15 @@ func (r *rejoiner) join(ctx context.Context, dir string) error {
 	}
 	w := rewriter{h: r.h, to: j}
 	err = r.own.Read(ctx, 1, func(rec journal.Record) error {
-		if rec.Seq > r.did.Common {
-			return errEnough
+		if rec.Seq > r.result.Common {
+			return errStopRead
 		}
 		return w.add(journal.Record{Seq: rec.Seq, Head: bytes.Clone(rec.Head), Body: bytes.Clone(rec.Body)})
 	})
-	if err == nil || errors.Is(err, errEnough) {
+	if err == nil || errors.Is(err, errStopRead) {
 		err = w.fetch(ctx, 0)
 	}
-	r.did.Head, _ = j.Head()
+	r.result.Head, _ = j.Head()
 	return errors.Join(err, j.Close())
 }
 
@@ -225,7 +225,7 @@ func (r *rejoiner) forgetBranch() error {
 	}
 	seqs, err := checkpoints(o.FS, o.Dir)
 	for _, seq := range seqs {
-		if err == nil && seq > r.did.Common {
+		if err == nil && seq > r.result.Common {
 			err = removeFile(o.FS, ckptPath(o.Dir, seq))
 		}
 	}

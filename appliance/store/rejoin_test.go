@@ -86,20 +86,20 @@ func rejoin(t *testing.T, o store.Options, hub string) []store.RejoinedLane {
 func TestRestoredStationRejoins(t *testing.T) {
 	p := newPast(t)
 	done := rejoin(t, p.restored, p.hub)
-	if len(done) != 1 || done[0].Common != p.old || done[0].Head != p.head || done[0].Taken != uint64(p.head-p.old) || done[0].Aside != "" {
+	if len(done) != 1 || done[0].Common != p.old || done[0].Head != p.head || done[0].Fetched != uint64(p.head-p.old) || done[0].Aside != "" {
 		t.Fatalf("%+v", done)
 	}
 	s := open(t, p.restored)
 	if head, hash := s.Head(); head != p.head || hash != p.hash {
 		t.Fatalf("ends at %d, the hub at %d", head, p.head)
 	}
-	checkWhole(t, s, 1, 50)
+	checkIntact(t, s, 1, 50)
 	mustSave(t, s, 1, 51, 55)
 	closeStore(t, s)
 	if done := rejoin(t, p.restored, p.hub); len(done) != 0 || len(branches(t, p.restored)) != 0 {
 		t.Fatalf("a station ahead of the hub was changed: %+v", done)
 	}
-	checkWhole(t, open(t, p.restored), 1, 55)
+	checkIntact(t, open(t, p.restored), 1, 55)
 }
 
 // TestBranchIsKept checks that records written after the restore leave the register but remain
@@ -136,20 +136,20 @@ func TestBranchIsKept(t *testing.T) {
 			if _, hash := s.Head(); hash != p.hash {
 				t.Fatal("another history than the hub's")
 			}
-			checkWhole(t, s, 1, 50)
+			checkIntact(t, s, 1, 50)
 			if n, err := missing(s, 2, 1); err != nil || n != 1 {
 				t.Fatalf("the branch is still folded: %d, %v", n, err)
 			}
 			mustSave(t, s, 2, 1, more) // written again
 			closeStore(t, s)
-			checkWhole(t, open(t, p.restored), 2, more)
+			checkIntact(t, open(t, p.restored), 2, more)
 		})
 	}
 }
 
 // TestRejoinSurvivesPowerCut cuts the power at any write, sync or rename. A second Rejoin must
 // finish, leaving exactly one complete branch.
-func TestRejoinCutAnywhere(t *testing.T) {
+func TestRejoinSurvivesPowerCut(t *testing.T) {
 	cuts := 25
 	if long() {
 		cuts = 1000
@@ -207,7 +207,7 @@ func TestRejoinCutAnywhere(t *testing.T) {
 		if _, hash := s.Head(); hash != want {
 			t.Fatalf("cut %d: another history than the hub's", i)
 		}
-		checkWhole(t, s, 1, 25)
+		checkIntact(t, s, 1, 25)
 		closeStore(t, s)
 	}
 	if cut == 0 {
@@ -218,17 +218,17 @@ func TestRejoinCutAnywhere(t *testing.T) {
 // failing is a Source that has lost its connection.
 type failing struct{}
 
-func (failing) Records(context.Context, journal.Stretch, func(journal.Record) error) error {
+func (failing) Records(context.Context, journal.Range, func(journal.Record) error) error {
 	return errors.New("no line")
 }
 
 // TestRejoinFromCacheWorksOffline checks that the records cached by HubIsAhead suffice for Rejoin.
-func TestRejoinNeedsNoLine(t *testing.T) {
+func TestRejoinFromCacheWorksOffline(t *testing.T) {
 	p := newPast(t)
 	s := open(t, p.restored)
 	mustSave(t, s, 2, 1, 5)
-	kept := &store.Kept{From: backupSource(t, p.hub, p.restored)}
-	if ahead, err := s.Ahead(t.Context(), kept); err != nil || !ahead {
+	kept := &store.CachingSource{From: backupSource(t, p.hub, p.restored)}
+	if ahead, err := s.HubIsAhead(t.Context(), kept); err != nil || !ahead {
 		t.Fatalf("the hub has nothing more: %v", err)
 	}
 	closeStore(t, s)
@@ -238,7 +238,7 @@ func TestRejoinNeedsNoLine(t *testing.T) {
 		t.Fatalf("%+v, %v", done, err)
 	}
 	s = open(t, p.restored)
-	if ahead, err := s.Ahead(t.Context(), backupSource(t, p.hub, p.restored)); err != nil || ahead {
+	if ahead, err := s.HubIsAhead(t.Context(), backupSource(t, p.hub, p.restored)); err != nil || ahead {
 		t.Fatalf("the hub still has more: %v", err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 // A rewriter appends the salvaged records of a damaged journal to a new one, in order, and
 // fills the gaps from the sources. It forms its own groups, which do not affect the hash chain.
 type rewriter struct {
-	h     *healer
+	h     *repairer
 	to    *journal.Journal
 	group []journal.Record
 	size  int
@@ -36,7 +36,7 @@ func (w *rewriter) record(ctx context.Context, r journal.Record) error {
 }
 
 // checkHash checks that the new journal has, at seq, the chain hash that the damaged journal recorded.
-func (w *rewriter) stated(ctx context.Context, seq journal.Seq, hash journal.Hash) error {
+func (w *rewriter) checkHash(ctx context.Context, seq journal.Seq, hash journal.Hash) error {
 	if err := w.fill(ctx, seq); err != nil {
 		return err
 	}
@@ -95,13 +95,13 @@ func (w *rewriter) fetch(ctx context.Context, to journal.Seq) error {
 			return nil
 		}
 		head, hash := w.to.Head()
-		s := journal.Stretch{Epoch: w.h.genesis.Origin.Epoch, Lane: w.h.lane, From: head + 1, To: to, Pre: hash}
+		s := journal.Range{Epoch: w.h.genesis.Origin.Epoch, Lane: w.h.lane, From: head + 1, To: to, Pre: hash}
 		var broken error // an error of the journal being built
 		err := source.Records(ctx, s, func(r journal.Record) error {
 			if r.Seq != w.next() {
 				return fmt.Errorf("%w: a source returned record %d instead of %d", journal.ErrFormat, r.Seq, w.next())
 			}
-			w.h.did.Fetched++
+			w.h.result.Fetched++
 			broken = w.add(r)
 			return broken
 		})

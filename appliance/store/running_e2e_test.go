@@ -29,7 +29,7 @@ func crowd(s *store.Store, n uint64) error {
 		for i := range uint64(crowdSize) {
 			d, err := draft(tx.Mint(), population.PersonRegistered{
 				Household: house, Date: population.Date{Year: 2027, Month: 1, Day: 4}, Period: population.MonthPeriod(2027, 1),
-				Member: member(tx.NextID(), population.RelOther, "Nguyễn "+given(n)+" "+given(i), population.Male, uint16(1950+i)),
+				Member: member(tx.NextID(), population.RelOther, "Nguyễn "+cachedRange(n)+" "+cachedRange(i), population.Male, uint16(1950+i)),
 			}, 1, n)
 			if err != nil {
 				return err
@@ -59,7 +59,7 @@ func day(t *testing.T, s *store.Store, compact bool) {
 
 // TestFlippedBitInOpenViewLosesNoRows flips a bit in a table of an open station. No command may
 // be lost or duplicated, and neither the checkpoint nor the view left by Close may lack a row.
-func TestNoFlippedBitOfARunningStationIsVouchedFor(t *testing.T) {
+func TestFlippedBitInOpenViewLosesNoRows(t *testing.T) {
 	flips := 6
 	if long() {
 		flips = 200
@@ -96,7 +96,7 @@ func TestNoFlippedBitOfARunningStationIsVouchedFor(t *testing.T) {
 		if got := stateOf(t, s); got != want {
 			t.Fatalf("flip %d, %s: %+v, want %+v", i, name, got, want)
 		}
-		met := s.Status().Heals > 0
+		met := s.Status().Rebuilds > 0
 		stopped := s.Close()
 		left := open(t, o)
 		trusted := left.Status().View.Trusted

@@ -14,7 +14,7 @@ func again(t *testing.T, s *store.Store, do func() error) {
 		if err := do(); err == nil {
 			return
 		}
-		if err := s.Answers(bounded(t)); err != nil { // the writer mends before it answers
+		if err := s.CheckHealth(bounded(t)); err != nil { // the writer mends before it answers
 			t.Fatal(err)
 		}
 	}

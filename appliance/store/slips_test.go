@@ -16,7 +16,7 @@ import (
 
 // TestBackupIncludesDraftSlip checks that a partly entered slip, signed documents and phone
 // records are restored.
-func TestASlipHalfTypedIsInTheBackup(t *testing.T) {
+func TestBackupIncludesDraftSlip(t *testing.T) {
 	o := onDisk(t)
 	s := open(t, o)
 	mustSave(t, s, 1, 1, 3)

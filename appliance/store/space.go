@@ -19,7 +19,7 @@ const (
 	defaultBallast = 64 << 20
 
 	// viewHeadroom is the disk space that badger may use to open, flush and close.
-	viewRoom = 32 << 20
+	viewHeadroom = 32 << 20
 )
 
 // ErrFull means that free disk space is below the reserve. Nothing was written. Reads still
@@ -40,11 +40,11 @@ func reserve(o Options) uint64 {
 // ensureSpace ensures that need bytes are free on the view's disk, so that badger never hits a
 // full disk. If necessary it deletes the ballast and then the view that was set aside. It
 // returns ErrFull if that is not enough.
-func (s *Store) makeRoom(need uint64) error {
+func (s *Store) ensureSpace(need uint64) error {
 	beside := filepath.Dir(s.o.ViewDir)
 	give := []func() error{
 		func() error { return nil },
-		s.space.Drop,
+		s.space.RemoveBallast,
 		func() error { return s.dropAside(beside) },
 	}
 	var free uint64
@@ -95,5 +95,5 @@ func (s *Store) viewNeeds() (uint64, error) {
 			sum += size
 		}
 	}
-	return viewRoom + 4*uint64(sum), nil
+	return viewHeadroom + 4*uint64(sum), nil
 }

@@ -8,17 +8,17 @@ import (
 
 // stats holds counters since Open. It is guarded by statusMu.
 type stats struct {
-	groups     uint64
-	records    uint64
-	heals      int
-	inVain     int       // rebuilds with no record in between
-	healed     time.Time // time of the last rebuild
-	healedAt   uint64    // value of groups at that time
-	rebuilding bool
-	applied    journal.Seq // of the view
-	checkpoint journal.Seq // of the newest checkpoint known
-	rows       uint64      // in that checkpoint
-	size       uint64      // rows of the register after the last group
+	groups          uint64
+	records         uint64
+	rebuilds        int
+	futileRebuilds  int       // rebuilds with no record in between
+	lastRebuild     time.Time // time of the last rebuild
+	groupsAtRebuild uint64    // value of groups at that time
+	rebuilding      bool
+	applied         journal.Seq // of the view
+	checkpoint      journal.Seq // of the newest checkpoint known
+	rows            uint64      // in that checkpoint
+	size            uint64      // rows of the register after the last group
 }
 
 // Status is a snapshot of a store's state.
@@ -34,7 +34,7 @@ type Status struct {
 	Recovery   journal.Recovery // result of journal recovery at startup
 	Groups     uint64           // groups written since startup, one fsync each
 	Records    uint64
-	Heals      int
+	Rebuilds   int
 	Free       uint64 // bytes free on the disk
 	Reserve    uint64 // writes stop when Free is below this
 	Full       bool
@@ -54,15 +54,15 @@ func (s *Store) Status() Status {
 	}
 	s.statusMu.Lock()
 	defer s.statusMu.Unlock()
-	st.View, st.Failed = s.found, s.failed
+	st.View, st.Failed = s.viewState, s.failed
 	st.Applied, st.Rebuilding = s.stats.applied, s.stats.rebuilding
 	st.Checkpoint, st.Rows = s.stats.checkpoint, s.stats.rows
-	st.Groups, st.Records, st.Heals = s.stats.groups, s.stats.records, s.stats.heals
+	st.Groups, st.Records, st.Rebuilds = s.stats.groups, s.stats.records, s.stats.rebuilds
 	return st
 }
 
 // markReady records that the view is readable and at sequence seq.
-func (s *Store) usable(seq journal.Seq) {
+func (s *Store) markReady(seq journal.Seq) {
 	s.statusMu.Lock()
 	defer s.statusMu.Unlock()
 	s.stats.applied, s.stats.rebuilding = seq, false

@@ -36,20 +36,20 @@ type Store struct {
 	recovery journal.Recovery // of lane 0
 	origin   journal.Origin   // of lane 0
 
-	viewMu sync.RWMutex // read-locked while the view is in use, write-locked while it is replaced
-	view   *view
-	found  ViewState // how the view was obtained; guarded by statusMu
+	viewMu    sync.RWMutex // read-locked while the view is in use, write-locked while it is replaced
+	view      *view
+	viewState ViewState // how the view was obtained; guarded by statusMu
 
 	duplicates register.DuplicateCache
 
-	requests chan *request
-	calls    chan func() // run by the writer between two groups
-	sick     chan sickView
-	life     context.Context // canceled when Close begins
-	end      context.CancelFunc
-	ended    chan struct{} // closed when the writer has returned
-	keeper   sync.WaitGroup
-	due      chan struct{} // a checkpoint is due
+	requests     chan *request
+	calls        chan func() // run by the writer between two groups
+	damaged      chan viewDamage
+	lifetime     context.Context // canceled when Close begins
+	cancel       context.CancelFunc
+	ended        chan struct{} // closed when the writer has returned
+	checkpointer sync.WaitGroup
+	due          chan struct{} // a checkpoint is due
 
 	access   sync.Mutex // serializes appends to lane 1
 	cursorMu sync.Mutex
@@ -84,15 +84,15 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 		o: o, fs: o.FS, dir: o.Dir, log: o.Log,
 		space:    diskspace.Guard{FS: o.FS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast},
 		requests: make(chan *request, journal.MaxGroup), calls: make(chan func()),
-		sick: make(chan sickView, 1), ended: make(chan struct{}), due: make(chan struct{}, 1), changed: make(chan struct{}),
+		damaged: make(chan viewDamage, 1), ended: make(chan struct{}), due: make(chan struct{}, 1), changed: make(chan struct{}),
 	}
-	s.life, s.end = context.WithCancel(context.Background())
+	s.lifetime, s.cancel = context.WithCancel(context.Background())
 	if err := s.open(ctx); err != nil {
 		return nil, errors.Join(err, s.abandon())
 	}
 	go s.write()
-	s.keeper.Add(1)
-	go s.keep()
+	s.checkpointer.Add(1)
+	go s.checkpointLoop()
 	o.Progress(Progress{Stage: StageReady})
 	return s, nil
 }
@@ -133,20 +133,20 @@ func (s *Store) open(ctx context.Context) error {
 	if err := checkTail(head, known, source); err != nil {
 		return err
 	}
-	if err := s.refuseNewer(ctx); err != nil {
+	if err := s.rejectNewer(ctx); err != nil {
 		return err
 	}
 	if err := s.openView(ctx); err != nil {
 		return err
 	}
-	if err := s.understood(); err != nil {
+	if err := s.rejectPending(); err != nil {
 		return err
 	}
 	if err := errors.Join(s.openLevel(), s.openMinting()); err != nil {
 		return err
 	}
-	s.usable(s.view.seq())
-	if err := s.space.Load(); err != nil {
+	s.markReady(s.view.seq())
+	if err := s.space.CreateBallast(); err != nil {
 		s.log.Warn("store: no ballast file", "cause", err)
 	}
 	return nil
@@ -208,7 +208,7 @@ func (s *Store) openCursor() error {
 }
 
 // sameOrigin reports whether a checkpoint belongs to this station and epoch.
-func (s *Store) ours(info CheckpointInfo) bool { return info.Origin == s.origin }
+func (s *Store) sameOrigin(info CheckpointInfo) bool { return info.Origin == s.origin }
 
 // Journal returns a lane's journal, for reading. Only the store appends.
 func (s *Store) Journal(lane journal.Lane) *journal.Journal { return s.lanes[lane] }
@@ -234,9 +234,9 @@ func (s *Store) Changed() <-chan struct{} {
 }
 
 // Notify closes the channel returned by Changed, to signal a change outside the store.
-func (s *Store) Announce() { s.announce() }
+func (s *Store) Notify() { s.notify() }
 
-func (s *Store) announce() {
+func (s *Store) notify() {
 	s.statusMu.Lock()
 	defer s.statusMu.Unlock()
 	close(s.changed)
@@ -263,7 +263,7 @@ func (s *Store) View(ctx context.Context, fn func(*register.View) error) error {
 	returned := false
 	defer func() {
 		if !returned { // fn panicked, possibly in badger on a corrupt block
-			s.suspect(v, errDoubt)
+			s.suspect(v, errBadBlock)
 		}
 	}()
 	err := fn(view)
@@ -272,7 +272,7 @@ func (s *Store) View(ctx context.Context, fn func(*register.View) error) error {
 		err = fmt.Errorf("%w: %w", errBadView, errors.Join(bad, err))
 	} else if errors.Is(err, register.ErrRow) {
 		err = fmt.Errorf("%w: %w", errBadView, err)
-	} else if doubt := v.doubt(); doubt != nil { // fn may have missed rows
+	} else if doubt := v.checkBadBlocks(); doubt != nil { // fn may have missed rows
 		s.suspect(v, doubt)
 		err = ErrRebuilding
 	}
@@ -287,7 +287,7 @@ func (s *Store) whyNoView() error {
 		return err
 	}
 	select {
-	case <-s.life.Done():
+	case <-s.lifetime.Done():
 		return ErrClosed
 	default:
 		return ErrRebuilding
@@ -306,5 +306,5 @@ func (s *Store) Access(ctx context.Context, d journal.Draft) error {
 		return err
 	}
 	_, err := s.lanes[journal.LaneAccess].Append([]journal.Draft{d})
-	return full(err)
+	return wrapFull(err)
 }

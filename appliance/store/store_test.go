@@ -15,11 +15,11 @@ import (
 	"tramxa/appliance/store"
 )
 
-func TestWhatIsSavedIsThereAfterACleanStop(t *testing.T) {
+func TestRecordsSurviveCleanShutdown(t *testing.T) {
 	o := onDisk(t)
 	s := open(t, o)
 	mustSave(t, s, 1, 1, 40)
-	checkWhole(t, s, 1, 40)
+	checkIntact(t, s, 1, 40)
 	head, hash := s.Head()
 	closeStore(t, s)
 
@@ -31,7 +31,7 @@ func TestWhatIsSavedIsThereAfterACleanStop(t *testing.T) {
 		t.Errorf("after a clean stop: %+v", st.View)
 	}
 	mustSave(t, s, 1, 41, 60)
-	checkWhole(t, s, 1, 60)
+	checkIntact(t, s, 1, 60)
 }
 
 func TestARefusedCommandLeavesNoTrace(t *testing.T) {
@@ -59,10 +59,10 @@ func TestARefusedCommandLeavesNoTrace(t *testing.T) {
 	if n, err := missing(s, 1, 6); n != 6 || err != nil {
 		t.Errorf("first command missing is %d, %v; want 6", n, err)
 	}
-	checkWhole(t, s, 1, 5)
+	checkIntact(t, s, 1, 5)
 }
 
-func TestAPanicInACommandIsItsCallers(t *testing.T) {
+func TestCommandPanicReachesCaller(t *testing.T) {
 	s := open(t, onDisk(t))
 	func() {
 		defer func() {
@@ -78,10 +78,10 @@ func TestAPanicInACommandIsItsCallers(t *testing.T) {
 		})
 	}()
 	mustSave(t, s, 1, 1, 3)
-	checkWhole(t, s, 1, 3)
+	checkIntact(t, s, 1, 3)
 }
 
-func TestWhatTheRegisterWouldQuarantineIsNotWritten(t *testing.T) {
+func TestQuarantinedEntryIsNotWritten(t *testing.T) {
 	s := open(t, onDisk(t))
 	_, err := s.Update(context.Background(), func(tx *store.Tx) error {
 		_, err := tx.Add(journal.Draft{Envelope: journal.Envelope{Kind: uint16(population.KindDeath), Version: 1}, Body: []byte{0xff}})
@@ -105,7 +105,7 @@ func TestACommandTooLargeForAGroupIsRefusedAlone(t *testing.T) {
 	})
 	wantError(t, err, store.ErrTooLarge)
 	mustSave(t, s, 1, 1, 2)
-	checkWhole(t, s, 1, 2)
+	checkIntact(t, s, 1, 2)
 }
 
 // TestEightClerksShareASync queues commands while the writer is blocked. They must be written
@@ -139,7 +139,7 @@ func TestEightClerksShareASync(t *testing.T) {
 			t.Errorf("device %d: command %d missing, %v", dev, n, err)
 		}
 	}
-	checkWhole(t, s, 9, 1)
+	checkIntact(t, s, 9, 1)
 }
 
 func TestGroupsSplitWhereTheyAreFull(t *testing.T) {
@@ -168,10 +168,10 @@ func TestGroupsSplitWhereTheyAreFull(t *testing.T) {
 			t.Errorf("device %d: command %d missing, %v", dev, n, err)
 		}
 	}
-	checkWhole(t, s, 9, 1)
+	checkIntact(t, s, 9, 1)
 }
 
-func TestWhoGivesUpInTheQueueIsNotRecorded(t *testing.T) {
+func TestCanceledCommandIsNotRecorded(t *testing.T) {
 	s := open(t, onDisk(t))
 	hold, held := make(chan struct{}), make(chan struct{})
 	var wg sync.WaitGroup
@@ -190,7 +190,7 @@ func TestWhoGivesUpInTheQueueIsNotRecorded(t *testing.T) {
 	mustSave(t, s, 1, 1, 1)
 }
 
-func TestASecondProcessIsToldWhoHasTheDirectory(t *testing.T) {
+func TestLockErrorNamesHolder(t *testing.T) {
 	o := onDisk(t)
 	s := open(t, o)
 	_, err := store.Open(context.Background(), o)
@@ -200,7 +200,7 @@ func TestASecondProcessIsToldWhoHasTheDirectory(t *testing.T) {
 	}
 	mustSave(t, s, 1, 1, 3)
 	closeStore(t, s)
-	checkWhole(t, open(t, o), 1, 3)
+	checkIntact(t, open(t, o), 1, 3)
 }
 
 func TestAfterCloseNothingHangs(t *testing.T) {
@@ -229,7 +229,7 @@ func TestAccessLogIsALaneOfItsOwn(t *testing.T) {
 	if head, _ := s.Journal(journal.LaneAccess).Head(); head != 3 {
 		t.Errorf("access log ends at %d", head)
 	}
-	checkWhole(t, s, 1, 2)
+	checkIntact(t, s, 1, 2)
 }
 
 func TestTheCursorIsKeptAndChecked(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 // verifyIndexes verifies the index of every table on disk. Badger verifies an index when it
 // opens the table, but not when it rereads it, so a flipped bit in a Bloom filter could hide an
 // existing row.
-func (v *view) indexes() error {
+func (v *view) verifyIndexes() error {
 	for _, t := range v.db.Tables() {
 		err := verifyIndex(table.NewFilename(t.ID, v.dir))
 		same := func(now badger.TableInfo) bool { return now.ID == t.ID }

@@ -42,7 +42,7 @@ func (tx *Tx) Add(d journal.Draft) (journal.Seq, error) {
 		tx.over = true
 		return 0, errGroupFull
 	}
-	if err := g.s.mayWrite(d.Envelope); err != nil {
+	if err := g.s.checkLevel(d.Envelope); err != nil {
 		return 0, err
 	}
 	r := journal.Record{Seq: g.next, Head: d.Envelope.Append(nil), Body: d.Body}
@@ -93,7 +93,7 @@ func (tx *Tx) Unused(id population.ID) bool {
 // Repeat returns the sequences of the records of an earlier command with the same idempotency
 // key, if there was one.
 func (tx *Tx) Repeat(device uint32, seq uint64) ([]uint64, bool) {
-	return tx.g.reg.Repeat(device, seq)
+	return tx.g.reg.LookupKey(device, seq)
 }
 
 // Next returns the sequence that the next Add will assign.

@@ -25,7 +25,7 @@ type Verification struct {
 }
 
 // errStopRead ends a journal read early; it never leaves the package.
-var errEnough = errors.New("enough")
+var errStopRead = errors.New("enough")
 
 // Verify checks the whole station: every byte of both journals, every checkpoint and inventory
 // item, and the view, which it compares with a temporary one rebuilt from the journal. That
@@ -144,22 +144,22 @@ func (s *Store) compareFold(ctx context.Context, r *Verification, progress func(
 		return err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // on failure, the next start removes it
-	if r.Fold, err = s.foldAnew(ctx, dir, seq, progress); err != nil {
+	if r.Fold, err = s.foldInto(ctx, dir, seq, progress); err != nil {
 		return err
 	}
 	if r.Fold != r.View {
 		err := fmt.Errorf("%w: it does not match the journal at record %d and is being rebuilt", errBadView, seq)
-		return errors.Join(err, s.between(ctx, func() error { return s.adoptFold(dir, err) }))
+		return errors.Join(err, s.runInWriter(ctx, func() error { return s.replaceView(dir, err) }))
 	}
 	return nil
 }
 
 // replaceView replaces the current view with the one in dir, which was built from the journal
 // alone. It removes the checkpoints, which may have caused the difference.
-func (s *Store) adoptFold(dir string, why error) error {
+func (s *Store) replaceView(dir string, why error) error {
 	s.checkpointing.Lock()
 	defer s.checkpointing.Unlock()
-	return s.healWith(why, func(ctx context.Context, key []byte, why error) (*view, error) {
+	return s.repairViewWith(why, func(ctx context.Context, key []byte, why error) (*view, error) {
 		aside, _, err := s.setAside(key)
 		if err != nil {
 			return nil, err
@@ -172,7 +172,7 @@ func (s *Store) adoptFold(dir string, why error) error {
 		if err != nil {
 			return nil, err
 		}
-		if err := v.adopt(s.origin.Station); err != nil {
+		if err := v.loadState(s.origin.Station); err != nil {
 			return nil, errors.Join(err, v.close())
 		}
 		return s.finish(ctx, v, ViewState{Why: why.Error(), SetAside: aside})
@@ -180,7 +180,7 @@ func (s *Store) adoptFold(dir string, why error) error {
 }
 
 // foldInto replays the records up to seq into a view in dir and returns the hash of its rows.
-func (s *Store) foldAnew(ctx context.Context, dir string, seq journal.Seq, progress func(Progress)) (h journal.Hash, err error) {
+func (s *Store) foldInto(ctx context.Context, dir string, seq journal.Seq, progress func(Progress)) (h journal.Hash, err error) {
 	key, err := viewKey(s.keys.Data)
 	if err != nil {
 		return h, err
@@ -190,18 +190,18 @@ func (s *Store) foldAnew(ctx context.Context, dir string, seq journal.Seq, progr
 		return h, err
 	}
 	defer func() { err = errors.Join(err, v.close()) }()
-	f := newFolder(v, s.origin)
+	f := newReplayer(v, s.origin)
 	defer f.discard()
 	err = s.lanes[journal.LaneRegister].Read(ctx, 1, func(rec journal.Record) error {
 		if rec.Seq > seq {
-			return errEnough
+			return errStopRead
 		}
 		if rec.Seq%1024 == 0 {
 			progress(Progress{Stage: StageReplay, Done: int64(rec.Seq), Total: int64(seq)})
 		}
 		return f.fold(rec)
 	})
-	if err != nil && !errors.Is(err, errEnough) {
+	if err != nil && !errors.Is(err, errStopRead) {
 		return h, err
 	}
 	if err := f.finish(); err != nil {

@@ -23,9 +23,9 @@ type view struct {
 	db  *badger.DB
 	dir string
 
-	applied atomic.Uint64 // sequence of the last committed record
-	sum     rowsum.Sum    // checksum of the committed rows; used by the writer
-	met     atomic.Uint64 // value of badblocks.Met when the rows were last known to be intact
+	applied       atomic.Uint64 // sequence of the last committed record
+	sum           rowsum.Sum    // checksum of the committed rows; used by the writer
+	badBlocksSeen atomic.Uint64 // value of badblocks.Count when the rows were last known to be intact
 
 	mu      sync.Mutex
 	readers map[uint64]int // open read transactions by their timestamp
@@ -61,7 +61,7 @@ func openView(dir string, size ViewOptions, key []byte, log *slog.Logger) (*view
 
 // openWithoutCompaction is like openView but disables compaction, so that the tables that are
 // read are the ones left after close.
-func openStill(dir string, size ViewOptions, key []byte, log *slog.Logger) (*view, error) {
+func openWithoutCompaction(dir string, size ViewOptions, key []byte, log *slog.Logger) (*view, error) {
 	return openDB(viewOptions(dir, size, key, log).WithNumCompactors(0).WithCompactL0OnClose(false))
 }
 
@@ -71,11 +71,11 @@ func openDB(o badger.Options) (v *view, err error) {
 			v, err = nil, fmt.Errorf("open the view: %v", p)
 		}
 	}()
-	if err := giveKey(o.Dir, o.EncryptionKey); err != nil {
+	if err := ensureDataKey(o.Dir, o.EncryptionKey); err != nil {
 		return nil, err
 	}
 	v = &view{dir: o.Dir, readers: map[uint64]int{}}
-	v.met.Store(badblocks.Met())
+	v.badBlocksSeen.Store(badblocks.Count())
 	if v.db, err = badger.OpenManaged(o); err != nil {
 		return nil, fmt.Errorf("open the view: %w", err)
 	}
@@ -84,7 +84,7 @@ func openDB(o badger.Options) (v *view, err error) {
 
 // closeTimeout limits the wait for badger to close: after a failed write, its flusher can block
 // forever.
-const closeLimit = 30 * time.Second
+const closeTimeout = 30 * time.Second
 
 // close flushes and closes the database.
 func (v *view) close() error {
@@ -97,7 +97,7 @@ func (v *view) close() error {
 		}()
 		done <- v.db.Close()
 	}()
-	limit := time.NewTimer(closeLimit)
+	limit := time.NewTimer(closeTimeout)
 	defer limit.Stop()
 	select {
 	case err := <-done:

@@ -14,7 +14,7 @@ import (
 
 // TestFitsMatchesTransactionLimits finds badger's transaction limits by trial and checks that
 // fits never exceeds them.
-func TestWhatFitsCanBeCommitted(t *testing.T) {
+func TestFitsMatchesTransactionLimits(t *testing.T) {
 	key, err := viewKey(journal.Key{})
 	if err != nil {
 		t.Fatal(err)

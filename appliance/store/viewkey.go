@@ -30,7 +30,7 @@ const firstDataKey = 1
 
 // ensureDataKey adds a data key to the registry of the view in dir, which it creates if
 // necessary, unless it has one.
-func giveKey(dir string, key []byte) error {
+func ensureDataKey(dir string, key []byte) error {
 	r, err := badger.OpenKeyRegistry(badger.KeyRegistryOptions{
 		Dir: dir, EncryptionKey: key, EncryptionKeyRotationDuration: math.MinInt64, // forces a new key
 	})
@@ -45,7 +45,7 @@ func giveKey(dir string, key []byte) error {
 
 // isUnencrypted reports whether the view in dir was written without a key, as by earlier
 // versions. A view with an unreadable registry counts as unencrypted.
-func inClear(dir string, key []byte) bool {
+func isUnencrypted(dir string, key []byte) bool {
 	if _, err := os.Stat(filepath.Join(dir, badger.KeyRegistryFileName)); errors.Is(err, fs.ErrNotExist) {
 		return true
 	}

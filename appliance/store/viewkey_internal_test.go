@@ -34,14 +34,14 @@ func TestNoClockLeavesTheViewWithoutAKey(t *testing.T) {
 		return k.Data
 	}
 	synctest.Test(t, func(t *testing.T) { // begins in 2000
-		if err := giveKey(dir, key); err != nil {
+		if err := ensureDataKey(dir, key); err != nil {
 			t.Fatal(err)
 		}
 		o := viewOptions(dir, ViewOptions{}, key, nil)
 		first := taken(o)
 		for _, years := range []time.Duration{1, 80, 100} { // 2001, 2081, 2181
 			time.Sleep(years * 365 * 24 * time.Hour)
-			if err := giveKey(dir, key); err != nil {
+			if err := ensureDataKey(dir, key); err != nil {
 				t.Fatal(err)
 			}
 			if !bytes.Equal(taken(o), first) {
@@ -49,13 +49,13 @@ func TestNoClockLeavesTheViewWithoutAKey(t *testing.T) {
 			}
 		}
 	})
-	if inClear(dir, key) {
+	if isUnencrypted(dir, key) {
 		t.Error("a view with a key is taken for one in clear")
 	}
 	if err := os.Remove(filepath.Join(dir, badger.KeyRegistryFileName)); err != nil {
 		t.Fatal(err)
 	}
-	if !inClear(dir, key) {
+	if !isUnencrypted(dir, key) {
 		t.Error("a view without a registry is taken for an encrypted one")
 	}
 }

@@ -36,7 +36,7 @@ func TestViewOptions(t *testing.T) {
 			closeStore(t, s)
 			again := open(t, o)
 			defer closeStore(t, again)
-			checkWhole(t, again, 1, 20)
+			checkIntact(t, again, 1, 20)
 		})
 	}
 }

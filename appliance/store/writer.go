@@ -15,14 +15,14 @@ func (s *Store) write() {
 	for {
 		select {
 		case r := <-s.requests:
-			s.cure()
+			s.repairIfReported()
 			s.serve(s.queued(r))
 		case fn := <-s.calls:
-			s.cure()
+			s.repairIfReported()
 			fn()
-		case sick := <-s.sick:
-			s.treat(sick)
-		case <-s.life.Done():
+		case report := <-s.damaged:
+			s.handleDamage(report)
+		case <-s.lifetime.Done():
 			return // s.ended wakes the waiting callers
 		}
 	}
@@ -30,17 +30,17 @@ func (s *Store) write() {
 
 // repairIfReported handles a pending damage report, so that no command runs on a view that is
 // known to be damaged.
-func (s *Store) cure() {
+func (s *Store) repairIfReported() {
 	select {
-	case sick := <-s.sick:
-		s.treat(sick)
+	case report := <-s.damaged:
+		s.handleDamage(report)
 	default:
 	}
 }
 
-func (s *Store) treat(sick sickView) {
-	if sick.view == s.view { // not replaced since the report
-		_ = s.heal(sick.why) // a failure appears in Status and fails the next command
+func (s *Store) handleDamage(report viewDamage) {
+	if report.view == s.view { // not replaced since the report
+		_ = s.repairView(report.why) // a failure appears in Status and fails the next command
 	}
 }
 
@@ -66,14 +66,14 @@ func (s *Store) queued(first *request) []*request {
 }
 
 // runInWriter runs fn in the writer goroutine, between two groups.
-func (s *Store) between(ctx context.Context, fn func() error) error {
+func (s *Store) runInWriter(ctx context.Context, fn func() error) error {
 	done := make(chan error, 1)
 	select {
 	case s.calls <- func() { done <- fn() }:
 		return <-done
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-s.life.Done():
+	case <-s.lifetime.Done():
 		return ErrClosed
 	}
 }
@@ -81,10 +81,10 @@ func (s *Store) between(ctx context.Context, fn func() error) error {
 // CheckHealth returns nil if the writer is responsive and has not failed. It writes nothing and
 // ignores a full disk. If the writer hangs after accepting the call, CheckHealth blocks
 // regardless of ctx.
-func (s *Store) Answers(ctx context.Context) error { return s.between(ctx, s.failure) }
+func (s *Store) CheckHealth(ctx context.Context) error { return s.runInWriter(ctx, s.failure) }
 
 // checkWritable returns an error if writes have failed or the disk is full.
-func (s *Store) writable() error {
+func (s *Store) checkWritable() error {
 	if err := s.failure(); err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (s *Store) fail(err error) {
 	}
 	s.statusMu.Unlock()
 	s.log.Error("store: writes are disabled until restart", "cause", err)
-	s.announce()
+	s.notify()
 }
 
 func (s *Store) failure() error {
@@ -122,7 +122,7 @@ func (s *Store) committed(last journal.Seq, records int, rows uint64) {
 		default:
 		}
 	}
-	s.announce()
+	s.notify()
 }
 
 func (s *Store) checkpointDue() bool {
@@ -132,18 +132,18 @@ func (s *Store) checkpointDue() bool {
 }
 
 // checkpointLoop writes checkpoints in the background when they are due.
-func (s *Store) keep() {
-	defer s.keeper.Done()
+func (s *Store) checkpointLoop() {
+	defer s.checkpointer.Done()
 	for {
 		select {
 		case <-s.due:
 			if !s.checkpointDue() { // requested while the previous one was being written
 				continue
 			}
-			if err := s.Checkpoint(s.life); err != nil && !errors.Is(err, context.Canceled) {
+			if err := s.Checkpoint(s.lifetime); err != nil && !errors.Is(err, context.Canceled) {
 				s.log.Warn("store: checkpoint failed, the next start replays more", "cause", err)
 			}
-		case <-s.life.Done():
+		case <-s.lifetime.Done():
 			return
 		}
 	}

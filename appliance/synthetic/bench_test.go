@@ -20,7 +20,7 @@ func BenchmarkNew(b *testing.B) {
 
 func BenchmarkNewWithErrors(b *testing.B) {
 	for b.Loop() {
-		synthetic.New(synthetic.Options{Seed: 1, Persons: 50_000, Errors: synthetic.Published()})
+		synthetic.New(synthetic.Options{Seed: 1, Persons: 50_000, Errors: synthetic.PublishedRates()})
 	}
 }
 

@@ -15,7 +15,7 @@ type Commune struct {
 	Users      []population.UserCreated     // 1 is the head of the station, 2 the officer, then one collaborator per area
 	Households []population.HouseholdOpened // ids follow those of the areas: each household, then its members
 	Planted    []Planted                    // the errors planted by Options.Errors, in register order
-	Broken     []Broken                     // the invalid rows of the last WriteCSV
+	Broken     []BrokenRow                  // the invalid rows of the last WriteCSV
 
 	opt    Options
 	start  int // Start as days since 1970
@@ -38,7 +38,7 @@ type Commune struct {
 	pending []scopeFind
 	planted []planting
 	today   int
-	act     int
+	command int
 	cared   bool // Health has been called
 	out     []Event
 }
@@ -58,12 +58,12 @@ func draft(o Options, numbers map[uint64]struct{}) *Commune {
 		numbers: numbers, seen: make(map[uint64]struct{}, o.Persons),
 	}
 	c.last = population.PeriodOf(o.Start) - 1
-	d := newDice(o.Seed, 1)
+	d := newRNG(o.Seed, 1)
 	sizes, groups := c.hamlets(d)
 	byGroup := c.settle(d, groups)
 	c.layOut(d, sizes, byGroup)
-	c.describe(newDice(o.Seed, 2))
-	c.plant(newDice(o.Seed, 3))
+	c.describe(newRNG(o.Seed, 2))
+	c.plant(newRNG(o.Seed, 3))
 	return c
 }
 
@@ -74,7 +74,7 @@ func (c *Commune) Options() Options { return c.opt }
 func (c *Commune) Persons() int { return len(c.active) }
 
 // Resident is the state that the register should have for a person.
-type Line struct {
+type Resident struct {
 	ID        population.ID
 	Household population.ID
 	Relation  population.Code
@@ -83,12 +83,12 @@ type Line struct {
 
 // People yields the current residents in order of id. They come from the generator's own model,
 // for comparison with the fold of its entries.
-func (c *Commune) People() iter.Seq[Line] {
+func (c *Commune) People() iter.Seq[Resident] {
 	list := slices.Clone(c.active)
 	slices.SortFunc(list, func(a, b *person) int { return cmp.Compare(a.id, b.id) })
-	return func(yield func(Line) bool) {
+	return func(yield func(Resident) bool) {
 		for _, p := range list {
-			if !yield(Line{ID: p.id, Household: p.house.id, Relation: p.rel, Facts: p.Facts}) {
+			if !yield(Resident{ID: p.id, Household: p.house.id, Relation: p.rel, Facts: p.Facts}) {
 				return
 			}
 		}

@@ -16,7 +16,7 @@ func flavours() map[string]synthetic.Flavour {
 // Serials are one series over areas, households and persons in the order of
 // emission, so that a register minting the next serial gets the same ids.
 func TestIDsAreMintedInTheOrderOfEmission(t *testing.T) {
-	c := synthetic.New(synthetic.Options{Seed: 3, Persons: 3000, Mint: 7, Errors: synthetic.Published()})
+	c := synthetic.New(synthetic.Options{Seed: 3, Persons: 3000, Mint: 7, Errors: synthetic.PublishedRates()})
 	next := uint32(0)
 	want := func(id population.ID) {
 		t.Helper()
@@ -115,7 +115,7 @@ func checkMember(t *testing.T, h population.HouseholdOpened, m population.Member
 	if start.Before(m.Born) == population.Yes {
 		t.Errorf("born on %v, after the start", m.Born)
 	}
-	if f, ok := population.NumberFacts(m.Number); m.Number != "" && (!ok || f.Sex != m.Sex || f.Year != int(m.Born.Year)) {
+	if f, ok := population.DecodeNumber(m.Number); m.Number != "" && (!ok || f.Sex != m.Sex || f.Year != int(m.Born.Year)) {
 		t.Errorf("number does not fit sex and year")
 	}
 	if _, ok := population.NormInsurance(m.Insurance); m.Insurance != "" && !ok {
@@ -184,7 +184,7 @@ func TestJraiHouseholdsAreMatrilocal(t *testing.T) {
 	}
 }
 
-func TestTheShapeIsThatOfTheTables(t *testing.T) {
+func TestHouseholdsMatchPublishedShares(t *testing.T) {
 	for name, f := range flavours() {
 		t.Run(name, func(t *testing.T) {
 			c := synthetic.New(synthetic.Options{Seed: 1, Persons: 30_000, Flavour: f})
@@ -240,7 +240,7 @@ func checkMarried(t *testing.T, c *synthetic.Commune) {
 	}
 }
 
-func TestAFlavourlessHamletStillHasFamilies(t *testing.T) {
+func TestTinyCommunes(t *testing.T) {
 	for _, n := range []int{1, 50, 120, 400} {
 		for f := range flavours() {
 			c := synthetic.New(synthetic.Options{Seed: int64(n), Persons: n, Flavour: flavours()[f]})
@@ -254,7 +254,7 @@ func TestAFlavourlessHamletStillHasFamilies(t *testing.T) {
 
 func TestSameSeedSameCommune(t *testing.T) {
 	make2 := func(seed int64) [][]byte {
-		c := synthetic.New(synthetic.Options{Seed: seed, Persons: 2000, Errors: synthetic.Published()})
+		c := synthetic.New(synthetic.Options{Seed: seed, Persons: 2000, Errors: synthetic.PublishedRates()})
 		var out [][]byte
 		for _, h := range c.Households {
 			out = append(out, encode(t, h))

@@ -40,7 +40,7 @@ func reasons() []Reason {
 }
 
 // BrokenRow is a deliberately invalid row of WriteCSV, which an importer must reject.
-type Broken struct {
+type BrokenRow struct {
 	Row    int // from 1, excluding the header
 	Reason Reason
 }
@@ -62,7 +62,7 @@ const (
 // person. WriteCSV lists those rows in c.Broken and otherwise leaves c unchanged. It returns
 // the number of rows, excluding the header, and the number of invalid rows.
 func (c *Commune) WriteCSV(w io.Writer, o CSVOptions) (rows, bad int, err error) {
-	d := newDice(c.opt.Seed, 5)
+	d := newRNG(c.opt.Seed, 5)
 	areas := make(map[population.ID]population.AreaDefined)
 	slot := make(map[population.ID]uint32)
 	for _, a := range c.Areas {
@@ -102,7 +102,7 @@ func (c *Commune) WriteCSV(w io.Writer, o CSVOptions) (rows, bad int, err error)
 				r = ReasonNoName
 			}
 			write(c.brokenLine(d, r, a, h, slot[h.Area], taken))
-			c.Broken = append(c.Broken, Broken{Row: rows, Reason: r})
+			c.Broken = append(c.Broken, BrokenRow{Row: rows, Reason: r})
 		}
 	}
 	cw.Flush()
@@ -113,7 +113,7 @@ func (c *Commune) WriteCSV(w io.Writer, o CSVOptions) (rows, bad int, err error)
 }
 
 // broken draws the number of invalid rows that accompany n valid ones.
-func broken(d dice, share float64, n int) int {
+func broken(d rng, share float64, n int) int {
 	k := 0
 	for range n {
 		for d.chance(share) {
@@ -160,7 +160,7 @@ func relationWord(m population.Member) string {
 }
 
 // brokenLine returns the row of a new one-person household with defect r.
-func (c *Commune) brokenLine(d dice, r Reason, a population.AreaDefined, h population.HouseholdOpened, number uint32, taken string) []string {
+func (c *Commune) brokenLine(d rng, r Reason, a population.AreaDefined, h population.HouseholdOpened, number uint32, taken string) []string {
 	p := &person{born: c.start - 8000 - d.IntN(12000)}
 	p.Sex = population.Male + population.Sex(d.IntN(2))
 	p.Ethnicity, p.Marital, p.Education, p.Residence = kinh, population.NeverMarried, 3, population.ResPresent

@@ -14,7 +14,7 @@ import (
 )
 
 // Parsing the CSV gives the original register, and the invalid rows are exactly those listed.
-func TestCSVSaysWhatTheBookSays(t *testing.T) {
+func TestCSVRoundTrip(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 91, Persons: 3000, Errors: synthetic.ErrorRates{NFD: 0.02}})
 	var b bytes.Buffer
 	rows, broken, err := c.WriteCSV(&b, synthetic.CSVOptions{BrokenShare: 0.03})

@@ -8,7 +8,7 @@ import (
 
 // describe gives every person a name, numbers, education and residence. Older members come
 // first, so that children can inherit family names.
-func (c *Commune) describe(d dice) {
+func (c *Commune) describe(d rng) {
 	for _, h := range c.houses {
 		byAge := slices.Clone(h.members)
 		slices.SortStableFunc(byAge, func(a, b *person) int { return a.born - b.born })
@@ -28,7 +28,7 @@ func (c *Commune) describe(d dice) {
 }
 
 // inherit sets the clan: the mother's among Jrai and Ê Đê, else the father's.
-func (c *Commune) inherit(d dice, p *person) {
+func (c *Commune) inherit(d rng, p *person) {
 	from := p.father
 	if matrilocal(p.Ethnicity) || from == nil {
 		from = p.mother
@@ -42,7 +42,7 @@ func (c *Commune) inherit(d dice, p *person) {
 
 // writtenBirth returns the recorded date of birth. It has only the year for 8% of persons over
 // 60, and no day for 1% of those over 50.
-func (c *Commune) writtenBirth(d dice, p *person) population.Date {
+func (c *Commune) writtenBirth(d rng, p *person) population.Date {
 	b := population.DateOfDays(p.born)
 	switch age := p.age(c.start); {
 	case age > 60 && d.chance(0.08):
@@ -55,7 +55,7 @@ func (c *Commune) writtenBirth(d dice, p *person) population.Date {
 
 // giveName draws a name that no sibling has, nor any person born on the same day. One in ten
 // children under two months stays unnamed.
-func (c *Commune) giveName(d dice, p *person, h *house) {
+func (c *Commune) giveName(d rng, p *person, h *house) {
 	if c.start-p.born < 60 && d.chance(0.1) && c.newborn(p) {
 		return
 	}
@@ -72,7 +72,7 @@ func (c *Commune) newborn(p *person) bool {
 	return true
 }
 
-func (c *Commune) nameAmong(d dice, p *person, others []*person) {
+func (c *Commune) nameAmong(d rng, p *person, others []*person) {
 	year := population.DateOfDays(p.born).Year
 	for try := 0; ; try++ {
 		p.Name = c.names.name(d, p.Ethnicity, p.Sex, p.clan, int(year))
@@ -107,7 +107,7 @@ func (c *Commune) fresh(p *person) bool {
 // education draws the highest schooling: by age for children, else in the
 // shares of the 2018 survey, less for the old and for
 // highland groups.
-func education(d dice, p *person, age int, f Flavour) population.Code {
+func education(d rng, p *person, age int, f Flavour) population.Code {
 	switch {
 	case age < 7:
 		return 1

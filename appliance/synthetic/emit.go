@@ -8,7 +8,7 @@ import (
 
 // emit allocates the ids and builds the entries of the start date.
 func (c *Commune) emit() {
-	d := newDice(c.opt.Seed, 4)
+	d := newRNG(c.opt.Seed, 4)
 	c.Users = []population.UserCreated{
 		{Number: 1, Login: "truongtram", Name: c.staffName(d), Role: population.RoleHead},
 		{Number: 2, Login: "danso", Name: c.staffName(d), Role: population.RoleOfficer},
@@ -53,7 +53,7 @@ func (c *Commune) Setup() []population.Entry {
 	return out
 }
 
-func (c *Commune) staffName(d dice) string {
+func (c *Commune) staffName(d rng) string {
 	sex := population.Female
 	if d.chance(0.2) {
 		sex = population.Male

@@ -62,7 +62,7 @@ func (b *byAge) take(want, far, least int) *person {
 
 // families pairs the adults of one ethnic group and assigns children to mothers. Every person
 // ends up in one of the returned nuclei.
-func (c *Commune) families(d dice, g population.Code, people []*person) []*nucleus {
+func (c *Commune) families(d rng, g population.Code, people []*person) []*nucleus {
 	var men byAge
 	var nuclei []*nucleus
 	var single []*person
@@ -103,7 +103,7 @@ func (c *Commune) families(d dice, g population.Code, people []*person) []*nucle
 
 // wed creates the nucleus of an ever-married woman. The husband is 3 ± 3.5 years older, at most
 // 12 years older, and at least 20.
-func (c *Commune) wed(d dice, g population.Code, w *person, age int, men *byAge) *nucleus {
+func (c *Commune) wed(d rng, g population.Code, w *person, age int, men *byAge) *nucleus {
 	n := &nucleus{wife: w, want: wanted(d, g)}
 	w.Marital = population.Married
 	switch {
@@ -132,7 +132,7 @@ func (c *Commune) wed(d dice, g population.Code, w *person, age int, men *byAge)
 }
 
 // wanted draws a couple's desired number of children.
-func wanted(d dice, g population.Code) int {
+func wanted(d rng, g population.Code) int {
 	table := [7]int{4, 20, 48, 20, 6, 2, 0}
 	if highland(g) {
 		table = [7]int{3, 12, 30, 27, 16, 8, 4}
@@ -148,7 +148,7 @@ func wanted(d dice, g population.Code) int {
 
 // children assigns never-married persons to mothers who are old enough: all minors, and adults
 // with a probability that falls with age. It returns nuclei for the rest.
-func (c *Commune) children(d dice, g population.Code, nuclei []*nucleus, single []*person) []*nucleus {
+func (c *Commune) children(d rng, g population.Code, nuclei []*nucleus, single []*person) []*nucleus {
 	var mothers [140][]*nucleus
 	for _, n := range nuclei {
 		a := n.motherYears(c.start)
@@ -176,7 +176,7 @@ func (c *Commune) children(d dice, g population.Code, nuclei []*nucleus, single 
 	return alone
 }
 
-func (c *Commune) giveMother(d dice, g population.Code, p *person, age int, mothers *[140][]*nucleus) bool {
+func (c *Commune) giveMother(d rng, g population.Code, p *person, age int, mothers *[140][]*nucleus) bool {
 	for try := range 14 {
 		list := mothers[min(age+motherAge(d, g), 139)]
 		if len(list) == 0 {
@@ -204,7 +204,7 @@ func (c *Commune) giveMother(d dice, g population.Code, p *person, age int, moth
 
 // adopt makes p a child of the nucleus, unless a sibling was born within ten months. About one
 // in a hundred such children becomes a twin instead.
-func (c *Commune) adopt(d dice, n *nucleus, p *person) bool {
+func (c *Commune) adopt(d rng, n *nucleus, p *person) bool {
 	for _, k := range n.kids {
 		if gap := abs(k.born - p.born); gap < 310 {
 			if gap > 200 || !d.chance(0.02) || n.wife == nil {

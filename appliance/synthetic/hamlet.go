@@ -16,7 +16,7 @@ type hamlet struct {
 
 // hamlets draws the hamlets, each with a main ethnic group and minorities. It also returns the
 // total number of persons in each group.
-func (c *Commune) hamlets(d dice) ([]*hamlet, map[population.Code]int) {
+func (c *Commune) hamlets(d rng) ([]*hamlet, map[population.Code]int) {
 	mix := mixOf(c.opt.Flavour)
 	n := max(1, c.opt.Persons/950)
 	weights := make([]int, n)
@@ -60,7 +60,7 @@ func (c *Commune) hamlets(d dice) ([]*hamlet, map[population.Code]int) {
 }
 
 // mains draws the main group of each hamlet in the proportions of the mix.
-func (c *Commune) mains(d dice, mix []share, n int) []population.Code {
+func (c *Commune) mains(d rng, mix []share, n int) []population.Code {
 	sum := 0
 	for _, s := range mix {
 		if s.part >= 400 || s.group == kinh {
@@ -108,7 +108,7 @@ func hamletName(f Flavour, g population.Code, i int) string {
 
 // settle creates the households of each ethnic group. Groups of a few dozen persons take whole
 // households from the largest group, so that their members have families.
-func (c *Commune) settle(d dice, groups map[population.Code]int) map[population.Code][]*house {
+func (c *Commune) settle(d rng, groups map[population.Code]int) map[population.Code][]*house {
 	const few = 80
 	biggest, small := population.Code(0), 0
 	var order []population.Code
@@ -155,7 +155,7 @@ func (c *Commune) settle(d dice, groups map[population.Code]int) map[population.
 
 // layOut assigns households to hamlets and divides the hamlets into numbered areas of about 134
 // households, the average in Gia Lai (2,662 collaborators).
-func (c *Commune) layOut(d dice, list []*hamlet, byGroup map[population.Code][]*house) {
+func (c *Commune) layOut(d rng, list []*hamlet, byGroup map[population.Code][]*house) {
 	for i, hm := range list {
 		var in []*house
 		for _, s := range append(mixOf(c.opt.Flavour), share{}) {
@@ -175,7 +175,7 @@ func (c *Commune) layOut(d dice, list []*hamlet, byGroup map[population.Code][]*
 	}
 }
 
-func (c *Commune) divide(d dice, hm *hamlet, in []*house) {
+func (c *Commune) divide(d rng, hm *hamlet, in []*house) {
 	if len(in) == 0 {
 		return
 	}

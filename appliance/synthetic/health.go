@@ -43,7 +43,7 @@ const (
 // Methods returns entries for the contraception in use on the start date, as in section II of
 // the paper book. They need data level 2 and must be written after Households.
 func (c *Commune) Methods() []population.Entry {
-	d := newDice(c.opt.Seed, 5)
+	d := newRNG(c.opt.Seed, 5)
 	var out []population.Entry
 	for _, p := range slices.Clone(c.active) {
 		if !fertile(p, c.start) || d.IntN(100) >= c.rates.using {
@@ -66,7 +66,7 @@ func fertile(p *person, day int) bool {
 	return p.Sex == population.Female && p.Marital == population.Married && age >= 16 && age < 49 && !p.extra
 }
 
-func drawMethod(d dice) population.Code {
+func drawMethod(d rng) population.Code {
 	n := d.IntN(100)
 	for i, part := range methods() {
 		if n -= part; n < 0 {
@@ -83,7 +83,7 @@ func (c *Commune) Health(p population.Period) []Event {
 	if p != c.last {
 		return nil
 	}
-	d := newDice(c.opt.Seed, 5000+uint64(p))
+	d := newRNG(c.opt.Seed, 5000+uint64(p))
 	c.out, c.today, c.cared = nil, p.Last().Days(), true
 	first := max(p.First().Days(), c.start)
 	part := float64(len(c.active)) / 1000 * float64(c.today-first+1) / 365.2425
@@ -113,20 +113,20 @@ func (c *Commune) Health(p population.Period) []Event {
 }
 
 // dayOf draws a day of the month for an event of p, no earlier than p's newest entry.
-func (c *Commune) dayOf(d dice, p *person, first int) int {
+func (c *Commune) dayOf(d rng, p *person, first int) int {
 	p.since = d.between(max(first, p.since), c.today)
 	return p.since
 }
 
 // emitAlone emits e as its own command.
-func (c *Commune) tell(e population.Entry) {
+func (c *Commune) emitAlone(e population.Entry) {
 	c.begin()
 	c.put(e)
 }
 
 // follow generates the checks due for a person: prenatal and newborn tests, and the yearly
 // check of the elderly.
-func (c *Commune) follow(d dice, p *person, first int) {
+func (c *Commune) follow(d rng, p *person, first int) {
 	k := &p.care
 	weeks := (c.today - k.noticed) / 7
 	switch {
@@ -157,7 +157,7 @@ func (c *Commune) follow(d dice, p *person, first int) {
 }
 
 // check emits a check with results for the diseases from one to another.
-func (c *Commune) check(d dice, p *person, day int, what, from, to population.Code) {
+func (c *Commune) check(d rng, p *person, day int, what, from, to population.Code) {
 	e := population.HealthChecked{Person: p.id, Date: population.DateOfDays(day), What: what, Place: population.Code(1 + d.IntN(2)), Period: c.period()}
 	for n := from; from != 0 && n <= to; n++ {
 		r := population.Result{Disease: n, Found: population.FoundNormal}
@@ -166,11 +166,11 @@ func (c *Commune) check(d dice, p *person, day int, what, from, to population.Co
 		}
 		e.Results = append(e.Results, r)
 	}
-	c.tell(e)
+	c.emitAlone(e)
 }
 
 // changeMethod stops a woman's method of contraception, and often starts another or renews it.
-func (c *Commune) changeMethod(d dice, first int) {
+func (c *Commune) changeMethod(d rng, first int) {
 	p := c.find(d, func(p *person) bool {
 		return fertile(p, c.today) && p.care.noticed == 0 && p.care.method != 2 && p.care.method != sterilised
 	})
@@ -180,11 +180,11 @@ func (c *Commune) changeMethod(d dice, first int) {
 	day, k := c.dayOf(d, p, first), &p.care
 	on := population.DateOfDays(day)
 	if k.method == coil && d.chance(0.25) {
-		c.tell(population.ContraceptionStarted{Person: p.id, Date: on, Method: coil, How: anotherOne, Place: 1, Period: c.period()})
+		c.emitAlone(population.ContraceptionStarted{Person: p.id, Date: on, Method: coil, How: anotherOne, Place: 1, Period: c.period()})
 		return
 	}
 	if k.method != 0 {
-		c.tell(population.ContraceptionStopped{Person: p.id, Date: on, Method: k.method, Reason: population.Code(1 + d.IntN(4)), Place: 1, Period: c.period()})
+		c.emitAlone(population.ContraceptionStopped{Person: p.id, Date: on, Method: k.method, Reason: population.Code(1 + d.IntN(4)), Place: 1, Period: c.period()})
 		k.method = 0
 		if d.chance(0.4) {
 			return
@@ -196,11 +196,11 @@ func (c *Commune) changeMethod(d dice, first int) {
 		return // not two on one day
 	}
 	p.since = d.between(day+1, c.today)
-	c.tell(population.ContraceptionStarted{Person: p.id, Date: population.DateOfDays(p.since), Method: k.method, How: newMethod, Place: population.Code(1 + d.IntN(3)), Period: c.period()})
+	c.emitAlone(population.ContraceptionStarted{Person: p.id, Date: population.DateOfDays(p.since), Method: k.method, How: newMethod, Place: population.Code(1 + d.IntN(3)), Period: c.period()})
 }
 
 // conceive generates a pregnancy. Some end without a birth.
-func (c *Commune) conceive(d dice, first int) {
+func (c *Commune) conceive(d rng, first int) {
 	p := c.find(d, func(p *person) bool {
 		age := p.age(c.today)
 		return fertile(p, c.today) && age >= 18 && age < 47 && p.care.noticed == 0 && p.care.method != 2 && p.care.method != sterilised &&
@@ -211,20 +211,20 @@ func (c *Commune) conceive(d dice, first int) {
 	}
 	k := &p.care
 	if k.method != 0 {
-		c.tell(population.ContraceptionStopped{Person: p.id, Date: population.DateOfDays(c.dayOf(d, p, first)), Method: k.method, Reason: 1, Period: c.period()})
+		c.emitAlone(population.ContraceptionStopped{Person: p.id, Date: population.DateOfDays(c.dayOf(d, p, first)), Method: k.method, Reason: 1, Period: c.period()})
 		k.method = 0
 	}
 	day := c.dayOf(d, p, first)
 	on := population.DateOfDays(day)
 	if d.chance(lost) {
 		if k.lost == 0 || day-k.lost > 90 { // not two in a row
-			c.tell(population.PregnancyEnded{Person: p.id, Date: on, Outcome: population.Code(1 + d.IntN(2)), Order: uint8(p.kids + 1), Period: c.period()})
+			c.emitAlone(population.PregnancyEnded{Person: p.id, Date: on, Outcome: population.Code(1 + d.IntN(2)), Order: uint8(p.kids + 1), Period: c.period()})
 			k.lost = day
 		}
 		return
 	}
 	k.noticed, k.due, k.screened = day, day+d.between(190, 230), 0
-	c.tell(population.PregnancyNoticed{Person: p.id, Date: on, Due: population.DateOfDays(k.due), Order: uint8(p.kids + 1), Period: c.period()})
+	c.emitAlone(population.PregnancyNoticed{Person: p.id, Date: on, Due: population.DateOfDays(k.due), Order: uint8(p.kids + 1), Period: c.period()})
 }
 
 // expecting returns the woman whose child is due next, or nil if none is due within two weeks.

@@ -9,7 +9,7 @@ import (
 // households merges nuclei until about the target number remains. Lone elders move in with a
 // child, young couples live with the husband's parents (the wife's among Jrai and Ê Đê), and
 // some single persons become lodgers. One household in 300 is collective.
-func (c *Commune) households(d dice, g population.Code, people []*person) []*house {
+func (c *Commune) households(d rng, g population.Code, people []*person) []*house {
 	nuclei := c.families(d, g, people)
 	goal := len(people) * 100 / householdMean(c.opt.Flavour, g)
 	parents := make(map[int][]*nucleus) // by motherYears
@@ -62,7 +62,7 @@ func (n *nucleus) anchor(g population.Code) *person {
 }
 
 // under puts n under a nucleus that can be the parents of its anchor.
-func (c *Commune) under(d dice, g population.Code, n *nucleus, x *person, parents map[int][]*nucleus, eldersOnly bool) bool {
+func (c *Commune) under(d rng, g population.Code, n *nucleus, x *person, parents map[int][]*nucleus, eldersOnly bool) bool {
 	age := x.age(c.start)
 	if age < 20 || age > 62 {
 		return false
@@ -113,7 +113,7 @@ func (n *nucleus) roomFor(x *person) bool {
 }
 
 // dormitories makes collective households of young people who are alone.
-func (c *Commune) dormitories(d dice, nuclei []*nucleus, n int, left *int) []*house {
+func (c *Commune) dormitories(d rng, nuclei []*nucleus, n int, left *int) []*house {
 	var out []*house
 	var h *house
 	room := 0
@@ -144,7 +144,7 @@ func (c *Commune) dormitories(d dice, nuclei []*nucleus, n int, left *int) []*ho
 
 // lodge moves orphans into other households, and some single adults too while there are too
 // many households.
-func (c *Commune) lodge(d dice, nuclei []*nucleus, left *int, goal int) {
+func (c *Commune) lodge(d rng, nuclei []*nucleus, left *int, goal int) {
 	for _, x := range nuclei {
 		if x.merged || x.size() != 1 {
 			continue
@@ -172,7 +172,7 @@ func (n *nucleus) adult(day int) bool {
 
 // chooseHead picks the head (chủ hộ): usually the older man unless he is 70 or over, then the
 // younger man. Sometimes it picks a wife, more often among Jrai and Ê Đê.
-func (c *Commune) chooseHead(d dice, n *nucleus) *person {
+func (c *Commune) chooseHead(d rng, n *nucleus) *person {
 	down := n
 	if len(n.below) > 0 {
 		down = n.below[0]

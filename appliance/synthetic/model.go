@@ -82,7 +82,7 @@ func relation(head, m *person) population.Code {
 	case m.Marital == population.Married && childOfHead(m.spouse):
 		return population.RelInLaw
 	case m.mother != nil && childOfHead(m.mother), m.father != nil && childOfHead(m.father):
-		return population.RelGrandch
+		return population.RelGrandchild
 	case m.mother != nil && m.mother == head.mother, m.father != nil && m.father == head.father:
 		return population.RelSibling
 	}

@@ -8,10 +8,10 @@ import (
 
 // Event is an entry with the day on which the station learns of it.
 type Event struct {
-	Day   population.Date
-	Act   int  // consecutive events with the same number form one command
-	Late  bool // reported a month or more after it happened
-	Entry population.Entry
+	Day     population.Date
+	Command int  // consecutive events with the same number form one command
+	Late    bool // reported a month or more after it happened
+	Entry   population.Entry
 }
 
 // Month generates the events of month p at the published rates, in the order in which the
@@ -23,8 +23,8 @@ func (c *Commune) Month(p population.Period) []Event {
 		return nil
 	}
 	c.last = p
-	d := newDice(c.opt.Seed, 1000+uint64(p))
-	c.out, c.act = nil, 0
+	d := newRNG(c.opt.Seed, 1000+uint64(p))
+	c.out, c.command = nil, 0
 	for _, t := range c.schedule(d, p) {
 		c.today = t.day
 		t.do(d)
@@ -37,16 +37,16 @@ func (c *Commune) Month(p population.Period) []Event {
 // task is an event scheduled for a day.
 type task struct {
 	day int
-	do  func(dice)
+	do  func(rng)
 }
 
 // schedule draws the number of events of each kind and their days.
-func (c *Commune) schedule(d dice, p population.Period) []task {
+func (c *Commune) schedule(d rng, p population.Period) []task {
 	from, to := max(p.First().Days(), c.start), p.Last().Days()
 	r := c.rates
 	part := float64(len(c.active)) / 1000 * float64(to-from+1) / 365.2425
 	var tasks []task
-	add := func(perYear float64, do func(dice)) {
+	add := func(perYear float64, do func(rng)) {
 		for range d.poisson(perYear * part) {
 			tasks = append(tasks, task{d.between(from, to), do})
 		}
@@ -66,7 +66,7 @@ func (c *Commune) schedule(d dice, p population.Period) []task {
 		tasks = append(tasks, task{d.between(from, to), c.review})
 	}
 	for range d.poisson(float64(len(c.unnamed)) * 0.6) {
-		tasks = append(tasks, task{d.between(from, to), c.christen})
+		tasks = append(tasks, task{d.between(from, to), c.nameNewborn})
 	}
 	slices.SortStableFunc(tasks, func(a, b task) int { return a.day - b.day })
 	return tasks
@@ -75,7 +75,7 @@ func (c *Commune) schedule(d dice, p population.Period) []task {
 // when draws the date of an event: up to two weeks before it is reported and in the same month
 // or, if it is late, one to six months before. The date is never before the newest entry about
 // any of the persons and households, so date order equals generation order.
-func (c *Commune) when(d dice, people []*person, houses ...*house) int {
+func (c *Commune) when(d rng, people []*person, houses ...*house) int {
 	floor := c.start
 	for _, p := range people {
 		floor = max(floor, p.since)
@@ -85,7 +85,7 @@ func (c *Commune) when(d dice, people []*person, houses ...*house) int {
 	}
 	day := max(c.today-d.IntN(15), population.PeriodOf(population.DateOfDays(c.today)).First().Days())
 	if d.chance(c.opt.Errors.Late) {
-		day = c.today - 30 - d.IntN(longestDelay-30)
+		day = c.today - 30 - d.IntN(maxDelay-30)
 	}
 	day = min(max(day, floor), c.today)
 	for _, p := range people {
@@ -98,7 +98,7 @@ func (c *Commune) when(d dice, people []*person, houses ...*house) int {
 }
 
 // maxDelay is the maximum number of days by which an event is reported late.
-const longestDelay = 180
+const maxDelay = 180
 
 // put adds an entry to the current command.
 func (c *Commune) put(e population.Entry) {
@@ -106,18 +106,18 @@ func (c *Commune) put(e population.Entry) {
 	if w := e.When(); !w.IsZero() {
 		late = c.today-w.Days() >= 30
 	}
-	c.out = append(c.out, Event{Day: population.DateOfDays(c.today), Act: c.act, Late: late, Entry: e})
+	c.out = append(c.out, Event{Day: population.DateOfDays(c.today), Command: c.command, Late: late, Entry: e})
 }
 
 // begin starts a new command.
-func (c *Commune) begin() { c.act++ }
+func (c *Commune) begin() { c.command++ }
 
 // period returns the month in which emitted entries count.
 func (c *Commune) period() population.Period { return c.last }
 
 // find draws active persons until one satisfies ok, and returns nil after too many tries. It
 // skips planted duplicates, which have no events.
-func (c *Commune) find(d dice, ok func(*person) bool) *person {
+func (c *Commune) find(d rng, ok func(*person) bool) *person {
 	if len(c.active) == 0 {
 		return nil
 	}
@@ -130,7 +130,7 @@ func (c *Commune) find(d dice, ok func(*person) bool) *person {
 }
 
 // findHouse is like find for open family households.
-func (c *Commune) findHouse(d dice, ok func(*house) bool) *house {
+func (c *Commune) findHouse(d rng, ok func(*house) bool) *house {
 	for range 400 {
 		if h := c.houses[d.IntN(len(c.houses))]; !h.closed && len(h.members) > 0 && h.kind == population.KindFamily && ok(h) {
 			return h

@@ -12,13 +12,13 @@ import (
 // book is a minimal register: all entries of each entity.
 type book struct {
 	seq  uint64
-	live map[population.Ref][]population.Located
+	live map[population.Ref][]population.LiveEntry
 }
 
 func (b *book) add(e population.Entry) {
 	b.seq++
 	for _, r := range e.Refs() {
-		b.live[r] = append(b.live[r], population.Located{Seq: b.seq, Entry: e})
+		b.live[r] = append(b.live[r], population.LiveEntry{Seq: b.seq, Entry: e})
 	}
 }
 
@@ -26,7 +26,7 @@ func (b *book) add(e population.Entry) {
 func replay(t testing.TB, o synthetic.Options, months int) (*synthetic.Commune, *book, []synthetic.Event) {
 	t.Helper()
 	c := synthetic.New(o)
-	b := &book{live: make(map[population.Ref][]population.Located)}
+	b := &book{live: make(map[population.Ref][]population.LiveEntry)}
 	for _, h := range c.Households {
 		b.add(h)
 	}
@@ -44,12 +44,12 @@ func replay(t testing.TB, o synthetic.Options, months int) (*synthetic.Commune, 
 func TestFoldAgreesWithTheGenerator(t *testing.T) {
 	for name, o := range map[string]synthetic.Options{
 		"clean":      {Seed: 21, Persons: 4000},
-		"errors":     {Seed: 22, Persons: 4000, Errors: synthetic.Published()},
+		"errors":     {Seed: 22, Persons: 4000, Errors: synthetic.PublishedRates()},
 		"industrial": {Seed: 23, Persons: 4000, Flavour: synthetic.DongNai, Errors: synthetic.ErrorRates{Late: 0.6}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, b, _ := replay(t, o, 36)
-			believed := make(map[population.ID]synthetic.Line)
+			believed := make(map[population.ID]synthetic.Resident)
 			heads := make(map[population.ID]population.ID)
 			for l := range c.People() {
 				believed[l.ID] = l
@@ -92,7 +92,7 @@ func TestFoldAgreesWithTheGenerator(t *testing.T) {
 
 // P(end) = P(start) + births − deaths + in − out + scope corrections.
 func TestMonthsBalance(t *testing.T) {
-	c := synthetic.New(synthetic.Options{Seed: 31, Persons: 8000, Errors: synthetic.Published()})
+	c := synthetic.New(synthetic.Options{Seed: 31, Persons: 8000, Errors: synthetic.PublishedRates()})
 	for i, p := 0, population.PeriodOf(c.Options().Start); i < 12; i, p = i+1, p.Next() {
 		before, change := c.Persons(), 0
 		for _, e := range c.Month(p) {
@@ -136,10 +136,10 @@ func TestEventsComeInOrderAndSomeLate(t *testing.T) {
 		if w := e.Entry.When(); e.Day.Before(w) == population.Yes {
 			t.Errorf("%v known on %v, happened on %v", e.Entry.Kind(), e.Day, w)
 		}
-		if e.Act == act && e.Day != events[i-1].Day {
+		if e.Command == act && e.Day != events[i-1].Day {
 			t.Error("one act on two days")
 		}
-		act = e.Act
+		act = e.Command
 		if e.Late {
 			late++
 		}
@@ -154,21 +154,21 @@ func TestEventsComeInOrderAndSomeLate(t *testing.T) {
 }
 
 // A command has at most sixteen entries.
-func TestActsAreSmall(t *testing.T) {
-	_, _, events := replay(t, synthetic.Options{Seed: 51, Persons: 20_000, Errors: synthetic.Published()}, 12)
+func TestCommandsFitEntryLimit(t *testing.T) {
+	_, _, events := replay(t, synthetic.Options{Seed: 51, Persons: 20_000, Errors: synthetic.PublishedRates()}, 12)
 	n := 0
 	for i, e := range events {
-		if i > 0 && e.Act != events[i-1].Act || i > 0 && e.Entry.Counted() != events[i-1].Entry.Counted() {
+		if i > 0 && e.Command != events[i-1].Command || i > 0 && e.Entry.Counted() != events[i-1].Entry.Counted() {
 			n = 0
 		}
 		if n++; n > 16 {
-			t.Fatalf("act %d has more than 16 entries", e.Act)
+			t.Fatalf("act %d has more than 16 entries", e.Command)
 		}
 	}
 }
 
 // TestEventRates compares three years of events with the published rates.
-func TestRatesAreThoseOfTheTables(t *testing.T) {
+func TestEventRates(t *testing.T) {
 	for name, f := range flavours() {
 		t.Run(name, func(t *testing.T) {
 			const persons, years = 20_000, 3
@@ -251,7 +251,7 @@ func TestMonthsAreDrawnOnce(t *testing.T) {
 }
 
 // Health generates entries at realistic rates, and births go to women who were pregnant.
-func TestHealthIsThatOfTheTables(t *testing.T) {
+func TestHealthRates(t *testing.T) {
 	const persons, years = 20_000, 3
 	c := synthetic.New(synthetic.Options{Seed: 62, Persons: persons})
 	n := map[string]float64{"in use": float64(len(c.Methods())) * years}

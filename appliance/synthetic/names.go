@@ -47,7 +47,7 @@ func newNamebook(f Flavour) *namebook {
 }
 
 // clan draws a surname or clan name for group g, or "" if the person has none.
-func (n *namebook) clan(d dice, g population.Code) string {
+func (n *namebook) clan(d rng, g population.Code) string {
 	if w := n.surname[g]; w != nil {
 		return d.pick(w)
 	}
@@ -60,7 +60,7 @@ func (n *namebook) clan(d dice, g population.Code) string {
 // name draws a full name in the pattern of group g: the position of the clan name, middle names
 // by sex and year of birth, and the prefixes H' and Y. A quarter of Jrai men have a Kinh given
 // name.
-func (n *namebook) name(d dice, g population.Code, sex population.Sex, clan string, year int) string {
+func (n *namebook) name(d rng, g population.Code, sex population.Sex, clan string, year int) string {
 	own, has := n.given[g]
 	man := sex == population.Male
 	if !has {
@@ -97,7 +97,7 @@ func (n *namebook) name(d dice, g population.Code, sex population.Sex, clan stri
 }
 
 // plain draws middle and given names of the Kinh pattern.
-func (n *namebook) plain(d dice, man bool, year int) string {
+func (n *namebook) plain(d rng, man bool, year int) string {
 	modern := d.chance(between01(float64(year-1985) / 25))
 	switch {
 	case man && modern:
@@ -117,7 +117,7 @@ func (n *namebook) plain(d dice, man bool, year int) string {
 }
 
 // two draws a middle and a given name that are not the same word.
-func (n *namebook) two(d dice, middle, given *weighted) string {
+func (n *namebook) two(d rng, middle, given *weighted) string {
 	m := d.pick(middle)
 	for {
 		if g := d.pick(given); g != m {
@@ -157,7 +157,7 @@ func toned(name string) bool { return strings.ContainsFunc(norm.NFD.String(name)
 
 // wrongTone drops or changes the tone of one word, which changes Key1 but not Key2. A name
 // without tones is returned unchanged.
-func wrongTone(d dice, name string) string {
+func wrongTone(d rng, name string) string {
 	r := []rune(norm.NFD.String(name))
 	var at []int
 	for i := range r {

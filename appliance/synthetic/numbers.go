@@ -5,7 +5,7 @@ import "fmt"
 // number draws a số định danh: province of birth registration, sex and century,
 // year, six random digits. 15 % have none: most children
 // under six and many highland elders.
-func (c *Commune) number(d dice, p *person) string {
+func (c *Commune) number(d rng, p *person) string {
 	age := p.age(c.start)
 	without := 0.05
 	switch {
@@ -24,7 +24,7 @@ func (c *Commune) number(d dice, p *person) string {
 	return c.newNumber(d, p)
 }
 
-func (c *Commune) newNumber(d dice, p *person) string {
+func (c *Commune) newNumber(d rng, p *person) string {
 	if p.card != "" {
 		return p.card
 	}
@@ -54,7 +54,7 @@ func (c *Commune) take(n uint64) bool {
 // birthProvince draws the old province where the birth was registered: the
 // commune's own for highlanders and for nearly all born lately, else also those
 // people have come from (general knowledge).
-func (c *Commune) birthProvince(d dice, p *person) int {
+func (c *Commune) birthProvince(d rng, p *person) int {
 	own, from := 64, []int{52, 52, 52, 52, 34, 36, 40, 42, 38, 49, 51, 30, 4, 20}
 	stay := 0.55
 	switch c.opt.Flavour {
@@ -75,7 +75,7 @@ func (c *Commune) birthProvince(d dice, p *person) int {
 }
 
 // insurance draws a health insurance number in one of the three forms in use. 8% of persons have none.
-func (c *Commune) insurance(d dice, p *person) string {
+func (c *Commune) insurance(d rng, p *person) string {
 	switch n := d.IntN(100); {
 	case n < 8:
 		return ""
@@ -87,7 +87,7 @@ func (c *Commune) insurance(d dice, p *person) string {
 	return c.cardPrefix(d, p) + c.insuranceCore(d)
 }
 
-func (c *Commune) insuranceCore(d dice) string {
+func (c *Commune) insuranceCore(d rng) string {
 	for {
 		n := uint64(d.Int64N(9_000_000_000) + 1_000_000_000)
 		if c.take(n<<8 | 1) { // a key distinct from personal numbers
@@ -97,7 +97,7 @@ func (c *Commune) insuranceCore(d dice) string {
 }
 
 // cardPrefix returns the beneficiary group, rate and province of an old 15-character card.
-func (c *Commune) cardPrefix(d dice, p *person) string {
+func (c *Commune) cardPrefix(d rng, p *person) string {
 	province := [...]string{"64", "34", "75"}[c.opt.Flavour%3]
 	age := p.age(c.start)
 	kind := "GD4"

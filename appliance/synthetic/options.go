@@ -49,7 +49,7 @@ type ErrorRates struct {
 }
 
 // PublishedRates returns the error rates typically found by reviews of real registers.
-func Published() ErrorRates {
+func PublishedRates() ErrorRates {
 	return ErrorRates{Duplicate: 0.035, Missed: 0.03, OutOfScope: 0.03, DuplicateHousehold: 0.05, Transposed: 0.005,
 		ToneVariant: 0.05, ToneStyle: 0.3, SpouseSwapped: 0.002, EarlyMarriage: 0.1, NFD: 0.01}
 }

@@ -46,14 +46,14 @@ type planting struct {
 // planter plants errors in the register, at most one per person.
 type planter struct {
 	c       *Commune
-	d       dice
+	d       rng
 	all     []*person // the persons before planting
 	touched map[*person]bool
 	list    []planting
 }
 
 // plant puts all errors in, in a fixed order.
-func (c *Commune) plant(d dice) {
+func (c *Commune) plant(d rng) {
 	p := &planter{c: c, d: d, touched: make(map[*person]bool)}
 	for _, h := range c.houses {
 		p.all = append(p.all, h.members...)
@@ -169,7 +169,7 @@ func (p *planter) duplicates(rate float64) {
 		q.house.members = append(q.house.members, q)
 		p.touched[q] = true
 		p.list = append(p.list, planting{Planted: Planted{Fault: FaultDuplicate}, person: q, other: x})
-		c.pending = append(c.pending, scopeFind{scope: population.ScopeDouble, person: q, same: x})
+		c.pending = append(c.pending, scopeFind{scope: population.ScopeDuplicate, person: q, same: x})
 	})
 }
 
@@ -177,7 +177,7 @@ func styled(name string) bool { _, ok := otherStyle(name); return ok }
 
 // copyOf returns a duplicate of p. Its personal number is missing or has a wrong digit, its
 // insurance number is missing or different, and its name sometimes has a wrong tone.
-func (c *Commune) copyOf(d dice, p *person) *person {
+func (c *Commune) copyOf(d rng, p *person) *person {
 	q := &person{Facts: p.Facts, born: p.born, clan: p.clan, key: p.key, since: c.start, extra: true}
 	q.Insurance = ""
 	if d.chance(0.5) {
@@ -219,7 +219,7 @@ func (p *planter) houses(rate float64) {
 	}
 }
 
-func (c *Commune) houseAgain(d dice, h *house) *house {
+func (c *Commune) houseAgain(d rng, h *house) *house {
 	a := c.areas[d.IntN(len(c.areas))]
 	a.nextSlot++
 	dup := &house{area: a, number: population.HouseholdNumber{Number: a.nextSlot}, kind: h.kind, group: h.group, since: c.start, address: h.address}

@@ -11,7 +11,7 @@ import (
 // Planted errors are listed, occur at about the requested rates, and match their descriptions.
 func TestPlantedErrorsAreThere(t *testing.T) {
 	const persons = 8000
-	rates := synthetic.Published()
+	rates := synthetic.PublishedRates()
 	c := synthetic.New(synthetic.Options{Seed: 101, Persons: persons, Errors: rates})
 	lines := make(map[population.ID]population.Member)
 	homes := make(map[population.ID]population.HouseholdOpened)
@@ -67,7 +67,7 @@ func TestPlantedErrorsAreThere(t *testing.T) {
 	}
 }
 
-func TestNothingIsPlantedUnasked(t *testing.T) {
+func TestNoErrorsByDefault(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 102, Persons: 5000})
 	if len(c.Planted) != 0 {
 		t.Errorf("%d errors planted", len(c.Planted))
@@ -90,8 +90,8 @@ func TestNothingIsPlantedUnasked(t *testing.T) {
 }
 
 // Later reviews find each planted error once.
-func TestReviewsFindThePlanted(t *testing.T) {
-	c, _, events := replay(t, synthetic.Options{Seed: 103, Persons: 4000, Errors: synthetic.Published()}, 24)
+func TestReviewsFindPlantedErrors(t *testing.T) {
+	c, _, events := replay(t, synthetic.Options{Seed: 103, Persons: 4000, Errors: synthetic.PublishedRates()}, 24)
 	planted := make(map[population.ID]synthetic.Fault)
 	missed := 0
 	for _, p := range c.Planted {
@@ -107,12 +107,12 @@ func TestReviewsFindThePlanted(t *testing.T) {
 			continue
 		}
 		found[s.Scope]++
-		want := map[population.Scope]synthetic.Fault{population.ScopeDouble: synthetic.FaultDuplicate, population.ScopeOut: synthetic.FaultOutOfScope}[s.Scope]
+		want := map[population.Scope]synthetic.Fault{population.ScopeDuplicate: synthetic.FaultDuplicate, population.ScopeOut: synthetic.FaultOutOfScope}[s.Scope]
 		if s.Scope != population.ScopeMissed && planted[s.Person] != want {
 			t.Errorf("a review takes off %v, planted as %q", s.Person, planted[s.Person])
 		}
 	}
-	for _, s := range []population.Scope{population.ScopeMissed, population.ScopeDouble, population.ScopeOut} {
+	for _, s := range []population.Scope{population.ScopeMissed, population.ScopeDuplicate, population.ScopeOut} {
 		if found[s] == 0 {
 			t.Errorf("no finding of scope %d in two years", s)
 		}

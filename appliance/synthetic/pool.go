@@ -8,7 +8,7 @@ import (
 
 // pool returns n persons of one group, their ages and sexes those of the
 // pyramid to within one person a cell.
-func (c *Commune) pool(d dice, g population.Code, n int) []*person {
+func (c *Commune) pool(d rng, g population.Code, n int) []*person {
 	pyr := pyramidOf(c.opt.Flavour)
 	total := 0
 	for _, p := range pyr {
@@ -37,7 +37,7 @@ func (c *Commune) pool(d dice, g population.Code, n int) []*person {
 
 // ageDays draws an age in days in a five-year group; the last is open and thins
 // out by half every five years or so.
-func (c *Commune) ageDays(d dice, group int) int {
+func (c *Commune) ageDays(d rng, group int) int {
 	years := float64(group*5) + 5*d.Float64()
 	if group == 16 {
 		years = min(80+d.ExpFloat64()*6.5, 103)
@@ -86,7 +86,7 @@ func everMarried(g population.Code, f Flavour, age int) float64 {
 }
 
 // motherAge draws the age of a mother at a birth.
-func motherAge(d dice, g population.Code) int {
+func motherAge(d rng, g population.Code) int {
 	n := d.IntN(10_000)
 	for i, part := range fertility() {
 		if n -= part; n < 0 {

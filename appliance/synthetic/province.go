@@ -54,14 +54,14 @@ const (
 
 // Place is a commune of a province, with its one station.
 type Place struct {
-	Station uint32 // from 1; also the station's mint
-	Unit    uint32 // 99001, 99002 …
-	Kind    string // "xa" or "phuong"
-	Name    string // without the kind
-	Conduct Conduct
-	Hamlets []string
-	Acts    []Act // all commands of the station, in order
-	Persons int   // population after the last command
+	Station  uint32 // from 1; also the station's mint
+	Unit     uint32 // 99001, 99002 …
+	Kind     string // "xa" or "phuong"
+	Name     string // without the kind
+	Conduct  Conduct
+	Hamlets  []string
+	Commands []Command // all commands of the station, in order
+	Persons  int       // population after the last command
 
 	c      *Commune
 	until  population.Period // the last month that it writes
@@ -81,7 +81,7 @@ func (p *Place) Title() string {
 
 // Command is one command of a station. It either has Entries or signs a month's report; see
 // [Command.Signed].
-type Act struct {
+type Command struct {
 	Day     population.Date // the day it is recorded; never decreases
 	Entries []population.Entry
 	Sign    population.Period // if not 0, the month to sign; then Entries is empty
@@ -90,9 +90,9 @@ type Act struct {
 // maker generates a province.
 type maker struct {
 	*Province
-	o    ProvinceOptions
-	d    dice
-	told []told
+	o     ProvinceOptions
+	d     rng
+	cases []pendingCase
 }
 
 // NewProvince generates a province.
@@ -100,10 +100,10 @@ func NewProvince(o ProvinceOptions) *Province {
 	o.Communes, o.Persons = min(max(cmp.Or(o.Communes, 12), 1), MaxCommunes), cmp.Or(o.Persons, 1500)
 	o.Months, o.Today = max(cmp.Or(o.Months, 36), 1), cmp.Or(o.Today, population.Date{Year: 2026, Month: 7, Day: 10})
 	now := population.PeriodOf(o.Today)
-	m := &maker{Province: &Province{First: now - population.Period(o.Months), Last: now - 1, Today: o.Today}, o: o, d: newDice(o.Seed, 9)}
-	m.found()
+	m := &maker{Province: &Province{First: now - population.Period(o.Months), Last: now - 1, Today: o.Today}, o: o, d: newRNG(o.Seed, 9)}
+	m.createCommunes()
 	if !o.Clean && o.Communes > 1 {
-		m.plantDoubles()
+		m.plantDuplicates()
 	}
 	for _, p := range m.Places {
 		p.open()
@@ -111,7 +111,7 @@ func NewProvince(o ProvinceOptions) *Province {
 	for month := m.First; month <= m.Last; month++ {
 		m.month(month)
 	}
-	m.tellTruth()
+	m.resolveCases()
 	for _, p := range m.Places {
 		p.Persons, p.c, p.coming = p.c.Persons(), nil, nil
 	}
@@ -119,7 +119,7 @@ func NewProvince(o ProvinceOptions) *Province {
 }
 
 // createCommunes draws the communes with their sizes, flavours and rates.
-func (m *maker) found() {
+func (m *maker) createCommunes() {
 	weights, sum := make([]int, m.o.Communes), 0
 	for i := range weights {
 		weights[i] = m.d.between(50, 160)
@@ -148,7 +148,7 @@ func (m *maker) found() {
 
 // vary randomizes the rates for one commune. It halves arrivals, because neighboring communes
 // supply the rest.
-func (r *rates) vary(d dice) {
+func (r *rates) vary(d rng) {
 	for _, rate := range []*float64{&r.births, &r.deaths, &r.marriages, &r.arrivals, &r.departures} {
 		*rate *= float64(d.between(80, 120)) / 100
 	}
@@ -164,11 +164,11 @@ func placeName(i int) string {
 }
 
 // write appends a command.
-func (p *Place) write(a Act) {
-	if n := len(p.Acts); n > 0 && a.Day.Days() < p.Acts[n-1].Day.Days() {
-		a.Day = p.Acts[n-1].Day
+func (p *Place) write(a Command) {
+	if n := len(p.Commands); n > 0 && a.Day.Days() < p.Commands[n-1].Day.Days() {
+		a.Day = p.Commands[n-1].Day
 	}
-	p.Acts = append(p.Acts, a)
+	p.Commands = append(p.Commands, a)
 }
 
 // open writes the commands of the first day.
@@ -176,14 +176,14 @@ func (p *Place) open() {
 	c := p.c
 	c.emit()
 	for _, e := range c.Setup() {
-		p.write(Act{Day: c.opt.Start, Entries: []population.Entry{e}})
+		p.write(Command{Day: c.opt.Start, Entries: []population.Entry{e}})
 	}
 	var all []population.Entry
 	for _, h := range c.Households {
 		all = append(all, h)
 	}
-	for some := range slices.Chunk(append(all, c.Methods()...), population.MaxTogether) {
-		p.write(Act{Day: c.opt.Start, Entries: some})
+	for some := range slices.Chunk(append(all, c.Methods()...), population.MaxCommandEntries) {
+		p.write(Command{Day: c.opt.Start, Entries: some})
 	}
 	for _, a := range c.Areas {
 		p.Hamlets = append(p.Hamlets, a.Hamlet)
@@ -193,10 +193,10 @@ func (p *Place) open() {
 
 func (p *Place) writeEvents(events []Event) {
 	for i, ev := range events {
-		if i == 0 || ev.Act != events[i-1].Act {
-			p.write(Act{Day: ev.Day})
+		if i == 0 || ev.Command != events[i-1].Command {
+			p.write(Command{Day: ev.Day})
 		}
-		last := &p.Acts[len(p.Acts)-1]
+		last := &p.Commands[len(p.Commands)-1]
 		last.Entries = append(last.Entries, ev.Entry)
 	}
 }
@@ -224,7 +224,7 @@ func (p *Place) setTargets(month population.Period) {
 	for i, perThousand := range []float64{125, 14, 1, 0.4, 0.7, 6, 5, 0.8 * births, 0.55 * births, 6, 65} {
 		e.Figures = append(e.Figures, population.Figure{What: population.Code(101 + i), Value: uint64(perThousand*float64(p.c.Persons())/1000) + 1})
 	}
-	p.write(Act{Day: month.First(), Entries: []population.Entry{e}})
+	p.write(Command{Day: month.First(), Entries: []population.Entry{e}})
 }
 
 func (m *maker) closeMonth(p *Place, month population.Period) {
@@ -236,8 +236,8 @@ func (m *maker) closeMonth(p *Place, month population.Period) {
 		after += 20
 	}
 	day := population.DateOfDays(min(month.Last().Days()+after, m.Today.Days()))
-	p.write(Act{Day: day, Entries: []population.Entry{population.PeriodClosed{Period: month}}})
+	p.write(Command{Day: day, Entries: []population.Entry{population.PeriodClosed{Period: month}}})
 	if (m.o.Signed == 0 || int(m.Last-month) < m.o.Signed) && (p.Conduct != Unsigned || month != m.Last) {
-		p.write(Act{Day: day, Sign: month})
+		p.write(Command{Day: day, Sign: month})
 	}
 }

@@ -8,16 +8,16 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-func TestTheRulesRefuseNothingOfAProvince(t *testing.T) {
+func TestProvincePassesRules(t *testing.T) {
 	p := synthetic.NewProvince(synthetic.ProvinceOptions{Seed: 1, Communes: 5, Persons: 800})
 	for _, place := range p.Places {
 		c := newClerk(t)
-		for _, a := range place.Acts {
-			if len(a.Entries) > population.MaxTogether {
+		for _, a := range place.Commands {
+			if len(a.Entries) > population.MaxCommandEntries {
 				t.Errorf("an act of %d entries", len(a.Entries))
 			}
 			for _, e := range a.Entries {
-				if found := c.write(a.Day, e); rules.Hard(found) {
+				if found := c.write(a.Day, e); rules.AnyHard(found) {
 					t.Errorf("%s, %s: %+v: %+v", place.Name, a.Day, e, found)
 				}
 			}

@@ -71,7 +71,7 @@ func (m *maker) depart(from *Place, e population.Departure, people []*person) {
 	c.put(e)
 	if kind == OutOfProvince || kind == DepartureOnly {
 		for _, p := range people {
-			m.told = append(m.told, told{kind, from, to, p, nil})
+			m.cases = append(m.cases, pendingCase{kind, from, to, p, nil})
 		}
 		return
 	}
@@ -127,8 +127,8 @@ func (m *maker) arrive(to *Place, g party) {
 			p.id = c.mint()
 		}
 		was.extra, p.extra = g.kind == ArrivalOnly, g.kind == ArrivalOnly
-		m.told = append(m.told, told{m.retype(c, p, g.kind), g.from, to, was, p})
-		c.join1(p, h)
+		m.cases = append(m.cases, pendingCase{m.retype(c, p, g.kind), g.from, to, was, p})
+		c.addToHousehold(p, h)
 		c.fillLinks(p)
 		c.put(population.Arrival{Household: h.id, Member: member(p), FromUnit: unit, From: place, Reason: g.reason, Date: date, Period: c.period()})
 	}

@@ -10,7 +10,7 @@ import (
 
 // Signed returns the entries for a command that signs a report. book must reflect all earlier
 // commands. It returns no entries for a month before the oldest layout.
-func (a Act) Signed(book *register.View) ([]population.Entry, error) {
+func (a Command) Signed(book *register.View) ([]population.Entry, error) {
 	r, err := report.Compute(book, report.Options{From: a.Sign})
 	if errors.Is(err, report.ErrLayout) {
 		return nil, nil

@@ -21,17 +21,17 @@ const (
 	ArrivalOnly   CaseKind = "arrival_only"    // the arrival names A, which recorded no departure
 	OutOfProvince CaseKind = "out_of_province" // there is no B
 
-	DoubleNumber   CaseKind = "double_number"    // in both registers with the same number
-	DoubleNoNumber CaseKind = "double_no_number" // B has only the name and date of birth
-	DoubleMistyped CaseKind = "double_mistyped"  // B has a wrong tone and a wrong digit
-	DoubleFamily   CaseKind = "double_family"    // B has the whole household, without numbers
+	DuplicateNumber   CaseKind = "double_number"    // in both registers with the same number
+	DuplicateNoNumber CaseKind = "double_no_number" // B has only the name and date of birth
+	DuplicateMistyped CaseKind = "double_mistyped"  // B has a wrong tone and a wrong digit
+	DuplicateFamily   CaseKind = "double_family"    // B has the whole household, without numbers
 
 	Namesake      CaseKind = "namesake"       // two persons with the same name, sex and date of birth, and different numbers
 	NamesakeChild CaseKind = "namesake_child" // like Namesake, but without numbers and with different mothers
 )
 
 // RecordRef identifies a person's record at a station.
-type Side struct {
+type RecordRef struct {
 	Station uint32
 	Person  population.ID
 }
@@ -39,19 +39,19 @@ type Side struct {
 // Case is the ground truth about a mover, a duplicate or a pair of namesakes across two communes.
 type Case struct {
 	Kind CaseKind
-	A, B Side
+	A, B RecordRef
 	Over bool // both records were active at once, and one has since left
 }
 
 // pendingCase is a Case before the ids are known.
-type told struct {
+type pendingCase struct {
 	kind     CaseKind
 	from, to *Place
 	a, b     *person
 }
 
-func (m *maker) tellTruth() {
-	side := func(at *Place, p *person) (s Side) {
+func (m *maker) resolveCases() {
+	side := func(at *Place, p *person) (s RecordRef) {
 		if at != nil {
 			s.Station = at.Station
 		}
@@ -60,7 +60,7 @@ func (m *maker) tellTruth() {
 		}
 		return s
 	}
-	for _, t := range m.told {
+	for _, t := range m.cases {
 		both := t.b != nil && t.b.extra
 		m.Truth = append(m.Truth, Case{t.kind, side(t.from, t.a), side(t.to, t.b), both && (t.a.house == nil || t.b.house == nil)})
 	}
@@ -68,11 +68,11 @@ func (m *maker) tellTruth() {
 
 // plantDuplicates plants each kind of duplicate and namesake for one person in 1,500. These
 // records have no later events.
-func (m *maker) plantDoubles() {
+func (m *maker) plantDuplicates() {
 	for _, from := range m.Places {
 		for i := range max(from.c.opt.Persons/1500, 1) {
-			for _, kind := range []CaseKind{DoubleNumber, DoubleNoNumber, DoubleMistyped, Namesake} {
-				m.plantDouble(kind, from, m.neighbour(from))
+			for _, kind := range []CaseKind{DuplicateNumber, DuplicateNoNumber, DuplicateMistyped, Namesake} {
+				m.plantDuplicate(kind, from, m.neighbour(from))
 			}
 			m.plantChildren(from, m.neighbour(from))
 			if (i+int(from.Station))%3 == 1 {
@@ -83,7 +83,7 @@ func (m *maker) plantDoubles() {
 }
 
 // drawPerson draws a person who satisfies ok from a commune that is not yet emitted, or returns nil.
-func (m *maker) somebody(at *Place, ok func(*person) bool) *person {
+func (m *maker) drawPerson(at *Place, ok func(*person) bool) *person {
 	h := at.c.findHouse(m.d, func(h *house) bool {
 		return !slices.ContainsFunc(h.members, isExtra) && slices.ContainsFunc(h.members, ok)
 	})
@@ -101,21 +101,21 @@ func isExtra(p *person) bool { return p.extra }
 
 func (m *maker) twice(kind CaseKind, from, to *Place, a, b *person) {
 	a.extra, b.extra = true, true
-	m.told = append(m.told, told{kind, from, to, a, b})
+	m.cases = append(m.cases, pendingCase{kind, from, to, a, b})
 }
 
-func (m *maker) plantDouble(kind CaseKind, from, to *Place) {
-	a := m.somebody(from, func(p *person) bool { return p.Number != "" && p.Born.Exact() && p.age(from.c.start) > 1 })
-	host := m.somebody(to, func(*person) bool { return true })
+func (m *maker) plantDuplicate(kind CaseKind, from, to *Place) {
+	a := m.drawPerson(from, func(p *person) bool { return p.Number != "" && p.Born.Exact() && p.age(from.c.start) > 1 })
+	host := m.drawPerson(to, func(*person) bool { return true })
 	if a == nil || host == nil {
 		return
 	}
 	b := copies([]*person{a})[0]
 	b.Insurance, b.card, b.rel, b.house = "", "", population.RelOther, host.house
 	switch kind {
-	case DoubleNoNumber:
+	case DuplicateNoNumber:
 		b.Number = ""
-	case DoubleMistyped:
+	case DuplicateMistyped:
 		b.Name, b.Number = wrongTone(m.d, b.Name), to.c.wrongDigit(m.d, b.Number)
 	case Namesake:
 		b.Number = to.c.newNumber(m.d, b)
@@ -130,18 +130,18 @@ func (m *maker) plantChildren(from, to *Place) {
 		age := p.age(from.c.start)
 		return p.Number == "" && p.mother != nil && age > 1 && age < 14
 	}
-	a := m.somebody(from, child)
+	a := m.drawPerson(from, child)
 	if a == nil {
 		return
 	}
-	if b := m.somebody(to, func(p *person) bool { return child(p) && p.Sex == a.Sex && abs(p.born-a.born) < 120 }); b != nil {
+	if b := m.drawPerson(to, func(p *person) bool { return child(p) && p.Sex == a.Sex && abs(p.born-a.born) < 120 }); b != nil {
 		b.Name, b.key, b.Born, b.born = a.Name, a.key, a.Born, a.born
 		m.twice(NamesakeChild, from, to, a, b)
 	}
 }
 
 func (m *maker) plantFamily(from, to *Place) {
-	one := m.somebody(from, func(p *person) bool { return len(p.house.members) >= 3 && len(p.house.members) <= 5 })
+	one := m.drawPerson(from, func(p *person) bool { return len(p.house.members) >= 3 && len(p.house.members) <= 5 })
 	if one == nil {
 		return
 	}
@@ -151,7 +151,7 @@ func (m *maker) plantFamily(from, to *Place) {
 		since: to.c.start, address: a.hamlet, members: copies(one.house.members)}
 	for i, b := range h.members {
 		b.Number, b.Insurance = "", ""
-		m.twice(DoubleFamily, from, to, one.house.members[i], b)
+		m.twice(DuplicateFamily, from, to, one.house.members[i], b)
 	}
 	h.settle(h.members[0])
 	a.houses, to.c.houses = append(a.houses, h), append(to.c.houses, h)
@@ -174,7 +174,7 @@ func copies(people []*person) []*person {
 }
 
 // wrongDigit changes one digit of a personal number so that the result is unused.
-func (c *Commune) wrongDigit(d dice, number string) string {
+func (c *Commune) wrongDigit(d rng, number string) string {
 	for {
 		b := []byte(number)
 		b[6+d.IntN(6)] = byte('0' + d.IntN(10))

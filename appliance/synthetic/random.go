@@ -10,17 +10,17 @@ import (
 
 // rng is a seeded random source with the distributions that the generator needs. The algorithms
 // are fixed, so a seed gives the same commune everywhere.
-type dice struct{ *rand.Rand }
+type rng struct{ *rand.Rand }
 
-func newDice(seed int64, stream uint64) dice {
-	return dice{rand.New(rand.NewPCG(uint64(seed), stream))}
+func newRNG(seed int64, stream uint64) rng {
+	return rng{rand.New(rand.NewPCG(uint64(seed), stream))}
 }
 
 // chance returns true with probability p.
-func (d dice) chance(p float64) bool { return d.Float64() < p }
+func (d rng) chance(p float64) bool { return d.Float64() < p }
 
 // between returns a number in [lo, hi].
-func (d dice) between(lo, hi int) int {
+func (d rng) between(lo, hi int) int {
 	if hi <= lo {
 		return lo
 	}
@@ -28,10 +28,10 @@ func (d dice) between(lo, hi int) int {
 }
 
 // normal returns a rounded normal number.
-func (d dice) normal(mean, sd float64) int { return int(math.Round(d.NormFloat64()*sd + mean)) }
+func (d rng) normal(mean, sd float64) int { return int(math.Round(d.NormFloat64()*sd + mean)) }
 
 // poisson counts events with the given mean.
-func (d dice) poisson(mean float64) int {
+func (d rng) poisson(mean float64) int {
 	if mean > 30 { // the normal approximation is faster
 		return max(0, d.normal(mean, math.Sqrt(mean)))
 	}
@@ -66,7 +66,7 @@ func parseWeighted(s string) weighted {
 	return w
 }
 
-func (d dice) pick(w *weighted) string {
+func (d rng) pick(w *weighted) string {
 	n := d.IntN(w.sums[len(w.sums)-1])
 	i, _ := slices.BinarySearch(w.sums, n+1)
 	return w.words[i]

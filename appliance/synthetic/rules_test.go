@@ -131,7 +131,7 @@ func (c *clerk) keep(o synthetic.Options, months int) *synthetic.Commune {
 
 // A commune without planted errors raises no findings. One with the published error rates
 // raises only soft findings.
-func TestTheRulesAgree(t *testing.T) {
+func TestCommunePassesRules(t *testing.T) {
 	t.Run("clean", func(t *testing.T) {
 		for name, f := range flavours() {
 			c := newClerk(t)
@@ -142,7 +142,7 @@ func TestTheRulesAgree(t *testing.T) {
 		}
 	})
 	t.Run("health", func(t *testing.T) {
-		defer register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
+		defer register.SetLevelsForTest(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
 		for name, f := range flavours() {
 			c := newClerk(t)
 			c.keep(synthetic.Options{Seed: 83, Persons: 1200, Flavour: f}, 18)
@@ -153,7 +153,7 @@ func TestTheRulesAgree(t *testing.T) {
 	})
 	t.Run("errors", func(t *testing.T) {
 		c := newClerk(t)
-		c.keep(synthetic.Options{Seed: 82, Persons: 1500, Errors: synthetic.Published()}, 18)
+		c.keep(synthetic.Options{Seed: 82, Persons: 1500, Errors: synthetic.PublishedRates()}, 18)
 		t.Log(c.seen)
 		for _, rule := range []string{"N07 hard=false", "X01 hard=false"} {
 			if c.seen[rule] == 0 {

@@ -16,14 +16,14 @@ type sender struct {
 	box   *outbox
 	hub   string
 	dial  *link.Dialer
-	pace  spoke.Pace  // zero sends records without delay
-	files spoke.Files // may be nil
+	pace  spoke.Schedule // zero sends records without delay
+	files spoke.Files    // may be nil
 	sp    *spoke.Spoke
 	stop  func()
 }
 
 // newSender returns a station whose journal is acknowledged up to head.
-func (p *province) newSender(r road, hub string, head journal.Seq) (*sender, error) {
+func (p *province) newSender(r network, hub string, head journal.Seq) (*sender, error) {
 	conf, err := identity.ClientTLS(identity.ClientOptions{Station: origin.Station, Key: p.key, Pin: p.node.Pin, Metered: true})
 	if err != nil {
 		return nil, err
@@ -35,7 +35,7 @@ func (p *province) newSender(r road, hub string, head journal.Seq) (*sender, err
 func (s *sender) run(metered bool) error {
 	var err error
 	s.sp, err = spoke.New(spoke.Options{Outbox: s.box, Origin: origin, Secret: s.box.secret, Signer: s.box.key, Dialer: s.dial,
-		Addresses: []string{s.hub}, Install: [16]byte{1}, Boot: [8]byte{1}, App: "1.0.0", Metered: metered, Pace: s.pace, Files: s.files})
+		Addresses: []string{s.hub}, Install: [16]byte{1}, Boot: [8]byte{1}, App: "1.0.0", Metered: metered, Schedule: s.pace, Files: s.files})
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (s *sender) run(metered bool) error {
 }
 
 // primeSession opens and closes a link to obtain a TLS session ticket.
-func (s *sender) visit(ctx context.Context) error {
+func (s *sender) primeSession(ctx context.Context) error {
 	seq, hash := s.box.Head()
 	conn, err := s.dial.Dial(ctx, s.hub, link.Hello{
 		ProtocolMin: link.ProtocolMin, ProtocolMax: link.ProtocolMax, Station: origin.Station, Epoch: origin.Epoch,
@@ -61,12 +61,12 @@ func (s *sender) visit(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return err
 	}
-	return s.visit(ctx) // the connection was cut; retry
+	return s.primeSession(ctx) // the connection was cut; retry
 }
 
 // waitConnected waits until the spoke has a link.
-func (s *sender) connected(ctx context.Context) error {
-	s.sp.Now()
+func (s *sender) waitConnected(ctx context.Context) error {
+	s.sp.SyncNow()
 	for !s.sp.Status().Connected {
 		select {
 		case <-time.After(time.Millisecond):
@@ -78,7 +78,7 @@ func (s *sender) connected(ctx context.Context) error {
 }
 
 // contact sends workload number at over r and measures the traffic.
-func (p *province) contact(ctx context.Context, r road, at int, state string) (row, error) {
+func (p *province) contact(ctx context.Context, r network, at int, state string) (row, error) {
 	head := journal.Seq(0)
 	for _, w := range p.works[:at] {
 		head += journal.Seq(len(w.records))
@@ -94,17 +94,17 @@ func (p *province) contact(ctx context.Context, r road, at int, state string) (r
 		return row{}, err
 	}
 	if state == "resumed" {
-		if err := s.visit(ctx); err != nil {
+		if err := s.primeSession(ctx); err != nil {
 			return row{}, err
 		}
 	}
 	if state == "open" {
-		if err := errors.Join(s.run(false), s.connected(ctx)); err != nil {
+		if err := errors.Join(s.run(false), s.waitConnected(ctx)); err != nil {
 			return row{}, err
 		}
 		defer s.stop()
 	}
-	m := begin(r)
+	m := startMeter(r)
 	there := s.box.grow(head + journal.Seq(len(w.records)))
 	if state != "open" {
 		if err := s.run(true); err != nil {
@@ -112,7 +112,7 @@ func (p *province) contact(ctx context.Context, r road, at int, state string) (r
 		}
 		defer s.stop()
 	}
-	s.sp.Now()
+	s.sp.SyncNow()
 	select {
 	case <-there:
 	case <-ctx.Done():
@@ -121,7 +121,7 @@ func (p *province) contact(ctx context.Context, r road, at int, state string) (r
 }
 
 // post sends a workload to the HTTPS peer over r, retrying until it arrives, and measures the traffic.
-func post(ctx context.Context, r road, w work, state string) (row, error) {
+func post(ctx context.Context, r network, w workload, state string) (row, error) {
 	p, err := newHTTPSPeer(r)
 	if err != nil {
 		return row{}, err
@@ -129,15 +129,15 @@ func post(ctx context.Context, r road, w work, state string) (row, error) {
 	defer p.stop()
 	defer p.close()
 	if state != "fresh" {
-		if err := p.insist(ctx, nil); err != nil {
+		if err := p.postWithRetry(ctx, nil); err != nil {
 			return row{}, err
 		}
 	}
 	if state == "resumed" {
 		p.close()
 	}
-	m := begin(r)
-	if err := p.insist(ctx, w.json); err != nil && ctx.Err() == nil {
+	m := startMeter(r)
+	if err := p.postWithRetry(ctx, w.json); err != nil && ctx.Err() == nil {
 		return row{}, err
 	}
 	return m.end(ctx, w, "https-gzip", state), nil

@@ -16,7 +16,7 @@ import (
 
 // TestDailyTrafficBudget limits the contacts and payload bytes of whole days, in simulated
 // time. With each save the officer enters a slip row and opens four pages of personal data.
-func TestADayKeepsItsBudget(t *testing.T) {
+func TestDailyTrafficBudget(t *testing.T) {
 	monday := time.Date(2027, 3, 1, 17, 0, 0, 0, clock.Country)
 	saved := func(i int) time.Time {
 		return monday.Add(14*time.Hour + 30*time.Minute + time.Duration(i)*48*time.Minute)
@@ -53,7 +53,7 @@ func TestADayKeepsItsBudget(t *testing.T) {
 			office := newOffice(t, c.metered)
 			s.files = office.mirror
 			office.mirror.Flush() // older modification times, which are not the bubble's, then count as now
-			s.pace = station.PaceOf(61, c.metered, clock.New(clock.Options{}))
+			s.pace = station.SyncSchedule(61, c.metered, clock.New(clock.Options{}))
 			if err := s.run(c.metered); err != nil {
 				t.Fatal(err)
 			}
@@ -82,20 +82,20 @@ func TestADayKeepsItsBudget(t *testing.T) {
 }
 
 // oneDay returns a small commune and ten changes saved at the given times.
-func oneDay(t *testing.T, saved func(int) time.Time) []work {
+func oneDay(t *testing.T, saved func(int) time.Time) []workload {
 	t.Helper()
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: 2000, Flavour: synthetic.GiaLai})
-	m := &maker{mint: c.Options().Mint, at: saved(0).AddDate(0, -1, 0)}
+	m := &recordBuilder{mint: c.Options().Mint, at: saved(0).AddDate(0, -1, 0)}
 	book, err := m.firstSync(c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	day := work{name: "b"}
+	day := workload{name: "b"}
 	for i, e := range c.Month(population.PeriodOf(c.Options().Start))[:10] {
 		m.at = saved(i)
 		if err := m.add(&day, e.Entry); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return []work{book, day}
+	return []workload{book, day}
 }

@@ -24,7 +24,7 @@ func dictionaryCommand() *cobra.Command {
 		if *out == "" {
 			return errors.New("fieldsim dictionary -o FILE")
 		}
-		var all work
+		var all workload
 		for seed := range int64(dictionaryCommunes) {
 			w, err := sample(1_000+seed, synthetic.Flavour(seed%3))
 			if err != nil {
@@ -45,10 +45,10 @@ const (
 )
 
 // sample returns a few records of each kind that a station commonly writes.
-func sample(seed int64, flavour synthetic.Flavour) (work, error) {
-	c := synthetic.New(synthetic.Options{Seed: seed, Persons: 4000, Flavour: flavour, Mint: 1, Errors: synthetic.Published()})
-	m := &maker{mint: c.Options().Mint, at: time.Date(2026, 1, 5+int(seed%20), 8, 0, 0, 0, time.UTC)}
-	var w work
+func sample(seed int64, flavour synthetic.Flavour) (workload, error) {
+	c := synthetic.New(synthetic.Options{Seed: seed, Persons: 4000, Flavour: flavour, Mint: 1, Errors: synthetic.PublishedRates()})
+	m := &recordBuilder{mint: c.Options().Mint, at: time.Date(2026, 1, 5+int(seed%20), 8, 0, 0, 0, time.UTC)}
+	var w workload
 	for _, a := range c.Areas[:2] {
 		m.at = m.at.Add(time.Minute)
 		if err := m.add(&w, a); err != nil {

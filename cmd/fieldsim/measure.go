@@ -10,7 +10,7 @@ import (
 
 // parallelContacts is the number of contacts measured concurrently on bad links. Each has its
 // own network and mostly waits.
-const abreast = 12
+const parallelContacts = 12
 
 const packets = "IP packets between two network namespaces"
 
@@ -37,7 +37,7 @@ func (p *province) kinds(o wireOptions) (all []kind) {
 
 // measure measures all rows of a link, and emits them in order.
 func (p *province) measure(ctx context.Context, l condition, kinds []kind, runs int, emit func(row) error) error {
-	width := abreast
+	width := parallelContacts
 	if l.name == "none" {
 		runs, width = 1, 1 // runs are identical, and concurrent ones would compete for CPU
 	}
@@ -73,7 +73,7 @@ func (p *province) measure(ctx context.Context, l condition, kinds []kind, runs 
 		if err := failed[i]; err != nil {
 			return fmt.Errorf("work %s, %s, %s: %w", p.works[k.at].name, k.peer, k.state, err)
 		}
-		if err := emit(middle(rows[i])); err != nil {
+		if err := emit(median(rows[i])); err != nil {
 			return err
 		}
 	}
@@ -81,7 +81,7 @@ func (p *province) measure(ctx context.Context, l condition, kinds []kind, runs 
 }
 
 // median returns the run with the median time.
-func middle(runs []row) row {
+func median(runs []row) row {
 	slices.SortFunc(runs, func(a, b row) int { return cmp.Compare(a.Seconds, b.Seconds) })
 	r := runs[(len(runs)-1)/2]
 	if len(runs) > 1 {
@@ -97,7 +97,7 @@ func (p *province) once(ctx context.Context, l condition, k kind, run, runs int)
 		return row{}, err
 	}
 	defer r.close()
-	limited, stop := context.WithTimeout(ctx, patience)
+	limited, stop := context.WithTimeout(ctx, contactTimeout)
 	defer stop()
 	var out row
 	if k.peer == "tramxa" {

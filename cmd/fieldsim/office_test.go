@@ -26,7 +26,7 @@ import (
 type office struct {
 	t      *testing.T
 	mirror *mirror.Mirror
-	slips  *slip.Slips
+	slips  *slip.Store
 	rand   *rand.Rand
 
 	mu  sync.Mutex
@@ -41,7 +41,7 @@ func newOffice(t *testing.T, metered bool) *office {
 	o.slips, err = slip.Open(slip.Options{Dir: dir, Key: key, Ledger: inv})
 	o.check(err)
 	o.mirror, err = mirror.New(mirror.Options{Key: key, Store: mirror.InventoryStore(inv, dir), AccessLog: o, StateFile: filepath.Join(dir, mirror.StateName),
-		Metered: func() bool { return metered }, Leave: station.FilesLeaveOf(61, metered, clock.New(clock.Options{})), Now: time.Now})
+		Metered: func() bool { return metered }, SendAt: station.FileSchedule(61, metered, clock.New(clock.Options{})), Now: time.Now})
 	o.check(err)
 	return o
 }
@@ -58,14 +58,14 @@ func (o *office) work(i, n int) {
 	const mint = 52_000_135
 	home := uint32(1000 + o.rand.IntN(30_000))
 	for j, what := range []string{"list", "household", "person", "health"} {
-		look := appliance.Look{What: what}
+		look := appliance.AccessEvent{What: what}
 		if j > 0 {
 			look.Of = population.NewID(mint, home+uint32(min(j, 2)))
 		}
 		body, err := look.Body()
 		o.check(err)
 		at := time.Now().Unix() - int64(120-30*j+o.rand.IntN(30))
-		o.check(o.Append(o.t.Context(), []journal.Draft{{Envelope: journal.Envelope{Trusted: true, At: at, Kind: appliance.KindLook, Version: 1, Actor: 2}, Body: body}}))
+		o.check(o.Append(o.t.Context(), []journal.Draft{{Envelope: journal.Envelope{Trusted: true, At: at, Kind: appliance.KindAccess, Version: 1, Actor: 2}, Body: body}}))
 	}
 	date := []string{fmt.Sprintf("%02d/02/2027", 1+o.rand.IntN(28))}
 	row := slip.Row{Ref: strconv.FormatInt(time.Now().UnixNano()+o.rand.Int64N(1e9), 36) + "-0", Table: []int{1, 7, 3, 7, 11}[i%5], Values: map[string][]string{
@@ -84,7 +84,7 @@ func (o *office) work(i, n int) {
 	if i < n-1 {
 		return
 	}
-	_, err = o.slips.Step(k, 2, slip.HandedIn, "")
+	_, err = o.slips.SetState(k, 2, slip.HandedIn, "")
 	o.check(err)
 	_, err = o.slips.Approve(k, 2, func(slip.Slip) (uint64, error) { return 31_415, nil }, func(s slip.Slip, _ uint64) (taken []string, err error) {
 		for _, r := range s.Rows {

@@ -14,7 +14,7 @@ type outbox struct {
 	mu          sync.Mutex
 	head, acked journal.Seq
 	grown       chan struct{} // closed when the head moves
-	whole       chan struct{} // closed when the hub has acknowledged the head; nil without a waiter
+	allAcked    chan struct{} // closed when the hub has acknowledged the head; nil without a waiter
 }
 
 func newOutbox(p *province, head journal.Seq) *outbox {
@@ -25,10 +25,10 @@ func newOutbox(p *province, head journal.Seq) *outbox {
 func (o *outbox) grow(to journal.Seq) <-chan struct{} {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.head, o.whole = to, make(chan struct{})
+	o.head, o.allAcked = to, make(chan struct{})
 	close(o.grown)
 	o.grown = make(chan struct{})
-	return o.whole
+	return o.allAcked
 }
 
 func (o *outbox) Head() (journal.Seq, journal.Hash) {
@@ -80,9 +80,9 @@ func (o *outbox) SetAcked(_ context.Context, seq journal.Seq, _ journal.Hash, _ 
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.acked = seq
-	if o.whole != nil && seq == o.head {
-		close(o.whole)
-		o.whole = nil
+	if o.allAcked != nil && seq == o.head {
+		close(o.allAcked)
+		o.allAcked = nil
 	}
 	return nil
 }

@@ -32,7 +32,7 @@ type httpsPeer struct {
 	stop   func()
 }
 
-func newHTTPSPeer(r road) (*httpsPeer, error) {
+func newHTTPSPeer(r network) (*httpsPeer, error) {
 	cert, pool, err := ordinaryLeaf()
 	if err != nil {
 		return nil, err
@@ -42,18 +42,18 @@ func newHTTPSPeer(r road) (*httpsPeer, error) {
 		return nil, err
 	}
 	srv := &http.Server{
-		Handler: http.HandlerFunc(takeLines), ErrorLog: log.New(io.Discard, "", 0), ReadHeaderTimeout: 10 * time.Second,
+		Handler: http.HandlerFunc(countLines), ErrorLog: log.New(io.Discard, "", 0), ReadHeaderTimeout: 10 * time.Second,
 		TLSConfig: &tls.Config{Certificates: []tls.Certificate{cert}, MinVersion: tls.VersionTLS13, CurvePreferences: []tls.CurveID{tls.X25519}},
 	}
 	served := make(chan struct{})
 	go func() { defer close(served); _ = srv.ServeTLS(ln, "", "") }() // ends by Close
 	p := &httpsPeer{url: "https://" + ln.Addr().String() + "/records", stop: func() { srv.Close(); <-served }}
-	p.begin(r, pool)
+	p.newClient(r, pool)
 	return p, nil
 }
 
 // newClient creates a client with an empty session cache. It detects dead connections with pings.
-func (p *httpsPeer) begin(r road, pool *x509.CertPool) {
+func (p *httpsPeer) newClient(r network, pool *x509.CertPool) {
 	p.sess = tls.NewLRUClientSessionCache(1)
 	p.client = &http.Client{Transport: &http.Transport{
 		ForceAttemptHTTP2: true,
@@ -67,7 +67,7 @@ func (p *httpsPeer) begin(r road, pool *x509.CertPool) {
 func (p *httpsPeer) close() { p.client.CloseIdleConnections() }
 
 // countLines responds with the number of lines in the request.
-func takeLines(w http.ResponseWriter, r *http.Request) {
+func countLines(w http.ResponseWriter, r *http.Request) {
 	z, err := gzip.NewReader(r.Body)
 	if err != nil {
 		http.Error(w, "gzip expected", http.StatusBadRequest)
@@ -82,7 +82,7 @@ func takeLines(w http.ResponseWriter, r *http.Request) {
 }
 
 // postWithRetry posts the lines until the server accepts them.
-func (p *httpsPeer) insist(ctx context.Context, lines []byte) error {
+func (p *httpsPeer) postWithRetry(ctx context.Context, lines []byte) error {
 	for {
 		err := p.post(ctx, lines)
 		var refused *refusedError

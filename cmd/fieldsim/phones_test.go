@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 }
 
 // TestPhonesCommand checks that a small run reports every step and loses no message.
-func TestASmallMorning(t *testing.T) {
+func TestPhonesCommand(t *testing.T) {
 	var out bytes.Buffer
 	if err := run(t.Context(), []string{"phones", "--phones", "24", "--stations", "3", "--within", "500ms", "--book", "9000"}, &out); err != nil {
 		t.Fatal(err)

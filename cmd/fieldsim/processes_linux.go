@@ -19,7 +19,7 @@ import (
 
 // measureProcesses runs hub and station as processes in separate network namespaces and counts
 // every IP packet between them.
-func betweenProcesses(ctx context.Context, o wireOptions, emit func(row) error) error {
+func measureProcesses(ctx context.Context, o wireOptions, emit func(row) error) error {
 	dir, err := os.MkdirTemp("", "fieldsim")
 	if err != nil {
 		return err
@@ -30,7 +30,7 @@ func betweenProcesses(ctx context.Context, o wireOptions, emit func(row) error) 
 	} else {
 		l.Close()
 	}
-	c, err := found(ctx, dir, o.seed, o.persons)
+	c, err := newDeployment(ctx, dir, o.seed, o.persons)
 	if err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func betweenProcesses(ctx context.Context, o wireOptions, emit func(row) error) 
 }
 
 // parallelTestbeds is the number of hub and station pairs that run concurrently.
-const together = 4
+const parallelTestbeds = 4
 
 // inOrder runs the jobs concurrently and emits their rows in order.
 func inOrder(jobs []func() (row, error), emit func(row) error) error {
@@ -60,7 +60,7 @@ func inOrder(jobs []func() (row, error), emit func(row) error) error {
 		err error
 	}
 	results := make([]chan result, len(jobs))
-	free := make(chan struct{}, together)
+	free := make(chan struct{}, parallelTestbeds)
 	var all sync.WaitGroup
 	defer all.Wait()
 	for i, job := range jobs {
@@ -89,7 +89,7 @@ var changes = map[string]int{"b": 10, "c": 300}
 
 // nextCommands splits off the shortest prefix of acts that has the given number of entries, or
 // all of acts.
-func happen(acts [][]population.Entry, entries int) (now, later [][]population.Entry) {
+func nextCommands(acts [][]population.Entry, entries int) (now, later [][]population.Entry) {
 	for n := 0; n < entries && len(now) < len(acts); {
 		n += len(acts[len(now)])
 		now = acts[:len(now)+1]
@@ -106,42 +106,42 @@ func entries(acts [][]population.Entry) (n int) {
 
 // gatherEnv makes the station wait long enough to save a month's entries before it sends. The
 // wait is not measured.
-const gathers = "TRAMXA_GATHER=10s"
+const gatherEnv = "TRAMXA_GATHER=10s"
 
 // contacts returns the jobs that measure one workload on one link.
-func (c *country) contacts(ctx context.Context, l condition, work string) []func() (row, error) {
+func (c *deployment) contacts(ctx context.Context, l condition, work string) []func() (row, error) {
 	if work == "a" {
 		return []func() (row, error){func() (row, error) {
-			return c.contact(ctx, l, before, row{Work: work, State: "fresh", Metered: true}, func(t *town) error { return t.switchOn(ctx) })
+			return c.contact(ctx, l, before, row{Work: work, State: "fresh", Metered: true}, func(t *testbed) error { return t.startStation(ctx) })
 		}}
 	}
-	acts, _ := happen(c.acts, changes[work])
-	few, more := happen(c.acts, changes["b"]) // for the contact before the measured one
-	next, _ := happen(more, changes[work])
+	acts, _ := nextCommands(c.acts, changes[work])
+	few, more := nextCommands(c.acts, changes["b"]) // for the contact before the measured one
+	next, _ := nextCommands(more, changes[work])
 	count := entries(next)
-	waiting := func(t *town) error { return t.write(ctx, acts) }
-	on := func(t *town) error {
-		return inTurn(func() error { return t.write(ctx, few) }, func() error { return t.switchOn(ctx) }, func() error { return t.delivered(ctx) })
+	waiting := func(t *testbed) error { return t.write(ctx, acts) }
+	on := func(t *testbed) error {
+		return runSteps(func() error { return t.write(ctx, few) }, func() error { return t.startStation(ctx) }, func() error { return t.waitDelivered(ctx) })
 	}
 	return []func() (row, error){
 		func() (row, error) {
-			return c.contact(ctx, l, after, row{Work: work, State: "fresh", Metered: true, Records: entries(acts)}, waiting, func(t *town) error { return t.switchOn(ctx) })
+			return c.contact(ctx, l, after, row{Work: work, State: "fresh", Metered: true, Records: entries(acts)}, waiting, func(t *testbed) error { return t.startStation(ctx) })
 		},
 		func() (row, error) {
-			return c.contact(ctx, l, after, row{Work: work, State: "resumed", Metered: true, Records: count}, on, func(t *town) error { return t.save(ctx, next...) })
+			return c.contact(ctx, l, after, row{Work: work, State: "resumed", Metered: true, Records: count}, on, func(t *testbed) error { return t.save(ctx, next...) })
 		},
 		func() (row, error) {
-			return c.contact(ctx, l, after, row{Work: work, State: "open", Records: count}, on, func(t *town) error { return t.save(ctx, next...) })
+			return c.contact(ctx, l, after, row{Work: work, State: "open", Records: count}, on, func(t *testbed) error { return t.save(ctx, next...) })
 		},
 	}
 }
 
 // contact runs the steps in a new testbed and measures from the last step until the hub has all
 // records. The time starts at the first packet.
-func (c *country) contact(ctx context.Context, l condition, book int, r row, steps ...func(*town) error) (row, error) {
-	ctx, stop := context.WithTimeout(ctx, 2*patience)
+func (c *deployment) contact(ctx context.Context, l condition, book int, r row, steps ...func(*testbed) error) (row, error) {
+	ctx, stop := context.WithTimeout(ctx, 2*contactTimeout)
 	defer stop()
-	t, err := c.open(ctx, book, l.Quality, 1, fmt.Sprintf("TRAMXA_METERED=%v", r.Metered), gathers)
+	t, err := c.open(ctx, book, l.Quality, 1, fmt.Sprintf("TRAMXA_METERED=%v", r.Metered), gatherEnv)
 	if err != nil {
 		return row{}, err
 	}
@@ -151,12 +151,12 @@ func (c *country) contact(ctx context.Context, l condition, book int, r row, ste
 			return row{}, errors.Join(err, t.close())
 		}
 	}
-	m := begin(shaped{t.line})
+	m := startMeter(shaped{t.line})
 	done := make(chan error, 1)
 	go func() {
-		done <- inTurn(func() error { return steps[last](t) }, func() error { return t.delivered(ctx) })
+		done <- runSteps(func() error { return steps[last](t) }, func() error { return t.waitDelivered(ctx) })
 	}()
-	for m.road.count() == m.before && len(done) == 0 {
+	for m.network.count() == m.before && len(done) == 0 {
 		time.Sleep(time.Millisecond)
 		m.start = time.Now()
 	}
@@ -173,14 +173,14 @@ func (c *country) contact(ctx context.Context, l condition, book int, r row, ste
 }
 
 // write records commands while the station is stopped.
-func (t *town) write(ctx context.Context, acts [][]population.Entry) error {
+func (t *testbed) write(ctx context.Context, acts [][]population.Entry) error {
 	n, err := station.Open(ctx, t.base().Station(), cliout.NewLogger(io.Discard, 0), nil) // discard warnings that the clock is not the simulated one
 	if err != nil {
 		return err
 	}
 	defer n.Close()
 	for _, act := range acts {
-		if err := n.Invent(ctx, act...); err != nil {
+		if err := n.RecordConfirmed(ctx, act...); err != nil {
 			return err
 		}
 	}
@@ -198,12 +198,12 @@ type workday struct {
 var days = []workday{{"day", true, 10, true}, {"idle", true, 0, false}, {"idle-free", false, 0, false}}
 
 // day measures one workday with an accelerated clock.
-func (c *country) day(ctx context.Context, d workday, faster int) (row, error) {
+func (c *deployment) day(ctx context.Context, d workday, faster int) (row, error) {
 	t, err := c.open(ctx, after, badline.Quality{}, faster, fmt.Sprintf("TRAMXA_METERED=%v", d.metered))
 	if err != nil {
 		return row{}, err
 	}
-	r, err := t.live(ctx, d)
+	r, err := t.runDay(ctx, d)
 	if err != nil {
 		err = fmt.Errorf("%s: %w", d.work, err)
 	}
@@ -211,24 +211,24 @@ func (c *country) day(ctx context.Context, d workday, faster int) (row, error) {
 }
 
 // runDay syncs once in the evening and then measures the next 24 hours.
-func (t *town) live(ctx context.Context, d workday) (row, error) {
-	on := func() error { return t.switchOn(ctx) }
-	if err := inTurn(on, func() error { return t.look(ctx) }); err != nil {
+func (t *testbed) runDay(ctx context.Context, d workday) (row, error) {
+	on := func() error { return t.startStation(ctx) }
+	if err := runSteps(on, func() error { return t.sync(ctx) }); err != nil {
 		return row{}, err
 	}
-	m := begin(shaped{t.line})
+	m := startMeter(shaped{t.line})
 	if d.off {
-		if err := inTurn(t.pc.stop, func() error { return t.at(ctx, 14*time.Hour) }, on); err != nil {
+		if err := runSteps(t.pc.stop, func() error { return t.waitUntil(ctx, 14*time.Hour) }, on); err != nil {
 			return row{}, err
 		}
 	}
 	for i := range d.saves {
 		when := 14*time.Hour + 30*time.Minute + 8*time.Hour*time.Duration(i)/time.Duration(d.saves)
-		if err := inTurn(func() error { return t.at(ctx, when) }, func() error { return t.save(ctx, t.acts[i]) }); err != nil {
+		if err := runSteps(func() error { return t.waitUntil(ctx, when) }, func() error { return t.save(ctx, t.acts[i]) }); err != nil {
 			return row{}, err
 		}
 	}
-	if err := t.at(ctx, 24*time.Hour); err != nil {
+	if err := t.waitUntil(ctx, 24*time.Hour); err != nil {
 		return row{}, err
 	}
 	r := m.fill(row{Work: d.work, Peer: "tramxa", State: "day", Link: "none", Metered: d.metered, Clock: t.clock.Factor,
@@ -236,24 +236,24 @@ func (t *town) live(ctx context.Context, d workday) (row, error) {
 	r.Seconds = t.clock.Now().Sub(t.clock.Shown).Seconds()
 	soon, stop := context.WithTimeout(ctx, time.Second)
 	defer stop()
-	r.Never = t.delivered(soon) != nil
+	r.Never = t.waitDelivered(soon) != nil
 	return r, keepAlives(t.pc.cmd.Process.Pid, &r)
 }
 
 // waitUntil waits until since has passed on the simulated clock.
-func (t *town) at(ctx context.Context, since time.Duration) error {
+func (t *testbed) waitUntil(ctx context.Context, since time.Duration) error {
 	select {
-	case <-time.After(t.clock.Lasts(t.clock.Shown.Add(since).Sub(t.clock.Now()))):
+	case <-time.After(t.clock.RealDuration(t.clock.Shown.Add(since).Sub(t.clock.Now()))):
 		return nil
 	case <-t.hub.ended: // otherwise failed dials would be counted
-		return t.hub.why()
+		return t.hub.exitError()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
 // runSteps runs steps in order until one fails.
-func inTurn(steps ...func() error) error {
+func runSteps(steps ...func() error) error {
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return err
@@ -266,13 +266,13 @@ func inTurn(steps ...func() error) error {
 // kernel sends them by the real clock, so an accelerated day counts too few.
 func keepAlives(pid int, r *row) error {
 	b, err := os.ReadFile(filepath.Join("/proc", fmt.Sprint(pid), "net/tcp"))
-	r.KeepAlives = keptAlive(string(b))
+	r.KeepAlives = hasKeepAliveTimer(string(b))
 	return err
 }
 
 // hasKeepAliveTimer reports whether the contents of /proc/net/tcp show a non-loopback
 // connection with a keep-alive timer.
-func keptAlive(connections string) bool {
+func hasKeepAliveTimer(connections string) bool {
 	for line := range strings.Lines(connections) {
 		if f := strings.Fields(line); len(f) > 5 && f[3] == "01" && strings.HasPrefix(f[5], "02:") && !strings.HasPrefix(f[1], "0100007F:") {
 			return true

@@ -7,6 +7,6 @@ import (
 	"errors"
 )
 
-func betweenProcesses(context.Context, wireOptions, func(row) error) error {
+func measureProcesses(context.Context, wireOptions, func(row) error) error {
 	return errors.New("--processes needs Linux network namespaces")
 }

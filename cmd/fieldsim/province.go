@@ -20,7 +20,7 @@ var origin = journal.Origin{Station: 135, Epoch: 1, Mint: 1}
 // province holds the credentials of a hub and its one station, and the station's journal, which
 // is the concatenation of the workloads.
 type province struct {
-	works   []work
+	works   []workload
 	records []journal.Record
 	hashes  []journal.Hash // [n] is the chain hash after n records
 	batches [][]byte       // of all workloads
@@ -31,7 +31,7 @@ type province struct {
 	reg    identity.Registration
 }
 
-func newProvince(works []work) (*province, error) {
+func newProvince(works []workload) (*province, error) {
 	dir, err := os.MkdirTemp("", "fieldsim")
 	if err != nil {
 		return nil, err
@@ -89,7 +89,7 @@ func (p *province) workEnd(done int) int {
 }
 
 // openHub starts a hub that already has the records up to has. It runs until stop is called.
-func (p *province) openHub(r road, has journal.Seq) (addr string, stop func(), err error) {
+func (p *province) openHub(r network, has journal.Seq) (addr string, stop func(), err error) {
 	intake := new(linktest.Intake)
 	if err := intake.Register(p.reg); err != nil {
 		return "", nil, err
@@ -98,7 +98,7 @@ func (p *province) openHub(r road, has journal.Seq) (addr string, stop func(), e
 		if h, err := batch.Peek(b); err != nil || h.Last > has {
 			break
 		}
-		if v, err := intake.Take(context.Background(), b); err != nil || v.Kind != link.VerdictAccepted {
+		if v, err := intake.Submit(context.Background(), b); err != nil || v.Kind != link.ResultAccepted {
 			return "", nil, &verdictError{v}
 		}
 	}
@@ -116,6 +116,6 @@ func (p *province) openHub(r road, has journal.Seq) (addr string, stop func(), e
 	return ln.Addr().String(), func() { cancel(); <-served }, nil
 }
 
-type verdictError struct{ v link.Verdict }
+type verdictError struct{ v link.Result }
 
 func (e *verdictError) Error() string { return "hub responded " + e.v.Kind.String() }

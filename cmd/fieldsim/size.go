@@ -27,12 +27,12 @@ func sizeCommand(stdout io.Writer) *cobra.Command {
 	f.IntVar(&o.Books.Persons, "persons", 11112, "persons per station")
 	f.IntVar(&o.Books.Months, "months", 11, "months of events from January 2026; 0 loads only the first registration")
 	f.IntVar(&o.Nodes, "nodes", 3, "nodes of a new hub, 1 or 3")
-	f.IntVar(&o.Together, "together", 8, "stations that send at the same time")
+	f.IntVar(&o.Concurrency, "together", 8, "stations that send at the same time")
 	f.IntVar(&o.Kills, "kills", 0, "how often to kill the feeding node during a transaction")
 	steps := f.String("steps", "load,rest,ask,feed", "load the registers; rest until the nodes are idle; ask for reports and dashboards; feed a private PostgreSQL and count there")
 	f.Bool("json", true, "the output is always JSON lines")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) (err error) {
-		if o.Dir == "" || o.Stations < 1 || o.Stations > 9999 || o.Together < 1 || o.Books.Persons < 50 || o.Books.Months < 0 || o.Nodes != 1 && o.Nodes != 3 {
+		if o.Dir == "" || o.Stations < 1 || o.Stations > 9999 || o.Concurrency < 1 || o.Books.Persons < 50 || o.Books.Months < 0 || o.Nodes != 1 && o.Nodes != 3 {
 			return errors.New("fieldsim size --dir D [--stations 1…9999] [--persons 50…] [--months N] [--nodes 1|3] [--together N] [--steps load,rest,ask,feed] [--kills N]")
 		}
 		if o.Dir, err = filepath.Abs(o.Dir); err != nil {

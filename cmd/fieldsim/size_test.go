@@ -23,7 +23,7 @@ func TestSizeOfASmallProvince(t *testing.T) {
 	measure := func(args ...string) map[string]size.Row {
 		var out bytes.Buffer
 		err := run(t.Context(), append([]string{"size", "--dir", dir, "--persons", "400", "--months", "3"}, args...), &out)
-		if errors.Is(err, feedtest.ErrAbsent) {
+		if errors.Is(err, feedtest.ErrNotInstalled) {
 			t.Skip("skipped:", err)
 		}
 		rows := make(map[string]size.Row)

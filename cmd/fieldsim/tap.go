@@ -24,7 +24,7 @@ type tap struct {
 }
 
 func dialTap(ctx context.Context, network, addr string) (*tap, error) {
-	d := net.Dialer{Control: ordinaryPackets}
+	d := net.Dialer{Control: setEthernetMSS}
 	c, err := d.DialContext(ctx, network, addr)
 	if err != nil {
 		return nil, err
@@ -33,7 +33,7 @@ func dialTap(ctx context.Context, network, addr string) (*tap, error) {
 }
 
 func listen() (net.Listener, error) {
-	lc := net.ListenConfig{Control: ordinaryPackets}
+	lc := net.ListenConfig{Control: setEthernetMSS}
 	return lc.Listen(context.Background(), "tcp4", "127.0.0.1:0")
 }
 

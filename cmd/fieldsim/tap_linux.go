@@ -11,7 +11,7 @@ import (
 const method = "tcp payload + 52 B for each segment the kernel counted (TCP_INFO, MSS 1460)"
 
 // setEthernetMSS makes a loopback socket use the segment size of Ethernet.
-func ordinaryPackets(_, _ string, c syscall.RawConn) error {
+func setEthernetMSS(_, _ string, c syscall.RawConn) error {
 	var serr error
 	err := c.Control(func(fd uintptr) {
 		serr = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_MAXSEG, segment+12)

@@ -79,11 +79,11 @@ func wireCommand(stdout io.Writer) *cobra.Command {
 func wire(ctx context.Context, o wireOptions, stdout io.Writer) error {
 	emit := printer(stdout, o.asJSON)
 	if o.processes {
-		if err := betweenProcesses(ctx, o, emit); err != nil {
+		if err := measureProcesses(ctx, o, emit); err != nil {
 			return err
 		}
 	}
-	works, err := threeWorks(o.seed, synthetic.GiaLai, o.persons)
+	works, err := newWorkloads(o.seed, synthetic.GiaLai, o.persons)
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func printer(stdout io.Writer, asJSON bool) func(row) error {
 }
 
 // contactTimeout limits one contact over a bad link.
-const patience = 3 * time.Minute
+const contactTimeout = 3 * time.Minute
 
 // condition is a named link quality.
 type condition struct {
@@ -145,34 +145,34 @@ func linksOf(name string) ([]condition, error) {
 
 // open creates the network for one run. On a link with periodic cuts, each run starts at a
 // different phase.
-func (l condition) open(run, runs int) (road, error) {
+func (l condition) open(run, runs int) (network, error) {
 	if l.name == "none" {
 		return new(loopback), nil
 	}
 	q := l.Quality
 	q.Phase = q.Up * time.Duration(run) / time.Duration(runs)
-	return openRoad(q, uint64(run))
+	return openNetwork(q, uint64(run))
 }
 
 // meter measures the traffic and time since startMeter.
 type meter struct {
-	road   road
-	before badline.Count
-	start  time.Time
+	network network
+	before  badline.Count
+	start   time.Time
 }
 
-func begin(r road) meter {
+func startMeter(r network) meter {
 	r.quiet()
 	return meter{r, r.count(), time.Now()}
 }
 
-func (m meter) end(ctx context.Context, w work, peer, state string) row {
+func (m meter) end(ctx context.Context, w workload, peer, state string) row {
 	return m.fill(row{Work: w.name, Peer: peer, State: state, Records: len(w.records), Never: ctx.Err() != nil})
 }
 
 // fill stores the measurements in r.
 func (m meter) fill(r row) row {
-	c := m.road.count().Minus(m.before)
+	c := m.network.count().Minus(m.before)
 	r.Bytes, r.Payload, r.Packets, r.Seconds = c.Bytes, c.Payload, c.Packets, time.Since(m.start).Seconds()
 	return r
 }

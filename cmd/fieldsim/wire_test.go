@@ -16,7 +16,7 @@ import (
 // TestContactTrafficBudget limits a contact's payload bytes, including the handshake. Packet
 // counts are not checked, because a busy machine sends more bare ACKs. Workload a has 400
 // persons.
-func TestWireKeepsItsBudget(t *testing.T) {
+func TestContactTrafficBudget(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("packets are only estimated on this system")
 	}
@@ -25,7 +25,7 @@ func TestWireKeepsItsBudget(t *testing.T) {
 		{"b", "fresh"}: 2_500, {"b", "resumed"}: 1_850, {"b", "open"}: 430,
 		{"c", "fresh"}: 5_600, {"c", "resumed"}: 5_000, {"c", "open"}: 5_600,
 	}
-	works, err := threeWorks(1, synthetic.GiaLai, 400)
+	works, err := newWorkloads(1, synthetic.GiaLai, 400)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestWireKeepsItsBudget(t *testing.T) {
 	}
 }
 
-func TestWirePrintsOneObjectALine(t *testing.T) {
+func TestWirePrintsJSONLines(t *testing.T) {
 	var out bytes.Buffer
 	if err := run(t.Context(), []string{"wire", "--json", "--persons", "200"}, &out); err != nil {
 		t.Fatal(err)
@@ -71,7 +71,7 @@ func TestWirePrintsOneObjectALine(t *testing.T) {
 
 // BenchmarkBatch encodes and decodes the workloads. B/batch is the encoded size.
 func BenchmarkBatch(b *testing.B) {
-	works, err := threeWorks(1, synthetic.GiaLai, 2000)
+	works, err := newWorkloads(1, synthetic.GiaLai, 2000)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -69,5 +69,5 @@ func loadPlan(plan, dir string, out io.Writer) (images.Plan, images.Options, err
 	}
 	began := time.Now()
 	say := func(step string) { fmt.Fprintf(out, "%4.0f s  %s\n", time.Since(began).Seconds(), step) }
-	return p, images.Options{Out: dir, Log: log, Say: say}, nil
+	return p, images.Options{Out: dir, Log: log, Progress: say}, nil
 }

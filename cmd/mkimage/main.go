@@ -33,10 +33,10 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		diskCommand(stdout), sheetCommand(stdout), updateCommand(stdout), releaseCommand(stdout), keysCommand(stdout))
 	err := cli.Execute(ctx, cli.Setup(root, stdout, stderr), args)
 	if err == nil {
-		return cliout.ExitDone
+		return cliout.ExitOK
 	}
 	fmt.Fprintf(stderr, "mkimage: %v\n", err)
-	return cliout.Code(err)
+	return cliout.ExitCode(err)
 }
 
 // required defines a string flag that must not be empty.

@@ -30,14 +30,14 @@ type releaseOptions struct {
 	sequence, minFrom uint64
 	maintainer, home  string
 	all, dirty        bool
-	out1              io.Writer // progress, one line per file
+	stdout            io.Writer // progress, one line per file
 }
 
 func releaseCommand(out io.Writer) *cobra.Command {
 	cmd, f := cli.New("release", "Build the packages, list of contents, checksums and update bundle of a release",
 		"--version 1.4.0 --out dist/1.4.0 --keys keys --passphrases passphrases.txt")
 	cmd.Long = "The same commit always gives the same bytes."
-	o := releaseOptions{out1: out}
+	o := releaseOptions{stdout: out}
 	version := f.String("version", "", "version number, such as 1.4.0 (required)")
 	f.StringVar(&o.out, "out", "", "directory to create (required)")
 	f.StringVar(&o.keys, "keys", "", "directory of the keys to sign with now")
@@ -117,7 +117,7 @@ func makeRelease(ctx context.Context, o releaseOptions, src source) error {
 	if err := errors.Join(os.Chmod(dir, 0o755), os.Rename(dir, o.out)); err != nil {
 		return err
 	}
-	return r.say("release %s, sequence %d, commit %s: %s", o.version, o.sequence, src.commit, o.out)
+	return r.printf("release %s, sequence %d, commit %s: %s", o.version, o.sequence, src.commit, o.out)
 }
 
 // release is a release under construction in dir.
@@ -128,18 +128,18 @@ type release struct {
 	signers signers
 }
 
-func (r *release) say(format string, a ...any) error {
-	_, err := fmt.Fprintf(r.out1, format+"\n", a...)
+func (r *release) printf(format string, a ...any) error {
+	_, err := fmt.Fprintf(r.stdout, format+"\n", a...)
 	return err
 }
 
 // path returns a path inside the release.
-func (r *release) in(name ...string) string {
+func (r *release) path(name ...string) string {
 	return filepath.Join(append([]string{r.dir}, name...)...)
 }
 
 // program returns the path of the binary for t. Later releases compute patches from it.
-func (r *release) program(t pack.Target) string { return r.in("programs", t.Dash(), t.Program()) }
+func (r *release) program(t pack.Target) string { return r.path("programs", t.Dash(), t.Program()) }
 
 func (r *release) sbomName(t pack.Target) string {
 	return "tramxa-" + r.version.String() + "-" + t.Dash() + ".cdx.json"
@@ -193,18 +193,18 @@ func (r *release) authenticode() *pack.Authenticode {
 
 // write creates one file of the release and prints its size.
 func (r *release) write(name string, fill func(io.Writer) error) error {
-	if err := vfs.WriteOutput(r.in(name), 0o644, fill); err != nil {
+	if err := vfs.WriteOutput(r.path(name), 0o644, fill); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	return r.made(name)
+	return r.printSize(name)
 }
 
-func (r *release) made(name string) error {
-	info, err := os.Stat(r.in(name))
+func (r *release) printSize(name string) error {
+	info, err := os.Stat(r.path(name))
 	if err != nil {
 		return err
 	}
-	return r.say("%9d  %s", info.Size(), name)
+	return r.printf("%9d  %s", info.Size(), name)
 }
 
 // sums writes the checksums and, if keys were given, signs them.

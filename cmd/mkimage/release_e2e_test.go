@@ -16,7 +16,7 @@ import (
 
 // TestReleaseIsReproducible builds a release in the repository and another in a clone, and
 // compares every file.
-func TestTheSameCommitGivesTheSameBytes(t *testing.T) {
+func TestReleaseIsReproducible(t *testing.T) {
 	if os.Getenv("TRAMXA_SYSTEM") == "" {
 		t.Skip("skipped: builds every package twice, minutes; set TRAMXA_SYSTEM=1")
 	}

@@ -106,7 +106,7 @@ func keys(t *testing.T) (dir, pass string) {
 }
 
 // TestKeyHoldersSignSeparately signs a release with two of three keys, one at a time.
-func TestHoldersSignApart(t *testing.T) {
+func TestKeyHoldersSignSeparately(t *testing.T) {
 	keys, _ := keys(t)
 	dir := t.TempDir()
 	r, one := filepath.Join(dir, "r"), filepath.Join(dir, "one")
@@ -132,26 +132,26 @@ func TestHoldersSignApart(t *testing.T) {
 	refused(t, 1, "nothing signed", "keys", "sign", r, "--key", filepath.Join(keys, keyFile(1)), "--passphrases", one)
 }
 
-func TestKeysAreReplacedBySignature(t *testing.T) {
+func TestKeyRotation(t *testing.T) {
 	one, pass := keys(t)
 	dir := t.TempDir()
 	two := filepath.Join(dir, "two")
-	young := write(t, filepath.Join(dir, "young"), "mặt trời mọc đằng đông\n")
-	refused(t, 2, "3 passphrases", "keys", "make", "--out", two, "--passphrases", young)
-	if said := try(t, "keys", "make", "--out", two, "--passphrases", young, "--keys", "1", "--threshold", "1"); !strings.HasPrefix(said, "key set 1: 1 of 1 keys must sign: ") {
+	newKeys := write(t, filepath.Join(dir, "young"), "mặt trời mọc đằng đông\n")
+	refused(t, 2, "3 passphrases", "keys", "make", "--out", two, "--passphrases", newKeys)
+	if said := try(t, "keys", "make", "--out", two, "--passphrases", newKeys, "--keys", "1", "--threshold", "1"); !strings.HasPrefix(said, "key set 1: 1 of 1 keys must sign: ") {
 		t.Error(said)
 	}
 	refused(t, 1, "exists", "keys", "make", "--out", one, "--passphrases", pass)
 	few := write(t, filepath.Join(dir, "few"), "\nmưa thuận gió hòa\ncây cao bóng cả\n") // the first holder is away
-	if said := try(t, "keys", "rotate", "--keys", one, "--passphrases", few, "--next", two, "--next-passphrases", young); !strings.HasPrefix(said, "key set 2: 1 of 1") {
+	if said := try(t, "keys", "rotate", "--keys", one, "--passphrases", few, "--next", two, "--next-passphrases", newKeys); !strings.HasPrefix(said, "key set 2: 1 of 1") {
 		t.Error(said)
 	}
-	refused(t, 1, "already been rotated", "keys", "rotate", "--keys", one, "--passphrases", pass, "--next", two, "--next-passphrases", young)
+	refused(t, 1, "already been rotated", "keys", "rotate", "--keys", one, "--passphrases", pass, "--next", two, "--next-passphrases", newKeys)
 	old, err := readSigners(releaseOptions{chain: filepath.Join(one, chainFile)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	now, err := readSigners(releaseOptions{keys: two, passphrases: young})
+	now, err := readSigners(releaseOptions{keys: two, passphrases: newKeys})
 	if err != nil || len(now.keys) != 1 {
 		t.Fatal(err, now)
 	}
@@ -166,7 +166,7 @@ func TestKeysAreReplacedBySignature(t *testing.T) {
 	}
 }
 
-func TestReleaseSaysWhatIsWrongBeforeItBuilds(t *testing.T) {
+func TestReleaseValidatesBeforeBuilding(t *testing.T) {
 	keys, _ := keys(t)
 	dir := t.TempDir()
 	one := write(t, filepath.Join(dir, "one"), "gạo trắng nước trong\n")
@@ -185,7 +185,7 @@ func TestReleaseSaysWhatIsWrongBeforeItBuilds(t *testing.T) {
 }
 
 // TestReleaseRejectsDirtyTree uses a real git repository.
-func TestADirtyTreeIsNoRelease(t *testing.T) {
+func TestReleaseRejectsDirtyTree(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("skipped: no git here")
 	}

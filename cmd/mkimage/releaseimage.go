@@ -23,12 +23,12 @@ func (r *release) image(ctx context.Context) error {
 	if r.plan == "" {
 		return nil
 	}
-	p, err := images.ReadPlanOfRelease(r.plan, images.OfRelease{
+	p, err := images.ReadReleasePlan(r.plan, images.ReleaseInfo{
 		Version: r.version.String(), At: r.at, Sequence: r.sequence, Program: r.program(imageTarget)})
 	if err != nil {
 		return err
 	}
-	if err := os.Mkdir(r.in(imageDir), 0o755); err != nil {
+	if err := os.Mkdir(r.path(imageDir), 0o755); err != nil {
 		return err
 	}
 	log, err := os.CreateTemp("", "mkimage-*.log")
@@ -37,15 +37,15 @@ func (r *release) image(ctx context.Context) error {
 	}
 	defer os.Remove(log.Name())
 	defer log.Close()
-	if _, err := images.BuildDisk(ctx, p, images.Options{Out: r.in(imageDir), Log: log}); err != nil {
+	if _, err := images.BuildDisk(ctx, p, images.Options{Out: r.path(imageDir), Log: log}); err != nil {
 		return err
 	}
 	for _, name := range []string{p.Name + ".img", pack.SumsFile} {
-		if err := os.Remove(r.in(imageDir, name)); err != nil {
+		if err := os.Remove(r.path(imageDir, name)); err != nil {
 			return err
 		}
 	}
-	return errors.Join(r.made(filepath.Join(imageDir, p.Name+".img.zst")), r.made(filepath.Join(imageDir, images.RootFile)))
+	return errors.Join(r.printSize(filepath.Join(imageDir, p.Name+".img.zst")), r.printSize(filepath.Join(imageDir, images.RootFile)))
 }
 
 // rootFiles returns the image's root file system, kernel and initrd for the update bundle.
@@ -57,7 +57,7 @@ func (r *release) rootFiles() []update.DraftFile {
 	for _, f := range []struct{ kind, name string }{
 		{update.KindRoot, images.RootFile}, {update.KindKernel, images.KernelFile}, {update.KindInitrd, images.RamdiskFile},
 	} {
-		d := update.DraftFile{System: "image/" + imageTarget.Arch, Kind: f.kind, Path: r.in(imageDir, f.name)}
+		d := update.DraftFile{System: "image/" + imageTarget.Arch, Kind: f.kind, Path: r.path(imageDir, f.name)}
 		for _, dir := range r.older {
 			old := filepath.Join(dir, imageDir, f.name)
 			if _, err := os.Stat(old); f.kind == update.KindRoot && err == nil { // an older release may have had no image

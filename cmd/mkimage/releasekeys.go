@@ -188,7 +188,7 @@ func rotateKeys(dir, passphrases, next, nextPassphrases string) (update.Chain, e
 	if err != nil {
 		return nil, err
 	}
-	young, err := openKeys(next, nextPassphrases)
+	newKeys, err := openKeys(next, nextPassphrases)
 	if err != nil {
 		return nil, err
 	}
@@ -196,7 +196,7 @@ func rotateKeys(dir, passphrases, next, nextPassphrases string) (update.Chain, e
 	if err != nil {
 		return nil, err
 	}
-	longer, err := chain.Rotate(set, slices.Concat(old, young)...)
+	longer, err := chain.Rotate(set, slices.Concat(old, newKeys)...)
 	if err != nil {
 		return nil, err
 	}

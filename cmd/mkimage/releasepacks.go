@@ -50,7 +50,7 @@ func (r *release) linux(context.Context) error {
 		if l.Program, err = os.ReadFile(r.program(t)); err != nil {
 			return err
 		}
-		if l.SBOM, err = os.ReadFile(r.in(r.sbomName(t))); err != nil {
+		if l.SBOM, err = os.ReadFile(r.path(r.sbomName(t))); err != nil {
 			return err
 		}
 		if err := r.write("tramxa_"+r.version.Debian()+"_"+t.Arch+".deb", func(w io.Writer) error { return l.Deb(w, r.at) }); err != nil {
@@ -70,7 +70,7 @@ func (r *release) windows(ctx context.Context) error {
 	x := pack.Windows{Version: r.version}
 	var errs [3]error
 	x.Program, errs[0] = os.ReadFile(r.program(t))
-	x.SBOM, errs[1] = os.ReadFile(r.in(r.sbomName(t)))
+	x.SBOM, errs[1] = os.ReadFile(r.path(r.sbomName(t)))
 	x.License, errs[2] = os.ReadFile(filepath.Join(r.root, "LICENSE"))
 	if err := errors.Join(errs[:]...); err != nil {
 		return err
@@ -79,21 +79,21 @@ func (r *release) windows(ctx context.Context) error {
 		return err
 	}
 	name := "tramxa-" + r.version.String() + "-setup.exe"
-	err := x.Setup(ctx, r.in(name), r.authenticode(), r.at)
+	err := x.Setup(ctx, r.path(name), r.authenticode(), r.at)
 	if errors.Is(err, pack.ErrNoTool) && !r.all {
-		return r.say("  skipped  %s: %v", name, err)
+		return r.printf("  skipped  %s: %v", name, err)
 	}
 	if err != nil {
 		return err
 	}
-	return r.made(name)
+	return r.printSize(name)
 }
 
 // bundle packs the binaries of all targets into a signed update bundle. With only --chain it
 // writes the manifest and parts, to be signed later.
 func (r *release) bundle(ctx context.Context) error {
 	if len(r.signers.chain) == 0 {
-		return r.say("  skipped  update bundle: no --keys and no --chain; these programs take no updates")
+		return r.printf("  skipped  update bundle: no --keys and no --chain; these programs take no updates")
 	}
 	d := update.Draft{Channel: r.channel, Sequence: r.sequence, Version: r.version.String(), Commit: r.signedCommit(),
 		Released: r.at, Expires: r.at.AddDate(3, 0, 0), MinFrom: r.minFrom, Formats: update.ThisFormats,
@@ -110,15 +110,15 @@ func (r *release) bundle(ctx context.Context) error {
 		d.Files = append(d.Files, f)
 	}
 	d.Files = append(d.Files, r.rootFiles()...)
-	if err := os.Mkdir(r.in(partsDir), 0o755); err != nil {
+	if err := os.Mkdir(r.path(partsDir), 0o755); err != nil {
 		return err
 	}
-	p, err := update.Pack(ctx, d, r.in(partsDir))
+	p, err := update.Pack(ctx, d, r.path(partsDir))
 	if err != nil {
 		return err
 	}
 	for _, part := range p.Manifest.Parts() {
-		if err := r.say("%9d  %s of %s for %s", part.Size, part.Encoding, part.Kind, part.System); err != nil {
+		if err := r.printf("%9d  %s of %s for %s", part.Size, part.Encoding, part.Kind, part.System); err != nil {
 			return err
 		}
 	}
@@ -130,13 +130,13 @@ func (r *release) bundle(ctx context.Context) error {
 		return err
 	}
 	name := bundleName(r.version.String())
-	if err := p.WriteFile(r.in(name), s); err != nil {
+	if err := p.WriteFile(r.path(name), s); err != nil {
 		return err
 	}
-	if err := os.RemoveAll(r.in(partsDir)); err != nil { // the bundle has them all
+	if err := os.RemoveAll(r.path(partsDir)); err != nil { // the bundle has them all
 		return err
 	}
-	return r.made(name)
+	return r.printSize(name)
 }
 
 // signedCommit returns the commit for the manifest, or "" with --dirty.

@@ -22,14 +22,14 @@ import (
 const signaturesDir = "signatures"
 
 // holderSignature holds one key holder's signatures of a release.
-type oneSignature struct {
+type holderSignature struct {
 	Format   string           `json:"format"` // "tramxa-release-signature"
 	Version  int              `json:"version"`
 	Manifest update.Signature `json:"manifest"`
 	Sums     update.Signature `json:"sums"`
 }
 
-const oneSignatureFormat = "tramxa-release-signature"
+const holderSignatureFormat = "tramxa-release-signature"
 
 // unlisted reports whether the checksums omit a file, because it carries its own signatures or
 // is only needed for signing.
@@ -60,7 +60,7 @@ func signRelease(dir, key, passphrases string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	b, err := json.MarshalIndent(oneSignature{oneSignatureFormat, 1, k.SignManifest(manifest), k.SignSums(sums)}, "", "  ")
+	b, err := json.MarshalIndent(holderSignature{holderSignatureFormat, 1, k.SignManifest(manifest), k.SignSums(sums)}, "", "  ")
 	if err != nil {
 		return "", err
 	}
@@ -85,11 +85,11 @@ func readSignatures(dir string) (manifest, sums []update.Signature, err error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		var s oneSignature
+		var s holderSignature
 		dec := json.NewDecoder(io.LimitReader(bytes.NewReader(b), 4<<10))
 		dec.DisallowUnknownFields()
-		if err := dec.Decode(&s); err != nil || s.Format != oneSignatureFormat || s.Version != 1 {
-			return nil, nil, fmt.Errorf("%s is not a version 1 %q file: %v", name, oneSignatureFormat, err)
+		if err := dec.Decode(&s); err != nil || s.Format != holderSignatureFormat || s.Version != 1 {
+			return nil, nil, fmt.Errorf("%s is not a version 1 %q file: %v", name, holderSignatureFormat, err)
 		}
 		manifest, sums = append(manifest, s.Manifest), append(sums, s.Sums)
 	}

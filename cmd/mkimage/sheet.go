@@ -51,8 +51,8 @@ func sheetCommand(out io.Writer) *cobra.Command {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			name := filepath.Join(*dir, images.StickName(s))
-			if err := images.WriteStick(*built, m, s, name); err != nil {
+			name := filepath.Join(*dir, images.USBImageName(s))
+			if err := images.WriteUSBImage(*built, m, s, name); err != nil {
 				return err
 			}
 			fmt.Fprintln(out, name)

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestJoinedDataFillTheSameMemory(t *testing.T) {
+func TestJoinDataPreservesMemory(t *testing.T) {
 	const head = "\x00asm\x01\x00\x00\x00" + "\x05\x03\x01\x00\x01"
 	const two = head + "\x0b\x0e\x02" + "\x00\x41\x05\x0b\x01c" + "\x00\x41\x01\x0b\x02ab"
 	got, err := joinData([]byte(two))

@@ -28,7 +28,7 @@ func main() {
 		case phone == nil:
 			return nil, errors.New("no book is loaded")
 		case what == "judge" && len(args) == 1:
-			return phone.Judge([]byte(args[0].String()))
+			return phone.Validate([]byte(args[0].String()))
 		case what == "examine" && len(args) == 1:
 			return phone.Examine([]byte(args[0].String()))
 		}

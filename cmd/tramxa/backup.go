@@ -41,7 +41,7 @@ func backupCommand(std cliout.Stdio) *cobra.Command {
 	cli.FlagsOf(f, "verify", "key", "code", "copy")
 	cli.Sub(cmd, "verify FROM", "Verify a backup by restoring it to a temporary folder",
 		"/media/usb/backup --dir station", func(ctx context.Context, args []string) error {
-			return verifyBackup(ctx, args[0], *number, restoresource.KeysWanted{File: *key, Code: *code, Dir: *dir, In: std.In}, *asJSON, std)
+			return verifyBackup(ctx, args[0], *number, restoresource.KeySource{File: *key, Code: *code, Dir: *dir, In: std.In}, *asJSON, std)
 		})
 	cli.Sub(cmd, "code", "Create a new recovery code for the station's keys and print it once",
 		"--dir station", func(_ context.Context, _ []string) error {
@@ -65,7 +65,7 @@ func backupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio
 		if err := c.Call(ctx, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, &b); err != nil {
 			return err
 		}
-		var m station.BackupAnswer
+		var m station.BackupResponse
 		if err := json.Unmarshal(b.Bytes(), &m); err != nil {
 			return err
 		}
@@ -92,7 +92,7 @@ func backupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio
 // newCode encrypts the station's keys with a new recovery code. The previous code still opens
 // earlier backups, but not later ones.
 func newCode(dir string) (code backups.RecoveryCode, err error) {
-	c, err := config.StationPart(dir)
+	c, err := config.ReadStation(dir)
 	if err != nil {
 		return code, err
 	}
@@ -107,7 +107,7 @@ func newCode(dir string) (code backups.RecoveryCode, err error) {
 	if err != nil {
 		return code, err
 	}
-	return code, vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, backups.SealedName), b, 0o600)
+	return code, vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, backups.KeysFileName), b, 0o600)
 }
 
 func runNewCode(dir string, asJSON bool, std cliout.Stdio) error {
@@ -123,7 +123,7 @@ func runNewCode(dir string, asJSON bool, std cliout.Stdio) error {
 }
 
 // verifyBackup verifies a backup by restoring it to a temporary folder.
-func verifyBackup(ctx context.Context, from string, number int, want restoresource.KeysWanted, asJSON bool, std cliout.Stdio) error {
+func verifyBackup(ctx context.Context, from string, number int, want restoresource.KeySource, asJSON bool, std cliout.Stdio) error {
 	found, err := restoresource.Find(from, number)
 	if err != nil {
 		return err
@@ -132,7 +132,7 @@ func verifyBackup(ctx context.Context, from string, number int, want restoresour
 	if err != nil {
 		return err
 	}
-	work, done, err := restoresource.VerifyFolder(os.TempDir(), time.Now())
+	work, done, err := restoresource.NewVerifyDir(os.TempDir(), time.Now())
 	if err != nil {
 		return err
 	}
@@ -141,9 +141,9 @@ func verifyBackup(ctx context.Context, from string, number int, want restoresour
 	if err := store.PutKeys(vfs.OS, file, keys); err != nil {
 		return err
 	}
-	p, err := backups.Prove(ctx, found.Backup, backups.ProofOptions{KeyFile: file, Work: work, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})})
+	p, err := backups.VerifyByRestore(ctx, found.Backup, backups.VerifyOptions{KeyFile: file, Work: work, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})})
 	if errors.Is(err, journal.ErrNewer) {
-		return restoresource.ExplainCopy(err, found.Backup)
+		return restoresource.ExplainNewerBackup(err, found.Backup)
 	}
 	if err != nil {
 		return hint.Wrap(err, "this backup is unreliable; make a new one now, and verify the older ones")

@@ -60,7 +60,7 @@ func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 			err = showCertificates(std.Out, words, acts)
 		}
 		for _, a := range acts {
-			if strings.Contains(*confirm, a.ID) && a.State != vitalforms.Recorded && a.State != vitalforms.Known {
+			if strings.Contains(*confirm, a.ID) && a.State != vitalforms.Recorded && a.State != vitalforms.AlreadyRecorded {
 				return hint.Wrap(cliout.Refusedf("%s was not written", a.ID), "a certificate that needs review requires --reason; fix rule violations and missing data on the page /giay-to")
 			}
 		}
@@ -68,7 +68,7 @@ func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func readCertificates(w localui.Words, files []string) (papers []vitalcert.Paper, _ error) {
+func readCertificates(w localui.Words, files []string) (papers []vitalcert.Certificate, _ error) {
 	for _, name := range files {
 		f, err := os.Open(name)
 		if err != nil {
@@ -79,13 +79,13 @@ func readCertificates(w localui.Words, files []string) (papers []vitalcert.Paper
 			papers, err = vitalcert.Add(papers, more)
 		}
 		if err != nil {
-			return nil, errors.New(vitalforms.Unreadable(w, name, err))
+			return nil, errors.New(vitalforms.FileErrorText(w, name, err))
 		}
 	}
 	return papers, nil
 }
 
-func chosenCertificates(papers []vitalcert.Paper, confirm string) (all []string, _ error) {
+func chosenCertificates(papers []vitalcert.Certificate, confirm string) (all []string, _ error) {
 	for _, p := range papers {
 		all = append(all, p.ID())
 	}
@@ -101,7 +101,7 @@ func chosenCertificates(papers []vitalcert.Paper, confirm string) (all []string,
 	return chosen, nil
 }
 
-func sendCertificates(ctx context.Context, dir string, std cliout.Stdio, q station.VitalRequest) (acts []vitalforms.Act, _ error) {
+func sendCertificates(ctx context.Context, dir string, std cliout.Stdio, q station.VitalRequest) (acts []vitalforms.Proposal, _ error) {
 	request, err := json.Marshal(q)
 	if err != nil {
 		return nil, err
@@ -116,18 +116,18 @@ func sendCertificates(ctx context.Context, dir string, std cliout.Stdio, q stati
 	return acts, err
 }
 
-func showCertificates(out io.Writer, w localui.Words, acts []vitalforms.Act) error {
+func showCertificates(out io.Writer, w localui.Words, acts []vitalforms.Proposal) error {
 	for _, a := range acts {
 		p, who := a.Paper, a.Paper.Person.Name
 		if p.Kind == vitalcert.Birth {
 			who = fmt.Sprintf("%s (%s: %s)", cmp.Or(p.Child.Name, w.Text("vital.unnamed")), w.Text("f.mother"), who)
 		}
 		fmt.Fprintf(out, "%s  %-8s  %s %s  %s\n", a.ID, a.State, p.Kind, p.Date, who)
-		for _, line := range append([]string{vitalforms.Signed(w, p.Signature)}, a.Doubts...) {
+		for _, line := range append([]string{vitalforms.SignatureText(w, p.Signature)}, a.Doubts...) {
 			fmt.Fprintf(out, "    %s\n", line)
 		}
 	}
-	if slices.ContainsFunc(acts, vitalforms.Act.Open) {
+	if slices.ContainsFunc(acts, vitalforms.Proposal.Open) {
 		fmt.Fprintln(out, "hint: '--confirm ready' writes those that are; '--confirm ID --reason WHY' one that was checked")
 	}
 	_, err := fmt.Fprintln(out, w.Text("vital.trust"))

@@ -23,9 +23,9 @@ import (
 // onPC runs the station in base on a PC with the given board serial number until done returns true.
 func onPC(t *testing.T, base installdir.Base, serial string, done func(n *station.Node) bool) (moved bool) {
 	t.Helper()
-	r := &station.Running{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
-	r.AtBase(false)
-	if err := r.LookAround(t.Context()); err != nil {
+	r := &station.Process{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
+	r.UseInstalledPaths(false)
+	if err := r.InspectMachine(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	r.PC.Facts.Board = machine.Board{Vendor: "Dell", BoardSerial: serial}
@@ -35,7 +35,7 @@ func onPC(t *testing.T, base installdir.Base, serial string, done func(n *statio
 		t.Fatal(err)
 	}
 	defer n.Close()
-	if n.Care, err = station.NewCare(r, n); err != nil {
+	if n.Maintenance, err = station.NewMaintenance(r, n); err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithTimeout(t.Context(), patience)
@@ -56,7 +56,7 @@ func delivered(n *station.Node) bool { st := n.Status(); return st.Head > 0 && s
 
 // TestClonedDiskIsDetected starts a copy of a disk in another PC. The copy must choose a new
 // installation ID, even across a power failure, and the hub must accept only the original.
-func TestClonedDiskIsNoticed(t *testing.T) {
+func TestClonedDiskIsDetected(t *testing.T) {
 	t.Parallel()
 	hubDir, hub, _ := loneHub(t, update.Trust{})
 	pin, err := os.ReadFile(filepath.Join(hubDir, "hub.pin"))
@@ -74,7 +74,7 @@ func TestClonedDiskIsNoticed(t *testing.T) {
 	head := population.Tidy(population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead})
 	onPC(t, base, "A1", func(n *station.Node) bool {
 		if n.Status().Head == 0 {
-			if err := n.Invent(t.Context(), head); err != nil {
+			if err := n.RecordConfirmed(t.Context(), head); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -85,7 +85,7 @@ func TestClonedDiskIsNoticed(t *testing.T) {
 	if err := os.CopyFS(string(clone), os.DirFS(string(base))); err != nil {
 		t.Fatal(err)
 	}
-	if err := config.NewInstall(clone.Station()); err != nil { // and the power goes, before the machine is noted
+	if err := config.NewInstallID(clone.Station()); err != nil { // and the power goes, before the machine is noted
 		t.Fatal(err)
 	}
 	moved := onPC(t, clone, "B2", func(n *station.Node) bool {
@@ -105,7 +105,7 @@ func TestClonedDiskIsNoticed(t *testing.T) {
 	if onPC(t, base, "A1", func(n *station.Node) bool {
 		if !written {
 			written = true
-			if err := n.Invent(t.Context(), area); err != nil {
+			if err := n.RecordConfirmed(t.Context(), area); err != nil {
 				t.Fatal(err)
 			}
 		}

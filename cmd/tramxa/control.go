@@ -47,7 +47,7 @@ func withHub(ctx context.Context, dir string, fn func(*control.Client) error) er
 // stopped one cannot speak for its cluster.
 func hubOpener(dir string) control.Opener {
 	return func(context.Context) (http.Handler, func() error, error) {
-		if _, err := config.HubPart(dir); err != nil {
+		if _, err := config.ReadHub(dir); err != nil {
 			return nil, nil, err
 		}
 		return nil, nil, cliout.Unreachable(fmt.Errorf("no hub node runs in %s", dir), "start it with 'tramxa hub run --dir "+dir+"'")

@@ -63,7 +63,7 @@ At a station, FILE is that reply, or the file of a replaced PC.`
 	out := f.String("out", "", "at the hub: reply file to write (default: next to FILE)")
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
-		if _, err := config.StationPart(*dir); err == nil {
+		if _, err := config.ReadStation(*dir); err == nil {
 			return withStation(ctx, *dir, std, func(c *control.Client) error {
 				return importReply(ctx, c, args[0], *asJSON, std.Out)
 			})
@@ -76,7 +76,7 @@ At a station, FILE is that reply, or the file of a replaced PC.`
 			if err := sendFile(ctx, c, "/v1/courier", nil, args[0], &b); err != nil {
 				return err
 			}
-			var got hubnode.Carried
+			var got hubnode.CourierResponse
 			if err := json.Unmarshal(b.Bytes(), &got); err != nil {
 				return err
 			}
@@ -115,7 +115,7 @@ func importReply(ctx context.Context, c *control.Client, name string, asJSON boo
 		_, err := out.Write(b.Bytes())
 		return err
 	}
-	var s station.Imported
+	var s station.CourierImportResponse
 	if err := json.Unmarshal(b.Bytes(), &s); err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ import (
 
 // TestDemoSurvivesLeaderLoss stops the leader just before it receives a command, as can happen
 // on a busy machine.
-func TestDemoOutlivesItsLeader(t *testing.T) {
+func TestDemoSurvivesLeaderLoss(t *testing.T) {
 	t.Parallel()
 	d := demo.New(demo.Options{Dir: t.TempDir(), HubPage: "127.0.0.1:0"}, io.Discard)
 	defer func() {
@@ -40,7 +40,7 @@ func TestDemoOutlivesItsLeader(t *testing.T) {
 	err := d.WithLeader(t.Context(), func(ctx context.Context, lead *hubnode.Node) error {
 		if heard = lead; gone == nil {
 			gone = lead
-			if err := lead.Shut(); err != nil {
+			if err := lead.Shutdown(); err != nil {
 				t.Error(err)
 			}
 		}
@@ -53,14 +53,14 @@ func TestDemoOutlivesItsLeader(t *testing.T) {
 }
 
 // TestDemoStopsOnInterrupt interrupts the demo at each stage.
-func TestDemoEndsWithControlC(t *testing.T) {
+func TestDemoStopsOnInterrupt(t *testing.T) {
 	for name, at := range map[string]string{
 		"while the hub is made":     "making a hub",
 		"while the station is made": "making a station",
 		"while the month happens":   "happens within a minute",
 	} {
 		t.Run(name, func(t *testing.T) {
-			inPrivate(t)
+			usePrivateTempDir(t)
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
 			says := &watcher{at: at, then: cancel}
@@ -68,7 +68,7 @@ func TestDemoEndsWithControlC(t *testing.T) {
 			if !errors.Is(ctx.Err(), context.Canceled) {
 				t.Fatalf("it never came to %q: %v\n%s", at, ctx.Err(), says)
 			}
-			if code != cliout.ExitDone {
+			if code != cliout.ExitOK {
 				t.Errorf("exit code %d: whoever ends the demo has not failed\n%s", code, says)
 			}
 			if name == "while the month happens" && !strings.Contains(says.String(), "http://127.0.0.1:") {
@@ -79,8 +79,8 @@ func TestDemoEndsWithControlC(t *testing.T) {
 }
 
 // TestDemoPrintsWorkingLogins logs in to station and hub with the credentials that the demo prints.
-func TestDemoLetsIn(t *testing.T) {
-	inPrivate(t)
+func TestDemoPrintsWorkingLogins(t *testing.T) {
+	usePrivateTempDir(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	printed := make(chan struct{})
@@ -114,8 +114,8 @@ func TestDemoLetsIn(t *testing.T) {
 
 // TestDemoToleratesConcurrentEdits opens a household during the simulated month, which uses up
 // IDs that the month's births and arrivals expected.
-func TestDemoGoesOnBesideItsVisitor(t *testing.T) {
-	inPrivate(t)
+func TestDemoToleratesConcurrentEdits(t *testing.T) {
+	usePrivateTempDir(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	const persons = 500
@@ -129,7 +129,7 @@ func TestDemoGoesOnBesideItsVisitor(t *testing.T) {
 		if visit = d.Station.View(ctx, func(v *register.View) error { area = v.AreaByNumber(1); return v.Err() }); visit != nil {
 			return
 		}
-		visit = d.Station.Invent(ctx, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 9000}, Date: d.Month.First(),
+		visit = d.Station.RecordConfirmed(ctx, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 9000}, Date: d.Month.First(),
 			Members: []population.Member{{Relation: population.RelHead, Facts: population.Facts{Name: "Lê Thị Na", Sex: population.Female, Born: population.Date{Year: 1980}}}}})
 	}}
 	d, err := demo.Start(ctx, demo.Options{Dir: t.TempDir(), Persons: persons, Seed: seed, Unit: demo.Unit, Pace: time.Second, Page: "127.0.0.1:0", HubPage: "127.0.0.1:0"}, says)
@@ -159,7 +159,7 @@ func TestDemoGoesOnBesideItsVisitor(t *testing.T) {
 // TestDemoKeepsADirectory checks that other commands can read the demo's --dir and that a
 // second demo does not overwrite it.
 func TestDemoKeepsADirectory(t *testing.T) {
-	inPrivate(t)
+	usePrivateTempDir(t)
 	dir := filepath.Join(t.TempDir(), "demo")
 	args := []string{"demo", "--once", "--persons", "50", "--dir", dir}
 	verb := func(want int, args ...string) string {
@@ -170,8 +170,8 @@ func TestDemoKeepsADirectory(t *testing.T) {
 		}
 		return says.String()
 	}
-	verb(cliout.ExitDone, args...)
-	if s := verb(cliout.ExitDone, "doctor", "--dir", filepath.Join(dir, "station")); !strings.HasPrefix(s, "whole: ") {
+	verb(cliout.ExitOK, args...)
+	if s := verb(cliout.ExitOK, "doctor", "--dir", filepath.Join(dir, "station")); !strings.HasPrefix(s, "whole: ") {
 		t.Errorf("the doctor says %s", s)
 	}
 	if s := verb(cliout.ExitFailed, args...); !strings.Contains(s, "holds a demo already") {

@@ -17,7 +17,7 @@ import (
 )
 
 // usePrivateTempDir gives the test its own temporary directory and checks that it ends up empty.
-func inPrivate(t *testing.T) {
+func usePrivateTempDir(t *testing.T) {
 	t.Helper()
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
@@ -36,7 +36,7 @@ func inPrivate(t *testing.T) {
 // seedWithEvents returns the seed of a synthetic commune with events in both the previous and
 // the current month, in case the month changes before the demo starts. With 500 persons, one
 // month in twelve has none.
-func eventful(t *testing.T, persons int) (seed int64) {
+func seedWithEvents(t *testing.T, persons int) (seed int64) {
 	t.Helper()
 	return seedWhere(t, persons, func(list [][]population.Entry) bool { return len(list) > 0 })
 }
@@ -58,11 +58,11 @@ func seedWhere(t *testing.T, persons int, wanted func([][]population.Entry) bool
 	return seed
 }
 
-func TestDemoOnceAgrees(t *testing.T) {
-	inPrivate(t)
+func TestDemoOnceHubMatchesStation(t *testing.T) {
+	usePrivateTempDir(t)
 	var out bytes.Buffer
 	says := &watcher{}
-	if code := run(t.Context(), []string{"demo", "--once", "--persons", "500", "--seed", strconv.FormatInt(eventful(t, 500), 10), "--json"}, cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: says}); code != cliout.ExitDone {
+	if code := run(t.Context(), []string{"demo", "--once", "--persons", "500", "--seed", strconv.FormatInt(seedWithEvents(t, 500), 10), "--json"}, cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: says}); code != cliout.ExitOK {
 		t.Fatalf("exit code %d\n%s", code, says)
 	}
 	var res demo.Result

@@ -97,10 +97,10 @@ func (p *provinceVisit) listed(list string, id population.ID, n int) {
 	p.t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
 		var out bytes.Buffer
-		var a hubnode.MoversAnswer
+		var a hubnode.MoversResponse
 		run(p.t.Context(), []string{"hub", "movers", "--dir", filepath.Join(p.Options.Dir, "hub", "n1"), "--list", list, "--json"}, cliout.Stdio{Out: &out, Err: &out})
 		err := json.Unmarshal(out.Bytes(), &a)
-		if err == nil && a.Cases != nil && len(slices.DeleteFunc(a.Cases, func(c movers.Named) bool { return c.From.Person != id })) == n {
+		if err == nil && a.Cases != nil && len(slices.DeleteFunc(a.Cases, func(c movers.NamedCase) bool { return c.From.Person != id })) == n {
 			return
 		}
 		if time.Now().After(end) {
@@ -110,7 +110,7 @@ func (p *provinceVisit) listed(list string, id population.ID, n int) {
 }
 
 // TestFamilyHandover follows a handover through journal, link, hub, message and page, and back.
-func TestAFamilyIsHandedOver(t *testing.T) {
+func TestFamilyHandover(t *testing.T) {
 	t.Parallel()
 	p := visitProvince(t)
 	today, before, area := p.Data.Today, p.Data.First.First(), population.NewID(1, 1)

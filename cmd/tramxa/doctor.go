@@ -86,7 +86,7 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 // findStation returns dir if it holds a station. Otherwise it searches the installation directory,
 // other disks and USB drives.
 func findStation(ctx context.Context, dir string, base installdir.Base, std cliout.Stdio) (string, error) {
-	if _, err := os.Stat(filepath.Join(dir, config.Name)); err == nil {
+	if _, err := os.Stat(filepath.Join(dir, config.FileName)); err == nil {
 		return dir, nil
 	}
 	roots := rescuedialog.FixedRoots(base)
@@ -97,7 +97,7 @@ func findStation(ctx context.Context, dir string, base installdir.Base, std clio
 	if err != nil {
 		return "", err
 	}
-	list = rescuedialog.Only(list, rescue.Station)
+	list = rescuedialog.Filter(list, rescue.Station)
 	if len(list) == 0 {
 		return "", hint.New("no station found on this machine", "connect its disk or USB drive, or give --dir; 'tramxa rescue' searches all disks")
 	}
@@ -123,14 +123,14 @@ func fileExists(name string) bool {
 
 // examineClosed verifies the journals of a station that is too damaged to open.
 func examineClosed(ctx context.Context, dir string, std cliout.Stdio) (station.Diagnosis, error) {
-	c, err := config.StationPart(dir)
+	c, err := config.ReadStation(dir)
 	if err != nil {
 		return station.Diagnosis{}, err
 	}
 	show := &cliout.ProgressPrinter{W: std.Err}
 	var reports []journal.VerifyReport
 	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
-		rep, err := store.VerifyLane(ctx, store.Options{Dir: dir, KeyFile: c.Key}, lane, cliout.ShowStore(show))
+		rep, err := store.VerifyLane(ctx, store.Options{Dir: dir, KeyFile: c.Key}, lane, cliout.StoreProgress(show))
 		if err != nil && len(rep.Damage) == 0 {
 			return station.Diagnosis{}, err
 		}

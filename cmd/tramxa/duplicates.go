@@ -57,7 +57,7 @@ type duplicatesTable struct {
 func (t *duplicatesTable) Write(b []byte) (int, error) {
 	var err error
 	t.lines.Add(b, func(line []byte) {
-		var d station.DoubleLine
+		var d station.DuplicateLine
 		if json.Unmarshal(line, &d) != nil || err != nil {
 			return
 		}
@@ -70,7 +70,7 @@ func (t *duplicatesTable) Write(b []byte) (int, error) {
 		default:
 			t.lessSure, why = t.lessSure+1, "chưa chắc: "+why
 		}
-		_, err = fmt.Fprintf(t.out, "%3.0f %%  %s\n       %s\n       %s\n", math.Floor(100*d.Likeness), why, d.A, d.B)
+		_, err = fmt.Fprintf(t.out, "%3.0f %%  %s\n       %s\n       %s\n", math.Floor(100*d.Similarity), why, d.A, d.B)
 	})
 	return len(b), err
 }

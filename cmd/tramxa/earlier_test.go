@@ -16,14 +16,14 @@ import (
 )
 
 // deployedCommits are the versions that stations and hubs may still run.
-var inTheField = []string{"529ec1a", "5532ed7"}
+var deployedCommits = []string{"529ec1a", "5532ed7"}
 
 // TestEarlierVersionsInteroperate runs testdata/earlier with each deployed version as $OLD.
-func TestEarlierProgramsStillTalk(t *testing.T) {
+func TestEarlierVersionsInteroperate(t *testing.T) {
 	if !long() {
 		t.Skip("skipped: builds earlier programs from the history; set TRAMXA_LONG=1")
 	}
-	for _, commit := range inTheField {
+	for _, commit := range deployedCommits {
 		t.Run(commit, func(t *testing.T) {
 			old := buildEarlier(t, commit)
 			runScripts(t, scriptsIn(t, "testdata/earlier"), func(env *testscript.Env) error {

@@ -58,7 +58,7 @@ func updateFinalizeCommand(std cliout.Stdio) *cobra.Command {
 	baseDir := baseFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		base := installdir.Base(*baseDir)
-		if _, err := os.Stat(filepath.Join(base.Hub(), config.Name)); err == nil {
+		if _, err := os.Stat(filepath.Join(base.Hub(), config.FileName)); err == nil {
 			return opts.finalizeHub(ctx, base.Hub(), std)
 		}
 		if _, err := os.Stat(base.Station()); err != nil {
@@ -71,7 +71,7 @@ func updateFinalizeCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		return withStation(ctx, base.Station(), std, func(c *control.Client) error {
-			return postFinalize(ctx, opts, c, std.Out, func(a station.FinalizeAnswer) {
+			return postFinalize(ctx, opts, c, std.Out, func(a station.FinalizeResponse) {
 				showFinalized(std.Out, a.Level, a.Backup)
 				if a.Level < a.Newest {
 					printBoth(std.Out, i18n.Text{
@@ -95,7 +95,7 @@ func hubFinalizeCommand(std cliout.Stdio) *cobra.Command {
 
 func (f finalizeFlags) finalizeHub(ctx context.Context, dir string, std cliout.Stdio) error {
 	return withHub(ctx, dir, func(c *control.Client) error {
-		return postFinalize(ctx, f, c, std.Out, func(a hubnode.FinalizeAnswer) {
+		return postFinalize(ctx, f, c, std.Out, func(a hubnode.FinalizeResponse) {
 			showFinalized(std.Out, a.InForce, a.Backup)
 			next := i18n.Text{Vi: "Các trạm đã cập nhật giờ có thể hoàn tất. Thêm --stations để các trạm tự làm.",
 				En: "updated stations can be finalized now; add --stations to order all of them to do so."}

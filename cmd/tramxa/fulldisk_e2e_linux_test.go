@@ -54,7 +54,7 @@ func fill(t *testing.T, name string) {
 
 // TestFullDiskDoesNotCauseRestartLoop fills a station's disk. The station must start read-only.
 // Without its ballast file it must report the problem and open once there is space.
-func TestFullDiskIsNoRestartLoop(t *testing.T) {
+func TestFullDiskDoesNotCauseRestartLoop(t *testing.T) {
 	if !inOwnMounts(t) {
 		return
 	}
@@ -73,8 +73,8 @@ func TestFullDiskIsNoRestartLoop(t *testing.T) {
 	if _, err := config.InitStation(base.Station(), c, 7, 7, "23764"); err != nil {
 		t.Fatal(err)
 	}
-	defer func(d time.Duration) { station.FullPatience = d }(station.FullPatience)
-	station.FullPatience = time.Second
+	defer func(d time.Duration) { station.DiskFullRetry = d }(station.DiskFullRetry)
+	station.DiskFullRetry = time.Second
 	first := startFirst(t, base)
 	newClerkAtPC(t, first.page).waitFor("/healthz")
 	first.end()

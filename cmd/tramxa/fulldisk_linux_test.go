@@ -33,26 +33,26 @@ func (h *heldStation) BackupTo(ctx context.Context, to store.Sink) (store.Manife
 
 // TestStopDuringBackup checks that stopping cancels the backup and waits for it, so that
 // nothing reads a closed store.
-func TestStopWhileACopyIsMade(t *testing.T) {
+func TestStopDuringBackup(t *testing.T) {
 	t.Parallel()
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
-	r := &station.Running{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
-	r.AtBase(false)
+	r := &station.Process{Base: base, Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
+	r.UseInstalledPaths(false)
 	if _, err := config.InitStation(r.Dir, config.Station{Key: r.Key, Listen: "127.0.0.1:0", Reserve: 1}, 7, 7, "23764"); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.LookAround(t.Context()); err != nil {
+	if err := r.InspectMachine(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	n, err := station.Open(t.Context(), r.Dir, r.Log, r.Tune)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n.Care, err = station.NewCare(r, n); err != nil {
+	if n.Maintenance, err = station.NewMaintenance(r, n); err != nil {
 		t.Fatal(err)
 	}
 	held := &heldStation{Store: n.Store(), begun: make(chan struct{}), release: make(chan struct{})}
-	n.Care.Backups, err = backups.New(backups.Options{Station: held, KeyFile: n.Config.Key, Home: base.Backups(), Reserve: 1, Running: n.Copying(),
+	n.Maintenance.Backups, err = backups.New(backups.Options{Station: held, KeyFile: n.Config.Key, Home: base.Backups(), Reserve: 1, Running: n.BackupTracker(),
 		Targets: func() []backups.Target { return []backups.Target{{Dir: base.Backups(), Kind: backups.Local}} }})
 	if err != nil {
 		t.Fatal(err)
@@ -60,8 +60,8 @@ func TestStopWhileACopyIsMade(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	done := make(chan struct{})
-	go func() { defer close(done); _ = n.Care.Run(ctx) }()
-	n.Care.BackupNow()
+	go func() { defer close(done); _ = n.Maintenance.Run(ctx) }()
+	n.Maintenance.BackupNow()
 	select {
 	case <-held.begun:
 	case <-time.After(patience):
@@ -79,7 +79,7 @@ func TestStopWhileACopyIsMade(t *testing.T) {
 	case <-time.After(patience):
 		t.Fatal("the stop hangs")
 	}
-	st := n.Care.Backups.Status()
+	st := n.Maintenance.Backups.Status()
 	if !held.read.Load() || st.Running {
 		t.Errorf("stopped while a copy is being made: %+v", st)
 	}

@@ -94,6 +94,6 @@ func hubInitCommand(std cliout.Stdio) *cobra.Command {
 			return cliout.WriteJSON(std.Out, map[string]string{"id": *id, "dir": *dir, "pin": pin.String()})
 		}
 		_, err = fmt.Fprintf(std.Out, "hub node %s is ready in %s\npin %s\nhint: stations need the pin: 'tramxa station init --hub-pin %s --hub %s'\nhint: 'tramxa hub backup code --ca %s --dir %s' makes the recovery code for copies of the hub\n", *id, *dir, pin, pin, c.Link, *ca, *dir)
-		return errors.Join(err, hubnode.ShowSites(std.Out, hubnode.SitesOf(*dir, c, cliout.NewLogger(nil, 0))))
+		return errors.Join(err, hubnode.ShowSites(std.Out, hubnode.CheckSites(*dir, c, cliout.NewLogger(nil, 0))))
 	})
 }

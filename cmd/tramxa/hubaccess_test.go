@@ -121,8 +121,8 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 	n.json(&revoked, "token", "issue", "--agency", "Sở Nội vụ", "--purpose", "Bầu cử")
 	var invited struct{ Code string }
 	n.json(&invited, "invite", "--unit", "23764", "--station", "5")
-	noError(t, docstore.Write(t.Context(), n.Hub, docstore.Shelf[json.RawMessage](hub.OpenDataShelf).Set("2025", json.RawMessage(`{"year":2025}`)),
-		docstore.Shelf[[]byte]("open-data-gzip").Set("2025", []byte("file"))))
+	noError(t, docstore.Write(t.Context(), n.Hub, docstore.Collection[json.RawMessage](hub.OpenDataCollection).Set("2025", json.RawMessage(`{"year":2025}`)),
+		docstore.Collection[[]byte]("open-data-gzip").Set("2025", []byte("file"))))
 	n.do("", "alerts", "webhook", "http://"+n.Config.Link+"/secret")
 	closePhone := withPhone(n)
 	n.says(`"restored": ?false`, "access", "--json")
@@ -189,15 +189,15 @@ func TestRestoreSuspendsAccess(t *testing.T) {
 
 func shootRestoredPage(t *testing.T, site string) {
 	h := browsertest.Start(t, browsertest.Options{}).Open(site + "/dang-nhap?next=/sau-khoi-phuc")
-	h.Focus("[name=_login]")
+	h.WaitFocus("[name=_login]")
 	h.Write("lan")
 	h.Press("Tab")
 	h.WriteSecret(hubPassword)
 	h.Press("Enter")
-	h.At("/sau-khoi-phuc", "h1")
+	h.WaitPage("/sau-khoi-phuc", "h1")
 	for _, width := range []int{1366, 360} {
-		h.Size(width, 1500)
-		h.Shot(filepath.Join(*staffShots, fmt.Sprintf("restored-%d.png", width)))
+		h.SetViewport(width, 1500)
+		h.Screenshot(filepath.Join(*staffShots, fmt.Sprintf("restored-%d.png", width)))
 	}
 }
 
@@ -218,7 +218,7 @@ func withPhone(n *testNode) func(*testNode) {
 			population.PhoneClosed{Number: 1, Reason: 1, Date: day}))
 		batch, _, err := s.Batch(journal.LaneRegister, 1, 100)
 		noError(t, err)
-		_, err = m.Take(t.Context(), batch)
+		_, err = m.Submit(t.Context(), batch)
 		noError(t, err)
 		waitUntil(t, "the phone's mailbox to close", func() (closed bool) {
 			noError(t, m.View(func(v *fsm.View) error {

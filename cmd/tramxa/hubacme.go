@@ -54,7 +54,7 @@ func hubACMECommand(std cliout.Stdio) *cobra.Command {
 
 // completeACME sets the DNS names and root certificates in s.
 func completeACME(s *acmecert.Settings, dir, names, rootsFile string) error {
-	c, err := config.HubPart(dir)
+	c, err := config.ReadHub(dir)
 	if err != nil {
 		return err
 	}

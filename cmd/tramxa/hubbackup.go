@@ -69,7 +69,7 @@ func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.St
 	if err != nil {
 		return err
 	}
-	return withControl(ctx, dir, hubnode.Stopped(dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
+	return withControl(ctx, dir, hubnode.OfflineBackupOpener(dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
 		var b bytes.Buffer
 		if err := c.Call(ctx, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, &b); err != nil {
 			return err
@@ -78,7 +78,7 @@ func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.St
 			_, err := b.WriteTo(std.Out)
 			return err
 		}
-		var a hubnode.CopyAnswer
+		var a hubnode.BackupResponse
 		if err := json.Unmarshal(b.Bytes(), &a); err != nil {
 			return err
 		}
@@ -88,7 +88,7 @@ func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.St
 }
 
 // showHubBackup prints a summary of a backup.
-func showHubBackup(w io.Writer, a hubnode.CopyAnswer) error {
+func showHubBackup(w io.Writer, a hubnode.BackupResponse) error {
 	_, err := fmt.Fprintf(w, "copy %d of %s: %d stations, %d records, command %d, state %.16s, %d kB\n", a.Number, cliout.ShortTime(a.Made.Local()), a.Stations, a.Records, a.Index, a.State, (a.Bytes+1023)>>10)
 	if a.SameDisk && err == nil {
 		_, err = fmt.Fprintln(w, "hint: it lies on the disk of the hub's own data and is lost with them: copy it to another one")
@@ -103,7 +103,7 @@ func showHubBackup(w io.Writer, a hubnode.CopyAnswer) error {
 // backups, but not later ones. The code is printed before the key is saved, so that no backup
 // depends on a code that the user never saw.
 func newHubCode(dir, caFile string, asJSON bool, std cliout.Stdio) error {
-	if _, err := config.HubPart(dir); err != nil {
+	if _, err := config.ReadHub(dir); err != nil {
 		return err
 	}
 	var ca ed25519.PrivateKey
@@ -166,7 +166,7 @@ func hubKeyFlags(f *pflag.FlagSet, std cliout.Stdio) *hubBackupKey {
 }
 
 // open finds and opens the backup at from.
-func (k hubBackupKey) open(from string) (*hubbackup.Copy, error) {
+func (k hubBackupKey) open(from string) (*hubbackup.Backup, error) {
 	if k.number < 0 {
 		return nil, cliout.Usagef("--copy must be the number of a backup")
 	}
@@ -198,18 +198,18 @@ func (k hubBackupKey) open(from string) (*hubbackup.Copy, error) {
 func verifyHubBackup(ctx context.Context, from string, want hubBackupKey, asJSON bool, std cliout.Stdio) error {
 	c, err := want.open(from)
 	if err != nil {
-		return hubnode.ExplainCopy(err)
+		return hubnode.ExplainBackupError(err)
 	}
-	work, done, err := restoresource.VerifyFolder(os.TempDir(), time.Now())
+	work, done, err := restoresource.NewVerifyDir(os.TempDir(), time.Now())
 	if err != nil {
 		return err
 	}
 	defer done()
-	if err := c.Prove(ctx, work, cliout.NewLogger(std.Err, 0).For("proof", from)); err != nil {
-		return hubnode.ExplainCopy(err)
+	if err := c.Verify(ctx, work, cliout.NewLogger(std.Err, 0).For("proof", from)); err != nil {
+		return hubnode.ExplainBackupError(err)
 	}
-	a := hubnode.AnswerOf(c)
-	a.Proven = true
+	a := hubnode.DescribeBackup(c)
+	a.Verified = true
 	if asJSON {
 		return cliout.WriteJSON(std.Out, a)
 	}

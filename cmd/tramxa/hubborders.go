@@ -22,7 +22,7 @@ import (
 func hubBordersCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("borders", "Record mergers, splits and renamings of communes")
 	c := newQueryCall(f, std)
-	var o borders.Order
+	var o borders.Request
 	var station stationList
 	c.queryFlag("on", "first `day` of the change, or the day to list, such as 2026-07-01")
 	f.StringVar(&o.To, "to", "", "resulting commune: its code, followed by kind and name if they are new")
@@ -59,7 +59,7 @@ func hubBordersCommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-func changeBorders(ctx context.Context, c hubCall, o borders.Order, listFile string, preview bool) error {
+func changeBorders(ctx context.Context, c hubCall, o borders.Request, listFile string, preview bool) error {
 	result := borderResult{Preview: preview}
 	if listFile != "" {
 		list, err := readBorderList(listFile)

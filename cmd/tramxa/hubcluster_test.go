@@ -55,7 +55,7 @@ func (n *testNode) create(input string, args ...string) string {
 }
 
 func (n *testNode) start() error {
-	c, err := config.HubPart(n.dir)
+	c, err := config.ReadHub(n.dir)
 	if err != nil {
 		return err
 	}
@@ -69,14 +69,14 @@ func (n *testNode) start() error {
 	}
 	pages, err := hubnode.ServePages(n.dir, n.Node, false, nil, log)
 	if err != nil {
-		return errors.Join(err, n.Shut())
+		return errors.Join(err, n.Shutdown())
 	}
 	stopControl, err := control.Serve(n.dir, hubnode.Handler(n.Node))
 	noError(n.t, err)
 	n.site, n.stop = "http://"+pages.Addr, func() {
 		stopControl()
 		pages.Close()
-		noError(n.t, n.Shut())
+		noError(n.t, n.Shutdown())
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func startNodes(t *testing.T, nodes ...*testNode) (leader *testNode) {
 	}
 	waitUntil(t, "a leader at the newest level", func() bool {
 		for _, n := range nodes {
-			if l, err := n.Levels(); err == nil && l.Final() && n.Leads() {
+			if l, err := n.Levels(); err == nil && l.Final() && n.IsLeader() {
 				leader = n
 			}
 		}
@@ -121,7 +121,7 @@ func (n *testNode) try(input string, args ...string) (int, string) {
 	var out, errs bytes.Buffer
 	args = append(append([]string{"hub"}, args...), "--dir", n.dir)
 	code := run(n.t.Context(), args, cliout.Stdio{In: strings.NewReader(input + "\n"), Out: &out, Err: &errs})
-	if code != cliout.ExitDone {
+	if code != cliout.ExitOK {
 		out.Write(errs.Bytes())
 	}
 	return code, out.String()
@@ -130,7 +130,7 @@ func (n *testNode) try(input string, args ...string) (int, string) {
 func (n *testNode) do(input string, args ...string) string {
 	n.t.Helper()
 	code, out := n.try(input, args...)
-	if code != cliout.ExitDone {
+	if code != cliout.ExitOK {
 		n.t.Fatalf("%s: hub %q: exit code %d\n%s", n.id, args, code, out)
 	}
 	return out

@@ -18,7 +18,7 @@ import (
 func hubDHIS2Command(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("dhis2", "Export the communes' reports to DHIS2")
 	c := newHubCall(f, std)
-	var p hubnode.PushOrder
+	var p hubnode.PushRequest
 	f.StringVar(&p.Period, "period", "", "2026-03, 2026-Q1 or 2026 (default: last month)")
 	f.StringVar(&p.Address, "to", "", "HTTPS address of DHIS2 (default: the one used last)")
 	f.BoolVar(&p.DryRun, "dry-run", false, "let DHIS2 validate the values without saving them")
@@ -70,7 +70,7 @@ func writeValueSet(ctx context.Context, c hubCall, period string, std cliout.Std
 	return cliout.WriteJSON(std.Out, set.File)
 }
 
-func pushValueSet(ctx context.Context, c hubCall, p hubnode.PushOrder, std cliout.Stdio) (err error) {
+func pushValueSet(ctx context.Context, c hubCall, p hubnode.PushRequest, std cliout.Stdio) (err error) {
 	if !*c.asJSON {
 		fmt.Fprintln(std.Err, "mã truy cập DHIS2 / token or user:password:")
 	}

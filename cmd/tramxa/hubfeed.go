@@ -24,7 +24,7 @@ func hubFeedCommand(std cliout.Stdio) *cobra.Command {
 	c := feedCall{dir: dirFlag(f, "hub node"), out: std.Out}
 	f.StringVar(&c.URL, "to", "", "postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full, or - to read it from standard input (default: as started)")
 	province := f.String("province", "", "code of the province (default: as started)")
-	f.BoolVar(&c.Anew, "anew", false, "rewrite all rows")
+	f.BoolVar(&c.Rebuild, "anew", false, "rewrite all rows")
 	f.BoolVar(&c.asJSON, "json", false, jsonUsage)
 	every := f.Duration("every", 15*time.Minute, "interval between passes")
 	cli.FlagsOf(f, "start", "every")
@@ -90,19 +90,19 @@ func showFeed(w io.Writer, s pgfeed.Status) error {
 	_, err := fmt.Fprintf(w, "the feed of province %02d to %s, every %v, is %s\n", s.Province, s.To, time.Duration(s.Every)*time.Second, s.State)
 	switch s.State {
 	case pgfeed.Failing:
-		return hint.Wrap(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since.Local()), s.Trouble), "the feed retries automatically and resumes where it stopped")
-	case pgfeed.Held:
+		return hint.Wrap(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since.Local()), s.Error), "the feed retries automatically and resumes where it stopped")
+	case pgfeed.Paused:
 		return hint.New("this hub was restored from a copy", "once the stations have resent their records, resume with 'tramxa hub feed start'")
 	}
 	return err
 }
 
-func showFeedPass(w io.Writer, f pgfeed.Fed) error {
-	_, err := fmt.Fprintf(w, "%d rows written for %d of %d stations; %d written anew, %d removed\n", f.Rows, f.Changed, f.Stations, f.Anew, f.Removed)
+func showFeedPass(w io.Writer, f pgfeed.SyncResult) error {
+	_, err := fmt.Fprintf(w, "%d rows written for %d of %d stations; %d written anew, %d removed\n", f.Rows, f.Changed, f.Stations, f.Rebuilt, f.Removed)
 	return err
 }
 
-func showFeedCounts(w io.Writer, c pgfeed.Checked) error {
+func showFeedCounts(w io.Writer, c pgfeed.CheckResult) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "count\thub\tdatabase")
 	for _, n := range c.Counts {

@@ -46,7 +46,7 @@ func hubFiguresCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func showFigures(w io.Writer, a hubnode.FiguresAnswer) error {
+func showFigures(w io.Writer, a hubnode.FiguresResponse) error {
 	fmt.Fprintf(w, "%s, %s: %d of %d communes complete\n", a.Cover.Place, a.Period, a.Cover.Complete, a.Cover.Communes)
 	if len(a.Cover.Missing) > 0 {
 		fmt.Fprintln(w, "missing:", a.Cover.Names())
@@ -73,7 +73,7 @@ func hubForecastCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func showForecast(w io.Writer, a hubnode.ForecastAnswer) error {
+func showForecast(w io.Writer, a hubnode.ForecastResponse) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "end of\tpersons\tlow\thigh\tbirths\tfirst grade\tscreening, đồng\t60+\t80+")
 	for _, y := range a.Years {

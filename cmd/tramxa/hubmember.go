@@ -48,7 +48,7 @@ func addMember(ctx context.Context, c hubCall, node string, q url.Values) error 
 	return postQuery(ctx, c, "/v1/members", q, showMemberDone)
 }
 
-func showMemberDone(w io.Writer, d hubnode.MemberDone) error {
+func showMemberDone(w io.Writer, d hubnode.MemberResponse) error {
 	if d.Added != "" {
 		fmt.Fprintf(w, "node %s has the state of the hub and votes\n", d.Added)
 	}

@@ -37,7 +37,7 @@ func hubMetricsCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func showMetrics(w io.Writer, m hubnode.MetricsAnswer) (err error) {
+func showMetrics(w io.Writer, m hubnode.MetricsResponse) (err error) {
 	switch {
 	case m.Problem != "":
 		return errors.New(m.Problem)
@@ -110,7 +110,7 @@ func showRules(w io.Writer, asJSON bool) error {
 	return err
 }
 
-func showAlerts(w io.Writer, a hubnode.AlertsAnswer) error {
+func showAlerts(w io.Writer, a hubnode.AlertsResponse) error {
 	var b strings.Builder
 	for _, alert := range a.Alerts {
 		fmt.Fprintf(&b, "%s %s since %s\n  %s\n  Cần làm: %s\n  %s %s\n", alert.Status, alert.Name, cliout.ShortTime(alert.Since.Local()),
@@ -120,7 +120,7 @@ func showAlerts(w io.Writer, a hubnode.AlertsAnswer) error {
 	return cmp.Or(err, showReceivers(w, a))
 }
 
-func showReceivers(w io.Writer, a hubnode.AlertsAnswer) error {
+func showReceivers(w io.Writer, a hubnode.AlertsResponse) error {
 	var b strings.Builder
 	for _, d := range a.Receivers {
 		fmt.Fprintf(&b, "%s: %s\n", d.Channel, d.To)

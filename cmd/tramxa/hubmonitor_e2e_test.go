@@ -49,7 +49,7 @@ func startPublicHub(t *testing.T) (nodes []*publicNode) {
 		nodes, peers = append(nodes, n), append(peers, "--peer", id+"="+free()+","+n.link)
 	}
 	for _, n := range nodes {
-		n.want(cliout.ExitDone, append([]string{"hub", "init", "--id", filepath.Base(n.dir), "--ca", filepath.Join(dir, "ca.key"), "--page", n.page,
+		n.want(cliout.ExitOK, append([]string{"hub", "init", "--id", filepath.Base(n.dir), "--ca", filepath.Join(dir, "ca.key"), "--page", n.page,
 			"--backup", t.TempDir(), "--phones", n.https, "--phones-plain", n.plain, "--phones-name", publicName + ":443",
 			"--phones-cert", filepath.Join(dir, "site.pem"), "--phones-key", filepath.Join(dir, "site.pem")}, peers...)...)
 		n.start()
@@ -140,11 +140,11 @@ func TestACMEWithOneNodeDown(t *testing.T) {
 	a, b, down := nodes[0], nodes[1], nodes[2]
 	manual := a.chain()[0]
 	for _, n := range []*publicNode{b, down} {
-		n.want(cliout.ExitDone, "hub", "pages", "--phones-cert", "acme")
+		n.want(cliout.ExitOK, "hub", "pages", "--phones-cert", "acme")
 	}
 	down.kill()
-	a.want(cliout.ExitWrongUse, "hub", "acme", "start", "--agree-tos")
-	a.want(cliout.ExitWrongUse, "hub", "acme", "start", "--directory", ca.directory)
+	a.want(cliout.ExitUsage, "hub", "acme", "start", "--agree-tos")
+	a.want(cliout.ExitUsage, "hub", "acme", "start", "--directory", ca.directory)
 	a.want(cliout.ExitRefused, "hub", "acme", "renew")
 
 	// The CA cannot reach the site. Both nodes report that, and the manual certificate is still served.
@@ -162,7 +162,7 @@ func TestACMEWithOneNodeDown(t *testing.T) {
 	// Pebble validates three times, so each of the two nodes has to answer.
 	ca.port443.route(a.https, b.https)
 	var first acmecert.Status
-	noError(t, json.Unmarshal([]byte(b.want(cliout.ExitDone, "hub", "acme", "renew", "--json")), &first))
+	noError(t, json.Unmarshal([]byte(b.want(cliout.ExitOK, "hub", "acme", "renew", "--json")), &first))
 	ca.port443.route()
 	ca.port80.route(a.plain, b.plain)
 	serves := func(n *publicNode, what string, notSerial string) {
@@ -181,7 +181,7 @@ func TestACMEWithOneNodeDown(t *testing.T) {
 	down.start()
 	serves(down, "the renewed certificate", first.Serial)
 
-	b.want(cliout.ExitDone, "hub", "acme", "stop")
+	b.want(cliout.ExitOK, "hub", "acme", "stop")
 	waitUntil(t, "the manual certificate is back", func() bool { return a.chain()[0].Equal(manual) })
 	a.kill()
 	b.kill()
@@ -203,29 +203,29 @@ func TestMonitoringOfARealHub(t *testing.T) {
 	station := &publicNode{t: t, dir: filepath.Join(t.TempDir(), "xa")}
 	pin, err := os.ReadFile(filepath.Join(nodes[0].dir, "hub.pin"))
 	noError(t, err)
-	station.want(cliout.ExitDone, "station", "init", "--station", "1", "--unit", "23764", "--listen", "127.0.0.1:0",
+	station.want(cliout.ExitOK, "station", "init", "--station", "1", "--unit", "23764", "--listen", "127.0.0.1:0",
 		"--hub", nodes[0].link, "--hub-pin", strings.TrimSpace(string(pin)))
 	waitUntil(t, "the leader has registered the station", func() bool {
 		return slices.ContainsFunc(nodes, func(candidate *publicNode) bool {
 			n = candidate
 			code, _ := n.run("hub", "stations", "add", filepath.Join(station.dir, "registration.json"), "--name", "Trần Thị Lan")
-			return code == cliout.ExitDone
+			return code == cliout.ExitOK
 		})
 	})
 	// The station knows only this node, which rejects its key until it has applied the registration.
 	waitUntil(t, "the station's node has the registration", func() bool {
-		return strings.Contains(nodes[0].want(cliout.ExitDone, "hub", "stations", "list", "--json"), `"unit":"23764"`)
+		return strings.Contains(nodes[0].want(cliout.ExitOK, "hub", "stations", "list", "--json"), `"unit":"23764"`)
 	})
-	station.want(cliout.ExitDone, "station", "sync")
+	station.want(cliout.ExitOK, "station", "sync")
 
-	if out := n.want(cliout.ExitDone, "hub", "metrics"); !strings.HasPrefix(out, "metrics are off") {
+	if out := n.want(cliout.ExitOK, "hub", "metrics"); !strings.HasPrefix(out, "metrics are off") {
 		t.Errorf("by default: %s", out)
 	}
-	n.want(cliout.ExitDone, "hub", "metrics", "--listen", n.metrics)
-	n.want(cliout.ExitWrongUse, "hub", "metrics", "--listen", n.https)
-	n.want(cliout.ExitWrongUse, "hub", "pages", "--phones-plain", n.metrics)
+	n.want(cliout.ExitOK, "hub", "metrics", "--listen", n.metrics)
+	n.want(cliout.ExitUsage, "hub", "metrics", "--listen", n.https)
+	n.want(cliout.ExitUsage, "hub", "pages", "--phones-plain", n.metrics)
 	n.want(cliout.ExitFailed, "hub", "alerts", "test")
-	said := n.want(cliout.ExitDone, "hub", "alerts", "webhook", webhook.URL+"/secret")
+	said := n.want(cliout.ExitOK, "hub", "alerts", "webhook", webhook.URL+"/secret")
 	checkMetrics(t, n)
 	public := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{ServerName: publicName, RootCAs: browsertest.Roots(t)}}}
 	for _, address := range []string{"https://" + n.https, "http://" + n.page} {
@@ -239,7 +239,7 @@ func TestMonitoringOfARealHub(t *testing.T) {
 	resp, err := browser.PostForm("http://"+n.page+"/bat-dau", url.Values{"name": {"Lan"}, "login": {"lan"}, "password": {browsertest.Password}, "again": {browsertest.Password}})
 	noError(t, err)
 	resp.Body.Close()
-	said += n.want(cliout.ExitDone, "hub", "audit")
+	said += n.want(cliout.ExitOK, "hub", "audit")
 
 	for _, other := range nodes {
 		if other != n {
@@ -257,12 +257,12 @@ func TestMonitoringOfARealHub(t *testing.T) {
 		_, page = fetchText(browser, "http://"+n.page+"/trang-thai")
 		return strings.Contains(n.scrape(), "\ntramxa_hub_quorum 0\n") && strings.Contains(page, `data-alert="TramxaNoQuorum"`)
 	})
-	said += n.want(cliout.ExitDone, "hub", "alerts", "test")
+	said += n.want(cliout.ExitOK, "hub", "alerts", "test")
 	for body := ""; !strings.Contains(body, "Đây là cảnh báo thử"); {
 		body = <-posted
 	}
 	webhook.Close()
-	said += n.want(cliout.ExitFailed, "hub", "alerts", "test") + n.want(cliout.ExitDone, "hub", "alerts", "--json") + n.want(cliout.ExitDone, "hub", "status", "--json")
+	said += n.want(cliout.ExitFailed, "hub", "alerts", "test") + n.want(cliout.ExitOK, "hub", "alerts", "--json") + n.want(cliout.ExitOK, "hub", "status", "--json")
 	if all := said + page + n.log.String(); strings.Contains(all, "secret") {
 		t.Errorf("the webhook's URL was printed:\n%s", all)
 	}
@@ -270,7 +270,7 @@ func TestMonitoringOfARealHub(t *testing.T) {
 
 // checkMetrics runs promtool on the node's metrics and on the rules that the program prints.
 func checkMetrics(t *testing.T, n *publicNode) {
-	rules := n.want(cliout.ExitDone, "hub", "alerts", "rules")
+	rules := n.want(cliout.ExitOK, "hub", "alerts", "rules")
 	var metrics string
 	for _, name := range regexp.MustCompile(`tramxa_\w+`).FindAllString(rules, -1) {
 		waitUntil(t, name+" is exported", func() bool {

@@ -116,7 +116,7 @@ func hubRemindCommand(std cliout.Stdio) *cobra.Command {
 	c.queryFlag("period", dueMonthUsage)
 	communeFlag(f, c.query)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return queryHub(ctx, c, http.MethodPost, "/v1/remind", func(w io.Writer, r submissions.Reminded) {
+		return queryHub(ctx, c, http.MethodPost, "/v1/remind", func(w io.Writer, r submissions.RemindResult) {
 			fmt.Fprintf(w, "stations reminded: %v; each gets one reminder a day\n", r.Sent)
 			if len(r.Refused) > 0 {
 				fmt.Fprintf(w, "fenced, or their mailbox is full: %v\n", r.Refused)

@@ -38,7 +38,7 @@ func hubMoversCommand(std cliout.Stdio) *cobra.Command {
 			return cliout.Usagef("--year is written like 2026, and does not go with --list")
 		}
 		return withHub(ctx, *dir, func(c *control.Client) error {
-			var a hubnode.MoversAnswer
+			var a hubnode.MoversResponse
 			if err := c.Get(ctx, "/v1/movers", url.Values{"commune": {*commune}, "year": {strconv.Itoa(*year)}, "list": {*list}, "why": {*why}}, &a); err != nil {
 				return err
 			}
@@ -53,7 +53,7 @@ func hubMoversCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func showMovers(w io.Writer, a hubnode.MoversAnswer) error {
+func showMovers(w io.Writer, a hubnode.MoversResponse) error {
 	t, b := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0), a.Balance
 	fmt.Fprintf(t, "%d persons = %d in %d of %d communes + %d on the way − %d not let go; by events %d (raft index %d)\n",
 		b.Total, b.Communes, len(a.Communes)-len(a.Missing), len(a.Communes), b.OnTheWay, b.NotLetGo, b.ByEvents, a.Index)
@@ -64,7 +64,7 @@ func showMovers(w io.Writer, a hubnode.MoversAnswer) error {
 	return t.Flush()
 }
 
-func showMoverCases(w io.Writer, a hubnode.MoversAnswer) error {
+func showMoverCases(w io.Writer, a hubnode.MoversResponse) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "kind\tdate\tname\tborn\tfrom\tid\tto\tid\treasons")
 	for _, c := range a.Cases {

@@ -102,11 +102,11 @@ func hubPagesCommand(std cliout.Stdio) *cobra.Command {
 	root := f.Bool("root", false, "print the hub's root certificate, which users install on their devices")
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		c, err := config.HubPart(*dir)
+		c, err := config.ReadHub(*dir)
 		if err != nil {
 			return err
 		}
-		var want hubnode.SitesWanted
+		var want hubnode.SitesRequest
 		if want.Office, err = office.apply(c.Office, c.Peers); err != nil {
 			return err
 		}
@@ -121,7 +121,7 @@ func hubPagesCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		var out bytes.Buffer
-		err = withControl(ctx, *dir, hubnode.StoppedPages(*dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
+		err = withControl(ctx, *dir, hubnode.OfflinePagesOpener(*dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
 			if !office.given() && !phones.given() && *ca == "" {
 				return c.Call(ctx, http.MethodGet, "/v1/pages", nil, nil, &out)
 			}
@@ -130,7 +130,7 @@ func hubPagesCommand(std cliout.Stdio) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		var sites []hubnode.SiteAnswer
+		var sites []hubnode.SiteStatus
 		if err := json.Unmarshal(out.Bytes(), &sites); err != nil {
 			return err
 		}
@@ -138,7 +138,7 @@ func hubPagesCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func showPages(w io.Writer, sites []hubnode.SiteAnswer, asJSON, root bool) error {
+func showPages(w io.Writer, sites []hubnode.SiteStatus, asJSON, root bool) error {
 	switch {
 	case asJSON:
 		return cliout.WriteJSON(w, sites)
@@ -173,5 +173,5 @@ func installPageKey(dir, caFile string) error {
 	if node.Pin != ca.Pin() {
 		return cliout.Usagef("%s is the authority of another hub", caFile)
 	}
-	return ca.KeepPageKey(dir)
+	return ca.SavePageKey(dir)
 }

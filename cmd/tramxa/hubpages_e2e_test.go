@@ -55,7 +55,7 @@ func (s *hubSite) verb(words ...string) string {
 // newHubSite creates a node with extra flags and starts it.
 func newHubSite(t *testing.T, flags ...string) *hubSite {
 	s := &hubSite{t: t, dir: t.TempDir(), roots: browsertest.Roots(t)}
-	if err := identity.KeepKey(filepath.Join(s.dir, "ca.key"), browsertest.HubKey()); err != nil {
+	if err := identity.SaveKey(filepath.Join(s.dir, "ca.key"), browsertest.HubKey()); err != nil {
 		t.Fatal(err)
 	}
 	free := func() string { return replicationtest.FreeAddress(t) }
@@ -113,7 +113,7 @@ func (s *hubSite) get(c *http.Client, address string) (*http.Response, string) {
 
 // TestOfficePagesOverHTTPS opens the pages by host name, first with the hub's own CA and then,
 // without a restart, with the office's certificate.
-func TestTheOfficeReachesTheHubByHTTPS(t *testing.T) {
+func TestOfficePagesOverHTTPS(t *testing.T) {
 	t.Parallel()
 	at, plain := replicationtest.FreeAddress(t), replicationtest.FreeAddress(t)
 	s := newHubSite(t, "--office", at, "--office-name", "tinh.example,127.0.0.1", "--office-plain", plain)
@@ -132,7 +132,7 @@ func TestTheOfficeReachesTheHubByHTTPS(t *testing.T) {
 	if k := resp.Cookies(); len(k) != 1 || k[0].Name != "__Host-tramxa" || !k[0].Secure {
 		t.Errorf("the login: %s, cookies %v", resp.Status, k)
 	}
-	if _, page := s.get(c, home+"/trang-thai"); !strings.Contains(page, home) || !strings.Contains(page, hubpages.TrustAt) {
+	if _, page := s.get(c, home+"/trang-thai"); !strings.Contains(page, home) || !strings.Contains(page, hubpages.TrustPath) {
 		t.Errorf("the page of the cluster does not name the address and the certificate:\n%s", page)
 	}
 	if resp, _ := s.get(c, "https://127.0.0.1"+port(at)+"/dang-nhap"); resp.StatusCode != http.StatusOK {
@@ -150,7 +150,7 @@ func TestTheOfficeReachesTheHubByHTTPS(t *testing.T) {
 
 	// What people install is the same from the verb, in the clear and by https.
 	root, _ := pem.Decode([]byte(s.verb("hub", "pages", "--root")))
-	for _, place := range []string{"http://" + plain + "/", home + hubpages.TrustAt} {
+	for _, place := range []string{"http://" + plain + "/", home + hubpages.TrustPath} {
 		_, page := s.get(c, place)
 		_, file := s.get(c, place+"tramxa-tinh.crt")
 		if !strings.Contains(page, localui.Fingerprint(root.Bytes)) || !strings.Contains(page, hubpages.WindowsThumbprint(root.Bytes)) || file != string(root.Bytes) {
@@ -165,19 +165,19 @@ func TestTheOfficeReachesTheHubByHTTPS(t *testing.T) {
 // inABrowser opens the pages in a browser that trusts the hub's root certificate.
 func (s *hubSite) inABrowser(home string) {
 	s.t.Run("browser", func(t *testing.T) {
-		h := browsertest.Start(t, browsertest.Options{Trusting: true}).Open(home + "/")
-		h.At("/dang-nhap", "[name=_login]")
-		h.Focus("[name=_login]")
+		h := browsertest.Start(t, browsertest.Options{TrustHubRoot: true}).Open(home + "/")
+		h.WaitPage("/dang-nhap", "[name=_login]")
+		h.WaitFocus("[name=_login]")
 		h.Write("lan")
 		h.Press("Tab")
 		h.WriteSecret(browsertest.Password)
 		h.Press("Enter")
-		h.At("/", "h1")
+		h.WaitPage("/", "h1")
 		for _, size := range [][2]int{{1366, 768}, {360, 740}} {
-			h.Size(size[0], size[1])
-			for _, page := range []string{"/trang-thai", hubpages.TrustAt} {
+			h.SetViewport(size[0], size[1])
+			for _, page := range []string{"/trang-thai", hubpages.TrustPath} {
 				h.Go(home + page)
-				h.At(page, "h1")
+				h.WaitPage(page, "h1")
 				if wide := h.Eval(`document.documentElement.scrollWidth > innerWidth ? "wider than the screen" : "fits"`); wide != "fits" {
 					t.Errorf("%s at %v is %s", page, size, wide)
 				}
@@ -248,7 +248,7 @@ func phoneFlags(t *testing.T, at, name string) []string {
 
 // TestPhoneSiteHasNoOfficePages checks that the app installs from the public name and that the
 // office login is not served there.
-func TestPhonesReachTheirSiteAndNothingElse(t *testing.T) {
+func TestPhoneSiteHasNoOfficePages(t *testing.T) {
 	at, plain := replicationtest.FreeAddress(t), replicationtest.FreeAddress(t)
 	s := newHubSite(t, append(phoneFlags(t, at, "dan.example"), "--phones-plain", plain)...)
 	home, c := "https://dan.example"+port(at), s.client()
@@ -256,7 +256,7 @@ func TestPhonesReachTheirSiteAndNothingElse(t *testing.T) {
 	if resp.StatusCode != http.StatusOK || resp.Header.Get("Strict-Transport-Security") == "" {
 		t.Errorf("the app: %s, %v", resp.Status, resp.Header)
 	}
-	for _, path := range []string{"/dang-nhap", "/trang-thai", hubpages.TrustAt} {
+	for _, path := range []string{"/dang-nhap", "/trang-thai", hubpages.TrustPath} {
 		if resp, _ := s.get(c, home+path); resp.StatusCode != http.StatusNotFound {
 			t.Errorf("the office's %s is there: %s", path, resp.Status)
 		}
@@ -270,14 +270,14 @@ func TestPhonesReachTheirSiteAndNothingElse(t *testing.T) {
 	if out := s.verb("hub", "pages"); !strings.Contains(out, "pages of the phones: "+home) || strings.Contains(out, "problem") {
 		t.Errorf("'hub pages' says\n%s", out)
 	}
-	h := browsertest.Start(t, browsertest.Options{Trusting: true}).Open(home + "/")
-	h.Size(360, 740)
+	h := browsertest.Start(t, browsertest.Options{TrustHubRoot: true}).Open(home + "/")
+	h.SetViewport(360, 740)
 	h.Until(`navigator.serviceWorker.ready.then(r => r.active ? "works offline" : "")`, "works offline")
 }
 
 // TestStationsReceivePhoneSiteURL checks that stations get the URL for invitations as soon as
 // it is set.
-func TestStationsHearWhereThePhonesSiteIs(t *testing.T) {
+func TestStationsReceivePhoneSiteURL(t *testing.T) {
 	p := newPlace(t)
 	for _, c := range p.calls()[:2] { // the hub
 		p.answers(c)

@@ -11,13 +11,13 @@ import (
 )
 
 // TestNodesShareRootCertificate checks that one root certificate covers all three nodes.
-func TestAllNodesHaveOneRoot(t *testing.T) {
+func TestNodesShareRootCertificate(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	verb := func(words ...string) string {
 		t.Helper()
 		var out, errs bytes.Buffer
-		if code := run(t.Context(), words, cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs}); code != cliout.ExitDone {
+		if code := run(t.Context(), words, cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs}); code != cliout.ExitOK {
 			t.Fatalf("tramxa %v: %d\n%s", words, code, errs.String())
 		}
 		return out.String()

@@ -85,14 +85,14 @@ func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, cli
 	if err != nil {
 		t.Fatal(err)
 	}
-	quick := hub.Times{Heartbeat: 500 * time.Millisecond, Election: 500 * time.Millisecond, Lease: 250 * time.Millisecond, Commit: 10 * time.Millisecond}
-	n, err = hubnode.Open(t.Context(), dir, c, hubnode.Tuning{Times: quick, BlockCache: 4 << 20, IndexCache: 4 << 20, LogSegment: 4 << 20, WatchDisk: -1, OpenBundle: hubnode.BundleFor(trust), Raft: raft, Links: links},
+	quick := hub.Timeouts{Heartbeat: 500 * time.Millisecond, Election: 500 * time.Millisecond, Lease: 250 * time.Millisecond, Commit: 10 * time.Millisecond}
+	n, err = hubnode.Open(t.Context(), dir, c, hubnode.Tuning{Times: quick, BlockCache: 4 << 20, IndexCache: 4 << 20, LogSegment: 4 << 20, WatchDisk: -1, OpenBundle: hubnode.BundleVerifier(trust), Raft: raft, Links: links},
 		cliout.NewLogger(io.Discard, slog.LevelError))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := n.Shut(); err != nil {
+		if err := n.Shutdown(); err != nil {
 			t.Error(err)
 		}
 	})

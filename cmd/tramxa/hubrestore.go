@@ -66,7 +66,7 @@ func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
 		}
 		a, err := r.run()
 		if err != nil {
-			return hubnode.ExplainCopy(err)
+			return hubnode.ExplainBackupError(err)
 		}
 		if *asJSON {
 			return cliout.WriteJSON(std.Out, a)
@@ -78,7 +78,7 @@ func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
 		_, err = fmt.Fprintf(std.Out, "hint: make every node of the new hub from this same copy, number %d, with the same --peer flags, then start them. Stations send again by themselves what is newer than the copy.\n"+
 			"hint: never restore one server alone beside a server of this hub that runs: it has forgotten what it promised, and records shown as received could be lost. Stop all of them, then restore all of them.\n"+
 			"hint: this node makes no copies of its own until 'tramxa hub backup code --dir %s' was run on it and backup = [\"/mnt/…\"] stands under [hub] in its %s\n"+
-			"hint: to be done again by hand, as far as it is newer than %s: registrations ('hub stations add'), 'fence' and 'replace', units, new accounts and tokens; and releases, which are in no copy\n", a.Copy.Number, r.dir, config.Name, cliout.ShortTime(a.Copy.Made.Local()))
+			"hint: to be done again by hand, as far as it is newer than %s: registrations ('hub stations add'), 'fence' and 'replace', units, new accounts and tokens; and releases, which are in no copy\n", a.Copy.Number, r.dir, config.FileName, cliout.ShortTime(a.Copy.Made.Local()))
 		if err != nil {
 			return err
 		}
@@ -89,13 +89,13 @@ func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
 
 // hubRestored is the output of 'hub restore'.
 type hubRestored struct {
-	ID      string             `json:"id"`
-	Dir     string             `json:"dir"`
-	Pin     string             `json:"pin"`
-	Lineage string             `json:"lineage"` // the same on every node of the new hub
-	State   string             `json:"state"`   // hash of the node's initial state
-	Copy    hubnode.CopyAnswer `json:"copy"`
-	Next    []string           `json:"next"` // steps to regain access
+	ID      string                 `json:"id"`
+	Dir     string                 `json:"dir"`
+	Pin     string                 `json:"pin"`
+	Lineage string                 `json:"lineage"` // the same on every node of the new hub
+	State   string                 `json:"state"`   // hash of the node's initial state
+	Copy    hubnode.BackupResponse `json:"copy"`
+	Next    []string               `json:"next"` // steps to regain access
 }
 
 // run builds the node in a temporary directory and then renames it, so that a power cut never
@@ -156,7 +156,7 @@ func checkEmpty(dir string) error {
 }
 
 // authority returns the certificate authority that the stations have pinned.
-func (r hubRestoreOptions) authority(c *hubbackup.Copy) (*identity.CA, error) {
+func (r hubRestoreOptions) authority(c *hubbackup.Backup) (*identity.CA, error) {
 	if r.ca != "" {
 		ca, err := identity.LoadCA(r.ca)
 		switch {
@@ -171,7 +171,7 @@ func (r hubRestoreOptions) authority(c *hubbackup.Copy) (*identity.CA, error) {
 			"--ca names its file; or use --code if the backup includes it, after 'hub backup code --ca'")
 	}
 	if r.ca != "" {
-		if err := identity.KeepKey(r.ca, c.CA); err != nil {
+		if err := identity.SaveKey(r.ca, c.CA); err != nil {
 			return nil, err
 		}
 	}
@@ -179,7 +179,7 @@ func (r hubRestoreOptions) authority(c *hubbackup.Copy) (*identity.CA, error) {
 }
 
 // build creates the node in dir.
-func (r hubRestoreOptions) build(dir string, c *hubbackup.Copy, ca *identity.CA) (a hubRestored, err error) {
+func (r hubRestoreOptions) build(dir string, c *hubbackup.Backup, ca *identity.CA) (a hubRestored, err error) {
 	var peers []hub.Peer
 	for _, p := range r.config.Peers {
 		if slices.ContainsFunc(peers, func(q hub.Peer) bool { return q.ID == p.ID || q.Raft == p.Raft }) {
@@ -206,9 +206,9 @@ func (r hubRestoreOptions) build(dir string, c *hubbackup.Copy, ca *identity.CA)
 		return a, err
 	}
 	lineage := c.Lineage(peers)
-	copied := hubnode.AnswerOf(c)
-	copied.Proven = true // Restore has verified the whole backup
-	return hubRestored{ID: r.config.ID, Dir: r.dir, Pin: ca.Pin().String(), Lineage: hex.EncodeToString(lineage[:]), State: hex.EncodeToString(restored.Is[:]), Copy: copied, Next: stepsAfterRestore(r.dir)}, nil
+	copied := hubnode.DescribeBackup(c)
+	copied.Verified = true // Restore has verified the whole backup
+	return hubRestored{ID: r.config.ID, Dir: r.dir, Pin: ca.Pin().String(), Lineage: hex.EncodeToString(lineage[:]), State: hex.EncodeToString(restored.NewHash[:]), Copy: copied, Next: stepsAfterRestore(r.dir)}, nil
 }
 
 // renameNode durably moves a restored node to its final directory.

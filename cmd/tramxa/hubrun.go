@@ -29,10 +29,10 @@ func hubRunCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("run", "Serve stations and pages until stopped", "--dir hub")
 	dir := dirFlag(f, "hub node")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		hubnode.BeFit()
+		hubnode.TuneGC()
 		log := cliout.NewLogger(std.Err, slog.LevelInfo)
 		warnLeftover(*dir, "remove it", log)
-		life, out := hubnode.Life{Report: service.Supervised()}, std.Out
+		life, out := hubnode.Supervision{Report: service.Supervised()}, std.Out
 		if life.Report != nil {
 			out = std.Err // the launcher reads standard output
 		}
@@ -70,8 +70,8 @@ const (
 )
 
 // runNode opens a node and serves it until it stops.
-func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, log cliout.Logger) error {
-	c, err := config.HubPart(dir)
+func runNode(ctx context.Context, dir string, life hubnode.Supervision, out io.Writer, log cliout.Logger) error {
+	c, err := config.ReadHub(dir)
 	if err != nil {
 		return err
 	}
@@ -83,10 +83,10 @@ func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, 
 	if err != nil {
 		return explainLost(c.ID, err)
 	}
-	defer n.Shut()
+	defer n.Shutdown()
 	n.Volume = hubnode.VolumeOf(dir)
 	again := make(chan struct{}, 1)
-	stopControl, err := control.Serve(dir, control.Restartable(life.Report, hubnode.Handler(n), again))
+	stopControl, err := control.Serve(dir, control.WithRestart(life.Report, hubnode.Handler(n), again))
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func runNode(ctx context.Context, dir string, life hubnode.Life, out io.Writer, 
 	copied := make(chan struct{})
 	go func() {
 		defer close(copied)
-		n.Copies.Nightly(ctx)
+		n.Backups.RunNightly(ctx)
 	}()
 	defer func() { // stop the probes and backups before the node closes
 		stop()
@@ -140,14 +140,14 @@ func hubStatusCommand(std cliout.Stdio) *cobra.Command {
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return withHub(ctx, *dir, func(c *control.Client) error {
-			return printOrJSON(ctx, c, "/v1/status", *asJSON, std.Out, func(w io.Writer, s hubnode.StatusAnswer) error {
+			return printOrJSON(ctx, c, "/v1/status", *asJSON, std.Out, func(w io.Writer, s hubnode.StatusResponse) error {
 				_, err := fmt.Fprintf(w, "node %s is %s; leader %s; term %d; applied %d; stations %d\n", s.Node, s.State, s.Leader, s.Term, s.Applied, s.Stations)
 				for _, bad := range []string{s.Waits, s.Disk, s.Damage, s.Diverged, s.Error, s.Clock} {
 					if bad != "" {
 						_, err = fmt.Fprintf(w, "problem: %s\n", bad)
 					}
 				}
-				if newest := uint32(register.Newest()); s.Fold < newest {
+				if newest := uint32(register.MaxLevel()); s.Fold < newest {
 					_, err = fmt.Fprintf(w, "data level %d; level %d waits until every node is updated and 'tramxa hub finalize' is run\n", s.Fold, newest)
 				}
 				if s.Volume != "" {
@@ -157,7 +157,7 @@ func hubStatusCommand(std cliout.Stdio) *cobra.Command {
 					_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
 					err = errors.Join(err, err2)
 				}
-				return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknown(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowCopies(w, s.Copies, time.Now()), hubnode.ShowSites(w, s.Sites),
+				return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknown(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowBackups(w, s.Copies, time.Now()), hubnode.ShowSites(w, s.Sites),
 					hubnode.ShowMonitoring(w, s.Monitoring))
 			})
 		})

@@ -70,7 +70,7 @@ func showTokens(w io.Writer, list []agency.Token) error {
 func hubOpenDataCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("opendata", "Publish yearly open data as CSV, with small cells suppressed")
 	c := newHubCall(f, std)
-	var y hubnode.YearOrder
+	var y hubnode.YearRequest
 	f.BoolVar(&y.Incomplete, "incomplete", false, "publish even if some communes have not closed the whole year")
 	cli.FlagsOf(f, "publish", "incomplete")
 	cli.Default(cli.Sub(cmd, "list", "List the published years", "--dir hub", func(ctx context.Context, _ []string) error {
@@ -85,7 +85,7 @@ func hubOpenDataCommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-func yearAction[T any](c hubCall, name string, y *hubnode.YearOrder, show func(io.Writer, T) error) cli.Action {
+func yearAction[T any](c hubCall, name string, y *hubnode.YearRequest, show func(io.Writer, T) error) cli.Action {
 	return func(ctx context.Context, args []string) error {
 		if y.Year, _ = strconv.Atoi(args[0]); y.Year == 0 {
 			return cliout.Usagef("hub opendata %s takes a year such as 2026", name)

@@ -21,7 +21,7 @@ var staffShots = flag.String("staff-shots", "", "folder for pictures of the page
 
 // TestProvinceGuideFirstSetup follows docs/tinh.md from three empty PCs to the first station.
 // It then tests roles, invalid input and the audit log, and kills a server.
-func TestTheProvincesFirstSitting(t *testing.T) {
+func TestProvinceGuideFirstSetup(t *testing.T) {
 	t.Parallel()
 	c := &chapterRun{chapter: readChapter(t)}
 	c.threeServers()
@@ -30,7 +30,7 @@ func TestTheProvincesFirstSitting(t *testing.T) {
 	c.rolesOpenTheirPages()
 	c.wrongInputIsKept()
 	c.writing("n3 killed", func() { c.strike(c.servers[2]) })
-	c.settled()
+	c.waitForLeader()
 	c.lan.sees(`data-server="n3 down"`, "Im từ", "Chỉ 2/3 máy chạy")
 	c.find("problem: server n3 is down since", c.servers[0].do("hub status"))
 	t.Run("browser", c.staffInABrowser)
@@ -74,23 +74,23 @@ func (c *chapterRun) wrongInputIsKept() {
 func (c *chapterRun) staffInABrowser(t *testing.T) {
 	site := "http://" + c.port("n1")
 	h := browsertest.Start(t, browsertest.Options{}).Open(site + "/")
-	h.Focus("[name=_login]")
+	h.WaitFocus("[name=_login]")
 	h.Write("binh")
 	h.Press("Tab")
 	h.WriteSecret(c.binh.password)
 	h.Press("Enter")
-	h.At("/", "h1")
+	h.WaitPage("/", "h1")
 	for _, size := range [][2]int{{1366, 768}, {360, 740}} {
-		h.Size(size[0], size[1])
+		h.SetViewport(size[0], size[1])
 		for i, page := range []string{"/trang-thai", "/trang-thai/may?thay=n3&ten=n4&dia-chi=127.0.0.1", "/nguoi-dung", "/nhat-ky", "/tai-khoan"} {
 			h.Go(site + page)
-			h.Loaded()
+			h.WaitLoaded()
 			h.Eval(`document.querySelector("details.user")?.setAttribute("open", "")`)
 			if h.Eval(`document.documentElement.scrollWidth > innerWidth ? "wide" : "fits"`) != "fits" {
 				t.Errorf("%s is wider than %d", page, size[0])
 			}
 			if *staffShots != "" {
-				h.Shot(filepath.Join(*staffShots, fmt.Sprintf("%d-%d.png", size[0], i)))
+				h.Screenshot(filepath.Join(*staffShots, fmt.Sprintf("%d-%d.png", size[0], i)))
 			}
 		}
 	}
@@ -100,7 +100,7 @@ func (c *chapterRun) staffInABrowser(t *testing.T) {
 	h.Press("Tab")
 	h.Write(c.binh.code())
 	h.Press("Enter")
-	h.At("/tai-khoan", ".factor .tag.good")
+	h.WaitPage("/tai-khoan", ".factor .tag.good")
 	for _, line := range h.Console() {
 		// Status 422 is the reply to the wrong code in scannedKey.
 		if !strings.Contains(line, `"source":"recommendation"`) && !strings.Contains(line, "status of 422") {
@@ -112,19 +112,19 @@ func (c *chapterRun) staffInABrowser(t *testing.T) {
 // scannedKey reads the second factor's key from the QR code on the screen. The QR reader
 // misses some random codes, so the test uses a fixed key: the page shows the key that was
 // posted with a wrong code again.
-func scannedKey(t *testing.T, h *browsertest.Hand, password string) string {
+func scannedKey(t *testing.T, h *browsertest.Tab, password string) string {
 	const fixed = "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ"
-	h.Size(360, 1400)
+	h.SetViewport(360, 1400)
 	h.Eval(`document.querySelector("[name=key]").value = "` + fixed + `"`)
 	h.Click("#mine")
 	h.WriteSecret(password)
 	h.Press("Tab")
 	h.Write("1")
 	h.Press("Enter")
-	h.At("/tai-khoan", ".note.bad")
-	h.Loaded()
+	h.WaitPage("/tai-khoan", ".note.bad")
+	h.WaitLoaded()
 	file := filepath.Join(t.TempDir(), "screen.png")
-	h.Shot(file)
+	h.Screenshot(file)
 	picture, err := os.ReadFile(file)
 	noError(t, err)
 	text, err := printout.ReadQR(picture)

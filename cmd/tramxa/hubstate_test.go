@@ -111,11 +111,11 @@ func fillTables(n *testNode, root string) {
 	noError(t, n.RegisterStation(ctx, s.Registration(), "Ia Grai"))
 	batch, _, err := s.Batch(journal.LaneRegister, 1, 100)
 	noError(t, err)
-	_, err = n.Take(ctx, batch)
+	_, err = n.Submit(ctx, batch)
 	noError(t, err)
-	noError(t, n.Hub.Order(ctx, fsm.GrantMint{At: 1, Station: 1, Epoch: 1, Mint: 100_001, Copy: [16]byte{1}}))
+	noError(t, n.Hub.Execute(ctx, fsm.GrantMint{At: 1, Station: 1, Epoch: 1, Mint: 100_001, Copy: [16]byte{1}}))
 	noError(t, n.OpenBox(ctx, peer, link.Box{ID: link.BoxID{7}, Access: [32]byte{7}}))
-	noError(t, n.PutLetter(ctx, peer, link.BoxID{7}, 1, []byte("a message for a phone")))
+	noError(t, n.PutMessage(ctx, peer, link.BoxID{7}, 1, []byte("a message for a phone")))
 	hello := link.Hello{Station: 1, Epoch: 1, Install: [16]byte{1}, PeerKey: peer.Key, ProtocolMin: link.ProtocolMax, ProtocolMax: link.ProtocolMax}
 	_, err = n.Hello(ctx, hello)
 	noError(t, err)
@@ -126,7 +126,7 @@ func fillTables(n *testNode, root string) {
 	bundle.Add("linux/amd64", []byte(stateRelease), [32]byte{})
 	_, err = n.PublishFrom(ctx, bytes.NewReader(bundle.Bytes()), "lan", false)
 	noError(t, err)
-	noError(t, n.TakeReport(ctx, peer, link.Report{Sequence: 4, Stage: "confirmed", Running: 4}))
+	noError(t, n.SubmitReport(ctx, peer, link.Report{Sequence: 4, Stage: "confirmed", Running: 4}))
 	_, _, err = n.CompareStates(ctx)
 	noError(t, err)
 
@@ -152,7 +152,7 @@ func fillShelves(n *testNode) {
 				if shelf == "open-data" {
 					body = json.RawMessage(`{"year":2000}`)
 				}
-				noError(n.t, docstore.Write(n.t.Context(), n.Hub, docstore.Shelf[json.RawMessage](shelf).Set("0", body)))
+				noError(n.t, docstore.Write(n.t.Context(), n.Hub, docstore.Collection[json.RawMessage](shelf).Set("0", body)))
 			}
 		}
 	}

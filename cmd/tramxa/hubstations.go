@@ -37,14 +37,14 @@ func hubInviteCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func showInvitation(w io.Writer, l stations.Letter) error {
+func showInvitation(w io.Writer, l stations.NewInvitation) error {
 	_, err := fmt.Fprintf(w, "station %d of commune %s is invited until %s\ncode: %s\nhub:  %s\n"+
 		"hint: the code is shown this once; type both in the station's setup, or 'tramxa station join %[4]s --hub %[5]s --dir D'\n",
 		l.Station, l.Unit, cliout.ShortTime(l.Until.Local()), l.Code, strings.Join(l.Hub, ","))
 	return err
 }
 
-func showInvited(w io.Writer, list []stations.Invited) error {
+func showInvited(w io.Writer, list []stations.PendingInvitation) error {
 	for _, i := range list {
 		fmt.Fprintf(w, "station %d\t%s\tuntil %s\t%s\n", i.Station, i.Unit, cliout.ShortTime(i.Until.Local()), i.Name)
 	}
@@ -78,7 +78,7 @@ func hubStationCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func showStation(w io.Writer, s hubnode.StationAnswer) error {
+func showStation(w io.Writer, s hubnode.StationResponse) error {
 	_, err := fmt.Fprintf(w, "station %d of commune %s: %s; %d records\n%s\n", s.Station, s.Unit, s.State, s.Watermark, s.Advice)
 	return err
 }

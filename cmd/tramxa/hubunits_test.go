@@ -27,7 +27,7 @@ preview: nothing was written
 `
 	var out strings.Builder
 	code := run(t.Context(), []string{"hub", "units", "import", "-", "--preview", "--dir", t.TempDir()}, cliout.Stdio{In: strings.NewReader(file), Out: &out, Err: &out})
-	if code != cliout.ExitDone || out.String() != want {
+	if code != cliout.ExitOK || out.String() != want {
 		t.Errorf("exit code %d\n%s", code, &out)
 	}
 }

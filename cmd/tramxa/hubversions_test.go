@@ -19,7 +19,7 @@ import (
 
 // TestNextVersionRestoresHubBackup checks that the next version verifies, restores and serves
 // this version's backup, with the same state and report.
-func TestHubCopyGoesToTheNextVersion(t *testing.T) {
+func TestNextVersionRestoresHubBackup(t *testing.T) {
 	t.Parallel()
 	next := buildNext(t)
 	p := newPlace(t)
@@ -33,7 +33,7 @@ func TestHubCopyGoesToTheNextVersion(t *testing.T) {
 	today := func(stdin string, v any, args ...string) []byte {
 		t.Helper()
 		var out, errs bytes.Buffer
-		if code := run(t.Context(), args, cliout.Stdio{In: strings.NewReader(stdin), Out: &out, Err: &errs}); code != cliout.ExitDone {
+		if code := run(t.Context(), args, cliout.Stdio{In: strings.NewReader(stdin), Out: &out, Err: &errs}); code != cliout.ExitOK {
 			t.Fatalf("tramxa %v: %d\n%s", args, code, errs.String())
 		}
 		if err := json.Unmarshal(out.Bytes(), v); err != nil {
@@ -59,7 +59,7 @@ func TestHubCopyGoesToTheNextVersion(t *testing.T) {
 	}
 	var answer map[string]any
 	today("", &key, "hub", "backup", "code", "--ca", in("ca.key"), "--dir", p.hub, "--json")
-	var copied, verified hubnode.CopyAnswer
+	var copied, verified hubnode.BackupResponse
 	today("", &copied, "hub", "backup", "--to", in("disk"), "--dir", p.hub, "--json")
 	report := today("", &answer, "hub", "report", "--period", "2026-03", "--dir", p.hub, "--json")
 

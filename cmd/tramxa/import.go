@@ -55,7 +55,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	show := &importOutput{out: std.Out, progress: &cliout.ProgressPrinter{W: std.Err}}
 	cmd.PersistentPreRun = func(*cobra.Command, []string) {
 		if show.asJSON = *asJSON; f.Changed("lang") {
-			show.in = station.Tongue(*lang)
+			show.in = station.Language(*lang)
 		}
 	}
 	cli.Sub(cmd, "undo OPERATION", "Undo a whole import", "2 --dir station", func(ctx context.Context, args []string) error {
@@ -118,7 +118,7 @@ type importOutput struct {
 	asJSON   bool
 	out      io.Writer
 	progress *cliout.ProgressPrinter
-	in       station.Tongue
+	in       station.Language
 	lines    cliout.LineSplitter
 	last     station.ImportLine
 }
@@ -150,7 +150,7 @@ func (s *importOutput) finish(err error) error {
 		return err
 	}
 	if len(s.last.Problem) > 0 {
-		return control.ProblemIn(s.last.Problem)
+		return control.DecodeProblem(s.last.Problem)
 	}
 	if u := s.last.Undone; u != nil {
 		return s.undone(u)

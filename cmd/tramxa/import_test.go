@@ -75,7 +75,7 @@ func importAndCompare(t *testing.T, unit string, persons int) {
 	}
 	refused := 0
 	for _, b := range commune.Broken {
-		if costsTheLine(b.Reason) {
+		if dropsRow(b.Reason) {
 			refused++
 		}
 	}
@@ -125,13 +125,13 @@ func (f writerFunc) Write(b []byte) (int, error) { f(b); return len(b), nil }
 type stock map[string]int
 
 // dropsRow reports whether an error makes the import skip the whole row, not just one value.
-func costsTheLine(r synthetic.Reason) bool {
+func dropsRow(r synthetic.Reason) bool {
 	return r == synthetic.ReasonNoName || r == synthetic.ReasonNoHead || r == synthetic.ReasonRelation
 }
 
 // countLines counts persons directly from the CSV text. Ages are as of the report's last day,
 // 2026-01-31.
-func countLines(t *testing.T, book []byte, broken []synthetic.Broken) stock {
+func countLines(t *testing.T, book []byte, broken []synthetic.BrokenRow) stock {
 	t.Helper()
 	lines, err := csv.NewReader(bytes.NewReader(book)).ReadAll()
 	if err != nil {
@@ -148,7 +148,7 @@ func countLines(t *testing.T, book []byte, broken []synthetic.Broken) stock {
 	got := stock{}
 	for i, line := range lines[1:] {
 		switch why := bad[i+1]; {
-		case costsTheLine(why):
+		case dropsRow(why):
 			continue
 		case why == synthetic.ReasonDate || why == synthetic.ReasonFuture:
 			line[at["Ngày sinh"]] = ""

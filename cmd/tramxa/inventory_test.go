@@ -154,7 +154,7 @@ func (u *usedStation) refuses(name string, args ...string) {
 	}
 }
 
-func (u *usedStation) record(entry string) (a station.AnswerLine) {
+func (u *usedStation) record(entry string) (a station.RecordResult) {
 	u.t.Helper()
 	noError(u.t, json.Unmarshal(u.verb(`{"entry":`+entry+"}\n", "station", "record", "--dir", u.dir, "--as", "lan"), &a))
 	return a
@@ -374,7 +374,7 @@ func (u *usedStation) returnFromHub(folder string) {
 	u.dir = filepath.Join(u.root, folder)
 	u.verb("", "hub", "station", "1", "replace", "--dir", u.hub)
 	var out struct {
-		Files station.ReturnedFiles `json:"from_hub"`
+		Files station.RestoredFiles `json:"from_hub"`
 	}
 	noError(u.t, json.Unmarshal(u.verb(u.code+"\n", "station", "return", "--station", "1", "--hub", u.link, "--dir", u.dir, "--json"), &out))
 	if f := out.Files; f.Fetched == 0 || len(f.Missing) > 0 || f.Problem != "" {

@@ -68,13 +68,13 @@ If CODE is -, it is read from standard input.`
 				text = letter.Text
 			}
 		}
-		if _, err := os.Stat(filepath.Join(*g.dir, config.Name)); err == nil {
+		if _, err := os.Stat(filepath.Join(*g.dir, config.FileName)); err == nil {
 			join = g.joinExisting
 		}
 		j, err := join(ctx, text)
 		switch {
 		case err != nil:
-			return enrol.Say(err)
+			return enrol.Explain(err)
 		case g.asJSON:
 			return cliout.WriteJSON(std.Out, j)
 		case j.Registered:
@@ -92,7 +92,7 @@ If CODE is -, it is read from standard input.`
 	})
 }
 
-func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.Joined, err error) {
+func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.JoinResponse, err error) {
 	i, err := enrol.Parse(text, f.hub)
 	if err != nil {
 		return j, err
@@ -106,8 +106,8 @@ func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.Joine
 	if _, err := config.InitStation(*f.dir, c, uint32(p.Station), p.Mint, p.Unit); err != nil {
 		return j, err
 	}
-	j = station.Joined{Station: p.Station, Unit: p.Unit, Dir: *f.dir}
-	if j.Registered, err = enrol.Redeem(ctx, *f.dir); err != nil && !enrol.Passing(err) {
+	j = station.JoinResponse{Station: p.Station, Unit: p.Unit, Dir: *f.dir}
+	if j.Registered, err = enrol.Redeem(ctx, *f.dir); err != nil && !enrol.IsTemporary(err) {
 		return j, err
 	}
 	code, err := newCode(*f.dir) // last, so that an earlier failure cannot leave keys under an unseen code
@@ -115,7 +115,7 @@ func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.Joine
 	return j, err
 }
 
-func (f *enrollFlags) joinExisting(ctx context.Context, text string) (j station.Joined, err error) {
+func (f *enrollFlags) joinExisting(ctx context.Context, text string) (j station.JoinResponse, err error) {
 	request, err := json.Marshal(station.JoinRequest{Text: text, Addresses: f.hub})
 	if err != nil {
 		return j, err
@@ -146,11 +146,11 @@ func stationReturnCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		fmt.Fprintln(std.Err, "mã khôi phục / recovery code:")
-		sheet := enrol.Sheet{Station: journal.Station(*number), Code: readLine(std), Addresses: g.hub}
-		t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
-		s, err := sheet.Return(ctx, g.config, t, cliout.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
+		sheet := enrol.RecoverySheet{Station: journal.Station(*number), Code: readLine(std), Addresses: g.hub}
+		t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})}
+		s, err := sheet.Restore(ctx, g.config, t, cliout.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
 		if err != nil {
-			return enrol.Say(err)
+			return enrol.Explain(err)
 		}
 		files := station.FetchFiles(ctx, dir, cliout.NewLogger(std.Err, slog.LevelWarn))
 		if g.asJSON {

@@ -27,7 +27,7 @@ import (
 // TestKilledStationKeepsAcknowledgedWrites kills the station while clerks write through its
 // control port. After the restart, acknowledged commands must have the same sequence numbers
 // and IDs, others must be recorded at most once, and there must be no other records.
-func TestKilledStationKeepsWhatItAnswered(t *testing.T) {
+func TestKilledStationKeepsAcknowledgedWrites(t *testing.T) {
 	t.Parallel()
 	kills := 10
 	if long() {
@@ -40,7 +40,7 @@ func TestKilledStationKeepsWhatItAnswered(t *testing.T) {
 	for range kills {
 		k.round()
 	}
-	k.reckon(kills)
+	k.verifyLedgers(kills)
 }
 
 // buildProgram builds the real tramxa binary, once for all tests.
@@ -102,7 +102,7 @@ func (k *killing) settle(flags ...string) {
 	k.verb("", append([]string{"station", "init", "--dir", k.dir, "--station", "1", "--unit", "23764", "--listen", "127.0.0.1:0"}, flags...)...)
 	k.verb("gạo trắng nước trong\n", "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", k.dir)
 	out := k.verb(`{"entry":{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01"}}`, "station", "record", "--dir", k.dir)
-	var a station.AnswerLine
+	var a station.RecordResult
 	if err := json.Unmarshal(out, &a); err != nil || len(a.IDs) != 1 {
 		k.t.Fatalf("area: %s", out)
 	}
@@ -116,7 +116,7 @@ func (k *killing) settle(flags ...string) {
 func (k *killing) verb(in string, args ...string) []byte {
 	k.t.Helper()
 	var out, errs bytes.Buffer
-	if code := run(k.t.Context(), args, cliout.Stdio{In: strings.NewReader(in), Out: &out, Err: &errs}); code != cliout.ExitDone {
+	if code := run(k.t.Context(), args, cliout.Stdio{In: strings.NewReader(in), Out: &out, Err: &errs}); code != cliout.ExitOK {
 		k.t.Fatalf("tramxa %s: exit code %d\n%s%s", strings.Join(args, " "), code, out.String(), errs.String())
 	}
 	return out.Bytes()
@@ -172,7 +172,7 @@ func (k *killing) reach(cmd *exec.Cmd) *control.Client {
 }
 
 // verifyLedgers starts the station once more and compares it with the clerks' ledgers.
-func (k *killing) reckon(kills int) {
+func (k *killing) verifyLedgers(kills int) {
 	h, closeStation, err := station.Opener(k.dir, cliout.NewLogger(&k.logs, 0))(k.t.Context())
 	if err != nil {
 		k.t.Fatal(err)
@@ -337,15 +337,15 @@ func (w *clerk) ask(c *control.Client, ledger []ledgerLine) {
 }
 
 // record sends commands as 'station record' does.
-func record(ctx context.Context, c *control.Client, lines string) ([]station.AnswerLine, error) {
+func record(ctx context.Context, c *control.Client, lines string) ([]station.RecordResult, error) {
 	var out bytes.Buffer
 	if err := c.Call(ctx, http.MethodPost, "/v1/record", url.Values{"lang": {"en"}}, strings.NewReader(lines), &out); err != nil {
 		return nil, err
 	}
-	var answers []station.AnswerLine
+	var answers []station.RecordResult
 	dec := json.NewDecoder(&out)
 	for dec.More() {
-		var a station.AnswerLine
+		var a station.RecordResult
 		if err := dec.Decode(&a); err != nil {
 			return nil, err
 		}

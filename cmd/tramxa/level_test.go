@@ -11,7 +11,7 @@ import (
 // TestDataLevelCoversEntryKinds checks that a released data level gets no new entry kind and
 // that no kind is above the newest level. Rollback depends on both. See 'go doc
 // ./service/update'.
-func TestALevelIsWhatIsWritten(t *testing.T) {
+func TestDataLevelCoversEntryKinds(t *testing.T) {
 	t.Parallel()
 	// lastKind[n-1] is the highest kind of released level n. A release appends its level.
 	lastKind := []population.Kind{25, 42, 42, 42}

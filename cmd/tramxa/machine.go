@@ -51,12 +51,12 @@ func machineLookCommand(std cliout.Stdio) *cobra.Command {
 	cmd, _ := cli.New("look", "Describe this PC and the station's settings for it")
 	m := newMachineFlags(cmd)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		facts := machine.Look(ctx, *m.dir)
+		facts := machine.Inspect(ctx, *m.dir)
 		profile := machine.NewProfile(facts)
 		if *m.json {
-			return cliout.WriteJSON(std.Out, map[string]any{"facts": facts, "profile": profile, "print": machine.PrintOf(facts)})
+			return cliout.WriteJSON(std.Out, map[string]any{"facts": facts, "profile": profile, "print": machine.FingerprintOf(facts)})
 		}
-		return machine.LookSheet(facts, profile).Write(std.Out, *m.lang)
+		return machine.FactsSheet(facts, profile).Write(std.Out, *m.lang)
 	})
 }
 
@@ -76,7 +76,7 @@ func machineDisksCommand(std cliout.Stdio) *cobra.Command {
 			return cliout.WriteJSON(std.Out, map[string]any{"disks": disks, "removable": volumes})
 		}
 		size := func(n uint64) string {
-			return machine.Say(*m.lang, "sheet.measure", map[string]string{"value": machine.Bytes(n)})
+			return machine.Localize(*m.lang, "sheet.measure", map[string]string{"value": machine.Bytes(n)})
 		}
 		for _, d := range disks {
 			system := ""
@@ -106,7 +106,7 @@ func machineDiskTestCommand(std cliout.Stdio) *cobra.Command {
 		if *length < time.Second || *length > time.Hour {
 			return cliout.Usagef("--for is between 1s and 1h")
 		}
-		o := machine.TestOptions{Facts: machine.Look(ctx, *m.dir), Duration: *length, Witness: *witness, Seen: *seen}
+		o := machine.TestOptions{Facts: machine.Inspect(ctx, *m.dir), Duration: *length, Witness: *witness, Seen: *seen}
 		result, found, err := machine.DiskTestAfter(*m.dir, o)
 		if err != nil {
 			return err
@@ -145,7 +145,7 @@ func machineSmartCommand(std cliout.Stdio) *cobra.Command {
 	m := newMachineFlags(cmd)
 	out := f.String("out", "", "file in which to save the result for the unprivileged service ("+machine.SmartPath+")")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		s := machine.AskSmart(ctx, machine.Look(ctx, *m.dir).Disk.Device)
+		s := machine.QuerySmart(ctx, machine.Inspect(ctx, *m.dir).Disk.Device)
 		if *out != "" {
 			if err := os.MkdirAll(filepath.Dir(*out), 0o755); err != nil {
 				return err
@@ -177,12 +177,12 @@ func machineSheetCommand(std cliout.Stdio) *cobra.Command {
 // machineSheet builds the health sheet from current measurements and the history in base, which it
 // does not change.
 func machineSheet(ctx context.Context, base string) (machine.Sheet, error) {
-	facts := machine.Look(ctx, base)
+	facts := machine.Inspect(ctx, base)
 	history, err := machine.ReadHistory(vfs.OS, filepath.Join(base, machine.WatchFile))
 	if err != nil {
 		return machine.Sheet{}, hint.Wrap(err, "nothing of the station is in it; the station sets it aside at its next start")
 	}
 	left, _ := machine.LoadSmart(vfs.OS, machine.SmartPath) // a damaged file counts as no result
-	s := machine.Truer(machine.AskSmart(ctx, facts.Disk.Device), left)
+	s := machine.BetterSmart(machine.QuerySmart(ctx, facts.Disk.Device), left)
 	return machine.NewSheet(facts, machine.NewProfile(facts), history.Tested, s, history.Warnings()), nil
 }

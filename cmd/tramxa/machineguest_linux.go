@@ -48,7 +48,7 @@ func machinePrepareCommand(std cliout.Stdio) *cobra.Command {
 func machineStickCommand() *cobra.Command {
 	cmd, _ := cli.New("stick NAME", "(image) Mount a USB drive for the station", "sdb1")
 	return cli.Run(cmd, func(_ context.Context, args []string) error {
-		return notAnImage(guest.MountStick(args[0]))
+		return notAnImage(guest.MountUSB(args[0]))
 	})
 }
 
@@ -64,7 +64,7 @@ func machineClockCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		defer root.Close()
-		_, err = os.Stat(filepath.Join(installdir.Default().Station(), config.Name))
+		_, err = os.Stat(filepath.Join(installdir.Default().Station(), config.FileName))
 		if err := guest.SetClock(root, err == nil); err != nil {
 			return err
 		}

@@ -56,7 +56,7 @@ func installTo(ctx context.Context, state guest.State, t guest.Target, take bool
 	}
 	job.Now = time.Now()
 	last := ""
-	job.Say = func(step string, done, all int64) {
+	job.Progress = func(step string, done, all int64) {
 		text := fmt.Sprintf("  %s  %3d%%", step, 100*done/max(all, 1))
 		if text != last {
 			last = text
@@ -64,14 +64,14 @@ func installTo(ctx context.Context, state guest.State, t guest.Target, take bool
 		}
 	}
 	if take {
-		job.Fill = guest.TakeStation(t.Device())
+		job.Fill = guest.CopyStation(t.Device())
 	}
 	if err := job.Install(ctx); err != nil {
 		return err
 	}
 	fmt.Fprint(std.Out, "\r\n")
 	if take {
-		return guest.LeaveStation()
+		return guest.RetireStation()
 	}
 	return nil
 }

@@ -32,14 +32,14 @@ func main() {
 func run(ctx context.Context, args []string, std cliout.Stdio) int {
 	err := cli.Execute(ctx, rootCommand(std), expandVersion(args))
 	if err == nil {
-		return cliout.ExitDone
+		return cliout.ExitOK
 	}
 	msg, h := hint.Split(err)
 	fmt.Fprintf(std.Err, "tramxa: %s\n", msg)
 	if h != "" {
 		fmt.Fprintf(std.Err, "hint: %s\n", h)
 	}
-	return cliout.Code(err)
+	return cliout.ExitCode(err)
 }
 
 func rootCommand(std cliout.Stdio) *cobra.Command {

@@ -15,7 +15,7 @@ import (
 )
 
 // waitForFoldVersion waits until a new hub has reached the newest fold version.
-func risen(t *testing.T, n *hubnode.Node) {
+func waitForFoldVersion(t *testing.T, n *hubnode.Node) {
 	t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
 		var fold uint32
@@ -32,19 +32,19 @@ func risen(t *testing.T, n *hubnode.Node) {
 }
 
 // TestHubAllocatesStationNumbers checks that the hub never grants the same numbers twice.
-func TestNumbersForANewStation(t *testing.T) {
+func TestHubAllocatesStationNumbers(t *testing.T) {
 	t.Parallel()
 	dir, n, _ := loneHub(t, update.Trust{})
-	risen(t, n)
+	waitForFoldVersion(t, n)
 	var first hub.Granted
-	if err := json.Unmarshal([]byte(typed(t, cliout.ExitDone, "hub", "stations", "new", "--json", "--dir", dir)), &first); err != nil {
+	if err := json.Unmarshal([]byte(typed(t, cliout.ExitOK, "hub", "stations", "new", "--json", "--dir", dir)), &first); err != nil {
 		t.Fatal(err)
 	}
 	if first.Station == 0 || first.Epoch != 1 || first.Mint < 100_000_000 { // the hub does not know its province
 		t.Fatalf("%+v", first)
 	}
 	want := fmt.Sprintf("tramxa station init --station %d --mint ", first.Station+1)
-	if got := typed(t, cliout.ExitDone, "hub", "stations", "new", "--dir", dir); !strings.Contains(got, want) || strings.Contains(got, fmt.Sprint(first.Mint)) {
+	if got := typed(t, cliout.ExitOK, "hub", "stations", "new", "--dir", dir); !strings.Contains(got, want) || strings.Contains(got, fmt.Sprint(first.Mint)) {
 		t.Fatal(got)
 	}
 }

@@ -32,9 +32,9 @@ func TestFilesSavedByNotepadAreRead(t *testing.T) {
 		}
 		return out.String()
 	}
-	tramxa(nil, cliout.ExitDone, "station", "init", "--dir", dir, "--station", "1", "--unit", "23764")
-	tramxa([]byte("mot-mat-khau\n"), cliout.ExitDone, "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", dir)
-	name := filepath.Join(dir, config.Name)
+	tramxa(nil, cliout.ExitOK, "station", "init", "--dir", dir, "--station", "1", "--unit", "23764")
+	tramxa([]byte("mot-mat-khau\n"), cliout.ExitOK, "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", dir)
+	name := filepath.Join(dir, config.FileName)
 	plain, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
@@ -46,7 +46,7 @@ func TestFilesSavedByNotepadAreRead(t *testing.T) {
 		if err := os.WriteFile(name, saved[0], 0o600); err != nil {
 			t.Fatal(err)
 		}
-		answers := tramxa(saved[1], cliout.ExitDone, "station", "record", "--dir", dir)
+		answers := tramxa(saved[1], cliout.ExitOK, "station", "record", "--dir", dir)
 		if n := strings.Count(answers, `"status":"recorded"`); n != 2 {
 			t.Errorf("file %d: %d of 2 commands recorded: %s", i, n, answers)
 		}

@@ -35,7 +35,7 @@ func hubNoticeCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("notice TEXT", "Show a notice on the stations' home page", "'Thứ ba tới, 8 giờ.' --title 'Tập huấn' --dir hub")
 	cmd.Long = `If TEXT is -, it is read from standard input.`
 	dir := dirFlag(f, "hub node")
-	var o hubnode.NoticeOrder
+	var o hubnode.NoticeRequest
 	f.StringVar(&o.Title, "title", "", "short title")
 	f.StringVar(&o.By, "by", "", "sender's name, as officers know it")
 	f.StringVar(&o.Until, "until", "", "last day on which it is shown, such as 2027-01-31 (default: until it is read)")

@@ -17,7 +17,7 @@ import (
 
 // TestPageReportsUSBBridgeWithoutSMART replays smartctl output in which the service lacks
 // permission and the privileged job finds a USB bridge.
-func TestThePageSaysThatABridgeHidesTheDisk(t *testing.T) {
+func TestPageReportsUSBBridgeWithoutSMART(t *testing.T) {
 	recorded := filepath.Join(moduleRoot(t), "service", "machine", "testdata", "smart")
 	bin := t.TempDir()
 	script := "#!/bin/sh\ncat '" + filepath.Join(recorded, "refused.json") + "'\nexit 2\n"
@@ -26,9 +26,9 @@ func TestThePageSaysThatABridgeHidesTheDisk(t *testing.T) {
 
 	p, err := pc.Open(t.TempDir(), machine.Facts{Disk: machine.Disk{Device: os.DevNull}}, cliout.NewLogger(nil, 0))
 	noError(t, err)
-	p.SmartAt = filepath.Join(t.TempDir(), "smart.json")
+	p.SmartPath = filepath.Join(t.TempDir(), "smart.json")
 	page := func() string {
-		p.Told, p.Asked = machine.Smart{}, time.Time{}
+		p.Smart, p.SmartTime = machine.Smart{}, time.Time{}
 		var b strings.Builder
 		for _, s := range p.Sections(t.Context()) {
 			for _, r := range s.Rows {
@@ -37,7 +37,7 @@ func TestThePageSaysThatABridgeHidesTheDisk(t *testing.T) {
 		}
 		return b.String()
 	}
-	noRights, bridge := machine.Say("vi", "smart.norights", nil), machine.Say("vi", "smart.usb", nil)
+	noRights, bridge := machine.Localize("vi", "smart.norights", nil), machine.Localize("vi", "smart.usb", nil)
 	if text := page(); !strings.Contains(text, noRights) {
 		t.Errorf("without the job the page says\n%s", text)
 	}
@@ -45,7 +45,7 @@ func TestThePageSaysThatABridgeHidesTheDisk(t *testing.T) {
 	noError(t, err)
 	s, err := machine.ParseSmart(b)
 	noError(t, err)
-	noError(t, machine.SaveSmart(vfs.OS, p.SmartAt, s))
+	noError(t, machine.SaveSmart(vfs.OS, p.SmartPath, s))
 	if text := page(); !strings.Contains(text, bridge) || strings.Contains(text, noRights) {
 		t.Errorf("with the job's answer the page says\n%s", text)
 	}

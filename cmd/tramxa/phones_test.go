@@ -21,7 +21,7 @@ func (p *scene) tell(into any, in string, words ...string) {
 	p.t.Helper()
 	var out, errs bytes.Buffer
 	args := append(words, "--dir", filepath.Join(p.dir, "xa"), "--json")
-	if code := run(p.t.Context(), args, cliout.Stdio{In: strings.NewReader(in), Out: &out, Err: &errs}); code != cliout.ExitDone {
+	if code := run(p.t.Context(), args, cliout.Stdio{In: strings.NewReader(in), Out: &out, Err: &errs}); code != cliout.ExitOK {
 		p.t.Fatalf("tramxa %s: exit code %d\n%s%s", strings.Join(args, " "), code, out.String(), errs.String())
 	}
 	if into != nil {
@@ -33,7 +33,7 @@ func (p *scene) tell(into any, in string, words ...string) {
 
 // TestPhoneSyncThroughHub pairs a phone by code, downloads the register and sends a slip
 // through a real hub's mailboxes.
-func TestAPhoneByTheProvince(t *testing.T) {
+func TestPhoneSyncThroughHub(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t)
 	for _, c := range p.calls() {
@@ -47,7 +47,7 @@ func TestAPhoneByTheProvince(t *testing.T) {
 		}
 		p.answers(c)
 	}
-	pages, err := phonesite.New(phonesite.Options{Post: p.node.Hub})
+	pages, err := phonesite.New(phonesite.Options{Mailboxes: p.node.Hub})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func TestAPhoneByTheProvince(t *testing.T) {
 	p.tell(&invited, "", "station", "phone", "invite", "blin")
 	p.tell(nil, "", "station", "sync")
 
-	i, err := site.Typed(t.Context(), strings.ToLower(invited.Code))
+	i, err := site.FetchInvitation(t.Context(), strings.ToLower(invited.Code))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,8 +93,8 @@ func TestAPhoneByTheProvince(t *testing.T) {
 	s.Done = true
 	post(phone.Send(s))
 	p.tell(nil, "", "station", "sync")
-	if n, err := site.Fetch(t.Context(), phone); err != nil || n != 1 || phone.Fate(s.Area, s.Month) == nil || phone.Fate(s.Area, s.Month).Last != 1 {
-		t.Fatalf("%d letters, %+v, %v", n, phone.Fates, err)
+	if n, err := site.Fetch(t.Context(), phone); err != nil || n != 1 || phone.Status(s.Area, s.Month) == nil || phone.Status(s.Area, s.Month).Last != 1 {
+		t.Fatalf("%d letters, %+v, %v", n, phone.Statuses, err)
 	}
 	var list []station.PhoneLine
 	if p.tell(&list, "", "station", "phone", "list"); len(list) != 1 || list[0].Device != "Nokia" || list[0].State != "in use" {
@@ -102,7 +102,7 @@ func TestAPhoneByTheProvince(t *testing.T) {
 	}
 	p.tell(nil, "", "station", "phone", "close", list[0].ID[:8])
 	p.tell(nil, "", "station", "sync")
-	sealed, err := phone.Asks()
+	sealed, err := phone.RequestBook()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -65,7 +65,7 @@ func (c *clerkAtPC) try(path string, form url.Values) string {
 }
 
 // TestPracticeLeavesRegisterUnchanged enters the practice commune, writes, resets and leaves it.
-func TestPracticeCommuneTouchesNothing(t *testing.T) {
+func TestPracticeLeavesRegisterUnchanged(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "xa")
 	if _, err := config.InitStation(dir, config.Station{Listen: "127.0.0.1:0", Name: "Xã Ia Grai", Reserve: 1}, 7, 7, "23764"); err != nil {
@@ -76,13 +76,13 @@ func TestPracticeCommuneTouchesNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.Invent(ctx, population.Tidy(population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead})); err != nil {
+	if err := n.RecordConfirmed(ctx, population.Tidy(population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead})); err != nil {
 		t.Fatal(err)
 	}
 	if err := n.Auth.Add(ctx, 1, "lan", "gạo trắng nước trong"); err != nil {
 		t.Fatal(err)
 	}
-	n.Trying = &station.Practice{Dir: filepath.Join(dir, config.PracticeDir), Unit: "23764", Log: cliout.NewLogger(nil, 0)}
+	n.PracticeCommune = &station.Practice{Dir: filepath.Join(dir, config.PracticeDir), Unit: "23764", Log: cliout.NewLogger(nil, 0)}
 	d, err := httpserver.Open(n.Config, dir, "Xã Ia Grai", cliout.NewLogger(nil, 0), io.Discard)
 	if err != nil {
 		t.Fatal(err)
@@ -114,13 +114,13 @@ func TestPracticeCommuneTouchesNothing(t *testing.T) {
 	if !homes.MatchString(page) {
 		t.Errorf("nobody lives there:\n%s", page)
 	}
-	if err := n.Trying.Now.Node.Invent(ctx, population.Tidy(population.AreaDefined{Number: 99, Unit: 23764, Hamlet: "Thôn Mới", Date: population.Date{Year: 2026, Month: 1, Day: 1}})); err != nil {
+	if err := n.PracticeCommune.Current.Node.RecordConfirmed(ctx, population.Tidy(population.AreaDefined{Number: 99, Unit: 23764, Hamlet: "Thôn Mới", Date: population.Date{Year: 2026, Month: 1, Day: 1}})); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(c.get("/dia-ban"), "Thôn Mới") {
 		t.Error("what was written there does not show")
 	}
-	first := n.Trying.Now.Dir
+	first := n.PracticeCommune.Current.Dir
 	if page := c.post("/tap-lam/lam-lai", url.Values{"_tap": {"1"}}); !strings.Contains(page, "BẢN TẬP") || strings.Contains(c.get("/dia-ban"), "Thôn Mới") {
 		t.Errorf("not made anew:\n%s", page)
 	}
@@ -138,7 +138,7 @@ func TestPracticeCommuneTouchesNothing(t *testing.T) {
 	if now := n.Status().Head; now != before {
 		t.Errorf("the real book went from %d to %d", before, now)
 	}
-	if err := n.Trying.Leave(0); err != nil || n.Trying.Now != nil {
+	if err := n.PracticeCommune.CloseIfIdle(0); err != nil || n.PracticeCommune.Current != nil {
 		t.Errorf("an idle commune stays open: %v", err)
 	}
 	if page := c.post("/tap-lam", nil); !strings.Contains(page, "BẢN TẬP") {
@@ -150,7 +150,7 @@ func TestPracticeCommuneTouchesNothing(t *testing.T) {
 	if page := c.get("/"); strings.Contains(page, "BẢN TẬP") || strings.Contains(page, "Trần Thị Lan") {
 		t.Errorf("who logs out in the practice commune stays in the real book:\n%s", page)
 	}
-	n.Trying.Resets.Wait()
+	n.PracticeCommune.Resets.Wait()
 	if _, err := os.Stat(first); err == nil {
 		t.Error("the commune before the reset is still on the disk")
 	}

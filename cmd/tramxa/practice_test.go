@@ -76,7 +76,7 @@ func (c *clerkAtPC) read(resp *http.Response, err error) string {
 
 // TestEnterPracticeDuringReset checks that entering the practice commune does not delete the
 // files of the previous one while it still serves a request.
-func TestPracticeIsEnteredWhileAnOldOneCloses(t *testing.T) {
+func TestEnterPracticeDuringReset(t *testing.T) {
 	t.Parallel()
 	p := &station.Practice{Dir: filepath.Join(t.TempDir(), config.PracticeDir), Unit: "23764", Log: cliout.NewLogger(nil, 0)}
 	old, err := p.Book(t.Context())
@@ -86,7 +86,7 @@ func TestPracticeIsEnteredWhileAnOldOneCloses(t *testing.T) {
 	old.Open.RLock() // simulate a request in progress
 	answer := sync.OnceFunc(old.Open.RUnlock)
 	defer answer()
-	if err := errors.Join(p.Reset(t.Context()), p.Leave(0)); err != nil {
+	if err := errors.Join(p.Reset(t.Context()), p.CloseIfIdle(0)); err != nil {
 		t.Fatal(err)
 	}
 	again, err := p.Book(t.Context())
@@ -111,7 +111,7 @@ func TestPracticeIsEnteredWhileAnOldOneCloses(t *testing.T) {
 
 // TestPracticeOpenFailure checks that practice requests never reach the real register, and that
 // the practice commune is not reopened after shutdown.
-func TestPracticeThatDoesNotOpen(t *testing.T) {
+func TestPracticeOpenFailure(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	p := &station.Practice{Dir: filepath.Join(dir, "none"), Unit: "23764", Log: cliout.NewLogger(nil, 0)}

@@ -111,7 +111,7 @@ func fetchA0(ctx context.Context, c *control.Client, q url.Values, w io.Writer, 
 			return last, err
 		}
 		if last.Problem != nil {
-			return last, control.ProblemIn(last.Problem)
+			return last, control.DecodeProblem(last.Problem)
 		}
 		progress.Show("households", int64(last.Done), int64(last.Total))
 	}
@@ -120,7 +120,7 @@ func fetchA0(ctx context.Context, c *control.Client, q url.Values, w io.Writer, 
 }
 
 func checkSheet(ctx context.Context, c *control.Client, code string, asJSON bool, out io.Writer) error {
-	var a station.HeadAnswer
+	var a station.HeadCodeResponse
 	if err := c.Get(ctx, "/v1/print/check", url.Values{"code": {code}}, &a); err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func checkSheet(ctx context.Context, c *control.Client, code string, asJSON bool
 		}
 	}
 	if !a.Known {
-		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(fmt.Errorf("this book never stood as %s says", code),
+		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(fmt.Errorf("this book never stood as %s says", code),
 			"check the code; otherwise the sheet is from another station, or from records that a restored backup lacked")}
 	}
 	if asJSON {

@@ -14,31 +14,31 @@ import (
 
 // TestPrintoutCodeIdentifiesRegister checks that only the register that a page was printed from
 // verifies its code, also after further writes.
-func TestPaperProvesItsBook(t *testing.T) {
+func TestPrintoutCodeIdentifiesRegister(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	dir, other, out := filepath.Join(root, "xa"), filepath.Join(root, "khac"), filepath.Join(root, "so.pdf")
 	write := func(dir, login string) {
 		var out, errs strings.Builder
 		if code := run(t.Context(), []string{"station", "user", "add", login, "--name", "Trần Thị Lan", "--role", "head", "--dir", dir},
-			cliout.Stdio{In: strings.NewReader("gạo trắng nước trong\n"), Out: &out, Err: &errs}); code != cliout.ExitDone {
+			cliout.Stdio{In: strings.NewReader("gạo trắng nước trong\n"), Out: &out, Err: &errs}); code != cliout.ExitOK {
 			t.Fatalf("%s%s", &out, &errs)
 		}
 	}
 	for _, d := range []string{dir, other} {
-		typed(t, cliout.ExitDone, "station", "init", "--dir", d, "--station", "1", "--unit", "23764")
+		typed(t, cliout.ExitOK, "station", "init", "--dir", d, "--station", "1", "--unit", "23764")
 		write(d, "lan")
 	}
 	var printed struct{ Code string }
-	if err := json.Unmarshal([]byte(typed(t, cliout.ExitDone, "station", "print", "a0", "--dir", dir, "--out", out, "--blank", "2", "--json")), &printed); err != nil {
+	if err := json.Unmarshal([]byte(typed(t, cliout.ExitOK, "station", "print", "a0", "--dir", dir, "--out", out, "--blank", "2", "--json")), &printed); err != nil {
 		t.Fatal(err)
 	}
-	if said := typed(t, cliout.ExitDone, "station", "print", "check", printed.Code, "--dir", dir); !strings.Contains(said, "0 records came since") {
+	if said := typed(t, cliout.ExitOK, "station", "print", "check", printed.Code, "--dir", dir); !strings.Contains(said, "0 records came since") {
 		t.Error(said)
 	}
 	write(dir, "mai")
-	var a station.HeadAnswer
-	if err := json.Unmarshal([]byte(typed(t, cliout.ExitDone, "station", "print", "check", strings.ToLower(printed.Code), "--dir", dir, "--json")), &a); err != nil {
+	var a station.HeadCodeResponse
+	if err := json.Unmarshal([]byte(typed(t, cliout.ExitOK, "station", "print", "check", strings.ToLower(printed.Code), "--dir", dir, "--json")), &a); err != nil {
 		t.Fatal(err)
 	}
 	if !a.Known || a.Since == 0 || a.At.IsZero() {

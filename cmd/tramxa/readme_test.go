@@ -72,7 +72,7 @@ func leaves() (all []string) {
 }
 
 // TestManualCommandsExist looks up every command in the manual's code blocks.
-func TestTheManualTypesWhatIsThere(t *testing.T) {
+func TestManualCommandsExist(t *testing.T) {
 	t.Parallel()
 	known := leaves()
 	pages := manual(t)
@@ -111,7 +111,7 @@ func codeBlocks(text string) []string {
 }
 
 // TestPromisesNameExistingTests looks up the tests and fields named in docs/promises.md.
-func TestPromisesAreShown(t *testing.T) {
+func TestPromisesNameExistingTests(t *testing.T) {
 	t.Parallel()
 	root, text := moduleRoot(t), manual(t)["docs/promises.md"]
 	// A test follows its package, or another test of that package.
@@ -147,7 +147,7 @@ func TestPromisesAreShown(t *testing.T) {
 }
 
 // TestManualLinksExist looks up the files that the manual links to.
-func TestTheManualPointsToWhatIsThere(t *testing.T) {
+func TestManualLinksExist(t *testing.T) {
 	t.Parallel()
 	link := regexp.MustCompile("\\]\\(([A-Za-z./_-]+)\\)|`([A-Za-z/]+/[A-Za-z]+\\.md)`|`(\\.ci/[a-z]+)`")
 	for name, text := range manual(t) {
@@ -164,7 +164,7 @@ func TestTheManualPointsToWhatIsThere(t *testing.T) {
 }
 
 // TestEveryCommandPrintsJSON runs every command with --json. Add new commands to scene.calls.
-func TestEveryVerbAnswersJSON(t *testing.T) {
+func TestEveryCommandPrintsJSON(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t)
 	for _, c := range p.calls() {
@@ -244,7 +244,7 @@ func (p *scene) calls() []call {
 	p.hub = in("tinh")
 	p.file("so.csv", "Thôn,Hộ số,Họ và tên,Quan hệ,Ngày sinh\nLàng Kép,8,Rah Lan Phin,Chủ hộ,15/03/1962\nLàng Kép,9,Rah Lan Phin,Chủ hộ,15/03/1962\n")
 	p.file("nua.csv", "Thôn,Hộ số,Họ và tên,Quan hệ,Giới tính,Ngày sinh\nLàng Kép,20,Siu Thị Mây,Chủ hộ,Nữ,02/05/1990\n")
-	p.file("xa.geojson", string(geo.Invent([]string{"23764"})))
+	p.file("xa.geojson", string(geo.SyntheticMap([]string{"23764"})))
 	p.file("units.csv", "province_code,province,commune_code,kind,name\n52,Gia Lai,23764,Xã,Ia Grai\n")
 	p.file("tt.json", `{"version":1,"name":"Thông tư thử","codes":{"marital":[{"code":90,"vi":"thử","en":"trial"}]}}`)
 	const password = "gạo trắng nước trong\n"
@@ -336,7 +336,7 @@ func (p *scene) answers(c call) {
 	}
 	args = append(args, "--json")
 	var out, errs bytes.Buffer
-	if code := run(p.t.Context(), args, cliout.Stdio{In: strings.NewReader(c.in), Out: &out, Err: &errs}); code != cliout.ExitDone {
+	if code := run(p.t.Context(), args, cliout.Stdio{In: strings.NewReader(c.in), Out: &out, Err: &errs}); code != cliout.ExitOK {
 		p.t.Fatalf("tramxa %s: exit code %d\n%s%s", strings.Join(args, " "), code, out.String(), errs.String())
 	}
 	n, dec := 0, json.NewDecoder(&out)
@@ -362,7 +362,7 @@ func (p *scene) answers(c call) {
 // serveHub runs the node as 'hub run' does, with the quick elections of the demo.
 func (p *scene) serveHub() {
 	p.t.Helper()
-	c, err := config.HubPart(p.hub)
+	c, err := config.ReadHub(p.hub)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -377,12 +377,12 @@ func (p *scene) serveHub() {
 	}
 	p.stop = sync.OnceFunc(func() {
 		stop()
-		if err := n.Shut(); err != nil {
+		if err := n.Shutdown(); err != nil {
 			p.t.Error(err)
 		}
 	})
 	p.t.Cleanup(p.stop)
-	for end := time.Now().Add(patience); !n.Leads(); time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(patience); !n.IsLeader(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
 			p.t.Fatal("the only node does not lead")
 		}

@@ -11,7 +11,7 @@ import (
 
 // TestNoDirectOSRename forbids os.Rename in code that runs on Windows, where only vfs.OS.Rename
 // waits for virus scanners and flushes the rename.
-func TestFilesAreReplacedByOneFunction(t *testing.T) {
+func TestNoDirectOSRename(t *testing.T) {
 	t.Parallel()
 	root := moduleRoot(t)
 	elsewhere := map[string]bool{"images": true, "cmd/mkimage": true, "cmd/fieldsim": true, // not run on Windows stations

@@ -36,12 +36,12 @@ type stoppedStation struct {
 }
 
 func openStopped(dir string, std cliout.Stdio) (*stoppedStation, error) {
-	c, err := config.StationPart(dir)
+	c, err := config.ReadStation(dir)
 	if err != nil {
 		return nil, err
 	}
 	l := cliout.NewLogger(std.Err, slog.LevelWarn)
-	o := store.Options{Dir: dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: l.For("station", dir), Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
+	o := store.Options{Dir: dir, KeyFile: c.Key, Reserve: c.Reserve << 20, Log: l.For("station", dir), Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})}
 	return &stoppedStation{c: o, s: c, l: l}, nil
 }
 
@@ -67,8 +67,8 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 	if err != nil {
 		return err
 	}
-	o := store.HealOptions{Options: m.c, AcceptEnd: acceptEnd}
-	var list []backups.Copy
+	o := store.RepairOptions{Options: m.c, AcceptEnd: acceptEnd}
+	var list []backups.Backup
 	if from != "" {
 		found, err := restoresource.Find(from, 0)
 		if err != nil {
@@ -80,7 +80,7 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 			return err
 		}
 		o.Sources = append(o.Sources, b)
-		if list, err = backups.Look(nil, found.Backup.Folder); err != nil {
+		if list, err = backups.Find(nil, found.Backup.Folder); err != nil {
 			return err
 		}
 	}
@@ -91,9 +91,9 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 	if h != nil {
 		o.Sources = append(o.Sources, h)
 	}
-	healed, err := store.HealJournal(ctx, o)
+	healed, err := store.RepairJournal(ctx, o)
 	if err != nil {
-		return restoresource.ExplainMending(err)
+		return restoresource.ExplainRepair(err)
 	}
 	if len(healed) == 0 && !asJSON {
 		fmt.Fprintln(std.Out, "no journal is damaged")
@@ -126,7 +126,7 @@ type itemRepairs struct {
 	Left     inventory.Problems `json:"damaged_items,omitempty"`
 }
 
-func (m *stoppedStation) repairItems(ctx context.Context, list []backups.Copy, acceptLoss bool) (r itemRepairs, err error) {
+func (m *stoppedStation) repairItems(ctx context.Context, list []backups.Backup, acceptLoss bool) (r itemRepairs, err error) {
 	n, err := station.Open(ctx, m.c.Dir, m.l, nil)
 	if err != nil {
 		return r, err
@@ -171,18 +171,18 @@ func runRejoin(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) e
 		return err
 	}
 	if h == nil {
-		return hint.Wrap(cliout.Usagef("this station has no hub"), "put hub and hub_pin into "+config.Name+" of its directory")
+		return hint.Wrap(cliout.Usagef("this station has no hub"), "put hub and hub_pin into "+config.FileName+" of its directory")
 	}
 	if err := station.BeforeRejoin(m.c); err != nil {
 		return err
 	}
 	done, err := store.Rejoin(ctx, store.RejoinOptions{Options: m.c, Hub: h})
 	if err != nil {
-		return restoresource.ExplainMending(err)
+		return restoresource.ExplainRepair(err)
 	}
 	var taken, branched uint64
 	for _, l := range done {
-		taken, branched = taken+l.Taken, branched+l.Branched
+		taken, branched = taken+l.Fetched, branched+l.Branched
 	}
 	if asJSON {
 		return cliout.WriteJSON(std.Out, map[string]any{"taken": taken, "branched": branched})

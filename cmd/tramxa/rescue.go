@@ -19,19 +19,19 @@ import (
 func rescueCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("rescue", "Find, verify, save and move stations and backups on any disk", "--lang en")
 	cmd.Long = `Without a subcommand, it starts an interactive dialog.`
-	c := rescuedialog.Call{Std: std, Log: &rescue.Log{}, Now: time.Now, Keys: restoresource.KeysWanted{In: std.In}, Volume: rescuedialog.RemovableVolumes}
+	c := rescuedialog.Command{Std: std, Log: &rescue.Log{}, Now: time.Now, Keys: restoresource.KeySource{In: std.In}, Volume: rescuedialog.RemovableVolumes}
 	base := f.String("base", string(installdir.Default()), "installation directory on this PC")
 	roots := f.String("roots", "", "comma-separated folders to search (default: all disks)")
 	f.StringVar(&c.Lang, "lang", "vi", "language: vi or en")
 	f.BoolVar(&c.JSON, "json", false, jsonUsage)
 	f.StringVar(&c.Dir, "dir", "", "directory of the new station")
-	f.BoolVar(&c.Aside, "set-aside", false, "rename the station that is already in --dir; nothing is deleted")
+	f.BoolVar(&c.SetAside, "set-aside", false, "rename the station that is already in --dir; nothing is deleted")
 	f.StringVar(&c.From, "from", "", "backup with the records that a damaged journal lacks")
 	f.StringVar(&c.Keys.File, "key", "", "the station's key file (default: the one found near it)")
 	f.BoolVar(&c.Keys.Code, "code", false, "read the recovery code from standard input and decrypt the keys with it")
 	f.StringVar(&c.KeyTo, "key-to", "", "where to put the key file (default: next to --dir)")
 	to := f.String("to", "", "folder for saved data and the log, instead of a USB drive")
-	f.BoolVar(&c.With, "with-key", false, "also copy the key file; anyone with the copy can then read the register")
+	f.BoolVar(&c.WithKey, "with-key", false, "also copy the key file; anyone with the copy can then read the register")
 	cli.FlagsOf(f, "move", "dir", "set-aside", "from", "key-to")
 	cli.FlagsOf(f, "takeoff", "with-key")
 	cmd.PersistentPreRunE = func(*cobra.Command, []string) error {
@@ -52,7 +52,7 @@ func rescueCommand(std cliout.Stdio) *cobra.Command {
 		return nil
 	}
 	step := func(name string) cli.Action {
-		return func(ctx context.Context, args []string) error { return c.Scripted(ctx, name, args) }
+		return func(ctx context.Context, args []string) error { return c.Run(ctx, name, args) }
 	}
 	cli.Sub(cmd, "find", "List the stations and backups on all disks", "--roots /mnt/old", step("find"))
 	cli.Sub(cmd, "check PATH", "Verify a station or backup", "/mnt/old/station", step("check"))

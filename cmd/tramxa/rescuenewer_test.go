@@ -50,7 +50,7 @@ func newerStation(t *testing.T) (root, dir string) {
 
 // TestRescueReportsNewerVersion checks that a genesis from a newer version is not misreported
 // as missing keys.
-func TestRescueNamesTheNewerProgram(t *testing.T) {
+func TestRescueReportsNewerVersion(t *testing.T) {
 	t.Parallel()
 	root, dir := newerStation(t)
 	before := readAll(t, root)
@@ -59,10 +59,10 @@ func TestRescueNamesTheNewerProgram(t *testing.T) {
 		words       []string
 		code        int
 	}{
-		{"dialog: check", "1\n\n0\n", nil, cliout.ExitDone},
-		{"dialog: mend", "2\n1\n\n0\n", nil, cliout.ExitDone},
-		{"dialog: move", "3\n1\n1\n\n0\n", nil, cliout.ExitDone},
-		{"dialog: from the province", "4\n2\n1\n\n0\n", nil, cliout.ExitDone},
+		{"dialog: check", "1\n\n0\n", nil, cliout.ExitOK},
+		{"dialog: mend", "2\n1\n\n0\n", nil, cliout.ExitOK},
+		{"dialog: move", "3\n1\n1\n\n0\n", nil, cliout.ExitOK},
+		{"dialog: from the province", "4\n2\n1\n\n0\n", nil, cliout.ExitOK},
 		{"check", "", []string{"check", dir}, cliout.ExitFailed},
 		{"rebuild", "", []string{"rebuild", dir}, cliout.ExitFailed},
 		{"move", "", []string{"move", dir, "--dir", filepath.Join(root, "new")}, cliout.ExitFailed},

@@ -35,13 +35,13 @@ type restoreOptions struct {
 	hub     string
 	pin     string
 	aside   bool
-	keys    restoresource.KeysWanted
+	keys    restoresource.KeySource
 }
 
 func restoreCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("restore FROM", "Restore a station to a new directory from a backup or from the hub", "/media/usb/backup --code --dir station")
 	dir := dirFlag(f, "new station")
-	r := restoreOptions{keys: restoresource.KeysWanted{In: std.In}}
+	r := restoreOptions{keys: restoresource.KeySource{In: std.In}}
 	f.StringVar(&r.keys.File, "key", "", "the station's key file; with --code, where to create it")
 	f.BoolVar(&r.keys.Code, "code", false, "read the recovery code from standard input and decrypt the keys in the backup with it")
 	f.IntVar(&r.copy, "copy", 0, "number of the backup (default: the newest)")
@@ -64,13 +64,13 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 		if r.fromHub { // the hub stores files separately; they are fetched below
 			incomplete = nil
 		}
-		var fetched *station.ReturnedFiles
+		var fetched *station.RestoredFiles
 		if r.fromHub {
 			fetched = new(station.FetchFiles(ctx, r.dir, cliout.NewLogger(std.Err, slog.LevelWarn)))
 		}
 		if *asJSON {
 			out := map[string]any{"files": files, "sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]),
-				"compared": s.Agrees, "differs": s.Differs != nil, "taken": s.Taken, "aside": s.Aside, "key": r.keys.File, "from_hub": fetched}
+				"compared": s.Matches, "differs": s.Differs != nil, "taken": s.Fetched, "aside": s.Aside, "key": r.keys.File, "from_hub": fetched}
 			if incomplete != nil {
 				out["damaged_items"] = s.Items
 			}
@@ -80,12 +80,12 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 			fmt.Fprintf(std.Out, "set aside: %s\n", a)
 		}
 		if r.fromHub {
-			fmt.Fprintf(std.Out, "taken from the province: %d records into %s\n", s.Taken, r.shown)
+			fmt.Fprintf(std.Out, "taken from the province: %d records into %s\n", s.Fetched, r.shown)
 			fetched.Show(std.Out)
 		} else {
 			fmt.Fprintf(std.Out, "restored %d files into %s\n", files, r.shown)
 		}
-		fmt.Fprintf(std.Out, "%d records, %d rows, state %x%s\n", s.Seq, s.State.Rows, s.State.Hash[:8], compared(s.Agrees))
+		fmt.Fprintf(std.Out, "%d records, %d rows, state %x%s\n", s.Seq, s.State.Rows, s.State.Hash[:8], compared(s.Matches))
 		if s.Differs != nil {
 			fmt.Fprintf(std.Out, "%s\n%s\n", differsText.Vi, differsText.En)
 		}
@@ -94,7 +94,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func (r *restoreOptions) run(ctx context.Context, std cliout.Stdio) (s rescue.Settled, files int, err error) {
+func (r *restoreOptions) run(ctx context.Context, std cliout.Stdio) (s rescue.Result, files int, err error) {
 	src, err := r.source()
 	if err != nil {
 		return s, 0, err
@@ -112,15 +112,15 @@ func (r *restoreOptions) run(ctx context.Context, std cliout.Stdio) (s rescue.Se
 	if r.keys.File, err = filepath.Abs(r.keys.File); err != nil {
 		return s, 0, err
 	}
-	c := config.From(src.info, r.keys.File)
-	t := rescue.Target{Dir: r.dir, KeyFile: r.keys.File, SetAside: r.aside, Progress: cliout.ShowStore(&cliout.ProgressPrinter{W: std.Err})}
+	c := config.FromBackup(src.info, r.keys.File)
+	t := rescue.Target{Dir: r.dir, KeyFile: r.keys.File, SetAside: r.aside, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})}
 	if r.fromHub {
 		s, err = r.restoreFromHub(ctx, src, c, keys, t, std)
-		return s, 0, restoresource.ExplainMending(err)
+		return s, 0, restoresource.ExplainRepair(err)
 	}
-	t.Finish = config.Furnisher(c, keys, nil)
+	t.Finish = config.StationFilesWriter(c, keys, nil)
 	s, err = rescue.Restore(ctx, src.found, keys, t)
-	return s, len(src.found.Backup.Manifest.Files), restoresource.ExplainCopy(err, src.found.Backup)
+	return s, len(src.found.Backup.Manifest.Files), restoresource.ExplainNewerBackup(err, src.found.Backup)
 }
 
 // restoreSource describes the station in the FROM argument.
@@ -131,7 +131,7 @@ type restoreSource struct {
 }
 
 func (r *restoreOptions) source() (restoreSource, error) {
-	if b, err := config.ReadIfThere(r.from, maxRegistration); r.fromHub && err == nil && b != nil {
+	if b, err := config.ReadIfExists(r.from, maxRegistration); r.fromHub && err == nil && b != nil {
 		reg, err := identity.ParseRegistration(b)
 		if err != nil {
 			return restoreSource{}, err
@@ -155,7 +155,7 @@ const maxRegistration = 64 << 10
 
 // restoreFromHub creates the station from the hub's records. It gets a new installation ID, so the
 // hub decides whether it may send.
-func (r *restoreOptions) restoreFromHub(ctx context.Context, src restoreSource, c config.Station, keys store.Keys, t rescue.Target, std cliout.Stdio) (rescue.Settled, error) {
+func (r *restoreOptions) restoreFromHub(ctx context.Context, src restoreSource, c config.Station, keys store.Keys, t rescue.Target, std cliout.Stdio) (rescue.Result, error) {
 	if r.hub != "" {
 		c.Hub = strings.Split(r.hub, ",")
 	}
@@ -163,17 +163,17 @@ func (r *restoreOptions) restoreFromHub(ctx context.Context, src restoreSource, 
 		c.HubPin = r.pin
 	}
 	if len(c.Hub) == 0 {
-		return rescue.Settled{}, cliout.Usagef("the backup does not name a hub; give --hub and --hub-pin")
+		return rescue.Result{}, cliout.Usagef("the backup does not name a hub; give --hub and --hub-pin")
 	}
-	id, err := config.KeptInstall(t.Dir + ".install")
+	id, err := config.PendingInstallID(t.Dir + ".install")
 	if err != nil {
-		return rescue.Settled{}, err
+		return rescue.Result{}, err
 	}
 	hub, err := restoresource.HubRecords(c, keys, id, cliout.NewLogger(std.Err, 0).For("fetch", t.Dir))
 	if err != nil {
-		return rescue.Settled{}, err
+		return rescue.Result{}, err
 	}
-	t.Finish = config.Furnisher(c, keys, id)
+	t.Finish = config.StationFilesWriter(c, keys, id)
 	s, err := rescue.FromHub(ctx, src.g, keys, hub, t)
 	if err == nil {
 		err = os.Remove(t.Dir + ".install")

@@ -220,14 +220,16 @@ func serviceRunCommand() *cobra.Command {
 
 // explainService adds an exit code and a hint to a service manager's error.
 func explainService(err error, hub bool) error {
-	var c *cliout.Coded
+	var c *cliout.ExitError
 	if err == nil || errors.As(err, &c) {
 		return err
 	}
-	refused := func(advice string) error { return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, advice)} }
+	refused := func(advice string) error {
+		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(err, advice)}
+	}
 	switch {
 	case errors.Is(err, service.ErrBadConfig):
-		return &cliout.Coded{Code: cliout.ExitWrongUse, Err: hint.Wrap(err, "--base and the program must be in a location that a service can access")}
+		return &cliout.ExitError{Code: cliout.ExitUsage, Err: hint.Wrap(err, "--base and the program must be in a location that a service can access")}
 	case errors.Is(err, service.ErrNoRights):
 		return hint.Wrap(err, "chạy lại với quyền quản trị / run it again with sudo, or on Windows from a prompt opened as administrator")
 	case errors.Is(err, service.ErrPackaged):

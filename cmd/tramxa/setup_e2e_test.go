@@ -17,7 +17,7 @@ import (
 
 // TestSetupRestoresStation backs up a station and restores it on another machine through the
 // setup pages, with the recovery code.
-func TestFirstStartBringsAStationBack(t *testing.T) {
+func TestSetupRestoresStation(t *testing.T) {
 	lost := installdir.Base(filepath.Join(t.TempDir(), "lost"))
 	f := startFirst(t, lost)
 	c := newClerkAtPC(t, f.page)

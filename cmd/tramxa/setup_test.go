@@ -46,9 +46,9 @@ func startFirst(t *testing.T, base installdir.Base) *firstStart {
 	ctx, stop := context.WithCancel(context.Background())
 	said, say := io.Pipe()
 	recent := station.NewRecentLog()
-	r := &station.Running{Base: base, Out: say, Log: cliout.NewLogger(recent, slog.LevelInfo), Recent: recent}
-	r.AtBase(false)
-	if err := r.LookAround(ctx); err != nil {
+	r := &station.Process{Base: base, Out: say, Log: cliout.NewLogger(recent, slog.LevelInfo), Recent: recent}
+	r.UseInstalledPaths(false)
+	if err := r.InspectMachine(ctx); err != nil {
 		t.Fatal(err)
 	}
 
@@ -69,7 +69,7 @@ func startFirst(t *testing.T, base installdir.Base) *firstStart {
 			}
 		}
 	}()
-	if _, err := os.Stat(filepath.Join(base.Station(), config.Name)); err != nil {
+	if _, err := os.Stat(filepath.Join(base.Station(), config.FileName)); err != nil {
 		f.setupCode = <-code
 	}
 	return f
@@ -82,8 +82,8 @@ func secretsOf(t *testing.T, base installdir.Base) (list []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := os.ReadFile(filepath.Join(base.Station(), control.File))
-	var point control.Point
+	b, err := os.ReadFile(filepath.Join(base.Station(), control.FileName))
+	var point control.Endpoint
 	if err != nil || json.Unmarshal(b, &point) != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +94,7 @@ func secretsOf(t *testing.T, base installdir.Base) (list []string) {
 }
 
 // wantNoSecrets checks that no file in a zip archive contains any of the words.
-func tellsNobody(t *testing.T, bundle string, words ...string) {
+func wantNoSecrets(t *testing.T, bundle string, words ...string) {
 	t.Helper()
 	z, err := zip.NewReader(strings.NewReader(bundle), int64(len(bundle)))
 	if err != nil || len(z.File) < 5 {
@@ -128,12 +128,12 @@ func (f *firstStart) end() {
 // code returns the code on the recovery sheet.
 func (f *firstStart) code() string {
 	f.t.Helper()
-	b, err := os.ReadFile(filepath.Join(f.base.Keys(), setup.FoundingSecret))
+	b, err := os.ReadFile(filepath.Join(f.base.Keys(), setup.SecretFileName))
 	if err != nil {
 		f.t.Fatal(err)
 	}
 	var s setup.Secret
-	if err := store.Unseal(b, &s); err != nil {
+	if err := store.DecodeJSON(b, &s); err != nil {
 		f.t.Fatal(err)
 	}
 	return s.Code
@@ -178,13 +178,13 @@ func (f *firstStart) untilData(c *clerkAtPC) (code string) {
 
 // TestSetupCreatesStation sets up a station in an empty directory and checks that it opens
 // after a restart.
-func TestFirstStartMakesTheStation(t *testing.T) {
+func TestSetupCreatesStation(t *testing.T) {
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 	f := startFirst(t, base)
 	c := newClerkAtPC(t, f.page)
 	c.waitFor("/cai-dat/ngon-ngu")
 	c.get("/cai-dat/phieu") // redirects to the first step and creates the secret
-	if _, err := os.Stat(filepath.Join(base.Station(), config.Name)); err == nil {
+	if _, err := os.Stat(filepath.Join(base.Station(), config.FileName)); err == nil {
 		t.Fatal("there is a station before anything was answered")
 	}
 	sheetOpens(t, base, f.through(c))
@@ -194,7 +194,7 @@ func TestFirstStartMakesTheStation(t *testing.T) {
 	if !strings.Contains(page, "Nguyễn Thị Hương") || !strings.Contains(page, "Trạm y tế xã Ia Grai") {
 		t.Fatalf("not the station's first page:\n%s", page)
 	}
-	tellsNobody(t, c.get("/ky-thuat/chan-doan.zip"), append(secretsOf(t, base), "Hương", "huong", "con mèo", f.setupCode)...)
+	wantNoSecrets(t, c.get("/ky-thuat/chan-doan.zip"), append(secretsOf(t, base), "Hương", "huong", "con mèo", f.setupCode)...)
 	f.end()
 
 	f = startFirst(t, base)

@@ -65,7 +65,7 @@ func (r *realStart) kill() {
 
 // TestKilledDuringSetup kills the binary at various points of station creation. The next start
 // must lead to a station whose head can log in and whose keys the recovery sheet decrypts.
-func TestKilledWhileTheStationIsMade(t *testing.T) {
+func TestKilledDuringSetup(t *testing.T) {
 	t.Parallel()
 	program := buildProgram(t)
 	kills := 2
@@ -114,19 +114,19 @@ func TestKilledWhileTheStationIsMade(t *testing.T) {
 }
 
 // founder returns a setup over an empty base, without its pages.
-func founder(t *testing.T) *setup.Founding {
+func founder(t *testing.T) *setup.Wizard {
 	t.Helper()
-	r := &station.Running{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
-	r.AtBase(false)
+	r := &station.Process{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: cliout.NewLogger(nil, 0), Recent: station.NewRecentLog()}
+	r.UseInstalledPaths(false)
 	for _, dir := range []string{r.Dir, filepath.Dir(r.Key)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := r.LookAround(t.Context()); err != nil {
+	if err := r.InspectMachine(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	return &setup.Founding{Running: r}
+	return &setup.Wizard{Process: r}
 }
 
 var founded = setuppages.Answers{Unit: "23764", UnitName: "Xã Ia Grai", Place: "Trạm Ia Grai", Station: 135, Clock: setuppages.ClockAnswer{Confirmed: time.Unix(1800000000, 0)},
@@ -134,21 +134,21 @@ var founded = setuppages.Answers{Unit: "23764", UnitName: "Xã Ia Grai", Place: 
 
 // TestRecoveryCodeWorksAfterInterruptedSetup simulates a power failure after the configuration
 // is written but before the keys are encrypted.
-func TestSheetOpensAfterTheConfiguration(t *testing.T) {
+func TestRecoveryCodeWorksAfterInterruptedSetup(t *testing.T) {
 	t.Parallel()
 	f := founder(t)
 	s, err := f.Secret()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := f.MakeStation(founded, s); err != nil {
+	if err := f.CreateStation(founded, s); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(setup.TakenKey(f.Running), []byte("another station's"), 0o600); err != nil {
+	if err := os.WriteFile(setup.ImportedKeyFile(f.Process), []byte("another station's"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 { // the second time there is nothing to do
-		if err := setup.SettleFounding(f.Running); err != nil {
+		if err := setup.CompleteInterrupted(f.Process); err != nil {
 			t.Fatal(err)
 		}
 		sheetOpens(t, f.Base, s.Code)
@@ -157,7 +157,7 @@ func TestSheetOpensAfterTheConfiguration(t *testing.T) {
 
 // TestSetupAcceptsNewInputAfterInterruption checks that a new setup replaces the files of an
 // interrupted one, but never a register that it did not create.
-func TestAnswersAfterAnInterruption(t *testing.T) {
+func TestSetupAcceptsNewInputAfterInterruption(t *testing.T) {
 	t.Parallel()
 	f := founder(t)
 	s, err := f.Secret()
@@ -186,7 +186,7 @@ func TestAnswersAfterAnInterruption(t *testing.T) {
 	}
 
 	// The configuration is lost: the setup opens, and must not take the book for its own.
-	if err := os.Remove(filepath.Join(f.Dir, config.Name)); err != nil {
+	if err := os.Remove(filepath.Join(f.Dir, config.FileName)); err != nil {
 		t.Fatal(err)
 	}
 	var no *i18n.Error
@@ -210,7 +210,7 @@ func isRefusal(err error, no **i18n.Error) bool {
 // TestKilledDuringSetupRestore kills the binary at various points of a restore through the
 // setup pages. The next start must offer the backup again or open the station. In the end the
 // station is complete and no stray key files remain.
-func TestKilledWhileAStationComesBack(t *testing.T) {
+func TestKilledDuringSetupRestore(t *testing.T) {
 	t.Parallel()
 	program := buildProgram(t)
 	lost := founder(t)
@@ -225,10 +225,10 @@ func TestKilledWhileAStationComesBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n.Care, err = station.NewCare(lost.Running, n); err != nil {
+	if n.Maintenance, err = station.NewMaintenance(lost.Process, n); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Care.Backups.Once(t.Context()); err != nil {
+	if _, err := n.Maintenance.Backups.RunOnce(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	head := n.Status().Head

@@ -23,14 +23,14 @@ func sheetOpens(t *testing.T, base installdir.Base, typed string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sealed, err := os.ReadFile(filepath.Join(base.Station(), backups.SealedName))
+	sealed, err := os.ReadFile(filepath.Join(base.Station(), backups.KeysFileName))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if back, err := backups.OpenKeys(sealed, code); err != nil || back.Data != keys.Data || back.Secret != keys.Secret {
 		t.Errorf("the sheet's code does not open the station's keys: %v", err)
 	}
-	for _, name := range []string{filepath.Join(base.Keys(), setup.FoundingSecret), filepath.Join(base.Keys(), "taken.key"), base.Setup()} {
+	for _, name := range []string{filepath.Join(base.Keys(), setup.SecretFileName), filepath.Join(base.Keys(), "taken.key"), base.Setup()} {
 		if _, err := os.Stat(name); err == nil {
 			t.Errorf("%s is still there", name)
 		}

@@ -29,9 +29,9 @@ func frozenCode(t *testing.T) string {
 
 // TestSetupRestoresChosenBackup gives the second backup a different register hash, so the
 // result shows which one was restored. The frozen backup has rows of level 1.
-func TestTheSetupBringsBackTheCopyThatWasChosen(t *testing.T) {
+func TestSetupRestoresChosenBackup(t *testing.T) {
 	t.Parallel()
-	for name, want := range map[string]error{"#1": nil, "#2": setuppages.ErrDiffers} {
+	for name, want := range map[string]error{"#1": nil, "#2": setuppages.ErrRegisterMismatch} {
 		f := emptyPC(t)
 		folder := frozenPlace(t, f.Base.Backups())
 		addCopy(t, folder, "000002.json", map[string]any{"number": 2, "fold": 1, "state": strings.Repeat("ab", 32)})
@@ -39,29 +39,29 @@ func TestTheSetupBringsBackTheCopyThatWasChosen(t *testing.T) {
 		if len(list) != 2 || list[0].ID == list[1].ID {
 			t.Fatalf("%+v", list)
 		}
-		if err := f.BringBack(t.Context(), folder+name, frozenCode(t), noProgress); !errors.Is(err, want) {
+		if err := f.RestoreByID(t.Context(), folder+name, frozenCode(t), noProgress); !errors.Is(err, want) {
 			t.Errorf("copy %s: %v", name, err)
 		}
-		if _, err := os.Stat(filepath.Join(f.Dir, config.Name)); err != nil {
+		if _, err := os.Stat(filepath.Join(f.Dir, config.FileName)); err != nil {
 			t.Errorf("copy %s is not in place: %v", name, err)
 		}
 	}
 	f := emptyPC(t)
 	var refused *i18n.Error
-	if err := f.BringBack(t.Context(), frozenPlace(t, f.Base.Backups()), frozenCode(t), noProgress); !errors.As(err, &refused) {
+	if err := f.RestoreByID(t.Context(), frozenPlace(t, f.Base.Backups()), frozenCode(t), noProgress); !errors.As(err, &refused) {
 		t.Errorf("a place is no copy: %v", err)
 	}
 }
 
 // TestRestoreReportsRegisterMismatch checks the command's warning, in Vietnamese first.
-func TestARestoredRegisterThatDiffersIsSaid(t *testing.T) {
+func TestRestoreReportsRegisterMismatch(t *testing.T) {
 	t.Parallel()
-	stick := filepath.Join(t.TempDir(), backups.StickFolder)
+	stick := filepath.Join(t.TempDir(), backups.USBFolder)
 	addCopy(t, frozenPlace(t, stick), "000002.json", map[string]any{"number": 2, "fold": 1, "state": strings.Repeat("ab", 32)})
 	for copy, want := range map[string]bool{"1": false, "2": true} {
 		var out strings.Builder
 		std := cliout.Stdio{In: strings.NewReader(frozenCode(t) + "\n"), Out: &out, Err: io.Discard}
-		if code := run(t.Context(), []string{"restore", stick, "--dir", filepath.Join(t.TempDir(), "station"), "--code", "--copy", copy}, std); code != cliout.ExitDone {
+		if code := run(t.Context(), []string{"restore", stick, "--dir", filepath.Join(t.TempDir(), "station"), "--code", "--copy", copy}, std); code != cliout.ExitOK {
 			t.Fatalf("exit code %d\n%s", code, &out)
 		}
 		vi, en := strings.Index(out.String(), "CHÚ Ý: nhật ký nguyên vẹn"), strings.Index(out.String(), "ATTENTION: the journal is whole")

@@ -42,13 +42,13 @@ func addCopy(t *testing.T, folder, name string, fields map[string]any) {
 		t.Fatal(err)
 	}
 	all := map[string]any{}
-	if err := store.Unseal(b, &all); err != nil {
+	if err := store.DecodeJSON(b, &all); err != nil {
 		t.Fatal(err)
 	}
 	for k, v := range fields {
 		all[k] = v
 	}
-	b, err = store.Seal(all)
+	b, err = store.EncodeJSON(all)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,21 +58,21 @@ func addCopy(t *testing.T, folder, name string, fields map[string]any) {
 }
 
 // emptyPC returns a setup on a PC that has only backups.
-func emptyPC(t *testing.T) *setup.Founding {
+func emptyPC(t *testing.T) *setup.Wizard {
 	t.Helper()
 	base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
 	recent := station.NewRecentLog()
-	r := &station.Running{Base: base, Log: cliout.NewLogger(recent, slog.LevelInfo), Recent: recent}
-	r.AtBase(false)
-	return &setup.Founding{Running: r}
+	r := &station.Process{Base: base, Log: cliout.NewLogger(recent, slog.LevelInfo), Recent: recent}
+	r.UseInstalledPaths(false)
+	return &setup.Wizard{Process: r}
 }
 
 func noProgress(i18n.Text, int64, int64) {}
 
 // choices returns the backups that the setup offers.
-func choices(t *testing.T, f *setup.Founding) (list []setuppages.BackupChoice) {
+func choices(t *testing.T, f *setup.Wizard) (list []setuppages.BackupChoice) {
 	t.Helper()
-	all, err := f.OldOnes(t.Context())
+	all, err := f.RestoreChoices(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +86,7 @@ func choices(t *testing.T, f *setup.Founding) (list []setuppages.BackupChoice) {
 
 // TestSetupRejectsBackupNextToNewerFormat checks that the setup asks for a newer version, not
 // for the code, and changes nothing.
-func TestTheSetupRefusesACopyBesideNewerOnes(t *testing.T) {
+func TestSetupRejectsBackupNextToNewerFormat(t *testing.T) {
 	t.Parallel()
 	f := emptyPC(t)
 	folder := frozenPlace(t, f.Base.Backups())
@@ -98,7 +98,7 @@ func TestTheSetupRefusesACopyBesideNewerOnes(t *testing.T) {
 			t.Fatalf("%+v", list)
 		}
 		var refused *i18n.Error
-		err := f.BringBack(t.Context(), list[0].ID, "", noProgress)
+		err := f.RestoreByID(t.Context(), list[0].ID, "", noProgress)
 		if !errors.As(err, &refused) || !strings.Contains(refused.Vi, "USB mới hơn") || !strings.Contains(refused.En, "newer stick") {
 			t.Errorf("brought back: %v", err)
 		}
@@ -115,9 +115,9 @@ func TestTheSetupRefusesACopyBesideNewerOnes(t *testing.T) {
 
 // TestRescueDialogConfirmsOlderBackup checks that an older backup needs a typed confirmation
 // and that backups in a newer format are rejected.
-func TestTheRescueDialogTakesAnOlderCopyOnlyKnowingly(t *testing.T) {
+func TestRescueDialogConfirmsOlderBackup(t *testing.T) {
 	t.Parallel()
-	stick := filepath.Join(t.TempDir(), backups.StickFolder)
+	stick := filepath.Join(t.TempDir(), backups.USBFolder)
 	folder := frozenPlace(t, stick)
 	addCopy(t, folder, "000002.json", map[string]any{"version": 2, "number": 2})
 	found := func() rescue.Found {
@@ -130,8 +130,8 @@ func TestTheRescueDialogTakesAnOlderCopyOnlyKnowingly(t *testing.T) {
 	}
 	ask := func(typed string) (string, rescue.Found, error) {
 		var shown strings.Builder
-		m := &rescuedialog.Menu{Call: &rescuedialog.Call{Lang: "vi"}, In: bufio.NewReader(strings.NewReader(typed + "\n")), Out: &shown}
-		f, err := m.Knowingly(found(), true)
+		m := &rescuedialog.Menu{Command: &rescuedialog.Command{Lang: "vi"}, In: bufio.NewReader(strings.NewReader(typed + "\n")), Out: &shown}
+		f, err := m.CheckVersion(found(), true)
 		return m.Describe(found()) + shown.String(), f, err
 	}
 	shown, _, err := ask("")

@@ -23,7 +23,7 @@ import (
 
 // TestKilledStationKeepsSlipRows kills the station while two users edit the same slip. Each
 // acknowledged row must be there once, and no other row except those in flight.
-func TestAKilledStationKeepsTheSlipHalfTyped(t *testing.T) {
+func TestKilledStationKeepsSlipRows(t *testing.T) {
 	t.Parallel()
 	kills := 2
 	if long() {

@@ -87,7 +87,7 @@ func (t *resultCounter) Write(b []byte) (int, error) {
 }
 
 func (t *resultCounter) count(line []byte) {
-	var a station.AnswerLine
+	var a station.RecordResult
 	switch err := json.Unmarshal(line, &a); {
 	case err != nil || a.Status == "error":
 		t.wrong++

@@ -22,22 +22,22 @@ func stationRunCommand(std cliout.Stdio) *cobra.Command {
 	key := f.String("key", "", "file for the keys of a station that is about to be set up (default: next to the directory)")
 	base := f.String("base", "", "installation directory; if set, the setup pages are served until a station exists")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		r := &station.Running{Dir: *dir, Key: *key, Base: installdir.Base(*base), Report: service.Supervised(), Out: std.Out, Recent: station.NewRecentLog()}
+		r := &station.Process{Dir: *dir, Key: *key, Base: installdir.Base(*base), Report: service.Supervised(), Out: std.Out, Recent: station.NewRecentLog()}
 		if r.Report != nil {
 			r.Out = std.Err // the launcher reads standard output
 		}
 		if r.Base != "" {
-			r.AtBase(f.Changed("dir"))
+			r.UseInstalledPaths(f.Changed("dir"))
 		}
 		r.Log = cliout.NewLogger(io.MultiWriter(std.Err, r.Recent), slog.LevelInfo)
-		if err := r.LookAround(ctx); err != nil {
+		if err := r.InspectMachine(ctx); err != nil {
 			return err
 		}
-		r.PC.BeFit()
+		r.PC.TuneRuntime()
 		ctx, stop := station.UntilStopped(ctx, r.Report)
 		defer stop()
 		err := setup.Run(ctx, r)
-		r.PC.Note(machine.Stopped{})
+		r.PC.Observe(machine.Stopped{})
 		return err
 	})
 }

@@ -32,5 +32,5 @@ func TestSyncFailsWhenKeyIsRejected(t *testing.T) {
 	}
 	expect(4, "does not accept this station's key")
 	noError(t, hub.RegisterStation(t.Context(), reg, ""))
-	expect(cliout.ExitDone, "pending: 0")
+	expect(cliout.ExitOK, "pending: 0")
 }

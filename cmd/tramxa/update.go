@@ -134,7 +134,7 @@ func updateCheckCommand(std cliout.Stdio) *cobra.Command {
 		if err != nil {
 			return explainUpdate(err)
 		}
-		best, _, noBest := c.slots.Best(found, update.Choice{ByHand: true})
+		best, _, noBest := c.slots.Best(found, update.Choice{Manual: true})
 		var list []foundBundle
 		for _, f := range found {
 			list = append(list, c.evaluate(f))
@@ -165,7 +165,7 @@ func (c *updateCall) evaluate(f update.Found) foundBundle {
 	err := f.Err
 	if err == nil {
 		b.Version, b.Sequence = f.Release.Version, f.Release.Sequence
-		b.Warnings, err = c.slots.Check(f.Release, update.Choice{ByHand: true})
+		b.Warnings, err = c.slots.Check(f.Release, update.Choice{Manual: true})
 	}
 	b.Usable = err == nil
 	if no := update.AsRefusal(err); no != nil {
@@ -195,7 +195,7 @@ func explainUpdate(err error) error {
 	if !errors.As(err, &no) {
 		return err
 	}
-	return &cliout.Coded{Err: fmt.Errorf("%s\n%s", no.Text.Vi, no.Text.En), Code: cliout.ExitRefused}
+	return &cliout.ExitError{Err: fmt.Errorf("%s\n%s", no.Text.Vi, no.Text.En), Code: cliout.ExitRefused}
 }
 
 // restart asks the running service to restart, and returns a description of what happens next.
@@ -209,7 +209,7 @@ func (c *updateCall) restart(ctx context.Context) i18n.Text {
 		var response bytes.Buffer
 		err = running.Call(ctx, http.MethodPost, "/v1/restart", nil, nil, &response)
 		_ = running.Close()
-		var a station.RestartAnswer
+		var a station.RestartResponse
 		if err == nil && json.Unmarshal(response.Bytes(), &a) == nil && len(a.WaitsFor) > 0 {
 			return i18n.Text{Vi: "Dịch vụ tự khởi động lại khi việc đang chạy (nhập sổ, hoàn tác, sao lưu, kiểm tra) xong, nhưng không đợi việc nào quá hai giờ.",
 				En: "the service starts again by itself when what is running (" + strings.Join(a.WaitsFor, ", ") + ") is done, but waits for nothing longer than two hours."}
@@ -237,7 +237,7 @@ func (c *updateCall) checkNoRestartPending(ctx context.Context) error {
 	var r station.RestartWaiting
 	err = errors.Join(running.Get(ctx, "/v1/restart", nil, &r), running.Close())
 	if err == nil && r.Waiting {
-		return &cliout.Coded{Err: fmt.Errorf("%s\n%s", station.ErrRestartWaits.Text.Vi, station.ErrRestartWaits.Text.En), Code: cliout.ExitRefused}
+		return &cliout.ExitError{Err: fmt.Errorf("%s\n%s", station.ErrRestartPending.Text.Vi, station.ErrRestartPending.Text.En), Code: cliout.ExitRefused}
 	}
 	return nil // older stations lack this route and never delay a restart
 }
@@ -273,7 +273,7 @@ func updateApplyCommand(std cliout.Stdio) *cobra.Command {
 		if err != nil {
 			return explainUpdate(err)
 		}
-		choice := update.Choice{ByHand: true, Again: *again}
+		choice := update.Choice{Manual: true, Again: *again}
 		best, warnings, err := c.slots.Best(found, choice)
 		root, rootErr := c.applyRoot(ctx, found)
 		if err != nil && (root.IsZero() || rootErr != nil) {

@@ -35,7 +35,7 @@ func TestPowerCutsWhileUpdating(t *testing.T) {
 			state += " on trial"
 		}
 		seen[state]++
-		s.asked(c.Client)
+		s.verifyWrites(c.Client)
 		done := make(chan struct{})
 		go func() { s.clerks[2].work(c.Client); close(done) }()
 		verb := s.applying(bundle, st)
@@ -47,7 +47,7 @@ func TestPowerCutsWhileUpdating(t *testing.T) {
 		s.start()
 	}
 	t.Logf("served after the cuts: %v", seen)
-	s.asked(s.until(patience, anyone).Client)
+	s.verifyWrites(s.until(patience, anyone).Client)
 }
 
 // applying starts to install the release or, if it is installed, to roll it back for the next round.

@@ -20,10 +20,10 @@ func TestUpdateFlow(t *testing.T) {
 	c := s.runs(patience, "one")
 	s.write(c.Client, 5)
 	s.apply(r.bundle(t, 2, r.bad(t, "crashes")))
-	bad := s.left("2.0.0")
+	bad := s.waitForRollback("2.0.0")
 	c = s.runs(patience, "one")
 	t.Logf("crash: the version before serves again %v after the first start of the bad one", time.Since(bad).Round(10*time.Millisecond))
-	s.asked(c.Client)
+	s.verifyWrites(c.Client)
 	if st := s.slots(); st.Current.Version != "1.0.0" || len(st.Left) != 1 || st.Left[0].Version != "2.0.0" {
 		t.Fatalf("%+v", st)
 	}
@@ -37,7 +37,7 @@ func TestUpdateFlow(t *testing.T) {
 	if long() {
 		cuts = 30
 	}
-	s.nervousPower(cuts)
+	s.repeatedPowerCuts(cuts)
 }
 
 // antivirus deletes and kills the running binary. The launcher must start the spare copy.
@@ -49,12 +49,12 @@ func (s *installed) antivirus() {
 	noError(s.t, syscall.Kill(c.pid, syscall.SIGKILL))
 	c = s.runs(patience, "two")
 	s.t.Logf("antivirus: the same version serves again after %v, from %s", time.Since(began).Round(10*time.Millisecond), strings.TrimPrefix(c.file, string(s.base)))
-	s.asked(c.Client)
+	s.verifyWrites(c.Client)
 }
 
 // repeatedPowerCuts cuts the power soon after each start while the clerks write. The confirmed
 // version must stay.
-func (s *installed) nervousPower(cuts int) {
+func (s *installed) repeatedPowerCuts(cuts int) {
 	s.t.Helper()
 	for n := range cuts {
 		if n%3 == 0 {
@@ -73,7 +73,7 @@ func (s *installed) nervousPower(cuts int) {
 		s.start()
 	}
 	c := s.runs(patience, "two")
-	s.asked(c.Client)
+	s.verifyWrites(c.Client)
 	if st := s.slots(); st.Trial != nil || st.Current.SHA256 != sumOf(s.t, s.releases.dir+"/two") {
 		s.t.Fatalf("demoted: %+v", st)
 	}

@@ -145,12 +145,12 @@ func (p *province) releases() []hub.ReleaseStatus {
 // told waits until the hub shows the outcome of a release.
 func (p *province) told(sequence uint64, outcome string) hub.StationStatus {
 	p.t.Helper()
-	for end := time.Now().Add(proofPatience); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
+	for end := time.Now().Add(trialTimeout); time.Now().Before(end); time.Sleep(500 * time.Millisecond) {
 		if s := p.board(); s.Update != nil && s.Update.Sequence == sequence && string(s.Update.Outcome) == outcome {
 			return s
 		}
 	}
-	p.t.Fatalf("the board does not show %s of release %d within %v: %+v", outcome, sequence, proofPatience, p.board().Update)
+	p.t.Fatalf("the board does not show %s of release %d within %v: %+v", outcome, sequence, trialTimeout, p.board().Update)
 	return hub.StationStatus{}
 }
 
@@ -178,7 +178,7 @@ func (s *installed) take(want string) {
 // TestUpdateThroughHub downloads a release over a failing connection and confirms it. The next
 // release is bad: the station rolls back and reports why, and the ring halts. The third arrives
 // as a patch.
-func TestUpdateByTheProvince(t *testing.T) {
+func TestUpdateThroughHub(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
 	p := openProvince(t, r)
@@ -201,7 +201,7 @@ func TestUpdateByTheProvince(t *testing.T) {
 	p.cutAt.Store(2 << 20)
 	began := time.Now()
 	s.take("2.0.0")
-	c := s.runs(proofPatience, "two")
+	c := s.runs(trialTimeout, "two")
 	fetched := p.carried.Load() - before
 	t.Logf("whole: serving %v after the last button, %d bytes came over the line, cut %d times", time.Since(began).Round(10*time.Millisecond), fetched, p.cuts.Load())
 	if p.cuts.Load() != 2 || fetched > whole.Size()+3<<20 { // beginning anew costs 4 MiB or more
@@ -212,15 +212,15 @@ func TestUpdateByTheProvince(t *testing.T) {
 		t.Errorf("%+v", at)
 	}
 	t.Logf("the board shows it confirmed %v after the button", time.Since(began).Round(time.Second))
-	s.asked(c.Client)
+	s.verifyWrites(c.Client)
 
 	p.do("release", "publish", r.bundle(t, 3, r.bad(t, "broken-page")))
 	p.do("release", "ring", "3", "3")
 	s.take("3.0.0")
-	bad := s.left("3.0.0")
-	c = s.runs(proofPatience, "two")
+	bad := s.waitForRollback("3.0.0")
+	c = s.runs(trialTimeout, "two")
 	t.Logf("bad: 2.0.0 serves again after %v", time.Since(bad).Round(10*time.Millisecond))
-	s.asked(c.Client)
+	s.verifyWrites(c.Client)
 	if got := s.page().try("/ky-thuat/cap-nhat", url.Values{"viec": {"kiem-tra"}}); !strings.Contains(got, "đã thử trên máy này") {
 		t.Errorf("offered again, and the page does not say why not:\n%s", got)
 	}
@@ -253,12 +253,12 @@ func (s *installed) losesPower(p *province, after int64) {
 			s.t.Fatal("nothing is fetched")
 		}
 	}
-	s.said(patience, `retrying part download`, 1) // it has all that came through
+	s.waitForLog(patience, `retrying part download`, 1) // it has all that came through
 	s.powerCut()
 	p.fragile.Store(false)
 	p.down.Store(false)
 	s.start()
-	s.asked(s.runs(patience, "one").Client)
+	s.verifyWrites(s.runs(patience, "one").Client)
 }
 
 // patch downloads a release that differs little from the running one.
@@ -269,7 +269,7 @@ func (s *installed) patch(p *province) {
 	p.do("release", "ring", "4", "3")
 	before := p.carried.Load()
 	s.take("4.0.0")
-	s.runs(proofPatience, "four")
+	s.runs(trialTimeout, "four")
 	fetched := p.carried.Load() - before
 	s.t.Logf("patch: %d bytes came over the line", fetched)
 	if fetched > 4<<20 {

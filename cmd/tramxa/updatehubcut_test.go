@@ -20,9 +20,9 @@ import (
 // cutWhileFinalizing kills all nodes at each step of finalizing, starting from the same disks
 // every time, and leaves the hub as it found it. A cut follows the step's trace in a log or on
 // disk, so it may come late; the checks hold wherever it falls. Loss of unsynced writes is
-// covered for each file by TestPowerCutWhileFinalizing and TestPowerCutLeavesEarlierCopies.
+// covered for each file by TestPowerCutWhileFinalizing and TestPowerCutKeepsEarlierBackups.
 func (p releasedProvince) cutWhileFinalizing(level uint8) {
-	first, newest := p.nodes[0], register.Newest()
+	first, newest := p.nodes[0], register.MaxLevel()
 	t, saved := first.t, first.t.TempDir()
 	p.stations[0].end() // they must not hear of a level that is then taken back
 	p.stations[1].end()
@@ -74,9 +74,9 @@ func (p releasedProvince) cutWhileFinalizing(level uint8) {
 
 		finalized := 0
 		for _, n := range p.nodes {
-			if st := n.slots(); st.CanGoBack == (st.Level == int(newest)) {
+			if st := n.slots(); st.CanRollBack == (st.Level == int(newest)) {
 				t.Errorf("cut at %v: node %s has %+v", step, n.name(), st)
-			} else if !st.CanGoBack {
+			} else if !st.CanRollBack {
 				finalized++
 			}
 			n.start()
@@ -90,7 +90,7 @@ func (p releasedProvince) cutWhileFinalizing(level uint8) {
 		if finalized > 0 {
 			first.active("hub", "backup", "verify", backups()[0], "--dir", first.dir)
 		}
-		var done hubnode.FinalizeAnswer
+		var done hubnode.FinalizeResponse
 		if noError(t, json.Unmarshal(first.active("hub", "finalize", "--dir", first.dir, "--json"), &done)); !done.Final() {
 			t.Errorf("cut at %v: finalizing again gives %+v", step, done)
 		}

@@ -30,7 +30,7 @@ func TestHubNodeUpdates(t *testing.T) {
 	s.start()
 	s.leads(s.runs(patience, "one"))
 	s.apply(r.bundle(t, 2, r.bad(t, "crashes")))
-	s.left("2.0.0")
+	s.waitForRollback("2.0.0")
 	s.leads(s.runs(patience, "one"))
 
 	s.apply(r.bundle(t, 3, filepath.Join(r.dir, "two")))

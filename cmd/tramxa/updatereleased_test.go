@@ -49,7 +49,7 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 			}
 			nodes[0].refuses("node n3", "hub", "finalize", "--dir", nodes[0].dir)
 			byButton.refuses("hub is not finalized", "update", "finalize", "--base", string(byButton.base))
-			byButton.stands(level, "hub")
+			byButton.waitForLevel(level, "hub")
 			wantText(t, byButton.page().get("/hoan-tat"), "Đang chờ tỉnh")
 			nodes[2].apply(bundle)
 			nodes[2].runs(patience, "two")
@@ -64,7 +64,7 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 			if level == 1 { // one hub by its button, the other by the command
 				operator.post("/hoan-tat", nil)
 			}
-			var done hubnode.FinalizeAnswer
+			var done hubnode.FinalizeResponse
 			noError(t, json.Unmarshal(nodes[0].active("update", "finalize", "--base", string(nodes[0].base), "--json"), &done))
 			if !done.Final() || done.Ordered != 0 || (done.Backup == "") != (level == 1) {
 				t.Fatalf("%+v", done)
@@ -74,21 +74,21 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 			}
 
 			// A station keeps its rollback until its own step.
-			byButton.stands(level, "ready")
-			byOrder.stands(level, "ready")
+			byButton.waitForLevel(level, "ready")
+			byOrder.waitForLevel(level, "ready")
 			wantText(t, byOrder.renameHamlet(), "finalize the update")
-			if !byOrder.slots().CanGoBack {
+			if !byOrder.slots().CanRollBack {
 				t.Error("the station cannot roll back before it is finalized")
 			}
 			wantText(t, operator.get("/hoan-tat"), "Máy chủ tỉnh đã hoàn tất cập nhật")
 			wantText(t, byButton.page().post("/hoan-tat", nil), "Đã hoàn tất cập nhật")
 			wantText(t, operator.post("/hoan-tat", url.Values{"viec": {"cac-tram"}}), "Đã yêu cầu các trạm hoàn tất")
 			wantText(t, string(nodes[1].active("hub", "finalize", "--stations", "--dir", nodes[1].dir)), "ordered to finalize")
-			byOrder.stands(register.Newest(), "")
+			byOrder.waitForLevel(register.MaxLevel(), "")
 
 			// A station without a hub is finalized while it is stopped.
 			alone.update(bundle)
-			alone.stands(level, "ready")
+			alone.waitForLevel(level, "ready")
 			alone.end()
 			wantText(t, string(alone.active("update", "finalize", "--base", string(alone.base))), "verified backup")
 			alone.start()
@@ -98,7 +98,7 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 				s.powerCut()
 				s.start()
 				now := s.runs(patience, "two")
-				if st := s.slots(); st.Level != int(register.Newest()) || st.CanGoBack {
+				if st := s.slots(); st.Level != int(register.MaxLevel()) || st.CanRollBack {
 					t.Errorf("%s: the released program reads the slots as %+v", s.dir, st)
 				}
 				if _, err := s.try("update", "rollback", "--base", string(s.base)); err == nil {
@@ -107,10 +107,10 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 				if s.hub {
 					continue
 				}
-				s.stands(register.Newest(), "")
-				s.asked(now.Client)
+				s.waitForLevel(register.MaxLevel(), "")
+				s.verifyWrites(now.Client)
 				wantText(t, s.page().get("/ghi"), "/ghi/tranh-thai")
-				s.do("backup", "verify", filepath.Join(s.base.Backups(), fmt.Sprint("before-level-", register.Newest())), "--dir", s.dir)
+				s.do("backup", "verify", filepath.Join(s.base.Backups(), fmt.Sprint("before-level-", register.MaxLevel())), "--dir", s.dir)
 			}
 			wantText(t, byOrder.renameHamlet(), `"status":"recorded"`)
 			wantText(t, string(byOrder.active("station", "sync", "--dir", byOrder.dir)), "pending: 0")
@@ -176,7 +176,7 @@ func (p releasedProvince) useNewFeatures(s *installed) {
 	wantText(t, string(s.active("station", "sync", "--dir", s.dir)), "pending: 0")
 	report := s.active("station", "report", "--period", "2026-03", "--dir", s.dir, "--csv")
 	node.until(patience, func(now *serving) bool { // the node may be a follower
-		var st hubnode.StatusAnswer
+		var st hubnode.StatusResponse
 		return now.Get(t.Context(), "/v1/status", nil, &st) == nil && st.Mail.Letters > 0 && // the invitation
 			bytes.Equal(report, node.active("hub", "report", "--station", "2", "--period", "2026-03", "--dir", node.dir, "--csv"))
 	})
@@ -192,7 +192,7 @@ func (s *installed) file(name, content string) string {
 
 // TestCommandsRunUpdatedVersion checks that the package's binary forwards commands to the
 // confirmed version, and stops doing so after a rollback.
-func TestUpdateReachesTheTypedCommand(t *testing.T) {
+func TestCommandsRunUpdatedVersion(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
 	s := install(t, r)
@@ -259,7 +259,7 @@ func installProvince(t *testing.T, r *releases, program string, invite bool) (p 
 			s.do(words...)
 		}
 		s.typed("gạo trắng nước trong\n", "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", s.dir)
-		var a station.AnswerLine
+		var a station.RecordResult
 		noError(t, json.Unmarshal(s.typed(`{"entry":{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01"}}`, "station", "record", "--dir", s.dir), &a))
 		s.do("station", "import", s.file("so-a0.csv", releasedBook), "--date", "2026-03-01", "--dir", s.dir)
 		s.clerks = []*clerk{{t: t, device: 1, area: a.IDs[0].String()}}
@@ -333,13 +333,13 @@ func (s *installed) refuses(text string, words ...string) {
 		s.t.Fatalf("%v: %v\n%s", words, err, out)
 	}
 	wantText(s.t, string(out), text)
-	if !s.slots().CanGoBack {
+	if !s.slots().CanRollBack {
 		s.t.Errorf("%v was refused, but rollback is gone", words)
 	}
 }
 
 // waitForLevel waits until the station reports the level and the reason for waiting.
-func (s *installed) stands(level uint8, waits string) {
+func (s *installed) waitForLevel(level uint8, waits string) {
 	s.t.Helper()
 	s.until(patience, func(now *serving) bool {
 		var st station.Status

@@ -59,7 +59,7 @@ func rootMachine(base string) (update.RootMachine, io.Closer, error) {
 	}
 	// The station's user owns the directory, so symbolic links must not escape it.
 	dir := filepath.Join(installdir.Base(base).App(), "root")
-	inside, err := update.Inside(base)
+	inside, err := update.OpenConfined(base)
 	if err != nil {
 		return update.RootMachine{}, nil, err
 	}

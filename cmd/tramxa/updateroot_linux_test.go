@@ -7,7 +7,7 @@ import (
 
 // TestRootTrialKeepsRunningStation checks that a system on trial is rolled back only if the
 // station fails to start.
-func TestStationThatServesIsNotDisturbed(t *testing.T) {
+func TestRootTrialKeepsRunningStation(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		state  string

@@ -26,7 +26,7 @@ func TestUpdateBeforeTheSetup(t *testing.T) {
 	s.start()
 	s.runs(patience, "one")
 	s.apply(r.bundle(t, 2, r.bad(t, "crashes")))
-	s.left("2.0.0")
+	s.waitForRollback("2.0.0")
 	s.runs(patience, "one")
 	s.apply(r.bundle(t, 3, filepath.Join(r.dir, "two")))
 	s.runs(patience, "two")

@@ -41,7 +41,7 @@ func showUpdateStatus(w io.Writer, st update.Status) {
 	}
 	if st.Previous != nil {
 		can := "tramxa update rollback"
-		if !st.CanGoBack {
+		if !st.CanRollBack {
 			can = "không đọc được dữ liệu hiện tại / does not read the data any more"
 		}
 		fmt.Fprintf(w, "bản trước / before: %s (%d), %s\n", st.Previous.Version, st.Previous.Sequence, can)

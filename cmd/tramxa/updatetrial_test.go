@@ -21,7 +21,7 @@ func longOnly(t *testing.T) {
 
 // TestUpdateFromFileIsConfirmed applies a bundle file and checks that the new version passes
 // its trial and keeps all writes.
-func TestUpdateByFileProvesItself(t *testing.T) {
+func TestUpdateFromFileIsConfirmed(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
 	s := install(t, r)
@@ -42,7 +42,7 @@ func TestUpdateByFileProvesItself(t *testing.T) {
 	if took := s.confirmed("2.0.0", func() { s.write(c.Client, 1) }); took < 150*time.Second {
 		t.Errorf("confirmed after %v, which proves too little", took)
 	}
-	s.asked(c.Client)
+	s.verifyWrites(c.Client)
 	if out := string(s.do("update", "status", "--base", string(s.base))); !strings.Contains(out, "runs: 2.0.0 (2)") || !strings.Contains(out, "before: 1.0.0 (1)") {
 		t.Error(out)
 	}
@@ -52,13 +52,13 @@ func TestUpdateByFileProvesItself(t *testing.T) {
 	s.powerCut()
 	s.start()
 	c = s.runs(patience, "two")
-	s.asked(c.Client)
+	s.verifyWrites(c.Client)
 }
 
 // TestBadReleaseIsRolledBack checks, with the real timeouts, that a bad release is rolled back
 // for the right reason after two starts or one long one. It only logs the downtime; package
 // service checks the three-minute limit in simulated time.
-func TestBadReleasesGoByThemselves(t *testing.T) {
+func TestBadReleaseIsRolledBack(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
 	for behaviour, why := range map[string]string{
@@ -71,13 +71,13 @@ func TestBadReleasesGoByThemselves(t *testing.T) {
 			s.start()
 			s.write(s.runs(patience, "one").Client, 5)
 			s.apply(bundle)
-			bad := s.left("2.0.0")
-			c := s.runs(proofPatience, "one")
-			took := s.said(patience, `msg=ready version=1\.0\.0$`, 2).Sub(bad)
+			bad := s.waitForRollback("2.0.0")
+			c := s.runs(trialTimeout, "one")
+			took := s.waitForLog(patience, `msg=ready version=1\.0\.0$`, 2).Sub(bad)
 			t.Logf("%s: the version before serves again %v after the bad one's first start", behaviour, took.Round(10*time.Millisecond))
-			s.asked(c.Client)
+			s.verifyWrites(c.Client)
 			st := s.slots()
-			if st.Current.Version != "1.0.0" || len(st.Left) != 1 || len(st.Untold) == 0 || st.Untold[len(st.Untold)-1].Outcome != update.OutcomeRolledBack {
+			if st.Current.Version != "1.0.0" || len(st.Left) != 1 || len(st.Unacked) == 0 || st.Unacked[len(st.Unacked)-1].Outcome != update.OutcomeRolledBack {
 				t.Fatalf("%+v", st)
 			}
 			if page := s.page().get("/ky-thuat"); !strings.Contains(page, st.Left[0].Reason.Vi) {

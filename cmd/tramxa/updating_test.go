@@ -9,7 +9,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-func TestUpdatesComeAtNight(t *testing.T) {
+func TestUpdatesRunAtNight(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		at    string // Vietnamese time
@@ -32,17 +32,17 @@ func TestUpdatesComeAtNight(t *testing.T) {
 
 // TestApplyDuringAutomaticUpdateCheck checks that a download requested during the automatic
 // check starts after it, and that a file is rejected while another update step runs.
-func TestTakenWhileTheStationLooksByItself(t *testing.T) {
+func TestApplyDuringAutomaticUpdateCheck(t *testing.T) {
 	t.Parallel()
 	n, _, _ := waitingStation(t)
-	u := station.NewUpdating(n, nil)
-	u.Stage, u.Offer = "checking", &station.Offered{}
-	if err := u.Apply(t.Context()); err != nil || len(u.Wanted) != 1 {
-		t.Errorf("from the province: %v, %d wanted", err, len(u.Wanted))
+	u := station.NewUpdater(n, nil)
+	u.Stage, u.Offer = "checking", &station.Offer{}
+	if err := u.Apply(t.Context()); err != nil || len(u.Requested) != 1 {
+		t.Errorf("from the province: %v, %d wanted", err, len(u.Requested))
 	}
-	u.Stage, u.Wanted = "fetching", make(chan struct{}, 1)
-	if err := u.Apply(t.Context()); err != nil || len(u.Wanted) != 0 {
-		t.Errorf("pressed while it is fetched: %v, and %d more times", err, len(u.Wanted))
+	u.Stage, u.Requested = "fetching", make(chan struct{}, 1)
+	if err := u.Apply(t.Context()); err != nil || len(u.Requested) != 0 {
+		t.Errorf("pressed while it is fetched: %v, and %d more times", err, len(u.Requested))
 	}
 	u.Offer.File = "/stick/2.tramup"
 	var refused *i18n.Error

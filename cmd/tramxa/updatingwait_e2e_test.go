@@ -24,10 +24,10 @@ import (
 func TestRestartWaitsForImportAndUndo(t *testing.T) {
 	t.Parallel()
 	n, c, restarts := waitingStation(t)
-	ask := func(why string, want station.RestartAnswer) {
+	ask := func(why string, want station.RestartResponse) {
 		t.Helper()
 		var b bytes.Buffer
-		var got station.RestartAnswer
+		var got station.RestartResponse
 		if err := c.Call(t.Context(), http.MethodPost, "/v1/restart", url.Values{"why": {why}}, nil, &b); err != nil {
 			t.Error(err)
 		} else if err := json.Unmarshal(b.Bytes(), &got); err != nil || !reflect.DeepEqual(got, want) {
@@ -36,17 +36,17 @@ func TestRestartWaitsForImportAndUndo(t *testing.T) {
 	}
 	held := func(why, work string) {
 		t.Helper()
-		ask(why, station.RestartAnswer{WaitsFor: []string{work}})
-		if len(*restarts) > 0 || !n.Works.Waiting() {
+		ask(why, station.RestartResponse{WaitsFor: []string{work}})
+		if len(*restarts) > 0 || !n.Tasks.Waiting() {
 			t.Errorf("%s: restarted while %s runs: %q", why, work, *restarts)
 		}
 	}
 	came := func(why string) {
 		t.Helper()
-		if !slices.Equal(*restarts, []string{why}) || n.Works.Waiting() {
+		if !slices.Equal(*restarts, []string{why}) || n.Tasks.Waiting() {
 			t.Errorf("restarts after the end: %q, not %q", *restarts, why)
 		}
-		*restarts, n.Works = nil, station.LongWorks{} // as the station has them that starts then
+		*restarts, n.Tasks = nil, station.LongTasks{} // as the station has them that starts then
 	}
 
 	var book bytes.Buffer
@@ -105,7 +105,7 @@ func TestRestartWaitsForImportAndUndo(t *testing.T) {
 	}
 	undo(undo(in.Outcome.Operation, "while it is undone"), "while it is redone")
 
-	ask("when nothing runs", station.RestartAnswer{Restarting: true})
+	ask("when nothing runs", station.RestartResponse{Restarting: true})
 	if err := c.Call(t.Context(), http.MethodPost, "/v1/import", nil, bytes.NewReader(nil), io.Discard); err == nil || hint.From(err) == "" {
 		t.Errorf("an import began while the station starts again: %v", err)
 	}

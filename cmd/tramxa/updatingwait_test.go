@@ -49,7 +49,7 @@ func waitingStation(t *testing.T) (*station.Node, *control.Client, *[]string) {
 
 // TestUpdateCommandsFailWhileRestartIsPending checks that commands reject a version change, as
 // the page does.
-func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
+func TestUpdateCommandsFailWhileRestartIsPending(t *testing.T) {
 	t.Parallel()
 	n, _, _ := waitingStation(t)
 	base := installdir.Base(t.TempDir())
@@ -65,12 +65,12 @@ func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
 	if err := c.checkNoRestartPending(t.Context()); err != nil {
 		t.Errorf("nothing waits: %v", err)
 	}
-	end, err := n.Works.Begin("import")
+	end, err := n.Tasks.Begin("import")
 	if err != nil {
 		t.Fatal(err)
 	}
 	n.RestartWhenIdle("update")
-	if err := c.checkNoRestartPending(t.Context()); err == nil || cliout.Code(err) != cliout.ExitRefused {
+	if err := c.checkNoRestartPending(t.Context()); err == nil || cliout.ExitCode(err) != cliout.ExitRefused {
 		t.Errorf("while the restart waits: %v", err)
 	}
 	end()
@@ -80,11 +80,11 @@ func TestNothingIsDecidedWhileARestartWaits(t *testing.T) {
 }
 
 // TestRestartWaitsForBackup checks that a backup is written and verified before the restart.
-func TestRestartWaitsForACopy(t *testing.T) {
+func TestRestartWaitsForBackup(t *testing.T) {
 	t.Parallel()
 	n, _, restarts := waitingStation(t)
 	to, asked := t.TempDir(), 0
-	b, err := backups.New(backups.Options{Station: n.Store(), KeyFile: n.Config.Key, Home: t.TempDir(), Reserve: 1, Running: n.Copying(),
+	b, err := backups.New(backups.Options{Station: n.Store(), KeyFile: n.Config.Key, Home: t.TempDir(), Reserve: 1, Running: n.BackupTracker(),
 		Targets: func() []backups.Target { // called when the backup starts
 			asked++
 			if waits := n.RestartWhenIdle("update"); !slices.Equal(waits, []string{"backup"}) || len(*restarts) > 0 {
@@ -95,8 +95,8 @@ func TestRestartWaitsForACopy(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	st, err := b.Once(t.Context())
-	if err != nil || len(st.Places) != 1 || st.Places[0].Proven != backups.Restored {
+	st, err := b.RunOnce(t.Context())
+	if err != nil || len(st.Places) != 1 || st.Places[0].Verified != backups.VerifiedByRestore {
 		t.Fatalf("%+v, %v", st, err)
 	}
 	if asked == 0 || !slices.Equal(*restarts, []string{"update"}) {
@@ -105,10 +105,10 @@ func TestRestartWaitsForACopy(t *testing.T) {
 }
 
 // TestRestartWaitsOnlyUntilTimeout uses simulated time.
-func TestRestartWaitsForNothingLongerThanItsPatience(t *testing.T) {
+func TestRestartWaitsOnlyUntilTimeout(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		var l station.LongWorks
+		var l station.LongTasks
 		var calls [][]string
 		restart := func(left []string) { calls = append(calls, left) }
 		begin := func(name string) func() {
@@ -123,7 +123,7 @@ func TestRestartWaitsForNothingLongerThanItsPatience(t *testing.T) {
 		if waits := l.WhenIdle(restart); !slices.Equal(waits, []string{"import"}) {
 			t.Errorf("waits for %q", waits)
 		}
-		time.Sleep(station.WorkPatience - time.Nanosecond)
+		time.Sleep(station.TaskTimeout - time.Nanosecond)
 		begin("backup")() // a short one in between lets the restart not come earlier
 		synctest.Wait()
 		if len(calls) > 0 || !l.Waiting() {
@@ -132,7 +132,7 @@ func TestRestartWaitsForNothingLongerThanItsPatience(t *testing.T) {
 		time.Sleep(time.Nanosecond)
 		synctest.Wait()
 		if !reflect.DeepEqual(calls, [][]string{{"import"}}) || l.Waiting() {
-			t.Fatalf("when the import has run for %v: %q", station.WorkPatience, calls)
+			t.Fatalf("when the import has run for %v: %q", station.TaskTimeout, calls)
 		}
 		if _, err := l.Begin("undo"); err == nil || hint.From(err) == "" {
 			t.Errorf("a work began while the station starts again: %v", err)
@@ -143,14 +143,14 @@ func TestRestartWaitsForNothingLongerThanItsPatience(t *testing.T) {
 		}
 
 		// a younger work is waited for, and the older one then no longer
-		l, calls = station.LongWorks{}, nil
+		l, calls = station.LongTasks{}, nil
 		hangs = begin("import")
-		time.Sleep(station.WorkPatience / 2)
+		time.Sleep(station.TaskTimeout / 2)
 		younger := begin("undo")
 		if waits := l.WhenIdle(restart); !slices.Equal(waits, []string{"import", "undo"}) {
 			t.Errorf("waits for %q", waits)
 		}
-		time.Sleep(station.WorkPatience * 3 / 4)
+		time.Sleep(station.TaskTimeout * 3 / 4)
 		synctest.Wait()
 		if len(calls) > 0 {
 			t.Fatalf("while the younger one runs: %q", calls)
@@ -162,26 +162,26 @@ func TestRestartWaitsForNothingLongerThanItsPatience(t *testing.T) {
 		hangs()
 
 		// works that begin one after the other put it off no longer than one does
-		l, calls = station.LongWorks{}, nil
+		l, calls = station.LongTasks{}, nil
 		hangs = begin("import")
 		if waits := l.WhenIdle(restart); !slices.Equal(waits, []string{"import"}) {
 			t.Errorf("waits for %q", waits)
 		}
-		time.Sleep(station.WorkPatience / 2)
+		time.Sleep(station.TaskTimeout / 2)
 		younger = begin("undo")
 		hangs()
 		l.WhenIdle(restart) // asked again
-		time.Sleep(station.WorkPatience / 2)
+		time.Sleep(station.TaskTimeout / 2)
 		synctest.Wait()
 		if !reflect.DeepEqual(calls, [][]string{{"undo"}}) {
-			t.Errorf("when the restart has waited for %v: %q", station.WorkPatience, calls)
+			t.Errorf("when the restart has waited for %v: %q", station.TaskTimeout, calls)
 		}
 		younger()
 
 		// what has run for too long is not waited for, and not named as if it were
-		l, calls = station.LongWorks{}, nil
+		l, calls = station.LongTasks{}, nil
 		hangs = begin("import")
-		time.Sleep(station.WorkPatience)
+		time.Sleep(station.TaskTimeout)
 		answer := begin("")
 		if waits := l.WhenIdle(restart); len(waits) > 0 || len(calls) > 0 {
 			t.Errorf("waits for %q, called %q", waits, calls)
@@ -193,7 +193,7 @@ func TestRestartWaitsForNothingLongerThanItsPatience(t *testing.T) {
 		hangs()
 
 		// and nothing is waited for where nothing runs
-		l, calls = station.LongWorks{}, nil
+		l, calls = station.LongTasks{}, nil
 		if waits := l.WhenIdle(restart); len(waits) > 0 || len(calls) != 1 || len(calls[0]) > 0 {
 			t.Errorf("waits for %q, called %q", waits, calls)
 		}

@@ -11,7 +11,7 @@ import (
 	"tramxa/service/update"
 )
 
-func TestAProgramKnowsItsOwnBytes(t *testing.T) {
+func TestVersionChecksOwnHash(t *testing.T) {
 	t.Parallel()
 	self, err := os.Executable()
 	if err != nil {
@@ -28,10 +28,10 @@ func TestAProgramKnowsItsOwnBytes(t *testing.T) {
 	}
 	said, code := ask("--json", "--is", strings.ToUpper(want.String()))
 	var v cliout.VersionInfo
-	if err := json.Unmarshal([]byte(said), &v); err != nil || code != cliout.ExitDone || v.Build != want.String() || v.Version == "" {
+	if err := json.Unmarshal([]byte(said), &v); err != nil || code != cliout.ExitOK || v.Build != want.String() || v.Version == "" {
 		t.Errorf("version --json: %d, %v, %s", code, err, said)
 	}
-	if said, code := ask(); code != cliout.ExitDone || !strings.HasPrefix(said, "tramxa "+cliout.Version) || !strings.Contains(said, want.String()) {
+	if said, code := ask(); code != cliout.ExitOK || !strings.HasPrefix(said, "tramxa "+cliout.Version) || !strings.Contains(said, want.String()) {
 		t.Errorf("version: %d %s", code, said)
 	}
 	for _, other := range []string{"0", strings.Repeat("0", 64), want.String() + "0"} {

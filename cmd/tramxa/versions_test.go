@@ -102,24 +102,24 @@ func newVersionsOf(t *testing.T, next string) *versions {
 	t.Helper()
 	root := t.TempDir()
 	v := &versions{t: t, next: next, root: root, dir: filepath.Join(root, "station"), key: filepath.Join(root, "station.key"),
-		place: filepath.Join(root, "stick", backups.StickFolder), copy: filepath.Join(root, "stick", "copy")}
+		place: filepath.Join(root, "stick", backups.USBFolder), copy: filepath.Join(root, "stick", "copy")}
 	v.today("", "station", "init", "--dir", v.dir, "--station", "12", "--unit", "23764", "--name", "Xã Ia Grai", "--listen", "127.0.0.1:0")
 	v.code = regexp.MustCompile(`[A-Z2-9]{5}(-[A-Z2-9]{5}){4}`).FindString(string(v.today("", "backup", "code", "--dir", v.dir)))
 	n, err := station.Open(t.Context(), v.dir, cliout.NewLogger(nil, 0), nil)
 	noError(t, err)
 	c := synthetic.New(synthetic.Options{Seed: 5, Persons: 300, Mint: 12, Unit: 23764})
 	v.login = c.Users[0].Login
-	noError(t, n.Settle(t.Context(), c, &cliout.ProgressPrinter{W: new(bytes.Buffer)}))
+	noError(t, n.Populate(t.Context(), c, &cliout.ProgressPrinter{W: new(bytes.Buffer)}))
 	for p := population.MonthPeriod(2026, 1); p < population.MonthPeriod(2026, 4); p++ {
 		for _, act := range demo.Commands(c.Month(p)) {
-			noError(t, n.Invent(t.Context(), act...))
+			noError(t, n.RecordConfirmed(t.Context(), act...))
 		}
 	}
 	noError(t, os.MkdirAll(v.place, 0o700))
-	night, err := backups.New(backups.Options{Station: n.Store(), KeyFile: v.key, Sealed: filepath.Join(v.dir, backups.SealedName), Info: n.BackupInfo,
-		Targets: func() []backups.Target { return []backups.Target{{Dir: v.place, Kind: backups.Stick}} }, Home: filepath.Join(root, "home"), Now: n.Clock().Now})
+	night, err := backups.New(backups.Options{Station: n.Store(), KeyFile: v.key, EncryptedKeys: filepath.Join(v.dir, backups.KeysFileName), Info: n.BackupInfo,
+		Targets: func() []backups.Target { return []backups.Target{{Dir: v.place, Kind: backups.USB}} }, Home: filepath.Join(root, "home"), Now: n.Clock().Now})
 	noError(t, err)
-	_, err = night.Once(t.Context())
+	_, err = night.RunOnce(t.Context())
 	noError(t, err)
 	_, v.state, err = n.Store().State(t.Context())
 	noError(t, errors.Join(err, n.Close()))
@@ -164,7 +164,7 @@ func (v *versions) stateOf(answer []byte) (r restored) {
 
 // TestBackupsRestoreAcrossVersions checks that the next version restores this version's backup,
 // and the reverse as long as no newer entry was written.
-func TestCopiesGoFromVersionToVersion(t *testing.T) {
+func TestBackupsRestoreAcrossVersions(t *testing.T) {
 	t.Parallel()
 	v := newVersionsOf(t, buildNext(t))
 	newDir, copied := filepath.Join(v.root, "new"), filepath.Join(v.root, "stick", "by-next")
@@ -262,12 +262,12 @@ func (v *versions) refusedBySetup(copied string) {
 	v.t.Helper()
 	f := founder(v.t)
 	noError(v.t, os.CopyFS(filepath.Join(f.Base.Backups(), "later"), os.DirFS(copied)))
-	old, err := f.FindOld(v.t.Context())
+	old, err := f.FindSources(v.t.Context())
 	noError(v.t, err)
 	if len(old) != 1 {
 		v.t.Fatalf("%d copies are offered", len(old))
 	}
-	err = f.SettleOld(v.t.Context(), old[0], v.code, func(i18n.Text, int64, int64) {})
+	err = f.Restore(v.t.Context(), old[0], v.code, func(i18n.Text, int64, int64) {})
 	var said *i18n.Error
 	if !errors.As(err, &said) || !strings.Contains(said.Vi, nextVersion) {
 		v.t.Errorf("the setup pages say %v", err)

@@ -70,13 +70,13 @@ func (w *wine) tramxa(in string, args ...string) []byte {
 }
 
 // TestBackupsRestoreAcrossSystems restores a Linux backup on Windows, and a Windows backup on Linux.
-func TestCopiesGoFromSystemToSystem(t *testing.T) {
+func TestBackupsRestoreAcrossSystems(t *testing.T) {
 	t.Parallel()
 	w := newWine(t)
 	v := newVersionsOf(t, "")
 	want := fmt.Sprintf("%x", v.state.Hash)
-	noError(t, os.CopyFS(filepath.Join(w.shared, backups.StickFolder), os.DirFS(v.place)))
-	there := v.stateOf(w.tramxa(v.code+"\n", "restore", `Z:\mnt\`+backups.StickFolder, "--code", "--dir", `C:\tramxa\station`, "--json"))
+	noError(t, os.CopyFS(filepath.Join(w.shared, backups.USBFolder), os.DirFS(v.place)))
+	there := v.stateOf(w.tramxa(v.code+"\n", "restore", `Z:\mnt\`+backups.USBFolder, "--code", "--dir", `C:\tramxa\station`, "--json"))
 	if there.State != want || !there.Compared {
 		t.Errorf("Windows restored %+v, the station had %d rows, %s", there, v.state.Rows, want)
 	}

@@ -24,7 +24,7 @@ import (
 )
 
 // bootTimeout is the timeout for one boot. Emulation is slow on a busy machine.
-const patience = 25 * time.Minute
+const bootTimeout = 25 * time.Minute
 
 func long() bool { return os.Getenv("TRAMXA_LONG") == "1" }
 
@@ -67,7 +67,7 @@ func start(t *testing.T, pc PC) *VM {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(v.Cut)
+	t.Cleanup(v.PowerOff)
 	return v
 }
 
@@ -89,7 +89,7 @@ func mtool(t *testing.T, in []byte, args ...string) []byte {
 
 // TestLoaderMatchesGrubenv runs only the boot loader, with each boot state, and compares its
 // choice and saved state with package grubenv.
-func TestLoaderFollowsTheRule(t *testing.T) {
+func TestLoaderMatchesGrubenv(t *testing.T) {
 	img, _ := image(t)
 	for name, c := range map[string]struct {
 		env  grubenv.Env
@@ -120,11 +120,11 @@ func TestLoaderFollowsTheRule(t *testing.T) {
 			}
 			want, after := c.env.Boot(func(s grubenv.Slot) bool { return s == grubenv.A || c.hasB })
 			v := start(t, PC{Disks: []string{file}})
-			m, err := v.Await(`tramxa \S+ \(([AB])\) \.\.\.`, patience)
+			m, err := v.Await(`tramxa \S+ \(([AB])\) \.\.\.`, bootTimeout)
 			if err != nil {
 				t.Fatal(err)
 			}
-			v.Cut()
+			v.PowerOff()
 			if m[1] != want.String() {
 				t.Errorf("took %s, the rule says %s", m[1], want)
 			}
@@ -138,7 +138,7 @@ func TestLoaderFollowsTheRule(t *testing.T) {
 
 // TestStationFromUSB boots a new image, sets it up over the LAN, writes entries, cuts the power
 // and reboots. No acknowledged write may be lost, and the root must be unchanged.
-func TestStationFromTheStick(t *testing.T) {
+func TestStationFromUSB(t *testing.T) {
 	img, key := image(t)
 	if key == "" {
 		t.Skip("skipped: TRAMXA_KEY names no private key of the image")
@@ -161,7 +161,7 @@ func TestStationFromTheStick(t *testing.T) {
 func stationFromTheStick(t *testing.T, pc PC, cuts int) {
 	root := rootHash(t, pc.Disks[0])
 	v := start(t, pc)
-	m, err := v.Await(`tramxa: stage=setup .*memory_kb=(\d+) available_kb=(\d+) code=(\S+)\s`, patience)
+	m, err := v.Await(`tramxa: stage=setup .*memory_kb=(\d+) available_kb=(\d+) code=(\S+)\s`, bootTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -177,19 +177,19 @@ func stationFromTheStick(t *testing.T, pc PC, cuts int) {
 	if err := c.SetUp(t.Context(), v, m[3]); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := v.Await(`tramxa: stage=running`, patience); err != nil {
+	if _, err := v.Await(`tramxa: stage=running`, bootTimeout); err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("the station runs after %.0f s", v.Age().Seconds())
 	book := &writer{}
 	for i := range cuts {
 		book.write(t, v, 8+i%5)
-		v.Cut()
+		v.PowerOff()
 		if rootHash(t, pc.Disks[0]) != root {
 			t.Fatalf("cut %d: the root was changed", i)
 		}
 		v = start(t, pc)
-		if _, err := v.Await(`tramxa: stage=running`, patience); err != nil {
+		if _, err := v.Await(`tramxa: stage=running`, bootTimeout); err != nil {
 			t.Fatal(err)
 		}
 		book.compare(t, v)
@@ -271,7 +271,7 @@ func (w *writer) next() string {
 // write sends commands until n are acknowledged and one more is in flight.
 func (w *writer) write(t *testing.T, v *VM, n int) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), bootTimeout)
 	defer cancel()
 	c := v.Shell(ctx, "", recordVerb)
 	in, err := c.StdinPipe()
@@ -314,7 +314,7 @@ func (w *writer) compare(t *testing.T, v *VM) {
 	for _, a := range w.answered {
 		all.WriteString(a.line + "\n")
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), bootTimeout)
 	defer cancel()
 	out, err := v.Shell(ctx, all.String(), recordVerb).Output()
 	if err != nil {
@@ -357,7 +357,7 @@ func sequence(t *testing.T, line string) string {
 // TestUnattendedInstall boots a USB drive whose seed file requests an installation. The machine
 // must power off and then boot from its own disk, and must not be erased again if the drive
 // stays attached.
-func TestInstallsWithoutQuestions(t *testing.T) {
+func TestUnattendedInstall(t *testing.T) {
 	img, key := image(t)
 	if !long() {
 		t.Skip("skipped: three starts; TRAMXA_LONG=1 runs it")
@@ -372,19 +372,19 @@ func TestInstallsWithoutQuestions(t *testing.T) {
 	if err := errors.Join(os.WriteFile(internal, nil, 0o600), os.Truncate(internal, 16<<30)); err != nil {
 		t.Fatal(err)
 	}
-	v := start(t, PC{Stick: stick, Disks: []string{internal}, Key: key})
-	if err := v.Ended(patience); err != nil {
-		t.Fatal(err, v.Said())
+	v := start(t, PC{BootUSB: stick, Disks: []string{internal}, Key: key})
+	if err := v.Wait(bootTimeout); err != nil {
+		t.Fatal(err, v.Console())
 	}
 	t.Logf("installed and off after %.0f s", v.Age().Seconds())
 	alone := start(t, PC{Disks: []string{internal}, Key: key})
-	if _, err := alone.Await(`tramxa: stage=setup`, patience); err != nil {
+	if _, err := alone.Await(`tramxa: stage=setup`, bootTimeout); err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("the disk alone: the setup asks after %.0f s", alone.Age().Seconds())
-	alone.Cut()
-	again := start(t, PC{Stick: stick, Disks: []string{internal}, Key: key})
-	if _, err := again.Await(`tramxa: stage=setup`, patience); err != nil {
+	alone.PowerOff()
+	again := start(t, PC{BootUSB: stick, Disks: []string{internal}, Key: key})
+	if _, err := again.Await(`tramxa: stage=setup`, bootTimeout); err != nil {
 		t.Fatal("the stick left in:", err)
 	}
 }
@@ -411,13 +411,13 @@ func TestRootOnTrial(t *testing.T) {
 	mtool(t, nil, "mcopy", "-o", "-i", boot(file), env, "::grub/grubenv")
 	// Slot B holds no root: the kernel panics, starts again, and again.
 	v := start(t, PC{Disks: []string{file}, Key: key})
-	if _, err := v.Await(`tramxa: stage=setup slot=A`, 2*patience); err != nil {
+	if _, err := v.Await(`tramxa: stage=setup slot=A`, 2*bootTimeout); err != nil {
 		t.Fatal("a bad root was not left:", err)
 	}
 	t.Logf("left a root that panics after %.0f s", v.Age().Seconds())
-	v.Cut()
+	v.PowerOff()
 	got, err := grubenv.Parse(mtool(t, nil, "mtype", "-i", boot(file), "::grub/grubenv"))
-	if want := grubenv.New().Trial(4).Back(); err != nil || got != want {
+	if want := grubenv.New().Trial(4).Rollback(); err != nil || got != want {
 		t.Errorf("left %+v, %v; wanted %+v", got, err, want)
 	}
 }

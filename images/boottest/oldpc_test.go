@@ -30,7 +30,7 @@ func TestOldMachines(t *testing.T) {
 			}
 			pc.Disks, pc.Key = []string{copyOf(t, img)}, key
 			v := start(t, pc)
-			m, err := v.Await(`tramxa: stage=setup .*code=(\S+)\s`, patience)
+			m, err := v.Await(`tramxa: stage=setup .*code=(\S+)\s`, bootTimeout)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -84,9 +84,9 @@ func clockIsSet(t *testing.T, v *VM, pc PC, c *Clerk, code string) {
 	if got := strings.TrimSpace(string(chip)); err != nil || got != "2026-12-24" {
 		t.Errorf("the clock on the board says %s, %v", got, err)
 	}
-	v.Cut()
+	v.PowerOff()
 	v = start(t, pc)
-	if _, err := v.Await(`tramxa: stage=setup `, patience); err != nil {
+	if _, err := v.Await(`tramxa: stage=setup `, bootTimeout); err != nil {
 		t.Fatal(err)
 	}
 	if got := today(); got < "2026-12-24" {
@@ -103,10 +103,10 @@ func TestBrokenDataPartition(t *testing.T) {
 	}
 	file := copyOf(t, img)
 	v := start(t, PC{Disks: []string{file}, Key: key})
-	if _, err := v.Await(`tramxa: stage=setup `, patience); err != nil {
+	if _, err := v.Await(`tramxa: stage=setup `, bootTimeout); err != nil {
 		t.Fatal(err)
 	}
-	v.Cut()
+	v.PowerOff()
 	at := partition(t, file, disk.Data)
 	junk := []byte(strings.Repeat("not a file system ", 4<<20/18))
 	f, err := os.OpenFile(file, os.O_RDWR, 0)
@@ -121,11 +121,11 @@ func TestBrokenDataPartition(t *testing.T) {
 		t.Fatal(err)
 	}
 	v = start(t, PC{Disks: []string{file}, Key: key})
-	if _, err := v.Await(`tramxa: stage=no-data `, patience); err != nil {
+	if _, err := v.Await(`tramxa: stage=no-data `, bootTimeout); err != nil {
 		t.Fatal(err)
 	}
 	t.Logf("says so after %.0f s", v.Age().Seconds())
-	v.Cut()
+	v.PowerOff()
 	got := make([]byte, len(junk))
 	f, err = os.Open(file)
 	if err != nil {

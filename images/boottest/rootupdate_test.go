@@ -80,7 +80,7 @@ func (p *publisher) plan(sequence uint64) images.Plan {
 	p.must(b.Program(p.t.Context(), pack.Target{OS: "linux", Arch: "amd64"}, p.in(sequence, "tramxa")))
 	name := p.in(sequence, "plan.toml")
 	p.must(os.WriteFile(name, fmt.Appendf(nil, "version = 1\nname = \"tramxa-pc\"\nconsole = [\"ttyS0,115200\", \"tty1\"]\nauthorized_key = %q\n", p.pub), 0o600))
-	plan, err := images.ReadPlanOfRelease(name, images.OfRelease{Version: version(sequence), Sequence: sequence, Program: p.in(sequence, "tramxa"),
+	plan, err := images.ReadReleasePlan(name, images.ReleaseInfo{Version: version(sequence), Sequence: sequence, Program: p.in(sequence, "tramxa"),
 		At: time.Date(2026, 11, 1, 0, 0, 0, 0, time.UTC)})
 	p.must(err)
 	return plan
@@ -130,7 +130,7 @@ type updated struct {
 // start boots, with an optional USB drive, and waits until the station runs from slot.
 func (u *updated) start(stick, slot string) {
 	u.t.Helper()
-	u.pc.Plugged = stick
+	u.pc.DataUSB = stick
 	u.v = start(u.t, u.pc)
 	u.await(`tramxa: stage=running slot=` + slot)
 	u.t.Logf("runs from slot %s after %.0f s", slot, u.v.Age().Seconds())
@@ -138,14 +138,14 @@ func (u *updated) start(stick, slot string) {
 
 func (u *updated) await(what string) {
 	u.t.Helper()
-	if _, err := u.v.Await(what, patience); err != nil {
+	if _, err := u.v.Await(what, bootTimeout); err != nil {
 		u.t.Fatal(err)
 	}
 }
 
 // sh runs a command in the machine and returns its output.
 func (u *updated) sh(command string) (string, error) {
-	ctx, cancel := context.WithTimeout(u.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(u.t.Context(), bootTimeout)
 	defer cancel()
 	out, err := u.v.Shell(ctx, "", command+" 2>&1").Output()
 	return string(out), err
@@ -165,7 +165,7 @@ func (u *updated) outcome(sequence uint64, want string) {
 			u.t.Logf("system %d: %s after %.0f s: %s", sequence, want, time.Since(began).Seconds(), got.Text.En)
 			return
 		}
-		if got.Outcome == update.OutcomeFailed || time.Since(began) > patience {
+		if got.Outcome == update.OutcomeFailed || time.Since(began) > bootTimeout {
 			status, _ := u.sh("tramxa update status; journalctl -b --no-pager -u tramxa-root-apply -u tramxa-root-confirm -u tramxa | tail -30")
 			u.t.Fatalf("system %d is not %s: %s %v\n%s", sequence, want, said, err, status)
 		}
@@ -190,7 +190,7 @@ func (u *updated) install(sequence uint64) {
 // TestRootUpdateFromUSB updates root and binary from a USB drive, with power cuts after the
 // write and during the trial. The next release does not boot and must be rolled back. No
 // acknowledged write may be lost.
-func TestRootUpdateByStick(t *testing.T) {
+func TestRootUpdateFromUSB(t *testing.T) {
 	image(t)
 	if !long() {
 		t.Skip("skipped: builds two images and starts them often; TRAMXA_LONG=1 runs it")
@@ -207,9 +207,9 @@ func TestRootUpdateByStick(t *testing.T) {
 	}
 	p.empty(3, 2)
 
-	u := &updated{t: t, book: &writer{}, pc: PC{Disks: []string{copyOf(t, p.in(1, "tramxa-pc.img"))}, Key: p.ssh, Plugged: p.stick(2)}}
+	u := &updated{t: t, book: &writer{}, pc: PC{Disks: []string{copyOf(t, p.in(1, "tramxa-pc.img"))}, Key: p.ssh, DataUSB: p.stick(2)}}
 	u.v = start(t, u.pc)
-	m, err := u.v.Await(`tramxa: stage=setup .*code=(\S+)\s`, patience)
+	m, err := u.v.Await(`tramxa: stage=setup .*code=(\S+)\s`, bootTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -219,10 +219,10 @@ func TestRootUpdateByStick(t *testing.T) {
 	u.await(`tramxa: stage=running slot=A`)
 	u.book.write(t, u.v, 5)
 	u.install(2)
-	u.v.Cut()
+	u.v.PowerOff()
 	u.start("", "B")
 	u.book.compare(t, u.v)
-	u.v.Cut() // in the middle of the trial
+	u.v.PowerOff() // in the middle of the trial
 	u.start(p.stick(3), "B")
 	u.outcome(2, update.OutcomeConfirmed)
 	if got, err := u.sh("tramxa version"); err != nil || !strings.Contains(got, version(2)) {
@@ -231,8 +231,8 @@ func TestRootUpdateByStick(t *testing.T) {
 	u.book.write(t, u.v, 5)
 
 	u.install(3)
-	u.v.Cut()
-	u.pc.Plugged = ""
+	u.v.PowerOff()
+	u.pc.DataUSB = ""
 	u.v = start(t, u.pc)
 	u.await(`tramxa \S+ \(A\) \.\.\.`) // the empty one is tried
 	u.await(`tramxa: stage=running slot=B`)

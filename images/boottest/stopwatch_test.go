@@ -20,8 +20,8 @@ import (
 
 // TestStopwatchFromUSB boots a USB drive with a prepared seed file and uses a real browser to
 // get from setup to the first recorded birth. It prints the keys and clicks used, which must
-// not exceed browsertest.MostPressed. TRAMXA_SHOTS names a directory for screenshots.
-func TestStopwatchFromTheStick(t *testing.T) {
+// not exceed browsertest.MaxInputs. TRAMXA_SHOTS names a directory for screenshots.
+func TestStopwatchFromUSB(t *testing.T) {
 	img, key := image(t)
 	if key == "" {
 		t.Skip("skipped: TRAMXA_KEY names no private key of the image")
@@ -32,24 +32,24 @@ func TestStopwatchFromTheStick(t *testing.T) {
 	stick := copyOf(t, img)
 	putSeed(t, stick)
 	v := start(t, PC{Disks: []string{stick}, Key: key})
-	m, err := v.Await(`tramxa: stage=setup .* code=(\S+)\s`, patience)
+	m, err := v.Await(`tramxa: stage=setup .* code=(\S+)\s`, bootTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
 	up := v.Age()
-	h := browsertest.Start(t, browsertest.Options{Patience: 3 * time.Minute, Flags: []string{"--ignore-certificate-errors"}}).Open("https://" + v.HTTPS)
-	h.Beside("Khởi động từ USB", "F12 ArrowDown Enter", 3, 0)
-	h.Beside("Trình duyệt trên máy khác", "click, địa chỉ trên màn hình trạm, Enter", 1, 1)
-	h.Beside("Cảnh báo chứng chỉ", "Nâng cao, Tiếp tục", 0, 2) // this browser was told to take it
+	h := browsertest.Start(t, browsertest.Options{Timeout: 3 * time.Minute, Flags: []string{"--ignore-certificate-errors"}}).Open("https://" + v.HTTPS)
+	h.AddManualStep("Khởi động từ USB", "F12 ArrowDown Enter", 3, 0)
+	h.AddManualStep("Trình duyệt trên máy khác", "click, địa chỉ trên màn hình trạm, Enter", 1, 1)
+	h.AddManualStep("Cảnh báo chứng chỉ", "Nâng cao, Tiếp tục", 0, 2) // this browser was told to take it
 	now := time.Now().In(clock.Country)
-	h.FromStickToFirstBirth(browsertest.Way{
+	h.SetUpAndRecordBirth(browsertest.Walkthrough{
 		Code: m[1], Groups: func(first, second int) [2]string { return groupsOnPaper(t, v, first, second) },
 		Born: now.Format("02/01/2006"), Shots: os.Getenv("TRAMXA_SHOTS"),
 	})
 	t.Logf("the setup asks %.0f s after the power came; from there to the first birth %.0f s with a machine's fingers", up.Seconds(), (v.Age() - up).Seconds())
 	h.Log()
-	if sum := h.Total(); sum.Keys+sum.Clicks > browsertest.MostPressed {
-		t.Errorf("%d clicks and keys, at most %d are wanted", sum.Keys+sum.Clicks, browsertest.MostPressed)
+	if sum := h.Total(); sum.Keys+sum.Clicks > browsertest.MaxInputs {
+		t.Errorf("%d clicks and keys, at most %d are wanted", sum.Keys+sum.Clicks, browsertest.MaxInputs)
 	}
 	if n := birthsOf(t, v, now.Format("2006-01")); n != 1 {
 		t.Errorf("the report of the month has %d births", n)
@@ -108,7 +108,7 @@ func birthsOf(t *testing.T, v *VM, period string) int {
 // inside runs a command in the machine and returns its output.
 func inside(t *testing.T, v *VM, command string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), bootTimeout)
 	defer cancel()
 	out, err := v.Shell(ctx, "", command).Output()
 	if err != nil {

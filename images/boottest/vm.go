@@ -32,8 +32,8 @@ type VM struct {
 // PC describes the machine to emulate.
 type PC struct {
 	Disks    []string // images of internal disks
-	Stick    string   // image of a USB drive to boot from; "": boot the first disk
-	Plugged  string   // image of a USB drive that is attached but not booted
+	BootUSB  string   // image of a USB drive to boot from; "": boot the first disk
+	DataUSB  string   // image of a USB drive that is attached but not booted
 	Firmware string   // bios, uefi, uefi32
 	Memory   int      // MB; 0: 1024
 	Dir      string   // for the serial log
@@ -107,15 +107,15 @@ func (pc PC) Start(ctx context.Context) (*VM, error) {
 	for _, d := range pc.Disks {
 		args = append(args, "-drive", "file="+d+",format=raw,if=ide,cache=writeback")
 	}
-	if pc.Stick != "" || pc.Plugged != "" {
+	if pc.BootUSB != "" || pc.DataUSB != "" {
 		args = append(args, "-device", "qemu-xhci")
 	}
-	if pc.Stick != "" {
-		args = append(args, "-drive", "file="+pc.Stick+",format=raw,if=none,id=stick,cache=writeback",
+	if pc.BootUSB != "" {
+		args = append(args, "-drive", "file="+pc.BootUSB+",format=raw,if=none,id=stick,cache=writeback",
 			"-device", "usb-storage,drive=stick,bootindex=0")
 	}
-	if pc.Plugged != "" {
-		args = append(args, "-drive", "file="+pc.Plugged+",format=raw,if=none,id=plugged,cache=writeback",
+	if pc.DataUSB != "" {
+		args = append(args, "-drive", "file="+pc.DataUSB+",format=raw,if=none,id=plugged,cache=writeback",
 			"-device", "usb-storage,drive=plugged,removable=on")
 	}
 	switch pc.Firmware {
@@ -149,18 +149,18 @@ func (pc PC) Start(ctx context.Context) (*VM, error) {
 }
 
 // PowerOff kills the emulator, like a power cut.
-func (v *VM) Cut() {
+func (v *VM) PowerOff() {
 	_ = v.cmd.Process.Kill()
 	<-v.done
 }
 
 // Wait waits up to timeout for the machine to power itself off.
-func (v *VM) Ended(patience time.Duration) error {
+func (v *VM) Wait(timeout time.Duration) error {
 	select {
 	case err := <-v.done:
 		return err
-	case <-time.After(patience):
-		return fmt.Errorf("still on after %v", patience)
+	case <-time.After(timeout):
+		return fmt.Errorf("still on after %v", timeout)
 	}
 }
 
@@ -168,7 +168,7 @@ func (v *VM) Ended(patience time.Duration) error {
 func (v *VM) Age() time.Duration { return time.Since(v.began) }
 
 // Console returns the serial console output so far.
-func (v *VM) Said() string {
+func (v *VM) Console() string {
 	b, _ := os.ReadFile(v.serial)
 	return string(b)
 }
@@ -176,10 +176,10 @@ func (v *VM) Said() string {
 // Await waits until the serial console output matches the regular expression what, and returns
 // the submatches. Output arrives one character at a time, so a pattern must not end with an
 // open-ended group.
-func (v *VM) Await(what string, patience time.Duration) ([]string, error) {
+func (v *VM) Await(what string, timeout time.Duration) ([]string, error) {
 	re := regexp.MustCompile(what)
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(300 * time.Millisecond) {
-		if m := re.FindStringSubmatch(v.Said()); m != nil {
+	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(300 * time.Millisecond) {
+		if m := re.FindStringSubmatch(v.Console()); m != nil {
 			return m, nil
 		}
 		select {
@@ -196,8 +196,8 @@ func (v *VM) Await(what string, patience time.Duration) ([]string, error) {
 			return -1
 		}
 		return r
-	}, v.Said())
-	return nil, fmt.Errorf("no %q within %v; the serial console ends with: %s", what, patience, said[max(0, len(said)-600):])
+	}, v.Console())
+	return nil, fmt.Errorf("no %q within %v; the serial console ends with: %s", what, timeout, said[max(0, len(said)-600):])
 }
 
 // Shell returns a command that runs in the machine over SSH. The SSH server may start after the

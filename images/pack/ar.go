@@ -20,11 +20,11 @@ func writeAr(w io.Writer, members []member, at time.Time) error {
 	}
 	for _, m := range members {
 		if len(m.name) > 16 {
-			return fmt.Errorf("%w: member name %q is over 16 bytes", ErrBad, m.name)
+			return fmt.Errorf("%w: member name %q is over 16 bytes", ErrInvalid, m.name)
 		}
 		head := fmt.Sprintf("%-16s%-12d%-6d%-6d%-8s%-10d`\n", m.name, at.Unix(), 0, 0, "100644", len(m.data))
 		if len(head) != 60 {
-			return fmt.Errorf("%w: header of %q has %d bytes", ErrBad, m.name, len(head))
+			return fmt.Errorf("%w: header of %q has %d bytes", ErrInvalid, m.name, len(head))
 		}
 		data := m.data
 		if len(data)%2 == 1 {

@@ -43,9 +43,9 @@ type Build struct {
 }
 
 // checkStamp checks that name and value can be passed to the linker without quoting.
-func stamp(name, value string) error {
+func checkStamp(name, value string) error {
 	if strings.ContainsAny(name+value, " \t\n'\"\\") {
-		return fmt.Errorf("%w: %s=%q cannot be stamped into a program", ErrBad, name, value)
+		return fmt.Errorf("%w: %s=%q cannot be stamped into a program", ErrInvalid, name, value)
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func stamp(name, value string) error {
 func (b Build) Program(ctx context.Context, t Target, out string) error {
 	flags := []string{"-s", "-w", "-buildid="}
 	for _, name := range sorted(b.Set) {
-		if err := stamp(name, b.Set[name]); err != nil {
+		if err := checkStamp(name, b.Set[name]); err != nil {
 			return err
 		}
 		flags = append(flags, "-X", name+"="+b.Set[name])

@@ -28,7 +28,7 @@ func source(t *testing.T) string {
 
 // TestBuildIsReproducible builds the same source in two directories and expects identical
 // binaries that contain the version.
-func TestAProgramDependsOnItsSourceOnly(t *testing.T) {
+func TestBuildIsReproducible(t *testing.T) {
 	if _, err := exec.LookPath("go"); err != nil {
 		t.Skip("skipped: the go command is not on the path")
 	}

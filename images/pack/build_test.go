@@ -12,7 +12,7 @@ import (
 )
 
 // TestSBOMListsEveryModule reads the SBOM of the test binary, which is linked like the product.
-func TestTheListNamesEveryModule(t *testing.T) {
+func TestSBOMListsEveryModule(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -43,7 +43,7 @@ func TestTheListNamesEveryModule(t *testing.T) {
 	}
 }
 
-func TestNothingButAWordIsStamped(t *testing.T) {
+func TestStampRejectsSpecialCharacters(t *testing.T) {
 	for _, v := range []string{"a b", "a'b", `a"b`, "a\nb"} {
 		b := Build{Root: t.TempDir(), Set: map[string]string{"main.version": v}}
 		if err := b.Program(t.Context(), Targets[0], filepath.Join(t.TempDir(), "x")); err == nil || !strings.Contains(err.Error(), "cannot be stamped") {

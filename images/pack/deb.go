@@ -64,22 +64,22 @@ func (d Deb) Write(w io.Writer, at time.Time) error {
 func (d Deb) check() error {
 	switch {
 	case !debName.MatchString(d.Package):
-		return fmt.Errorf("%w: invalid package name %q", ErrBad, d.Package)
+		return fmt.Errorf("%w: invalid package name %q", ErrInvalid, d.Package)
 	case !debVersion.MatchString(d.Version):
-		return fmt.Errorf("%w: invalid Debian version %q", ErrBad, d.Version)
+		return fmt.Errorf("%w: invalid Debian version %q", ErrInvalid, d.Version)
 	case !debArch.MatchString(d.Arch):
-		return fmt.Errorf("%w: invalid architecture %q", ErrBad, d.Arch)
+		return fmt.Errorf("%w: invalid architecture %q", ErrInvalid, d.Arch)
 	case d.Maintainer == "" || d.Summary == "":
-		return fmt.Errorf("%w: maintainer and summary are required", ErrBad)
+		return fmt.Errorf("%w: maintainer and summary are required", ErrInvalid)
 	}
 	for _, line := range slices.Concat([]string{d.Maintainer, d.Section, d.Homepage, d.Summary}, d.Depends, d.Suggests, d.Description) {
 		if strings.ContainsAny(line, "\n\r") {
-			return fmt.Errorf("%w: %q contains a newline", ErrBad, line)
+			return fmt.Errorf("%w: %q contains a newline", ErrInvalid, line)
 		}
 	}
 	for name := range d.Scripts {
 		if !slices.Contains(debScripts, name) {
-			return fmt.Errorf("%w: unknown maintainer script %q", ErrBad, name)
+			return fmt.Errorf("%w: unknown maintainer script %q", ErrInvalid, name)
 		}
 	}
 	return nil

@@ -91,8 +91,8 @@ func (b *box) run(args ...string) string {
 }
 
 // TestDebWithoutSystemd installs, upgrades and removes the package in a chroot without systemd.
-func TestTheDebWithoutSystemd(t *testing.T) {
-	wanted(t, "chroot", "cp")
+func TestDebWithoutSystemd(t *testing.T) {
+	requireSystem(t, "chroot", "cp")
 	root := debian(t)
 	debs(t, root)
 	b := &box{t: t, root: root, in: []string{"chroot", root}}
@@ -103,12 +103,12 @@ func TestTheDebWithoutSystemd(t *testing.T) {
 	}
 	b.run("dpkg", "--install", "/debs/1.0.0.deb")
 	b.run("dpkg", "--install", "/debs/1.1.0.deb")
-	lifeOfData(t, b)
+	checkDataSafety(t, b)
 }
 
 // checkDataSafety starts from an installed 1.1.0 and checks that a downgrade is refused and
 // that only a typed confirmation deletes the register.
-func lifeOfData(t *testing.T, b *box) {
+func checkDataSafety(t *testing.T, b *box) {
 	t.Helper()
 	so := filepath.Join(b.root, "var/lib/tramxa/so")
 	if err := os.WriteFile(so, []byte("x"), 0o600); err != nil {
@@ -141,8 +141,8 @@ func lifeOfData(t *testing.T, b *box) {
 }
 
 // TestDebUnderSystemd installs, upgrades and removes the package with the services running.
-func TestTheDebUnderSystemd(t *testing.T) {
-	wanted(t, "systemd-nspawn", "nsenter", "cp")
+func TestDebUnderSystemd(t *testing.T) {
+	requireSystem(t, "systemd-nspawn", "nsenter", "cp")
 	root := debian(t)
 	debs(t, root)
 	b := &box{t: t, root: root, in: []string{"nsenter", "-t", strconv.Itoa(bootDebian(t, root)), "-a"}}
@@ -181,7 +181,7 @@ func TestTheDebUnderSystemd(t *testing.T) {
 		t.Error("an older one went over a newer one")
 	}
 	active("tramxa.service", "active")
-	lifeOfData(t, b)
+	checkDataSafety(t, b)
 	if processes := b.run("systemctl", "list-units", "--all", "--plain", "tramxa*"); strings.Contains(processes, "running") {
 		t.Errorf("something runs after the removal:\n%s", processes)
 	}
@@ -215,7 +215,7 @@ func bootDebian(t *testing.T, root string) int {
 			<-ended
 		}
 		// The first process ends after all others: then nobody writes below the root.
-		for end := time.Now().Add(patience); leader > 0 && syscall.Kill(leader, 0) == nil && time.Now().Before(end); {
+		for end := time.Now().Add(timeout); leader > 0 && syscall.Kill(leader, 0) == nil && time.Now().Before(end); {
 			time.Sleep(50 * time.Millisecond)
 		}
 	})

@@ -26,7 +26,7 @@ func Icon() []byte {
 		put(&images, uint32(40), int32(n), int32(2*n), uint16(1), uint16(32), uint32(0), uint32(4*n*n), int32(0), int32(0), uint32(0), uint32(0))
 		for y := n - 1; y >= 0; y-- { // bottom up
 			for x := range n {
-				c := dot(x, y, n)
+				c := pixel(x, y, n)
 				images.Write([]byte{c.B, c.G, c.R, c.A})
 			}
 		}
@@ -36,7 +36,7 @@ func Icon() []byte {
 }
 
 // pixel returns the color of one pixel of the n×n logo, with 8×8 supersampling.
-func dot(x, y, n int) color.NRGBA {
+func pixel(x, y, n int) color.NRGBA {
 	const fine = 8
 	var inside, white int
 	for i := range fine * fine {

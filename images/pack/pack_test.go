@@ -61,19 +61,19 @@ func TestSameInputsSameBytes(t *testing.T) {
 	}
 }
 
-func TestATreeKeepsToItself(t *testing.T) {
+func TestTreeRejectsInvalidPaths(t *testing.T) {
 	for _, path := range []string{"", ".", "/etc/passwd", "../x", "a/../b", "a//b", "a/", `a\b`} {
-		if err := TarGz(io.Discard, "top", Tree{{Path: path}}, day); !errors.Is(err, ErrBad) {
+		if err := TarGz(io.Discard, "top", Tree{{Path: path}}, day); !errors.Is(err, ErrInvalid) {
 			t.Errorf("%q in an archive: %v", path, err)
 		}
-		if _, err := (Tree{{Path: path}}).full(); !errors.Is(err, ErrBad) {
+		if _, err := (Tree{{Path: path}}).full(); !errors.Is(err, ErrInvalid) {
 			t.Errorf("%q is taken: %v", path, err)
 		}
 	}
-	if _, err := (Tree{{Path: "a"}, {Path: "a"}}).full(); !errors.Is(err, ErrBad) {
+	if _, err := (Tree{{Path: "a"}, {Path: "a"}}).full(); !errors.Is(err, ErrInvalid) {
 		t.Errorf("two files of one path: %v", err)
 	}
-	if err := Zip(io.Discard, "x", Tree{{Path: "l", Mode: fs.ModeSymlink, Link: "x"}}, day); !errors.Is(err, ErrBad) {
+	if err := Zip(io.Discard, "x", Tree{{Path: "l", Mode: fs.ModeSymlink, Link: "x"}}, day); !errors.Is(err, ErrInvalid) {
 		t.Errorf("a link in a zip: %v", err)
 	}
 }
@@ -94,7 +94,7 @@ func TestDebRefusesWhatDpkgWould(t *testing.T) {
 	} {
 		d := good
 		change(&d)
-		if err := d.Write(io.Discard, day); !errors.Is(err, ErrBad) {
+		if err := d.Write(io.Discard, day); !errors.Is(err, ErrInvalid) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -106,7 +106,7 @@ func TestVersions(t *testing.T) {
 		t.Errorf("%v: %s, %s, %s", err, v, v.Debian(), v.Windows())
 	}
 	for _, s := range []string{"", "1", "1.2", "v1.2.3", "1.2.3.4", "01.2.3", "1.2.3-", "1.2.3-RC", "1.2.3 ", "1.2.99999", "1.2.3-a..b", "1.2.3\n"} {
-		if _, err := ParseVersion(s); !errors.Is(err, ErrBad) {
+		if _, err := ParseVersion(s); !errors.Is(err, ErrInvalid) {
 			t.Errorf("%q is taken: %v", s, err)
 		}
 	}

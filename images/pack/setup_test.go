@@ -27,7 +27,7 @@ func setup(t *testing.T, version string, program []byte, sign *Authenticode) str
 	return out
 }
 
-func TestTheInstallerIsMadeTwiceAlike(t *testing.T) {
+func TestInstallerIsReproducible(t *testing.T) {
 	one, err := os.ReadFile(setup(t, "1.2.3", []byte("MZ"), nil))
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +42,7 @@ func TestTheInstallerIsMadeTwiceAlike(t *testing.T) {
 	}
 }
 
-func TestTheIconIsOne(t *testing.T) {
+func TestIcon(t *testing.T) {
 	b := Icon()
 	if !bytes.HasPrefix(b, []byte{0, 0, 1, 0, 3, 0, 16, 16}) {
 		t.Fatalf("no icon: % x", b[:8])

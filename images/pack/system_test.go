@@ -22,7 +22,7 @@ import (
 const inside = "TRAMXA_TEST_INSIDE"
 
 // requireSystem skips the test unless system tests are enabled and can run here.
-func wanted(t *testing.T, tools ...string) {
+func requireSystem(t *testing.T, tools ...string) {
 	t.Helper()
 	if os.Getenv("TRAMXA_SYSTEM") != "1" {
 		t.Skip("skipped: TRAMXA_SYSTEM=1 asks for the tests that install packages, they take minutes")
@@ -90,15 +90,15 @@ func must(t *testing.T, cmd *exec.Cmd) string {
 }
 
 // timeout only stops hung tests. It is generous because the tests run on busy machines.
-const patience = 8 * time.Minute
+const timeout = 8 * time.Minute
 
 // eventually waits for a condition.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	began := time.Now()
 	for !ok() {
-		if time.Since(began) > patience {
-			t.Fatalf("%s: not within %s", what, patience)
+		if time.Since(began) > timeout {
+			t.Fatalf("%s: not within %s", what, timeout)
 		}
 		time.Sleep(200 * time.Millisecond)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // ErrInvalid is wrapped by every error about invalid input.
-var ErrBad = errors.New("invalid package input")
+var ErrInvalid = errors.New("invalid package input")
 
 // Entry is one file, directory or symbolic link inside a package.
 type Entry struct {
@@ -30,10 +30,10 @@ func (t Tree) full() (Tree, error) {
 	var out Tree
 	for _, e := range t {
 		if e.Path == "" || e.Path == "." || path.Clean(e.Path) != e.Path || path.IsAbs(e.Path) || strings.HasPrefix(e.Path, "..") || strings.Contains(e.Path, `\`) {
-			return nil, fmt.Errorf("%w: invalid path %q", ErrBad, e.Path)
+			return nil, fmt.Errorf("%w: invalid path %q", ErrInvalid, e.Path)
 		}
 		if seen[e.Path] {
-			return nil, fmt.Errorf("%w: duplicate path %q", ErrBad, e.Path)
+			return nil, fmt.Errorf("%w: duplicate path %q", ErrInvalid, e.Path)
 		}
 		seen[e.Path] = true
 		out = append(out, e)

@@ -17,7 +17,7 @@ var versionForm = regexp.MustCompile(`^((?:0|[1-9][0-9]{0,3})(?:\.(?:0|[1-9][0-9
 func ParseVersion(s string) (Version, error) {
 	m := versionForm.FindStringSubmatch(s)
 	if m == nil {
-		return Version{}, fmt.Errorf("%w: %q is not a version, write 1.2.3 or 1.2.3-rc.1", ErrBad, s)
+		return Version{}, fmt.Errorf("%w: %q is not a version, write 1.2.3 or 1.2.3-rc.1", ErrInvalid, s)
 	}
 	return Version{numbers: m[1], pre: m[2]}, nil
 }

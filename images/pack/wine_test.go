@@ -189,8 +189,8 @@ func installerFor(t *testing.T, root string) {
 
 // TestInstallerUnderWine tests a Windows installation from install to uninstall. Wine has no
 // firewall, Defender or file permissions.
-func TestTheInstallerUnderWine(t *testing.T) {
-	wanted(t, "unshare", "chroot", "makensis", "ip")
+func TestInstallerUnderWine(t *testing.T) {
+	requireSystem(t, "unshare", "chroot", "makensis", "ip")
 	root := os.Getenv("TRAMXA_WINE_ROOT")
 	if root == "" {
 		t.Skip("skipped: TRAMXA_WINE_ROOT names no Debian with wine 10")

@@ -20,7 +20,7 @@ func Zip(w io.Writer, dir string, t Tree, at time.Time) error {
 	zw.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, flate.BestCompression) })
 	for _, e := range t {
 		if e.Mode&fs.ModeSymlink != 0 {
-			return fmt.Errorf("%w: %q is a symbolic link, which a zip cannot hold", ErrBad, e.Path)
+			return fmt.Errorf("%w: %q is a symbolic link, which a zip cannot hold", ErrInvalid, e.Path)
 		}
 		h := &zip.FileHeader{Name: e.Path, Method: zip.Deflate, Modified: at.UTC().Truncate(time.Second)}
 		h.SetMode(e.Mode)

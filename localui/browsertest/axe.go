@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// Accessible runs axe-core on the page with the WCAG 2.2 AA rules and any further tags,
+// CheckAccessibility runs axe-core on the page with the WCAG 2.2 AA rules and any further tags,
 // and fails the test on a violation. TRAMXA_AXE is the path of axe.min.js; if it is
 // unset, nothing is checked.
-func (h *Hand) Accessible(name string, tags ...string) {
+func (h *Tab) CheckAccessibility(name string, tags ...string) {
 	h.t.Helper()
 	file := os.Getenv("TRAMXA_AXE")
 	if file == "" {

@@ -23,10 +23,10 @@ const Chromium = "/usr/bin/chromium"
 
 // Options configures [Start].
 type Options struct {
-	Patience time.Duration // limit for each wait; 0 means 2 minutes
-	Flags    []string      // additional command-line flags
-	Profile  string        // a directory from [Profile], to share data between browsers; "" for a new one
-	Trusting bool          // trust the root certificate for [HubKey] and resolve *.example to loopback
+	Timeout      time.Duration // limit for each wait; 0 means 2 minutes
+	Flags        []string      // additional command-line flags
+	Profile      string        // a directory from [Profile], to share data between browsers; "" for a new one
+	TrustHubRoot bool          // trust the root certificate for [HubKey] and resolve *.example to loopback
 }
 
 // Browser is a running Chromium. It stops when its test ends and is not safe for
@@ -44,8 +44,8 @@ func Start(t testing.TB, o Options) *Browser {
 	if _, err := os.Stat(Chromium); err != nil {
 		t.Skip("skipped: chromium is not installed")
 	}
-	if o.Patience == 0 {
-		o.Patience = 2 * time.Minute
+	if o.Timeout == 0 {
+		o.Timeout = 2 * time.Minute
 	}
 	profile := o.Profile
 	if profile == "" {
@@ -57,7 +57,7 @@ func Start(t testing.TB, o Options) *Browser {
 		chromedp.WindowSize(1366, 768), chromedp.UserDataDir(profile), chromedp.Env("TMPDIR=" + profile)}
 	flags := append([]string{"--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-quic", "--disable-dev-shm-usage"}, o.Flags...)
 	flags = append(flags, "--allow-pre-commit-input") // otherwise Chromium drops input that arrives before a page's first frame
-	if o.Trusting {
+	if o.TrustHubRoot {
 		flags = append(flags, "--host-resolver-rules=MAP *.example 127.0.0.1")
 		options = append(options, chromedp.Env("HOME="+profile))
 		if err := installRoot(profile); err != nil {
@@ -71,7 +71,7 @@ func Start(t testing.TB, o Options) *Browser {
 			options = append(options, chromedp.Flag(name, true))
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 10*o.Patience) // stops the browser if the test hangs
+	ctx, cancel := context.WithTimeout(context.Background(), 10*o.Timeout) // stops the browser if the test hangs
 	t.Cleanup(cancel)
 	ctx, stop := chromedp.NewExecAllocator(ctx, options...)
 	ctx, _ = chromedp.NewContext(ctx, chromedp.WithNewWindow(false)) // stop cancels it
@@ -87,7 +87,7 @@ func Start(t testing.TB, o Options) *Browser {
 	if err := chromedp.Do(ctx); err != nil {
 		t.Fatal(err)
 	}
-	return &Browser{t: t, ctx: ctx, stop: stop, timeout: o.Patience}
+	return &Browser{t: t, ctx: ctx, stop: stop, timeout: o.Timeout}
 }
 
 // Kill kills the browser, as a phone does when it runs out of memory. A new browser
@@ -100,9 +100,9 @@ func (b *Browser) Kill() {
 	b.stop()
 }
 
-// In makes b report to a subtest until that subtest ends, and returns b. Sharing a
+// ForSubtest makes b report to a subtest until that subtest ends, and returns b. Sharing a
 // browser saves the seconds that it takes to start one.
-func (b *Browser) In(sub testing.TB) *Browser {
+func (b *Browser) ForSubtest(sub testing.TB) *Browser {
 	parent := b.t
 	b.t = sub
 	sub.Cleanup(func() { b.t = parent })
@@ -130,9 +130,9 @@ func Profile(t testing.TB) string {
 }
 
 // Open opens a tab and navigates to address, unless address is empty.
-func (b *Browser) Open(address string) *Hand {
+func (b *Browser) Open(address string) *Tab {
 	b.t.Helper()
-	h := &Hand{browser: b, t: b.t}
+	h := &Tab{browser: b, t: b.t}
 	h.ctx, _ = chromedp.NewContext(b.ctx, chromedp.WithListener(h.recordConsole)) // the tab closes with the browser
 	if err := chromedp.Do(h.ctx); err != nil {
 		b.t.Fatal(err)
@@ -144,7 +144,7 @@ func (b *Browser) Open(address string) *Hand {
 	call(h, css.Disable, cdp.Empty{})
 	call(h, dom.Disable, cdp.Empty{})
 	call(h, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true})
-	h.Before("window.print = () => {}") // there is no printer; tests use Hand.Paper
+	h.AddInitScript("window.print = () => {}") // there is no printer; tests use Tab.PrintPDF
 	if address != "" {
 		h.Go(address)
 	}

@@ -15,16 +15,16 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// Choose selects file in a file input. It counts two clicks, as the file dialog needs.
-func (h *Hand) Choose(selector, file string) {
+// ChooseFile selects file in a file input. It counts two clicks, as the file dialog needs.
+func (h *Tab) ChooseFile(selector, file string) {
 	h.t.Helper()
 	input := run(h, chromedp.Evaluate[*runtime.RemoteObject](`document.querySelector(`+quote(selector)+`)`))
 	call(h, dom.SetFileInputFiles, dom.SetFileInputFilesParams{ObjectID: input.ObjectID, Files: []string{file}})
 	h.record("“"+filepath.Base(file)+"”", 0, 2, 0)
 }
 
-// Downloads makes the browser save downloads in dir.
-func (b *Browser) Downloads(dir string) {
+// SetDownloadDir makes the browser save downloads in dir.
+func (b *Browser) SetDownloadDir(dir string) {
 	b.t.Helper()
 	params := browser.SetDownloadBehaviorParams{Behavior: browser.SetDownloadBehaviorBehaviorAllow, DownloadPath: dir}
 	if _, err := chromedp.CallBrowser(b.ctx, browser.SetDownloadBehavior, params); err != nil {
@@ -32,9 +32,9 @@ func (b *Browser) Downloads(dir string) {
 	}
 }
 
-// Downloaded waits for a download to complete in dir, removes the file and returns its
+// WaitDownload waits for a download to complete in dir, removes the file and returns its
 // contents.
-func (b *Browser) Downloaded(dir string) []byte {
+func (b *Browser) WaitDownload(dir string) []byte {
 	b.t.Helper()
 	for end := time.Now().Add(b.timeout); time.Now().Before(end); time.Sleep(minPollInterval) {
 		files, err := os.ReadDir(dir)
@@ -58,10 +58,10 @@ func (b *Browser) Downloaded(dir string) []byte {
 	return nil
 }
 
-// Room limits the storage of origin to a positive number of bytes. A negative value
+// SetStorageQuota limits the storage of origin to a positive number of bytes. A negative value
 // removes the limit. The tab must already be at origin, and the browser may take 30
 // seconds to notice the change.
-func (h *Hand) Room(origin string, bytes int) {
+func (h *Tab) SetStorageQuota(origin string, bytes int) {
 	h.t.Helper()
 	params := storage.OverrideQuotaForOriginParams{Origin: origin}
 	if bytes >= 0 {

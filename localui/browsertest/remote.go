@@ -25,7 +25,7 @@ type protocol interface {
 	screenshot() (base64PNG string, err error)
 }
 
-// Remote drives one tab of Firefox or WebKitGTK. Its methods behave like those of [Hand].
+// Remote drives one tab of Firefox or WebKitGTK. Its methods behave like those of [Tab].
 type Remote struct {
 	Version string // browser version
 
@@ -98,8 +98,8 @@ func (r *Remote) Write(s string) {
 	}
 }
 
-// Shot saves the viewport as a PNG file.
-func (r *Remote) Shot(file string) {
+// Screenshot saves the viewport as a PNG file.
+func (r *Remote) Screenshot(file string) {
 	r.t.Helper()
 	data, err := r.p.screenshot()
 	r.check(err)

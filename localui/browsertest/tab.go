@@ -23,8 +23,8 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// Hand is a Chromium tab. It counts the keys and clicks that it sends.
-type Hand struct {
+// Tab is a Chromium tab. It counts the keys and clicks that it sends.
+type Tab struct {
 	browser *Browser
 	t       testing.TB
 	ctx     context.Context // chromedp context of the tab
@@ -44,14 +44,14 @@ type Step struct {
 }
 
 // try runs a chromedp action in the tab, with a timeout.
-func try[T any](h *Hand, action chromedp.Action[T]) (T, error) {
+func try[T any](h *Tab, action chromedp.Action[T]) (T, error) {
 	ctx, cancel := context.WithTimeout(h.ctx, h.browser.timeout+time.Minute)
 	defer cancel()
 	return chromedp.Run(ctx, action)
 }
 
 // run is like try but fails the test on error.
-func run[T any](h *Hand, action chromedp.Action[T]) T {
+func run[T any](h *Tab, action chromedp.Action[T]) T {
 	h.t.Helper()
 	result, err := try(h, action)
 	if err != nil {
@@ -61,7 +61,7 @@ func run[T any](h *Hand, action chromedp.Action[T]) T {
 }
 
 // call runs a DevTools command for which chromedp has no suitable action.
-func call[P, R any](h *Hand, command cdp.Command[P, R], params P) {
+func call[P, R any](h *Tab, command cdp.Command[P, R], params P) {
 	h.t.Helper()
 	if _, err := try(h, func(ctx context.Context, t *chromedp.Target) (R, error) { return cdp.Call(ctx, t, command, params) }); err != nil {
 		h.t.Fatalf("%s: %v", command.Method, err)
@@ -69,13 +69,13 @@ func call[P, R any](h *Hand, command cdp.Command[P, R], params P) {
 }
 
 // Go navigates to address and waits until the new document has replaced the old one.
-func (h *Hand) Go(address string) {
+func (h *Tab) Go(address string) {
 	h.t.Helper()
 	navigate(h, page.Navigate, page.NavigateParams{URL: address})
 }
 
 // Reload reloads the page and waits as [Hand.Go] does.
-func (h *Hand) Reload() {
+func (h *Tab) Reload() {
 	h.t.Helper()
 	navigate(h, page.Reload, page.ReloadParams{})
 }
@@ -83,7 +83,7 @@ func (h *Hand) Reload() {
 // navigate runs a navigation command and waits for the new document. Unlike
 // chromedp.Navigate, it does not wait for the load event, and it accepts the browser's
 // error page.
-func navigate[P, R any](h *Hand, command cdp.Command[P, R], params P) {
+func navigate[P, R any](h *Tab, command cdp.Command[P, R], params P) {
 	h.t.Helper()
 	const born = `String(performance.timeOrigin)`
 	before := h.Eval(born)
@@ -91,26 +91,26 @@ func navigate[P, R any](h *Hand, command cdp.Command[P, R], params P) {
 	h.Until(born+` === `+quote(before)+` ? "" : "another page"`, "another page")
 }
 
-// Loaded waits until the page, its scripts and its fonts have loaded.
-func (h *Hand) Loaded() {
+// WaitLoaded waits until the page, its scripts and its fonts have loaded.
+func (h *Tab) WaitLoaded() {
 	h.t.Helper()
 	h.Until(`document.fonts.ready.then(() => document.readyState)`, "complete")
 }
 
-// Size sets the viewport size in CSS pixels. Widths below 600 emulate a phone.
-func (h *Hand) Size(width, height int) {
+// SetViewport sets the viewport size in CSS pixels. Widths below 600 emulate a phone.
+func (h *Tab) SetViewport(width, height int) {
 	h.t.Helper()
 	call(h, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{Width: int64(width), Height: int64(height), DeviceScaleFactor: 1, Mobile: width < 600})
 }
 
-// Slow slows the tab down by the given factor.
-func (h *Hand) Slow(times int) {
+// ThrottleCPU slows the tab down by the given factor.
+func (h *Tab) ThrottleCPU(times int) {
 	h.t.Helper()
 	call(h, emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: float64(times)})
 }
 
-// Before runs script in every new document of the tab, before the page's own scripts.
-func (h *Hand) Before(script string) {
+// AddInitScript runs script in every new document of the tab, before the page's own scripts.
+func (h *Tab) AddInitScript(script string) {
 	h.t.Helper()
 	call(h, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: script})
 }
@@ -118,7 +118,7 @@ func (h *Hand) Before(script string) {
 // Console returns, as JSON, the console messages, uncaught exceptions and browser log
 // entries since the last call. It omits the entry for an HTTP error status of the
 // current page.
-func (h *Hand) Console() (lines []string) {
+func (h *Tab) Console() (lines []string) {
 	h.t.Helper()
 	here := h.Eval(`location.href`) // earlier events arrive before this response
 	h.mu.Lock()
@@ -138,7 +138,7 @@ func (h *Hand) Console() (lines []string) {
 }
 
 // recordConsole is the tab's event listener. It runs on chromedp's goroutine.
-func (h *Hand) recordConsole(event any) {
+func (h *Tab) recordConsole(event any) {
 	switch event.(type) {
 	case *runtime.EventConsoleAPICalled, *runtime.EventExceptionThrown, *log.EventEntryAdded:
 		h.mu.Lock()
@@ -148,15 +148,15 @@ func (h *Hand) recordConsole(event any) {
 }
 
 // Step starts a new [Step], to which all further input is added.
-func (h *Hand) Step(what string) { h.steps = append(h.steps, Step{What: what}) }
+func (h *Tab) Step(what string) { h.steps = append(h.steps, Step{What: what}) }
 
-// Beside records input that a test cannot send, such as keys in the boot menu, a
+// AddManualStep records input that a test cannot send, such as keys in the boot menu, a
 // certificate warning or the print dialog.
-func (h *Hand) Beside(what, how string, keys, clicks int) {
+func (h *Tab) AddManualStep(what, how string, keys, clicks int) {
 	h.steps = append(h.steps, Step{What: what, How: how, Keys: keys, Clicks: clicks})
 }
 
-func (h *Hand) record(how string, keys, clicks, typed int) {
+func (h *Tab) record(how string, keys, clicks, typed int) {
 	if len(h.steps) == 0 {
 		h.Step("")
 	}
@@ -166,7 +166,7 @@ func (h *Hand) record(how string, keys, clicks, typed int) {
 }
 
 // Steps returns the steps recorded so far.
-func (h *Hand) Steps() []Step { return h.steps }
+func (h *Tab) Steps() []Step { return h.steps }
 
 // keyCodes maps key names to their Windows virtual key code and the text they insert.
 var keyCodes = map[string]struct {
@@ -176,7 +176,7 @@ var keyCodes = map[string]struct {
 
 // Press presses and releases each key in turn. A name is a digit, an upper-case letter
 // or a key such as "Enter", with an optional "Ctrl+" or "Shift+" prefix.
-func (h *Hand) Press(names ...string) {
+func (h *Tab) Press(names ...string) {
 	h.t.Helper()
 	for _, name := range names {
 		key, ctrl := strings.CutPrefix(name, "Ctrl+")
@@ -196,14 +196,14 @@ func (h *Hand) Press(names ...string) {
 }
 
 // Hold sends one auto-repeat event for a key that is held down. The event is not counted.
-func (h *Hand) Hold(name string) {
+func (h *Tab) Hold(name string) {
 	h.t.Helper()
 	p := h.key(name)
 	p.AutoRepeat = new(true)
 	call(h, input.DispatchKeyEvent, p)
 }
 
-func (h *Hand) key(name string) input.DispatchKeyEventParams {
+func (h *Tab) key(name string) input.DispatchKeyEventParams {
 	h.t.Helper()
 	if len(name) == 1 && (name >= "0" && name <= "9" || name >= "A" && name <= "Z") {
 		return input.DispatchKeyEventParams{Type: input.DispatchKeyEventTypeKeyDown, Key: name, WindowsVirtualKeyCode: int64(name[0]), Text: name}
@@ -220,19 +220,19 @@ func (h *Hand) key(name string) input.DispatchKeyEventParams {
 }
 
 // Write inserts s into the focused element in a single input event.
-func (h *Hand) Write(s string) { h.write(s, "“"+s+"”") }
+func (h *Tab) Write(s string) { h.write(s, "“"+s+"”") }
 
 // Compose sets the text that an input method is composing, without committing it.
-func (h *Hand) Compose(s string) {
+func (h *Tab) Compose(s string) {
 	h.t.Helper()
 	n := int64(len([]rune(s)))
 	call(h, input.ImeSetComposition, input.ImeSetCompositionParams{Text: s, SelectionStart: n, SelectionEnd: n})
 }
 
 // WriteSecret is like [Hand.Write] but leaves s out of the recorded steps.
-func (h *Hand) WriteSecret(s string) { h.write(s, "“…”") }
+func (h *Tab) WriteSecret(s string) { h.write(s, "“…”") }
 
-func (h *Hand) write(s, shown string) {
+func (h *Tab) write(s, shown string) {
 	h.t.Helper()
 	call(h, input.InsertText, input.InsertTextParams{Text: s})
 	h.record(shown, 0, 0, len([]rune(s)))
@@ -241,14 +241,14 @@ func (h *Hand) write(s, shown string) {
 // Click clicks the center of the first element that matches selector. It waits until
 // the element is visible and has stopped moving, because a layout shift would make the
 // click miss.
-func (h *Hand) Click(selector string) {
+func (h *Tab) Click(selector string) {
 	h.t.Helper()
 	h.ClickOn(`document.querySelector(` + quote(selector) + `)`)
 }
 
 // ClickOn is like [Hand.Click] but takes a JavaScript expression for the element. The
 // expression is evaluated repeatedly, so the page may re-render in the meantime.
-func (h *Hand) ClickOn(element string) {
+func (h *Tab) ClickOn(element string) {
 	h.t.Helper()
 	center := centerOf(element)
 	var at struct{ X, Y float64 }
@@ -282,7 +282,7 @@ func quote(s string) string {
 
 // Eval evaluates a JavaScript expression and awaits its result. It returns "" if the
 // result is not a string, the expression throws, or the page is navigating.
-func (h *Hand) Eval(expression string) string {
+func (h *Tab) Eval(expression string) string {
 	h.t.Helper()
 	value, err := try(h, chromedp.Evaluate[any](expression, chromedp.EvalAwaitPromise))
 	if _, thrown := errors.AsType[*chromedp.ExceptionError](err); thrown {
@@ -309,7 +309,7 @@ func backoff(wait time.Duration) time.Duration {
 }
 
 // Until polls expression until its value contains want.
-func (h *Hand) Until(expression, want string) {
+func (h *Tab) Until(expression, want string) {
 	h.t.Helper()
 	var got string
 	for end, wait := time.Now().Add(h.browser.timeout), minPollInterval; time.Now().Before(end); wait = backoff(wait) {
@@ -320,27 +320,27 @@ func (h *Hand) Until(expression, want string) {
 	h.t.Fatalf("%s = %q, want %q; page: %s", expression, got, want, h.Page())
 }
 
-// At waits until the page at path has loaded and has an element that matches selector.
-func (h *Hand) At(path, selector string) {
+// WaitPage waits until the page at path has loaded and has an element that matches selector.
+func (h *Tab) WaitPage(path, selector string) {
 	h.t.Helper()
 	h.Until(`document.readyState + " " + location.pathname + " " + (document.querySelector(`+quote(selector)+`) ? "there" : "")`, "complete "+path+" there")
 }
 
-// Focus waits until the document is parsed and the focused element matches selector. An
+// WaitFocus waits until the document is parsed and the focused element matches selector. An
 // autofocus button can get the focus before its form exists.
-func (h *Hand) Focus(selector string) {
+func (h *Tab) WaitFocus(selector string) {
 	h.t.Helper()
 	h.Until(`document.readyState !== "loading" && document.activeElement && document.activeElement.matches(`+quote(selector)+`) ? "yes" : (document.activeElement || {}).outerHTML || "none"`, "yes")
 }
 
 // Page returns the tab's URL and up to 1,500 characters of its text.
-func (h *Hand) Page() string {
+func (h *Tab) Page() string {
 	h.t.Helper()
 	return h.Eval(`location.href + ": " + (document.body ? document.body.innerText : "").replace(/\s+/g, " ").slice(0, 1500)`)
 }
 
-// Shot saves the full page as a PNG file.
-func (h *Hand) Shot(file string) {
+// Screenshot saves the full page as a PNG file.
+func (h *Tab) Screenshot(file string) {
 	h.t.Helper()
 	call(h, page.BringToFront, cdp.Empty{}) // a background tab may never be rendered
 	err := os.MkdirAll(filepath.Dir(file), 0o755)
@@ -352,8 +352,8 @@ func (h *Hand) Shot(file string) {
 	}
 }
 
-// Paper prints the page to an A4 PDF file, without the browser's header and footer.
-func (h *Hand) Paper(file string) {
+// PrintPDF prints the page to an A4 PDF file, without the browser's header and footer.
+func (h *Tab) PrintPDF(file string) {
 	h.t.Helper()
 	if err := os.WriteFile(file, run(h, chromedp.PrintToPDF(chromedp.PDFPaper(chromedp.PaperA4))), 0o644); err != nil {
 		h.t.Fatal(err)
@@ -362,7 +362,7 @@ func (h *Hand) Paper(file string) {
 
 // capture returns a PNG screenshot. A page cannot be captured while it navigates, so
 // capture waits for the next one.
-func (h *Hand) capture() []byte {
+func (h *Tab) capture() []byte {
 	h.t.Helper()
 	for end := time.Now().Add(h.browser.timeout); ; time.Sleep(100 * time.Millisecond) {
 		png, err := try(h, chromedp.FullScreenshot(100)) // quality 100 selects PNG
@@ -376,7 +376,7 @@ func (h *Hand) capture() []byte {
 }
 
 // Total returns the sum of all steps.
-func (h *Hand) Total() (s Step) {
+func (h *Tab) Total() (s Step) {
 	for _, l := range h.steps {
 		s.Keys, s.Clicks, s.Typed = s.Keys+l.Keys, s.Clicks+l.Clicks, s.Typed+l.Typed
 	}
@@ -384,7 +384,7 @@ func (h *Hand) Total() (s Step) {
 }
 
 // Log writes the recorded steps to the test log as a table.
-func (h *Hand) Log() {
+func (h *Tab) Log() {
 	h.t.Helper()
 	h.t.Logf("%-36s %4s %6s  %s", "step", "keys", "clicks", "input")
 	for _, l := range h.steps {

@@ -29,7 +29,7 @@ import (
 var TrustedHosts = []string{"example", "127.0.0.1"}
 
 // HubKey returns the publicly known CA key of a test hub. A browser started with
-// Options.Trusting trusts that hub's page certificates.
+// Options.TrustHubRoot trusts that hub's page certificates.
 func HubKey() ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(bytes.Repeat([]byte("tramxa!!"), 4))
 }

@@ -11,13 +11,13 @@ import (
 	"time"
 )
 
-// MostPressed is the most key presses and clicks that a user may need between booting
+// MaxInputs is the most key presses and clicks that a user may need between booting
 // the USB drive and recording the first birth.
-const MostPressed = 40
+const MaxInputs = 40
 
-// Way configures [Hand.FromStickToFirstBirth]. The seed file must already name the
+// Walkthrough configures [Tab.SetUpAndRecordBirth]. The seed file must already name the
 // station, unit, place and hub.
-type Way struct {
+type Walkthrough struct {
 	Code   string                            // setup code on the station's screen; "" if the browser runs on the station
 	Groups func(first, second int) [2]string // returns two groups of the recovery code, given their numbers
 	Born   string                            // the child's date of birth, dd/mm/yyyy
@@ -33,10 +33,10 @@ const (
 	Child    = "Nguyễn Văn Dũng"
 )
 
-// FromStickToFirstBirth completes the setup by keyboard, logs in, creates the first
+// SetUpAndRecordBirth completes the setup by keyboard, logs in, creates the first
 // area and household, and records a birth. It returns on the confirmation page. The
 // tests of the pages and of the booted image share it.
-func (h *Hand) FromStickToFirstBirth(w Way) {
+func (h *Tab) SetUpAndRecordBirth(w Walkthrough) {
 	h.t.Helper()
 	h.setUp(&w)
 	h.recordFirstBirth(&w)
@@ -44,18 +44,18 @@ func (h *Hand) FromStickToFirstBirth(w Way) {
 
 // expectPage waits for a page and its focused element, and takes a screenshot if w asks
 // for one.
-func (h *Hand) expectPage(w *Way, path, there, focus string) {
+func (h *Tab) expectPage(w *Walkthrough, path, there, focus string) {
 	h.t.Helper()
-	h.At(path, there)
-	h.Focus(focus)
+	h.WaitPage(path, there)
+	h.WaitFocus(focus)
 	if w.Shots != "" {
 		w.shot++
 		name := strings.ReplaceAll(strings.Trim(path, "/"), "/", "-")
-		h.Shot(filepath.Join(w.Shots, fmt.Sprintf("%02d-%s.png", w.shot, cmp.Or(name, "trang-dau"))))
+		h.Screenshot(filepath.Join(w.Shots, fmt.Sprintf("%02d-%s.png", w.shot, cmp.Or(name, "trang-dau"))))
 	}
 }
 
-func (h *Hand) setUp(w *Way) {
+func (h *Tab) setUp(w *Walkthrough) {
 	h.t.Helper()
 	if w.Code != "" {
 		h.Step("Mã trên màn hình trạm")
@@ -78,11 +78,11 @@ func (h *Hand) setUp(w *Way) {
 	h.expectPage(w, "/cai-dat/truong-tram", "form", "[name=name]")
 	h.Write(Head)
 	h.Press("Tab")
-	h.Focus("[name=password]")
+	h.WaitFocus("[name=password]")
 	h.WriteSecret(Password)
 	h.Until(`document.querySelector("#strength").textContent`, "Được")
 	h.Press("Tab")
-	h.Focus("[name=again]")
+	h.WaitFocus("[name=again]")
 	h.WriteSecret(Password)
 	h.Press("Enter")
 	h.confirmRecoverySheet(w)
@@ -99,7 +99,7 @@ func (h *Hand) setUp(w *Way) {
 }
 
 // confirmRecoverySheet opens the recovery sheet and types the two requested groups of the code.
-func (h *Hand) confirmRecoverySheet(w *Way) {
+func (h *Tab) confirmRecoverySheet(w *Walkthrough) {
 	h.t.Helper()
 	h.Step("7 Phiếu khôi phục: mở")
 	h.expectPage(w, "/cai-dat/phieu", "form", "a.btn")
@@ -115,23 +115,23 @@ func (h *Hand) confirmRecoverySheet(w *Way) {
 	groups := w.Groups(asked[0], asked[1])
 	h.Press("Enter")
 	// A headless browser has no PDF viewer and no print dialog.
-	h.Beside("7 Phiếu khôi phục: in", "Ctrl+P Enter Ctrl+W", 3, 0)
+	h.AddManualStep("7 Phiếu khôi phục: in", "Ctrl+P Enter Ctrl+W", 3, 0)
 	h.Step("7 Phiếu khôi phục: đối chiếu")
-	h.Focus("[name=group1]")
+	h.WaitFocus("[name=group1]")
 	h.WriteSecret(groups[0])
-	h.Focus("[name=group2]")
+	h.WaitFocus("[name=group2]")
 	h.WriteSecret(groups[1])
 	h.Press("Enter")
 }
 
-func (h *Hand) recordFirstBirth(w *Way) {
+func (h *Tab) recordFirstBirth(w *Walkthrough) {
 	h.t.Helper()
 	h.Step("Địa bàn đầu tiên")
 	h.expectPage(w, "/", "a[href='/ghi/dia-ban']", ".main-act")
 	if h.Eval(`document.activeElement.getAttribute("href")`) == "/nhap" { // this commune has no file to import
 		h.Press("Tab")
 	}
-	h.Focus("a[href='/ghi/dia-ban']")
+	h.WaitFocus("a[href='/ghi/dia-ban']")
 	h.Press("Enter")
 	h.expectPage(w, "/ghi/dia-ban", "#form", "[name=hamlet]")
 	h.Write("Thôn 1")
@@ -144,10 +144,10 @@ func (h *Hand) recordFirstBirth(w *Way) {
 	h.Press("Enter")
 	h.Until(`document.querySelector("[name='members[0].sex']").value`, "female") // inferred from the name
 	h.Press("Enter")
-	h.Focus("[name='members[0].born']")
+	h.WaitFocus("[name='members[0].born']")
 	h.Write("3/6/1998")
 	h.Press("Enter", "Enter")
-	h.Focus("[name='members[0].marital']")
+	h.WaitFocus("[name='members[0].marital']")
 	h.Press("2") // married
 	h.Until(`document.querySelector("[name='members[0].marital']").value`, "2")
 	h.Press("Ctrl+Enter")
@@ -157,7 +157,7 @@ func (h *Hand) recordFirstBirth(w *Way) {
 	h.expectPage(w, "/ghi/sinh", "#form", "[name='child.name']")
 	h.Write(Child)
 	h.Press("Enter", "Enter") // the sex is inferred from the name
-	h.Focus("[name='child.born']")
+	h.WaitFocus("[name='child.born']")
 	h.Write(w.Born)
 	h.Press("Ctrl+Enter")
 	h.waitSaved(w)
@@ -165,7 +165,7 @@ func (h *Hand) recordFirstBirth(w *Way) {
 
 // waitSaved waits for the confirmation page. If the form is rejected, it fails the test
 // with the form's errors.
-func (h *Hand) waitSaved(w *Way) {
+func (h *Tab) waitSaved(w *Walkthrough) {
 	h.t.Helper()
 	for end, wait := time.Now().Add(h.browser.timeout), minPollInterval; time.Now().Before(end); wait = backoff(wait) {
 		at := h.Eval(`document.readyState + location.pathname`)

@@ -23,7 +23,7 @@ func (v *view) dashboard() *document {
 		v.trend(named("sex_ratio_at_birth"), 12), v.trend(named("third_births"), 12), v.trend(named("ageing_index"), 1),
 		v.indicators(),
 	}
-	if !v.outsider {
+	if !v.external {
 		d.Panels = slices.Insert(d.Panels, 1, v.methods(), v.checks())
 	}
 	return d
@@ -37,7 +37,7 @@ func (v *view) empty() bool { return !v.current(named("population")).Known }
 func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) indicator.Figure {
 	const handful = 5
 	f := i.Of(v.sum(p, m))
-	if v.path == YearbookAt && i.Health && f.Small && min(f.Count, int(f.Of)-f.Count) < handful {
+	if v.path == YearbookPath && i.Health && f.Small && min(f.Count, int(f.Of)-f.Count) < handful {
 		return indicator.Figure{}
 	}
 	return f
@@ -50,14 +50,14 @@ func (v *view) current(i indicator.Indicator) indicator.Figure { return v.of(i, 
 // growth.
 func (v *view) earlier(i indicator.Indicator, p indicator.Place) indicator.Figure {
 	before := v.yearBefore()
-	if before.From < p.First || v.sum(p, report.Months{From: before.From + 1, To: v.end()}).BooksBegun() {
+	if before.From < p.First || v.sum(p, report.Months{From: before.From + 1, To: v.end()}).HasInitialRegistration() {
 		return indicator.Figure{}
 	}
 	return v.of(i, p, before)
 }
 
 func (v *view) tile(i indicator.Indicator) tile {
-	t := tile{link: link{Label: i.Name.In(v.Lang), Href: v.href(chartAt, "chi-so", i.Code)}, Value: v.figure(i, v.current(i)).Text, Unit: i.Unit.In(v.Lang)}
+	t := tile{link: link{Label: i.Name.In(v.Lang), Href: v.href(chartPath, "chi-so", i.Code)}, Value: v.figure(i, v.current(i)).Text, Unit: i.Unit.In(v.Lang)}
 	if v.current(i).Small {
 		t.Note = v.Text("atlas.few")
 	} else if before := v.earlier(i, v.place); before.Known {
@@ -80,7 +80,7 @@ func (v *view) indicators() panel {
 		circles, p.Heads = append(circles, near), append(p.Heads, v.Text("atlas.rank_neighbours"))
 	}
 	for _, i := range v.shown() {
-		row := slices.Concat([]cell{{Text: v.heading(i), Below: i.Formula.In(v.Lang), Href: v.href(chartAt, "chi-so", i.Code)}},
+		row := slices.Concat([]cell{{Text: v.heading(i), Below: i.Formula.In(v.Lang), Href: v.href(chartPath, "chi-so", i.Code)}},
 			v.detailed(i, v.current(i)), []cell{v.figure(i, v.earlier(i, v.place))})
 		for _, circle := range circles {
 			row = append(row, v.rank(i, circle))

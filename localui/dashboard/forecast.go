@@ -11,24 +11,24 @@ import (
 )
 
 // series is a quantity that a forecast gives for each year.
-type need struct {
+type series struct {
 	key string
 	of  func(forecast.Year) int
 }
 
 var (
-	everybody  = need{"atlas.persons", func(y forecast.Year) int { return y.Persons }}
-	firstGrade = need{"atlas.first_grade", func(y forecast.Year) int { return y.FirstGrade }}
-	born       = need{"atlas.born", func(y forecast.Year) int { return y.Births }}
-	screening  = need{"atlas.screening", func(y forecast.Year) int { return int((y.Screening + 500_000) / 1_000_000) }}
-	elderly    = need{"atlas.elderly", func(y forecast.Year) int { return y.Elderly }}
-	oldest     = need{"atlas.oldest", func(y forecast.Year) int { return y.Oldest }}
+	everybody  = series{"atlas.persons", func(y forecast.Year) int { return y.Persons }}
+	firstGrade = series{"atlas.first_grade", func(y forecast.Year) int { return y.FirstGrade }}
+	born       = series{"atlas.born", func(y forecast.Year) int { return y.Births }}
+	screening  = series{"atlas.screening", func(y forecast.Year) int { return int((y.Screening + 500_000) / 1_000_000) }}
+	elderly    = series{"atlas.elderly", func(y forecast.Year) int { return y.Elderly }}
+	oldest     = series{"atlas.oldest", func(y forecast.Year) int { return y.Oldest }}
 )
 
 func (v *view) forecastPage() *document {
 	start := v.months.To
 	d := &document{Title: v.Text("atlas.forecast_title"), Period: v.period(report.Months{From: start, To: start + 12*forecast.Years})}
-	f := forecast.Of(v.land.Region, v.place, start)
+	f := forecast.Project(v.land.Region, v.place, start)
 	if f.Years == nil {
 		return d
 	}
@@ -36,8 +36,8 @@ func (v *view) forecastPage() *document {
 	ages := []chart.Ages{agesOf(last.End, last.Ages[0][:], last.Ages[1][:]), agesOf(first.End, first.Ages[0][:], first.Ages[1][:])}
 	d.Panels = []panel{
 		{Title: v.Text("atlas.in_short"), Sentences: v.outlook(f)},
-		v.fan(f), v.needed(f, firstGrade), v.needed(f, oldest), v.needed(f, screening), v.needed(f, elderly), v.ages(v.Text("atlas.pyramid"), ages),
-		v.years(f), v.trial(start),
+		v.fan(f), v.seriesPanel(f, firstGrade), v.seriesPanel(f, oldest), v.seriesPanel(f, screening), v.seriesPanel(f, elderly), v.ages(v.Text("atlas.pyramid"), ages),
+		v.years(f), v.backtest(start),
 	}
 	return d
 }
@@ -75,7 +75,7 @@ func (v *view) fan(f forecast.Forecast) panel {
 	return p
 }
 
-func (v *view) needed(f forecast.Forecast, n need) panel {
+func (v *view) seriesPanel(f forecast.Forecast, n series) panel {
 	p := panel{Title: v.Text(n.key), Heads: v.texts("atlas.end_of", n.key), plotted: 1}
 	c := chart.Lines{Title: p.Title, Whole: true, FromZero: true, Lines: []chart.Line{{Colour: chart.Blue}}}
 	for _, y := range f.Years[1:] {
@@ -99,7 +99,7 @@ func (v *view) years(f forecast.Forecast) panel {
 	for i, y := range f.Years[1:] {
 		p.Rows[i] = []cell{{Text: y.End.Vi()}}
 	}
-	for _, n := range []need{everybody, born, firstGrade, screening, elderly, oldest} {
+	for _, n := range []series{everybody, born, firstGrade, screening, elderly, oldest} {
 		p.Heads = append(p.Heads, v.Text(n.key))
 		for i, y := range f.Years[1:] {
 			p.Rows[i] = append(p.Rows[i], v.count(n.of(y)))
@@ -109,15 +109,15 @@ func (v *view) years(f forecast.Forecast) panel {
 }
 
 // backtest shows the error that the forecast would have had if it had been made some years ago.
-func (v *view) trial(end population.Period) panel {
+func (v *view) backtest(end population.Period) panel {
 	p := panel{Title: v.Text("atlas.trial"), Sentences: v.texts("atlas.no_trial")}
-	t, ok := forecast.HoldBack(v.land.Region, v.place, end)
+	t, ok := forecast.Backtest(v.land.Region, v.place, end)
 	if !ok {
 		return p
 	}
 	p.Sentences = []string{v.Text("atlas.say_trial", "start", t.Naive.End.Vi(), "end", end.Vi())}
 	p.Heads = v.texts("atlas.indicator", "atlas.counted", "atlas.forecast", "atlas.error", "atlas.naive", "atlas.error")
-	for _, n := range []need{everybody, born, firstGrade, elderly, oldest} {
+	for _, n := range []series{everybody, born, firstGrade, elderly, oldest} {
 		counted := n.of(t.Counted)
 		row := []cell{{Text: v.Text(n.key)}, v.count(counted)}
 		for _, guess := range []int{n.of(t.Forecast), n.of(t.Naive)} {

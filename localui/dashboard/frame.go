@@ -32,7 +32,7 @@ type choice struct {
 func (v *view) href(path string, more ...string) string {
 	q := url.Values{}
 	for _, name := range []string{"noi", "ky", "dia-gioi", "chi-so"} {
-		q.Set(name, v.typed(name))
+		q.Set(name, v.param(name))
 	}
 	for pair := range slices.Chunk(more, 2) {
 		q.Set(pair[0], pair[1])
@@ -50,44 +50,46 @@ func (v *view) link(key, path string, more ...string) link {
 }
 
 // viewLinks returns the links to an indicator's chart, table and map.
-func (v *view) ways(code string) []link {
-	return []link{v.link("atlas.chart", chartAt, "chi-so", code), v.link("atlas.table", tableAt, "chi-so", code), v.link("atlas.map", MapAt, "chi-so", code)}
+func (v *view) viewLinks(code string) []link {
+	return []link{v.link("atlas.chart", chartPath, "chi-so", code), v.link("atlas.table", tablePath, "chi-so", code), v.link("atlas.map", MapPath, "chi-so", code)}
 }
 
 func (v *view) frame(d *document) body {
-	b := body{document: d, Wrong: v.wrong, Filter: v.filter(), Pairs: v.ofOne() || v.path == YearbookAt}
-	b.Pages = []link{v.link("atlas.dashboard", DashboardAt), v.link("atlas.map", MapAt), v.link("atlas.forecast", ForecastAt), v.link("atlas.yearbook", YearbookAt, "ky", "")}
-	b.Files = []link{v.link("atlas.pdf", v.path, "so-voi", v.typed("so-voi"), "tep", "pdf"), v.link("atlas.xlsx", v.path, "so-voi", v.typed("so-voi"), "tep", "xlsx")}
-	if v.ofOne() {
-		b.Tabs = v.ways(v.asked.Code)
+	b := body{document: d, Wrong: v.problems, Filter: v.filter(), Pairs: v.isIndicatorPage() || v.path == YearbookPath}
+	b.Pages = []link{v.link("atlas.dashboard", Path), v.link("atlas.map", MapPath), v.link("atlas.forecast", ForecastPath), v.link("atlas.yearbook", YearbookPath, "ky", "")}
+	b.Files = []link{v.link("atlas.pdf", v.path, "so-voi", v.param("so-voi"), "tep", "pdf"), v.link("atlas.xlsx", v.path, "so-voi", v.param("so-voi"), "tep", "xlsx")}
+	if v.isIndicatorPage() {
+		b.Tabs = v.viewLinks(v.selected.Code)
 	}
 	return b
 }
 
 // isIndicatorPage reports whether the page shows a single indicator.
-func (v *view) ofOne() bool { return v.path == chartAt || v.path == tableAt || v.path == MapAt }
+func (v *view) isIndicatorPage() bool {
+	return v.path == chartPath || v.path == tablePath || v.path == MapPath
+}
 
 func (v *view) filter() filter {
-	f := filter{Action: v.path, Range: v.path != ForecastAt && v.path != YearbookAt, Dated: !v.hamlets, From: v.typed("tu"), To: v.typed("den"), Borders: v.typed("dia-gioi")}
+	f := filter{Action: v.path, Range: v.path != ForecastPath && v.path != YearbookPath, Dated: !v.hamlets, From: v.param("tu"), To: v.param("den"), Borders: v.param("dia-gioi")}
 	add := func(name, key string, options []localui.OptionView) {
 		f.Choices = append(f.Choices, choice{name, v.Text(key), options})
 	}
 	var places, indicators []localui.OptionView
 	for _, i := range v.shown() {
-		indicators = append(indicators, localui.OptionView{Value: i.Code, Label: i.Name.In(v.Lang), On: i.Code == v.asked.Code})
+		indicators = append(indicators, localui.OptionView{Value: i.Code, Label: i.Name.In(v.Lang), On: i.Code == v.selected.Code})
 	}
 	for _, p := range append([]indicator.Place{v.named(v.land.Place)}, v.land.Parts...) {
 		places = append(places, localui.OptionView{Value: p.Code, Label: p.Name, On: p.Code == v.place.Code})
 	}
-	if v.ofOne() {
+	if v.isIndicatorPage() {
 		add("chi-so", "atlas.indicator", indicators)
 	}
 	add("noi", "atlas.place", places)
-	if v.path != ForecastAt {
+	if v.path != ForecastPath {
 		add("ky", "atlas.period", v.periods(v.months))
 	}
-	if v.path == MapAt {
-		add("so-voi", "atlas.beside", append([]localui.OptionView{{Label: "–"}}, v.periods(v.beside)...))
+	if v.path == MapPath {
+		add("so-voi", "atlas.beside", append([]localui.OptionView{{Label: "–"}}, v.periods(v.compared)...))
 	}
 	return f
 }
@@ -95,8 +97,8 @@ func (v *view) filter() filter {
 // periods returns options for the years, quarters and months that have data, newest first.
 func (v *view) periods(chosen report.Months) (options []localui.OptionView) {
 	list, kinds := []report.Months{chosen}, []report.Months{report.YearOf(v.now())}
-	if v.path != YearbookAt {
-		list, kinds = append(list, v.usual(), v.yearBefore()), append(kinds, report.QuarterOf(v.now()), report.Months{From: v.now(), To: v.now()})
+	if v.path != YearbookPath {
+		list, kinds = append(list, v.defaultMonths(), v.yearBefore()), append(kinds, report.QuarterOf(v.now()), report.Months{From: v.now(), To: v.now()})
 	}
 	for _, m := range kinds {
 		for ; len(v.land.Months) > 0 && m.To >= v.land.First; m = m.Step(-1) {

@@ -113,7 +113,7 @@ func (v *view) either(communes, hamlets string) string {
 }
 
 func named(code string) indicator.Indicator {
-	i, _ := indicator.Named(code)
+	i, _ := indicator.ByCode(code)
 	return i
 }
 

@@ -26,7 +26,7 @@ type block struct {
 func space(height float64) block { return block{height, func(*pdf.Canvas, float64, float64) {}} }
 
 // textBlock returns wrapped text. align is 0 for left, 0.5 for centered and 1 for right alignment.
-func words(f pdf.Face, size, width, align float64, text string) block {
+func textBlock(f pdf.Face, size, width, align float64, text string) block {
 	lines, step := pdf.Wrap(f, size, width, text), size*.45
 	return block{float64(len(lines)) * step, func(c *pdf.Canvas, x, y float64) {
 		for i, l := range lines {
@@ -49,7 +49,7 @@ func stack(blocks ...block) (all block) {
 }
 
 // sideBySide places blocks in a row: the second at offset first, and each later one step further right.
-func beside(first, step float64, blocks ...block) (all block) {
+func sideBySide(first, step float64, blocks ...block) (all block) {
 	for _, b := range blocks {
 		all.height = max(all.height, b.height)
 	}
@@ -87,7 +87,7 @@ func (d *document) writePDF(w io.Writer) error {
 		case p.Drawing == nil:
 			f.panel(p)
 		case len(panels) > 1 && panels[1].Drawing != nil:
-			f.add(beside(textWidth-halfWidth, 0, p.drawn(), panels[1].drawn()))
+			f.add(sideBySide(textWidth-halfWidth, 0, p.drawn(), panels[1].drawn()))
 			panels = panels[1:]
 		default:
 			f.add(p.drawn())
@@ -112,15 +112,15 @@ func (d *document) titlePage() block {
 	if len(notes) > 2000 { // the notes list most communes
 		size = 7
 	}
-	return stack(space(15), words(pdf.Bold, 16, textWidth, .5, strings.ToUpper(d.Place)), space(55),
-		words(pdf.Bold, 28, textWidth, .5, strings.ToUpper(d.Title)), space(6), words(pdf.Regular, 20, textWidth, .5, d.Period), space(45),
-		words(pdf.Regular, size, textWidth, .5, notes), space(4), words(pdf.Regular, 10, textWidth, .5, d.Source))
+	return stack(space(15), textBlock(pdf.Bold, 16, textWidth, .5, strings.ToUpper(d.Place)), space(55),
+		textBlock(pdf.Bold, 28, textWidth, .5, strings.ToUpper(d.Title)), space(6), textBlock(pdf.Regular, 20, textWidth, .5, d.Period), space(45),
+		textBlock(pdf.Regular, size, textWidth, .5, notes), space(4), textBlock(pdf.Regular, 10, textWidth, .5, d.Source))
 }
 
 func (p panel) drawn() block {
 	width := min(halfWidth, 220/p.Drawing.Height(1))
 	drawing := block{p.Drawing.Height(width), func(c *pdf.Canvas, x, y float64) { p.Drawing.Draw(c, x, y, width) }}
-	return stack(space(5), words(pdf.Bold, 10, halfWidth, 0, p.Title), space(2), drawing, space(1), words(pdf.Regular, 8, halfWidth, 0, p.Note))
+	return stack(space(5), textBlock(pdf.Bold, 10, halfWidth, 0, p.Title), space(2), drawing, space(1), textBlock(pdf.Regular, 8, halfWidth, 0, p.Note))
 }
 
 func (f *flow) panel(p panel) {
@@ -128,9 +128,9 @@ func (f *flow) panel(p panel) {
 	if p.Rows != nil {
 		size = 11
 	}
-	top := []block{space(7), words(pdf.Bold, size, textWidth, 0, p.Title), space(2)}
+	top := []block{space(7), textBlock(pdf.Bold, size, textWidth, 0, p.Title), space(2)}
 	for _, s := range p.Sentences {
-		top = append(top, words(pdf.Regular, 11.5, textWidth, 0, s), space(1.5))
+		top = append(top, textBlock(pdf.Regular, 11.5, textWidth, 0, s), space(1.5))
 	}
 	if p.Rows == nil {
 		f.add(stack(top...))
@@ -142,7 +142,7 @@ func (f *flow) panel(p panel) {
 		rows = append(rows, tableRow(pdf.Regular, cells))
 	}
 	last := &rows[len(rows)-1]
-	*last = stack(*last, space(1), words(pdf.Regular, 8.5, textWidth, 0, p.Note))
+	*last = stack(*last, space(1), textBlock(pdf.Regular, 8.5, textWidth, 0, p.Note))
 	together := min(len(rows), 15) // keep a short table on one page
 	f.add(stack(slices.Concat(top, []block{heads}, rows[:together])...))
 	for _, row := range rows[together:] {
@@ -161,10 +161,10 @@ func tableRow(face pdf.Face, cells []cell) block {
 	others := float64(len(cells) - 1)
 	step := min(25, (textWidth-44)/others)
 	first := textWidth - others*step
-	blocks := []block{stack(words(face, 9, first, 0, cells[0].Text), words(face, 7, first, 0, cells[0].Below))}
+	blocks := []block{stack(textBlock(face, 9, first, 0, cells[0].Text), textBlock(face, 7, first, 0, cells[0].Below))}
 	for _, c := range cells[1:] {
-		blocks = append(blocks, words(face, 9, step-2.5, 1, c.Text))
+		blocks = append(blocks, textBlock(face, 9, step-2.5, 1, c.Text))
 	}
 	line := block{0, func(c *pdf.Canvas, x, y float64) { c.Line(x, y, x+textWidth, y, .08) }}
-	return stack(space(.5), beside(first+2.5, step, blocks...), space(.5), line)
+	return stack(space(.5), sideBySide(first+2.5, step, blocks...), space(.5), line)
 }

@@ -11,64 +11,66 @@ import (
 )
 
 // indicatorPage returns a page about the selected indicator.
-func (v *view) one(panels ...panel) *document {
-	d := &document{Title: v.asked.Name.In(v.Lang)}
+func (v *view) indicatorPage(panels ...panel) *document {
+	d := &document{Title: v.selected.Name.In(v.Lang)}
 	if !v.empty() {
 		d.Panels = panels
 	}
 	return d
 }
 
-func (v *view) askedTrend() panel {
-	p := v.trend(v.asked, int(v.end()-v.months.From)+1)
+func (v *view) selectedTrend() panel {
+	p := v.trend(v.selected, int(v.end()-v.months.From)+1)
 	p.Links = nil
 	return p
 }
 
-func (v *view) chartPage() *document { return v.one(v.askedTrend(), v.league()) }
+func (v *view) chartPage() *document { return v.indicatorPage(v.selectedTrend(), v.ranking()) }
 
 func (v *view) tablePage() *document {
-	times := v.askedTrend()
+	times := v.selectedTrend()
 	times.Title, times.Drawing = v.Text("atlas.over_time"), nil
-	return v.one(v.parts(), times)
+	return v.indicatorPage(v.parts(), times)
 }
 
 func (v *view) mapPage() *document {
-	maps := v.maps(v.asked, v.months, v.beside)
-	if v.beside.From == 0 {
-		maps = append(maps, v.league())
+	maps := v.maps(v.selected, v.months, v.compared)
+	if v.compared.From == 0 {
+		maps = append(maps, v.ranking())
 	}
-	return v.one(append(maps, v.parts())...)
+	return v.indicatorPage(append(maps, v.parts())...)
 }
 
 // placeFigure is a place with its value of an indicator.
-type standing struct {
+type placeFigure struct {
 	indicator.Place
 	indicator.Figure
 }
 
 // ranked sorts places by descending value. Places without a value come last.
-func (v *view) ranked(i indicator.Indicator, places []indicator.Place) (list []standing) {
+func (v *view) ranked(i indicator.Indicator, places []indicator.Place) (list []placeFigure) {
 	for _, p := range places {
-		list = append(list, standing{p, i.Of(v.sum(p, v.months))})
+		list = append(list, placeFigure{p, i.Of(v.sum(p, v.months))})
 	}
-	slices.SortStableFunc(list, func(a, b standing) int { return cmp.Compare(plottable(b.Known, b.Value), plottable(a.Known, a.Value)) })
+	slices.SortStableFunc(list, func(a, b placeFigure) int {
+		return cmp.Compare(plottable(b.Known, b.Value), plottable(a.Known, a.Value))
+	})
 	return list
 }
 
 // ranking compares the place with its neighbors or, if it has none, shows the highest and
 // lowest subdivisions.
-func (v *view) league() panel {
+func (v *view) ranking() panel {
 	const ends = 6
 	p, places := panel{Title: v.either("atlas.by_commune", "atlas.by_hamlet")}, v.land.Parts
 	if near := v.neighbours(); near != nil {
 		p.Title, places = v.Text("atlas.neighbours"), append(near, v.place)
 	}
-	list := slices.DeleteFunc(v.ranked(v.asked, places), func(s standing) bool { return !s.Known })
+	list := slices.DeleteFunc(v.ranked(v.selected, places), func(s placeFigure) bool { return !s.Known })
 	var bars []chart.Bar
 	for n, s := range list {
 		if n < ends || n >= len(list)-ends || s.Code == v.place.Code {
-			bars = append(bars, chart.Bar{Name: s.Name, Text: v.figure(v.asked, s.Figure).Text, Value: s.Value})
+			bars = append(bars, chart.Bar{Name: s.Name, Text: v.figure(v.selected, s.Figure).Text, Value: s.Value})
 		} else {
 			p.Note = v.Text("atlas.ends", "n", ends)
 		}
@@ -79,13 +81,13 @@ func (v *view) league() panel {
 
 // parts tabulates the indicator for the region and each subdivision.
 func (v *view) parts() panel {
-	i, other := v.asked, cmp.Or(v.beside, v.yearBefore())
+	i, other := v.selected, cmp.Or(v.compared, v.yearBefore())
 	p := panel{Title: v.heading(i), Note: i.Formula.In(v.Lang) + ". " + v.Text("atlas.reading"),
 		Heads: []string{v.Text("atlas.place"), v.period(v.months), v.Text("atlas.counts"), v.Text("atlas.interval"), v.period(other)}}
 	for _, s := range append(v.ranked(i, []indicator.Place{v.named(v.land.Place)}), v.ranked(i, v.land.Parts)...) {
 		then := v.earlier(i, s.Place)
-		if v.beside.From != 0 {
-			then = v.of(i, s.Place, v.beside)
+		if v.compared.From != 0 {
+			then = v.of(i, s.Place, v.compared)
 		}
 		p.Rows = append(p.Rows, slices.Concat([]cell{v.placeCell(s.Place)}, v.detailed(i, s.Figure), []cell{v.figure(i, then)}))
 	}
@@ -93,7 +95,7 @@ func (v *view) parts() panel {
 }
 
 func (v *view) placeCell(p indicator.Place) cell {
-	return cell{Text: v.named(p).Name, Href: v.href(DashboardAt, "noi", p.Code)}
+	return cell{Text: v.named(p).Name, Href: v.href(Path, "noi", p.Code)}
 }
 
 // maps draws a map of the indicator for each nonzero period. All maps share one color scale.

@@ -11,14 +11,14 @@ import (
 )
 
 // maxPoints is the maximum number of points in a chart.
-const mostTimes = 41
+const maxPoints = 41
 
 // windows returns rolling spans of the given number of months, oldest first. The newest ends
 // with the selected period; the others are fully covered by the data.
 func (v *view) windows(months int) []report.Months {
 	long, step := population.Period(months-1), population.Period(min(months, 3))
 	list := []report.Months{{From: v.end() - long, To: v.end()}}
-	for to := v.end() - step; to-long >= v.place.First && len(list) < mostTimes; to -= step {
+	for to := v.end() - step; to-long >= v.place.First && len(list) < maxPoints; to -= step {
 		list = append(list, report.Months{From: to - long, To: to})
 	}
 	slices.Reverse(list)
@@ -37,7 +37,7 @@ func (v *view) line(name string, colour pdf.Colour, i indicator.Indicator, p ind
 // events shows two counts month by month.
 func (v *view) events(key, first, second string) panel {
 	a, b, windows := named(first), named(second), v.windows(1)
-	p := panel{Title: v.Text(key), Heads: []string{v.Text("atlas.period"), a.Name.In(v.Lang), b.Name.In(v.Lang)}, Links: v.ways(first), plotted: 2}
+	p := panel{Title: v.Text(key), Heads: []string{v.Text("atlas.period"), a.Name.In(v.Lang), b.Name.In(v.Lang)}, Links: v.viewLinks(first), plotted: 2}
 	c := chart.Lines{Title: p.Title, FromZero: true, Whole: true,
 		Lines: []chart.Line{v.line(p.Heads[1], chart.Blue, a, v.place, windows), v.line(p.Heads[2], chart.Vermilion, b, v.place, windows)}}
 	for _, m := range windows {
@@ -52,7 +52,7 @@ func (v *view) events(key, first, second string) panel {
 // number of months.
 func (v *view) trend(i indicator.Indicator, months int) panel {
 	windows := v.windows(months)
-	p := panel{Title: v.heading(i), Note: i.Formula.In(v.Lang) + ".", Links: v.ways(i.Code), plotted: 1,
+	p := panel{Title: v.heading(i), Note: i.Formula.In(v.Lang) + ".", Links: v.viewLinks(i.Code), plotted: 1,
 		Heads: v.texts("atlas.period", "atlas.value", "atlas.counts", "atlas.interval")}
 	if months > 1 {
 		p.Note += " " + v.Text("atlas.rolling", "n", months)

@@ -20,17 +20,17 @@ type view struct {
 	path     string
 	query    url.Values
 	hamlets  bool
-	outsider bool
-	wrong    []string
+	external bool
+	problems []string
 
-	land    Land
-	borders population.Date // zero means today
-	place   indicator.Place
-	months  report.Months
-	beside  report.Months // the period of a second map; zero if none
-	partial bool          // at least one commune has not closed these months
-	asked   indicator.Indicator
-	sums    map[sumKey]*indicator.Sum
+	land     Data
+	borders  population.Date // zero means today
+	place    indicator.Place
+	months   report.Months
+	compared report.Months // the period of a second map; zero if none
+	partial  bool          // at least one commune has not closed these months
+	selected indicator.Indicator
+	sums     map[sumKey]*indicator.Sum
 }
 
 type sumKey struct {
@@ -38,13 +38,15 @@ type sumKey struct {
 	months report.Months
 }
 
-func (v *view) typed(name string) string { return strings.TrimSpace(v.query.Get(name)) }
+func (v *view) param(name string) string { return strings.TrimSpace(v.query.Get(name)) }
 
-func (v *view) fault(key, typed string) { v.wrong = append(v.wrong, v.Text(key, "text", typed)) }
+func (v *view) addProblem(key, typed string) {
+	v.problems = append(v.problems, v.Text(key, "text", typed))
+}
 
 // parseDate parses a day, month or year in ISO or Vietnamese format. It returns the zero date
 // for invalid input.
-func dateTyped(text string) population.Date {
+func parseDate(text string) population.Date {
 	for _, parse := range []func(string) (population.Date, error){population.ParseDate, population.ParseViDate} {
 		if d, err := parse(text); err == nil {
 			return d
@@ -54,33 +56,33 @@ func dateTyped(text string) population.Date {
 }
 
 func (v *view) readBorders() {
-	if text := v.typed("dia-gioi"); text != "" && !v.hamlets {
-		if day := dateTyped(text); day.Day != 0 {
+	if text := v.param("dia-gioi"); text != "" && !v.hamlets {
+		if day := parseDate(text); day.Day != 0 {
 			v.borders = day
 		} else {
-			v.fault("atlas.wrong_day", text)
+			v.addProblem("atlas.wrong_day", text)
 		}
 	}
 }
 
 // build builds the requested document.
-func (v *view) make(land Land, build func(*view) *document) (*document, error) {
+func (v *view) build(land Data, build func(*view) *document) (*document, error) {
 	v.land, v.sums = land, make(map[sumKey]*indicator.Sum)
-	code, ok := v.typed("noi"), false
+	code, ok := v.param("noi"), false
 	if land.PartsIn != nil {
 		_, code = land.PartsIn(report.YearOf(population.PeriodOf(land.Today)), code)
 	}
 	if v.place, ok = land.Find(code); !ok {
-		v.fault("atlas.wrong_place", v.typed("noi"))
+		v.addProblem("atlas.wrong_place", v.param("noi"))
 	}
 	v.place = v.named(v.place)
-	if v.asked, ok = indicator.Named(cmp.Or(v.typed("chi-so"), "birth_rate")); !ok || v.hidden(v.asked) {
-		v.asked = indicator.All[0]
-		v.fault("atlas.wrong_indicator", v.typed("chi-so"))
+	if v.selected, ok = indicator.ByCode(cmp.Or(v.param("chi-so"), "birth_rate")); !ok || v.hidden(v.selected) {
+		v.selected = indicator.All[0]
+		v.addProblem("atlas.wrong_indicator", v.param("chi-so"))
 	}
 	v.readPeriods()
 	if land.PartsIn != nil {
-		span := report.Months{From: min(v.months.From, cmp.Or(v.beside.From, v.months.From)), To: max(v.months.To, v.beside.To)}
+		span := report.Months{From: min(v.months.From, cmp.Or(v.compared.From, v.months.From)), To: max(v.months.To, v.compared.To)}
 		v.land.Region = &indicator.Region{Place: land.Place}
 		v.land.Parts, _ = land.PartsIn(span, code)
 		if p, ok := v.land.Find(v.place.Code); ok {
@@ -98,19 +100,19 @@ func (v *view) make(land Land, build func(*view) *document) (*document, error) {
 }
 
 func (v *view) readPeriods() {
-	v.months = cmp.Or(v.readRange(), v.readMonths("ky"), v.usual())
+	v.months = cmp.Or(v.readRange(), v.readMonths("ky"), v.defaultMonths())
 	switch v.path {
-	case MapAt:
-		v.beside = v.readMonths("so-voi")
-	case YearbookAt:
+	case MapPath:
+		v.compared = v.readMonths("so-voi")
+	case YearbookPath:
 		v.months = report.YearOf(v.end())
-	case ForecastAt:
+	case ForecastPath:
 		start := forecast.Start(v.place)
 		v.months = report.Months{From: start, To: start}
 	}
 }
 
-func (v *view) hidden(i indicator.Indicator) bool { return i.Health && v.outsider }
+func (v *view) hidden(i indicator.Indicator) bool { return i.Health && v.external }
 
 // shown returns the indicators that the user may see.
 func (v *view) shown() []indicator.Indicator {
@@ -124,45 +126,45 @@ func (v *view) named(p indicator.Place) indicator.Place {
 }
 
 // defaultMonths returns the last twelve complete months or, for a yearbook, the last complete year.
-func (v *view) usual() report.Months {
+func (v *view) defaultMonths() report.Months {
 	last := v.land.LastFull()
-	if v.path == YearbookAt {
+	if v.path == YearbookPath {
 		return report.YearOf(max(last-11, v.land.First))
 	}
 	return report.Months{From: max(last-11, v.land.First), To: last}
 }
 
 func (v *view) readMonths(name string) report.Months {
-	if v.typed(name) == "" {
+	if v.param(name) == "" {
 		return report.Months{}
 	}
-	m, err := report.ParseMonths(v.typed(name))
-	if err != nil || !v.sensible(m) {
-		v.fault("atlas.wrong_months", v.typed(name))
+	m, err := report.ParseMonths(v.param(name))
+	if err != nil || !v.validMonths(m) {
+		v.addProblem("atlas.wrong_months", v.param(name))
 		return report.Months{}
 	}
 	return m
 }
 
 func (v *view) readRange() report.Months {
-	first, last := v.typed("tu"), v.typed("den")
+	first, last := v.param("tu"), v.param("den")
 	if first+last == "" {
 		return report.Months{}
 	}
-	from, to := dateTyped(cmp.Or(first, last)), dateTyped(cmp.Or(last, first))
-	if m := (report.Months{From: population.PeriodOf(from.First()), To: population.PeriodOf(to.Last())}); v.sensible(m) {
+	from, to := parseDate(cmp.Or(first, last)), parseDate(cmp.Or(last, first))
+	if m := (report.Months{From: population.PeriodOf(from.First()), To: population.PeriodOf(to.Last())}); v.validMonths(m) {
 		v.query.Set("ky", m.String())
 		v.query.Del("tu")
 		v.query.Del("den")
 		return m
 	}
-	v.fault("atlas.wrong_months", first+" – "+last)
+	v.addProblem("atlas.wrong_months", first+" – "+last)
 	return report.Months{}
 }
 
 func (v *view) now() population.Period { return population.PeriodOf(v.land.Today) }
 
-func (v *view) sensible(m report.Months) bool {
+func (v *view) validMonths(m report.Months) bool {
 	return m.From <= m.To && m.From.Year() >= 1950 && m.From <= v.now()
 }
 
@@ -184,11 +186,11 @@ func (v *view) sum(p indicator.Place, m report.Months) *indicator.Sum {
 
 // notes returns sentences on the completeness of the data.
 func (v *view) notes() (notes []string, err error) {
-	for _, m := range []report.Months{v.months, v.beside} {
+	for _, m := range []report.Months{v.months, v.compared} {
 		if m.From == 0 {
 			continue
 		}
-		c, err := v.land.Cover(m, v.place.Code)
+		c, err := v.land.Coverage(m, v.place.Code)
 		if err != nil {
 			return nil, err
 		}
@@ -198,7 +200,7 @@ func (v *view) notes() (notes []string, err error) {
 	if v.place.First > v.months.From {
 		notes = append(notes, v.Text("atlas.begun", "month", v.place.First.Vi()))
 	}
-	if v.sum(v.place, v.months).BooksBegun() {
+	if v.sum(v.place, v.months).HasInitialRegistration() {
 		notes = append(notes, v.Text("atlas.growing"))
 	}
 	if !v.borders.IsZero() {

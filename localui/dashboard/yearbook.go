@@ -25,8 +25,8 @@ func (v *view) yearbook() *document {
 		v.chapter("atlas.chapter_health", []string{"any_method", "modern_method", "prenatal_screening", "newborn_screening", "premarital_check", "elderly_check"},
 			v.health()...),
 	)
-	if f := forecast.Of(v.land.Region, v.place, min(v.end(), forecast.Start(v.place))); f.Years != nil {
-		d.Panels = append(d.Panels, panel{Title: v.Text("atlas.chapter_forecast"), Sentences: v.outlook(f)}, v.fan(f), v.needed(f, firstGrade), v.years(f))
+	if f := forecast.Project(v.land.Region, v.place, min(v.end(), forecast.Start(v.place))); f.Years != nil {
+		d.Panels = append(d.Panels, panel{Title: v.Text("atlas.chapter_forecast"), Sentences: v.outlook(f)}, v.fan(f), v.seriesPanel(f, firstGrade), v.years(f))
 	}
 	d.Panels = append(d.Panels, v.indicators())
 	return d
@@ -61,7 +61,7 @@ func (v *view) chapter(key string, codes []string, drawings ...panel) []panel {
 	for _, code := range codes {
 		table.Heads = append(table.Heads, v.heading(named(code)))
 		if v.current(named(code)).Known {
-			text.Sentences = append(text.Sentences, v.say(named(code)))
+			text.Sentences = append(text.Sentences, v.describe(named(code)))
 		}
 	}
 	panels := append([]panel{text}, drawings...)
@@ -79,7 +79,7 @@ func (v *view) chapter(key string, codes []string, drawings ...panel) []panel {
 }
 
 // describe describes an indicator in sentences. It does not report a change that chance can explain.
-func (v *view) say(i indicator.Indicator) string {
+func (v *view) describe(i indicator.Indicator) string {
 	f := v.current(i)
 	said := []string{v.Text("atlas.say_is", "name", i.Name.In(v.Lang), "value", v.amount(i, f.Value)) + v.change(i, f, v.earlier(i, v.place)) + "."}
 	if f.Small && f.High > f.Low {
@@ -92,13 +92,13 @@ func (v *view) say(i indicator.Indicator) string {
 		}
 		said = append(said, v.Text(key, "goal", v.amount(i, i.Goal)))
 	}
-	return strings.TrimSpace(strings.Join(append(said, v.ends(i)), " "))
+	return strings.TrimSpace(strings.Join(append(said, v.extremes(i)), " "))
 }
 
 // extremes names the highest and lowest subdivision, provided that the data are complete and
 // neither value is tied or based on few cases.
-func (v *view) ends(i indicator.Indicator) string {
-	list := slices.DeleteFunc(v.ranked(i, v.land.Parts), func(s standing) bool { return !s.Known })
+func (v *view) extremes(i indicator.Indicator) string {
+	list := slices.DeleteFunc(v.ranked(i, v.land.Parts), func(s placeFigure) bool { return !s.Known })
 	if v.place.Code != "" || v.partial || len(list) < 2 {
 		return ""
 	}

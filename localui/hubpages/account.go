@@ -40,7 +40,7 @@ func (h *hubPages) ownAccountShow(w http.ResponseWriter, r *http.Request, v *loc
 		for group := range slices.Chunk([]byte(b.Key), 4) {
 			b.Groups = append(b.Groups, string(group))
 		}
-		if b.QR, err = printout.QrSVG(staff.KeyURL(a.Login, b.Key)); err != nil {
+		if b.QR, err = printout.QRSVG(staff.KeyURL(a.Login, b.Key)); err != nil {
 			return err
 		}
 	}
@@ -52,18 +52,18 @@ func (h *hubPages) ownAccountPost(w http.ResponseWriter, r *http.Request, v *loc
 	var token string
 	switch f, office := r.PostForm, h.o.Staff.Office; {
 	case f.Has("key"):
-		token, err = office.Enrol(r.Context(), actorOf(r, v), f.Get("old"), f.Get("key"), f.Get("code"))
+		token, err = office.Enroll(r.Context(), actorOf(r, v), f.Get("old"), f.Get("key"), f.Get("code"))
 	case f.Get("password") != f.Get("again"):
 		return h.ownAccountShow(w, r, v, v.Text("first.differ"))
 	default:
-		token, err = office.OwnPassword(r.Context(), actorOf(r, v), f.Get("old"), f.Get("password"))
+		token, err = office.ChangeOwnPassword(r.Context(), actorOf(r, v), f.Get("old"), f.Get("password"))
 	}
 	if fault := accountFault(v.Words, err); fault != "" {
 		return h.ownAccountShow(w, r, v, fault)
 	}
 	if err == nil {
 		localui.SetSession(w, r, false, token)
-		http.Redirect(w, r, accountAt+"?xong=1", http.StatusSeeOther)
+		http.Redirect(w, r, accountPath+"?xong=1", http.StatusSeeOther)
 	}
 	return err
 }

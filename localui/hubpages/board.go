@@ -55,7 +55,7 @@ func (h *hubPages) board(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	for _, key := range []string{"fenced", "other", "quarantined", "lost", "never", "late", "waiting", "good"} {
 		if n := counts[key]; n > 0 {
 			c := stationState(key)
-			c.Text = stationWord(v.Words, key) + " " + v.Num(n)
+			c.Text = stationLabel(v.Words, key) + " " + v.Num(n)
 			b.Counts = append(b.Counts, c)
 		}
 	}
@@ -91,7 +91,7 @@ func lineOfBoard(w localui.Words, s StationLine, now time.Time) boardLine {
 	if s.LastContact.IsZero() {
 		l.Contact = ""
 	}
-	l.Text = stationWord(w, key)
+	l.Text = stationLabel(w, key)
 	l.State = updateState(w, s.Update)
 	if all := s.Watermark + s.Waiting; all > 0 {
 		l.Share = int(s.Watermark * 100 / all)
@@ -101,7 +101,7 @@ func lineOfBoard(w localui.Words, s StationLine, now time.Time) boardLine {
 
 // stationLabel returns the label of a sync state. The label concerns records only; the month
 // board shows whether a month is complete.
-func stationWord(w localui.Words, key string) string {
+func stationLabel(w localui.Words, key string) string {
 	if key == "good" {
 		key = "received"
 	}

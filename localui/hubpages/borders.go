@@ -19,7 +19,7 @@ import (
 
 // borderBody is the template data of the border changes page, including the submitted form.
 type borderBody struct {
-	Order     borders.Order
+	Order     borders.Request
 	Station   string
 	Plan      *borders.Change     // preview of the order, awaiting confirmation
 	Review    *tablereader.Review // result of reading the household list
@@ -31,13 +31,13 @@ type borderBody struct {
 }
 
 func (h *hubPages) borderPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return h.borderShow(w, v, http.StatusOK, borderBody{Order: borders.Order{Kind: borders.Kind(r.URL.Query().Get("viec"))}, Done: r.URL.Query().Has("xong")})
+	return h.borderShow(w, v, http.StatusOK, borderBody{Order: borders.Request{Kind: borders.Kind(r.URL.Query().Get("viec"))}, Done: r.URL.Query().Has("xong")})
 }
 
 func (h *hubPages) borderShow(w http.ResponseWriter, v *localui.Visit, status int, b borderBody) error {
 	err := h.o.Hub.View(func(view *fsm.View) (err error) {
 		if b.Changes, err = borders.Changes(view); err == nil {
-			b.Map, err = borders.On(h.o.Hub, view, submissions.DayOf(h.o.Now()))
+			b.Map, err = borders.MapOn(h.o.Hub, view, submissions.DayOf(h.o.Now()))
 		}
 		return err
 	})
@@ -85,7 +85,7 @@ func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui
 		return localui.ErrBadInput
 	}
 	f := r.PostForm
-	b := borderBody{Station: f.Get("tram"), Order: borders.Order{Kind: borders.Kind(f.Get("viec")), Day: f.Get("ngay"), To: f.Get("den"), List: f.Get("ho"),
+	b := borderBody{Station: f.Get("tram"), Order: borders.Request{Kind: borders.Kind(f.Get("viec")), Day: f.Get("ngay"), To: f.Get("den"), List: f.Get("ho"),
 		From: slices.DeleteFunc(f["tu"], func(s string) bool { return strings.TrimSpace(s) == "" }), Source: strings.TrimSpace(f.Get("cancu")), By: v.User.Login}}
 	n, _ := strconv.ParseUint(strings.TrimSpace(b.Station), 10, 24) // a list that needs a station is rejected later
 	b.Order.Station = journal.Station(n)
@@ -94,7 +94,7 @@ func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui
 		if e, ok := errors.AsType[*tablereader.Error](err); ok {
 			b.Error = v.Text("border.unreadable", "why", e.Text(v.Lang))
 		} else {
-			b.Error, status = h.notEntered(v, err)
+			b.Error, status = h.formError(v, err)
 		}
 		return h.borderShow(w, v, status, b)
 	}
@@ -106,11 +106,11 @@ func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui
 		if b.Plan = &plan; f.Get("ghi") != plan.ID {
 			return h.borderShow(w, v, http.StatusOK, b)
 		}
-		_, err = borders.Enter(r.Context(), h.o.Hub, b.Order)
+		_, err = borders.Apply(r.Context(), h.o.Hub, b.Order)
 	}
 	if err != nil {
 		var status int
-		b.Error, status = h.notEntered(v, err)
+		b.Error, status = h.formError(v, err)
 		return h.borderShow(w, v, status, b)
 	}
 	if err := h.record(r, v, what, cmp.Or(plan.ID, f.Get("huy"))); err != nil {

@@ -23,13 +23,13 @@ func hubPill(w localui.Words, s Status) localui.Pill {
 }
 
 // serversPill returns the status indicator for the cluster if it shows a problem, and own otherwise.
-func serversPill(w localui.Words, all servers.All, own localui.Pill) localui.Pill {
+func serversPill(w localui.Words, all servers.List, own localui.Pill) localui.Pill {
 	switch working, voters := all.Working(); {
 	case voters > 0 && all.Spare() < 0:
 		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("servers.pill.stands")}
 	case working < voters:
 		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("servers.pill.some", "n", working, "of", voters)}
-	case all.Troubled() || len(all.Failing()) > 0:
+	case all.HasProblems() || len(all.Failing()) > 0:
 		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}
 	}
 	return own
@@ -56,11 +56,11 @@ func (h *hubPages) cluster(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	now := time.Now() // the servers report system time, not hub time
 	b := clusterBody{Status: h.o.Board.Status(), Asked: v.Clock(now, now), Manage: h.may(v, manage) && !v.Session.Narrow}
 	if h.o.Trust != nil {
-		b.Trust = TrustAt
+		b.Trust = TrustPath
 	}
 	if watch := h.o.Staff.Servers; watch != nil {
-		job, all := watch.Job(), watch.Look(r.Context())
-		b.Notes = append(b.Notes, serversVerdict(v.Words, all, b.Leader != ""))
+		job, all := watch.Job(), watch.Poll(r.Context())
+		b.Notes = append(b.Notes, serversSummary(v.Words, all, b.Leader != ""))
 		for _, s := range all {
 			b.Cards = append(b.Cards, cardOfServer(v.Words, s, now))
 		}
@@ -87,7 +87,7 @@ func (h *hubPages) cluster(w http.ResponseWriter, r *http.Request, v *localui.Vi
 
 // serversSummary returns a sentence on whether the hub accepts records and how many more node
 // failures it tolerates.
-func serversVerdict(w localui.Words, all servers.All, led bool) localui.Check {
+func serversSummary(w localui.Words, all servers.List, led bool) localui.Check {
 	working, voters := all.Working()
 	say := func(class, sign, key string) localui.Check {
 		return localui.Check{Class: class, Sign: sign, Text: w.Text(key, "n", working, "of", voters, "spare", all.Spare(), "ids", strings.Join(all.Failing(), ", "))}
@@ -110,12 +110,12 @@ func serversVerdict(w localui.Words, all servers.All, led bool) localui.Check {
 }
 
 func jobNote(w localui.Words, job servers.Job, now time.Time) localui.Check {
-	what := changeWords(w, job.Change, job.Add.ID == "") + " (" + w.Clock(job.Began, now) + "): "
+	what := describeChange(w, job.Change, job.Add.ID == "") + " (" + w.Clock(job.Began, now) + "): "
 	switch {
 	case job.Running():
 		return localui.Check{Sign: "↻", Text: what + w.Text("member.running")}
 	case job.Err != nil:
-		return localui.Check{Class: "bad", Sign: "✕", Text: what + w.Text("member.no."+string(hub.WhyOf(job.Err)))}
+		return localui.Check{Class: "bad", Sign: "✕", Text: what + w.Text("member.no."+string(hub.ReasonOf(job.Err)))}
 	}
 	return localui.Check{Class: "good", Sign: "✓", Text: what + w.Text("member.done")}
 }
@@ -134,7 +134,7 @@ type serverFact struct {
 }
 
 // addFact adds a line under a label.
-func (c *serverCard) say(label, text string, bad bool) {
+func (c *serverCard) addFact(label, text string, bad bool) {
 	if len(c.Facts) == 0 || c.Facts[len(c.Facts)-1].Label != label {
 		c.Facts = append(c.Facts, serverFact{Label: label})
 	}
@@ -160,14 +160,14 @@ func cardOfServer(w localui.Words, s servers.Server, now time.Time) serverCard {
 		when = w.Text("servers.at_least", "at", w.Clock(s.Since, now))
 	}
 	if !s.Since.IsZero() {
-		c.say(since, when, false)
+		c.addFact(since, when, false)
 	}
 	switch {
 	case s.State == servers.Down && (s.Applied == 0 || s.Behind == 0): // the position is unknown, or nothing was written since
 	case s.Behind == 0:
-		c.say(w.Text("servers.data"), w.Text("servers.level"), false)
+		c.addFact(w.Text("servers.data"), w.Text("servers.level"), false)
 	default:
-		c.say(w.Text("servers.data"), w.Text("servers.behind", "n", w.Num(s.Behind)), s.State == servers.Stuck)
+		c.addFact(w.Text("servers.data"), w.Text("servers.behind", "n", w.Num(s.Behind)), s.State == servers.Stuck)
 	}
 	if s.Problem != "" && s.State != servers.Joining {
 		c.Details = append(c.Details, s.Problem)
@@ -175,20 +175,20 @@ func cardOfServer(w localui.Words, s servers.Server, now time.Time) serverCard {
 	if s.Machine != nil {
 		c.machine(w, *s.Machine, now)
 	}
-	c.say(w.Text("servers.address"), s.Raft, false)
+	c.addFact(w.Text("servers.address"), s.Raft, false)
 	return c
 }
 
 func (c *serverCard) machine(w localui.Words, m servers.Machine, now time.Time) {
-	c.say(w.Text("servers.disk"), w.Text("servers.free", "size", w.Bytes(int64(m.Free))), m.LowDisk())
+	c.addFact(w.Text("servers.disk"), w.Text("servers.free", "size", w.Bytes(int64(m.Free))), m.LowDisk())
 	if m.Volume == "clear" {
-		c.say(w.Text("servers.disk"), w.Text("servers.clear"), true)
+		c.addFact(w.Text("servers.disk"), w.Text("servers.clear"), true)
 	}
-	if len(m.Copies) == 0 {
-		c.say(w.Text("servers.copy"), w.Text("servers.no_copies"), true)
+	if len(m.Backups) == 0 {
+		c.addFact(w.Text("servers.copy"), w.Text("servers.no_copies"), true)
 	}
-	for _, p := range m.Copies {
-		c.say(w.Text("servers.copy"), ago(w, p.Made, now)+" · "+p.Place, p.Bad)
+	for _, p := range m.Backups {
+		c.addFact(w.Text("servers.copy"), ago(w, p.Made, now)+" · "+p.Place, p.Bad)
 	}
 	for _, cert := range m.Certificates {
 		text := w.Text("servers.until", "day", cert.Until.In(clock.Country).Format("02/01/2006"))
@@ -198,11 +198,11 @@ func (c *serverCard) machine(w localui.Words, m servers.Machine, now time.Time) 
 		case cert.Renews:
 			text = w.Text("servers.renews")
 		}
-		c.say(w.Text("servers.certificate"), localui.First(w.Locale["cluster.site."+cert.Kind], cert.Kind)+": "+text, cert.Bad)
+		c.addFact(w.Text("servers.certificate"), localui.First(w.Locale["cluster.site."+cert.Kind], cert.Kind)+": "+text, cert.Bad)
 	}
-	c.say(w.Text("sync.version"), m.Version, false)
+	c.addFact(w.Text("sync.version"), m.Version, false)
 	if len(m.Problems) > 0 {
-		c.say(w.Text("servers.fault"), w.Text("servers.call"), true)
+		c.addFact(w.Text("servers.fault"), w.Text("servers.call"), true)
 		c.Details = append(c.Details, m.Problems...)
 	}
 }

@@ -60,7 +60,7 @@ func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localu
 	err := cmp.Or(err1, err2)
 	if err == nil {
 		err = submissions.ChangeCalendar(r.Context(), h.o.Hub, func(c *calendar.Calendar) {
-			c.Set(calendar.Rule{From: reports.TypedMonth(b.From), Days: days})
+			c.Set(calendar.Rule{From: reports.ParseMonth(b.From), Days: days})
 			c.Holidays, c.Workdays = holidays, workdays
 		})
 	}
@@ -73,14 +73,14 @@ func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localu
 	}
 	status := http.StatusUnprocessableEntity
 	if b.Error = v.Text("deadline.wrong"); !errors.Is(err, calendar.ErrInvalid) {
-		b.Error, status = h.notEntered(v, err)
+		b.Error, status = h.formError(v, err)
 	}
 	return h.deadlineShow(w, v, status, b)
 }
 
 // formError returns the message and HTTP status for a form that could not be saved.
-func (h *hubPages) notEntered(v *localui.Visit, err error) (text string, status int) {
-	if f, ok := errors.AsType[*borders.Fault](err); ok {
+func (h *hubPages) formError(v *localui.Visit, err error) (text string, status int) {
+	if f, ok := errors.AsType[*borders.Error](err); ok {
 		return v.Text("problem.border."+f.Key, "what", f.What), http.StatusUnprocessableEntity
 	}
 	h.Log.Warn("cannot save a form", "err", err)

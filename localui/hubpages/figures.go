@@ -19,20 +19,20 @@ func (h *hubPages) addFigures() {
 	if h.o.Hub == nil {
 		return
 	}
-	read := func(ctx context.Context, day population.Date, show func(dashboard.Land) error) error {
-		return figures.Read(ctx, h.o.Hub, submissions.DayOf(h.o.Now()), day, func(l figures.Land) error {
-			return show(dashboard.Land{Region: l.Region, Shapes: l.Shapes, Cover: l.Cover})
+	read := func(ctx context.Context, day population.Date, show func(dashboard.Data) error) error {
+		return figures.Read(ctx, h.o.Hub, submissions.DayOf(h.o.Now()), day, func(l figures.Snapshot) error {
+			return show(dashboard.Data{Region: l.Region, Shapes: l.Shapes, Coverage: l.Cover})
 		})
 	}
-	pages := dashboard.Pages(dashboard.Options{Site: h.Site, Read: read, PlacesAt: localui.OutlinesAt,
-		MayPlace: func(v *localui.Visit) bool { return h.may(v, manage) },
-		Outsider: func(v *localui.Visit) bool { return !h.may(v, seeWork) }})
+	pages := dashboard.Pages(dashboard.Options{Site: h.Site, Read: read, PlacesPath: localui.OutlinesPath,
+		CanEditPlaces: func(v *localui.Visit) bool { return h.may(v, manage) },
+		IsExternal:    func(v *localui.Visit) bool { return !h.may(v, seeWork) }})
 	for pattern, page := range pages {
 		h.handle(pattern, seeFigures, page)
 	}
-	h.handle("GET "+localui.OutlinesAt, manage, h.outlines)
-	h.handle("POST "+localui.OutlinesAt, manage, h.outlines)
-	h.offer(dashboard.DashboardAt, "menu.atlas", seeFigures)
+	h.handle("GET "+localui.OutlinesPath, manage, h.outlines)
+	h.handle("POST "+localui.OutlinesPath, manage, h.outlines)
+	h.addToMenu(dashboard.Path, "menu.atlas", seeFigures)
 }
 
 // outlinesBody is the template data of the page that imports commune outlines.
@@ -44,7 +44,7 @@ type outlinesBody struct {
 func (h *hubPages) outlines(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b, status := outlinesBody{Day: submissions.DayOf(h.o.Now()).Vi()}, http.StatusOK
 	if r.Method == http.MethodPost {
-		if err := h.takeOutlines(r, v, &b); err != nil {
+		if err := h.importOutlines(r, v, &b); err != nil {
 			return err
 		}
 	}
@@ -56,7 +56,7 @@ func (h *hubPages) outlines(w http.ResponseWriter, r *http.Request, v *localui.V
 
 var outlineFaults = map[error]string{geo.ErrFormat: "outlines.format", geo.ErrLarge: "outlines.large", geo.ErrCodes: "outlines.codes", geo.ErrDegrees: "outlines.degrees"}
 
-func (h *hubPages) takeOutlines(r *http.Request, v *localui.Visit, b *outlinesBody) error {
+func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlinesBody) error {
 	file, _, err := r.FormFile("tep")
 	if err != nil {
 		b.Wrong = v.Text("outlines.none")

@@ -8,7 +8,7 @@ import (
 	"tramxa/replication/hub"
 )
 
-const finalizeAt = "/hoan-tat"
+const finalizePath = "/hoan-tat"
 
 // Errors of Staff.Finalize that the page explains.
 var (
@@ -49,7 +49,7 @@ func (h *hubPages) finalizeShow(w http.ResponseWriter, r *http.Request, v *local
 func (h *hubPages) finalizePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	do, what := h.o.Staff.Finalize, "finalize"
 	if r.PostForm.Get("viec") == "cac-tram" {
-		do, what = h.o.Hub.OrderStations, "finalize.stations"
+		do, what = h.o.Hub.FinalizeStations, "finalize.stations"
 	}
 	switch err := do(r.Context()); {
 	case errors.As(err, new(hub.BlockedError)):
@@ -62,8 +62,8 @@ func (h *hubPages) finalizePost(w http.ResponseWriter, r *http.Request, v *local
 	case err != nil:
 		return err
 	}
-	h.o.Staff.Office.Note(r.Context(), h.trailEntry(r, v, what, ""))
+	h.o.Staff.Office.Log(r.Context(), h.auditEntry(r, v, what, ""))
 	callOf(r).recorded = true
-	http.Redirect(w, r, finalizeAt, http.StatusSeeOther)
+	http.Redirect(w, r, finalizePath, http.StatusSeeOther)
 	return nil
 }

@@ -42,7 +42,7 @@ type memberBody struct {
 }
 
 // parseChange parses the form. If the form is invalid, fault is the message key of the error.
-func typedChange(f url.Values) (c hub.Change, fault string) {
+func parseChange(f url.Values) (c hub.Change, fault string) {
 	get := func(name string) string { return strings.TrimSpace(f.Get(name)) }
 	if c.Remove = get("bo"); c.Remove != "" {
 		if strings.ToLower(get("ten")) != c.Remove {
@@ -72,11 +72,11 @@ func withDefaultPort(address, port string) string {
 }
 
 // initCommand returns the command to run on the new machine. It uses this node's backup folder.
-func initCommand(c hub.Change, members []hub.Peer, all servers.All) string {
+func initCommand(c hub.Change, members []hub.Peer, all servers.List) string {
 	stay := slices.DeleteFunc(members, func(p hub.Peer) bool { return p.ID == c.Remove || p.ID == c.Add.ID })
 	words := []string{"tramxa hub init --dir D --ca authority.key --id", c.Add.ID}
-	if i := slices.IndexFunc(all, func(s servers.Server) bool { return s.Here && s.Machine != nil && len(s.Machine.Copies) > 0 }); i >= 0 {
-		words = append(words, "--backup", `"`+all[i].Machine.Copies[0].Place+`"`)
+	if i := slices.IndexFunc(all, func(s servers.Server) bool { return s.Here && s.Machine != nil && len(s.Machine.Backups) > 0 }); i >= 0 {
+		words = append(words, "--backup", `"`+all[i].Machine.Backups[0].Place+`"`)
 	}
 	for _, p := range append(stay, c.Add) {
 		words = append(words, "--peer", p.ID+"="+p.Raft+","+p.Link)
@@ -89,7 +89,7 @@ func (h *hubPages) memberForm(w http.ResponseWriter, r *http.Request, v *localui
 }
 
 func (h *hubPages) memberShow(w http.ResponseWriter, v *localui.Visit, f url.Values, refused string) error {
-	c, fault := typedChange(f)
+	c, fault := parseChange(f)
 	members := h.o.Hub.Peers()
 	b := memberBody{Form: f, Old: c.Remove, Removing: f.Get("bo") != "", Left: len(members) - 1}
 	old := slices.IndexFunc(members, func(p hub.Peer) bool { return p.ID == c.Remove })
@@ -100,7 +100,7 @@ func (h *hubPages) memberShow(w http.ResponseWriter, v *localui.Visit, f url.Val
 		refused = fault
 	case old >= 0: // default to the old address, which the stations know
 		f.Set("dia-chi", members[old].Raft)
-		if usual, _ := typedChange(f); usual.Add.Link != members[old].Link {
+		if usual, _ := parseChange(f); usual.Add.Link != members[old].Link {
 			f.Set("cho-tram", members[old].Link)
 		}
 	case c.Remove != "":
@@ -109,10 +109,10 @@ func (h *hubPages) memberShow(w http.ResponseWriter, v *localui.Visit, f url.Val
 	if refused != "" {
 		b.Error = v.Text(refused)
 	}
-	return h.Show(w, v, statusOfFault(b.Error), "member", changeWords(v.Words, c, b.Removing), b)
+	return h.Show(w, v, statusOfFault(b.Error), "member", describeChange(v.Words, c, b.Removing), b)
 }
 
-func changeWords(w localui.Words, c hub.Change, removing bool) string {
+func describeChange(w localui.Words, c hub.Change, removing bool) string {
 	switch {
 	case removing:
 		return w.Text("member.remove", "id", c.Remove)
@@ -123,24 +123,24 @@ func changeWords(w localui.Words, c hub.Change, removing bool) string {
 }
 
 func (h *hubPages) memberPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	c, fault := typedChange(r.PostForm)
+	c, fault := parseChange(r.PostForm)
 	if fault != "" {
 		return h.memberShow(w, v, r.PostForm, fault)
 	}
 	// Write the audit entry first: a node that has removed itself can no longer write.
-	h.o.Staff.Office.Note(r.Context(), h.trailEntry(r, v, "member.change", c.String()))
-	done, err := h.o.Staff.Servers.Begin(c)
+	h.o.Staff.Office.Log(r.Context(), h.auditEntry(r, v, "member.change", c.String()))
+	done, err := h.o.Staff.Servers.StartChange(c)
 	if err != nil {
 		return h.memberShow(w, v, r.PostForm, "member.no.under_way")
 	}
 	select {
 	case <-done:
-		if why := hub.WhyOf(h.o.Staff.Servers.Job().Err); why != "" {
+		if why := hub.ReasonOf(h.o.Staff.Servers.Job().Err); why != "" {
 			return h.memberShow(w, v, r.PostForm, "member.no."+string(why))
 		}
 	case <-time.After(memberWait):
 	case <-r.Context().Done():
 	}
-	http.Redirect(w, r, serversAt, http.StatusSeeOther)
+	http.Redirect(w, r, serversPath, http.StatusSeeOther)
 	return nil
 }

@@ -19,7 +19,7 @@ var menuOrder = []string{"/", "/thong-ke", "/tong-hop", "/tram", "/di-den", "/co
 const menuTabs = 4
 
 // addToMenu adds a page to the menu. key is the message key of its label.
-func (h *hubPages) offer(href, key string, r right) {
+func (h *hubPages) addToMenu(href, key string, r right) {
 	place := func(e menuEntry) uint { return uint(slices.Index(menuOrder, e.href)) } // −1 comes last
 	h.menu = append(h.menu, menuEntry{href, key, r})
 	slices.SortStableFunc(h.menu, func(a, b menuEntry) int { return cmp.Compare(place(a), place(b)) })

@@ -50,14 +50,14 @@ var dueFilters = []struct {
 	{"late", "due.late", func(r submissions.Row) bool { return r.Late }},
 	{"open", "state.station.month.open", func(r submissions.Row) bool { return r.State == submissions.Open }},
 	{"closed", "state.station.month.closed", func(r submissions.Row) bool { return r.State == submissions.Closed }},
-	{"ails", "due.ails", submissions.Row.Ails},
+	{"ails", "due.ails", submissions.Row.HasProblems},
 	{"odd", "due.odd", submissions.Row.Odd},
 	{"signed", "state.station.month.signed", func(r submissions.Row) bool { return r.State == submissions.Signed }},
 }
 
 // requestedMonth returns the month named in the request. The default is the month whose reports
 // are due.
-func (h *hubPages) askedMonth(r *http.Request) (population.Period, error) {
+func (h *hubPages) requestedMonth(r *http.Request) (population.Period, error) {
 	p, err := population.ParsePeriod(cmp.Or(r.FormValue("ky"), submissions.DueMonth(h.o.Now()).String()))
 	if err != nil || p == 0 {
 		return 0, localui.ErrNotFound
@@ -70,7 +70,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	if q.Has("xem") { // a filter of the list of stations
 		return h.board(w, r, v)
 	}
-	month, err := h.askedMonth(r)
+	month, err := h.requestedMonth(r)
 	if err != nil {
 		return err
 	}
@@ -142,7 +142,7 @@ func reasonTags(w localui.Words, list []submissions.Reason) (tags []localui.Chec
 	for _, why := range list {
 		c := localui.Check{Class: "warn", Text: w.Text("state.station.why." + string(why)), Label: w.Text("state.station.do." + string(why))}
 		switch why {
-		case submissions.Stopped, submissions.Other, submissions.Disk:
+		case submissions.Stopped, submissions.OtherMachine, submissions.Disk:
 			c.Class = "bad"
 		case submissions.NoStation, submissions.NotStarted:
 			c.Class = "off"
@@ -169,7 +169,7 @@ func dueNotes(w localui.Words, b *submissions.Board, s submissions.Station) (not
 }
 
 func (h *hubPages) remind(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-	month, err := h.askedMonth(r)
+	month, err := h.requestedMonth(r)
 	if err != nil {
 		return err
 	}

@@ -5,15 +5,15 @@ type Months struct{}
 
 func (h *hubPages) addMonths() {
 	h.handle("GET /bang-tram", seeWork, h.board)
-	h.offer("/tong-hop", "menu.rollup", seeWork)
+	h.addToMenu("/tong-hop", "menu.rollup", seeWork)
 	if h.o.Hub == nil { // Options.Board has stations but no communes
 		h.handle("GET /{$}", seeWork, h.board)
 		h.handle("GET /tong-hop", seeWork, h.rollUp)
 		h.handle("GET /tong-hop.csv", seeWork, h.rollUpCSV)
-		h.offer("/", "menu.board", seeWork)
+		h.addToMenu("/", "menu.board", seeWork)
 		return
 	}
-	h.offer("/", "due.menu", seeWork)
+	h.addToMenu("/", "due.menu", seeWork)
 	h.handle("GET /{$}", seeWork, h.monthBoard)
 	h.handle("POST /nhac", manage, h.remind)
 	h.handle("GET /han-nop", seeWork, h.deadline)

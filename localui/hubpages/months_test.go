@@ -32,7 +32,7 @@ import (
 
 // monthOfficer is a logged-in user of the pages of a synthetic province.
 type monthOfficer struct {
-	*provincetest.World
+	*provincetest.Fixture
 	t      *testing.T
 	site   string
 	client *http.Client
@@ -46,7 +46,7 @@ func (leadingNode) Status() hubpages.Status { return hubpages.Status{Leader: "n1
 const monthPassword = "mot hai ba bon nam sau"
 
 func newMonthOfficer(t *testing.T) *monthOfficer {
-	o := &monthOfficer{World: provincetest.New(t, synthetic.ProvinceOptions{Communes: 8, Persons: 250, Months: 20, Signed: 1}), t: t}
+	o := &monthOfficer{Fixture: provincetest.New(t, synthetic.ProvinceOptions{Communes: 8, Persons: 250, Months: 20, Signed: 1}), t: t}
 	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: o.Now, Cheap: true})
 	o.must(err)
 	o.must(a.Add(t.Context(), 1, "lan", monthPassword))
@@ -97,7 +97,7 @@ func (o *monthOfficer) check(path string, r *http.Response, status int, texts ..
 	return string(body)
 }
 
-func TestTheFifthWorkingDay(t *testing.T) {
+func TestMonthlyReportPages(t *testing.T) {
 	o := newMonthOfficer(t)
 	o.chasesTheLate()
 	o.looksAtDifferences()
@@ -230,16 +230,16 @@ func (o *monthOfficer) takesFiles() {
 func (o *monthOfficer) takesPictures(dir string) {
 	o.must(o.Hub.Fence(o.t.Context(), 6, 1))
 	h := browsertest.Start(o.t, browsertest.Options{}).Open(o.site + "/dang-nhap")
-	h.At("/dang-nhap", "#login")
+	h.WaitPage("/dang-nhap", "#login")
 	h.Eval(fmt.Sprintf(`login.value = "lan"; password.value = %q; login.form.submit(); ""`, monthPassword))
-	h.At("/", "table.due")
+	h.WaitPage("/", "table.due")
 	for name, path := range map[string]string{"due": "/", "sum": "/tong-hop?ky=2026-06", "borders": "/dia-gioi", "deadline": "/han-nop", "roots": "/goc-ky-so", "beside": "/da-ky/1/nguoi"} {
 		h.Go(o.site + path)
-		h.Loaded()
-		h.Accessible(name)
+		h.WaitLoaded()
+		h.CheckAccessibility(name)
 		for width, height := range map[int]int{1366: 768, 360: 740} {
-			h.Size(width, height)
-			h.Shot(filepath.Join(dir, fmt.Sprintf("hub-%s-%d.png", name, width)))
+			h.SetViewport(width, height)
+			h.Screenshot(filepath.Join(dir, fmt.Sprintf("hub-%s-%d.png", name, width)))
 		}
 	}
 }

@@ -14,35 +14,35 @@ import (
 
 // Movers holds the options of the pages about persons who move between communes.
 type Movers struct {
-	Ledger *movers.Ledger // if nil, only household handovers are shown
+	Ledger *movers.Matcher // if nil, only household handovers are shown
 }
 
-const moversAt = "/di-den"
+const moversPath = "/di-den"
 
 func (h *hubPages) addMovers() {
 	h.handle("GET /chuyen-ho", seeWork, h.moves)
 	if h.o.Movers.Ledger == nil {
-		h.offer("/chuyen-ho", "menu.moves", seeWork)
+		h.addToMenu("/chuyen-ho", "menu.moves", seeWork)
 		return
 	}
-	h.handle("GET "+moversAt, seeWork, h.withMovers(h.moversPage))
-	h.handle("GET "+moversAt+"/bang/{format}", seeWork, h.withMovers(h.waysFile))
-	h.handle("GET "+moversAt+"/{list}", seePersons, h.withMovers(h.moversList))
-	h.offer(moversAt, "menu.movers", seeWork)
+	h.handle("GET "+moversPath, seeWork, h.withMovers(h.moversPage))
+	h.handle("GET "+moversPath+"/bang/{format}", seeWork, h.withMovers(h.matrixFile))
+	h.handle("GET "+moversPath+"/{list}", seePersons, h.withMovers(h.moversList))
+	h.addToMenu(moversPath, "menu.movers", seeWork)
 }
 
 // moversQuery is the latest matching result with the commune and year named in the request.
-type moversAsk struct {
+type moversQuery struct {
 	*movers.Result
 	Commune string // "" means all
 	Year    int    // 0 means all
 }
 
 // withMovers passes the latest result of the background matching to page. It never waits for a result.
-func (h *hubPages) withMovers(page func(http.ResponseWriter, *http.Request, *localui.Visit, moversAsk) error) localui.Handler {
+func (h *hubPages) withMovers(page func(http.ResponseWriter, *http.Request, *localui.Visit, moversQuery) error) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		q := r.URL.Query()
-		a := moversAsk{Result: h.o.Movers.Ledger.Result(), Commune: q.Get("xa")}
+		a := moversQuery{Result: h.o.Movers.Ledger.Result(), Commune: q.Get("xa")}
 		if a.Result == nil {
 			return h.Show(w, v, http.StatusOK, "movers", v.Text("movers.title"), nil)
 		}
@@ -55,16 +55,16 @@ func (h *hubPages) withMovers(page func(http.ResponseWriter, *http.Request, *loc
 }
 
 type moversBody struct {
-	moversAsk
+	moversQuery
 	Names     bool // the user may open the lists of persons
 	NoLetters bool
 	Proofs    map[string]int
 	Lines     []movers.Tally
-	Ways      waysTable
+	Ways      moveMatrix
 }
 
-func (h *hubPages) moversPage(w http.ResponseWriter, _ *http.Request, v *localui.Visit, a moversAsk) error {
-	b := moversBody{moversAsk: a, Names: h.may(v, seePersons), NoLetters: !h.o.Hub.HasDesk(), Proofs: make(map[string]int), Lines: a.Tallies(), Ways: a.ways(v.Words, false)}
+func (h *hubPages) moversPage(w http.ResponseWriter, _ *http.Request, v *localui.Visit, a moversQuery) error {
+	b := moversBody{moversQuery: a, Names: h.may(v, seePersons), NoLetters: !h.o.Hub.HasDocuments(), Proofs: make(map[string]int), Lines: a.Tallies(), Ways: a.matrix(v.Words, false)}
 	for i := range a.Moved {
 		b.Proofs[string(a.Moved[i].By)]++
 	}
@@ -74,7 +74,7 @@ func (h *hubPages) moversPage(w http.ResponseWriter, _ *http.Request, v *localui
 const moversOnPage = 50
 
 type moversListBody struct {
-	moversAsk
+	moversQuery
 	List       string
 	Total      int
 	Rows       []moverRow
@@ -83,7 +83,7 @@ type moversListBody struct {
 
 type moverRow struct {
 	Kind         movers.Kind
-	By           movers.Proof
+	By           movers.Evidence
 	Date         string
 	Ends         [2]moverEnd
 	For, Against []string
@@ -94,8 +94,8 @@ type moverEnd struct {
 }
 
 // moversList shows the persons on one list and records the access in the audit log.
-func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversAsk) error {
-	b := moversListBody{moversAsk: a, List: map[string]string{"cho": "waiting", "trung": "doubts", "da-khop": "moved"}[r.PathValue("list")]}
+func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversQuery) error {
+	b := moversListBody{moversQuery: a, List: map[string]string{"cho": "waiting", "trung": "doubts", "da-khop": "moved"}[r.PathValue("list")]}
 	cases, ok := a.List(b.List, a.Commune)
 	if !ok {
 		return localui.ErrNotFound
@@ -110,7 +110,7 @@ func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui
 		return r.URL.Path + "?" + url.Values{"xa": {a.Commune}, "trang": {strconv.Itoa(n)}}.Encode()
 	}
 	b.Prev, b.Next = href(page-1), href(page+1)
-	named, err := h.o.Movers.Ledger.Name(cases[page*moversOnPage:min((page+1)*moversOnPage, len(cases))],
+	named, err := h.o.Movers.Ledger.Identify(cases[page*moversOnPage:min((page+1)*moversOnPage, len(cases))],
 		func(ids string) error { return h.record(r, v, "movers."+b.List, ids) })
 	if err != nil {
 		return err
@@ -121,9 +121,9 @@ func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui
 	return h.Show(w, v, http.StatusOK, "movers-list", v.Text("movers.list_"+b.List), b)
 }
 
-func (a moversAsk) row(w localui.Words, n movers.Named) moverRow {
-	end := func(e movers.End, p unmatched.Person) moverEnd {
-		said := map[population.Code]string{unmatched.LivesHere: w.Text("movers.said_here"), unmatched.NotSo: w.Text("movers.said_no")}
+func (a moversQuery) row(w localui.Words, n movers.NamedCase) moverRow {
+	end := func(e movers.Side, p unmatched.Person) moverEnd {
+		said := map[population.Code]string{unmatched.LivesHere: w.Text("movers.said_here"), unmatched.Denied: w.Text("movers.said_no")}
 		return moverEnd{a.Title(e.Commune), p.Name, w.Date(p.Born), localui.MaskEnd(p.Number), said[e.Said]}
 	}
 	row := moverRow{Kind: n.Kind, By: n.By, Date: w.Date(n.Date), Ends: [2]moverEnd{end(n.From, n.AtFrom), end(n.To, n.AtTo)}}

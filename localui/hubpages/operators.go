@@ -42,7 +42,7 @@ func (h *hubPages) operatorsShow(w http.ResponseWriter, r *http.Request, v *loca
 	}
 	b := operatorsBody{New: staff.Profile{Role: staff.Analyst, MustFactor: true}, Roles: staff.Roles, Shared: h.o.Staff.Office.Shared(),
 		Error: fault, Why: r.PostForm.Get("why"), Done: r.URL.Query().Has("xong"), Min: auth.MinPassword}
-	typed, adding := typedProfile(r.PostForm), r.URL.Path == operatorsAt
+	typed, adding := parseProfile(r.PostForm), r.URL.Path == operatorsPath
 	if fault != "" && adding {
 		b.New = typed
 	}
@@ -68,36 +68,36 @@ func statusOfFault(fault string) int {
 	return http.StatusOK
 }
 
-func typedProfile(f url.Values) staff.Profile {
+func parseProfile(f url.Values) staff.Profile {
 	return staff.Profile{Login: f.Get("login"), Name: f.Get("name"), Role: staff.Role(f.Get("role")), Disabled: f.Has("disabled"), MustFactor: f.Has("factor")}
 }
 
 // operatorAdd creates an account. If the form has no role, it creates an operator or resets the
 // password of an existing login.
 func (h *hubPages) operatorAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	p, password, short := typedProfile(r.PostForm), r.PostForm.Get("password"), !r.PostForm.Has("role")
+	p, password, short := parseProfile(r.PostForm), r.PostForm.Get("password"), !r.PostForm.Has("role")
 	if short {
 		p.Role = staff.Operator
 	}
 	err := h.o.Staff.Office.Add(r.Context(), actorOf(r, v), p, password)
-	if short && errors.Is(err, staff.ErrTaken) {
+	if short && errors.Is(err, staff.ErrLoginTaken) {
 		return h.operatorReset(w, r, v)
 	}
 	return h.operatorDone(w, r, v, err)
 }
 
 func (h *hubPages) operatorChange(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	typed := typedProfile(r.PostForm)
+	typed := parseProfile(r.PostForm)
 	return h.operatorDone(w, r, v, h.o.Staff.Office.Change(r.Context(), actorOf(r, v), typed.Login, func(p *staff.Profile) { *p = typed }))
 }
 
 // operatorReset sets a password. Changing the user's own password requires the field "old".
 func (h *hubPages) operatorReset(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if f := r.PostForm; auth.Plain(f.Get("login")) == v.User.Login && !f.Has("phone") {
+	if f := r.PostForm; auth.NormalizeLogin(f.Get("login")) == v.User.Login && !f.Has("phone") {
 		if !f.Has("old") {
 			return h.operatorsShow(w, r, v, v.Text("password.own"))
 		}
-		token, err := h.o.Staff.Office.OwnPassword(r.Context(), actorOf(r, v), f.Get("old"), f.Get("password"))
+		token, err := h.o.Staff.Office.ChangeOwnPassword(r.Context(), actorOf(r, v), f.Get("old"), f.Get("password"))
 		if err == nil {
 			localui.SetSession(w, r, false, token)
 		}
@@ -115,7 +115,7 @@ func (h *hubPages) operatorDone(w http.ResponseWriter, r *http.Request, v *local
 		return h.operatorsShow(w, r, v, fault)
 	}
 	if err == nil {
-		http.Redirect(w, r, operatorsAt+"?xong=1", http.StatusSeeOther)
+		http.Redirect(w, r, operatorsPath+"?xong=1", http.StatusSeeOther)
 	}
 	return err
 }

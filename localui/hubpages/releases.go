@@ -104,7 +104,7 @@ func release(w localui.Words, l ReleaseLine, now time.Time) releaseView {
 	switch {
 	case l.Stopped:
 		view.Check = localui.Check{Class: "bad", Sign: "■", Text: w.Text("release.stopped")}
-		view.Why, view.Again = stop(w, l.Stop), true
+		view.Why, view.Again = stopReason(w, l.Stop), true
 	case l.Retired:
 		view.Check = localui.Check{Class: "off", Sign: "–", Text: w.Text("release.retired")}
 	case l.Ring >= 3:
@@ -120,7 +120,7 @@ func release(w localui.Words, l ReleaseLine, now time.Time) releaseView {
 }
 
 // stopReason returns a localized explanation of why a release was stopped.
-func stop(w localui.Words, s ReleaseStop) string {
+func stopReason(w localui.Words, s ReleaseStop) string {
 	text := w.Text("release.stop_reports", "ring", s.Ring, "bad", w.Num(s.Bad), "tried", w.Num(s.Tried), "station", s.Station)
 	if s.By != "" {
 		text = w.Text("release.stop_by", "by", s.By)

@@ -10,7 +10,7 @@ import (
 	"tramxa/replication/province/access"
 )
 
-const restoredAt = "/sau-khoi-phuc"
+const restoredPath = "/sau-khoi-phuc"
 
 type restoredBody struct {
 	Status *access.Status // nil if the hub was never restored
@@ -20,7 +20,7 @@ type restoredBody struct {
 }
 
 // accessPending reports whether a restore has left access to confirm or review.
-func (h *hubPages) accessWaits() bool {
+func (h *hubPages) accessPending() bool {
 	if h.o.Staff.Access == nil {
 		return false
 	}
@@ -61,7 +61,7 @@ func (h *hubPages) restoredPost(w http.ResponseWriter, r *http.Request, v *local
 		return h.restoredShow(w, r, v, fault)
 	}
 	if err == nil {
-		http.Redirect(w, r, restoredAt+"?xong=1", http.StatusSeeOther)
+		http.Redirect(w, r, restoredPath+"?xong=1", http.StatusSeeOther)
 	}
 	return err
 }

@@ -12,11 +12,11 @@ import (
 )
 
 // right is the permission that a page requires of an operator's role.
-type right = staff.Right
+type right = staff.Permission
 
 const (
 	seeFigures = staff.SeeFigures
-	seeWork    = staff.SeeWork
+	seeWork    = staff.SeeOperations
 	seePersons = staff.SeePersons
 	manage     = staff.Manage
 	audit      = staff.Audit
@@ -54,7 +54,7 @@ func callOf(r *http.Request) *pageCall {
 // is written to the audit log under its path.
 func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 	h.Handle(pattern, nil, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-		elsewhere, err := h.admit(r, v, need)
+		elsewhere, err := h.authorize(r, v, need)
 		if elsewhere != "" {
 			http.Redirect(w, r, elsewhere, http.StatusSeeOther)
 			return nil
@@ -62,7 +62,7 @@ func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 		if err == nil {
 			err = h.callPage(&pageCall{ResponseWriter: w, right: need}, r, v, page)
 		}
-		if status, key := hindrance(err); key != "" {
+		if status, key := hubErrorText(err); key != "" {
 			w.Header().Del("Content-Disposition")
 			return h.Show(w, v, status, "problem", v.Text(key), localui.ProblemBody{Title: v.Text(key), Hint: v.Text(key + ".hint")})
 		}
@@ -77,38 +77,38 @@ func (h *hubPages) callPage(c *pageCall, outer *http.Request, v *localui.Visit, 
 		_ = r.MultipartForm.RemoveAll() // net/http cleans up only the original request
 	}
 	if err == nil && r.Method == http.MethodPost && c.right == manage && !c.recorded && c.status < http.StatusBadRequest {
-		h.o.Staff.Office.Note(r.Context(), h.trailEntry(r, v, "page", r.URL.Path))
+		h.o.Staff.Office.Log(r.Context(), h.auditEntry(r, v, "page", r.URL.Path))
 	}
 	return err
 }
 
 // authorize checks that the user has the right. It returns an error to deny access, or a path
 // to redirect to.
-func (h *hubPages) admit(r *http.Request, v *localui.Visit, need right) (elsewhere string, err error) {
-	a, err := h.o.Staff.Office.Of(v.Session)
+func (h *hubPages) authorize(r *http.Request, v *localui.Visit, need right) (elsewhere string, err error) {
+	a, err := h.o.Staff.Office.SessionAccount(v.Session)
 	switch path := r.URL.Path; {
 	case err != nil:
 		return "", localui.ErrForbidden
-	case path == serversAt && a.Role.May(need): // the servers page must work when nothing else does
+	case path == serversPath && a.Role.May(need): // the servers page must work when nothing else does
 		return "", nil
 	case v.Session.Narrow && path == "/" && a.Role.May(seeWork):
-		return serversAt, nil
+		return serversPath, nil
 	case v.Session.Narrow:
 		return "", errNarrow
-	case a.OwesFactor() && path != accountAt:
-		return accountAt, nil
+	case a.NeedsEnrollment() && path != accountPath:
+		return accountPath, nil
 	case a.Role.May(need):
 		return "", nil
 	case path == "/":
 		return h.Frame(v).Menu[0].Href, nil
 	}
-	h.o.Staff.Office.Refused(staff.Entry{Who: a.Login, What: "page.refused", About: r.Pattern, From: localui.From(r)})
+	h.o.Staff.Office.LogDenied(staff.Entry{Who: a.Login, What: "page.refused", About: r.Pattern, From: localui.ClientIP(r)})
 	return "", localui.ErrForbidden
 }
 
 // hubErrorText returns the HTTP status and message key for an error caused by the hub's state.
 // The key is "" for other errors.
-func hindrance(err error) (status int, key string) {
+func hubErrorText(err error) (status int, key string) {
 	switch {
 	case errors.Is(err, hub.ErrOldNodes):
 		return http.StatusServiceUnavailable, "hindrance.old"
@@ -126,7 +126,7 @@ func hindrance(err error) (status int, key string) {
 
 // may reports whether the user has a right.
 func (h *hubPages) may(v *localui.Visit, need right) bool {
-	a, err := h.o.Staff.Office.Of(v.Session)
+	a, err := h.o.Staff.Office.SessionAccount(v.Session)
 	return err == nil && a.Role.May(need)
 }
 
@@ -136,12 +136,12 @@ func (h *hubPages) record(r *http.Request, v *localui.Visit, what, about string)
 	if h.o.Hub == nil {
 		return staff.ErrUnrecorded
 	}
-	e := h.trailEntry(r, v, what, about)
+	e := h.auditEntry(r, v, what, about)
 	e.Person = callOf(r).right == seePersons || r.Method != http.MethodPost
 	return staff.Record(r.Context(), h.o.Hub, e)
 }
 
-func (h *hubPages) trailEntry(r *http.Request, v *localui.Visit, what, about string) staff.Entry {
+func (h *hubPages) auditEntry(r *http.Request, v *localui.Visit, what, about string) staff.Entry {
 	by := actorOf(r, v)
 	return staff.Entry{At: h.o.Now(), Who: by.Login, What: what, About: about, Why: by.Why, From: by.From}
 }

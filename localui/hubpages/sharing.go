@@ -13,32 +13,32 @@ import (
 // Sharing holds the options of the token, open data and DHIS2 pages. The pages are disabled if
 // Office.Hub is nil.
 type Sharing struct {
-	Office agency.Office
+	Office agency.Service
 	Public func() string // the address of the phones' site, or ""
 }
 
 const (
-	tokensAt   = "/co-quan"
-	openDataAt = tokensAt + "/du-lieu-mo"
-	dhis2At    = tokensAt + "/dhis2"
+	tokensPath   = "/co-quan"
+	openDataPath = tokensPath + "/du-lieu-mo"
+	dhis2Path    = tokensPath + "/dhis2"
 )
 
 func (h *hubPages) addSharing() {
 	if h.o.Sharing.Office.Hub == nil {
 		return
 	}
-	h.offer(tokensAt, "menu.sharing", seeWork)
-	h.handle("GET "+tokensAt, seeWork, h.tokensPage)
-	h.handle("GET "+tokensAt+"/cap", manage, h.tokenForm)
-	h.handle("POST "+tokensAt+"/cap", manage, h.tokenIssue)
-	h.handle("POST "+tokensAt+"/thu-hoi", manage, h.tokenRevoke)
-	h.handle("GET "+openDataAt, seeWork, h.openDataPage)
-	h.handle("POST "+openDataAt, manage, h.openDataPost)
-	h.handle("GET "+dhis2At, seeWork, h.dhis2Page)
-	h.handle("GET "+dhis2At+"/tep", seeWork, h.dhis2File)
-	h.handle("POST "+dhis2At, manage, h.dhis2Push)
-	h.handle("GET "+localui.MappingAt, seeWork, h.dhis2Mapping)
-	h.handle("POST "+localui.MappingAt, manage, h.dhis2Import)
+	h.addToMenu(tokensPath, "menu.sharing", seeWork)
+	h.handle("GET "+tokensPath, seeWork, h.tokensPage)
+	h.handle("GET "+tokensPath+"/cap", manage, h.tokenForm)
+	h.handle("POST "+tokensPath+"/cap", manage, h.tokenIssue)
+	h.handle("POST "+tokensPath+"/thu-hoi", manage, h.tokenRevoke)
+	h.handle("GET "+openDataPath, seeWork, h.openDataPage)
+	h.handle("POST "+openDataPath, manage, h.openDataPost)
+	h.handle("GET "+dhis2Path, seeWork, h.dhis2Page)
+	h.handle("GET "+dhis2Path+"/tep", seeWork, h.dhis2File)
+	h.handle("POST "+dhis2Path, manage, h.dhis2Push)
+	h.handle("GET "+localui.DHIS2MappingPath, seeWork, h.dhis2Mapping)
+	h.handle("POST "+localui.DHIS2MappingPath, manage, h.dhis2Import)
 }
 
 // sharingBody is the template data common to the sharing pages. Own holds the page-specific data.
@@ -59,7 +59,7 @@ func (h *hubPages) showSharing(w http.ResponseWriter, r *http.Request, v *localu
 	} else if wrong != nil {
 		return wrong
 	}
-	for _, tab := range [][2]string{{tokensAt, "token."}, {openDataAt, "open."}, {dhis2At, "dhis2."}} {
+	for _, tab := range [][2]string{{tokensPath, "token."}, {openDataPath, "open."}, {dhis2Path, "dhis2."}} {
 		b.Tabs = append(b.Tabs, localui.MenuItem{Href: tab[0], Label: v.Text(tab[1] + "title"), Here: strings.HasPrefix(titleKey, tab[1])})
 	}
 	return h.Show(w, v, status, name, v.Text(titleKey), b)

@@ -21,7 +21,7 @@ type dhis2Body struct {
 }
 
 func (h *hubPages) dhis2Page(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	e, err := dhis2.Make(r.Context(), h.o.Sharing.Office, r.Form.Get("ky"))
+	e, err := dhis2.BuildExport(r.Context(), h.o.Sharing.Office, r.Form.Get("ky"))
 	if e.Period != "" {
 		err = nil // the page lists the omissions
 	}
@@ -41,7 +41,7 @@ func (h *hubPages) dhis2Show(w http.ResponseWriter, r *http.Request, v *localui.
 }
 
 func (h *hubPages) dhis2File(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	e, err := dhis2.Make(r.Context(), h.o.Sharing.Office, r.Form.Get("ky"))
+	e, err := dhis2.BuildExport(r.Context(), h.o.Sharing.Office, r.Form.Get("ky"))
 	if err != nil {
 		return h.dhis2Show(w, r, v, e, err)
 	}
@@ -61,7 +61,7 @@ func (h *hubPages) dhis2Mapping(w http.ResponseWriter, _ *http.Request, _ *local
 	if err != nil {
 		return err
 	}
-	asSharedFile(w, tablewriter.Type("xlsx"), "bang-ma-dhis2.xlsx")
+	asSharedFile(w, tablewriter.ContentType("xlsx"), "bang-ma-dhis2.xlsx")
 	return m.Write(w, "xlsx")
 }
 
@@ -69,13 +69,13 @@ func (h *hubPages) dhis2Import(w http.ResponseWriter, r *http.Request, v *localu
 	if r.ContentLength > dhis2.MaxFile+localui.MaxBody {
 		return h.dhis2Show(w, r, v, dhis2.Export{}, dhis2.ErrTooLarge)
 	}
-	file, err := carriedFile(r)
+	file, err := uploadedFile(r)
 	if err == nil {
 		_, err = dhis2.Import(r.Context(), h.o.Sharing.Office, actorOf(r, v).Login, file)
 	}
 	if err != nil {
 		return h.dhis2Show(w, r, v, dhis2.Export{}, err)
 	}
-	http.Redirect(w, r, dhis2At+"?xong=1", http.StatusSeeOther)
+	http.Redirect(w, r, dhis2Path+"?xong=1", http.StatusSeeOther)
 	return nil
 }

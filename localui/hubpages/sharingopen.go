@@ -39,7 +39,7 @@ func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *local
 	default:
 		var csv []byte
 		if _, csv, err = opendata.Draft(r.Context(), o, year); err == nil {
-			asSharedFile(w, tablewriter.Type("csv"), "xem-truoc-dan-so-"+strconv.Itoa(year)+".csv")
+			asSharedFile(w, tablewriter.ContentType("csv"), "xem-truoc-dan-so-"+strconv.Itoa(year)+".csv")
 			_, err = w.Write(csv)
 			return err
 		}
@@ -47,7 +47,7 @@ func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *local
 	if err != nil {
 		return h.openDataShow(w, r, v, err)
 	}
-	http.Redirect(w, r, openDataAt+"?xong=1", http.StatusSeeOther)
+	http.Redirect(w, r, openDataPath+"?xong=1", http.StatusSeeOther)
 	return nil
 }
 

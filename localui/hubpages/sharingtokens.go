@@ -114,7 +114,7 @@ func (h *hubPages) tokenIssue(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	for _, a := range appsOf(b.Grant) {
 		l := appLink{Title: a.Title.In(v.Lang), Href: h.sharingSite(r) + a.Path + "#" + b.Secret}
-		if l.Code, err = printout.QrSVG(l.Href); err != nil {
+		if l.Code, err = printout.QRSVG(l.Href); err != nil {
 			return err
 		}
 		b.Links = append(b.Links, l)
@@ -126,6 +126,6 @@ func (h *hubPages) tokenRevoke(w http.ResponseWriter, r *http.Request, v *localu
 	if _, err := h.o.Sharing.Office.Revoke(r.Context(), actorOf(r, v).Login, r.PostForm.Get("id")); err != nil {
 		return h.tokensShow(w, r, v, err)
 	}
-	http.Redirect(w, r, tokensAt+"?xong=1", http.StatusSeeOther)
+	http.Redirect(w, r, tokensPath+"?xong=1", http.StatusSeeOther)
 	return nil
 }

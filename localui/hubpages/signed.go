@@ -68,7 +68,7 @@ func (h *hubPages) signedPersons(w http.ResponseWriter, r *http.Request, v *loca
 	if err != nil {
 		return err
 	}
-	list, health, err := submissions.WhoDiffers(h.o.Hub, b.Station, b.Months)
+	list, health, err := submissions.ChangedPersons(h.o.Hub, b.Station, b.Months)
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (h *hubPages) signedPersons(w http.ResponseWriter, r *http.Request, v *loca
 	return h.Show(w, v, http.StatusOK, "beside", b.Title, b)
 }
 
-func lineOfDiffering(w localui.Words, d report.Differing) differingLine {
+func lineOfDiffering(w localui.Words, d report.ChangedPerson) differingLine {
 	p := cmp.Or(d.Now, d.Was)
 	l := differingLine{Name: p.Name, ID: p.ID.String(), Then: countedAs(w, d.Was, d.Then), Today: countedAs(w, d.Now, d.Today)}
 	for _, e := range d.Entries {

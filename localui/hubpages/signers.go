@@ -21,11 +21,11 @@ func (h *hubPages) addSigners() {
 	if h.o.Hub == nil {
 		return
 	}
-	h.handle("GET "+localui.SignersAt, seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	h.handle("GET "+localui.SignersPath, seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return h.signersShow(w, v, http.StatusOK, signersBody{Done: r.URL.Query().Has("xong")})
 	})
-	h.handle("POST "+localui.SignersAt, manage, h.signersImport)
-	h.handle("POST "+localui.SignersAt+"/bo", manage, h.signersRemove)
+	h.handle("POST "+localui.SignersPath, manage, h.signersImport)
+	h.handle("POST "+localui.SignersPath+"/bo", manage, h.signersRemove)
 }
 
 func (h *hubPages) signersShow(w http.ResponseWriter, v *localui.Visit, status int, b signersBody) error {
@@ -66,7 +66,7 @@ func (h *hubPages) signersResult(w http.ResponseWriter, r *http.Request, v *loca
 	b, status := signersBody{}, http.StatusUnprocessableEntity
 	switch {
 	case err == nil, errors.Is(err, hub.ErrUnknownRoot): // the form was sent twice
-		http.Redirect(w, r, localui.SignersAt+"?xong", http.StatusSeeOther)
+		http.Redirect(w, r, localui.SignersPath+"?xong", http.StatusSeeOther)
 		return nil
 	case errors.Is(err, signers.ErrNoCertificate):
 		b.Error = v.Text("signers.no_certificate")
@@ -75,7 +75,7 @@ func (h *hubPages) signersResult(w http.ResponseWriter, r *http.Request, v *loca
 	case errors.Is(err, signers.ErrTooLarge):
 		b.Error = v.Text("signers.too_large", "kb", signers.MaxRoots/1000)
 	default:
-		b.Error, status = h.notEntered(v, err)
+		b.Error, status = h.formError(v, err)
 	}
 	return h.signersShow(w, v, status, b)
 }

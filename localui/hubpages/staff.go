@@ -15,65 +15,65 @@ import (
 
 // Staff holds the options of the account, audit log and server pages.
 type Staff struct {
-	Office  *staff.Office  // if nil, built from Options.Hub and Options.Auth, without background work
-	Servers *servers.Watch // if nil, the servers page shows only this node
-	Access  *access.Office // nil disables the page that confirms access after a restore
+	Office  *staff.Service   // if nil, built from Options.Hub and Options.Auth, without background work
+	Servers *servers.Watcher // if nil, the servers page shows only this node
+	Access  *access.Service  // nil disables the page that confirms access after a restore
 
 	// Finalize backs up the hub and finalizes its update. If it is nil, the finalize page is disabled.
 	Finalize func(context.Context) error
 }
 
 const (
-	serversAt   = "/trang-thai"
-	membersAt   = "/trang-thai/may"
-	operatorsAt = "/nguoi-dung"
-	accountAt   = "/tai-khoan"
-	trailAt     = "/nhat-ky"
+	serversPath   = "/trang-thai"
+	membersPath   = "/trang-thai/may"
+	operatorsPath = "/nguoi-dung"
+	accountPath   = "/tai-khoan"
+	auditPath     = "/nhat-ky"
 )
 
 func (h *hubPages) addStaff() {
 	if h.o.Staff.Office == nil {
 		h.o.Staff.Office = staff.New(h.o.Hub, h.Auth, h.o.Now)
 	}
-	h.Keeper, h.Found, h.Frame = keeper{h.o.Staff.Office}, h.foundOperator, h.ownFrame
-	h.handle("GET "+serversAt, seeWork, h.cluster)
-	h.handle("GET "+operatorsAt, manage, h.operators)
-	h.handle("POST "+operatorsAt, manage, h.operatorAdd)
-	h.handle("POST "+operatorsAt+"/sua", manage, h.operatorChange)
-	h.handle("POST "+operatorsAt+"/dat-lai", manage, h.operatorReset)
-	h.handle("GET "+accountAt, seeFigures, h.ownAccount)
-	h.handle("POST "+accountAt, seeFigures, h.ownAccountPost)
-	h.offer(serversAt, "menu.cluster", seeWork)
+	h.Accounts, h.CreateFirstAccount, h.Frame = officeAccounts{h.o.Staff.Office}, h.createFirstOperator, h.ownFrame
+	h.handle("GET "+serversPath, seeWork, h.cluster)
+	h.handle("GET "+operatorsPath, manage, h.operators)
+	h.handle("POST "+operatorsPath, manage, h.operatorAdd)
+	h.handle("POST "+operatorsPath+"/sua", manage, h.operatorChange)
+	h.handle("POST "+operatorsPath+"/dat-lai", manage, h.operatorReset)
+	h.handle("GET "+accountPath, seeFigures, h.ownAccount)
+	h.handle("POST "+accountPath, seeFigures, h.ownAccountPost)
+	h.addToMenu(serversPath, "menu.cluster", seeWork)
 	if h.o.Staff.Servers != nil {
-		h.handle("GET "+membersAt, manage, h.memberForm)
-		h.handle("POST "+membersAt, manage, h.memberPost)
+		h.handle("GET "+membersPath, manage, h.memberForm)
+		h.handle("POST "+membersPath, manage, h.memberPost)
 	}
 	if h.o.Staff.Finalize != nil {
-		h.handle("GET "+finalizeAt, seeWork, h.finalizePage)
-		h.handle("POST "+finalizeAt, manage, h.finalizePost)
+		h.handle("GET "+finalizePath, seeWork, h.finalizePage)
+		h.handle("POST "+finalizePath, manage, h.finalizePost)
 	}
 	if h.o.Staff.Access != nil {
-		h.handle("GET "+restoredAt, manage, h.restoredPage)
-		h.handle("POST "+restoredAt, manage, h.restoredPost)
+		h.handle("GET "+restoredPath, manage, h.restoredPage)
+		h.handle("POST "+restoredPath, manage, h.restoredPost)
 	}
 	if h.o.Hub != nil {
-		h.handle("GET "+trailAt, audit, h.trail)
-		h.handle("GET "+trailAt+".csv", audit, h.trailFile)
+		h.handle("GET "+auditPath, audit, h.auditPage)
+		h.handle("GET "+auditPath+".csv", audit, h.auditFile)
 	}
 }
 
-// officeAccounts adapts a staff.Office to the site's login.
-type keeper struct{ *staff.Office }
+// officeAccounts adapts a staff.Service to the site's login.
+type officeAccounts struct{ *staff.Service }
 
-func (k keeper) User(s auth.Session) (population.User, error) {
-	a, err := k.Of(s)
+func (k officeAccounts) User(s auth.Session) (population.User, error) {
+	a, err := k.SessionAccount(s)
 	return population.User{Number: s.User, Login: a.Login, Name: a.Name}, err
 }
 
-func (h *hubPages) foundOperator(ctx context.Context, f localui.FirstAccount) error {
-	err := h.o.Staff.Office.Found(ctx, f.Login, f.Name, f.Password)
-	if errors.As(err, new(staff.Refusal)) {
-		return &localui.SayError{In: func(w localui.Words) string { return accountFault(w, err) }}
+func (h *hubPages) createFirstOperator(ctx context.Context, f localui.FirstAccount) error {
+	err := h.o.Staff.Office.CreateFirstOperator(ctx, f.Login, f.Name, f.Password)
+	if errors.As(err, new(staff.RequestError)) {
+		return &localui.UserError{In: func(w localui.Words) string { return accountFault(w, err) }}
 	}
 	return err
 }
@@ -83,18 +83,18 @@ func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 	f := h.frameOf(v)
 	add := func(href, label string) { f.Menu = append(f.Menu, localui.MenuItem{Href: href, Label: label}) }
 	if h.may(v, manage) {
-		if h.accessWaits() {
-			add(restoredAt, v.Text("restored.title")+" ⚠")
+		if h.accessPending() {
+			add(restoredPath, v.Text("restored.title")+" ⚠")
 		}
-		add(operatorsAt, v.Text("menu.operators"))
+		add(operatorsPath, v.Text("menu.operators"))
 	}
 	if h.may(v, audit) && h.o.Hub != nil {
-		add(trailAt, v.Text("trail.title"))
+		add(auditPath, v.Text("trail.title"))
 	}
 	if h.lacksFactor(v) {
-		add(accountAt, v.Text("account.title")+" ⚠")
+		add(accountPath, v.Text("account.title")+" ⚠")
 	} else {
-		add(accountAt, v.Text("account.title"))
+		add(accountPath, v.Text("account.title"))
 	}
 	switch {
 	case !h.may(v, seeWork):
@@ -107,7 +107,7 @@ func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 
 // lacksFactor reports whether the user should be reminded to set up a second factor.
 func (h *hubPages) lacksFactor(v *localui.Visit) bool {
-	a, err := h.o.Staff.Office.Of(v.Session)
+	a, err := h.o.Staff.Office.SessionAccount(v.Session)
 	return err == nil && a.Factor == "" && !h.Practice && h.o.Staff.Office.Shared()
 }
 
@@ -115,26 +115,26 @@ func (h *hubPages) lacksFactor(v *localui.Visit) bool {
 // the request as recorded.
 func actorOf(r *http.Request, v *localui.Visit) staff.Actor {
 	callOf(r).recorded = true
-	return staff.Actor{Login: v.User.Login, From: localui.From(r), Why: r.Form.Get("why")}
+	return staff.Actor{Login: v.User.Login, From: localui.ClientIP(r), Why: r.Form.Get("why")}
 }
 
 // accountFault returns a localized explanation of a rejected account change, or "" for other errors.
 func accountFault(w localui.Words, err error) string {
-	var refusal staff.Refusal
+	var refusal staff.RequestError
 	var locked *auth.LockedError
 	switch {
 	case errors.As(err, &refusal):
 		return w.Text("staff.no." + refusal.Key)
 	case errors.As(err, &locked):
 		return w.Text("login.locked", "minutes", int(locked.Wait.Minutes())+1)
-	case errors.Is(err, auth.ErrWeak):
+	case errors.Is(err, auth.ErrPasswordLength):
 		return w.Text("staff.no.weak", "min", auth.MinPassword, "max", auth.MaxPassword)
 	case errors.Is(err, auth.ErrCommon):
 		return w.Text("password.common")
-	case errors.Is(err, auth.ErrWrong):
+	case errors.Is(err, auth.ErrBadCredentials):
 		return w.Text("staff.no.password")
 	}
-	if _, key := hindrance(err); key != "" {
+	if _, key := hubErrorText(err); key != "" {
 		return w.Text(key) + ". " + w.Text(key+".hint")
 	}
 	return ""

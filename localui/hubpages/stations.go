@@ -22,14 +22,14 @@ import (
 
 // Stations holds the options of the station and invitation pages.
 type Stations struct {
-	Office *stations.Office // nil disables these pages
+	Office *stations.Service // nil disables these pages
 }
 
 func (h *hubPages) addStations() {
 	if h.o.Stations.Office == nil {
 		return
 	}
-	h.offer("/tram", "tram.menu", seeWork)
+	h.addToMenu("/tram", "tram.menu", seeWork)
 	h.handle("GET /tram", seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return h.stationsShow(w, r, v, nil)
 	})
@@ -59,12 +59,12 @@ type unknownView struct {
 }
 
 type invitedView struct {
-	stations.Invited
+	stations.PendingInvitation
 	Ends    string
 	Expired bool
 }
 
-func (h *hubPages) viewOfInvited(i stations.Invited) invitedView {
+func (h *hubPages) viewOfInvited(i stations.PendingInvitation) invitedView {
 	return invitedView{i, i.Until.In(clock.Country).Format("15:04 02/01/2006"), i.Expired(h.o.Stations.Office.Now())}
 }
 
@@ -81,8 +81,8 @@ func stationFault(v *localui.Visit, err error) (text string, status int, _ error
 func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, failed error) error {
 	text, status, err := stationFault(v, failed)
 	b := invitingBody{Unit: r.Form.Get("unit"), Name: r.Form.Get("name"), Station: r.Form.Get("station"), Error: text, Manages: h.may(v, manage)}
-	list, err1 := h.o.Stations.Office.Standings()
-	waiting, err2 := h.o.Stations.Office.Waiting()
+	list, err1 := h.o.Stations.Office.Statuses()
+	waiting, err2 := h.o.Stations.Office.Pending()
 	err3 := h.o.Hub.View(func(state *fsm.View) error {
 		return state.Units(func(u fsm.UnitRow) error {
 			if u.To == "" {
@@ -109,7 +109,7 @@ func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *local
 }
 
 // parseStation parses a station number. Empty input yields 0.
-func typedStation(text string) (journal.Station, error) {
+func parseStation(text string) (journal.Station, error) {
 	n, err := strconv.ParseUint(cmp.Or(strings.TrimSpace(text), "0"), 10, 32)
 	if err != nil {
 		return 0, i18n.NewError("Số trạm chỉ gồm chữ số, ví dụ 12.", "A station's number has digits only, such as 12.")
@@ -119,31 +119,31 @@ func typedStation(text string) (journal.Station, error) {
 
 // invitationBody is the template data of a printed invitation.
 type invitationBody struct {
-	stations.Letter
+	stations.NewInvitation
 	Ends string
 	QR   template.HTML
 }
 
 func (h *hubPages) invitePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	s, err1 := typedStation(r.PostForm.Get("station"))
-	old, err2 := typedStation(r.PostForm.Get("succeeds"))
+	s, err1 := parseStation(r.PostForm.Get("station"))
+	old, err2 := parseStation(r.PostForm.Get("succeeds"))
 	if err := cmp.Or(err1, err2); err != nil {
 		return h.stationsShow(w, r, v, err)
 	}
 	unit, _, _ := strings.Cut(strings.TrimSpace(r.PostForm.Get("unit")), " ") // the list offers code and name
-	l, err := h.o.Stations.Office.Invite(r.Context(), stations.Wish{Station: s, Unit: unit, Name: localui.CleanLine(r.PostForm.Get("name")), Succeeds: old})
+	l, err := h.o.Stations.Office.Invite(r.Context(), stations.InviteRequest{Station: s, Unit: unit, Name: localui.CleanLine(r.PostForm.Get("name")), Succeeds: old})
 	if err != nil {
 		return h.stationsShow(w, r, v, err)
 	}
-	qr, err := printout.QrSVG(l.Text)
+	qr, err := printout.QRSVG(l.Text)
 	if err := cmp.Or(err, h.record(r, v, "station.invite", fmt.Sprint(l.Station))); err != nil {
 		return err
 	}
-	return h.Show(w, v, http.StatusOK, "invitation", v.Text("tram.letter", "n", l.Station), invitationBody{l, h.viewOfInvited(l.Invited).Ends, qr})
+	return h.Show(w, v, http.StatusOK, "invitation", v.Text("tram.letter", "n", l.Station), invitationBody{l, h.viewOfInvited(l.PendingInvitation).Ends, qr})
 }
 
 func (h *hubPages) withdrawPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	s, err := typedStation(r.PostForm.Get("station"))
+	s, err := parseStation(r.PostForm.Get("station"))
 	if err == nil {
 		err = h.o.Stations.Office.Withdraw(r.Context(), s)
 	}

@@ -45,10 +45,10 @@ func (b sumBody) At(page, key, value string) string {
 
 // sumOf computes the report that the request asks for. The returned query can be displayed even
 // after an error.
-func (h *hubPages) sumOf(r *http.Request) (submissions.Ask, *submissions.Sum, error) {
+func (h *hubPages) sumOf(r *http.Request) (submissions.Query, *submissions.Sum, error) {
 	q := r.URL.Query()
-	m, err := reports.AskedMonths(q, submissions.DueMonth(h.o.Now()).Next())
-	a := submissions.Ask{Form: q.Get("mau"), Months: m, Communes: q["xa"]}
+	m, err := reports.MonthsFromQuery(q, submissions.DueMonth(h.o.Now()).Next())
+	a := submissions.Query{Form: q.Get("mau"), Months: m, Communes: q["xa"]}
 	if day := q.Get("diagioi"); day != "" && err == nil {
 		a.Borders, err = borders.ParseDay(day)
 	}
@@ -58,7 +58,7 @@ func (h *hubPages) sumOf(r *http.Request) (submissions.Ask, *submissions.Sum, er
 	if err != nil {
 		return a, nil, err
 	}
-	sum, err := submissions.Form(r.Context(), h.o.Hub, a)
+	sum, err := submissions.Aggregate(r.Context(), h.o.Hub, a)
 	return a, sum, err
 }
 
@@ -68,7 +68,7 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	a, sum, err := h.sumOf(r)
 	b, status := sumBody{Asked: r.URL.Query(), Forms: report.Forms()}, http.StatusNotFound
-	switch fault, wrongDay := errors.AsType[*borders.Fault](err); {
+	switch fault, wrongDay := errors.AsType[*borders.Error](err); {
 	case err == nil:
 		b.Sum, status = sum, http.StatusOK
 		b.Fill(v.Words, sum.Report, "")
@@ -109,8 +109,8 @@ func periodsOffered(w localui.Words, asked report.Months, now population.Period)
 }
 
 // placesOffered lists the communes to choose from, and the days before and after each change of borders.
-func (h *hubPages) placesOffered(view *fsm.View, w localui.Words, a submissions.Ask, b *sumBody) error {
-	land, err1 := borders.On(h.o.Hub, view, cmp.Or(a.Borders, a.Months.To.Last()))
+func (h *hubPages) placesOffered(view *fsm.View, w localui.Words, a submissions.Query, b *sumBody) error {
+	land, err1 := borders.MapOn(h.o.Hub, view, cmp.Or(a.Borders, a.Months.To.Last()))
 	changes, err2 := borders.Changes(view)
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
@@ -156,12 +156,12 @@ func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	case "csv":
 		return reports.SendCSV(w, sum.Report, name)
 	case "xlsx":
-		w.Header().Set("Content-Type", tablewriter.Type(ending))
+		w.Header().Set("Content-Type", tablewriter.ContentType(ending))
 		w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
 		return sum.WriteXLSX(w)
 	}
 	var out bytes.Buffer
-	if err := dsx.OfProvince(sum.Report, submissions.Office).Write(&out); err != nil {
+	if err := dsx.ProvinceDocument(sum.Report, submissions.SenderName).Write(&out); err != nil {
 		return err
 	}
 	localui.ServePDF(w, name, out.Bytes())

@@ -21,8 +21,8 @@ type Trust struct {
 
 // TrustPath is the path of the certificate page on the office site. rootFile is served below it.
 const (
-	TrustAt  = "/chung-thu/"
-	rootFile = "tramxa-tinh.crt"
+	TrustPath = "/chung-thu/"
+	rootFile  = "tramxa-tinh.crt"
 )
 
 // trustBody is the template data of the certificate page.
@@ -37,7 +37,7 @@ func (t Trust) Handler() (http.Handler, error) {
 	body := func() any {
 		return trustBody{rootFile, WindowsThumbprint(t.Root), localui.Fingerprint(t.Root), t.Addresses}
 	}
-	return localui.Leaflet{Page: "trust", Place: t.Place, Body: body, Files: map[string][]byte{rootFile: t.Root}, Log: t.Log}.Handler()
+	return localui.PublicPage{Page: "trust", Place: t.Place, Body: body, Files: map[string][]byte{rootFile: t.Root}, Log: t.Log}.Handler()
 }
 
 // WindowsThumbprint returns a certificate's SHA-1 hash in the format that Windows shows when it

@@ -25,16 +25,16 @@ type Authority struct {
 	now   func() time.Time
 	root  *x509.Certificate
 
-	mu     sync.Mutex
-	own    *ecdsa.PrivateKey // key of the leaf certificates
-	leaves map[string]*tls.Certificate
+	mu      sync.Mutex
+	leafKey *ecdsa.PrivateKey // key of the leaf certificates
+	leaves  map[string]*tls.Certificate
 }
 
 const (
-	rootYears = 30
-	leafLife  = 390 * 24 * time.Hour // some browsers reject longer lifetimes
-	leafAgain = 300 * 24 * time.Hour // age at which a leaf is reissued
-	leafEarly = 30 * 24 * time.Hour  // for devices whose clock is behind
+	rootYears      = 30
+	leafLife       = 390 * 24 * time.Hour // some browsers reject longer lifetimes
+	leafRenewAfter = 300 * 24 * time.Hour // age at which a leaf is reissued
+	leafBackdate   = 30 * 24 * time.Hour  // for devices whose clock is behind
 )
 
 // NewAuthority returns the CA for key and hosts, the names and addresses of all hub nodes. The
@@ -63,7 +63,7 @@ func NewAuthority(key *ecdsa.PrivateKey, hosts []string) (*Authority, error) {
 		a.root, err = x509.ParseCertificate(der)
 	}
 	if err == nil {
-		a.own, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+		a.leafKey, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("create CA for pages: %w", err)
@@ -102,11 +102,11 @@ func (a *Authority) State() State { return State{Until: a.root.NotAfter, Own: tr
 // GetCertificate implements tls.Config.GetCertificate. Each host gets its own certificate,
 // because devices with an older root would reject one that also names a newer host.
 func (a *Authority) GetCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-	host := a.asked(hello)
+	host := a.requestedHost(hello)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	now := a.now()
-	if c := a.leaves[host]; c != nil && now.After(c.Leaf.NotBefore) && now.Before(c.Leaf.NotBefore.Add(leafAgain)) {
+	if c := a.leaves[host]; c != nil && now.After(c.Leaf.NotBefore) && now.Before(c.Leaf.NotBefore.Add(leafRenewAfter)) {
 		return c, nil
 	}
 	c, err := a.issue(host, now)
@@ -119,7 +119,7 @@ func (a *Authority) GetCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate
 
 // requestedHost returns the host that the client wants. Clients send no SNI for an IP address,
 // so it falls back to the connection's local address.
-func (a *Authority) asked(hello *tls.ClientHelloInfo) string {
+func (a *Authority) requestedHost(hello *tls.ClientHelloInfo) string {
 	at, _, err := net.SplitHostPort(hello.Conn.LocalAddr().String())
 	if err != nil {
 		at = ""
@@ -142,7 +142,7 @@ func (a *Authority) issue(host string, now time.Time) (*tls.Certificate, error) 
 	if err != nil {
 		return nil, err
 	}
-	begin := now.Add(-leafEarly)
+	begin := now.Add(-leafBackdate)
 	tmpl := &x509.Certificate{
 		SerialNumber: serial, Subject: pkix.Name{CommonName: "tramxa"}, NotBefore: begin, NotAfter: begin.Add(leafLife),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, BasicConstraintsValid: true,
@@ -152,7 +152,7 @@ func (a *Authority) issue(host string, now time.Time) (*tls.Certificate, error) 
 	} else {
 		tmpl.DNSNames = []string{host}
 	}
-	der, err := x509.CreateCertificate(rand.Reader, tmpl, a.root, a.own.Public(), a.key)
+	der, err := x509.CreateCertificate(rand.Reader, tmpl, a.root, a.leafKey.Public(), a.key)
 	if err != nil {
 		return nil, err
 	}
@@ -160,5 +160,5 @@ func (a *Authority) issue(host string, now time.Time) (*tls.Certificate, error) 
 	if err != nil {
 		return nil, err
 	}
-	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: a.own, Leaf: leaf}, nil
+	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: a.leafKey, Leaf: leaf}, nil
 }

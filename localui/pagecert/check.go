@@ -21,13 +21,13 @@ const maxFile = 256 << 10
 
 // read loads a certificate and its key. On failure it returns nil and the problem.
 func read(certFile, keyFile string) (*tls.Certificate, i18n.Text) {
-	cert, wrong := readPEM(certFile, "CERTIFICATE")
-	if wrong != (i18n.Text{}) {
-		return nil, wrong
+	cert, problem := readPEM(certFile, "CERTIFICATE")
+	if problem != (i18n.Text{}) {
+		return nil, problem
 	}
-	key, wrong := readPEM(keyFile, "PRIVATE KEY")
-	if wrong != (i18n.Text{}) {
-		return nil, wrong
+	key, problem := readPEM(keyFile, "PRIVATE KEY")
+	if problem != (i18n.Text{}) {
+		return nil, problem
 	}
 	if bytes.Contains(key, []byte("ENCRYPTED")) {
 		return nil, i18n.Sprintf("Khóa trong %s còn đặt mật khẩu. Bỏ mật khẩu: openssl pkey -in %[1]s -out khoa.pem",
@@ -91,12 +91,12 @@ func missing(leaf *x509.Certificate, hosts []string) (list []string) {
 }
 
 // checkPair returns the first problem with the pair's names, key type, key permissions or chain.
-func (f *Files) unsuited(pair *tls.Certificate) (none i18n.Text) {
+func (f *Files) checkPair(pair *tls.Certificate) (none i18n.Text) {
 	if list := missing(pair.Leaf, f.o.Hosts); len(list) > 0 {
 		return i18n.Sprintf("Chứng thư không mang tên %s, trình duyệt sẽ báo lỗi. Nó mang tên: %s.",
 			"The certificate does not cover %s, so browsers will warn. It covers: %s.", strings.Join(list, ", "), strings.Join(pair.Leaf.DNSNames, ", "))
 	}
-	if !known(pair.Leaf.PublicKey) {
+	if !supportedKey(pair.Leaf.PublicKey) {
 		return i18n.Sprintf("Trình duyệt không nhận loại khóa của chứng thư này. Xin cấp lại với khóa RSA 2048 hoặc ECDSA P-256.",
 			"Browsers do not support this key type. Have the certificate issued for an RSA 2048 or ECDSA P-256 key.")
 	}
@@ -104,10 +104,10 @@ func (f *Files) unsuited(pair *tls.Certificate) (none i18n.Text) {
 		return i18n.Sprintf("Ai dùng máy chủ này cũng đọc được khóa. Gõ: chmod o= %s",
 			"All users of this server can read the key. Run: chmod o= %s", f.o.Key)
 	}
-	return f.unknown(pair)
+	return f.checkChain(pair)
 }
 
-func known(key any) bool {
+func supportedKey(key any) bool {
 	switch k := key.(type) {
 	case *rsa.PublicKey:
 		return k.N.BitLen() >= 2048
@@ -119,21 +119,21 @@ func known(key any) bool {
 
 // checkChain returns a problem if the certificate does not chain to a known root. A private CA
 // is allowed if the file includes the issuers and Options.Public is not set.
-func (f *Files) unknown(pair *tls.Certificate) (none i18n.Text) {
+func (f *Files) checkChain(pair *tls.Certificate) (none i18n.Text) {
 	roots, err := f.o.Roots()
 	if err != nil || roots.Equal(x509.NewCertPool()) { // no system roots to check against
 		return none
 	}
-	between := x509.NewCertPool()
+	intermediates := x509.NewCertPool()
 	for _, der := range pair.Certificate[1:] {
 		if c, err := x509.ParseCertificate(der); err == nil {
-			between.AddCert(c)
+			intermediates.AddCert(c)
 		}
 	}
-	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: between, CurrentTime: pair.Leaf.NotBefore.Add(soon(pair.Leaf))})
-	var stranger x509.UnknownAuthorityError
+	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates, CurrentTime: pair.Leaf.NotBefore.Add(warnBefore(pair.Leaf))})
+	var unknownCA x509.UnknownAuthorityError
 	switch {
-	case !errors.As(err, &stranger):
+	case !errors.As(err, &unknownCA):
 		return none
 	case len(pair.Certificate) == 1:
 		return i18n.Sprintf("Tệp %s chỉ có một chứng thư, thiếu của nơi cấp. Dùng tệp đầy đủ (thường tên fullchain.pem).",

@@ -28,14 +28,14 @@ type Options struct {
 type Files struct {
 	o Options
 
-	mu     sync.Mutex
-	looked time.Time
-	pair   *tls.Certificate // the certificate in use; nil until one is loaded
-	fault  i18n.Text        // problem with the current files, other than dates
+	mu       sync.Mutex
+	loadedAt time.Time
+	pair     *tls.Certificate // the certificate in use; nil until one is loaded
+	fault    i18n.Text        // problem with the current files, other than dates
 }
 
 // reloadInterval is the minimum time between two reads of the files.
-const lookEvery = 5 * time.Second
+const reloadInterval = 5 * time.Second
 
 // Open loads the files. It never fails: State reports problems, which can be fixed without a restart.
 func Open(o Options) *Files {
@@ -54,15 +54,15 @@ func Open(o Options) *Files {
 }
 
 // ErrNoCertificate fails the TLS handshake while no certificate is available.
-var ErrNone = errors.New("there is no certificate for these pages")
+var ErrNoCertificate = errors.New("there is no certificate for these pages")
 
 // GetCertificate implements tls.Config.GetCertificate.
 func (f *Files) GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.look()
+	f.reload()
 	if f.pair == nil {
-		return nil, ErrNone
+		return nil, ErrNoCertificate
 	}
 	return f.pair, nil
 }
@@ -71,39 +71,39 @@ func (f *Files) GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 func (f *Files) State() State {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.look()
+	f.reload()
 	s := State{Fault: f.fault}
 	if f.pair != nil {
 		s.Until = f.pair.Leaf.NotAfter
 		if s.Fault == (i18n.Text{}) {
-			s.Fault = dates(f.pair.Leaf, f.o.Now())
+			s.Fault = checkDates(f.pair.Leaf, f.o.Now())
 		}
 	}
 	return s
 }
 
 // reload reads the files again if reloadInterval has passed.
-func (f *Files) look() {
+func (f *Files) reload() {
 	now := f.o.Now()
-	if d := now.Sub(f.looked); d >= 0 && d < lookEvery {
+	if d := now.Sub(f.loadedAt); d >= 0 && d < reloadInterval {
 		return
 	}
-	f.looked = now
+	f.loadedAt = now
 	before := f.fault
-	pair, wrong := read(f.o.Cert, f.o.Key)
+	pair, problem := read(f.o.Cert, f.o.Key)
 	if pair != nil {
-		wrong = f.unsuited(pair)
-		if f.pair == nil || f.serves(pair.Leaf) || !f.serves(f.pair.Leaf) {
+		problem = f.checkPair(pair)
+		if f.pair == nil || f.usable(pair.Leaf) || !f.usable(f.pair.Leaf) {
 			f.pair = pair
 		}
 	}
-	if f.fault = wrong; wrong != before && wrong != (i18n.Text{}) {
-		f.o.Log.Error("certificate for pages", "problem", wrong.En)
+	if f.fault = problem; problem != before && problem != (i18n.Text{}) {
+		f.o.Log.Error("certificate for pages", "problem", problem.En)
 	}
 }
 
 // usable reports whether leaf covers all hosts and is currently valid.
-func (f *Files) serves(leaf *x509.Certificate) bool {
+func (f *Files) usable(leaf *x509.Certificate) bool {
 	now := f.o.Now()
 	return len(missing(leaf, f.o.Hosts)) == 0 && !now.After(leaf.NotAfter) && !now.Before(leaf.NotBefore)
 }

@@ -36,7 +36,7 @@ func (m Managed) GetCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate, e
 	case useFiles:
 		return m.Files.GetCertificate(hello)
 	case pair == nil:
-		return nil, ErrNone
+		return nil, ErrNoCertificate
 	default:
 		return pair, nil
 	}
@@ -56,7 +56,7 @@ func (m Managed) State() State {
 	if list := missing(pair.Leaf, m.Hosts); len(list) > 0 {
 		s.Fault = i18n.Sprintf("Chứng thư không mang tên %s. Gõ lại “tramxa hub acme start” với đủ các tên.",
 			"The certificate does not cover %s. Run 'tramxa hub acme start' again with all names.", strings.Join(list, ", "))
-	} else if time.Until(s.Until) < soon(pair.Leaf) {
+	} else if time.Until(s.Until) < warnBefore(pair.Leaf) {
 		s.Fault = i18n.Sprintf("Chứng thư chỉ dùng được đến ngày %s và chưa được gia hạn. Gõ “tramxa hub acme status” để xem lý do.",
 			"The certificate is valid only until %s and has not been renewed. 'tramxa hub acme status' says why.", s.Until.Local().Format("02/01/2006"))
 	}

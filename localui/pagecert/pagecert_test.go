@@ -111,12 +111,12 @@ func (o *office) open(now *time.Time, hosts ...string) *Files {
 
 // TestReloadIgnoresBrokenFiles checks that a renewal needs no restart and a failed one keeps
 // the old certificate.
-func TestRenewedFilesAreTakenAndBrokenOnesAreNot(t *testing.T) {
+func TestReloadIgnoresBrokenFiles(t *testing.T) {
 	o, now := newOffice(t), day0
 	f := o.open(&now, "tinh.example")
 	state := func(want string) {
 		t.Helper()
-		now = now.Add(lookEvery)
+		now = now.Add(reloadInterval)
 		got := f.State().Fault
 		if want == "" && got != (i18n.Text{}) || !strings.Contains(got.En, want) || (got.Vi == "") != (got.En == "") {
 			t.Errorf("said %q, want %q", got, want)
@@ -196,9 +196,9 @@ func TestWrongFilesAreExplained(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	stranger := newOffice(t) // whose root phones do not have
+	unknownCA := newOffice(t) // whose root phones do not have
 	f := Open(Options{Cert: filepath.Join(o.dir, "fullchain.pem"), Key: filepath.Join(o.dir, "privkey.pem"), Hosts: []string{"tinh.example"}, Public: true,
-		Now: func() time.Time { return now }, Roots: stranger.roots})
+		Now: func() time.Time { return now }, Roots: unknownCA.roots})
 	if got := f.State().Fault; got != NotPublic {
 		t.Errorf("an office's own authority for everybody's phones: %q", got)
 	}
@@ -230,7 +230,7 @@ func newAuthority(t *testing.T, hosts ...string) *Authority {
 }
 
 // TestRootIsDeterministic pins the root's fingerprint, which users compare across nodes and releases.
-func TestTheRootIsTheSameEverywhere(t *testing.T) {
+func TestRootIsDeterministic(t *testing.T) {
 	for i := range 3 {
 		sum := sha256.Sum256(newAuthority(t, "tinh.lan", "10.52.0.11").Root())
 		if got := hex.EncodeToString(sum[:8]); got != "68d0dc836a2f3104" {
@@ -240,7 +240,7 @@ func TestTheRootIsTheSameEverywhere(t *testing.T) {
 }
 
 // TestAuthorityNameConstraints checks that certificates verify for the hub's hosts only.
-func TestTheAuthorityIsGoodForItsHostsAlone(t *testing.T) {
+func TestAuthorityNameConstraints(t *testing.T) {
 	trusts := func(root *Authority, leaf *tls.Certificate, host string, now time.Time) error {
 		pool := x509.NewCertPool()
 		pool.AddCert(root.root)
@@ -263,7 +263,7 @@ func TestTheAuthorityIsGoodForItsHostsAlone(t *testing.T) {
 	}
 	first, _ := a.GetCertificate(hello("tinh.lan", "10.52.0.12"))
 	again, _ := a.GetCertificate(hello("tinh.lan", "10.52.0.12"))
-	now = now.Add(leafAgain)
+	now = now.Add(leafRenewAfter)
 	later, err := a.GetCertificate(hello("tinh.lan", "10.52.0.12"))
 	if err != nil || first != again || first == later || trusts(a, later, "tinh.lan", now) != nil {
 		t.Error("renewed too often or not at all", err)

@@ -16,12 +16,12 @@ type State struct {
 
 // warnBefore returns how long before expiry to warn: three weeks or a quarter of the lifetime,
 // whichever is less.
-func soon(leaf *x509.Certificate) time.Duration {
+func warnBefore(leaf *x509.Certificate) time.Duration {
 	return min(21*24*time.Hour, leaf.NotAfter.Sub(leaf.NotBefore)/4)
 }
 
 // checkDates returns a problem if leaf has expired, is not yet valid or expires soon.
-func dates(leaf *x509.Certificate, now time.Time) (f i18n.Text) {
+func checkDates(leaf *x509.Certificate, now time.Time) (f i18n.Text) {
 	day := leaf.NotAfter.Local().Format("02/01/2006")
 	switch {
 	case now.After(leaf.NotAfter):
@@ -30,7 +30,7 @@ func dates(leaf *x509.Certificate, now time.Time) (f i18n.Text) {
 	case now.Before(leaf.NotBefore):
 		return i18n.Sprintf("Chứng thư chỉ có hiệu lực từ %s. Đồng hồ máy chủ có đúng không?",
 			"The certificate is not valid until %s. Check this server's clock.", leaf.NotBefore.Local().Format("15:04 02/01/2006"))
-	case leaf.NotAfter.Sub(now) < soon(leaf):
+	case leaf.NotAfter.Sub(now) < warnBefore(leaf):
 		return i18n.Sprintf("Chứng thư sẽ hết hạn ngày %s. Gia hạn rồi ghi đè tệp cũ; không cần khởi động lại.",
 			"The certificate expires on %s. Renew it and replace the files; no restart is needed.", day)
 	}

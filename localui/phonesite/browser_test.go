@@ -24,7 +24,7 @@ type tab interface {
 	Until(expression, want string)
 	ClickOn(element string)
 	Write(text string)
-	Shot(file string)
+	Screenshot(file string)
 }
 
 // finger operates the app in any browser.
@@ -35,7 +35,7 @@ type finger struct {
 
 // thumb operates the app in Chromium.
 type thumb struct {
-	*browsertest.Hand
+	*browsertest.Tab
 	finger
 	browser *browsertest.Browser
 	t       *testing.T
@@ -45,14 +45,14 @@ type thumb struct {
 func start(t *testing.T, profile string) *browsertest.Browser {
 	t.Setenv("TZ", "Asia/Ho_Chi_Minh") // phone and station have the same day
 	patience, _ := time.ParseDuration(os.Getenv("TRAMXA_PATIENCE"))
-	return browsertest.Start(t, browsertest.Options{Profile: profile, Patience: patience, Flags: []string{"--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream"}})
+	return browsertest.Start(t, browsertest.Options{Profile: profile, Timeout: patience, Flags: []string{"--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream"}})
 }
 
 func newThumb(t *testing.T, b *browsertest.Browser) *thumb {
 	h := b.Open("")
-	h.Size(360, 740)
-	h.Before(eye)
-	return &thumb{Hand: h, finger: finger{h, t}, browser: b, t: t}
+	h.SetViewport(360, 740)
+	h.AddInitScript(eye)
+	return &thumb{Tab: h, finger: finger{h, t}, browser: b, t: t}
 }
 
 func quote(s string) string {
@@ -68,15 +68,15 @@ const small = `["looked", ...[...document.querySelectorAll("a, button, summary, 
 func (h *thumb) looked(name string) {
 	h.t.Helper()
 	for _, size := range [][2]int{{320, 568}, {360, 740}} {
-		h.Size(size[0], size[1])
+		h.SetViewport(size[0], size[1])
 		if bad := h.Eval(small); bad != "looked" {
 			h.t.Errorf("%s at %d px: %s", name, size[0], bad)
 		}
 		if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
-			h.Shot(filepath.Join(dir, fmt.Sprintf("%s-%d.png", name, size[0])))
+			h.Screenshot(filepath.Join(dir, fmt.Sprintf("%s-%d.png", name, size[0])))
 		}
 	}
-	h.Accessible(name, "wcag2aaa", "best-practice")
+	h.CheckAccessibility(name, "wcag2aaa", "best-practice")
 }
 
 // tap touches the link, button or option with this text, preferring an exact match.
@@ -135,7 +135,7 @@ const refreshBeforeHashchange = `(async () => {
 
 // TestPracticeMode checks that the app works with a synthetic household before pairing and
 // stores none of it.
-func TestPracticeTeaches(t *testing.T) {
+func TestPracticeMode(t *testing.T) {
 	site, err := phonesite.NewSite(nil)
 	if err != nil {
 		t.Fatal(err)

@@ -19,13 +19,13 @@ func TestInEachBrowser(t *testing.T) {
 		return r
 	}
 	for name, open := range map[string]func(*testing.T) tab{
-		"chromium": func(t *testing.T) tab { return newThumb(t, start(t, "")).Hand },
+		"chromium": func(t *testing.T) tab { return newThumb(t, start(t, "")).Tab },
 		"firefox":  func(t *testing.T) tab { return remote(t, browsertest.Firefox(t, 360, 740)) },
 		"webkit":   func(t *testing.T) tab { return remote(t, browsertest.WebKit(t, 360, 740)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("TZ", "Asia/Ho_Chi_Minh")
-			w, h := newWorld(t), finger{open(t), t}
+			w, h := newFixture(t), finger{open(t), t}
 			if name == "webkit" { // it accepts brotli, and so the rules, only over TLS
 				srv := httptest.NewTLSServer(w)
 				t.Cleanup(srv.Close)
@@ -33,7 +33,7 @@ func TestInEachBrowser(t *testing.T) {
 			}
 			shot := func(page string) {
 				if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
-					h.Shot(filepath.Join(dir, name+"-"+page+".png"))
+					h.Screenshot(filepath.Join(dir, name+"-"+page+".png"))
 				}
 			}
 			h.Go(w.invite().Link(w.url))
@@ -86,7 +86,7 @@ func userAgent(agent string) string {
 // TestTheBrowserIsCheckedBeforePairing uses Chromium under other browsers' names. An unfit
 // browser gets advice, and the invitation stays in the address for the next browser.
 func TestTheBrowserIsCheckedBeforePairing(t *testing.T) {
-	w, b := newWorld(t), start(t, "")
+	w, b := newFixture(t), start(t, "")
 	link := w.invite().Link(w.url)
 	intent := "intent" + strings.TrimPrefix(link, "http") + "#Intent;scheme=http;package=com.android.chrome;end"
 	const old = `delete Element.prototype.replaceChildren; delete self.CompressionStream; delete self.structuredClone;`
@@ -103,7 +103,7 @@ func TestTheBrowserIsCheckedBeforePairing(t *testing.T) {
 		{"no-storage", `IDBFactory.prototype.open = () => { throw new DOMException("", "SecurityError"); };`, "Chưa mở được sổ", ""},
 	} {
 		h := newThumb(t, b)
-		h.Before(c.script)
+		h.AddInitScript(c.script)
 		h.Go(link)
 		h.title(c.title)
 		if got := h.Eval(`[location.href, document.querySelector("a")?.getAttribute("href"), document.querySelector("#pin")].join(" ")`); got != link+" "+c.href+" " {
@@ -119,7 +119,7 @@ func TestTheBrowserIsCheckedBeforePairing(t *testing.T) {
 
 	// The installed iPhone app pairs. It starts at the invitation's address every time.
 	h := newThumb(t, b)
-	h.Before(userAgent(iPhoneView) + `navigator.standalone = true;`)
+	h.AddInitScript(userAgent(iPhoneView) + `navigator.standalone = true;`)
 	h.pairAt(w, link)
 	h.Go("about:blank")
 	h.Go(link)
@@ -128,6 +128,6 @@ func TestTheBrowserIsCheckedBeforePairing(t *testing.T) {
 
 	// A phone that was paired in a WebView keeps working there.
 	h = newThumb(t, b)
-	h.Before(userAgent(androidView + " Zalo android/1"))
+	h.AddInitScript(userAgent(androidView + " Zalo android/1"))
 	h.open(w)
 }

@@ -17,13 +17,13 @@ import (
 )
 
 // receive passes messages to the station, bypassing the hub.
-func (w *world) receive(letters [][]byte, err error) {
+func (w *fixture) receive(letters [][]byte, err error) {
 	w.t.Helper()
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	for _, l := range letters {
-		if got, err := w.post.Receive(context.Background(), l); err != nil || got.Outcome == phonesync.Strange || got.Outcome == phonesync.Unknown {
+		if got, err := w.post.Receive(context.Background(), l); err != nil || got.Outcome == phonesync.Invalid || got.Outcome == phonesync.Unknown {
 			w.t.Fatalf("%+v, %v", got, err)
 		}
 	}
@@ -33,36 +33,36 @@ func (w *world) receive(letters [][]byte, err error) {
 const nothingToCarry = "Trạm đã nhận hết"
 
 // byFile exchanges messages and the register through files.
-func (w *world) byFile(h *thumb) {
+func (w *fixture) byFile(h *thumb) {
 	files := w.t.TempDir()
-	h.browser.Downloads(files)
+	h.browser.SetDownloadDir(files)
 	h.tap("Gửi")
 	h.title("Gửi cho trạm")
 	h.tap("Đưa tệp")
 	h.Until(`document.querySelector(".say") ? "said" : ""`, "said")
 	if !strings.Contains(h.text(), nothingToCarry) {
-		file := h.browser.Downloaded(files)
+		file := h.browser.WaitDownload(files)
 		w.t.Logf("a file of %d bytes", len(file))
 		w.receive(phonemsg.ParseText(file))
 	}
 	w.giveFile(h)
 }
 
-func (w *world) giveFile(h *thumb) {
-	sealed, err := w.post.File(context.Background(), w.post.Phones().List()[0].ID())
+func (w *fixture) giveFile(h *thumb) {
+	sealed, err := w.post.ExportBook(context.Background(), w.post.Phones().List()[0].ID())
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	book := filepath.Join(w.t.TempDir(), "so.txt")
-	if err := os.WriteFile(book, []byte(phonemsg.Text("Sổ của trạm", sealed)), 0o600); err != nil {
+	if err := os.WriteFile(book, []byte(phonemsg.EncodeText("Sổ của trạm", sealed)), 0o600); err != nil {
 		w.t.Fatal(err)
 	}
-	h.Choose("#letterfile", book)
+	h.ChooseFile("#letterfile", book)
 	h.shows("Đã nhận sổ từ tệp")
 }
 
 // byCodes exchanges messages through QR codes.
-func (w *world) byCodes(h *thumb) {
+func (w *fixture) byCodes(h *thumb) {
 	h.tap("Gửi")
 	h.tap("Hiện mã QR")
 	h.Until(`document.querySelector("canvas, .empty") ? "shown" : ""`, "shown")
@@ -70,11 +70,11 @@ func (w *world) byCodes(h *thumb) {
 		h.looked("22-codes")
 		w.receive(h.scan())
 	}
-	sealed, err := w.post.Note(context.Background(), w.post.Phones().List()[0].ID())
+	sealed, err := w.post.ExportStatus(context.Background(), w.post.Phones().List()[0].ID())
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	codes, err := phonemsg.Codes(sealed)
+	codes, err := phonemsg.EncodeQR(sealed)
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -90,11 +90,11 @@ func (w *world) byCodes(h *thumb) {
 // TestWithoutTheHub pairs by code and then uses only files and QR codes. The station must get
 // every saved row, although the phone's storage fills up and the PIN is forgotten.
 func TestWithoutTheHub(t *testing.T) {
-	w, files, profile := newWorld(t), t.TempDir(), browsertest.Profile(t)
+	w, files, profile := newFixture(t), t.TempDir(), browsertest.Profile(t)
 	i := w.invite()
 	w.exchange() // publishes the invitation under its code
 	b := start(t, profile)
-	b.Downloads(files)
+	b.SetDownloadDir(files)
 	h := newThumb(t, b)
 	h.Go(w.url)
 	h.fill("Mã 16 chữ", strings.ToLower(i.Code.String()))
@@ -109,16 +109,16 @@ func TestWithoutTheHub(t *testing.T) {
 	h.tap("Mở sổ")
 	h.shows("Chưa có mạng")
 	h.tap("Đưa tệp")
-	w.receive(phonemsg.ParseText(b.Downloaded(files)))
+	w.receive(phonemsg.ParseText(b.WaitDownload(files)))
 	w.giveFile(h)
 	h.title("Hộ dân")
 
 	b.Kill()
 	b = start(t, profile) // a browser asks only now and then how much room there is
-	b.Downloads(files)
+	b.SetDownloadDir(files)
 	h = newThumb(t, b)
 	h.Go(w.url)
-	h.Room(w.url, 1000)
+	h.SetStorageQuota(w.url, 1000)
 	h.open(w)
 	h.home(1)
 	h.tap("Chuyển đi khỏi xã")
@@ -127,7 +127,7 @@ func TestWithoutTheHub(t *testing.T) {
 	h.tap("Lưu")
 	h.shows("CHƯA LƯU. Máy hết chỗ")
 	h.looked("21-full")
-	h.Room(w.url, -1)
+	h.SetStorageQuota(w.url, -1)
 	h.tap("Lưu lại")
 	h.shows("Đã lưu trên máy")
 	h.tap("Gửi")
@@ -149,7 +149,7 @@ func TestWithoutTheHub(t *testing.T) {
 	h.Reload()
 	h.tap("Quên mã PIN?")
 	h.tap("Đưa tệp việc đã lưu")
-	w.receive(phonemsg.ParseText(b.Downloaded(files)))
+	w.receive(phonemsg.ParseText(b.WaitDownload(files)))
 	if rows := w.slip().Rows; len(rows) != 2 || rows[1].Values["value"][0] != "7" {
 		t.Errorf("the station has %+v", rows)
 	}
@@ -164,7 +164,7 @@ func (h *thumb) scan() ([][]byte, error) {
 	var texts []string
 	for {
 		texts = append(texts, h.code())
-		letters, missing, err := phonemsg.Scan(texts...)
+		letters, missing, err := phonemsg.ParseQR(texts...)
 		if err != nil || missing == nil {
 			h.t.Logf("%d QR codes", len(texts))
 			return letters, err
@@ -176,12 +176,12 @@ func (h *thumb) scan() ([][]byte, error) {
 // code decodes the QR code on the screen, retrying at other scales.
 func (h *thumb) code() string {
 	h.t.Helper()
-	defer h.Size(360, 740)
+	defer h.SetViewport(360, 740)
 	file := filepath.Join(h.t.TempDir(), "code.png")
 	for width := 500; width < 800; width += 23 {
-		h.Size(width, 1200)
+		h.SetViewport(width, 1200)
 		h.Eval(`document.querySelector("canvas").style.width = "100%", ""`)
-		h.Shot(file)
+		h.Screenshot(file)
 		picture, err := os.ReadFile(file)
 		if err != nil {
 			h.t.Fatal(err)

@@ -28,7 +28,7 @@ func (s *Site) Compare(ctx context.Context, client *http.Client, address string)
 	var is struct {
 		Release string `json:"release"`
 	}
-	b, err := ask(ctx, client, address+"/hop/app", 4<<10)
+	b, err := fetch(ctx, client, address+"/hop/app", 4<<10)
 	if err == nil {
 		err = json.Unmarshal(b, &is)
 	}
@@ -43,7 +43,7 @@ func (s *Site) Compare(ctx context.Context, client *http.Client, address string)
 			continue
 		}
 		want := s.files[name].plain
-		got, err := ask(ctx, client, address+name, int64(len(want))+1)
+		got, err := fetch(ctx, client, address+name, int64(len(want))+1)
 		if err != nil {
 			return err
 		}
@@ -55,7 +55,7 @@ func (s *Site) Compare(ctx context.Context, client *http.Client, address string)
 }
 
 // fetch returns up to most bytes of a file, after decompression.
-func ask(ctx context.Context, client *http.Client, address string, most int64) ([]byte, error) {
+func fetch(ctx context.Context, client *http.Client, address string, most int64) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return nil, err

@@ -9,7 +9,7 @@ import (
 )
 
 // TestPhoneRejectsAlteredRules checks that the browser verifies rules.wasm, which Compare skips.
-func TestAPhoneRunsNoOtherRules(t *testing.T) {
+func TestPhoneRejectsAlteredRules(t *testing.T) {
 	site := newSite(t)
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {

@@ -13,7 +13,7 @@ import (
 )
 
 // TestCompareDetectsAlteredApp alters one file but keeps the release hash. The unaltered app must pass.
-func TestAnAlteredAppIsFound(t *testing.T) {
+func TestCompareDetectsAlteredApp(t *testing.T) {
 	site := newSite(t)
 	altered, release := "", site.Release()
 	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -49,7 +49,7 @@ func TestAnAlteredAppIsFound(t *testing.T) {
 	}
 }
 
-func TestTheRulesKeepTheirBudget(t *testing.T) {
+func TestRulesSizeBudget(t *testing.T) {
 	b, err := os.ReadFile("app/rules.wasm.br")
 	if err != nil || len(b) > 1_000_000 {
 		t.Errorf("the rules have %d bytes: %v", len(b), err)

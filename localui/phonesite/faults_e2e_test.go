@@ -29,8 +29,8 @@ const everythingStored = `import("/store.js").then(async (s) => {
 })`
 
 // pairedPhone returns a paired phone without the rules, which these tests do not need.
-func pairedPhone(t *testing.T) (*world, *thumb) {
-	w := newWorld(t)
+func pairedPhone(t *testing.T) (*fixture, *thumb) {
+	w := newFixture(t)
 	w.noRules.Store(true)
 	h := newThumb(t, start(t, ""))
 	h.pair(w, w.invite())
@@ -48,7 +48,7 @@ func (h *thumb) birth(n int, name string) {
 	h.tap("Hôm nay")
 }
 
-func (w *world) record(actor uint32, e population.Entry) {
+func (w *fixture) record(actor uint32, e population.Entry) {
 	w.t.Helper()
 	a, err := w.desk.Registrar.Record(w.t.Context(), actor, registrar.Command{Entries: []population.Entry{e}, ConfirmAll: "đã hỏi"})
 	if err != nil || a.Status != registrar.StatusRecorded {
@@ -57,7 +57,7 @@ func (w *world) record(actor uint32, e population.Entry) {
 }
 
 // children lists the names in the station's slip.
-func (w *world) children() (names []string) {
+func (w *fixture) children() (names []string) {
 	for _, r := range w.slip().Rows {
 		names = append(names, r.Values["child.name"][0])
 	}
@@ -66,7 +66,7 @@ func (w *world) children() (names []string) {
 }
 
 // withRows leaves the phone offline with an acknowledged row, an unsent row and a draft.
-func withRows(t *testing.T) (*world, *thumb) {
+func withRows(t *testing.T) (*fixture, *thumb) {
 	w, h := pairedPhone(t)
 	h.birth(1, "Bé Một")
 	h.save()
@@ -80,7 +80,7 @@ func withRows(t *testing.T) (*world, *thumb) {
 }
 
 // checkErased fails unless the phone has stored nothing of the area but the given rows.
-func (w *world) checkErased(h *thumb, rows ...string) {
+func (w *fixture) checkErased(h *thumb, rows ...string) {
 	w.t.Helper()
 	stored := h.Eval(everythingStored) + h.text()
 	gone := []string{"Bé Một", "Bé Hai", "Bé Bản Nháp", "/hop/"}
@@ -120,9 +120,9 @@ func TestAClosedPhoneKeepsOnlyUnsentRows(t *testing.T) {
 	h.looked("60-closed")
 
 	files := t.TempDir()
-	h.browser.Downloads(files)
+	h.browser.SetDownloadDir(files)
 	h.tap("Đưa tệp")
-	w.receive(phonemsg.ParseText(h.browser.Downloaded(files)))
+	w.receive(phonemsg.ParseText(h.browser.WaitDownload(files)))
 	if h.shows("Xem thư mục Tải xuống"); strings.Contains(h.text(), "Đã lưu tệp") {
 		t.Error("the app claims to have saved the file")
 	}
@@ -155,15 +155,15 @@ func TestAReassignedPhoneErasesTheArea(t *testing.T) {
 	h.tap("Về")
 	h.tap("Gửi")
 	h.title("Gửi cho trạm")
-	sealed, err := w.post.File(t.Context(), w.post.Phones().List()[0].ID())
+	sealed, err := w.post.ExportBook(t.Context(), w.post.Phones().List()[0].ID())
 	if err != nil {
 		t.Fatal(err)
 	}
 	book := filepath.Join(t.TempDir(), "so.txt")
-	if err := os.WriteFile(book, []byte(phonemsg.Text("", sealed)), 0o600); err != nil {
+	if err := os.WriteFile(book, []byte(phonemsg.EncodeText("", sealed)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	h.Choose("#letterfile", book)
+	h.ChooseFile("#letterfile", book)
 	h.shows("Đã nhận sổ từ tệp")
 	h.tap("Hộ dân")
 	h.title("Không còn địa bàn")
@@ -186,7 +186,7 @@ const trackConnections = `{ const open = IDBFactory.prototype.open; self.dbs = [
 func TestStorageFaultsLoseNoRow(t *testing.T) {
 	w, h := pairedPhone(t)
 	w.network(false)
-	h.Before(trackConnections)
+	h.AddInitScript(trackConnections)
 	h.open(w)
 	for i, name := range []string{"Bé Một", "Bé Hai"} {
 		h.birth(i+1, name)
@@ -261,7 +261,7 @@ func TestStorageOfTheReleasedAppOpens(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := newWorld(t)
+	w := newFixture(t)
 	w.noRules.Store(true)
 	w.serve(released)
 	profile := browsertest.Profile(t)

@@ -19,7 +19,7 @@ import (
 
 // told picks a different household for each entry of a month.
 type told struct {
-	w    *world
+	w    *fixture
 	seen map[population.ID]bool
 }
 
@@ -70,7 +70,7 @@ type entry struct {
 }
 
 // month returns thirty entries that cover all eleven tables.
-func month(w *world) (list []entry) {
+func month(w *fixture) (list []entry) {
 	f := &told{w: w, seen: make(map[population.ID]bool)}
 	add := func(no, table string, steps ...string) { list = append(list, entry{no, table, steps}) }
 	for i := range 4 {
@@ -168,12 +168,12 @@ func (h finger) save() {
 // clock, an app update during input and a returned row. No row may be lost or duplicated on any
 // transport.
 func TestAMonthOnThePhone(t *testing.T) {
-	for name, carry := range map[string]func(*world, *thumb){"hub": (*world).byHub, "file": (*world).byFile, "codes": (*world).byCodes} {
+	for name, carry := range map[string]func(*fixture, *thumb){"hub": (*fixture).byHub, "file": (*fixture).byFile, "codes": (*fixture).byCodes} {
 		if name != "hub" && os.Getenv("TRAMXA_LONG") == "" {
 			continue // TestWithoutTheHub covers these transports with fewer rows
 		}
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
+			w := newFixture(t)
 			list := month(w)
 			h, installed := w.offline(list)
 			w.appraise(h, len(list), carry)
@@ -188,7 +188,7 @@ func TestAMonthOnThePhone(t *testing.T) {
 
 // offline installs the app and enters a month offline. It returns the phone and the bytes used
 // to install.
-func (w *world) offline(list []entry) (h *thumb, installed int64) {
+func (w *fixture) offline(list []entry) (h *thumb, installed int64) {
 	profile := browsertest.Profile(w.t)
 	h = newThumb(w.t, start(w.t, profile))
 	h.pair(w, w.invite())
@@ -202,7 +202,7 @@ func (w *world) offline(list []entry) (h *thumb, installed int64) {
 			w.release(h)
 			h.browser.Kill() // in the middle of a form
 			h = newThumb(w.t, start(w.t, profile))
-			h.Before(clockOff(-400))
+			h.AddInitScript(clockOff(-400))
 			h.open(w)
 			h.shows("Ngày giờ của máy bị sai")
 			h.Until(releaseMark, "·")
@@ -233,7 +233,7 @@ func (w *world) offline(list []entry) (h *thumb, installed int64) {
 const releaseMark = `getComputedStyle(document.querySelector("h1"), "::after").content`
 
 // release lets the phone fetch the next release, and nothing else.
-func (w *world) release(h *thumb) {
+func (w *fixture) release(h *thumb) {
 	w.lock.Lock()
 	w.site = nextRelease(w.t) // without mailboxes
 	w.lock.Unlock()
@@ -246,7 +246,7 @@ func (w *world) release(h *thumb) {
 }
 
 // appraise sends the slip to the station, returns one row, and finally approves all.
-func (w *world) appraise(h *thumb, rows int, carry func(*world, *thumb)) {
+func (w *fixture) appraise(h *thumb, rows int, carry func(*fixture, *thumb)) {
 	carry(w, h)
 	now := w.slip()
 	if now.State() != slip.HandedIn || len(now.Rows) != rows {
@@ -274,7 +274,7 @@ func (w *world) appraise(h *thumb, rows int, carry func(*world, *thumb)) {
 	h.looked("31-approved")
 }
 
-func (w *world) approve(k slip.Key) slip.Slip {
+func (w *fixture) approve(k slip.Key) slip.Slip {
 	w.t.Helper()
 	now, err := w.desk.Approve(context.Background(), officer, k, "đã hỏi cộng tác viên")
 	if err != nil {
@@ -284,9 +284,9 @@ func (w *world) approve(k slip.Key) slip.Slip {
 }
 
 // readable fails the test if a row does not parse or the rules reject it.
-func (w *world) readable(now slip.Slip) {
+func (w *fixture) readable(now slip.Slip) {
 	w.t.Helper()
-	judged, _, err := w.desk.Judge(context.Background(), officer, now, slipentry.Found{})
+	judged, _, err := w.desk.Validate(context.Background(), officer, now, slipentry.FindingCache{})
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // open unlocks the app, as at each opening.
-func (h finger) open(w *world) {
+func (h finger) open(w *fixture) {
 	h.t.Helper()
 	h.Go(w.url)
 	h.fill("Mã PIN 6 số", pin)

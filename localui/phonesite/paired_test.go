@@ -19,12 +19,12 @@ import (
 const pin = "285714"
 
 // pair opens an invitation and waits for the book.
-func (h *thumb) pair(w *world, i phonesync.Invitation) {
+func (h *thumb) pair(w *fixture, i phonesync.Invitation) {
 	h.t.Helper()
 	h.pairAt(w, i.Link(w.url))
 }
 
-func (h *thumb) pairAt(w *world, link string) {
+func (h *thumb) pairAt(w *fixture, link string) {
 	h.t.Helper()
 	h.Go(link)
 	h.title("Xã Ia Grai")
@@ -51,7 +51,7 @@ func (h *thumb) home(n int) {
 
 // TestFromInvitationToTheStation pairs a phone and checks that its rows reach the month's slip.
 func TestFromInvitationToTheStation(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.noRules.Store(true)
 	h := newThumb(t, start(t, ""))
 	h.pair(w, w.invite())
@@ -98,15 +98,15 @@ func TestFromInvitationToTheStation(t *testing.T) {
 // TestASlowPhone times app startup with a six times slower CPU. The limit is enforced only if
 // TRAMXA_QUIET is set.
 func TestASlowPhone(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	h := newThumb(t, start(t, ""))
 	timed := func(what, selector string, do func()) {
-		h.Slow(6)
+		h.ThrottleCPU(6)
 		began := time.Now()
 		do()
 		h.Until(`document.querySelector(`+quote(selector)+`) ? "there" : ""`, "there")
 		took := time.Since(began)
-		h.Slow(1)
+		h.ThrottleCPU(1)
 		if t.Logf("%s: %d ms", what, took.Milliseconds()); took > 3*time.Second && os.Getenv("TRAMXA_QUIET") != "" {
 			t.Error("that is over 3 s")
 		}
@@ -122,8 +122,8 @@ func TestASlowPhone(t *testing.T) {
 
 // TestRulesRunOffline checks that the rules are downloaded once, check rows saved earlier, and
 // run offline before a save.
-func TestTheRulesSpeakOnThePhone(t *testing.T) {
-	w := newWorld(t)
+func TestRulesRunOffline(t *testing.T) {
+	w := newFixture(t)
 	w.noRules.Store(true)
 	h := newThumb(t, start(t, ""))
 	h.pair(w, w.invite())
@@ -155,8 +155,8 @@ func TestTheRulesSpeakOnThePhone(t *testing.T) {
 
 // TestLostMessagesAreResent writes two months' slips out of order and has the hub lose them.
 // The phone must resend them after a week without acknowledgment.
-func TestLettersThatWereLostGoAgain(t *testing.T) {
-	w := newWorld(t)
+func TestLostMessagesAreResent(t *testing.T) {
+	w := newFixture(t)
 	w.noRules.Store(true)
 	h := newThumb(t, start(t, ""))
 	h.pair(w, w.invite())
@@ -176,7 +176,7 @@ func TestLettersThatWereLostGoAgain(t *testing.T) {
 	h.save()
 
 	letters, mail := h.kept("numbers", "letter"), w.mail
-	w.mail = losing{mail, w.post.Phones().Passed}
+	w.mail = losing{mail, w.post.Phones().MarkProcessed}
 	w.network(true)
 	h.tap("Gửi")
 	w.both(h, func() bool { return strings.Contains(h.text(), "không có\n") })
@@ -185,7 +185,7 @@ func TestLettersThatWereLostGoAgain(t *testing.T) {
 	}
 	w.exchange()
 	w.mail = mail
-	h.Before(clockOff(8))
+	h.AddInitScript(clockOff(8))
 	h.open(w)
 	h.tap("Gửi")
 	w.both(h, func() bool { return h.kept("numbers", "letter") != letters })

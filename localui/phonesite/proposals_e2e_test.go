@@ -41,7 +41,7 @@ func TestShortDates(t *testing.T) {
 // The phone shows the lines of the printed sheet, proposes the birth order, and offers a
 // marriage without the detour through the changes of table 6.
 func TestPhoneProposes(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	member := func(name string, relation, marital population.Code, sex population.Sex, age uint16) population.Member {
 		born := population.Date{Year: w.desk.Today().Year - age, Month: 1, Day: 1}
 		return population.Member{Relation: relation, Facts: population.Facts{Name: name, Sex: sex, Born: born, Marital: marital, Residence: population.ResPresent}}
@@ -85,7 +85,7 @@ func TestPhoneProposes(t *testing.T) {
 
 	var got []string
 	err := w.desk.View(t.Context(), func(v *register.View) error {
-		return v.EntriesOfPeriod(population.PeriodOf(w.desk.Today()), func(l population.Located) bool {
+		return v.EntriesOfPeriod(population.PeriodOf(w.desk.Today()), func(l population.LiveEntry) bool {
 			switch e := l.Entry.(type) {
 			case population.Birth:
 				got = append(got, "order "+strconv.Itoa(int(e.Order)))

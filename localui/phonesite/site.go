@@ -45,9 +45,9 @@ type Site struct {
 }
 
 type file struct {
-	kind, tag string
-	plain     []byte // nil if only compressed forms exist
-	packed    map[string][]byte
+	kind, tag  string
+	plain      []byte // nil if only compressed forms exist
+	compressed map[string][]byte
 }
 
 // NewSite loads an app, or the embedded one if app is nil. NAME.br and NAME.gz are served as
@@ -84,7 +84,7 @@ func NewSite(app fs.FS) (*Site, error) {
 	s.files["/"] = s.files["/"+index]
 	delete(s.files, "/"+index)
 	s.add(worker, s.fill(raw[worker]))
-	return s, s.pack()
+	return s, s.compress()
 }
 
 // Release returns the SHA-256 of the app's files in hex.
@@ -120,7 +120,7 @@ func (s *Site) add(name string, b []byte) {
 	}
 	f := s.files["/"+name]
 	if f == nil {
-		f = &file{kind: kinds[path.Ext(name)], packed: make(map[string][]byte)}
+		f = &file{kind: kinds[path.Ext(name)], compressed: make(map[string][]byte)}
 		if f.kind == "" {
 			f.kind = mime.TypeByExtension(path.Ext(name))
 		}
@@ -129,7 +129,7 @@ func (s *Site) add(name string, b []byte) {
 	if encoding == "" {
 		f.plain = b
 	} else {
-		f.packed[encoding] = b
+		f.compressed[encoding] = b
 	}
 	// The ETag hashes the plain content if there is any, else preferably the Brotli form.
 	if sum := sha256.Sum256(b); encoding == "" || f.plain == nil && (f.tag == "" || encoding == "br") {
@@ -156,9 +156,9 @@ func (s *Site) fill(sw []byte) []byte {
 }
 
 // compress adds a gzip form of each file that has none, if that saves at least 10%.
-func (s *Site) pack() error {
+func (s *Site) compress() error {
 	for name, f := range s.files {
-		if f.plain == nil || f.packed["gzip"] != nil {
+		if f.plain == nil || f.compressed["gzip"] != nil {
 			continue
 		}
 		var out bytes.Buffer
@@ -173,7 +173,7 @@ func (s *Site) pack() error {
 			return fmt.Errorf("phonesite: %s: %w", name, err)
 		}
 		if out.Len() < len(f.plain)*9/10 {
-			f.packed["gzip"] = out.Bytes()
+			f.compressed["gzip"] = out.Bytes()
 		}
 	}
 	return nil
@@ -204,7 +204,7 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("ETag", `W/"`+f.tag+`"`)
 	body := f.plain
 	for _, encoding := range []string{"br", "gzip"} {
-		if b := f.packed[encoding]; b != nil && accepts(r, encoding) {
+		if b := f.compressed[encoding]; b != nil && accepts(r, encoding) {
 			h.Set("Content-Encoding", encoding)
 			body = b
 			break

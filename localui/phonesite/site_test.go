@@ -70,7 +70,7 @@ func TestSiteServesTheApp(t *testing.T) {
 
 // TestReleaseHashCoversFiles checks that any change alters the release hash, that page and
 // service worker contain it, and that the worker lists every first-screen file.
-func TestReleaseNamesTheFiles(t *testing.T) {
+func TestReleaseHashCoversFiles(t *testing.T) {
 	site := newSite(t)
 	sw, err := io.ReadAll(get(site, "/sw.js").Body)
 	if err != nil {

@@ -13,21 +13,21 @@ import (
 )
 
 // noBoxes is a hub without mailboxes.
-type noBoxes struct{ Post }
+type noBoxes struct{ Mailboxes }
 
-func (noBoxes) Letters(context.Context, link.BoxKey, uint64, int) ([]link.Letter, error) {
+func (noBoxes) Messages(context.Context, link.BoxKey, uint64, int) ([]link.MailMessage, error) {
 	return nil, link.ErrNoBox
 }
 
 // TestStalledUploadsDoNotBlockOthers stalls more uploads than there are slots or memory for.
 // The oldest is aborted and the next phone gets a response.
-func TestStalledBodiesBlockNobody(t *testing.T) {
-	const room = atOnce + 20
-	h, err := New(Options{Post: noBoxes{}, Site: &Site{}})
+func TestStalledUploadsDoNotBlockOthers(t *testing.T) {
+	const room = maxConcurrent + 20
+	h, err := New(Options{Mailboxes: noBoxes{}, Site: &Site{}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.(*hop).transfers.limit = room * (200 + transferOverhead)
+	h.(*handler).transfers.limit = room * (200 + transferOverhead)
 	srv := httptest.NewServer(h)
 	t.Cleanup(srv.Close)
 	var stalled []net.Conn
@@ -60,7 +60,7 @@ func TestStalledBodiesBlockNobody(t *testing.T) {
 	if resp.StatusCode != http.StatusNotFound {
 		t.Errorf("status %d, want 404", resp.StatusCode)
 	}
-	tr := &h.(*hop).transfers
+	tr := &h.(*handler).transfers
 	tr.mu.Lock()
 	if n := tr.active.Len(); n != room {
 		t.Errorf("%d transfers are active, want %d", n, room)

@@ -19,24 +19,24 @@ import (
 )
 
 // extractBook returns the part of the register that a phone gets.
-func (p *Post) book(ctx context.Context, one phones.Phone) (*phonemsg.Book, error) {
+func (p *Syncer) extractBook(ctx context.Context, phone phones.Phone) (*phonemsg.Book, error) {
 	today := p.o.Today()
-	b := &phonemsg.Book{Made: today.String(), Month: population.PeriodOf(today), Commune: p.o.Commune, Health: one.Health && p.o.Health()}
+	b := &phonemsg.Book{Made: today.String(), Month: population.PeriodOf(today), Commune: p.o.Commune, Health: phone.Health && p.o.Health()}
 	b.Areas = []phonemsg.Area{} // the app needs a list even if there are no areas
 	err := p.view(ctx, func(v *register.View) error {
-		if u := v.User(one.User); u != nil {
+		if u := v.User(phone.User); u != nil {
 			b.Who = u.Name
 		}
 		var ids []population.ID
 		timelines := timeline.NewReader(v)
-		for _, a := range Areas(v, one.User) {
+		for _, a := range Areas(v, phone.User) {
 			ids = append(ids, a.ID)
 			area := phonemsg.Area{ID: a.ID, Number: a.Number, Name: p.o.Words.AreaName(a), Households: []phonemsg.Household{}}
 			for _, h := range v.HouseholdsOf(a.ID) {
 				area.Households = append(area.Households, household(v, timelines, h, b.Health, today))
 			}
 			b.Areas = append(b.Areas, area)
-			asks, err := visits.Round(v, a.ID, b.Month, b.Health)
+			asks, err := visits.Questions(v, a.ID, b.Month, b.Health)
 			if err != nil {
 				return err
 			}
@@ -78,7 +78,7 @@ func household(v *register.View, timelines *timeline.Reader, h *population.House
 	return out
 }
 
-func (p *Post) visit(month population.Period, ask visits.Ask) phonemsg.Visit {
+func (p *Syncer) visit(month population.Period, ask visits.Question) phonemsg.Visit {
 	out := phonemsg.Visit{Household: ask.Household.ID, Person: ask.Person.ID, Why: Question(p.o.Words, month, ask)}
 	if ask.Topic == visits.Unchecked {
 		out.Why = p.o.Words.Text("phone.unchecked")
@@ -105,29 +105,29 @@ func sumOf(v any) string {
 }
 
 // bookInterval is the minimum time between routine register updates within a month.
-const bookEvery = 7 * 24 * time.Hour
+const bookInterval = 7 * 24 * time.Hour
 
 // pending returns the next message for a phone, or nil.
-func (p *Post) due(ctx context.Context, one phones.Phone) (*Outgoing, error) {
-	if one.Number == 0 || one.Closed {
+func (p *Syncer) pending(ctx context.Context, phone phones.Phone) (*Outgoing, error) {
+	if phone.Number == 0 || phone.Closed {
 		return nil, nil
 	}
-	if gone, err := p.gone(ctx, one.User); err != nil || gone {
+	if gone, err := p.isFormerCollaborator(ctx, phone.User); err != nil || gone {
 		return nil, err
 	}
-	fates, err := p.fates(ctx, one)
+	fates, err := p.slipStatuses(ctx, phone)
 	if err != nil {
 		return nil, err
 	}
-	out := &Outgoing{Down: fates, told: sumOf(fates.Slips) + p.o.Copy}
+	out := &Outgoing{Down: fates, told: sumOf(fates.Slips) + p.o.CopyID}
 	var reassigned bool // sent at once, even on a metered connection
 	err = p.view(ctx, func(v *register.View) error {
 		var ids []population.ID
-		for _, a := range Areas(v, one.User) {
+		for _, a := range Areas(v, phone.User) {
 			ids = append(ids, a.ID)
 		}
 		out.areas = sumOf(ids)
-		reassigned = out.areas != one.Book.Areas || slices.ContainsFunc(one.Book.Homes, func(id population.ID) bool {
+		reassigned = out.areas != phone.Book.Areas || slices.ContainsFunc(phone.Book.Homes, func(id population.ID) bool {
 			h := v.Household(id)
 			return h != nil && !slices.Contains(ids, h.Area)
 		})
@@ -136,23 +136,23 @@ func (p *Post) due(ctx context.Context, one phones.Phone) (*Outgoing, error) {
 	if err != nil {
 		return nil, err
 	}
-	since := p.o.Now().Sub(one.Book.At)
-	if month := population.PeriodOf(p.o.Today()); one.Wants || reassigned || month != one.Book.Month || !p.o.Metered() && (since > bookEvery || since < -bookEvery) {
-		b, err := p.book(ctx, one)
+	since := p.o.Now().Sub(phone.Book.At)
+	if month := population.PeriodOf(p.o.Today()); phone.Wants || reassigned || month != phone.Book.Month || !p.o.Metered() && (since > bookInterval || since < -bookInterval) {
+		b, err := p.extractBook(ctx, phone)
 		if err != nil {
 			return nil, err
 		}
 		stamped := *b
 		stamped.Made = "" // a new date alone is not a change
-		if out.sum = sumOf(stamped); one.Wants || out.sum != one.Book.Sum {
+		if out.sum = sumOf(stamped); phone.Wants || out.sum != phone.Book.Sum {
 			out.Kind, out.Book = phonemsg.KindBook, b
 			return out, nil
 		}
-		if err := p.looked(one.ID(), out.areas); err != nil {
+		if err := p.markBookCurrent(phone.ID(), out.areas); err != nil {
 			return nil, err
 		}
 	}
-	if out.told == one.Told || len(fates.Slips) == 0 && one.Told == "" {
+	if out.told == phone.Told || len(fates.Slips) == 0 && phone.Told == "" {
 		return nil, nil
 	}
 	return out, nil
@@ -160,8 +160,8 @@ func (p *Post) due(ctx context.Context, one phones.Phone) (*Outgoing, error) {
 
 // markBookCurrent records that the phone's register is up to date, so that it is not extracted
 // again until the next interval.
-func (p *Post) looked(id phonemsg.BoxID, areas string) error {
-	_, err := p.o.Phones.Change(id, func(f *phones.Phone) error {
+func (p *Syncer) markBookCurrent(id phonemsg.BoxID, areas string) error {
+	_, err := p.o.Phones.Update(id, func(f *phones.Phone) error {
 		f.Book.At, f.Book.Areas = p.o.Now().UTC().Truncate(time.Second), areas
 		return nil
 	})
@@ -170,7 +170,7 @@ func (p *Post) looked(id phonemsg.BoxID, areas string) error {
 
 // isFormerCollaborator reports whether user is no longer a collaborator. Such a user's phone
 // gets no messages.
-func (p *Post) gone(ctx context.Context, user uint32) (gone bool, err error) {
+func (p *Syncer) isFormerCollaborator(ctx context.Context, user uint32) (gone bool, err error) {
 	err = p.view(ctx, func(v *register.View) error {
 		gone = !collaborates(v.User(user))
 		return nil
@@ -180,33 +180,33 @@ func (p *Post) gone(ctx context.Context, user uint32) (gone bool, err error) {
 
 // seal encrypts a message under the next number. Numbers follow the clock, so that a station
 // restored from a backup does not reuse one.
-func (p *Post) write(ctx context.Context, one phones.Phone, out *Outgoing, above uint64) (sealed []byte, number uint64, err error) {
-	f, keys, err := p.paired(ctx, one.ID())
+func (p *Syncer) seal(ctx context.Context, phone phones.Phone, out *Outgoing, above uint64) (sealed []byte, number uint64, err error) {
+	f, keys, err := p.paired(ctx, phone.ID())
 	if err != nil || f.Number == 0 || f.Closed {
 		return nil, 0, err
 	}
-	if out.Book != nil && p.o.Given != nil {
+	if out.Book != nil && p.o.LogAccess != nil {
 		for _, a := range out.Book.Areas {
-			if err := p.o.Given(ctx, one.User, a.ID); err != nil {
+			if err := p.o.LogAccess(ctx, phone.User, a.ID); err != nil {
 				return nil, 0, err
 			}
 		}
 	}
-	number = max(one.Down+1, above+1, uint64(max(p.o.Now().Unix(), 0)))
+	number = max(phone.Down+1, above+1, uint64(max(p.o.Now().Unix(), 0)))
 	for {
-		sealed, err = p.o.Keys.Write(keys, number, out.Down, one.Got == 0)
-		if err == nil || out.Book == nil || !shorter(out.Book) {
+		sealed, err = p.o.Keys.Seal(keys, number, out.Down, phone.Got == 0)
+		if err == nil || out.Book == nil || !shrink(out.Book) {
 			break
 		}
 	}
 	if err != nil {
-		err = fmt.Errorf("message to phone %d: %w", one.Number, err)
+		err = fmt.Errorf("message to phone %d: %w", phone.Number, err)
 	}
 	return sealed, number, err
 }
 
 // shrink drops one optional part of an oversized register and reports whether there was one.
-func shorter(b *phonemsg.Book) bool {
+func shrink(b *phonemsg.Book) bool {
 	switch {
 	case b.Entries != nil:
 		b.Entries = nil
@@ -219,12 +219,12 @@ func shorter(b *phonemsg.Book) bool {
 }
 
 // markSent records that a message was sent.
-func (p *Post) sent(id phonemsg.BoxID, out *Outgoing, number uint64) error {
-	_, err := p.o.Phones.Change(id, func(f *phones.Phone) error {
+func (p *Syncer) markSent(id phonemsg.BoxID, out *Outgoing, number uint64) error {
+	_, err := p.o.Phones.Update(id, func(f *phones.Phone) error {
 		f.Down, f.Told = max(f.Down, number), out.told
 		if out.Book != nil {
 			f.Wants = false
-			f.Book = phones.Sent{At: p.o.Now().UTC().Truncate(time.Second), Month: out.Book.Month, Sum: out.sum, Areas: out.areas}
+			f.Book = phones.SentBook{At: p.o.Now().UTC().Truncate(time.Second), Month: out.Book.Month, Sum: out.sum, Areas: out.areas}
 			for _, a := range out.Book.Areas {
 				for _, h := range a.Households {
 					f.Book.Homes = append(f.Book.Homes, h.ID)

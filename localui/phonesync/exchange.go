@@ -42,24 +42,24 @@ var (
 )
 
 // ExchangeResult describes the messages received and sent by Exchange.
-type Exchanged struct {
-	Taken []Taken
-	Put   int // messages sent to phones
+type ExchangeResult struct {
+	Received []Result
+	Put      int // messages sent to phones
 }
 
 // Exchange applies the phones' messages and then sends the pending ones. It is safe to retry
 // after an error.
-func (p *Post) Exchange(ctx context.Context, m Mail) (x Exchanged, err error) {
-	p.sends.Lock()
-	err = m.Take(ctx, p.o.Phones.Post().After, func(number uint64, sealed []byte) error {
+func (p *Syncer) Exchange(ctx context.Context, m Mail) (x ExchangeResult, err error) {
+	p.exchangeMu.Lock()
+	err = m.Take(ctx, p.o.Phones.Mailbox().After, func(number uint64, sealed []byte) error {
 		t, err := p.Receive(ctx, sealed)
 		if err != nil {
 			return err
 		}
-		x.Taken = append(x.Taken, t)
-		return p.o.Phones.Passed(number)
+		x.Received = append(x.Received, t)
+		return p.o.Phones.MarkProcessed(number)
 	})
-	p.sends.Unlock()
+	p.exchangeMu.Unlock()
 	if err == nil {
 		x.Put, err = p.Deliver(ctx, m)
 	}
@@ -69,14 +69,14 @@ func (p *Post) Exchange(ctx context.Context, m Mail) (x Exchanged, err error) {
 // Deliver sends the pending messages to the phones and returns their number. If nothing is
 // pending it does not contact the hub. A message that cannot be prepared does not block the
 // others.
-func (p *Post) Deliver(ctx context.Context, m Mail) (put int, err error) {
-	p.sends.Lock()
-	defer p.sends.Unlock()
+func (p *Syncer) Deliver(ctx context.Context, m Mail) (put int, err error) {
+	p.exchangeMu.Lock()
+	defer p.exchangeMu.Unlock()
 	errs := []error{p.CloseRetired(ctx)}
-	for _, one := range p.o.Phones.List() {
-		did, err := false, p.boxes(ctx, m, one)
+	for _, phone := range p.o.Phones.List() {
+		did, err := false, p.syncMailbox(ctx, m, phone)
 		if err == nil {
-			did, err = p.deliver(ctx, m, one)
+			did, err = p.deliver(ctx, m, phone)
 		}
 		if did {
 			put++
@@ -92,26 +92,26 @@ func (p *Post) Deliver(ctx context.Context, m Mail) (put int, err error) {
 var errPrepare = errors.New("prepare message")
 
 // Receive is like Apply but also records a rejected message for the officer to see.
-func (p *Post) Receive(ctx context.Context, sealed []byte) (Taken, error) {
-	t, err := p.Take(ctx, sealed)
-	if err == nil && t.Harmless() {
-		err = p.o.Phones.Note(phones.Odd{At: p.o.Now().UTC().Truncate(time.Second), Why: string(t.Outcome), From: fmt.Sprintf("%x", t.Box[:4])})
+func (p *Syncer) Receive(ctx context.Context, sealed []byte) (Result, error) {
+	t, err := p.Apply(ctx, sealed)
+	if err == nil && t.Rejected() {
+		err = p.o.Phones.AddRejected(phones.Rejected{At: p.o.Now().UTC().Truncate(time.Second), Why: string(t.Outcome), From: fmt.Sprintf("%x", t.Box[:4])})
 	}
 	return t, err
 }
 
 // syncMailbox publishes a phone's invitation under its short code, or closes the mailbox of a
 // closed phone.
-func (p *Post) boxes(ctx context.Context, m Mail, one phones.Phone) error {
-	id := one.ID()
+func (p *Syncer) syncMailbox(ctx context.Context, m Mail, phone phones.Phone) error {
+	id := phone.ID()
 	switch {
-	case one.Closed && !one.Shut:
+	case phone.Closed && !phone.Shut:
 		if err := m.Shut(ctx, id); err != nil && !errors.Is(err, ErrNoBox) {
 			return err
 		}
-		_, err := p.o.Phones.Change(id, func(f *phones.Phone) error { f.Shut = true; return nil })
+		_, err := p.o.Phones.Update(id, func(f *phones.Phone) error { f.Shut = true; return nil })
 		return err
-	case one.Number != 0 || one.Closed || one.Waits || phonemsg.Day(p.o.Now()) > one.Until || one.InvitedAfter(p.o.Now()):
+	case phone.Number != 0 || phone.Closed || phone.Waits || phonemsg.Day(p.o.Now()) > phone.Until || phone.InvitedAfter(p.o.Now()):
 		return nil
 	}
 	i, err := p.Invitation(ctx, id)
@@ -123,20 +123,20 @@ func (p *Post) boxes(ctx context.Context, m Mail, one phones.Phone) error {
 		return err
 	}
 	const day = 24 * time.Hour
-	if err := m.Open(ctx, i.Code.Box, sha256.Sum256(i.Code.Access[:]), time.Unix(0, 0).Add(time.Duration(one.Until+1)*day)); err != nil {
+	if err := m.Open(ctx, i.Code.Box, sha256.Sum256(i.Code.Access[:]), time.Unix(0, 0).Add(time.Duration(phone.Until+1)*day)); err != nil {
 		return err
 	}
 	var given *NumberError // already sent before a crash
 	if err := m.Put(ctx, i.Code.Box, 1, sealed); err != nil && !errors.As(err, &given) {
 		return err
 	}
-	_, err = p.o.Phones.Change(id, func(f *phones.Phone) error { f.Waits = true; return nil })
+	_, err = p.o.Phones.Update(id, func(f *phones.Phone) error { f.Waits = true; return nil })
 	return err
 }
 
 // deliver sends a phone's pending message, if any.
-func (p *Post) deliver(ctx context.Context, m Mail, one phones.Phone) (put bool, err error) {
-	out, err := p.due(ctx, one)
+func (p *Syncer) deliver(ctx context.Context, m Mail, phone phones.Phone) (put bool, err error) {
+	out, err := p.pending(ctx, phone)
 	if err != nil {
 		return false, fmt.Errorf("%w: %w", errPrepare, err)
 	}
@@ -144,18 +144,18 @@ func (p *Post) deliver(ctx context.Context, m Mail, one phones.Phone) (put bool,
 		return false, nil
 	}
 	for above := uint64(0); ; {
-		sealed, number, err := p.write(ctx, one, out, above)
+		sealed, number, err := p.seal(ctx, phone, out, above)
 		if err != nil {
 			return false, fmt.Errorf("%w: %w", errPrepare, err)
 		}
 		if sealed == nil {
 			return false, nil
 		}
-		err = m.Put(ctx, one.ID(), number, sealed)
+		err = m.Put(ctx, phone.ID(), number, sealed)
 		var given *NumberError
 		switch {
 		case err == nil:
-			return true, p.sent(one.ID(), out, number)
+			return true, p.markSent(phone.ID(), out, number)
 		case errors.As(err, &given) && given.Last >= number:
 			above = given.Last
 		case errors.Is(err, ErrBoxFull), errors.Is(err, ErrBoxClosed), errors.Is(err, ErrNoBox):
@@ -169,41 +169,41 @@ func (p *Post) deliver(ctx context.Context, m Mail, one phones.Phone) (put bool,
 // ExportBook returns a message with a phone's register and slip statuses, for transfer as a
 // file. It is not marked as sent, so the mailbox is used as before. The error is
 // phones.ErrNotFound unless the phone is paired and open.
-func (p *Post) File(ctx context.Context, id phonemsg.BoxID) ([]byte, error) {
-	return p.carry(ctx, id, true)
+func (p *Syncer) ExportBook(ctx context.Context, id phonemsg.BoxID) ([]byte, error) {
+	return p.export(ctx, id, true)
 }
 
 // ExportStatus is like ExportBook without the register, so that the message fits in QR codes.
-func (p *Post) Note(ctx context.Context, id phonemsg.BoxID) ([]byte, error) {
-	return p.carry(ctx, id, false)
+func (p *Syncer) ExportStatus(ctx context.Context, id phonemsg.BoxID) ([]byte, error) {
+	return p.export(ctx, id, false)
 }
 
-func (p *Post) carry(ctx context.Context, id phonemsg.BoxID, book bool) ([]byte, error) {
-	one, ok := p.o.Phones.Get(id)
-	if !ok || one.Number == 0 || one.Closed {
-		return nil, phones.ErrNone
+func (p *Syncer) export(ctx context.Context, id phonemsg.BoxID, book bool) ([]byte, error) {
+	phone, ok := p.o.Phones.Get(id)
+	if !ok || phone.Number == 0 || phone.Closed {
+		return nil, phones.ErrNotFound
 	}
-	if closed, err := p.closeIfRetired(ctx, one); err != nil || closed {
-		return nil, cmp.Or(err, phones.ErrNone)
+	if closed, err := p.closeIfRetired(ctx, phone); err != nil || closed {
+		return nil, cmp.Or(err, phones.ErrNotFound)
 	}
-	fates, err := p.fates(ctx, one)
+	fates, err := p.slipStatuses(ctx, phone)
 	if err != nil {
 		return nil, err
 	}
 	out := &Outgoing{Down: fates}
 	if book {
 		out.Kind = phonemsg.KindBook
-		if out.Book, err = p.book(ctx, one); err != nil {
+		if out.Book, err = p.extractBook(ctx, phone); err != nil {
 			return nil, err
 		}
 	}
-	sealed, number, err := p.write(ctx, one, out, 0)
+	sealed, number, err := p.seal(ctx, phone, out, 0)
 	if err != nil {
 		return nil, err
 	}
 	if sealed == nil {
-		return nil, phones.ErrNone
+		return nil, phones.ErrNotFound
 	}
-	_, err = p.o.Phones.Change(id, func(f *phones.Phone) error { f.Down = max(f.Down, number); return nil })
+	_, err = p.o.Phones.Update(id, func(f *phones.Phone) error { f.Down = max(f.Down, number); return nil })
 	return sealed, err
 }

@@ -20,7 +20,7 @@ func (m directMail) Put(_ context.Context, to phonemsg.BoxID, _ uint64, sealed [
 	return m.phones[to].Read(sealed)
 }
 
-func TestPhonesFollowAHandOverAtOnce(t *testing.T) {
+func TestPhonesFollowAreaHandoverAtOnce(t *testing.T) {
 	o := newOffice(t)
 	o.must(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)})
 	old, successor := o.phone(blin, true), o.phone(hnhan, true)

@@ -16,16 +16,16 @@ import (
 
 const (
 	// InvitationDays is the number of days that an invitation is valid.
-	Days = 7
+	InvitationDays = 7
 
 	maxWaiting = 200 // limit on unused invitations
 )
 
 // Invite creates an invitation for user's phone. by is the inviting user.
-func (p *Post) Invite(ctx context.Context, by, user uint32, health bool) (phones.Phone, error) {
-	gone, err := p.gone(ctx, user)
+func (p *Syncer) Invite(ctx context.Context, by, user uint32, health bool) (phones.Phone, error) {
+	gone, err := p.isFormerCollaborator(ctx, user)
 	if err == nil && gone {
-		err = ErrNoCollaborator
+		err = ErrNotCollaborator
 	}
 	if err != nil {
 		return phones.Phone{}, err
@@ -42,13 +42,13 @@ func (p *Post) Invite(ctx context.Context, by, user uint32, health bool) (phones
 		return phones.Phone{}, err
 	}
 	waiting := 0
-	for _, one := range p.o.Phones.List() {
-		if one.Number == 0 && !one.Closed {
+	for _, phone := range p.o.Phones.List() {
+		if phone.Number == 0 && !phone.Closed {
 			waiting++
 		}
 	}
 	if waiting >= maxWaiting {
-		return phones.Phone{}, ErrTooMany
+		return phones.Phone{}, ErrTooManyInvitations
 	}
 	box := make([]byte, len(phonemsg.BoxID{}))
 	if _, err := rand.Read(box); err != nil {
@@ -59,8 +59,8 @@ func (p *Post) Invite(ctx context.Context, by, user uint32, health bool) (phones
 		return phones.Phone{}, err
 	}
 	now := p.o.Now().UTC().Truncate(time.Second)
-	one := phones.Phone{Box: box, User: user, Health: health && p.o.Health(), By: by, Invited: now, Until: phonemsg.Day(now) + Days, Code: code.String(), UserSeq: seq}
-	return one, p.o.Phones.Add(one)
+	phone := phones.Phone{Box: box, User: user, Health: health && p.o.Health(), By: by, Invited: now, Until: phonemsg.Day(now) + InvitationDays, Code: code.String(), UserSeq: seq}
+	return phone, p.o.Phones.Add(phone)
 }
 
 // Invitation is the data that a phone needs to pair, and the short code under which it can be fetched.
@@ -70,20 +70,20 @@ type Invitation struct {
 }
 
 // Invitation returns a phone's invitation, or ErrInvitationExpired if it is used, withdrawn or expired.
-func (p *Post) Invitation(ctx context.Context, id phonemsg.BoxID) (i Invitation, err error) {
-	one, ok := p.o.Phones.Get(id)
+func (p *Syncer) Invitation(ctx context.Context, id phonemsg.BoxID) (i Invitation, err error) {
+	phone, ok := p.o.Phones.Get(id)
 	switch {
 	case !ok:
-		return i, phones.ErrNone
-	case one.Number != 0 || one.Closed || phonemsg.Day(p.o.Now()) > one.Until || one.InvitedAfter(p.o.Now()):
-		return i, ErrOver
+		return i, phones.ErrNotFound
+	case phone.Number != 0 || phone.Closed || phonemsg.Day(p.o.Now()) > phone.Until || phone.InvitedAfter(p.o.Now()):
+		return i, ErrInvitationExpired
 	}
-	if i.Code, err = phonemsg.ParseCode(one.Code); err != nil {
+	if i.Code, err = phonemsg.ParseCode(phone.Code); err != nil {
 		return i, err
 	}
 	var areas []uint16
 	err = p.view(ctx, func(v *register.View) error {
-		for _, a := range Areas(v, one.User) {
+		for _, a := range Areas(v, phone.User) {
 			if a.Number <= 0xffff && len(areas) < phonemsg.MaxAreas {
 				areas = append(areas, uint16(a.Number))
 			}
@@ -93,21 +93,21 @@ func (p *Post) Invitation(ctx context.Context, id phonemsg.BoxID) (i Invitation,
 	if err != nil {
 		return i, err
 	}
-	token := phonemsg.Token{Station: p.o.Station, Epoch: p.o.Epoch, Box: id, Until: one.Until}
-	i.Invitation, err = p.o.Keys.Invite(token, one.Health, areas, p.o.Commune)
+	token := phonemsg.Token{Station: p.o.Station, Epoch: p.o.Epoch, Box: id, Until: phone.Until}
+	i.Invitation, err = p.o.Keys.Invite(token, phone.Health, areas, p.o.Commune)
 	return i, err
 }
 
 // Close closes a phone and withdraws its invitation. The phone gets no more messages, and rows
 // that still arrive from it are held for the officer. Close is idempotent.
-func (p *Post) Close(ctx context.Context, by uint32, id phonemsg.BoxID, reason population.Code) error {
-	p.closing.Lock()
-	defer p.closing.Unlock()
-	one, ok := p.o.Phones.Get(id)
+func (p *Syncer) Close(ctx context.Context, by uint32, id phonemsg.BoxID, reason population.Code) error {
+	p.closeMu.Lock()
+	defer p.closeMu.Unlock()
+	phone, ok := p.o.Phones.Get(id)
 	if !ok {
-		return phones.ErrNone
+		return phones.ErrNotFound
 	}
-	if one.Closed {
+	if phone.Closed {
 		return nil
 	}
 	f, _, err := p.paired(ctx, id)
@@ -117,12 +117,12 @@ func (p *Post) Close(ctx context.Context, by uint32, id phonemsg.BoxID, reason p
 	if err != nil {
 		return err
 	}
-	_, err = p.o.Phones.Change(id, func(f *phones.Phone) error { f.Closed, f.Code = true, ""; return nil })
+	_, err = p.o.Phones.Update(id, func(f *phones.Phone) error { f.Closed, f.Code = true, ""; return nil })
 	return err
 }
 
 // record records e in the register as user by.
-func (p *Post) record(ctx context.Context, by uint32, e population.Entry) error {
+func (p *Syncer) record(ctx context.Context, by uint32, e population.Entry) error {
 	a, err := p.o.Registrar.Record(ctx, by, registrar.Command{Entries: []population.Entry{population.Tidy(e)}, ConfirmAll: "phone"})
 	if err == nil && a.Status != registrar.StatusRecorded {
 		err = fmt.Errorf("%w: %s: %+v", errRefused, e.Kind(), a.Findings)
@@ -133,7 +133,7 @@ func (p *Post) record(ctx context.Context, by uint32, e population.Entry) error 
 var errRefused = errors.New("rejected by the register")
 
 // pair records a phone's pairing in the register and returns its number. It is idempotent.
-func (p *Post) pair(ctx context.Context, one phones.Phone, keys phonemsg.Phone, device string) (number uint32, err error) {
+func (p *Syncer) pair(ctx context.Context, phone phones.Phone, keys phonemsg.Phone, device string) (number uint32, err error) {
 	var by uint32
 	err = p.view(ctx, func(v *register.View) error {
 		next := uint32(1)
@@ -147,13 +147,13 @@ func (p *Post) pair(ctx context.Context, one phones.Phone, keys phonemsg.Phone, 
 			return nil
 		}
 		number = next
-		by = writer(v, one.By)
+		by = writer(v, phone.By)
 		return nil
 	})
 	if err != nil || by == 0 {
 		return number, err
 	}
-	return number, p.record(ctx, by, population.PhonePaired{Number: number, User: one.User, Name: device, Keys: keys.Marshal(), Health: one.Health, Date: p.o.Today()})
+	return number, p.record(ctx, by, population.PhonePaired{Number: number, User: phone.User, Name: device, Keys: keys.Marshal(), Health: phone.Health, Date: p.o.Today()})
 }
 
 // writer returns by if that user can still write, otherwise any active head or officer.

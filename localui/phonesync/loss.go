@@ -17,7 +17,7 @@ type loss struct {
 }
 
 // lossOf compares the station's slip with what a phone has sent of it.
-func (p *Post) lossOf(one phones.Phone, sent phones.Slip) loss {
+func (p *Syncer) lossOf(phone phones.Phone, sent phones.Slip) loss {
 	k := sent.Key()
 	own, err := p.o.Slips.Get(k)
 	if err != nil {
@@ -25,7 +25,7 @@ func (p *Post) lossOf(one phones.Phone, sent phones.Slip) loss {
 	}
 	placed := sent.Placed
 	if placed == nil && own.State() != slip.Approved {
-		placed = placedBefore(one, sent)
+		placed = placedBefore(phone, sent)
 	}
 	l := loss{rows: make(map[string]bool)}
 	for ref, n := range placed {
@@ -36,9 +36,9 @@ func (p *Post) lossOf(one phones.Phone, sent phones.Slip) loss {
 			}
 			since = 0
 		}
-		full := slipentry.PhoneRef(one.User, ref)
+		full := slipentry.PhoneRef(phone.User, ref)
 		row, there := now.Row(full)
-		if there && slipentry.Change(row) != 0 && slipentry.Change(row) < n || !there && now.Removed[full] <= since {
+		if there && slipentry.ChangeNumber(row) != 0 && slipentry.ChangeNumber(row) < n || !there && now.Removed[full] <= since {
 			l.rows[ref] = true
 		}
 	}
@@ -47,10 +47,10 @@ func (p *Post) lossOf(one phones.Phone, sent phones.Slip) loss {
 }
 
 // placedBefore derives Slip.Placed for a file of an earlier release, which lacks it.
-func placedBefore(one phones.Phone, sent phones.Slip) map[string]uint64 {
+func placedBefore(phone phones.Phone, sent phones.Slip) map[string]uint64 {
 	placed := make(map[string]uint64)
 	for _, ref := range sent.Refs {
-		if !slices.ContainsFunc(one.Late, func(l phones.Late) bool { return l.Row.Ref == ref }) {
+		if !slices.ContainsFunc(phone.Late, func(l phones.PendingRow) bool { return l.Row.Ref == ref }) {
 			placed[ref] = 0
 		}
 	}

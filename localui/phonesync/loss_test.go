@@ -57,8 +57,8 @@ func (o *office) names() (list []string) {
 }
 
 func (o *office) file(p *phonetest.Phone) phones.Phone {
-	one, _ := o.phones.Get(p.Invitation.Token.Box)
-	return one
+	phone, _ := o.phones.Get(p.Invitation.Token.Box)
+	return phone
 }
 
 // TestALostSlipIsRefilled checks that the station stops acknowledging a wholly or partly lost
@@ -83,7 +83,7 @@ func TestALostSlipIsRefilled(t *testing.T) {
 			want := []string{"An Mới", "Chi Mới"}
 			switch fault {
 			case "deleted, file of 97433b6":
-				_, err := o.phones.Change(o.file(p).ID(), func(f *phones.Phone) error { f.Slips[0].Placed, f.Slips[0].Lines = nil, 0; return nil })
+				_, err := o.phones.Update(o.file(p).ID(), func(f *phones.Phone) error { f.Slips[0].Placed, f.Slips[0].Lines = nil, 0; return nil })
 				o.check(err)
 				fallthrough
 			case "deleted":
@@ -97,7 +97,7 @@ func TestALostSlipIsRefilled(t *testing.T) {
 				}
 			}
 			o.tell(p)
-			if f := p.Fate(o.area, o.slip.Month); !f.Resend || f.Letter != 0 || f.Last != 0 || len(f.Rows) != 0 {
+			if f := p.Status(o.area, o.slip.Month); !f.Resend || f.Letter != 0 || f.Last != 0 || len(f.Rows) != 0 {
 				t.Fatalf("the phone is told %+v", f)
 			}
 			o.take(last, nil)
@@ -105,7 +105,7 @@ func TestALostSlipIsRefilled(t *testing.T) {
 				t.Errorf("the slip is %s with %q, want handed in with %q", o.now1().State(), got, want)
 			}
 			o.tell(p)
-			if f := p.Fate(o.area, o.slip.Month); f.Resend || f.Last != 5 {
+			if f := p.Status(o.area, o.slip.Month); f.Resend || f.Last != 5 {
 				t.Errorf("afterwards the phone is told %+v", f)
 			}
 		})
@@ -122,8 +122,8 @@ func TestARowThatTheOfficeRemovedIsNoLoss(t *testing.T) {
 	o.check(err)
 	o.open()
 	o.tell(p)
-	if p.Fate(o.area, o.slip.Month).Resend || fateOf(t, p, o.slip, "a").State != phonemsg.Returned {
-		t.Errorf("the phone is told %+v", p.Fates)
+	if p.Status(o.area, o.slip.Month).Resend || fateOf(t, p, o.slip, "a").State != phonemsg.Returned {
+		t.Errorf("the phone is told %+v", p.Statuses)
 	}
 	if o.take(p.Send(s)); len(o.names()) != 0 {
 		t.Errorf("the row is back: %q", o.names())
@@ -141,20 +141,20 @@ func TestADamagedSlipBlocksNothing(t *testing.T) {
 
 	p.Put(s, "b", 6, rename("3", "Chi Mới"))
 	p.Put(november, "n", 6, rename("2", "Bình Mới"))
-	if got := o.take(p.Send(s)); got.Late != 1 || o.file(p).Late[0].Why != phones.Damaged {
+	if got := o.take(p.Send(s)); got.Pending != 1 || o.file(p).Late[0].Why != phones.Damaged {
 		t.Errorf("the letter about the damaged slip: %+v", got)
 	}
 	if got := o.take(p.Send(november)); got.New != 1 {
 		t.Errorf("the letter about another slip: %+v", got)
 	}
 	o.tell(p)
-	if f := p.Fate(o.area, o.slip.Month); p.Book == nil || f.Last != 0 || f.Resend || p.Fate(o.area, november.Month).Last != 3 {
-		t.Errorf("the phone is told %+v", p.Fates)
+	if f := p.Status(o.area, o.slip.Month); p.Book == nil || f.Last != 0 || f.Resend || p.Status(o.area, november.Month).Last != 3 {
+		t.Errorf("the phone is told %+v", p.Statuses)
 	}
 
 	o.replaceSlipFile(good)
-	if o.tell(p); !p.Fate(o.area, o.slip.Month).Resend {
-		t.Fatalf("after the repair the phone is told %+v", p.Fates)
+	if o.tell(p); !p.Status(o.area, o.slip.Month).Resend {
+		t.Fatalf("after the repair the phone is told %+v", p.Statuses)
 	}
 	o.take(p.Send(s))
 	if got, late := o.names(), o.file(p).Late; !slices.Equal(got, []string{"An Mới", "Chi Mới"}) || len(late) != 0 {
@@ -162,16 +162,16 @@ func TestADamagedSlipBlocksNothing(t *testing.T) {
 	}
 }
 
-func TestADamagedLetterInAFileBlocksNoOther(t *testing.T) {
+func TestDamagedMessageInFileBlocksNoOther(t *testing.T) {
 	o := newOffice(t)
 	p := o.phone(blin, false)
 	s := p.Slip(o.area, o.slip.Month)
 	p.Put(s, "a", 6, rename("1", "An Mới"))
 	good, err := p.Send(s)
 	o.check(err)
-	list, err := phonemsg.ParseText([]byte(phonemsg.Text("", append([]byte{0xff}, good[1:]...), good)))
+	list, err := phonemsg.ParseText([]byte(phonemsg.EncodeText("", append([]byte{0xff}, good[1:]...), good)))
 	o.check(err)
-	if first, second := o.take(list[0], nil), o.take(list[1], nil); first.Outcome != phonesync.Strange || second.New != 1 {
+	if first, second := o.take(list[0], nil), o.take(list[1], nil); first.Outcome != phonesync.Invalid || second.New != 1 {
 		t.Errorf("%+v, %+v", first, second)
 	}
 }
@@ -189,7 +189,7 @@ func TestRetiringAUserClosesHerPhones(t *testing.T) {
 			for _, e := range changes {
 				o.must(head, e)
 			}
-			if _, err := o.post.File(t.Context(), o.file(p).ID()); !errors.Is(err, phones.ErrNone) {
+			if _, err := o.post.ExportBook(t.Context(), o.file(p).ID()); !errors.Is(err, phones.ErrNotFound) {
 				t.Errorf("the phone gets the book: %v", err)
 			}
 			o.check(o.post.CloseRetired(t.Context()))
@@ -197,7 +197,7 @@ func TestRetiringAUserClosesHerPhones(t *testing.T) {
 				t.Errorf("closed: phone %v, invitation %v", o.file(p).Closed, o.file(invited).Closed)
 			}
 			// Her unsent row reaches the slip only through the officer.
-			if got := o.take(p.Send(s)); got.Outcome != phonesync.Closed || got.Late != 1 || len(o.names()) != 0 {
+			if got := o.take(p.Send(s)); got.Outcome != phonesync.Closed || got.Pending != 1 || len(o.names()) != 0 {
 				t.Fatalf("%+v, and the slip has %q", got, o.names())
 			}
 			_, err := o.post.Move(t.Context(), o.file(p).ID(), "a")

@@ -9,7 +9,7 @@ import (
 )
 
 // Question returns the localized question for a collaborator to ask on a visit in month.
-func Question(w localui.Words, month population.Period, a visits.Ask) string {
+func Question(w localui.Words, month population.Period, a visits.Question) string {
 	switch a.Topic {
 	case visits.Unnamed:
 		return w.Text("round.unnamed", "date", a.Person.Born.Vi())

@@ -15,9 +15,9 @@ const reasonRetired population.Code = 3
 
 // CloseRetired closes the phones and invitations of users who were disabled or given another
 // role, even if that change has since been reverted. The next exchange notifies the hub.
-func (p *Post) CloseRetired(ctx context.Context) error {
-	p.taking.Lock()
-	defer p.taking.Unlock()
+func (p *Syncer) CloseRetired(ctx context.Context) error {
+	p.applyMu.Lock()
+	defer p.applyMu.Unlock()
 	var boxes []phonemsg.BoxID // of open phones in the register that are to be closed, and of closed ones
 	err := p.view(ctx, func(v *register.View) error {
 		for _, f := range v.Phones() {
@@ -25,7 +25,7 @@ func (p *Post) CloseRetired(ctx context.Context) error {
 			if err != nil {
 				continue
 			}
-			if one, ok := p.o.Phones.Get(keys.Box); ok && f.Closed && !one.Closed || !ok && !f.Closed && !collaborates(v.User(f.User)) {
+			if phone, ok := p.o.Phones.Get(keys.Box); ok && f.Closed && !phone.Closed || !ok && !f.Closed && !collaborates(v.User(f.User)) {
 				boxes = append(boxes, keys.Box)
 			}
 		}
@@ -35,46 +35,46 @@ func (p *Post) CloseRetired(ctx context.Context) error {
 	for _, id := range boxes {
 		errs = append(errs, p.closeRegistered(ctx, id))
 	}
-	for _, one := range p.o.Phones.List() {
-		_, err := p.closeIfRetired(ctx, one)
+	for _, phone := range p.o.Phones.List() {
+		_, err := p.closeIfRetired(ctx, phone)
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }
 
 // closeRegistered closes a phone whose file is missing, or older than the register.
-func (p *Post) closeRegistered(ctx context.Context, id phonemsg.BoxID) error {
+func (p *Syncer) closeRegistered(ctx context.Context, id phonemsg.BoxID) error {
 	if _, ok := p.o.Phones.Get(id); !ok {
-		_, _, err := p.remember(ctx, id) // closeIfRetired finds the new file
+		_, _, err := p.recreatePhone(ctx, id) // closeIfRetired finds the new file
 		return err
 	}
 	return p.Close(ctx, 0, id, reasonRetired) // records nothing: the register has it closed
 }
 
 // closeIfRetired closes a phone if its user has retired, and reports whether the phone is closed.
-func (p *Post) closeIfRetired(ctx context.Context, one phones.Phone) (closed bool, err error) {
-	if one.Closed {
+func (p *Syncer) closeIfRetired(ctx context.Context, phone phones.Phone) (closed bool, err error) {
+	if phone.Closed {
 		return true, nil
 	}
 	var by uint32
 	var newest uint64
 	err = p.view(ctx, func(v *register.View) error {
-		closed, by = !collaborates(v.User(one.User)), writer(v, one.By)
-		for _, l := range userEntries(v, one.User) {
-			if e, ok := l.Entry.(population.UserChanged); ok && one.UserSeq != 0 && l.Seq > one.UserSeq {
+		closed, by = !collaborates(v.User(phone.User)), writer(v, phone.By)
+		for _, l := range userEntries(v, phone.User) {
+			if e, ok := l.Entry.(population.UserChanged); ok && phone.UserSeq != 0 && l.Seq > phone.UserSeq {
 				closed = closed || e.Disabled || e.Role != population.RoleCollaborator
 			}
 		}
-		newest = userSeq(v, one.User)
+		newest = userSeq(v, phone.User)
 		return nil
 	})
 	switch {
 	case err != nil:
 		return false, err
 	case closed:
-		return true, p.Close(ctx, by, one.ID(), reasonRetired)
-	case one.UserSeq == 0: // a file of an earlier release
-		_, err = p.o.Phones.Change(one.ID(), func(f *phones.Phone) error { f.UserSeq = newest; return nil })
+		return true, p.Close(ctx, by, phone.ID(), reasonRetired)
+	case phone.UserSeq == 0: // a file of an earlier release
+		_, err = p.o.Phones.Update(phone.ID(), func(f *phones.Phone) error { f.UserSeq = newest; return nil })
 	}
 	return false, err
 }
@@ -83,7 +83,7 @@ func collaborates(u *population.User) bool {
 	return u != nil && !u.Disabled && u.Role == population.RoleCollaborator
 }
 
-func userEntries(v *register.View, user uint32) []population.Located {
+func userEntries(v *register.View, user uint32) []population.LiveEntry {
 	return v.Live(population.Ref{Type: population.TypeUser, ID: population.ID(user)})
 }
 

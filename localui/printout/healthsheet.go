@@ -7,7 +7,7 @@ import (
 )
 
 // HealthData is the content of a PC's health sheet. It contains no personal data.
-type HealthFacts struct {
+type HealthData struct {
 	Place    string
 	Date     population.Date
 	Version  string
@@ -15,8 +15,8 @@ type HealthFacts struct {
 }
 
 // HealthSheet returns a PDF report on a PC's hardware.
-func HealthSheet(f HealthFacts) ([]byte, error) {
-	p, err := newPaper("Sức khỏe máy · "+f.Place, f.Place+" · tramxa "+f.Version)
+func HealthSheet(f HealthData) ([]byte, error) {
+	p, err := newDocument("Sức khỏe máy · "+f.Place, f.Place+" · tramxa "+f.Version)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +36,7 @@ func HealthSheet(f HealthFacts) ([]byte, error) {
 }
 
 // healthRow adds one row with its status symbol and hint.
-func (p *paper) healthRow(r localui.Row) {
+func (p *document) healthRow(r localui.Row) {
 	const labelX, valueX, right = margin + 7, margin + 62, margin + textWidth
 	p.reserve(rowHeight)
 	p.symbol(margin, p.y, localui.RowSigns[r.State])

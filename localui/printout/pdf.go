@@ -12,7 +12,7 @@ import (
 )
 
 // document lays out A4 portrait pages from top to bottom. Lengths are in millimeters.
-type paper struct {
+type document struct {
 	vi, en        localui.Locale
 	title, footer string
 	pages         [][]func(*pdf.Canvas)
@@ -48,33 +48,33 @@ type cell struct {
 }
 
 // Locales returns the texts of all languages, loaded once. Printouts are bilingual.
-var PaperLocales = sync.OnceValues(localui.LoadLocales)
+var Locales = sync.OnceValues(localui.LoadLocales)
 
 // newDocument starts a document that has footer on every page.
-func newPaper(title, footer string) (*paper, error) {
-	all, err := PaperLocales()
+func newDocument(title, footer string) (*document, error) {
+	all, err := Locales()
 	if err != nil {
 		return nil, err
 	}
-	p := &paper{vi: all["vi"], en: all["en"], title: title, footer: footer}
+	p := &document{vi: all["vi"], en: all["en"], title: title, footer: footer}
 	p.addPage()
 	return p, nil
 }
 
-func (p *paper) addPage() {
+func (p *document) addPage() {
 	p.pages, p.y = append(p.pages, nil), topMargin
 	p.line(paperHeight-14, 5, cell{margin, textWidth, style{size: 9, colour: grey, centered: true}, p.footer})
 }
 
 // reserve starts a new page unless the current one has height left.
-func (p *paper) reserve(height float64) {
+func (p *document) reserve(height float64) {
 	if p.y+height > paperHeight-margin {
 		p.addPage()
 	}
 }
 
 // draw adds a drawing to the current page.
-func (p *paper) draw(f func(*pdf.Canvas)) {
+func (p *document) draw(f func(*pdf.Canvas)) {
 	last := len(p.pages) - 1
 	p.pages[last] = append(p.pages[last], f)
 }
@@ -83,7 +83,7 @@ func (p *paper) draw(f func(*pdf.Canvas)) {
 func baseline(top, height, size float64) float64 { return top + height/2 + size*0.1 }
 
 // line draws c on one line, without wrapping it or advancing p.y.
-func (p *paper) line(top, height float64, c cell) {
+func (p *document) line(top, height float64, c cell) {
 	if c.centered {
 		c.x += (c.width - c.face.Width(c.size, c.text)) / 2
 	}
@@ -94,13 +94,13 @@ func (p *paper) line(top, height float64, c cell) {
 }
 
 // symbol draws a symbol at x in the row that starts at top.
-func (p *paper) symbol(x, top float64, s string) {
+func (p *document) symbol(x, top float64, s string) {
 	const size = 12
 	p.draw(func(c *pdf.Canvas) { c.Symbol(size, x, baseline(top, rowHeight, size), s) })
 }
 
 // row wraps cells side by side and advances p.y. A long row continues on the next page.
-func (p *paper) row(lineHeight float64, cells ...cell) {
+func (p *document) row(lineHeight float64, cells ...cell) {
 	lines, n := make([][]string, len(cells)), 1
 	for i, c := range cells {
 		for s := range strings.Lines(norm.NFC.String(c.text)) {
@@ -121,27 +121,27 @@ func (p *paper) row(lineHeight float64, cells ...cell) {
 }
 
 // text adds a full-width paragraph.
-func (p *paper) text(s style, text string) {
+func (p *document) text(s style, text string) {
 	p.row(s.size*0.44, cell{margin, textWidth, s, text})
 	p.y += s.size * 0.1
 }
 
 // both adds a message in Vietnamese and, in smaller type, in English.
-func (p *paper) both(key string) {
+func (p *document) both(key string) {
 	p.text(style{size: 12}, p.vi.Text(key))
 	p.text(style{size: 10, colour: grey}, p.en.Text(key))
 	p.y++
 }
 
 // fact adds a label and its value.
-func (p *paper) fact(label, value string) {
+func (p *document) fact(label, value string) {
 	const labelWidth = 48
 	p.row(rowHeight, cell{margin, labelWidth - 2, style{size: 12, colour: grey}, label},
 		cell{margin + labelWidth, textWidth - labelWidth, style{face: pdf.Bold, size: 12}, value})
 }
 
 // heading adds an underlined heading, on the same page as the row that follows it.
-func (p *paper) heading(s string) {
+func (p *document) heading(s string) {
 	p.y += 2
 	p.reserve(9 + rowHeight)
 	p.row(7, cell{margin, textWidth, style{face: pdf.Bold, size: 14}, s})
@@ -151,8 +151,8 @@ func (p *paper) heading(s string) {
 }
 
 // qr draws text as a QR code that, with its quiet zone, fills a square.
-func (p *paper) qr(text string, x, y, side float64) error {
-	rows, err := qrSquares(text)
+func (p *document) qr(text string, x, y, side float64) error {
+	rows, err := qrModules(text)
 	if err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func (p *paper) qr(text string, x, y, side float64) error {
 }
 
 // bytes returns the document as a PDF.
-func (p *paper) bytes() ([]byte, error) {
+func (p *document) bytes() ([]byte, error) {
 	var b bytes.Buffer
 	doc := pdf.New(&b, p.title)
 	for _, page := range p.pages {

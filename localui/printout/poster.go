@@ -7,18 +7,18 @@ import (
 )
 
 // PosterData is the content of the poster. None of it is secret.
-type PosterFacts struct {
+type PosterData struct {
 	Place       string
 	Address     string // e.g. "https://192.168.1.10:8443"; required
 	Fingerprint string // of the LAN certificate
 }
 
 // Poster returns an A4 PDF with the station's LAN address as text and as a QR code.
-func Poster(f PosterFacts) ([]byte, error) {
+func Poster(f PosterData) ([]byte, error) {
 	if f.Address == "" {
 		return nil, errors.New("poster: no address")
 	}
-	p, err := newPaper("Địa chỉ trạm · "+f.Place, f.Place+" · tramxa")
+	p, err := newDocument("Địa chỉ trạm · "+f.Place, f.Place+" · tramxa")
 	if err != nil {
 		return nil, err
 	}

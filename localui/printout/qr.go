@@ -21,7 +21,7 @@ const (
 )
 
 // qrModules encodes text as a QR code without the quiet zone. True is dark.
-func qrSquares(text string) ([][]bool, error) {
+func qrModules(text string) ([][]bool, error) {
 	most, packing := maxQR, qr.Unicode
 	switch {
 	case strings.Trim(text, digits) == "":
@@ -48,8 +48,8 @@ func qrSquares(text string) ([][]bool, error) {
 }
 
 // QRSVG returns text as a QR code in SVG, including the quiet zone.
-func QrSVG(text string) (template.HTML, error) {
-	rows, err := qrSquares(text)
+func QRSVG(text string) (template.HTML, error) {
+	rows, err := qrModules(text)
 	if err != nil {
 		return "", err
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // maxPixels limits the size of an image, and so the memory to decode it.
-const maxDots = 5_000_000
+const maxPixels = 5_000_000
 
 // ErrNoQR means that an image contains no readable QR code.
 var ErrNoQR = errors.New("no QR code can be read in the picture")
@@ -25,7 +25,7 @@ func ReadQR(picture []byte) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if int64(size.Width)*int64(size.Height) > maxDots {
+	if int64(size.Width)*int64(size.Height) > maxPixels {
 		return "", fmt.Errorf("image of %d × %d pixels is too large", size.Width, size.Height)
 	}
 	img, _, err := image.Decode(bytes.NewReader(picture))

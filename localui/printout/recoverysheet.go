@@ -11,7 +11,7 @@ import (
 )
 
 // RecoveryData is the content of a recovery sheet. Code is the only secret on it.
-type SheetFacts struct {
+type RecoveryData struct {
 	Place, Unit, Province, UnitCode string
 	Station                         uint32
 	Hub                             []string // hub addresses; empty if not yet known
@@ -23,12 +23,12 @@ type SheetFacts struct {
 
 // RecoverySheet returns an A4 PDF with the recovery code, which decrypts a station's backups
 // after its PC is lost. The output is deterministic.
-func RecoverySheet(f SheetFacts) ([]byte, error) {
+func RecoverySheet(f RecoveryData) ([]byte, error) {
 	groups := CodeGroups(f.Code)
 	if len(groups) == 0 {
 		return nil, errors.New("recovery sheet: no recovery code")
 	}
-	p, err := newPaper("Phiếu khôi phục · "+f.Place, f.Place+" · tramxa")
+	p, err := newDocument("Phiếu khôi phục · "+f.Place, f.Place+" · tramxa")
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func RecoverySheet(f SheetFacts) ([]byte, error) {
 }
 
 // codeBlock draws the code's groups, three per line, next to its QR code.
-func (p *paper) codeBlock(f SheetFacts, groups []string) error {
+func (p *document) codeBlock(f RecoveryData, groups []string) error {
 	const side, high, wide = 46, 18, 40
 	top := p.y
 	for i, g := range groups {
@@ -86,7 +86,7 @@ func (p *paper) codeBlock(f SheetFacts, groups []string) error {
 }
 
 // signatures draws signature lines for the head and the sheet's keeper.
-func (p *paper) signatures() {
+func (p *document) signatures() {
 	p.reserve(37)
 	top, s := max(p.y+6, 235), style{size: 12, centered: true}
 	for i, key := range []string{"sheet.signed_head", "sheet.signed_keeper"} {

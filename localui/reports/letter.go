@@ -33,9 +33,9 @@ const (
 // DraftLetter drafts the cover letter of the report now. before is the report of the previous
 // period and year that of the same period a year earlier; either may be nil. The result is
 // deterministic.
-func Letter(now, before, year *report.Report) []Section {
-	return []Section{people(now), rows(now, before, year), {Name: "duoc", Part: partView, Title: "Ưu điểm"}, wanting(now),
-		{Name: "nguyen-nhan", Part: partView, Title: "Nguyên nhân"}, coming(now), {Name: "kien-nghi", Part: "Kiến nghị, đề xuất"}}
+func DraftLetter(now, before, year *report.Report) []Section {
+	return []Section{people(now), rows(now, before, year), {Name: "duoc", Part: partView, Title: "Ưu điểm"}, shortcomings(now),
+		{Name: "nguyen-nhan", Part: partView, Title: "Nguyên nhân"}, nextTasks(now), {Name: "kien-nghi", Part: "Kiến nghị, đề xuất"}}
 }
 
 // people drafts the section on the population and its changes.
@@ -54,7 +54,7 @@ func people(now *report.Report) Section {
 		case l.Term == "end":
 			end = l.Total
 		case l.Total > 0:
-			changes = append(changes, lower(l.Vi)+" "+report.Number(l.Total)+" người")
+			changes = append(changes, lower(l.Vi)+" "+report.FormatNumber(l.Total)+" người")
 			s.Figures = append(s.Figures, Figure{l.Vi, l.Total, "balance." + l.Term})
 		}
 	}
@@ -66,9 +66,9 @@ func people(now *report.Report) Section {
 		if end < start {
 			word = "giảm"
 		}
-		change = fmt.Sprintf("%s %s người so với đầu kỳ", word, report.Number(max(end-start, start-end)))
+		change = fmt.Sprintf("%s %s người so với đầu kỳ", word, report.FormatNumber(max(end-start, start-end)))
 	}
-	s.Text = fmt.Sprintf("Đến cuối kỳ, toàn xã có %s hộ, %s người, %s.", report.Number(now.Households), report.Number(end), change)
+	s.Text = fmt.Sprintf("Đến cuối kỳ, toàn xã có %s hộ, %s người, %s.", report.FormatNumber(now.Households), report.FormatNumber(end), change)
 	if len(changes) == 0 {
 		return s
 	}
@@ -135,13 +135,13 @@ func rows(now, before, year *report.Report) Section {
 // amount formats a row's value, as a lower bound if the row lacks months or persons.
 func amount(row report.Row) string {
 	if row.Incomplete || row.Unclassified > 0 {
-		return "ít nhất " + report.Number(row.Value)
+		return "ít nhất " + report.FormatNumber(row.Value)
 	}
-	return report.Number(row.Value)
+	return report.FormatNumber(row.Value)
 }
 
 // shortcomings drafts the section on the corrections made during the period.
-func wanting(now *report.Report) Section {
+func shortcomings(now *report.Report) Section {
 	s := Section{Name: "chua-duoc", Part: partView, Title: "Tồn tại, hạn chế"}
 	late := 0
 	for _, l := range now.Balance {
@@ -151,13 +151,13 @@ func wanting(now *report.Report) Section {
 		}
 	}
 	if late > 0 {
-		s.Text = fmt.Sprintf("Còn %s trường hợp ghi sót, ghi trùng hoặc ghi muộn, đã điều chỉnh trong kỳ.", report.Number(late))
+		s.Text = fmt.Sprintf("Còn %s trường hợp ghi sót, ghi trùng hoặc ghi muộn, đã điều chỉnh trong kỳ.", report.FormatNumber(late))
 	}
 	return s
 }
 
 // nextTasks drafts the section on the tasks of the next period.
-func coming(now *report.Report) Section {
+func nextTasks(now *report.Report) Section {
 	s := Section{Name: "toi", Part: "Nhiệm vụ kỳ tới"}
 	lines := []string{"- Thu phiếu của cộng tác viên, cập nhật sổ A0 và gửi báo cáo đúng hạn."}
 	for _, row := range now.Rows {

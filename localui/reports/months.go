@@ -27,7 +27,7 @@ func MonthsName(w localui.Words, m report.Months) string {
 }
 
 // ParseMonth parses a month such as 3/2026, 03-2026 or 2026-03. It returns 0 for invalid input.
-func TypedMonth(s string) population.Period {
+func ParseMonth(s string) population.Period {
 	for _, layout := range []string{"1/2006", "1-2006", "1.2006", "2006-1"} {
 		if t, err := time.Parse(layout, strings.TrimSpace(s)); err == nil {
 			return population.PeriodOf(population.DateOf(t))
@@ -39,10 +39,10 @@ func TypedMonth(s string) population.Period {
 // MonthsFromQuery returns the period in a URL query: the range in "tu" and "den", or else "ky",
 // or else the month now. For invalid input it returns now and an error that wraps
 // report.ErrOptions.
-func AskedMonths(q url.Values, now population.Period) (report.Months, error) {
+func MonthsFromQuery(q url.Values, now population.Period) (report.Months, error) {
 	text := cmp.Or(q.Get("ky"), now.String())
 	if from, to := q.Get("tu"), q.Get("den"); from+to != "" {
-		text = TypedMonth(cmp.Or(from, to)).String() + ".." + TypedMonth(cmp.Or(to, from)).String()
+		text = ParseMonth(cmp.Or(from, to)).String() + ".." + ParseMonth(cmp.Or(to, from)).String()
 	}
 	m, err := report.ParseMonths(text)
 	if err != nil {

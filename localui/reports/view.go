@@ -63,7 +63,7 @@ type Term struct {
 
 // IsHealthRow reports whether the list of persons behind a row reveals health data. Only users
 // with access to health data may open such a list.
-func OfHealth(r report.Row) bool {
+func IsHealthRow(r report.Row) bool {
 	for _, word := range strings.FieldsFunc(r.Formula, func(c rune) bool { return !unicode.IsLetter(c) && c != '_' }) {
 		kind, _ := population.ParseKind(word)
 		if kind.Group() == population.Health || word == "pregnant" || word == "using" || word == "using_none" {
@@ -95,7 +95,7 @@ func (b *View) Fill(w localui.Words, rep *report.Report, href string) {
 			m.Unit = row.UnitEn
 		}
 		m.Blank, m.Incomplete, m.Carried, m.Unclassified = row.Blank, row.Incomplete, row.Carried, row.Unclassified
-		if href != "" && (b.Health || !OfHealth(row)) {
+		if href != "" && (b.Health || !IsHealthRow(row)) {
 			if row.Value > row.Carried {
 				m.Href = href + "&so=" + row.Code + "#nguoi"
 			}
@@ -118,7 +118,7 @@ func (b *View) Fill(w localui.Words, rep *report.Report, href string) {
 }
 
 // SetYearBefore adds the previous year's report for comparison. before may be nil.
-func (b *View) Beside(before *report.Report) {
+func (b *View) SetYearBefore(before *report.Report) {
 	if b.Compared = before != nil && len(before.Rows) == len(b.Rows); !b.Compared {
 		return
 	}

@@ -31,7 +31,7 @@ const batteryOff = 24 * time.Hour
 
 func clockDone(s *setup, _ context.Context) bool {
 	now, _ := s.o.Clock()
-	_, ok := s.state.Clock.agreed(now)
+	_, ok := s.state.Clock.corrected(now)
 	return ok
 }
 
@@ -41,7 +41,7 @@ func viewClock(s *setup, v *setupVisit) (any, error) {
 	date, hour := population.DateOf(now).Vi(), now.Format("15:04")
 	b := clockView{Weekday: v.Text(weekdays[now.Weekday()]), Trusted: trusted, Battery: s.state.Clock.Battery,
 		Shown: strconv.FormatInt(pc.Unix(), 10) + " " + date + " " + hour}
-	b.Date, b.Time = v.typed("date", date), v.typed("time", hour)
+	b.Date, b.Time = v.fieldValue("date", date), v.fieldValue("time", hour)
 	return b, nil
 }
 
@@ -51,12 +51,12 @@ func postClock(s *setup, v *setupVisit) error {
 	pc, _ := s.o.Clock()
 	date, hour := v.sent("date"), v.sent("time")
 	at, c := s.now(), s.state.Clock
-	if _, ok := c.agreed(pc); !ok {
+	if _, ok := c.corrected(pc); !ok {
 		c = setupClock{Battery: c.Battery || c.At != 0} // the clock was reset since it was confirmed
 	}
 	if _, as, _ := strings.Cut(v.sent("shown"), " "); as != date+" "+hour {
 		var ok bool
-		if at, ok = readMoment(v, date, hour); !ok {
+		if at, ok = parseDateTime(v, date, hour); !ok {
 			return nil
 		}
 		off := at.Sub(pc)
@@ -66,7 +66,7 @@ func postClock(s *setup, v *setupVisit) error {
 		c = setupClock{Off: int64(off / time.Second), Battery: c.Battery || off.Abs() >= batteryOff}
 	}
 	if at.Before(earliest) || at.After(latest) {
-		v.fault("date", "setup.clock.far", "from", earliest.Year(), "to", latest.Year())
+		v.fieldError("date", "setup.clock.far", "from", earliest.Year(), "to", latest.Year())
 		return nil
 	}
 	c.At = at.Unix()
@@ -80,24 +80,24 @@ func postClock(s *setup, v *setupVisit) error {
 	warn := c.Battery && !s.state.Clock.Battery
 	s.state.Clock = c
 	if warn { // warn once, on the same page
-		if err := s.keep(); err != nil {
+		if err := s.save(); err != nil {
 			return err
 		}
 		v.r.PostForm = nil
-		return s.shownAgain(v, "dong-ho")
+		return s.showAgain(v, "dong-ho")
 	}
 	return nil
 }
 
 // parseDateTime parses a date and time of day and records field errors in v.
-func readMoment(v *setupVisit, date, hour string) (time.Time, bool) {
+func parseDateTime(v *setupVisit, date, hour string) (time.Time, bool) {
 	day, err := population.ParseViDate(date)
 	if err != nil || day.Day == 0 {
-		v.fault("date", "setup.clock.date_wrong")
+		v.fieldError("date", "setup.clock.date_wrong")
 	}
 	h, minute, ok := localui.ParseTimeOfDay(hour)
 	if !ok {
-		v.fault("time", "setup.clock.time_wrong")
+		v.fieldError("time", "setup.clock.time_wrong")
 	}
 	if len(v.faults) > 0 {
 		return time.Time{}, false
@@ -112,7 +112,7 @@ var (
 )
 
 // showAgain shows a step again without field errors. It returns errShown on success.
-func (s *setup) shownAgain(v *setupVisit, slug string) error {
+func (s *setup) showAgain(v *setupVisit, slug string) error {
 	for i, st := range setupSteps() {
 		if st.slug == slug {
 			if err := s.showStep(v, st, i); err != nil {

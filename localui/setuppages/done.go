@@ -28,7 +28,7 @@ type choiceView struct {
 }
 
 func viewData(s *setup, v *setupVisit) (any, error) {
-	on := v.typed("data", localui.First(s.state.Data, DataEmpty))
+	on := v.fieldValue("data", localui.First(s.state.Data, DataEmpty))
 	return dataView{
 		Choices: []choiceView{
 			{DataEmpty, v.Text("setup.data.empty"), v.Text("setup.data.empty.about"), on == DataEmpty},
@@ -46,29 +46,29 @@ func postData(s *setup, v *setupVisit) error {
 	case DataEmpty, DataPractice, DataImport:
 		s.state.Data = d
 	default:
-		v.fault("data", "setup.data.pick")
+		v.fieldError("data", "setup.data.pick")
 		return nil
 	}
-	if err := s.keep(); err != nil {
+	if err := s.save(); err != nil {
 		return err
 	}
 	if slug, _ := s.open(v.r.Context()); slug != "du-lieu" {
-		v.goTo(slug)
+		v.redirect(slug)
 		return errShown
 	}
-	if s.back.View(v.Words).Running {
-		v.goTo("khoi-phuc")
+	if s.restore.View(v.Words).Running {
+		v.redirect("khoi-phuc")
 		return errShown
 	}
 	err := s.o.Finish(context.WithoutCancel(v.r.Context()), s.answers())
 	s.password = ""
 	if err != nil {
 		s.o.Log.Error("setup: cannot create the station", "error", err)
-		v.faultSaid("data", v.FailureDetail(err)+" "+v.Text("setup.data.again"))
+		v.fieldErrorText("data", v.FailureDetail(err)+" "+v.Text("setup.data.again"))
 		return nil
 	}
 	s.end(openAfter)
-	v.goTo("xong")
+	v.redirect("xong")
 	return errShown
 }
 
@@ -116,7 +116,7 @@ func addressesOf(list func() []string, most int) (out []addressView) {
 		if len(out) == most {
 			break
 		}
-		svg, err := printout.QrSVG(a)
+		svg, err := printout.QRSVG(a)
 		if err != nil {
 			svg = ""
 		}
@@ -130,7 +130,7 @@ func (s *setup) posterPDF(v *setupVisit) error {
 	if s.o.Addresses == nil || len(s.o.Addresses()) == 0 {
 		return localui.ErrNotFound
 	}
-	f := printout.PosterFacts{Place: s.state.Place, Address: s.o.Addresses()[0]}
+	f := printout.PosterData{Place: s.state.Place, Address: s.o.Addresses()[0]}
 	if s.o.Fingerprint != nil {
 		f.Fingerprint = s.o.Fingerprint()
 	}
@@ -163,7 +163,7 @@ func (s *setup) openOnce() {
 // openPost leaves the setup for the station's home page.
 func (s *setup) openPost(v *setupVisit) error {
 	if !s.done {
-		v.goTo(s.openStep(v.r.Context()))
+		v.redirect(s.openStep(v.r.Context()))
 		return nil
 	}
 	s.left = true
@@ -178,7 +178,7 @@ func (s *setup) openPost(v *setupVisit) error {
 func (s *setup) opening(v *setupVisit) error {
 	next := "/"
 	if s.state.Data == DataImport {
-		next = localui.ImportAt
+		next = localui.ImportPath
 	}
 	v.w.Header().Set("Refresh", "2; url="+next)
 	return s.Write(v.w, http.StatusOK, "setup-opening", s.page(v, v.Text("setup.opening.title"), nil))

@@ -16,7 +16,7 @@ type headView struct {
 }
 
 func viewHead(s *setup, v *setupVisit) (any, error) {
-	return headView{Name: v.typed("name", s.state.Name), Login: v.typed("login", s.state.Login), Min: auth.MinPassword,
+	return headView{Name: v.fieldValue("name", s.state.Name), Login: v.fieldValue("login", s.state.Login), Min: auth.MinPassword,
 		Again: s.state.Login != "" && s.password == ""}, nil
 }
 
@@ -24,29 +24,29 @@ func postHead(s *setup, v *setupVisit) error {
 	name, err := population.CleanName(v.r.PostForm.Get("name"))
 	switch {
 	case v.sent("name") == "":
-		v.fault("name", "setup.head.name_missing")
+		v.fieldError("name", "setup.head.name_missing")
 	case err != nil:
-		v.fault("name", "setup.head.name_wrong")
+		v.fieldError("name", "setup.head.name_wrong")
 	}
 	login := strings.ToLower(v.sent("login"))
 	if login == "" && err == nil {
 		login = loginOf(name)
 	}
-	if !localui.LoginFormed(login) && err == nil {
-		v.fault("login", "setup.head.login_wrong")
+	if !localui.ValidLogin(login) && err == nil {
+		v.fieldError("login", "setup.head.login_wrong")
 	}
 	password := v.r.PostForm.Get("password")
 	switch {
 	case password == "" && s.password != "" && login == s.state.Login && v.r.PostForm.Get("again") == "":
 		password = s.password // keep the password entered earlier
 	case password == "":
-		v.fault("password", "setup.head.password_missing")
+		v.fieldError("password", "setup.head.password_missing")
 	case auth.CheckPassword(password) != nil:
-		v.fault("password", "setup.head.password_short", "min", auth.MinPassword, "max", auth.MaxPassword)
+		v.fieldError("password", "setup.head.password_short", "min", auth.MinPassword, "max", auth.MaxPassword)
 	case auth.CheckNewPassword(password, login, name, s.state.Place, s.state.UnitName) != nil:
-		v.fault("password", "setup.head.password_easy")
+		v.fieldError("password", "setup.head.password_easy")
 	case password != v.r.PostForm.Get("again"):
-		v.fault("again", "setup.head.password_differ")
+		v.fieldError("again", "setup.head.password_differ")
 	}
 	if len(v.faults) == 0 {
 		s.state.Name, s.state.Login, s.password = name, login, password

@@ -34,18 +34,18 @@ type stickLine struct{ ID, Label string }
 
 func viewHub(s *setup, v *setupVisit) (any, error) {
 	st, k := &s.state, &s.state.Known
-	b := hubView{CanUpload: s.o.Take != nil, KeyFile: st.KeyFile, CanBack: s.o.Restore != nil}
+	b := hubView{CanUpload: s.o.ImportFile != nil, KeyFile: st.KeyFile, CanBack: s.o.Restore != nil}
 	station, mint, hub, pin := st.Station, st.Mint, st.Hub, st.HubPin
 	if station == 0 {
 		station, mint, hub, pin = k.Station, k.Mint, k.Hub, k.HubPin
 	}
-	b.Station, b.Mint = v.typed("station", number(station)), v.typed("mint", number(mint))
-	b.Hub, b.Pin = v.typed("hub", strings.Join(hub, ", ")), v.typed("pin", pin)
+	b.Station, b.Mint = v.fieldValue("station", number(station)), v.fieldValue("mint", number(mint))
+	b.Hub, b.Pin = v.fieldValue("hub", strings.Join(hub, ", ")), v.fieldValue("pin", pin)
 	b.PinShort = shortPin(b.Pin)
-	b.Later = v.typed("later", map[bool]string{true: "1"}[st.Station != 0 && len(st.Hub) == 0]) != ""
-	b.Metered = v.typed("metered", map[bool]string{true: "1"}[st.Metered]) != ""
-	if s.o.Sticks != nil && s.o.TakeFrom != nil {
-		for _, f := range s.o.Sticks(v.r.Context()) {
+	b.Later = v.fieldValue("later", map[bool]string{true: "1"}[st.Station != 0 && len(st.Hub) == 0]) != ""
+	b.Metered = v.fieldValue("metered", map[bool]string{true: "1"}[st.Metered]) != ""
+	if s.o.USBFiles != nil && s.o.ImportUSBFile != nil {
+		for _, f := range s.o.USBFiles(v.r.Context()) {
 			b.Sticks = append(b.Sticks, stickLine{f.ID, f.Label.In(v.Lang)})
 		}
 	}
@@ -78,13 +78,13 @@ func postHub(s *setup, v *setupVisit) error {
 	station, ok := readNumber(v.sent("station"))
 	switch {
 	case !ok:
-		v.fault("station", "setup.hub.number_wrong")
+		v.fieldError("station", "setup.hub.number_wrong")
 	case station == 0:
-		v.fault("station", "setup.hub.number_missing")
+		v.fieldError("station", "setup.hub.number_missing")
 	}
 	mint, ok := readNumber(v.sent("mint"))
 	if !ok {
-		v.fault("mint", "setup.hub.number_wrong")
+		v.fieldError("mint", "setup.hub.number_wrong")
 	}
 	hub, pin := splitHubs(v.sent("hub")), strings.Join(strings.Fields(v.sent("pin")), "")
 	if v.sent("later") != "" {
@@ -102,22 +102,22 @@ func postHub(s *setup, v *setupVisit) error {
 // checkHub validates the hub addresses and pin and records field errors in v.
 func (s *setup) checkHub(v *setupVisit, hub []string, pin string) {
 	if len(hub) == 0 {
-		v.fault("hub", "setup.hub.missing")
+		v.fieldError("hub", "setup.hub.missing")
 	}
 	if len(hub) > maxHubs {
-		v.fault("hub", "setup.hub.too_many", "max", maxHubs)
+		v.fieldError("hub", "setup.hub.too_many", "max", maxHubs)
 	}
 	for _, h := range hub {
 		host, port, err := net.SplitHostPort(h)
 		if n, bad := strconv.ParseUint(port, 10, 16); err != nil || bad != nil || n == 0 || !isHostName(host) {
-			v.fault("hub", "setup.hub.address_wrong")
+			v.fieldError("hub", "setup.hub.address_wrong")
 		}
 	}
 	switch {
 	case pin == "":
-		v.fault("pin", "setup.hub.pin_missing")
+		v.fieldError("pin", "setup.hub.pin_missing")
 	case len(pin) > 4*maxPlace || s.o.CheckPin != nil && s.o.CheckPin(pin) != nil:
-		v.fault("pin", "setup.hub.pin_wrong")
+		v.fieldError("pin", "setup.hub.pin_wrong")
 	}
 }
 
@@ -147,12 +147,12 @@ func isHostName(s string) bool {
 
 // filePost imports an uploaded file.
 func (s *setup) filePost(v *setupVisit) error {
-	if s.o.Take == nil {
+	if s.o.ImportFile == nil {
 		return localui.ErrNotFound
 	}
 	f, _, err := v.r.FormFile("file")
 	if errors.Is(err, http.ErrMissingFile) {
-		v.fault("file", "setup.hub.file_missing")
+		v.fieldError("file", "setup.hub.file_missing")
 		return s.hubAgain(v)
 	}
 	if err != nil {
@@ -163,31 +163,31 @@ func (s *setup) filePost(v *setupVisit) error {
 	if err != nil {
 		return localui.ErrBadInput
 	}
-	taken, err := s.o.Take(v.r.Context(), b)
-	return s.took(v, taken, err)
+	taken, err := s.o.ImportFile(v.r.Context(), b)
+	return s.applyFile(v, taken, err)
 }
 
 // usbPost imports a file from a USB drive.
-func (s *setup) stickPost(v *setupVisit) error {
-	if s.o.Sticks == nil || s.o.TakeFrom == nil {
+func (s *setup) usbPost(v *setupVisit) error {
+	if s.o.USBFiles == nil || s.o.ImportUSBFile == nil {
 		return localui.ErrNotFound
 	}
 	id := v.r.PostForm.Get("id")
-	if !slices.ContainsFunc(s.o.Sticks(v.r.Context()), func(f StickFile) bool { return f.ID == id }) {
-		v.fault("file", "setup.hub.stick_gone")
+	if !slices.ContainsFunc(s.o.USBFiles(v.r.Context()), func(f USBFile) bool { return f.ID == id }) {
+		v.fieldError("file", "setup.hub.stick_gone")
 		return s.hubAgain(v)
 	}
-	taken, err := s.o.TakeFrom(v.r.Context(), id)
-	return s.took(v, taken, err)
+	taken, err := s.o.ImportUSBFile(v.r.Context(), id)
+	return s.applyFile(v, taken, err)
 }
 
 // applyFile prefills the hub step from an imported file. It rejects a file for another commune.
-func (s *setup) took(v *setupVisit, t Taken, err error) error {
+func (s *setup) applyFile(v *setupVisit, t ImportedFile, err error) error {
 	switch {
 	case err != nil:
-		v.faultSaid("file", v.FailureDetail(err))
+		v.fieldErrorText("file", v.FailureDetail(err))
 	case t.Prefill.Unit != "" && s.state.Unit != "" && t.Prefill.Unit != s.state.Unit:
-		v.fault("file", "setup.hub.other_unit", "unit", t.Prefill.Unit, "chosen", s.state.Unit)
+		v.fieldError("file", "setup.hub.other_unit", "unit", t.Prefill.Unit, "chosen", s.state.Unit)
 	}
 	if len(v.faults) > 0 {
 		return s.hubAgain(v)
@@ -200,16 +200,16 @@ func (s *setup) took(v *setupVisit, t Taken, err error) error {
 	st.Known.merge(Prefill{Station: st.Station, Mint: st.Mint, Hub: st.Hub, HubPin: st.HubPin})
 	st.Known.merge(t.Prefill)
 	st.Station, st.Mint, st.Hub, st.HubPin = 0, 0, nil, ""
-	if err := s.keep(); err != nil {
+	if err := s.save(); err != nil {
 		return err
 	}
-	v.goTo("noi-tinh?tep=" + what)
+	v.redirect("noi-tinh?tep=" + what)
 	return nil
 }
 
 func (s *setup) hubAgain(v *setupVisit) error {
 	v.r.PostForm = nil
-	err := s.shownAgain(v, "noi-tinh")
+	err := s.showAgain(v, "noi-tinh")
 	if errors.Is(err, errShown) {
 		return nil
 	}

@@ -44,13 +44,13 @@ func (s *setup) testPost(v *setupVisit) error {
 			s.o.Log.Warn("setup: disk test failed", "error", err)
 		}
 	})
-	v.goTo("may")
+	v.redirect("may")
 	return nil
 }
 
 // machinePDF serves the machine health sheet.
 func (s *setup) machinePDF(v *setupVisit) error {
-	b, err := printout.HealthSheet(printout.HealthFacts{Place: s.state.Place, Date: s.today(), Version: s.o.Version, Sections: s.machine()})
+	b, err := printout.HealthSheet(printout.HealthData{Place: s.state.Place, Date: s.today(), Version: s.o.Version, Sections: s.machine()})
 	if err != nil {
 		return err
 	}

@@ -43,11 +43,11 @@ type Options struct {
 	// ImportFile, if not nil, reads an uploaded seed file or the key file of an existing
 	// station. It stores a key file outside the data directory, for Restore. It returns an
 	// *i18n.Error for any other file.
-	Take func(ctx context.Context, content []byte) (Taken, error)
+	ImportFile func(ctx context.Context, content []byte) (ImportedFile, error)
 	// USBFiles lists the seed and key files on attached USB drives, and ImportUSBFile imports
 	// one by ID. Both are optional.
-	Sticks   func(ctx context.Context) []StickFile
-	TakeFrom func(ctx context.Context, id string) (Taken, error)
+	USBFiles      func(ctx context.Context) []USBFile
+	ImportUSBFile func(ctx context.Context, id string) (ImportedFile, error)
 
 	// Backups lists the backups that can be restored instead of creating a station. Restore
 	// restores one in the background; it needs the recovery code unless the key is on this PC.
@@ -59,8 +59,8 @@ type Options struct {
 	// LookupInvitation fetches an invitation's details from the hub and retains it for Finish.
 	// RestoreFromHub is like Restore but uses the hub's copy of a lost station. A nil function
 	// disables its page.
-	Invited func(ctx context.Context, text, addresses string) (Prefill, error)
-	Return  func(ctx context.Context, s Sheet, say localui.Progress) error
+	LookupInvitation func(ctx context.Context, text, addresses string) (Prefill, error)
+	RestoreFromHub   func(ctx context.Context, s RecoveryInput, say localui.Progress) error
 
 	// Addresses returns the LAN URLs of the pages, best first, such as
 	// "https://192.168.1.10:8443". Fingerprint returns that of the LAN certificate. Both are
@@ -131,14 +131,14 @@ type Recovery struct {
 
 // ImportedFile is the result of importing a seed or key file. Zero fields leave the user's
 // input unchanged.
-type Taken struct {
+type ImportedFile struct {
 	What    i18n.Text // the kind of file, for display
 	Prefill Prefill
 	KeyFile bool // the file is an existing station's key, stored for Restore
 }
 
 // USBFile is a seed or key file on a USB drive.
-type StickFile struct {
+type USBFile struct {
 	ID    string    // passed to ImportUSBFile; at most 200 bytes
 	Label i18n.Text // kind, name and drive
 }

@@ -10,7 +10,7 @@ import (
 
 // ErrRegisterMismatch is returned by Restore if the station was restored from an intact
 // journal, but the rebuilt register differs from the hash in the backup's manifest.
-var ErrDiffers = errors.New("the restored register does not match the backup's manifest")
+var ErrRegisterMismatch = errors.New("the restored register does not match the backup's manifest")
 
 // restoreView is the data of the page that restores a backup.
 type restoreView struct {
@@ -29,10 +29,10 @@ type restoreLine struct {
 
 func (s *setup) restorePage(v *setupVisit) error {
 	if s.done {
-		v.goTo("xong")
+		v.redirect("xong")
 		return nil
 	}
-	b := restoreView{Can: s.o.Restore != nil && s.o.Backups != nil, Code: v.typed("code", ""), ID: v.typed("id", ""), Test: s.back.View(v.Words)}
+	b := restoreView{Can: s.o.Restore != nil && s.o.Backups != nil, Code: v.fieldValue("code", ""), ID: v.fieldValue("id", ""), Test: s.restore.View(v.Words)}
 	if b.Test.Running {
 		v.w.Header().Set("Refresh", "2; url=/cai-dat/khoi-phuc")
 	}
@@ -61,17 +61,17 @@ func (s *setup) restorePost(v *setupVisit) error {
 	i := slices.IndexFunc(list, func(c BackupChoice) bool { return c.ID == id })
 	switch {
 	case i < 0:
-		v.fault("id", "setup.restore.pick")
+		v.fieldError("id", "setup.restore.pick")
 	case list[i].NeedsCode && code == "":
-		v.fault("code", "setup.restore.code_missing")
+		v.fieldError("code", "setup.restore.code_missing")
 	}
 	if len(v.faults) > 0 {
 		return s.restorePage(v)
 	}
 	differs := false
-	s.back.Start(func(ctx context.Context, say localui.Progress) error {
-		err := s.o.Restore(ctx, id, code, say)
-		if differs = errors.Is(err, ErrDiffers); differs {
+	s.restore.Start(func(ctx context.Context, progress localui.Progress) error {
+		err := s.o.Restore(ctx, id, code, progress)
+		if differs = errors.Is(err, ErrRegisterMismatch); differs {
 			return nil
 		}
 		return err
@@ -85,6 +85,6 @@ func (s *setup) restorePost(v *setupVisit) error {
 		s.restored, s.differs = true, differs
 		s.end(openAfter)
 	})
-	v.goTo("khoi-phuc")
+	v.redirect("khoi-phuc")
 	return nil
 }

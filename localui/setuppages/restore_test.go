@@ -12,13 +12,13 @@ import (
 
 // TestLastPageReportsRestore checks that the last page reports the restore as soon as the setup
 // is done, even before the task has recorded its end.
-func TestTheLastPageKnowsOfTheRestore(t *testing.T) {
+func TestLastPageReportsRestore(t *testing.T) {
 	s := &setup{}
 	s.o = Options{
 		Log:     discard(),
 		Backups: func(context.Context) ([]BackupChoice, error) { return []BackupChoice{{ID: "a"}}, nil },
 		Restore: func(context.Context, string, string, localui.Progress) error {
-			s.back.Mu.Lock() // keep the task from recording its end
+			s.restore.Mu.Lock() // keep the task from recording its end
 			return nil
 		},
 	}
@@ -49,5 +49,5 @@ func TestTheLastPageKnowsOfTheRestore(t *testing.T) {
 	case <-time.After(patience):
 		t.Error("the last page waits for the work")
 	}
-	s.back.Mu.Unlock()
+	s.restore.Mu.Unlock()
 }

@@ -18,22 +18,22 @@ import (
 // setup is the handler and state of the setup wizard.
 type setup struct {
 	*localui.Renderer
-	o      Options
-	mux    *http.ServeMux
-	door   setupDoor
-	test   localui.Task // of the disk
-	back   localui.Task // restore of a backup
-	opened sync.Once
+	o       Options
+	mux     *http.ServeMux
+	access  remoteAccess
+	test    localui.Task // of the disk
+	restore localui.Task // restore of a backup
+	opened  sync.Once
 
 	mu       sync.Mutex // guards the fields below; held while Finish runs
 	state    setupState
 	password string // the head's, until Finish; never saved
 	done     bool
-	restored bool  // the station was restored, not created
-	returned bool  // it was restored from the hub
-	sheet    Sheet // last input of the restore from the hub; never saved
-	differs  bool  // see ErrRegisterMismatch
-	left     bool  // the user has left the last page
+	restored bool          // the station was restored, not created
+	returned bool          // it was restored from the hub
+	sheet    RecoveryInput // last input of the restore from the hub; never saved
+	differs  bool          // see ErrRegisterMismatch
+	left     bool          // the user has left the last page
 }
 
 // setupVisit is one request for a page of the setup.
@@ -47,9 +47,11 @@ type setupVisit struct {
 }
 
 // fieldError records an error for a field. Only the first per field is shown.
-func (v *setupVisit) fault(field, key string, args ...any) { v.faultSaid(field, v.Text(key, args...)) }
+func (v *setupVisit) fieldError(field, key string, args ...any) {
+	v.fieldErrorText(field, v.Text(key, args...))
+}
 
-func (v *setupVisit) faultSaid(field, text string) {
+func (v *setupVisit) fieldErrorText(field, text string) {
 	if v.faults == nil {
 		v.faults, v.firstFault = make(map[string]string), field
 	}
@@ -59,7 +61,7 @@ func (v *setupVisit) faultSaid(field, text string) {
 }
 
 // fieldValue returns the posted value of a field, or was if it was not posted.
-func (v *setupVisit) typed(field, was string) string {
+func (v *setupVisit) fieldValue(field, was string) string {
 	if v.r.PostForm.Has(field) {
 		return v.r.PostForm.Get(field)
 	}
@@ -95,11 +97,11 @@ func New(o Options) (http.Handler, error) {
 	if o.Clock == nil {
 		o.Clock = func() (time.Time, bool) { return time.Now(), false }
 	}
-	r, err := localui.TheRenderer()
+	r, err := localui.SharedRenderer()
 	if err != nil {
 		return nil, err
 	}
-	s := &setup{Renderer: r, o: o, mux: http.NewServeMux(), door: setupDoor{code: o.SetupCode}}
+	s := &setup{Renderer: r, o: o, mux: http.NewServeMux(), access: remoteAccess{code: o.SetupCode}}
 	if err := s.load(); err != nil {
 		return nil, err
 	}
@@ -124,7 +126,7 @@ func (s *setup) load() error {
 }
 
 // save stores the current state.
-func (s *setup) keep() error {
+func (s *setup) save() error {
 	b, err := json.Marshal(s.state)
 	if err != nil {
 		return err
@@ -137,19 +139,19 @@ func (s *setup) routes() {
 	s.mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("setup\n")) })
 	s.handle("GET /{$}", s.toOpenStep)
 	s.handle("GET /cai-dat", s.toOpenStep)
-	s.handle("GET "+localui.ImportAt, s.toOpenStep) // requested while the station opens
+	s.handle("GET "+localui.ImportPath, s.toOpenStep) // requested while the station opens
 	s.handle("GET /cai-dat/{$}", s.toOpenStep)
 	s.handle("GET /cai-dat/{buoc}", s.stepPage)
 	s.handle("POST /cai-dat/{buoc}", s.stepPost)
 	s.handle("POST /cai-dat/may/thu", s.testPost)
 	s.handle("GET /cai-dat/may.pdf", s.machinePDF)
 	s.handle("POST /cai-dat/noi-tinh/tep", s.filePost)
-	s.handle("POST /cai-dat/noi-tinh/usb", s.stickPost)
+	s.handle("POST /cai-dat/noi-tinh/usb", s.usbPost)
 	s.handle("GET /cai-dat/phieu.pdf", s.sheetPDF)
 	s.handle("GET /cai-dat/ap-phich.pdf", s.posterPDF)
 	s.handle("GET /cai-dat/khoi-phuc", s.restorePage)
 	s.handle("POST /cai-dat/khoi-phuc", s.restorePost)
-	s.gateRoutes()
+	s.enrollmentRoutes()
 	s.handle("POST /cai-dat/mo", s.openPost)
 	s.handle("/", func(*setupVisit) error { return localui.ErrNotFound })
 }
@@ -166,7 +168,7 @@ func (s *setup) handle(pattern string, h func(v *setupVisit) error) {
 			err = h(v)
 		}
 		if err != nil {
-			s.problem(v, err)
+			s.writeError(v, err)
 		}
 	})
 }
@@ -190,7 +192,7 @@ func parseSetupForm(r *http.Request) error {
 // wordsFor uses the language chosen in the browser, or else the setup's.
 func (s *setup) wordsFor(w http.ResponseWriter, r *http.Request) localui.Words {
 	lang := localui.Language(w, r)
-	if _, err := r.Cookie(localui.LangCookie); err != nil && localui.Known(r.URL.Query().Get("lang")) == "" {
+	if _, err := r.Cookie(localui.LangCookie); err != nil && localui.SupportedLanguage(r.URL.Query().Get("lang")) == "" {
 		lang = localui.First(localui.First(s.state.Language, s.state.Known.Language), lang)
 	}
 	return localui.Words{Locale: s.Locales[lang], Lang: lang}
@@ -199,7 +201,7 @@ func (s *setup) wordsFor(w http.ResponseWriter, r *http.Request) localui.Words {
 // serve admits loopback and authorized clients and asks all others for the code.
 func (s *setup) serve(w http.ResponseWriter, r *http.Request) {
 	open := r.URL.Path == "/healthz" || strings.HasPrefix(r.URL.Path, "/static/")
-	if open || localui.FromHere(r) || s.door.knows(r) {
+	if open || localui.IsLoopback(r) || s.access.authorized(r) {
 		s.mux.ServeHTTP(w, r)
 		return
 	}
@@ -207,7 +209,7 @@ func (s *setup) serve(w http.ResponseWriter, r *http.Request) {
 	v := &setupVisit{w: w, r: r, Words: s.wordsFor(w, r)}
 	s.mu.Unlock()
 	if err := s.codePage(v); err != nil {
-		s.problem(v, err)
+		s.writeError(v, err)
 	}
 }
 
@@ -216,18 +218,18 @@ func (s *setup) toOpenStep(v *setupVisit) error {
 	if s.left {
 		return s.opening(v)
 	}
-	v.goTo(s.openStep(v.r.Context()))
+	v.redirect(s.openStep(v.r.Context()))
 	return nil
 }
 
-func (v *setupVisit) goTo(slug string) {
+func (v *setupVisit) redirect(slug string) {
 	http.Redirect(v.w, v.r, "/cai-dat/"+slug, http.StatusSeeOther)
 }
 
 // now returns the PC's time with the user's correction, in Vietnamese time.
 func (s *setup) now() time.Time {
 	now, _ := s.o.Clock()
-	at, ok := s.state.Clock.agreed(now)
+	at, ok := s.state.Clock.corrected(now)
 	if !ok {
 		at = now
 	}
@@ -239,7 +241,7 @@ func (s *setup) today() population.Date { return population.DateOf(s.now()) }
 // show writes a page of the setup.
 func (s *setup) show(v *setupVisit, name, title string, b setupBody) error {
 	b.Faults, b.FirstFault = v.faults, v.firstFault
-	b.Invites, b.Returns = s.o.Invited != nil, s.o.Return != nil
+	b.Invites, b.Returns = s.o.LookupInvitation != nil, s.o.RestoreFromHub != nil
 	b.fill(v)
 	status := v.status
 	if status == 0 {
@@ -267,7 +269,7 @@ func (s *setup) page(v *setupVisit, title string, body any) localui.Page {
 }
 
 // writeError sends the error page for an error that belongs to no field.
-func (s *setup) problem(v *setupVisit, err error) {
+func (s *setup) writeError(v *setupVisit, err error) {
 	status, title, hint := http.StatusInternalServerError, "setup.failed", "setup.failed.hint"
 	switch {
 	case errors.Is(err, localui.ErrNotFound):

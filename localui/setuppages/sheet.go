@@ -41,7 +41,7 @@ func sheetDone(s *setup, ctx context.Context) bool {
 		return false
 	}
 	r, err := s.o.Recovery(ctx)
-	return err == nil && s.state.Sheet == sheetMark(r.Code)
+	return err == nil && s.state.Sheet == codeHash(r.Code)
 }
 
 func viewSheet(s *setup, v *setupVisit) (any, error) {
@@ -73,13 +73,13 @@ func postSheet(s *setup, v *setupVisit) error {
 	for _, g := range []struct{ field, want string }{{"group1", groups[one]}, {"group2", groups[two]}} {
 		switch got := v.sent(g.field); {
 		case got == "":
-			v.fault(g.field, "setup.sheet.missing")
+			v.fieldError(g.field, "setup.sheet.missing")
 		case !sameGroup(got, g.want):
-			v.fault(g.field, "setup.sheet.wrong")
+			v.fieldError(g.field, "setup.sheet.wrong")
 		}
 	}
 	if len(v.faults) == 0 {
-		s.state.Sheet = sheetMark(r.Code)
+		s.state.Sheet = codeHash(r.Code)
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func postSheet(s *setup, v *setupVisit) error {
 // sameGroup compares code groups, ignoring case and reading O as 0 and I or L as 1.
 func sameGroup(a, b string) bool {
 	read := strings.NewReplacer("O", "0", "I", "1", "L", "1")
-	return read.Replace(plainCode(a)) == read.Replace(plainCode(b))
+	return read.Replace(normalizeCode(a)) == read.Replace(normalizeCode(b))
 }
 
 // sheetPDF serves the recovery sheet, the only place where the code appears.
@@ -97,7 +97,7 @@ func (s *setup) sheetPDF(v *setupVisit) error {
 		return err
 	}
 	one, two := askedGroups(r.Code)
-	b, err := printout.RecoverySheet(printout.SheetFacts{Place: s.state.Place, Unit: s.state.UnitName, Province: s.state.Province, UnitCode: s.state.Unit, Station: s.state.Station,
+	b, err := printout.RecoverySheet(printout.RecoveryData{Place: s.state.Place, Unit: s.state.UnitName, Province: s.state.Province, UnitCode: s.state.Unit, Station: s.state.Station,
 		Hub: s.state.Hub, Date: s.today(), Code: r.Code, Asked: []int{one, two}, Fingerprint: r.Fingerprint})
 	if err != nil {
 		return err

@@ -99,7 +99,7 @@ func (st *setupState) check() error {
 	switch {
 	case st.Version != setupVersion:
 		return bad(fmt.Sprintf("version %d, this program reads %d", st.Version, setupVersion))
-	case st.Language != localui.Known(st.Language) || st.Known.Language != localui.Known(st.Known.Language):
+	case st.Language != localui.SupportedLanguage(st.Language) || st.Known.Language != localui.SupportedLanguage(st.Known.Language):
 		return bad("language")
 	case st.Unit != "" && (!isUnitCode(st.Unit) || st.UnitName == "" || st.Place == ""):
 		return bad("unit")
@@ -107,7 +107,7 @@ func (st *setupState) check() error {
 		return bad("hub and pin must be set together")
 	case st.Station > maxStation || st.Mint > maxStation:
 		return bad("station number")
-	case st.Login != "" && !localui.LoginFormed(st.Login):
+	case st.Login != "" && !localui.ValidLogin(st.Login):
 		return bad("login")
 	case st.Data != "" && !slices.Contains(setupData, st.Data):
 		return bad("data")
@@ -124,7 +124,7 @@ func (st *setupState) check() error {
 
 // merge copies the non-zero fields of p into k.
 func (k *setupKnown) merge(p Prefill) {
-	k.Language = localui.First(localui.Known(p.Language), k.Language)
+	k.Language = localui.First(localui.SupportedLanguage(p.Language), k.Language)
 	k.Unit = localui.First(p.Unit, k.Unit)
 	k.Place = localui.First(p.Place, k.Place)
 	k.HubPin = localui.First(p.HubPin, k.HubPin)
@@ -138,7 +138,7 @@ func (k *setupKnown) merge(p Prefill) {
 
 // corrected applies the user's correction to the PC's time. It returns false if the clock was
 // never confirmed or has since gone back by more than ten minutes, as with a dead battery.
-func (c setupClock) agreed(now time.Time) (time.Time, bool) {
+func (c setupClock) corrected(now time.Time) (time.Time, bool) {
 	if !c.Set {
 		now = now.Add(time.Duration(c.Off) * time.Second)
 	}
@@ -147,7 +147,7 @@ func (c setupClock) agreed(now time.Time) (time.Time, bool) {
 
 // codeHash returns 40 bits of a recovery code's hash: enough to tell codes apart, too few to
 // reveal one.
-func sheetMark(code string) string {
+func codeHash(code string) string {
 	sum := sha256.Sum256([]byte("tramxa setup sheet\x00" + code))
 	return hex.EncodeToString(sum[:5])
 }

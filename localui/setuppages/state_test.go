@@ -36,7 +36,7 @@ func TestSetupStateOfVersion1StillReads(t *testing.T) {
 	}
 }
 
-func TestSetupStateRefuses(t *testing.T) {
+func TestParseSetupRejectsInvalidState(t *testing.T) {
 	for name, text := range map[string]string{
 		"another version": `{"version":2,"known":{},"clock":{}}`, "no version": `{}`, "unknown field": `{"version":1,"pasword":"x","known":{},"clock":{}}`,
 		"more after it": `{"version":1,"known":{},"clock":{}} {}`, "language": `{"version":1,"language":"fr","known":{},"clock":{}}`,
@@ -50,7 +50,7 @@ func TestSetupStateRefuses(t *testing.T) {
 	}
 }
 
-func TestDamagedSetupBeginsAnew(t *testing.T) {
+func TestDamagedStateRestartsSetup(t *testing.T) {
 	h, err := New(Options{Load: func() ([]byte, error) { return []byte("\x00nonsense"), nil }, Save: func([]byte) error { return nil },
 		Finish: nil, Recovery: nil})
 	if err == nil || h != nil {
@@ -65,7 +65,7 @@ func TestDamagedSetupBeginsAnew(t *testing.T) {
 
 // TestStationOpensAfterTimeout checks that Opened is called once even if the user stays on the
 // last page.
-func TestStationOpensByItself(t *testing.T) {
+func TestStationOpensAfterTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var opened atomic.Int32
 		s := &setup{o: Options{Opened: func() { opened.Add(1) }}}
@@ -106,6 +106,6 @@ func FuzzSetupState(f *testing.F) {
 		if again, err := parseSetup(out); err != nil || again.Unit != st.Unit || again.Station != st.Station {
 			t.Fatalf("read but not written again: %v %s", err, out)
 		}
-		st.Clock.agreed(time.Unix(1805500800, 0))
+		st.Clock.corrected(time.Unix(1805500800, 0))
 	})
 }

@@ -62,7 +62,7 @@ func (s *setup) find(v *setupVisit) (step setupStep, index int, ok bool) {
 			continue
 		}
 		if i > open || s.done && i < open {
-			v.goTo(slug)
+			v.redirect(slug)
 			return st, i, false
 		}
 		return st, i, true
@@ -112,10 +112,10 @@ func (s *setup) stepPost(v *setupVisit) error {
 	case len(v.faults) > 0:
 		return s.showStep(v, st, i)
 	}
-	if err := s.keep(); err != nil {
+	if err := s.save(); err != nil {
 		return err
 	}
-	v.goTo(setupSteps()[i+1].slug)
+	v.redirect(setupSteps()[i+1].slug)
 	return nil
 }
 
@@ -180,9 +180,9 @@ type languageView struct {
 }
 
 func postLanguage(s *setup, v *setupVisit) error {
-	lang := localui.Known(v.sent("language"))
+	lang := localui.SupportedLanguage(v.sent("language"))
 	if lang == "" {
-		v.fault("language", "setup.language.pick")
+		v.fieldError("language", "setup.language.pick")
 		return nil
 	}
 	s.state.Language = lang

@@ -59,7 +59,7 @@ func viewUnit(s *setup, v *setupVisit) (any, error) {
 		b.Provinces = append(b.Provinces, localui.OptionView{Value: p.Code, Label: p.Name, On: p.Code == province})
 	}
 	b.Asked = b.Query != "" || province != ""
-	code := v.typed("unit", q.Get("ma"))
+	code := v.fieldValue("unit", q.Get("ma"))
 	if b.HasList && b.Asked && code == "" {
 		b.Found, b.More = findUnits(s.o.Units, b.Query, province)
 		if len(b.Found) == 1 {
@@ -70,7 +70,7 @@ func viewUnit(s *setup, v *setupVisit) (any, error) {
 		code = localui.First(s.state.Unit, s.state.Known.Unit)
 	}
 	b.Manual = !b.HasList || q.Has("tay") || v.r.PostForm.Has("unit_name")
-	b.Code, b.Name = code, v.typed("unit_name", "")
+	b.Code, b.Name = code, v.fieldValue("unit_name", "")
 	if b.HasList && !b.Manual {
 		if u, ok := s.o.Units.ByCode(code, population.Date{}); ok {
 			line := lineOfUnit(u)
@@ -84,13 +84,13 @@ func viewUnit(s *setup, v *setupVisit) (any, error) {
 		b.Name = s.state.UnitName
 	}
 	if b.Manual && b.Name == "" && code == s.state.Known.Unit {
-		b.Name = localui.UnitOf(s.state.Known.Place)
+		b.Name = localui.UnitName(s.state.Known.Place)
 	}
 	was := s.state.Place
 	if code != s.state.Unit {
 		was = ""
 	}
-	b.Place = v.typed("place", localui.First(localui.First(was, s.state.Known.Place), localui.PlaceOf(b.Name)))
+	b.Place = v.fieldValue("place", localui.First(localui.First(was, s.state.Known.Place), localui.StationName(b.Name)))
 	b.Focus = "place"
 	if b.Manual {
 		switch "" {
@@ -113,17 +113,17 @@ func postUnit(s *setup, v *setupVisit) error {
 	}
 	switch {
 	case !isUnitCode(code):
-		v.fault("unit", "setup.unit.code_wrong")
+		v.fieldError("unit", "setup.unit.code_wrong")
 	case line.Name == "":
-		v.fault("unit_name", "setup.unit.name_missing")
+		v.fieldError("unit_name", "setup.unit.name_missing")
 	case !isPlace(line.Name):
-		v.fault("unit_name", "setup.unit.name_wrong", "max", maxPlace)
+		v.fieldError("unit_name", "setup.unit.name_wrong", "max", maxPlace)
 	}
 	if place == "" {
-		place = localui.PlaceOf(line.Name)
+		place = localui.StationName(line.Name)
 	}
 	if !isPlace(place) && line.Name != "" {
-		v.fault("place", "setup.unit.name_wrong", "max", maxPlace)
+		v.fieldError("place", "setup.unit.name_wrong", "max", maxPlace)
 	}
 	if len(v.faults) == 0 {
 		s.state.Unit, s.state.UnitName, s.state.Province, s.state.Place = line.Code, line.Name, line.Province, place
@@ -153,9 +153,9 @@ func findUnits(list *codelist.Units, query, province string) (found []unitLine, 
 			hits = append(hits, hit{line, 0})
 		case whole == name:
 			hits = append(hits, hit{line, 1})
-		case localui.IsDigits(whole) && strings.HasPrefix(u.Code, whole), allBegin(asked, strings.Fields(name)):
+		case localui.IsDigits(whole) && strings.HasPrefix(u.Code, whole), allArePrefixes(asked, strings.Fields(name)):
 			hits = append(hits, hit{line, 2})
-		case allBegin(asked, strings.Fields(population.Key2(line.Name+" "+u.Province))):
+		case allArePrefixes(asked, strings.Fields(population.Key2(line.Name+" "+u.Province))):
 			hits = append(hits, hit{line, 3})
 		}
 	}
@@ -175,7 +175,7 @@ func findUnits(list *codelist.Units, query, province string) (found []unitLine, 
 }
 
 // allArePrefixes reports whether each word is a prefix of a string in the second list.
-func allBegin(words, of []string) bool {
+func allArePrefixes(words, of []string) bool {
 	for _, w := range words {
 		if !slices.ContainsFunc(of, func(o string) bool { return strings.HasPrefix(o, w) }) {
 			return false

@@ -13,7 +13,7 @@ import (
 	"tramxa/replication/province/agency"
 )
 
-const apiAt = At + "api/v1"
+const apiPath = Path + "api/v1"
 
 // operation is an API operation as listed on the index page.
 type operation struct{ Path, Key string }
@@ -23,11 +23,11 @@ func (s *site) addAPI() {
 	c.OpenAPIPath, c.DocsPath, c.SchemasPath, c.CreateHooks = "", "", "", nil // the library's docs page loads from another host
 	c.RejectUnknownQueryParameters = true
 	c.Info.Description = s.both("agency.api_rules")
-	c.Servers = []*huma.Server{{URL: apiAt}}
+	c.Servers = []*huma.Server{{URL: apiPath}}
 	c.Components.SecuritySchemes = map[string]*huma.SecurityScheme{"token": {Type: "http", Scheme: "bearer"}}
 	c.Security = []map[string][]string{{"token": {}}}
-	s.api = humago.NewWithPrefix(s.mux, apiAt, c)
-	s.api.UseMiddleware(s.admit)
+	s.api = humago.NewWithPrefix(s.mux, apiPath, c)
+	s.api.UseMiddleware(s.authenticate)
 	get(s, "token", "/token", s.token)
 	get(s, "indicators", "/indicators", func(context.Context, *call, *struct{}) ([]indicator.Indicator, error) {
 		return agency.Indicators(), nil
@@ -49,7 +49,7 @@ func get[In, Out any](s *site, id, path string, answer func(context.Context, *ca
 		c := ctx.Value(callKey{}).(*call)
 		out, err := answer(ctx, c, in)
 		if err != nil {
-			status, words, header := s.explain(err, c.lang)
+			status, words, header := s.errorResponse(err, c.lang)
 			return nil, huma.ErrorWithHeaders(huma.NewError(status, words), header)
 		}
 		return &struct{ Body Out }{out}, nil
@@ -80,7 +80,7 @@ type countsQuery struct {
 
 func counts[T agency.Figures | agency.Ages](s *site, what string, of func(*indicator.Sum) T) func(context.Context, *call, *countsQuery) (agency.Counts[T], error) {
 	return func(ctx context.Context, c *call, q *countsQuery) (agency.Counts[T], error) {
-		return recorded(ctx, s, c, what+" "+q.Period+" "+q.Commune, func() (agency.Counts[T], error) {
+		return auditedRead(ctx, s, c, what+" "+q.Period+" "+q.Commune, func() (agency.Counts[T], error) {
 			return agency.Count(ctx, s.office, c.Grant, agency.Query(*q), of)
 		})
 	}
@@ -104,7 +104,7 @@ type listQuery struct {
 }
 
 func (s *site) list(ctx context.Context, c *call, q *listQuery) (agency.ListCount, error) {
-	return recorded(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListCount, error) { return s.office.CountList(c.Grant, string(q.List), q.Commune) })
+	return auditedRead(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListCount, error) { return s.office.CountList(c.Grant, string(q.List), q.Commune) })
 }
 
 type personsQuery struct {
@@ -115,7 +115,7 @@ type personsQuery struct {
 }
 
 func (s *site) persons(ctx context.Context, c *call, q *personsQuery) (agency.ListPage, error) {
-	return recorded(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListPage, error) {
+	return auditedRead(ctx, s, c, string(q.List)+" "+q.Commune, func() (agency.ListPage, error) {
 		p, err := s.office.ReadList(c.Token, string(q.List), q.Commune, q.After, q.Limit)
 		if err != nil {
 			return p, err

@@ -30,7 +30,7 @@ var update = flag.Bool("update", false, "write the golden file anew")
 var voters = agency.Grant{Communes: []string{"99001"}, Lists: []string{"voters"}, Persons: true}
 
 func TestAPI(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	t.Run("figures are the reports' and come in pages", w.figures)
 	t.Run("lists are the station's and every person is recorded", w.lists)
 	t.Run("a token opens its scope alone", w.scope)
@@ -48,7 +48,7 @@ func TestAPI(t *testing.T) {
 	})
 }
 
-func (w *world) figures(t *testing.T) {
+func (w *fixture) figures(t *testing.T) {
 	token, quarter := w.issue(t, agency.Grant{}), report.QuarterOf(w.Last)
 	first := ask[agency.Counts[agency.Figures]](t, w, "figures?limit=3&period=2026-Q2", token)
 	second := ask[agency.Counts[agency.Figures]](t, w, "figures?limit=3&period=2026-Q2&after="+first.Next, token)
@@ -86,8 +86,8 @@ type rows [][]string
 func (r *rows) Row(cells ...string) error { *r = append(*r, cells); return nil }
 
 // atStation returns a list as the first station computes it.
-func (w *world) atStation(t *testing.T, name string, day population.Date) (table rows, found agencylist.Found) {
-	list, _ := agencylist.Named(name)
+func (w *fixture) atStation(t *testing.T, name string, day population.Date) (table rows, found agencylist.Found) {
+	list, _ := agencylist.Lookup(name)
 	must(t, w.Hub.Register(1, func(v *register.View) (err error) {
 		found, err = list.Write(v, day, &table)
 		return err
@@ -95,7 +95,7 @@ func (w *world) atStation(t *testing.T, name string, day population.Date) (table
 	return table, found
 }
 
-func (w *world) lists(t *testing.T) {
+func (w *fixture) lists(t *testing.T) {
 	day := w.Today.AddDays(300)
 	token := w.issue(t, agency.Grant{Lists: agency.ListNames(), Persons: true, Ethnicity: true, Day: day})
 	for _, name := range token.Lists {
@@ -122,7 +122,7 @@ func (w *world) lists(t *testing.T) {
 	}
 }
 
-func (w *world) scope(t *testing.T) {
+func (w *fixture) scope(t *testing.T) {
 	token, counting := w.issue(t, voters), w.issue(t, agency.Grant{Lists: voters.Lists})
 	outside := []string{"lists/voters/99002", "lists/voters/99002/persons", "lists/elderly/99001/persons", "figures?commune=99002", "population?commune=12345"}
 	for _, path := range outside {
@@ -148,7 +148,7 @@ func (w *world) scope(t *testing.T) {
 	}
 }
 
-func (w *world) nonsense(t *testing.T) {
+func (w *fixture) nonsense(t *testing.T) {
 	token := w.issue(t, voters)
 	for _, path := range []string{"figures?period=March", "figures?period=2099", "figures?limit=0", "figures?limit=x", "figures?comune=99001", "lists/all/99001",
 		"lists/voters/99001/persons?day=2040-01-01", "lists/voters/99001/persons?after=-1-a", "lists/voters/99001/persons?limit=1001"} {
@@ -162,7 +162,7 @@ func (w *world) nonsense(t *testing.T) {
 	}
 }
 
-func (w *world) ending(t *testing.T) {
+func (w *fixture) ending(t *testing.T) {
 	defer w.SetDay(w.Today)
 	short, revoked := w.issue(t, agency.Grant{Until: w.Today}), w.issue(t, agency.Grant{})
 	w.want(t, http.StatusOK, "figures", short.Secret)
@@ -174,7 +174,7 @@ func (w *world) ending(t *testing.T) {
 	w.want(t, http.StatusUnauthorized, "figures", revoked.Secret)
 }
 
-func (w *world) limit(t *testing.T) {
+func (w *fixture) limit(t *testing.T) {
 	defer w.SetDay(w.Today)
 	const two = "lists/voters/99001/persons?limit=2"
 	hasty, greedy := w.issue(t, voters), w.issue(t, voters)
@@ -185,7 +185,7 @@ func (w *world) limit(t *testing.T) {
 		t.Errorf("%d %v", a.Code, a.Header())
 	}
 	w.want(t, http.StatusOK, "token", hasty.Secret)
-	must(t, w.office.Note(t.Context(), greedy.Token, staff.Entry{}, agency.PersonsADay-3))
+	must(t, w.office.RecordAccess(t.Context(), greedy.Token, staff.Entry{}, agency.DailyPersonLimit-3))
 	w.want(t, http.StatusOK, two, greedy.Secret)
 	w.want(t, http.StatusTooManyRequests, two, greedy.Secret)
 	w.want(t, http.StatusOK, "figures", greedy.Secret)
@@ -196,7 +196,7 @@ func (w *world) limit(t *testing.T) {
 
 // description checks that the OpenAPI description is unchanged, because other agencies'
 // programs depend on it.
-func (w *world) description(t *testing.T) {
+func (w *fixture) description(t *testing.T) {
 	const name = "testdata/openapi.json"
 	got := w.get("api/v1/openapi.json", "").Body.Bytes()
 	if *update {
@@ -207,7 +207,7 @@ func (w *world) description(t *testing.T) {
 	}
 }
 
-func (w *world) openData(t *testing.T) {
+func (w *fixture) openData(t *testing.T) {
 	off := func() {
 		if a, b := w.get("du-lieu-mo", ""), w.get("du-lieu-mo/2025.csv", ""); a.Code != http.StatusNotFound || b.Code != http.StatusNotFound {
 			t.Errorf("%d and %d while nothing is published", a.Code, b.Code)
@@ -240,7 +240,7 @@ func (w *world) openData(t *testing.T) {
 	off()
 }
 
-func (w *world) changing(t *testing.T) {
+func (w *fixture) changing(t *testing.T) {
 	token := w.issue(t, voters)
 	_, found := w.atStation(t, "voters", w.Today)
 	next := "lists/voters/99001/persons?after=" + ask[agency.ListPage](t, w, "lists/voters/99001/persons?limit=10", token).Next
@@ -252,7 +252,7 @@ func (w *world) changing(t *testing.T) {
 	w.want(t, http.StatusConflict, next, token.Secret)
 }
 
-func (w *world) divided(t *testing.T) {
+func (w *fixture) divided(t *testing.T) {
 	token := w.issue(t, agency.Grant{Lists: voters.Lists, Persons: true})
 	count := func(code string) int {
 		return len(ask[agency.ListPage](t, w, "lists/voters/"+code+"/persons?limit=1000", token).Rows)
@@ -260,7 +260,7 @@ func (w *world) divided(t *testing.T) {
 	second := agency.Grant{Communes: []string{"99002"}, Lists: voters.Lists, Persons: true}
 	before := w.issue(t, second)
 	one, two := count("99001"), count("99002")
-	_, err := borders.Enter(t.Context(), w.Hub, borders.Order{Kind: borders.Split, Day: "2026-07-01", From: []string{"99001"}, To: "99002", List: "1-1\n1-2\n1-3"})
+	_, err := borders.Apply(t.Context(), w.Hub, borders.Request{Kind: borders.Split, Day: "2026-07-01", From: []string{"99001"}, To: "99002", List: "1-1\n1-2\n1-3"})
 	must(t, err)
 	w.want(t, http.StatusForbidden, "lists/voters/99002/persons", before.Secret)
 	w.want(t, http.StatusOK, "lists/voters/99002/persons", w.issue(t, second).Secret)

@@ -21,26 +21,26 @@ import (
 )
 
 // stubBoard provides the part of a Board that the page frame needs.
-type quietBoard struct{ hubpages.Board }
+type stubBoard struct{ hubpages.Board }
 
-func (quietBoard) Status() hubpages.Status { return hubpages.Status{Leader: "n1"} }
+func (stubBoard) Status() hubpages.Status { return hubpages.Status{Leader: "n1"} }
 
 // serve starts the office site and the public site. The public site fails the test if a URL
 // contains a token.
-func (w *world) serve(t *testing.T) (office, public *httptest.Server) {
-	phones, err := phonesite.New(phonesite.Options{Post: w.Hub})
+func (w *fixture) serve(t *testing.T) (office, public *httptest.Server) {
+	phones, err := phonesite.New(phonesite.Options{Mailboxes: w.Hub})
 	must(t, err)
 	public = httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.RequestURI+r.Referer()+r.Header.Get("Cookie"), "txa1") {
 			t.Errorf("a token was sent with %s", r.RequestURI)
 		}
-		sharesite.Beside(w.site, phones).ServeHTTP(rw, r)
+		sharesite.Mount(w.site, phones).ServeHTTP(rw, r)
 	}))
 	t.Cleanup(public.Close)
 	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts")})
 	must(t, err)
 	must(t, a.Add(t.Context(), 1, "lan", browsertest.Password))
-	pages, err := hubpages.New(hubpages.Options{Board: quietBoard{}, Auth: a, Hub: w.Hub, Now: w.Now, Place: "Tỉnh Thử", Staff: hubpages.Staff{Office: staff.New(w.Hub, a, w.Now)},
+	pages, err := hubpages.New(hubpages.Options{Board: stubBoard{}, Auth: a, Hub: w.Hub, Now: w.Now, Place: "Tỉnh Thử", Staff: hubpages.Staff{Office: staff.New(w.Hub, a, w.Now)},
 		Sharing: hubpages.Sharing{Office: w.office, Public: func() string { return public.URL }}})
 	must(t, err)
 	office = httptest.NewServer(pages)
@@ -49,7 +49,7 @@ func (w *world) serve(t *testing.T) (office, public *httptest.Server) {
 }
 
 type tab struct {
-	*browsertest.Hand
+	*browsertest.Tab
 	t *testing.T
 }
 
@@ -69,21 +69,21 @@ func (h tab) reads(text string) {
 var expected = regexp.MustCompile(`status of (401|422)|"source":"recommendation"|Banner not shown: beforeinstallpromptevent`)
 
 // checkLayout checks that the page fits a PC and a phone. TRAMXA_SHOTS names a folder for screenshots.
-func (h tab) look(name string) {
-	h.Loaded()
+func (h tab) checkLayout(name string) {
+	h.WaitLoaded()
 	for _, s := range []struct {
 		name          string
 		width, height int
 	}{{"phone", 360, 740}, {"pc", 1366, 768}} {
-		h.Size(s.width, s.height)
+		h.SetViewport(s.width, s.height)
 		if h.Eval("String(document.documentElement.scrollWidth > document.documentElement.clientWidth)") != "false" {
 			h.t.Errorf("%s is too wide for a %s", name, s.name)
 		}
 		if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
-			h.Shot(filepath.Join(dir, "sharing-"+name+"-"+s.name+".png"))
+			h.Screenshot(filepath.Join(dir, "sharing-"+name+"-"+s.name+".png"))
 		}
 	}
-	h.Accessible(name)
+	h.CheckAccessibility(name)
 	for _, line := range h.Console() {
 		if !expected.MatchString(line) {
 			h.t.Errorf("%s: %s", name, line)
@@ -91,15 +91,15 @@ func (h tab) look(name string) {
 	}
 }
 
-func TestFromTheOfficeToAnAgencysPhone(t *testing.T) {
+func TestSharingInBrowser(t *testing.T) {
 	desk := tab{browsertest.Start(t, browsertest.Options{}).Open(""), t}
-	w := newWorld(t)
+	w := newFixture(t)
 	office, public := w.serve(t)
 	desk.Go(office.URL + "/co-quan/cap")
 	desk.fill("[name=_login]", "lan")
 	desk.fill("[name=_password]", browsertest.Password)
 	desk.Press("Enter")
-	link := desk.issues()
+	link := desk.issueToken()
 	desk.publishes(office.URL, public.URL)
 	desk.pushes(office.URL)
 
@@ -108,7 +108,7 @@ func TestFromTheOfficeToAnAgencysPhone(t *testing.T) {
 	list, _ := w.atStation(t, "voters", w.Today)
 	phone.opens(link, list[1][1])
 	desk.Go(office.URL + "/co-quan")
-	desk.look("tokens")
+	desk.checkLayout("tokens")
 	desk.Click("main summary")
 	desk.Click("main .danger")
 	desk.reads("Đã thu hồi")
@@ -125,7 +125,7 @@ func TestFromTheOfficeToAnAgencysPhone(t *testing.T) {
 	phone.fill("#door:not([hidden]) #secret", " "+strings.ToLower(strings.ReplaceAll(w.issue(t, voters).Secret, "O", "0")))
 	phone.Press("Enter")
 	phone.reads("Tỷ suất sinh thô")
-	phone.look("figures")
+	phone.checkLayout("figures")
 	public.Close()
 	phone.Reload()
 	phone.reads("Không có mạng")
@@ -133,7 +133,7 @@ func TestFromTheOfficeToAnAgencysPhone(t *testing.T) {
 
 // issueToken issues a token, omitting the legal ground on the first attempt, and returns the
 // link to the voter list.
-func (h tab) issues() string {
+func (h tab) issueToken() string {
 	h.fill("#agency", "Sở Nội vụ <b>")
 	h.fill("#purpose", "Lập danh sách cử tri")
 	h.fill("#until", "31/12/2026")
@@ -141,11 +141,11 @@ func (h tab) issues() string {
 		h.Click(s)
 	}
 	h.reads("ghi căn cứ pháp lý")
-	h.look("grant")
+	h.checkLayout("grant")
 	h.fill("#ground", "Công văn 12/SNV")
 	h.Click("main .main-act")
 	h.reads("Sở Nội vụ <b> · Lập danh sách cử tri · dùng đến 31/12/2026")
-	h.look("issued")
+	h.checkLayout("issued")
 	return h.Eval(`document.querySelector("a[href*=voters]").href`)
 }
 
@@ -165,7 +165,7 @@ func (h tab) opens(link, name string) {
 	h.Click("#names:not([hidden])")
 	h.fill("#finder:not([hidden]) #search", strings.ToUpper(name))
 	h.reads(name)
-	h.look("list")
+	h.checkLayout("list")
 }
 
 func (h tab) publishes(office, public string) {
@@ -175,12 +175,12 @@ func (h tab) publishes(office, public string) {
 	h.Click("[name=incomplete]")
 	h.Click("[value=publish]")
 	h.reads("không cần đăng nhập")
-	h.look("publish")
+	h.checkLayout("publish")
 	h.Go(public + "/chia-se")
-	h.look("first")
+	h.checkLayout("first")
 	h.Click("[href$=du-lieu-mo]")
 	h.reads("Tải tệp CSV năm 2025")
-	h.look("open")
+	h.checkLayout("open")
 }
 
 func (h tab) pushes(office string) {
@@ -191,13 +191,13 @@ func (h tab) pushes(office string) {
 	file := filepath.Join(h.t.TempDir(), "mapping.csv")
 	must(h.t, os.WriteFile(file, []byte("kind,key,name,dhis2_id,category_option_combo\nunit,99001,,Commune0001,\nunit,99004,,Commune0004,\nrow,01-DSX/2026 1,,Births00001,\n"), 0o600))
 	h.Go(office + "/co-quan/dhis2")
-	h.Loaded()
-	h.Choose("#tep", file)
+	h.WaitLoaded()
+	h.ChooseFile("#tep", file)
 	h.Click("#import")
 	h.reads("1 số của 1 trong 4 xã")
 	h.fill("#address", server.URL)
 	h.fill("#password", "d2p_invented")
 	h.Click("main .main-act")
 	h.reads("DHIS2 đã nhận: thêm 1")
-	h.look("dhis2")
+	h.checkLayout("dhis2")
 }

@@ -20,7 +20,7 @@ import (
 )
 
 // OpenDataPath is the URL path of the open data page.
-const OpenAt = At + "du-lieu-mo"
+const OpenDataPath = Path + "du-lieu-mo"
 
 // App describes a page that can be installed on a phone as a web app.
 type App struct {
@@ -30,9 +30,9 @@ type App struct {
 
 // Apps returns the indicators app followed by an app for each sector list.
 func Apps() []App {
-	all := []App{{Path: At + "so-lieu/", Title: i18n.Text{Vi: "Số liệu dân số", En: "Population figures"}}}
+	all := []App{{Path: Path + "so-lieu/", Title: i18n.Text{Vi: "Số liệu dân số", En: "Population figures"}}}
 	for _, l := range agencylist.Lists() {
-		all = append(all, App{At + "danh-sach/" + l.Name + "/", l.Name, i18n.Text{Vi: l.Vi, En: l.En}})
+		all = append(all, App{Path + "danh-sach/" + l.Name + "/", l.Name, i18n.Text{Vi: l.Vi, En: l.En}})
 	}
 	return all
 }
@@ -48,9 +48,9 @@ type page struct {
 }
 
 func (s *site) addPages() {
-	s.handle(At+"{$}", s.first)
-	s.handle(OpenAt, s.openData)
-	s.handle(OpenAt+"/{file}", s.openFile)
+	s.handle(Path+"{$}", s.index)
+	s.handle(OpenDataPath, s.openData)
+	s.handle(OpenDataPath+"/{file}", s.openFile)
 	for _, a := range Apps() {
 		s.handle(a.Path+"{$}", func(w http.ResponseWriter, _ *http.Request, words localui.Words) error {
 			return s.show(w, "agency-app", page{Lang: words.Lang, Title: a.Title.In(words.Lang), App: a, Periods: Periods(words, s.office.Today())})
@@ -67,7 +67,7 @@ func (s *site) handle(path string, serve func(http.ResponseWriter, *http.Request
 		if err := serve(w, r, words); errors.Is(err, opendata.ErrUnpublished) {
 			http.Error(w, words.Text("agency.unpublished"), http.StatusNotFound)
 		} else if err != nil {
-			status, text, _ := s.explain(err, lang)
+			status, text, _ := s.errorResponse(err, lang)
 			http.Error(w, text, status)
 		}
 	})
@@ -96,14 +96,14 @@ func Periods(words localui.Words, today population.Date) (list []localui.OptionV
 func (a App) manifest(w http.ResponseWriter, _ *http.Request, _ localui.Words) error {
 	var icons []map[string]string
 	for _, size := range []string{"192", "512"} {
-		icons = append(icons, map[string]string{"src": At + "icon-" + size + ".png", "sizes": size + "x" + size, "type": "image/png", "purpose": "any maskable"})
+		icons = append(icons, map[string]string{"src": Path + "icon-" + size + ".png", "sizes": size + "x" + size, "type": "image/png", "purpose": "any maskable"})
 	}
 	w.Header().Set("Content-Type", "application/manifest+json")
 	return json.NewEncoder(w).Encode(map[string]any{"id": a.Path, "start_url": a.Path, "scope": a.Path, "name": a.Title.Vi, "lang": "vi",
 		"display": "standalone", "background_color": "#f5f4ef", "theme_color": "#0b5f53", "icons": icons})
 }
 
-func (s *site) first(w http.ResponseWriter, _ *http.Request, words localui.Words) error {
+func (s *site) index(w http.ResponseWriter, _ *http.Request, words localui.Words) error {
 	editions, err := opendata.Editions(s.office.Hub)
 	if err != nil {
 		return err
@@ -124,7 +124,7 @@ func (s *site) openData(w http.ResponseWriter, _ *http.Request, words localui.Wo
 
 func (s *site) openFile(w http.ResponseWriter, r *http.Request, _ localui.Words) error {
 	year, _ := strconv.Atoi(strings.TrimSuffix(r.PathValue("file"), ".csv"))
-	packed, err := opendata.Packed(s.office.Hub, year)
+	packed, err := opendata.Gzipped(s.office.Hub, year)
 	if err != nil {
 		return err
 	}
@@ -134,7 +134,7 @@ func (s *site) openFile(w http.ResponseWriter, r *http.Request, _ localui.Words)
 	} else if body, err = gzip.NewReader(body); err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", tablewriter.Type("csv"))
+	w.Header().Set("Content-Type", tablewriter.ContentType("csv"))
 	w.Header().Set("Content-Disposition", `attachment; filename="dan-so-`+strconv.Itoa(year)+`.csv"`)
 	w.Header().Set("Access-Control-Allow-Origin", "*")
 	_, _ = io.Copy(w, body) // fails only if the client has disconnected

@@ -15,40 +15,40 @@ import (
 )
 
 // Path is the URL path prefix of the site.
-const At = "/chia-se/"
+const Path = "/chia-se/"
 
 //go:embed app
 var app embed.FS
 
 type site struct {
-	office     agency.Office
+	office     agency.Service
 	log        *slog.Logger
 	pages      *localui.Renderer
 	mux        *http.ServeMux
 	api        huma.API
 	operations []operation
 
-	mu   sync.Mutex
-	left map[string]*allowance // by token
+	mu     sync.Mutex
+	limits map[string]*tokenLimits // by token
 }
 
 // New returns the site's handler. A node should use one handler on all its addresses, so that
 // they share the rate limits. Tokens and personal data are never written to log.
-func New(o agency.Office, log *slog.Logger) (http.Handler, error) {
-	pages, err := localui.TheRenderer()
+func New(o agency.Service, log *slog.Logger) (http.Handler, error) {
+	pages, err := localui.SharedRenderer()
 	if err != nil {
 		return nil, err
 	}
-	s := &site{office: o, log: log, pages: pages, mux: http.NewServeMux(), left: make(map[string]*allowance)}
+	s := &site{office: o, log: log, pages: pages, mux: http.NewServeMux(), limits: make(map[string]*tokenLimits)}
 	s.addAPI()
 	s.addPages()
 	description, err := json.MarshalIndent(s.api.OpenAPI(), "", " ")
-	s.mux.HandleFunc("GET "+apiAt+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
+	s.mux.HandleFunc("GET "+apiPath+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write(description)
 	})
-	s.mux.Handle("GET "+At+"static/", http.StripPrefix(strings.TrimSuffix(At, "/"), pages.Assets))
-	s.mux.HandleFunc("GET "+At+"{file}", func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, app, "app/"+r.PathValue("file")) })
+	s.mux.Handle("GET "+Path+"static/", http.StripPrefix(strings.TrimSuffix(Path, "/"), pages.Assets))
+	s.mux.HandleFunc("GET "+Path+"{file}", func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, app, "app/"+r.PathValue("file")) })
 	return s, err
 }
 
@@ -64,9 +64,9 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // Mount returns a handler that routes requests below Path to site and all other requests to others.
-func Beside(site, others http.Handler) http.Handler {
+func Mount(site, others http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if strings.HasPrefix(r.URL.Path+"/", At) {
+		if strings.HasPrefix(r.URL.Path+"/", Path) {
 			site.ServeHTTP(w, r)
 		} else {
 			others.ServeHTTP(w, r)

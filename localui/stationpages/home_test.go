@@ -10,7 +10,7 @@ import (
 )
 
 // The home page shows the previous month, with its pending tasks, until the current month has events.
-func TestFirstPageShowsAMonthWithSomething(t *testing.T) {
+func TestHomeShowsLatestMonthWithEvents(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")

@@ -14,12 +14,12 @@ import (
 )
 
 // stubPractice is a Practice whose methods must not be called.
-type aside struct{ stationpages.Practice }
+type stubPractice struct{ stationpages.Practice }
 
 // In the practice commune, the home page shows the next lesson and detects completed lessons
 // from the book.
 func TestLessonsOfTheFirstMonth(t *testing.T) {
-	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Practice, o.PracticeOf = true, aside{} }).WithUsers()
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Practice, o.PracticeOf = true, stubPractice{} }).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
 	b.Get("/").Is(http.StatusOK).Has("đã làm 0 trong 9 việc", "<b>Ghi một trẻ mới sinh</b>", `href="/ghi/sinh">Làm việc này`)

@@ -32,7 +32,7 @@ func numbered(n int) *pagekit.List {
 
 func hamlet(i int) string { return []string{"Làng Dút", "Làng Kép"}[i%2] }
 
-func TestAListIsSortedNarrowedAndPagedByItsAddress(t *testing.T) {
+func TestListSortFilterAndPaging(t *testing.T) {
 	all, err := localui.LoadLocales()
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +52,7 @@ func TestAListIsSortedNarrowedAndPagedByItsAddress(t *testing.T) {
 	if h := first.Heads[0]; h.Sorted != "descending" || h.Href != "/x?ky=2027-01&thon=L%C3%A0ng+D%C3%BAt&xep=ho#ds" || first.Heads[1].Href != "" {
 		t.Errorf("heading %+v", h)
 	}
-	if want := []localui.KeptField{{Name: "ky", Value: "2027-01"}, {Name: "xep", Value: "-ho"}}; !slices.Equal(first.Kept, want) {
+	if want := []localui.HiddenField{{Name: "ky", Value: "2027-01"}, {Name: "xep", Value: "-ho"}}; !slices.Equal(first.Kept, want) {
 		t.Errorf("the filters keep %v", first.Kept)
 	}
 	if o := first.Filters[0].Options; len(o) != 2 || o[0].Label != "Làng Dút (13.500)" || !o[0].On || o[1].On {

@@ -14,7 +14,7 @@ import (
 // currentUser reads a session's user from the book. The number and the login must both match,
 // because accounts survive a restore of an older book, in which the number may belong to
 // another user.
-func (s *station) userNow(ctx context.Context, number uint32, login string) (u population.User, err error) {
+func (s *station) currentUser(ctx context.Context, number uint32, login string) (u population.User, err error) {
 	err = s.View(ctx, func(v *register.View) error {
 		p := v.User(number)
 		if p == nil || p.Disabled || !strings.EqualFold(p.Login, login) {
@@ -32,7 +32,7 @@ func (s *station) userNow(ctx context.Context, number uint32, login string) (u p
 // createFirstAccount creates the account of the station's head. If the book already has users
 // (it was restored, or the accounts were lost), it sets the password of an existing head
 // instead.
-func (s *station) foundHead(ctx context.Context, f localui.FirstAccount) error {
+func (s *station) createFirstAccount(ctx context.Context, f localui.FirstAccount) error {
 	var number uint32
 	var known bool
 	err := s.View(ctx, func(v *register.View) error {
@@ -48,7 +48,7 @@ func (s *station) foundHead(ctx context.Context, f localui.FirstAccount) error {
 		return err
 	}
 	if known && number == 0 {
-		return &localui.SayError{In: func(w localui.Words) string { return w.Text("first.known") }}
+		return &localui.UserError{In: func(w localui.Words) string { return w.Text("first.known") }}
 	}
 	if number == 0 {
 		a, err := s.o.Registrar.Record(ctx, 0, registrar.Command{Entries: []population.Entry{
@@ -57,7 +57,7 @@ func (s *station) foundHead(ctx context.Context, f localui.FirstAccount) error {
 			return err
 		}
 		if a.Status != registrar.StatusRecorded {
-			return &localui.SayError{In: func(w localui.Words) string { return pagekit.FindingsText(a.Findings, w.Lang) }}
+			return &localui.UserError{In: func(w localui.Words) string { return pagekit.FindingsText(a.Findings, w.Lang) }}
 		}
 		number = 1
 	}

@@ -34,7 +34,7 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 	if v.User.Role == population.RoleTechnician {
 		group("", true, page(true, "/trang-thai", "menu.sync"))
 		group("", true, page(true, "/ky-thuat", "menu.care", pagekit.FinalizePath))
-		group("", true, page(!s.Entered, pagekit.PasswordPath, "account.password"))
+		group("", true, page(!s.InPractice, pagekit.PasswordPath, "account.password"))
 		return f
 	}
 	f.Search = true
@@ -45,14 +45,14 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 		page(writes, "/ghi", "menu.forms", pagekit.TakeSlipPath, pagekit.VitalPath),
 		page(writes && s.o.Slips != nil, pagekit.SlipPath, "menu.slips"),
 		page(writes && s.o.Phones != nil, pagekit.PhonesPath, "menu.phones"),
-		page(writes && s.o.Suspense != nil, pagekit.SuspensePath, "menu.suspense"),
+		page(writes && s.o.Unmatched != nil, pagekit.UnmatchedPath, "menu.suspense"),
 		page(reads, "/bien-dong", "menu.events", "/da-luu", "/dinh-chinh", "/huy"))
 	group("menu.areas", true,
 		page(true, "/dia-ban", "menu.households", "/ho", "/nguoi"),
 		page(reads, pagekit.HamletsPath, "hamlets.title"),
 		page(reads, pagekit.CollaboratorsPath, "collaborators.title"),
 		page(writes, pagekit.PrintPath, "print.title"),
-		page(lists, localui.ImportAt, "menu.import"))
+		page(lists, localui.ImportPath, "menu.import"))
 	group("menu.checks", false,
 		page(reads, "/nguoi-trung", "menu.doubles"),
 		page(writes, pagekit.KinPath, "menu.kin"),
@@ -62,7 +62,7 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 		page(writes, pagekit.ReviewPath, "review.title"))
 	group("menu.month", true,
 		page(reads, "/thang", "menu.reports", pagekit.FiguresPath, pagekit.TargetsPath),
-		page(reads, dashboard.DashboardAt, "menu.atlas", dashboard.MapAt),
+		page(reads, dashboard.Path, "menu.atlas", dashboard.MapPath),
 		page(writes, pagekit.OpeningPath, "opening.title", pagekit.TotalsPath),
 		page(writes, pagekit.SignerPath, "signer.title"),
 		page(writes && s.o.Circulars != nil, pagekit.CircularPath, "menu.circular"))
@@ -72,6 +72,6 @@ func (s *station) frameOf(v *localui.Visit) localui.Frame {
 		page(head, pagekit.CasesPath, "menu.cases"),
 		page(head, "/ky-thuat", "menu.care"),
 		page(writes, pagekit.FinalizePath, "finalize.title"),
-		page(!s.Entered, pagekit.PasswordPath, "account.password"))
+		page(!s.InPractice, pagekit.PasswordPath, "account.password"))
 	return f
 }

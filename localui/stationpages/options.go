@@ -30,7 +30,7 @@ import (
 // because of the websocket. Shutdown does not close websockets: cancel the server's
 // BaseContext.
 type Options struct {
-	Province adminpages.Province // if nil, invitations and the key backup status are hidden
+	Enrollment adminpages.Enrollment // if nil, invitations and the key backup status are hidden
 
 	Book      pagekit.Book           // required
 	Registrar *registrar.Registrar   // required
@@ -46,7 +46,7 @@ type Options struct {
 	Access func(ctx context.Context, actor uint32, look string, ref population.ID) error
 	// Accesses returns the logged accesses to the given persons and households, oldest first.
 	// If nil, extracts list none.
-	Seen func(ctx context.Context, of ...population.ID) ([]bookpages.Seen, error)
+	Accesses func(ctx context.Context, of ...population.ID) ([]bookpages.Access, error)
 	// HeadCode returns the code that identifies the book as of record seq on printouts
 	// (journal.HeadCode). If nil, printouts have none.
 	HeadCode  func(seq uint64) (string, error)
@@ -56,24 +56,24 @@ type Options struct {
 	Practice  bool     // the book is synthetic, which every page states
 	// PracticeOf controls the practice commune. It is set for both the real book's pages and
 	// the practice commune's own, and is nil if there is no practice commune.
-	PracticeOf Practice
-	Care       adminpages.Care
+	PracticeOf  Practice
+	Maintenance adminpages.Maintenance
 	// Lists enables importing and comparing lists. It may be nil.
 	Lists *importpages.ListOptions
 	// Documents stores signed documents that are too large for an entry; its files never
 	// expire. If nil, signed documents cannot be uploaded.
-	Papers *cryptfile.Drawer
+	Documents *cryptfile.Dir
 	// SignerRoots returns the certificate authorities that the province trusts. If nil, none
 	// are trusted.
 	SignerRoots func() signers.Roots
-	Slips       *slip.Slips          // collaborators' monthly slips; if nil, slips are disabled
-	Left        adminpages.Leftovers // may be nil
+	Slips       *slip.Store          // collaborators' monthly slips; if nil, slips are disabled
+	Leftovers   adminpages.Leftovers // may be nil
 	Phones      *slippages.Phones    // collaborators' phones; if nil, phones are disabled
 	// SignSlip signs the moving slips that families take to another commune. If nil, moving
 	// slips are disabled, as they must be for a synthetic book.
-	SignSlip func(handover.Slip) ([]byte, error)
-	Notices  *notice.Board   // the province's notices for the home page; may be nil
-	Suspense *unmatched.List // unmatched moves and duplicates between communes; nil without a hub
+	SignSlip  func(handover.Slip) ([]byte, error)
+	Notices   *notice.Board   // the province's notices for the home page; may be nil
+	Unmatched *unmatched.List // unmatched moves and duplicates between communes; nil without a hub
 	// Courier exchanges records and receipts with the hub as files. It may be nil.
 	Courier adminpages.Courier
 	Files   adminpages.Files // nil if no files are replicated

@@ -57,26 +57,26 @@ func New(o Options) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	site.Entered = o.Practice && o.PracticeOf != nil
+	site.InPractice = o.Practice && o.PracticeOf != nil
 	kit := &pagekit.Station{Site: site, Book: o.Book, Registrar: o.Registrar, Forms: forms.BySlug(), Place: o.Place,
 		Status: o.Status, Access: o.Access, HeadCode: o.HeadCode,
-		Calendar: orZero(o.Calendar), SignerRoots: orZero(o.SignerRoots), FinalizeState: orZero(o.Care.FinalizeState)}
+		Calendar: orZero(o.Calendar), SignerRoots: orZero(o.SignerRoots), FinalizeState: orZero(o.Maintenance.FinalizeState)}
 
-	book := &bookpages.Pages{Station: kit, Seen: o.Seen}
+	book := &bookpages.Pages{Station: kit, Accesses: o.Accesses}
 	imports := &importpages.Pages{Station: kit, Lists: o.Lists}
 	territory := &territorypages.Pages{Station: kit}
-	moves := &movepages.Pages{Station: kit, SignSlip: o.SignSlip, Suspense: o.Suspense}
+	moves := &movepages.Pages{Station: kit, SignSlip: o.SignSlip, Unmatched: o.Unmatched}
 	checks := &checkpages.Pages{Station: kit, BookPages: book}
 	entry := &formpages.Pages{Station: kit, CheckPages: checks, ImportPages: imports, MovePages: moves}
-	admin := &adminpages.Pages{Station: kit, TerritoryPages: territory, Care: o.Care, Clock: o.Clock, Courier: o.Courier,
-		Files: o.Files, Left: o.Left, Province: o.Province, Changed: o.Changed, SyncNow: o.SyncNow, SetMetered: o.SetMetered}
+	admin := &adminpages.Pages{Station: kit, TerritoryPages: territory, Maintenance: o.Maintenance, Clock: o.Clock, Courier: o.Courier,
+		Files: o.Files, Leftovers: o.Leftovers, Enrollment: o.Enrollment, Changed: o.Changed, SyncNow: o.SyncNow, SetMetered: o.SetMetered}
 	slips := &slippages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, Slips: o.Slips, Phones: o.Phones}
 	reports := &reportpages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, SlipPages: slips,
-		Papers: o.Papers, Circulars: o.Circulars}
+		Documents: o.Documents, Circulars: o.Circulars}
 	home := &homepages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, ImportPages: imports, MovePages: moves,
 		ReportPages: reports, SlipPages: slips, Notices: o.Notices, HasPractice: o.PracticeOf != nil}
 	if o.Lists != nil {
-		entry.Uploads = o.Lists.Drawer
+		entry.Uploads = o.Lists.Uploads
 	}
 	if o.Phones != nil {
 		admin.PhonePost = o.Phones.Post
@@ -88,7 +88,7 @@ func New(o Options) (http.Handler, error) {
 	}
 
 	s := &station{Station: kit, o: o, admin: admin}
-	site.User, site.Found, site.Frame = s.userNow, s.foundHead, s.frameOf
+	site.User, site.CreateFirstAccount, site.Frame = s.currentUser, s.createFirstAccount, s.frameOf
 	site.Mux.Handle("GET /cai-dat/", http.RedirectHandler("/", http.StatusSeeOther)) // a tab left open from the setup
 	s.practiceRoutes()
 	return site.Handler(), nil

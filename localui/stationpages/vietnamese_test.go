@@ -31,9 +31,9 @@ var (
 var foreignWords = strings.Fields(`tramxa english excel enter ctrl esc tab chrome android zalo bluetooth web pano txt xlsx xls csv pdf xml zip
 	grai khmer raglay bru ksor mah hyuk huong kiem lan.nt test thalassemia down edwards patau`)
 
-// TestPagesSpeakVietnamese follows every kind of link of a book that has an import with soft
+// TestPagesHaveNoEnglish follows every kind of link of a book that has an import with soft
 // findings, an undone import and a slip, and finds no English word, kind name or locale key.
-func TestPagesSpeakVietnamese(t *testing.T) {
+func TestPagesHaveNoEnglish(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips, pagetest.WithPhones).WithUsers().Finalize()
 	ids := w.AddFamily()
 	b := w.Login("huong")

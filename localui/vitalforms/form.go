@@ -14,7 +14,7 @@ import (
 )
 
 // fill fills in the form from the certificate and parses it into entries.
-func (c Clerk) fill(v *register.View, a *Act, who *population.Person) {
+func (c Clerk) fill(v *register.View, a *Proposal, who *population.Person) {
 	p, slug, note := a.Paper, "chet", "Theo giấy báo tử điện tử"
 	if p.Kind == vitalcert.Birth {
 		slug, note = "sinh", "Theo giấy chứng sinh điện tử"
@@ -29,14 +29,14 @@ func (c Clerk) fill(v *register.View, a *Act, who *population.Person) {
 		} else {
 			a.Values.Set("date", p.Date.Vi())
 		}
-		a.command.Entries, _ = forms.Read(a.Form, sub, a.Values, 0)
+		a.command.Entries, _ = forms.Parse(a.Form, sub, a.Values, 0)
 	}
 	if a.command.Entries == nil {
 		a.doubt(c.Text("vital.incomplete"))
 	}
 }
 
-func fillBirth(values url.Values, p vitalcert.Paper, sub *forms.Subject, mother *population.Person) {
+func fillBirth(values url.Values, p vitalcert.Certificate, sub *forms.Subject, mother *population.Person) {
 	if values.Get("child.mother") != mother.ID.String() { // the form's defaults are for another woman
 		values.Set("order", "")
 		values.Set("child.relation", "")
@@ -58,7 +58,7 @@ func fillBirth(values url.Values, p vitalcert.Paper, sub *forms.Subject, mother 
 }
 
 // SignatureText returns a localized description of a certificate's signature status.
-func Signed(w localui.Words, s vitalcert.Signature) string {
+func SignatureText(w localui.Words, s vitalcert.Signature) string {
 	key := map[string]string{vitalcert.Intact: "vital.intact", vitalcert.Unsigned: "vital.unsigned", vitalcert.Unchecked: "vital.unchecked", vitalcert.Altered: "vital.changed"}[s.State]
 	text := w.Text(key, "print", s.Fingerprint[:min(len(s.Fingerprint), 16)], "signer", s.Signer, "issuer", s.Issuer)
 	if s.Trust != "" {
@@ -68,17 +68,17 @@ func Signed(w localui.Words, s vitalcert.Signature) string {
 }
 
 // FileErrorText returns a localized message for an error from vitalcert.Read.
-func Unreadable(w localui.Words, name string, err error) string {
+func FileErrorText(w localui.Words, name string, err error) string {
 	var inner vitalcert.FileError
 	if errors.As(err, &inner) {
 		name += " › " + inner.Name
 	}
 	key := "vital.not_xml"
 	switch {
-	case errors.Is(err, vitalcert.ErrNoPaper):
+	case errors.Is(err, vitalcert.ErrNoCertificate):
 		key = "vital.no_paper"
 	case errors.Is(err, vitalcert.ErrTooLarge):
 		key = "vital.too_large"
 	}
-	return name + ": " + w.Text(key, "mb", vitalcert.MaxFile>>20, "n", vitalcert.MaxPapers)
+	return name + ": " + w.Text(key, "mb", vitalcert.MaxFile>>20, "n", vitalcert.MaxCertificates)
 }

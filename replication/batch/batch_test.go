@@ -56,7 +56,7 @@ func equal(a, b []journal.Record) error {
 	return nil
 }
 
-func TestRecordsComeBackByteForByte(t *testing.T) {
+func TestEncodeDecodeRoundTrip(t *testing.T) {
 	pub := testSigner.Public().(ed25519.PublicKey)
 	for _, n := range []int{1, 2, 10, 300, MaxRecords} {
 		src := source(records(41, n, uint64(n)))
@@ -106,7 +106,7 @@ func TestTrailingAndMissingBytesAreRefused(t *testing.T) {
 	}
 }
 
-func TestVerifyNamesTheCause(t *testing.T) {
+func TestVerifyErrors(t *testing.T) {
 	src := source(records(1, 5, 3))
 	b, err := Decode(mustEncode(t, src))
 	if err != nil {
@@ -125,7 +125,7 @@ func TestVerifyNamesTheCause(t *testing.T) {
 	}
 }
 
-func TestEncodeRefusesWhatIsNoSequence(t *testing.T) {
+func TestEncodeRejectsInvalidSequences(t *testing.T) {
 	recs := records(1, 3, 3)
 	recs[2].Seq = 9
 	for _, bad := range [][]journal.Record{nil, recs, {{Seq: 0, Head: []byte{16}}}, {{Seq: 1}}, records(1, MaxRecords+1, 1)} {
@@ -135,7 +135,7 @@ func TestEncodeRefusesWhatIsNoSequence(t *testing.T) {
 	}
 }
 
-func TestCutKeepsItsLimits(t *testing.T) {
+func TestCutRespectsLimits(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	var noise []journal.Record
 	for i := range 30 {

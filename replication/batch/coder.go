@@ -75,7 +75,7 @@ func be(v uint32) []byte { return []byte{byte(v >> 24), byte(v >> 16), byte(v >>
 func (c *coder) finish() []byte { return append(c.b, c.tail()...) }
 
 // atEnd reports, after decoding, whether the input ends exactly where the encoder would have ended it.
-func (c *coder) whole() bool {
+func (c *coder) atEnd() bool {
 	settled := c.pos - 4
 	tail := c.tail()
 	return settled+len(tail) == len(c.b) && string(tail) == string(c.b[settled:])

@@ -52,7 +52,7 @@ func train(id uint32) (*model, error) {
 }
 
 // primedModel returns a new model that is trained on a dictionary.
-func primed(id uint32, c *coder) (*model, error) {
+func primedModel(id uint32, c *coder) (*model, error) {
 	if id != newestDictionary {
 		m, err := train(id)
 		if err == nil {

@@ -20,7 +20,7 @@ type Source struct {
 // packing, and its output is deterministic. It returns ErrTooLarge if the records do not fit in
 // one batch; see Cut.
 func Encode(src Source, signer ed25519.PrivateKey) ([]byte, error) {
-	h, err := head(src)
+	h, err := buildHeader(src)
 	if err != nil {
 		return nil, err
 	}
@@ -31,15 +31,15 @@ func Encode(src Source, signer ed25519.PrivateKey) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := seal(h, packed, signer)
+	b := signAndAssemble(h, packed, signer)
 	if len(b) > MaxPacked {
 		return nil, fmt.Errorf("%w: %d bytes packed", ErrTooLarge, len(b))
 	}
 	return b, nil
 }
 
-// seal signs a batch and assembles it.
-func seal(h Header, packed []byte, signer ed25519.PrivateKey) []byte {
+// signAndAssemble signs a batch and assembles it.
+func signAndAssemble(h Header, packed []byte, signer ed25519.PrivateKey) []byte {
 	return assemble(h, packed, ed25519.Sign(signer, h.statement()))
 }
 
@@ -69,7 +69,7 @@ func Cut(src Source, signer ed25519.PrivateKey, l Limits) (b []byte, taken int, 
 }
 
 // buildHeader validates the records and returns their header.
-func head(src Source) (Header, error) {
+func buildHeader(src Source) (Header, error) {
 	if len(src.Records) == 0 {
 		return Header{}, errors.New("batch has no records")
 	}

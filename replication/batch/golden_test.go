@@ -42,7 +42,7 @@ func packings(recs []journal.Record, raw int) map[string]func(*Header) []byte {
 // keep them forever.
 func TestOldBatchesStillOpen(t *testing.T) {
 	src := source(records(41, 25, 11))
-	h, err := head(src)
+	h, err := buildHeader(src)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestOldBatchesStillOpen(t *testing.T) {
 		for name, pack := range packings(src.Records, h.Raw) {
 			h := h
 			packed := pack(&h)
-			if err := os.WriteFile(filepath.Join("testdata", name), seal(h, packed, testSigner), 0o644); err != nil {
+			if err := os.WriteFile(filepath.Join("testdata", name), signAndAssemble(h, packed, testSigner), 0o644); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -79,7 +79,7 @@ func TestOldBatchesStillOpen(t *testing.T) {
 		}
 		pack := packings(src.Records, h.Raw)[filepath.Base(name)]
 		h := h
-		if packed := pack(&h); !bytes.Equal(seal(h, packed, testSigner), enc) {
+		if packed := pack(&h); !bytes.Equal(signAndAssemble(h, packed, testSigner), enc) {
 			t.Errorf("%s: the encoder of a frozen packing has changed", name)
 		}
 	}
@@ -110,7 +110,7 @@ func TestDictionariesAreFrozen(t *testing.T) {
 func TestEveryPackingGivesTheSameRecords(t *testing.T) {
 	for seed := range uint64(12) {
 		src := source(records(1, 1+int(seed*seed), seed))
-		h, err := head(src)
+		h, err := buildHeader(src)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -133,7 +133,7 @@ func TestEveryPackingGivesTheSameRecords(t *testing.T) {
 
 // TestUnusualRecordsRoundTrip covers newer envelopes, bodies that are not tuples, and the
 // largest numbers and nesting.
-func TestOddRecordsSurvive(t *testing.T) {
+func TestUnusualRecordsRoundTrip(t *testing.T) {
 	big := journal.Envelope{Class: 3, At: -1 << 62, Kind: 65535, Version: 255, Actor: 1<<32 - 1, Device: 1<<32 - 1,
 		DeviceSeq: 1<<64 - 1, Op: 1<<63 - 1, Base: 1<<63 - 1, Offset: -1 << 31}
 	fine := journal.Envelope{Trusted: true, At: -5, Kind: 1, Version: 1, DeviceSeq: 1<<60 - 1, Offset: -7}
@@ -152,7 +152,7 @@ func TestOddRecordsSurvive(t *testing.T) {
 		recs[i].Seq = journal.Seq(i + 1)
 	}
 	src := source(recs)
-	h, err := head(src)
+	h, err := buildHeader(src)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,7 +170,7 @@ func TestOddRecordsSurvive(t *testing.T) {
 
 // TestEncoderRespectsCompressionRatio checks that Cut produces no batch that Decode rejects for
 // its compression ratio.
-func TestWhatPacksTooWellIsCutSmaller(t *testing.T) {
+func TestEncoderRespectsCompressionRatio(t *testing.T) {
 	env := journal.Envelope{Kind: 1, Version: 1}
 	var recs []journal.Record
 	for i := range 10 {
@@ -186,12 +186,12 @@ func TestWhatPacksTooWellIsCutSmaller(t *testing.T) {
 		}
 		left = left[n:]
 	}
-	h, err := head(source(recs))
+	h, err := buildHeader(source(recs))
 	if err != nil {
 		t.Fatal(err)
 	}
 	h.Packing = RowsZstd
-	if _, err := Decode(seal(h, compress(packRows(recs, h.Raw)), testSigner)); !errors.Is(err, ErrTooLarge) {
+	if _, err := Decode(signAndAssemble(h, compress(packRows(recs, h.Raw)), testSigner)); !errors.Is(err, ErrTooLarge) {
 		t.Fatalf("a bomb: %v", err)
 	}
 }
@@ -210,14 +210,14 @@ func FuzzDecode(f *testing.F) {
 	}
 	f.Add([]byte(magic))
 	small := source(records(1, 2, 3))
-	h, err := head(small)
+	h, err := buildHeader(small)
 	if err != nil {
 		f.Fatal(err)
 	}
 	for _, pack := range packings(small.Records, h.Raw) {
 		h := h
 		packed := pack(&h)
-		f.Add(seal(h, packed, testSigner))
+		f.Add(signAndAssemble(h, packed, testSigner))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		check := func(b []byte) {
@@ -232,7 +232,7 @@ func FuzzDecode(f *testing.F) {
 			if raw != got.Raw || raw > MaxRaw || len(got.Records) != got.Count() || len(got.Records) > MaxRecords {
 				t.Fatalf("%d records of %d bytes under header %+v", len(got.Records), raw, got.Header)
 			}
-			if _, err := head(Source{Origin: got.Origin, PreHash: got.PreHash, Records: got.Records}); err != nil {
+			if _, err := buildHeader(Source{Origin: got.Origin, PreHash: got.PreHash, Records: got.Records}); err != nil {
 				t.Fatalf("what was decoded cannot be encoded: %v", err)
 			}
 		}

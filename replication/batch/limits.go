@@ -57,4 +57,4 @@ func (l Limits) Fits(recs []journal.Record) int {
 }
 
 // exceedsRatio reports whether the compression ratio is higher than a decoder accepts.
-func swollen(raw, packed int) bool { return raw > ratioFree && raw > maxRatio*packed }
+func exceedsRatio(raw, packed int) bool { return raw > ratioFree && raw > maxRatio*packed }

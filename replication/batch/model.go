@@ -49,8 +49,8 @@ const columns = 1 << 13
 // column holds the history of one tuple position in one kind of entry.
 type column struct {
 	value     int64  // last number
-	said      uint32 // hash of the last coded value
-	said2     uint32 // hash of the value before that
+	lastHash  uint32 // hash of the last coded value
+	prevHash  uint32 // hash of the value before that
 	cost      int32  // recent average size of the numbers, in 1/16 bit
 	costDelta int32  // the same for their deltas
 	seen      uint32
@@ -82,10 +82,10 @@ func (m *model) column(key uint32) *column { return &m.cols[mix32(key)%columns] 
 func (m *model) contexts(key uint32, c *column) [inputs]uint32 {
 	return [inputs]uint32{
 		join(key, 1),
-		join(join(key, 2), c.said),
+		join(join(key, 2), c.lastHash),
 		join(join(key, 3), m.last),
 		join(join(join(key, 4), m.last), m.last2),
-		join(join(join(key, 5), c.said), c.said2),
+		join(join(join(key, 5), c.lastHash), c.prevHash),
 	}
 }
 
@@ -108,7 +108,7 @@ func magnitude(v int64) uint64 {
 }
 
 func (m *model) remember(c *column, h uint32) {
-	c.said2, c.said = c.said, h
+	c.prevHash, c.lastHash = c.lastHash, h
 	m.last2, m.last = m.last, h
 }
 

@@ -29,7 +29,7 @@ type transcoder struct {
 
 // packModelled packs recs with a model trained on a dictionary.
 func packModelled(recs []journal.Record, dictionary uint32) ([]byte, error) {
-	m, err := primed(dictionary, newEncoder())
+	m, err := primedModel(dictionary, newEncoder())
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +41,7 @@ func packModelled(recs []journal.Record, dictionary uint32) ([]byte, error) {
 }
 
 func unpackModelled(packed []byte, h Header) ([]journal.Record, error) {
-	m, err := primed(h.Dictionary, newDecoder(packed))
+	m, err := primedModel(h.Dictionary, newDecoder(packed))
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func unpackModelled(packed []byte, h Header) ([]journal.Record, error) {
 			return nil, fmt.Errorf("%w: record %d", ErrMalformed, recs[i].Seq)
 		}
 	}
-	if left != 0 || !t.c.whole() {
+	if left != 0 || !t.c.atEnd() {
 		return nil, fmt.Errorf("%w: invalid modelled packing", ErrMalformed)
 	}
 	return recs, nil

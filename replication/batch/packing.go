@@ -31,12 +31,12 @@ func pack(recs []journal.Record, h *Header) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(m) < len(best) && !swollen(h.Raw, len(m)) {
+		if len(m) < len(best) && !exceedsRatio(h.Raw, len(m)) {
 			best, h.Packing, h.Dictionary = m, Modelled, newestDictionary
 		}
 	}
 	if len(best) > len(rows)*3/4 {
-		if z := compress(rows); len(z) < len(best) && !swollen(h.Raw, len(z)) {
+		if z := compress(rows); len(z) < len(best) && !exceedsRatio(h.Raw, len(z)) {
 			best, h.Packing, h.Dictionary = z, RowsZstd, 0
 		}
 	}

@@ -40,7 +40,7 @@ func (b *Batch) Suffix(secret journal.Secret, first journal.Seq, signatures []by
 	}
 	skip := int(first - b.First)
 	src := Source{Origin: b.Origin, Secret: secret, PreHash: b.Hashes(secret)[skip], Records: b.Records[skip:]}
-	h, err := head(src)
+	h, err := buildHeader(src)
 	if err != nil {
 		return nil, err
 	}

@@ -28,7 +28,7 @@ const (
 	headSize = len(magic) + 2 + 4 + 4 + saltSize
 
 	// MaxChunk is the size limit of a chunk, which can hold the largest batch.
-	MaxPiece = 256 << 10
+	MaxChunk = 256 << 10
 	// MaxFile is the size limit of a file, many times the first sync of the largest ward.
 	MaxFile = 64 << 20
 
@@ -37,12 +37,12 @@ const (
 )
 
 // Direction is whether a file goes to the hub or to a station.
-type Way uint8
+type Direction uint8
 
 // The directions.
 const (
-	ToHub     Way = 1
-	ToStation Way = 2
+	ToHub     Direction = 1
+	ToStation Direction = 2
 )
 
 // Kind is the type of a chunk's content.
@@ -53,7 +53,7 @@ const (
 	Hello   Kind = 1 // link.Hello
 	Batch   Kind = 2 // package batch
 	Welcome Kind = 3 // link.Welcome
-	Again   Kind = 4 // empty: the hub requests the records after its watermarks again
+	Resend  Kind = 4 // empty: the hub requests the records after its watermarks again
 
 	Suffixes Kind = 5 // batch.SignSuffixes of the batch before it
 
@@ -70,16 +70,16 @@ var (
 	// ErrNewer means that a newer version of tramxa wrote the file.
 	ErrNewer = errors.New("a newer version of tramxa wrote this file")
 	// ErrTruncated means that the end of the file is missing.
-	ErrCut = errors.New("a part of the file is missing: copy it again")
+	ErrTruncated = errors.New("a part of the file is missing: copy it again")
 	// ErrAltered means that the file fails authentication: it was modified, or is for another station.
 	ErrAltered = errors.New("the file was changed on the way, or belongs to another station")
 )
 
 // Header is the unencrypted header of a courier file.
-type Head struct {
-	Way     Way
-	Station journal.Station
-	Epoch   journal.Epoch
+type Header struct {
+	Direction Direction
+	Station   journal.Station
+	Epoch     journal.Epoch
 }
 
 // Writer writes a courier file. Without Close, the file is read as truncated.
@@ -89,8 +89,8 @@ type Writer struct {
 }
 
 // NewWriter writes the header to to and returns a Writer for the chunks.
-func New(to io.Writer, h Head, secret journal.Secret) (*Writer, error) {
-	head := append([]byte(magic), version, byte(h.Way))
+func NewWriter(to io.Writer, h Header, secret journal.Secret) (*Writer, error) {
+	head := append([]byte(magic), version, byte(h.Direction))
 	head = binary.BigEndian.AppendUint32(head, uint32(h.Station))
 	head = binary.BigEndian.AppendUint32(head, uint32(h.Epoch))
 	head = append(head, make([]byte, saltSize)...)
@@ -113,8 +113,8 @@ func newCipher(head []byte, secret journal.Secret) (*aesgcm.ChunkCipher, error) 
 
 // Put encrypts and writes a chunk.
 func (w *Writer) Put(k Kind, b []byte) error {
-	if len(b) > MaxPiece {
-		return fmt.Errorf("courier: chunk of %d bytes exceeds the limit of %d", len(b), MaxPiece)
+	if len(b) > MaxChunk {
+		return fmt.Errorf("courier: chunk of %d bytes exceeds the limit of %d", len(b), MaxChunk)
 	}
 	piece := w.c.Seal(nil, append([]byte{byte(k)}, b...), false)
 	_, err := w.to.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(piece))), piece...))
@@ -125,33 +125,33 @@ func (w *Writer) Put(k Kind, b []byte) error {
 func (w *Writer) Close() error { return w.Put(0, nil) }
 
 // ReadHeader parses the header of a file without authenticating it.
-func ReadHead(file []byte) (Head, error) {
+func ReadHeader(file []byte) (Header, error) {
 	if !bytes.HasPrefix(file, []byte(magic)) {
-		return Head{}, ErrNotCourier
+		return Header{}, ErrNotCourier
 	}
 	if len(file) > len(magic) && file[len(magic)] > version {
-		return Head{}, ErrNewer
+		return Header{}, ErrNewer
 	}
 	if len(file) < headSize {
-		return Head{}, ErrCut
+		return Header{}, ErrTruncated
 	}
 	b := file[len(magic)+1:]
-	h := Head{Way: Way(b[0]), Station: journal.Station(binary.BigEndian.Uint32(b[1:])), Epoch: journal.Epoch(binary.BigEndian.Uint32(b[5:]))}
-	if h.Way != ToHub && h.Way != ToStation || h.Station == 0 || h.Epoch == 0 || file[len(magic)] != version {
-		return Head{}, ErrNotCourier
+	h := Header{Direction: Direction(b[0]), Station: journal.Station(binary.BigEndian.Uint32(b[1:])), Epoch: journal.Epoch(binary.BigEndian.Uint32(b[5:]))}
+	if h.Direction != ToHub && h.Direction != ToStation || h.Station == 0 || h.Epoch == 0 || file[len(magic)] != version {
+		return Header{}, ErrNotCourier
 	}
 	return h, nil
 }
 
 // Chunk is a decrypted part of a courier file.
-type Piece struct {
+type Chunk struct {
 	Kind  Kind
 	Bytes []byte
 }
 
 // Read decrypts and authenticates a file. It returns either all chunks or an error.
-func Read(file []byte, secret journal.Secret) ([]Piece, error) {
-	if _, err := ReadHead(file); err != nil {
+func Read(file []byte, secret journal.Secret) ([]Chunk, error) {
+	if _, err := ReadHeader(file); err != nil {
 		return nil, err
 	}
 	head, rest := file[:headSize], file[headSize:]
@@ -159,17 +159,17 @@ func Read(file []byte, secret journal.Secret) ([]Piece, error) {
 	if err != nil {
 		return nil, err
 	}
-	var pieces []Piece
+	var pieces []Chunk
 	for {
 		if len(rest) < 4 {
-			return nil, ErrCut
+			return nil, ErrTruncated
 		}
 		n := int64(binary.BigEndian.Uint32(rest))
-		if n > MaxPiece+1+aesgcm.Overhead {
+		if n > MaxChunk+1+aesgcm.Overhead {
 			return nil, ErrAltered
 		}
 		if n > int64(len(rest)-4) {
-			return nil, ErrCut
+			return nil, ErrTruncated
 		}
 		b, err := c.Open(nil, rest[4:4+n], false)
 		if err != nil || len(b) == 0 {
@@ -177,7 +177,7 @@ func Read(file []byte, secret journal.Secret) ([]Piece, error) {
 		}
 		rest = rest[4+n:]
 		if b[0] != 0 {
-			pieces = append(pieces, Piece{Kind(b[0]), b[1:]})
+			pieces = append(pieces, Chunk{Kind(b[0]), b[1:]})
 			continue
 		}
 		if len(b) > 1 || len(rest) > 0 {

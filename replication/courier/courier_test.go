@@ -14,14 +14,14 @@ import (
 
 var secret = journal.Secret{1, 2, 3}
 
-func file(t testing.TB) ([]byte, []Piece) {
+func file(t testing.TB) ([]byte, []Chunk) {
 	t.Helper()
 	var b bytes.Buffer
-	w, err := New(&b, Head{ToHub, 7, 1}, secret)
+	w, err := NewWriter(&b, Header{ToHub, 7, 1}, secret)
 	if err != nil {
 		t.Fatal(err)
 	}
-	pieces := []Piece{{Hello, []byte("hello")}, {Batch, bytes.Repeat([]byte("batch"), 100)}, {Batch, []byte{}}}
+	pieces := []Chunk{{Hello, []byte("hello")}, {Batch, bytes.Repeat([]byte("batch"), 100)}, {Batch, []byte{}}}
 	for _, p := range pieces {
 		if err := w.Put(p.Kind, p.Bytes); err != nil {
 			t.Fatal(err)
@@ -35,7 +35,7 @@ func file(t testing.TB) ([]byte, []Piece) {
 
 // TestReadRejectsDamagedFiles covers truncation, flipped bits, mixed files and another
 // station's secret.
-func TestWhatACourierCanDo(t *testing.T) {
+func TestReadRejectsDamagedFiles(t *testing.T) {
 	f, want := file(t)
 	got, err := Read(f, secret)
 	if err != nil || !reflect.DeepEqual(got, want) {

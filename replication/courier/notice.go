@@ -48,10 +48,10 @@ func ReadNotice(file []byte, pin *identity.Pin) (Notice, error) {
 	case !IsNotice(file):
 		return Notice{}, ErrNotCourier
 	case len(file) <= noticeSize:
-		return Notice{}, ErrCut
+		return Notice{}, ErrTruncated
 	case file[len(noticeMagic)] > noticeVersion:
 		return Notice{}, ErrNewer
-	case pin != nil && !pin.Signed(file[:noticeSize], file[noticeSize:]):
+	case pin != nil && !pin.VerifySignature(file[:noticeSize], file[noticeSize:]):
 		return Notice{}, ErrAltered
 	}
 	b := file[len(noticeMagic)+1:]

@@ -20,9 +20,9 @@ const (
 	secretSize = 12                                 // characters: 60 bits
 	// Any client can get the hub's proof and guess the code offline. These iterations add 17
 	// bits of work.
-	stretch  = 1 << 17
-	maxHubs  = 9
-	maxTyped = 2048
+	pbkdf2Iterations = 1 << 17
+	maxHubs          = 9
+	maxInput         = 2048
 )
 
 // Invitation allows one PC to become a station. Its text form is CODE@HOST:PORT,…#PIN; the pin
@@ -64,18 +64,18 @@ func (i Invitation) Text() string {
 
 // Key derives the shared secret from the code. The hub stores it instead of the code.
 func (i Invitation) Key(pin identity.Pin) ([]byte, error) {
-	return pbkdf2.Key(sha256.New, i.secret, fmt.Appendf(nil, "tramxa invitation v1 %d %s", i.Station, pin), stretch, 32)
+	return pbkdf2.Key(sha256.New, i.secret, fmt.Appendf(nil, "tramxa invitation v1 %d %s", i.Station, pin), pbkdf2Iterations, 32)
 }
 
 // ParseInvitation parses a typed Code or Text. It ignores case, spaces and dashes, and reads O
 // as 0, and I and L as 1. The error is ErrCode or ErrAddress.
 func ParseInvitation(text string) (i Invitation, err error) {
-	if len(text) > maxTyped {
+	if len(text) > maxInput {
 		return i, ErrCode
 	}
 	text, pin, _ := strings.Cut(text, "#")
 	code, hub, _ := strings.Cut(text, "@")
-	code = strings.Map(asMeant, code)
+	code = strings.Map(normalizeRune, code)
 	cut := len(code) - secretSize
 	if cut < 1 || strings.Trim(code, alphabet) != "" {
 		return i, ErrCode
@@ -92,7 +92,7 @@ func ParseInvitation(text string) (i Invitation, err error) {
 	return i, err
 }
 
-func asMeant(r rune) rune {
+func normalizeRune(r rune) rune {
 	switch r = unicode.ToUpper(r); {
 	case unicode.IsSpace(r) || strings.ContainsRune("-–—._\ufeff", r):
 		return -1

@@ -15,66 +15,66 @@ import (
 )
 
 const (
-	maxMessage = 8 << 10
-	visitTime  = time.Minute
+	maxMessage     = 8 << 10
+	requestTimeout = time.Minute
 )
 
 // Error is the reason that an enrollment request failed. The values are part of the wire format.
-type Refusal string
+type Error string
 
-func (r Refusal) Error() string { return "gate: " + string(r) }
+func (r Error) Error() string { return "gate: " + string(r) }
 
 // Errors sent by the hub.
 const (
-	ErrNotInvited Refusal = "not_invited" // no invitation has this number, or it was withdrawn
-	ErrUsed       Refusal = "used"        // by another PC
-	ErrExpired    Refusal = "expired"
-	ErrSuspended  Refusal = "suspended" // the invitation is older than a restore of the hub
-	ErrOther      Refusal = "other"     // the invitation is for another station or commune
-	ErrUnknown    Refusal = "unknown"   // no such station
-	ErrClosed     Refusal = "closed"    // the station is fenced
-	ErrWait       Refusal = "wait"      // another PC is bound to the station until an operator replaces it
-	ErrNoKeys     Refusal = "no_keys"
-	ErrBusy       Refusal = "busy" // the node cannot handle the request now
-	ErrOld        Refusal = "old"  // the hub's version does not support the operation
+	ErrNotInvited  Error = "not_invited" // no invitation has this number, or it was withdrawn
+	ErrUsed        Error = "used"        // by another PC
+	ErrExpired     Error = "expired"
+	ErrSuspended   Error = "suspended" // the invitation is older than a restore of the hub
+	ErrMismatch    Error = "other"     // the invitation is for another station or commune
+	ErrUnknown     Error = "unknown"   // no such station
+	ErrClosed      Error = "closed"    // the station is fenced
+	ErrBound       Error = "wait"      // another PC is bound to the station until an operator replaces it
+	ErrNoKeys      Error = "no_keys"
+	ErrBusy        Error = "busy" // the node cannot handle the request now
+	ErrUnsupported Error = "old"  // the hub's version does not support the operation
 )
 
 // Errors detected by the client.
 const (
-	ErrCode    Refusal = "code"    // the text is not an invitation
-	ErrAddress Refusal = "address" // the hub's address is missing or invalid
-	ErrProof   Refusal = "proof"   // the two ends do not share the secret
-	ErrNobody  Refusal = "nobody"  // no node was reached
+	ErrCode        Error = "code"    // the text is not an invitation
+	ErrAddress     Error = "address" // the hub's address is missing or invalid
+	ErrProof       Error = "proof"   // the two ends do not share the secret
+	ErrUnreachable Error = "nobody"  // no node was reached
 )
 
 // Op is the operation of an enrollment request.
-type Errand string
+type Op string
 
 // The operations.
 const (
-	Look    Errand = "look"    // returns an invitation's details without using it
-	Join    Errand = "join"    // uses an invitation to register a station
-	Deposit Errand = "deposit" // uploads the station's encrypted keys
-	Return  Errand = "return"  // downloads the station's encrypted keys
+	OpLookup    Op = "look"    // returns an invitation's details without using it
+	OpJoin      Op = "join"    // uses an invitation to register a station
+	OpStoreKeys Op = "deposit" // uploads the station's encrypted keys
+	OpRecover   Op = "return"  // downloads the station's encrypted keys
 )
 
 // Hello is the client's first message. It is not authenticated.
-type Knock struct {
-	Errand  Errand          `json:"errand"`
+type Hello struct {
+	Op      Op              `json:"errand"`
 	Station journal.Station `json:"station"`
 	Install []byte          `json:"install,omitempty"` // SHA-256 of the installation ID
 }
 
 // From reports whether k names the given installation.
-func (k Knock) From(install [16]byte) bool { return hmac.Equal(k.Install, installMark(install[:])) }
+func (k Hello) From(install [16]byte) bool { return hmac.Equal(k.Install, hashInstall(install[:])) }
 
-func installMark(install []byte) []byte {
+func hashInstall(install []byte) []byte {
 	sum := sha256.Sum256(install)
 	return sum[:]
 }
 
 // StationInfo is the configuration that a PC needs, besides its keys, to run as a station.
-type Particulars struct {
+type StationInfo struct {
 	Station journal.Station `json:"station"`
 	Mint    uint32          `json:"mint"`
 	Unit    string          `json:"unit"`
@@ -87,11 +87,11 @@ type Particulars struct {
 
 // message is any of the three messages after the Hello.
 type message struct {
-	Refused     Refusal     `json:"refused,omitempty"`
-	Pin         string      `json:"pin,omitempty"`
-	Proof       []byte      `json:"proof,omitempty"`
-	Load        []byte      `json:"load,omitempty"` // a registration, or encrypted keys
-	Particulars Particulars `json:"particulars,omitzero"`
+	Refused Error       `json:"refused,omitempty"`
+	Pin     string      `json:"pin,omitempty"`
+	Proof   []byte      `json:"proof,omitempty"`
+	Payload []byte      `json:"load,omitempty"` // a registration, or encrypted keys
+	Info    StationInfo `json:"particulars,omitzero"`
 }
 
 func write(w io.Writer, v any) error {

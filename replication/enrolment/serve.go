@@ -11,27 +11,27 @@ import (
 
 // Authorizer decides whether to allow a request. An Error is sent to the client as is, and any
 // other error as ErrBusy.
-type Keeper func(ctx context.Context, k Knock) (Admission, error)
+type Authorizer func(ctx context.Context, k Hello) (Admission, error)
 
 // Admission tells Serve how to continue an allowed request.
 type Admission struct {
-	Secret []byte // the shared secret that the client must prove
-	Sealed []byte // sent before the client's proof, so that it can extract the secret
+	Secret        []byte // the shared secret that the client must prove
+	EncryptedKeys []byte // sent before the client's proof, so that it can extract the secret
 	// Do performs the operation after the client has proved the secret.
-	Do func(load []byte) (Particulars, error)
+	Do func(load []byte) (StationInfo, error)
 }
 
 // Serve handles one request and closes the connection. The error is for logging.
-func Serve(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Keeper) error {
+func Serve(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Authorizer) error {
 	defer c.Close()
-	ctx, cancel := context.WithTimeout(ctx, visitTime)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = c.NetConn().Close() })()
 	p, err := admit(ctx, c, pin, keep)
 	if err == nil {
-		return write(c, message{Particulars: p})
+		return write(c, message{Info: p})
 	}
-	var why Refusal
+	var why Error
 	if !errors.As(err, &why) {
 		why = ErrBusy
 	}
@@ -39,8 +39,8 @@ func Serve(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Keeper) erro
 	return err
 }
 
-func admit(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Keeper) (none Particulars, err error) {
-	var k Knock
+func admit(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Authorizer) (none StationInfo, err error) {
+	var k Hello
 	if err := read(c, &k); err != nil {
 		return none, err
 	}
@@ -52,7 +52,7 @@ func admit(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Keeper) (non
 	if err != nil {
 		return none, err
 	}
-	if err := write(c, message{Pin: pin.String(), Proof: own, Load: a.Sealed}); err != nil {
+	if err := write(c, message{Pin: pin.String(), Proof: own, Payload: a.EncryptedKeys}); err != nil {
 		return none, err
 	}
 	var request message
@@ -62,5 +62,5 @@ func admit(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Keeper) (non
 	if len(a.Secret) == 0 || !hmac.Equal(request.Proof, wanted) {
 		return none, ErrProof
 	}
-	return a.Do(request.Load)
+	return a.Do(request.Payload)
 }

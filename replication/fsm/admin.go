@@ -10,15 +10,15 @@ import (
 // Administrative commands. A command that conflicts with the state is Refused with a reason. A
 // repeated command is Done.
 
-func refuse(format string, args ...any) (Verdict, error) {
-	return Verdict{Outcome: Refused, Reason: fmt.Sprintf(format, args...)}, nil
+func refuse(format string, args ...any) (Result, error) {
+	return Result{Outcome: Refused, Reason: fmt.Sprintf(format, args...)}, nil
 }
 
-func done(err error) (Verdict, error) { return Verdict{Outcome: Done}, err }
+func done(err error) (Result, error) { return Result{Outcome: Done}, err }
 
 // register registers a station's first epoch, or a later one if the station has sent nothing
 // yet. The watermarks start at the base hashes of the genesis.
-func (w *work) register(c RegisterStation) (Verdict, error) {
+func (w *writeTxn) register(c RegisterStation) (Result, error) {
 	g, err := journal.ParseGenesis(c.Genesis)
 	if err != nil {
 		return refuse("the genesis does not verify")
@@ -35,7 +35,7 @@ func (w *work) register(c RegisterStation) (Verdict, error) {
 	}
 	st, ok, err := w.Station(o.Station)
 	if err != nil {
-		return Verdict{}, err
+		return Result{}, err
 	}
 	if ok && o.Epoch < st.Epoch {
 		return refuse("station %d is in epoch %d already", o.Station, st.Epoch)
@@ -45,7 +45,7 @@ func (w *work) register(c RegisterStation) (Verdict, error) {
 	}
 	if m, taken, err := row(&w.View, mintKey(o.Mint), decodeMint); err != nil || taken && m != (mintRow{o.Station, o.Epoch}) {
 		if err != nil {
-			return Verdict{}, err
+			return Result{}, err
 		}
 		return refuse("mint number %d belongs to station %d", o.Mint, m.Station)
 	}
@@ -63,25 +63,25 @@ func (w *work) register(c RegisterStation) (Verdict, error) {
 
 // currentEpoch reads a station and an epoch. The result is Done if the epoch is the station's
 // current one.
-func (w *work) current(s journal.Station, e journal.Epoch) (StationRow, EpochRow, Verdict, error) {
+func (w *writeTxn) currentEpoch(s journal.Station, e journal.Epoch) (StationRow, EpochRow, Result, error) {
 	st, ok, err := w.Station(s)
 	if err != nil {
-		return st, EpochRow{}, Verdict{}, err
+		return st, EpochRow{}, Result{}, err
 	}
 	ep, known, err := w.Epoch(s, e)
 	switch {
 	case err != nil:
-		return st, ep, Verdict{}, err
+		return st, ep, Result{}, err
 	case !ok || !known:
-		return st, ep, Verdict{Outcome: Unregistered, Reason: "station or epoch is not registered"}, nil
+		return st, ep, Result{Outcome: Unregistered, Reason: "station or epoch is not registered"}, nil
 	case e != st.Epoch:
-		return st, ep, Verdict{Outcome: Fenced, Reason: "this epoch of the station has ended"}, nil
+		return st, ep, Result{Outcome: Fenced, Reason: "this epoch of the station has ended"}, nil
 	}
-	return st, ep, Verdict{Outcome: Done}, nil
+	return st, ep, Result{Outcome: Done}, nil
 }
 
-func (w *work) fence(c FenceStation) (Verdict, error) {
-	st, ep, v, err := w.current(c.Station, c.Epoch)
+func (w *writeTxn) fence(c FenceStation) (Result, error) {
+	st, ep, v, err := w.currentEpoch(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done || st.Fenced {
 		return v, err
 	}
@@ -91,29 +91,29 @@ func (w *work) fence(c FenceStation) (Verdict, error) {
 
 // contact records a contact and binds the epoch to the first installation that makes one. Any
 // other installation is a clone and gets Fenced.
-func (w *work) contact(c Contact) (Verdict, error) {
-	st, _, v, err := w.current(c.Station, c.Epoch)
+func (w *writeTxn) contact(c Contact) (Result, error) {
+	st, _, v, err := w.currentEpoch(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
 		return v, err
 	}
 	none := [16]byte{}
 	switch {
 	case st.Fenced:
-		return Verdict{Outcome: Fenced, Reason: "this epoch of the station is fenced"}, nil
+		return Result{Outcome: Fenced, Reason: "this epoch of the station is fenced"}, nil
 	case c.Install != none && st.Install != none && c.Install != st.Install:
-		return Verdict{Outcome: Fenced, Reason: "another installation is bound to this epoch"}, nil
+		return Result{Outcome: Fenced, Reason: "another installation is bound to this epoch"}, nil
 	case c.Install != none:
 		st.Install = c.Install
 	}
 	if err := w.noteContact(&st, c.At); err != nil {
-		return Verdict{}, err
+		return Result{}, err
 	}
 	return v, w.set(stationKey(c.Station), st.encode())
 }
 
 // noteContact advances a station's last contact. From fold version 5 it also replaces a time
 // more than a day in the future, which was written by a leader with a wrong clock.
-func (w *work) noteContact(st *StationRow, at int64) error {
+func (w *writeTxn) noteContact(st *StationRow, at int64) error {
 	if at >= st.Contact-day {
 		st.Contact = max(st.Contact, at)
 		return nil
@@ -126,19 +126,19 @@ func (w *work) noteContact(st *StationRow, at int64) error {
 }
 
 // unbind lets the next installation that makes contact replace the bound one.
-func (w *work) release(c ReleaseInstall) (Verdict, error) {
-	st, _, v, err := w.current(c.Station, c.Epoch)
+func (w *writeTxn) unbind(c UnbindInstall) (Result, error) {
+	st, _, v, err := w.currentEpoch(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
 		return v, err
 	}
 	if st.Fenced {
-		return Verdict{Outcome: Fenced, Reason: "this epoch of the station is fenced"}, nil
+		return Result{Outcome: Fenced, Reason: "this epoch of the station is fenced"}, nil
 	}
 	st.Install = [16]byte{}
 	return v, w.set(stationKey(c.Station), st.encode())
 }
 
-func (w *work) units(c AddUnits) (Verdict, error) {
+func (w *writeTxn) addUnits(c AddUnits) (Result, error) {
 	for _, u := range c.Rows {
 		if u.Code == "" || u.Name == "" {
 			return refuse("a unit needs a code and a name")
@@ -146,13 +146,13 @@ func (w *work) units(c AddUnits) (Verdict, error) {
 	}
 	for _, u := range c.Rows {
 		if err := w.set(unitKey(u.Code, u.From), u.encode()); err != nil {
-			return Verdict{}, err
+			return Result{}, err
 		}
 	}
 	return done(nil)
 }
 
-func (w *work) found(c Found) (Verdict, error) {
+func (w *writeTxn) initCluster(c InitCluster) (Result, error) {
 	m, err := w.meta()
 	if err != nil || m.Incarnation != [8]byte{} {
 		return done(err)
@@ -163,7 +163,7 @@ func (w *work) found(c Found) (Verdict, error) {
 
 // stateHash stores the leader's hash. It is compared with this node's as soon as that has been
 // computed.
-func (w *work) stateHash(c StateHash) (Verdict, error) {
-	w.f.marks.stated(c.Index, c.Hash)
+func (w *writeTxn) stateHash(c StateHash) (Result, error) {
+	w.f.marks.setLeader(c.Index, c.Hash)
 	return done(w.set(hashKey(c.Index), c.Hash[:]))
 }

@@ -34,7 +34,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 			i++
 			continue
 		}
-		n := groupOf(logs[i:])
+		n := groupLen(logs[i:])
 		done, err := f.applyGroup(logs[i:i+n], out[i:i+n])
 		if err != nil {
 			clear(out[i : i+n]) // none of the group was committed
@@ -50,7 +50,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 
 // groupLen returns how many leading entries share a transaction. MarkState ends its group, so
 // that every node hashes the state at the same command.
-func groupOf(logs []*raft.Log) int {
+func groupLen(logs []*raft.Log) int {
 	bytes := 0
 	for i, l := range logs {
 		if bytes += weight(l); bytes > groupBytes && i > 0 {
@@ -67,7 +67,7 @@ func groupOf(logs []*raft.Log) int {
 // so a group holds about 2,000 persons, a quarter of a transaction.
 func weight(l *raft.Log) int {
 	c, _ := DecodeCommand(l.Data) // a decoding error is reported when the entry is applied
-	if take, ok := c.(TakeBatch); ok {
+	if take, ok := c.(SubmitBatch); ok {
 		if h, err := batch.Peek(take.Batch); err == nil {
 			return max(len(l.Data), 4*h.Raw)
 		}
@@ -82,26 +82,26 @@ func isMark(l *raft.Log) bool {
 // applyGroup applies as many leading entries as fit in one transaction, at least
 // one, and returns how many.
 func (f *FSM) applyGroup(logs []*raft.Log, out []any) (int, error) {
-	if err := f.waitRoom(); err != nil {
+	if err := f.waitForSpace(); err != nil {
 		return 0, err
 	}
 	before := f.Applied()
 	w := f.begin()
 	defer w.discard()
 	for i, l := range logs {
-		if err := f.accountFor(before.Index, l.Index); err != nil {
+		if err := f.checkGap(before.Index, l.Index); err != nil {
 			return 0, err
 		}
 		before.Index = l.Index
 		w.alone = i == 0
-		v, err := w.entry(l)
+		v, err := w.applyEntry(l)
 		if errors.Is(err, errPart) { // commit the records folded so far
-			if err = w.commit(); err == nil {
-				return f.divide(logs, out, 0)
+			if err = w.commitPart(); err == nil {
+				return f.split(logs, out, 0)
 			}
 		}
 		if tooBig(err) {
-			return f.divide(logs, out, i)
+			return f.split(logs, out, i)
 		}
 		if err != nil {
 			return 0, fmt.Errorf("raft index %d: %w", l.Index, err)
@@ -111,18 +111,18 @@ func (f *FSM) applyGroup(logs []*raft.Log, out []any) (int, error) {
 	last := logs[len(logs)-1]
 	err := w.complete(Applied{Index: last.Index, Term: last.Term})
 	if tooBig(err) {
-		return f.divide(logs, out, len(logs)-1)
+		return f.split(logs, out, len(logs)-1)
 	}
 	if err != nil {
 		return 0, err
 	}
-	f.after(last)
+	f.afterCommit(last)
 	return len(logs), nil
 }
 
 // split handles a group that does not fit in one transaction. It applies only the first fit
 // entries or, if fit is 0, the first entry in several transactions.
-func (f *FSM) divide(logs []*raft.Log, out []any, fit int) (int, error) {
+func (f *FSM) split(logs []*raft.Log, out []any, fit int) (int, error) {
 	clear(out)
 	if fit > 0 {
 		return f.applyGroup(logs[:fit], out[:fit])
@@ -137,7 +137,7 @@ func (f *FSM) divide(logs []*raft.Log, out []any, fit int) (int, error) {
 
 // checkGap checks that every index between before and next is a raft-internal entry. Applying
 // past a missed command would corrupt the state.
-func (f *FSM) accountFor(before, next uint64) error {
+func (f *FSM) checkGap(before, next uint64) error {
 	if f.o.LogType == nil {
 		return nil
 	}
@@ -156,7 +156,7 @@ func (f *FSM) accountFor(before, next uint64) error {
 // applyInParts applies one command in as many transactions as it needs. Only the last one
 // advances the watermark and the applied index. After a crash, the register's own position
 // shows which records were folded.
-func (f *FSM) applyInParts(l *raft.Log) (Verdict, error) {
+func (f *FSM) applyInParts(l *raft.Log) (Result, error) {
 	for {
 		v, finished, err := f.applyPart(l)
 		if err != nil || finished {
@@ -165,28 +165,28 @@ func (f *FSM) applyInParts(l *raft.Log) (Verdict, error) {
 	}
 }
 
-func (f *FSM) applyPart(l *raft.Log) (v Verdict, finished bool, err error) {
-	if err := f.waitRoom(); err != nil {
+func (f *FSM) applyPart(l *raft.Log) (v Result, finished bool, err error) {
+	if err := f.waitForSpace(); err != nil {
 		return v, false, err
 	}
 	w := f.begin()
 	defer w.discard()
 	w.alone = true
-	switch v, err = w.entry(l); {
+	switch v, err = w.applyEntry(l); {
 	case errors.Is(err, errPart):
-		return v, false, w.commit()
+		return v, false, w.commitPart()
 	case err != nil:
 		return v, false, err
 	}
 	if err = w.complete(Applied{Index: l.Index, Term: l.Term}); err != nil {
 		return v, false, err
 	}
-	f.after(l)
+	f.afterCommit(l)
 	return v, true, nil
 }
 
 // afterCommit starts hashing the state if the last entry was a MarkState.
-func (f *FSM) after(last *raft.Log) {
+func (f *FSM) afterCommit(last *raft.Log) {
 	if isMark(last) {
 		f.startMark(last.Index)
 	}
@@ -201,96 +201,96 @@ var (
 
 func tooBig(err error) bool { return errors.Is(err, badger.ErrTxnTooBig) || errors.Is(err, errFull) }
 
-// entry applies one entry of the raft log inside the transaction.
-func (w *work) entry(l *raft.Log) (Verdict, error) {
+// applyEntry applies one entry of the raft log inside the transaction.
+func (w *writeTxn) applyEntry(l *raft.Log) (Result, error) {
 	if l.Type != raft.LogCommand {
-		return Verdict{Outcome: Done}, nil
+		return Result{Outcome: Done}, nil
 	}
 	c, err := DecodeCommand(l.Data)
 	if err != nil {
-		return Verdict{}, err
+		return Result{}, err
 	}
 	w.index = l.Index
 	switch c := c.(type) {
-	case TakeBatch:
-		c.Crib = l.Extensions
-		return w.take(c)
+	case SubmitBatch:
+		c.Cache = l.Extensions
+		return w.submitBatch(c)
 	case RegisterStation:
 		return w.register(c)
 	case FenceStation:
 		return w.fence(c)
 	case AddUnits:
-		return w.units(c)
+		return w.addUnits(c)
 	case RaiseFold:
 		return w.raise(c)
 	case MarkState:
-		return Verdict{Outcome: Done}, nil
+		return Result{Outcome: Done}, nil
 	case StateHash:
 		return w.stateHash(c)
 	case Contact:
 		return w.contact(c)
-	case ReleaseInstall:
-		return w.release(c)
-	case Found:
-		return w.found(c)
+	case UnbindInstall:
+		return w.unbind(c)
+	case InitCluster:
+		return w.initCluster(c)
 	case PublishRelease:
 		return w.publish(c)
 	case SetRing:
-		return w.ring(c)
+		return w.setRing(c)
 	case UpdateReport:
-		return w.update(c)
+		return w.applyReport(c)
 	case PublishCircular:
-		return w.circular(c)
+		return w.publishCircular(c)
 	case OpenBox:
 		return w.openBox(c)
-	case ShutBox:
-		return w.shutBox(c)
-	case PutLetter:
-		return w.letter(c)
+	case CloseBox:
+		return w.applyCloseBox(c)
+	case PutMessage:
+		return w.putMessage(c)
 	case MarkRead:
 		return w.markRead(c)
 	case GrantMint:
 		return w.grant(c)
 	case SweepMail:
 		return w.sweepMail(c)
-	case EditDesk:
-		return w.editDesk(c)
+	case EditDocuments:
+		return w.editDocuments(c)
 	case PutFiles:
 		return w.putFiles(c)
 	}
-	return Verdict{}, fmt.Errorf("%w: %T", ErrNewer, c)
+	return Result{}, fmt.Errorf("%w: %T", ErrNewer, c)
 }
 
 // submitBatch validates a batch. If it is accepted, submitBatch archives it, folds it and
 // advances the watermark.
-func (w *work) take(c TakeBatch) (Verdict, error) {
-	o, err := w.judge(c.Batch, c.Crib)
-	if err != nil || o.verdict.Outcome != Accepted {
-		return o.verdict, err
+func (w *writeTxn) submitBatch(c SubmitBatch) (Result, error) {
+	o, err := w.validate(c.Batch, c.Cache)
+	if err != nil || o.result.Outcome != Accepted {
+		return o.result, err
 	}
 	b, st := o.batch, o.station
 	if b.Origin.Lane == journal.LaneRegister {
 		level, err := w.Fold()
 		if err != nil {
-			return Verdict{}, err
+			return Result{}, err
 		}
 		tx := register.Begin(w.txn, st.Station)
-		tx.Count(&w.rows)
-		tx.InForce(uint8(level))
+		tx.TrackSum(&w.rows)
+		tx.SetLevel(uint8(level))
 		n, err := w.fold(tx, o)
 		if err != nil {
-			return Verdict{}, err
+			return Result{}, err
 		}
 		st.Quarantined += n
 	}
 	mark := &st.Lane[b.Origin.Lane]
 	*mark = Watermark{Seq: b.Last, Hash: b.PostHash, Batches: mark.Batches + 1}
 	if err := w.noteContact(&st, c.At); err != nil {
-		return Verdict{}, err
+		return Result{}, err
 	}
 	s, e, lane := st.Station, st.Epoch, b.Origin.Lane
 	end := indexRow{Last: b.Last, Post: b.PostHash, Index: w.index, At: c.At}
-	return o.verdict, errors.Join(
+	return o.result, errors.Join(
 		w.set(stationKey(s), st.encode()),
 		w.set(batchKey(tableBatch, s, e, lane, b.First), clone(c.Batch)),
 		w.set(batchKey(tableIndex, s, e, lane, b.First), end.encode()),
@@ -299,7 +299,7 @@ func (w *work) take(c TakeBatch) (Verdict, error) {
 
 // fold applies the records of an accepted batch to the register and returns how many were
 // quarantined, including those of earlier parts.
-func (w *work) fold(tx *register.Tx, o offer) (uint64, error) {
+func (w *writeTxn) fold(tx *register.Tx, o validatedBatch) (uint64, error) {
 	p, err := w.progress()
 	if err != nil {
 		return 0, err
@@ -331,7 +331,7 @@ func (w *work) fold(tx *register.Tx, o offer) (uint64, error) {
 
 // full reports whether the register's rows fill half of the transaction. The other half is for
 // one more record and this package's rows.
-func (w *work) full(tx *register.Tx) bool {
+func (w *writeTxn) full(tx *register.Tx) bool {
 	rows, bytes := tx.Size()
 	return int64(rows) > w.f.partRows() || int64(bytes) > w.f.db.MaxBatchSize()/2
 }

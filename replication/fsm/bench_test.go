@@ -30,10 +30,10 @@ func BenchmarkApplyBatch(b *testing.B) {
 						b.Fatal(err)
 					}
 				}
-				l := m.entry(fsm.TakeBatch{At: 1, Batch: cut(b, s, 0, first, n)})
+				l := m.entry(fsm.SubmitBatch{At: 1, Batch: cut(b, s, 0, first, n)})
 				m.log = m.log[:0]
 				b.StartTimer()
-				if v, ok := m.Apply(l).(fsm.Verdict); !ok || v.Outcome != fsm.Accepted {
+				if v, ok := m.Apply(l).(fsm.Result); !ok || v.Outcome != fsm.Accepted {
 					b.Fatal(v)
 				}
 				records += n
@@ -46,7 +46,7 @@ func BenchmarkApplyBatch(b *testing.B) {
 // BenchmarkRowSumOverhead measures the cost of the row sum by also folding each batch in memory
 // with and without it. sum/apply is the difference relative to applying the batch, and sum/fold
 // relative to folding it.
-func BenchmarkSumOfAnApply(b *testing.B) {
+func BenchmarkRowSumOverhead(b *testing.B) {
 	const records = 100
 	m := open(b, b.TempDir())
 	s := grown(b, 7, 5_000)
@@ -63,7 +63,7 @@ func BenchmarkSumOfAnApply(b *testing.B) {
 			b.Fatal(err)
 		}
 		batch := cut(b, s, journal.LaneRegister, first, records)
-		l := m.entry(fsm.TakeBatch{At: 1, Batch: batch})
+		l := m.entry(fsm.SubmitBatch{At: 1, Batch: batch})
 		m.log, first = nil, first+records
 		if err := m.Dry(batch, true); err != nil { // unpacks it and warms the caches
 			b.Fatal(err)
@@ -77,7 +77,7 @@ func BenchmarkSumOfAnApply(b *testing.B) {
 			took[i] += time.Since(begin)
 		}
 		begin := time.Now()
-		if v, ok := m.Apply(l).(fsm.Verdict); !ok || v.Outcome != fsm.Accepted {
+		if v, ok := m.Apply(l).(fsm.Result); !ok || v.Outcome != fsm.Accepted {
 			b.Fatal(v)
 		}
 		took[2] += time.Since(begin)
@@ -90,7 +90,7 @@ func BenchmarkSumOfAnApply(b *testing.B) {
 // BenchmarkRaise refolds a commune of 27,000 persons in which one birth is pending. Applying is
 // blocked meanwhile.
 func BenchmarkRaise(b *testing.B) {
-	defer register.Pretend(2, laterAt(2))()
+	defer register.SetLevelsForTest(2, laterAt(2))()
 	s := replicationtest.NewStation(7, 1)
 	c := synthetic.New(synthetic.Options{Seed: 5, Persons: 27_000, Mint: population.Mint(s.Origin.Mint), Unit: 23764})
 	entries := c.Setup()
@@ -111,7 +111,7 @@ func BenchmarkRaise(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			if v := m.do(fsm.TakeBatch{At: 1, Batch: raw}); v.Outcome != fsm.Accepted {
+			if v := m.do(fsm.SubmitBatch{At: 1, Batch: raw}); v.Outcome != fsm.Accepted {
 				b.Fatal(v)
 			}
 			first = last + 1

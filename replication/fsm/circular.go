@@ -49,7 +49,7 @@ type CircularRow struct {
 
 func circularKey(index uint64) []byte { return be64(stateKey(tableCircular), index) }
 
-func (w *work) circular(c PublishCircular) (Verdict, error) {
+func (w *writeTxn) publishCircular(c PublishCircular) (Result, error) {
 	n := 0
 	errThere := errors.New("circular already stored")
 	err := w.Circulars(func(r CircularRow) error {
@@ -62,7 +62,7 @@ func (w *work) circular(c PublishCircular) (Verdict, error) {
 	case errors.Is(err, errThere):
 		return done(nil)
 	case err != nil:
-		return Verdict{}, err
+		return Result{}, err
 	case n >= MaxCirculars:
 		return refuse("the hub stores at most %d circulars", MaxCirculars)
 	case len(c.File) == 0 || c.Name == "":

@@ -45,28 +45,28 @@ var ErrNewer = errors.New("command from a newer version of tramxa")
 type commandKind uint8
 
 const (
-	kindTake     commandKind = 1
-	kindRegister commandKind = 2
-	kindFence    commandKind = 3
-	kindUnits    commandKind = 4
-	kindRaise    commandKind = 5
-	kindMark     commandKind = 6
-	kindState    commandKind = 7
-	kindContact  commandKind = 8
-	kindFound    commandKind = 9
-	kindRelease  commandKind = 10
-	kindPublish  commandKind = 11
-	kindRing     commandKind = 12
-	kindUpdate   commandKind = 13
-	kindCircular commandKind = 14
-	kindOpenBox  commandKind = 15
-	kindShutBox  commandKind = 16
-	kindLetter   commandKind = 17
-	kindRead     commandKind = 18
-	kindSweep    commandKind = 19
-	kindGrant    commandKind = 20
-	kindDesk     commandKind = 21
-	kindFiles    commandKind = 22
+	kindSubmit    commandKind = 1
+	kindRegister  commandKind = 2
+	kindFence     commandKind = 3
+	kindUnits     commandKind = 4
+	kindRaise     commandKind = 5
+	kindMark      commandKind = 6
+	kindState     commandKind = 7
+	kindContact   commandKind = 8
+	kindInit      commandKind = 9
+	kindUnbind    commandKind = 10
+	kindPublish   commandKind = 11
+	kindRing      commandKind = 12
+	kindUpdate    commandKind = 13
+	kindCircular  commandKind = 14
+	kindOpenBox   commandKind = 15
+	kindCloseBox  commandKind = 16
+	kindMessage   commandKind = 17
+	kindRead      commandKind = 18
+	kindSweep     commandKind = 19
+	kindGrant     commandKind = 20
+	kindDocuments commandKind = 21
+	kindFiles     commandKind = 22
 
 	lastKind = kindFiles
 )
@@ -79,12 +79,12 @@ type Command interface {
 }
 
 // SubmitBatch submits a batch, as received over a link or in a courier file.
-type TakeBatch struct {
+type SubmitBatch struct {
 	At    int64
 	Batch []byte
 	// Cache is the decoded batch from View.Validate, or nil. It is not encoded with the command
 	// but sent in the raft entry's Extensions, which older nodes ignore.
-	Crib []byte
+	Cache []byte
 }
 
 // RegisterStation registers a station and its first or next epoch.
@@ -133,7 +133,7 @@ type Contact struct {
 
 // InitCluster sets the hub's incarnation, a random ID by which stations detect that the hub was
 // replaced. Only the first InitCluster takes effect.
-type Found struct {
+type InitCluster struct {
 	At          int64
 	Incarnation [8]byte
 }
@@ -141,13 +141,13 @@ type Found struct {
 // UnbindInstall unbinds a station's epoch from its installation, for example after a disk was
 // replaced. The next installation to make contact is bound, and the previous one is fenced from
 // then on.
-type ReleaseInstall struct {
+type UnbindInstall struct {
 	At      int64
 	Station journal.Station
 	Epoch   journal.Epoch
 }
 
-func (TakeBatch) kind() commandKind       { return kindTake }
+func (SubmitBatch) kind() commandKind     { return kindSubmit }
 func (RegisterStation) kind() commandKind { return kindRegister }
 func (FenceStation) kind() commandKind    { return kindFence }
 func (AddUnits) kind() commandKind        { return kindUnits }
@@ -155,10 +155,10 @@ func (RaiseFold) kind() commandKind       { return kindRaise }
 func (MarkState) kind() commandKind       { return kindMark }
 func (StateHash) kind() commandKind       { return kindState }
 func (Contact) kind() commandKind         { return kindContact }
-func (Found) kind() commandKind           { return kindFound }
-func (ReleaseInstall) kind() commandKind  { return kindRelease }
+func (InitCluster) kind() commandKind     { return kindInit }
+func (UnbindInstall) kind() commandKind   { return kindUnbind }
 
-func (c TakeBatch) body(*tuple.Writer) {} // see EncodeCommand
+func (c SubmitBatch) body(*tuple.Writer) {} // see EncodeCommand
 
 func (c RegisterStation) body(w *tuple.Writer) {
 	w.Int(c.At)
@@ -199,13 +199,13 @@ func (c Contact) body(w *tuple.Writer) {
 	}
 }
 
-func (c ReleaseInstall) body(w *tuple.Writer) {
+func (c UnbindInstall) body(w *tuple.Writer) {
 	w.Int(c.At)
 	w.Uint(uint64(c.Station))
 	w.Uint(uint64(c.Epoch))
 }
 
-func (c Found) body(w *tuple.Writer) {
+func (c InitCluster) body(w *tuple.Writer) {
 	w.Int(c.At)
 	w.Bytes(c.Incarnation[:])
 }
@@ -213,7 +213,7 @@ func (c Found) body(w *tuple.Writer) {
 // EncodeCommand encodes c for the raft log.
 func EncodeCommand(c Command) ([]byte, error) {
 	b := []byte{commandVersion, byte(c.kind())}
-	if t, ok := c.(TakeBatch); ok {
+	if t, ok := c.(SubmitBatch); ok {
 		if t.At < 0 {
 			return nil, fmt.Errorf("%w: time before 1970", ErrCommand)
 		}
@@ -247,18 +247,18 @@ func DecodeCommand(b []byte) (Command, error) {
 	if b[0] != commandVersion {
 		return nil, fmt.Errorf("%w: version %d", ErrCommand, b[0])
 	}
-	if kind == kindTake {
-		return decodeTake(b[2:end])
+	if kind == kindSubmit {
+		return decodeSubmit(b[2:end])
 	}
 	return decodeTuple(kind, b[2:end])
 }
 
-func decodeTake(b []byte) (Command, error) {
+func decodeSubmit(b []byte) (Command, error) {
 	at, n := binary.Uvarint(b)
 	if n <= 0 || at > maxSecond || (n > 1 && b[n-1] == 0) {
 		return nil, fmt.Errorf("%w: invalid batch time", ErrCommand)
 	}
-	return TakeBatch{At: int64(at), Batch: b[n:]}, nil
+	return SubmitBatch{At: int64(at), Batch: b[n:]}, nil
 }
 
 func decodeTuple(kind commandKind, b []byte) (Command, error) {
@@ -284,10 +284,10 @@ func decodeTuple(kind commandKind, b []byte) (Command, error) {
 		c = StateHash{Index: r.Uint(tuple.MaxInt), Hash: readHash(r)}
 	case kindContact:
 		c = Contact{At: readSecond(r), Station: readStation(r), Epoch: readEpoch(r), Install: readInstall(r)}
-	case kindRelease:
-		c = ReleaseInstall{At: readSecond(r), Station: readStation(r), Epoch: readEpoch(r)}
-	case kindFound:
-		f := Found{At: readSecond(r)}
+	case kindUnbind:
+		c = UnbindInstall{At: readSecond(r), Station: readStation(r), Epoch: readEpoch(r)}
+	case kindInit:
+		f := InitCluster{At: readSecond(r)}
 		fixed(r, f.Incarnation[:])
 		c = f
 	case kindPublish:
@@ -298,12 +298,12 @@ func decodeTuple(kind commandKind, b []byte) (Command, error) {
 		c = readUpdate(r)
 	case kindCircular:
 		c = readCircular(r)
-	case kindOpenBox, kindShutBox, kindLetter, kindRead, kindSweep:
+	case kindOpenBox, kindCloseBox, kindMessage, kindRead, kindSweep:
 		c = readMail(kind, r)
 	case kindGrant:
 		c = readGrant(r)
-	case kindDesk:
-		c = readDesk(r)
+	case kindDocuments:
+		c = readEditDocuments(r)
 	case kindFiles:
 		c = readFiles(r)
 	default:

@@ -21,7 +21,7 @@ var update = flag.Bool("update", false, "write the golden files anew")
 func samples() map[string]fsm.Command {
 	s := replicationtest.NewStation(7, 1)
 	return map[string]fsm.Command{
-		"take":     fsm.TakeBatch{At: 1_772_000_000, Batch: []byte("the batch's own bytes")},
+		"take":     fsm.SubmitBatch{At: 1_772_000_000, Batch: []byte("the batch's own bytes")},
 		"register": fsm.RegisterStation{At: 5, Name: "Trạm mẫu", Secret: s.Secret, Genesis: s.Genesis.Marshal()},
 		"fence":    fsm.FenceStation{At: 6, Station: 7, Epoch: 2},
 		"units":    fsm.AddUnits{At: 7, Rows: []fsm.UnitRow{{Code: "23764", Kind: "xa", Name: "Xã Mẫu", Province: "52", From: "2025-07-01"}}},
@@ -29,8 +29,8 @@ func samples() map[string]fsm.Command {
 		"mark":     fsm.MarkState{At: 8},
 		"state":    fsm.StateHash{Index: 9, Hash: [32]byte{1, 2, 3}},
 		"contact":  fsm.Contact{At: 10, Station: 7, Epoch: 2, Install: [16]byte{4}},
-		"found":    fsm.Found{At: 11, Incarnation: [8]byte{5}},
-		"release":  fsm.ReleaseInstall{At: 12, Station: 7, Epoch: 2},
+		"found":    fsm.InitCluster{At: 11, Incarnation: [8]byte{5}},
+		"release":  fsm.UnbindInstall{At: 12, Station: 7, Epoch: 2},
 		"publish": fsm.PublishRelease{At: 13, By: "lan", Sequence: 9, MinFrom: 4, Version: "1.9.0", Manifest: []byte("manifest"), Signatures: []byte("signed"),
 			Parts: []fsm.ReleasePart{{Hash: [32]byte{1}, Size: 100, System: "linux/amd64"}, {Hash: [32]byte{2}, Size: 30, System: "linux/amd64", From: [32]byte{3}}}},
 		"ring": fsm.SetRing{At: 14, Sequence: 9, Ring: fsm.RingTen, By: "lan", Reason: "quiet week"},
@@ -38,14 +38,14 @@ func samples() map[string]fsm.Command {
 			Reason: "the page did not answer"},
 		"circular": fsm.PublishCircular{At: 16, By: "lan", Name: "Thông tư 05/2027/TT-BYT", File: []byte("signed forms")},
 		"openbox":  fsm.OpenBox{At: 17, Box: fsm.BoxID{1, 2}, Station: 7, Epoch: 2, Access: [32]byte{3}, Until: 18},
-		"shutbox":  fsm.ShutBox{At: 19, Box: fsm.BoxID{1, 2}, Station: 7},
-		"letter":   fsm.PutLetter{At: 20, To: fsm.StationBox(7), From: fsm.BoxID{1, 2}, Sent: 4, Sealed: []byte("sealed")},
+		"shutbox":  fsm.CloseBox{At: 19, Box: fsm.BoxID{1, 2}, Station: 7},
+		"letter":   fsm.PutMessage{At: 20, To: fsm.StationBox(7), From: fsm.BoxID{1, 2}, Sent: 4, Ciphertext: []byte("sealed")},
 		"read":     fsm.MarkRead{At: 21, Reads: []fsm.Read{{Box: fsm.BoxID{1, 2}, After: 4}, {Box: fsm.StationBox(7), After: 22}}},
 		"sweep":    fsm.SweepMail{At: 23},
 		"grant":    fsm.GrantMint{At: 24, Station: 7, Epoch: 2, Mint: 100_007, Copy: [16]byte{6}},
 		"files": fsm.PutFiles{Station: 7, Epoch: 2, Install: [16]byte{4}, Puts: []stationfiles.Put{
 			{ID: stationfiles.ID{1}, Version: 2, Tag: stationfiles.Tag{3}, Bases: []stationfiles.Tag{{4}}, Data: []byte("ciphertext"), Append: true}}},
-		"desk": fsm.EditDesk{Version: 25, Edits: []fsm.Edit{{Name: "a/b", Was: 3, Body: []byte("{}")}, {Name: "a/c", Blind: true, Body: []byte("1")}}},
+		"desk": fsm.EditDocuments{Version: 25, Edits: []fsm.Edit{{Name: "a/b", IfVersion: 3, Body: []byte("{}")}, {Name: "a/c", Unconditional: true, Body: []byte("1")}}},
 	}
 }
 
@@ -88,7 +88,7 @@ func TestOldSnapshotsStillRestore(t *testing.T) {
 	file := filepath.Join("testdata", "snapshot-v1")
 	if *update {
 		m := open(t, t.TempDir())
-		m.do(fsm.Found{At: 1, Incarnation: [8]byte{1}})
+		m.do(fsm.InitCluster{At: 1, Incarnation: [8]byte{1}})
 		m.do(samples()["units"])
 		m.register(replicationtest.NewStation(7, 1))
 		m.do(fsm.Contact{At: 10, Station: 7, Epoch: 1, Install: [16]byte{4}})
@@ -114,7 +114,7 @@ func TestOldSnapshotsStillRestore(t *testing.T) {
 }
 
 // TestContactEncodingIsCanonical checks that an explicit zero installation ID is rejected.
-func TestContactHasOneForm(t *testing.T) {
+func TestContactEncodingIsCanonical(t *testing.T) {
 	b, err := fsm.EncodeCommand(fsm.Contact{At: 12, Station: 12, Epoch: 12, Install: [16]byte{4}})
 	if err != nil {
 		t.Fatal(err)
@@ -179,7 +179,7 @@ func TestAdminCommandsMayBeRepeated(t *testing.T) {
 	m := open(t, t.TempDir())
 	s := replicationtest.NewStation(7, 1)
 	for _, c := range []fsm.Command{registerCommand(s), fsm.AddUnits{Rows: []fsm.UnitRow{{Code: "1", Name: "Xã Mẫu"}}},
-		fsm.Contact{Station: 7, Epoch: 1, Install: [16]byte{1}}, fsm.Found{Incarnation: [8]byte{9}}, fsm.RaiseFold{To: 1},
+		fsm.Contact{Station: 7, Epoch: 1, Install: [16]byte{1}}, fsm.InitCluster{Incarnation: [8]byte{9}}, fsm.RaiseFold{To: 1},
 		fsm.FenceStation{At: 3, Station: 7, Epoch: 1}} {
 		first := m.do(c)
 		h := m.hash()
@@ -191,7 +191,7 @@ func TestAdminCommandsMayBeRepeated(t *testing.T) {
 
 // TestConflictingCommandsAreRefused checks that each refusal has a useful reason and leaves the
 // state unchanged.
-func TestContradictionsAreRefused(t *testing.T) {
+func TestConflictingCommandsAreRefused(t *testing.T) {
 	m := open(t, t.TempDir())
 	s, other := grown(t, 7, 20), replicationtest.NewStation(7, 2)
 	m.register(s)
@@ -231,7 +231,7 @@ func TestContradictionsAreRefused(t *testing.T) {
 }
 
 // TestUnbindAdmitsNextInstallation also checks that the previous installation is then fenced.
-func TestReplacedDiskTakesThePlace(t *testing.T) {
+func TestUnbindAdmitsNextInstallation(t *testing.T) {
 	m := open(t, t.TempDir())
 	m.register(replicationtest.NewStation(7, 1))
 	first, second := [16]byte{1}, [16]byte{2}
@@ -241,13 +241,13 @@ func TestReplacedDiskTakesThePlace(t *testing.T) {
 	}{
 		{fsm.Contact{Station: 7, Epoch: 1, Install: first}, fsm.Done},
 		{fsm.Contact{Station: 7, Epoch: 1, Install: second}, fsm.Fenced},
-		{fsm.ReleaseInstall{Station: 7, Epoch: 2}, fsm.Unregistered},
-		{fsm.ReleaseInstall{Station: 7, Epoch: 1}, fsm.Done},
-		{fsm.ReleaseInstall{Station: 7, Epoch: 1}, fsm.Done},
+		{fsm.UnbindInstall{Station: 7, Epoch: 2}, fsm.Unregistered},
+		{fsm.UnbindInstall{Station: 7, Epoch: 1}, fsm.Done},
+		{fsm.UnbindInstall{Station: 7, Epoch: 1}, fsm.Done},
 		{fsm.Contact{Station: 7, Epoch: 1, Install: second}, fsm.Done},
 		{fsm.Contact{Station: 7, Epoch: 1, Install: first}, fsm.Fenced},
 		{fsm.FenceStation{Station: 7, Epoch: 1}, fsm.Done},
-		{fsm.ReleaseInstall{Station: 7, Epoch: 1}, fsm.Fenced},
+		{fsm.UnbindInstall{Station: 7, Epoch: 1}, fsm.Fenced},
 	} {
 		if v := m.do(step.c); v.Outcome != step.want {
 			t.Fatalf("step %d: %T: %+v, want %s", i, step.c, v, step.want)

@@ -3,4 +3,4 @@
 package fsm
 
 // VerifyTables verifies the tables of the closed database in dir.
-func TablesRead(dir string) error { return tablesRead(dir, Options{}.withDefaults()) }
+func VerifyTables(dir string) error { return verifyTables(dir, Options{}.withDefaults()) }

@@ -19,7 +19,7 @@ func (f *FSM) Transactions() uint64 { return f.ledger.number }
 func (f *FSM) Folded() uint64 { return f.folded }
 
 // Unpacked returns how many decoded batches are in the cache.
-func (f *FSM) Unpacked() int { return len(f.unpacked.last) }
+func (f *FSM) Unpacked() int { return len(f.batchCache.last) }
 
 // SmallParts limits a transaction to the given number of register rows.
 func (f *FSM) SmallParts(rows int64) { f.o.part = rows }
@@ -37,13 +37,13 @@ func (f *FSM) ApplyPart(l *raft.Log) error {
 func (f *FSM) Dry(b []byte, summed bool) error {
 	w := f.begin()
 	defer w.discard()
-	o, err := w.judge(b, nil)
-	if err != nil || o.verdict.Outcome != Accepted {
-		return fmt.Errorf("%v: %w", o.verdict.Outcome, err)
+	o, err := w.validate(b, nil)
+	if err != nil || o.result.Outcome != Accepted {
+		return fmt.Errorf("%v: %w", o.result.Outcome, err)
 	}
 	tx := register.Begin(w.txn, o.station.Station)
 	if summed {
-		tx.Count(&w.rows)
+		tx.TrackSum(&w.rows)
 	}
 	_, err = w.fold(tx, o)
 	return err

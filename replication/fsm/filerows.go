@@ -17,8 +17,8 @@ func fileKey(s journal.Station, id stationfiles.ID) []byte {
 	return append(be32(stateKey(tableFile), s), id[:]...)
 }
 
-func filePieceKey(s journal.Station, f fileRow, piece uint32) []byte {
-	return be32(append(append(be32(stateKey(tableFilePiece), s), f.ID[:]...), f.slot), piece)
+func fileChunkKey(s journal.Station, f fileRow, piece uint32) []byte {
+	return be32(append(append(be32(stateKey(tableFileChunk), s), f.ID[:]...), f.slot), piece)
 }
 
 // fileRow describes a stored file. The zero value is an absent file.
@@ -98,7 +98,7 @@ func (v *View) file(s journal.Station, id stationfiles.ID) (fileRow, error) {
 	return f, err
 }
 
-func (v *View) filePiece(key []byte) ([]byte, error) {
+func (v *View) fileChunk(key []byte) ([]byte, error) {
 	b, ok, err := v.get(key)
 	if err == nil && !ok {
 		err = fmt.Errorf("%w: a chunk of a station's file is missing", ErrDamaged)
@@ -120,11 +120,11 @@ func (v *View) ReadFiles(s journal.Station, q stationfiles.Request) (a stationfi
 		}
 		a.Entries = append(a.Entries, f.Entry)
 		for q.Op == stationfiles.OpGet && offset < f.Size {
-			b, err := v.filePiece(filePieceKey(s, f, offset/filePiece))
+			b, err := v.fileChunk(fileChunkKey(s, f, offset/fileChunkSize))
 			if err != nil {
 				return a, err
 			}
-			b = b[offset%filePiece:]
+			b = b[offset%fileChunkSize:]
 			b = b[:min(len(b), stationfiles.LinkData-len(a.Data))]
 			if len(b) == 0 {
 				return a, nil

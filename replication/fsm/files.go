@@ -21,7 +21,7 @@ const (
 	// fileOverhead is charged for each file, which bounds their number.
 	fileOverhead = 128
 	// fileChunkSize keeps rows out of badger's value log, which never shrinks.
-	filePiece = 3840
+	fileChunkSize = 3840
 )
 
 // PutFiles stores encrypted files of a station. Result.Files has a result for each put. The
@@ -49,22 +49,22 @@ func readFiles(r *tuple.Reader) PutFiles {
 	return c
 }
 
-func (w *work) putFiles(c PutFiles) (Verdict, error) {
-	st, _, v, err := w.current(c.Station, c.Epoch)
+func (w *writeTxn) putFiles(c PutFiles) (Result, error) {
+	st, _, v, err := w.currentEpoch(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
 		return v, err
 	}
 	if st.Fenced || st.Install != c.Install || c.Install == [16]byte{} {
-		return Verdict{Outcome: Fenced, Reason: "this installation may not write the station's files"}, nil
+		return Result{Outcome: Fenced, Reason: "this installation may not write the station's files"}, nil
 	}
 	u, err := w.FileUsage(c.Station)
 	if err != nil {
-		return Verdict{}, err
+		return Result{}, err
 	}
 	results := make([]stationfiles.Result, len(c.Puts))
 	for i, p := range c.Puts {
 		if results[i], err = w.putFile(c.Station, &u, p); err != nil {
-			return Verdict{}, err
+			return Result{}, err
 		}
 	}
 	v.Files = &results
@@ -73,7 +73,7 @@ func (w *work) putFiles(c PutFiles) (Verdict, error) {
 
 // putFile applies one put. An upload in parts fills the file's other slot, so the stored
 // version stays readable until the last part has arrived.
-func (w *work) putFile(s journal.Station, u *FileUsage, p stationfiles.Put) (stationfiles.Result, error) {
+func (w *writeTxn) putFile(s journal.Station, u *FileUsage, p stationfiles.Put) (stationfiles.Result, error) {
 	old, err := w.file(s, p.ID)
 	if err != nil {
 		return stationfiles.Result{}, err
@@ -91,7 +91,7 @@ func (w *work) putFile(s journal.Station, u *FileUsage, p stationfiles.Put) (sta
 	}
 	resumes := p.Total > 0 && u.upload.fileRow == next && u.upload.sum == p.Sum
 	if !resumes && (p.Total > 0 || u.upload.ID == p.ID) {
-		if err := w.dropPieces(s, u.upload.fileRow, u.upload.received); err != nil {
+		if err := w.dropChunks(s, u.upload.fileRow, u.upload.received); err != nil {
 			return stationfiles.Result{}, err
 		}
 		u.upload = upload{}
@@ -102,7 +102,7 @@ func (w *work) putFile(s journal.Station, u *FileUsage, p stationfiles.Put) (sta
 			return stationfiles.Result{Status: stationfiles.Partial, Offset: u.upload.received}, nil
 		}
 	}
-	if err := w.writePieces(s, next, offset, p.Data); err != nil {
+	if err := w.writeChunks(s, next, offset, p.Data); err != nil {
 		return stationfiles.Result{}, err
 	}
 	if p.Total > 0 {
@@ -112,7 +112,7 @@ func (w *work) putFile(s journal.Station, u *FileUsage, p stationfiles.Put) (sta
 		u.upload = upload{}
 	}
 	if !p.Append {
-		err = w.dropPieces(s, old, old.Size)
+		err = w.dropChunks(s, old, old.Size)
 	}
 	u.Bytes += next.cost() - old.cost()
 	u.Digest ^= old.Digest() ^ next.Digest()
@@ -138,17 +138,17 @@ func (u FileUsage) check(old, next fileRow, p stationfiles.Put) stationfiles.Sta
 }
 
 // writeChunks appends data to the offset bytes that f's slot holds.
-func (w *work) writePieces(s journal.Station, f fileRow, offset uint32, data []byte) error {
-	for piece := offset / filePiece; len(data) > 0; piece++ {
-		key := filePieceKey(s, f, piece)
+func (w *writeTxn) writeChunks(s journal.Station, f fileRow, offset uint32, data []byte) error {
+	for piece := offset / fileChunkSize; len(data) > 0; piece++ {
+		key := fileChunkKey(s, f, piece)
 		var b []byte
-		if piece*filePiece < offset {
+		if piece*fileChunkSize < offset {
 			var err error
-			if b, err = w.filePiece(key); err != nil {
+			if b, err = w.fileChunk(key); err != nil {
 				return err
 			}
 		}
-		n := min(filePiece-len(b), len(data))
+		n := min(fileChunkSize-len(b), len(data))
 		if err := w.set(key, append(b, data[:n]...)); err != nil {
 			return err
 		}
@@ -158,9 +158,9 @@ func (w *work) writePieces(s journal.Station, f fileRow, offset uint32, data []b
 }
 
 // dropChunks removes the size bytes that f's slot holds.
-func (w *work) dropPieces(s journal.Station, f fileRow, size uint32) error {
-	for piece := uint32(0); piece*filePiece < size; piece++ {
-		if err := w.drop(filePieceKey(s, f, piece)); err != nil {
+func (w *writeTxn) dropChunks(s journal.Station, f fileRow, size uint32) error {
+	for piece := uint32(0); piece*fileChunkSize < size; piece++ {
+		if err := w.drop(fileChunkKey(s, f, piece)); err != nil {
 			return err
 		}
 	}

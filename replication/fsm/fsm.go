@@ -37,8 +37,8 @@ type Options struct {
 	// there is no check.
 	LogType func(index uint64) (raft.LogType, error)
 	// CheckSpace, if not nil, returns diskspace.ErrFull while free disk space is below the reserve.
-	Room func() error
-	Log  *slog.Logger // nil: discarded
+	CheckSpace func() error
+	Log        *slog.Logger // nil: discarded
 
 	lean bool  // no transaction will be written
 	part int64 // register rows after which a transaction counts as full; 0: half of badger's limit
@@ -71,14 +71,14 @@ type FSM struct {
 	stopped error
 	closed  bool
 
-	tip            // used only by the applying goroutine
-	folded  uint64 // records folded, committed or not; used only by the applying goroutine
-	damage  error  // found by Open
-	proving sync.Mutex
-	cleared uint64 // bad block count at the last successful verification; guarded by verifying
-	marks   *marks
+	tip              // used only by the applying goroutine
+	folded    uint64 // records folded, committed or not; used only by the applying goroutine
+	damage    error  // found by Open
+	verifying sync.Mutex
+	cleared   uint64 // bad block count at the last successful verification; guarded by verifying
+	marks     *marks
 	// batchCache is shared by readers and the applying goroutine.
-	unpacked *unpacked
+	batchCache *batchCache
 
 	halt    chan struct{} // closed by Halt
 	halting sync.Once
@@ -96,7 +96,7 @@ func Open(o Options) (*FSM, error) {
 	if err := vfs.OS.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, err
 	}
-	f := &FSM{o: o, marks: newMarks(), unpacked: new(unpacked), cleared: badblocks.Met(), halt: make(chan struct{})}
+	f := &FSM{o: o, marks: newMarks(), batchCache: new(batchCache), cleared: badblocks.Count(), halt: make(chan struct{})}
 	name, err := currentName(o.Dir)
 	if errors.Is(err, errCurrent) {
 		f.damage = err
@@ -106,7 +106,7 @@ func Open(o Options) (*FSM, error) {
 	if name != "" {
 		err = f.load(name)
 		if err == nil {
-			if err := f.follows(); errors.Is(err, ErrNewer) { // other errors surface when the state is used
+			if err := f.checkFoldVersion(); errors.Is(err, ErrNewer) { // other errors surface when the state is used
 				return nil, errors.Join(err, f.Close())
 			}
 			return f, sweep(o.Dir, name)
@@ -134,11 +134,11 @@ func Open(o Options) (*FSM, error) {
 
 // checkFoldVersion rejects a state with a fold version that this binary does not support.
 // Continuing would diverge from the nodes that do.
-func (f *FSM) follows() error {
+func (f *FSM) checkFoldVersion() error {
 	return f.View(func(v *View) error {
 		fold, err := v.Fold()
-		if err == nil && fold > uint32(register.Newest()) {
-			err = hint.Wrap(fmt.Errorf("%w: the state here has fold version %d, this version supports %d", ErrNewer, fold, register.Newest()),
+		if err == nil && fold > uint32(register.MaxLevel()) {
+			err = hint.Wrap(fmt.Errorf("%w: the state here has fold version %d, this version supports %d", ErrNewer, fold, register.MaxLevel()),
 				"start the newer version of tramxa that ran before")
 		}
 		return err
@@ -148,14 +148,14 @@ func (f *FSM) follows() error {
 // load opens and verifies the named database.
 func (f *FSM) load(name string) error {
 	dir := filepath.Join(f.o.Dir, name)
-	if err := tablesRead(dir, f.o); err != nil {
+	if err := verifyTables(dir, f.o); err != nil {
 		return err
 	}
 	db, err := openDatabase(dir, f.o, true)
 	if err != nil {
 		return err
 	}
-	applied, tip, err := standing(db)
+	applied, tip, err := loadPosition(db)
 	if err != nil {
 		db.close()
 		return err
@@ -221,9 +221,9 @@ func (f *FSM) View(fn func(*View) error) error {
 		return err
 	}
 	defer p.release()
-	met := badblocks.Met()
-	err = f.blame(fn(&p.View))
-	return errors.Join(err, f.suspect(met))
+	met := badblocks.Count()
+	err = f.stopIfDamaged(fn(&p.View))
+	return errors.Join(err, f.verifyIfBadBlocks(met))
 }
 
 // pinned is a View whose row versions are retained until release is called.
@@ -239,7 +239,7 @@ func (f *FSM) pin() (*pinned, error) {
 	if f.closed || !f.db.pin(f.applied.at) {
 		return nil, fmt.Errorf("%w: closed", ErrStopped)
 	}
-	return &pinned{View{f.db.NewTransactionAt(f.applied.at, false), f.applied, f.unpacked}, f, f.db}, nil
+	return &pinned{View{f.db.NewTransactionAt(f.applied.at, false), f.applied, f.batchCache}, f, f.db}, nil
 }
 
 func (p *pinned) release() {

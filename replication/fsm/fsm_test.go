@@ -51,16 +51,16 @@ func (m *machine) entry(c fsm.Command) *raft.Log {
 }
 
 // do applies one command and returns its result.
-func (m *machine) do(c fsm.Command) fsm.Verdict {
+func (m *machine) do(c fsm.Command) fsm.Result {
 	m.t.Helper()
 	switch r := m.Apply(m.entry(c)).(type) {
-	case fsm.Verdict:
+	case fsm.Result:
 		return r
 	case error:
 		m.t.Fatal(r)
 	}
 	m.t.Fatal("no response")
-	return fsm.Verdict{}
+	return fsm.Result{}
 }
 
 func (m *machine) register(s *replicationtest.Station) {
@@ -75,9 +75,9 @@ func registerCommand(s *replicationtest.Station) fsm.RegisterStation {
 }
 
 // take submits n records of the register lane, starting at first.
-func (m *machine) take(s *replicationtest.Station, first journal.Seq, n int) fsm.Verdict {
+func (m *machine) take(s *replicationtest.Station, first journal.Seq, n int) fsm.Result {
 	m.t.Helper()
-	return m.do(fsm.TakeBatch{At: 100, Batch: cut(m.t, s, 0, first, n)})
+	return m.do(fsm.SubmitBatch{At: 100, Batch: cut(m.t, s, 0, first, n)})
 }
 
 func cut(t testing.TB, s *replicationtest.Station, l journal.Lane, first journal.Seq, n int) []byte {
@@ -121,13 +121,13 @@ func (m *machine) station(n journal.Station) fsm.StationRow {
 func TestAcceptanceTable(t *testing.T) {
 	m := open(t, t.TempDir())
 	s := grown(t, 7, 60)
-	end := func(v fsm.Verdict, o fsm.Outcome, at journal.Seq, want journal.Seq) {
+	end := func(v fsm.Result, o fsm.Outcome, at journal.Seq, want journal.Seq) {
 		t.Helper()
 		if v.Outcome != o || v.Seq != at || v.Hash != s.HashAt(0, at) || v.Want != want {
 			t.Fatalf("verdict %+v, want %v at %d", v, o, at)
 		}
 	}
-	is := func(v fsm.Verdict, o fsm.Outcome) {
+	is := func(v fsm.Result, o fsm.Outcome) {
 		t.Helper()
 		if v.Outcome != o {
 			t.Fatalf("verdict %+v, want %v", v, o)
@@ -150,10 +150,10 @@ func TestAcceptanceTable(t *testing.T) {
 	if err := clone.Grow(40); err != nil {
 		t.Fatal(err)
 	}
-	end(m.do(fsm.TakeBatch{Batch: cut(t, clone, 0, 21, 5)}), fsm.Fork, 30, 31)  // below the watermark
-	end(m.do(fsm.TakeBatch{Batch: cut(t, clone, 0, 21, 20)}), fsm.Fork, 30, 31) // across it
-	end(m.do(fsm.TakeBatch{Batch: cut(t, clone, 0, 31, 5)}), fsm.Fork, 30, 31)  // right after it
-	end(m.do(fsm.TakeBatch{Batch: cut(t, clone, 0, 10, 5)}), fsm.Duplicate, 14, 0)
+	end(m.do(fsm.SubmitBatch{Batch: cut(t, clone, 0, 21, 5)}), fsm.Fork, 30, 31)  // below the watermark
+	end(m.do(fsm.SubmitBatch{Batch: cut(t, clone, 0, 21, 20)}), fsm.Fork, 30, 31) // across it
+	end(m.do(fsm.SubmitBatch{Batch: cut(t, clone, 0, 31, 5)}), fsm.Fork, 30, 31)  // right after it
+	end(m.do(fsm.SubmitBatch{Batch: cut(t, clone, 0, 10, 5)}), fsm.Duplicate, 14, 0)
 
 	stranger := grown(t, 7, 60)
 	stranger.Key = replicationtest.NewStation(8, 8).Key
@@ -168,30 +168,30 @@ func TestAcceptanceTable(t *testing.T) {
 	stranger.Origin.Epoch = 2
 	is(m.take(stranger, 31, 5), fsm.Unregistered)
 	whole := cut(t, s, 0, 31, 5)
-	is(m.do(fsm.TakeBatch{Batch: whole[:len(whole)-1]}), fsm.Malformed)
-	is(m.do(fsm.TakeBatch{}), fsm.Malformed)
+	is(m.do(fsm.SubmitBatch{Batch: whole[:len(whole)-1]}), fsm.Malformed)
+	is(m.do(fsm.SubmitBatch{}), fsm.Malformed)
 	newer := append([]byte(nil), whole...)
 	newer[3] = 2
-	is(m.do(fsm.TakeBatch{Batch: newer}), fsm.NotUnderstood)
+	is(m.do(fsm.SubmitBatch{Batch: newer}), fsm.Unsupported)
 	if m.hash() != before {
 		t.Fatal("a refused batch left a trace in the state")
 	}
 	is(m.do(fsm.FenceStation{Station: 7, Epoch: 1}), fsm.Done)
-	is(m.do(fsm.TakeBatch{Batch: whole}), fsm.Fenced)
+	is(m.do(fsm.SubmitBatch{Batch: whole}), fsm.Fenced)
 	if st := m.station(7); st.Lane[0].Seq != 30 || st.Lane[0].Hash != s.HashAt(0, 30) || !st.Fenced {
 		t.Fatalf("station row %+v", st)
 	}
 }
 
 // TestLanesAreIndependent checks that the access log has its own watermark and is not folded.
-func TestLanesAreApart(t *testing.T) {
+func TestLanesAreIndependent(t *testing.T) {
 	m := open(t, t.TempDir())
 	s := grown(t, 7, 10)
 	for range 5 {
 		s.Append(journal.LaneAccess, journal.Envelope{At: 1, Kind: 1, Version: 1}, []byte("anything"))
 	}
 	m.register(s)
-	if v := m.do(fsm.TakeBatch{Batch: cut(t, s, 1, 1, 5)}); v.Outcome != fsm.Accepted || v.Hash != s.HashAt(1, 5) {
+	if v := m.do(fsm.SubmitBatch{Batch: cut(t, s, 1, 1, 5)}); v.Outcome != fsm.Accepted || v.Hash != s.HashAt(1, 5) {
 		t.Fatalf("%+v", v)
 	}
 	if v := m.take(s, 1, 10); v.Outcome != fsm.Accepted {
@@ -203,7 +203,7 @@ func TestLanesAreApart(t *testing.T) {
 	}
 }
 
-func TestEveryBatchIsKept(t *testing.T) {
+func TestEveryBatchIsArchived(t *testing.T) {
 	m := open(t, t.TempDir())
 	s := grown(t, 7, 100)
 	m.register(s)

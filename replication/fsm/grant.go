@@ -79,11 +79,11 @@ func (v *View) MintTaken(mint uint32) (bool, error) {
 	return taken, err
 }
 
-func (w *work) grant(c GrantMint) (Verdict, error) {
+func (w *writeTxn) grant(c GrantMint) (Result, error) {
 	if c.Station == 0 || c.Epoch == 0 || c.Mint == 0 || c.Mint > MaxMint {
 		return refuse("station, epoch and mint number must be above 0, the mint number at most %d", MaxMint)
 	}
-	if v, err := w.mayHave(c); err != nil || v.Outcome != Done {
+	if v, err := w.checkGrant(c); err != nil || v.Outcome != Done {
 		return v, err
 	}
 	if had, err := w.MintOf(c.Station, c.Copy); err != nil || had != 0 {
@@ -91,7 +91,7 @@ func (w *work) grant(c GrantMint) (Verdict, error) {
 	}
 	if taken, err := w.MintTaken(c.Mint); err != nil || taken {
 		if err != nil {
-			return Verdict{}, err
+			return Result{}, err
 		}
 		return refuse("mint number %d is taken", c.Mint)
 	}
@@ -103,22 +103,22 @@ func (w *work) grant(c GrantMint) (Verdict, error) {
 }
 
 // checkGrant returns Done if the station or copy in c may be granted a mint.
-func (w *work) mayHave(c GrantMint) (Verdict, error) {
+func (w *writeTxn) checkGrant(c GrantMint) (Result, error) {
 	if c.Copy == ([16]byte{}) {
 		if _, known, err := w.Station(c.Station); err != nil || known {
 			if err != nil {
-				return Verdict{}, err
+				return Result{}, err
 			}
 			return refuse("station %d is registered", c.Station)
 		}
 		return done(nil)
 	}
-	st, _, v, err := w.current(c.Station, c.Epoch)
+	st, _, v, err := w.currentEpoch(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
 		return v, err
 	}
 	if st.Fenced {
-		return Verdict{Outcome: Fenced, Reason: "this epoch of the station is fenced"}, nil
+		return Result{Outcome: Fenced, Reason: "this epoch of the station is fenced"}, nil
 	}
 	copies := 0
 	prefix := be32(stateKey(tableCopy), c.Station)

@@ -38,16 +38,16 @@ const (
 
 	tableCopy byte = 'g' // station u32 ‖ name of the copy 16
 
-	tableDesk byte = 'd' // name of the document
+	tableDocument byte = 'd' // name of the document
 
 	tableFileUsage byte = 'e' // station u32
 	tableFile      byte = 'f' // station u32 ‖ file id 8
-	tableFilePiece byte = 'q' // station u32 ‖ file id 8 ‖ slot u8 ‖ chunk u32
+	tableFileChunk byte = 'q' // station u32 ‖ file id 8 ‖ slot u8 ‖ chunk u32
 
-	tableBox    byte = 'x' // mailbox 16
-	tableLetter byte = 'y' // mailbox 16 ‖ number u64 ‖ chunk u8: 0 is the header, the rest is ciphertext
-	tableSent   byte = 'j' // mailbox 16 ‖ sender 16 ‖ the sender's number u64: index of the stored messages
-	tableNewest byte = 'z' // mailbox 16 ‖ sender 16: the sender's newest message, even if deleted
+	tableBox     byte = 'x' // mailbox 16
+	tableMessage byte = 'y' // mailbox 16 ‖ number u64 ‖ chunk u8: 0 is the header, the rest is ciphertext
+	tableSent    byte = 'j' // mailbox 16 ‖ sender 16 ‖ the sender's number u64: index of the stored messages
+	tableNewest  byte = 'z' // mailbox 16 ‖ sender 16: the sender's newest message, even if deleted
 )
 
 // The second byte of a node's own row.

@@ -33,9 +33,9 @@ func (id BoxID) Owner() (journal.Station, bool) {
 // Mailbox limits.
 const (
 	// MaxMessage is the size limit in bytes of a message from a station or the hub.
-	MaxLetter = 240 << 10
+	MaxMessage = 240 << 10
 	// MaxPhoneMessage is the size limit of a message from a phone.
-	MaxPhoneLetter = 64 << 10
+	MaxPhoneMessage = 64 << 10
 	// MaxBoxes is the most open phone mailboxes that a station may have.
 	MaxBoxes = 1000
 	// MaxReads bounds the boxes of one MarkRead.
@@ -43,10 +43,10 @@ const (
 
 	// Quota of one sender in one mailbox. Read messages are evicted to admit new ones. If none
 	// can be evicted, the mailbox is full for that sender only.
-	maxLettersOf, maxBytesOf           = 400, 4 << 20
-	maxLettersOfPhone, maxBytesOfPhone = 100, 512 << 10
+	maxSenderMessages, maxSenderBytes = 400, 4 << 20
+	maxPhoneMessages, maxPhoneBytes   = 100, 512 << 10
 	// Total quota of a mailbox. It exceeds what all phones of a station can use.
-	maxLettersIn, maxBytesIn = 200_000, 1 << 30
+	maxBoxMessages, maxBoxBytes = 200_000, 1 << 30
 
 	// ReadDays is how many days a message is retained after it is acknowledged, so that a
 	// station restored from a backup can read it again.
@@ -69,19 +69,19 @@ type OpenBox struct {
 }
 
 // CloseBox closes a mailbox permanently, even if it was never opened.
-type ShutBox struct {
+type CloseBox struct {
 	At      int64
 	Box     BoxID
 	Station journal.Station // must be the owner
 }
 
 // PutMessage adds an encrypted message to a mailbox.
-type PutLetter struct {
-	At     int64
-	To     BoxID
-	From   BoxID
-	Sent   uint64 // the sender's own number; increases with each of its messages to this mailbox
-	Sealed []byte
+type PutMessage struct {
+	At         int64
+	To         BoxID
+	From       BoxID
+	Sent       uint64 // the sender's own number; increases with each of its messages to this mailbox
+	Ciphertext []byte
 }
 
 // MarkRead acknowledges messages in several mailboxes.
@@ -100,11 +100,11 @@ type Read struct {
 // 0, more remain and the command should be repeated.
 type SweepMail struct{ At int64 }
 
-func (OpenBox) kind() commandKind   { return kindOpenBox }
-func (ShutBox) kind() commandKind   { return kindShutBox }
-func (PutLetter) kind() commandKind { return kindLetter }
-func (MarkRead) kind() commandKind  { return kindRead }
-func (SweepMail) kind() commandKind { return kindSweep }
+func (OpenBox) kind() commandKind    { return kindOpenBox }
+func (CloseBox) kind() commandKind   { return kindCloseBox }
+func (PutMessage) kind() commandKind { return kindMessage }
+func (MarkRead) kind() commandKind   { return kindRead }
+func (SweepMail) kind() commandKind  { return kindSweep }
 
 func (c OpenBox) body(w *tuple.Writer) {
 	w.Int(c.At)
@@ -115,18 +115,18 @@ func (c OpenBox) body(w *tuple.Writer) {
 	w.Int(c.Until)
 }
 
-func (c ShutBox) body(w *tuple.Writer) {
+func (c CloseBox) body(w *tuple.Writer) {
 	w.Int(c.At)
 	w.Bytes(c.Box[:])
 	w.Uint(uint64(c.Station))
 }
 
-func (c PutLetter) body(w *tuple.Writer) {
+func (c PutMessage) body(w *tuple.Writer) {
 	w.Int(c.At)
 	w.Bytes(c.To[:])
 	w.Bytes(c.From[:])
 	w.Uint(c.Sent)
-	w.Bytes(c.Sealed)
+	w.Bytes(c.Ciphertext)
 }
 
 func (c MarkRead) body(w *tuple.Writer) {
@@ -150,10 +150,10 @@ func readMail(kind commandKind, r *tuple.Reader) Command {
 		fixed(r, c.Access[:])
 		c.Until = readSecond(r)
 		return c
-	case kindShutBox:
-		return ShutBox{At: at, Box: readBox(r), Station: readStation(r)}
-	case kindLetter:
-		return PutLetter{At: at, To: readBox(r), From: readBox(r), Sent: r.Uint(tuple.MaxInt), Sealed: clone(r.Bytes(MaxLetter))}
+	case kindCloseBox:
+		return CloseBox{At: at, Box: readBox(r), Station: readStation(r)}
+	case kindMessage:
+		return PutMessage{At: at, To: readBox(r), From: readBox(r), Sent: r.Uint(tuple.MaxInt), Ciphertext: clone(r.Bytes(MaxMessage))}
 	case kindRead:
 		c := MarkRead{At: at}
 		for range r.List(MaxReads) {
@@ -178,15 +178,15 @@ func readBox(r *tuple.Reader) (id BoxID) {
 
 // RestampMail returns c with its time set to at. It returns nil unless c is an OpenBox,
 // CloseBox, PutMessage or MarkRead.
-func MailAt(c Command, at int64) Command {
+func RestampMail(c Command, at int64) Command {
 	switch c := c.(type) {
 	case OpenBox:
 		c.At = at
 		return c
-	case ShutBox:
+	case CloseBox:
 		c.At = at
 		return c
-	case PutLetter:
+	case PutMessage:
 		c.At = at
 		return c
 	case MarkRead:

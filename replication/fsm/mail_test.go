@@ -17,36 +17,36 @@ import (
 const day = 24 * 60 * 60
 
 // mailFixture is a hub with stations 7 and 9 and their phones.
-type post struct {
+type mailFixture struct {
 	*machine
 	at int64
 }
 
-func newPost(t *testing.T) *post {
+func newMailFixture(t *testing.T) *mailFixture {
 	m := open(t, t.TempDir())
 	m.register(replicationtest.NewStation(7, 1))
 	m.register(replicationtest.NewStation(9, 1))
-	return &post{m, 20_000 * day}
+	return &mailFixture{m, 20_000 * day}
 }
 
 func phone(n byte) fsm.BoxID { return fsm.BoxID{1, n} }
 
 // open opens the mailbox of a phone of station 7.
-func (p *post) open(n byte) fsm.Verdict {
+func (p *mailFixture) open(n byte) fsm.Result {
 	return p.do(fsm.OpenBox{At: p.at, Box: phone(n), Station: 7, Epoch: 1, Access: [32]byte{n}})
 }
 
-func (p *post) put(to, from fsm.BoxID, sent uint64, sealed string) fsm.Verdict {
-	return p.do(fsm.PutLetter{At: p.at, To: to, From: from, Sent: sent, Sealed: []byte(sealed)})
+func (p *mailFixture) put(to, from fsm.BoxID, sent uint64, sealed string) fsm.Result {
+	return p.do(fsm.PutMessage{At: p.at, To: to, From: from, Sent: sent, Ciphertext: []byte(sealed)})
 }
 
 // letters returns the contents of the messages numbered above after, and the last number.
-func (p *post) letters(box fsm.BoxID, after uint64, max int) (list []string, last uint64) {
+func (p *mailFixture) letters(box fsm.BoxID, after uint64, max int) (list []string, last uint64) {
 	p.t.Helper()
 	err := p.View(func(v *fsm.View) error {
-		all, err := v.Letters(box, after, max)
+		all, err := v.Messages(box, after, max)
 		for _, l := range all {
-			list, last = append(list, string(l.Sealed)), l.Number
+			list, last = append(list, string(l.Ciphertext)), l.Number
 		}
 		return err
 	})
@@ -56,7 +56,7 @@ func (p *post) letters(box fsm.BoxID, after uint64, max int) (list []string, las
 	return list, last
 }
 
-func (p *post) box(id fsm.BoxID) (b fsm.BoxRow) {
+func (p *mailFixture) box(id fsm.BoxID) (b fsm.BoxRow) {
 	p.t.Helper()
 	err := p.View(func(v *fsm.View) (err error) {
 		b, _, err = v.Box(id)
@@ -69,13 +69,13 @@ func (p *post) box(id fsm.BoxID) (b fsm.BoxRow) {
 }
 
 // sweep repeats SweepMail until nothing expired is left.
-func (p *post) sweep() (times int) {
+func (p *mailFixture) sweep() (times int) {
 	for times = 1; p.do(fsm.SweepMail{At: p.at}).Want != 0; times++ {
 	}
 	return times
 }
 
-func want(t *testing.T, v fsm.Verdict, o fsm.Outcome) fsm.Verdict {
+func want(t *testing.T, v fsm.Result, o fsm.Outcome) fsm.Result {
 	t.Helper()
 	if v.Outcome != o {
 		t.Fatalf("%+v, want %s", v, o)
@@ -84,8 +84,8 @@ func want(t *testing.T, v fsm.Verdict, o fsm.Outcome) fsm.Verdict {
 }
 
 // TestMessagesInBothDirections checks that each message is stored once, in order and unchanged.
-func TestLettersBothWays(t *testing.T) {
-	p := newPost(t)
+func TestMessagesInBothDirections(t *testing.T) {
+	p := newMailFixture(t)
 	st7, st9 := fsm.StationBox(7), fsm.StationBox(9)
 	want(t, p.put(st7, phone(1), 1, "from nobody"), fsm.NoBox)
 	want(t, p.open(1), fsm.Done)
@@ -99,7 +99,7 @@ func TestLettersBothWays(t *testing.T) {
 	}
 	want(t, p.put(st7, phone(1), 5, long), fsm.Duplicate)
 	for _, sent := range []uint64{3, 4, 5} {
-		if v := want(t, p.put(st7, phone(1), sent, "other"), fsm.Differs); v.Want != 5 {
+		if v := want(t, p.put(st7, phone(1), sent, "other"), fsm.Conflict); v.Want != 5 {
 			t.Errorf("the last number is said to be %d", v.Want)
 		}
 	}
@@ -107,8 +107,8 @@ func TestLettersBothWays(t *testing.T) {
 	want(t, p.put(phone(1), phone(1), 6, "to herself"), fsm.NoBox)
 	want(t, p.put(phone(1), st9, 1, "of another station"), fsm.NoBox)
 	want(t, p.put(phone(1), fsm.BoxID{}, 1, "of the hub"), fsm.NoBox)
-	want(t, p.put(st7, phone(1), 6, string(make([]byte, fsm.MaxPhoneLetter+1))), fsm.Refused)
-	want(t, p.do(fsm.OpenBox{At: p.at, Box: phone(1), Station: 7, Epoch: 1, Access: [32]byte{9}}), fsm.Differs)
+	want(t, p.put(st7, phone(1), 6, string(make([]byte, fsm.MaxPhoneMessage+1))), fsm.Refused)
+	want(t, p.do(fsm.OpenBox{At: p.at, Box: phone(1), Station: 7, Epoch: 1, Access: [32]byte{9}}), fsm.Conflict)
 	want(t, p.do(fsm.OpenBox{At: p.at, Box: st7, Station: 7, Epoch: 1, Access: [32]byte{9}}), fsm.Refused)
 	if p.hash() != before {
 		t.Error("what was refused or repeated left a trace")
@@ -139,13 +139,13 @@ func TestLettersBothWays(t *testing.T) {
 }
 
 // TestMailQuotaIsPerSender also checks that read messages are evicted.
-func TestNoPhoneFillsABox(t *testing.T) {
-	p := newPost(t)
+func TestMailQuotaIsPerSender(t *testing.T) {
+	p := newMailFixture(t)
 	st7 := fsm.StationBox(7)
 	p.open(1)
 	p.open(2)
 	big := string(make([]byte, 60<<10))
-	sent, last := uint64(0), fsm.Verdict{}
+	sent, last := uint64(0), fsm.Result{}
 	for {
 		sent++
 		v := p.put(st7, phone(1), sent, big)
@@ -179,8 +179,8 @@ func TestNoPhoneFillsABox(t *testing.T) {
 }
 
 // TestMessagesExpire checks the retention of read and unread messages.
-func TestLettersGo(t *testing.T) {
-	p := newPost(t)
+func TestMessagesExpire(t *testing.T) {
+	p := newMailFixture(t)
 	st7 := fsm.StationBox(7)
 	p.open(1)
 	empty := p.box(st7)
@@ -214,7 +214,7 @@ func TestLettersGo(t *testing.T) {
 	if v := want(t, p.put(st7, phone(1), 5, "a letter"), fsm.Duplicate); uint64(v.Seq) != numbers[4] {
 		t.Errorf("%+v", v)
 	}
-	want(t, p.put(st7, phone(1), 3, "a letter"), fsm.Differs)
+	want(t, p.put(st7, phone(1), 3, "a letter"), fsm.Conflict)
 	if b := p.box(st7); b.Bytes != 0 || b.Boxes != empty.Boxes {
 		t.Errorf("%+v", b)
 	}
@@ -222,18 +222,18 @@ func TestLettersGo(t *testing.T) {
 
 // TestClosedMailboxStaysClosed includes a mailbox that was never opened, and checks that
 // messages are removed.
-func TestClosedForEver(t *testing.T) {
-	p := newPost(t)
+func TestClosedMailboxStaysClosed(t *testing.T) {
+	p := newMailFixture(t)
 	st7 := fsm.StationBox(7)
 	p.open(1)
 	big := string(make([]byte, 200<<10))
 	for n := range uint64(20) {
 		want(t, p.put(phone(1), st7, n+1, big), fsm.Done)
 	}
-	want(t, p.do(fsm.ShutBox{At: p.at, Box: phone(1), Station: 9}), fsm.NoBox)
+	want(t, p.do(fsm.CloseBox{At: p.at, Box: phone(1), Station: 9}), fsm.NoBox)
 	for _, n := range []byte{1, 2} {
-		want(t, p.do(fsm.ShutBox{At: p.at, Box: phone(n), Station: 7}), fsm.Done)
-		want(t, p.do(fsm.ShutBox{At: p.at, Box: phone(n), Station: 7}), fsm.Done)
+		want(t, p.do(fsm.CloseBox{At: p.at, Box: phone(n), Station: 7}), fsm.Done)
+		want(t, p.do(fsm.CloseBox{At: p.at, Box: phone(n), Station: 7}), fsm.Done)
 		want(t, p.open(n), fsm.BoxClosed)
 		want(t, p.put(st7, phone(n), 1, "later"), fsm.BoxClosed)
 		want(t, p.put(phone(n), st7, 21, "later"), fsm.BoxClosed)
@@ -265,22 +265,22 @@ func TestClosedForEver(t *testing.T) {
 }
 
 // TestMailboxLimitPerStation also checks that closing a mailbox frees a slot.
-func TestAStationHasSoManyPhones(t *testing.T) {
-	p := newPost(t)
+func TestMailboxLimitPerStation(t *testing.T) {
+	p := newMailFixture(t)
 	before := len(p.log)
 	for n := range fsm.MaxBoxes {
 		p.entry(fsm.OpenBox{At: p.at, Box: fsm.BoxID{2, byte(n >> 8), byte(n)}, Station: 7, Epoch: 1, Access: [32]byte{1}})
 	}
 	p.applyAll(p.log[before:], rand.New(rand.NewPCG(1, 1)))
 	want(t, p.open(1), fsm.MailFull)
-	want(t, p.do(fsm.ShutBox{At: p.at, Box: fsm.BoxID{2, 0, 9}, Station: 7}), fsm.Done)
+	want(t, p.do(fsm.CloseBox{At: p.at, Box: fsm.BoxID{2, 0, 9}, Station: 7}), fsm.Done)
 	want(t, p.open(1), fsm.Done)
 }
 
 // TestMailIsDeterministic checks that the state and the row sum do not depend on grouping or on
 // a snapshot.
-func TestMailIsTheSameEverywhere(t *testing.T) {
-	p := newPost(t)
+func TestMailIsDeterministic(t *testing.T) {
+	p := newMailFixture(t)
 	rng := rand.New(rand.NewPCG(8, 8))
 	st7 := fsm.StationBox(7)
 	var sent [6]uint64
@@ -292,7 +292,7 @@ func TestMailIsTheSameEverywhere(t *testing.T) {
 			p.open(n)
 		case 1:
 			if n < 2 {
-				p.do(fsm.ShutBox{At: p.at, Box: phone(n), Station: 7})
+				p.do(fsm.CloseBox{At: p.at, Box: phone(n), Station: 7})
 			}
 		case 2, 3:
 			b := p.box([]fsm.BoxID{st7, phone(n)}[rng.IntN(2)])
@@ -307,7 +307,7 @@ func TestMailIsTheSameEverywhere(t *testing.T) {
 			p.put(st7, phone(n), sent[n], string(make([]byte, 1+rng.IntN(30_000))))
 		}
 	}
-	if err := p.Prove(); err != nil {
+	if err := p.Verify(); err != nil {
 		t.Fatal(err)
 	}
 	if b := p.box(st7); b.Letters == 0 {
@@ -332,12 +332,12 @@ func TestMailIsTheSameEverywhere(t *testing.T) {
 func TestSnapshotWithMail(t *testing.T) {
 	file := filepath.Join("testdata", "snapshot-v1-mail")
 	if *update {
-		p := newPost(t)
+		p := newMailFixture(t)
 		p.open(1)
 		p.put(fsm.StationBox(7), phone(1), 3, strings.Repeat("0123456789", 500))
 		p.put(phone(1), fsm.StationBox(7), 1, "book")
 		p.do(fsm.MarkRead{At: p.at, Reads: []fsm.Read{{Box: phone(1), After: 1}}})
-		p.do(fsm.ShutBox{At: p.at, Box: phone(2), Station: 7})
+		p.do(fsm.CloseBox{At: p.at, Box: phone(2), Station: 7})
 		if err := os.WriteFile(file, p.snapshot(), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -346,7 +346,7 @@ func TestSnapshotWithMail(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &post{machine: open(t, t.TempDir())}
+	p := &mailFixture{machine: open(t, t.TempDir())}
 	if err := p.restore(golden); err != nil {
 		t.Fatal(err)
 	}
@@ -366,16 +366,16 @@ func TestSnapshotWithMail(t *testing.T) {
 }
 
 // checkCounts compares the counters of the mailboxes with their stored messages.
-func (p *post) checkCounts() {
+func (p *mailFixture) checkCounts() {
 	p.t.Helper()
 	err := p.View(func(v *fsm.View) error {
 		open := map[journal.Station]uint64{}
 		own := map[journal.Station]uint64{}
 		err := v.Boxes(func(b fsm.BoxRow) error {
-			all, err := v.Letters(b.ID, 0, 1<<40)
+			all, err := v.Messages(b.ID, 0, 1<<40)
 			size := 0
 			for _, l := range all {
-				size += len(l.Sealed)
+				size += len(l.Ciphertext)
 			}
 			if uint64(len(all)) != b.Letters || uint64(size) != b.Bytes {
 				p.t.Errorf("%x has %d letters, %d bytes: %+v", b.ID, len(all), size, b)

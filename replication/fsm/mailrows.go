@@ -25,17 +25,17 @@ type BoxRow struct {
 	Bytes   uint64 // their total size
 	Boxes   uint64 // in a station's own mailbox: the number of its open phone mailboxes
 
-	passed []passed // ascending; only marks whose messages may still be stored
+	readMarks []readMark // ascending; only marks whose messages may still be stored
 }
 
 // readMark records that the messages up to After had been read by Day.
-type passed struct {
+type readMark struct {
 	Day   int64 // days since 1970
 	After uint64
 }
 
 // maxReadMarks exceeds the number of days that a read message is retained.
-const maxPassed = 2 * ReadDays
+const maxReadMarks = 2 * ReadDays
 
 func (b BoxRow) encode() []byte {
 	var w tuple.Writer
@@ -51,8 +51,8 @@ func (b BoxRow) encode() []byte {
 	for _, n := range []uint64{b.Last, b.After, b.Letters, b.Bytes, b.Boxes} {
 		w.Uint(n)
 	}
-	w.List(len(b.passed))
-	for _, p := range b.passed {
+	w.List(len(b.readMarks))
+	for _, p := range b.readMarks {
 		w.List(2)
 		w.Int(p.Day)
 		w.Uint(p.After)
@@ -70,9 +70,9 @@ func decodeBox(id BoxID, b []byte) (BoxRow, error) {
 	for _, n := range []*uint64{&x.Last, &x.After, &x.Letters, &x.Bytes, &x.Boxes} {
 		*n = r.Uint(tuple.MaxInt)
 	}
-	for range r.List(maxPassed) {
+	for range r.List(maxReadMarks) {
 		r.List(2)
-		x.passed = append(x.passed, passed{Day: r.Int(), After: r.Uint(tuple.MaxInt)})
+		x.readMarks = append(x.readMarks, readMark{Day: r.Int(), After: r.Uint(tuple.MaxInt)})
 		r.End()
 	}
 	r.End()
@@ -80,7 +80,7 @@ func decodeBox(id BoxID, b []byte) (BoxRow, error) {
 }
 
 // expired reports whether the mailbox is closed or has expired at the given time.
-func (b BoxRow) over(at int64) bool { return b.Closed != 0 || b.Until != 0 && at >= b.Until }
+func (b BoxRow) expired(at int64) bool { return b.Closed != 0 || b.Until != 0 && at >= b.Until }
 
 // read advances the reader's position and reports whether it changed. Reads on one day share a
 // mark, which keeps marks few. A clock that goes back does not shorten retention.
@@ -90,36 +90,36 @@ func (b *BoxRow) read(after uint64, at int64) bool {
 		return false
 	}
 	b.After = after
-	p := passed{Day: at / day, After: after}
-	if n := len(b.passed); n > 0 && p.Day <= b.passed[n-1].Day {
-		b.passed[n-1].After = after
+	p := readMark{Day: at / day, After: after}
+	if n := len(b.readMarks); n > 0 && p.Day <= b.readMarks[n-1].Day {
+		b.readMarks[n-1].After = after
 		return true
 	}
-	if len(b.passed) == maxPassed { // the clock ran years ahead: the oldest mark's messages expire with the next mark
-		b.passed = b.passed[1:]
+	if len(b.readMarks) == maxReadMarks { // the clock ran years ahead: the oldest mark's messages expire with the next mark
+		b.readMarks = b.readMarks[1:]
 	}
-	b.passed = append(b.passed, p)
+	b.readMarks = append(b.readMarks, p)
 	return true
 }
 
 // expireMarks removes the expired read marks and returns the number up to which messages may be
 // deleted.
-func (b *BoxRow) forgets(at int64) (upTo uint64) {
-	for len(b.passed) > 0 && at/day > b.passed[0].Day+ReadDays {
-		upTo, b.passed = b.passed[0].After, b.passed[1:]
+func (b *BoxRow) expireMarks(at int64) (upTo uint64) {
+	for len(b.readMarks) > 0 && at/day > b.readMarks[0].Day+ReadDays {
+		upTo, b.readMarks = b.readMarks[0].After, b.readMarks[1:]
 	}
 	return upTo
 }
 
 // messageRow is the header of a stored message.
-type letterRow struct {
+type messageRow struct {
 	From BoxID
 	Sent uint64
 	At   int64
 	Size uint64
 }
 
-func (l letterRow) encode() []byte {
+func (l messageRow) encode() []byte {
 	var w tuple.Writer
 	w.Bytes(l.From[:])
 	w.Uint(l.Sent)
@@ -128,9 +128,9 @@ func (l letterRow) encode() []byte {
 	return w.Tuple()
 }
 
-func decodeLetter(b []byte) (letterRow, error) {
+func decodeMessage(b []byte) (messageRow, error) {
 	r := tuple.NewReader(b)
-	l := letterRow{From: readBox(r), Sent: r.Uint(tuple.MaxInt), At: r.Int(), Size: r.Uint(MaxLetter)}
+	l := messageRow{From: readBox(r), Sent: r.Uint(tuple.MaxInt), At: r.Int(), Size: r.Uint(MaxMessage)}
 	return l, r.Close()
 }
 
@@ -154,21 +154,21 @@ func (s sentRow) encode() []byte {
 
 func decodeSent(b []byte) (sentRow, error) {
 	r := tuple.NewReader(b)
-	s := sentRow{Sent: r.Uint(tuple.MaxInt), Number: r.Uint(tuple.MaxInt), Size: r.Uint(MaxLetter)}
+	s := sentRow{Sent: r.Uint(tuple.MaxInt), Number: r.Uint(tuple.MaxInt), Size: r.Uint(MaxMessage)}
 	fixed(r, s.Hash[:])
 	return s, r.Close()
 }
 
 // mailChunkSize keeps the rows of a message out of badger's value log, which never shrinks.
-const pieceSize = valueThreshold - 256
+const mailChunkSize = valueThreshold - 256
 
-func pieces(size uint64) byte { return byte((size + pieceSize - 1) / pieceSize) }
+func chunkCount(size uint64) byte { return byte((size + mailChunkSize - 1) / mailChunkSize) }
 
 func boxKey(id BoxID) []byte { return append(stateKey(tableBox), id[:]...) }
 
 // messageKey returns the key of a message's header (chunk 0) or of a chunk of its ciphertext.
-func letterKey(box BoxID, number uint64, piece byte) []byte {
-	return append(be64(append(stateKey(tableLetter), box[:]...), number), piece)
+func messageKey(box BoxID, number uint64, piece byte) []byte {
+	return append(be64(append(stateKey(tableMessage), box[:]...), number), piece)
 }
 
 func newestKey(box, from BoxID) []byte {
@@ -198,64 +198,64 @@ func (v *View) Boxes(fn func(BoxRow) error) error {
 }
 
 // Message is an encrypted message read from a mailbox.
-type Letter struct {
-	Number uint64
-	From   BoxID
-	Sent   uint64
-	At     int64
-	Sealed []byte
+type Message struct {
+	Number     uint64
+	From       BoxID
+	Sent       uint64
+	At         int64
+	Ciphertext []byte
 }
 
 // Messages returns the messages numbered above after, in order, up to a total of max bytes. It
 // returns at least one if there is any.
-func (v *View) Letters(box BoxID, after uint64, max int) (list []Letter, err error) {
-	err = v.heads(box, after, func(number uint64, l letterRow) (bool, error) {
+func (v *View) Messages(box BoxID, after uint64, max int) (list []Message, err error) {
+	err = v.messageHeaders(box, after, func(number uint64, l messageRow) (bool, error) {
 		if max -= int(l.Size); max < 0 && len(list) > 0 {
 			return false, nil
 		}
-		list = append(list, Letter{Number: number, From: l.From, Sent: l.Sent, At: l.At, Sealed: make([]byte, 0, l.Size)})
+		list = append(list, Message{Number: number, From: l.From, Sent: l.Sent, At: l.At, Ciphertext: make([]byte, 0, l.Size)})
 		return true, nil
 	})
 	for i := range list {
 		l := &list[i]
-		for p := byte(1); p <= pieces(uint64(cap(l.Sealed))) && err == nil; p++ {
+		for p := byte(1); p <= chunkCount(uint64(cap(l.Ciphertext))) && err == nil; p++ {
 			var b []byte
 			var ok bool
-			if b, ok, err = v.get(letterKey(box, l.Number, p)); err == nil && (!ok || len(b) > cap(l.Sealed)-len(l.Sealed)) {
+			if b, ok, err = v.get(messageKey(box, l.Number, p)); err == nil && (!ok || len(b) > cap(l.Ciphertext)-len(l.Ciphertext)) {
 				err = fmt.Errorf("chunk %d of message %d is missing", p, l.Number)
 			}
-			l.Sealed = append(l.Sealed, b...)
+			l.Ciphertext = append(l.Ciphertext, b...)
 		}
 	}
 	return list, err
 }
 
 // messageHeaders calls fn in order for the messages numbered above after, until fn returns false.
-func (v *View) heads(box BoxID, after uint64, fn func(number uint64, l letterRow) (more bool, err error)) error {
-	prefix := append(stateKey(tableLetter), box[:]...)
+func (v *View) messageHeaders(box BoxID, after uint64, fn func(number uint64, l messageRow) (more bool, err error)) error {
+	prefix := append(stateKey(tableMessage), box[:]...)
 	if after == math.MaxUint64 {
 		return nil
 	}
 	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix})
 	defer it.Close()
-	for it.Seek(letterKey(box, after+1, 0)); it.Valid(); {
+	for it.Seek(messageKey(box, after+1, 0)); it.Valid(); {
 		key := it.Item().Key()
 		if len(key) != len(prefix)+9 || key[len(key)-1] != 0 {
 			return fmt.Errorf("message key of %d bytes", len(key))
 		}
 		number := binary.BigEndian.Uint64(key[len(prefix):])
-		var l letterRow
+		var l messageRow
 		err := it.Item().Value(func(b []byte) (err error) {
-			l, err = decodeLetter(b)
+			l, err = decodeMessage(b)
 			return err
 		})
 		if err != nil {
-			return fmt.Errorf("row of table %q: %w", tableLetter, err)
+			return fmt.Errorf("row of table %q: %w", tableMessage, err)
 		}
 		if more, err := fn(number, l); err != nil || !more {
 			return err
 		}
-		it.Seek(letterKey(box, number, math.MaxUint8))
+		it.Seek(messageKey(box, number, math.MaxUint8))
 	}
 	return nil
 }

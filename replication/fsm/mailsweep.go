@@ -6,10 +6,10 @@ import "errors"
 const sweepRows = 4000
 
 // sweepMail removes expired messages, the messages of closed mailboxes, and expired mailboxes.
-func (w *work) sweepMail(c SweepMail) (Verdict, error) {
+func (w *writeTxn) sweepMail(c SweepMail) (Result, error) {
 	var boxes []BoxRow
 	err := w.Boxes(func(b BoxRow) error {
-		if b.Letters > 0 || b.Until != 0 && b.over(c.At) {
+		if b.Letters > 0 || b.Until != 0 && b.expired(c.At) {
 			boxes = append(boxes, b)
 		}
 		return nil
@@ -17,58 +17,58 @@ func (w *work) sweepMail(c SweepMail) (Verdict, error) {
 	room := sweepRows
 	for i := 0; i < len(boxes) && err == nil; i++ {
 		if room <= 0 {
-			return Verdict{Outcome: Done, Want: 1}, nil
+			return Result{Outcome: Done, Want: 1}, nil
 		}
 		err = w.sweepBox(&boxes[i], c.At, &room)
 	}
-	v := Verdict{Outcome: Done}
+	v := Result{Outcome: Done}
 	if room <= 0 {
 		v.Want = 1
 	}
 	return v, err
 }
 
-func (w *work) sweepBox(b *BoxRow, at int64, room *int) error {
-	over := b.over(at)
+func (w *writeTxn) sweepBox(b *BoxRow, at int64, room *int) error {
+	over := b.expired(at)
 	if over {
 		if err := w.closeBox(b, at); err != nil {
 			return err
 		}
 	}
-	marks := len(b.passed)
-	was := append([]passed(nil), b.passed...)
-	upTo := b.forgets(at)
+	marks := len(b.readMarks)
+	was := append([]readMark(nil), b.readMarks...)
+	upTo := b.expireMarks(at)
 	type due struct {
 		number uint64
-		letterRow
+		messageRow
 	}
 	var list []due
-	err := w.heads(b.ID, 0, func(number uint64, l letterRow) (bool, error) {
+	err := w.messageHeaders(b.ID, 0, func(number uint64, l messageRow) (bool, error) {
 		if !over && number > upTo && l.At+UnreadDays*day > at {
 			return false, nil
 		}
 		if *room <= 0 {
-			b.passed = was // the next sweep removes the rest
+			b.readMarks = was // the next sweep removes the rest
 			return false, nil
 		}
-		*room -= int(pieces(l.Size)) + 3
+		*room -= int(chunkCount(l.Size)) + 3
 		list = append(list, due{number, l})
 		return true, nil
 	})
 	for i := 0; i < len(list) && err == nil; i++ {
-		err = w.remove(b, list[i].number, list[i].letterRow)
+		err = w.remove(b, list[i].number, list[i].messageRow)
 	}
 	switch {
-	case err != nil || len(list) == 0 && len(b.passed) == marks && !(over && b.Until != 0):
+	case err != nil || len(list) == 0 && len(b.readMarks) == marks && !(over && b.Until != 0):
 		return err
 	case b.Until != 0 && b.Letters == 0 && over:
 		*room -= 2
-		return w.forgetBox(*b)
+		return w.deleteBox(*b)
 	}
 	return w.setBox(*b)
 }
 
 // deleteBox removes an empty, expired mailbox.
-func (w *work) forgetBox(b BoxRow) error {
+func (w *writeTxn) deleteBox(b BoxRow) error {
 	return errors.Join(w.drop(boxKey(b.ID)), w.drop(newestKey(b.ID, StationBox(b.Station))))
 }

@@ -13,7 +13,7 @@ type marks struct {
 	mu       sync.Mutex
 	work     sync.WaitGroup
 	own      map[uint64]journal.Hash
-	said     map[uint64]journal.Hash
+	leader   map[uint64]journal.Hash
 	diverged error
 }
 
@@ -21,7 +21,7 @@ type marks struct {
 const keepMarks = 8
 
 func newMarks() *marks {
-	return &marks{own: map[uint64]journal.Hash{}, said: map[uint64]journal.Hash{}}
+	return &marks{own: map[uint64]journal.Hash{}, leader: map[uint64]journal.Hash{}}
 }
 
 func (f *FSM) startMark(index uint64) {
@@ -32,18 +32,18 @@ func (f *FSM) startMark(index uint64) {
 	f.marks.work.Go(func() {
 		defer p.release()
 		h, err := p.Hash()
-		err = f.blame(err)
+		err = f.stopIfDamaged(err)
 		if err != nil {
 			f.o.Log.Error("cannot compute the state hash", "index", index, "error", err)
 			return
 		}
-		f.marks.found(index, h)
+		f.marks.setOwn(index, h)
 	})
 }
 
-func (m *marks) found(index uint64, h journal.Hash) { m.put(m.own, index, h) }
+func (m *marks) setOwn(index uint64, h journal.Hash) { m.put(m.own, index, h) }
 
-func (m *marks) stated(index uint64, h journal.Hash) { m.put(m.said, index, h) }
+func (m *marks) setLeader(index uint64, h journal.Hash) { m.put(m.leader, index, h) }
 
 func (m *marks) put(in map[uint64]journal.Hash, index uint64, h journal.Hash) {
 	m.mu.Lock()
@@ -53,7 +53,7 @@ func (m *marks) put(in map[uint64]journal.Hash, index uint64, h journal.Hash) {
 		delete(in, oldest(in))
 	}
 	own, ok := m.own[index]
-	if said, both := m.said[index]; ok && both && own != said && m.diverged == nil {
+	if said, both := m.leader[index]; ok && both && own != said && m.diverged == nil {
 		m.diverged = fmt.Errorf("state at index %d differs from the leader's", index)
 	}
 }

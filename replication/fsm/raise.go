@@ -20,20 +20,20 @@ const (
 // raise advances to the next fold version and folds the records that were pending for it. A
 // node that does not support the version stops, because it would fold later records differently
 // from the others.
-func (w *work) raise(c RaiseFold) (Verdict, error) {
+func (w *writeTxn) raise(c RaiseFold) (Result, error) {
 	m, err := w.meta()
 	switch {
 	case err != nil:
-		return Verdict{}, err
+		return Result{}, err
 	case c.To <= m.Fold:
 		return done(nil)
 	case c.To > m.Fold+1:
 		return refuse("fold version %d does not follow %d", c.To, m.Fold)
-	case c.To > uint32(register.Newest()):
-		return Verdict{}, fmt.Errorf("%w: fold version %d", ErrNewer, c.To)
+	case c.To > uint32(register.MaxLevel()):
+		return Result{}, fmt.Errorf("%w: fold version %d", ErrNewer, c.To)
 	}
-	if err := w.foldWaiting(uint8(m.Fold), uint8(c.To)); err != nil {
-		return Verdict{}, err
+	if err := w.refoldPending(uint8(m.Fold), uint8(c.To)); err != nil {
+		return Result{}, err
 	}
 	m.Fold = c.To
 	return done(w.set(stateKey(tableMeta), m.encode()))
@@ -42,7 +42,7 @@ func (w *work) raise(c RaiseFold) (Verdict, error) {
 // refoldPending refolds, one station at a time, the registers that have records pending for the
 // new level. Each call does one transaction's worth and stores its progress. It returns errPart
 // if there may be more.
-func (w *work) foldWaiting(was, is uint8) error {
+func (w *writeTxn) refoldPending(was, is uint8) error {
 	p, err := w.progress()
 	if err != nil {
 		return err
@@ -59,7 +59,7 @@ func (w *work) foldWaiting(was, is uint8) error {
 	}
 	for _, s := range stations {
 		if s != p.Station {
-			waits, err := w.Register(s).Waits(was, is)
+			waits, err := w.Register(s).NeedsRefold(was, is)
 			if err != nil {
 				return err
 			}
@@ -71,7 +71,7 @@ func (w *work) foldWaiting(was, is uint8) error {
 		if !w.alone {
 			return errFull
 		}
-		if err := w.foldAgain(&p, is); err != nil {
+		if err := w.refoldPart(&p, is); err != nil {
 			return err
 		}
 		if err := w.set(nodeKey(nodeProgress), p.encode()); err != nil {
@@ -83,10 +83,10 @@ func (w *work) foldWaiting(was, is uint8) error {
 }
 
 // refoldPart refolds as much of a register as fits in one transaction.
-func (w *work) foldAgain(p *progress, level uint8) error {
+func (w *writeTxn) refoldPart(p *progress, level uint8) error {
 	tx := register.Begin(w.txn, p.Station)
-	tx.Count(&w.rows)
-	tx.InForce(level)
+	tx.TrackSum(&w.rows)
+	tx.SetLevel(level)
 	if p.Phase == phaseUnfold {
 		left, err := tx.Unfold(int(w.f.partRows() / 4))
 		if !left {
@@ -114,7 +114,7 @@ func (w *work) foldAgain(p *progress, level uint8) error {
 }
 
 // progress returns how far earlier transactions got with the current command.
-func (w *work) progress() (progress, error) {
+func (w *writeTxn) progress() (progress, error) {
 	p, _, err := row(&w.View, nodeKey(nodeProgress), decodeProgress)
 	if p.Index != w.index {
 		p = progress{Index: w.index}

@@ -25,8 +25,8 @@ func laterAt(level uint8) func(population.Kind) uint8 {
 	}
 }
 
-func TestAnOldNodeAmongNewOnes(t *testing.T) {
-	undo := register.Pretend(1, laterAt(255))
+func TestOldAndNewNodesAgreeBeforeRaise(t *testing.T) {
+	undo := register.SetLevelsForTest(1, laterAt(255))
 	old := open(t, t.TempDir())
 	makeHistory(t, old)
 	want, snapshot, row := old.hash(), old.snapshot(), old.station(7)
@@ -35,7 +35,7 @@ func TestAnOldNodeAmongNewOnes(t *testing.T) {
 	if pending < 20 {
 		t.Fatalf("%d records are pending: this says nothing", pending)
 	}
-	defer register.Pretend(2, laterAt(2))()
+	defer register.SetLevelsForTest(2, laterAt(2))()
 	fresh := replay(t, old.log, 1)
 	if fresh.hash() != want || !bytes.Equal(fresh.snapshot(), snapshot) {
 		t.Fatalf("the nodes part: %+v, the old one has %+v", fresh.station(7), row)
@@ -66,12 +66,12 @@ func raising(t *testing.T, rnd *rand.Rand) (middle, first []*raft.Log) {
 	for _, s := range []*replicationtest.Station{a, b, c} {
 		commands = append(commands, registerCommand(s))
 	}
-	commands = append(commands, fsm.TakeBatch{At: 1, Batch: cut(t, c, 0, 1, 1)}) // nothing waits there
+	commands = append(commands, fsm.SubmitBatch{At: 1, Batch: cut(t, c, 0, 1, 1)}) // nothing waits there
 	at := 0
 	next := map[*replicationtest.Station]journal.Seq{a: 1, b: 1}
 	for _, s := range []*replicationtest.Station{a, b, a, b, a} {
 		n := 20 + rnd.IntN(10)
-		commands = append(commands, fsm.TakeBatch{At: 1, Batch: cut(t, s, 0, next[s], n)})
+		commands = append(commands, fsm.SubmitBatch{At: 1, Batch: cut(t, s, 0, next[s], n)})
 		next[s] += journal.Seq(n)
 		if at == 0 && (rnd.IntN(3) == 0 || next[b] > 50) {
 			at = len(commands)
@@ -92,8 +92,8 @@ func raising(t *testing.T, rnd *rand.Rand) (middle, first []*raft.Log) {
 
 // TestRaiseFoldsPendingRecords checks that the state does not depend on when the version is
 // raised, or on a kill during the refold.
-func TestRaisingFoldsWhatWaited(t *testing.T) {
-	defer register.Pretend(2, laterAt(2))()
+func TestRaiseFoldsPendingRecords(t *testing.T) {
+	defer register.SetLevelsForTest(2, laterAt(2))()
 	for seed := range uint64(tries(3, 20)) {
 		rnd := rand.New(rand.NewPCG(seed, 9))
 		log, other := raising(t, rnd)
@@ -129,7 +129,7 @@ func TestRaisingFoldsWhatWaited(t *testing.T) {
 		if m.hash() != want.hash() {
 			t.Errorf("seed %d: another state: %+v, want %+v", seed, m.station(7), want.station(7))
 		}
-		if err := m.Prove(); err != nil {
+		if err := m.Verify(); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
 		}
 	}
@@ -145,9 +145,9 @@ func isRaise(t *testing.T, l *raft.Log) bool {
 	return raise
 }
 
-func TestANodeThatCannotFollowStops(t *testing.T) {
+func TestUnsupportedFoldVersionStopsNode(t *testing.T) {
 	m := open(t, t.TempDir())
-	newest := uint32(register.Newest())
+	newest := uint32(register.MaxLevel())
 	for to := uint32(2); to <= newest; to++ {
 		if err, bad := m.Apply(m.entry(fsm.RaiseFold{To: to})).(error); bad {
 			t.Fatal(err)
@@ -158,7 +158,7 @@ func TestANodeThatCannotFollowStops(t *testing.T) {
 	}
 }
 
-func TestAnOlderProgramDoesNotGoOn(t *testing.T) {
+func TestOlderVersionRefusesNewerState(t *testing.T) {
 	dir := t.TempDir()
 	m := open(t, dir)
 	if err, bad := m.Apply(m.entry(fsm.RaiseFold{To: 2})).(error); bad {
@@ -167,7 +167,7 @@ func TestAnOlderProgramDoesNotGoOn(t *testing.T) {
 	if err := m.Close(); err != nil {
 		t.Fatal(err)
 	}
-	undo := register.Pretend(1, laterAt(255))
+	undo := register.SetLevelsForTest(1, laterAt(255))
 	f, err := fsm.Open(options(dir))
 	undo()
 	if !errors.Is(err, fsm.ErrNewer) {

@@ -214,7 +214,7 @@ func (c PublishRelease) Check() error {
 		return fmt.Errorf("a release needs a number above 0")
 	case c.MinFrom > c.Sequence:
 		return fmt.Errorf("a release cannot require a later release")
-	case c.Version == "" || !plain(c.Version, maxVersion) || !plain(c.By, maxLogin):
+	case c.Version == "" || !isPlainText(c.Version, maxVersion) || !isPlainText(c.By, maxLogin):
 		return fmt.Errorf("a release needs a version of at most %d bytes", maxVersion)
 	case len(c.Manifest) == 0 || len(c.Signatures) == 0 || len(c.Manifest)+len(c.Signatures) > MaxManifest:
 		return fmt.Errorf("manifest and signatures have %d bytes, want 2 to %d", len(c.Manifest)+len(c.Signatures), MaxManifest)
@@ -224,7 +224,7 @@ func (c PublishRelease) Check() error {
 	sizes := map[[32]byte]int64{}
 	for _, p := range c.Parts {
 		known, twice := sizes[p.Hash]
-		if p.Size <= 0 || p.Size > MaxPart || p.System == "" || !plain(p.System, maxSystem) || twice && known != p.Size {
+		if p.Size <= 0 || p.Size > MaxPart || p.System == "" || !isPlainText(p.System, maxSystem) || twice && known != p.Size {
 			return fmt.Errorf("a part of %d bytes for %q is not within bounds", p.Size, p.System)
 		}
 		sizes[p.Hash] = p.Size
@@ -237,14 +237,14 @@ func (c UpdateReport) Check() error {
 	switch {
 	case c.Sequence == 0 || c.Stage == 0 || c.Stage > lastStage:
 		return fmt.Errorf("a report needs a release and a stage")
-	case !plain(c.Version, maxVersion) || !plain(c.Reason, MaxReason):
+	case !isPlainText(c.Version, maxVersion) || !isPlainText(c.Reason, MaxReason):
 		return fmt.Errorf("version and reason must be plain text of at most %d and %d bytes", maxVersion, MaxReason)
 	}
 	return nil
 }
 
 // isPlainText reports whether s is UTF-8 of at most max bytes without control characters.
-func plain(s string, max int) bool {
+func isPlainText(s string, max int) bool {
 	return len(s) <= max && utf8.ValidString(s) && strings.IndexFunc(s, unicode.IsControl) < 0
 }
 

@@ -42,7 +42,7 @@ func (m *machine) together(all []fsm.Command) {
 		logs = append(logs, m.entry(c))
 	}
 	for i, r := range m.ApplyBatch(logs) {
-		if v, ok := r.(fsm.Verdict); !ok || v.Outcome != fsm.Done {
+		if v, ok := r.(fsm.Result); !ok || v.Outcome != fsm.Done {
 			m.t.Fatalf("%+v: %+v", all[i], r)
 		}
 	}
@@ -147,7 +147,7 @@ func TestRings(t *testing.T) {
 	}
 }
 
-func TestTheSilentDoNotTryFirst(t *testing.T) {
+func TestEarlyRingsUseActiveStations(t *testing.T) {
 	m := open(t, t.TempDir())
 	var all []fsm.Command
 	for i := range 60 {
@@ -223,7 +223,7 @@ func TestUnhealthyRingStopsTheRelease(t *testing.T) {
 }
 
 // TestUSBInstallFailureStopsEarlyRelease checks that any station's failure stops a release in ring 1.
-func TestStickFailuresStopAnEarlyRelease(t *testing.T) {
+func TestUSBInstallFailureStopsEarlyRelease(t *testing.T) {
 	m := province(t, 30)
 	m.is(published(9), fsm.Done, "")
 	m.is(said(m.rings(9, 30)[3][0], 9, fsm.StageFailed), fsm.Done, "")

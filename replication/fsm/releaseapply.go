@@ -9,16 +9,16 @@ import (
 
 // activeWindow is how recently, in seconds, a station must have made contact to count toward
 // rings 1 and 2. The first stations to get a release must be online to report on it.
-const recent = 14 * 24 * 3600
+const activeWindow = 14 * 24 * 3600
 
 // publish stores a release and starts it in ring 1.
-func (w *work) publish(c PublishRelease) (Verdict, error) {
+func (w *writeTxn) publish(c PublishRelease) (Result, error) {
 	if err := c.Check(); err != nil {
 		return refuse("%v", err)
 	}
 	newest := uint64(0)
 	if err := w.Releases(func(r ReleaseRow) error { newest = r.Sequence; return nil }); err != nil {
-		return Verdict{}, err
+		return Result{}, err
 	}
 	if c.Sequence < newest {
 		return refuse("release %d is newer than %d", newest, c.Sequence)
@@ -30,9 +30,9 @@ func (w *work) publish(c PublishRelease) (Verdict, error) {
 		}
 		return done(err)
 	}
-	cut, err := w.cuts(c)
+	cut, err := w.ringCutoffs(c)
 	if err != nil {
-		return Verdict{}, err
+		return Result{}, err
 	}
 	r := ReleaseRow{Sequence: c.Sequence, MinFrom: c.MinFrom, Version: c.Version, At: c.At, By: c.By, Ring: RingOne, Since: c.At, Cut: cut}
 	return done(errors.Join(
@@ -44,7 +44,7 @@ func (w *work) publish(c PublishRelease) (Verdict, error) {
 
 // ringCutoffs returns the scores at which rings 1 and 2 end: 1% and 10% of the active stations,
 // and at least one in ring 1.
-func (w *work) cuts(c PublishRelease) ([2]uint64, error) {
+func (w *writeTxn) ringCutoffs(c PublishRelease) ([2]uint64, error) {
 	var there, known []uint64
 	err := w.Stations(func(s StationRow) error {
 		if s.Fenced {
@@ -52,7 +52,7 @@ func (w *work) cuts(c PublishRelease) ([2]uint64, error) {
 		}
 		n := score(s.Station, c.Sequence)
 		known = append(known, n)
-		if s.Contact > 0 && s.Contact >= c.At-recent {
+		if s.Contact > 0 && s.Contact >= c.At-activeWindow {
 			there = append(there, n)
 		}
 		return nil
@@ -71,15 +71,15 @@ func (w *work) cuts(c PublishRelease) ([2]uint64, error) {
 func ceil(n, by int) int { return (n + by - 1) / by }
 
 // setRing moves a release to another ring, or stops it.
-func (w *work) ring(c SetRing) (Verdict, error) {
+func (w *writeTxn) setRing(c SetRing) (Result, error) {
 	r, ok, err := w.Release(c.Sequence)
 	if err != nil {
-		return Verdict{}, err
+		return Result{}, err
 	}
 	if !ok {
 		return refuse("release %d is not known", c.Sequence)
 	}
-	if !plain(c.By, maxLogin) || !plain(c.Reason, MaxReason) {
+	if !isPlainText(c.By, maxLogin) || !isPlainText(c.Reason, MaxReason) {
 		return refuse("operator and reason must be plain text")
 	}
 	switch {
@@ -104,13 +104,13 @@ func (w *work) ring(c SetRing) (Verdict, error) {
 
 // applyReport stores a station's report, and stops the release if that makes the station's ring
 // unhealthy.
-func (w *work) update(c UpdateReport) (Verdict, error) {
-	st, _, v, err := w.current(c.Station, c.Epoch)
+func (w *writeTxn) applyReport(c UpdateReport) (Result, error) {
+	st, _, v, err := w.currentEpoch(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
 		return v, err
 	}
 	if st.Fenced {
-		return Verdict{Outcome: Fenced, Reason: "this epoch of the station is fenced"}, nil
+		return Result{Outcome: Fenced, Reason: "this epoch of the station is fenced"}, nil
 	}
 	if err := c.Check(); err != nil {
 		return refuse("%v", err)
@@ -125,7 +125,7 @@ func (w *work) update(c UpdateReport) (Verdict, error) {
 	if err != nil || !c.Stage.Bad() {
 		return done(err)
 	}
-	return done(w.halt(c))
+	return done(w.stopIfUnhealthy(c))
 }
 
 // Repeats reports whether c has the same content as the stored report u.
@@ -135,7 +135,7 @@ func (c UpdateReport) Repeats(u UpdateRow) bool {
 
 // stopIfUnhealthy stops the release of a failure report if the station's ring is now unhealthy.
 // The decision depends only on reports, not on time or on silent stations.
-func (w *work) halt(c UpdateReport) error {
+func (w *writeTxn) stopIfUnhealthy(c UpdateReport) error {
 	r, ok, err := w.Release(c.Sequence)
 	if err != nil || !ok || r.Stopped {
 		return err

@@ -51,7 +51,7 @@ func (v *View) Outcomes(sequence uint64, fn func(OutcomeRow) error) error {
 }
 
 // maxSequence sorts after every release.
-const forever = uint64(math.MaxUint64)
+const maxSequence = uint64(math.MaxUint64)
 
 // Offers calls fn, newest first and until fn returns true, for the releases after running that
 // station s may install. Such a release is offered to s, can be installed directly, and has not
@@ -60,7 +60,7 @@ func (v *View) Offers(s journal.Station, running uint64, fn func(ReleaseRow) (en
 	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: stateKey(tableRelease), Reverse: true, PrefetchValues: true, PrefetchSize: 8})
 	defer it.Close()
 	prefix := stateKey(tableRelease)
-	for it.Seek(releaseKey(tableRelease, forever)); it.Valid(); it.Next() {
+	for it.Seek(releaseKey(tableRelease, maxSequence)); it.Valid(); it.Next() {
 		sequence := binary.BigEndian.Uint64(it.Item().Key()[len(prefix):])
 		if sequence <= running {
 			return nil

@@ -46,7 +46,7 @@ func TestLargestBatch(t *testing.T) {
 	dir := t.TempDir()
 	m := open(t, dir)
 	m.register(s)
-	whole := m.entry(fsm.TakeBatch{Batch: b})
+	whole := m.entry(fsm.SubmitBatch{Batch: b})
 	before, transactions := m.Applied(), m.Transactions()
 	if err := m.ApplyPart(whole); err != nil {
 		t.Fatal(err)
@@ -60,7 +60,7 @@ func TestLargestBatch(t *testing.T) {
 	if m = open(t, dir); m.Damage() != nil {
 		t.Fatal(m.Damage())
 	}
-	if v, ok := m.Apply(whole).(fsm.Verdict); !ok || v.Outcome != fsm.Accepted || m.station(7).Lane[0].Seq != 2000 {
+	if v, ok := m.Apply(whole).(fsm.Result); !ok || v.Outcome != fsm.Accepted || m.station(7).Lane[0].Seq != 2000 {
 		t.Fatalf("%+v", v)
 	}
 	if n := m.Transactions() - transactions; n < 3 {

@@ -48,7 +48,7 @@ func makeHistory(t testing.TB, m *machine) {
 	for range 30 {
 		b.Append(journal.LaneAccess, journal.Envelope{At: 1, Kind: 1, Version: 1}, []byte{4})
 	}
-	m.do(fsm.Found{At: 1, Incarnation: [8]byte{1, 2}})
+	m.do(fsm.InitCluster{At: 1, Incarnation: [8]byte{1, 2}})
 	m.register(a)
 	m.register(b)
 	m.do(fsm.AddUnits{Rows: []fsm.UnitRow{{Code: "23764", Kind: "xa", Name: "Xã Mẫu", Province: "52"}, {Code: "23767", Name: "Phường Mẫu"}}})
@@ -71,7 +71,7 @@ func makeHistory(t testing.TB, m *machine) {
 			m.do(fsm.Contact{At: int64(i), Station: 7, Epoch: 1, Install: [16]byte{9}})
 		}
 	}
-	m.do(fsm.TakeBatch{At: 9, Batch: cut(t, b, 1, 1, 30)})
+	m.do(fsm.SubmitBatch{At: 9, Batch: cut(t, b, 1, 1, 30)})
 	m.do(fsm.FenceStation{At: 10, Station: 9, Epoch: 1})
 	if st := m.station(7); st.Lane[0].Seq < 200 || st.Quarantined == 0 {
 		t.Fatalf("the history is too short to prove anything: %+v", st)
@@ -116,7 +116,7 @@ func (m *machine) applyAll(log []*raft.Log, rng *rand.Rand) {
 	}
 }
 
-func TestGroupsDoNotMatter(t *testing.T) {
+func TestGroupingDoesNotAffectState(t *testing.T) {
 	log, want := history(t)
 	for seed := range uint64(3) {
 		if replay(t, log, seed).hash() != want {
@@ -241,7 +241,7 @@ func TestReplayAfterRestartIsSkipped(t *testing.T) {
 }
 
 // TestKillDuringMemtableCreation checks that an empty memtable file is not treated as damage.
-func TestKilledWhileAMemtableIsMade(t *testing.T) {
+func TestKillDuringMemtableCreation(t *testing.T) {
 	dir := t.TempDir()
 	m := open(t, dir)
 	s := grown(t, 1, 10)
@@ -280,7 +280,7 @@ func TestKilledWhileAMemtableIsMade(t *testing.T) {
 
 // TestEmptyMemtableOfAnotherProcess checks that Open does not touch a file that another process
 // may be creating.
-func TestUnbornMemtableOfAnotherProcess(t *testing.T) {
+func TestEmptyMemtableOfAnotherProcess(t *testing.T) {
 	dir := t.TempDir()
 	m := open(t, dir)
 	unborn := filepath.Join(dir, "state-1", "00099.mem")
@@ -306,7 +306,7 @@ func TestUnbornMemtableOfAnotherProcess(t *testing.T) {
 
 // TestMissingTransactionIsDetected simulates a flipped bit in a write-ahead file. The database
 // must be set aside.
-func TestHoleIsFound(t *testing.T) {
+func TestMissingTransactionIsDetected(t *testing.T) {
 	dir := t.TempDir()
 	log, want := history(t)
 	m := open(t, dir)

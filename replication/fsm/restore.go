@@ -25,7 +25,7 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 		return err
 	}
 	dir := filepath.Join(f.o.Dir, name)
-	if err := build(dir, f.o, &roomyReader{Reader: from, room: f.o.Room, left: -1}); err != nil {
+	if err := build(dir, f.o, &spaceCheckReader{Reader: from, check: f.o.CheckSpace, left: -1}); err != nil {
 		_ = os.RemoveAll(dir) // Open removes any remains
 		return err
 	}
@@ -33,7 +33,7 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 	if err != nil {
 		return err
 	}
-	applied, tip, err := standing(db)
+	applied, tip, err := loadPosition(db)
 	if err == nil {
 		err = setCurrent(f.o.Dir, name)
 	}
@@ -55,7 +55,7 @@ func (f *FSM) Restore(from io.ReadCloser) error {
 // TrialRestore restores a snapshot into the empty directory o.Dir, as Restore does, and calls
 // fn with the state. The state is read-only, so it needs little memory and can run alongside a
 // node. The caller must remove the directory.
-func Rehearse(o Options, from io.Reader, fn func(*View) error) error {
+func TrialRestore(o Options, from io.Reader, fn func(*View) error) error {
 	o = o.withDefaults()
 	o.lean = true
 	if err := build(o.Dir, o, from); err != nil {
@@ -66,13 +66,13 @@ func Rehearse(o Options, from io.Reader, fn func(*View) error) error {
 		return err
 	}
 	defer db.close()
-	applied, _, err := standing(db)
+	applied, _, err := loadPosition(db)
 	if err != nil {
 		return err
 	}
 	txn := db.NewTransactionAt(applied.at, false)
 	defer txn.Discard()
-	return fn(&View{txn, applied, new(unpacked)})
+	return fn(&View{txn, applied, new(batchCache)})
 }
 
 // build writes a database from a snapshot and closes it, so that all of it is
@@ -105,7 +105,7 @@ func fillDatabase(db *badger.DB, from io.Reader) error {
 		w.Cancel()
 		return err
 	}
-	if head.Fold > uint32(register.Newest()) {
+	if head.Fold > uint32(register.MaxLevel()) {
 		w.Cancel()
 		return fmt.Errorf("%w: snapshot of fold version %d", ErrNewer, head.Fold)
 	}

@@ -10,14 +10,14 @@ import (
 )
 
 // RewriteResult describes the input and output of Rewrite.
-type Rewritten struct {
-	Header Header
-	Was    journal.Hash // state hash of the rows read, as View.Hash
-	Is     journal.Hash // of the rows written
+type RewriteResult struct {
+	Header  Header
+	OldHash journal.Hash // state hash of the rows read, as View.Hash
+	NewHash journal.Hash // of the rows written
 }
 
 // DocumentChanges are the changes that Rewrite makes to the document store. They must be deterministic.
-type DeskChanges struct {
+type DocumentChanges struct {
 	Edit func(Document) (body []byte, err error) // returns each document's new body; nil: none changes
 	Put  Document                                // is added or replaced, unless its Name is empty
 }
@@ -25,12 +25,12 @@ type DeskChanges struct {
 // Rewrite copies a snapshot stream, replacing its incarnation and applying changes to its
 // documents. The output is valid only if the error is nil. Invalid input causes ErrSnapshot or
 // ErrNewer.
-func Rewrite(from io.Reader, to io.Writer, incarnation [8]byte, changes DeskChanges) (r Rewritten, err error) {
+func Rewrite(from io.Reader, to io.Writer, incarnation [8]byte, changes DocumentChanges) (r RewriteResult, err error) {
 	head, from, err := PeekHeader(from)
 	if err != nil {
 		return r, err
 	}
-	if head.Fold > uint32(register.Newest()) {
+	if head.Fold > uint32(register.MaxLevel()) {
 		return r, fmt.Errorf("%w: snapshot of fold version %d", ErrNewer, head.Fold)
 	}
 	w, err := newSnapshotWriter(to, head)
@@ -44,8 +44,8 @@ func Rewrite(from io.Reader, to io.Writer, incarnation [8]byte, changes DeskChan
 		}
 		return is.row(key, value)
 	}
-	c := changeMeta{incarnation: incarnation, put: put}
-	d := deskRewriter{DeskChanges: changes, next: c.row}
+	c := metaRewriter{incarnation: incarnation, put: put}
+	d := documentRewriter{DocumentChanges: changes, next: c.row}
 	r.Header, err = readSnapshot(from, func(key, value []byte) error {
 		if err := was.row(key, value); err != nil {
 			return err
@@ -61,17 +61,17 @@ func Rewrite(from io.Reader, to io.Writer, incarnation [8]byte, changes DeskChan
 	if err == nil {
 		err = w.end()
 	}
-	r.Was, r.Is = was.hash(), is.hash()
+	r.OldHash, r.NewHash = was.hash(), is.hash()
 	return r, err
 }
 
 // documentRewriter applies DocumentChanges to rows that arrive in key order.
-type deskRewriter struct {
-	DeskChanges
+type documentRewriter struct {
+	DocumentChanges
 	next func(key, value []byte) error
 }
 
-func (d *deskRewriter) row(key, value []byte) error {
+func (d *documentRewriter) row(key, value []byte) error {
 	if d.Put.Name != "" {
 		if order := bytes.Compare(key, documentKey(d.Put.Name)); order >= 0 {
 			if err := d.flush(); err != nil || order == 0 {
@@ -79,7 +79,7 @@ func (d *deskRewriter) row(key, value []byte) error {
 			}
 		}
 	}
-	name, ok := bytes.CutPrefix(key, stateKey(tableDesk))
+	name, ok := bytes.CutPrefix(key, stateKey(tableDocument))
 	if !ok || d.Edit == nil {
 		return d.next(key, value)
 	}
@@ -94,7 +94,7 @@ func (d *deskRewriter) row(key, value []byte) error {
 }
 
 // flush writes Put, once.
-func (d *deskRewriter) flush() error {
+func (d *documentRewriter) flush() error {
 	doc := d.Put
 	if d.Put = (Document{}); doc.Name == "" {
 		return nil
@@ -104,18 +104,18 @@ func (d *deskRewriter) flush() error {
 
 // metaRewriter passes rows on in order and sets the incarnation in the meta row. It adds that
 // row if the hub was never initialized.
-type changeMeta struct {
+type metaRewriter struct {
 	incarnation [8]byte
 	put         func(key, value []byte) error
-	met         bool
+	done        bool
 }
 
-func (c *changeMeta) row(key, value []byte) error {
+func (c *metaRewriter) row(key, value []byte) error {
 	meta := stateKey(tableMeta)
 	switch order := bytes.Compare(key, meta); {
-	case order < 0 || c.met:
+	case order < 0 || c.done:
 	case order == 0:
-		c.met = true
+		c.done = true
 		m, err := decodeMeta(value)
 		if err != nil {
 			return err
@@ -131,11 +131,11 @@ func (c *changeMeta) row(key, value []byte) error {
 }
 
 // end adds the meta row if there was none.
-func (c *changeMeta) end() error {
-	if c.met {
+func (c *metaRewriter) end() error {
+	if c.done {
 		return nil
 	}
-	c.met = true
+	c.done = true
 	return c.put(stateKey(tableMeta), metaRow{Fold: 1, Incarnation: c.incarnation}.encode())
 }
 

@@ -29,20 +29,20 @@ func streamOf(t *testing.T, m *machine) (b []byte, hash journal.Hash) {
 
 // TestRewriteChangesOnlyIncarnation covers states with and without an incarnation, and checks
 // both hashes.
-func TestRewriteChangesTheIncarnationAlone(t *testing.T) {
+func TestRewriteChangesOnlyIncarnation(t *testing.T) {
 	for name, founded := range map[string]bool{"founded": true, "never founded": false} {
 		t.Run(name, func(t *testing.T) {
 			m := open(t, filepath.Join(t.TempDir(), "a"))
 			if founded {
-				m.do(fsm.Found{At: 1, Incarnation: [8]byte{1, 1}})
+				m.do(fsm.InitCluster{At: 1, Incarnation: [8]byte{1, 1}})
 			}
 			s := grown(t, 3, 20)
 			m.register(s)
 			m.take(s, 1, 20)
 			from, was := streamOf(t, m)
 			var to bytes.Buffer
-			r, err := fsm.Rewrite(bytes.NewReader(from), &to, [8]byte{7}, fsm.DeskChanges{})
-			if err != nil || r.Was != was || r.Header.Index != m.Applied().Index {
+			r, err := fsm.Rewrite(bytes.NewReader(from), &to, [8]byte{7}, fsm.DocumentChanges{})
+			if err != nil || r.OldHash != was || r.Header.Index != m.Applied().Index {
 				t.Fatalf("%+v, %v", r, err)
 			}
 			if _, hash, err := fsm.SnapshotHash(bytes.NewReader(from)); err != nil || hash != was {
@@ -55,8 +55,8 @@ func TestRewriteChangesTheIncarnationAlone(t *testing.T) {
 			_, is := streamOf(t, n)
 			err = n.View(func(v *fsm.View) error {
 				i, err := v.Incarnation()
-				if i != [8]byte{7} || is != r.Is || is == was {
-					t.Errorf("incarnation %x, hash %x, written %x", i, is, r.Is)
+				if i != [8]byte{7} || is != r.NewHash || is == was {
+					t.Errorf("incarnation %x, hash %x, written %x", i, is, r.NewHash)
 				}
 				a, err2 := v.RegisterHash(3)
 				var b journal.Hash
@@ -72,29 +72,29 @@ func TestRewriteChangesTheIncarnationAlone(t *testing.T) {
 			// Back to what it was, and it is what it was.
 			if founded {
 				var back bytes.Buffer
-				if r, err := fsm.Rewrite(&to, &back, [8]byte{1, 1}, fsm.DeskChanges{}); err != nil || r.Is != was || !bytes.Equal(back.Bytes(), from) {
-					t.Errorf("not the stream it was: %x, %v", r.Is, err)
+				if r, err := fsm.Rewrite(&to, &back, [8]byte{1, 1}, fsm.DocumentChanges{}); err != nil || r.NewHash != was || !bytes.Equal(back.Bytes(), from) {
+					t.Errorf("not the stream it was: %x, %v", r.NewHash, err)
 				}
 			}
 		})
 	}
 }
 
-func TestRewriteOfDamage(t *testing.T) {
+func TestRewriteRejectsDamage(t *testing.T) {
 	m := open(t, t.TempDir())
-	m.do(fsm.Found{At: 1, Incarnation: [8]byte{1, 1}})
+	m.do(fsm.InitCluster{At: 1, Incarnation: [8]byte{1, 1}})
 	from, _ := streamOf(t, m)
 	for at := range from {
 		b := bytes.Clone(from)
 		b[at] ^= 1
-		if _, err := fsm.Rewrite(bytes.NewReader(b), io.Discard, [8]byte{7}, fsm.DeskChanges{}); err == nil {
+		if _, err := fsm.Rewrite(bytes.NewReader(b), io.Discard, [8]byte{7}, fsm.DocumentChanges{}); err == nil {
 			t.Errorf("byte %d", at)
 		}
-		if _, err := fsm.Rewrite(bytes.NewReader(from[:at]), io.Discard, [8]byte{7}, fsm.DeskChanges{}); !errors.Is(err, fsm.ErrSnapshot) {
+		if _, err := fsm.Rewrite(bytes.NewReader(from[:at]), io.Discard, [8]byte{7}, fsm.DocumentChanges{}); !errors.Is(err, fsm.ErrSnapshot) {
 			t.Errorf("cut at %d: %v", at, err)
 		}
 	}
-	if err := m.Prove(); err != nil {
+	if err := m.Verify(); err != nil {
 		t.Error(err)
 	}
 }

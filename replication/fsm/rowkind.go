@@ -18,7 +18,7 @@ func HasChecksum(b []byte) bool {
 func (v *View) Rows(fn func(kind string, key, value []byte) error) error {
 	return v.all(func(key, value []byte) error {
 		kind := "register"
-		if name, ok := bytes.CutPrefix(key, stateKey(tableDesk)); ok {
+		if name, ok := bytes.CutPrefix(key, stateKey(tableDocument)); ok {
 			shelf, _, _ := bytes.Cut(name, []byte("/"))
 			kind = "shelf/" + string(shelf)
 		} else if key[0] == spaceState {

@@ -91,7 +91,7 @@ type snapshot struct{ *pinned }
 func (s snapshot) Release() { s.release() }
 
 func (s snapshot) Persist(sink raft.SnapshotSink) error {
-	if err := s.f.blame(s.WriteSnapshot(&roomyWriter{Writer: sink, room: s.f.o.Room})); err != nil {
+	if err := s.f.stopIfDamaged(s.WriteSnapshot(&spaceCheckWriter{Writer: sink, check: s.f.o.CheckSpace})); err != nil {
 		return errors.Join(err, sink.Cancel())
 	}
 	return sink.Close()

@@ -63,7 +63,7 @@ func badgerOptions(dir string, o Options, sync bool) badger.Options {
 		WithCompression(options.Snappy).
 		WithChecksumVerificationMode(options.OnBlockRead).WithVerifyValueChecksum(true).
 		WithNumVersionsToKeep(1).WithDetectConflicts(false).WithMetricsEnabled(false).
-		WithLogger(quiet{o.Log})
+		WithLogger(badgerLogger{o.Log})
 	if o.lean {
 		b = b.WithMemTableSize(leanMemTable).WithBaseTableSize(leanBaseTable)
 	}
@@ -164,16 +164,16 @@ func (d *database) shut() {
 
 // badgerLogger logs the format strings of badger's errors and warnings. It drops the arguments,
 // which may contain keys with people's names.
-type quiet struct{ log *slog.Logger }
+type badgerLogger struct{ log *slog.Logger }
 
-func (q quiet) Errorf(format string, _ ...any) {
+func (q badgerLogger) Errorf(format string, _ ...any) {
 	q.log.Error("badger", "message", strings.TrimSpace(format))
 }
-func (q quiet) Warningf(format string, _ ...any) {
+func (q badgerLogger) Warningf(format string, _ ...any) {
 	q.log.Warn("badger", "message", strings.TrimSpace(format))
 }
-func (q quiet) Infof(string, ...any)  {}
-func (q quiet) Debugf(string, ...any) {}
+func (q badgerLogger) Infof(string, ...any)  {}
+func (q badgerLogger) Debugf(string, ...any) {}
 
 // The FSM's directory holds databases named state-<n> and the file CURRENT, which names the
 // active one. A damaged database is renamed to bad-<n>.

@@ -14,7 +14,7 @@ import (
 // verifyTables verifies every table of the closed database in dir. Badger opens and compacts
 // tables in its own goroutines and panics there on a corrupt block. Such a panic cannot be
 // recovered, so the node would crash at every start.
-func tablesRead(dir string, o Options) error {
+func verifyTables(dir string, o Options) error {
 	options := badgerOptions(dir, o, true)
 	f, err := os.Open(filepath.Join(dir, badger.ManifestFilename))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -30,15 +30,15 @@ func tablesRead(dir string, o Options) error {
 	}
 	for id, entry := range manifest.Tables {
 		how := table.Options{BlockSize: options.BlockSize, Compression: entry.Compression, ChkMode: options.ChecksumVerificationMode}
-		if err := tableRead(dir, id, how); err != nil {
+		if err := verifyTable(dir, id, how); err != nil {
 			return fmt.Errorf("%w: table %d: %w", ErrDamaged, id, err)
 		}
 	}
 	return nil
 }
 
-func tableRead(dir string, id uint64, o table.Options) (err error) {
-	defer gaveUp(&err)
+func verifyTable(dir string, id uint64, o table.Options) (err error) {
+	defer recoverDamage(&err)
 	b, err := os.ReadFile(table.NewFilename(id, dir))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // badger reports it, or another process is compacting

@@ -17,9 +17,9 @@ import (
 // View is a read-only view of the state at one raft index. It is valid only inside the function
 // that received it, and is not safe for concurrent use.
 type View struct {
-	txn      *badger.Txn
-	at       Applied
-	unpacked *unpacked
+	txn        *badger.Txn
+	at         Applied
+	batchCache *batchCache
 }
 
 // Applied returns the last command that the view contains.
@@ -112,7 +112,7 @@ func (v *View) Unit(code string) (u UnitRow, ok bool, err error) {
 // Batches calls fn in order for the archived batches of a lane, starting with the one that
 // contains record from. The bytes are valid only during the call.
 func (v *View) Batches(s journal.Station, e journal.Epoch, l journal.Lane, from journal.Seq, fn func(first journal.Seq, b []byte) error) error {
-	start, _, err := v.holding(s, e, l, from)
+	start, _, err := v.findBatch(s, e, l, from)
 	if err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (v *View) Batches(s journal.Station, e journal.Epoch, l journal.Lane, from 
 
 // Archived returns a copy of the archived batch that contains record at, or nil if there is none.
 func (v *View) Archived(s journal.Station, e journal.Epoch, l journal.Lane, at journal.Seq) ([]byte, error) {
-	first, end, err := v.holding(s, e, l, at)
+	first, end, err := v.findBatch(s, e, l, at)
 	if err != nil || first == 0 || at > end.Last {
 		return nil, err
 	}
@@ -186,7 +186,7 @@ func (v *View) each(prefix []byte, values bool, fn func(key, value []byte) error
 
 // findBatch returns the first sequence and the index row of the last archived batch that starts
 // at or before at. first is 0 if there is none.
-func (v *View) holding(s journal.Station, e journal.Epoch, l journal.Lane, at journal.Seq) (first journal.Seq, end indexRow, err error) {
+func (v *View) findBatch(s journal.Station, e journal.Epoch, l journal.Lane, at journal.Seq) (first journal.Seq, end indexRow, err error) {
 	prefix := lanePrefix(tableIndex, s, e, l)
 	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix, Reverse: true, PrefetchValues: true, PrefetchSize: 1})
 	defer it.Close()
@@ -218,7 +218,7 @@ func (v *View) HashAt(s journal.Station, e journal.Epoch, l journal.Lane, at jou
 		}
 		return journal.Base(g, l), nil
 	}
-	first, end, err := v.holding(s, e, l, at)
+	first, end, err := v.findBatch(s, e, l, at)
 	if err != nil {
 		return journal.Hash{}, err
 	}
@@ -235,7 +235,7 @@ func (v *View) HashAt(s journal.Station, e journal.Epoch, l journal.Lane, at jou
 	if !ok {
 		return journal.Hash{}, fmt.Errorf("archived batch at %d of station %d is missing", first, s)
 	}
-	b, err := v.unpacked.decode(raw)
+	b, err := v.batchCache.decode(raw)
 	if err != nil {
 		return journal.Hash{}, fmt.Errorf("archived batch at %d of station %d: %w", first, s, err)
 	}
@@ -256,10 +256,10 @@ func hashInside(b *batch.Batch, secret journal.Secret, at journal.Seq) journal.H
 
 // Hash returns the SHA-256 of all replicated rows in key order, each encoded as be32 length ‖
 // key ‖ be32 length ‖ value. It reads the whole state.
-func (v *View) Hash() (journal.Hash, error) { return v.HashWhile(func() error { return nil }) }
+func (v *View) Hash() (journal.Hash, error) { return v.HashWithCheck(func() error { return nil }) }
 
 // HashWithCheck is like Hash, but calls going periodically and stops at its first error.
-func (v *View) HashWhile(going func() error) (journal.Hash, error) {
+func (v *View) HashWithCheck(going func() error) (journal.Hash, error) {
 	sum := newRowHash()
 	rows := 0
 	err := v.all(func(key, value []byte) error {

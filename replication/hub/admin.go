@@ -19,12 +19,12 @@ func (h *Hub) RegisterStation(ctx context.Context, r identity.Registration, name
 	if err := r.Check(); err != nil {
 		return err
 	}
-	return h.order(ctx, fsm.RegisterStation{At: h.now(), Name: name, Secret: r.Secret, Genesis: r.Genesis})
+	return h.proposeAdmin(ctx, fsm.RegisterStation{At: h.now(), Name: name, Secret: r.Secret, Genesis: r.Genesis})
 }
 
 // Fence makes the hub reject all further batches from an epoch of a station.
 func (h *Hub) Fence(ctx context.Context, station journal.Station, epoch journal.Epoch) error {
-	return h.order(ctx, fsm.FenceStation{At: h.now(), Station: station, Epoch: epoch})
+	return h.proposeAdmin(ctx, fsm.FenceStation{At: h.now(), Station: station, Epoch: epoch})
 }
 
 // AddUnits adds rows to the table of administrative units, in commands of bounded size. It is
@@ -32,7 +32,7 @@ func (h *Hub) Fence(ctx context.Context, station journal.Station, epoch journal.
 func (h *Hub) AddUnits(ctx context.Context, rows []fsm.UnitRow) error {
 	for len(rows) > 0 {
 		n := min(len(rows), fsm.MaxUnitRows)
-		if err := h.order(ctx, fsm.AddUnits{At: h.now(), Rows: rows[:n]}); err != nil {
+		if err := h.proposeAdmin(ctx, fsm.AddUnits{At: h.now(), Rows: rows[:n]}); err != nil {
 			return fmt.Errorf("with %d units left: %w", len(rows), err)
 		}
 		rows = rows[n:]
@@ -62,7 +62,7 @@ func (h *Hub) CompareStates(ctx context.Context) (uint64, journal.Hash, error) {
 	if err != nil {
 		return 0, journal.Hash{}, err
 	}
-	return index, hash, h.order(ctx, fsm.StateHash{Index: index, Hash: hash})
+	return index, hash, h.proposeAdmin(ctx, fsm.StateHash{Index: index, Hash: hash})
 }
 
 // MarkedHash waits for this node's state hash for the fsm.MarkState at index.

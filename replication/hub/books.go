@@ -19,7 +19,7 @@ type Succession struct {
 
 // Successions holds all successions in one document, so that a change can be checked against
 // the others atomically.
-const Successions docstore.Shelf[[]Succession] = "successions"
+const Successions docstore.Collection[[]Succession] = "successions"
 
 // SuccessionsKey is the key of that document.
 const SuccessionsKey = "all"

@@ -10,21 +10,21 @@ import (
 // The collection and key of the document that holds the province's deadlines and holidays.
 // Package submissions writes it.
 const (
-	CalendarShelf = "calendar"
-	CalendarKey   = "province"
+	CalendarCollection = "calendar"
+	CalendarKey        = "province"
 )
 
 var _ link.Calendars = (*Hub)(nil)
 
 func calendarIn(v *fsm.View) ([]byte, error) {
-	d, err := v.Document(CalendarShelf + "/" + CalendarKey)
+	d, err := v.Document(CalendarCollection + "/" + CalendarKey)
 	return d.Body, err
 }
 
 // Calendar implements link.Calendars.
 func (h *Hub) Calendar(_ context.Context, p link.Peer) (calendar []byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
-		if _, err := present(v, p); err != nil {
+		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
 		calendar, err = calendarIn(v)

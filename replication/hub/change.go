@@ -30,8 +30,8 @@ type MemberStatus struct {
 
 // Members queries all nodes of the hub and returns their status.
 func (h *Hub) Members(ctx context.Context) []MemberStatus {
-	answers, silent := h.survey(ctx, h.others())
-	answers[h.o.Node.ID] = h.asNeighbour(h.o.Node.ID)
+	answers, silent := h.queryNodes(ctx, h.others())
+	answers[h.o.Node.ID] = h.nodeInfoFor(h.o.Node.ID)
 	leader, _ := h.Leader()
 	servers := h.configuration()
 	if len(servers) == 0 { // this node has not joined yet
@@ -58,10 +58,10 @@ func (h *Hub) Members(ctx context.Context) []MemberStatus {
 // The node must be running, with an empty disk and a name that was never used. An interrupted
 // call can be repeated. Errors include ErrNotLeader, ErrRefused and ErrMajority.
 func (h *Hub) AddMember(ctx context.Context, p Peer) error {
-	if err := h.mayAdd(ctx, p); err != nil {
+	if err := h.checkAdd(ctx, p); err != nil {
 		return err
 	}
-	if err := h.teach(ctx, p); err != nil {
+	if err := h.addNonvoter(ctx, p); err != nil {
 		return err
 	}
 	return h.promote(ctx, p)
@@ -71,25 +71,25 @@ func (h *Hub) AddMember(ctx context.Context, p Peer) error {
 // receives the state before the old one is removed.
 func (h *Hub) ReplaceMember(ctx context.Context, old string, p Peer) error {
 	if old == p.ID {
-		return because(WhyNameUsed, "the new node needs another name than %s: it does not have that node's raft log and votes", old)
+		return refuseChange(ReasonNameUsed, "the new node needs another name than %s: it does not have that node's raft log and votes", old)
 	}
 	if s, err := h.server(old); err == nil && string(s.Address) == p.Raft {
 		return h.replaceInPlace(ctx, old, p)
 	}
-	if err := h.mayAdd(ctx, p); err != nil {
+	if err := h.checkAdd(ctx, p); err != nil {
 		return err
 	}
 	if _, err := h.server(old); err == nil {
 		if s, err := h.server(p.ID); err == nil && s.Suffrage == raft.Voter {
-			return because(WhyTaken, "node %s at %s is a member already", s.ID, s.Address)
+			return refuseChange(ReasonTaken, "node %s at %s is a member already", s.ID, s.Address)
 		}
-		if err := h.mayRemove(ctx, old); err != nil {
+		if err := h.checkRemove(ctx, old); err != nil {
 			return err
 		}
 	} else if _, on := h.server(p.ID); on != nil { // if p is a member, an earlier call removed old
 		return err
 	}
-	if err := h.teach(ctx, p); err != nil {
+	if err := h.addNonvoter(ctx, p); err != nil {
 		return err
 	}
 	if _, err := h.server(old); err == nil {
@@ -104,7 +104,7 @@ func (h *Hub) ReplaceMember(ctx context.Context, old string, p Peer) error {
 // an address, so the old one is removed first. It must be dead, since the new one responds
 // there.
 func (h *Hub) replaceInPlace(ctx context.Context, old string, p Peer) error {
-	if err := h.isNew(ctx, p); err != nil {
+	if err := h.checkNewNode(ctx, p); err != nil {
 		return err
 	}
 	if err := h.RemoveMember(ctx, old); err != nil {
@@ -116,10 +116,10 @@ func (h *Hub) replaceInPlace(ctx context.Context, old string, p Peer) error {
 // RemoveMember permanently removes a node from the hub. Errors include ErrNotLeader, ErrRefused
 // and ErrMajority.
 func (h *Hub) RemoveMember(ctx context.Context, id string) error {
-	if err := h.mayRemove(ctx, id); err != nil {
+	if err := h.checkRemove(ctx, id); err != nil {
 		return err
 	}
-	return h.change(ctx, h.raft.RemoveServer(raft.ServerID(id), 0, h.o.ProposeTimeout))
+	return h.awaitChange(ctx, h.raft.RemoveServer(raft.ServerID(id), 0, h.o.ProposeTimeout))
 }
 
 // server returns a node of raft's configuration.
@@ -129,11 +129,11 @@ func (h *Hub) server(id string) (raft.Server, error) {
 			return s, nil
 		}
 	}
-	return raft.Server{}, because(WhyNoMember, "node %s is not a member of this hub", id)
+	return raft.Server{}, refuseChange(ReasonNoMember, "node %s is not a member of this hub", id)
 }
 
-func (h *Hub) mayAdd(ctx context.Context, p Peer) error {
-	if !h.stillLeads(ctx) {
+func (h *Hub) checkAdd(ctx context.Context, p Peer) error {
+	if !h.verifyLeader(ctx) {
 		return ErrNotLeader
 	}
 	if p.ID == "" || p.Raft == "" || p.Link == "" {
@@ -144,28 +144,28 @@ func (h *Hub) mayAdd(ctx context.Context, p Peer) error {
 		case string(s.ID) == p.ID && string(s.Address) == p.Raft:
 			return nil // an earlier call was interrupted
 		case string(s.ID) == p.ID || string(s.Address) == p.Raft:
-			return because(WhyTaken, "node %s at %s is a member already", s.ID, s.Address)
+			return refuseChange(ReasonTaken, "node %s at %s is a member already", s.ID, s.Address)
 		}
 	}
-	return h.isNew(ctx, p)
+	return h.checkNewNode(ctx, p)
 }
 
 // checkNewNode checks that p is running, has an empty disk, and has a name that was never used.
-func (h *Hub) isNew(ctx context.Context, p Peer) error {
-	if h.notes.knows(p.ID) {
-		return because(WhyNameUsed, "this hub once had a node %s, and names cannot be reused; create the new node under another name", p.ID)
+func (h *Hub) checkNewNode(ctx context.Context, p Peer) error {
+	if h.seen.knows(p.ID) {
+		return refuseChange(ReasonNameUsed, "this hub once had a node %s, and names cannot be reused; create the new node under another name", p.ID)
 	}
-	for id, err := range second(h.survey(ctx, h.others())) {
+	for id, err := range second(h.queryNodes(ctx, h.others())) {
 		if errors.Is(err, errOldNode) {
-			return because(WhyOldProgram, "node %s %w; update it first", id, err)
+			return refuseChange(ReasonOldVersion, "node %s %w; update it first", id, err)
 		}
 	}
-	n, err := h.askAbout(ctx, p)
+	n, err := h.queryNode(ctx, p)
 	switch {
 	case err != nil:
-		return because(WhySilent, "the new node %s does not answer at %s: start it first ('tramxa hub run'): %w", p.ID, p.Raft, err)
+		return refuseChange(ReasonUnreachable, "the new node %s does not answer at %s: start it first ('tramxa hub run'): %w", p.ID, p.Raft, err)
 	case n.Begun:
-		return because(WhyNotEmpty, "node %s already has a state; a new member must start with an empty disk", p.ID)
+		return refuseChange(ReasonNotEmpty, "node %s already has a state; a new member must start with an empty disk", p.ID)
 	}
 	return nil
 }
@@ -174,8 +174,8 @@ func second[A, B any](_ A, b B) B { return b }
 
 // checkRemove checks that a majority of the remaining voters is running. To remove the leader
 // itself, it transfers leadership and returns ErrNotLeader.
-func (h *Hub) mayRemove(ctx context.Context, id string) error {
-	if !h.stillLeads(ctx) {
+func (h *Hub) checkRemove(ctx context.Context, id string) error {
+	if !h.verifyLeader(ctx) {
 		return ErrNotLeader
 	}
 	if _, err := h.server(id); err != nil {
@@ -183,16 +183,16 @@ func (h *Hub) mayRemove(ctx context.Context, id string) error {
 	}
 	if id == h.o.Node.ID {
 		if err := h.await(ctx, h.raft.LeadershipTransfer()); err != nil {
-			return because(WhyLast, "this node is the leader, and no other node can take over: %w", err)
+			return refuseChange(ReasonLast, "this node is the leader, and no other node can take over: %w", err)
 		}
 		return fmt.Errorf("%w: this node has transferred leadership; run the command again on the new leader", ErrNotLeader)
 	}
-	return h.wantMajority(ctx, func(s raft.Server) bool { return s.Suffrage == raft.Voter && string(s.ID) != id })
+	return h.checkMajority(ctx, func(s raft.Server) bool { return s.Suffrage == raft.Voter && string(s.ID) != id })
 }
 
 // checkMajority checks that more than half of the future voters are running.
-func (h *Hub) wantMajority(ctx context.Context, votes func(raft.Server) bool) error {
-	answers, _ := h.survey(ctx, h.others())
+func (h *Hub) checkMajority(ctx context.Context, votes func(raft.Server) bool) error {
+	answers, _ := h.queryNodes(ctx, h.others())
 	voters, alive := 0, 0
 	for _, s := range h.configuration() {
 		if !votes(s) {
@@ -210,11 +210,11 @@ func (h *Hub) wantMajority(ctx context.Context, votes func(raft.Server) bool) er
 }
 
 // addNonvoter adds a node as a nonvoter and waits until it has caught up.
-func (h *Hub) teach(ctx context.Context, p Peer) error {
+func (h *Hub) addNonvoter(ctx context.Context, p Peer) error {
 	list := slices.DeleteFunc(h.members.all(), func(o Peer) bool { return o.ID == p.ID })
 	h.members.set(append(list, p)) // raft dials members only
 	if s, err := h.server(p.ID); err != nil {
-		if err := h.change(ctx, h.raft.AddNonvoter(raft.ServerID(p.ID), raft.ServerAddress(p.Raft), 0, h.o.ProposeTimeout)); err != nil {
+		if err := h.awaitChange(ctx, h.raft.AddNonvoter(raft.ServerID(p.ID), raft.ServerAddress(p.Raft), 0, h.o.ProposeTimeout)); err != nil {
 			return err
 		}
 	} else if s.Suffrage == raft.Voter {
@@ -224,7 +224,7 @@ func (h *Hub) teach(ctx context.Context, p Peer) error {
 	tick := time.NewTicker(200 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		if n, err := h.askAbout(ctx, p); err == nil && n.Applied >= goal {
+		if n, err := h.queryNode(ctx, p); err == nil && n.Applied >= goal {
 			return nil
 		}
 		select {
@@ -236,7 +236,7 @@ func (h *Hub) teach(ctx context.Context, p Peer) error {
 			return ErrUnknownOutcome
 		case <-tick.C:
 		}
-		if !h.Leads() {
+		if !h.IsLeader() {
 			return ErrNotLeader
 		}
 	}
@@ -247,18 +247,18 @@ func (h *Hub) promote(ctx context.Context, p Peer) error {
 	if s, err := h.server(p.ID); err != nil || s.Suffrage == raft.Voter {
 		return err
 	}
-	err := h.wantMajority(ctx, func(s raft.Server) bool { return s.Suffrage == raft.Voter || string(s.ID) == p.ID })
+	err := h.checkMajority(ctx, func(s raft.Server) bool { return s.Suffrage == raft.Voter || string(s.ID) == p.ID })
 	if err != nil {
 		return err
 	}
-	return h.change(ctx, h.raft.AddVoter(raft.ServerID(p.ID), raft.ServerAddress(p.Raft), 0, h.o.ProposeTimeout))
+	return h.awaitChange(ctx, h.raft.AddVoter(raft.ServerID(p.ID), raft.ServerAddress(p.Raft), 0, h.o.ProposeTimeout))
 }
 
 // awaitChange waits for a change of raft's configuration.
-func (h *Hub) change(ctx context.Context, f raft.IndexFuture) error {
+func (h *Hub) awaitChange(ctx context.Context, f raft.IndexFuture) error {
 	switch err := h.await(ctx, f); {
 	case err == nil:
-		h.follow()
+		h.syncMembers()
 		return nil
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress):
 		return ErrNotLeader
@@ -269,11 +269,11 @@ func (h *Hub) change(ctx context.Context, f raft.IndexFuture) error {
 	}
 }
 
-const takenOut = "this node was removed from the hub; its directory can be deleted"
+const removedReason = "this node was removed from the hub; its directory can be deleted"
 
 // syncMembers updates h.members from raft's configuration. That configuration lacks the link
 // addresses, which are requested from the other nodes.
-func (h *Hub) follow() {
+func (h *Hub) syncMembers() {
 	servers := h.configuration()
 	if len(servers) == 0 {
 		return
@@ -288,35 +288,35 @@ func (h *Hub) follow() {
 		list = append(list, p)
 	}
 	if !slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == h.o.Node.ID }) {
-		if h.begun() {
-			h.setWaits(takenOut)
+		if h.hasHistory() {
+			h.setWaitReason(removedReason)
 		}
 		return
 	}
-	if h.Waits() == takenOut { // a new node replays configurations from before it was added
-		h.setWaits("")
+	if h.WaitReason() == removedReason { // a new node replays configurations from before it was added
+		h.setWaitReason("")
 	}
 	if lacks {
-		h.learn(list)
+		h.fetchAddresses(list)
 	}
 	h.members.set(list)
 	if !h.members.changed(list) {
 		return
 	}
 	h.o.Log.Info("hub membership changed", "nodes", len(list))
-	if h.o.KeepPeers == nil {
+	if h.o.SavePeers == nil {
 		return
 	}
-	if err := h.o.KeepPeers(list); err != nil {
+	if err := h.o.SavePeers(list); err != nil {
 		h.o.Log.Error("cannot save the hub's members", "error", err)
 	}
 }
 
 // fetchAddresses fills in the missing link addresses in list by asking the other members.
-func (h *Hub) learn(list []Peer) {
-	ctx, cancel := context.WithTimeout(context.Background(), handshakeTime)
+func (h *Hub) fetchAddresses(list []Peer) {
+	ctx, cancel := context.WithTimeout(context.Background(), handshakeTimeout)
 	defer cancel()
-	answers, _ := h.survey(ctx, slices.DeleteFunc(slices.Clone(list), func(p Peer) bool { return p.ID == h.o.Node.ID }))
+	answers, _ := h.queryNodes(ctx, slices.DeleteFunc(slices.Clone(list), func(p Peer) bool { return p.ID == h.o.Node.ID }))
 	for i := range list {
 		for _, n := range answers {
 			for _, p := range n.Members {

@@ -21,7 +21,7 @@ func (h *Hub) PublishCircular(ctx context.Context, file []byte, by string) (circ
 	if err != nil {
 		return c, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	if !h.Leads() {
+	if !h.IsLeader() {
 		return c, ErrNotLeader
 	}
 	var fold uint32
@@ -35,7 +35,7 @@ func (h *Hub) PublishCircular(ctx context.Context, file []byte, by string) (circ
 	if err != nil {
 		return c, err
 	}
-	return c, h.order(ctx, fsm.PublishCircular{At: h.now(), By: by, Name: c.Name, File: file})
+	return c, h.proposeAdmin(ctx, fsm.PublishCircular{At: h.now(), By: by, Name: c.Name, File: file})
 }
 
 var errFound = errors.New("found")
@@ -43,7 +43,7 @@ var errFound = errors.New("found")
 // Circular returns the oldest circular that a station does not have.
 func (h *Hub) Circular(_ context.Context, p link.Peer, have []link.Hash) (file []byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
-		if _, err := present(v, p); err != nil {
+		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
 		return v.Circulars(func(r fsm.CircularRow) error {
@@ -57,5 +57,5 @@ func (h *Hub) Circular(_ context.Context, p link.Peer, have []link.Hash) (file [
 	if errors.Is(err, errFound) {
 		return file, nil
 	}
-	return nil, h.heldBack(err)
+	return nil, h.stationError(err)
 }

@@ -17,7 +17,7 @@ const newForms = `{"version":1,"name":"Thông tư thử","codes":{"marital":[{"c
 
 // TestCircularsReachStations checks that any node serves a published circular, and that
 // publishing fails without a valid signature or while a node is too old.
-func TestCircularsGoToTheStations(t *testing.T) {
+func TestCircularsReachStations(t *testing.T) {
 	t.Parallel()
 	for _, level := range []uint8{1, 2} {
 		w := linked(t, 1, func(o *hub.Options) { o.Level, o.RolloutEvery = level, 20*time.Millisecond })
@@ -26,7 +26,7 @@ func TestCircularsGoToTheStations(t *testing.T) {
 			t.Fatal(err)
 		}
 		publish := func(file []byte) (err error) {
-			w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+			w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 				_, err = h.PublishCircular(ctx, file, "lan")
 				if errors.Is(err, hub.ErrRefused) {
 					return nil
@@ -41,7 +41,7 @@ func TestCircularsGoToTheStations(t *testing.T) {
 			}
 			continue
 		}
-		w.OnLeader(replicationtest.Patience, raised)
+		w.OnLeader(replicationtest.Timeout, raised)
 		if err := publish(file); err != nil {
 			t.Fatal(err)
 		}
@@ -49,7 +49,7 @@ func TestCircularsGoToTheStations(t *testing.T) {
 			t.Errorf("published though it was changed: %v", err)
 		}
 		for _, n := range w.Nodes {
-			for end := time.Now().Add(replicationtest.Patience); ; time.Sleep(20 * time.Millisecond) {
+			for end := time.Now().Add(replicationtest.Timeout); ; time.Sleep(20 * time.Millisecond) {
 				got, err := w.Updates(w.Stations[0], n).Circular(t.Context(), nil)
 				if err == nil && string(got) == string(file) {
 					break

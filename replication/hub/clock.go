@@ -23,11 +23,11 @@ func (h *Hub) clockProblem() (problem string) {
 func (h *Hub) clockSettled() bool { return h.o.Keeper == nil || h.o.Keeper.Settled() }
 
 // setWelcomeTime sets the time in a welcome that accepts the station.
-func (h *Hub) tellTime(w *link.Welcome, hello link.Hello) {
+func (h *Hub) setWelcomeTime(w *link.Welcome, hello link.Hello) {
 	if h.o.Keeper == nil {
 		return
 	}
-	t, usable := h.o.Keeper.Answer(hello)
+	t, usable := h.o.Keeper.TimeFor(hello)
 	if w.HubTime = t.Unix(); !usable {
 		w.Capabilities = append(w.Capabilities, link.CapNoTime)
 	}
@@ -43,7 +43,7 @@ func (h *Hub) clockSample() hubclock.Sample {
 // CompareClocks collects the time of the other nodes and passes it to Options.Keeper.
 func (h *Hub) CompareClocks(ctx context.Context) {
 	others := h.others()
-	answers, _ := h.survey(ctx, others)
+	answers, _ := h.queryNodes(ctx, others)
 	var samples []hubclock.Sample
 	for _, n := range answers {
 		samples = append(samples, n.Clock)
@@ -52,4 +52,4 @@ func (h *Hub) CompareClocks(ctx context.Context) {
 }
 
 // inFuture reports whether a stored Unix time can only come from a clock that was ahead.
-func (h *Hub) inFuture(unix int64) bool { return unix > h.now()+clockOff }
+func (h *Hub) inFuture(unix int64) bool { return unix > h.now()+maxClockSkew }

@@ -18,7 +18,7 @@ import (
 )
 
 // CourierResult summarizes the import of a station's courier file.
-type Carried struct {
+type CourierResult struct {
 	Station journal.Station `json:"station"`
 	Batches int             `json:"batches"`           // in the file
 	New     int             `json:"new"`               // batches that the hub did not have yet
@@ -37,24 +37,24 @@ var ErrNotForHub = fmt.Errorf("%w: this file is the province's response; it belo
 
 // ErrHistoryMismatch means that the hub rejected a batch in the file, usually because the
 // station has a different history.
-var ErrOtherRecords = fmt.Errorf("%w: the records do not match the hub's; a restored station must connect over the network once", ErrRefused)
+var ErrHistoryMismatch = fmt.Errorf("%w: the records do not match the hub's; a restored station must connect over the network once", ErrRefused)
 
 // ImportCourier imports a station's courier file and writes the response file to answer. It is
 // idempotent. On a follower it returns ErrNotLeader. If it returns ErrUnknownStation, it has
 // written a notice that tells the station so.
-func (h *Hub) Courier(ctx context.Context, file []byte, answer io.Writer) (Carried, error) {
+func (h *Hub) ImportCourier(ctx context.Context, file []byte, answer io.Writer) (CourierResult, error) {
 	if courier.IsNotice(file) {
-		return Carried{}, ErrNotForHub
+		return CourierResult{}, ErrNotForHub
 	}
-	head, err := courier.ReadHead(file)
+	head, err := courier.ReadHeader(file)
 	if err != nil {
-		return Carried{}, fmt.Errorf("%w: %w", ErrRefused, err)
+		return CourierResult{}, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	c := Carried{Station: head.Station}
-	if head.Way != courier.ToHub {
+	c := CourierResult{Station: head.Station}
+	if head.Direction != courier.ToHub {
 		return c, ErrNotForHub
 	}
-	if !h.stillLeads(ctx) { // a follower may not know the station yet
+	if !h.verifyLeader(ctx) { // a follower may not know the station yet
 		return c, ErrNotLeader
 	}
 	epoch, err := h.epoch(head.Station, head.Epoch)
@@ -69,24 +69,24 @@ func (h *Hub) Courier(ctx context.Context, file []byte, answer io.Writer) (Carri
 	if err != nil {
 		return c, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	hello, batches, err := sorted(pieces, head, epoch.Key)
+	hello, batches, err := parseCourierChunks(pieces, head, epoch.Key)
 	if err != nil {
 		return c, err
 	}
-	if hello.Install, err = h.carriedInstall(hello); err != nil {
+	if hello.Install, err = h.courierInstall(hello); err != nil {
 		return c, err
 	}
-	w, err := h.carriedHello(ctx, hello)
+	w, err := h.courierHello(ctx, hello)
 	c.Batches = len(batches)
 	for i := 0; err == nil && w.Status == link.StatusWelcome && i < len(batches) && !c.Again; i++ {
-		var v link.Verdict
-		if v, err = h.takeRest(ctx, batches[i], epoch.Secret); v.Kind == link.VerdictAccepted {
+		var v link.Result
+		if v, err = h.submitRemainder(ctx, batches[i], epoch.Secret); v.Kind == link.ResultAccepted {
 			c.New++
 		}
-		c.Again = v.Kind == link.VerdictGap
+		c.Again = v.Kind == link.ResultGap
 	}
 	if err == nil && c.New > 0 {
-		w, err = h.carriedHello(ctx, hello)
+		w, err = h.courierHello(ctx, hello)
 	}
 	if err != nil {
 		return c, err
@@ -108,21 +108,21 @@ func (h *Hub) Courier(ctx context.Context, file []byte, answer io.Writer) (Carri
 			return c, err
 		}
 	}
-	if name, asks := hello.Copy(); asks && w.Mint() != 0 { // name the recipient, since another copy may read the file
-		w.Capabilities = append(w.Capabilities, link.MintWanted(name))
+	if name, asks := hello.MintRequest(); asks && w.Mint() != 0 { // name the recipient, since another copy may read the file
+		w.Capabilities = append(w.Capabilities, link.MintRequestCapability(name))
 	}
-	var files []courier.Piece
+	var files []courier.Chunk
 	if w.Status == link.StatusWelcome {
-		if files, err = h.carriedFiles(ctx, hello, pieces); err != nil {
+		if files, err = h.courierFiles(ctx, hello, pieces); err != nil {
 			return c, err
 		}
 		calendar, err := h.Calendar(ctx, link.Peer{Station: hello.Station, Key: hello.PeerKey})
 		if err != nil {
 			return c, err
 		}
-		files = append(files, courier.Piece{Kind: courier.Calendar, Bytes: link.PackCalendar(calendar)})
+		files = append(files, courier.Chunk{Kind: courier.Calendar, Bytes: link.PackCalendar(calendar)})
 	}
-	return c, writeCarried(answer, head, epoch.Secret, w, c.Again, files)
+	return c, writeCourierResponse(answer, head, epoch.Secret, w, c.Again, files)
 }
 
 func (h *Hub) epoch(s journal.Station, e journal.Epoch) (row fsm.EpochRow, err error) {
@@ -136,7 +136,7 @@ func (h *Hub) epoch(s journal.Station, e journal.Epoch) (row fsm.EpochRow, err e
 	return row, err
 }
 
-func (h *Hub) writeNotice(to io.Writer, head courier.Head) error {
+func (h *Hub) writeNotice(to io.Writer, head courier.Header) error {
 	file, err := courier.Notice{Station: head.Station, Epoch: head.Epoch, At: h.o.Now()}.Marshal(h.o.Node)
 	if err == nil {
 		_, err = to.Write(file)
@@ -145,7 +145,7 @@ func (h *Hub) writeNotice(to io.Writer, head courier.Head) error {
 }
 
 // courierInstall returns the installation to bind for a file's hello; zero binds none.
-func (h *Hub) carriedInstall(hello link.Hello) (install [16]byte, err error) {
+func (h *Hub) courierInstall(hello link.Hello) (install [16]byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		st, _, err1 := v.Station(hello.Station)
 		replaced, err2 := replacementOf(v, hello.Station)
@@ -158,10 +158,10 @@ func (h *Hub) carriedInstall(hello link.Hello) (install [16]byte, err error) {
 }
 
 // courierBatch is a batch of a file with its suffix signatures, if the file has them.
-type carriedBatch struct{ raw, suffixes []byte }
+type courierBatch struct{ raw, suffixes []byte }
 
 // parseCourierChunks extracts the hello and the batches from a courier file.
-func sorted(pieces []courier.Piece, head courier.Head, key ed25519.PublicKey) (hello link.Hello, batches []carriedBatch, err error) {
+func parseCourierChunks(pieces []courier.Chunk, head courier.Header, key ed25519.PublicKey) (hello link.Hello, batches []courierBatch, err error) {
 	if len(pieces) == 0 || pieces[0].Kind != courier.Hello {
 		return hello, nil, fmt.Errorf("%w: the file has no hello", ErrRefused)
 	}
@@ -172,7 +172,7 @@ func sorted(pieces []courier.Piece, head courier.Head, key ed25519.PublicKey) (h
 	for _, p := range pieces[1:] {
 		switch {
 		case p.Kind == courier.Batch:
-			batches = append(batches, carriedBatch{raw: p.Bytes})
+			batches = append(batches, courierBatch{raw: p.Bytes})
 		case p.Kind == courier.Suffixes && len(batches) > 0:
 			batches[len(batches)-1].suffixes = p.Bytes
 		}
@@ -181,7 +181,7 @@ func sorted(pieces []courier.Piece, head courier.Head, key ed25519.PublicKey) (h
 }
 
 // courierHello calls Hello and retries while the hub is busy, because a courier cannot retry.
-func (h *Hub) carriedHello(ctx context.Context, hello link.Hello) (link.Welcome, error) {
+func (h *Hub) courierHello(ctx context.Context, hello link.Hello) (link.Welcome, error) {
 	for {
 		w, err := h.Hello(ctx, hello)
 		switch {
@@ -199,44 +199,44 @@ func (h *Hub) carriedHello(ctx context.Context, hello link.Hello) (link.Welcome,
 }
 
 // submitRemainder submits the records of a batch that the hub does not have yet.
-func (h *Hub) takeRest(ctx context.Context, c carriedBatch, secret journal.Secret) (link.Verdict, error) {
-	v, err := h.takeCarried(ctx, c.raw)
-	if err != nil || v.Kind != link.VerdictGap || c.suffixes == nil {
+func (h *Hub) submitRemainder(ctx context.Context, c courierBatch, secret journal.Secret) (link.Result, error) {
+	v, err := h.submitWithRetry(ctx, c.raw)
+	if err != nil || v.Kind != link.ResultGap || c.suffixes == nil {
 		return v, err
 	}
 	b, err := batch.Decode(c.raw)
 	if err != nil {
 		return v, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	for err == nil && v.Kind == link.VerdictGap && b.First <= v.Seq && v.Seq < b.Last { // a link may be sending too
+	for err == nil && v.Kind == link.ResultGap && b.First <= v.Seq && v.Seq < b.Last { // a link may be sending too
 		var rest []byte
 		if rest, err = b.Suffix(secret, v.Seq+1, c.suffixes); err != nil {
 			return v, fmt.Errorf("%w: %w", ErrRefused, err)
 		}
-		v, err = h.takeCarried(ctx, rest)
+		v, err = h.submitWithRetry(ctx, rest)
 	}
 	return v, err
 }
 
 // submitWithRetry calls Submit and retries while the hub is busy or the outcome is unknown. An
 // error also applies to the file's later batches.
-func (h *Hub) takeCarried(ctx context.Context, b []byte) (link.Verdict, error) {
+func (h *Hub) submitWithRetry(ctx context.Context, b []byte) (link.Result, error) {
 	for {
-		v, err := h.Take(ctx, b)
+		v, err := h.Submit(ctx, b)
 		switch {
 		case err != nil:
 			return v, err
-		case v.Kind == link.VerdictNotLeader:
+		case v.Kind == link.ResultNotLeader:
 			return v, ErrNotLeader
-		case v.Kind == link.VerdictBusy, v.Kind == link.VerdictUnknown:
+		case v.Kind == link.ResultBusy, v.Kind == link.ResultUnknown:
 			if err := pause(ctx, v.RetryAfter); err != nil {
 				return v, err
 			}
 			continue
-		case v.Kind == link.VerdictAccepted, v.Kind == link.VerdictDuplicate, v.Kind == link.VerdictGap:
+		case v.Kind == link.ResultAccepted, v.Kind == link.ResultDuplicate, v.Kind == link.ResultGap:
 			return v, nil
 		}
-		return v, fmt.Errorf("%w (%s)", ErrOtherRecords, v.Kind)
+		return v, fmt.Errorf("%w (%s)", ErrHistoryMismatch, v.Kind)
 	}
 }
 
@@ -249,14 +249,14 @@ func pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-func writeCarried(to io.Writer, head courier.Head, secret journal.Secret, w link.Welcome, again bool, files []courier.Piece) error {
-	head.Way = courier.ToStation
+func writeCourierResponse(to io.Writer, head courier.Header, secret journal.Secret, w link.Welcome, again bool, files []courier.Chunk) error {
+	head.Direction = courier.ToStation
 	var b bytes.Buffer
-	f, err := courier.New(&b, head, secret)
+	f, err := courier.NewWriter(&b, head, secret)
 	if err == nil {
 		err = f.Put(courier.Welcome, w.Marshal())
 		if again {
-			err = errors.Join(err, f.Put(courier.Again, nil))
+			err = errors.Join(err, f.Put(courier.Resend, nil))
 		}
 		for _, p := range files {
 			err = errors.Join(err, f.Put(p.Kind, p.Bytes))

@@ -13,11 +13,11 @@ import (
 )
 
 // carry imports a courier file on the leader.
-func carry(w *replicationtest.World, file []byte) (c hub.Carried, answer []byte, refused error) {
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+func carry(w *replicationtest.Cluster, file []byte) (c hub.CourierResult, answer []byte, refused error) {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		var b bytes.Buffer
 		var err error
-		c, err = h.Courier(ctx, file, &b)
+		c, err = h.ImportCourier(ctx, file, &b)
 		answer, refused = b.Bytes(), nil
 		if errors.Is(err, hub.ErrRefused) || errors.Is(err, hub.ErrUnknownStation) {
 			refused, err = err, nil
@@ -29,12 +29,12 @@ func carry(w *replicationtest.World, file []byte) (c hub.Carried, answer []byte,
 
 // TestCourierRoundTrip also checks that late, duplicate, truncated and misaddressed files are
 // harmless and get clear errors.
-func TestAStationWithoutALine(t *testing.T) {
+func TestCourierRoundTrip(t *testing.T) {
 	t.Parallel()
 	w := world(t, 2)
 	s := w.Stations[0]
 	box := w.Outbox(s)
-	carrier, err := spoke.NewCarrier(spoke.Options{Outbox: box, Origin: s.Origin, Secret: s.Secret, Signer: s.Key, Install: [16]byte{1}, App: "test"})
+	carrier, err := spoke.NewCourier(spoke.Options{Outbox: box, Origin: s.Origin, Secret: s.Secret, Signer: s.Key, Install: [16]byte{1}, App: "test"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestAStationWithoutALine(t *testing.T) {
 			t.Errorf("acknowledged up to %d: %v", box.Acked(), err)
 		}
 	}
-	if _, err := carrier.Read(t.Context(), second); !errors.Is(err, spoke.ErrNoAnswer) {
+	if _, err := carrier.Read(t.Context(), second); !errors.Is(err, spoke.ErrNotResponse) {
 		t.Errorf("its own file for an answer: %v", err)
 	}
 	for what, file := range map[string][]byte{"an answer": newer, "half a file": second[:len(second)/2], "a picture": []byte("\x89PNG…"), "nothing": nil} {
@@ -82,7 +82,7 @@ func TestAStationWithoutALine(t *testing.T) {
 		}
 	}
 	other := w.Stations[1]
-	stranger, err := spoke.NewCarrier(spoke.Options{Outbox: w.Outbox(other), Origin: other.Origin, Secret: other.Secret, Signer: other.Key})
+	stranger, err := spoke.NewCourier(spoke.Options{Outbox: w.Outbox(other), Origin: other.Origin, Secret: other.Secret, Signer: other.Key})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,17 +93,17 @@ func TestAStationWithoutALine(t *testing.T) {
 
 // TestCourierMintGrantIsForOneCopy checks that a new PC ignores a mint granted to a lost one,
 // which may have issued IDs with it.
-func TestAnOldAnswerGrantsNoOtherCopy(t *testing.T) {
+func TestCourierMintGrantIsForOneCopy(t *testing.T) {
 	t.Parallel()
 	w := world(t, 1)
 	s := w.Stations[0]
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		_, err := h.GrantStation(ctx) // from then on the hub grants numbers
 		return err
 	})
 	name, granted := [16]byte{1}, map[[16]byte]uint32{}
-	carrier, err := spoke.NewCarrier(spoke.Options{Outbox: w.Outbox(s), Origin: s.Origin, Secret: s.Secret, Signer: s.Key, Install: [16]byte{1},
-		Copy: func() ([16]byte, bool) { return name, true }, Granted: func(name [16]byte, mint uint32) { granted[name] = mint }})
+	carrier, err := spoke.NewCourier(spoke.Options{Outbox: w.Outbox(s), Origin: s.Origin, Secret: s.Secret, Signer: s.Key, Install: [16]byte{1},
+		MintRequest: func() ([16]byte, bool) { return name, true }, OnMint: func(name [16]byte, mint uint32) { granted[name] = mint }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,19 +18,19 @@ import (
 
 // pc is one installation of a station.
 type pc struct {
-	w       *replicationtest.World
+	w       *replicationtest.Cluster
 	s       *replicationtest.Station
 	box     *replicationtest.Outbox
 	install byte
 	state   *spoke.State
 }
 
-func newPC(w *replicationtest.World, s *replicationtest.Station, install byte) *pc {
+func newPC(w *replicationtest.Cluster, s *replicationtest.Station, install byte) *pc {
 	return &pc{w: w, s: s, box: w.Outbox(s), install: install, state: new(spoke.State)}
 }
 
-func (p *pc) carrier() *spoke.Carrier {
-	c, err := spoke.NewCarrier(spoke.Options{Outbox: p.box, Origin: p.s.Origin, Secret: p.s.Secret, Signer: p.s.Key, Install: [16]byte{p.install}, State: p.state})
+func (p *pc) carrier() *spoke.Courier {
+	c, err := spoke.NewCourier(spoke.Options{Outbox: p.box, Origin: p.s.Origin, Secret: p.s.Secret, Signer: p.s.Key, Install: [16]byte{p.install}, State: p.state})
 	if err != nil {
 		p.w.T.Fatal(err)
 	}
@@ -58,8 +58,8 @@ func (p *pc) head() journal.Seq {
 func TestCourierDelivery(t *testing.T) {
 	t.Parallel()
 	w := world(t, 6)
-	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
-		if !h.HasDesk() {
+	w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
+		if !h.HasDocuments() {
 			return hub.ErrNotLeader // try again
 		}
 		return nil
@@ -123,9 +123,9 @@ func testShuffledFiles(t *testing.T, p *pc, rng *rand.Rand) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				p.w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
-					v, err := h.Take(ctx, raw)
-					if err == nil && v.Kind != link.VerdictAccepted && v.Kind != link.VerdictDuplicate {
+				p.w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
+					v, err := h.Submit(ctx, raw)
+					if err == nil && v.Kind != link.ResultAccepted && v.Kind != link.ResultDuplicate {
 						err = hub.ErrNotLeader
 					}
 					return err
@@ -139,9 +139,9 @@ func testShuffledFiles(t *testing.T, p *pc, rng *rand.Rand) {
 	for _, i := range rng.Perm(len(files)) {
 		deliver(files[i])
 	}
-	p.w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	p.w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		for next := journal.Seq(1); next <= p.head(); {
-			raw, err := h.Archived(ctx, p.s.Origin.Station, link.Place{Epoch: 1, Seq: next})
+			raw, err := h.Archived(ctx, p.s.Origin.Station, link.BatchRef{Epoch: 1, Seq: next})
 			if err != nil {
 				return err
 			}
@@ -159,7 +159,7 @@ func testShuffledFiles(t *testing.T, p *pc, rng *rand.Rand) {
 }
 
 func replacePC(p *pc) {
-	p.w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error { return h.Release(ctx, p.s.Origin.Station, 1) })
+	p.w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.Unbind(ctx, p.s.Origin.Station, 1) })
 }
 
 // testLateFile replaces a PC whose last file is still on its way.
@@ -192,12 +192,12 @@ func testLateFile(t *testing.T, old *pc, lateFirst bool) {
 		}
 		deliverLate()
 	}
-	if records, err := next.carrier().Late(late); err != nil || len(records) != lost || records[0].Seq != sent+1 {
+	if records, err := next.carrier().MissingRecords(late); err != nil || len(records) != lost || records[0].Seq != sent+1 {
 		t.Errorf("the successor finds %d records in the late file, want %d: %v", len(records), lost, err)
 	}
 	replacePC(next)
 	deliverLate()
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error { return h.Readmit(ctx, old.s.Origin.Station) })
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.Readmit(ctx, old.s.Origin.Station) })
 	if c, _, err := carry(w, next.export(1)); err != nil || c.Refused != "" {
 		t.Errorf("after Readmit: %+v, %v", c, err)
 	}

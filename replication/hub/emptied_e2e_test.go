@@ -14,9 +14,9 @@ import (
 )
 
 // wantRecords checks the number of records that the hub has of station 1.
-func wantRecords(w *replicationtest.World, want journal.Seq) {
+func wantRecords(w *replicationtest.Cluster, want journal.Seq) {
 	w.T.Helper()
-	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
 		var st fsm.StationRow
 		err := h.View(func(v *fsm.View) (err error) { st, _, err = v.Station(1); return err })
 		if err == nil && st.Lane[0].Seq != want {
@@ -27,9 +27,9 @@ func wantRecords(w *replicationtest.World, want journal.Seq) {
 }
 
 // apart returns the leader and the two others.
-func apart(w *replicationtest.World) (leader, a, b *replicationtest.Node) {
+func apart(w *replicationtest.Cluster) (leader, a, b *replicationtest.Node) {
 	w.T.Helper()
-	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
 		var others []*replicationtest.Node
 		for _, n := range w.Nodes {
 			if n.Hub() == h {
@@ -60,7 +60,7 @@ func TestEmptiedDiskDoesNotVote(t *testing.T) {
 	acknowledge(w, s, 21, 20)
 	w.Kill(leader)
 	w.Kill(emptied)
-	w.Empty(emptied)
+	w.WipeDisk(emptied)
 	w.Start(emptied)
 	w.Start(off)
 	w.WaitStatus(emptied, "waiting", func(s hub.Status) bool { return s.Waits != "" })
@@ -85,14 +85,14 @@ func TestLostNodeIsReplaced(t *testing.T) {
 	acknowledge(w, s, 1, 20)
 	_, lost, stays := apart(w)
 	w.Kill(lost)
-	w.Empty(lost)
+	w.WipeDisk(lost)
 	w.Start(lost)
 	w.WaitStatus(lost, "refused", refused)
 
-	fresh := w.Seat()
+	fresh := w.NewNode()
 	change := func(want error, do func(context.Context, *hub.Hub) error) {
 		t.Helper()
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 			err := do(ctx, h)
 			if want != nil && errors.Is(err, want) {
 				return nil
@@ -118,17 +118,17 @@ func TestLostNodeIsReplaced(t *testing.T) {
 	acknowledge(w, s, 41, 20) // with the new one
 	w.Start(stays)
 	wantRecords(w, 60)
-	w.WaitSame(replicationtest.Patience)
+	w.WaitConverged(replicationtest.Timeout)
 	for _, n := range w.Nodes {
 		w.WaitStatus(n, "one of three", func(hub.Status) bool { return len(n.Hub().Members(t.Context())) == 3 })
 	}
 	w.Kill(fresh) // and it finds the others again
 	w.Start(fresh)
-	w.WaitSame(replicationtest.Patience)
+	w.WaitConverged(replicationtest.Timeout)
 }
 
 // other returns a node that is neither the leader nor lost.
-func other(w *replicationtest.World, leader *hub.Hub, lost *replicationtest.Node) *replicationtest.Node {
+func other(w *replicationtest.Cluster, leader *hub.Hub, lost *replicationtest.Node) *replicationtest.Node {
 	for _, n := range w.Nodes[:3] {
 		if n != lost && n.Hub() != leader {
 			return n

@@ -13,15 +13,15 @@ import (
 )
 
 // acknowledge submits records of a station until the hub acknowledges them.
-func acknowledge(w *replicationtest.World, s *replicationtest.Station, first journal.Seq, n int) {
+func acknowledge(w *replicationtest.Cluster, s *replicationtest.Station, first journal.Seq, n int) {
 	w.T.Helper()
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		b, _, err := s.Batch(journal.LaneRegister, first, n)
 		if err != nil {
 			return err
 		}
-		v, err := h.Take(ctx, b)
-		if err == nil && v.Kind != link.VerdictAccepted && v.Kind != link.VerdictDuplicate {
+		v, err := h.Submit(ctx, b)
+		if err == nil && v.Kind != link.ResultAccepted && v.Kind != link.ResultDuplicate {
 			err = fmt.Errorf("verdict %v", v.Kind)
 		}
 		return err
@@ -32,20 +32,20 @@ func refused(s hub.Status) bool { return strings.Contains(s.Waits, "member repla
 
 // TestTwoEmptiedDisksDoNotBootstrap checks that two wiped nodes, although a majority, do not
 // start a new hub without the third.
-func TestTwoEmptiedDisksFoundNoHub(t *testing.T) {
+func TestTwoEmptiedDisksDoNotBootstrap(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 4})
 	if err := w.Stations[0].Grow(20); err != nil {
 		t.Fatal(err)
 	}
 	acknowledge(w, w.Stations[0], 1, 20)
-	w.WaitSame(replicationtest.Patience)
+	w.WaitConverged(replicationtest.Timeout)
 	for _, n := range w.Nodes {
 		w.Kill(n)
 	}
 	a, b, c := w.Nodes[0], w.Nodes[1], w.Nodes[2]
-	w.Empty(a)
-	w.Empty(b)
+	w.WipeDisk(a)
+	w.WipeDisk(b)
 	w.Start(a)
 	w.Start(b)
 	for _, n := range []*replicationtest.Node{a, b} {

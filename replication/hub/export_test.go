@@ -1,4 +1,4 @@
 package hub
 
 // PretendRestored gives the hub the lineage that a restore would.
-func (h *Hub) PretendRestored() { h.stream.setKin(Lineage{1}) }
+func (h *Hub) PretendRestored() { h.stream.setLineage(Lineage{1}) }

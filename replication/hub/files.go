@@ -31,7 +31,7 @@ func (h *Hub) FileDigest(s journal.Station) (digest uint32, ok bool, err error) 
 // FileRequest handles a request of the station that sent hello. It replies to a put after the
 // put is committed.
 func (h *Hub) FileRequest(ctx context.Context, hello link.Hello, q stationfiles.Request) (a stationfiles.Reply, err error) {
-	if !h.Leads() {
+	if !h.IsLeader() {
 		return a, ErrNotLeader
 	}
 	err = h.fsm.View(func(v *fsm.View) error {
@@ -67,7 +67,7 @@ func (h *Hub) FileRequest(ctx context.Context, hello link.Hello, q stationfiles.
 // courierFiles applies the file requests in a courier file. It returns the chunks for the
 // response, which list the station's files. It returns none if the station did not ask or the
 // hub stores no files yet.
-func (h *Hub) carriedFiles(ctx context.Context, hello link.Hello, pieces []courier.Piece) (answer []courier.Piece, err error) {
+func (h *Hub) courierFiles(ctx context.Context, hello link.Hello, pieces []courier.Chunk) (answer []courier.Chunk, err error) {
 	if _, ok, err := h.FileDigest(hello.Station); err != nil || !ok || hello.Install == [16]byte{} { // the file may be a replaced PC's
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func (h *Hub) carriedFiles(ctx context.Context, hello link.Hello, pieces []couri
 			if q.Op != stationfiles.OpList {
 				break
 			}
-			answer = append(answer, courier.Piece{Kind: courier.FileList, Bytes: a.Marshal()})
+			answer = append(answer, courier.Chunk{Kind: courier.FileList, Bytes: a.Marshal()})
 			if more = len(a.Entries) == stationfiles.MaxEntries; more {
 				q.IDs = []stationfiles.ID{a.Entries[len(a.Entries)-1].ID}
 			}

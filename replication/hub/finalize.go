@@ -24,9 +24,9 @@ type Slots interface {
 const finalizeTimeout = 5 * time.Minute
 
 // finalizeRequests holds, under finalizeKey, the level to which stations must finalize.
-const stationOrders docstore.Shelf[uint8] = "finalize"
+const finalizeRequests docstore.Collection[uint8] = "finalize"
 
-const orderKey = "stations"
+const finalizeKey = "stations"
 
 // Levels are the data levels of a hub, as one node knows them.
 type Levels struct {
@@ -52,8 +52,8 @@ func levelsIn(v *fsm.View) (Levels, error) {
 	if err != nil {
 		return Levels{}, err
 	}
-	order, err := stationOrders.Get(v, orderKey)
-	return Levels{InForce: uint8(fold), Newest: register.Newest(), Ordered: order.Value}, err
+	order, err := finalizeRequests.Get(v, finalizeKey)
+	return Levels{InForce: uint8(fold), Newest: register.MaxLevel(), Ordered: order.Value}, err
 }
 
 // Reasons why a node blocks finalizing.
@@ -87,8 +87,8 @@ func (e BlockedError) Error() string {
 // Blockers queries every node and returns those that cannot be finalized to this binary's
 // highest level.
 func (h *Hub) Blockers(ctx context.Context) (list []Blocker) {
-	answers, silent := h.survey(ctx, h.others())
-	answers[h.o.Node.ID] = h.asNeighbour(h.o.Node.ID)
+	answers, silent := h.queryNodes(ctx, h.others())
+	answers[h.o.Node.ID] = h.nodeInfoFor(h.o.Node.ID)
 	for id, err := range silent {
 		if errors.Is(err, errOldNode) {
 			list = append(list, Blocker{id, BlockOld})
@@ -98,8 +98,8 @@ func (h *Hub) Blockers(ctx context.Context) (list []Blocker) {
 	}
 	for id, n := range answers {
 		switch {
-		case n.Level >= register.Newest():
-		case n.Newest < register.Newest():
+		case n.Level >= register.MaxLevel():
+		case n.Newest < register.MaxLevel():
 			list = append(list, Blocker{id, BlockOld})
 		case n.Trial:
 			list = append(list, Blocker{id, BlockTrial})
@@ -157,7 +157,7 @@ func (h *Hub) allAllow(ctx context.Context, level uint8) bool {
 		return false
 	}
 	others := h.others()
-	answers, _ := h.survey(ctx, others)
+	answers, _ := h.queryNodes(ctx, others)
 	return !slices.ContainsFunc(others, func(p Peer) bool { return answers[p.ID].Level < level })
 }
 
@@ -171,16 +171,16 @@ func (h *Hub) allowAll(ctx context.Context, level uint8) error {
 }
 
 func (h *Hub) askToAllow(ctx context.Context, p Peer, level uint8) error {
-	c, err := h.question(ctx, p, askFinalize)
+	c, err := h.startRPC(ctx, p, rpcFinalize)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
 	var problem string
-	if err := writeAnswer(c, level); err != nil {
+	if err := writeFrame(c, level); err != nil {
 		return err
 	}
-	if err := readAnswer(c, &problem); err != nil {
+	if err := readFrame(c, &problem); err != nil {
 		return err
 	}
 	if problem != "" {
@@ -189,19 +189,19 @@ func (h *Hub) askToAllow(ctx context.Context, p Peer, level uint8) error {
 	return nil
 }
 
-func (h *Hub) answerFinalize(c net.Conn) error {
+func (h *Hub) serveFinalize(c net.Conn) error {
 	var level uint8
-	if err := readAnswer(c, &level); err != nil {
+	if err := readFrame(c, &level); err != nil {
 		return err
 	}
-	return writeAnswer(c, text(h.Allow(level)))
+	return writeFrame(c, errorText(h.Allow(level)))
 }
 
 // Allow durably gives up this node's rollback below level, and lets the leader raise the
 // fold version that far.
 func (h *Hub) Allow(level uint8) error {
-	if level > register.Newest() {
-		return fmt.Errorf("%w: this version supports levels up to %d, not %d", ErrRefused, register.Newest(), level)
+	if level > register.MaxLevel() {
+		return fmt.Errorf("%w: this version supports levels up to %d, not %d", ErrRefused, register.MaxLevel(), level)
 	}
 	h.allowing.Lock()
 	defer h.allowing.Unlock()
@@ -215,7 +215,7 @@ func (h *Hub) Allow(level uint8) error {
 		h.o.Log.Info("node is finalized", "data_level", level)
 	}
 	select {
-	case h.office <- struct{}{}:
+	case h.rolloutWake <- struct{}{}:
 	default:
 	}
 	return nil
@@ -227,12 +227,12 @@ func (h *Hub) Allowed() uint8 { return max(h.o.Level, uint8(h.allowed.Load())) }
 
 // onTrial reports whether this node's slots refuse to be finalized now.
 func (h *Hub) onTrial() bool {
-	return h.Allowed() < register.Newest() && h.o.Slots != nil && h.o.Slots.CanFinalize(int(register.Newest())) != nil
+	return h.Allowed() < register.MaxLevel() && h.o.Slots != nil && h.o.Slots.CanFinalize(int(register.MaxLevel())) != nil
 }
 
 // FinalizeStations instructs all stations to finalize to the hub's level. The instruction
 // persists: a station follows it once it has confirmed a version that supports the level.
-func (h *Hub) OrderStations(ctx context.Context) error {
+func (h *Hub) FinalizeStations(ctx context.Context) error {
 	l, err := h.Levels()
 	if err != nil {
 		return err
@@ -240,5 +240,5 @@ func (h *Hub) OrderStations(ctx context.Context) error {
 	if !l.Final() {
 		return ErrOldNodes
 	}
-	return docstore.Write(ctx, h, stationOrders.Set(orderKey, l.InForce))
+	return docstore.Write(ctx, h, finalizeRequests.Set(finalizeKey, l.InForce))
 }

@@ -36,7 +36,7 @@ func (s *slots) Finalize(level int) error {
 }
 
 func TestFinalize(t *testing.T) {
-	ctx, newest := t.Context(), register.Newest()
+	ctx, newest := t.Context(), register.MaxLevel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 4, Tune: func(o *hub.Options) { o.Level = 1 }})
 	all := make([]slots, len(w.Nodes))
 	restart := func(i int) {
@@ -68,7 +68,7 @@ func TestFinalize(t *testing.T) {
 	if !errors.As(err, &blocked) || !slices.Equal(blocked, want) || !errors.Is(err, hub.ErrRefused) || backups != 0 {
 		t.Errorf("got %v after %d backups, want %v", err, backups, want)
 	}
-	if err := w.Nodes[0].Hub().OrderStations(ctx); !errors.Is(err, hub.ErrOldNodes) {
+	if err := w.Nodes[0].Hub().FinalizeStations(ctx); !errors.Is(err, hub.ErrOldNodes) {
 		t.Errorf("ordering the stations first: %v", err)
 	}
 	unchanged("blocked")
@@ -102,18 +102,18 @@ func TestFinalize(t *testing.T) {
 	}
 	welcomes := func(ordered uint8) {
 		t.Helper()
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 			welcome, err := h.Hello(ctx, helloOf(w.Stations[0], 1))
-			if err == nil && (welcome.Level() != newest || welcome.Ordered() != ordered) {
+			if err == nil && (welcome.Level() != newest || welcome.FinalizeLevel() != ordered) {
 				t.Errorf("the welcome has %v, want level %d and order %d", welcome.Capabilities, newest, ordered)
 			}
 			return err
 		})
 	}
 	welcomes(0)
-	if err := h.OrderStations(ctx); err != nil {
+	if err := h.FinalizeStations(ctx); err != nil {
 		t.Fatal(err)
 	}
 	welcomes(newest)
-	w.WaitSame(replicationtest.Patience)
+	w.WaitConverged(replicationtest.Timeout)
 }

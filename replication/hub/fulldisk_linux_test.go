@@ -52,9 +52,9 @@ func TestFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := hub.Options{Dir: disk, Node: node, Bind: "127.0.0.1:0", Peers: []hub.Peer{{ID: "node-1", Raft: "127.0.0.1:1"}}, Bootstrap: true,
-		Times:      hub.Times{Heartbeat: 200 * time.Millisecond, Commit: 5 * time.Millisecond},
+		Timeouts:   hub.Timeouts{Heartbeat: 200 * time.Millisecond, Commit: 5 * time.Millisecond},
 		BlockCache: 4 << 20, IndexCache: 4 << 20, ValueLogFile: 8 << 20, LogSegment: 1 << 20, Reserve: 64 << 20, Ballast: 16 << 20, NoNightly: true}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*replicationtest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*replicationtest.Timeout)
 	defer cancel()
 	open := func() *hub.Hub {
 		t.Helper()
@@ -72,13 +72,13 @@ func TestFullDisk(t *testing.T) {
 	if err := errors.Join(s.Grow(200), h.RegisterStation(ctx, s.Registration(), "")); err != nil {
 		t.Fatal(err)
 	}
-	take := func(first journal.Seq) link.VerdictKind {
+	take := func(first journal.Seq) link.ResultKind {
 		t.Helper()
 		b, _, err := s.Batch(journal.LaneRegister, first, 50)
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, err := h.Take(ctx, b)
+		v, err := h.Submit(ctx, b)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -91,12 +91,12 @@ func TestFullDisk(t *testing.T) {
 			t.Fatalf("the hub holds %d records in place of %d: %v", st.Lane[0].Seq, want, err)
 		}
 	}
-	if v := take(1); v != link.VerdictAccepted {
+	if v := take(1); v != link.ResultAccepted {
 		t.Fatal(v)
 	}
 	film := filepath.Join(disk, "film")
 	fillUp(t, film)
-	if v := take(51); v != link.VerdictBusy {
+	if v := take(51); v != link.ResultBusy {
 		t.Errorf("on a full disk a batch is answered with %v", v)
 	}
 	if st := h.Status(); !strings.Contains(st.Disk, "nearly full") {
@@ -106,7 +106,7 @@ func TestFullDisk(t *testing.T) {
 	if err := os.Remove(film); err != nil {
 		t.Fatal(err)
 	}
-	if v := take(51); v != link.VerdictAccepted {
+	if v := take(51); v != link.ResultAccepted {
 		t.Errorf("with room again: %v", v)
 	}
 	fillUp(t, film)

@@ -44,42 +44,42 @@ type Hub struct {
 	fsm   *fsm.FSM
 	logs  *raftStore
 	snaps *raft.FileSnapshotStore
-	notes *notes
+	seen  *seenNodes
 	raft  *raft.Raft
 	trans *raft.NetworkTransport
 
-	room    diskspace.Guard
-	stream  *stream
-	members members
-	fresh   bool // raft had nothing on the disk at the start
-	parts   *parts
-	wake    chan struct{} // wakes syncParts
-	slots   chan struct{}
-	judging sync.Mutex
-	calls   chan raft.RPC // RPCs from other nodes that throttle has passed to raft
-	post    post
-	unknown unknownStations
+	disk       diskspace.Guard
+	stream     *stream
+	members    members
+	fresh      bool // raft had nothing on the disk at the start
+	parts      *parts
+	wake       chan struct{} // wakes syncParts
+	slots      chan struct{}
+	validating sync.Mutex
+	calls      chan raft.RPC // RPCs from other nodes that throttle has passed to raft
+	mail       mailState
+	unknown    unknownStations
 
 	allowing sync.Mutex    // held by Allow
 	allowed  atomic.Uint32 // see Allowed
 
-	handedOn time.Time // when leadership was last transferred for lack of disk space; used only by watch
+	transferredAt time.Time // when leadership was last transferred for lack of disk space; used only by watch
 
-	ready  atomic.Uint64 // term in which this node is the leader and has applied all earlier entries
-	leads  chan bool
-	office chan struct{} // wakes rollout when this node becomes the leader or is finalized
-	stop   chan struct{}
-	work   sync.WaitGroup
-	closed sync.Once
-	shut   func() raft.Future // shuts raft down once
+	ready       atomic.Uint64 // term in which this node is the leader and has applied all earlier entries
+	leads       chan bool
+	rolloutWake chan struct{} // wakes rollout when this node becomes the leader or is finalized
+	stop        chan struct{}
+	work        sync.WaitGroup
+	closed      sync.Once
+	shut        func() raft.Future // shuts raft down once
 
-	mu       sync.Mutex
-	contacts map[journal.Station]contact
-	lacks    int    // number of required release parts that are missing
-	trouble  string // why they are missing
-	waits    string // see WaitReason
-	failed   error
-	down     chan struct{} // closed at the first failure
+	mu           sync.Mutex
+	contacts     map[journal.Station]contact
+	partsMissing int    // number of required release parts that are missing
+	partsError   string // why they are missing
+	waits        string // see WaitReason
+	failed       error
+	down         chan struct{} // closed at the first failure
 }
 
 // Open starts a node. It opens the state and the raft log, restores the state from a snapshot
@@ -89,7 +89,7 @@ func Open(o Options) (*Hub, error) {
 	if err != nil {
 		return nil, err
 	}
-	h.begin(h.takeOffice)
+	h.start(h.initLeader)
 	return h, nil
 }
 
@@ -99,29 +99,29 @@ func prepare(o Options) (*Hub, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &Hub{o: o, slots: make(chan struct{}, o.MaxUnderWay), leads: make(chan bool, 16), office: make(chan struct{}, 1), stop: make(chan struct{}),
-		down: make(chan struct{}), wake: make(chan struct{}, 1), contacts: map[journal.Station]contact{}, post: newPost()}
-	h.room = diskspace.Guard{FS: vfs.OS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast}
+	h := &Hub{o: o, slots: make(chan struct{}, o.MaxInFlight), leads: make(chan bool, 16), rolloutWake: make(chan struct{}, 1), stop: make(chan struct{}),
+		down: make(chan struct{}), wake: make(chan struct{}, 1), contacts: map[journal.Station]contact{}, mail: newMailState()}
+	h.disk = diskspace.Guard{FS: vfs.OS, Dir: o.Dir, Reserve: o.Reserve, Ballast: o.Ballast}
 	h.members.set(o.Peers)
 	h.members.changed(o.Peers)
 	if err := h.open(); err != nil {
-		return nil, errors.Join(err, h.release())
+		return nil, errors.Join(err, h.closeResources())
 	}
 	h.shut = sync.OnceValue(h.raft.Shutdown)
 	return h, nil
 }
 
 // start starts the background goroutines. take is initLeader, or a test's wrapper for it.
-func (h *Hub) begin(take func() error) {
+func (h *Hub) start(take func() error) {
 	h.work.Go(func() { h.lead(take) })
-	h.work.Go(h.pace)
+	h.work.Go(h.throttle)
 	h.work.Go(h.watch)
 	if h.fresh {
-		h.work.Go(h.enter)
+		h.work.Go(h.joinOrBootstrap)
 	}
-	h.work.Go(h.gather)
+	h.work.Go(h.syncParts)
 	h.work.Go(h.rollout)
-	h.work.Go(h.keepMail)
+	h.work.Go(h.maintainMail)
 	if !h.o.NoNightly {
 		h.work.Go(h.nightly)
 	}
@@ -137,14 +137,14 @@ func (h *Hub) open() error {
 	if err := h.openPort(); err != nil {
 		return err
 	}
-	restore, err := h.settle()
+	restore, err := h.planRestore()
 	if err != nil {
 		return err
 	}
 	conf.NoSnapshotRestoreOnStart = !restore
 	conf.NotifyCh = h.leads
 	h.trans = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: h.stream, MaxPool: 3, MaxRPCsInFlight: 1, Timeout: max(30*time.Second, h.o.Times.Heartbeat), Logger: conf.Logger.Named("net"),
+		Stream: h.stream, MaxPool: 3, MaxRPCsInFlight: 1, Timeout: max(30*time.Second, h.o.Timeouts.Heartbeat), Logger: conf.Logger.Named("net"),
 		ServerAddressProvider: nil, MsgpackUseNewTimeFormat: true,
 	})
 	h.calls = make(chan raft.RPC)
@@ -155,7 +155,7 @@ func (h *Hub) open() error {
 	if h.fresh {
 		return nil // joinOrBootstrap opens the raft port later
 	}
-	return h.admit()
+	return h.openRaftPort()
 }
 
 func (h *Hub) openDisk(log hclog.Logger) (err error) {
@@ -163,7 +163,7 @@ func (h *Hub) openDisk(log hclog.Logger) (err error) {
 	if err := vfs.OS.MkdirAll(o.Dir, 0o700); err != nil {
 		return err
 	}
-	if err := h.makeRoom(); err != nil {
+	if err := h.ensureSpace(); err != nil {
 		return err
 	}
 	raftDir := filepath.Join(o.Dir, "raft")
@@ -171,7 +171,7 @@ func (h *Hub) openDisk(log hclog.Logger) (err error) {
 		return err
 	}
 	h.fsm, err = fsm.Open(fsm.Options{Dir: filepath.Join(o.Dir, "state"), BlockCache: o.BlockCache, IndexCache: o.IndexCache,
-		ValueLogFile: o.ValueLogFile, LogType: h.logType, Room: h.mayApply, Log: o.Log})
+		ValueLogFile: o.ValueLogFile, LogType: h.logType, CheckSpace: h.mayApply, Log: o.Log})
 	if err != nil {
 		return err
 	}
@@ -179,14 +179,14 @@ func (h *Hub) openDisk(log hclog.Logger) (err error) {
 		return err
 	}
 	h.logs.verify = true
-	h.logs.room = func() error { return h.room.Need(o.Reserve / 2) }
+	h.logs.checkSpace = func() error { return h.disk.Need(o.Reserve / 2) }
 	if h.snaps, err = raft.NewFileSnapshotStoreWithLogger(o.Dir, 2, log.Named("snapshot")); err != nil {
 		return fmt.Errorf("snapshots: %w", err)
 	}
 	if h.fresh, err = h.freshNode(); err != nil {
 		return err
 	}
-	h.notes, err = openNotes(o.Dir, h.fresh, o.Peers)
+	h.seen, err = openSeenNodes(o.Dir, h.fresh, o.Peers)
 	return err
 }
 
@@ -198,18 +198,18 @@ func (h *Hub) openPort() (err error) {
 	if err != nil {
 		return err
 	}
-	h.stream, err = newStream(h.o, &h.members, lineage, h.notes.add, h.serve)
+	h.stream, err = newStream(h.o, &h.members, lineage, h.seen.add, h.serve)
 	return err
 }
 
 // planRestore reports whether the state must be restored from the newest snapshot. If the state
 // is damaged or lost, it first tries to fetch a snapshot from another node.
-func (h *Hub) settle() (restore bool, err error) {
+func (h *Hub) planRestore() (restore bool, err error) {
 	restore, err = h.mustRestore()
 	if h.fresh || h.fsm.Damage() == nil && !errors.Is(err, ErrStateLost) {
 		return restore, err
 	}
-	if h.borrowState() {
+	if h.fetchSnapshot() {
 		return h.mustRestore()
 	}
 	return restore, err
@@ -220,10 +220,10 @@ func (h *Hub) serve(purpose byte, c net.Conn) {
 	switch purpose {
 	case purposeParts:
 		h.serveParts(c)
-	case purposeMail:
-		h.serveMail(c)
+	case purposeForward:
+		h.serveForwarded(c)
 	default:
-		h.serveQuestion(c)
+		h.serveRPC(c)
 	}
 }
 
@@ -256,13 +256,13 @@ func (h *Hub) mustRestore() (bool, error) {
 		if first > 1 && applied+1 < first {
 			return false, fmt.Errorf("%w: state ends at %d, the log begins at %d, and there is no snapshot", ErrStateLost, applied, first)
 		}
-		return false, beyond(applied, last)
+		return false, checkLogEnd(applied, last)
 	}
 	newest := list[0]
-	if err := beyond(applied, max(last, newest.Index)); err != nil {
+	if err := checkLogEnd(applied, max(last, newest.Index)); err != nil {
 		return false, err
 	}
-	holds, err := snapshotHolds(h.snaps, newest.ID)
+	holds, err := snapshotIndex(h.snaps, newest.ID)
 	switch {
 	case err == nil && applied >= holds:
 		return false, nil
@@ -276,7 +276,7 @@ func (h *Hub) mustRestore() (bool, error) {
 	return true, nil
 }
 
-func beyond(applied, last uint64) error {
+func checkLogEnd(applied, last uint64) error {
 	if applied > last {
 		return fmt.Errorf("%w: state contains %d, the log ends at %d", ErrLogLost, applied, last)
 	}
@@ -285,7 +285,7 @@ func beyond(applied, last uint64) error {
 
 // snapshotIndex returns the index of the last command in a snapshot. Opening the snapshot
 // verifies the whole file.
-func snapshotHolds(snaps raft.SnapshotStore, id string) (uint64, error) {
+func snapshotIndex(snaps raft.SnapshotStore, id string) (uint64, error) {
 	_, r, err := snaps.Open(id)
 	if err != nil {
 		return 0, err
@@ -313,13 +313,13 @@ func (h *Hub) close(handOver bool) (err error) {
 		h.fsm.Halt()
 		err = h.shut().Error()
 		h.work.Wait()
-		err = errors.Join(err, h.release())
+		err = errors.Join(err, h.closeResources())
 	})
 	return err
 }
 
 // closeResources closes what open opened.
-func (h *Hub) release() error {
+func (h *Hub) closeResources() error {
 	var errs []error
 	if h.trans != nil {
 		errs = append(errs, h.trans.Close())
@@ -332,7 +332,7 @@ func (h *Hub) release() error {
 		errs = append(errs, h.logs.Close())
 	}
 	if h.fsm != nil {
-		if err := h.makeRoom(); err != nil { // closing writes to disk; an unclosed state is recovered as after a power loss
+		if err := h.ensureSpace(); err != nil { // closing writes to disk; an unclosed state is recovered as after a power loss
 			return errors.Join(append(errs, err)...)
 		}
 		errs = append(errs, h.fsm.Close())
@@ -371,7 +371,7 @@ func (h *Hub) Leader() (Peer, bool) {
 }
 
 // IsLeader reports whether this node is the leader and has applied all entries of earlier terms.
-func (h *Hub) Leads() bool {
+func (h *Hub) IsLeader() bool {
 	return h.raft.State() == raft.Leader && h.ready.Load() == h.raft.CurrentTerm()
 }
 
@@ -384,14 +384,14 @@ func (h *Hub) View(fn func(*fsm.View) error) error { return h.fsm.View(fn) }
 
 // Verify reads and verifies this node's whole state. If the state is damaged, it returns
 // fsm.ErrStopped and the node stops.
-func (h *Hub) Prove() error { return h.fsm.Prove() }
+func (h *Hub) Verify() error { return h.fsm.Verify() }
 
 // WaitLeader waits until this node knows of a leader, and returns it.
 func (h *Hub) WaitLeader(ctx context.Context) (Peer, error) {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		if p, ok := h.Leader(); ok && (p.ID != h.o.Node.ID || h.Leads()) {
+		if p, ok := h.Leader(); ok && (p.ID != h.o.Node.ID || h.IsLeader()) {
 			return p, nil
 		}
 		select {

@@ -21,14 +21,14 @@ func TestAckedMeansCommitted(t *testing.T) {
 	// partitioned, leader partitioned, all killed.
 	w := replicationtest.New(t, replicationtest.Options{Stations: 4, Seed: 22})
 	stop := w.Load()
-	w.WaitProgress(replicationtest.Patience)
+	w.WaitProgress(replicationtest.Timeout)
 	for i := range rounds {
 		before, _ := w.Oracle.Acknowledged()
-		what := w.Strike()
-		w.Outlast(replicationtest.Patience)
+		what := w.InjectFault()
+		w.WaitRecovered(replicationtest.Timeout)
 		during, _ := w.Oracle.Acknowledged()
 		w.Heal()
-		w.WaitProgress(replicationtest.Patience)
+		w.WaitProgress(replicationtest.Timeout)
 		n, records := w.Oracle.Acknowledged()
 		t.Logf("round %d: %s; %d batches acknowledged before, %d during, %d after; %d records in all", i+1, what, before, during-before, n-during, records)
 	}

@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	window     = 128 << 10       // unacknowledged bytes allowed on a fast connection
-	leaderless = 2 * time.Second // retry delay when no leader is known
-	crowded    = 5 * time.Second // retry delay when too many batches are in flight
+	window        = 128 << 10       // unacknowledged bytes allowed on a fast connection
+	noLeaderRetry = 2 * time.Second // retry delay when no leader is known
+	busyRetry     = 5 * time.Second // retry delay when too many batches are in flight
 )
 
 var (
@@ -47,20 +47,20 @@ func (h *Hub) Known(station journal.Station, key ed25519.PublicKey) bool {
 // still the leader and has applied all earlier entries.
 func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error) {
 	w := link.Welcome{Status: link.StatusWelcome, Protocol: link.ProtocolMax, HubTime: h.now(), Window: window}
-	if !h.stillLeads(ctx) {
-		w.Status, w.Leader, w.RetryAfter = link.StatusNotLeader, h.leaderLink(), leaderless
+	if !h.verifyLeader(ctx) {
+		w.Status, w.Leader, w.RetryAfter = link.StatusNotLeader, h.leaderLink(), noLeaderRetry
 		return w, nil
 	}
 	if hello.ProtocolMin > link.ProtocolMax || hello.ProtocolMax < link.ProtocolMin {
 		w.Status = link.StatusUpgrade
 		return w, nil
 	}
-	due, err := h.greet(&w, hello)
+	due, err := h.fillWelcome(&w, hello)
 	if err == nil && w.Status == link.StatusWelcome {
-		h.tellTime(&w, hello)
+		h.setWelcomeTime(&w, hello)
 	}
 	if err == nil {
-		h.noteWord(hello, w)
+		h.noteHealth(hello, w)
 	}
 	if err != nil || w.Status != link.StatusWelcome {
 		return w, err
@@ -69,7 +69,7 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 		v, _, err := h.propose(ctx, fsm.Contact{At: h.now(), Station: hello.Station, Epoch: hello.Epoch, Install: hello.Install})
 		switch {
 		case errors.Is(err, ErrBusy):
-			w.Status, w.RetryAfter = link.StatusBusy, crowded
+			w.Status, w.RetryAfter = link.StatusBusy, busyRetry
 			return w, nil
 		case err != nil:
 			return w, err
@@ -81,14 +81,14 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 	}
 	if w.Status == link.StatusWelcome {
 		h.grantMint(ctx, &w, hello)
-		h.heard(hello)
+		h.noteHello(hello)
 	}
 	return w, nil
 }
 
 // fillWelcome compares a hello with the state and fills in w. due reports whether an
 // fsm.Contact should be proposed.
-func (h *Hub) greet(w *link.Welcome, hello link.Hello) (due bool, err error) {
+func (h *Hub) fillWelcome(w *link.Welcome, hello link.Hello) (due bool, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		if w.Incarnation, err = v.Incarnation(); err != nil {
 			return err
@@ -116,7 +116,7 @@ func (h *Hub) greet(w *link.Welcome, hello link.Hello) (due bool, err error) {
 			w.Status, w.Capabilities = link.StatusFenced, []string{link.CapReplaced}
 		case st.Install != none && hello.Install != none && hello.Install != st.Install:
 			w.Status = link.StatusFenced
-			h.refused(hello)
+			h.noteRejectedInstall(hello)
 			h.o.Log.Warn("a second installation claims to be a station", "station", st.Station, "epoch", st.Epoch)
 		}
 		if w.Status != link.StatusWelcome {
@@ -131,7 +131,7 @@ func (h *Hub) greet(w *link.Welcome, hello link.Hello) (due bool, err error) {
 			return err
 		}
 		fold := uint32(levels.InForce)
-		news, err := newsName(v, st.Station)
+		news, err := newsCapability(v, st.Station)
 		if err != nil {
 			return err
 		}
@@ -139,22 +139,22 @@ func (h *Hub) greet(w *link.Welcome, hello link.Hello) (due bool, err error) {
 		if err != nil {
 			return err
 		}
-		w.Capabilities = slices.Concat(link.LevelNames(fold), link.OrderNames(levels.Ordered), []string{news}, link.CalendarNames(calendar))
+		w.Capabilities = slices.Concat(link.LevelCapabilities(fold), link.FinalizeCapabilities(levels.Ordered), []string{news}, link.CalendarCapabilities(calendar))
 		if slices.Contains(hello.Capabilities, link.CapMail) {
-			name, err := mailName(v, fold, st.Station)
+			name, err := mailCapabilities(v, fold, st.Station)
 			if err != nil {
 				return err
 			}
 			w.Capabilities = append(w.Capabilities, name...)
 		}
-		w.Status, err = compare(v, st, hello.Heads)
+		w.Status, err = compareHeads(v, st, hello.Heads)
 		return err
 	})
 	return due, err
 }
 
 // compareHeads detects a station that is behind the hub or has a different history.
-func compare(v *fsm.View, st fsm.StationRow, heads []link.Head) (link.Status, error) {
+func compareHeads(v *fsm.View, st fsm.StationRow, heads []link.Head) (link.Status, error) {
 	for _, head := range heads {
 		if int(head.Lane) >= len(st.Lane) || head.Seq > st.Lane[head.Lane].Seq {
 			continue // ahead of the hub: checked when it sends a batch
@@ -175,7 +175,7 @@ func compare(v *fsm.View, st fsm.StationRow, heads []link.Head) (link.Status, er
 
 // Archived implements link.Archive. Any node can serve it, because applied batches are
 // committed and never change.
-func (h *Hub) Archived(_ context.Context, s journal.Station, p link.Place) (b []byte, err error) {
+func (h *Hub) Archived(_ context.Context, s journal.Station, p link.BatchRef) (b []byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		b, err = v.Archived(s, p.Epoch, p.Lane, p.Seq)
 		return err
@@ -185,52 +185,52 @@ func (h *Hub) Archived(_ context.Context, s journal.Station, p link.Place) (b []
 
 // Submit implements link.Intake. It validates the batch against the local state and, if it is
 // acceptable, proposes it and returns the state machine's result.
-func (h *Hub) Take(ctx context.Context, raw []byte) (link.Verdict, error) {
-	if !h.Leads() {
+func (h *Hub) Submit(ctx context.Context, raw []byte) (link.Result, error) {
+	if !h.IsLeader() {
 		return h.notLeader(), nil
 	}
 	select {
 	case h.slots <- struct{}{}:
 		defer func() { <-h.slots }()
 	default:
-		return link.Verdict{Kind: link.VerdictBusy, RetryAfter: crowded}, nil
+		return link.Result{Kind: link.ResultBusy, RetryAfter: busyRetry}, nil
 	}
-	v, crib, err := h.judge(raw)
+	v, cache, err := h.validate(raw)
 	if err != nil {
-		return link.Verdict{Kind: link.VerdictUnknown}, err
+		return link.Result{Kind: link.ResultUnknown}, err
 	}
 	// Only an accepted batch needs the raft log. Other results come from the leader's applied
 	// state; a newer state would give the same result or one that the station gets on retry.
 	if v.Outcome == fsm.Accepted {
-		v, _, err = h.propose(ctx, fsm.TakeBatch{At: h.now(), Batch: raw, Crib: crib})
-	} else if !h.stillLeads(ctx) {
+		v, _, err = h.propose(ctx, fsm.SubmitBatch{At: h.now(), Batch: raw, Cache: cache})
+	} else if !h.verifyLeader(ctx) {
 		return h.notLeader(), nil
 	}
 	switch {
 	case errors.Is(err, ErrNotLeader):
 		return h.notLeader(), nil
 	case errors.Is(err, ErrBusy):
-		return link.Verdict{Kind: link.VerdictBusy, RetryAfter: crowded}, nil
+		return link.Result{Kind: link.ResultBusy, RetryAfter: busyRetry}, nil
 	case err != nil:
-		return link.Verdict{Kind: link.VerdictUnknown}, err
+		return link.Result{Kind: link.ResultUnknown}, err
 	}
-	return answer(v), nil
+	return linkResult(v), nil
 }
 
 // validate decodes one batch at a time. That is several times faster than folding, and
 // concurrent decoding would starve raft's heartbeats of CPU.
-func (h *Hub) judge(raw []byte) (v fsm.Verdict, crib []byte, err error) {
-	h.judging.Lock()
-	defer h.judging.Unlock()
+func (h *Hub) validate(raw []byte) (v fsm.Result, cache []byte, err error) {
+	h.validating.Lock()
+	defer h.validating.Unlock()
 	err = h.fsm.View(func(view *fsm.View) (err error) {
-		v, crib, err = view.Judge(raw)
+		v, cache, err = view.Validate(raw)
 		return err
 	})
-	return v, crib, err
+	return v, cache, err
 }
 
-func (h *Hub) notLeader() link.Verdict {
-	return link.Verdict{Kind: link.VerdictNotLeader, Leader: h.leaderLink(), RetryAfter: leaderless}
+func (h *Hub) notLeader() link.Result {
+	return link.Result{Kind: link.ResultNotLeader, Leader: h.leaderLink(), RetryAfter: noLeaderRetry}
 }
 
 func (h *Hub) leaderLink() string {
@@ -242,16 +242,16 @@ func (h *Hub) leaderLink() string {
 }
 
 // linkResult converts a result of the state machine to its wire form.
-func answer(v fsm.Verdict) link.Verdict {
-	kinds := map[fsm.Outcome]link.VerdictKind{
-		fsm.Accepted: link.VerdictAccepted, fsm.Duplicate: link.VerdictDuplicate, fsm.Gap: link.VerdictGap,
-		fsm.Fork: link.VerdictFork, fsm.Fenced: link.VerdictFenced, fsm.Unregistered: link.VerdictUnregistered,
-		fsm.WrongMint: link.VerdictWrongMint, fsm.BadSignature: link.VerdictBadSignature, fsm.BadChain: link.VerdictBadChain,
-		fsm.Malformed: link.VerdictNotUnderstood, fsm.NotUnderstood: link.VerdictNotUnderstood,
+func linkResult(v fsm.Result) link.Result {
+	kinds := map[fsm.Outcome]link.ResultKind{
+		fsm.Accepted: link.ResultAccepted, fsm.Duplicate: link.ResultDuplicate, fsm.Gap: link.ResultGap,
+		fsm.Fork: link.ResultFork, fsm.Fenced: link.ResultFenced, fsm.Unregistered: link.ResultUnregistered,
+		fsm.WrongMint: link.ResultWrongMint, fsm.BadSignature: link.ResultBadSignature, fsm.BadChain: link.ResultBadChain,
+		fsm.Malformed: link.ResultUnsupported, fsm.Unsupported: link.ResultUnsupported,
 	}
 	kind, ok := kinds[v.Outcome]
 	if !ok {
-		kind = link.VerdictUnknown
+		kind = link.ResultUnknown
 	}
-	return link.Verdict{Kind: kind, Seq: v.Seq, Hash: v.Hash, Want: v.Want}
+	return link.Result{Kind: kind, Seq: v.Seq, Hash: v.Hash, Want: v.Want}
 }

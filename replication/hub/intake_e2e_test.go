@@ -13,7 +13,7 @@ import (
 
 // TestLaggingNodeInstallsSnapshot covers a node that was down while the others compacted their
 // logs, and one that restores a damaged state from its own snapshot.
-func TestFarBehindNodeTakesTheState(t *testing.T) {
+func TestLaggingNodeInstallsSnapshot(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 2, Seed: 4, Tune: func(o *hub.Options) { o.TrailingLogs, o.LogSegment = 2, 4<<10 }})
 	away := w.Follower()
@@ -24,7 +24,7 @@ func TestFarBehindNodeTakesTheState(t *testing.T) {
 		}
 		send(t, w, s)
 	}
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		return h.AddUnits(ctx, []fsm.UnitRow{{Code: "23764", Name: "Xã Mẫu"}})
 	})
 	for _, n := range w.Nodes {

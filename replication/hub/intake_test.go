@@ -19,7 +19,7 @@ import (
 	"tramxa/replication/replicationtest"
 )
 
-func world(t *testing.T, stations int) *replicationtest.World {
+func world(t *testing.T, stations int) *replicationtest.Cluster {
 	t.Helper()
 	return replicationtest.New(t, replicationtest.Options{Stations: stations, Seed: 3})
 }
@@ -31,7 +31,7 @@ func helloOf(s *replicationtest.Station, install byte) link.Hello {
 }
 
 // send submits all of a station's records.
-func send(t *testing.T, w *replicationtest.World, s *replicationtest.Station) {
+func send(t *testing.T, w *replicationtest.Cluster, s *replicationtest.Station) {
 	t.Helper()
 	head, _ := s.Head(0)
 	for next := journal.Seq(1); next <= head; {
@@ -39,9 +39,9 @@ func send(t *testing.T, w *replicationtest.World, s *replicationtest.Station) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
-			v, err := h.Take(ctx, b)
-			if err == nil && v.Kind != link.VerdictAccepted && v.Kind != link.VerdictDuplicate {
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
+			v, err := h.Submit(ctx, b)
+			if err == nil && v.Kind != link.ResultAccepted && v.Kind != link.ResultDuplicate {
 				err = errors.New(v.Kind.String())
 			}
 			return err
@@ -52,7 +52,7 @@ func send(t *testing.T, w *replicationtest.World, s *replicationtest.Station) {
 
 // TestHelloRejectsInvalidStations checks that every reason to reject a station is reported at
 // the hello.
-func TestHelloKnowsTheStation(t *testing.T) {
+func TestHelloRejectsInvalidStations(t *testing.T) {
 	t.Parallel()
 	w := world(t, 1)
 	s := w.Stations[0]
@@ -88,7 +88,7 @@ func TestHelloKnowsTheStation(t *testing.T) {
 		{"an epoch never granted", later, link.StatusUnregistered},
 		{"a later protocol", future, link.StatusUpgrade},
 	} {
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 			got, err := h.Hello(ctx, tc.hello)
 			if err == nil && got.Status == link.StatusNotLeader {
 				err = errors.New("leadership moved")
@@ -102,8 +102,8 @@ func TestHelloKnowsTheStation(t *testing.T) {
 			return err
 		})
 	}
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error { return h.Fence(ctx, s.Origin.Station, 1) })
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.Fence(ctx, s.Origin.Station, 1) })
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		if !h.Known(s.Origin.Station, s.Registration().PublicKey) {
 			t.Error("a fenced station must still get through to hear that it is fenced")
 		}
@@ -119,7 +119,7 @@ func TestHelloKnowsTheStation(t *testing.T) {
 }
 
 // TestFollowersRedirectToLeader also checks that a follower acknowledges nothing.
-func TestFollowersNameTheLeader(t *testing.T) {
+func TestFollowersRedirectToLeader(t *testing.T) {
 	t.Parallel()
 	w := world(t, 1)
 	s := w.Stations[0]
@@ -130,18 +130,18 @@ func TestFollowersNameTheLeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(replicationtest.Patience); time.Now().Before(end); {
+	for end := time.Now().Add(replicationtest.Timeout); time.Now().Before(end); {
 		n := w.Follower()
 		leader := w.Leader()
 		wel, err := n.Hub().Hello(t.Context(), helloOf(s, 1))
-		v, err2 := n.Hub().Take(t.Context(), b)
-		if leader == nil || leader != w.Leader() || n.Hub().Leads() {
+		v, err2 := n.Hub().Submit(t.Context(), b)
+		if leader == nil || leader != w.Leader() || n.Hub().IsLeader() {
 			continue // leadership moved meanwhile
 		}
 		if err != nil || err2 != nil {
 			t.Fatal(err, err2)
 		}
-		if wel.Status != link.StatusNotLeader || v.Kind != link.VerdictNotLeader {
+		if wel.Status != link.StatusNotLeader || v.Kind != link.ResultNotLeader {
 			t.Fatalf("%v, %v", wel.Status, v.Kind)
 		}
 		if want := leader.ID + ".example:443"; wel.Leader == want && v.Leader == want {
@@ -153,7 +153,7 @@ func TestFollowersNameTheLeader(t *testing.T) {
 }
 
 // TestHubReportMatchesStation also checks that RollUp sums the reports.
-func TestHubReportsAsTheStation(t *testing.T) {
+func TestHubReportMatchesStation(t *testing.T) {
 	t.Parallel()
 	w := world(t, 2)
 	o := report.Options{From: population.MonthPeriod(2026, 3)}
@@ -177,7 +177,7 @@ func TestHubReportsAsTheStation(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
+		w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
 			there.Reset()
 			r, err := h.Report(s.Origin.Station, o)
 			if err != nil {
@@ -190,7 +190,7 @@ func TestHubReportsAsTheStation(t *testing.T) {
 			t.Errorf("station %d: reports differ", s.Origin.Station)
 		}
 	}
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		sum, err := h.RollUp(ctx, o)
 		if err == nil && (len(sum.Parts) != 2 || sum.Balance[len(sum.Balance)-1].Count.Total != total || total == 0) {
 			t.Errorf("roll-up %+v, total %d", sum.Parts, total)
@@ -209,14 +209,14 @@ const unitsCSV = `province_code,province,commune_code,kind,name
 `
 
 // TestStationList checks unit names, watermarks and pending records in Hub.Stations.
-func TestBoard(t *testing.T) {
+func TestStationList(t *testing.T) {
 	t.Parallel()
 	w := world(t, 2)
 	s := w.Stations[0]
 	if err := s.Grow(30); err != nil {
 		t.Fatal(err)
 	}
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		n, wrong, err := h.ImportUnits(ctx, strings.NewReader(unitsCSV))
 		if err == nil && (n != 0 || len(wrong) != 1) {
 			t.Errorf("with a wrong line: %d taken, %v wrong", n, wrong)
@@ -235,7 +235,7 @@ func TestBoard(t *testing.T) {
 	if err := s.Grow(7); err != nil {
 		t.Fatal(err)
 	}
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		wel, err := h.Hello(ctx, helloOf(s, 1))
 		if err != nil || wel.Status != link.StatusWelcome {
 			return errors.Join(err, errors.New("not welcome"))

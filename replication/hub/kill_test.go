@@ -71,7 +71,7 @@ func live(t *testing.T, dir string, acked int, useful bool, after time.Duration)
 		t.Fatal(err)
 	}
 	kill := func() { _ = cmd.Process.Kill() } // kill -9
-	stuck := time.AfterFunc(replicationtest.Patience, kill)
+	stuck := time.AfterFunc(replicationtest.Timeout, kill)
 	defer stuck.Stop()
 	started, due := false, false
 	for lines := bufio.NewScanner(out); lines.Scan(); {
@@ -108,13 +108,13 @@ func child(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	h, err := hub.Open(hub.Options{Dir: dir, Node: node, Listener: ln, Peers: []hub.Peer{{ID: "node-1", Raft: "127.0.0.1:1"}}, Bootstrap: true,
-		Times:      hub.Times{Heartbeat: 100 * time.Millisecond, Commit: 5 * time.Millisecond},
+		Timeouts:   hub.Timeouts{Heartbeat: 100 * time.Millisecond, Commit: 5 * time.Millisecond},
 		BlockCache: 4 << 20, IndexCache: 4 << 20, ValueLogFile: 32 << 20, LogSegment: 256 << 10,
 		SnapshotEvery: 100, SnapshotCheck: 200 * time.Millisecond, TrailingLogs: 20})
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*replicationtest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*replicationtest.Timeout)
 	defer cancel()
 	if _, err := h.WaitLeader(ctx); err != nil {
 		t.Fatal(err)
@@ -143,8 +143,8 @@ func child(t *testing.T, dir string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, err := h.Take(ctx, b)
-		if err != nil || v.Kind != link.VerdictAccepted {
+		v, err := h.Submit(ctx, b)
+		if err != nil || v.Kind != link.ResultAccepted {
 			t.Fatalf("%v %v", v.Kind, err)
 		}
 		fmt.Printf("acknowledged %d\n", last)

@@ -22,8 +22,8 @@ import (
 // raftStore is raft's log and stable store on disk.
 type raftStore struct {
 	*wal.WAL
-	meta *metadb.BoltMetaDB
-	room func() error // returns an error while the disk is too full for new entries; may be nil
+	meta       *metadb.BoltMetaDB
+	checkSpace func() error // returns an error while the disk is too full for new entries; may be nil
 
 	verify    bool          // entries are commands of package fsm, with checksums
 	damaged   atomic.Uint64 // index of the newest damaged entry that was read; 0: none
@@ -35,8 +35,8 @@ type raftStore struct {
 func (s *raftStore) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
 func (s *raftStore) StoreLogs(l []*raft.Log) error {
-	if s.room != nil {
-		if err := s.room(); err != nil {
+	if s.checkSpace != nil {
+		if err := s.checkSpace(); err != nil {
 			return err
 		}
 	}
@@ -101,7 +101,7 @@ func (h *Hub) newRaft(conf *raft.Config) (r *raft.Raft, err error) {
 			err = fmt.Errorf("%w: an entry is damaged: %v", ErrLogLost, p)
 		}
 	}()
-	return raft.NewRaft(conf, h.fsm, h.logs, h.logs, h.snaps, paced{h.trans, h.calls})
+	return raft.NewRaft(conf, h.fsm, h.logs, h.logs, h.snaps, throttledTransport{h.trans, h.calls})
 }
 
 // openLog opens or creates the store in dir. It blocks if another process has the store open,
@@ -113,7 +113,7 @@ func openLog(dir string, segmentSize int, log hclog.Logger) (*raftStore, error) 
 // openLogOn is openLog on the given file system, for tests.
 func openLogOn(disk types.VFS, dir string, segmentSize int, log hclog.Logger) (*raftStore, error) {
 	meta := new(metadb.BoltMetaDB)
-	filer := mendedFiler{segment.NewFiler(dir, disk)}
+	filer := recoveringFiler{segment.NewFiler(dir, disk)}
 	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithLogger(log), wal.WithSegmentSize(segmentSize))
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("raft log: %w", err), meta.Close())
@@ -129,9 +129,9 @@ func (s *raftStore) Close() error { return errors.Join(s.WAL.Close(), s.meta.Clo
 // sealed them without writing an index and could not reopen them (hashicorp/raft-wal issue 31),
 // and hubs still have such logs. It scans them like an unsealed segment. The next segment's
 // base index hides the truncated entries.
-type mendedFiler struct{ *segment.Filer }
+type recoveringFiler struct{ *segment.Filer }
 
-func (f mendedFiler) Open(info types.SegmentInfo) (types.SegmentReader, error) {
+func (f recoveringFiler) Open(info types.SegmentInfo) (types.SegmentReader, error) {
 	if info.IndexStart == 0 {
 		return f.RecoverTail(info)
 	}

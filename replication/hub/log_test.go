@@ -10,7 +10,7 @@ import (
 
 // TestTruncatedLogReopens truncates the log as a new leader would, before and after a segment
 // is full, and checks its entries after a restart.
-func TestCutLogOpensAgain(t *testing.T) {
+func TestTruncatedLogReopens(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	want := map[uint64]string{}

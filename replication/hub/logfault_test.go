@@ -50,7 +50,7 @@ func (f faultyFile) Sync() error {
 
 // TestLogRecoversFromFailedWrite checks that resent entries are stored without a restart, and
 // are in order after one.
-func TestLogGoesOnAfterAFailedWrite(t *testing.T) {
+func TestLogRecoversFromFailedWrite(t *testing.T) {
 	t.Parallel()
 	const last = 600 // over several segments, so that closing one fails too
 	for _, fault := range []string{"write", "sync"} {

@@ -14,7 +14,7 @@ import (
 )
 
 // mailPageBytes bounds the messages that ReadMessages returns in one call.
-const letterBytes = 1 << 20
+const mailPageBytes = 1 << 20
 
 // Join opens the mailbox named in a phone's invitation. access is the SHA-256 of the phone's
 // secret. fresh is false if the phone had already joined, in which case the invitation may have
@@ -25,7 +25,7 @@ func (h *Hub) Join(ctx context.Context, token []byte, access [32]byte) (fresh bo
 		return false, link.ErrInvitation
 	}
 	c := fsm.OpenBox{At: h.now(), Box: fsm.BoxID(t.Box), Station: journal.Station(t.Station), Epoch: journal.Epoch(t.Epoch), Access: access}
-	b, good, err := h.invited(ctx, t)
+	b, good, err := h.checkInvitation(ctx, t)
 	switch {
 	case err != nil:
 		return false, err
@@ -34,28 +34,28 @@ func (h *Hub) Join(ctx context.Context, token []byte, access [32]byte) (fresh bo
 	case b.Opened != 0 && b.Access == access:
 		return false, nil
 	case b.Opened != 0:
-		return false, link.ErrTaken
+		return false, link.ErrInvitationUsed
 	case !good || phonemsg.Day(h.o.Now()) > t.Until:
 		return false, link.ErrInvitation
 	}
-	v, index, err := h.orderMail(ctx, c)
+	v, index, err := h.forward(ctx, c)
 	switch {
 	case err != nil:
-		return false, h.heldBack(err)
-	case v.Outcome == fsm.Differs:
-		return false, link.ErrTaken
+		return false, h.stationError(err)
+	case v.Outcome == fsm.Conflict:
+		return false, link.ErrInvitationUsed
 	case v.Outcome == fsm.Fenced, v.Outcome == fsm.Unregistered:
 		return false, link.ErrInvitation
 	}
-	h.reach(ctx, index)
-	return v.Outcome == fsm.Done, mailVerdict(v)
+	h.waitApplied(ctx, index)
+	return v.Outcome == fsm.Done, mailError(v)
 }
 
 // checkInvitation returns the mailbox of an invitation and whether the invitation is signed by
 // its station's current key.
-func (h *Hub) invited(ctx context.Context, t phonemsg.Token) (b fsm.BoxRow, good bool, err error) {
+func (h *Hub) checkInvitation(ctx context.Context, t phonemsg.Token) (b fsm.BoxRow, good bool, err error) {
 	look := func(v *fsm.View) error {
-		if err := mailThere(v); err != nil {
+		if err := checkMailEnabled(v); err != nil {
 			return err
 		}
 		st, _, err1 := v.Station(journal.Station(t.Station))
@@ -68,11 +68,11 @@ func (h *Hub) invited(ctx context.Context, t phonemsg.Token) (b fsm.BoxRow, good
 		h.catchUp(ctx)
 		err = h.fsm.View(look)
 	}
-	return b, good, h.heldBack(err)
+	return b, good, h.stationError(err)
 }
 
 // checkMailEnabled returns link.ErrNoMail if the fold version has no mailboxes.
-func mailThere(v *fsm.View) error {
+func checkMailEnabled(v *fsm.View) error {
 	fold, err := v.Fold()
 	if err == nil && fold < mailFold {
 		err = link.ErrNoMail
@@ -84,7 +84,7 @@ func mailThere(v *fsm.View) error {
 func (h *Hub) box(ctx context.Context, k link.BoxKey) (b fsm.BoxRow, err error) {
 	known := false
 	look := func(v *fsm.View) error {
-		if err := mailThere(v); err != nil {
+		if err := checkMailEnabled(v); err != nil {
 			return err
 		}
 		b, known, err = v.Box(fsm.BoxID(k.Box))
@@ -97,11 +97,11 @@ func (h *Hub) box(ctx context.Context, k link.BoxKey) (b fsm.BoxRow, err error) 
 	access := sha256.Sum256(k.Secret[:])
 	switch {
 	case err != nil:
-		return b, h.heldBack(err)
+		return b, h.stationError(err)
 	case !known:
 		return b, link.ErrNoBox
 	case b.Closed == 0 && subtle.ConstantTimeCompare(access[:], b.Access[:]) != 1:
-		return b, link.ErrSecret
+		return b, link.ErrWrongSecret
 	case b.Closed != 0 || b.Until != 0 && h.now() >= b.Until:
 		return b, link.ErrBoxClosed
 	}
@@ -114,46 +114,46 @@ func (h *Hub) Send(ctx context.Context, k link.BoxKey, number uint64, sealed []b
 	if err != nil {
 		return false, err
 	}
-	v, _, err := h.orderMail(ctx, fsm.PutLetter{At: h.now(), To: fsm.StationBox(b.Station), From: b.ID, Sent: number, Sealed: sealed})
+	v, _, err := h.forward(ctx, fsm.PutMessage{At: h.now(), To: fsm.StationBox(b.Station), From: b.ID, Sent: number, Ciphertext: sealed})
 	if err != nil {
-		return false, h.heldBack(err)
+		return false, h.stationError(err)
 	}
-	return v.Outcome == fsm.Done, mailVerdict(v)
+	return v.Outcome == fsm.Done, mailError(v)
 }
 
 // Messages acknowledges the messages up to after in a phone's mailbox and returns the following
 // ones, up to a total of max bytes. It returns at least one if there is any.
-func (h *Hub) Letters(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.Letter, error) {
+func (h *Hub) Messages(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.MailMessage, error) {
 	b, err := h.box(ctx, k)
 	if err != nil {
 		return nil, err
 	}
-	return h.take(b, after, max, true)
+	return h.readMessages(b, after, max, true)
 }
 
 // readMessages returns the messages numbered above after. If has is set, it also acknowledges
 // those up to after.
-func (h *Hub) take(b fsm.BoxRow, after uint64, max int, has bool) (list []link.Letter, err error) {
+func (h *Hub) readMessages(b fsm.BoxRow, after uint64, max int, has bool) (list []link.MailMessage, err error) {
 	if has && after > b.After && b.Last > b.After {
-		h.post.read(b.ID, after)
+		h.mail.read(b.ID, after)
 	}
 	err = h.fsm.View(func(v *fsm.View) error {
-		all, err := v.Letters(b.ID, after, max)
+		all, err := v.Messages(b.ID, after, max)
 		for _, l := range all {
-			list = append(list, link.Letter{Number: l.Number, From: link.BoxID(l.From), Sent: l.Sent, At: l.At, Sealed: l.Sealed})
+			list = append(list, link.MailMessage{Number: l.Number, From: link.BoxID(l.From), Sent: l.Sent, At: l.At, Ciphertext: l.Ciphertext})
 		}
 		return err
 	})
-	return list, h.heldBack(err)
+	return list, h.stationError(err)
 }
 
 // mailError returns the error for the result of a mail command, or nil if the command took
 // effect, now or earlier.
-func mailVerdict(v fsm.Verdict) error {
+func mailError(v fsm.Result) error {
 	switch v.Outcome {
 	case fsm.Done, fsm.Duplicate:
 		return nil
-	case fsm.Differs:
+	case fsm.Conflict:
 		return &link.NumberError{Last: uint64(v.Want)}
 	case fsm.NoBox:
 		return link.ErrNoBox
@@ -162,9 +162,9 @@ func mailVerdict(v fsm.Verdict) error {
 	case fsm.MailFull:
 		return link.ErrMailFull
 	case fsm.Fenced, fsm.Unregistered:
-		return link.ErrFencedOut
+		return link.ErrFenced
 	}
-	return fmt.Errorf("%w: %s", link.ErrSenseless, or(v.Reason, v.Outcome.String()))
+	return fmt.Errorf("%w: %s", link.ErrConflict, or(v.Reason, v.Outcome.String()))
 }
 
 // MailStatus summarizes the contents of all mailboxes.

@@ -20,10 +20,10 @@ import (
 func lettersAt(t *testing.T, n *replicationtest.Node, k link.BoxKey, after uint64) (list []string, err error) {
 	t.Helper()
 	err = onNode(t, n, func(ctx context.Context, h *hub.Hub) error {
-		all, err := h.Letters(ctx, k, after, 1<<20)
+		all, err := h.Messages(ctx, k, after, 1<<20)
 		list = nil
 		for _, l := range all {
-			list = append(list, fmt.Sprintf("%d %s", l.Number, l.Sealed))
+			list = append(list, fmt.Sprintf("%d %s", l.Number, l.Ciphertext))
 		}
 		return err
 	})
@@ -32,7 +32,7 @@ func lettersAt(t *testing.T, n *replicationtest.Node, k link.BoxKey, after uint6
 
 // TestMailThroughAnyNode checks that each message is stored once when phone and station use
 // different nodes and the leader dies.
-func TestLettersByAnyNode(t *testing.T) {
+func TestMailThroughAnyNode(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 2, nil)
 	s, other := w.Stations[0], w.Stations[1]
@@ -52,7 +52,7 @@ func TestLettersByAnyNode(t *testing.T) {
 		token []byte
 		want  error
 	}{
-		{token, link.ErrTaken}, {forged, link.ErrInvitation}, {token[1:], link.ErrInvitation}, {invite(t, s, 3, time.Now().Add(-48*time.Hour)), link.ErrInvitation},
+		{token, link.ErrInvitationUsed}, {forged, link.ErrInvitation}, {token[1:], link.ErrInvitation}, {invite(t, s, 3, time.Now().Add(-48*time.Hour)), link.ErrInvitation},
 		{invite(t, replicationtest.NewStation(1, 99), 3, soon), link.ErrInvitation}, {invite(t, replicationtest.NewStation(88, 99), 3, soon), link.ErrInvitation},
 	} {
 		for _, n := range w.Nodes {
@@ -82,13 +82,13 @@ func TestLettersByAnyNode(t *testing.T) {
 		}
 	}
 	w.Heal()
-	w.WaitSame(replicationtest.Patience)
+	w.WaitConverged(replicationtest.Timeout)
 	for _, n := range w.Nodes {
 		var number *link.NumberError
 		if _, err := sendAt(t, n, key, 3, "another"); !errors.As(err, &number) || number.Last != 12 {
 			t.Errorf("an old number: %v", err)
 		}
-		if _, err := sendAt(t, n, link.BoxKey{Box: key.Box}, 13, "x"); !errors.Is(err, link.ErrSecret) {
+		if _, err := sendAt(t, n, link.BoxKey{Box: key.Box}, 13, "x"); !errors.Is(err, link.ErrWrongSecret) {
 			t.Errorf("without the secret: %v", err)
 		}
 		if _, err := lettersAt(t, n, link.BoxKey{Box: link.BoxID{7}}, 0); !errors.Is(err, link.ErrNoBox) {
@@ -99,14 +99,14 @@ func TestLettersByAnyNode(t *testing.T) {
 	for _, n := range w.Nodes {
 		var got []string
 		last := uint64(0)
-		err := w.Mail(s, n).Take(t.Context(), 0, func(l link.Letter) error {
-			got, last = append(got, string(l.Sealed)), l.Number
+		err := w.Mail(s, n).Receive(t.Context(), 0, func(l link.MailMessage) error {
+			got, last = append(got, string(l.Ciphertext)), l.Number
 			return nil
 		})
 		if err != nil || !slices.Equal(got, want) || len(want) != 12 {
 			t.Errorf("%v\ngot  %q\nwant %q", err, got, want)
 		}
-		if err := w.Mail(s, n).Take(t.Context(), last, func(l link.Letter) error { return errors.New("one more") }); err != nil {
+		if err := w.Mail(s, n).Receive(t.Context(), last, func(l link.MailMessage) error { return errors.New("one more") }); err != nil {
 			t.Error(err)
 		}
 	}
@@ -120,19 +120,19 @@ func TestLettersByAnyNode(t *testing.T) {
 	if err := theirs.Put(t.Context(), link.StationBox(s.Origin.Station), 6, []byte("a family moves")); err != nil {
 		t.Error(err)
 	}
-	w.WaitSame(replicationtest.Patience) // a node that follows is a moment behind
+	w.WaitConverged(replicationtest.Timeout) // a node that follows is a moment behind
 	for _, n := range w.Nodes {
 		if got, err := lettersAt(t, n, key, 0); err != nil || !slices.Equal(got, []string{"5 book"}) {
 			t.Errorf("the phone gets %q, %v", got, err)
 		}
 	}
-	if err := theirs.Shut(t.Context(), key.Box); !errors.Is(err, link.ErrNoBox) {
+	if err := theirs.CloseBox(t.Context(), key.Box); !errors.Is(err, link.ErrNoBox) {
 		t.Errorf("another station closes it: %v", err)
 	}
-	if err := mine.Shut(t.Context(), key.Box); err != nil {
+	if err := mine.CloseBox(t.Context(), key.Box); err != nil {
 		t.Fatal(err)
 	}
-	w.WaitSame(replicationtest.Patience)
+	w.WaitConverged(replicationtest.Timeout)
 	if s, err := w.Nodes[0].Hub().Mail(); err != nil || s.Phones != 0 || s.Letters < 13 || s.Letters > 14 { // a sweep may have emptied the closed box
 		t.Errorf("%+v, %v", s, err)
 	}
@@ -146,7 +146,7 @@ func TestLettersByAnyNode(t *testing.T) {
 	}
 }
 
-func TestReadersAreNoted(t *testing.T) {
+func TestReadMarksAreReplicated(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
 	s := w.Stations[0]
@@ -160,11 +160,11 @@ func TestReadersAreNoted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w.WaitSame(replicationtest.Patience) // a node that follows is a moment behind
+	w.WaitConverged(replicationtest.Timeout) // a node that follows is a moment behind
 	if got, err := lettersAt(t, w.Follower(), key, 2); err != nil || len(got) != 1 {
 		t.Fatalf("%q, %v", got, err)
 	}
-	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
 		return h.View(func(v *fsm.View) error {
 			b, _, err := v.Box(fsm.BoxID(key.Box))
 			if err == nil && b.After != 2 {
@@ -176,7 +176,7 @@ func TestReadersAreNoted(t *testing.T) {
 }
 
 // TestMailNotificationAfterLeaderChange keeps a link open to a former leader.
-func TestALinkOutlivesItsLeader(t *testing.T) {
+func TestMailNotificationAfterLeaderChange(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
 	s := w.Stations[0]
@@ -186,14 +186,14 @@ func TestALinkOutlivesItsLeader(t *testing.T) {
 	}
 	var newest atomic.Uint64
 	dialer := w.Mail(s).Dialer
-	dialer.Mail = newest.Store
+	dialer.OnMail = newest.Store
 	conn, first := linkToLeader(w, dialer, s)
 	defer conn.Close()
 	w.Depose(first)
 	if _, err := sendAt(t, first, key, 1, "by the new leader"); err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(replicationtest.Patience); newest.Load() == 0; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(replicationtest.Timeout); newest.Load() == 0; time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("nothing heard")
 		}

@@ -31,11 +31,11 @@ func phoneKey(n byte) (k link.BoxKey, access [32]byte) {
 // onNode calls fn with a node's hub until it succeeds or fails permanently.
 func onNode(t *testing.T, n *replicationtest.Node, fn func(ctx context.Context, h *hub.Hub) error) error {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), replicationtest.Patience)
+	ctx, cancel := context.WithTimeout(t.Context(), replicationtest.Timeout)
 	defer cancel()
 	for {
 		err := fn(ctx, n.Hub())
-		if !errors.Is(err, link.ErrNotYet) && !errors.Is(err, link.ErrNoMail) || ctx.Err() != nil {
+		if !errors.Is(err, link.ErrUnavailable) && !errors.Is(err, link.ErrNoMail) || ctx.Err() != nil {
 			return err
 		}
 		time.Sleep(20 * time.Millisecond)
@@ -61,7 +61,7 @@ func sendAt(t *testing.T, n *replicationtest.Node, k link.BoxKey, number uint64,
 }
 
 // TestStationIsNotifiedOfMail covers the welcome and an open link.
-func TestAStationHearsOfLetters(t *testing.T) {
+func TestStationIsNotifiedOfMail(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
 	s := w.Stations[0]
@@ -74,7 +74,7 @@ func TestAStationHearsOfLetters(t *testing.T) {
 	}
 	heard := make(chan uint64, 10)
 	dialer := w.Mail(s).Dialer
-	dialer.Mail = func(newest uint64) { heard <- newest }
+	dialer.OnMail = func(newest uint64) { heard <- newest }
 	conn, _ := linkToLeader(w, dialer, s)
 	defer conn.Close()
 	next := func() uint64 {
@@ -82,7 +82,7 @@ func TestAStationHearsOfLetters(t *testing.T) {
 		select {
 		case n := <-heard:
 			return n
-		case <-time.After(replicationtest.Patience):
+		case <-time.After(replicationtest.Timeout):
 			t.Fatal("nothing heard")
 			return 0
 		}
@@ -98,7 +98,7 @@ func TestAStationHearsOfLetters(t *testing.T) {
 		t.Errorf("letter %d after %d", second, first)
 	}
 
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		welcome, err := h.Hello(ctx, helloOf(s, 1)) // a station from before there was mail
 		if _, ok := welcome.Mail(); ok {
 			t.Error("it is told of mail")
@@ -108,8 +108,8 @@ func TestAStationHearsOfLetters(t *testing.T) {
 }
 
 // linkToLeader opens a station's link and returns it with its node.
-func linkToLeader(w *replicationtest.World, d *link.Dialer, s *replicationtest.Station) (conn *link.Conn, at *replicationtest.Node) {
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, _ *hub.Hub) (err error) {
+func linkToLeader(w *replicationtest.Cluster, d *link.Dialer, s *replicationtest.Station) (conn *link.Conn, at *replicationtest.Node) {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, _ *hub.Hub) (err error) {
 		if at = w.Leader(); at == nil {
 			return hub.ErrNotLeader
 		}

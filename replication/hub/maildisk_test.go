@@ -31,7 +31,7 @@ import (
 // TestHubStoresNoMailPlaintext scans a node's state, log and snapshot after messages went both
 // ways. They must not contain the content, author or origin of a message, and mail rows may
 // hold only IDs, hashes, numbers and ciphertext.
-func TestAHubKnowsNothingOfLetters(t *testing.T) {
+func TestHubStoresNoMailPlaintext(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, func(o *hub.Options) { o.SnapshotEvery, o.SnapshotCheck = 8, 50*time.Millisecond })
 	s := w.Stations[0]
@@ -48,10 +48,10 @@ func TestAHubKnowsNothingOfLetters(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := joinAt(t, w.Nodes[0], token.Marshal(), phone.Admission()); err != nil {
+	if _, err := joinAt(t, w.Nodes[0], token.Marshal(), phone.AccessHash()); err != nil {
 		t.Fatal(err)
 	}
-	site, err := phonesite.New(phonesite.Options{Post: w.Leader().Hub()})
+	site, err := phonesite.New(phonesite.Options{Mailboxes: w.Leader().Hub()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +64,7 @@ func TestAHubKnowsNothingOfLetters(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		head, err := phonemsg.ParseHead(b)
+		head, err := phonemsg.ParseHeader(b)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -84,7 +84,7 @@ func TestAHubKnowsNothingOfLetters(t *testing.T) {
 	}
 	sealed = append(sealed, book)
 	n := w.Leader()
-	for end := time.Now().Add(replicationtest.Patience); ; time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(replicationtest.Timeout); ; time.Sleep(20 * time.Millisecond) {
 		all, err := filepath.Glob(filepath.Join(n.Dir, "snapshots", "*[0-9]", "state.bin"))
 		if err != nil || time.Now().After(end) {
 			t.Fatal("no snapshot", err)
@@ -115,7 +115,7 @@ func TestAHubKnowsNothingOfLetters(t *testing.T) {
 			}
 		}
 	}
-	mailRows(t, n.Dir, sealed, phone.Admission())
+	mailRows(t, n.Dir, sealed, phone.AccessHash())
 }
 
 // everythingIn returns the files of a stopped node, both raw and decompressed.

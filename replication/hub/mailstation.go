@@ -11,29 +11,29 @@ import (
 // The methods in this file implement link.Mailboxes.
 
 // mailStation checks that a peer may use mailboxes, and returns its station row.
-func (h *Hub) station(p link.Peer) (st fsm.StationRow, err error) {
+func (h *Hub) mailStation(p link.Peer) (st fsm.StationRow, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
-		if err := mailThere(v); err != nil {
+		if err := checkMailEnabled(v); err != nil {
 			return err
 		}
-		st, err = present(v, p)
+		st, err = activeStation(v, p)
 		return err
 	})
-	return st, h.heldBack(err)
+	return st, h.stationError(err)
 }
 
 // forwardMail runs a station's mail command on the leader.
-func (h *Hub) orderFor(ctx context.Context, c fsm.Command) error {
-	v, _, err := h.orderMail(ctx, c)
+func (h *Hub) forwardMail(ctx context.Context, c fsm.Command) error {
+	v, _, err := h.forward(ctx, c)
 	if err != nil {
-		return h.heldBack(err)
+		return h.stationError(err)
 	}
-	return mailVerdict(v)
+	return mailError(v)
 }
 
 // OpenBox opens a mailbox of a station.
 func (h *Hub) OpenBox(ctx context.Context, p link.Peer, b link.Box) error {
-	st, err := h.station(p)
+	st, err := h.mailStation(p)
 	if err != nil {
 		return err
 	}
@@ -41,31 +41,31 @@ func (h *Hub) OpenBox(ctx context.Context, p link.Peer, b link.Box) error {
 	if !b.Until.IsZero() {
 		c.Until = max(b.Until.Unix(), 1)
 	}
-	return h.orderFor(ctx, c)
+	return h.forwardMail(ctx, c)
 }
 
 // CloseBox permanently closes a mailbox that a station owns.
-func (h *Hub) ShutBox(ctx context.Context, p link.Peer, id link.BoxID) error {
-	if _, err := h.station(p); err != nil {
+func (h *Hub) CloseBox(ctx context.Context, p link.Peer, id link.BoxID) error {
+	if _, err := h.mailStation(p); err != nil {
 		return err
 	}
-	return h.orderFor(ctx, fsm.ShutBox{At: h.now(), Box: fsm.BoxID(id), Station: p.Station})
+	return h.forwardMail(ctx, fsm.CloseBox{At: h.now(), Box: fsm.BoxID(id), Station: p.Station})
 }
 
 // PutMessage adds a station's message to a mailbox.
-func (h *Hub) PutLetter(ctx context.Context, p link.Peer, to link.BoxID, number uint64, sealed []byte) error {
-	if _, err := h.station(p); err != nil {
+func (h *Hub) PutMessage(ctx context.Context, p link.Peer, to link.BoxID, number uint64, sealed []byte) error {
+	if _, err := h.mailStation(p); err != nil {
 		return err
 	}
-	return h.orderFor(ctx, fsm.PutLetter{At: h.now(), To: fsm.BoxID(to), From: fsm.StationBox(p.Station), Sent: number, Sealed: sealed})
+	return h.forwardMail(ctx, fsm.PutMessage{At: h.now(), To: fsm.BoxID(to), From: fsm.StationBox(p.Station), Sent: number, Ciphertext: sealed})
 }
 
 // ReadMessages returns the next page of messages in a station's own mailbox.
-func (h *Hub) TakeLetters(ctx context.Context, p link.Peer, after uint64, first bool) ([]link.Letter, error) {
+func (h *Hub) ReadMessages(ctx context.Context, p link.Peer, after uint64, first bool) ([]link.MailMessage, error) {
 	if first {
 		h.catchUp(ctx) // the leader may have announced a message that this node has not applied yet
 	}
-	if _, err := h.station(p); err != nil {
+	if _, err := h.mailStation(p); err != nil {
 		return nil, err
 	}
 	var b fsm.BoxRow
@@ -74,9 +74,9 @@ func (h *Hub) TakeLetters(ctx context.Context, p link.Peer, after uint64, first 
 		return err
 	})
 	if err != nil {
-		return nil, h.heldBack(err)
+		return nil, h.stationError(err)
 	}
-	return h.take(b, after, letterBytes, first)
+	return h.readMessages(b, after, mailPageBytes, first)
 }
 
 // Newest returns the number of a station's newest message, or 0 if there is none or the state
@@ -100,17 +100,17 @@ func (h *Hub) Site() string {
 
 // Watch registers tell to be called for each message to a station that this node commits as leader.
 func (h *Hub) Watch(tell func(s journal.Station, number uint64)) {
-	h.post.mu.Lock()
-	defer h.post.mu.Unlock()
-	h.post.watchers = append(h.post.watchers, tell)
+	h.mail.mu.Lock()
+	defer h.mail.mu.Unlock()
+	h.mail.watchers = append(h.mail.watchers, tell)
 }
 
 // mailCapabilities returns the welcome capability that announces a station's newest message, or
 // nil if the hub has no mailboxes.
-func mailName(v *fsm.View, fold uint32, s journal.Station) ([]string, error) {
+func mailCapabilities(v *fsm.View, fold uint32, s journal.Station) ([]string, error) {
 	if fold < mailFold {
 		return nil, nil
 	}
 	b, _, err := v.Box(fsm.StationBox(s))
-	return []string{link.MailName(b.Last)}, err
+	return []string{link.MailCapability(b.Last)}, err
 }

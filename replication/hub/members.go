@@ -21,9 +21,9 @@ import (
 // members is this node's list of the hub's nodes. It starts as Options.Peers and then follows
 // raft's configuration.
 type members struct {
-	mu   sync.RWMutex
-	list []Peer
-	kept []Peer // as last saved, sorted by ID
+	mu    sync.RWMutex
+	list  []Peer
+	saved []Peer // as last saved, sorted by ID
 
 	about atomic.Pointer[json.RawMessage] // see Describe
 }
@@ -34,8 +34,8 @@ func (m *members) changed(list []Peer) bool {
 	slices.SortFunc(list, func(a, b Peer) int { return strings.Compare(a.ID, b.ID) })
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	same := slices.Equal(list, m.kept)
-	m.kept = list
+	same := slices.Equal(list, m.saved)
+	m.saved = list
 	return !same
 }
 
@@ -85,7 +85,7 @@ func (h *Hub) others() []Peer {
 const heardFile = "HEARD"
 
 // seenNodes is the content of heardFile.
-type notes struct {
+type seenNodes struct {
 	mu   sync.Mutex
 	name string
 	ids  map[string]bool
@@ -97,8 +97,8 @@ const heardSum = "~crc32="
 
 // openSeenNodes reads heardFile. If it is damaged, or the node is older than the file, the node
 // assumes that it has seen all peers.
-func openNotes(dir string, fresh bool, peers []Peer) (*notes, error) {
-	n := &notes{name: filepath.Join(dir, heardFile), ids: map[string]bool{}}
+func openSeenNodes(dir string, fresh bool, peers []Peer) (*seenNodes, error) {
+	n := &seenNodes{name: filepath.Join(dir, heardFile), ids: map[string]bool{}}
 	b, err := vfs.ReadFile(vfs.OS, n.name, 64<<10)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -123,11 +123,11 @@ func openNotes(dir string, fresh bool, peers []Peer) (*notes, error) {
 	return n, n.write()
 }
 
-func (n *notes) write() error {
+func (n *seenNodes) write() error {
 	return vfs.WriteFileAtomic(vfs.OS, n.name, n.encode(), 0o600)
 }
 
-func (n *notes) encode() []byte {
+func (n *seenNodes) encode() []byte {
 	ids := make([]string, 0, len(n.ids))
 	for id := range n.ids {
 		ids = append(ids, id)
@@ -137,14 +137,14 @@ func (n *notes) encode() []byte {
 	return fmt.Appendf(b, "%s%08x\n", heardSum, crc32.ChecksumIEEE(b))
 }
 
-func (n *notes) knows(id string) bool {
+func (n *seenNodes) knows(id string) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.ids[id]
 }
 
 // add durably records a node. It must return before raft processes that node's messages.
-func (n *notes) add(id string) error {
+func (n *seenNodes) add(id string) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.ids[id] {

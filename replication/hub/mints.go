@@ -31,13 +31,13 @@ const (
 // grantMint adds a mint to the welcome if the hello requests one. An error does not stop the
 // station from sending; it continues with its current mint.
 func (h *Hub) grantMint(ctx context.Context, w *link.Welcome, hello link.Hello) {
-	name, asks := hello.Copy()
+	name, asks := hello.MintRequest()
 	if !asks {
 		return
 	}
 	mint, grant, err := h.mintFor(hello, name)
 	if err == nil && grant.Mint != 0 {
-		if err = h.order(ctx, grant); err == nil {
+		if err = h.proposeAdmin(ctx, grant); err == nil {
 			mint, _, err = h.mintFor(hello, name)
 		}
 	}
@@ -45,7 +45,7 @@ func (h *Hub) grantMint(ctx context.Context, w *link.Welcome, hello link.Hello) 
 		h.o.Log.Warn("cannot grant a mint number", "station", uint32(hello.Station), "error", err)
 	}
 	if mint != 0 {
-		w.Capabilities = append(w.Capabilities, link.MintGranted(mint))
+		w.Capabilities = append(w.Capabilities, link.MintGrantCapability(mint))
 	}
 }
 
@@ -114,7 +114,7 @@ func (h *Hub) freeMint(v *fsm.View, unit string, start uint64) (uint32, error) {
 	if province == 0 {
 		first, half = firstOpenMint, openMints/2
 	}
-	if h.stream.kin() != (Lineage{}) {
+	if h.stream.getLineage() != (Lineage{}) {
 		first += half
 	}
 	for i := range uint64(1000) {
@@ -181,7 +181,7 @@ type Granted struct {
 // GrantStation reserves the next free station number, with epoch 1 and a mint. It returns
 // ErrRefused if a node's version does not support that.
 func (h *Hub) GrantStation(ctx context.Context) (Granted, error) {
-	if !h.Leads() {
+	if !h.IsLeader() {
 		return Granted{}, ErrNotLeader
 	}
 	var free, mint uint32
@@ -209,8 +209,8 @@ func (h *Hub) GrantStation(ctx context.Context) (Granted, error) {
 	}
 	g := Granted{Station: journal.Station(free), Epoch: 1, Mint: mint}
 	// The local mint reserves the station number, and is what "station init" takes without --mint.
-	if err := h.order(ctx, fsm.GrantMint{At: h.now(), Station: g.Station, Epoch: g.Epoch, Mint: free}); err != nil {
+	if err := h.proposeAdmin(ctx, fsm.GrantMint{At: h.now(), Station: g.Station, Epoch: g.Epoch, Mint: free}); err != nil {
 		return Granted{}, err
 	}
-	return g, h.order(ctx, fsm.GrantMint{At: h.now(), Station: g.Station, Epoch: g.Epoch, Mint: g.Mint})
+	return g, h.proposeAdmin(ctx, fsm.GrantMint{At: h.now(), Station: g.Station, Epoch: g.Epoch, Mint: g.Mint})
 }

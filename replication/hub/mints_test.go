@@ -28,8 +28,8 @@ func TestCopiesGetMintNumbers(t *testing.T) {
 	ask := func(s *replicationtest.Station, name byte, level uint8) (mint uint32) {
 		t.Helper()
 		hello := helloOf(s, 1)
-		hello.Capabilities = []string{link.MintWanted([16]byte{name})}
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		hello.Capabilities = []string{link.MintRequestCapability([16]byte{name})}
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 			got, err := h.Hello(ctx, hello)
 			switch {
 			case err != nil:
@@ -48,7 +48,7 @@ func TestCopiesGetMintNumbers(t *testing.T) {
 	if n := ask(a, 1, 2); n != 0 {
 		t.Fatalf("%d is granted while an old program is at work", n)
 	}
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		if _, err := h.GrantStation(ctx); !errors.Is(err, hub.ErrRefused) {
 			return errors.Join(err, errors.New("not refused"))
 		}
@@ -70,7 +70,7 @@ func TestCopiesGetMintNumbers(t *testing.T) {
 	w.Start(w.Nodes[0])
 	seen := map[hub.Granted]bool{}
 	for range 3 {
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 			g, err := h.GrantStation(ctx)
 			if err != nil {
 				return err
@@ -82,5 +82,5 @@ func TestCopiesGetMintNumbers(t *testing.T) {
 			return nil
 		})
 	}
-	w.WaitSame(replicationtest.Patience)
+	w.WaitConverged(replicationtest.Timeout)
 }

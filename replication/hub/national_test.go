@@ -27,7 +27,7 @@ func TestMintsAreNational(t *testing.T) {
 	ask := func(name [16]byte) uint32 {
 		t.Helper()
 		hello := helloOf(s, 1)
-		hello.Capabilities = []string{link.MintWanted(name)}
+		hello.Capabilities = []string{link.MintRequestCapability(name)}
 		welcome, err := w.Hub.Hello(t.Context(), hello)
 		if err != nil {
 			t.Fatal(err)
@@ -46,7 +46,7 @@ func TestMintsAreNational(t *testing.T) {
 	want("another copy", ask(named(2, 7)), base+8)
 
 	// A released hub granted this copy a local mint.
-	if err := w.Hub.Order(t.Context(), fsm.GrantMint{Station: s.Origin.Station, Epoch: 1, Mint: 123_456, Copy: named(3, 7)}); err != nil {
+	if err := w.Hub.Execute(t.Context(), fsm.GrantMint{Station: s.Origin.Station, Epoch: 1, Mint: 123_456, Copy: named(3, 7)}); err != nil {
 		t.Fatal(err)
 	}
 	changed := ask(named(3, 7))

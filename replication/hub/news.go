@@ -12,7 +12,7 @@ import (
 // newsCapability returns a capability with a checksum of the releases, circulars and signer
 // roots available to a station. The station polls only when it changes, because on some
 // networks a poll costs more than a day's records.
-func newsName(v *fsm.View, s journal.Station) (string, error) {
+func newsCapability(v *fsm.View, s journal.Station) (string, error) {
 	newest, err := v.NewestCircular()
 	if err != nil {
 		return "", err
@@ -32,5 +32,5 @@ func newsName(v *fsm.View, s journal.Station) (string, error) {
 		}
 		return nil
 	})
-	return link.NewsName(crc32.ChecksumIEEE(what)), err
+	return link.NewsCapability(crc32.ChecksumIEEE(what)), err
 }

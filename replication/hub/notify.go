@@ -19,7 +19,7 @@ const notifyTries = 5
 // is empty, it sends to all unfenced stations. It returns the stations that got the message,
 // even after an error; the caller should retry the rest. It works on any node.
 func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) (done []journal.Station, err error) {
-	if h.Leads() {
+	if h.IsLeader() {
 		if err := h.raise(ctx); err != nil { // a new hub may not have raised its fold version yet
 			return nil, err
 		}
@@ -29,7 +29,7 @@ func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) 
 	var all []journal.Station
 	epochs := make(map[journal.Station]journal.Epoch)
 	err = h.fsm.View(func(v *fsm.View) error {
-		if err := mailThere(v); err != nil {
+		if err := checkMailEnabled(v); err != nil {
 			return hint.Wrap(fmt.Errorf("%w: a node of the hub runs an older program", ErrRefused), "update all of them first")
 		}
 		return v.Stations(func(s fsm.StationRow) error {
@@ -69,19 +69,19 @@ func (h *Hub) notify(ctx context.Context, s journal.Station, e journal.Epoch, le
 	if err != nil {
 		return err
 	}
-	c := fsm.PutLetter{At: h.now(), To: fsm.StationBox(s), Sent: uint64(max(h.o.Now().UnixMilli(), 1)), Sealed: sealed}
+	c := fsm.PutMessage{At: h.now(), To: fsm.StationBox(s), Sent: uint64(max(h.o.Now().UnixMilli(), 1)), Ciphertext: sealed}
 	for try := 1; ; try++ {
-		v, _, err := h.orderMail(ctx, c)
+		v, _, err := h.forward(ctx, c)
 		switch {
 		case errors.Is(err, ErrUnknownOutcome) && try < notifyTries && ctx.Err() == nil:
 			continue // a retry is harmless
 		case err != nil:
 			return err
-		case v.Outcome == fsm.Differs && try < notifyTries: // the clock went back, or another operator sent at the same time
+		case v.Outcome == fsm.Conflict && try < notifyTries: // the clock went back, or another operator sent at the same time
 			c.Sent = uint64(v.Want) + 1
 			continue
 		}
-		if err := mailVerdict(v); err != nil {
+		if err := mailError(v); err != nil {
 			return fmt.Errorf("%w: %w", ErrRefused, err)
 		}
 		return nil

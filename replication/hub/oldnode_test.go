@@ -50,9 +50,9 @@ func TestNewNodeAmongOldOnes(t *testing.T) {
 	}
 	defer h.Kill()
 	want := "node node-1 " + errOldNode.Error() + "; update it first; node node-2 " + errOldNode.Error() + "; update it first"
-	for end := time.Now().Add(2 * time.Minute); !strings.Contains(h.Waits(), want); time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); !strings.Contains(h.WaitReason(), want); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("it says %q", h.Waits())
+			t.Fatalf("it says %q", h.WaitReason())
 		}
 	}
 	if h.stream.admits.Load() || len(h.configuration()) > 0 {

@@ -27,7 +27,7 @@ type Peer struct {
 // Timeouts are raft's timeouts. The defaults are 4 s, 4 s, 4 s and 50 ms. Shorter ones cause
 // needless elections on a busy machine, where a node can pause for over a second while its
 // database writes tables. No response depends on the lease.
-type Times struct {
+type Timeouts struct {
 	Heartbeat, Election, Lease, Commit time.Duration
 }
 
@@ -43,9 +43,9 @@ type Options struct {
 
 	// SavePeers, if not nil, is called when the membership changes. The caller should pass that
 	// list as Peers at the next start.
-	KeepPeers func([]Peer) error
+	SavePeers func([]Peer) error
 
-	Times Times
+	Timeouts Timeouts
 
 	BlockCache, IndexCache, ValueLogFile int64 // bytes, see fsm.Options
 
@@ -59,7 +59,7 @@ type Options struct {
 	NoNightly      bool          // no snapshot and state comparison at two in the morning
 	WatchDisk      time.Duration // how often the disk is probed; 0: 2 s, negative: never
 	ContactEvery   time.Duration // how often a station's contact time is committed; 0: 5 min
-	MaxUnderWay    int           // batches proposed at once; 0: 32
+	MaxInFlight    int           // batches proposed at once; 0: 32
 	ProposeTimeout time.Duration // to get a proposal into raft; 0: 5 s
 
 	// Level is the highest fold version that this node permits, because it cannot roll back to
@@ -78,12 +78,12 @@ type Options struct {
 
 	// OpenBundle verifies bundles for Publish. If nil, this node cannot publish releases, but
 	// still stores and serves them.
-	OpenBundle   Verifier
-	PartsReserve uint64        // bytes of the disk that parts of releases leave free; 0: 1 GiB
-	GatherEvery  time.Duration // how often missing parts are requested; 0: 15 s
-	RolloutEvery time.Duration // how often the leader checks whether a release can advance; 0: 1 min
-	ProvedFor    time.Duration // how long a ring must have run a confirmed release; 0: 24 h
-	HeardWithin  time.Duration // a rollout does not wait for stations that have been silent for longer; 0: 48 h
+	OpenBundle     Verifier
+	PartsReserve   uint64        // bytes of the disk that parts of releases leave free; 0: 1 GiB
+	PartsSyncEvery time.Duration // how often missing parts are requested; 0: 15 s
+	RolloutEvery   time.Duration // how often the leader checks whether a release can advance; 0: 1 min
+	SoakTime       time.Duration // how long a ring must have run a confirmed release; 0: 24 h
+	ActiveWithin   time.Duration // a rollout does not wait for stations that have been silent for longer; 0: 48 h
 
 	// Dial connects to another node's raft port. The default is TCP. Tests use it to partition
 	// the network.
@@ -117,12 +117,12 @@ func (o Options) withDefaults() (Options, error) {
 		}
 		seen[p.ID], seen[p.Raft] = true, true
 	}
-	t := &o.Times
+	t := &o.Timeouts
 	t.Heartbeat = or(t.Heartbeat, 4*time.Second)
 	t.Election = or(t.Election, t.Heartbeat)
 	t.Lease = or(t.Lease, t.Heartbeat)
 	t.Commit = or(t.Commit, 50*time.Millisecond)
-	o.Level = min(or(o.Level, register.Newest()), register.Newest())
+	o.Level = min(or(o.Level, register.MaxLevel()), register.MaxLevel())
 	o.Reserve = or(o.Reserve, max(1<<30, diskspace.Reserve(o.Dir)))
 	o.Ballast = or(o.Ballast, 256<<20)
 	o.LogSegment = or(o.LogSegment, 64<<20)
@@ -131,13 +131,13 @@ func (o Options) withDefaults() (Options, error) {
 	o.TrailingLogs = or(o.TrailingLogs, 10240)
 	o.WatchDisk = or(o.WatchDisk, 2*time.Second)
 	o.ContactEvery = or(o.ContactEvery, 5*time.Minute)
-	o.MaxUnderWay = or(o.MaxUnderWay, 32)
+	o.MaxInFlight = or(o.MaxInFlight, 32)
 	o.ProposeTimeout = or(o.ProposeTimeout, 5*time.Second)
 	o.PartsReserve = or(o.PartsReserve, 1<<30)
-	o.GatherEvery = or(o.GatherEvery, 15*time.Second)
+	o.PartsSyncEvery = or(o.PartsSyncEvery, 15*time.Second)
 	o.RolloutEvery = or(o.RolloutEvery, time.Minute)
-	o.ProvedFor = or(o.ProvedFor, 24*time.Hour)
-	o.HeardWithin = or(o.HeardWithin, 48*time.Hour)
+	o.SoakTime = or(o.SoakTime, 24*time.Hour)
+	o.ActiveWithin = or(o.ActiveWithin, 48*time.Hour)
 	if o.Dial == nil {
 		o.Dial = func(ctx context.Context, addr string) (net.Conn, error) {
 			return new(net.Dialer).DialContext(ctx, "tcp", addr)
@@ -174,8 +174,8 @@ func (o Options) servers() raft.Configuration {
 func (o Options) raftConfig() *raft.Config {
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(o.Node.ID)
-	c.HeartbeatTimeout, c.ElectionTimeout = o.Times.Heartbeat, o.Times.Election
-	c.LeaderLeaseTimeout, c.CommitTimeout = o.Times.Lease, o.Times.Commit
+	c.HeartbeatTimeout, c.ElectionTimeout = o.Timeouts.Heartbeat, o.Timeouts.Election
+	c.LeaderLeaseTimeout, c.CommitTimeout = o.Timeouts.Lease, o.Timeouts.Commit
 	c.MaxAppendEntries = 16 // about 6 MB for full batches with their caches, which a slow network carries within the RPC timeout
 	c.BatchApplyCh = false  // batching would make Apply's timeout ineffective
 	c.ShutdownOnRemove = true

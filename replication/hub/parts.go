@@ -16,7 +16,7 @@ import (
 )
 
 // ErrNoSpace means that the parts of a release would not leave the reserved disk space free.
-var ErrNoRoom = errors.New("not enough disk space")
+var ErrNoSpace = errors.New("not enough disk space")
 
 // hash is the SHA-256 of a part, and its name.
 type hash = [32]byte
@@ -81,7 +81,7 @@ func (p *parts) unclaim(h hash) {
 
 // check reports whether a part is present. It verifies a file left by an earlier run, and
 // removes it if its hash or size is wrong.
-func (p *parts) look(h hash, size int64) (bool, error) {
+func (p *parts) check(h hash, size int64) (bool, error) {
 	if n, ok := p.holds(h); ok {
 		return n == size, nil
 	}
@@ -93,9 +93,9 @@ func (p *parts) look(h hash, size int64) (bool, error) {
 	if err == nil && n == size {
 		err = verify(name, h)
 	} else if err == nil {
-		err = ErrAltered
+		err = ErrPartMismatch
 	}
-	if errors.Is(err, ErrAltered) {
+	if errors.Is(err, ErrPartMismatch) {
 		return false, os.Remove(name)
 	}
 	if err != nil {
@@ -108,7 +108,7 @@ func (p *parts) look(h hash, size int64) (bool, error) {
 }
 
 // ErrPartMismatch means that a part does not have the size or hash that its release lists.
-var ErrAltered = errors.New("part does not match the release")
+var ErrPartMismatch = errors.New("part does not match the release")
 
 func verify(name string, h hash) error {
 	f, err := os.Open(name)
@@ -121,7 +121,7 @@ func verify(name string, h hash) error {
 		return err
 	}
 	if hash(sum.Sum(nil)) != h {
-		return ErrAltered
+		return ErrPartMismatch
 	}
 	return nil
 }
@@ -139,7 +139,7 @@ func (p *parts) begin(h hash, size int64) (*os.File, int64, error) {
 		err = errors.Join(f.Truncate(0), seek0(f))
 	}
 	if err == nil {
-		err = p.room(size - have)
+		err = p.checkSpace(size - have)
 	}
 	if err != nil {
 		return nil, 0, errors.Join(err, f.Close())
@@ -153,13 +153,13 @@ func seek0(f *os.File) error {
 }
 
 // checkSpace returns ErrNoSpace unless the given number of bytes can be written.
-func (p *parts) room(bytes int64) error {
+func (p *parts) checkSpace(bytes int64) error {
 	free, err := vfs.OS.Free(p.dir)
 	if err != nil {
 		return err
 	}
 	if want := uint64(max(bytes, 0)) + p.reserve; free < want {
-		return fmt.Errorf("%w: %d MB are free, %d MB are needed", ErrNoRoom, free>>20, want>>20)
+		return fmt.Errorf("%w: %d MB are free, %d MB are needed", ErrNoSpace, free>>20, want>>20)
 	}
 	return nil
 }
@@ -174,7 +174,7 @@ func (p *parts) finish(f *os.File, h hash, size int64) error {
 	if err == nil {
 		err = verify(name, h)
 	}
-	if errors.Is(err, ErrAltered) {
+	if errors.Is(err, ErrPartMismatch) {
 		return errors.Join(err, os.Remove(name))
 	}
 	if err == nil {
@@ -199,7 +199,7 @@ func (p *parts) spool(from io.Reader) (*os.File, int64, error) {
 		return nil, 0, err
 	}
 	for size, step := int64(0), int64(16<<20); ; {
-		err := p.room(step)
+		err := p.checkSpace(step)
 		if err == nil {
 			var n int64
 			n, err = io.CopyN(f, from, step)
@@ -216,7 +216,7 @@ func (p *parts) spool(from io.Reader) (*os.File, int64, error) {
 
 // put stores a complete part from a reader, unless it is already present.
 func (p *parts) put(h hash, size int64, from io.Reader) error {
-	if ok, err := p.look(h, size); ok || err != nil {
+	if ok, err := p.check(h, size); ok || err != nil {
 		return err
 	}
 	f, _, err := p.begin(h, size)
@@ -228,7 +228,7 @@ func (p *parts) put(h hash, size int64, from io.Reader) error {
 	}
 	n, err := io.Copy(f, io.LimitReader(from, size+1))
 	if err == nil && n != size {
-		err = fmt.Errorf("%w: got %d bytes, want %d", ErrAltered, n, size)
+		err = fmt.Errorf("%w: got %d bytes, want %d", ErrPartMismatch, n, size)
 	}
 	if err != nil {
 		return errors.Join(err, f.Close(), os.Remove(f.Name()))

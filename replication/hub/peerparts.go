@@ -23,12 +23,12 @@ import (
 // A zero hash probes whether the node supports parts, and gets status 2. The client verifies
 // the hash of the complete file.
 const (
-	peerVersion  = 1
-	peerQuestion = 1 + 32 + 8
-	peerAnswer   = 1 + 8
-	peerHere     = 1
-	peerNotHeld  = 2
-	peerPatience = 30 * time.Second // without a byte
+	peerVersion      = 1
+	peerRequestSize  = 1 + 32 + 8
+	peerResponseSize = 1 + 8
+	peerHere         = 1
+	peerNotHeld      = 2
+	peerTimeout      = 30 * time.Second // without a byte
 )
 
 var errNotHeld = errors.New("the peer does not hold this part")
@@ -37,16 +37,16 @@ var errNotHeld = errors.New("the peer does not hold this part")
 func (h *Hub) serveParts(c net.Conn) {
 	defer c.Close()
 	for {
-		if err := h.answerPeer(c); err != nil {
+		if err := h.servePartRequest(c); err != nil {
 			h.o.Log.Debug("parts connection ended", "error", err)
 			return
 		}
 	}
 }
 
-func (h *Hub) answerPeer(c net.Conn) error {
-	var q [peerQuestion]byte
-	if err := c.SetDeadline(time.Now().Add(peerPatience)); err != nil {
+func (h *Hub) servePartRequest(c net.Conn) error {
+	var q [peerRequestSize]byte
+	if err := c.SetDeadline(time.Now().Add(peerTimeout)); err != nil {
 		return err
 	}
 	if _, err := io.ReadFull(c, q[:]); err != nil {
@@ -68,43 +68,43 @@ func (h *Hub) answerPeer(c net.Conn) error {
 	if _, err := c.Write(binary.BigEndian.AppendUint64([]byte{peerHere}, uint64(size))); err != nil {
 		return err
 	}
-	_, err = io.Copy(patientWriter{c}, io.NewSectionReader(file, int64(offset), size-int64(offset)))
+	_, err = io.Copy(deadlineWriter{c}, io.NewSectionReader(file, int64(offset), size-int64(offset)))
 	return err
 }
 
 // deadlineWriter resets the deadline before each Write.
-type patientWriter struct{ net.Conn }
+type deadlineWriter struct{ net.Conn }
 
-func (w patientWriter) Write(b []byte) (int, error) {
-	if err := w.SetDeadline(time.Now().Add(peerPatience)); err != nil {
+func (w deadlineWriter) Write(b []byte) (int, error) {
+	if err := w.SetDeadline(time.Now().Add(peerTimeout)); err != nil {
 		return 0, err
 	}
 	return w.Conn.Write(b)
 }
 
 // partClient is a connection for fetching parts from another node.
-type asker struct{ net.Conn }
+type partClient struct{ net.Conn }
 
-func (h *Hub) ask(ctx context.Context, p Peer) (*asker, error) {
-	ctx, cancel := context.WithTimeout(ctx, handshakeTime)
+func (h *Hub) dialParts(ctx context.Context, p Peer) (*partClient, error) {
+	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	c, err := h.stream.dial(ctx, p, purposeParts)
 	if err != nil {
 		return nil, err
 	}
-	return &asker{c}, nil
+	return &partClient{c}, nil
 }
 
 // request requests a part from an offset and returns its size, or errNotHeld.
-func (a *asker) question(x hash, offset int64) (int64, error) {
-	if err := a.SetDeadline(time.Now().Add(peerPatience)); err != nil {
+func (a *partClient) request(x hash, offset int64) (int64, error) {
+	if err := a.SetDeadline(time.Now().Add(peerTimeout)); err != nil {
 		return 0, err
 	}
 	q := binary.BigEndian.AppendUint64(append([]byte{peerVersion}, x[:]...), uint64(offset))
 	if _, err := a.Conn.Write(q); err != nil {
 		return 0, err
 	}
-	var b [peerAnswer]byte
+	var b [peerResponseSize]byte
 	if _, err := io.ReadFull(a.Conn, b[:]); err != nil {
 		return 0, err
 	}
@@ -118,16 +118,16 @@ func (a *asker) question(x hash, offset int64) (int64, error) {
 }
 
 // download appends the rest of a part to f.
-func (a *asker) bring(x hash, size, have int64, f *os.File) error {
-	n, err := a.question(x, have)
+func (a *partClient) download(x hash, size, have int64, f *os.File) error {
+	n, err := a.request(x, have)
 	if err != nil {
 		return err
 	}
 	if n != size {
-		return fmt.Errorf("%w: the peer's file has %d bytes", ErrAltered, n)
+		return fmt.Errorf("%w: the peer's file has %d bytes", ErrPartMismatch, n)
 	}
 	for have < size {
-		if err := a.SetDeadline(time.Now().Add(peerPatience)); err != nil {
+		if err := a.SetDeadline(time.Now().Add(peerTimeout)); err != nil {
 			return err
 		}
 		k, err := io.CopyN(f, a.Conn, min(size-have, 64<<10))
@@ -141,12 +141,12 @@ func (a *asker) bring(x hash, size, have int64, f *os.File) error {
 
 // knowsParts checks that a peer's version supports releases.
 func (h *Hub) knowsParts(ctx context.Context, p Peer) error {
-	a, err := h.ask(ctx, p)
+	a, err := h.dialParts(ctx, p)
 	if err != nil {
 		return err
 	}
 	defer a.Close()
-	if _, err = a.question(hash{}, 0); errors.Is(err, errNotHeld) {
+	if _, err = a.request(hash{}, 0); errors.Is(err, errNotHeld) {
 		return nil
 	}
 	return err

@@ -15,38 +15,38 @@ import (
 
 // propose submits a command to raft. It returns the state machine's result and the raft index
 // after a majority has committed the command and this node has applied it.
-func (h *Hub) propose(ctx context.Context, c fsm.Command) (fsm.Verdict, uint64, error) {
+func (h *Hub) propose(ctx context.Context, c fsm.Command) (fsm.Result, uint64, error) {
 	data, err := fsm.EncodeCommand(c)
 	if err != nil {
-		return fsm.Verdict{}, 0, err
+		return fsm.Result{}, 0, err
 	}
 	if err := h.Err(); err != nil {
-		return fsm.Verdict{}, 0, fmt.Errorf("%w: %w", ErrNotLeader, err)
+		return fsm.Result{}, 0, fmt.Errorf("%w: %w", ErrNotLeader, err)
 	}
-	if err := h.room.Check(); err != nil {
-		return fsm.Verdict{}, 0, fmt.Errorf("%w: %w", ErrBusy, err)
+	if err := h.disk.Check(); err != nil {
+		return fsm.Result{}, 0, fmt.Errorf("%w: %w", ErrBusy, err)
 	}
-	take, _ := c.(fsm.TakeBatch)
-	future := h.raft.ApplyLog(raft.Log{Data: data, Extensions: take.Crib}, h.o.ProposeTimeout)
+	take, _ := c.(fsm.SubmitBatch)
+	future := h.raft.ApplyLog(raft.Log{Data: data, Extensions: take.Cache}, h.o.ProposeTimeout)
 	err = h.await(ctx, future)
 	switch {
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress):
-		return fsm.Verdict{}, 0, ErrNotLeader
+		return fsm.Result{}, 0, ErrNotLeader
 	case errors.Is(err, raft.ErrEnqueueTimeout):
-		return fsm.Verdict{}, 0, ErrBusy
+		return fsm.Result{}, 0, ErrBusy
 	case errors.Is(err, ErrUnknownOutcome):
-		return fsm.Verdict{}, 0, err
+		return fsm.Result{}, 0, err
 	case err != nil:
-		return fsm.Verdict{}, 0, fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
+		return fsm.Result{}, 0, fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	}
 	switch r := future.Response().(type) {
-	case fsm.Verdict:
+	case fsm.Result:
 		return r, future.Index(), nil
 	case error:
 		h.fail(r)
-		return fsm.Verdict{}, 0, fmt.Errorf("%w: %w", ErrUnknownOutcome, r)
+		return fsm.Result{}, 0, fmt.Errorf("%w: %w", ErrUnknownOutcome, r)
 	}
-	return fsm.Verdict{}, 0, ErrUnknownOutcome
+	return fsm.Result{}, 0, ErrUnknownOutcome
 }
 
 // await waits for a raft future. A future may never complete once raft shuts down, so await
@@ -66,12 +66,12 @@ func (h *Hub) await(ctx context.Context, f raft.Future) error {
 }
 
 // verifyLeader confirms with a majority that this node is still the leader.
-func (h *Hub) stillLeads(ctx context.Context) bool {
-	return h.Leads() && h.await(ctx, h.raft.VerifyLeader()) == nil
+func (h *Hub) verifyLeader(ctx context.Context) bool {
+	return h.IsLeader() && h.await(ctx, h.raft.VerifyLeader()) == nil
 }
 
 // proposeAdmin proposes a command other than a batch. Any outcome but Done is an error.
-func (h *Hub) order(ctx context.Context, c fsm.Command) error {
+func (h *Hub) proposeAdmin(ctx context.Context, c fsm.Command) error {
 	v, _, err := h.propose(ctx, c)
 	if err == nil && v.Outcome != fsm.Done {
 		err = fmt.Errorf("%w: %s", ErrRefused, or(v.Reason, v.Outcome.String()))
@@ -87,9 +87,9 @@ func (h *Hub) now() int64 { return max(h.o.Now().Unix(), 0) }
 // disk, so no other node would take over. After leaderInitWarnAfter, failures are logged as
 // warnings.
 const (
-	officeAgain  = time.Second
-	officeRarely = 30 * time.Second
-	officeLate   = time.Minute
+	leaderInitBackoff    = time.Second
+	leaderInitMaxBackoff = 30 * time.Second
+	leaderInitWarnAfter  = time.Minute
 )
 
 // lead reacts to leadership changes. A new leader calls take, which waits until all earlier
@@ -108,41 +108,41 @@ func (h *Hub) lead(take func() error) {
 			h.ready.Store(0)
 			begin = nil
 			if leads {
-				begin, elected, wait = time.After(0), time.Now(), officeAgain
+				begin, elected, wait = time.After(0), time.Now(), leaderInitBackoff
 			}
 		case <-begin:
 			begin = nil
 			if err := take(); err != nil {
 				level := slog.LevelInfo
-				if time.Since(elected) >= officeLate {
+				if time.Since(elected) >= leaderInitWarnAfter {
 					level = slog.LevelWarn
 				}
 				h.o.Log.Log(context.Background(), level, "leader is not ready yet", "error", err, "again", wait)
 				begin = time.After(wait)
-				wait = min(2*wait, officeRarely)
+				wait = min(2*wait, leaderInitMaxBackoff)
 			}
 		}
 	}
 }
 
-func (h *Hub) takeOffice() error {
+func (h *Hub) initLeader() error {
 	term := h.raft.CurrentTerm()
 	if err := h.await(context.Background(), h.raft.Barrier(time.Minute)); err != nil {
 		return err
 	}
-	if err := h.found(); err != nil {
+	if err := h.initCluster(); err != nil {
 		return fmt.Errorf("initialize the hub: %w", err)
 	}
 	h.ready.Store(term)
 	select {
-	case h.office <- struct{}{}:
+	case h.rolloutWake <- struct{}{}:
 	default: // a wakeup is already pending
 	}
 	return nil
 }
 
 // initCluster sets the incarnation of a new hub.
-func (h *Hub) found() error {
+func (h *Hub) initCluster() error {
 	var known [8]byte
 	err := h.fsm.View(func(v *fsm.View) (err error) {
 		known, err = v.Incarnation()
@@ -151,9 +151,9 @@ func (h *Hub) found() error {
 	if err != nil || known != [8]byte{} {
 		return err
 	}
-	c := fsm.Found{At: h.now()}
+	c := fsm.InitCluster{At: h.now()}
 	rand.Read(c.Incarnation[:])
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	return h.order(ctx, c)
+	return h.proposeAdmin(ctx, c)
 }

@@ -18,7 +18,7 @@ func (h *Hub) raise(ctx context.Context) error {
 	if err != nil || uint32(h.Allowed()) <= fold {
 		return err
 	}
-	answers, _ := h.survey(ctx, h.others())
+	answers, _ := h.queryNodes(ctx, h.others())
 	for ; fold < uint32(h.Allowed()); fold++ {
 		for _, p := range h.others() {
 			if n, ok := answers[p.ID]; !ok || uint32(n.Level) <= fold {
@@ -27,7 +27,7 @@ func (h *Hub) raise(ctx context.Context) error {
 			}
 		}
 		h.o.Log.Info("fold version is raised", "version", fold+1)
-		if err := h.order(ctx, fsm.RaiseFold{To: fold + 1}); err != nil {
+		if err := h.proposeAdmin(ctx, fsm.RaiseFold{To: fold + 1}); err != nil {
 			return err
 		}
 	}

@@ -16,8 +16,8 @@ import (
 // TestFoldVersionRisesWhenAllNodesSupportIt checks that births stay pending and stations get
 // level 1 while one node is unconfirmed or down. It changes global state, so it must not run in
 // parallel.
-func TestTheVersionRisesWhenAllNodesCan(t *testing.T) {
-	t.Cleanup(register.Pretend(2, func(k population.Kind) uint8 { // undone after the nodes have ended
+func TestFoldVersionRisesWhenAllNodesSupportIt(t *testing.T) {
+	t.Cleanup(register.SetLevelsForTest(2, func(k population.Kind) uint8 { // undone after the nodes have ended
 		if k == population.KindBirth {
 			return 2
 		}
@@ -37,7 +37,7 @@ func TestTheVersionRisesWhenAllNodesCan(t *testing.T) {
 	send(t, w, s)
 	stands := func(level uint8, waits bool) {
 		t.Helper()
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 			welcome, err := h.Hello(ctx, helloOf(s, 1))
 			if err != nil || welcome.Level() != level {
 				return errors.Join(err, errors.New("the hub does not fold the level"))
@@ -45,7 +45,7 @@ func TestTheVersionRisesWhenAllNodesCan(t *testing.T) {
 			return h.View(func(v *fsm.View) error {
 				births := 0
 				r := v.Register(s.Origin.Station)
-				err := r.Outside(func(seq uint64, why register.Reason) bool {
+				err := r.EachUnfolded(func(seq uint64, why register.Reason) bool {
 					if m, _ := r.Meta(seq); m.Envelope.Kind == uint16(population.KindBirth) && why.Pending() {
 						births++
 					}
@@ -60,7 +60,7 @@ func TestTheVersionRisesWhenAllNodesCan(t *testing.T) {
 	}
 	time.Sleep(10 * every)
 	stands(1, true)
-	w.WaitSame(replicationtest.Patience)
+	w.WaitConverged(replicationtest.Timeout)
 
 	last := w.Nodes[2]
 	w.Kill(last)
@@ -69,5 +69,5 @@ func TestTheVersionRisesWhenAllNodesCan(t *testing.T) {
 	last.Change(func(o *hub.Options) { o.Level = 2 })
 	w.Start(last)
 	stands(2, false)
-	w.WaitSame(replicationtest.Patience)
+	w.WaitConverged(replicationtest.Timeout)
 }

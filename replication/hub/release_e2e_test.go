@@ -18,9 +18,9 @@ import (
 )
 
 // inRing returns the stations that are in a ring of a release.
-func inRing(t *testing.T, w *replicationtest.World, sequence uint64, ring fsm.Ring) (list []*replicationtest.Station) {
+func inRing(t *testing.T, w *replicationtest.Cluster, sequence uint64, ring fsm.Ring) (list []*replicationtest.Station) {
 	t.Helper()
-	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
 		return h.View(func(v *fsm.View) error {
 			r, ok, err := v.Release(sequence)
 			if err != nil || !ok {
@@ -41,7 +41,7 @@ func inRing(t *testing.T, w *replicationtest.World, sequence uint64, ring fsm.Ri
 // TestReleaseRollout checks that parts reach all nodes despite disconnects and downtime, that
 // any node serves them with the patch first, and that failure reports stop the release on every
 // node.
-func TestReleaseGoesOut(t *testing.T) {
+func TestReleaseRollout(t *testing.T) {
 	t.Parallel()
 	cuts := &cutter{every: 400_000}
 	w := linked(t, 3, func(o *hub.Options) { o.Dial = cuts.wrap(o.Dial) })
@@ -90,7 +90,7 @@ func TestReleaseGoesOut(t *testing.T) {
 	everywhere(t, w, 5, "stop", func(r hub.ReleaseStatus) bool {
 		return r.Stopped && r.Rings[0] == fsm.Tally{Stations: 1, Bad: 1} && r.Stop.Text == bad.Reason
 	})
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		board, err := h.Stations()
 		if err != nil {
 			return err
@@ -112,13 +112,13 @@ func TestReleaseGoesOut(t *testing.T) {
 
 // TestLeaderAdvancesRing checks that a release advances after the soak time, but not earlier
 // and not past a ring without active stations.
-func TestLeaderMovesOn(t *testing.T) {
+func TestLeaderAdvancesRing(t *testing.T) {
 	t.Parallel()
 	const proved = 2 * time.Second
-	w := linked(t, 3, func(o *hub.Options) { o.RolloutEvery, o.ProvedFor = 50*time.Millisecond, proved })
+	w := linked(t, 3, func(o *hub.Options) { o.RolloutEvery, o.SoakTime = 50*time.Millisecond, proved })
 	b, _ := release(5, 10_000)
 	for _, s := range w.Stations {
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 			wel, err := h.Hello(ctx, helloOf(s, 1))
 			if err == nil && wel.Status != link.StatusWelcome {
 				err = errors.New(wel.Status.String())

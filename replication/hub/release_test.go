@@ -30,7 +30,7 @@ func noise(seed uint64, n int) []byte {
 }
 
 // linked returns a test hub with link ports.
-func linked(t *testing.T, stations int, tune func(*hub.Options)) *replicationtest.World {
+func linked(t *testing.T, stations int, tune func(*hub.Options)) *replicationtest.Cluster {
 	t.Helper()
 	return replicationtest.New(t, replicationtest.Options{Stations: stations, Seed: 3, Links: true, Tune: tune})
 }
@@ -41,19 +41,19 @@ func release(sequence uint64, n int) (*replicationtest.Bundle, [32]byte) {
 	return b, b.Add(amd64, noise(sequence, n), [32]byte{})
 }
 
-func publish(t *testing.T, w *replicationtest.World, b *replicationtest.Bundle) {
+func publish(t *testing.T, w *replicationtest.Cluster, b *replicationtest.Bundle) {
 	t.Helper()
 	raw := b.Bytes()
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		_, err := h.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", false)
 		return err
 	})
 }
 
 // everywhere waits until ok is true for a release on every running node.
-func everywhere(t *testing.T, w *replicationtest.World, sequence uint64, what string, ok func(hub.ReleaseStatus) bool) {
+func everywhere(t *testing.T, w *replicationtest.Cluster, sequence uint64, what string, ok func(hub.ReleaseStatus) bool) {
 	t.Helper()
-	for end := time.Now().Add(replicationtest.Patience); ; time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(replicationtest.Timeout); ; time.Sleep(20 * time.Millisecond) {
 		behind := ""
 		for _, n := range w.Nodes {
 			if h := n.Hub(); h != nil {
@@ -82,9 +82,9 @@ func everywhere(t *testing.T, w *replicationtest.World, sequence uint64, what st
 // tell sends a report, retrying while there is no leader.
 func tell(t *testing.T, u *spoke.Updates, r link.Report) error {
 	t.Helper()
-	for end := time.Now().Add(replicationtest.Patience); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(replicationtest.Timeout); ; time.Sleep(50 * time.Millisecond) {
 		err := u.Report(t.Context(), r)
-		if !errors.Is(err, link.ErrNotYet) || time.Now().After(end) {
+		if !errors.Is(err, link.ErrUnavailable) || time.Now().After(end) {
 			return err
 		}
 	}
@@ -92,13 +92,13 @@ func tell(t *testing.T, u *spoke.Updates, r link.Report) error {
 
 func complete(r hub.ReleaseStatus) bool { return r.Held == r.Parts && r.Parts > 0 }
 
-func asking() link.Asking {
-	return link.Asking{App: "1.0.0", Sequence: 1, Systems: []string{amd64}}
+func asking() link.UpdateQuery {
+	return link.UpdateQuery{App: "1.0.0", Sequence: 1, Systems: []string{amd64}}
 }
 
-func setRing(t *testing.T, w *replicationtest.World, sequence uint64, ring fsm.Ring) {
+func setRing(t *testing.T, w *replicationtest.Cluster, sequence uint64, ring fsm.Ring) {
 	t.Helper()
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error { return h.SetRing(ctx, sequence, ring, "lan", "") })
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.SetRing(ctx, sequence, ring, "lan", "") })
 }
 
 func fetch(t *testing.T, u *spoke.Updates, p link.OfferedPart) ([]byte, error) {
@@ -146,7 +146,7 @@ func TestAlteredPartsAreReplaced(t *testing.T) {
 	if err != nil || offer == nil {
 		t.Fatal(offer, err)
 	}
-	if _, err := fetch(t, w.Updates(w.Stations[0], other), offer.Parts[0]); !errors.Is(err, spoke.ErrAltered) {
+	if _, err := fetch(t, w.Updates(w.Stations[0], other), offer.Parts[0]); !errors.Is(err, spoke.ErrPartMismatch) {
 		t.Errorf("an altered part: %v", err)
 	}
 	w.Heal()
@@ -164,16 +164,16 @@ func TestAlteredPartsAreReplaced(t *testing.T) {
 
 // TestFirstReleaseNeedsEveryNode checks that publishing needs force while a node is down, and
 // that the node gets the parts when it returns.
-func TestFirstReleaseWantsEveryNode(t *testing.T) {
+func TestFirstReleaseNeedsEveryNode(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
 	away := w.Follower()
 	w.Kill(away)
 	b, _ := release(5, 10_000)
 	raw := b.Bytes()
-	try := func(insist bool) (err error) {
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
-			_, err = h.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", insist)
+	try := func(force bool) (err error) {
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
+			_, err = h.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", force)
 			if errors.Is(err, hub.ErrNotLeader) || errors.Is(err, hub.ErrUnknownOutcome) || errors.Is(err, hub.ErrBusy) {
 				return err
 			}
@@ -185,7 +185,7 @@ func TestFirstReleaseWantsEveryNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	rep := link.Report{Sequence: 4, Stage: "confirmed", Running: 4}
-	if err := w.Updates(w.Stations[0]).Report(t.Context(), rep); !errors.Is(err, link.ErrNotYet) {
+	if err := w.Updates(w.Stations[0]).Report(t.Context(), rep); !errors.Is(err, link.ErrUnavailable) {
 		t.Fatalf("a report before every node is known: %v", err)
 	}
 	if err := try(true); err != nil {
@@ -212,9 +212,9 @@ func TestRefusedReleases(t *testing.T) {
 		raw  []byte
 		want error
 	}{
-		{"no room", b.Bytes(), hub.ErrNoRoom}, {"without parts", none.Bytes(), hub.ErrRefused}, {"cut", b.Bytes()[:5000], nil}, {"none", []byte("hello"), nil},
+		{"no room", b.Bytes(), hub.ErrNoSpace}, {"without parts", none.Bytes(), hub.ErrRefused}, {"cut", b.Bytes()[:5000], nil}, {"none", []byte("hello"), nil},
 	} {
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 			_, err := h.Publish(ctx, bytes.NewReader(tc.raw), int64(len(tc.raw)), "lan", false)
 			if err == nil || tc.want != nil && !errors.Is(err, tc.want) {
 				if errors.Is(err, hub.ErrNotLeader) || errors.Is(err, hub.ErrOldPeer) {
@@ -239,7 +239,7 @@ func TestAlteredBundleIsRefused(t *testing.T) {
 	lying, _ := release(5, 10_000)
 	lying.Parts[0].Hash[0] ^= 1
 	raw := lying.Bytes()
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		_, err := h.Publish(ctx, bytes.NewReader(raw), int64(len(raw)), "lan", false)
 		if errors.Is(err, hub.ErrNotLeader) || errors.Is(err, hub.ErrOldPeer) {
 			return err
@@ -260,7 +260,7 @@ func TestAlteredBundleIsRefused(t *testing.T) {
 	}
 }
 
-func TestReplacedReleasesGo(t *testing.T) {
+func TestSupersededPartsAreDeleted(t *testing.T) {
 	t.Parallel()
 	w := linked(t, 1, nil)
 	b, old := release(5, 10_000)
@@ -293,7 +293,7 @@ func TestFencedStationGetsNoUpdates(t *testing.T) {
 	if err != nil || offer == nil {
 		t.Fatal(offer, err)
 	}
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error { return h.Fence(ctx, s.Origin.Station, 1) })
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.Fence(ctx, s.Origin.Station, 1) })
 	for _, n := range w.Nodes {
 		fenced := func() bool {
 			board, err := n.Hub().Stations()
@@ -302,23 +302,23 @@ func TestFencedStationGetsNoUpdates(t *testing.T) {
 			}
 			return board[0].Fenced
 		}
-		for end := time.Now().Add(replicationtest.Patience); !fenced(); time.Sleep(20 * time.Millisecond) {
+		for end := time.Now().Add(replicationtest.Timeout); !fenced(); time.Sleep(20 * time.Millisecond) {
 			if time.Now().After(end) {
 				t.Fatalf("%s does not know of the fence", n.ID)
 			}
 		}
-		if _, err := w.Updates(s, n).Check(t.Context(), asking()); !errors.Is(err, link.ErrFencedOut) {
+		if _, err := w.Updates(s, n).Check(t.Context(), asking()); !errors.Is(err, link.ErrFenced) {
 			t.Errorf("check at %s: %v", n.ID, err)
 		}
-		if _, err := fetch(t, w.Updates(s, n), offer.Parts[0]); !errors.Is(err, link.ErrFencedOut) {
+		if _, err := fetch(t, w.Updates(s, n), offer.Parts[0]); !errors.Is(err, link.ErrFenced) {
 			t.Errorf("fetch at %s: %v", n.ID, err)
 		}
 	}
-	if err := tell(t, w.Updates(s), link.Report{Sequence: 5, Stage: "failed"}); !errors.Is(err, link.ErrFencedOut) {
+	if err := tell(t, w.Updates(s), link.Report{Sequence: 5, Stage: "failed"}); !errors.Is(err, link.ErrFenced) {
 		t.Errorf("report: %v", err)
 	}
 	stranger := replicationtest.NewStation(9, 9)
-	if _, err := w.Updates(stranger).Check(t.Context(), asking()); !errors.Is(err, link.ErrNotKnown) {
+	if _, err := w.Updates(stranger).Check(t.Context(), asking()); !errors.Is(err, link.ErrKeyRejected) {
 		t.Errorf("a stranger: %v", err)
 	}
 	if r, err := w.Updates(w.Stations[1]).Check(t.Context(), asking()); err != nil || r == nil {

@@ -45,7 +45,7 @@ type Verifier func(r io.ReaderAt, size int64) (*Bundle, error)
 // Publish stores a bundle's parts on this node and commits its manifest, which starts the
 // release in ring 1. The other nodes then fetch the parts. Publish is idempotent. With force,
 // it proceeds even if a node does not respond.
-func (h *Hub) Publish(ctx context.Context, from io.ReaderAt, size int64, by string, insist bool) (fsm.PublishRelease, error) {
+func (h *Hub) Publish(ctx context.Context, from io.ReaderAt, size int64, by string, force bool) (fsm.PublishRelease, error) {
 	var c fsm.PublishRelease
 	if h.o.OpenBundle == nil {
 		return c, ErrNoReleases
@@ -61,36 +61,36 @@ func (h *Hub) Publish(ctx context.Context, from io.ReaderAt, size int64, by stri
 	if err := c.Check(); err != nil {
 		return c, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	if !h.Leads() {
+	if !h.IsLeader() {
 		return c, ErrNotLeader
 	}
-	if err := h.peersKnowReleases(ctx); err != nil && !insist {
+	if err := h.peersKnowReleases(ctx); err != nil && !force {
 		return c, err
 	}
-	release, err := h.takeParts(b)
+	release, err := h.storeParts(b)
 	defer release()
 	if err != nil {
 		return c, err
 	}
-	if err = h.order(ctx, c); err == nil {
-		h.nudge()
+	if err = h.proposeAdmin(ctx, c); err == nil {
+		h.wakePartsSync()
 	}
 	return c, err
 }
 
 // PublishFrom is like Publish, but first copies the bundle from a stream to a temporary file.
-func (h *Hub) PublishFrom(ctx context.Context, from io.Reader, by string, insist bool) (fsm.PublishRelease, error) {
+func (h *Hub) PublishFrom(ctx context.Context, from io.Reader, by string, force bool) (fsm.PublishRelease, error) {
 	f, size, err := h.parts.spool(from)
 	if err != nil {
 		return fsm.PublishRelease{}, err
 	}
-	c, err := h.Publish(ctx, f, size, by, insist)
+	c, err := h.Publish(ctx, f, size, by, force)
 	return c, errors.Join(err, f.Close(), os.Remove(f.Name()))
 }
 
 // storeParts writes a bundle's parts to disk. They stay claimed until release is called, so
 // that a sweep does not remove them.
-func (h *Hub) takeParts(b *Bundle) (release func(), err error) {
+func (h *Hub) storeParts(b *Bundle) (release func(), err error) {
 	var claimed []hash
 	release = func() {
 		for _, x := range claimed {
@@ -103,7 +103,7 @@ func (h *Hub) takeParts(b *Bundle) (release func(), err error) {
 			total += p.Size
 		}
 	}
-	if err := h.parts.room(total); err != nil {
+	if err := h.parts.checkSpace(total); err != nil {
 		return release, err
 	}
 	for _, p := range b.Parts {
@@ -114,14 +114,14 @@ func (h *Hub) takeParts(b *Bundle) (release func(), err error) {
 			return release, fmt.Errorf("%w: a part of this release is being fetched", ErrBusy)
 		}
 		claimed = append(claimed, p.Hash)
-		if err := h.takePart(p); err != nil {
+		if err := h.storePart(p); err != nil {
 			return release, fmt.Errorf("part for %s of release %d: %w", p.System, b.Sequence, err)
 		}
 	}
 	return release, nil
 }
 
-func (h *Hub) takePart(p BundlePart) error {
+func (h *Hub) storePart(p BundlePart) error {
 	from, err := p.Open()
 	if err != nil {
 		return err
@@ -150,7 +150,7 @@ func (h *Hub) peersKnowReleases(ctx context.Context) error {
 // SetRing moves a release to a ring, or with fsm.RingStop stops it. by names the
 // operator.
 func (h *Hub) SetRing(ctx context.Context, sequence uint64, ring fsm.Ring, by, reason string) error {
-	return h.order(ctx, fsm.SetRing{At: h.now(), Sequence: sequence, Ring: ring, By: or(by, "operator"), Reason: reason})
+	return h.proposeAdmin(ctx, fsm.SetRing{At: h.now(), Sequence: sequence, Ring: ring, By: or(by, "operator"), Reason: reason})
 }
 
 // Resume resumes a stopped release in its current ring. Earlier failures no longer count.
@@ -171,13 +171,13 @@ func (h *Hub) Resume(ctx context.Context, sequence uint64, by string) error {
 }
 
 // downloadSpread is the period after the start of the night over which stations start downloading.
-const spread = 5 * time.Hour
+const downloadSpread = 5 * time.Hour
 
 // Offer implements link.Releases. It returns the newest release that the station may install.
-func (h *Hub) Offer(_ context.Context, p link.Peer, a link.Asking) (offer *link.Offer, err error) {
-	h.runs(p.Station, a.App)
+func (h *Hub) Offer(_ context.Context, p link.Peer, a link.UpdateQuery) (offer *link.Offer, err error) {
+	h.noteVersion(p.Station, a.App)
 	err = h.fsm.View(func(v *fsm.View) error {
-		if _, err := present(v, p); err != nil {
+		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
 		return v.Offers(p.Station, a.Sequence, func(r fsm.ReleaseRow) (bool, error) {
@@ -185,23 +185,23 @@ func (h *Hub) Offer(_ context.Context, p link.Peer, a link.Asking) (offer *link.
 			if err != nil {
 				return false, err
 			}
-			parts := suited(list, a)
+			parts := usableParts(list, a)
 			if len(parts) == 0 {
 				return false, nil // no part for this platform
 			}
 			m, _, err := v.Manifest(r.Sequence)
 			offer = &link.Offer{Sequence: r.Sequence, Version: r.Version, Manifest: m.Text, Signatures: m.Signatures, Parts: parts}
 			if r.Ring > fsm.RingOne {
-				offer.After = int64(r.Score(p.Station) % uint64(spread/time.Second))
+				offer.After = int64(r.Score(p.Station) % uint64(downloadSpread/time.Second))
 			}
 			return true, err
 		})
 	})
-	return offer, h.heldBack(err)
+	return offer, h.stationError(err)
 }
 
 // usableParts returns the parts that a station can use, patches first.
-func suited(list []fsm.ReleasePart, a link.Asking) []link.OfferedPart {
+func usableParts(list []fsm.ReleasePart, a link.UpdateQuery) []link.OfferedPart {
 	var patches, whole []link.OfferedPart
 	for _, p := range list {
 		part := link.OfferedPart{SHA256: p.Hash, Size: p.Size, System: p.System, From: p.From}
@@ -221,7 +221,7 @@ func suited(list []fsm.ReleasePart, a link.Asking) []link.OfferedPart {
 
 // activeStation returns the row of a peer's station. It returns link.ErrFenced if the station
 // is fenced or the key is not that of its current epoch.
-func present(v *fsm.View, p link.Peer) (fsm.StationRow, error) {
+func activeStation(v *fsm.View, p link.Peer) (fsm.StationRow, error) {
 	st, ok, err := v.Station(p.Station)
 	if err != nil {
 		return st, err
@@ -231,51 +231,51 @@ func present(v *fsm.View, p link.Peer) (fsm.StationRow, error) {
 		return st, err
 	}
 	if !ok || !known || st.Fenced || !ep.Key.Equal(p.Key) {
-		return st, link.ErrFencedOut
+		return st, link.ErrFenced
 	}
 	return st, nil
 }
 
 // stationError wraps this node's internal errors in link.ErrUnavailable, so that the station
 // tries another node.
-func (h *Hub) heldBack(err error) error {
-	if err == nil || errors.Is(err, link.ErrFencedOut) || errors.Is(err, link.ErrNoPart) || errors.Is(err, link.ErrNoMail) {
+func (h *Hub) stationError(err error) error {
+	if err == nil || errors.Is(err, link.ErrFenced) || errors.Is(err, link.ErrNoPart) || errors.Is(err, link.ErrNoMail) {
 		return err
 	}
-	return fmt.Errorf("%w: %w", link.ErrNotYet, err)
+	return fmt.Errorf("%w: %w", link.ErrUnavailable, err)
 }
 
 // Part implements link.Releases. It opens a part of a release that is offered to the station.
 func (h *Hub) Part(_ context.Context, p link.Peer, x link.Hash) (io.ReadSeekCloser, error) {
 	may := false
 	err := h.fsm.View(func(v *fsm.View) error {
-		if _, err := present(v, p); err != nil {
+		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
-		want, err := wanted(v)
+		want, err := requiredParts(v)
 		if _, ok := want[x]; !ok || err != nil {
 			return err
 		}
-		may, err = openTo(v, p.Station, x)
+		may, err = partOffered(v, p.Station, x)
 		return err
 	})
 	if err != nil {
-		return nil, h.heldBack(err)
+		return nil, h.stationError(err)
 	}
 	if !may {
 		return nil, link.ErrNoPart
 	}
 	f, _, err := h.parts.open(x)
 	if err != nil {
-		h.nudge()
-		return nil, h.heldBack(err)
+		h.wakePartsSync()
+		return nil, h.stationError(err)
 	}
 	return f, nil
 }
 
 // partOffered reports whether a part belongs to a release that is offered to a station.
 // Stopping a release therefore also stops partial downloads from resuming.
-func openTo(v *fsm.View, s journal.Station, x link.Hash) (may bool, err error) {
+func partOffered(v *fsm.View, s journal.Station, x link.Hash) (may bool, err error) {
 	err = v.Releases(func(r fsm.ReleaseRow) error {
 		if may || !r.Open(s) {
 			return nil
@@ -289,7 +289,7 @@ func openTo(v *fsm.View, s journal.Station, x link.Hash) (may bool, err error) {
 
 // SubmitReport implements link.Releases. It commits a station's report unless it repeats the
 // previous one.
-func (h *Hub) TakeReport(ctx context.Context, p link.Peer, r link.Report) error {
+func (h *Hub) SubmitReport(ctx context.Context, p link.Peer, r link.Report) error {
 	stage, ok := fsm.ParseStage(r.Stage)
 	if !ok {
 		return fmt.Errorf("%w: outcome %.20q", link.ErrProtocol, r.Stage)
@@ -298,12 +298,12 @@ func (h *Hub) TakeReport(ctx context.Context, p link.Peer, r link.Report) error 
 	if err := c.Check(); err != nil {
 		return fmt.Errorf("%w: %w", link.ErrProtocol, err)
 	}
-	if !h.Leads() {
-		return &link.Elsewhere{Leader: h.leaderLink()}
+	if !h.IsLeader() {
+		return &link.NotLeaderError{Leader: h.leaderLink()}
 	}
 	known := false
 	err := h.fsm.View(func(v *fsm.View) error {
-		st, err := present(v, p)
+		st, err := activeStation(v, p)
 		if err != nil {
 			return err
 		}
@@ -314,29 +314,29 @@ func (h *Hub) TakeReport(ctx context.Context, p link.Peer, r link.Report) error 
 	})
 	switch {
 	case err != nil:
-		return h.heldBack(err)
-	case known && h.stillLeads(ctx):
+		return h.stationError(err)
+	case known && h.verifyLeader(ctx):
 		return nil
 	}
 	if err := h.peersKnowReleases(ctx); err != nil {
-		return h.heldBack(err)
+		return h.stationError(err)
 	}
 	v, _, err := h.propose(ctx, c)
 	switch {
 	case errors.Is(err, ErrNotLeader):
-		return &link.Elsewhere{Leader: h.leaderLink()}
+		return &link.NotLeaderError{Leader: h.leaderLink()}
 	case err != nil:
-		return h.heldBack(err)
+		return h.stationError(err)
 	case v.Outcome == fsm.Fenced || v.Outcome == fsm.Unregistered:
-		return link.ErrFencedOut
+		return link.ErrFenced
 	case v.Outcome != fsm.Done:
-		return fmt.Errorf("%w: %s", link.ErrSenseless, v.Reason)
+		return fmt.Errorf("%w: %s", link.ErrConflict, v.Reason)
 	}
 	return nil
 }
 
 // wakePartsSync makes syncParts run now.
-func (h *Hub) nudge() {
+func (h *Hub) wakePartsSync() {
 	select {
 	case h.wake <- struct{}{}:
 	default:

@@ -14,7 +14,7 @@ import (
 )
 
 // replacements holds a replacement for each station that had one, by station number.
-const replacements docstore.Shelf[replacement] = "replaced-installations"
+const replacements docstore.Collection[replacement] = "replaced-installations"
 
 // replacement lists the installations of a station that must not bind again.
 type replacement struct {
@@ -37,10 +37,10 @@ func (r replacement) has(install [16]byte) bool {
 //
 // A hub without the document store cannot remember the old installation, and only its leader
 // can unbind.
-func (h *Hub) Release(ctx context.Context, station journal.Station, epoch journal.Epoch) error {
-	release := fsm.ReleaseInstall{At: h.now(), Station: station, Epoch: epoch}
-	if !h.HasDesk() {
-		return h.order(ctx, release)
+func (h *Hub) Unbind(ctx context.Context, station journal.Station, epoch journal.Epoch) error {
+	release := fsm.UnbindInstall{At: h.now(), Station: station, Epoch: epoch}
+	if !h.HasDocuments() {
+		return h.proposeAdmin(ctx, release)
 	}
 	h.CatchUp(ctx)
 	err := docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
@@ -60,7 +60,7 @@ func (h *Hub) Release(ctx context.Context, station journal.Station, epoch journa
 	if err != nil {
 		return err
 	}
-	return h.Order(ctx, release)
+	return h.Execute(ctx, release)
 }
 
 // Readmit clears the list of a station's replaced installations. It undoes an Unbind made by
@@ -70,7 +70,7 @@ func (h *Hub) Readmit(ctx context.Context, station journal.Station) error {
 }
 
 // missing counts the register records in batches that the hub does not have.
-func (h *Hub) missing(station journal.Station, epoch journal.Epoch, secret journal.Secret, batches []carriedBatch) (n int, err error) {
+func (h *Hub) missing(station journal.Station, epoch journal.Epoch, secret journal.Secret, batches []courierBatch) (n int, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		st, _, err := v.Station(station)
 		for i := 0; err == nil && i < len(batches); i++ {

@@ -31,7 +31,7 @@ type Restore struct {
 }
 
 // Restores holds the latest restore under RestoreKey. A hub that was never restored has none.
-const Restores docstore.Shelf[Restore] = "restore"
+const Restores docstore.Collection[Restore] = "restore"
 
 // RestoreKey is the only key of Restores.
 const RestoreKey = "latest"
@@ -40,21 +40,21 @@ const RestoreKey = "latest"
 // adds "suspended":true to each document, and the collection's package rejects it until that is
 // cleared.
 const (
-	AccountShelf    = "staff-account"
-	TokenShelf      = "agency-token"
-	InvitationShelf = "invitations"
-	OpenDataShelf   = "open-data"
+	AccountCollection    = "staff-account"
+	TokenCollection      = "agency-token"
+	InvitationCollection = "invitations"
+	OpenDataCollection   = "open-data"
 )
 
 // restoreChanges depends on the backup and the peers alone: all nodes must start with one state.
-func restoreChanges(o PlantOptions) (fsm.DeskChanges, error) {
+func restoreChanges(o SeedOptions) (fsm.DocumentChanges, error) {
 	record, err := json.Marshal(Restore{Backup: o.Backup, Lineage: hex.EncodeToString(o.Lineage[:])})
-	return fsm.DeskChanges{Edit: suspend, Put: fsm.Document{Name: string(Restores) + "/" + RestoreKey, Version: 1, Body: record}}, err
+	return fsm.DocumentChanges{Edit: suspend, Put: fsm.Document{Name: string(Restores) + "/" + RestoreKey, Version: 1, Body: record}}, err
 }
 
 func suspend(d fsm.Document) ([]byte, error) {
 	shelf, _, _ := strings.Cut(d.Name, "/")
-	if !slices.Contains([]string{AccountShelf, TokenShelf, InvitationShelf, OpenDataShelf}, shelf) {
+	if !slices.Contains([]string{AccountCollection, TokenCollection, InvitationCollection, OpenDataCollection}, shelf) {
 		return d.Body, nil
 	}
 	var fields map[string]json.RawMessage

@@ -20,10 +20,10 @@ func (h *Hub) rollout() {
 			return
 		case <-h.down:
 			return
-		case <-h.office:
+		case <-h.rolloutWake:
 		case <-tick.C:
 		}
-		if !h.Leads() {
+		if !h.IsLeader() {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
@@ -52,7 +52,7 @@ func (h *Hub) advance(ctx context.Context) error {
 		if err != nil || newest.Sequence == 0 || newest.Ring >= fsm.RingAll {
 			return err
 		}
-		health, err := v.Health(newest, now.Add(-h.o.HeardWithin).Unix(), now.Add(-h.o.ProvedFor).Unix())
+		health, err := v.Health(newest, now.Add(-h.o.ActiveWithin).Unix(), now.Add(-h.o.SoakTime).Unix())
 		if err == nil && health.Members > 0 && health.Confirmed == health.Members {
 			next = newest
 		}
@@ -62,7 +62,7 @@ func (h *Hub) advance(ctx context.Context) error {
 		return err
 	}
 	h.o.Log.Info("release advances to the next ring", "sequence", next.Sequence, "ring", next.Ring+1)
-	return h.order(ctx, fsm.SetRing{At: h.now(), Sequence: next.Sequence, Ring: next.Ring + 1})
+	return h.proposeAdmin(ctx, fsm.SetRing{At: h.now(), Sequence: next.Sequence, Ring: next.Ring + 1})
 }
 
 // ReleaseStatus is the rollout status of a release according to this node.
@@ -89,7 +89,7 @@ type ReleaseStatus struct {
 func (h *Hub) Releases() ([]ReleaseStatus, error) {
 	list := []ReleaseStatus{} // never null in JSON
 	err := h.fsm.View(func(v *fsm.View) error {
-		want, err := wanted(v)
+		want, err := requiredParts(v)
 		if err != nil {
 			return err
 		}
@@ -126,7 +126,7 @@ func (h *Hub) releaseStatus(v *fsm.View, r fsm.ReleaseRow, want map[hash]int64) 
 	}
 	if s.Held < s.Parts && !s.Retired {
 		h.mu.Lock()
-		s.Trouble = h.trouble
+		s.Trouble = h.partsError
 		h.mu.Unlock()
 	}
 	return s, err

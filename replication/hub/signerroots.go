@@ -15,7 +15,7 @@ import (
 
 // signerRoots holds one document: the concatenated DER certificates of the authorities that the
 // province trusts to identify signers of PDF and XML files.
-const signerRoots docstore.Shelf[[]byte] = "signer-roots"
+const signerRoots docstore.Collection[[]byte] = "signer-roots"
 
 const signerRootsKey = "all"
 
@@ -34,14 +34,14 @@ func (h *Hub) SignerRoots() (signers.Roots, error) {
 // SignerRootsFor returns SignerRoots in the form that a station stores.
 func (h *Hub) SignerRootsFor(_ context.Context, p link.Peer) (der []byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
-		if _, err := present(v, p); err != nil {
+		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
 		d, err := signerRoots.Get(v, signerRootsKey)
 		der = d.Value
 		return err
 	})
-	return der, h.heldBack(err)
+	return der, h.stationError(err)
 }
 
 // AddSignerRoots imports certificate authorities. Duplicates are ignored.

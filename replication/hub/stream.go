@@ -18,13 +18,13 @@ import (
 // The raft port uses TLS 1.3 with node certificates on both ends. The first byte of a
 // connection gives its purpose.
 const (
-	purposeRaft     byte = 1
-	purposeParts    byte = 2  // see peerparts.go
-	purposePlanted  byte = 3  // raft of a restored hub; the 8 bytes of its lineage follow
-	purposeQuestion byte = 4  // see rpc.go; the only purpose allowed to nonmembers
-	purposeMail     byte = 5  // see forward.go
-	maxConnections       = 64 // inbound at once, all peers together
-	handshakeTime        = 10 * time.Second
+	purposeRaft      byte = 1
+	purposeParts     byte = 2  // see peerparts.go
+	purposeRestored  byte = 3  // raft of a restored hub; the 8 bytes of its lineage follow
+	purposeRPC       byte = 4  // see rpc.go; the only purpose allowed to nonmembers
+	purposeForward   byte = 5  // see forward.go
+	maxConnections        = 64 // inbound at once, all peers together
+	handshakeTimeout      = 10 * time.Second
 )
 
 // stream is raft's StreamLayer; other connections go to serve.
@@ -57,7 +57,7 @@ func newStream(o Options, m *members, lineage Lineage, heard func(id string) err
 	}
 	s := &stream{listener: l, server: identity.PeerTLS(o.Node, o.Clock, nil), o: o, members: m, heard: heard,
 		slots: make(chan struct{}, maxConnections), serve: serve, raft: make(chan net.Conn), closed: make(chan struct{})}
-	s.setKin(lineage)
+	s.setLineage(lineage)
 	s.work.Go(s.run)
 	return s, nil
 }
@@ -88,7 +88,7 @@ func (s *stream) run() {
 // admit performs the handshake and dispatches the connection by its purpose.
 func (s *stream) admit(c *inbound) {
 	end := s.untilClosed(c)
-	err := c.SetDeadline(time.Now().Add(handshakeTime))
+	err := c.SetDeadline(time.Now().Add(handshakeTimeout))
 	var purpose byte
 	var lineage Lineage
 	if err == nil {
@@ -108,14 +108,14 @@ func (s *stream) admit(c *inbound) {
 	case err != nil || !s.open.Load():
 		end()
 		_ = c.Close() // the peer retries
-	case purpose == purposeQuestion, member && (purpose == purposeParts || purpose == purposeMail):
+	case purpose == purposeRPC, member && (purpose == purposeParts || purpose == purposeForward):
 		s.serve(purpose, c)
 		end()
 	case !member:
 		end()
 		s.o.Log.Warn("rejected a connection from a node that is not a member", "node", id)
 		_ = c.Close()
-	case purpose == purposeRaft && lineage != s.kin():
+	case purpose == purposeRaft && lineage != s.getLineage():
 		end()
 		s.o.Log.Warn("rejected a node of another hub: it is from before this hub was restored, or was restored from another backup")
 		_ = c.Close()
@@ -125,7 +125,7 @@ func (s *stream) admit(c *inbound) {
 	case purpose == purposeRaft:
 		end() // raft closes it from here on
 		select {
-		case s.raft <- &witnessed{Conn: c, note: func() error { return s.heard(id) }}:
+		case s.raft <- &recordingConn{Conn: c, note: func() error { return s.heard(id) }}:
 		case <-s.closed:
 			_ = c.Close()
 		}
@@ -141,14 +141,14 @@ func (l Lineage) purposeBytes() []byte {
 	if l == (Lineage{}) {
 		return []byte{purposeRaft}
 	}
-	return append([]byte{purposePlanted}, l[:]...)
+	return append([]byte{purposeRestored}, l[:]...)
 }
 
 // readPurpose reads the first bytes of a connection. It returns purposeRestored as purposeRaft
 // with a lineage.
 func readPurpose(c io.Reader) (purpose byte, l Lineage, err error) {
 	var b [1]byte
-	if _, err = io.ReadFull(c, b[:]); err != nil || b[0] != purposePlanted {
+	if _, err = io.ReadFull(c, b[:]); err != nil || b[0] != purposeRestored {
 		return b[0], l, err
 	}
 	_, err = io.ReadFull(c, l[:])
@@ -191,23 +191,23 @@ func (s *stream) Addr() net.Addr { return s.listener.Addr() }
 
 // Dial opens a raft connection and verifies that the peer is the member with that address.
 func (s *stream) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), min(or(timeout, handshakeTime), handshakeTime))
+	ctx, cancel := context.WithTimeout(context.Background(), min(or(timeout, handshakeTimeout), handshakeTimeout))
 	defer cancel()
 	p, ok := s.members.at(string(address))
 	if !ok {
 		return nil, fmt.Errorf("no member of this hub has the address %s", address)
 	}
-	c, err := s.dial(ctx, p, s.kin().purposeBytes()...)
+	c, err := s.dial(ctx, p, s.getLineage().purposeBytes()...)
 	if err != nil {
 		return nil, err
 	}
-	return &witnessed{Conn: c, note: func() error { return s.heard(p.ID) }}, nil
+	return &recordingConn{Conn: c, note: func() error { return s.heard(p.ID) }}, nil
 }
 
 // getLineage returns the lineage of this node's hub.
-func (s *stream) kin() Lineage { return *s.lineage.Load() }
+func (s *stream) getLineage() Lineage { return *s.lineage.Load() }
 
-func (s *stream) setKin(l Lineage) { s.lineage.Store(&l) }
+func (s *stream) setLineage(l Lineage) { s.lineage.Store(&l) }
 
 // dial connects to a node and verifies its ID.
 func (s *stream) dial(ctx context.Context, p Peer, purpose ...byte) (net.Conn, error) {
@@ -216,14 +216,14 @@ func (s *stream) dial(ctx context.Context, p Peer, purpose ...byte) (net.Conn, e
 		return nil, err
 	}
 	c := tls.Client(raw, s.server)
-	if err := s.greet(ctx, c, p, purpose); err != nil {
+	if err := s.handshake(ctx, c, p, purpose); err != nil {
 		_ = raw.Close() // err is the more useful error
 		return nil, err
 	}
 	return c, nil
 }
 
-func (s *stream) greet(ctx context.Context, c *tls.Conn, p Peer, purpose []byte) error {
+func (s *stream) handshake(ctx context.Context, c *tls.Conn, p Peer, purpose []byte) error {
 	if err := c.HandshakeContext(ctx); err != nil {
 		return err
 	}
@@ -240,13 +240,13 @@ func (s *stream) greet(ctx context.Context, c *tls.Conn, p Peer, purpose []byte)
 
 // recordingConn is a raft connection that durably records the peer as a participant before raft
 // sees the peer's first byte.
-type witnessed struct {
+type recordingConn struct {
 	net.Conn
 	note func() error
 	done bool // raft reads a connection from one goroutine
 }
 
-func (c *witnessed) Read(b []byte) (int, error) {
+func (c *recordingConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	if n > 0 && !c.done {
 		if err := c.note(); err != nil {

@@ -92,7 +92,7 @@ func (h *Hub) Claimed(station journal.Station) bool {
 }
 
 // Restored reports whether the hub was restored from a backup, by any version of tramxa.
-func (h *Hub) Restored() bool { return h.stream.kin() != Lineage{} }
+func (h *Hub) Restored() bool { return h.stream.getLineage() != Lineage{} }
 
 // FirstNumber returns where the search for a free station number starts.
 func (h *Hub) FirstNumber() journal.Station {

@@ -26,7 +26,7 @@ func (h *Hub) watch() {
 	start := time.Now()    // monotonic, so that a clock change does not look like a hung disk
 	var begun atomic.Int64 // when the current probe began, in nanoseconds since start; 0: none
 	if h.o.WatchDisk > 0 {
-		go h.tryDisk(start, &begun) // not waited for: it may hang with the disk
+		go h.probeDisk(start, &begun) // not waited for: it may hang with the disk
 	}
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
@@ -42,10 +42,10 @@ func (h *Hub) watch() {
 			h.fail(err)
 			return
 		}
-		h.watchRoom()
-		h.follow()
+		h.watchSpace()
+		h.syncMembers()
 		h.repairLog()
-		if err := h.fsm.Suspect(); err != nil {
+		if err := h.fsm.CheckBadBlocks(); err != nil {
 			h.fail(err)
 			return
 		}
@@ -66,21 +66,21 @@ func (h *Hub) watch() {
 
 // watchSpace recreates the ballast file when there is space, and transfers leadership when
 // there is not.
-func (h *Hub) watchRoom() {
-	if h.room.Check() == nil {
-		if err := h.room.Load(); err != nil {
+func (h *Hub) watchSpace() {
+	if h.disk.Check() == nil {
+		if err := h.disk.CreateBallast(); err != nil {
 			h.o.Log.Warn("cannot create the ballast file", "error", err)
 		}
 		return
 	}
-	if h.raft.State() == raft.Leader && len(h.others()) > 0 && time.Since(h.handedOn) > time.Minute {
-		h.handedOn = time.Now()
+	if h.raft.State() == raft.Leader && len(h.others()) > 0 && time.Since(h.transferredAt) > time.Minute {
+		h.transferredAt = time.Now()
 		h.o.Log.Warn("disk is nearly full; transferring leadership")
 		h.raft.LeadershipTransfer()
 	}
 }
 
-func (h *Hub) tryDisk(start time.Time, begun *atomic.Int64) {
+func (h *Hub) probeDisk(start time.Time, begun *atomic.Int64) {
 	f, err := os.OpenFile(filepath.Join(h.o.Dir, "disk.try"), os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
 		h.fail(err)
@@ -125,21 +125,21 @@ func (h *Hub) nightly() {
 			return
 		case <-time.After(next.Sub(now)):
 		}
-		h.night()
+		h.runNightly()
 	}
 }
 
-func (h *Hub) night() {
+func (h *Hub) runNightly() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
 	defer cancel()
-	if err := h.Prove(); err != nil {
+	if err := h.Verify(); err != nil {
 		h.o.Log.Error("nightly state verification failed", "error", err)
 		return // watch stops this node
 	}
 	if err := h.Snapshot(ctx); err != nil {
 		h.o.Log.Error("nightly snapshot failed", "error", err)
 	}
-	if !h.Leads() {
+	if !h.IsLeader() {
 		return
 	}
 	if _, _, err := h.CompareStates(ctx); err != nil {

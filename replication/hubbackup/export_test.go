@@ -18,11 +18,11 @@ func CheapKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKe
 }
 
 // OpenOn is Open on another file system.
-func OpenOn(fsys vfs.FS, path string, k Keys) (*Copy, error) { return openCopy(fsys, path, k) }
+func OpenOn(fsys vfs.FS, path string, k Keys) (*Backup, error) { return openBackup(fsys, path, k) }
 
 // VerifyOn is Verify with a function that reports the free disk space.
-func (c *Copy) ProveOn(ctx context.Context, work string, free func(string) (uint64, error)) error {
-	return c.prove(ctx, work, nil, free)
+func (c *Backup) VerifyOn(ctx context.Context, work string, free func(string) (uint64, error)) error {
+	return c.verify(ctx, work, nil, free)
 }
 
 // NumbersOn lists the complete backups of a node.
@@ -32,7 +32,7 @@ func NumbersOn(fsys vfs.FS, place string, pin identity.Pin, node string) ([]uint
 
 // PathOf returns the path of a node's backup.
 func PathOf(place string, pin identity.Pin, node string, number uint64) string {
-	return place + "/" + folderName(pin, node) + "/" + copyName(number)
+	return place + "/" + folderName(pin, node) + "/" + backupName(number)
 }
 
 // EncodeHeader encodes a header with the keys k and the given salt.

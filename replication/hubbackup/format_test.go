@@ -38,7 +38,7 @@ func golden(t *testing.T, name string, got []byte) {
 }
 
 // TestFormatGolden checks the key file, header and chunks of version 1.
-func TestBytesAreFrozen(t *testing.T) {
+func TestFormatGolden(t *testing.T) {
 	ca, _ := authority()
 	k, _ := testKeys(t, ca)
 	golden(t, "keys1", k.Marshal())
@@ -64,7 +64,7 @@ func TestBytesAreFrozen(t *testing.T) {
 }
 
 // TestVersion1BackupStillOpens opens a stored backup with the key and with the recovery code.
-func TestCopyOfVersion1StillOpens(t *testing.T) {
+func TestVersion1BackupStillOpens(t *testing.T) {
 	name := filepath.Join("testdata", "copy1.tramhub")
 	ca, _ := authority()
 	k, code := testKeys(t, ca)
@@ -82,7 +82,7 @@ func TestCopyOfVersion1StillOpens(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Prove(t.Context(), t.TempDir(), nil); err != nil {
+	if err := c.Verify(t.Context(), t.TempDir(), nil); err != nil {
 		t.Error(err)
 	}
 	m := c.Manifest
@@ -98,7 +98,7 @@ func TestCopyOfVersion1StillOpens(t *testing.T) {
 }
 
 // TestWrongKeysAreRejected covers a wrong code, a wrong key and another hub's CA.
-func TestKeysThatDoNotFit(t *testing.T) {
+func TestWrongKeysAreRejected(t *testing.T) {
 	name := filepath.Join("testdata", "copy1.tramhub")
 	ca, pin := authority()
 	_, code := testKeys(t, ca)
@@ -126,7 +126,7 @@ func TestKeysThatDoNotFit(t *testing.T) {
 }
 
 // TestNewerBackupIsRejected checks that a newer version is not reported as damage.
-func TestNewerCopyIsRefused(t *testing.T) {
+func TestNewerBackupIsRejected(t *testing.T) {
 	k, _ := testKeys(t, nil)
 	head := hubbackup.EncodeHeader(hubbackup.Header{Number: 1, Made: time.Unix(1, 0)}, k, [32]byte{3})
 	head[4]++
@@ -138,7 +138,7 @@ func TestNewerCopyIsRefused(t *testing.T) {
 }
 
 // TestDamagedChunksAreRejected includes truncation at a chunk boundary and swapped chunks.
-func TestChunksCutAndChanged(t *testing.T) {
+func TestDamagedChunksAreRejected(t *testing.T) {
 	k, _ := testKeys(t, nil)
 	head, salt := []byte("head"), [32]byte{1}
 	const whole = hubbackup.ChunkSize + 16

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	copyMagic  = "TXHC"
-	headerSize = 4 + 1 + sealedSize + 8 + 32 + 32 + 8 + 8 + 4
+	backupMagic = "TXHC"
+	headerSize  = 4 + 1 + sealedSize + 8 + 32 + 32 + 8 + 8 + 4
 )
 
 // ErrDamaged is wrapped by every error about a damaged or incomplete backup.
@@ -33,7 +33,7 @@ type Header struct {
 }
 
 func (h Header) encode() []byte {
-	b := append([]byte(copyMagic), version)
+	b := append([]byte(backupMagic), version)
 	b = append(append(append(append(b, h.sealed[:]...), h.keyID[:]...), h.salt[:]...), h.Pin[:]...)
 	b = binary.BigEndian.AppendUint64(b, h.Number)
 	b = binary.BigEndian.AppendUint64(b, uint64(h.Made.Unix()))
@@ -45,7 +45,7 @@ const maxMade = 253402300799
 
 func parseHeader(b []byte) (Header, error) {
 	bad := func(what string) (Header, error) { return Header{}, fmt.Errorf("%w: %s", ErrDamaged, what) }
-	if len(b) != headerSize || string(b[:4]) != copyMagic {
+	if len(b) != headerSize || string(b[:4]) != backupMagic {
 		return bad("no header")
 	}
 	if binary.BigEndian.Uint32(b[headerSize-4:]) != checksum(b[:headerSize-4]) {

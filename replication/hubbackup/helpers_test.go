@@ -54,19 +54,19 @@ func state(t testing.TB, records int) (*fsm.FSM, *replicationtest.Station) {
 	if err := s.Grow(records); err != nil {
 		t.Fatal(err)
 	}
-	commands := []fsm.Command{fsm.Found{At: 1, Incarnation: [8]byte{1, 2, 3}},
+	commands := []fsm.Command{fsm.InitCluster{At: 1, Incarnation: [8]byte{1, 2, 3}},
 		fsm.RegisterStation{At: 5, Name: "Trạm mẫu", Secret: s.Secret, Genesis: s.Genesis.Marshal()}}
 	raw, _, err := s.Batch(0, 1, records)
 	if err != nil {
 		t.Fatal(err)
 	}
-	commands = append(commands, fsm.TakeBatch{At: 9, Batch: raw})
+	commands = append(commands, fsm.SubmitBatch{At: 9, Batch: raw})
 	for i, c := range commands {
 		b, err := fsm.EncodeCommand(c)
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, ok := f.Apply(&raft.Log{Index: uint64(i + 2), Term: 3, Type: raft.LogCommand, Data: b}).(fsm.Verdict)
+		v, ok := f.Apply(&raft.Log{Index: uint64(i + 2), Term: 3, Type: raft.LogCommand, Data: b}).(fsm.Result)
 		if !ok || v.Outcome != fsm.Done && v.Outcome != fsm.Accepted {
 			t.Fatalf("command %d: %+v", i, v)
 		}
@@ -75,15 +75,15 @@ func state(t testing.TB, records int) (*fsm.FSM, *replicationtest.Station) {
 }
 
 // options returns options for backing up f to a temporary directory.
-func options(t testing.TB, f hubbackup.Source, k hubbackup.Keys) hubbackup.TakeOptions {
+func options(t testing.TB, f hubbackup.Source, k hubbackup.Keys) hubbackup.CreateOptions {
 	t.Helper()
-	return hubbackup.TakeOptions{Hub: f, Keys: k, Place: filepath.Join(t.TempDir(), "disk"), Work: t.TempDir(), Node: "n1", Program: "1.0.0", Reserve: 1,
+	return hubbackup.CreateOptions{Hub: f, Keys: k, Dest: filepath.Join(t.TempDir(), "disk"), WorkDir: t.TempDir(), Node: "n1", Program: "1.0.0", Reserve: 1,
 		Peers: []hubbackup.Peer{{ID: "n1", Raft: "10.0.0.1:8491", Link: "hub.example:8492"}}, Accounts: []byte(`{"version":1}`), Now: time.Unix(1_790_000_000, 0)}
 }
 
-func take(t testing.TB, o hubbackup.TakeOptions) *hubbackup.Copy {
+func take(t testing.TB, o hubbackup.CreateOptions) *hubbackup.Backup {
 	t.Helper()
-	c, err := hubbackup.Take(t.Context(), o)
+	c, err := hubbackup.Create(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}

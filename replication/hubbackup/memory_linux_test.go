@@ -22,7 +22,7 @@ const childState = "TRAMXA_TEST_STATE_TO_COPY"
 
 // TestBackupMemoryIsBounded backs up a state in a child process and measures its memory. With
 // TRAMXA_LONG=1 the state has about 390,000 persons.
-func TestACopyLeavesMemory(t *testing.T) {
+func TestBackupMemoryIsBounded(t *testing.T) {
 	if dir := os.Getenv(childState); dir != "" {
 		copyState(t, dir)
 		return
@@ -96,12 +96,12 @@ func makeState(t *testing.T, dir string, stations, records int) {
 			t.Fatal(err)
 		}
 		index++
-		v, ok := f.Apply(&raft.Log{Index: index, Term: 3, Type: raft.LogCommand, Data: b}).(fsm.Verdict)
+		v, ok := f.Apply(&raft.Log{Index: index, Term: 3, Type: raft.LogCommand, Data: b}).(fsm.Result)
 		if !ok || v.Outcome != fsm.Done && v.Outcome != fsm.Accepted {
 			t.Fatalf("command %d: %+v", index, v)
 		}
 	}
-	do(fsm.Found{At: 1, Incarnation: [8]byte{1, 2, 3}})
+	do(fsm.InitCluster{At: 1, Incarnation: [8]byte{1, 2, 3}})
 	for n := range stations {
 		s := replicationtest.NewStation(journal.Station(n+1), 7)
 		if err := s.Grow(records); err != nil {
@@ -113,7 +113,7 @@ func makeState(t *testing.T, dir string, stations, records int) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			do(fsm.TakeBatch{At: 9, Batch: b})
+			do(fsm.SubmitBatch{At: 9, Batch: b})
 		}
 	}
 }

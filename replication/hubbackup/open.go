@@ -15,7 +15,7 @@ import (
 
 // Backup is an opened backup file. Its snapshot is authenticated only when Verify or Restore
 // has read all of it.
-type Copy struct {
+type Backup struct {
 	Header   Header
 	Manifest Manifest
 	CA       ed25519.PrivateKey // the hub's CA key; nil unless the backup has it and was opened with the recovery code
@@ -28,11 +28,11 @@ type Copy struct {
 
 // Open opens a backup with the key of the node that created it. Errors include ErrWrongKey,
 // ErrDamaged and ErrNewer.
-func Open(path string, k Keys) (*Copy, error) { return openCopy(vfs.OS, path, k) }
+func Open(path string, k Keys) (*Backup, error) { return openBackup(vfs.OS, path, k) }
 
 // OpenWithCode opens a backup with the recovery code. Errors include ErrWrongCode, ErrDamaged
 // and ErrNewer.
-func OpenWithCode(path string, code backups.RecoveryCode) (*Copy, error) {
+func OpenWithCode(path string, code backups.RecoveryCode) (*Backup, error) {
 	h, err := headerOf(path)
 	if err != nil {
 		return nil, err
@@ -48,8 +48,8 @@ func OpenWithCode(path string, code backups.RecoveryCode) (*Copy, error) {
 	return c, err
 }
 
-func openCopy(fsys vfs.FS, path string, k Keys) (*Copy, error) {
-	c := &Copy{fs: fsys, path: path, keys: k}
+func openBackup(fsys vfs.FS, path string, k Keys) (*Backup, error) {
+	c := &Backup{fs: fsys, path: path, keys: k}
 	f, r, err := c.open()
 	if err != nil {
 		return nil, err
@@ -63,15 +63,15 @@ func openCopy(fsys vfs.FS, path string, k Keys) (*Copy, error) {
 }
 
 // open returns the file and a reader of its decrypted contents.
-func (c *Copy) open() (vfs.File, io.Reader, error) {
+func (c *Backup) open() (vfs.File, io.Reader, error) {
 	f, err := c.fs.OpenFile(c.path, os.O_RDONLY, 0)
 	if err != nil {
 		return nil, nil, err
 	}
 	if fd, ok := f.(interface{ Fd() uintptr }); ok {
-		forget(fd.Fd())
+		dropPageCache(fd.Fd())
 	}
-	r, err := c.unseal(f)
+	r, err := c.decrypt(f)
 	if err != nil {
 		_ = f.Close() // err is the more useful error
 		return nil, nil, err
@@ -80,7 +80,7 @@ func (c *Copy) open() (vfs.File, io.Reader, error) {
 }
 
 // decrypt reads the header and returns a reader of the plaintext that follows.
-func (c *Copy) unseal(f io.Reader) (io.Reader, error) {
+func (c *Backup) decrypt(f io.Reader) (io.Reader, error) {
 	h, err := ReadHeader(f)
 	if err != nil {
 		return nil, err
@@ -96,7 +96,7 @@ func (c *Copy) unseal(f io.Reader) (io.Reader, error) {
 	return aesgcm.NewReader(f, box, ErrDamaged), nil
 }
 
-func (c *Copy) readManifest(r io.Reader) error {
+func (c *Backup) readManifest(r io.Reader) error {
 	var n [4]byte
 	if _, err := io.ReadFull(r, n[:]); err != nil {
 		return fmt.Errorf("%w: manifest: %w", ErrDamaged, err)
@@ -121,13 +121,13 @@ func (c *Copy) readManifest(r io.Reader) error {
 }
 
 // Size returns the size of the backup file in bytes.
-func (c *Copy) Size() int64 { return c.size }
+func (c *Backup) Size() int64 { return c.size }
 
 // Path returns the path of the backup file.
-func (c *Copy) Path() string { return c.path }
+func (c *Backup) Path() string { return c.path }
 
 // snapshot returns the snapshot stream in the backup.
-func (c *Copy) snapshot() (io.ReadCloser, error) {
+func (c *Backup) snapshot() (io.ReadCloser, error) {
 	f, r, err := c.open()
 	if err != nil {
 		return nil, err

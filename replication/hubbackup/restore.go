@@ -15,7 +15,7 @@ import (
 
 // Lineage returns the lineage of the hub that peers form when restored from this backup. It is
 // the same on each of them, and differs for other peers or another backup.
-func (c *Copy) Lineage(peers []hub.Peer) (l hub.Lineage) {
+func (c *Backup) Lineage(peers []hub.Peer) (l hub.Lineage) {
 	peers = slices.SortedFunc(slices.Values(peers), func(a, b hub.Peer) int { return strings.Compare(a.ID, b.ID) })
 	state := c.Manifest.StateHash()
 	b := append(append([]byte("tramxa hub planted v2"), state[:]...), c.Header.salt[:]...)
@@ -33,25 +33,25 @@ func (c *Copy) Lineage(peers []hub.Peer) (l hub.Lineage) {
 // Every node of that hub must be restored from the same backup with the same peers. After an
 // error, dir must be discarded. Errors include ErrMismatch, ErrDamaged, ErrNoSpace and
 // hub.ErrNodeExists.
-func (c *Copy) Restore(dir string, peers []hub.Peer, log *slog.Logger) (fsm.Rewritten, error) {
+func (c *Backup) Restore(dir string, peers []hub.Peer, log *slog.Logger) (fsm.RewriteResult, error) {
 	if err := vfs.OS.MkdirAll(dir, 0o700); err != nil {
-		return fsm.Rewritten{}, err
+		return fsm.RewriteResult{}, err
 	}
-	if err := roomFor(dir, c.size, vfs.OS.Free); err != nil {
-		return fsm.Rewritten{}, err
+	if err := checkSpace(dir, c.size, vfs.OS.Free); err != nil {
+		return fsm.RewriteResult{}, err
 	}
 	from, err := c.snapshot()
 	if err != nil {
-		return fsm.Rewritten{}, err
+		return fsm.RewriteResult{}, err
 	}
 	defer from.Close()
 	backup := hub.BackupID{Node: c.Manifest.Node, Number: c.Header.Number, Made: c.Header.Made.UTC()}
-	r, err := hub.Plant(hub.PlantOptions{Dir: dir, Peers: peers, Lineage: c.Lineage(peers), Backup: backup, Log: log}, from)
+	r, err := hub.SeedNode(hub.SeedOptions{Dir: dir, Peers: peers, Lineage: c.Lineage(peers), Backup: backup, Log: log}, from)
 	if err != nil {
 		return r, err
 	}
-	if r.Was != c.Manifest.StateHash() || r.Header.Index != c.Manifest.Index || r.Header.Term != c.Manifest.Term {
-		return r, fmt.Errorf("%w: the manifest has hash %s", ErrDiffers, c.Manifest.State[:16])
+	if r.OldHash != c.Manifest.StateHash() || r.Header.Index != c.Manifest.Index || r.Header.Term != c.Manifest.Term {
+		return r, fmt.Errorf("%w: the manifest has hash %s", ErrMismatch, c.Manifest.State[:16])
 	}
 	return r, nil
 }

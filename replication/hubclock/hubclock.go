@@ -115,7 +115,7 @@ func (k *Keeper) votes() (pro, contra int, skew time.Duration) {
 // TimeFor counts a station's clock as a vote and returns the time for its welcome. If usable is
 // false, the station must ignore t. Older stations cannot ignore it, so t is then the time that
 // harms them least.
-func (k *Keeper) Answer(hello link.Hello) (t time.Time, usable bool) {
+func (k *Keeper) TimeFor(hello link.Hello) (t time.Time, usable bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	s, theirs := k.read(), time.Unix(hello.Clock, 0)

@@ -41,7 +41,7 @@ func (n *node) restart(down, skew time.Duration) {
 
 // hello returns the error of the time sent to a station whose own clock is wrong by skew.
 func (n *node) hello(s journal.Station, skew time.Duration) (time.Duration, bool) {
-	t, usable := n.Answer(link.Hello{Station: s, Clock: n.now.Add(skew).Unix(), ClockTrusted: true, Heads: []link.Head{{}}})
+	t, usable := n.TimeFor(link.Hello{Station: s, Clock: n.now.Add(skew).Unix(), ClockTrusted: true, Heads: []link.Head{{}}})
 	return t.Sub(n.now), usable
 }
 

@@ -86,12 +86,12 @@ const (
 
 var nodeIDs = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,31}$`)
 
-func nodeID(id string) bool { return nodeIDs.MatchString(id) }
+func validNodeID(id string) bool { return nodeIDs.MatchString(id) }
 
 // CreateNode writes a key, a certificate, the pin and the page key for the node id to dir,
 // which must exist. now is the certificate's NotBefore.
 func (c *CA) CreateNode(dir, id string, now time.Time) (*Node, error) {
-	if !nodeID(id) {
+	if !validNodeID(id) {
 		return nil, fmt.Errorf("node id %q: at most 32 lower-case letters, digits, dots and hyphens", id)
 	}
 	pub, key, err := ed25519.GenerateKey(rand.Reader)
@@ -102,7 +102,7 @@ func (c *CA) CreateNode(dir, id string, now time.Time) (*Node, error) {
 	if err != nil {
 		return nil, fmt.Errorf("node %s: %w", id, err)
 	}
-	if err := KeepKey(filepath.Join(dir, nodeKeyFile), key); err != nil {
+	if err := SaveKey(filepath.Join(dir, nodeKeyFile), key); err != nil {
 		return nil, err
 	}
 	text := pem.EncodeToMemory(&pem.Block{Type: pemCert, Bytes: der})
@@ -112,7 +112,7 @@ func (c *CA) CreateNode(dir, id string, now time.Time) (*Node, error) {
 	if err := writeNew(filepath.Join(dir, pinFile), []byte(c.Pin().String()+"\n"), 0o644); err != nil {
 		return nil, err
 	}
-	if err := c.KeepPageKey(dir); err != nil {
+	if err := c.SavePageKey(dir); err != nil {
 		return nil, err
 	}
 	return LoadNode(dir)
@@ -153,7 +153,7 @@ func LoadNode(dir string) (*Node, error) {
 // node checks that leaf is signed by the CA and returns the node's ID.
 func (p Pin) node(leaf *x509.Certificate) (string, error) {
 	if leaf.SignatureAlgorithm != x509.PureEd25519 || !ed25519.Verify(p[:], leaf.RawTBSCertificate, leaf.Signature) {
-		return "", ErrNotTheHub
+		return "", ErrUntrustedHub
 	}
 	return nodeOf(leaf)
 }

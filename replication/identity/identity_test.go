@@ -76,7 +76,7 @@ func shake(t *testing.T, server, client *tls.Config) (tls.ConnectionState, error
 	return c.ConnectionState(), nil
 }
 
-func TestBothEndsKnowEachOtherAlsoWhenResumed(t *testing.T) {
+func TestMutualAuthenticationOnResume(t *testing.T) {
 	_, node := newNode(t)
 	known := true
 	server := ServerTLS(node, func(s journal.Station, key ed25519.PublicKey) bool {
@@ -105,7 +105,7 @@ func TestBothEndsKnowEachOtherAlsoWhenResumed(t *testing.T) {
 	}
 }
 
-func TestStrangersAreRefused(t *testing.T) {
+func TestUnknownPeersAreRejected(t *testing.T) {
 	_, node := newNode(t)
 	otherCA, otherNode := newNode(t)
 	known := func(s journal.Station, key ed25519.PublicKey) bool {
@@ -118,7 +118,7 @@ func TestStrangersAreRefused(t *testing.T) {
 		}
 		return c
 	}
-	if _, err := shake(t, ServerTLS(node, known), client(7, 7, otherCA.Pin())); !errors.Is(err, ErrNotTheHub) {
+	if _, err := shake(t, ServerTLS(node, known), client(7, 7, otherCA.Pin())); !errors.Is(err, ErrUntrustedHub) {
 		t.Fatalf("another authority: %v", err)
 	}
 	if _, err := shake(t, ServerTLS(node, known), client(7, 8, node.Pin)); !errors.Is(err, ErrUnknownStation) {
@@ -133,7 +133,7 @@ func TestStrangersAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	posing := ServerTLS(&Node{Cert: leaf}, known)
-	if _, err := shake(t, posing, client(7, 7, node.Pin)); !errors.Is(err, ErrNotTheHub) {
+	if _, err := shake(t, posing, client(7, 7, node.Pin)); !errors.Is(err, ErrUntrustedHub) {
 		t.Fatalf("a station as hub: %v", err)
 	}
 	// A hub node posing as a station.
@@ -142,10 +142,10 @@ func TestStrangersAreRefused(t *testing.T) {
 	if _, err := shake(t, ServerTLS(node, known), hubAsClient); !errors.Is(err, ErrFormat) {
 		t.Fatalf("a node as station: %v", err)
 	}
-	if _, err := shake(t, PeerTLS(node, Clock{}, nil), PeerTLS(otherNode, Clock{}, nil)); !errors.Is(err, ErrNotTheHub) {
+	if _, err := shake(t, PeerTLS(node, Clock{}, nil), PeerTLS(otherNode, Clock{}, nil)); !errors.Is(err, ErrUntrustedHub) {
 		t.Fatalf("nodes of two hubs: %v", err)
 	}
-	if _, err := shake(t, PeerTLS(node, Clock{}, nil), PeerTLS(node, Clock{}, func(id string) bool { return id == "b" })); !errors.Is(err, ErrNotTheHub) {
+	if _, err := shake(t, PeerTLS(node, Clock{}, nil), PeerTLS(node, Clock{}, func(id string) bool { return id == "b" })); !errors.Is(err, ErrUntrustedHub) {
 		t.Fatalf("a node that does not belong: %v", err)
 	}
 	if _, err := shake(t, PeerTLS(node, Clock{}, nil), PeerTLS(node, Clock{}, func(id string) bool { return id == "a" })); err != nil {
@@ -153,7 +153,7 @@ func TestStrangersAreRefused(t *testing.T) {
 	}
 }
 
-func TestDatesNeverCutOffAStationWithADeadClock(t *testing.T) {
+func TestWrongClockDoesNotExpireCertificate(t *testing.T) {
 	issued := time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)
 	leaf := &x509.Certificate{NotBefore: issued, NotAfter: issued.AddDate(1, 0, 0)}
 	year := func(y int) func() time.Time {
@@ -229,7 +229,7 @@ func TestEveryNodeHasTheSamePageKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		keys = append(keys, hex.EncodeToString(raw[1:9]))
-		if err := NewCA(seedKey(4)).KeepPageKey(dir); !errors.Is(err, ErrExists) {
+		if err := NewCA(seedKey(4)).SavePageKey(dir); !errors.Is(err, ErrExists) {
 			t.Errorf("the key of another hub: %v", err)
 		}
 	}
@@ -285,7 +285,7 @@ func TestRegistrationGolden(t *testing.T) {
 	}
 }
 
-func TestRegistrationRefusesWhatDoesNotFitTogether(t *testing.T) {
+func TestInconsistentRegistrationIsRejected(t *testing.T) {
 	good, err := testRegistration(t).Marshal()
 	if err != nil {
 		t.Fatal(err)

@@ -31,12 +31,12 @@ func CreateKey(path string) (ed25519.PrivateKey, error) {
 	if err != nil {
 		return nil, err
 	}
-	return priv, KeepKey(path, priv)
+	return priv, SaveKey(path, priv)
 }
 
 // SaveKey saves a key as CreateKey does. It returns ErrFormat if priv is not a consistent Ed25519 key.
-func KeepKey(path string, priv ed25519.PrivateKey) error {
-	if err := whole(priv); err != nil {
+func SaveKey(path string, priv ed25519.PrivateKey) error {
+	if err := checkKey(priv); err != nil {
 		return err
 	}
 	der, err := x509.MarshalPKCS8PrivateKey(priv)
@@ -48,7 +48,7 @@ func KeepKey(path string, priv ed25519.PrivateKey) error {
 
 // checkKey checks the length of priv and that its public half matches its seed. Files store
 // only the seed.
-func whole(priv ed25519.PrivateKey) error {
+func checkKey(priv ed25519.PrivateKey) error {
 	if len(priv) != ed25519.PrivateKeySize || !ed25519.NewKeyFromSeed(priv.Seed()).Equal(priv) {
 		return fmt.Errorf("%w: not an Ed25519 key", ErrFormat)
 	}

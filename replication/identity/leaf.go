@@ -19,7 +19,7 @@ import (
 
 // certLifetime is the nominal validity of certificates. They are revoked by removing the key
 // from the hub's state or replacing the CA, not by expiry.
-const leafLife = 20 * 365 * 24 * time.Hour
+const certLifetime = 20 * 365 * 24 * time.Hour
 
 // nodePrefix starts the common name of a hub node; a station's is its number.
 const nodePrefix = "hub/"
@@ -31,7 +31,7 @@ func StationLeaf(station journal.Station, key ed25519.PrivateKey) (tls.Certifica
 	if station == 0 {
 		return tls.Certificate{}, fmt.Errorf("%w: station numbers start at 1", ErrFormat)
 	}
-	if err := whole(key); err != nil {
+	if err := checkKey(key); err != nil {
 		return tls.Certificate{}, err
 	}
 	from := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -46,7 +46,7 @@ func StationLeaf(station journal.Station, key ed25519.PrivateKey) (tls.Certifica
 func sign(name string, pub ed25519.PublicKey, by ed25519.PrivateKey, from time.Time) ([]byte, error) {
 	subject := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name},
-		NotBefore: from, NotAfter: from.Add(leafLife),
+		NotBefore: from, NotAfter: from.Add(certLifetime),
 	}
 	issuer := subject
 	if !pub.Equal(by.Public()) {
@@ -76,7 +76,7 @@ func stationOf(leaf *x509.Certificate) (journal.Station, ed25519.PublicKey, erro
 // nodeOf reads the id out of a hub node's certificate.
 func nodeOf(leaf *x509.Certificate) (string, error) {
 	id, ok := strings.CutPrefix(leaf.Subject.CommonName, nodePrefix)
-	if !ok || !nodeID(id) {
+	if !ok || !validNodeID(id) {
 		return "", fmt.Errorf("%w: not a hub's certificate", ErrFormat)
 	}
 	return id, nil

@@ -37,7 +37,7 @@ func (c *CA) PageKey() (*ecdsa.PrivateKey, error) {
 
 // SavePageKey writes the page key to a node's directory. It replaces a damaged file, but not
 // another hub's key.
-func (c *CA) KeepPageKey(dir string) error {
+func (c *CA) SavePageKey(dir string) error {
 	key, err := c.PageKey()
 	if err != nil {
 		return err

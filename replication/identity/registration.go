@@ -120,12 +120,12 @@ func ParseRegistration(b []byte) (Registration, error) {
 	if err := r.Check(); err != nil {
 		return Registration{}, err
 	}
-	return r, r.written(b)
+	return r, r.checkCanonical(b)
 }
 
 // checkCanonical checks that b is the output of Marshal for r. Other parsers might read
 // duplicate or upper-case names differently.
-func (r Registration) written(b []byte) error {
+func (r Registration) checkCanonical(b []byte) error {
 	want, err := r.Marshal()
 	if err != nil {
 		return err

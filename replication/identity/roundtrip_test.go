@@ -43,7 +43,7 @@ func anyGenesis(r *rand.Rand) journal.Genesis {
 	return g
 }
 
-func TestARegistrationWrittenIsRead(t *testing.T) {
+func TestRegistrationRoundTrip(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 5))
 	taken := 0
 	for i := range 1_000 {
@@ -73,7 +73,7 @@ func TestARegistrationWrittenIsRead(t *testing.T) {
 }
 
 // TestRegistrationIsCanonical checks that only whitespace may differ from the output of Marshal.
-func TestARegistrationReadIsWrittenIdentically(t *testing.T) {
+func TestRegistrationIsCanonical(t *testing.T) {
 	b, err := testRegistration(t).Marshal()
 	if err != nil {
 		t.Fatal(err)
@@ -106,7 +106,7 @@ func TestARegistrationReadIsWrittenIdentically(t *testing.T) {
 	}
 }
 
-func TestALeafWrittenIsRead(t *testing.T) {
+func TestStationLeafRoundTrip(t *testing.T) {
 	broken := bytes.Clone(seedKey(7))
 	broken[40] ^= 1
 	for _, c := range []struct {
@@ -130,14 +130,14 @@ func TestALeafWrittenIsRead(t *testing.T) {
 	}
 }
 
-func TestAKeyKeptIsRead(t *testing.T) {
+func TestKeyRoundTrip(t *testing.T) {
 	broken := bytes.Clone(seedKey(7)) // public half does not match the seed
 	broken[40] ^= 1
 	for name, key := range map[string]ed25519.PrivateKey{
 		"good": seedKey(7), "none": nil, "short": seedKey(7)[:40], "long": append(bytes.Clone(seedKey(7)), 0), "halves of two": broken,
 	} {
 		path := filepath.Join(t.TempDir(), "a.key")
-		err := KeepKey(path, key)
+		err := SaveKey(path, key)
 		got, rerr := LoadKey(path)
 		if (err == nil) != (name == "good") || (err == nil) != (rerr == nil) || err == nil && !got.Equal(key) {
 			t.Errorf("%s: kept %v, read %v", name, err, rerr)
@@ -146,7 +146,7 @@ func TestAKeyKeptIsRead(t *testing.T) {
 }
 
 // TestNodeRoundTrip checks that CreateNode and LoadNode accept the same node IDs.
-func TestANodeWrittenIsRead(t *testing.T) {
+func TestNodeRoundTrip(t *testing.T) {
 	ca := NewCA(seedKey(9))
 	at := time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)
 	for id, ok := range map[string]bool{

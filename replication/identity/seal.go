@@ -20,7 +20,7 @@ const (
 )
 
 // ErrDecrypt means that a message was encrypted for another station or was modified.
-var ErrNotSealed = errors.New("message is damaged or not encrypted for this station")
+var ErrDecrypt = errors.New("message is damaged or not encrypted for this station")
 
 // Seal encrypts a message that only the station with the given key can decrypt.
 func Seal(station ed25519.PublicKey, plain []byte) ([]byte, error) {
@@ -39,7 +39,7 @@ func Seal(station ed25519.PublicKey, plain []byte) ([]byte, error) {
 // Unseal decrypts the output of Seal.
 func Unseal(station ed25519.PrivateKey, letter []byte) ([]byte, error) {
 	if len(letter) == 0 || letter[0] != sealVersion {
-		return nil, ErrNotSealed
+		return nil, ErrDecrypt
 	}
 	scalar := sha512.Sum512(station.Seed())
 	key, err := hpke.DHKEM(ecdh.X25519()).NewPrivateKey(scalar[:32])
@@ -48,7 +48,7 @@ func Unseal(station ed25519.PrivateKey, letter []byte) ([]byte, error) {
 	}
 	plain, err := hpke.Open(key, hpke.HKDFSHA256(), hpke.AES256GCM(), []byte(sealInfo), letter[1:])
 	if err != nil {
-		return nil, ErrNotSealed
+		return nil, ErrDecrypt
 	}
 	return plain, nil
 }

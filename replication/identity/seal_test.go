@@ -12,7 +12,7 @@ import (
 // sealedV1 is "Tập huấn" for the station whose seed is all zeros.
 const sealedV1 = "010030d84ce2f0bb04885ada77a7235516604854a5585cff498f4f15775bffac4a8fb0d6d3ea01e15c8a1e6c8cca54bd3ce1bd5d334b96baea9a5e4ce2"
 
-func TestOnlyItsStationOpensALetterOfTheHub(t *testing.T) {
+func TestOnlyRecipientCanUnseal(t *testing.T) {
 	const text = "Tập huấn"
 	key, other := ed25519.NewKeyFromSeed(make([]byte, 32)), ed25519.NewKeyFromSeed(bytes.Repeat([]byte{1}, 32))
 	fresh, err := identity.Seal(key.Public().(ed25519.PublicKey), []byte(text))

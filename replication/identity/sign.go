@@ -20,7 +20,7 @@ func (n *Node) Sign(text []byte) ([]byte, error) {
 
 // VerifySignature reports whether signature is the result of Node.Sign for text on a node of
 // this CA. It ignores the certificate's dates.
-func (p Pin) Signed(text, signature []byte) bool {
+func (p Pin) VerifySignature(text, signature []byte) bool {
 	if len(signature) <= ed25519.SignatureSize || len(signature) > maxFile {
 		return false
 	}

@@ -11,7 +11,7 @@ import (
 
 // Errors of a handshake.
 var (
-	ErrNotTheHub      = errors.New("certificate is not signed by the hub this station knows")
+	ErrUntrustedHub   = errors.New("certificate is not signed by the hub this station knows")
 	ErrUnknownStation = errors.New("station is not known to this hub by this key")
 )
 
@@ -101,7 +101,7 @@ func PeerTLS(node *Node, clock Clock, allowed func(id string) bool) *tls.Config 
 		VerifyConnection: func(cs tls.ConnectionState) error {
 			id, err := node.Pin.verify(cs, clock)
 			if err == nil && allowed != nil && !allowed(id) {
-				err = fmt.Errorf("%w: node %s", ErrNotTheHub, id)
+				err = fmt.Errorf("%w: node %s", ErrUntrustedHub, id)
 			}
 			return err
 		},

@@ -40,7 +40,7 @@ func CalendarVersion(calendar []byte) string {
 }
 
 // CalendarCapabilities returns the welcome capabilities that announce the version of calendar.
-func CalendarNames(calendar []byte) []string {
+func CalendarCapabilities(calendar []byte) []string {
 	if len(calendar) == 0 {
 		return nil
 	}

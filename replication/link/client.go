@@ -16,13 +16,13 @@ var ErrProtocol = errors.New("link protocol violation")
 // The send window doubles when an acknowledgment arrives within fastAck and halves when it
 // takes longer than slowAck.
 const (
-	quick      = 500 * time.Millisecond
-	slow       = 2 * time.Second
+	fastAck    = 500 * time.Millisecond
+	slowAck    = 2 * time.Second
 	smallSlice = 2 << 10
 
 	// minWindow fills a connection of 64 kbit/s and 600 ms. It is small because bytes in flight
 	// are lost when a connection drops.
-	leastWindow = 8 << 10
+	minWindow = 8 << 10
 )
 
 // Outgoing is a batch to be sent.
@@ -46,14 +46,14 @@ func NewOutgoing(b []byte) (Outgoing, error) {
 // Client is the state machine for the station's end of one link. It sends one batch at a time.
 // It is not safe for concurrent use.
 type Client struct {
-	have   *Partial
-	limit  int // largest window, from the welcome
-	least  int
-	window int
-	out    *Outgoing
-	sent   int // bytes of out that were sent or that the hub already has
-	there  int // bytes of out that the hub acknowledged
-	marks  []mark
+	have      *Partial
+	limit     int // largest window, from the welcome
+	minWindow int
+	window    int
+	out       *Outgoing
+	sent      int // bytes of out that were sent or that the hub already has
+	acked     int // bytes of out that the hub acknowledged
+	marks     []mark
 }
 
 // mark remembers when the bytes up to an offset were sent.
@@ -68,11 +68,11 @@ func NewClient(w Welcome) *Client {
 	if limit == 0 || limit > maxWindow {
 		limit = FirstSlice
 	}
-	least := min(leastWindow, limit)
-	if !slices.Contains(w.Capabilities, CapBeat) { // such a hub acknowledges half as often
+	least := min(minWindow, limit)
+	if !slices.Contains(w.Capabilities, CapHeartbeat) { // such a hub acknowledges half as often
 		least = min(FirstSlice, limit)
 	}
-	return &Client{have: w.Have, limit: limit, least: least, window: least}
+	return &Client{have: w.Have, limit: limit, minWindow: least, window: least}
 }
 
 // ClientEvent is either a batch to send or a received message. At is the time since the link
@@ -86,9 +86,9 @@ type ClientEvent struct {
 // ClientEffect is exactly one of: a message to send, the result for the current batch, or an
 // error that closes the link.
 type ClientEffect struct {
-	Send    []byte
-	Verdict *Verdict
-	Err     error
+	Send   []byte
+	Result *Result
+	Err    error
 }
 
 // Step processes one event and returns the effects for the caller to perform.
@@ -103,9 +103,9 @@ func (c *Client) Step(ev ClientEvent) []ClientEffect {
 	case c.out == nil || m.Stream != c.out.Lane:
 		return failed(fmt.Errorf("%w: unsolicited response", ErrProtocol))
 	case m.Type == TypeHave:
-		return c.more(int(m.Offset), ev.At)
-	case m.Type == TypeVerdict:
-		return c.verdict(m)
+		return c.handleHave(int(m.Offset), ev.At)
+	case m.Type == TypeResult:
+		return c.handleResult(m)
 	}
 	return failed(fmt.Errorf("%w: message type %d from a hub", ErrProtocol, m.Type))
 }
@@ -116,23 +116,23 @@ func (c *Client) offer(o *Outgoing, at time.Duration) []ClientEffect {
 	if c.out != nil {
 		return failed(errors.New("link: internal error: a batch is already in flight"))
 	}
-	c.out, c.sent, c.there, c.marks = o, 0, 0, nil
+	c.out, c.sent, c.acked, c.marks = o, 0, 0, nil
 	m := Message{Type: TypeOffer, Stream: o.Lane, Size: uint32(len(o.Batch)), ID: o.id}
 	if c.have != nil && c.have.ID == o.id && int(c.have.Offset) <= len(o.Batch) {
 		c.sent = int(c.have.Offset)
-		c.there = c.sent
+		c.acked = c.sent
 	} else {
-		m.Data = o.Batch[:min(len(o.Batch), c.slice(), c.window)]
+		m.Data = o.Batch[:min(len(o.Batch), c.sliceSize(), c.window)]
 		c.sent = len(m.Data)
 		c.marks = append(c.marks, mark{c.sent, at})
 	}
 	c.have = nil
-	return append([]ClientEffect{{Send: m.Marshal()}}, c.slices(at)...)
+	return append([]ClientEffect{{Send: m.Marshal()}}, c.sendSlices(at)...)
 }
 
 // sliceSize returns the number of batch bytes per message. Slow connections use small slices,
 // so that a disconnect loses little.
-func (c *Client) slice() int {
+func (c *Client) sliceSize() int {
 	if c.window <= FirstSlice {
 		return smallSlice
 	}
@@ -140,9 +140,9 @@ func (c *Client) slice() int {
 }
 
 // sendSlices sends as much of the batch as the window allows.
-func (c *Client) slices(at time.Duration) (effects []ClientEffect) {
-	for c.sent < len(c.out.Batch) && c.sent < c.there+c.window {
-		n := min(c.slice(), len(c.out.Batch)-c.sent, c.there+c.window-c.sent)
+func (c *Client) sendSlices(at time.Duration) (effects []ClientEffect) {
+	for c.sent < len(c.out.Batch) && c.sent < c.acked+c.window {
+		n := min(c.sliceSize(), len(c.out.Batch)-c.sent, c.acked+c.window-c.sent)
 		m := Message{Type: TypeSlice, Stream: c.out.Lane, Offset: uint32(c.sent), Data: c.out.Batch[c.sent : c.sent+n]}
 		c.sent += n
 		c.marks = append(c.marks, mark{c.sent, at})
@@ -154,32 +154,32 @@ func (c *Client) slices(at time.Duration) (effects []ClientEffect) {
 // allSent reports whether all of the current batch has been sent.
 func (c *Client) allSent() bool { return c.out == nil || c.sent == len(c.out.Batch) }
 
-func (c *Client) more(have int, at time.Duration) []ClientEffect {
-	if have < c.there || have > len(c.out.Batch) {
+func (c *Client) handleHave(have int, at time.Duration) []ClientEffect {
+	if have < c.acked || have > len(c.out.Batch) {
 		return failed(fmt.Errorf("%w: hub acknowledged %d of %d bytes", ErrProtocol, have, len(c.out.Batch)))
 	}
-	c.there = have
+	c.acked = have
 	c.sent = max(c.sent, have) // the hub may have bytes from an earlier link
 	for len(c.marks) > 0 && c.marks[0].offset <= have {
 		switch took := at - c.marks[0].at; {
-		case took <= quick:
+		case took <= fastAck:
 			c.window = min(c.window*2, c.limit)
-		case took > slow:
-			c.window = max(c.window/2, c.least)
+		case took > slowAck:
+			c.window = max(c.window/2, c.minWindow)
 		}
 		c.marks = c.marks[1:]
 	}
-	return c.slices(at)
+	return c.sendSlices(at)
 }
 
-func (c *Client) verdict(m Message) []ClientEffect {
-	v := m.Verdict
-	if m.Brief {
+func (c *Client) handleResult(m Message) []ClientEffect {
+	v := m.Result
+	if m.ShortHash {
 		if v.Seq != c.out.Last || Prefix(v.Hash) != Prefix(c.out.PostHash) {
 			return failed(fmt.Errorf("%w: acknowledgment does not match the batch", ErrProtocol))
 		}
 		v.Hash = c.out.PostHash
 	}
 	c.out = nil
-	return []ClientEffect{{Verdict: &v}}
+	return []ClientEffect{{Result: &v}}
 }

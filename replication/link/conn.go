@@ -12,16 +12,16 @@ import (
 
 // Timing of an open link.
 const (
-	pingEvery  = 2 * time.Minute   // hub to station, unless the connection is metered
-	deadAfter  = 150 * time.Second // without a byte from the peer
-	writeLimit = time.Minute       // for one message
-	beatEvery  = time.Second       // hub to station, while the hub processes a batch
-	silentWork = 30 * time.Second  // how long a hub without CapHeartbeat may take to process a batch
+	pingInterval      = 2 * time.Minute   // hub to station, unless the connection is metered
+	readTimeout       = 150 * time.Second // without a byte from the peer
+	writeTimeout      = time.Minute       // for one message
+	heartbeatInterval = time.Second       // hub to station, while the hub processes a batch
+	processingTimeout = 30 * time.Second  // how long a hub without CapHeartbeat may take to process a batch
 )
 
 // CapHeartbeat is the capability of a hub that repeats its acknowledgment every second while it
 // processes a complete batch.
-const CapBeat = "beat"
+const CapHeartbeat = "beat"
 
 // ErrStalled means that the hub did not respond in time during a transfer.
 var ErrStalled = errors.New("timeout waiting for the hub")
@@ -34,7 +34,7 @@ type Conn struct {
 	client  *Client
 	reader  *Reader // for a read-only link; set by the first Fetch
 	start   time.Time
-	line    *Dialer
+	dialer  *Dialer
 	in      chan []byte
 	done    chan struct{} // closed when reading has ended
 	err     error         // the read error; set before done is closed
@@ -42,20 +42,20 @@ type Conn struct {
 
 func newConn(ws *websocket.Conn, w Welcome, line *Dialer) *Conn {
 	c := &Conn{
-		ws: ws, welcome: w, client: NewClient(w), start: time.Now(), line: line,
-		in: make(chan []byte, 2*maxWindow/haveEvery), done: make(chan struct{}),
+		ws: ws, welcome: w, client: NewClient(w), start: time.Now(), dialer: line,
+		in: make(chan []byte, 2*maxWindow/ackInterval), done: make(chan struct{}),
 	}
 	ws.SetReadLimit(maxMessage)
 	ping := ws.PingHandler()
-	ws.SetPingHandler(func(s string) error { c.alive(); return ping(s) })
-	c.alive()
+	ws.SetPingHandler(func(s string) error { c.extendDeadline(); return ping(s) })
+	c.extendDeadline()
 	go c.read()
 	return c
 }
 
-func (c *Conn) alive() {
+func (c *Conn) extendDeadline() {
 	// An error here also fails the next read.
-	_ = c.ws.SetReadDeadline(time.Now().Add(deadAfter))
+	_ = c.ws.SetReadDeadline(time.Now().Add(readTimeout))
 }
 
 func (c *Conn) read() {
@@ -70,9 +70,9 @@ func (c *Conn) read() {
 			c.ws.Close()
 			return
 		}
-		c.alive()
-		if m, err := ParseMessage(b); err == nil && m.Type == TypeMail && c.line.Mail != nil {
-			c.line.Mail(m.Letter) // a notification, not a response
+		c.extendDeadline()
+		if m, err := ParseMessage(b); err == nil && m.Type == TypeMail && c.dialer.OnMail != nil {
+			c.dialer.OnMail(m.MailNumber) // a notification, not a response
 			continue
 		}
 		select {
@@ -93,7 +93,7 @@ func (c *Conn) Done() <-chan struct{} { return c.done }
 
 // Send sends one batch and returns the hub's result. After an error the outcome is unknown and
 // the link is closed; the caller must send the same batch again over a new link.
-func (c *Conn) Send(ctx context.Context, o Outgoing) (Verdict, error) {
+func (c *Conn) Send(ctx context.Context, o Outgoing) (Result, error) {
 	v, err := c.send(ctx, o)
 	if err != nil {
 		c.ws.Close()
@@ -101,58 +101,58 @@ func (c *Conn) Send(ctx context.Context, o Outgoing) (Verdict, error) {
 	return v, err
 }
 
-func (c *Conn) send(ctx context.Context, o Outgoing) (Verdict, error) {
+func (c *Conn) send(ctx context.Context, o Outgoing) (Result, error) {
 	asked := time.Now()
-	stalled := time.NewTimer(c.patience())
+	stalled := time.NewTimer(c.responseTimeout())
 	defer stalled.Stop()
 	stop := context.AfterFunc(ctx, func() { c.ws.Close() }) // interrupts a blocked write
 	defer stop()
-	c.alive()
+	c.extendDeadline()
 	effects := c.client.Step(ClientEvent{At: time.Since(c.start), Offer: &o})
 	for {
 		for _, e := range effects {
 			switch {
 			case e.Err != nil:
-				return Verdict{}, e.Err
-			case e.Verdict != nil:
-				return *e.Verdict, nil
+				return Result{}, e.Err
+			case e.Result != nil:
+				return *e.Result, nil
 			}
 			if err := c.write(e.Send); err != nil {
-				return Verdict{}, cause(ctx, err)
+				return Result{}, cause(ctx, err)
 			}
 		}
 		select {
 		case b := <-c.in:
-			c.line.answers.learn(time.Since(asked))
+			c.dialer.responses.observe(time.Since(asked))
 			asked = time.Now()
 			effects = c.client.Step(ClientEvent{At: time.Since(c.start), Message: b})
-			stalled.Reset(c.patience())
+			stalled.Reset(c.responseTimeout())
 		case <-c.done:
-			return Verdict{}, cause(ctx, c.err)
+			return Result{}, cause(ctx, c.err)
 		case <-stalled.C:
-			c.line.answers.miss()
-			return Verdict{}, ErrStalled
+			c.dialer.responses.observeTimeout()
+			return Result{}, ErrStalled
 		case <-ctx.Done():
-			return Verdict{}, ctx.Err()
+			return Result{}, ctx.Err()
 		}
 	}
 }
 
 // responseTimeout returns how long to wait for the next response. A hub without CapHeartbeat
 // sends nothing while it processes a batch.
-func (c *Conn) patience() time.Duration {
-	p := c.line.patience()
-	if c.client.allSent() && !slices.Contains(c.welcome.Capabilities, CapBeat) {
-		p = max(p, silentWork)
+func (c *Conn) responseTimeout() time.Duration {
+	p := c.dialer.responseTimeout()
+	if c.client.allSent() && !slices.Contains(c.welcome.Capabilities, CapHeartbeat) {
+		p = max(p, processingTimeout)
 	}
 	return p
 }
 
 // AckedBytes returns how many bytes of the last batch the hub has acknowledged.
-func (c *Conn) There() int { return c.client.there }
+func (c *Conn) AckedBytes() int { return c.client.acked }
 
 func (c *Conn) write(b []byte) error {
-	if err := c.ws.SetWriteDeadline(time.Now().Add(writeLimit)); err != nil {
+	if err := c.ws.SetWriteDeadline(time.Now().Add(writeTimeout)); err != nil {
 		return err
 	}
 	return c.ws.WriteMessage(websocket.BinaryMessage, b)

@@ -16,29 +16,29 @@ import (
 
 // Path and headers of the WebSocket upgrade.
 const (
-	path         = "/link"
-	helloHeader  = "Tx-Hello"
-	headerAnswer = "Tx-Welcome"
+	path          = "/link"
+	helloHeader   = "Tx-Hello"
+	welcomeHeader = "Tx-Welcome"
 )
 
 // RefusedError is returned by Dial when the hub responds with a status other than StatusWelcome.
-type Refused struct{ Welcome Welcome }
+type RefusedError struct{ Welcome Welcome }
 
-func (r *Refused) Error() string { return "hub refused the link: " + r.Welcome.Status.String() }
+func (r *RefusedError) Error() string { return "hub refused the link: " + r.Welcome.Status.String() }
 
 // ErrKeyRejected means that the server aborted the TLS handshake: the station is not registered
 // with this key, or the server is not a tramxa hub.
-var ErrNotKnown = errors.New("the hub does not accept this station's key")
+var ErrKeyRejected = errors.New("the hub does not accept this station's key")
 
 // ErrUnverified means that the TLS handshake failed before the peer was verified as the hub.
 var ErrUnverified = errors.New("TLS handshake failed")
 
 // ErrUnreachable means that no TCP connection to the node could be made, usually because the
 // network is down.
-var ErrNobody = errors.New("node is unreachable")
+var ErrUnreachable = errors.New("node is unreachable")
 
 // connectTimeout bounds the TCP connect. It allows for four SYN packets.
-const connectTime = 8 * time.Second
+const connectTimeout = 8 * time.Second
 
 // Dialer opens links to a hub. It adapts its timeouts to the latency that it observes.
 type Dialer struct {
@@ -49,47 +49,47 @@ type Dialer struct {
 	HandshakeTimeout time.Duration
 	// ResponseTimeout bounds the wait for the hub's next message during a transfer. If zero, it
 	// adapts to the observed latency, up to 90 s.
-	Patience time.Duration
+	ResponseTimeout time.Duration
 	// OnMail, if not nil, is called with the number of the newest message in the station's
 	// mailbox: at each welcome from a hub that has mailboxes, and when a message arrives while
 	// a link is open. It must not block.
-	Mail func(newest uint64)
+	OnMail func(newest uint64)
 	// OnWelcome, if not nil, is called with each welcome that allows the station to send. It
 	// must not block.
-	Welcomed func(Welcome)
+	OnWelcome func(Welcome)
 
-	opening, answers habit
+	handshakes, responses rttEstimator
 }
 
-func (d *Dialer) timeout() time.Duration {
+func (d *Dialer) handshakeTimeout() time.Duration {
 	if d.HandshakeTimeout > 0 {
 		return d.HandshakeTimeout
 	}
-	return d.opening.patience(5*time.Second, 30*time.Second)
+	return d.handshakes.timeout(5*time.Second, 30*time.Second)
 }
 
-func (d *Dialer) patience() time.Duration {
-	if d.Patience > 0 {
-		return d.Patience
+func (d *Dialer) responseTimeout() time.Duration {
+	if d.ResponseTimeout > 0 {
+		return d.ResponseTimeout
 	}
-	return d.answers.patience(3*time.Second, 90*time.Second)
+	return d.responses.timeout(3*time.Second, 90*time.Second)
 }
 
 // fetchTimeout is the response timeout of a read-only link. It is not adaptive, because chunks
 // take longer than the acknowledgments that are measured.
-func (d *Dialer) readPatience() time.Duration { return cmp.Or(d.Patience, 90*time.Second) }
+func (d *Dialer) fetchTimeout() time.Duration { return cmp.Or(d.ResponseTimeout, 90*time.Second) }
 
 // observeHandshake records how long a link took to open, which is three round trips. This is
 // the only estimate available for the first batch.
-func (d *Dialer) opened(took time.Duration) {
-	d.opening.learn(took)
-	if d.answers.usual() == 0 {
-		d.answers.learn(took * 2 / 3) // one round trip, plus time for some slices
+func (d *Dialer) observeHandshake(took time.Duration) {
+	d.handshakes.observe(took)
+	if d.responses.smoothed() == 0 {
+		d.responses.observe(took * 2 / 3) // one round trip, plus time for some slices
 	}
 }
 
 // Slow reports whether handshakes usually take more than 1.5 s. Callers should then send small batches.
-func (d *Dialer) Slow() bool { return d.opening.usual() > 1500*time.Millisecond }
+func (d *Dialer) Slow() bool { return d.handshakes.smoothed() > 1500*time.Millisecond }
 
 // Dial connects to addr ("host:port") and sends h. If the hub declines, the error is a
 // *RefusedError. A hello with CapFetch opens a read-only link, which cannot send batches; its
@@ -98,14 +98,14 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	if d.TLS == nil {
 		return nil, errors.New("link: TLS settings are missing")
 	}
-	began, limit := time.Now(), d.timeout()
+	began, limit := time.Now(), d.handshakeTimeout()
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	ws := websocket.Dialer{
 		NetDialTLSContext: d.DialTLS, ReadBufferSize: maxMessage, WriteBufferSize: maxMessage + 256,
 	}
 	reading := slices.Contains(h.Capabilities, CapFetch)
-	if d.Mail != nil && !reading {
+	if d.OnMail != nil && !reading {
 		h.Capabilities = append(slices.Clone(h.Capabilities), CapMail)
 	}
 	// Minimal headers save bytes on every connection. The certificate identifies the hub, so
@@ -113,24 +113,24 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	headers := http.Header{"Host": {"h"}, "User-Agent": {""}, helloHeader: {header(h.Marshal())}}
 	conn, resp, err := ws.DialContext(ctx, "wss://"+addr+path, headers)
 	if err != nil && resp == nil {
-		if !errors.Is(err, ErrNobody) && time.Since(began) >= limit {
-			d.opening.miss()
+		if !errors.Is(err, ErrUnreachable) && time.Since(began) >= limit {
+			d.handshakes.observeTimeout()
 		}
 		return nil, HandshakeError(err)
 	}
-	d.opened(time.Since(began))
-	raw, herr := fromHeader(resp.Header.Get(headerAnswer), maxWelcome)
+	d.observeHandshake(time.Since(began))
+	raw, herr := fromHeader(resp.Header.Get(welcomeHeader), maxWelcome)
 	var w Welcome
 	if herr == nil {
 		w, herr = ParseWelcome(raw)
 	}
 	reading = reading && slices.Contains(w.Capabilities, CapFetch)
 	if herr == nil && err == nil && (w.Status == StatusWelcome || reading) {
-		if newest, ok := w.Mail(); ok && d.Mail != nil {
-			d.Mail(newest)
+		if newest, ok := w.Mail(); ok && d.OnMail != nil {
+			d.OnMail(newest)
 		}
-		if d.Welcomed != nil && !reading {
-			d.Welcomed(w)
+		if d.OnWelcome != nil && !reading {
+			d.OnWelcome(w)
 		}
 		return newConn(conn, w, d), nil
 	}
@@ -143,7 +143,7 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	case w.Status == StatusWelcome:
 		return nil, fmt.Errorf("%w: welcome without upgrade", ErrProtocol)
 	}
-	return nil, &Refused{w}
+	return nil, &RefusedError{w}
 }
 
 // DialTLS connects to a node and performs the TLS handshake, as Dial does before the hello.
@@ -153,11 +153,11 @@ func (d *Dialer) DialTLS(ctx context.Context, network, addr string) (net.Conn, e
 	if dial == nil {
 		dial = netDialer.DialContext
 	}
-	brief, cancel := context.WithTimeout(ctx, connectTime)
+	brief, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	raw, err := dial(brief, network, addr)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrNobody, err)
+		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
 	conn := tls.Client(raw, d.TLS)
 	if err := conn.HandshakeContext(ctx); err != nil {
@@ -173,7 +173,7 @@ func HandshakeError(err error) error {
 	var alert tls.AlertError
 	var op *net.OpError
 	if errors.As(err, &alert) || (errors.As(err, &op) && op.Op == "remote error") {
-		return fmt.Errorf("%w: %w", ErrNotKnown, err)
+		return fmt.Errorf("%w: %w", ErrKeyRejected, err)
 	}
 	return err
 }

@@ -23,11 +23,11 @@ var ErrNoFetch = hint.New("the hub's version does not support downloading record
 type Archive interface {
 	// Archived returns the station's batch that p identifies, as the hub received it, or nil if
 	// there is none.
-	Archived(ctx context.Context, s journal.Station, p Place) ([]byte, error)
+	Archived(ctx context.Context, s journal.Station, p BatchRef) ([]byte, error)
 }
 
 // BatchRef identifies the batch that contains record Seq of an epoch and lane.
-type Place struct {
+type BatchRef struct {
 	Epoch journal.Epoch
 	Lane  journal.Lane
 	Seq   journal.Seq
@@ -39,8 +39,8 @@ type Place struct {
 type Reader struct {
 	limit  int
 	window int
-	place  Place
-	under  bool   // a download is in progress
+	ref    BatchRef
+	active bool   // a download is in progress
 	size   int    // of the batch; 0: not known yet
 	got    []byte // bytes received so far
 	wanted int    // offset where the current request ends
@@ -60,10 +60,10 @@ func NewReader(w Welcome) *Reader {
 // that batch from an earlier link. At is the time since the link was opened; it only affects
 // the window size.
 type ReadEvent struct {
-	At      time.Duration
-	Want    *Place
-	Got     []byte
-	Message []byte
+	At       time.Duration
+	Want     *BatchRef
+	Received []byte
+	Message  []byte
 }
 
 // ReadEffect is exactly one of: a message to send; the end of a download, with the batch or nil
@@ -76,19 +76,19 @@ type ReadEffect struct {
 }
 
 // Received returns the bytes of the current batch that have arrived.
-func (r *Reader) Got() []byte { return r.got }
+func (r *Reader) Received() []byte { return r.got }
 
 // Step processes one event and returns the effects for the caller to perform.
 func (r *Reader) Step(ev ReadEvent) []ReadEffect {
 	if ev.Want != nil {
-		if r.under {
+		if r.active {
 			return []ReadEffect{{Err: errors.New("link: internal error: a batch is already in flight")}}
 		}
-		r.place, r.under, r.size, r.got = *ev.Want, true, 0, ev.Got
-		return r.ask(ev.At)
+		r.ref, r.active, r.size, r.got = *ev.Want, true, 0, ev.Received
+		return r.request(ev.At)
 	}
 	m, err := ParseMessage(ev.Message)
-	if err == nil && (!r.under || m.Type != TypePiece || m.Stream != r.place.Lane || m.Seq != r.place.Seq || int(m.Offset) != len(r.got) ||
+	if err == nil && (!r.active || m.Type != TypeChunk || m.Stream != r.ref.Lane || m.Seq != r.ref.Seq || int(m.Offset) != len(r.got) ||
 		(r.size != 0 && int(m.Size) != r.size) || len(r.got)+len(m.Data) > r.wanted) {
 		err = fmt.Errorf("%w: unsolicited response", ErrProtocol)
 	}
@@ -100,40 +100,40 @@ func (r *Reader) Step(ev ReadEvent) []ReadEffect {
 	switch {
 	case len(r.got) >= r.size: // complete, or the hub lacks the batch
 		b := r.got
-		r.under, r.got = false, nil
+		r.active, r.got = false, nil
 		return []ReadEffect{{Ended: true, Batch: b[:r.size:r.size]}}
 	case len(r.got) < r.wanted:
 		return nil
 	}
 	switch took := ev.At - r.asked; {
-	case took <= quick:
+	case took <= fastAck:
 		r.window = min(r.window*2, r.limit)
-	case took > slow:
+	case took > slowAck:
 		r.window = max(r.window/2, min(FirstSlice, r.limit))
 	}
-	return r.ask(ev.At)
+	return r.request(ev.At)
 }
 
-func (r *Reader) ask(at time.Duration) []ReadEffect {
+func (r *Reader) request(at time.Duration) []ReadEffect {
 	r.asked, r.wanted = at, len(r.got)+r.window
 	if r.size > 0 {
 		r.wanted = min(r.wanted, r.size)
 	}
-	m := Message{Type: TypeFetch, Stream: r.place.Lane, Epoch: r.place.Epoch, Seq: r.place.Seq, Offset: uint32(len(r.got)), Size: uint32(r.wanted - len(r.got))}
+	m := Message{Type: TypeFetch, Stream: r.ref.Lane, Epoch: r.ref.Epoch, Seq: r.ref.Seq, Offset: uint32(len(r.got)), Size: uint32(r.wanted - len(r.got))}
 	return []ReadEffect{{Send: m.Marshal()}}
 }
 
 // FetchServer is the state machine for the hub's end of a read-only link. It caches the last
 // requested batch. It is not safe for concurrent use.
-type Lender struct {
+type FetchServer struct {
 	want  *Message // request that is waiting for a lookup
-	place Place
+	ref   BatchRef
 	batch []byte
 }
 
 // FetchEvent is either a received message or, if Found is set, the result of a lookup. Batch is
 // nil if the archive lacks it.
-type LendEvent struct {
+type FetchEvent struct {
 	Message []byte
 	Found   bool
 	Batch   []byte
@@ -141,44 +141,44 @@ type LendEvent struct {
 
 // FetchEffect is exactly one of: a message to send, a batch to look up, or an error that closes
 // the link.
-type LendEffect struct {
-	Send []byte
-	Look *Place
-	Err  error
+type FetchEffect struct {
+	Send   []byte
+	Lookup *BatchRef
+	Err    error
 }
 
 // Step processes one event and returns the effects for the caller to perform.
-func (l *Lender) Step(ev LendEvent) []LendEffect {
+func (l *FetchServer) Step(ev FetchEvent) []FetchEffect {
 	if ev.Found {
 		if l.want == nil || len(ev.Batch) > maxBatch {
-			return []LendEffect{{Err: errors.New("link: internal error: unrequested or oversized batch")}}
+			return []FetchEffect{{Err: errors.New("link: internal error: unrequested or oversized batch")}}
 		}
 		m := *l.want
 		l.want, l.batch = nil, ev.Batch
-		return l.pieces(m)
+		return l.chunks(m)
 	}
 	m, err := ParseMessage(ev.Message)
 	if err == nil && (m.Type != TypeFetch || l.want != nil) {
 		err = fmt.Errorf("%w: message type %d on a read-only link", ErrProtocol, m.Type)
 	}
 	if err != nil {
-		return []LendEffect{{Err: err}}
+		return []FetchEffect{{Err: err}}
 	}
-	if p := (Place{Epoch: m.Epoch, Lane: m.Stream, Seq: m.Seq}); l.batch == nil || p != l.place {
-		l.place, l.batch, l.want = p, nil, &m
-		return []LendEffect{{Look: &p}}
+	if p := (BatchRef{Epoch: m.Epoch, Lane: m.Stream, Seq: m.Seq}); l.batch == nil || p != l.ref {
+		l.ref, l.batch, l.want = p, nil, &m
+		return []FetchEffect{{Lookup: &p}}
 	}
-	return l.pieces(m)
+	return l.chunks(m)
 }
 
 // chunks returns the responses to one request.
-func (l *Lender) pieces(m Message) (effects []LendEffect) {
-	piece := Message{Type: TypePiece, Stream: m.Stream, Seq: m.Seq, Size: uint32(len(l.batch))}
+func (l *FetchServer) chunks(m Message) (effects []FetchEffect) {
+	piece := Message{Type: TypeChunk, Stream: m.Stream, Seq: m.Seq, Size: uint32(len(l.batch))}
 	if len(l.batch) == 0 {
-		return []LendEffect{{Send: piece.Marshal()}}
+		return []FetchEffect{{Send: piece.Marshal()}}
 	}
 	if int(m.Offset) >= len(l.batch) {
-		return []LendEffect{{Err: fmt.Errorf("%w: offset %d is outside a batch of %d bytes", ErrProtocol, m.Offset, len(l.batch))}}
+		return []FetchEffect{{Err: fmt.Errorf("%w: offset %d is outside a batch of %d bytes", ErrProtocol, m.Offset, len(l.batch))}}
 	}
 	step := maxSlice
 	if m.Size <= FirstSlice {
@@ -186,7 +186,7 @@ func (l *Lender) pieces(m Message) (effects []LendEffect) {
 	}
 	for off, end := int(m.Offset), min(int(m.Offset)+int(m.Size), len(l.batch)); off < end; off += step {
 		piece.Offset, piece.Data = uint32(off), l.batch[off:min(off+step, end)]
-		effects = append(effects, LendEffect{Send: piece.Marshal()})
+		effects = append(effects, FetchEffect{Send: piece.Marshal()})
 	}
 	return effects
 }
@@ -194,7 +194,7 @@ func (l *Lender) pieces(m Message) (effects []LendEffect) {
 // Fetch downloads the batch that p identifies, without verifying it. It returns nil if the hub
 // lacks the batch. got holds the bytes received over an earlier link. After an error the link
 // is closed and Fetch returns the bytes received so far, to be passed as got on the next link.
-func (c *Conn) Fetch(ctx context.Context, p Place, got []byte) ([]byte, error) {
+func (c *Conn) Fetch(ctx context.Context, p BatchRef, got []byte) ([]byte, error) {
 	if c.reader == nil {
 		c.reader = NewReader(c.welcome)
 	}
@@ -208,13 +208,13 @@ func (c *Conn) Fetch(ctx context.Context, p Place, got []byte) ([]byte, error) {
 	return b, err
 }
 
-func (c *Conn) fetch(ctx context.Context, p Place, got []byte) ([]byte, error) {
-	stalled := time.NewTimer(c.line.readPatience())
+func (c *Conn) fetch(ctx context.Context, p BatchRef, got []byte) ([]byte, error) {
+	stalled := time.NewTimer(c.dialer.fetchTimeout())
 	defer stalled.Stop()
 	stop := context.AfterFunc(ctx, func() { c.ws.Close() })
 	defer stop()
-	c.alive()
-	effects := c.reader.Step(ReadEvent{At: time.Since(c.start), Want: &p, Got: got})
+	c.extendDeadline()
+	effects := c.reader.Step(ReadEvent{At: time.Since(c.start), Want: &p, Received: got})
 	for {
 		for _, e := range effects {
 			switch {
@@ -224,19 +224,19 @@ func (c *Conn) fetch(ctx context.Context, p Place, got []byte) ([]byte, error) {
 				return e.Batch, nil
 			}
 			if err := c.write(e.Send); err != nil {
-				return c.reader.Got(), cause(ctx, err)
+				return c.reader.Received(), cause(ctx, err)
 			}
 		}
 		select {
 		case b := <-c.in:
-			stalled.Reset(c.line.readPatience())
+			stalled.Reset(c.dialer.fetchTimeout())
 			effects = c.reader.Step(ReadEvent{At: time.Since(c.start), Message: b})
 		case <-c.done:
-			return c.reader.Got(), cause(ctx, c.err)
+			return c.reader.Received(), cause(ctx, c.err)
 		case <-stalled.C:
-			return c.reader.Got(), ErrStalled
+			return c.reader.Received(), ErrStalled
 		case <-ctx.Done():
-			return c.reader.Got(), ctx.Err()
+			return c.reader.Received(), ctx.Err()
 		}
 	}
 }

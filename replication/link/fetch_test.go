@@ -15,13 +15,13 @@ func sampleReading() []Message {
 	return []Message{
 		{Type: TypeFetch, Epoch: 2, Seq: 301, Size: 16384},
 		{Type: TypeFetch, Stream: 1, Epoch: 2, Seq: 301, Offset: 70000, Size: 131072},
-		{Type: TypePiece, Seq: 301, Size: 70004, Offset: 70000, Data: []byte("last")},
-		{Type: TypePiece, Stream: 1, Seq: 302},
+		{Type: TypeChunk, Seq: 301, Size: 70004, Offset: 70000, Data: []byte("last")},
+		{Type: TypeChunk, Stream: 1, Seq: 302},
 	}
 }
 
 // TestFetchMessagesGolden is TestMessagesGolden for message types 5 and 6.
-func TestReadingMessagesGolden(t *testing.T) {
+func TestFetchMessagesGolden(t *testing.T) {
 	var got strings.Builder
 	for _, m := range sampleReading() {
 		fmt.Fprintf(&got, "%d: %x\n", m.Type, m.Marshal())
@@ -45,15 +45,15 @@ func TestReadingMessagesGolden(t *testing.T) {
 	}
 }
 
-func TestBadReadingMessagesAreRefused(t *testing.T) {
+func TestInvalidFetchMessagesAreRejected(t *testing.T) {
 	for _, m := range []Message{
 		{Type: TypeFetch, Epoch: 2, Seq: 301},
 		{Type: TypeFetch, Seq: 301, Size: 1},
 		{Type: TypeFetch, Epoch: 2, Size: 1},
 		{Type: TypeFetch, Epoch: 2, Seq: 301, Size: maxWindow + 1},
-		{Type: TypePiece, Seq: 301, Size: 3, Offset: 1, Data: []byte("abc")},
-		{Type: TypePiece, Seq: 301, Size: 3},
-		{Type: TypePiece, Size: 3, Data: []byte("abc")},
+		{Type: TypeChunk, Seq: 301, Size: 3, Offset: 1, Data: []byte("abc")},
+		{Type: TypeChunk, Seq: 301, Size: 3},
+		{Type: TypeChunk, Size: 3, Data: []byte("abc")},
 	} {
 		if got, err := ParseMessage(m.Marshal()); !errors.Is(err, ErrMalformed) {
 			t.Errorf("%+v was taken as %+v", m, got)
@@ -62,10 +62,10 @@ func TestBadReadingMessagesAreRefused(t *testing.T) {
 }
 
 // fetchPipe connects a Reader to a FetchServer.
-type shelf struct {
+type fetchPipe struct {
 	t      *testing.T
 	reader *Reader
-	lender *Lender
+	lender *FetchServer
 	held   []byte // the batch at the hub
 	rtt    time.Duration
 	now    time.Duration
@@ -75,9 +75,9 @@ type shelf struct {
 }
 
 // run fetches a batch; ok is false if the connection dropped.
-func (s *shelf) run(p Place, got []byte) (b []byte, ok bool) {
+func (s *fetchPipe) run(p BatchRef, got []byte) (b []byte, ok bool) {
 	s.t.Helper()
-	effects := s.reader.Step(ReadEvent{Want: &p, Got: got})
+	effects := s.reader.Step(ReadEvent{Want: &p, Received: got})
 	for len(effects) > 0 {
 		e := effects[0]
 		if e.Err != nil {
@@ -103,17 +103,17 @@ func (s *shelf) run(p Place, got []byte) (b []byte, ok bool) {
 	return nil, false
 }
 
-func (s *shelf) lend(b []byte) (out [][]byte) {
-	effects := s.lender.Step(LendEvent{Message: b})
+func (s *fetchPipe) lend(b []byte) (out [][]byte) {
+	effects := s.lender.Step(FetchEvent{Message: b})
 	for len(effects) > 0 {
 		e := effects[0]
 		effects = effects[1:]
 		switch {
 		case e.Err != nil:
 			s.t.Fatal(e.Err)
-		case e.Look != nil:
+		case e.Lookup != nil:
 			s.looks++
-			effects = append(effects, s.lender.Step(LendEvent{Found: true, Batch: s.held})...)
+			effects = append(effects, s.lender.Step(FetchEvent{Found: true, Batch: s.held})...)
 		default:
 			out = append(out, e.Send)
 		}
@@ -121,7 +121,7 @@ func (s *shelf) lend(b []byte) (out [][]byte) {
 	return out
 }
 
-func TestBatchesComeBackAtThePaceOfTheLine(t *testing.T) {
+func TestFetchWindowAdaptsToLatency(t *testing.T) {
 	held := testBatch(t, 7, 150_000).Batch
 	for name, tc := range map[string]struct {
 		rtt        time.Duration
@@ -130,8 +130,8 @@ func TestBatchesComeBackAtThePaceOfTheLine(t *testing.T) {
 		"slow":  {3 * time.Second, 1, FirstSlice + 256},
 		"quick": {5 * time.Millisecond, 2 * FirstSlice, maxWindow + 1024},
 	} {
-		s := &shelf{t: t, reader: NewReader(Welcome{Window: maxWindow}), lender: new(Lender), held: held, rtt: tc.rtt, cut: -1}
-		b, _ := s.run(Place{Epoch: 1, Seq: 1}, nil)
+		s := &fetchPipe{t: t, reader: NewReader(Welcome{Window: maxWindow}), lender: new(FetchServer), held: held, rtt: tc.rtt, cut: -1}
+		b, _ := s.run(BatchRef{Epoch: 1, Seq: 1}, nil)
 		if !bytes.Equal(b, held) || s.looks != 1 {
 			t.Fatalf("%s: %d of %d bytes came back, the archive was asked %d times", name, len(b), len(held), s.looks)
 		}
@@ -141,57 +141,57 @@ func TestBatchesComeBackAtThePaceOfTheLine(t *testing.T) {
 	}
 }
 
-func TestReadingGoesOnAtTheByte(t *testing.T) {
+func TestFetchResumesAtOffset(t *testing.T) {
 	held := testBatch(t, 7, 60_000).Batch
 	for cut := range 8 {
-		first := &shelf{t: t, reader: NewReader(Welcome{}), lender: new(Lender), held: held, cut: cut}
-		if _, ok := first.run(Place{Epoch: 1, Seq: 1}, nil); ok {
+		first := &fetchPipe{t: t, reader: NewReader(Welcome{}), lender: new(FetchServer), held: held, cut: cut}
+		if _, ok := first.run(BatchRef{Epoch: 1, Seq: 1}, nil); ok {
 			t.Fatalf("cut after %d pieces and yet there", cut)
 		}
-		got := first.reader.Got()
+		got := first.reader.Received()
 		if len(got) != cut*smallSlice {
 			t.Fatalf("%d bytes kept of %d pieces", len(got), cut)
 		}
-		second := &shelf{t: t, reader: NewReader(Welcome{}), lender: new(Lender), held: held, cut: -1}
-		if b, _ := second.run(Place{Epoch: 1, Seq: 1}, got); !bytes.Equal(b, held) {
+		second := &fetchPipe{t: t, reader: NewReader(Welcome{}), lender: new(FetchServer), held: held, cut: -1}
+		if b, _ := second.run(BatchRef{Epoch: 1, Seq: 1}, got); !bytes.Equal(b, held) {
 			t.Fatalf("cut after %d pieces: another batch came", cut)
 		}
 	}
 }
 
-func TestWhatTheHubDoesNotHold(t *testing.T) {
-	s := &shelf{t: t, reader: NewReader(Welcome{}), lender: new(Lender), cut: -1}
-	if b, ok := s.run(Place{Epoch: 1, Seq: 9}, nil); !ok || len(b) != 0 {
+func TestFetchMissingBatch(t *testing.T) {
+	s := &fetchPipe{t: t, reader: NewReader(Welcome{}), lender: new(FetchServer), cut: -1}
+	if b, ok := s.run(BatchRef{Epoch: 1, Seq: 9}, nil); !ok || len(b) != 0 {
 		t.Fatalf("%x, %v", b, ok)
 	}
 }
 
-func TestReadingLinksTakeNothing(t *testing.T) {
+func TestReadOnlyLinkRejectsOtherMessages(t *testing.T) {
 	refusedBy := func(b []byte) bool {
-		effects := new(Lender).Step(LendEvent{Message: b})
+		effects := new(FetchServer).Step(FetchEvent{Message: b})
 		return len(effects) == 1 && errors.Is(effects[0].Err, ErrProtocol)
 	}
 	if !refusedBy((Message{Type: TypeOffer, Size: 3, Data: []byte("abc")}).Marshal()) {
 		t.Error("an offer was taken")
 	}
-	server := NewServer(7, Kept{}).Step(ServerEvent{Message: sampleReading()[0].Marshal()})
+	server := NewServer(7, BatchBuffer{}).Step(ServerEvent{Message: sampleReading()[0].Marshal()})
 	if len(server) != 1 || !errors.Is(server[0].Err, ErrProtocol) {
 		t.Error("a sending link gave something back")
 	}
-	lender := &Lender{place: Place{Epoch: 1, Seq: 1}, batch: []byte("abc")}
-	if e := lender.Step(LendEvent{Message: (Message{Type: TypeFetch, Epoch: 1, Seq: 1, Offset: 3, Size: 1}).Marshal()}); !errors.Is(e[0].Err, ErrProtocol) {
+	lender := &FetchServer{ref: BatchRef{Epoch: 1, Seq: 1}, batch: []byte("abc")}
+	if e := lender.Step(FetchEvent{Message: (Message{Type: TypeFetch, Epoch: 1, Seq: 1, Offset: 3, Size: 1}).Marshal()}); !errors.Is(e[0].Err, ErrProtocol) {
 		t.Error("bytes behind a batch were given")
 	}
 	reader := func(m Message) bool {
 		r := NewReader(Welcome{})
-		r.Step(ReadEvent{Want: &Place{Epoch: 1, Seq: 5}})
+		r.Step(ReadEvent{Want: &BatchRef{Epoch: 1, Seq: 5}})
 		return errors.Is(r.Step(ReadEvent{Message: m.Marshal()})[0].Err, ErrProtocol)
 	}
 	for name, m := range map[string]Message{
-		"of another record":  {Type: TypePiece, Seq: 6, Size: 3, Data: []byte("abc")},
-		"of another lane":    {Type: TypePiece, Stream: 1, Seq: 5, Size: 3, Data: []byte("abc")},
-		"with a hole before": {Type: TypePiece, Seq: 5, Size: 9, Offset: 1, Data: []byte("abc")},
-		"a verdict":          {Type: TypeVerdict, Verdict: Verdict{Kind: VerdictAccepted}},
+		"of another record":  {Type: TypeChunk, Seq: 6, Size: 3, Data: []byte("abc")},
+		"of another lane":    {Type: TypeChunk, Stream: 1, Seq: 5, Size: 3, Data: []byte("abc")},
+		"with a hole before": {Type: TypeChunk, Seq: 5, Size: 9, Offset: 1, Data: []byte("abc")},
+		"a verdict":          {Type: TypeResult, Result: Result{Kind: ResultAccepted}},
 	} {
 		if !reader(m) {
 			t.Errorf("a piece %s was taken", name)

@@ -38,7 +38,7 @@ func (w Welcome) FileDigest() (digest uint32, ok bool) {
 }
 
 // fileCapabilities returns the welcome capabilities that respond to CapFiles in hello.
-func (h *Hub) fileNames(hello Hello) []string {
+func (h *Hub) fileCapabilities(hello Hello) []string {
 	files, ok := h.o.Intake.(Files)
 	if !ok || !slices.Contains(hello.Capabilities, CapFiles) {
 		return nil
@@ -90,11 +90,11 @@ func (c *Conn) FileRequest(ctx context.Context, q stationfiles.Request) (a stati
 	}()
 	stop := context.AfterFunc(ctx, func() { c.ws.Close() })
 	defer stop()
-	c.alive()
+	c.extendDeadline()
 	if err := c.write(Message{Type: TypeFileRequest, Data: q.Marshal()}.Marshal()); err != nil {
 		return a, cause(ctx, err)
 	}
-	timeout := time.NewTimer(max(c.line.patience(), silentWork))
+	timeout := time.NewTimer(max(c.dialer.responseTimeout(), processingTimeout))
 	defer timeout.Stop()
 	select {
 	case b := <-c.in:

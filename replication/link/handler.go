@@ -15,7 +15,7 @@ import (
 )
 
 // helloTimeout bounds Intake.Hello.
-const helloTime = 15 * time.Second
+const helloTimeout = 15 * time.Second
 
 // ServeHTTP handles a station's link upgrade and its update and mail requests.
 func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -46,10 +46,10 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		welcome = Welcome{Status: StatusBusy, RetryAfter: 5 * time.Second}
 	}
 	if slices.Contains(hello.Capabilities, CapFetch) {
-		h.lend(w, r, hello, welcome, session)
+		h.serveFetch(w, r, hello, welcome, session)
 		return
 	}
-	if welcome.Status == StatusWelcome && !h.sessions.clear(hello.Station, session) {
+	if welcome.Status == StatusWelcome && !h.sessions.activate(hello.Station, session) {
 		log.Error("two copies of one station are running; the second is fenced")
 		welcome = Welcome{Status: StatusFenced, Epoch: welcome.Epoch, Incarnation: welcome.Incarnation, HubTime: welcome.HubTime}
 	}
@@ -62,27 +62,27 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if kept.Size > 0 {
 		welcome.Have = &Partial{ID: kept.ID, Offset: uint32(len(kept.Data))}
 	}
-	ws, err := h.upgrader.Upgrade(w, r, http.Header{headerAnswer: {header(welcome.Marshal())}})
+	ws, err := h.upgrader.Upgrade(w, r, http.Header{welcomeHeader: {header(welcome.Marshal())}})
 	if err != nil {
 		log.Info("upgrade failed", "error", err)
 		return
 	}
-	if h.o.Post != nil && slices.Contains(hello.Capabilities, CapMail) {
-		h.sessions.listen(session)
+	if h.o.Mailboxes != nil && slices.Contains(hello.Capabilities, CapMail) {
+		h.sessions.subscribeMail(session)
 	}
-	session.level, session.ordered = welcome.Level(), welcome.Ordered()
-	h.sessions.put(session, ws)
+	session.level, session.ordered = welcome.Level(), welcome.FinalizeLevel()
+	h.sessions.attach(session, ws)
 	l := &hubLink{hub: h, hello: hello, session: session}
-	l.told, _ = welcome.Mail()
+	l.notified, _ = welcome.Mail()
 	step := NewServer(hello.Station, kept)
 	err = l.run(r.Context(), l.withFiles(r.Context(), false, func(b []byte) error {
-		return l.do(r.Context(), step, step.Step(ServerEvent{Message: b}))
+		return l.runEffects(r.Context(), step, step.Step(ServerEvent{Message: b}))
 	}))
 	log.Debug("link ended", "error", err)
 }
 
 func refuse(w http.ResponseWriter, answer Welcome) {
-	w.Header()[headerAnswer] = []string{header(answer.Marshal())}
+	w.Header()[welcomeHeader] = []string{header(answer.Marshal())}
 	w.Header()["Date"] = nil
 	w.WriteHeader(http.StatusForbidden)
 }
@@ -115,7 +115,7 @@ func (h *Hub) welcome(ctx context.Context, hello Hello) (Welcome, error) {
 	if hello.ProtocolMin > ProtocolMax || hello.ProtocolMax < ProtocolMin {
 		return Welcome{Status: StatusUpgrade, Protocol: ProtocolMax}, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, helloTime)
+	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
 	w, err := h.o.Intake.Hello(ctx, hello)
 	if err != nil {
@@ -127,7 +127,7 @@ func (h *Hub) welcome(ctx context.Context, hello Hello) (Welcome, error) {
 	w.Protocol = min(hello.ProtocolMax, ProtocolMax)
 	w.Have = nil
 	if w.Status == StatusWelcome {
-		w.Capabilities = slices.Concat(w.Capabilities, []string{CapBeat}, h.fileNames(hello))
+		w.Capabilities = slices.Concat(w.Capabilities, []string{CapHeartbeat}, h.fileCapabilities(hello))
 	}
 	if w.Window == 0 || int(w.Window) > h.o.Window {
 		w.Window = uint32(h.o.Window)
@@ -137,10 +137,10 @@ func (h *Hub) welcome(ctx context.Context, hello Hello) (Welcome, error) {
 
 // hubLink is one open link at the hub.
 type hubLink struct {
-	hub     *Hub
-	hello   Hello
-	session *session
-	told    uint64 // number of the newest mail message announced to the station
+	hub      *Hub
+	hello    Hello
+	session  *session
+	notified uint64 // number of the newest mail message announced to the station
 }
 
 // run passes each received message to on until the link fails or on returns an error.
@@ -151,15 +151,15 @@ func (l *hubLink) run(ctx context.Context, on func(b []byte) error) error {
 	defer stop()
 	ws.SetReadLimit(maxMessage)
 	alive := func() error {
-		l.session.heard()
-		return ws.SetReadDeadline(time.Now().Add(deadAfter))
+		l.session.markAlive()
+		return ws.SetReadDeadline(time.Now().Add(readTimeout))
 	}
 	ws.SetPongHandler(func(string) error { return alive() })
 	if !l.hello.Metered {
 		go l.ping()
 	}
-	if l.session.news != nil {
-		go l.news()
+	if l.session.mail != nil {
+		go l.notifyMail()
 	}
 	for {
 		if err := alive(); err != nil {
@@ -174,7 +174,7 @@ func (l *hubLink) run(ctx context.Context, on func(b []byte) error) error {
 			return fmt.Errorf("%w: unexpected text message", ErrProtocol)
 		}
 		now := time.Now()
-		l.session.spoke.Store(&now)
+		l.session.lastMessage.Store(&now)
 		if err := on(b); err != nil {
 			return err
 		}
@@ -183,21 +183,21 @@ func (l *hubLink) run(ctx context.Context, on func(b []byte) error) error {
 
 // runEffects performs effects. An error from the Intake closes the link: the outcome is
 // unknown, and the station sends the batch again.
-func (l *hubLink) do(ctx context.Context, step *Server, effects []ServerEffect) error {
+func (l *hubLink) runEffects(ctx context.Context, step *Server, effects []ServerEffect) error {
 	for _, e := range effects {
 		switch {
 		case e.Err != nil:
 			return e.Err
 		case e.Keep != nil:
 			l.hub.partials.put(l.hello.Station, *e.Keep, time.Now())
-		case e.Take != nil:
-			beating := l.beat(step.have().Send)
-			v, err := l.hub.o.Intake.Take(ctx, e.Take)
+		case e.Submit != nil:
+			beating := l.startHeartbeat(step.have().Send)
+			v, err := l.hub.o.Intake.Submit(ctx, e.Submit)
 			beating()
 			if err != nil {
 				return err
 			}
-			if err := l.do(ctx, step, step.Step(ServerEvent{Verdict: &v})); err != nil {
+			if err := l.runEffects(ctx, step, step.Step(ServerEvent{Result: &v})); err != nil {
 				return err
 			}
 		default:
@@ -210,11 +210,11 @@ func (l *hubLink) do(ctx context.Context, step *Server, effects []ServerEffect) 
 }
 
 // startHeartbeat sends message every second until stop is called.
-func (l *hubLink) beat(message []byte) (stop func()) {
+func (l *hubLink) startHeartbeat(message []byte) (stop func()) {
 	ended, done := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
-		t := time.NewTicker(beatEvery)
+		t := time.NewTicker(heartbeatInterval)
 		defer t.Stop()
 		for {
 			select {
@@ -234,14 +234,14 @@ func (l *hubLink) write(b []byte) error { return l.session.write(b) }
 
 // ping keeps NAT mappings alive and detects a dead station.
 func (l *hubLink) ping() {
-	t := time.NewTicker(pingEvery)
+	t := time.NewTicker(pingInterval)
 	defer t.Stop()
 	for {
 		select {
 		case <-l.session.done:
 			return
 		case <-t.C:
-			if l.session.ws.WriteControl(websocket.PingMessage, nil, time.Now().Add(probeTime)) != nil {
+			if l.session.ws.WriteControl(websocket.PingMessage, nil, time.Now().Add(probeTimeout)) != nil {
 				return
 			}
 		}
@@ -251,26 +251,26 @@ func (l *hubLink) ping() {
 // mailPollInterval is how often a node checks its own state for mail that Watch did not report:
 // messages that arrived while the link was opening or while another node leads. The check sends
 // nothing to the station.
-const newsEvery = 10 * time.Second
+const mailPollInterval = 10 * time.Second
 
 // notifyMail notifies the station of new mail until the link closes.
-func (l *hubLink) news() {
-	look := time.NewTicker(newsEvery)
+func (l *hubLink) notifyMail() {
+	look := time.NewTicker(mailPollInterval)
 	defer look.Stop()
 	for {
 		var number uint64
 		select {
 		case <-l.session.done:
 			return
-		case number = <-l.session.news:
+		case number = <-l.session.mail:
 		case <-look.C:
-			number = l.hub.o.Post.Newest(l.hello.Station)
+			number = l.hub.o.Mailboxes.Newest(l.hello.Station)
 		}
-		if number <= l.told {
+		if number <= l.notified {
 			continue
 		}
-		l.told = number
-		if l.write(Message{Type: TypeMail, Letter: number}.Marshal()) != nil {
+		l.notified = number
+		if l.write(Message{Type: TypeMail, MailNumber: number}.Marshal()) != nil {
 			return // the read loop reports the failure, and the next welcome repeats the number
 		}
 	}

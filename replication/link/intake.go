@@ -17,31 +17,31 @@ type Intake interface {
 	// applied. The batch is complete and names the authenticated station, but is not verified;
 	// Submit may retain it. An error means that the outcome is unknown: the link is closed and
 	// the station sends the batch again.
-	Take(ctx context.Context, batch []byte) (Verdict, error)
+	Submit(ctx context.Context, batch []byte) (Result, error)
 }
 
 // ResultKind is the outcome of submitting a batch.
-type VerdictKind uint8
+type ResultKind uint8
 
 // The result kinds. The numbers are part of the wire format.
 const (
-	VerdictAccepted      VerdictKind = 1  // committed and applied
-	VerdictDuplicate     VerdictKind = 2  // was committed before, with the same hash
-	VerdictGap           VerdictKind = 3  // send from Want
-	VerdictFork          VerdictKind = 4  // other records are committed at these sequences
-	VerdictFenced        VerdictKind = 5  // the epoch is closed or superseded
-	VerdictUnregistered  VerdictKind = 6  // station or epoch is not registered
-	VerdictBadSignature  VerdictKind = 7  // not signed with the key of the epoch
-	VerdictBadChain      VerdictKind = 8  // the records do not hash to the stated value
-	VerdictWrongMint     VerdictKind = 9  // not the mint number granted to the epoch
-	VerdictNotUnderstood VerdictKind = 10 // malformed, or newer than the hub
-	VerdictNotLeader     VerdictKind = 11 // retry at Leader
-	VerdictUnknown       VerdictKind = 12 // outcome unknown: send the same batch again
-	VerdictBusy          VerdictKind = 13 // send again after RetryAfter
+	ResultAccepted     ResultKind = 1  // committed and applied
+	ResultDuplicate    ResultKind = 2  // was committed before, with the same hash
+	ResultGap          ResultKind = 3  // send from Want
+	ResultFork         ResultKind = 4  // other records are committed at these sequences
+	ResultFenced       ResultKind = 5  // the epoch is closed or superseded
+	ResultUnregistered ResultKind = 6  // station or epoch is not registered
+	ResultBadSignature ResultKind = 7  // not signed with the key of the epoch
+	ResultBadChain     ResultKind = 8  // the records do not hash to the stated value
+	ResultWrongMint    ResultKind = 9  // not the mint number granted to the epoch
+	ResultUnsupported  ResultKind = 10 // malformed, or newer than the hub
+	ResultNotLeader    ResultKind = 11 // retry at Leader
+	ResultUnknown      ResultKind = 12 // outcome unknown: send the same batch again
+	ResultBusy         ResultKind = 13 // send again after RetryAfter
 )
 
 // String returns the name of k for logs and status output.
-func (k VerdictKind) String() string {
+func (k ResultKind) String() string {
 	names := [...]string{"none", "accepted", "duplicate", "gap", "fork", "fenced", "unregistered", "bad-signature",
 		"bad-chain", "wrong-mint", "not-understood", "not-leader", "unknown", "busy"}
 	if int(k) < len(names) {
@@ -51,8 +51,8 @@ func (k VerdictKind) String() string {
 }
 
 // Result is the hub's response to a batch.
-type Verdict struct {
-	Kind       VerdictKind
+type Result struct {
+	Kind       ResultKind
 	Seq        journal.Seq   // the watermark: the last sequence committed in this lane
 	Hash       journal.Hash  // the chain hash at Seq
 	Want       journal.Seq   // the sequence the hub wants next; 0: Seq+1

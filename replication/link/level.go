@@ -11,7 +11,7 @@ import (
 const capLevel = "level-"
 
 // LevelCapabilities returns the welcome capabilities that announce a data level.
-func LevelNames(level uint32) []string {
+func LevelCapabilities(level uint32) []string {
 	if level <= 1 {
 		return nil
 	}
@@ -27,7 +27,7 @@ const capFinalize = "finalize-"
 
 // FinalizeCapabilities returns the welcome capabilities that instruct stations to finalize to
 // level, or nil for level 0.
-func OrderNames(level uint8) []string {
+func FinalizeCapabilities(level uint8) []string {
 	if level == 0 {
 		return nil
 	}
@@ -35,7 +35,7 @@ func OrderNames(level uint8) []string {
 }
 
 // FinalizeLevel returns the level to which the station must finalize, or 0.
-func (w Welcome) Ordered() uint8 { return w.level(capFinalize) }
+func (w Welcome) FinalizeLevel() uint8 { return w.level(capFinalize) }
 
 // level returns the highest number that follows prefix in a capability, or 0.
 func (w Welcome) level(prefix string) uint8 {
@@ -57,7 +57,7 @@ const capNews = "news-"
 
 // NewsCapability returns the welcome capability that carries a checksum of the downloads
 // available to a station.
-func NewsName(word uint32) string { return capNews + strconv.FormatUint(uint64(word), 36) }
+func NewsCapability(word uint32) string { return capNews + strconv.FormatUint(uint64(word), 36) }
 
 // News returns the checksum of the downloads available to the station, or "" if the welcome has none.
 func (w Welcome) News() string {

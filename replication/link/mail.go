@@ -29,16 +29,16 @@ import (
 // Errors are 404 (no such mailbox), 410 (closed), 507 (full) and 409 with JSON {last} (see
 // NumberError).
 const (
-	MailPath   = "/v1/mail"
-	LetterPath = MailPath + "/letter"
-	BoxPath    = MailPath + "/box"
-	SitePath   = MailPath + "/site"
+	MailPath    = "/v1/mail"
+	MessagePath = MailPath + "/letter"
+	BoxPath     = MailPath + "/box"
+	SitePath    = MailPath + "/site"
 
 	// MaxMailMessage is the size limit in bytes of a station's encrypted message.
-	MaxLetter = 240 << 10
+	MaxMailMessage = 240 << 10
 
-	letterHead = 8 + 16 + 8 + 8 + 4
-	maxBoxJSON = 1 << 10
+	mailHeaderSize = 8 + 16 + 8 + 8 + 4
+	maxBoxJSON     = 1 << 10
 )
 
 // CapMail in a hello requests mail notifications. A hub with mailboxes puts the number of the
@@ -47,7 +47,7 @@ const (
 const CapMail = "mail"
 
 // MailCapability returns the welcome capability that announces the newest message number.
-func MailName(newest uint64) string { return CapMail + "-" + strconv.FormatUint(newest, 10) }
+func MailCapability(newest uint64) string { return CapMail + "-" + strconv.FormatUint(newest, 10) }
 
 // Mail returns the number of the newest message in the station's mailbox. ok is false if the
 // hub has no mailboxes.
@@ -82,27 +82,27 @@ type Box struct {
 }
 
 // MailMessage is an encrypted message read from a mailbox.
-type Letter struct {
-	Number uint64 // position in the mailbox; increasing, with gaps
-	From   BoxID
-	Sent   uint64 // the sender's own number
-	At     int64  // when the hub received it, in Unix seconds
-	Sealed []byte
+type MailMessage struct {
+	Number     uint64 // position in the mailbox; increasing, with gaps
+	From       BoxID
+	Sent       uint64 // the sender's own number
+	At         int64  // when the hub received it, in Unix seconds
+	Ciphertext []byte
 }
 
 // Mailboxes handles stations' mail requests. It must be safe for concurrent use. Its methods
 // return the errors below, ErrFenced, ErrUnavailable or ErrConflict.
-type Post interface {
+type Mailboxes interface {
 	// OpenBox opens a mailbox of a station.
 	OpenBox(ctx context.Context, p Peer, b Box) error
 	// CloseBox closes a mailbox permanently.
-	ShutBox(ctx context.Context, p Peer, id BoxID) error
+	CloseBox(ctx context.Context, p Peer, id BoxID) error
 	// PutMessage adds a message to a mailbox and returns when it is committed.
-	PutLetter(ctx context.Context, p Peer, to BoxID, number uint64, sealed []byte) error
+	PutMessage(ctx context.Context, p Peer, to BoxID, number uint64, sealed []byte) error
 	// ReadMessages returns the next page of messages numbered above after in the station's
 	// mailbox, or nil if there are none. first marks the first call for a request, which also
 	// acknowledges the messages up to after.
-	TakeLetters(ctx context.Context, p Peer, after uint64, first bool) ([]Letter, error)
+	ReadMessages(ctx context.Context, p Peer, after uint64, first bool) ([]MailMessage, error)
 	// Newest returns the number of the newest message in a station's mailbox according to this
 	// node, or 0.
 	Newest(s journal.Station) uint64
@@ -136,9 +136,9 @@ var (
 	// ErrInvitation means that an invitation has expired or is not signed by a station of this hub.
 	ErrInvitation = errors.New("invalid or expired invitation")
 	// ErrInvitationUsed means that another phone has used the invitation.
-	ErrTaken = errors.New("the invitation was used by another phone")
+	ErrInvitationUsed = errors.New("the invitation was used by another phone")
 	// ErrWrongSecret means that the secret in a BoxKey is wrong.
-	ErrSecret = errors.New("wrong mailbox secret")
+	ErrWrongSecret = errors.New("wrong mailbox secret")
 )
 
 // NumberError means that the sender has already used a message's number, or a higher one, for a
@@ -151,29 +151,29 @@ func (e *NumberError) Error() string {
 	return fmt.Sprintf("message number already used; the last was %d", e.Last)
 }
 
-func appendLetter(b []byte, l Letter) []byte {
+func appendMailMessage(b []byte, l MailMessage) []byte {
 	b = binary.BigEndian.AppendUint64(b, l.Number)
 	b = append(b, l.From[:]...)
 	b = binary.BigEndian.AppendUint64(b, l.Sent)
 	b = binary.BigEndian.AppendUint64(b, uint64(l.At))
-	b = binary.BigEndian.AppendUint32(b, uint32(len(l.Sealed)))
-	return append(b, l.Sealed...)
+	b = binary.BigEndian.AppendUint32(b, uint32(len(l.Ciphertext)))
+	return append(b, l.Ciphertext...)
 }
 
 // ReadMailMessage reads the next message from a response body. It returns io.EOF at the end.
-func ReadLetter(r io.Reader) (l Letter, err error) {
-	var head [letterHead]byte
+func ReadMailMessage(r io.Reader) (l MailMessage, err error) {
+	var head [mailHeaderSize]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
 		return l, err
 	}
 	l.Number, l.From = binary.BigEndian.Uint64(head[:]), BoxID(head[8:24])
 	l.Sent, l.At = binary.BigEndian.Uint64(head[24:]), int64(binary.BigEndian.Uint64(head[32:]))
 	size := binary.BigEndian.Uint32(head[40:])
-	if l.Number == 0 || l.Number > 1<<62 || l.At < 0 || size == 0 || size > MaxLetter {
+	if l.Number == 0 || l.Number > 1<<62 || l.At < 0 || size == 0 || size > MaxMailMessage {
 		return l, fmt.Errorf("%w: invalid message of %d bytes with number %d", ErrProtocol, size, l.Number)
 	}
-	l.Sealed = make([]byte, size)
-	if _, err = io.ReadFull(r, l.Sealed); errors.Is(err, io.EOF) {
+	l.Ciphertext = make([]byte, size)
+	if _, err = io.ReadFull(r, l.Ciphertext); errors.Is(err, io.EOF) {
 		err = io.ErrUnexpectedEOF
 	}
 	return l, err

@@ -39,10 +39,10 @@ func sampleMessages() map[string]Message {
 		"offer resumed": {Type: TypeOffer, Stream: 1, Size: 70000, ID: [16]byte{1, 2, 3}},
 		"slice":         {Type: TypeSlice, Stream: 1, Offset: 4096, Data: []byte("more bytes")},
 		"have":          {Type: TypeHave, Offset: 8192},
-		"accepted":      {Type: TypeVerdict, Brief: true, Verdict: Verdict{Kind: VerdictAccepted, Seq: 310, Hash: journal.Hash{1, 2, 3, 4, 5, 6, 7, 8}}},
-		"gap":           {Type: TypeVerdict, Verdict: Verdict{Kind: VerdictGap, Seq: 290, Want: 291, Hash: journal.Hash{31: 9}}},
-		"not leader":    {Type: TypeVerdict, Verdict: Verdict{Kind: VerdictNotLeader, Leader: "10.0.0.2:7443", RetryAfter: 1500 * time.Millisecond}},
-		"mail":          {Type: TypeMail, Letter: 1_798_000_000},
+		"accepted":      {Type: TypeResult, ShortHash: true, Result: Result{Kind: ResultAccepted, Seq: 310, Hash: journal.Hash{1, 2, 3, 4, 5, 6, 7, 8}}},
+		"gap":           {Type: TypeResult, Result: Result{Kind: ResultGap, Seq: 290, Want: 291, Hash: journal.Hash{31: 9}}},
+		"not leader":    {Type: TypeResult, Result: Result{Kind: ResultNotLeader, Leader: "10.0.0.2:7443", RetryAfter: 1500 * time.Millisecond}},
+		"mail":          {Type: TypeMail, MailNumber: 1_798_000_000},
 	}
 }
 
@@ -71,7 +71,7 @@ func TestMessagesGolden(t *testing.T) {
 	}
 }
 
-func TestMessagesComeBack(t *testing.T) {
+func TestMessagesRoundTrip(t *testing.T) {
 	if h, err := ParseHello(sampleHello().Marshal()); err != nil || !reflect.DeepEqual(h, sampleHello()) {
 		t.Fatalf("%+v, %v", h, err)
 	}
@@ -80,13 +80,13 @@ func TestMessagesComeBack(t *testing.T) {
 	}
 	for name, m := range sampleMessages() {
 		got, err := ParseMessage(m.Marshal())
-		if err != nil || !reflect.DeepEqual(got.Verdict, m.Verdict) || !bytes.Equal(got.Marshal(), m.Marshal()) {
+		if err != nil || !reflect.DeepEqual(got.Result, m.Result) || !bytes.Equal(got.Marshal(), m.Marshal()) {
 			t.Errorf("%s: %+v, %v", name, got, err)
 		}
 	}
 }
 
-func TestCutOrLongMessagesAreRefused(t *testing.T) {
+func TestTruncatedOrLongMessagesAreRejected(t *testing.T) {
 	hello, welcome := sampleHello().Marshal(), sampleWelcome().Marshal()
 	for n := range hello {
 		if _, err := ParseHello(hello[:n]); err == nil {

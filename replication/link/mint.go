@@ -13,7 +13,9 @@ const capMint = "mint-"
 
 // MintRequestCapability returns the hello capability that requests a mint for the station copy
 // with the given name.
-func MintWanted(name [16]byte) string { return capMint + base64.RawURLEncoding.EncodeToString(name[:]) }
+func MintRequestCapability(name [16]byte) string {
+	return capMint + base64.RawURLEncoding.EncodeToString(name[:])
+}
 
 // FirstCopy returns the name with which the original installation of a station requests a
 // replacement for its local mint. The hub grants a national mint, or repeats the station's own.
@@ -24,7 +26,7 @@ func FirstCopy(install [16]byte) [16]byte {
 
 // MintRequest returns the name of the station copy that requests a mint. ok is false if h has
 // no such request.
-func (h Hello) Copy() (name [16]byte, ok bool) {
+func (h Hello) MintRequest() (name [16]byte, ok bool) {
 	for _, c := range h.Capabilities {
 		if text, is := strings.CutPrefix(c, capMint); is {
 			b, err := base64.RawURLEncoding.Strict().DecodeString(text)
@@ -37,7 +39,7 @@ func (h Hello) Copy() (name [16]byte, ok bool) {
 }
 
 // MintGrantCapability returns the welcome capability that grants mint.
-func MintGranted(mint uint32) string { return capMint + strconv.FormatUint(uint64(mint), 10) }
+func MintGrantCapability(mint uint32) string { return capMint + strconv.FormatUint(uint64(mint), 10) }
 
 // Mint returns the mint that the welcome grants, or 0.
 func (w Welcome) Mint() uint32 {

@@ -15,43 +15,43 @@ type partials struct {
 	max   int           // limit on total
 	life  time.Duration // lifetime of an entry
 	total int
-	byST  map[journal.Station]held
+	byST  map[journal.Station]bufferEntry
 }
 
-type held struct {
-	Kept
+type bufferEntry struct {
+	BatchBuffer
 	at time.Time
 }
 
 func newPartials(max int, life time.Duration) *partials {
-	return &partials{max: max, life: life, byST: map[journal.Station]held{}}
+	return &partials{max: max, life: life, byST: map[journal.Station]bufferEntry{}}
 }
 
-func (p *partials) put(s journal.Station, k Kept, now time.Time) {
+func (p *partials) put(s journal.Station, k BatchBuffer, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.drop(s)
 	if k.Size == 0 {
 		return
 	}
-	p.byST[s] = held{k, now}
+	p.byST[s] = bufferEntry{k, now}
 	p.total += len(k.Data)
 	for p.total > p.max {
 		p.drop(p.oldest())
 	}
 }
 
-func (p *partials) get(s journal.Station, now time.Time) Kept {
+func (p *partials) get(s journal.Station, now time.Time) BatchBuffer {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	h := p.byST[s]
 	if h.Size > 0 && now.Sub(h.at) > p.life {
 		p.drop(s)
-		return Kept{}
+		return BatchBuffer{}
 	}
 	// Return a copy, because the previous link may still append to Data.
 	h.Data = append([]byte(nil), h.Data...)
-	return h.Kept
+	return h.BatchBuffer
 }
 
 func (p *partials) drop(s journal.Station) {

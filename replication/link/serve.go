@@ -22,15 +22,15 @@ type HubOptions struct {
 	// Releases serves software updates. If nil, none are offered.
 	Releases Releases
 	// Mailboxes serves mail requests. If nil, mail is unsupported.
-	Post Post
+	Mailboxes Mailboxes
 	// Enroll handles a connection from a PC without a station key; see package enrolment. If
 	// nil, enrollment is disabled.
-	Gate func(context.Context, *tls.Conn) error
-	Log  *slog.Logger // nil: discarded
+	Enroll func(context.Context, *tls.Conn) error
+	Log    *slog.Logger // nil: discarded
 	// PartialBytes bounds the memory used by all partly received batches. The default is 64 MiB.
 	PartialBytes int
 	// PartialTTL is how long a partly received batch is cached. The default is 24 h.
-	PartialLife time.Duration
+	PartialTTL time.Duration
 	// Window is the limit on a station's unacknowledged bytes. The default is 256 KiB.
 	Window int
 }
@@ -56,21 +56,21 @@ func NewHub(o HubOptions) (*Hub, error) {
 	if o.PartialBytes <= 0 {
 		o.PartialBytes = 64 << 20
 	}
-	if o.PartialLife <= 0 {
-		o.PartialLife = 24 * time.Hour
+	if o.PartialTTL <= 0 {
+		o.PartialTTL = 24 * time.Hour
 	}
 	if o.Window <= 0 || o.Window > maxWindow {
 		o.Window = maxWindow
 	}
 	h := &Hub{
-		o: o, partials: newPartials(o.PartialBytes, o.PartialLife),
+		o: o, partials: newPartials(o.PartialBytes, o.PartialTTL),
 		upgrader: websocket.Upgrader{
 			HandshakeTimeout: 20 * time.Second, ReadBufferSize: maxMessage, WriteBufferSize: 512,
 			CheckOrigin: func(r *http.Request) bool { return r.Header.Get("Origin") == "" }, // reject browsers
 		},
 	}
-	if o.Post != nil {
-		o.Post.Watch(h.sessions.tell)
+	if o.Mailboxes != nil {
+		o.Mailboxes.Watch(h.sessions.notifyMail)
 	}
 	return h, nil
 }
@@ -81,15 +81,15 @@ func (h *Hub) Serve(ctx context.Context, ln net.Listener) error {
 	srv := &http.Server{
 		Handler: h, TLSConfig: h.o.TLS, MaxHeaderBytes: 8 << 10,
 		ReadHeaderTimeout: 20 * time.Second, IdleTimeout: 20 * time.Second,
-		ErrorLog:     log.New(quiet{h.o.Log}, "", 0),
+		ErrorLog:     log.New(debugLogWriter{h.o.Log}, "", 0),
 		BaseContext:  func(net.Listener) context.Context { return ctx },
 		TLSNextProto: map[string]func(*http.Server, *tls.Conn, http.Handler){}, // WebSocket needs HTTP/1.1
 	}
 	stop := context.AfterFunc(ctx, func() { srv.Close() })
 	defer stop()
-	settings, shut := h.openGate(ctx, srv)
+	settings, shut := h.addEnrollment(ctx, srv)
 	defer shut()
-	err := srv.Serve(tls.NewListener(quietListener{ln}, settings))
+	err := srv.Serve(tls.NewListener(noKeepAliveListener{ln}, settings))
 	srv.Close()
 	h.sessions.closeAll()
 	h.updates.closeAll()
@@ -101,9 +101,9 @@ func (h *Hub) Serve(ctx context.Context, ln net.Listener) error {
 }
 
 // debugLogWriter logs the errors of net/http, such as failed handshakes, at debug level.
-type quiet struct{ log *slog.Logger }
+type debugLogWriter struct{ log *slog.Logger }
 
-func (q quiet) Write(b []byte) (int, error) {
+func (q debugLogWriter) Write(b []byte) (int, error) {
 	q.log.Debug("link server", "said", string(b))
 	return len(b), nil
 }

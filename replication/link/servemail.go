@@ -16,7 +16,7 @@ import (
 
 func (h *Hub) serveMail(w http.ResponseWriter, r *http.Request) {
 	w.Header()["Date"] = nil
-	if h.o.Post == nil || r.TLS == nil || r.Header.Get("Origin") != "" {
+	if h.o.Mailboxes == nil || r.TLS == nil || r.Header.Get("Origin") != "" {
 		http.Error(w, "mail is not supported", http.StatusNotImplemented)
 		return
 	}
@@ -31,21 +31,21 @@ func (h *Hub) serveMail(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer h.mail.leave(station)
-	if err := http.NewResponseController(w).SetWriteDeadline(time.Now().Add(letterTime + writeLimit)); err != nil {
+	if err := http.NewResponseController(w).SetWriteDeadline(time.Now().Add(mailTimeout + writeTimeout)); err != nil {
 		return // the connection is closed
 	}
 	peer := Peer{Station: station, Key: key}
 	switch box, named := strings.CutPrefix(r.URL.Path, BoxPath+"/"); {
 	case r.URL.Path == MailPath && r.Method == http.MethodGet:
-		err = h.letters(w, r, peer)
-	case r.URL.Path == LetterPath && r.Method == http.MethodPost:
-		err = h.letter(w, r, peer)
+		err = h.listMessages(w, r, peer)
+	case r.URL.Path == MessagePath && r.Method == http.MethodPost:
+		err = h.putMessage(w, r, peer)
 	case r.URL.Path == BoxPath && r.Method == http.MethodPut:
 		err = h.openBox(w, r, peer)
 	case named && r.Method == http.MethodDelete:
 		var id BoxID
 		if id, err = parseBox(box); err == nil {
-			err = h.o.Post.ShutBox(r.Context(), peer, id)
+			err = h.o.Mailboxes.CloseBox(r.Context(), peer, id)
 		}
 		if err == nil {
 			w.WriteHeader(http.StatusNoContent)
@@ -57,12 +57,12 @@ func (h *Hub) serveMail(w http.ResponseWriter, r *http.Request) {
 	}
 	if err != nil {
 		h.o.Log.Info("mail request failed", "station", uint32(station), "method", r.Method, "error", err)
-		mailProblem(w, err)
+		writeMailError(w, err)
 	}
 }
 
 // writeMailError writes the HTTP status for an error from Mailboxes.
-func mailProblem(w http.ResponseWriter, err error) {
+func writeMailError(w http.ResponseWriter, err error) {
 	var number *NumberError
 	status := 0
 	switch {
@@ -78,20 +78,20 @@ func mailProblem(w http.ResponseWriter, err error) {
 	case errors.Is(err, ErrNoMail):
 		status = http.StatusNotImplemented
 	default:
-		updateProblem(w, err)
+		writeUpdateError(w, err)
 		return
 	}
 	http.Error(w, err.Error(), status)
 }
 
 // listMessages streams all messages numbered above the parameter after, page by page.
-func (h *Hub) letters(w http.ResponseWriter, r *http.Request, p Peer) error {
+func (h *Hub) listMessages(w http.ResponseWriter, r *http.Request, p Peer) error {
 	after, err := strconv.ParseUint(r.URL.Query().Get("after"), 10, 62)
 	if err != nil {
 		return fmt.Errorf("%w: parameter after must be a number", ErrProtocol)
 	}
 	for first := true; ; first = false {
-		list, err := h.o.Post.TakeLetters(r.Context(), p, after, first)
+		list, err := h.o.Mailboxes.ReadMessages(r.Context(), p, after, first)
 		switch {
 		case err != nil && !first:
 			panic(http.ErrAbortHandler) // the response has started; abort it so that it does not look complete
@@ -107,10 +107,10 @@ func (h *Hub) letters(w http.ResponseWriter, r *http.Request, p Peer) error {
 			w.Header()["Content-Type"] = []string{"application/octet-stream"}
 		}
 		for _, l := range list {
-			if err := http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeLimit)); err != nil {
+			if err := http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout)); err != nil {
 				return err
 			}
-			if _, err := w.Write(appendLetter(make([]byte, 0, letterHead+len(l.Sealed)), l)); err != nil {
+			if _, err := w.Write(appendMailMessage(make([]byte, 0, mailHeaderSize+len(l.Ciphertext)), l)); err != nil {
 				panic(http.ErrAbortHandler)
 			}
 			after = l.Number
@@ -118,7 +118,7 @@ func (h *Hub) letters(w http.ResponseWriter, r *http.Request, p Peer) error {
 	}
 }
 
-func (h *Hub) letter(w http.ResponseWriter, r *http.Request, p Peer) error {
+func (h *Hub) putMessage(w http.ResponseWriter, r *http.Request, p Peer) error {
 	q := r.URL.Query()
 	to, err := parseBox(q.Get("to"))
 	if err != nil {
@@ -128,9 +128,9 @@ func (h *Hub) letter(w http.ResponseWriter, r *http.Request, p Peer) error {
 	if err != nil || number == 0 {
 		return fmt.Errorf("%w: message number must be positive", ErrProtocol)
 	}
-	b, err := h.body(w, r, MaxLetter)
+	b, err := h.body(w, r, MaxMailMessage)
 	if err == nil {
-		err = h.o.Post.PutLetter(r.Context(), p, to, number, b)
+		err = h.o.Mailboxes.PutMessage(r.Context(), p, to, number, b)
 	}
 	if err == nil {
 		w.WriteHeader(http.StatusNoContent)
@@ -159,7 +159,7 @@ func (h *Hub) openBox(w http.ResponseWriter, r *http.Request, p Peer) error {
 		box.Until = time.Unix(j.Until, 0)
 	}
 	if box.ID, err = parseBox(j.ID); err == nil {
-		err = h.o.Post.OpenBox(r.Context(), p, box)
+		err = h.o.Mailboxes.OpenBox(r.Context(), p, box)
 	}
 	if err == nil {
 		w.WriteHeader(http.StatusNoContent)
@@ -177,7 +177,7 @@ func (b Box) MarshalJSON() ([]byte, error) {
 }
 
 func (h *Hub) site(w http.ResponseWriter) {
-	site := h.o.Post.Site()
+	site := h.o.Mailboxes.Site()
 	if site == "" {
 		w.WriteHeader(http.StatusNoContent)
 		return
@@ -188,7 +188,7 @@ func (h *Hub) site(w http.ResponseWriter) {
 
 // body reads a request body of at most max bytes, allowing for a slow connection.
 func (h *Hub) body(w http.ResponseWriter, r *http.Request, max int64) ([]byte, error) {
-	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(letterTime)); err != nil {
+	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(mailTimeout)); err != nil {
 		return nil, err
 	}
 	b, err := io.ReadAll(io.LimitReader(r.Body, max+1))
@@ -199,7 +199,7 @@ func (h *Hub) body(w http.ResponseWriter, r *http.Request, max int64) ([]byte, e
 }
 
 // mailTimeout allows for a message of the largest size on a slow connection.
-const letterTime = 5 * time.Minute
+const mailTimeout = 5 * time.Minute
 
 // String returns id in hexadecimal, as used in URLs.
 func (id BoxID) String() string { return hex.EncodeToString(id[:]) }

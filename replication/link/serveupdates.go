@@ -19,10 +19,10 @@ import (
 const (
 	requestsPerStation = 2  // concurrent
 	requestsAtOnce     = 64 // concurrent, for all stations
-	paceChunk          = 4 << 10
-	paceWait           = time.Second
+	throttleChunk      = 4 << 10
+	throttleWait       = time.Second
 	sendingFor         = 2 * time.Second // a link counts as sending for this long after a message
-	requestTime        = 30 * time.Second
+	requestTimeout     = 30 * time.Second
 )
 
 // requests counts and limits concurrent requests.
@@ -119,23 +119,23 @@ func (h *Hub) serveUpdates(w http.ResponseWriter, r *http.Request) {
 	}
 	if err != nil {
 		h.o.Log.Info("update request failed", "station", uint32(station), "path", cut(r.URL.Path, 100), "error", err)
-		updateProblem(w, err)
+		writeUpdateError(w, err)
 	}
 }
 
 // writeUpdateError writes the HTTP status for an error from Releases.
-func updateProblem(w http.ResponseWriter, err error) {
-	var elsewhere *Elsewhere
+func writeUpdateError(w http.ResponseWriter, err error) {
+	var elsewhere *NotLeaderError
 	switch {
 	case errors.As(err, &elsewhere):
 		writeJSON(w, http.StatusMisdirectedRequest, elsewhere)
-	case errors.Is(err, ErrFencedOut):
-		http.Error(w, ErrFencedOut.Error(), http.StatusForbidden)
+	case errors.Is(err, ErrFenced):
+		http.Error(w, ErrFenced.Error(), http.StatusForbidden)
 	case errors.Is(err, ErrNoPart):
 		http.Error(w, ErrNoPart.Error(), http.StatusNotFound)
 	case errors.Is(err, ErrProtocol):
 		http.Error(w, "bad request", http.StatusBadRequest)
-	case errors.Is(err, ErrSenseless):
+	case errors.Is(err, ErrConflict):
 		http.Error(w, err.Error(), http.StatusConflict)
 	default:
 		w.Header().Set("Retry-After", strconv.Itoa(int(retryLater/time.Second)))
@@ -156,7 +156,7 @@ func writeJSON(w http.ResponseWriter, status int, v any) {
 }
 
 func (h *Hub) offer(w http.ResponseWriter, r *http.Request, p Peer) error {
-	a, err := asking(r)
+	a, err := parseUpdateQuery(r)
 	if err != nil {
 		return err
 	}
@@ -173,7 +173,7 @@ func (h *Hub) offer(w http.ResponseWriter, r *http.Request, p Peer) error {
 }
 
 // parseUpdateQuery parses the query of GET /v1/update and rejects unknown parameters.
-func asking(r *http.Request) (a Asking, err error) {
+func parseUpdateQuery(r *http.Request) (a UpdateQuery, err error) {
 	q := r.URL.Query()
 	for key := range q {
 		switch key {
@@ -212,7 +212,7 @@ func (h *Hub) part(w http.ResponseWriter, r *http.Request, p Peer, name string) 
 	head := w.Header()
 	head.Set("Content-Type", "application/octet-stream")
 	head.Set("Etag", `"`+hash.String()+`"`) // parts are content-addressed, so a range request is always valid
-	pace := &paced{ResponseWriter: w, hub: h, station: p.Station, r: r}
+	pace := &throttledWriter{ResponseWriter: w, hub: h, station: p.Station, r: r}
 	http.ServeContent(pace, r, "", time.Time{}, file)
 	h.o.Log.Info("release part sent", "station", uint32(p.Station), "part", hash.String()[:8], "bytes", pace.sent)
 	return nil
@@ -244,14 +244,14 @@ func (h *Hub) circular(w http.ResponseWriter, r *http.Request, p Peer) error {
 }
 
 func (h *Hub) report(w http.ResponseWriter, r *http.Request, p Peer) error {
-	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(requestTime)); err != nil {
+	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(requestTimeout)); err != nil {
 		return err
 	}
 	rep, err := ParseReport(r.Body)
 	if err != nil {
 		return err
 	}
-	if err := h.o.Releases.TakeReport(r.Context(), p, rep); err != nil {
+	if err := h.o.Releases.SubmitReport(r.Context(), p, rep); err != nil {
 		return err
 	}
 	w.WriteHeader(http.StatusNoContent)
@@ -260,7 +260,7 @@ func (h *Hub) report(w http.ResponseWriter, r *http.Request, p Peer) error {
 
 // throttledWriter writes in small chunks, each with its own deadline. It slows down while the
 // same station is sending records to this node.
-type paced struct {
+type throttledWriter struct {
 	http.ResponseWriter
 	hub     *Hub
 	station journal.Station
@@ -268,19 +268,19 @@ type paced struct {
 	sent    int
 }
 
-func (p *paced) Write(b []byte) (n int, err error) {
+func (p *throttledWriter) Write(b []byte) (n int, err error) {
 	for n < len(b) {
 		if p.hub.sessions.sending(p.station, time.Now()) {
 			select {
-			case <-time.After(paceWait):
+			case <-time.After(throttleWait):
 			case <-p.r.Context().Done():
 				return n, p.r.Context().Err()
 			}
 		}
-		if err := http.NewResponseController(p.ResponseWriter).SetWriteDeadline(time.Now().Add(writeLimit)); err != nil {
+		if err := http.NewResponseController(p.ResponseWriter).SetWriteDeadline(time.Now().Add(writeTimeout)); err != nil {
 			return n, err
 		}
-		k, err := p.ResponseWriter.Write(b[n:min(n+paceChunk, len(b))])
+		k, err := p.ResponseWriter.Write(b[n:min(n+throttleChunk, len(b))])
 		n += k
 		p.sent += k
 		p.hub.updates.count(k)

@@ -12,7 +12,7 @@ import (
 
 // probeTimeout is how long a station's older link has to answer a ping before a newer link
 // replaces it. It is a variable for tests.
-var probeTime = 5 * time.Second
+var probeTimeout = 5 * time.Second
 
 // maxPerStation bounds the connections of one station: a link and its successor.
 const maxPerStation = 2
@@ -26,7 +26,7 @@ type session struct {
 	opened chan struct{}   // closed by attach
 	pong   chan struct{}   // capacity 1
 	done   chan struct{}   // closed by leave
-	news   chan uint64     // capacity 1: newest message number to announce; nil unless subscribeMail was called
+	mail   chan uint64     // capacity 1: newest message number to announce; nil unless subscribeMail was called
 
 	level, ordered uint8 // from its welcome; set before attach
 
@@ -34,7 +34,7 @@ type session struct {
 
 	// lastMessage is when the station's latest message arrived, or nil. It has a monotonic
 	// reading, so that setting the clock back does not throttle downloads for hours.
-	spoke atomic.Pointer[time.Time]
+	lastMessage atomic.Pointer[time.Time]
 }
 
 // sessions tracks the active session of each station. A new connection from the same process
@@ -87,13 +87,13 @@ func (s *sessions) leave(st journal.Station, o *session) {
 // station on an unstable network has a free slot for its next connection. That session may
 // still be opening: the station can receive its welcome and lose the connection before attach
 // is called.
-func (s *sessions) clear(st journal.Station, o *session) bool {
-	for old := s.take(st, o, nil); old != nil; old = s.take(st, o, old) {
-		if old.boot != o.boot && old.answers() {
+func (s *sessions) activate(st journal.Station, o *session) bool {
+	for old := s.tryActivate(st, o, nil); old != nil; old = s.tryActivate(st, o, old) {
+		if old.boot != o.boot && old.probe() {
 			return false
 		}
 		s.end(old)
-		t := time.NewTimer(probeTime)
+		t := time.NewTimer(probeTimeout)
 		select {
 		case <-old.done:
 		case <-t.C:
@@ -105,7 +105,7 @@ func (s *sessions) clear(st journal.Station, o *session) bool {
 
 // tryActivate makes o the active session and returns nil, unless a session other than over is
 // active, which it returns. over is a session that has already been ended.
-func (s *sessions) take(st journal.Station, o, over *session) *session {
+func (s *sessions) tryActivate(st journal.Station, o, over *session) *session {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if old := s.open[st]; old != nil && old != over {
@@ -127,8 +127,8 @@ func (s *sessions) end(o *session) {
 }
 
 // probe pings the station and reports whether it responds in time.
-func (o *session) answers() bool {
-	opening := time.NewTimer(probeTime)
+func (o *session) probe() bool {
+	opening := time.NewTimer(probeTimeout)
 	defer opening.Stop()
 	select {
 	case <-o.opened:
@@ -141,10 +141,10 @@ func (o *session) answers() bool {
 	case <-o.pong:
 	default:
 	}
-	if err := o.ws.WriteControl(websocket.PingMessage, nil, time.Now().Add(probeTime)); err != nil {
+	if err := o.ws.WriteControl(websocket.PingMessage, nil, time.Now().Add(probeTimeout)); err != nil {
 		return false
 	}
-	t := time.NewTimer(probeTime)
+	t := time.NewTimer(probeTimeout)
 	defer t.Stop()
 	select {
 	case <-o.pong:
@@ -156,7 +156,7 @@ func (o *session) answers() bool {
 }
 
 // markAlive records that the station has responded.
-func (o *session) heard() {
+func (o *session) markAlive() {
 	select {
 	case o.pong <- struct{}{}:
 	default:
@@ -171,7 +171,7 @@ func (s *sessions) sending(st journal.Station, now time.Time) bool {
 	if o == nil {
 		return false
 	}
-	spoke := o.spoke.Load()
+	spoke := o.lastMessage.Load()
 	return spoke != nil && now.Sub(*spoke) < sendingFor
 }
 
@@ -179,39 +179,39 @@ func (s *sessions) sending(st journal.Station, now time.Time) bool {
 func (o *session) write(b []byte) error {
 	o.writing.Lock()
 	defer o.writing.Unlock()
-	if err := o.ws.SetWriteDeadline(time.Now().Add(writeLimit)); err != nil {
+	if err := o.ws.SetWriteDeadline(time.Now().Add(writeTimeout)); err != nil {
 		return err
 	}
 	return o.ws.WriteMessage(websocket.BinaryMessage, b)
 }
 
 // subscribeMail enables mail notifications for o.
-func (s *sessions) listen(o *session) {
+func (s *sessions) subscribeMail(o *session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	o.news = make(chan uint64, 1)
+	o.mail = make(chan uint64, 1)
 }
 
 // notifyMail queues a notification of a new message for the station's link, if it has a
 // subscribed one on this node. It does not block.
-func (s *sessions) tell(st journal.Station, number uint64) {
+func (s *sessions) notifyMail(st journal.Station, number uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.open[st]
-	if o == nil || o.news == nil {
+	if o == nil || o.mail == nil {
 		return
 	}
 	select {
-	case older := <-o.news:
+	case older := <-o.mail:
 		number = max(number, older)
 	default:
 	}
-	o.news <- number // cannot block: this is the only sender, and it holds the lock
+	o.mail <- number // cannot block: this is the only sender, and it holds the lock
 }
 
 // attach sets the WebSocket of o. If o has been replaced meanwhile, attach closes ws, which
 // ends its read loop.
-func (s *sessions) put(o *session, ws *websocket.Conn) {
+func (s *sessions) attach(o *session, ws *websocket.Conn) {
 	s.mu.Lock()
 	o.ws = ws
 	ended := o.ended || s.closed

@@ -12,7 +12,7 @@ import (
 )
 
 // No test here needs a probe to time out, so a slow machine must not cause one.
-func init() { probeTime = 2 * time.Minute }
+func init() { probeTimeout = 2 * time.Minute }
 
 // bothEnds returns the two ends of an open WebSocket.
 func bothEnds(t *testing.T) (hub, station *websocket.Conn) {
@@ -37,15 +37,15 @@ func bothEnds(t *testing.T) (hub, station *websocket.Conn) {
 
 // TestConnectionIsReplacedWhileOpening reconnects before the first link is attached. The first
 // link must neither stay open nor replace the second.
-func TestAConnectionIsReplacedWhileItOpens(t *testing.T) {
+func TestConnectionIsReplacedWhileOpening(t *testing.T) {
 	var s sessions
 	boot := [8]byte{1}
 	first := s.enter(7, boot)
-	if !s.clear(7, first) {
+	if !s.activate(7, first) {
 		t.Fatal("the first is refused")
 	}
 	second, cleared := s.enter(7, boot), make(chan bool)
-	go func() { cleared <- s.clear(7, second) }()
+	go func() { cleared <- s.activate(7, second) }()
 	for ended := false; !ended; time.Sleep(time.Millisecond) {
 		s.mu.Lock()
 		ended = first.ended
@@ -58,8 +58,8 @@ func TestAConnectionIsReplacedWhileItOpens(t *testing.T) {
 	}
 
 	hub, station := bothEnds(t)
-	s.put(first, hub)
-	if err := station.SetReadDeadline(time.Now().Add(probeTime)); err != nil {
+	s.attach(first, hub)
+	if err := station.SetReadDeadline(time.Now().Add(probeTimeout)); err != nil {
 		t.Fatal(err)
 	}
 	if _, _, err := station.ReadMessage(); err == nil || strings.Contains(err.Error(), "timeout") {
@@ -70,7 +70,7 @@ func TestAConnectionIsReplacedWhileItOpens(t *testing.T) {
 		t.Fatal("the second is refused")
 	}
 	hub, _ = bothEnds(t)
-	s.put(second, hub)
+	s.attach(second, hub)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.open[7] != second || s.busy[7] != 1 {
@@ -78,17 +78,17 @@ func TestAConnectionIsReplacedWhileItOpens(t *testing.T) {
 	}
 }
 
-func TestAnotherProcessDoesNotPushOutOneThatOpens(t *testing.T) {
+func TestSecondProcessCannotReplaceOpeningConnection(t *testing.T) {
 	var s sessions
 	first := s.enter(7, [8]byte{1})
-	s.clear(7, first)
+	s.activate(7, first)
 	second, cleared := s.enter(7, [8]byte{2}), make(chan bool)
-	go func() { cleared <- s.clear(7, second) }()
+	go func() { cleared <- s.activate(7, second) }()
 	hub, station := bothEnds(t)
-	hub.SetPongHandler(func(string) error { first.heard(); return nil })
+	hub.SetPongHandler(func(string) error { first.markAlive(); return nil })
 	go func() { _, _, _ = hub.ReadMessage() }()
 	go func() { _, _, _ = station.ReadMessage() }()
-	s.put(first, hub)
+	s.attach(first, hub)
 	if <-cleared {
 		t.Fatal("two copies of one station are let in")
 	}
@@ -103,11 +103,11 @@ func TestSendingEndsSoonAfterTheLastMessage(t *testing.T) {
 		t.Error("a station without a link is sending")
 	}
 	o := s.enter(7, [8]byte{1})
-	s.clear(7, o)
+	s.activate(7, o)
 	if s.sending(7, spoke) {
 		t.Error("a link that never spoke is sending")
 	}
-	o.spoke.Store(&spoke)
+	o.lastMessage.Store(&spoke)
 	for after, want := range map[time.Duration]bool{0: true, 1900 * time.Millisecond: true, 2100 * time.Millisecond: false, time.Hour: false} {
 		if s.sending(7, spoke.Add(after)) != want {
 			t.Errorf("%v after a message: sending is %v", after, !want)
@@ -122,12 +122,12 @@ func TestSendingEndsSoonAfterTheLastMessage(t *testing.T) {
 	}
 }
 
-func TestAMessageIsTimedWithoutTheClock(t *testing.T) {
+func TestMessageTimeIsMonotonic(t *testing.T) {
 	var s sessions
 	o := s.enter(7, [8]byte{1})
-	s.clear(7, o)
+	s.activate(7, o)
 	hub, station := bothEnds(t)
-	s.put(o, hub)
+	s.attach(o, hub)
 	if err := station.WriteMessage(websocket.BinaryMessage, []byte("x")); err != nil {
 		t.Fatal(err)
 	}
@@ -136,7 +136,7 @@ func TestAMessageIsTimedWithoutTheClock(t *testing.T) {
 	if err := l.run(t.Context(), func([]byte) error { return enough }); !errors.Is(err, enough) {
 		t.Fatal(err)
 	}
-	at := o.spoke.Load()
+	at := o.lastMessage.Load()
 	if at == nil || *at == at.Round(0) { // Round(0) takes the monotonic part away
 		t.Fatalf("the message came at %v", at)
 	}

@@ -37,11 +37,11 @@ func testBatch(t *testing.T, station journal.Station, size int) Outgoing {
 }
 
 // stepPipe connects a Client to a Server and checks the flow control rules.
-type line struct {
+type stepPipe struct {
 	t       *testing.T
 	client  *Client
 	server  *Server
-	kept    Kept
+	kept    BatchBuffer
 	flying  int // bytes under way
 	most    int
 	carried int
@@ -50,7 +50,7 @@ type line struct {
 	now     time.Duration
 }
 
-func (l *line) run(o Outgoing, verdict Verdict) (got *Verdict) {
+func (l *stepPipe) run(o Outgoing, verdict Result) (got *Result) {
 	l.t.Helper()
 	up := l.client.Step(ClientEvent{Offer: &o})
 	for len(up) > 0 {
@@ -61,8 +61,8 @@ func (l *line) run(o Outgoing, verdict Verdict) (got *Verdict) {
 			switch {
 			case e.Err != nil:
 				l.t.Fatal(e.Err)
-			case e.Verdict != nil:
-				return e.Verdict
+			case e.Result != nil:
+				return e.Result
 			}
 			m, err := ParseMessage(e.Send)
 			if err != nil {
@@ -86,7 +86,7 @@ func (l *line) run(o Outgoing, verdict Verdict) (got *Verdict) {
 	return nil
 }
 
-func (l *line) up(b []byte, verdict Verdict) (down [][]byte) {
+func (l *stepPipe) up(b []byte, verdict Result) (down [][]byte) {
 	effects := l.server.Step(ServerEvent{Message: b})
 	for len(effects) > 0 {
 		e := effects[0]
@@ -96,8 +96,8 @@ func (l *line) up(b []byte, verdict Verdict) (down [][]byte) {
 			l.t.Fatal(e.Err)
 		case e.Keep != nil:
 			l.kept = *e.Keep
-		case e.Take != nil:
-			effects = append(effects, l.server.Step(ServerEvent{Verdict: &verdict})...)
+		case e.Submit != nil:
+			effects = append(effects, l.server.Step(ServerEvent{Result: &verdict})...)
 		default:
 			down = append(down, e.Send)
 		}
@@ -105,13 +105,13 @@ func (l *line) up(b []byte, verdict Verdict) (down [][]byte) {
 	return down
 }
 
-func accepted(o Outgoing) Verdict {
-	return Verdict{Kind: VerdictAccepted, Seq: o.Last, Hash: o.PostHash}
+func accepted(o Outgoing) Result {
+	return Result{Kind: ResultAccepted, Seq: o.Last, Hash: o.PostHash}
 }
 
-func TestSlowLineHasLittleUnderWay(t *testing.T) {
+func TestSlowConnectionKeepsSmallWindow(t *testing.T) {
 	o := testBatch(t, 7, 150_000)
-	l := &line{t: t, client: NewClient(Welcome{Window: maxWindow}), server: NewServer(7, Kept{}), cut: -1, rtt: 3 * time.Second}
+	l := &stepPipe{t: t, client: NewClient(Welcome{Window: maxWindow}), server: NewServer(7, BatchBuffer{}), cut: -1, rtt: 3 * time.Second}
 	if v := l.run(o, accepted(o)); v.Hash != o.PostHash || v.Seq != o.Last {
 		t.Fatalf("%+v", v)
 	}
@@ -123,9 +123,9 @@ func TestSlowLineHasLittleUnderWay(t *testing.T) {
 	}
 }
 
-func TestQuickLineOpensItsWindow(t *testing.T) {
+func TestFastConnectionGrowsWindow(t *testing.T) {
 	o := testBatch(t, 7, 250_000)
-	l := &line{t: t, client: NewClient(Welcome{Window: maxWindow}), server: NewServer(7, Kept{}), cut: -1, rtt: 5 * time.Millisecond}
+	l := &stepPipe{t: t, client: NewClient(Welcome{Window: maxWindow}), server: NewServer(7, BatchBuffer{}), cut: -1, rtt: 5 * time.Millisecond}
 	l.run(o, accepted(o))
 	if l.most <= 2*FirstSlice {
 		t.Fatalf("only %d bytes under way on a quick line", l.most)
@@ -134,10 +134,10 @@ func TestQuickLineOpensItsWindow(t *testing.T) {
 
 // TestSendResumesAtOffset disconnects after each message. The next link must send only the
 // missing bytes.
-func TestResumeAtTheByte(t *testing.T) {
+func TestSendResumesAtOffset(t *testing.T) {
 	o := testBatch(t, 7, 100_000)
 	for cut := range 30 {
-		first := &line{t: t, client: NewClient(Welcome{}), server: NewServer(7, Kept{}), cut: cut, rtt: time.Second}
+		first := &stepPipe{t: t, client: NewClient(Welcome{}), server: NewServer(7, BatchBuffer{}), cut: cut, rtt: time.Second}
 		if v := first.run(o, accepted(o)); v != nil {
 			continue
 		}
@@ -145,7 +145,7 @@ func TestResumeAtTheByte(t *testing.T) {
 		if first.kept.Size > 0 {
 			w.Have = &Partial{ID: first.kept.ID, Offset: uint32(len(first.kept.Data))}
 		}
-		second := &line{t: t, client: NewClient(w), server: NewServer(7, first.kept), cut: -1, rtt: time.Second}
+		second := &stepPipe{t: t, client: NewClient(w), server: NewServer(7, first.kept), cut: -1, rtt: time.Second}
 		if v := second.run(o, accepted(o)); v.Hash != o.PostHash {
 			t.Fatalf("cut after %d messages: %+v", cut, v)
 		}
@@ -155,20 +155,20 @@ func TestResumeAtTheByte(t *testing.T) {
 	}
 }
 
-func TestUnknownOutcomeCostsNoBytesAgain(t *testing.T) {
+func TestRetryAfterUnknownOutcomeSendsNoData(t *testing.T) {
 	o := testBatch(t, 7, 5000)
-	l := &line{t: t, client: NewClient(Welcome{}), server: NewServer(7, Kept{}), cut: -1}
-	if v := l.run(o, Verdict{Kind: VerdictUnknown}); v.Kind != VerdictUnknown {
+	l := &stepPipe{t: t, client: NewClient(Welcome{}), server: NewServer(7, BatchBuffer{}), cut: -1}
+	if v := l.run(o, Result{Kind: ResultUnknown}); v.Kind != ResultUnknown {
 		t.Fatalf("%+v", v)
 	}
 	w := Welcome{Have: &Partial{ID: l.kept.ID, Offset: uint32(len(l.kept.Data))}}
-	again := &line{t: t, client: NewClient(w), server: NewServer(7, l.kept), cut: -1}
-	if v := again.run(o, accepted(o)); v.Kind != VerdictAccepted || again.carried != 0 {
+	again := &stepPipe{t: t, client: NewClient(w), server: NewServer(7, l.kept), cut: -1}
+	if v := again.run(o, accepted(o)); v.Kind != ResultAccepted || again.carried != 0 {
 		t.Fatalf("%+v after %d bytes", v, again.carried)
 	}
 }
 
-func TestForeignBatchesAndAnswersEndTheLink(t *testing.T) {
+func TestProtocolViolationsCloseLink(t *testing.T) {
 	foreign := testBatch(t, 8, 100)
 	offer := Message{Type: TypeOffer, Size: uint32(len(foreign.Batch)), ID: foreign.id, Data: foreign.Batch}
 	wrongID := offer
@@ -182,11 +182,11 @@ func TestForeignBatchesAndAnswersEndTheLink(t *testing.T) {
 		"a hub's message":         {{Type: TypeHave}},
 		"another lane":            {{Type: TypeOffer, Size: 9, Data: []byte{1}}, {Type: TypeSlice, Stream: 1, Offset: 1, Data: []byte{1}}},
 	} {
-		s := NewServer(7, Kept{})
+		s := NewServer(7, BatchBuffer{})
 		var err error
 		for _, m := range msgs {
 			for _, e := range s.Step(ServerEvent{Message: m.Marshal()}) {
-				if e.Take != nil {
+				if e.Submit != nil {
 					t.Errorf("%s: reached the intake", name)
 				}
 				if e.Err != nil {
@@ -200,9 +200,9 @@ func TestForeignBatchesAndAnswersEndTheLink(t *testing.T) {
 	}
 	o := testBatch(t, 7, 100)
 	for name, m := range map[string]Message{
-		"an answer about other records": {Type: TypeVerdict, Brief: true, Verdict: Verdict{Kind: VerdictAccepted, Seq: o.Last, Hash: journal.Hash{1}}},
+		"an answer about other records": {Type: TypeResult, ShortHash: true, Result: Result{Kind: ResultAccepted, Seq: o.Last, Hash: journal.Hash{1}}},
 		"more than there is":            {Type: TypeHave, Offset: uint32(len(o.Batch)) + 1},
-		"another lane":                  {Type: TypeVerdict, Stream: 1, Verdict: accepted(o)},
+		"another lane":                  {Type: TypeResult, Stream: 1, Result: accepted(o)},
 		"a station's message":           {Type: TypeSlice, Data: []byte{1}},
 	} {
 		c := NewClient(Welcome{})
@@ -218,7 +218,7 @@ func TestPartialsAreBounded(t *testing.T) {
 	now := time.Unix(0, 0)
 	p := newPartials(1000, time.Hour)
 	for s := journal.Station(1); s <= 10; s++ {
-		p.put(s, Kept{ID: [16]byte{byte(s)}, Size: 500, Data: bytes.Repeat([]byte{byte(s)}, 300)}, now.Add(time.Duration(s)*time.Second))
+		p.put(s, BatchBuffer{ID: [16]byte{byte(s)}, Size: 500, Data: bytes.Repeat([]byte{byte(s)}, 300)}, now.Add(time.Duration(s)*time.Second))
 	}
 	if p.total > 1000 || len(p.byST) != 3 {
 		t.Fatalf("%d bytes of %d stations kept", p.total, len(p.byST))

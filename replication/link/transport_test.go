@@ -104,8 +104,8 @@ func TestHelloMustAgreeWithTheKey(t *testing.T) {
 		hello   link.Hello
 		want    error
 	}{
-		"a stranger's key":          {7, strangerKey, hello(7), link.ErrNotKnown},
-		"a station not known":       {9, stationKey, hello(9), link.ErrNotKnown},
+		"a stranger's key":          {7, strangerKey, hello(7), link.ErrKeyRejected},
+		"a station not known":       {9, stationKey, hello(9), link.ErrKeyRejected},
 		"hello for another station": {7, stationKey, hello(9), link.ErrProtocol},
 	} {
 		d := &link.Dialer{TLS: h.tls(t, tc.station, tc.key)}
@@ -119,14 +119,14 @@ func TestHelloMustAgreeWithTheKey(t *testing.T) {
 	later.Epoch = 2
 	d := &link.Dialer{TLS: h.tls(t, 7, stationKey)}
 	for want, say := range map[link.Status]link.Hello{link.StatusUpgrade: newer, link.StatusUnregistered: later} {
-		var refused *link.Refused
+		var refused *link.RefusedError
 		if _, err := d.Dial(ctx, h.addr, say); !errors.As(err, &refused) || refused.Welcome.Status != want {
 			t.Errorf("want %v: %v", want, err)
 		}
 	}
 }
 
-func TestABrowserHasNoBusinessHere(t *testing.T) {
+func TestPlainHTTPRequestsAreRejected(t *testing.T) {
 	h := newHub(t, nil)
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: h.tls(t, 7, stationKey)}}
 	for _, path := range []string{"/", "/link", "/link?x"} {
@@ -164,7 +164,7 @@ func chain(t *testing.T, h *hub, n int) (all []link.Outgoing) {
 	return all
 }
 
-func TestTableOfAcceptanceOverTheWire(t *testing.T) {
+func TestAcceptanceTableOverLink(t *testing.T) {
 	h := newHub(t, nil)
 	batches := chain(t, h, 3)
 	d := &link.Dialer{TLS: h.tls(t, 7, stationKey)}
@@ -175,12 +175,12 @@ func TestTableOfAcceptanceOverTheWire(t *testing.T) {
 	defer conn.Close()
 	for i, step := range []struct {
 		batch int
-		kind  link.VerdictKind
+		kind  link.ResultKind
 		seq   journal.Seq
 		want  journal.Seq
 	}{
-		{1, link.VerdictGap, 0, 1}, {0, link.VerdictAccepted, 1, 0}, {0, link.VerdictDuplicate, 1, 0},
-		{2, link.VerdictGap, 1, 2}, {1, link.VerdictAccepted, 2, 0}, {2, link.VerdictAccepted, 3, 0}, {1, link.VerdictDuplicate, 3, 0},
+		{1, link.ResultGap, 0, 1}, {0, link.ResultAccepted, 1, 0}, {0, link.ResultDuplicate, 1, 0},
+		{2, link.ResultGap, 1, 2}, {1, link.ResultAccepted, 2, 0}, {2, link.ResultAccepted, 3, 0}, {1, link.ResultDuplicate, 3, 0},
 	} {
 		v, err := conn.Send(context.Background(), batches[step.batch])
 		if err != nil {
@@ -189,7 +189,7 @@ func TestTableOfAcceptanceOverTheWire(t *testing.T) {
 		if v.Kind != step.kind || v.Seq != step.seq || v.Want != step.want {
 			t.Fatalf("step %d: %+v, want %+v", i, v, step)
 		}
-		if step.kind == link.VerdictAccepted && v.Hash != batches[step.batch].PostHash {
+		if step.kind == link.ResultAccepted && v.Hash != batches[step.batch].PostHash {
 			t.Fatalf("step %d: hash differs", i)
 		}
 	}
@@ -221,14 +221,14 @@ func TestNewConnectionOfTheSameProcessTakesOver(t *testing.T) {
 // silent never answers a batch.
 type silent struct{ link.Intake }
 
-func (s silent) Take(ctx context.Context, _ []byte) (link.Verdict, error) {
+func (s silent) Submit(ctx context.Context, _ []byte) (link.Result, error) {
 	<-ctx.Done()
-	return link.Verdict{}, fmt.Errorf("the hub is closing: %w", ctx.Err())
+	return link.Result{}, fmt.Errorf("the hub is closing: %w", ctx.Err())
 }
 
-func TestHubThatDoesNotAnswerIsGivenUp(t *testing.T) {
+func TestSendTimesOut(t *testing.T) {
 	h := newHub(t, func(in link.Intake) link.Intake { return silent{in} })
-	d := &link.Dialer{TLS: h.tls(t, 7, stationKey), Patience: 50 * time.Millisecond}
+	d := &link.Dialer{TLS: h.tls(t, 7, stationKey), ResponseTimeout: 50 * time.Millisecond}
 	conn, err := d.Dial(context.Background(), h.addr, hello(7))
 	if err != nil {
 		t.Fatal(err)

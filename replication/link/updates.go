@@ -91,7 +91,7 @@ type Peer struct {
 }
 
 // UpdateQuery describes a station that checks for a newer release.
-type Asking struct {
+type UpdateQuery struct {
 	App      string   // the running version
 	Sequence uint64   // its release number; 0 if it was not installed from a release
 	Systems  []string // platforms that the station can use, e.g. "linux/amd64", "image/amd64/root"
@@ -181,11 +181,11 @@ func strictJSON(r io.Reader, max int64, into any) error {
 // return the errors below.
 type Releases interface {
 	// Offer returns the newest release that matches the query, or nil if there is none.
-	Offer(ctx context.Context, p Peer, a Asking) (*Offer, error)
+	Offer(ctx context.Context, p Peer, a UpdateQuery) (*Offer, error)
 	// Part opens a file of a release.
 	Part(ctx context.Context, p Peer, h Hash) (io.ReadSeekCloser, error)
 	// SubmitReport stores a report and returns when it is committed.
-	TakeReport(ctx context.Context, p Peer, r Report) error
+	SubmitReport(ctx context.Context, p Peer, r Report) error
 	// Circular returns the oldest circular that is not in have, or nil if there is none.
 	Circular(ctx context.Context, p Peer, have []Hash) ([]byte, error)
 	// SignerRootsFor returns the province's root certificates as concatenated DER.
@@ -195,22 +195,22 @@ type Releases interface {
 // Errors returned by Releases.
 var (
 	// ErrFenced means that the station is fenced or its key is not that of its current epoch.
-	ErrFencedOut = errors.New("this epoch of the station is fenced")
+	ErrFenced = errors.New("this epoch of the station is fenced")
 	// ErrNoPart means that no release available to the station contains the file.
 	ErrNoPart = errors.New("no release has this part")
 	// ErrUnavailable means that this node cannot serve the request now. Retry later or on another node.
-	ErrNotYet = errors.New("temporarily unavailable")
+	ErrUnavailable = errors.New("temporarily unavailable")
 	// ErrConflict means that the request conflicts with the hub's state. A retry would fail too.
-	ErrSenseless = errors.New("request rejected")
+	ErrConflict = errors.New("request rejected")
 )
 
 // NotLeaderError means that the node is not the leader. Leader is the leader's link address, or
 // "" if it is unknown.
-type Elsewhere struct {
+type NotLeaderError struct {
 	Leader string `json:"leader"`
 }
 
-func (e *Elsewhere) Error() string { return "this node does not lead the hub" }
+func (e *NotLeaderError) Error() string { return "this node does not lead the hub" }
 
 // retryLater is the Retry-After delay sent with ErrUnavailable.
 const retryLater = 30 * time.Second

@@ -10,7 +10,7 @@ import (
 	"tramxa/replication/link"
 )
 
-func TestRecordsGoBeforeParts(t *testing.T) {
+func TestDownloadIsThrottledWhileSending(t *testing.T) {
 	h := newHub(t, nil)
 	offer := h.releases.Publish(9, "linux/amd64", make([]byte, 200<<10))
 	path := link.PartPath + offer.Parts[0].SHA256.String()

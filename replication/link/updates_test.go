@@ -88,7 +88,7 @@ func (h *hub) get(t *testing.T, method, path, body string, head http.Header) (*h
 	return resp, b
 }
 
-func TestRequestsAreTakenStrictly(t *testing.T) {
+func TestInvalidUpdateRequestsAreRejected(t *testing.T) {
 	h := newHub(t, nil)
 	offer := h.releases.Publish(9, "linux/amd64", []byte("0123456789"))
 	part := link.PartPath + offer.Parts[0].SHA256.String()
@@ -139,7 +139,7 @@ func TestRequestsAreTakenStrictly(t *testing.T) {
 }
 
 // TestConcurrentRequestLimit checks the limit for one station.
-func TestAFewAtOnce(t *testing.T) {
+func TestConcurrentRequestLimit(t *testing.T) {
 	h := newHub(t, nil)
 	hold, inside := make(chan struct{}), make(chan struct{}, 3)
 	h.releases.Fault = func() error { inside <- struct{}{}; <-hold; return nil }

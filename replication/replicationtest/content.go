@@ -9,21 +9,21 @@ import (
 )
 
 // generated holds the IDs that a station has created, for later entries to refer to.
-type made struct {
+type generated struct {
 	serial     uint32
 	area       population.ID
 	households []population.ID
 	persons    []population.ID
 }
 
-func (m made) clone() made {
+func (m generated) clone() generated {
 	m.households, m.persons = slices.Clone(m.households), slices.Clone(m.persons)
 	return m
 }
 
 func (s *Station) mint() population.ID {
-	s.made.serial++
-	return population.NewID(population.Mint(s.Origin.Mint), s.made.serial)
+	s.generated.serial++
+	return population.NewID(population.Mint(s.Origin.Mint), s.generated.serial)
 }
 
 // Grow appends n synthetic records to the register lane: households, births, deaths, changes
@@ -41,11 +41,11 @@ func (s *Station) Grow(n int) error {
 }
 
 func (s *Station) grow() error {
-	if s.made.area == 0 {
-		s.made.area = s.mint()
-		return s.write(population.AreaDefined{ID: s.made.area, Number: 1, Unit: 23764, Hamlet: "Làng Mẫu", Date: day(2026, 1, 1)})
+	if s.generated.area == 0 {
+		s.generated.area = s.mint()
+		return s.write(population.AreaDefined{ID: s.generated.area, Number: 1, Unit: 23764, Hamlet: "Làng Mẫu", Date: day(2026, 1, 1)})
 	}
-	if len(s.made.households) == 0 {
+	if len(s.generated.households) == 0 {
 		return s.write(s.household())
 	}
 	period := population.MonthPeriod(2026, 3)
@@ -54,14 +54,14 @@ func (s *Station) grow() error {
 		return s.write(s.household())
 	case k < 60:
 		id := s.mint()
-		e := population.Birth{Household: pick(s, s.made.households), Order: 1, Period: period,
+		e := population.Birth{Household: pick(s, s.generated.households), Order: 1, Period: period,
 			Child: population.Member{ID: id, Relation: population.RelChild, Facts: s.facts(2026)}}
-		s.made.persons = append(s.made.persons, id)
+		s.generated.persons = append(s.generated.persons, id)
 		return s.write(e)
 	case k < 70:
-		return s.write(population.Death{Person: pick(s, s.made.persons), Date: day(2026, 3, 1+s.rng.IntN(28)), Period: period})
+		return s.write(population.Death{Person: pick(s, s.generated.persons), Date: day(2026, 3, 1+s.rng.IntN(28)), Period: period})
 	case k < 92:
-		return s.write(population.InformationChanged{Person: pick(s, s.made.persons), Changed: []population.Field{population.FieldName},
+		return s.write(population.InformationChanged{Person: pick(s, s.generated.persons), Changed: []population.Field{population.FieldName},
 			To: population.Facts{Name: s.name()}, Date: day(2026, 3, 2), Period: period})
 	case k < 95:
 		last := uint64(len(s.lanes[0].records))
@@ -77,17 +77,17 @@ func (s *Station) grow() error {
 }
 
 func (s *Station) household() population.HouseholdOpened {
-	h := population.HouseholdOpened{ID: s.mint(), Type: population.KindFamily, Area: s.made.area,
-		Number: population.HouseholdNumber{Number: uint32(len(s.made.households) + 1)}, Date: day(2026, 1, 1), Period: population.MonthPeriod(2026, 1)}
+	h := population.HouseholdOpened{ID: s.mint(), Type: population.KindFamily, Area: s.generated.area,
+		Number: population.HouseholdNumber{Number: uint32(len(s.generated.households) + 1)}, Date: day(2026, 1, 1), Period: population.MonthPeriod(2026, 1)}
 	for i := range 1 + s.rng.IntN(5) {
 		m := population.Member{ID: s.mint(), Relation: population.RelOther, Facts: s.facts(1930 + s.rng.IntN(90))}
 		if i == 0 {
 			m.Relation = population.RelHead
 		}
 		h.Members = append(h.Members, m)
-		s.made.persons = append(s.made.persons, m.ID)
+		s.generated.persons = append(s.generated.persons, m.ID)
 	}
-	s.made.households = append(s.made.households, h.ID)
+	s.generated.households = append(s.generated.households, h.ID)
 	return h
 }
 

@@ -15,24 +15,24 @@ import (
 )
 
 // linkServer serves the link port of a running node.
-type door struct {
+type linkServer struct {
 	stop context.CancelFunc
 	done chan struct{}
 }
 
 // startLinkServer serves links for h at addr.
-func openDoor(t testing.TB, h *hub.Hub, node *identity.Node, addr string) *door {
+func startLinkServer(t testing.TB, h *hub.Hub, node *identity.Node, addr string) *linkServer {
 	t.Helper()
 	ln, err := net.Listen("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	end, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.Known), Intake: h, Archive: h, Releases: h, Post: h})
+	end, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.Known), Intake: h, Archive: h, Releases: h, Mailboxes: h})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	d := &door{cancel, make(chan struct{})}
+	d := &linkServer{cancel, make(chan struct{})}
 	go func() {
 		defer close(d.done)
 		if err := end.Serve(ctx, ln); err != nil {
@@ -42,7 +42,7 @@ func openDoor(t testing.TB, h *hub.Hub, node *identity.Node, addr string) *door 
 	return d
 }
 
-func (d *door) close() {
+func (d *linkServer) close() {
 	if d != nil {
 		d.stop()
 		<-d.done
@@ -61,7 +61,7 @@ type Outbox struct {
 var _ spoke.Outbox = (*Outbox)(nil)
 
 // Outbox returns an Outbox for s with its cursor at 0.
-func (w *World) Outbox(s *Station) *Outbox { return &Outbox{Station: s, o: w.Oracle} }
+func (w *Cluster) Outbox(s *Station) *Outbox { return &Outbox{Station: s, o: w.Oracle} }
 
 // Head returns the sequence and chain hash of the last record.
 func (b *Outbox) Head() (journal.Seq, journal.Hash) { return b.Station.Head(journal.LaneRegister) }
@@ -120,11 +120,11 @@ func (b *Outbox) SetAcked(_ context.Context, seq journal.Seq, _ journal.Hash, _ 
 }
 
 // maxUnacked bounds a station's unacknowledged records under load, so that a slow machine can catch up.
-const farAhead = 150
+const maxUnacked = 150
 
 // LinkLoad makes every station write records and send them with a real Spoke. stop ends the
 // writing, waits until all records are acknowledged, and stops the spokes.
-func (w *World) LinkLoad() (stop func()) {
+func (w *Cluster) LinkLoad() (stop func()) {
 	w.T.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	writing, enough := context.WithCancel(ctx)
@@ -140,7 +140,7 @@ func (w *World) LinkLoad() (stop func()) {
 		spokes.Go(func() { _ = sp.Run(ctx) }) // returns when ctx is done
 		writers.Go(func() {
 			for writing.Err() == nil {
-				if head, _ := box.Head(); head < box.Acked()+farAhead {
+				if head, _ := box.Head(); head < box.Acked()+maxUnacked {
 					if err := s.Grow(3); err != nil {
 						w.T.Error(err)
 					}
@@ -152,7 +152,7 @@ func (w *World) LinkLoad() (stop func()) {
 	return func() {
 		enough()
 		writers.Wait()
-		for end := time.Now().Add(Patience); ; time.Sleep(10 * time.Millisecond) {
+		for end := time.Now().Add(Timeout); ; time.Sleep(10 * time.Millisecond) {
 			behind := 0
 			for _, b := range boxes {
 				if head, _ := b.Head(); b.Acked() < head {
@@ -172,7 +172,7 @@ func (w *World) LinkLoad() (stop func()) {
 	}
 }
 
-func (w *World) spoke(box *Outbox) (*spoke.Spoke, error) {
+func (w *Cluster) spoke(box *Outbox) (*spoke.Spoke, error) {
 	s := box.Station
 	conf, err := identity.ClientTLS(identity.ClientOptions{Station: s.Origin.Station, Key: s.Key, Pin: w.Nodes[0].o.Node.Pin, Metered: true})
 	if err != nil {
@@ -183,7 +183,7 @@ func (w *World) spoke(box *Outbox) (*spoke.Spoke, error) {
 		addresses = append(addresses, p.Link)
 	}
 	return spoke.New(spoke.Options{Outbox: box, Origin: s.Origin, Secret: s.Secret, Signer: s.Key,
-		Dialer: &link.Dialer{TLS: conf, HandshakeTimeout: 15 * time.Second, Patience: 15 * time.Second}, Addresses: addresses,
+		Dialer: &link.Dialer{TLS: conf, HandshakeTimeout: 15 * time.Second, ResponseTimeout: 15 * time.Second}, Addresses: addresses,
 		Install: [16]byte{1}, Boot: [8]byte{byte(s.Origin.Station)}, App: "test",
 		MinBackoff: 20 * time.Millisecond, MaxBackoff: 200 * time.Millisecond, StoppedRetry: time.Second})
 }

@@ -12,7 +12,7 @@ import (
 
 // Load makes every station write records and submit them directly to the nodes. stop ends the
 // load and waits for it.
-func (w *World) Load() (stop func()) {
+func (w *Cluster) Load() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	for i, s := range w.Stations {
@@ -29,7 +29,7 @@ func (w *World) Load() (stop func()) {
 // watermark, and starts over after any failure. About one batch in five is duplicated or
 // preceded by one that leaves a gap.
 type driver struct {
-	w     *World
+	w     *Cluster
 	s     *Station
 	rng   *rand.Rand
 	node  int
@@ -51,7 +51,7 @@ func (d *driver) session(ctx context.Context) bool {
 	if h == nil {
 		return false
 	}
-	if head, _ := d.s.Head(0); head < d.acked+farAhead { // do not grow without bound while there is no leader
+	if head, _ := d.s.Head(0); head < d.acked+maxUnacked { // do not grow without bound while there is no leader
 		if err := d.s.Grow(1 + d.rng.IntN(12)); err != nil {
 			d.w.T.Error(err)
 			return false
@@ -72,7 +72,7 @@ func (d *driver) session(ctx context.Context) bool {
 		d.w.T.Errorf("station %d: the hub claims %d, the station ends at %d", d.s.Origin.Station, mark.Seq, seq)
 		return false
 	}
-	d.w.Oracle.promised(d.w.T, d.s, mark.Seq)
+	d.w.Oracle.checkWatermark(d.w.T, d.s, mark.Seq)
 	d.acked = mark.Seq
 	for next := mark.Seq + 1; next <= seq; {
 		to, ok := d.send(ctx, h, next)
@@ -87,7 +87,7 @@ func (d *driver) session(ctx context.Context) bool {
 func (d *driver) send(ctx context.Context, h link.Intake, next journal.Seq) (journal.Seq, bool) {
 	if head, _ := d.s.Head(0); d.rng.IntN(10) == 0 && next+2 <= head {
 		if b, _, err := d.s.Batch(0, next+2, 3); err == nil {
-			if v, err := h.Take(ctx, b); err == nil && v.Kind == link.VerdictAccepted {
+			if v, err := h.Submit(ctx, b); err == nil && v.Kind == link.ResultAccepted {
 				d.w.T.Errorf("station %d: a batch that leaves a gap was accepted", d.s.Origin.Station)
 			}
 		}
@@ -97,12 +97,12 @@ func (d *driver) send(ctx context.Context, h link.Intake, next journal.Seq) (jou
 		d.w.T.Error(err)
 		return 0, false
 	}
-	v, err := h.Take(ctx, b)
+	v, err := h.Submit(ctx, b)
 	if err == nil && d.rng.IntN(10) == 0 {
-		v, err = h.Take(ctx, b)
+		v, err = h.Submit(ctx, b)
 	}
-	if err != nil || v.Kind != link.VerdictAccepted && v.Kind != link.VerdictDuplicate {
-		if err == nil && (v.Kind == link.VerdictFork || v.Kind == link.VerdictFenced || v.Kind == link.VerdictUnregistered) {
+	if err != nil || v.Kind != link.ResultAccepted && v.Kind != link.ResultDuplicate {
+		if err == nil && (v.Kind == link.ResultFork || v.Kind == link.ResultFenced || v.Kind == link.ResultUnregistered) {
 			d.w.T.Errorf("station %d: batch from %d answered with %v", d.s.Origin.Station, next, v.Kind)
 		}
 		return 0, false

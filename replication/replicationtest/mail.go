@@ -6,7 +6,7 @@ import (
 
 // Mail returns a station's mail client for the given nodes, or for all if none are given. It
 // needs Options.Links.
-func (w *World) Mail(s *Station, nodes ...*Node) *spoke.Mail {
+func (w *Cluster) Mail(s *Station, nodes ...*Node) *spoke.Mail {
 	w.T.Helper()
 	u := w.Updates(s, nodes...)
 	return &spoke.Mail{Dialer: u.Dialer, Addresses: u.Addresses}

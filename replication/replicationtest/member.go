@@ -13,7 +13,7 @@ import (
 )
 
 // WipeDisk deletes the data of a stopped node, but not its name and certificate.
-func (w *World) Empty(n *Node) {
+func (w *Cluster) WipeDisk(n *Node) {
 	w.T.Helper()
 	list, err := os.ReadDir(n.Dir)
 	if err != nil {
@@ -29,7 +29,7 @@ func (w *World) Empty(n *Node) {
 }
 
 // Start starts a stopped node.
-func (w *World) Start(n *Node) {
+func (w *Cluster) Start(n *Node) {
 	w.T.Helper()
 	n.start(w.T)
 }
@@ -39,7 +39,7 @@ func (n *Node) Change(tune func(*hub.Options)) { tune(&n.o) }
 
 // NewNode creates a node that is configured with the existing peers but is neither started nor
 // a member.
-func (w *World) Seat() *Node {
+func (w *Cluster) NewNode() *Node {
 	w.T.Helper()
 	number := 0
 	for _, n := range w.Nodes {
@@ -49,7 +49,7 @@ func (w *World) Seat() *Node {
 		}
 		number = max(number, i)
 	}
-	n := w.seats(number+1, []string{"", "", ""})[0]
+	n := w.newNodes(number+1, []string{"", "", ""})[0]
 	self := hub.Peer{ID: n.ID, Raft: n.o.Bind, Link: n.ID + ".example:443"}
 	n.o.Peers = append([]hub.Peer{self}, w.Peers()...)
 	w.Nodes = append(w.Nodes, n)
@@ -58,9 +58,9 @@ func (w *World) Seat() *Node {
 
 // WaitStatus waits until is returns true for the node's status. want describes the condition
 // for the failure message.
-func (w *World) WaitStatus(n *Node, want string, is func(hub.Status) bool) {
+func (w *Cluster) WaitStatus(n *Node, want string, is func(hub.Status) bool) {
 	w.T.Helper()
-	ctx, cancel := context.WithTimeout(w.T.Context(), Patience)
+	ctx, cancel := context.WithTimeout(w.T.Context(), Timeout)
 	defer cancel()
 	for s := n.Hub().Status(); !is(s); s = n.Hub().Status() {
 		if ctx.Err() != nil {
@@ -81,6 +81,6 @@ func (n *Node) Peer() hub.Peer {
 }
 
 // Forget removes a node from w.Nodes, so that later checks skip it.
-func (w *World) Forget(n *Node) {
+func (w *Cluster) Forget(n *Node) {
 	w.Nodes = slices.DeleteFunc(w.Nodes, func(o *Node) bool { return o == n })
 }

@@ -43,7 +43,7 @@ func (o *Oracle) acknowledged(s *Station, at journal.Seq) {
 }
 
 // WaitProgress waits for another acknowledgment, and fails the test if none comes in time.
-func (w *World) WaitProgress(within time.Duration) {
+func (w *Cluster) WaitProgress(within time.Duration) {
 	w.T.Helper()
 	before, _ := w.Oracle.Acknowledged()
 	for end := time.Now().Add(within); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
@@ -58,7 +58,7 @@ func (w *World) WaitProgress(within time.Duration) {
 }
 
 // checkWatermark fails the test if a leader reports a watermark below an acknowledged record.
-func (o *Oracle) promised(t testing.TB, s *Station, at journal.Seq) {
+func (o *Oracle) checkWatermark(t testing.TB, s *Station, at journal.Seq) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if acked := o.acked[s.Origin.Station]; at < acked {
@@ -69,10 +69,10 @@ func (o *Oracle) promised(t testing.TB, s *Station, at journal.Seq) {
 // Check calls Heal and then verifies that every node has every acknowledged record in order,
 // that each register equals the fold of its station's journal, and that all nodes have the same
 // state.
-func (w *World) Check() {
+func (w *Cluster) Check() {
 	w.T.Helper()
 	w.Heal()
-	w.WaitSame(Patience)
+	w.WaitConverged(Timeout)
 	for _, n := range w.Nodes {
 		if s := n.Hub().Status(); s.Diverged != "" || s.Error != "" {
 			w.T.Errorf("%s: %+v", n.ID, s)

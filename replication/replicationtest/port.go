@@ -13,7 +13,7 @@ import (
 
 // Timeout is a generous limit for any operation of a healthy hub on a busy machine. It exists
 // only to end a hang.
-const Patience = 3 * time.Minute
+const Timeout = 3 * time.Minute
 
 const loopback = "127.0.0.1"
 
@@ -24,25 +24,25 @@ const firstPort, ports = 10_000, 10_000
 
 // usedAddrs holds the addresses that this process has handed out. None is handed out twice, so
 // a test may close a listener and reopen it.
-var given struct {
+var usedAddrs struct {
 	sync.Mutex
 	addresses map[string]bool
 }
 
-func give(address string) bool {
-	given.Lock()
-	defer given.Unlock()
-	if given.addresses == nil {
-		given.addresses = map[string]bool{}
+func claimAddr(address string) bool {
+	usedAddrs.Lock()
+	defer usedAddrs.Unlock()
+	if usedAddrs.addresses == nil {
+		usedAddrs.addresses = map[string]bool{}
 	}
-	fresh := !given.addresses[address]
-	given.addresses[address] = true
+	fresh := !usedAddrs.addresses[address]
+	usedAddrs.addresses[address] = true
 	return fresh
 }
 
 // ownHost returns a loopback address unique to this process, if the system has several. Tests
 // of other packages then cannot take the ports of a killed node.
-var own = sync.OnceValue(func() string {
+var ownHost = sync.OnceValue(func() string {
 	pid := os.Getpid()
 	host := fmt.Sprintf("127.%d.%d.%d", 1+pid>>16&0x7f, pid>>8&0xff, pid&0xff)
 	l, err := net.Listen("tcp", host+":0")
@@ -61,7 +61,7 @@ func listen(host string) (net.Listener, error) {
 	err := errors.New("all ports were handed out before")
 	for range 100 {
 		address := fmt.Sprintf("%s:%d", host, firstPort+rand.IntN(ports))
-		if !give(address) {
+		if !claimAddr(address) {
 			continue
 		}
 		var l net.Listener
@@ -75,10 +75,10 @@ func listen(host string) (net.Listener, error) {
 // FreeAddress returns an unused loopback address.
 func FreeAddress(t testing.TB) string {
 	t.Helper()
-	return free(t, loopback)
+	return freeAddr(t, loopback)
 }
 
-func free(t testing.TB, host string) string {
+func freeAddr(t testing.TB, host string) string {
 	t.Helper()
 	l, err := listen(host)
 	if err != nil {

@@ -19,10 +19,10 @@ type Station struct {
 	Secret  journal.Secret
 	Key     ed25519.PrivateKey
 
-	mu    sync.Mutex
-	rng   *rand.Rand
-	lanes [2]lane
-	made  made
+	mu        sync.Mutex
+	rng       *rand.Rand
+	lanes     [2]lane
+	generated generated
 }
 
 type lane struct {
@@ -58,7 +58,7 @@ func fill(rng *rand.Rand, b []byte) {
 func (s *Station) Clone(seed uint64) *Station {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	c := &Station{Origin: s.Origin, Genesis: s.Genesis, Secret: s.Secret, Key: s.Key, rng: rand.New(rand.NewPCG(seed, seed)), made: s.made.clone()}
+	c := &Station{Origin: s.Origin, Genesis: s.Genesis, Secret: s.Secret, Key: s.Key, rng: rand.New(rand.NewPCG(seed, seed)), generated: s.generated.clone()}
 	for l := range s.lanes {
 		c.lanes[l].records = append(c.lanes[l].records, s.lanes[l].records...)
 		c.lanes[l].hashes = append(c.lanes[l].hashes, s.lanes[l].hashes...)

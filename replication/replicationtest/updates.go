@@ -18,7 +18,7 @@ import (
 
 // Updates returns a station's update client for the given nodes, or for all if none are given.
 // It needs Options.Links.
-func (w *World) Updates(s *Station, nodes ...*Node) *spoke.Updates {
+func (w *Cluster) Updates(s *Station, nodes ...*Node) *spoke.Updates {
 	w.T.Helper()
 	conf, err := identity.ClientTLS(identity.ClientOptions{Station: s.Origin.Station, Key: s.Key, Pin: w.Nodes[0].o.Node.Pin, Metered: true})
 	if err != nil {
@@ -27,7 +27,7 @@ func (w *World) Updates(s *Station, nodes ...*Node) *spoke.Updates {
 	if len(nodes) == 0 {
 		nodes = w.Nodes
 	}
-	u := &spoke.Updates{Dialer: &link.Dialer{TLS: conf, HandshakeTimeout: Patience, Patience: Patience},
+	u := &spoke.Updates{Dialer: &link.Dialer{TLS: conf, HandshakeTimeout: Timeout, ResponseTimeout: Timeout},
 		MinBackoff: 10 * time.Millisecond, MaxBackoff: 50 * time.Millisecond}
 	for _, n := range nodes {
 		u.Addresses = append(u.Addresses, n.link)

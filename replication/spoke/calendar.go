@@ -36,8 +36,8 @@ func (u *Updates) Calendar(ctx context.Context, have string) (calendar []byte, c
 }
 
 // readCalendar passes the calendar in the hub's response file to Options.Calendar.
-func (c *Carrier) readCalendar(w link.Welcome, pieces []courier.Piece) error {
-	i := slices.IndexFunc(pieces, func(p courier.Piece) bool { return p.Kind == courier.Calendar })
+func (c *Courier) readCalendar(w link.Welcome, pieces []courier.Chunk) error {
+	i := slices.IndexFunc(pieces, func(p courier.Chunk) bool { return p.Kind == courier.Calendar })
 	if i < 0 || c.s.o.Calendar == nil {
 		return nil
 	}

@@ -19,7 +19,7 @@ func TestCircularsAreFetchedOnce(t *testing.T) {
 			t.Fatalf("%q, %v from a hub that has none", file, err)
 		}
 		for _, want := range []string{"one", "two"} {
-			r.Circulate([]byte(want))
+			r.AddCircular([]byte(want))
 			file, err := u.Circular(t.Context(), have)
 			if string(file) != want || err != nil {
 				t.Fatalf("%q, %v; want %q", file, err, want)

@@ -15,7 +15,7 @@ import (
 
 // ErrNotArchived means that the hub lacks some of the requested records: they were never sent,
 // or the hub was restored from an older backup.
-var ErrNotHeld = errors.New("the hub does not hold these records")
+var ErrNotArchived = errors.New("the hub does not hold these records")
 
 // fetchTries bounds consecutive connections that make no progress.
 const fetchTries = 6
@@ -38,7 +38,7 @@ type Fetcher struct {
 }
 
 // Range selects records of one epoch and lane, and holds the key and secret that verify them.
-type Wanted struct {
+type Range struct {
 	Epoch    journal.Epoch
 	Lane     journal.Lane
 	From, To journal.Seq       // inclusive; To 0 means up to the hub's watermark
@@ -51,17 +51,17 @@ type Wanted struct {
 // and that it follows the previous batch. Interrupted downloads are resumed. If the hub lacks
 // some records, Fetch delivers the earlier ones and returns ErrNotArchived. An error from fn
 // stops Fetch and is returned.
-func (f *Fetcher) Fetch(ctx context.Context, w Wanted, fn func(*batch.Batch) error) error {
+func (f *Fetcher) Fetch(ctx context.Context, w Range, fn func(*batch.Batch) error) error {
 	if f.Dialer == nil || len(f.Addresses) == 0 || f.Origin.Station == 0 || w.Epoch == 0 || w.From == 0 {
 		return errors.New("spoke: Fetch needs a dialer, addresses, station, epoch and first record")
 	}
-	g := fetching{f: f, w: w, fn: fn, next: w.From, log: f.Log}
+	g := fetchState{f: f, w: w, fn: fn, next: w.From, log: f.Log}
 	if g.log == nil {
 		g.log = slog.New(slog.DiscardHandler)
 	}
 	for failures := 0; ; {
 		before, held := g.next, len(g.got)
-		err := g.link(ctx)
+		err := g.useLink(ctx)
 		if err == nil || g.final != nil || ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())
 		}
@@ -86,9 +86,9 @@ func (f *Fetcher) Fetch(ctx context.Context, w Wanted, fn func(*batch.Batch) err
 }
 
 // fetchState is the state of one call of Fetch.
-type fetching struct {
+type fetchState struct {
 	f     *Fetcher
-	w     Wanted
+	w     Range
 	fn    func(*batch.Batch) error
 	log   *slog.Logger
 	next  journal.Seq   // next record to fetch
@@ -99,14 +99,14 @@ type fetching struct {
 }
 
 // useLink fetches over one link. It returns nil when the range is complete.
-func (g *fetching) link(ctx context.Context) error {
+func (g *fetchState) useLink(ctx context.Context) error {
 	conn, err := g.connect(ctx)
 	if err != nil {
 		return err
 	}
 	defer conn.Close()
 	for g.w.To == 0 || g.next <= g.w.To {
-		b, err := conn.Fetch(ctx, link.Place{Epoch: g.w.Epoch, Lane: g.w.Lane, Seq: g.next}, g.got)
+		b, err := conn.Fetch(ctx, link.BatchRef{Epoch: g.w.Epoch, Lane: g.w.Lane, Seq: g.next}, g.got)
 		if err != nil {
 			g.got = b
 			return err
@@ -116,22 +116,22 @@ func (g *fetching) link(ctx context.Context) error {
 			return nil
 		}
 		if len(b) == 0 {
-			return g.end(fmt.Errorf("%w: %d to %d", ErrNotHeld, g.next, g.w.To))
+			return g.fail(fmt.Errorf("%w: %d to %d", ErrNotArchived, g.next, g.w.To))
 		}
-		if err := g.take(b); err != nil {
-			return g.end(err)
+		if err := g.deliver(b); err != nil {
+			return g.fail(err)
 		}
 	}
 	return nil
 }
 
-func (g *fetching) end(err error) error {
+func (g *fetchState) fail(err error) error {
 	g.final = err
 	return err
 }
 
 // deliver verifies a batch and passes it to fn.
-func (g *fetching) take(raw []byte) error {
+func (g *fetchState) deliver(raw []byte) error {
 	b, err := batch.Decode(raw)
 	if err != nil {
 		return err
@@ -154,7 +154,7 @@ func (g *fetching) take(raw []byte) error {
 }
 
 // connect opens a read-only link, following redirects to the leader.
-func (g *fetching) connect(ctx context.Context) (*link.Conn, error) {
+func (g *fetchState) connect(ctx context.Context) (*link.Conn, error) {
 	clock := g.f.Clock
 	if clock == nil {
 		clock = func() (time.Time, bool) { return time.Now(), true }
@@ -170,18 +170,18 @@ func (g *fetching) connect(ctx context.Context) (*link.Conn, error) {
 	for range maxRedirects {
 		conn, err := g.f.Dialer.Dial(ctx, addr, hello)
 		if err == nil {
-			return g.able(conn)
+			return g.checkSupport(conn)
 		}
-		var refused *link.Refused
+		var refused *link.RefusedError
 		if !errors.As(err, &refused) {
-			if errors.Is(err, link.ErrNotKnown) {
-				return nil, g.end(joined(ErrUnregistered, err))
+			if errors.Is(err, link.ErrKeyRejected) {
+				return nil, g.fail(wrapCause(ErrUnregistered, err))
 			}
 			return nil, err
 		}
-		err = refusal(refused.Welcome)
-		if stopped(err) || errors.Is(err, ErrUnregistered) {
-			return nil, g.end(err)
+		err = welcomeError(refused.Welcome)
+		if needsOperator(err) || errors.Is(err, ErrUnregistered) {
+			return nil, g.fail(err)
 		}
 		if err != nil {
 			return nil, err
@@ -192,12 +192,12 @@ func (g *fetching) connect(ctx context.Context) (*link.Conn, error) {
 }
 
 // checkSupport returns conn if the hub supports read-only links, and closes it otherwise.
-func (g *fetching) able(conn *link.Conn) (*link.Conn, error) {
+func (g *fetchState) checkSupport(conn *link.Conn) (*link.Conn, error) {
 	for _, c := range conn.Welcome().Capabilities {
 		if c == link.CapFetch {
 			return conn, nil
 		}
 	}
 	conn.Close()
-	return nil, g.end(link.ErrNoFetch)
+	return nil, g.fail(link.ErrNoFetch)
 }

@@ -20,12 +20,12 @@ func (w *world) fetcher(t *testing.T) *Fetcher {
 	return &Fetcher{Dialer: w.dialer(t), Addresses: []string{"hub:1"}, Origin: genesis().Origin, Install: [16]byte{1}, Boot: [8]byte{9}, App: "test"}
 }
 
-func wanted(from, to journal.Seq) Wanted {
-	return Wanted{Epoch: 1, From: from, To: to, Key: stationKey.Public().(ed25519.PublicKey), Secret: epochSecret}
+func wanted(from, to journal.Seq) Range {
+	return Range{Epoch: 1, From: from, To: to, Key: stationKey.Public().(ed25519.PublicKey), Secret: epochSecret}
 }
 
 // fetched returns the records in w that f downloads.
-func fetched(f *Fetcher, w Wanted) (recs []journal.Record, err error) {
+func fetched(f *Fetcher, w Range) (recs []journal.Record, err error) {
 	err = f.Fetch(context.Background(), w, func(b *batch.Batch) error {
 		for _, r := range b.Records {
 			if r.Seq >= w.From && (w.To == 0 || r.Seq <= w.To) {
@@ -68,7 +68,7 @@ func sent(t *testing.T, w *world, n int) *outbox {
 }
 
 // TestFetchReturnsOwnRecords fetches ranges over connections that drop every few hundred bytes.
-func TestOwnRecordsComeBack(t *testing.T) {
+func TestFetchReturnsOwnRecords(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, node)
@@ -84,7 +84,7 @@ func TestOwnRecordsComeBack(t *testing.T) {
 		if got, err := fetched(w.fetcher(t), wanted(100, 0)); err != nil || len(got) != 31 {
 			t.Fatalf("to the end: %d records, %v", len(got), err)
 		}
-		if _, err := fetched(w.fetcher(t), wanted(100, 131)); !errors.Is(err, ErrNotHeld) {
+		if _, err := fetched(w.fetcher(t), wanted(100, 131)); !errors.Is(err, ErrNotArchived) {
 			t.Fatalf("one more than there are: %v", err)
 		}
 		dials, _ := w.net.used()
@@ -100,7 +100,7 @@ func TestOwnRecordsComeBack(t *testing.T) {
 }
 
 // TestFetchVerifiesBatches covers a wrong key, a wrong secret and an unrequested batch.
-func TestWhatIsFetchedIsVerified(t *testing.T) {
+func TestFetchVerifiesBatches(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, node)
@@ -119,7 +119,7 @@ func TestWhatIsFetchedIsVerified(t *testing.T) {
 		}
 		other = wanted(1, 40)
 		other.Epoch = 2
-		if got, err := fetched(w.fetcher(t), other); !errors.Is(err, ErrNotHeld) || len(got) > 0 {
+		if got, err := fetched(w.fetcher(t), other); !errors.Is(err, ErrNotArchived) || len(got) > 0 {
 			t.Errorf("another epoch: %d records, %v", len(got), err)
 		}
 		no := errors.New("no")
@@ -131,7 +131,7 @@ func TestWhatIsFetchedIsVerified(t *testing.T) {
 
 // TestFetchWhileSending checks that a fetch does not disturb sending, that a rewound station
 // may fetch, and that a fenced one may not.
-func TestReadingBesideSending(t *testing.T) {
+func TestFetchWhileSending(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, node)
@@ -176,7 +176,7 @@ func TestHubWithoutArchive(t *testing.T) {
 
 // TestHubRecordsRange checks that Records returns exactly the available records of a range and
 // rejects another history.
-func TestRecordsOfAStretch(t *testing.T) {
+func TestHubRecordsRange(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, node)
@@ -189,7 +189,7 @@ func TestRecordsOfAStretch(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s := journal.Stretch{Epoch: 1, From: r[0], To: r[1], Pre: pre}
+			s := journal.Range{Epoch: 1, From: r[0], To: r[1], Pre: pre}
 			var got []journal.Record
 			take := func(rec journal.Record) error { got = append(got, rec); return nil }
 			if err := h.Records(context.Background(), s, take); err != nil {

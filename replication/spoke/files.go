@@ -26,7 +26,7 @@ type Files interface {
 }
 
 // maxFileTime is how long a file exchange may delay new records.
-const fileSlice = 30 * time.Second
+const maxFileTime = 30 * time.Second
 
 // exchangeFiles replicates files over conn. more is true if it stopped early to let records
 // through. progress is true if the hub completed a put or a get.
@@ -42,7 +42,7 @@ func (s *Spoke) exchangeFiles(ctx context.Context, conn *link.Conn) (more, progr
 	}
 	more, err = s.o.Files.Exchange(ctx, call, func() bool {
 		head, _ := s.lanes[0].Head()
-		return head > s.lanes[0].done && time.Since(start) > fileSlice
+		return head > s.lanes[0].done && time.Since(start) > maxFileTime
 	})
 	return more, progress, err
 }
@@ -61,18 +61,18 @@ func (s *Spoke) filesDue(ctx context.Context, at time.Time) time.Time {
 
 // courierFileBytes bounds the station files in one courier file, which must fit through a
 // messaging app.
-const carriedFileBytes = 16 << 20
+const courierFileBytes = 16 << 20
 
 // writeFiles adds the unsent station files to a courier file.
-func (c *Carrier) writeFiles(ctx context.Context, w *courier.Writer) error {
+func (c *Courier) writeFiles(ctx context.Context, w *courier.Writer) error {
 	if c.s.o.Files == nil {
 		return nil
 	}
-	return c.s.o.Files.Export(ctx, carriedFileBytes, func(b []byte) error { return w.Put(courier.FileRequest, b) })
+	return c.s.o.Files.Export(ctx, courierFileBytes, func(b []byte) error { return w.Put(courier.FileRequest, b) })
 }
 
 // readFiles imports the file list from the hub's response. again is set if the hub has lost records.
-func (c *Carrier) readFiles(w link.Welcome, pieces []courier.Piece, again bool) error {
+func (c *Courier) readFiles(w link.Welcome, pieces []courier.Chunk, again bool) error {
 	var replies [][]byte
 	for _, p := range pieces {
 		if p.Kind == courier.FileList {
@@ -93,7 +93,7 @@ func (c *Carrier) readFiles(w link.Welcome, pieces []courier.Piece, again bool) 
 // links. That function retries a request after a disconnect. If the hub stores no files, it
 // returns ErrNoFiles.
 func (f *Fetcher) Files(fn func(FileCaller) error) error {
-	g := fetching{f: f}
+	g := fetchState{f: f}
 	var conn *link.Conn
 	defer func() {
 		if conn != nil {
@@ -107,7 +107,7 @@ func (f *Fetcher) Files(fn func(FileCaller) error) error {
 			}
 		}
 		if _, ok := conn.Welcome().FileDigest(); !ok {
-			return a, g.end(ErrNoFiles)
+			return a, g.fail(ErrNoFiles)
 		}
 		if a, err = conn.FileRequest(ctx, q); err != nil {
 			conn.Close()

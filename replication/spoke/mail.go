@@ -32,24 +32,24 @@ type Mail struct {
 
 const (
 	// idleConnTimeout is how long an idle connection stays open.
-	lineKept = 5 * time.Second
+	idleConnTimeout = 5 * time.Second
 	// mailTimeout allows for a message of the largest size on a slow connection.
-	mailTime = 5 * time.Minute
+	mailTimeout = 5 * time.Minute
 )
 
 // OpenBox creates a mailbox owned by this station, for example for a typed invitation.
-func (m *Mail) Open(ctx context.Context, b link.Box) error {
+func (m *Mail) OpenBox(ctx context.Context, b link.Box) error {
 	body, err := json.Marshal(b)
 	if err != nil {
 		return err
 	}
-	return m.order(ctx, http.MethodPut, link.BoxPath, body)
+	return m.command(ctx, http.MethodPut, link.BoxPath, body)
 }
 
 // CloseBox permanently closes a phone's mailbox. If the phone has not opened it yet, its
 // invitation becomes invalid.
-func (m *Mail) Shut(ctx context.Context, id link.BoxID) error {
-	return m.order(ctx, http.MethodDelete, link.BoxPath+"/"+id.String(), nil)
+func (m *Mail) CloseBox(ctx context.Context, id link.BoxID) error {
+	return m.command(ctx, http.MethodDelete, link.BoxPath+"/"+id.String(), nil)
 }
 
 // Put sends an encrypted message to the mailbox of one of this station's phones or of another
@@ -57,12 +57,12 @@ func (m *Mail) Shut(ctx context.Context, id link.BoxID) error {
 // increase; otherwise Put returns a *link.NumberError.
 func (m *Mail) Put(ctx context.Context, to link.BoxID, number uint64, sealed []byte) error {
 	q := url.Values{"to": {to.String()}, "number": {strconv.FormatUint(number, 10)}}
-	return m.order(ctx, http.MethodPost, link.LetterPath+"?"+q.Encode(), sealed)
+	return m.command(ctx, http.MethodPost, link.MessagePath+"?"+q.Encode(), sealed)
 }
 
 // Site returns the address of the phone site, or "" if the province has none.
 func (m *Mail) Site(ctx context.Context) (string, error) {
-	ctx, stop := context.WithTimeoutCause(ctx, orDefault(m.Dialer.Patience, 90*time.Second), link.ErrStalled)
+	ctx, stop := context.WithTimeoutCause(ctx, orDefault(m.Dialer.ResponseTimeout, 90*time.Second), link.ErrStalled)
 	defer stop()
 	resp, err := m.do(ctx, http.MethodGet, link.SitePath, nil)
 	if err != nil {
@@ -77,9 +77,9 @@ func (m *Mail) Site(ctx context.Context) (string, error) {
 // first. It also acknowledges the messages up to after. fn must store the message durably
 // before it returns; its error stops Receive. After a disconnect Receive retries as long as it
 // makes progress.
-func (m *Mail) Take(ctx context.Context, after uint64, fn func(link.Letter) error) error {
+func (m *Mail) Receive(ctx context.Context, after uint64, fn func(link.MailMessage) error) error {
 	for {
-		last, err := m.takeOn(ctx, after, fn)
+		last, err := m.receiveOnce(ctx, after, fn)
 		var own *localError
 		switch {
 		case errors.As(err, &own):
@@ -93,11 +93,11 @@ func (m *Mail) Take(ctx context.Context, after uint64, fn func(link.Letter) erro
 }
 
 // receiveOnce makes one request and returns the number of the last message that fn accepted.
-func (m *Mail) takeOn(ctx context.Context, after uint64, fn func(link.Letter) error) (uint64, error) {
+func (m *Mail) receiveOnce(ctx context.Context, after uint64, fn func(link.MailMessage) error) (uint64, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	patience := orDefault(m.Dialer.Patience, 90*time.Second)
-	stalled := time.AfterFunc(mailTime, func() { stop(link.ErrStalled) })
+	timeout := orDefault(m.Dialer.ResponseTimeout, 90*time.Second)
+	stalled := time.AfterFunc(mailTimeout, func() { stop(link.ErrStalled) })
 	defer stalled.Stop()
 	resp, err := m.do(ctx, http.MethodGet, link.MailPath+"?after="+strconv.FormatUint(after, 10), nil)
 	if err != nil {
@@ -107,9 +107,9 @@ func (m *Mail) takeOn(ctx context.Context, after uint64, fn func(link.Letter) er
 	if resp.StatusCode == http.StatusNoContent {
 		return after, nil
 	}
-	from := &lively{resp.Body, func() { stalled.Reset(patience) }}
+	from := &progressReader{resp.Body, func() { stalled.Reset(timeout) }}
 	for {
-		l, err := link.ReadLetter(from)
+		l, err := link.ReadMailMessage(from)
 		if errors.Is(err, io.EOF) {
 			return after, nil
 		}
@@ -123,18 +123,18 @@ func (m *Mail) takeOn(ctx context.Context, after uint64, fn func(link.Letter) er
 		if err := fn(l); err != nil {
 			return after, &localError{err}
 		}
-		stalled.Reset(patience)
+		stalled.Reset(timeout)
 		after = l.Number
 	}
 }
 
 // progressReader calls alive after each Read that returns data.
-type lively struct {
+type progressReader struct {
 	io.Reader
 	alive func()
 }
 
-func (l *lively) Read(b []byte) (int, error) {
+func (l *progressReader) Read(b []byte) (int, error) {
 	n, err := l.Reader.Read(b)
 	if n > 0 {
 		l.alive()
@@ -143,8 +143,8 @@ func (l *lively) Read(b []byte) (int, error) {
 }
 
 // command makes a request whose response has no body.
-func (m *Mail) order(ctx context.Context, method, path string, body []byte) error {
-	ctx, stop := context.WithTimeoutCause(ctx, mailTime, link.ErrStalled)
+func (m *Mail) command(ctx context.Context, method, path string, body []byte) error {
+	ctx, stop := context.WithTimeoutCause(ctx, mailTimeout, link.ErrStalled)
 	defer stop()
 	resp, err := m.do(ctx, method, path, body)
 	if err == nil {
@@ -160,9 +160,9 @@ func (m *Mail) do(ctx context.Context, method, path string, body []byte) (*http.
 	}
 	var all []error
 	for range m.Addresses {
-		c, addr := m.line()
-		resp, err := ask(ctx, c, method, addr, path, body)
-		if err == nil || ctx.Err() != nil || !elsewhere(err) {
+		c, addr := m.clientAndAddr()
+		resp, err := mailRequest(ctx, c, method, addr, path, body)
+		if err == nil || ctx.Err() != nil || !tryNextNode(err) {
 			return resp, err
 		}
 		all = append(all, fmt.Errorf("%s: %w", addr, err))
@@ -174,20 +174,20 @@ func (m *Mail) do(ctx context.Context, method, path string, body []byte) (*http.
 }
 
 // clientAndAddr returns the HTTP client, created on first use, and the address to try.
-func (m *Mail) line() (*http.Client, string) {
+func (m *Mail) clientAndAddr() (*http.Client, string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.client == nil {
 		m.client = (&Updates{Dialer: m.Dialer}).client()
-		m.client.Transport.(*http.Transport).IdleConnTimeout = lineKept
+		m.client.Transport.(*http.Transport).IdleConnTimeout = idleConnTimeout
 	}
 	return m.client, m.Addresses[m.next%len(m.Addresses)]
 }
 
 // tryNextNode reports whether another node might succeed after err.
-func elsewhere(err error) bool {
+func tryNextNode(err error) bool {
 	var said *mailError
-	return !errors.As(err, &said) || errors.Is(err, link.ErrNotYet) || errors.Is(err, link.ErrFencedOut)
+	return !errors.As(err, &said) || errors.Is(err, link.ErrUnavailable) || errors.Is(err, link.ErrFenced)
 }
 
 // mailError is an error response from a node.
@@ -195,7 +195,7 @@ type mailError struct{ error }
 
 func (e *mailError) Unwrap() error { return e.error }
 
-func ask(ctx context.Context, c *http.Client, method, addr, path string, body []byte) (*http.Response, error) {
+func mailRequest(ctx context.Context, c *http.Client, method, addr, path string, body []byte) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, method, "https://"+addr+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
@@ -227,9 +227,9 @@ func mailFailure(status int, said string) error {
 	case http.StatusInsufficientStorage:
 		return link.ErrMailFull
 	case http.StatusForbidden:
-		return link.ErrFencedOut
+		return link.ErrFenced
 	case http.StatusServiceUnavailable:
-		return link.ErrNotYet
+		return link.ErrUnavailable
 	case http.StatusNotImplemented:
 		return link.ErrNoMail
 	case http.StatusConflict:
@@ -237,7 +237,7 @@ func mailFailure(status int, said string) error {
 		if json.Unmarshal([]byte(said), &number) == nil {
 			return &number
 		}
-		return fmt.Errorf("%w: hub responded: %s", link.ErrSenseless, said)
+		return fmt.Errorf("%w: hub responded: %s", link.ErrConflict, said)
 	case http.StatusBadRequest:
 		if said == "not a link" { // an older hub without mail
 			return link.ErrNoMail

@@ -21,11 +21,11 @@ type HubRecords struct {
 // Records calls fn in order for the records in s that the hub has. Missing records are not an
 // error, and other epochs have no records. It returns journal.ErrForked if the hub's chain hash
 // before s differs from s.Pre.
-func (h *HubRecords) Records(ctx context.Context, s journal.Stretch, fn func(journal.Record) error) error {
+func (h *HubRecords) Records(ctx context.Context, s journal.Range, fn func(journal.Record) error) error {
 	if s.Epoch != h.Epoch {
 		return nil
 	}
-	w := Wanted{Epoch: s.Epoch, Lane: s.Lane, From: s.From, To: s.To, Key: h.Key, Secret: h.Secret}
+	w := Range{Epoch: s.Epoch, Lane: s.Lane, From: s.From, To: s.To, Key: h.Key, Secret: h.Secret}
 	first := true
 	err := h.Fetcher.Fetch(ctx, w, func(b *batch.Batch) error {
 		chain := journal.Chain{Secret: h.Secret, Lane: s.Lane, Seq: b.First - 1, Hash: b.PreHash}
@@ -45,7 +45,7 @@ func (h *HubRecords) Records(ctx context.Context, s journal.Stretch, fn func(jou
 		}
 		return nil
 	})
-	if errors.Is(err, ErrNotHeld) {
+	if errors.Is(err, ErrNotArchived) {
 		return nil
 	}
 	return err

@@ -57,7 +57,7 @@ func TestRefusingHubCostsLittle(t *testing.T) {
 				limit := 20 * time.Minute
 				switch x.wake {
 				case "now":
-					s.Now()
+					s.SyncNow()
 					limit = time.Second
 				case "network":
 					network.Add(1)

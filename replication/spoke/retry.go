@@ -14,10 +14,10 @@ import (
 var errNoWelcome = errors.New("cannot reach the hub")
 
 // markNetworkError wraps a dial error in errNoWelcome if the network caused it.
-func unanswered(err error) error {
+func markNetworkError(err error) error {
 	var line net.Error
-	if errors.Is(err, link.ErrNobody) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &line) {
-		return joined(errNoWelcome, err)
+	if errors.Is(err, link.ErrUnreachable) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &line) {
+		return wrapCause(errNoWelcome, err)
 	}
 	return err
 }
@@ -34,7 +34,7 @@ const fewFailures = 4
 
 // failures counts consecutive failures by kind, so that a long outage does not lengthen the
 // backoff after the hub's first busy response.
-type failures struct{ line, refused, other int }
+type failures struct{ network, refused, other int }
 
 // count records a failure and returns the count for its kind.
 func (f *failures) count(err error) int {
@@ -43,7 +43,7 @@ func (f *failures) count(err error) int {
 	case errors.Is(err, errRefused):
 		n = &f.refused
 	case errors.Is(err, errNoWelcome):
-		n = &f.line
+		n = &f.network
 	}
 	*n++
 	return *n
@@ -63,24 +63,24 @@ const (
 	// maxOutageBackoff is the longest backoff while the network is down, so that sending
 	// resumes within half a minute of its return. It is halved for a hub with several nodes,
 	// because the next one may be down.
-	lineWait = 16 * time.Second
+	maxOutageBackoff = 16 * time.Second
 	// meteredFastRetry is how long a metered station uses maxOutageBackoff if each attempt
 	// costs a handshake or no records are pending.
-	paidCalls = 2 * time.Hour
+	meteredFastRetry = 2 * time.Hour
 	// meteredBackoffFactor multiplies MaxBackoff on a metered connection when the hub is
 	// reachable but returns an error.
-	costlyWaits = 10
+	meteredBackoffFactor = 10
 )
 
 // maxBackoff returns the longest delay before a retry after err.
-func (s *Spoke) longest(err error) time.Duration {
+func (s *Spoke) maxBackoff(err error) time.Duration {
 	st, line := s.Status(), errors.Is(err, errNoWelcome)
-	worth := !s.o.Metered || st.Down.IsZero() || time.Since(st.Down) < paidCalls || st.Under && errors.Is(err, link.ErrNobody)
+	worth := !s.o.Metered || st.Down.IsZero() || time.Since(st.Down) < meteredFastRetry || st.Active && errors.Is(err, link.ErrUnreachable)
 	switch {
 	case line && worth:
-		return min(lineWait/time.Duration(min(len(s.o.Addresses), 2)), s.o.MaxBackoff)
+		return min(maxOutageBackoff/time.Duration(min(len(s.o.Addresses), 2)), s.o.MaxBackoff)
 	case !line && s.o.Metered:
-		return costlyWaits * s.o.MaxBackoff
+		return meteredBackoffFactor * s.o.MaxBackoff
 	}
 	return s.o.MaxBackoff
 }

@@ -15,7 +15,7 @@ const maxRedirects = 3
 // growing, jittered delays and shown in Status.
 func (s *Spoke) Run(ctx context.Context) error {
 	var failed failures
-	for s.rest(ctx, nil) == nil {
+	for s.waitUntilDue(ctx, nil) == nil {
 		began := time.Now()
 		progress, err := s.attempt(ctx)
 		if ctx.Err() != nil {
@@ -24,20 +24,20 @@ func (s *Spoke) Run(ctx context.Context) error {
 		if progress {
 			failed = failures{}
 		}
-		if err == nil || errors.Is(err, errIdleCut) { // no retry is needed
+		if err == nil || errors.Is(err, errIdleClosed) { // no retry is needed
 			s.set(func(st *Status) { st.Stage, st.LastError, st.Checked = StageIdle, nil, time.Now() })
 			continue
 		}
 		failures := failed.count(err)
-		delay, stage := backoff(failures, s.o.MinBackoff, s.longest(err)), StageWaiting
+		delay, stage := backoff(failures, s.o.MinBackoff, s.maxBackoff(err)), StageWaiting
 		if errors.Is(err, errRefused) {
 			delay = s.refusedBackoff(failures)
 		}
-		if failed.line+failed.other <= fewFailures && timedOut(err) {
+		if failed.network+failed.other <= fewFailures && timedOut(err) {
 			delay = 0 // the timeout has already provided delay and jitter
 		}
-		if stopped(err) {
-			s.known()
+		if needsOperator(err) {
+			s.markKnown()
 			delay, stage, s.wanted = s.o.StoppedRetry, StageStopped, true
 			s.o.Log.Error("sending has stopped", "station", uint32(s.o.Origin.Station), "epoch", uint32(s.o.Origin.Epoch), "error", err)
 		} else {
@@ -64,7 +64,7 @@ func (s *Spoke) Run(ctx context.Context) error {
 }
 
 // needsOperator reports whether err stops sending until a person intervenes.
-func stopped(err error) bool {
+func needsOperator(err error) bool {
 	return errors.Is(err, ErrRewound) || errors.Is(err, ErrForked) || errors.Is(err, ErrFenced) || errors.Is(err, ErrRejected)
 }
 
@@ -90,10 +90,10 @@ func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 		return false, err
 	}
 	at := time.Now()
-	s.contacted()
-	defer s.parted()
+	s.beginContact()
+	defer s.endContact()
 	defer conn.Close()
-	s.known()
+	s.markKnown()
 	s.set(func(st *Status) { st.Down = time.Time{} })
 	w := conn.Welcome()
 	hubNow := func() time.Time {
@@ -103,7 +103,7 @@ func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 		}
 		return t.Add(time.Since(at))
 	}
-	if err := s.agree(ctx, w, hubNow()); err != nil {
+	if err := s.syncCursors(ctx, w, hubNow()); err != nil {
 		return false, err
 	}
 	if s.o.Files != nil {
@@ -111,17 +111,17 @@ func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 	}
 	s.set(func(st *Status) { st.Connected = true })
 	defer s.set(func(st *Status) { st.Connected = false })
-	if s.o.Folds != nil {
-		s.o.Folds(w.Level())
+	if s.o.OnLevel != nil {
+		s.o.OnLevel(w.Level())
 	}
-	if s.o.Welcomed != nil {
-		s.o.Welcomed(w)
+	if s.o.OnWelcome != nil {
+		s.o.OnWelcome(w)
 	}
-	if mint := w.Mint(); mint != 0 && s.asking != ([16]byte{}) {
-		s.o.Granted(s.asking, mint)
+	if mint := w.Mint(); mint != 0 && s.mintRequest != ([16]byte{}) {
+		s.o.OnMint(s.mintRequest, mint)
 	}
-	if s.o.News != nil {
-		s.o.News(w.News())
+	if s.o.OnNews != nil {
+		s.o.OnNews(w.News())
 	}
 	return s.serve(ctx, conn, hubNow)
 }
@@ -135,7 +135,7 @@ func (s *Spoke) connect(ctx context.Context) (*link.Conn, error) {
 		return nil, err
 	}
 	tries := len(s.o.Addresses)
-	if s.lead != "" && tries > 1 {
+	if s.leader != "" && tries > 1 {
 		tries++
 	}
 	var unknown error
@@ -151,37 +151,37 @@ func (s *Spoke) connect(ctx context.Context) (*link.Conn, error) {
 		}
 	}
 	if unknown != nil {
-		return nil, errors.Join(unknown, s.forget(ctx, s.now()))
+		return nil, errors.Join(unknown, s.resetCursors(ctx, s.now()))
 	}
-	return nil, joined(errRefused, err)
+	return nil, wrapCause(errRefused, err)
 }
 
 // dial connects to the last known leader or the next address, and follows redirects to the leader.
 func (s *Spoke) dial(ctx context.Context, hello link.Hello) (*link.Conn, error) {
 	for range maxRedirects {
-		addr := s.lead
+		addr := s.leader
 		if addr == "" {
 			addr = s.o.Addresses[s.next%len(s.o.Addresses)]
 			s.next++
 		}
-		s.lead = ""
+		s.leader = ""
 		s.set(func(st *Status) { st.Hub = addr })
 		conn, err := s.o.Dialer.Dial(ctx, addr, hello)
 		if err == nil {
-			s.lead = addr // try this node first next time
+			s.leader = addr // try this node first next time
 			return conn, nil
 		}
-		var refused *link.Refused
+		var refused *link.RefusedError
 		if !errors.As(err, &refused) {
-			if errors.Is(err, link.ErrNotKnown) {
-				return nil, joined(ErrUnregistered, err)
+			if errors.Is(err, link.ErrKeyRejected) {
+				return nil, wrapCause(ErrUnregistered, err)
 			}
-			return nil, unanswered(err)
+			return nil, markNetworkError(err)
 		}
-		if err := refusal(refused.Welcome); err != nil {
+		if err := welcomeError(refused.Welcome); err != nil {
 			return nil, err
 		}
-		s.lead = refused.Welcome.Leader
+		s.leader = refused.Welcome.Leader
 	}
 	return nil, errors.New("too many leader redirects")
 }
@@ -198,16 +198,16 @@ func (s *Spoke) hello() (link.Hello, error) {
 		seq, hash := l.Head()
 		h.Heads = append(h.Heads, link.Head{Lane: l.origin.Lane, Seq: seq, Hash: link.Prefix(hash)})
 	}
-	s.said, s.saidAt = s.ails()|s.stoppedBy(), wall.Round(0)
-	h.Capabilities = s.said.Names()
+	s.reported, s.reportedAt = s.problems()|s.stopReason(), wall.Round(0)
+	h.Capabilities = s.reported.Names()
 	if s.o.Files != nil {
 		h.Capabilities = append(h.Capabilities, link.CapFiles)
 	}
-	s.asking = [16]byte{}
-	if s.o.Copy != nil {
-		if name, waits := s.o.Copy(); waits {
-			s.asking = name
-			h.Capabilities = append(h.Capabilities, link.MintWanted(name))
+	s.mintRequest = [16]byte{}
+	if s.o.MintRequest != nil {
+		if name, waits := s.o.MintRequest(); waits {
+			s.mintRequest = name
+			h.Capabilities = append(h.Capabilities, link.MintRequestCapability(name))
 		}
 	}
 	return h, nil

@@ -21,7 +21,7 @@ const (
 func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.Time) (progress bool, err error) {
 	odd := 0
 	for {
-		l, err := s.ready()
+		l, err := s.nextLane()
 		if err != nil {
 			return progress, err
 		}
@@ -31,12 +31,12 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 				return progress, err
 			}
 			switch {
-			case more || s.asked():
-				s.all()
+			case more || s.takeSyncRequest():
+				s.markAllDue()
 			case s.o.Metered:
 				return true, nil
 			default:
-				if err := s.rest(ctx, conn); err != nil {
+				if err := s.waitUntilDue(ctx, conn); err != nil {
 					return true, err
 				}
 				s.wanted = false
@@ -44,35 +44,35 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 			continue
 		}
 		s.set(func(st *Status) { st.Stage = StageSending })
-		if err := s.cut(ctx, l); err != nil {
+		if err := s.prepareBatch(ctx, l); err != nil {
 			return progress, err
 		}
 		v, err := conn.Send(ctx, l.pending.out)
 		if err != nil {
-			more := conn.There() > l.pending.there
-			l.pending.there = max(l.pending.there, conn.There())
+			more := conn.AckedBytes() > l.pending.acked
+			l.pending.acked = max(l.pending.acked, conn.AckedBytes())
 			return progress || more, err
 		}
 		switch v.Kind {
-		case link.VerdictAccepted, link.VerdictDuplicate:
-			odd, progress, s.saidAt = 0, true, s.now().Round(0)
+		case link.ResultAccepted, link.ResultDuplicate:
+			odd, progress, s.reportedAt = 0, true, s.now().Round(0)
 			if v.Seq < l.pending.out.Last {
 				return progress, fmt.Errorf("%w: acknowledged up to %d only", link.ErrProtocol, v.Seq)
 			}
-			err = s.moved(ctx, l, v.Seq, v.Hash, hubNow())
-		case link.VerdictGap:
+			err = s.applyWatermark(ctx, l, v.Seq, v.Hash, hubNow())
+		case link.ResultGap:
 			odd++
 			seq := v.Seq
 			if v.Want > 0 && v.Want != v.Seq+1 {
 				return progress, fmt.Errorf("%w: hub has record %d but requests %d", link.ErrProtocol, v.Seq, v.Want)
 			}
 			l.pending = nil
-			err = s.moved(ctx, l, seq, v.Hash, hubNow())
-		case link.VerdictUnknown, link.VerdictBusy:
+			err = s.applyWatermark(ctx, l, seq, v.Hash, hubNow())
+		case link.ResultUnknown, link.ResultBusy:
 			odd++
 			s.sleep(ctx, max(v.RetryAfter, busyPause))
 		default:
-			err = s.verdictError(v)
+			err = s.resultError(v)
 		}
 		if err == nil && odd > maxGaps {
 			err = errors.New("the hub keeps asking to resend the batch")
@@ -84,22 +84,22 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 }
 
 // applyWatermark checks a watermark from the hub and moves the cursor to it.
-func (s *Spoke) moved(ctx context.Context, l *lane, seq journal.Seq, hash journal.Hash, hubTime time.Time) error {
-	if err := l.confirm(seq, hash); err != nil {
+func (s *Spoke) applyWatermark(ctx context.Context, l *lane, seq journal.Seq, hash journal.Hash, hubTime time.Time) error {
+	if err := l.checkWatermark(seq, hash); err != nil {
 		return err
 	}
-	return s.moveTo(ctx, l, seq, hash, hubTime)
+	return s.setCursor(ctx, l, seq, hash, hubTime)
 }
 
 // nextLane returns the first lane with records due, or nil. The register precedes the access
 // log. Records written after markAllDue are due only if they reach the threshold.
-func (s *Spoke) ready() (*lane, error) {
+func (s *Spoke) nextLane() (*lane, error) {
 	for _, l := range s.lanes {
 		head, _ := l.Head()
 		if head < l.done {
 			return nil, ErrRewound
 		}
-		if l.done < min(l.goal, head) || head >= l.done+journal.Seq(s.o.Pace.Enough) {
+		if l.done < min(l.goal, head) || head >= l.done+journal.Seq(s.o.Schedule.Threshold) {
 			return l, nil
 		}
 	}
@@ -107,14 +107,14 @@ func (s *Spoke) ready() (*lane, error) {
 }
 
 // errStopRead ends Outbox.Read early.
-var errEnough = errors.New("enough")
+var errStopRead = errors.New("enough")
 
 // slowRecords is the batch size on a slow connection. It takes a few seconds, so users see
 // progress and little is resent after a change of leader.
 const slowRecords = 500
 
 // prepareBatch encodes the lane's next batch unless it is already pending.
-func (s *Spoke) cut(ctx context.Context, l *lane) error {
+func (s *Spoke) prepareBatch(ctx context.Context, l *lane) error {
 	if l.pending != nil && l.pending.first == l.done+1 {
 		return nil
 	}
@@ -122,7 +122,7 @@ func (s *Spoke) cut(ctx context.Context, l *lane) error {
 	if err != nil {
 		return err
 	}
-	recs, err := l.take(ctx)
+	recs, err := l.readBatch(ctx)
 	if err != nil {
 		return err
 	}
@@ -152,18 +152,18 @@ func (s *Spoke) cut(ctx context.Context, l *lane) error {
 }
 
 // readBatch reads as many pending records as may fit in one batch.
-func (l *lane) take(ctx context.Context) ([]journal.Record, error) {
+func (l *lane) readBatch(ctx context.Context) ([]journal.Record, error) {
 	var recs []journal.Record
 	raw := 0
 	err := l.Read(ctx, l.done+1, func(r journal.Record) error {
 		raw += len(r.Head) + len(r.Body)
 		if len(recs) == batch.MaxRecords || (raw > batch.MaxRaw && len(recs) > 0) {
-			return errEnough
+			return errStopRead
 		}
 		recs = append(recs, journal.Record{Seq: r.Seq, Head: append([]byte(nil), r.Head...), Body: append([]byte(nil), r.Body...)})
 		return nil
 	})
-	if err != nil && !errors.Is(err, errEnough) {
+	if err != nil && !errors.Is(err, errStopRead) {
 		return nil, err
 	}
 	if len(recs) == 0 {

@@ -61,28 +61,28 @@ type Options struct {
 	Boot      [8]byte                  // random, of this process
 	App       string                   // program version
 	Metered   bool                     // the connection is billed by volume: close the link when nothing is due
-	Pace      Pace                     // when to send and poll
+	Schedule  Schedule                 // when to send and poll
 	Limits    batch.Limits             // zero: the format's bounds
 	Log       *slog.Logger             // nil: discarded
 	Clock     func() (time.Time, bool) // the station's clock and whether it can be trusted; nil: time.Now, true
-	Ails      func() link.Ails         // returns the faults to report to the hub; may be nil
+	Problems  func() link.Problems     // returns the faults to report to the hub; may be nil
 	OnChange  func()                   // called after the status changed; must not block
-	Folds     func(level uint8)        // called at each welcome with the hub's data level; may be nil
-	Welcomed  func(link.Welcome)       // called after OnLevel, also for a courier response; may be nil
+	OnLevel   func(level uint8)        // called at each welcome with the hub's data level; may be nil
+	OnWelcome func(link.Welcome)       // called after OnLevel, also for a courier response; may be nil
 	// Calendar, if not nil, stores the province's calendar from a courier response written at asOf.
 	Calendar func(calendar []byte, asOf time.Time) error
 	// MintRequest, if not nil, returns the name of this copy of the station and whether it
 	// needs its own mint. OnMint receives the granted mint.
-	Copy      func() (name [16]byte, waits bool)
-	Granted   func(name [16]byte, mint uint32)
-	News      func(word string) // called at each welcome with link.Welcome.News; may be nil
-	Known     Contact           // from the previous process; if zero, the hub is contacted at once
-	Contacted func(Contact)     // called after each contact with the next LastContact; may be nil
+	MintRequest func() (name [16]byte, waits bool)
+	OnMint      func(name [16]byte, mint uint32)
+	OnNews      func(word string) // called at each welcome with link.Welcome.News; may be nil
+	LastContact Contact           // from the previous process; if zero, the hub is contacted at once
+	OnContact   func(Contact)     // called after each contact with the next LastContact; may be nil
 
-	Files   Files         // nil: no files are replicated
-	State   *State        // nil: kept in memory
-	Lost    func()        // called when the hub lacks records that it had acknowledged; may be nil
-	Network func() string // returns another value when the machine's network changes; nil: its addresses
+	Files     Files         // nil: no files are replicated
+	State     *State        // nil: kept in memory
+	OnHubLoss func()        // called when the hub lacks records that it had acknowledged; may be nil
+	Network   func() string // returns another value when the machine's network changes; nil: its addresses
 
 	MinBackoff   time.Duration // 0: 1 s
 	MaxBackoff   time.Duration // 0: 5 min
@@ -116,29 +116,29 @@ type Status struct {
 	LastError error     // of the last attempt; nil after a success
 	Connected bool
 	Checked   time.Time     // when the last failed attempt began, or the last link ended
-	Under     bool          // pending records are being sent, possibly over several links
+	Active    bool          // pending records are being sent, possibly over several links
 	Left      time.Duration // estimated time to send them; 0: unknown
 	Down      time.Time     // since when the hub has been unreachable; zero if it is not known to be
 	Hub       string        // address of the node connected, or tried last
-	Leaves    time.Time     // when pending records will be sent, by the station's clock; zero if there are none or they are being sent
+	NextSend  time.Time     // when pending records will be sent, by the station's clock; zero if there are none or they are being sent
 }
 
 // Spoke replicates the records of an Outbox to the hub.
 type Spoke struct {
-	o     Options
-	lanes []*lane
-	wake  chan struct{}
-	next  int    // index of the address to try
-	lead  string // address of the last known leader
+	o      Options
+	lanes  []*lane
+	wake   chan struct{}
+	next   int    // index of the address to try
+	leader string // address of the last known leader
 
-	last   time.Time // of the last contact, by the station's clock; zero: none yet
-	began  time.Time // when the current transfer started; from is the register cursor at that time
-	from   journal.Seq
-	wanted bool     // SyncNow was called and no contact has followed yet
-	asking [16]byte // name in the last hello's mint request, or zero
+	last        time.Time // of the last contact, by the station's clock; zero: none yet
+	began       time.Time // when the current transfer started; from is the register cursor at that time
+	from        journal.Seq
+	wanted      bool     // SyncNow was called and no contact has followed yet
+	mintRequest [16]byte // name in the last hello's mint request, or zero
 
-	said   link.Ails // in the last hello
-	saidAt time.Time // of that hello or the last batch, by the station's clock
+	reported   link.Problems // in the last hello
+	reportedAt time.Time     // of that hello or the last batch, by the station's clock
 
 	mu     sync.Mutex
 	status Status
@@ -161,7 +161,7 @@ type lane struct {
 type pending struct {
 	first journal.Seq
 	out   link.Outgoing
-	there int // most bytes that the hub has acknowledged
+	acked int // most bytes that the hub has acknowledged
 }
 
 // New returns a Spoke. Call Run to start it.
@@ -189,11 +189,11 @@ func prepare(o Options) (*Spoke, error) {
 	if o.Network == nil {
 		o.Network = localAddresses
 	}
-	o.Pace = o.Pace.orDefault()
+	o.Schedule = o.Schedule.orDefault()
 	o.MinBackoff = orDefault(o.MinBackoff, time.Second)
 	o.MaxBackoff = max(o.MinBackoff, orDefault(o.MaxBackoff, 5*time.Minute))
 	o.StoppedRetry = orDefault(o.StoppedRetry, time.Hour)
-	s := &Spoke{o: o, wake: make(chan struct{}, 1), last: o.Known.At, lead: o.Known.Leader}
+	s := &Spoke{o: o, wake: make(chan struct{}, 1), last: o.LastContact.At, leader: o.LastContact.Leader}
 	for i, out := range []Outbox{o.Outbox, o.Access} {
 		if out != nil {
 			origin := o.Origin
@@ -223,7 +223,7 @@ func (s *Spoke) Status() Status {
 }
 
 // SyncNow makes the spoke contact the hub immediately. It is safe for concurrent use.
-func (s *Spoke) Now() {
+func (s *Spoke) SyncNow() {
 	select {
 	case s.wake <- struct{}{}:
 	default:

@@ -95,7 +95,7 @@ func TestBatchLargerThanAnyConnection(t *testing.T) {
 		defer stop()
 		until(t, 24*time.Hour, "three large records", func() bool { return out.Acked() == 3 })
 		sameRecords(t, w.intake, out)
-		effects := w.intake.Effects(7, journal.LaneRegister)
+		effects := w.intake.Records(7, journal.LaneRegister)
 		raw := 0
 		for _, r := range effects {
 			raw += len(r.Body)
@@ -119,16 +119,16 @@ func TestHubRestoredFromOldBackupGetsRecordsAgain(t *testing.T) {
 		_, stop := start(t, w.options(t, out, 1, 1))
 		until(t, time.Minute, "40 records", func() bool { return out.Acked() == 40 })
 		stop()
-		w.intake.Forget(7, journal.LaneRegister, 12)
+		w.intake.Rewind(7, journal.LaneRegister, 12)
 		_, stop = start(t, w.options(t, out, 1, 1))
 		defer stop()
-		until(t, time.Minute, "all again", func() bool { return len(w.intake.Effects(7, journal.LaneRegister)) == 40 })
+		until(t, time.Minute, "all again", func() bool { return len(w.intake.Records(7, journal.LaneRegister)) == 40 })
 		sameRecords(t, w.intake, out)
 	})
 }
 
 // TestMeteredLinkClosesWhenIdle also checks that a new record reopens the link.
-func TestMeteredLineClosesWhenIdle(t *testing.T) {
+func TestMeteredLinkClosesWhenIdle(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, node)
@@ -180,7 +180,7 @@ func TestQuietLinkStaysOpen(t *testing.T) {
 	})
 }
 
-func TestHubAwayAndBack(t *testing.T) {
+func TestReconnectAfterHubRestart(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, node)
@@ -215,7 +215,7 @@ func (f follower) Hello(context.Context, link.Hello) (link.Welcome, error) {
 	return link.Welcome{Status: link.StatusNotLeader, Leader: f.leader}, nil
 }
 
-func TestSpokeFollowsToTheLeader(t *testing.T) {
+func TestSpokeFollowsRedirect(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		leader := newWorld(t, node)
@@ -250,11 +250,11 @@ type folding struct {
 
 func (f folding) Hello(ctx context.Context, h link.Hello) (link.Welcome, error) {
 	w, err := f.Intake.Hello(ctx, h)
-	w.Capabilities = append(link.LevelNames(f.level), "of a later hub")
+	w.Capabilities = append(link.LevelCapabilities(f.level), "of a later hub")
 	return w, err
 }
 
-func TestTheHubTellsItsLevel(t *testing.T) {
+func TestWelcomeReportsLevel(t *testing.T) {
 	node := newNode(t)
 	for _, level := range []uint32{1, 2, 12} {
 		synctest.Test(t, func(t *testing.T) {
@@ -265,7 +265,7 @@ func TestTheHubTellsItsLevel(t *testing.T) {
 			out.write(t, 5, "first")
 			heard := make(chan uint8, 8)
 			o := w.options(t, out, 1, 1)
-			o.Folds = func(level uint8) { heard <- level }
+			o.OnLevel = func(level uint8) { heard <- level }
 			_, stop := start(t, o)
 			defer stop()
 			if got := <-heard; uint32(got) != level {

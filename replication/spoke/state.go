@@ -119,13 +119,13 @@ func (s *Spoke) hubLost(at time.Time) {
 			v.Lost = at
 		}
 	})
-	if s.o.Lost != nil {
-		s.o.Lost()
+	if s.o.OnHubLoss != nil {
+		s.o.OnHubLoss()
 	}
 }
 
 // resetCursors moves the cursors to the start, because the hub does not know the station.
-func (s *Spoke) forget(ctx context.Context, at time.Time) error {
+func (s *Spoke) resetCursors(ctx context.Context, at time.Time) error {
 	if s.lanes[0].Acked() > 0 {
 		s.o.Log.Error("the hub no longer knows this station; all records wait until it is registered again")
 		s.save(func(v *stateFile) { v.Forgotten = true })
@@ -148,7 +148,7 @@ func (s *Spoke) forget(ctx context.Context, at time.Time) error {
 }
 
 // markKnown records that the hub knows the station.
-func (s *Spoke) known() {
+func (s *Spoke) markKnown() {
 	if s.o.State.Forgotten() {
 		s.save(func(v *stateFile) { v.Forgotten = false })
 	}

@@ -29,9 +29,9 @@ func reloaded(t *testing.T, saved *[]byte) *State {
 	return s
 }
 
-// TestKeptCutsServeAnOlderHub gives three unanswered files to a hub that ignores suffix signatures.
+// TestStoredCutsWorkWithOlderHub gives three unanswered files to a hub that ignores suffix signatures.
 // The station restarts between them.
-func TestKeptCutsServeAnOlderHub(t *testing.T) {
+func TestStoredCutsWorkWithOlderHub(t *testing.T) {
 	w := newWorld(t, newNode(t))
 	defer w.stop()
 	out := newOutbox(t, filepath.Join(t.TempDir(), "j"))
@@ -40,7 +40,7 @@ func TestKeptCutsServeAnOlderHub(t *testing.T) {
 		out.write(t, 4, "x")
 		o := w.options(t, out, 1, 1)
 		o.State = reloaded(t, &saved)
-		c, err := NewCarrier(o)
+		c, err := NewCourier(o)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +56,7 @@ func TestKeptCutsServeAnOlderHub(t *testing.T) {
 			if p.Kind != courier.Batch {
 				continue
 			}
-			if v, err := w.intake.Take(t.Context(), p.Bytes); err != nil || v.Kind == link.VerdictGap {
+			if v, err := w.intake.Submit(t.Context(), p.Bytes); err != nil || v.Kind == link.ResultGap {
 				t.Fatalf("verdict %v, %v", v.Kind, err)
 			}
 		}
@@ -64,9 +64,9 @@ func TestKeptCutsServeAnOlderHub(t *testing.T) {
 	}
 }
 
-// TestForgottenStationFindsOut replaces the nodes, one after the other, with one that does not
+// TestStationDetectsLostRegistration replaces the nodes, one after the other, with one that does not
 // know the station.
-func TestForgottenStationFindsOut(t *testing.T) {
+func TestStationDetectsLostRegistration(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		old := newWorld(t, node)
@@ -96,7 +96,7 @@ func TestForgottenStationFindsOut(t *testing.T) {
 		defer stop()
 		contact := func() {
 			time.Sleep(time.Minute)
-			s.Now()
+			s.SyncNow()
 			time.Sleep(time.Minute)
 			synctest.Wait()
 		}
@@ -124,13 +124,13 @@ func TestForgottenStationFindsOut(t *testing.T) {
 }
 
 // TestNoticeAndOutdatedResponses checks the order of courier responses around a restore of the hub.
-func TestNoticeAndOldAnswers(t *testing.T) {
+func TestNoticeAndOutdatedResponses(t *testing.T) {
 	node := newNode(t)
 	out := newOutbox(t, filepath.Join(t.TempDir(), "j"))
 	out.write(t, 5, "x")
 	now := time.Unix(1_800_000_000, 0)
 	state := new(State)
-	c, err := NewCarrier(Options{Outbox: out, Origin: genesis().Origin, Secret: epochSecret, Signer: stationKey, State: state,
+	c, err := NewCourier(Options{Outbox: out, Origin: genesis().Origin, Secret: epochSecret, Signer: stationKey, State: state,
 		Clock: func() (time.Time, bool) { return now, true }})
 	if err != nil {
 		t.Fatal(err)
@@ -140,7 +140,7 @@ func TestNoticeAndOldAnswers(t *testing.T) {
 	answer := func(at time.Time) []byte {
 		seq, hash := out.Head()
 		var b bytes.Buffer
-		w, err := courier.New(&b, courier.Head{Way: courier.ToStation, Station: 7, Epoch: 1}, epochSecret)
+		w, err := courier.NewWriter(&b, courier.Header{Direction: courier.ToStation, Station: 7, Epoch: 1}, epochSecret)
 		if err == nil {
 			welcome := link.Welcome{Status: link.StatusWelcome, HubTime: at.Unix(), Marks: []link.Mark{{Seq: seq, Hash: hash}}}
 			err = errors.Join(w.Put(courier.Welcome, welcome.Marshal()), w.Close())

@@ -16,7 +16,7 @@ import (
 )
 
 // response is an HTTP response; failure is the error for an unsuccessful status.
-type answer struct {
+type response struct {
 	*http.Response
 	failure error
 }
@@ -33,7 +33,7 @@ func (u *Updates) client() *http.Client {
 }
 
 // do sends one request; body, when not nil, goes as JSON.
-func (u *Updates) do(ctx context.Context, c *http.Client, method, addr, path string, body any, span string) (*answer, error) {
+func (u *Updates) do(ctx context.Context, c *http.Client, method, addr, path string, body any, span string) (*response, error) {
 	var from io.Reader
 	if body != nil {
 		b, err := json.Marshal(body)
@@ -54,7 +54,7 @@ func (u *Updates) do(ctx context.Context, c *http.Client, method, addr, path str
 	if err != nil {
 		return nil, link.HandshakeError(err)
 	}
-	a := &answer{Response: resp}
+	a := &response{Response: resp}
 	switch resp.StatusCode {
 	case http.StatusOK, http.StatusPartialContent, http.StatusNoContent:
 	default:
@@ -71,20 +71,20 @@ func failureOf(resp *http.Response) error {
 	}
 	switch resp.StatusCode {
 	case http.StatusMisdirectedRequest:
-		var e link.Elsewhere
+		var e link.NotLeaderError
 		if json.Unmarshal(b, &e) != nil {
-			return link.ErrNotYet
+			return link.ErrUnavailable
 		}
 		return &e
 	case http.StatusForbidden:
-		return link.ErrFencedOut
+		return link.ErrFenced
 	case http.StatusNotFound:
 		return link.ErrNoPart
 	case http.StatusConflict:
-		return fmt.Errorf("%w: hub responded: %s", link.ErrSenseless, strings.TrimSpace(string(b)))
+		return fmt.Errorf("%w: hub responded: %s", link.ErrConflict, strings.TrimSpace(string(b)))
 	case http.StatusServiceUnavailable:
 		seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After")) // if absent or invalid, the usual backoff applies
-		return errors.Join(link.ErrNotYet, &busyError{time.Duration(min(max(seconds, 0), 3600)) * time.Second})
+		return errors.Join(link.ErrUnavailable, &busyError{time.Duration(min(max(seconds, 0), 3600)) * time.Second})
 	}
 	return fmt.Errorf("%w: http status %d", link.ErrProtocol, resp.StatusCode)
 }
@@ -99,10 +99,10 @@ func (u *Updates) anyNode(ctx context.Context, fn func(ctx context.Context, c *h
 	defer c.CloseIdleConnections()
 	var all []error
 	for range u.Addresses {
-		one, stop := context.WithTimeoutCause(ctx, u.patience(), link.ErrStalled)
+		one, stop := context.WithTimeoutCause(ctx, u.responseTimeout(), link.ErrStalled)
 		err := fn(one, c, u.address())
 		stop()
-		if err == nil || ctx.Err() != nil || final(err) || errors.Is(err, link.ErrSenseless) {
+		if err == nil || ctx.Err() != nil || isPermanent(err) || errors.Is(err, link.ErrConflict) {
 			return err
 		}
 		all = append(all, fmt.Errorf("%s: %w", u.address(), err))

@@ -19,7 +19,7 @@ import (
 )
 
 // ErrPartMismatch means that a downloaded part does not have the offered size or hash.
-var ErrAltered = errors.New("downloaded part does not match the offer")
+var ErrPartMismatch = errors.New("downloaded part does not match the offer")
 
 // Updates checks the hub for newer releases, downloads their parts and reports installation
 // progress. It verifies hashes; the caller verifies signatures and chooses when to update. It
@@ -45,7 +45,7 @@ type File interface {
 
 // Check returns the release the hub has for this station now, nil when there is
 // none.
-func (u *Updates) Check(ctx context.Context, a link.Asking) (*link.Offer, error) {
+func (u *Updates) Check(ctx context.Context, a link.UpdateQuery) (*link.Offer, error) {
 	q := url.Values{"app": {a.App}, "sequence": {strconv.FormatUint(a.Sequence, 10)}, "system": a.Systems}
 	for _, h := range a.From {
 		q.Add("from", h.String())
@@ -69,7 +69,7 @@ func (u *Updates) Check(ctx context.Context, a link.Asking) (*link.Offer, error)
 // Report sends the station's progress with a release and returns nil once it is committed. It
 // may be retried. Version and Reason are truncated and stripped of control characters.
 func (u *Updates) Report(ctx context.Context, r link.Report) error {
-	r.Version, r.Reason = plain(r.Version, link.MaxVersion), plain(r.Reason, link.MaxReason)
+	r.Version, r.Reason = sanitize(r.Version, link.MaxVersion), sanitize(r.Reason, link.MaxReason)
 	return u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
 		for range maxRedirects {
 			resp, err := u.do(ctx, c, http.MethodPost, addr, link.ReportPath, r, "")
@@ -77,7 +77,7 @@ func (u *Updates) Report(ctx context.Context, r link.Report) error {
 				return err
 			}
 			resp.Body.Close()
-			var elsewhere *link.Elsewhere
+			var elsewhere *link.NotLeaderError
 			if !errors.As(resp.failure, &elsewhere) || elsewhere.Leader == "" {
 				return resp.failure
 			}
@@ -88,7 +88,7 @@ func (u *Updates) Report(ctx context.Context, r link.Report) error {
 }
 
 // sanitize returns s as one line of valid UTF-8 of at most max bytes.
-func plain(s string, max int) string {
+func sanitize(s string, max int) string {
 	s = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return ' '
@@ -109,7 +109,7 @@ func plain(s string, max int) string {
 // is no longer offered.
 func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have int64) (int64, error) {
 	if have < 0 || have > p.Size {
-		return 0, fmt.Errorf("%w: file has %d bytes, part has %d", ErrAltered, have, p.Size)
+		return 0, fmt.Errorf("%w: file has %d bytes, part has %d", ErrPartMismatch, have, p.Size)
 	}
 	c := u.client()
 	defer c.CloseIdleConnections()
@@ -117,7 +117,7 @@ func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have i
 		if err := u.yield(ctx); err != nil {
 			return have, err
 		}
-		n, err := u.fetchOn(ctx, c, p, to, have)
+		n, err := u.fetchOnce(ctx, c, p, to, have)
 		have += n
 		if err == nil {
 			continue
@@ -125,7 +125,7 @@ func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have i
 		if failures++; n > 0 {
 			failures = 1
 		}
-		if final(err) || ctx.Err() != nil || failures >= fetchTries {
+		if isPermanent(err) || ctx.Err() != nil || failures >= fetchTries {
 			return have, errors.Join(err, ctx.Err())
 		}
 		u.next++
@@ -139,16 +139,16 @@ func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have i
 		return have, err
 	}
 	if link.Hash(sum.Sum(nil)) != p.SHA256 {
-		return 0, fmt.Errorf("%w: %s", ErrAltered, p.SHA256)
+		return 0, fmt.Errorf("%w: %s", ErrPartMismatch, p.SHA256)
 	}
 	return have, nil
 }
 
 // fetchOnce requests the rest of the part from one node and returns the number of bytes received.
-func (u *Updates) fetchOn(ctx context.Context, c *http.Client, p link.OfferedPart, to File, have int64) (int64, error) {
+func (u *Updates) fetchOnce(ctx context.Context, c *http.Client, p link.OfferedPart, to File, have int64) (int64, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	stalled := time.AfterFunc(u.patience(), func() { stop(link.ErrStalled) })
+	stalled := time.AfterFunc(u.responseTimeout(), func() { stop(link.ErrStalled) })
 	defer stalled.Stop()
 	resp, err := u.do(ctx, c, http.MethodGet, u.address(), link.PartPath+p.SHA256.String(), nil, fmt.Sprintf("bytes=%d-", have))
 	if err != nil {
@@ -162,7 +162,7 @@ func (u *Updates) fetchOn(ctx context.Context, c *http.Client, p link.OfferedPar
 	case resp.StatusCode == http.StatusOK && have == 0 && resp.ContentLength == p.Size:
 	case resp.StatusCode == http.StatusPartialContent && resp.Header.Get("Content-Range") == want:
 	default:
-		return 0, fmt.Errorf("%w: the hub reports a different size", ErrAltered)
+		return 0, fmt.Errorf("%w: the hub reports a different size", ErrPartMismatch)
 	}
 	got, b := int64(0), make([]byte, 16<<10)
 	for got < p.Size-have {
@@ -170,7 +170,7 @@ func (u *Updates) fetchOn(ctx context.Context, c *http.Client, p link.OfferedPar
 		if err := u.yield(ctx); err != nil {
 			return got, err
 		}
-		stalled.Reset(u.patience())
+		stalled.Reset(u.responseTimeout())
 		n, err := resp.Body.Read(b[:min(int64(len(b)), p.Size-have-got)])
 		if n > 0 {
 			if _, err := to.WriteAt(b[:n], have+got); err != nil {
@@ -192,9 +192,9 @@ func (e *localError) Unwrap() error { return e.error }
 
 // isPermanent reports whether another node would fail with the same error. A rejected key is
 // not permanent, because a lagging node may not know it yet.
-func final(err error) bool {
+func isPermanent(err error) bool {
 	var local *localError
-	return errors.As(err, &local) || errors.Is(err, link.ErrFencedOut) || errors.Is(err, link.ErrNoPart) || errors.Is(err, ErrAltered)
+	return errors.As(err, &local) || errors.Is(err, link.ErrFenced) || errors.Is(err, link.ErrNoPart) || errors.Is(err, ErrPartMismatch)
 }
 
 func stallCause(ctx context.Context, err error) error {
@@ -238,4 +238,6 @@ func (u *Updates) log() *slog.Logger {
 	return u.Log
 }
 
-func (u *Updates) patience() time.Duration { return orDefault(u.Dialer.Patience, 90*time.Second) }
+func (u *Updates) responseTimeout() time.Duration {
+	return orDefault(u.Dialer.ResponseTimeout, 90*time.Second)
+}

@@ -70,19 +70,19 @@ func TestCheck(t *testing.T) {
 		w, r, want := updatesWorld(t, node, noise(100))
 		defer w.end()
 		u := w.updates(t)
-		a := link.Asking{App: "1.8.2", Sequence: 8, Systems: []string{system, "image/amd64/root"}, From: []link.Hash{{1}, {2}}}
+		a := link.UpdateQuery{App: "1.8.2", Sequence: 8, Systems: []string{system, "image/amd64/root"}, From: []link.Hash{{1}, {2}}}
 		got, err := u.Check(context.Background(), a)
 		if err != nil || fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Fatalf("%+v, %v", got, err)
 		}
-		if asked := r.Asked(); len(asked) != 1 || fmt.Sprint(asked[0]) != fmt.Sprint(a) {
+		if asked := r.Queries(); len(asked) != 1 || fmt.Sprint(asked[0]) != fmt.Sprint(a) {
 			t.Fatalf("%+v", asked)
 		}
 		a.Sequence = 9
 		if got, err := u.Check(context.Background(), a); got != nil || err != nil {
 			t.Fatalf("%+v, %v", got, err)
 		}
-		for _, bad := range []link.Asking{{Sequence: 1}, {Systems: []string{system}, App: string(make([]byte, 100))}, {Systems: make([]string, 9)}} {
+		for _, bad := range []link.UpdateQuery{{Sequence: 1}, {Systems: []string{system}, App: string(make([]byte, 100))}, {Systems: make([]string, 9)}} {
 			if _, err := u.Check(context.Background(), bad); !errors.Is(err, link.ErrProtocol) {
 				t.Errorf("%+v: %v", bad, err)
 			}
@@ -92,7 +92,7 @@ func TestCheck(t *testing.T) {
 
 // TestPartDownloadResumes checks that each byte arrives once, as long as each connection
 // outlasts its handshake.
-func TestPartComesOverCutLines(t *testing.T) {
+func TestPartDownloadResumes(t *testing.T) {
 	node := newNode(t)
 	part := noise(150_000)
 	for _, every := range []int{6_000, 9_777, 20_000, 64_000} {
@@ -112,7 +112,7 @@ func TestPartComesOverCutLines(t *testing.T) {
 	}
 }
 
-func TestFetchGoesOnAfterARestart(t *testing.T) {
+func TestPartDownloadResumesAfterRestart(t *testing.T) {
 	node := newNode(t)
 	part := noise(80_000)
 	synctest.Test(t, func(t *testing.T) {
@@ -147,20 +147,20 @@ func TestFetchGoesOnAfterARestart(t *testing.T) {
 		if _, err := f.WriteAt([]byte{^part[0]}, 0); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := w.updates(t).Fetch(context.Background(), offer.Parts[0], f, have); !errors.Is(err, ErrAltered) || got != 0 {
+		if got, err := w.updates(t).Fetch(context.Background(), offer.Parts[0], f, have); !errors.Is(err, ErrPartMismatch) || got != 0 {
 			t.Fatalf("%d, %v", got, err)
 		}
 		// The hub's own copy is another, of the same and of another size.
 		for _, other := range [][]byte{append(bytes.Clone(part[:len(part)-1]), ^part[len(part)-1]), part[:len(part)-1], append(bytes.Clone(part), 1)} {
-			r.Alter(offer.Parts[0].SHA256, other)
-			if _, err := w.updates(t).Fetch(context.Background(), offer.Parts[0], newFile(t), 0); !errors.Is(err, ErrAltered) {
+			r.Corrupt(offer.Parts[0].SHA256, other)
+			if _, err := w.updates(t).Fetch(context.Background(), offer.Parts[0], newFile(t), 0); !errors.Is(err, ErrPartMismatch) {
 				t.Errorf("an altered part of %d bytes: %v", len(other), err)
 			}
 		}
 	})
 }
 
-func TestUpdatesAreAnsweredByName(t *testing.T) {
+func TestUpdateErrorsRoundTrip(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, r, offer := updatesWorld(t, node, noise(10))
@@ -169,8 +169,8 @@ func TestUpdatesAreAnsweredByName(t *testing.T) {
 		r.Fault = func() error { return say }
 		rep := link.Report{Sequence: 9, Stage: "confirmed", Running: 9, Version: "1.9.0", Reason: "đã chạy tốt"}
 		for _, tc := range []struct{ say, want error }{
-			{link.ErrFencedOut, link.ErrFencedOut}, {link.ErrNoPart, link.ErrNoPart}, {link.ErrNotYet, link.ErrNotYet},
-			{link.ErrSenseless, link.ErrSenseless}, {errors.New("disk"), link.ErrNotYet},
+			{link.ErrFenced, link.ErrFenced}, {link.ErrNoPart, link.ErrNoPart}, {link.ErrUnavailable, link.ErrUnavailable},
+			{link.ErrConflict, link.ErrConflict}, {errors.New("disk"), link.ErrUnavailable},
 		} {
 			say = tc.say
 			start := time.Now()
@@ -178,20 +178,20 @@ func TestUpdatesAreAnsweredByName(t *testing.T) {
 			if !errors.Is(err, tc.want) {
 				t.Errorf("part: %v, want %v", err, tc.want)
 			}
-			if waited := time.Since(start); errors.Is(err, link.ErrNotYet) != (waited > time.Minute) {
+			if waited := time.Since(start); errors.Is(err, link.ErrUnavailable) != (waited > time.Minute) {
 				t.Errorf("%v: waited %v", tc.say, waited)
 			}
 			if err := w.updates(t).Report(context.Background(), rep); !errors.Is(err, tc.want) {
 				t.Errorf("report: %v, want %v", err, tc.want)
 			}
-			if _, err := w.updates(t).Check(context.Background(), link.Asking{Systems: []string{system}}); !errors.Is(err, tc.want) {
+			if _, err := w.updates(t).Check(context.Background(), link.UpdateQuery{Systems: []string{system}}); !errors.Is(err, tc.want) {
 				t.Errorf("check: %v, want %v", err, tc.want)
 			}
 		}
 		asked := 0
 		r.Fault = func() error { // two nodes that follow, then the one that leads
 			if asked++; asked < 3 {
-				return &link.Elsewhere{Leader: "hub:9"}
+				return &link.NotLeaderError{Leader: "hub:9"}
 			}
 			return nil
 		}
@@ -204,7 +204,7 @@ func TestUpdatesAreAnsweredByName(t *testing.T) {
 	})
 }
 
-func TestReportsAreMadeToFit(t *testing.T) {
+func TestReportsAreSanitized(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, r, _ := updatesWorld(t, node, noise(10))
@@ -221,7 +221,7 @@ func TestReportsAreMadeToFit(t *testing.T) {
 	})
 }
 
-func TestRecordsComeFirst(t *testing.T) {
+func TestDownloadPausesForRecords(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, _, offer := updatesWorld(t, node, noise(100_000))
@@ -236,7 +236,7 @@ func TestRecordsComeFirst(t *testing.T) {
 	})
 }
 
-func TestStrangerGetsNoUpdates(t *testing.T) {
+func TestUnknownKeyGetsNoUpdates(t *testing.T) {
 	node := newNode(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, _, offer := updatesWorld(t, node, noise(10))
@@ -247,13 +247,13 @@ func TestStrangerGetsNoUpdates(t *testing.T) {
 		}
 		u := w.updates(t)
 		u.Dialer.TLS = conf
-		if _, err := u.Check(context.Background(), link.Asking{Systems: []string{system}}); !errors.Is(err, link.ErrNotKnown) {
+		if _, err := u.Check(context.Background(), link.UpdateQuery{Systems: []string{system}}); !errors.Is(err, link.ErrKeyRejected) {
 			t.Errorf("check: %v", err)
 		}
-		if _, err := u.Fetch(context.Background(), offer.Parts[0], newFile(t), 0); !errors.Is(err, link.ErrNotKnown) {
+		if _, err := u.Fetch(context.Background(), offer.Parts[0], newFile(t), 0); !errors.Is(err, link.ErrKeyRejected) {
 			t.Errorf("fetch: %v", err)
 		}
-		if err := u.Report(context.Background(), link.Report{Sequence: 1, Stage: "staged"}); !errors.Is(err, link.ErrNotKnown) {
+		if err := u.Report(context.Background(), link.Report{Sequence: 1, Stage: "staged"}); !errors.Is(err, link.ErrKeyRejected) {
 			t.Errorf("report: %v", err)
 		}
 	})

@@ -10,12 +10,12 @@ import (
 type block struct {
 	name   string // sda
 	dev    string // 8:0
-	parts  []slice
+	parts  []blockPart
 	slaves []string // underlying devices, such as sda2
 }
 
 // blockPart is a partition of a block device.
-type slice struct {
+type blockPart struct {
 	name   string // sda1
 	dev    string
 	number int
@@ -38,7 +38,7 @@ func (t tree) blocks() []block {
 			}
 			start, _ := t.number(dir, part, "start")
 			size, _ := t.number(dir, part, "size")
-			b.parts = append(b.parts, slice{name: part, dev: t.word(dir, part, "dev"), number: int(n),
+			b.parts = append(b.parts, blockPart{name: part, dev: t.word(dir, part, "dev"), number: int(n),
 				start: uint64(max(start, 0)) * sector, size: uint64(max(size, 0)) * sector})
 		}
 		list = append(list, b)
@@ -49,7 +49,7 @@ func (t tree) blocks() []block {
 // findDisk returns the disk that has the device or partition number dev ("8:1") or the name
 // ("sda1"; btrfs reports its own numbers). For LUKS, LVM and RAID it returns the first
 // underlying disk and sets mapped.
-func holder(list []block, dev, name string) (b block, mapped, ok bool) {
+func findDisk(list []block, dev, name string) (b block, mapped, ok bool) {
 	for depth := 0; depth < 8; depth++ {
 		found := false
 		for _, c := range list {

@@ -76,7 +76,7 @@ func descriptor(bus uint32, removable byte, texts [4]string) []byte {
 	return b
 }
 
-func TestWhatWindowsAnswers(t *testing.T) {
+func TestWindowsStructures(t *testing.T) {
 	for name, c := range map[string]struct {
 		bytes []byte
 		want  Disk

@@ -71,7 +71,7 @@ const (
 )
 
 // ErrNoSpace reports that the disk is too full for a disk test.
-var ErrNoRoom = errors.New("not enough free space for the disk test")
+var ErrNoSpace = errors.New("not enough free space for the disk test")
 
 // testState is the content of state.json during a test. If the file exists at startup, the test
 // was interrupted.
@@ -136,7 +136,7 @@ func DiskTest(ctx context.Context, dir string, o TestOptions) (DiskResult, error
 		return DiskResult{}, fmt.Errorf("disk test: %w", err)
 	}
 	if need := uint64(o.Size) + mostWrites*lineSize + testSpare; free < need {
-		return DiskResult{}, hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB needed", ErrNoRoom, free>>20, need>>20), "remove files that are not the station's")
+		return DiskResult{}, hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB needed", ErrNoSpace, free>>20, need>>20), "remove files that are not the station's")
 	}
 	if err := t.begin(); err != nil {
 		return DiskResult{}, errors.Join(fmt.Errorf("disk test: %w", err), t.end())
@@ -148,7 +148,7 @@ func DiskTest(ctx context.Context, dir string, o TestOptions) (DiskResult, error
 	if err != nil {
 		return DiskResult{}, fmt.Errorf("disk test: %w", err)
 	}
-	o.Progress(TestProgress{Stage: TestDone, Seq: t.result.Promised})
+	o.Progress(TestProgress{Stage: TestDone, Seq: t.result.Acknowledged})
 	return t.result, nil
 }
 
@@ -195,7 +195,7 @@ func (t *diskTest) run(ctx context.Context) error {
 		return err
 	}
 	t.result.Flush = spreadOf(t.took)
-	judgeFlush(&t.result, t.o.Facts, t.result.Flush)
+	evaluateFlush(&t.result, t.o.Facts, t.result.Flush)
 	return t.compareAlive()
 }
 
@@ -245,7 +245,7 @@ func speed(bytes int64, took time.Duration) uint64 {
 // readBack verifies the pattern file. It measures the read speed only if it can drop the page
 // cache first.
 func (t *diskTest) readBack(ctx context.Context) error {
-	cold := t.o.FS == vfs.OS && forget(filepath.Join(t.dir, patternFile)) == nil
+	cold := t.o.FS == vfs.OS && dropPageCache(filepath.Join(t.dir, patternFile)) == nil
 	buf := make([]byte, blockSize*64)
 	start := time.Now()
 	bad := 0
@@ -301,8 +301,8 @@ func (t *diskTest) rounds(ctx context.Context) error {
 		if err := t.synced(t.ledger, block[:lineSize], int64(seq-1)*lineSize); err != nil {
 			return err
 		}
-		t.result.Promised = seq
-		if err := t.testify(block[:lineSize]); err != nil {
+		t.result.Acknowledged = seq
+		if err := t.writeWitness(block[:lineSize]); err != nil {
 			return err
 		}
 		spent := min(time.Since(start), t.o.Duration)
@@ -330,7 +330,7 @@ func (t *diskTest) synced(f vfs.File, p []byte, off int64) error {
 }
 
 // writeWitness records an acknowledged write in the witness file.
-func (t *diskTest) testify(l []byte) error {
+func (t *diskTest) writeWitness(l []byte) error {
 	if t.witness == nil {
 		return nil
 	}
@@ -347,7 +347,7 @@ func (t *diskTest) compareAlive() error {
 	if err != nil {
 		return err
 	}
-	if found.lies() || found.last != t.result.Promised {
+	if found.lies() || found.last != t.result.Acknowledged {
 		return hint.New("blocks read back differently than they were written", "this disk must not hold a register, replace it")
 	}
 	return nil

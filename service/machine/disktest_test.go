@@ -84,7 +84,7 @@ func cuts() uint64 {
 	return 160
 }
 
-func TestHonestDiskIsNeverAccused(t *testing.T) {
+func TestDurableDiskPasses(t *testing.T) {
 	honest, torn, cut := 0, 0, 0
 	for seed := range cuts() {
 		r, found, promised := cutTest(t, seed, false, true)
@@ -92,17 +92,17 @@ func TestHonestDiskIsNeverAccused(t *testing.T) {
 			continue
 		}
 		cut++
-		if !r.Cut || r.Promised < promised {
+		if !r.Cut || r.Acknowledged < promised {
 			t.Errorf("seed %d: promised %d, judged %+v", seed, promised, r)
 		}
-		want := machine.Honest
-		if r.Promised < 50 {
+		want := machine.Durable
+		if r.Acknowledged < 50 {
 			want = machine.Unproven
 		}
 		if r.Verdict != want {
 			t.Errorf("seed %d: %d promised, verdict %s %v", seed, promised, r.Verdict, r.Reasons)
 		}
-		if r.Verdict == machine.Honest {
+		if r.Verdict == machine.Durable {
 			honest++
 		}
 		if r.Torn {
@@ -125,17 +125,17 @@ func TestLyingDiskIsFound(t *testing.T) {
 			continue
 		}
 		cut++
-		if r.Verdict == machine.Lies {
+		if r.Verdict == machine.LosesWrites {
 			alone++
 		}
-		if r.Verdict == machine.Honest && r.Promised < promised {
+		if r.Verdict == machine.Durable && r.Acknowledged < promised {
 			inOrder++
 		}
 		r, _, _ = cutTest(t, seed, true, true)
-		if r.Verdict == machine.Lies {
+		if r.Verdict == machine.LosesWrites {
 			helped++
-		} else if r.Promised < promised {
-			t.Errorf("seed %d: %d of %d are there, verdict %s %v", seed, r.Promised, promised, r.Verdict, r.Reasons)
+		} else if r.Acknowledged < promised {
+			t.Errorf("seed %d: %d of %d are there, verdict %s %v", seed, r.Acknowledged, promised, r.Verdict, r.Reasons)
 		}
 	}
 	if cut < 50 || alone*10 < cut*5 || helped*10 < cut*6 {
@@ -147,16 +147,16 @@ func TestLyingDiskIsFound(t *testing.T) {
 func TestDiskTestOnThisDisk(t *testing.T) {
 	dir := t.TempDir()
 	stages := map[string]bool{}
-	o := machine.TestOptions{Facts: machine.Look(t.Context(), dir), Size: 4 << 20, Duration: time.Hour, Writes: 60,
+	o := machine.TestOptions{Facts: machine.Inspect(t.Context(), dir), Size: 4 << 20, Duration: time.Hour, Writes: 60,
 		Progress: func(p machine.TestProgress) { stages[p.Stage] = true }}
 	r, err := machine.DiskTest(t.Context(), dir, o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.Promised == 0 || r.Flush.Count != int(2*r.Promised) || r.Flush.Median <= 0 || r.Flush.Worst < r.Flush.P99 || r.Write == 0 {
+	if r.Acknowledged == 0 || r.Flush.Count != int(2*r.Acknowledged) || r.Flush.Median <= 0 || r.Flush.Worst < r.Flush.P99 || r.Write == 0 {
 		t.Errorf("result %+v", r)
 	}
-	if r.Verdict == machine.Honest || r.Verdict == "" || len(r.Reasons) == 0 {
+	if r.Verdict == machine.Durable || r.Verdict == "" || len(r.Reasons) == 0 {
 		t.Errorf("without a power cut the verdict is %q %v", r.Verdict, r.Reasons)
 	}
 	for _, s := range []string{machine.TestFill, machine.TestRead, machine.TestSync, machine.TestDone} {
@@ -167,7 +167,7 @@ func TestDiskTestOnThisDisk(t *testing.T) {
 	if left, _ := os.ReadDir(dir); len(left) != 0 {
 		t.Errorf("left behind: %v", left)
 	}
-	t.Logf("%d synced writes, flush %v, write %d MB/s, read %d MB/s, verdict %s %v", r.Promised, r.Flush, r.Write/1e6, r.Read/1e6, r.Verdict, r.Reasons)
+	t.Logf("%d synced writes, flush %v, write %d MB/s, read %d MB/s, verdict %s %v", r.Acknowledged, r.Flush, r.Write/1e6, r.Read/1e6, r.Verdict, r.Reasons)
 }
 
 // childDir is the environment variable that makes the test binary run a disk test and print
@@ -210,7 +210,7 @@ func TestKilledDiskTestIsNoVerdict(t *testing.T) {
 		t.Fatal(err)
 	}
 	r, found, err := machine.DiskTestAfter(dir, machine.TestOptions{Facts: booted("same")})
-	if err != nil || !found || r.Cut || r.Verdict != machine.Unproven || r.Promised < last {
+	if err != nil || !found || r.Cut || r.Verdict != machine.Unproven || r.Acknowledged < last {
 		t.Errorf("after a kill at %d: %+v, %v, %v", last, r, found, err)
 	}
 	if _, found, err := machine.DiskTestAfter(dir, machine.TestOptions{Facts: booted("same")}); found || err != nil {
@@ -218,7 +218,7 @@ func TestKilledDiskTestIsNoVerdict(t *testing.T) {
 	}
 	// The same files after a reboot are those of a disk that kept everything.
 	r, found, err = machine.DiskTestAfter(copied, machine.TestOptions{Facts: booted("other"), Seen: last})
-	if err != nil || !found || !r.Cut || r.Verdict != machine.Honest {
+	if err != nil || !found || !r.Cut || r.Verdict != machine.Durable {
 		t.Errorf("after a reboot: %+v, %v, %v", r, found, err)
 	}
 	if left, _ := os.ReadDir(copied); len(left) != 0 {
@@ -250,11 +250,11 @@ func TestWitnessFindsALossInOrder(t *testing.T) {
 	}
 	again := early.Clone()
 	r, found, err := machine.DiskTestAfter("/", machine.TestOptions{FS: early, Facts: booted("b")})
-	if err != nil || !found || r.Verdict != machine.Honest || r.Promised != 100 {
+	if err != nil || !found || r.Verdict != machine.Durable || r.Acknowledged != 100 {
 		t.Errorf("without the witness: %+v, %v, %v", r, found, err)
 	}
 	r, found, err = machine.DiskTestAfter("/", machine.TestOptions{FS: again, Facts: booted("b"), Witness: kept})
-	if err != nil || !found || r.Verdict != machine.Lies {
+	if err != nil || !found || r.Verdict != machine.LosesWrites {
 		t.Errorf("lost in order: %+v, %v, %v", r, found, err)
 	}
 	if left, _ := os.ReadDir(kept); len(left) != 0 {
@@ -262,9 +262,9 @@ func TestWitnessFindsALossInOrder(t *testing.T) {
 	}
 }
 
-func TestDiskTestNeedsRoom(t *testing.T) {
+func TestDiskTestNeedsSpace(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{Quota: 50 << 20})
-	if _, err := machine.DiskTest(t.Context(), "/", machine.TestOptions{FS: disk}); !errors.Is(err, machine.ErrNoRoom) {
+	if _, err := machine.DiskTest(t.Context(), "/", machine.TestOptions{FS: disk}); !errors.Is(err, machine.ErrNoSpace) {
 		t.Errorf("on a full disk: %v", err)
 	}
 	if files := disk.Files(); len(files) != 0 {
@@ -315,8 +315,8 @@ func TestSlowDiskIsTestedToo(t *testing.T) {
 					told = p.Seq
 				}
 			}})
-		if err != nil || r.Promised != 1 || told != 1 {
-			t.Errorf("%d confirmed, %d told, %v", r.Promised, told, err)
+		if err != nil || r.Acknowledged != 1 || told != 1 {
+			t.Errorf("%d confirmed, %d told, %v", r.Acknowledged, told, err)
 		}
 	})
 }

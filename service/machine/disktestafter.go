@@ -33,7 +33,7 @@ func DiskTestAfter(dir string, o TestOptions) (r DiskResult, found bool, err err
 		return DiskResult{}, false, fmt.Errorf("evaluate the disk test: %w", err)
 	}
 	seen := max(o.Seen, readWitness(o.Witness, state.Run))
-	r.judgeCut(c, seen, rebooted(state, last, o.Facts.Boot))
+	r.evaluateCut(c, seen, rebooted(state, last, o.Facts.Boot))
 	if o.Witness != "" {
 		_ = os.Remove(filepath.Join(o.Witness, witnessFile)) // it may not exist
 	}
@@ -41,8 +41,8 @@ func DiskTestAfter(dir string, o TestOptions) (r DiskResult, found bool, err err
 }
 
 // evaluateCut sets the verdict from the comparison of ledger and blocks.
-func (r *DiskResult) judgeCut(c comparison, seen uint64, cut bool) {
-	r.Promised, r.Cut, r.Torn = c.last, cut, c.torn
+func (r *DiskResult) evaluateCut(c comparison, seen uint64, cut bool) {
+	r.Acknowledged, r.Cut, r.Torn = c.last, cut, c.torn
 	n := strconv.FormatUint(c.last, 10)
 	switch {
 	case !cut && c.lies():
@@ -50,13 +50,13 @@ func (r *DiskResult) judgeCut(c comparison, seen uint64, cut bool) {
 	case !cut:
 		r.because(Unproven, "disk.test.killed")
 	case c.lies():
-		r.because(Lies, "disk.test.lost", "lost", strconv.Itoa(c.lost), "promised", n)
+		r.because(LosesWrites, "disk.test.lost", "lost", strconv.Itoa(c.lost), "promised", n)
 	case seen > c.last:
-		r.because(Lies, "disk.test.unwritten", "lost", strconv.FormatUint(seen-c.last, 10), "promised", strconv.FormatUint(seen, 10))
+		r.because(LosesWrites, "disk.test.unwritten", "lost", strconv.FormatUint(seen-c.last, 10), "promised", strconv.FormatUint(seen, 10))
 	case c.last < enoughWrites:
 		r.because(Unproven, "disk.test.short", "promised", n)
 	default:
-		r.because(Honest, "disk.test.kept", "promised", n)
+		r.because(Durable, "disk.test.kept", "promised", n)
 	}
 	if cut && c.torn {
 		r.because(Unproven, "disk.test.torn")
@@ -64,7 +64,7 @@ func (r *DiskResult) judgeCut(c comparison, seen uint64, cut bool) {
 }
 
 func readState(fsys vfs.FS, dir string) (testState, error) {
-	b, err := vfs.ReadFile(fsys, filepath.Join(dir, stateFile), maxSealed)
+	b, err := vfs.ReadFile(fsys, filepath.Join(dir, stateFile), maxFileSize)
 	if errors.Is(err, vfs.ErrTooLarge) {
 		return testState{}, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
@@ -72,7 +72,7 @@ func readState(fsys vfs.FS, dir string) (testState, error) {
 		return testState{}, err
 	}
 	var s testState
-	if err := unseal(b, &s); err != nil {
+	if err := decodeFile(b, &s); err != nil {
 		return s, err
 	}
 	return s, s.check()
@@ -152,13 +152,13 @@ func compare(pattern, ledger vfs.File, s testState) (comparison, error) {
 			return c, err
 		}
 		clear(block[n:])
-		c.judge(readBlock(block, s.Run, uint32(slot)), want[slot], next, slotOf(next, s.Slots) == uint32(slot))
+		c.classify(readBlock(block, s.Run, uint32(slot)), want[slot], next, slotOf(next, s.Slots) == uint32(slot))
 	}
 	return c, nil
 }
 
 // classify counts one block. inFlight reports whether write number next went to this block.
-func (c *comparison) judge(b blockState, want, next uint64, inFlight bool) {
+func (c *comparison) classify(b blockState, want, next uint64, inFlight bool) {
 	switch {
 	case b.whole(want):
 	case inFlight && b.whole(next):

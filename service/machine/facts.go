@@ -142,6 +142,6 @@ type Unknown struct {
 // missing records that the named fact could not be read, unless err is nil.
 func (f *Facts) missing(what string, err error) {
 	if err != nil {
-		f.Unknown = append(f.Unknown, Unknown{What: what, Key: unread(err), Why: cut(err.Error())})
+		f.Unknown = append(f.Unknown, Unknown{What: what, Key: errorKey(err), Why: cut(err.Error())})
 	}
 }

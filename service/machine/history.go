@@ -11,7 +11,7 @@ import (
 // be wrong.
 type History struct {
 	Version int         `json:"version"`
-	Print   Print       `json:"print"`
+	Print   Fingerprint `json:"print"`
 	Moved   bool        `json:"moved"` // the fingerprint changed to another machine's; cleared by Accepted
 	Boots   []BootSeen  `json:"boots"` // oldest first; the last is the current boot
 	Days    []Day       `json:"days"`  // oldest first
@@ -59,7 +59,7 @@ type Started struct {
 	Clock time.Time // the PC's clock
 	Floor time.Time // the latest previously trusted time; see package clock
 	NoRTC bool
-	Print Print
+	Print Fingerprint
 }
 
 // Stopped records a clean exit of the program.
@@ -81,7 +81,7 @@ type Tested struct{ Result DiskResult }
 type Accepted struct{}
 
 // Observe returns the history with o applied. It does not modify h.
-func (h History) See(o Observation) History {
+func (h History) Observe(o Observation) History {
 	h.Version = historyVersion
 	h.Boots, h.Days = slices.Clone(h.Boots), slices.Clone(h.Days)
 	o.see(&h)
@@ -109,7 +109,7 @@ func (s Started) see(h *History) {
 
 // with merges the known fields of now into p, because privileged and unprivileged processes see
 // different fields. If now is from another machine, it returns now.
-func (p Print) with(now Print) Print {
+func (p Fingerprint) with(now Fingerprint) Fingerprint {
 	if Compare(p, now) == Different {
 		return now
 	}
@@ -157,7 +157,7 @@ func (m Measured) see(h *History) {
 
 func (t Tested) see(h *History) {
 	r := t.Result
-	if r.Verdict == Honest {
+	if r.Verdict == Durable {
 		h.Cuts++
 	}
 	proven := h.Tested != nil && h.Tested.Verdict != Unproven

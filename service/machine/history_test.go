@@ -22,7 +22,7 @@ var noon = time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC)
 type life []machine.Observation
 
 func (l *life) boot(bad bool) *life {
-	s := machine.Started{Boot: machine.Boot{ID: fmt.Sprint("b", len(*l)), Uptime: time.Minute}, Clock: noon, Floor: noon.Add(-time.Hour), Print: machine.PrintOf(hardware("", "EB0001", "Z9T0001"))}
+	s := machine.Started{Boot: machine.Boot{ID: fmt.Sprint("b", len(*l)), Uptime: time.Minute}, Clock: noon, Floor: noon.Add(-time.Hour), Print: machine.FingerprintOf(hardware("", "EB0001", "Z9T0001"))}
 	if bad {
 		s.Clock = time.Date(2009, 1, 1, 0, 0, 0, 0, time.UTC)
 	}
@@ -41,7 +41,7 @@ func (l *life) day(n int, m machine.Measured) *life {
 func (l life) history() machine.History {
 	var h machine.History
 	for _, o := range l {
-		h = h.See(o)
+		h = h.Observe(o)
 	}
 	return h
 }
@@ -101,9 +101,9 @@ func TestWarnings(t *testing.T) {
 		"one slow day": {days(12, func(i int) machine.Measured {
 			return machine.Measured{Flush: []time.Duration{20, 20, 20, 20, 20, 20, 20, 20, 20, 20, 20, 400}[i] * time.Millisecond}
 		}), ""},
-		"lies":                        {life{machine.Tested{Result: machine.DiskResult{Verdict: machine.Lies}}}, "disk.lies:alarm"},
-		"lies, then a test without":   {life{machine.Tested{Result: machine.DiskResult{Verdict: machine.Lies}}, machine.Tested{Result: machine.DiskResult{Verdict: machine.Unproven}}}, "disk.lies:alarm"},
-		"lies, then replaced, proven": {life{machine.Tested{Result: machine.DiskResult{Verdict: machine.Lies}}, machine.Tested{Result: machine.DiskResult{Verdict: machine.Honest}}}, ""},
+		"lies":                        {life{machine.Tested{Result: machine.DiskResult{Verdict: machine.LosesWrites}}}, "disk.lies:alarm"},
+		"lies, then a test without":   {life{machine.Tested{Result: machine.DiskResult{Verdict: machine.LosesWrites}}, machine.Tested{Result: machine.DiskResult{Verdict: machine.Unproven}}}, "disk.lies:alarm"},
+		"lies, then replaced, proven": {life{machine.Tested{Result: machine.DiskResult{Verdict: machine.LosesWrites}}, machine.Tested{Result: machine.DiskResult{Verdict: machine.Durable}}}, ""},
 		"room":                        {life{machine.Measured{At: noon, Free: 30 * gib, Reserve: gib}}, ""},
 		"little room":                 {life{machine.Measured{At: noon, Free: 3 * gib / 2, Reserve: gib}}, "space:warn"},
 		"no room":                     {life{machine.Measured{At: noon, Free: gib / 2, Reserve: gib}}, "space.full:alarm"},
@@ -113,9 +113,9 @@ func TestWarnings(t *testing.T) {
 			machine.Measured{At: noon.AddDate(-9, 0, 0), Free: 5 * gib, Reserve: gib}), ""},
 		"hot for days":     {days(3, func(int) machine.Measured { return machine.Measured{Heat: 96} }), "hot:warn"},
 		"hot on two of":    {days(3, func(i int) machine.Measured { return machine.Measured{Heat: 96 - 20*float64(i%2)} }), ""},
-		"copied elsewhere": {append(*(&life{}).boot(false).stop(), machine.Started{Boot: machine.Boot{ID: "z"}, Print: machine.PrintOf(hardware("", "EB0002", "Z9T0002"))}), "moved:alarm"},
-		"moved on purpose": {append(*(&life{}).boot(false).stop(), machine.Started{Boot: machine.Boot{ID: "z"}, Print: machine.PrintOf(hardware("", "EB0002", "Z9T0002"))}, machine.Accepted{}), ""},
-		"the worst comes first": {append(*(&life{}).boot(true).boot(true).boot(true).boot(false).stop(), machine.Tested{Result: machine.DiskResult{Verdict: machine.Lies}},
+		"copied elsewhere": {append(*(&life{}).boot(false).stop(), machine.Started{Boot: machine.Boot{ID: "z"}, Print: machine.FingerprintOf(hardware("", "EB0002", "Z9T0002"))}), "moved:alarm"},
+		"moved on purpose": {append(*(&life{}).boot(false).stop(), machine.Started{Boot: machine.Boot{ID: "z"}, Print: machine.FingerprintOf(hardware("", "EB0002", "Z9T0002"))}, machine.Accepted{}), ""},
+		"the worst comes first": {append(*(&life{}).boot(true).boot(true).boot(true).boot(false).stop(), machine.Tested{Result: machine.DiskResult{Verdict: machine.LosesWrites}},
 			machine.Measured{At: noon, Free: gib / 2, Reserve: gib}), "disk.lies:alarm space.full:alarm cmos:warn unclean:warn"},
 	} {
 		if got := warned(c.life.history()); got != c.want {
@@ -136,7 +136,7 @@ func TestHistoryIsPureAndBounded(t *testing.T) {
 	for i := range 600 {
 		before := w.History()
 		copied := fmt.Sprintf("%+v", before)
-		if err := w.See(randomObservation(rng, i)); err != nil {
+		if err := w.Observe(randomObservation(rng, i)); err != nil {
 			t.Fatal(err)
 		}
 		if fmt.Sprintf("%+v", before) != copied {
@@ -158,9 +158,9 @@ func randomObservation(rng *rand.Rand, i int) machine.Observation {
 		return machine.Stopped{}
 	case 1, 2:
 		return machine.Started{Boot: machine.Boot{ID: fmt.Sprint(i / (1 + rng.IntN(3)))}, Clock: noon.AddDate(0, 0, rng.IntN(9)-4), Floor: noon, NoRTC: rng.IntN(4) == 0,
-			Print: machine.PrintOf(hardware("", "EB0001", fmt.Sprint("disk", rng.IntN(3))))}
+			Print: machine.FingerprintOf(hardware("", "EB0001", fmt.Sprint("disk", rng.IntN(3))))}
 	case 3:
-		return machine.Tested{Result: machine.DiskResult{Verdict: []machine.Verdict{machine.Honest, machine.Lies, machine.Unproven}[rng.IntN(3)]}}
+		return machine.Tested{Result: machine.DiskResult{Verdict: []machine.Verdict{machine.Durable, machine.LosesWrites, machine.Unproven}[rng.IntN(3)]}}
 	}
 	return machine.Measured{At: noon.AddDate(0, 0, i), Flush: time.Duration(rng.IntN(1e9)), Free: uint64(rng.Int64N(1 << 40)), Reserve: 1 << 30,
 		Smart: &machine.Smart{Verdict: machine.Good, Counts: machine.Counts{Reallocated: int64(rng.IntN(9))}}}
@@ -175,12 +175,12 @@ func TestWatchSurvivesPowerCuts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := w.See(randomObservation(rng, 1)); err != nil {
+		if err := w.Observe(randomObservation(rng, 1)); err != nil {
 			t.Fatal(err)
 		}
 		before := w.History()
 		disk.CutAt(1 + rng.IntN(6))
-		cut := w.See(machine.Started{Boot: machine.Boot{ID: "new"}, Clock: noon})
+		cut := w.Observe(machine.Started{Boot: machine.Boot{ID: "new"}, Clock: noon})
 		after := w.History()
 		disk.Crash(rng)
 		again, aside, err := machine.OpenWatch(disk, "/machine.json")
@@ -205,7 +205,7 @@ func TestDamagedHistoryIsSetAside(t *testing.T) {
 	if err != nil || !errors.Is(aside, machine.ErrDamaged) || len(w.History().Boots) != 0 {
 		t.Fatalf("%v, %v", aside, err)
 	}
-	if err := w.See(machine.Stopped{}); err != nil {
+	if err := w.Observe(machine.Stopped{}); err != nil {
 		t.Error(err)
 	}
 	if _, err := disk.Stat("/machine.json.bad"); err != nil {
@@ -222,13 +222,13 @@ func TestHistoryOfVersion1StillReads(t *testing.T) {
 	l.day(0, machine.Measured{Flush: 12 * time.Millisecond, Free: 90 << 30, Reserve: 2 << 30, Heat: 51,
 		Smart: &machine.Smart{Device: "/dev/sda", Model: "EXAMPLE HDD500", Verdict: machine.Watched,
 			Reasons: []machine.Reason{{Key: "smart.reallocated", Values: map[string]string{"n": "8"}}}, Counts: machine.Counts{Passed: 1, Reallocated: 8, Worn: -1}}})
-	l = append(l, machine.Tested{Result: machine.DiskResult{Verdict: machine.Honest, Promised: 812, Cut: true, Torn: true,
+	l = append(l, machine.Tested{Result: machine.DiskResult{Verdict: machine.Durable, Acknowledged: 812, Cut: true, Torn: true,
 		Reasons: []machine.Reason{{Key: "disk.test.kept", Values: map[string]string{"promised": "812"}}}}})
 	want := l.history()
 	if os.Getenv("TRAMXA_UPDATE") == "1" {
 		w, _, err := machine.OpenWatch(vfs.OS, goldenHistory+".new")
 		if err == nil {
-			err = w.See(l...)
+			err = w.Observe(l...)
 		}
 		if err == nil {
 			err = os.Rename(goldenHistory+".new", goldenHistory)
@@ -248,7 +248,7 @@ func TestHistoryOfVersion1StillReads(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	w, _, err := machine.OpenWatch(disk, "/m")
 	if err == nil {
-		err = w.See(l...)
+		err = w.Observe(l...)
 	}
 	written, rerr := vfs.ReadFile(disk, "/m", 1<<20)
 	if err != nil || rerr != nil || !bytes.Equal(written, golden) {

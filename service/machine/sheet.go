@@ -37,7 +37,7 @@ func NewSheet(f Facts, p Profile, result *DiskResult, s Smart, warnings []Warnin
 }
 
 // FactsSheet builds a sheet with only the machine's facts and profile.
-func LookSheet(f Facts, p Profile) Sheet {
+func FactsSheet(f Facts, p Profile) Sheet {
 	disk := diskSection(f, nil)
 	return Sheet{[]Section{machineSection(f), disk, clockSection(f), profileSection(p), unknownSection(f)}}.tidy()
 }
@@ -115,7 +115,7 @@ func machineSection(f Facts) Section {
 	if f.Power.Battery {
 		s.value("row.battery", strconv.Itoa(f.Power.Percent)+" %")
 	}
-	s.value("row.print", PrintOf(f).String())
+	s.value("row.print", FingerprintOf(f).String())
 	return s
 }
 
@@ -143,7 +143,7 @@ func diskSection(f Facts, r *DiskResult) Section {
 		}
 		return s
 	}
-	s.text("row.verdict", "verdict."+string(r.Verdict), nil, map[Verdict]Level{Lies: Alarm, Unproven: Note}[r.Verdict])
+	s.text("row.verdict", "verdict."+string(r.Verdict), nil, map[Verdict]Level{LosesWrites: Alarm, Unproven: Note}[r.Verdict])
 	for _, why := range r.Reasons {
 		s.text("", why.Key, why.Values, "")
 	}
@@ -161,7 +161,7 @@ func diskSection(f Facts, r *DiskResult) Section {
 
 func smartSection(m Smart) Section {
 	s := Section{Key: "sheet.smart"}
-	s.text("row.smart", "smart."+string(m.Verdict), nil, map[Health]Level{Failing: Alarm, Watched: Warn, Untold: Note}[m.Verdict])
+	s.text("row.smart", "smart."+string(m.Verdict), nil, map[Health]Level{Failing: Alarm, Watched: Warn, HealthUnknown: Note}[m.Verdict])
 	for _, why := range m.Reasons {
 		s.text("", why.Key, why.Values, "")
 	}
@@ -172,7 +172,7 @@ func smartSection(m Smart) Section {
 		{"row.hours", m.Counts.Hours}, {"row.reallocated", m.Counts.Reallocated}, {"row.pending", m.Counts.Pending},
 		{"row.crc", m.Counts.CRC}, {"row.worn", m.Counts.Worn}, {"row.diskheat", m.Counts.Heat},
 	} {
-		if c.n >= 0 && m.Verdict != Untold {
+		if c.n >= 0 && m.Verdict != HealthUnknown {
 			s.value(c.key, strconv.FormatInt(c.n, 10))
 		}
 	}
@@ -181,12 +181,12 @@ func smartSection(m Smart) Section {
 
 func clockSection(f Facts) Section {
 	s := Section{Key: "sheet.clock"}
-	s.value("row.now", f.Clock.Now.In(vietnam).Format(clockFace))
+	s.value("row.now", f.Clock.Now.In(vietnam).Format(timeLayout))
 	switch {
 	case f.Clock.Missing:
 		s.text("row.rtc", "clock.missing", nil, Note)
 	case !f.Clock.RTC.IsZero():
-		s.value("row.rtc", f.Clock.RTC.In(vietnam).Format(clockFace))
+		s.value("row.rtc", f.Clock.RTC.In(vietnam).Format(timeLayout))
 	}
 	switch d := f.Clock.Drift; {
 	case d.Abs() > 48*time.Hour:
@@ -198,7 +198,7 @@ func clockSection(f Facts) Section {
 }
 
 // timeLayout is the time format that all pages use.
-const clockFace = "15:04 02/01/2006"
+const timeLayout = "15:04 02/01/2006"
 
 // vietnam is a fixed zone, because old machines may have no time zone database.
 var vietnam = time.FixedZone("", 7*60*60)

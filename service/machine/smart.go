@@ -24,10 +24,10 @@ type Health string
 // The health grades. HealthUnknown means that no data is available: smartctl is missing,
 // permission is denied, or the disk is virtual or behind a USB bridge.
 const (
-	Untold  Health = "unknown"
-	Good    Health = "good"
-	Watched Health = "watch"
-	Failing Health = "failing"
+	HealthUnknown Health = "unknown"
+	Good          Health = "good"
+	Watched       Health = "watch"
+	Failing       Health = "failing"
 )
 
 // Counts holds the SMART values that are graded. A value of -1 was not reported.
@@ -121,7 +121,7 @@ func ParseSmart(b []byte) (Smart, error) {
 	s := Smart{Device: cut(j.Device.Name), Model: cut(j.Model), Counts: j.counts()}
 	for _, m := range j.Tool.Messages {
 		if m.Severity == "error" && s.Counts == noCounts() {
-			s.Verdict = Untold
+			s.Verdict = HealthUnknown
 			s.Reasons = append(s.Reasons, refusal(m.String))
 			return s, nil
 		}
@@ -160,19 +160,19 @@ func (j smartJSON) counts() Counts {
 		}
 	}
 	if n := j.NVMe; n != nil {
-		c.Critical, c.Spare, c.Worn = told(n.Critical), told(n.Spare), told(n.Used)
-		c.Heat, c.Hours, c.Uncorrectable = told(n.Temperature), told(n.Hours), told(n.MediaErrors)
+		c.Critical, c.Spare, c.Worn = countOrUnknown(n.Critical), countOrUnknown(n.Spare), countOrUnknown(n.Used)
+		c.Heat, c.Hours, c.Uncorrectable = countOrUnknown(n.Temperature), countOrUnknown(n.Hours), countOrUnknown(n.MediaErrors)
 	}
 	if j.Temperature != nil { // smartctl has decoded the vendor-specific formats
-		c.Heat = told(j.Temperature.Current)
+		c.Heat = countOrUnknown(j.Temperature.Current)
 	}
 	if j.PowerOn != nil {
-		c.Hours = told(j.PowerOn.Hours)
+		c.Hours = countOrUnknown(j.PowerOn.Hours)
 	}
 	return c
 }
 
-func told(n int64) int64 {
+func countOrUnknown(n int64) int64 {
 	if n < 0 {
 		return -1
 	}
@@ -225,7 +225,7 @@ const (
 func (s *Smart) grade() {
 	c := s.Counts
 	if c == noCounts() {
-		s.Verdict = Untold
+		s.Verdict = HealthUnknown
 		s.Reasons = append(s.Reasons, reason("smart.nothing"))
 		return
 	}

@@ -39,11 +39,11 @@ func TestSmart(t *testing.T) {
 		"ssd-worn":    {machine.Failing, "worn"},
 		"nvme-good":   {machine.Good, ""},
 		"nvme-bad":    {machine.Failing, "critical uncorrectable worn spare hot"},
-		"refused":     {machine.Untold, "norights"},
-		"virtual":     {machine.Untold, "refused"},
-		"raid":        {machine.Untold, "refused"},
-		"usb-bridge":  {machine.Untold, "usb"},
-		"usb-silent":  {machine.Untold, "nothing"},
+		"refused":     {machine.HealthUnknown, "norights"},
+		"virtual":     {machine.HealthUnknown, "refused"},
+		"raid":        {machine.HealthUnknown, "refused"},
+		"usb-bridge":  {machine.HealthUnknown, "usb"},
+		"usb-silent":  {machine.HealthUnknown, "nothing"},
 	} {
 		s, err := machine.ParseSmart(smartFixture(t, name))
 		if err != nil || s.Verdict != want.verdict || keys(s.Reasons) != want.reasons {
@@ -86,9 +86,9 @@ func FuzzParseSmart(f *testing.F) {
 	})
 }
 
-func TestSmartIsLeftForTheService(t *testing.T) {
+func TestSaveAndLoadSmart(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
-	if s, err := machine.LoadSmart(disk, "/smart.json"); err != nil || s.Verdict != machine.Untold {
+	if s, err := machine.LoadSmart(disk, "/smart.json"); err != nil || s.Verdict != machine.HealthUnknown {
 		t.Errorf("without a file: %+v, %v", s, err)
 	}
 	s, err := machine.ParseSmart(smartFixture(t, "hdd-failing"))
@@ -104,22 +104,22 @@ func TestSmartIsLeftForTheService(t *testing.T) {
 	if err := disk.FlipBit("/smart.json", 40, 2); err != nil {
 		t.Fatal(err)
 	}
-	if s, err := machine.LoadSmart(disk, "/smart.json"); !errors.Is(err, machine.ErrDamaged) || s.Verdict != machine.Untold {
+	if s, err := machine.LoadSmart(disk, "/smart.json"); !errors.Is(err, machine.ErrDamaged) || s.Verdict != machine.HealthUnknown {
 		t.Errorf("damaged: %+v, %v", s, err)
 	}
 }
 
 // TestQuerySmart runs the real smartctl if it is installed. A missing disk gives an unknown
 // verdict rather than an error.
-func TestAskSmart(t *testing.T) {
+func TestQuerySmart(t *testing.T) {
 	for device, why := range map[string]string{"/dev/no-such-disk": "gone", "": "nodisk", "/dev/sda;reboot": "gone", "/dev/sda -x": "nodisk"} {
-		s := machine.AskSmart(t.Context(), device)
-		if got := keys(s.Reasons); s.Verdict != machine.Untold || (got != why && got != "notool") {
+		s := machine.QuerySmart(t.Context(), device)
+		if got := keys(s.Reasons); s.Verdict != machine.HealthUnknown || (got != why && got != "notool") {
 			t.Errorf("%q: %+v", device, s)
 		}
 	}
-	s := machine.AskSmart(t.Context(), os.DevNull) // not a disk, so smartctl rejects it
-	if got := keys(s.Reasons); s.Verdict != machine.Untold || got == "" || got == "gone" || s.Device != os.DevNull {
+	s := machine.QuerySmart(t.Context(), os.DevNull) // not a disk, so smartctl rejects it
+	if got := keys(s.Reasons); s.Verdict != machine.HealthUnknown || got == "" || got == "gone" || s.Device != os.DevNull {
 		t.Errorf("%+v", s)
 	}
 }

@@ -33,9 +33,9 @@ func recorded(t *testing.T, name string) tree {
 
 var lookedAt = time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC)
 
-func TestLookAtAnOldPC(t *testing.T) {
+func TestInspectOldPC(t *testing.T) {
 	var f Facts
-	recorded(t, "commune2014").look(&f, "/var/lib/tramxa/station", lookedAt)
+	recorded(t, "commune2014").inspect(&f, "/var/lib/tramxa/station", lookedAt)
 	want := Facts{
 		System:  System{Name: "Debian GNU/Linux 13 (trixie)", Version: "6.12.48+deb13-amd64"},
 		Board:   Board{Name: "Example Boards Ltd. H81M-X", BIOS: "P1.30 03/07/2014", BoardSerial: "EB140307112233"},
@@ -52,9 +52,9 @@ func TestLookAtAnOldPC(t *testing.T) {
 	}
 }
 
-func TestLookAtANotebook(t *testing.T) {
+func TestInspectLaptop(t *testing.T) {
 	var f Facts
-	recorded(t, "laptop").look(&f, "/srv/tramxa", lookedAt)
+	recorded(t, "laptop").inspect(&f, "/srv/tramxa", lookedAt)
 	if d := f.Disk; d.Device != "/dev/nvme0n1" || !d.Mapper || d.Kind != KindSolid || d.Bus != BusNVMe || d.Serial != "NV0001122" || d.Firmware != "1.0" {
 		t.Errorf("disk below LUKS and LVM: %+v", d)
 	}
@@ -66,9 +66,9 @@ func TestLookAtANotebook(t *testing.T) {
 	}
 }
 
-func TestLookAtNothing(t *testing.T) {
+func TestInspectEmptyTree(t *testing.T) {
 	var f Facts
-	tree{fstest.MapFS{}}.look(&f, "/data", lookedAt)
+	tree{fstest.MapFS{}}.inspect(&f, "/data", lookedAt)
 	if len(f.Unknown) != 2 || f.Unknown[0].What != "memory" || f.Unknown[1].What != "disk" || !f.Clock.Missing {
 		t.Errorf("an empty tree: %+v", f)
 	}

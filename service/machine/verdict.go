@@ -14,9 +14,9 @@ type Verdict string
 // best verdict is Unproven. LosesWrites means that synced writes were lost or cannot be
 // reaching the disk.
 const (
-	Unproven Verdict = "unknown"
-	Honest   Verdict = "honest"
-	Lies     Verdict = "lies"
+	Unproven    Verdict = "unknown"
+	Durable     Verdict = "honest"
+	LosesWrites Verdict = "lies"
 )
 
 // Reason explains a verdict, as a locale key such as "disk.flush.fast" and its placeholder values.
@@ -27,18 +27,18 @@ type Reason struct {
 
 // DiskResult is the outcome of a disk test.
 type DiskResult struct {
-	Verdict  Verdict  `json:"verdict"`
-	Reasons  []Reason `json:"reasons,omitempty"`
-	Promised uint64   `json:"promised"`       // writes that the disk acknowledged as synced
-	Cut      bool     `json:"cut,omitempty"`  // a power cut interrupted the test
-	Torn     bool     `json:"torn,omitempty"` // the write in flight was torn, which is allowed
-	Flush    Spread   `json:"flush"`          // small synced writes
-	Write    uint64   `json:"write"`          // sequential synced write, bytes per second; 0: not measured
-	Read     uint64   `json:"read"`           // uncached read, bytes per second; 0: not measured
+	Verdict      Verdict  `json:"verdict"`
+	Reasons      []Reason `json:"reasons,omitempty"`
+	Acknowledged uint64   `json:"promised"`       // writes that the disk acknowledged as synced
+	Cut          bool     `json:"cut,omitempty"`  // a power cut interrupted the test
+	Torn         bool     `json:"torn,omitempty"` // the write in flight was torn, which is allowed
+	Flush        Spread   `json:"flush"`          // small synced writes
+	Write        uint64   `json:"write"`          // sequential synced write, bytes per second; 0: not measured
+	Read         uint64   `json:"read"`           // uncached read, bytes per second; 0: not measured
 }
 
 func (r *DiskResult) because(v Verdict, key string, pairs ...string) {
-	if r.Verdict == "" || v == Lies || (v == Honest && r.Verdict != Lies) {
+	if r.Verdict == "" || v == LosesWrites || (v == Durable && r.Verdict != LosesWrites) {
 		r.Verdict = v
 	}
 	r.Reasons = append(r.Reasons, reason(key, pairs...))
@@ -82,15 +82,15 @@ const (
 
 // evaluateFlush adds to r the conclusions from the flush latency, the bus and the mount
 // options. It never concludes Durable.
-func judgeFlush(r *DiskResult, f Facts, s Spread) {
+func evaluateFlush(r *DiskResult, f Facts, s Spread) {
 	ms := func(d time.Duration) string { return strconv.FormatFloat(float64(d)/1e6, 'f', 2, 64) }
 	d := f.Disk
 	switch {
 	case slices.Contains([]string{"tmpfs", "ramfs", "overlay"}, d.FileSystem):
-		r.because(Lies, "disk.flush.memory", "fs", d.FileSystem)
+		r.because(LosesWrites, "disk.flush.memory", "fs", d.FileSystem)
 		return
 	case d.NoBarrier:
-		r.because(Lies, "disk.flush.nobarrier")
+		r.because(LosesWrites, "disk.flush.nobarrier")
 		return
 	}
 	switch {
@@ -101,7 +101,7 @@ func judgeFlush(r *DiskResult, f Facts, s Spread) {
 	case d.Kind == KindRotating && d.Bus == BusRAID && s.Median < doubtRotating:
 		r.because(Unproven, "disk.flush.raid", "ms", ms(s.Median))
 	case d.Kind == KindRotating && s.Median < tooFastRotating:
-		r.because(Lies, "disk.flush.fast", "ms", ms(s.Median))
+		r.because(LosesWrites, "disk.flush.fast", "ms", ms(s.Median))
 	case d.Kind == KindRotating && s.Median < doubtRotating:
 		r.because(Unproven, "disk.flush.doubt", "ms", ms(s.Median))
 	default:

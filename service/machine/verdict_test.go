@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestJudgeFlush(t *testing.T) {
+func TestEvaluateFlush(t *testing.T) {
 	ata := func(k Kind) Facts { return Facts{Disk: Disk{Kind: k, Bus: BusATA, FileSystem: "ext4"}} }
 	with := func(f Facts, change func(*Facts)) Facts { change(&f); return f }
 	for name, c := range map[string]struct {
@@ -17,13 +17,13 @@ func TestJudgeFlush(t *testing.T) {
 	}{
 		"a true hard disk":       {ata(KindRotating), 12 * time.Millisecond, Unproven, "plausible"},
 		"a slow one":             {ata(KindRotating), 80 * time.Millisecond, Unproven, "plausible slow"},
-		"a lying cache":          {ata(KindRotating), 300 * time.Microsecond, Lies, "fast"},
+		"a lying cache":          {ata(KindRotating), 300 * time.Microsecond, LosesWrites, "fast"},
 		"doubtful":               {ata(KindRotating), 2 * time.Millisecond, Unproven, "doubt"},
 		"a solid one, fast":      {ata(KindSolid), 50 * time.Microsecond, Unproven, "plausible"},
 		"a virtual one":          {with(ata(KindRotating), func(f *Facts) { f.Virtual = "qemu" }), 50 * time.Microsecond, Unproven, "virtual"},
 		"a RAID with a battery":  {with(ata(KindRotating), func(f *Facts) { f.Disk.Bus = BusRAID }), 100 * time.Microsecond, Unproven, "raid"},
-		"memory":                 {with(ata(KindUnknown), func(f *Facts) { f.Disk.FileSystem = "tmpfs" }), time.Microsecond, Lies, "memory"},
-		"mounted with nobarrier": {with(ata(KindRotating), func(f *Facts) { f.Disk.NoBarrier = true }), 9 * time.Millisecond, Lies, "nobarrier"},
+		"memory":                 {with(ata(KindUnknown), func(f *Facts) { f.Disk.FileSystem = "tmpfs" }), time.Microsecond, LosesWrites, "memory"},
+		"mounted with nobarrier": {with(ata(KindRotating), func(f *Facts) { f.Disk.NoBarrier = true }), 9 * time.Millisecond, LosesWrites, "nobarrier"},
 		"not measured":           {ata(KindRotating), 0, Unproven, "unmeasured"},
 		"below LUKS, cached":     {with(ata(KindSolid), func(f *Facts) { f.Disk.Mapper, f.Disk.Cache = true, "write back" }), time.Millisecond, Unproven, "plausible disk.mapper disk.cache"},
 	} {
@@ -32,7 +32,7 @@ func TestJudgeFlush(t *testing.T) {
 		if c.median == 0 {
 			s = Spread{}
 		}
-		judgeFlush(&r, c.facts, s)
+		evaluateFlush(&r, c.facts, s)
 		var keys []string
 		for _, re := range r.Reasons {
 			keys = append(keys, strings.TrimPrefix(re.Key, "disk.flush."))
@@ -118,7 +118,7 @@ func FuzzPattern(f *testing.F) {
 	})
 }
 
-func TestSlotsHaveTheirTurn(t *testing.T) {
+func TestSlotOfCoversAllSlots(t *testing.T) {
 	for _, slots := range []uint64{1, 7, 64, 12288} {
 		seen := map[uint32]bool{}
 		for seq := uint64(1); seq <= slots; seq++ {

@@ -45,7 +45,7 @@ type Partition struct {
 }
 
 // USBMountDir is the directory under which the bootable image mounts USB drives.
-const StickDir = "/run/tramxa/sticks"
+const USBMountDir = "/run/tramxa/sticks"
 
 // Removable lists the mounted volumes on USB drives and memory cards, and all volumes under
 // USBMountDir. An empty list is not an error.
@@ -60,13 +60,13 @@ var systemDirs = []string{"/", "/boot", "/boot/efi", "/usr", "/etc", "/run/ro", 
 
 // systemDisks returns the names of the disks that hold a system directory or the root named on
 // the kernel command line.
-func (t tree) running(list []block, mounts []mount) map[string]bool {
+func (t tree) systemDisks(list []block, mounts []mount) map[string]bool {
 	found := map[string]bool{}
 	for _, m := range mounts {
 		if !slices.Contains(systemDirs, m.dir) {
 			continue
 		}
-		if b, _, ok := holder(list, m.dev, strings.TrimPrefix(m.source, "/dev/")); ok {
+		if b, _, ok := findDisk(list, m.dev, strings.TrimPrefix(m.source, "/dev/")); ok {
 			found[b.name] = true
 		}
 	}
@@ -89,7 +89,7 @@ func (t tree) running(list []block, mounts []mount) map[string]bool {
 }
 
 // isRemovable reports whether d is a USB drive, a memory card or another removable disk.
-func carried(d Disk) bool {
+func isRemovable(d Disk) bool {
 	return d.Bus == BusUSB || d.Bus == BusSD || (d.Removable && d.Bus != BusVirtual)
 }
 
@@ -100,17 +100,17 @@ func (t tree) removable(room func(dir string) (free, total uint64, err error)) (
 		return nil, err
 	}
 	list := t.blocks()
-	system := t.running(list, mounts)
+	system := t.systemDisks(list, mounts)
 	seen := map[string]bool{}
 	var found []Volume
 	for _, m := range mounts {
-		b, _, ok := holder(list, m.dev, strings.TrimPrefix(m.source, "/dev/"))
-		stick := strings.HasPrefix(m.dir, StickDir+"/")
+		b, _, ok := findDisk(list, m.dev, strings.TrimPrefix(m.source, "/dev/"))
+		stick := strings.HasPrefix(m.dir, USBMountDir+"/")
 		var d Disk
 		if ok {
 			d = t.disk(b)
 		}
-		if (!stick && (!ok || !carried(d))) || slices.Contains(systemDirs, m.dir) || m.fstype == "squashfs" || seen[m.dev] {
+		if (!stick && (!ok || !isRemovable(d))) || slices.Contains(systemDirs, m.dir) || m.fstype == "squashfs" || seen[m.dev] {
 			continue
 		}
 		seen[m.dev] = true
@@ -139,7 +139,7 @@ func (t tree) disks(probe func(device string) (fsKind, label string)) ([]Device,
 		return nil, err
 	}
 	list := t.blocks()
-	system := t.running(list, mounts)
+	system := t.systemDisks(list, mounts)
 	var found []Device
 	for _, b := range list {
 		if slices.ContainsFunc(notDisks, func(p string) bool { return strings.HasPrefix(b.name, p) }) || contains(b.name, "boot", "rpmb") {
@@ -153,7 +153,7 @@ func (t tree) disks(probe func(device string) (fsKind, label string)) ([]Device,
 			d.Partitions = append(d.Partitions, t.partition(p, mounts, probe))
 		}
 		if len(b.parts) == 0 { // a drive without a partition table
-			if whole := t.partition(slice{name: b.name, dev: b.dev, size: d.Size}, mounts, probe); whole.FS != "" || len(whole.Mounts) > 0 {
+			if whole := t.partition(blockPart{name: b.name, dev: b.dev, size: d.Size}, mounts, probe); whole.FS != "" || len(whole.Mounts) > 0 {
 				d.Partitions = append(d.Partitions, whole)
 			}
 		}
@@ -164,7 +164,7 @@ func (t tree) disks(probe func(device string) (fsKind, label string)) ([]Device,
 	return found, nil
 }
 
-func (t tree) partition(s slice, mounts []mount, probe func(string) (string, string)) Partition {
+func (t tree) partition(s blockPart, mounts []mount, probe func(string) (string, string)) Partition {
 	u := t.udev(s.dev)
 	p := Partition{Device: path.Join("/dev", s.name), Number: s.number, Start: s.start, Size: s.size,
 		FS: u["ID_FS_TYPE"], Label: t.label(s.dev), UUID: u["ID_FS_UUID"], PartUUID: u["ID_PART_ENTRY_UUID"]}

@@ -173,7 +173,7 @@ func removable(context.Context) ([]Volume, error) {
 		} else if root[0] < 'C' {
 			continue // avoid spinning up a floppy drive
 		}
-		if kind != windows.DRIVE_REMOVABLE && !carried(d) {
+		if kind != windows.DRIVE_REMOVABLE && !isRemovable(d) {
 			continue
 		}
 		label, fsName, flags, err := volumeInfo(root)

@@ -96,7 +96,7 @@ func (h History) crashing() *Warning {
 }
 
 func (h History) lies() *Warning {
-	if h.Tested != nil && h.Tested.Verdict == Lies {
+	if h.Tested != nil && h.Tested.Verdict == LosesWrites {
 		return warning(Alarm, "warn.disk.lies")
 	}
 	return nil

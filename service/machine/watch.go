@@ -32,7 +32,7 @@ const badExt = ".bad"
 // aside. err is non-nil only for an I/O error.
 func OpenWatch(fsys vfs.FS, name string) (w *Watch, aside error, err error) {
 	w = &Watch{fs: fsys, name: name, history: History{Version: historyVersion}}
-	b, err := vfs.ReadFile(fsys, name, maxSealed)
+	b, err := vfs.ReadFile(fsys, name, maxFileSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return w, nil, nil
 	}
@@ -55,7 +55,7 @@ func OpenWatch(fsys vfs.FS, name string) (w *Watch, aside error, err error) {
 // ReadHistory reads a history file without modifying it. A missing file gives an empty history.
 // The error for a damaged file wraps ErrDamaged.
 func ReadHistory(fsys vfs.FS, name string) (History, error) {
-	b, err := vfs.ReadFile(fsys, name, maxSealed)
+	b, err := vfs.ReadFile(fsys, name, maxFileSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return History{Version: historyVersion}, nil
 	}
@@ -71,7 +71,7 @@ func ReadHistory(fsys vfs.FS, name string) (History, error) {
 // parseHistory strictly decodes and validates a history file.
 func parseHistory(b []byte) (History, error) {
 	var h History
-	if err := unseal(b, &h); err != nil {
+	if err := decodeFile(b, &h); err != nil {
 		return h, err
 	}
 	return h, h.check()
@@ -79,11 +79,11 @@ func parseHistory(b []byte) (History, error) {
 
 // Observe applies the observations and saves the history if it changed. If saving fails, they
 // are retained in memory only.
-func (w *Watch) See(obs ...Observation) error {
+func (w *Watch) Observe(obs ...Observation) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, o := range obs {
-		w.history = w.history.See(o)
+		w.history = w.history.Observe(o)
 	}
 	b, err := crcjson.Encode(w.history)
 	if err != nil || bytes.Equal(b, w.written) {

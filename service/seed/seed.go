@@ -19,7 +19,7 @@ const Version = 1
 const MaxSize = 64 << 10
 
 // ErrInvalid is wrapped by every error about the content of a seed file.
-var ErrBad = errors.New("invalid seed file")
+var ErrInvalid = errors.New("invalid seed file")
 
 // Seed is the content of seed.toml. Every field except Version is optional; the setup pages ask
 // for missing values.
@@ -52,11 +52,11 @@ type Network struct {
 // Parse decodes and validates a seed file. The error wraps ErrInvalid.
 func Parse(b []byte) (Seed, error) {
 	if len(b) > MaxSize {
-		return Seed{}, fmt.Errorf("%w: %d bytes, at most %d", ErrBad, len(b), MaxSize)
+		return Seed{}, fmt.Errorf("%w: %d bytes, at most %d", ErrInvalid, len(b), MaxSize)
 	}
 	var s Seed
 	if err := DecodeStrict(b, &s); err != nil {
-		return Seed{}, fmt.Errorf("%w: %w", ErrBad, err)
+		return Seed{}, fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
 	return s, s.Check()
 }
@@ -69,14 +69,16 @@ func (s Seed) Marshal() ([]byte, error) {
 	}
 	b, err := toml.Marshal(s)
 	if err == nil && len(b) > MaxSize {
-		err = fmt.Errorf("%w: %d bytes, at most %d", ErrBad, len(b), MaxSize)
+		err = fmt.Errorf("%w: %d bytes, at most %d", ErrInvalid, len(b), MaxSize)
 	}
 	return b, err
 }
 
 // Check validates s. The error wraps ErrInvalid.
 func (s Seed) Check() error {
-	bad := func(format string, a ...any) error { return fmt.Errorf("%w: "+format, append([]any{ErrBad}, a...)...) }
+	bad := func(format string, a ...any) error {
+		return fmt.Errorf("%w: "+format, append([]any{ErrInvalid}, a...)...)
+	}
 	switch {
 	case s.Version != Version:
 		return bad("version %d, this program reads %d", s.Version, Version)

@@ -73,14 +73,14 @@ func TestSeedRefuses(t *testing.T) {
 		"gateway":           "version = 1\n[network]\naddress = \"192.168.1.10/24\"\ngateway = \"router\"",
 		"not a seed at all": "\x00\x01",
 	} {
-		if _, err := seed.Parse([]byte(text)); !errors.Is(err, seed.ErrBad) {
+		if _, err := seed.Parse([]byte(text)); !errors.Is(err, seed.ErrInvalid) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
 
 // TestSeedRejectsInvalidUTF8 covers bytes that the encoder would silently change.
-func TestSeedIsText(t *testing.T) {
+func TestSeedRejectsInvalidUTF8(t *testing.T) {
 	const odd = "X\xe3 Ia Grai" // as Windows-1258 has it
 	for name, s := range map[string]seed.Seed{
 		"name":    {Name: odd},
@@ -88,7 +88,7 @@ func TestSeedIsText(t *testing.T) {
 		"key":     {SSHKey: odd},
 		"gateway": {Network: &seed.Network{Address: "fe80::2/64", Gateway: "fe80::1%\xe3"}},
 	} {
-		if b, err := s.Marshal(); !errors.Is(err, seed.ErrBad) {
+		if b, err := s.Marshal(); !errors.Is(err, seed.ErrInvalid) {
 			t.Errorf("%s: %v\n%s", name, err, b)
 		}
 	}
@@ -101,7 +101,7 @@ func TestSeedIsText(t *testing.T) {
 		t.Errorf("%+v, %v", got, err)
 	}
 	long := seed.Seed{SSHKey: strings.Repeat("\x01", seed.MaxSize/2)}
-	if b, err := long.Marshal(); !errors.Is(err, seed.ErrBad) {
+	if b, err := long.Marshal(); !errors.Is(err, seed.ErrInvalid) {
 		t.Errorf("%d bytes are written, which nobody reads: %v", len(b), err)
 	}
 }
@@ -118,11 +118,11 @@ func TestManyUnknownFields(t *testing.T) {
 			fmt.Fprintf(&many, field, i)
 		}
 		_, err := seed.Parse([]byte(few.String()))
-		if !errors.Is(err, seed.ErrBad) || !strings.Contains(err.Error(), "1| ") || len(err.Error()) > 2000 {
+		if !errors.Is(err, seed.ErrInvalid) || !strings.Contains(err.Error(), "1| ") || len(err.Error()) > 2000 {
 			t.Errorf("100 %s: %v", name, err)
 		}
 		_, err = seed.Parse([]byte(many.String()))
-		if !errors.Is(err, seed.ErrBad) || !strings.Contains(err.Error(), "the limit is 500") {
+		if !errors.Is(err, seed.ErrInvalid) || !strings.Contains(err.Error(), "the limit is 500") {
 			t.Errorf("3000 %s: %.200v", name, err)
 		}
 	}

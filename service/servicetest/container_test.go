@@ -100,7 +100,7 @@ func (c *container) halt(p *os.Process, ended <-chan struct{}) {
 		_ = p.Kill()
 		<-ended
 	}
-	for end := time.Now().Add(patience); c.leader > 0 && syscall.Kill(c.leader, 0) == nil && time.Now().Before(end); {
+	for end := time.Now().Add(timeout); c.leader > 0 && syscall.Kill(c.leader, 0) == nil && time.Now().Before(end); {
 		time.Sleep(50 * time.Millisecond) // the first process ends after all others
 	}
 }

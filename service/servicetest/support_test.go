@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 }
 
 // timeout only stops hung tests. It is generous because the tests run on busy machines.
-const patience = 8 * time.Minute
+const timeout = 8 * time.Minute
 
 // fetch requests a page. A closed port fails immediately; the one-minute timeout is for
 // overloaded machines.
@@ -49,7 +49,7 @@ func fetch(url string) (int, error) {
 }
 
 // requireSystem skips the test unless system tests are enabled and can run here.
-func wanted(t *testing.T, tools ...string) {
+func requireSystem(t *testing.T, tools ...string) {
 	t.Helper()
 	if os.Getenv("TRAMXA_SYSTEM") != "1" {
 		t.Skip("skipped: TRAMXA_SYSTEM=1 asks for the tests under real service managers, they take minutes")
@@ -93,8 +93,8 @@ func eventually(t *testing.T, what string, ok func() bool) time.Duration {
 	t.Helper()
 	began := time.Now()
 	for !ok() {
-		if time.Since(began) > patience {
-			t.Fatalf("%s: not within %s", what, patience)
+		if time.Since(began) > timeout {
+			t.Fatalf("%s: not within %s", what, timeout)
 		}
 		time.Sleep(200 * time.Millisecond)
 	}
@@ -104,7 +104,7 @@ func eventually(t *testing.T, what string, ok func() bool) time.Duration {
 // checkBackoff checks the delays in a launcher's log: 2 s after the first failure, then at most
 // doubling, up to a minute. With the logged timeouts they bound an outage, which wall time on a
 // busy machine cannot.
-func paused(t *testing.T, log string) {
+func checkBackoff(t *testing.T, log string) {
 	t.Helper()
 	told, most := 0, time.Second
 	for line := range strings.Lines(log) {

@@ -24,8 +24,8 @@ const (
 )
 
 // TestLifecycleUnderSystemd takes a station from install to uninstall.
-func TestLifeUnderSystemd(t *testing.T) {
-	wanted(t, "systemd-nspawn", "nsenter")
+func TestLifecycleUnderSystemd(t *testing.T) {
+	requireSystem(t, "systemd-nspawn", "nsenter")
 	c := boot(t, build(t, "linux"))
 	steps := []struct {
 		name string
@@ -135,7 +135,7 @@ func killedProgram(t *testing.T, c *container) {
 	if c.property(unit, "NRestarts") != restarts {
 		t.Error("systemd had to help")
 	}
-	paused(t, c.journal(unit))
+	checkBackoff(t, c.journal(unit))
 }
 
 func killedLauncher(t *testing.T, c *container) {
@@ -165,7 +165,7 @@ func hangingProgram(t *testing.T, c *container) {
 	if !strings.Contains(log, "no sign of life for 45s") {
 		t.Error("the log does not say why")
 	}
-	paused(t, log)
+	checkBackoff(t, log)
 }
 
 func hangingLauncher(t *testing.T, c *container) {

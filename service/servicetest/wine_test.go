@@ -205,8 +205,8 @@ func (w *windows) log() string {
 
 // TestLifecycleUnderWine takes the service from install to uninstall under Wine. Wine has no
 // accounts and no recovery actions, so a killed launcher is not restarted.
-func TestLifeUnderWine(t *testing.T) {
-	wanted(t, "unshare", "chroot")
+func TestLifecycleUnderWine(t *testing.T) {
+	requireSystem(t, "unshare", "chroot")
 	w := bootWine(t, build(t, "windows"))
 	steps := []struct {
 		name string
@@ -229,7 +229,7 @@ func TestLifeUnderWine(t *testing.T) {
 // TestOldWindowsIsRefused checks that install fails before changing anything and suggests an
 // alternative.
 func TestOldWindowsIsRefused(t *testing.T) {
-	wanted(t, "unshare", "chroot")
+	requireSystem(t, "unshare", "chroot")
 	w := bootWine(t, build(t, "windows"))
 	if code, out := w.wine("winecfg", "-v", "win81"); code != 0 {
 		t.Fatalf("winecfg: %d\n%s", code, out)
@@ -282,7 +282,7 @@ func wineKilled(t *testing.T, w *windows) {
 	was := signal(t, w.station, syscall.SIGKILL)
 	took := eventually(t, "the page is back", func() bool { now := w.station(); return now != 0 && now != was && w.answers() })
 	t.Logf("back after %s", took)
-	paused(t, w.log())
+	checkBackoff(t, w.log())
 }
 
 func wineHanging(t *testing.T, w *windows) {
@@ -292,7 +292,7 @@ func wineHanging(t *testing.T, w *windows) {
 	if !strings.Contains(w.log(), "no sign of life for 45s") {
 		t.Error("the log does not say why")
 	}
-	paused(t, w.log())
+	checkBackoff(t, w.log())
 }
 
 func wineStop(t *testing.T, w *windows) {

@@ -77,7 +77,7 @@ func packFile(f DraftFile, dir string) (ManifestFile, error) {
 	if err != nil {
 		return ManifestFile{}, err
 	}
-	whole, err := keepPart(dir, func(w io.Writer) error {
+	whole, err := writePartFile(dir, func(w io.Writer) error {
 		r, err := os.Open(f.Path)
 		if err != nil {
 			return err
@@ -95,7 +95,7 @@ func packFile(f DraftFile, dir string) (ManifestFile, error) {
 		if err != nil {
 			return ManifestFile{}, err
 		}
-		if p.From != sum && patchPays(p.Size, whole.Size) && !slices.ContainsFunc(m.Packings, func(q Packing) bool { return q.From == p.From }) {
+		if p.From != sum && patchWorthwhile(p.Size, whole.Size) && !slices.ContainsFunc(m.Packings, func(q Packing) bool { return q.From == p.From }) {
 			m.Packings = append(m.Packings, p)
 		}
 	}
@@ -111,9 +111,9 @@ func patchFrom(older string, f DraftFile, dir string) (Packing, error) {
 	}
 	encoding, pack := patchEncoding(f.Kind), wholePatch
 	if encoding == EncodingPieces {
-		pack = piecewisePatch
+		pack = chunkedPatch
 	}
-	p, err := keepPart(dir, func(w io.Writer) error { return pack(w, older, f.Path) })
+	p, err := writePartFile(dir, func(w io.Writer) error { return pack(w, older, f.Path) })
 	p.Encoding, p.From = encoding, from
 	return p, err
 }
@@ -134,7 +134,7 @@ func wholePatch(w io.Writer, older, file string) error {
 	return err
 }
 
-func piecewisePatch(w io.Writer, older, file string) error {
+func chunkedPatch(w io.Writer, older, file string) error {
 	old, err := os.Open(older)
 	if err != nil {
 		return err
@@ -153,11 +153,11 @@ func piecewisePatch(w io.Writer, older, file string) error {
 	if err != nil {
 		return err
 	}
-	return packPieces(w, old, oldInfo.Size(), f, info.Size(), pieceSize)
+	return packChunks(w, old, oldInfo.Size(), f, info.Size(), chunkSize)
 }
 
 // writePartFile writes a part to dir in a file named after its hash.
-func keepPart(dir string, write func(io.Writer) error) (Packing, error) {
+func writePartFile(dir string, write func(io.Writer) error) (Packing, error) {
 	f, err := vfs.CreateTemp(vfs.OS, filepath.Join(dir, "part-"+rand.Text()+vfs.TempSuffix), 0o600)
 	if err != nil {
 		return Packing{}, err

@@ -78,7 +78,7 @@ func writeFile(t testing.TB, dir, name string, b []byte) string {
 	return path
 }
 
-func TestBundleCarriesWholeAndPatch(t *testing.T) {
+func TestBundleContainsFullFileAndPatch(t *testing.T) {
 	dir, parts := t.TempDir(), t.TempDir()
 	old, file := program(300_000), program(300_000, 7, 9)
 	s := newSigner(t, 1)
@@ -150,7 +150,7 @@ func TestStreamedBundleIsTheSame(t *testing.T) {
 }
 
 // TestChunkBoundaries patches files of several chunks that are longer or shorter than the base file.
-func TestPiecesOverTheirEdges(t *testing.T) {
+func TestChunkBoundaries(t *testing.T) {
 	const step = 64 << 10
 	old := program(step + step/2)
 	for _, file := range [][]byte{
@@ -161,14 +161,14 @@ func TestPiecesOverTheirEdges(t *testing.T) {
 		append(bytes.Clone(old), bytes.Repeat([]byte{3}, 5*step)...),
 	} {
 		var patch bytes.Buffer
-		must(t, packPieces(&patch, bytes.NewReader(old), int64(len(old)), bytes.NewReader(file), int64(len(file)), step))
+		must(t, packChunks(&patch, bytes.NewReader(old), int64(len(old)), bytes.NewReader(file), int64(len(file)), step))
 		sum, n, _ := hashOf(bytes.NewReader(file))
 		part, partSize, _ := hashOf(bytes.NewReader(patch.Bytes()))
 		if partSize > n/5+500 { // what moved far is carried again
 			t.Errorf("%d bytes of patch for %d", partSize, n)
 		}
 		var got bytes.Buffer
-		must(t, unpackPieces(&got, &patch, Packing{Encoding: EncodingPieces, Size: partSize, SHA256: part}, bytes.NewReader(old), ManifestFile{Size: n, SHA256: sum}))
+		must(t, unpackChunks(&got, &patch, Packing{Encoding: EncodingPieces, Size: partSize, SHA256: part}, bytes.NewReader(old), ManifestFile{Size: n, SHA256: sum}))
 		if !bytes.Equal(got.Bytes(), file) {
 			t.Error("another file")
 		}
@@ -177,7 +177,7 @@ func TestPiecesOverTheirEdges(t *testing.T) {
 
 // TestChunkLength checks that chunks of any length round-trip, with and without a region, and
 // that decoding stops at the length in the header.
-func TestPieceIsAsLongAsItSays(t *testing.T) {
+func TestChunkLength(t *testing.T) {
 	piece := func(region, file []byte, says int) ([]byte, error) {
 		frame, err := packPatch(region, file)
 		must(t, err)
@@ -185,7 +185,7 @@ func TestPieceIsAsLongAsItSays(t *testing.T) {
 		for _, n := range []int{len(region), says, len(frame)} {
 			head = binary.LittleEndian.AppendUint32(head, uint32(n))
 		}
-		return unpackPiece(bytes.NewReader(append(head, frame...)), bytes.NewReader(region), pieceSize)
+		return unpackChunk(bytes.NewReader(append(head, frame...)), bytes.NewReader(region), chunkSize)
 	}
 	old := program(3000)
 	for _, n := range []int{1, 255, 256, 65536, 200_000} {

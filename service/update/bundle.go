@@ -34,7 +34,7 @@ const (
 	// BundleExt is the file name extension of bundles.
 	BundleExt = ".tramup"
 	// USBDir is the directory on a USB drive that is searched for bundles.
-	StickDir = "tram-update"
+	USBDir = "tram-update"
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)

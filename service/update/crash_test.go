@@ -26,7 +26,7 @@ func life(s *Store, rs []made, trust Trust, open func(made) *Bundle) (a answered
 	a = answered{current: rs[0], bad: map[Hash]bool{}}
 	adopt := func(r made) error {
 		a.maybe = []made{a.current, r}
-		if err := s.StageBundle(ctx, open(r), Choice{ByHand: true}); err != nil {
+		if err := s.StageBundle(ctx, open(r), Choice{Manual: true}); err != nil {
 			return err
 		}
 		p, err := s.Next(ctx)
@@ -41,7 +41,7 @@ func life(s *Store, rs []made, trust Trust, open func(made) *Bundle) (a answered
 	}
 	fail := func(r made) error {
 		a.maybe = []made{a.current, r}
-		if err := s.StageBundle(ctx, open(r), Choice{ByHand: true}); err != nil {
+		if err := s.StageBundle(ctx, open(r), Choice{Manual: true}); err != nil {
 			return err
 		}
 		for range maxFailures {

@@ -33,9 +33,9 @@ func (t *stepper) finalized(level int) []Effect {
 	case level <= t.s.Level:
 		return nil
 	case t.s.Trial != nil:
-		return []Effect{No{errTrying(t.s)}}
+		return []Effect{Reject{errTrying(t.s)}}
 	case level > current.Formats.Writes:
-		return []Effect{No{refuse(ReasonFormats, i18n.Sprintf(
+		return []Effect{Reject{refuse(ReasonFormats, i18n.Sprintf(
 			"Phiên bản %s của máy này không ghi được dữ liệu mức %d. Hãy cập nhật trước.",
 			"version %s of this machine does not write data level %d; update it first", current.Version, level))}}
 	}

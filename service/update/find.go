@@ -56,7 +56,7 @@ func bundleNames(places []string) []string {
 			names = append(names, place)
 			continue
 		}
-		for _, dir := range []string{place, filepath.Join(place, StickDir)} {
+		for _, dir := range []string{place, filepath.Join(place, USBDir)} {
 			entries, err := os.ReadDir(dir)
 			if err != nil && !errors.Is(err, fs.ErrNotExist) {
 				names = append(names, dir)
@@ -145,7 +145,7 @@ func (s *Store) Best(found []Found, c Choice) (Found, []i18n.Text, error) {
 	if first == nil {
 		first = refuse(ReasonNothing, i18n.Sprintf(
 			"Không tìm thấy gói cập nhật (*%s, hoặc trong thư mục %s). Hãy cắm USB, hoặc chỉ rõ tệp bằng --from.",
-			"no bundle was found (*%s, or in the folder %s); plug in the USB drive or name the file with --from", BundleExt, StickDir))
+			"no bundle was found (*%s, or in the folder %s); plug in the USB drive or name the file with --from", BundleExt, USBDir))
 	}
 	return Found{}, nil, refusalOr(first)
 }

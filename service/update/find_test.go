@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-func TestTheHighestValidBundleOfTwoSticksIsTaken(t *testing.T) {
+func TestBestSelectsHighestValidBundle(t *testing.T) {
 	m := newMaker(t)
 	r1, r2, r3, r4 := m.release(1, one), m.release(2, one), m.release(3, one), m.release(4, Formats{Reads: [2]int{2, 3}, Writes: 3})
 	stranger := newMaker(t)
@@ -21,12 +21,12 @@ func TestTheHighestValidBundleOfTwoSticksIsTaken(t *testing.T) {
 	w := newMachine(t, m, 1)
 	s := w.store()
 	one, two := t.TempDir(), t.TempDir()
-	writeFile(t, one, StickDir+"/old.tramup", r2.bundle)
-	writeFile(t, one, StickDir+"/._old.tramup", r2.bundle[:100]) // a macOS metadata file
-	writeFile(t, one, "unreadable.TRAMUP", r4.bundle)            // higher, but does not read our data
+	writeFile(t, one, USBDir+"/old.tramup", r2.bundle)
+	writeFile(t, one, USBDir+"/._old.tramup", r2.bundle[:100]) // a macOS metadata file
+	writeFile(t, one, "unreadable.TRAMUP", r4.bundle)          // higher, but does not read our data
 	writeFile(t, two, "new.tramup", r3.bundle)
-	writeFile(t, two, StickDir+"/cut.tramup", r4.bundle[:len(r4.bundle)-5])
-	writeFile(t, two, StickDir+"/forged.tramup", forged.bundle)
+	writeFile(t, two, USBDir+"/cut.tramup", r4.bundle[:len(r4.bundle)-5])
+	writeFile(t, two, USBDir+"/forged.tramup", forged.bundle)
 	writeFile(t, two, "notes.txt", []byte("x"))
 	c := Collect(one, two)
 	defer c.Close()
@@ -35,17 +35,17 @@ func TestTheHighestValidBundleOfTwoSticksIsTaken(t *testing.T) {
 	if len(found) != 5 || found[0].Release.Sequence != 4 || found[4].Err == nil {
 		t.Fatalf("%+v", found)
 	}
-	best, _, err := s.Best(found, Choice{ByHand: true})
+	best, _, err := s.Best(found, Choice{Manual: true})
 	must(t, err)
 	if best.Path != filepath.Join(two, "new.tramup") {
 		t.Fatal(best.Path)
 	}
-	must(t, s.StageBundle(context.Background(), best.Bundle, Choice{ByHand: true}))
+	must(t, s.StageBundle(context.Background(), best.Bundle, Choice{Manual: true}))
 	w.runs(s, r3, true)
 	_ = r1
 }
 
-func TestNothingToTakeIsSaid(t *testing.T) {
+func TestBestExplainsRefusal(t *testing.T) {
 	m := newMaker(t)
 	r1, r2 := m.release(1, one), m.release(2, one)
 	w := newMachine(t, m, 2)
@@ -55,7 +55,7 @@ func TestNothingToTakeIsSaid(t *testing.T) {
 	best := func(places ...string) error {
 		found, err := s.Find(places...)
 		must(t, err)
-		_, _, err = s.Best(found, Choice{ByHand: true})
+		_, _, err = s.Best(found, Choice{Manual: true})
 		return err
 	}
 	refused(t, best(empty), ReasonNothing)
@@ -66,7 +66,7 @@ func TestNothingToTakeIsSaid(t *testing.T) {
 	refused(t, best(writeFile(t, t.TempDir(), "a.tramup", []byte("a letter to somebody else"))), ReasonDamaged)
 }
 
-func TestDevelopmentBuildTakesNothing(t *testing.T) {
+func TestDevelopmentBuildRefusesUpdates(t *testing.T) {
 	m := newMaker(t)
 	r2 := m.release(2, one)
 	w := newMachine(t, m, 1)
@@ -179,7 +179,7 @@ func TestThisMachineIsKnown(t *testing.T) {
 	}
 }
 
-func TestPartsArriveOverManyTries(t *testing.T) {
+func TestDownloadResumes(t *testing.T) {
 	m := newMaker(t)
 	m.release(1, one)
 	r2 := m.release(2, one)
@@ -203,7 +203,7 @@ func TestPartsArriveOverManyTries(t *testing.T) {
 	}
 	in, err := s.Incoming(p)
 	must(t, err)
-	if have, err := in.Have(); have != p.Size || err != nil {
+	if have, err := in.ResumeOffset(); have != p.Size || err != nil {
 		t.Fatalf("have %d of %d, %v", have, p.Size, err)
 	}
 	if _, err := in.WriteAt([]byte{1}, p.Size); !errors.Is(err, ErrFormat) {
@@ -214,7 +214,7 @@ func TestPartsArriveOverManyTries(t *testing.T) {
 	if err := in.Done(); !errors.Is(err, ErrFormat) {
 		t.Fatalf("altered on the way: %v", err)
 	}
-	if have, _ := in.Have(); have != 0 {
+	if have, _ := in.ResumeOffset(); have != 0 {
 		t.Fatalf("an altered part is kept: %d", have)
 	}
 	_, err = in.WriteAt(all, 0)
@@ -228,7 +228,7 @@ func TestPartsArriveOverManyTries(t *testing.T) {
 	}
 }
 
-func TestNothingArrivedIsARefusal(t *testing.T) {
+func TestStageIncomingWithoutParts(t *testing.T) {
 	m := newMaker(t)
 	m.release(1, one)
 	r2 := m.release(2, one)
@@ -244,7 +244,7 @@ func TestNothingArrivedIsARefusal(t *testing.T) {
 
 // TestConfinedFSFollowsNoLinkOut checks that the directory's owner cannot redirect a privileged
 // process elsewhere.
-func TestInsideFollowsNoLinkOut(t *testing.T) {
+func TestConfinedFSFollowsNoLinkOut(t *testing.T) {
 	dir, outside := t.TempDir(), t.TempDir()
 	secret := writeFile(t, outside, "secret", []byte("x"))
 	must(t, os.Mkdir(filepath.Join(dir, "root"), 0o755))
@@ -252,7 +252,7 @@ func TestInsideFollowsNoLinkOut(t *testing.T) {
 		t.Skip("skipped: this system makes no links for this user: ", err)
 	}
 	must(t, os.Symlink(outside, filepath.Join(dir, "elsewhere")))
-	in, err := Inside(dir)
+	in, err := OpenConfined(dir)
 	must(t, err)
 	defer in.Close()
 	for _, name := range []string{"root/" + resultName, "elsewhere/secret", "elsewhere/new", "../x"} {

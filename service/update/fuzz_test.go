@@ -162,10 +162,10 @@ func FuzzUnpack(f *testing.F) {
 }
 
 // FuzzChunks is FuzzUnpack for chunked parts.
-func FuzzPieces(f *testing.F) {
+func FuzzChunks(f *testing.F) {
 	old := program(2000)
 	var patch bytes.Buffer
-	if err := packPieces(&patch, bytes.NewReader(old), 2000, bytes.NewReader(program(2000, 4)), 2000, pieceSize); err != nil {
+	if err := packChunks(&patch, bytes.NewReader(old), 2000, bytes.NewReader(program(2000, 4)), 2000, chunkSize); err != nil {
 		f.Fatal(err)
 	}
 	f.Add(patch.Bytes())
@@ -174,7 +174,7 @@ func FuzzPieces(f *testing.F) {
 		p := Packing{Encoding: EncodingPieces, Size: int64(len(part)), SHA256: sum}
 		n := &countingWriter{}
 		want := ManifestFile{Size: 2000, SHA256: Hash{1}} // no bytes have this hash
-		if unpackPieces(n, bytes.NewReader(part), p, bytes.NewReader(old), want) == nil {
+		if unpackChunks(n, bytes.NewReader(part), p, bytes.NewReader(old), want) == nil {
 			t.Fatal("taken")
 		}
 		if n.n > want.Size {

@@ -70,7 +70,7 @@ func (s *Store) Incoming(p Part) (*Incoming, error) {
 func (s *Store) partPath(p Part) string { return s.path("incoming", p.SHA256.String()+partSuffix) }
 
 // ResumeOffset returns the offset at which the download should continue.
-func (in *Incoming) Have() (int64, error) {
+func (in *Incoming) ResumeOffset() (int64, error) {
 	size, err := in.f.Size()
 	if err != nil || size == in.part.Size {
 		return size, err

@@ -45,7 +45,7 @@ func churn(dir string) error {
 		if err != nil {
 			return err
 		}
-		err = s.StageBundle(ctx, b, update.Choice{ByHand: true, Again: true})
+		err = s.StageBundle(ctx, b, update.Choice{Manual: true, Again: true})
 		closer.Close()
 		if no := update.AsRefusal(err); no != nil && (no.Reason == update.ReasonDisk || no.Reason == update.ReasonDamaged) || err != nil && no == nil {
 			return err

@@ -183,7 +183,7 @@ func last(starts []string) string {
 }
 
 // quick has short backoffs, and timeouts that a working program never hits even on a busy machine.
-var quick = service.Limits{Start: 40 * time.Second, Alive: 40 * time.Second, Trial: 50 * time.Second, Stop: 40 * time.Second, Backoff: 50 * time.Millisecond, MaxOff: time.Second, Steady: time.Second}
+var quick = service.Limits{Start: 40 * time.Second, Alive: 40 * time.Second, Trial: 50 * time.Second, Stop: 40 * time.Second, Backoff: 50 * time.Millisecond, MaxBackoff: time.Second, Steady: time.Second}
 
 // soonDead returns limits with short timeouts, for programs that hang.
 func soonDead() service.Limits {
@@ -198,7 +198,7 @@ var level = fmt.Sprintf("level=%d", update.ThisFormats.Writes)
 // TestBadVersionsRollBack runs real binaries under the real launcher, with production timeouts
 // if TRAMXA_LONG=1. Package service tests the three-minute limit with a fake clock; the time
 // limit here only stops a hung test.
-func TestBadVersionsAreLeftByThemselves(t *testing.T) {
+func TestBadVersionsRollBack(t *testing.T) {
 	limits, most := soonDead(), 5*time.Minute
 	if os.Getenv("TRAMXA_LONG") != "" {
 		limits, most = service.Limits{}, 30*time.Minute
@@ -253,7 +253,7 @@ func TestGoodVersionIsKept(t *testing.T) {
 	}
 }
 
-func TestTrialCutShortEachTime(t *testing.T) {
+func TestInterruptedTrialRollsBack(t *testing.T) {
 	p := newPC(t)
 	p.run(quick, 2*time.Minute, func(s []string) bool { return len(s) == 1 })
 	must(t, p.store().StageBundle(context.Background(), p.bundle(2, "never-proved"), update.Choice{}))

@@ -8,7 +8,7 @@ import (
 
 // TestLevelSources checks that Level uses the launcher's value first, then the slots, and
 // without slots the level of this build.
-func TestTheLevelIsWhatWasConfirmed(t *testing.T) {
+func TestLevelSources(t *testing.T) {
 	t.Setenv(EnvLevel, "") // restored after the test
 	if err := os.Unsetenv(EnvLevel); err != nil {
 		t.Fatal(err)

@@ -143,4 +143,4 @@ func (o onlyReader) Read(p []byte) (int, error) {
 }
 
 // patchWorthwhile reports whether a patch is at most 60% of the size of the full part.
-func patchPays(patch, whole int64) bool { return patch*5 <= whole*3 }
+func patchWorthwhile(patch, whole int64) bool { return patch*5 <= whole*3 }

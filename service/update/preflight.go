@@ -13,27 +13,27 @@ import (
 const margin = 96 << 20
 
 // PreflightInput holds everything that [Preflight] checks other than the release.
-type Question struct {
+type PreflightInput struct {
 	State   State
 	Machine Machine
 	Free    uint64 // free bytes on the disk of the slots
 	Channel string
 	Now     time.Time
-	ByHand  bool // a user chose this bundle; ignore MarkUser and MarkUnproven
+	Manual  bool // a user chose this bundle; ignore MarkUser and MarkUnproven
 	Again   bool // --again was given; ignore all marks
 }
 
 // Preflight checks whether a release may be installed and returns a refusal if not. It has no
 // side effects and runs before any change. Warnings are for display and do not block the
 // update.
-func Preflight(r Release, q Question) (warnings []i18n.Text, _ *Refusal) {
+func Preflight(r Release, q PreflightInput) (warnings []i18n.Text, _ *Refusal) {
 	f, ok := r.File(q.Machine.System, KindProgram)
 	if !ok {
 		return nil, refuse(ReasonSystem, i18n.Sprintf(
 			"Gói cập nhật %s không có chương trình cho máy này (%s). Không có gì bị thay đổi. Hãy lấy gói dành cho máy này.",
 			"bundle %s has no program for this machine (%s); nothing was changed; get the bundle for this system", r.Version, q.Machine.System))
 	}
-	for _, check := range []func(Release, ManifestFile, Question) *Refusal{
+	for _, check := range []func(Release, ManifestFile, PreflightInput) *Refusal{
 		checkChannel, checkOS, checkMemory, checkDisk, checkOrder, checkFormats, checkMarks,
 	} {
 		if no := check(r, f, q); no != nil {
@@ -48,7 +48,7 @@ func Preflight(r Release, q Question) (warnings []i18n.Text, _ *Refusal) {
 	return warnings, nil
 }
 
-func checkChannel(r Release, _ ManifestFile, q Question) *Refusal {
+func checkChannel(r Release, _ ManifestFile, q PreflightInput) *Refusal {
 	if r.Channel == q.Channel {
 		return nil
 	}
@@ -57,7 +57,7 @@ func checkChannel(r Release, _ ManifestFile, q Question) *Refusal {
 		"the bundle is for channel %q, this machine uses %q; nothing was changed", r.Channel, q.Channel))
 }
 
-func checkOS(r Release, _ ManifestFile, q Question) *Refusal {
+func checkOS(r Release, _ ManifestFile, q PreflightInput) *Refusal {
 	system, _, _ := strings.Cut(q.Machine.System, "/")
 	for _, o := range r.Requires.OSMin {
 		if o.System != system || q.Machine.OSVersion == "" || compareVersions(q.Machine.OSVersion, o.Version) >= 0 {
@@ -70,7 +70,7 @@ func checkOS(r Release, _ ManifestFile, q Question) *Refusal {
 	return nil
 }
 
-func checkMemory(r Release, _ ManifestFile, q Question) *Refusal {
+func checkMemory(r Release, _ ManifestFile, q PreflightInput) *Refusal {
 	// Allow for memory that the hardware reserves, which the system does not report.
 	if q.Machine.RAM == 0 || q.Machine.RAM >= r.Requires.RAM-r.Requires.RAM/8 {
 		return nil
@@ -80,7 +80,7 @@ func checkMemory(r Release, _ ManifestFile, q Question) *Refusal {
 		"version %s needs %s of memory, this machine has %s; nothing was changed; add memory or stay with the running version", r.Version, bytesText(r.Requires.RAM), bytesText(q.Machine.RAM)))
 }
 
-func checkDisk(r Release, f ManifestFile, q Question) *Refusal {
+func checkDisk(r Release, f ManifestFile, q PreflightInput) *Refusal {
 	need := diskNeeded(f) + r.Requires.FreeDisk
 	if q.Free >= uint64(need) {
 		return nil
@@ -98,7 +98,7 @@ func errDiskFull(need, free int64) *Refusal {
 		"the disk has %s free, the update needs %s; nothing was changed; free some space first", bytesText(free), bytesText(need)))
 }
 
-func checkOrder(r Release, f ManifestFile, q Question) *Refusal {
+func checkOrder(r Release, f ManifestFile, q PreflightInput) *Refusal {
 	cur := q.State.In(q.State.Current)
 	if q.State.Trial != nil {
 		return errTrying(q.State)
@@ -124,7 +124,7 @@ func keptPrevious(s State, f ManifestFile) bool {
 	return p != nil && p.SHA256 == f.SHA256
 }
 
-func checkFormats(r Release, _ ManifestFile, q Question) *Refusal {
+func checkFormats(r Release, _ ManifestFile, q PreflightInput) *Refusal {
 	if r.Formats.Covers(q.State.Level) {
 		return nil
 	}
@@ -137,9 +137,9 @@ func checkFormats(r Release, _ ManifestFile, q Question) *Refusal {
 // automatically.
 const maxUnproven = 2
 
-func checkMarks(r Release, f ManifestFile, q Question) *Refusal {
+func checkMarks(r Release, f ManifestFile, q PreflightInput) *Refusal {
 	m := q.State.mark(f.SHA256)
-	if m == nil || q.Again || m.Why == MarkUser && q.ByHand || m.Why == MarkUnproven && (q.ByHand || m.Times < maxUnproven) {
+	if m == nil || q.Again || m.Why == MarkUser && q.Manual || m.Why == MarkUnproven && (q.Manual || m.Times < maxUnproven) {
 		return nil
 	}
 	return refuse(ReasonFailed, i18n.Text{

@@ -47,7 +47,7 @@ func (s *Store) rebuild(damaged bool) (State, error) {
 			continue
 		}
 		if st.Trial != nil { // both slots are valid: confirm the older one
-			st = takeUp(st, s.o.Now(), p.Formats)
+			st = promoteTrial(st, s.o.Now(), p.Formats)
 		}
 		st, _ = Step(st, s.o.Now(), Staged{Slot: p.slot, Program: p.Installed, Keys: p.keys})
 	}
@@ -55,7 +55,7 @@ func (s *Store) rebuild(damaged bool) (State, error) {
 }
 
 // promoteTrial makes the version on trial current and sets a data level that next can read.
-func takeUp(st State, now time.Time, next Formats) State {
+func promoteTrial(st State, now time.Time, next Formats) State {
 	p := st.In(st.Trial.Slot)
 	st, _ = Step(st, now, Confirmed{SHA256: p.SHA256})
 	st.Level = min(next.Writes, st.In(st.Current).Formats.Reads[1])

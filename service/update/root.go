@@ -127,7 +127,7 @@ func (m RootMachine) Apply(ctx context.Context) (Release, error) {
 	if ctx.Err() != nil {
 		return r, err // shutting down: retry at the next boot
 	}
-	return r, errors.Join(err, m.result(outcome), m.drop(passing))
+	return r, errors.Join(err, m.result(outcome), m.drop(isStagedFile))
 }
 
 func (m RootMachine) apply(ctx context.Context) (Release, error) {
@@ -210,7 +210,7 @@ func (m RootMachine) Confirm() (RootResult, error) {
 	if err != nil {
 		return RootResult{}, err
 	}
-	m.tellRunning()
+	m.recordRunning()
 	res := RootResult{Format: rootFormat, Version: 1, Sequence: env.Seq, Outcome: OutcomeConfirmed}
 	switch {
 	case env.Slot != m.Running:
@@ -238,7 +238,7 @@ func (m RootMachine) OnTrial() (bool, error) {
 
 // recordRunning records the running root for the station, which needs it to download a patch
 // instead of a full root.
-func (m RootMachine) tellRunning() {
+func (m RootMachine) recordRunning() {
 	var r Root
 	b, err := vfs.ReadFile(m.fs(), filepath.Join(m.Boot, m.Running.String(), RootName), maxState)
 	if err == nil && decode("root of the slot", b, maxState, &r) == nil {

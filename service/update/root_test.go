@@ -160,7 +160,7 @@ func TestRootIsWrittenTriedAndConfirmed(t *testing.T) {
 	pc.onTrial(grubenv.A, false) // it runs still
 	pc.wantBoot(grubenv.B, 2)
 	pc.onTrial(grubenv.B, true)
-	must(t, s.AskRootConfirm())
+	must(t, s.RequestRootConfirm())
 	res, err := pc.machine(grubenv.B).Confirm()
 	must(t, err)
 	if res.Outcome != OutcomeConfirmed {
@@ -256,7 +256,7 @@ func TestRootArrivesAsAPatch(t *testing.T) {
 
 // TestRootApplyRejectsUnsigned checks that the station's user, who owns the staging directory,
 // cannot install an unsigned root.
-func TestRootAppliesNothingThatIsNotSigned(t *testing.T) {
+func TestRootApplyRejectsUnsigned(t *testing.T) {
 	m := newMaker(t)
 	r2 := m.imageRelease(2)
 	other := newSigner(t, 7)
@@ -344,7 +344,7 @@ func TestPowerCutAnywhereInARootUpdate(t *testing.T) {
 	t.Logf("%d power cuts at %d places", calls*ways, calls)
 }
 
-func TestHashHasOneSpelling(t *testing.T) {
+func TestParseHashIsStrict(t *testing.T) {
 	h := Hash(sha256.Sum256(nil))
 	got, err := ParseHash(h.String())
 	must(t, err)

@@ -72,10 +72,10 @@ func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open Ope
 	if err := s.fs.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	s.sweep("root", passing)
+	s.sweep("root", isStagedFile)
 	for _, p := range parts {
-		if err := s.bringPart(ctx, open, p, filepath.Join(dir, p.SHA256.String()+partSuffix)); err != nil {
-			s.sweep("root", passing)
+		if err := s.copyPart(ctx, open, p, filepath.Join(dir, p.SHA256.String()+partSuffix)); err != nil {
+			s.sweep("root", isStagedFile)
 			return s.stageError(err)
 		}
 	}
@@ -92,16 +92,16 @@ func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open Ope
 }
 
 // isStagedFile reports whether a file in the root directory belongs to a single update.
-func passing(name string) bool { return name != resultName && name != runningName }
+func isStagedFile(name string) bool { return name != resultName && name != runningName }
 
-func (s *Store) bringPart(ctx context.Context, open OpenPart, p Part, to string) error {
+func (s *Store) copyPart(ctx context.Context, open OpenPart, p Part, to string) error {
 	r, err := open(p)
 	if err != nil {
 		return err
 	}
 	defer r.Close()
 	return s.writeFile(to, 0o644, func(w io.Writer) error {
-		counted := &counter{r: &stoppable{ctx, r}}
+		counted := &counter{r: &contextReader{ctx, r}}
 		got, n, err := hashOf(io.TeeReader(counted, w))
 		switch {
 		case counted.err != nil:
@@ -136,7 +136,7 @@ func rootParts(r Release, system string, running Hash) ([]Part, error) {
 }
 
 // RequestRootConfirm asks the privileged unit to mark the running root as good.
-func (s *Store) AskRootConfirm() error {
+func (s *Store) RequestRootConfirm() error {
 	if err := s.fs.MkdirAll(s.path("root"), 0o755); err != nil {
 		return err
 	}
@@ -153,7 +153,7 @@ func (s *Store) ReportRoot() error {
 	if err != nil {
 		return err
 	}
-	return s.do(RootCame{r})
+	return s.do(RootUpdated{r})
 }
 
 // RunningRoot returns the running root as recorded by the privileged unit, or fs.ErrNotExist if

@@ -41,7 +41,7 @@ func (m RootMachine) fill(ctx context.Context, d vfs.File, f ManifestFile) error
 	if err := d.Sync(); err != nil {
 		return err
 	}
-	forget(d)
+	dropPageCache(d)
 	got, n, err := hashOf(io.NewSectionReader(d, 0, f.Size))
 	if err == nil && (n != f.Size || got != f.SHA256) {
 		err = errors.New("data read back differs from the data written: the disk is faulty")
@@ -60,7 +60,7 @@ func (m RootMachine) unpackTo(ctx context.Context, f ManifestFile, to func() io.
 		if oerr != nil {
 			return oerr
 		}
-		err = m.unpackPart(to(), &stoppable{ctx, fileReader{part}}, p, f)
+		err = m.unpackPart(to(), &contextReader{ctx, fileReader{part}}, p, f)
 		if cerr := part.Close(); err == nil {
 			err = cerr
 		}
@@ -81,7 +81,7 @@ func (m RootMachine) unpackPart(w io.Writer, part io.Reader, p Packing, f Manife
 			return err
 		}
 		defer old.Close()
-		return unpackPieces(w, part, p, old, f)
+		return unpackChunks(w, part, p, old, f)
 	}
 	return ErrNoPart
 }
@@ -103,7 +103,7 @@ func (m RootMachine) writeBootFile(ctx context.Context, name string, f ManifestF
 	if err := d.Sync(); err != nil {
 		return err
 	}
-	forget(d.File)
+	dropPageCache(d.File)
 	got, _, err := hashOf(io.NewSectionReader(d, 0, f.Size))
 	if err != nil {
 		return err

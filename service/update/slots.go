@@ -16,7 +16,7 @@ import (
 const (
 	manifestName   = "manifest.json"
 	signaturesName = "signatures.json"
-	healName       = "heal" + vfs.TempSuffix
+	repairName     = "heal" + vfs.TempSuffix
 )
 
 // intact verifies a slot's binary against its signed hash and size. The factory slot always
@@ -52,7 +52,7 @@ func (s *Store) ensure(st State, slot Slot, p Installed) error {
 		return nil
 	}
 	s.o.Log.Error("installed binary is missing or altered", "slot", slot, "version", p.Version, "err", err)
-	temp := s.path("incoming", healName)
+	temp := s.path("incoming", repairName)
 	healed := s.unpackCopy(temp, p)
 	if healed != nil && st.Factory != nil && p.SHA256 == st.Factory.SHA256 {
 		healed = s.copyProgram(temp, st.Launcher, p)
@@ -138,7 +138,7 @@ func (s *Store) replace(from, to string) error {
 const asideSuffix = ".aside"
 
 // saveCopy stores a compressed copy of a binary, from which ensure can restore it.
-func (s *Store) keepCopy(file string, p Installed) error {
+func (s *Store) saveCopy(file string, p Installed) error {
 	if _, err := s.fs.Stat(s.copyPath(p.SHA256)); err == nil {
 		return nil
 	}

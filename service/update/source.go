@@ -48,7 +48,7 @@ func (s *Store) Next(ctx context.Context) (Program, error) {
 		return Program{}, err
 	}
 	if !s.o.Self.SHA256.IsZero() {
-		st, _ = Step(st, s.o.Now(), Seen{s.factory(), s.o.Self.Path})
+		st, _ = Step(st, s.o.Now(), LauncherSeen{s.factory(), s.o.Self.Path})
 	}
 	var broken []Slot
 	var why []error
@@ -97,11 +97,11 @@ func (s *Store) try(st State, broken []Slot) (State, Run, error) {
 	next, effects := Step(st, s.o.Now(), Start{Broken: slices.Clone(broken)})
 	for _, e := range effects {
 		switch e := e.(type) {
-		case PutBack:
-			if err := s.putBack(e.Sequence); err != nil {
+		case RestoreSnapshot:
+			if err := s.restoreSnapshot(e.Sequence); err != nil {
 				s.o.Log.Error("cannot restore small files", "err", err)
 			}
-			next, _ = Step(next, s.o.Now(), PutBackDone{})
+			next, _ = Step(next, s.o.Now(), SnapshotRestored{})
 		case Snapshot:
 			if err := s.snapshot(e.Sequence); err != nil {
 				s.o.Log.Error("cannot snapshot small files; skipping the trial", "err", err)
@@ -179,7 +179,7 @@ func (s *Store) Reports() ([]Report, error) {
 }
 
 // AckReports drops the reports up to number, which the hub has received.
-func (s *Store) Told(number uint64) error { return s.do(Told{number}) }
+func (s *Store) AckReports(number uint64) error { return s.do(ReportsAcked{number}) }
 
 // Refuse queues a report for the hub that the offered release r was refused.
 func (s *Store) Refuse(r Release, no *Refusal) error {

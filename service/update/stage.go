@@ -19,7 +19,7 @@ const unpackName = "program" + vfs.TempSuffix
 
 // Choice describes how a release was selected, which decides whether an earlier rollback blocks it.
 type Choice struct {
-	ByHand bool // a user requested it, from a USB drive, a file or the web page
+	Manual bool // a user requested it, from a USB drive, a file or the web page
 	Again  bool // retry even if it failed here before
 }
 
@@ -37,7 +37,7 @@ func (s *Store) check(st State, r Release, c Choice) ([]i18n.Text, error) {
 	if err != nil {
 		return nil, fmt.Errorf("get free disk space: %w", err)
 	}
-	q := Question{State: st, Machine: *s.o.Machine, Free: free, Channel: s.o.Channel, Now: s.o.Now(), ByHand: c.ByHand, Again: c.Again}
+	q := PreflightInput{State: st, Machine: *s.o.Machine, Free: free, Channel: s.o.Channel, Now: s.o.Now(), Manual: c.Manual, Again: c.Again}
 	warnings, no := Preflight(r, q)
 	if no != nil {
 		return nil, no
@@ -83,12 +83,12 @@ func (s *Store) Stage(ctx context.Context, r Release, c Choice, open OpenPart) e
 	if err != nil {
 		return refusalOr(err)
 	}
-	s.tidy(st)
+	s.removeLeftovers(st)
 	p, ok := s.installed(r)
 	if !ok {
 		return errors.New("internal error: checked release has no binary for this machine") // check has ruled this out
 	}
-	if err := s.bringIn(ctx, st, r, p, open); err != nil {
+	if err := s.unpackProgram(ctx, st, r, p, open); err != nil {
 		_ = s.fs.Remove(s.path("incoming", unpackName)) // report the first error
 		return s.stageError(err)
 	}
@@ -115,7 +115,7 @@ func refusalOr(err error) error {
 
 // unpackProgram unpacks and verifies the binary in the incoming directory and saves its
 // compressed copy. It tries patches before the full file.
-func (s *Store) bringIn(ctx context.Context, st State, r Release, p Installed, open OpenPart) error {
+func (s *Store) unpackProgram(ctx context.Context, st State, r Release, p Installed, open OpenPart) error {
 	f, _ := r.File(s.o.Machine.System, KindProgram)
 	err := error(ErrNoPart)
 	for _, packing := range slices.Backward(f.Packings) {
@@ -137,7 +137,7 @@ func (s *Store) bringIn(ctx context.Context, st State, r Release, p Installed, o
 	if err != nil {
 		return err
 	}
-	return s.keepCopy(s.path("incoming", unpackName), p)
+	return s.saveCopy(s.path("incoming", unpackName), p)
 }
 
 func (s *Store) unpackPart(ctx context.Context, st State, p Packing, f ManifestFile, open OpenPart) error {
@@ -158,17 +158,17 @@ func (s *Store) unpackPart(ctx context.Context, st State, p Packing, f ManifestF
 	}
 	defer r.Close()
 	return s.writeFile(s.path("incoming", unpackName), 0o755, func(w io.Writer) error {
-		return unpack(w, &stoppable{ctx, r}, p, old, f)
+		return unpack(w, &contextReader{ctx, r}, p, old, f)
 	})
 }
 
 // contextReader is a reader that fails once its context is done.
-type stoppable struct {
+type contextReader struct {
 	ctx context.Context
 	r   io.Reader
 }
 
-func (s *stoppable) Read(p []byte) (int, error) {
+func (s *contextReader) Read(p []byte) (int, error) {
 	if err := s.ctx.Err(); err != nil {
 		return 0, err
 	}
@@ -210,7 +210,7 @@ func (s *Store) place(r Release, p Installed) error {
 
 // removeLeftovers removes copies of binaries that are in no slot, files moved aside and
 // temporary files of an earlier staging. Failures only waste space.
-func (s *Store) tidy(st State) {
+func (s *Store) removeLeftovers(st State) {
 	keep := map[string]bool{}
 	for _, slot := range []Slot{SlotA, SlotB, Factory} {
 		if p := st.In(slot); p != nil {
@@ -218,7 +218,7 @@ func (s *Store) tidy(st State) {
 		}
 	}
 	s.sweep("copies", func(name string) bool { return !keep[name] })
-	s.sweep("incoming", func(name string) bool { return name == unpackName || name == healName })
+	s.sweep("incoming", func(name string) bool { return name == unpackName || name == repairName })
 	for _, slot := range []Slot{SlotA, SlotB} {
 		s.sweep(string(slot), func(name string) bool { return strings.HasSuffix(name, asideSuffix) })
 	}

@@ -181,7 +181,7 @@ func (s State) marshal() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return crcjson.Sum(b), nil
+	return crcjson.AppendChecksum(b), nil
 }
 
 // parseState decodes and validates the output of marshal.

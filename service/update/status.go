@@ -8,11 +8,11 @@ type Status struct {
 	Current     Installed  `json:"current"`
 	Slot        Slot       `json:"slot"`
 	Previous    *Installed `json:"previous,omitempty"`
-	CanGoBack   bool       `json:"can_go_back"`
+	CanRollBack bool       `json:"can_go_back"`
 	Trial       *Installed `json:"trial,omitempty"`
 	Tries       int        `json:"tries,omitempty"`
 	Left        []Mark     `json:"left,omitempty"`    // versions that were rolled back
-	Untold      []Report   `json:"reports,omitempty"` // not yet acknowledged by the hub
+	Unacked     []Report   `json:"reports,omitempty"` // not yet acknowledged by the hub
 }
 
 // Status returns a summary of the slot state.
@@ -24,10 +24,10 @@ func (s *Store) Status() (Status, error) {
 	_, untrusted := s.trust()
 	out := Status{
 		Development: untrusted != nil, Channel: s.o.Channel, Level: st.Level,
-		Current: *st.In(st.Current), Slot: st.Current, Left: st.Marks, Untold: st.Reports,
+		Current: *st.In(st.Current), Slot: st.Current, Left: st.Marks, Unacked: st.Reports,
 	}
 	if p := st.In(st.Previous); p != nil {
-		out.Previous, out.CanGoBack = p, p.Formats.Covers(st.Level)
+		out.Previous, out.CanRollBack = p, p.Formats.Covers(st.Level)
 	}
 	if st.Trial != nil {
 		out.Trial, out.Tries = st.In(st.Trial.Slot), st.Trial.Tries

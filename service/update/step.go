@@ -13,7 +13,7 @@ type Event interface{ event() }
 
 type (
 	// LauncherSeen reports the launcher's own binary before each start.
-	Seen struct {
+	LauncherSeen struct {
 		Program Installed
 		Path    string
 	}
@@ -43,7 +43,7 @@ type (
 	// versions that cannot read it.
 	Finalized struct{ Level int }
 	// SnapshotRestored reports that a RestoreSnapshot effect was performed.
-	PutBackDone struct{}
+	SnapshotRestored struct{}
 	// Refused reports that an update offered by the hub was refused.
 	Refused struct {
 		Sequence uint64
@@ -51,23 +51,23 @@ type (
 		Reason   i18n.Text
 	}
 	// RootUpdated reports the result of a root update.
-	RootCame struct{ Result RootResult }
+	RootUpdated struct{ Result RootResult }
 	// ReportsAcked reports that the hub has received the reports up to Number.
-	Told struct{ Number uint64 }
+	ReportsAcked struct{ Number uint64 }
 )
 
-func (Seen) event()        {}
-func (Cleared) event()     {}
-func (Staged) event()      {}
-func (Start) event()       {}
-func (Confirmed) event()   {}
-func (Failed) event()      {}
-func (Rollback) event()    {}
-func (Finalized) event()   {}
-func (PutBackDone) event() {}
-func (Refused) event()     {}
-func (RootCame) event()    {}
-func (Told) event()        {}
+func (LauncherSeen) event()     {}
+func (Cleared) event()          {}
+func (Staged) event()           {}
+func (Start) event()            {}
+func (Confirmed) event()        {}
+func (Failed) event()           {}
+func (Rollback) event()         {}
+func (Finalized) event()        {}
+func (SnapshotRestored) event() {}
+func (Refused) event()          {}
+func (RootUpdated) event()      {}
+func (ReportsAcked) event()     {}
 
 // Effect is an action that [Step] asks the store to perform. Effects are performed in order:
 // Run after the new state is saved, all others before.
@@ -84,18 +84,18 @@ type (
 	Snapshot struct{ Sequence uint64 }
 	// RestoreSnapshot tells the store to restore any small files that the trial of a release
 	// damaged, and then to apply SnapshotRestored.
-	PutBack struct{ Sequence uint64 }
+	RestoreSnapshot struct{ Sequence uint64 }
 	// Stuck reports that no intact binary can read the data.
 	Stuck struct{ Text i18n.Text }
 	// Reject reports that the event is not allowed and the state is unchanged.
-	No struct{ Refusal *Refusal }
+	Reject struct{ Refusal *Refusal }
 )
 
-func (Run) effect()      {}
-func (Snapshot) effect() {}
-func (PutBack) effect()  {}
-func (Stuck) effect()    {}
-func (No) effect()       {}
+func (Run) effect()             {}
+func (Snapshot) effect()        {}
+func (RestoreSnapshot) effect() {}
+func (Stuck) effect()           {}
+func (Reject) effect()          {}
 
 // New returns the state of a machine that has only the binary from the OS package, at path. The
 // data level is the highest that this binary writes.
@@ -113,7 +113,7 @@ func Step(s State, at time.Time, e Event) (State, []Effect) {
 	t := stepper{s.clone(), at.UTC().Truncate(time.Second)}
 	var effects []Effect
 	switch e := e.(type) {
-	case Seen:
+	case LauncherSeen:
 		t.s.Launcher = e.Path
 		t.seen(e.Program)
 	case Cleared:
@@ -130,21 +130,21 @@ func Step(s State, at time.Time, e Event) (State, []Effect) {
 		effects = t.rollback()
 	case Finalized:
 		effects = t.finalized(e.Level)
-	case PutBackDone:
+	case SnapshotRestored:
 		t.s.PutBack = 0
 	case Refused:
 		t.report(Installed{Sequence: e.Sequence, Version: e.Version}, OutcomeRefused, e.Reason)
-	case RootCame:
+	case RootUpdated:
 		said := fmt.Sprintf("%d %s", e.Result.Sequence, e.Result.Outcome)
 		if said != t.s.Root {
 			t.s.Root = said
 			t.report(Installed{Sequence: e.Result.Sequence, Version: e.Result.Release}, e.Result.Outcome, e.Result.Text)
 		}
-	case Told:
+	case ReportsAcked:
 		t.s.Reports = slices.DeleteFunc(t.s.Reports, func(r Report) bool { return r.Number <= e.Number })
 	}
 	if len(effects) == 1 {
-		if _, no := effects[0].(No); no {
+		if _, no := effects[0].(Reject); no {
 			return s, effects
 		}
 	}
@@ -215,10 +215,10 @@ func (t *stepper) seen(p Installed) {
 
 func (t *stepper) cleared(slot Slot) []Effect {
 	if t.s.Trial != nil {
-		return []Effect{No{errTrying(t.s)}}
+		return []Effect{Reject{errTrying(t.s)}}
 	}
 	if slot == t.s.Current || slot == Factory {
-		return []Effect{No{refuse(ReasonTrying, i18n.Sprintf("Ngăn chứa đang được dùng.", "slot %s is in use", slot))}}
+		return []Effect{Reject{refuse(ReasonTrying, i18n.Sprintf("Ngăn chứa đang được dùng.", "slot %s is in use", slot))}}
 	}
 	t.s.put(slot, nil)
 	if t.s.Previous == slot {
@@ -243,14 +243,14 @@ func (t *stepper) staged(e Staged) []Effect {
 // start selects the binary to start. Only starts on trial are counted.
 func (t *stepper) start(broken []Slot) []Effect {
 	if t.s.Trial != nil && slices.Contains(broken, t.s.Trial.Slot) {
-		t.back(MarkUnproven, lostText(*t.s.In(t.s.Trial.Slot)))
+		t.abandonTrial(MarkUnproven, lostText(*t.s.In(t.s.Trial.Slot)))
 	}
 	if t.s.Trial != nil && t.s.Trial.Tries >= MaxTries {
-		t.back(MarkUnproven, unprovenText(t.s.Trial))
+		t.abandonTrial(MarkUnproven, unprovenText(t.s.Trial))
 	}
 	var effects []Effect
 	if t.s.PutBack != 0 {
-		effects = append(effects, PutBack{t.s.PutBack})
+		effects = append(effects, RestoreSnapshot{t.s.PutBack})
 	}
 	if trial := t.s.Trial; trial != nil {
 		p := t.s.In(trial.Slot)
@@ -321,12 +321,12 @@ func (t *stepper) failed(e Failed) {
 	trial.Failures++
 	trial.Last = truncate(e.Reason)
 	if trial.Failures >= maxFailures || e.Late {
-		t.back(MarkFailed, e.Reason)
+		t.abandonTrial(MarkFailed, e.Reason)
 	}
 }
 
 // abandonTrial ends the trial, so that the current version starts next.
-func (t *stepper) back(why string, reason i18n.Text) {
+func (t *stepper) abandonTrial(why string, reason i18n.Text) {
 	slot := t.s.Trial.Slot
 	p := *t.s.In(slot)
 	t.s.Trial = nil
@@ -344,17 +344,17 @@ func (t *stepper) back(why string, reason i18n.Text) {
 
 func (t *stepper) rollback() []Effect {
 	if trial := t.s.Trial; trial != nil && trial.Slot != t.s.Current {
-		t.back(MarkUser, handText())
+		t.abandonTrial(MarkUser, userRollbackText())
 		return nil
 	}
 	p := t.s.In(t.s.Previous)
 	switch {
 	case p == nil:
-		return []Effect{No{refuse(ReasonNoPrevious, i18n.Sprintf(
+		return []Effect{Reject{refuse(ReasonNoPrevious, i18n.Sprintf(
 			"Không có phiên bản trước để quay lại. Hãy dùng gói cập nhật.",
 			"there is no previous version to roll back to; apply a bundle instead"))}}
 	case !p.Formats.Covers(t.s.Level):
-		return []Effect{No{refuse(ReasonFormats, i18n.Sprintf(
+		return []Effect{Reject{refuse(ReasonFormats, i18n.Sprintf(
 			"Phiên bản trước (%s) không đọc được dữ liệu hiện tại (mức %d) nên không thể quay lại.",
 			"the previous version %s does not read the data, which is at level %d; keep this version or apply a bundle", p.Version, t.s.Level))}}
 	}
@@ -362,8 +362,8 @@ func (t *stepper) rollback() []Effect {
 	t.s.Current, t.s.Previous = t.s.Previous, t.s.Current
 	t.s.Trial = nil
 	t.unmark(t.s.In(t.s.Current).SHA256)
-	t.mark(old, MarkUser, handText())
-	t.report(old, OutcomeRolledBack, handText())
+	t.mark(old, MarkUser, userRollbackText())
+	t.report(old, OutcomeRolledBack, userRollbackText())
 	return nil
 }
 

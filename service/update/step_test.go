@@ -8,18 +8,18 @@ import (
 )
 
 // TestStepInvariants applies random events to random states and checks the invariants after each step.
-func TestStepKeepsItsPromises(t *testing.T) {
+func TestStepInvariants(t *testing.T) {
 	seeds := uint64(100)
 	if os.Getenv("TRAMXA_LONG") != "" {
 		seeds = 5000
 	}
 	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(seed, 1))
-		s := New(somebody(1+seed%4), factoryPath)
+		s := New(installedAt(1+seed%4), factoryPath)
 		for i := range 60 {
 			e := randomEvent(rng, s)
 			next, effects := Step(s, day, e)
-			if err := promises(s, next, e, effects); err != nil {
+			if err := checkInvariants(s, next, e, effects); err != nil {
 				t.Fatalf("seed %d, event %d, %T %+v:\nbefore %+v\nafter  %+v\n%v", seed, i, e, e, s, next, err)
 			}
 			s = next
@@ -28,20 +28,20 @@ func TestStepKeepsItsPromises(t *testing.T) {
 }
 
 // installedAt returns the binary of the release with the given sequence number.
-func somebody(sequence uint64) Installed {
+func installedAt(sequence uint64) Installed {
 	f := []Formats{one, oneTwo, {Reads: [2]int{1, 3}, Writes: 3}, {Reads: [2]int{2, 3}, Writes: 3}}
 	return Installed{Sequence: sequence, Version: fmt.Sprint(sequence), SHA256: Hash{byte(sequence), byte(sequence >> 8)}, Size: 1, Formats: f[sequence*7%11%4]}
 }
 
 func randomEvent(rng *rand.Rand, s State) Event {
-	some := func() Installed { return somebody(1 + rng.Uint64N(40)) }
+	some := func() Installed { return installedAt(1 + rng.Uint64N(40)) }
 	onTrial := Hash{}
 	if s.Trial != nil && rng.IntN(5) > 0 {
 		onTrial = s.In(s.Trial.Slot).SHA256
 	}
 	switch rng.IntN(13) {
 	case 0:
-		return Seen{some(), factoryPath}
+		return LauncherSeen{some(), factoryPath}
 	case 1, 2: // the store asks Preflight before
 		p := some()
 		if p.Formats.Covers(s.Level) && s.In(s.Current).SHA256 != p.SHA256 {
@@ -51,7 +51,7 @@ func randomEvent(rng *rand.Rand, s State) Event {
 	case 3, 4, 5:
 		return Confirmed{onTrial}
 	case 6:
-		return Failed{SHA256: onTrial, Reason: handText(), Late: rng.IntN(2) == 0}
+		return Failed{SHA256: onTrial, Reason: userRollbackText(), Late: rng.IntN(2) == 0}
 	case 7:
 		return Rollback{}
 	case 8:
@@ -63,7 +63,7 @@ func randomEvent(rng *rand.Rand, s State) Event {
 		}
 		return Start{broken}
 	case 9:
-		return Told{s.Count - uint64(rng.IntN(3))}
+		return ReportsAcked{s.Count - uint64(rng.IntN(3))}
 	case 10:
 		return Finalized{1 + rng.IntN(4)}
 	}
@@ -71,7 +71,7 @@ func randomEvent(rng *rand.Rand, s State) Event {
 }
 
 // checkInvariants compares the states before and after an event.
-func promises(s, next State, e Event, effects []Effect) error {
+func checkInvariants(s, next State, e Event, effects []Effect) error {
 	if err := next.check(); err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func promises(s, next State, e Event, effects []Effect) error {
 		}
 	}
 	switch e.(type) {
-	case Seen, Staged, Cleared:
+	case LauncherSeen, Staged, Cleared:
 	default:
 		if p, q := s.In(s.Current), next.In(s.Current); q == nil || p.SHA256 != q.SHA256 {
 			return fmt.Errorf("the confirmed program was dropped")

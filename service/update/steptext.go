@@ -36,6 +36,6 @@ func unprovenText(t *Trial) i18n.Text {
 		"it was started %d times and interrupted each time before it was confirmed: the power failed or the machine froze", t.Tries)
 }
 
-func handText() i18n.Text {
+func userRollbackText() i18n.Text {
 	return i18n.Sprintf("Người dùng yêu cầu quay lại phiên bản trước.", "a user rolled it back")
 }

@@ -185,7 +185,7 @@ func (s *Store) do(e Event) error {
 // refusalIn returns the refusal of a Reject effect, or nil.
 func refusalIn(effects []Effect) error {
 	for _, e := range effects {
-		if no, ok := e.(No); ok {
+		if no, ok := e.(Reject); ok {
 			return no.Refusal
 		}
 	}

@@ -41,7 +41,7 @@ func TestUpdateIsTriedThenKept(t *testing.T) {
 	if strings.Join(said, " ") != "staged trying confirmed" {
 		t.Fatal(said)
 	}
-	must(t, s.Told(reports[1].Number))
+	must(t, s.AckReports(reports[1].Number))
 	if left, _ := s.Reports(); len(left) != 1 || left[0].Outcome != OutcomeConfirmed {
 		t.Fatalf("%+v", left)
 	}
@@ -49,7 +49,7 @@ func TestUpdateIsTriedThenKept(t *testing.T) {
 
 // TestConfirmIgnoresReplacedTrial confirms a trial that was rolled back manually and whose slot
 // now holds a version that never started.
-func TestProofOfAnotherVersionConfirmsNothing(t *testing.T) {
+func TestConfirmIgnoresReplacedTrial(t *testing.T) {
 	m := newMaker(t)
 	_, r2, r3, r4 := m.release(1, one), m.release(2, one), m.release(3, one), m.release(4, one)
 	w := newMachine(t, m, 1)
@@ -70,7 +70,7 @@ func TestProofOfAnotherVersionConfirmsNothing(t *testing.T) {
 	w.runs(s, r4, false)
 }
 
-func TestBadVersionGoesBackAndStaysAway(t *testing.T) {
+func TestRolledBackVersionIsNotReinstalled(t *testing.T) {
 	m := newMaker(t)
 	r1, r2, r3 := m.release(1, one), m.release(2, one), m.release(3, one)
 	w := newMachine(t, m, 1)
@@ -88,8 +88,8 @@ func TestBadVersionGoesBackAndStaysAway(t *testing.T) {
 	if last.Outcome != OutcomeRolledBack || last.Sequence != 3 || !strings.Contains(last.Reason.En, "exit status 1") || !strings.Contains(last.Reason.Vi, "không chạy được") {
 		t.Fatalf("%+v", last)
 	}
-	refused(t, s.StageBundle(context.Background(), r3.open(t, w.trust), Choice{ByHand: true}), ReasonFailed)
-	must(t, s.StageBundle(context.Background(), r3.open(t, w.trust), Choice{ByHand: true, Again: true}))
+	refused(t, s.StageBundle(context.Background(), r3.open(t, w.trust), Choice{Manual: true}), ReasonFailed)
+	must(t, s.StageBundle(context.Background(), r3.open(t, w.trust), Choice{Manual: true, Again: true}))
 	must(t, s.Confirmed(w.runs(s, r3, true)))
 	if w.state(s).mark(r3.sum()) != nil {
 		t.Fatal("a confirmed version stays marked")
@@ -97,7 +97,7 @@ func TestBadVersionGoesBackAndStaysAway(t *testing.T) {
 	_ = r1
 }
 
-func TestLateFailureGoesBackAtOnce(t *testing.T) {
+func TestLateFailureRollsBackImmediately(t *testing.T) {
 	m := newMaker(t)
 	r1, r2 := m.release(1, one), m.release(2, one)
 	w := newMachine(t, m, 1)
@@ -109,7 +109,7 @@ func TestLateFailureGoesBackAtOnce(t *testing.T) {
 	w.runs(s, r1, false)
 }
 
-func TestThreeCutTrialsGoBack(t *testing.T) {
+func TestThreePowerCutsEndTrial(t *testing.T) {
 	m := newMaker(t)
 	r1, r2 := m.release(1, one), m.release(2, one)
 	w := newMachine(t, m, 1)
@@ -129,10 +129,10 @@ func TestThreeCutTrialsGoBack(t *testing.T) {
 	}
 	w.runs(w.store(), r1, false)
 	refused(t, s.StageBundle(context.Background(), r2.open(t, w.trust), Choice{}), ReasonFailed)
-	must(t, s.StageBundle(context.Background(), r2.open(t, w.trust), Choice{ByHand: true}))
+	must(t, s.StageBundle(context.Background(), r2.open(t, w.trust), Choice{Manual: true}))
 }
 
-func TestNervousPowerCyclesNeverDemote(t *testing.T) {
+func TestPowerCyclesKeepConfirmedVersion(t *testing.T) {
 	m := newMaker(t)
 	m.release(1, one)
 	r2 := m.release(2, one)
@@ -150,7 +150,7 @@ func TestNervousPowerCyclesNeverDemote(t *testing.T) {
 	w.runs(w.store(), r2, false)
 }
 
-func TestGoingBackByHand(t *testing.T) {
+func TestManualRollback(t *testing.T) {
 	m := newMaker(t)
 	r1, r2, r3 := m.release(1, one), m.release(2, one), m.release(3, one)
 	w := newMachine(t, m, 1)
@@ -170,7 +170,7 @@ func TestGoingBackByHand(t *testing.T) {
 	_ = r1
 }
 
-func TestLevelWaitsForTheVersionToGoBackTo(t *testing.T) {
+func TestLevelIsLimitedByPreviousVersion(t *testing.T) {
 	m := newMaker(t)
 	r1, r2, r3, r4 := m.release(1, one), m.release(2, oneTwo), m.release(3, oneTwo), m.release(4, one)
 	w := newMachine(t, m, 1)
@@ -203,7 +203,7 @@ func TestLevelWaitsForTheVersionToGoBackTo(t *testing.T) {
 	}
 }
 
-func TestRemovedProgramIsBroughtBack(t *testing.T) {
+func TestRemovedBinaryIsRestored(t *testing.T) {
 	m := newMaker(t)
 	r1, r2, r3 := m.release(1, one), m.release(2, one), m.release(3, one)
 	for name, harm := range map[string]func(*testMachine, *Store){
@@ -241,7 +241,7 @@ func TestRemovedProgramIsBroughtBack(t *testing.T) {
 	}
 }
 
-func TestDamagedStateIsMadeAgain(t *testing.T) {
+func TestDamagedStateIsRebuilt(t *testing.T) {
 	m := newMaker(t)
 	r1, r2, r3 := m.release(1, one), m.release(2, oneTwo), m.release(3, oneTwo)
 	w := newMachine(t, m, 1)
@@ -262,7 +262,7 @@ func TestDamagedStateIsMadeAgain(t *testing.T) {
 	_ = r1
 }
 
-func TestNewPackageIsTriedAndLeftAgain(t *testing.T) {
+func TestFailedPackageUpgradeRollsBack(t *testing.T) {
 	m := newMaker(t)
 	r1, r2, r3, r4 := m.release(1, one), m.release(2, one), m.release(3, one), m.release(4, one)
 	w := newMachine(t, m, 1)
@@ -285,7 +285,7 @@ func TestNewPackageIsTriedAndLeftAgain(t *testing.T) {
 	_ = r1
 }
 
-func TestSmallFilesArePutBackOnlyWhenDamaged(t *testing.T) {
+func TestSmallFilesAreRestoredOnlyWhenDamaged(t *testing.T) {
 	m := newMaker(t)
 	m.release(1, one)
 	r2 := m.release(2, one)
@@ -315,7 +315,7 @@ func TestSmallFilesArePutBackOnlyWhenDamaged(t *testing.T) {
 	}
 }
 
-func TestPulledStickAndFullDiskChangeNothing(t *testing.T) {
+func TestFailedStageChangesNothing(t *testing.T) {
 	m := newMaker(t)
 	r1, r2, r3 := m.release(1, one), m.release(2, one), m.release(3, one)
 	w := newMachine(t, m, 1)

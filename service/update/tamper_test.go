@@ -30,7 +30,7 @@ func useBundle(b []byte, trust Trust) error {
 }
 
 // TestBundleDetectsAnyCorruption alters each byte and truncates at each length.
-func TestEveryByteOfABundleCounts(t *testing.T) {
+func TestBundleDetectsAnyCorruption(t *testing.T) {
 	m := newMaker(t)
 	r := m.release(2, one)
 	trust := m.trust()

@@ -10,7 +10,7 @@ import (
 )
 
 // TestRefusalTexts checks that every read error has a well-formatted message in both languages.
-func TestSentencesAreWhole(t *testing.T) {
+func TestRefusalTexts(t *testing.T) {
 	for _, err := range []error{
 		ErrDevelopment, fmt.Errorf("%w: x", ErrUnsigned), fmt.Errorf("%w: 100%% of it", ErrFormat), &SourceError{errors.New("input/output error")},
 	} {
@@ -32,7 +32,7 @@ func TestSentencesAreWhole(t *testing.T) {
 }
 
 // TestSizeDecimalMark checks that a size uses the decimal mark of the message's language.
-func TestSizesAreWrittenInTheLanguage(t *testing.T) {
+func TestSizeDecimalMark(t *testing.T) {
 	for n, want := range map[int64]i18n.Text{
 		1 << 30:            {Vi: "1,0 GB", En: "1.0 GB"},
 		5<<30 + 512<<20:    {Vi: "5,5 GB", En: "5.5 GB"},

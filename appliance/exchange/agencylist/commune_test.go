@@ -29,7 +29,7 @@ func commune(t testing.TB, persons, months int) (*synthetic.Commune, *book) {
 }
 
 // TestListsMatchGenerator compares the lists with a count over the generator's own data.
-func TestListsAreWhatACountGives(t *testing.T) {
+func TestListsMatchGenerator(t *testing.T) {
 	c, b := commune(t, 3000, 6)
 	number := func(d population.Date) int { return int(d.Year)*10000 + int(d.Month)*100 + int(d.Day) }
 	want := make(map[string][]population.ID)

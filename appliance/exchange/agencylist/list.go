@@ -27,7 +27,7 @@ type column struct {
 }
 
 // Lookup returns the list with the given name and reports whether it exists.
-func Named(name string) (List, bool) {
+func Lookup(name string) (List, bool) {
 	all := Lists()
 	i := slices.IndexFunc(all, func(l List) bool { return l.Name == name })
 	if i < 0 {
@@ -37,7 +37,7 @@ func Named(name string) (List, bool) {
 }
 
 // Headings returns the column headings in order.
-func (l List) Heads() []string {
+func (l List) Headings() []string {
 	var heads []string
 	for _, c := range l.columns {
 		heads = append(heads, c.head)
@@ -69,7 +69,7 @@ func (l List) WithoutEthnicity() List {
 
 // Row returns the cells for a person returned by Find. n is the row number, starting at 1.
 func (l List) Row(v *register.View, day population.Date, id population.ID, n int) ([]string, error) {
-	r := row{asker: asker{v, day}, n: n - 1}
+	r := row{query: query{v, day}, n: n - 1}
 	cells := r.of(id, l.columns)
 	return cells, v.Err()
 }
@@ -90,7 +90,7 @@ type Unsure struct {
 // it on day. The day must be an exact date.
 func Find(v *register.View, day population.Date, lists ...List) ([]Found, error) {
 	found := make([]Found, len(lists))
-	at := asker{v, day}
+	at := query{v, day}
 	for _, a := range v.Areas() {
 		for _, h := range v.HouseholdsOf(a.ID) {
 			for _, id := range v.Members(h.ID) {
@@ -107,8 +107,8 @@ func Find(v *register.View, day population.Date, lists ...List) ([]Found, error)
 	return found, v.Err()
 }
 
-func (f *Found) take(l List, at asker, p *population.Person) {
-	switch belongs, missing := l.asks(at, p); belongs {
+func (f *Found) take(l List, at query, p *population.Person) {
+	switch belongs, missing := l.evaluate(at, p); belongs {
 	case population.Yes:
 		f.Persons = append(f.Persons, p.ID)
 	case population.Maybe:
@@ -118,7 +118,7 @@ func (f *Found) take(l List, at asker, p *population.Person) {
 
 // evaluate checks a person against the list's conditions. If none fails but some cannot be
 // decided, it returns the first missing field.
-func (l List) asks(at asker, p *population.Person) (belongs population.Tri, missing i18n.Text) {
+func (l List) evaluate(at query, p *population.Person) (belongs population.Tri, missing i18n.Text) {
 	belongs = population.Yes
 	for _, c := range append(slices.Clip(l.who), usualResident) {
 		switch c.holds(at, p) {
@@ -143,12 +143,12 @@ type Table interface {
 func (l List) Write(v *register.View, day population.Date, out Table) (Found, error) {
 	found, err := Find(v, day, l)
 	if err == nil {
-		err = out.Row(l.Heads()...)
+		err = out.Row(l.Headings()...)
 	}
 	if err != nil {
 		return Found{}, err
 	}
-	r := row{asker: asker{v, day}}
+	r := row{query: query{v, day}}
 	for _, id := range found[0].Persons {
 		cells := r.of(id, l.columns)
 		if err := v.Err(); err != nil {

@@ -11,7 +11,7 @@ import (
 
 // row holds the current person of a list, with household and area.
 type row struct {
-	asker
+	query
 	n         int // from 1
 	person    *population.Person
 	household *population.Household
@@ -114,7 +114,7 @@ func education(r *row) string {
 	return codelist.Label(codelist.Education, r.person.Education, "vi")
 }
 
-func years(r *row) string { return strconv.Itoa(turning(r.asker, r.person)) }
+func years(r *row) string { return strconv.Itoa(turning(r.query, r.person)) }
 
 // address returns the address, with the hamlet appended unless the address already ends with it.
 func address(r *row) string {

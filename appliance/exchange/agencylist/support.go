@@ -20,9 +20,9 @@ var supportSince = population.Date{Year: 2026, Month: 7, Day: 1}
 
 // smallEthnicGroups are the ethnic groups that had fewer than 10,000 persons in 2019: Ngái, Lự,
 // Lô Lô, Chứt, Mảng, Pà Thẻn, Cơ Lao, Cống, Bố Y, Si La, Pu Péo, Brâu, Ơ Đu, Rơ Măm.
-var fewest = []population.Code{11, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 52, 53, 54}
+var smallEthnicGroups = []population.Code{11, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 52, 53, 54}
 
-var supported = condition{lackBirths, func(at asker, p *population.Person) population.Tri { return at.support(p).sure }}
+var supported = condition{lackBirths, func(at query, p *population.Person) population.Tri { return at.support(p).sure }}
 
 // claim is a birth that gives a mother a right to support.
 type claim struct {
@@ -32,7 +32,7 @@ type claim struct {
 }
 
 // support returns a woman's most certain claim among her births from January 1 up to the query date.
-func (at asker) support(mother *population.Person) claim {
+func (at query) support(mother *population.Person) claim {
 	best := claim{sure: population.No}
 	if mother.Born.Year != 0 && turning(at, mother) > 60 {
 		return best
@@ -47,7 +47,7 @@ func (at asker) support(mother *population.Person) claim {
 			continue
 		}
 		next := claim{c.Born, groundFew, in}
-		if !slices.Contains(fewest, mother.Ethnicity) {
+		if !slices.Contains(smallEthnicGroups, mother.Ethnicity) {
 			order := at.order(c.ID)
 			if order == 0 {
 				order = i + 1
@@ -62,14 +62,14 @@ func (at asker) support(mother *population.Person) claim {
 }
 
 // children returns the children of a mother, the eldest first, each once.
-func (at asker) children(mother population.ID) []*population.Person {
+func (at query) children(mother population.ID) []*population.Person {
 	list := timeline.Children(at.v, mother)
 	slices.SortStableFunc(list, func(a, b *population.Person) int { return cmp.Compare(a.Born.Days(), b.Born.Days()) })
 	return list
 }
 
 // order returns the birth order recorded with a birth, or 0.
-func (at asker) order(child population.ID) int {
+func (at query) order(child population.ID) int {
 	for _, l := range timeline.Live(at.v, population.TypePerson, child) {
 		if b, ok := l.Entry.(population.Birth); ok && b.Order != 0 {
 			return int(b.Order)

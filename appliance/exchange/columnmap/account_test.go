@@ -98,7 +98,7 @@ func messyBook(r *rand.Rand) (g grid, names []string, strays []string) {
 func TestEveryRowAndColumnIsAccountedFor(t *testing.T) {
 	for seed := range uint64(80) {
 		g, names, strays := messyBook(rand.New(rand.NewPCG(seed, 1)))
-		p, err := columnmap.Understand(g.read(t), columnmap.Mapping{}, columnmap.Options{Today: today, House: true})
+		p, err := columnmap.Analyze(g.read(t), columnmap.Mapping{}, columnmap.Options{Today: today, House: true})
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}

@@ -111,7 +111,7 @@ func keyed[V any](m map[string]V) map[string]V {
 
 // headingPhrases identifies longer headings by a phrase, the most specific first. A heading
 // matches if it contains the phrase all and no word of none.
-var telling = []struct {
+var headingPhrases = []struct {
 	all, none string
 	means     Column
 }{
@@ -153,7 +153,7 @@ func meaning(header string) Column {
 			return c
 		}
 	}
-	if c := healthMeaning(words); c != "" && !says(words, "ho ten", "ho va ten") {
+	if c := healthMeaning(words); c != "" && !hasPhrase(words, "ho ten", "ho va ten") {
 		return c
 	}
 	if c := kinMeaning(words); c != "" {
@@ -168,7 +168,7 @@ func ownMeaning(words string) Column {
 		return c
 	}
 	padded := " " + words + " "
-	for _, t := range telling {
+	for _, t := range headingPhrases {
 		if strings.Contains(padded, " "+t.all+" ") && !slices.ContainsFunc(strings.Fields(t.none), func(w string) bool {
 			return strings.Contains(padded, " "+w+" ")
 		}) {

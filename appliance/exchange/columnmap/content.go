@@ -136,7 +136,7 @@ func isPersonalNumber(c tablereader.Cell) bool {
 	if why != "" || len(s) < 11 || len(s) > 12 {
 		return false
 	}
-	m, ok := population.NumberFacts(strings.Repeat("0", 12-len(s)) + s)
+	m, ok := population.DecodeNumber(strings.Repeat("0", 12-len(s)) + s)
 	return ok && m.Year < 2100 && (len(s) == 11 || s[0] == '0')
 }
 
@@ -296,7 +296,7 @@ func (s *sheet) splitDates(in *sample) {
 	}
 	for i, c := range s.cols {
 		switch {
-		case c.means == ColBorn && s.means(ColMonth) && !s.means(ColDay) && in.mostly(i, between(1, 31)) && !says(foldHeader(c.header), "nam"):
+		case c.means == ColBorn && s.means(ColMonth) && !s.means(ColDay) && in.mostly(i, between(1, 31)) && !hasPhrase(foldHeader(c.header), "nam"):
 			set(i, ColDay)
 		case c.means == ColYear && !s.means(ColMonth):
 			set(i, ColBorn)
@@ -351,11 +351,11 @@ func (s *sheet) guess(in *sample) {
 			case ColMethod:
 				ok = in.share(i, func(c tablereader.Cell) bool { return methodOf(foldHeader(c.Text)) < otherMethod && k.fits(c) }) > 0.2
 			case ColID, ColInsurance:
-				ok = in.varied(i) && !says(words, "dien thoai", "sdt", "dt", "tai khoan")
+				ok = in.varied(i) && !hasPhrase(words, "dien thoai", "sdt", "dt", "tai khoan")
 			case ColBorn: // other dates, such as that of a card, have a heading of several words
 				ok = ok && (c.blank || !strings.Contains(words, " ")) && !slices.ContainsFunc([]Column{ColYear, ColMale, ColFemale}, s.means) && in.spansYears(i)
 			case ColHamlet, ColAddress:
-				ok = ok && !s.means(ColHamlet) && !says(words, "que", "sinh", "den", "di", "cu")
+				ok = ok && !s.means(ColHamlet) && !hasPhrase(words, "que", "sinh", "den", "di", "cu")
 			case ColRelation:
 				ok = ok && in.share(i, func(c tablereader.Cell) bool { return relationOf(c.Text) == population.RelHead }) > 0
 			}

@@ -142,7 +142,7 @@ func (v *dateVotes) add(c tablereader.Cell) {
 }
 
 // dateFormat describes how a column writes its dates.
-type dateHow struct {
+type dateFormat struct {
 	monthFirst bool
 	serial     bool // days since 1900
 	swapped    bool // Excel swapped day and month when the dates were typed
@@ -153,7 +153,7 @@ type dateHow struct {
 const rare = 3
 
 // decide returns the date format. ask is true if the order of day and month is ambiguous.
-func (v *dateVotes) judge(answer string) (how dateHow, ask bool) {
+func (v *dateVotes) decide(answer string) (how dateFormat, ask bool) {
 	how.serial = v.serials*2 > v.texts
 	how.iso8 = v.packedISO > v.packed8
 	switch {
@@ -174,7 +174,7 @@ func (v *dateVotes) judge(answer string) (how dateHow, ask bool) {
 }
 
 // read parses a date. why is set if the cell is filled but invalid.
-func (how dateHow) read(c tablereader.Cell, today population.Date) (d population.Date, twoDigits bool, why Reason) {
+func (how dateFormat) read(c tablereader.Cell, today population.Date) (d population.Date, twoDigits bool, why Reason) {
 	if none(c.Text) {
 		return d, false, ""
 	}
@@ -204,7 +204,7 @@ func (how dateHow) read(c tablereader.Cell, today population.Date) (d population
 }
 
 // typed parses a cell of type date.
-func (how dateHow) typed(x dateText) (population.Date, bool, Reason) {
+func (how dateFormat) typed(x dateText) (population.Date, bool, Reason) {
 	d := population.Date{Year: uint16(x.n[0]), Month: uint8(x.n[1]), Day: uint8(x.n[2])}
 	if d.Year == 1905 { // Excel shows the number 1980 in a date cell as a day in 1905
 		if s, ok := yearOfSerial(d); ok {
@@ -231,7 +231,7 @@ func yearOfSerial(d population.Date) (population.Date, bool) {
 }
 
 // one parses a date written as a single number.
-func (how dateHow) one(x dateText, text string) (population.Date, bool, Reason) {
+func (how dateFormat) one(x dateText, text string) (population.Date, bool, Reason) {
 	n, digits := x.n[0], x.digits[0]
 	switch {
 	case digits == 4:
@@ -255,7 +255,7 @@ func (how dateHow) one(x dateText, text string) (population.Date, bool, Reason) 
 }
 
 // parts parses a date of two or three numbers.
-func (how dateHow) parts(x dateText, text string, today population.Date) (d population.Date, twoDigits, ok bool) {
+func (how dateFormat) parts(x dateText, text string, today population.Date) (d population.Date, twoDigits, ok bool) {
 	a, b, year, digits := x.n[0], x.n[1], x.n[2], x.digits[2]
 	switch {
 	case x.yearFirst() && x.parts == 3:

@@ -34,7 +34,7 @@ type Note string
 
 // Text returns the note in English if lang is "en", and in Vietnamese otherwise.
 func (n Note) Text(lang string) string {
-	text, _ := say("note "+string(n), lang)
+	text, _ := translate("note "+string(n), lang)
 	return text
 }
 
@@ -79,7 +79,7 @@ func (p *Plan) describe() {
 	for i := range p.Columns {
 		p.Columns[i].Values = p.unread(p.Columns[i].Means)
 	}
-	slices.SortStableFunc(p.Aside, func(a, b Aside) int { return a.At - b.At })
+	slices.SortStableFunc(p.Aside, func(a, b SkippedRow) int { return a.At - b.At })
 }
 
 // tally counts a person toward the questions that are asked once per file.

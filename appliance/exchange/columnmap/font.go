@@ -29,12 +29,12 @@ func (f font) decode(s string) string {
 		if kindOf(s) != oldText {
 			return s
 		}
-		return likeliest(s).turn(s)
+		return likeliest(s).toUnicode(s)
 	}
 	if k := kindOf(s); k == asciiText || k == unicodeText {
 		return s
 	}
-	return f.turn(s)
+	return f.toUnicode(s)
 }
 
 // likeliest returns the legacy font in which s reads as Vietnamese, or unicodeFont if there is
@@ -43,16 +43,16 @@ func likeliest(s string) font {
 	if hasSign(s) {
 		return tcvn3Font
 	}
-	best, most := unicodeFont, tablereader.Vietnamese(s)
+	best, most := unicodeFont, tablereader.VietnameseScore(s)
 	for _, f := range fonts[1:] {
-		if n := tablereader.Vietnamese(f.turn(s)); n > most && n >= 0 {
+		if n := tablereader.VietnameseScore(f.toUnicode(s)); n > most && n >= 0 {
 			best, most = f, n
 		}
 	}
 	return best
 }
 
-func (f font) turn(s string) string {
+func (f font) toUnicode(s string) string {
 	switch f {
 	case tcvn3Font:
 		return tablereader.FromTCVN3(s)
@@ -135,7 +135,7 @@ func (v *fontVotes) add(s string) {
 		v.sum[1]++
 	}
 	for i, f := range fonts {
-		v.sum[i] += tablereader.Vietnamese(f.turn(s))
+		v.sum[i] += tablereader.VietnameseScore(f.toUnicode(s))
 	}
 }
 

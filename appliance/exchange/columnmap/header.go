@@ -50,7 +50,7 @@ type sheet struct {
 	list      bool           // the sheet is a health list
 	hasKin    bool
 	hasHealth bool
-	judged
+	formats
 }
 
 func (s *sheet) has(c Column) bool {

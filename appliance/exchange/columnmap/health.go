@@ -209,7 +209,7 @@ func (r *reader) methodCell(text string, h *Health) (code population.Code, since
 				since, _ = r.day(ColSince, tablereader.Cell{Text: word[i:]})
 			}
 		}
-		if says(foldHeader(word), "thay") {
+		if hasPhrase(foldHeader(word), "thay") {
 			h.How = HowReplaced
 		}
 		if code != 0 {

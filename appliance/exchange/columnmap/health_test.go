@@ -16,7 +16,7 @@ func healthOf(t *testing.T, file string, answers map[string]string) (rows, quest
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := columnmap.Understand(x, columnmap.Mapping{Answers: answers}, columnmap.Options{Today: today, House: true, Book: true})
+	p, err := columnmap.Analyze(x, columnmap.Mapping{Answers: answers}, columnmap.Options{Today: today, House: true, Book: true})
 	if err != nil {
 		t.Fatal(err)
 	}

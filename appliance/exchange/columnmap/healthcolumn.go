@@ -125,7 +125,7 @@ func without(words string, drop ...string) string {
 }
 
 // hasPhrase reports whether a folded text contains any of the phrases as whole words.
-func says(words string, phrases ...string) bool {
+func hasPhrase(words string, phrases ...string) bool {
 	words = " " + words + " "
 	return slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(words, " "+p+" ") })
 }
@@ -135,19 +135,19 @@ var diseaseWords = [][]string{{"down", "t21"}, {"edwards", "edward", "t18"}, {"p
 
 // diseaseOf returns the code of the first disease that a folded text names, or 0.
 func diseaseOf(words string) population.Code {
-	return population.Code(1 + slices.IndexFunc(diseaseWords, func(w []string) bool { return says(words, w...) }))
+	return population.Code(1 + slices.IndexFunc(diseaseWords, func(w []string) bool { return hasPhrase(words, w...) }))
 }
 
 // checkOf returns the check that a folded heading or title is about, or "".
 func checkOf(words string) Column {
 	switch {
-	case says(words, "slts", "sang loc truoc sinh", "sl truoc sinh", "chan doan truoc sinh"):
+	case hasPhrase(words, "slts", "sang loc truoc sinh", "sl truoc sinh", "chan doan truoc sinh"):
 		return ColPrenatal
-	case says(words, "slss", "sang loc so sinh", "sl so sinh", "got chan"):
+	case hasPhrase(words, "slss", "sang loc so sinh", "sl so sinh", "got chan"):
 		return ColNewborn
-	case says(words, "tien hon nhan", "truoc khi ket hon", "truoc ket hon", "truoc hon nhan"):
+	case hasPhrase(words, "tien hon nhan", "truoc khi ket hon", "truoc ket hon", "truoc hon nhan"):
 		return ColPremarital
-	case says(words, "kham", "ksk") && says(words, "nct", "cao tuoi", "dinh ky", "dinh ki"):
+	case hasPhrase(words, "kham", "ksk") && hasPhrase(words, "nct", "cao tuoi", "dinh ky", "dinh ki"):
 		return ColElderly
 	}
 	return ""
@@ -155,9 +155,9 @@ func checkOf(words string) Column {
 
 // healthMeaning returns the meaning of a folded heading of mục II, or "".
 func healthMeaning(words string) Column {
-	when := says(words, "ngay", "thang", "nam", "thoi gian", "thoi diem", "tu")
-	method := says(words, "bptt", "tranh thai", "khhgd", "bien phap", "ke hoach hoa")
-	result, followUp := says(words, "ket qua", "kq"), says(words, "theo doi", "quan ly", "quan li")
+	when := hasPhrase(words, "ngay", "thang", "nam", "thoi gian", "thoi diem", "tu")
+	method := hasPhrase(words, "bptt", "tranh thai", "khhgd", "bien phap", "ke hoach hoa")
+	result, followUp := hasPhrase(words, "ket qua", "kq"), hasPhrase(words, "theo doi", "quan ly", "quan li")
 	if d := diseaseOf(words); d != 0 {
 		return diseases[d-1]
 	}
@@ -167,7 +167,7 @@ func healthMeaning(words string) Column {
 			return c.result()
 		case followUp:
 			return c.followUp()
-		case says(words, "noi", "dia diem", "co so"):
+		case hasPhrase(words, "noi", "dia diem", "co so"):
 			return colForeign
 		}
 		return c
@@ -177,46 +177,46 @@ func healthMeaning(words string) Column {
 		named = methodOf(without(words, "ngay", "thang", "bat dau", "thoi gian"))
 	}
 	switch {
-	case says(words, "du kien sinh", "du sinh", "dks", "sinh du kien", "du kien de", "du kien ngay sinh"):
+	case hasPhrase(words, "du kien sinh", "du sinh", "dks", "sinh du kien", "du kien de", "du kien ngay sinh"):
 		return ColDue
-	case says(words, "kinh cuoi", "kcc"):
+	case hasPhrase(words, "kinh cuoi", "kcc"):
 		return ColLMP
-	case says(words, "thai lan", "lan mang thai", "lan co thai", "thai thu", "lan thai"):
+	case hasPhrase(words, "thai lan", "lan mang thai", "lan co thai", "thai thu", "lan thai"):
 		return ColGravidity
-	case says(words, "mang thai", "co thai", "thai san", "phat hien thai", "mang bau", "pnmt"):
+	case hasPhrase(words, "mang thai", "co thai", "thai san", "phat hien thai", "mang bau", "pnmt"):
 		return ColPregnant
-	case when && says(words, "ket hon", "cuoi") && !says(words, "cuoi nam", "cuoi thang", "cuoi ky", "cuoi cung", "tuoi"):
+	case when && hasPhrase(words, "ket hon", "cuoi") && !hasPhrase(words, "cuoi nam", "cuoi thang", "cuoi ky", "cuoi cung", "tuoi"):
 		return ColWedding
-	case says(words, "so con trai"):
+	case hasPhrase(words, "so con trai"):
 		return ColSons
-	case says(words, "so con gai"):
+	case hasPhrase(words, "so con gai"):
 		return ColDaughters
-	case says(words, "so con", "con hien co", "con con song") && !says(words, "chet", "mong muon"), words == "socon":
+	case hasPhrase(words, "so con", "con hien co", "con con song") && !hasPhrase(words, "chet", "mong muon"), words == "socon":
 		return ColChildren
-	case says(without(words, "thoi gian", "thoi diem"), "thoi", "ngung", "thao") && (method || says(words, "ngay", "thang", "su dung", "dung", "vong")):
-		if says(words, "ly do", "li do") {
+	case hasPhrase(without(words, "thoi gian", "thoi diem"), "thoi", "ngung", "thao") && (method || hasPhrase(words, "ngay", "thang", "su dung", "dung", "vong")):
+		if hasPhrase(words, "ly do", "li do") {
 			return colForeign
 		}
 		return ColUntil
 	case words == "khac":
 		return colOther
-	case named == noMethod && (method || says(words, "dung")):
+	case named == noMethod && (method || hasPhrase(words, "dung")):
 		return ColNoMethod
 	case named != 0 && named <= otherMethod && !slices.Contains([]string{"tu", "vu", "dv", "bao", "que", "vien"}, words):
 		return methodColumns[named-1]
-	case says(words, "moi hay thay", "moi thay"):
+	case hasPhrase(words, "moi hay thay", "moi thay"):
 		return ColHow
-	case says(words, "noi thuc hien", "noi cung cap", "noi dat"), method && says(words, "noi"):
+	case hasPhrase(words, "noi thuc hien", "noi cung cap", "noi dat"), method && hasPhrase(words, "noi"):
 		return ColPlace
-	case when && (method || says(words, "su dung", "ap dung", "dat", "sd")) && !says(words, "the", "bhyt", "cccd", "dat dai"), words == "bat dau":
+	case when && (method || hasPhrase(words, "su dung", "ap dung", "dat", "sd")) && !hasPhrase(words, "the", "bhyt", "cccd", "dat dai"), words == "bat dau":
 		return ColSince
-	case method && !says(words, "ly do", "li do"), named == sterilised && words != "ts":
+	case method && !hasPhrase(words, "ly do", "li do"), named == sterilised && words != "ts":
 		return ColMethod
-	case when && says(words, "kham", "sang loc", "lay mau", "xet nghiem", "thuc hien", "bat dau", "phat hien", "ksk") && !says(words, "the", "bhyt"):
+	case when && hasPhrase(words, "kham", "sang loc", "lay mau", "xet nghiem", "thuc hien", "bat dau", "phat hien", "ksk") && !hasPhrase(words, "the", "bhyt"):
 		return colDate
 	case result:
 		return colResult
-	case followUp && says(words, "can", "cong dong"):
+	case followUp && hasPhrase(words, "can", "cong dong"):
 		return colFollowUp
 	}
 	return ""
@@ -247,13 +247,13 @@ func (s *sheet) readTitle() {
 	words := foldHeader(strings.Join(append(slices.Clone(s.titles), s.Name), " "))
 	switch s.topic = checkOf(words); {
 	case s.topic != "":
-	case says(words, "thoi su dung", "ngung su dung", "thoi dung", "thao vong"):
+	case hasPhrase(words, "thoi su dung", "ngung su dung", "thoi dung", "thao vong"):
 		s.topic = ColUntil
-	case says(words, "mang thai", "co thai", "thai phu"):
+	case hasPhrase(words, "mang thai", "co thai", "thai phu"):
 		s.topic = ColPregnant
-	case says(words, "dat vong", "dctc", "dung cu tu cung"):
+	case hasPhrase(words, "dat vong", "dctc", "dung cu tu cung"):
 		s.topic = methodColumns[coil-1]
-	case says(words, "que cay", "thuoc cay"):
+	case hasPhrase(words, "que cay", "thuoc cay"):
 		s.topic = methodColumns[implant-1]
 	}
 }
@@ -266,7 +266,7 @@ func (s *sheet) placeHealth(in *sample) {
 		if c.means == colOther && i > 0 && slices.Contains(methodColumns, s.cols[i-1].means) {
 			c.means = methodColumns[otherMethod-1]
 		}
-		if c.means == ColSince && s.topic == ColUntil && !s.means(ColUntil) && !says(foldHeader(c.header), "bat dau") {
+		if c.means == ColSince && s.topic == ColUntil && !s.means(ColUntil) && !hasPhrase(foldHeader(c.header), "bat dau") {
 			c.means = ColUntil
 		}
 		if c.means == ColPlace && !c.said && !slices.ContainsFunc(s.cols, func(o column) bool { return topicOf(o.means) == ColSince }) {
@@ -275,7 +275,7 @@ func (s *sheet) placeHealth(in *sample) {
 		if c.means != colDate && c.means != colResult && c.means != colFollowUp {
 			continue
 		}
-		examined := c.means != colDate || says(foldHeader(c.header), "kham", "ksk", "sang loc", "lay mau", "xet nghiem")
+		examined := c.means != colDate || hasPhrase(foldHeader(c.header), "kham", "ksk", "sang loc", "lay mau", "xet nghiem")
 		var topics []Column
 		for _, o := range slices.Backward(s.cols[:i]) {
 			topics = append(topics, topicOf(o.means))

@@ -93,7 +93,7 @@ func readID(c tablereader.Cell, sex population.Sex, born population.Date, lost b
 // fitsPerson compares a number with sex and year of birth; known is false when
 // neither is known.
 func fitsPerson(number string, sex population.Sex, born population.Date) (fits, known bool) {
-	m, ok := population.NumberFacts(number)
+	m, ok := population.DecodeNumber(number)
 	if !ok {
 		return false, true
 	}

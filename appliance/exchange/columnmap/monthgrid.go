@@ -14,7 +14,7 @@ var monthHeading = regexp.MustCompile(`^(nam )?(\d{4} )?(thang |t ?)?\d{1,4}( \d
 // findMonths finds the grid of mục II in the A0 book, which has a method code for each month.
 func (s *sheet) findMonths(in *sample) {
 	title := foldHeader(strings.Join(append(slices.Clone(s.titles), s.Name), " "))
-	if !s.means(ColSince) && !s.means(ColMethod) && !says(title, "bptt", "tranh thai", "muc ii") {
+	if !s.means(ColSince) && !s.means(ColMethod) && !hasPhrase(title, "bptt", "tranh thai", "muc ii") {
 		return
 	}
 	isMonth := func(c column) bool {

@@ -32,11 +32,11 @@ type Person struct {
 	Listed   bool    // the row is in a health list: the person must be looked up, not added
 	Mark     Reason  // MarkedGone, Struck or Hidden; "" if the row is not marked
 	Skip     bool    // the row is marked, and such rows are to be left out
-	Lost     []Lost
+	Lost     []DroppedValue
 }
 
 // DroppedValue is a cell value that was left out, with the reason.
-type Lost struct {
+type DroppedValue struct {
 	Column  Column
 	Reason  Reason
 	Written string
@@ -59,12 +59,12 @@ func (r *reader) lose(c Column, why Reason, written string) {
 	if len(written) > maxCell {
 		written = strings.ToValidUTF8(written[:maxCell], "")
 	}
-	r.p.Lost = append(r.p.Lost, Lost{Column: c, Reason: why, Written: written})
+	r.p.Lost = append(r.p.Lost, DroppedValue{Column: c, Reason: why, Written: written})
 }
 
 // lost reports whether a value of column c was dropped.
 func (r *reader) lost(c Column) bool {
-	return slices.ContainsFunc(r.p.Lost, func(l Lost) bool { return l.Column == c })
+	return slices.ContainsFunc(r.p.Lost, func(l DroppedValue) bool { return l.Column == c })
 }
 
 // text returns the text of column c, or "" for a placeholder.
@@ -285,7 +285,7 @@ func (r *reader) apart(row tablereader.Row) tablereader.Cell {
 // spouse or parent cannot be a child.
 func (r *reader) century(row tablereader.Row, d population.Date) uint16 {
 	if s, why := wholeNumber(r.sheet.cell(row, ColID).Text); why == "" && len(s) >= 10 && len(s) <= 12 {
-		if m, ok := population.NumberFacts(strings.Repeat("0", 12-len(s)) + s); ok && m.Year%100 == int(d.Year)%100 && m.Year <= int(r.plan.options.Today.Year) {
+		if m, ok := population.DecodeNumber(strings.Repeat("0", 12-len(s)) + s); ok && m.Year%100 == int(d.Year)%100 && m.Year <= int(r.plan.options.Today.Year) {
 			return uint16(m.Year)
 		}
 	}
@@ -375,7 +375,7 @@ func (p *Person) Value(c Column, lang string) string {
 	case ColName, ColSurname, ColGiven:
 		return m.Name
 	case ColSex, ColMale, ColFemale:
-		text, _ := say("sex "+itoa(int(m.Sex)), lang)
+		text, _ := translate("sex "+itoa(int(m.Sex)), lang)
 		return text
 	case ColBorn, ColDay, ColMonth, ColYear:
 		return m.Born.Vi()

@@ -33,7 +33,7 @@ type Plan struct {
 	Questions []Question            // ambiguities that the user must resolve
 	Defaults  []Question            // ambiguities that have a default answer
 	Skipped   []string              // names of the sheets that are not read
-	Aside     []Aside               // the non-empty rows not counted in Lines
+	Aside     []SkippedRow          // the non-empty rows not counted in Lines
 	Warnings  []tablereader.Warning // problems in decoding the file
 	LastBorn  population.Date       // the latest birth among the households
 	TitleDate population.Date       // the date that a title says the file describes; zero if none does
@@ -61,13 +61,13 @@ func (e noList) Error() string { return e.Text("en") }
 
 // Text returns the error message in English if lang is "en", and in Vietnamese otherwise.
 func (noList) Text(lang string) string {
-	text, _ := say("no_list", lang)
+	text, _ := translate("no_list", lang)
 	return text
 }
 
 // Analyze detects the header, columns and value formats of a table and returns the plan for
 // reading it. The mapping may be empty.
-func Understand(t *tablereader.Table, m Mapping, o Options) (*Plan, error) {
+func Analyze(t *tablereader.Table, m Mapping, o Options) (*Plan, error) {
 	if err := m.checkAnswers(); err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func Understand(t *tablereader.Table, m Mapping, o Options) (*Plan, error) {
 	shape := sha256.Sum256([]byte(p.sheets[0].shape))
 	p.Shape = hex.EncodeToString(shape[:16])
 	for _, s := range p.sheets {
-		s.judge(m.Answers, &p.codes)
+		s.detectFormats(m.Answers, &p.codes)
 	}
 	p.findLists()
 	for c, list := range coded {
@@ -123,12 +123,12 @@ func (p *Plan) findSheets() {
 			}
 		}
 		if s.Len() > 0 {
-			p.Aside = append(p.Aside, Aside{At: i << lineBits, Rows: s.Len(), Reason: why})
+			p.Aside = append(p.Aside, SkippedRow{At: i << lineBits, Rows: s.Len(), Reason: why})
 		}
 	}
 	if len(p.sheets) == 0 && longest != nil {
 		p.sheets = append(p.sheets, longest)
-		p.Aside = slices.DeleteFunc(p.Aside, func(a Aside) bool { return a.At == longest.index<<lineBits })
+		p.Aside = slices.DeleteFunc(p.Aside, func(a SkippedRow) bool { return a.At == longest.index<<lineBits })
 	}
 	for _, a := range p.Aside {
 		p.Skipped = append(p.Skipped, p.table.Sheets[a.At>>lineBits].Name)
@@ -230,7 +230,7 @@ func (p *Plan) Unused() []ColumnPlan {
 
 // Complete reports whether the whole file was read, with no open questions, warnings or doubtful rows.
 func (p *Plan) Complete() bool {
-	return len(p.Questions)+len(p.Warnings)+len(p.Unused()) == 0 && !slices.ContainsFunc(p.Aside, Aside.Doubtful) &&
+	return len(p.Questions)+len(p.Warnings)+len(p.Unused()) == 0 && !slices.ContainsFunc(p.Aside, SkippedRow.Doubtful) &&
 		!slices.ContainsFunc(p.Columns, func(c ColumnPlan) bool { return c.Unread > 0 })
 }
 

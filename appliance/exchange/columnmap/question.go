@@ -83,16 +83,16 @@ type Question struct {
 
 // Text returns the question in English if lang is "en", and in Vietnamese otherwise.
 func (q Question) Text(lang string) string {
-	text, _ := say("ask "+q.ID, lang)
+	text, _ := translate("ask "+q.ID, lang)
 	return text
 }
 
 // Choice returns the label of an answer in the given language.
 func (q Question) Choice(answer, lang string) string {
-	if text, ok := say("ask "+q.ID+" "+answer, lang); ok {
+	if text, ok := translate("ask "+q.ID+" "+answer, lang); ok {
 		return text
 	}
-	text, _ := say("answer "+answer, lang)
+	text, _ := translate("answer "+answer, lang)
 	return text
 }
 

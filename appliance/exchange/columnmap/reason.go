@@ -75,7 +75,7 @@ var words = sync.OnceValue(func() map[string]i18n.Text {
 
 // translate returns the text for a key, with each {} replaced by an argument, and reports
 // whether the key exists.
-func say(key, lang string, args ...string) (string, bool) {
+func translate(key, lang string, args ...string) (string, bool) {
 	w, ok := words()[key]
 	text := w.In(lang)
 	for _, a := range args {
@@ -86,30 +86,30 @@ func say(key, lang string, args ...string) (string, bool) {
 
 // Text returns the reason in English if lang is "en", and in Vietnamese otherwise.
 func (r Reason) Text(lang string) string {
-	text, _ := say(string(r), lang)
+	text, _ := translate(string(r), lang)
 	return text
 }
 
 // Label returns the column's display name in the given language.
 func (c Column) Label(lang string) string {
-	if text, ok := say("column "+string(c), lang); ok {
+	if text, ok := translate("column "+string(c), lang); ok {
 		return text
 	}
 	if i := slices.Index(methodColumns, c); i >= 0 {
-		text, _ := say("column of method", lang, codelist.Label(codelist.Contraception, population.Code(i+1), lang))
+		text, _ := translate("column of method", lang, codelist.Label(codelist.Contraception, population.Code(i+1), lang))
 		return text
 	}
 	if i := slices.Index(diseases, c); i >= 0 {
-		text, _ := say("column of disease", lang, codelist.Label(codelist.Disease, population.Code(i+1), lang))
+		text, _ := translate("column of disease", lang, codelist.Label(codelist.Disease, population.Code(i+1), lang))
 		return text
 	}
 	for _, suffix := range []string{bornSuffix, idSuffix, resultSuffix, followUpSuffix} {
 		if of, ok := strings.CutSuffix(string(c), suffix); ok {
-			whose, named := say("role "+of, lang)
+			whose, named := translate("role "+of, lang)
 			if !named {
 				whose = Column(of).Label(lang)
 			}
-			text, _ := say("column "+suffix, lang, whose)
+			text, _ := translate("column "+suffix, lang, whose)
 			return text
 		}
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // SkippedRow is a row that holds no person, or a whole sheet that is not read.
-type Aside struct {
+type SkippedRow struct {
 	At     int // see Plan.Where; line 0 is the whole sheet
 	Rows   int // 1, or the rows of the sheet
 	Reason Reason
@@ -18,11 +18,11 @@ type Aside struct {
 }
 
 // Doubtful reports whether the user should verify that the row holds no person.
-func (a Aside) Doubtful() bool {
+func (a SkippedRow) Doubtful() bool {
 	return slices.Contains([]Reason{AboveHeader, LoneText, NoName, NoListHere, HiddenSheet}, a.Reason)
 }
 
-func asideOf(s *sheet, row tablereader.Row, why Reason) Aside {
+func asideOf(s *sheet, row tablereader.Row, why Reason) SkippedRow {
 	const most = 80
 	var b strings.Builder
 	for _, text := range distinct(row.Cells) {
@@ -35,7 +35,7 @@ func asideOf(s *sheet, row tablereader.Row, why Reason) Aside {
 		}
 		b.WriteString(text)
 	}
-	return Aside{At: s.index<<lineBits | row.Line, Rows: 1, Reason: why, Text: strings.Join(strings.Fields(b.String()), " ")}
+	return SkippedRow{At: s.index<<lineBits | row.Line, Rows: 1, Reason: why, Text: strings.Join(strings.Fields(b.String()), " ")}
 }
 
 // facts are the columns that indicate a person row.

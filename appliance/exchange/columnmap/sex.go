@@ -47,7 +47,7 @@ func (v *sexVotes) meant() population.Sex {
 // sexByOthers infers a person's sex from the personal number, relation or name.
 func sexByOthers(number tablereader.Cell, relation, name string) population.Sex {
 	if s, why := wholeNumber(number.Text); why == "" && len(s) >= 10 && len(s) <= 12 {
-		if m, ok := population.NumberFacts(strings.Repeat("0", 12-len(s)) + s); ok && m.Year < 2100 {
+		if m, ok := population.DecodeNumber(strings.Repeat("0", 12-len(s)) + s); ok && m.Year < 2100 {
 			return m.Sex
 		}
 	}

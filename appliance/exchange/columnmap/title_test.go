@@ -66,7 +66,7 @@ func TestUnattendedDefaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := columnmap.Understand(x, columnmap.Mapping{}, columnmap.Options{Today: today, House: true, Unattended: true})
+	p, err := columnmap.Analyze(x, columnmap.Mapping{}, columnmap.Options{Today: today, House: true, Unattended: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -40,7 +40,7 @@ func healthOf(v *register.View, r *timeline.Reader, p *population.Person, today 
 		copy(cells, []string{codelist.Label(codelist.Contraception, m.Method, "vi"), m.From.Vi(),
 			codelist.Label(codelist.ContraceptionStart, m.How, "vi"), codelist.Label(codelist.ServicePlace, m.Place, "vi")})
 	}
-	reported := len(timeline.Live(v, population.TypeChildren, p.ID)) > 0 || slices.ContainsFunc(entries, func(l population.Located) bool {
+	reported := len(timeline.Live(v, population.TypeChildren, p.ID)) > 0 || slices.ContainsFunc(entries, func(l population.LiveEntry) bool {
 		e, ok := l.Entry.(population.ContraceptionStarted)
 		return ok && e.Children != 0
 	})

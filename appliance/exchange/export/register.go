@@ -15,7 +15,7 @@ import (
 
 // Headings returns the column headings that Register writes: the household's location and the
 // personal data of mục I of the A0 book. The importer recognizes these headings.
-func Heads() []string {
+func Headings() []string {
 	return []string{"Địa bàn", "Thôn", "Hộ số", "Địa chỉ", "Loại hộ", "Số TT", "Họ và tên", "Quan hệ với chủ hộ", "Giới tính", "Ngày sinh",
 		"Dân tộc", "Số định danh", "Số thẻ BHYT", "Trình độ học vấn", "Tình trạng hôn nhân", "Tình trạng cư trú", "Họ tên mẹ", "Họ tên cha"}
 }
@@ -56,7 +56,7 @@ func spouses(v *register.View) extra {
 }
 
 func write(v *register.View, out tablewriter.Writer, extras ...extra) (persons int, heads []string, err error) {
-	heads = Heads()
+	heads = Headings()
 	var used []extra
 	for _, x := range extras {
 		some := false

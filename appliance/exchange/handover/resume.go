@@ -38,7 +38,7 @@ func ResumeBrought(book timeline.Book, brought, known population.ID, method popu
 		return list
 	}
 	for _, e := range Resume(book, known, method, since, arrival) {
-		list = append(list, population.Rename(e, func(id population.ID) population.ID {
+		list = append(list, population.MapIDs(e, func(id population.ID) population.ID {
 			if id == known {
 				return brought
 			}

@@ -16,9 +16,9 @@ func (healthBook) Members(population.ID) []population.ID    { return nil }
 func (healthBook) Children(population.ID) []population.ID   { return nil }
 func (healthBook) Duplicates(population.ID) []population.ID { return nil }
 
-func (b healthBook) Live(population.Ref) (list []population.Located) {
+func (b healthBook) Live(population.Ref) (list []population.LiveEntry) {
 	for i, e := range b {
-		list = append(list, population.Located{Seq: uint64(i + 1), Entry: e})
+		list = append(list, population.LiveEntry{Seq: uint64(i + 1), Entry: e})
 	}
 	return list
 }

@@ -84,17 +84,17 @@ func New(s Slip, people []*population.Person, method func(*population.Person) *t
 			s.Methods = append(s.Methods, population.ContraceptionStarted{Person: p.ID, Date: now.From, Method: now.Method, How: timeline.HowInUse})
 		}
 	}
-	s.lead()
+	s.putHeadFirst()
 	return s, nil
 }
 
 // HubMint is the mint of the IDs of handovers that arrive through the hub without a slip. It is
 // above the mints that a hub grants and below those that restored stations choose at random.
-const ByHub population.Mint = 1<<31 - 1
+const HubMint population.Mint = 1<<31 - 1
 
 // putHeadFirst moves the head of household to the front. If the old head stays behind, the
 // oldest member becomes head until the officer changes that.
-func (s *Slip) lead() {
+func (s *Slip) putHeadFirst() {
 	at := slices.IndexFunc(s.Members, func(m population.Member) bool { return m.Relation == population.RelHead })
 	if at < 0 {
 		at = 0

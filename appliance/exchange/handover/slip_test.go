@@ -60,7 +60,7 @@ func signed(t testing.TB) (Slip, []byte) {
 
 // TestRoundTrip checks that a family of five fits in one QR code and is decoded with the head
 // first, the current method, and links only within the family.
-func TestAFamilyOfFiveFitsOneCode(t *testing.T) {
+func TestRoundTrip(t *testing.T) {
 	_, b := signed(t)
 	text := Text(b)
 	t.Logf("%d bytes, %d digits", len(b), len(text))
@@ -83,7 +83,7 @@ func TestAFamilyOfFiveFitsOneCode(t *testing.T) {
 }
 
 // TestParseRejectsAlteredSlip checks that any changed, missing or extra digit is an error.
-func TestAChangedSlipIsRefused(t *testing.T) {
+func TestParseRejectsAlteredSlip(t *testing.T) {
 	_, b := signed(t)
 	text := []byte(Text(b))
 	for i := range text {
@@ -102,7 +102,7 @@ func TestAChangedSlipIsRefused(t *testing.T) {
 }
 
 // TestParseVersion1 checks that printed slips of version 1 stay readable.
-func TestOldSlipsAreRead(t *testing.T) {
+func TestParseVersion1(t *testing.T) {
 	const name = "testdata/v1.json"
 	type golden struct {
 		Text string
@@ -169,7 +169,7 @@ func FuzzSlip(f *testing.F) {
 	})
 }
 
-func TestALongNameOfThePlace(t *testing.T) {
+func TestLongPlaceNameIsTruncated(t *testing.T) {
 	s, _ := signed(t)
 	s.Place = strings.Repeat("ộ", 40)
 	b, err := s.Sign(ed25519.NewKeyFromSeed(make([]byte, 32)))

@@ -36,7 +36,7 @@ type assembly struct {
 	last    int               // group of the previous row, or -1
 	mixed   bool              // the rows of some household are not adjacent
 	keys    map[string]string // Key2 of the hamlets
-	texts   keeper
+	texts   stringArena
 	answers map[string]string
 }
 
@@ -53,7 +53,7 @@ func (a *assembly) key(hamlet string) string {
 
 // Assemble groups the rows of a plan into households and areas.
 func Assemble(p *columnmap.Plan, o columnmap.Options) *Book {
-	defer beLean(p.Lines)()
+	defer limitMemory(p.Lines)()
 	a := &assembly{book: &Book{Lines: p.Places(), Digest: p.Digest(), options: o}, index: make(map[place][]int32), numbers: make(map[uint64]int), last: -1, keys: make(map[string]string),
 		answers: p.Mapping().Answers}
 	for x := range p.People() {
@@ -87,7 +87,7 @@ func (a *assembly) add(x *columnmap.Person) {
 	if x.Skip {
 		b.refuse(x.At, "", x.Mark)
 		if !x.Listed {
-			b.marked = append(b.marked, markedRow{x.At, a.texts.keep(x.Member.Name), x.Member.Born, x.Number})
+			b.marked = append(b.marked, markedRow{x.At, a.texts.clone(x.Member.Name), x.Member.Born, x.Number})
 		}
 		a.skip(x)
 		return
@@ -103,9 +103,9 @@ func (a *assembly) add(x *columnmap.Person) {
 	}
 	a.last = i
 	m := x.Member
-	m.Name, m.Number, m.Insurance = a.texts.keep(m.Name), a.texts.keep(m.Number), a.texts.keep(m.Insurance)
-	a.twice(g, x.At, columnmap.ColID, &m.Number, m.Number, 0)
-	a.twice(g, x.At, columnmap.ColInsurance, &m.Insurance, population.InsuranceCore(m.Insurance), 1)
+	m.Name, m.Number, m.Insurance = a.texts.clone(m.Name), a.texts.clone(m.Number), a.texts.clone(m.Insurance)
+	a.dropDuplicateNumber(g, x.At, columnmap.ColID, &m.Number, m.Number, 0)
+	a.dropDuplicateNumber(g, x.At, columnmap.ColInsurance, &m.Insurance, population.InsuranceCore(m.Insurance), 1)
 	g.Members = append(g.Members, m)
 	g.Lines = append(g.Lines, x.At)
 	g.orders = append(g.orders, x.Order)
@@ -119,13 +119,13 @@ func (a *assembly) add(x *columnmap.Person) {
 			g.Lost = append(g.Lost, a.lost(x, l))
 		}
 	}
-	if m.Relation == 0 && !slices.ContainsFunc(x.Lost, func(l columnmap.Lost) bool { return l.Column == columnmap.ColRelation }) {
-		g.Lost = append(g.Lost, Lost{Line: x.At, Column: columnmap.ColRelation, Reason: columnmap.NoRelation})
+	if m.Relation == 0 && !slices.ContainsFunc(x.Lost, func(l columnmap.DroppedValue) bool { return l.Column == columnmap.ColRelation }) {
+		g.Lost = append(g.Lost, DroppedValue{Line: x.At, Column: columnmap.ColRelation, Reason: columnmap.NoRelation})
 	}
 }
 
-func (a *assembly) lost(x *columnmap.Person, l columnmap.Lost) Lost {
-	return Lost{Line: x.At, Column: l.Column, Written: a.texts.keep(l.Written), Reason: l.Reason}
+func (a *assembly) lost(x *columnmap.Person, l columnmap.DroppedValue) DroppedValue {
+	return DroppedValue{Line: x.At, Column: l.Column, Written: a.texts.clone(l.Written), Reason: l.Reason}
 }
 
 // locate fills in a household's area, hamlet and address from a row.
@@ -134,10 +134,10 @@ func (a *assembly) locate(g *group, x *columnmap.Person) {
 		g.area = x.Area
 	}
 	if x.Hamlet != "" && !g.written {
-		g.hamlet, g.written = a.texts.keep(x.Hamlet), true
+		g.hamlet, g.written = a.texts.clone(x.Hamlet), true
 	}
 	if g.Address == "" {
-		g.Address = a.texts.keep(x.Address)
+		g.Address = a.texts.clone(x.Address)
 	}
 }
 
@@ -172,20 +172,20 @@ func (a *assembly) takeHealth(x *columnmap.Person) {
 // replaceHead makes the spouse, or else the first member, the head of a household whose head is
 // skipped, and returns the new head's index in order. Relations to the old head are converted
 // if possible and otherwise reported as missing.
-func (g *group) succeed(order []int) int {
+func (g *group) replaceHead(order []int) int {
 	head := max(0, slices.IndexFunc(order, func(i int) bool { return g.Members[i].Relation == population.RelSpouse }))
 	was := g.Members[order[head]].Relation
 	for at, i := range order {
 		switch m := &g.Members[i]; {
 		case at == head:
 			m.Relation = population.RelHead
-			g.Lost = append(g.Lost, Lost{Line: g.Lines[i], Column: columnmap.ColRelation, Reason: NewHead})
+			g.Lost = append(g.Lost, DroppedValue{Line: g.Lines[i], Column: columnmap.ColRelation, Reason: NewHead})
 		case was == population.RelSpouse:
 		case was == population.RelChild && m.Relation == population.RelChild:
 			m.Relation = population.RelSibling
 		default:
 			m.Relation = 0
-			g.Lost = append(g.Lost, Lost{Line: g.Lines[i], Column: columnmap.ColRelation, Reason: columnmap.NoRelation})
+			g.Lost = append(g.Lost, DroppedValue{Line: g.Lines[i], Column: columnmap.ColRelation, Reason: columnmap.NoRelation})
 		}
 	}
 	return head
@@ -225,15 +225,15 @@ func (a *assembly) find(x *columnmap.Person) int {
 		again = true
 		break
 	}
-	if a.slip(x, at) {
+	if a.fixNumberTypo(x, at) {
 		return a.last
 	}
 	g := group{Household: Household{Number: x.Number, Type: x.Kind, Renumber: again || x.Number.Number == 0}, area: x.Area, hamlet: hamlet, written: x.Hamlet != "", unread: unread(x)}
 	if again {
-		g.Lost = append(g.Lost, Lost{Line: x.At, Column: columnmap.ColNumber, Written: a.texts.keep(x.House), Reason: NumberAgain})
+		g.Lost = append(g.Lost, DroppedValue{Line: x.At, Column: columnmap.ColNumber, Written: a.texts.clone(x.House), Reason: NumberAgain})
 	}
-	g.hamlet = a.texts.keep(hamlet)
-	at.house = a.texts.keep(x.House)
+	g.hamlet = a.texts.clone(hamlet)
+	at.house = a.texts.clone(x.House)
 	a.groups = append(a.groups, g)
 	a.index[at] = append(list, int32(len(a.groups)-1))
 	return len(a.groups) - 1
@@ -241,13 +241,13 @@ func (a *assembly) find(x *columnmap.Person) int {
 
 // unread reports whether a row has a household number that cannot be parsed.
 func unread(x *columnmap.Person) bool {
-	return slices.ContainsFunc(x.Lost, func(l columnmap.Lost) bool { return l.Column == columnmap.ColNumber && l.Written != "" })
+	return slices.ContainsFunc(x.Lost, func(l columnmap.DroppedValue) bool { return l.Column == columnmap.ColNumber && l.Written != "" })
 }
 
 // fixNumberTypo reports whether a row belongs to the previous household although their numbers
 // differ, because one of the two is invalid. If the head's number is the invalid one, the
 // household gets the number of this row.
-func (a *assembly) slip(x *columnmap.Person, at place) bool {
+func (a *assembly) fixNumberTypo(x *columnmap.Person, at place) bool {
 	if a.last < 0 || a.mixed || x.Member.Relation == 0 || x.Member.Relation == population.RelHead {
 		return false
 	}
@@ -262,8 +262,8 @@ func (a *assembly) slip(x *columnmap.Person, at place) bool {
 		return false
 	}
 	g.Number, g.Renumber, g.unread = x.Number, false, false
-	g.Lost = slices.DeleteFunc(g.Lost, func(l Lost) bool { return l.Column == columnmap.ColNumber })
-	at.house = a.texts.keep(x.House)
+	g.Lost = slices.DeleteFunc(g.Lost, func(l DroppedValue) bool { return l.Column == columnmap.ColNumber })
+	at.house = a.texts.clone(x.House)
 	a.index[at] = append(a.index[at], int32(a.last))
 	return true
 }
@@ -284,7 +284,7 @@ func (a *assembly) repeated(g *group, x *columnmap.Person) bool {
 }
 
 // dropDuplicateNumber clears a personal or insurance number that an earlier row already has.
-func (a *assembly) twice(g *group, line int, c columnmap.Column, field *string, core string, kind uint64) {
+func (a *assembly) dropDuplicateNumber(g *group, line int, c columnmap.Column, field *string, core string, kind uint64) {
 	if core == "" {
 		return
 	}
@@ -297,7 +297,7 @@ func (a *assembly) twice(g *group, line int, c columnmap.Column, field *string, 
 		a.numbers[key] = line
 		return
 	}
-	g.Lost = append(g.Lost, Lost{Line: line, Column: c, Written: *field, Reason: SameNumber})
+	g.Lost = append(g.Lost, DroppedValue{Line: line, Column: c, Written: *field, Reason: SameNumber})
 	*field = ""
 }
 
@@ -313,12 +313,12 @@ func (a *assembly) finish(g *group, firstHead bool) {
 	}
 	head := slices.IndexFunc(order, func(i int) bool { return g.Members[i].Relation == population.RelHead })
 	if head < 0 && g.headGone {
-		head, g.succeeded = g.succeed(order), true
+		head, g.succeeded = g.replaceHead(order), true
 	}
 	if head < 0 && firstHead && len(order) > 0 {
 		head = 0
 		g.Members[order[0]].Relation = population.RelHead
-		g.Lost = slices.DeleteFunc(g.Lost, func(l Lost) bool { return l.Column == columnmap.ColRelation && l.Line == g.Lines[order[0]] })
+		g.Lost = slices.DeleteFunc(g.Lost, func(l DroppedValue) bool { return l.Column == columnmap.ColRelation && l.Line == g.Lines[order[0]] })
 	}
 	if head < 0 {
 		for _, line := range g.Lines {
@@ -364,7 +364,7 @@ func (b *Book) number() {
 			k := key{h.Area, h.Number}
 			if used[k] {
 				h.Renumber = true
-				h.Lost = append(h.Lost, Lost{Line: h.Lines[0], Column: columnmap.ColNumber, Written: h.Number.String(), Reason: NumberAgain})
+				h.Lost = append(h.Lost, DroppedValue{Line: h.Lines[0], Column: columnmap.ColNumber, Written: h.Number.String(), Reason: NumberAgain})
 				continue
 			}
 			used[k] = true

@@ -19,7 +19,7 @@ type Household struct {
 	Address   string
 	Members   []population.Member // without IDs
 	Lines     []int               // line of each member
-	Lost      []Lost              // dropped values of the members
+	Lost      []DroppedValue      // dropped values of the members
 	Named     []Named             // relatives named in the members' rows
 	id        population.ID       // reserved ID; if 0, the registrar assigns one
 	succeeded bool                // its head is left out, and the relations are derived
@@ -29,7 +29,7 @@ type Household struct {
 }
 
 // DroppedValue is a cell value that was not imported. A user can fill it in later.
-type Lost struct {
+type DroppedValue struct {
 	Line    int
 	Column  columnmap.Column
 	Written string
@@ -71,8 +71,8 @@ func (b *Book) Persons() int {
 }
 
 // Lost returns the dropped values, ordered by line.
-func (b *Book) Lost() []Lost {
-	var out []Lost
+func (b *Book) Lost() []DroppedValue {
+	var out []DroppedValue
 	for _, h := range b.Households {
 		out = append(out, h.Lost...)
 	}
@@ -98,7 +98,7 @@ func Read(r io.Reader, o ReadOptions) (*Book, error) {
 		return nil, err
 	}
 	options := columnmap.Options{Today: o.Today, Date: o.Date, House: true}
-	p, err := columnmap.Understand(t, o.Mapping, options)
+	p, err := columnmap.Analyze(t, o.Mapping, options)
 	if err != nil {
 		return nil, err
 	}

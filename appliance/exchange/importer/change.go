@@ -11,7 +11,7 @@ import (
 
 // change updates an existing person from a row. It sets a field only if the field is empty or
 // only imports have written about the person.
-func (r *run) change(ctx context.Context, id population.ID, m population.Member, line int, lost []Lost) error {
+func (r *run) change(ctx context.Context, id population.ID, m population.Member, line int, lost []DroppedValue) error {
 	var p *population.Person
 	ours := false
 	err := r.o.Store.View(ctx, func(v *register.View) error {
@@ -34,11 +34,11 @@ func (r *run) change(ctx context.Context, id population.ID, m population.Member,
 			return err
 		}
 		fs := ans.Findings
-		if !rules.Hard(fs) {
+		if !rules.AnyHard(fs) {
 			break
 		}
 		before := m
-		if !r.lighten(&m, line, fs, &lost) {
+		if !r.dropRejectedValue(&m, line, fs, &lost) {
 			return nil
 		}
 		e.Changed = slices.DeleteFunc(e.Changed, func(f population.Field) bool { return emptied(&before, &m, f) })
@@ -70,7 +70,7 @@ func (r *run) onlyImports(v *register.View, id population.ID) bool {
 
 // differences returns the fields to update from a row. A value that conflicts with a manual
 // edit is appended to lost instead.
-func differences(p *population.Person, m *population.Member, ours bool, line int, lost []Lost) ([]population.Field, []Lost) {
+func differences(p *population.Person, m *population.Member, ours bool, line int, lost []DroppedValue) ([]population.Field, []DroppedValue) {
 	var out []population.Field
 	have := population.Member{Relation: p.Relation, Facts: p.Facts}
 	if ours && population.Key1(m.Name) != population.Key1(p.Name) {
@@ -84,7 +84,7 @@ func differences(p *population.Person, m *population.Member, ours bool, line int
 		case was == "" || ours:
 			out = append(out, f.number)
 		default:
-			lost = append(lost, Lost{Line: line, Column: f.column, Written: is, Reason: BookDiffers})
+			lost = append(lost, DroppedValue{Line: line, Column: f.column, Written: is, Reason: BookDiffers})
 		}
 	}
 	slices.Sort(out)

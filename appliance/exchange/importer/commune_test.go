@@ -28,7 +28,7 @@ var expected = map[synthetic.Reason]importer.Reason{
 }
 
 // rejectsRow reports whether the defect rejects the whole row and not just a value.
-func costsTheLine(r synthetic.Reason) bool {
+func rejectsRow(r synthetic.Reason) bool {
 	return r == synthetic.ReasonNoName || r == synthetic.ReasonNoHead || r == synthetic.ReasonRelation
 }
 
@@ -60,7 +60,7 @@ func TestCommuneBook(t *testing.T) {
 	took := time.Since(began)
 	refused := 0
 	for _, w := range c.Broken {
-		if costsTheLine(w.Reason) {
+		if rejectsRow(w.Reason) {
 			refused++
 		}
 	}
@@ -109,7 +109,7 @@ func TestCommuneBook(t *testing.T) {
 }
 
 // count counts the good lines of the file by hamlet, sex and year of birth.
-func count(t *testing.T, text string, broken []synthetic.Broken) map[string]int {
+func count(t *testing.T, text string, broken []synthetic.BrokenRow) map[string]int {
 	t.Helper()
 	bad := make(map[int]synthetic.Reason)
 	for _, b := range broken {
@@ -121,7 +121,7 @@ func count(t *testing.T, text string, broken []synthetic.Broken) map[string]int 
 	}
 	n := make(map[string]int)
 	for i, f := range rows {
-		if i == 0 || costsTheLine(bad[i]) {
+		if i == 0 || rejectsRow(bad[i]) {
 			continue
 		}
 		if why := bad[i]; why == synthetic.ReasonDate || why == synthetic.ReasonFuture {

@@ -30,7 +30,7 @@ type HealthCounts struct {
 type healthRow struct {
 	line int
 	*columnmap.Health
-	lost []Lost // kept out of the household's note, which is not protected as health data is
+	lost []DroppedValue // kept out of the household's note, which is not protected as health data is
 	sex  population.Sex
 	born population.Date
 	wed  bool    // the line says that the person is married
@@ -108,7 +108,7 @@ func (r *run) toWives(v *register.View, patients map[population.ID]*patient, add
 		wife, ok := wives[id]
 		if p := v.Person(id); p != nil {
 			if w := v.Person(v.WithKin(p).Spouse); w != nil && w.Active() {
-				wife, ok = match.Of(w, 0), true
+				wife, ok = match.NewPerson(w, 0), true
 			}
 		}
 		for i := 0; ok && i < len(man.rows); i++ {
@@ -144,7 +144,7 @@ func (r *run) newWives() map[population.ID]match.Person {
 type chart struct {
 	*patient
 	run        *run
-	entries    []population.Located
+	entries    []population.LiveEntry
 	spouse     *population.HealthState
 	count      timeline.Count      // children now
 	wed, dated bool                // she is married; the register has her wedding date
@@ -203,7 +203,7 @@ func (r *run) patient(ctx context.Context, p *patient) error {
 			fs = ans.Findings
 		}
 		if i := slices.IndexFunc(fs, func(f rules.Finding) bool { return f.Hard }); i >= 0 {
-			r.lose(Lost{Line: f.line, Column: f.column, Written: f.written, Reason: RuleRefused, Finding: fs[i].Rule})
+			r.lose(DroppedValue{Line: f.line, Column: f.column, Written: f.written, Reason: RuleRefused, Finding: fs[i].Rule})
 			continue
 		}
 		r.counted(f, fs)
@@ -211,7 +211,7 @@ func (r *run) patient(ctx context.Context, p *patient) error {
 	return nil
 }
 
-func (r *run) lose(l Lost) {
+func (r *run) lose(l DroppedValue) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.res.Lost = append(r.res.Lost, l)
@@ -257,13 +257,13 @@ func (c *chart) plan(row healthRow, column columnmap.Column, written string, ent
 	}
 	c.todo = append(c.todo, fact{row.line, firstFact + uint64(row.line)<<16 + slot&0xffff, column, written, entries})
 	for _, e := range entries {
-		c.entries = append(c.entries, population.Located{Seq: 1<<60 + uint64(len(c.entries)), Entry: e})
+		c.entries = append(c.entries, population.LiveEntry{Seq: 1<<60 + uint64(len(c.entries)), Entry: e})
 	}
 	return true
 }
 
 func (c *chart) lose(row healthRow, column columnmap.Column, written string, why Reason) bool {
-	c.run.lose(Lost{Line: row.line, Column: column, Written: written, Reason: why})
+	c.run.lose(DroppedValue{Line: row.line, Column: column, Written: written, Reason: why})
 	return false
 }
 
@@ -376,7 +376,7 @@ func (c *chart) children(row healthRow, withMethod bool) {
 	}
 }
 
-func isMarriage(l population.Located) bool { return l.Entry.Kind() == population.KindMarriage }
+func isMarriage(l population.LiveEntry) bool { return l.Entry.Kind() == population.KindMarriage }
 
 // wedding plans the marriage entry of a childless wife, because the yearly report counts such
 // couples by length of marriage. A wedding after the opening date is an event and must come
@@ -444,7 +444,7 @@ func (c *chart) checks(row healthRow) {
 		switch {
 		case c.sex == population.Male && column == columnmap.ColPrenatal:
 			c.lose(row, column, k.Date.Vi(), NotForMen)
-		case slices.ContainsFunc(c.entries, func(l population.Located) bool {
+		case slices.ContainsFunc(c.entries, func(l population.LiveEntry) bool {
 			was, ok := l.Entry.(population.HealthChecked)
 			return ok && was.What == k.What && (k.Date.IsZero() || overlap(was.Date, k.Date))
 		}):

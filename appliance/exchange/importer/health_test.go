@@ -53,7 +53,7 @@ var withHealth = bookWith("BPTT;Ngày bắt đầu;Số con;Ngày kết hôn;D�
 
 func newestStation(t *testing.T) *station {
 	s := newStation(t)
-	if err := s.store.Raise(register.Newest()); err != nil {
+	if err := s.store.RaiseLevel(register.MaxLevel()); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -71,7 +71,7 @@ func (s *station) assemble(file string, answers ...string) *importer.Book {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	p, err := columnmap.Understand(x, m, o)
+	p, err := columnmap.Analyze(x, m, o)
 	if err != nil || len(p.Questions) > 0 {
 		s.t.Fatalf("%v; questions: %+v", err, p.Questions)
 	}
@@ -82,7 +82,7 @@ func (s *station) assemble(file string, answers ...string) *importer.Book {
 func (s *station) take(file string, answers ...string) *importer.Result {
 	s.t.Helper()
 	b := s.assemble(file, answers...)
-	want, err := importer.Foresee(s.t.Context(), b, s.options())
+	want, err := importer.Preview(s.t.Context(), b, s.options())
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -160,10 +160,10 @@ func TestHealthColumnsRoundTrip(t *testing.T) {
 		t.Errorf("exported\n%s\nand after importing that\n%s", file, other.export())
 	}
 	other.wantHealth()
-	if again, err := importer.Foresee(t.Context(), s.assemble(file), s.options()); err != nil || again.Taken+again.Changed > 0 {
+	if again, err := importer.Preview(t.Context(), s.assemble(file), s.options()); err != nil || again.Taken+again.Changed > 0 {
 		t.Errorf("the export adds to its own book: %+v %v", again, err)
 	}
-	if _, err := importer.Run(t.Context(), s.assemble(withHealth), s.options()); !errors.Is(err, importer.ErrAlreadyIn) {
+	if _, err := importer.Run(t.Context(), s.assemble(withHealth), s.options()); !errors.Is(err, importer.ErrAlreadyImported) {
 		t.Errorf("the same file again: %v", err)
 	}
 	if s.undo(r); s.members() != 0 {
@@ -171,9 +171,9 @@ func TestHealthColumnsRoundTrip(t *testing.T) {
 	}
 }
 
-// TestSameFileAgainAddsWhatWasLeft imports a file without its columns of mục II, as the first
+// TestReimportAddsSkippedColumns imports a file without its columns of mục II, as the first
 // releases did, and then again with them.
-func TestSameFileAgainAddsWhatWasLeft(t *testing.T) {
+func TestReimportAddsSkippedColumns(t *testing.T) {
 	s := newestStation(t)
 	old := s.assemble(strings.Replace(bookWith(), "Đỗ Văn Dũng;Con;Nam;20/03/1995", "Đỗ Văn;Con;Nam;1995", 1))
 	old.Digest = s.assemble(withHealth).Digest
@@ -184,20 +184,20 @@ func TestSameFileAgainAddsWhatWasLeft(t *testing.T) {
 	s.wantHealth()
 }
 
-func TestHealthWaitsForItsLevel(t *testing.T) {
+func TestHealthRequiresDataLevel(t *testing.T) {
 	s := newStation(t)
 	r := s.take(withHealth)
 	if r.Taken != 9 || r.Health.Methods != 0 || len(r.Lost) == 0 || r.Lost[0].Reason != importer.NeedsUpdate {
 		t.Fatalf("%+v", r)
 	}
-	if err := s.store.Raise(register.Newest()); err != nil {
+	if err := s.store.RaiseLevel(register.MaxLevel()); err != nil {
 		t.Fatal(err)
 	}
 	s.take(withHealth)
 	s.wantHealth()
 }
 
-func TestUnreadHealthStaysOutOfNotes(t *testing.T) {
+func TestDroppedHealthValuesAreNotInNotes(t *testing.T) {
 	s := newestStation(t)
 	r := s.take(bookWith("BPTT", "", "lá ngón"))
 	s.view(func(v *register.View) {
@@ -236,7 +236,7 @@ func TestListsAreMatchedToPersons(t *testing.T) {
 		"Phạm Thị Thùy Linh;1975;;;;Vòng":            "2 no_match",
 		"Nguyễn Thị Xuân;1998;Làng Ốp;3;;Bao cao su": "2 no_match",
 	} {
-		r, err := importer.Foresee(t.Context(), s.assemble(head+row), s.options())
+		r, err := importer.Preview(t.Context(), s.assemble(head+row), s.options())
 		if err != nil || doubts(r) != want || r.Taken != 0 || r.Known+r.RefusedLines() != 1 || r.Health.Methods != r.Known {
 			t.Errorf("%s: %q, want %q; %+v %v", row, doubts(r), want, r, err)
 		}
@@ -284,10 +284,10 @@ func TestHouseholdOfADeadHeadIsKept(t *testing.T) {
 	}
 }
 
-func TestMarkedPersonInTheBookIsPointedOut(t *testing.T) {
+func TestMarkedResidentIsReported(t *testing.T) {
 	s, file := newStation(t), bookWith("Ghi chú", "", "", "", "", "đã chết")
 	s.take(file, "gone-rows", "take")
-	r, err := importer.Foresee(t.Context(), s.assemble(file, "gone-rows", "skip"), s.options())
+	r, err := importer.Preview(t.Context(), s.assemble(file, "gone-rows", "skip"), s.options())
 	if err != nil || len(r.Refused) != 1 || r.Refused[0].Reason != importer.StillInBook || r.Changed != 0 {
 		t.Errorf("%+v %v", r, err)
 	}

@@ -29,12 +29,12 @@ func (r *run) household(ctx context.Context, h Household) error {
 	h.Members, h.Lost = slices.Clone(h.Members), slices.Clone(h.Lost)
 	key := registrar.SeriesKey(r.op, uint64(h.Lines[0]))
 	if r.res.Resumed {
-		if in, err := r.already(ctx, key, h); in || err != nil {
+		if in, err := r.alreadyRecorded(ctx, key, h); in || err != nil {
 			return err
 		}
 	}
 	if r.people {
-		k, err := r.recognise(ctx, &h)
+		k, err := r.lookUpMembers(ctx, &h)
 		if err != nil {
 			return err
 		}
@@ -54,7 +54,7 @@ func (r *run) open(ctx context.Context, key registrar.Key, h Household) error {
 		entries, first := r.opening(h)
 		ans, err := r.write(ctx, registrar.Command{Key: key, Entries: entries})
 		switch {
-		case errors.Is(err, registrar.ErrDecided):
+		case errors.Is(err, registrar.ErrConflict):
 			continue
 		case errors.Is(err, registrar.ErrBadCommand):
 			r.refuse(h.Lines, Refusal{Reason: NotUnderstood})
@@ -68,7 +68,7 @@ func (r *run) open(ctx context.Context, key registrar.Key, h Household) error {
 			}
 			return nil
 		}
-		if h = r.mend(h, ans.Findings); len(h.Members) > 0 && h.Members[0].Relation != population.RelHead {
+		if h = r.removeRejected(h, ans.Findings); len(h.Members) > 0 && h.Members[0].Relation != population.RelHead {
 			r.refuse(h.Lines, Refusal{Column: columnmap.ColRelation, Reason: NoHead})
 			return nil
 		}
@@ -135,12 +135,12 @@ func (r *run) taken(h Household, ids []population.ID, fs []rules.Finding) {
 	}
 	r.res.Households++
 	r.res.Lost = append(r.res.Lost, h.Lost...)
-	r.told(h.Lines, fs)
+	r.countFindings(h.Lines, fs)
 }
 
 // removeRejected removes the values that hard findings name, or the whole row if the value is
 // required. A finding about the household itself rejects all its rows.
-func (r *run) mend(h Household, fs []rules.Finding) Household {
+func (r *run) removeRejected(h Household, fs []rules.Finding) Household {
 	bad := make(map[int]bool)
 	changed := false
 	for _, f := range fs {
@@ -162,7 +162,7 @@ func (r *run) mend(h Household, fs []rules.Finding) Household {
 		}
 		c, written, ok := without(&h.Members[i], name)
 		if ok {
-			h.Lost = append(h.Lost, Lost{Line: h.Lines[i], Column: c, Written: written, Reason: RuleRefused, Finding: f.Rule})
+			h.Lost = append(h.Lost, DroppedValue{Line: h.Lines[i], Column: c, Written: written, Reason: RuleRefused, Finding: f.Rule})
 			changed = true
 		} else if !bad[i] && !changed {
 			bad[i] = true
@@ -192,7 +192,7 @@ func (h Household) drop(bad map[int]bool) Household {
 		rest.Members = append(rest.Members, h.Members[i])
 		rest.Lines = append(rest.Lines, h.Lines[i])
 	}
-	rest.Lost = slices.DeleteFunc(slices.Clone(h.Lost), func(l Lost) bool { return gone[l.Line] })
+	rest.Lost = slices.DeleteFunc(slices.Clone(h.Lost), func(l DroppedValue) bool { return gone[l.Line] })
 	return rest
 }
 
@@ -223,10 +223,10 @@ func householdColumn(path string) columnmap.Column {
 
 // alreadyRecorded reports whether the household was recorded before the import was interrupted,
 // and if so counts its rows.
-func (r *run) already(ctx context.Context, key registrar.Key, h Household) (bool, error) {
+func (r *run) alreadyRecorded(ctx context.Context, key registrar.Key, h Household) (bool, error) {
 	var was population.Entry
 	err := r.o.Store.View(ctx, func(v *register.View) error {
-		if seqs, seen := v.Repeat(key.Device, key.Seq); seen {
+		if seqs, seen := v.LookupKey(key.Device, key.Seq); seen {
 			was = v.Written(seqs[0])
 		}
 		return nil

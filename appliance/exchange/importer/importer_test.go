@@ -27,7 +27,7 @@ const small = `Địa bàn;Thôn;Hộ số;Họ và tên;Quan hệ với chủ h
 `
 
 // told formats rejected rows and dropped values.
-func told(refused []importer.Refusal, lost []importer.Lost) string {
+func told(refused []importer.Refusal, lost []importer.DroppedValue) string {
 	var got []string
 	for _, r := range refused {
 		why := string(r.Reason)
@@ -46,7 +46,7 @@ func told(refused []importer.Refusal, lost []importer.Lost) string {
 	return strings.Join(got, ", ")
 }
 
-func TestABadValueCostsTheValue(t *testing.T) {
+func TestInvalidValueKeepsRow(t *testing.T) {
 	b := read(t, "\ufeff"+small)
 	want := "7 name no_name, 5 -born bad_date, 8 -ethnicity ambiguous_word, 9 -id_number same_number, 10 -id_number bad_id_number"
 	if got := told(b.Refused, b.Lost()); got != want {
@@ -74,7 +74,7 @@ func TestABadValueCostsTheValue(t *testing.T) {
 }
 
 // TestMistypedHouseholdNumber checks that one mistyped number does not split the household.
-func TestAHouseholdNumberMistypedOnOneLine(t *testing.T) {
+func TestMistypedHouseholdNumber(t *testing.T) {
 	const head, wife, child = "%s;Nguyễn Văn An;Chủ hộ\n", "%s;Trần Thị Bình;Vợ\n", "%s;Nguyễn Thị Chi;Con\n"
 	const next = "11;Lê Văn Tám;Chủ hộ\n11;Hoàng Thị Lý;Vợ\n"
 	for _, c := range []struct{ head, wife, child, told string }{
@@ -114,7 +114,7 @@ func TestRunUndoRedo(t *testing.T) {
 			t.Errorf("operation %+v", o)
 		}
 	})
-	if _, err := importer.Run(context.Background(), b, s.options()); !errors.Is(err, importer.ErrAlreadyIn) {
+	if _, err := importer.Run(context.Background(), b, s.options()); !errors.Is(err, importer.ErrAlreadyImported) {
 		t.Fatalf("twice: %v", err)
 	}
 	u, err := s.reg.Undo(context.Background(), 2, res.Op, nil)
@@ -124,7 +124,7 @@ func TestRunUndoRedo(t *testing.T) {
 	if r, err := s.reg.Undo(context.Background(), 2, u.Op, nil); err != nil || len(r.Findings) > 0 || s.members() != 8 {
 		t.Fatalf("redo: %+v %v, %d members", r, err, s.members())
 	}
-	if _, err := importer.Run(context.Background(), b, s.options()); !errors.Is(err, importer.ErrAlreadyIn) {
+	if _, err := importer.Run(context.Background(), b, s.options()); !errors.Is(err, importer.ErrAlreadyImported) {
 		t.Fatalf("taken a second time after it was redone: %v", err)
 	}
 	if _, err := s.reg.Undo(context.Background(), 2, u.Op, nil); !errors.Is(err, registrar.ErrBadCommand) {
@@ -162,7 +162,7 @@ func TestRulesRefuseSingleLines(t *testing.T) {
 }
 
 // TestResumeInterruptedImport interrupts an import repeatedly.
-func TestBrokenOffAndResumed(t *testing.T) {
+func TestResumeInterruptedImport(t *testing.T) {
 	s := newStation(t)
 	var csv bytes.Buffer
 	csv.WriteString("Địa bàn,Thôn,Hộ số,Họ và tên,Quan hệ,Giới tính,Ngày sinh\n")
@@ -212,7 +212,7 @@ func TestBrokenOffAndResumed(t *testing.T) {
 	t.Logf("stopped %d times", stops)
 }
 
-func TestRolesHoldForImports(t *testing.T) {
+func TestImportChecksRole(t *testing.T) {
 	s := newStation(t)
 	s.must(1, population.UserCreated{Login: "ctv", Name: "Siu H'Brit", Role: population.RoleCollaborator})
 	o := s.options()

@@ -25,7 +25,7 @@ type Named struct {
 func (a *assembly) named(x *columnmap.Person) (n Named, ok bool) {
 	n.Line = x.At
 	if x.Member.Relation != population.RelHead && strings.Contains(x.Relation, " ") {
-		n.Relation = a.texts.keep(x.Relation)
+		n.Relation = a.texts.clone(x.Relation)
 	}
 	if x.Kin != (columnmap.Kin{}) {
 		n.Kin = a.keepKin(x.Kin)
@@ -36,13 +36,13 @@ func (a *assembly) named(x *columnmap.Person) (n Named, ok bool) {
 
 func (a *assembly) keepKin(k columnmap.Kin) *columnmap.Kin {
 	for _, r := range []*columnmap.Relative{&k.Mother, &k.Father, &k.Parent, &k.Spouse} {
-		r.Name, r.Number = a.texts.keep(r.Name), a.texts.keep(r.Number)
+		r.Name, r.Number = a.texts.clone(r.Name), a.texts.clone(r.Number)
 	}
 	return &k
 }
 
-func (n Named) told() kin.Told {
-	t := kin.Told{Relation: n.Relation}
+func (n Named) told() kin.Stated {
+	t := kin.Stated{Relation: n.Relation}
 	if k := n.Kin; k != nil {
 		t.Mother, t.Father, t.Parent, t.Spouse = kin.Relative(k.Mother), kin.Relative(k.Father), kin.Relative(k.Parent), kin.Relative(k.Spouse)
 	}
@@ -58,7 +58,7 @@ func stateKin(e *population.HouseholdOpened, h Household, first int) (stops []po
 	if len(h.Named) == 0 || h.unlinked {
 		return nil
 	}
-	members, told := slices.Clone(e.Members), make([]kin.Told, len(e.Members))
+	members, told := slices.Clone(e.Members), make([]kin.Stated, len(e.Members))
 	for i := range members {
 		members[i].ID = registrar.NewID(first + 1 + i)
 		if j := slices.IndexFunc(h.Named, func(n Named) bool { return n.Line == h.Lines[i] }); j >= 0 {
@@ -68,7 +68,7 @@ func stateKin(e *population.HouseholdOpened, h Household, first int) (stops []po
 			told[i].Spouse = kin.Relative{}
 		}
 	}
-	for _, s := range kin.State(members, told, e.Date) {
+	for _, s := range kin.ApplyStated(members, told, e.Date) {
 		stops = append(stops, s)
 	}
 	for i, m := range members {
@@ -117,7 +117,7 @@ func (r *run) link(ctx context.Context) error {
 	}
 	return inParallel(ctx, slices.Values(changes), func(ctx context.Context, c change) error {
 		ans, err := r.submit(ctx, c.key, c.entries...)
-		if err == nil && !rules.Hard(ans.Findings) {
+		if err == nil && !rules.AnyHard(ans.Findings) {
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			r.markChanged(c.line)
@@ -128,7 +128,7 @@ func (r *run) link(ctx context.Context) error {
 
 // setByHand reports whether a user has changed the person's field outside an import.
 func setByHand(v *register.View, id population.ID, f population.Field) bool {
-	return slices.ContainsFunc(v.Live(population.Ref{Type: population.TypePerson, ID: id}), func(l population.Located) bool {
+	return slices.ContainsFunc(v.Live(population.Ref{Type: population.TypePerson, ID: id}), func(l population.LiveEntry) bool {
 		e, ok := l.Entry.(population.InformationChanged)
 		if !ok || !slices.Contains(e.Changed, f) {
 			return false

@@ -24,7 +24,7 @@ type known struct {
 // number, by name within the household of the same number, and by name and full date of birth
 // within the area. A renumbered household with no known member gets a number that is free in
 // the register.
-func (r *run) recognise(ctx context.Context, h *Household) (known, error) {
+func (r *run) lookUpMembers(ctx context.Context, h *Household) (known, error) {
 	k := known{ids: make([]population.ID, len(h.Members))}
 	err := r.o.Store.View(ctx, func(v *register.View) error {
 		area := r.areas[h.Area]
@@ -133,7 +133,7 @@ func (r *run) join(ctx context.Context, h Household, k known) error {
 		lost := h.of(h.Lines[i])
 		if h.succeeded && k.ids[i] != 0 { // the book has the relations to its own head
 			h.Members[i].Relation = 0
-			lost = slices.DeleteFunc(lost, func(l Lost) bool { return l.Column == columnmap.ColRelation })
+			lost = slices.DeleteFunc(lost, func(l DroppedValue) bool { return l.Column == columnmap.ColRelation })
 		}
 		var err error
 		if k.ids[i] == 0 {
@@ -149,8 +149,8 @@ func (r *run) join(ctx context.Context, h Household, k known) error {
 }
 
 // of returns the dropped values of one row.
-func (h Household) of(line int) []Lost {
-	var out []Lost
+func (h Household) of(line int) []DroppedValue {
+	var out []DroppedValue
 	for _, l := range h.Lost {
 		if l.Line == line {
 			out = append(out, l)
@@ -160,10 +160,10 @@ func (h Household) of(line int) []Lost {
 }
 
 // register adds a person to a household of the book.
-func (r *run) register(ctx context.Context, house population.ID, m population.Member, line int, lost []Lost) error {
+func (r *run) register(ctx context.Context, house population.ID, m population.Member, line int, lost []DroppedValue) error {
 	if m.Relation == population.RelHead {
 		m.Relation = population.RelOther // the household already has a head
-		lost = append(lost, Lost{Line: line, Column: columnmap.ColRelation, Written: "Chủ hộ", Reason: RuleRefused, Finding: "H01"})
+		lost = append(lost, DroppedValue{Line: line, Column: columnmap.ColRelation, Written: "Chủ hộ", Reason: RuleRefused, Finding: "H01"})
 	}
 	for {
 		e := population.PersonRegistered{Household: house, Member: m, Date: r.book.options.Date}
@@ -173,15 +173,15 @@ func (r *run) register(ctx context.Context, house population.ID, m population.Me
 			return err
 		}
 		fs := ans.Findings
-		if !rules.Hard(fs) {
+		if !rules.AnyHard(fs) {
 			r.mu.Lock()
 			r.markTaken(line, append(ans.IDs, 0)[0])
 			r.res.Lost = append(r.res.Lost, lost...)
-			r.told([]int{line}, fs)
+			r.countFindings([]int{line}, fs)
 			r.mu.Unlock()
 			return nil
 		}
-		if !r.lighten(&m, line, fs, &lost) {
+		if !r.dropRejectedValue(&m, line, fs, &lost) {
 			return nil
 		}
 	}
@@ -195,7 +195,7 @@ func (r *run) submit(ctx context.Context, n uint64, entries ...population.Entry)
 		if errors.Is(err, registrar.ErrBadCommand) {
 			return registrar.Answer{Findings: []rules.Finding{{Rule: "G06", Hard: true}}}, nil
 		}
-		if !errors.Is(err, registrar.ErrDecided) {
+		if !errors.Is(err, registrar.ErrConflict) {
 			return ans, err
 		}
 	}
@@ -203,7 +203,7 @@ func (r *run) submit(ctx context.Context, n uint64, entries ...population.Entry)
 
 // dropRejectedValue clears a value that a hard rule rejects. If the value is required, it
 // rejects the row and returns false.
-func (r *run) lighten(m *population.Member, line int, fs []rules.Finding, lost *[]Lost) bool {
+func (r *run) dropRejectedValue(m *population.Member, line int, fs []rules.Finding, lost *[]DroppedValue) bool {
 	for _, f := range fs {
 		if !f.Hard {
 			continue
@@ -214,7 +214,7 @@ func (r *run) lighten(m *population.Member, line int, fs []rules.Finding, lost *
 			r.refuse([]int{line}, Refusal{Column: c, Reason: RuleRefused, Finding: &f})
 			return false
 		}
-		*lost = append(*lost, Lost{Line: line, Column: c, Written: written, Reason: RuleRefused, Finding: f.Rule})
+		*lost = append(*lost, DroppedValue{Line: line, Column: c, Written: written, Reason: RuleRefused, Finding: f.Rule})
 		return true
 	}
 	return false

@@ -75,15 +75,15 @@ func ListMissing(v *register.View) ([]Missing, error) {
 		if o.What != "import" || v.Undone(o.ID) {
 			continue
 		}
-		err := v.Series(o.ID, func(seq uint64) bool {
+		err := v.OperationSeqs(o.ID, func(seq uint64) bool {
 			switch e, live := v.Entry(seq); e := e.(type) {
 			case population.HouseholdOpened:
 				if live && strings.HasPrefix(e.Note, noteBegins) {
-					out = append(out, open(v, e.Note, e.Members)...)
+					out = append(out, missingFromNote(v, e.Note, e.Members)...)
 				}
 			case population.PersonRegistered:
 				if live && strings.HasPrefix(e.Note, noteBegins) {
-					out = append(out, open(v, e.Note, []population.Member{e.Member})...)
+					out = append(out, missingFromNote(v, e.Note, []population.Member{e.Member})...)
 				}
 			}
 			return true
@@ -96,7 +96,7 @@ func ListMissing(v *register.View) ([]Missing, error) {
 }
 
 // missingFromNote parses a note and returns the values that are still missing.
-func open(v *register.View, note string, members []population.Member) []Missing {
+func missingFromNote(v *register.View, note string, members []population.Member) []Missing {
 	var out []Missing
 	for _, found := range noteItem.FindAllStringSubmatch(note, -1) {
 		i, err := strconv.Atoi(found[1])

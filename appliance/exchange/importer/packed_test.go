@@ -36,7 +36,7 @@ func fill(v reflect.Value, n *int) {
 	}
 }
 
-func TestPackedHouseholdsKeepEverything(t *testing.T) {
+func TestPackRoundTrip(t *testing.T) {
 	want := make([]Household, packedAtOnce+3)
 	for i, n := 1, 0; i < len(want); i++ { // the first is empty
 		fill(reflect.ValueOf(&want[i]).Elem(), &n)

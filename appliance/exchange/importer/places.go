@@ -74,7 +74,7 @@ func (a *assembly) places() {
 }
 
 func (g *group) lose(c columnmap.Column, written string, why Reason) {
-	g.Lost = append(g.Lost, Lost{Line: g.Lines[0], Column: c, Written: written, Reason: why})
+	g.Lost = append(g.Lost, DroppedValue{Line: g.Lines[0], Column: c, Written: written, Reason: why})
 }
 
 // fillAreas gives a household without an area number that of the previous household in its

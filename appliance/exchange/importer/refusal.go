@@ -78,9 +78,9 @@ func (r Refusal) Text(lang string) string {
 }
 
 // Text returns the reason in English if lang is "en", and in Vietnamese otherwise.
-func (l Lost) Text(lang string) string {
+func (l DroppedValue) Text(lang string) string {
 	if l.Finding != "" {
-		return rules.Asked(l.Finding, lang)
+		return rules.Summary(l.Finding, lang)
 	}
 	return ReasonText(l.Reason, lang)
 }
@@ -97,6 +97,6 @@ func sortRefused(list []Refusal) {
 	slices.SortStableFunc(list, func(a, b Refusal) int { return cmp.Compare(a.Line, b.Line) })
 }
 
-func sortLost(list []Lost) {
-	slices.SortStableFunc(list, func(a, b Lost) int { return cmp.Compare(a.Line, b.Line) })
+func sortLost(list []DroppedValue) {
+	slices.SortStableFunc(list, func(a, b DroppedValue) int { return cmp.Compare(a.Line, b.Line) })
 }

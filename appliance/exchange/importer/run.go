@@ -39,13 +39,13 @@ const (
 type Result struct {
 	Op         journal.Seq // 0 if nothing was written
 	Lines      int
-	Taken      int       // persons added
-	Known      int       // persons already in the register, including matched rows of health lists
-	Changed    int       // of these, with new values
-	Refused    []Refusal // by line; a line may have several
-	Lost       []Lost    // dropped values, by line
-	Doubles    []Double  // imported persons who may be duplicates
-	Doubts     []Doubt   // uncertain matches in health lists, by line
+	Taken      int            // persons added
+	Known      int            // persons already in the register, including matched rows of health lists
+	Changed    int            // of these, with new values
+	Refused    []Refusal      // by line; a line may have several
+	Lost       []DroppedValue // dropped values, by line
+	Duplicates []Duplicate    // imported persons who may be duplicates
+	Doubts     []Doubt        // uncertain matches in health lists, by line
 	Health     HealthCounts
 	Households int            // new ones
 	Areas      int            // created
@@ -58,14 +58,14 @@ func (r *Result) RefusedLines() int { return r.Lines - r.Taken - r.Known }
 
 // ErrAlreadyImported is returned for a file that was imported before, has not been undone, and
 // adds nothing new.
-var ErrAlreadyIn error = alreadyIn{}
+var ErrAlreadyImported error = alreadyImportedError{}
 
-type alreadyIn struct{}
+type alreadyImportedError struct{}
 
-func (alreadyIn) Error() string { return "this file is in the book already" }
+func (alreadyImportedError) Error() string { return "this file is in the book already" }
 
 // Text returns the error message in English if lang is "en", and in Vietnamese otherwise.
-func (alreadyIn) Text(lang string) string { return ReasonText(AlreadyIn, lang) }
+func (alreadyImportedError) Text(lang string) string { return ReasonText(AlreadyIn, lang) }
 
 // reason is stored with every soft finding that an import confirms.
 const reason = "import"
@@ -117,7 +117,7 @@ func newRun(b *Book, o Options) *run {
 // nothing was written and the Result lists the rejected rows.
 func Run(ctx context.Context, b *Book, o Options) (*Result, error) {
 	r := newRun(b, o)
-	if err := r.begin(ctx); errors.Is(err, ErrAlreadyIn) {
+	if err := r.begin(ctx); errors.Is(err, ErrAlreadyImported) {
 		return &r.res, err
 	} else if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func Run(ctx context.Context, b *Book, o Options) (*Result, error) {
 
 // all imports areas, households, relatives and health data, in that order.
 func (r *run) all(ctx context.Context) error {
-	defer beLean(r.book.Count)()
+	defer limitMemory(r.book.Count)()
 	err := r.o.Store.View(ctx, func(v *register.View) error {
 		return v.Persons(func(p *population.Person) bool { r.people = p.Exists(); return !r.people })
 	})
@@ -153,7 +153,7 @@ func (r *run) all(ctx context.Context) error {
 func (r *run) begin(ctx context.Context) (err error) {
 	r.op, err = r.earlier(ctx)
 	if r.res.Resumed = r.op != 0; err == nil && !r.res.Resumed {
-		if err := r.requireNews(ctx); err != nil {
+		if err := r.requireChanges(ctx); err != nil {
 			return err
 		}
 		r.op, err = r.o.Registrar.Begin(ctx, r.o.Actor, population.OperationBegun{

@@ -25,7 +25,7 @@ const (
 )
 
 // Stored is a notice on a Board, with its ID and read status.
-type Kept struct {
+type Stored struct {
 	ID   string    `json:"id"`
 	At   time.Time `json:"at"` // when the hub accepted it
 	Read bool      `json:"read,omitempty"`
@@ -34,8 +34,8 @@ type Kept struct {
 
 // file is the JSON format of notices.json, version 1. It must not change.
 type file struct {
-	Version int    `json:"version"`
-	Notices []Kept `json:"notices"`
+	Version int      `json:"version"`
+	Notices []Stored `json:"notices"`
 }
 
 // Board stores a station's most recent notices in a file. It is safe for concurrent use, and
@@ -47,7 +47,7 @@ type Board struct {
 	name string
 
 	mu   sync.Mutex
-	list []Kept // oldest first
+	list []Stored // oldest first
 }
 
 // Open loads the board from a station's directory. A damaged file yields an empty board.
@@ -80,24 +80,24 @@ func (b *Board) Reload() error {
 // Add decodes a message from the hub and adds its notice to the board. It ignores duplicates
 // and messages that it cannot parse. A notice that was marked as read is shown again if the hub
 // sends the same text with a new time.
-func (b *Board) Take(at time.Time, letter []byte) error {
-	n, err := Parse(letter)
+func (b *Board) Add(at time.Time, msg []byte) error {
+	n, err := Parse(msg)
 	if err != nil {
 		return nil
 	}
-	sum := sha256.Sum256(fmt.Appendf(nil, "%d %s", at.Unix(), letter))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%d %s", at.Unix(), msg))
 	id := hex.EncodeToString(sum[:8])
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if slices.ContainsFunc(b.list, func(k Kept) bool { return k.ID == id || k.Notice == n && !k.Read }) {
+	if slices.ContainsFunc(b.list, func(k Stored) bool { return k.ID == id || k.Notice == n && !k.Read }) {
 		return nil
 	}
-	list := append(slices.Clone(b.list), Kept{ID: id, At: at.UTC().Truncate(time.Second), Notice: n})
-	return b.keep(list[max(0, len(list)-maxKept):])
+	list := append(slices.Clone(b.list), Stored{ID: id, At: at.UTC().Truncate(time.Second), Notice: n})
+	return b.save(list[max(0, len(list)-maxKept):])
 }
 
 // Unread returns the unread notices that have not expired by today (YYYY-MM-DD), newest first.
-func (b *Board) Shown(today string) (list []Kept) {
+func (b *Board) Unread(today string) (list []Stored) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, k := range slices.Backward(b.list) {
@@ -109,20 +109,20 @@ func (b *Board) Shown(today string) (list []Kept) {
 }
 
 // MarkRead marks a notice as read. An unknown id is not an error.
-func (b *Board) Read(id string) error {
+func (b *Board) MarkRead(id string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	i := slices.IndexFunc(b.list, func(k Kept) bool { return k.ID == id && !k.Read })
+	i := slices.IndexFunc(b.list, func(k Stored) bool { return k.ID == id && !k.Read })
 	if i < 0 {
 		return nil
 	}
 	list := slices.Clone(b.list)
 	list[i].Read = true
-	return b.keep(list)
+	return b.save(list)
 }
 
 // save writes list to the file and, on success, updates b.list.
-func (b *Board) keep(list []Kept) error {
+func (b *Board) save(list []Stored) error {
 	raw, err := crcjson.Encode(file{Version: version, Notices: list})
 	write := func() error { return vfs.WriteFileAtomic(vfs.OS, b.name, raw, 0o600) }
 	if err == nil && b.Update != nil {

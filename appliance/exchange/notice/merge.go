@@ -13,8 +13,8 @@ func Merge(current, earlier []byte) ([]byte, error) {
 	if err := errors.Join(crcjson.Decode(current, &now), crcjson.Decode(earlier, &old)); err != nil {
 		return nil, err
 	}
-	list := slices.DeleteFunc(old.Notices, func(o Kept) bool {
-		return slices.ContainsFunc(now.Notices, func(n Kept) bool { return n.ID == o.ID })
+	list := slices.DeleteFunc(old.Notices, func(o Stored) bool {
+		return slices.ContainsFunc(now.Notices, func(n Stored) bool { return n.ID == o.ID })
 	})
 	list = append(list, now.Notices...)
 	now.Notices = list[max(0, len(list)-maxKept):]

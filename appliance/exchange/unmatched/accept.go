@@ -14,7 +14,7 @@ import (
 )
 
 // PersonsFromSlip converts the members of a moving slip to the form used in an Item.
-func Handed(s handover.Slip) (list []Person) {
+func PersonsFromSlip(s handover.Slip) (list []Person) {
 	for _, m := range s.Members {
 		p := Person{ID: m.ID, Relation: m.Relation, Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Ethnicity: m.Ethnicity,
 			Insurance: m.Insurance, Education: m.Education, Marital: m.Marital, Mother: m.Mother, Father: m.Father, Spouse: m.Spouse}
@@ -29,7 +29,7 @@ func Handed(s handover.Slip) (list []Person) {
 }
 
 // AcceptOptions tells Item.Accept where and when persons arrived.
-type Welcome struct {
+type AcceptOptions struct {
 	Household population.ID // if 0, a new household is created in Area
 	Area      population.ID
 	Date      population.Date
@@ -39,25 +39,25 @@ type Welcome struct {
 // Accept returns the entries that record the arrival of the persons of a Coming item, or nil if
 // none arrived. The entries use the other commune's IDs, which the registrar replaces if they
 // collide. Persons who do not fit in one command remain in the item.
-func (it Item) Accept(book *register.View, w Welcome) []population.Entry {
+func (it Item) Accept(book *register.View, w AcceptOptions) []population.Entry {
 	came := slices.DeleteFunc(slices.Clone(it.Theirs), func(p Person) bool { return w.Relations[p.ID] == 0 })
 	slices.SortStableFunc(came, func(a, b Person) int { return cmp.Compare(w.Relations[a.ID], w.Relations[b.ID]) }) // the head first
 	for ; len(came) > 0; came = came[:len(came)-1] {
-		if list := it.arrive(book, w, came); len(list) <= population.MaxTogether {
+		if list := it.arrive(book, w, came); len(list) <= population.MaxCommandEntries {
 			return list
 		}
 	}
 	return nil
 }
 
-func (it Item) arrive(book *register.View, w Welcome, came []Person) (list []population.Entry) {
+func (it Item) arrive(book *register.View, w AcceptOptions, came []Person) (list []population.Entry) {
 	taken := population.HandoverTaken{Handover: it.handover(book), Household: w.Household, FromUnit: it.Unit, Date: w.Date}
 	if w.Household == 0 {
 		home := population.HouseholdOpened{Type: population.KindFamily, Area: w.Area, Number: population.HouseholdNumber{Number: 1}, Date: w.Date}
 		for _, h := range book.HouseholdsOf(w.Area) {
 			home.Number.Number = max(home.Number.Number, h.Number.Number+1)
 		}
-		list, taken.Household = append(list, home), population.StandIn(1)
+		list, taken.Household = append(list, home), population.PlaceholderID(1)
 	}
 	var after []population.Entry
 	for i, p := range came {
@@ -77,10 +77,10 @@ func (it Item) arrive(book *register.View, w Welcome, came []Person) (list []pop
 // handover returns the handover ID: that of the printed slip, so that the slip cannot be used
 // again, or else a new ID with handover.HubMint.
 func (it Item) handover(book *register.View) population.ID {
-	if it.Slip != 0 && rules.TakenBefore(book, population.HandoverTaken{Handover: it.Slip, FromUnit: it.Unit}, 0) == nil {
+	if it.Slip != 0 && rules.PriorHandover(book, population.HandoverTaken{Handover: it.Slip, FromUnit: it.Unit}, 0) == nil {
 		return it.Slip
 	}
-	return population.NewID(handover.ByHub, crc32.ChecksumIEEE(fmt.Append(nil, it.Number, book.Applied()))>>1|1)
+	return population.NewID(handover.HubMint, crc32.ChecksumIEEE(fmt.Append(nil, it.Number, book.Applied()))>>1|1)
 }
 
 // kin links m to the relatives who are recorded before m. The returned entry links those

@@ -27,16 +27,16 @@ func Kinds() []Kind { return []Kind{Coming, Claimed, Doubt, Left, Came} }
 // Answers to an item, from the code list notice_answer.
 const (
 	LivesHere population.Code = 1 // for Doubt: it is one person, who lives in this commune
-	NotSo     population.Code = 2 // the move did not happen, or they are two persons
+	Denied    population.Code = 2 // the move did not happen, or they are two persons
 	Unknown   population.Code = 3 // for Left and Came: the other commune is in fact unknown
 )
 
 // Allows reports whether answer is valid for this kind.
-func (k Kind) Takes(answer population.Code) bool {
+func (k Kind) Allows(answer population.Code) bool {
 	if k == Left || k == Came {
 		return answer == Unknown
 	}
-	return answer == NotSo || k == Doubt && answer == LivesHere
+	return answer == Denied || k == Doubt && answer == LivesHere
 }
 
 // Item is an unmatched move or a possible duplicate involving this commune and another.
@@ -109,7 +109,7 @@ func Answered(book *register.View, number uint64) (answer population.Code, seq u
 
 // Remaining returns the part of the item that is still unresolved in the local register, which
 // may be newer than the hub's message. It returns false if the item is fully resolved.
-func (it Item) Rest(book *register.View) (Item, bool) {
+func (it Item) Remaining(book *register.View) (Item, bool) {
 	switch it.Kind {
 	case Coming:
 		it.arrived = map[population.ID]population.ID{}

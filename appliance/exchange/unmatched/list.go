@@ -28,7 +28,7 @@ type List struct {
 	key []byte
 
 	mu   sync.Mutex
-	kept Letter
+	kept Message
 }
 
 // Open loads the list from a station's directory and decrypts it with key. If the list cannot
@@ -39,36 +39,36 @@ func Open(dir string, key []byte) *List {
 	return l
 }
 
-func (l *List) read() (Letter, error) {
+func (l *List) read() (Message, error) {
 	if _, err := os.Stat(l.dir); err != nil {
-		return Letter{}, err
+		return Message{}, err
 	}
 	d, err := cryptfile.Open(l.dir, l.key, nil)
 	if err != nil {
-		return Letter{}, err
+		return Message{}, err
 	}
 	r, err := d.Get(file)
 	if err != nil {
-		return Letter{}, err
+		return Message{}, err
 	}
 	defer r.Close()
 	b, err := io.ReadAll(io.LimitReader(r, maxJSON))
 	if err != nil {
-		return Letter{}, err
+		return Message{}, err
 	}
 	return Parse(b)
 }
 
 // Apply merges an encoded Message into the list and saves the list durably. It ignores data
 // that Parse rejects.
-func (l *List) Take(letter []byte) error {
-	news, err := Parse(letter)
+func (l *List) Apply(msg []byte) error {
+	news, err := Parse(msg)
 	if err != nil {
 		return nil
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	all := Letter{Pages: make(map[int][]Item), More: news.More}
+	all := Message{Pages: make(map[int][]Item), More: news.More}
 	maps.Copy(all.Pages, l.kept.Pages)
 	maps.Copy(all.Pages, news.Pages)
 	b, err := all.Marshal()

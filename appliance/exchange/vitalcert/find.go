@@ -13,7 +13,7 @@ const deliveryDays = 3
 // Find searches the register for the person, including those who died or left. sure reports
 // that both a number and the name match. Find returns nil if several persons match equally
 // well.
-func (n Named) Find(v *register.View) (p *population.Person, sure bool) {
+func (n Person) Find(v *register.View) (p *population.Person, sure bool) {
 	var ids []population.ID
 	if n.Number != "" {
 		ids = v.ByNumber(n.Number)
@@ -32,7 +32,7 @@ func (n Named) Find(v *register.View) (p *population.Person, sure bool) {
 
 // otherNumber reports whether p has a different personal number. An old CMND number and a new
 // number are not compared.
-func (n Named) otherNumber(p *population.Person) bool {
+func (n Person) otherNumber(p *population.Person) bool {
 	return len(p.Number) == len(n.Number) && p.Number != n.Number
 }
 
@@ -74,7 +74,7 @@ func near(a, b population.Date, days int) bool {
 // FindChild searches for the newborn among the mother's children and the members of her
 // household who have no recorded mother. If there is no certain match, doubt reports whether
 // the child may be registered anyway.
-func (p Paper) FindChild(v *register.View, mother *population.Person) (child *population.Person, doubt bool) {
+func (p Certificate) FindChild(v *register.View, mother *population.Person) (child *population.Person, doubt bool) {
 	delivery := slices.DeleteFunc(persons(v, slices.Concat(v.Children(mother.ID), v.Members(mother.Household()))), func(c *population.Person) bool {
 		return c.Mother != 0 && c.Mother != mother.ID || !near(c.Born, p.Date, deliveryDays)
 	})

@@ -18,17 +18,17 @@ import (
 
 // Limits on the input.
 const (
-	MaxFile   = 16 << 20 // bytes of a file, and of a ZIP's uncompressed contents
-	MaxPapers = 500
-	maxNodes  = 50_000 // approximate limit on the elements of one XML document
-	maxDepth  = 16
+	MaxFile         = 16 << 20 // bytes of a file, and of a ZIP's uncompressed contents
+	MaxCertificates = 500
+	maxNodes        = 50_000 // approximate limit on the elements of one XML document
+	maxDepth        = 16
 )
 
 // Errors of Read.
 var (
-	ErrNotXML   = errors.New("the file is not well-formed Unicode XML or a ZIP of such files")
-	ErrNoPaper  = errors.New("the file holds no birth or death certificate")
-	ErrTooLarge = errors.New("the file is too large")
+	ErrNotXML        = errors.New("the file is not well-formed Unicode XML or a ZIP of such files")
+	ErrNoCertificate = errors.New("the file holds no birth or death certificate")
+	ErrTooLarge      = errors.New("the file is too large")
 )
 
 // FileError reports an error in one file of a ZIP archive.
@@ -42,29 +42,29 @@ func (e FileError) Unwrap() error { return e.Err }
 
 // Read returns the certificates in an XML or ZIP file. If any part is invalid, it returns only
 // an error.
-func Read(r io.Reader) (papers []Paper, err error) {
+func Read(r io.Reader) (certs []Certificate, err error) {
 	b, err := io.ReadAll(io.LimitReader(r, MaxFile+1))
 	switch {
 	case err != nil:
 	case len(b) > MaxFile:
 		err = ErrTooLarge
 	case bytes.HasPrefix(b, []byte("PK")):
-		papers, err = readZIP(b)
+		certs, err = readZIP(b)
 	default:
-		papers, err = readXML(b, true)
+		certs, err = readXML(b, true)
 	}
 	switch {
 	case err != nil:
 		return nil, err
-	case len(papers) == 0:
-		return nil, ErrNoPaper
-	case len(papers) > MaxPapers:
+	case len(certs) == 0:
+		return nil, ErrNoCertificate
+	case len(certs) > MaxCertificates:
 		return nil, ErrTooLarge
 	}
-	return papers, nil
+	return certs, nil
 }
 
-func readZIP(b []byte) (papers []Paper, _ error) {
+func readZIP(b []byte) (certs []Certificate, _ error) {
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
 		return nil, ErrNotXML
@@ -75,7 +75,7 @@ func readZIP(b []byte) (papers []Paper, _ error) {
 		if !strings.EqualFold(path.Ext(name), ".xml") || strings.HasPrefix(name, "._") { // the latter are macOS metadata
 			continue
 		}
-		if f.UncompressedSize64 > left || len(papers) > MaxPapers { // package zip reads no more than is stated
+		if f.UncompressedSize64 > left || len(certs) > MaxCertificates { // package zip reads no more than is stated
 			return nil, ErrTooLarge
 		}
 		left -= f.UncompressedSize64
@@ -83,12 +83,12 @@ func readZIP(b []byte) (papers []Paper, _ error) {
 		if err != nil {
 			return nil, FileError{name, err}
 		}
-		papers = append(papers, more...)
+		certs = append(certs, more...)
 	}
-	return papers, nil
+	return certs, nil
 }
 
-func readZipped(f *zip.File) ([]Paper, error) {
+func readZipped(f *zip.File) ([]Certificate, error) {
 	r, err := f.Open()
 	if err != nil {
 		return nil, ErrNotXML
@@ -102,16 +102,16 @@ func readZipped(f *zip.File) ([]Paper, error) {
 }
 
 // readXML parses one document. If outer is true, it also parses embedded documents.
-func readXML(b []byte, outer bool) (papers []Paper, _ error) {
+func readXML(b []byte, outer bool) (certs []Certificate, _ error) {
 	doc, err := parse(b)
 	if err != nil {
 		return nil, err
 	}
 	seals := signaturesOf(doc)
 	for _, el := range descend(&doc.Element, func(el *etree.Element) bool { return el.Tag != "Signature" }) {
-		var found []Paper
+		var found []Certificate
 		if l, ok := layouts[el.Tag]; ok {
-			found = []Paper{l.read(el)}
+			found = []Certificate{l.read(el)}
 		} else if outer && el.Tag == "FILEHOSO" && claimed[strings.ToUpper(textOf(el, "LOAIHOSO"))] {
 			if found, err = readClaimed(textOf(el, "NOIDUNGFILE")); err != nil {
 				return nil, err
@@ -121,20 +121,20 @@ func readXML(b []byte, outer bool) (papers []Paper, _ error) {
 			if s := seals.of(el); p.Signature.State == "" || s.State != Unsigned && p.Signature.State != Altered {
 				p.Signature = s
 			}
-			papers = append(papers, p)
+			certs = append(certs, p)
 		}
-		if len(papers) > MaxPapers {
+		if len(certs) > MaxCertificates {
 			return nil, ErrTooLarge
 		}
 	}
-	return papers, nil
+	return certs, nil
 }
 
 // claimed are the parts of a claim or a bundle that are opened. The others are medical records.
 var claimed = map[string]bool{"XML9": true, "XML09": true, "GIAYBAOTU": true, "GIAYCHUNGSINH": true}
 
-func readClaimed(text string) ([]Paper, error) {
-	b, err := unbase(text)
+func readClaimed(text string) ([]Certificate, error) {
+	b, err := decodeBase64(text)
 	if err != nil {
 		return nil, ErrNotXML
 	}
@@ -144,21 +144,21 @@ func readClaimed(text string) ([]Paper, error) {
 	return readXML(b, false)
 }
 
-func unbase(text string) ([]byte, error) {
+func decodeBase64(text string) ([]byte, error) {
 	return base64.StdEncoding.DecodeString(strings.Join(strings.Fields(text), ""))
 }
 
 // ignoreCharset ignores the declared encoding, because .NET declares UTF-16 in UTF-8 files.
 // Invalid UTF-8 is still rejected.
-func asItIs(_ string, r io.Reader) (io.Reader, error) { return r, nil }
+func ignoreCharset(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 
 func parse(b []byte) (*etree.Document, error) {
 	b = bytes.Trim(textenc.UTF8(b), " \t\r\n\x00\x1a")
-	if err := measure(b); err != nil {
+	if err := checkLimits(b); err != nil {
 		return nil, err
 	}
 	doc := etree.NewDocument()
-	doc.ReadSettings.CharsetReader = asItIs
+	doc.ReadSettings.CharsetReader = ignoreCharset
 	if doc.ReadFromBytes(b) != nil || doc.Root() == nil {
 		return nil, ErrNotXML
 	}
@@ -166,12 +166,12 @@ func parse(b []byte) (*etree.Document, error) {
 }
 
 // checkLimits rejects malformed or oversized XML before a tree is built.
-func measure(b []byte) error {
+func checkLimits(b []byte) error {
 	if bytes.Count(b, []byte("<"))+bytes.Count(b, []byte("=")) > 2*maxNodes {
 		return ErrTooLarge
 	}
 	d := xml.NewDecoder(bytes.NewReader(b))
-	d.CharsetReader = asItIs
+	d.CharsetReader = ignoreCharset
 	for depth := 0; depth <= maxDepth; {
 		token, err := d.Token()
 		if errors.Is(err, io.EOF) {
@@ -211,8 +211,8 @@ func textOf(el *etree.Element, tag string) string {
 // Add returns list with more appended and duplicates removed. The newer copy of a certificate
 // is kept unless only the older has an intact signature. With ErrTooLarge, Add returns list
 // unchanged.
-func Add(list, more []Paper) ([]Paper, error) {
-	all, at := []Paper(nil), make(map[uint64]int)
+func Add(list, more []Certificate) ([]Certificate, error) {
+	all, at := []Certificate(nil), make(map[uint64]int)
 	for _, p := range slices.Concat(list, more) {
 		i, twice := at[p.Mark()]
 		if !twice {
@@ -221,7 +221,7 @@ func Add(list, more []Paper) ([]Paper, error) {
 			all[i] = p
 		}
 	}
-	if len(all) > MaxPapers {
+	if len(all) > MaxCertificates {
 		return list, ErrTooLarge
 	}
 	return all, nil

@@ -47,7 +47,7 @@ type Signature struct {
 const maxChain = 16 << 10
 
 // CheckSigner sets the Trust of an intact signature and drops its Chain, which is of no further use.
-func (p *Paper) CheckSigner(roots signers.Roots, today population.Date) {
+func (p *Certificate) CheckSigner(roots signers.Roots, today population.Date) {
 	s := &p.Signature
 	if s.State == Intact {
 		der, _ := base64.StdEncoding.DecodeString(s.Chain)
@@ -65,15 +65,15 @@ var (
 )
 
 // coverage is a signature with the elements that it covers.
-type seal struct {
+type coverage struct {
 	Signature
 	covers []*etree.Element
 }
 
-type seals []seal
+type coverages []coverage
 
 // of returns the signature that covers el.
-func (all seals) of(el *etree.Element) Signature {
+func (all coverages) of(el *etree.Element) Signature {
 	found := Signature{State: Unsigned}
 	for _, s := range all {
 		for up := el; up != nil && s.State == Intact; up = up.Parent() {
@@ -92,11 +92,11 @@ func (all seals) of(el *etree.Element) Signature {
 
 // signaturesOf verifies all signatures of a document. Some programs indent a document after
 // signing it, which changes no field, so a failed signature is retried without indentation.
-func signaturesOf(doc *etree.Document) (all seals) {
+func signaturesOf(doc *etree.Document) (all coverages) {
 	elements := descend(&doc.Element, func(*etree.Element) bool { return true })
 	signatures := slices.DeleteFunc(slices.Clone(elements), func(el *etree.Element) bool { return el.Tag != "Signature" || el.SelectElement("SignedInfo") == nil })
 	if len(signatures) > maxSigned {
-		return seals{{Signature: Signature{State: Unchecked}}}
+		return coverages{{Signature: Signature{State: Unchecked}}}
 	}
 	for _, el := range signatures {
 		all = append(all, check(el, elements))
@@ -111,9 +111,9 @@ func signaturesOf(doc *etree.Document) (all seals) {
 }
 
 // check verifies one signature; elements are all of the document, the root first.
-func check(signature *etree.Element, elements []*etree.Element) seal {
+func check(signature *etree.Element, elements []*etree.Element) coverage {
 	info := signature.SelectElement("SignedInfo")
-	s := seal{Signature: signerOf(signature, info)}
+	s := coverage{Signature: signerOf(signature, info)}
 	references := info.SelectElements("Reference")
 	if len(references) > maxSigned {
 		s.State = Unchecked
@@ -133,7 +133,7 @@ func signerOf(signature, info *etree.Element) Signature {
 	if !known || signed == nil {
 		return found
 	}
-	value, _ := unbase(textOf(signature, "SignatureValue")) // invalid base64 fails verification
+	value, _ := decodeBase64(textOf(signature, "SignatureValue")) // invalid base64 fails verification
 	certs := certificatesOf(signature)
 	for _, c := range certs {
 		if found.State = Altered; c.CheckSignature(method, signed, value) == nil {
@@ -151,7 +151,7 @@ func signerOf(signature, info *etree.Element) Signature {
 func certificatesOf(signature *etree.Element) (certs []*x509.Certificate) {
 	list := signature.FindElements("KeyInfo/X509Data/X509Certificate")
 	for _, el := range list[:min(len(list), maxSigned)] {
-		der, _ := unbase(el.Text())
+		der, _ := decodeBase64(el.Text())
 		if c, err := x509.ParseCertificate(der); err == nil && len(c.RawSubjectPublicKeyInfo) <= 2<<10 {
 			certs = append(certs, c)
 		}
@@ -195,7 +195,7 @@ func compare(reference, target, signature *etree.Element) string {
 	}
 	h := hash.New()
 	h.Write(text)
-	if want, err := unbase(textOf(reference, "DigestValue")); err != nil || !bytes.Equal(h.Sum(nil), want) {
+	if want, err := decodeBase64(textOf(reference, "DigestValue")); err != nil || !bytes.Equal(h.Sum(nil), want) {
 		return Altered
 	}
 	return Intact

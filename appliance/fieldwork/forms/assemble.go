@@ -8,7 +8,7 @@ import (
 
 // withNewHead inserts the change of head before the entry that removes the old head, so that
 // the household has a head after every entry.
-func withNewHead(rd *Reading) {
+func withNewHead(rd *Parser) {
 	if rd.target != 0 || rd.sub.Household == nil {
 		return
 	}
@@ -33,7 +33,7 @@ func withNewHead(rd *Reading) {
 
 // death also marks the spouse as widowed in the same command, because users would not make that
 // change separately.
-func death(rd *Reading) {
+func death(rd *Parser) {
 	withNewHead(rd)
 	if rd.target != 0 || rd.sub.Person == nil {
 		return
@@ -51,19 +51,19 @@ func death(rd *Reading) {
 
 // householdArrives opens an empty household and adds an Arrival for each member, so that
 // reports count arrivals and not first registrations.
-func householdArrives(rd *Reading) {
+func householdArrives(rd *Parser) {
 	from, reason := rd.get("from"), population.Code(0)
 	if n, err := strconv.ParseUint(rd.get("reason"), 10, 8); err == nil {
 		reason = population.Code(n)
 	}
 	opensWith(rd, func(open population.HouseholdOpened, m population.Member) population.Entry {
-		return population.Arrival{Household: population.StandIn(1), Member: m, From: from, Reason: reason, Date: open.Date}
+		return population.Arrival{Household: population.PlaceholderID(1), Member: m, From: from, Reason: reason, Date: open.Date}
 	})
 	rd.brought()
 }
 
 // split puts the new head first.
-func split(rd *Reading) {
+func split(rd *Parser) {
 	withNewHead(rd)
 	head := rd.get("newhead")
 	list, _ := rd.tree["persons"].([]any)
@@ -90,9 +90,9 @@ func split(rd *Reading) {
 }
 
 // scope returns the Assemble function for a scope correction of kind s.
-func scope(s population.Scope) func(*Reading) {
-	names := map[population.Scope]string{population.ScopeMissed: "missed", population.ScopeDouble: "double", population.ScopeOut: "out"}
-	return func(rd *Reading) {
+func scope(s population.Scope) func(*Parser) {
+	names := map[population.Scope]string{population.ScopeMissed: "missed", population.ScopeDuplicate: "double", population.ScopeOut: "out"}
+	return func(rd *Parser) {
 		rd.tree["scope"] = names[s]
 		if s == population.ScopeMissed {
 			return
@@ -105,7 +105,7 @@ func scope(s population.Scope) func(*Reading) {
 }
 
 // areaDefined keeps the ID of an area that is being edited.
-func areaDefined(rd *Reading) {
+func areaDefined(rd *Parser) {
 	if id := rd.get("id"); id != "" {
 		rd.tree["id"] = id
 	}
@@ -133,7 +133,7 @@ func fillFacts(sub *Subject, set func(string, string)) {
 
 // informationChanged keeps only the fields that differ from the register at the time the form
 // was first shown or, for an amendment, before the amended entry.
-func informationChanged(rd *Reading) {
+func informationChanged(rd *Parser) {
 	if rd.sub.Person == nil {
 		return
 	}

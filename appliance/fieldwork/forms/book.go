@@ -18,7 +18,7 @@ type Book interface {
 	PersonAsOf(id population.ID, on population.Date, known uint64) (*population.Person, error)
 	// FindPersons returns up to limit persons who match text, best match first. If active is
 	// true, it returns only current residents.
-	Found(text string, active bool, limit int) ([]*population.Person, error)
+	FindPersons(text string, active bool, limit int) ([]*population.Person, error)
 	// Err returns the first error encountered by a method that has no error result.
 	Err() error
 }

@@ -32,7 +32,7 @@ func (c Choice) Find(text string) ([]*population.Person, error) {
 	}
 	if text != "" {
 		var err error
-		if pool, err = c.Sub.V.Found(text, c.column() != "canonical", 60); err != nil {
+		if pool, err = c.Sub.V.FindPersons(text, c.column() != "canonical", 60); err != nil {
 			return nil, err
 		}
 	}
@@ -178,14 +178,14 @@ func nearKin(a, b *population.Person) bool {
 	}
 	blood := func(c population.Code) bool {
 		switch c {
-		case population.RelHead, population.RelChild, population.RelParent, population.RelSibling, population.RelGrandch:
+		case population.RelHead, population.RelChild, population.RelParent, population.RelSibling, population.RelGrandchild:
 			return true
 		}
 		return false
 	}
 	// The head's spouse is assumed to be a parent of the head's children.
 	wife := func(c, d population.Code) bool {
-		return c == population.RelSpouse && (d == population.RelChild || d == population.RelGrandch)
+		return c == population.RelSpouse && (d == population.RelChild || d == population.RelGrandchild)
 	}
 	return blood(a.Relation) && blood(b.Relation) || wife(a.Relation, b.Relation) || wife(b.Relation, a.Relation)
 }

@@ -72,7 +72,7 @@ type Form struct {
 	What    population.Code // kind of health check; 0 if the user selects it
 	Fields  []Field
 	// Assemble, if not nil, adjusts the parsed entry or adds further entries.
-	Assemble func(rd *Reading)
+	Assemble func(rd *Parser)
 	// Fill, if not nil, sets the default values of an empty form.
 	Fill func(sub *Subject, set func(path, value string))
 }
@@ -87,7 +87,7 @@ func BySlug() map[string]*Form {
 }
 
 // ForEntry returns the form for amending e, or nil if there is none.
-func Of(e population.Entry) *Form {
+func ForEntry(e population.Entry) *Form {
 	switch e.(type) {
 	case population.SamePerson, population.SamePersonUndone:
 		return nil // each is reverted by the other
@@ -111,7 +111,7 @@ func scopeSlug(s population.Scope) string {
 	switch s {
 	case population.ScopeMissed:
 		return "bo-sot"
-	case population.ScopeDouble:
+	case population.ScopeDuplicate:
 		return "ghi-trung"
 	}
 	return "ngoai-pham-vi"

@@ -134,8 +134,8 @@ func fillPlaced(values url.Values, fd Field, list []population.Placed) {
 // SubjectOf returns the form values that identify the subject of e, for LoadSubject.
 func SubjectOf(e population.Entry) url.Values {
 	v := url.Values{}
-	f := Of(e)
-	for _, n := range population.Names(e) {
+	f := ForEntry(e)
+	for _, n := range population.RefFields(e) {
 		if f != nil && f.About != AboutNothing && n.Path == f.Subject && n.ID != 0 {
 			v.Set(string(f.About), n.ID.String())
 		}

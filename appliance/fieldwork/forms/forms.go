@@ -142,7 +142,7 @@ func bookForms() []*Form {
 			Fields: []Field{dateField("f.found_date"), noteField()}},
 		{Slug: "bo-sot", Kind: population.KindScopeCorrection, About: AboutHousehold, Subject: "household", Label: "form.missed", Group: "g.book", Fill: fillMember("member."), Assemble: scope(population.ScopeMissed),
 			Fields: with([]Field{dateField("f.found_date")}, columns("member."), []Field{noteField()})},
-		{Slug: "ghi-trung", Kind: population.KindScopeCorrection, About: AboutPerson, Subject: "person", Label: "form.double", Group: "g.book", Assemble: scope(population.ScopeDouble),
+		{Slug: "ghi-trung", Kind: population.KindScopeCorrection, About: AboutPerson, Subject: "person", Label: "form.double", Group: "g.book", Assemble: scope(population.ScopeDuplicate),
 			Fields: with([]Field{
 				dateField("f.found_date"),
 				{Path: "canonical", Type: TypePerson, Label: "f.canonical", Help: "help.canonical"},
@@ -280,7 +280,7 @@ func ChildOf(mother *population.Person) population.Code {
 	case population.RelHead, population.RelSpouse:
 		return population.RelChild
 	case population.RelChild, population.RelInLaw:
-		return population.RelGrandch
+		return population.RelGrandchild
 	}
 	return 0
 }

@@ -15,7 +15,7 @@ import (
 const SlipField = "giay"
 
 // FillFromSlip fills the household arrival form from a moving slip.
-func FillBrought(s handover.Slip, set func(path, value string)) {
+func FillFromSlip(s handover.Slip, set func(path, value string)) {
 	for path, value := range Flatten(population.HouseholdOpened{Type: s.Kind, Members: s.Members}) {
 		if path != "kind" {
 			set(path, value)
@@ -27,7 +27,7 @@ func FillBrought(s handover.Slip, set func(path, value string)) {
 
 // brought adds the data from a moving slip for which the form has no fields: insurance numbers,
 // family links and current contraceptive methods.
-func (rd *Reading) brought() {
+func (rd *Parser) brought() {
 	text := rd.get(SlipField)
 	if text == "" || rd.target != 0 {
 		return
@@ -40,7 +40,7 @@ func (rd *Reading) brought() {
 	arrive := rd.finish
 	rd.finish = func(e population.Entry) ([]population.Entry, []map[string]string) {
 		list, names := arrive(e)
-		taken := population.HandoverTaken{Handover: s.ID, Household: population.StandIn(1), FromUnit: s.Unit, Digest: handover.Digest(signed), Date: e.When()}
+		taken := population.HandoverTaken{Handover: s.ID, Household: population.PlaceholderID(1), FromUnit: s.Unit, Digest: handover.Digest(signed), Date: e.When()}
 		var later []population.Entry // links to relatives later in the list
 		known := map[population.ID]population.ID{}
 		for i := range list {
@@ -71,7 +71,7 @@ func (rd *Reading) brought() {
 			// yields the same entries.
 			list = append(list, handover.ResumeBrought(rd.sub.asShown(), id, known[id], use.Method, use.Date, e.When())...)
 		}
-		list = append(list, later[:min(len(later), max(population.MaxTogether-len(list), 0))]...)
+		list = append(list, later[:min(len(later), max(population.MaxCommandEntries-len(list), 0))]...)
 		return list, append(names, make([]map[string]string, len(list)-len(names))...)
 	}
 }

@@ -68,7 +68,7 @@ func checkForm(slug, label string, what population.Code, place Field, diseases .
 		f.Group = ""
 		f.Fields = append(f.Fields, Field{Path: "what", Type: TypeCode, List: codelist.HealthCheck, Label: "f.check", Must: true, Span: 6})
 	} else {
-		f.Assemble = func(rd *Reading) { rd.tree["what"] = uint64(what) }
+		f.Assemble = func(rd *Parser) { rd.tree["what"] = uint64(what) }
 	}
 	if len(diseases) > 0 {
 		f.Fields = append(f.Fields, Field{Path: "results", Type: TypeResults, Label: "f.results", Codes: diseases, Must: what == checkPrenatal || what == checkNewborn, Span: 12})
@@ -80,7 +80,7 @@ func checkForm(slug, label string, what population.Code, place Field, diseases .
 // asShown returns the register without the entries written since the form was first shown, so
 // that resubmitting the form yields the same entries.
 func (s *Subject) asShown() timeline.Book {
-	return timeline.Without(s.V, func(l population.Located) bool { return l.Seq > s.Base })
+	return timeline.Without(s.V, func(l population.LiveEntry) bool { return l.Seq > s.Base })
 }
 
 // health returns the timeline of the form's person when the form was first shown.
@@ -144,7 +144,7 @@ func (f *Form) Fits(p *population.Person, today population.Date) bool {
 
 // methodStarted determines, unless the user did, whether a method is new or replaces one of the
 // same kind.
-func methodStarted(rd *Reading) {
+func methodStarted(rd *Parser) {
 	if rd.get("how") != "" || rd.target != 0 || rd.sub.Person == nil {
 		return
 	}

@@ -13,14 +13,14 @@ const perEntry = 400
 
 // maxLeaving is the maximum number of persons that one command moves, leaving room for a change
 // of head. The text of fault.too_many quotes it.
-const maxLeaving = (population.MaxTogether - 1) * perEntry
+const maxLeaving = (population.MaxCommandEntries - 1) * perEntry
 
 var errTooMany = errors.New("too many persons for one command")
 
 // splitLarge splits an entry that moves more than perEntry persons, such as a dormitory, into
 // several entries of one command. The last entry keeps the fields about the household as a
 // whole.
-func (rd *Reading) apart() error {
+func (rd *Parser) splitLarge() error {
 	list, _ := rd.tree["persons"].([]any)
 	if rd.target != 0 {
 		return nil

@@ -8,13 +8,13 @@ import (
 	"tramxa/appliance/population"
 )
 
-func (rd *Reading) setList(path string, list []any) {
+func (rd *Parser) setList(path string, list []any) {
 	if len(list) > 0 {
 		rd.tree[path] = list
 	}
 }
 
-func (rd *Reading) people(fd Field) {
+func (rd *Parser) people(fd Field) {
 	var list []any
 	chosen := rd.values[fd.Path]
 	if rd.get("whole") != "" {
@@ -44,7 +44,7 @@ func (rd *Reading) people(fd Field) {
 }
 
 // placed parses the selected members and their relations to the head of the new household.
-func (rd *Reading) placed(fd Field) {
+func (rd *Parser) placed(fd Field) {
 	var list []any
 	head := rd.known(rd.get("newhead"))
 	for i, raw := range rd.values[fd.Path] {
@@ -76,7 +76,7 @@ func (rd *Reading) placed(fd Field) {
 	rd.tree[fd.Path] = list
 }
 
-func (rd *Reading) known(raw string) *population.Person {
+func (rd *Parser) known(raw string) *population.Person {
 	id, err := population.ParseID(raw)
 	if err != nil {
 		return nil
@@ -86,7 +86,7 @@ func (rd *Reading) known(raw string) *population.Person {
 
 // relations parses the members' relations to a new head. Empty inputs get a default, and
 // unchanged relations are omitted.
-func (rd *Reading) relations(path string, headID population.ID, alias map[string]string) []any {
+func (rd *Parser) relations(path string, headID population.ID, alias map[string]string) []any {
 	head := rd.sub.known(headID)
 	var list []any
 	for _, raw := range rd.values[path+".of"] {
@@ -111,7 +111,7 @@ func (rd *Reading) relations(path string, headID population.ID, alias map[string
 
 // rows parses the members of a new household. It skips rows without a name, date of birth or
 // personal number.
-func (rd *Reading) rows(fd Field) {
+func (rd *Parser) rows(fd Field) {
 	var list []any
 	for row := range RowsShown(rd.values) {
 		prefix := fmt.Sprintf("%s[%d].", fd.Path, row)

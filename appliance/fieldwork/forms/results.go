@@ -11,7 +11,7 @@ import (
 )
 
 // ResultOptions returns the possible results of a medical test, most frequent first.
-func FoundWords() []Word {
+func ResultOptions() []Word {
 	return []Word{{"normal", "found.normal"}, {"suspected", "found.suspected"}, {"confirmed", "found.confirmed"}, {"awaited", "found.awaited"}, {"not_done", "found.not_done"}}
 }
 
@@ -33,7 +33,7 @@ func Diseases(fd Field, values url.Values) []population.Code {
 }
 
 // results parses the result for each disease. The result for all diseases is the default.
-func (rd *Reading) results(fd Field) {
+func (rd *Parser) results(fd Field) {
 	var list []any
 	for _, d := range Diseases(fd, rd.values) {
 		name := fd.Path + "." + Code(d)

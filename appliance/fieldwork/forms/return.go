@@ -10,11 +10,11 @@ import (
 // A person who returns keeps the old ID, so that one record holds the whole history.
 
 // mayReturn reports whether the person of the form has left and can come back.
-func (s *Subject) mayReturn() bool { return Gone(s.Person) }
+func (s *Subject) mayReturn() bool { return CanReturn(s.Person) }
 
 // CanReturn reports whether p is a former resident who has neither died nor been merged into
 // another person.
-func Gone(p *population.Person) bool {
+func CanReturn(p *population.Person) bool {
 	return p != nil && p.Exists() && !p.Active() && !p.Dead && p.Same == 0
 }
 
@@ -48,7 +48,7 @@ func fillReturn(prefix string, sub *Subject, set func(string, string)) {
 }
 
 // oldID adds the ID of a returning person to the entry.
-func (rd *Reading) oldID() {
+func (rd *Parser) oldID() {
 	member, ok := rd.tree["member"].(map[string]any)
 	if id := rd.get("member.id"); ok && id != "" && rd.target == 0 && rd.form.Kind != population.KindPersonRegistered {
 		member["id"] = id

@@ -10,14 +10,14 @@ import (
 // Each member is recorded as a scope correction, not as an arrival or departure.
 
 // householdMissed opens an empty household and adds its members as missed persons.
-func householdMissed(rd *Reading) {
+func householdMissed(rd *Parser) {
 	opensWith(rd, func(open population.HouseholdOpened, m population.Member) population.Entry {
-		return population.ScopeCorrection{Scope: population.ScopeMissed, Household: population.StandIn(1), Member: m, Date: open.Date}
+		return population.ScopeCorrection{Scope: population.ScopeMissed, Household: population.PlaceholderID(1), Member: m, Date: open.Date}
 	})
 }
 
 // opensWith opens an empty household and adds the entry that enter returns for each member.
-func opensWith(rd *Reading, enter func(population.HouseholdOpened, population.Member) population.Entry) {
+func opensWith(rd *Parser, enter func(population.HouseholdOpened, population.Member) population.Entry) {
 	if rd.target != 0 {
 		return
 	}
@@ -41,12 +41,12 @@ func opensWith(rd *Reading, enter func(population.HouseholdOpened, population.Me
 }
 
 // householdOut removes all members of a household from the register and closes it.
-func householdOut(rd *Reading) {
+func householdOut(rd *Parser) {
 	if rd.sub.Household == nil || rd.target != 0 {
 		return
 	}
 	members := rd.sub.Members
-	if len(members) == 0 || len(members) >= population.MaxTogether {
+	if len(members) == 0 || len(members) >= population.MaxCommandEntries {
 		rd.fail("", "fault.household_out")
 		return
 	}

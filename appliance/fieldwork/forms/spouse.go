@@ -27,7 +27,7 @@ func (s *Subject) Spouses(name string, on population.Date) (list []*population.P
 		return nil, false
 	}
 	ids := slices.Clone(s.V.Similar(key))
-	found, _ := s.V.Found(words[0]+" "+words[len(words)-1], true, 200) // on an error only whole names match
+	found, _ := s.V.FindPersons(words[0]+" "+words[len(words)-1], true, 200) // on an error only whole names match
 	for _, p := range found {
 		if !slices.Contains(ids, p.ID) && SimilarNames(p.Name, name) {
 			ids = append(ids, p.ID)
@@ -85,13 +85,13 @@ func (s *Subject) mayMarry(p *population.Person, on population.Date) bool {
 // MarriedByName reports whether p's marriage to s.Person is recorded for p alone, with
 // the spouse as a name.
 func (s *Subject) MarriedByName(p *population.Person) bool {
-	m, ok := s.newlyWed(p.ID)
+	m, ok := s.lastMarriage(p.ID)
 	return ok && p.Marital == population.Married && m.B == 0 && SimilarNames(m.OtherName, s.Person.Name)
 }
 
 // MarriageTo returns the recorded marriage of s.Person and p, if they are still married.
 func (s *Subject) MarriageTo(p *population.Person) (m population.Marriage, ok bool) {
-	m, ok = s.newlyWed(s.Person.ID)
+	m, ok = s.lastMarriage(s.Person.ID)
 	return m, ok && s.Person.Spouse == p.ID && (m.A == p.ID || m.B == p.ID)
 }
 
@@ -117,7 +117,7 @@ func (s *Subject) Namesakes(name, date string) []*population.Person {
 }
 
 // marriage asks about a spouse who was typed by name but may be in the book.
-func marriage(rd *Reading) {
+func marriage(rd *Parser) {
 	if rd.target != 0 || rd.sub.Person == nil || rd.tree["b"] != nil || rd.get(OutsideField) != "" {
 		return
 	}

@@ -175,7 +175,7 @@ func RelationUnder(head, p *population.Person) population.Code {
 		switch p.Relation {
 		case population.RelHead:
 			return population.RelSpouse
-		case population.RelChild, population.RelInLaw, population.RelGrandch:
+		case population.RelChild, population.RelInLaw, population.RelGrandchild:
 			return p.Relation
 		}
 	case population.RelChild:
@@ -192,7 +192,7 @@ func RelationUnder(head, p *population.Person) population.Code {
 		case population.RelSpouse:
 			return population.RelInLaw
 		case population.RelChild:
-			return population.RelGrandch
+			return population.RelGrandchild
 		case population.RelParent:
 			return population.RelSpouse
 		}

@@ -12,8 +12,8 @@ import (
 // returns.
 type Book struct {
 	made    population.Date
-	entries []population.Located // with their original sequence numbers
-	live    map[population.Ref][]population.Located
+	entries []population.LiveEntry // with their original sequence numbers
+	live    map[population.Ref][]population.LiveEntry
 	persons states[population.Person]
 	houses  states[population.Household]
 	areas   states[population.Area]
@@ -52,7 +52,7 @@ func (s *states[T]) where(is func(*T) bool) (ids []population.ID) {
 
 func newBook() *Book {
 	return &Book{
-		live:    make(map[population.Ref][]population.Located),
+		live:    make(map[population.Ref][]population.LiveEntry),
 		persons: states[population.Person]{byID: make(map[population.ID]*population.Person)},
 		houses:  states[population.Household]{byID: make(map[population.ID]*population.Household)},
 		areas:   states[population.Area]{byID: make(map[population.ID]*population.Area)},
@@ -61,7 +61,7 @@ func newBook() *Book {
 }
 
 // add appends entries and folds the entities that they refer to.
-func (b *Book) add(list ...population.Located) {
+func (b *Book) add(list ...population.LiveEntry) {
 	b.entries = append(b.entries, list...)
 	touched := make(map[population.Ref]bool)
 	for _, l := range list {
@@ -122,7 +122,7 @@ func (b *Book) Made() population.Date { return b.made }
 func (b *Book) Person(id population.ID) *population.Person       { return b.persons.byID[id] }
 func (b *Book) Household(id population.ID) *population.Household { return b.houses.byID[id] }
 func (b *Book) Area(id population.ID) *population.Area           { return b.areas.byID[id] }
-func (b *Book) Live(r population.Ref) []population.Located       { return slices.Clone(b.live[r]) }
+func (b *Book) Live(r population.Ref) []population.LiveEntry     { return slices.Clone(b.live[r]) }
 
 // User returns nil, because a phone has no user data.
 func (b *Book) User(uint32) *population.User { return nil }
@@ -187,7 +187,7 @@ func (b *Book) folded(p *population.Person) string {
 }
 
 // FindPersons returns up to limit persons whose names contain all words of text.
-func (b *Book) Found(text string, active bool, limit int) (list []*population.Person, err error) {
+func (b *Book) FindPersons(text string, active bool, limit int) (list []*population.Person, err error) {
 	words := strings.Fields(population.Key2(text))
 	for _, id := range b.persons.ids {
 		p := b.persons.byID[id]
@@ -236,7 +236,7 @@ func (b *Book) AreaByNumber(n uint32) population.ID {
 }
 
 func (b *Book) Entry(seq uint64) (population.Entry, bool) {
-	at, found := slices.BinarySearchFunc(b.entries, seq, func(l population.Located, seq uint64) int {
+	at, found := slices.BinarySearchFunc(b.entries, seq, func(l population.LiveEntry, seq uint64) int {
 		return int(int64(l.Seq) - int64(seq))
 	})
 	if !found {
@@ -246,11 +246,11 @@ func (b *Book) Entry(seq uint64) (population.Entry, bool) {
 }
 
 func (b *Book) PersonAsOf(id population.ID, on population.Date, known uint64) (*population.Person, error) {
-	live := slices.DeleteFunc(b.Live(population.Ref{Type: population.TypePerson, ID: id}), func(l population.Located) bool {
+	live := slices.DeleteFunc(b.Live(population.Ref{Type: population.TypePerson, ID: id}), func(l population.LiveEntry) bool {
 		return known != 0 && l.Seq > known
 	})
 	if !on.IsZero() {
-		live = population.Until(live, on)
+		live = population.EntriesUntil(live, on)
 	}
 	p := population.FoldPerson(id, live)
 	if !p.Exists() {

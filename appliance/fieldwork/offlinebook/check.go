@@ -26,13 +26,13 @@ func (b *Book) Check(on population.Date, es []population.Entry) []rules.Finding 
 			break
 		}
 		seq := b.Newest() + 1
-		b.add(population.Located{Seq: seq, Entry: e})
-		if x.Folded(seq); rules.Hard(x.Findings()) {
+		b.add(population.LiveEntry{Seq: seq, Entry: e})
+		if x.Folded(seq); rules.AnyHard(x.Findings()) {
 			break
 		}
 	}
 	var out []rules.Finding
-	for i, fs := range rules.Together(b, seen) {
+	for i, fs := range rules.FinishAll(b, seen) {
 		for _, f := range fs {
 			out = append(out, f.In(i, len(es)))
 		}
@@ -44,8 +44,8 @@ func (b *Book) Check(on population.Date, es []population.Entry) []rules.Finding 
 type minter struct{ minted []population.ID }
 
 func (m *minter) fill(e population.Entry) population.Entry {
-	names := population.Names(e) // in the order in which Rename visits them
-	return population.Rename(e, func(id population.ID) population.ID {
+	names := population.RefFields(e) // in the order in which Rename visits them
+	return population.MapIDs(e, func(id population.ID) population.ID {
 		is := names[0]
 		names = names[1:]
 		switch n := int(id.Serial()); {

@@ -27,7 +27,7 @@ var errDamaged = errors.New("invalid offline book")
 
 // Encode encodes entries, which must be sorted by sequence number, as an offline book. It does
 // not filter them; Extract does.
-func Write(mint population.Mint, made population.Date, entries []population.Located) ([]byte, error) {
+func Encode(mint population.Mint, made population.Date, entries []population.LiveEntry) ([]byte, error) {
 	out := binary.AppendUvarint([]byte{version}, uint64(mint))
 	out = append(binary.BigEndian.AppendUint16(out, made.Year), made.Month, made.Day)
 	last := uint64(0)
@@ -71,7 +71,7 @@ func (r *reader) bytes(n uint64) []byte {
 }
 
 // Decode decodes a book encoded by Encode or Extract.
-func Read(b []byte) (*Book, error) {
+func Decode(b []byte) (*Book, error) {
 	r := reader{b: b}
 	if v := r.bytes(1)[0]; v != version {
 		if v > version {
@@ -82,7 +82,7 @@ func Read(b []byte) (*Book, error) {
 	mint, day := population.Mint(r.uint()), r.bytes(4)
 	book := newBook()
 	book.made = population.Date{Year: binary.BigEndian.Uint16(day), Month: day[2], Day: day[3]}
-	var list []population.Located
+	var list []population.LiveEntry
 	for seq := uint64(0); len(r.b) > 0; {
 		step, kind, v := r.uint(), r.uint(), r.bytes(1)[0]
 		body := r.bytes(r.uint())
@@ -95,7 +95,7 @@ func Read(b []byte) (*Book, error) {
 			return nil, fmt.Errorf("%w: %w", errDamaged, err)
 		}
 		if _, newer := e.(population.Unknown); !newer {
-			list = append(list, population.Located{Seq: seq, Entry: e})
+			list = append(list, population.LiveEntry{Seq: seq, Entry: e})
 		}
 	}
 	if r.broken || !book.made.Valid() {

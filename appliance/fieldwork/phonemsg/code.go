@@ -103,11 +103,11 @@ func (c Code) Open(sealed []byte) (Invitation, error) {
 		return Invitation{}, err
 	}
 	if len(sealed) < a.NonceSize() {
-		return Invitation{}, ErrSealed
+		return Invitation{}, ErrDecrypt
 	}
 	b, err := a.Open(nil, sealed[:a.NonceSize()], sealed[a.NonceSize():], nil)
 	if err != nil {
-		return Invitation{}, ErrSealed
+		return Invitation{}, ErrDecrypt
 	}
 	return ParseInvitation(b)
 }

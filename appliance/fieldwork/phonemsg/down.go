@@ -14,11 +14,11 @@ const (
 
 // Down is the payload of a message from a station to a phone. The phone ignores unknown fields.
 type Down struct {
-	V     int    `json:"v"`
-	Kind  Kind   `json:"kind"`
-	Key   Bytes  `json:"key,omitempty"`   // the station's public signing key
-	Proof Bytes  `json:"proof,omitempty"` // authenticates Key; see Proof
-	Slips []Fate `json:"slips"`
+	V     int          `json:"v"`
+	Kind  Kind         `json:"kind"`
+	Key   Bytes        `json:"key,omitempty"`   // the station's public signing key
+	Proof Bytes        `json:"proof,omitempty"` // authenticates Key; see Proof
+	Slips []SlipStatus `json:"slips"`
 	// From is the month from which Slips lists all of the collaborator's slips at the station.
 	From population.Period `json:"from,omitempty"`
 
@@ -97,19 +97,19 @@ const (
 )
 
 // SlipStatus reports to a phone how far the station has processed a slip.
-type Fate struct {
+type SlipStatus struct {
 	Area   population.ID     `json:"area"`
 	Month  population.Period `json:"month"`
 	State  State             `json:"state"`
 	Note   string            `json:"note,omitempty"`
 	Last   uint64            `json:"last,omitempty"`   // the phone's latest change number that the station has for the slip
 	Letter uint64            `json:"letter,omitempty"` // number of the latest message received about the slip
-	Rows   []RowFate         `json:"rows,omitempty"`   // rows that need their own status
+	Rows   []RowStatus       `json:"rows,omitempty"`   // rows that need their own status
 	Resend bool              `json:"resend,omitempty"` // the station lost part of the slip and requests it again
 }
 
 // RowStatus is the status of one row, identified by Ref.
-type RowFate struct {
+type RowStatus struct {
 	Ref   string `json:"ref"`
 	State State  `json:"state"`
 	Note  string `json:"note,omitempty"`
@@ -123,16 +123,16 @@ type RowFate struct {
 // Seal encodes, signs and encrypts a message to a phone. Set introduce to include the station's
 // signing key for a phone that has not received a message yet. Seal returns ErrTooLarge if d
 // does not fit.
-func (s *Station) Write(to Phone, number uint64, d Down, introduce bool) ([]byte, error) {
+func (s *Station) Seal(to Phone, number uint64, d Down, introduce bool) ([]byte, error) {
 	if d.V = version; introduce {
 		d.Key, d.Proof = s.signed[:], Proof(s.Secret(to.Box), s.signed[:])
 	}
 	if d.Slips == nil {
-		d.Slips = []Fate{}
+		d.Slips = []SlipStatus{}
 	}
 	payload, err := json.Marshal(d)
 	if err != nil {
 		return nil, err
 	}
-	return Seal(Head{Box: to.Box, Down: true, Number: number}, to.Seal[:], s.sign, payload)
+	return Seal(Header{Box: to.Box, Down: true, Number: number}, to.Seal[:], s.sign, payload)
 }

@@ -14,9 +14,9 @@ type Kind string
 
 // The kinds of messages from a phone.
 const (
-	KindHello Kind = "hello" // the first message, with the phone's keys
-	KindSlip  Kind = "slip"  // the current state of one slip
-	KindAsks  Kind = "asks"  // a request for data
+	KindHello   Kind = "hello" // the first message, with the phone's keys
+	KindSlip    Kind = "slip"  // the current state of one slip
+	KindRequest Kind = "asks"  // a request for data
 )
 
 // Bytes is a byte slice that is encoded in JSON as base64url.
@@ -58,16 +58,16 @@ type Slip struct {
 	Area  population.ID     `json:"area"`
 	Month population.Period `json:"month"`
 	Rows  []Row             `json:"rows"`
-	Gone  []Gone            `json:"gone,omitempty"` // deleted rows
+	Gone  []DeletedRow      `json:"gone,omitempty"` // deleted rows
 	Last  uint64            `json:"last"`           // the phone's latest change number in any slip
 	Done  bool              `json:"done,omitempty"` // the collaborator has submitted it
 	Note  string            `json:"note,omitempty"`
-	Have  []Have            `json:"have,omitempty"` // all slips on the phone
+	Have  []SlipVersion     `json:"have,omitempty"` // all slips on the phone
 }
 
 // SlipVersion gives the latest change of a slip on the phone, so that the station can detect
 // lost messages.
-type Have struct {
+type SlipVersion struct {
 	Area  population.ID     `json:"area"`
 	Month population.Period `json:"month"`
 	Last  uint64            `json:"last"` // the slip's latest change number
@@ -84,7 +84,7 @@ type Row struct {
 }
 
 // DeletedRow identifies a row that was deleted on the phone.
-type Gone struct {
+type DeletedRow struct {
 	Ref string `json:"ref"`
 	N   uint64 `json:"n"`
 }
@@ -109,13 +109,13 @@ func parseUp(b []byte) (u Up, err error) {
 	if err := json.Unmarshal(b, &u); err != nil {
 		return u, fmt.Errorf("%w: message payload: %w", ErrFormat, err)
 	}
-	if !u.sound() {
+	if !u.valid() {
 		return u, fmt.Errorf("%w: message payload of kind %.20q", ErrFormat, u.Kind)
 	}
 	return u, nil
 }
 
-func (u Up) sound() bool {
+func (u Up) valid() bool {
 	if u.V < 1 || len(u.App) > maxWord || len(u.Clock) > maxWord {
 		return false
 	}
@@ -123,14 +123,14 @@ func (u Up) sound() bool {
 	case KindHello:
 		return u.Hello != nil && len(u.Device) <= maxWord
 	case KindSlip:
-		return u.Slip != nil && u.Slip.sound()
-	case KindAsks:
+		return u.Slip != nil && u.Slip.valid()
+	case KindRequest:
 		return u.Asks != nil && len(u.Want) <= maxWord
 	}
 	return true // a kind from a newer app; the caller reports it
 }
 
-func (s Slip) sound() bool {
+func (s Slip) valid() bool {
 	if s.Area == 0 || s.Month == 0 || !s.Month.Valid() || len(s.Note) > maxNote || len(s.Rows) > maxRows || len(s.Gone) > maxRows || len(s.Have) > maxRows {
 		return false
 	}
@@ -156,15 +156,15 @@ func (s Slip) sound() bool {
 }
 
 // Open decrypts, verifies and parses a message from a paired phone.
-func (s *Station) Open(letter []byte, from Phone) (Up, error) {
-	o, err := Unseal(letter, s.open)
+func (s *Station) Open(msg []byte, from Phone) (Up, error) {
+	o, err := Unseal(msg, s.open)
 	if err != nil {
 		return Up{}, err
 	}
-	if o.Head.Down || o.Head.Box != from.Box {
-		return Up{}, ErrSigned
+	if o.Header.Down || o.Header.Box != from.Box {
+		return Up{}, ErrSignature
 	}
-	if err := o.By(from.Sign[:]); err != nil {
+	if err := o.Verify(from.Sign[:]); err != nil {
 		return Up{}, err
 	}
 	return parseUp(o.Payload)
@@ -172,8 +172,8 @@ func (s *Station) Open(letter []byte, from Phone) (Up, error) {
 
 // OpenHello decrypts and verifies the first message of an invited phone. It checks the
 // invitation secret and returns the phone's keys.
-func (s *Station) Meet(letter []byte) (Up, Phone, error) {
-	o, err := Unseal(letter, s.open)
+func (s *Station) OpenHello(msg []byte) (Up, Phone, error) {
+	o, err := Unseal(msg, s.open)
 	if err != nil {
 		return Up{}, Phone{}, err
 	}
@@ -181,16 +181,16 @@ func (s *Station) Meet(letter []byte) (Up, Phone, error) {
 	if err != nil {
 		return u, Phone{}, err
 	}
-	p := Phone{Box: o.Head.Box}
-	if u.Kind != KindHello || o.Head.Down || copy(p.Seal[:], u.Seal) != len(u.Seal) || copy(p.Sign[:], u.Sign) != len(u.Sign) {
+	p := Phone{Box: o.Header.Box}
+	if u.Kind != KindHello || o.Header.Down || copy(p.Seal[:], u.Seal) != len(u.Seal) || copy(p.Sign[:], u.Sign) != len(u.Sign) {
 		return u, p, fmt.Errorf("%w: not a phone's first message", ErrFormat)
 	}
 	secret := s.Secret(p.Box)
 	if subtle.ConstantTimeCompare(secret[:], u.Secret) != 1 {
-		return u, p, ErrSigned
+		return u, p, ErrSignature
 	}
 	if err := p.check(); err != nil {
 		return u, p, err
 	}
-	return u, p, o.By(p.Sign[:])
+	return u, p, o.Verify(p.Sign[:])
 }

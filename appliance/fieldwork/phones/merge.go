@@ -14,7 +14,7 @@ func Merge(current, earlier []byte) ([]byte, error) {
 		return nil, err
 	}
 	for _, l := range old.Late {
-		if !slices.ContainsFunc(now.Late, func(n Late) bool { return n.Row.Ref == l.Row.Ref }) {
+		if !slices.ContainsFunc(now.Late, func(n PendingRow) bool { return n.Row.Ref == l.Row.Ref }) {
 			now.Late = append(now.Late, l)
 		}
 	}

@@ -35,15 +35,15 @@ type Phone struct {
 	Got   uint64    `json:"got,omitempty"`   // latest message that the phone has acknowledged
 	Down  uint64    `json:"down,omitempty"`  // latest message to the phone that the province accepted
 	Wants bool      `json:"wants,omitempty"` // the phone has requested a fresh book
-	Book  Sent      `json:"book,omitzero"`
+	Book  SentBook  `json:"book,omitzero"`
 	Told  string    `json:"told,omitempty"` // hash of the slip statuses last sent
 
-	Slips []Slip `json:"slips,omitempty"`
-	Late  []Late `json:"late,omitempty"`
+	Slips []Slip       `json:"slips,omitempty"`
+	Late  []PendingRow `json:"late,omitempty"`
 }
 
 // SentBook describes the last book sent to a phone.
-type Sent struct {
+type SentBook struct {
 	At    time.Time         `json:"at"`
 	Month population.Period `json:"month"` // the open month at that time
 	Sum   string            `json:"sum"`
@@ -93,32 +93,32 @@ type Moved struct {
 func (s Slip) Key() slip.Key { return slip.Key{Area: s.Area, Month: s.Month} }
 
 // Reason identifies why a row from a phone could not be added to its slip.
-type Why string
+type Reason string
 
 // Reasons why a row is pending.
 const (
-	SlipClosed Why = "closed"  // the slip is already approved
-	RowInBook  Why = "in_book" // an earlier version of the row is already in the register
-	RowGone    Why = "gone"    // the row was deleted but is already in the register
-	TooOld     Why = "old"     // the slip's month is too far in the past
-	TooSoon    Why = "soon"    // the slip's month is in the future
-	NoArea     Why = "area"    // the area does not exist
-	NotHers    Why = "others"  // the area is another collaborator's
-	NoRoom     Why = "room"    // the slip is full
-	Damaged    Why = "damaged" // the slip cannot be read
+	SlipClosed  Reason = "closed"  // the slip is already approved
+	RowInBook   Reason = "in_book" // an earlier version of the row is already in the register
+	RowGone     Reason = "gone"    // the row was deleted but is already in the register
+	TooOld      Reason = "old"     // the slip's month is too far in the past
+	TooSoon     Reason = "soon"    // the slip's month is in the future
+	NoArea      Reason = "area"    // the area does not exist
+	NotAssigned Reason = "others"  // the area is another collaborator's
+	SlipFull    Reason = "room"    // the slip is full
+	Damaged     Reason = "damaged" // the slip cannot be read
 
-	ClosedNew  Why = "phone_closed"      // a closed phone sent a new row
-	ClosedEdit Why = "phone_closed_edit" // a closed phone changed a row that is in a slip
-	ClosedGone Why = "phone_closed_gone" // a closed phone removed such a row
+	ClosedNew  Reason = "phone_closed"      // a closed phone sent a new row
+	ClosedEdit Reason = "phone_closed_edit" // a closed phone changed a row that is in a slip
+	ClosedGone Reason = "phone_closed_gone" // a closed phone removed such a row
 )
 
 // PendingRow is a row from a phone that could not be added to its slip and awaits the officer's
 // decision.
-type Late struct {
+type PendingRow struct {
 	Area  population.ID     `json:"area"`
 	Month population.Period `json:"month"`
 	Row   phonemsg.Row      `json:"row"`
-	Why   Why               `json:"why"`
+	Why   Reason            `json:"why"`
 	At    time.Time         `json:"at"`
 }
 
@@ -152,15 +152,15 @@ func (p *Phone) SetSlip(s Slip) {
 }
 
 // SetPending adds a pending row, replacing any with the same ref.
-func (p *Phone) SetLate(l Late) {
+func (p *Phone) SetPending(l PendingRow) {
 	p.Late = append(p.without(l.Row.Ref), l)
 }
 
 // RemovePending removes and returns the pending row ref. It returns false if there is none.
-func (p *Phone) TakeLate(ref string) (Late, bool) {
-	i := slices.IndexFunc(p.Late, func(l Late) bool { return l.Row.Ref == ref })
+func (p *Phone) RemovePending(ref string) (PendingRow, bool) {
+	i := slices.IndexFunc(p.Late, func(l PendingRow) bool { return l.Row.Ref == ref })
 	if i < 0 {
-		return Late{}, false
+		return PendingRow{}, false
 	}
 	l := p.Late[i]
 	if p.Late = p.without(ref); len(p.Late) == 0 {
@@ -169,6 +169,6 @@ func (p *Phone) TakeLate(ref string) (Late, bool) {
 	return l, true
 }
 
-func (p *Phone) without(ref string) []Late {
-	return slices.DeleteFunc(slices.Clone(p.Late), func(l Late) bool { return l.Row.Ref == ref })
+func (p *Phone) without(ref string) []PendingRow {
+	return slices.DeleteFunc(slices.Clone(p.Late), func(l PendingRow) bool { return l.Row.Ref == ref })
 }

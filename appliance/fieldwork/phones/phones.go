@@ -31,41 +31,41 @@ const (
 
 // Errors that callers can test for.
 var (
-	ErrNone = errors.New("no such phone")
+	ErrNotFound = errors.New("no such phone")
 	// ErrDamaged reports an unreadable file. The other phones are unaffected.
 	ErrDamaged = errors.New("cannot read phone file")
 )
 
 // Mailbox records how far the station has processed its mailbox at the province.
-type Post struct {
-	Version int    `json:"version"`
-	After   uint64 `json:"after,omitempty"` // number of the latest processed message
-	Odd     []Odd  `json:"odd,omitempty"`   // newest last
-	Site    string `json:"site,omitempty"`  // URL of the phone site, as last reported by the province
+type Mailbox struct {
+	Version int        `json:"version"`
+	After   uint64     `json:"after,omitempty"` // number of the latest processed message
+	Odd     []Rejected `json:"odd,omitempty"`   // newest last
+	Site    string     `json:"site,omitempty"`  // URL of the phone site, as last reported by the province
 }
 
 // Rejected records a message that the station could not process.
-type Odd struct {
+type Rejected struct {
 	At   time.Time `json:"at"`
 	Why  string    `json:"why"`
 	From string    `json:"from,omitempty"` // the claimed sender
 }
 
-const maxOdd = 20
+const maxRejected = 20
 
 // Store holds the phones of a station. It is safe for concurrent use. Changes are durable when
 // a method returns, and callers must not modify the returned values.
-type Phones struct {
-	drawer *cryptfile.Drawer
+type Store struct {
+	drawer *cryptfile.Dir
 
 	mu   sync.Mutex
 	all  map[phonemsg.BoxID]Phone
-	post Post
+	post Mailbox
 }
 
 // Open loads the phones from a station's directory, using the station's data key. If the error
 // wraps ErrDamaged, the Store is valid and holds the readable phones.
-func Open(dir string, key []byte) (*Phones, error) {
+func Open(dir string, key []byte) (*Store, error) {
 	d, err := cryptfile.Open(filepath.Join(dir, Dir), key, nil)
 	if err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func Open(dir string, key []byte) (*Phones, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Phones{drawer: d, all: make(map[phonemsg.BoxID]Phone)}
+	p := &Store{drawer: d, all: make(map[phonemsg.BoxID]Phone)}
 	var damaged []error
 	for _, name := range names {
 		if err := p.read(name); errors.Is(err, journal.ErrNewer) {
@@ -87,11 +87,11 @@ func Open(dir string, key []byte) (*Phones, error) {
 }
 
 // Track records every save and removal in l. It must be called before p is used.
-func (p *Phones) Track(l cryptfile.Ledger) { p.drawer.Track(l) }
+func (p *Store) Track(l cryptfile.Ledger) { p.drawer.Track(l) }
 
 // Reload reads a file again after it was restored. name is relative to the station's
 // directory; files of other folders are ignored.
-func (p *Phones) Reload(name string) error {
+func (p *Store) Reload(name string) error {
 	base, ok := strings.CutPrefix(name, Dir+"/")
 	if !ok {
 		return nil
@@ -101,7 +101,7 @@ func (p *Phones) Reload(name string) error {
 	return p.read(base)
 }
 
-func (p *Phones) read(name string) error {
+func (p *Store) read(name string) error {
 	if name == postName {
 		return p.load(name, &p.post, func() int { return p.post.Version })
 	}
@@ -120,7 +120,7 @@ func (p *Phones) read(name string) error {
 	return nil
 }
 
-func (p *Phones) load(name string, into any, has func() int) error {
+func (p *Store) load(name string, into any, has func() int) error {
 	r, err := p.drawer.Get(name)
 	if err != nil {
 		return err
@@ -139,7 +139,7 @@ func (p *Phones) load(name string, into any, has func() int) error {
 	return nil
 }
 
-func (p *Phones) save(name string, v any) error {
+func (p *Store) save(name string, v any) error {
 	b, err := json.Marshal(v)
 	if err != nil {
 		return err
@@ -148,7 +148,7 @@ func (p *Phones) save(name string, v any) error {
 }
 
 // List returns all phones, the newest invitation first.
-func (p *Phones) List() []Phone {
+func (p *Store) List() []Phone {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	list := make([]Phone, 0, len(p.all))
@@ -162,7 +162,7 @@ func (p *Phones) List() []Phone {
 }
 
 // Get returns the phone with the given mailbox ID and reports whether it exists.
-func (p *Phones) Get(id phonemsg.BoxID) (Phone, bool) {
+func (p *Store) Get(id phonemsg.BoxID) (Phone, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	one, ok := p.all[id]
@@ -170,7 +170,7 @@ func (p *Phones) Get(id phonemsg.BoxID) (Phone, bool) {
 }
 
 // Add stores a new phone. It fails if the phone already exists.
-func (p *Phones) Add(one Phone) error {
+func (p *Store) Add(one Phone) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if _, there := p.all[one.ID()]; there {
@@ -181,12 +181,12 @@ func (p *Phones) Add(one Phone) error {
 
 // Update calls fn with the phone, under a lock, and saves the result. If fn returns an error,
 // nothing is saved.
-func (p *Phones) Change(id phonemsg.BoxID, fn func(*Phone) error) (Phone, error) {
+func (p *Store) Update(id phonemsg.BoxID, fn func(*Phone) error) (Phone, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	one, ok := p.all[id]
 	if !ok {
-		return one, ErrNone
+		return one, ErrNotFound
 	}
 	if err := fn(&one); err != nil {
 		return p.all[id], err
@@ -197,7 +197,7 @@ func (p *Phones) Change(id phonemsg.BoxID, fn func(*Phone) error) (Phone, error)
 	return one, nil
 }
 
-func (p *Phones) put(one Phone) error {
+func (p *Store) put(one Phone) error {
 	one.Version = version
 	id := one.ID()
 	if err := p.save(hex.EncodeToString(id[:])+ext, one); err != nil {
@@ -208,7 +208,7 @@ func (p *Phones) put(one Phone) error {
 }
 
 // Remove deletes a phone's file. It is meant for unused invitations.
-func (p *Phones) Remove(id phonemsg.BoxID) error {
+func (p *Store) Remove(id phonemsg.BoxID) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.all, id)
@@ -216,34 +216,34 @@ func (p *Phones) Remove(id phonemsg.BoxID) error {
 }
 
 // Mailbox returns the state of the station's mailbox.
-func (p *Phones) Post() Post {
+func (p *Store) Mailbox() Mailbox {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.post
 }
 
 // MarkProcessed records that all messages up to number after are processed.
-func (p *Phones) Passed(after uint64) error {
-	return p.setPost(func(now *Post) { now.After = max(now.After, after) })
+func (p *Store) MarkProcessed(after uint64) error {
+	return p.updateMailbox(func(now *Mailbox) { now.After = max(now.After, after) })
 }
 
 // AddRejected records a message that could not be processed. Only the latest 20 are retained.
-func (p *Phones) Note(o Odd) error {
-	return p.setPost(func(now *Post) {
+func (p *Store) AddRejected(o Rejected) error {
+	return p.updateMailbox(func(now *Mailbox) {
 		now.Odd = append(slices.Clone(now.Odd), o)
-		now.Odd = now.Odd[max(0, len(now.Odd)-maxOdd):]
+		now.Odd = now.Odd[max(0, len(now.Odd)-maxRejected):]
 	})
 }
 
 // SetSite stores the URL of the phone site.
-func (p *Phones) SetSite(address string) error {
-	if p.Post().Site == address {
+func (p *Store) SetSite(address string) error {
+	if p.Mailbox().Site == address {
 		return nil
 	}
-	return p.setPost(func(now *Post) { now.Site = address })
+	return p.updateMailbox(func(now *Mailbox) { now.Site = address })
 }
 
-func (p *Phones) setPost(fn func(*Post)) error {
+func (p *Store) updateMailbox(fn func(*Mailbox)) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := p.post

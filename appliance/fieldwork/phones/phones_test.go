@@ -32,12 +32,12 @@ func example() phones.Phone {
 	box := make([]byte, 16)
 	copy(box, []byte{1, 2, 3})
 	return phones.Phone{Version: 1, Box: box, Number: 2, User: 3, Health: true, By: 1, Invited: when, Until: 20814, Code: "7KQ2-M0DX-9PAB-EHT4", Waits: true, Closed: true, Shut: true,
-		Heard: when, App: "a1b2", Up: 7, Got: 1766200000, Down: 1766200001, Wants: true, Book: phones.Sent{At: when, Month: one.Month, Sum: "aa"}, Told: "bb",
+		Heard: when, App: "a1b2", Up: 7, Got: 1766200000, Down: 1766200001, Wants: true, Book: phones.SentBook{At: when, Month: one.Month, Sum: "aa"}, Told: "bb",
 		Slips: []phones.Slip{{Area: one.Area, Month: one.Month, Letter: 7, Last: 9, Known: 11, Done: true, Note: "Nhà số 9 đi vắng", Refs: []string{"a"}, Moved: []phones.Moved{{Ref: "b", Month: one.Month.Next()}}}},
-		Late:  []phones.Late{{Area: one.Area, Month: one.Month, Row: phonemsg.Row{Ref: "c", N: 8, Table: 1, Values: map[string][]string{"ho": {"12"}}}, Why: phones.SlipClosed, At: when}}}
+		Late:  []phones.PendingRow{{Area: one.Area, Month: one.Month, Row: phonemsg.Row{Ref: "c", N: 8, Table: 1, Values: map[string][]string{"ho": {"12"}}}, Why: phones.SlipClosed, At: when}}}
 }
 
-func open(t *testing.T, dir string) *phones.Phones {
+func open(t *testing.T, dir string) *phones.Store {
 	t.Helper()
 	p, err := phones.Open(dir, key)
 	if err != nil {
@@ -46,7 +46,7 @@ func open(t *testing.T, dir string) *phones.Phones {
 	return p
 }
 
-func TestWhatWasAnsweredIsThereAgain(t *testing.T) {
+func TestChangesPersist(t *testing.T) {
 	dir := t.TempDir()
 	p := open(t, dir)
 	if err := p.Add(example()); err != nil {
@@ -54,11 +54,11 @@ func TestWhatWasAnsweredIsThereAgain(t *testing.T) {
 	}
 	id := example().ID()
 	refused := errors.New("no")
-	if _, err := p.Change(id, func(f *phones.Phone) error { f.User = 99; return refused }); !errors.Is(err, refused) {
+	if _, err := p.Update(id, func(f *phones.Phone) error { f.User = 99; return refused }); !errors.Is(err, refused) {
 		t.Error(err)
 	}
-	changed, err := p.Change(id, func(f *phones.Phone) error {
-		if _, ok := f.TakeLate("c"); !ok {
+	changed, err := p.Update(id, func(f *phones.Phone) error {
+		if _, ok := f.RemovePending("c"); !ok {
 			t.Error("the row that came late is not on the list")
 		}
 		s := f.Slip(one)
@@ -69,14 +69,14 @@ func TestWhatWasAnsweredIsThereAgain(t *testing.T) {
 	if err != nil || len(changed.Slips) != 1 || changed.Slips[0].Last != 12 || len(changed.Late) != 0 || changed.User != 3 {
 		t.Fatalf("%+v, %v", changed, err)
 	}
-	if err := errors.Join(p.Passed(5), p.Passed(4), p.Note(phones.Odd{At: when, Why: "strange"})); err != nil {
+	if err := errors.Join(p.MarkProcessed(5), p.MarkProcessed(4), p.AddRejected(phones.Rejected{At: when, Why: "strange"})); err != nil {
 		t.Fatal(err)
 	}
 	again := open(t, dir)
 	if got, _ := again.Get(id); !reflect.DeepEqual(got, changed) {
 		t.Errorf("%+v", got)
 	}
-	if post := again.Post(); post.After != 5 || len(post.Odd) != 1 || !reflect.DeepEqual(post, p.Post()) {
+	if post := again.Mailbox(); post.After != 5 || len(post.Odd) != 1 || !reflect.DeepEqual(post, p.Mailbox()) {
 		t.Errorf("%+v", post)
 	}
 }
@@ -109,7 +109,7 @@ func TestGolden(t *testing.T) {
 	}
 }
 
-func TestOneDamagedFileStopsNoOther(t *testing.T) {
+func TestOpenSkipsDamagedFile(t *testing.T) {
 	dir := t.TempDir()
 	p := open(t, dir)
 	other := example()

@@ -29,9 +29,9 @@ type Phone struct {
 	Count uint64 // number of its latest change
 	Slips []*Slip
 
-	Got   uint64 // number of the latest message from the station
-	Book  *phonemsg.Book
-	Fates []phonemsg.Fate
+	Got      uint64 // number of the latest message from the station
+	Book     *phonemsg.Book
+	Statuses []phonemsg.SlipStatus
 
 	open    *ecdh.PrivateKey
 	sign    *ecdsa.PrivateKey
@@ -56,7 +56,7 @@ func New(i phonemsg.Invitation) (*Phone, error) {
 }
 
 // NewWithKeys returns a phone with the given P-256 private keys.
-func With(i phonemsg.Invitation, open, sign []byte) (*Phone, error) {
+func NewWithKeys(i phonemsg.Invitation, open, sign []byte) (*Phone, error) {
 	p := &Phone{Invitation: i}
 	var err error
 	if p.open, err = ecdh.P256().NewPrivateKey(open); err != nil {
@@ -67,7 +67,7 @@ func With(i phonemsg.Invitation, open, sign []byte) (*Phone, error) {
 }
 
 // AccessHash returns the SHA-256 hash of the access secret, which the phone registers with the hub.
-func (p *Phone) Admission() [32]byte { return sha256.Sum256(p.Access[:]) }
+func (p *Phone) AccessHash() [32]byte { return sha256.Sum256(p.Access[:]) }
 
 // Public returns the phone's mailbox ID and public keys.
 func (p *Phone) Public() (phonemsg.Phone, error) {
@@ -91,7 +91,7 @@ func (p *Phone) Write(u phonemsg.Up) ([]byte, error) {
 // Seal encrypts an arbitrary payload as the phone's next message.
 func (p *Phone) Seal(payload []byte) ([]byte, error) {
 	p.Last++
-	return phonemsg.Seal(phonemsg.Head{Box: p.Invitation.Token.Box, Number: p.Last}, p.Invitation.Station[:], p.sign, payload)
+	return phonemsg.Seal(phonemsg.Header{Box: p.Invitation.Token.Box, Number: p.Last}, p.Invitation.Station[:], p.sign, payload)
 }
 
 // Hello returns the phone's first message.
@@ -104,8 +104,8 @@ func (p *Phone) Hello(device string) ([]byte, error) {
 }
 
 // RequestBook returns a message that requests a fresh book.
-func (p *Phone) Asks() ([]byte, error) {
-	return p.Write(phonemsg.Up{Kind: phonemsg.KindAsks, Asks: &phonemsg.Asks{Want: phonemsg.WantBook}})
+func (p *Phone) RequestBook() ([]byte, error) {
+	return p.Write(phonemsg.Up{Kind: phonemsg.KindRequest, Asks: &phonemsg.Asks{Want: phonemsg.WantBook}})
 }
 
 // Slip returns the slip for an area and month, creating an empty one if needed.
@@ -135,7 +135,7 @@ func (p *Phone) Put(s *Slip, ref string, table int, values map[string][]string) 
 func (p *Phone) Remove(s *Slip, ref string) {
 	p.Count++
 	s.Rows = slices.DeleteFunc(s.Rows, func(r phonemsg.Row) bool { return r.Ref == ref })
-	s.Gone = append(s.Gone, phonemsg.Gone{Ref: ref, N: p.Count})
+	s.Gone = append(s.Gone, phonemsg.DeletedRow{Ref: ref, N: p.Count})
 }
 
 // Send returns a message with the current state of s.
@@ -164,10 +164,10 @@ func (p *Phone) Read(b []byte) error {
 	if err != nil {
 		return err
 	}
-	if !o.Head.Down || o.Head.Box != p.Invitation.Token.Box {
+	if !o.Header.Down || o.Header.Box != p.Invitation.Token.Box {
 		return errors.New("message is for another phone")
 	}
-	if o.Head.Number <= p.Got {
+	if o.Header.Number <= p.Got {
 		return nil
 	}
 	var d phonemsg.Down
@@ -177,26 +177,26 @@ func (p *Phone) Read(b []byte) error {
 	station := p.station
 	if station == nil {
 		if !hmac.Equal(d.Proof, phonemsg.Proof(p.Invitation.Secret, d.Key)) {
-			return fmt.Errorf("%w: invalid proof of the station's key", phonemsg.ErrSigned)
+			return fmt.Errorf("%w: invalid proof of the station's key", phonemsg.ErrSignature)
 		}
 		station = d.Key
 	}
-	if err := o.By(station); err != nil {
+	if err := o.Verify(station); err != nil {
 		return err
 	}
-	p.station, p.Got = station, o.Head.Number
+	p.station, p.Got = station, o.Header.Number
 	if d.Book != nil {
 		p.Book = d.Book
 	}
-	p.Fates = d.Slips
+	p.Statuses = d.Slips
 	return nil
 }
 
 // Status returns the last status that the phone received for a slip, or nil.
-func (p *Phone) Fate(area population.ID, month population.Period) *phonemsg.Fate {
-	for i, f := range p.Fates {
+func (p *Phone) Status(area population.ID, month population.Period) *phonemsg.SlipStatus {
+	for i, f := range p.Statuses {
 		if f.Area == area && f.Month == month {
-			return &p.Fates[i]
+			return &p.Statuses[i]
 		}
 	}
 	return nil

@@ -24,19 +24,19 @@ type Site struct {
 
 // Join opens the phone's mailbox with its invitation.
 func (s Site) Join(ctx context.Context, p *Phone) error {
-	access := p.Admission()
+	access := p.AccessHash()
 	b, err := json.Marshal(map[string]string{"token": b64.EncodeToString(p.Invitation.Token.Marshal()), "access": b64.EncodeToString(access[:])})
 	if err == nil {
-		_, err = s.ask(ctx, http.MethodPost, "/hop/join", b, nil)
+		_, err = s.do(ctx, http.MethodPost, "/hop/join", b, nil)
 	}
 	return err
 }
 
 // Post uploads a message from the phone to its station's mailbox.
 func (s Site) Post(ctx context.Context, p *Phone, sealed []byte) error {
-	h, err := phonemsg.ParseHead(sealed)
+	h, err := phonemsg.ParseHeader(sealed)
 	if err == nil {
-		_, err = s.ask(ctx, http.MethodPost, "/hop/letter", sealed, map[string]string{
+		_, err = s.do(ctx, http.MethodPost, "/hop/letter", sealed, map[string]string{
 			"Authorization": bearer(p.Invitation.Token.Box, p.Access), "Tx-Number": strconv.FormatUint(h.Number, 10)})
 	}
 	return err
@@ -44,7 +44,7 @@ func (s Site) Post(ctx context.Context, p *Phone, sealed []byte) error {
 
 // Fetch downloads and applies the phone's new messages, and returns their number.
 func (s Site) Fetch(ctx context.Context, p *Phone) (n int, err error) {
-	list, err := s.letters(ctx, p.Invitation.Token.Box, p.Access, p.Got)
+	list, err := s.messages(ctx, p.Invitation.Token.Box, p.Access, p.Got)
 	for _, l := range list {
 		if err := p.Read(l); err != nil {
 			return n, err
@@ -55,12 +55,12 @@ func (s Site) Fetch(ctx context.Context, p *Phone) (n int, err error) {
 }
 
 // FetchInvitation downloads and decrypts the invitation for a pairing code.
-func (s Site) Typed(ctx context.Context, code string) (phonemsg.Invitation, error) {
+func (s Site) FetchInvitation(ctx context.Context, code string) (phonemsg.Invitation, error) {
 	c, err := phonemsg.ParseCode(code)
 	if err != nil {
 		return phonemsg.Invitation{}, err
 	}
-	list, err := s.letters(ctx, c.Box, c.Access, 0)
+	list, err := s.messages(ctx, c.Box, c.Access, 0)
 	if err != nil || len(list) == 0 {
 		return phonemsg.Invitation{}, fmt.Errorf("no invitation found for this code: %w", err)
 	}
@@ -71,8 +71,8 @@ func bearer(box phonemsg.BoxID, secret [32]byte) string {
 	return "Bearer " + b64.EncodeToString(box[:]) + "." + b64.EncodeToString(secret[:])
 }
 
-func (s Site) letters(ctx context.Context, box phonemsg.BoxID, secret [32]byte, after uint64) (list [][]byte, err error) {
-	b, err := s.ask(ctx, http.MethodGet, "/hop/letters?after="+strconv.FormatUint(after, 10), nil, map[string]string{"Authorization": bearer(box, secret)})
+func (s Site) messages(ctx context.Context, box phonemsg.BoxID, secret [32]byte, after uint64) (list [][]byte, err error) {
+	b, err := s.do(ctx, http.MethodGet, "/hop/letters?after="+strconv.FormatUint(after, 10), nil, map[string]string{"Authorization": bearer(box, secret)})
 	for len(b) >= 12 {
 		size := binary.BigEndian.Uint32(b[8:])
 		list, b = append(list, b[12:12+size]), b[12+size:]
@@ -80,7 +80,7 @@ func (s Site) letters(ctx context.Context, box phonemsg.BoxID, secret [32]byte, 
 	return list, err
 }
 
-func (s Site) ask(ctx context.Context, method, path string, body []byte, head map[string]string) ([]byte, error) {
+func (s Site) do(ctx context.Context, method, path string, body []byte, head map[string]string) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, method, s.URL+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err

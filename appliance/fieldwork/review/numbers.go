@@ -13,7 +13,7 @@ import (
 var ErrNumbers = errors.New("every household needs a unique number")
 
 // Assignment pairs a household with its new number.
-type Place struct {
+type Assignment struct {
 	Household population.ID
 	Number    population.HouseholdNumber
 }
@@ -21,17 +21,17 @@ type Place struct {
 // Propose numbers homes sequentially from 1, in the given order. Households in fixed get the
 // numbers given there, which the others skip. Households that share a number stay together: 100
 // and 100.1 become 97 and 97.1.
-func Propose(homes []*population.Household, fixed map[population.ID]population.HouseholdNumber) []Place {
+func Propose(homes []*population.Household, fixed map[population.ID]population.HouseholdNumber) []Assignment {
 	taken := make(map[population.HouseholdNumber]bool)
 	for _, n := range fixed {
 		taken[n] = true
 	}
-	out := make([]Place, len(homes))
+	out := make([]Assignment, len(homes))
 	var n population.HouseholdNumber
 	var group uint32 // the current number of the households that get n
 	for i, h := range homes {
 		if at, ok := fixed[h.ID]; ok {
-			out[i] = Place{h.ID, at}
+			out[i] = Assignment{h.ID, at}
 			continue
 		}
 		if n.Number > 0 && h.Number.Number == group && n.Sheet < 255 {
@@ -41,7 +41,7 @@ func Propose(homes []*population.Household, fixed map[population.ID]population.H
 			}
 			group = h.Number.Number
 		}
-		out[i] = Place{h.ID, n}
+		out[i] = Assignment{h.ID, n}
 	}
 	return out
 }
@@ -51,8 +51,8 @@ func at(n uint32) population.HouseholdNumber { return population.HouseholdNumber
 // Renumber assigns new numbers to the households of an area. wanted must list all of homes. If
 // Renumber is interrupted, old and new numbers are mixed but still unique, and it must be
 // called again.
-func (r *Review) Renumber(ctx context.Context, to *registrar.Registrar, actor uint32, homes []*population.Household, wanted []Place, today population.Date) error {
-	steps, err := inTurn(homes, wanted)
+func (r *Review) Renumber(ctx context.Context, to *registrar.Registrar, actor uint32, homes []*population.Household, wanted []Assignment, today population.Date) error {
+	steps, err := orderChanges(homes, wanted)
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (r *Review) Renumber(ctx context.Context, to *registrar.Registrar, actor ui
 
 // orderChanges orders the changes so that each number is free when it is assigned. It breaks a
 // cycle by giving one household a temporary number.
-func inTurn(homes []*population.Household, wanted []Place) ([]Place, error) {
+func orderChanges(homes []*population.Household, wanted []Assignment) ([]Assignment, error) {
 	now := make(map[population.ID]population.HouseholdNumber)
 	holds := make(map[population.HouseholdNumber]population.ID)
 	var last uint32
@@ -95,18 +95,18 @@ func inTurn(homes []*population.Household, wanted []Place) ([]Place, error) {
 	if len(wanted) != len(homes) {
 		return nil, ErrNumbers
 	}
-	var steps []Place
+	var steps []Assignment
 	give := func(id population.ID, n population.HouseholdNumber) (left population.HouseholdNumber) {
 		left = now[id]
 		delete(holds, left)
 		now[id], holds[n] = n, id
-		steps = append(steps, Place{id, n})
+		steps = append(steps, Assignment{id, n})
 		return left
 	}
-	settle := func(p Place) { // also assigns each number that this frees
+	settle := func(p Assignment) { // also assigns each number that this frees
 		for p.Household != 0 && now[p.Household] != p.Number && holds[p.Number] == 0 {
 			free := give(p.Household, p.Number)
-			p = Place{wants[free], free}
+			p = Assignment{wants[free], free}
 		}
 	}
 	for _, p := range wanted {
@@ -115,7 +115,7 @@ func inTurn(homes []*population.Household, wanted []Place) ([]Place, error) {
 	for _, p := range wanted { // only cycles remain
 		if now[p.Household] != p.Number {
 			free := give(p.Household, at(last+1))
-			settle(Place{wants[free], free})
+			settle(Assignment{wants[free], free})
 		}
 	}
 	return steps, nil

@@ -24,7 +24,7 @@ type Review struct {
 }
 
 // Current returns the most recent review that is still in progress, or nil.
-func Under(v *register.View) *Review {
+func Current(v *register.View) *Review {
 	for _, o := range slices.Backward(v.Operations()) {
 		if r := of(o); r != nil && !o.Ended && !v.Undone(o.ID) {
 			return r
@@ -57,7 +57,7 @@ func (r *Review) End(ctx context.Context, to *registrar.Registrar, actor uint32,
 }
 
 // Confirm records that a household was checked and is now correct in the register.
-func (r *Review) Right(ctx context.Context, to *registrar.Registrar, actor uint32, household population.ID, today population.Date) (registrar.Answer, error) {
+func (r *Review) Confirm(ctx context.Context, to *registrar.Registrar, actor uint32, household population.ID, today population.Date) (registrar.Answer, error) {
 	return to.Record(ctx, actor, r.command(population.HouseholdChanged{Household: household, Date: today}))
 }
 
@@ -66,14 +66,14 @@ func (r *Review) command(es ...population.Entry) registrar.Command {
 }
 
 // IsConfirmation reports whether e is an entry written by Confirm.
-func SaysRight(e population.Entry) bool {
+func IsConfirmation(e population.Entry) bool {
 	h, ok := e.(population.HouseholdChanged)
 	return ok && h.Area == 0 && h.Number.IsZero() && h.Type == 0 && h.Address == "" && !h.Closed
 }
 
 // IsReviewEntry reports whether l is a household change made by a review, and thus bookkeeping
 // rather than an event.
-func Wrote(v *register.View, l population.Located) bool {
+func IsReviewEntry(v *register.View, l population.LiveEntry) bool {
 	if _, ok := l.Entry.(population.HouseholdChanged); !ok {
 		return false
 	}
@@ -90,7 +90,7 @@ type Seen struct {
 // Seen returns the households that r has checked so far.
 func (r *Review) Seen(v *register.View) (Seen, error) {
 	s := Seen{r, make(map[population.ID]bool)}
-	err := v.Series(r.ID, func(seq uint64) bool {
+	err := v.OperationSeqs(r.ID, func(seq uint64) bool {
 		e, live := v.Entry(seq)
 		if !live {
 			return true
@@ -99,7 +99,7 @@ func (r *Review) Seen(v *register.View) (Seen, error) {
 		case population.HouseholdChanged:
 			s.homes[e.Household] = true
 		case population.HouseholdVerified: // the equivalent entry from data level 2 on
-			if e.Found != population.NobodyMet {
+			if e.Found != population.NobodyHome {
 				s.homes[e.Household] = true
 			}
 		}

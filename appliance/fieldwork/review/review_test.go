@@ -85,7 +85,7 @@ func (b *book) under() (r *review.Review, seen review.Seen) {
 	b.t.Helper()
 	b.view(func(v *register.View) {
 		var err error
-		if r = review.Under(v); r != nil {
+		if r = review.Current(v); r != nil {
 			seen, err = r.Seen(v)
 		}
 		if err != nil {
@@ -111,14 +111,14 @@ func at(n uint32) population.HouseholdNumber { return population.HouseholdNumber
 
 // TestSeen checks that a household counts as checked once it is confirmed or newly registered,
 // and no longer after an annulment.
-func TestHouseByHouse(t *testing.T) {
+func TestSeen(t *testing.T) {
 	b := newBook(t)
 	first, second := b.open(at(1)), b.open(at(2))
 	if r, _ := b.under(); r != nil {
 		t.Fatalf("%+v is under way", r)
 	}
 	r := b.begin(review.Review{Years: "2026"})
-	a, err := r.Right(t.Context(), b.Registrar(), 1, first, today)
+	a, err := r.Confirm(t.Context(), b.Registrar(), 1, first, today)
 	if err != nil || a.Status != registrar.StatusRecorded {
 		t.Fatalf("%v %v", err, a.Findings)
 	}
@@ -148,17 +148,17 @@ func TestHouseByHouse(t *testing.T) {
 // TestVerifiedHouseholdsAreSeen checks that both kinds of confirmation count, except when no
 // member was met.
 func TestVerifiedHouseholdsAreSeen(t *testing.T) {
-	defer register.Pretend(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
+	defer register.SetLevelsForTest(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
 	b := newBook(t)
-	if err := b.Store().Raise(2); err != nil {
+	if err := b.Store().RaiseLevel(2); err != nil {
 		t.Fatal(err)
 	}
 	homes := []population.ID{b.open(at(1)), b.open(at(2)), b.open(at(3))}
 	r := b.begin(review.Review{Years: "2026"})
-	if _, err := r.Right(t.Context(), b.Registrar(), 1, homes[0], today); err != nil {
+	if _, err := r.Confirm(t.Context(), b.Registrar(), 1, homes[0], today); err != nil {
 		t.Fatal(err)
 	}
-	for i, found := range []population.Code{1, population.NobodyMet} {
+	for i, found := range []population.Code{1, population.NobodyHome} {
 		e := population.HouseholdVerified{Household: homes[i+1], Round: r.ID, Date: today, Found: found}
 		a, err := b.Registrar().Record(t.Context(), 1, registrar.Command{Op: journal.Seq(r.ID), Entries: []population.Entry{e}})
 		if err != nil || a.Status != registrar.StatusRecorded {
@@ -222,12 +222,12 @@ func TestNewNumbers(t *testing.T) {
 }
 
 // TestRenumberRejectsInvalidNumbers also checks that nothing is written.
-func TestNumbersThatDoNotFit(t *testing.T) {
+func TestRenumberRejectsInvalidNumbers(t *testing.T) {
 	b := newBook(t)
 	one, two := b.open(at(1)), b.open(at(2))
 	r := b.begin(review.Review{Years: "2026–2030", Renews: true})
 	before := b.Status().Head
-	for name, wanted := range map[string][]review.Place{
+	for name, wanted := range map[string][]review.Assignment{
 		"twice":   {{Household: one, Number: at(5)}, {Household: two, Number: at(5)}},
 		"none":    {{Household: one, Number: at(5)}, {Household: two}},
 		"one out": {{Household: one, Number: at(5)}},

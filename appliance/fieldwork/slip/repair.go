@@ -32,7 +32,7 @@ func Encode(key []byte, name string, content []byte) ([]byte, error) {
 	}
 	for i, plain := range splitLines(content) {
 		if _, err := parseLine(plain); err != nil {
-			return nil, fmt.Errorf("%w: %s, line %d: %w", ErrBad, name, i+1, err)
+			return nil, fmt.Errorf("%w: %s, line %d: %w", ErrInvalid, name, i+1, err)
 		}
 		b, err := c.sealBytes(i+1, plain)
 		if err != nil {

@@ -16,24 +16,24 @@ import (
 )
 
 // Approver validates slips, writes them to the register and reverts them.
-type Desk struct {
+type Approver struct {
 	View      func(context.Context, func(*register.View) error) error
 	Registrar *registrar.Registrar
-	Slips     *slip.Slips
+	Slips     *slip.Store
 	Today     func() population.Date
 }
 
 // Validate parses and checks the rows of a slip that are not yet in the register, without
 // writing. See Book.ParseAll and the function Validate.
-func (d Desk) Judge(ctx context.Context, actor uint32, now slip.Slip, was Found) (rows map[int]Judged, is Found, err error) {
+func (d Approver) Validate(ctx context.Context, actor uint32, now slip.Slip, was FindingCache) (rows map[int]CheckedRow, is FindingCache, err error) {
 	err = d.View(ctx, func(v *register.View) error {
-		rows, is = Book{V: v, Today: d.Today(), Rows: now.Rows}.ReadAll(now)
+		rows, is = Book{V: v, Today: d.Today(), Rows: now.Rows}.ParseAll(now)
 		return v.Err()
 	})
 	if err != nil {
 		return nil, is, err
 	}
-	Judge(now, rows, is, was, func(es []population.Entry) ([]rules.Finding, error) {
+	Validate(now, rows, is, was, func(es []population.Entry) ([]rules.Finding, error) {
 		a, err := d.Registrar.Check(ctx, actor, registrar.Command{Entries: es})
 		return a.Findings, err
 	})
@@ -48,18 +48,18 @@ const NoReason = "slip"
 
 // ErrAlreadyRecorded means that the register has the slip's entries although the slip, restored
 // from an older backup, is not marked as approved. Approving it again would duplicate them.
-var ErrInBook = errors.New("the slip is already in the register")
+var ErrAlreadyRecorded = errors.New("the slip is already in the register")
 
 // UntrackedOp returns an operation that wrote the slip to the register but that the slip's own
 // state does not reflect, or 0.
-func InBook(v *register.View, now slip.Slip) uint64 {
+func UntrackedOp(v *register.View, now slip.Slip) uint64 {
 	for _, o := range slices.Backward(v.Operations()) {
 		under := o.ID == now.Op() && (!o.Ended || now.State() == slip.Approved || now.State() == slip.Approving)
 		if o.What != Operation || o.Source != now.Key.Source() || under || v.Undone(o.ID) {
 			continue
 		}
 		wrote := false
-		err := v.Series(o.ID, func(seq uint64) bool {
+		err := v.OperationSeqs(o.ID, func(seq uint64) bool {
 			_, end := v.Written(seq).(population.OperationEnded)
 			wrote = !end
 			return !wrote
@@ -75,15 +75,15 @@ func InBook(v *register.View, now slip.Slip) uint64 {
 // findings that the slip's page shows; a finding that appears only after an earlier row is
 // written gets NoReason. Rows that the rules reject stay in the slip, which then remains
 // unapproved. After an error, calling Approve again resumes the work.
-func (d Desk) Approve(ctx context.Context, actor uint32, k slip.Key, reason string) (slip.Slip, error) {
+func (d Approver) Approve(ctx context.Context, actor uint32, k slip.Key, reason string) (slip.Slip, error) {
 	begin := func(now slip.Slip) (uint64, error) {
 		var there uint64
-		err := d.View(ctx, func(v *register.View) error { there = InBook(v, now); return v.Err() })
+		err := d.View(ctx, func(v *register.View) error { there = UntrackedOp(v, now); return v.Err() })
 		switch {
 		case err != nil:
 			return 0, err
 		case there != 0:
-			return 0, ErrInBook
+			return 0, ErrAlreadyRecorded
 		case now.Op() != 0:
 			return now.Op(), nil
 		}
@@ -92,10 +92,10 @@ func (d Desk) Approve(ctx context.Context, actor uint32, k slip.Key, reason stri
 	}
 	write := func(now slip.Slip, op uint64) ([]string, error) {
 		var taken []string
-		var shown map[int]Judged
+		var shown map[int]CheckedRow
 		if reason != "" {
 			var err error
-			if shown, _, err = d.Judge(ctx, actor, now, Found{}); err != nil {
+			if shown, _, err = d.Validate(ctx, actor, now, FindingCache{}); err != nil {
 				return nil, err
 			}
 		}
@@ -126,11 +126,11 @@ func (d Desk) Approve(ctx context.Context, actor uint32, k slip.Key, reason stri
 }
 
 // write records one row and reports whether it was accepted.
-func (d Desk) write(ctx context.Context, actor uint32, now slip.Slip, r slip.Row, op journal.Seq, confirm []population.Confirmation) (ok bool, err error) {
+func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, r slip.Row, op journal.Seq, confirm []population.Confirmation) (ok bool, err error) {
 	cmd := registrar.Command{Key: registrar.SeriesKey(op, uint64(r.No)), Op: op, Confirm: confirm, ConfirmAll: NoReason}
 	err = d.View(ctx, func(v *register.View) error {
-		if _, ok = v.Repeat(cmd.Key.Device, cmd.Key.Seq); !ok { // else it was written before a power cut
-			read := Book{V: v, Today: d.Today(), Rows: now.Rows}.Read(now.Key, r)
+		if _, ok = v.LookupKey(cmd.Key.Device, cmd.Key.Seq); !ok { // else it was written before a power cut
+			read := Book{V: v, Today: d.Today(), Rows: now.Rows}.Parse(now.Key, r)
 			cmd.Entries, ok = read.Entries, read.Recorded && len(read.Faults) == 1
 		}
 		return v.Err()
@@ -148,7 +148,7 @@ func (d Desk) write(ctx context.Context, actor uint32, now slip.Slip, r slip.Row
 // Written returns the live entries that an approved row wrote.
 func Written(v *register.View, now slip.Slip, r slip.Row) (entries []population.Entry) {
 	key := registrar.SeriesKey(journal.Seq(now.Op()), uint64(r.No))
-	seqs, _ := v.Repeat(key.Device, key.Seq)
+	seqs, _ := v.LookupKey(key.Device, key.Seq)
 	for _, seq := range seqs {
 		if e, live := v.Entry(uint64(seq)); live {
 			entries = append(entries, e)
@@ -158,24 +158,24 @@ func Written(v *register.View, now slip.Slip, r slip.Row) (entries []population.
 }
 
 // ErrCannotUndo means that later entries depend on the slip or that its month is closed.
-var ErrRelied = errors.New("the slip's approval cannot be undone")
+var ErrCannotUndo = errors.New("the slip's approval cannot be undone")
 
 // Undo reverts all entries that a fully or partly approved slip wrote.
-func (d Desk) Undo(ctx context.Context, actor uint32, k slip.Key) (slip.Slip, error) {
+func (d Approver) Undo(ctx context.Context, actor uint32, k slip.Key) (slip.Slip, error) {
 	now, err := d.Slips.Get(k)
 	if err != nil {
 		return now, err
 	}
 	var there uint64
-	err = d.View(ctx, func(v *register.View) error { there = InBook(v, now); return v.Err() })
+	err = d.View(ctx, func(v *register.View) error { there = UntrackedOp(v, now); return v.Err() })
 	if err != nil || there != 0 && there != now.Op() {
-		return now, errors.Join(err, d.takeBack(ctx, actor, there))
+		return now, errors.Join(err, d.undoOp(ctx, actor, there))
 	}
-	return d.Slips.Undo(k, actor, func(op uint64) error { return d.takeBack(ctx, actor, op) })
+	return d.Slips.Undo(k, actor, func(op uint64) error { return d.undoOp(ctx, actor, op) })
 }
 
 // undoOp reverts an operation, unless that was already done before a power cut.
-func (d Desk) takeBack(ctx context.Context, actor uint32, op uint64) error {
+func (d Approver) undoOp(ctx context.Context, actor uint32, op uint64) error {
 	var undone, ended bool
 	err := d.View(ctx, func(v *register.View) error {
 		o := v.Operation(op)
@@ -192,7 +192,7 @@ func (d Desk) takeBack(ctx context.Context, actor uint32, op uint64) error {
 	}
 	u, err := d.Registrar.Undo(ctx, actor, journal.Seq(op), nil)
 	if err == nil && len(u.Findings) > 0 {
-		err = ErrRelied
+		err = ErrCannotUndo
 	}
 	return err
 }

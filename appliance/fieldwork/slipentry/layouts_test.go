@@ -24,7 +24,7 @@ func (o *office) approve(month population.Period, rows ...string) {
 			o.t.Fatal(err)
 		}
 		r := row(fmt.Sprint(i), no, cells)
-		table, _ := slipentry.ByNo(no)
+		table, _ := slipentry.TableByNumber(no)
 		for name := range r.Values {
 			if _, ok := table.Column(name); !ok {
 				o.t.Fatalf("table %d has no column %s", no, name)
@@ -32,12 +32,12 @@ func (o *office) approve(month population.Period, rows ...string) {
 		}
 		o.put(slipentry.Keyed(r))
 	}
-	if _, err := o.desk.Slips.Step(o.key, 2, slip.HandedIn, ""); err != nil {
+	if _, err := o.desk.Slips.SetState(o.key, 2, slip.HandedIn, ""); err != nil {
 		o.t.Fatal(err)
 	}
 	now, err := o.desk.Approve(o.t.Context(), 1, o.key, "đã hỏi")
 	if err != nil || now.State() != slip.Approved {
-		judged, _, _ := o.desk.Judge(o.t.Context(), 1, now, slipentry.Found{})
+		judged, _, _ := o.desk.Validate(o.t.Context(), 1, now, slipentry.FindingCache{})
 		for _, r := range now.Rows {
 			if j, open := judged[r.Seen]; open {
 				o.t.Errorf("%v: %+v %+v", r.Values, j.Faults, j.Findings)

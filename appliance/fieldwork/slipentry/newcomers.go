@@ -21,7 +21,7 @@ func (b Book) arrives(number string) bool {
 // arrivals returns the rows of table 4 for a household, given by id or, if new, by number.
 func (b Book) arrivals(home string) (rows []slip.Row) {
 	for _, r := range b.Rows {
-		if t, _ := ByNo(r.Table); t.Form == "chuyen-den" && slices.Equal(r.Values[ColHome], []string{home}) {
+		if t, _ := TableByNumber(r.Table); t.Form == "chuyen-den" && slices.Equal(r.Values[ColHome], []string{home}) {
 			rows = append(rows, r)
 		}
 	}
@@ -31,7 +31,7 @@ func (b Book) arrivals(home string) (rows []slip.Row) {
 // born returns the names of the children whose births the slip reports in household h.
 func (b Book) born(h *population.Household) (names []string) {
 	for _, r := range b.Rows {
-		if t, _ := ByNo(r.Table); h != nil && t.Form == "sinh" && slices.Equal(r.Values[ColHome], []string{h.ID.String()}) {
+		if t, _ := TableByNumber(r.Table); h != nil && t.Form == "sinh" && slices.Equal(r.Values[ColHome], []string{h.ID.String()}) {
 			names = append(names, strings.Join(r.Values["child.name"], " "))
 		}
 	}
@@ -54,7 +54,7 @@ func (b Book) meant(t Table, home, id population.ID) string {
 }
 
 // matchesName reports whether name contains all words of typed.
-func isCalled(name, typed string) bool {
+func matchesName(name, typed string) bool {
 	has, words := strings.Fields(population.Key2(name)), strings.Fields(population.Key2(typed))
 	return len(words) > 0 && !slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(has, w) })
 }

@@ -13,7 +13,7 @@ import (
 // households and persons by id, so it does not need it.
 type archive interface {
 	Lines(household population.ID) []population.ID
-	EntriesOfPeriod(p population.Period, fn func(population.Located) bool, kinds ...population.Kind) error
+	EntriesOfPeriod(p population.Period, fn func(population.LiveEntry) bool, kinds ...population.Kind) error
 }
 
 // lines returns the persons on a household's sheet; see register.View.Lines.
@@ -41,7 +41,7 @@ func Keyed(r slip.Row) slip.Row {
 
 // line returns the person on a line of a household's sheet, or 0. In a row that is not
 // Keyed, the number must mean the same person in the earlier numbering.
-func (s *settler) line(home population.ID, n int, name string) population.ID {
+func (s *resolver) line(home population.ID, n int, name string) population.ID {
 	at := func(list []population.ID) population.ID {
 		if n < 1 || n > len(list) {
 			return 0
@@ -79,10 +79,10 @@ func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
 		return nil, false
 	}
 	has := func(h population.Household) bool { return h.Area == k.Area && h.Number == n && !h.Closed }
-	live := func(id population.ID) []population.Located {
+	live := func(id population.ID) []population.LiveEntry {
 		return slices.Clone(population.InOrder(b.V.Live(population.Ref{Type: population.TypeHousehold, ID: id})))
 	}
-	since := func(l population.Located) bool { return population.PeriodIn(l.Entry) >= k.Month }
+	since := func(l population.LiveEntry) bool { return population.EffectivePeriod(l.Entry) >= k.Month }
 	now := b.V.HouseholdAt(k.Area, n)
 	if now != 0 {
 		list = append(list, now)
@@ -91,14 +91,14 @@ func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
 	if !ok || b.arrives(raw) || now != 0 && has(population.FoldHousehold(now, slices.DeleteFunc(live(now), since))) {
 		return list, now != 0
 	}
-	visit := func(l population.Located) bool {
+	visit := func(l population.LiveEntry) bool {
 		id := numberLost(l.Entry)
 		h := b.V.Household(id)
 		if h == nil || slices.Contains(list, id) || !slices.ContainsFunc(h.Moves, func(m population.AreaStay) bool { return m.Area == k.Area }) {
 			return true
 		}
 		all := live(id)
-		if i := slices.IndexFunc(all, func(o population.Located) bool { return o.Seq == l.Seq }); i >= 0 && has(population.FoldHousehold(id, all[:i])) {
+		if i := slices.IndexFunc(all, func(o population.LiveEntry) bool { return o.Seq == l.Seq }); i >= 0 && has(population.FoldHousehold(id, all[:i])) {
 			list = append(list, id)
 		}
 		return true

@@ -16,11 +16,11 @@ import (
 // The station stores its metadata about a row from a phone in extra columns. The row is thus
 // saved like any other, and older versions ignore the metadata.
 const (
-	ColMark = "phone"      // the phone's change number and a hash of the values received
-	ColBack = "phone.back" // why the row was returned to the collaborator
+	ColMark         = "phone"      // the phone's change number and a hash of the values received
+	ColReturnReason = "phone.back" // why the row was returned to the collaborator
 	// RemovedOnPhone is the value of ColReturnReason for a row that the collaborator deleted
 	// after the office had edited it.
-	RemovedByHer = "-"
+	RemovedOnPhone = "-"
 
 	colNewer = "phone.newer:" // prefix for the phone's newer values of a row that the office has edited
 )
@@ -40,14 +40,14 @@ func FromPhone(r slip.Row) (user uint32, ref string, ok bool) {
 }
 
 // MarkFromPhone returns r marked as received unchanged from a phone, with change number n.
-func Mark(r slip.Row, n uint64) slip.Row {
-	r.Values = Paper(r)
+func MarkFromPhone(r slip.Row, n uint64) slip.Row {
+	r.Values = UserValues(r)
 	r.Values[ColMark] = []string{strconv.FormatUint(n, 10), sum(r)}
 	return r
 }
 
 // ChangeNumber returns the number of the row's last change on the phone, or 0 if it is unknown.
-func Change(r slip.Row) uint64 {
+func ChangeNumber(r slip.Row) uint64 {
 	if len(r.Values[ColMark]) == 0 {
 		return 0
 	}
@@ -56,10 +56,12 @@ func Change(r slip.Row) uint64 {
 }
 
 // EditedAtStation reports whether the office has changed a row since it came from the phone.
-func Touched(r slip.Row) bool { return len(r.Values[ColMark]) != 2 || r.Values[ColMark][1] != sum(r) }
+func EditedAtStation(r slip.Row) bool {
+	return len(r.Values[ColMark]) != 2 || r.Values[ColMark][1] != sum(r)
+}
 
 // UserValues returns a copy of the row's values without the station's phone metadata.
-func Paper(r slip.Row) map[string][]string {
+func UserValues(r slip.Row) map[string][]string {
 	out := maps.Clone(r.Values)
 	if out == nil {
 		out = make(map[string][]string)
@@ -72,7 +74,7 @@ func sum(r slip.Row) string {
 	b, err := json.Marshal(struct {
 		Table  int
 		Values map[string][]string
-	}{r.Table, Paper(r)})
+	}{r.Table, UserValues(r)})
 	if err != nil {
 		return ""
 	}
@@ -85,7 +87,7 @@ func Same(a, b slip.Row) bool { return sum(a) == sum(b) }
 
 // KeepPhoneMark returns now, the office's correction of old, with old's phone mark. The row
 // stays linked to the phone and is no longer marked as returned.
-func Kept(old, now slip.Row) slip.Row {
+func KeepPhoneMark(old, now slip.Row) slip.Row {
 	if mark, ok := old.Values[ColMark]; ok {
 		now.Values = maps.Clone(now.Values)
 		now.Values[ColMark] = mark
@@ -94,35 +96,35 @@ func Kept(old, now slip.Row) slip.Row {
 }
 
 // ReturnReason returns why a row was returned to the collaborator, or "" if it was not.
-func Back(r slip.Row) string { return strings.Join(r.Values[ColBack], " ") }
+func ReturnReason(r slip.Row) string { return strings.Join(r.Values[ColReturnReason], " ") }
 
 // Return marks a row as returned to the collaborator for the reason why. An empty reason clears
 // the mark.
 func Return(r slip.Row, why string) slip.Row {
 	r.Values = maps.Clone(r.Values)
-	if delete(r.Values, ColBack); why != "" {
-		r.Values[ColBack] = []string{why}
+	if delete(r.Values, ColReturnReason); why != "" {
+		r.Values[ColReturnReason] = []string{why}
 	}
 	return r
 }
 
 // AddConflict stores newer, the phone's version with change number n, in a row that the office
 // has edited.
-func Offer(r, newer slip.Row, n uint64) slip.Row {
+func AddConflict(r, newer slip.Row, n uint64) slip.Row {
 	mark := []string{strconv.FormatUint(n, 10)}
 	if old := r.Values[ColMark]; len(old) == 2 {
 		mark = append(mark, old[1])
 	}
-	r.Values = Paper(r)
+	r.Values = UserValues(r)
 	r.Values[ColMark] = mark
-	for name, list := range Paper(newer) {
+	for name, list := range UserValues(newer) {
 		r.Values[colNewer+name] = list
 	}
 	return r
 }
 
 // Conflict returns the phone's version stored by AddConflict and reports whether there is one.
-func Offered(r slip.Row) (slip.Row, bool) {
+func Conflict(r slip.Row) (slip.Row, bool) {
 	newer := slip.Row{Ref: r.Ref, Table: r.Table, Values: make(map[string][]string)}
 	for name, list := range r.Values {
 		if of, ok := strings.CutPrefix(name, colNewer); ok {
@@ -134,23 +136,23 @@ func Offered(r slip.Row) (slip.Row, bool) {
 
 // ResolveConflict returns the phone's version of the row if phone is true, and the office's
 // version otherwise.
-func Decide(r slip.Row, phone bool) slip.Row {
-	newer, ok := Offered(r)
+func ResolveConflict(r slip.Row, phone bool) slip.Row {
+	newer, ok := Conflict(r)
 	switch {
 	case !ok:
 		return r
 	case phone:
 		newer.Seen = r.Seen
-		return Mark(newer, Change(r))
+		return MarkFromPhone(newer, ChangeNumber(r))
 	}
-	return Kept(r, slip.Row{Ref: r.Ref, Table: r.Table, Values: Paper(r), Seen: r.Seen})
+	return KeepPhoneMark(r, slip.Row{Ref: r.Ref, Table: r.Table, Values: UserValues(r), Seen: r.Seen})
 }
 
 // held reports whether a row must not be recorded yet, because it was returned or has an
 // unresolved conflict.
 func held(r slip.Row) bool {
-	_, offered := Offered(r)
-	return offered || Back(r) != ""
+	_, offered := Conflict(r)
+	return offered || ReturnReason(r) != ""
 }
 
 // Waiting returns the number of unrecorded rows that were returned or have an unresolved conflict.

@@ -43,9 +43,9 @@ func (b Book) onLine(lines []population.ID, id population.ID) string {
 }
 
 // Display returns a row's values for display, with persons given by name and "*" for a whole household.
-func (b Book) Shown(r slip.Row) map[string]string {
-	out := b.Typed(r)
-	t, _ := ByNo(r.Table)
+func (b Book) Display(r slip.Row) map[string]string {
+	out := b.Editable(r)
+	t, _ := TableByNumber(r.Table)
 	for _, c := range t.Columns {
 		if c.Kind != Person && c.Kind != Persons && c.Name != colValue {
 			continue
@@ -64,9 +64,9 @@ func (b Book) Shown(r slip.Row) map[string]string {
 }
 
 // Editable returns a row's values as a user would type them, for editing.
-func (b Book) Typed(r slip.Row) map[string]string {
+func (b Book) Editable(r slip.Row) map[string]string {
 	out := make(map[string]string)
-	t, _ := ByNo(r.Table)
+	t, _ := TableByNumber(r.Table)
 	home, _ := population.ParseID(strings.Join(r.Values[ColHome], "")) // if it is not an ID, it stays as typed
 	for _, c := range t.Columns {
 		raw := strings.Join(r.Values[c.Name], " ")
@@ -101,7 +101,7 @@ func (b Book) Typed(r slip.Row) map[string]string {
 // unchanged spouse name keeps the officer's answer about it.
 func (b Book) Corrected(old, typed slip.Row) slip.Row {
 	typed.Values = maps.Clone(typed.Values)
-	shown := b.Typed(old)
+	shown := b.Editable(old)
 	same := func(name string) bool { return slices.Equal(typed.Values[name], []string{shown[name]}) }
 	if same(ColHome) {
 		typed.Values[ColHome] = old.Values[ColHome]
@@ -119,11 +119,11 @@ func (b Book) Corrected(old, typed slip.Row) slip.Row {
 // person, the mother and the birth order.
 func (b Book) Propose(k slip.Key, typed slip.Row) (home *population.Household, out map[string]string) {
 	out = make(map[string]string)
-	t, ok := ByNo(typed.Table)
+	t, ok := TableByNumber(typed.Table)
 	if !ok {
 		return nil, out
 	}
-	r := &row{Book: b, key: k, typed: b.Settle(k, typed).Values, values: url.Values{}, out: &Reading{table: t, form: forms.BySlug()[t.Form]}}
+	r := &row{Book: b, key: k, typed: b.Resolve(k, typed).Values, values: url.Values{}, out: &ParsedRow{table: t, form: forms.BySlug()[t.Form]}}
 	r.about()
 	if home = r.out.Household; home == nil {
 		return nil, out

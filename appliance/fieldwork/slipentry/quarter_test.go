@@ -32,7 +32,7 @@ var october = report.Months{From: population.MonthPeriod(2026, 10), To: populati
 // Every area submits all eleven tables each month, some slips are returned and corrected,
 // months are closed and signed, and October is amended afterwards. The reports at the station
 // and the province must match the test's own tally. TRAMXA_LONG uses 27,000 persons.
-func TestAQuarterOfSlips(t *testing.T) {
+func TestQuarterOfSlips(t *testing.T) {
 	persons := 1500
 	if os.Getenv("TRAMXA_LONG") != "" {
 		persons = 27_000
@@ -48,7 +48,7 @@ func TestAQuarterOfSlips(t *testing.T) {
 		y.born("Bé Muộn", "28/10")
 		y.died("30/10")
 	})
-	q.tellsOfOctober(november, back, boy)
+	q.checkCorrections(november, back, boy)
 	q.sign(november, 1)
 	december := november.Step(1)
 	q.slips(december.To, nil)
@@ -59,10 +59,10 @@ func TestAQuarterOfSlips(t *testing.T) {
 	q.typed.count(december.To, 410, listeners)
 	q.sign(report.QuarterOf(december.To), 1)
 	q.sign(report.YearOf(december.To), 1)
-	q.stay()
+	q.checkSigned()
 	q.sign(october, 2) // with what was corrected
-	q.stay()
-	q.atTheProvince()
+	q.checkSigned()
+	q.checkProvince()
 }
 
 // quarter is a station with the test's tally and the signed reports.
@@ -134,7 +134,7 @@ func (q *quarter) slips(month population.Period, late func(y *typing)) {
 			}
 			for _, r := range y.rows {
 				tables[r.Table] = true
-				if _, err := q.desk.Slips.Put(y.key, 2, slipentry.Book{V: v, Today: q.desk.Today(), Rows: y.rows}.Settle(y.key, r)); err != nil {
+				if _, err := q.desk.Slips.Put(y.key, 2, slipentry.Book{V: v, Today: q.desk.Today(), Rows: y.rows}.Resolve(y.key, r)); err != nil {
 					q.t.Fatal(err)
 				}
 			}
@@ -155,7 +155,7 @@ func (q *quarter) slips(month population.Period, late func(y *typing)) {
 		now, err = q.desk.Approve(q.t.Context(), 1, k, "đã hỏi cộng tác viên")
 		if i%10 == 0 && err == nil && now.State() == slip.HandedIn {
 			returned++
-			now, err = q.mend(now)
+			now, err = q.correct(now)
 		}
 		if err != nil || now.State() != slip.Approved {
 			q.explain(now)
@@ -173,13 +173,13 @@ func (q *quarter) slips(month population.Period, late func(y *typing)) {
 
 func (q *quarter) step(k slip.Key, to slip.State, note string) {
 	q.t.Helper()
-	if _, err := q.desk.Slips.Step(k, 2, to, note); err != nil {
+	if _, err := q.desk.Slips.SetState(k, 2, to, note); err != nil {
 		q.t.Fatal(err)
 	}
 }
 
 // correct returns a slip to the collaborator, who fixes its last row.
-func (q *quarter) mend(now slip.Slip) (slip.Slip, error) {
+func (q *quarter) correct(now slip.Slip) (slip.Slip, error) {
 	q.t.Helper()
 	wrong := now.Rows[len(now.Rows)-1]
 	if len(now.Taken) != len(now.Rows)-1 || now.Taken[wrong.Ref] {
@@ -196,7 +196,7 @@ func (q *quarter) mend(now slip.Slip) (slip.Slip, error) {
 
 // explain logs what is wrong with the rows of a slip.
 func (q *quarter) explain(now slip.Slip) {
-	judged, _, err := q.desk.Judge(q.t.Context(), 1, now, slipentry.Found{})
+	judged, _, err := q.desk.Validate(q.t.Context(), 1, now, slipentry.FindingCache{})
 	for _, j := range judged {
 		q.t.Logf("table %d: %+v %+v", j.Table().No, j.Faults, j.Findings)
 	}
@@ -275,7 +275,7 @@ func (q *quarter) read(m report.Months) (r *report.Report) {
 }
 
 // checkSigned checks that no signed report has changed.
-func (q *quarter) stay() {
+func (q *quarter) checkSigned() {
 	q.t.Helper()
 	for m, signed := range q.signed {
 		if r := q.read(m); !reflect.DeepEqual(r, signed) {
@@ -288,10 +288,10 @@ func (q *quarter) stay() {
 func (q *quarter) correctOctober() (back, boy population.ID) {
 	q.t.Helper()
 	var death uint64
-	var birth population.Located
+	var birth population.LiveEntry
 	q.view(func(v *register.View) {
-		find := func(k population.Kind) (found population.Located) {
-			if err := v.EntriesOfPeriod(october.To, func(l population.Located) bool { found = l; return false }, k); err != nil || found.Seq == 0 {
+		find := func(k population.Kind) (found population.LiveEntry) {
+			if err := v.EntriesOfPeriod(october.To, func(l population.LiveEntry) bool { found = l; return false }, k); err != nil || found.Seq == 0 {
 				q.t.Fatalf("no %s in October: %v", k, err)
 			}
 			return found
@@ -300,7 +300,7 @@ func (q *quarter) correctOctober() (back, boy population.ID) {
 		back = v.Written(death).(population.Death).Person
 		q.typed.people(october.To, 1, v.Person(back).Facts)
 	})
-	if a, err := q.station.Registrar().TakeBack(q.t.Context(), 1, registrar.Key{}, death, "ghi nhầm người"); err != nil || a.Status != registrar.StatusRecorded {
+	if a, err := q.station.Registrar().AnnulAct(q.t.Context(), 1, registrar.Key{}, death, "ghi nhầm người"); err != nil || a.Status != registrar.StatusRecorded {
 		q.t.Fatalf("%s, %v, %v", a.Status, a.Findings, err)
 	}
 	e := birth.Entry.(population.Birth)
@@ -315,9 +315,9 @@ func (q *quarter) correctOctober() (back, boy population.ID) {
 
 // checkCorrections checks that the next month's report lists the corrections with their
 // persons, and that the signed report shows the later changes.
-func (q *quarter) tellsOfOctober(next report.Months, back, boy population.ID) {
+func (q *quarter) checkCorrections(next report.Months, back, boy population.ID) {
 	q.t.Helper()
-	q.stay()
+	q.checkSigned()
 	r := q.read(next)
 	if in, out := r.Line("corrected_in"), r.Line("corrected_out"); in.Total != 2 || out != (report.Count{Total: 1, Female: 1}) {
 		q.t.Errorf("corrected: %+v more, %+v fewer", in, out)
@@ -330,7 +330,7 @@ func (q *quarter) tellsOfOctober(next report.Months, back, boy population.ID) {
 		if err := errors.Join(err, err2); err != nil || !slices.Equal(in, want) || !slices.Equal(out, []population.ID{boy}) {
 			q.t.Errorf("corrected are %v and %v, not %v; %v", in, out, want, err)
 		}
-		seqs, err := report.Changes(v, report.SignedReport(v, october.Form(), october))
+		seqs, err := report.ChangesSinceSigning(v, report.SignedReport(v, october.Form(), october))
 		kinds := make(map[population.Kind]int)
 		for _, seq := range seqs {
 			kinds[v.Written(seq).Kind()]++
@@ -343,7 +343,7 @@ func (q *quarter) tellsOfOctober(next report.Months, back, boy population.ID) {
 
 // checkProvince sends the station's records to a hub and checks that it computes byte-identical
 // reports.
-func (q *quarter) atTheProvince() {
+func (q *quarter) checkProvince() {
 	q.t.Helper()
 	w := replicationtest.New(q.t, replicationtest.Options{Tune: func(o *hub.Options) { o.RolloutEvery = 20 * time.Millisecond }})
 	s := q.station.Store()
@@ -351,8 +351,8 @@ func (q *quarter) atTheProvince() {
 	if err != nil {
 		q.t.Fatal(err)
 	}
-	w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error { return h.RegisterStation(ctx, known, "Ia Grai") })
-	w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.RegisterStation(ctx, known, "Ia Grai") })
+	w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
 		return h.View(func(v *fsm.View) error {
 			if level, err := v.Fold(); err != nil || level < 2 {
 				return errors.Join(err, errors.New("the hub does not fold what the slips bring yet"))
@@ -366,7 +366,7 @@ func (q *quarter) atTheProvince() {
 		if err := q.read(m).WriteJSON(&here); err != nil {
 			q.t.Fatal(err)
 		}
-		w.OnLeader(replicationtest.Patience, func(_ context.Context, h *hub.Hub) error {
+		w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
 			there.Reset()
 			r, err := h.Report(s.Origin().Station, report.Options{From: m.From, To: m.To, Layout: m.Form()})
 			if err != nil {
@@ -380,7 +380,7 @@ func (q *quarter) atTheProvince() {
 	}
 }
 
-func (q *quarter) send(w *replicationtest.World) {
+func (q *quarter) send(w *replicationtest.Cluster) {
 	q.t.Helper()
 	s, box := q.station.Store(), q.station.Outbox()
 	var records []journal.Record
@@ -401,9 +401,9 @@ func (q *quarter) send(w *replicationtest.World) {
 		if err != nil {
 			q.t.Fatal(err)
 		}
-		w.OnLeader(replicationtest.Patience, func(ctx context.Context, h *hub.Hub) error {
-			v, err := h.Take(ctx, b)
-			if err == nil && v.Kind != link.VerdictAccepted && v.Kind != link.VerdictDuplicate {
+		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
+			v, err := h.Submit(ctx, b)
+			if err == nil && v.Kind != link.ResultAccepted && v.Kind != link.ResultDuplicate {
 				err = errors.New(v.Kind.String())
 			}
 			return err

@@ -19,7 +19,7 @@ const Outside = "-"
 
 // spouses returns the persons that a spouse given by id, by personal number, or by
 // household and line (15/2, or 3-15/2 in area 3) may mean. It returns nothing for a name.
-func (s *settler) spouses(k slip.Key, raw string) (list []population.ID, sure bool) {
+func (s *resolver) spouses(k slip.Key, raw string) (list []population.ID, sure bool) {
 	home, line, both := strings.Cut(raw, "/")
 	if !both {
 		id := s.person(0, raw)
@@ -75,7 +75,7 @@ func (r *row) spouse(value string, sub *forms.Subject) *population.Person {
 		r.out.Spouse = r.V.Person(id)
 		return r.out.Spouse
 	}
-	s := settler{Book: r.Book, keyed: r.get(colKeyed) != ""}
+	s := resolver{Book: r.Book, keyed: r.get(colKeyed) != ""}
 	ids, sure := s.spouses(r.key, value)
 	_, notID := population.ParseID(value)
 	switch {

@@ -100,7 +100,7 @@ var Tables = sync.OnceValue(func() []Table {
 })
 
 // TableByNumber returns the table with the given number and reports whether it exists.
-func ByNo(no int) (Table, bool) {
+func TableByNumber(no int) (Table, bool) {
 	i := slices.IndexFunc(Tables(), func(t Table) bool { return t.No == no })
 	if i < 0 {
 		return Table{}, false
@@ -152,10 +152,10 @@ func table(no int, slug string, names ...string) Table {
 // tests are the columns of a screening: one for all diseases if there are several, then one for each.
 func tests(fd forms.Field) (list []Column) {
 	if len(fd.Codes) > 1 {
-		list = append(list, Column{Name: fd.Path + "." + forms.AllResults, Kind: Choice, Label: "p0.results", Words: forms.FoundWords()})
+		list = append(list, Column{Name: fd.Path + "." + forms.AllResults, Kind: Choice, Label: "p0.results", Words: forms.ResultOptions()})
 	}
 	for _, d := range fd.Codes {
-		list = append(list, Column{Name: fd.Path + "." + forms.Code(d), Kind: Choice, Words: forms.FoundWords(), Of: d})
+		list = append(list, Column{Name: fd.Path + "." + forms.Code(d), Kind: Choice, Words: forms.ResultOptions(), Of: d})
 	}
 	return list
 }

@@ -27,7 +27,7 @@ const (
 )
 
 // Question is one thing to ask about a person during a home visit.
-type Ask struct {
+type Question struct {
 	Topic     Topic
 	Household *population.Household
 	Person    *population.Person
@@ -39,7 +39,7 @@ type Ask struct {
 
 // Questions returns the questions for an area in a month. It includes those based on health
 // data only if health is true.
-func Round(v *register.View, area population.ID, month population.Period, health bool) ([]Ask, error) {
+func Questions(v *register.View, area population.ID, month population.Period, health bool) ([]Question, error) {
 	r := round{v: v, month: month, limits: rules.PackOn(population.Date{Year: uint16(month.Year()), Month: uint8(month.Month()), Day: 1}).Limits.Health}
 	for _, h := range v.HouseholdsOf(area) {
 		doubts := kin.Questions(v, h.ID, nil, month.Last())
@@ -48,7 +48,7 @@ func Round(v *register.View, area population.ID, month population.Period, health
 			if p == nil {
 				continue
 			}
-			r.about = Ask{Household: h, Person: p}
+			r.about = Question{Household: h, Person: p}
 			r.book()
 			r.relatives(doubts)
 			if health {
@@ -63,11 +63,11 @@ type round struct {
 	v      *register.View
 	month  population.Period
 	limits rules.HealthLimits
-	about  Ask
-	asks   []Ask
+	about  Question
+	asks   []Question
 }
 
-func (r *round) add(a Ask) {
+func (r *round) add(a Question) {
 	a.Household, a.Person = r.about.Household, r.about.Person
 	r.asks = append(r.asks, a)
 }
@@ -76,7 +76,7 @@ func (r *round) add(a Ask) {
 func (r *round) book() {
 	p := r.about.Person
 	if key := population.Key2(p.Name); key == "trai" || key == "gai" {
-		r.add(Ask{Topic: Unnamed})
+		r.add(Question{Topic: Unnamed})
 	}
 	var lacks []string
 	if p.Sex == 0 {
@@ -89,7 +89,7 @@ func (r *round) book() {
 		lacks = append(lacks, "f.marital") // reports count married women
 	}
 	if lacks != nil {
-		r.add(Ask{Topic: Missing, Columns: lacks})
+		r.add(Question{Topic: Missing, Columns: lacks})
 	}
 }
 
@@ -99,7 +99,7 @@ func (r *round) relatives(doubts []kin.Question) {
 		if q.Person != r.about.Person.ID {
 			continue
 		}
-		ask := Ask{Topic: Mother}
+		ask := Question{Topic: Mother}
 		if q.Field == population.FieldSpouse {
 			ask.Topic = Husband
 		}
@@ -114,7 +114,7 @@ func (r *round) health() {
 	p := r.about.Person
 	if p.Born.Year != 0 && r.month.Year()-int(p.Born.Year) >= r.limits.OldAge {
 		if !r.examined(p.ID) {
-			r.add(Ask{Topic: Unchecked})
+			r.add(Question{Topic: Unchecked})
 		}
 		return
 	}
@@ -124,11 +124,11 @@ func (r *round) health() {
 	t := timeline.Of(r.v, p.ID)
 	switch g, m := t.Unended(), t.Unstopped(); {
 	case g != nil && g.LapsedBy(r.month.First()):
-		r.add(Ask{Topic: Overdue, Date: g.From})
+		r.add(Question{Topic: Overdue, Date: g.From})
 	case g != nil:
-		r.add(Ask{Topic: Expected, Date: g.Due})
+		r.add(Question{Topic: Expected, Date: g.Due})
 	case m != nil && r.runsOut(*m):
-		r.add(Ask{Topic: Renew, Date: m.From, Method: m.Method})
+		r.add(Question{Topic: Renew, Date: m.From, Method: m.Method})
 	}
 }
 
@@ -146,7 +146,7 @@ func (r *round) examined(id population.ID) bool {
 // than a year is due at every multiple of its duration; any other is due in every month after
 // it expires.
 func (r *round) runsOut(m timeline.Spell) bool {
-	lasts, from := r.limits.Lasts[strconv.Itoa(int(m.Method))], population.PeriodOf(m.From)
+	lasts, from := r.limits.RenewalMonths[strconv.Itoa(int(m.Method))], population.PeriodOf(m.From)
 	if from == 0 && m.From.Year != 0 && lasts >= 12 {
 		from = population.MonthPeriod(int(m.From.Year), 12)
 	}

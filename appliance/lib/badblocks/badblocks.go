@@ -15,22 +15,22 @@ import (
 	"github.com/klauspost/compress/s2"
 )
 
-var met atomic.Uint64
+var count atomic.Uint64
 
 // Count returns the number of corrupt blocks that all databases of this process have
 // encountered. If the count grows during a read, the result of that read may be incomplete.
-func Met() uint64 { return met.Load() }
+func Count() uint64 { return count.Load() }
 
 // countingError increments count on each call to Error.
-type counted struct{ error }
+type countingError struct{ error }
 
-func (c counted) Error() string {
-	met.Add(1)
+func (c countingError) Error() string {
+	count.Add(1)
 	return c.error.Error()
 }
 
 func init() { // before any database is open
-	y.ErrChecksumMismatch = counted{y.ErrChecksumMismatch}
-	s2.ErrCorrupt = counted{s2.ErrCorrupt}
-	s2.ErrTooLarge = counted{s2.ErrTooLarge}
+	y.ErrChecksumMismatch = countingError{y.ErrChecksumMismatch}
+	s2.ErrCorrupt = countingError{s2.ErrCorrupt}
+	s2.ErrTooLarge = countingError{s2.ErrTooLarge}
 }

@@ -29,7 +29,7 @@ func open(t *testing.T, dir string, c options.CompressionType) *badger.DB {
 func key(i int) []byte { return binary.BigEndian.AppendUint64(nil, uint64(i)) }
 
 // newTable creates a database with one table and returns the paths of both.
-func made(t *testing.T, c options.CompressionType) (dir, table string) {
+func newTable(t *testing.T, c options.CompressionType) (dir, table string) {
 	t.Helper()
 	dir = t.TempDir()
 	db := open(t, dir, c)
@@ -49,10 +49,10 @@ func made(t *testing.T, c options.CompressionType) (dir, table string) {
 	return dir, tables[0]
 }
 
-func TestABadBlockIsNoticedWhenItIsMet(t *testing.T) {
+func TestReadingCorruptBlockIncrementsCount(t *testing.T) {
 	for name, c := range map[string]options.CompressionType{"plain": options.None, "snappy": options.Snappy} {
 		t.Run(name, func(t *testing.T) {
-			dir, table := made(t, c)
+			dir, table := newTable(t, c)
 			raw, err := os.ReadFile(table)
 			if err != nil {
 				t.Fatal(err)
@@ -66,28 +66,28 @@ func TestABadBlockIsNoticedWhenItIsMet(t *testing.T) {
 			defer txn.Discard()
 			absent := 0
 			for i := range rows {
-				before := badblocks.Met()
+				before := badblocks.Count()
 				if _, err := txn.Get(key(i)); err == nil {
 					continue
 				} else if !errors.Is(err, badger.ErrKeyNotFound) {
 					t.Fatal(err)
 				}
-				if absent++; badblocks.Met() == before {
+				if absent++; badblocks.Count() == before {
 					t.Fatalf("row %d looks absent and nothing tells why", i)
 				}
 			}
 			if absent == 0 {
 				t.Fatal("no row was hit")
 			}
-			before := badblocks.Met()
+			before := badblocks.Count()
 			it := txn.NewIterator(badger.IteratorOptions{})
 			defer it.Close()
 			got := 0
 			for it.Rewind(); it.Valid(); it.Next() {
 				got++
 			}
-			if got >= rows || badblocks.Met() == before {
-				t.Fatalf("%d rows of %d, %d blocks met", got, rows, badblocks.Met()-before)
+			if got >= rows || badblocks.Count() == before {
+				t.Fatalf("%d rows of %d, %d blocks met", got, rows, badblocks.Count()-before)
 			}
 		})
 	}

@@ -14,7 +14,7 @@ func Decrypt(key []byte, name string, file []byte) ([]byte, error) {
 	if len(file) <= saltSize { // Put never stores empty content
 		return nil, fmt.Errorf("%w: %d bytes", ErrDamaged, len(file))
 	}
-	c, err := (&Drawer{key: key}).config(name, file[:saltSize])
+	c, err := (&Dir{key: key}).config(name, file[:saltSize])
 	if err != nil {
 		return nil, err
 	}
@@ -34,7 +34,7 @@ func Encrypt(key []byte, name string, content []byte) ([]byte, error) {
 	if _, err := rand.Read(salt); err != nil {
 		return nil, err
 	}
-	c, err := (&Drawer{key: key}).config(name, salt)
+	c, err := (&Dir{key: key}).config(name, salt)
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,7 @@ func row(i int) (key, val []byte) {
 	return fmt.Appendf(nil, "key %d", i), fmt.Appendf(nil, "value %d", i%7)
 }
 
-func TestSumDoesNotDependOnTheWay(t *testing.T) {
+func TestSumIsOrderIndependent(t *testing.T) {
 	const n = 1000
 	var want, got rowsum.Sum
 	for i := range n {
@@ -30,7 +30,7 @@ func TestSumDoesNotDependOnTheWay(t *testing.T) {
 	}
 }
 
-func TestSumTellsRowsApart(t *testing.T) {
+func TestSumDetectsDifferentRows(t *testing.T) {
 	var want rowsum.Sum
 	want.Add([]byte("ab"), []byte("c"))
 	for name, rows := range map[string][][2]string{
@@ -46,7 +46,7 @@ func TestSumTellsRowsApart(t *testing.T) {
 	}
 }
 
-func TestSumIsFoundAgainInItsRow(t *testing.T) {
+func TestRowParseRoundTrip(t *testing.T) {
 	var want rowsum.Sum
 	want.Add(row(1))
 	got, at, err := rowsum.Parse(want.Row(42))

@@ -197,8 +197,8 @@ func TestWorkbooksSavedByLibreOffice(t *testing.T) {
 		for seed, want := range wants {
 			name := fmt.Sprint(seed, ".", format)
 			got := must(tablereader.Read(bytes.NewReader(must(os.ReadFile(filepath.Join(out, name))))))
-			if got.Form != format {
-				t.Errorf("%s was read as %s", name, got.Form)
+			if got.Format != format {
+				t.Errorf("%s was read as %s", name, got.Format)
 			}
 			compareDumps(t, name, dump(got), want)
 		}

@@ -14,21 +14,21 @@ type Reason string
 
 // The reasons for an Error.
 const (
-	TooLarge      Reason = "too_large"
-	TooManyRows   Reason = "too_many_rows"
-	TooManySheets Reason = "too_many_sheets"
-	TooMuchData   Reason = "too_much_data" // after decompression
-	HugeCell      Reason = "huge_cell"
-	Empty         Reason = "empty"
-	OldExcel      Reason = "old_excel" // Excel 95 or earlier
-	Encrypted     Reason = "encrypted"
-	BinaryExcel   Reason = "binary_excel"
-	OpenDoc       Reason = "open_document"
-	Document      Reason = "document" // a text document, PDF or picture
-	Packed        Reason = "packed"
-	Damaged       Reason = "damaged"
-	Letters       Reason = "letters"
-	NoTable       Reason = "no_table"
+	TooLarge        Reason = "too_large"
+	TooManyRows     Reason = "too_many_rows"
+	TooManySheets   Reason = "too_many_sheets"
+	TooMuchData     Reason = "too_much_data" // after decompression
+	HugeCell        Reason = "huge_cell"
+	Empty           Reason = "empty"
+	OldExcel        Reason = "old_excel" // Excel 95 or earlier
+	Encrypted       Reason = "encrypted"
+	BinaryExcel     Reason = "binary_excel"
+	OpenDoc         Reason = "open_document"
+	Document        Reason = "document" // a text document, PDF or picture
+	Archive         Reason = "packed"
+	Damaged         Reason = "damaged"
+	UnknownEncoding Reason = "letters"
+	NoTable         Reason = "no_table"
 )
 
 // Error explains why a file cannot be read and what to do instead.
@@ -36,7 +36,7 @@ type Error struct {
 	Reason Reason
 }
 
-func problem(r Reason) error { return &Error{Reason: r} }
+func newError(r Reason) error { return &Error{Reason: r} }
 
 func (e *Error) Error() string { return e.Text("en") }
 

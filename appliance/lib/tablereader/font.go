@@ -58,7 +58,7 @@ func (v *fontVotes) add(f font, s string) {
 	}
 	vote.unicode = strings.ContainsFunc(s, func(r rune) bool { return r > unicode.MaxLatin1 && unicode.Is(unicode.Latin, r) })
 	if vote.cells++; vote.cells <= fontSample {
-		vote.gain += Vietnamese(f.toUnicode(s)) - Vietnamese(s)
+		vote.gain += VietnameseScore(f.toUnicode(s)) - VietnameseScore(s)
 	}
 }
 

@@ -198,7 +198,7 @@ func (m *markup) startTable(a attributes) error {
 		}
 	}
 	if len(m.open) == maxNesting {
-		return problem(Damaged)
+		return newError(Damaged)
 	}
 	t := &markupTable{sheetBuilder: m.table.newSheet(m.sheetName)}
 	t.Hidden = m.appearance(a).hidden
@@ -242,7 +242,7 @@ func (m *markup) finish() error {
 	}
 	// Exports often omit </table>. A file that ends within a tag or a script is truncated.
 	if t := m.current(); t != nil && (m.isXML || m.skip != "" || len(m.z.Raw()) > 0) {
-		return problem(Damaged)
+		return newError(Damaged)
 	}
 	for len(m.open) > 0 {
 		if err := m.endTable(); err != nil {
@@ -250,7 +250,7 @@ func (m *markup) finish() error {
 		}
 	}
 	if !m.found {
-		return problem(NoTable)
+		return newError(NoTable)
 	}
 	return nil
 }

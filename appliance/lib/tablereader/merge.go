@@ -36,7 +36,7 @@ func (b *sheetBuilder) merge(m Merge) error {
 		return nil
 	}
 	if b.table.used.merges++; b.table.used.merges > maxMerges {
-		return problem(TooMuchData)
+		return newError(TooMuchData)
 	}
 	b.merges = append(b.merges, m)
 	return nil

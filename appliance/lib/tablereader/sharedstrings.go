@@ -14,7 +14,7 @@ func (s *sharedStrings) add(c rawCell) error {
 		c.text = strings.Clone(c.text[:maxCell+1]) // enough for sheetBuilder.set to warn
 	}
 	if s.size += entrySize + len(c.text); s.size > maxText {
-		return problem(TooMuchData)
+		return newError(TooMuchData)
 	}
 	s.cells = append(s.cells, c)
 	return nil
@@ -22,7 +22,7 @@ func (s *sharedStrings) add(c rawCell) error {
 
 func (s *sharedStrings) get(i int) (rawCell, error) {
 	if i < 0 || i >= len(s.cells) {
-		return rawCell{}, problem(Damaged)
+		return rawCell{}, newError(Damaged)
 	}
 	return s.cells[i], nil
 }

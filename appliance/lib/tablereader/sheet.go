@@ -225,9 +225,9 @@ func (b *sheetBuilder) endRow() error {
 	used.bytes += len(b.chunk) - start
 	switch {
 	case used.rows > MaxRows:
-		return problem(TooManyRows)
+		return newError(TooManyRows)
 	case used.bytes > maxText:
-		return problem(TooMuchData)
+		return newError(TooMuchData)
 	case len(b.chunk) >= chunkSize:
 		b.flush()
 	}
@@ -247,7 +247,7 @@ func (b *sheetBuilder) finish() error {
 		return err
 	}
 	if len(b.table.Sheets) == maxSheets {
-		return problem(TooManySheets)
+		return newError(TooManySheets)
 	}
 	b.flush()
 	b.table.Sheets = append(b.table.Sheets, b.Sheet)

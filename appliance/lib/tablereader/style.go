@@ -41,7 +41,7 @@ var digitFormat = regexp.MustCompile(`^("0"|\\0)?(#*)(0[0#]*)?$`)
 var formatSpaces = strings.NewReplacer(`\ `, "", `" "`, "", " ", "")
 
 func (s *styles) addFormat(id int, code string) {
-	f := numberFormat{date: dateFormat(code)}
+	f := numberFormat{date: isDateFormat(code)}
 	if m := digitFormat.FindStringSubmatch(formatSpaces.Replace(code)); m != nil && len(m[3]) <= 20 {
 		f.leadingZero, f.width = m[1] != "", uint8(len(m[3]))
 	}
@@ -117,7 +117,7 @@ func isoDate(s string) string {
 }
 
 // isDateFormat reports whether a format code has a d, m or y outside quotes and brackets.
-func dateFormat(code string) bool {
+func isDateFormat(code string) bool {
 	quoted, bracket := false, false
 	for i := 0; i < len(code); i++ {
 		switch c := code[i]; {

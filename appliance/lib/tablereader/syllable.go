@@ -12,14 +12,14 @@ import (
 // these lists, and at most one tone. Counting valid syllables identifies the encoding of a
 // text.
 var (
-	firsts = strings.Fields("ngh ch gh gi kh ng nh ph qu th tr b c d đ g h k l m n p r s t v x")
-	ends   = strings.Fields("ch ng nh c m n p t")
-	vowels = strings.Fields(`a ă â e ê i o ô ơ u ư y ai ao au ay âu ây eo êu ia iê iêu iu oa oă oai oay oe oi oo ôi ơi
+	initials = strings.Fields("ngh ch gh gi kh ng nh ph qu th tr b c d đ g h k l m n p r s t v x")
+	finals   = strings.Fields("ch ng nh c m n p t")
+	vowels   = strings.Fields(`a ă â e ê i o ô ơ u ư y ai ao au ay âu ây eo êu ia iê iêu iu oa oă oai oay oe oi oo ôi ơi
 		ua uâ uây uê ui uô uôi uơ uy uya uyê uyu ưa ưi ươ ươi ươu ưu yê yêu oao oeo`)
 )
 
 // isSyllable reports whether a lower-case word is a possible Vietnamese syllable.
-func syllable(word string) bool {
+func isSyllable(word string) bool {
 	tones := 0
 	word = norm.NFC.String(strings.Map(func(r rune) rune {
 		switch r {
@@ -29,21 +29,21 @@ func syllable(word string) bool {
 		}
 		return r
 	}, norm.NFD.String(word)))
-	for _, f := range firsts {
+	for _, f := range initials {
 		if rest, ok := strings.CutPrefix(word, f); ok && rest != "" {
-			if ended(rest) {
+			if isRhyme(rest) {
 				return tones <= 1
 			}
 		}
 	}
-	return tones <= 1 && ended(word)
+	return tones <= 1 && isRhyme(word)
 }
 
-func ended(s string) bool {
+func isRhyme(s string) bool {
 	if slices.Contains(vowels, s) {
 		return true
 	}
-	for _, e := range ends {
+	for _, e := range finals {
 		if v, ok := strings.CutSuffix(s, e); ok && slices.Contains(vowels, v) {
 			return true
 		}
@@ -53,14 +53,14 @@ func ended(s string) bool {
 
 // VietnameseScore returns the number of non-ASCII words in s that are valid Vietnamese
 // syllables, minus the number that are not.
-func Vietnamese(s string) int {
+func VietnameseScore(s string) int {
 	n := 0
 	for _, w := range strings.FieldsFunc(strings.ToLower(s), func(r rune) bool {
 		return r < 0xA0 && !unicode.IsLetter(r) || unicode.IsSpace(r)
 	}) {
 		switch {
 		case isASCII(w):
-		case syllable(w):
+		case isSyllable(w):
 			n++
 		default:
 			n--

@@ -64,8 +64,8 @@ func (r Row) Struck() bool {
 // Table is the content of a file.
 type Table struct {
 	Digest   [sha256.Size]byte // of the file's bytes
-	Form     string            // "csv", "xlsx", "xls" or "html"
-	Letters  string            // encoding of a text file: "utf-8", "utf-16", "windows-1258", "tcvn3" or "vni"
+	Format   string            // "csv", "xlsx", "xls" or "html"
+	Encoding string            // encoding of a text file: "utf-8", "utf-16", "windows-1258", "tcvn3" or "vni"
 	Sheets   []*Sheet          // at least one
 	Warnings []Warning         // callers must show these to the user
 
@@ -79,13 +79,13 @@ func Read(r io.Reader) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	if why := foreign(b); why != "" {
-		return nil, problem(why)
+	if why := unsupportedFormat(b); why != "" {
+		return nil, newError(why)
 	}
 	t := &Table{Digest: sha256.Sum256(b)}
 	if err := t.parse(b); err != nil {
 		if _, ok := errors.AsType[*Error](err); !ok {
-			err = problem(Damaged)
+			err = newError(Damaged)
 		}
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func Read(r io.Reader) (*Table, error) {
 		t.Warnings = append(t.Warnings, s.warnings...)
 	}
 	if t.Rows() == 0 {
-		return nil, problem(Empty)
+		return nil, newError(Empty)
 	}
 	return t, nil
 }
@@ -104,7 +104,7 @@ func Read(r io.Reader) (*Table, error) {
 func CheckSize(r io.Reader) error {
 	if f, ok := r.(fs.File); ok {
 		if info, err := f.Stat(); err == nil && info.Size() > MaxFile {
-			return problem(TooLarge)
+			return newError(TooLarge)
 		}
 	}
 	return nil
@@ -116,7 +116,7 @@ func readAll(r io.Reader) ([]byte, error) {
 	}
 	b, err := io.ReadAll(io.LimitReader(r, MaxFile+1))
 	if len(b) > MaxFile {
-		return nil, problem(TooLarge)
+		return nil, newError(TooLarge)
 	}
 	return b, err
 }
@@ -125,22 +125,22 @@ func readAll(r io.Reader) ([]byte, error) {
 func (t *Table) parse(b []byte) error {
 	switch {
 	case bytes.HasPrefix(b, []byte("PK\x03\x04")):
-		t.Form = "xlsx"
+		t.Format = "xlsx"
 		return t.readXLSX(b)
 	case bytes.HasPrefix(b, []byte(oleMagic)), bytes.HasPrefix(b, []byte(biffMagic)):
-		t.Form = "xls"
+		t.Format = "xls"
 		return t.readXLS(b)
 	}
-	text, encoding, err := letters(b)
+	text, encoding, err := decodeText(b)
 	if err != nil {
 		return err
 	}
-	t.Letters = encoding
+	t.Encoding = encoding
 	if isMarkup(text) {
-		t.Form = "html"
+		t.Format = "html"
 		return t.readMarkup(text)
 	}
-	t.Form = "csv"
+	t.Format = "csv"
 	return t.readSeparated(text)
 }
 

@@ -69,7 +69,7 @@ func in1258(t *testing.T, s string) []byte {
 	return b.Bytes()
 }
 
-func TestTextFilesInAllLettersAndLineEnds(t *testing.T) {
+func TestTextEncodingsAndLineEndings(t *testing.T) {
 	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(strings.ReplaceAll(list, ";", "\t")))
 	if err != nil {
 		t.Fatal(err)
@@ -98,7 +98,7 @@ func TestTextFilesInAllLettersAndLineEnds(t *testing.T) {
 	}
 }
 
-func TestQuotesSwallowNobody(t *testing.T) {
+func TestUnbalancedQuotesLoseNoRows(t *testing.T) {
 	for file, want := range map[string]string{
 		"a;b;c\n1;\"Nhà Rông\" cũ;3\n4;5;6\n":             "1|a|b|c\n2|1|\"Nhà Rông\" cũ|3\n3|4|5|6\n",
 		"a;b;c\n1;2;\"chưa đóng\n4;5;6\n7;8;\"9\"\n":      "1|a|b|c\n2|1|2|\"chưa đóng\n3|4|5|6\n4|7|8|9\n",
@@ -112,7 +112,7 @@ func TestQuotesSwallowNobody(t *testing.T) {
 	}
 }
 
-func TestWebPagesAndXMLCalledExcel(t *testing.T) {
+func TestHTMLAndXMLWorkbooks(t *testing.T) {
 	page := `<html><meta charset=utf-8><style>td{}</style><body><table border=1><tr><th>H&#7885; t&ecirc;n<th colspan=2>N&#259;m sinh</tr>
 		<tr><td rowspan=2>An<br>Bình<td>1980<td>&nbsp;</td></tr><tr><td>1981<td>x</table></body></html>`
 	if got, want := show(t, []byte(page)), "1|Họ tên|Năm sinh|Năm sinh\n2|An↵Bình|1980\n3|An↵Bình|1981|x\n"; got != want {
@@ -181,7 +181,7 @@ func TestWorkbook(t *testing.T) {
 	}
 }
 
-func TestFilesThatAreNoTable(t *testing.T) {
+func TestReadRejectsUnsupportedFiles(t *testing.T) {
 	parts := twoSheets()
 	delete(parts, "xl/worksheets/sheet1.xml")
 	for name, c := range map[string]struct {
@@ -193,12 +193,12 @@ func TestFilesThatAreNoTable(t *testing.T) {
 		"LibreOffice":     {workbook(t, map[string]string{"mimetype": "x", "content.xml": "<x/>", "META-INF/manifest.xml": "<x/>"}), tablereader.OpenDoc},
 		"binary workbook": {workbook(t, map[string]string{"xl/workbook.bin": ""}), tablereader.BinaryExcel},
 		"Word":            {workbook(t, map[string]string{"word/document.xml": ""}), tablereader.Document},
-		"archive":         {workbook(t, map[string]string{"list.csv": "a"}), tablereader.Packed},
+		"archive":         {workbook(t, map[string]string{"list.csv": "a"}), tablereader.Archive},
 		"PDF":             {[]byte("%PDF-1.4"), tablereader.Document},
 		"half a workbook": {workbook(t, twoSheets())[:900], tablereader.Damaged},
 		"a part missing":  {workbook(t, parts), tablereader.Damaged},
 		"page, no table":  {[]byte("<html><body>Đăng nhập</body></html>"), tablereader.NoTable},
-		"Japanese":        {[]byte("\x83\x65\x81\x5b\x83\x75\x83\x8b"), tablereader.Letters},
+		"Japanese":        {[]byte("\x83\x65\x81\x5b\x83\x75\x83\x8b"), tablereader.UnknownEncoding},
 	} {
 		_, err := tablereader.Read(bytes.NewReader(c.file))
 		var e *tablereader.Error
@@ -234,7 +234,7 @@ func TestZipBomb(t *testing.T) {
 
 func TestVietnameseSyllables(t *testing.T) {
 	for s, want := range map[string]int{"Nguyễn Thị Hường": 3, "NguyÔn ThÞ H\u00adêng": -3, "Nguyeãn Thò Höôøng": -1, "An Binh": 0} {
-		if got := tablereader.Vietnamese(s); got != want {
+		if got := tablereader.VietnameseScore(s); got != want {
 			t.Errorf("%s: %d, want %d", s, got, want)
 		}
 	}

@@ -21,7 +21,7 @@ const (
 // readXLSX reads an XLSX file.
 func (t *Table) readXLSX(b []byte) error {
 	if bytes.Count(b, []byte("PK\x01\x02")) > maxParts { // zip.NewReader allocates for every entry
-		return problem(TooMuchData)
+		return newError(TooMuchData)
 	}
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
@@ -31,12 +31,12 @@ func (t *Table) readXLSX(b []byte) error {
 	declared := uint64(0)
 	for _, f := range z.File {
 		if declared += min(f.UncompressedSize64, maxUnpacked+1); declared > maxUnpacked {
-			return problem(TooMuchData)
+			return newError(TooMuchData)
 		}
 		w.parts[partName("", f.Name)] = f
 	}
-	if why := w.foreign(); why != "" {
-		return problem(why)
+	if why := w.unsupportedFormat(); why != "" {
+		return newError(why)
 	}
 	return w.read()
 }
@@ -52,7 +52,7 @@ type workbook struct {
 }
 
 // unsupportedFormat identifies zip archives that are not XLSX workbooks.
-func (w *workbook) foreign() Reason {
+func (w *workbook) unsupportedFormat() Reason {
 	has := func(name string) bool { return w.parts[name] != nil }
 	switch {
 	case has("xl/workbook.bin"):
@@ -62,7 +62,7 @@ func (w *workbook) foreign() Reason {
 	case has("word/document.xml"), has("ppt/presentation.xml"):
 		return Document
 	case !has("[content_types].xml"):
-		return Packed
+		return Archive
 	}
 	return ""
 }
@@ -84,7 +84,7 @@ func (w *workbook) read() error {
 		return err
 	}
 	if w.parts[book] == nil {
-		return problem(Damaged)
+		return newError(Damaged)
 	}
 	return w.walk(book, func(x *xmlReader, name string) error {
 		switch name {
@@ -96,7 +96,7 @@ func (w *workbook) read() error {
 				return nil // a macro module or a chart
 			}
 			if i < 0 || w.parts[rels[i].part] == nil {
-				return problem(Damaged)
+				return newError(Damaged)
 			}
 			s := w.table.newSheet(tidy(x.get("name")))
 			s.Hidden = x.get("state") != "" && x.get("state") != "visible"
@@ -134,7 +134,7 @@ func (w *workbook) relations(of string) (relations, error) {
 		}
 		r := relation{x.get("Id"), strings.ToLower(path.Base(x.get("Type"))), partName(dir, x.get("Target"))}
 		if size += len(r.id) + len(r.kind) + len(r.part); size > maxToken || len(rels) == maxParts {
-			return problem(TooMuchData)
+			return newError(TooMuchData)
 		}
 		rels = append(rels, r)
 		return nil
@@ -186,7 +186,7 @@ type budget struct {
 
 func (b *budget) Read(p []byte) (int, error) {
 	if b.w.left <= 0 {
-		return 0, problem(TooMuchData)
+		return 0, newError(TooMuchData)
 	}
 	n, err := b.r.Read(p[:min(int64(len(p)), b.w.left)])
 	b.w.left -= int64(n)
@@ -226,7 +226,7 @@ func (w *workbook) readStyles(part string) error {
 			w.fonts[len(w.fonts)-1].font = fontOf(x.get("val"))
 		}
 		if max(len(w.formats), len(w.cells), len(w.fonts)) > maxStyles {
-			return problem(TooMuchData)
+			return newError(TooMuchData)
 		}
 		return nil
 	})

@@ -31,7 +31,7 @@ func (w *workbook) readSheet(part string, s *sheetBuilder) error {
 			inRow = false
 		case "c":
 			if !inRow {
-				return problem(Damaged)
+				return newError(Damaged)
 			}
 			if line, col, ok := parseRef(x.get("r")); ok {
 				if !numbered && line > s.at {

@@ -33,7 +33,7 @@ func workbookStream(b []byte) ([]byte, error) {
 		switch f.Name {
 		case "Workbook", "WORKBOOK", "workbook":
 			if f.Size > int64(size) {
-				return nil, problem(Damaged)
+				return nil, newError(Damaged)
 			}
 			stream := make([]byte, f.Size)
 			_, err := io.ReadFull(f, stream)
@@ -44,7 +44,7 @@ func workbookStream(b []byte) ([]byte, error) {
 			why = Encrypted
 		}
 	}
-	return nil, problem(why)
+	return nil, newError(why)
 }
 
 // xlsBook is the state of an Excel 97–2003 workbook being read.
@@ -73,10 +73,10 @@ func (t *Table) readXLS(b []byte) (err error) {
 		switch r.typ {
 		case recBOF:
 			if version, kind := r.uint16(), r.uint16(); version != 0x0600 || kind != 0x0005 {
-				return problem(OldExcel)
+				return newError(OldExcel)
 			}
 		case recFilePass:
-			return problem(Encrypted)
+			return newError(Encrypted)
 		case recDate1904:
 			w.from1904 = r.uint16() == 1
 		case recFont:
@@ -94,7 +94,7 @@ func (t *Table) readXLS(b []byte) (err error) {
 				return nil // a chart or macros
 			}
 			if len(sheets) == maxSheets {
-				return problem(TooManySheets)
+				return newError(TooManySheets)
 			}
 			s := t.newSheet(r.text(r.uint8()))
 			s.Hidden = state&3 != 0
@@ -118,7 +118,7 @@ func (t *Table) readXLS(b []byte) (err error) {
 // records of their own.
 func (w *xlsBook) walk(offset uint32, visit func(r *record, offset int) error) error {
 	if int64(offset) > int64(len(w.stream)) || parseRecord(w.stream[offset:]).typ != recBOF {
-		return problem(Damaged)
+		return newError(Damaged)
 	}
 	var r record
 	for rest, depth := w.stream[offset:], 0; ; rest = r.rest {
@@ -132,7 +132,7 @@ func (w *xlsBook) walk(offset uint32, visit func(r *record, offset int) error) e
 			}
 		}
 		if w.left -= len(rest) - len(r.rest); w.left < 0 || r.err != nil {
-			return problem(Damaged)
+			return newError(Damaged)
 		}
 		if r.typ == recEOF {
 			if depth--; depth == 0 {
@@ -196,7 +196,7 @@ func (w *xlsBook) readSheet(offset uint32, s *sheetBuilder) error {
 		switch r.typ {
 		case recLabelSST, recLabel, recRString, recNumber, recRK, recMulRK, recBoolErr, recFormula:
 			if len(r.data) < 6 {
-				return problem(Damaged)
+				return newError(Damaged)
 			}
 			cells = append(cells, uint32(offset))
 		case recRow:

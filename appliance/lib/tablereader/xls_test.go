@@ -112,7 +112,7 @@ func TestXLSFileEqualsItsCSV(t *testing.T) {
 	}
 }
 
-func TestXLSRefusals(t *testing.T) {
+func TestXLSErrors(t *testing.T) {
 	// renamed gives the container's workbook stream another name.
 	renamed := func(name string) []byte {
 		b := sampleXLS(t)

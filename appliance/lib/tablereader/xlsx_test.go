@@ -151,7 +151,7 @@ func TestLongCellsAreTruncatedWithWarning(t *testing.T) {
 	}
 }
 
-func TestXLSXRefusals(t *testing.T) {
+func TestXLSXErrors(t *testing.T) {
 	with := func(part, text string) []byte {
 		parts := twoSheets()
 		parts[part] = text

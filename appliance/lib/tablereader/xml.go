@@ -40,7 +40,7 @@ func (x *xmlReader) token() (xml.Token, error) {
 	tok, err := x.d.RawToken()
 	switch {
 	case x.in.N == 0:
-		return nil, problem(HugeCell)
+		return nil, newError(HugeCell)
 	case err == io.EOF && x.depth != 0:
 		return nil, io.ErrUnexpectedEOF
 	}

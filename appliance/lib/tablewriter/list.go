@@ -22,7 +22,7 @@ type listWriter struct {
 	columns int         // length of the longest row
 }
 
-func (l *listWriter) Numbers(columns ...int) { l.numbers = columns }
+func (l *listWriter) SetNumericColumns(columns ...int) { l.numbers = columns }
 
 func (l *listWriter) Row(cells ...string) error {
 	l.columns = max(l.columns, len(cells))

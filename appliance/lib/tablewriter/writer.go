@@ -23,10 +23,10 @@ type Writer interface {
 	Close() error // flushes the table; it does not close the underlying writer
 }
 
-// Numbers is implemented by Writers whose format has numeric cells. Its method takes
+// NumberWriter is implemented by Writers whose format has numeric cells. Its method takes
 // zero-based column indexes; integers in those columns are written as numbers, except
 // in the header. Call it before the first row.
-type Numbers interface{ Numbers(columns ...int) }
+type NumberWriter interface{ SetNumericColumns(columns ...int) }
 
 // Formats lists the file extensions that [New] accepts, the preferred one first.
 var Formats = []string{"xlsx", "csv"}
@@ -42,8 +42,8 @@ func New(format string, w io.Writer, name string) (Writer, error) {
 	return nil, hint.Wrap(fmt.Errorf("unknown table format %q", format), fmt.Sprintf("use one of %s", strings.Join(Formats, ", ")))
 }
 
-// Type returns the media type of one of [Formats].
-func Type(format string) string {
+// ContentType returns the media type of one of [Formats].
+func ContentType(format string) string {
 	if format == "xlsx" {
 		return "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 	}
@@ -66,7 +66,7 @@ func newCSV(w io.Writer) (Writer, error) {
 func (c csvWriter) Row(cells ...string) error {
 	row := make([]string, len(cells))
 	for i, s := range cells {
-		row[i] = Guard(s)
+		row[i] = EscapeFormula(s)
 	}
 	return c.Write(row)
 }
@@ -76,17 +76,17 @@ func (c csvWriter) Close() error {
 	return c.Error()
 }
 
-// Guard prefixes s with an apostrophe if a spreadsheet would evaluate it as a formula
-// when it opens a CSV file. [Plain] reverses it.
-func Guard(s string) string {
+// EscapeFormula prefixes s with an apostrophe if a spreadsheet would evaluate it as a formula
+// when it opens a CSV file. [UnescapeFormula] reverses it.
+func EscapeFormula(s string) string {
 	if isFormula(strings.TrimLeft(s, "'")) {
 		return "'" + s
 	}
 	return s
 }
 
-// Plain removes the apostrophe that [Guard] adds. It returns any other text unchanged.
-func Plain(s string) string {
+// UnescapeFormula removes the apostrophe that [EscapeFormula] adds. It returns any other text unchanged.
+func UnescapeFormula(s string) string {
 	if rest, guarded := strings.CutPrefix(s, "'"); guarded && isFormula(strings.TrimLeft(rest, "'")) {
 		return rest
 	}

@@ -53,7 +53,7 @@ func TestCSVRoundTrip(t *testing.T) {
 		if cell != "" && strings.ContainsAny(cell[:1], "=+-@\t\r") {
 			t.Errorf("%q would be evaluated as a formula", cell)
 		}
-		row[i] = tablewriter.Plain(cell)
+		row[i] = tablewriter.UnescapeFormula(cell)
 	}
 	if !slices.Equal(row, texts) {
 		t.Errorf("read back\n%q\ninstead of\n%q", row, texts)
@@ -65,7 +65,7 @@ func FuzzEscapeFormula(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		if got := tablewriter.Plain(tablewriter.Guard(s)); got != s {
+		if got := tablewriter.UnescapeFormula(tablewriter.EscapeFormula(s)); got != s {
 			t.Errorf("%q came back as %q", s, got)
 		}
 	})

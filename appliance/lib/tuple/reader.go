@@ -9,11 +9,11 @@ type Reader struct {
 	b    []byte
 	pos  int
 	err  error
-	open []reading // lists being read, innermost last
+	open []openList // lists being read, innermost last
 }
 
 // openList is the state of a list being read.
-type reading struct {
+type openList struct {
 	left   int
 	record bool // reading past its end yields zero values
 	zero   bool // the value read last was zero
@@ -137,14 +137,14 @@ func (r *Reader) String(max int) string { return string(r.Bytes(max)) }
 // caller reads exactly so many values and then calls End.
 func (r *Reader) List(max int) int {
 	n := r.listHead(max)
-	r.open = append(r.open, reading{left: n})
+	r.open = append(r.open, openList{left: n})
 	return n
 }
 
 // Begin opens a record of at most max values. Reading past its end yields zero
 // values; End closes it.
 func (r *Reader) Begin(max int) {
-	r.open = append(r.open, reading{left: r.listHead(max), record: true})
+	r.open = append(r.open, openList{left: r.listHead(max), record: true})
 }
 
 func (r *Reader) listHead(max int) int {

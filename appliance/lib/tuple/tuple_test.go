@@ -10,7 +10,7 @@ import (
 )
 
 // TestEncodingIsStable pins the encoding of every type of value.
-func TestBytesOfValues(t *testing.T) {
+func TestEncodingIsStable(t *testing.T) {
 	tests := []struct {
 		name  string
 		write func(*Writer)
@@ -54,7 +54,7 @@ func TestBytesOfValues(t *testing.T) {
 	}
 }
 
-func TestOtherSpellingsAreRefused(t *testing.T) {
+func TestCheckRejectsNonCanonicalEncodings(t *testing.T) {
 	deep := strings.Repeat("07", MaxDepth+1) + "04"
 	for name, text := range map[string]string{
 		"long head":           "8400",
@@ -85,7 +85,7 @@ func TestOtherSpellingsAreRefused(t *testing.T) {
 	}
 }
 
-func TestReaderRefusesWhatItIsNotAskedFor(t *testing.T) {
+func TestReaderRejectsUnexpectedValues(t *testing.T) {
 	tests := []struct {
 		name  string
 		bytes string
@@ -167,7 +167,7 @@ func TestWriterPanicsOnMisuse(t *testing.T) {
 	}
 }
 
-func TestWriterGoesOn(t *testing.T) {
+func TestWriterIsUsableAfterTuple(t *testing.T) {
 	var w Writer
 	w.Uint(1)
 	w.Uint(0)

@@ -10,20 +10,20 @@ import (
 // Book is the part of a register that the inference reads.
 type Book interface {
 	Person(population.ID) *population.Person
-	Live(population.Ref) []population.Located
+	Live(population.Ref) []population.LiveEntry
 }
 
 // A DatedLink is a Link with the day on which it was inferred from the household.
-type Dated struct {
+type DatedLink struct {
 	Link
 	Day population.Date
 }
 
 // OfHousehold returns the links inferred from a household, including doubts, oldest first. It
 // omits links that an entry states or rules out.
-func OfHousehold(b Book, household population.ID) []Dated {
+func OfHousehold(b Book, household population.ID) []DatedLink {
 	h := readHousehold(b, household)
-	var found []Dated
+	var found []DatedLink
 	for _, day := range h.days {
 		members, entered := h.membersOn(day)
 		for _, l := range Infer(members) {
@@ -34,14 +34,14 @@ func OfHousehold(b Book, household population.ID) []Dated {
 				continue
 			}
 			if l.Field == population.FieldMother {
-				i := slices.IndexFunc(found, func(d Dated) bool { return d.Person == l.Person && d.Field == l.Field })
+				i := slices.IndexFunc(found, func(d DatedLink) bool { return d.Person == l.Person && d.Field == l.Field })
 				if i >= 0 && found[i].Other != 0 {
 					continue // a woman who arrives later is not the mother too
 				} else if i >= 0 {
 					found = slices.Delete(found, i, i+1)
 				}
 			}
-			found = append(found, Dated{l, day})
+			found = append(found, DatedLink{l, day})
 		}
 	}
 	return found
@@ -52,12 +52,12 @@ type household struct {
 	b       Book
 	id      population.ID
 	persons []*population.Person
-	entries map[population.ID][]population.Located // of each person, read on demand
-	days    []population.Date                      // on which someone entered, ascending
+	entries map[population.ID][]population.LiveEntry // of each person, read on demand
+	days    []population.Date                        // on which someone entered, ascending
 }
 
 func readHousehold(b Book, id population.ID) *household {
-	h := &household{b: b, id: id, entries: make(map[population.ID][]population.Located)}
+	h := &household{b: b, id: id, entries: make(map[population.ID][]population.LiveEntry)}
 	var ids []population.ID
 	for _, l := range b.Live(population.Ref{Type: population.TypeHousehold, ID: id}) {
 		if e, ok := l.Entry.(population.HouseholdOpened); ok && (e.Type == population.KindCollective || len(e.Members) > maxMembers) {
@@ -91,7 +91,7 @@ func readHousehold(b Book, id population.ID) *household {
 
 // history returns a person's entries in the order of the fold, or nil if the only entry
 // is the one that put the person in the book.
-func (h *household) history(p *population.Person) []population.Located {
+func (h *household) history(p *population.Person) []population.LiveEntry {
 	if len(p.Stays) == 1 && p.Last == p.Stays[0].FromSeq && p.Stays[0].In != population.CauseBirth {
 		return nil
 	}
@@ -103,7 +103,7 @@ func (h *household) history(p *population.Person) []population.Located {
 	return list
 }
 
-func entriesOf(b Book, id population.ID) []population.Located {
+func entriesOf(b Book, id population.ID) []population.LiveEntry {
 	return population.InOrder(b.Live(population.Ref{Type: population.TypePerson, ID: id}))
 }
 
@@ -136,8 +136,8 @@ func (h *household) membersOn(day population.Date) (members []population.Member,
 
 // stateOn returns a person's state at the end of a day, with later corrections of what
 // cannot have changed since.
-func stateOn(now *population.Person, history []population.Located, day population.Date) population.Person {
-	n := slices.IndexFunc(history, func(l population.Located) bool { return l.Entry.When().Days() > day.Days() })
+func stateOn(now *population.Person, history []population.LiveEntry, day population.Date) population.Person {
+	n := slices.IndexFunc(history, func(l population.LiveEntry) bool { return l.Entry.When().Days() > day.Days() })
 	if n < 0 {
 		return *now
 	}
@@ -168,7 +168,7 @@ func (h *household) settled(l Link, day population.Date) bool {
 			return slices.ContainsFunc(h.history(p), statesMother)
 		}
 		if l.Field == population.FieldSpouse && (p.ID == l.Person || p.ID == l.Other) {
-			m := marriageAt(h.history(p), func(e population.Located) bool { return e.Entry.When().Days() <= day.Days() })
+			m := marriageAt(h.history(p), func(e population.LiveEntry) bool { return e.Entry.When().Days() <= day.Days() })
 			if m.stated && (p.ID == l.Person || m.spouse != l.Person) {
 				return true
 			}
@@ -179,7 +179,7 @@ func (h *household) settled(l Link, day population.Date) bool {
 
 // statesMother reports whether an entry says who a person's mother is, or that she is
 // not in the book.
-func statesMother(l population.Located) bool {
+func statesMother(l population.LiveEntry) bool {
 	switch e := l.Entry.(type) {
 	case population.InformationChanged:
 		return slices.Contains(e.Changed, population.FieldMother)

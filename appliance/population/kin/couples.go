@@ -99,19 +99,19 @@ func (f *family) sex(i int) population.Sex {
 // relationOdds gives, for two relations to the head in ascending order, the odds that two
 // married members of matching age are a couple rather than both married to someone absent.
 var relationOdds = map[[2]population.Code]float64{
-	{population.RelHead, population.RelSpouse}:     1e6,
-	{population.RelChild, population.RelInLaw}:     200,
-	{population.RelChild, population.RelChild}:     40, // a child-in-law listed as "con"
-	{population.RelChild, population.RelOther}:     3,
-	{population.RelInLaw, population.RelInLaw}:     2, // an adopted child's spouse
-	{population.RelParent, population.RelParent}:   200,
-	{population.RelGrandch, population.RelGrandch}: 10,
-	{population.RelInLaw, population.RelGrandch}:   2,
-	{population.RelGrandch, population.RelOther}:   20,
-	{population.RelSibling, population.RelSibling}: 8,
-	{population.RelSibling, population.RelOther}:   30,
-	{population.RelOther, population.RelOther}:     2, // lodgers may both be married to someone at home
-	{population.RelHead, population.RelOther}:      1,
+	{population.RelHead, population.RelSpouse}:           1e6,
+	{population.RelChild, population.RelInLaw}:           200,
+	{population.RelChild, population.RelChild}:           40, // a child-in-law listed as "con"
+	{population.RelChild, population.RelOther}:           3,
+	{population.RelInLaw, population.RelInLaw}:           2, // an adopted child's spouse
+	{population.RelParent, population.RelParent}:         200,
+	{population.RelGrandchild, population.RelGrandchild}: 10,
+	{population.RelInLaw, population.RelGrandchild}:      2,
+	{population.RelGrandchild, population.RelOther}:      20,
+	{population.RelSibling, population.RelSibling}:       8,
+	{population.RelSibling, population.RelOther}:         30,
+	{population.RelOther, population.RelOther}:           2, // lodgers may both be married to someone at home
+	{population.RelHead, population.RelOther}:            1,
 }
 
 // coupleOdds returns the odds that members h and w are husband and wife.

@@ -81,7 +81,7 @@ func groupedByCouple(members []population.Member) bool {
 		switch m.Relation {
 		case population.RelChild:
 			mixed = mixed || later
-		case population.RelInLaw, population.RelGrandch:
+		case population.RelInLaw, population.RelGrandchild:
 			later = true
 		default:
 			continue

@@ -109,14 +109,14 @@ func TestInfer(t *testing.T) {
 	}
 }
 
-func TestState(t *testing.T) {
+func TestApplyStated(t *testing.T) {
 	list := members(t, `
 		Lê Văn An, head, m, 1980, married
 		Trần Thị Bình, spouse, f, 1984, married
 		Lê Văn Cảnh, child, m, 2006, single
 		Lê Thị Dung, child, f, 2016, single
 		Phạm Thị Ê, parent, f, 1958, widowed`)
-	stops := State(list, []Told{
+	stops := ApplyStated(list, []Stated{
 		{Spouse: Relative{Name: "Bình"}}, {}, {Mother: Relative{Name: "Ngô Thị Xa"}},
 		{Mother: Relative{Name: "Tran T. Binh"}, Parent: Relative{Name: "Lê Văn An"}}, {Relation: "Mẹ vợ"},
 	}, population.Date{Year: 2026})

@@ -16,7 +16,7 @@ type marriage struct {
 
 // marriageAt returns the interval that contains the last entry for which past is true. An entry
 // that names the spouse applies to the whole interval, even if it comes later.
-func marriageAt(history []population.Located, past func(population.Located) bool) marriage {
+func marriageAt(history []population.LiveEntry, past func(population.LiveEntry) bool) marriage {
 	m := marriage{from: math.MinInt32, until: math.MaxInt32}
 	var status population.Code
 	for i, l := range history {
@@ -49,7 +49,7 @@ func marriageAt(history []population.Located, past func(population.Located) bool
 
 // marriageOf returns the interval that contains p, a present or past state of a person.
 func marriageOf(b Book, p *population.Person) marriage {
-	return marriageAt(entriesOf(b, p.ID), func(l population.Located) bool { return l.Seq <= p.Last })
+	return marriageAt(entriesOf(b, p.ID), func(l population.LiveEntry) bool { return l.Seq <= p.Last })
 }
 
 // Spouse returns the inferred spouse of a married person whose Spouse field is 0, or a Link
@@ -84,7 +84,7 @@ const earlyArrival = 90
 
 // singleBefore reports whether a person had no spouse just before a marriage began.
 func singleBefore(b Book, p *population.Person, m marriage) bool {
-	before := slices.DeleteFunc(slices.Clone(entriesOf(b, p.ID)), func(l population.Located) bool { return l.Entry.When().Days() >= m.from-earlyArrival })
+	before := slices.DeleteFunc(slices.Clone(entriesOf(b, p.ID)), func(l population.LiveEntry) bool { return l.Entry.When().Days() >= m.from-earlyArrival })
 	return population.FoldPerson(p.ID, before).Marital != population.Married
 }
 
@@ -118,7 +118,7 @@ func Ended(b Book, p *population.Person) (End, bool) {
 	}
 	m := marriageOf(b, p)
 	for _, l := range entriesOf(b, spouse.ID) {
-		end := End{Spouse: spouse.ID, Date: l.Entry.When(), Period: population.PeriodIn(l.Entry)}
+		end := End{Spouse: spouse.ID, Date: l.Entry.When(), Period: population.EffectivePeriod(l.Entry)}
 		switch e := l.Entry.(type) {
 		case population.Death:
 			end.Status = population.Widowed
@@ -139,9 +139,9 @@ func Ended(b Book, p *population.Person) (End, bool) {
 }
 
 // marriedTo reports whether, just before entry, p was married to other or had no recorded spouse.
-func marriedTo(b Book, p *population.Person, entry population.Located, other population.ID) bool {
+func marriedTo(b Book, p *population.Person, entry population.LiveEntry, other population.ID) bool {
 	history := entriesOf(b, p.ID)
-	n := slices.IndexFunc(history, func(l population.Located) bool { return l.Seq == entry.Seq })
+	n := slices.IndexFunc(history, func(l population.LiveEntry) bool { return l.Seq == entry.Seq })
 	then := population.FoldPerson(p.ID, history[:n])
 	return then.Spouse == other || then.Spouse == 0
 }

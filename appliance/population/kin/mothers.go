@@ -31,7 +31,7 @@ func (f *family) absentMother(i int) float64 {
 	switch f.members[i].Relation {
 	case population.RelChild:
 		return 0.02 // a child of an earlier marriage
-	case population.RelGrandch:
+	case population.RelGrandchild:
 		// Left with the grandparents by a son, whose name the child bears, or by a daughter.
 		return 0.1 * (0.6*inherited(f.names[i], f.lineage()) + 0.4*nameChance)
 	case population.RelOther:
@@ -57,7 +57,7 @@ func (f *family) motherWeight(i, j int) float64 {
 		if woman.Relation == population.RelParent {
 			return f.motherOfHead(i, j, age)
 		}
-	case population.RelGrandch:
+	case population.RelGrandchild:
 		return f.motherOfGrandchild(i, j, age)
 	case population.RelOther:
 		// A lodger's child, or a nephew or niece.
@@ -138,7 +138,7 @@ func (f *family) motherOfChild(i, j int, age float64) float64 {
 // childBears reports whether a child or grandchild of the head has a family name.
 func (f *family) childBears(name string) bool {
 	for i, m := range f.members {
-		if (m.Relation == population.RelChild || m.Relation == population.RelGrandch) && name != "" && f.names[i] == name {
+		if (m.Relation == population.RelChild || m.Relation == population.RelGrandchild) && name != "" && f.names[i] == name {
 			return true
 		}
 	}
@@ -186,7 +186,7 @@ func (f *family) motherOfGrandchild(i, j int, age float64) float64 {
 	weight := age * everMarried(woman) * f.nameLikelihood(i, j)
 	switch woman.Relation {
 	case population.RelChild, population.RelInLaw:
-	case population.RelSibling, population.RelGrandch:
+	case population.RelSibling, population.RelGrandchild:
 		weight /= 2
 	case population.RelOther:
 		if f.spouse[j] < 0 {
@@ -195,7 +195,7 @@ func (f *family) motherOfGrandchild(i, j int, age float64) float64 {
 	default:
 		return 0
 	}
-	if s := f.spouse[i]; s >= 0 && f.members[s].Relation == population.RelGrandch && f.names[i] != f.lineage() {
+	if s := f.spouse[i]; s >= 0 && f.members[s].Relation == population.RelGrandchild && f.names[i] != f.lineage() {
 		return 0 // a grandchild's spouse
 	}
 	if f.byCouple && !f.listedUnder(i, j) {
@@ -208,7 +208,7 @@ func (f *family) motherOfGrandchild(i, j int, age float64) float64 {
 // between her and member i.
 func (f *family) listedUnder(i, j int) bool {
 	for k := j + 1; k < i; k++ {
-		if f.members[k].Relation != population.RelGrandch && k != f.spouse[j] {
+		if f.members[k].Relation != population.RelGrandchild && k != f.spouse[j] {
 			return false
 		}
 	}

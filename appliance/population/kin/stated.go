@@ -15,7 +15,7 @@ type Relative struct {
 }
 
 // Stated holds the relatives that a row of an imported list gives for a person.
-type Told struct {
+type Stated struct {
 	Mother, Father, Spouse Relative
 	Parent                 Relative // from a column for either parent
 	Relation               string   // to the head, as written
@@ -26,14 +26,14 @@ type Told struct {
 //
 // It returns entries that disable any inference that a row contradicts, for example for a child
 // whose named mother lives elsewhere. They must follow the household's entry.
-func State(members []population.Member, told []Told, day population.Date) (stops []population.InformationChanged) {
+func ApplyStated(members []population.Member, stated []Stated, day population.Date) (stops []population.InformationChanged) {
 	type slot struct {
 		person population.ID
 		field  population.Field
 	}
 	elsewhere := make(map[slot]bool)
 	for i := range members {
-		m, t := &members[i], told[i]
+		m, t := &members[i], stated[i]
 		find := func(r Relative, field population.Field) population.ID {
 			return findMember(members, r, func(o population.Member) bool { return mayBe(field, *m, o) })
 		}
@@ -54,7 +54,7 @@ func State(members []population.Member, told []Told, day population.Date) (stops
 		elsewhere[slot{m.ID, population.FieldSpouse}] = spouse == 0 && t.Spouse.Name != ""
 	}
 	for i := range members {
-		stateParentInLaw(members, i, told[i].Relation)
+		stateParentInLaw(members, i, stated[i].Relation)
 	}
 	for _, l := range Infer(members) {
 		if elsewhere[slot{l.Person, l.Field}] {
@@ -156,7 +156,7 @@ type Directory interface {
 // FindMother searches the whole register for the mother that a row names, and returns 0 unless
 // the match is certain. Names repeat within a commune, so a name alone is accepted only in the
 // child's own area.
-func FindMother(d Directory, child *population.Person, t Told) population.ID {
+func FindMother(d Directory, child *population.Person, t Stated) population.ID {
 	return find(d, child, population.FieldMother, t.Mother, func(mother *population.Person) bool {
 		husband := mother.Spouse
 		if husband == 0 {
@@ -168,7 +168,7 @@ func FindMother(d Directory, child *population.Person, t Told) population.ID {
 }
 
 // FindSpouse is like [FindMother] for the husband or wife that a row names.
-func FindSpouse(d Directory, p *population.Person, t Told) population.ID {
+func FindSpouse(d Directory, p *population.Person, t Stated) population.ID {
 	id := find(d, p, population.FieldSpouse, t.Spouse, func(*population.Person) bool { return false })
 	if other := d.Person(id); other == nil || other.Spouse != 0 && other.Spouse != p.ID {
 		return 0

@@ -15,7 +15,7 @@ type Figures struct {
 }
 
 // FoldFigures returns the figures among a month's live entries, which are sorted by sequence.
-func FoldFigures(p population.Period, live []population.Located) Figures {
+func FoldFigures(p population.Period, live []population.LiveEntry) Figures {
 	month := Figures{Period: p}
 	for _, l := range live {
 		if e, ok := l.Entry.(population.FiguresGiven); ok {
@@ -89,7 +89,7 @@ func (m *Map) figuresOf(month Figures, what population.Code, target bool) (own m
 		if f.What != what || f.Target != target || f.Hamlet == "" {
 			continue
 		}
-		if h := m.meant(f, month.Period); h == nil {
+		if h := m.hamletOf(f, month.Period); h == nil {
 			unknown[f.Hamlet] = f.Value
 		} else {
 			own[h] = f
@@ -99,7 +99,7 @@ func (m *Map) figuresOf(month Figures, what population.Code, target bool) (own m
 }
 
 // hamletOf returns the hamlet that a figure's name referred to when it was entered.
-func (m *Map) meant(f population.GivenFigure, p population.Period) *Hamlet {
+func (m *Map) hamletOf(f population.GivenFigure, p population.Period) *Hamlet {
 	known := func(n naming) bool { return n.name == f.Hamlet && n.seq < f.Seq }
 	if slices.ContainsFunc(m.hamlets, func(h *Hamlet) bool { return slices.ContainsFunc(h.names, known) }) {
 		return m.find(lastDay(p.Last()), known)

@@ -12,7 +12,7 @@ var Now population.Date
 
 // Entry is a live entry with the day on which it was recorded.
 type Entry struct {
-	population.Located
+	population.LiveEntry
 	Recorded population.Date // needed only for entries about users, which have no date
 }
 
@@ -108,20 +108,20 @@ func (m *Map) With(today population.Date, entries ...population.Entry) *Map {
 		if len(all) > 0 {
 			seq = all[len(all)-1].Seq + 1
 		}
-		all = append(all, Entry{population.Located{Seq: seq, Entry: e}, today})
+		all = append(all, Entry{population.LiveEntry{Seq: seq, Entry: e}, today})
 	}
 	return Fold(all)
 }
 
 func (m *Map) foldAreas() {
-	live := make(map[population.ID][]population.Located)
+	live := make(map[population.ID][]population.LiveEntry)
 	for _, l := range m.entries {
 		if e, ok := l.Entry.(population.AreaDefined); ok {
 			if live[e.ID] == nil {
 				m.areas[e.ID] = &area{id: e.ID}
 				m.order = append(m.order, m.areas[e.ID])
 			}
-			live[e.ID] = append(live[e.ID], l.Located)
+			live[e.ID] = append(live[e.ID], l.LiveEntry)
 		}
 	}
 	for _, a := range m.order {

@@ -75,7 +75,7 @@ func TestHamletHistory(t *testing.T) {
 }
 
 // Random changes, in either kind of entry, match a plain map of names on every past day.
-func TestChangesLeaveThePastAlone(t *testing.T) {
+func TestChangesDoNotAlterPastDays(t *testing.T) {
 	for seed := range uint64(100) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		names := make([]string, 6)
@@ -138,9 +138,9 @@ func TestFiguresFollowTheirHamlet(t *testing.T) {
 		{"typed under a freed name", []population.Entry{hamlet("A", day(7, 1), 2), hamlet("B", day(7, 1), 3), target("B", 9)}, "A", territory.Now, 45},
 	} {
 		entries := slices.Concat(base, tt.entries)
-		var live []population.Located
+		var live []population.LiveEntry
 		for i, e := range entries {
-			live = append(live, population.Located{Seq: uint64(i + 1), Entry: e})
+			live = append(live, population.LiveEntry{Seq: uint64(i + 1), Entry: e})
 		}
 		m := fold(entries...)
 		if got, _ := m.Figure(territory.FoldFigures(population.MonthPeriod(2026, 12), live), 111, true, m.Find(tt.hamlet, tt.on), tt.on); got != tt.want {
@@ -149,7 +149,7 @@ func TestFiguresFollowTheirHamlet(t *testing.T) {
 	}
 }
 
-func TestOldEntriesAssign(t *testing.T) {
+func TestLevel1EntriesAssignAreas(t *testing.T) {
 	user := func(n uint32, areas ...uint32) population.Entry {
 		return population.UserChanged{Number: n, Name: fmt.Sprint("U", n), Role: population.RoleCollaborator, Areas: ids(areas...)}
 	}

@@ -97,7 +97,7 @@ func ParseRecoveryCode(s string) (RecoveryCode, error) {
 	}
 	c := RecoveryCode{string(text)}
 	for g, group := range c.Groups() {
-		if !GroupRight(g, group) {
+		if !ValidGroup(g, group) {
 			return RecoveryCode{}, &CodeError{Group: g + 1, What: "a character is wrong, or it is not group " + fmt.Sprint(g+1)}
 		}
 	}
@@ -105,7 +105,7 @@ func ParseRecoveryCode(s string) (RecoveryCode, error) {
 }
 
 // ValidGroup reports whether group has the right check character for group n (0 to 4) of a code.
-func GroupRight(n int, group string) bool {
+func ValidGroup(n int, group string) bool {
 	if n < 0 || n >= codeGroups || len(group) != groupSize {
 		return false
 	}

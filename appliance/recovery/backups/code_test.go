@@ -30,7 +30,7 @@ func TestCodeOfVersion1(t *testing.T) {
 	}
 }
 
-func TestACodeIsReadAsPeopleTypeIt(t *testing.T) {
+func TestParseRecoveryCodeIgnoresFormatting(t *testing.T) {
 	c, err := backups.NewRecoveryCode(rand.Reader)
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +45,7 @@ func TestACodeIsReadAsPeopleTypeIt(t *testing.T) {
 	}
 }
 
-func TestATypingErrorIsNamedByItsGroup(t *testing.T) {
+func TestCodeErrorNamesGroup(t *testing.T) {
 	c := fixedCode(t)
 	text := strings.Join(func() []string { g := c.Groups(); return g[:] }(), "")
 	for i := range text {
@@ -84,7 +84,7 @@ func wantGroup(t *testing.T, typed string, group int) {
 	}
 }
 
-func TestACodeDoesNotShowItself(t *testing.T) {
+func TestRecoveryCodeIsNotPrinted(t *testing.T) {
 	c := fixedCode(t)
 	var b bytes.Buffer
 	slog.New(slog.NewTextHandler(&b, nil)).Info("x", "code", c)

@@ -14,12 +14,12 @@ func SealCheaply(k store.Keys, c RecoveryCode, rand io.Reader) ([]byte, error) {
 }
 
 // Surplus is Policy.surplus.
-func (p Policy) Surplus(list []Copy) []Copy { return p.surplus(list) }
+func (p Policy) Surplus(list []Backup) []Backup { return p.surplus(list) }
 
 // ParseCopy is parseBackup; Marshal is marshal.
-var ParseCopy = parseCopy
+var ParseCopy = parseBackup
 
-func (c Copy) Marshal() ([]byte, error) { return c.marshal() }
+func (c Backup) Marshal() ([]byte, error) { return c.marshal() }
 
 // ParseStatus is parseStatus.
 var ParseStatus = parseStatus

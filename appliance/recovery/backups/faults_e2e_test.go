@@ -12,8 +12,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-func TestClerksSaveWhileTheNightCopies(t *testing.T) {
-	w := newWorld(t, nil)
+func TestWritesDuringNightlyBackup(t *testing.T) {
+	w := newFixture(t, nil)
 	w.record(t, 30)
 	stop := make(chan struct{})
 	var clerks sync.WaitGroup
@@ -35,8 +35,8 @@ func TestClerksSaveWhileTheNightCopies(t *testing.T) {
 	}
 	for range 3 {
 		w.now = w.now.Add(24 * time.Hour)
-		st, err := w.night.Once(context.Background())
-		if err != nil || st.Places[0].Proven != backups.Restored {
+		st, err := w.night.RunOnce(context.Background())
+		if err != nil || st.Places[0].Verified != backups.VerifiedByRestore {
 			t.Errorf("%v: %+v", err, st)
 		}
 	}

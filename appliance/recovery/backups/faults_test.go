@@ -113,14 +113,14 @@ func (f pulledFile) Read(b []byte) (int, error) {
 }
 
 // folder returns the station's folder in a target.
-func (w *world) folder(place string) string {
+func (w *fixture) folder(place string) string {
 	g := w.s.Genesis()
 	return filepath.Join(place, backups.FolderName(g.Origin.Station, g.Key))
 }
 
-func (w *world) copies(t *testing.T, place string) []backups.Copy {
+func (w *fixture) copies(t *testing.T, place string) []backups.Backup {
 	t.Helper()
-	list, bad, err := backups.Copies(nil, w.folder(place))
+	list, bad, err := backups.List(nil, w.folder(place))
 	if err != nil || len(bad) > 0 {
 		t.Fatalf("copies: %v, bad %v", err, bad)
 	}
@@ -128,7 +128,7 @@ func (w *world) copies(t *testing.T, place string) []backups.Copy {
 }
 
 // whole fails the test unless every backup in a target verifies.
-func (w *world) whole(t *testing.T, place string) {
+func (w *fixture) whole(t *testing.T, place string) {
 	t.Helper()
 	for _, c := range w.copies(t, place) {
 		src, dir := c.FS()
@@ -138,9 +138,9 @@ func (w *world) whole(t *testing.T, place string) {
 	}
 }
 
-func TestAStickPulledAtAnyMomentKeepsItsEarlierCopies(t *testing.T) {
+func TestUnpluggedDriveKeepsEarlierBackups(t *testing.T) {
 	var p *pulled
-	w := newWorld(t, func(w *world, o *backups.Options) {
+	w := newFixture(t, func(w *fixture, o *backups.Options) {
 		p = &pulled{FS: vfs.OS, stick: w.stick}
 		p.left.Store(1 << 40)
 		o.FS, o.Keep = p, backups.Policy{Days: 2}
@@ -164,15 +164,15 @@ func TestAStickPulledAtAnyMomentKeepsItsEarlierCopies(t *testing.T) {
 		w.record(t, 2)
 		before := len(w.copies(t, w.stick))
 		p.left.Store(cut)
-		st, err := w.night.Once(context.Background())
+		st, err := w.night.RunOnce(context.Background())
 		p.left.Store(1 << 40)
 		if err == nil && cut < 10 {
 			t.Fatalf("cut at %d of %d: no error", cut, steps)
 		}
-		if st.Places[0].Proven != backups.Restored {
+		if st.Places[0].Verified != backups.VerifiedByRestore {
 			t.Fatalf("cut at %d: the copy on the disk suffers: %+v", cut, st.Places[0])
 		}
-		if err != nil && st.Places[1].Problem == backups.Fine {
+		if err != nil && st.Places[1].Problem == backups.NoProblem {
 			t.Fatalf("cut at %d: %v, and nothing is said: %+v", cut, err, st.Places[1])
 		}
 		if now := len(w.copies(t, w.stick)); now < min(before, 2) {
@@ -181,7 +181,7 @@ func TestAStickPulledAtAnyMomentKeepsItsEarlierCopies(t *testing.T) {
 		w.whole(t, w.stick)
 	}
 	w.now = w.now.Add(24 * time.Hour)
-	if st := w.once(t); st.Places[1].Proven != backups.Read || st.Places[1].Copies != 2 {
+	if st := w.once(t); st.Places[1].Verified != backups.VerifiedByRead || st.Places[1].Copies != 2 {
 		t.Errorf("after all: %+v", st.Places[1])
 	}
 	w.whole(t, w.stick)
@@ -201,9 +201,9 @@ func (n *narrow) Free(dir string) (uint64, error) {
 	return n.FS.Free(dir)
 }
 
-func TestAFullStickIsSaidBeforehandAndLosesNothing(t *testing.T) {
+func TestFullDriveIsReportedBeforeWriting(t *testing.T) {
 	var f *narrow
-	w := newWorld(t, func(w *world, o *backups.Options) {
+	w := newFixture(t, func(w *fixture, o *backups.Options) {
 		f = &narrow{FS: vfs.OS, dir: w.stick, free: 1 << 40}
 		o.FS = f
 	})
@@ -212,18 +212,18 @@ func TestAFullStickIsSaidBeforehandAndLosesNothing(t *testing.T) {
 	w.now = w.now.Add(24 * time.Hour)
 	w.record(t, 20)
 	f.free = 4 << 20
-	st, err := w.night.Once(context.Background())
-	if !errors.Is(err, backups.ErrNoRoom) || st.Places[1].Problem != backups.NoRoom || st.Places[0].Problem != backups.Fine {
+	st, err := w.night.RunOnce(context.Background())
+	if !errors.Is(err, backups.ErrNoSpace) || st.Places[1].Problem != backups.NoSpace || st.Places[0].Problem != backups.NoProblem {
 		t.Fatalf("%v: %+v", err, st)
 	}
-	if len(w.copies(t, w.stick)) != 1 || st.Places[1].Proven != backups.Read {
+	if len(w.copies(t, w.stick)) != 1 || st.Places[1].Verified != backups.VerifiedByRead {
 		t.Errorf("the copy that was there: %+v", st.Places[1])
 	}
 	w.whole(t, w.stick)
 
 	f.dir = filepath.Dir(w.targets[0].Dir) // now the disk of the station is full, and the stick is not
-	st, err = w.night.Once(context.Background())
-	if !errors.Is(err, backups.ErrNoRoom) || st.Places[0].Problem != backups.NoRoom || st.Places[1].Proven != backups.Restored {
+	st, err = w.night.RunOnce(context.Background())
+	if !errors.Is(err, backups.ErrNoSpace) || st.Places[0].Problem != backups.NoSpace || st.Places[1].Verified != backups.VerifiedByRestore {
 		t.Fatalf("%v: %+v", err, st)
 	}
 }
@@ -242,7 +242,7 @@ func flip(t *testing.T, name string) {
 }
 
 // pool lists the files in a target's pool.
-func (w *world) pool(t *testing.T, place string) []string {
+func (w *fixture) pool(t *testing.T, place string) []string {
 	t.Helper()
 	list, err := filepath.Glob(filepath.Join(w.folder(place), "pool", "*", "*"))
 	if err != nil || len(list) == 0 {
@@ -252,13 +252,13 @@ func (w *world) pool(t *testing.T, place string) []string {
 }
 
 func TestADamagedBackupIsFoundByRestoringIt(t *testing.T) {
-	w := newWorld(t, nil)
+	w := newFixture(t, nil)
 	w.record(t, 30)
 	w.once(t)
 	local := w.targets[0].Dir
-	o := backups.ProofOptions{KeyFile: w.o.KeyFile, Work: filepath.Join(w.root, "work")}
+	o := backups.VerifyOptions{KeyFile: w.o.KeyFile, Work: filepath.Join(w.root, "work")}
 	good := w.copies(t, local)[0]
-	if p, err := backups.Prove(context.Background(), good, o); err != nil || !p.Compared || p.State != good.State || p.Seq != 31 {
+	if p, err := backups.VerifyByRestore(context.Background(), good, o); err != nil || !p.Compared || p.State != good.State || p.Seq != 31 {
 		t.Fatalf("a good one: %+v, %v", p, err)
 	}
 	for _, name := range w.pool(t, local) {
@@ -267,13 +267,13 @@ func TestADamagedBackupIsFoundByRestoringIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		flip(t, name)
-		if _, err := backups.Prove(context.Background(), good, o); !errors.Is(err, store.ErrBadBackup) {
+		if _, err := backups.VerifyByRestore(context.Background(), good, o); !errors.Is(err, store.ErrBadBackup) {
 			t.Errorf("a bit of %s flipped: %v", filepath.Base(name), err)
 		}
 		if err := os.Remove(name); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := backups.Prove(context.Background(), good, o); !errors.Is(err, store.ErrBadBackup) {
+		if _, err := backups.VerifyByRestore(context.Background(), good, o); !errors.Is(err, store.ErrBadBackup) {
 			t.Errorf("%s lost: %v", filepath.Base(name), err)
 		}
 		if err := os.WriteFile(name, kept, 0o600); err != nil {
@@ -282,7 +282,7 @@ func TestADamagedBackupIsFoundByRestoringIt(t *testing.T) {
 	}
 	wrong := good
 	wrong.State.Hash[0] ^= 1
-	if _, err := backups.Prove(context.Background(), wrong, o); !errors.Is(err, backups.ErrDiffers) {
+	if _, err := backups.VerifyByRestore(context.Background(), wrong, o); !errors.Is(err, backups.ErrDiffers) {
 		t.Errorf("another register than stated: %v", err)
 	}
 	if left, _ := filepath.Glob(filepath.Join(o.Work, "*")); len(left) > 0 {
@@ -290,8 +290,8 @@ func TestADamagedBackupIsFoundByRestoringIt(t *testing.T) {
 	}
 }
 
-func TestDamageInThePoolIsMendedTheNextNight(t *testing.T) {
-	w := newWorld(t, nil)
+func TestNextBackupRepairsPool(t *testing.T) {
+	w := newFixture(t, nil)
 	w.record(t, 30)
 	w.once(t)
 	for _, tg := range w.targets {
@@ -300,9 +300,9 @@ func TestDamageInThePoolIsMendedTheNextNight(t *testing.T) {
 		}
 	}
 	w.now = w.now.Add(24 * time.Hour)
-	st, err := w.night.Once(context.Background())
+	st, err := w.night.RunOnce(context.Background())
 	for _, p := range st.Places {
-		if p.Proven == backups.Not || p.Sequence != 31 {
+		if p.Verified == backups.Unverified || p.Sequence != 31 {
 			t.Errorf("not mended: %+v, %v", p, err)
 		}
 	}
@@ -315,8 +315,8 @@ func TestDamageInThePoolIsMendedTheNextNight(t *testing.T) {
 	}
 }
 
-func TestAnOlderCopyThatRottedIsNamedOnceAWeek(t *testing.T) {
-	w := newWorld(t, nil)
+func TestWeeklyCheckFindsCorruptOldBackup(t *testing.T) {
+	w := newFixture(t, nil)
 	w.record(t, 10)
 	w.once(t)
 	old := w.copies(t, w.stick)[0]
@@ -337,11 +337,11 @@ func TestAnOlderCopyThatRottedIsNamedOnceAWeek(t *testing.T) {
 	}
 	flip(t, own)
 	w.now = w.now.Add(8 * 24 * time.Hour)
-	st, err := w.night.Once(context.Background())
-	if !errors.Is(err, store.ErrBadBackup) || st.Places[1].Problem != backups.Damaged || st.Places[1].Proven != backups.Read {
+	st, err := w.night.RunOnce(context.Background())
+	if !errors.Is(err, store.ErrBadBackup) || st.Places[1].Problem != backups.Damaged || st.Places[1].Verified != backups.VerifiedByRead {
 		t.Fatalf("%v: %+v", err, st.Places[1])
 	}
-	if st.Places[0].Problem != backups.Fine {
+	if st.Places[0].Problem != backups.NoProblem {
 		t.Errorf("the other place: %+v", st.Places[0])
 	}
 }

@@ -58,8 +58,8 @@ func TestSealedKeysOfVersion1StillOpen(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(got, keys) {
 		t.Errorf("opened: %v", err)
 	}
-	info, err := backups.ReadSealed(b)
-	if err != nil || info != (backups.SealedInfo{Station: 7, Epoch: 1}) {
+	info, err := backups.ParseKeysInfo(b)
+	if err != nil || info != (backups.KeysInfo{Station: 7, Epoch: 1}) {
 		t.Errorf("read without the code: %+v, %v", info, err)
 	}
 }
@@ -80,20 +80,20 @@ func TestSealedKeysOpenWithTheirCodeOnly(t *testing.T) {
 	for i := range b {
 		bad := bytes.Clone(b)
 		bad[i] ^= 1
-		if _, err := backups.OpenKeys(bad, code); !errors.Is(err, backups.ErrBadSealed) {
+		if _, err := backups.OpenKeys(bad, code); !errors.Is(err, backups.ErrBadKeysFile) {
 			t.Errorf("byte %d flipped: %v", i, err)
 		}
 		if i >= len(b)-4 {
 			continue
 		}
 		// somebody who mends the checksum gains nothing
-		if _, err := backups.OpenKeys(summed(bad), code); !errors.Is(err, backups.ErrBadSealed) && !errors.Is(err, backups.ErrWrongCode) {
+		if _, err := backups.OpenKeys(summed(bad), code); !errors.Is(err, backups.ErrBadKeysFile) && !errors.Is(err, backups.ErrWrongCode) {
 			t.Errorf("byte %d changed: %v", i, err)
 		}
 	}
 	huge := bytes.Clone(b)
 	binary.BigEndian.PutUint32(huge[20:], 1<<31) // 2 TiB of memory
-	if _, err := backups.OpenKeys(summed(huge), code); !errors.Is(err, backups.ErrBadSealed) {
+	if _, err := backups.OpenKeys(summed(huge), code); !errors.Is(err, backups.ErrBadKeysFile) {
 		t.Errorf("a cost nobody can pay: %v", err)
 	}
 	if _, err := backups.SealKeys(keys, backups.RecoveryCode{}, bytes.NewReader(make([]byte, 28))); err == nil {
@@ -113,11 +113,11 @@ func FuzzReadSealed(f *testing.F) {
 	}
 	f.Add(b)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if info, err := backups.ReadSealed(b); err == nil && (info.Station == 0 || len(b) != backups.SealedSize) {
+		if info, err := backups.ParseKeysInfo(b); err == nil && (info.Station == 0 || len(b) != backups.KeysFileSize) {
 			t.Errorf("read %+v", info)
 		}
-		if len(b) == backups.SealedSize {
-			_, _ = backups.ReadSealed(summed(b))
+		if len(b) == backups.KeysFileSize {
+			_, _ = backups.ParseKeysInfo(summed(b))
 		}
 	})
 }
@@ -148,8 +148,8 @@ func TestInfoOfVersion1StillReads(t *testing.T) {
 	}
 }
 
-func fixedCopy() backups.Copy {
-	return backups.Copy{Number: 3, Manifest: store.Manifest{Version: 1, Station: 7, Epoch: 1, Mint: 12, Unit: "23764", Seq: 41,
+func fixedCopy() backups.Backup {
+	return backups.Backup{Number: 3, Manifest: store.Manifest{Version: 1, Station: 7, Epoch: 1, Mint: 12, Unit: "23764", Seq: 41,
 		Made:  "2026-03-02T20:00:00Z",
 		Files: []store.ManifestFile{{Name: "journal/e1/lane0/genesis.txg", Size: 200}}},
 		State: store.State{Fold: 1, Rows: 500, Hash: journal.Hash{1, 2, 3}}}
@@ -183,10 +183,10 @@ func TestCopyOfVersion1StillReads(t *testing.T) {
 }
 
 func TestStatusOfVersion1StillReads(t *testing.T) {
-	st := backups.Status{Version: 1, Station: 7, Tried: day1, Places: []backups.PlaceStatus{{Dir: "/media/a/tramxa-backup", Label: "KINGSTON",
-		Kind: backups.Stick, There: true, Copies: 3, Bytes: 12345, Sequence: 41, Made: day1, Proven: backups.Restored, ProvenAt: day1,
-		Oldest: day1.Add(-time.Hour), Problem: backups.NoRoom, Error: "no room", HasKeys: true}}}
-	b, err := store.Seal(st)
+	st := backups.Status{Version: 1, Station: 7, Tried: day1, Places: []backups.TargetStatus{{Dir: "/media/a/tramxa-backup", Label: "KINGSTON",
+		Kind: backups.USB, There: true, Copies: 3, Bytes: 12345, Sequence: 41, Made: day1, Verified: backups.VerifiedByRestore, VerifiedAt: day1,
+		Oldest: day1.Add(-time.Hour), Problem: backups.NoSpace, Error: "no room", HasKeys: true}}}
+	b, err := store.EncodeJSON(st)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,13 +31,13 @@ var frozen = []struct {
 	{"testdata/commune1", 206, freezeCommune}, // entries of every kind of version 1, accounts, an access log
 }
 
-func TestPlacesOfEarlierVersionsAreRestored(t *testing.T) {
+func TestRestoreBackupsOfEarlierVersions(t *testing.T) {
 	for _, f := range frozen {
 		t.Run(filepath.Base(f.dir), func(t *testing.T) {
 			if _, err := os.Stat(f.dir); *update && errors.Is(err, fs.ErrNotExist) {
 				f.make(t, f.dir)
 			}
-			list, err := backups.Look(nil, f.dir)
+			list, err := backups.Find(nil, f.dir)
 			if err != nil || len(list) != 1 {
 				t.Fatalf("%v, %v", list, err)
 			}
@@ -50,7 +50,7 @@ func TestPlacesOfEarlierVersionsAreRestored(t *testing.T) {
 				t.Errorf("genesis: %v", err)
 			}
 			work := tempDir(t)
-			p, err := backups.Prove(context.Background(), c, backups.ProofOptions{KeyFile: keyOf(t, c, work), Work: work})
+			p, err := backups.VerifyByRestore(context.Background(), c, backups.VerifyOptions{KeyFile: keyOf(t, c, work), Work: work})
 			if err != nil || p.Seq != f.seq {
 				t.Fatalf("%+v, %v", p, err)
 			}
@@ -66,9 +66,9 @@ func TestPlacesOfEarlierVersionsAreRestored(t *testing.T) {
 }
 
 // keyOf decrypts a backup's keys with the frozen code and writes them to a file.
-func keyOf(t *testing.T, c backups.Copy, work string) (file string) {
+func keyOf(t *testing.T, c backups.Backup, work string) (file string) {
 	t.Helper()
-	b, err := c.Sealed()
+	b, err := c.EncryptedKeys()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +101,7 @@ func frozenState(t *testing.T, dir string, level uint32) string {
 
 func freezePlace(t *testing.T, to string) {
 	t.Helper()
-	w := newWorld(t, nil)
+	w := newFixture(t, nil)
 	w.record(t, 12)
 	w.freeze(t, to)
 }
@@ -109,8 +109,8 @@ func freezePlace(t *testing.T, to string) {
 // freezeCommune freezes a synthetic commune of 200 persons, with every kind of entry.
 func freezeCommune(t *testing.T, to string) {
 	t.Helper()
-	w := newWorldIn(t, tempDir(t), 8<<10, nil)
-	c := synthetic.New(synthetic.Options{Seed: 11, Persons: 200, Mint: 12, Unit: 23764, Errors: synthetic.Published()})
+	w := newFixtureIn(t, tempDir(t), 8<<10, nil)
+	c := synthetic.New(synthetic.Options{Seed: 11, Persons: 200, Mint: 12, Unit: 23764, Errors: synthetic.PublishedRates()})
 	for _, e := range c.Areas {
 		w.enter(t, e)
 	}
@@ -139,7 +139,7 @@ func freezeCommune(t *testing.T, to string) {
 }
 
 // rarer writes the kinds of entry that the synthetic commune lacks.
-func (w *world) rarer(t *testing.T) {
+func (w *fixture) rarer(t *testing.T) {
 	t.Helper()
 	day, period := population.Date{Year: 2031, Month: 2, Day: 3}, population.MonthPeriod(2031, 2)
 	var house, other *population.Household
@@ -183,7 +183,7 @@ func (w *world) rarer(t *testing.T) {
 }
 
 // nextID returns the next unused id.
-func (w *world) nextID(t *testing.T) (next population.ID) {
+func (w *fixture) nextID(t *testing.T) (next population.ID) {
 	t.Helper()
 	stop := errors.New("nothing is written")
 	_, err := w.s.Update(context.Background(), func(tx *store.Tx) error {
@@ -197,7 +197,7 @@ func (w *world) nextID(t *testing.T) (next population.ID) {
 }
 
 // enter writes an entry.
-func (w *world) enter(t *testing.T, e population.Entry) (seq uint64) {
+func (w *fixture) enter(t *testing.T, e population.Entry) (seq uint64) {
 	t.Helper()
 	w.n++
 	_, err := w.s.Update(context.Background(), func(tx *store.Tx) error {
@@ -217,7 +217,7 @@ func (w *world) enter(t *testing.T, e population.Entry) (seq uint64) {
 }
 
 // kindsMissing lists the kinds of which the journal has no entry.
-func (w *world) kindsMissing(t *testing.T) (missing string) {
+func (w *fixture) kindsMissing(t *testing.T) (missing string) {
 	t.Helper()
 	seen := map[population.Kind]bool{}
 	err := w.s.Journal(journal.LaneRegister).Read(context.Background(), 1, func(r journal.Record) error {
@@ -237,13 +237,13 @@ func (w *world) kindsMissing(t *testing.T) (missing string) {
 }
 
 // freeze makes a backup and stores it, with its expected state, in testdata.
-func (w *world) freeze(t *testing.T, to string) {
+func (w *fixture) freeze(t *testing.T, to string) {
 	t.Helper()
 	sealed, err := backups.SealKeys(w.s.Keys(), fixedCode(t), rand32{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(w.o.Dir, backups.SealedName), sealed, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(w.o.Dir, backups.KeysFileName), sealed, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	w.now = w.now.Add(time.Hour)

@@ -40,7 +40,7 @@ func (i Info) Marshal() ([]byte, error) {
 	if err := i.check(); err != nil {
 		return nil, err
 	}
-	return store.Seal(i)
+	return store.EncodeJSON(i)
 }
 
 // ParseInfo decodes the output of Info.Marshal. The error wraps ErrBadInfo or journal.ErrNewer.
@@ -48,11 +48,11 @@ func ParseInfo(b []byte) (Info, error) {
 	if len(b) > maxInfo {
 		return Info{}, fmt.Errorf("%w: %d bytes", ErrBadInfo, len(b))
 	}
-	if err := store.NewerSealed(b, infoVersion); err != nil {
+	if err := store.CheckFileVersion(b, infoVersion); err != nil {
 		return Info{}, fmt.Errorf("%s: %w", InfoName, err)
 	}
 	var i Info
-	if err := store.Unseal(b, &i); err != nil {
+	if err := store.DecodeJSON(b, &i); err != nil {
 		return Info{}, fmt.Errorf("%w: %w", ErrBadInfo, err)
 	}
 	return i, i.check()

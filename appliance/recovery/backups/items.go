@@ -16,7 +16,7 @@ import (
 )
 
 // file returns the contents of a small file in the backup, or nil if it cannot be read.
-func (c Copy) file(name string) []byte {
+func (c Backup) file(name string) []byte {
 	i, ok := slices.BinarySearchFunc(c.Manifest.Files, name, func(f store.ManifestFile, name string) int { return strings.Compare(f.Name, name) })
 	if !ok {
 		return nil
@@ -33,7 +33,7 @@ func (c Copy) file(name string) []byte {
 }
 
 // filesIn returns the readable files with the given name in the backups, in list order.
-func filesIn(list []Copy, name string) iter.Seq[[]byte] {
+func filesIn(list []Backup, name string) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for _, c := range list {
 			if b := c.file(name); b != nil && !yield(b) {
@@ -45,7 +45,7 @@ func filesIn(list []Copy, name string) iter.Seq[[]byte] {
 
 // withoutLastGood removes from surplus, for each item that is damaged at the station, the
 // newest backup in which that item is intact. all lists the target's backups, oldest first.
-func withoutLastGood(surplus, all []Copy, inv *inventory.Inventory) []Copy {
+func withoutLastGood(surplus, all []Backup, inv *inventory.Inventory) []Backup {
 	ledgers := make(map[int][]byte)
 	for _, c := range all {
 		ledgers[c.Number] = c.file(inventory.LedgerName)
@@ -56,7 +56,7 @@ func withoutLastGood(surplus, all []Copy, inv *inventory.Inventory) []Copy {
 				return nil
 			}
 			if b := c.file(p.Name); b != nil && inv.Verify(p.Name, b) == nil && !inventory.Flagged(ledgers[c.Number], p.Name) {
-				surplus = slices.DeleteFunc(surplus, func(s Copy) bool { return s.Number == c.Number })
+				surplus = slices.DeleteFunc(surplus, func(s Backup) bool { return s.Number == c.Number })
 				break
 			}
 		}
@@ -73,14 +73,14 @@ type Repair struct {
 // RepairItems restores a station's damaged and missing inventory items from its backups in
 // list, and returns the changes. The inventory lists the remaining problems. An intact item is
 // never replaced.
-func RepairItems(ctx context.Context, s *store.Store, list []Copy) ([]Repair, error) {
+func RepairItems(ctx context.Context, s *store.Store, list []Backup) ([]Repair, error) {
 	problems, err := s.CheckItems(ctx)
 	if err != nil {
 		return nil, err
 	}
 	origin, inv := s.Origin(), s.Inventory()
-	list = slices.DeleteFunc(slices.Clone(list), func(c Copy) bool { return c.Manifest.Station != origin.Station || c.Manifest.Epoch != origin.Epoch })
-	slices.SortStableFunc(list, func(a, b Copy) int { // newest first; timestamps only break ties
+	list = slices.DeleteFunc(slices.Clone(list), func(c Backup) bool { return c.Manifest.Station != origin.Station || c.Manifest.Epoch != origin.Epoch })
+	slices.SortStableFunc(list, func(a, b Backup) int { // newest first; timestamps only break ties
 		return cmp.Or(cmp.Compare(b.Manifest.Seq, a.Manifest.Seq), cmp.Compare(b.Manifest.Access, a.Manifest.Access), b.Made().Compare(a.Made()), b.Number-a.Number)
 	})
 	names, err := unnoticed(inv, list)
@@ -107,7 +107,7 @@ func RepairItems(ctx context.Context, s *store.Store, list []Copy) ([]Repair, er
 // unnoticed returns the items that a backup has but that are missing or shorter at the station.
 // They may have been lost before the station had a ledger. Phones are excluded, because unused
 // invitations are deleted on purpose.
-func unnoticed(inv *inventory.Inventory, list []Copy) (names []string, err error) {
+func unnoticed(inv *inventory.Inventory, list []Backup) (names []string, err error) {
 	wanted := func(k *inventory.Kind) bool {
 		return k.Managed() && k.Backup && k.Class == inventory.Durable && k.ID != inventory.Phone
 	}

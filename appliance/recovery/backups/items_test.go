@@ -22,7 +22,7 @@ func noError(t *testing.T, err error) {
 }
 
 // saveRow adds a row to the slip of an area in March 2026, and returns the slip's file.
-func (w *world) saveRow(t *testing.T, area population.ID, ref string) string {
+func (w *fixture) saveRow(t *testing.T, area population.ID, ref string) string {
 	key := w.s.Keys().Data.Bytes
 	slips, err := slip.Open(slip.Options{Dir: w.o.Dir, Key: key[:], Ledger: w.s.Inventory()})
 	noError(t, err)
@@ -35,7 +35,7 @@ func (w *world) saveRow(t *testing.T, area population.ID, ref string) string {
 // TestDamagedItemKeepsItsGoodCopy damages a slip that is intact only on the USB drive, which
 // retains one backup and receives it from a target that never had the intact slip.
 func TestDamagedItemKeepsItsGoodCopy(t *testing.T) {
-	w := newWorld(t, func(_ *world, o *backups.Options) { o.Keep = backups.Policy{Days: 1} })
+	w := newFixture(t, func(_ *fixture, o *backups.Options) { o.Keep = backups.Policy{Days: 1} })
 	w.record(t, 1)
 	name := w.saveRow(t, 1, "a")
 	both := w.targets
@@ -45,15 +45,15 @@ func TestDamagedItemKeepsItsGoodCopy(t *testing.T) {
 	flip(t, filepath.Join(w.o.Dir, name))
 	w.targets, w.now = both, w.now.Add(24*time.Hour)
 	for _, p := range w.once(t).Places {
-		if p.Problem != backups.Incomplete || p.Proven == backups.Not {
-			t.Errorf("%s: problem %q, proven %q", p.Dir, p.Problem, p.Proven)
+		if p.Problem != backups.Incomplete || p.Verified == backups.Unverified {
+			t.Errorf("%s: problem %q, proven %q", p.Dir, p.Problem, p.Verified)
 		}
 	}
 	list := w.copies(t, w.stick)
 	if len(list) != 2 {
 		t.Fatalf("the stick has %d copies, want the good one and the new one", len(list))
 	}
-	proof, err := backups.Prove(t.Context(), list[1], backups.ProofOptions{KeyFile: w.o.KeyFile, Work: w.root})
+	proof, err := backups.VerifyByRestore(t.Context(), list[1], backups.VerifyOptions{KeyFile: w.o.KeyFile, Work: w.root})
 	if err != nil || len(proof.Items) != 1 {
 		t.Errorf("the new copy lacks %v, %v", []inventory.Problem(proof.Items), err)
 	}
@@ -62,13 +62,13 @@ func TestDamagedItemKeepsItsGoodCopy(t *testing.T) {
 		t.Fatalf("RepairItems = %v, %v", done, err)
 	}
 	w.now = w.now.Add(24 * time.Hour)
-	if st := w.once(t); st.Places[0].Problem != backups.Fine || len(w.copies(t, w.stick)) != 1 {
+	if st := w.once(t); st.Places[0].Problem != backups.NoProblem || len(w.copies(t, w.stick)) != 1 {
 		t.Errorf("after the repair: %+v", st)
 	}
 }
 
 func TestDamagedItemInBackupDoesNotBlockRestore(t *testing.T) {
-	w := newWorld(t, nil)
+	w := newFixture(t, nil)
 	w.record(t, 1)
 	bad, good := w.saveRow(t, 1, "a"), w.saveRow(t, 2, "b")
 	dir := filepath.Join(w.root, "copy")

@@ -16,10 +16,10 @@ import (
 	"tramxa/appliance/store"
 )
 
-// newerCopy adds a backup of a newer version to a target, with a pool file that only it references.
-func newerCopy(t *testing.T, folder string, number string) {
+// checkVersion adds a backup of a newer version to a target, with a pool file that only it references.
+func checkVersion(t *testing.T, folder string, number string) {
 	t.Helper()
-	b, err := store.Seal(map[string]any{"version": 2, "number": 9, "pieces": []string{"ffee"}})
+	b, err := store.EncodeJSON(map[string]any{"version": 2, "number": 9, "pieces": []string{"ffee"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,41 +49,41 @@ func listing(t *testing.T, dir string) string {
 
 // TestTargetOfNewerVersionIsNotModified checks that nothing is written or pruned where a
 // backup's pool files are unknown.
-func TestAPlaceOfANewerProgramIsLeftAlone(t *testing.T) {
-	w := newWorld(t, nil)
+func TestTargetOfNewerVersionIsNotModified(t *testing.T) {
+	w := newFixture(t, nil)
 	w.record(t, 20)
 	w.once(t)
-	newerCopy(t, w.folder(w.stick), "000009")
+	checkVersion(t, w.folder(w.stick), "000009")
 	before := listing(t, w.stick)
 	w.record(t, 20)
 	w.now = w.now.Add(24 * time.Hour)
-	st, err := w.night.Once(context.Background())
+	st, err := w.night.RunOnce(context.Background())
 	if !errors.Is(err, journal.ErrNewer) || !strings.Contains(err.Error(), "hint: ") {
 		t.Errorf("the night says %v", err)
 	}
-	if local, stick := st.Places[0], st.Places[1]; local.Copies != 2 || local.Problem != backups.Fine || stick.Problem != backups.Failed || stick.Error == "" {
+	if local, stick := st.Places[0], st.Places[1]; local.Copies != 2 || local.Problem != backups.NoProblem || stick.Problem != backups.Failed || stick.Error == "" {
 		t.Errorf("%+v", st)
 	}
-	if err := w.night.Carry(context.Background(), w.targets[1:]); !errors.Is(err, journal.ErrNewer) {
+	if err := w.night.CopyNewest(context.Background(), w.targets[1:]); !errors.Is(err, journal.ErrNewer) {
 		t.Errorf("carried: %v", err)
 	}
 	if after := listing(t, w.stick); after != before {
 		t.Errorf("the stick was changed:\n%s\nit was\n%s", after, before)
 	}
-	list, err := backups.Look(nil, w.stick)
+	list, err := backups.Find(nil, w.stick)
 	if !errors.Is(err, journal.ErrNewer) || len(list) != 1 || list[0].Number != 1 {
 		t.Errorf("looked: %d copies, %v", len(list), err)
 	}
 }
 
 // TestNewerManifestIsNotDamage checks that such a backup's files stay in the pool.
-func TestALaterManifestInACopyIsNotDamage(t *testing.T) {
-	w := newWorld(t, nil)
+func TestNewerManifestIsNotDamage(t *testing.T) {
+	w := newFixture(t, nil)
 	w.record(t, 20)
 	w.once(t)
 	folder := w.folder(w.stick)
-	newerCopy(t, folder, "000009") // its file of the pool
-	b, err := store.Seal(map[string]any{"version": 1, "number": 9, "fold": 1, "rows": 3, "state": strings.Repeat("ab", 32),
+	checkVersion(t, folder, "000009") // its file of the pool
+	b, err := store.EncodeJSON(map[string]any{"version": 1, "number": 9, "fold": 1, "rows": 3, "state": strings.Repeat("ab", 32),
 		"manifest": map[string]any{"version": 2, "pieces": []string{"ffee"}}})
 	if err != nil {
 		t.Fatal(err)
@@ -97,7 +97,7 @@ func TestALaterManifestInACopyIsNotDamage(t *testing.T) {
 	before := listing(t, w.stick)
 	w.record(t, 20)
 	w.now = w.now.Add(24 * time.Hour)
-	if _, err := w.night.Once(context.Background()); !errors.Is(err, journal.ErrNewer) {
+	if _, err := w.night.RunOnce(context.Background()); !errors.Is(err, journal.ErrNewer) {
 		t.Errorf("the night says %v", err)
 	}
 	if after := listing(t, w.stick); after != before {
@@ -109,8 +109,8 @@ func TestALaterManifestInACopyIsNotDamage(t *testing.T) {
 	}
 }
 
-func TestLaterParticularsAndKeysAreNamed(t *testing.T) {
-	b, err := store.Seal(map[string]any{"version": 2, "station": 7, "colour": "red"})
+func TestNewerInfoAndKeysAreReported(t *testing.T) {
+	b, err := store.EncodeJSON(map[string]any{"version": 2, "station": 7, "colour": "red"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +122,7 @@ func TestLaterParticularsAndKeysAreNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	sealed[4] = 2
-	if _, err := backups.ReadSealed(summed(sealed)); !errors.Is(err, journal.ErrNewer) {
+	if _, err := backups.ParseKeysInfo(summed(sealed)); !errors.Is(err, journal.ErrNewer) {
 		t.Errorf("keys: %v", err)
 	}
 }
@@ -130,15 +130,15 @@ func TestLaterParticularsAndKeysAreNamed(t *testing.T) {
 // TestRestoreIsComparedWithRecordedState restores intact files that yield a different register
 // than recorded, as a bug could cause. The station is restored from its journal, and the
 // difference is reported.
-func TestARestoreIsComparedWithWhatIsStated(t *testing.T) {
-	w := newWorld(t, nil)
+func TestRestoreIsComparedWithRecordedState(t *testing.T) {
+	w := newFixture(t, nil)
 	w.record(t, 20)
 	w.once(t)
 	c := w.copies(t, w.stick)[0]
-	restore := func(c backups.Copy, pc string) (rescue.Settled, string) {
+	restore := func(c backups.Backup, pc string) (rescue.Result, string) {
 		t.Helper()
 		log := &rescue.Log{}
-		s, err := rescue.Restore(context.Background(), rescue.FoundCopy(c), w.s.Keys(), rescue.Target{Dir: filepath.Join(w.root, pc, "station"),
+		s, err := rescue.Restore(context.Background(), rescue.FromBackup(c), w.s.Keys(), rescue.Target{Dir: filepath.Join(w.root, pc, "station"),
 			KeyFile: filepath.Join(w.root, pc+"-keys", "station.key"), Reserve: 1, Log: log})
 		if err != nil || s.State != w.copies(t, w.stick)[0].State {
 			t.Fatalf("%s: %+v, %v", pc, s, err)
@@ -151,7 +151,7 @@ func TestARestoreIsComparedWithWhatIsStated(t *testing.T) {
 	bad := c
 	bad.State.Hash[3] ^= 1
 	s, said := restore(bad, "pc1")
-	if s.Agrees || !errors.Is(s.Differs, backups.ErrDiffers) || !strings.Contains(said, "CHÚ Ý") || !strings.Contains(said, "ATTENTION") ||
+	if s.Matches || !errors.Is(s.Differs, backups.ErrDiffers) || !strings.Contains(said, "CHÚ Ý") || !strings.Contains(said, "ATTENTION") ||
 		!strings.Contains(said, "dựng lại sổ từ nhật ký") {
 		t.Errorf("%+v\n%s", s, said)
 	}
@@ -166,15 +166,15 @@ func TestARestoreIsComparedWithWhatIsStated(t *testing.T) {
 	if err := again.Close(); err != nil {
 		t.Error(err)
 	}
-	if s, said := restore(c, "pc2"); !s.Agrees || s.Differs != nil || strings.Contains(said, "ATTENTION") {
+	if s, said := restore(c, "pc2"); !s.Matches || s.Differs != nil || strings.Contains(said, "ATTENTION") {
 		t.Errorf("%+v\n%s", s, said)
 	}
 }
 
 // TestBackupIsPortable checks that file names are lower case, relative and slash-separated, and
 // that other separators are rejected.
-func TestACopyDependsOnNoSystem(t *testing.T) {
-	w := newWorld(t, nil)
+func TestBackupIsPortable(t *testing.T) {
+	w := newFixture(t, nil)
 	w.record(t, 20)
 	w.once(t)
 	c := w.copies(t, w.stick)[0]

@@ -33,29 +33,29 @@ type Target struct {
 
 // Options configure New. Station, KeyFile, Targets and Home are required.
 type Options struct {
-	Station Station
-	KeyFile string          // the station's key file, for verification
-	Sealed  string          // the encrypted keys file, copied to each target if it exists
-	Info    func() Info     // copied to each target, with Station, Unit and Genesis filled in; may be nil
-	Targets func() []Target // the available targets in order of preference; USB drives are always used last
-	Home    string          // directory for status.json and the temporary test restore
+	Station       Station
+	KeyFile       string          // the station's key file, for verification
+	EncryptedKeys string          // the encrypted keys file, copied to each target if it exists
+	Info          func() Info     // copied to each target, with Station, Unit and Genesis filled in; may be nil
+	Targets       func() []Target // the available targets in order of preference; USB drives are always used last
+	Home          string          // directory for status.json and the temporary test restore
 
-	Keep    Policy                   // zero: DefaultPolicy
-	Reserve uint64                   // bytes to leave free on Local targets; 0: 1 GiB
-	Now     func() (time.Time, bool) // the time and whether it is trusted; nil: time.Now, trusted
-	Settle  time.Duration            // how long Run waits before its first backup; 0: 10 minutes
-	FS      vfs.FS                   // of the targets; nil: vfs.OS
-	Running func(bool)               // called with true when a run starts and false when it ends; may be nil
-	Log     *slog.Logger
+	Keep       Policy                   // zero: DefaultPolicy
+	Reserve    uint64                   // bytes to leave free on Local targets; 0: 1 GiB
+	Now        func() (time.Time, bool) // the time and whether it is trusted; nil: time.Now, trusted
+	StartDelay time.Duration            // how long Run waits before its first backup; 0: 10 minutes
+	FS         vfs.FS                   // of the targets; nil: vfs.OS
+	Running    func(bool)               // called with true when a run starts and false when it ends; may be nil
+	Log        *slog.Logger
 }
 
 // StatusName is the name of the status file in Options.Home.
 const StatusName = "status.json"
 
 const (
-	localReserve  = 1 << 30
-	mediumReserve = 4 << 20
-	settle        = 10 * time.Minute
+	localReserve      = 1 << 30
+	mediumReserve     = 4 << 20
+	defaultStartDelay = 10 * time.Minute
 )
 
 // Nightly schedules, verifies and prunes a station's backups. It is safe for concurrent use.
@@ -83,8 +83,8 @@ func New(o Options) (*Nightly, error) {
 	if o.Now == nil {
 		o.Now = func() (time.Time, bool) { return time.Now(), true }
 	}
-	if o.Settle == 0 {
-		o.Settle = settle
+	if o.StartDelay == 0 {
+		o.StartDelay = defaultStartDelay
 	}
 	if o.FS == nil {
 		o.FS = vfs.OS
@@ -104,7 +104,7 @@ func (n *Nightly) Status() Status {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	st := n.status
-	st.Places = append([]PlaceStatus(nil), st.Places...)
+	st.Places = append([]TargetStatus(nil), st.Places...)
 	st.Running = n.running
 	return st
 }
@@ -119,7 +119,7 @@ func (n *Nightly) setRunning(b bool) {
 }
 
 // save stores the status of the targets just visited. Other targets retain their last known status.
-func (n *Nightly) save(now time.Time, looked []PlaceStatus) error {
+func (n *Nightly) save(now time.Time, looked []TargetStatus) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.status.Version, n.status.Station = statusVersion, uint32(n.o.Station.Genesis().Origin.Station)
@@ -127,7 +127,7 @@ func (n *Nightly) save(now time.Time, looked []PlaceStatus) error {
 		n.status.Tried = now.UTC().Truncate(time.Second)
 	}
 	n.status.Places = merge(n.status.Places, looked)
-	b, err := store.Seal(n.status)
+	b, err := store.EncodeJSON(n.status)
 	if err != nil {
 		return err
 	}
@@ -135,16 +135,16 @@ func (n *Nightly) save(now time.Time, looked []PlaceStatus) error {
 }
 
 // maxTargets is the maximum number of targets in the status.
-const mostPlaces = 16
+const maxTargets = 16
 
-func merge(old, looked []PlaceStatus) []PlaceStatus {
-	list := append([]PlaceStatus(nil), looked...)
+func merge(old, looked []TargetStatus) []TargetStatus {
+	list := append([]TargetStatus(nil), looked...)
 	for _, p := range old {
 		there := false
 		for _, l := range looked {
 			there = there || l.Dir == p.Dir
 		}
-		if p.There = false; !there && len(list) < mostPlaces {
+		if p.There = false; !there && len(list) < maxTargets {
 			list = append(list, p)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 var day1 = time.Date(2026, 3, 2, 20, 0, 0, 0, time.UTC) // three in the morning of the third
 
 // fixture is a station with backup targets.
-type world struct {
+type fixture struct {
 	root, stick string
 	o           store.Options
 	s           *store.Store
@@ -27,14 +27,14 @@ type world struct {
 	targets     []backups.Target
 }
 
-func newWorld(t *testing.T, tune func(*world, *backups.Options)) *world {
+func newFixture(t *testing.T, tune func(*fixture, *backups.Options)) *fixture {
 	t.Helper()
-	return newWorldIn(t, tempDir(t), 8<<10, tune)
+	return newFixtureIn(t, tempDir(t), 8<<10, tune)
 }
 
-func newWorldIn(t *testing.T, root string, segment int64, tune func(*world, *backups.Options)) *world {
+func newFixtureIn(t *testing.T, root string, segment int64, tune func(*fixture, *backups.Options)) *fixture {
 	t.Helper()
-	w := &world{root: root, stick: filepath.Join(root, "stick", backups.StickFolder), now: day1}
+	w := &fixture{root: root, stick: filepath.Join(root, "stick", backups.USBFolder), now: day1}
 	w.o = store.Options{Dir: filepath.Join(root, "base", "station"), KeyFile: filepath.Join(root, "base-keys", "station.key"),
 		Reserve: 1, Ballast: -1, SegmentSize: segment, Now: func() time.Time { return w.now }}
 	if _, err := store.Init(store.InitOptions{Dir: w.o.Dir, KeyFile: w.o.KeyFile, Station: 7, Mint: 12, Unit: "23764", Now: day1}); err != nil {
@@ -46,11 +46,11 @@ func newWorldIn(t *testing.T, root string, segment int64, tune func(*world, *bac
 			t.Fatal(err)
 		}
 	}
-	w.targets = []backups.Target{{Dir: local, Kind: backups.Local}, {Dir: w.stick, Kind: backups.Stick, Label: "KINGSTON"}}
+	w.targets = []backups.Target{{Dir: local, Kind: backups.Local}, {Dir: w.stick, Kind: backups.USB, Label: "KINGSTON"}}
 	w.open(t)
-	o := backups.Options{Station: w.s, KeyFile: w.o.KeyFile, Home: local, Reserve: 1, Settle: time.Nanosecond,
-		Sealed:  filepath.Join(w.o.Dir, backups.SealedName),
-		Targets: func() []backups.Target { return w.targets },
+	o := backups.Options{Station: w.s, KeyFile: w.o.KeyFile, Home: local, Reserve: 1, StartDelay: time.Nanosecond,
+		EncryptedKeys: filepath.Join(w.o.Dir, backups.KeysFileName),
+		Targets:       func() []backups.Target { return w.targets },
 		Info: func() backups.Info {
 			return backups.Info{Station: 7, Unit: "23764", Name: "Xã Ia Grai", Hub: []string{"hub1.example:8470"}}
 		},
@@ -75,7 +75,7 @@ func tempDir(t *testing.T) string {
 	return dir
 }
 
-func (w *world) open(t *testing.T) {
+func (w *fixture) open(t *testing.T) {
 	t.Helper()
 	s, err := store.Open(context.Background(), w.o)
 	if err != nil {
@@ -86,7 +86,7 @@ func (w *world) open(t *testing.T) {
 }
 
 // record writes n households.
-func (w *world) record(t *testing.T, n int) {
+func (w *fixture) record(t *testing.T, n int) {
 	t.Helper()
 	for range n {
 		w.n++
@@ -120,24 +120,24 @@ func household(tx *store.Tx, n uint64, now time.Time) error {
 			Name: fmt.Sprintf("Puih Thưn %d", n), Sex: population.Male, Born: population.Date{Year: 1980, Month: 5}, Ethnicity: 10, Residence: population.ResPresent}}}})
 }
 
-func (w *world) once(t *testing.T) backups.Status {
+func (w *fixture) once(t *testing.T) backups.Status {
 	t.Helper()
-	st, err := w.night.Once(context.Background())
+	st, err := w.night.RunOnce(context.Background())
 	if err != nil {
 		t.Fatalf("once: %v (%+v)", err, st)
 	}
 	return st
 }
 
-func TestANightsCopyIsProvenEverywhere(t *testing.T) {
-	w := newWorld(t, nil)
+func TestBackupIsVerifiedInEveryTarget(t *testing.T) {
+	w := newFixture(t, nil)
 	w.record(t, 40)
 	st := w.once(t)
-	if len(st.Places) != 2 || st.Places[0].Proven != backups.Restored || st.Places[1].Proven != backups.Read {
+	if len(st.Places) != 2 || st.Places[0].Verified != backups.VerifiedByRestore || st.Places[1].Verified != backups.VerifiedByRead {
 		t.Fatalf("%+v", st)
 	}
 	for _, p := range st.Places {
-		if p.Copies != 1 || p.Sequence != 41 || p.Problem != backups.Fine || p.Bytes == 0 || !p.There {
+		if p.Copies != 1 || p.Sequence != 41 || p.Problem != backups.NoProblem || p.Bytes == 0 || !p.There {
 			t.Errorf("%+v", p)
 		}
 	}

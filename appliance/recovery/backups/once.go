@@ -23,15 +23,15 @@ import (
 // there to the others. In each target it verifies the new backup before it prunes older ones.
 // The error names each target that failed; Status has the details. Items that are damaged at
 // the station are not an error, but mark the targets Incomplete.
-func (n *Nightly) Once(ctx context.Context) (Status, error) {
+func (n *Nightly) RunOnce(ctx context.Context) (Status, error) {
 	n.turn.Lock()
 	defer n.turn.Unlock()
 	n.setRunning(true)
 	defer n.setRunning(false)
 	now, _ := n.o.Now()
-	targets := quickFirst(n.o.Targets())
+	targets := usbLast(n.o.Targets())
 	if len(targets) == 0 {
-		return n.Status(), hint.New("no backup target is available", "plug in a USB drive with a folder "+StickFolder)
+		return n.Status(), hint.New("no backup target is available", "plug in a USB drive with a folder "+USBFolder)
 	}
 	r := run{n: n, now: now}
 	for _, t := range targets {
@@ -46,10 +46,10 @@ func (n *Nightly) Once(ctx context.Context) (Status, error) {
 
 // usbLast sorts USB drives last: they may be slow, and writes are blocked while the newest
 // records are copied.
-func quickFirst(list []Target) []Target {
+func usbLast(list []Target) []Target {
 	list = slices.Clone(list)
 	slices.SortStableFunc(list, func(a, b Target) int {
-		return cmp.Compare(b2i(a.Kind == Stick), b2i(b.Kind == Stick))
+		return cmp.Compare(b2i(a.Kind == USB), b2i(b.Kind == USB))
 	})
 	return list
 }
@@ -65,22 +65,22 @@ func b2i(b bool) int {
 type run struct {
 	n      *Nightly
 	now    time.Time
-	first  *Copy // this run's first backup, the source for other targets
-	looked []PlaceStatus
+	first  *Backup // this run's first backup, the source for other targets
+	looked []TargetStatus
 	errs   []error
 }
 
 // visit backs up to one target.
 func (r *run) visit(ctx context.Context, t Target) {
-	st := r.n.known(t)
+	st := r.n.lastStatus(t)
 	p, err := r.n.open(t)
 	if err == nil {
-		err = r.copyAndProve(ctx, p, &st)
+		err = r.backUpAndVerify(ctx, p, &st)
 	}
 	if err != nil && ctx.Err() != nil {
 		return // canceled; the target is unchanged
 	}
-	st.Problem, st.Error = Fine, ""
+	st.Problem, st.Error = NoProblem, ""
 	if err != nil {
 		st.Problem, st.Error = problemOf(err, t), err.Error()
 		r.errs = append(r.errs, fmt.Errorf("%s: %w", t.Dir, err))
@@ -96,58 +96,58 @@ func (r *run) visit(ctx context.Context, t Target) {
 }
 
 // backUpAndVerify makes a backup, verifies it, and only then prunes older ones.
-func (r *run) copyAndProve(ctx context.Context, p *place, st *PlaceStatus) error {
-	c, err := r.take(ctx, p)
+func (r *run) backUpAndVerify(ctx context.Context, p *repository, st *TargetStatus) error {
+	c, err := r.backUp(ctx, p)
 	if err != nil {
 		_ = p.collect() // free the partial backup's space; report the first error
 		return err
 	}
-	st.Sequence, st.Made, st.Proven = uint64(c.Manifest.Seq), c.Made(), Not
+	st.Sequence, st.Made, st.Verified = uint64(c.Manifest.Seq), c.Made(), Unverified
 	began := time.Now()
-	if st.Proven, err = r.prove(ctx, p, &c); st.Proven != Not {
-		st.ProvenAt = r.now.UTC().Truncate(time.Second)
+	if st.Verified, err = r.verify(ctx, p, &c); st.Verified != Unverified {
+		st.VerifiedAt = r.now.UTC().Truncate(time.Second)
 	}
-	if st.Proven == Not || err != nil && !errors.Is(err, ErrNoRoom) {
+	if st.Verified == Unverified || err != nil && !errors.Is(err, ErrNoSpace) {
 		return err
 	}
 	r.n.o.Log.Info("backups: backup verified", "place", p.folder, "number", c.Number, "sequence", uint64(c.Manifest.Seq),
-		"proof", string(st.Proven), "written", p.written, "took", time.Since(began).Round(time.Millisecond))
+		"proof", string(st.Verified), "written", p.written, "took", time.Since(began).Round(time.Millisecond))
 	if r.first == nil {
 		r.first = &c
 	}
-	list, _, lerr := Copies(p.fs, p.folder)
+	list, _, lerr := List(p.fs, p.folder)
 	if lerr != nil {
 		return lerr
 	}
-	if ferr := p.forget(withoutLastGood(r.n.o.Keep.surplus(list), list, r.n.o.Station.Inventory())); ferr != nil {
+	if ferr := p.prune(withoutLastGood(r.n.o.Keep.surplus(list), list, r.n.o.Station.Inventory())); ferr != nil {
 		return ferr
 	}
-	return errors.Join(err, r.proveOlder(ctx, p, st))
+	return errors.Join(err, r.verifyOldest(ctx, p, st))
 }
 
 // backUp makes the backup, from the station or from this run's first backup.
-func (r *run) take(ctx context.Context, p *place) (Copy, error) {
+func (r *run) backUp(ctx context.Context, p *repository) (Backup, error) {
 	if r.first != nil {
-		return r.n.carry(ctx, *r.first, p)
+		return r.n.copyTo(ctx, *r.first, p)
 	}
-	if err := r.n.roomForNew(p); err != nil {
-		return Copy{}, err
+	if err := r.n.checkSpaceForNew(p); err != nil {
+		return Backup{}, err
 	}
 	m, state, err := r.n.o.Station.BackupTo(ctx, p)
 	if err != nil {
-		return Copy{}, err
+		return Backup{}, err
 	}
 	m.Made = r.now.UTC().Format(time.RFC3339)
-	return r.n.enter(p, m, state)
+	return r.n.commit(p, m, state)
 }
 
 // checkSpaceForNew checks in advance that the data added since the target's last backup will fit.
-func (n *Nightly) roomForNew(p *place) error {
+func (n *Nightly) checkSpaceForNew(p *repository) error {
 	size, err := n.o.Station.BackupSize()
 	if err != nil {
 		return err
 	}
-	list, _, err := Copies(p.fs, p.folder)
+	list, _, err := List(p.fs, p.folder)
 	if err != nil {
 		return err
 	}
@@ -155,129 +155,129 @@ func (n *Nightly) roomForNew(p *place) error {
 		size -= list[len(list)-1].Size()
 	}
 	const beside = 8 << 20 // for a new checkpoint and recently written segments
-	return p.room(uint64(max(size, 0)) + beside)
+	return p.checkSpace(uint64(max(size, 0)) + beside)
 }
 
 // copyTo copies a backup to another target.
-func (n *Nightly) carry(ctx context.Context, c Copy, p *place) (Copy, error) {
+func (n *Nightly) copyTo(ctx context.Context, c Backup, p *repository) (Backup, error) {
 	var need int64
 	for _, f := range c.Manifest.Files {
 		if size, err := p.fs.Stat(poolPath(p.folder, journal.Hash(f.SHA256))); err != nil || size != f.Size {
 			need += f.Size
 		}
 	}
-	if err := p.room(uint64(need)); err != nil {
-		return Copy{}, err
+	if err := p.checkSpace(uint64(need)); err != nil {
+		return Backup{}, err
 	}
 	src, from := c.FS()
 	for _, f := range c.Manifest.Files {
 		if err := ctx.Err(); err != nil {
-			return Copy{}, err
+			return Backup{}, err
 		}
-		got, err := p.Keep(f.Name, func() (io.ReadCloser, error) {
+		got, err := p.Put(f.Name, func() (io.ReadCloser, error) {
 			return src.OpenFile(filepath.Join(from, filepath.FromSlash(f.Name)), os.O_RDONLY, 0)
 		})
 		if err != nil {
-			return Copy{}, err
+			return Backup{}, err
 		}
 		if got.SHA256 != f.SHA256 {
-			return Copy{}, fmt.Errorf("%w: %s is not what was written", store.ErrBadBackup, f.Name)
+			return Backup{}, fmt.Errorf("%w: %s is not what was written", store.ErrBadBackup, f.Name)
 		}
 	}
-	return n.enter(p, c.Manifest, c.State)
+	return n.commit(p, c.Manifest, c.State)
 }
 
 // commit writes the station information and keys, and then, last, the backup's own file.
-func (n *Nightly) enter(p *place, m store.Manifest, state store.State) (Copy, error) {
+func (n *Nightly) commit(p *repository, m store.Manifest, state store.State) (Backup, error) {
 	if n.o.Info != nil {
 		info, g := n.o.Info(), n.o.Station.Genesis()
 		info.Station, info.Unit, info.Genesis = uint32(g.Origin.Station), g.Unit, g.Marshal()
 		b, err := info.Marshal()
 		if err != nil {
-			return Copy{}, err
+			return Backup{}, err
 		}
 		if err := p.replace(InfoName, b); err != nil {
-			return Copy{}, err
+			return Backup{}, err
 		}
 	}
 	if err := n.copySealed(p, m); err != nil {
-		return Copy{}, err
+		return Backup{}, err
 	}
-	return p.enter(m, state)
+	return p.commit(m, state)
 }
 
-func (n *Nightly) copySealed(p *place, m store.Manifest) error {
-	if n.o.Sealed == "" {
+func (n *Nightly) copySealed(p *repository, m store.Manifest) error {
+	if n.o.EncryptedKeys == "" {
 		return nil
 	}
-	b, err := vfs.ReadFile(vfs.OS, n.o.Sealed, SealedSize)
+	b, err := vfs.ReadFile(vfs.OS, n.o.EncryptedKeys, KeysFileSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	var info SealedInfo
+	var info KeysInfo
 	if err == nil {
-		info, err = ReadSealed(b)
+		info, err = ParseKeysInfo(b)
 	}
 	if err == nil && (info.Station != m.Station || info.Epoch != m.Epoch) {
-		err = fmt.Errorf("%w: the keys belong to station %d", ErrBadSealed, info.Station)
+		err = fmt.Errorf("%w: the keys belong to station %d", ErrBadKeysFile, info.Station)
 	}
 	if err != nil { // the backup is still useful without them
 		n.o.Log.Error("backups: cannot copy the encrypted keys", "cause", err)
 		return nil
 	}
-	return p.replace(SealedName, b)
+	return p.replace(KeysFileName, b)
 }
 
 // verify verifies a new backup: the run's first by restoring it, the others, which have the
 // same files, by reading them back. If pool files are damaged, it backs up once more and
 // updates c.
-func (r *run) prove(ctx context.Context, p *place, c *Copy) (Proven, error) {
-	how, err := r.proveOnce(ctx, *c)
+func (r *run) verify(ctx context.Context, p *repository, c *Backup) (Verification, error) {
+	how, err := r.verifyOnce(ctx, *c)
 	if !errors.Is(err, store.ErrBadBackup) {
 		return how, err
 	}
 	bad := p.damaged(*c)
 	r.n.o.Log.Warn("backups: damaged pool files are copied again", "place", p.folder, "files", len(bad), "cause", err)
 	if len(bad) == 0 {
-		return Not, err
+		return Unverified, err
 	}
 	if err := p.discard(bad); err != nil {
-		return Not, err
+		return Unverified, err
 	}
-	again, terr := r.take(ctx, p)
+	again, terr := r.backUp(ctx, p)
 	if terr != nil {
-		return Not, errors.Join(err, terr)
+		return Unverified, errors.Join(err, terr)
 	}
 	*c = again
-	return r.proveOnce(ctx, again)
+	return r.verifyOnce(ctx, again)
 }
 
-func (r *run) proveOnce(ctx context.Context, c Copy) (Proven, error) {
+func (r *run) verifyOnce(ctx context.Context, c Backup) (Verification, error) {
 	if r.first == nil {
-		_, err := Prove(ctx, c, r.n.proofOptions())
+		_, err := VerifyByRestore(ctx, c, r.n.verifyOptions())
 		if err == nil {
-			return Restored, nil
+			return VerifiedByRestore, nil
 		}
-		if !errors.Is(err, ErrNoRoom) {
-			return Not, err
+		if !errors.Is(err, ErrNoSpace) {
+			return Unverified, err
 		}
 		if verr := r.n.readBack(ctx, c); verr != nil {
-			return Not, verr
+			return Unverified, verr
 		}
-		return Read, err
+		return VerifiedByRead, err
 	}
 	if err := r.n.readBack(ctx, c); err != nil {
-		return Not, err
+		return Unverified, err
 	}
-	return Read, nil
+	return VerifiedByRead, nil
 }
 
-func (n *Nightly) proofOptions() ProofOptions {
-	return ProofOptions{KeyFile: n.o.KeyFile, Work: n.o.Home, Log: n.o.Log}
+func (n *Nightly) verifyOptions() VerifyOptions {
+	return VerifyOptions{KeyFile: n.o.KeyFile, Work: n.o.Home, Log: n.o.Log}
 }
 
 // readBack reads and verifies all files of a backup.
-func (n *Nightly) readBack(ctx context.Context, c Copy) error {
+func (n *Nightly) readBack(ctx context.Context, c Backup) error {
 	keys, err := store.ReadKeys(vfs.OS, n.o.KeyFile)
 	if err != nil {
 		return err
@@ -291,15 +291,15 @@ func (n *Nightly) readBack(ctx context.Context, c Copy) error {
 const olderEvery = 7 * 24 * time.Hour
 
 // verifyOldest restores a target's oldest backup once a week.
-func (r *run) proveOlder(ctx context.Context, p *place, st *PlaceStatus) error {
+func (r *run) verifyOldest(ctx context.Context, p *repository, st *TargetStatus) error {
 	if since := r.now.Sub(st.Oldest); since >= 0 && since < olderEvery {
 		return nil
 	}
-	list, _, err := Copies(p.fs, p.folder)
-	if err != nil || len(list) == 0 || len(list) == 1 && st.Proven == Restored {
+	list, _, err := List(p.fs, p.folder)
+	if err != nil || len(list) == 0 || len(list) == 1 && st.Verified == VerifiedByRestore {
 		return err
 	}
-	if _, err := Prove(ctx, list[0], r.n.proofOptions()); err != nil {
+	if _, err := VerifyByRestore(ctx, list[0], r.n.verifyOptions()); err != nil {
 		return fmt.Errorf("oldest backup, number %d: %w", list[0].Number, err)
 	}
 	st.Oldest = r.now.UTC().Truncate(time.Second)
@@ -308,50 +308,50 @@ func (r *run) proveOlder(ctx context.Context, p *place, st *PlaceStatus) error {
 
 // open opens the station's folder in a target. It rejects a folder that holds backups of a
 // newer version.
-func (n *Nightly) open(t Target) (*place, error) {
+func (n *Nightly) open(t Target) (*repository, error) {
 	g := n.o.Station.Genesis()
-	p := &place{fs: n.o.FS, folder: filepath.Join(t.Dir, FolderName(g.Origin.Station, g.Key)), reserve: mediumReserve}
+	p := &repository{fs: n.o.FS, folder: filepath.Join(t.Dir, FolderName(g.Origin.Station, g.Key)), reserve: mediumReserve}
 	if t.Kind == Local {
 		p.reserve = n.o.Reserve
 	}
-	if _, _, err := Copies(p.fs, p.folder); errors.Is(err, journal.ErrNewer) {
+	if _, _, err := List(p.fs, p.folder); errors.Is(err, journal.ErrNewer) {
 		return p, hint.Wrap(err, "rename the folder to start a new one, or install the newer version")
 	}
 	return p, p.fs.MkdirAll(p.folder, 0o700)
 }
 
 // lastStatus returns a target's status from the previous run.
-func (n *Nightly) known(t Target) PlaceStatus {
+func (n *Nightly) lastStatus(t Target) TargetStatus {
 	for _, p := range n.Status().Places {
 		if p.Dir == t.Dir {
 			p.Kind, p.Label, p.There = t.Kind, t.Label, true
 			return p
 		}
 	}
-	return PlaceStatus{Dir: t.Dir, Kind: t.Kind, Label: t.Label, There: true, Proven: Not}
+	return TargetStatus{Dir: t.Dir, Kind: t.Kind, Label: t.Label, There: true, Verified: Unverified}
 }
 
 // count updates st with the target's current contents.
-func (st *PlaceStatus) count(p *place) {
+func (st *TargetStatus) count(p *repository) {
 	if _, err := p.fs.ReadDir(p.folder); err != nil {
 		return // the target is gone; retain the last known values
 	}
-	list, _, err := Copies(p.fs, p.folder)
+	list, _, err := List(p.fs, p.folder)
 	if err != nil {
 		return
 	}
 	st.Copies, st.Bytes = len(list), p.size()
-	_, err = p.fs.Stat(filepath.Join(p.folder, SealedName))
+	_, err = p.fs.Stat(filepath.Join(p.folder, KeysFileName))
 	st.HasKeys = err == nil
 }
 
 // problemOf classifies an error.
 func problemOf(err error, t Target) Problem {
 	switch {
-	case errors.Is(err, ErrNoRoom) && !errors.Is(err, syscall.ENOSPC):
-		return NoRoom
+	case errors.Is(err, ErrNoSpace) && !errors.Is(err, syscall.ENOSPC):
+		return NoSpace
 	case errors.Is(err, syscall.ENOSPC):
-		return NoRoom
+		return NoSpace
 	case errors.Is(err, syscall.EROFS), errors.Is(err, fs.ErrPermission):
 		return ReadOnly
 	case errors.Is(err, store.ErrBadBackup), errors.Is(err, ErrDiffers), errors.Is(err, journal.ErrDamaged):

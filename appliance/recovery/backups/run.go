@@ -21,7 +21,7 @@ const (
 // newest backup to USB drives that are plugged in later. It runs until ctx is done and returns
 // ctx's error.
 func (n *Nightly) Run(ctx context.Context) error {
-	if !sleep(ctx, n.o.Settle) {
+	if !sleep(ctx, n.o.StartDelay) {
 		return ctx.Err()
 	}
 	var s schedule
@@ -30,10 +30,10 @@ func (n *Nightly) Run(ctx context.Context) error {
 		tick := time.Now()
 		if s.due(tick, now, trusted, n.Status()) {
 			s.tried = tick
-			st, _ := n.Once(ctx) // errors are logged and recorded in the status
-			s.good = st.provenLast()
+			st, _ := n.RunOnce(ctx) // errors are logged and recorded in the status
+			s.good = st.lastRunVerified()
 			s.seen = dirsOf(n.o.Targets())
-		} else if err := n.follow(ctx, &s); err != nil && ctx.Err() == nil {
+		} else if err := n.copyToNewTargets(ctx, &s); err != nil && ctx.Err() == nil {
 			n.o.Log.Error("backups: cannot copy the backup to a newly connected drive", "cause", err)
 		}
 		if !sleep(ctx, lookEvery) {
@@ -89,7 +89,7 @@ func dirsOf(list []Target) map[string]bool {
 
 // copyToNewTargets copies the newest verified backup to targets that have appeared since the
 // last check.
-func (n *Nightly) follow(ctx context.Context, s *schedule) error {
+func (n *Nightly) copyToNewTargets(ctx context.Context, s *schedule) error {
 	targets := n.o.Targets()
 	before := s.seen
 	if s.seen = dirsOf(targets); before == nil {
@@ -104,12 +104,12 @@ func (n *Nightly) follow(ctx context.Context, s *schedule) error {
 	if len(fresh) == 0 {
 		return nil
 	}
-	return n.Carry(ctx, fresh)
+	return n.CopyNewest(ctx, fresh)
 }
 
 // CopyNewest copies the newest verified backup to targets, such as a USB drive that was just
 // plugged in, without making a new backup. It skips targets that already have it.
-func (n *Nightly) Carry(ctx context.Context, targets []Target) error {
+func (n *Nightly) CopyNewest(ctx context.Context, targets []Target) error {
 	n.turn.Lock()
 	defer n.turn.Unlock()
 	n.setRunning(true)
@@ -138,13 +138,13 @@ func (n *Nightly) Carry(ctx context.Context, targets []Target) error {
 }
 
 // newest returns the newest backup in the target that Status.Best selects.
-func (n *Nightly) newest() (*Copy, error) {
+func (n *Nightly) newest() (*Backup, error) {
 	best, ok := n.Status().Best()
 	if !ok {
 		return nil, nil
 	}
 	g := n.o.Station.Genesis()
-	list, _, err := Copies(n.o.FS, filepath.Join(best.Dir, FolderName(g.Origin.Station, g.Key)))
+	list, _, err := List(n.o.FS, filepath.Join(best.Dir, FolderName(g.Origin.Station, g.Key)))
 	if err != nil || len(list) == 0 {
 		return nil, err
 	}
@@ -152,9 +152,9 @@ func (n *Nightly) newest() (*Copy, error) {
 }
 
 // has reports whether the target's newest backup has c's timestamp.
-func (n *Nightly) has(t Target, c Copy) bool {
+func (n *Nightly) has(t Target, c Backup) bool {
 	g := n.o.Station.Genesis()
-	list, _, err := Copies(n.o.FS, filepath.Join(t.Dir, FolderName(g.Origin.Station, g.Key)))
+	list, _, err := List(n.o.FS, filepath.Join(t.Dir, FolderName(g.Origin.Station, g.Key)))
 	if err != nil || len(list) == 0 {
 		return false
 	}

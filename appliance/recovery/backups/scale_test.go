@@ -21,12 +21,12 @@ import (
 
 // TestNightlyBackupAtScale runs two nightly backups of a station with 1,500 persons (30,000
 // with TRAMXA_LONG=1). Both must verify within the station's 256 MB of resident memory.
-func TestANightOfACommune(t *testing.T) {
+func TestNightlyBackupAtScale(t *testing.T) {
 	persons := 1_500
 	if os.Getenv("TRAMXA_LONG") == "1" {
 		persons = 30_000
 	}
-	w := newWorldIn(t, t.TempDir(), 0, nil) // on a real disk, segments of real size
+	w := newFixtureIn(t, t.TempDir(), 0, nil) // on a real disk, segments of real size
 	w.commune(t, persons)
 	defer debug.SetGCPercent(debug.SetGCPercent(50)) // as the station runs
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(128 << 20))
@@ -48,7 +48,7 @@ func TestANightOfACommune(t *testing.T) {
 	}
 }
 
-func headOf(w *world) journal.Seq { h, _ := w.s.Head(); return h }
+func headOf(w *fixture) journal.Seq { h, _ := w.s.Head(); return h }
 
 // memoryMB returns a field of /proc/self/status in MB.
 func memoryMB(t *testing.T, field string) int {
@@ -66,7 +66,7 @@ func memoryMB(t *testing.T, field string) int {
 }
 
 // commune records a synthetic commune, 16 entries per command.
-func (w *world) commune(t *testing.T, persons int) {
+func (w *fixture) commune(t *testing.T, persons int) {
 	t.Helper()
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: persons, Mint: 12})
 	var entries []population.Entry

@@ -15,10 +15,10 @@ import (
 
 // KeysFileName is the name of the file that holds the station's keys, encrypted with the
 // recovery code. It is stored in the station's directory and in every backup target.
-const SealedName = "keys.sealed"
+const KeysFileName = "keys.sealed"
 
 // KeysFileSize is the fixed size of the encrypted keys file in bytes.
-const SealedSize = sealedHeader + sealedPlain + 16 + 4
+const KeysFileSize = sealedHeader + sealedPlain + 16 + 4
 
 // Layout of keys.sealed, version 1, frozen; numbers are big-endian. See FORMAT.md.
 const (
@@ -32,20 +32,20 @@ const (
 
 // Errors returned by OpenKeys.
 var (
-	ErrBadSealed = errors.New("encrypted keys file is damaged or has an unknown format")
-	ErrWrongCode = errors.New("recovery code does not open these keys; hint: it is the sheet of another station, or an older one")
+	ErrBadKeysFile = errors.New("encrypted keys file is damaged or has an unknown format")
+	ErrWrongCode   = errors.New("recovery code does not open these keys; hint: it is the sheet of another station, or an older one")
 )
 
 // KeysInfo is the unencrypted part of the encrypted keys file. It is authenticated only once
 // OpenKeys succeeds.
-type SealedInfo struct {
+type KeysInfo struct {
 	Station journal.Station
 	Epoch   journal.Epoch
 }
 
 // sealedHead is the part before the ciphertext.
 type sealedHead struct {
-	SealedInfo
+	KeysInfo
 	wrap aesgcm.KeyWrap
 }
 
@@ -63,16 +63,16 @@ func (h sealedHead) append(b []byte) []byte {
 
 // parseSealed checks the size and checksum of an encrypted keys file and decodes its header.
 func parseSealed(b []byte) (sealedHead, error) {
-	bad := func(what string) (sealedHead, error) { return sealedHead{}, fmt.Errorf("%w: %s", ErrBadSealed, what) }
-	if len(b) != SealedSize {
-		return bad(fmt.Sprintf("%d bytes instead of %d", len(b), SealedSize))
+	bad := func(what string) (sealedHead, error) { return sealedHead{}, fmt.Errorf("%w: %s", ErrBadKeysFile, what) }
+	if len(b) != KeysFileSize {
+		return bad(fmt.Sprintf("%d bytes instead of %d", len(b), KeysFileSize))
 	}
-	body, sum := b[:SealedSize-4], binary.BigEndian.Uint32(b[SealedSize-4:])
+	body, sum := b[:KeysFileSize-4], binary.BigEndian.Uint32(b[KeysFileSize-4:])
 	if crc32.Checksum(body, crc32.MakeTable(crc32.Castagnoli)) != sum {
 		return bad("checksum mismatch")
 	}
 	if string(b[:4]) == sealedMagic && b[4] > sealedVersion {
-		return sealedHead{}, fmt.Errorf("%w: %w: version %d", ErrBadSealed, journal.ErrNewer, b[4])
+		return sealedHead{}, fmt.Errorf("%w: %w: version %d", ErrBadKeysFile, journal.ErrNewer, b[4])
 	}
 	if string(b[:4]) != sealedMagic || b[4] != sealedVersion {
 		return bad("unknown format or version")
@@ -81,7 +81,7 @@ func parseSealed(b []byte) (sealedHead, error) {
 		return bad("unsupported encryption parameters")
 	}
 	h := sealedHead{
-		SealedInfo: SealedInfo{Station: journal.Station(binary.BigEndian.Uint32(b[8:])), Epoch: journal.Epoch(binary.BigEndian.Uint32(b[12:]))},
+		KeysInfo: KeysInfo{Station: journal.Station(binary.BigEndian.Uint32(b[8:])), Epoch: journal.Epoch(binary.BigEndian.Uint32(b[12:]))},
 		wrap: aesgcm.KeyWrap{Salt: [16]byte(b[28:44]), Nonce: [12]byte(b[44:56]),
 			Cost: aesgcm.Cost{Time: binary.BigEndian.Uint32(b[16:]), Memory: binary.BigEndian.Uint32(b[20:])}},
 	}
@@ -93,9 +93,9 @@ func parseSealed(b []byte) (sealedHead, error) {
 
 // ParseKeysInfo returns the station and epoch of an encrypted keys file. The error wraps
 // ErrBadKeysFile.
-func ReadSealed(b []byte) (SealedInfo, error) {
+func ParseKeysInfo(b []byte) (KeysInfo, error) {
 	h, err := parseSealed(b)
-	return h.SealedInfo, err
+	return h.KeysInfo, err
 }
 
 // SealKeys encrypts a station's keys with the recovery code. rand should be crypto/rand.Reader.
@@ -116,7 +116,7 @@ func sealKeys(k store.Keys, code RecoveryCode, rand io.Reader, cost aesgcm.Cost)
 	plain = append(plain, k.Data.Bytes[:]...)
 	plain = append(plain, k.Secret[:]...)
 	plain = append(plain, k.Signer.Seed()...)
-	b := sealedHead{SealedInfo{k.Station, k.Epoch}, wrap}.append(nil)
+	b := sealedHead{KeysInfo{k.Station, k.Epoch}, wrap}.append(nil)
 	box, err := wrap.Seal(code.text, plain, b)
 	if err != nil {
 		return nil, fmt.Errorf("encrypt keys: %w", err)
@@ -131,7 +131,7 @@ func OpenKeys(b []byte, code RecoveryCode) (store.Keys, error) {
 	if err != nil {
 		return store.Keys{}, err
 	}
-	plain, err := h.wrap.Open(code.text, b[sealedHeader:SealedSize-4], b[:sealedHeader])
+	plain, err := h.wrap.Open(code.text, b[sealedHeader:KeysFileSize-4], b[:sealedHeader])
 	if err != nil {
 		return store.Keys{}, ErrWrongCode
 	}
@@ -140,7 +140,7 @@ func OpenKeys(b []byte, code RecoveryCode) (store.Keys, error) {
 	copy(k.Secret[:], plain[36:])
 	k.Signer = ed25519.NewKeyFromSeed(plain[68:100])
 	if k.Data.ID == 0 {
-		return store.Keys{}, fmt.Errorf("%w: key id is 0", ErrBadSealed)
+		return store.Keys{}, fmt.Errorf("%w: key id is 0", ErrBadKeysFile)
 	}
 	return k, nil
 }

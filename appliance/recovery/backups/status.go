@@ -23,7 +23,7 @@ type Kind string
 const (
 	Local Kind = "local" // the station's own disk: protects against mistakes, not disk failure
 	Disk  Kind = "disk"  // another disk of this PC
-	Stick Kind = "stick" // a removable drive
+	USB   Kind = "stick" // a removable drive
 )
 
 // A Problem is the reason why a target's last backup failed. The web pages have a message for each.
@@ -31,58 +31,58 @@ type Problem string
 
 // The reasons why a backup fails.
 const (
-	Fine     Problem = ""
-	NoRoom   Problem = "no_room"
-	Damaged  Problem = "damaged"   // a backup or the drive is damaged
-	ReadOnly Problem = "read_only" // write-protected
-	Gone     Problem = "gone"      // removed during the backup
-	Failed   Problem = "failed"    // any other failure; see TargetStatus.Error
-	Unproven Problem = "unproven"  // copied, but too little space for a test restore
+	NoProblem       Problem = ""
+	NoSpace         Problem = "no_room"
+	Damaged         Problem = "damaged"   // a backup or the drive is damaged
+	ReadOnly        Problem = "read_only" // write-protected
+	Gone            Problem = "gone"      // removed during the backup
+	Failed          Problem = "failed"    // any other failure; see TargetStatus.Error
+	NotTestRestored Problem = "unproven"  // copied, but too little space for a test restore
 	// Incomplete means that the journal is backed up and verified, but the station itself has
 	// damaged or missing items.
 	Incomplete Problem = "incomplete"
 )
 
 // Verification is how thoroughly a target's newest backup was verified.
-type Proven string
+type Verification string
 
 // The levels of verification, weakest first.
 const (
-	Not      Proven = "no"
-	Read     Proven = "read"     // files, hash chains and checkpoint were read back from the drive
-	Restored Proven = "restored" // a test restore and rebuild gave the same register
+	Unverified        Verification = "no"
+	VerifiedByRead    Verification = "read"     // files, hash chains and checkpoint were read back from the drive
+	VerifiedByRestore Verification = "restored" // a test restore and rebuild gave the same register
 )
 
 // Status is the state of a station's backups, as stored in status.json, version 1.
 type Status struct {
-	Version int           `json:"version"`
-	Station uint32        `json:"station"`
-	Tried   time.Time     `json:"tried,omitzero"` // last run, by the station's clock
-	Running bool          `json:"-"`
-	Places  []PlaceStatus `json:"places"`
+	Version int            `json:"version"`
+	Station uint32         `json:"station"`
+	Tried   time.Time      `json:"tried,omitzero"` // last run, by the station's clock
+	Running bool           `json:"-"`
+	Places  []TargetStatus `json:"places"`
 }
 
 // TargetStatus is the state of one backup target.
-type PlaceStatus struct {
-	Dir      string    `json:"dir"`
-	Label    string    `json:"label,omitempty"`
-	Kind     Kind      `json:"kind"`
-	There    bool      `json:"there"` // present at the last run
-	Copies   int       `json:"copies"`
-	Bytes    int64     `json:"bytes"` // size of all backups
-	Sequence uint64    `json:"sequence"`
-	Made     time.Time `json:"made,omitzero"` // time of the newest backup, by the station's clock
-	Proven   Proven    `json:"proven"`
-	ProvenAt time.Time `json:"proven_at,omitzero"`
-	Oldest   time.Time `json:"oldest_proven_at,omitzero"` // when the oldest backup was last verified by restoring it
-	Problem  Problem   `json:"problem,omitempty"`
-	Error    string    `json:"error,omitempty"`
-	HasKeys  bool      `json:"has_keys"` // keys.sealed is present, so a recovery code can restore the backup
+type TargetStatus struct {
+	Dir        string       `json:"dir"`
+	Label      string       `json:"label,omitempty"`
+	Kind       Kind         `json:"kind"`
+	There      bool         `json:"there"` // present at the last run
+	Copies     int          `json:"copies"`
+	Bytes      int64        `json:"bytes"` // size of all backups
+	Sequence   uint64       `json:"sequence"`
+	Made       time.Time    `json:"made,omitzero"` // time of the newest backup, by the station's clock
+	Verified   Verification `json:"proven"`
+	VerifiedAt time.Time    `json:"proven_at,omitzero"`
+	Oldest     time.Time    `json:"oldest_proven_at,omitzero"` // when the oldest backup was last verified by restoring it
+	Problem    Problem      `json:"problem,omitempty"`
+	Error      string       `json:"error,omitempty"`
+	HasKeys    bool         `json:"has_keys"` // keys.sealed is present, so a recovery code can restore the backup
 }
 
 // Age returns the age of the target's newest backup. ok is false if there is none or its time
 // is after now.
-func (p PlaceStatus) Age(now time.Time) (age time.Duration, ok bool) {
+func (p TargetStatus) Age(now time.Time) (age time.Duration, ok bool) {
 	if p.Made.IsZero() || now.Before(p.Made) {
 		return 0, false
 	}
@@ -91,9 +91,9 @@ func (p PlaceStatus) Age(now time.Time) (age time.Duration, ok bool) {
 
 // Best returns the target whose verified backup has the most records. Timestamps only break
 // ties, because the clock may have been wrong. ok is false if no backup is verified.
-func (s Status) Best() (best PlaceStatus, ok bool) {
+func (s Status) Best() (best TargetStatus, ok bool) {
 	for _, p := range s.Places {
-		if p.Proven != Not && p.Proven != "" && (!ok || cmp.Or(cmp.Compare(p.Sequence, best.Sequence), p.Made.Compare(best.Made)) > 0) {
+		if p.Verified != Unverified && p.Verified != "" && (!ok || cmp.Or(cmp.Compare(p.Sequence, best.Sequence), p.Made.Compare(best.Made)) > 0) {
 			best, ok = p, true
 		}
 	}
@@ -101,9 +101,9 @@ func (s Status) Best() (best PlaceStatus, ok bool) {
 }
 
 // lastRunVerified reports whether the last run verified a backup in any target.
-func (s Status) provenLast() bool {
+func (s Status) lastRunVerified() bool {
 	for _, p := range s.Places {
-		if p.Proven != Not && !p.ProvenAt.IsZero() && p.ProvenAt.Equal(s.Tried) {
+		if p.Verified != Unverified && !p.VerifiedAt.IsZero() && p.VerifiedAt.Equal(s.Tried) {
 			return true
 		}
 	}
@@ -113,7 +113,7 @@ func (s Status) provenLast() bool {
 // Elsewhere reports whether a verified backup exists on a drive other than the station's.
 func (s Status) Elsewhere() bool {
 	for _, p := range s.Places {
-		if p.Kind != Local && p.Proven != Not && p.Proven != "" {
+		if p.Kind != Local && p.Verified != Unverified && p.Verified != "" {
 			return true
 		}
 	}
@@ -145,7 +145,7 @@ func parseStatus(b []byte) (Status, error) {
 	if len(b) > maxStatus {
 		return s, errors.New("status is too long")
 	}
-	if err := store.Unseal(b, &s); err != nil {
+	if err := store.DecodeJSON(b, &s); err != nil {
 		return Status{}, err
 	}
 	if s.Version != statusVersion {

@@ -22,9 +22,9 @@ import (
 // TRAMXA_LONG=1 takes 250 areas, 30,000 persons and three nights.
 func TestWardAfterTwentyYears(t *testing.T) {
 	areas, nights := 116, 0
-	w := newWorldIn(t, tempDir(t), 0, nil)
+	w := newFixtureIn(t, tempDir(t), 0, nil)
 	if os.Getenv("TRAMXA_LONG") == "1" {
-		areas, nights, w = 250, 3, newWorldIn(t, t.TempDir(), 0, nil)
+		areas, nights, w = 250, 3, newFixtureIn(t, t.TempDir(), 0, nil)
 		w.commune(t, 30_000)
 	}
 	w.record(t, 1)
@@ -51,7 +51,7 @@ func TestWardAfterTwentyYears(t *testing.T) {
 		w.once(t)
 		t.Logf("night %d: %.0f s, peak resident %d MB", night+1, time.Since(began).Seconds(), memoryMB(t, "VmHWM"))
 	}
-	var c backups.Copy
+	var c backups.Backup
 	if nights > 0 {
 		c = w.copies(t, w.stick)[nights-1]
 	} else {

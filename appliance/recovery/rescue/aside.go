@@ -42,7 +42,7 @@ func (t Target) setAside(keys store.Keys) (aside []string, err error) {
 		if err := vfs.OS.Rename(name, to); err != nil {
 			return aside, hint.Wrap(fmt.Errorf("set aside %s: %w", name, err), "stop the service first")
 		}
-		t.Log.say(sayAside, name, to)
+		t.Log.addf(sayAside, name, to)
 		aside = append(aside, to)
 	}
 	return aside, nil
@@ -50,8 +50,8 @@ func (t Target) setAside(keys store.Keys) (aside []string, err error) {
 
 // abort ends an attempt that a retry would not fix, and returns err. Data copied off a disk is
 // retained under a name that Find can find, because the disk may not be readable again.
-func (t Target) refused(f Found, temp string, err error) error {
-	if f.What != Station {
+func (t Target) abort(f Found, temp string, err error) error {
+	if f.Kind != Station {
 		return errors.Join(err, os.RemoveAll(temp))
 	}
 	if full, ferr := occupied(temp); ferr != nil || !full {
@@ -61,7 +61,7 @@ func (t Target) refused(f Found, temp string, err error) error {
 	if rerr := vfs.OS.Rename(temp, kept); rerr != nil {
 		return errors.Join(err, rerr)
 	}
-	t.Log.say(sayKept, kept)
+	t.Log.addf(sayKept, kept)
 	return fmt.Errorf("%w; the copied data is kept in %s", err, kept)
 }
 

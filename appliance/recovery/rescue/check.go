@@ -14,8 +14,8 @@ import (
 )
 
 // A CheckResult is the result of Check.
-type Checked struct {
-	Whole  bool // every byte is intact
+type CheckResult struct {
+	Intact bool // every byte is intact
 	NoKey  bool // no key file: the content cannot be read
 	Lanes  []Lane
 	Damage []*journal.Damage // of both lanes
@@ -38,65 +38,65 @@ type CheckOptions struct {
 }
 
 // Check verifies every byte of a station's journals and inventory, or of a backup, without writing.
-func Check(ctx context.Context, f Found, o CheckOptions) Checked {
+func Check(ctx context.Context, f Found, o CheckOptions) CheckResult {
 	if o.KeyFile == "" {
 		o.KeyFile = f.KeyFile
 	}
-	o.Log.say(sayCheck, f.Path)
+	o.Log.addf(sayCheck, f.Path)
 	c := examine(ctx, f, o)
 	for _, l := range c.Lanes {
-		o.Log.say(sayLane, l.Lane, l.Records, l.Head)
+		o.Log.addf(sayLane, l.Lane, l.Records, l.Head)
 	}
 	for _, d := range c.Damage {
-		o.Log.say(sayDamage, d.Segment, d.Offset, d.Offset+d.Length, d.From, d.To)
+		o.Log.addf(sayDamage, d.Segment, d.Offset, d.Offset+d.Length, d.From, d.To)
 	}
 	for _, p := range c.Items {
-		o.Log.say(sayItem, p.Name)
+		o.Log.addf(sayItem, p.Name)
 	}
 	switch {
 	case c.NoKey:
-		o.Log.say(sayNoKey)
-	case c.Whole:
-		o.Log.say(sayWhole)
+		o.Log.addf(sayNoKey)
+	case c.Intact:
+		o.Log.addf(sayWhole)
 	case c.Err != nil:
-		o.Log.say(sayCannot, c.Err)
+		o.Log.addf(sayCannot, c.Err)
 	}
 	return c
 }
 
-func examine(ctx context.Context, f Found, o CheckOptions) (c Checked) {
-	if f.What == Backup && f.Backup.Folder == "" { // only backups of a newer version, or unreadable ones
-		return Checked{Err: f.Err}
+func examine(ctx context.Context, f Found, o CheckOptions) (c CheckResult) {
+	if f.Kind == Backup && f.Backup.Folder == "" { // only backups of a newer version, or unreadable ones
+		return CheckResult{Err: f.Err}
 	}
-	if err := f.Unread(); err != nil {
-		return Checked{Err: err}
+	if err := f.Unreadable(); err != nil {
+		return CheckResult{Err: err}
 	}
 	if o.KeyFile == "" {
-		return Checked{NoKey: true}
+		return CheckResult{NoKey: true}
 	}
-	if f.What == Backup {
+	if f.Kind == Backup {
 		keys, err := store.ReadKeys(vfs.OS, o.KeyFile)
 		if err != nil {
-			return Checked{Err: err}
+			return CheckResult{Err: err}
 		}
 		src, dir := f.Backup.FS()
 		m, err := store.VerifyBackup(ctx, src, dir, keys)
 		if err != nil {
-			return Checked{Err: err}
+			return CheckResult{Err: err}
 		}
 		c.Lanes = []Lane{{journal.LaneRegister, uint64(m.Seq), m.Seq}, {journal.LaneAccess, uint64(m.Access), m.Access}}
 		c.Items, c.Err = inventory.Inspect(ctx, src, dir, keys.Data.Bytes[:])
-		c.Whole = c.Err == nil && len(c.Items) == 0
+		c.Intact = c.Err == nil && len(c.Items) == 0
 		return c
 	}
-	c.Whole = true
+	c.Intact = true
 	so := store.Options{Dir: f.Path, KeyFile: o.KeyFile, FS: readOnly{vfs.OS}}
 	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
 		r, err := store.VerifyLane(ctx, so, lane, o.Progress)
 		c.Lanes = append(c.Lanes, Lane{lane, r.Records, r.Head})
 		c.Damage = append(c.Damage, r.Damage...)
 		if err != nil {
-			c.Whole = false
+			c.Intact = false
 			if len(r.Damage) == 0 {
 				c.Err = errors.Join(c.Err, fmt.Errorf("lane %d: %w", lane, err))
 			}
@@ -104,7 +104,7 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c Checked) {
 	}
 	if keys, err := store.ReadKeys(vfs.OS, o.KeyFile); err == nil && c.Err == nil { // VerifyLane has reported a bad key
 		c.Items, c.Err = inventory.Inspect(ctx, so.FS, f.Path, keys.Data.Bytes[:])
-		c.Whole = c.Whole && c.Err == nil && len(c.Items) == 0
+		c.Intact = c.Intact && c.Err == nil && len(c.Items) == 0
 	}
 	return c
 }

@@ -18,25 +18,25 @@ import (
 )
 
 // Kind distinguishes a station from a backup in a Found.
-type What string
+type Kind string
 
 // The kinds of Found.
 const (
-	Station What = "station" // a station's data directory
-	Backup  What = "backup"  // a backup of a station
+	Station Kind = "station" // a station's data directory
+	Backup  Kind = "backup"  // a backup of a station
 )
 
 // Found describes a station or a backup that Find has located.
 type Found struct {
-	What    What
-	Path    string // the data directory or backup folder
-	Genesis journal.Genesis
-	KeyFile string       // a matching key file from the same search; "" if none
-	Sealed  string       // this station's encrypted keys file; "" if none
-	Changed time.Time    // time of the last journal write or of the backup, by that machine's clock
-	Bytes   int64        // size of the journals or the backup
-	Backup  backups.Copy // set for a backup
-	Problem string       // why it cannot be used as it is; "" if no problem is known
+	Kind          Kind
+	Path          string // the data directory or backup folder
+	Genesis       journal.Genesis
+	KeyFile       string         // a matching key file from the same search; "" if none
+	EncryptedKeys string         // this station's encrypted keys file; "" if none
+	Changed       time.Time      // time of the last journal write or of the backup, by that machine's clock
+	Bytes         int64          // size of the journals or the backup
+	Backup        backups.Backup // set for a backup
+	Problem       string         // why it cannot be used as it is; "" if no problem is known
 	// Err is the reason not to use the station or backup without asking the user. It wraps
 	// journal.ErrNewer if a newer version wrote it, or if it is a readable backup that is
 	// superseded by backups of a newer version. A caller that chooses such a backup
@@ -54,7 +54,7 @@ func (f Found) Newer() error {
 
 // Unreadable returns the result of Newer if even the genesis cannot be read. No key can be
 // matched then, so a missing key is not the problem to report.
-func (f Found) Unread() error {
+func (f Found) Unreadable() error {
 	if len(f.Genesis.Key) > 0 {
 		return nil
 	}
@@ -68,10 +68,10 @@ func (f Found) Label() string {
 
 // FindOptions configure Find. Roots is required.
 type FindOptions struct {
-	Roots    []string         // mounted volumes, or folders
-	Depth    int              // maximum depth below a root; 0: 5
-	Most     int              // maximum number of folders to visit; 0: 100,000
-	Progress func(dir string) // called periodically; may be nil
+	Roots      []string         // mounted volumes, or folders
+	Depth      int              // maximum depth below a root; 0: 5
+	MaxFolders int              // maximum number of folders to visit; 0: 100,000
+	Progress   func(dir string) // called periodically; may be nil
 }
 
 // Find searches the roots for stations, backups and keys, without writing. It skips unreadable
@@ -82,8 +82,8 @@ func Find(ctx context.Context, o FindOptions) ([]Found, error) {
 	if w.o.Depth == 0 {
 		w.o.Depth = 5
 	}
-	if w.o.Most == 0 {
-		w.o.Most = 100_000
+	if w.o.MaxFolders == 0 {
+		w.o.MaxFolders = 100_000
 	}
 	if w.o.Progress == nil {
 		w.o.Progress = func(string) {}
@@ -91,7 +91,7 @@ func Find(ctx context.Context, o FindOptions) ([]Found, error) {
 	for _, root := range o.Roots {
 		w.next = append(w.next, folder{filepath.Clean(root), w.o.Depth})
 	}
-	for len(w.next) > 0 && w.looked < w.o.Most && ctx.Err() == nil { // breadth first across all roots
+	for len(w.next) > 0 && w.looked < w.o.MaxFolders && ctx.Err() == nil { // breadth first across all roots
 		f := w.next[0]
 		w.next = w.next[1:]
 		w.dir(f.name, f.depth)
@@ -103,8 +103,8 @@ func Find(ctx context.Context, o FindOptions) ([]Found, error) {
 		w.match(&w.found[i])
 	}
 	slices.SortStableFunc(w.found, func(a, b Found) int {
-		if a.What != b.What {
-			return strings.Compare(string(b.What), string(a.What)) // stations first
+		if a.Kind != b.Kind {
+			return strings.Compare(string(b.Kind), string(a.Kind)) // stations first
 		}
 		return b.Changed.Compare(a.Changed)
 	})
@@ -135,11 +135,11 @@ type keyAt struct {
 
 type sealedAt struct {
 	name string
-	info backups.SealedInfo
+	info backups.KeysInfo
 }
 
 // skippedFolders are large folders that never hold a station.
-var passed = map[string]bool{"proc": true, "sys": true, "dev": true, "windows": true, "winsxs": true, "$recycle.bin": true,
+var skippedFolders = map[string]bool{"proc": true, "sys": true, "dev": true, "windows": true, "winsxs": true, "$recycle.bin": true,
 	"system volume information": true, "appdata": true, "program files": true, "program files (x86)": true, "usr": true, "node_modules": true, ".git": true, "lost+found": true, "snap": true}
 
 func (w *walk) dir(dir string, depth int) {
@@ -154,11 +154,11 @@ func (w *walk) dir(dir string, depth int) {
 			w.file(dir, e.Name())
 		}
 	}
-	if w.take(dir, names) || depth == 0 {
+	if w.collect(dir, names) || depth == 0 {
 		return
 	}
 	for _, e := range entries {
-		if e.IsDir() && !passed[strings.ToLower(e.Name())] {
+		if e.IsDir() && !skippedFolders[strings.ToLower(e.Name())] {
 			w.next = append(w.next, folder{filepath.Join(dir, e.Name()), depth - 1})
 		}
 	}
@@ -168,9 +168,9 @@ func (w *walk) dir(dir string, depth int) {
 func (w *walk) file(dir, base string) {
 	name := filepath.Join(dir, base)
 	switch {
-	case base == backups.SealedName:
-		if b, err := vfs.ReadFile(vfs.OS, name, backups.SealedSize); err == nil {
-			if info, err := backups.ReadSealed(b); err == nil {
+	case base == backups.KeysFileName:
+		if b, err := vfs.ReadFile(vfs.OS, name, backups.KeysFileSize); err == nil {
+			if info, err := backups.ParseKeysInfo(b); err == nil {
 				w.sealeds = append(w.sealeds, sealedAt{name, info})
 			}
 		}
@@ -183,7 +183,7 @@ func (w *walk) file(dir, base string) {
 
 // collect reports whether dir is a station or holds backups and, if so, records it. The search
 // does not descend into such a directory.
-func (w *walk) take(dir string, names map[string]bool) bool {
+func (w *walk) collect(dir string, names map[string]bool) bool {
 	isCopies := names["copies"] && names["pool"]
 	isBackup := names[store.ManifestName] && names["journal"]
 	if !isCopies && !isBackup && !names["journal"] {
@@ -198,16 +198,16 @@ func (w *walk) take(dir string, names map[string]bool) bool {
 		w.seen = append(w.seen, info)
 	}
 	if isCopies || isBackup {
-		list, err := backups.Look(nil, dir)
+		list, err := backups.Find(nil, dir)
 		for _, c := range list {
-			f := FoundCopy(c)
+			f := FromBackup(c)
 			if err != nil {
 				f.Err = err
 			}
 			w.found = append(w.found, f)
 		}
 		if err != nil && len(list) == 0 {
-			w.found = append(w.found, Found{What: Backup, Path: dir, Problem: err.Error(), Err: err})
+			w.found = append(w.found, Found{Kind: Backup, Path: dir, Problem: err.Error(), Err: err})
 		}
 		return err != nil || len(list) > 0
 	}
@@ -219,8 +219,8 @@ func (w *walk) take(dir string, names map[string]bool) bool {
 }
 
 // FromBackup returns the Found for a backup whose location is already known.
-func FoundCopy(c backups.Copy) Found {
-	f := Found{What: Backup, Path: c.Folder, Backup: c, Changed: c.Made(), Bytes: c.Size()}
+func FromBackup(c backups.Backup) Found {
+	f := Found{Kind: Backup, Path: c.Folder, Backup: c, Changed: c.Made(), Bytes: c.Size()}
 	src, dir := c.FS()
 	var err error
 	if f.Genesis, err = store.Genesis(src, dir, c.Manifest.Epoch); err != nil {
@@ -244,7 +244,7 @@ func stationAt(dir string) (f Found, ok bool) {
 	if newest == 0 {
 		return f, false
 	}
-	f = Found{What: Station, Path: dir}
+	f = Found{Kind: Station, Path: dir}
 	lanes, _ := filepath.Glob(filepath.Join(dir, "journal", "e"+strconv.FormatUint(uint64(newest), 10), "lane[01]", "*.txj"))
 	for _, name := range lanes {
 		if info, err := os.Stat(name); err == nil {
@@ -279,7 +279,7 @@ func (w *walk) match(f *Found) {
 			continue
 		}
 		if n := closeness(s.name); n > best {
-			f.Sealed, best = s.name, n
+			f.EncryptedKeys, best = s.name, n
 		}
 	}
 }

@@ -26,7 +26,7 @@ type line struct {
 }
 
 // addf formats and adds one of the messages in text.go.
-func (l *Log) say(t i18n.Text, args ...any) { l.Add(i18n.Sprintf(t.Vi, t.En, args...)) }
+func (l *Log) addf(t i18n.Text, args ...any) { l.Add(i18n.Sprintf(t.Vi, t.En, args...)) }
 
 // Add adds a line to the log. It does nothing if l is nil.
 func (l *Log) Add(t i18n.Text) {

@@ -17,7 +17,7 @@ import (
 // newerCopy adds a backup of a newer version to a station's backup folder.
 func newerCopy(t *testing.T, folder, number string) {
 	t.Helper()
-	b, err := store.Seal(map[string]any{"version": 2, "number": 2})
+	b, err := store.EncodeJSON(map[string]any{"version": 2, "number": 2})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +28,7 @@ func newerCopy(t *testing.T, folder, number string) {
 
 // TestSupersededBackupNeedsConfirmation checks that a backup older than those of a newer
 // version is not restored by default.
-func TestACopyBesideNewerOnesIsNotTakenUnasked(t *testing.T) {
+func TestSupersededBackupNeedsConfirmation(t *testing.T) {
 	d := newDisk(t, 20)
 	d.backup(t)
 	folder := find(t, d.stick)[0].Path
@@ -58,7 +58,7 @@ func TestACopyBesideNewerOnesIsNotTakenUnasked(t *testing.T) {
 	if len(list) != 1 || list[0].Path != folder || list[0].Newer() == nil {
 		t.Fatalf("%+v", list)
 	}
-	if c := rescue.Check(ctx, list[0], rescue.CheckOptions{KeyFile: d.o.KeyFile}); c.Whole || c.NoKey || !errors.Is(c.Err, journal.ErrNewer) {
+	if c := rescue.Check(ctx, list[0], rescue.CheckOptions{KeyFile: d.o.KeyFile}); c.Intact || c.NoKey || !errors.Is(c.Err, journal.ErrNewer) {
 		t.Errorf("checked: %+v", c)
 	}
 	tg, _ = target(t)
@@ -73,7 +73,7 @@ func TestACopyBesideNewerOnesIsNotTakenUnasked(t *testing.T) {
 
 // TestCopiedDataIsKeptOnFailure checks that the copy of a station that cannot be installed is
 // retained, since its disk may not be readable again.
-func TestWhatWasCopiedOffADiskIsKept(t *testing.T) {
+func TestCopiedDataIsKeptOnFailure(t *testing.T) {
 	d := newDisk(t, 20)
 	s, err := store.Open(ctx, d.o)
 	if err != nil {
@@ -106,7 +106,7 @@ func TestWhatWasCopiedOffADiskIsKept(t *testing.T) {
 		if !reflect.DeepEqual(contents(t, filepath.Join(kept[n], "journal")), contents(t, filepath.Join(f.Path, "journal"))) {
 			t.Error("the kept journal is not the station's")
 		}
-		if again := find(t, filepath.Dir(tg.Dir)); len(again) != n+1 || again[0].What != rescue.Station || !again[0].Genesis.Key.Equal(f.Genesis.Key) {
+		if again := find(t, filepath.Dir(tg.Dir)); len(again) != n+1 || again[0].Kind != rescue.Station || !again[0].Genesis.Key.Equal(f.Genesis.Key) {
 			t.Errorf("not found again: %+v", again)
 		}
 	}
@@ -127,7 +127,7 @@ func contents(t *testing.T, dir string) map[string]string {
 
 // TestNewerGenesisIsReported checks that such a station is found, even without records, and is
 // reported as newer rather than as lacking a key.
-func TestAGenesisOfANewerProgramIsNamed(t *testing.T) {
+func TestNewerGenesisIsReported(t *testing.T) {
 	for _, households := range []int{20, 0} {
 		d := &disk{volume: tempDir(t)}
 		if d.o.Dir, d.o.KeyFile = filepath.Join(d.volume, "station"), filepath.Join(d.volume, "station.key"); households > 0 {
@@ -150,12 +150,12 @@ func TestAGenesisOfANewerProgramIsNamed(t *testing.T) {
 			}
 		}
 		list := find(t, d.volume)
-		if len(list) != 1 || list[0].What != rescue.Station || !errors.Is(list[0].Unread(), journal.ErrNewer) {
+		if len(list) != 1 || list[0].Kind != rescue.Station || !errors.Is(list[0].Unreadable(), journal.ErrNewer) {
 			t.Fatalf("%+v", list)
 		}
 		before := sums(t, d.volume)
 		for _, key := range []string{"", d.o.KeyFile} {
-			if c := rescue.Check(ctx, list[0], rescue.CheckOptions{KeyFile: key}); c.Whole || c.NoKey || len(c.Damage) > 0 || !errors.Is(c.Err, journal.ErrNewer) {
+			if c := rescue.Check(ctx, list[0], rescue.CheckOptions{KeyFile: key}); c.Intact || c.NoKey || len(c.Damage) > 0 || !errors.Is(c.Err, journal.ErrNewer) {
 				t.Errorf("checked with the key file %q: %+v", key, c)
 			}
 			if _, err := rescue.Rebuild(ctx, list[0], key, nil, nil); !errors.Is(err, journal.ErrNewer) {

@@ -191,7 +191,7 @@ func (c *copier) note(r Range) {
 }
 
 // checkSpace checks that the disk of dir, which need not exist, has need bytes free plus a margin.
-func room(fsys vfs.FS, dir string, need int64) error {
+func checkSpace(fsys vfs.FS, dir string, need int64) error {
 	for up := dir; ; up = filepath.Dir(up) {
 		free, err := fsys.Free(up)
 		if errors.Is(err, fs.ErrNotExist) && filepath.Dir(up) != up {
@@ -202,7 +202,7 @@ func room(fsys vfs.FS, dir string, need int64) error {
 		}
 		const beside = 64 << 20
 		if free < uint64(need)+beside {
-			return hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB are needed", ErrNoRoom, free>>20, (need+beside)>>20), "use a larger USB drive or disk")
+			return hint.Wrap(fmt.Errorf("%w: %d MiB free, %d MiB are needed", ErrNoSpace, free>>20, (need+beside)>>20), "use a larger USB drive or disk")
 		}
 		return nil
 	}

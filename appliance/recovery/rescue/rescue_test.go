@@ -125,8 +125,8 @@ func (d *disk) backup(t *testing.T) backups.RecoveryCode {
 	if err != nil {
 		t.Fatal(err)
 	}
-	place := filepath.Join(d.stick, backups.StickFolder)
-	for name, b := range map[string][]byte{filepath.Join(d.o.Dir, backups.SealedName): sealed, filepath.Join(place, "README.TXT"): []byte("x")} {
+	place := filepath.Join(d.stick, backups.USBFolder)
+	for name, b := range map[string][]byte{filepath.Join(d.o.Dir, backups.KeysFileName): sealed, filepath.Join(place, "README.TXT"): []byte("x")} {
 		if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -139,13 +139,13 @@ func (d *disk) backup(t *testing.T) backups.RecoveryCode {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	n, err := backups.New(backups.Options{Station: s, KeyFile: d.o.KeyFile, Sealed: filepath.Join(d.o.Dir, backups.SealedName), Home: filepath.Join(d.stick, "home"),
-		Targets: func() []backups.Target { return []backups.Target{{Dir: place, Kind: backups.Stick}} },
+	n, err := backups.New(backups.Options{Station: s, KeyFile: d.o.KeyFile, EncryptedKeys: filepath.Join(d.o.Dir, backups.KeysFileName), Home: filepath.Join(d.stick, "home"),
+		Targets: func() []backups.Target { return []backups.Target{{Dir: place, Kind: backups.USB}} },
 		Info:    func() backups.Info { return backups.Info{Name: "Xã Ia Grai"} }})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Once(ctx); err != nil {
+	if _, err := n.RunOnce(ctx); err != nil {
 		t.Fatal(err)
 	}
 	return code
@@ -208,26 +208,26 @@ func flip(t *testing.T, name string) {
 	}
 }
 
-func TestWhatLiesOnADiskIsFoundWithItsKeys(t *testing.T) {
+func TestFindMatchesKeys(t *testing.T) {
 	d := newDisk(t, 20)
 	d.backup(t)
 	before := sums(t, d.volume)
 	list := find(t, d.volume, d.stick, filepath.Join(d.volume, "data")) // the last as a bind mount shows it
-	if len(list) != 2 || list[0].What != rescue.Station || list[1].What != rescue.Backup {
+	if len(list) != 2 || list[0].Kind != rescue.Station || list[1].Kind != rescue.Backup {
 		t.Fatalf("%+v", list)
 	}
 	st, b := list[0], list[1]
 	if st.Path != d.o.Dir || st.KeyFile != d.o.KeyFile || st.Genesis.Origin.Station != 7 || st.Genesis.Unit != "23764" || st.Bytes == 0 || st.Problem != "" ||
-		st.Sealed != filepath.Join(d.o.Dir, backups.SealedName) {
+		st.EncryptedKeys != filepath.Join(d.o.Dir, backups.KeysFileName) {
 		t.Errorf("station %+v", st)
 	}
-	if b.KeyFile != d.o.KeyFile || b.Backup.Number != 1 || filepath.Dir(b.Sealed) != b.Path || b.Genesis.Origin.Mint != 12 {
+	if b.KeyFile != d.o.KeyFile || b.Backup.Number != 1 || filepath.Dir(b.EncryptedKeys) != b.Path || b.Genesis.Origin.Mint != 12 {
 		t.Errorf("backup %+v", b)
 	}
 	for _, f := range list {
 		c := rescue.Check(ctx, f, rescue.CheckOptions{})
-		if !c.Whole || c.Err != nil || c.Lanes[0].Head != d.seq || c.Lanes[1].Head != 2 {
-			t.Errorf("check %s: %+v", f.What, c)
+		if !c.Intact || c.Err != nil || c.Lanes[0].Head != d.seq || c.Lanes[1].Head != 2 {
+			t.Errorf("check %s: %+v", f.Kind, c)
 		}
 	}
 	if !reflect.DeepEqual(sums(t, d.volume), before) {
@@ -238,18 +238,18 @@ func TestWhatLiesOnADiskIsFoundWithItsKeys(t *testing.T) {
 	}
 }
 
-func TestDamageIsNamedAndAMissingKeySaid(t *testing.T) {
+func TestCheckReportsDamageAndMissingKey(t *testing.T) {
 	d := newDisk(t, 40)
 	flip(t, segments(t, d.o.Dir)[0])
 	log := &rescue.Log{}
 	c := rescue.Check(ctx, find(t, d.volume)[0], rescue.CheckOptions{Log: log})
-	if c.Whole || len(c.Damage) == 0 || !strings.Contains(log.Text(), "HỎNG") || !strings.Contains(log.Text(), "DAMAGED") {
+	if c.Intact || len(c.Damage) == 0 || !strings.Contains(log.Text(), "HỎNG") || !strings.Contains(log.Text(), "DAMAGED") {
 		t.Errorf("%+v\n%s", c, log.Text())
 	}
 	if err := os.Remove(d.o.KeyFile); err != nil {
 		t.Fatal(err)
 	}
-	if c := rescue.Check(ctx, find(t, d.volume)[0], rescue.CheckOptions{}); !c.NoKey || c.Whole {
+	if c := rescue.Check(ctx, find(t, d.volume)[0], rescue.CheckOptions{}); !c.NoKey || c.Intact {
 		t.Errorf("without a key: %+v", c)
 	}
 }
@@ -288,7 +288,7 @@ func (f scratchedFile) ReadAt(p []byte, off int64) (int, error) {
 	return f.File.ReadAt(p, off)
 }
 
-func TestAStationIsTakenOffADyingDisk(t *testing.T) {
+func TestExtractFromFailingDisk(t *testing.T) {
 	d := newDisk(t, 400)
 	d.backup(t)
 	bad := segments(t, d.o.Dir)[1]
@@ -300,7 +300,7 @@ func TestAStationIsTakenOffADyingDisk(t *testing.T) {
 	before := sums(t, d.volume)
 	log := &rescue.Log{}
 	out := tempDir(t)
-	taken, err := rescue.TakeOff(ctx, find(t, d.volume)[0], rescue.TakeOffOptions{To: out, WithKey: true, FS: disk, Log: log, Now: func() time.Time { return day }})
+	taken, err := rescue.Extract(ctx, find(t, d.volume)[0], rescue.ExtractOptions{To: out, WithKey: true, FS: disk, Log: log, Now: func() time.Time { return day }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -321,7 +321,7 @@ func TestAStationIsTakenOffADyingDisk(t *testing.T) {
 	if f.KeyFile == "" || f.Genesis.Origin.Station != 7 {
 		t.Fatalf("%+v", f)
 	}
-	if c := rescue.Check(ctx, f, rescue.CheckOptions{}); c.Whole || len(c.Damage) == 0 {
+	if c := rescue.Check(ctx, f, rescue.CheckOptions{}); c.Intact || len(c.Damage) == 0 {
 		t.Errorf("check: %+v", c)
 	}
 	tg, log := target(t)
@@ -341,12 +341,12 @@ func TestAStationIsTakenOffADyingDisk(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, log.Text())
 	}
-	if s.Seq != d.seq || s.State != d.state || len(s.Healed) != 1 {
+	if s.Seq != d.seq || s.State != d.state || len(s.Repaired) != 1 {
 		t.Errorf("moved: %+v, want %d %+v", s, d.seq, d.state)
 	}
 }
 
-func TestAMovedStationIsTheStation(t *testing.T) {
+func TestMove(t *testing.T) {
 	d := newDisk(t, 30)
 	if err := os.WriteFile(filepath.Join(d.o.Dir, "install.id"), []byte("0123456789abcdef"), 0o600); err != nil {
 		t.Fatal(err)
@@ -362,7 +362,7 @@ func TestAMovedStationIsTheStation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Seq != d.seq || s.State != d.state || len(s.Bad)+len(s.Aside)+len(s.Healed) > 0 {
+	if s.Seq != d.seq || s.State != d.state || len(s.Bad)+len(s.Aside)+len(s.Repaired) > 0 {
 		t.Errorf("%+v", s)
 	}
 	for name, want := range map[string]bool{"install.id": false, "accounts.json": true, "finished": true, "clean.json": true} {
@@ -404,14 +404,14 @@ func TestAMovedStationIsTheStation(t *testing.T) {
 	}
 }
 
-func TestARestoreWithTheSheetAlone(t *testing.T) {
+func TestRestoreWithRecoveryCode(t *testing.T) {
 	d := newDisk(t, 30)
 	code := d.backup(t)
 	stick := find(t, d.stick)
-	if len(stick) != 1 || stick[0].KeyFile != "" || stick[0].Sealed == "" {
+	if len(stick) != 1 || stick[0].KeyFile != "" || stick[0].EncryptedKeys == "" {
 		t.Fatalf("%+v", stick)
 	}
-	b, err := os.ReadFile(stick[0].Sealed)
+	b, err := os.ReadFile(stick[0].EncryptedKeys)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -424,7 +424,7 @@ func TestARestoreWithTheSheetAlone(t *testing.T) {
 	if err != nil || s.Seq != d.seq || s.State != d.state {
 		t.Fatalf("%+v, %v", s, err)
 	}
-	if _, err := os.Stat(filepath.Join(tg.Dir, backups.SealedName)); err != nil {
+	if _, err := os.Stat(filepath.Join(tg.Dir, backups.KeysFileName)); err != nil {
 		t.Error("the next copies carry no sealed keys")
 	}
 	if left, _ := filepath.Glob(filepath.Join(filepath.Dir(tg.Dir), "*.unfinished")); len(left) > 0 {
@@ -466,7 +466,7 @@ func TestARestoreWithTheSheetAlone(t *testing.T) {
 	}
 }
 
-func TestFromRecordsAlone(t *testing.T) {
+func TestFromHub(t *testing.T) {
 	d := newDisk(t, 30)
 	d.backup(t)
 	f := find(t, d.stick)[0]
@@ -485,12 +485,12 @@ func TestFromRecordsAlone(t *testing.T) {
 	}
 	tg, _ := target(t)
 	s, err := rescue.FromHub(ctx, g, d.keys, records, tg)
-	if err != nil || s.Seq != d.seq || s.State != d.state || s.Taken != uint64(d.seq)+2 {
+	if err != nil || s.Seq != d.seq || s.State != d.state || s.Fetched != uint64(d.seq)+2 {
 		t.Fatalf("%+v, %v", s, err)
 	}
 }
 
-func TestARegisterIsMadeAgain(t *testing.T) {
+func TestRebuild(t *testing.T) {
 	d := newDisk(t, 30)
 	ckpts, _ := filepath.Glob(filepath.Join(d.o.Dir, "checkpoints", "*.txc"))
 	for _, name := range ckpts {
@@ -510,7 +510,7 @@ func TestARegisterIsMadeAgain(t *testing.T) {
 	}
 }
 
-func TestBothLanguagesSayTheSame(t *testing.T) {
+func TestMessagesHaveSameFormatVerbs(t *testing.T) {
 	verbs := regexp.MustCompile(`%[a-z]`)
 	for i, s := range rescue.Sentences {
 		vi, en := verbs.FindAllString(s[0], -1), verbs.FindAllString(s[1], -1)

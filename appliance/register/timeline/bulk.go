@@ -38,7 +38,7 @@ func (r *Reader) youngChildren(mother population.ID) []population.ID {
 	if r.young == nil {
 		r.young = make(map[population.ID][]population.ID)
 		var ids []population.ID
-		r.keep(r.v.Lives(func(p *population.Person) bool {
+		r.setErr(r.v.PersonSummaries(func(p *population.Person) bool {
 			if isYoung(p) {
 				ids = append(ids, p.ID)
 			}
@@ -64,8 +64,8 @@ func (r *Reader) mayHaveEnded(p *population.Person) bool {
 	}
 	if r.parted == nil {
 		r.parted = make(map[population.ID]bool)
-		r.keep(r.v.EntriesAfter(0, func(l population.Located) bool {
-			for _, id := range population.About(l.Entry) {
+		r.setErr(r.v.EntriesAfter(0, func(l population.LiveEntry) bool {
+			for _, id := range population.Subjects(l.Entry) {
 				records := Records(r.v, Canonical(r.v, id))
 				for _, record := range records {
 					r.parted[record] = true

@@ -50,9 +50,9 @@ func (r report) precedes(date population.Date, seq uint64) bool {
 
 func familyOf(b Book, records []population.ID, per population.Period) (f family) {
 	var told report
-	var elsewhere []population.Located // births whose child is not in the book
+	var elsewhere []population.LiveEntry // births whose child is not in the book
 	for _, l := range append(live(b, population.TypeHealth, records), live(b, population.TypeChildren, records)...) {
-		if population.PeriodIn(l.Entry) > per {
+		if population.EffectivePeriod(l.Entry) > per {
 			continue
 		}
 		r := report{date: l.Entry.When(), seq: l.Seq}
@@ -65,7 +65,7 @@ func familyOf(b Book, records []population.ID, per population.Period) (f family)
 				r.date = first
 			}
 		case population.PregnancyEnded:
-			if e.Outcome == BornElsewhere && !slices.ContainsFunc(elsewhere, func(o population.Located) bool { return near(o.Entry.When(), e.Date, sameEvent) }) {
+			if e.Outcome == BornElsewhere && !slices.ContainsFunc(elsewhere, func(o population.LiveEntry) bool { return near(o.Entry.When(), e.Date, sameEvent) }) {
 				elsewhere = append(elsewhere, l)
 			}
 		}
@@ -202,7 +202,7 @@ func (f *family) mayHaveMore(b Book, woman *population.Person) bool {
 		if _, apart := woman.Born.AgeOn(p.Born); apart < 12 {
 			continue
 		}
-		young := p.Relation == population.RelChild || p.Relation == population.RelGrandch || p.Relation == population.RelOther
+		young := p.Relation == population.RelChild || p.Relation == population.RelGrandchild || p.Relation == population.RelOther
 		if young && !slices.ContainsFunc(members, func(m population.ID) bool { return slices.Contains(b.Children(m), id) }) {
 			return true
 		}

@@ -38,7 +38,7 @@ func (r *Reader) index() *men {
 		}
 		return m.byID[p.ID]
 	}
-	for _, id := range r.v.UsersOf(Vasectomy, condom, otherMethod) {
+	for _, id := range r.v.MethodUsers(Vasectomy, condom, otherMethod) {
 		p := r.v.Person(id)
 		if p == nil {
 			continue
@@ -74,7 +74,7 @@ func aboutVasectomy(e population.Entry) bool {
 
 // wifeAt returns the state of a woman in the marriage that an entry on her record is about: the one on the entry's date (dated is true),
 // or, if she was not a wife in this book then, the one at the time of writing.
-func (r *Reader) wifeAt(p *population.Person, l population.Located) (then *population.Person, dated bool) {
+func (r *Reader) wifeAt(p *population.Person, l population.LiveEntry) (then *population.Person, dated bool) {
 	if e, ok := l.Entry.(population.ContraceptionStarted); !ok || e.How != HowInUse {
 		if then, _ = r.v.PersonAsOf(p.ID, l.Entry.When(), 0); then != nil && then.Marital == population.Married {
 			return then, true
@@ -94,11 +94,11 @@ func (r *Reader) stillApplies(p *population.Person, s *Spell, per population.Per
 	if r.index().owner[s.Seq] != 0 || e == nil {
 		return false
 	}
-	_, dated := r.wifeAt(p, population.Located{Seq: s.Seq, Entry: e})
-	return !slices.ContainsFunc(Live(r.v, population.TypePerson, p.ID), func(l population.Located) bool {
+	_, dated := r.wifeAt(p, population.LiveEntry{Seq: s.Seq, Entry: e})
+	return !slices.ContainsFunc(Live(r.v, population.TypePerson, p.ID), func(l population.LiveEntry) bool {
 		when := l.Entry.When()
 		after := dated && s.From.Before(when) == population.Yes || !dated && l.Seq > s.Seq
-		return endsMarriage(l.Entry) && after && population.PeriodIn(l.Entry) <= per && day.Before(when) != population.Yes
+		return endsMarriage(l.Entry) && after && population.EffectivePeriod(l.Entry) <= per && day.Before(when) != population.Yes
 	})
 }
 
@@ -128,9 +128,9 @@ func (r *Reader) husbandUses(p *population.Person, per population.Period, day po
 	return nil
 }
 
-// byMaritalNews returns the states of a person's records in a period, the one that decides the marital status first.
+// byMaritalPriority returns the states of a person's records in a period, the one that decides the marital status first.
 // The latest statement decides, but a line that was registered as never married, or without a status, loses to any other.
-func (r *Reader) byMaritalNews(p *population.Person, per population.Period) []*population.Person {
+func (r *Reader) byMaritalPriority(p *population.Person, per population.Period) []*population.Person {
 	states := []*population.Person{p}
 	for _, id := range recordsIn(r.v, p.ID, per)[1:] {
 		if dup := r.v.PersonIn(id, per); dup != nil {
@@ -159,7 +159,7 @@ func (r *Reader) byMaritalNews(p *population.Person, per population.Period) []*p
 // Marital returns the marital status of a person at the end of a period. p is the person's state in that period.
 func (r *Reader) Marital(p *population.Person, per population.Period) population.Code {
 	if len(r.v.Duplicates(p.ID)) > 0 {
-		p = r.byMaritalNews(p, per)[0]
+		p = r.byMaritalPriority(p, per)[0]
 	}
 	if p.Marital != population.Married || !r.mayHaveEnded(p) {
 		return p.Marital
@@ -169,7 +169,7 @@ func (r *Reader) Marital(p *population.Person, per population.Period) population
 
 // Spouse returns the canonical id of a person's last known spouse, or 0. p is the person's state in the period.
 func (r *Reader) Spouse(p *population.Person, per population.Period) population.ID {
-	for _, state := range r.byMaritalNews(p, per) {
+	for _, state := range r.byMaritalPriority(p, per) {
 		if id := r.v.SpouseOf(state); id != 0 || state.Marital > population.Married {
 			return Canonical(r.v, id)
 		}
@@ -184,7 +184,7 @@ func (r *Reader) MarriedMonths(p *population.Person, per population.Period) (lea
 	var wedding, noted population.Date // noted is the first day on which the book had the person as married
 	for _, l := range population.InOrder(live(r.v, population.TypePerson, recordsIn(r.v, p.ID, per))) {
 		switch status := maritalSetBy(l.Entry); {
-		case population.PeriodIn(l.Entry) > per || status == 0:
+		case population.EffectivePeriod(l.Entry) > per || status == 0:
 		case l.Entry.Kind() == population.KindMarriage:
 			wedding = l.Entry.When()
 		case status != population.Married:
@@ -199,7 +199,7 @@ func (r *Reader) MarriedMonths(p *population.Person, per population.Period) (lea
 	case !noted.IsZero():
 		return months(noted.Last()), -1
 	}
-	first := r.byMaritalNews(p, per)[0].Stays[0]
+	first := r.byMaritalPriority(p, per)[0].Stays[0]
 	if first.From.IsZero() {
 		return months(first.FromPer.Last()), -1
 	}

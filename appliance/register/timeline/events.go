@@ -12,10 +12,10 @@ import (
 // Events calls fn for every start of a method, stop of a method and pregnancy that counts in the periods from to to, until fn returns false.
 // An event is a ContraceptionStarted, ContraceptionStopped or PregnancyNoticed whose Person is canonical and whose Period is set.
 // It need not be in the journal: the sequence of a stop may be that of the pregnancy, birth or method that implies it.
-func (r *Reader) Events(from, to population.Period, fn func(population.Located) bool) error {
+func (r *Reader) Events(from, to population.Period, fn func(population.LiveEntry) bool) error {
 	concerned := make(map[population.ID]bool)
-	note := func(l population.Located) bool {
-		id := population.About(l.Entry)[0]
+	note := func(l population.LiveEntry) bool {
+		id := population.Subjects(l.Entry)[0]
 		if e, ok := l.Entry.(population.Birth); ok {
 			if id = 0; r.v.Person(e.Child.ID) != nil {
 				id = r.v.Person(e.Child.ID).Mother
@@ -25,9 +25,9 @@ func (r *Reader) Events(from, to population.Period, fn func(population.Located) 
 		return true
 	}
 	// A book of an earlier release may store an entry under a period before its date.
-	for _, entries := range []func(population.Period, func(population.Located) bool, ...population.Kind) error{r.v.EntriesOfPeriod, r.v.EntriesOfMonth} {
+	for _, entries := range []func(population.Period, func(population.LiveEntry) bool, ...population.Kind) error{r.v.EntriesOfPeriod, r.v.EntriesOfMonth} {
 		for per := from; per <= to; per++ {
-			err := entries(per, func(l population.Located) bool { return len(population.About(l.Entry)) == 0 || note(l) },
+			err := entries(per, func(l population.LiveEntry) bool { return len(population.Subjects(l.Entry)) == 0 || note(l) },
 				population.KindContraceptionStarted, population.KindContraceptionStopped, population.KindPregnancyNoticed, population.KindPregnancyEnded, population.KindBirth)
 			if err != nil {
 				return err
@@ -58,7 +58,7 @@ type class struct {
 
 // An event is a candidate for counting.
 type event struct {
-	population.Located
+	population.LiveEntry
 	class
 	key uint64 // identifies it in the timelines of different periods
 }
@@ -66,10 +66,10 @@ type event struct {
 // eventsOf returns a person's events that count by the end of last. It rebuilds the timeline for each period that has entries
 // and reports only the events that exceed those of earlier periods. So an entry that is written late
 // changes no earlier period, and cannot make an event count again.
-func (r *Reader) eventsOf(h *history, last population.Period) (list []population.Located) {
+func (r *Reader) eventsOf(h *history, last population.Period) (list []population.LiveEntry) {
 	var periods []population.Period
 	for _, l := range h.entries {
-		if per := population.PeriodIn(l.Entry); per <= last {
+		if per := population.EffectivePeriod(l.Entry); per <= last {
 			periods = append(periods, per)
 		}
 	}
@@ -89,7 +89,7 @@ func (r *Reader) eventsOf(h *history, last population.Period) (list []population
 		for _, e := range events {
 			seen := slices.ContainsFunc(counted, func(o event) bool { return o.class == e.class && o.key == e.key })
 			if !seen && count(counted, e.class) < count(events, e.class) {
-				counted, list = append(counted, e), append(list, e.Located)
+				counted, list = append(counted, e), append(list, e.LiveEntry)
 			}
 		}
 	}
@@ -100,7 +100,7 @@ func (r *Reader) eventsOf(h *history, last population.Period) (list []population
 func (r *Reader) candidates(id population.ID, t Timeline, stays []population.Stay, per population.Period) (events []event) {
 	add := func(stays []population.Stay, seq, key uint64, method population.Code, e population.Entry) {
 		if livedHere(stays, e.When()) {
-			events = append(events, event{population.Located{Seq: seq, Entry: e}, class{e.Kind(), method}, key})
+			events = append(events, event{population.LiveEntry{Seq: seq, Entry: e}, class{e.Kind(), method}, key})
 		}
 	}
 	for _, s := range t.Spells {

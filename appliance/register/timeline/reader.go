@@ -18,7 +18,7 @@ type Reader struct {
 	err  error
 	read struct {
 		id      population.ID
-		entries []population.Located
+		entries []population.LiveEntry
 	} // the last result of Entries
 
 	// The indexes of bulk.go.
@@ -31,7 +31,7 @@ type Reader struct {
 // Err returns the first storage error that the Reader met.
 func (r *Reader) Err() error { return cmp.Or(r.err, r.v.Err()) }
 
-func (r *Reader) keep(err error) { r.err = cmp.Or(r.err, err) }
+func (r *Reader) setErr(err error) { r.err = cmp.Or(r.err, err) }
 
 // NewReader returns a Reader for v.
 func NewReader(v *register.View) *Reader { return &Reader{v: v} }
@@ -45,7 +45,7 @@ type Status struct {
 // history holds the entries of one person, and the timeline that was last built from them.
 type history struct {
 	records []population.ID
-	entries []population.Located
+	entries []population.LiveEntry
 	built   int // the number of entries in timeline
 	Timeline
 }
@@ -56,7 +56,7 @@ func (r *Reader) history(records []population.ID) *history {
 		return &r.last
 	}
 	entries := live(r.v, population.TypeHealth, records)
-	entries = slices.DeleteFunc(entries, func(l population.Located) bool { return l.Entry.Kind() == population.KindHealthChecked })
+	entries = slices.DeleteFunc(entries, func(l population.LiveEntry) bool { return l.Entry.Kind() == population.KindHealthChecked })
 	if len(entries) > 0 {
 		entries = withBirths(entries, childrenOf(r.v, r.youngChildren, records))
 	}
@@ -66,7 +66,7 @@ func (r *Reader) history(records []population.ID) *history {
 
 // in returns the timeline of the entries that count by the end of per.
 func (h *history) in(b Book, per population.Period) Timeline {
-	later := func(l population.Located) bool { return population.PeriodIn(l.Entry) > per }
+	later := func(l population.LiveEntry) bool { return population.EffectivePeriod(l.Entry) > per }
 	n := 0
 	for _, l := range h.entries {
 		if !later(l) {
@@ -84,7 +84,7 @@ func (h *history) in(b Book, per population.Period) Timeline {
 }
 
 // Entries returns the health entries of a person and the person's duplicates, ordered by date. The caller must not modify the result.
-func (r *Reader) Entries(id population.ID) []population.Located {
+func (r *Reader) Entries(id population.ID) []population.LiveEntry {
 	if r.read.id != id {
 		r.read.id, r.read.entries = id, population.InOrder(Live(r.v, population.TypeHealth, id))
 	}
@@ -106,7 +106,7 @@ func (r *Reader) On(p *population.Person, day population.Date) Status {
 	// Only a husband's method depends on her state on that day.
 	if p.Sex != population.Male && len(r.index().byID) > 0 {
 		then, err := r.v.PersonAsOf(p.ID, day, 0)
-		r.keep(err)
+		r.setErr(err)
 		p = cmp.Or(then, p)
 	}
 	return r.status(p, Always, day)
@@ -187,7 +187,7 @@ func (r *Reader) followedSinceSingle(p *population.Person, records []population.
 		entries := population.InOrder(r.v.Live(population.Ref{Type: population.TypePerson, ID: id}))
 		for i, l := range entries {
 			then := population.FoldPerson(id, entries[:i+1])
-			if population.PeriodIn(l.Entry) > per || then.Marital > population.Married {
+			if population.EffectivePeriod(l.Entry) > per || then.Marital > population.Married {
 				break
 			}
 			if l.Entry.Kind() == population.KindMarriage {

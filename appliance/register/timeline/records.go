@@ -13,7 +13,7 @@ type Book interface {
 	Members(household population.ID) []population.ID
 	Children(mother population.ID) []population.ID
 	Duplicates(id population.ID) []population.ID
-	Live(ref population.Ref) []population.Located
+	Live(ref population.Ref) []population.LiveEntry
 }
 
 // Always is the period that includes every entry.
@@ -63,15 +63,15 @@ func recordsIn(b Book, id population.ID, per population.Period) []population.ID 
 }
 
 // Live returns the live entries of one entity type for a person and the person's duplicates, ordered by sequence.
-func Live(b Book, t population.EntityType, id population.ID) []population.Located {
+func Live(b Book, t population.EntityType, id population.ID) []population.LiveEntry {
 	return live(b, t, Records(b, id))
 }
 
-func live(b Book, t population.EntityType, records []population.ID) []population.Located {
+func live(b Book, t population.EntityType, records []population.ID) []population.LiveEntry {
 	list := b.Live(population.Ref{Type: t, ID: records[0]})
 	for _, id := range records[1:] {
 		for _, l := range b.Live(population.Ref{Type: t, ID: id}) {
-			if i, found := slices.BinarySearchFunc(list, l.Seq, func(l population.Located, seq uint64) int { return cmp.Compare(l.Seq, seq) }); !found {
+			if i, found := slices.BinarySearchFunc(list, l.Seq, func(l population.LiveEntry, seq uint64) int { return cmp.Compare(l.Seq, seq) }); !found {
 				list = slices.Insert(list, i, l)
 			}
 		}
@@ -81,7 +81,7 @@ func live(b Book, t population.EntityType, records []population.ID) []population
 
 // MarriageChanged reports whether a person married, divorced or was widowed after one date and by another.
 func MarriageChanged(b Book, id population.ID, after, by population.Date) bool {
-	return slices.ContainsFunc(Live(b, population.TypePerson, id), func(l population.Located) bool {
+	return slices.ContainsFunc(Live(b, population.TypePerson, id), func(l population.LiveEntry) bool {
 		when := l.Entry.When()
 		return endsMarriage(l.Entry) && after.Before(when) == population.Yes && by.Before(when) != population.Yes
 	})
@@ -108,14 +108,14 @@ func maritalSetBy(e population.Entry) population.Code {
 }
 
 // Without returns a view of b whose Live method omits the entries for which skip returns true.
-func Without(b Book, skip func(population.Located) bool) Book { return filtered{b, skip} }
+func Without(b Book, skip func(population.LiveEntry) bool) Book { return filtered{b, skip} }
 
 type filtered struct {
 	Book
-	skip func(population.Located) bool
+	skip func(population.LiveEntry) bool
 }
 
-func (f filtered) Live(ref population.Ref) []population.Located {
+func (f filtered) Live(ref population.Ref) []population.LiveEntry {
 	return slices.DeleteFunc(f.Book.Live(ref), f.skip)
 }
 

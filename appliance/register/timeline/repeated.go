@@ -15,8 +15,8 @@ const sameWedding = 365
 // Repeated reports whether the entry l about the person id repeats an earlier one that was
 // written for a duplicate of that person or of the spouse. It handles births, deaths, arrivals,
 // departures, marriages, divorces, health checks and ends of pregnancies.
-func Repeated(b *register.View, l population.Located, id population.ID) bool {
-	mine := population.About(l.Entry)
+func Repeated(b *register.View, l population.LiveEntry, id population.ID) bool {
+	mine := population.Subjects(l.Entry)
 	if !slices.ContainsFunc(mine, func(o population.ID) bool { return b.MergedInto(o) != 0 || len(b.Duplicates(o)) > 0 }) {
 		return false
 	}
@@ -29,12 +29,12 @@ func Repeated(b *register.View, l population.Located, id population.ID) bool {
 	default:
 		mine = slices.DeleteFunc(mine, func(o population.ID) bool { return !slices.Contains(records, o) })
 	}
-	per := population.PeriodIn(l.Entry)
-	return slices.ContainsFunc(live(b, t, records), func(o population.Located) bool {
-		if earlier := population.PeriodIn(o.Entry); o.Entry.Kind() != l.Entry.Kind() || earlier > per || earlier == per && o.Seq >= l.Seq {
+	per := population.EffectivePeriod(l.Entry)
+	return slices.ContainsFunc(live(b, t, records), func(o population.LiveEntry) bool {
+		if earlier := population.EffectivePeriod(o.Entry); o.Entry.Kind() != l.Entry.Kind() || earlier > per || earlier == per && o.Seq >= l.Seq {
 			return false
 		}
-		theirs := population.About(o.Entry)
+		theirs := population.Subjects(o.Entry)
 		// The two entries must name different records of one person.
 		twice := slices.ContainsFunc(mine, func(x population.ID) bool {
 			return slices.ContainsFunc(theirs, func(y population.ID) bool { return x != y && Canonical(b, x) == Canonical(b, y) })
@@ -44,7 +44,7 @@ func Repeated(b *register.View, l population.Located, id population.ID) bool {
 }
 
 // same reports whether two entries of one kind, written for different records of one person, describe one event.
-func same(b Book, first, second population.Located, records []population.ID) bool {
+func same(b Book, first, second population.LiveEntry, records []population.ID) bool {
 	x, y := first.Entry.When(), second.Entry.When()
 	switch e := first.Entry.(type) {
 	case population.Birth, population.Death:

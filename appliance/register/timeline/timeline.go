@@ -51,10 +51,10 @@ type Spell struct {
 	End                End
 	To                 population.Date
 
-	person   population.ID      // the record that the start was written for
-	counted  population.Period  // of the start
-	stop     population.Located // the entry or birth that ended it
-	from, to int                // days; to is exclusive
+	person   population.ID        // the record that the start was written for
+	counted  population.Period    // of the start
+	stop     population.LiveEntry // the entry or birth that ended it
+	from, to int                  // days; to is exclusive
 }
 
 // A Pregnancy is one pregnancy, whether it was noticed or is known only by its end.
@@ -87,7 +87,7 @@ func Of(b Book, id population.ID) Timeline { return Until(b, id, population.Date
 func Until(b Book, id population.ID, day population.Date) Timeline {
 	records := Records(b, id)
 	entries := withBirths(live(b, population.TypeHealth, records), childrenOf(b, b.Children, records))
-	return build(b, records, slices.DeleteFunc(entries, func(l population.Located) bool { return day.Before(l.Entry.When()) == population.Yes }))
+	return build(b, records, slices.DeleteFunc(entries, func(l population.LiveEntry) bool { return day.Before(l.Entry.When()) == population.Yes }))
 }
 
 // MethodOn returns the method in use at the end of a day, or nil. An inexact date stands for its last day.
@@ -158,7 +158,7 @@ type birth struct {
 }
 
 // withBirths appends an entry for each child whose year of birth is known.
-func withBirths(entries []population.Located, children []child) []population.Located {
+func withBirths(entries []population.LiveEntry, children []child) []population.LiveEntry {
 	for _, c := range children {
 		if c.Born.IsZero() {
 			continue
@@ -168,7 +168,7 @@ func withBirths(entries []population.Located, children []child) []population.Loc
 		if e.here {
 			seq = c.birth.FromSeq
 		}
-		entries = append(entries, population.Located{Seq: seq, Entry: e})
+		entries = append(entries, population.LiveEntry{Seq: seq, Entry: e})
 	}
 	return entries
 }
@@ -178,12 +178,12 @@ type builder struct {
 	Timeline
 	book    Book
 	records []population.ID
-	at      population.Located // the entry being applied
-	day     int                // its day
+	at      population.LiveEntry // the entry being applied
+	day     int                  // its day
 }
 
 // build derives a timeline from the entries of one person, which may be in any order.
-func build(book Book, records []population.ID, entries []population.Located) Timeline {
+func build(book Book, records []population.ID, entries []population.LiveEntry) Timeline {
 	b := builder{book: book, records: records, day: math.MinInt32}
 	for _, l := range population.InOrder(entries) {
 		b.at, b.day = l, max(b.day, l.Entry.When().Days())

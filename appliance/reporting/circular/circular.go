@@ -132,7 +132,7 @@ func Adopted(v *register.View) (list []Circular, err error) {
 
 // LoadCodes adds the codes of the station's circulars to the global code lists. It skips
 // circulars that cannot be parsed and names them in the error.
-func Learn(v *register.View) error {
+func LoadCodes(v *register.View) error {
 	list, err := Adopted(v)
 	changes := make(map[codelist.List][]codelist.Item)
 	for _, c := range list {
@@ -142,7 +142,7 @@ func Learn(v *register.View) error {
 			}
 		}
 	}
-	codelist.Learn(changes)
+	codelist.Extend(changes)
 	return err
 }
 

@@ -54,7 +54,7 @@ func TestVersionOneStaysReadable(t *testing.T) {
 	}
 	code := c.Codes["contraception"][0]
 	if c.Name != "Thông tư thử" || len(c.Layouts) != 1 || code.Code != 9 || code.From.String() != "2027-03-01" || code.To.String() != "2031-12-31" ||
-		c.Reports.DueDays != 10 || c.Reports.Above("xã Ia Grai") != "UBND xã Ia Grai" {
+		c.Reports.DueDays != 10 || c.Reports.ParentOffice("xã Ia Grai") != "UBND xã Ia Grai" {
 		t.Errorf("read as %+v", c)
 	}
 }
@@ -80,7 +80,7 @@ func TestEveryByteIsSigned(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoCircular(t *testing.T) {
+func TestParseRejectsInvalid(t *testing.T) {
 	codes := func(list, items string) string {
 		return `{"version":1,"name":"x","codes":{"` + list + `":[` + items + `]}}`
 	}

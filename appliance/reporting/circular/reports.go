@@ -21,7 +21,7 @@ type Reports struct {
 }
 
 // defaultReports follows the requirements of one province in 2026.
-var usual = Reports{Parent: "UBND {unit}", Receivers: []string{"Chi cục Dân số tỉnh", "Ban Dân số xã, phường", "Lưu: VT"}, DueDays: 15}
+var defaultReports = Reports{Parent: "UBND {unit}", Receivers: []string{"Chi cục Dân số tỉnh", "Ban Dân số xã, phường", "Lưu: VT"}, DueDays: 15}
 
 func (r *Reports) check() error {
 	const most = 10
@@ -36,7 +36,7 @@ func (r *Reports) check() error {
 // cannot be parsed.
 func ReportsOf(v *register.View, month population.Period) Reports {
 	adopted, _ := Adopted(v)
-	now := usual
+	now := defaultReports
 	for _, c := range adopted {
 		r := c.Reports
 		if r == nil || r.From > month || r.From < now.From {
@@ -57,7 +57,9 @@ func ReportsOf(v *register.View, month population.Period) Reports {
 }
 
 // ParentOffice returns the name of the superior office for a commune such as "xã Ia Grai".
-func (r Reports) Above(unit string) string { return strings.ReplaceAll(r.Parent, "{unit}", unit) }
+func (r Reports) ParentOffice(unit string) string {
+	return strings.ReplaceAll(r.Parent, "{unit}", unit)
+}
 
 // Due returns the due date of the report whose last month is month. A rule in the province's
 // calendar overrides DueDays.

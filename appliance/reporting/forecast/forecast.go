@@ -43,7 +43,7 @@ type Forecast struct {
 func Start(p indicator.Place) population.Period {
 	last := p.LastFull()
 	december := last - population.Period(last.Month()%12)
-	if december < p.First || p.Sum(december+1, last).BooksBegun() {
+	if december < p.First || p.Sum(december+1, last).HasInitialRegistration() {
 		return last
 	}
 	return december
@@ -51,12 +51,12 @@ func Start(p indicator.Place) population.Period {
 
 // Project projects a place in a region from the end of month start, using only data up to that
 // month. The result has no Years if the register had no person of known age and sex.
-func Of(r *indicator.Region, p indicator.Place, start population.Period) Forecast {
+func Project(r *indicator.Region, p indicator.Place, start population.Period) Forecast {
 	f := Forecast{Rates: Estimate(r.Place, start, National())}
 	if p.Code != r.Code {
 		f.Rates = Estimate(p, start, f.Rates)
 	}
-	ages, ok := known(&p.At(start).Stock)
+	ages, ok := distributeUnknown(&p.At(start).Stock)
 	if !ok {
 		return f
 	}
@@ -71,7 +71,7 @@ func Of(r *indicator.Region, p indicator.Place, start population.Period) Forecas
 }
 
 // distributeUnknown distributes persons of unknown age or sex proportionally over the others.
-func known(s *indicator.Stock) (ages [2]ByAge, ok bool) {
+func distributeUnknown(s *indicator.Stock) (ages [2]ByAge, ok bool) {
 	n := s.Of(population.Male, 0, indicator.OldestAge) + s.Of(population.Female, 0, indicator.OldestAge)
 	scale := float64(s.Total()) / float64(max(n, 1))
 	for i, sex := range sexes {
@@ -121,12 +121,12 @@ type Trial struct {
 
 // Backtest forecasts month end from the data of five years earlier, or fewer years if needed to
 // leave one year of data. ok is false if the register is too new.
-func HoldBack(r *indicator.Region, p indicator.Place, end population.Period) (t Trial, ok bool) {
+func Backtest(r *indicator.Region, p indicator.Place, end population.Period) (t Trial, ok bool) {
 	years := min(5, (int(end)-int(p.First)+1)/12-1)
-	if years < 1 || p.Sum(end+1-population.Period(12*years), end).BooksBegun() {
+	if years < 1 || p.Sum(end+1-population.Period(12*years), end).HasInitialRegistration() {
 		return t, false
 	}
-	then, now := Of(r, p, end-population.Period(12*years)), Of(r, p, end)
+	then, now := Project(r, p, end-population.Period(12*years)), Project(r, p, end)
 	if then.Years == nil || now.Years == nil {
 		return t, false
 	}

@@ -36,7 +36,7 @@ func sweden(t *testing.T) map[string][]float64 {
 	return columns
 }
 
-func TestSwedenToTheUnit(t *testing.T) {
+func TestStepMatchesTextbookExample(t *testing.T) {
 	c, closed := sweden(t), make([]float64, 18)
 	same := func(column string, got []float64) {
 		t.Logf("%s\n%.0f\n%.0f (ours)", column, c[column], got)
@@ -58,7 +58,7 @@ func TestSwedenToTheUnit(t *testing.T) {
 	}
 }
 
-func TestFewEventsAreShrunkAndManyAreBelieved(t *testing.T) {
+func TestEstimateShrinksSmallSamples(t *testing.T) {
 	prior := National()
 	if m, w := prior.Life(); math.Abs(prior.Children()-1.94) > .01 || math.Abs(m-70) > 1.5 || math.Abs(w-79) > 1.5 {
 		t.Errorf("the nation has %.2f children and lives %.1f and %.1f years", prior.Children(), m, w)

@@ -29,7 +29,7 @@ func (i Indicator) Of(s *Sum) Figure {
 }
 
 // ByCode returns the indicator with the given code.
-func Named(code string) (Indicator, bool) {
+func ByCode(code string) (Indicator, bool) {
 	at := slices.IndexFunc(All, func(i Indicator) bool { return i.Code == code })
 	return All[max(at, 0)], at >= 0
 }

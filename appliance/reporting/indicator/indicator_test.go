@@ -41,7 +41,7 @@ func TestARateIsTheSameForAnyPeriod(t *testing.T) {
 	p, january := steady(population.Date{Year: 2026, Month: 3, Day: 10}), population.MonthPeriod(2025, 1)
 	for _, span := range [][2]population.Period{{0, 11}, {1, 1}, {3, 5}, {12, 23}, {14, 14}} {
 		for code, want := range map[string]float64{"birth_rate": 100, "fertility": .5, "population": 3650} {
-			i, _ := Named(code)
+			i, _ := ByCode(code)
 			if got := i.Of(p.Sum(january+span[0], january+span[1])); math.Abs(got.Value-want) > 1e-9 {
 				t.Errorf("%s of months %v is %v, want %v", code, span, got.Value, want)
 			}
@@ -49,7 +49,7 @@ func TestARateIsTheSameForAnyPeriod(t *testing.T) {
 	}
 }
 
-func TestNoFigureIsMadeOfNothing(t *testing.T) {
+func TestFigureUnknownWithoutData(t *testing.T) {
 	p := steady(population.Date{Year: 2025, Month: 3, Day: 1})
 	for _, i := range All {
 		if i.Of(p.Sum(p.First-12, p.First-1)).Known || i.Of(p.Sum(p.First+12, p.First+23)).Known {

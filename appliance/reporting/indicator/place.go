@@ -76,4 +76,4 @@ func (s *Sum) PersonYears(from, to int) float64 {
 
 // HasInitialRegistration reports whether more than 2% of the population entered by first
 // registration in these months, as happens when a register is opened.
-func (s *Sum) BooksBegun() bool { return int(s.Events[Registered])*50 > s.End.Total() }
+func (s *Sum) HasInitialRegistration() bool { return int(s.Events[Registered])*50 > s.End.Total() }

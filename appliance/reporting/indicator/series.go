@@ -119,13 +119,13 @@ type Series struct {
 	Months []Month
 }
 
-var nothing Month
+var emptyMonth Month
 
 // At returns the totals of month p, or an empty Month if p is outside the series. The caller
 // must not modify the result.
 func (s Series) At(p population.Period) *Month {
 	if p < s.First || p >= s.end() {
-		return &nothing
+		return &emptyMonth
 	}
 	return &s.Months[p-s.First]
 }

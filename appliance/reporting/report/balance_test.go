@@ -65,7 +65,7 @@ func TestBalance(t *testing.T) {
 // balances checks the reports of one commune over some months.
 func balances(t *testing.T, o synthetic.Options, months int) {
 	t.Helper()
-	o.Mint, o.Errors = mint, synthetic.Published()
+	o.Mint, o.Errors = mint, synthetic.PublishedRates()
 	c := synthetic.New(o)
 	entries, first := entriesOf(c, months)
 	end := first + population.Period(months)
@@ -92,10 +92,10 @@ func balances(t *testing.T, o synthetic.Options, months int) {
 }
 
 // The balance must hold even for contradictory entries.
-func TestBalanceHoldsOverNonsense(t *testing.T) {
+func TestBalanceHoldsForRandomEntries(t *testing.T) {
 	for seed := range uint64(12) {
 		b := newBook(t, 7)
-		b.write(muddle(seed, 120)...)
+		b.write(randomEntries(seed, 120)...)
 		b.view(func(v *register.View) {
 			for _, s := range scopes(v) {
 				for from := month("2024-12"); from <= month("2026-01"); from++ {
@@ -321,8 +321,8 @@ func checkParts(t *testing.T, v *register.View, first population.Period) {
 }
 
 // People must return as many persons as each number counts.
-func TestEveryNumberOpens(t *testing.T) {
-	c := synthetic.New(synthetic.Options{Seed: 8, Persons: 600, Mint: mint, Errors: synthetic.Published()})
+func TestPeopleMatchesCounts(t *testing.T) {
+	c := synthetic.New(synthetic.Options{Seed: 8, Persons: 600, Mint: mint, Errors: synthetic.PublishedRates()})
 	entries, first := entriesOf(c, 4)
 	b := newBook(t, 7)
 	b.write(entries...)

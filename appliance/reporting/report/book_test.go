@@ -101,7 +101,7 @@ func member(serial uint32, relation population.Code, name string, sex population
 
 // randomEntries returns contradictory entries for a few entities and months, with decreasing
 // periods and changing areas.
-func muddle(seed uint64, n int) []population.Entry {
+func randomEntries(seed uint64, n int) []population.Entry {
 	rnd := rand.New(rand.NewPCG(seed, 5))
 	person := func() population.ID { return id(1 + rnd.Uint32N(10)) }
 	house := func() population.ID { return id(101 + rnd.Uint32N(4)) }

@@ -9,11 +9,11 @@ import (
 
 // CarriedTotals holds the totals that the commune reported before its register opened, by
 // months and by row formula.
-type Carried map[Months]map[string]int
+type CarriedTotals map[Months]map[string]int
 
 // ReadCarriedTotals returns the carried totals of a register.
-func CarriedOf(v *register.View) Carried {
-	all := make(Carried)
+func ReadCarriedTotals(v *register.View) CarriedTotals {
+	all := make(CarriedTotals)
 	for _, l := range v.Live(population.Ref{Type: population.TypeOpening, ID: population.OpeningTotals}) {
 		if e, ok := l.Entry.(population.TotalsCarried); ok {
 			totals := make(map[string]int)
@@ -28,7 +28,7 @@ func CarriedOf(v *register.View) Carried {
 
 // UnrecordedMonths returns the months of m that the register does not fully cover, and reports
 // whether there are any. If the register opened in mid-month, that month is included.
-func Unrecorded(o register.Opening, m Months) (Months, bool) {
+func UnrecordedMonths(o register.Opening, m Months) (Months, bool) {
 	if o.Period == 0 {
 		return Months{}, false
 	}
@@ -38,16 +38,16 @@ func Unrecorded(o register.Opening, m Months) (Months, bool) {
 
 // ReportedBeforeOpening reports whether m ended on or before the opening day, so that the
 // commune reported it without the register.
-func ReportedBefore(o register.Opening, m Months) bool {
+func ReportedBeforeOpening(o register.Opening, m Months) bool {
 	return o.Period != 0 && m.To.Last().Days() <= o.Date.Days()
 }
 
 // sum adds up a row over unrecorded months. A quarter's total replaces those of its months.
-func (c Carried) sum(o register.Opening, m Months, formula string) (n int, some, all bool) {
+func (c CarriedTotals) sum(o register.Opening, m Months, formula string) (n int, some, all bool) {
 	all = true
 	for p := m.From; p <= m.To; p++ {
 		one, ok := c[Months{p, p}][formula]
-		if q := QuarterOf(p); p == q.From && q.To <= m.To && ReportedBefore(o, q) {
+		if q := QuarterOf(p); p == q.From && q.To <= m.To && ReportedBeforeOpening(o, q) {
 			if total, given := c[q][formula]; given {
 				one, ok, p = total, true, q.To
 			}
@@ -59,7 +59,7 @@ func (c Carried) sum(o register.Opening, m Months, formula string) (n int, some,
 
 // state returns the carried value of a Stock row for month p, preferring that of a quarter that
 // ends with p.
-func (c Carried) state(p population.Period, formula string) (n int, ok bool) {
+func (c CarriedTotals) state(p population.Period, formula string) (n int, ok bool) {
 	if q := QuarterOf(p); q.To == p {
 		if n, ok = c[q][formula]; ok {
 			return n, true
@@ -97,16 +97,16 @@ func (r LayoutRow) Measure() Measure {
 // carryIn marks the rows that lack data from before the opening date, and adds the carried
 // totals. The totals cover the whole commune, so narrower scopes stay incomplete and only the
 // main Subset receives them.
-func (r *Report) carryIn(v *register.View, l Layout, p Piece) {
+func (r *Report) carryIn(v *register.View, l Layout, p Subset) {
 	o := v.Opening()
-	lacking, ok := Unrecorded(o, Months{r.From, r.To})
+	lacking, ok := UnrecordedMonths(o, Months{r.From, r.To})
 	if !ok {
 		return
 	}
 	r.Opened, r.NoData = o.Date, r.To < o.Period
-	var carried Carried
+	var carried CarriedTotals
 	if r.Scope.Whole() {
-		carried = CarriedOf(v)
+		carried = ReadCarriedTotals(v)
 	}
 	for i := range r.Rows {
 		row := &r.Rows[i]
@@ -123,7 +123,7 @@ func (r *Report) carryIn(v *register.View, l Layout, p Piece) {
 		}
 		row.Blank = r.NoData && !some
 		row.Incomplete = !row.Blank && !all
-		if p.Holds == nil || p.Main {
+		if p.Contains == nil || p.Main {
 			row.Value, row.Carried = row.Value+n, n
 		}
 	}
@@ -133,8 +133,8 @@ func (r *Report) carryIn(v *register.View, l Layout, p Piece) {
 // every Flow row.
 func CarriesAll(v *register.View, l Layout, m Months) bool {
 	o := v.Opening()
-	lacking, ok := Unrecorded(o, m)
-	carried := CarriedOf(v)
+	lacking, ok := UnrecordedMonths(o, m)
+	carried := ReadCarriedTotals(v)
 	return ok && !slices.ContainsFunc(l.Rows, func(row LayoutRow) bool {
 		_, _, all := carried.sum(o, lacking, row.Formula)
 		return !row.Heading && row.Measure() == Flow && !all

@@ -12,7 +12,7 @@ var ErrBalance = errors.New("the balance does not hold")
 // sex and by age, and that the age groups add up to the balance lines. An error wraps
 // ErrBalance.
 func (r *Report) Check() error {
-	if !r.complete() {
+	if !r.hasAllLines() {
 		return fmt.Errorf("%w: lines are missing", ErrBalance)
 	}
 	last := r.Balance[len(r.Balance)-1].Count
@@ -49,10 +49,10 @@ func (r *Report) Check() error {
 }
 
 // hasAllLines reports whether r has all age groups, and all required balance lines in order.
-func (r *Report) complete() bool {
+func (r *Report) hasAllLines() bool {
 	i := 0
 	for what := range balanceTerms {
-		if i < len(r.Balance) && r.Balance[i].Term == what.about().name {
+		if i < len(r.Balance) && r.Balance[i].Term == what.info().name {
 			i++
 		} else if what != termCorrectedIn && what != termCorrectedOut {
 			return false

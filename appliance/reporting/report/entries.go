@@ -19,12 +19,12 @@ const (
 // forEachEvent calls fn for each entry of the given kinds that counts in m. An entry counts no
 // earlier than its date. Entries dated before the register opened are skipped, because they
 // only describe the opening state.
-func events(v *register.View, m Months, fn func(population.Located) bool, kinds ...population.Kind) error {
+func forEachEvent(v *register.View, m Months, fn func(population.LiveEntry) bool, kinds ...population.Kind) error {
 	o := v.Opening()
 	for per := m.From; per <= m.To; per++ {
-		visit := func(early bool) func(population.Located) bool {
-			return func(l population.Located) bool {
-				if l.Entry.Counted() < per != early || population.PeriodIn(l.Entry) != per || o.Precedes(l.Entry.When()) {
+		visit := func(early bool) func(population.LiveEntry) bool {
+			return func(l population.LiveEntry) bool {
+				if l.Entry.Counted() < per != early || population.EffectivePeriod(l.Entry) != per || o.Precedes(l.Entry.When()) {
 					return true
 				}
 				return fn(l) && v.Err() == nil
@@ -39,17 +39,17 @@ func events(v *register.View, m Months, fn func(population.Located) bool, kinds 
 
 // countEntries counts the rows that are based on the entries of the span. Each person counts in
 // his or her own area, and a couple in that of its first counted partner.
-func (t *tally) entriesOf(v *register.View, e extent, s span, lives *lifeReader) error {
+func (t *tally) countEntries(v *register.View, e areaFilter, s span, histories *historyReader) error {
 	kinds := []population.Kind{population.KindMarriage}
 	for _, f := range t.formulas {
 		if f.source == ofEntries {
 			kinds = append(kinds, f.kind)
 		}
 	}
-	count := func(l population.Located) bool {
+	count := func(l population.LiveEntry) bool {
 		codes, first := population.Codes(l.Entry), true
-		for _, id := range population.About(l.Entry) {
-			p, at := lives.about(l, id)
+		for _, id := range population.Subjects(l.Entry) {
+			p, at := histories.subjectOf(l, id)
 			if !at.present {
 				continue
 			}
@@ -58,13 +58,13 @@ func (t *tally) entriesOf(v *register.View, e extent, s span, lives *lifeReader)
 				continue
 			}
 			if m, ok := l.Entry.(population.Marriage); ok {
-				if e.holds(at) {
+				if e.contains(at) {
 					t.marriage(m, s, p, first)
 				}
 				first = false
 			}
 			for _, f := range t.formulas {
-				if e.holds(at) && f.source == ofEntries && f.kind == l.Entry.Kind() && saysCodes(codes, f.conds) {
+				if e.contains(at) && f.source == ofEntries && f.kind == l.Entry.Kind() && matchesCodes(codes, f.conds) {
 					yes, why := t.meets(v, f, l, p)
 					t.classify(f.what, p, ageGroup(p.Born, s.endDay), yes, why)
 				}
@@ -72,35 +72,35 @@ func (t *tally) entriesOf(v *register.View, e extent, s span, lives *lifeReader)
 		}
 		return true
 	}
-	if slices.ContainsFunc(kinds, derived) {
+	if slices.ContainsFunc(kinds, isDerived) {
 		if err := t.timelines.Events(s.from, s.to, count); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(events(v, Months{s.from, s.to}, count, slices.DeleteFunc(kinds, derived)...), t.timelines.Err())
+	return cmp.Or(forEachEvent(v, Months{s.from, s.to}, count, slices.DeleteFunc(kinds, isDerived)...), t.timelines.Err())
 }
 
 // isDerived reports whether events of kind k come from package timeline instead of directly
 // from entries.
-func derived(k population.Kind) bool {
+func isDerived(k population.Kind) bool {
 	return k == population.KindContraceptionStarted || k == population.KindContraceptionStopped || k == population.KindPregnancyNoticed
 }
 
 // repeated reports whether a person's event was already counted for a duplicate record.
 // completesScreening handles health checks.
-func repeated(v *register.View, l population.Located, id population.ID) bool {
+func repeated(v *register.View, l population.LiveEntry, id population.ID) bool {
 	k := l.Entry.Kind()
-	return !derived(k) && k != population.KindHealthChecked && timeline.Repeated(v, l, id)
+	return !isDerived(k) && k != population.KindHealthChecked && timeline.Repeated(v, l, id)
 }
 
 // subjectOf returns the canonical record of person id, and the location at which entry l counts
 // for that person.
-func (r *lifeReader) about(l population.Located, id population.ID) (*population.Person, where) {
+func (r *historyReader) subjectOf(l population.LiveEntry, id population.ID) (*population.Person, location) {
 	p := r.v.Person(id)
 	if p == nil {
-		return nil, where{}
+		return nil, location{}
 	}
-	at := locate(r.life(nil, p), place{population.PeriodIn(l.Entry), l.Seq})
+	at := locate(r.history(nil, p), position{population.EffectivePeriod(l.Entry), l.Seq})
 	if p.Same != 0 {
 		p = cmp.Or(r.v.Person(timeline.Canonical(r.v, id)), p)
 	}

@@ -9,10 +9,10 @@ import (
 )
 
 // maxCarryMonths is the number of months for which a state figure remains valid.
-const carried = 24
+const maxCarryMonths = 24
 
 // figureReader reads the figures that the office entered manually for the commune or a hamlet.
-type office struct {
+type figureReader struct {
 	v      *register.View
 	whole  bool
 	hamlet *territory.Hamlet // nil if no hamlet has the name
@@ -20,8 +20,8 @@ type office struct {
 	months map[population.Period]territory.Figures
 }
 
-func officeOf(v *register.View, sc Scope, end population.Period) *office {
-	return &office{v, sc.Hamlet == "", sc.hamlet(v.Territory(), end.Last()), end.Last(), make(map[population.Period]territory.Figures)}
+func newFigureReader(v *register.View, sc Scope, end population.Period) *figureReader {
+	return &figureReader{v, sc.Hamlet == "", sc.hamlet(v.Territory(), end.Last()), end.Last(), make(map[population.Period]territory.Figures)}
 }
 
 // FiguresOf returns the figures and targets entered for a month. A year's targets are stored
@@ -40,7 +40,7 @@ func Target(v *register.View, year territory.Figures, what population.Code, h *t
 
 // figure returns the figure of a month. If the commune has none of its own, it returns the sum
 // of its hamlets.
-func (o *office) given(p population.Period, what population.Code) (n int, ok bool) {
+func (o *figureReader) figure(p population.Period, what population.Code) (n int, ok bool) {
 	m, read := o.months[p]
 	if !read {
 		m = FiguresOf(o.v, p)
@@ -58,9 +58,9 @@ func (o *office) given(p population.Period, what population.Code) (n int, ok boo
 }
 
 // sum adds up the figures of the months from through to. ok reports whether any month has one.
-func (o *office) sum(from, to population.Period, what population.Code) (n int, ok bool) {
+func (o *figureReader) sum(from, to population.Period, what population.Code) (n int, ok bool) {
 	for p := from; p <= to; p++ {
-		one, given := o.given(p, what)
+		one, given := o.figure(p, what)
 		n, ok = n+one, ok || given
 	}
 	return n, ok
@@ -68,9 +68,9 @@ func (o *office) sum(from, to population.Period, what population.Code) (n int, o
 
 // last returns the latest value of a state figure up to month to, and its month. at is 0 if
 // there is none.
-func (o *office) last(to population.Period, what population.Code) (n int, at population.Period) {
-	for p := to; p > 0 && to-p < carried; p-- {
-		if n, ok := o.given(p, what); ok {
+func (o *figureReader) last(to population.Period, what population.Code) (n int, at population.Period) {
+	for p := to; p > 0 && to-p < maxCarryMonths; p-- {
+		if n, ok := o.figure(p, what); ok {
 			return n, p
 		}
 	}
@@ -78,19 +78,19 @@ func (o *office) last(to population.Period, what population.Code) (n int, at pop
 }
 
 // figureStatus records whether some of a row's figures were entered and whether any are missing.
-type given struct{ some, lacking bool }
+type figureStatus struct{ some, lacking bool }
 
 // figures adds the manual figures of the span to the tally: the sum over the months, or the
 // last value of a state. Only the commune and hamlets have figures. If main is false, it
 // records only their status.
 func (t *tally) figures(v *register.View, sc Scope, s span, main bool) {
-	o := officeOf(v, sc, s.to)
+	o := newFigureReader(v, sc, s.to)
 	for _, f := range t.formulas {
 		if f.source != ofFigures {
 			continue
 		}
-		if t.given[f.what] == nil {
-			t.given[f.what] = new(given)
+		if t.figureStatus[f.what] == nil {
+			t.figureStatus[f.what] = new(figureStatus)
 		}
 		n, all, some := o.assigned(s.from, s.to, f)
 		switch {
@@ -105,7 +105,7 @@ func (t *tally) figures(v *register.View, sc Scope, s span, main bool) {
 			n, some = o.sum(s.from, s.to, f.figure)
 			all = some && !o.lacksQuarter(s, f.figure)
 		}
-		g := t.given[f.what]
+		g := t.figureStatus[f.what]
 		g.some, g.lacking = g.some || some, g.lacking || !all
 		if main {
 			t.values[f.what] += n
@@ -114,7 +114,7 @@ func (t *tally) figures(v *register.View, sc Scope, s span, main bool) {
 }
 
 // lacksQuarter reports whether a quarter of the span lacks a figure that the quarterly form has.
-func (o *office) lacksQuarter(s span, what population.Code) bool {
+func (o *figureReader) lacksQuarter(s span, what population.Code) bool {
 	for q := QuarterOf(s.from); q.From <= s.to; q = q.Step(1) {
 		if _, ok := o.sum(max(q.From, s.from), min(q.To, s.to), what); ok {
 			continue
@@ -130,11 +130,11 @@ func (o *office) lacksQuarter(s span, what population.Code) bool {
 
 // CountsCommunes reports whether the figure's unit is the commune, so that its value is 1 (took
 // part) or 0.
-func (w Wanted) CountsCommunes() bool { return Row{UnitVi: w.Line.UnitVi}.countsCommunes() }
+func (w ManualFigure) CountsCommunes() bool { return Row{UnitVi: w.Line.UnitVi}.countsCommunes() }
 
 // ManualFigure is a number on a form that the office must enter, because it cannot be computed
 // from the register.
-type Wanted struct {
+type ManualFigure struct {
 	What  population.Code // code in codelist.Figure
 	State bool            // a state at the end of the months, which carries over; otherwise a count of events
 	Line  LayoutRow       // the form's row
@@ -146,24 +146,24 @@ type Wanted struct {
 
 // ManualFigures returns the manual figures of the form for m in row order, with the commune's
 // values. If there is no such form, the error wraps ErrLayout.
-func WantedOf(v *register.View, m Months) ([]Wanted, error) {
+func ManualFigures(v *register.View, m Months) ([]ManualFigure, error) {
 	l, err := layoutFor(v, m.Form(), m.To)
 	if err != nil {
 		return nil, err
 	}
-	o := officeOf(v, Scope{}, m.To)
-	var list []Wanted
+	o := newFigureReader(v, Scope{}, m.To)
+	var list []ManualFigure
 	formulas, _ := l.formulas()
 	for _, f := range formulas {
 		if f.source != ofFigures {
 			continue
 		}
 		line := l.Rows[f.what-termsDefined]
-		if i := slices.IndexFunc(list, func(w Wanted) bool { return w.What == f.figure }); i >= 0 {
+		if i := slices.IndexFunc(list, func(w ManualFigure) bool { return w.What == f.figure }); i >= 0 {
 			list[i].Line = line // the earlier row was a sum
 			continue
 		}
-		w := Wanted{What: f.figure, State: f.last, Line: line}
+		w := ManualFigure{What: f.figure, State: f.last, Line: line}
 		if n, complete, _ := o.assigned(m.From, m.To, f); complete {
 			w.Value, w.Known, w.Given = n, true, true
 		} else if w.State {

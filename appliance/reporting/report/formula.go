@@ -40,11 +40,11 @@ const (
 // cond is a condition of a formula: a keyword and the values that satisfy it.
 type cond struct {
 	word    string
-	numbers []numbers
+	numbers []intRange
 }
 
 // intRange is an inclusive range of integers.
-type numbers struct{ from, to int }
+type intRange struct{ from, to int }
 
 // unbounded is the end of an open range such as "60-".
 const unbounded = 1 << 16
@@ -57,12 +57,12 @@ func (f formula) level() int {
 	return max(1, f.kind.Level())
 }
 
-func (c cond) fits(n int) bool {
-	return slices.ContainsFunc(c.numbers, func(r numbers) bool { return r.from <= n && n <= r.to })
+func (c cond) contains(n int) bool {
+	return slices.ContainsFunc(c.numbers, func(r intRange) bool { return r.from <= n && n <= r.to })
 }
 
 // personConditions maps each condition on a person to whether it takes numbers.
-var personWords = map[string]bool{
+var personConditions = map[string]bool{
 	"women": false, "men": false, "age": true, "married": false, "insured": false,
 	"unmarried":      false, // never married (chưa có chồng); excludes widowed and divorced persons
 	"children":       true,  // living children, registered or reported
@@ -74,7 +74,7 @@ var personWords = map[string]bool{
 }
 
 // entryConditions is like personConditions for conditions on an entry, other than its codes.
-var entryWords = map[string]bool{
+var entryConditions = map[string]bool{
 	"once":      false, // a person counts once in the span
 	"tested":    true,  // this entry completes the tests for all listed diseases
 	"follow_up": false, // needs follow-up in the community
@@ -109,14 +109,14 @@ func parseFormula(text string) (f formula, ok bool) {
 	if len(first) == 0 {
 		return f, false
 	}
-	known := personWords
+	known := personConditions
 	switch name {
 	case "persons":
 		f.source, words = ofEntries, words[1:]
 		if f.kind, ok = population.ParseKind(first[0]); !ok || len(first) > 1 {
 			return f, false
 		}
-		known = wordsOf(f.kind)
+		known = conditionsOf(f.kind)
 	case "stock":
 		f.source = ofStock
 	case "figure":
@@ -139,12 +139,12 @@ func parseFormula(text string) (f formula, ok bool) {
 
 // conditionsOf returns the conditions that are valid for entries of kind k, and whether each
 // takes numbers.
-func wordsOf(k population.Kind) map[string]bool {
+func conditionsOf(k population.Kind) map[string]bool {
 	known := make(map[string]bool)
-	for w, numbers := range personWords {
+	for w, numbers := range personConditions {
 		known[w] = numbers
 	}
-	for w, numbers := range entryWords {
+	for w, numbers := range entryConditions {
 		known[w] = numbers && k == population.KindHealthChecked
 		if w != "once" && k != population.KindHealthChecked {
 			delete(known, w)
@@ -170,7 +170,7 @@ func parseCond(fields []string, known map[string]bool) (c cond, ok bool) {
 	for _, f := range fields[1:] {
 		low, high, ranged := strings.Cut(f, "-")
 		from, err := strconv.ParseUint(low, 10, 16)
-		n := numbers{int(from), int(from)}
+		n := intRange{int(from), int(from)}
 		if ranged {
 			n.to = unbounded
 			if high != "" {

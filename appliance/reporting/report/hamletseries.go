@@ -15,7 +15,7 @@ import (
 // targets. Each month of an area counts in the hamlet that the area belonged to at the end of
 // that month, so a merged hamlet keeps its history. The keys are those of territory.Map.Code.
 func HamletSeries(v *register.View, last population.Period) (whole indicator.Series, hamlets map[string]indicator.Series, err error) {
-	c := &counter{v: v, last: last, hamlets: true}
+	c := &seriesCounter{v: v, last: last, hamlets: true}
 	if err := c.count(); err != nil {
 		return whole, nil, err
 	}
@@ -48,7 +48,7 @@ func HamletSeries(v *register.View, last population.Period) (whole indicator.Ser
 }
 
 // groupAreas puts areas that were in the same hamlet in every month into one part.
-func (c *counter) groupAreas() {
+func (c *seriesCounter) groupAreas() {
 	m := c.v.Territory()
 	for _, a := range m.Areas(territory.Now) {
 		var history []byte

@@ -131,7 +131,7 @@ func ParseLayout(data []byte) (Layout, error) {
 
 // AllLayouts returns the built-in layouts, followed by those of the circulars that the station
 // adopted. It skips circulars that cannot be parsed and names them in the error.
-func Known(v *register.View) ([]Layout, error) {
+func AllLayouts(v *register.View) ([]Layout, error) {
 	list, err := builtIn()
 	if err != nil {
 		return nil, err
@@ -168,7 +168,7 @@ func layoutFor(v *register.View, form string, at population.Period) (Layout, err
 	if form == "" {
 		form = Form01DSX
 	}
-	list, err := Known(v)
+	list, err := AllLayouts(v)
 	if err != nil && form != Overview {
 		return Layout{}, err
 	}
@@ -181,7 +181,7 @@ func layoutFor(v *register.View, form string, at population.Period) (Layout, err
 func InForce(list []Layout, form string, at population.Period) (Layout, error) {
 	var best Layout
 	for _, l := range list {
-		if l.Level > register.Newest() {
+		if l.Level > register.MaxLevel() {
 			continue
 		}
 		if l.Form == form && l.From <= at && (l.Until == 0 || at <= l.Until) && l.From >= best.From {
@@ -196,7 +196,7 @@ func InForce(list []Layout, form string, at population.Period) (Layout, error) {
 	}
 	var ids []string
 	for _, l := range list {
-		if l.Level > register.Newest() || !IsForm(l.Form) {
+		if l.Level > register.MaxLevel() || !IsForm(l.Form) {
 			continue
 		}
 		if l.ID == form {
@@ -210,7 +210,7 @@ func InForce(list []Layout, form string, at population.Period) (Layout, error) {
 
 // layoutNamed returns the layout with the given id, whether or not it is in force.
 func layoutNamed(v *register.View, id string) (Layout, error) {
-	list, err := Known(v)
+	list, err := AllLayouts(v)
 	i := slices.IndexFunc(list, func(l Layout) bool { return l.ID == id })
 	if i < 0 {
 		return Layout{}, errors.Join(fmt.Errorf("%w: unknown layout %s", ErrLayout, id), err)

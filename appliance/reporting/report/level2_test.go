@@ -27,7 +27,7 @@ func rowsOf(t *testing.T, v *register.View, o report.Options) map[string]int {
 
 // The forms of data level 2 have the official number of rows, and are unavailable until that
 // level is folded.
-func TestFormsOfLevel2HaveTheLinesOfThePaper(t *testing.T) {
+func TestLevel2FormsMatchOfficialRows(t *testing.T) {
 	b := newBook(t, 7)
 	lines := map[string]int{"01-DSX": 16, "02-DSX": 62, "03-DSX": 92}
 	check := func(form string, want int) {
@@ -42,7 +42,7 @@ func TestFormsOfLevel2HaveTheLinesOfThePaper(t *testing.T) {
 			}
 		})
 	}
-	undo := register.Pretend(1, func(k population.Kind) uint8 { return uint8(k.Level()) })
+	undo := register.SetLevelsForTest(1, func(k population.Kind) uint8 { return uint8(k.Level()) })
 	check("01-DSX", 14) // that of level 1
 	check("02-DSX", 0)
 	undo()
@@ -160,7 +160,7 @@ func healthOf(rnd *rand.Rand, c *synthetic.Commune, per population.Period) (list
 
 // Entries of later months must not change any row of a month. The test also checks the rows
 // against People and a direct count of the entries.
-func TestAMonthStaysWhatItWas(t *testing.T) {
+func TestLaterEntriesDoNotChangeMonth(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 5, Persons: 500, Mint: mint})
 	b := newBook(t, 7)
 	first := population.PeriodOf(c.Options().Start)
@@ -194,7 +194,7 @@ func TestAMonthStaysWhatItWas(t *testing.T) {
 				o := report.Options{From: per, Layout: form}
 				was[key{form, per}] = rowsOf(t, v, o)
 				if per == first+2 {
-					checkOpens(t, v, o)
+					checkPeople(t, v, o)
 				}
 			}
 		})
@@ -223,13 +223,13 @@ func countMethods(p *paper, per population.Period) map[string]int {
 	p.asked = report.Months{From: per, To: per}
 	rows := make(map[string]int)
 	for _, code := range []string{"3", "3.1", "4", "5", "6", "7", "7.1", "8"} {
-		rows[code] = linesOfThePaper["01-DSX"][code](p)
+		rows[code] = oracleRows["01-DSX"][code](p)
 	}
 	return rows
 }
 
 // checkPeople checks that People returns as many persons as each row counts.
-func checkOpens(t *testing.T, v *register.View, o report.Options) {
+func checkPeople(t *testing.T, v *register.View, o report.Options) {
 	t.Helper()
 	r := compute(t, v, o)
 	for _, row := range r.Rows {

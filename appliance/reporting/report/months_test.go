@@ -34,7 +34,7 @@ func TestMonthsOfAReport(t *testing.T) {
 
 // PreviousYear uses the current layout even if another was in force then, and returns nil for
 // months before the register opened.
-func TestTheYearBeforeStandsBeside(t *testing.T) {
+func TestPreviousYear(t *testing.T) {
 	b := newBook(t, 7)
 	old := month("2025-01")
 	b.write(
@@ -44,25 +44,25 @@ func TestTheYearBeforeStandsBeside(t *testing.T) {
 	)
 	b.view(func(v *register.View) {
 		now := compute(t, v, report.Options{From: month("2026-02")})
-		was, err := report.YearBefore(v, now)
+		was, err := report.PreviousYear(v, now)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if was.Layout != now.Layout || len(was.Rows) != len(now.Rows) || was.Rows[0].Value != 1 || now.Rows[0].Value != 0 {
 			t.Errorf("by %s %d rows, %d births; now by %s", was.Layout, len(was.Rows), was.Rows[0].Value, now.Layout)
 		}
-		was, err = report.YearBefore(v, compute(t, v, report.Options{From: month("2026-01")}))
+		was, err = report.PreviousYear(v, compute(t, v, report.Options{From: month("2026-01")}))
 		if err != nil || was == nil || !was.Rows[0].Incomplete {
 			t.Errorf("the book opened on 5 January 2025, and its births of that month are not marked incomplete: %v, %v", was, err)
 		}
-		if was, err := report.YearBefore(v, compute(t, v, report.Options{From: month("2025-12")})); was != nil || err != nil {
+		if was, err := report.PreviousYear(v, compute(t, v, report.Options{From: month("2025-12")})); was != nil || err != nil {
 			t.Errorf("the book began in January 2025, and %v, %v", was, err)
 		}
 	})
 }
 
 // Each row of the form is a spreadsheet row with a numeric cell.
-func TestWorkbookHasTheLines(t *testing.T) {
+func TestWriteXLSX(t *testing.T) {
 	b := newBook(t, 7)
 	small(b)
 	b.view(func(v *register.View) {
@@ -78,8 +78,8 @@ func TestWorkbookHasTheLines(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got.Form != "xlsx" || got.Rows() != 1+62+len(r.Notes()) {
-			t.Fatalf("%s of %d rows", got.Form, got.Rows())
+		if got.Format != "xlsx" || got.Rows() != 1+62+len(r.Notes()) {
+			t.Fatalf("%s of %d rows", got.Format, got.Rows())
 		}
 		for line := range got.Sheets[0].Rows() {
 			if line.Line == 1 || line.Line > 1+62 {

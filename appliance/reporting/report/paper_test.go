@@ -8,20 +8,20 @@ import (
 // paper is the test oracle: a simple model of a collaborator's paper book. Entries are applied
 // in counting order, and rows are counted from its state at the end of a month.
 type paper struct {
-	people   map[population.ID]*someone
+	people   map[population.ID]*paperPerson
 	families map[population.ID]bool               // households by kind
 	notes    map[population.ID][]population.Entry // of mục II and births, by woman
 	tests    []*tests
 	testsOf  map[population.ID]*tests // of the pregnancy under way, or of the newborn
 	figures  map[population.Period]map[population.Code]int
 	happened []population.Entry
-	children map[population.ID][]*someone // by mother
-	asked    report.Months                // for which lines are counted now
-	lastDay  population.Date              // of those months
+	children map[population.ID][]*paperPerson // by mother
+	asked    report.Months                    // for which lines are counted now
+	lastDay  population.Date                  // of those months
 }
 
 // paperPerson is a person's row in section I of the A0 book.
-type someone struct {
+type paperPerson struct {
 	population.Facts
 	relation population.Code // when written in
 	home     population.ID   // 0: struck out
@@ -44,7 +44,7 @@ type tests struct {
 
 func newPaper() *paper {
 	return &paper{
-		people: make(map[population.ID]*someone), families: make(map[population.ID]bool), children: make(map[population.ID][]*someone),
+		people: make(map[population.ID]*paperPerson), families: make(map[population.ID]bool), children: make(map[population.ID][]*paperPerson),
 		notes:   make(map[population.ID][]population.Entry),
 		testsOf: make(map[population.ID]*tests), figures: make(map[population.Period]map[population.Code]int),
 	}
@@ -80,7 +80,7 @@ func (p *paper) write(e population.Entry) {
 			p.reunite(e.Member, e.Household)
 			return
 		}
-		p.people[e.Person].home, p.people[e.Person].double = 0, e.Scope == population.ScopeDouble
+		p.people[e.Person].home, p.people[e.Person].double = 0, e.Scope == population.ScopeDuplicate
 	case population.MoveInside:
 		p.move(e.Into, e.Persons)
 	case population.HouseholdJoined:
@@ -133,7 +133,7 @@ func (p *paper) note(e population.Entry) {
 }
 
 func (p *paper) enter(m population.Member, home population.ID, on population.Date) {
-	s := &someone{Facts: m.Facts, relation: m.Relation, home: home, married: on, single: m.Marital == population.NeverMarried}
+	s := &paperPerson{Facts: m.Facts, relation: m.Relation, home: home, married: on, single: m.Marital == population.NeverMarried}
 	p.people[m.ID] = s
 	p.children[m.Mother] = append(p.children[m.Mother], s)
 }
@@ -204,7 +204,7 @@ func (p *paper) told(e population.FiguresGiven) {
 func (p *paper) count(m report.Months) map[string]int {
 	p.asked, p.lastDay = m, m.To.Last()
 	lines := make(map[string]int)
-	for code, count := range linesOfThePaper[m.Form()] {
+	for code, count := range oracleRows[m.Form()] {
 		lines[code] = count(p)
 	}
 	return lines

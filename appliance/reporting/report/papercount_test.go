@@ -7,13 +7,13 @@ import (
 )
 
 // predicate is a condition on a registered person.
-type asks = func(*paper, population.ID, *someone) bool
+type predicate = func(*paper, population.ID, *paperPerson) bool
 
 // persons counts the persons present at the end who satisfy all predicates.
-func persons(all ...asks) counter {
+func persons(all ...predicate) seriesCounter {
 	return func(p *paper) (n int) {
 		for id, s := range p.people {
-			if s.home != 0 && !slices.ContainsFunc(all, func(a asks) bool { return !a(p, id, s) }) {
+			if s.home != 0 && !slices.ContainsFunc(all, func(a predicate) bool { return !a(p, id, s) }) {
 				n++
 			}
 		}
@@ -21,14 +21,14 @@ func persons(all ...asks) counter {
 	}
 }
 
-func women(all ...asks) counter {
-	return persons(append(all, func(_ *paper, _ population.ID, s *someone) bool { return s.Sex == population.Female })...)
+func women(all ...predicate) seriesCounter {
+	return persons(append(all, func(_ *paper, _ population.ID, s *paperPerson) bool { return s.Sex == population.Female })...)
 }
 
-func everybody(*paper, population.ID, *someone) bool { return true }
+func everybody(*paper, population.ID, *paperPerson) bool { return true }
 
-func aged(from, to int) asks {
-	return func(p *paper, _ population.ID, s *someone) bool {
+func aged(from, to int) predicate {
+	return func(p *paper, _ population.ID, s *paperPerson) bool {
 		years := age(s.Born, p.lastDay)
 		return years >= from && years <= to
 	}
@@ -36,50 +36,50 @@ func aged(from, to int) asks {
 
 // wife reports whether a person is a married woman of childbearing age, who represents her
 // couple. The forms are ambiguous about separated women (ly thân); they are excluded.
-func wife(p *paper, id population.ID, s *someone) bool {
+func wife(p *paper, id population.ID, s *paperPerson) bool {
 	return s.Marital == population.Married && aged(15, 49)(p, id, s)
 }
 
 // neverMarried implements "chưa có chồng", which excludes widows.
-func neverMarried(_ *paper, _ population.ID, s *someone) bool {
+func neverMarried(_ *paper, _ population.ID, s *paperPerson) bool {
 	return s.Marital == population.NeverMarried
 }
 
-func insured(_ *paper, _ population.ID, s *someone) bool { return s.Insurance != "" }
+func insured(_ *paper, _ population.ID, s *paperPerson) bool { return s.Insurance != "" }
 
 // living returns a woman's living children, wherever they live.
-func living(p *paper, id population.ID) []*someone {
-	return slices.DeleteFunc(slices.Clone(p.children[id]), func(c *someone) bool { return c.dead || c.double })
+func living(p *paper, id population.ID) []*paperPerson {
+	return slices.DeleteFunc(slices.Clone(p.children[id]), func(c *paperPerson) bool { return c.dead || c.double })
 }
 
 // number returns a woman's number of children: those registered, or the number that she
 // reported or a birth order implies, adjusted for later births and deaths. It is unknown for a
 // woman who arrived married and has no registered child.
-func number(p *paper, id population.ID, s *someone) (n int, known bool) {
+func number(p *paper, id population.ID, s *paperPerson) (n int, known bool) {
 	n = len(living(p, id))
 	return max(n, s.told), s.toldAny || s.single || len(p.children[id]) > 0
 }
 
-func hasChildren(from, to int) asks {
-	return func(p *paper, id population.ID, s *someone) bool {
+func hasChildren(from, to int) predicate {
+	return func(p *paper, id population.ID, s *paperPerson) bool {
 		n, known := number(p, id, s)
 		return known && n >= from && n <= to
 	}
 }
 
-func ofOneSex(p *paper, id population.ID, s *someone) bool {
+func ofOneSex(p *paper, id population.ID, s *paperPerson) bool {
 	kids := living(p, id)
-	return len(kids) >= s.told && !slices.ContainsFunc(kids, func(c *someone) bool { return c.Sex != kids[0].Sex })
+	return len(kids) >= s.told && !slices.ContainsFunc(kids, func(c *paperPerson) bool { return c.Sex != kids[0].Sex })
 }
 
 // marriedOverAYear reports whether a person is known to have been married a year ago.
-func marriedOverAYear(p *paper, _ population.ID, s *someone) bool {
+func marriedOverAYear(p *paper, _ population.ID, s *paperPerson) bool {
 	before := p.lastDay
 	before.Year--
 	return s.married.Days() < before.Days()
 }
 
-func households(familiesOnly bool) counter {
+func households(familiesOnly bool) seriesCounter {
 	return func(p *paper) int {
 		lived := make(map[population.ID]bool)
 		for _, s := range p.people {
@@ -101,7 +101,7 @@ func during[E population.Entry](p *paper) (list []E) {
 	return list
 }
 
-func births(fits func(*paper, population.Birth) bool) counter {
+func births(fits func(*paper, population.Birth) bool) seriesCounter {
 	return func(p *paper) (n int) {
 		for _, e := range during[population.Birth](p) {
 			if fits(p, e) {
@@ -130,7 +130,7 @@ func departed(p *paper) (n int) {
 }
 
 // married counts persons of this commune, not couples.
-func married(fits func(population.Marriage, *someone) bool) counter {
+func married(fits func(population.Marriage, *paperPerson) bool) seriesCounter {
 	return func(p *paper) (n int) {
 		for _, e := range during[population.Marriage](p) {
 			for _, id := range []population.ID{e.A, e.B} {
@@ -143,11 +143,11 @@ func married(fits func(population.Marriage, *someone) bool) counter {
 	}
 }
 
-func anybody(population.Marriage, *someone) bool   { return true }
-func toKin(e population.Marriage, _ *someone) bool { return e.Kin }
+func anybody(population.Marriage, *paperPerson) bool   { return true }
+func toKin(e population.Marriage, _ *paperPerson) bool { return e.Kin }
 
 // tooYoung reports an under-age marriage (tảo hôn): a man under 20 or a woman under 18.
-func tooYoung(e population.Marriage, s *someone) bool {
+func tooYoung(e population.Marriage, s *paperPerson) bool {
 	return age(s.Born, e.Date) < map[population.Sex]int{population.Male: 20, population.Female: 18}[s.Sex]
 }
 
@@ -182,7 +182,7 @@ func foundPregnant(p *paper) int {
 }
 
 // examined counts each examined person once.
-func examined(what population.Code, followUp bool) counter {
+func examined(what population.Code, followUp bool) seriesCounter {
 	return func(p *paper) int {
 		who := make(map[population.ID]bool)
 		for _, e := range during[population.HealthChecked](p) {
@@ -197,7 +197,7 @@ func examined(what population.Code, followUp bool) counter {
 // tested counts the persons who completed the tests for the diseases in the months, within one
 // pregnancy or as a newborn. The forms are ambiguous about whether the row for 3 diseases
 // includes those tested for all; here it does.
-func tested(what population.Code, followUp bool, diseases ...population.Code) counter {
+func tested(what population.Code, followUp bool, diseases ...population.Code) seriesCounter {
 	return func(p *paper) int {
 		who := make(map[population.ID]bool)
 		for _, t := range p.tests {
@@ -215,7 +215,7 @@ func tested(what population.Code, followUp bool, diseases ...population.Code) co
 }
 
 // told adds up the manual figures of the months.
-func told(figures ...population.Code) counter {
+func told(figures ...population.Code) seriesCounter {
 	return func(p *paper) (n int) {
 		for per := p.asked.From; per <= p.asked.To; per++ {
 			for _, what := range figures {
@@ -227,12 +227,12 @@ func told(figures ...population.Code) counter {
 }
 
 // tookPart counts the commune once, however often it took part.
-func tookPart(what population.Code) counter {
+func tookPart(what population.Code) seriesCounter {
 	return func(p *paper) int { return min(told(what)(p), 1) }
 }
 
 // toldLast returns the latest value of a manual state figure.
-func toldLast(what population.Code) counter {
+func toldLast(what population.Code) seriesCounter {
 	return func(p *paper) int {
 		for per := p.asked.To; per > 0; per-- {
 			if n, ok := p.figures[per][what]; ok {

@@ -74,7 +74,7 @@ func (p *paper) courseOf(id population.ID, per population.Period) course {
 }
 
 // inCourses returns the increase of a number over the report's months, summed over all women.
-func inCourses(number func(course) int) counter {
+func inCourses(number func(course) int) seriesCounter {
 	return func(p *paper) (n int) {
 		for id := range p.notes {
 			n += number(p.courseOf(id, p.asked.To)) - number(p.courseOf(id, p.asked.From-1))
@@ -85,7 +85,7 @@ func inCourses(number func(course) int) counter {
 
 // begun counts every start of a method, so that months add up to the quarter. how is 1 for a
 // new user and 2 for a change of method. A method already in use is not new.
-func begun(method population.Code, how ...population.Code) counter {
+func begun(method population.Code, how ...population.Code) seriesCounter {
 	return inCourses(func(c course) (n int) {
 		for _, h := range how {
 			n += c.begun[[2]population.Code{method, h}]
@@ -95,13 +95,13 @@ func begun(method population.Code, how ...population.Code) counter {
 }
 
 // stopped counts the ends of a method: by a stop, a switch or a pregnancy.
-func stopped(method population.Code) counter {
+func stopped(method population.Code) seriesCounter {
 	return inCourses(func(c course) int { return c.stopped[method] })
 }
 
 // uses reports whether a couple uses one of the methods; 0 is none.
-func uses(methods ...population.Code) asks {
-	return func(p *paper, id population.ID, s *someone) bool {
+func uses(methods ...population.Code) predicate {
+	return func(p *paper, id population.ID, s *paperPerson) bool {
 		if pregnantNow(p, id, s) {
 			return slices.Contains(methods, 0)
 		}
@@ -109,7 +109,7 @@ func uses(methods ...population.Code) asks {
 	}
 }
 
-func pregnantNow(p *paper, id population.ID, _ *someone) bool {
+func pregnantNow(p *paper, id population.ID, _ *paperPerson) bool {
 	return p.lastDay.Days() <= p.now(id).pregnantUntil
 }
 

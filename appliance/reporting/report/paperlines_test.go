@@ -1,10 +1,10 @@
 package report_test
 
-// counter computes the value of one row.
-type counter = func(*paper) int
+// seriesCounter computes the value of one row.
+type seriesCounter = func(*paper) int
 
 // oracleRows defines each row of the forms from its printed label.
-var linesOfThePaper = map[string]map[string]counter{
+var oracleRows = map[string]map[string]seriesCounter{
 	"01-DSX": {
 		"1":   births(anyBirth),
 		"1.1": births(boy),

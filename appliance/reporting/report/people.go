@@ -40,11 +40,11 @@ func People(v *register.View, o Options, code string) ([]population.ID, error) {
 		}
 	}
 	if unclassified {
-		t.unsurePersons = add
+		t.onUnclassified = add
 	} else {
-		t.persons, t.doors = add, make(map[population.ID]population.ID)
+		t.onCounted, t.representatives = add, make(map[population.ID]population.ID)
 	}
-	if err := pass(v, o.Scope, newExtent(v, o.Scope, o.To), newSpan(o.From, o.To), t); err != nil {
+	if err := scanRegister(v, o.Scope, newAreaFilter(v, o.Scope, o.To), newSpan(o.From, o.To), t); err != nil {
 		return nil, err
 	}
 	slices.Sort(ids)

@@ -81,7 +81,7 @@ func rareCases(area population.ID) map[population.Period][]population.Entry {
 		population.InformationChanged{
 			Person: id(weds), Changed: []population.Field{population.FieldMarital}, To: population.Facts{Marital: married}, Date: day("2026-10-10"), Period: month("2026-10"),
 		},
-		population.ScopeCorrection{Scope: population.ScopeDouble, Person: id(again), Canonical: id(boyOne), Date: day("2027-01-10"), Period: month("2027-01")},
+		population.ScopeCorrection{Scope: population.ScopeDuplicate, Person: id(again), Canonical: id(boyOne), Date: day("2027-01-10"), Period: month("2027-01")},
 	}
 	months := make(map[population.Period][]population.Entry)
 	for _, e := range list {

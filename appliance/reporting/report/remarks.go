@@ -19,12 +19,12 @@ func (r Row) Printed() string {
 	if r.Heading || r.Blank {
 		return ""
 	}
-	return Number(r.Value)
+	return FormatNumber(r.Value)
 }
 
 // MissingFacts describes the facts that are missing for the unclassified persons, in language
 // "vi" or "en".
-func (r Row) Lacking(lang string) string { return parseGap(r.Lacks).text(lang) }
+func (r Row) MissingFacts(lang string) string { return parseGap(r.Lacks).text(lang) }
 
 // Remark returns the row's text for the remarks column (Ghi chú).
 func (r Row) Remark() string {
@@ -33,10 +33,10 @@ func (r Row) Remark() string {
 		parts = append(parts, "chưa đủ kỳ")
 	}
 	if r.Carried != 0 {
-		parts = append(parts, "chuyển sang "+Number(r.Carried))
+		parts = append(parts, "chuyển sang "+FormatNumber(r.Carried))
 	}
 	if r.Unclassified != 0 {
-		parts = append(parts, "chưa rõ "+Number(r.Unclassified))
+		parts = append(parts, "chưa rõ "+FormatNumber(r.Unclassified))
 	}
 	return strings.Join(parts, "; ")
 }

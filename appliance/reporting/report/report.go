@@ -159,24 +159,24 @@ func Compute(v *register.View, o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	return count(v, o, layout)
+	return computeWithLayout(v, o, layout)
 }
 
 // computeWithLayout is like Compute but uses the given layout.
-func count(v *register.View, o Options, layout Layout) (*Report, error) {
-	return CountPiece(v, o, layout, Piece{})
+func computeWithLayout(v *register.View, o Options, layout Layout) (*Report, error) {
+	return ComputeSubset(v, o, layout, Subset{})
 }
 
 // ComputeSubset is like [Compute] but uses the given layout and counts only the households in p.
-func CountPiece(v *register.View, o Options, layout Layout, p Piece) (*Report, error) {
+func ComputeSubset(v *register.View, o Options, layout Layout, p Subset) (*Report, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	o.Scope = o.Scope.Named(v, o.To.Last())
-	e := newExtent(v, o.Scope, o.To)
-	e.piece = p
+	o.Scope = o.Scope.Resolve(v, o.To.Last())
+	e := newAreaFilter(v, o.Scope, o.To)
+	e.subset = p
 	t := newTally(layout)
-	if err := pass(v, o.Scope, e, newSpan(o.From, o.To), t); err != nil {
+	if err := scanRegister(v, o.Scope, e, newSpan(o.From, o.To), t); err != nil {
 		return nil, err
 	}
 	r := &Report{
@@ -185,7 +185,7 @@ func CountPiece(v *register.View, o Options, layout Layout, p Piece) (*Report, e
 		Rows: rows(layout, t), Balance: balance(t), Ages: ages(t),
 		Households: len(t.homes), Families: t.families, Hamlets: hamlets(o.Scope.Areas(v, o.To.Last()), t),
 	}
-	if p.Holds != nil {
+	if p.Contains != nil {
 		r.Hamlets = nil
 	}
 	r.carryIn(v, layout, p)
@@ -217,8 +217,8 @@ func rows(l Layout, t *tally) []Row {
 		if !r.Heading {
 			what := l.termOf(i)
 			row.ID = rowID(l, i, t.formulas)
-			row.Value, row.Unclassified, row.Lacks = t.number(what), t.unsure[what].persons, t.unsure[what].why.String()
-			if g := t.given[what]; g != nil && r.Measure() == Figure {
+			row.Value, row.Unclassified, row.Lacks = t.value(what), t.unclassified[what].persons, t.unclassified[what].why.String()
+			if g := t.figureStatus[what]; g != nil && r.Measure() == Figure {
 				row.Blank, row.Incomplete = !g.some, g.some && g.lacking
 			}
 			if row.countsCommunes() {
@@ -248,7 +248,7 @@ func (c *cells) sum() Count {
 func balance(t *tally) []Line {
 	list := make([]Line, 0, balanceTerms)
 	for what := range balanceTerms {
-		a := what.about()
+		a := what.info()
 		if (what == termCorrectedIn || what == termCorrectedOut) && t.terms[what].sum() == (Count{}) {
 			continue
 		}
@@ -268,7 +268,7 @@ func ages(t *tally) []Age {
 			a.From, a.To = -1, -1
 		}
 		for what := range balanceTerms {
-			switch what.about().sign {
+			switch what.info().sign {
 			case 1:
 				a.In = a.In.plus(t.terms[what].group(g), 1)
 			case -1:

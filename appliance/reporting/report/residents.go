@@ -10,17 +10,17 @@ import (
 
 // historyReader reads persons' histories as reports count them: only as usual residents, and
 // with no event before its date. A history is exact from the end of the month before since.
-type lifeReader struct {
+type historyReader struct {
 	v       *register.View
-	homes   map[population.ID]home
+	homes   map[population.ID]householdInfo
 	since   population.Period
 	changed map[population.ID]bool // persons whose residence changed in or after since; nil reads every person's entries
 	known   uint64                 // the newest record to read; 0: all
 }
 
-func newLifeReader(v *register.View, homes map[population.ID]home, since population.Period) (*lifeReader, error) {
-	r := &lifeReader{v: v, homes: homes, since: since, changed: make(map[population.ID]bool)}
-	return r, v.EntriesAfter(max(since, 1)-1, func(l population.Located) bool {
+func newHistoryReader(v *register.View, homes map[population.ID]householdInfo, since population.Period) (*historyReader, error) {
+	r := &historyReader{v: v, homes: homes, since: since, changed: make(map[population.ID]bool)}
+	return r, v.EntriesAfter(max(since, 1)-1, func(l population.LiveEntry) bool {
 		if e, ok := l.Entry.(population.InformationChanged); ok && slices.Contains(e.Changed, population.FieldResidence) {
 			r.changed[e.Person] = true
 		}
@@ -30,15 +30,15 @@ func newLifeReader(v *register.View, homes map[population.ID]home, since populat
 
 // history returns the transitions of p, reusing buf if possible. It modifies the periods and
 // causes of p.Stays.
-func (r *lifeReader) life(buf []step, p *population.Person) []step {
-	notBeforeDates(p)
+func (r *historyReader) history(buf []transition, p *population.Person) []transition {
+	clampPeriods(p)
 	r.dropRepeats(p)
-	buf = steps(buf, p, r.homes)
+	buf = transitionsOf(buf, p, r.homes)
 	returned := len(p.Stays) > 1 && slices.ContainsFunc(p.Stays[1:], func(s population.Stay) bool { return s.In != population.CauseMoved })
 	switch {
 	case r.changed == nil || r.changed[p.ID] || returned:
 		return withoutVisits(buf, residences(p.ID, r.v.LiveAsOf(population.Ref{Type: population.TypePerson, ID: p.ID}, r.known)))
-	case p.Visitor():
+	case p.IsVisitor():
 		return withoutVisits(buf, []residence{{visitor: p.Residence}})
 	}
 	return buf
@@ -47,7 +47,7 @@ func (r *lifeReader) life(buf []step, p *population.Person) []step {
 // dropRepeats changes the cause of a birth, arrival, death or departure that was also recorded
 // for a duplicate of p. The record still enters the balance, as registered, and leaves it, as a
 // duplicate.
-func (r *lifeReader) dropRepeats(p *population.Person) {
+func (r *historyReader) dropRepeats(p *population.Person) {
 	if r.v.MergedInto(p.ID) == 0 && len(r.v.Duplicates(p.ID)) == 0 {
 		return
 	}
@@ -60,7 +60,7 @@ func (r *lifeReader) dropRepeats(p *population.Person) {
 	}
 	repeats := func(seq uint64) bool {
 		e, _ := r.v.Entry(seq)
-		return e != nil && timeline.Repeated(r.v, population.Located{Seq: seq, Entry: e}, p.ID)
+		return e != nil && timeline.Repeated(r.v, population.LiveEntry{Seq: seq, Entry: e}, p.ID)
 	}
 	for i := range p.Stays {
 		s := &p.Stays[i]
@@ -68,14 +68,14 @@ func (r *lifeReader) dropRepeats(p *population.Person) {
 			s.In = population.CauseRegistered
 		}
 		if (s.Out == population.CauseDeath || s.Out == population.CauseDeparture) && repeats(s.ToSeq) {
-			s.Out = population.CauseDouble
+			s.Out = population.CauseDuplicate
 		}
 	}
 }
 
 // clampPeriods raises the periods of p's stays so that none is before the month of its date or
 // of the person's birth.
-func notBeforeDates(p *population.Person) {
+func clampPeriods(p *population.Person) {
 	var least population.Period
 	for i := range p.Stays {
 		s := &p.Stays[i]
@@ -92,14 +92,14 @@ func notBeforeDates(p *population.Person) {
 
 // residence is a change of a person's residence code.
 type residence struct {
-	at      place
+	at      position
 	visitor population.Code // the code if it is a visitor's, else 0
 }
 
 // residences returns the changes of residence in a person's live entries. A change from
 // ResTemporary to ResLongTerm or ResVisitor only clarifies the length of the stay, so it
 // applies from the start of the stay.
-func residences(id population.ID, live []population.Located) []residence {
+func residences(id population.ID, live []population.LiveEntry) []residence {
 	var list []residence
 	var code population.Code
 	var per population.Period
@@ -110,7 +110,7 @@ func residences(id population.ID, live []population.Located) []residence {
 			continue
 		}
 		var visitor population.Code
-		if p.Visitor() {
+		if p.IsVisitor() {
 			visitor = p.Residence
 		}
 		clarifies := code == population.ResTemporary && l.Entry.Kind() == population.KindInformationChanged &&
@@ -119,8 +119,8 @@ func residences(id population.ID, live []population.Located) []residence {
 			list[len(list)-1].visitor = visitor
 			continue
 		}
-		per = max(per, population.PeriodIn(l.Entry))
-		list = append(list, residence{place{per, l.Seq}, visitor})
+		per = max(per, population.EffectivePeriod(l.Entry))
+		list = append(list, residence{position{per, l.Seq}, visitor})
 	}
 	return list
 }
@@ -128,13 +128,13 @@ func residences(id population.ID, live []population.Located) []residence {
 // withoutVisits returns history without the time in which the person was a visitor. A visitor
 // who becomes a usual resident enters the balance as missed, and a resident who becomes a
 // visitor leaves it as out of scope.
-func withoutVisits(life []step, changes []residence) []step {
-	out := make([]step, 0, len(life)+len(changes))
-	var at where // location in the register, even for a visitor
+func withoutVisits(history []transition, changes []residence) []transition {
+	out := make([]transition, 0, len(history)+len(changes))
+	var at location // location in the register, even for a visitor
 	var visitor population.Code
-	counted := func() where {
+	counted := func() location {
 		if visitor != 0 {
-			return where{}
+			return location{}
 		}
 		return at
 	}
@@ -144,14 +144,14 @@ func withoutVisits(life []step, changes []residence) []step {
 		if !at.present {
 			return
 		}
-		s := step{per: max(c.at.per, out[len(out)-1].per), seq: c.at.seq, cause: population.CauseMissed, from: from, to: counted(), visitor: visitor, inBook: true}
+		s := transition{per: max(c.at.per, out[len(out)-1].per), seq: c.at.seq, cause: population.CauseMissed, from: from, to: counted(), visitor: visitor, inBook: true}
 		if visitor != 0 {
 			s.cause = population.CauseOut
 		}
 		out = append(out, s)
 	}
-	for _, s := range life {
-		for len(changes) > 0 && !(place{s.per, s.seq}).before(changes[0].at) {
+	for _, s := range history {
+		for len(changes) > 0 && !(position{s.per, s.seq}).before(changes[0].at) {
 			change()
 		}
 		s.from, at = counted(), s.to
@@ -166,8 +166,8 @@ func withoutVisits(life []step, changes []residence) []step {
 
 // stayLengthUnknown reports whether, at the end of a period, the person is a temporary resident
 // whose length of stay is unknown.
-func undecided(life []step, per population.Period) bool {
-	for _, s := range slices.Backward(life) {
+func stayLengthUnknown(history []transition, per population.Period) bool {
+	for _, s := range slices.Backward(history) {
 		if s.per <= per {
 			return s.inBook && s.visitor == population.ResTemporary
 		}

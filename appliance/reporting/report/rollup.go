@@ -40,7 +40,7 @@ func RollUp(list []*Report) (*Report, error) {
 			if err := sum.add(r, list[i-1]); err != nil {
 				return nil, err
 			}
-		} else if err := whole(r); err != nil {
+		} else if err := checkWhole(r); err != nil {
 			return nil, err
 		}
 		sum.Parts = append(sum.Parts, Part{r.Station, r.Unit, r.AsOf, r.Households, r.Line("start"), r.Line("end")})
@@ -90,15 +90,15 @@ func (r Row) plus(o Row) Row {
 	return r
 }
 
-func whole(r *Report) error {
-	if !r.Scope.Whole() || len(r.Parts) > 0 || !r.complete() {
+func checkWhole(r *Report) error {
+	if !r.Scope.Whole() || len(r.Parts) > 0 || !r.hasAllLines() {
 		return fmt.Errorf("%w: the report of station %d is partial or already a roll-up", ErrRollUp, r.Station)
 	}
 	return nil
 }
 
 func (sum *Report) add(r, before *Report) error {
-	if err := whole(r); err != nil {
+	if err := checkWhole(r); err != nil {
 		return err
 	}
 	if r.Layout != sum.Layout || r.From != sum.From || r.To != sum.To || len(r.Rows) != len(sum.Rows) {
@@ -117,7 +117,7 @@ func (sum *Report) add(r, before *Report) error {
 		i := slices.IndexFunc(sum.Balance, func(s Line) bool { return s.Term == l.Term })
 		if i < 0 { // a correction line that the earlier reports lack
 			i = len(sum.Balance) - 1
-			if l.Sign > 0 && sum.Balance[i-1].Term == termCorrectedOut.about().name {
+			if l.Sign > 0 && sum.Balance[i-1].Term == termCorrectedOut.info().name {
 				i--
 			}
 			sum.Balance = slices.Insert(sum.Balance, i, l)

@@ -15,7 +15,7 @@ import (
 func rowID(l Layout, i int, formulas []formula) string {
 	what := l.termOf(i)
 	if what < termsDefined {
-		return what.about().name
+		return what.info().name
 	}
 	var parts []string
 	for _, f := range formulas {
@@ -48,8 +48,8 @@ func (f formula) id() string {
 
 // id returns the keyword of c and its numbers as sorted, merged ranges: "how 2 1" is "how_1-2".
 func (c cond) id() string {
-	var merged []numbers
-	for _, n := range slices.SortedFunc(slices.Values(c.numbers), func(a, b numbers) int { return cmp.Compare(a.from, b.from) }) {
+	var merged []intRange
+	for _, n := range slices.SortedFunc(slices.Values(c.numbers), func(a, b intRange) int { return cmp.Compare(a.from, b.from) }) {
 		if last := len(merged) - 1; last >= 0 && n.from <= merged[last].to+1 {
 			merged[last].to = max(merged[last].to, n.to)
 		} else {

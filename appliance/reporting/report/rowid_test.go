@@ -67,7 +67,7 @@ func TestRowIDIgnoresSpelling(t *testing.T) {
 			t.Fatal(err)
 		}
 		b.view(func(v *register.View) {
-			r, err := report.CountPiece(v, report.Options{From: month("2030-01")}, l, report.Piece{})
+			r, err := report.ComputeSubset(v, report.Options{From: month("2030-01")}, l, report.Subset{})
 			if err != nil {
 				t.Fatal(err)
 			}

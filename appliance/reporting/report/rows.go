@@ -15,11 +15,11 @@ func (t *tally) findLater(v *register.View, s span) error {
 		return nil
 	}
 	var err error
-	if t.health, err = readSectionII(v, s.to); err != nil {
+	if t.health, err = readHealthGaps(v, s.to); err != nil {
 		return err
 	}
 	t.later = make(map[population.ID]bool)
-	return v.EntriesAfter(s.to, func(l population.Located) bool {
+	return v.EntriesAfter(s.to, func(l population.LiveEntry) bool {
 		for _, r := range l.Entry.Refs() {
 			if r.Type == population.TypePerson {
 				t.later[r.ID] = true
@@ -33,7 +33,7 @@ func (t *tally) findLater(v *register.View, s span) error {
 func (t *tally) stockRows(v *register.View, brief *population.Person, s span, group uint8) {
 	var then *subject
 	for _, f := range t.formulas {
-		if f.source != ofStock || !plainly(brief, f.conds, s.to) {
+		if f.source != ofStock || !mayMatchSexAndAge(brief, f.conds, s.to) {
 			continue
 		}
 		if then == nil {
@@ -47,7 +47,7 @@ func (t *tally) stockRows(v *register.View, brief *population.Person, s span, gr
 			then = &subject{r: t.timelines, p: p, per: s.to}
 		}
 		yes, why := then.all(f.conds)
-		if t.health.hides(v, then, f.conds) {
+		if t.health.affects(v, then, f.conds) {
 			why |= gapHealth
 		}
 		t.classify(f.what, brief, group, yes, why)
@@ -56,7 +56,7 @@ func (t *tally) stockRows(v *register.View, brief *population.Person, s span, gr
 
 // mayMatchSexAndAge reports whether p may meet the conditions on sex and age, which need no
 // further reads.
-func plainly(p *population.Person, conds []cond, per population.Period) bool {
+func mayMatchSexAndAge(p *population.Person, conds []cond, per population.Period) bool {
 	for _, c := range conds {
 		switch c.word {
 		case "women", "men", "age":
@@ -69,10 +69,10 @@ func plainly(p *population.Person, conds []cond, per population.Period) bool {
 }
 
 // matchesCodes reports whether an entry's codes satisfy the conditions on them.
-func saysCodes(codes []population.Coded, conds []cond) bool {
+func matchesCodes(codes []population.CodeField, conds []cond) bool {
 	for _, c := range conds {
 		for _, has := range codes {
-			if has.Path == c.word && !c.fits(int(has.Code)) {
+			if has.Path == c.word && !c.contains(int(has.Code)) {
 				return false
 			}
 		}
@@ -92,11 +92,11 @@ func tooYoung(e population.Entry, p *population.Person) bool {
 
 // meets reports whether formula f counts p as a subject of entry l. If that cannot be decided,
 // it returns false and the missing facts.
-func (t *tally) meets(v *register.View, f formula, l population.Located, p *population.Person) (bool, gap) {
-	if !t.fulfils(v, l, f.conds) || tooYoung(l.Entry, p) {
+func (t *tally) meets(v *register.View, f formula, l population.LiveEntry, p *population.Person) (bool, gap) {
+	if !t.completesScreening(v, l, f.conds) || tooYoung(l.Entry, p) {
 		return false, 0
 	}
-	yes, why := (&subject{r: t.timelines, p: p, per: population.PeriodIn(l.Entry)}).all(f.conds)
+	yes, why := (&subject{r: t.timelines, p: p, per: population.EffectivePeriod(l.Entry)}).all(f.conds)
 	if !yes || !slices.ContainsFunc(f.conds, func(c cond) bool { return c.word == "once" }) {
 		return yes, why
 	}
@@ -111,14 +111,14 @@ func (t *tally) meets(v *register.View, f formula, l population.Located, p *popu
 // healthGaps records which parts of section II of the A0 book (contraception and pregnancies)
 // were not entered when the register opened. Without them, "none" cannot be distinguished from
 // "not recorded".
-type sectionII struct{ noMethods, noPregnancies bool }
+type healthGaps struct{ noMethods, noPregnancies bool }
 
-func readSectionII(v *register.View, end population.Period) (sectionII, error) {
+func readHealthGaps(v *register.View, end population.Period) (healthGaps, error) {
 	o := v.Opening()
-	s := sectionII{true, end.Last().Days()-o.Date.Days() <= screeningDays}
-	err := v.Healths(func(h *population.HealthState) bool {
+	s := healthGaps{true, end.Last().Days()-o.Date.Days() <= screeningDays}
+	err := v.EachHealth(func(h *population.HealthState) bool {
 		if slices.ContainsFunc(h.Methods, func(m population.MethodSpell) bool { return m.How == timeline.HowInUse || o.Precedes(m.From) }) {
-			s = sectionII{}
+			s = healthGaps{}
 		}
 		if slices.ContainsFunc(h.Pregnancies, func(g population.Pregnancy) bool { return o.Precedes(g.From) }) {
 			s.noPregnancies = false
@@ -130,7 +130,7 @@ func readSectionII(v *register.View, end population.Period) (sectionII, error) {
 
 // affects reports whether the gaps make it unknown whether a person meets conds: she has no
 // health records, and no other condition excludes her.
-func (s sectionII) hides(v *register.View, who *subject, conds []cond) bool {
+func (s healthGaps) affects(v *register.View, who *subject, conds []cond) bool {
 	lacks := func(c cond) bool {
 		return s.noMethods && (c.word == "using" || c.word == "using_none") || s.noPregnancies && c.word == "pregnant"
 	}
@@ -140,7 +140,7 @@ func (s sectionII) hides(v *register.View, who *subject, conds []cond) bool {
 	if !slices.ContainsFunc(conds, lacks) || cached(who, &who.recorded, recorded) {
 		return false
 	}
-	fertile := cond{"age", []numbers{{15, 49}}}
+	fertile := cond{"age", []intRange{{15, 49}}}
 	yes, why := who.all(append(slices.DeleteFunc(slices.Clone(conds), lacks), fertile))
 	return (yes || why != 0) && who.method() == nil
 }

@@ -26,15 +26,15 @@ type Scope struct {
 func (s Scope) Whole() bool { return s == Scope{} }
 
 // areaFilter is a Scope or Subset resolved to a set of areas.
-type extent struct {
-	whole bool
-	piece Piece
-	areas map[population.ID]bool
+type areaFilter struct {
+	whole  bool
+	subset Subset
+	areas  map[population.ID]bool
 }
 
-func (e extent) holds(w where) bool {
-	if e.piece.Holds != nil {
-		return w.present && (w.area == apart) != e.piece.Main
+func (e areaFilter) contains(w location) bool {
+	if e.subset.Contains != nil {
+		return w.present && (w.area == splitArea) != e.subset.Main
 	}
 	return w.present && (e.whole || e.areas[w.area])
 }
@@ -43,30 +43,30 @@ func (e extent) holds(w where) bool {
 // spans a commune border. It replaces the Scope. The zero Subset selects all households.
 // Subsets add up to the current count of the whole register; a move between them remains an
 // internal move.
-type Piece struct {
-	Holds func(household population.ID) bool
-	Main  bool // the subset also gets the manual figures and carried totals
+type Subset struct {
+	Contains func(household population.ID) bool
+	Main     bool // the subset also gets the manual figures and carried totals
 }
 
 // splitArea is the pseudo-area of the households outside the main subset.
-const apart = ^population.ID(0)
+const splitArea = ^population.ID(0)
 
 // reassign moves households to splitArea: those in p, or all others if p is the main subset.
-func (p Piece) divide(homes map[population.ID]home) {
-	if p.Holds == nil {
+func (p Subset) reassign(homes map[population.ID]householdInfo) {
+	if p.Contains == nil {
 		return
 	}
 	for id, h := range homes {
-		if p.Holds(id) != p.Main {
-			h.area, h.moves = apart, nil
+		if p.Contains(id) != p.Main {
+			h.area, h.moves = splitArea, nil
 			homes[id] = h
 		}
 	}
 }
 
 // newAreaFilter resolves a scope to its areas at the end of a month.
-func newExtent(v *register.View, s Scope, end population.Period) extent {
-	e := extent{whole: s.Whole(), areas: make(map[population.ID]bool)}
+func newAreaFilter(v *register.View, s Scope, end population.Period) areaFilter {
+	e := areaFilter{whole: s.Whole(), areas: make(map[population.ID]bool)}
 	for _, a := range s.Areas(v, end.Last()) {
 		e.areas[a.ID] = true
 	}
@@ -97,7 +97,7 @@ func (s Scope) Areas(v *register.View, on population.Date) []territory.Area {
 }
 
 // Resolve returns s with the hamlet's id and name and the collaborator's name as they were on a day.
-func (s Scope) Named(v *register.View, on population.Date) Scope {
+func (s Scope) Resolve(v *register.View, on population.Date) Scope {
 	m := v.Territory()
 	if h := s.hamlet(m, on); h != nil {
 		s.Hamlet, s.HamletID = h.Name(on), h.ID
@@ -107,10 +107,10 @@ func (s Scope) Named(v *register.View, on population.Date) Scope {
 }
 
 // readHouseholds returns the householdInfo of every household.
-func readHomes(v *register.View) (map[population.ID]home, error) {
-	homes := make(map[population.ID]home)
+func readHouseholds(v *register.View) (map[population.ID]householdInfo, error) {
+	homes := make(map[population.ID]householdInfo)
 	err := v.Households(func(h *population.Household) bool {
-		homes[h.ID] = newHome(h)
+		homes[h.ID] = newHouseholdInfo(h)
 		return true
 	})
 	return homes, err

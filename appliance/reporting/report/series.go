@@ -14,15 +14,15 @@ const seriesYears = 20
 
 // Partition assigns each household of a register to a named part. The zero Partition puts all
 // households in the part "".
-type Division struct {
+type Partition struct {
 	Household func(population.ID) string
 	Main      string // the part for persons whose household is unknown
 }
 
 // Series counts the monthly totals of each part of a register in a single pass, from the first
 // month with any person through last. The totals agree with those of [Compute] for each month.
-func Series(v *register.View, last population.Period, d Division) (map[string]indicator.Series, error) {
-	c := &counter{v: v, last: last, d: d}
+func Series(v *register.View, last population.Period, d Partition) (map[string]indicator.Series, error) {
+	c := &seriesCounter{v: v, last: last, d: d}
 	if err := c.count(); err != nil {
 		return nil, err
 	}
@@ -31,13 +31,13 @@ func Series(v *register.View, last population.Period, d Division) (map[string]in
 }
 
 // seriesCounter holds the state for counting a series.
-type counter struct {
+type seriesCounter struct {
 	v           *register.View
-	d           Division
+	d           Partition
 	hamlets     bool // the parts are groups of areas; see groupAreas
 	first, last population.Period
-	homes       map[population.ID]home
-	lives       *lifeReader
+	homes       map[population.ID]householdInfo
+	histories   *historyReader
 	names       map[population.ID]string // part name by area
 	parts       map[string]indicator.Series
 	timelines   *timeline.Reader
@@ -45,10 +45,10 @@ type counter struct {
 	outside     indicator.Month                       // discards counts outside the series
 }
 
-func (c *counter) count() error {
+func (c *seriesCounter) count() error {
 	c.parts, c.names = make(map[string]indicator.Series), make(map[population.ID]string)
 	c.timelines, c.changes = timeline.NewReader(c.v), make(map[population.ID][]population.Period)
-	for _, do := range []func() error{c.findFirst, c.divide, c.readLives, c.entries, c.persons, c.timelines.Err} {
+	for _, do := range []func() error{c.findFirst, c.divide, c.readHistories, c.entries, c.persons, c.timelines.Err} {
 		if err := do(); err != nil {
 			return err
 		}
@@ -56,9 +56,9 @@ func (c *counter) count() error {
 	return nil
 }
 
-func (c *counter) findFirst() error {
+func (c *seriesCounter) findFirst() error {
 	c.first = c.last
-	err := c.v.Lives(func(p *population.Person) bool {
+	err := c.v.PersonSummaries(func(p *population.Person) bool {
 		if p.Exists() {
 			c.first = min(c.first, p.Stays[0].FromPer)
 		}
@@ -70,25 +70,25 @@ func (c *counter) findFirst() error {
 
 // divide assigns each area to a part. With a Partition by household, each household is treated
 // as its own area.
-func (c *counter) divide() (err error) {
-	c.homes, err = readHomes(c.v)
+func (c *seriesCounter) divide() (err error) {
+	c.homes, err = readHouseholds(c.v)
 	switch {
 	case c.hamlets:
 		c.groupAreas()
 	case c.d.Household != nil:
 		for id := range c.homes {
-			c.homes[id], c.names[id] = home{area: id}, c.d.Household(id)
+			c.homes[id], c.names[id] = householdInfo{area: id}, c.d.Household(id)
 		}
 	}
 	return err
 }
 
-func (c *counter) readLives() (err error) {
-	c.lives, err = newLifeReader(c.v, c.homes, c.first)
+func (c *seriesCounter) readHistories() (err error) {
+	c.histories, err = newHistoryReader(c.v, c.homes, c.first)
 	return err
 }
 
-func (c *counter) part(name string) indicator.Series {
+func (c *seriesCounter) part(name string) indicator.Series {
 	s, ok := c.parts[name]
 	if !ok {
 		s = indicator.Series{First: c.first, Months: make([]indicator.Month, c.last-c.first+1)}
@@ -98,7 +98,7 @@ func (c *counter) part(name string) indicator.Series {
 }
 
 // month returns the totals of month per for the part that contains location at.
-func (c *counter) month(at where, per population.Period) *indicator.Month {
+func (c *seriesCounter) month(at location, per population.Period) *indicator.Month {
 	if !at.present || per < c.first || per > c.last {
 		return &c.outside
 	}
@@ -112,14 +112,14 @@ func (c *counter) month(at where, per population.Period) *indicator.Month {
 // persons counts the population and the events of the balance. The population is first recorded
 // as monthly differences and then summed, which takes one update per person per year instead of
 // twelve.
-func (c *counter) persons() error {
-	var life []step
+func (c *seriesCounter) persons() error {
+	var history []transition
 	err := c.v.Persons(func(p *population.Person) bool {
-		life = c.lives.life(life, p)
-		for i, s := range life {
+		history = c.histories.history(history, p)
+		for i, s := range history {
 			end := c.last + 1
-			if i+1 < len(life) {
-				end = min(end, life[i+1].per)
+			if i+1 < len(history) {
+				end = min(end, history[i+1].per)
 			}
 			c.flow(p, s)
 			if s.to.present {
@@ -153,7 +153,7 @@ func nextBirthday(born population.Date, per population.Period) population.Period
 }
 
 // stay counts a person in the population for the months [from, end).
-func (c *counter) stay(p *population.Person, at where, from, end population.Period) {
+func (c *seriesCounter) stay(p *population.Person, at location, from, end population.Period) {
 	for from < end {
 		age, next := ageOn(p.Born, from.Last()), min(nextBirthday(p.Born, from), end)
 		c.month(at, from).Persons[sexIndex(p.Sex)][age]++
@@ -166,7 +166,7 @@ func (c *counter) stay(p *population.Person, at where, from, end population.Peri
 }
 
 // couple counts a woman among the couples in the months in which she is married.
-func (c *counter) couple(p *population.Person, at where, from, end population.Period) {
+func (c *seriesCounter) couple(p *population.Person, at location, from, end population.Period) {
 	changes, then := c.changes[p.ID], p
 	var married bool // she remains married until end
 	for per := from; per < end; per++ {

@@ -83,19 +83,19 @@ func TestSeriesAgreeWithTheForms(t *testing.T) {
 		if len(met) < 22 {
 			t.Errorf("only these were compared above 0: %v", met)
 		}
-		halves, err := report.Series(v, last, report.Division{Main: "0", Household: func(id population.ID) string { return fmt.Sprint(uint64(id) % 2) }})
+		halves, err := report.Series(v, last, report.Partition{Main: "0", Household: func(id population.ID) string { return fmt.Sprint(uint64(id) % 2) }})
 		if err != nil || len(halves) != 2 || !reflect.DeepEqual(indicator.Join(halves["0"], halves["1"]), whole) {
 			t.Errorf("%d parts do not add up to the book: %v", len(halves), err)
 		}
 	})
 }
 
-func TestSeriesAgreeOverNonsense(t *testing.T) {
+func TestSeriesAgreeForRandomEntries(t *testing.T) {
 	for seed := range uint64(12) {
 		b := newBook(t, 7)
-		b.write(muddle(seed, 120)...)
+		b.write(randomEntries(seed, 120)...)
 		b.view(func(v *register.View) {
-			parts, err := report.Series(v, month("2025-10"), report.Division{})
+			parts, err := report.Series(v, month("2025-10"), report.Partition{})
 			if err != nil {
 				t.Fatal(err)
 			}

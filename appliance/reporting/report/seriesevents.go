@@ -10,7 +10,7 @@ import (
 )
 
 // flow counts a transition into or out of the population.
-func (c *counter) flow(p *population.Person, s step) {
+func (c *seriesCounter) flow(p *population.Person, s transition) {
 	m := c.month(cmp.Or(s.to, s.from), s.per)
 	byAge := func(e indicator.Event, groups *indicator.ByGroup) {
 		m.Events[e]++
@@ -32,7 +32,7 @@ func (c *counter) flow(p *population.Person, s step) {
 	}
 }
 
-func (c *counter) birth(m *indicator.Month, child *population.Person, seq uint64) {
+func (c *seriesCounter) birth(m *indicator.Month, child *population.Person, seq uint64) {
 	m.Events[indicator.Births]++
 	switch child.Sex {
 	case population.Male:
@@ -68,7 +68,7 @@ var seriesFormulas = map[indicator.Event]string{
 
 // entries counts marriages, divorces and health checks, and records when marital status may
 // have changed.
-func (c *counter) entries() error {
+func (c *seriesCounter) entries() error {
 	t := &tally{timelines: c.timelines, once: make(map[term]map[population.ID]bool)}
 	for event, text := range seriesFormulas {
 		f, _ := parseFormula(text)
@@ -77,7 +77,7 @@ func (c *counter) entries() error {
 	}
 	for year := YearOf(c.first); year.From <= c.last; year = year.Step(1) {
 		clear(t.once)
-		err := events(c.v, Months{max(year.From, c.first), min(year.To, c.last)}, func(l population.Located) bool {
+		err := forEachEvent(c.v, Months{max(year.From, c.first), min(year.To, c.last)}, func(l population.LiveEntry) bool {
 			c.entry(t, l)
 			return true
 		}, population.KindMarriage, population.KindDivorce, population.KindHealthChecked)
@@ -93,25 +93,25 @@ func (c *counter) entries() error {
 	return err
 }
 
-func (c *counter) noteChange(l population.Located) bool {
+func (c *seriesCounter) noteChange(l population.LiveEntry) bool {
 	for _, r := range l.Entry.Refs() {
 		if r.Type == population.TypePerson {
-			c.changes[r.ID] = append(c.changes[r.ID], population.PeriodIn(l.Entry))
+			c.changes[r.ID] = append(c.changes[r.ID], population.EffectivePeriod(l.Entry))
 		}
 	}
 	return true
 }
 
-func (c *counter) entry(t *tally, l population.Located) {
+func (c *seriesCounter) entry(t *tally, l population.LiveEntry) {
 	codes := population.Codes(l.Entry)
-	for _, id := range population.About(l.Entry) {
-		p, at := c.lives.about(l, id)
+	for _, id := range population.Subjects(l.Entry) {
+		p, at := c.histories.subjectOf(l, id)
 		if !at.present || repeated(c.v, l, id) {
 			continue
 		}
-		m := c.month(at, population.PeriodIn(l.Entry))
+		m := c.month(at, population.EffectivePeriod(l.Entry))
 		for _, f := range t.formulas {
-			if f.kind != l.Entry.Kind() || !saysCodes(codes, f.conds) {
+			if f.kind != l.Entry.Kind() || !matchesCodes(codes, f.conds) {
 				continue
 			}
 			if yes, _ := t.meets(c.v, f, l, p); yes {
@@ -132,7 +132,7 @@ const firstCheckTarget = 108
 
 // targets sets each year's targets for health checks, and the checks that count toward them. h
 // is nil for the commune.
-func (c *counter) targets(s indicator.Series, h *territory.Hamlet) {
+func (c *seriesCounter) targets(s indicator.Series, h *territory.Hamlet) {
 	for year := YearOf(c.first); year.From <= c.last && len(s.Months) > 0; year = year.Step(1) {
 		set, part := FiguresOf(c.v, year.To), s.Clip(year.From, year.To)
 		for i := range part.Months {

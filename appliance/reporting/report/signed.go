@@ -33,7 +33,7 @@ const (
 )
 
 // isLegacy reports whether k was counted with version 1 of the rules.
-func isLegacy(k *population.KeptReport) bool {
+func isLegacy(k *population.StoredReport) bool {
 	return !slices.ContainsFunc(k.Rows, func(r population.SignedRow) bool { return r.Code == countingRow })
 }
 
@@ -125,14 +125,14 @@ func Read(v *register.View, o Options) (*Report, error) {
 	}
 	form, _, pinned := strings.Cut(o.Layout, "/")
 	if k := SignedReport(v, form, Months{o.From, o.To}); k != nil && o.Scope.Whole() && (!pinned || k.Layout == o.Layout) {
-		return AsSigned(v, k)
+		return FromSigned(v, k)
 	}
 	return Compute(v, o)
 }
 
 // FromSigned rebuilds a Report from its ReportSigned entry. The result has no Hamlets. An error
 // wraps ErrSigned or ErrLayout.
-func AsSigned(v *register.View, k *population.KeptReport) (*Report, error) {
+func FromSigned(v *register.View, k *population.StoredReport) (*Report, error) {
 	layout, err := layoutNamed(v, k.Layout)
 	if err != nil {
 		return nil, err
@@ -155,7 +155,7 @@ func AsSigned(v *register.View, k *population.KeptReport) (*Report, error) {
 		r.Rows = append(r.Rows, row)
 	}
 	for what := range balanceTerms {
-		a := what.about()
+		a := what.info()
 		if n, ok := values[balanceRow+a.name]; ok {
 			r.Balance = append(r.Balance, Line{a.name, a.vi, a.en, a.sign, countOf(n)})
 		}
@@ -187,9 +187,9 @@ func countOf(n []int64) Count {
 // ChangesSinceSigning returns the sequence numbers of the entries that affect k's months and
 // were amended, annulled, restored or entered late after k was signed. They are in order of
 // change.
-func Changes(v *register.View, k *population.KeptReport) (seqs []uint64, err error) {
+func ChangesSinceSigning(v *register.View, k *population.StoredReport) (seqs []uint64, err error) {
 	err = v.ChangesSince(k.AsOf, func(c register.Change) bool {
-		for _, seq := range c.Of {
+		for _, seq := range c.Affected {
 			if concerns(v, seq, c, k) && !slices.Contains(seqs, seq) {
 				seqs = append(seqs, seq)
 			}
@@ -199,7 +199,7 @@ func Changes(v *register.View, k *population.KeptReport) (seqs []uint64, err err
 	return seqs, err
 }
 
-func concerns(v *register.View, seq uint64, c register.Change, k *population.KeptReport) bool {
+func concerns(v *register.View, seq uint64, c register.Change, k *population.StoredReport) bool {
 	e := v.Written(seq)
 	if e == nil || population.GroupOf(e) == population.Office {
 		return false

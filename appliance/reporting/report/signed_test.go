@@ -52,7 +52,7 @@ func lasting(r *report.Report) report.Report {
 
 // A late birth counts in the open month. An annulled death leaves the signed report unchanged
 // and appears as a correction in the next month.
-func TestASignedMonthStays(t *testing.T) {
+func TestSignedReportIsImmutable(t *testing.T) {
 	b := newBook(t, 7)
 	small(b)
 	feb, mar := report.Options{From: month("2026-02")}, report.Options{From: month("2026-03")}
@@ -78,7 +78,7 @@ func TestASignedMonthStays(t *testing.T) {
 			t.Errorf("the correction is %v, %v", ids, err)
 		}
 		k := report.SignedReport(v, report.Form01DSX, report.Months{From: feb.From, To: feb.From})
-		if seqs, err := report.Changes(v, k); err != nil || !reflect.DeepEqual(seqs, []uint64{uint64(asOf) + 3, death}) {
+		if seqs, err := report.ChangesSinceSigning(v, k); err != nil || !reflect.DeepEqual(seqs, []uint64{uint64(asOf) + 3, death}) {
 			t.Errorf("changed after signing: %v, %v", seqs, err)
 		}
 	})
@@ -109,10 +109,10 @@ func (b *book) find(k population.Kind) (seq uint64) {
 
 // Despite later amendments and annulments, each month starts from the signed end of the
 // previous month, by sex and age, and the balance holds.
-func TestMonthsAreAChain(t *testing.T) {
+func TestMonthStartsFromSignedEnd(t *testing.T) {
 	corrected := 0
 	for seed := range int64(6) {
-		c := synthetic.New(synthetic.Options{Seed: seed, Persons: 200, Mint: mint, Errors: synthetic.Published()})
+		c := synthetic.New(synthetic.Options{Seed: seed, Persons: 200, Mint: mint, Errors: synthetic.PublishedRates()})
 		entries, first := entriesOf(c, 1)
 		b := newBook(t, 7)
 		b.write(entries...)

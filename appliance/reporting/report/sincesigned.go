@@ -29,15 +29,15 @@ func SinceSigned(v *register.View, m Months) (signed, changed bool) {
 
 // corrected reports whether an entry that counts by the end of k changed after k was signed.
 // An error counts as a change.
-func corrected(v *register.View, k *population.KeptReport) bool {
-	seqs, err := Changes(v, k)
+func corrected(v *register.View, k *population.StoredReport) bool {
+	seqs, err := ChangesSinceSigning(v, k)
 	return err != nil || slices.ContainsFunc(seqs, func(seq uint64) bool { return v.Written(seq).Counted() <= k.To })
 }
 
 // recountDiffers reports whether the current register gives different rows or a different
 // balance than k. An error counts as a difference.
-func recountDiffers(v *register.View, k *population.KeptReport) bool {
-	signed, err := AsSigned(v, k)
+func recountDiffers(v *register.View, k *population.StoredReport) bool {
+	signed, err := FromSigned(v, k)
 	if err != nil {
 		return true
 	}

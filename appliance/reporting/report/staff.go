@@ -18,7 +18,7 @@ const (
 // if some collaborators could not be classified. ok is false for other figures, if there are no
 // assignments, or if a manual figure takes precedence: one entered for these months, or an
 // older one while the assignments are incomplete.
-func (o *office) assigned(from, to population.Period, f formula) (n int, complete, ok bool) {
+func (o *figureReader) assigned(from, to population.Period, f formula) (n int, complete, ok bool) {
 	if f.figure < figureCollaborators || f.figure > figureHamletsWithout {
 		return 0, false, false
 	}

@@ -33,7 +33,7 @@ func cached[T any](s *subject, slot **T, read func(*population.Person, populatio
 // decided, it returns false and the missing facts.
 func (s *subject) all(conds []cond) (yes bool, why gap) {
 	for _, c := range conds {
-		if _, ok := personWords[c.word]; !ok {
+		if _, ok := personConditions[c.word]; !ok {
 			continue
 		}
 		yes, lacks := s.meets(c)
@@ -58,7 +58,7 @@ func (s *subject) meets(c cond) (yes bool, why gap) {
 			return false, gapBorn
 		}
 		least, _ := p.Born.First().AgeOn(s.per.Last())
-		return least >= 0 && c.fits(least), 0
+		return least >= 0 && c.contains(least), 0
 	case "married":
 		return s.hasMarital(population.Married)
 	case "unmarried":
@@ -68,7 +68,7 @@ func (s *subject) meets(c cond) (yes bool, why gap) {
 	case "children":
 		n := cached(s, &s.children, s.r.Children)
 		if n.Known {
-			return c.fits(n.Total), 0
+			return c.contains(n.Total), 0
 		}
 		return c.covers(n.Total, -1, gapChildren)
 	case "one_sex":
@@ -87,7 +87,7 @@ func (s *subject) meets(c cond) (yes bool, why gap) {
 		return c.covers(least, most, gapMarriedSince)
 	case "using":
 		m := s.method()
-		return m != nil && c.fits(int(m.Method)), 0
+		return m != nil && c.contains(int(m.Method)), 0
 	case "using_none":
 		return s.method() == nil, 0
 	case "pregnant":

@@ -34,24 +34,24 @@ type cells [3][ageGroups]int
 
 // tally accumulates the counts for one report.
 type tally struct {
-	terms         []cells
-	formulas      []formula
-	values        map[term]int                    // values that are not counts of persons
-	later         map[population.ID]bool          // persons with entries after the span; nil if not needed
-	once          map[term]map[population.ID]bool // persons already counted in rows with the "once" condition
-	signed        map[population.ID]counted       // states in the previous signed report that may differ now; see atStart
-	legacy        bool                            // that report was signed before countingVersion 2
-	unsure        map[term]unsure                 // persons who could not be classified
-	given         map[term]*given                 // which manual figures were entered
-	health        sectionII
-	timelines     *timeline.Reader
-	ageing        cells // net change of each age group by aging
-	homes         map[population.ID]bool
-	families      int
-	areas         map[population.ID]*areaCount
-	persons       func(term, population.ID)       // called for each person counted; may be nil
-	unsurePersons func(term, population.ID)       // called for each unclassified person; may be nil
-	doors         map[population.ID]population.ID // the person who represents each household, if onCounted is set
+	terms           []cells
+	formulas        []formula
+	values          map[term]int                    // values that are not counts of persons
+	later           map[population.ID]bool          // persons with entries after the span; nil if not needed
+	once            map[term]map[population.ID]bool // persons already counted in rows with the "once" condition
+	signed          map[population.ID]personState   // states in the previous signed report that may differ now; see atStart
+	legacy          bool                            // that report was signed before countingVersion 2
+	unclassified    map[term]unclassifiedCount      // persons who could not be classified
+	figureStatus    map[term]*figureStatus          // which manual figures were entered
+	health          healthGaps
+	timelines       *timeline.Reader
+	ageing          cells // net change of each age group by aging
+	homes           map[population.ID]bool
+	families        int
+	areas           map[population.ID]*areaCount
+	onCounted       func(term, population.ID)       // called for each person counted; may be nil
+	onUnclassified  func(term, population.ID)       // called for each unclassified person; may be nil
+	representatives map[population.ID]population.ID // the person who represents each household, if onCounted is set
 }
 
 func newTally(l Layout) *tally {
@@ -60,12 +60,12 @@ func newTally(l Layout) *tally {
 	return &tally{
 		terms: make([]cells, int(termsDefined)+len(l.Rows)), formulas: list,
 		values: make(map[term]int), once: make(map[term]map[population.ID]bool),
-		unsure: make(map[term]unsure), given: make(map[term]*given),
+		unclassified: make(map[term]unclassifiedCount), figureStatus: make(map[term]*figureStatus),
 	}
 }
 
 // value returns the total of a term.
-func (t *tally) number(what term) int { return t.terms[what].sum().Total + t.values[what] }
+func (t *tally) value(what term) int { return t.terms[what].sum().Total + t.values[what] }
 
 // areaCount is the final population of one area.
 type areaCount struct {
@@ -75,13 +75,13 @@ type areaCount struct {
 
 func (t *tally) count(what term, p *population.Person, group uint8) {
 	t.terms[what][sexIndex(p.Sex)][group]++
-	if t.persons != nil {
-		t.persons(what, p.ID)
+	if t.onCounted != nil {
+		t.onCounted(what, p.ID)
 	}
 }
 
 // unclassifiedCount counts the persons who may or may not belong in a row.
-type unsure struct {
+type unclassifiedCount struct {
 	persons int
 	why     gap
 }
@@ -94,9 +94,9 @@ func (t *tally) classify(what term, p *population.Person, group uint8, yes bool,
 	if why == 0 {
 		return
 	}
-	t.unsure[what] = unsure{t.unsure[what].persons + 1, t.unsure[what].why | why}
-	if t.unsurePersons != nil {
-		t.unsurePersons(what, p.ID)
+	t.unclassified[what] = unclassifiedCount{t.unclassified[what].persons + 1, t.unclassified[what].why | why}
+	if t.onUnclassified != nil {
+		t.onUnclassified(what, p.ID)
 	}
 }
 
@@ -118,37 +118,37 @@ func newSpan(from, to population.Period) span {
 	return span{from, to, from.Prev().Last(), to.Last()}
 }
 
-func (s span) holds(p population.Period) bool { return s.from <= p && p <= s.to }
+func (s span) contains(p population.Period) bool { return s.from <= p && p <= s.to }
 
 // scanRegister fills t. It visits every person once, and then the entries of the span that the
 // rows need.
-func pass(v *register.View, sc Scope, e extent, s span, t *tally) error {
-	homes, err := readHomes(v)
+func scanRegister(v *register.View, sc Scope, e areaFilter, s span, t *tally) error {
+	homes, err := readHouseholds(v)
 	if err == nil {
 		err = t.findLater(v, s)
 	}
-	if err == nil && sc.Whole() && e.piece.Holds == nil {
+	if err == nil && sc.Whole() && e.subset.Contains == nil {
 		t.signed, t.legacy, err = signedBefore(v, s)
 	}
 	if err != nil {
 		return err
 	}
-	e.piece.divide(homes)
-	lives, err := newLifeReader(v, homes, s.from)
+	e.subset.reassign(homes)
+	histories, err := newHistoryReader(v, homes, s.from)
 	if err != nil {
 		return err
 	}
 	t.timelines = timeline.NewReader(v)
 	t.homes = make(map[population.ID]bool)
 	t.areas = make(map[population.ID]*areaCount)
-	var life []step
+	var history []transition
 	var stop error
-	err = v.Lives(func(p *population.Person) bool {
+	err = v.PersonSummaries(func(p *population.Person) bool {
 		if _, changed := t.signed[p.ID]; t.legacy && !changed {
-			t.signed[p.ID] = countedAt(p, steps(life, p, nil), s.from.Prev())
+			t.signed[p.ID] = stateAt(p, transitionsOf(history, p, nil), s.from.Prev())
 		}
-		life = lives.life(life, p)
-		stop = t.person(v, e, s, p, life, homes)
+		history = histories.history(history, p)
+		stop = t.person(v, e, s, p, history, homes)
 		return stop == nil
 	})
 	if err == nil {
@@ -158,28 +158,28 @@ func pass(v *register.View, sc Scope, e extent, s span, t *tally) error {
 		return err
 	}
 	for id := range t.signed { // persons no longer in the register
-		t.atStart(id, counted{}, s)
+		t.atStart(id, personState{}, s)
 	}
 	t.values[termHouseholds], t.values[termFamilies] = len(t.homes), t.families
-	for id, who := range t.doors {
-		t.persons(termHouseholds, who)
+	for id, who := range t.representatives {
+		t.onCounted(termHouseholds, who)
 		if homes[id].family {
-			t.persons(termFamilies, who)
+			t.onCounted(termFamilies, who)
 		}
 	}
-	t.figures(v, sc, s, e.piece.Holds == nil || e.piece.Main)
-	return t.entriesOf(v, e, s, lives)
+	t.figures(v, sc, s, e.subset.Contains == nil || e.subset.Main)
+	return t.countEntries(v, e, s, histories)
 }
 
 // person counts one person in the population, its movements and its aging.
-func (t *tally) person(v *register.View, e extent, s span, p *population.Person, life []step, homes map[population.ID]home) error {
+func (t *tally) person(v *register.View, e areaFilter, s span, p *population.Person, history []transition, homes map[population.ID]householdInfo) error {
 	endGroup := ageGroup(p.Born, s.endDay)
-	t.atStart(p.ID, counted{e.holds(endOf(life, s.from.Prev())), p.Sex, p.Born}, s)
-	for _, st := range life {
-		if !s.holds(st.per) {
+	t.atStart(p.ID, personState{e.contains(locationAtEnd(history, s.from.Prev())), p.Sex, p.Born}, s)
+	for _, st := range history {
+		if !s.contains(st.per) {
 			continue
 		}
-		in, out := e.holds(st.to), e.holds(st.from)
+		in, out := e.contains(st.to), e.contains(st.from)
 		switch {
 		case in == out:
 			continue
@@ -194,11 +194,11 @@ func (t *tally) person(v *register.View, e extent, s span, p *population.Person,
 			t.count(termOutOf(st.cause), p, endGroup)
 		}
 	}
-	if at := endOf(life, s.to); e.holds(at) {
+	if at := locationAtEnd(history, s.to); e.contains(at) {
 		t.count(termEnd, p, endGroup)
 		t.stock(p, at, s, homes)
 		t.stockRows(v, p, s, endGroup)
-	} else if undecided(life, s.to) && e.holds(endOf(steps(nil, p, homes), s.to)) {
+	} else if stayLengthUnknown(history, s.to) && e.contains(locationAtEnd(transitionsOf(nil, p, homes), s.to)) {
 		t.classify(termEnd, p, endGroup, false, gapResidence)
 	}
 	return nil
@@ -249,7 +249,7 @@ func motherBorn(v *register.View, id population.ID) population.Date {
 }
 
 // stock counts a person in the final population of an area and household.
-func (t *tally) stock(p *population.Person, at where, s span, homes map[population.ID]home) {
+func (t *tally) stock(p *population.Person, at location, s span, homes map[population.ID]householdInfo) {
 	a := t.areas[at.area]
 	if a == nil {
 		a = &areaCount{}
@@ -257,8 +257,8 @@ func (t *tally) stock(p *population.Person, at where, s span, homes map[populati
 	}
 	a.sexes[sexIndex(p.Sex)]++
 	id := householdAt(p, s.to)
-	if t.doors != nil && id != 0 && (!t.homes[id] || homes[id].head == p.ID) {
-		t.doors[id] = p.ID
+	if t.representatives != nil && id != 0 && (!t.homes[id] || homes[id].head == p.ID) {
+		t.representatives[id] = p.ID
 	}
 	if id == 0 || t.homes[id] {
 		return

@@ -15,7 +15,7 @@ const (
 	termDepartures
 	termRegistered
 	termMissed
-	termDouble
+	termDuplicate
 	termOut
 	termMovedIn
 	termMovedOut
@@ -44,14 +44,14 @@ const (
 const balanceTerms = termEnd + 1
 
 // termInfo holds the name and labels of a term, and its sign in the balance.
-type about struct {
+type termInfo struct {
 	name   string
 	vi, en string
 	sign   int // +1 or −1; 0 for start, end and terms outside the balance
 }
 
-func (t term) about() about {
-	return [termsDefined]about{
+func (t term) info() termInfo {
+	return [termsDefined]termInfo{
 		termStart:               {"start", "Dân số đầu kỳ", "at the start", 0},
 		termBirths:              {"births", "Sinh", "births", 1},
 		termDeaths:              {"deaths", "Chết", "deaths", -1},
@@ -59,7 +59,7 @@ func (t term) about() about {
 		termDepartures:          {"departures", "Chuyển đi khỏi xã", "departures", -1},
 		termRegistered:          {"registered", "Đăng ký ban đầu", "registered", 1},
 		termMissed:              {"missed", "Rà soát: bỏ sót", "corrections: missed", 1},
-		termDouble:              {"double", "Rà soát: trùng", "corrections: double", -1},
+		termDuplicate:           {"double", "Rà soát: trùng", "corrections: double", -1},
 		termOut:                 {"out_of_scope", "Rà soát: không thuộc diện", "corrections: out of scope", -1},
 		termMovedIn:             {"moved_in", "Chuyển đến trong xã", "moved in, inside the commune", 1},
 		termMovedOut:            {"moved_out", "Chuyển đi trong xã", "moved out, inside the commune", -1},
@@ -83,7 +83,7 @@ func (t term) about() about {
 
 func termByName(name string) (term, bool) {
 	for t := range termsDefined {
-		if t.about().name == name {
+		if t.info().name == name {
 			return t, true
 		}
 	}
@@ -114,8 +114,8 @@ func termOutOf(c population.Cause) term {
 		return termDeaths
 	case population.CauseDeparture:
 		return termDepartures
-	case population.CauseDouble, population.CauseSame:
-		return termDouble
+	case population.CauseDuplicate, population.CauseSame:
+		return termDuplicate
 	case population.CauseMoved:
 		return termMovedOut
 	}

@@ -113,7 +113,7 @@ func TestTimelineRows(t *testing.T) {
 	}
 	strike := func(keep, other uint32, when string) population.Entry {
 		d, p := on(when)
-		return population.ScopeCorrection{Scope: population.ScopeDouble, Canonical: id(keep), Person: id(other), Date: d, Period: p}
+		return population.ScopeCorrection{Scope: population.ScopeDuplicate, Canonical: id(keep), Person: id(other), Date: d, Period: p}
 	}
 	check := func(who uint32, when string, diseases ...population.Code) population.Entry {
 		d, p := on(when)

@@ -82,11 +82,11 @@ func TestVisitorsAgainstASimulation(t *testing.T) {
 		b := newBook(t, 7)
 		b.write(entries...)
 		b.view(func(v *register.View) {
-			series, err := report.Series(v, month("2026-12"), report.Division{})
+			series, err := report.Series(v, month("2026-12"), report.Partition{})
 			if err != nil {
 				t.Fatal(err)
 			}
-			counted, err := report.NewCounted(v)
+			counted, err := report.NewCounter(v)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -177,7 +177,7 @@ func TestEventsOfTheMonthsAddUpToTheYear(t *testing.T) {
 	}
 }
 
-func TestUnclassifiedPersonsOpen(t *testing.T) {
+func TestPeopleListsUnclassified(t *testing.T) {
 	known := member(1, population.RelHead, "Lê Thị An", population.Female, "1990-01-02")
 	known.Marital = population.Married
 	noSex := member(2, population.RelOther, "Lê Bình", population.SexUnknown, "1991-01-02")

@@ -45,7 +45,7 @@ func (r *Report) WriteCSV(w io.Writer) error {
 		add("age_end", a.Label(), "", "", "người", a.End)
 	}
 	for _, h := range r.Hamlets {
-		add("hamlet", "", plainCell(h.Name), "", "người", h.Count)
+		add("hamlet", "", escapeFormula(h.Name), "", "người", h.Count)
 	}
 	for _, p := range r.Parts {
 		add("station", strconv.Itoa(int(p.Station)), "", "", "người", p.End)
@@ -58,15 +58,15 @@ func (r *Report) WriteCSV(w io.Writer) error {
 			rows = append(rows, []string{"carried", x.Code, "", "", x.UnitVi, strconv.Itoa(x.Carried), "", "", ""})
 		}
 		if x.Unclassified != 0 {
-			rows = append(rows, []string{"unclassified", x.Code, x.Lacking("vi"), x.Lacking("en"), "người", strconv.Itoa(x.Unclassified), "", "", ""})
+			rows = append(rows, []string{"unclassified", x.Code, x.MissingFacts("vi"), x.MissingFacts("en"), "người", strconv.Itoa(x.Unclassified), "", "", ""})
 		}
 	}
 	for _, n := range r.Notes() {
-		add("about", n.Key, plainCell(n.Vi), plainCell(n.En), "", Count{})
+		add("about", n.Key, escapeFormula(n.Vi), escapeFormula(n.En), "", Count{})
 	}
 	for _, x := range r.Rows {
 		if !x.Heading {
-			rows = append(rows, []string{"id", x.ID, plainCell(x.Vi), plainCell(x.En), plainCell(x.UnitVi), x.Cell(), "", "", ""})
+			rows = append(rows, []string{"id", x.ID, escapeFormula(x.Vi), escapeFormula(x.En), escapeFormula(x.UnitVi), x.Cell(), "", "", ""})
 		}
 	}
 	if err := c.WriteAll(rows); err != nil {
@@ -77,7 +77,7 @@ func (r *Report) WriteCSV(w io.Writer) error {
 }
 
 // escapeFormula prevents a spreadsheet from evaluating user input as a formula.
-func plainCell(s string) string {
+func escapeFormula(s string) string {
 	if s != "" && strings.ContainsRune("=+-@\t\r", rune(s[0])) {
 		return "'" + s
 	}
@@ -113,9 +113,9 @@ func (r *Report) WriteText(w io.Writer) error {
 		}
 		rows = append(rows, []string{x.Code, x.Vi + star, x.Printed(), x.UnitVi, en})
 	}
-	table(&b, rows, 2)
+	writeTable(&b, rows, 2)
 	if !r.NoData {
-		r.textBalance(&b)
+		r.writeBalance(&b)
 	}
 	if r.Provisional {
 		b.WriteString("\n* Mẫu tạm thời: chưa đối chiếu với phụ lục đã ký. / Provisional: the signed form is not in hand.\n")
@@ -131,20 +131,20 @@ func (r *Report) WriteText(w io.Writer) error {
 }
 
 // writeBalance writes the balance, the age groups, and the hamlets or stations.
-func (r *Report) textBalance(b *strings.Builder) {
+func (r *Report) writeBalance(b *strings.Builder) {
 	b.WriteString("\n")
 	rows := [][]string{{"", "Cân đối dân số", "Tổng", "Nam", "Nữ", "Balance"}}
 	for _, l := range r.Balance {
-		rows = append(rows, []string{sign(l.Sign), l.Vi, Number(l.Total), Number(l.Male), Number(l.Female), l.En})
+		rows = append(rows, []string{sign(l.Sign), l.Vi, FormatNumber(l.Total), FormatNumber(l.Male), FormatNumber(l.Female), l.En})
 	}
-	table(b, rows, 2, 3, 4)
-	fmt.Fprintf(b, "\nHộ dân cư cuối kỳ: %s, trong đó hộ gia đình: %s\n\n", Number(r.Households), Number(r.Families))
+	writeTable(b, rows, 2, 3, 4)
+	fmt.Fprintf(b, "\nHộ dân cư cuối kỳ: %s, trong đó hộ gia đình: %s\n\n", FormatNumber(r.Households), FormatNumber(r.Families))
 	rows = [][]string{{"Tuổi", "Tổng", "Nam", "Nữ"}}
 	for _, a := range r.Ages {
-		rows = append(rows, []string{a.Label(), Number(a.End.Total), Number(a.End.Male), Number(a.End.Female)})
+		rows = append(rows, []string{a.Label(), FormatNumber(a.End.Total), FormatNumber(a.End.Male), FormatNumber(a.End.Female)})
 	}
-	table(b, rows, 1, 2, 3)
-	r.textParts(b)
+	writeTable(b, rows, 1, 2, 3)
+	r.writeParts(b)
 }
 
 func sign(n int) string {
@@ -178,27 +178,27 @@ func (s *Signature) text() string {
 }
 
 // writeParts writes the final population by hamlet or, for a roll-up, by station.
-func (r *Report) textParts(b *strings.Builder) {
+func (r *Report) writeParts(b *strings.Builder) {
 	if len(r.Hamlets) > 0 {
 		b.WriteString("\n")
 		rows := [][]string{{"Thôn", "Hộ", "Tổng", "Nam", "Nữ"}}
 		for _, h := range r.Hamlets {
-			rows = append(rows, []string{h.Name, Number(h.Households), Number(h.Total), Number(h.Male), Number(h.Female)})
+			rows = append(rows, []string{h.Name, FormatNumber(h.Households), FormatNumber(h.Total), FormatNumber(h.Male), FormatNumber(h.Female)})
 		}
-		table(b, rows, 1, 2, 3, 4)
+		writeTable(b, rows, 1, 2, 3, 4)
 	}
 	if len(r.Parts) > 0 {
 		b.WriteString("\n")
 		rows := [][]string{{"Trạm", "Xã", "Hộ", "Đầu kỳ", "Cuối kỳ"}}
 		for _, p := range r.Parts {
-			rows = append(rows, []string{strconv.Itoa(int(p.Station)), p.Unit, Number(p.Households), Number(p.Start.Total), Number(p.End.Total)})
+			rows = append(rows, []string{strconv.Itoa(int(p.Station)), p.Unit, FormatNumber(p.Households), FormatNumber(p.Start.Total), FormatNumber(p.End.Total)})
 		}
-		table(b, rows, 2, 3, 4)
+		writeTable(b, rows, 2, 3, 4)
 	}
 }
 
 // FormatNumber formats n with Vietnamese thousands separators: 1.042.
-func Number(n int) string {
+func FormatNumber(n int) string {
 	s := strconv.Itoa(n)
 	digits := strings.TrimPrefix(s, "-")
 	for i := len(digits) - 3; i > 0; i -= 3 {
@@ -211,7 +211,7 @@ func Number(n int) string {
 }
 
 // writeTable writes rows in aligned columns. The columns listed in right are right-aligned.
-func table(b *strings.Builder, rows [][]string, right ...int) {
+func writeTable(b *strings.Builder, rows [][]string, right ...int) {
 	width := make([]int, len(rows[0]))
 	for _, row := range rows {
 		for i, cell := range row {

@@ -42,7 +42,7 @@ func small(b *book) {
 			member(22, population.RelChild, "Nguyễn Văn Tám", population.Male, "2007-12-31"),
 			member(23, population.RelChild, "Nguyễn Thị Chín", population.Female, "1990-01-01")),
 		population.Birth{Household: id(10), Child: newborn, Order: 2, Period: feb},
-		population.Birth{Household: id(20), Child: member(24, population.RelGrandch, "Trai", population.Male, "2025-12-30"), Order: 3, MotherName: "Lò Thị Mỵ", Period: feb},
+		population.Birth{Household: id(20), Child: member(24, population.RelGrandchild, "Trai", population.Male, "2025-12-30"), Order: 3, MotherName: "Lò Thị Mỵ", Period: feb},
 		population.Death{Person: id(21), Date: day("2026-02-11"), Period: feb},
 		population.HeadChanged{Household: id(20), Head: id(22), Date: day("2026-02-11"), Period: feb},
 		population.Marriage{A: id(22), OtherName: "Lò Thị Mỵ", Kin: true, Counselled: true, Date: day("2026-02-20"), Period: feb},
@@ -200,7 +200,7 @@ func TestOptionsAreChecked(t *testing.T) {
 	})
 }
 
-func TestLayoutEndsWhereItEnds(t *testing.T) {
+func TestParseLayoutRejectsTrailingData(t *testing.T) {
 	const layout = `{"form":"x","id":"y","from":"2026-01","rows":[{"code":"1","formula":"births"}]}`
 	if _, err := report.ParseLayout([]byte(layout + "\n")); err != nil {
 		t.Fatal(err)

@@ -76,13 +76,13 @@ func (inv *Inventory) Check(ctx context.Context) (Problems, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		inv.Suspect(name)
+		inv.Recheck(name)
 	}
 	return inv.Problems(), nil
 }
 
 // Recheck verifies one item and updates its entry in Problems.
-func (inv *Inventory) Suspect(name string) { _, _ = inv.Read(name) }
+func (inv *Inventory) Recheck(name string) { _, _ = inv.Read(name) }
 
 // Problems returns the problems found so far, sorted by name. It reads nothing.
 func (inv *Inventory) Problems() Problems {

@@ -24,11 +24,11 @@ type format struct {
 }
 
 var (
-	slipFile   = &format{slip.Decode, slip.Encode}
-	drawerFile = &format{cryptfile.Decrypt, cryptfile.Encrypt}
+	slipFile      = &format{slip.Decode, slip.Encode}
+	encryptedFile = &format{cryptfile.Decrypt, cryptfile.Encrypt}
 
 	// A hashedEncryptedFile is named after the SHA-256 of its content.
-	hashedDrawerFile = &format{
+	hashedEncryptedFile = &format{
 		decode: func(key []byte, name string, file []byte) ([]byte, error) {
 			content, err := cryptfile.Decrypt(key, name, file)
 			if sum := sha256.Sum256(content); err == nil && len(name) == 2*len(sum) && hex.EncodeToString(sum[:]) != name {

@@ -39,7 +39,7 @@ func must(t testing.TB, err error) {
 type testStation struct {
 	*Inventory
 	t     *testing.T
-	slips *slip.Slips
+	slips *slip.Store
 }
 
 func open(t *testing.T, fsys vfs.FS, dir string) testStation {
@@ -166,7 +166,7 @@ func TestTruncatedOrDeletedSlip(t *testing.T) {
 	if keys, _ := s.slips.List(); len(keys) != 1 {
 		t.Errorf("List = %v, want the missing slip", keys)
 	}
-	if _, err := s.slips.Total(slipKey, 1, 1, 5); !errors.Is(err, slip.ErrDamaged) {
+	if _, err := s.slips.SetTotal(slipKey, 1, 1, 5); !errors.Is(err, slip.ErrDamaged) {
 		t.Fatalf("a save to a missing slip: %v", err)
 	}
 	s.restore(name, Partial, older)
@@ -195,7 +195,7 @@ func TestAcceptKeepsReadableRows(t *testing.T) {
 	s.wantFault("")
 }
 
-func TestOlderCopyIsNeverPassedOffAsLatest(t *testing.T) {
+func TestRestoreFromOlderCopyIsPartial(t *testing.T) {
 	s := inMemory(t)
 	must(t, s.Replace(pointsItem, []byte("old")))
 	older := s.file(pointsItem)
@@ -230,7 +230,7 @@ func TestOverwrittenDamageStaysVisible(t *testing.T) {
 		b.Update = s.Update
 		letter, err := notice.Notice{Title: title, Text: "x"}.Marshal()
 		must(t, err)
-		must(t, b.Take(time.Unix(0, 0), letter))
+		must(t, b.Add(time.Unix(0, 0), letter))
 		return b
 	}
 	take("first")
@@ -240,7 +240,7 @@ func TestOverwrittenDamageStaysVisible(t *testing.T) {
 	s.wantFault(Incomplete)
 	s.OnRestore(func(string) { must(t, b.Reload()) })
 	s.restore(notice.Name, Restored, backup)
-	if got := b.Shown(""); len(got) != 2 {
+	if got := b.Unread(""); len(got) != 2 {
 		t.Errorf("notices: %v", got)
 	}
 }

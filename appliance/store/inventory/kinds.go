@@ -87,11 +87,11 @@ var Kinds = []*Kind{
 
 	// Data that users save outside the journal.
 	{ID: Slip, Class: Durable, Patterns: []string{slip.Dir + "/*_*.txp"}, format: slipFile, Backup: true, Replicated: true, AppendOnly: true},
-	{ID: CoverLetter, Class: Durable, Patterns: []string{PapersDir + "/" + LetterPrefix + "*"}, format: drawerFile, Backup: true, Replicated: true},
-	{ID: HamletPoints, Class: Durable, Patterns: []string{PapersDir + "/" + PointsName}, format: drawerFile, Backup: true, Replicated: true},
-	{ID: SignedPDF, Class: Durable, Patterns: []string{PapersDir + "/*"}, format: hashedDrawerFile, Backup: true, Replicated: true, Large: true, Immutable: true},
-	{ID: "mailbox-position", Class: Derived, Patterns: []string{phones.Dir + "/post.txd"}, format: drawerFile, Backup: true},
-	{ID: Phone, Class: Durable, Patterns: []string{phones.Dir + "/*.txd"}, format: drawerFile, merge: phones.Merge, Backup: true, Replicated: true},
+	{ID: CoverLetter, Class: Durable, Patterns: []string{PapersDir + "/" + LetterPrefix + "*"}, format: encryptedFile, Backup: true, Replicated: true},
+	{ID: HamletPoints, Class: Durable, Patterns: []string{PapersDir + "/" + PointsName}, format: encryptedFile, Backup: true, Replicated: true},
+	{ID: SignedPDF, Class: Durable, Patterns: []string{PapersDir + "/*"}, format: hashedEncryptedFile, Backup: true, Replicated: true, Large: true, Immutable: true},
+	{ID: "mailbox-position", Class: Derived, Patterns: []string{phones.Dir + "/post.txd"}, format: encryptedFile, Backup: true},
+	{ID: Phone, Class: Durable, Patterns: []string{phones.Dir + "/*.txd"}, format: encryptedFile, merge: phones.Merge, Backup: true, Replicated: true},
 	{ID: "notices", Class: Durable, Patterns: []string{notice.Name}, format: checksummedFile, merge: notice.Merge, Backup: true, Replicated: true},
 	{ID: "import-mappings", Class: Durable, Patterns: []string{ImportsName}, format: jsonFile, merge: mergeObjects, Backup: true, Replicated: true},
 

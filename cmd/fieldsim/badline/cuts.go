@@ -11,17 +11,17 @@ type cuts struct {
 	began time.Time
 
 	mu    sync.Mutex
-	flows map[flow]*life
+	flows map[flow]*connState
 }
 
 // connState is the tracked state of one connection.
-type life struct {
+type connState struct {
 	round int64     // the Up and Dark cycle in which it was opened
 	next  [2]uint32 // next sequence number that each end expects, by index of the end
 }
 
 func newCuts(q Quality, now time.Time) *cuts {
-	return &cuts{Quality: q, began: now.Add(-q.Phase), flows: make(map[flow]*life)}
+	return &cuts{Quality: q, began: now.Add(-q.Phase), flows: make(map[flow]*connState)}
 }
 
 // round returns the current cycle and whether the link is down.
@@ -55,7 +55,7 @@ func (c *cuts) passes(now time.Time, p segment, to int) (ok bool, reset []byte) 
 	case dark && p.opens():
 		return false, nil
 	case p.opens():
-		l = &life{round: n}
+		l = &connState{round: n}
 		c.flows[f] = l
 	case l == nil || dark || l.round != n:
 		if c.Silent || p.resets() {
@@ -71,7 +71,7 @@ func (c *cuts) passes(now time.Time, p segment, to int) (ok bool, reset []byte) 
 
 // cutAll drops all connections and returns the resets for each end. An end that expects another
 // sequence number replies with an ACK, which passes answers with a correct reset.
-func (c *cuts) fall() (resets [2][][]byte) {
+func (c *cuts) cutAll() (resets [2][][]byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for f, l := range c.flows {

@@ -25,7 +25,7 @@ func newEnd(own, other string) (*End, error) {
 		// Never unlocked: the thread exits with this goroutine, which ends the namespace and
 		// the programs started in it.
 		runtime.LockOSThread()
-		err := e.settle(own, other)
+		err := e.enterNamespace(own, other)
 		made <- err
 		if err == nil {
 			for job := range e.jobs {
@@ -40,7 +40,7 @@ func newEnd(own, other string) (*End, error) {
 }
 
 // enterNamespace moves the thread into a new network namespace and creates the TUN device.
-func (e *End) settle(own, other string) error {
+func (e *End) enterNamespace(own, other string) error {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		return fmt.Errorf("cannot create a network namespace (%w): run as root, or under 'unshare -Ur'", err)
 	}
@@ -124,7 +124,7 @@ func (e *End) Start(cmd *exec.Cmd) (err error) {
 }
 
 // inject delivers a packet to the namespace. A full or closed device drops it.
-func (e *End) give(b []byte) { _, _ = e.device.Write(b) }
+func (e *End) inject(b []byte) { _, _ = e.device.Write(b) }
 
 func (e *End) close() {
 	close(e.jobs)

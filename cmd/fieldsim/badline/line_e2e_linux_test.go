@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-func TestCutIsToldOrNot(t *testing.T) {
+func TestSilentAndResetCuts(t *testing.T) {
 	for _, silent := range []bool{false, true} {
 		l := open(t, Quality{Up: 300 * time.Millisecond, Dark: 100 * time.Millisecond, Silent: silent})
 		address := echo(t, l)

@@ -75,13 +75,13 @@ func (l *Line) deliver(air <-chan flying, ends [2]*End, to int) {
 		if s := parse(f.b); s != nil {
 			ok, reset := l.cuts.passes(time.Now(), s, to)
 			if reset != nil {
-				ends[1-to].give(reset)
+				ends[1-to].inject(reset)
 			}
 			if !ok {
 				continue
 			}
 		}
-		ends[to].give(f.b)
+		ends[to].inject(f.b)
 	}
 }
 
@@ -93,9 +93,9 @@ func (l *Line) cut(ends [2]*End) {
 			return
 		case <-time.After(l.cuts.until(time.Now())):
 		}
-		for end, resets := range l.cuts.fall() {
+		for end, resets := range l.cuts.cutAll() {
 			for _, b := range resets {
-				ends[end].give(b)
+				ends[end].inject(b)
 			}
 		}
 	}

@@ -43,7 +43,7 @@ func packet(to int, flags byte, seq, ack uint32, data string) segment {
 	return append(s, data...)
 }
 
-func TestCutsTellWhoAsksWhatItWaitsFor(t *testing.T) {
+func TestResetUsesExpectedSequence(t *testing.T) {
 	start := time.Unix(1000, 0)
 	c := newCuts(TwoG.Cut(false), start)
 	for i, p := range []segment{packet(1, flagSyn, 100, 0, ""), packet(0, flagSyn|flagAck, 500, 101, ""), packet(1, flagAck, 101, 501, "hello")} {
@@ -54,7 +54,7 @@ func TestCutsTellWhoAsksWhatItWaitsFor(t *testing.T) {
 	if left := c.until(start); left != 10*time.Second {
 		t.Errorf("the next cut comes in %v", left)
 	}
-	resets := c.fall()
+	resets := c.cutAll()
 	for end, want := range []segment{packet(0, flagRst, 501, 0, ""), packet(1, flagRst, 106, 0, "")} {
 		if len(resets[end]) != 1 || parse(resets[end][0]).end() != want.end() || !parse(resets[end][0]).resets() {
 			t.Errorf("end %d is told %x", end, resets[end])

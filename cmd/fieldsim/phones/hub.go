@@ -158,7 +158,7 @@ func (p *province) certificate(root string) error {
 }
 
 // usage is a node's resource usage.
-type use struct {
+type usage struct {
 	cpu    time.Duration
 	memory int64 // current resident bytes
 	peak   int64 // peak resident bytes
@@ -166,7 +166,7 @@ type use struct {
 }
 
 // used returns the node's resource usage. Memory and CPU are measured only on Linux.
-func (n *process) used() (u use, err error) {
+func (n *process) used() (u usage, err error) {
 	err = filepath.WalkDir(n.dir, func(_ string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return ignoreGone(err)

@@ -27,17 +27,17 @@ const stationsFile = "stations.json"
 // Node runs the hub node in dir until in reaches EOF. It prints "ready" to out once all
 // stations are registered.
 func Node(ctx context.Context, dir, site string, in io.Reader, out io.Writer) error {
-	c, err := config.HubPart(dir)
+	c, err := config.ReadHub(dir)
 	if err != nil {
 		return err
 	}
-	hubnode.BeFit()
+	hubnode.TuneGC()
 	n, err := hubnode.Open(ctx, dir, c, hubnode.Tuning{}, cliout.NewLogger(os.Stderr, slog.LevelWarn))
 	if err != nil {
 		return err
 	}
-	defer n.Shut()
-	pages, err := phonesite.New(phonesite.Options{Post: n.Hub})
+	defer n.Shutdown()
+	pages, err := phonesite.New(phonesite.Options{Mailboxes: n.Hub})
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func Node(ctx context.Context, dir, site string, in io.Reader, out io.Writer) er
 		_ = srv.Serve(tls.NewListener(l, &tls.Config{Certificates: []tls.Certificate{cert}, MinVersion: tls.VersionTLS12}))
 	}()
 	defer srv.Close()
-	if err := meet(ctx, n.Hub, filepath.Join(root, stationsFile)); err != nil {
+	if err := registerStations(ctx, n.Hub, filepath.Join(root, stationsFile)); err != nil {
 		return err
 	}
 	if _, err := fmt.Fprintln(out, "ready"); err != nil {
@@ -67,7 +67,7 @@ func Node(ctx context.Context, dir, site string, in io.Reader, out io.Writer) er
 
 // registerStations registers the stations if this node is the leader, and waits until the node
 // knows all of them.
-func meet(ctx context.Context, h *hub.Hub, file string) error {
+func registerStations(ctx context.Context, h *hub.Hub, file string) error {
 	list, err := registrations(file)
 	if err != nil {
 		return err
@@ -80,7 +80,7 @@ func meet(ctx context.Context, h *hub.Hub, file string) error {
 		if len(known) >= len(list) {
 			return nil
 		}
-		if !h.Leads() {
+		if !h.IsLeader() {
 			continue
 		}
 		for _, r := range list {

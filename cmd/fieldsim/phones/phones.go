@@ -46,7 +46,7 @@ func Measure(ctx context.Context, dir string, o Options, emit func(Row) error) (
 		return err
 	}
 	defer func() { err = errors.Join(err, p.stop()) }()
-	if err := p.meets(stations); err != nil {
+	if err := p.connect(stations); err != nil {
 		return err
 	}
 	m := &meter{province: p, emit: emit}
@@ -59,9 +59,9 @@ func Measure(ctx context.Context, dir string, o Options, emit func(Row) error) (
 	// The stations sync concurrently with the phones, and once more afterward.
 	early := make(chan error, 1)
 	go func() {
-		early <- m.run(ctx, len(stations), o.Within, new(tally), func(ctx context.Context, i int) error { return stations[i].monday(ctx) })
+		early <- m.run(ctx, len(stations), o.Within, new(tally), func(ctx context.Context, i int) error { return stations[i].sync(ctx) })
 	}()
-	if err := m.step(ctx, "phones", len(users), o.Within, func(ctx context.Context, i int) error { return users[i].monday(ctx) }); err != nil {
+	if err := m.step(ctx, "phones", len(users), o.Within, func(ctx context.Context, i int) error { return users[i].sync(ctx) }); err != nil {
 		return errors.Join(err, <-early)
 	}
 	if err := <-early; err != nil {
@@ -78,7 +78,7 @@ func Measure(ctx context.Context, dir string, o Options, emit func(Row) error) (
 		}
 		return lost
 	}
-	if err := m.step(ctx, "stations", len(stations), 0, func(ctx context.Context, i int) error { return stations[i].monday(ctx) }); err != nil {
+	if err := m.step(ctx, "stations", len(stations), 0, func(ctx context.Context, i int) error { return stations[i].sync(ctx) }); err != nil {
 		return err
 	}
 	for _, n := range p.nodes {
@@ -117,7 +117,7 @@ func (t *tally) refused(err error) {
 	switch {
 	case errors.As(err, &r):
 		t.refusals[r.Error()]++
-	case errors.Is(err, link.ErrNotYet):
+	case errors.Is(err, link.ErrUnavailable):
 		t.refusals["not yet"]++
 	default:
 		t.refusals["no answer"]++
@@ -130,7 +130,7 @@ func (t *tally) took(d time.Duration) {
 	t.times = append(t.times, d)
 }
 
-func (m *meter) total() (sum use, err error) {
+func (m *meter) total() (sum usage, err error) {
 	for _, n := range m.nodes {
 		u, err := n.used()
 		if err != nil {

@@ -7,42 +7,42 @@ import (
 )
 
 // position locates a row of the book by household and member index.
-type seat struct{ house, at int }
+type position struct{ house, at int }
 
 // lookAlikes creates distinct people with similar data: twins, a father and son with the same
 // name, cousins, and namesakes born in the same year or on the same day.
-func (w *world) lookAlikes() {
-	n := len(w.souls)
+func (w *scenario) lookAlikes() {
+	n := len(w.persons)
 	w.twins(n / 330)
 	w.sons(n / 700)
 	seats := w.seats()
-	w.namesakes(seats, n/200, func(a, b *soul) bool { return a.Born.Year == b.Born.Year }, nil)
-	w.namesakes(seats, n/2200, func(a, b *soul) bool { return a.age > 5 && b.age > 5 }, func(a, b *soul) {
+	w.namesakes(seats, n/200, func(a, b *truePerson) bool { return a.Born.Year == b.Born.Year }, nil)
+	w.namesakes(seats, n/2200, func(a, b *truePerson) bool { return a.age > 5 && b.age > 5 }, func(a, b *truePerson) {
 		b.Born = a.Born
 		b.Number = w.newNumber(b)
 	})
-	w.namesakes(seats, n/450, func(a, b *soul) bool { // cousins
+	w.namesakes(seats, n/450, func(a, b *truePerson) bool { // cousins
 		return a.age < 16 && b.age < 16 && a.age-b.age < 2 && b.age-a.age < 2 && surname(a.Name, "") == surname(b.Name, "")
 	}, nil)
 }
 
-func (w *world) seats() []seat {
-	var out []seat
+func (w *scenario) seats() []position {
+	var out []position
 	for i, list := range w.lines {
 		for j := range list {
-			out = append(out, seat{i, j})
+			out = append(out, position{i, j})
 		}
 	}
 	return out
 }
 
-func (w *world) soulAt(s seat) *soul { return &w.souls[w.lines[s.house][s.at].soul] }
+func (w *scenario) personAt(s position) *truePerson { return &w.persons[w.lines[s.house][s.at].soul] }
 
-func (w *world) pair(a, b int) { w.alike[[2]int{min(a, b), max(a, b)}] = true }
+func (w *scenario) pair(a, b int) { w.alike[[2]int{min(a, b), max(a, b)}] = true }
 
 // rename changes a person's name, both the true one and that in the book.
-func (w *world) rename(s seat, name string) {
-	w.soulAt(s).Name = name
+func (w *scenario) rename(s position, name string) {
+	w.personAt(s).Name = name
 	m := &w.commune.Households[s.house].Members[s.at]
 	if !w.lines[s.house][s.at].faults[Unnamed] {
 		m.Name = name
@@ -50,10 +50,10 @@ func (w *world) rename(s seat, name string) {
 }
 
 // namesakes gives n persons the name of a person in another household.
-func (w *world) namesakes(seats []seat, n int, fit func(a, b *soul) bool, also func(a, b *soul)) {
+func (w *scenario) namesakes(seats []position, n int, fit func(a, b *truePerson) bool, also func(a, b *truePerson)) {
 	for try := 0; n > 0 && try < 4000*n; try++ {
 		x, y := seats[w.IntN(len(seats))], seats[w.IntN(len(seats))]
-		a, b := w.soulAt(x), w.soulAt(y)
+		a, b := w.personAt(x), w.personAt(y)
 		if x.house == y.house || a.Sex != b.Sex || a.Ethnicity != b.Ethnicity || a.Name == b.Name || !fit(a, b) ||
 			w.lines[x.house][x.at].faults[Unnamed] || w.lines[y.house][y.at].faults[Unnamed] {
 			continue
@@ -78,12 +78,12 @@ func (w *world) namesakes(seats []seat, n int, fit func(a, b *soul) bool, also f
 }
 
 // twins gives n children a twin.
-func (w *world) twins(n int) {
+func (w *scenario) twins(n int) {
 	for _, s := range w.shuffled() {
 		if n == 0 {
 			return
 		}
-		one := w.soulAt(s)
+		one := w.personAt(s)
 		if one.age >= 18 || one.mother == "" || w.lines[s.house][s.at].faults[Unnamed] || len(strings.Fields(one.Name)) < 2 {
 			continue
 		}
@@ -104,17 +104,17 @@ func (w *world) twins(n int) {
 			line.Number = ""
 		}
 		faults := map[Fault]bool{NoNumber: w.lines[s.house][s.at].faults[NoNumber]}
-		w.pair(w.lines[s.house][s.at].soul, len(w.souls))
-		w.lines[s.house] = append(w.lines[s.house], written{soul: len(w.souls), faults: faults})
+		w.pair(w.lines[s.house][s.at].soul, len(w.persons))
+		w.lines[s.house] = append(w.lines[s.house], bookRow{soul: len(w.persons), faults: faults})
 		h.Members = append(h.Members, line)
-		w.souls = append(w.souls, other)
+		w.persons = append(w.persons, other)
 	}
 }
 
 // givenName returns the given name of a random young person in the commune.
-func (w *world) givenName(sex population.Sex, not string) string {
+func (w *scenario) givenName(sex population.Sex, not string) string {
 	for {
-		s := &w.souls[w.IntN(len(w.souls))]
+		s := &w.persons[w.IntN(len(w.persons))]
 		if g := population.GivenName(s.Name); s.Sex == sex && s.age < 20 && population.Key2(g) != population.Key2(not) {
 			return g
 		}
@@ -122,13 +122,13 @@ func (w *world) givenName(sex population.Sex, not string) string {
 }
 
 // sons gives n sons the name of their father, who is the head.
-func (w *world) sons(n int) {
+func (w *scenario) sons(n int) {
 	for _, s := range w.shuffled() {
 		if n == 0 {
 			return
 		}
-		h, son := &w.commune.Households[s.house], w.soulAt(s)
-		if head := w.soulAt(seat{s.house, 0}); s.at > 0 && h.Members[s.at].Relation == population.RelChild && son.Sex == population.Male &&
+		h, son := &w.commune.Households[s.house], w.personAt(s)
+		if head := w.personAt(position{s.house, 0}); s.at > 0 && h.Members[s.at].Relation == population.RelChild && son.Sex == population.Male &&
 			head.Sex == population.Male && !w.lines[s.house][s.at].faults[Unnamed] {
 			n--
 			w.rename(s, head.Name)
@@ -137,7 +137,7 @@ func (w *world) sons(n int) {
 	}
 }
 
-func (w *world) shuffled() []seat {
+func (w *scenario) shuffled() []position {
 	seats := w.seats()
 	w.Shuffle(len(seats), func(i, j int) { seats[i], seats[j] = seats[j], seats[i] })
 	return seats

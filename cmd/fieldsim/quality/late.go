@@ -23,7 +23,7 @@ func (m *measure) late(ctx context.Context) error {
 	}
 	r := Result{Kind: LateEvent, By: "months"}
 	planted := make(map[population.ID]bool)
-	left := len(m.w.souls) * 65 / 10000 // 6.5 events a month for 1,000 persons
+	left := len(m.w.persons) * 65 / 10000 // 6.5 events a month for 1,000 persons
 	for _, s := range m.w.shuffled() {
 		id := m.b.ids[s.house][s.at]
 		if id == 0 || left == 0 {
@@ -40,7 +40,7 @@ func (m *measure) late(ctx context.Context) error {
 		}
 	}
 	err := m.b.View(ctx, func(v *register.View) error {
-		return v.EntriesOfPeriod(now, func(l population.Located) bool {
+		return v.EntriesOfPeriod(now, func(l population.LiveEntry) bool {
 			e, ok := l.Entry.(population.InformationChanged)
 			told := ok && population.PeriodOf(e.When()) < e.Counted() // the condition on which the pages mark an entry as late
 			switch {

@@ -16,10 +16,10 @@ type listed struct {
 }
 
 // list builds another agency's list from the persons that satisfy fit.
-func (w *world) list(complete float64, fit func(s *soul) bool, as func(s *soul) match.Person) listed {
+func (w *scenario) list(complete float64, fit func(s *truePerson) bool, as func(s *truePerson) match.Person) listed {
 	var l listed
-	for i := range w.souls {
-		if s := &w.souls[i]; fit(s) && w.chance(complete) {
+	for i := range w.persons {
+		if s := &w.persons[i]; fit(s) && w.chance(complete) {
 			p := as(s)
 			if w.chance(0.3) {
 				p.Name = toneMoved(p.Name)
@@ -37,7 +37,7 @@ func (w *world) list(complete float64, fit func(s *soul) bool, as func(s *soul) 
 func (m *measure) compare(ctx context.Context, l listed) (ids []population.ID, lines []match.Line, err error) {
 	var people []match.Person
 	err = m.b.View(ctx, func(v *register.View) (err error) {
-		people, err = match.Book(v, false)
+		people, err = match.ReadPersons(v, false)
 		return err
 	})
 	if err != nil {
@@ -50,16 +50,16 @@ func (m *measure) compare(ctx context.Context, l listed) (ids []population.ID, l
 }
 
 // missing counts the rows of a list that match no person in the book.
-func (m *measure) missing(kind Fault, by string, l listed, lines []match.Line, of func(s *soul) bool) Result {
+func (m *measure) missing(kind Fault, by string, l listed, lines []match.Line, of func(s *truePerson) bool) Result {
 	r := Result{Kind: kind, By: by}
 	for _, i := range m.w.missed {
-		if of(&m.w.souls[i]) {
+		if of(&m.w.persons[i]) {
 			r.Planted++
 		}
 	}
 	for i, line := range lines {
 		switch {
-		case line.Person >= 0 || !of(&m.w.souls[l.souls[i]]):
+		case line.Person >= 0 || !of(&m.w.persons[l.souls[i]]):
 		case slices.Contains(m.w.missed, l.souls[i]):
 			r.Found++
 		case m.records[l.souls[i]] > 0: // otherwise the import rejected the row
@@ -69,13 +69,13 @@ func (m *measure) missing(kind Fault, by string, l listed, lines []match.Line, o
 	return r
 }
 
-func child(s *soul) bool { return s.age < 6 }
-func grown(s *soul) bool { return s.age >= 6 }
+func child(s *truePerson) bool { return s.age < 6 }
+func grown(s *truePerson) bool { return s.age >= 6 }
 
 // births compares with the births that the justice officer registered in the
 // last six years.
 func (m *measure) births(ctx context.Context) error {
-	l := m.w.list(0.98, func(s *soul) bool { return s.here && child(s) }, func(s *soul) match.Person {
+	l := m.w.list(0.98, func(s *truePerson) bool { return s.here && child(s) }, func(s *truePerson) match.Person {
 		return match.Person{Name: s.Name, Sex: s.Sex, Born: s.Born, Mother: match.Kin{Name: s.mother}, Father: match.Kin{Name: s.father}}
 	})
 	_, lines, err := m.compare(ctx, l)
@@ -86,7 +86,7 @@ func (m *measure) births(ctx context.Context) error {
 // insured compares the book with the health insurance list.
 func (m *measure) insured(ctx context.Context) error {
 	const by = "list of insured"
-	l := m.w.list(0.93, func(s *soul) bool { return s.here }, func(s *soul) match.Person {
+	l := m.w.list(0.93, func(s *truePerson) bool { return s.here }, func(s *truePerson) match.Person {
 		return match.Person{Name: s.Name, Sex: s.Sex, Born: s.Born, Number: s.Number, Insurance: s.Insurance}
 	})
 	ids, lines, err := m.compare(ctx, l)
@@ -143,7 +143,7 @@ func (m *measure) insured(ctx context.Context) error {
 	return nil
 }
 
-func lacks(l match.Line) []population.Field   { return l.Lacks }
+func lacks(l match.Line) []population.Field   { return l.Missing }
 func differs(l match.Line) []population.Field { return l.Differs }
 
 // toneStyle checks that the old placement of a tone mark is not reported as a difference.

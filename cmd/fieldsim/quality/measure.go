@@ -24,8 +24,8 @@ const WeightsSeed = 1
 // Measure plants errors in the synthetic commune for seed, imports its book into a station in
 // dir, and counts the errors that the station detects.
 func Measure(ctx context.Context, dir string, seed int64, persons int) (list []Result, err error) {
-	w := newWorld(seed, persons)
-	b, err := takeIn(ctx, dir, w)
+	w := newScenario(seed, persons)
+	b, err := importBook(ctx, dir, w)
 	if err != nil {
 		return nil, err
 	}
@@ -34,16 +34,16 @@ func Measure(ctx context.Context, dir string, seed int64, persons int) (list []R
 			err = e
 		}
 	}()
-	m := &measure{w: w, b: b, who: make(map[population.ID]seat), records: make(map[int]int)}
+	m := &measure{w: w, b: b, who: make(map[population.ID]position), records: make(map[int]int)}
 	for i, ids := range b.ids {
 		for j, id := range ids {
 			if id != 0 {
-				m.who[id] = seat{i, j}
+				m.who[id] = position{i, j}
 				m.records[w.lines[i][j].soul]++
 			}
 		}
 	}
-	for _, step := range []func(context.Context) error{m.doubles, m.imported, m.births, m.insured, m.late} {
+	for _, step := range []func(context.Context) error{m.duplicates, m.imported, m.births, m.insured, m.late} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -52,23 +52,23 @@ func Measure(ctx context.Context, dir string, seed int64, persons int) (list []R
 }
 
 type measure struct {
-	w       *world
+	w       *scenario
 	b       *book
-	who     map[population.ID]seat // the row of each imported record
-	records map[int]int            // number of records per true person
+	who     map[population.ID]position // the row of each imported record
+	records map[int]int                // number of records per true person
 	out     []Result
 }
 
-func (m *measure) line(s seat) *written { return &m.w.lines[s.house][s.at] }
+func (m *measure) line(s position) *bookRow { return &m.w.lines[s.house][s.at] }
 
 // duplicates measures the duplicate search over the whole book.
-func (m *measure) doubles(ctx context.Context) error {
-	pairs, _, err := match.Doubles(ctx, m.b)
+func (m *measure) duplicates(ctx context.Context) error {
+	pairs, _, err := match.Duplicates(ctx, m.b)
 	if err != nil {
 		return err
 	}
-	one := Result{Kind: Double, By: "doubles"}
-	house := Result{Kind: DoubleHousehold, By: "doubles"}
+	one := Result{Kind: Duplicate, By: "doubles"}
+	house := Result{Kind: DuplicateHousehold, By: "doubles"}
 	alike := Result{Kind: LookAlike, By: "doubles", Planted: len(m.w.alike), Found: len(m.w.alike)}
 	found := make(map[population.ID]bool)
 	for _, p := range pairs {
@@ -89,7 +89,7 @@ func (m *measure) doubles(ctx context.Context) error {
 			id := m.b.ids[i][j]
 			seen := id == 0 || found[id] || m.records[l.soul] < 2 // the import rejected one of the two
 			all = all && (seen || !l.again)
-			if l.faults[Double] {
+			if l.faults[Duplicate] {
 				one.Planted++
 				if seen {
 					one.Found++

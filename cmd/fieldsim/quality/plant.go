@@ -11,7 +11,7 @@ import (
 )
 
 // write plants the errors in the book. One person may get several.
-func (w *world) write() {
+func (w *scenario) write() {
 	w.scopes()
 	w.spouses()
 	for i := range w.lines {
@@ -19,13 +19,13 @@ func (w *world) write() {
 			w.slips(i, j)
 		}
 	}
-	w.doubles()
+	w.duplicates()
 	w.households()
 	w.letters()
 }
 
 // slips plants the errors of the first clerk.
-func (w *world) slips(i, j int) {
+func (w *scenario) slips(i, j int) {
 	m, l := &w.commune.Households[i].Members[j], &w.lines[i][j]
 	if moved := toneMoved(m.Name); moved != m.Name && w.chance(0.3) {
 		m.Name, l.faults[ToneStyle] = moved, true
@@ -41,11 +41,11 @@ func (w *world) slips(i, j int) {
 }
 
 // scopes omits some residents from the book, and keeps in it some people who have left.
-func (w *world) scopes() {
-	n := len(w.souls)
+func (w *scenario) scopes() {
+	n := len(w.persons)
 	missed, out := n*3/100, n*3/100
 	for _, s := range w.shuffled() {
-		soul, m := w.soulAt(s), w.commune.Households[s.house].Members[s.at]
+		soul, m := w.personAt(s), w.commune.Households[s.house].Members[s.at]
 		switch {
 		case m.Relation == population.RelHead || m.Relation == population.RelSpouse:
 		case missed > 0 && (soul.age < 6 || w.chance(0.5)): // newborns are forgotten more often
@@ -60,7 +60,7 @@ func (w *world) scopes() {
 	for i := range w.lines {
 		h := &w.commune.Households[i]
 		var members []population.Member
-		var lines []written
+		var lines []bookRow
 		for j, l := range w.lines[i] {
 			if l.faults[Missed] {
 				w.missed = append(w.missed, l.soul)
@@ -73,7 +73,7 @@ func (w *world) scopes() {
 }
 
 // spouses exchanges the years of birth of husbands and wives.
-func (w *world) spouses() {
+func (w *scenario) spouses() {
 	for i := range w.lines {
 		ms := w.commune.Households[i].Members
 		if len(ms) > 1 && ms[1].Relation == population.RelSpouse && ms[0].Born.Exact() && ms[1].Born.Exact() && ms[0].Born.Year != ms[1].Born.Year &&
@@ -86,33 +86,33 @@ func (w *world) spouses() {
 
 // duplicates records 3.5% of the persons a second time, as happens with married children,
 // grandchildren, returnees and rows copied twice.
-func (w *world) doubles() {
-	n := len(w.souls) * 35 / 1000
+func (w *scenario) duplicates() {
+	n := len(w.persons) * 35 / 1000
 	for _, s := range w.shuffled()[:n] {
 		to := s.house
 		if !w.chance(0.1) {
 			to = w.IntN(len(w.lines))
 		}
 		relation := population.RelOther
-		if w.soulAt(s).age < 16 {
-			relation = population.RelGrandch
+		if w.personAt(s).age < 16 {
+			relation = population.RelGrandchild
 		}
 		w.copy(s, to, relation)
-		w.lines[to][len(w.lines[to])-1].faults[Double] = true
+		w.lines[to][len(w.lines[to])-1].faults[Duplicate] = true
 	}
 }
 
 // copy adds a duplicate of a person to a household, as written by another clerk.
-func (w *world) copy(s seat, to int, relation population.Code) {
-	soul := w.soulAt(s)
+func (w *scenario) copy(s position, to int, relation population.Code) {
+	soul := w.personAt(s)
 	m := population.Member{Relation: relation, Facts: w.again(soul.Facts, soul.age)}
 	h := &w.commune.Households[to]
 	h.Members = append(h.Members, m)
-	w.lines[to] = append(w.lines[to], written{soul: w.lines[s.house][s.at].soul, again: true, faults: make(map[Fault]bool)})
+	w.lines[to] = append(w.lines[to], bookRow{soul: w.lines[s.house][s.at].soul, again: true, faults: make(map[Fault]bool)})
 }
 
 // households duplicates 7% of the households under another number and adds 8% empty ones.
-func (w *world) households() {
+func (w *scenario) households() {
 	n := len(w.lines)
 	last := make(map[population.ID]uint32)
 	for _, h := range w.commune.Households {
@@ -131,26 +131,26 @@ func (w *world) households() {
 		return len(w.lines) - 1
 	}
 	for _, i := range w.Perm(n)[:n*7/100] {
-		if slices.ContainsFunc(w.lines[i], func(l written) bool { return l.again }) {
+		if slices.ContainsFunc(w.lines[i], func(l bookRow) bool { return l.again }) {
 			continue
 		}
 		to := open(w.commune.Households[i])
 		w.twice[to] = i
 		for j := range w.lines[i] {
 			if relation := w.commune.Households[i].Members[j].Relation; j == 0 || w.chance(0.9) { // some came or went since
-				w.copy(seat{i, j}, to, relation)
+				w.copy(position{i, j}, to, relation)
 			}
 		}
 	}
 	for _, i := range w.Perm(n)[:n*8/100] {
 		to := open(w.commune.Households[i])
 		w.commune.Households[to].Members = []population.Member{{Relation: population.RelHead}}
-		w.lines[to] = []written{{soul: -1, faults: map[Fault]bool{EmptyHousehold: true}}}
+		w.lines[to] = []bookRow{{soul: -1, faults: map[Fault]bool{EmptyHousehold: true}}}
 	}
 }
 
 // letters encodes some names in NFD, as macOS does, and some in the pre-Unicode TCVN3.
-func (w *world) letters() {
+func (w *scenario) letters() {
 	for i := range w.lines {
 		for j := range w.lines[i] {
 			m, l := &w.commune.Households[i].Members[j], &w.lines[i][j]

@@ -6,7 +6,7 @@ import (
 )
 
 // TestDuplicatesAreFound checks the detection rate on communes that were not used for tuning.
-func TestDoublesAreFound(t *testing.T) {
+func TestDuplicatesAreFound(t *testing.T) {
 	persons, seeds := 3000, []int64{2}
 	if os.Getenv("TRAMXA_LONG") != "" {
 		persons, seeds = 27000, []int64{2, 3, 4}
@@ -29,10 +29,10 @@ func TestDoublesAreFound(t *testing.T) {
 				t.Errorf("seed %d: %s: found %d of %d, want %.0f %%", seed, f, r.Found, r.Planted, 100*least)
 			}
 		}
-		share(Double, 0.97)
-		share(DoubleHousehold, 0.9) // all of its members
+		share(Duplicate, 0.97)
+		share(DuplicateHousehold, 0.9) // all of its members
 		share(MissedChild, 0.9)
-		if r := of[Double]; float64(r.Found) < 0.95*float64(r.Found+r.FalseAlarms) {
+		if r := of[Duplicate]; float64(r.Found) < 0.95*float64(r.Found+r.FalseAlarms) {
 			t.Errorf("seed %d: %d false alarms beside %d doubles found", seed, r.FalseAlarms, r.Found)
 		}
 	}

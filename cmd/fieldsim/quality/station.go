@@ -29,7 +29,7 @@ type book struct {
 const head = 1 // the user who writes
 
 // importBook creates a station in dir and imports w's book.
-func takeIn(ctx context.Context, dir string, w *world) (*book, error) {
+func importBook(ctx context.Context, dir string, w *scenario) (*book, error) {
 	o := w.commune.Options()
 	b := &book{}
 	b.at(o.Start.AddDays(10))
@@ -65,7 +65,7 @@ func (b *book) write(ctx context.Context, actor uint32, e population.Entry) erro
 	return err
 }
 
-func (b *book) load(ctx context.Context, w *world) error {
+func (b *book) load(ctx context.Context, w *scenario) error {
 	var csv bytes.Buffer
 	if _, _, err := w.commune.WriteCSV(&csv, synthetic.CSVOptions{}); err != nil {
 		return err
@@ -86,7 +86,7 @@ func (b *book) load(ctx context.Context, w *world) error {
 }
 
 // find maps each row to its imported record, even if the name was misread.
-func (b *book) find(v *register.View, w *world) {
+func (b *book) find(v *register.View, w *scenario) {
 	area := make(map[population.ID]population.ID)
 	for _, a := range w.commune.Areas {
 		area[a.ID] = v.AreaByNumber(a.Number)

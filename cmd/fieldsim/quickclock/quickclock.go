@@ -89,7 +89,9 @@ func (c Clock) Env() []string {
 func (c Clock) Now() time.Time { return c.Shown.Add(time.Since(c.True) * time.Duration(c.Factor)) }
 
 // RealDuration returns the real time in which the simulated duration d passes.
-func (c Clock) Lasts(d time.Duration) time.Duration { return d / time.Duration(max(c.Factor, 1)) }
+func (c Clock) RealDuration(d time.Duration) time.Duration {
+	return d / time.Duration(max(c.Factor, 1))
+}
 
 // Build compiles pkg into the file out with the patched runtime, passing flags to 'go build'.
 // The first build takes minutes, because every package must be recompiled.

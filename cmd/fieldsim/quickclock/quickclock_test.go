@@ -13,7 +13,7 @@ import (
 
 // TestRuntimePatchApplies checks the patch against the installed Go. With TRAMXA_LONG=1 it also
 // builds a program that sleeps an hour in seconds.
-func TestThisGoCanBeQuickened(t *testing.T) {
+func TestRuntimePatchApplies(t *testing.T) {
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {
 		t.Skip("skipped: the go command is not on the path, it says where the runtime is")

@@ -40,7 +40,7 @@ type cluster struct {
 func (o Options) nodeDir(i int) string { return filepath.Join(o.Dir, fmt.Sprintf("n%d", i+1)) }
 
 // command runs tramxa with args and returns its output.
-func (o Options) verb(ctx context.Context, args ...string) ([]byte, error) {
+func (o Options) command(ctx context.Context, args ...string) ([]byte, error) {
 	out, err := exec.CommandContext(ctx, o.Program, args...).Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		err = fmt.Errorf("tramxa %v: %w: %s%s", args, err, exit.Stderr, out)
@@ -49,7 +49,7 @@ func (o Options) verb(ctx context.Context, args ...string) ([]byte, error) {
 }
 
 // initNodes initializes the nodes' directories unless they exist.
-func (o Options) found(ctx context.Context) error {
+func (o Options) initNodes(ctx context.Context) error {
 	if _, err := os.Stat(o.nodeDir(0)); err == nil {
 		return nil
 	}
@@ -68,7 +68,7 @@ func (o Options) found(ctx context.Context) error {
 	for i := range o.Nodes {
 		dir := o.nodeDir(i)
 		args := []string{"hub", "init", "--dir", dir, "--id", filepath.Base(dir), "--ca", filepath.Join(o.Dir, "ca.key"), "--page", at[3*i+2]}
-		if _, err := o.verb(ctx, append(args, peers...)...); err != nil {
+		if _, err := o.command(ctx, append(args, peers...)...); err != nil {
 			return err
 		}
 	}
@@ -77,7 +77,7 @@ func (o Options) found(ctx context.Context) error {
 
 // start starts all configured nodes.
 func (c *cluster) start() error {
-	first, err := config.HubPart(c.nodeDir(0))
+	first, err := config.ReadHub(c.nodeDir(0))
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (c *cluster) start() error {
 }
 
 func (c *cluster) run(n *node) (err error) {
-	if n.Hub, err = config.HubPart(n.dir); err != nil {
+	if n.Hub, err = config.ReadHub(n.dir); err != nil {
 		return err
 	}
 	log, err := os.OpenFile(n.dir+".log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
@@ -142,7 +142,7 @@ func (c *cluster) stop() {
 	for _, n := range c.nodes {
 		select {
 		case <-n.ended:
-		case <-time.After(replicationtest.Patience):
+		case <-time.After(replicationtest.Timeout):
 			_ = n.cmd.Process.Kill() // it may have ended just now
 			<-n.ended
 		}
@@ -166,7 +166,7 @@ func (n *node) status(ctx context.Context) (s hub.Status, err error) {
 
 // settled waits until there is a leader and all nodes have caught up with it.
 func (c *cluster) settled(ctx context.Context) (leader *node, at hub.Status, err error) {
-	err = again(ctx, func() error {
+	err = retry(ctx, func() error {
 		leader = nil
 		least := ^uint64(0)
 		for _, n := range c.nodes {
@@ -190,11 +190,11 @@ func (c *cluster) settled(ctx context.Context) (leader *node, at hub.Status, err
 const fold = 2
 
 // retryTimeout limits retry. It is long because a node reads all rows at startup.
-const giveUp = 20 * time.Minute
+const retryTimeout = 20 * time.Minute
 
 // retry calls try until it succeeds or retryTimeout passes.
-func again(ctx context.Context, try func() error) error {
-	for end := time.After(giveUp); ; {
+func retry(ctx context.Context, try func() error) error {
+	for end := time.After(retryTimeout); ; {
 		err := try()
 		if err == nil {
 			return nil

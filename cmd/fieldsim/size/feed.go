@@ -17,7 +17,7 @@ import (
 )
 
 // Comparison holds one indicator as computed by the hub and by SQL.
-type Beside struct {
+type Comparison struct {
 	Code string           `json:"code"`
 	Hub  float64          `json:"hub"`
 	SQL  feedtest.Counted `json:"sql"`
@@ -40,7 +40,7 @@ func (c *cluster) feed(ctx context.Context) (err error) {
 		name string
 		do   func(context.Context, *pgx.Conn, *Row) error
 	}{{"feed", f.fill}, {"feed again", f.pass}, {"feed check", f.check}, {"sql analyze", analyze}, {"sql count", f.count}, {"sql indicators", f.indicators}} {
-		if err := f.beside(ctx, s.name, s.do); err != nil {
+		if err := f.measureStep(ctx, s.name, s.do); err != nil {
 			return err
 		}
 	}
@@ -48,7 +48,7 @@ func (c *cluster) feed(ctx context.Context) (err error) {
 }
 
 // measureStep measures a step, including the database's resource usage.
-func (f feeding) beside(ctx context.Context, name string, step func(context.Context, *pgx.Conn, *Row) error) error {
+func (f feeding) measureStep(ctx context.Context, name string, step func(context.Context, *pgx.Conn, *Row) error) error {
 	before := cpu(f.server.Pid)
 	db, err := pgx.Connect(ctx, f.server.URL("postgres"))
 	if err != nil {
@@ -71,7 +71,7 @@ func (f feeding) beside(ctx context.Context, name string, step func(context.Cont
 
 // call runs a 'tramxa hub' command on the first node.
 func (f feeding) call(ctx context.Context, answer any, args ...string) error {
-	out, err := f.verb(ctx, append(append([]string{"hub"}, args...), "--json", "--dir", f.nodeDir(0))...)
+	out, err := f.command(ctx, append(append([]string{"hub"}, args...), "--json", "--dir", f.nodeDir(0))...)
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (f feeding) fill(ctx context.Context, db *pgx.Conn, r *Row) error {
 			return fmt.Errorf("after %d kills: %w", r.Kills, err)
 		}
 	}
-	err := again(ctx, func() error {
+	err := retry(ctx, func() error {
 		if err := f.order(ctx, &s, "status"); err != nil || s.State != pgfeed.Running {
 			return errors.Join(err, errors.New("the feed pass does not finish"))
 		}
@@ -167,7 +167,7 @@ func (f feeding) indicators(ctx context.Context, db *pgx.Conn, r *Row) error {
 		return err
 	}
 	for _, i := range hub.Indicators {
-		r.Indicators = append(r.Indicators, Beside{i.Code, i.Value, counted[i.Code]})
+		r.Indicators = append(r.Indicators, Comparison{i.Code, i.Value, counted[i.Code]})
 		if !counted[i.Code].Is(i.Figure) {
 			err = errors.Join(err, fmt.Errorf("%s: the hub has %v (%d), SQL %v", i.Code, i.Value, i.Count, counted[i.Code]))
 		}

@@ -43,7 +43,7 @@ func (c *cluster) load(ctx context.Context, r *Row) error {
 	}
 	close(next)
 	var senders sync.WaitGroup
-	for range c.Together {
+	for range c.Concurrency {
 		senders.Go(func() {
 			for n := range next {
 				if err := l.station(ctx, n); err != nil {
@@ -101,7 +101,7 @@ func (l *loading) station(ctx context.Context, n int) error {
 	l.mu.Lock()
 	l.row.Persons += b.Persons
 	l.mu.Unlock()
-	return again(ctx, func() (err error) {
+	return retry(ctx, func() (err error) {
 		for _, node := range l.nodes {
 			var conn *link.Conn
 			if conn, err = d.Dial(ctx, node.Link, hello); err == nil {
@@ -127,7 +127,7 @@ func (l *loading) send(ctx context.Context, conn *link.Conn, b book) error {
 		if err != nil {
 			return err
 		}
-		if v.Kind != link.VerdictAccepted && v.Kind != link.VerdictDuplicate {
+		if v.Kind != link.ResultAccepted && v.Kind != link.ResultDuplicate {
 			return fmt.Errorf("the hub responded with %v", v.Kind)
 		}
 		l.taken(int(out.Last - has))

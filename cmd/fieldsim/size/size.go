@@ -14,15 +14,15 @@ const province = 52
 
 // Options configures a benchmark run.
 type Options struct {
-	Dir      string // the nodes' directories and logs; kept
-	Program  string // path of the tramxa binary
-	Books    Books
-	Stations int
-	Nodes    int      // size of a new hub; ignored if Dir already has one
-	Together int      // stations that send concurrently
-	Steps    []string // any of load, rest, ask and feed
-	Kills    int      // times to kill the leader during the first feed pass
-	Emit     func(Row) error
+	Dir         string // the nodes' directories and logs; kept
+	Program     string // path of the tramxa binary
+	Books       Books
+	Stations    int
+	Nodes       int      // size of a new hub; ignored if Dir already has one
+	Concurrency int      // stations that send concurrently
+	Steps       []string // any of load, rest, ask and feed
+	Kills       int      // times to kill the leader during the first feed pass
+	Emit        func(Row) error
 }
 
 // Row is one measurement of a benchmark step.
@@ -37,10 +37,10 @@ type Row struct {
 	Pause     float64 `json:"pause_seconds,omitempty"`  // the longest time without an acknowledgement
 	Behind    float64 `json:"behind_seconds,omitempty"` // from the last acknowledgement until all nodes had applied it
 
-	Kills      int             `json:"kills,omitempty"`
-	Fed        *pgfeed.Fed     `json:"fed,omitempty"`
-	Checked    *pgfeed.Checked `json:"checked,omitempty"`
-	Indicators []Beside        `json:"indicators,omitempty"`
+	Kills      int                 `json:"kills,omitempty"`
+	Fed        *pgfeed.SyncResult  `json:"fed,omitempty"`
+	Checked    *pgfeed.CheckResult `json:"checked,omitempty"`
+	Indicators []Comparison        `json:"indicators,omitempty"`
 
 	Nodes    []Usage `json:"nodes"`
 	Database *Usage  `json:"database,omitempty"` // CPU of its sessions, size of its tables and indexes
@@ -91,5 +91,5 @@ func (o Options) prepare(ctx context.Context) error {
 			return err
 		}
 	}
-	return o.found(ctx)
+	return o.initNodes(ctx)
 }

@@ -33,7 +33,7 @@ func cpu(pid int) (seconds float64) {
 }
 
 // sample updates the memory peaks from a process's current usage.
-func (u *Usage) look(pid int) {
+func (u *Usage) sample(pid int) {
 	b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	peaks := map[string]*int64{"RssAnon:": &u.Own, "VmRSS:": &u.Resident}
 	for line := range strings.Lines(string(b)) {
@@ -49,7 +49,7 @@ func megabytes(dir string) int64 {
 	var sum int64
 	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
 		if err == nil {
-			sum += taken(info)
+			sum += allocatedSize(info)
 		}
 		return nil
 	})
@@ -86,7 +86,7 @@ func (c *cluster) watch(name string, step func(*Row) error) (Row, error) {
 		case <-time.After(100 * time.Millisecond):
 		}
 		for i, n := range c.nodes {
-			used[i].look(int(n.pid.Load()))
+			used[i].sample(int(n.pid.Load()))
 		}
 	}
 	for i, n := range c.nodes {

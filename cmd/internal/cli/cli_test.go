@@ -85,7 +85,7 @@ func TestUsageErrors(t *testing.T) {
 		"print x":              `unknown command "x" after "app print"`,
 		"completion":           "missing command",
 	} {
-		if _, err := execute(t, line); err == nil || cliout.Code(err) != cliout.ExitWrongUse || !strings.Contains(err.Error(), want) {
+		if _, err := execute(t, line); err == nil || cliout.ExitCode(err) != cliout.ExitUsage || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want a usage error with %q", line, err, want)
 		}
 	}

@@ -23,7 +23,7 @@ func (d *Demo) importBook(ctx context.Context) error {
 	d.commune = synthetic.New(synthetic.Options{Seed: d.Options.Seed, Persons: d.Options.Persons,
 		Start: d.Month.First(), Mint: StationNumber, Unit: 23764})
 	for _, e := range d.commune.Setup() {
-		if err := d.Station.Invent(ctx, e); err != nil {
+		if err := d.Station.RecordConfirmed(ctx, e); err != nil {
 			return err
 		}
 	}

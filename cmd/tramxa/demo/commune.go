@@ -69,13 +69,13 @@ func (c *Commune) open(ctx context.Context) error {
 		return fmt.Errorf("register the station: %w", err)
 	}
 	c.Node, err = station.Open(ctx, dir, d.log, func(o *appliance.Options) {
-		o.Ballast, o.Level, o.Now, o.View = -1, register.Newest(), d.hubNow, store.ViewOptions{BlockCache: 2 << 20, IndexCache: 1 << 20}
+		o.Ballast, o.Level, o.Now, o.View = -1, register.MaxLevel(), d.hubNow, store.ViewOptions{BlockCache: 2 << 20, IndexCache: 1 << 20}
 	})
 	return err
 }
 
 func (c *Commune) write(ctx context.Context) error {
-	for _, a := range c.Acts {
+	for _, a := range c.Commands {
 		var err error
 		if a.Sign != 0 {
 			err = c.Node.View(ctx, func(book *register.View) (err error) {
@@ -84,13 +84,13 @@ func (c *Commune) write(ctx context.Context) error {
 			})
 		}
 		if err == nil && len(a.Entries) > 0 {
-			err = c.Node.Invent(ctx, a.Entries...)
+			err = c.Node.RecordConfirmed(ctx, a.Entries...)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	c.Acts, c.records = nil, c.Node.Status().Head
+	c.Commands, c.records = nil, c.Node.Status().Head
 	return c.Node.Auth.Add(ctx, 1, Login, Password)
 }
 

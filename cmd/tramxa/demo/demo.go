@@ -142,7 +142,7 @@ func (d *Demo) createHub(ctx context.Context, units ...fsm.UnitRow) (identity.Pi
 	if os.Getenv("TRAMXA_DEBUG") != "" {
 		d.log = cliout.NewLogger(d.out, slog.LevelDebug)
 	}
-	if _, err := os.Stat(filepath.Join(d.Options.Dir, "hub", "n1", config.Name)); err == nil {
+	if _, err := os.Stat(filepath.Join(d.Options.Dir, "hub", "n1", config.FileName)); err == nil {
 		return identity.Pin{}, hint.Wrap(fmt.Errorf("%s holds a demo already", d.Options.Dir), "give another --dir, or run its parts with 'tramxa station run' and 'tramxa hub run'")
 	}
 	fmt.Fprintln(d.out, "making a hub of three nodes …")
@@ -157,7 +157,7 @@ func (d *Demo) createHub(ctx context.Context, units ...fsm.UnitRow) (identity.Pi
 // demo start quickly; on a busy machine they only cause an extra election. Disk monitoring is off
 // because all nodes share one disk.
 var Tuning = hubnode.Tuning{
-	Times:      hub.Times{Heartbeat: time.Second, Election: time.Second, Lease: 500 * time.Millisecond, Commit: 20 * time.Millisecond},
+	Times:      hub.Timeouts{Heartbeat: time.Second, Election: time.Second, Lease: 500 * time.Millisecond, Commit: 20 * time.Millisecond},
 	BlockCache: 8 << 20, IndexCache: 8 << 20, LogSegment: 8 << 20, ContactEvery: 10 * time.Second, WatchDisk: -1,
 }
 
@@ -211,7 +211,7 @@ func (d *Demo) WithLeader(ctx context.Context, fn func(ctx context.Context, lead
 	err := errors.New("the hub has no leader")
 	for {
 		for _, n := range d.Nodes {
-			if !n.Leads() {
+			if !n.IsLeader() {
 				continue
 			}
 			if err = fn(ctx, n); !errors.Is(err, hub.ErrNotLeader) && !errors.Is(err, hub.ErrUnknownOutcome) && !errors.Is(err, hub.ErrBusy) && !errors.Is(err, hub.ErrOldNodes) {
@@ -241,7 +241,7 @@ func (d *Demo) startStation(ctx context.Context, pin identity.Pin, log cliout.Lo
 	if err != nil {
 		return fmt.Errorf("register the station: %w", err)
 	}
-	d.Station, err = station.Open(ctx, dir, log, func(o *appliance.Options) { o.Ballast, o.Level = -1, register.Newest() })
+	d.Station, err = station.Open(ctx, dir, log, func(o *appliance.Options) { o.Ballast, o.Level = -1, register.MaxLevel() })
 	if err != nil {
 		return err
 	}
@@ -273,7 +273,7 @@ func (d *Demo) Close() error {
 		errs = append(errs, d.Station.Close())
 	}
 	for _, n := range d.Nodes {
-		errs = append(errs, n.Shut())
+		errs = append(errs, n.Shutdown())
 	}
 	return errors.Join(errs...)
 }
@@ -282,7 +282,7 @@ func (d *Demo) Close() error {
 func Commands(events []synthetic.Event) [][]population.Entry {
 	var list [][]population.Entry
 	for i, ev := range events {
-		if i > 0 && ev.Act != 0 && ev.Act == events[i-1].Act {
+		if i > 0 && ev.Command != 0 && ev.Command == events[i-1].Command {
 			list[len(list)-1] = append(list[len(list)-1], ev.Entry)
 			continue
 		}

@@ -46,7 +46,7 @@ func (d *Demo) once(ctx context.Context) (Result, error) {
 	}
 	list := d.monthCommands()
 	for _, act := range list {
-		if err := d.Station.Invent(ctx, act...); err != nil {
+		if err := d.Station.RecordConfirmed(ctx, act...); err != nil {
 			return Result{}, err
 		}
 	}

@@ -53,7 +53,7 @@ func (d *Demo) Play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	phones, err := pages.ServePhonesHere()
+	phones, err := pages.ServePhonesLocally()
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (d *Demo) Play(ctx context.Context) error {
 	list := d.monthCommands()
 	over := len(list) / 2
 	for _, act := range list[:over] {
-		if err := d.Station.Invent(ctx, act...); err != nil {
+		if err := d.Station.RecordConfirmed(ctx, act...); err != nil {
 			return err
 		}
 	}
@@ -76,7 +76,7 @@ func (d *Demo) Play(ctx context.Context) error {
 	last := time.Now()
 	for i := over; i < len(list); i++ {
 		// The user may have edited the register. Skip events that conflict with those edits.
-		if err := d.Station.Invent(ctx, list[i]...); err != nil && !errors.Is(err, station.ErrRefused) && !errors.Is(err, registrar.ErrBadCommand) {
+		if err := d.Station.RecordConfirmed(ctx, list[i]...); err != nil && !errors.Is(err, station.ErrRefused) && !errors.Is(err, registrar.ErrBadCommand) {
 			return err
 		}
 		if time.Since(last) > 5*time.Second || i == len(list)-1 {

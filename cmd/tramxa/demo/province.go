@@ -91,7 +91,7 @@ func (d *Province) configure(ctx context.Context, lead *hubnode.Node) error {
 	for _, p := range d.Data.Places {
 		codes = append(codes, p.Code())
 	}
-	if _, err := figures.ImportOutlines(ctx, lead.Hub, bytes.NewReader(geo.Invent(codes)), d.Data.Today); err != nil {
+	if _, err := figures.ImportOutlines(ctx, lead.Hub, bytes.NewReader(geo.SyntheticMap(codes)), d.Data.Today); err != nil {
 		return err
 	}
 	return submissions.ChangeCalendar(ctx, lead.Hub, func(c *calendar.Calendar) { c.Set(calendar.Rule{From: d.Data.First, Days: 5}) })
@@ -145,8 +145,8 @@ func (d *Province) Serve(ctx context.Context) error {
 		if _, err := n.Movers().Update(ctx); err != nil {
 			return err
 		}
-		if n.Leads() {
-			_, _ = n.Movers().Post(ctx) // the next pass retries failures
+		if n.IsLeader() {
+			_, _ = n.Movers().NotifyStations(ctx) // the next pass retries failures
 		}
 	}
 	dir := filepath.Join(d.Options.Dir, "hub", d.Nodes[0].Config.ID)
@@ -157,7 +157,7 @@ func (d *Province) Serve(ctx context.Context) error {
 	d.hubPagesStop = func() { stop(); pages.Close() }
 	t := tabwriter.NewWriter(d.out, 2, 8, 2, ' ', 0)
 	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", synthetic.ProvinceName, time.Since(d.started).Seconds())
-	for _, p := range [][2]string{{"board", "/"}, {"dashboard", dashboard.DashboardAt}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {
+	for _, p := range [][2]string{{"board", "/"}, {"dashboard", dashboard.Path}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {
 		fmt.Fprintf(t, "  %s\thttp://%s%s\n", p[0], pages.Addr, p[1])
 	}
 	fmt.Fprintf(t, "  commands\ttramxa hub … --dir %s\n", dir)

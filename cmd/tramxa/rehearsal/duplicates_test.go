@@ -22,7 +22,7 @@ func TestDuplicatesOfAnotherGenerator(t *testing.T) {
 	persons, areas := communeSize()
 	c := families.New(202, persons, areas, year, time.January)
 	planted := c.PlantDuplicates(0.05)
-	w := newWorld(t, day(time.February, 3))
+	w := newFixture(t, day(time.February, 3))
 	w.importList("so-A0.xlsx", c.Book(nil))
 
 	type pair [2]population.ID

@@ -20,7 +20,7 @@ import (
 )
 
 // startProgram builds the program and runs an empty station without a hub.
-func startProgram(b *testing.B, year int) (*world, *os.Process) {
+func startProgram(b *testing.B, year int) (*fixture, *os.Process) {
 	program, dir, addr := filepath.Join(b.TempDir(), "tramxa"), filepath.Join(b.TempDir(), "station"), replicationtest.FreeAddress(b)
 	for _, args := range [][]string{
 		{"go", "build", "-o", program, ".."},
@@ -37,7 +37,7 @@ func startProgram(b *testing.B, year int) (*world, *os.Process) {
 		must(0, run.Process.Signal(syscall.SIGTERM))
 		must(0, run.Wait())
 	})
-	w := &world{browser: newBrowser(b, addr), year: year}
+	w := &fixture{browser: newBrowser(b, addr), year: year}
 	var client *control.Client
 	await(b, "the station", func() bool {
 		res, err := w.client.Get(w.site)

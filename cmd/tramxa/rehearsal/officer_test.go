@@ -22,13 +22,13 @@ import (
 
 // The officer's jobs, as the manual describes them.
 
-func (w *world) createAccount() {
+func (w *fixture) createAccount() {
 	w.t.Helper()
 	w.open("/").save("/bat-dau", "login", "lan", "name", "Trần Thị Lan", "password", password, "again", password)
 }
 
 // importList imports a file, accepting all of the page's suggestions.
-func (w *world) importList(name string, rows [][]string) {
+func (w *fixture) importList(name string, rows [][]string) {
 	w.t.Helper()
 	w.open("/nhap").upload("/nhap/tep", name, workbook(rows))
 	preview := func(n *html.Node) bool { return attr("action", "/nhap/vao")(n) || attr("class", "card ask")(n) }
@@ -46,13 +46,13 @@ func (w *world) importList(name string, rows [][]string) {
 	w.submit(w.form("/nhap/bo"))
 }
 
-func (w *world) importCollaborators(rows [][]string) {
+func (w *fixture) importCollaborators(rows [][]string) {
 	w.t.Helper()
 	w.open("/cong-tac-vien").upload("/cong-tac-vien/nhap", "ctv.xlsx", workbook(rows)).save("/cong-tac-vien/nhap", "ghi", "1")
 }
 
 // carryIn enters the reports for the months before the register was opened, by period and line.
-func (w *world) carryIn(periods []string, reports []map[string]int) {
+func (w *fixture) carryIn(periods []string, reports []map[string]int) {
 	w.t.Helper()
 	rows := [][]string{append([]string{"STT"}, periods...)}
 	for _, code := range slices.Sorted(maps.Keys(reports[0])) {
@@ -67,7 +67,7 @@ func (w *world) carryIn(periods []string, reports []map[string]int) {
 }
 
 // openHousehold finds a household by area and number.
-func (w *world) openHousehold(h *families.Household) *browser {
+func (w *fixture) openHousehold(h *families.Household) *browser {
 	w.t.Helper()
 	if w.open(fmt.Sprintf("/tim?q=%d-%d", h.Area.Number, h.Number)); strings.HasPrefix(w.url.Path, "/ho/") {
 		return w.browser
@@ -76,14 +76,14 @@ func (w *world) openHousehold(h *families.Household) *browser {
 }
 
 // idOf returns the id in the link to a member on a household's page.
-func (w *world) idOf(p *families.Person) string {
+func (w *fixture) idOf(p *families.Person) string {
 	w.t.Helper()
 	named := func(n *html.Node) bool { return textOf(n) == p.Name }
 	return strings.TrimPrefix(get(w.findIn(w.find(attr("class", "sheet cards")), attr("href", "/nguoi/"), named), "href"), "/nguoi/")
 }
 
 // mergeDuplicate merges a person's two records into the suggested household.
-func (w *world) mergeDuplicate(p *families.Person) {
+func (w *fixture) mergeDuplicate(p *families.Person) {
 	w.t.Helper()
 	w.open("/nguoi-trung?moi=1").await("pair", attr("class", "card double"))
 	w.submit(w.findIn(w.find(attr("class", "card double"), says(p.Name)), tag("form")), "la", "mot").expect("✓")
@@ -91,7 +91,7 @@ func (w *world) mergeDuplicate(p *families.Person) {
 
 // checkRelations corrects the mothers and spouses that the station inferred wrongly in a
 // household, and returns the number of corrections.
-func (w *world) checkRelations(h *families.Household) (corrected int) {
+func (w *fixture) checkRelations(h *families.Household) (corrected int) {
 	w.t.Helper()
 	w.openHousehold(h)
 	ids := map[*families.Person]string{}
@@ -120,7 +120,7 @@ func (w *world) checkRelations(h *families.Household) (corrected int) {
 }
 
 // printedLine returns a person's line number on the household's printed A0 sheet.
-func (w *world) printedLine(h *families.Household, p *families.Person) string {
+func (w *fixture) printedLine(h *families.Household, p *families.Person) string {
 	w.t.Helper()
 	out := w.command(w.commands, http.MethodGet, fmt.Sprintf("/v1/print/a0?blank=0&household=%d-%d", h.Area.Number, h.Number))
 	start := bytes.Index(out, []byte("%PDF"))
@@ -138,7 +138,7 @@ func (w *world) printedLine(h *families.Household, p *families.Person) string {
 }
 
 // keySlips types the rows of a month into the slips of all areas and approves them.
-func (w *world) keySlips(month time.Month, rows []families.Row) {
+func (w *fixture) keySlips(month time.Month, rows []families.Row) {
 	w.t.Helper()
 	// The collaborators write from the sheets as they are before any slip is approved.
 	typed := make([]url.Values, len(rows))
@@ -191,7 +191,7 @@ func (w *world) keySlips(month time.Month, rows []families.Row) {
 	}
 }
 
-func (w *world) keyRow(slip string, typed url.Values, row families.Row) {
+func (w *fixture) keyRow(slip string, typed url.Values, row families.Row) {
 	w.t.Helper()
 	for _, values := range typed {
 		w.keys += len([]rune(values[0]))
@@ -217,7 +217,7 @@ func (w *world) keyRow(slip string, typed url.Values, row families.Row) {
 }
 
 // press presses the button of a slip that has a value.
-func (w *world) press(slip, value string) *world {
+func (w *fixture) press(slip, value string) *fixture {
 	w.t.Helper()
 	form := w.open(slip).find(tag("form"), func(n *html.Node) bool {
 		return len(findAll(n, tag("button"), func(b *html.Node) bool { return get(b, "value") == value })) > 0
@@ -228,7 +228,7 @@ func (w *world) press(slip, value string) *world {
 
 // typeFigures enters what only the office knows for a quarter. The page of the fourth
 // quarter also asks for the figures that only the yearly form has.
-func (w *world) typeFigures(quarter int, c *families.Commune) {
+func (w *fixture) typeFigures(quarter int, c *families.Commune) {
 	w.t.Helper()
 	last := time.Month(3 * quarter)
 	w.open(fmt.Sprintf("/so-lieu?ky=%d-Q%d", w.year, quarter))
@@ -243,19 +243,19 @@ func (w *world) typeFigures(quarter int, c *families.Commune) {
 	w.save("/so-lieu", typed...)
 }
 
-func (w *world) sign(period string) {
+func (w *fixture) sign(period string) {
 	w.t.Helper()
 	w.open("/thang/khoa?ky="+period).save("/thang/khoa", "truong-tram", "Trần Thị Lan")
 }
 
-func (w *world) mergeHamlets(into, from string, day time.Time) {
+func (w *fixture) mergeHamlets(into, from string, day time.Time) {
 	w.t.Helper()
 	w.open("/thon")
 	w.open(get(w.findIn(w.find(tag("tr"), says(into)), attr("href", "/thon/"), func(n *html.Node) bool { return strings.HasSuffix(get(n, "href"), "nhap") }), "href"))
 	w.save("/thon/", "hamlets", w.choice(from), "name", into, "date", day.Format("02/01/2006"))
 }
 
-func (w *world) replaceCollaborator(a *families.Area, day time.Time) {
+func (w *fixture) replaceCollaborator(a *families.Area, day time.Time) {
 	w.t.Helper()
 	answer := map[bool]string{true: "co", false: "khong"}
 	w.open("/cong-tac-vien/moi")

@@ -42,7 +42,7 @@ func identify(v *register.View, c *families.Commune) map[*families.Person]*popul
 func TestInferredRelations(t *testing.T) {
 	persons, areas := communeSize()
 	c := families.New(101, persons, areas, year, time.January)
-	w := newWorld(t, day(time.February, 3))
+	w := newFixture(t, day(time.February, 3))
 	w.importList("so-A0.xlsx", c.Book(nil))
 
 	type score struct{ there, linked, right int }

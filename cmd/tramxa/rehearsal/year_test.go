@@ -81,7 +81,7 @@ func rehearse(t *testing.T, seed uint64, nonzero map[string]bool) {
 	c := families.New(seed, 500, 5, year, opening)
 	periods, reports := history(c, opening)
 
-	w := newWorld(t, day(opening+1, 3))
+	w := newFixture(t, day(opening+1, 3))
 	twice := duplicates(c, 3)
 	w.importList("so-A0.xlsx", c.Book(twice))
 	w.importList("BPTT.xlsx", c.FamilyPlanning())

@@ -33,7 +33,7 @@ func households() []a0.Household {
 		Births:  []a0.Birth{{Name: "Gái", Born: "14/02/2026", Place: "Trạm y tế", Order: "1", New: true}},
 		Changes: []a0.Change{{"03/03/2026", "Chết: Rơ Châm Blơ̆", false}, {"10/04/2026", "Chuyển đi: Nguyễn Phước Hoàng Trâm Anh Thư Công Tằng Tôn Nữ, đến xã Ia Ly, tỉnh Gia Lai, để học tập, làm việc; sẽ báo lại khi có địa chỉ mới ở nơi đến", true}}}
 	small.People[2].Left, small.People[3].Left, small.People[3].New, small.People[4].New = true, true, true, true
-	large := a0.Household{Place: place, Number: population.HouseholdNumber{Number: 101}, Old: "1204.1", Taken: 1, Wives: []a0.Wife{{Name: "Kpă H'Lan", Born: "1990", Since: "3/2026"}, {Name: "Siu H'Mai", Born: "2001"}}}
+	large := a0.Household{Place: place, Number: population.HouseholdNumber{Number: 101}, OldNumber: "1204.1", LastUsedSheet: 1, Wives: []a0.Wife{{Name: "Kpă H'Lan", Born: "1990", Since: "3/2026"}, {Name: "Siu H'Mai", Born: "2001"}}}
 	for n := range 9 {
 		large.People = append(large.People, kpa(n, "Kpă Y Thứ "+string(rune('1'+n)), "Khác", "Nam", "1990"))
 	}
@@ -47,7 +47,7 @@ func households() []a0.Household {
 
 func book(t testing.TB) []byte {
 	var out bytes.Buffer
-	b := a0.New(&out, a0.Options{Year: 2026, Foot: "In ngày 01/05/2026 · sổ đến bản ghi 1042, mã 135-1042-7KQ2MA3X", Since: "01/04/2026"})
+	b := a0.New(&out, a0.Options{Year: 2026, Footer: "In ngày 01/05/2026 · sổ đến bản ghi 1042, mã 135-1042-7KQ2MA3X", Since: "01/04/2026"})
 	cover := a0.Cover{Place: place, From: "1", To: "85", Homes: 85, Streets: []a0.Street{{Parts: [4]string{"Phố Kim Mã"}, From: "1", To: "10", Homes: 10},
 		{Parts: [4]string{"Phố Kim Mã", "Ngõ 371"}, From: "11", To: "30", Homes: 20}, {Parts: [4]string{"", "Ngõ 371", "Ngách 2", "Hẻm 10"}, From: "31", To: "85", Homes: 55}}}
 	if err := b.Cover(cover); err != nil {
@@ -67,14 +67,14 @@ func book(t testing.TB) []byte {
 	return out.Bytes()
 }
 
-func TestSameBookSameBytes(t *testing.T) {
+func TestOutputIsDeterministic(t *testing.T) {
 	if !bytes.Equal(book(t), book(t)) {
 		t.Error("printed twice, the book is another one")
 	}
 }
 
 // TestSheetTextMatchesGolden saves the PDF in TRAMXA_SHOTS if that is set.
-func TestSheetsSayWhatTheBookSays(t *testing.T) {
+func TestSheetTextMatchesGolden(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")
 	}

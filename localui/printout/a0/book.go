@@ -10,9 +10,9 @@ import (
 
 // Options holds the settings common to all sheets.
 type Options struct {
-	Year  int    // any year of the five that part II covers
-	Foot  string // text at the bottom of each sheet
-	Since string // date since which marked rows are new; "" if none are marked
+	Year   int    // any year of the five that part II covers
+	Footer string // text at the bottom of each sheet
+	Since  string // date since which marked rows are new; "" if none are marked
 }
 
 // Book writes one PDF document.
@@ -42,7 +42,7 @@ func (b *Book) Add(h Household) error {
 		s := sheet{Household: &h, number: h.Number.String(), first: i * people,
 			people: part(h.People, i, people), wife: part(h.Wives, i, 1), births: part(h.Births, i, births), changes: part(h.Changes, i, changes)}
 		if i > 0 && h.Number.Number != 0 {
-			s.number = fmt.Sprintf("%d.%d", h.Number.Number, int(max(h.Number.Sheet, h.Taken))+i)
+			s.number = fmt.Sprintf("%d.%d", h.Number.Number, int(max(h.Number.Sheet, h.LastUsedSheet))+i)
 		}
 		err := b.page(func(c *pdf.Canvas) {
 			c.Put(b.form)
@@ -65,7 +65,7 @@ func (b *Book) page(draw func(*pdf.Canvas)) error {
 }
 
 func (b *Book) foot(c *pdf.Canvas) {
-	foot := b.o.Foot
+	foot := b.o.Footer
 	if b.o.Since != "" {
 		foot += " · • " + fmt.Sprintf("thay đổi từ ngày %s", b.o.Since)
 	}
@@ -82,12 +82,12 @@ const (
 
 // sheets returns the number of sheets that h needs, at least one.
 func (h *Household) sheets() int {
-	need := func(n, room int) int { return (n + room - 1) / room }
+	need := func(n, capacity int) int { return (n + capacity - 1) / capacity }
 	return max(1, need(len(h.People), people), len(h.Wives), need(len(h.Births), births), need(len(h.Changes), changes))
 }
 
 // part returns the elements of list that go on sheet i.
-func part[T any](list []T, i, room int) []T {
-	from := min(i*room, len(list))
-	return list[from:min(from+room, len(list))]
+func part[T any](list []T, i, capacity int) []T {
+	from := min(i*capacity, len(list))
+	return list[from:min(from+capacity, len(list))]
 }

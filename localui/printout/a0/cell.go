@@ -22,14 +22,14 @@ func cell(c *pdf.Canvas, f pdf.Face, size, x, y, w, h float64, a align, text str
 	}
 	const pad = 0.8
 	var lines []string
-	for room := 0; ; size -= 0.5 {
+	for capacity := 0; ; size -= 0.5 {
 		lines = pdf.Wrap(f, size, w-2*pad, text)
-		if room = max(1, int(h/(size*leading))); len(lines) <= room {
+		if capacity = max(1, int(h/(size*leading))); len(lines) <= capacity {
 			break
 		}
 		if size <= smallest {
-			lines = lines[:room]
-			lines[room-1] += "…"
+			lines = lines[:capacity]
+			lines[capacity-1] += "…"
 			break
 		}
 	}

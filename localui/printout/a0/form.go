@@ -103,11 +103,11 @@ func table(c *pdf.Canvas, x, y, head, row float64, rows int, columns []column) {
 		if i > 0 {
 			c.Line(x+width, y, x+width, bottom, thin)
 		}
-		room := head
+		capacity := head
 		if head == peopleHead {
-			room -= 2.5 // leave space for the column number
+			capacity -= 2.5 // leave space for the column number
 		}
-		cell(c, pdf.Bold, 8, x+width, y, col.width, room, middle, col.head)
+		cell(c, pdf.Bold, 8, x+width, y, col.width, capacity, middle, col.head)
 		width += col.width
 	}
 	for i := range rows {

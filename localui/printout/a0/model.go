@@ -14,15 +14,15 @@ type Place struct {
 // Household is the content of a household's sheets. The zero Household is a blank sheet.
 type Household struct {
 	Place
-	Number  population.HouseholdNumber
-	Taken   uint8  // sheet suffixes up to this one belong to other households with the same number
-	Old     string // number in the previous register
-	Address string
-	Closed  bool // the whole household has left; the sheet is struck through
-	People  []Person
-	Wives   []Wife
-	Births  []Birth
-	Changes []Change
+	Number        population.HouseholdNumber
+	LastUsedSheet uint8  // sheet suffixes up to this one belong to other households with the same number
+	OldNumber     string // number in the previous register
+	Address       string
+	Closed        bool // the whole household has left; the sheet is struck through
+	People        []Person
+	Wives         []Wife
+	Births        []Birth
+	Changes       []Change
 }
 
 // Person is a row of part I.

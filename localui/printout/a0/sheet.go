@@ -23,8 +23,8 @@ func (s *sheet) draw(c *pdf.Canvas) {
 	cell(c, pdf.Bold, 15, right-32, 5.5, 32, 8.5, middle, s.number)
 	s.Place.draw(c)
 	field(c, left, 24, 208, "Địa chỉ hộ:", s.Address)
-	if s.Old != "" {
-		field(c, right-32, 24, 32, "Số cũ:", s.Old)
+	if s.OldNumber != "" {
+		field(c, right-32, 24, 32, "Số cũ:", s.OldNumber)
 	}
 
 	for i, p := range s.people {

@@ -17,7 +17,7 @@ import (
 )
 
 // paper returns a report in which all numbers differ.
-func paper(t *testing.T, form string, from, to population.Period) *dsx.Paper {
+func paper(t *testing.T, form string, from, to population.Period) *dsx.Document {
 	t.Helper()
 	layouts, err := report.Layouts()
 	if err != nil {
@@ -33,14 +33,14 @@ func paper(t *testing.T, form string, from, to population.Period) *dsx.Paper {
 			r.Rows = append(r.Rows, report.Row{Code: row.Code, Vi: row.Vi, UnitVi: row.UnitVi, Heading: row.Heading, Value: 1000 + i})
 		}
 	}
-	return &dsx.Paper{Report: r, Parent: "UBND xã Ia Grai", Office: "Trạm y tế xã Ia Grai", Town: "Ia Grai", Date: population.Date{Year: 2026, Month: 4, Day: 5},
-		Issue: 1, Maker: "Rơ Châm H'Blơ̆", Head: "Trần Thị Lan", To: []string{"Chi cục Dân số tỉnh", "Ban Dân số xã", "Lưu: VT"},
-		Foot: "Sổ đến bản ghi 1042, mã 135-1042-7KQ2MA3X"}
+	return &dsx.Document{Report: r, Parent: "UBND xã Ia Grai", Office: "Trạm y tế xã Ia Grai", Town: "Ia Grai", Date: population.Date{Year: 2026, Month: 4, Day: 5},
+		Issue: 1, Author: "Rơ Châm H'Blơ̆", Head: "Trần Thị Lan", To: []string{"Chi cục Dân số tỉnh", "Ban Dân số xã", "Lưu: VT"},
+		Footer: "Sổ đến bản ghi 1042, mã 135-1042-7KQ2MA3X"}
 }
 
 // TestDocumentsHaveEveryRow checks that each row is printed once with its number, and the
 // signatures on the last page. It saves the PDFs in TRAMXA_SHOTS if that is set.
-func TestPapersHaveEveryLine(t *testing.T) {
+func TestDocumentsHaveEveryRow(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")
 	}
@@ -68,7 +68,7 @@ func TestPapersHaveEveryLine(t *testing.T) {
 		}
 		text := regexp.MustCompile(`\s+`).ReplaceAllString(norm.NFC.String(string(out)), " ")
 		for _, row := range p.Report.Rows {
-			want := row.Code + " " + row.Vi + " " + row.UnitVi + " " + report.Number(row.Value)
+			want := row.Code + " " + row.Vi + " " + row.UnitVi + " " + report.FormatNumber(row.Value)
 			if row.Heading {
 				_, want, _ = strings.Cut(" "+row.Vi, ". ")
 			}
@@ -84,7 +84,7 @@ func TestPapersHaveEveryLine(t *testing.T) {
 			}
 		}
 		for i, page := range pages[:len(pages)-1] {
-			if !strings.Contains(page, p.Foot) || !strings.Contains(page, "STT") {
+			if !strings.Contains(page, p.Footer) || !strings.Contains(page, "STT") {
 				t.Errorf("%s: page %d has no foot or no heads", form, i+1)
 			}
 		}

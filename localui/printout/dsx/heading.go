@@ -8,13 +8,13 @@ import (
 )
 
 // heading draws everything above the table and returns its bottom. If c is nil it only measures.
-func (p *Paper) heading(c *pdf.Canvas) float64 {
+func (p *Document) heading(c *pdf.Canvas) float64 {
 	title := p.title()
 	const after = top + 25 // bottom of the office, national heading and date
 	y := float64(after)
 	if c != nil {
 		p.office(c)
-		state(c)
+		nationalHeading(c)
 		c.Slanted(pdf.Regular, 13, rightMiddle-pdf.Regular.Width(13, p.day())/2, top+17, p.day())
 	}
 	for i, line := range title {
@@ -36,7 +36,7 @@ func (p *Paper) heading(c *pdf.Canvas) float64 {
 
 // notes draws the report's notes on scope and completeness below y and returns their bottom.
 // The names of 168 communes fit the first page twice.
-func (p *Paper) notes(c *pdf.Canvas, y float64) float64 {
+func (p *Document) notes(c *pdf.Canvas, y float64) float64 {
 	for _, n := range p.Report.Notes() {
 		if n.Key == "period" { // already in the title
 			continue
@@ -55,7 +55,7 @@ func (p *Paper) notes(c *pdf.Canvas, y float64) float64 {
 	return y
 }
 
-func (p *Paper) title() []string {
+func (p *Document) title() []string {
 	name, _, _ := strings.Cut(p.Report.TitleVi, " (")
 	if p.province {
 		name = "Tổng hợp " + name
@@ -71,7 +71,7 @@ func (p *Paper) title() []string {
 }
 
 // office draws the issuing office and the document number.
-func (p *Paper) office(c *pdf.Canvas) {
+func (p *Document) office(c *pdf.Canvas) {
 	y := float64(top)
 	if p.Parent != "" {
 		c.Center(pdf.Regular, 12, leftMiddle, y, strings.ToUpper(p.Parent))
@@ -94,7 +94,7 @@ func (p *Paper) office(c *pdf.Canvas) {
 }
 
 // nationalHeading draws the country's name and motto.
-func state(c *pdf.Canvas) {
+func nationalHeading(c *pdf.Canvas) {
 	const motto = "Độc lập - Tự do - Hạnh phúc"
 	c.Center(pdf.Bold, 12, rightMiddle, top, "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM")
 	c.Center(pdf.Bold, 13, rightMiddle, top+5.5, motto)
@@ -103,7 +103,7 @@ func state(c *pdf.Canvas) {
 }
 
 // day returns the place and date of signing, with blanks for unknown parts.
-func (p *Paper) day() string {
+func (p *Document) day() string {
 	day := "ngày ..... tháng ..... năm ........."
 	if p.Date.Exact() {
 		month := fmt.Sprintf("%d", p.Date.Month)
@@ -120,7 +120,7 @@ func (p *Paper) day() string {
 
 // signatures draws the signature blocks and recipients and returns their height. If c is nil it
 // only measures.
-func (p *Paper) signatures(c *pdf.Canvas, y float64) float64 {
+func (p *Document) signatures(c *pdf.Canvas, y float64) float64 {
 	height := 42 + titleLeading*float64(len(p.headTitle())-1)
 	receivers := float64(5 + 5*len(p.To))
 	if c == nil {
@@ -128,9 +128,9 @@ func (p *Paper) signatures(c *pdf.Canvas, y float64) float64 {
 	}
 	y += 10
 	c.Center(pdf.Bold, 13, leftMiddle, y, "NGƯỜI LẬP BIỂU")
-	c.Center(pdf.Bold, 13, leftMiddle, y+(height-15), p.Maker)
+	c.Center(pdf.Bold, 13, leftMiddle, y+(height-15), p.Author)
 	p.headSignature(c, y)
-	p.receivers(c, y+height-8)
+	p.recipients(c, y+height-8)
 	return height + receivers
 }
 
@@ -138,7 +138,7 @@ func (p *Paper) signatures(c *pdf.Canvas, y float64) float64 {
 const titleLeading = 5.5
 
 // headTitle returns the lines of the head's title; there is at least one.
-func (p *Paper) headTitle() (lines []string) {
+func (p *Document) headTitle() (lines []string) {
 	if p.province {
 		return []string{"THỦ TRƯỞNG ĐƠN VỊ"}
 	}
@@ -152,7 +152,7 @@ func (p *Paper) headTitle() (lines []string) {
 }
 
 // headSignature draws the head's title and, below the space to sign in, the name.
-func (p *Paper) headSignature(c *pdf.Canvas, y float64) {
+func (p *Document) headSignature(c *pdf.Canvas, y float64) {
 	lines := p.headTitle()
 	for i, line := range lines {
 		c.Center(pdf.Bold, 13, rightMiddle, y+titleLeading*float64(i), line)
@@ -161,7 +161,7 @@ func (p *Paper) headSignature(c *pdf.Canvas, y float64) {
 }
 
 // recipients draws the list of recipients.
-func (p *Paper) receivers(c *pdf.Canvas, y float64) {
+func (p *Document) recipients(c *pdf.Canvas, y float64) {
 	if len(p.To) == 0 {
 		return
 	}

@@ -11,7 +11,7 @@ import (
 // Letter is a report's cover letter: an official document with text sections instead of a
 // table. Heading, recipients and footer come from the Document.
 type Letter struct {
-	Paper
+	Document
 	Sections []Section
 }
 
@@ -51,7 +51,7 @@ func (l *Letter) Write(w io.Writer) error {
 			if i == len(pages)-1 {
 				l.signature(c, y)
 			}
-			c.Text(pdf.Regular, 8, left, footLine, l.Foot)
+			c.Text(pdf.Regular, 8, left, footLine, l.Footer)
 			c.Right(pdf.Regular, 8, right, footLine, fmt.Sprintf("Trang %d/%d", i+1, len(pages)))
 		})
 		if err != nil {
@@ -64,7 +64,7 @@ func (l *Letter) Write(w io.Writer) error {
 // heading draws everything above the text and returns its bottom.
 func (l *Letter) heading(c *pdf.Canvas) float64 {
 	l.office(c)
-	state(c)
+	nationalHeading(c)
 	c.Slanted(pdf.Regular, 13, rightMiddle-pdf.Regular.Width(13, l.day())/2, top+17, l.day())
 	c.Center(pdf.Bold, 14, (left+right)/2.0, top+27, "BÁO CÁO")
 	c.Center(pdf.Bold, 13, (left+right)/2.0, top+33, "Kết quả công tác dân số "+lowerFirst(l.months()))
@@ -145,5 +145,5 @@ func (l *Letter) pages(lines []textLine) (pages [][]textLine) {
 func (l *Letter) signature(c *pdf.Canvas, y float64) {
 	y += 10
 	l.headSignature(c, y)
-	l.receivers(c, y)
+	l.recipients(c, y)
 }

@@ -34,7 +34,7 @@ type line struct {
 // section matches the heading of a part of the form, such as "IV. NÂNG CAO …".
 var section = regexp.MustCompile(`^([IVX]+)\. (.+)`)
 
-func (p *Paper) lines() []line {
+func (p *Document) lines() []line {
 	list := make([]line, 0, len(p.Report.Rows))
 	for _, r := range p.Report.Rows {
 		l := line{cells: [4]string{r.Code, r.Vi, r.UnitVi, r.Printed()}}
@@ -53,7 +53,7 @@ func (p *Paper) lines() []line {
 }
 
 // table draws the column headings and rows and returns the table's bottom.
-func (p *Paper) table(c *pdf.Canvas, y float64, lines []line) float64 {
+func (p *Document) table(c *pdf.Canvas, y float64, lines []line) float64 {
 	from := y
 	x := float64(left)
 	for i, col := range columns {

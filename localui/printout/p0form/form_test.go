@@ -16,7 +16,7 @@ import (
 
 // TestSlipPDF checks that each row is printed once, continued tables repeat their headings, and
 // the output is deterministic.
-func TestSlipOnPaper(t *testing.T) {
+func TestSlipPDF(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: no pdftotext here")
 	}

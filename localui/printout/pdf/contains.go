@@ -7,11 +7,11 @@ import (
 	"io"
 )
 
-// Holds reports whether document contains every stream (page contents and fonts) of
+// ContainsPages reports whether document contains every stream (page contents and fonts) of
 // drawn, a PDF from this package. Signing software may append data, renumber objects
 // and recompress streams. It does not detect content laid over a page and does not
 // verify signatures.
-func Holds(document, drawn []byte) bool {
+func ContainsPages(document, drawn []byte) bool {
 	has := make(map[[sha256.Size]byte]bool)
 	eachStream(document, func(part []byte) { has[sha256.Sum256(part)] = true })
 	same, any := true, false

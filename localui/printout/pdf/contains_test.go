@@ -26,7 +26,7 @@ func TestContainsPages(t *testing.T) {
 	}
 	ours, other := drawn("14"), drawn("41")
 	signed := append(bytes.Clone(ours), "\n30 0 obj\n<</Type/Sig/ByteRange[0 1 2 3]/Contents<00>>>\nendobj\n"...)
-	if !Holds(signed, ours) || Holds(signed, other) || Holds(other, ours) || Holds(nil, ours) || Holds(ours, nil) || Holds(ours[:len(ours)/2], ours) {
+	if !ContainsPages(signed, ours) || ContainsPages(signed, other) || ContainsPages(other, ours) || ContainsPages(nil, ours) || ContainsPages(ours, nil) || ContainsPages(ours[:len(ours)/2], ours) {
 		t.Error("signed document rejected, or a different document accepted")
 	}
 	if _, err := exec.LookPath("qpdf"); err != nil {
@@ -44,7 +44,7 @@ func TestContainsPages(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !Holds(b, ours) {
+		if !ContainsPages(b, ours) {
 			t.Errorf("%s: rewritten document rejected", flag)
 		}
 	}

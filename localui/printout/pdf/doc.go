@@ -6,7 +6,7 @@
 // are in millimeters from the top left corner; font sizes are in points.
 //
 // The same drawing always produces the same bytes, and must keep doing so across
-// releases: [Holds] checks a signed report by drawing it again.
+// releases: [ContainsPages] checks a signed report by drawing it again.
 //
 // The package does not use codeberg.org/go-pdf/fpdf, which keeps the whole document in
 // memory. For 5,000 pages of 50 lines, version 0.12.0 peaked at 185 MiB and this

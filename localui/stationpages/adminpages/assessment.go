@@ -21,7 +21,7 @@ type assessmentBody struct {
 }
 
 // assessmentChecklist holds the locale keys of the checklist items.
-var assessmentAsks = [...]string{"assess.ask.room", "assess.ask.password", "assess.ask.paper", "assess.ask.stick", "assess.ask.left", "assess.ask.phone", "assess.ask.lists", "assess.ask.told"}
+var assessmentChecklist = [...]string{"assess.ask.room", "assess.ask.password", "assess.ask.paper", "assess.ask.stick", "assess.ask.left", "assess.ask.phone", "assess.ask.lists", "assess.ask.told"}
 
 func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	st := s.Status()
@@ -47,13 +47,13 @@ func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	add("assess.at_rest", v.Text("assess.at_rest.text"))
 	add("assess.log", v.Text("assess.log.text", "n", v.Num(st.AccessHead)))
-	if s.Care.Backups != nil {
-		add("assess.copies", copiesInWords(v.Words, s.Care.Backups(), st.Now))
+	if s.Maintenance.Backups != nil {
+		add("assess.copies", backupSummary(v.Words, s.Maintenance.Backups(), st.Now))
 	}
 	add("assess.version", st.Version)
-	if s.Care.Warnings != nil {
+	if s.Maintenance.Warnings != nil {
 		var texts []string
-		for _, warning := range s.Care.Warnings() {
+		for _, warning := range s.Maintenance.Warnings() {
 			texts = append(texts, warning.Text.In(v.Lang))
 		}
 		if len(texts) == 0 {
@@ -61,7 +61,7 @@ func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		}
 		add("assess.warnings", strings.Join(texts, " · "))
 	}
-	for _, key := range assessmentAsks {
+	for _, key := range assessmentChecklist {
 		b.Asks = append(b.Asks, v.Text(key))
 	}
 	return s.Show(w, v, http.StatusOK, "assessment", v.Text("assess.title"), b)
@@ -103,7 +103,7 @@ func (s *Pages) casesOfTheYear(w localui.Words, book *register.View) string {
 	return w.Text("assess.cases.text", "requests", w.Num(requests), "incidents", w.Num(incidents), "late", w.Num(late))
 }
 
-func copiesInWords(w localui.Words, st BackupStatus, now time.Time) string {
+func backupSummary(w localui.Words, st BackupStatus, now time.Time) string {
 	var parts []string
 	for _, l := range Backups(w, st, now).Lines {
 		parts = append(parts, l.Name+": "+l.When+" ("+l.Text+")")

@@ -153,7 +153,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	number, _ := strconv.ParseUint(r.PostForm.Get("so"), 10, 32)
 	written := false // set if the form was submitted twice
 	err = s.View(r.Context(), func(book *register.View) error {
-		if _, written = book.Repeat(key.Device, key.Seq); written {
+		if _, written = book.LookupKey(key.Device, key.Seq); written {
 			return nil
 		}
 		cases := book.Cases()

@@ -15,15 +15,15 @@ import (
 
 // A data request is recorded with its deadline, the extract shows the person's data and access
 // history, and a step closes the case.
-func TestWhoAsksForHerData(t *testing.T) {
+func TestDataRequestCase(t *testing.T) {
 	var w *pagetest.Station
 	w = pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
-		o.Seen = func(_ context.Context, of ...population.ID) (list []bookpages.Seen, err error) {
+		o.Accesses = func(_ context.Context, of ...population.ID) (list []bookpages.Access, err error) {
 			for _, look := range w.AccessLog { // the format of the fixture's access log
 				what, id, _ := strings.Cut(look, " ")
 				for _, wanted := range of {
 					if id == wanted.String() {
-						list = append(list, bookpages.Seen{At: pagetest.Start, Actor: 2, Look: what})
+						list = append(list, bookpages.Access{At: pagetest.Start, Actor: 2, Kind: what})
 					}
 				}
 			}

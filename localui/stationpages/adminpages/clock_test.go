@@ -20,7 +20,7 @@ func withClock(w *pagetest.Station, o *stationpages.Options) {
 
 // A station worked in the wrong year. Once its clock is right it signs nothing until the
 // officer confirms the date, and then lists what was dated in that year.
-func TestTheOfficerEndsAWrongYear(t *testing.T) {
+func TestOfficerCorrectsWrongYear(t *testing.T) {
 	w := pagetest.New(t, withClock).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")

@@ -53,7 +53,7 @@ func (s *Pages) courierRoutes() {
 		return s.courierShow(w, v, http.StatusOK, b)
 	})
 	s.Handle("POST "+pagekit.CourierPath, roles, s.courierFile)
-	s.Handle("POST "+localui.AnswerAt, roles, s.courierAnswer)
+	s.Handle("POST "+localui.CourierReplyPath, roles, s.courierAnswer)
 }
 
 type courierBody struct {
@@ -114,8 +114,8 @@ func courierProblem(err error) string {
 		err error
 		key string
 	}{
-		{spoke.ErrNoAnswer, "courier.own"}, {courier.ErrNotCourier, "courier.other"}, {courier.ErrNewer, "courier.newer"},
-		{courier.ErrCut, "courier.cut"}, {courier.ErrAltered, "courier.altered"}, {spoke.ErrOutdated, "courier.outdated"}, {spoke.ErrReplaced, "sync.replaced"},
+		{spoke.ErrNotResponse, "courier.own"}, {courier.ErrNotCourier, "courier.other"}, {courier.ErrNewer, "courier.newer"},
+		{courier.ErrTruncated, "courier.cut"}, {courier.ErrAltered, "courier.altered"}, {spoke.ErrOutdated, "courier.outdated"}, {spoke.ErrReplaced, "sync.replaced"},
 		{spoke.ErrFenced, "courier.stopped"}, {spoke.ErrForked, "courier.behind"}, {spoke.ErrRewound, "courier.behind"}, {spoke.ErrUnregistered, "courier.unknown"},
 	} {
 		if errors.Is(err, known.err) {

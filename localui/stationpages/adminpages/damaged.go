@@ -19,7 +19,7 @@ import (
 )
 
 // damagedPath is the path of the page that lists damaged and missing stored items.
-const damagedAt = "/tep-hong"
+const damagedPath = "/tep-hong"
 
 // maxDamagedLines bounds the page when a whole folder is lost.
 const maxDamagedLines = 200
@@ -37,41 +37,41 @@ type damagedLine struct {
 }
 
 func (s *Pages) damagedRoutes() {
-	if s.Care.Inventory == nil {
+	if s.Maintenance.Inventory == nil {
 		return
 	}
-	s.Handle("GET "+damagedAt, rolesLine, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s.Handle("GET "+damagedPath, rolesOperate, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return s.showDamaged(w, r, v, http.StatusOK, damagedBody{})
 	})
-	s.Handle("POST "+damagedAt, rolesLine, s.damagedPost)
+	s.Handle("POST "+damagedPath, rolesOperate, s.damagedPost)
 }
 
 // problems returns the stored items known to be damaged, missing or incomplete.
 func (s *Pages) problems() inventory.Problems {
-	if s.Care.Inventory == nil {
+	if s.Maintenance.Inventory == nil {
 		return nil
 	}
-	return s.Care.Inventory.Problems()
+	return s.Maintenance.Inventory.Problems()
 }
 
 // IsDamaged verifies the named stored item and reports whether the inventory lists a problem with it.
 func (s *Pages) IsDamaged(name string) bool {
-	if s.Care.Inventory != nil {
-		s.Care.Inventory.Suspect(name)
+	if s.Maintenance.Inventory != nil {
+		s.Maintenance.Inventory.Recheck(name)
 	}
 	return slices.ContainsFunc(s.problems(), func(p inventory.Problem) bool { return p.Name == name })
 }
 
 // itemsCheck returns the inventory's row in the table of checks.
 func (s *Pages) itemsCheck(v *localui.Visit) []localui.Check {
-	if s.Care.Inventory == nil {
+	if s.Maintenance.Inventory == nil {
 		return nil
 	}
 	c := localui.Check{Label: v.Text("damaged.check"), Class: "good", Sign: "✓", Text: v.Text("damaged.none")}
 	if n := len(s.problems()); n > 0 {
 		c.Class, c.Sign, c.Text = "bad", "✕", v.Text("damaged.todo", "n", n)
-		if slices.Contains(rolesLine, v.User.Role) {
-			c.Href = damagedAt
+		if slices.Contains(rolesOperate, v.User.Role) {
+			c.Href = damagedPath
 		}
 	}
 	return []localui.Check{c}
@@ -79,7 +79,7 @@ func (s *Pages) itemsCheck(v *localui.Visit) []localui.Check {
 
 func (s *Pages) DamageTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	if n := len(s.problems()); n > 0 {
-		return []pagekit.Todo{{Text: v.Text("damaged.todo", "n", n), Href: damagedAt, Warn: true}}, nil
+		return []pagekit.Todo{{Text: v.Text("damaged.todo", "n", n), Href: damagedPath, Warn: true}}, nil
 	}
 	return nil, nil
 }
@@ -89,7 +89,7 @@ func (s *Pages) DamageTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo,
 func (s *Pages) OrDamaged(h localui.Handler) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		err := h(w, r, v)
-		if !errors.Is(err, slip.ErrDamaged) || s.Care.Inventory == nil {
+		if !errors.Is(err, slip.ErrDamaged) || s.Maintenance.Inventory == nil {
 			return err
 		}
 		s.Log.Error("localui: cannot read a slip", "error", err)
@@ -105,7 +105,7 @@ func (s *Pages) damagedPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	before := len(s.problems())
 	switch name := r.PostForm.Get("tep"); r.PostForm.Get("viec") {
 	case "lay-lai":
-		if err := s.Care.RepairItems(r.Context()); err != nil {
+		if err := s.Maintenance.RepairItems(r.Context()); err != nil {
 			return err
 		}
 		left := len(s.problems())
@@ -121,11 +121,11 @@ func (s *Pages) damagedPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		if !pagekit.MayWrite(v.User) {
 			return localui.ErrForbidden
 		}
-		if err := s.Care.Inventory.Accept(name); err != nil {
+		if err := s.Maintenance.Inventory.Accept(name); err != nil {
 			return err
 		}
 		s.Log.Warn("localui: user accepted the loss of a stored item", "item", name, "user", v.User.Number)
-		to := damagedAt
+		to := damagedPath
 		if k, ok := slip.ParseName(path.Base(name)); ok {
 			to = pagekit.SlipURL(k)
 		}
@@ -209,7 +209,7 @@ func (s *Pages) damagedLine(v *localui.Visit, book *register.View, p inventory.P
 }
 
 // documentOf finds the stored document with the given digest in the thirty years up to now.
-func documentOf(book *register.View, digest string, now population.Period) (population.KeptDocument, bool) {
+func documentOf(book *register.View, digest string, now population.Period) (population.StoredDocument, bool) {
 	for p := now; p > now-30*12; p-- {
 		for _, d := range book.Month(p).Documents {
 			if hex.EncodeToString(d.Digest) == digest {
@@ -217,7 +217,7 @@ func documentOf(book *register.View, digest string, now population.Period) (popu
 			}
 		}
 	}
-	return population.KeptDocument{}, false
+	return population.StoredDocument{}, false
 }
 
 // ShowDamagedPDF responds to a request for a damaged signed PDF with the damaged-files page.

@@ -41,7 +41,7 @@ func (s *Pages) finalizeShow(w http.ResponseWriter, v *localui.Visit, status int
 		}
 		b.Features = append(b.Features, v.Text("finalize.level5"))
 	}
-	if s.Care.Finalize != nil && slices.Contains(rolesCare, v.User.Role) {
+	if s.Maintenance.Finalize != nil && slices.Contains(rolesMaintenance, v.User.Role) {
 		switch state {
 		case pagekit.FinalizeReady:
 			b.Button = v.Text("finalize.title")
@@ -53,12 +53,12 @@ func (s *Pages) finalizeShow(w http.ResponseWriter, v *localui.Visit, status int
 }
 
 func (s *Pages) finalizePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Care.Finalize == nil {
+	if s.Maintenance.Finalize == nil {
 		return localui.ErrNotFound
 	}
-	if err := s.Care.Finalize(r.Context()); err != nil {
+	if err := s.Maintenance.Finalize(r.Context()); err != nil {
 		s.Log.Warn("localui: finalize", "error", err)
-		return s.finalizeShow(w, v, http.StatusUnprocessableEntity, finalizeBody{Error: sentence(v.Words, err)})
+		return s.finalizeShow(w, v, http.StatusUnprocessableEntity, finalizeBody{Error: userMessage(v.Words, err)})
 	}
 	http.Redirect(w, r, pagekit.FinalizePath, http.StatusSeeOther)
 	return nil

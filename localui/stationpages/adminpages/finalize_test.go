@@ -18,13 +18,13 @@ import (
 func TestFinalizePage(t *testing.T) {
 	state := pagekit.FinalizeHub
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Care.FinalizeState = func() pagekit.FinalizeState { return state }
-		o.Care.Finalize = func(context.Context) error {
+		o.Maintenance.FinalizeState = func() pagekit.FinalizeState { return state }
+		o.Maintenance.Finalize = func(context.Context) error {
 			if state != pagekit.FinalizeReady {
 				return i18n.NewError("Tỉnh chưa xong.", "")
 			}
 			state = pagekit.FinalizeDone
-			return w.App.Store().Raise(register.Newest())
+			return w.App.Store().RaiseLevel(register.MaxLevel())
 		}
 	}).WithUsers()
 	officer, head := w.Login("nam"), w.Login("huong")

@@ -16,7 +16,7 @@ import (
 // Leftover describes a command that this machine recorded before it replaced a lost station,
 // and that could not be recorded again in the restored book: it duplicates an entry there, or
 // needs a user's decision.
-type Left struct {
+type Leftover struct {
 	At     time.Time
 	Unsure bool // the clock was untrusted
 	Actor  uint32
@@ -32,17 +32,17 @@ type Left struct {
 // Leftovers lists the commands that could not be recorded again after a station was replaced.
 // The station retains them until a user has handled them all and Done is called.
 type Leftovers interface {
-	Left() []Left
+	List() []Leftover
 	Done() error
 }
 
 func (s *Pages) leftRoutes() {
-	if s.Left == nil {
+	if s.Leftovers == nil {
 		return
 	}
 	s.Handle("GET "+pagekit.LeftoverPath, pagekit.RolesWrite, s.leftPage)
 	s.Handle("POST "+pagekit.LeftoverPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-		if err := s.Left.Done(); err != nil {
+		if err := s.Leftovers.Done(); err != nil {
 			return err
 		}
 		http.Redirect(w, r, "/trang-thai", http.StatusSeeOther)
@@ -77,7 +77,7 @@ func (l *leftLine) describeHousehold(w localui.Words, area uint32, h population.
 func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var lines []leftLine
 	err := s.View(r.Context(), func(book *register.View) error {
-		for _, l := range s.Left.Left() {
+		for _, l := range s.Leftovers.List() {
 			line := leftLine{Entry: pagekit.DescribeEntry(v.Words, book, 0, l.Entry, 0), Why: pagekit.FindingsText(l.Why, v.Lang)}
 			line.Entry.CanAmend, line.Entry.Unsure = false, l.Unsure
 			line.Entry.Actor, line.Entry.At = pagekit.UserName(v.Words, book, l.Actor), l.At.In(clock.Country).Format("15:04 02/01/2006")
@@ -88,7 +88,7 @@ func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			case l.Slip:
 				line.Why = v.Text("left.slip")
 			case l.Imported:
-				line.Why, line.ImportAt = v.Text("left.import", "file", l.File), localui.ImportAt
+				line.Why, line.ImportAt = v.Text("left.import", "file", l.File), localui.ImportPath
 			case line.Why == "":
 				line.Why = v.Text("left.hand")
 			}
@@ -97,10 +97,10 @@ func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 				continue
 			}
 			who := population.ID(0)
-			if about := population.About(l.Entry); len(about) > 0 {
+			if about := population.Subjects(l.Entry); len(about) > 0 {
 				who = about[0]
 			}
-			if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, who); err != nil {
+			if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, who); err != nil {
 				return err
 			}
 		}

@@ -19,26 +19,26 @@ type left struct {
 	list atomic.Value // the pages also ask in the background
 }
 
-func (l *left) Left() []adminpages.Left {
-	list, _ := l.list.Load().([]adminpages.Left)
+func (l *left) List() []adminpages.Leftover {
+	list, _ := l.list.Load().([]adminpages.Leftover)
 	return list
 }
 
 func (l *left) Done() error {
-	l.list.Store([]adminpages.Left(nil))
+	l.list.Store([]adminpages.Leftover(nil))
 	return nil
 }
 
 // A replacement station shows what it is waiting for, and then shows users with write access
 // the leftover commands and their reasons.
-func TestWhatIsLeftIsShownUntilSeen(t *testing.T) {
+func TestLeftoversAreShownUntilDismissed(t *testing.T) {
 	l := &left{}
 	var stopped atomic.Value
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Left = l
+		o.Leftovers = l
 		o.Status = func() pagekit.Status {
 			s := w.Status()
-			s.Left = len(l.Left())
+			s.Left = len(l.List())
 			if s.Stopped, _ = stopped.Load().(string); s.Stopped != "" {
 				s.Line = pagekit.LineStopped
 			}
@@ -54,7 +54,7 @@ func TestWhatIsLeftIsShownUntilSeen(t *testing.T) {
 	b.Get("/trang-thai").Is(http.StatusOK).Has("Trạm đang nhận lại những gì máy cũ đã gửi", "đang nhận lại từ tỉnh")
 	stopped.Store("")
 
-	l.list.Store([]adminpages.Left{
+	l.list.Store([]adminpages.Leftover{
 		{At: time.Date(2027, 3, 2, 3, 0, 0, 0, time.UTC), Actor: 2, Entry: population.Death{Person: ids[1], Date: pagetest.Day(2027, 3, 1)}, Why: []rules.Finding{{Rule: "P07", Hard: true}}},
 		{Actor: 1, Unsure: true, Entry: population.UserCreated{Number: 9, Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer}},
 		{Actor: 2, Imported: true, File: "ho.csv", Area: 4, Entry: population.HouseholdOpened{Number: population.HouseholdNumber{Number: 241}, Members: []population.Member{

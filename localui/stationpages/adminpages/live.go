@@ -11,9 +11,9 @@ import (
 
 // Intervals and timeouts of the websocket that updates the sync status.
 const (
-	livePing  = 30 * time.Second
-	liveWrite = 10 * time.Second
-	liveLast  = time.Hour // then the page reconnects with its current session
+	livePing   = 30 * time.Second
+	liveWrite  = 10 * time.Second
+	liveMaxAge = time.Hour // then the page reconnects with its current session
 )
 
 // live serves a websocket that sends the sync status whenever it changes. Messages hold only
@@ -47,7 +47,7 @@ func (s *Pages) live(w http.ResponseWriter, r *http.Request) {
 func (s *Pages) push(conn *websocket.Conn, w localui.Words, token string, gone <-chan struct{}, stop <-chan struct{}) {
 	ping := time.NewTicker(livePing)
 	defer ping.Stop()
-	end := time.NewTimer(liveLast)
+	end := time.NewTimer(liveMaxAge)
 	defer end.Stop()
 	var last liveState
 	for {

@@ -14,10 +14,10 @@ import (
 )
 
 // rolesMaintenance lists the roles that may maintain the machine.
-var rolesCare = []population.Role{population.RoleHead, population.RoleTechnician}
+var rolesMaintenance = []population.Role{population.RoleHead, population.RoleTechnician}
 
 // maintenanceBody is the data of the maintenance page.
-type careBody struct {
+type maintenanceBody struct {
 	Checks    []localui.Check
 	Warnings  []WarningLine
 	Addresses []string
@@ -61,9 +61,9 @@ type updateView struct {
 	Back  bool
 }
 
-func (s *Pages) carePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b := careBody{Done: doneText(v, r.URL.Query().Get("xong"))}
-	return s.careShow(w, r, v, http.StatusOK, b)
+func (s *Pages) maintenancePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	b := maintenanceBody{Done: doneText(v, r.URL.Query().Get("xong"))}
+	return s.maintenanceShow(w, r, v, http.StatusOK, b)
 }
 
 func doneText(v *localui.Visit, what string) string {
@@ -74,9 +74,9 @@ func doneText(v *localui.Visit, what string) string {
 	return ""
 }
 
-func (s *Pages) careShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b careBody) error {
-	c := s.Care
-	quarantined, pending, err := s.unread(r)
+func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b maintenanceBody) error {
+	c := s.Maintenance
+	quarantined, pending, err := s.countUnapplied(r)
 	if err != nil {
 		return err
 	}
@@ -95,13 +95,13 @@ func (s *Pages) careShow(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if s.FinalizeState() != pagekit.FinalizeDone {
 		b.Finalize = s.LevelNote(v.Words)
 	}
-	b.Moved = c.Moved != nil && c.MoveMeant != nil && c.Moved()
+	b.Moved = c.Moved != nil && c.ConfirmMove != nil && c.Moved()
 	b.Diagnosis, b.Machine = c.Diagnosis != nil, c.Machine != nil
 	return s.Show(w, v, status, "care", v.Text("care.title"), b)
 }
 
 // Warnings returns the machine's warnings in the user's language.
-func Warnings(w localui.Words, c Care) []WarningLine {
+func Warnings(w localui.Words, c Maintenance) []WarningLine {
 	var out []WarningLine
 	if c.Warnings != nil {
 		for _, x := range c.Warnings() {
@@ -129,7 +129,7 @@ func Backups(w localui.Words, st BackupStatus, now time.Time) *BackupView {
 		switch {
 		case p.At.IsZero():
 			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.never")
-		case !p.Proven:
+		case !p.Verified:
 			l.Class, l.Sign, l.Text = "bad", "✕", w.Text("backup.bad")
 		case p.Problem == "incomplete":
 			l.Class, l.Sign, l.Text = "warn", "⚠", w.Text("backup.incomplete")
@@ -143,13 +143,13 @@ func Backups(w localui.Words, st BackupStatus, now time.Time) *BackupView {
 	return b
 }
 
-func updates(w localui.Words, c Care) *updateView {
+func updates(w localui.Words, c Maintenance) *updateView {
 	u := c.Updates()
 	v := &updateView{UpdateStatus: u, Short: u.Build[:min(12, len(u.Build))], Left: u.Why.In(w.Lang)}
 	idle := u.Stage == ""
 	v.Check = c.UpdateCheck != nil && idle && !u.Development
 	v.Apply = c.UpdateApply != nil && idle && u.Offered != ""
-	v.Back = c.UpdateBack != nil && idle && u.Previous != ""
+	v.Back = c.UpdateRollback != nil && idle && u.Previous != ""
 	if !idle {
 		v.Stage = w.Text("update.stage."+u.Stage, "percent", strconv.Itoa(u.Percent))
 	}
@@ -157,19 +157,19 @@ func updates(w localui.Words, c Care) *updateView {
 }
 
 func (s *Pages) backupNow(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-	if s.Care.BackupNow == nil {
+	if s.Maintenance.BackupNow == nil {
 		return localui.ErrNotFound
 	}
-	s.Care.BackupNow()
+	s.Maintenance.BackupNow()
 	http.Redirect(w, r, "/ky-thuat?xong=sao-luu", http.StatusSeeOther)
 	return nil
 }
 
-func (s *Pages) moveMeant(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-	if s.Care.MoveMeant == nil {
+func (s *Pages) confirmMove(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	if s.Maintenance.ConfirmMove == nil {
 		return localui.ErrNotFound
 	}
-	if err := s.Care.MoveMeant(); err != nil {
+	if err := s.Maintenance.ConfirmMove(); err != nil {
 		return err
 	}
 	http.Redirect(w, r, "/ky-thuat?xong=may-nay", http.StatusSeeOther)
@@ -180,15 +180,15 @@ func (s *Pages) moveMeant(w http.ResponseWriter, r *http.Request, _ *localui.Vis
 // the reason and nothing has changed.
 func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	do := map[string]func() error{}
-	c := s.Care
+	c := s.Maintenance
 	if c.UpdateCheck != nil {
 		do["kiem-tra"] = func() error { return c.UpdateCheck(r.Context()) }
 	}
 	if c.UpdateApply != nil {
 		do["ap-dung"] = func() error { return c.UpdateApply(r.Context()) }
 	}
-	if c.UpdateBack != nil {
-		do["quay-lai"] = func() error { return c.UpdateBack(r.Context()) }
+	if c.UpdateRollback != nil {
+		do["quay-lai"] = func() error { return c.UpdateRollback(r.Context()) }
 	}
 	what := r.PostForm.Get("viec")
 	fn := do[what]
@@ -197,14 +197,14 @@ func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	if err := fn(); err != nil {
 		s.Log.Warn("localui: update", "what", what, "error", err)
-		return s.careShow(w, r, v, http.StatusUnprocessableEntity, careBody{Error: v.Text("update.refused") + " " + sentence(v.Words, err)})
+		return s.maintenanceShow(w, r, v, http.StatusUnprocessableEntity, maintenanceBody{Error: v.Text("update.refused") + " " + userMessage(v.Words, err)})
 	}
 	http.Redirect(w, r, "/ky-thuat?xong="+what, http.StatusSeeOther)
 	return nil
 }
 
 // userMessage returns the user-facing text of an i18n.Error, and a generic message for any other error.
-func sentence(w localui.Words, err error) string {
+func userMessage(w localui.Words, err error) string {
 	var r *i18n.Error
 	if errors.As(err, &r) {
 		return r.In(w.Lang)
@@ -215,13 +215,13 @@ func sentence(w localui.Words, err error) string {
 // diagnosis streams the diagnostics archive, a few hundred kilobytes. An error after the first
 // byte leaves a visibly invalid zip file.
 func (s *Pages) diagnosis(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Care.Diagnosis == nil {
+	if s.Maintenance.Diagnosis == nil {
 		return localui.ErrNotFound
 	}
 	name := "tramxa-" + strconv.Itoa(int(s.Status().Station)) + "-" + s.Status().Now.UTC().Format("20060102-1504") + ".zip"
 	w.Header().Set("Content-Type", "application/zip")
 	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
-	return s.Care.Diagnosis(r.Context(), w)
+	return s.Maintenance.Diagnosis(r.Context(), w)
 }
 
 // machineBody is the data of the machine health page.
@@ -232,10 +232,10 @@ type machineBody struct {
 }
 
 func (s *Pages) machinePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Care.Machine == nil {
+	if s.Maintenance.Machine == nil {
 		return localui.ErrNotFound
 	}
-	sections, _ := v.Sections(s.Care.Machine(r.Context()))
-	b := machineBody{Sections: sections, Warnings: Warnings(v.Words, s.Care), At: s.Status().Now.In(clock.Country).Format("15:04 02/01/2006")}
+	sections, _ := v.Sections(s.Maintenance.Machine(r.Context()))
+	b := machineBody{Sections: sections, Warnings: Warnings(v.Words, s.Maintenance), At: s.Status().Now.In(clock.Country).Format("15:04 02/01/2006")}
 	return s.Show(w, v, http.StatusOK, "machine", v.Text("machine.title"), b)
 }

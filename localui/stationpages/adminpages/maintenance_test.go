@@ -10,9 +10,9 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-func TestTechnicianLooksAfterTheMachine(t *testing.T) {
+func TestMaintenancePage(t *testing.T) {
 	var asked []string
-	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) { o.Care = w.FakeCare(&asked) }).WithUsers()
+	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) { o.Maintenance = w.FakeMaintenance(&asked) }).WithUsers()
 	tech := w.Login("tho")
 	tech.Get("/ky-thuat").Is(http.StatusOK).Has("Ổ đĩa sắp hỏng", "còn 700 MB", "31 MB", "USB KINGSTON", "đã 6 ngày", "không đạt kiểm tra",
 		"1.4.0", "abc1234", "Cập nhật lên 1.5.0", "Quay về 1.3.0", "không trả lời trong 45 giây", "thay USB hoặc ổ đĩa này", "https://192.168.1.10:8443", "AB CD EF 01")
@@ -38,7 +38,7 @@ func TestTechnicianLooksAfterTheMachine(t *testing.T) {
 
 // While a restart is pending, the page shows the reason and the longest wait, and offers no
 // update actions.
-func TestARestartThatWaitsIsSaid(t *testing.T) {
+func TestPendingRestartIsShown(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.Server.Config.Handler = w.Updating("waiting")
 	tech := w.Login("tho")
@@ -56,7 +56,7 @@ func TestARestartThatWaitsIsSaid(t *testing.T) {
 }
 
 // The maintenance page works with a zero Maintenance.
-func TestCareIsNotNeeded(t *testing.T) {
+func TestMaintenanceIsOptional(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	tech := w.Login("tho")
 	tech.Get("/ky-thuat").Is(http.StatusOK).Has("Nhật ký")

@@ -14,7 +14,7 @@ import (
 // Maintenance holds the functions with which the pages inspect and manage the machine, its
 // backups and its updates. Any function may be nil, which hides its section. None returns
 // personal data.
-type Care struct {
+type Maintenance struct {
 	// Inventory tracks damaged stored items. If it is set, RepairItems must restore them from
 	// the backups.
 	Inventory   *inventory.Inventory
@@ -25,8 +25,8 @@ type Care struct {
 	Machine func(ctx context.Context) []localui.Section
 	// Moved reports whether the book was on another machine before. ConfirmMove confirms that
 	// the move was intended and clears the warning.
-	Moved     func() bool
-	MoveMeant func() error
+	Moved       func() bool
+	ConfirmMove func() error
 	// Addresses returns the URLs at which other machines reach these pages, and the fingerprint
 	// of the TLS certificate.
 	Addresses func() (urls []string, print string)
@@ -34,10 +34,10 @@ type Care struct {
 	Backups   func() BackupStatus
 	BackupNow func() // starts a backup unless one is running
 
-	Updates     func() UpdateStatus
-	UpdateCheck func(ctx context.Context) error // looks for a release on USB drives and at the hub
-	UpdateApply func(ctx context.Context) error // installs the offered release and restarts the station
-	UpdateBack  func(ctx context.Context) error // rolls back to the previous version
+	Updates        func() UpdateStatus
+	UpdateCheck    func(ctx context.Context) error // looks for a release on USB drives and at the hub
+	UpdateApply    func(ctx context.Context) error // installs the offered release and restarts the station
+	UpdateRollback func(ctx context.Context) error // rolls back to the previous version
 
 	// FinalizeState reports which condition blocks the newest data level. Finalize takes a
 	// verified backup, gives up rollback and raises the level.
@@ -63,12 +63,12 @@ type BackupStatus struct {
 
 // BackupPlace describes the newest backup in one location.
 type BackupPlace struct {
-	Name    string // display name, such as a USB drive's label; "" for this disk
-	At      time.Time
-	Bytes   int64
-	Proven  bool   // verified by restoring and comparing
-	Problem string // why the last run left no good backup: "", no_room, damaged, read_only, gone, unproven, incomplete, failed
-	Other   bool   // on a different disk from the book
+	Name     string // display name, such as a USB drive's label; "" for this disk
+	At       time.Time
+	Bytes    int64
+	Verified bool   // verified by restoring and comparing
+	Problem  string // why the last run left no good backup: "", no_room, damaged, read_only, gone, unproven, incomplete, failed
+	Other    bool   // on a different disk from the book
 }
 
 // UpdateStatus describes the running version and the available update and rollback.

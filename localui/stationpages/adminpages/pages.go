@@ -20,13 +20,13 @@ func init() { localui.Register(files) }
 type Pages struct {
 	*pagekit.Station
 	TerritoryPages *territorypages.Pages
-	Care           Care
+	Maintenance    Maintenance
 	Clock          *Clock
 	Courier        Courier
 	Files          Files
-	Left           Leftovers
-	Province       Province
-	PhonePost      *phonesync.Post // closes the phones of disabled users; may be nil
+	Leftovers      Leftovers
+	Enrollment     Enrollment
+	PhonePost      *phonesync.Syncer // closes the phones of disabled users; may be nil
 	Changed        func() <-chan struct{}
 	SyncNow        func()
 	SetMetered     func(metered bool) error
@@ -44,22 +44,22 @@ func (s *Pages) Routes() {
 	s.Handle("POST "+pagekit.PasswordPath, nil, s.passwordPost)
 	s.Mux.HandleFunc("GET /live", s.live)
 	s.Handle("GET /trang-thai", nil, s.syncPage)
-	s.Handle("POST /trang-thai/giay-moi", rolesLine, s.joinPost)
-	s.Handle("POST "+filesAt, rolesLine, s.filesPost)
+	s.Handle("POST /trang-thai/giay-moi", rolesOperate, s.joinPost)
+	s.Handle("POST "+filesPath, rolesOperate, s.filesPost)
 	s.Handle("POST /trang-thai/gui", nil, s.syncNow)
-	s.Handle("POST /trang-thai/duong-truyen", rolesLine, s.meteredPost)
+	s.Handle("POST /trang-thai/duong-truyen", rolesOperate, s.meteredPost)
 	s.courierRoutes()
 	s.leftRoutes()
 
 	s.damagedRoutes()
-	s.Handle("GET /ky-thuat", rolesCare, s.carePage)
-	s.Handle("POST /ky-thuat/sao-luu", rolesCare, s.backupNow)
-	s.Handle("POST /ky-thuat/cap-nhat", rolesCare, s.updatePost)
+	s.Handle("GET /ky-thuat", rolesMaintenance, s.maintenancePage)
+	s.Handle("POST /ky-thuat/sao-luu", rolesMaintenance, s.backupNow)
+	s.Handle("POST /ky-thuat/cap-nhat", rolesMaintenance, s.updatePost)
 	s.Handle("GET "+pagekit.FinalizePath, nil, s.finalizePage)
-	s.Handle("POST "+pagekit.FinalizePath, rolesCare, s.finalizePost)
-	s.Handle("POST /ky-thuat/may-nay", rolesCare, s.moveMeant)
-	s.Handle("GET /ky-thuat/chan-doan.zip", rolesCare, s.diagnosis)
-	s.Handle("GET /ky-thuat/may", rolesCare, s.machinePage)
+	s.Handle("POST "+pagekit.FinalizePath, rolesMaintenance, s.finalizePost)
+	s.Handle("POST /ky-thuat/may-nay", rolesMaintenance, s.confirmMove)
+	s.Handle("GET /ky-thuat/chan-doan.zip", rolesMaintenance, s.diagnosis)
+	s.Handle("GET /ky-thuat/may", rolesMaintenance, s.machinePage)
 
 	s.clockRoutes()
 	s.caseRoutes()

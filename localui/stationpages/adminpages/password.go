@@ -30,18 +30,18 @@ func (s *Pages) passwordPost(w http.ResponseWriter, r *http.Request, v *localui.
 
 // changeOwnPassword checks the field "old", sets the field "password" and ends the user's sessions.
 func (s *Pages) changeOwnPassword(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if s.Entered { // users do not know the passwords of the practice commune
+	if s.InPractice { // users do not know the passwords of the practice commune
 		return localui.ErrForbidden
 	}
 	password := r.PostForm.Get("password")
-	if fault := v.PasswordFault(password, v.User.Login, v.User.Name); fault != "" {
+	if fault := v.PasswordError(password, v.User.Login, v.User.Name); fault != "" {
 		return s.passwordShow(w, v, http.StatusUnprocessableEntity, fault)
 	}
-	err := s.Auth.ChangePassword(r.Context(), v.Session.Login, r.PostForm.Get("old"), password, localui.From(r))
+	err := s.Auth.ChangePassword(r.Context(), v.Session.Login, r.PostForm.Get("old"), password, localui.ClientIP(r))
 	if locked, ok := errors.AsType[*auth.LockedError](err); ok {
 		return s.passwordShow(w, v, http.StatusTooManyRequests, v.Text("login.locked", "minutes", int(locked.Wait.Minutes())+1))
 	}
-	if errors.Is(err, auth.ErrWrong) {
+	if errors.Is(err, auth.ErrBadCredentials) {
 		return s.passwordShow(w, v, http.StatusUnprocessableEntity, v.Text("staff.no.password"))
 	}
 	if err == nil {

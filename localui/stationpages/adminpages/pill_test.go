@@ -9,7 +9,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-func TestPillSaysWhereTheDataIs(t *testing.T) {
+func TestPillShowsSyncStatus(t *testing.T) {
 	all, err := localui.LoadLocales()
 	if err != nil {
 		t.Fatal(err)

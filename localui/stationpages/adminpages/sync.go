@@ -38,9 +38,9 @@ func (s *Pages) syncPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 
 func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, refused string) error {
 	st := s.Status()
-	b := syncBody{Status: st, Now: liveOf(v.Words, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(rolesLine, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
+	b := syncBody{Status: st, Now: liveOf(v.Words, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(rolesOperate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
 		Technical: v.User.Role == population.RoleTechnician || v.User.Role == population.RoleHead}
-	quarantined, pending, err := s.unread(r)
+	quarantined, pending, err := s.countUnapplied(r)
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visi
 }
 
 // countUnapplied counts the quarantined and pending records, which the book could not apply.
-func (s *Pages) unread(r *http.Request) (quarantined, pending int, err error) {
+func (s *Pages) countUnapplied(r *http.Request) (quarantined, pending int, err error) {
 	err = s.View(r.Context(), func(book *register.View) error {
 		quarantined, pending = book.Quarantined()
 		return nil
@@ -74,7 +74,7 @@ type liveState struct {
 }
 
 func liveOf(w localui.Words, st pagekit.Status) liveState {
-	l := liveState{Pill: Pill(w, st), Here: w.Num(st.Head), Waiting: w.Num(st.Unsent()), Way: LineText(w, st), There: w.Num(st.Acked),
+	l := liveState{Pill: Pill(w, st), Here: w.Num(st.Head), Waiting: w.Num(st.Unsent()), Way: ConnectionText(w, st), There: w.Num(st.Acked),
 		Got: w.Text("sync.never"), Ask: w.Text("sync.now"), All: st.Unsent() == 0}
 	if st.Stopped == pagekit.StoppedForgotten {
 		l.Got = w.Text("sync.resend")
@@ -88,13 +88,13 @@ func liveOf(w localui.Words, st pagekit.Status) liveState {
 }
 
 // ConnectionText describes the state of the connection to the hub and when unsent records will be sent.
-func LineText(w localui.Words, st pagekit.Status) string {
+func ConnectionText(w localui.Words, st pagekit.Status) string {
 	soon, waits := st.Leaves.Sub(st.Now) < 2*time.Minute, st.Unsent() > 0
 	switch {
 	case st.Line == pagekit.LineStopped && st.Stopped != "":
 		return w.Text("line." + st.Stopped)
 	case st.Line == pagekit.LineSending && st.Takes > 0:
-		return w.Text("line.sending_left", "left", leftText(w, st.Takes))
+		return w.Text("line.sending_left", "left", remainingText(w, st.Takes))
 	case st.Line == pagekit.LineNone, st.Line == pagekit.LineStopped, st.Line == pagekit.LineSending, st.Line == pagekit.LineWaiting:
 		return w.Text("line." + localui.First(st.Line, "none"))
 	case waits && st.Leaves.IsZero():
@@ -112,7 +112,7 @@ func LineText(w localui.Words, st pagekit.Status) string {
 }
 
 // remainingText formats a remaining duration, rounded to ten seconds or to minutes.
-func leftText(w localui.Words, d time.Duration) string {
+func remainingText(w localui.Words, d time.Duration) string {
 	if d < 90*time.Second {
 		return w.Text("left.seconds", "n", 10*(int(d/(10*time.Second))+1))
 	}
@@ -120,7 +120,7 @@ func leftText(w localui.Words, d time.Duration) string {
 }
 
 // rolesOperate lists the roles that may change the connection settings and the clock, and repair files.
-var rolesLine = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleTechnician}
+var rolesOperate = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleTechnician}
 
 // meteredPost sets whether the connection is metered. The setting applies immediately.
 func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

@@ -18,7 +18,7 @@ import (
 
 // The pages show when unsent records will be sent and how long that takes, and let users mark
 // the connection as metered.
-func TestThePagesSayWhatTheLineDoes(t *testing.T) {
+func TestPagesShowConnectionState(t *testing.T) {
 	var line atomic.Pointer[pagekit.Status] // also read by background goroutines
 	var metered, fixed atomic.Bool
 	line.Store(new(pagekit.Status))

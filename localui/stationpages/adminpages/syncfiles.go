@@ -29,7 +29,7 @@ type FileStatus struct {
 }
 
 const (
-	filesAt = "/trang-thai/tep"
+	filesPath = "/trang-thai/tep"
 	// maxFileLines bounds the list after an upgrade, when every file is unsent.
 	maxFileLines = 30
 )

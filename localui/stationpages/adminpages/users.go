@@ -54,7 +54,7 @@ func (s *Pages) usersShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	accounts := s.Auth.Logins()
 	err = s.View(r.Context(), func(book *register.View) error {
 		m := book.Territory()
-		if b.For = territorypages.PaperOnly(m, r.Form.Get("ctv")); b.For.Number != 0 {
+		if b.For = territorypages.WithoutLogin(m, r.Form.Get("ctv")); b.For.Number != 0 {
 			b.New.Name, b.Roles = cmp.Or(b.New.Name, b.For.Name), roleOptions(v.Words, "1")
 		}
 		b.Areas = territorypages.AreaOptions(v.Words, book, b.For.Number, append(m.AreasOf(b.For.Number), readAreas(r)...))
@@ -99,7 +99,7 @@ func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	if !ok {
 		return localui.ErrBadInput
 	}
-	b.Error = v.PasswordFault(f.Get("password"), b.New.Login, b.New.Name)
+	b.Error = v.PasswordError(f.Get("password"), b.New.Login, b.New.Name)
 	if b.Error != "" {
 		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, b)
 	}
@@ -170,7 +170,7 @@ func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.
 	if err != nil {
 		return localui.ErrBadInput
 	}
-	if uint32(number) == v.User.Number && !s.Entered {
+	if uint32(number) == v.User.Number && !s.InPractice {
 		return s.changeOwnPassword(w, r, v)
 	}
 	var login, name string
@@ -186,7 +186,7 @@ func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.
 	if login == "" {
 		return localui.ErrNotFound
 	}
-	if fault := v.PasswordFault(r.PostForm.Get("password"), login, name); fault != "" {
+	if fault := v.PasswordError(r.PostForm.Get("password"), login, name); fault != "" {
 		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, usersBody{Error: fault})
 	}
 	if err := s.Auth.Set(r.Context(), uint32(number), login, r.PostForm.Get("password")); err != nil {

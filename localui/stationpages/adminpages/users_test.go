@@ -10,7 +10,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-func TestUsersAreMadeChangedAndLockedOut(t *testing.T) {
+func TestCreateChangeAndDisableUser(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	head := w.Login("huong")
 	f := head.Get("/nguoi-dung").Is(http.StatusOK).Hidden()

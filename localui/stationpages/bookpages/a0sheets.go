@@ -32,7 +32,7 @@ type A0Options struct {
 
 	Today    population.Date                  // required
 	Place    string                           // as stationpages.Options.Place
-	Mark     func(seq uint64) (string, error) // returns the journal's head code; if nil, none is printed
+	HeadCode func(seq uint64) (string, error) // returns the journal's head code; if nil, none is printed
 	Progress func(done, total int)            // counts households; may be nil
 }
 
@@ -42,12 +42,12 @@ var ErrNoSheets = errors.New("no household matches the options")
 // WriteA0 writes the selected sheets as a PDF and returns their number. Personal numbers are
 // not masked, so the caller must record the access in the access log.
 func WriteA0(ctx context.Context, w io.Writer, book *register.View, o A0Options) (sheets int, err error) {
-	all, err := printout.PaperLocales()
+	all, err := printout.Locales()
 	if err != nil {
 		return 0, err
 	}
 	s := a0Source{A0Options: o, Words: localui.Words{Locale: all["vi"], Lang: "vi"}, book: book, first: a0.FirstYear(int(o.Today.Year))}
-	if s.known, err = writtenSince(book, o.Since); err != nil {
+	if s.known, err = changesSince(book, o.Since); err != nil {
 		return 0, err
 	}
 	homes := s.homes()
@@ -61,7 +61,7 @@ func WriteA0(ctx context.Context, w io.Writer, book *register.View, o A0Options)
 	if err != nil {
 		return 0, err
 	}
-	out := a0.New(w, a0.Options{Year: int(o.Today.Year), Foot: foot, Since: o.Since.Vi()})
+	out := a0.New(w, a0.Options{Year: int(o.Today.Year), Footer: foot, Since: o.Since.Vi()})
 	for range o.Blank {
 		if err := out.Add(a0.Household{Place: s.blankPlace()}); err != nil {
 			return out.Sheets(), err
@@ -95,7 +95,7 @@ type a0Source struct {
 	A0Options
 	localui.Words
 	book   *register.View
-	known  written
+	known  changeSet
 	first  int              // first year of the paper book
 	area   *population.Area // the area looked up last
 	sheets map[uint32]uint8 // highest sheet of each household number in area
@@ -103,10 +103,10 @@ type a0Source struct {
 
 func (s *a0Source) foot() (string, error) {
 	foot := "In ngày " + s.Today.Vi()
-	if s.Mark == nil {
+	if s.HeadCode == nil {
 		return foot, nil
 	}
-	code, err := s.Mark(uint64(s.book.Applied()))
+	code, err := s.HeadCode(uint64(s.book.Applied()))
 	return foot + " · Mã sổ " + code, err
 }
 
@@ -145,13 +145,13 @@ func (s *a0Source) homes() (out []*population.Household) {
 }
 
 // commune returns the commune name printed on the sheets.
-func (s *a0Source) commune() string { return cmp.Or(localui.UnitOf(s.Place), s.Place) }
+func (s *a0Source) commune() string { return cmp.Or(localui.UnitName(s.Place), s.Place) }
 
 func (s *a0Source) blankPlace() a0.Place {
 	if s.Scope.Area != 0 {
 		return s.place(s.Scope.Area)
 	}
-	return a0.Place{Commune: s.commune(), Hamlet: s.Scope.Named(s.book, territory.Now).Hamlet}
+	return a0.Place{Commune: s.commune(), Hamlet: s.Scope.Resolve(s.book, territory.Now).Hamlet}
 }
 
 // place returns the sheet heading for an area and loads s.sheets for it.
@@ -176,8 +176,8 @@ func (s *a0Source) place(area population.ID) a0.Place {
 
 // household returns the content of one household's sheets.
 func (s *a0Source) household(h *population.Household) a0.Household {
-	out := a0.Household{Place: s.place(h.Area), Number: h.Number, Address: h.Address, Closed: h.Closed, Old: review.OldNumber(s.book, h.ID).String()}
-	out.Taken = s.sheets[h.Number.Number]
+	out := a0.Household{Place: s.place(h.Area), Number: h.Number, Address: h.Address, Closed: h.Closed, OldNumber: review.OldNumber(s.book, h.ID).String()}
+	out.LastUsedSheet = s.sheets[h.Number.Number]
 	lines, people := s.lines(h.ID)
 	out.People = lines
 	for _, p := range people {
@@ -237,7 +237,7 @@ func (s *a0Source) inPartTwo(p *population.Person) bool {
 }
 
 // changes returns the entries of part III in journal order.
-func (s *a0Source) changes(id population.ID, people []*population.Person) []population.Located {
+func (s *a0Source) changes(id population.ID, people []*population.Person) []population.LiveEntry {
 	list := s.book.Live(population.Ref{Type: population.TypeHousehold, ID: id})
 	for _, p := range people {
 		for _, l := range s.book.Live(population.Ref{Type: population.TypePerson, ID: p.ID}) {
@@ -247,12 +247,12 @@ func (s *a0Source) changes(id population.ID, people []*population.Person) []popu
 		}
 	}
 	begin := population.PeriodOf(population.Date{Year: uint16(s.first), Month: 1})
-	list = slices.DeleteFunc(list, func(l population.Located) bool {
+	list = slices.DeleteFunc(list, func(l population.LiveEntry) bool {
 		k := l.Entry.Kind()
-		return k == population.KindHouseholdOpened || k == population.KindPersonRegistered || l.Entry.Counted() < begin || review.Wrote(s.book, l)
+		return k == population.KindHouseholdOpened || k == population.KindPersonRegistered || l.Entry.Counted() < begin || review.IsReviewEntry(s.book, l)
 	})
-	slices.SortFunc(list, func(a, b population.Located) int { return cmp.Compare(a.Seq, b.Seq) })
-	return slices.CompactFunc(list, func(a, b population.Located) bool { return a.Seq == b.Seq })
+	slices.SortFunc(list, func(a, b population.LiveEntry) int { return cmp.Compare(a.Seq, b.Seq) })
+	return slices.CompactFunc(list, func(a, b population.LiveEntry) bool { return a.Seq == b.Seq })
 }
 
 func (s *a0Source) birth(seq uint64, e population.Birth) a0.Birth {
@@ -266,9 +266,9 @@ func (s *a0Source) birth(seq uint64, e population.Birth) a0.Birth {
 	return b
 }
 
-func (s *a0Source) change(l population.Located) a0.Change {
+func (s *a0Source) change(l population.LiveEntry) a0.Change {
 	var names []string
-	for _, id := range population.About(l.Entry) {
+	for _, id := range population.Subjects(l.Entry) {
 		if p := s.book.Person(id); p != nil {
 			names = append(names, p.Name)
 		}

@@ -24,7 +24,7 @@ func a0(w *pagetest.Station, o bookpages.A0Options) (pdf []byte, sheets int, err
 }
 
 // WriteA0 prints exactly the selected households.
-func TestA0SheetsOfTheBook(t *testing.T) {
+func TestWriteA0Selection(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	home, other := w.AddTwoHouseholds()
 	for _, c := range []struct {
@@ -54,7 +54,7 @@ func TestA0SheetsOfTheBook(t *testing.T) {
 		t.Skip("skipped: no pdftotext here to read the sheets")
 	}
 	mark := func(seq uint64) (string, error) { return "77-7KQ2MA3X", nil }
-	pdf, _, err := a0(w, bookpages.A0Options{Household: home, Since: pagetest.Day(2027, 3, 25), Mark: mark})
+	pdf, _, err := a0(w, bookpages.A0Options{Household: home, Since: pagetest.Day(2027, 3, 25), HeadCode: mark})
 	if err != nil {
 		t.Fatal(err)
 	}

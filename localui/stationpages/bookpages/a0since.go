@@ -8,7 +8,7 @@ import (
 )
 
 // changeSet holds the records written since a date and the entities that they changed.
-type written struct {
+type changeSet struct {
 	seqs map[uint64]bool
 	refs map[population.Ref]bool
 }
@@ -16,8 +16,8 @@ type written struct {
 // changesSince scans the journal backward to the last record that was certainly written before
 // day. The zero day yields an empty set. Records written under an untrusted clock count as new,
 // because an extra sheet is better than a missed change.
-func writtenSince(book *register.View, day population.Date) (written, error) {
-	w := written{make(map[uint64]bool), make(map[population.Ref]bool)}
+func changesSince(book *register.View, day population.Date) (changeSet, error) {
+	w := changeSet{make(map[uint64]bool), make(map[population.Ref]bool)}
 	if day.IsZero() {
 		return w, nil
 	}
@@ -34,18 +34,18 @@ func writtenSince(book *register.View, day population.Date) (written, error) {
 }
 
 // add adds a record and the records that it amends or annuls.
-func (w written) add(book *register.View, seq uint64) error {
+func (w changeSet) add(book *register.View, seq uint64) error {
 	if w.seqs[seq] {
 		return nil
 	}
 	if e, _ := book.Entry(seq); e == nil {
 		return book.Err() // an unsupported record changes nothing
 	}
-	past, err := book.Past(seq)
+	past, err := book.HistoryEntry(seq)
 	if err != nil {
 		return err
 	}
-	if review.SaysRight(past.Entry) {
+	if review.IsConfirmation(past.Entry) {
 		return nil
 	}
 	w.seqs[seq] = true
@@ -66,12 +66,12 @@ func (w written) add(book *register.View, seq uint64) error {
 	return nil
 }
 
-func (w written) of(t population.EntityType, id population.ID) bool {
+func (w changeSet) of(t population.EntityType, id population.ID) bool {
 	return w.refs[population.Ref{Type: t, ID: id}]
 }
 
 // homes returns the households whose sheets are affected by the changes.
-func (w written) homes(book *register.View) map[population.ID]bool {
+func (w changeSet) homes(book *register.View) map[population.ID]bool {
 	out := make(map[population.ID]bool)
 	for r := range w.refs {
 		switch r.Type {

@@ -40,7 +40,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		if !pagekit.MayWrite(v.User) {
 			return localui.ErrForbidden
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0); err != nil {
 			return err
 		}
 	}
@@ -48,9 +48,9 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	page = min(max(page, 0), 10000)
 	counts := make(map[population.Kind]int)
 	err = s.View(r.Context(), func(book *register.View) error {
-		var list []population.Located
-		err := book.EntriesOfPeriod(o.From, func(l population.Located) bool {
-			if review.Wrote(book, l) {
+		var list []population.LiveEntry
+		err := book.EntriesOfPeriod(o.From, func(l population.LiveEntry) bool {
+			if review.IsReviewEntry(book, l) {
 				return true
 			}
 			health := population.GroupOf(l.Entry) == population.Health
@@ -67,7 +67,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 			return err
 		}
 		slices.Reverse(list)
-		list = pagekit.OnePerAct(book, list)
+		list = pagekit.OnePerCommand(book, list)
 		b.Total = len(list)
 		from := min(page*entriesPerPage, len(list))
 		to := min(from+entriesPerPage, len(list))
@@ -77,7 +77,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 			}
 		}
 		for _, l := range list[from:to] {
-			line, err := pagekit.DescribeAct(v.Words, book, l.Seq)
+			line, err := pagekit.DescribeCommand(v.Words, book, l.Seq)
 			if err != nil {
 				return err
 			}

@@ -33,7 +33,7 @@ func (s *Pages) writeRegister(r *http.Request, v *localui.Visit, out tablewriter
 		return err
 	})
 	if err == nil && health {
-		err = s.LogAccess(r.Context(), v, pagekit.LookHealth, 0)
+		err = s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0)
 	}
 	return "so-a0-" + s.Status().Today.String(), err
 }

@@ -16,10 +16,10 @@ import (
 )
 
 // Access is an access log entry about a person's data.
-type Seen struct {
+type Access struct {
 	At    time.Time
 	Actor uint32 // 0 for a technician at the command line
-	Look  string // one of the pagekit.Access… constants, optionally followed by a colon and details
+	Kind  string // one of the pagekit.Access… constants, optionally followed by a colon and details
 }
 
 // extractBody is the data of the extract given to a person on request: the person's data in the
@@ -27,13 +27,13 @@ type Seen struct {
 type extractBody struct {
 	personBody
 	OfHealth []healthLine
-	Seen     []seenLine
+	Seen     []accessLine
 	Printed  string
 }
 
 type healthLine struct{ When, Kind, Text string }
 
-type seenLine struct{ At, Who, What string }
+type accessLine struct{ At, Who, What string }
 
 func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	id, err := population.ParseID(r.PathValue("id"))
@@ -47,15 +47,15 @@ func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		if p == nil || !p.Exists() {
 			return localui.ErrNotFound
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.LookPrint, id); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessPrint, id); err != nil {
 			return err
 		}
-		if b.personBody, err = s.portrait(book, v, p); err != nil {
+		if b.personBody, err = s.personData(book, v, p); err != nil {
 			return err
 		}
 		for _, l := range append(timeline.Live(book, population.TypeHealth, id), timeline.Live(book, population.TypeChildren, id)...) {
 			if len(b.OfHealth) == 0 {
-				if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, id); err != nil {
+				if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, id); err != nil {
 					return err
 				}
 			}
@@ -72,28 +72,28 @@ func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	if err != nil {
 		return err
 	}
-	if b.Seen, err = s.seen(r.Context(), v.Words, of, names); err != nil {
+	if b.Seen, err = s.accessLines(r.Context(), v.Words, of, names); err != nil {
 		return err
 	}
 	return s.Show(w, v, http.StatusOK, "extract", v.Text("extract.title"), b)
 }
 
 // accessLines lists the accesses to the given persons and households, newest first.
-func (s *Pages) seen(ctx context.Context, w localui.Words, of []population.ID, names map[uint32]string) ([]seenLine, error) {
-	if s.Seen == nil {
+func (s *Pages) accessLines(ctx context.Context, w localui.Words, of []population.ID, names map[uint32]string) ([]accessLine, error) {
+	if s.Accesses == nil {
 		return nil, nil
 	}
-	list, err := s.Seen(ctx, of...)
+	list, err := s.Accesses(ctx, of...)
 	if err != nil {
 		return nil, err
 	}
-	lines := make([]seenLine, 0, len(list))
+	lines := make([]accessLine, 0, len(list))
 	for _, l := range slices.Backward(list) {
-		what, _, _ := strings.Cut(l.Look, ":")
-		if !slices.Contains([]string{pagekit.LookPerson, pagekit.LookHousehold, pagekit.LookHealth, pagekit.LookExport}, what) {
+		what, _, _ := strings.Cut(l.Kind, ":")
+		if !slices.Contains([]string{pagekit.AccessPerson, pagekit.AccessHousehold, pagekit.AccessHealth, pagekit.AccessExport}, what) {
 			what = "other"
 		}
-		lines = append(lines, seenLine{w.Clock(l.At, time.Time{}), cmp.Or(names[l.Actor], w.Text("look.technician")), w.Text("look." + what)})
+		lines = append(lines, accessLine{w.Clock(l.At, time.Time{}), cmp.Or(names[l.Actor], w.Text("look.technician")), w.Text("look." + what)})
 	}
 	return lines, nil
 }

@@ -94,7 +94,7 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if !pagekit.MayViewArea(v, area) {
 		return localui.ErrForbidden
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, of); err != nil {
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, of); err != nil {
 		return err
 	}
 	today := s.Status().Today
@@ -114,7 +114,7 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	timelines := timeline.NewReader(book)
 	for _, p := range people {
 		g, status := grid{timelines, p, timelines.Timeline(p), today}, timelines.On(p, today)
-		one := healthPerson{PersonLine: v.PersonLine(p, today), Now: now(v.Words, status), Forms: s.healthForms(v.Words, p, today)}
+		one := healthPerson{PersonLine: v.PersonLine(p, today), Now: statusText(v.Words, status), Forms: s.healthForms(v.Words, p, today)}
 		// A husband's method appears in his wife's row.
 		if (len(g.own.Spells) > 0 || s.Forms["tranh-thai"].Fits(p, today)) && (p.Sex != population.Male || book.Person(book.SpouseOf(p)) == nil) {
 			b.Couples = append(b.Couples, couple(v.Words, book, g, status, first))
@@ -135,7 +135,7 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 
 // healthHistory lists the health entries of a person and the person's duplicates, newest first.
 func healthHistory(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
-	var past []register.Past
+	var past []register.HistoryEntry
 	for _, record := range timeline.Records(book, id) {
 		for _, t := range []population.EntityType{population.TypeHealth, population.TypeChildren} {
 			more, err := book.History(population.Ref{Type: t, ID: record})
@@ -145,8 +145,8 @@ func healthHistory(w localui.Words, book *register.View, id population.ID) ([]pa
 			past = append(past, more...)
 		}
 	}
-	slices.SortFunc(past, func(a, b register.Past) int { return cmp.Compare(b.Seq, a.Seq) })
-	return pagekit.DescribeActs(w, book, past, id)
+	slices.SortFunc(past, func(a, b register.HistoryEntry) int { return cmp.Compare(b.Seq, a.Seq) })
+	return pagekit.DescribeCommands(w, book, past, id)
 }
 
 func couple(w localui.Words, book *register.View, g grid, now timeline.Status, first int) coupleView {
@@ -161,7 +161,7 @@ func couple(w localui.Words, book *register.View, g grid, now timeline.Status, f
 }
 
 // statusText describes the current pregnancy or contraceptive method.
-func now(w localui.Words, s timeline.Status) string {
+func statusText(w localui.Words, s timeline.Status) string {
 	switch {
 	case s.Pregnancy != nil && s.Pregnancy.Due.IsZero():
 		return w.Text("two.pregnant")
@@ -187,17 +187,17 @@ func (s *Pages) healthForms(w localui.Words, p *population.Person, today populat
 }
 
 // healthLinks holds the links to part II on a household or person page. It contains no health data.
-type healthOffer struct {
+type healthLinks struct {
 	Href   string
 	People []healthPerson // without entries
 }
 
 // healthLinksFor returns nil if the user may not read part II or the station records no health data.
-func (s *Pages) offerHealth(v *localui.Visit, page string, people ...*population.Person) *healthOffer {
+func (s *Pages) healthLinksFor(v *localui.Visit, page string, people ...*population.Person) *healthLinks {
 	if v.User.Role == population.RoleAuditor || !s.HasHealth() {
 		return nil
 	}
-	o := &healthOffer{Href: page + "/suc-khoe"}
+	o := &healthLinks{Href: page + "/suc-khoe"}
 	today := s.Status().Today
 	for _, p := range people {
 		if list := s.healthForms(v.Words, p, today); len(list) > 0 && pagekit.MayWrite(v.User) {

@@ -19,7 +19,7 @@ import (
 
 // Table 7 of a paper slip can be entered by keyboard, with four keys per woman besides the
 // household number and the date.
-func TestTenWomenOfASlip(t *testing.T) {
+func TestSlipTable7ByKeyboard(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	var area population.ID
 	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
@@ -40,15 +40,15 @@ func TestTenWomenOfASlip(t *testing.T) {
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/ghi/tranh-thai")
 	dates := []string{"01032027", "01032027", "02032027", "03032027", "03032027", "03032027", "05032027", "08032027", "08032027", "12032027"}
 	for n, date := range dates {
-		h.At("/ghi/tranh-thai", "#q2")
+		h.WaitPage("/ghi/tranh-thai", "#q2")
 		if n > 0 {
 			h.Until(`document.querySelector(".note.good").innerText`, "Đã lưu tại trạm")
 		}
-		h.Focus("#q2")
+		h.WaitFocus("#q2")
 		h.Write("1-" + string(rune('2'+(n+1)/10)) + string(rune('0'+(n+1)%10)))
 		h.Press("Enter")
-		h.At("/ghi/tranh-thai", "#form")
-		h.Focus("[name=date]")
+		h.WaitPage("/ghi/tranh-thai", "#form")
+		h.WaitFocus("[name=date]")
 		h.Until(`getSelection().toString() || document.activeElement.value.slice(document.activeElement.selectionStart, document.activeElement.selectionEnd)`, "/2027")
 		if n > 0 && date == dates[n-1] {
 			h.Press("Enter") // the day of the one before is proposed
@@ -56,7 +56,7 @@ func TestTenWomenOfASlip(t *testing.T) {
 			h.Write(date)
 			h.Press("Enter")
 		}
-		h.Focus("[name=method]")
+		h.WaitFocus("[name=method]")
 		h.Press(string(rune('1'+n%8)), "F8")
 	}
 	h.Until(`(document.querySelector(".note.good") || {}).innerText + location.search`, "Đã lưu tại trạm")
@@ -70,7 +70,7 @@ func TestTenWomenOfASlip(t *testing.T) {
 	}
 	n := 0
 	w.View(func(v *register.View) {
-		if err := v.Healths(func(*population.HealthState) bool { n++; return true }); err != nil {
+		if err := v.EachHealth(func(*population.HealthState) bool { n++; return true }); err != nil {
 			t.Error(err)
 		}
 	})
@@ -91,14 +91,14 @@ func TestAScreeningByKeyboard(t *testing.T) {
 	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/ghi/sang-loc-truoc-sinh?nguoi=" + ids[2].String())
-	h.At("/ghi/sang-loc-truoc-sinh", "#form")
-	h.Focus("[name=date]")
+	h.WaitPage("/ghi/sang-loc-truoc-sinh", "#form")
+	h.WaitFocus("[name=date]")
 	h.Press("Enter")
-	h.Focus("[name='results.all']")
+	h.WaitFocus("[name='results.all']")
 	h.Press("1", "Enter", "Enter", "Enter", "Enter")
-	h.Focus("[name='results.4']")
+	h.WaitFocus("[name='results.4']")
 	h.Press("2", "Ctrl+Enter")
-	h.Focus(".reason [type=checkbox]") // the book knows of no pregnancy
+	h.WaitFocus(".reason [type=checkbox]") // the book knows of no pregnancy
 	h.Press("Space", "Ctrl+Enter")
 	h.Until(`document.querySelector("main").innerText`, "Nghi ngờ: Bệnh Thalassemia · Bình thường: Hội chứng Down, Hội chứng Edwards, Hội chứng Patau")
 	h.Until(`document.querySelector("main").innerText`, "sổ chưa ghi đang mang thai vào ngày này – đã hỏi lại, vẫn đúng")
@@ -120,13 +120,13 @@ func TestPartTwoOnPaper(t *testing.T) {
 	defer srv.Close()
 	path := "/ho/" + ids[0].String() + "/suc-khoe"
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + path)
-	h.At(path, ".grid-two")
+	h.WaitPage(path, ".grid-two")
 	dir := t.TempDir()
 	if shots := os.Getenv("TRAMXA_SHOTS"); shots != "" {
 		dir = shots
 	}
 	file := filepath.Join(dir, "parttwo.pdf")
-	h.Paper(file)
+	h.PrintPDF(file)
 	out, err := exec.Command("pdftotext", "-layout", file, "-").Output()
 	if err != nil {
 		t.Fatal(err)

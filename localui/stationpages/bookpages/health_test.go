@@ -19,7 +19,7 @@ import (
 
 // Only the head, officers and the area's collaborator can read part II. Every access is logged,
 // and no other page shows health data.
-func TestHealthIsForWhoNeedsIt(t *testing.T) {
+func TestHealthAccessControl(t *testing.T) {
 	var log bytes.Buffer
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Log = slog.New(slog.NewTextHandler(&log, nil)) }).WithUsers()
 	ids := w.AddFamily()
@@ -107,7 +107,7 @@ func TestHealthIsForWhoNeedsIt(t *testing.T) {
 
 // An overdue pregnancy is listed until its outcome is recorded. The list masks names, and
 // access to it is logged.
-func TestAnOverduePregnancyIsAsked(t *testing.T) {
+func TestOverduePregnancyIsListed(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
@@ -138,7 +138,7 @@ func TestAnOverduePregnancyIsAsked(t *testing.T) {
 }
 
 // Below the required data level, the health forms and page are unavailable.
-func TestHealthWaitsForItsLevel(t *testing.T) {
+func TestHealthRequiresDataLevel(t *testing.T) {
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
 		o.Status = func() pagekit.Status {
 			s := w.Status()
@@ -159,7 +159,7 @@ func TestHealthWaitsForItsLevel(t *testing.T) {
 }
 
 // Health forms offer only check boxes and fixed reasons. Submitted free text is not stored.
-func TestHealthKeepsNoWords(t *testing.T) {
+func TestHealthStoresNoFreeText(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
@@ -195,7 +195,7 @@ func TestHealthKeepsNoWords(t *testing.T) {
 
 // A form opened for the husband applies to the wife, and a newborn screening opened for a
 // parent applies to the child.
-func TestHealthFormsKnowWhoIsMeant(t *testing.T) {
+func TestHealthFormsResolveSubject(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	child := w.MustRecord(2, population.Birth{Household: ids[0], Order: 2, Child: population.Member{Relation: population.RelChild,
@@ -234,7 +234,7 @@ func TestHealthFormsKnowWhoIsMeant(t *testing.T) {
 
 func TestReportedChildrenDecideTheBirthOrder(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
-	if err := w.App.Store().Raise(register.Newest()); err != nil {
+	if err := w.App.Store().RaiseLevel(register.MaxLevel()); err != nil {
 		t.Fatal(err)
 	}
 	wife := w.AddFamily()[2]

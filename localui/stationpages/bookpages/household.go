@@ -30,7 +30,7 @@ type HouseholdBody struct {
 	Old      string         // household number before the last renumbering
 	Had      []localui.Link // households that had this number before the renumbering
 	Review   any            // set by the review pages; nil elsewhere
-	Health   *healthOffer   // part II; nil if hidden from this user
+	Health   *healthLinks   // part II; nil if hidden from this user
 }
 
 // sheetRow is one row of part I.
@@ -50,12 +50,12 @@ type goneRow struct {
 }
 
 func (s *Pages) household(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return s.showHousehold(w, r, v, pagekit.LookHousehold)
+	return s.showHousehold(w, r, v, pagekit.AccessHousehold)
 }
 
 // householdPaper serves the printable household page, with unmasked numbers.
 func (s *Pages) householdPaper(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	return s.showHousehold(w, r, v, pagekit.LookPrint)
+	return s.showHousehold(w, r, v, pagekit.AccessPrint)
 }
 
 func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui.Visit, look string) error {
@@ -74,7 +74,7 @@ func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui
 		if err := s.LogAccess(r.Context(), v, look, id); err != nil {
 			return err
 		}
-		body, err := s.Household(book, v, h, look == pagekit.LookPrint)
+		body, err := s.Household(book, v, h, look == pagekit.AccessPrint)
 		if err != nil {
 			return err
 		}
@@ -109,7 +109,7 @@ func (s *Pages) Household(book *register.View, v *localui.Visit, h *population.H
 	}
 	b.HouseholdLine.Members = len(b.Rows)
 	if !paper {
-		b.Health = s.offerHealth(v, b.Href, people...)
+		b.Health = s.healthLinksFor(v, b.Href, people...)
 	}
 	for _, p := range formerMembers(book, h.ID) {
 		stay := LastStay(p, h.ID)
@@ -120,7 +120,7 @@ func (s *Pages) Household(book *register.View, v *localui.Visit, h *population.H
 	if b.History, err = sheetHistory(v.Words, book, h.ID); err != nil {
 		return b, err
 	}
-	b.Prev, b.Next = neighbours(v.Words, book, h)
+	b.Prev, b.Next = neighbors(v.Words, book, h)
 	b.Forms, b.Others = formLinks(v.Words, forms.AboutHousehold, b.ID, "sinh", "chuyen-den", "chuyen-di", "tach-ho")
 	return b, nil
 }
@@ -149,7 +149,7 @@ func formerMembers(book *register.View, id population.ID) []*population.Person {
 	var out []*population.Person
 	seen := make(map[population.ID]bool)
 	for _, l := range book.Live(population.Ref{Type: population.TypeHousehold, ID: id}) {
-		people := population.About(l.Entry)
+		people := population.Subjects(l.Entry)
 		for _, who := range people {
 			if seen[who] {
 				continue
@@ -219,14 +219,14 @@ func causeKey(c population.Cause) string {
 		return "departure"
 	case population.CauseMoved:
 		return "moved"
-	case population.CauseDouble, population.CauseSame:
+	case population.CauseDuplicate, population.CauseSame:
 		return "double"
 	}
 	return "out"
 }
 
 // neighbors returns links to the previous and next households of the area.
-func neighbours(w localui.Words, book *register.View, h *population.Household) (prev, next *localui.Link) {
+func neighbors(w localui.Words, book *register.View, h *population.Household) (prev, next *localui.Link) {
 	list := book.HouseholdsOf(h.Area)
 	i := slices.IndexFunc(list, func(o *population.Household) bool { return o.ID == h.ID })
 	at := func(o *population.Household) *localui.Link {

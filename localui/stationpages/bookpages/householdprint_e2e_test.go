@@ -35,12 +35,12 @@ func TestHouseholdOnPaper(t *testing.T) {
 	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/ho/" + ids[0].String())
-	h.At("/ho/"+ids[0].String(), ".sheet")
+	h.WaitPage("/ho/"+ids[0].String(), ".sheet")
 	if page := h.Page(); strings.Contains(page, "DN4646412345678") {
 		t.Errorf("the page on the screen has a number in full: %s", page)
 	}
 	h.Press("Ctrl+P")
-	h.At("/ho/"+ids[0].String()+"/in", ".sheet")
+	h.WaitPage("/ho/"+ids[0].String()+"/in", ".sheet")
 	if last := w.AccessLog[len(w.AccessLog)-1]; last != "household:print "+ids[0].String() {
 		t.Errorf("the access log has %q", last)
 	}
@@ -49,7 +49,7 @@ func TestHouseholdOnPaper(t *testing.T) {
 		dir = shots
 	}
 	file := filepath.Join(dir, "household.pdf")
-	h.Paper(file)
+	h.PrintPDF(file)
 	out, err := exec.Command("pdftotext", "-layout", file, "-").Output()
 	if err != nil {
 		t.Fatal(err)

@@ -20,10 +20,10 @@ func init() { localui.Register(files) }
 // Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
 type Pages struct {
 	*pagekit.Station
-	Seen func(ctx context.Context, of ...population.ID) ([]Seen, error)
+	Accesses func(ctx context.Context, of ...population.ID) ([]Access, error)
 
 	oldNumbers review.OldNumbers
-	prints     printing
+	prints     printJob
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.

@@ -25,7 +25,7 @@ type personBody struct {
 	Forms    []localui.Link // frequently used forms
 	Others   []localui.Link
 	CanWrite bool
-	Health   *healthOffer
+	Health   *healthLinks
 }
 
 type kinLine struct {
@@ -47,10 +47,10 @@ func (s *Pages) person(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		if !pagekit.MayViewArea(v, pagekit.AreaOf(book, p)) {
 			return localui.ErrForbidden
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.LookPerson, id); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessPerson, id); err != nil {
 			return err
 		}
-		body, err := s.portrait(book, v, p)
+		body, err := s.personData(book, v, p)
 		if err != nil {
 			return err
 		}
@@ -58,7 +58,7 @@ func (s *Pages) person(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	})
 }
 
-func (s *Pages) portrait(book *register.View, v *localui.Visit, p *population.Person) (personBody, error) {
+func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.Person) (personBody, error) {
 	today := s.Status().Today
 	b := personBody{PersonLine: v.InHousehold(book, p, today), CanWrite: pagekit.MayWrite(v.User)}
 	add := func(key, value string) {
@@ -106,7 +106,7 @@ func (s *Pages) portrait(book *register.View, v *localui.Visit, p *population.Pe
 		b.Forms, b.Others = formLinks(v.Words, forms.AboutPerson, b.ID, "chet", "doi-thong-tin", "ket-hon", "ly-hon")
 		b.Forms = append(b.Forms, leavingLinks(v.Words, b.ID)...)
 	}
-	if forms.Gone(p) {
+	if forms.CanReturn(p) {
 		slug := "chuyen-den"
 		if (&forms.Subject{V: book, Person: p}).LastHome() == 0 {
 			slug = "ho-den" // the old household no longer exists
@@ -119,15 +119,15 @@ func (s *Pages) portrait(book *register.View, v *localui.Visit, p *population.Pe
 	if p.Active() && p.Sex == population.Female {
 		b.Forms = append([]localui.Link{{Href: "/ghi/sinh?nguoi=" + b.ID, Label: v.Text("form.birth")}}, b.Forms...)
 	}
-	b.Health = s.offerHealth(v, b.Href, p)
+	b.Health = s.healthLinksFor(v, b.Href, p)
 	var err error
-	b.Life, err = life(v.Words, book, p.ID)
+	b.Life, err = personHistory(v.Words, book, p.ID)
 	return b, err
 }
 
 // personHistory returns the entries about a person and the duplicates merged into that person,
 // newest first.
-func life(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
+func personHistory(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
 	out, err := pagekit.History(w, book, population.Ref{Type: population.TypePerson, ID: id}, id)
 	if err != nil {
 		return nil, err

@@ -23,30 +23,30 @@ import (
 // printWait is how long a print request waits for the PDF before showing a progress page.
 // printRetention is how long a finished PDF is retained.
 var (
-	soon    = 2 * time.Second
-	heldFor = 10 * time.Minute
+	printWait      = 2 * time.Second
+	printRetention = 10 * time.Minute
 )
 
 // printJob runs one PDF job at a time. The result stays in memory, because personal data must
 // not be written to disk unencrypted.
-type printing struct {
+type printJob struct {
 	mu      sync.Mutex
 	running bool
 	task    *localui.Task // current or last job; nil if none
 	by      uint32        // user who started the job
-	made    printed
+	made    printResult
 	drop    *time.Timer
 }
 
 // printResult is the result of a print job.
-type printed struct {
+type printResult struct {
 	pdf    []byte
 	sheets int
 	err    error
 }
 
 // start runs work in the background unless a job is running. The channel is closed when the job ends.
-func (p *printing) start(by uint32, work func(context.Context, localui.Progress) printed) (over <-chan struct{}, started bool) {
+func (p *printJob) start(by uint32, work func(context.Context, localui.Progress) printResult) (over <-chan struct{}, started bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.running {
@@ -54,7 +54,7 @@ func (p *printing) start(by uint32, work func(context.Context, localui.Progress)
 	}
 	end := make(chan struct{})
 	p.running, p.task = true, new(localui.Task)
-	p.hold(by, printed{})
+	p.hold(by, printResult{})
 	return end, p.task.Start(func(ctx context.Context, say localui.Progress) error {
 		defer close(end)
 		made := work(ctx, say)
@@ -67,7 +67,7 @@ func (p *printing) start(by uint32, work func(context.Context, localui.Progress)
 }
 
 // hold stores a result and discards it after printRetention. The caller must hold p.mu.
-func (p *printing) hold(by uint32, made printed) {
+func (p *printJob) hold(by uint32, made printResult) {
 	if p.drop != nil {
 		p.drop.Stop()
 		p.drop = nil
@@ -77,18 +77,18 @@ func (p *printing) hold(by uint32, made printed) {
 		return
 	}
 	var drop *time.Timer
-	drop = time.AfterFunc(heldFor, func() {
+	drop = time.AfterFunc(printRetention, func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		if p.drop == drop { // otherwise a newer result has replaced this one
-			p.hold(0, printed{})
+			p.hold(0, printResult{})
 		}
 	})
 	p.drop = drop
 }
 
 // view returns the progress of the running job, or the zero value.
-func (p *printing) view(w localui.Words) localui.TaskView {
+func (p *printJob) view(w localui.Words) localui.TaskView {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.running {
@@ -100,11 +100,11 @@ func (p *printing) view(w localui.Words) localui.TaskView {
 }
 
 // ready returns the result of the job that user by started. An error is returned only once.
-func (p *printing) ready(by uint32) printed {
+func (p *printJob) ready(by uint32) printResult {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.by != by {
-		return printed{}
+		return printResult{}
 	}
 	made := p.made
 	p.made.err = nil
@@ -200,11 +200,11 @@ func (s *Pages) printPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return s.showPrint(w, r, v, http.StatusUnprocessableEntity, printBody{Fault: fault, Kind: f.Get("loai"), Since: f.Get("tu-ngay"), Blank: blank}, f.Get("noi"))
 	}
 	if o.Blank == 0 {
-		if err := s.LogAccess(r.Context(), v, pagekit.LookExport+":a0:"+purpose, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessExport+":a0:"+purpose, 0); err != nil {
 			return err
 		}
 	}
-	over, started := s.prints.start(v.User.Number, func(ctx context.Context, say localui.Progress) printed {
+	over, started := s.prints.start(v.User.Number, func(ctx context.Context, say localui.Progress) printResult {
 		o.Progress = func(done, total int) {
 			say(i18n.Text{Vi: "Đang soạn các tờ Sổ A0", En: "Making the sheets of the A0 book"}, int64(done), int64(total))
 		}
@@ -223,7 +223,7 @@ func (s *Pages) printPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 				return nil
 			}
 			return s.showPrint(w, r, v, http.StatusUnprocessableEntity, printBody{Fault: printFault(v.Words, made.err), Kind: f.Get("loai"), Since: f.Get("tu-ngay"), Blank: max(o.Blank, 10)}, f.Get("noi"))
-		case <-time.After(soon):
+		case <-time.After(printWait):
 		}
 	}
 	http.Redirect(w, r, pagekit.PrintPath, http.StatusSeeOther)
@@ -257,8 +257,8 @@ func (s *Pages) printOptions(v *localui.Visit, f url.Values) (o A0Options, fault
 }
 
 // sheetsOf renders a PDF from the current book.
-func (s *Pages) sheetsOf(ctx context.Context, o A0Options) (made printed) {
-	o.Today, o.Place, o.Mark = s.Status().Today, s.Place, s.HeadCode
+func (s *Pages) sheetsOf(ctx context.Context, o A0Options) (made printResult) {
+	o.Today, o.Place, o.HeadCode = s.Status().Today, s.Place, s.HeadCode
 	var out bytes.Buffer
 	made.err = s.View(ctx, func(book *register.View) (err error) {
 		made.sheets, err = WriteA0(ctx, &out, book, o)
@@ -276,7 +276,7 @@ func (s *Pages) printHousehold(w http.ResponseWriter, r *http.Request, v *localu
 	if err != nil {
 		return localui.ErrNotFound
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.LookPrint, id); err != nil {
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessPrint, id); err != nil {
 		return err
 	}
 	made := s.sheetsOf(r.Context(), A0Options{Household: id})

@@ -16,7 +16,7 @@ import (
 
 // A slow print job shows progress, continues in the background, and serves the PDF only to the
 // user who started it.
-func TestPrintingThatTakesLong(t *testing.T) {
+func TestSlowPrintJob(t *testing.T) {
 	going := make(chan struct{})
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
 		o.HeadCode = func(uint64) (string, error) { <-going; return "1-00000000", nil }

@@ -17,7 +17,7 @@ func TestPrintTheA0Book(t *testing.T) {
 	nam := w.Login("nam")
 	nam.Get("/ho/" + home.String()).Has(`action="/in-so/ho/` + home.String() + `"`)
 	nam.Post("/in-so/ho/"+home.String(), nil).IsPDF()
-	if last := w.AccessLog[len(w.AccessLog)-1]; last != pagekit.LookPrint+" "+home.String() {
+	if last := w.AccessLog[len(w.AccessLog)-1]; last != pagekit.AccessPrint+" "+home.String() {
 		t.Errorf("the access log has %q", last)
 	}
 	nam.Post("/in-so/ho/12-9999-W", nil).Is(http.StatusNotFound)

@@ -48,7 +48,7 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	part := q.Get("phan") != "" // a fragment for search-as-you-type
 	body.Whole = !part
 	if page == 0 {
-		to, err := s.straight(r, v, &body)
+		to, err := s.directMatch(r, v, &body)
 		if err != nil {
 			return err
 		}
@@ -102,7 +102,7 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 // directMatch returns the URL of the only household or person that matches the query, counting
 // persons who have left the book. It returns "" if there is no unique match, and adds matching
 // households to body.
-func (s *Pages) straight(r *http.Request, v *localui.Visit, body *searchBody) (to string, err error) {
+func (s *Pages) directMatch(r *http.Request, v *localui.Visit, body *searchBody) (to string, err error) {
 	if body.Text == "" || utf8.RuneCountInString(body.Text) > pagekit.MaxSearchText {
 		return "", nil
 	}
@@ -116,7 +116,7 @@ func (s *Pages) straight(r *http.Request, v *localui.Visit, body *searchBody) (t
 			for _, id := range ids {
 				if h := book.Household(id); h != nil && h.Exists() && !h.Closed && pagekit.MayViewArea(v, h.Area) {
 					l := v.HouseholdLine(book, h)
-					body.Homes = append(body.Homes, localui.Link{Href: home + l.ID, Label: strings.Join([]string{v.Text("household.title", "n", localui.HomeName(book, h)), l.Head, l.Area}, " · ")})
+					body.Homes = append(body.Homes, localui.Link{Href: home + l.ID, Label: strings.Join([]string{v.Text("household.title", "n", localui.HouseholdLabel(book, h)), l.Head, l.Area}, " · ")})
 				}
 			}
 			return err
@@ -126,7 +126,7 @@ func (s *Pages) straight(r *http.Request, v *localui.Visit, body *searchBody) (t
 		}
 	}
 	if f := s.Forms[body.Form]; f != nil && f.Kind.Group() == population.Health {
-		if id, err := s.onlyOne(r, body.Text, f); id != 0 || err != nil {
+		if id, err := s.onlyCandidate(r, body.Text, f); id != 0 || err != nil {
 			return person + id.String(), err
 		}
 	}
@@ -139,7 +139,7 @@ func (s *Pages) straight(r *http.Request, v *localui.Visit, body *searchBody) (t
 
 // onlyCandidate returns the only person who matches text (a household number, as on a slip, or
 // a name) and to whom the health form applies. It returns 0 if there is none or several.
-func (s *Pages) onlyOne(r *http.Request, text string, f *forms.Form) (found population.ID, err error) {
+func (s *Pages) onlyCandidate(r *http.Request, text string, f *forms.Form) (found population.ID, err error) {
 	today := s.Status().Today
 	err = s.View(r.Context(), func(book *register.View) error {
 		hits, more, err := book.Search(register.Query{Text: text, Active: true, Limit: hitsPerPage})
@@ -166,9 +166,9 @@ func (s *Pages) onlyOne(r *http.Request, text string, f *forms.Form) (found popu
 // numbered returns the households whose number is text or, if there are none, those that had
 // that number before the last renumbering.
 func (s *Pages) numbered(book *register.View, text string) ([]population.ID, error) {
-	ids, err := book.Numbered(text)
+	ids, err := book.HouseholdsByNumber(text)
 	ids = slices.DeleteFunc(ids, func(id population.ID) bool { h := book.Household(id); return h == nil || h.Closed })
-	number, n, ok := register.HouseholdNamed(text)
+	number, n, ok := register.ParseHouseholdQuery(text)
 	if err != nil || len(ids) > 0 || !ok {
 		return ids, err
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // A search with a unique match redirects to it. With several matches, the first gets the focus.
-func TestSearchOpensWhatIsMeant(t *testing.T) {
+func TestSearchRedirectsToUniqueMatch(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddVillage()
 	b := w.Login("nam")
@@ -65,7 +65,7 @@ func TestCollaboratorSeesOwnAreasOnly(t *testing.T) {
 
 // Part III includes entries that name only a person (a death, a divorce) while the person
 // belonged to the household.
-func TestSheetTellsOfItsPeople(t *testing.T) {
+func TestHouseholdHistoryIncludesMembers(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	w.MustRecord(2, population.Divorce{A: ids[1], B: ids[2], Date: pagetest.Day(2027, 3, 1)})

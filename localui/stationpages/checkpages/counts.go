@@ -14,5 +14,5 @@ func (s *Pages) CurrentCounts(ctx context.Context) map[string]bool {
 	ctx, cancel := context.WithTimeout(ctx, countTimeout)
 	defer cancel()
 	head := s.Status().Head
-	return map[string]bool{"visitors": s.visitors.Fresh(ctx, head), "kin": s.kinOpen.Fresh(ctx, head), "duplicates": s.doubles.Fresh(ctx, head)}
+	return map[string]bool{"visitors": s.visitors.Fresh(ctx, head), "kin": s.kinOpen.Fresh(ctx, head), "duplicates": s.duplicates.Fresh(ctx, head)}
 }

@@ -16,14 +16,14 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-const doublesPerPage = 10
+const duplicatesPerPage = 10
 
 // lessSureList is the value of the parameter muc that selects the less sure pairs.
 const lessSureList = "chua-chac"
 
 // duplicatesBody is the data of the duplicates page.
-type doublesBody struct {
-	Pairs    []doubleCard
+type duplicatesBody struct {
+	Pairs    []duplicateCard
 	Total    int
 	LessSure bool // the page lists the less sure pairs
 	Others   int  // number of pairs in the other list
@@ -39,21 +39,21 @@ type doublesBody struct {
 }
 
 // duplicateCard shows a pair of records side by side.
-type doubleCard struct {
+type duplicateCard struct {
 	A, B    string // ids
 	Key     string // idempotency key of the decision
 	Sure    string // the similarity in words
 	Percent int
 	For     []string
 	Against []string
-	Rows    []doubleRow
-	House   bool         // the two households are duplicates
-	With    []doubleWith // other pairs in the two households
-	Choices [2]doubleChoice
+	Rows    []duplicateRow
+	House   bool          // the two households are duplicates
+	With    []relatedPair // other pairs in the two households
+	Choices [2]duplicateChoice
 }
 
 // duplicateChoice offers one record of a pair, with its household, as the one to keep.
-type doubleChoice struct {
+type duplicateChoice struct {
 	ID       string
 	Home     string
 	Since    string   // when the record entered the household
@@ -68,12 +68,12 @@ type doubleChoice struct {
 // maxListedMembers bounds the members that a choice lists.
 const maxListedMembers = 12
 
-type doubleWith struct {
+type relatedPair struct {
 	Pair string // both ids, as the form sends them
 	A, B string // names and years
 }
 
-type doubleRow struct {
+type duplicateRow struct {
 	Label   string
 	A, B    string
 	HrefA   string
@@ -81,34 +81,34 @@ type doubleRow struct {
 	Differs bool
 }
 
-func (s *Pages) doublesPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	q := r.URL.Query()
-	b := doublesBody{CanWrite: pagekit.MayWrite(v.User), By: v.User.Number, Refused: q.Get("loi"), LessSure: q.Get("muc") == lessSureList}
+	b := duplicatesBody{CanWrite: pagekit.MayWrite(v.User), By: v.User.Number, Refused: q.Get("loi"), LessSure: q.Get("muc") == lessSureList}
 	head := s.Status().Head
 	// An empty list from before an import must not read as "no duplicates".
-	found, known, looking := s.doubles.Get(head, q.Has("moi") || s.doubles.Peek(head).left == 0)
+	found, known, looking := s.duplicates.Get(head, q.Has("moi") || s.duplicates.Peek(head).left == 0)
 	b.Looking, b.Unknown = looking, !known
 	page, _ := strconv.Atoi(q.Get("trang"))
 	err := s.View(r.Context(), func(book *register.View) error {
-		open := groupDoubles(book, match.Open(book, found.list))
-		others := groupDoubles(book, match.Open(book, found.lessSure))
+		open := groupDuplicates(book, match.Unresolved(book, found.list))
+		others := groupDuplicates(book, match.Unresolved(book, found.lessSure))
 		left := len(open)
-		s.doubles.Update(func(f *doublesFound) { f.left = left })
+		s.duplicates.Update(func(f *duplicateSet) { f.left = left })
 		if b.LessSure {
 			open, others = others, open
 		}
 		b.Total, b.Others = len(open), len(others)
-		b.Page = min(max(page, 0), max(len(open)-1, 0)/doublesPerPage)
-		from := b.Page * doublesPerPage
-		for _, d := range open[from:min(from+doublesPerPage, len(open))] {
-			card, err := s.doubleCard(book, v, d)
+		b.Page = min(max(page, 0), max(len(open)-1, 0)/duplicatesPerPage)
+		from := b.Page * duplicatesPerPage
+		for _, d := range open[from:min(from+duplicatesPerPage, len(open))] {
+			card, err := s.duplicateCard(book, v, d)
 			if err != nil {
 				return err
 			}
 			b.Pairs = append(b.Pairs, card)
 		}
 		if n, err := strconv.ParseUint(q.Get("ghi"), 10, 64); err == nil {
-			b.Said = saidIn(v.Words, book, n)
+			b.Said = decisionAt(v.Words, book, n)
 		}
 		return nil
 	})
@@ -125,11 +125,11 @@ func (s *Pages) doublesPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	if b.Page > 0 {
 		b.Prev = path + "trang=" + strconv.Itoa(b.Page-1)
 	}
-	if (b.Page+1)*doublesPerPage < b.Total {
+	if (b.Page+1)*duplicatesPerPage < b.Total {
 		b.Next = path + "trang=" + strconv.Itoa(b.Page+1)
 	}
 	if len(b.Pairs) > 0 {
-		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 			return err
 		}
 	}
@@ -138,16 +138,16 @@ func (s *Pages) doublesPage(w http.ResponseWriter, r *http.Request, v *localui.V
 
 // DuplicateTodos returns the home page's to-do line for duplicates, from the cached count.
 func (s *Pages) DuplicateTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	n := s.doubles.Peek(s.Status().Head).left
+	n := s.duplicates.Peek(s.Status().Head).left
 	if n == 0 {
 		return nil, nil
 	}
 	return []pagekit.Todo{{Text: v.Text("doubles.home", "n", v.Num(n)), Href: "/nguoi-trung"}}, nil
 }
 
-func (s *Pages) doubleCard(book *register.View, v *localui.Visit, d doubleGroup) (doubleCard, error) {
+func (s *Pages) duplicateCard(book *register.View, v *localui.Visit, d duplicateGroup) (duplicateCard, error) {
 	a, b := book.Person(d.A), book.Person(d.B)
-	c := doubleCard{A: d.A.String(), B: d.B.String(), Percent: int(100 * d.Likeness), Sure: v.Text(sureness(d.Likeness))}
+	c := duplicateCard{A: d.A.String(), B: d.B.String(), Percent: int(100 * d.Similarity), Sure: v.Text(similarityKey(d.Similarity))}
 	for _, why := range d.Reasons {
 		if why.Against() {
 			c.Against = append(c.Against, why.Text(v.Lang))
@@ -157,11 +157,11 @@ func (s *Pages) doubleCard(book *register.View, v *localui.Visit, d doubleGroup)
 	}
 	c.Rows, c.House = sideBySide(v.Words, book, a, b), d.With != nil
 	for _, p := range d.With {
-		c.With = append(c.With, doubleWith{p.A.String() + " " + p.B.String(), v.ShortPerson(book.Person(p.A)), v.ShortPerson(book.Person(p.B))})
+		c.With = append(c.With, relatedPair{p.A.String() + " " + p.B.String(), v.ShortPerson(book.Person(p.A)), v.ShortPerson(book.Person(p.B))})
 	}
 	proposed, why := proposeKept(book, a, b)
 	for i, p := range [...]*population.Person{a, b} {
-		es := joinEntries(book, s.Today(), append([]match.Double{d.Double}, d.With...), p.ID)
+		es := joinEntries(book, s.Today(), append([]match.Duplicate{d.Duplicate}, d.With...), p.ID)
 		c.Choices[i] = choiceOf(v.Words, book, p, es)
 		if c.Choices[i].Proposed = p == proposed; p == proposed && why != "" {
 			c.Choices[i].Why = v.Text(why)
@@ -174,13 +174,13 @@ func (s *Pages) doubleCard(book *register.View, v *localui.Visit, d doubleGroup)
 
 // choiceOf describes p as the record to keep. es holds the entries that would merge the pair,
 // or nil if p cannot be kept.
-func choiceOf(w localui.Words, book *register.View, p *population.Person, es []population.Entry) doubleChoice {
-	c := doubleChoice{ID: p.ID.String(), Learns: learns(w, book, es), Disabled: es == nil}
+func choiceOf(w localui.Words, book *register.View, p *population.Person, es []population.Entry) duplicateChoice {
+	c := duplicateChoice{ID: p.ID.String(), Learns: inheritedValues(w, book, es), Disabled: es == nil}
 	if c.Disabled {
 		c.Why = w.Text("join.head_first")
 	}
 	if h := book.Household(p.Household()); h != nil {
-		c.Home, c.Since = localui.HomeName(book, h), w.Date(p.Stays[len(p.Stays)-1].From)
+		c.Home, c.Since = localui.HouseholdLabel(book, h), w.Date(p.Stays[len(p.Stays)-1].From)
 	}
 	for _, id := range book.Members(p.Household()) {
 		switch m := book.Person(id); {
@@ -196,14 +196,14 @@ func choiceOf(w localui.Words, book *register.View, p *population.Person, es []p
 
 // inheritedValues describes the values that the kept records would inherit. With several
 // persons, each line starts with the name.
-func learns(w localui.Words, book *register.View, es []population.Entry) []string {
+func inheritedValues(w localui.Words, book *register.View, es []population.Entry) []string {
 	var out []string
 	for _, e := range es {
 		link, ok := e.(population.SamePerson)
 		if !ok {
 			continue
 		}
-		if e, ok := registrar.Learns(book, link); ok {
+		if e, ok := registrar.MergedFacts(book, link); ok {
 			line := pagekit.EntryDetails(w, book, e)
 			if len(es) > 2 {
 				line = book.Person(e.Person).Name + ": " + line
@@ -215,24 +215,24 @@ func learns(w localui.Words, book *register.View, es []population.Entry) []strin
 }
 
 // similarityKey returns the locale key that describes a similarity.
-func sureness(p float64) string {
+func similarityKey(p float64) string {
 	switch {
 	case p >= 0.99:
 		return "doubles.sure"
 	case p >= 0.8:
 		return "doubles.likely"
-	case p < match.Found:
+	case p < match.DuplicateThreshold:
 		return "doubles.less_sure"
 	}
 	return "doubles.maybe"
 }
 
 // sideBySide returns the rows that compare two persons. Numbers are masked, as in every list.
-func sideBySide(w localui.Words, book *register.View, a, b *population.Person) []doubleRow {
-	var rows []doubleRow
+func sideBySide(w localui.Words, book *register.View, a, b *population.Person) []duplicateRow {
+	var rows []duplicateRow
 	add := func(key, x, y, hrefA, hrefB string) {
 		if x != "" || y != "" {
-			rows = append(rows, doubleRow{Label: w.Text(key), A: x, B: y, HrefA: hrefA, HrefB: hrefB, Differs: x != y && x != "" && y != ""})
+			rows = append(rows, duplicateRow{Label: w.Text(key), A: x, B: y, HrefA: hrefA, HrefB: hrefB, Differs: x != y && x != "" && y != ""})
 		}
 	}
 	both := func(key string, of func(p *population.Person) string) { add(key, of(a), of(b), "", "") }
@@ -252,7 +252,7 @@ func sideBySide(w localui.Words, book *register.View, a, b *population.Person) [
 	both("f.spouse", func(p *population.Person) string { return kin(p.Spouse) })
 	home := func(p *population.Person) (name, href string) {
 		if h := book.Household(p.Household()); h != nil {
-			return localui.HomeName(book, h), "/ho/" + h.ID.String()
+			return localui.HouseholdLabel(book, h), "/ho/" + h.ID.String()
 		}
 		return "", ""
 	}
@@ -264,12 +264,12 @@ func sideBySide(w localui.Words, book *register.View, a, b *population.Person) [
 }
 
 // duplicatesPost records whether a pair is one person or two.
-func (s *Pages) doublesPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (s *Pages) duplicatesPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
 	if err := pagekit.CheckFormUser(v, f); err != nil {
 		return err
 	}
-	ans, err := s.answerDouble(r.Context(), v.User.Number, f)
+	ans, err := s.decideDuplicate(r.Context(), v.User.Number, f)
 	q := url.Values{}
 	if n := f.Get("trang"); n != "" && n != "0" {
 		q.Set("trang", n)
@@ -295,7 +295,7 @@ func (s *Pages) doublesPost(w http.ResponseWriter, r *http.Request, v *localui.V
 
 // decideDuplicate records a decision about the records a and b, or undoes the decision at
 // sequence number "so".
-func (s *Pages) answerDouble(ctx context.Context, actor uint32, f url.Values) (registrar.Answer, error) {
+func (s *Pages) decideDuplicate(ctx context.Context, actor uint32, f url.Values) (registrar.Answer, error) {
 	key, err := registrar.ParseKey(f.Get("key"))
 	if err != nil {
 		return registrar.Answer{}, localui.ErrBadInput
@@ -308,7 +308,7 @@ func (s *Pages) answerDouble(ctx context.Context, actor uint32, f url.Values) (r
 		if err != nil {
 			return registrar.Answer{}, localui.ErrBadInput
 		}
-		return s.Registrar.TakeBack(ctx, actor, key, seq, "hỏi lại")
+		return s.Registrar.AnnulAct(ctx, actor, key, seq, "hỏi lại")
 	}
 	pairs, err := pairsOf(f)
 	if err != nil {
@@ -330,14 +330,14 @@ func (s *Pages) answerDouble(ctx context.Context, actor uint32, f url.Values) (r
 		}
 		return s.Registrar.Record(ctx, actor, registrar.Command{Key: key, Entries: es, ConfirmAll: "đã xem cả hai bản ghi"})
 	case "hai":
-		return s.Registrar.NotSame(ctx, actor, key, pairs[0].A, pairs[0].B, "")
+		return s.Registrar.MarkDistinct(ctx, actor, key, pairs[0].A, pairs[0].B, "")
 	}
 	return registrar.Answer{}, localui.ErrBadInput
 }
 
 // pairsOf parses the pair a, b and the accompanying pairs from the form.
-func pairsOf(f url.Values) ([]match.Double, error) {
-	var out []match.Double
+func pairsOf(f url.Values) ([]match.Duplicate, error) {
+	var out []match.Duplicate
 	for _, s := range append([]string{f.Get("a") + " " + f.Get("b")}, f["cung"]...) {
 		first, second, _ := strings.Cut(s, " ")
 		a, err1 := population.ParseID(first)
@@ -345,10 +345,10 @@ func pairsOf(f url.Values) ([]match.Double, error) {
 		if err1 != nil || err2 != nil {
 			return nil, localui.ErrBadInput
 		}
-		out = append(out, match.Double{A: a, B: b})
+		out = append(out, match.Duplicate{A: a, B: b})
 	}
 	return out, nil
 }
 
 // CachedDuplicates returns the likely duplicates from the last search. It does not block.
-func (s *Pages) CachedDuplicates() []match.Double { return s.doubles.Peek(s.Status().Head).list }
+func (s *Pages) CachedDuplicates() []match.Duplicate { return s.duplicates.Peek(s.Status().Head).list }

@@ -14,14 +14,14 @@ import (
 const doubles = "/nguoi-trung"
 
 // answerDuplicate presses a button of the first pair on the page.
-func answerDouble(b *pagetest.Browser, page pagetest.Response, button string) pagetest.Response {
+func answerDuplicate(b *pagetest.Browser, page pagetest.Response, button string) pagetest.Response {
 	f := page.Hidden()
 	f.Set("la", button)
 	return b.Post(doubles, f)
 }
 
 // A pair is listed until it is decided. Either decision can be undone, which lists the pair again.
-func TestDoublesAreAnsweredOnce(t *testing.T) {
+func TestDuplicatesAreDecidedOnce(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
 	w.AddDuplicate(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)),
@@ -32,13 +32,13 @@ func TestDoublesAreAnsweredOnce(t *testing.T) {
 		persons      int
 	}{{"hai", "hai người khác nhau", 5}, {"mot", "là một người", 4}} {
 		page := b.Get(doubles+"?moi=1").Is(http.StatusOK).Has("Nguyễn Thị Chi", "Nguyen Thị Chi", "cùng ngày sinh", "1-12", "1-20")
-		page = answerDouble(b, page, answer.button).Is(http.StatusOK).Has("Chưa thấy ai", answer.said, "Rút lại")
+		page = answerDuplicate(b, page, answer.button).Is(http.StatusOK).Has("Chưa thấy ai", answer.said, "Rút lại")
 		if n := w.CountPersons(); n != answer.persons {
 			t.Errorf("%s: %d persons in the book, want %d", answer.said, n, answer.persons)
 		}
 		b.Get(doubles + "?moi=1").Has("Chưa thấy ai")
 		b.Get(doubles+"/da-tra-loi").Has("Nguyễn Thị Chi", answer.said)
-		answerDouble(b, page, "rut").Is(http.StatusOK).Has("Nguyen Thị Chi")
+		answerDuplicate(b, page, "rut").Is(http.StatusOK).Has("Nguyen Thị Chi")
 		if n := w.CountPersons(); n != 5 {
 			t.Errorf("%s taken back: %d persons in the book, want 5", answer.said, n)
 		}
@@ -55,7 +55,7 @@ func TestHouseholdWrittenTwiceBecomesOne(t *testing.T) {
 		pagetest.Member("Nguyễn Văn Dũng", population.RelChild, population.Male, pagetest.Day(2016, 1, 9)))
 	b := w.Login("nam")
 	page := b.Get(doubles).Has("Hai hộ này có vẻ là một hộ ghi hai lần", "Trần Thị Bình · 1984")
-	page = answerDouble(b, page, "mot").Has("Chưa thấy ai", "Rút lại")
+	page = answerDuplicate(b, page, "mot").Has("Chưa thấy ai", "Rút lại")
 	w.View(func(v *register.View) {
 		if h := v.Household(second[0]); !h.Closed {
 			t.Error("the second household is still open")
@@ -65,14 +65,14 @@ func TestHouseholdWrittenTwiceBecomesOne(t *testing.T) {
 			t.Errorf("%d members in the household that stays, want husband, wife, daughter and son", len(members))
 		}
 	})
-	answerDouble(b, page, "rut").Has("Hai hộ này có vẻ là một hộ ghi hai lần")
+	answerDuplicate(b, page, "rut").Has("Hai hộ này có vẻ là một hộ ghi hai lần")
 	if n := w.CountPersons(); n != 6 {
 		t.Errorf("%d persons after it was taken back, want 6", n)
 	}
 }
 
 // Read-only users get no buttons, and collaborators and technicians get no page.
-func TestDoublesAreForWhoSeesTheWholeBook(t *testing.T) {
+func TestDuplicatesAccessControl(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
 	ids := w.AddDuplicate(20, pagetest.Member("Nguyễn Văn An", population.RelHead, population.Male, pagetest.Day(1980, 5, 2)))
@@ -91,7 +91,7 @@ func TestDoublesAreForWhoSeesTheWholeBook(t *testing.T) {
 
 // Values that only one record has are shown before the merge and preserved by it. A double
 // click records one decision.
-func TestJoiningShowsWhatItKeeps(t *testing.T) {
+func TestMergeShowsInheritedValues(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	second := pagetest.Member("Nguyễn Thị Chi", population.RelOther, population.Female, pagetest.Day(2012, 7, 4))
@@ -100,7 +100,7 @@ func TestJoiningShowsWhatItKeeps(t *testing.T) {
 	b := w.Login("nam")
 	page := b.Get(doubles+"?moi=1").Has("nhận thêm từ bản ghi kia", "Số định danh: •••345")
 	for range 2 {
-		answerDouble(b, page, "mot").Is(http.StatusOK).Has("là một người", "Rút lại")
+		answerDuplicate(b, page, "mot").Is(http.StatusOK).Has("là một người", "Rút lại")
 	}
 	w.View(func(v *register.View) {
 		if p := v.Person(ids[3]); !p.Active() || p.Number != second.Number || p.Education != 3 {
@@ -128,5 +128,5 @@ func TestLessSurePairsAreListedApart(t *testing.T) {
 		t.Error("the home page counts a less sure pair")
 	}
 	page := b.Get(doubles+"?muc=chua-chac").Has("Đinh Văn Lực", "Chưa chắc là một người", "số định danh khác nhau")
-	answerDouble(b, page, "hai").Is(http.StatusOK).Has("Không còn cặp chưa chắc nào", "Rút lại")
+	answerDuplicate(b, page, "hai").Is(http.StatusOK).Has("Không còn cặp chưa chắc nào", "Rút lại")
 }

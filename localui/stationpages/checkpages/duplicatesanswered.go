@@ -39,8 +39,8 @@ func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.
 		seen := make(map[uint64]bool)
 		for range answeredMonths {
 			var month []answeredLine
-			err := book.EntriesOfPeriod(p, func(l population.Located) bool {
-				if line := answered(v.Words, book, l); line != nil && !seen[book.ActOf(l.Seq)[0]] {
+			err := book.EntriesOfPeriod(p, func(l population.LiveEntry) bool {
+				if line := describeDecision(v.Words, book, l); line != nil && !seen[book.ActOf(l.Seq)[0]] {
 					seen[book.ActOf(l.Seq)[0]] = true // merging two households is one decision
 					month = append(month, *line)
 				}
@@ -68,10 +68,10 @@ func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.
 
 // decisionAt returns the decision made by the command that wrote record seq, or nil if there is
 // none or it was undone.
-func saidIn(w localui.Words, book *register.View, seq uint64) *answeredLine {
+func decisionAt(w localui.Words, book *register.View, seq uint64) *answeredLine {
 	for _, n := range book.ActOf(seq) {
 		if e, live := book.Entry(n); e != nil && live {
-			if line := answered(w, book, population.Located{Seq: n, Entry: e}); line != nil {
+			if line := describeDecision(w, book, population.LiveEntry{Seq: n, Entry: e}); line != nil {
 				return line
 			}
 		}
@@ -81,7 +81,7 @@ func saidIn(w localui.Words, book *register.View, seq uint64) *answeredLine {
 
 // describeDecision describes a merge that is still in force, or a pair marked as distinct. It
 // returns nil for any other entry.
-func answered(w localui.Words, book *register.View, l population.Located) *answeredLine {
+func describeDecision(w localui.Words, book *register.View, l population.LiveEntry) *answeredLine {
 	var a, b population.ID
 	text := "doubles.said_same"
 	switch e := l.Entry.(type) {
@@ -92,7 +92,7 @@ func answered(w localui.Words, book *register.View, l population.Located) *answe
 		}
 	case population.SamePersonUndone:
 		a, b, text = e.Canonical, e.Other, "doubles.said_other"
-		if match.TwoPersons(book, a, b) == 0 {
+		if match.MarkedDistinct(book, a, b) == 0 {
 			return nil
 		}
 	default:

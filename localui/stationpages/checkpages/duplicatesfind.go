@@ -9,16 +9,16 @@ import (
 )
 
 // duplicateSet is the result of a search for duplicates.
-type doublesFound struct {
-	list     []match.Double
-	lessSure []match.Double // shown on request and not counted elsewhere
-	left     int            // undecided groups at the last count
+type duplicateSet struct {
+	list     []match.Duplicate
+	lessSure []match.Duplicate // shown on request and not counted elsewhere
+	left     int               // undecided groups at the last count
 }
 
-func findDoubles(book pagekit.Book) func(context.Context) (doublesFound, uint64, error) {
-	return func(ctx context.Context) (doublesFound, uint64, error) {
-		all, at, err := match.AllDoubles(ctx, book)
-		var found doublesFound
+func findDuplicates(book pagekit.Book) func(context.Context) (duplicateSet, uint64, error) {
+	return func(ctx context.Context) (duplicateSet, uint64, error) {
+		all, at, err := match.AllDuplicates(ctx, book)
+		var found duplicateSet
 		for _, d := range all {
 			if d.LessSure() {
 				found.lessSure = append(found.lessSure, d)
@@ -28,7 +28,7 @@ func findDoubles(book pagekit.Book) func(context.Context) (doublesFound, uint64,
 		}
 		if err == nil {
 			err = book.View(ctx, func(v *register.View) error {
-				found.left = len(groupDoubles(v, match.Open(v, found.list)))
+				found.left = len(groupDuplicates(v, match.Unresolved(v, found.list)))
 				return v.Err()
 			})
 		}

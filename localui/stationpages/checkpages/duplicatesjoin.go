@@ -11,16 +11,16 @@ import (
 
 // duplicateGroup is one decision on the page: a pair of persons, or two households that appear
 // to be duplicates, with all their pairs.
-type doubleGroup struct {
-	match.Double
-	With []match.Double // the other pairs; non-nil if the households are duplicates
+type duplicateGroup struct {
+	match.Duplicate
+	With []match.Duplicate // the other pairs; non-nil if the households are duplicates
 }
 
 // groupDuplicates groups the pairs of a household that was recorded twice. If the heads of two
 // households are the same person, the households must be merged as a whole.
-func groupDoubles(book *register.View, open []match.Double) []doubleGroup {
+func groupDuplicates(book *register.View, open []match.Duplicate) []duplicateGroup {
 	type homes [2]population.ID
-	of := func(d match.Double) (h homes, heads bool) {
+	of := func(d match.Duplicate) (h homes, heads bool) {
 		a, b := book.Person(d.A), book.Person(d.B)
 		h = homes{a.Household(), b.Household()}
 		heads = h[0] != h[1] && !mayLeave(book, a) && !mayLeave(book, b)
@@ -35,7 +35,7 @@ func groupDoubles(book *register.View, open []match.Double) []doubleGroup {
 			at[h] = i
 		}
 	}
-	with := make(map[int][]match.Double)
+	with := make(map[int][]match.Duplicate)
 	var rest []int
 	for i, d := range open {
 		h, heads := of(d)
@@ -45,11 +45,11 @@ func groupDoubles(book *register.View, open []match.Double) []doubleGroup {
 		}
 		rest = append(rest, i)
 	}
-	out := make([]doubleGroup, len(rest))
+	out := make([]duplicateGroup, len(rest))
 	for k, i := range rest {
-		out[k] = doubleGroup{Double: open[i]}
+		out[k] = duplicateGroup{Duplicate: open[i]}
 		if _, heads := of(open[i]); heads {
-			out[k].With = append([]match.Double{}, with[i]...)
+			out[k].With = append([]match.Duplicate{}, with[i]...)
 		}
 	}
 	return out
@@ -133,7 +133,7 @@ func joinDay(book *register.View, today population.Date, a, b *population.Person
 // joinEntries returns the entries that merge each pair. keep is the surviving record of the
 // first pair, or 0 for the proposed one. If two households are merged, the members move into
 // that of keep. joinEntries returns nil if keep cannot survive.
-func joinEntries(book *register.View, today population.Date, pairs []match.Double, keep population.ID) []population.Entry {
+func joinEntries(book *register.View, today population.Date, pairs []match.Duplicate, keep population.ID) []population.Entry {
 	a, b := book.Person(pairs[0].A), book.Person(pairs[0].B)
 	if a == nil || b == nil {
 		return nil

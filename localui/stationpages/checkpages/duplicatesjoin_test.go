@@ -44,7 +44,7 @@ func TestJoinKeepsTheChosenHousehold(t *testing.T) {
 		})
 		b.Get("/nguoi/"+choice.stays.String()+"/suc-khoe").Has("đang dùng: Vòng tránh thai", "11/01/2027")
 
-		answerDouble(b, page, "rut").Is(http.StatusOK)
+		answerDuplicate(b, page, "rut").Is(http.StatusOK)
 		b.Get("/nguoi/" + wife.String() + "/suc-khoe").Has("đang dùng: Vòng tránh thai")
 		if strings.Contains(b.Get("/nguoi/"+daughter.String()+"/suc-khoe").Body, "11/01/2027") {
 			t.Error("the daughter's record keeps the coil after the link was taken back")
@@ -54,7 +54,7 @@ func TestJoinKeepsTheChosenHousehold(t *testing.T) {
 
 // Annulling only the removal of a duplicate also reverts the values that the surviving record
 // inherited.
-func TestStruckLineIsRestored(t *testing.T) {
+func TestAnnulledDuplicateIsRestored(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	wife, daughter := w.AddFamily()[2], withDaughter(w)
 	state := func() (marital population.Code, duplicates int) {

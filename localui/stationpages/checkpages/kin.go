@@ -118,7 +118,7 @@ func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		b.Next = pagekit.KinPath + "?" + pagekit.PageParam + "=" + strconv.Itoa(b.Page+1)
 	}
 	if len(b.Cards) > 0 {
-		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 			return err
 		}
 	}

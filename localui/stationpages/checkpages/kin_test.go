@@ -31,7 +31,7 @@ func unlinked(w *pagetest.Station, couples int) []population.ID {
 			person("Cao Thị Phúc", population.RelInLaw, population.Female, 1991, population.Married),
 			person("Đỗ Thị Sen", population.RelInLaw, population.Female, 1991, population.Married),
 		}[:couples],
-		[]population.Member{person("Tô Gia Huy", population.RelGrandch, population.Male, 2016, population.NeverMarried)},
+		[]population.Member{person("Tô Gia Huy", population.RelGrandchild, population.Male, 2016, population.NeverMarried)},
 	)
 	return w.MustRecord(2, e).IDs
 }
@@ -103,7 +103,7 @@ func TestDeathOrDivorceEndsAnInferredMarriage(t *testing.T) {
 	}
 }
 
-func TestDoubtsAreQueuedAndNameTheProbableWidow(t *testing.T) {
+func TestUncertainLinksAreListed(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := unlinked(w, 2)
 	oai, quy, phuc, sen, boy := ids[2], ids[3], ids[4], ids[5], ids[6]

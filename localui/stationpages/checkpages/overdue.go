@@ -13,22 +13,22 @@ import (
 )
 
 // overduePregnancy is a woman and her overdue pregnancy.
-type late struct {
+type overduePregnancy struct {
 	who *population.Person
 	timeline.Pregnancy
 }
 
-func (s *Pages) findOverdue(book *register.View) (list []late, err error) {
+func (s *Pages) findOverdue(book *register.View) (list []overduePregnancy, err error) {
 	today := s.Today()
 	seen := make(map[population.ID]bool)
-	err = book.Healths(func(h *population.HealthState) bool {
+	err = book.EachHealth(func(h *population.HealthState) bool {
 		if h.Pregnancy() == nil {
 			return true
 		}
 		if p := book.Person(timeline.Canonical(book, h.ID)); p != nil && p.Active() && !seen[p.ID] {
 			seen[p.ID] = true
-			if g := rules.Overdue(timeline.Of(book, p.ID), today); g != nil {
-				list = append(list, late{p, *g})
+			if g := rules.OverduePregnancy(timeline.Of(book, p.ID), today); g != nil {
+				list = append(list, overduePregnancy{p, *g})
 			}
 		}
 		return true
@@ -70,13 +70,13 @@ func (s *Pages) overduePage(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return err
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0); err != nil {
 		return err
 	}
 	return s.Show(w, v, http.StatusOK, "list", b.Title, b)
 }
 
-func overdueList(w localui.Words, book *register.View, found []late) *pagekit.List {
+func overdueList(w localui.Words, book *register.View, found []overduePregnancy) *pagekit.List {
 	return &pagekit.List{Count: len(found), Columns: []pagekit.Column{
 		{Label: "f.name", Class: "lead", Name: "ten", Order: func(i int) string { return pagekit.NameSortKey(found[i].who.Name) }},
 		{Label: "f.born", Class: "mono"},

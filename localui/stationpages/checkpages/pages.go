@@ -21,18 +21,18 @@ type Pages struct {
 	*pagekit.Station
 	BookPages *bookpages.Pages
 
-	doubles   pagekit.Cache[doublesFound]
-	kinOpen   pagekit.Cache[int] // uncertain mothers and spouses
-	visitors  pagekit.Cache[int] // temporary residents with an unknown length of stay
-	overdue   pagekit.Cache[int] // pregnancies without a recorded outcome
-	reviewing sync.Map           // user number → id of the household that the user is reviewing
+	duplicates pagekit.Cache[duplicateSet]
+	kinOpen    pagekit.Cache[int] // uncertain mothers and spouses
+	visitors   pagekit.Cache[int] // temporary residents with an unknown length of stay
+	overdue    pagekit.Cache[int] // pregnancies without a recorded outcome
+	reviewing  sync.Map           // user number → id of the household that the user is reviewing
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
-	s.doubles.Query = findDoubles(s.Book)
-	s.Handle("GET /nguoi-trung", pagekit.RolesWholeBook, s.doublesPage)
-	s.Handle("POST /nguoi-trung", pagekit.RolesWrite, s.doublesPost)
+	s.duplicates.Query = findDuplicates(s.Book)
+	s.Handle("GET /nguoi-trung", pagekit.RolesWholeBook, s.duplicatesPage)
+	s.Handle("POST /nguoi-trung", pagekit.RolesWrite, s.duplicatesPost)
 	s.Handle("GET /nguoi-trung/da-tra-loi", pagekit.RolesWholeBook, s.answeredPage)
 
 	s.kinOpen.Query = s.countKinQuestions
@@ -52,5 +52,5 @@ func (s *Pages) Routes() {
 	s.Handle("POST "+pagekit.ReviewPath+"/dia-ban/{id}", pagekit.RolesWrite, s.reviewNumbers)
 	s.Handle("GET "+pagekit.ReviewPath+"/dia-ban/{id}/tiep", pagekit.RolesWrite, s.reviewNext)
 	s.Handle("GET "+pagekit.ReviewPath+"/ho/{id}", pagekit.RolesWrite, s.reviewHousehold)
-	s.Handle("POST "+pagekit.ReviewPath+"/ho/{id}", pagekit.RolesWrite, s.reviewRight)
+	s.Handle("POST "+pagekit.ReviewPath+"/ho/{id}", pagekit.RolesWrite, s.reviewConfirm)
 }

@@ -76,7 +76,7 @@ func (s *Pages) reviewPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	today := s.Status().Today
 	b := reviewBody{Renewal: booksYears(today), Year: strconv.Itoa(int(today.Year))}
 	err := s.View(r.Context(), func(book *register.View) error {
-		now := review.Under(book)
+		now := review.Current(book)
 		if now == nil {
 			return nil
 		}
@@ -126,7 +126,7 @@ func (s *Pages) reviewPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	var now *review.Review
 	seen := 0
 	err := s.View(r.Context(), func(book *register.View) error {
-		if now = review.Under(book); now == nil {
+		if now = review.Current(book); now == nil {
 			return nil
 		}
 		done, err := now.Seen(book)
@@ -162,7 +162,7 @@ func (s *Pages) reviewPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 
 // ReviewTodos returns the home page's to-do line for a review in progress.
 func (s *Pages) ReviewTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
-	now := review.Under(book)
+	now := review.Current(book)
 	if now == nil {
 		return nil, nil
 	}

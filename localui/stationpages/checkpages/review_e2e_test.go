@@ -29,10 +29,10 @@ func TestReviewByKeyboard(t *testing.T) {
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/ra-soat")
 	sheet := func(id population.ID) {
 		t.Helper()
-		h.At("/ra-soat/ho/"+id.String(), ".review")
-		h.Focus(".review .main-act")
+		h.WaitPage("/ra-soat/ho/"+id.String(), ".review")
+		h.WaitFocus(".review .main-act")
 	}
-	h.Focus(".main-act")
+	h.WaitFocus(".main-act")
 	h.Press("Enter")
 	sheet(first)
 	before := h.Total().Keys
@@ -41,7 +41,7 @@ func TestReviewByKeyboard(t *testing.T) {
 	if cost := h.Total().Keys - before; cost != 1 {
 		t.Errorf("a household that is right costs %d keys", cost)
 	}
-	k := pagetest.Keyboard{Hand: h, T: t} // a sister lives there too
+	k := pagetest.Keyboard{Tab: h, T: t} // a sister lives there too
 	k.Form("3", "chuyen-den", "date")
 	k.Fill("06032027", "from")
 	k.Fill("Huế", "reason")
@@ -53,12 +53,12 @@ func TestReviewByKeyboard(t *testing.T) {
 	k.Code("7", "member.marital")
 	k.Press("1", "Ctrl+Enter")
 	h.Until(`location.pathname`, "/da-luu/")
-	h.Focus(".main-act")
+	h.WaitFocus(".main-act")
 	h.Press("Enter")
 	sheet(second)
 	h.Press("Enter")
 	h.Until(`location.pathname`, "/ra-soat/dia-ban/")
-	h.Focus("button.main-act[form=numbers]")
+	h.WaitFocus("button.main-act[form=numbers]")
 	h.Press("Enter")
 	h.Until(`document.querySelector("main").innerText`, "số cũ 13")
 	for _, line := range h.Console() {

@@ -16,7 +16,7 @@ import (
 )
 
 // A review for a new paper book runs from start to renumbering, with confirmations and corrections.
-func TestGoThroughTheBook(t *testing.T) {
+func TestReviewAndRenumber(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	first, second := w.AddTwoHouseholds()
 	w.ClockOffset.Store(int64(264 * time.Hour)) // a day without other entries
@@ -40,7 +40,7 @@ func TestGoThroughTheBook(t *testing.T) {
 	w.View(func(v *register.View) {
 		said := 0
 		for _, l := range v.Live(population.Ref{Type: population.TypeHousehold, ID: first}) {
-			if review.SaysRight(l.Entry) {
+			if review.IsConfirmation(l.Entry) {
 				said++
 			}
 		}
@@ -95,7 +95,7 @@ func TestGoThroughTheBook(t *testing.T) {
 
 // Adding an omitted household or removing a spurious one is a scope correction, not an arrival,
 // departure or first registration.
-func TestWholeHouseholdsOfAReview(t *testing.T) {
+func TestReviewAddsAndRemovesHouseholds(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	nam := w.Login("nam")

@@ -54,7 +54,7 @@ func (s *Pages) reviewNext(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	after, _ := population.ParseID(r.URL.Query().Get("sau")) // 0 starts at the first household
 	to := pagekit.ReviewPath + "/dia-ban/" + area.String()
 	err = s.View(r.Context(), func(book *register.View) error {
-		now := review.Under(book)
+		now := review.Current(book)
 		if now == nil {
 			to = pagekit.ReviewPath
 			return nil
@@ -79,7 +79,7 @@ func (s *Pages) reviewHousehold(w http.ResponseWriter, r *http.Request, v *local
 		return localui.ErrNotFound
 	}
 	return s.View(r.Context(), func(book *register.View) error {
-		h, now := book.Household(id), review.Under(book)
+		h, now := book.Household(id), review.Current(book)
 		if h == nil || !h.Exists() {
 			return localui.ErrNotFound
 		}
@@ -91,7 +91,7 @@ func (s *Pages) reviewHousehold(w http.ResponseWriter, r *http.Request, v *local
 			http.Redirect(w, r, nextAfter(h), http.StatusSeeOther)
 			return nil
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.LookHousehold, id); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessHousehold, id); err != nil {
 			return err
 		}
 		s.reviewing.Store(v.User.Number, id)
@@ -103,7 +103,7 @@ func (s *Pages) reviewHousehold(w http.ResponseWriter, r *http.Request, v *local
 		if err != nil {
 			return err
 		}
-		bar := reviewBar{Title: reviewTitle(v.Words, now), Tap: s.Entered, ID: body.ID, Area: localui.Link{Href: pagekit.ReviewPath + "/dia-ban/" + h.Area.String(), Label: body.Area}, Done: seen.Has(h), Later: nextAfter(h)}
+		bar := reviewBar{Title: reviewTitle(v.Words, now), Tap: s.InPractice, ID: body.ID, Area: localui.Link{Href: pagekit.ReviewPath + "/dia-ban/" + h.Area.String(), Label: body.Area}, Done: seen.Has(h), Later: nextAfter(h)}
 		for _, o := range book.HouseholdsOf(h.Area) {
 			bar.count(seen.Has(o))
 		}
@@ -122,7 +122,7 @@ func nextAfter(h *population.Household) string {
 }
 
 // reviewConfirm records that a household is correct and redirects to the next.
-func (s *Pages) reviewRight(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (s *Pages) reviewConfirm(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	id, err := population.ParseID(r.PathValue("id"))
 	if err != nil {
 		return localui.ErrNotFound
@@ -131,7 +131,7 @@ func (s *Pages) reviewRight(w http.ResponseWriter, r *http.Request, v *localui.V
 	var now *review.Review
 	done := false
 	err = s.View(r.Context(), func(book *register.View) error {
-		h, now = book.Household(id), review.Under(book)
+		h, now = book.Household(id), review.Current(book)
 		if h == nil || !h.Exists() {
 			return localui.ErrNotFound
 		}
@@ -146,7 +146,7 @@ func (s *Pages) reviewRight(w http.ResponseWriter, r *http.Request, v *localui.V
 		return err
 	}
 	if now != nil && !done && !h.Closed { // otherwise the form was sent twice, or another user has confirmed it
-		a, err := now.Right(r.Context(), s.Registrar, v.User.Number, id, s.Status().Today)
+		a, err := now.Confirm(r.Context(), s.Registrar, v.User.Number, id, s.Status().Today)
 		if err != nil {
 			return err
 		}
@@ -164,11 +164,11 @@ func (s *Pages) reviewRight(w http.ResponseWriter, r *http.Request, v *localui.V
 func (s *Pages) ReviewLink(v *localui.Visit, book *register.View, e population.Entry) *localui.Link {
 	at, _ := s.reviewing.Load(v.User.Number)
 	home, _ := at.(population.ID)
-	about := pagekit.HouseholdOf(e) == home || slices.ContainsFunc(population.About(e), func(id population.ID) bool {
+	about := pagekit.HouseholdOf(e) == home || slices.ContainsFunc(population.Subjects(e), func(id population.ID) bool {
 		p := book.Person(id)
 		return p != nil && bookpages.LastStay(p, home) != nil
 	})
-	if home == 0 || !about || review.Under(book) == nil {
+	if home == 0 || !about || review.Current(book) == nil {
 		return nil
 	}
 	return &localui.Link{Href: pagekit.ReviewPath + "/ho/" + home.String(), Label: v.Text("review.back")}

@@ -46,7 +46,7 @@ func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localu
 		return localui.ErrNotFound
 	}
 	return s.View(r.Context(), func(book *register.View) error {
-		area, now := book.Area(id), review.Under(book)
+		area, now := book.Area(id), review.Current(book)
 		if area == nil {
 			return localui.ErrNotFound
 		}
@@ -74,9 +74,9 @@ func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localu
 		status := http.StatusOK
 		if typed != nil {
 			b.Fault, status = v.Text("review.numbers_wrong"), http.StatusUnprocessableEntity
-			b.typed(homes, typed)
+			b.showInput(homes, typed)
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 			return err
 		}
 		return s.Show(w, v, status, "reviewarea", b.Name, b)
@@ -84,7 +84,7 @@ func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localu
 }
 
 // showInput restores the entered numbers and marks those that are invalid or duplicates.
-func (b *reviewAreaBody) typed(homes []*population.Household, typed map[population.ID]string) {
+func (b *reviewAreaBody) showInput(homes []*population.Household, typed map[population.ID]string) {
 	times := make(map[population.HouseholdNumber]int)
 	for _, text := range typed {
 		n, _ := population.ParseHouseholdNumber(text)
@@ -106,7 +106,7 @@ func (s *Pages) reviewNumbers(w http.ResponseWriter, r *http.Request, v *localui
 	var now *review.Review
 	var homes []*population.Household
 	err = s.View(r.Context(), func(book *register.View) error {
-		now, homes = review.Under(book), book.HouseholdsOf(id)
+		now, homes = review.Current(book), book.HouseholdsOf(id)
 		return nil
 	})
 	if err != nil {

@@ -26,7 +26,7 @@ const visitorsPerPage = 200
 // those years depend on the answer.
 func (s *Pages) undecidedVisitors(book *register.View) (list []*population.Person, err error) {
 	since := report.YearOf(s.ThisMonth()).Step(-1).From
-	err = book.Lives(func(p *population.Person) bool {
+	err = book.PersonSummaries(func(p *population.Person) bool {
 		if p.Residence != population.ResTemporary || !p.Exists() {
 			return true
 		}
@@ -119,7 +119,7 @@ func (s *Pages) visitorsShow(w http.ResponseWriter, r *http.Request, v *localui.
 		return nil
 	})
 	if err == nil {
-		err = s.LogAccess(r.Context(), v, pagekit.LookList, 0)
+		err = s.LogAccess(r.Context(), v, pagekit.AccessList, 0)
 	}
 	if err != nil {
 		return err

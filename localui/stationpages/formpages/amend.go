@@ -28,7 +28,7 @@ func (s *Pages) target(r *http.Request, book *register.View) (uint64, population
 	if e == nil {
 		return 0, nil, nil, false
 	}
-	f := forms.Of(e)
+	f := forms.ForEntry(e)
 	if f != nil {
 		f = s.Forms[f.Slug]
 	}
@@ -45,7 +45,7 @@ func (s *Pages) amendPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if f == nil || !live || f.Slug == "dia-ban" {
 			return localui.ErrNotFound
 		}
-		if err := s.readsEntry(r.Context(), v, book, seq); err != nil {
+		if err := s.authorizeEntry(r.Context(), v, book, seq); err != nil {
 			return err
 		}
 		about := forms.SubjectOf(e)
@@ -58,12 +58,12 @@ func (s *Pages) amendPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		values := forms.FillAmend(f, e, sub)
 		values.Set("base", strconv.FormatUint(book.Newest(), 10))
-		if err := s.lookedAtForm(r.Context(), v, f, sub, values, pagekit.HouseholdOf(e)); err != nil {
+		if err := s.logFormAccess(r.Context(), v, f, sub, values, pagekit.HouseholdOf(e)); err != nil {
 			return err
 		}
 		rows, _ := strconv.Atoi(r.URL.Query().Get("_rows"))
 		forms.KeepRows(f, values, rows)
-		sh := &shower{Words: v.Words, sub: sub, form: f, values: values, amends: true}
+		sh := &formRenderer{Words: v.Words, sub: sub, form: f, values: values, amends: true}
 		return s.showForm(w, v, http.StatusOK, sh, formBody{Action: r.URL.Path, Amends: seq})
 	})
 }
@@ -81,7 +81,7 @@ func (s *Pages) amendPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if f == nil {
 		return localui.ErrNotFound
 	}
-	return s.take(w, r, v, f, seq)
+	return s.submit(w, r, v, f, seq)
 }
 
 // annulBody is the data of the page that asks for the reason to annul or restore a command's entries.
@@ -114,7 +114,7 @@ func (s *Pages) annulShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if e == nil {
 			return localui.ErrNotFound
 		}
-		if err := s.readsEntry(r.Context(), v, book, seq); err != nil {
+		if err := s.authorizeEntry(r.Context(), v, book, seq); err != nil {
 			return err
 		}
 		body.Restore = e.Kind() == population.KindAnnulment
@@ -122,7 +122,7 @@ func (s *Pages) annulShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			body.Reasons = reasons(v.Words, body.Restore, body.Reason)
 		}
 		var err error
-		if body.Entry, err = pagekit.DescribeAct(v.Words, book, pagekit.OriginalSeq(book, seq)); err != nil {
+		if body.Entry, err = pagekit.DescribeCommand(v.Words, book, pagekit.OriginalSeq(book, seq)); err != nil {
 			return err
 		}
 		if !live && !body.Entry.Half && body.Error == "" && findings == nil {
@@ -143,14 +143,14 @@ func (s *Pages) annulShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 // annulReasons and restoreReasons hold the locale keys of the fixed reasons for annulling and
 // restoring a health entry. Free text could reveal data that the book must not store.
 var (
-	annulReasons = []string{"annul.other_person", "annul.twice", "annul.wrong", "annul.untrue"}
-	whyRestored  = []string{"annul.by_mistake"}
+	annulReasons   = []string{"annul.other_person", "annul.twice", "annul.wrong", "annul.untrue"}
+	restoreReasons = []string{"annul.by_mistake"}
 )
 
 func reasons(w localui.Words, restore bool, chosen string) (out []localui.OptionView) {
 	list := annulReasons
 	if restore {
-		list = whyRestored
+		list = restoreReasons
 	}
 	for _, key := range list {
 		out = append(out, localui.OptionView{Value: key, Label: w.Text(key), On: chosen == key || restore})
@@ -164,7 +164,7 @@ func (s *Pages) reasonFor(ctx context.Context, seq uint64, given string) (reason
 	err = s.View(ctx, func(book *register.View) error {
 		if _, yes := pagekit.IsSensitive(book, seq); !yes {
 			reason = given
-		} else if slices.Contains(annulReasons, given) || slices.Contains(whyRestored, given) {
+		} else if slices.Contains(annulReasons, given) || slices.Contains(restoreReasons, given) {
 			reason = s.Locales[localui.Languages[0]].Text(given)
 		}
 		return nil
@@ -189,7 +189,7 @@ func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		body.Error = v.Text("annul.reason_missing")
 		return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, nil)
 	}
-	a, err := s.Registrar.TakeBack(r.Context(), v.User.Number, key, seq, body.Reason)
+	a, err := s.Registrar.AnnulAct(r.Context(), v.User.Number, key, seq, body.Reason)
 	switch {
 	case localui.IsForbidden(err):
 		return localui.ErrForbidden
@@ -214,7 +214,7 @@ func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 
 // authorizeEntry checks that the user may read entry seq. A sensitive entry requires write
 // access, and reading it is logged.
-func (s *Pages) readsEntry(ctx context.Context, v *localui.Visit, book *register.View, seq uint64) error {
+func (s *Pages) authorizeEntry(ctx context.Context, v *localui.Visit, book *register.View, seq uint64) error {
 	who, yes := pagekit.IsSensitive(book, seq)
 	if !yes {
 		return nil
@@ -222,5 +222,5 @@ func (s *Pages) readsEntry(ctx context.Context, v *localui.Visit, book *register
 	if !pagekit.MayWrite(v.User) {
 		return localui.ErrForbidden
 	}
-	return s.LogAccess(ctx, v, pagekit.LookHealth, who)
+	return s.LogAccess(ctx, v, pagekit.AccessHealth, who)
 }

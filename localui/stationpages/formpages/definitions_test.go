@@ -17,7 +17,7 @@ func TestRelationsFollowTheNewHead(t *testing.T) {
 	son := p(3, population.RelChild, population.Facts{Father: id(1), Mother: id(2), Spouse: id(5)})
 	sister := p(4, population.RelChild, population.Facts{})
 	wife := p(5, population.RelInLaw, population.Facts{Spouse: id(3)})
-	child := p(6, population.RelGrandch, population.Facts{Father: id(3)})
+	child := p(6, population.RelGrandchild, population.Facts{Father: id(3)})
 	guest := p(7, population.RelOther, population.Facts{})
 	for _, c := range []struct {
 		name      string
@@ -42,7 +42,7 @@ func TestRelationsFollowTheNewHead(t *testing.T) {
 }
 
 // Every form definition has the fields that the renderer and the parser need.
-func TestFormsAreWhole(t *testing.T) {
+func TestFormDefinitionsAreComplete(t *testing.T) {
 	seen := make(map[string]bool)
 	for _, f := range forms.All() {
 		if seen[f.Slug] || f.Slug == "" || f.Kind == 0 {

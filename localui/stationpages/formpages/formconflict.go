@@ -50,14 +50,14 @@ func conflicts(book *register.View, e population.Entry, values url.Values) ([]co
 	seen, _ := strconv.ParseUint(values.Get(seenField), 10, 64)
 	key, _ := registrar.ParseKey(values.Get("key"))
 	since := max(base, seen)
-	if _, resent := book.Repeat(key.Device, key.Seq); since == 0 || resent {
+	if _, resent := book.LookupKey(key.Device, key.Seq); since == 0 || resent {
 		return nil, nil
 	}
 	var inputs []string // inputs that e sets
 	var then, now population.Entry
 	switch e := e.(type) {
 	case population.Amendment:
-		p, err := book.Past(e.Target)
+		p, err := book.HistoryEntry(e.Target)
 		if err != nil || p.AmendedBy <= since {
 			return nil, err
 		}
@@ -118,7 +118,7 @@ func conflicts(book *register.View, e population.Entry, values url.Values) ([]co
 }
 
 // showConflicts adds a finding for each conflict to its field.
-func (sh *shower) showConflicts(book *register.View, list []conflict) {
+func (sh *formRenderer) showConflicts(book *register.View, list []conflict) {
 	for _, c := range list {
 		fv := pagekit.Finding{Name: c.input, ID: pagekit.ElementID(c.input), Label: sh.labels()[c.input]}
 		if c.entry != nil {
@@ -131,7 +131,7 @@ func (sh *shower) showConflicts(book *register.View, list []conflict) {
 }
 
 // valueText returns a value of an input as the form displays it.
-func (sh *shower) valueText(input, value string) string {
+func (sh *formRenderer) valueText(input, value string) string {
 	if id, err := population.ParseID(value); err == nil && sh.sub.V.Person(id) != nil {
 		return sh.sub.V.Person(id).Name
 	}

@@ -26,7 +26,7 @@ func (s *Pages) formList(w http.ResponseWriter, _ *http.Request, v *localui.Visi
 		}
 		g := &groups[len(groups)-1]
 		g.Forms = append(g.Forms, localui.Link{Href: "/ghi/" + f.Slug, Label: v.Text(f.Label)})
-		if f.Slug == "ly-hon" && s.takesVital() {
+		if f.Slug == "ly-hon" && s.acceptsCertificates() {
 			g.Forms = append(g.Forms, localui.Link{Href: pagekit.VitalPath, Label: v.Text("vital.title")})
 		}
 		if f.Slug == "ho-den" && s.MovePages.MovesBySlip() {

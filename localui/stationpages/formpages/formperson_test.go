@@ -14,7 +14,7 @@ import (
 
 // A form opened for a person has that person in the right field and known values prefilled,
 // without script.
-func TestFormsForSomebody(t *testing.T) {
+func TestFormsOpenedForAPerson(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddVillage()
 	b := w.Login("nam")
@@ -76,12 +76,12 @@ func TestFormsForSomebody(t *testing.T) {
 	// A name that fits several is asked for again, with those whom it fits.
 	f = open("/ghi/ket-hon?nguoi="+id("Nguyễn Thị Chi"), map[string]string{"date": "11/03/2027", "b~": "van"})
 	page := b.Post("/ghi/ket-hon", f).Is(http.StatusUnprocessableEntity)
-	beside(t, page, "b", "Có nhiều người phù hợp")
-	beside(t, page, "b", "Lê Văn Tám")
+	checkFieldText(t, page, "b", "Có nhiều người phù hợp")
+	checkFieldText(t, page, "b", "Lê Văn Tám")
 }
 
 // The picker offers only plausible persons, the likeliest first.
-func TestPickerKnowsWhoFits(t *testing.T) {
+func TestPickerRanksCandidates(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddVillage()
 	b := w.Login("nam")
@@ -120,7 +120,7 @@ func TestPickerKnowsWhoFits(t *testing.T) {
 	w.Login("kiem").Post("/goi-y", url.Values{"_form": {"ket-hon"}, "_o": {"b"}, "_q": {"thi"}}).Is(http.StatusOK).Has("[]")
 }
 
-func TestCheckSaysWhatIsWrongAndWritesNothing(t *testing.T) {
+func TestCheckReportsErrorsWithoutRecording(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")

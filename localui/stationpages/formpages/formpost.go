@@ -47,7 +47,7 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 				proposed[path] = value != "" && path != "type" && f.Kind != population.KindInformationChanged // that form shows current values, not proposals
 			})
 		}
-		if day := dayBefore(book, v.User.Number, f, r.URL.Query().Get("nguoi")); !day.IsZero() {
+		if day := previousDate(book, v.User.Number, f, r.URL.Query().Get("nguoi")); !day.IsZero() {
 			values.Set("date", day.Vi())
 		}
 		if f.Slug == "dia-ban" {
@@ -56,19 +56,19 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		s.MovePages.FillForm(v.Words, book, r.URL.Query().Get("tinh"), values)
 		s.ImportPages.FillForm(r.URL.Query().Get("dong"), f, values)
 		s.fillFromVital(book, v, r.URL.Query(), f, values, proposed)
-		if err := s.lookedAtForm(r.Context(), v, f, sub, values, 0); err != nil {
+		if err := s.logFormAccess(r.Context(), v, f, sub, values, 0); err != nil {
 			return err
 		}
 		rows, _ := strconv.Atoi(r.URL.Query().Get("_rows")) // set when a draft is resumed
 		forms.KeepRows(f, values, rows)
-		st := &shower{Words: v.Words, sub: sub, form: f, values: values, proposed: proposed}
+		st := &formRenderer{Words: v.Words, sub: sub, form: f, values: values, proposed: proposed}
 		return s.showForm(w, v, http.StatusOK, st, formBody{Action: "/ghi/" + f.Slug, Saved: saved})
 	})
 }
 
 // previousDate returns the date of the health entry that the user has just recorded with the
 // same form, or the zero date. Entries from a mobile team's visit often share a date.
-func dayBefore(book *register.View, user uint32, f *forms.Form, who string) population.Date {
+func previousDate(book *register.View, user uint32, f *forms.Form, who string) population.Date {
 	if f.Kind.Group() != population.Health || who == "" {
 		return population.Date{}
 	}
@@ -100,7 +100,7 @@ func (s *Pages) subject(book *register.View, f *forms.Form, values url.Values) (
 
 // showForm completes body and renders the form. It issues the idempotency key, which stays the
 // same until an entry is recorded.
-func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh *shower, body formBody) error {
+func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh *formRenderer, body formBody) error {
 	body.Fields, body.Year = sh.fields(), sh.sub.Today.Year
 	for _, fv := range body.Fields {
 		body.Proposes = body.Proposes || fv.Proposed
@@ -125,7 +125,7 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 	}
 	hide := func(name, value string) {
 		if value != "" {
-			body.Hidden = append(body.Hidden, localui.KeptField{Name: name, Value: value})
+			body.Hidden = append(body.Hidden, localui.HiddenField{Name: name, Value: value})
 		}
 	}
 	hide("key", key)
@@ -175,7 +175,7 @@ func (s *Pages) formPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if !s.OffersForm(f) {
 		return localui.ErrNotFound
 	}
-	return s.take(w, r, v, f, 0)
+	return s.submit(w, r, v, f, 0)
 }
 
 // attempt is the result of recording or checking a posted form.
@@ -190,7 +190,7 @@ type attempt struct {
 }
 
 // submit parses and records a posted form. target is the entry to amend, or 0.
-func (s *Pages) take(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, target uint64) error {
+func (s *Pages) submit(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, target uint64) error {
 	values := r.PostForm
 	if err := pagekit.CheckFormUser(v, values); err != nil {
 		return err
@@ -198,21 +198,21 @@ func (s *Pages) take(w http.ResponseWriter, r *http.Request, v *localui.Visit, f
 	values.Del("_form") // only a check may omit required fields
 	if target == 0 {
 		if scanned, ok := fillFromCards(f, values); !ok {
-			return s.again(w, r, v, f, target, http.StatusUnprocessableEntity, &attempt{err: errCard})
+			return s.redisplay(w, r, v, f, target, http.StatusUnprocessableEntity, &attempt{err: errCard})
 		} else if scanned {
-			return s.again(w, r, v, f, target, http.StatusOK, nil)
+			return s.redisplay(w, r, v, f, target, http.StatusOK, nil)
 		}
 	}
 	if values.Has("_more") {
 		values.Set("_rows", strconv.Itoa(forms.RowsShown(values)+1))
-		return s.again(w, r, v, f, target, http.StatusOK, nil)
+		return s.redisplay(w, r, v, f, target, http.StatusOK, nil)
 	}
 	at, err := s.attempt(r.Context(), v, f, target, values, s.Registrar.Record)
 	if err != nil {
 		return err
 	}
 	if at.err == nil && at.answer.Status == registrar.StatusRecorded {
-		return s.saved(w, r, v, f, at.answer)
+		return s.redirectSaved(w, r, v, f, at.answer)
 	}
 	status := http.StatusUnprocessableEntity
 	switch {
@@ -224,7 +224,7 @@ func (s *Pages) take(w http.ResponseWriter, r *http.Request, v *localui.Visit, f
 	case at.err != nil && !errors.Is(at.err, registrar.ErrBadCommand):
 		status = http.StatusServiceUnavailable
 	}
-	return s.again(w, r, v, f, target, status, at)
+	return s.redisplay(w, r, v, f, target, status, at)
 }
 
 // attempt parses a form and passes its command to do (Record or Check).
@@ -243,7 +243,7 @@ func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, ta
 		if sub.Missing(f) {
 			return localui.ErrBadInput
 		}
-		at.cmd.Entries, _ = forms.Read(f, sub, values, target)
+		at.cmd.Entries, _ = forms.Parse(f, sub, values, target)
 		if len(at.cmd.Entries) > 0 && overwrites(f, target) {
 			at.conflicts, err = conflicts(book, at.cmd.Entries[0], values)
 			at.newest = book.Newest()
@@ -273,25 +273,25 @@ func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, ta
 }
 
 // redisplay shows a posted form again with the user's input and the findings.
-func (s *Pages) again(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, target uint64, status int, at *attempt) error {
+func (s *Pages) redisplay(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, target uint64, status int, at *attempt) error {
 	values := r.PostForm
 	return s.View(r.Context(), func(book *register.View) error {
 		sub, err := s.postedSubject(book, f, values, target)
 		if err != nil {
 			return err
 		}
-		sh := &shower{Words: v.Words, sub: sub, form: f, values: values, amends: target != 0}
+		sh := &formRenderer{Words: v.Words, sub: sub, form: f, values: values, amends: target != 0}
 		body := formBody{Action: r.URL.Path, Amends: target, Again: true}
 		if f.Kind.Group() == population.Health && sub.Person != nil {
-			if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, sub.Person.ID); err != nil {
+			if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, sub.Person.ID); err != nil {
 				return err
 			}
 		}
 		if at != nil && errors.Is(at.err, errCard) {
 			body.Message = v.Text("card.unread")
 		} else if at != nil {
-			_, rd := forms.Read(f, sub, values, target)
-			sh.place(book, rd, at.answer.Findings, at.n)
+			_, rd := forms.Parse(f, sub, values, target)
+			sh.placeFindings(book, rd, at.answer.Findings, at.n)
 			sh.showConflicts(book, at.conflicts)
 			body.Refused = len(rd.Faults) > 0 || at.answer.Status == registrar.StatusRefused
 			body.Ask = !body.Refused && at.answer.Status == registrar.StatusAsk
@@ -302,12 +302,12 @@ func (s *Pages) again(w http.ResponseWriter, r *http.Request, v *localui.Visit, 
 }
 
 // explain sets body.Message for an error that concerns no single field.
-func (s *Pages) explain(book *register.View, sh *shower, at *attempt, body *formBody) {
+func (s *Pages) explain(book *register.View, sh *formRenderer, at *attempt, body *formBody) {
 	switch {
 	case at.err == nil:
 	case errors.Is(at.err, registrar.ErrBadCommand):
 		body.Message = sh.Text("form.bad")
-		if seqs, used := book.Repeat(at.cmd.Key.Device, at.cmd.Key.Seq); used && len(seqs) > 0 {
+		if seqs, used := book.LookupKey(at.cmd.Key.Device, at.cmd.Key.Seq); used && len(seqs) > 0 {
 			body.Message = sh.Text("form.used", "n", seqs[len(seqs)-1])
 			sh.values.Del("key") // issue a new key
 		}
@@ -318,7 +318,7 @@ func (s *Pages) explain(book *register.View, sh *shower, at *attempt, body *form
 }
 
 // redirectSaved redirects to the next page after a form was recorded.
-func (s *Pages) saved(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, a registrar.Answer) error {
+func (s *Pages) redirectSaved(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, a registrar.Answer) error {
 	seq := strconv.FormatUint(a.Seqs[len(a.Seqs)-1], 10)
 	to := "/da-luu/" + seq
 	if r.PostForm.Get("then") == "next" {
@@ -372,9 +372,9 @@ func (s *Pages) checkPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		sh := &shower{Words: v.Words, sub: sub, form: f, values: values, amends: target != 0}
-		_, rd := forms.Read(f, sub, values, target)
-		sh.place(book, rd, at.answer.Findings, at.n)
+		sh := &formRenderer{Words: v.Words, sub: sub, form: f, values: values, amends: target != 0}
+		_, rd := forms.Parse(f, sub, values, target)
+		sh.placeFindings(book, rd, at.answer.Findings, at.n)
 		sh.showConflicts(book, at.conflicts)
 		for _, fv := range sh.findings {
 			out = append(out, line{fv.Name, fv.Level(), fv.Text, fv.Rule, fv.Asks, fv.Returns})
@@ -391,7 +391,7 @@ func (s *Pages) checkPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 // logFormAccess writes to the access log if the form shows health data or an unmasked personal
 // or insurance number. If the form is not about a person, the access is logged for the
 // household house.
-func (s *Pages) lookedAtForm(ctx context.Context, v *localui.Visit, f *forms.Form, sub *forms.Subject, values url.Values, house population.ID) error {
+func (s *Pages) logFormAccess(ctx context.Context, v *localui.Visit, f *forms.Form, sub *forms.Subject, values url.Values, house population.ID) error {
 	bare := false
 	for _, fd := range f.Fields {
 		bare = bare || fd.Type == forms.TypeNumber && values.Get(fd.Path) != ""
@@ -400,15 +400,15 @@ func (s *Pages) lookedAtForm(ctx context.Context, v *localui.Visit, f *forms.For
 		}
 	}
 	if f.Kind.Group() == population.Health && sub.Person != nil { // the form is prefilled with health data
-		return s.LogAccess(ctx, v, pagekit.LookHealth, sub.Person.ID)
+		return s.LogAccess(ctx, v, pagekit.AccessHealth, sub.Person.ID)
 	}
 	if !bare {
 		return nil
 	}
 	if f.About == forms.AboutPerson && sub.Person != nil {
-		return s.LogAccess(ctx, v, pagekit.LookPerson, sub.Person.ID)
+		return s.LogAccess(ctx, v, pagekit.AccessPerson, sub.Person.ID)
 	}
-	return s.LogAccess(ctx, v, pagekit.LookHousehold, house)
+	return s.LogAccess(ctx, v, pagekit.AccessHousehold, house)
 }
 
 // ArrivalForm shows the form for an arriving household, filled in from its moving slip.
@@ -420,11 +420,11 @@ func (s *Pages) ArrivalForm(w http.ResponseWriter, v *localui.Visit, book *regis
 	}
 	values, proposed := url.Values{}, make(map[string]bool)
 	f.Fill(sub, values.Set)
-	forms.FillBrought(of, func(path, value string) {
+	forms.FillFromSlip(of, func(path, value string) {
 		values.Set(path, value)
 		proposed[path] = !strings.HasSuffix(path, "id") && path != "_rows"
 	})
 	values.Set(forms.SlipField, text)
-	sh := &shower{Words: v.Words, sub: sub, form: f, values: values, proposed: proposed}
+	sh := &formRenderer{Words: v.Words, sub: sub, form: f, values: values, proposed: proposed}
 	return s.showForm(w, v, http.StatusOK, sh, formBody{Action: "/ghi/" + f.Slug, Brought: of.ID.String()})
 }

@@ -7,7 +7,7 @@ import (
 
 // returning describes the former resident who returns by this form, or returns nil if the form
 // adds a new person.
-func (sh *shower) returning() *pagekit.AnswerButton {
+func (sh *formRenderer) returning() *pagekit.AnswerButton {
 	if sh.amends || sh.form.Kind != population.KindArrival && sh.form.Kind != population.KindScopeCorrection {
 		return nil
 	}

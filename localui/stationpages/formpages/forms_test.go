@@ -76,8 +76,8 @@ func TestForms(t *testing.T) {
 		f.Set("child.born", "05/04/2027") // tomorrow and later: the station's day is 20/03/2027
 		f.Set("child.mother", ids[1].String())
 		page := b.Post("/ghi/sinh", f).Is(http.StatusUnprocessableEntity)
-		beside(t, page, "child.born", "sau hôm nay (20/03/2027)")
-		beside(t, page, "child.mother", "mẹ phải là nữ")
+		checkFieldText(t, page, "child.born", "sau hôm nay (20/03/2027)")
+		checkFieldText(t, page, "child.mother", "mẹ phải là nữ")
 		page.Has("Chưa lưu. Cần sửa", `href="#f-child-born"`, `value="Nguyễn Văn Dũng"`)
 		if w.Head() != head {
 			t.Fatal("something was recorded")
@@ -86,7 +86,7 @@ func TestForms(t *testing.T) {
 			t.Fatalf("the key changed from %s to %s though nothing was recorded", f.Get("key"), again)
 		}
 		f.Set("child.born", "31/02/2027")
-		beside(t, b.Post("/ghi/sinh", f).Is(http.StatusUnprocessableEntity), "child.born", "Ngày không đọc được hoặc không có trong lịch")
+		checkFieldText(t, b.Post("/ghi/sinh", f).Is(http.StatusUnprocessableEntity), "child.born", "Ngày không đọc được hoặc không có trong lịch")
 	})
 	t.Run("a soft finding is asked and its reason kept", func(t *testing.T) {
 		w := pagetest.New(t).WithUsers()
@@ -96,7 +96,7 @@ func TestForms(t *testing.T) {
 		f.Set("child.mother", ids[2].String())
 		f.Set("weight", "1.200 g") // as the pages write it
 		page := b.Post("/ghi/sinh", f).Is(http.StatusUnprocessableEntity).Has("Xem lại")
-		beside(t, page, "weight", `name="reason.B10"`)
+		checkFieldText(t, page, "weight", `name="reason.B10"`)
 		f.Set("reason.B10", "sinh đôi, thiếu tháng")
 		b.Post("/ghi/sinh", f).Is(http.StatusOK).Has("Đã lưu tại trạm", "cân nặng khác thường – vẫn đúng, vì: sinh đôi, thiếu tháng")
 	})
@@ -210,7 +210,7 @@ func TestForms(t *testing.T) {
 }
 
 // checkFieldText checks that text appears inside a field's container.
-func beside(t *testing.T, page pagetest.Response, field, text string) {
+func checkFieldText(t *testing.T, page pagetest.Response, field, text string) {
 	t.Helper()
 	_, after, ok := strings.Cut(page.Body, `data-field="`+field+`"`)
 	if !ok {
@@ -225,7 +225,7 @@ func beside(t *testing.T, page pagetest.Response, field, text string) {
 // TestEveryFormRecords submits every form once with valid values and checks that it records an entry.
 func TestEveryFormRecords(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
-	if err := w.App.Store().Raise(register.Newest()); err != nil {
+	if err := w.App.Store().RaiseLevel(register.MaxLevel()); err != nil {
 		t.Fatal(err)
 	}
 	b := w.Login("huong")

@@ -21,7 +21,7 @@ type formBody struct {
 	Slug    string
 	About   *aboutView
 	Fields  []fieldView
-	Hidden  []localui.KeptField
+	Hidden  []localui.HiddenField
 	Summary []pagekit.Finding // all findings, with links to their fields
 	Refused bool
 	Ask     bool
@@ -92,7 +92,7 @@ type lineView struct {
 }
 
 // formRenderer builds the template data of a form.
-type shower struct {
+type formRenderer struct {
 	localui.Words
 	sub      *forms.Subject
 	form     *forms.Form
@@ -102,7 +102,7 @@ type shower struct {
 	findings []pagekit.Finding
 }
 
-func (sh *shower) fields() []fieldView {
+func (sh *formRenderer) fields() []fieldView {
 	var out []fieldView
 	for _, fd := range sh.form.Fields {
 		if fv, ok := sh.field(fd); ok {
@@ -112,9 +112,9 @@ func (sh *shower) fields() []fieldView {
 	return out
 }
 
-func (sh *shower) view(fd forms.Field, name string) fieldView {
+func (sh *formRenderer) view(fd forms.Field, name string) fieldView {
 	fv := fieldView{Type: fd.Type, Name: name, ID: pagekit.ElementID(name), Label: sh.Text(fd.Label), Must: fd.Must, Span: fd.Span,
-		Value: sh.values.Get(name), Findings: sh.at(name), Proposed: sh.proposed[name]}
+		Value: sh.values.Get(name), Findings: sh.findingsAt(name), Proposed: sh.proposed[name]}
 	if fv.Span == 0 {
 		fv.Span = 6
 	}
@@ -136,7 +136,7 @@ func (sh *shower) view(fd forms.Field, name string) fieldView {
 	case forms.TypeHome:
 		if id, err := population.ParseID(fv.Value); err == nil && sh.sub.V.Household(id) != nil {
 			l := sh.HouseholdLine(sh.sub.V, sh.sub.V.Household(id))
-			fv.Value = localui.HomeName(sh.sub.V, sh.sub.V.Household(id)) + " " + l.Head
+			fv.Value = localui.HouseholdLabel(sh.sub.V, sh.sub.V.Household(id)) + " " + l.Head
 		}
 	case forms.TypeMember:
 		fv.Options = sh.memberOptions(fv.Value)
@@ -151,7 +151,7 @@ func (sh *shower) view(fd forms.Field, name string) fieldView {
 }
 
 // field returns the view of a field, and false if the field is not shown.
-func (sh *shower) field(fd forms.Field) (fieldView, bool) {
+func (sh *formRenderer) field(fd forms.Field) (fieldView, bool) {
 	if strings.HasPrefix(fd.Path, "hc.") && (sh.amends || !sh.headMayGo()) || fd.Aside && fd.Path == "id" {
 		return fieldView{}, false
 	}
@@ -178,10 +178,10 @@ func (sh *shower) field(fd forms.Field) (fieldView, bool) {
 
 // tests returns a row for each disease of a screening. With several diseases, a first row sets
 // all results at once.
-func (sh *shower) tests(fd forms.Field) (out []testView) {
+func (sh *formRenderer) tests(fd forms.Field) (out []testView) {
 	add := func(end, label string) {
 		t := testView{Name: fd.Path + "." + end, Label: label}
-		for i, w := range forms.FoundWords() {
+		for i, w := range forms.ResultOptions() {
 			t.Options = append(t.Options, localui.OptionView{Value: w.Value, Label: fmt.Sprint(i+1, " ", sh.Text(w.Label)), On: sh.values.Get(t.Name) == w.Value})
 		}
 		out = append(out, t)
@@ -198,14 +198,14 @@ func (sh *shower) tests(fd forms.Field) (out []testView) {
 
 // headMayGo reports whether the form may need a new head: the head may be among those who
 // leave, and another member stays.
-func (sh *shower) headMayGo() bool {
+func (sh *formRenderer) headMayGo() bool {
 	if sh.sub.Household == nil || len(sh.sub.Members) < 2 {
 		return false
 	}
 	return sh.form.About != forms.AboutPerson || sh.sub.Person != nil && sh.sub.Person.ID == sh.sub.Household.Head
 }
 
-func (sh *shower) line(fd forms.Field, row int) lineView {
+func (sh *formRenderer) line(fd forms.Field, row int) lineView {
 	prefix := fmt.Sprintf("%s[%d].", fd.Path, row)
 	l := lineView{Number: row + 1, Name: prefix, ID: sh.values.Get(prefix + "id")}
 	for _, c := range forms.RowColumns() {
@@ -246,11 +246,11 @@ func (sh *shower) line(fd forms.Field, row int) lineView {
 
 // homeKnown reports whether the area and number of a new household are prefilled, so that the
 // focus can start at the date or the first member.
-func (sh *shower) homeKnown() bool {
+func (sh *formRenderer) homeKnown() bool {
 	return !sh.amends && len(sh.findings) == 0 && sh.values.Get("area") != "" && sh.values.Get("number") != ""
 }
 
-func (sh *shower) codes(list codelist.List, value string) []localui.OptionView {
+func (sh *formRenderer) codes(list codelist.List, value string) []localui.OptionView {
 	var out []localui.OptionView
 	for _, it := range codelist.Items(list, sh.sub.Today) {
 		n := forms.Code(it.Code)
@@ -265,12 +265,12 @@ func (sh *shower) codes(list codelist.List, value string) []localui.OptionView {
 
 // persons returns the options of a person field for use without script: the likely candidates,
 // the matches of the search input, and the current value.
-func (sh *shower) persons(name, value string) []localui.OptionView {
+func (sh *formRenderer) persons(name, value string) []localui.OptionView {
 	c := forms.Choice{Sub: sh.sub, Form: sh.form, Field: name, Values: sh.values}
 	list, _ := c.Find("") // the view retains the error
 	if other := strings.TrimSpace(sh.values.Get(name + "~")); other != "" {
 		more, _ := c.Find(other)
-		list = append(list, more[:min(len(more), suggestions)]...)
+		list = append(list, more[:min(len(more), maxSuggestions)]...)
 	}
 	if name == "b" {
 		list = append(list, sh.namesakes()...)
@@ -288,14 +288,14 @@ func (sh *shower) persons(name, value string) []localui.OptionView {
 }
 
 // namesakes returns the persons who match the spouse's name in a new marriage.
-func (sh *shower) namesakes() []*population.Person {
+func (sh *formRenderer) namesakes() []*population.Person {
 	if sh.amends || sh.form.Kind != population.KindMarriage || sh.sub.Person == nil {
 		return nil
 	}
 	return sh.sub.Namesakes(sh.values.Get("other_name"), sh.values.Get("date"))
 }
 
-func (sh *shower) memberOptions(value string) []localui.OptionView {
+func (sh *formRenderer) memberOptions(value string) []localui.OptionView {
 	var out []localui.OptionView
 	for _, p := range sh.sub.Members {
 		if sh.form.About == forms.AboutPerson && sh.sub.Person != nil && p.ID == sh.sub.Person.ID {
@@ -310,7 +310,7 @@ func (sh *shower) memberOptions(value string) []localui.OptionView {
 }
 
 // choose lists the household's members, and any selected person who is no longer a member.
-func (sh *shower) choose(fd forms.Field) []chosenView {
+func (sh *formRenderer) choose(fd forms.Field) []chosenView {
 	name := fd.Path
 	if fd.Type == forms.TypeRelation {
 		name += ".of"

@@ -17,13 +17,13 @@ func TestInputMethodsAndScanner(t *testing.T) {
 	var home string
 	_, _, h := pagetest.OfficerAt(t, browsertest.Start(t, browsertest.Options{}), func(ids []population.ID) string { home = ids[0].String(); return "/tim" })
 	origin := h.Eval(`location.origin`)
-	h.At("/tim", "#hits")
+	h.WaitPage("/tim", "#hits")
 	h.Click("#q")
 	h.Compose("bình") // not committed, as on Android until the space key
 	h.Until(`document.querySelector("#hits").textContent`, "Trần Thị Bình")
 
 	h.Go(origin + "/ghi/chuyen-den?ho=" + home)
-	h.At("/ghi/chuyen-den", "[role=combobox]")
+	h.WaitPage("/ghi/chuyen-den", "[role=combobox]")
 	h.Click("[data-field='member.mother'] [role=combobox]")
 	h.Compose("bình")
 	h.Until(`document.querySelector("[data-field='member.mother'] [aria-selected=true]")?.textContent ?? ""`, "Trần Thị Bình")
@@ -39,17 +39,17 @@ func TestInputMethodsAndScanner(t *testing.T) {
 
 func TestReportControlsTakeOneRow(t *testing.T) {
 	_, _, h := pagetest.OfficerAt(t, browsertest.Start(t, browsertest.Options{}), func([]population.ID) string { return "/" })
-	h.At("/", ".tasks")
+	h.WaitPage("/", ".tasks")
 	origin := h.Eval(`location.origin`)
 	for _, width := range []int{1280, 360} {
-		h.Size(width, 740)
+		h.SetViewport(width, 740)
 		h.Go(origin + "/thang?ky=2027-02")
-		h.At("/thang", ".report-bar .main-act")
+		h.WaitPage("/thang", ".report-bar .main-act")
 		h.Until(`(document.querySelector(".report-bar").offsetHeight < 50 && document.documentElement.scrollWidth <= innerWidth) + ""`, "true")
-		h.Accessible("report")
+		h.CheckAccessibility("report")
 		if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
 			h.Click(".report-bar summary")
-			h.Shot(filepath.Join(dir, "report-more-"+strconv.Itoa(width)+".png"))
+			h.Screenshot(filepath.Join(dir, "report-more-"+strconv.Itoa(width)+".png"))
 		}
 	}
 }

@@ -103,7 +103,7 @@ func everydayActs() []everydayAct {
 			k.Form("5", "ket-hon", "date")
 			k.Write("08032027")
 			k.Press("Enter")
-			k.Focus("[role=combobox]")
+			k.WaitFocus("[role=combobox]")
 			k.Write("pham thi mai")
 			k.Picked("Phạm Thị Mai")
 			k.Press("Ctrl+Enter")
@@ -133,7 +133,7 @@ func everydayActs() []everydayAct {
 }
 
 // The eleven everyday tasks take at most a third of the baseline's keys.
-func TestEverydayActsByKeyboard(t *testing.T) {
+func TestEverydayTasksByKeyboard(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddVillage()
 	w.AddAccount("nam")
@@ -147,9 +147,9 @@ func TestEverydayActsByKeyboard(t *testing.T) {
 	t.Logf("%-20s %20s %20s %8s %16s", "by keyboard alone", "all keys at 529ec1a", "beyond names, dates", "now", "letters, digits")
 	for _, act := range everydayActs() {
 		h.Go(srv.URL + "/")
-		h.At("/", ".quick")
+		h.WaitPage("/", ".quick")
 		before, head := h.Total(), w.Head()
-		act.do(pagetest.Keyboard{Hand: h, T: t})
+		act.do(pagetest.Keyboard{Tab: h, T: t})
 		if !strings.HasPrefix(act.name, "find") && !strings.HasPrefix(act.name, "open") {
 			h.Until(`location.pathname + " " + (document.querySelector("#summary") || { innerText: "" }).innerText`, "/da-luu/")
 			if w.Head() == head {
@@ -166,11 +166,11 @@ func TestEverydayActsByKeyboard(t *testing.T) {
 	for _, line := range h.Console() {
 		t.Error(line)
 	}
-	theActsAreRight(w)
+	checkEverydayEntries(w)
 }
 
 // checkEverydayEntries checks that the tasks recorded the intended values, including the proposed ones.
-func theActsAreRight(w *pagetest.Station) {
+func checkEverydayEntries(w *pagetest.Station) {
 	w.T.Helper()
 	w.View(func(v *register.View) {
 		one := func(name string) *population.Person {

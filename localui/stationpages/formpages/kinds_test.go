@@ -83,11 +83,11 @@ func everyKindShows(w *pagetest.Station, t *testing.T, b *pagetest.Browser) {
 		t.Fatal(err)
 	}
 	words := locales["vi"]
-	last := make(map[population.Kind]population.Located)
+	last := make(map[population.Kind]population.LiveEntry)
 	w.View(func(v *register.View) {
 		for seq := uint64(1); seq <= uint64(v.Applied()); seq++ {
 			if e, live := v.Entry(seq); e != nil && live {
-				last[e.Kind()] = population.Located{Seq: seq, Entry: e}
+				last[e.Kind()] = population.LiveEntry{Seq: seq, Entry: e}
 			}
 		}
 	})
@@ -124,10 +124,10 @@ func everyKindShows(w *pagetest.Station, t *testing.T, b *pagetest.Browser) {
 
 // pagesAbout returns the paths of the persons or households that an entry is about.
 func pagesAbout(e population.Entry) (paths []string) {
-	for _, id := range population.About(e) {
+	for _, id := range population.Subjects(e) {
 		paths = append(paths, "/nguoi/"+id.String())
 	}
-	for _, n := range population.Names(e) {
+	for _, n := range population.RefFields(e) {
 		if n.Type == population.TypeHousehold && n.ID != 0 {
 			paths = append(paths, "/ho/"+n.ID.String())
 		}

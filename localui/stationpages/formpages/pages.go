@@ -34,7 +34,7 @@ type Pages struct {
 	CheckPages  *checkpages.Pages
 	ImportPages *importpages.Pages
 	MovePages   *movepages.Pages
-	Uploads     *cryptfile.Drawer // holds uploaded certificates; if nil, none are accepted
+	Uploads     *cryptfile.Dir // holds uploaded certificates; if nil, none are accepted
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.

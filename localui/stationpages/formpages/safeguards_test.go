@@ -12,7 +12,7 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-func TestAnnulmentIsOfWhoOpenedIt(t *testing.T) {
+func TestAnnulmentFormIsBoundToUser(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	seq := w.MustRecord(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldEducation}, To: population.Facts{Education: 3}, Date: pagetest.Day(2027, 3, 1)}).Seqs[0]
@@ -30,7 +30,7 @@ func TestAnnulmentIsOfWhoOpenedIt(t *testing.T) {
 	}
 }
 
-func TestNothingIsCalledSavedThatIsNot(t *testing.T) {
+func TestMissingEntryIsNotShownAsSaved(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
@@ -41,7 +41,7 @@ func TestNothingIsCalledSavedThatIsNot(t *testing.T) {
 	b.Get("/ghi/sinh?saved=6&ho=" + ids[0].String()).Is(http.StatusOK).Has("/da-luu/6")
 }
 
-func TestWhoHasLeftIsFoundForAFormOfAHousehold(t *testing.T) {
+func TestFormerResidentGetsNoHouseholdForm(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 3, 2)})
@@ -52,7 +52,7 @@ func TestWhoHasLeftIsFoundForAFormOfAHousehold(t *testing.T) {
 }
 
 // Accounts are stored outside the book, so after a restore a user number may belong to another user.
-func TestAnAccountOpensItsOwnUserOnly(t *testing.T) {
+func TestAccountMustMatchUser(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	if err := w.Auth.Add(context.Background(), 1, "cu", pagetest.Password); err != nil { // 1 is the head's number
 		t.Fatal(err)
@@ -71,7 +71,7 @@ func TestAnAccountOpensItsOwnUserOnly(t *testing.T) {
 	login("mat khau moi").Is(http.StatusOK).Has("Lê Văn Cũ")
 }
 
-func TestAFormWithNumbersIsALook(t *testing.T) {
+func TestFormWithNumbersIsLogged(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	w.MustRecord(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldNumber}, To: population.Facts{Number: "052312000117"}, Date: pagetest.Day(2027, 3, 1)})
@@ -85,7 +85,7 @@ func TestAFormWithNumbersIsALook(t *testing.T) {
 	}
 }
 
-func TestADraftGetsItsLinesBack(t *testing.T) {
+func TestDraftRestoresRows(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	page := w.Login("nam").Get("/ghi/mo-ho?_rows=7").Is(http.StatusOK).Has(`name="members[6].name"`)
 	if rows := page.Hidden()["_rows"]; !slices.Equal(rows, []string{"7"}) {

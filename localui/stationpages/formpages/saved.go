@@ -38,11 +38,11 @@ func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return localui.ErrNotFound
 		}
 		b := savedBody{Seq: seq}
-		if err := s.readsEntry(r.Context(), v, book, seq); err != nil {
+		if err := s.authorizeEntry(r.Context(), v, book, seq); err != nil {
 			return err
 		}
 		at := pagekit.OriginalSeq(book, seq)
-		if b.Entry, err = pagekit.DescribeAct(v.Words, book, at); err != nil {
+		if b.Entry, err = pagekit.DescribeCommand(v.Words, book, at); err != nil {
 			return err
 		}
 		b.Counting = countingNoteOf(v.Words, book, at)
@@ -103,7 +103,7 @@ func nextForms(w localui.Words, book *register.View, seq uint64, inBook bool) []
 			{Href: "/ghi/them-nguoi" + home, Label: w.Text("form.person")},
 		}
 	}
-	f := forms.Of(e)
+	f := forms.ForEntry(e)
 	if f == nil || f.Group == "" {
 		return nil
 	}
@@ -112,7 +112,7 @@ func nextForms(w localui.Words, book *register.View, seq uint64, inBook bool) []
 	}
 	var out []localui.Link
 	if e, ok := e.(population.Marriage); ok {
-		out = together(w, book, e)
+		out = spouseMoveLinks(w, book, e)
 	}
 	out = append(out, localui.Link{Href: "/ghi/" + f.Slug + home, Label: w.Text("saved.again", "form", w.Text(f.Label))})
 	if id, yes := pagekit.IsSensitive(book, seq); yes {
@@ -126,7 +126,7 @@ func nextForms(w localui.Words, book *register.View, seq uint64, inBook bool) []
 
 // spouseMoveLinks returns links for the usual step after a marriage: one spouse moves to the
 // other's household.
-func together(w localui.Words, book *register.View, e population.Marriage) []localui.Link {
+func spouseMoveLinks(w localui.Words, book *register.View, e population.Marriage) []localui.Link {
 	a, b := book.Person(e.A), book.Person(e.B)
 	switch {
 	case a == nil || !a.Active():
@@ -156,7 +156,7 @@ func countingNoteOf(w localui.Words, book *register.View, seq uint64) *countingN
 		return nil
 	}
 	var n countingNote
-	counted, when := population.PeriodIn(e), e.When()
+	counted, when := population.EffectivePeriod(e), e.When()
 	if counted > population.PeriodOf(when.Last()) {
 		n.Text = w.Text("counts.other_month", "period", w.Period(counted))
 	}
@@ -180,7 +180,7 @@ func leftBehind(w localui.Words, book *register.View, e population.Entry) (list 
 	if e.Kind() != population.KindDeath && e.Kind() != population.KindDivorce {
 		return nil
 	}
-	for _, id := range population.About(e) {
+	for _, id := range population.Subjects(e) {
 		p := book.Person(id)
 		if p == nil {
 			continue

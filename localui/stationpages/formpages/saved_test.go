@@ -12,7 +12,7 @@ import (
 )
 
 // From the empty book to the first birth, each page focuses or links to the next step, without script.
-func TestEnterGoesOn(t *testing.T) {
+func TestNextStepHasFocus(t *testing.T) {
 	w := pagetest.New(t)
 	w.MustRecord(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
 	b := w.Login("huong")

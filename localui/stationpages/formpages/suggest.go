@@ -13,7 +13,7 @@ import (
 )
 
 // maxSuggestions bounds the suggestions shown for a field.
-const suggestions = 8
+const maxSuggestions = 8
 
 // suggestion is an option of a form's picker. Value is submitted, Name is displayed, and About
 // distinguishes persons with the same name.
@@ -51,7 +51,7 @@ func (s *Pages) suggestPersons(r *http.Request, v *localui.Visit, f *forms.Form,
 		}
 		c := forms.Choice{Sub: sub, Form: f, Field: values.Get("_o"), Values: values}
 		list, err := c.Find(text)
-		for _, p := range list[:min(len(list), suggestions)] {
+		for _, p := range list[:min(len(list), maxSuggestions)] {
 			l := v.InHousehold(book, p, sub.Today)
 			about := []string{l.Born}
 			if l.Home != "" {
@@ -73,7 +73,7 @@ func (s *Pages) suggestHomes(r *http.Request, v *localui.Visit, text string) ([]
 	seen := make(map[string]bool)
 	hits, _, err := s.SearchPersons(r, v, text, 0, 40, true)
 	for _, h := range hits {
-		if h.Home != "" && !seen[h.Home] && len(out) < suggestions {
+		if h.Home != "" && !seen[h.Home] && len(out) < maxSuggestions {
 			seen[h.Home] = true
 			out = append(out, suggestion{h.Home, h.Name, v.Text("household.title", "n", h.Home)})
 		}

@@ -26,14 +26,14 @@ import (
 // The uploaded files are not stored.
 const vitalFile = "certificates-1"
 
-func (s *Pages) takesVital() bool { return s.Uploads != nil && !s.Entered }
+func (s *Pages) acceptsCertificates() bool { return s.Uploads != nil && !s.InPractice }
 
 func (s *Pages) vitalRoutes() {
-	if !s.takesVital() {
+	if !s.acceptsCertificates() {
 		return
 	}
 	s.Handle("GET "+pagekit.VitalPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error { return s.vitalShow(w, r, v, nil) })
-	s.Handle("POST "+localui.VitalAt, pagekit.RolesWrite, s.vitalTake)
+	s.Handle("POST "+localui.VitalPath, pagekit.RolesWrite, s.vitalUpload)
 	s.Handle("POST "+pagekit.VitalPath, pagekit.RolesWrite, s.vitalConfirm)
 	s.Handle("POST "+pagekit.VitalPath+"/bo", pagekit.RolesWrite, s.vitalDrop)
 }
@@ -44,13 +44,13 @@ func (s *Pages) vitalClerk(v *localui.Visit) vitalforms.Clerk {
 
 // storedCertificates returns the uploaded certificates. If they cannot be read, it returns nil
 // and the user must upload them again.
-func (s *Pages) vitalPapers() (papers []vitalcert.Paper) {
+func (s *Pages) storedCertificates() (papers []vitalcert.Certificate) {
 	f, err := s.Uploads.Get(vitalFile)
 	if err == nil {
 		defer f.Close()
 		err = json.NewDecoder(f).Decode(&papers)
 	}
-	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
+	if err != nil && !errors.Is(err, cryptfile.ErrNotFound) {
 		s.Log.Warn("localui: cannot read the uploaded certificates", "error", err)
 		return nil
 	}
@@ -59,14 +59,14 @@ func (s *Pages) vitalPapers() (papers []vitalcert.Paper) {
 
 // vitalUpload adds the certificates in the uploaded files to the stored ones. An unreadable
 // file does not affect the others.
-func (s *Pages) vitalTake(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	parts, err := r.MultipartReader()
 	if err != nil {
 		return localui.ErrBadInput
 	}
-	papers, wrong := s.vitalPapers(), []string(nil)
+	papers, wrong := s.storedCertificates(), []string(nil)
 	for part, err := parts.NextPart(); !errors.Is(err, io.EOF); part, err = parts.NextPart() {
-		if err != nil || len(wrong) > vitalcert.MaxPapers {
+		if err != nil || len(wrong) > vitalcert.MaxCertificates {
 			return localui.ErrTooLarge
 		}
 		more, err := vitalcert.Read(part)
@@ -74,7 +74,7 @@ func (s *Pages) vitalTake(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			papers, err = vitalcert.Add(papers, more)
 		}
 		if err != nil {
-			wrong = append(wrong, vitalforms.Unreadable(v.Words, part.FileName(), err))
+			wrong = append(wrong, vitalforms.FileErrorText(v.Words, part.FileName(), err))
 		}
 	}
 	b, err := json.Marshal(papers)
@@ -98,14 +98,14 @@ type vitalBody struct {
 }
 
 type vitalLine struct {
-	vitalforms.Act
+	vitalforms.Proposal
 	Signed string
 }
 
 func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, wrong []string) error {
 	b, status, written := vitalBody{Wrong: wrong}, http.StatusOK, 0
-	for _, p := range s.vitalPapers() {
-		a, err := s.vitalClerk(v).Look(r.Context(), p)
+	for _, p := range s.storedCertificates() {
+		a, err := s.vitalClerk(v).Preview(r.Context(), p)
 		if err != nil {
 			return err
 		}
@@ -114,16 +114,16 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		} else if a.Seq != 0 {
 			written++
 		}
-		b.Lines = append(b.Lines, vitalLine{a, vitalforms.Signed(v.Words, a.Paper.Signature)})
+		b.Lines = append(b.Lines, vitalLine{a, vitalforms.SignatureText(v.Words, a.Paper.Signature)})
 	}
 	saved, _ := strconv.Atoi(r.Form.Get("saved"))
 	b.Saved = min(max(saved, 0), written) // report only entries that exist as saved
-	order := []string{vitalforms.Ready, vitalforms.Check, vitalforms.Altered, vitalforms.Stranger, vitalforms.Known}
+	order := []string{vitalforms.Ready, vitalforms.NeedsReview, vitalforms.Altered, vitalforms.NotResident, vitalforms.AlreadyRecorded}
 	slices.SortStableFunc(b.Lines, func(x, y vitalLine) int {
 		return cmp.Compare(slices.Index(order, x.State), slices.Index(order, y.State))
 	})
 	if b.Lines != nil {
-		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 			return err
 		}
 	}
@@ -136,7 +136,7 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 // vitalConfirm records the selected certificates that are still ready.
 func (s *Pages) vitalConfirm(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	saved := 0
-	for _, p := range s.vitalPapers() {
+	for _, p := range s.storedCertificates() {
 		if !slices.Contains(r.PostForm[vitalField], p.ID()) {
 			continue
 		}
@@ -162,10 +162,10 @@ func (s *Pages) vitalDrop(w http.ResponseWriter, r *http.Request, _ *localui.Vis
 
 // fillFromVital fills a form that was opened from a certificate.
 func (s *Pages) fillFromVital(book *register.View, v *localui.Visit, q url.Values, f *forms.Form, values url.Values, proposed map[string]bool) {
-	if !q.Has(vitalField) || !s.takesVital() {
+	if !q.Has(vitalField) || !s.acceptsCertificates() {
 		return
 	}
-	for _, p := range s.vitalPapers() {
+	for _, p := range s.storedCertificates() {
 		if p.ID() != q.Get(vitalField) {
 			continue
 		}

@@ -51,14 +51,14 @@ type tile struct {
 }
 
 // reportCache holds the last computed report until the book changes.
-type counted struct {
+type reportCache struct {
 	mu   sync.Mutex
 	at   journal.Seq
 	from population.Period
 	rep  *report.Report
 }
 
-func (c *counted) get(book *register.View, p population.Period) (*report.Report, error) {
+func (c *reportCache) get(book *register.View, p population.Period) (*report.Report, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.rep != nil && c.at == book.Applied() && c.from == p {
@@ -85,14 +85,14 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 		http.Redirect(w, r, "/trang-thai", http.StatusSeeOther)
 		return nil
 	}
-	b := homeBody{Waiting: st.Unsent(), CanWrite: pagekit.MayWrite(v.User), CanTry: s.HasPractice && !s.Entered, Today: v.Date(st.Today)}
+	b := homeBody{Waiting: st.Unsent(), CanWrite: pagekit.MayWrite(v.User), CanTry: s.HasPractice && !s.InPractice, Today: v.Date(st.Today)}
 	if v.User.Role == population.RoleCollaborator {
 		return s.Show(w, v, http.StatusOK, "home", v.Text("home.title"), b)
 	}
 	b.Notices = s.notices(v.Words)
-	b.Warnings = adminpages.Warnings(v.Words, s.AdminPages.Care)
-	if s.AdminPages.Care.Backups != nil {
-		b.Backups = adminpages.Backups(v.Words, s.AdminPages.Care.Backups(), st.Now)
+	b.Warnings = adminpages.Warnings(v.Words, s.AdminPages.Maintenance)
+	if s.AdminPages.Maintenance.Backups != nil {
+		b.Backups = adminpages.Backups(v.Words, s.AdminPages.Maintenance.Backups(), st.Now)
 	}
 	var current map[string]bool
 	if b.CanWrite {
@@ -111,14 +111,14 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 				b.Tiles = append(b.Tiles, tile{v.Text(key), row.Value, b.Href + "&mau=" + report.Overview + "&so=" + row.Code + "#nguoi"})
 			}
 		}
-		if s.Entered && b.CanWrite {
+		if s.InPractice && b.CanWrite {
 			var done int
 			b.Lessons, done = s.lessonsDone(book)
 			b.Learned = lessonsTitle(v.Words, b.Lessons, done)
 		}
 		b.NoArea = len(book.Areas()) == 0
 		if s.ImportPages.Enabled() {
-			b.Import = localui.ImportAt
+			b.Import = localui.ImportPath
 		}
 		b.Empty = true // check the households, because with a wrong clock the report may predate them all
 		if err := book.Households(func(*population.Household) bool { b.Empty = false; return false }); err != nil {
@@ -149,7 +149,7 @@ func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, cu
 		return err
 	}
 	var list *taskList
-	if book.LastClosed() == 0 && !s.Entered {
+	if book.LastClosed() == 0 && !s.InPractice {
 		if list, b.Todo, err = s.goLive(v.Words, book, b.Empty, b.Todo, current); err != nil {
 			return err
 		}
@@ -162,7 +162,7 @@ func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, cu
 		b.Tasks = append(b.Tasks, list)
 	}
 	for _, list := range b.Tasks {
-		if s.Entered || list.markNext() {
+		if s.InPractice || list.markNext() {
 			break
 		}
 	}
@@ -173,18 +173,18 @@ func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, cu
 // that has no events, the previous one. A month's slips arrive after it ends.
 func (s *Pages) monthShown(book *register.View, now population.Period) (population.Period, *report.Report, error) {
 	rep, err := s.month.get(book, now)
-	if err != nil || happened(rep) {
+	if err != nil || hasEvents(rep) {
 		return now, rep, err
 	}
 	before := now.Prev()
-	if last, err := s.monthBefore.get(book, before); err != nil || happened(last) {
+	if last, err := s.monthBefore.get(book, before); err != nil || hasEvents(last) {
 		return before, last, err
 	}
 	return now, rep, nil
 }
 
 // hasEvents reports whether any tile of the report is nonzero.
-func happened(rep *report.Report) bool {
+func hasEvents(rep *report.Report) bool {
 	return slices.ContainsFunc(rep.Rows, func(r report.Row) bool { return tileNames[r.Formula] != "" && r.Value > 0 })
 }
 
@@ -199,10 +199,10 @@ func (s *Pages) recent(book *register.View, v *localui.Visit, n int) []pagekit.E
 		if _, yes := pagekit.IsSensitive(book, seq); yes {
 			continue
 		}
-		if e == nil || !live || len(population.About(e)) == 0 && pagekit.HouseholdOf(e) == 0 || review.Wrote(book, population.Located{Seq: seq, Entry: e}) {
+		if e == nil || !live || len(population.Subjects(e)) == 0 && pagekit.HouseholdOf(e) == 0 || review.IsReviewEntry(book, population.LiveEntry{Seq: seq, Entry: e}) {
 			continue
 		}
-		if l, err := pagekit.DescribeAct(v.Words, book, seq); err == nil {
+		if l, err := pagekit.DescribeCommand(v.Words, book, seq); err == nil {
 			out = append(out, l)
 		}
 	}
@@ -227,5 +227,5 @@ func (s *Pages) todo(v *localui.Visit, book *register.View) ([]pagekit.Todo, err
 		s.SlipPages.SlipTodos, s.SlipPages.AlteredAppTodos, s.SlipPages.PhoneTodos,
 		s.ReportPages.OpeningTodos, s.CheckPages.VisitorTodos, s.ReportPages.FigureTodos,
 		s.CheckPages.UnnamedTodos, s.CheckPages.OverdueTodos, s.CheckPages.DuplicateTodos, s.CheckPages.KinTodos,
-		s.MovePages.SuspenseTodos, s.ImportPages.MissingValueTodos)
+		s.MovePages.UnmatchedTodos, s.ImportPages.MissingValueTodos)
 }

@@ -50,7 +50,7 @@ func (s *Pages) lessonsDone(book *register.View) (list []lessonLine, done int) {
 		}
 		for i, l := range lessons {
 			if !found[i] && (kind == l.kind || kind == l.next) {
-				found[i] = l.what == "" || saysWhat(book, seq, l.what)
+				found[i] = l.what == "" || beginsOperation(book, seq, l.what)
 			}
 		}
 	}
@@ -72,7 +72,7 @@ func (s *Pages) lessonsDone(book *register.View) (list []lessonLine, done int) {
 	return list, done
 }
 
-func saysWhat(book *register.View, seq uint64, what string) bool {
+func beginsOperation(book *register.View, seq uint64, what string) bool {
 	e, _ := book.Entry(seq)
 	begun, ok := e.(population.OperationBegun)
 	return ok && begun.What == what

@@ -8,7 +8,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-const noticesAt = "/thong-bao"
+const noticesPath = "/thong-bao"
 
 // noticeView is a notice from the province on the home page.
 type noticeView struct {
@@ -18,7 +18,7 @@ type noticeView struct {
 
 func (s *Pages) noticeRoutes() {
 	if s.Notices != nil {
-		s.Handle("POST "+noticesAt, pagekit.RolesWrite, s.noticeRead)
+		s.Handle("POST "+noticesPath, pagekit.RolesWrite, s.noticeRead)
 	}
 }
 
@@ -27,7 +27,7 @@ func (s *Pages) notices(w localui.Words) (out []noticeView) {
 	if s.Notices == nil {
 		return nil
 	}
-	for _, k := range s.Notices.Shown(s.Today().String()) {
+	for _, k := range s.Notices.Unread(s.Today().String()) {
 		who := k.By
 		if who == "" {
 			who = w.Text("notice.province")
@@ -38,7 +38,7 @@ func (s *Pages) notices(w localui.Words) (out []noticeView) {
 }
 
 func (s *Pages) noticeRead(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-	if err := s.Notices.Read(r.PostFormValue("id")); err != nil {
+	if err := s.Notices.MarkRead(r.PostFormValue("id")); err != nil {
 		return err
 	}
 	http.Redirect(w, r, "/", http.StatusSeeOther)

@@ -33,12 +33,12 @@ type Pages struct {
 	Notices     *notice.Board
 	HasPractice bool // the station has a practice commune
 
-	month, monthBefore counted
+	month, monthBefore reportCache
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
 	s.Handle("GET /{$}", nil, s.home)
-	s.Handle("POST "+stepsAt, pagekit.RolesWrite, s.stepPost)
+	s.Handle("POST "+stepsPath, pagekit.RolesWrite, s.stepPost)
 	s.noticeRoutes()
 }

@@ -48,13 +48,13 @@ func (l *taskList) markNext() bool {
 }
 
 // stepsPath is the path at which users mark a step whose state cannot be derived from the book.
-const stepsAt = "/viec"
+const stepsPath = "/viec"
 
 // goLive returns the steps before the first signed month. It moves the to-do lines that belong
 // to an open step into that step, and returns the others.
 func (s *Pages) goLive(w localui.Words, book *register.View, empty bool, todo []pagekit.Todo, current map[string]bool) (*taskList, []pagekit.Todo, error) {
 	health := false
-	if err := book.Healths(func(*population.HealthState) bool { health = true; return false }); err != nil {
+	if err := book.EachHealth(func(*population.HealthState) bool { health = true; return false }); err != nil {
 		return nil, nil, err
 	}
 	staff := book.Territory().Staff(s.Today(), territory.Now, func(population.ID) bool { return true })
@@ -89,8 +89,8 @@ func (s *Pages) goLive(w localui.Words, book *register.View, empty bool, todo []
 		return &list.Steps[len(list.Steps)-1]
 	}
 	if s.ImportPages.Enabled() {
-		add("import", true, localui.ImportAt)
-		add("health", health, localui.ImportAt)
+		add("import", true, localui.ImportPath)
+		add("health", health, localui.ImportPath)
 	} else if len(book.Areas()) == 0 {
 		add("areas", true, "/ghi/dia-ban")
 	} else {
@@ -150,7 +150,7 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 				{Name: "slips", Href: s.slipsHref(last), State: pagekit.StepDone},
 				{Name: "checks", Href: pagekit.ReportURL(signed, ""), State: pagekit.StepDone},
 				{Name: "sign", Href: pagekit.ReportURL(signed, ""), State: pagekit.StepDone},
-				{Name: "send", Href: "/trang-thai", State: pagekit.StepOpen, Details: []pagekit.Todo{{Text: adminpages.LineText(v.Words, st)}}},
+				{Name: "send", Href: "/trang-thai", State: pagekit.StepOpen, Details: []pagekit.Todo{{Text: adminpages.ConnectionText(v.Words, st)}}},
 			}
 			return list, nil
 		}
@@ -209,7 +209,7 @@ func (s *Pages) slipsStep(w localui.Words, book *register.View, month population
 		if month >= s.ThisMonth() {
 			return step, nil
 		}
-		err = book.EntriesOfPeriod(month, func(population.Located) bool {
+		err = book.EntriesOfPeriod(month, func(population.LiveEntry) bool {
 			step.State, step.Details = pagekit.StepDone, []pagekit.Todo{{Text: w.Text("steps.no_slips")}}
 			return false
 		}, population.KindBirth, population.KindDeath, population.KindArrival, population.KindDeparture)

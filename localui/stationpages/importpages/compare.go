@@ -16,19 +16,19 @@ import (
 )
 
 // comparison is the result of comparing a list with the book. It is held only in memory.
-type compared struct {
+type comparison struct {
 	lines []listLine
-	only  []onlyHere
+	only  []bookOnly
 	met   map[population.ID]bool // persons matched by a line
 	from  population.Date        // range of the list's birth dates
 	to    population.Date
 
 	mu     sync.Mutex
-	others *others // see addedSince
+	others *unlisted // see addedSince
 }
 
 // unlisted indexes the persons in the book who match no line, as of record at.
-type others struct {
+type unlisted struct {
 	at      journal.Seq
 	people  map[namedBorn]bool
 	numbers map[string]bool
@@ -42,20 +42,20 @@ type namedBorn struct {
 // listLine is one line of the list.
 type listLine struct {
 	columnmap.Person
-	who  population.ID      // the matching person, or 0
-	gone bool               // the person has left the book
-	says []population.Field // fields that differ from the book or that the book lacks
+	who     population.ID      // the matching person, or 0
+	gone    bool               // the person has left the book
+	differs []population.Field // fields that differ from the book or that the book lacks
 }
 
 // bookOnly is a person in the book who matches no line.
-type onlyHere struct {
+type bookOnly struct {
 	id   population.ID
 	born population.Date
 }
 
 // compare matches each line with a person, first among current residents and then among former ones.
-func (s *Pages) compare(ctx context.Context, v intakeView, say localui.Progress) (any, error) {
-	c := &compared{met: make(map[population.ID]bool)}
+func (s *Pages) compare(ctx context.Context, v intakeView, progress localui.Progress) (any, error) {
+	c := &comparison{met: make(map[population.ID]bool)}
 	var list []match.Person
 	for p := range v.Plan.People() {
 		l := listLine{Person: *p}
@@ -65,10 +65,10 @@ func (s *Pages) compare(ctx context.Context, v intakeView, say localui.Progress)
 		list = append(list, match.Person{Ref: uint64(len(list) + 1), Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Insurance: m.Insurance,
 			Mother: match.Kin{Name: p.Kin.Mother.Name}, Father: match.Kin{Name: p.Kin.Father.Name}})
 	}
-	say(i18n.Text{Vi: "Đang so với sổ", En: "comparing with the book"}, 0, 0)
+	progress(i18n.Text{Vi: "Đang so với sổ", En: "comparing with the book"}, 0, 0)
 	var book []match.Person
 	err := s.View(ctx, func(b *register.View) (err error) {
-		book, err = match.Book(b, true)
+		book, err = match.ReadPersons(b, true)
 		return err
 	})
 	if err != nil {
@@ -86,7 +86,7 @@ func (s *Pages) compare(ctx context.Context, v intakeView, say localui.Progress)
 		met[l.Person] = true
 		c.lines[i].who = population.ID(here[l.Person].Ref)
 		c.met[c.lines[i].who] = true
-		c.lines[i].says = append(l.Differs, l.Lacks...)
+		c.lines[i].differs = append(l.Differs, l.Missing...)
 	}
 	for i, l := range match.NewIndex(gone).Compare(open) {
 		if l.Person >= 0 {
@@ -96,7 +96,7 @@ func (s *Pages) compare(ctx context.Context, v intakeView, say localui.Progress)
 	}
 	for i, p := range here {
 		if !met[i] {
-			c.only = append(c.only, onlyHere{population.ID(p.Ref), p.Born})
+			c.only = append(c.only, bookOnly{population.ID(p.Ref), p.Born})
 		}
 	}
 	c.span()
@@ -104,7 +104,7 @@ func (s *Pages) compare(ctx context.Context, v intakeView, say localui.Progress)
 }
 
 // span sets the range of the list's birth dates, ignoring the outer 0.5% at each end as possible typos.
-func (c *compared) span() {
+func (c *comparison) span() {
 	var days []population.Date
 	for _, l := range c.lines {
 		if !l.Member.Born.IsZero() {
@@ -120,7 +120,7 @@ func (c *compared) span() {
 }
 
 // within returns the persons who are only in the book and were born between from and to.
-func (c *compared) within(from, to population.Date) []population.ID {
+func (c *comparison) within(from, to population.Date) []population.ID {
 	var out []population.ID
 	for _, o := range c.only {
 		if !o.born.IsZero() && o.born.Before(from) != population.Yes && o.born.After(to) != population.Yes {
@@ -131,10 +131,10 @@ func (c *compared) within(from, to population.Date) []population.ID {
 }
 
 // lineState classifies a line by the action that it needs.
-type standing uint8
+type lineState uint8
 
 const (
-	lineSame standing = iota
+	lineSame lineState = iota
 	lineMissing
 	lineDiffers
 	lineGone
@@ -143,9 +143,9 @@ const (
 
 // state returns a line's state in the current book and the fields that still differ. Entries
 // recorded since the comparison may have resolved the line.
-func (c *compared) stands(book *register.View, l *listLine) (standing, []population.Field) {
+func (c *comparison) state(book *register.View, l *listLine) (lineState, []population.Field) {
 	switch {
-	case l.who == 0 && c.writtenSince(book, l):
+	case l.who == 0 && c.addedSince(book, l):
 		return lineDone, nil
 	case l.who == 0:
 		return lineMissing, nil
@@ -160,11 +160,11 @@ func (c *compared) stands(book *register.View, l *listLine) (standing, []populat
 		}
 		return lineGone, nil
 	}
-	left := slices.DeleteFunc(slices.Clone(l.says), func(f population.Field) bool { return agrees(f, p.Facts, l.Member.Facts) })
+	left := slices.DeleteFunc(slices.Clone(l.differs), func(f population.Field) bool { return agrees(f, p.Facts, l.Member.Facts) })
 	switch {
 	case len(left) > 0 && p.Active():
 		return lineDiffers, left
-	case len(l.says) > 0:
+	case len(l.differs) > 0:
 		return lineDone, nil
 	}
 	return lineSame, nil
@@ -172,20 +172,20 @@ func (c *compared) stands(book *register.View, l *listLine) (standing, []populat
 
 // addedSince reports whether the book has an unmatched person with the line's name and birth
 // date, or with its personal number.
-func (c *compared) writtenSince(book *register.View, l *listLine) bool {
-	o, m := c.othersIn(book), l.Member
+func (c *comparison) addedSince(book *register.View, l *listLine) bool {
+	o, m := c.unlistedIn(book), l.Member
 	return o.people[namedBorn{population.Key1(m.Name), m.Born}] || m.Number != "" && o.numbers[m.Number]
 }
 
 // unlistedIn returns the index of unmatched persons, which it rebuilds when the book has
 // changed. Looking up every line on every page view would take seconds.
-func (c *compared) othersIn(book *register.View) *others {
+func (c *comparison) unlistedIn(book *register.View) *unlisted {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.others != nil && c.others.at == book.Applied() {
 		return c.others
 	}
-	o := &others{at: book.Applied(), people: make(map[namedBorn]bool), numbers: make(map[string]bool)}
+	o := &unlisted{at: book.Applied(), people: make(map[namedBorn]bool), numbers: make(map[string]bool)}
 	err := book.Persons(func(p *population.Person) bool {
 		if !p.Active() || c.met[p.ID] {
 			return true

@@ -40,9 +40,9 @@ func TestCompareAWholeCommune(t *testing.T) {
 	}{{"5,000 of the commune", 3, 5}, {"27,000 of the commune", 3, 1}, {"5,000 of another", 4, 5}, {"27,000 of another", 4, 1}} {
 		list := write(of.seed, of.each)
 		var asked time.Duration
-		took := spent(func() { b.SendList("/so-danh-sach", of.name+".csv", list).Is(200).Has("Chưa có trong sổ") })
+		took := cpuTime(func() { b.SendList("/so-danh-sach", of.name+".csv", list).Is(200).Has("Chưa có trong sổ") })
 		for _, tab := range []string{"thieu", "khac", "trong-so", "khop"} {
-			asked = max(asked, spent(func() { b.Get("/so-danh-sach?xem=" + tab).Is(200) }))
+			asked = max(asked, cpuTime(func() { b.Get("/so-danh-sach?xem=" + tab).Is(200) }))
 		}
 		b.Post("/so-danh-sach/bo", nil)
 		t.Logf("%s: compared in %v of CPU, a page of it %v at most", of.name, took, asked)
@@ -53,7 +53,7 @@ func TestCompareAWholeCommune(t *testing.T) {
 }
 
 // cpuTime returns the CPU time that the process uses while fn runs.
-func spent(fn func()) time.Duration {
+func cpuTime(fn func()) time.Duration {
 	cpu := func() time.Duration {
 		var u syscall.Rusage
 		_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)

@@ -16,7 +16,7 @@ import (
 // In a compared list of births, a missing child links to a prefilled birth form and a wrong
 // date to the correction form. Saving a form resolves its line; the comparison itself records
 // nothing.
-func TestWhoIsMissing(t *testing.T) {
+func TestCompareFindsMissingPersons(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
@@ -84,7 +84,7 @@ func TestOnlyInTheBook(t *testing.T) {
 }
 
 // For a file that is not a list, the page explains the problem and what to do.
-func TestWhatIsNoList(t *testing.T) {
+func TestCompareRejectsInvalidFiles(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
 	b.SendList("/so-danh-sach", "anh.jpg", "\xff\xd8\xff\xe0 abc").Is(200).Has(`role="alert"`, `type="file"`)
@@ -103,7 +103,7 @@ func hrefOf(t *testing.T, a pagetest.Response, pattern string) string {
 }
 
 // No file of the station, even a temporary one, holds an uploaded list unencrypted.
-func TestNoListLiesInClear(t *testing.T) {
+func TestUploadsAreNeverStoredUnencrypted(t *testing.T) {
 	dir := filepath.Dir(t.TempDir())
 	t.Setenv("TMPDIR", dir)
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
@@ -112,7 +112,7 @@ func TestNoListLiesInClear(t *testing.T) {
 	for _, at := range []string{"/so-danh-sach", "/nhap"} {
 		b.SendList(at, "danh sach.csv", list).Is(200)
 	}
-	found, err := leaktest.In(dir, "Rơ Mah Thiêu", "064227001234")
+	found, err := leaktest.Find(dir, "Rơ Mah Thiêu", "064227001234")
 	if err != nil || len(found) > 0 {
 		t.Errorf("%q: %v", found, err)
 	}

@@ -74,11 +74,11 @@ func (s *Pages) comparedLine(w http.ResponseWriter, r *http.Request, v *localui.
 
 // lineOf returns the current comparison and the index of line no. The comparison is nil if
 // there is no such line.
-func (s *Pages) lineOf(no string) (*compared, int) {
+func (s *Pages) lineOf(no string) (*comparison, int) {
 	if s.compares == nil {
 		return nil, 0
 	}
-	c, _ := s.compares.look().Found.(*compared)
+	c, _ := s.compares.snapshot().Found.(*comparison)
 	i, err := strconv.Atoi(no)
 	if c == nil || err != nil || i < 0 || i >= len(c.lines) {
 		return nil, 0
@@ -111,12 +111,12 @@ func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 }
 
 // dismissLine dismisses a line or restores it.
-func (s *Pages) lineAside(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+func (s *Pages) dismissLine(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	c, i := s.lineOf(r.PostForm.Get("dong"))
 	if c == nil {
 		return localui.ErrNotFound
 	}
-	if err := s.compares.putAside(i, r.PostForm.Get("lai") == ""); err != nil {
+	if err := s.compares.setDismissed(i, r.PostForm.Get("lai") == ""); err != nil {
 		return err
 	}
 	http.Redirect(w, r, pagekit.ComparePath+"?"+url.Values{"xem": {r.PostForm.Get("xem")}}.Encode(), http.StatusSeeOther)

@@ -17,18 +17,18 @@ func (s *Pages) compareRoutes() {
 	if s.Lists == nil {
 		return
 	}
-	s.compares = &intake{kind: "compare", o: s.Lists, today: s.Today, study: s.compare, log: s.Log}
+	s.compares = &intake{kind: "compare", o: s.Lists, today: s.Today, analyze: s.compare, log: s.Log}
 	s.intakeRoutes(pagekit.ComparePath, s.compares)
 	s.Handle("GET "+pagekit.ComparePath, pagekit.RolesWrite, s.comparePage)
 	s.Handle("GET "+pagekit.ComparePath+"/dong/{so}", pagekit.RolesWrite, s.comparedLine)
-	s.Handle("POST "+pagekit.ComparePath+"/xong", pagekit.RolesWrite, s.lineAside)
+	s.Handle("POST "+pagekit.ComparePath+"/xong", pagekit.RolesWrite, s.dismissLine)
 	s.Handle("POST /tai-ve/so-danh-sach", pagekit.RolesWrite, s.Download("compare", "export.compare", s.writeCompared))
 }
 
 // compareTab is a tab of the comparison page. Word is its value in the URL.
 type compareTab struct {
 	Word, Label string
-	Of          standing
+	Of          lineState
 }
 
 var compareTabs = []compareTab{
@@ -68,11 +68,11 @@ type compareRow struct {
 type difference struct{ Label, Book, List string }
 
 func (s *Pages) comparePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	now := s.compares.look()
+	now := s.compares.snapshot()
 	b := compareBody{At: pagekit.ComparePath, Task: s.compares.task.View(v.Words), NoFile: r.URL.Query().Has("thieu"), Tab: r.URL.Query().Get("xem")}
 	_, err := s.compares.task.State()
 	b.Fault = fileProblem(v.Words, err)
-	c, _ := now.Found.(*compared)
+	c, _ := now.Found.(*comparison)
 	if b.Task.Running {
 		w.Header().Set("Refresh", "1; url="+pagekit.ComparePath)
 		return s.Show(w, v, http.StatusOK, "compare", v.Text("compare.title"), b)
@@ -81,7 +81,7 @@ func (s *Pages) comparePage(w http.ResponseWriter, r *http.Request, v *localui.V
 		b.Plan = viewOfPlan(v.Words, pagekit.ComparePath, now.File, now.Plan)
 	}
 	if c != nil {
-		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 			return err
 		}
 		if err := s.View(r.Context(), func(book *register.View) error { return s.fillCompare(book, v, now, c, r.URL.Query(), &b) }); err != nil {
@@ -91,21 +91,21 @@ func (s *Pages) comparePage(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.Show(w, v, http.StatusOK, "compare", v.Text("compare.title"), b)
 }
 
-func (s *Pages) fillCompare(book *register.View, v *localui.Visit, now intakeView, c *compared, q url.Values, b *compareBody) error {
-	counts := make(map[standing]int)
-	rows := make(map[standing][]int)
+func (s *Pages) fillCompare(book *register.View, v *localui.Visit, now intakeView, c *comparison, q url.Values, b *compareBody) error {
+	counts := make(map[lineState]int)
+	rows := make(map[lineState][]int)
 	for i := range c.lines {
-		st, _ := c.stands(book, &c.lines[i])
+		st, _ := c.state(book, &c.lines[i])
 		if slices.Contains(now.Aside, i) {
 			st = lineDone
 		}
 		counts[st]++
 		rows[st] = append(rows[st], i)
 	}
-	from, to := c.span1(q)
+	from, to := c.requestedSpan(q)
 	only := c.within(from, to)
 	b.From, b.To = from.Vi(), to.Vi()
-	var shown standing
+	var shown lineState
 	for _, t := range compareTabs {
 		if b.Tab == "" && counts[t.Of] > 0 && t.Of != lineSame {
 			b.Tab = t.Word // the first tab with open lines
@@ -144,7 +144,7 @@ func (s *Pages) fillCompare(book *register.View, v *localui.Visit, now intakeVie
 }
 
 // requestedSpan returns the range of birth dates in the query, by default that of the list.
-func (c *compared) span1(q url.Values) (from, to population.Date) {
+func (c *comparison) requestedSpan(q url.Values) (from, to population.Date) {
 	from, to = c.from, c.to
 	if d, err := population.ParseViDate(q.Get("tu")); err == nil && !d.IsZero() {
 		from = d.First()
@@ -155,7 +155,7 @@ func (c *compared) span1(q url.Values) (from, to population.Date) {
 	return from, to
 }
 
-func rowOfCompare(w localui.Words, book *register.View, c *compared, i int, today population.Date) compareRow {
+func rowOfCompare(w localui.Words, book *register.View, c *comparison, i int, today population.Date) compareRow {
 	l := &c.lines[i]
 	m := l.Member
 	row := compareRow{No: i, Name: m.Name, Born: w.Date(m.Born), Sex: w.Sex(m.Sex)}
@@ -171,7 +171,7 @@ func rowOfCompare(w localui.Words, book *register.View, c *compared, i int, toda
 		}
 	}
 	row.Parents, row.Where = strings.Join(parents, " · "), strings.Join(where, ", ")
-	st, left := c.stands(book, l)
+	st, left := c.state(book, l)
 	if p := book.Person(l.who); l.who != 0 && p != nil {
 		line := w.InHousehold(book, p, today)
 		row.Person = &line

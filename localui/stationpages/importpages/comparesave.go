@@ -14,8 +14,8 @@ import (
 
 // writeCompared exports one tab of the comparison.
 func (s *Pages) writeCompared(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
-	now := s.compares.look()
-	c, _ := now.Found.(*compared)
+	now := s.compares.snapshot()
+	c, _ := now.Found.(*comparison)
 	if c == nil {
 		return "", localui.ErrNotFound
 	}
@@ -23,7 +23,7 @@ func (s *Pages) writeCompared(r *http.Request, v *localui.Visit, out tablewriter
 	return "so-danh-sach-" + s.Today().String(), s.View(r.Context(), func(book *register.View) error {
 		if tab == onlyTab {
 			list := s.NewPersonWriter(book, v, out)
-			for _, id := range c.within(c.span1(r.PostForm)) {
+			for _, id := range c.within(c.requestedSpan(r.PostForm)) {
 				list.Add(book.Person(id))
 			}
 			return list.Err
@@ -33,7 +33,7 @@ func (s *Pages) writeCompared(r *http.Request, v *localui.Visit, out tablewriter
 			return err
 		}
 		for i := range c.lines {
-			st, _ := c.stands(book, &c.lines[i])
+			st, _ := c.state(book, &c.lines[i])
 			if slices.Contains(now.Aside, i) {
 				st = lineDone
 			}

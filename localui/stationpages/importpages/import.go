@@ -18,10 +18,10 @@ import (
 )
 
 // preview is the result of a trial import.
-type foreseen struct {
+type preview struct {
 	book   *importer.Book
 	left   map[int]bool // rejected lines
-	doubts []listDoubt
+	doubts []uncertainRow
 	first  bool // the book is empty, so the import opens it
 	outcome
 }
@@ -34,11 +34,11 @@ type outcome struct {
 	Known      int                   `json:"known,omitempty"`
 	Changed    int                   `json:"changed,omitempty"`
 	Households int                   `json:"households"`
-	Refused    held                  `json:"refused"`
-	Counted    held                  `json:"counted"` // rejected lines whose persons the book still counts
-	Lost       held                  `json:"lost"`
-	Doubles    held                  `json:"doubles"`
-	Aside      held                  `json:"aside"`
+	Refused    issueList             `json:"refused"`
+	Counted    issueList             `json:"counted"` // rejected lines whose persons the book still counts
+	Lost       issueList             `json:"lost"`
+	Doubles    issueList             `json:"doubles"`
+	Aside      issueList             `json:"aside"`
 	Unused     []string              `json:"unused,omitempty"`
 	Health     importer.HealthCounts `json:"health"`
 	Date       population.Date       `json:"date,omitzero"`
@@ -46,13 +46,13 @@ type outcome struct {
 }
 
 // issueList counts the lines that need attention and holds the first maxIssues of them.
-type held struct {
-	N     int        `json:"n"`
-	Lines []heldLine `json:"lines,omitempty"`
+type issueList struct {
+	N     int         `json:"n"`
+	Lines []issueLine `json:"lines,omitempty"`
 }
 
 // issueLine is a line of the file and its problem.
-type heldLine struct {
+type issueLine struct {
 	Sheet   string     `json:"sheet,omitempty"`
 	Line    int        `json:"line"`
 	Rows    int        `json:"rows,omitempty"` // set for a whole sheet; Line is then 0
@@ -72,23 +72,23 @@ func (t storedText) In(lang string) string { return i18n.Text(t).In(lang) }
 // HasHealth reports whether the file has data for part II (health).
 func (o outcome) HasHealth() bool { return o.Health != importer.HealthCounts{} }
 
-const maxHeld = 5000
+const maxIssues = 5000
 
 // First returns the lines that the page shows.
-func (h held) First() []heldLine { return h.Lines[:min(len(h.Lines), 50)] }
+func (h issueList) First() []issueLine { return h.Lines[:min(len(h.Lines), 50)] }
 
-func (h *held) add(l heldLine) {
-	if h.N++; h.N <= maxHeld {
+func (h *issueList) add(l issueLine) {
+	if h.N++; h.N <= maxIssues {
 		h.Lines = append(h.Lines, l)
 	}
 }
 
 // importOptions returns the options for an import by the user who uploaded the list. stage
 // labels its progress.
-func (s *Pages) importOptions(v intakeView, stage i18n.Text, say localui.Progress) importer.Options {
+func (s *Pages) importOptions(v intakeView, stage i18n.Text, progress localui.Progress) importer.Options {
 	o := s.Lists.Import()
 	o.Actor, o.Source = v.By, v.File
-	o.Progress = func(_ string, done, total int) { say(stage, int64(done), int64(total)) }
+	o.Progress = func(_ string, done, total int) { progress(stage, int64(done), int64(total)) }
 	return o
 }
 
@@ -108,7 +108,7 @@ func answeredDate(m columnmap.Mapping) population.Date {
 }
 
 // previewImport computes the result of importing the list, without recording anything.
-func (s *Pages) foresee(ctx context.Context, v intakeView, say localui.Progress) (any, error) {
+func (s *Pages) previewImport(ctx context.Context, v intakeView, progress localui.Progress) (any, error) {
 	o, first := columnmap.Options{Today: s.Today()}, false
 	err := s.View(ctx, func(b *register.View) error {
 		o.Date, first = cmp.Or(answeredDate(v.Mapping), importer.ProposeDate(b, o.Today, v.Plan.LastBorn, v.Plan.TitleDate)), b.Opening().Period == 0
@@ -118,11 +118,11 @@ func (s *Pages) foresee(ctx context.Context, v intakeView, say localui.Progress)
 		return nil, err
 	}
 	book := importer.Assemble(v.Plan, o)
-	res, err := importer.Foresee(ctx, book, s.importOptions(v, i18n.Text{Vi: "Đang xem trước", En: "preparing the preview"}, say))
+	res, err := importer.Preview(ctx, book, s.importOptions(v, i18n.Text{Vi: "Đang xem trước", En: "preparing the preview"}, progress))
 	if err != nil {
 		return nil, err
 	}
-	f := &foreseen{book: book, left: make(map[int]bool), doubts: doubtsOf(v.Plan, res.Doubts), first: first}
+	f := &preview{book: book, left: make(map[int]bool), doubts: uncertainRows(v.Plan, res.Doubts), first: first}
 	for _, r := range res.Refused {
 		f.left[r.Line] = true
 	}
@@ -136,7 +136,7 @@ func (s *Pages) foresee(ctx context.Context, v intakeView, say localui.Progress)
 // outcomeOf converts a result to a form that can be displayed after the file is deleted.
 func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) outcome {
 	o := outcome{Op: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed, Households: res.Households,
-		Aside: asideOf(p), Unused: unusedOf(p), Health: res.Health}
+		Aside: skippedRows(p), Unused: unusedOf(p), Health: res.Health}
 	names := make(map[int]string)
 	for _, r := range res.Refused {
 		names[r.Line] = ""
@@ -144,7 +144,7 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 	for _, l := range res.Lost {
 		names[l.Line] = ""
 	}
-	for _, d := range res.Doubles {
+	for _, d := range res.Duplicates {
 		names[d.Line], names[d.OtherLine] = "", ""
 	}
 	for x := range p.People() {
@@ -152,8 +152,8 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 			names[x.At] = x.Member.Name
 		}
 	}
-	at := func(line int, c columnmap.Column, why storedText) heldLine {
-		h := heldLine{Name: names[line], Why: why}
+	at := func(line int, c columnmap.Column, why storedText) issueLine {
+		h := issueLine{Name: names[line], Why: why}
 		h.Sheet, h.Line = p.Where(line)
 		if c != "" {
 			h.Column = storedText{Vi: c.Label("vi"), En: c.Label("en")}
@@ -173,7 +173,7 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 		h.Written = l.Written
 		o.Lost.add(h)
 	}
-	for _, d := range res.Doubles {
+	for _, d := range res.Duplicates {
 		h := at(d.Line, "", storedText{})
 		if other := book.Person(d.Other); d.Other != 0 && other != nil {
 			h.Why = storedText{Vi: other.Name + " · " + other.Born.Vi() + " (trong sổ)", En: other.Name + " · " + other.Born.Vi() + " (in the book)"}
@@ -194,23 +194,23 @@ func (s *Pages) ImportTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo,
 	}
 	s.imports.mu.Lock()
 	s.imports.load()
-	begun := s.imports.kept.Begun && len(s.imports.kept.Result) == 0
+	begun := s.imports.state.Begun && len(s.imports.state.Result) == 0
 	s.imports.mu.Unlock()
 	if !begun {
 		return nil, nil
 	}
 	if t := s.imports.task.View(v.Words); t.Running {
-		return []pagekit.Todo{{Text: v.Text("import.running", "n", max(0, t.Percent)), Href: localui.ImportAt}}, nil
+		return []pagekit.Todo{{Text: v.Text("import.running", "n", max(0, t.Percent)), Href: localui.ImportPath}}, nil
 	}
-	return []pagekit.Todo{{Text: v.Text("import.unfinished"), Href: localui.ImportAt, Warn: true}}, nil
+	return []pagekit.Todo{{Text: v.Text("import.unfinished"), Href: localui.ImportPath, Warn: true}}, nil
 }
 
 // startImport imports the list in the background. Calling it again resumes an interrupted
 // import. A zero date selects the preview's date. If another date changes how the file is
 // parsed, startImport builds a new preview instead.
-func (s *Pages) bring(by uint32, date population.Date) error {
-	now := s.imports.look()
-	f, _ := now.Found.(*foreseen)
+func (s *Pages) startImport(by uint32, date population.Date) error {
+	now := s.imports.snapshot()
+	f, _ := now.Found.(*preview)
 	if f == nil {
 		return errBusy
 	}
@@ -223,14 +223,14 @@ func (s *Pages) bring(by uint32, date population.Date) error {
 	if date != f.Date && (date.Before(now.Plan.LastBorn) == population.Yes || !answeredDate(now.Mapping).IsZero()) {
 		return s.imports.correct(said)
 	}
-	err := s.imports.note(func(k *kept) { k.By, k.Begun, k.Mapping = by, true, k.Mapping.With(said) })
+	err := s.imports.update(func(k *intakeState) { k.By, k.Begun, k.Mapping = by, true, k.Mapping.With(said) })
 	if err != nil {
 		return err
 	}
 	now.By = by
-	s.imports.work(func(ctx context.Context, say localui.Progress) error {
+	s.imports.work(func(ctx context.Context, progress localui.Progress) error {
 		f.book.SetDate(date)
-		res, err := importer.Run(ctx, f.book, s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "importing into the book"}, say))
+		res, err := importer.Run(ctx, f.book, s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "importing into the book"}, progress))
 		if err != nil {
 			return err
 		}
@@ -243,20 +243,20 @@ func (s *Pages) bring(by uint32, date population.Date) error {
 		if err != nil {
 			return err
 		}
-		return s.imports.end(o)
+		return s.imports.finish(o)
 	})
 	return nil
 }
 
 // startUndo undoes an import, or an earlier undo, in the background. It takes as long as the
 // import did.
-func (s *Pages) takeBack(by uint32, op uint64) {
-	s.imports.work(func(ctx context.Context, say localui.Progress) error {
-		if err := s.breakOff(ctx, by, op); err != nil {
+func (s *Pages) startUndo(by uint32, op uint64) {
+	s.imports.work(func(ctx context.Context, progress localui.Progress) error {
+		if err := s.abortImport(ctx, by, op); err != nil {
 			return err
 		}
 		u, err := s.Registrar.Undo(ctx, by, journal.Seq(op), func(done, total int) {
-			say(i18n.Text{Vi: "Đang lấy lại", En: "undoing the import"}, int64(done), int64(total))
+			progress(i18n.Text{Vi: "Đang lấy lại", En: "undoing the import"}, int64(done), int64(total))
 		})
 		if err != nil {
 			return err
@@ -264,7 +264,7 @@ func (s *Pages) takeBack(by uint32, op uint64) {
 		if len(u.Findings) > 0 {
 			return i18n.NewError(pagekit.FindingsText(u.Findings, "vi"), pagekit.FindingsText(u.Findings, "en"))
 		}
-		return s.imports.note(func(k *kept) {
+		return s.imports.update(func(k *intakeState) {
 			var o outcome
 			if json.Unmarshal(k.Result, &o) != nil || o.Op != op && o.TakenBack != op {
 				return
@@ -280,7 +280,7 @@ func (s *Pages) takeBack(by uint32, op uint64) {
 }
 
 // abortImport ends an interrupted import so that it can be undone.
-func (s *Pages) breakOff(ctx context.Context, by uint32, op uint64) error {
+func (s *Pages) abortImport(ctx context.Context, by uint32, op uint64) error {
 	var open bool
 	err := s.View(ctx, func(b *register.View) error {
 		o := b.Operation(op)
@@ -294,7 +294,7 @@ func (s *Pages) breakOff(ctx context.Context, by uint32, op uint64) error {
 }
 
 // pastImport describes an import recorded in the book.
-type earlier struct {
+type pastImport struct {
 	Op      uint64
 	File    string
 	When    string
@@ -303,17 +303,17 @@ type earlier struct {
 	Unended bool
 }
 
-func earlierImports(w localui.Words, book *register.View, st pagekit.Status) []earlier {
-	var out []earlier
+func earlierImports(w localui.Words, book *register.View, st pagekit.Status) []pastImport {
+	var out []pastImport
 	for _, o := range book.Operations() {
 		if o.What != "import" {
 			continue
 		}
-		e := earlier{Op: o.ID, File: o.Source, Taken: int(o.Taken), Undone: book.Undone(o.ID), Unended: !o.Ended}
+		e := pastImport{Op: o.ID, File: o.Source, Taken: int(o.Taken), Undone: book.Undone(o.ID), Unended: !o.Ended}
 		if m, ok := book.Meta(o.ID); ok {
 			e.When = w.Clock(clock.Stamp(m.Envelope.At, m.Envelope.Offset), st.Now)
 		}
-		out = append([]earlier{e}, out...)
+		out = append([]pastImport{e}, out...)
 	}
 	return out
 }

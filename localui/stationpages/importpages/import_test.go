@@ -68,7 +68,7 @@ func TestImportInTheBrowser(t *testing.T) {
 }
 
 // A file that was already imported is rejected, and the page offers to undo the earlier import.
-func TestImportSaysThatAFileIsIn(t *testing.T) {
+func TestImportRejectsRepeatedFile(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
 	b.SendList("/nhap", "sổ A0.csv", pagetest.BookCSV).Is(200)
@@ -110,7 +110,7 @@ func people(w *pagetest.Station) (n int) {
 }
 
 // An interrupted import is found after a restart, and one button resumes it.
-func TestImportGoesOnAfterACut(t *testing.T) {
+func TestImportResumesAfterInterruption(t *testing.T) {
 	var o stationpages.Options
 	w := pagetest.New(t, pagetest.WithLists, func(_ *pagetest.Station, made *stationpages.Options) { o = *made }).WithUsers()
 	b := w.Login("nam")

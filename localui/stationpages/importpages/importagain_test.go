@@ -38,7 +38,7 @@ func TestEarlierTotalsWithShortRowNames(t *testing.T) {
 			`"so.2026-Q1.2" value="900"`, `"so.2026-Q1.1" value="200"`, "Số cặp kết hôn”")
 }
 
-func TestImportDoesNotClaimThatSomebodyWasAsked(t *testing.T) {
+func TestConfirmationIsAttributedToImport(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
 	b.SendList("/nhap", "so.csv", "Thôn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh;BPTT\nLàng Kép;1;Lê Thị Hoa;Chủ hộ;Nữ;13/07/1960;Vòng\n").Is(200)

@@ -13,7 +13,7 @@ import (
 const twoNamesakes = "Thôn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh;Hôn nhân\n" +
 	"Làng Kép;1;Lê Thị Hoa;Chủ hộ;Nữ;13/07/1990;Có chồng\nLàng Kép;2;Lê Thị Hoa;Chủ hộ;Nữ;25/11/1990;Có chồng\n"
 
-func TestImportNamesWhatItDoesNotRead(t *testing.T) {
+func TestImportListsUnreadData(t *testing.T) {
 	b := pagetest.New(t, pagetest.WithLists).WithUsers().Login("nam")
 	b.SendList("/nhap", "so.csv", twoNamesakes).Is(200).Has("đã hiểu hết")
 	for file, want := range map[string]string{
@@ -40,7 +40,7 @@ func TestImportAsksTheDate(t *testing.T) {
 	})
 }
 
-func TestImportOfAListAsksWhoIsMeant(t *testing.T) {
+func TestImportAsksAboutAmbiguousRows(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
 	b.SendList("/nhap", "so.csv", twoNamesakes).Is(200)

@@ -20,16 +20,16 @@ func (s *Pages) importRoutes() {
 	if s.Lists == nil {
 		return
 	}
-	s.imports = &intake{kind: "import", o: s.Lists, today: s.Today, options: s.readingOptions, study: s.foresee, log: s.Log}
+	s.imports = &intake{kind: "import", o: s.Lists, today: s.Today, options: s.readingOptions, analyze: s.previewImport, log: s.Log}
 	s.missing.Query = s.countMissing
-	s.intakeRoutes(localui.ImportAt, s.imports)
-	s.Handle("GET "+localui.ImportAt, pagekit.RolesWrite, s.importPage)
-	s.Handle("POST "+localui.ImportAt+"/vao", pagekit.RolesWrite, s.importPost)
-	s.Handle("POST "+localui.ImportAt+"/lay-lai", pagekit.RolesWrite, s.takeBackPost)
-	s.HandleList(pagekit.ListPage{At: localui.ImportAt + "/bo-sung", Up: localui.Link{Href: localui.ImportAt, Label: "import.title"},
+	s.intakeRoutes(localui.ImportPath, s.imports)
+	s.Handle("GET "+localui.ImportPath, pagekit.RolesWrite, s.importPage)
+	s.Handle("POST "+localui.ImportPath+"/vao", pagekit.RolesWrite, s.importPost)
+	s.Handle("POST "+localui.ImportPath+"/lay-lai", pagekit.RolesWrite, s.undoPost)
+	s.HandleList(pagekit.ListPage{Path: localui.ImportPath + "/bo-sung", Up: localui.Link{Href: localui.ImportPath, Label: "import.title"},
 		Title: "import.missing", About: "import.missing_about", Empty: "import.nothing_missing",
 		Sheet: "export.missing", File: "can-bo-sung", Log: "missing", List: s.missingList}, pagekit.RolesWrite)
-	s.Handle("POST /tai-ve/nhap", pagekit.RolesWrite, s.Download("import", "export.import", s.writeHeld))
+	s.Handle("POST /tai-ve/nhap", pagekit.RolesWrite, s.Download("import", "export.import", s.writeIssues))
 }
 
 // importBody is the data of the import page.
@@ -45,14 +45,14 @@ type importBody struct {
 	BadDate bool
 	Titled  bool   // the date comes from the title of the file
 	Month   string // the first month in which the file counts
-	Doubts  []listDoubtView
+	Doubts  []uncertainRowView
 	Doubted int
 	Areas   []importer.Area
 	Sample  []sampleHome
 	Done    *outcome
 	File    string
 	Missing int // values still missing from all imports
-	Before  []earlier
+	Before  []pastImport
 	Save    *pagekit.DownloadButton
 	Out     *pagekit.DownloadButton // exports the whole book
 }
@@ -68,10 +68,10 @@ type samplePerson struct{ Name, Relation, Sex, Born string }
 const sampleHomes = 3
 
 func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	now := s.imports.look()
-	b := importBody{At: localui.ImportAt, Task: s.imports.task.View(v.Words), NoFile: r.URL.Query().Has("thieu"), Begun: now.Begun, File: now.File}
+	now := s.imports.snapshot()
+	b := importBody{At: localui.ImportPath, Task: s.imports.task.View(v.Words), NoFile: r.URL.Query().Has("thieu"), Begun: now.Begun, File: now.File}
 	if b.Task.Running {
-		w.Header().Set("Refresh", "2; url="+localui.ImportAt)
+		w.Header().Set("Refresh", "2; url="+localui.ImportPath)
 		return s.Show(w, v, http.StatusOK, "import", v.Text("import.title"), b)
 	}
 	_, err := s.imports.task.State()
@@ -79,16 +79,16 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		b.Fault = v.Text("intake.broken")
 	}
 	if now.Plan != nil {
-		b.Plan = viewOfPlan(v.Words, localui.ImportAt, now.File, now.Plan)
+		b.Plan = viewOfPlan(v.Words, localui.ImportPath, now.File, now.Plan)
 	}
-	if f, ok := now.Found.(*foreseen); ok {
+	if f, ok := now.Found.(*preview); ok {
 		b.Coming, b.Areas, b.Sample = &f.outcome, f.book.Areas, sample(v.Words, f)
 		b.First, b.BadDate, b.Month = f.first, r.URL.Query().Has("ngay"), v.Period(population.PeriodOf(f.Date))
 		b.Titled = now.Plan != nil && now.Plan.TitleDate == f.Date
 		if b.Plan != nil && f.Refused.N+f.Lost.N > 0 {
 			b.Plan.Complete = false
 		}
-		b.Doubts, b.Doubted = listDoubtViews(v.Words, f.doubts), len(f.doubts)
+		b.Doubts, b.Doubted = uncertainRowViews(v.Words, f.doubts), len(f.doubts)
 	}
 	var o outcome
 	if json.Unmarshal(now.Result, &o) == nil && o.Op != 0 {
@@ -112,7 +112,7 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 }
 
 // sample returns the first households, so that the user can see whether the file was parsed correctly.
-func sample(w localui.Words, f *foreseen) []sampleHome {
+func sample(w localui.Words, f *preview) []sampleHome {
 	var out []sampleHome
 	b := f.book
 	for _, h := range b.Households {
@@ -136,32 +136,32 @@ func (s *Pages) importPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if text := strings.TrimSpace(r.PostForm.Get("ngay")); text != "" {
 		var err error
 		if date, err = importer.ParseDate(text, s.Today()); err != nil {
-			http.Redirect(w, r, localui.ImportAt+"?ngay=sai", http.StatusSeeOther)
+			http.Redirect(w, r, localui.ImportPath+"?ngay=sai", http.StatusSeeOther)
 			return nil
 		}
 	}
-	if err := s.bring(v.User.Number, date); err != nil && err != errBusy {
+	if err := s.startImport(v.User.Number, date); err != nil && err != errBusy {
 		return err
 	}
-	http.Redirect(w, r, localui.ImportAt, http.StatusSeeOther)
+	http.Redirect(w, r, localui.ImportPath, http.StatusSeeOther)
 	return nil
 }
 
-func (s *Pages) takeBackPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (s *Pages) undoPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	op, err := strconv.ParseUint(r.PostForm.Get("op"), 10, 64)
 	if err != nil || op == 0 {
 		return localui.ErrBadInput
 	}
-	s.takeBack(v.User.Number, op)
-	http.Redirect(w, r, localui.ImportAt, http.StatusSeeOther)
+	s.startUndo(v.User.Number, op)
+	http.Redirect(w, r, localui.ImportPath, http.StatusSeeOther)
 	return nil
 }
 
 // writeIssues exports the lines of the file that need attention.
-func (s *Pages) writeHeld(_ *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
-	now := s.imports.look()
+func (s *Pages) writeIssues(_ *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
+	now := s.imports.snapshot()
 	var o outcome
-	if f, ok := now.Found.(*foreseen); ok {
+	if f, ok := now.Found.(*preview); ok {
 		o = f.outcome
 	} else if json.Unmarshal(now.Result, &o) != nil {
 		return "", localui.ErrNotFound
@@ -171,7 +171,7 @@ func (s *Pages) writeHeld(_ *http.Request, v *localui.Visit, out tablewriter.Wri
 	}
 	for _, part := range []struct {
 		label string
-		held
+		issueList
 	}{{v.Text("import.refused"), o.Refused}, {v.Text("import.lost"), o.Lost}, {v.Text("import.doubles"), o.Doubles}, {v.Text("intake.aside"), o.Aside}} {
 		for _, l := range part.Lines {
 			if err := out.Row(part.label, l.Sheet, strconv.Itoa(l.Line), l.Name, l.Column.In(v.Lang), l.Written, l.Why.In(v.Lang)); err != nil {
@@ -207,7 +207,7 @@ func (s *Pages) MissingValueTodos(v *localui.Visit, _ *register.View) ([]pagekit
 	if n == 0 {
 		return nil, nil
 	}
-	return []pagekit.Todo{{Text: v.Text("todo.missing", "n", v.Num(n)), Href: localui.ImportAt + "/bo-sung"}}, nil
+	return []pagekit.Todo{{Text: v.Text("todo.missing", "n", v.Num(n)), Href: localui.ImportPath + "/bo-sung"}}, nil
 }
 
 // missingList returns the values that imports rejected and that are still missing.

@@ -29,20 +29,20 @@ type intake struct {
 	// options adjusts the parsing options using the book and the user's answers. It may be nil.
 	options func(ctx context.Context, o *columnmap.Options, said columnmap.Mapping) error
 	// analyze computes the preview or comparison once the plan has no open questions.
-	study func(ctx context.Context, v intakeView, say localui.Progress) (any, error)
+	analyze func(ctx context.Context, v intakeView, say localui.Progress) (any, error)
 
 	task localui.Task // the background task; one at a time
 
 	mu     sync.Mutex
 	loaded bool // state has been loaded
-	kept   kept
+	state  intakeState
 	plan   *columnmap.Plan
 	found  any // result of analyze
 	seen   time.Time
 }
 
 // intakeState is the persistent state stored with the uploaded file.
-type kept struct {
+type intakeState struct {
 	File    string            `json:"file,omitempty"` // name of the file; "" if there is none
 	By      uint32            `json:"by,omitempty"`   // user who uploaded it
 	Mapping columnmap.Mapping `json:"mapping"`        // the user's corrections
@@ -53,25 +53,25 @@ type kept struct {
 
 // intakeView is a snapshot of an intake.
 type intakeView struct {
-	kept
+	intakeState
 	Plan  *columnmap.Plan
 	Found any
 }
 
 const (
-	maxKept    = 16 << 20
-	idleIntake = 30 * time.Minute // the parsed list is then evicted from memory
+	maxStateSize = 16 << 20
+	idleIntake   = 30 * time.Minute // the parsed list is then evicted from memory
 )
 
 // errBusy means that a background task on the list must end first.
 var errBusy = errors.New("a list is being processed")
 
 // snapshot returns the current state, and starts parsing the file if it is not in memory.
-func (in *intake) look() intakeView {
+func (in *intake) snapshot() intakeView {
 	in.mu.Lock()
 	in.load()
 	in.seen = time.Now()
-	v := intakeView{kept: in.kept, Plan: in.plan, Found: in.found}
+	v := intakeView{intakeState: in.state, Plan: in.plan, Found: in.found}
 	in.mu.Unlock()
 	if _, err := in.task.State(); err == nil && v.File != "" && v.Plan == nil && len(v.Result) == 0 {
 		in.read()
@@ -85,22 +85,22 @@ func (in *intake) load() {
 		return
 	}
 	in.loaded = true
-	if err := fromDrawer(in.o.Drawer, in.kind+"-state", &in.kept); err != nil {
-		in.kept = kept{} // missing or expired
+	if err := loadJSON(in.o.Uploads, in.kind+"-state", &in.state); err != nil {
+		in.state = intakeState{} // missing or expired
 	}
 }
 
-func (in *intake) keep() error { return toDrawer(in.o.Drawer, in.kind+"-state", in.kept) }
+func (in *intake) save() error { return saveJSON(in.o.Uploads, in.kind+"-state", in.state) }
 
-func toDrawer(d *cryptfile.Drawer, name string, v any) error {
+func saveJSON(d *cryptfile.Dir, name string, v any) error {
 	b, err := json.Marshal(v)
 	if err != nil {
 		return err
 	}
-	return d.Put(name, strings.NewReader(string(b)), maxKept)
+	return d.Put(name, strings.NewReader(string(b)), maxStateSize)
 }
 
-func fromDrawer(d *cryptfile.Drawer, name string, v any) error {
+func loadJSON(d *cryptfile.Dir, name string, v any) error {
 	r, err := d.Get(name)
 	if err != nil {
 		return err
@@ -110,14 +110,14 @@ func fromDrawer(d *cryptfile.Drawer, name string, v any) error {
 }
 
 // upload replaces the stored file and starts parsing it.
-func (in *intake) take(name string, r io.Reader, by uint32) error {
+func (in *intake) upload(name string, r io.Reader, by uint32) error {
 	if running, _ := in.task.State(); running {
 		return errBusy
 	}
-	if err := in.o.Drawer.Put(in.kind, r, tablereader.MaxFile); err != nil {
+	if err := in.o.Uploads.Put(in.kind, r, tablereader.MaxFile); err != nil {
 		return err
 	}
-	if err := in.change(func(k *kept) { *k = kept{File: name, By: by} }); err != nil {
+	if err := in.change(func(k *intakeState) { *k = intakeState{File: name, By: by} }); err != nil {
 		return err
 	}
 	in.read()
@@ -126,7 +126,7 @@ func (in *intake) take(name string, r io.Reader, by uint32) error {
 
 // correct adds the user's corrections and parses the list again.
 func (in *intake) correct(said columnmap.Mapping) error {
-	if err := in.change(func(k *kept) { k.Mapping = k.Mapping.With(said) }); err != nil {
+	if err := in.change(func(k *intakeState) { k.Mapping = k.Mapping.With(said) }); err != nil {
 		return err
 	}
 	in.read()
@@ -134,30 +134,30 @@ func (in *intake) correct(said columnmap.Mapping) error {
 }
 
 // change updates the persistent state and discards the parsed list.
-func (in *intake) change(fn func(k *kept)) error {
+func (in *intake) change(fn func(k *intakeState)) error {
 	if running, _ := in.task.State(); running {
 		return errBusy
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.load()
-	fn(&in.kept)
+	fn(&in.state)
 	in.plan, in.found = nil, nil
-	return in.keep()
+	return in.save()
 }
 
 // update updates the persistent state and retains the parsed list.
-func (in *intake) note(fn func(k *kept)) error {
+func (in *intake) update(fn func(k *intakeState)) error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.load()
-	fn(&in.kept)
-	return in.keep()
+	fn(&in.state)
+	return in.save()
 }
 
 // setDismissed dismisses a line or restores it.
-func (in *intake) putAside(line int, aside bool) error {
-	return in.note(func(k *kept) {
+func (in *intake) setDismissed(line int, aside bool) error {
+	return in.update(func(k *intakeState) {
 		k.Aside = slices.DeleteFunc(slices.Clone(k.Aside), func(n int) bool { return n == line })
 		if aside {
 			k.Aside = append(k.Aside, line)
@@ -166,33 +166,33 @@ func (in *intake) putAside(line int, aside bool) error {
 }
 
 // finish stores the result and deletes the file.
-func (in *intake) end(result any) error {
+func (in *intake) finish(result any) error {
 	b, err := json.Marshal(result)
 	if err != nil {
 		return err
 	}
-	err = in.note(func(k *kept) { k.Result = b })
+	err = in.update(func(k *intakeState) { k.Result = b })
 	in.mu.Lock()
 	in.plan, in.found = nil, nil
 	in.mu.Unlock()
-	return errors.Join(err, in.o.Drawer.Remove(in.kind))
+	return errors.Join(err, in.o.Uploads.Remove(in.kind))
 }
 
 // drop deletes the list and its state.
 func (in *intake) drop() error {
-	if err := in.change(func(k *kept) { *k = kept{} }); err != nil {
+	if err := in.change(func(k *intakeState) { *k = intakeState{} }); err != nil {
 		return err
 	}
-	return errors.Join(in.o.Drawer.Remove(in.kind), in.o.Drawer.Remove(in.kind+"-state"))
+	return errors.Join(in.o.Uploads.Remove(in.kind), in.o.Uploads.Remove(in.kind+"-state"))
 }
 
 // read starts parsing the file in the background.
 func (in *intake) read() {
-	in.work(func(ctx context.Context, say localui.Progress) error {
+	in.work(func(ctx context.Context, progress localui.Progress) error {
 		in.mu.Lock()
-		v := intakeView{kept: in.kept}
+		v := intakeView{intakeState: in.state}
 		in.mu.Unlock()
-		f, err := in.o.Drawer.Get(in.kind)
+		f, err := in.o.Uploads.Get(in.kind)
 		if err != nil {
 			return err
 		}
@@ -207,34 +207,34 @@ func (in *intake) read() {
 				return err
 			}
 		}
-		if v.Plan, _, err = in.o.Memory.Understand(t, v.Mapping, o); err != nil {
+		if v.Plan, _, err = in.o.Memory.Analyze(t, v.Mapping, o); err != nil {
 			return err
 		}
 		if len(v.Plan.Questions) == 0 { // otherwise the user must answer first
-			if v.Found, err = in.study(ctx, v, say); err != nil {
+			if v.Found, err = in.analyze(ctx, v, progress); err != nil {
 				return err
 			}
-			if err := in.o.Memory.Keep(v.Plan.Shape, v.Plan.Mapping()); err != nil {
+			if err := in.o.Memory.Save(v.Plan.Shape, v.Plan.Mapping()); err != nil {
 				in.log.Warn("localui: cannot save the column mapping", "error", err)
 			}
 		}
 		in.mu.Lock()
 		defer in.mu.Unlock()
 		in.plan, in.found, in.seen = v.Plan, v.Found, time.Now()
-		time.AfterFunc(idleIntake, in.tidy)
+		time.AfterFunc(idleIntake, in.evictIdle)
 		return nil
 	})
 }
 
 // work runs fn in the background. It returns false if a task is already running.
-func (in *intake) work(fn func(ctx context.Context, say localui.Progress) error) bool {
-	return in.task.Start(func(_ context.Context, say localui.Progress) error {
+func (in *intake) work(fn func(ctx context.Context, progress localui.Progress) error) bool {
+	return in.task.Start(func(_ context.Context, progress localui.Progress) error {
 		ended := make(chan error, 1)
-		err := in.o.Work(in.kind, func(ctx context.Context) { ended <- fn(ctx, say) })
+		err := in.o.Work(in.kind, func(ctx context.Context) { ended <- fn(ctx, progress) })
 		if err == nil {
 			err = <-ended
 		}
-		if err != nil && !saidOfFile(err) {
+		if err != nil && !isFileError(err) {
 			in.log.Error("localui: cannot process a list", "what", in.kind, "error", err)
 		}
 		return err
@@ -242,14 +242,14 @@ func (in *intake) work(fn func(ctx context.Context, say localui.Progress) error)
 }
 
 // evictIdle drops the parsed list from memory once it has been unused for idleIntake.
-func (in *intake) tidy() {
+func (in *intake) evictIdle() {
 	running, _ := in.task.State()
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	switch left := idleIntake - time.Since(in.seen); {
 	case in.plan == nil:
 	case running || left > 0:
-		time.AfterFunc(max(left, time.Minute), in.tidy)
+		time.AfterFunc(max(left, time.Minute), in.evictIdle)
 	default:
 		in.plan, in.found = nil, nil
 	}

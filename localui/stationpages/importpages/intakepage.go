@@ -18,7 +18,7 @@ import (
 )
 
 // uploadTimeout bounds an upload, which can take minutes on a slow network.
-const uploadPatience = 15 * time.Minute
+const uploadTimeout = 15 * time.Minute
 
 func (s *Pages) intakeRoutes(at string, in *intake) {
 	back := func(w http.ResponseWriter, r *http.Request, err error) error {
@@ -29,8 +29,8 @@ func (s *Pages) intakeRoutes(at string, in *intake) {
 		return err
 	}
 	s.Handle("POST "+at+"/tep", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadPatience)) // on failure, the server's deadline applies
-		name, err := takeFile(r, in, v.User.Number)
+		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout)) // on failure, the server's deadline applies
+		name, err := receiveFile(r, in, v.User.Number)
 		if errors.Is(err, cryptfile.ErrTooLarge) {
 			return localui.ErrTooLarge
 		}
@@ -41,7 +41,7 @@ func (s *Pages) intakeRoutes(at string, in *intake) {
 		return back(w, r, err)
 	})
 	s.Handle("POST "+at+"/cot", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-		now := in.look()
+		now := in.snapshot()
 		if now.Plan == nil {
 			return back(w, r, nil)
 		}
@@ -52,7 +52,7 @@ func (s *Pages) intakeRoutes(at string, in *intake) {
 
 // receiveFile streams the uploaded file into the intake, so that it is never fully in memory
 // nor on disk unencrypted. name is "" if the form has no file.
-func takeFile(r *http.Request, in *intake, by uint32) (name string, err error) {
+func receiveFile(r *http.Request, in *intake, by uint32) (name string, err error) {
 	parts, err := r.MultipartReader()
 	if err != nil {
 		return "", nil // an intervening login dropped the file
@@ -66,7 +66,7 @@ func takeFile(r *http.Request, in *intake, by uint32) (name string, err error) {
 			continue
 		}
 		name = path.Base(strings.ReplaceAll(part.FileName(), `\`, "/"))
-		err = in.take(name, part, by)
+		err = in.upload(name, part, by)
 		if errors.Is(err, cryptfile.ErrEmpty) {
 			return "", nil
 		}
@@ -89,7 +89,7 @@ type planView struct {
 	Defaults  []questionView
 	Unused    []string // headings of the columns that have values and are not read
 	Warnings  []string
-	Aside     held
+	Aside     issueList
 	Suspect   int // rows and sheets among Aside that may hold persons
 	Complete  bool
 	Remembers bool
@@ -129,7 +129,7 @@ const nameColumn = "name-column"
 const maxValues = 12
 
 func viewOfPlan(w localui.Words, at, file string, p *columnmap.Plan) *planView {
-	b := &planView{At: at, File: file, Lines: p.Lines, Shape: p.Shape, Unused: unusedOf(p), Aside: asideOf(p), Complete: p.Complete()}
+	b := &planView{At: at, File: file, Lines: p.Lines, Shape: p.Shape, Unused: unusedOf(p), Aside: skippedRows(p), Complete: p.Complete()}
 	for _, x := range p.Warnings {
 		b.Warnings = append(b.Warnings, x.Text(w.Lang))
 	}
@@ -193,14 +193,14 @@ func unusedOf(p *columnmap.Plan) (headings []string) {
 }
 
 // skippedRows lists the rows that were not read as persons, the doubtful ones first.
-func asideOf(p *columnmap.Plan) (list held) {
+func skippedRows(p *columnmap.Plan) (list issueList) {
 	places := p.Places()
 	for _, doubtful := range []bool{true, false} {
 		for _, a := range p.Aside {
 			if a.Doubtful() != doubtful {
 				continue
 			}
-			l := heldLine{Written: a.Text, Why: storedText{Vi: a.Reason.Text("vi"), En: a.Reason.Text("en")}}
+			l := issueLine{Written: a.Text, Why: storedText{Vi: a.Reason.Text("vi"), En: a.Reason.Text("en")}}
 			if l.Sheet, l.Line = places.Where(a.At); l.Line == 0 {
 				l.Rows = a.Rows
 			}
@@ -263,7 +263,7 @@ func corrections(form map[string][]string, p *columnmap.Plan) columnmap.Mapping 
 
 // isFileError reports whether err describes a problem with the file's content. Such errors are
 // shown to the user and not logged.
-func saidOfFile(err error) bool {
+func isFileError(err error) bool {
 	var said interface{ Text(lang string) string }
 	return errors.As(err, &said)
 }
@@ -276,7 +276,7 @@ func fileProblem(w localui.Words, err error) string {
 		return ""
 	case errors.As(err, &said):
 		return said.Text(w.Lang)
-	case errors.Is(err, cryptfile.ErrNone), errors.Is(err, cryptfile.ErrDamaged):
+	case errors.Is(err, cryptfile.ErrNotFound), errors.Is(err, cryptfile.ErrDamaged):
 		return w.Text("intake.gone")
 	}
 	return w.Text("intake.broken")

@@ -12,7 +12,7 @@ import (
 // ListOptions holds the dependencies of the import and comparison pages.
 type ListOptions struct {
 	// Uploads stores uploaded files, encrypted, until they are processed.
-	Drawer *cryptfile.Drawer
+	Uploads *cryptfile.Dir
 	// Memory reuses the user's corrections for lists with the same header.
 	Memory ListMemory
 	// Work runs fn in the background. A restart for an update waits for fn; a shutdown cancels
@@ -25,6 +25,6 @@ type ListOptions struct {
 // ListMemory analyzes lists using the column mappings saved for earlier ones.
 // *importer.MappingStore implements it.
 type ListMemory interface {
-	Understand(t *tablereader.Table, now columnmap.Mapping, o columnmap.Options) (p *columnmap.Plan, remembered bool, err error)
-	Keep(shape string, what columnmap.Mapping) error
+	Analyze(t *tablereader.Table, now columnmap.Mapping, o columnmap.Options) (p *columnmap.Plan, remembered bool, err error)
+	Save(shape string, what columnmap.Mapping) error
 }

@@ -58,7 +58,7 @@ type giveBody struct {
 }
 
 // loadDeparture returns the departure with sequence number raw, which must be in force.
-func leaving(book *register.View, raw string) (seq uint64, d population.Departure, err error) {
+func loadDeparture(book *register.View, raw string) (seq uint64, d population.Departure, err error) {
 	if seq, err = strconv.ParseUint(raw, 10, 64); err != nil {
 		return 0, d, localui.ErrNotFound
 	}
@@ -92,11 +92,11 @@ func (s *Pages) givePage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return localui.ErrNotFound
 	}
 	return s.View(r.Context(), func(book *register.View) error {
-		seq, d, err := leaving(book, r.PathValue("so"))
+		seq, d, err := loadDeparture(book, r.PathValue("so"))
 		if err != nil {
 			return err
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.LookPrint, d.Household); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessPrint, d.Household); err != nil {
 			return err
 		}
 		b := giveBody{Seq: seq, Date: v.Date(d.Date), To: d.To}
@@ -108,7 +108,7 @@ func (s *Pages) givePage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		if len(b.People) > handover.MaxPersons {
 			b.TooMany = handover.MaxPersons
 		}
-		if at, given := book.Given(d.Persons); at > seq {
+		if at, given := book.LastHandoverGiven(d.Persons); at > seq {
 			if err := s.drawSlip(book, d, given, &b); err != nil {
 				return err
 			}
@@ -134,7 +134,7 @@ func (s *Pages) drawSlip(book *register.View, d population.Departure, given popu
 		return nil
 	}
 	b.Number, b.Lines = given.ID.String(), handover.Lines(handover.Text(signed))
-	b.Code, err = printout.QrSVG(handover.Text(signed))
+	b.Code, err = printout.QRSVG(handover.Text(signed))
 	return err
 }
 
@@ -146,7 +146,7 @@ func (s *Pages) givePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	var seq uint64
 	var d population.Departure
 	err := s.View(r.Context(), func(book *register.View) (err error) {
-		seq, d, err = leaving(book, r.PathValue("so"))
+		seq, d, err = loadDeparture(book, r.PathValue("so"))
 		return err
 	})
 	if err != nil {
@@ -166,7 +166,7 @@ func (s *Pages) givePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 // give records that a slip was issued.
 func (s *Pages) give(ctx context.Context, user uint32, key registrar.Key, d population.Departure) error {
 	e := population.HandoverGiven{Household: d.Household, Persons: d.Persons, Date: d.Date}
-	a, err := s.Registrar.Give(ctx, user, key, e, func(number population.ID) (digest []byte, err error) {
+	a, err := s.Registrar.GiveHandover(ctx, user, key, e, func(number population.ID) (digest []byte, err error) {
 		err = s.View(ctx, func(book *register.View) error {
 			of, err := s.slipOf(book, d, number)
 			if err != nil {
@@ -197,12 +197,12 @@ func (s *Pages) takePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return localui.ErrNotFound
 	}
 	typed := strings.TrimSpace(r.PostForm.Get("dong"))
-	of, text, digest, err := readMoving(r.PostForm.Get(forms.SlipField), typed)
+	of, text, digest, err := parseMovingSlip(r.PostForm.Get(forms.SlipField), typed)
 	if err != nil {
 		return s.Show(w, v, http.StatusUnprocessableEntity, "take", v.Text("take.title"), takeBody{Message: takeProblem(v.Words, err, typed != ""), Typed: typed})
 	}
 	return s.View(r.Context(), func(book *register.View) error {
-		if there := tookBefore(v.Words, book, of, digest); there != nil {
+		if there := acceptedHousehold(v.Words, book, of, digest); there != nil {
 			return s.Show(w, v, http.StatusConflict, "take", v.Text("take.title"), takeBody{Message: v.Text("take.before"), There: there})
 		}
 		return s.ShowArrivalForm(w, v, book, of, text)
@@ -210,10 +210,10 @@ func (s *Pages) takePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 }
 
 // parseMovingSlip parses a scanned or typed slip, and also returns its text and digest.
-func readMoving(scanned, typed string) (of handover.Slip, text string, digest []byte, err error) {
+func parseMovingSlip(scanned, typed string) (of handover.Slip, text string, digest []byte, err error) {
 	text = strings.TrimSpace(scanned)
 	if typed != "" {
-		if text, err = handover.Typed(typed); err != nil {
+		if text, err = handover.ParseLines(typed); err != nil {
 			return of, "", nil, err
 		}
 	}
@@ -229,8 +229,8 @@ func (s *Pages) SignerNote(w localui.Words, text string) string {
 	if err != nil {
 		return ""
 	}
-	if s.Suspense != nil {
-		items, _ := s.Suspense.Items()
+	if s.Unmatched != nil {
+		items, _ := s.Unmatched.Items()
 		if slices.ContainsFunc(items, func(it unmatched.Item) bool { return bytes.Equal(it.Digest, handover.Digest(signed)) }) {
 			return w.Text("take.confirmed")
 		}
@@ -254,8 +254,8 @@ func takeProblem(w localui.Words, err error, typed bool) string {
 }
 
 // acceptedHousehold returns a link to the household that already arrived with the slip, or nil.
-func tookBefore(w localui.Words, book *register.View, slip handover.Slip, digest []byte) *localui.Link {
-	taken := rules.TakenBefore(book, population.HandoverTaken{Handover: slip.ID, FromUnit: slip.Unit, Digest: digest}, 0)
+func acceptedHousehold(w localui.Words, book *register.View, slip handover.Slip, digest []byte) *localui.Link {
+	taken := rules.PriorHandover(book, population.HandoverTaken{Handover: slip.ID, FromUnit: slip.Unit, Digest: digest}, 0)
 	if taken == nil {
 		return nil
 	}

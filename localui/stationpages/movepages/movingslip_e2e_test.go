@@ -44,7 +44,7 @@ func TestAFamilyArrivesByKeys(t *testing.T) {
 	}
 	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
 	defer srv.Close()
-	k := pagetest.Keyboard{Hand: browsertest.Start(t, browsertest.Options{}).Open(""), T: t}
+	k := pagetest.Keyboard{Tab: browsertest.Start(t, browsertest.Options{}).Open(""), T: t}
 	k.Go(srv.URL + "/nhan-ho")
 	k.On("giay")
 	before, begun := k.Total(), time.Now()

@@ -14,7 +14,7 @@ import (
 )
 
 // A family leaves one commune with a slip, and the next commune enters only a household number.
-func TestAFamilyMovesByPaper(t *testing.T) {
+func TestFamilyMovesWithSlip(t *testing.T) {
 	var text, unused string
 	old := pagetest.NewNumbered(t, 7, 12, pagetest.WithMovingSlips(&text)).WithUsers()
 	ids := old.AddFamily()
@@ -76,7 +76,7 @@ func TestAFamilyMovesByPaper(t *testing.T) {
 }
 
 // A mother and child leave without the head and return with another slip, keeping their records.
-func TestSomeLeaveAndComeBack(t *testing.T) {
+func TestPartOfFamilyLeavesAndReturns(t *testing.T) {
 	var text string
 	home, away := pagetest.NewNumbered(t, 7, 12, pagetest.WithMovingSlips(&text)).WithUsers(), pagetest.NewNumbered(t, 8, 13, pagetest.WithMovingSlips(&text)).WithUsers()
 	two := home.AddFamily()[2:4]

@@ -21,8 +21,8 @@ func init() { localui.Register(files) }
 // Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
 type Pages struct {
 	*pagekit.Station
-	SignSlip func(handover.Slip) ([]byte, error)
-	Suspense *unmatched.List
+	SignSlip  func(handover.Slip) ([]byte, error)
+	Unmatched *unmatched.List
 
 	// ShowArrivalForm shows the form for the household that brought a slip, whose signed text is text.
 	ShowArrivalForm func(w http.ResponseWriter, v *localui.Visit, book *register.View, of handover.Slip, text string) error
@@ -31,5 +31,5 @@ type Pages struct {
 // Routes registers the handlers. Call it once, after setting the exported fields.
 func (s *Pages) Routes() {
 	s.handoverRoutes()
-	s.suspenseRoutes()
+	s.unmatchedRoutes()
 }

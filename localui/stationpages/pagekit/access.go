@@ -29,19 +29,19 @@ func MayViewArea(v *localui.Visit, area population.ID) bool {
 
 // Kinds of access in the access log; see LogAccess.
 const (
-	LookPerson    = "person"
-	LookHousehold = "household"
-	LookPrint     = "household:print" // with unmasked numbers
-	LookList      = "list"            // a list of persons
-	LookExport    = "export"          // a report or list was downloaded
-	LookHealth    = "health"          // part II: contraception, pregnancies, screenings
+	AccessPerson    = "person"
+	AccessHousehold = "household"
+	AccessPrint     = "household:print" // with unmasked numbers
+	AccessList      = "list"            // a list of persons
+	AccessExport    = "export"          // a report or list was downloaded
+	AccessHealth    = "health"          // part II: contraception, pregnancies, screenings
 )
 
 // LogAccess records in the access log that the user read personal data. kind is one of the
 // Access constants. If it fails, the caller must not show the data.
-func (s *Station) LogAccess(ctx context.Context, v *localui.Visit, look string, ref population.ID) error {
+func (s *Station) LogAccess(ctx context.Context, v *localui.Visit, kind string, ref population.ID) error {
 	if s.Access == nil {
 		return nil
 	}
-	return s.Access(ctx, v.User.Number, look, ref)
+	return s.Access(ctx, v.User.Number, kind, ref)
 }

@@ -29,7 +29,7 @@ const cacheIdleFactor = 20
 
 // Get returns the cached value and refreshes it if the book has grown to head. It waits up to five
 // seconds if there is no value yet or newest is set.
-func (b *Cache[T]) Get(head uint64, newest bool) (value T, known, looking bool) {
+func (b *Cache[T]) Get(head uint64, newest bool) (value T, known, refreshing bool) {
 	late, cancel := context.WithTimeout(context.Background(), cacheTimeout)
 	defer cancel()
 	for range 2 { // a running refresh may predate the newest record

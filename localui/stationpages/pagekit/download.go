@@ -19,16 +19,16 @@ import (
 // DownloadButton is the data of the template "download": a button that saves a list as a file.
 type DownloadButton struct {
 	Action   string
-	Hidden   []localui.KeptField
+	Hidden   []localui.HiddenField
 	Purposes []localui.OptionView
 	Tap      bool // set in the practice commune
 }
 
 // DownloadButton returns the button that posts the values to /tai-ve/list.
 func (s *Station) DownloadButton(w localui.Words, list string, of url.Values) *DownloadButton {
-	d := &DownloadButton{Action: "/tai-ve/" + list, Tap: s.Entered}
+	d := &DownloadButton{Action: "/tai-ve/" + list, Tap: s.InPractice}
 	for _, name := range slices.Sorted(maps.Keys(of)) {
-		d.Hidden = append(d.Hidden, localui.KeptField{Name: name, Value: of.Get(name)})
+		d.Hidden = append(d.Hidden, localui.HiddenField{Name: name, Value: of.Get(name)})
 	}
 	for i, p := range export.Purposes() {
 		d.Purposes = append(d.Purposes, localui.OptionView{Value: p, Label: w.Text("purpose." + p), On: i == 0})
@@ -65,10 +65,10 @@ func (s *Station) SendList(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err := out.Close(); err != nil {
 		return err
 	}
-	if err := s.LogAccess(r.Context(), v, LookExport+":"+list+":"+purpose, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, AccessExport+":"+list+":"+purpose, 0); err != nil {
 		return err
 	}
-	sendFile(w, name+"."+format, tablewriter.Type(format), b.Bytes())
+	sendFile(w, name+"."+format, tablewriter.ContentType(format), b.Bytes())
 	return nil
 }
 

@@ -57,7 +57,7 @@ func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.E
 			l.Late = !l.NotNew
 		}
 	}
-	for _, id := range population.About(e) {
+	for _, id := range population.Subjects(e) {
 		if id == about || about != 0 && e.Kind() == population.KindHouseholdOpened {
 			continue
 		}
@@ -72,7 +72,7 @@ func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.E
 		}
 	}
 	if h := v.Household(HomeOf(v, e)); h != nil {
-		l.House = &localui.Link{Href: "/ho/" + h.ID.String(), Label: w.Text("household.short", "n", localui.HomeName(v, h))}
+		l.House = &localui.Link{Href: "/ho/" + h.ID.String(), Label: w.Text("household.short", "n", localui.HouseholdLabel(v, h))}
 	}
 	for _, c := range e.Extra().Confirmed {
 		key, reason := "entry.confirmed", c.Reason
@@ -85,17 +85,17 @@ func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.E
 				key, reason = "entry.automatic", w.Text("reason.series")
 			}
 		}
-		l.Reasons = append(l.Reasons, w.Text(key, "what", rules.Asked(c.Rule, w.Lang), "reason", reason))
+		l.Reasons = append(l.Reasons, w.Text(key, "what", rules.Summary(c.Rule, w.Lang), "reason", reason))
 	}
 	if h, ok := e.(population.HeadChanged); ok {
-		l.Text = headBefore(w, v, seq, h)
+		l.Text = headChangeText(w, v, seq, h)
 	}
 	if m, ok := v.Meta(seq); ok {
 		l.Actor = UserName(w, v, m.Envelope.Actor)
 		l.At = clock.Stamp(m.Envelope.At, m.Envelope.Offset).Format("15:04 02/01/2006")
 		l.Unsure = !m.Envelope.Trusted
 	}
-	l.CanAmend = forms.Of(e) != nil && e.Kind() != population.KindAreaDefined
+	l.CanAmend = forms.ForEntry(e) != nil && e.Kind() != population.KindAreaDefined
 	return l
 }
 
@@ -137,7 +137,7 @@ func UserName(w localui.Words, v *register.View, n uint32) string {
 func KindName(w localui.Words, e population.Entry) string {
 	name := e.Kind().String()
 	if s, ok := e.(population.ScopeCorrection); ok {
-		name += map[population.Scope]string{population.ScopeMissed: ".missed", population.ScopeDouble: ".double", population.ScopeOut: ".out"}[s.Scope]
+		name += map[population.Scope]string{population.ScopeMissed: ".missed", population.ScopeDuplicate: ".double", population.ScopeOut: ".out"}[s.Scope]
 	}
 	if c, ok := e.(population.HealthChecked); ok && w.Code("health_check", c.What) != "" {
 		return w.Code("health_check", c.What)
@@ -150,7 +150,7 @@ func KindName(w localui.Words, e population.Entry) string {
 
 // HouseholdOf returns the last household that e names, or 0.
 func HouseholdOf(e population.Entry) (id population.ID) {
-	for _, n := range population.Names(e) {
+	for _, n := range population.RefFields(e) {
 		if n.Type == population.TypeHousehold {
 			id = n.ID
 		}
@@ -176,11 +176,11 @@ func History(w localui.Words, v *register.View, ref population.Ref, about popula
 		return nil, err
 	}
 	slices.Reverse(past)
-	return DescribeActs(w, v, past, about)
+	return DescribeCommands(w, v, past, about)
 }
 
 // headChangeText describes a change of head, naming the previous head.
-func headBefore(w localui.Words, v *register.View, seq uint64, e population.HeadChanged) string {
+func headChangeText(w localui.Words, v *register.View, seq uint64, e population.HeadChanged) string {
 	if h, err := v.HouseholdAsOf(e.Household, population.Date{}, seq-1); err == nil && h != nil && h.Head != e.Head {
 		if p := v.Person(h.Head); p != nil {
 			return w.Text("says.head_for", "name", p.Name)

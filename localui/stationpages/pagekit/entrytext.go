@@ -28,7 +28,7 @@ func EntryDetails(w localui.Words, v *register.View, e population.Entry) string 
 	}
 	home := func(key string, id population.ID) {
 		if h := v.Household(id); h != nil {
-			add(w.Text(key, "n", localui.HomeName(v, h)))
+			add(w.Text(key, "n", localui.HouseholdLabel(v, h)))
 		}
 	}
 	switch e := e.(type) {
@@ -82,16 +82,16 @@ func EntryDetails(w localui.Words, v *register.View, e population.Entry) string 
 			add(w.Text("says.kin"))
 		}
 	default:
-		saysOther(w, v, e, add, named)
+		describeOther(w, v, e, add, named)
 	}
 	return strings.Join(parts, " · ")
 }
 
-func saysOther(w localui.Words, v *register.View, e population.Entry, add func(string), named func(string, population.ID)) {
+func describeOther(w localui.Words, v *register.View, e population.Entry, add func(string), named func(string, population.ID)) {
 	switch e := e.(type) {
 	case population.InformationChanged:
 		for _, f := range e.Changed {
-			add(w.Text("f."+FieldName(f)) + ": " + column(w, v, f, e))
+			add(w.Text("f."+FieldName(f)) + ": " + changedValue(w, v, f, e))
 		}
 	case population.HouseholdChanged:
 		if a := v.Area(e.Area); e.Area != 0 && a != nil {
@@ -104,7 +104,7 @@ func saysOther(w localui.Words, v *register.View, e population.Entry, add func(s
 		if e.Closed {
 			add(w.Text("says.closed"))
 		}
-		if review.SaysRight(e) {
+		if review.IsConfirmation(e) {
 			add(w.Text("review.said"))
 		}
 	case population.ScopeCorrection:
@@ -124,12 +124,12 @@ func saysOther(w localui.Words, v *register.View, e population.Entry, add func(s
 		add(e.Hamlet)
 	case population.HamletDefined:
 		add(e.Name)
-		saysAreas(w, v, e.Areas, add)
+		describeAreas(w, v, e.Areas, add)
 	case population.CollaboratorDefined:
 		add(e.Name)
 	case population.AreasAssigned:
 		add(localui.First(v.Territory().Collaborator(e.Collaborator, territory.Now).Name, w.Text("collaborators.nobody")))
-		saysAreas(w, v, e.Areas, add)
+		describeAreas(w, v, e.Areas, add)
 	case population.UserCreated:
 		add(e.Name)
 		add(RoleName(w, e.Role))
@@ -146,7 +146,7 @@ func saysOther(w localui.Words, v *register.View, e population.Entry, add func(s
 				add(w.Period(month))
 			}
 			if area, err := population.ParseID(fields[2]); err == nil {
-				saysAreas(w, v, []population.ID{area}, add)
+				describeAreas(w, v, []population.ID{area}, add)
 			}
 		} else {
 			add(e.Source)
@@ -167,16 +167,16 @@ func saysOther(w localui.Words, v *register.View, e population.Entry, add func(s
 		}
 	default:
 		if population.GroupOf(e) == population.Health {
-			saysHealth(w, e, add)
+			describeHealth(w, e, add)
 			return
 		}
-		saysFields(w, e, add)
+		describeFields(w, e, add)
 	}
 }
 
 // describeFields describes an entry as the labels and values of its form's fields.
-func saysFields(w localui.Words, e population.Entry, add func(string)) {
-	f, values := forms.Of(e), forms.Flatten(e)
+func describeFields(w localui.Words, e population.Entry, add func(string)) {
+	f, values := forms.ForEntry(e), forms.Flatten(e)
 	if f == nil {
 		return
 	}
@@ -206,7 +206,7 @@ func FieldName(f population.Field) string {
 }
 
 // changedValue formats the new value of one changed field.
-func column(w localui.Words, v *register.View, f population.Field, e population.InformationChanged) string {
+func changedValue(w localui.Words, v *register.View, f population.Field, e population.InformationChanged) string {
 	person := func(id population.ID) string {
 		if p := v.Person(id); p != nil {
 			return p.Name
@@ -235,7 +235,7 @@ func RoleName(w localui.Words, r population.Role) string {
 	return w.Text("role." + strconv.Itoa(int(r)))
 }
 
-func saysAreas(w localui.Words, v *register.View, ids []population.ID, add func(string)) {
+func describeAreas(w localui.Words, v *register.View, ids []population.ID, add func(string)) {
 	for _, id := range ids {
 		if a := v.Area(id); a != nil {
 			add(w.Text("area.name", "n", a.Number))

@@ -15,7 +15,7 @@ import (
 // fix it. name is the input that it belongs to, or "" for the whole form; home is the form's household,
 // or 0.
 func DescribeFinding(w localui.Words, v *register.View, f rules.Finding, name string, home population.ID, today population.Date) Finding {
-	fv := Finding{Hard: f.Hard, Rule: f.Rule, Text: FindingText(f, w.Lang), Name: name, ID: ElementID(name), Ways: waysOn(w, f, home)}
+	fv := Finding{Hard: f.Hard, Rule: f.Rule, Text: FindingText(f, w.Lang), Name: name, ID: ElementID(name), Ways: fixLinks(w, f, home)}
 	if p := v.Person(f.Who); f.Who != 0 && p != nil {
 		fv.Text = p.Name + ": " + fv.Text
 	}
@@ -31,7 +31,7 @@ func DescribeFinding(w localui.Words, v *register.View, f rules.Finding, name st
 		}
 	}
 	for _, seq := range f.Entries {
-		if l, err := DescribeAct(w, v, seq); err == nil && !slices.ContainsFunc(fv.InTheWay, func(o EntryLine) bool { return o.Seq == l.Seq }) {
+		if l, err := DescribeCommand(w, v, seq); err == nil && !slices.ContainsFunc(fv.InTheWay, func(o EntryLine) bool { return o.Seq == l.Seq }) {
 			if _, yes := IsSensitive(v, seq); yes { // details are shown only where access is logged
 				l.Kind = w.Text("two.entry")
 			}
@@ -57,7 +57,7 @@ func cutLast(path string) (before, after string, found bool) {
 }
 
 // fixLinks returns links to the forms that resolve a finding.
-func waysOn(w localui.Words, f rules.Finding, home population.ID) []localui.Link {
+func fixLinks(w localui.Words, f rules.Finding, home population.ID) []localui.Link {
 	to := func(query string, id population.ID, slugs ...string) (out []localui.Link) {
 		for _, slug := range slugs {
 			if id != 0 {

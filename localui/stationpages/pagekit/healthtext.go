@@ -9,7 +9,7 @@ import (
 )
 
 // describeHealth describes a health entry.
-func saysHealth(w localui.Words, e population.Entry, add func(string)) {
+func describeHealth(w localui.Words, e population.Entry, add func(string)) {
 	switch e := e.(type) {
 	case population.ContraceptionStarted:
 		add(w.Code("contraception", e.Method))

@@ -84,7 +84,7 @@ func (l *List) pick(q url.Values) []int {
 }
 
 // ownParams returns the sort and filter parameters in q.
-func (l *List) asked(q url.Values) url.Values {
+func (l *List) ownParams(q url.Values) url.Values {
 	own := make(url.Values)
 	for _, name := range l.names() {
 		if q.Get(name) != "" {

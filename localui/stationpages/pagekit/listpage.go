@@ -12,7 +12,7 @@ import (
 
 // ListPage describes a page that is a single List, and its download. Its texts are locale keys.
 type ListPage struct {
-	At    string // path; the download is at /tai-ve/ plus its last element
+	Path  string // path; the download is at /tai-ve/ plus its last element
 	Up    localui.Link
 	Title string
 	About string
@@ -33,8 +33,8 @@ type ListBody struct {
 
 // HandleList registers a list page and its download for the roles. Both are recorded in the access log.
 func (s *Station) HandleList(p ListPage, roles []population.Role) {
-	file := path.Base(p.At)
-	s.Handle("GET "+p.At, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	file := path.Base(p.Path)
+	s.Handle("GET "+p.Path, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		q := r.URL.Query()
 		b := ListBody{Up: localui.Link{Href: p.Up.Href, Label: v.Text(p.Up.Label)}, Title: v.Text(p.Title), About: v.Text(p.About), Empty: v.Text(p.Empty)}
 		err := s.View(r.Context(), func(book *register.View) error {
@@ -42,14 +42,14 @@ func (s *Station) HandleList(p ListPage, roles []population.Role) {
 			if err != nil || l.Count == 0 {
 				return err
 			}
-			b.List = l.View(v.Words, p.At, nil, q, "")
-			b.Save = s.DownloadButton(v.Words, file, l.asked(q))
+			b.List = l.View(v.Words, p.Path, nil, q, "")
+			b.Save = s.DownloadButton(v.Words, file, l.ownParams(q))
 			return nil
 		})
 		if err != nil {
 			return err
 		}
-		if err := s.LogAccess(r.Context(), v, LookList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, AccessList, 0); err != nil {
 			return err
 		}
 		return s.Show(w, v, http.StatusOK, "list", b.Title, b)

@@ -21,7 +21,7 @@ type ListView struct {
 	Prev, Next    string
 
 	At      string // action of the filter form
-	Kept    []localui.KeptField
+	Kept    []localui.HiddenField
 	Filters []filterView
 }
 
@@ -49,7 +49,7 @@ func (l *List) View(w localui.Words, at string, of, q url.Values, mark string) *
 			b.Rows = append(b.Rows, cells)
 		}
 	}
-	kept := l.asked(q)
+	kept := l.ownParams(q)
 	maps.Copy(kept, of)
 	href := func(name, value string) string {
 		to := maps.Clone(kept)
@@ -74,7 +74,7 @@ func (l *List) View(w localui.Words, at string, of, q url.Values, mark string) *
 		kept.Del(f.Name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(kept)) {
-		b.Kept = append(b.Kept, localui.KeptField{Name: name, Value: kept.Get(name)})
+		b.Kept = append(b.Kept, localui.HiddenField{Name: name, Value: kept.Get(name)})
 	}
 	return b
 }

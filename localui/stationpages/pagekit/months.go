@@ -18,7 +18,7 @@ const HamletScope = "thon:"
 
 // ReportOptions parses the months, form and scope of a report from a query.
 func (s *Station) ReportOptions(q url.Values) (report.Options, error) {
-	m, err := reports.AskedMonths(q, s.ThisMonth())
+	m, err := reports.MonthsFromQuery(q, s.ThisMonth())
 	if err != nil {
 		return report.Options{}, errors.Join(localui.ErrNotFound, err)
 	}

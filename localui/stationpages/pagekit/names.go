@@ -23,7 +23,7 @@ func AreaOf(book *register.View, p *population.Person) population.ID {
 // HouseholdName returns the name of p's household, or "" if p is no longer in the book.
 func HouseholdName(book *register.View, p *population.Person) string {
 	if h := book.Household(p.Household()); h != nil && p.Active() {
-		return localui.HomeName(book, h)
+		return localui.HouseholdLabel(book, h)
 	}
 	return ""
 }

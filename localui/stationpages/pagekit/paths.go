@@ -31,7 +31,7 @@ const (
 	ReviewPath        = "/ra-soat"         // reviewing the book
 	SignerPath        = "/nguoi-ky"        // the job title of the reports' signer
 	SlipPath          = "/phieu-thu-tin"   // the collaborators' monthly slips
-	SuspensePath      = "/di-den"          // moves that no other commune has matched
+	UnmatchedPath     = "/di-den"          // moves that no other commune has matched
 	TakeSlipPath      = "/nhan-ho"         // receiving a moving slip
 	TargetsPath       = "/chi-tieu"        // the targets of a year
 	TotalsPath        = "/so-lieu-truoc"   // totals of the months before the opening

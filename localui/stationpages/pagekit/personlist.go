@@ -22,7 +22,7 @@ func PersonList(w localui.Words, book *register.View, today population.Date, ids
 		if p := book.Person(ids[i]); p != nil {
 			return personCells(w, w.InHousehold(book, p, today))
 		}
-		return goneCells(w, book, ids[i])
+		return annulledCells(w, book, ids[i])
 	}}
 	l.sortBy("f.name", "ten", order(func(p *population.Person) string { return NameSortKey(p.Name) }))
 	l.sortBy("f.born", "sinh", order(func(p *population.Person) string { return p.Born.String() }))
@@ -55,7 +55,7 @@ func personCells(w localui.Words, p localui.PersonLine) []Cell {
 
 // annulledCells returns the row of a person whose entry was annulled, which a report can still
 // count as a correction. It returns nil if the book never had the person.
-func goneCells(w localui.Words, book *register.View, id population.ID) []Cell {
+func annulledCells(w localui.Words, book *register.View, id population.ID) []Cell {
 	history, err := book.History(population.Ref{Type: population.TypePerson, ID: id})
 	if err != nil {
 		return nil

@@ -31,7 +31,7 @@ func CheckFormUser(v *localui.Visit, values url.Values) error {
 // KeySeq returns the sequence number of the last record written under key, or 0 if the key is unused.
 func (s *Station) KeySeq(ctx context.Context, key registrar.Key) (seq uint64, err error) {
 	err = s.View(ctx, func(book *register.View) error {
-		if seqs, used := book.Repeat(key.Device, key.Seq); used && len(seqs) > 0 {
+		if seqs, used := book.LookupKey(key.Device, key.Seq); used && len(seqs) > 0 {
 			seq = seqs[len(seqs)-1]
 		}
 		return nil

@@ -13,7 +13,7 @@ func IsSensitive(book *register.View, seq uint64) (who population.ID, yes bool) 
 	if e == nil || population.ClassOf(e) == 0 {
 		return 0, false
 	}
-	if about := population.About(e); len(about) > 0 {
+	if about := population.Subjects(e); len(about) > 0 {
 		who = about[0]
 	}
 	return who, true

@@ -163,7 +163,7 @@ func (w *Station) Members(id population.ID) (ids []population.ID) {
 func NewOpenedOn(t *testing.T, date population.Date) (*Station, []population.ID) {
 	t.Helper()
 	w := New(t).WithUsers()
-	if err := w.App.Store().Raise(register.Newest()); err != nil {
+	if err := w.App.Store().RaiseLevel(register.MaxLevel()); err != nil {
 		t.Fatal(err)
 	}
 	var area population.ID

@@ -84,7 +84,7 @@ func (b *Browser) PostPhoneMessage(sealed []byte, err error) Response {
 	if err != nil {
 		b.Station.T.Fatal(err)
 	}
-	return b.Post("/dien-thoai/thu", url.Values{"thu": {phonemsg.Text("Phiếu của chị Blin", sealed)}}).Is(200)
+	return b.Post("/dien-thoai/thu", url.Values{"thu": {phonemsg.EncodeText("Phiếu của chị Blin", sealed)}}).Is(200)
 }
 
 // Upload posts a file in the multipart field "tep".

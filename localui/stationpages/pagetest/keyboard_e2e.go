@@ -12,7 +12,7 @@ import (
 
 // Keyboard drives a real browser without a mouse.
 type Keyboard struct {
-	*browsertest.Hand
+	*browsertest.Tab
 	T *testing.T
 }
 
@@ -39,7 +39,7 @@ func (k Keyboard) Form(digit, slug, field string) {
 	k.On(field)
 }
 
-func (k Keyboard) On(field string) { k.T.Helper(); k.Focus("[name='" + field + "']") }
+func (k Keyboard) On(field string) { k.T.Helper(); k.WaitFocus("[name='" + field + "']") }
 
 // Fill types a value into the focused field, presses Enter, and waits until next has the focus.
 func (k Keyboard) Fill(value, next string) {
@@ -66,7 +66,7 @@ func (k Keyboard) Picked(name string, more ...string) {
 }
 
 // OfficerAt starts a station with AddFamily and opens, as the officer, the path that page returns.
-func OfficerAt(t *testing.T, b *browsertest.Browser, page func(ids []population.ID) string) (*Station, []population.ID, *browsertest.Hand) {
+func OfficerAt(t *testing.T, b *browsertest.Browser, page func(ids []population.ID) string) (*Station, []population.ID, *browsertest.Tab) {
 	w := New(t).WithUsers()
 	ids := w.AddFamily()
 	w.AddAccount("nam")

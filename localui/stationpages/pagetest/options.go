@@ -47,7 +47,7 @@ func WithLists(w *Station, o *stationpages.Options) {
 	w.StopWork = stop
 	var works sync.WaitGroup
 	w.T.Cleanup(func() { stop(); works.Wait() })
-	o.Lists = &importpages.ListOptions{Drawer: d, Memory: &importer.Memory{Dir: w.T.TempDir()}, Work: func(_ string, fn func(context.Context)) error {
+	o.Lists = &importpages.ListOptions{Uploads: d, Memory: &importer.MappingStore{Dir: w.T.TempDir()}, Work: func(_ string, fn func(context.Context)) error {
 		works.Go(func() { fn(ctx) })
 		return nil
 	}, Import: func() importer.Options {
@@ -56,12 +56,12 @@ func WithLists(w *Station, o *stationpages.Options) {
 }
 
 // WithDocuments enables storing signed documents.
-func WithPapers(w *Station, o *stationpages.Options) {
+func WithDocuments(w *Station, o *stationpages.Options) {
 	d, err := cryptfile.Open(filepath.Join(w.T.TempDir(), "papers"), []byte("secret"), nil)
 	if err != nil {
 		w.T.Fatal(err)
 	}
-	o.Papers = d
+	o.Documents = d
 }
 
 // WithSlips enables the collaborators' monthly slips.
@@ -91,8 +91,8 @@ func WithPhones(w *Station, o *stationpages.Options) {
 		w.T.Fatal(err)
 	}
 	post, err := phonesync.New(phonesync.Options{
-		Desk:   slipentry.Desk{View: w.App.View, Registrar: w.App.Registrar(), Slips: o.Slips, Today: func() population.Date { return w.App.Status().Today }},
-		Phones: known, Keys: seal, Station: 7, Epoch: 1, Commune: "Xã Ia Grai", Words: localui.Words{Locale: locales["vi"], Lang: "vi"},
+		Approver: slipentry.Approver{View: w.App.View, Registrar: w.App.Registrar(), Slips: o.Slips, Today: func() population.Date { return w.App.Status().Today }},
+		Phones:   known, Keys: seal, Station: 7, Epoch: 1, Commune: "Xã Ia Grai", Words: localui.Words{Locale: locales["vi"], Lang: "vi"},
 		Now: func() time.Time { return w.App.Status().Now }, Health: func() bool { return true },
 	})
 	if err != nil {
@@ -111,7 +111,7 @@ func WithNotice(w *Station, o *stationpages.Options) {
 	if err != nil {
 		w.T.Fatal(err)
 	}
-	if err := board.Take(Start, letter); err != nil {
+	if err := board.Add(Start, letter); err != nil {
 		w.T.Fatal(err)
 	}
 	o.Notices = board
@@ -130,9 +130,9 @@ func WithMovingSlips(text *string) func(*Station, *stationpages.Options) {
 
 // FakeMaintenance returns a Maintenance with a problem in every section. It appends the actions
 // that the pages request to *asked.
-func (w *Station) FakeCare(asked *[]string) adminpages.Care {
+func (w *Station) FakeMaintenance(asked *[]string) adminpages.Maintenance {
 	do := func(what string) { *asked = append(*asked, what) }
-	return adminpages.Care{
+	return adminpages.Maintenance{
 		Warnings: func() []adminpages.Warning {
 			return []adminpages.Warning{{Text: i18n.Text{Vi: "Ổ đĩa sắp hỏng. Sao lưu ngay ra USB và thay ổ đĩa."}, Bad: true}, {Text: i18n.Text{Vi: "Ổ đĩa gần đầy, còn 700 MB.", En: "The disk is nearly full."}}}
 		},
@@ -143,13 +143,13 @@ func (w *Station) FakeCare(asked *[]string) adminpages.Care {
 		Addresses: func() ([]string, string) { return []string{"https://192.168.1.10:8443"}, "AB CD EF 01" },
 		Backups: func() adminpages.BackupStatus {
 			return adminpages.BackupStatus{Places: []adminpages.BackupPlace{
-				{At: Start.Add(-5 * time.Hour), Bytes: 31 << 20, Proven: true},
-				{Name: "USB KINGSTON", At: Start.Add(-6 * 24 * time.Hour), Bytes: 300 << 10, Proven: true, Other: true},
+				{At: Start.Add(-5 * time.Hour), Bytes: 31 << 20, Verified: true},
+				{Name: "USB KINGSTON", At: Start.Add(-6 * 24 * time.Hour), Bytes: 300 << 10, Verified: true, Other: true},
 				{Name: "USB CU", At: Start, Bytes: 1, Problem: "damaged", Other: true}}}
 		},
-		Moved:     func() bool { return true },
-		MoveMeant: func() error { do("moved"); return nil },
-		BackupNow: func() { do("backup") },
+		Moved:       func() bool { return true },
+		ConfirmMove: func() error { do("moved"); return nil },
+		BackupNow:   func() { do("backup") },
 		Updates: func() adminpages.UpdateStatus {
 			return adminpages.UpdateStatus{Version: "1.4.0", Commit: "abc1234", Build: strings.Repeat("ab", 32), Previous: "1.3.0", Offered: "1.5.0", Refused: "1.4.9", Why: i18n.Text{Vi: "Chương trình không trả lời trong 45 giây.", En: "no answer for 45 s"}}
 		},
@@ -157,15 +157,15 @@ func (w *Station) FakeCare(asked *[]string) adminpages.Care {
 		UpdateApply: func(context.Context) error {
 			return i18n.NewError("Ổ đĩa còn quá ít chỗ.", "The disk has too little room.")
 		},
-		UpdateBack: func(context.Context) error { return errors.New("engine words") },
-		Diagnosis:  func(_ context.Context, w io.Writer) error { _, err := io.WriteString(w, "PK"); return err },
+		UpdateRollback: func(context.Context) error { return errors.New("engine words") },
+		Diagnosis:      func(_ context.Context, w io.Writer) error { _, err := io.WriteString(w, "PK"); return err },
 	}
 }
 
 // Updating returns the station's pages as they are at the given stage of an update, without warnings.
 func (w *Station) Updating(stage string) http.Handler {
 	w.T.Helper()
-	care := w.FakeCare(new([]string))
+	care := w.FakeMaintenance(new([]string))
 	status := care.Updates
 	care.Warnings, care.Moved = nil, nil
 	care.Updates = func() adminpages.UpdateStatus {
@@ -174,7 +174,7 @@ func (w *Station) Updating(stage string) http.Handler {
 		return u
 	}
 	h, err := stationpages.New(stationpages.Options{Book: w.App, Registrar: w.App.Registrar(), Auth: w.Auth, Status: w.Status,
-		Changed: w.App.Changed, Place: "Xã Ia Grai", Care: care})
+		Changed: w.App.Changed, Place: "Xã Ia Grai", Maintenance: care})
 	if err != nil {
 		w.T.Fatal(err)
 	}
@@ -185,26 +185,26 @@ func (w *Station) Updating(stage string) http.Handler {
 type FakeProvince struct {
 	w    *Station
 	key  ed25519.PrivateKey
-	Sent []reportpages.Circulated // circulars that the station has received
+	Sent []reportpages.CircularFile // circulars that the station has received
 }
 
-func (p *FakeProvince) Waiting(v *register.View) []reportpages.Circulated {
+func (p *FakeProvince) Pending(v *register.View) []reportpages.CircularFile {
 	if len(v.Layouts()) > 0 {
 		return nil
 	}
 	return p.Sent
 }
 
-func (p *FakeProvince) Look(ctx context.Context, file []byte) (c *adopt.Change, err error) {
+func (p *FakeProvince) Preview(ctx context.Context, file []byte) (c *adopt.Change, err error) {
 	err = p.w.App.View(ctx, func(v *register.View) error {
-		c, err = adopt.Look(v, file, p.key.Public().(ed25519.PublicKey), Day(2027, 3, 20))
+		c, err = adopt.Preview(v, file, p.key.Public().(ed25519.PublicKey), Day(2027, 3, 20))
 		return err
 	})
 	return c, err
 }
 
 func (p *FakeProvince) Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error) {
-	c, err := p.Look(ctx, file)
+	c, err := p.Preview(ctx, file)
 	if err == nil {
 		_, err = p.w.App.Registrar().Record(ctx, actor, registrar.Command{Key: key, Entries: []population.Entry{c.Entry()}})
 	}

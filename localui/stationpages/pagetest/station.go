@@ -137,7 +137,7 @@ func (w *Station) Head() (n uint64) {
 // Finalize raises the station to the newest data level.
 func (w *Station) Finalize() *Station {
 	w.T.Helper()
-	if err := w.App.Store().Raise(register.Newest()); err != nil {
+	if err := w.App.Store().RaiseLevel(register.MaxLevel()); err != nil {
 		w.T.Fatal(err)
 	}
 	return w

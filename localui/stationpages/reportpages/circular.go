@@ -19,14 +19,14 @@ import (
 // Circulars previews and adopts circular files signed by the province. Errors are those of
 // package adopt.
 type Circulars interface {
-	Look(ctx context.Context, file []byte) (*adopt.Change, error)
+	Preview(ctx context.Context, file []byte) (*adopt.Change, error)
 	Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error)
 	// Pending returns the circulars that were received from the hub and are not adopted yet.
-	Waiting(book *register.View) []Circulated
+	Pending(book *register.View) []CircularFile
 }
 
 // CircularFile is a signed circular distributed by the province.
-type Circulated struct {
+type CircularFile struct {
 	Name string // of the file
 	File []byte
 }
@@ -38,7 +38,7 @@ func (s *Pages) circularRoutes() {
 	s.Handle("GET "+pagekit.CircularPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return s.circularPage(w, r, v, circularBody{Done: r.URL.Query().Get("xong")})
 	})
-	s.Handle("POST "+pagekit.CircularPath, pagekit.RolesWrite, s.circularLook)
+	s.Handle("POST "+pagekit.CircularPath, pagekit.RolesWrite, s.circularPreview)
 	s.Handle("POST "+pagekit.CircularPath+"/ap-dung", pagekit.RolesWrite, s.circularAdopt)
 }
 
@@ -65,7 +65,7 @@ func (s *Pages) circularPage(w http.ResponseWriter, r *http.Request, v *localui.
 				b.Adopted = append(b.Adopted, adoptedLine{e.Name, e.Date})
 			}
 		}
-		for _, w := range s.Circulars.Waiting(book) {
+		for _, w := range s.Circulars.Pending(book) {
 			b.Waiting = append(b.Waiting, w.Name)
 		}
 		return nil
@@ -81,11 +81,11 @@ func (s *Pages) circularPage(w http.ResponseWriter, r *http.Request, v *localui.
 }
 
 // circularPreview shows what an uploaded or received file would change.
-func (s *Pages) circularLook(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (s *Pages) circularPreview(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	file, err := pagekit.ReadUpload(r, circular.MaxFile)
 	if name := r.PostForm.Get("cua-tinh"); name != "" && err == nil {
 		err = s.View(r.Context(), func(book *register.View) error {
-			for _, w := range s.Circulars.Waiting(book) {
+			for _, w := range s.Circulars.Pending(book) {
 				if w.Name == name {
 					file = w.File
 				}
@@ -99,9 +99,9 @@ func (s *Pages) circularLook(w http.ResponseWriter, r *http.Request, v *localui.
 	if len(file) == 0 {
 		return s.circularPage(w, r, v, circularBody{Wrong: v.Text("intake.none")})
 	}
-	change, err := s.Circulars.Look(r.Context(), file)
+	change, err := s.Circulars.Preview(r.Context(), file)
 	if err != nil {
-		return s.circularWrong(w, r, v, err)
+		return s.circularError(w, r, v, err)
 	}
 	key, err := s.NewFormKey(v)
 	if err != nil {
@@ -122,7 +122,7 @@ func (s *Pages) circularAdopt(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	change, err := s.Circulars.Adopt(r.Context(), v.User.Number, key, file)
 	if err != nil {
-		return s.circularWrong(w, r, v, err)
+		return s.circularError(w, r, v, err)
 	}
 	http.Redirect(w, r, pagekit.CircularPath+"?"+url.Values{"xong": {change.Name}}.Encode(), http.StatusSeeOther)
 	return nil
@@ -133,7 +133,7 @@ func (s *Pages) CircularTodos(v *localui.Visit, book *register.View) ([]pagekit.
 	if s.Circulars == nil {
 		return nil, nil
 	}
-	n := len(s.Circulars.Waiting(book))
+	n := len(s.Circulars.Pending(book))
 	if n == 0 {
 		return nil, nil
 	}
@@ -141,13 +141,13 @@ func (s *Pages) CircularTodos(v *localui.Visit, book *register.View) ([]pagekit.
 }
 
 // circularError shows why a file was rejected. It returns any other error unchanged.
-func (s *Pages) circularWrong(w http.ResponseWriter, r *http.Request, v *localui.Visit, err error) error {
+func (s *Pages) circularError(w http.ResponseWriter, r *http.Request, v *localui.Visit, err error) error {
 	for _, known := range []struct {
 		err error
 		key string
 	}{
 		{circular.ErrUnsigned, "circular.unsigned"}, {circular.ErrFormat, "circular.format"}, {report.ErrLayout, "circular.format"},
-		{adopt.ErrNewer, "circular.newer"}, {adopt.ErrClosed, "circular.closed"}, {adopt.ErrAgain, "circular.again"},
+		{adopt.ErrUnsupported, "circular.newer"}, {adopt.ErrClosed, "circular.closed"}, {adopt.ErrAlreadyAdopted, "circular.again"},
 	} {
 		if errors.Is(err, known.err) {
 			return s.circularPage(w, r, v, circularBody{Wrong: v.Text(known.key), Detail: err.Error()})

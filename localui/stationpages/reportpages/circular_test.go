@@ -36,7 +36,7 @@ func TestCircularInTheBrowser(t *testing.T) {
 	b.Get("/them").Is(200).Has(`href="/mau-moi"`)
 	b.Get("/mau-moi").Is(200).Has(`type="file"`)
 	file := p.Sign(t, newCircular(t))
-	p.Sent = []reportpages.Circulated{{Name: "thong-tu-thu.tramxa-tt", File: []byte(file)}}
+	p.Sent = []reportpages.CircularFile{{Name: "thong-tu-thu.tramxa-tt", File: []byte(file)}}
 	b.Get("/").Is(200).Has("Tỉnh gửi mẫu biểu mới, chưa áp dụng: 1")
 	b.Get("/mau-moi").Is(200).Has("thong-tu-thu.tramxa-tt")
 	b.Post("/mau-moi", url.Values{"cua-tinh": {"thong-tu-thu.tramxa-tt"}}).Is(200).Has("Mẫu 03-DSX từ 03/2027: 92 dòng")

@@ -63,7 +63,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		b.Fill(v.Words, rep, "")
 		b.Ky, b.Period, b.Seen = m.String(), reports.MonthsName(v.Words, m), digest(rep)
-		b.Issue, b.Bars = s.issueOf(book, m), s.bars(v.Words, book, m)
+		b.Issue, b.Bars = s.issueOf(book, m), s.blockers(v.Words, book, m)
 		b.Due = circular.ReportsOf(book, m.To).Due(m.To, s.Calendar()).Vi()
 		if pagekit.ClosesMonth(book, m) {
 			b.Next = v.Period(m.To.Next())
@@ -80,7 +80,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		for _, part := range []func(*localui.Visit, *register.View, report.Months) ([]pagekit.Todo, error){s.SlipPages.MissingSlipTodos, s.SlipPages.PendingRowTodos, s.figuresLacking, s.totalsLacking} {
+		for _, part := range []func(*localui.Visit, *register.View, report.Months) ([]pagekit.Todo, error){s.SlipPages.MissingSlipTodos, s.SlipPages.PendingRowTodos, s.missingFigureTodos, s.missingTotalTodos} {
 			lines, err := part(v, book, m)
 			if err != nil {
 				return err
@@ -96,7 +96,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 }
 
 // missingFigureTodos returns the to-do line for figures that a quarterly or yearly report still lacks.
-func (s *Pages) figuresLacking(v *localui.Visit, book *register.View, m report.Months) ([]pagekit.Todo, error) {
+func (s *Pages) missingFigureTodos(v *localui.Visit, book *register.View, m report.Months) ([]pagekit.Todo, error) {
 	if m.From == m.To || !s.writesFigures() {
 		return nil, nil
 	}
@@ -121,7 +121,7 @@ func (s *Pages) issueOf(book *register.View, m report.Months) int {
 }
 
 // blockers returns the conditions that prevent signing the report for m.
-func (s *Pages) bars(w localui.Words, book *register.View, m report.Months) []pagekit.Todo {
+func (s *Pages) blockers(w localui.Words, book *register.View, m report.Months) []pagekit.Todo {
 	if !s.Status().Trusted {
 		return []pagekit.Todo{{Text: w.Text("clock.bar"), Href: pagekit.ClockPath}}
 	}
@@ -129,7 +129,7 @@ func (s *Pages) bars(w localui.Words, book *register.View, m report.Months) []pa
 		return []pagekit.Todo{{Text: w.Text("close.not_over", "period", reports.MonthsName(w, m)), Href: pagekit.ReportURL(m, "")}}
 	}
 	opening := book.Opening()
-	if bar := openingBar(w, opening, m); bar != nil {
+	if bar := openingBlocker(w, opening, m); bar != nil {
 		return bar
 	}
 	open := max(book.LastClosed().Next(), opening.Period)
@@ -167,7 +167,7 @@ func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	var entries []population.Entry
 	var done bool
 	err = s.View(r.Context(), func(book *register.View) error {
-		if _, done = book.Repeat(key.Device, key.Seq); done {
+		if _, done = book.LookupKey(key.Device, key.Seq); done {
 			return nil
 		}
 		issue := s.issueOf(book, m)
@@ -179,7 +179,7 @@ func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		switch bars := s.bars(v.Words, book, m); {
+		switch bars := s.blockers(v.Words, book, m); {
 		case len(bars) > 0:
 			typed.Error = bars[0].Text
 		case digest(rep) != f.Get("da-xem"):

@@ -17,37 +17,37 @@ import (
 )
 
 // regionCache caches the monthly sums until the book or the date changes.
-type keptSums struct {
+type regionCache struct {
 	mu     sync.Mutex
 	at     journal.Seq
 	region *indicator.Region
 }
 
-func (s *Pages) atlasRoutes() {
-	var kept keptSums
-	read := func(ctx context.Context, _ population.Date, show func(dashboard.Land) error) error {
+func (s *Pages) dashboardRoutes() {
+	var kept regionCache
+	read := func(ctx context.Context, _ population.Date, show func(dashboard.Data) error) error {
 		today, points := s.Today(), s.points()
 		return s.View(ctx, func(book *register.View) error {
 			region, err := kept.of(book, s.Place, today)
 			if err != nil {
 				return err
 			}
-			return show(dashboard.Land{Region: region, Points: pointsByCode(book.Territory(), points), PartsIn: hamletsIn(book.Territory(), region), Cover: func(m report.Months, _ string) (report.Cover, error) {
+			return show(dashboard.Data{Region: region, Points: pointsByCode(book.Territory(), points), PartsIn: hamletsIn(book.Territory(), region), Coverage: func(m report.Months, _ string) (report.Cover, error) {
 				return *report.CoverOf(book, &report.Report{From: m.From, To: m.To}, s.Place), nil
 			}})
 		})
 	}
-	mayPlace := func(v *localui.Visit) bool { return s.Papers != nil && pagekit.MayWrite(v.User) }
-	for pattern, page := range dashboard.Pages(dashboard.Options{Site: s.Site, Hamlets: true, Read: read, PlacesAt: pagekit.PointsPath, MayPlace: mayPlace}) {
+	mayPlace := func(v *localui.Visit) bool { return s.Documents != nil && pagekit.MayWrite(v.User) }
+	for pattern, page := range dashboard.Pages(dashboard.Options{Site: s.Site, Hamlets: true, Read: read, PlacesPath: pagekit.PointsPath, CanEditPlaces: mayPlace}) {
 		s.Handle(pattern, pagekit.RolesWholeBook, page)
 	}
-	if s.Papers != nil {
+	if s.Documents != nil {
 		s.Handle("GET "+pagekit.PointsPath, pagekit.RolesWrite, s.pointsPage)
 		s.Handle("POST "+pagekit.PointsPath, pagekit.RolesWrite, s.pointsPost)
 	}
 }
 
-func (k *keptSums) of(book *register.View, name string, today population.Date) (*indicator.Region, error) {
+func (k *regionCache) of(book *register.View, name string, today population.Date) (*indicator.Region, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.region != nil && k.at == book.Applied() && k.region.Today == today {
@@ -67,7 +67,7 @@ func (k *keptSums) of(book *register.View, name string, today population.Date) (
 	return k.region, nil
 }
 
-// hamletsIn returns a function for dashboard.Land.PartsIn.
+// hamletsIn returns a function for dashboard.Data.PartsIn.
 func hamletsIn(m *territory.Map, region *indicator.Region) func(report.Months, string) ([]indicator.Place, string) {
 	return func(months report.Months, asked string) (parts []indicator.Place, code string) {
 		end := months.To.Last()

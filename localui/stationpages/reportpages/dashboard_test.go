@@ -12,12 +12,12 @@ import (
 	"tramxa/localui/stationpages/pagetest"
 )
 
-func TestAStationShowsItsFiguresAndPlacesItsHamlets(t *testing.T) {
+func TestDashboardAndHamletPoints(t *testing.T) {
 	papers, err := cryptfile.Open(t.TempDir(), make([]byte, 32), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Papers = papers }).WithUsers()
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Documents = papers }).WithUsers()
 	b := w.Login("nam")
 	b.Get("/thong-ke").Is(http.StatusOK).Has("chưa có ai")
 	w.AddFamily()

@@ -23,8 +23,8 @@ func (s *Pages) writesFigures() bool {
 // previous period.
 type figuresPart struct {
 	months report.Months
-	wanted []report.Wanted
-	before []report.Wanted
+	wanted []report.ManualFigure
+	before []report.ManualFigure
 }
 
 // figuresOf returns the manual figures needed for a quarter: those of the quarterly form and,
@@ -38,22 +38,22 @@ func figuresOf(book *register.View, quarter report.Months) ([]figuresPart, error
 	for _, m := range spans {
 		p := figuresPart{months: m}
 		var err error
-		if p.wanted, err = report.WantedOf(book, m); err != nil {
+		if p.wanted, err = report.ManualFigures(book, m); err != nil {
 			return nil, err
 		}
-		if p.before, err = report.WantedOf(book, m.Step(-1)); err != nil && !errors.Is(err, report.ErrLayout) {
+		if p.before, err = report.ManualFigures(book, m.Step(-1)); err != nil && !errors.Is(err, report.ErrLayout) {
 			return nil, err
 		}
 		for _, other := range parts {
-			p.wanted = slices.DeleteFunc(p.wanted, func(w report.Wanted) bool { return find(other.wanted, w.What) != nil })
+			p.wanted = slices.DeleteFunc(p.wanted, func(w report.ManualFigure) bool { return find(other.wanted, w.What) != nil })
 		}
 		parts = append(parts, p)
 	}
 	return parts, nil
 }
 
-func find(list []report.Wanted, what population.Code) *report.Wanted {
-	if i := slices.IndexFunc(list, func(w report.Wanted) bool { return w.What == what }); i >= 0 {
+func find(list []report.ManualFigure, what population.Code) *report.ManualFigure {
+	if i := slices.IndexFunc(list, func(w report.ManualFigure) bool { return w.What == what }); i >= 0 {
 		return &list[i]
 	}
 	return nil
@@ -79,7 +79,7 @@ func (s *Pages) FigureTodos(v *localui.Visit, book *register.View) ([]pagekit.To
 	}
 	quarter, happened := report.QuarterOf(s.ThisMonth()).Step(-1), false
 	for p := quarter.From; p <= quarter.To && !happened; p++ {
-		if err := book.EntriesOfPeriod(p, func(population.Located) bool { happened = true; return false }); err != nil {
+		if err := book.EntriesOfPeriod(p, func(population.LiveEntry) bool { happened = true; return false }); err != nil {
 			return nil, err
 		}
 	}
@@ -147,7 +147,7 @@ type figureRow struct {
 }
 
 // requestedQuarter returns the quarter in the URL, by default the one that contains last month.
-func (s *Pages) quarterAsked(r *http.Request) (report.Months, error) {
+func (s *Pages) requestedQuarter(r *http.Request) (report.Months, error) {
 	ky := r.URL.Query().Get("ky")
 	if ky == "" {
 		return report.QuarterOf(s.ThisMonth().Prev()), nil
@@ -170,7 +170,7 @@ func (s *Pages) figuresPage(w http.ResponseWriter, r *http.Request, v *localui.V
 // figuresShow renders the page. After a rejected submission it shows the user's input and
 // faults, which is keyed by figure code.
 func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b figuresBody, faults map[population.Code]string) error {
-	quarter, err := s.quarterAsked(r)
+	quarter, err := s.requestedQuarter(r)
 	if err != nil {
 		return err
 	}
@@ -220,7 +220,7 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 
 // figureOf returns a figure's row. A state figure that was not entered for these months
 // defaults to its last value.
-func figureOf(w localui.Words, f report.Wanted, before *report.Wanted) figureRow {
+func figureOf(w localui.Words, f report.ManualFigure, before *report.ManualFigure) figureRow {
 	row := figureRow{Row: f.Line.Code, Label: w.Code("figure", f.What), Code: strconv.Itoa(int(f.What)), State: f.State}
 	if row.Label == "" { // a figure introduced by a new form
 		if row.Label = f.Line.Vi; w.Lang == "en" {

@@ -29,17 +29,17 @@ func TestFiguresOfAYearByKeyboard(t *testing.T) {
 	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/so-lieu")
-	h.At("/so-lieu", "#form")
+	h.WaitPage("/so-lieu", "#form")
 	codes := strings.Split(strings.TrimSpace(h.Eval(`[...document.querySelectorAll("table.figures input[type=text]")].map((i) => i.name.slice(3)).join(" ")`)), " ")
 	if len(codes) != 25 {
 		t.Fatalf("asked for %v", codes)
 	}
 	for i, code := range codes {
-		h.Focus("[name='so." + code + "']")
+		h.WaitFocus("[name='so." + code + "']")
 		h.Write(string(rune('1' + i%9)))
 		h.Press("Enter")
 	}
-	h.Focus(".main-act")
+	h.WaitFocus(".main-act")
 	h.Press("Enter")
 	h.Until(`(document.querySelector(".note.good") || {}).innerText`, "Đã lưu")
 	sum := h.Total()

@@ -90,7 +90,7 @@ func TestFiguresAreTypedOnceAPeriod(t *testing.T) {
 }
 
 // Figures of a quarter's other months are preserved, and changing a closed month needs a reason.
-func TestFiguresOfMonthsAndOfAClosedOne(t *testing.T) {
+func TestFiguresWithEarlierAndClosedMonths(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
 	w.ClockOffset.Store(int64(20 * 24 * time.Hour))

@@ -24,7 +24,7 @@ func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err := pagekit.CheckFormUser(v, r.PostForm); err != nil {
 		return err
 	}
-	quarter, err := s.quarterAsked(r)
+	quarter, err := s.requestedQuarter(r)
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.V
 
 // typedFigure parses the input for a figure and returns nil if it is unchanged. A total over
 // several months is recorded in the last month, minus the other months' values.
-func typedFigure(w localui.Words, f report.Wanted, r *http.Request) (*population.Figure, string) {
+func typedFigure(w localui.Words, f report.ManualFigure, r *http.Request) (*population.Figure, string) {
 	code := strconv.Itoa(int(f.What))
 	typed, was := strings.TrimSpace(r.PostForm.Get("so."+code)), r.PostForm.Get("cu."+code)
 	if typed == was {

@@ -25,7 +25,7 @@ import (
 const (
 	// pointsFile names a JSON object of [longitude, latitude] by hamlet. A key is "#" and the
 	// hamlet's ID or, in older files, its name.
-	pointsPaper = inventory.PointsName
+	pointsFile = inventory.PointsName
 )
 
 type pointsBody struct {
@@ -42,15 +42,15 @@ type pointLine struct {
 // points returns the hamlets' coordinates. If they cannot be read, the map arranges the hamlets
 // in rows.
 func (s *Pages) points() (points map[string]orb.Point) {
-	if s.Papers == nil {
+	if s.Documents == nil {
 		return nil
 	}
-	file, err := s.Papers.Get(pointsPaper)
+	file, err := s.Documents.Get(pointsFile)
 	if err == nil {
 		defer file.Close()
 		err = json.NewDecoder(file).Decode(&points)
 	}
-	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
+	if err != nil && !errors.Is(err, cryptfile.ErrNotFound) {
 		s.Log.Warn("localui: cannot read the hamlet coordinates", "error", err)
 	}
 	return points
@@ -103,7 +103,7 @@ func (s *Pages) pointsPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return err
 	}
-	return s.Show(w, v, http.StatusOK, "points", v.Text("atlas.points"), pointsBody{lines, s.AdminPages.IsDamaged(inventory.PapersDir + "/" + pointsPaper)})
+	return s.Show(w, v, http.StatusOK, "points", v.Text("atlas.points"), pointsBody{lines, s.AdminPages.IsDamaged(inventory.PapersDir + "/" + pointsFile)})
 }
 
 func (s *Pages) pointsPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -124,22 +124,22 @@ func (s *Pages) pointsPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if wrong {
 		return s.Show(w, v, http.StatusUnprocessableEntity, "points", v.Text("atlas.points"), pointsBody{Hamlets: lines})
 	}
-	if err := s.keepPoints(points); err != nil {
+	if err := s.savePoints(points); err != nil {
 		return err
 	}
-	http.Redirect(w, r, dashboard.MapAt, http.StatusSeeOther)
+	http.Redirect(w, r, dashboard.MapPath, http.StatusSeeOther)
 	return nil
 }
 
 // pointsMu serializes writes of the points file, as package cryptfile requires.
-var keepingPoints sync.Mutex
+var pointsMu sync.Mutex
 
-func (s *Pages) keepPoints(points map[string]orb.Point) error {
+func (s *Pages) savePoints(points map[string]orb.Point) error {
 	file, err := json.Marshal(points)
 	if err != nil {
 		return err
 	}
-	keepingPoints.Lock()
-	defer keepingPoints.Unlock()
-	return s.Papers.Put(pointsPaper, bytes.NewReader(file), localui.MaxPaper)
+	pointsMu.Lock()
+	defer pointsMu.Unlock()
+	return s.Documents.Put(pointsFile, bytes.NewReader(file), localui.MaxSignedReport)
 }

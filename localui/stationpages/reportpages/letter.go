@@ -49,11 +49,11 @@ func draftOf(book *register.View, now *report.Report) ([]reports.Section, error)
 	if err != nil {
 		return nil, err
 	}
-	year, err := report.YearBefore(book, now)
+	year, err := report.PreviousYear(book, now)
 	if err != nil {
 		return nil, err
 	}
-	return reports.Letter(now, before, year), nil
+	return reports.DraftLetter(now, before, year), nil
 }
 
 func (s *Pages) letterPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -70,7 +70,7 @@ func (s *Pages) letterPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		m := report.Months{From: now.From, To: now.To}
 		b.Ky, b.Period, b.Back = m.String(), reports.MonthsName(v.Words, m), pagekit.ReportURL(m, "")
 		edited := s.editedSections(m)
-		b.CanSave, b.Saved, b.Edited = s.Papers != nil, r.URL.Query().Has("xong"), len(edited) > 0
+		b.CanSave, b.Saved, b.Edited = s.Documents != nil, r.URL.Query().Has("xong"), len(edited) > 0
 		b.Damaged = s.AdminPages.IsDamaged(inventory.PapersDir + "/" + letterName(m))
 		for _, section := range draft {
 			line := letterSection{Section: section, Base: textDigest(section.Text)}
@@ -99,7 +99,7 @@ func (s *Pages) letterPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	var out bytes.Buffer
 	var m report.Months
 	var draft []reports.Section
-	saveOnly := s.Papers != nil && (r.PostForm.Get("viec") == "luu" || r.PostForm.Get("viec") == "bo")
+	saveOnly := s.Documents != nil && (r.PostForm.Get("viec") == "luu" || r.PostForm.Get("viec") == "bo")
 	err := s.View(r.Context(), func(book *register.View) error {
 		now, err := s.letterOf(book, r.PostForm)
 		if err != nil {
@@ -109,11 +109,11 @@ func (s *Pages) letterPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if draft, err = draftOf(book, now); err != nil || saveOnly {
 			return err
 		}
-		p, err := paperOf(book, now, PaperOptions{Place: s.Place, Mark: s.HeadCode})
+		p, err := printoutOf(book, now, PDFOptions{Place: s.Place, HeadCode: s.HeadCode})
 		if err != nil {
 			return err
 		}
-		letter := dsx.Letter{Paper: *p}
+		letter := dsx.Letter{Document: *p}
 		for _, section := range draft { // use the submitted text
 			letter.Sections = append(letter.Sections, dsx.Section{Part: section.Part, Title: section.Title, Text: r.PostForm.Get(section.Name)})
 		}
@@ -122,7 +122,7 @@ func (s *Pages) letterPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil {
 		return s.noForm(w, v, v.Text("letter.title"), err)
 	}
-	if s.Papers != nil {
+	if s.Documents != nil {
 		if err := s.saveLetter(m, draft, r.PostForm); err != nil {
 			return err
 		}
@@ -131,7 +131,7 @@ func (s *Pages) letterPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		http.Redirect(w, r, pagekit.LetterURL(m)+"&xong=1", http.StatusSeeOther)
 		return nil
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.LookExport, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, 0); err != nil {
 		return err
 	}
 	localui.ServePDF(w, "cong-van-"+m.String()+".pdf", out.Bytes())

@@ -11,7 +11,7 @@ import (
 )
 
 // A letter's draft survives leaving the page and returning.
-func TestALetterKeepsWhatWasTyped(t *testing.T) {
+func TestLetterDraftSurvivesNavigation(t *testing.T) {
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()

@@ -45,16 +45,16 @@ func textDigest(s string) string {
 // editedSections returns the saved sections of a letter by name. A letter that cannot be read
 // has none; the page reports that.
 func (s *Pages) editedSections(m report.Months) map[string]editedSection {
-	if s.Papers == nil {
+	if s.Documents == nil {
 		return nil
 	}
 	var l storedLetter
-	file, err := s.Papers.Get(letterName(m))
+	file, err := s.Documents.Get(letterName(m))
 	if err == nil {
 		defer file.Close()
 		err = json.NewDecoder(file).Decode(&l)
 	}
-	if err != nil && !errors.Is(err, cryptfile.ErrNone) {
+	if err != nil && !errors.Is(err, cryptfile.ErrNotFound) {
 		s.Log.Error("localui: cannot read a cover letter", "months", m.String(), "error", err)
 	}
 	return l.Sections
@@ -95,5 +95,5 @@ func (s *Pages) saveLetter(m report.Months, draft []reports.Section, form url.Va
 	if err != nil {
 		return err
 	}
-	return s.Papers.Put(letterName(m), bytes.NewReader(b), localui.MaxPaper)
+	return s.Documents.Put(letterName(m), bytes.NewReader(b), localui.MaxSignedReport)
 }

@@ -24,7 +24,7 @@ func letterForm(page string) url.Values {
 
 func TestEditedLetterIsStored(t *testing.T) {
 	const at = "/thang/cong-van?ky=2027-03"
-	w := pagetest.New(t, pagetest.WithPapers).WithUsers()
+	w := pagetest.New(t, pagetest.WithDocuments).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
 	first := b.Get(at).Is(http.StatusOK).Body

@@ -71,11 +71,11 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			}
 		}
 		b.Fill(v.Words, rep, "/thang?"+base.Encode())
-		before, err := report.YearBefore(book, rep)
+		before, err := report.PreviousYear(book, rep)
 		if err != nil {
 			return err
 		}
-		b.Beside(before)
+		b.SetYearBefore(before)
 		if m == report.YearOf(m.From) && pagekit.MayWrite(v.User) && s.writesFigures() {
 			b.Targets = targetsHref(m, "")
 		}
@@ -92,7 +92,7 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if b.Signed, err = s.signedView(r.Context(), book, v, rep, &b.View); err != nil {
 			return err
 		}
-		if key := paperFaults[r.URL.Query().Get("loi")]; key != "" && b.Signed != nil {
+		if key := documentFaults[r.URL.Query().Get("loi")]; key != "" && b.Signed != nil {
 			b.Signed.Wrong = v.Text(key)
 		}
 		if pagekit.MayWrite(v.User) && o.Scope.Whole() && b.Form == "" {
@@ -109,12 +109,12 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			if !pagekit.MayWrite(v.User) {
 				return localui.ErrForbidden
 			}
-			if err := s.LogAccess(r.Context(), v, pagekit.LookHealth, 0); err != nil {
+			if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0); err != nil {
 				return err
 			}
 			return b.open(book, v.Words, rep, o, s.Today(), r.URL.Query())
 		}
-		if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 			return err
 		}
 		b.Download = s.DownloadButton(v.Words, "thang", url.Values{"ky": {b.Ky}, "diaban": {b.Area}, "mau": {base.Get("mau")}, "so": {b.Code}})
@@ -129,7 +129,7 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 // ofHealth reports whether listing the persons counted in a row reveals health data.
 func ofHealth(rep *report.Report, code string) bool {
 	code = strings.TrimPrefix(code, report.UnclassifiedPrefix)
-	return slices.ContainsFunc(rep.Rows, func(row report.Row) bool { return row.Code == code && reports.OfHealth(row) })
+	return slices.ContainsFunc(rep.Rows, func(row report.Row) bool { return row.Code == code && reports.IsHealthRow(row) })
 }
 
 // open lists the persons counted in the row b.Code.
@@ -142,7 +142,7 @@ func (b *monthBody) open(book *register.View, w localui.Words, rep *report.Repor
 		if row.Code == b.Code {
 			b.What = reports.RowName(w, row)
 		} else if report.UnclassifiedPrefix+row.Code == b.Code {
-			b.What = w.Text("report.unclassified_of", "row", reports.RowName(w, row), "what", row.Lacking(w.Lang))
+			b.What = w.Text("report.unclassified_of", "row", reports.RowName(w, row), "what", row.MissingFacts(w.Lang))
 		}
 	}
 	for _, l := range rep.Balance {

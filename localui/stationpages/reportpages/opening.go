@@ -46,7 +46,7 @@ func (s *Pages) openingShow(w http.ResponseWriter, r *http.Request, v *localui.V
 		if last := book.LastClosed(); last != 0 {
 			b.Locked = v.Period(last)
 		}
-		_, b.Totals = report.Unrecorded(o, report.YearOf(o.Period))
+		_, b.Totals = report.UnrecordedMonths(o, report.YearOf(o.Period))
 		return nil
 	})
 	if err != nil {
@@ -99,13 +99,13 @@ func (s *Pages) OpeningTodos(v *localui.Visit, book *register.View) ([]pagekit.T
 	if o.Period == 0 || s.ThisMonth() > year.To+3 || report.SignedReport(book, year.Form(), year) != nil {
 		return nil, nil
 	}
-	return s.totalsLacking(v, book, year)
+	return s.missingTotalTodos(v, book, year)
 }
 
 // missingTotalTodos returns a to-do line if the report for m would lack events from before the opening.
-func (s *Pages) totalsLacking(v *localui.Visit, book *register.View, m report.Months) ([]pagekit.Todo, error) {
+func (s *Pages) missingTotalTodos(v *localui.Visit, book *register.View, m report.Months) ([]pagekit.Todo, error) {
 	o := book.Opening()
-	if _, lacks := report.Unrecorded(o, m); !lacks || m.From.Year() != o.Period.Year() {
+	if _, lacks := report.UnrecordedMonths(o, m); !lacks || m.From.Year() != o.Period.Year() {
 		return nil, nil
 	}
 	l, err := report.LayoutOf(book, m)
@@ -116,10 +116,10 @@ func (s *Pages) totalsLacking(v *localui.Visit, book *register.View, m report.Mo
 }
 
 // openingBlocker returns the reason why the book's opening prevents signing m, or nil.
-func openingBar(w localui.Words, o register.Opening, m report.Months) []pagekit.Todo {
+func openingBlocker(w localui.Words, o register.Opening, m report.Months) []pagekit.Todo {
 	switch {
 	case o.Period == 0:
-		return []pagekit.Todo{{Text: w.Text("opening.empty"), Href: localui.ImportAt}}
+		return []pagekit.Todo{{Text: w.Text("opening.empty"), Href: localui.ImportPath}}
 	case o.Moving:
 		return []pagekit.Todo{{Text: w.Text("opening.moving"), Href: pagekit.OpeningPath}}
 	case m.To < o.Period:

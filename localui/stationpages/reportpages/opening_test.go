@@ -134,10 +134,10 @@ func TestEarlierTotalsCompleteTheQuarterAndTheYear(t *testing.T) {
 	b.Get("/thang.pdf?ky=2026-Q3").Is(http.StatusOK).IsPDF()
 }
 
-// TestABookOf97433b6 opens a station that release 97433b6 wrote. Its household has four persons,
+// TestOpenBookOfRelease97433b6 opens a station that release 97433b6 wrote. Its household has four persons,
 // two of them "Tạm trú". January to March and the first quarter are signed with a death on
 // 20 March, which was then amended to 20 April. The PDFs are that program's output.
-func TestABookOf97433b6(t *testing.T) {
+func TestOpenBookOfRelease97433b6(t *testing.T) {
 	root := t.TempDir()
 	archive, err := zip.OpenReader("testdata/signed-97433b6.zip")
 	if err != nil {
@@ -151,7 +151,7 @@ func TestABookOf97433b6(t *testing.T) {
 	if err := os.Chmod(key, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	w := pagetest.New(t, pagetest.WithPapers, func(w *pagetest.Station, o *stationpages.Options) {
+	w := pagetest.New(t, pagetest.WithDocuments, func(w *pagetest.Station, o *stationpages.Options) {
 		s, err := appliance.Open(context.Background(), appliance.Options{Dir: filepath.Join(root, "xa1"), KeyFile: key, Reserve: 1, Ballast: -1, Level: 2,
 			Now: func() time.Time { return pagetest.Start }, Built: pagetest.Start.Add(-time.Hour)})
 		if err != nil {

@@ -27,7 +27,7 @@ type Pages struct {
 	CheckPages  *checkpages.Pages
 	ImportPages *importpages.Pages
 	SlipPages   *slippages.Pages
-	Papers      *cryptfile.Drawer
+	Documents   *cryptfile.Dir
 	Circulars   Circulars
 }
 
@@ -44,7 +44,7 @@ func (s *Pages) Routes() {
 	s.Handle("POST "+pagekit.LetterPath, pagekit.RolesWrite, s.letterPDF)
 	s.Handle("GET "+pagekit.SignerPath, pagekit.RolesWrite, s.signerPage)
 	s.Handle("POST "+pagekit.SignerPath, pagekit.RolesWrite, s.signerPost)
-	s.paperRoutes()
+	s.documentRoutes()
 
 	s.Handle("GET "+pagekit.FiguresPath, pagekit.RolesWrite, s.figuresPage)
 	s.Handle("POST "+pagekit.FiguresPath, pagekit.RolesWrite, s.figuresPost)
@@ -58,9 +58,9 @@ func (s *Pages) Routes() {
 	s.Handle("POST "+pagekit.TotalsPath, pagekit.RolesWrite, s.totalsPost)
 	s.Handle("POST "+pagekit.TotalsPath+"/tep", pagekit.RolesWrite, s.totalsFilePost)
 
-	s.Handle("GET "+sectorAt, pagekit.RolesWrite, s.sectorPage)
-	s.Handle("POST /tai-ve/co-quan", pagekit.RolesWrite, s.sectorFile)
+	s.Handle("GET "+agencyPath, pagekit.RolesWrite, s.agencyPage)
+	s.Handle("POST /tai-ve/co-quan", pagekit.RolesWrite, s.agencyFile)
 
-	s.atlasRoutes()
+	s.dashboardRoutes()
 	s.circularRoutes()
 }

@@ -117,7 +117,7 @@ func (s *Pages) reportFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return s.noForm(w, v, reports.MonthsName(v.Words, report.Months{From: o.From, To: o.To}), err)
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.LookExport, o.Scope.Area); err != nil {
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, o.Scope.Area); err != nil {
 		return err
 	}
 	w.Header().Set("Content-Disposition", `attachment; filename="`+rep.Form+"-"+report.Months{From: rep.From, To: rep.To}.String()+"."+ending+`"`)

@@ -18,16 +18,16 @@ import (
 )
 
 // PDFOptions holds the parts of a printed report other than its numbers.
-type PaperOptions struct {
-	Place string                           // as stationpages.Options.Place
-	Mark  func(seq uint64) (string, error) // returns the journal's head code; if nil, none is printed
-	Maker string                           // author of the report; "" leaves a blank
+type PDFOptions struct {
+	Place    string                           // as stationpages.Options.Place
+	HeadCode func(seq uint64) (string, error) // returns the journal's head code; if nil, none is printed
+	Author   string                           // author of the report; "" leaves a blank
 }
 
 // WriteReport writes a report as a PDF. A signed report shows its signers and date; a report
 // whose months are not closed is marked as a draft.
-func WriteReport(w io.Writer, book *register.View, rep *report.Report, o PaperOptions) error {
-	p, err := paperOf(book, rep, o)
+func WriteReport(w io.Writer, book *register.View, rep *report.Report, o PDFOptions) error {
+	p, err := printoutOf(book, rep, o)
 	if err != nil {
 		return err
 	}
@@ -36,23 +36,23 @@ func WriteReport(w io.Writer, book *register.View, rep *report.Report, o PaperOp
 
 // printoutOf returns the printable form of a report, with details from the book and the
 // circular in force.
-func paperOf(book *register.View, rep *report.Report, o PaperOptions) (*dsx.Paper, error) {
+func printoutOf(book *register.View, rep *report.Report, o PDFOptions) (*dsx.Document, error) {
 	out := circular.ReportsOf(book, rep.To)
-	p := &dsx.Paper{Report: rep, Office: o.Place, Maker: o.Maker, Head: headName(book), Draft: !book.PeriodClosed(rep.To), To: out.Receivers}
+	p := &dsx.Document{Report: rep, Office: o.Place, Author: o.Author, Head: headName(book), Draft: !book.PeriodClosed(rep.To), To: out.Receivers}
 	p.Title = signerTitle(book, book.Newest())
 	if s := rep.Signed; s != nil {
 		p.Title = signerTitle(book, s.Record)
-		p.Date, p.Issue, p.Maker, p.Head, p.Draft = s.Date, s.Issue, signerOf(s, signerMaker), signerOf(s, signerHead), false
+		p.Date, p.Issue, p.Author, p.Head, p.Draft = s.Date, s.Issue, signerOf(s, signerMaker), signerOf(s, signerHead), false
 	}
-	if unit := localui.UnitOf(o.Place); unit != "" {
-		p.Parent, p.Office, p.Town = out.Above(unit), localui.PlaceOf(unit), townOf(unit)
+	if unit := localui.UnitName(o.Place); unit != "" {
+		p.Parent, p.Office, p.Town = out.ParentOffice(unit), localui.StationName(unit), townOf(unit)
 	}
-	if o.Mark != nil {
-		code, err := o.Mark(uint64(rep.AsOf))
+	if o.HeadCode != nil {
+		code, err := o.HeadCode(uint64(rep.AsOf))
 		if err != nil {
 			return nil, err
 		}
-		p.Foot = "Mã sổ " + code
+		p.Footer = "Mã sổ " + code
 	}
 	return p, nil
 }
@@ -100,12 +100,12 @@ func (s *Pages) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if !o.Scope.Whole() {
 			rep.Cover = report.CoverOf(book, rep, s.Place)
 		}
-		return WriteReport(&out, book, rep, PaperOptions{Place: s.Place, Mark: s.HeadCode, Maker: v.User.Name})
+		return WriteReport(&out, book, rep, PDFOptions{Place: s.Place, HeadCode: s.HeadCode, Author: v.User.Name})
 	})
 	if err != nil {
 		return s.noForm(w, v, reports.MonthsName(v.Words, m), err)
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.LookExport, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, 0); err != nil {
 		return err
 	}
 	localui.ServePDF(w, "bao-cao-"+m.String()+".pdf", out.Bytes())

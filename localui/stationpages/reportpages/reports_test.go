@@ -104,7 +104,7 @@ func TestReportsOfQuarterAndYear(t *testing.T) {
 }
 
 // A report shows the previous year's numbers once the book covers that period.
-func TestTheYearBeforeStandsOnThePage(t *testing.T) {
+func TestReportShowsPreviousYear(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	w.MustRecord(2, population.Birth{Household: ids[0], Order: 2, Child: population.Member{Relation: population.RelChild, Facts: population.Facts{Name: "Nguyễn Văn Dũng", Sex: population.Male, Born: pagetest.Day(2027, 3, 1), Mother: ids[2]}}})

@@ -53,7 +53,7 @@ func signPDF(t *testing.T, pdf, name string) (string, *x509.Certificate) {
 
 func TestReturnedPDFIsLabelled(t *testing.T) {
 	var roots signers.Roots
-	w := pagetest.New(t, pagetest.WithPapers, func(_ *pagetest.Station, o *stationpages.Options) {
+	w := pagetest.New(t, pagetest.WithDocuments, func(_ *pagetest.Station, o *stationpages.Options) {
 		o.SignerRoots = func() signers.Roots { return roots }
 	}).WithUsers()
 	w.AddFamily()

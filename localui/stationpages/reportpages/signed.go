@@ -20,7 +20,7 @@ type signedView struct {
 	Entry    uint64
 	Changes  []pagekit.EntryLine
 	Hidden   int // changes to health data, which are shown only in part II
-	Papers   []paperLine
+	Papers   []documentLine
 	Upload   string // key of the form that uploads the signed PDF, or ""
 	Outdated bool   // a new issue would have different numbers
 	Recount  string // the population at the end as counted today, if it differs
@@ -53,13 +53,13 @@ func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.
 		names = append(names, by.Name)
 	}
 	out.By = strings.Join(names, ", ")
-	out.Papers = s.papers(v.Words, book, rep.Signed, rep.To)
-	if s.Papers != nil && pagekit.MayWrite(v.User) {
+	out.Papers = s.documents(v.Words, book, rep.Signed, rep.To)
+	if s.Documents != nil && pagekit.MayWrite(v.User) {
 		if out.Upload, err = s.NewFormKey(v); err != nil {
 			return nil, err
 		}
 	}
-	seqs, err := report.Changes(book, report.SignedReport(book, rep.Form, report.Months{From: rep.From, To: rep.To}))
+	seqs, err := report.ChangesSinceSigning(book, report.SignedReport(book, rep.Form, report.Months{From: rep.From, To: rep.To}))
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.
 			out.Hidden++
 			continue
 		}
-		p, err := book.Past(seq)
+		p, err := book.HistoryEntry(seq)
 		if err != nil {
 			return nil, err
 		}
@@ -77,7 +77,7 @@ func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.
 	if len(out.Changes) == 0 {
 		return out, nil
 	}
-	return out, s.LogAccess(ctx, v, pagekit.LookList, 0)
+	return out, s.LogAccess(ctx, v, pagekit.AccessList, 0)
 }
 
 // closeLabel returns the label of the button that closes, signs or reissues a report, or "" if

@@ -24,7 +24,7 @@ func numbers(a pagetest.Response) string {
 
 // After March is signed, a late birth and an annulled death are listed but do not change it,
 // and April starts from March's closing count.
-func TestASignedMonthStaysOnThePage(t *testing.T) {
+func TestSignedMonthDoesNotChange(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
@@ -87,8 +87,8 @@ func TestASignedMonthStaysOnThePage(t *testing.T) {
 }
 
 // A signed PDF is stored whatever its size. One without a signature, or of another month, is rejected.
-func TestTheSignedPaperComesBack(t *testing.T) {
-	w := pagetest.New(t, pagetest.WithPapers).WithUsers()
+func TestUploadSignedPDF(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithDocuments).WithUsers()
 	w.AddFamily()
 	b := w.Login("nam")
 	b.SignReport("2027-01").Is(http.StatusOK)

@@ -28,37 +28,37 @@ import (
 // if its pages match the signed report, even if its signature does not verify.
 
 const (
-	paperAt       = localui.PaperAt
-	paperOfReport = 1 // of codelist.Document
+	documentPath   = localui.SignedReportPath
+	reportDocument = 1 // of codelist.Document
 
-	maxPaper   = localui.MaxPaper
-	maxInEntry = 60_000 // larger files are stored in Pages.Documents
+	maxDocument = localui.MaxSignedReport
+	maxInEntry  = 60_000 // larger files are stored in Pages.Documents
 )
 
-func (s *Pages) paperRoutes() {
-	if s.Papers == nil {
+func (s *Pages) documentRoutes() {
+	if s.Documents == nil {
 		return
 	}
-	s.Handle("POST "+paperAt, pagekit.RolesWrite, s.paperPost)
-	s.Handle("GET "+paperAt+"/{so}", pagekit.RolesWholeBook, s.paperGet)
+	s.Handle("POST "+documentPath, pagekit.RolesWrite, s.documentPost)
+	s.Handle("GET "+documentPath+"/{so}", pagekit.RolesWholeBook, s.documentGet)
 }
 
 // documentLine describes a stored signed PDF.
-type paperLine struct {
+type documentLine struct {
 	Name, Date, Href string
 	Labels           []signatureLabel
 }
 
 // documents lists the PDFs stored for a signed report, oldest first.
-func (s *Pages) papers(w localui.Words, book *register.View, signed *report.Signature, to population.Period) (out []paperLine) {
+func (s *Pages) documents(w localui.Words, book *register.View, signed *report.Signature, to population.Period) (out []documentLine) {
 	for _, d := range book.Month(to).Documents {
 		if d.Of != signed.Record {
 			continue
 		}
-		line := paperLine{Name: d.Name, Date: d.Date.Vi(), Href: paperAt + "/" + strconv.FormatUint(d.Seq, 10)}
+		line := documentLine{Name: d.Name, Date: d.Date.Vi(), Href: documentPath + "/" + strconv.FormatUint(d.Seq, 10)}
 		entry, _ := book.Entry(d.Seq)
 		kept, _ := entry.(population.DocumentKept)
-		if file, err := s.readPaper(kept); err != nil {
+		if file, err := s.readDocument(kept); err != nil {
 			line.Labels = []signatureLabel{{"bad", w.Text("signers.unreadable")}}
 		} else {
 			line.Labels = signatureLabels(w, s.SignerRoots(), file, signed.Date, d.Date)
@@ -68,18 +68,18 @@ func (s *Pages) papers(w localui.Words, book *register.View, signed *report.Sign
 	return out
 }
 
-func (s *Pages) paperPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (s *Pages) documentPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	m, err := report.ParseMonths(r.URL.Query().Get("ky"))
 	key, badKey := registrar.ParseKey(r.URL.Query().Get("key"))
 	if err != nil || badKey != nil || m.Form() == "" {
 		return localui.ErrBadInput
 	}
-	name, file, err := paperIn(r)
+	name, file, err := readDocumentUpload(r)
 	if err != nil {
 		return err
 	}
 	digest := sha256.Sum256(file)
-	e := population.DocumentKept{Period: m.To, What: paperOfReport, Name: name, Digest: digest[:], Date: s.Today()}
+	e := population.DocumentKept{Period: m.To, What: reportDocument, Name: name, Digest: digest[:], Date: s.Today()}
 	var fault string
 	var kept bool
 	err = s.View(r.Context(), func(book *register.View) error {
@@ -88,8 +88,8 @@ func (s *Pages) paperPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return localui.ErrNotFound
 		}
 		e.Of = k.Seq
-		kept = slices.ContainsFunc(book.Month(m.To).Documents, func(d population.KeptDocument) bool { return d.Of == k.Seq && bytes.Equal(d.Digest, digest[:]) })
-		fault, err = s.paperFault(book, k, file)
+		kept = slices.ContainsFunc(book.Month(m.To).Documents, func(d population.StoredDocument) bool { return d.Of == k.Seq && bytes.Equal(d.Digest, digest[:]) })
+		fault, err = s.documentFault(book, k, file)
 		return err
 	})
 	if err != nil {
@@ -98,13 +98,13 @@ func (s *Pages) paperPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if fault == "" {
 		if e.Data = file; len(file) > maxInEntry {
 			e.Data = nil // rewrite an existing file, which repairs a damaged one
-			if err := s.Papers.Put(hex.EncodeToString(digest[:]), bytes.NewReader(file), maxPaper); err != nil {
+			if err := s.Documents.Put(hex.EncodeToString(digest[:]), bytes.NewReader(file), maxDocument); err != nil {
 				return err
 			}
 		}
 	}
 	if fault == "" && !kept {
-		if fault, err = s.keep(r, v, key, e); err != nil {
+		if fault, err = s.recordDocument(r, v, key, e); err != nil {
 			return err
 		}
 	}
@@ -117,23 +117,23 @@ func (s *Pages) paperPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 }
 
 // documentFaults maps the URL values for a rejected upload to locale keys.
-var paperFaults = map[string]string{"khong-ky": "paper.unsigned", "khac": "paper.other", "tep": "paper.none"}
+var documentFaults = map[string]string{"khong-ky": "paper.unsigned", "khac": "paper.other", "tep": "paper.none"}
 
 // documentFault returns the reason why file is not the signed PDF of a report, or "" if it is.
-func (s *Pages) paperFault(book *register.View, k *population.KeptReport, file []byte) (string, error) {
+func (s *Pages) documentFault(book *register.View, k *population.StoredReport, file []byte) (string, error) {
 	if !bytes.HasPrefix(file, []byte("%PDF-")) {
 		return "tep", nil
 	}
-	rep, err := report.AsSigned(book, k)
+	rep, err := report.FromSigned(book, k)
 	if err != nil {
 		return "", err
 	}
 	var ours bytes.Buffer
-	if err := WriteReport(&ours, book, rep, PaperOptions{Place: s.Place, Mark: s.HeadCode}); err != nil {
+	if err := WriteReport(&ours, book, rep, PDFOptions{Place: s.Place, HeadCode: s.HeadCode}); err != nil {
 		return "", err
 	}
 	switch {
-	case !pdf.Holds(file, ours.Bytes()):
+	case !pdf.ContainsPages(file, ours.Bytes()):
 		return "khac", nil
 	case !bytes.Contains(file, []byte("/ByteRange")): // every PDF signature has one
 		return "khong-ky", nil
@@ -142,7 +142,7 @@ func (s *Pages) paperFault(book *register.View, k *population.KeptReport, file [
 }
 
 // recordDocument records the entry. If the rules reject it, fault is "khac".
-func (s *Pages) keep(r *http.Request, v *localui.Visit, key registrar.Key, e population.DocumentKept) (fault string, err error) {
+func (s *Pages) recordDocument(r *http.Request, v *localui.Visit, key registrar.Key, e population.DocumentKept) (fault string, err error) {
 	a, err := s.Registrar.Record(r.Context(), v.User.Number, registrar.Command{Key: key, Entries: []population.Entry{population.Tidy(e)}})
 	switch {
 	case errors.Is(err, registrar.ErrForbidden):
@@ -154,7 +154,7 @@ func (s *Pages) keep(r *http.Request, v *localui.Visit, key registrar.Key, e pop
 }
 
 // readDocumentUpload returns the uploaded file and its name, or zero values if there is none.
-func paperIn(r *http.Request) (name string, file []byte, err error) {
+func readDocumentUpload(r *http.Request) (name string, file []byte, err error) {
 	parts, err := r.MultipartReader()
 	if err != nil {
 		return "", nil, nil // an intervening login dropped the file
@@ -170,8 +170,8 @@ func paperIn(r *http.Request) (name string, file []byte, err error) {
 		if part.FormName() != "tep" {
 			continue
 		}
-		file, err = io.ReadAll(io.LimitReader(part, maxPaper+1))
-		if err != nil || len(file) > maxPaper {
+		file, err = io.ReadAll(io.LimitReader(part, maxDocument+1))
+		if err != nil || len(file) > maxDocument {
 			return "", nil, localui.ErrTooLarge
 		}
 		name = localui.CleanLine(path.Base(strings.ReplaceAll(part.FileName(), `\`, "/")))
@@ -180,10 +180,10 @@ func paperIn(r *http.Request) (name string, file []byte, err error) {
 }
 
 // readDocument returns the file that e records, and verifies its digest.
-func (s *Pages) readPaper(e population.DocumentKept) ([]byte, error) {
+func (s *Pages) readDocument(e population.DocumentKept) ([]byte, error) {
 	file := e.Data
-	if len(file) == 0 && s.Papers != nil {
-		in, err := s.Papers.Get(hex.EncodeToString(e.Digest))
+	if len(file) == 0 && s.Documents != nil {
+		in, err := s.Documents.Get(hex.EncodeToString(e.Digest))
 		if err != nil {
 			return nil, err
 		}
@@ -199,7 +199,7 @@ func (s *Pages) readPaper(e population.DocumentKept) ([]byte, error) {
 }
 
 // documentGet serves a stored PDF.
-func (s *Pages) paperGet(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (s *Pages) documentGet(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	seq, err := strconv.ParseUint(r.PathValue("so"), 10, 64)
 	if err != nil {
 		return localui.ErrNotFound
@@ -215,17 +215,17 @@ func (s *Pages) paperGet(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
-	file, err := s.readPaper(e)
+	file, err := s.readDocument(e)
 	if err != nil && s.AdminPages.IsDamaged(inventory.PapersDir+"/"+hex.EncodeToString(e.Digest)) && pagekit.MayWrite(v.User) {
 		return s.AdminPages.ShowDamagedPDF(w, r, v)
 	}
-	if errors.Is(err, cryptfile.ErrNone) {
+	if errors.Is(err, cryptfile.ErrNotFound) {
 		return localui.ErrNotFound
 	}
 	if err != nil {
 		return err
 	}
-	if err := s.LogAccess(r.Context(), v, pagekit.LookExport, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, 0); err != nil {
 		return err
 	}
 	localui.ServePDF(w, "bao-cao-da-ky-"+e.Period.String()+".pdf", file)

@@ -38,7 +38,7 @@ type targetRow struct {
 }
 
 // targetsScope parses the year and hamlet from a query or form.
-func (s *Pages) targetsAsked(q url.Values) (year report.Months, hamlet string, err error) {
+func (s *Pages) targetsScope(q url.Values) (year report.Months, hamlet string, err error) {
 	if !s.writesFigures() {
 		return year, "", localui.ErrNotFound
 	}
@@ -62,7 +62,7 @@ func targetsHref(year report.Months, hamlet string) string {
 }
 
 func (s *Pages) targetsPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	year, hamlet, err := s.targetsAsked(r.URL.Query())
+	year, hamlet, err := s.targetsScope(r.URL.Query())
 	if err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (s *Pages) targetsShow(w http.ResponseWriter, r *http.Request, v *localui.V
 			}
 			if typed != nil {
 				line.Target = typed.Get("ct." + row.Code)
-				_, bad := targetTyped(line.Target)
+				_, bad := parseTarget(line.Target)
 				line.Fault = bad
 			}
 			b.Rows = append(b.Rows, line)
@@ -136,7 +136,7 @@ func targetsSet(book *register.View, year report.Months, hamlet string) (*territ
 }
 
 // parseTarget parses a number of persons. An empty string is 0.
-func targetTyped(s string) (n uint64, bad bool) {
+func parseTarget(s string) (n uint64, bad bool) {
 	s = strings.TrimSpace(s)
 	if s == "" {
 		return 0, false
@@ -147,7 +147,7 @@ func targetTyped(s string) (n uint64, bad bool) {
 
 // targetsPost records the targets that changed.
 func (s *Pages) targetsPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	year, hamlet, err := s.targetsAsked(r.PostForm)
+	year, hamlet, err := s.targetsScope(r.PostForm)
 	if err != nil {
 		return err
 	}
@@ -170,7 +170,7 @@ func (s *Pages) targetsPost(w http.ResponseWriter, r *http.Request, v *localui.V
 			if !ok || err != nil {
 				continue
 			}
-			n, bad := targetTyped(r.PostForm.Get(name))
+			n, bad := parseTarget(r.PostForm.Get(name))
 			wrong = wrong || bad
 			if old, was := set[code]; n != old || !was && r.PostForm.Get(name) != "" {
 				e.Figures = append(e.Figures, population.Figure{What: population.Code(what), Value: n})

@@ -29,12 +29,12 @@ type totalsGrid struct {
 	rows    []reports.TotalRow
 	periods []report.Months // each quarter after its months
 	stored  map[reports.TotalCell]int
-	figures map[reports.TotalCell]report.Wanted // the cells that are stored as the office's figures
+	figures map[reports.TotalCell]report.ManualFigure // the cells that are stored as the office's figures
 }
 
 func readTotalsGrid(book *register.View) (*totalsGrid, error) {
-	g := &totalsGrid{opening: book.Opening(), stored: make(map[reports.TotalCell]int), figures: make(map[reports.TotalCell]report.Wanted)}
-	before, ok := report.Unrecorded(g.opening, report.YearOf(g.opening.Period))
+	g := &totalsGrid{opening: book.Opening(), stored: make(map[reports.TotalCell]int), figures: make(map[reports.TotalCell]report.ManualFigure)}
+	before, ok := report.UnrecordedMonths(g.opening, report.YearOf(g.opening.Period))
 	if !ok {
 		return g, nil
 	}
@@ -49,20 +49,20 @@ func readTotalsGrid(book *register.View) (*totalsGrid, error) {
 	g.rows = reports.TotalRows(monthly, quarterly)
 	for p := before.From; p <= before.To; p++ {
 		g.periods = append(g.periods, report.Months{From: p, To: p})
-		if q := report.QuarterOf(p); q.To == p && quarterly.ID != "" && report.ReportedBefore(g.opening, q) {
+		if q := report.QuarterOf(p); q.To == p && quarterly.ID != "" && report.ReportedBeforeOpening(g.opening, q) {
 			g.periods = append(g.periods, q)
 		}
 	}
-	carried := report.CarriedOf(book)
+	carried := report.ReadCarriedTotals(book)
 	for _, m := range g.periods {
-		wanted, err := report.WantedOf(book, m)
+		wanted, err := report.ManualFigures(book, m)
 		if err != nil && !errors.Is(err, report.ErrLayout) {
 			return nil, err
 		}
 		for _, row := range g.rows {
 			at := reports.TotalCell{Months: m, Key: row.Key()}
 			n, ok := carried[m][row.Formula]
-			if i := slices.IndexFunc(wanted, func(w report.Wanted) bool { return w.Line.Formula == row.Formula }); i >= 0 {
+			if i := slices.IndexFunc(wanted, func(w report.ManualFigure) bool { return w.Line.Formula == row.Formula }); i >= 0 {
 				g.figures[at], n, ok = wanted[i], wanted[i].Value, wanted[i].Given
 			}
 			if ok {
@@ -139,7 +139,7 @@ func (s *Pages) totalsShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if b.Toggle = b.Toggle || inQuarter; !inQuarter || b.ByMonth || used {
 			shown = append(shown, m)
 			name := reports.MonthsName(v.Words, m)
-			if !report.ReportedBefore(g.opening, m) {
+			if !report.ReportedBeforeOpening(g.opening, m) {
 				name = v.Text("totals.part", "period", name, "date", b.Date)
 			}
 			b.Columns = append(b.Columns, name)

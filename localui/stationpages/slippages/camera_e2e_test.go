@@ -30,7 +30,7 @@ func TestTheStationsCameraReadsASlip(t *testing.T) {
 	w := withCollaborator(pagetest.New(t, pagetest.WithPhones).WithUsers())
 	w.AddFamily()
 	b := w.Login("nam")
-	b.Upload(localui.PictureAt, []byte("no picture")).Is(http.StatusBadRequest)
+	b.Upload(localui.ScanQRPath, []byte("no picture")).Is(http.StatusBadRequest)
 	p := paired(b)
 	var area population.ID
 	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
@@ -42,7 +42,7 @@ func TestTheStationsCameraReadsASlip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	codes, err := phonemsg.Codes(sealed)
+	codes, err := phonemsg.EncodeQR(sealed)
 	if err != nil || len(codes) < 2 {
 		t.Fatalf("%d codes, %v", len(codes), err)
 	}
@@ -66,7 +66,7 @@ func film(t *testing.T, codes []string) string {
 		for _, text := range codes {
 			code, err := qr.Encode(text, qr.L, qr.AlphaNumeric)
 			if err == nil {
-				err = jpeg.Encode(&frames, held(code, 0.05*float64(i-2), 440+12*float64(i)), nil)
+				err = jpeg.Encode(&frames, distort(code, 0.05*float64(i-2), 440+12*float64(i)), nil)
 			}
 			if err != nil {
 				t.Fatal(err)
@@ -81,7 +81,7 @@ func film(t *testing.T, codes []string) string {
 }
 
 // distort returns a code dimmed, rotated by angle and scaled to width pixels.
-func held(code image.Image, angle, width float64) image.Image {
+func distort(code image.Image, angle, width float64) image.Image {
 	out := image.NewYCbCr(image.Rect(0, 0, 1280, 720), image.YCbCrSubsampleRatio420)
 	for i := range out.Cb {
 		out.Cb[i], out.Cr[i] = 128, 128

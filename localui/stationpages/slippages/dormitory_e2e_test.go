@@ -19,7 +19,7 @@ func TestDormitoryLeavesWhole(t *testing.T) {
 		home := w.OpenHousehold(number, pagetest.Resident(fmt.Sprintf("Lê Trưởng %c", 'A'+number), population.RelHead, population.Male, 1960))[0]
 		for n := 1; n < size; {
 			var batch []population.Entry
-			for ; n < size && len(batch) < population.MaxTogether; n++ {
+			for ; n < size && len(batch) < population.MaxCommandEntries; n++ {
 				m := pagetest.Resident(fmt.Sprintf("Lê %c%c%c", 'A'+number, 'a'+n/26%26, 'a'+n%26), population.RelOther, population.Male, 1950+n%50)
 				batch = append(batch, population.PersonRegistered{Household: home, Member: m, Date: pagetest.Day(2027, 1, 1)})
 			}

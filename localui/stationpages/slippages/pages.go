@@ -22,10 +22,10 @@ type Pages struct {
 	*pagekit.Station
 	AdminPages *adminpages.Pages
 	CheckPages *checkpages.Pages
-	Slips      *slip.Slips
+	Slips      *slip.Store
 	Phones     *Phones
 
-	slips slipping
+	slips slipSessions
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.

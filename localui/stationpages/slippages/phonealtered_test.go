@@ -10,7 +10,7 @@ import (
 )
 
 // The home page warns if the hub serves an altered app.
-func TestAnAlteredAppIsTold(t *testing.T) {
+func TestAlteredAppWarning(t *testing.T) {
 	altered := false
 	w := pagetest.New(t, pagetest.WithPhones, func(_ *pagetest.Station, o *stationpages.Options) {
 		o.Phones.Altered = func() bool { return altered }

@@ -26,7 +26,7 @@ type phoneInvitation struct {
 // if site is "".
 func (s *Pages) phoneInvitation(ctx context.Context, one phones.Phone, site string) (*phoneInvitation, error) {
 	i, err := s.Phones.Post.Invitation(ctx, one.ID())
-	if errors.Is(err, phonesync.ErrOver) || err == nil && site == "" {
+	if errors.Is(err, phonesync.ErrInvitationExpired) || err == nil && site == "" {
 		return nil, nil
 	}
 	if err != nil {
@@ -35,6 +35,6 @@ func (s *Pages) phoneInvitation(ctx context.Context, one phones.Phone, site stri
 	const day = 24 * 60 * 60
 	out := &phoneInvitation{Link: i.Link(site), Code: i.Code.String(), Typed: one.Waits, Host: strings.TrimPrefix(site, "https://"),
 		Until: time.Unix(int64(one.Until)*day, 0).UTC().Format("02/01/2006")}
-	out.QR, err = printout.QrSVG(out.Link)
+	out.QR, err = printout.QRSVG(out.Link)
 	return out, err
 }

@@ -23,11 +23,11 @@ import (
 )
 
 // inviteTimeout bounds the exchange with the hub after an invitation is created.
-const invitePatience = 8 * time.Second
+const inviteTimeout = 8 * time.Second
 
 // Phones holds the dependencies of the pages that manage collaborators' phones.
 type Phones struct {
-	Post *phonesync.Post
+	Post *phonesync.Syncer
 	// Site returns the URL of the province's site for phones, or "" if there is none or it is
 	// not known yet.
 	Site func() string
@@ -49,8 +49,8 @@ func (s *Pages) phoneRoutes() {
 		return s.phonesShow(w, r, v, phonesBody{})
 	})
 	s.Handle("POST "+pagekit.PhonesPath, pagekit.RolesWrite, s.phoneInvite)
-	s.Handle("POST "+localui.LettersAt, pagekit.RolesWrite, s.phoneLetters)
-	s.Handle("POST "+localui.PictureAt, pagekit.RolesWrite, readPicture)
+	s.Handle("POST "+localui.PhoneMessagesPath, pagekit.RolesWrite, s.phoneMessages)
+	s.Handle("POST "+localui.ScanQRPath, pagekit.RolesWrite, readPicture)
 	s.Handle("GET "+pagekit.PhonesPath+"/{id}", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return s.phoneShow(w, r, v, "")
 	})
@@ -110,7 +110,7 @@ func phoneHref(one phones.Phone) string {
 func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, b phonesBody) error {
 	b.Unknown = s.Phones.Unknown != nil && s.Phones.Unknown()
 	b.Health, b.Fetches, b.Site = s.HasHealth(), s.Phones.Fetch != nil, s.Phones.Site()
-	if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 		return err
 	}
 	list := s.Phones.Post.Phones().List()
@@ -150,7 +150,7 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return err
 	}
-	for _, o := range slices.Backward(s.Phones.Post.Phones().Post().Odd) {
+	for _, o := range slices.Backward(s.Phones.Post.Phones().Mailbox().Odd) {
 		b.Odd = append(b.Odd, v.Clock(o.At, s.Status().Now)+": "+v.Text("phone.took."+o.Why))
 	}
 	status := http.StatusOK
@@ -221,15 +221,15 @@ func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.V
 	switch {
 	case errors.Is(err, phonesync.ErrNoAreas):
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.no_areas")})
-	case errors.Is(err, phonesync.ErrTooMany):
+	case errors.Is(err, phonesync.ErrTooManyInvitations):
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.too_many")})
-	case errors.Is(err, phonesync.ErrNoCollaborator):
+	case errors.Is(err, phonesync.ErrNotCollaborator):
 		return localui.ErrBadInput
 	case err != nil:
 		return err
 	}
 	if s.Phones.Fetch != nil { // get the site's address, and register the code with the hub
-		ctx, cancel := context.WithTimeout(r.Context(), invitePatience)
+		ctx, cancel := context.WithTimeout(r.Context(), inviteTimeout)
 		defer cancel()
 		_ = s.Phones.Fetch(ctx) // the invitation page reports missing data
 	}
@@ -283,11 +283,11 @@ func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	default:
 		err = localui.ErrBadInput
 	}
-	if key, _ := slipProblem(err); err != nil && key != "" && !errors.Is(err, phonesync.ErrDecided) {
+	if key, _ := slipProblem(err); err != nil && key != "" && !errors.Is(err, phonesync.ErrNotPending) {
 		s.Log.Error("localui: cannot move a phone's row", "error", err)
 		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text(key)})
 	}
-	if err != nil && !errors.Is(err, phonesync.ErrDecided) {
+	if err != nil && !errors.Is(err, phonesync.ErrNotPending) {
 		return err
 	}
 	http.Redirect(w, r, pagekit.PhonesPath, http.StatusSeeOther)

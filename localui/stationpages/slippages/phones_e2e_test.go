@@ -64,11 +64,11 @@ func TestScreenshotsOfPhones(t *testing.T) {
 			if width == 360 {
 				height = 740
 			}
-			h.Size(width, height)
+			h.SetViewport(width, height)
 			h.Go(srv.URL + path)
-			h.Loaded()
-			h.Shot(filepath.Join(dir, name+size+".png"))
-			h.Accessible(name + size)
+			h.WaitLoaded()
+			h.Screenshot(filepath.Join(dir, name+size+".png"))
+			h.CheckAccessibility(name + size)
 		}
 	}
 }

@@ -62,7 +62,7 @@ func TestASlipComesFromAPhone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	codes, err := phonemsg.Codes(sealed)
+	codes, err := phonemsg.EncodeQR(sealed)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,18 +86,18 @@ func TestASlipComesFromAPhone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f := p.Fate(area, s.Month); f == nil || len(f.Rows) != 2 || f.Rows[1].Note != "Ngày 7 hay 17?" {
-		t.Errorf("%+v", p.Fates)
+	if f := p.Status(area, s.Month); f == nil || len(f.Rows) != 2 || f.Rows[1].Note != "Ngày 7 hay 17?" {
+		t.Errorf("%+v", p.Statuses)
 	}
 	b.Get(home+"/ma").Is(200).Has("Mã 1/", "<svg")
 	b.Post(home, url.Values{"viec": {"dong"}, "ly-do": {"1"}}).Is(200)
-	b.PostPhoneMessage(p.Asks()).Has("điện thoại đã đóng")
+	b.PostPhoneMessage(p.RequestBook()).Has("điện thoại đã đóng")
 	b.Post("/dien-thoai/thu", url.Values{"thu": {"xin chào"}}).Is(422).Has("Không thấy phiếu nào")
 	w.Login("kiem").Get("/dien-thoai").Is(403)
 }
 
 // The officer resolves conflicting and late rows.
-func TestTheOfficerDecides(t *testing.T) {
+func TestConflictingAndLatePhoneRows(t *testing.T) {
 	w := withCollaborator(pagetest.New(t, pagetest.WithPhones).WithUsers())
 	w.AddFamily()
 	b, at := w.Login("nam"), w.SlipURL()

@@ -22,65 +22,65 @@ func (s *Pages) slipRoutes() {
 	if s.Slips == nil {
 		return
 	}
-	s.slips.Desk = slipentry.Desk{View: s.View, Registrar: s.Registrar, Slips: s.Slips, Today: s.Today}
+	s.slips.Approver = slipentry.Approver{View: s.View, Registrar: s.Registrar, Slips: s.Slips, Today: s.Today}
 	s.Handle("GET "+pagekit.SlipPath, pagekit.RolesWrite, s.slipList)
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/giao-ban", pagekit.RolesWrite, s.slipRound)
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/giao-ban", pagekit.RolesWrite, s.meetingPage)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/in", pagekit.RolesWrite, s.blankSlips)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipPage))
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/in", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipPaper))
 	s.Handle("POST "+pagekit.SlipPath+"/{ky}/{id}", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipPost))
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ho", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipHome))
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ai", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipWho))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ai", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipViewers))
 }
 
 // slipSessions holds the in-memory state of the slip pages.
-type slipping struct {
-	slipentry.Desk
+type slipSessions struct {
+	slipentry.Approver
 
-	mu    sync.Mutex
-	here  map[slip.Key]map[uint32]time.Time // when each user last viewed each slip
-	found map[slip.Key]slipentry.Found
+	mu      sync.Mutex
+	viewers map[slip.Key]map[uint32]time.Time // when each user last viewed each slip
+	found   map[slip.Key]slipentry.FindingCache
 }
 
 // validate parses the rows that are not in the book yet and checks them against the rules.
-func (p *slipping) judge(ctx context.Context, user uint32, now slip.Slip) (map[int]slipentry.Judged, error) {
+func (p *slipSessions) validate(ctx context.Context, user uint32, now slip.Slip) (map[int]slipentry.CheckedRow, error) {
 	p.mu.Lock()
 	was := p.found[now.Key]
 	p.mu.Unlock()
-	rows, is, err := p.Judge(ctx, user, now, was)
+	rows, is, err := p.Validate(ctx, user, now, was)
 	if err != nil {
 		return nil, err
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.found == nil {
-		p.found = make(map[slip.Key]slipentry.Found)
+		p.found = make(map[slip.Key]slipentry.FindingCache)
 	}
 	p.found[now.Key] = is
 	return rows, nil
 }
 
 // presenceTimeout is how long a user counts as viewing a slip after the last request.
-const present = 20 * time.Second
+const presenceTimeout = 20 * time.Second
 
 // markPresent records that a user is viewing a slip and returns the other viewers. first is
 // true if the user was not viewing it before.
-func (p *slipping) meet(k slip.Key, user uint32, now time.Time) (others []uint32, first bool) {
+func (p *slipSessions) markPresent(k slip.Key, user uint32, now time.Time) (others []uint32, first bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.here == nil {
-		p.here = make(map[slip.Key]map[uint32]time.Time)
+	if p.viewers == nil {
+		p.viewers = make(map[slip.Key]map[uint32]time.Time)
 	}
-	at := p.here[k]
+	at := p.viewers[k]
 	if at == nil {
 		at = make(map[uint32]time.Time)
-		p.here[k] = at
+		p.viewers[k] = at
 	}
 	_, was := at[user]
 	at[user] = now
 	for u, seen := range at {
 		switch {
-		case now.Sub(seen) > present:
+		case now.Sub(seen) > presenceTimeout:
 			delete(at, u)
 		case u != user:
 			others = append(others, u)

@@ -20,7 +20,7 @@ import (
 
 // Another user's rows appear without disturbing the input, and a row that could not be saved
 // stays on the page until it is.
-func TestTwoPeopleAndABrokenLineAtOneSlip(t *testing.T) {
+func TestSlipWithTwoUsersAndNetworkFailure(t *testing.T) {
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddFamily()
@@ -45,7 +45,7 @@ func TestTwoPeopleAndABrokenLineAtOneSlip(t *testing.T) {
 	}))
 	defer srv.Close()
 	h.Go(srv.URL + at)
-	h.Focus("[form=f1][name=ho]")
+	h.WaitFocus("[form=f1][name=ho]")
 	h.Write("20")
 	h.Press("Tab")
 	h.Write("Siu Bl") // half a name, when the other's row comes
@@ -53,7 +53,7 @@ func TestTwoPeopleAndABrokenLineAtOneSlip(t *testing.T) {
 	head.Post(at, pagetest.SlipRow("3", "hers", "ho", "21", "nguoi", "1", "date", "6")).Is(200)
 	h.Until(`document.querySelector("#r3").innerText`, "Rơ Mah Chuêh")
 	h.Until(`document.querySelector("#s-who").innerText`, "Nguyễn Thị Hương cũng đang mở phiếu này")
-	h.Focus("[form=f1][name='child.name']")
+	h.WaitFocus("[form=f1][name='child.name']")
 	h.Write("in")
 	broken.Store(true)
 	h.Press("Ctrl+Enter")
@@ -66,7 +66,7 @@ func TestTwoPeopleAndABrokenLineAtOneSlip(t *testing.T) {
 
 // The meeting sheet lists the recorded entries and the open questions. If TRAMXA_SHOTS names a
 // directory, the test saves a screenshot there.
-func TestTheSheetForTheMeeting(t *testing.T) {
+func TestMeetingSheet(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	ids := w.AddFamily()
 	homes(w, 20, 6)
@@ -108,9 +108,9 @@ func TestTheSheetForTheMeeting(t *testing.T) {
 		srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
 		defer srv.Close()
 		h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/phieu-thu-tin/2027-02/giao-ban")
-		h.Size(1100, 800)
-		h.Loaded()
-		h.Shot(filepath.Join(dir, "slip-6-meeting.png"))
+		h.SetViewport(1100, 800)
+		h.WaitLoaded()
+		h.Screenshot(filepath.Join(dir, "slip-6-meeting.png"))
 	}
 }
 
@@ -132,17 +132,17 @@ func TestASlipByKeysAlone(t *testing.T) {
 	defer srv.Close()
 	shot := func(name string) {
 		if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
-			h.Loaded()
-			h.Shot(filepath.Join(dir, name+".png"))
+			h.WaitLoaded()
+			h.Screenshot(filepath.Join(dir, name+".png"))
 		}
 	}
-	h.Size(1366, 768)
+	h.SetViewport(1366, 768)
 	h.Go(srv.URL + "/phieu-thu-tin")
-	h.At("/phieu-thu-tin", "a[autofocus]")
+	h.WaitPage("/phieu-thu-tin", "a[autofocus]")
 	shot("slip-0-list")
 	h.Press("Enter")
-	h.At(w.SlipURL(), "#f1")
-	h.Focus("[form=f1][name=ho]")
+	h.WaitPage(w.SlipURL(), "#f1")
+	h.WaitFocus("[form=f1][name=ho]")
 	shot("slip-1-empty")
 	h.Step("15 rows")
 	typed := 0
@@ -163,7 +163,7 @@ func TestASlipByKeysAlone(t *testing.T) {
 		{11, []string{"50||18"}},
 		{12, nil},
 	} {
-		h.Focus(fmt.Sprintf("[form=f%d][name=ho]", table.no))
+		h.WaitFocus(fmt.Sprintf("[form=f%d][name=ho]", table.no))
 		for _, row := range table.rows {
 			for i, cell := range strings.Split(row, "|") {
 				if i > 0 {
@@ -198,7 +198,7 @@ func TestASlipByKeysAlone(t *testing.T) {
 	}
 	h.Press("Enter") // the caret stands on Nộp phiếu
 	h.Until(`document.querySelector("#s-state").innerText`, "Chờ duyệt")
-	h.Focus("#ly-do")
+	h.WaitFocus("#ly-do")
 	shot("slip-4-handed-in")
 	h.Press("Enter") // the one reason for what is doubted
 	h.Until(`document.querySelector("#s-state").innerText`, "Đã duyệt")

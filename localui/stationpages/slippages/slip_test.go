@@ -12,7 +12,7 @@ import (
 )
 
 // The signing page warns of unfinished and missing slips.
-func TestClosingNamesSlipsThatLack(t *testing.T) {
+func TestSigningWarnsOfMissingSlips(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddFamily()
 	w.MustRecord(2, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Date: pagetest.Day(2027, 1, 1)})
@@ -76,7 +76,7 @@ func TestASlipWithoutScript(t *testing.T) {
 }
 
 // A former resident who returns through a slip keeps the same record.
-func TestWhoComesBackInASlip(t *testing.T) {
+func TestFormerResidentReturnsBySlip(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	ids := w.AddFamily()
 	w.MustRecord(2, population.Departure{Household: ids[0], Persons: []population.ID{ids[3]}, Date: pagetest.Day(2027, 1, 10), To: "Pleiku"})

@@ -44,7 +44,7 @@ func dead(w *pagetest.Station, ids ...population.ID) (names []string) {
 	return names
 }
 
-func TestLineNumbersStay(t *testing.T) {
+func TestLineNumbersAreStable(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	ids := w.AddSiblings()
 	home, other := ids[0], w.OpenHousehold(2, pagetest.Resident("Siu Blin", population.RelHead, population.Male, 1990))[0]
@@ -87,7 +87,7 @@ func TestLineNumbersStay(t *testing.T) {
 // Release 97433b6 saved a number that it could not resolve, and counted the current
 // members when the slip was approved: here 5 meant the newborn.
 func TestEarlierRowKeepsItsMeaning(t *testing.T) {
-	var slips *slip.Slips
+	var slips *slip.Store
 	w := pagetest.New(t, pagetest.WithSlips, func(_ *pagetest.Station, o *stationpages.Options) { slips = o.Slips }).WithUsers()
 	ids := w.AddSiblings()
 	w.RecordConfirmed(population.Departure{Household: ids[0], Persons: ids[3:4], Date: pagetest.Day(2027, 1, 5)})
@@ -179,7 +179,7 @@ func TestSpouseByName(t *testing.T) {
 			t.Errorf("%s: spouse %v, marital status %d", p.Name, p.Spouse, p.Marital)
 		}
 		n := 0
-		if err := v.EntriesOfPeriod(population.MonthPeriod(2027, 2), func(population.Located) bool { n++; return true }, population.KindMarriage); err != nil || n != 5 {
+		if err := v.EntriesOfPeriod(population.MonthPeriod(2027, 2), func(population.LiveEntry) bool { n++; return true }, population.KindMarriage); err != nil || n != 5 {
 			t.Errorf("%d marriages, want 5; %v", n, err)
 		}
 	})
@@ -192,7 +192,7 @@ func TestSpouseByName(t *testing.T) {
 	b.Post("/ghi/ket-hon", form).Is(200).Has("Đã lưu tại trạm")
 }
 
-func TestRowSaysItsMonth(t *testing.T) {
+func TestRowShowsItsReportMonth(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddSiblings()
 	w.MustRecord(1, population.PeriodClosed{Period: population.MonthPeriod(2027, 1)})

@@ -69,7 +69,7 @@ type slipRow struct {
 	Cells  []string
 	By     string
 	Taken  bool
-	Doubts []slipDoubt
+	Doubts []rowNote
 	Ref    string
 	Seen   int
 
@@ -80,13 +80,13 @@ type slipRow struct {
 }
 
 // rowNote is a finding or note on a row, with its CSS class.
-type slipDoubt struct {
+type rowNote struct {
 	Class string
 	pagekit.Finding
 }
 
 // rowInput is a submitted row to show again, with a message.
-type typing struct {
+type rowInput struct {
 	row     slip.Row
 	message string
 }
@@ -100,22 +100,22 @@ func (s *Pages) slipPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 }
 
 // showSlip renders a slip's page. If again is not nil, the page shows that input again.
-func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visit, k slip.Key, status int, again *typing) error {
+func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visit, k slip.Key, status int, again *rowInput) error {
 	now, err := s.Slips.Get(k)
 	if err != nil {
 		return err
 	}
-	others, first := s.slips.meet(k, v.User.Number, time.Now())
+	others, first := s.slips.markPresent(k, v.User.Number, time.Now())
 	if first {
-		look := pagekit.LookList
-		if slices.ContainsFunc(now.Rows, func(row slip.Row) bool { t, _ := slipentry.ByNo(row.Table); return t.Form != "" && t.Health() }) {
-			look = pagekit.LookHealth
+		look := pagekit.AccessList
+		if slices.ContainsFunc(now.Rows, func(row slip.Row) bool { t, _ := slipentry.TableByNumber(row.Table); return t.Form != "" && t.Health() }) {
+			look = pagekit.AccessHealth
 		}
 		if err := s.LogAccess(r.Context(), v, look, 0); err != nil {
 			return err
 		}
 	}
-	judged, err := s.slips.judge(r.Context(), v.User.Number, now)
+	judged, err := s.slips.validate(r.Context(), v.User.Number, now)
 	if err != nil {
 		return err
 	}
@@ -135,11 +135,11 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		b.Area = pagekit.AreaNameOn(v.Words, book, a.ID, k.Month.Last())
 		b.By = pagekit.CollaboratorName(book, a.ID, k.Month.Last())
 		b.Others = slipUsers(book, others)
-		if b.Restored = b.Open && slipentry.InBook(book, now) != 0; b.Restored {
+		if b.Restored = b.Open && slipentry.UntrackedOp(book, now) != 0; b.Restored {
 			b.Approve, b.Undo = false, true
 		}
 		b.steps(v.Words, book, now)
-		sv := slipView{Words: v.Words, view: book, book: s.beside(book, now), now: now}
+		sv := slipView{Words: v.Words, view: book, book: s.slipBook(book, now), now: now}
 		for _, t := range slipentry.Tables() {
 			if s.OffersForm(s.Forms[t.Form]) {
 				b.Tables = append(b.Tables, sv.table(t, judged))
@@ -156,10 +156,10 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			b.Off = append(b.Off, v.Text("slip.off", "table", t.No, "paper", t.Paper, "ours", len(t.Rows)))
 		}
 		for _, row := range t.Rows {
-			if slices.ContainsFunc(row.Doubts, func(d slipDoubt) bool { return d.Class == "hard" }) {
+			if slices.ContainsFunc(row.Doubts, func(d rowNote) bool { return d.Class == "hard" }) {
 				b.Wrong = append(b.Wrong, localui.Link{Href: "#" + row.ID, Label: v.Text("slip.wrong_row", "table", t.No, "row", row.No)})
 			}
-			if slices.ContainsFunc(row.Doubts, func(d slipDoubt) bool { return d.Class == "soft" }) {
+			if slices.ContainsFunc(row.Doubts, func(d rowNote) bool { return d.Class == "soft" }) {
 				b.Doubts++
 			}
 		}
@@ -218,7 +218,7 @@ func (s *Pages) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return err
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
-		sv := slipView{Words: v.Words, view: book, book: s.beside(book, now)}
+		sv := slipView{Words: v.Words, view: book, book: s.slipBook(book, now)}
 		no, _ := strconv.Atoi(r.FormValue("bang")) // 0 if absent
 		home, fill := sv.book.Propose(k, slipentry.Keyed(slip.Row{Table: no, Values: map[string][]string{slipentry.ColHome: {r.FormValue("so")}, slipentry.ColPerson: {r.FormValue("ai")}}}))
 		out.Says, out.Members = sv.home(home)
@@ -238,7 +238,7 @@ func (s *Pages) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Visi
 }
 
 // slipViewers responds with the slip's other viewers and its version, as JSON for the script.
-func (s *Pages) slipWho(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+func (s *Pages) slipViewers(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	k, err := s.slipKey(r)
 	if err != nil {
 		return err
@@ -247,7 +247,7 @@ func (s *Pages) slipWho(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	if err != nil {
 		return err
 	}
-	others, _ := s.slips.meet(k, v.User.Number, time.Now())
+	others, _ := s.slips.markPresent(k, v.User.Number, time.Now())
 	out := struct {
 		Lines int    `json:"lines"`
 		Who   string `json:"who"`

@@ -37,7 +37,7 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 		if now.State() == slip.Approved || k.Month == m.To && now.State() == slip.Draft {
 			continue
 		}
-		n, reader := 0, s.beside(book, now)
+		n, reader := 0, s.slipBook(book, now)
 		for _, r := range now.Rows {
 			if !now.Taken[r.Ref] && rowMonth(book, reader, k, r) == m.To {
 				n++
@@ -55,7 +55,7 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 // book has the event already. For an invalid row it uses the row's date, or else the slip's
 // month.
 func rowMonth(book *register.View, reader slipentry.Book, k slip.Key, r slip.Row) population.Period {
-	read := reader.Read(k, r)
+	read := reader.Parse(k, r)
 	if read.Recorded {
 		return 0
 	}

@@ -23,7 +23,7 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	}
 	table, _ := strconv.Atoi(r.PostForm.Get("bang"))
 	user, note := v.User.Number, strings.TrimSpace(r.PostForm.Get("loi"))
-	var again *typing
+	var again *rowInput
 	switch r.PostForm.Get("viec") {
 	case "dong":
 		again, err = s.slipRow(r.Context(), v, k, r, table)
@@ -32,19 +32,21 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	case "tra-dong":
 		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return slipentry.Return(row, note) })
 	case "chon":
-		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return slipentry.Decide(row, r.PostForm.Get("ban") == "dien-thoai") })
+		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row {
+			return slipentry.ResolveConflict(row, r.PostForm.Get("ban") == "dien-thoai")
+		})
 	case "xoa":
 		seen, _ := strconv.Atoi(r.PostForm.Get("thay"))
 		_, err = s.Slips.Remove(k, user, r.PostForm.Get("ten"), seen)
 	case "tong":
 		err = s.slipTotal(k, user, table, strings.TrimSpace(r.PostForm.Get("giay")))
 	case "nop":
-		_, err = s.Slips.Step(k, user, slip.HandedIn, "")
+		_, err = s.Slips.SetState(k, user, slip.HandedIn, "")
 	case "tra":
 		if note == "" {
-			return s.showSlip(w, r, v, k, http.StatusUnprocessableEntity, &typing{message: v.Text("slip.note_missing")})
+			return s.showSlip(w, r, v, k, http.StatusUnprocessableEntity, &rowInput{message: v.Text("slip.note_missing")})
 		}
-		_, err = s.Slips.Step(k, user, slip.Returned, note)
+		_, err = s.Slips.SetState(k, user, slip.Returned, note)
 	case "duyet":
 		_, err = s.slips.Approve(r.Context(), user, k, note)
 	case "go":
@@ -58,7 +60,7 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			return err
 		}
 		if again == nil {
-			again = &typing{}
+			again = &rowInput{}
 		}
 		if again.message = v.Text(key); status >= http.StatusInternalServerError {
 			s.Log.Error("localui: cannot save a slip", "error", err)
@@ -82,17 +84,17 @@ func slipProblem(err error) (key string, status int) {
 	switch {
 	case errors.Is(err, slip.ErrChanged):
 		return "slip.changed", http.StatusConflict
-	case errors.Is(err, slip.ErrTaken):
+	case errors.Is(err, slip.ErrRecorded):
 		return "slip.taken", http.StatusConflict
 	case errors.Is(err, slip.ErrClosed), errors.Is(err, slip.ErrState):
 		return "slip.closed", http.StatusConflict
-	case errors.Is(err, slipentry.ErrInBook):
+	case errors.Is(err, slipentry.ErrAlreadyRecorded):
 		return "slip.restored", http.StatusConflict
-	case errors.Is(err, slipentry.ErrRelied):
+	case errors.Is(err, slipentry.ErrCannotUndo):
 		return "slip.relied", http.StatusConflict
 	case errors.Is(err, slip.ErrFull):
 		return "slip.full", http.StatusUnprocessableEntity
-	case errors.Is(err, slip.ErrBad):
+	case errors.Is(err, slip.ErrInvalid):
 		return "fault.malformed", http.StatusUnprocessableEntity
 	case errors.Is(err, localui.ErrBadInput), localui.IsForbidden(err):
 		return "", 0
@@ -104,8 +106,8 @@ func slipProblem(err error) (key string, status int) {
 
 // slipRow saves a row. A row that has only a household is returned with proposed values
 // instead, so that proposals work without script.
-func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *http.Request, table int) (*typing, error) {
-	t, ok := slipentry.ByNo(table)
+func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *http.Request, table int) (*rowInput, error) {
+	t, ok := slipentry.TableByNumber(table)
 	if !ok || !s.OffersForm(s.Forms[t.Form]) {
 		return nil, localui.ErrBadInput
 	}
@@ -126,7 +128,7 @@ func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *ht
 		return nil, err
 	}
 	err = s.View(ctx, func(book *register.View) error {
-		b := s.beside(book, now)
+		b := s.slipBook(book, now)
 		if old, ok := now.Row(row.Ref); ok {
 			row = b.Corrected(old, row)
 		}
@@ -139,20 +141,20 @@ func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *ht
 				}
 			}
 		}
-		row = b.Settle(k, row)
+		row = b.Resolve(k, row)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
 	if alone {
-		return &typing{row: row, message: v.Text("slip.proposed")}, nil
+		return &rowInput{row: row, message: v.Text("slip.proposed")}, nil
 	}
 	if old, ok := now.Row(row.Ref); ok {
-		row = slipentry.Kept(old, row)
+		row = slipentry.KeepPhoneMark(old, row)
 	}
 	if _, err = s.Slips.Put(k, v.User.Number, row); err != nil {
-		return &typing{row: row}, err
+		return &rowInput{row: row}, err
 	}
 	return nil, nil
 }
@@ -184,7 +186,7 @@ func (s *Pages) slipAnswer(k slip.Key, user uint32, r *http.Request) error {
 	err = s.View(r.Context(), func(book *register.View) error {
 		for _, column := range []string{slipentry.ColReturns, slipentry.ColHome, slipentry.ColSpouse} {
 			if r.PostForm.Has(column) {
-				row = s.beside(book, now).Answer(k, row, column, r.PostForm.Get(column))
+				row = s.slipBook(book, now).Answer(k, row, column, r.PostForm.Get(column))
 			}
 		}
 		return nil
@@ -202,10 +204,10 @@ func (s *Pages) slipTotal(k slip.Key, user uint32, table int, typed string) erro
 	if typed != "" {
 		n, err := strconv.ParseUint(typed, 10, 16)
 		if err != nil {
-			return slip.ErrBad
+			return slip.ErrInvalid
 		}
 		count = int(n)
 	}
-	_, err := s.Slips.Total(k, user, table, count)
+	_, err := s.Slips.SetTotal(k, user, table, count)
 	return err
 }

@@ -24,18 +24,18 @@ func (sv slipView) answers(r slip.Row, f slipentry.Fault) (buttons []pagekit.Ans
 		}
 		buttons = append(buttons, b)
 	}
-	if f.Asks == slipentry.ColSpouse && !strings.Contains(sv.book.Typed(r)[f.Column], "/") { // typed by name
+	if f.Asks == slipentry.ColSpouse && !strings.Contains(sv.book.Editable(r)[f.Column], "/") { // typed by name
 		buttons = append(buttons, sv.outside())
 	}
 	return buttons
 }
 
 // unanswered returns a note for each soft finding that was stored without the officer's reason.
-func (sv slipView) unanswered(entries []population.Entry) (notes []slipDoubt) {
+func (sv slipView) unanswered(entries []population.Entry) (notes []rowNote) {
 	for _, e := range entries {
 		for _, c := range e.Extra().Confirmed {
 			if c.Reason == slipentry.NoReason {
-				notes = append(notes, slipDoubt{"waits", pagekit.Finding{Text: sv.Text("slip.unanswered", "what", rules.Asked(c.Rule, sv.Lang))}})
+				notes = append(notes, rowNote{"waits", pagekit.Finding{Text: sv.Text("slip.unanswered", "what", rules.Summary(c.Rule, sv.Lang))}})
 			}
 		}
 	}
@@ -44,7 +44,7 @@ func (sv slipView) unanswered(entries []population.Entry) (notes []slipDoubt) {
 
 // otherMonth returns a note if a row counts in a month other than that of its date or of
 // the slip.
-func (sv slipView) otherMonth(entries []population.Entry) []slipDoubt {
+func (sv slipView) otherMonth(entries []population.Entry) []rowNote {
 	if len(entries) == 0 {
 		return nil
 	}
@@ -68,7 +68,7 @@ func (sv slipView) otherMonth(entries []population.Entry) []slipDoubt {
 	default:
 		return nil
 	}
-	return []slipDoubt{{"waits", note}}
+	return []rowNote{{"waits", note}}
 }
 
 func (sv slipView) outside() pagekit.AnswerButton {
@@ -92,13 +92,13 @@ func (sv slipView) household(r slip.Row, id population.ID) string {
 	if head != nil {
 		name = head.Name
 	}
-	text := sv.Text("slip.home_now", "head", name, "home", localui.HomeName(sv.view, h))
+	text := sv.Text("slip.home_now", "head", name, "home", localui.HouseholdLabel(sv.view, h))
 	if h.Closed {
 		text = sv.Text("slip.home_closed", "head", name)
 	}
 	there := sv.book.Answer(sv.now.Key, r, slipentry.ColHome, id.String())
 	if !slices.Equal(there.Values[slipentry.ColPerson], r.Values[slipentry.ColPerson]) {
-		text += " (" + sv.book.Shown(there)[slipentry.ColPerson] + ")"
+		text += " (" + sv.book.Display(there)[slipentry.ColPerson] + ")"
 	}
 	return text
 }

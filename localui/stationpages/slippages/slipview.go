@@ -17,7 +17,7 @@ import (
 )
 
 // slipBook returns the context for resolving a slip's rows against the book.
-func (s *Pages) beside(book *register.View, now slip.Slip) slipentry.Book {
+func (s *Pages) slipBook(book *register.View, now slip.Slip) slipentry.Book {
 	return slipentry.Book{V: book, Today: s.Today(), Rows: now.Rows}
 }
 
@@ -29,7 +29,7 @@ type slipView struct {
 	now  slip.Slip
 }
 
-func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.Judged) slipTable {
+func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.CheckedRow) slipTable {
 	out := slipTable{No: t.No, Title: sv.Text(t.Label)}
 	for _, c := range t.Columns {
 		out.Columns = append(out.Columns, slipColumn{Column: c, Label: sv.label(c), Options: sv.options(c)})
@@ -39,7 +39,7 @@ func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.Judged) sli
 			continue
 		}
 		row := slipRow{ID: "d" + strconv.Itoa(r.No), No: len(out.Rows) + 1, Taken: sv.now.Taken[r.Ref], Ref: r.Ref, Seen: r.Seen, By: slipUsers(sv.book.V, []uint32{r.By})}
-		shown := sv.book.Shown(r)
+		shown := sv.book.Display(r)
 		for _, c := range out.Columns {
 			value := shown[c.Name]
 			if i := slices.IndexFunc(c.Options, func(o localui.OptionView) bool { return o.Value == value }); i >= 0 && value != "" {
@@ -51,14 +51,14 @@ func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.Judged) sli
 			row.Cells = append(row.Cells, value)
 		}
 		_, _, row.Phone = slipentry.FromPhone(r)
-		if row.Back = slipentry.Back(r); row.Back == slipentry.RemovedByHer {
+		if row.Back = slipentry.ReturnReason(r); row.Back == slipentry.RemovedOnPhone {
 			row.Back, row.Gone = "", true
 		}
-		if newer, ok := slipentry.Offered(r); ok {
+		if newer, ok := slipentry.Conflict(r); ok {
 			row.Newer = strings.Join(sv.cells(t, newer), " · ")
 		}
 		if j, open := judged[r.Seen]; open {
-			row.Doubts = append(sv.doubts(r, j), sv.otherMonth(j.Entries)...)
+			row.Doubts = append(sv.notes(r, j), sv.otherMonth(j.Entries)...)
 		} else if row.Taken {
 			written := slipentry.Written(sv.view, sv.now, r)
 			row.Doubts = append(sv.unanswered(written), sv.otherMonth(written)...)
@@ -98,8 +98,8 @@ func (sv slipView) options(c slipentry.Column) (out []localui.OptionView) {
 }
 
 // notes returns the findings and notes for a row.
-func (sv slipView) doubts(r slip.Row, j slipentry.Judged) (out []slipDoubt) {
-	add := func(class, text string) { out = append(out, slipDoubt{class, pagekit.Finding{Text: text}}) }
+func (sv slipView) notes(r slip.Row, j slipentry.CheckedRow) (out []rowNote) {
+	add := func(class, text string) { out = append(out, rowNote{class, pagekit.Finding{Text: text}}) }
 	if id, err := population.ParseID(strings.Join(r.Values[slipentry.ColReturns], "")); err == nil && sv.book.V.Person(id) != nil {
 		p := sv.book.V.Person(id)
 		add("waits", sv.Text("finding.returns", "name", p.Name, "born", p.Born.Vi()))
@@ -119,12 +119,12 @@ func (sv slipView) doubts(r slip.Row, j slipentry.Judged) (out []slipDoubt) {
 		if c, ok := j.Table().Column(f.Column); ok {
 			text = sv.label(c) + ": " + text
 		}
-		out = append(out, slipDoubt{"hard", pagekit.Finding{Text: text, Returns: sv.answers(r, f)}})
+		out = append(out, rowNote{"hard", pagekit.Finding{Text: text, Returns: sv.answers(r, f)}})
 	}
 	if p := j.Spouse; p != nil {
-		out = append(out, slipDoubt{"waits", pagekit.Finding{Text: sv.Text("slip.spouse", "who", sv.candidate(p.ID)), Returns: []pagekit.AnswerButton{sv.outside()}}})
+		out = append(out, rowNote{"waits", pagekit.Finding{Text: sv.Text("slip.spouse", "who", sv.candidate(p.ID)), Returns: []pagekit.AnswerButton{sv.outside()}}})
 	} else if slices.Equal(r.Values[slipentry.ColSpouse], []string{slipentry.Outside}) {
-		out = append(out, slipDoubt{"waits", pagekit.Finding{Text: sv.Text("slip.outside"), Returns: []pagekit.AnswerButton{{Name: slipentry.ColSpouse, Value: "", Label: sv.Text("slip.ask_again")}}}})
+		out = append(out, rowNote{"waits", pagekit.Finding{Text: sv.Text("slip.outside"), Returns: []pagekit.AnswerButton{{Name: slipentry.ColSpouse, Value: "", Label: sv.Text("slip.ask_again")}}}})
 	}
 	if j.Unchecked != nil {
 		add("hard", sv.Text("slip.unchecked"))
@@ -136,14 +136,14 @@ func (sv slipView) doubts(r slip.Row, j slipentry.Judged) (out []slipDoubt) {
 	for _, f := range j.Findings {
 		fv := pagekit.DescribeFinding(sv.Words, sv.view, f, j.ColumnOf(f.Field), home, sv.book.Today)
 		fv.Ways = nil // the slip has its own tables for these
-		out = append(out, slipDoubt{fv.Level(), fv})
+		out = append(out, rowNote{fv.Level(), fv})
 	}
 	return out
 }
 
 // input fills each table's input row: with rejected input, with the row being edited, or empty.
 // It focuses the table that the user last used.
-func (sv slipView) input(b *slipBody, r *http.Request, again *typing) {
+func (sv slipView) input(b *slipBody, r *http.Request, again *rowInput) {
 	at, _ := strconv.Atoi(r.FormValue("bang")) // 0 selects the first
 	for i := range b.Tables {
 		t := &b.Tables[i]
@@ -160,7 +160,7 @@ func (sv slipView) input(b *slipBody, r *http.Request, again *typing) {
 		t.Ref, t.Seen = row.Ref, row.Seen
 		home, _ := sv.book.Propose(sv.now.Key, row)
 		t.Says, t.Members = sv.home(home)
-		typed := sv.book.Typed(sv.book.Settle(sv.now.Key, row))
+		typed := sv.book.Editable(sv.book.Resolve(sv.now.Key, row))
 		for j := range t.Columns {
 			c := &t.Columns[j]
 			c.Value = typed[c.Name]

@@ -42,7 +42,7 @@ type areaMove struct {
 
 type renumbering struct{ Head, Old, New string }
 
-func areaAsked(r *http.Request, book *register.View) (*population.Area, error) {
+func requestedArea(r *http.Request, book *register.View) (*population.Area, error) {
 	if id, err := population.ParseID(r.PathValue("id")); err == nil && book.Area(id) != nil {
 		return book.Area(id), nil
 	}
@@ -58,12 +58,12 @@ func (s *Pages) areaMovePage(w http.ResponseWriter, r *http.Request, v *localui.
 }
 
 func (s *Pages) areaMoveShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *changeForm, done *areaMove) error {
-	if err := s.LogAccess(r.Context(), v, pagekit.LookList, 0); err != nil {
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 		return err
 	}
 	b := areaMoveBody{Form: f, Done: done, Number: f.Values.Get("number"), Hamlet: f.Values.Get("hamlet")}
 	err := s.View(r.Context(), func(book *register.View) error {
-		from, err := areaAsked(r, book)
+		from, err := requestedArea(r, book)
 		if err != nil {
 			return err
 		}
@@ -103,7 +103,7 @@ func (s *Pages) areaMovePost(w http.ResponseWriter, r *http.Request, v *localui.
 	defer s.territoryMu.Unlock()
 	var move *areaMove
 	err = s.View(r.Context(), func(book *register.View) error {
-		from, err := areaAsked(r, book)
+		from, err := requestedArea(r, book)
 		if err == nil {
 			move = planAreaMove(v.Words, f, book, from, f.day(v.Words, s.Today()))
 		}

@@ -113,7 +113,7 @@ func (s *Pages) submit(r *http.Request, v *localui.Visit, f *changeForm, build f
 	var entries []population.Entry
 	err = s.View(r.Context(), func(book *register.View) (err error) {
 		entries, err = build(book)
-		if seqs, used := book.Repeat(key.Device, key.Seq); used {
+		if seqs, used := book.LookupKey(key.Device, key.Seq); used {
 			f.Error = v.Text("form.used", "n", seqs[len(seqs)-1])
 		}
 		return err

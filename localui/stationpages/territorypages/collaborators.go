@@ -95,7 +95,7 @@ func answerOptions(w localui.Words, on population.Tri) []localui.OptionView {
 }
 
 // requestedCollaborator returns the collaborator that the path names, or the zero value for "moi".
-func collaboratorAsked(r *http.Request, m *territory.Map) (territory.Collaborator, error) {
+func requestedCollaborator(r *http.Request, m *territory.Map) (territory.Collaborator, error) {
 	if r.PathValue("so") == "moi" {
 		return territory.Collaborator{}, nil
 	}
@@ -122,7 +122,7 @@ func (s *Pages) collaboratorShow(w http.ResponseWriter, r *http.Request, v *loca
 	b := collaboratorBody{Form: f, Path: r.URL.Path}
 	err := s.View(r.Context(), func(book *register.View) error {
 		m := book.Territory()
-		c, err := collaboratorAsked(r, m)
+		c, err := requestedCollaborator(r, m)
 		if err != nil {
 			return err
 		}
@@ -167,7 +167,7 @@ func (s *Pages) collaboratorPost(w http.ResponseWriter, r *http.Request, v *loca
 	}
 	err = s.submit(r, v, f, func(book *register.View) ([]population.Entry, error) {
 		m := book.Territory()
-		old, err := collaboratorAsked(r, m)
+		old, err := requestedCollaborator(r, m)
 		if err != nil {
 			return nil, err
 		}

@@ -81,7 +81,7 @@ type hamletBody struct {
 }
 
 // requestedHamlet returns the current hamlet that the path names.
-func hamletAsked(r *http.Request, m *territory.Map) (*territory.Hamlet, error) {
+func requestedHamlet(r *http.Request, m *territory.Map) (*territory.Hamlet, error) {
 	list := m.Hamlets(territory.Now)
 	if i := slices.IndexFunc(list, func(h *territory.Hamlet) bool { return HamletKey(h) == r.PathValue("id") }); i >= 0 {
 		return list[i], nil
@@ -110,7 +110,7 @@ func (s *Pages) hamletShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	err := s.View(r.Context(), func(book *register.View) error {
 		m := book.Territory()
-		h, err := hamletAsked(r, m)
+		h, err := requestedHamlet(r, m)
 		if err != nil {
 			return err
 		}
@@ -141,7 +141,7 @@ func (s *Pages) hamletPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return err
 	}
 	err = s.submit(r, v, f, func(book *register.View) ([]population.Entry, error) {
-		h, err := hamletAsked(r, book.Territory())
+		h, err := requestedHamlet(r, book.Territory())
 		if err != nil {
 			return nil, err
 		}

@@ -14,7 +14,7 @@ import (
 
 // WithoutLogin returns the collaborator with the given number if she has no login, and
 // otherwise the zero value.
-func PaperOnly(m *territory.Map, number string) territory.Collaborator {
+func WithoutLogin(m *territory.Map, number string) territory.Collaborator {
 	n, _ := strconv.ParseUint(number, 10, 32)
 	if c := m.Collaborator(uint32(n), territory.Now); c.User == 0 {
 		return c
@@ -27,7 +27,7 @@ func PaperOnly(m *territory.Map, number string) territory.Collaborator {
 // one of the chosen areas.
 func (s *Pages) LoginEntries(book *register.View, e population.UserCreated, number string) []population.Entry {
 	m := book.Territory()
-	c := PaperOnly(m, number)
+	c := WithoutLogin(m, number)
 	for _, id := range e.Areas {
 		if holder := m.Area(id, territory.Now).Collaborator; c.Number == 0 && holder.User == 0 && population.Key1(holder.Name) == population.Key1(e.Name) {
 			c = holder

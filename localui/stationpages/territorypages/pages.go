@@ -31,5 +31,5 @@ func (s *Pages) Routes() {
 	s.Handle("GET "+pagekit.CollaboratorsPath, pagekit.RolesWholeBook, s.collaboratorsPage)
 	s.Handle("GET "+pagekit.CollaboratorsPath+"/{so}", pagekit.RolesWrite, s.collaboratorPage)
 	s.Handle("POST "+pagekit.CollaboratorsPath+"/{so}", pagekit.RolesWrite, s.collaboratorPost)
-	s.Handle("POST "+localui.StaffListAt, pagekit.RolesWrite, s.staffListPost)
+	s.Handle("POST "+localui.StaffListPath, pagekit.RolesWrite, s.staffListPost)
 }

@@ -32,14 +32,14 @@ func newVillage(t *testing.T, level uint8) village {
 		t.Fatal(err)
 	}
 	w := village{Station: pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
-		o.Papers = papers
+		o.Documents = papers
 		o.Status = func() pagekit.Status {
 			st := w.Status()
 			st.Level = level
 			return st
 		}
 	}).WithUsers()}
-	if err := w.App.Store().Raise(register.Newest()); err != nil {
+	if err := w.App.Store().RaiseLevel(register.MaxLevel()); err != nil {
 		t.Fatal(err)
 	}
 	w.View(func(v *register.View) { w.areas = append(w.areas, v.AreaByNumber(1)) })
@@ -132,7 +132,7 @@ func hamletPage(b *pagetest.Browser, name string) (path, id string) {
 }
 
 func TestHamletChangesKeepThePast(t *testing.T) {
-	w := newVillage(t, register.Newest())
+	w := newVillage(t, register.MaxLevel())
 	b := w.Login("nam")
 	fill(b, "/chi-tieu?nam=2027&thon="+url.QueryEscape("Thôn 1"), "ct.111", "40").Is(http.StatusOK)
 	fill(b, "/chi-tieu?nam=2027&thon="+url.QueryEscape("Làng Kép"), "ct.111", "5").Is(http.StatusOK)
@@ -202,7 +202,7 @@ func (w village) reads(login string) bool {
 
 // The area form and the users' page change the same assignment, also before level 5.
 func TestAreaHandedOver(t *testing.T) {
-	for _, level := range []uint8{2, register.Newest()} {
+	for _, level := range []uint8{2, register.MaxLevel()} {
 		w := newVillage(t, level)
 		w.MustRecord(1, population.UserCreated{Login: "hoa", Name: "Siu Hoa", Role: population.RoleCollaborator, Areas: w.areas[:1]})
 		w.MustRecord(1, population.UserCreated{Login: "mai", Name: "Ksor Mai", Role: population.RoleCollaborator})
@@ -233,7 +233,7 @@ func TestAreaHandedOver(t *testing.T) {
 }
 
 func TestCollaboratorsFromAList(t *testing.T) {
-	w := newVillage(t, register.Newest())
+	w := newVillage(t, register.MaxLevel())
 	b := w.Login("huong")
 	w.wantRows("2027-Q1", "34=? 35=?")
 	b.Upload("/cong-tac-vien/nhap", []byte("Họ và tên;Tuổi\nSiu Hoa;40\n")).Is(http.StatusUnprocessableEntity).Has("Không thấy dòng tiêu đề")
@@ -269,7 +269,7 @@ func TestCollaboratorsFromAList(t *testing.T) {
 }
 
 func TestOverriddenAreaChangeIsExplained(t *testing.T) {
-	w := newVillage(t, register.Newest())
+	w := newVillage(t, register.MaxLevel())
 	b, area := w.Login("nam"), w.areas[2].String()
 	fill(b, "/ghi/dia-ban?diaban="+area, "diaban", area, "number", "3", "unit", "23764", "hamlet", "Đoàn Kết", "date", "01/07/2024").
 		Is(http.StatusUnprocessableEntity).Has("hiện tại sẽ không đổi", "01/01/2025")

@@ -96,7 +96,7 @@ func (in *Intake) Known(s journal.Station, key ed25519.PublicKey) bool {
 }
 
 // Records returns the accepted records of a lane, in the order of acceptance.
-func (in *Intake) Effects(s journal.Station, n journal.Lane) []journal.Record {
+func (in *Intake) Records(s journal.Station, n journal.Lane) []journal.Record {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if st := in.stations[s]; st != nil {
@@ -106,7 +106,7 @@ func (in *Intake) Effects(s journal.Station, n journal.Lane) []journal.Record {
 }
 
 // Rewind truncates a lane to a sequence, as if the hub had been restored from an old backup.
-func (in *Intake) Forget(s journal.Station, n journal.Lane, to journal.Seq) {
+func (in *Intake) Rewind(s journal.Station, n journal.Lane, to journal.Seq) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	l := in.stations[s].lanes[n]
@@ -115,7 +115,7 @@ func (in *Intake) Forget(s journal.Station, n journal.Lane, to journal.Seq) {
 }
 
 // Archived implements link.Archive for the current epoch.
-func (in *Intake) Archived(_ context.Context, s journal.Station, p link.Place) ([]byte, error) {
+func (in *Intake) Archived(_ context.Context, s journal.Station, p link.BatchRef) ([]byte, error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	st := in.stations[s]
@@ -176,71 +176,71 @@ func (l *lane) mark() link.Mark {
 }
 
 // Submit implements link.Intake.
-func (in *Intake) Take(_ context.Context, b []byte) (link.Verdict, error) {
+func (in *Intake) Submit(_ context.Context, b []byte) (link.Result, error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	v := in.decide(b)
 	in.taken++
 	if in.Fault != nil {
 		if err := in.Fault(in.taken); err != nil {
-			return link.Verdict{}, err
+			return link.Result{}, err
 		}
 	}
 	return v, nil
 }
 
-func (in *Intake) decide(b []byte) link.Verdict {
+func (in *Intake) decide(b []byte) link.Result {
 	got, err := batch.Decode(b)
 	if err != nil {
-		return link.Verdict{Kind: link.VerdictNotUnderstood}
+		return link.Result{Kind: link.ResultUnsupported}
 	}
 	st := in.stations[got.Origin.Station]
 	if st == nil {
-		return link.Verdict{Kind: link.VerdictUnregistered}
+		return link.Result{Kind: link.ResultUnregistered}
 	}
 	r, granted := st.granted[got.Origin.Epoch]
 	l := st.lanes[got.Origin.Lane]
-	kind := link.VerdictKind(0)
+	kind := link.ResultKind(0)
 	switch {
 	case !granted || l == nil:
-		kind = link.VerdictUnregistered
+		kind = link.ResultUnregistered
 	case got.Origin.Epoch < st.current:
-		kind = link.VerdictFenced
+		kind = link.ResultFenced
 	case got.Origin.Mint != r.Mint:
-		kind = link.VerdictWrongMint
+		kind = link.ResultWrongMint
 	case got.VerifySignature(r.PublicKey) != nil:
-		kind = link.VerdictBadSignature
+		kind = link.ResultBadSignature
 	case got.VerifyChain(r.Secret) != nil:
-		kind = link.VerdictBadChain
+		kind = link.ResultBadChain
 	}
 	if kind != 0 {
-		return link.Verdict{Kind: kind}
+		return link.Result{Kind: kind}
 	}
 	v := l.take(got, r.Secret)
-	if v.Kind == link.VerdictAccepted {
+	if v.Kind == link.ResultAccepted {
 		l.batches = append(l.batches, archived{got.First, got.Last, append([]byte(nil), b...)})
 	}
 	return v
 }
 
 // take applies the acceptance table to a verified batch.
-func (l *lane) take(b *batch.Batch, secret journal.Secret) link.Verdict {
+func (l *lane) take(b *batch.Batch, secret journal.Secret) link.Result {
 	m := l.mark()
-	v := link.Verdict{Seq: m.Seq, Hash: m.Hash}
+	v := link.Result{Seq: m.Seq, Hash: m.Hash}
 	switch {
 	case b.Last <= m.Seq:
-		v.Kind = link.VerdictDuplicate
+		v.Kind = link.ResultDuplicate
 		if l.hashes[b.Last] != b.PostHash {
-			v.Kind = link.VerdictFork
+			v.Kind = link.ResultFork
 		}
 	case b.First > m.Seq+1:
-		v.Kind, v.Want = link.VerdictGap, m.Seq+1
+		v.Kind, v.Want = link.ResultGap, m.Seq+1
 	case l.hashes[b.First-1] != b.PreHash:
-		v.Kind = link.VerdictFork
+		v.Kind = link.ResultFork
 	case b.First <= m.Seq:
-		v.Kind, v.Want = link.VerdictGap, m.Seq+1
+		v.Kind, v.Want = link.ResultGap, m.Seq+1
 		if l.forks(b, secret) {
-			v.Kind, v.Want = link.VerdictFork, 0
+			v.Kind, v.Want = link.ResultFork, 0
 		}
 	default:
 		c := journal.Chain{Secret: secret, Lane: b.Origin.Lane, Seq: m.Seq, Hash: m.Hash}
@@ -249,7 +249,7 @@ func (l *lane) take(b *batch.Batch, secret journal.Secret) link.Verdict {
 			l.effects = append(l.effects, rec)
 		}
 		m = l.mark()
-		v = link.Verdict{Kind: link.VerdictAccepted, Seq: m.Seq, Hash: m.Hash}
+		v = link.Result{Kind: link.ResultAccepted, Seq: m.Seq, Hash: m.Hash}
 	}
 	return v
 }

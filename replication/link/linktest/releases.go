@@ -18,12 +18,12 @@ type Releases struct {
 	// before the first request.
 	Fault func() error
 
-	mu      sync.Mutex
-	offer   *link.Offer
-	files   map[link.Hash][]byte
-	asked   []link.Asking
-	papers  [][]byte
-	reports []link.Report
+	mu        sync.Mutex
+	offer     *link.Offer
+	files     map[link.Hash][]byte
+	asked     []link.UpdateQuery
+	circulars [][]byte
+	reports   []link.Report
 }
 
 // Publish offers a release whose parts have these contents, all for one system.
@@ -42,17 +42,17 @@ func (r *Releases) Publish(sequence uint64, system string, parts ...[]byte) *lin
 }
 
 // Corrupt replaces the content served for the part with hash h.
-func (r *Releases) Alter(h link.Hash, content []byte) {
+func (r *Releases) Corrupt(h link.Hash, content []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.files[h] = content
 }
 
 // Queries returns the update queries received so far.
-func (r *Releases) Asked() []link.Asking {
+func (r *Releases) Queries() []link.UpdateQuery {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return append([]link.Asking(nil), r.asked...)
+	return append([]link.UpdateQuery(nil), r.asked...)
 }
 
 // Reports returns the reports received so far.
@@ -70,7 +70,7 @@ func (r *Releases) fault() error {
 }
 
 // Offer returns the release if the station runs an older one.
-func (r *Releases) Offer(_ context.Context, _ link.Peer, a link.Asking) (*link.Offer, error) {
+func (r *Releases) Offer(_ context.Context, _ link.Peer, a link.UpdateQuery) (*link.Offer, error) {
 	if err := r.fault(); err != nil {
 		return nil, err
 	}
@@ -98,10 +98,10 @@ func (r *Releases) Part(_ context.Context, _ link.Peer, h link.Hash) (io.ReadSee
 }
 
 // AddCircular publishes a circular.
-func (r *Releases) Circulate(file []byte) {
+func (r *Releases) AddCircular(file []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.papers = append(r.papers, file)
+	r.circulars = append(r.circulars, file)
 }
 
 // Circular returns the first circular that is not in have.
@@ -111,7 +111,7 @@ func (r *Releases) Circular(_ context.Context, _ link.Peer, have []link.Hash) ([
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, file := range r.papers {
+	for _, file := range r.circulars {
 		if !slices.Contains(have, link.Hash(sha256.Sum256(file))) {
 			return file, nil
 		}
@@ -123,7 +123,7 @@ func (r *Releases) Circular(_ context.Context, _ link.Peer, have []link.Hash) ([
 func (r *Releases) SignerRootsFor(context.Context, link.Peer) ([]byte, error) { return nil, r.fault() }
 
 // SubmitReport records a report.
-func (r *Releases) TakeReport(_ context.Context, _ link.Peer, rep link.Report) error {
+func (r *Releases) SubmitReport(_ context.Context, _ link.Peer, rep link.Report) error {
 	if err := r.fault(); err != nil {
 		return err
 	}

@@ -28,18 +28,18 @@ var (
 	errNotRestored = i18n.Errorf("Máy chủ tỉnh chưa từng khôi phục.", "the hub was never restored, so nothing is suspended")
 )
 
-var shelves = map[Kind]docstore.Shelf[map[string]json.RawMessage]{Token: hub.TokenShelf, OpenData: hub.OpenDataShelf}
+var shelves = map[Kind]docstore.Collection[map[string]json.RawMessage]{Token: hub.TokenCollection, OpenData: hub.OpenDataCollection}
 
 // Confirm re-enables suspended items or, for a kind that is not suspended, marks the kind as
 // reviewed. Invalid input returns an *i18n.Error and changes nothing.
-func (o *Office) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
+func (o *Service) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
 	switch {
 	case kind == Invitation:
 		return errInvitation
 	case !kind.Suspended() && len(keys) == 0:
 		return o.review(ctx, by, kind)
 	}
-	return o.each(ctx, kind, keys, func(office *staff.Office, key string) error {
+	return o.each(ctx, kind, keys, func(office *staff.Service, key string) error {
 		if kind == Account {
 			return office.Confirm(ctx, by, key)
 		}
@@ -55,8 +55,8 @@ func (o *Office) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys []
 }
 
 // Revoke disables suspended accounts, revokes tokens, or withdraws invitations or open data.
-func (o *Office) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
-	return o.each(ctx, kind, keys, func(office *staff.Office, key string) error {
+func (o *Service) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
+	return o.each(ctx, kind, keys, func(office *staff.Service, key string) error {
 		number, _ := strconv.Atoi(key) // of an invitation or a year
 		switch kind {
 		case Account:
@@ -75,7 +75,7 @@ func (o *Office) Revoke(ctx context.Context, by staff.Actor, kind Kind, keys []s
 }
 
 // each calls do for every key, after checking that all of them are awaiting confirmation.
-func (o *Office) each(ctx context.Context, kind Kind, keys []string, do func(*staff.Office, string) error) error {
+func (o *Service) each(ctx context.Context, kind Kind, keys []string, do func(*staff.Service, string) error) error {
 	o.Agency.Hub.CatchUp(ctx)
 	office, err1 := o.Staff()
 	waiting, err2 := o.items(kind)
@@ -106,7 +106,7 @@ func (o *Office) each(ctx context.Context, kind Kind, keys []string, do func(*st
 	return nil
 }
 
-func (o *Office) review(ctx context.Context, by staff.Actor, kind Kind) error {
+func (o *Service) review(ctx context.Context, by staff.Actor, kind Kind) error {
 	return docstore.Change(ctx, o.Agency.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := hub.Restores.Get(v, hub.RestoreKey)
 		switch {
@@ -120,6 +120,6 @@ func (o *Office) review(ctx context.Context, by staff.Actor, kind Kind) error {
 	})
 }
 
-func (o *Office) entry(by staff.Actor, what, about string) staff.Entry {
+func (o *Service) entry(by staff.Actor, what, about string) staff.Entry {
 	return staff.Entry{At: o.Agency.Now(), Who: by.Login, What: what, About: about, Why: by.Why, From: by.From}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // AuditRestore writes the latest restore to the audit log, once. Any node may call it.
-func (o *Office) AuditRestore(ctx context.Context) error {
+func (o *Service) AuditRestore(ctx context.Context) error {
 	return docstore.Change(ctx, o.Agency.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := hub.Restores.Get(v, hub.RestoreKey)
 		if err != nil || !d.Found() || !d.Value.Started.IsZero() {
@@ -32,7 +32,7 @@ func (o *Office) AuditRestore(ctx context.Context) error {
 
 // ClosePhones closes the mailboxes that a restore has reopened. A station closes a mailbox only
 // once, but it resends the record that closed the phone.
-func (o *Office) ClosePhones(ctx context.Context) error {
+func (o *Service) ClosePhones(ctx context.Context) error {
 	h := o.Agency.Hub
 	reopened := make(map[link.BoxID]link.Peer)
 	err := h.View(func(v *fsm.View) error {
@@ -55,7 +55,7 @@ func (o *Office) ClosePhones(ctx context.Context) error {
 		return err
 	}
 	for box, station := range reopened {
-		err = errors.Join(err, h.ShutBox(ctx, station, box))
+		err = errors.Join(err, h.CloseBox(ctx, station, box))
 	}
 	return err
 }

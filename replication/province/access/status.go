@@ -74,15 +74,15 @@ type Status struct {
 }
 
 // Service confirms and revokes access on one hub node. All fields are required.
-type Office struct {
-	Staff    func() (*staff.Office, error)
-	Agency   agency.Office
-	Stations *stations.Office
+type Service struct {
+	Staff    func() (*staff.Service, error)
+	Agency   agency.Service
+	Stations *stations.Service
 	Feed     pgfeed.Feed
 }
 
 // Status returns the status according to this node, or nil if the hub was never restored.
-func (o *Office) Status() (*Status, error) {
+func (o *Service) Status() (*Status, error) {
 	d, err := hub.Restores.Read(o.Agency.Hub, hub.RestoreKey)
 	if err != nil || !d.Found() {
 		return nil, err
@@ -103,7 +103,7 @@ func (o *Office) Status() (*Status, error) {
 	return s, nil
 }
 
-func (o *Office) items(kind Kind) (items []Item, err error) {
+func (o *Service) items(kind Kind) (items []Item, err error) {
 	switch kind {
 	case Account:
 		return o.accounts()
@@ -129,7 +129,7 @@ func (o *Office) items(kind Kind) (items []Item, err error) {
 		return items, err
 	case Feed:
 		s, err := o.Feed.Status()
-		if s.State == pgfeed.Held {
+		if s.State == pgfeed.Paused {
 			items = []Item{{Key: s.To}}
 		}
 		return items, err
@@ -157,7 +157,7 @@ func (o *Office) items(kind Kind) (items []Item, err error) {
 	return nil, errKind
 }
 
-func (o *Office) accounts() (items []Item, err error) {
+func (o *Service) accounts() (items []Item, err error) {
 	office, err := o.Staff()
 	if err != nil {
 		return nil, err
@@ -172,7 +172,7 @@ func (o *Office) accounts() (items []Item, err error) {
 }
 
 // stations lists the stations that may send, or those of them that have phones.
-func (o *Office) stations(withPhones bool) (items []Item, err error) {
+func (o *Service) stations(withPhones bool) (items []Item, err error) {
 	phones := make(map[journal.Station]int)
 	if withPhones {
 		err = o.Agency.Hub.View(func(v *fsm.View) error {

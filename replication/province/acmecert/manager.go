@@ -90,7 +90,7 @@ func (m *Manager) Run(ctx context.Context) {
 		if m.reload() != nil || !m.due() || time.Now().Before(notBefore) {
 			continue
 		}
-		if !m.hub.Leads() || m.hub.Current(ctx) != nil || m.reload() != nil || !m.due() {
+		if !m.hub.IsLeader() || m.hub.SyncWithLeader(ctx) != nil || m.reload() != nil || !m.due() {
 			continue
 		}
 		s := m.cache.Load().state

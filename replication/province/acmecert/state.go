@@ -11,11 +11,11 @@ import (
 
 // The documents share one collection and differ by key.
 const (
-	requests     docstore.Shelf[request]     = "acme"
-	accountKeys  docstore.Shelf[[]byte]      = "acme" // SEC 1, DER
-	challenges   docstore.Shelf[[]challenge] = "acme"
-	certificates docstore.Shelf[certificate] = "acme"
-	failures     docstore.Shelf[failure]     = "acme"
+	requests     docstore.Collection[request]     = "acme"
+	accountKeys  docstore.Collection[[]byte]      = "acme" // SEC 1, DER
+	challenges   docstore.Collection[[]challenge] = "acme"
+	certificates docstore.Collection[certificate] = "acme"
+	failures     docstore.Collection[failure]     = "acme"
 
 	requestKey     = "settings"
 	accountKey     = "account"

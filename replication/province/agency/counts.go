@@ -17,7 +17,7 @@ import (
 type Commune = report.Commune
 
 // Communes returns the current communes that g covers, ordered by code.
-func (o Office) Communes(g Grant) ([]Commune, error) {
+func (o Service) Communes(g Grant) ([]Commune, error) {
 	land, err := o.Map(o.Today())
 	if err != nil {
 		return nil, err
@@ -90,12 +90,12 @@ type Counted[T any] struct {
 
 // Count runs a query, computing each result with of, which is FiguresOf or AgesOf. It returns
 // ErrScope for a commune outside the grant.
-func Count[T Figures | Ages](ctx context.Context, o Office, g Grant, q Query, of func(*indicator.Sum) T) (c Counts[T], err error) {
+func Count[T Figures | Ages](ctx context.Context, o Service, g Grant, q Query, of func(*indicator.Sum) T) (c Counts[T], err error) {
 	m, err := o.Months(q.Period)
 	if err != nil {
 		return c, err
 	}
-	communes, cover, err := o.choose(g, q.Commune, m)
+	communes, cover, err := o.selectCommunes(g, q.Commune, m)
 	if err != nil {
 		return c, err
 	}
@@ -123,9 +123,9 @@ func Count[T Figures | Ages](ctx context.Context, o Office, g Grant, q Query, of
 }
 
 // selectCommunes returns the commune of g with the given code, or all of them if code is "".
-func (o Office) choose(g Grant, code string, m report.Months) (list []Commune, cover report.Cover, err error) {
+func (o Service) selectCommunes(g Grant, code string, m report.Months) (list []Commune, cover report.Cover, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
-		land, err := borders.On(o.Hub, v, o.Today())
+		land, err := borders.MapOn(o.Hub, v, o.Today())
 		if err != nil {
 			return err
 		}
@@ -138,7 +138,7 @@ func (o Office) choose(g Grant, code string, m report.Months) (list []Commune, c
 		if len(list) == 0 && (code != "" || len(g.Communes) > 0) {
 			return ErrScope
 		}
-		cover, err = submissions.Complete(o.Hub, v, land, m, codes...)
+		cover, err = submissions.Coverage(o.Hub, v, land, m, codes...)
 		return err
 	})
 	return list, cover, err

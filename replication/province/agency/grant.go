@@ -28,8 +28,8 @@ type Grant struct {
 }
 
 const (
-	maxWords    = 200 // characters of a text
-	usualDays   = 90
+	maxTextLen  = 200 // characters of a text
+	defaultDays = 90
 	personsDays = 366 // maximum validity with Persons
 	countsDays  = 3 * 366
 )
@@ -41,7 +41,7 @@ func (g Grant) Covers(code string) bool {
 
 // bordersStamp returns a hash of the mergers and splits that added households to the grant's
 // communes up to day.
-func (g Grant) gains(v *fsm.View, day population.Date) (stamp string, err error) {
+func (g Grant) bordersStamp(v *fsm.View, day population.Date) (stamp string, err error) {
 	changes, err := borders.Changes(v)
 	for _, c := range changes {
 		if c.Kind != borders.Rename && c.Day.Days() <= day.Days() && slices.Contains(g.Communes, c.To.Code) {
@@ -52,7 +52,7 @@ func (g Grant) gains(v *fsm.View, day population.Date) (stamp string, err error)
 }
 
 // normalize returns the grant in its stored form, with defaults applied.
-func (g Grant) tidy(today population.Date) Grant {
+func (g Grant) normalize(today population.Date) Grant {
 	for _, s := range []*string{&g.Agency, &g.Purpose, &g.Ground} {
 		*s = strings.Join(strings.FieldsFunc(*s, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) }), " ")
 	}
@@ -60,7 +60,7 @@ func (g Grant) tidy(today population.Date) Grant {
 		*l = slices.Compact(slices.Sorted(slices.Values(*l)))
 	}
 	if g.Until.IsZero() {
-		g.Until = today.AddDays(usualDays)
+		g.Until = today.AddDays(defaultDays)
 	}
 	return g
 }
@@ -74,8 +74,8 @@ func (g Grant) check(land *borders.Map) error {
 	switch n := utf8.RuneCountInString; {
 	case g.Agency == "" || g.Purpose == "":
 		return i18n.Errorf("Hãy ghi tên cơ quan và mục đích.", "name the agency and the purpose")
-	case max(n(g.Agency), n(g.Purpose), n(g.Ground)) > maxWords:
-		return i18n.Errorf("Cơ quan, mục đích, căn cứ: mỗi ô nhiều nhất %d ký tự.", "agency, purpose and legal ground must each have at most %d characters", maxWords)
+	case max(n(g.Agency), n(g.Purpose), n(g.Ground)) > maxTextLen:
+		return i18n.Errorf("Cơ quan, mục đích, căn cứ: mỗi ô nhiều nhất %d ký tự.", "agency, purpose and legal ground must each have at most %d characters", maxTextLen)
 	case !g.Until.Exact() || g.Until.Days() < land.Day.Days() || g.Until.Days() > last.Days():
 		return i18n.Errorf("Hạn dùng là một ngày từ hôm nay đến %[1]s.", "the last valid day must be between today and %[2]s", last.Vi(), last)
 	case !g.Day.IsZero() && !g.Day.Exact():
@@ -89,7 +89,7 @@ func (g Grant) check(land *borders.Map) error {
 		return i18n.Errorf("Cột dân tộc chỉ có khi cho xem họ tên.", "access to ethnicity requires access to persons")
 	}
 	for _, name := range g.Lists {
-		if _, ok := agencylist.Named(name); !ok {
+		if _, ok := agencylist.Lookup(name); !ok {
 			return i18n.Errorf("Không có danh sách %.40q. Có: %s.", "there is no list %.40q; there are %s", name, strings.Join(ListNames(), ", "))
 		}
 	}

@@ -40,11 +40,11 @@ type ListPage struct {
 
 // ErrListChanged means that the list changed during paging, so the next page would skip or
 // repeat a person.
-var ErrChanged = i18n.Errorf("Danh sách vừa thay đổi. Hãy xem lại từ trang đầu.", "the list has changed: restart from the first page, without the after parameter")
+var ErrListChanged = i18n.Errorf("Danh sách vừa thay đổi. Hãy xem lại từ trang đầu.", "the list has changed: restart from the first page, without the after parameter")
 
 // ErrBordersChanged means that a token's communes gained households after it was issued, so it
 // may no longer read persons.
-var ErrBorders = i18n.Errorf("Địa giới xã đã đổi từ khi cấp mã. Hãy xin tỉnh cấp mã mới.", "borders have changed since the token was issued: ask the province for a new one")
+var ErrBordersChanged = i18n.Errorf("Địa giới xã đã đổi từ khi cấp mã. Hãy xin tỉnh cấp mã mới.", "borders have changed since the token was issued: ask the province for a new one")
 
 // member identifies a person on a list.
 type member struct {
@@ -54,7 +54,7 @@ type member struct {
 
 // CountList counts the persons on a list in one commune. It returns ErrScope if g does not
 // cover the list or the commune.
-func (o Office) CountList(g Grant, name, commune string) (c ListCount, err error) {
+func (o Service) CountList(g Grant, name, commune string) (c ListCount, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
 		c, _, err = o.find(v, g, name, commune)
 		return err
@@ -64,27 +64,27 @@ func (o Office) CountList(g Grant, name, commune string) (c ListCount, err error
 
 // ReadList returns up to limit rows following the cursor after, which is "" or the Next of the
 // previous page. The caller must call RecordAccess before disclosing the rows.
-func (o Office) ReadList(t Token, name, commune, after string, limit int) (p ListPage, err error) {
+func (o Service) ReadList(t Token, name, commune, after string, limit int) (p ListPage, err error) {
 	if !t.Persons {
 		return p, ErrScope
 	}
-	list, _ := agencylist.Named(name)
+	list, _ := agencylist.Lookup(name)
 	if !t.Ethnicity {
 		list = list.WithoutEthnicity()
 	}
 	err = o.Hub.View(func(v *fsm.View) error {
-		if now, err := t.gains(v, o.Today()); err != nil || now != t.Borders {
-			return cmp.Or[error](err, ErrBorders)
+		if now, err := t.bordersStamp(v, o.Today()); err != nil || now != t.Borders {
+			return cmp.Or[error](err, ErrBordersChanged)
 		}
 		count, all, err := o.find(v, t.Grant, name, commune)
 		if err != nil {
 			return err
 		}
-		from, err := placeOf(after, all)
+		from, err := parseCursor(after, all)
 		if err != nil {
 			return err
 		}
-		p = ListPage{ListCount: count, Columns: list.Heads(), Rows: [][]string{}}
+		p = ListPage{ListCount: count, Columns: list.Headings(), Rows: [][]string{}}
 		to := min(len(all), from+limit)
 		if to < len(all) {
 			p.Next = cursor(all[:to])
@@ -111,7 +111,7 @@ func cursor(done []member) string {
 	return fmt.Sprintf("%d-%x", len(done), sum.Sum(nil)[:8])
 }
 
-func placeOf(after string, all []member) (int, error) {
+func parseCursor(after string, all []member) (int, error) {
 	if after == "" {
 		return 0, nil
 	}
@@ -121,18 +121,18 @@ func placeOf(after string, all []member) (int, error) {
 	case err != nil || !two:
 		return 0, i18n.Errorf("after là giá trị next của trang trước.", "after must be the value of next from the previous page")
 	case n > len(all) || cursor(all[:n]) != after:
-		return 0, ErrChanged
+		return 0, ErrListChanged
 	}
 	return n, nil
 }
 
-func (o Office) find(v *fsm.View, g Grant, name, code string) (c ListCount, all []member, err error) {
-	land, err := borders.On(o.Hub, v, o.Today())
+func (o Service) find(v *fsm.View, g Grant, name, code string) (c ListCount, all []member, err error) {
+	land, err := borders.MapOn(o.Hub, v, o.Today())
 	if err != nil {
 		return c, nil, err
 	}
 	commune, there := land.Commune(code)
-	list, known := agencylist.Named(name)
+	list, known := agencylist.Lookup(name)
 	if !there || !known || !g.Covers(code) || !slices.Contains(g.Lists, name) {
 		return c, nil, ErrScope
 	}
@@ -148,7 +148,7 @@ func (o Office) find(v *fsm.View, g Grant, name, code string) (c ListCount, all 
 		c.Unsure += len(found.Unsure)
 	}
 	last, _ := o.Months("")
-	cover, err := submissions.Complete(o.Hub, v, land, last, code)
+	cover, err := submissions.Coverage(o.Hub, v, land, last, code)
 	c.Total, c.Complete = len(all), cover.Complete == 1
 	return c, all, err
 }
@@ -159,12 +159,12 @@ type listKey struct {
 }
 
 // findIn returns the persons on a list in one station's register who live in the commune.
-func (o Office) findIn(v *fsm.View, s journal.Station, share borders.Share, list agencylist.List, c ListCount) (agencylist.Found, error) {
+func (o Service) findIn(v *fsm.View, s journal.Station, share borders.Assignment, list agencylist.List, c ListCount) (agencylist.Found, error) {
 	row, _, err := v.Station(s)
 	if err != nil {
 		return agencylist.Found{}, err
 	}
-	return hub.Keep(o.Hub, v, row, listKey{c.List, c.Commune.Code, share.Stamp, c.Day}, func(book *register.View) (agencylist.Found, error) {
+	return hub.Cached(o.Hub, v, row, listKey{c.List, c.Commune.Code, share.Stamp, c.Day}, func(book *register.View) (agencylist.Found, error) {
 		found, err := agencylist.Find(book, c.Day, list)
 		if err != nil {
 			return agencylist.Found{}, err

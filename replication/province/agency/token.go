@@ -42,7 +42,7 @@ const (
 )
 
 // storedToken is a token as stored in the document store.
-type kept struct {
+type storedToken struct {
 	Token
 	Hash  []byte `json:"sha256"`
 	Shown int    `json:"shown,omitempty"` // number of persons read on the day of Used
@@ -52,9 +52,9 @@ type kept struct {
 
 // DailyPersonLimit is the number of persons that one token may read per day, across all nodes.
 // It covers the largest ward but not a province.
-const PersonsADay = 200_000
+const DailyPersonLimit = 200_000
 
-const tokens docstore.Shelf[kept] = hub.TokenShelf
+const tokens docstore.Collection[storedToken] = hub.TokenCollection
 
 var secretForm = regexp.MustCompile(`^txa1-([A-Z2-7]{8})-[A-Z2-7]{26}$`)
 
@@ -64,11 +64,11 @@ var (
 		"the token is wrong, has expired or was revoked: ask the province's population office")
 	ErrSuspended = i18n.Errorf("Mã truy cập đang tạm ngưng vì máy chủ tỉnh vừa được khôi phục từ bản sao lưu. Hãy đề nghị cơ quan dân số của tỉnh xác nhận lại mã.",
 		"the token is suspended because the hub was restored from a backup: ask the province's population office to confirm it")
-	ErrSpent = i18n.Errorf("Hôm nay mã này đã xem hết số người được phép. Ngày mai hãy xem tiếp.", "the token has reached its daily limit of persons: continue tomorrow")
-	ErrScope = i18n.Errorf("Mã truy cập không được xem phần này. Hãy hỏi cơ quan dân số của tỉnh.", "the token does not grant access to this data: ask the province's population office")
+	ErrDailyLimit = i18n.Errorf("Hôm nay mã này đã xem hết số người được phép. Ngày mai hãy xem tiếp.", "the token has reached its daily limit of persons: continue tomorrow")
+	ErrScope      = i18n.Errorf("Mã truy cập không được xem phần này. Hãy hỏi cơ quan dân số của tỉnh.", "the token does not grant access to this data: ask the province's population office")
 )
 
-func (k kept) on(day population.Date) Token {
+func (k storedToken) on(day population.Date) Token {
 	switch k.State = Valid; {
 	case !k.Revoked.IsZero():
 		k.State = "revoked"
@@ -96,17 +96,17 @@ type Issued struct {
 }
 
 // Issue creates a token and its audit log entry. It returns an *i18n.Error for an invalid grant.
-func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, error) {
+func (o Service) Issue(ctx context.Context, by, id string, g Grant) (Issued, error) {
 	land, err := o.Map(o.Today())
 	if err != nil {
 		return Issued{}, err
 	}
-	g = g.tidy(land.Day)
+	g = g.normalize(land.Day)
 	if err := g.check(land); err != nil {
 		return Issued{}, err
 	}
 	secret := "txa1-" + id + "-" + rand.Text()[:26]
-	k := kept{Token: Token{ID: id, Grant: g, By: by, Issued: o.Now().UTC()}, Hash: hash(secret)}
+	k := storedToken{Token: Token{ID: id, Grant: g, By: by, Issued: o.Now().UTC()}, Hash: hash(secret)}
 	line := staff.Entry{At: k.Issued, Who: by, What: "token.issue", About: id + " " + g.Agency, Why: g.Purpose}
 	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := tokens.Get(v, id)
@@ -115,7 +115,7 @@ func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, erro
 				"token %.8s was issued already and cannot be shown again; if it is lost, revoke it and issue another", id)
 		}
 		if err == nil {
-			k.Borders, err = g.gains(v, land.Day)
+			k.Borders, err = g.bordersStamp(v, land.Day)
 		}
 		d.Value = k
 		return []docstore.Edit{tokens.Put(d), line.Edit()}, err
@@ -128,7 +128,7 @@ func (o Office) Issue(ctx context.Context, by, id string, g Grant) (Issued, erro
 
 // Revoke permanently invalidates a token. Once it returns, RecordAccess fails for the token on
 // every node.
-func (o Office) Revoke(ctx context.Context, by, id string) (t Token, err error) {
+func (o Service) Revoke(ctx context.Context, by, id string) (t Token, err error) {
 	o.Hub.CatchUp(ctx)
 	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := tokens.Get(v, strings.ToUpper(id))
@@ -146,7 +146,7 @@ func (o Office) Revoke(ctx context.Context, by, id string) (t Token, err error) 
 }
 
 // Tokens returns all tokens, valid ones first, and newest first within each state.
-func (o Office) Tokens() ([]Token, error) {
+func (o Service) Tokens() ([]Token, error) {
 	list := []Token{}
 	err := o.Hub.View(func(v *fsm.View) error {
 		docs, err := tokens.List(v, docstore.Range{})
@@ -162,7 +162,7 @@ func (o Office) Tokens() ([]Token, error) {
 // Authenticate returns the valid token that matches secret according to this node, or ErrToken.
 // It returns ErrSuspended only if the secret is correct. Failures are passed to o.OnDenied with
 // the client address from.
-func (o Office) Admit(secret, from string) (Token, error) {
+func (o Service) Authenticate(secret, from string) (Token, error) {
 	refusal, err := staff.Entry{Who: staff.Unknown, What: "token.denied", From: from}, ErrToken
 	if m := secretForm.FindStringSubmatch(secret); m != nil {
 		d, readErr := tokens.Read(o.Hub, m[1])
@@ -179,8 +179,8 @@ func (o Office) Admit(secret, from string) (Token, error) {
 			refusal.Who, refusal.About = t.Who(), t.State
 		}
 	}
-	if o.Refused != nil {
-		o.Refused(refusal)
+	if o.OnDenied != nil {
+		o.OnDenied(refusal)
 	}
 	return Token{}, err
 }
@@ -192,7 +192,7 @@ func (t Token) Who() string { return "token:" + t.ID }
 // limit. The caller must not respond unless it succeeds. The write is conditional on the
 // token's version, so a node that missed a revocation discloses nothing. It returns ErrToken,
 // ErrDailyLimit or staff.ErrUnrecorded.
-func (o Office) Note(ctx context.Context, t Token, e staff.Entry, persons int) error {
+func (o Service) RecordAccess(ctx context.Context, t Token, e staff.Entry, persons int) error {
 	e.At, e.Who, e.Why = o.Now().UTC(), t.Who(), t.Agency+": "+t.Purpose
 	line := e.Edit()
 	err := docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
@@ -208,7 +208,7 @@ func (o Office) Note(ctx context.Context, t Token, e staff.Entry, persons int) e
 	return err
 }
 
-func (k *kept) use(at time.Time, persons int) error {
+func (k *storedToken) use(at time.Time, persons int) error {
 	day := submissions.DayOf(at)
 	if k.on(day).State != Valid {
 		return ErrToken
@@ -216,8 +216,8 @@ func (k *kept) use(at time.Time, persons int) error {
 	if day != submissions.DayOf(k.Used) {
 		k.Shown = 0
 	}
-	if k.Used, k.Requests, k.Shown = at, k.Requests+1, k.Shown+persons; k.Shown > PersonsADay {
-		return ErrSpent
+	if k.Used, k.Requests, k.Shown = at, k.Requests+1, k.Shown+persons; k.Shown > DailyPersonLimit {
+		return ErrDailyLimit
 	}
 	return nil
 }

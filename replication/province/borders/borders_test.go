@@ -18,7 +18,7 @@ import (
 )
 
 type world struct {
-	*provincetest.World
+	*provincetest.Fixture
 	t testing.TB
 }
 
@@ -36,7 +36,7 @@ func (w world) must(err error) {
 func (w world) on(day string) (m *borders.Map) {
 	d, err := borders.ParseDay(day)
 	w.must(err)
-	w.must(w.Hub.View(func(v *fsm.View) error { m, err = borders.On(w.Hub, v, d); return err }))
+	w.must(w.Hub.View(func(v *fsm.View) error { m, err = borders.MapOn(w.Hub, v, d); return err }))
 	return m
 }
 
@@ -53,13 +53,13 @@ func (w world) is(day, want string) *borders.Map {
 	return m
 }
 
-func order(kind borders.Kind, day, from, to, list string) borders.Order {
-	return borders.Order{Kind: kind, Day: day, From: strings.Split(from, ","), To: to, List: list}
+func order(kind borders.Kind, day, from, to, list string) borders.Request {
+	return borders.Request{Kind: kind, Day: day, From: strings.Split(from, ","), To: to, List: list}
 }
 
-func (w world) enter(o borders.Order) borders.Change {
+func (w world) enter(o borders.Request) borders.Change {
 	w.t.Helper()
-	c, err := borders.Enter(w.t.Context(), w.Hub, o)
+	c, err := borders.Apply(w.t.Context(), w.Hub, o)
 	w.must(err)
 	return c
 }
@@ -74,7 +74,7 @@ func (w world) home(s journal.Station, i int) (id population.ID, number string) 
 	return id, number
 }
 
-func TestAHouseholdFollowsMergerSplitAndName(t *testing.T) {
+func TestHouseholdFollowsMergeSplitAndRename(t *testing.T) {
 	w := newWorld(t)
 	w.must(w.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99009", Kind: "xa", Name: "Chưa Có", Province: "99"}, {Code: "00004", Kind: "phuong", Name: "Xa Lắm", Province: "01"}}))
 	const old = "99001[1] 99002[2] 99003[3] 99009[]"
@@ -110,7 +110,7 @@ func TestAHouseholdFollowsMergerSplitAndName(t *testing.T) {
 	}
 }
 
-func TestALaterBookIsDividedIntoOldCommunes(t *testing.T) {
+func TestRegisterIsDividedByEarlierBorders(t *testing.T) {
 	w := newWorld(t)
 	listed, number := w.home(1, 0)
 	w.enter(order(borders.Merge, "2025-07-01", "98001 Xã Cũ", "99001", number))
@@ -126,7 +126,7 @@ func TestALaterBookIsDividedIntoOldCommunes(t *testing.T) {
 	}
 }
 
-func TestAMergedCommuneOfAnUndatedListIsNotMissingBefore(t *testing.T) {
+func TestUndatedMergedCommuneIsAbsentBeforeMerger(t *testing.T) {
 	w := newWorld(t)
 	w.must(w.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99050", Kind: "xa", Name: "Hợp Nhất", Province: "99"}}))
 	w.enter(order(borders.Merge, "2026-03-01", "99001,99002", "99050", ""))
@@ -134,7 +134,7 @@ func TestAMergedCommuneOfAnUndatedListIsNotMissingBefore(t *testing.T) {
 	w.is("2026-03-01", "99003[3] 99050[1 2]")
 }
 
-func TestAListHoldsForASuccessor(t *testing.T) {
+func TestListAppliesToSuccessorStation(t *testing.T) {
 	w := newWorld(t)
 	listed, number := w.home(2, 0)
 	stays, _ := w.home(2, 1)
@@ -145,12 +145,12 @@ func TestAListHoldsForASuccessor(t *testing.T) {
 	}
 }
 
-func TestWrongOrdersSayWhy(t *testing.T) {
+func TestInvalidRequestErrors(t *testing.T) {
 	w := newWorld(t)
 	_, number := w.home(3, 0)
 	w.enter(order(borders.Merge, "2026-03-01", "99001", "99002", ""))
 	w.enter(order(borders.Split, "2026-04-01", "99003", "99002", number))
-	for key, o := range map[string]borders.Order{
+	for key, o := range map[string]borders.Request{
 		"kind":    order("x", "2026-04-01", "99003", "99002", ""),
 		"day":     order(borders.Merge, "2026-04", "99003", "99002", ""),
 		"unit":    order(borders.Merge, "2026-04-01", "99003", "99060 Huyện Lạ", ""),
@@ -165,8 +165,8 @@ func TestWrongOrdersSayWhy(t *testing.T) {
 		"line":    order(borders.Split, "2026-04-01", "99003", "99002", "1-9999\nLàng Không Có"),
 		"twice":   order(borders.Split, "2026-04-01", "99003", "99060 Xã Mới", "1"),
 	} {
-		_, err := borders.Enter(t.Context(), w.Hub, o)
-		if f, ok := errors.AsType[*borders.Fault](err); !ok || f.Key != key || f.Error() == "" {
+		_, err := borders.Apply(t.Context(), w.Hub, o)
+		if f, ok := errors.AsType[*borders.Error](err); !ok || f.Key != key || f.Error() == "" {
 			t.Errorf("%s: %v", key, err)
 		}
 	}
@@ -181,7 +181,7 @@ func FuzzOrder(f *testing.F) {
 			_, err := borders.Plan(w.Hub, v, order(borders.Kind(kind), day, from, to, list))
 			return err
 		})
-		if _, told := errors.AsType[*borders.Fault](err); err != nil && !told {
+		if _, told := errors.AsType[*borders.Error](err); err != nil && !told {
 			t.Fatal(err)
 		}
 	})

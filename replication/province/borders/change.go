@@ -42,17 +42,17 @@ type Change struct {
 }
 
 const (
-	shelf docstore.Shelf[Change] = "border"
+	changeDocs docstore.Collection[Change] = "border"
 	// counter holds the latest Number. Every edit writes it, so concurrent edits conflict and
 	// are retried.
-	counter docstore.Shelf[int] = "border-number"
+	counter docstore.Collection[int] = "border-number"
 
 	counterKey = "last"
 )
 
 // Changes lists all changes in the order in which they take effect.
 func Changes(v *fsm.View) ([]Change, error) {
-	docs, err := shelf.List(v, docstore.Range{})
+	docs, err := changeDocs.List(v, docstore.Range{})
 	list := make([]Change, len(docs))
 	for i, d := range docs {
 		list[i] = d.Value
@@ -86,7 +86,7 @@ func (c Change) leaves(code string) bool {
 
 // Apply validates a request and stores the resulting change. It is idempotent. An invalid
 // request returns an *Error.
-func Enter(ctx context.Context, h *hub.Hub, o Order) (c Change, err error) {
+func Apply(ctx context.Context, h *hub.Hub, o Request) (c Change, err error) {
 	err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		if c, err = Plan(h, v, o); err != nil || c.Number != 0 {
 			return nil, err
@@ -94,7 +94,7 @@ func Enter(ctx context.Context, h *hub.Hub, o Order) (c Change, err error) {
 		last, err := counter.Get(v, counterKey)
 		last.Value++
 		c.Number = last.Value
-		return []docstore.Edit{counter.Put(last), shelf.Set(c.ID, c)}, err
+		return []docstore.Edit{counter.Put(last), changeDocs.Set(c.ID, c)}, err
 	})
 	return c, err
 }
@@ -102,12 +102,12 @@ func Enter(ctx context.Context, h *hub.Hub, o Order) (c Change, err error) {
 // Remove deletes a change, unless a later change depends on the commune that it created.
 func Remove(ctx context.Context, h *hub.Hub, id string) error {
 	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
-		d, err := shelf.Get(v, id)
+		d, err := changeDocs.Get(v, id)
 		if err != nil {
 			return nil, err
 		}
 		if !d.Found() {
-			return nil, &Fault{"no_change", id}
+			return nil, &Error{"no_change", id}
 		}
 		all, err := Changes(v)
 		if err != nil {
@@ -115,10 +115,10 @@ func Remove(ctx context.Context, h *hub.Hub, id string) error {
 		}
 		for _, c := range all[doneBy(all, d.Value.Day):] {
 			if code := d.Value.To.Code; d.Value.Founds && (c.leaves(code) || c.To.Code == code) {
-				return nil, &Fault{"rests", c.Day.Vi()}
+				return nil, &Error{"rests", c.Day.Vi()}
 			}
 		}
 		last, err := counter.Get(v, counterKey)
-		return []docstore.Edit{counter.Put(last), shelf.Remove(d)}, err
+		return []docstore.Edit{counter.Put(last), changeDocs.Remove(d)}, err
 	})
 }

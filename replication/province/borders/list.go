@@ -19,10 +19,10 @@ const (
 )
 
 // readList resolves the areas and households that a request lists to their ids.
-func (c *Change) readList(v *fsm.View, o Order, before *Map) error {
+func (c *Change) readList(v *fsm.View, o Request, before *Map) error {
 	list, err := ReadList(strings.NewReader(o.List))
 	if _, ok := errors.AsType[*tablereader.Error](err); ok {
-		return &Fault{Key: "list"}
+		return &Error{Key: "list"}
 	} else if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func (c *Change) readList(v *fsm.View, o Order, before *Map) error {
 		c.Station = keeper.Stations[0]
 	}
 	if !slices.Contains(keeper.Stations, c.Station) {
-		return &Fault{"station", fmt.Sprint(keeper.Stations)}
+		return &Error{"station", fmt.Sprint(keeper.Stations)}
 	}
 	book, share := v.Register(c.Station), before.Of(c.Station)
 	areas, listed := book.Areas(), make(map[population.ID]bool)
@@ -44,7 +44,7 @@ func (c *Change) readList(v *fsm.View, o Order, before *Map) error {
 	}
 	var wrong []string
 	for _, item := range list.Items {
-		homes, ok := c.take(book, areas, item)
+		homes, ok := c.addItem(book, areas, item)
 		if !ok || slices.ContainsFunc(homes, foreign) {
 			wrong = append(wrong, item)
 		}
@@ -53,7 +53,7 @@ func (c *Change) readList(v *fsm.View, o Order, before *Map) error {
 		}
 	}
 	if len(wrong) > 0 && book.Err() == nil {
-		return &Fault{"line", quote(wrong)}
+		return &Error{"line", quote(wrong)}
 	}
 	slices.Sort(c.Areas)
 	slices.Sort(c.Households)
@@ -62,8 +62,8 @@ func (c *Change) readList(v *fsm.View, o Order, before *Map) error {
 }
 
 // addItem adds one item to the change's list and returns its open households.
-func (c *Change) take(book *register.View, areas []*population.Area, item string) (homes []population.ID, ok bool) {
-	if area, n, is := register.HouseholdNamed(item); is && area != 0 {
+func (c *Change) addItem(book *register.View, areas []*population.Area, item string) (homes []population.ID, ok bool) {
+	if area, n, is := register.ParseHouseholdQuery(item); is && area != 0 {
 		id := book.HouseholdAt(book.AreaByNumber(area), n)
 		c.Households = append(c.Households, id)
 		return []population.ID{id}, id != 0

@@ -62,7 +62,7 @@ var listLayout = tablereader.Layout{
 func ReadList(r io.Reader) (List, error) {
 	t, err := tablereader.Read(r)
 	if e, ok := errors.AsType[*tablereader.Error](err); ok && e.Reason == tablereader.Empty {
-		return List{}, &Fault{Key: "list"}
+		return List{}, &Error{Key: "list"}
 	} else if err != nil {
 		return List{}, err
 	}
@@ -80,11 +80,11 @@ func ReadList(r io.Reader) (List, error) {
 	}
 	for _, key := range []string{"sheets", "ambiguous", "columns", "date", "incomplete"} {
 		if len(p.faults[key]) > 0 {
-			return p.List, &Fault{key, quote(p.faults[key])}
+			return p.List, &Error{key, quote(p.faults[key])}
 		}
 	}
 	if len(p.Items) == 0 || len(p.Items) > maxList {
-		return p.List, &Fault{Key: "list"}
+		return p.List, &Error{Key: "list"}
 	}
 	return p.List, nil
 }

@@ -39,7 +39,7 @@ func TestReadList(t *testing.T) {
 	} {
 		list, err := borders.ReadList(strings.NewReader(file))
 		got := strings.Join(list.Items, "|")
-		if f, ok := errors.AsType[*borders.Fault](err); ok && f.Error() != "" {
+		if f, ok := errors.AsType[*borders.Error](err); ok && f.Error() != "" {
 			got = f.Key + ": " + f.What
 		} else if again, err := borders.ReadList(strings.NewReader(list.String())); err != nil || !slices.Equal(again.Items, list.Items) {
 			t.Errorf("%q read again: %q, %v", file, again.Items, err)

@@ -51,12 +51,12 @@ type Map struct {
 	Communes []Commune       `json:"communes"` // ordered by code; includes communes without a station
 	Stamp    string          `json:"stamp"`    // maps with equal stamps differ only in Day
 
-	shares map[journal.Station]Share
+	shares map[journal.Station]Assignment
 }
 
 // Of returns the assignment of a station's households to communes. It also works for a station
 // that was replaced.
-func (m *Map) Of(s journal.Station) Share { return m.shares[s] }
+func (m *Map) Of(s journal.Station) Assignment { return m.shares[s] }
 
 // Commune finds a commune by its code.
 func (m *Map) Commune(code string) (Commune, bool) {
@@ -69,15 +69,15 @@ func (m *Map) Commune(code string) (Commune, bool) {
 
 // MapOn returns the map of a day. It reads households only from registers that span several
 // communes, and caches the result.
-func On(h *hub.Hub, v *fsm.View, day population.Date) (*Map, error) {
-	l, err := readLand(v)
+func MapOn(h *hub.Hub, v *fsm.View, day population.Date) (*Map, error) {
+	l, err := readUnitHistory(v)
 	if err != nil {
 		return nil, err
 	}
-	m := &Map{Day: day.Last(), Province: l.province(), Communes: []Commune{}, shares: make(map[journal.Station]Share)}
+	m := &Map{Day: day.Last(), Province: l.province(), Communes: []Commune{}, shares: make(map[journal.Station]Assignment)}
 	sum := sha256.New()
 	for _, s := range l.stations {
-		if m.shares[s.Station], err = l.shareOf(h, v, s, m.Day); err != nil {
+		if m.shares[s.Station], err = l.assignmentOf(h, v, s, m.Day); err != nil {
 			return nil, err
 		}
 		fmt.Fprintln(sum, s.Station, m.shares[s.Station].Stamp)
@@ -104,14 +104,14 @@ func On(h *hub.Hub, v *fsm.View, day population.Date) (*Map, error) {
 }
 
 // unitHistory holds the hub's data on administrative units for all dates.
-type land struct {
+type unitHistory struct {
 	table    map[string][]fsm.UnitRow // by code, oldest first
 	changes  []Change
 	stations []fsm.StationRow
 	follows  []hub.Succession
 }
 
-func readLand(v *fsm.View) (l land, err error) {
+func readUnitHistory(v *fsm.View) (l unitHistory, err error) {
 	l.table = make(map[string][]fsm.UnitRow)
 	follows, unread := hub.Successions.Get(v, hub.SuccessionsKey)
 	l.follows = follows.Value
@@ -126,7 +126,7 @@ func readLand(v *fsm.View) (l land, err error) {
 	return l, err
 }
 
-func (l land) province() (p Province) {
+func (l unitHistory) province() (p Province) {
 	votes := make(map[string]int)
 	for _, s := range l.stations {
 		if rows := l.table[s.Unit]; len(rows) > 0 {
@@ -146,7 +146,7 @@ func (l land) province() (p Province) {
 
 // unitsOn returns the communes on a day: the imported unit list, with later changes reverted
 // and earlier ones applied.
-func (l land) unitsOn(day population.Date, province string) map[string]Unit {
+func (l unitHistory) unitsOn(day population.Date, province string) map[string]Unit {
 	units, since, iso := make(map[string]Unit), make(map[string]string), day.String()
 	for code, rows := range l.table {
 		for _, r := range rows {
@@ -180,7 +180,7 @@ func (l land) unitsOn(day population.Date, province string) map[string]Unit {
 }
 
 // nameOf returns the best available name for a commune that has households but is missing from unitsOn.
-func (l land) nameOf(code string, s fsm.StationRow) Unit {
+func (l unitHistory) nameOf(code string, s fsm.StationRow) Unit {
 	if rows := l.table[code]; len(rows) > 0 {
 		return Unit{code, rows[0].Kind, rows[0].Name}
 	}

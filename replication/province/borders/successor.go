@@ -10,7 +10,7 @@ import (
 )
 
 // withPredecessors returns s and all stations that it replaced.
-func (l land) lineOf(s journal.Station) []journal.Station {
+func (l unitHistory) withPredecessors(s journal.Station) []journal.Station {
 	line := []journal.Station{s}
 	for i := 0; i < len(line); i++ {
 		for _, f := range l.follows {
@@ -24,7 +24,7 @@ func (l land) lineOf(s journal.Station) []journal.Station {
 
 // translateList converts the ids in c's list to those of a successor station's register,
 // matching areas and households by number.
-func (c *Change) carryTo(v *fsm.View, book *register.View) error {
+func (c *Change) translateList(v *fsm.View, book *register.View) error {
 	if c.Station == book.Station() {
 		return nil
 	}

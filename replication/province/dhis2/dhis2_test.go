@@ -83,12 +83,12 @@ func TestThePublishedExample(t *testing.T) {
 
 // fakeServer responds as the DHIS2 developer guide describes. It accepts the units whose codes
 // start with XA.
-type standIn struct {
+type fakeServer struct {
 	t     *testing.T
 	saved sync.Map
 }
 
-func (s *standIn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (s *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if _, password, _ := r.BasicAuth(); password != "mật:khẩu" && r.Header.Get("Authorization") != "ApiToken d2p_invented" {
 		w.WriteHeader(http.StatusUnauthorized)
 		return
@@ -117,7 +117,7 @@ func (s *standIn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // fill downloads the table, fills it in and imports it; second is the code of the second commune.
-func fill(t *testing.T, o agency.Office, format, second string) Mapping {
+func fill(t *testing.T, o agency.Service, format, second string) Mapping {
 	m, err := Table(o)
 	must(t, err)
 	m[0].ID = "code"
@@ -137,7 +137,7 @@ func fill(t *testing.T, o agency.Office, format, second string) Mapping {
 
 func TestPush(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 4, Persons: 200, Months: 5, Signed: 1})
-	o, there := agency.Office{Hub: w.Hub, Now: w.Now}, &standIn{t: t}
+	o, there := agency.Service{Hub: w.Hub, Now: w.Now}, &fakeServer{t: t}
 	server := httptest.NewServer(there)
 	defer server.Close()
 	to := Server{server.URL + "/dhis/api/", "d2p_invented"}
@@ -182,7 +182,7 @@ func TestAddresses(t *testing.T) {
 	}
 }
 
-func TestAnswers(t *testing.T) {
+func TestReadOutcome(t *testing.T) {
 	for _, c := range []struct {
 		status          int
 		body            string
@@ -207,7 +207,7 @@ const head = "kind,key,name,dhis2_id,category_option_combo\nunit,4,,Commune0001,
 var offered = blank([]borders.Commune{{Unit: borders.Unit{Code: "00004"}}, {Unit: borders.Unit{Code: "00008"}}},
 	[]report.Layout{{ID: "L", Rows: []report.LayoutRow{{Code: "1"}, {Code: "2"}}}})
 
-func TestWrongLinesAreNamed(t *testing.T) {
+func TestMappingErrorsIncludeLineNumber(t *testing.T) {
 	for line, want := range map[string]string{
 		"unit,9,,Commune0002,":  "there is no",
 		"unit,4,,Commune0002,":  "00004 is a duplicate",
@@ -232,7 +232,7 @@ func FuzzMapping(f *testing.F) {
 	})
 }
 
-func FuzzAnswer(f *testing.F) {
+func FuzzReadOutcome(f *testing.F) {
 	f.Add(409, `{"response":{"status":"WARNING","conflicts":[{"object":"a\n"}]}}`)
 	f.Fuzz(func(t *testing.T, status int, body string) {
 		if o, _ := readOutcome(status, strings.NewReader(body)); o.Refused != (len(o.Conflicts) > 0) || strings.ContainsAny(fmt.Sprint(o.Conflicts), "\n\x1b") {

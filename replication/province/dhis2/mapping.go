@@ -108,7 +108,7 @@ func parse(file []byte, offered Mapping) (Mapping, error) {
 	for row := range t.Sheets[0].Rows() {
 		c := make([]string, len(heads))
 		for i := range min(len(c), len(row.Cells)) {
-			c[i] = strings.TrimSpace(tablewriter.Plain(row.Cells[i].Text))
+			c[i] = strings.TrimSpace(tablewriter.UnescapeFormula(row.Cells[i].Text))
 		}
 		if !headed {
 			headed = slices.Equal(c, heads)

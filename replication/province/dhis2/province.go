@@ -20,18 +20,18 @@ import (
 )
 
 const (
-	mappings  docstore.Shelf[Mapping] = "dhis2"
-	addresses docstore.Shelf[string]  = "dhis2-address"
-	only                              = "province" // document key in both collections
+	mappings    docstore.Collection[Mapping] = "dhis2"
+	addresses   docstore.Collection[string]  = "dhis2-address"
+	provinceKey                              = "province" // document key in both collections
 )
 
 // Table returns the mapping for a user to edit: a line for each commune that exists today or
 // existed a year ago and for each report row, with any stored ids.
-func Table(o agency.Office) (all Mapping, err error) {
+func Table(o agency.Service) (all Mapping, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
-		kept, err1 := mappings.Get(v, only)
-		now, err2 := borders.On(o.Hub, v, o.Today())
-		then, err3 := borders.On(o.Hub, v, o.Today().AddDays(-366))
+		kept, err1 := mappings.Get(v, provinceKey)
+		now, err2 := borders.MapOn(o.Hub, v, o.Today())
+		then, err3 := borders.MapOn(o.Hub, v, o.Today().AddDays(-366))
 		forms, err4 := layouts(o.Hub, v)
 		if err := cmp.Or(err1, err2, err3, err4); err != nil {
 			return err
@@ -73,8 +73,8 @@ func layouts(h *hub.Hub, v *fsm.View) (list []report.Layout, err error) {
 	all, err1 := report.Layouts()
 	books, err2 := hub.Books(v)
 	for _, s := range books {
-		known, err := hub.Keep(h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
-			known, _ := report.Known(book) // skip unreadable layouts
+		known, err := hub.Cached(h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
+			known, _ := report.AllLayouts(book) // skip unreadable layouts
 			return known, nil
 		})
 		if err != nil {
@@ -92,7 +92,7 @@ func layouts(h *hub.Hub, v *fsm.View) (list []report.Layout, err error) {
 }
 
 // Import replaces the stored mapping with a filled-in [Table]. Any invalid line rejects the whole file.
-func Import(ctx context.Context, o agency.Office, by string, file []byte) (Mapping, error) {
+func Import(ctx context.Context, o agency.Service, by string, file []byte) (Mapping, error) {
 	offered, err := Table(o)
 	if err != nil {
 		return nil, err
@@ -104,14 +104,14 @@ func Import(ctx context.Context, o agency.Office, by string, file []byte) (Mappi
 	if units, rows := m.Filled(); units+rows == 0 {
 		return nil, i18n.Errorf("Cột dhis2_id còn trống. Hãy điền, lưu tệp rồi nạp lại.", "the column dhis2_id is empty: fill it in, save the file and import it again")
 	}
-	return m, docstore.Write(ctx, o.Hub, mappings.Set(only, m), staff.Entry{At: o.Now(), Who: by, What: "dhis2.mapping"}.Edit())
+	return m, docstore.Write(ctx, o.Hub, mappings.Set(provinceKey, m), staff.Entry{At: o.Now(), Who: by, What: "dhis2.mapping"}.Edit())
 }
 
 // BuildExport returns the data value set for a month, quarter or year; "" means last month. If
 // the set is empty, it returns an error together with the Export, which lists the omissions.
-func Make(ctx context.Context, o agency.Office, period string) (Export, error) {
+func BuildExport(ctx context.Context, o agency.Service, period string) (Export, error) {
 	m, err1 := o.Months(period)
-	kept, err2 := mappings.Read(o.Hub, only)
+	kept, err2 := mappings.Read(o.Hub, provinceKey)
 	if err := cmp.Or(err1, err2); err != nil {
 		return Export{}, err
 	}
@@ -119,7 +119,7 @@ func Make(ctx context.Context, o agency.Office, period string) (Export, error) {
 	if m.Form() == "" {
 		return Export{}, noForm
 	}
-	sum, err := submissions.Form(ctx, o.Hub, submissions.Ask{Form: m.Form(), Months: m})
+	sum, err := submissions.Aggregate(ctx, o.Hub, submissions.Query{Form: m.Form(), Months: m})
 	if errors.Is(err, report.ErrLayout) {
 		err = noForm
 	}
@@ -136,18 +136,18 @@ func Make(ctx context.Context, o agency.Office, period string) (Export, error) {
 
 // Address returns the address of the DHIS2 server that last responded, or "".
 func Address(h docstore.Hub) (string, error) {
-	d, err := addresses.Read(h, only)
+	d, err := addresses.Read(h, provinceKey)
 	return d.Value, err
 }
 
 // Push writes an audit log entry and then sends the result of BuildExport to s. An empty
 // s.Address means the previous one. Push is idempotent. Values that DHIS2 rejects are reported
 // in the Outcome, not as an error.
-func Push(ctx context.Context, o agency.Office, by, period string, s Server, dryRun bool) (Export, error) {
+func Push(ctx context.Context, o agency.Service, by, period string, s Server, dryRun bool) (Export, error) {
 	before, err1 := Address(o.Hub)
 	s.Address = cmp.Or(s.Address, before)
 	to, err2 := s.endpoint()
-	e, err3 := Make(ctx, o, period)
+	e, err3 := BuildExport(ctx, o, period)
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return e, err
 	}
@@ -163,7 +163,7 @@ func Push(ctx context.Context, o agency.Office, by, period string, s Server, dry
 		return e, err
 	}
 	if e.Outcome = &outcome; s.Address != before {
-		_ = docstore.Write(ctx, o.Hub, addresses.Set(only, s.Address)) // on failure the user re-enters the address
+		_ = docstore.Write(ctx, o.Hub, addresses.Set(provinceKey, s.Address)) // on failure the user re-enters the address
 	}
 	return e, nil
 }

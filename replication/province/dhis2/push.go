@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	patience     = 2 * time.Minute
-	maxAnswer    = 8 << 20
-	maxConflicts = 50 // reported in an Outcome
+	requestTimeout = 2 * time.Minute
+	maxResponse    = 8 << 20
+	maxConflicts   = 50 // reported in an Outcome
 )
 
 // Server holds the address and credentials of a DHIS2 instance.
@@ -82,10 +82,10 @@ func (s Server) post(ctx context.Context, body []byte, dryRun bool) (Outcome, er
 	if user, password, ok := strings.Cut(s.Secret, ":"); ok {
 		req.SetBasicAuth(user, password)
 	}
-	client := http.Client{Timeout: patience, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	client := http.Client{Timeout: requestTimeout, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	resp, err := client.Do(req)
 	if err != nil {
-		return Outcome{}, Unreachable{i18n.Errorf("DHIS2 không trả lời. Hãy xem lại địa chỉ và mạng rồi gửi lại; gửi hai lần không sao. (%v)",
+		return Outcome{}, UnreachableError{i18n.Errorf("DHIS2 không trả lời. Hãy xem lại địa chỉ và mạng rồi gửi lại; gửi hai lần không sao. (%v)",
 			"DHIS2 does not answer; check the address and the connection, then retry, which is safe: %v", err)}
 	}
 	defer resp.Body.Close()
@@ -95,10 +95,10 @@ func (s Server) post(ctx context.Context, body []byte, dryRun bool) (Outcome, er
 }
 
 // UnreachableError means that the DHIS2 server did not respond.
-type Unreachable struct{ Err *i18n.Error }
+type UnreachableError struct{ Err *i18n.Error }
 
-func (u Unreachable) Error() string { return u.Err.Error() }
-func (u Unreachable) Unwrap() error { return u.Err }
+func (u UnreachableError) Error() string { return u.Err.Error() }
+func (u UnreachableError) Unwrap() error { return u.Err }
 
 // summary is an ImportSummary. Since version 2.38 it comes as the Response of a message.
 type summary struct {
@@ -114,7 +114,7 @@ func readOutcome(status int, body io.Reader) (Outcome, error) {
 			"DHIS2 does not accept this token or password (HTTP %d): ask its administrator", status)
 	}
 	var s summary
-	err := json.NewDecoder(io.LimitReader(body, maxAnswer)).Decode(&s)
+	err := json.NewDecoder(io.LimitReader(body, maxResponse)).Decode(&s)
 	if s.Response != nil {
 		s = *s.Response
 	}
@@ -127,16 +127,16 @@ func readOutcome(status int, body io.Reader) (Outcome, error) {
 		o.Imported, o.Updated, o.Ignored, o.Deleted = c.Imported, c.Updated, c.Ignored, c.Deleted
 	}
 	for _, c := range s.Conflicts[:min(len(s.Conflicts), maxConflicts)] {
-		o.Conflicts = append(o.Conflicts, plain(c.Object+": "+c.Value))
+		o.Conflicts = append(o.Conflicts, sanitize(c.Object+": "+c.Value))
 	}
 	if o.Refused && len(o.Conflicts) == 0 {
-		o.Conflicts = []string{plain(s.Status + ": " + s.Message + s.Description)}
+		o.Conflicts = []string{sanitize(s.Status + ": " + s.Message + s.Description)}
 	}
 	return o, nil
 }
 
 // sanitize removes control characters from a server's message and truncates it.
-func plain(s string) string {
+func sanitize(s string) string {
 	r := []rune(strings.Join(strings.FieldsFunc(s, unicode.IsControl), " "))
 	return string(r[:min(len(r), 300)])
 }

@@ -59,13 +59,13 @@ func (m Mapping) export(period report.Months, sum *submissions.Sum) Export {
 		case !c.Complete || c.Report == nil:
 			e.Open = append(e.Open, c.Title())
 		default:
-			e.take(unit, c.Report, rows)
+			e.addCommune(unit, c.Report, rows)
 		}
 	}
 	return e
 }
 
-func (e *Export) take(unit string, r *report.Report, rows map[string]Line) {
+func (e *Export) addCommune(unit string, r *report.Report, rows map[string]Line) {
 	period := strings.ReplaceAll(e.Period, "-", "") // 202603, 2026Q1, 2026
 	for _, row := range r.Rows {
 		if l, ok := rows[row.Code]; ok && !row.Blank {

@@ -30,7 +30,7 @@ import (
 // borders of day. The result is shared and must not be modified.
 func Province(ctx context.Context, h *hub.Hub, today, day population.Date) (r *indicator.Region, err error) {
 	err = h.View(func(v *fsm.View) error {
-		land, err := borders.On(h, v, day)
+		land, err := borders.MapOn(h, v, day)
 		if err == nil {
 			r, err = regionOf(ctx, h, v, land, today)
 		}
@@ -40,7 +40,7 @@ func Province(ctx context.Context, h *hub.Hub, today, day population.Date) (r *i
 }
 
 // Snapshot holds the province's totals together with its map outlines and reporting coverage.
-type Land struct {
+type Snapshot struct {
 	*indicator.Region
 	Shapes []geo.Shape
 	// Cover returns the reporting coverage of m for one commune, or for all if code is "".
@@ -49,14 +49,14 @@ type Land struct {
 
 // Read calls fn with a consistent snapshot of the province, within the borders of day, or of
 // today if day is zero.
-func Read(ctx context.Context, h *hub.Hub, today, day population.Date, fn func(Land) error) error {
+func Read(ctx context.Context, h *hub.Hub, today, day population.Date, fn func(Snapshot) error) error {
 	return h.View(func(v *fsm.View) error {
-		communes, err := borders.On(h, v, cmp.Or(day, today))
+		communes, err := borders.MapOn(h, v, cmp.Or(day, today))
 		if err != nil {
 			return err
 		}
-		land := Land{Cover: func(m report.Months, code string) (report.Cover, error) {
-			return submissions.Complete(h, v, communes, m, strings.Fields(code)...)
+		land := Snapshot{Cover: func(m report.Months, code string) (report.Cover, error) {
+			return submissions.Coverage(h, v, communes, m, strings.Fields(code)...)
 		}}
 		if land.Region, err = regionOf(ctx, h, v, communes, today); err != nil {
 			return err
@@ -99,18 +99,18 @@ var counting sync.Mutex
 
 // seriesOf returns a register's monthly totals by commune code. A register within a single
 // commune has the one key "".
-func seriesOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, share borders.Share, last population.Period) (map[string]indicator.Series, error) {
+func seriesOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, share borders.Assignment, last population.Period) (map[string]indicator.Series, error) {
 	type key struct {
 		last    population.Period
 		borders string
 	}
-	k, division := key{last: last}, report.Division{}
+	k, division := key{last: last}, report.Partition{}
 	if share.Commune == "" {
-		k.borders, division = share.Stamp, report.Division{Household: share.Household, Main: share.Main}
+		k.borders, division = share.Stamp, report.Partition{Household: share.Household, Main: share.Main}
 	}
 	counting.Lock()
 	defer counting.Unlock()
-	return hub.Keep(h, v, s, k, func(book *register.View) (map[string]indicator.Series, error) {
+	return hub.Cached(h, v, s, k, func(book *register.View) (map[string]indicator.Series, error) {
 		return report.Series(book, last, division)
 	})
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // TestForecastBacktest forecasts the tenth year of a synthetic province from its first five.
-func TestFiveYearsHeldBack(t *testing.T) {
+func TestForecastBacktest(t *testing.T) {
 	o := synthetic.ProvinceOptions{Seed: 1, Communes: 3, Persons: 700, Months: 120, Signed: -1, Punctual: true, Clean: true}
 	if os.Getenv("TRAMXA_LONG") != "" {
 		o.Communes, o.Persons = 12, 4000
@@ -31,7 +31,7 @@ func TestFiveYearsHeldBack(t *testing.T) {
 		for level, places := range map[string][]indicator.Place{"province": {land.Place}, "communes": land.Parts} {
 			var ours, naive, all float64
 			for _, p := range places {
-				trial, ok := forecast.HoldBack(land.Region, p, w.Last)
+				trial, ok := forecast.Backtest(land.Region, p, w.Last)
 				if !ok || trial.Naive.End != w.Last-60 {
 					t.Fatalf("%s: the trial begins in %s", p.Name, trial.Naive.End)
 				}

@@ -16,9 +16,9 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-func landOf(t *testing.T, w *provincetest.World, day population.Date) (land figures.Land) {
+func landOf(t *testing.T, w *provincetest.Fixture, day population.Date) (land figures.Snapshot) {
 	t.Helper()
-	if err := figures.Read(t.Context(), w.Hub, w.Today, day, func(l figures.Land) error { land = l; return nil }); err != nil {
+	if err := figures.Read(t.Context(), w.Hub, w.Today, day, func(l figures.Snapshot) error { land = l; return nil }); err != nil {
 		t.Fatal(err)
 	}
 	return land
@@ -26,16 +26,16 @@ func landOf(t *testing.T, w *provincetest.World, day population.Date) (land figu
 
 func TestSeriesAndMapsInOldAndNewBorders(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 4, Persons: 400, Months: 8, Signed: -1})
-	if _, err := figures.ImportOutlines(t.Context(), w.Hub, bytes.NewReader(geo.Invent([]string{"99001", "99002", "99003", "99004"})), w.First.Last()); err != nil {
+	if _, err := figures.ImportOutlines(t.Context(), w.Hub, bytes.NewReader(geo.SyntheticMap([]string{"99001", "99002", "99003", "99004"})), w.First.Last()); err != nil {
 		t.Fatal(err)
 	}
 	was := landOf(t, w, w.Today)
-	for _, o := range []borders.Order{
+	for _, o := range []borders.Request{
 		{Kind: borders.Merge, From: []string{"99001", "99002"}, To: "99001"},
 		{Kind: borders.Split, From: []string{"99003"}, To: "99050 Xã Mới", List: "1-1\n1-2\n1-3\n1-4"},
 	} {
 		o.Day = w.Last.First().String()
-		if _, err := borders.Enter(t.Context(), w.Hub, o); err != nil {
+		if _, err := borders.Apply(t.Context(), w.Hub, o); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -47,7 +47,7 @@ func TestSeriesAndMapsInOldAndNewBorders(t *testing.T) {
 		t.Errorf("%d old outlines, %d that still hold, %d communes; want 4, 1, 4", len(old.Shapes), len(now.Shapes), len(now.Parts))
 	}
 	for _, p := range now.Parts {
-		form, err := submissions.Form(t.Context(), w.Hub, submissions.Ask{Months: report.Months{From: w.First, To: w.Last}, Communes: []string{p.Code}, Borders: w.Today})
+		form, err := submissions.Aggregate(t.Context(), w.Hub, submissions.Query{Months: report.Months{From: w.First, To: w.Last}, Communes: []string{p.Code}, Borders: w.Today})
 		if err != nil {
 			t.Fatal(err)
 		}

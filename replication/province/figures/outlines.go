@@ -15,21 +15,21 @@ import (
 )
 
 // outlines stores maps, each keyed by a date on which its borders were valid.
-const outlines docstore.Shelf[[]geo.Shape] = "outlines"
+const outlines docstore.Collection[[]geo.Shape] = "outlines"
 
 // ImportResult is the result of ImportOutlines.
-type Imported struct {
+type ImportResult struct {
 	Outlines int      `json:"outlines"`
 	Missing  []string `json:"missing"` // names of the communes without an outline
 }
 
 // ImportOutlines stores a map of the borders on a day, replacing other maps of the same
 // borders. An invalid file returns an error from package geo.
-func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day population.Date) (Imported, error) {
+func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day population.Date) (ImportResult, error) {
 	var land *borders.Map
 	var edits []docstore.Edit
 	err := h.View(func(v *fsm.View) (err error) {
-		if land, err = borders.On(h, v, day); err != nil {
+		if land, err = borders.MapOn(h, v, day); err != nil {
 			return err
 		}
 		maps, err := mapsFor(v, day)
@@ -41,7 +41,7 @@ func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day populat
 		return err
 	})
 	if err != nil {
-		return Imported{}, err
+		return ImportResult{}, err
 	}
 	var codes []string
 	for _, c := range land.Communes {
@@ -49,9 +49,9 @@ func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day populat
 	}
 	shapes, err := geo.Read(file, codes)
 	if err != nil {
-		return Imported{}, err
+		return ImportResult{}, err
 	}
-	done := Imported{Outlines: len(shapes), Missing: []string{}}
+	done := ImportResult{Outlines: len(shapes), Missing: []string{}}
 	for _, c := range land.Communes {
 		if !slices.ContainsFunc(shapes, func(s geo.Shape) bool { return s.Code == c.Code }) {
 			done.Missing = append(done.Missing, c.Title())
@@ -61,19 +61,19 @@ func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day populat
 }
 
 // storedMap is a map with the codes of the communes whose borders differ on the requested day.
-type keptMap struct {
+type storedMap struct {
 	docstore.Doc[[]geo.Shape]
 	changed []string
 }
 
-func mapsFor(v *fsm.View, day population.Date) (maps []keptMap, err error) {
+func mapsFor(v *fsm.View, day population.Date) (maps []storedMap, err error) {
 	changes, err := borders.Changes(v)
 	if err != nil {
 		return nil, err
 	}
 	docs, err := outlines.List(v, docstore.Range{Backward: true})
 	for _, d := range docs {
-		m := keptMap{Doc: d}
+		m := storedMap{Doc: d}
 		for _, c := range changes {
 			if on := c.Day.String(); c.Kind == borders.Rename || (on <= d.Key) == (on <= day.String()) {
 				continue
@@ -94,6 +94,6 @@ func outlinesOn(v *fsm.View, day population.Date) ([]geo.Shape, error) {
 	if err != nil || len(maps) == 0 {
 		return nil, err
 	}
-	best := slices.MinFunc(maps, func(a, b keptMap) int { return cmp.Compare(len(a.changed), len(b.changed)) })
+	best := slices.MinFunc(maps, func(a, b storedMap) int { return cmp.Compare(len(a.changed), len(b.changed)) })
 	return slices.DeleteFunc(best.Value, func(s geo.Shape) bool { return slices.Contains(best.changed, s.Code) }), nil
 }

@@ -76,8 +76,8 @@ type Sample struct {
 // A Snapshot is the hub as one node sees it.
 type Snapshot struct {
 	Time        time.Time
-	Servers     servers.All
-	Stations    []stations.Standing
+	Servers     servers.List
+	Stations    []stations.Status
 	FeedFailing bool
 	ACMEFailing bool
 	Unreadable  bool // reading the replicated state failed, so the three fields above are unknown
@@ -162,7 +162,7 @@ func (all *samples) addNode(v servers.Server, now time.Time) {
 	all.add(faults, float64(len(m.Problems)), v.ID)
 	all.add(diskFree, float64(m.Free), v.ID)
 	all.add(diskRatio, float64(m.Free)/float64(max(m.Reserve, 1)), v.ID).detail = fmt.Sprintf("Còn trống %d MB; dưới %d MB thì máy ngừng ghi.", m.Free>>20, m.Reserve>>20)
-	for _, c := range m.Copies {
+	for _, c := range m.Backups {
 		all.add(backupError, number(c.Failed), v.ID, c.Place)
 		if !c.Made.IsZero() {
 			all.add(backupAge, now.Sub(c.Made).Seconds(), v.ID, c.Place).detail = "Bản mới nhất là ngày " + day(c.Made) + "."
@@ -186,7 +186,7 @@ func (all *samples) addCluster(s Snapshot) {
 		if v.Machine == nil {
 			complete = false
 		} else {
-			folders += len(v.Machine.Copies)
+			folders += len(v.Machine.Backups)
 		}
 	}
 	if folders > 0 || complete {
@@ -194,7 +194,7 @@ func (all *samples) addCluster(s Snapshot) {
 	}
 	all.add(acmeFailing, number(s.ACMEFailing))
 	all.add(feedFailing, number(s.FeedFailing))
-	counts := map[stations.State]int{stations.Works: 0, stations.Silent: 0, stations.Never: 0}
+	counts := map[stations.State]int{stations.Healthy: 0, stations.Silent: 0, stations.NeverSeen: 0}
 	for _, st := range s.Stations {
 		counts[st.State]++
 		if st.State != stations.Closed && st.State != stations.Succeeded && !st.LastContact.IsZero() {

@@ -126,7 +126,7 @@ func (m *Monitor) failing() map[string]bool {
 
 // senders returns the reachable nodes that know a receiver, the longest running first.
 // In that order a node that returns does not compete with the current sender.
-func senders(all servers.All, peers map[string]ledger, id string) servers.All {
+func senders(all servers.List, peers map[string]ledger, id string) servers.List {
 	all = slices.DeleteFunc(slices.Clone(all), func(v servers.Server) bool { return !v.Here && peers[v.ID][id] == nil })
 	slices.SortFunc(all, func(a, b servers.Server) int { return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.ID, b.ID)) })
 	return all
@@ -134,7 +134,7 @@ func senders(all servers.All, peers map[string]ledger, id string) servers.All {
 
 // deliver sends what is due, if it is this node's turn. Each failure passes the turn on.
 // A node that is not a member sends nothing.
-func (m *Monitor) deliver(ctx context.Context, to Receiver, senders servers.All, now time.Time) {
+func (m *Monitor) deliver(ctx context.Context, to Receiver, senders servers.List, now time.Time) {
 	m.mu.Lock()
 	r := m.ledger[to.ID]
 	last := r.Attempt

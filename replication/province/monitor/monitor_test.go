@@ -56,7 +56,7 @@ func newCluster(t *testing.T, h *hub.Hub) *cluster {
 		t.Fatal(err)
 	}
 	for _, id := range []string{"n1", "n2", "n3"} {
-		n := &node{id: id, machine: servers.Machine{Free: 10 << 30, Reserve: 1 << 30, Copies: []servers.Copy{{Place: "/mnt/b", Made: c.state.Time}}}}
+		n := &node{id: id, machine: servers.Machine{Free: 10 << 30, Reserve: 1 << 30, Backups: []servers.Backup{{Place: "/mnt/b", Made: c.state.Time}}}}
 		c.nodes = append(c.nodes, n)
 		c.start(n)
 	}
@@ -163,7 +163,7 @@ func TestAlerts(t *testing.T) {
 		c.expect(time.Second, "n1 resolved TramxaNoQuorum", "n1 resolved TramxaServerDown n3")
 	})
 	run("restarts neither repeat nor resolve", func(t *testing.T, c *cluster, n1, n2, n3 *node) {
-		n1.machine.Copies[0].Failed = true
+		n1.machine.Backups[0].Failed = true
 		c.expect(5*time.Minute, "n1 firing TramxaBackupFailing n1")
 		n1.monitor = nil
 		c.expect(time.Minute)
@@ -171,14 +171,14 @@ func TestAlerts(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.start(n1)
-		n1.machine.Starting, n1.machine.Copies[0].Failed = true, false
+		n1.machine.Starting, n1.machine.Backups[0].Failed = true, false
 		c.expect(time.Minute)
-		n1.machine.Starting, n1.machine.Copies[0].Failed = false, true
+		n1.machine.Starting, n1.machine.Backups[0].Failed = false, true
 		for _, n := range []*node{n1, n2, n3} {
 			c.start(n)
 		}
 		c.expect(time.Hour)
-		n1.machine.Copies[0].Failed = false
+		n1.machine.Backups[0].Failed = false
 		c.expect(time.Second, "n1 resolved TramxaBackupFailing n1")
 	})
 	run("another node retries", func(t *testing.T, c *cluster, _, _, n3 *node) {
@@ -200,19 +200,19 @@ func TestAlerts(t *testing.T) {
 		c.expect(time.Minute, "n3 firing TramxaFeedFailing", "n3 firing TramxaAlertDeliveryFailing", "n1 resolved TramxaAlertDeliveryFailing")
 	})
 	run("backups, certificates and stations", func(t *testing.T, c *cluster, n1, n2, _ *node) {
-		station := func(n uint32, state stations.State, days int) (s stations.Standing) {
+		station := func(n uint32, state stations.State, days int) (s stations.Status) {
 			s.Station, s.State, s.LastContact = journal.Station(n), state, c.state.Time.AddDate(0, 0, -days)
 			return s
 		}
-		c.state.Stations = []stations.Standing{station(1, stations.Works, 6), station(2, stations.Quarantined, 8), station(3, stations.Closed, 90)}
-		n1.machine.Copies[0].Made = c.state.Time.Add(-51 * time.Hour)
+		c.state.Stations = []stations.Status{station(1, stations.Healthy, 6), station(2, stations.Quarantined, 8), station(3, stations.Closed, 90)}
+		n1.machine.Backups[0].Made = c.state.Time.Add(-51 * time.Hour)
 		n2.machine.Certificates = []servers.Certificate{{Kind: "phones", Bad: true}}
 		c.state.ACMEFailing = true
 		c.expect(30*time.Minute, "n1 firing TramxaBackupOld n1", "n1 firing TramxaCertificate n2", "n1 firing TramxaCertificateRenewalFailing",
 			"n1 firing TramxaStationSilent 2")
 		c.state.Stations, c.state.Unreadable = nil, true
 		c.expect(time.Minute)
-		c.state.Stations, c.state.Unreadable = []stations.Standing{station(2, stations.Closed, 8)}, false
+		c.state.Stations, c.state.Unreadable = []stations.Status{station(2, stations.Closed, 8)}, false
 		c.expect(time.Second, "n1 resolved TramxaStationSilent 2")
 	})
 }

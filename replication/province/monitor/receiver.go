@@ -27,7 +27,7 @@ type Receiver struct {
 }
 
 // receivers is keyed by channel. Every node can read it without a quorum.
-const receivers docstore.Shelf[Receiver] = "alert-receivers"
+const receivers docstore.Collection[Receiver] = "alert-receivers"
 
 // Channel returns EmailChannel or WebhookChannel.
 func (r Receiver) Channel() string {

@@ -32,7 +32,7 @@ func (d day) apart(o day) int { return int(max(d, o) - min(d, o)) }
 // line is the in-memory summary of a person: 24 bytes and no name.
 type line struct {
 	id      population.ID
-	keys    [3]uint32 // match.Prints.Narrow
+	keys    [3]uint32 // match.Fingerprints.Narrow
 	until   day       // day on which the person left the register; 0 if removed as an error
 	entered int8      // first registrations and added corrections, minus removals
 	marks   uint8
@@ -49,7 +49,7 @@ type leg struct {
 	id     population.ID
 	seq    uint64
 	place  unique.Handle[place]
-	keys   [2]uint32 // match.Prints.Wide
+	keys   [2]uint32 // match.Fingerprints.Wide
 	day    day
 	period population.Period
 	out    bool
@@ -159,7 +159,7 @@ func (b *book) add(r *register.View, p *population.Person) {
 	if p == nil || !p.Exists() {
 		return
 	}
-	prints := match.PrintsOf(match.Of(p, 0))
+	prints := match.FingerprintsOf(match.NewPerson(p, 0))
 	l := line{id: p.ID, keys: prints.Narrow}
 	move := func(g leg) {
 		e, _ := r.Entry(g.seq)
@@ -180,7 +180,7 @@ func (b *book) add(r *register.View, p *population.Person) {
 			l.until = stillHere
 		case population.CauseDeath:
 			l.marks |= died
-		case population.CauseDouble, population.CauseOut, population.CauseSame:
+		case population.CauseDuplicate, population.CauseOut, population.CauseSame:
 			l.entered, l.until = l.entered-1, 0
 		case population.CauseDeparture:
 			move(leg{seq: s.ToSeq, day: dayOf(s.To), period: s.ToPer, out: true, over: i+1 < len(p.Stays) || p.Dead || p.Same != 0})

@@ -53,7 +53,7 @@ func Handovers(h *hub.Hub) ([]Handover, error) {
 					slips[e.ID] = append(slips[e.ID], &Handover{Slip: e.ID, From: s.Station, Given: e.Date, Persons: len(e.Persons),
 						digest: e.Digest, unit: uint32(unit), departure: fmt.Sprint(s.Station, e.Household, e.Persons, e.Date), seq: l.Seq})
 				case population.HandoverTaken:
-					if e.Handover.Mint() != handover.ByHub {
+					if e.Handover.Mint() != handover.HubMint {
 						arrivals = append(arrivals, acceptance{s.Station, e})
 					}
 				}

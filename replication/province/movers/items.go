@@ -15,27 +15,27 @@ import (
 )
 
 // itemCases holds the cases that form one item in a station's list.
-type matter struct {
+type itemCases struct {
 	kind        unmatched.Kind
-	here, there End
+	here, there Side
 	cases       []*Case
 }
 
 // itemsByStation returns the items for each station, newest first.
-func (r *Result) matters() map[journal.Station][]*matter {
+func (r *Result) itemsByStation() map[journal.Station][]*itemCases {
 	type key struct {
 		station journal.Station
 		number  uint64
 	}
-	all, known := make(map[journal.Station][]*matter), make(map[key]*matter)
-	tell := func(c *Case, kind unmatched.Kind, here, there End) {
+	all, known := make(map[journal.Station][]*itemCases), make(map[key]*itemCases)
+	tell := func(c *Case, kind unmatched.Kind, here, there Side) {
 		for _, s := range r.stations(here) {
 			k := key{s, c.number}
 			if s == there.Station {
 				continue
 			}
 			if known[k] == nil {
-				known[k] = &matter{kind: kind, here: here, there: there}
+				known[k] = &itemCases{kind: kind, here: here, there: there}
 				all[s] = append(all[s], known[k])
 			}
 			if m := known[k]; len(m.cases) < handover.MaxPersons { // the others follow when these have arrived
@@ -43,12 +43,12 @@ func (r *Result) matters() map[journal.Station][]*matter {
 			}
 		}
 	}
-	ends := map[Kind][2]unmatched.Kind{Departure: {unmatched.Left, unmatched.Coming}, Arrival: {unmatched.Claimed, unmatched.Came}, Double: {unmatched.Doubt, unmatched.Doubt}}
+	ends := map[Kind][2]unmatched.Kind{Departure: {unmatched.Left, unmatched.Coming}, Arrival: {unmatched.Claimed, unmatched.Came}, Duplicate: {unmatched.Doubt, unmatched.Doubt}}
 	for _, list := range [][]Case{r.Waiting, r.Doubts} {
 		for i := range list {
 			c := &list[i]
 			tell(c, ends[c.Kind][0], c.From, c.To)
-			if c.To.Said != unmatched.NotSo { // a commune that denied the arrival must not retain the persons' data
+			if c.To.Said != unmatched.Denied { // a commune that denied the arrival must not retain the persons' data
 				tell(c, ends[c.Kind][1], c.To, c.From)
 			}
 		}
@@ -58,12 +58,12 @@ func (r *Result) matters() map[journal.Station][]*matter {
 
 // message builds a station's complete list. Each kind gets an equal share of the item limit,
 // and answered items are dropped first.
-func (r *Result) letter(regs registers, matters []*matter) (unmatched.Letter, error) {
-	l, count := unmatched.Letter{Pages: make(map[int][]unmatched.Item)}, make(map[unmatched.Kind]int)
+func (r *Result) message(regs registers, matters []*itemCases) (unmatched.Message, error) {
+	l, count := unmatched.Message{Pages: make(map[int][]unmatched.Item)}, make(map[unmatched.Kind]int)
 	for page := range unmatched.Pages {
 		l.Pages[page] = []unmatched.Item{}
 	}
-	slices.SortStableFunc(matters, func(a, b *matter) int { return cmp.Compare(a.here.Said, b.here.Said) })
+	slices.SortStableFunc(matters, func(a, b *itemCases) int { return cmp.Compare(a.here.Said, b.here.Said) })
 	for _, m := range matters {
 		if count[m.kind]++; count[m.kind] > unmatched.MaxItems/len(unmatched.Kinds()) {
 			l.More = true
@@ -82,7 +82,7 @@ func (r *Result) letter(regs registers, matters []*matter) (unmatched.Letter, er
 	return l, regs.err()
 }
 
-func (r *Result) item(regs registers, m *matter) (unmatched.Item, error) {
+func (r *Result) item(regs registers, m *itemCases) (unmatched.Item, error) {
 	c := m.cases[0]
 	unit, _ := strconv.ParseUint(m.there.Commune, 10, 32)
 	it := unmatched.Item{Number: c.number, Kind: m.kind, Unit: uint32(unit), Place: r.Title(m.there.Commune), Date: c.Date, Said: m.there.Said}
@@ -98,7 +98,7 @@ func (r *Result) item(regs registers, m *matter) (unmatched.Item, error) {
 	case unmatched.Came:
 		it.Entry = c.seq
 	default:
-		it.Theirs, it.Reasons = []unmatched.Person{regs.glimpse(m.there.Line)}, c.Reasons
+		it.Theirs, it.Reasons = []unmatched.Person{regs.summary(m.there.PersonRef)}, c.Reasons
 	}
 	if m.here.Person != 0 {
 		it.Ours = []population.ID{m.here.Person}
@@ -112,7 +112,7 @@ func handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item,
 	e, _ := book.Entry(seq)
 	d, _ := e.(population.Departure)
 	it.To, it.Why = d.To, d.Reason
-	if at, given := book.Given(d.Persons); at > seq {
+	if at, given := book.LastHandoverGiven(d.Persons); at > seq {
 		it.Slip, it.Digest = given.ID, given.Digest
 	}
 	var people []*population.Person
@@ -122,12 +122,12 @@ func handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item,
 		}
 	}
 	slip, err := handover.New(handover.Slip{}, people, timeline.NewReader(book).Methods(d.Date))
-	it.Theirs = unmatched.Handed(slip)
+	it.Theirs = unmatched.PersonsFromSlip(slip)
 	return it, err
 }
 
 // summary returns the minimum data needed to identify a person.
-func (r registers) glimpse(x Line) (g unmatched.Person) {
+func (r registers) summary(x PersonRef) (g unmatched.Person) {
 	if x.Station == 0 {
 		return g
 	}
@@ -147,7 +147,7 @@ func (r registers) glimpse(x Line) (g unmatched.Person) {
 
 // NamedCase is a case with the person's details from each side. Identification numbers are
 // truncated to their last digits.
-type Named struct {
+type NamedCase struct {
 	Case
 	AtFrom unmatched.Person `json:"at_from,omitzero"`
 	AtTo   unmatched.Person `json:"at_to,omitzero"`
@@ -155,7 +155,7 @@ type Named struct {
 
 // Identify looks up the persons of the cases. It first passes their ids to record in chunks,
 // for the audit log, and returns no details unless every call succeeds.
-func (l *Ledger) Name(cases []Case, record func(ids string) error) ([]Named, error) {
+func (l *Matcher) Identify(cases []Case, record func(ids string) error) ([]NamedCase, error) {
 	var ids []string
 	for _, c := range cases {
 		ids = append(ids, strings.Fields(c.From.Person.String()+" "+c.To.Person.String())...)
@@ -165,11 +165,11 @@ func (l *Ledger) Name(cases []Case, record func(ids string) error) ([]Named, err
 			return nil, err
 		}
 	}
-	list := make([]Named, len(cases))
+	list := make([]NamedCase, len(cases))
 	return list, l.hub.View(func(v *fsm.View) error {
 		regs := registersOf(v)
 		for i, c := range cases {
-			list[i] = Named{c, regs.glimpse(c.From.Line), regs.glimpse(c.To.Line)}
+			list[i] = NamedCase{c, regs.summary(c.From.PersonRef), regs.summary(c.To.PersonRef)}
 		}
 		return regs.err()
 	})

@@ -21,7 +21,7 @@ import (
 
 // Matcher incrementally matches moves across all registers on a hub node. It is safe for
 // concurrent use.
-type Ledger struct {
+type Matcher struct {
 	hub     *hub.Hub
 	now     func() time.Time
 	result  atomic.Pointer[Result]
@@ -37,12 +37,12 @@ type Ledger struct {
 }
 
 // New returns a Matcher that has not read any register yet.
-func New(h *hub.Hub, now func() time.Time) *Ledger {
-	return &Ledger{hub: h, now: now, books: make(map[journal.Station]*book), pairs: make(map[pair]match.Weight), posted: make(map[journal.Station]posted)}
+func New(h *hub.Hub, now func() time.Time) *Matcher {
+	return &Matcher{hub: h, now: now, books: make(map[journal.Station]*book), pairs: make(map[pair]match.Weight), posted: make(map[journal.Station]posted)}
 }
 
 // Result returns the result of the last pass without blocking, or nil before the first pass ends.
-func (l *Ledger) Result() *Result { return l.result.Load() }
+func (l *Matcher) Result() *Result { return l.result.Load() }
 
 // Between passes, Run pauses for ten times the duration of the last one, within these bounds.
 const (
@@ -52,7 +52,7 @@ const (
 
 // Run updates the result periodically until ctx is canceled. On the leader it also notifies the
 // stations.
-func (l *Ledger) Run(ctx context.Context, log *slog.Logger) {
+func (l *Matcher) Run(ctx context.Context, log *slog.Logger) {
 	var seen uint64
 	var last time.Time
 	for rest := shortestRest; ; {
@@ -69,8 +69,8 @@ func (l *Ledger) Run(ctx context.Context, log *slog.Logger) {
 		seen, last = index, time.Now()
 		_, err := l.Update(ctx)
 		rest = min(max(10*time.Since(last), shortestRest), longestRest)
-		if err == nil && l.hub.Leads() {
-			_, err = l.Post(ctx)
+		if err == nil && l.hub.IsLeader() {
+			_, err = l.NotifyStations(ctx)
 		}
 		if err != nil && ctx.Err() == nil {
 			log.Warn("matching moves failed; will retry", "error", err)
@@ -79,19 +79,19 @@ func (l *Ledger) Run(ctx context.Context, log *slog.Logger) {
 }
 
 // Update processes new records and returns the current result.
-func (l *Ledger) Update(ctx context.Context) (*Result, error) {
+func (l *Matcher) Update(ctx context.Context) (*Result, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	err := l.hub.View(func(v *fsm.View) error { return l.update(ctx, v) })
 	return l.Result(), err
 }
 
-func (l *Ledger) update(ctx context.Context, v *fsm.View) error {
+func (l *Matcher) update(ctx context.Context, v *fsm.View) error {
 	if err := l.readBooks(ctx, v); err != nil {
 		return err
 	}
 	year, month, day := l.now().In(clock.Country).Date()
-	m, err := borders.On(l.hub, v, population.Date{Year: uint16(year), Month: uint8(month), Day: uint8(day)})
+	m, err := borders.MapOn(l.hub, v, population.Date{Year: uint16(year), Month: uint8(month), Day: uint8(day)})
 	if err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func (l *Ledger) update(ctx context.Context, v *fsm.View) error {
 }
 
 // readBooks updates the books of the counted stations. After an error, the register is reread in full.
-func (l *Ledger) readBooks(ctx context.Context, v *fsm.View) error {
+func (l *Matcher) readBooks(ctx context.Context, v *fsm.View) error {
 	rows, err := hub.Books(v)
 	fold, failed := v.Fold()
 	if err = cmp.Or(err, failed); err != nil {
@@ -148,7 +148,7 @@ func (l *Ledger) readBooks(ctx context.Context, v *fsm.View) error {
 	return nil
 }
 
-func (l *Ledger) readBook(ctx context.Context, regs registers, b *book) error {
+func (l *Matcher) readBook(ctx context.Context, regs registers, b *book) error {
 	fresh, changed, err := b.read(ctx, regs.of(b.station))
 	if err != nil {
 		return err
@@ -162,12 +162,12 @@ func (l *Ledger) readBook(ctx context.Context, regs registers, b *book) error {
 	return cmp.Or(l.weigh(ctx, regs, l.candidates(fresh)), regs.err())
 }
 
-func (l *Ledger) drop(s journal.Station) {
+func (l *Matcher) drop(s journal.Station) {
 	l.forget(s, nil)
 	delete(l.books, s)
 	l.settled = false
 }
 
-func (l *Ledger) inOrder() []*book {
+func (l *Matcher) inOrder() []*book {
 	return slices.SortedFunc(maps.Values(l.books), func(a, b *book) int { return cmp.Compare(a.station, b.station) })
 }

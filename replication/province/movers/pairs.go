@@ -13,19 +13,19 @@ import (
 )
 
 // PersonRef identifies a person in a station's register.
-type Line struct {
+type PersonRef struct {
 	Station journal.Station `json:"station,omitempty"`
 	Person  population.ID   `json:"person,omitempty"`
 }
 
-func (l Line) compare(o Line) int {
+func (l PersonRef) compare(o PersonRef) int {
 	return cmp.Or(cmp.Compare(l.Station, o.Station), cmp.Compare(l.Person, o.Person))
 }
 
 // pair is two persons in different registers, the lower station first.
-type pair [2]Line
+type pair [2]PersonRef
 
-func pairOf(a, b Line) pair {
+func pairOf(a, b PersonRef) pair {
 	if a.Station > b.Station {
 		return pair{b, a}
 	}
@@ -58,7 +58,7 @@ func (r registers) err() (err error) {
 
 // maxPerKey bounds the persons compared for one key, so that a placeholder number entered for
 // everybody does not cause quadratic work.
-const crowd = 32
+const maxPerKey = 32
 
 // sieve is a key index with a bitmap filter that rejects most missing keys quickly.
 type sieve struct {
@@ -70,7 +70,7 @@ type sieve struct {
 func newSieve() *sieve { return &sieve{places: make(map[uint32][]int), met: make(map[uint32]int)} }
 
 func (s *sieve) put(key uint32, place int) {
-	if key != 0 && len(s.places[key]) < crowd {
+	if key != 0 && len(s.places[key]) < maxPerKey {
 		s.bits[key>>17] |= 1 << (key & 63)
 		s.places[key] = append(s.places[key], place)
 	}
@@ -83,7 +83,7 @@ const nearDays = 92
 
 // candidates returns the persons in other registers who share a key with those in fresh. It
 // scans all lines, because an index would use too much memory.
-func (l *Ledger) candidates(fresh *book) map[pair]bool {
+func (l *Matcher) candidates(fresh *book) map[pair]bool {
 	found, lines, legs := make(map[pair]bool), newSieve(), newSieve()
 	for i := range fresh.lines {
 		for _, key := range fresh.lines[i].allKeys() {
@@ -96,7 +96,9 @@ func (l *Ledger) candidates(fresh *book) map[pair]bool {
 	}
 	for _, other := range l.inOrder() {
 		if other.station != fresh.station {
-			add := func(a, b population.ID) { found[pairOf(Line{fresh.station, a}, Line{other.station, b})] = true }
+			add := func(a, b population.ID) {
+				found[pairOf(PersonRef{fresh.station, a}, PersonRef{other.station, b})] = true
+			}
 			lines.siftLines(fresh.lines, other.lines, add)
 			legs.siftLegs(fresh.legs, other.legs, add)
 		}
@@ -111,7 +113,7 @@ func (s *sieve) siftLines(fresh, others []line, add func(a, b population.ID)) {
 				continue
 			}
 			for _, at := range s.places[key] {
-				if s.met[key]++; s.met[key] <= crowd {
+				if s.met[key]++; s.met[key] <= maxPerKey {
 					add(fresh[at].id, others[i].id)
 				}
 			}
@@ -136,13 +138,13 @@ func (s *sieve) siftLegs(fresh, others []leg, add func(a, b population.ID)) {
 }
 
 // forget drops the pairs of a station's changed persons, or of all its persons if changed is nil.
-func (l *Ledger) forget(s journal.Station, changed map[population.ID]bool) {
-	is := func(x Line) bool { return x.Station == s && (changed == nil || changed[x.Person]) }
+func (l *Matcher) forget(s journal.Station, changed map[population.ID]bool) {
+	is := func(x PersonRef) bool { return x.Station == s && (changed == nil || changed[x.Person]) }
 	maps.DeleteFunc(l.pairs, func(p pair, _ match.Weight) bool { return is(p[0]) || is(p[1]) })
 }
 
 // weigh stores the candidates that could match under the most favorable prior.
-func (l *Ledger) weigh(ctx context.Context, r registers, candidates map[pair]bool) error {
+func (l *Matcher) weigh(ctx context.Context, r registers, candidates map[pair]bool) error {
 	for p := range candidates {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -152,7 +154,7 @@ func (l *Ledger) weigh(ctx context.Context, r registers, candidates map[pair]boo
 		if x == nil || y == nil {
 			continue // its book is read later in this pass
 		}
-		if w := match.Weigh(withKin(a, x), withKin(b, y)); x.ID == y.ID || w.Has(match.NumberSame) || w.Among(amongNamed) >= match.Likely {
+		if w := match.Weigh(withKin(a, x), withKin(b, y)); x.ID == y.ID || w.Has(match.NumberSame) || w.Similarity(amongNamed) >= match.MatchThreshold {
 			l.pairs[p] = w
 		}
 	}
@@ -160,7 +162,7 @@ func (l *Ledger) weigh(ctx context.Context, r registers, candidates map[pair]boo
 }
 
 func withKin(book *register.View, p *population.Person) match.Person {
-	m := match.Of(p, 0)
+	m := match.NewPerson(p, 0)
 	for _, k := range []*match.Kin{&m.Mother, &m.Father, &m.Spouse} {
 		if k.Ref == 0 {
 			continue

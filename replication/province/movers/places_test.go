@@ -16,7 +16,7 @@ func someGazetteer() *gazetteer {
 	return newGazetteer(m, []borders.Change{{Kind: borders.Merge, Day: m.Day, From: []borders.Unit{{Code: "00077", Name: "Ia Kha"}}, To: m.Communes[0].Unit}})
 }
 
-func TestPlacesAsClerksWriteThem(t *testing.T) {
+func TestParseFreeTextPlaces(t *testing.T) {
 	g := someGazetteer()
 	for want, texts := range map[string][]string{
 		"00001": {"Ia Grai", "xa ia grai", "X. Ia Grai", "Thôn 3 xã Ia Grai tỉnh Gia Lai", "Làng Kép, Ia Grai - Gia Lai", "Ia Grai Gia Lai", "thị trấn Ia Kha, huyện Ia Grai",

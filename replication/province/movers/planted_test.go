@@ -27,7 +27,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func lineOf(s pt.Side) Line { return Line{journal.Station(s.Station), s.Person} }
+func lineOf(s pt.RecordRef) PersonRef { return PersonRef{journal.Station(s.Station), s.Person} }
 
 // score is how a result compares with the truth.
 type score struct {
@@ -40,17 +40,17 @@ func scoreOf(r *Result, truth []pt.Case) score {
 		kind Kind
 		who  pair
 	}
-	keyOf := func(kind Kind, a, b Line) key {
-		return key{kind, map[Kind]pair{Move: {a, b}, Departure: {a}, Arrival: {b}, Double: pairOf(a, b)}[kind]}
+	keyOf := func(kind Kind, a, b PersonRef) key {
+		return key{kind, map[Kind]pair{Move: {a, b}, Departure: {a}, Arrival: {b}, Duplicate: pairOf(a, b)}[kind]}
 	}
 	said := make(map[key]bool)
 	for _, c := range slices.Concat(r.Moved, r.Waiting, r.Doubts) {
-		said[keyOf(c.Kind, c.From.Line, c.To.Line)] = true
+		said[keyOf(c.Kind, c.From.PersonRef, c.To.PersonRef)] = true
 	}
 	s := score{map[pt.CaseKind]int{}, map[pt.CaseKind]int{}, map[Kind]int{}}
 	for _, c := range truth {
 		family, _, _ := strings.Cut(string(c.Kind), "_")
-		k := keyOf(map[string]Kind{"mover": Move, "departure": Departure, "out": Departure, "arrival": Arrival, "double": Double, "namesake": Double}[family], lineOf(c.A), lineOf(c.B))
+		k := keyOf(map[string]Kind{"mover": Move, "departure": Departure, "out": Departure, "arrival": Arrival, "double": Duplicate, "namesake": Duplicate}[family], lineOf(c.A), lineOf(c.B))
 		if !c.Over {
 			if s.planted[c.Kind]++; said[k] {
 				s.found[c.Kind]++
@@ -74,12 +74,12 @@ func (s score) String() (text string) {
 	for _, k := range slices.Sorted(maps.Keys(s.planted)) {
 		text += fmt.Sprintf("\n%-17s planted %5d, listed %5d", k, s.planted[k], s.found[k])
 	}
-	return text + fmt.Sprintf("\nfalse alarms: %d moves, %d departures, %d arrivals, %d doubts", s.wrong[Move], s.wrong[Departure], s.wrong[Arrival], s.wrong[Double])
+	return text + fmt.Sprintf("\nfalse alarms: %d moves, %d departures, %d arrivals, %d doubts", s.wrong[Move], s.wrong[Departure], s.wrong[Arrival], s.wrong[Duplicate])
 }
 
 // TestSyntheticMovesAreMatched compares the results with the generator's moves while batches
 // arrive. TRAMXA_LONG selects the size of the demo.
-func TestPlanted(t *testing.T) {
+func TestSyntheticMovesAreMatched(t *testing.T) {
 	o := pt.ProvinceOptions{Seed: 1, Communes: 6, Persons: 700, Months: 24, Signed: -1}
 	if os.Getenv("TRAMXA_LONG") != "" {
 		o = pt.ProvinceOptions{Seed: 1, Signed: -1}
@@ -89,7 +89,7 @@ func TestPlanted(t *testing.T) {
 	w.Batch = 200
 	// Each station that is not silent sends at least one batch a month.
 	batch, chosen := 0, rand.New(rand.NewPCG(1, 2)).Perm(len(w.Places) * int(w.Last-w.First+1))[:100]
-	w.Taken = func() {
+	w.OnBatch = func() {
 		if batch++; slices.Contains(chosen, batch-1) {
 			checked++
 			r := must(l.Update(t.Context()))
@@ -102,7 +102,7 @@ func TestPlanted(t *testing.T) {
 	for month := w.First; month <= w.Last+1; month++ {
 		w.Play(month.Last())
 	}
-	r := sameAsAnew(t, w, l)
+	r := checkAgainstFullPass(t, w, l)
 	s := scoreOf(r, w.Truth)
 	t.Logf("the balance was compared at %d of %d raft indexes with a batch; at the last: %+v%s", checked, batch, r.Balance, s)
 	for kind, planted := range s.planted {
@@ -110,7 +110,7 @@ func TestPlanted(t *testing.T) {
 			t.Errorf("%s: %d of %d are listed", kind, found, planted)
 		}
 	}
-	if checked != 100 || len(s.planted) != 13 || s.wrong[Move] > 0 || s.wrong[Departure]+s.wrong[Arrival]+s.wrong[Double] > 3 {
+	if checked != 100 || len(s.planted) != 13 || s.wrong[Move] > 0 || s.wrong[Departure]+s.wrong[Arrival]+s.wrong[Duplicate] > 3 {
 		t.Error("too few checks or kinds, or too many false alarms")
 	}
 	moves := 0
@@ -125,7 +125,7 @@ func TestPlanted(t *testing.T) {
 }
 
 // checkAgainstFullPass compares an incrementally updated Matcher with a new one.
-func sameAsAnew(t *testing.T, w *provincetest.World, l *Ledger) *Result {
+func checkAgainstFullPass(t *testing.T, w *provincetest.Fixture, l *Matcher) *Result {
 	t.Helper()
 	r, anew := must(l.Update(t.Context())), *must(New(w.Hub, w.Now).Update(t.Context()))
 	if anew.Index, anew.Map = r.Index, r.Map; !reflect.DeepEqual(r, &anew) {
@@ -135,11 +135,11 @@ func sameAsAnew(t *testing.T, w *provincetest.World, l *Ledger) *Result {
 }
 
 // trueBalance computes the balance from the registers and the generator's moves, without matching.
-func trueBalance(t *testing.T, w *provincetest.World) (b [3]int) {
+func trueBalance(t *testing.T, w *provincetest.Fixture) (b [3]int) {
 	err := w.Hub.View(func(v *fsm.View) error {
 		regs, in := registersOf(v), make(map[uint32]int)
 		for _, p := range w.Places {
-			if err := regs.of(journal.Station(p.Station)).Lives(func(q *population.Person) bool {
+			if err := regs.of(journal.Station(p.Station)).PersonSummaries(func(q *population.Person) bool {
 				if q.Active() {
 					in[p.Station]++
 					b[0]++
@@ -176,18 +176,18 @@ func BenchmarkProvince(b *testing.B) {
 	communes, _ := strconv.Atoi(os.Getenv("TRAMXA_COMMUNES"))
 	p := pt.NewProvince(pt.ProvinceOptions{Seed: 2, Communes: max(communes, 2), Persons: 11_112, Months: 12, Signed: -1})
 	for _, place := range p.Places { // health entries are numerous and irrelevant here
-		place.Acts = slices.DeleteFunc(place.Acts, func(a pt.Act) bool { return population.GroupOf(a.Entries[0]) == population.Health })
+		place.Commands = slices.DeleteFunc(place.Commands, func(a pt.Command) bool { return population.GroupOf(a.Entries[0]) == population.Health })
 	}
 	w := provincetest.Open(b, p)
 	w.Play(w.Today)
 	for _, place := range p.Places {
-		place.Acts = nil
+		place.Commands = nil
 	}
 	l, began := New(w.Hub, w.Now), time.Now()
 	r := must(l.Update(b.Context()))
 	fmt.Printf("first pass %v; %d pairs; %+v%s\n", time.Since(began), len(l.pairs), r.Balance, scoreOf(r, w.Truth))
 	began = time.Now()
-	fmt.Printf("%d letters in %v\n", must(l.Post(b.Context())), time.Since(began))
+	fmt.Printf("%d letters in %v\n", must(l.NotifyStations(b.Context())), time.Since(began))
 	for i := 0; b.Loop(); i++ {
 		w.Write(1, population.Departure{Persons: []population.ID{l.books[1].lines[i].id}, ToUnit: 99002, Date: w.Today, Period: w.Last + 1})
 		must(l.Update(b.Context()))
@@ -196,7 +196,7 @@ func BenchmarkProvince(b *testing.B) {
 		b.Fatal(err)
 	}
 	with := liveHeap()
-	*l = Ledger{}
+	*l = Matcher{}
 	b.ReportMetric((with-liveHeap())/1e6, "MB-kept")
 	runtime.KeepAlive(w)
 }

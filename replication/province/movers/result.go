@@ -51,23 +51,23 @@ const (
 	Move      Kind = "move"
 	Departure Kind = "departure" // without an arrival
 	Arrival   Kind = "arrival"   // without a departure
-	Double    Kind = "double"
+	Duplicate Kind = "double"
 )
 
 // Evidence is the basis on which two records were matched to one person.
-type Proof string
+type Evidence string
 
 // The values of Evidence, strongest first.
 const (
-	ByID       Proof = "id"
-	ByNumber   Proof = "number"
-	ByLikeness Proof = "likeness"
+	ByID         Evidence = "id"
+	ByNumber     Evidence = "number"
+	BySimilarity Evidence = "likeness"
 )
 
 // Side is one commune of a case. Its PersonRef is zero if the commune has no record of the person.
-type End struct {
+type Side struct {
 	Commune string `json:"commune"`
-	Line
+	PersonRef
 	Said population.Code `json:"said,omitempty"` // the station's answer; see package unmatched
 }
 
@@ -75,10 +75,10 @@ type End struct {
 // duplicate are unordered.
 type Case struct {
 	Kind    Kind            `json:"kind"`
-	From    End             `json:"from"`
-	To      End             `json:"to"`
+	From    Side            `json:"from"`
+	To      Side            `json:"to"`
 	Date    population.Date `json:"date,omitzero"`
-	By      Proof           `json:"by,omitempty"`
+	By      Evidence        `json:"by,omitempty"`
 	Reasons []match.Reason  `json:"reasons,omitempty"`
 
 	number uint64 // item number in the stations' lists; shared by the persons of one departure
@@ -89,7 +89,7 @@ func newestFirst(a, b Case) int {
 	if x, y := a.Date, b.Date; x != y {
 		return cmp.Or(cmp.Compare(y.Year, x.Year), cmp.Compare(y.Month, x.Month), cmp.Compare(y.Day, x.Day))
 	}
-	return cmp.Or(a.From.compare(b.From.Line), a.To.compare(b.To.Line), cmp.Compare(a.seq, b.seq))
+	return cmp.Or(a.From.compare(b.From.PersonRef), a.To.compare(b.To.PersonRef), cmp.Compare(a.seq, b.seq))
 }
 
 // Lists returns the list names that [Result.List] accepts.
@@ -123,7 +123,7 @@ func (t Tally) all() int { return t.Coming + t.Claimed + t.Doubts }
 
 // Tallies returns the communes with unanswered cases, in descending order of their number.
 func (r *Result) Tallies() (list []Tally) {
-	open := map[Kind]map[string]int{Departure: {}, Arrival: {}, Double: {}}
+	open := map[Kind]map[string]int{Departure: {}, Arrival: {}, Duplicate: {}}
 	for _, c := range slices.Concat(r.Waiting, r.Doubts) {
 		if c.Kind != Arrival && c.To.Said == 0 {
 			open[c.Kind][c.To.Commune]++
@@ -133,7 +133,7 @@ func (r *Result) Tallies() (list []Tally) {
 		}
 	}
 	for _, c := range r.Map.Communes {
-		if t := (Tally{c.Code, c.Title(), open[Departure][c.Code], open[Arrival][c.Code], open[Double][c.Code]}); t.all() > 0 {
+		if t := (Tally{c.Code, c.Title(), open[Departure][c.Code], open[Arrival][c.Code], open[Duplicate][c.Code]}); t.all() > 0 {
 			list = append(list, t)
 		}
 	}

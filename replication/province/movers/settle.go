@@ -25,26 +25,26 @@ const (
 
 const (
 	// matchThreshold is the similarity at which two records match without confirmation.
-	sure = 0.9
+	matchThreshold = 0.9
 	// maxMoveDays is the longest gap between a departure and its arrival, unless the later one
 	// names the commune of the earlier.
-	longestWay = 366
+	maxMoveDays = 366
 )
 
 // settlement computes a Result from a Matcher's books and pairs.
 type settlement struct {
-	*Ledger
+	*Matcher
 	*Result
 	regs     registers
 	amongAll float64
 	paired   map[*leg]bool
-	linked   map[Line][]Line // candidate matches of the persons with an unpaired leg
-	asked    map[pair]bool   // already listed as an unmatched arrival, so not as a duplicate
+	linked   map[PersonRef][]PersonRef // candidate matches of the persons with an unpaired leg
+	asked    map[pair]bool             // already listed as an unmatched arrival, so not as a duplicate
 }
 
-func (l *Ledger) settle(regs registers, m *borders.Map) *Result {
-	s := settlement{Ledger: l, Result: &Result{Index: regs.view.Applied().Index, Map: m, Missing: l.missing(m), flows: make(map[route]int)}, regs: regs,
-		paired: make(map[*leg]bool), linked: make(map[Line][]Line), asked: make(map[pair]bool)}
+func (l *Matcher) settle(regs registers, m *borders.Map) *Result {
+	s := settlement{Matcher: l, Result: &Result{Index: regs.view.Applied().Index, Map: m, Missing: l.missing(m), flows: make(map[route]int)}, regs: regs,
+		paired: make(map[*leg]bool), linked: make(map[PersonRef][]PersonRef), asked: make(map[pair]bool)}
 	b := &s.Balance
 	for _, book := range l.books {
 		b.count(book.lines)
@@ -55,11 +55,11 @@ func (l *Ledger) settle(regs registers, m *borders.Map) *Result {
 	for _, book := range l.books {
 		for i := range book.legs {
 			if g := &book.legs[i]; !s.paired[g] {
-				s.alone(Line{book.station, g.id}, g)
+				s.addUnpaired(PersonRef{book.station, g.id}, g)
 			}
 		}
 	}
-	s.doubt()
+	s.findDuplicates()
 	b.Total = b.Communes + b.OnTheWay - b.NotLetGo
 	b.ByEvents = b.Entered + b.Births - b.Deaths + b.In - b.Out + b.Settled
 	for _, list := range [][]Case{s.Moved, s.Waiting, s.Doubts} {
@@ -68,7 +68,7 @@ func (l *Ledger) settle(regs registers, m *borders.Map) *Result {
 	return s.Result
 }
 
-func (l *Ledger) missing(m *borders.Map) []string {
+func (l *Matcher) missing(m *borders.Map) []string {
 	codes := []string{}
 	for _, c := range m.Communes {
 		if !slices.ContainsFunc(c.Stations, func(s journal.Station) bool { return l.books[s] != nil && l.books[s].opened != 0 }) {
@@ -90,32 +90,32 @@ func (b *Balance) count(lines []line) {
 	}
 }
 
-func (s *settlement) line(x Line) line  { return s.books[x.Station].line(x.Person) }
-func (s *settlement) legs(x Line) []leg { return s.books[x.Station].legsOf(x.Person) }
+func (s *settlement) line(x PersonRef) line  { return s.books[x.Station].line(x.Person) }
+func (s *settlement) legs(x PersonRef) []leg { return s.books[x.Station].legsOf(x.Person) }
 
 // names reports whether the place of g is a commune of x's station.
-func (s *settlement) names(g *leg, x Line) bool {
+func (s *settlement) names(g *leg, x PersonRef) bool {
 	return slices.Contains(s.Map.Of(x.Station).Communes, s.places.commune(g.place))
 }
 
 // end returns the Side for x, with the commune of its household.
-func (s *settlement) end(x Line) End {
+func (s *settlement) end(x PersonRef) Side {
 	share := s.Map.Of(x.Station)
 	if share.Commune != "" {
-		return End{Commune: share.Commune, Line: x}
+		return Side{Commune: share.Commune, PersonRef: x}
 	}
 	var home population.ID
 	if p := s.regs.of(x.Station).Person(x.Person); p != nil && p.Exists() {
 		home = p.Stays[len(p.Stays)-1].Household
 	}
-	return End{Commune: share.Household(home), Line: x}
+	return Side{Commune: share.Household(home), PersonRef: x}
 }
 
 // matchScore scores how likely a and b are one person: 3 for the same id, 2 for the same
 // identification number, and otherwise their similarity. Ids and numbers are ignored if both
 // name and birth date differ. Different names without a common number never match
 // automatically, because twins share everything else.
-func (s *settlement) prove(a, b Line, among float64) (Proof, float64) {
+func (s *settlement) matchScore(a, b PersonRef, among float64) (Evidence, float64) {
 	w := s.pairs[pairOf(a, b)]
 	strangers := w.Has(match.NameDiffers) && w.Has(match.BornDiffers)
 	// Two persons from other provinces may have one id. One conflict is then enough, unless
@@ -128,16 +128,16 @@ func (s *settlement) prove(a, b Line, among float64) (Proof, float64) {
 	case w.Has(match.NumberSame) && !strangers:
 		return ByNumber, 2
 	case w.Has(match.NameDiffers) && !w.Has(match.NumberClose) && !w.Has(match.InsuranceSame):
-		return ByLikeness, min(w.Among(among), match.Likely)
+		return BySimilarity, min(w.Similarity(among), match.MatchThreshold)
 	}
-	return ByLikeness, w.Among(among)
+	return BySimilarity, w.Similarity(among)
 }
 
 // moveCandidate is a departure and an arrival that may be one move.
-type way struct {
-	from, to Line
+type moveCandidate struct {
+	from, to PersonRef
 	out, in  *leg
-	by       Proof
+	by       Evidence
 	score    float64
 	named    bool // one of the two names the other's commune
 }
@@ -145,11 +145,11 @@ type way struct {
 // pairLegs pairs each leg at most once. A frequent mover matches in many registers, so the
 // named places and the dates take priority over the score.
 func (s *settlement) pairLegs() {
-	var ways []way
+	var ways []moveCandidate
 	for p := range s.pairs {
 		ways = s.ways(s.ways(ways, p[0], p[1]), p[1], p[0])
 	}
-	slices.SortFunc(ways, func(a, b way) int {
+	slices.SortFunc(ways, func(a, b moveCandidate) int {
 		if a.named && !b.named {
 			return -1
 		} else if b.named && !a.named {
@@ -174,11 +174,11 @@ func (s *settlement) pairLegs() {
 func (g *leg) date() population.Date { return population.DateOfDays(int(g.day)) }
 
 // ways appends the candidate moves from one record to the other.
-func (s *settlement) ways(list []way, from, to Line) []way {
+func (s *settlement) ways(list []moveCandidate, from, to PersonRef) []moveCandidate {
 	outs, ins := s.legs(from), s.legs(to)
 	for i := range outs {
 		for j := range ins {
-			w := way{from: from, to: to, out: &outs[i], in: &ins[j]}
+			w := moveCandidate{from: from, to: to, out: &outs[i], in: &ins[j]}
 			if !w.out.out || w.in.out {
 				continue
 			}
@@ -186,8 +186,8 @@ func (s *settlement) ways(list []way, from, to Line) []way {
 			if w.named = there || back; w.named {
 				among = amongNamed
 			}
-			inTime := w.out.day.apart(w.in.day) <= longestWay || there && w.out.day > w.in.day || back && w.in.day > w.out.day
-			if w.by, w.score = s.prove(from, to, among); inTime && w.score >= sure {
+			inTime := w.out.day.apart(w.in.day) <= maxMoveDays || there && w.out.day > w.in.day || back && w.in.day > w.out.day
+			if w.by, w.score = s.matchScore(from, to, among); inTime && w.score >= matchThreshold {
 				list = append(list, w)
 			}
 		}
@@ -212,19 +212,19 @@ func (s *settlement) link() {
 
 // findDuplicates lists the persons currently registered in two communes, unless either commune
 // has denied the match.
-func (s *settlement) doubt() {
+func (s *settlement) findDuplicates() {
 	for p, w := range s.pairs {
-		by, score := s.prove(p[0], p[1], s.amongAll)
-		if w.Has(match.NumberSame) && by == ByLikeness { // two persons with one number also need attention
+		by, score := s.matchScore(p[0], p[1], s.amongAll)
+		if w.Has(match.NumberSame) && by == BySimilarity { // two persons with one number also need attention
 			by, score = ByNumber, 1
 		}
-		if score < match.Likely || s.asked[p] || s.line(p[0]).until != stillHere || s.line(p[1]).until != stillHere {
+		if score < match.MatchThreshold || s.asked[p] || s.line(p[0]).until != stillHere || s.line(p[1]).until != stillHere {
 			continue
 		}
-		c := Case{Kind: Double, From: s.end(p[0]), To: s.end(p[1]), By: by, Reasons: w.Reasons,
-			number: numberOf(Double, uint64(p[0].Person), uint64(p[1].Person), fmt.Sprintf("%d %d", p[0].Station, p[1].Station))}
-		c.From.Said, c.To.Said = s.said(c.From, c.To, c.number), s.said(c.To, c.From, c.number)
-		if c.From.Said != unmatched.NotSo && c.To.Said != unmatched.NotSo {
+		c := Case{Kind: Duplicate, From: s.end(p[0]), To: s.end(p[1]), By: by, Reasons: w.Reasons,
+			number: numberOf(Duplicate, uint64(p[0].Person), uint64(p[1].Person), fmt.Sprintf("%d %d", p[0].Station, p[1].Station))}
+		c.From.Said, c.To.Said = s.answerOf(c.From, c.To, c.number), s.answerOf(c.To, c.From, c.number)
+		if c.From.Said != unmatched.Denied && c.To.Said != unmatched.Denied {
 			s.Doubts = append(s.Doubts, c)
 		}
 	}
@@ -238,7 +238,7 @@ func numberOf(kind Kind, a, b uint64, where string) uint64 {
 }
 
 // answerOf returns the answer of one side, or 0 until each of its open stations has answered.
-func (s *settlement) said(e, other End, number uint64) (answer population.Code) {
+func (s *settlement) answerOf(e, other Side, number uint64) (answer population.Code) {
 	for _, station := range s.stations(e) {
 		b := s.books[station]
 		if b == nil || b.opened == 0 || station == other.Station {

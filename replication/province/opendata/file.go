@@ -48,26 +48,26 @@ type measure struct {
 
 func measures(list []commune) []measure {
 	units := 1 + len(list)
-	stock, flow := newCube(place{units, len(sexes), len(ages)}), newCube(place{units, len(sexes), len(flows)})
+	stock, flow := newCube(coord{units, len(sexes), len(ages)}), newCube(coord{units, len(sexes), len(flows)})
 	flow.signs = []int{0, 1, -1, 1, -1}
 	all := []measure{
 		{stock, func(i int) (string, string) { return "population", ages[i] }},
 		{flow, func(i int) (string, string) { return flows[i], "all" }},
 	}
 	for _, name := range []string{"households", "married", "divorced"} {
-		all = append(all, measure{newCube(place{units, 1, 1}), func(int) (string, string) { return name, "all" }})
+		all = append(all, measure{newCube(coord{units, 1, 1}), func(int) (string, string) { return name, "all" }})
 	}
 	for u, c := range list {
 		for sex := range 3 {
 			for i, n := range c.stock {
-				stock.add(place{u + 1, sex + 1, i + 1}, n[sex])
+				stock.add(coord{u + 1, sex + 1, i + 1}, n[sex])
 			}
 			for i, n := range c.flows {
-				flow.add(place{u + 1, sex + 1, i + 1}, n[sex])
+				flow.add(coord{u + 1, sex + 1, i + 1}, n[sex])
 			}
 		}
 		for i, n := range []int{c.households, c.married, c.divorced} {
-			all[2+i].add(place{u + 1}, n)
+			all[2+i].add(coord{u + 1}, n)
 		}
 	}
 	return all
@@ -83,7 +83,7 @@ type file struct {
 func write(year int, province unit, list []commune) (f file, err error) {
 	rows := [][]string{{"year", "level", "unit_code", "unit_name", "complete", "measure", "sex", "age", "value", "status"}}
 	for _, m := range measures(list) {
-		m.protect()
+		m.suppress()
 		for p := range m.cells {
 			u, level := province, "province"
 			if p[0] > 0 {

@@ -36,20 +36,20 @@ type Edition struct {
 }
 
 const (
-	editions docstore.Shelf[Edition] = hub.OpenDataShelf
-	files    docstore.Shelf[[]byte]  = "open-data-gzip"
+	editions docstore.Collection[Edition] = hub.OpenDataCollection
+	files    docstore.Collection[[]byte]  = "open-data-gzip"
 )
 
 // ErrUnpublished means that the year has not been published.
 var ErrUnpublished = i18n.Errorf("Năm này chưa công bố.", "this year is not published")
 
 // Draft builds the file of a past year, within the borders of its last day, without publishing it.
-func Draft(ctx context.Context, o agency.Office, year int) (Edition, []byte, error) {
+func Draft(ctx context.Context, o agency.Service, year int) (Edition, []byte, error) {
 	if last := int(o.Today().Year) - 1; year < 2000 || year > last {
 		return Edition{}, nil, i18n.Errorf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
 	}
 	m := report.YearOf(population.MonthPeriod(year, 1))
-	sum, err1 := submissions.Form(ctx, o.Hub, submissions.Ask{Form: report.Overview, Months: m})
+	sum, err1 := submissions.Aggregate(ctx, o.Hub, submissions.Query{Form: report.Overview, Months: m})
 	land, err2 := o.Map(m.To.Last())
 	if err := cmp.Or(err1, err2); err != nil {
 		return Edition{}, nil, err
@@ -90,7 +90,7 @@ func communeOf(l submissions.Line) commune {
 
 // Publish builds and publishes the file of a year. It fails if the year is already published
 // or, unless incomplete is set, if a commune has not closed it.
-func Publish(ctx context.Context, o agency.Office, by string, year int, incomplete bool) (Edition, error) {
+func Publish(ctx context.Context, o agency.Service, by string, year int, incomplete bool) (Edition, error) {
 	e, csv, err := Draft(ctx, o, year)
 	if err != nil {
 		return e, err
@@ -121,7 +121,7 @@ func pack(csv []byte) []byte {
 }
 
 // Withdraw removes the published file of a year.
-func Withdraw(ctx context.Context, o agency.Office, by string, year int) error {
+func Withdraw(ctx context.Context, o agency.Service, by string, year int) error {
 	key := strconv.Itoa(year)
 	o.Hub.CatchUp(ctx)
 	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
@@ -155,7 +155,7 @@ func listEditions(h docstore.Hub, suspended bool) ([]Edition, error) {
 }
 
 // Gzipped returns the gzip-compressed file of a published year, or ErrUnpublished.
-func Packed(h docstore.Hub, year int) ([]byte, error) {
+func Gzipped(h docstore.Hub, year int) ([]byte, error) {
 	e, err1 := editions.Read(h, strconv.Itoa(year))
 	d, err2 := files.Read(h, strconv.Itoa(year))
 	err := cmp.Or(err1, err2)

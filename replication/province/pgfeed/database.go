@@ -25,11 +25,11 @@ const (
 	// province, or 0 for creating tables.
 	locks = 0x74786664
 	// stepTimeout bounds each step of a pass, in case the server hangs.
-	patience = 20 * time.Minute
+	stepTimeout = 20 * time.Minute
 )
 
 // ErrClaimed means that another hub, or a newer release, feeds the province in that database.
-var ErrTaken = errors.New("the province is already claimed in the database")
+var ErrClaimed = errors.New("the province is already claimed in the database")
 
 func schemaOf(province int) string { return fmt.Sprintf("tramxa_%02d", province) }
 
@@ -66,7 +66,7 @@ func open(ctx context.Context, t Target, hub string, claim bool) (_ *database, e
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	db := &database{province: t.Province, cursors: make(map[journal.Station]cursor)}
 	if db.conn, err = pgconn.ConnectConfig(ctx, config); err != nil {
@@ -106,21 +106,21 @@ func (db *database) prepare(ctx context.Context, hub string, claim bool) error {
 			return fmt.Errorf("create the tables (the database owner can use 'tramxa hub feed schema'): %w", err)
 		}
 	}
-	return db.own(ctx, hub, claim)
+	return db.checkOwner(ctx, hub, claim)
 }
 
 // checkOwner verifies that no other hub or format has claimed the province.
-func (db *database) own(ctx context.Context, hub string, claim bool) error {
+func (db *database) checkOwner(ctx context.Context, hub string, claim bool) error {
 	rows, err := db.query(ctx, 2, "SELECT format, hub FROM source")
 	switch {
 	case err != nil, len(rows) == 0 && !claim:
 	case len(rows) == 0:
 		_, err = db.query(ctx, 0, "INSERT INTO source (province, format, hub) VALUES ($1, $2, $3)", db.province, format, hub)
 	case rows[0][0] != strconv.Itoa(format):
-		return hint.Wrap(fmt.Errorf("%w: it has format %s and this program writes %d", ErrTaken, rows[0][0], format), "update tramxa")
+		return hint.Wrap(fmt.Errorf("%w: it has format %s and this program writes %d", ErrClaimed, rows[0][0], format), "update tramxa")
 	case rows[0][1] != hub:
 		return hint.Wrap(fmt.Errorf("%w: the hub %s feeds province %d",
-			ErrTaken, rows[0][1], db.province), fmt.Sprintf("check the code, or, if this hub takes its place, run DELETE FROM %s.source there", schemaOf(db.province)))
+			ErrClaimed, rows[0][1], db.province), fmt.Sprintf("check the code, or, if this hub takes its place, run DELETE FROM %s.source there", schemaOf(db.province)))
 	}
 	return err
 }
@@ -142,9 +142,9 @@ func (db *database) readCursors(ctx context.Context) error {
 var errCounts = errors.New("row counts differ between the database and the hub")
 
 // apply writes an update and advances the cursor in one transaction.
-func (db *database) apply(ctx context.Context, p *parcel) error {
+func (db *database) apply(ctx context.Context, p *update) error {
 	return db.transact(ctx, func(ctx context.Context) error {
-		if err := db.move(ctx, p); err != nil {
+		if err := db.advanceCursor(ctx, p); err != nil {
 			return err
 		}
 		for _, s := range p.sheets {
@@ -163,7 +163,7 @@ func (db *database) apply(ctx context.Context, p *parcel) error {
 }
 
 // advanceCursor sets the cursor, provided that it has not changed since it was read.
-func (db *database) move(ctx context.Context, p *parcel) error {
+func (db *database) advanceCursor(ctx context.Context, p *update) error {
 	was := db.cursors[p.station]
 	moved, err := db.query(ctx, 1, `INSERT INTO cursor AS c (province, station, seq, chain, fold, tallied) VALUES ($1, $2, $3, $4, $5, $6)
 		ON CONFLICT (province, station) DO UPDATE SET seq = $3, chain = $4, fold = $5, tallied = $6 WHERE c.seq = $7 AND c.chain = $8 RETURNING 1`,
@@ -177,7 +177,7 @@ func (db *database) move(ctx context.Context, p *parcel) error {
 const ofStation = " WHERE province = $1 AND station = $2"
 
 // replace deletes the rows that s covers and inserts the new ones.
-func (db *database) replace(ctx context.Context, station journal.Station, s *sheet) error {
+func (db *database) replace(ctx context.Context, station journal.Station, s *copyData) error {
 	sql, args := "DELETE FROM "+s.name+ofStation, []any{db.province, int(station)}
 	if s.only != nil {
 		sql, args = sql+" AND "+s.key()+" = ANY($3)", append(args, s.keys())
@@ -188,7 +188,7 @@ func (db *database) replace(ctx context.Context, station journal.Station, s *she
 	return db.copyIn(ctx, s, "province, station")
 }
 
-func (db *database) copyIn(ctx context.Context, s *sheet, leading string) error {
+func (db *database) copyIn(ctx context.Context, s *copyData, leading string) error {
 	if s.sent == 0 {
 		return nil
 	}
@@ -197,7 +197,7 @@ func (db *database) copyIn(ctx context.Context, s *sheet, leading string) error 
 }
 
 // count returns a station's row counts in the database and on the hub.
-func (db *database) count(ctx context.Context, p *parcel) ([]Count, error) {
+func (db *database) count(ctx context.Context, p *update) ([]Count, error) {
 	counts := []Count{{Of: "present", Hub: p.present}, {Of: "tallied", Hub: p.tallied}}
 	sql := "SELECT (SELECT count(*) FROM person" + ofStation + " AND present), (SELECT coalesce(sum(n), 0) FROM tally" + ofStation + ")"
 	for _, s := range p.sheets {
@@ -206,7 +206,7 @@ func (db *database) count(ctx context.Context, p *parcel) ([]Count, error) {
 	}
 	rows, err := db.query(ctx, len(counts), sql, db.province, int(p.station))
 	if err != nil || len(rows) != 1 {
-		return nil, cmp.Or(err, errAnswer)
+		return nil, cmp.Or(err, errResult)
 	}
 	for i, n := range rows[0] {
 		if counts[i].Database, err = strconv.ParseInt(n, 10, 64); err != nil {
@@ -218,7 +218,7 @@ func (db *database) count(ctx context.Context, p *parcel) ([]Count, error) {
 
 // finish rewrites the station and unit tables in one transaction, so that a station and its
 // successor never both count. It deletes the rows of stations that the hub lacks.
-func (db *database) finish(ctx context.Context, r roll, now time.Time) error {
+func (db *database) finish(ctx context.Context, r stationList, now time.Time) error {
 	return db.transact(ctx, func(ctx context.Context) error {
 		sql := fmt.Sprintf("DELETE FROM station; DELETE FROM unit; UPDATE source SET fed_at = to_timestamp(%d);", now.Unix())
 		for _, station := range r.lacks(db.cursors) {

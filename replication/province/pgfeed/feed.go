@@ -25,10 +25,10 @@ type Feed struct {
 }
 
 // SyncResult reports what a sync did.
-type Fed struct {
+type SyncResult struct {
 	Stations int   `json:"stations"`
 	Changed  int   `json:"changed"` // stations whose rows were written
-	Anew     int   `json:"anew"`    // changed stations whose existing rows were all replaced
+	Rebuilt  int   `json:"anew"`    // changed stations whose existing rows were all replaced
 	Removed  int   `json:"removed"` // stations deleted because the hub lacks them
 	Rows     int64 `json:"rows"`    // written
 }
@@ -37,7 +37,7 @@ type Fed struct {
 type pass struct {
 	Feed
 	db    *database
-	roll  roll
+	roll  stationList
 	month population.Period // last complete month; live tallies would reveal data about each new person
 }
 
@@ -50,9 +50,9 @@ func (f Feed) begin(ctx context.Context, t Target, claim bool) (*pass, error) {
 		return nil, err
 	}
 	p := &pass{Feed: f, db: db, month: population.PeriodOf(population.DateOf(f.Now().In(clock.Country))).Prev()}
-	if err = f.Hub.Current(ctx); err == nil {
+	if err = f.Hub.SyncWithLeader(ctx); err == nil {
 		err = f.Hub.View(func(v *fsm.View) (err error) {
-			p.roll, err = rollOf(v, t.Province)
+			p.roll, err = readStationList(v, t.Province)
 			return err
 		})
 	}
@@ -66,15 +66,15 @@ func (f Feed) begin(ctx context.Context, t Target, claim bool) (*pass, error) {
 // Sync brings the database up to at least the hub's state at the time of the call. If rebuild
 // is set, it rewrites every station. After an error, each station's rows are still consistent
 // with its cursor.
-func (f Feed) Pass(ctx context.Context, t Target, anew bool) (Fed, error) {
+func (f Feed) Sync(ctx context.Context, t Target, rebuild bool) (SyncResult, error) {
 	p, err := f.begin(ctx, t, true)
 	if err != nil {
-		return Fed{}, err
+		return SyncResult{}, err
 	}
 	defer p.db.close()
-	fed := Fed{Stations: len(p.roll.numbers), Removed: len(p.roll.lacks(p.db.cursors))}
+	fed := SyncResult{Stations: len(p.roll.numbers), Removed: len(p.roll.lacks(p.db.cursors))}
 	for _, s := range p.roll.numbers {
-		err := p.station(ctx, s, anew, &fed)
+		err := p.station(ctx, s, rebuild, &fed)
 		if errors.Is(err, errCounts) { // the rows were modified outside the feed
 			err = p.station(ctx, s, true, &fed)
 		}
@@ -86,17 +86,17 @@ func (f Feed) Pass(ctx context.Context, t Target, anew bool) (Fed, error) {
 }
 
 // station syncs one station. It holds no hub view while it waits for the database.
-func (p *pass) station(ctx context.Context, s journal.Station, anew bool, fed *Fed) error {
-	var out *parcel
+func (p *pass) station(ctx context.Context, s journal.Station, rebuild bool, fed *SyncResult) error {
+	var out *update
 	err := p.Hub.View(func(v *fsm.View) error {
 		to, after, err := p.place(v, s)
-		if err != nil || to == p.db.cursors[s] && !anew {
+		if err != nil || to == p.db.cursors[s] && !rebuild {
 			return err
 		}
-		if anew {
+		if rebuild {
 			after = 0
 		}
-		if out, err = pack(v.Register(s), p.db.province, after, p.month); err == nil {
+		if out, err = buildUpdate(v.Register(s), p.db.province, after, p.month); err == nil {
 			out.to = to
 		}
 		return err
@@ -108,7 +108,7 @@ func (p *pass) station(ctx context.Context, s journal.Station, anew bool, fed *F
 		return err
 	}
 	if fed.Changed++; out.whole && p.db.cursors[s].seq > 0 {
-		fed.Anew++
+		fed.Rebuilt++
 	}
 	for _, sheet := range out.sheets {
 		fed.Rows += sheet.sent
@@ -141,7 +141,7 @@ type Count struct {
 }
 
 // CheckResult is the result of comparing the database with the hub.
-type Checked struct {
+type CheckResult struct {
 	Equal  bool              `json:"equal"`
 	Counts []Count           `json:"counts"`
 	Behind []journal.Station `json:"behind"` // stations that the next sync will update
@@ -149,13 +149,13 @@ type Checked struct {
 }
 
 // Check compares every station's row counts in the database with the hub's. It changes nothing.
-func (f Feed) Check(ctx context.Context, t Target) (Checked, error) {
+func (f Feed) Check(ctx context.Context, t Target) (CheckResult, error) {
 	p, err := f.begin(ctx, t, false)
 	if err != nil {
-		return Checked{}, err
+		return CheckResult{}, err
 	}
 	defer p.db.close()
-	c := Checked{Counts: []Count{}, Behind: append([]journal.Station{}, p.roll.lacks(p.db.cursors)...), Differ: []journal.Station{}}
+	c := CheckResult{Counts: []Count{}, Behind: append([]journal.Station{}, p.roll.lacks(p.db.cursors)...), Differ: []journal.Station{}}
 	for _, s := range p.roll.numbers {
 		if err := p.check(ctx, s, &c); err != nil {
 			return c, fmt.Errorf("station %d: %w", s, err)
@@ -165,19 +165,19 @@ func (f Feed) Check(ctx context.Context, t Target) (Checked, error) {
 	return c, nil
 }
 
-func (p *pass) check(ctx context.Context, s journal.Station, c *Checked) error {
-	var has *parcel
+func (p *pass) check(ctx context.Context, s journal.Station, c *CheckResult) error {
+	var has *update
 	var to cursor
 	err := p.Hub.View(func(v *fsm.View) (err error) {
 		if to, _, err = p.place(v, s); err == nil {
-			has, err = pack(v.Register(s), p.db.province, uint64(to.seq), p.month)
+			has, err = buildUpdate(v.Register(s), p.db.province, uint64(to.seq), p.month)
 		}
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	counts, err := p.db.count(ctx, has)
 	if err != nil {

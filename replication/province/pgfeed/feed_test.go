@@ -23,8 +23,8 @@ import (
 
 // TestIndicatorsMatchSQL covers the province and each commune, several periods, and a successor
 // station.
-func TestEachIndicatorIsACountInSQL(t *testing.T) {
-	db := newCentre(t)
+func TestIndicatorsMatchSQL(t *testing.T) {
+	db := newTestDB(t)
 	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 4, Persons: 900, Months: 30, Signed: -1})
 	db.pass(feedOf(w), fed, false)
 	db.do("ANALYZE; SET jit = off")
@@ -68,7 +68,7 @@ func TestEachIndicatorIsACountInSQL(t *testing.T) {
 	}
 }
 
-func (c centre) person(station int, where string) population.ID {
+func (c testDB) person(station int, where string) population.ID {
 	c.t.Helper()
 	id, err := strconv.ParseUint(c.ask("SELECT min(id) FROM tramxa_99.person WHERE present AND station = $1 AND "+where, station), 10, 64)
 	must(c.t, err)
@@ -76,12 +76,12 @@ func (c centre) person(station int, where string) population.ID {
 }
 
 // TestSyncIsIncremental includes amendments, annulments and text with COPY or SQL metacharacters.
-func TestOnlyWhatChangedIsSent(t *testing.T) {
-	db := newCentre(t)
+func TestSyncIsIncremental(t *testing.T) {
+	db := newTestDB(t)
 	w := played(t, small(2))
 	f := feedOf(w)
 	db.pass(f, fed, false)
-	if again := db.pass(f, fed, false); again != (pgfeed.Fed{Stations: 2}) {
+	if again := db.pass(f, fed, false); again != (pgfeed.SyncResult{Stations: 2}) {
 		t.Errorf("nothing happened, and a pass does %+v", again)
 	}
 	const name = `H'Lan \N "Ơ"); DROP TABLE person; --\`
@@ -101,7 +101,7 @@ func TestOnlyWhatChangedIsSent(t *testing.T) {
 		w.Write(1, step.entry)
 		did := db.pass(f, fed, false)
 		tallies, _ := strconv.ParseInt(db.ask("SELECT count(*) FROM tramxa_99.tally WHERE station = 1"), 10, 64)
-		if did.Changed != 1 || did.Anew != 0 || did.Rows > tallies+10 {
+		if did.Changed != 1 || did.Rebuilt != 0 || did.Rows > tallies+10 {
 			t.Errorf("%v: %+v", step.entry.Kind(), did)
 		}
 		if got := db.ask("SELECT coalesce(sum(person), 0) FROM tramxa_99.event WHERE station = 1 AND seq = $1", death); got != fmt.Sprint(uint64(step.dead)) {
@@ -126,7 +126,7 @@ func TestOnlyWhatChangedIsSent(t *testing.T) {
 
 // A health entry must not even rewrite the person's row, and ethnicity may appear only in tallies.
 func TestSensitiveDataLeaveAsCountsOnly(t *testing.T) {
-	db := newCentre(t)
+	db := newTestDB(t)
 	w := played(t, small(2))
 	db.pass(feedOf(w), fed, false)
 	const personal = "SELECT md5(concat((SELECT array_agg(r ORDER BY r) FROM tramxa.person r), (SELECT array_agg(r ORDER BY r) FROM tramxa.event r), (SELECT array_agg(r ORDER BY r) FROM tramxa.stay r)))"
@@ -156,8 +156,8 @@ func TestSensitiveDataLeaveAsCountsOnly(t *testing.T) {
 }
 
 // Check must detect lost rows, and the station's next change must rewrite them.
-func TestLostRowsAreFoundAndWrittenAgain(t *testing.T) {
-	db := newCentre(t)
+func TestLostRowsAreDetectedAndRewritten(t *testing.T) {
+	db := newTestDB(t)
 	w := played(t, small(2))
 	f := feedOf(w)
 	if _, err := f.Check(t.Context(), db.of(fed)); err == nil || db.ask("SELECT to_regnamespace('tramxa')") != "" {
@@ -170,15 +170,15 @@ func TestLostRowsAreFoundAndWrittenAgain(t *testing.T) {
 	if err != nil || c.Equal || fmt.Sprint(c.Behind, c.Differ) != "[1] [2]" {
 		t.Errorf("%+v, %v", c, err)
 	}
-	if mended, all := db.pass(f, fed, false), db.pass(f, fed, true); mended.Anew != 1 || all.Anew != 2 {
+	if mended, all := db.pass(f, fed, false), db.pass(f, fed, true); mended.Rebuilt != 1 || all.Rebuilt != 2 {
 		t.Errorf("%+v, then %+v", mended, all)
 	}
 	db.equal(f)
 }
 
 // The hub is rolled back, and one station then diverges and passes its old cursor.
-func TestAnotherHistoryReplacesTheRows(t *testing.T) {
-	db := newCentre(t)
+func TestDivergedHistoryReplacesRows(t *testing.T) {
+	db := newTestDB(t)
 	lost := played(t, small(3))
 	db.pass(feedOf(lost), fed, false)
 	older := small(3)
@@ -188,7 +188,7 @@ func TestAnotherHistoryReplacesTheRows(t *testing.T) {
 	was, _ := lost.Stations[0].Head(0)
 	must(t, w.Stations[0].Grow(int(was)))
 	w.Write(1)
-	if did := db.pass(feedOf(w), fed, false); did.Anew != 2 || did.Removed != 1 {
+	if did := db.pass(feedOf(w), fed, false); did.Rebuilt != 2 || did.Removed != 1 {
 		t.Errorf("%+v", did)
 	}
 	db.equal(feedOf(w))
@@ -196,13 +196,13 @@ func TestAnotherHistoryReplacesTheRows(t *testing.T) {
 
 // Provinces may start concurrently, cannot claim each other's code, and need privileges only on
 // their own partitions.
-func TestProvincesStandSideBySide(t *testing.T) {
-	db := newCentre(t)
+func TestProvincesShareDatabase(t *testing.T) {
+	db := newTestDB(t)
 	f := feedOf(played(t, small(2)))
 	var all sync.WaitGroup
 	for _, province := range []int{fed, fed, 52} {
 		all.Go(func() {
-			if _, err := f.Pass(t.Context(), db.of(province), false); err != nil {
+			if _, err := f.Sync(t.Context(), db.of(province), false); err != nil {
 				t.Error(err)
 			}
 		})
@@ -210,7 +210,7 @@ func TestProvincesStandSideBySide(t *testing.T) {
 	all.Wait()
 	other := f
 	other.Pin[0] = 1
-	if _, err := other.Pass(t.Context(), db.of(52), false); !errors.Is(err, pgfeed.ErrTaken) {
+	if _, err := other.Sync(t.Context(), db.of(52), false); !errors.Is(err, pgfeed.ErrClaimed) {
 		t.Errorf("a second hub for one province: %v", err)
 	}
 	role := "hub_of_" + db.Config().Database
@@ -223,7 +223,7 @@ func TestProvincesStandSideBySide(t *testing.T) {
 	}
 	db.equal(f)
 	db.do("UPDATE tramxa.source SET format = 2")
-	if _, err := f.Pass(t.Context(), db.of(fed), false); !errors.Is(err, pgfeed.ErrTaken) {
+	if _, err := f.Sync(t.Context(), db.of(fed), false); !errors.Is(err, pgfeed.ErrClaimed) {
 		t.Errorf("a newer format: %v", err)
 	}
 }

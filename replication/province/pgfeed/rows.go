@@ -41,7 +41,7 @@ var (
 
 var causes = map[population.Cause]string{
 	population.CauseRegistered: "registered", population.CauseBirth: "birth", population.CauseArrival: "arrival", population.CauseMissed: "missed",
-	population.CauseMoved: "moved", population.CauseDeath: "death", population.CauseDeparture: "departure", population.CauseDouble: "double",
+	population.CauseMoved: "moved", population.CauseDeath: "death", population.CauseDeparture: "departure", population.CauseDuplicate: "double",
 	population.CauseOut: "out", population.CauseSame: "same",
 }
 
@@ -51,27 +51,27 @@ var checks = map[indicator.Event]string{
 }
 
 // update holds the rows that bring one station to a cursor.
-type parcel struct {
+type update struct {
 	station journal.Station
 	to      cursor
 	whole   bool // replaces all of the station's rows
-	sheets  [len(ofBook)]*sheet
+	sheets  [len(ofBook)]*copyData
 	present int64             // persons in the book
 	tallied int64             // sum of all tallies
 	month   population.Period // the last that is tallied
 	groups  map[population.Code]int32
-	counted *report.Counted
+	counted *report.Counter
 }
 
 // buildUpdate counts all rows of a register and encodes those that changed since the record
 // after, or all if after is 0.
-func pack(book *register.View, province int, after uint64, month population.Period) (*parcel, error) {
-	p := &parcel{station: book.Station(), whole: after == 0, month: month, groups: make(map[population.Code]int32)}
+func buildUpdate(book *register.View, province int, after uint64, month population.Period) (*update, error) {
+	p := &update{station: book.Station(), whole: after == 0, month: month, groups: make(map[population.Code]int32)}
 	for i, t := range ofBook {
-		p.sheets[i] = &sheet{table: t, leading: fmt.Sprintf("%d\t%d", province, p.station)}
+		p.sheets[i] = &copyData{table: t, leading: fmt.Sprintf("%d\t%d", province, p.station)}
 	}
 	var err error
-	if p.counted, err = report.NewCounted(book); err != nil {
+	if p.counted, err = report.NewCounter(book); err != nil {
 		return nil, err
 	}
 	if !p.whole {
@@ -87,7 +87,7 @@ func pack(book *register.View, province int, after uint64, month population.Peri
 
 // narrow restricts the update to the changed rows. Health entries refer to another entity type
 // than the person, so the rewritten keys do not reveal their subjects.
-func (p *parcel) narrow(book *register.View, after uint64) error {
+func (p *update) narrow(book *register.View, after uint64) error {
 	ids := map[population.EntityType]map[uint64]bool{population.TypeArea: {}, population.TypeHousehold: {}, population.TypePerson: {}}
 	seqs := make(map[uint64]bool)
 	p.sheets[areas].only, p.sheets[households].only = ids[population.TypeArea], ids[population.TypeHousehold]
@@ -101,7 +101,7 @@ func (p *parcel) narrow(book *register.View, after uint64) error {
 				of[uint64(r.ID)] = true
 			}
 		}
-		for _, seq := range c.Of {
+		for _, seq := range c.Affected {
 			seqs[seq] = true
 		}
 		for _, r := range c.Refs { // a person's residence decides whether the other events count
@@ -115,12 +115,12 @@ func (p *parcel) narrow(book *register.View, after uint64) error {
 	})
 }
 
-func (p *parcel) household(h *population.Household) bool {
+func (p *update) household(h *population.Household) bool {
 	p.sheets[households].add(uint64(h.ID), int64(h.ID), code(h.Area), int64(h.Number.Number), code(h.Number.Sheet), code(h.Type), code(h.Head), h.Closed)
 	return true
 }
 
-func (p *parcel) person(x *population.Person) bool {
+func (p *update) person(x *population.Person) bool {
 	if x.Active() {
 		p.present++
 	}
@@ -135,7 +135,7 @@ func (p *parcel) person(x *population.Person) bool {
 	return true
 }
 
-func (p *parcel) event(l population.Located) bool {
+func (p *update) event(l population.LiveEntry) bool {
 	var order, mother code
 	var other uint32
 	switch e := l.Entry.(type) {
@@ -149,7 +149,7 @@ func (p *parcel) event(l population.Located) bool {
 	default:
 		return true
 	}
-	e, about := l.Entry, population.About(l.Entry)
+	e, about := l.Entry, population.Subjects(l.Entry)
 	slices.Sort(about)
 	for _, id := range slices.Compact(about) {
 		p.sheets[events].add(l.Seq, int64(l.Seq), int64(id), e.Kind().String(), e.When(), latest(e.When()), p.counted.Month(l, id), order, mother, unitCode(other))
@@ -158,7 +158,7 @@ func (p *parcel) event(l population.Located) bool {
 }
 
 // tally adds the aggregate counts of sensitive data. It must run after all persons have been visited.
-func (p *parcel) tally(book *register.View) error {
+func (p *update) tally(book *register.View) error {
 	add := func(month population.Period, what string, code int, n int32) {
 		if n != 0 {
 			p.tallied += int64(n)
@@ -168,7 +168,7 @@ func (p *parcel) tally(book *register.View) error {
 	for group, n := range p.groups {
 		add(p.month, "ethnicity", int(group), n)
 	}
-	parts, err := report.Series(book, p.month, report.Division{})
+	parts, err := report.Series(book, p.month, report.Partition{})
 	series := parts[""]
 	for i := range series.Months {
 		month, m := series.First+population.Period(i), &series.Months[i]
@@ -183,14 +183,14 @@ func (p *parcel) tally(book *register.View) error {
 }
 
 // stationList holds the current and former counted stations and the province's units.
-type roll struct {
+type stationList struct {
 	numbers         []journal.Station
-	stations, units *sheet
+	stations, units *copyData
 }
 
-func rollOf(v *fsm.View, province int) (roll, error) {
+func readStationList(v *fsm.View, province int) (stationList, error) {
 	leading := fmt.Sprint(province)
-	r := roll{stations: &sheet{table: stations, leading: leading}, units: &sheet{table: units, leading: leading}}
+	r := stationList{stations: &copyData{table: stations, leading: leading}, units: &copyData{table: units, leading: leading}}
 	books, err := hub.AllBooks(v)
 	for _, b := range books {
 		r.numbers = append(r.numbers, b.Station)
@@ -207,6 +207,6 @@ func rollOf(v *fsm.View, province int) (roll, error) {
 }
 
 // lacks returns the stations that have a cursor but are not in the list.
-func (r roll) lacks(cursors map[journal.Station]cursor) []journal.Station {
+func (r stationList) lacks(cursors map[journal.Station]cursor) []journal.Station {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(cursors)), func(s journal.Station) bool { return slices.Contains(r.numbers, s) })
 }

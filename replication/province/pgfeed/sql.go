@@ -8,7 +8,7 @@ import (
 
 // The feed uses only pgconn, with text values, because pgx's types would add 3 MB to the binary.
 
-var errAnswer = errors.New("unexpected query result from the database")
+var errResult = errors.New("unexpected query result from the database")
 
 // query runs one statement and returns its rows, which must have the given number of columns.
 // NULL is returned as "".
@@ -21,7 +21,7 @@ func (db *database) query(ctx context.Context, columns int, sql string, args ...
 	for result.NextRow() {
 		if len(result.Values()) != columns {
 			db.close()
-			return nil, errAnswer
+			return nil, errResult
 		}
 		var row []string
 		for _, v := range result.Values() {
@@ -40,7 +40,7 @@ func (db *database) exec(ctx context.Context, sql string) error {
 
 // transact runs fn, which uses the connection, in one transaction.
 func (db *database) transact(ctx context.Context, fn func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	if err := db.exec(ctx, "BEGIN"); err != nil {
 		return err

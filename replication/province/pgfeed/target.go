@@ -51,7 +51,7 @@ func validProvince(code int) error {
 
 // validURL requires an explicit host and database, so that no default decides where personal
 // data goes. An @ after the host indicates an unescaped password.
-func wellWritten(address string) bool {
+func validURL(address string) bool {
 	u, err := url.Parse(address)
 	return err == nil && len(address) <= maxURL && (strings.HasPrefix(address, "postgres://") || strings.HasPrefix(address, "postgresql://")) &&
 		u.Hostname()+u.Query().Get("host") != "" && len(u.Path) > 1 && !strings.Contains(u.Path+u.RawQuery+u.Fragment, "@")
@@ -61,7 +61,7 @@ func (t Target) config() (*pgconn.Config, error) {
 	if err := validProvince(t.Province); err != nil {
 		return nil, err
 	}
-	if !wellWritten(t.URL) {
+	if !validURL(t.URL) {
 		return nil, fmt.Errorf("%w: write postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full, and escape special characters in the password as %%2F, %%23, %%3F", ErrTarget)
 	}
 	c, err := pgconn.ParseConfig(t.URL)
@@ -69,7 +69,7 @@ func (t Target) config() (*pgconn.Config, error) {
 		return nil, errors.Join(fmt.Errorf("%w: invalid parameter in the URL", ErrTarget), errors.Unwrap(err))
 	}
 	for _, way := range append(c.Fallbacks, &pgconn.FallbackConfig{Host: c.Host, TLSConfig: c.TLSConfig}) {
-		if !private(way) {
+		if !isSecure(way) {
 			return nil, hint.Wrap(fmt.Errorf("%w: personal data may be sent to another machine only over TLS", ErrTarget), "add ?sslmode=verify-full, and &sslrootcert=FILE for a private CA")
 		}
 	}
@@ -82,13 +82,13 @@ func (t Target) config() (*pgconn.Config, error) {
 	c.RuntimeParams["enable_seqscan"] = "off" // during a first pass the statistics are old, and a plan might read the province for each station
 	c.RuntimeParams["jit"] = "off"
 	for _, idle := range []string{"idle_session_timeout", "idle_in_transaction_session_timeout"} {
-		c.RuntimeParams[idle] = strconv.FormatInt(patience.Milliseconds()/2, 10) // releases the lock of a crashed node
+		c.RuntimeParams[idle] = strconv.FormatInt(stepTimeout.Milliseconds()/2, 10) // releases the lock of a crashed node
 	}
 	return c, nil
 }
 
 // isSecure reports whether a connection is local or verifies the server.
-func private(way *pgconn.FallbackConfig) bool {
+func isSecure(way *pgconn.FallbackConfig) bool {
 	network, _ := pgconn.NetworkAddress(way.Host, way.Port)
 	if network == "unix" || way.Host == "localhost" || net.ParseIP(way.Host).IsLoopback() {
 		return true

@@ -24,13 +24,13 @@ import (
 )
 
 // Fixture is a synthetic province and its hub. It is closed when the test ends.
-type World struct {
+type Fixture struct {
 	*synthetic.Province
 	Hub      *hub.Hub
 	Stations []*replicationtest.Station // in the order of Places
 
-	Batch int    // maximum records per batch; 0 for the default
-	Taken func() // called after each batch; may be nil
+	Batch   int    // maximum records per batch; 0 for the default
+	OnBatch func() // called after each batch; may be nil
 
 	t    testing.TB
 	now  atomic.Int64
@@ -39,7 +39,7 @@ type World struct {
 }
 
 // New returns a fixture whose hub has received all records of a new synthetic province.
-func New(t testing.TB, o synthetic.ProvinceOptions) *World {
+func New(t testing.TB, o synthetic.ProvinceOptions) *Fixture {
 	t.Helper()
 	w := Open(t, synthetic.NewProvince(o))
 	w.Play(w.Today)
@@ -48,15 +48,15 @@ func New(t testing.TB, o synthetic.ProvinceOptions) *World {
 
 // Open returns a fixture whose hub runs at the highest data level and has the units and
 // stations of p, but no records.
-func Open(t testing.TB, p *synthetic.Province) *World {
+func Open(t testing.TB, p *synthetic.Province) *Fixture {
 	t.Helper()
-	w := &World{Province: p, t: t, next: make([]int, len(p.Places)), sent: make([]journal.Seq, len(p.Places))}
+	w := &Fixture{Province: p, t: t, next: make([]int, len(p.Places)), sent: make([]journal.Seq, len(p.Places))}
 	w.SetDay(p.First.First())
 	w.openHub()
 	var units []fsm.UnitRow
 	for _, place := range p.Places {
 		s := replicationtest.NewStation(journal.Station(place.Station), 1)
-		s.Settle(place.Station, place.Code(), w.Now())
+		s.SetGenesis(place.Station, place.Code(), w.Now())
 		w.must(w.Hub.RegisterStation(t.Context(), s.Registration(), "Trạm y tế "+place.Name))
 		w.Stations = append(w.Stations, s)
 		units = append(units, fsm.UnitRow{Code: place.Code(), Kind: place.Kind, Name: place.Name, Province: synthetic.ProvinceCode, From: p.First.First().String()})
@@ -65,14 +65,14 @@ func Open(t testing.TB, p *synthetic.Province) *World {
 	return w
 }
 
-func (w *World) must(err error) {
+func (w *Fixture) must(err error) {
 	w.t.Helper()
 	if err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-func (w *World) openHub() {
+func (w *Fixture) openHub() {
 	dir := w.t.TempDir()
 	ca, err := identity.CreateCA(filepath.Join(dir, "ca.key"))
 	w.must(err)
@@ -82,14 +82,14 @@ func (w *World) openHub() {
 	w.must(err)
 	const quick = 50 * time.Millisecond // a single node never loses leadership
 	w.Hub, err = hub.Open(hub.Options{Dir: dir, Node: node, Listener: l, Peers: []hub.Peer{{ID: "n1", Raft: l.Addr().String(), Link: "127.0.0.1:1"}},
-		Bootstrap: true, Times: hub.Times{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond},
+		Bootstrap: true, Timeouts: hub.Timeouts{Heartbeat: quick, Election: quick, Lease: quick, Commit: 5 * time.Millisecond},
 		BlockCache: 16 << 20, IndexCache: 8 << 20, ValueLogFile: 32 << 20, LogSegment: 4 << 20, Reserve: 64 << 20, Ballast: 1 << 20,
 		NoNightly: true, WatchDisk: -1, ProposeTimeout: time.Minute, RolloutEvery: time.Second, Now: w.Now})
 	w.must(err)
 	w.t.Cleanup(func() { _ = w.Hub.Close() }) // a test may have closed it
 	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
 	defer cancel()
-	for fold := uint32(0); fold < uint32(register.Newest()) || !w.Hub.Leads(); time.Sleep(5 * time.Millisecond) {
+	for fold := uint32(0); fold < uint32(register.MaxLevel()) || !w.Hub.IsLeader(); time.Sleep(5 * time.Millisecond) {
 		w.must(cmp.Or(ctx.Err(), w.Hub.View(func(v *fsm.View) (err error) {
 			fold, err = v.Fold()
 			return err
@@ -98,19 +98,19 @@ func (w *World) openHub() {
 }
 
 // Now returns the simulated time of the hub and stations. Only SetDay and Play change it.
-func (w *World) Now() time.Time { return time.Unix(w.now.Load(), 0) }
+func (w *Fixture) Now() time.Time { return time.Unix(w.now.Load(), 0) }
 
 // SetDay sets the clock to nine in the morning of a day in Vietnam.
-func (w *World) SetDay(d population.Date) { w.now.Store(int64(d.Days())*86400 + 2*3600) }
+func (w *Fixture) SetDay(d population.Date) { w.now.Store(int64(d.Days())*86400 + 2*3600) }
 
 // Play makes each station in turn write and send its acts up to the given day. All but the
 // silent stations then send a hello, and the clock stays on that day.
-func (w *World) Play(until population.Date) {
+func (w *Fixture) Play(until population.Date) {
 	w.t.Helper()
 	for i, p := range w.Places {
 		station, first := journal.Station(p.Station), w.next[i]
-		for ; w.next[i] < len(p.Acts) && p.Acts[w.next[i]].Day.Days() <= until.Days(); w.next[i]++ {
-			a := p.Acts[w.next[i]]
+		for ; w.next[i] < len(p.Commands) && p.Commands[w.next[i]].Day.Days() <= until.Days(); w.next[i]++ {
+			a := p.Commands[w.next[i]]
 			w.SetDay(a.Day)
 			if a.Sign != 0 {
 				w.send(i)
@@ -132,14 +132,14 @@ func (w *World) Play(until population.Date) {
 }
 
 // Write makes a station write entries and send them to the hub.
-func (w *World) Write(station journal.Station, entries ...population.Entry) {
+func (w *Fixture) Write(station journal.Station, entries ...population.Entry) {
 	w.t.Helper()
 	w.write(int(station)-1, entries)
 	w.send(int(station) - 1)
 }
 
 // Hello makes a station contact the hub.
-func (w *World) Hello(station journal.Station) {
+func (w *Fixture) Hello(station journal.Station) {
 	w.t.Helper()
 	s := w.Stations[station-1]
 	seq, hash := s.Head(journal.LaneRegister)
@@ -148,7 +148,7 @@ func (w *World) Hello(station journal.Station) {
 	w.must(err)
 }
 
-func (w *World) write(i int, entries []population.Entry) {
+func (w *Fixture) write(i int, entries []population.Entry) {
 	s := w.Stations[i]
 	head, _ := s.Head(journal.LaneRegister)
 	for _, e := range entries {
@@ -159,16 +159,16 @@ func (w *World) write(i int, entries []population.Entry) {
 	}
 }
 
-func (w *World) send(i int) {
+func (w *Fixture) send(i int) {
 	for head, _ := w.Stations[i].Head(journal.LaneRegister); w.sent[i] < head; {
 		b, last, err := w.Stations[i].Batch(journal.LaneRegister, w.sent[i]+1, w.Batch)
 		w.must(err)
-		v, err := w.Hub.Take(w.t.Context(), b)
-		if err != nil || v.Kind != link.VerdictAccepted {
+		v, err := w.Hub.Submit(w.t.Context(), b)
+		if err != nil || v.Kind != link.ResultAccepted {
 			w.t.Fatalf("station %d, records up to %d: %v, %v", i+1, last, v.Kind, err)
 		}
-		if w.sent[i] = last; w.Taken != nil {
-			w.Taken()
+		if w.sent[i] = last; w.OnBatch != nil {
+			w.OnBatch()
 		}
 	}
 }

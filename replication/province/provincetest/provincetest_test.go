@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-func TestTheHubHasWhatTheProvinceSays(t *testing.T) {
+func TestHubMatchesSyntheticProvince(t *testing.T) {
 	o := synthetic.ProvinceOptions{Communes: 6, Persons: 400, Months: 14, Signed: 2}
 	w := New(t, o)
 	if !reflect.DeepEqual(w.Province, synthetic.NewProvince(o)) {
@@ -20,7 +20,7 @@ func TestTheHubHasWhatTheProvinceSays(t *testing.T) {
 	for _, p := range w.Places {
 		w.must(w.Hub.Register(journal.Station(p.Station), func(book *register.View) error {
 			persons := 0
-			err := book.Lives(func(p *population.Person) bool {
+			err := book.PersonSummaries(func(p *population.Person) bool {
 				if p.Active() {
 					persons++
 				}

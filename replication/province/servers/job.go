@@ -9,26 +9,26 @@ import (
 )
 
 // ErrInProgress means that another membership change has not finished.
-var ErrUnderWay = errors.New("another membership change is in progress")
+var ErrInProgress = errors.New("another membership change is in progress")
 
 // Job is the latest membership change started on this node.
 type Job struct {
 	hub.Change
 	Began time.Time // zero if there was none
 	Ended time.Time // zero while running
-	Err   error     // see hub.WhyOf
+	Err   error     // see hub.ReasonOf
 }
 
 // Running reports whether the change is in progress.
 func (j Job) Running() bool { return !j.Began.IsZero() && j.Ended.IsZero() }
 
-type order struct {
+type changeRequest struct {
 	hub.Change
 	done chan struct{}
 }
 
 // Job returns the latest membership change.
-func (w *Watch) Job() Job {
+func (w *Watcher) Job() Job {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.job
@@ -37,19 +37,19 @@ func (w *Watch) Job() Job {
 // StartChange starts a membership change in the background; Run must be running. The returned
 // channel is closed when it ends, and Job then has the result. StartChange returns
 // ErrInProgress if a change is already running.
-func (w *Watch) Begin(c hub.Change) (<-chan struct{}, error) {
+func (w *Watcher) StartChange(c hub.Change) (<-chan struct{}, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.job.Running() {
-		return nil, ErrUnderWay
+		return nil, ErrInProgress
 	}
 	w.job = Job{Change: c, Began: time.Now()}
-	o := order{c, make(chan struct{})}
+	o := changeRequest{c, make(chan struct{})}
 	w.orders <- o // never blocks: only one job runs at a time
 	return o.done, nil
 }
 
-func (w *Watch) carryOut(ctx context.Context, o order) {
+func (w *Watcher) runChange(ctx context.Context, o changeRequest) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
@@ -65,12 +65,12 @@ func (w *Watch) carryOut(ctx context.Context, o order) {
 
 // untilLost returns once the new node has been down for a minute, so that the operator can
 // remove it again.
-func (w *Watch) untilLost(ctx context.Context, id string) {
+func (w *Watcher) untilLost(ctx context.Context, id string) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(every):
+		case <-time.After(pollInterval):
 		}
 		for _, s := range w.Last() {
 			if s.ID == id && s.State == Down && time.Since(s.Since) > time.Minute {

@@ -21,7 +21,7 @@ type Machine struct {
 	Free         uint64        `json:"disk_free"`        // bytes
 	Reserve      uint64        `json:"disk_reserve"`     // the node stops writing below this much free space
 	Volume       string        `json:"volume,omitempty"` // encrypted, clear, unknown
-	Copies       []Copy        `json:"copies,omitempty"`
+	Backups      []Backup      `json:"copies,omitempty"`
 	Certificates []Certificate `json:"certificates,omitempty"`
 	Problems     []string      `json:"problems,omitempty"` // storage and state errors
 	Starting     bool          `json:"starting,omitempty"` // Backups and Certificates are not complete yet
@@ -35,7 +35,7 @@ const (
 )
 
 // Backup describes the latest hub backup at one destination.
-type Copy struct {
+type Backup struct {
 	Place  string    `json:"place"`
 	Made   time.Time `json:"made,omitzero"`
 	Bad    bool      `json:"bad,omitempty"`    // it is too old, or the last one failed
@@ -54,8 +54,8 @@ type Certificate struct {
 func (m Machine) LowDisk() bool { return m.Free < LowDiskFactor*m.Reserve }
 
 // HasProblems reports whether the machine needs an operator's attention.
-func (m Machine) Troubled() bool {
-	return m.LowDisk() || len(m.Problems) > 0 || slices.ContainsFunc(m.Copies, func(c Copy) bool { return c.Bad }) ||
+func (m Machine) HasProblems() bool {
+	return m.LowDisk() || len(m.Problems) > 0 || slices.ContainsFunc(m.Backups, func(c Backup) bool { return c.Bad }) ||
 		slices.ContainsFunc(m.Certificates, func(c Certificate) bool { return c.Bad })
 }
 
@@ -92,10 +92,10 @@ type Server struct {
 }
 
 // List holds the servers of a hub, ordered by ID.
-type All []Server
+type List []Server
 
 // Working returns the number of voters that are Up and the number of all voters.
-func (all All) Working() (working, voters int) {
+func (all List) Working() (working, voters int) {
 	for _, s := range all {
 		if s.Voter {
 			voters++
@@ -109,13 +109,13 @@ func (all All) Working() (working, voters int) {
 
 // Spare returns how many more servers may fail without losing the quorum. It is negative if
 // there is no quorum.
-func (all All) Spare() int {
+func (all List) Spare() int {
 	working, voters := all.Working()
 	return working - (voters/2 + 1)
 }
 
 // Failing returns the IDs of the servers that are neither Up nor Joining.
-func (all All) Failing() (ids []string) {
+func (all List) Failing() (ids []string) {
 	for _, s := range all {
 		if s.State != Up && s.State != Joining {
 			ids = append(ids, s.ID)
@@ -125,6 +125,6 @@ func (all All) Failing() (ids []string) {
 }
 
 // HasProblems reports whether any reachable machine needs an operator's attention.
-func (all All) Troubled() bool {
-	return slices.ContainsFunc(all, func(s Server) bool { return s.Machine != nil && s.Machine.Troubled() })
+func (all List) HasProblems() bool {
+	return slices.ContainsFunc(all, func(s Server) bool { return s.Machine != nil && s.Machine.HasProblems() })
 }

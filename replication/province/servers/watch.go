@@ -12,105 +12,105 @@ import (
 )
 
 const (
-	every      = 5 * time.Second
-	patience   = 4 * time.Second // a node that takes longer counts as down
-	stuckAfter = 5 * time.Minute
+	pollInterval = 5 * time.Second
+	pollTimeout  = 4 * time.Second // a node that takes longer counts as down
+	stuckAfter   = 5 * time.Minute
 )
 
 // Watcher polls the hub's nodes from one node. It is safe for concurrent use.
-type Watch struct {
+type Watcher struct {
 	hub     *hub.Hub
 	id      string
 	machine func() Machine
 	started time.Time
-	orders  chan order
+	orders  chan changeRequest
 
 	mu     sync.Mutex
-	all    All
+	all    List
 	asked  time.Time
 	job    Job
 	alerts json.RawMessage
 }
 
 // nodeReport is the status that nodes exchange.
-type word struct {
+type nodeReport struct {
 	Started time.Time       `json:"started"`
 	Machine Machine         `json:"machine"`
-	Down    All             `json:"down,omitempty"`
+	Down    List            `json:"down,omitempty"`
 	Alerts  json.RawMessage `json:"alerts,omitempty"`
 }
 
 // New returns a Watcher for a node. It calls machine to get the node's own health.
-func New(h *hub.Hub, machine func() Machine) *Watch {
-	return &Watch{hub: h, id: h.Status().Node, machine: machine, started: time.Now(), orders: make(chan order, 1)}
+func New(h *hub.Hub, machine func() Machine) *Watcher {
+	return &Watcher{hub: h, id: h.Status().Node, machine: machine, started: time.Now(), orders: make(chan changeRequest, 1)}
 }
 
 // Run polls the nodes and executes membership changes until ctx is canceled.
-func (w *Watch) Run(ctx context.Context) {
+func (w *Watcher) Run(ctx context.Context) {
 	var changes sync.WaitGroup
 	defer changes.Wait()
 	for {
-		w.Look(ctx)
+		w.Poll(ctx)
 		select {
 		case <-ctx.Done():
 			return
 		case o := <-w.orders:
-			changes.Go(func() { w.carryOut(ctx, o) })
-		case <-time.After(every):
+			changes.Go(func() { w.runChange(ctx, o) })
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
 // Last returns the result of the latest poll without blocking. The caller must not modify it.
-func (w *Watch) Last() All {
+func (w *Watcher) Last() List {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.all
 }
 
 // Poll queries every node now. It takes a few seconds if one of them hangs.
-func (w *Watch) Look(ctx context.Context) All {
+func (w *Watcher) Poll(ctx context.Context) List {
 	w.describe()
 	now := time.Now()
-	short, cancel := context.WithTimeout(ctx, patience)
+	short, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	members := w.hub.Members(short)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if ctx.Err() == nil && !now.Before(w.asked) { // a canceled poll is no evidence that nodes are down
-		w.all, w.asked = judge(w.id, members, w.all, now), now
+		w.all, w.asked = mergeStatus(w.id, members, w.all, now), now
 	}
 	return w.all
 }
 
 // ShareAlerts publishes this node's record of sent alerts, which is opaque JSON here.
 // The other nodes find it in Server.Alerts.
-func (w *Watch) ShareAlerts(record json.RawMessage) {
+func (w *Watcher) ShareAlerts(record json.RawMessage) {
 	w.mu.Lock()
 	w.alerts = record
 	w.mu.Unlock()
 	w.describe()
 }
 
-func (w *Watch) describe() {
+func (w *Watcher) describe() {
 	down := slices.DeleteFunc(slices.Clone(w.Last()), func(s Server) bool { return s.State != Down })
 	machine := w.machine()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if b, err := json.Marshal(word{w.started, machine, down, w.alerts}); err == nil {
+	if b, err := json.Marshal(nodeReport{w.started, machine, down, w.alerts}); err == nil {
 		w.hub.Describe(b)
 	}
 }
 
 // mergeStatus combines the latest responses with the previous list.
-func judge(here string, members []hub.MemberStatus, before All, now time.Time) All {
+func mergeStatus(here string, members []hub.MemberStatus, before List, now time.Time) List {
 	var foremost uint64
-	var told All
-	all := make(All, len(members))
+	var told List
+	all := make(List, len(members))
 	for i, m := range members {
 		all[i] = Server{Peer: m.Peer, State: stateOf(m), Here: m.ID == here, Leader: m.Leader && !m.Silent, Voter: m.Voter,
 			Applied: m.Applied, Problem: m.Problem, asked: now, moved: now}
-		var said word
+		var said nodeReport
 		if json.Unmarshal(m.About, &said) == nil {
 			all[i].Since, all[i].Machine, all[i].Alerts = said.Started, &said.Machine, said.Alerts
 			told = append(told, said.Down...)
@@ -124,7 +124,7 @@ func judge(here string, members []hub.MemberStatus, before All, now time.Time) A
 			was = before[j]
 		}
 		if s.State == Down {
-			s.recall(was, told)
+			s.setDownSince(was, told)
 		}
 		s.Behind = foremost - min(foremost, s.Applied)
 		if s.State == Up && was.State != Down && was.Behind > 0 && s.Behind > 0 && s.Applied == was.Applied {
@@ -151,7 +151,7 @@ func stateOf(m hub.MemberStatus) State {
 
 // setDownSince determines since when s has been down, from this node's observations or else
 // from its peers'.
-func (s *Server) recall(was Server, told All) {
+func (s *Server) setDownSince(was Server, told List) {
 	switch s.Applied = was.Applied; was.State {
 	case "":
 		s.Since, s.AtLeast = s.asked, true

@@ -20,70 +20,70 @@ func answering(applied ...uint64) (list []hub.MemberStatus) {
 	return list
 }
 
-func TestADeadServerIsDownSinceItsLastAnswer(t *testing.T) {
-	all := judge("n1", answering(10, 10, 10), nil, eight)
-	all = judge("n1", answering(12, 12, 0), all, eight.Add(every))
-	all = judge("n1", answering(50, 50, 0), all, eight.Add(time.Hour))
+func TestDownSinceLastResponse(t *testing.T) {
+	all := mergeStatus("n1", answering(10, 10, 10), nil, eight)
+	all = mergeStatus("n1", answering(12, 12, 0), all, eight.Add(pollInterval))
+	all = mergeStatus("n1", answering(50, 50, 0), all, eight.Add(time.Hour))
 	if s := all[2]; s.State != Down || s.Leader || !s.Since.Equal(eight) || s.AtLeast || s.Behind != 40 || all.Spare() != 0 {
 		t.Errorf("%+v, %d to spare", s, all.Spare())
 	}
-	restarted := judge("n2", answering(0, 50, 0), nil, eight.Add(2*time.Hour))
+	restarted := mergeStatus("n2", answering(0, 50, 0), nil, eight.Add(2*time.Hour))
 	if !restarted[2].AtLeast || restarted.Spare() != -1 {
 		t.Errorf("a node that knows nothing says %+v", restarted)
 	}
 	members := answering(50, 50, 0)
-	members[0].About, _ = json.Marshal(word{Down: all[2:]})
-	if s := judge("n2", members, restarted, eight.Add(3*time.Hour))[2]; s.AtLeast || !s.Since.Equal(eight) {
+	members[0].About, _ = json.Marshal(nodeReport{Down: all[2:]})
+	if s := mergeStatus("n2", members, restarted, eight.Add(3*time.Hour))[2]; s.AtLeast || !s.Since.Equal(eight) {
 		t.Errorf("told by another: %+v", s)
 	}
 }
 
 func TestAServerThatAppliesNothingIsStuck(t *testing.T) {
-	var all All
+	var all List
 	for i, step := range []struct {
 		others, third uint64
 		want          State
 	}{{10, 10, Up}, {10, 10, Up}, {11, 10, Up}, {90, 10, Stuck}, {90, 10, Stuck}, {90, 11, Up}} {
-		if all = judge("n1", answering(step.others, step.others, step.third), all, eight.Add(time.Duration(i)*time.Hour)); all[2].State != step.want {
+		if all = mergeStatus("n1", answering(step.others, step.others, step.third), all, eight.Add(time.Duration(i)*time.Hour)); all[2].State != step.want {
 			t.Errorf("step %d: %s, want %s", i, all[2].State, step.want)
 		}
 	}
 }
 
-func TestAFollowerHearsWhyAChangeIsRefused(t *testing.T) {
+func TestFollowerReportsRefusedChange(t *testing.T) {
 	w := replicationtest.New(t, replicationtest.Options{Links: true})
 	dead := w.Follower()
 	w.Kill(dead)
 	here, leader, nobody := w.Follower(), w.Leader(), replicationtest.FreeAddress(t)
 	for _, c := range []struct {
 		hub.Change
-		want hub.Why
+		want hub.Reason
 	}{
-		{hub.Change{Add: hub.Peer{ID: "n9", Raft: "no port", Link: nobody}}, hub.WhyAddress},
-		{hub.Change{Add: hub.Peer{ID: "n9", Raft: nobody, Link: nobody}}, hub.WhySilent},
-		{hub.Change{Remove: dead.ID, Add: hub.Peer{ID: "n9", Raft: leader.Peer().Raft, Link: nobody}}, hub.WhyTaken},
-		{hub.Change{Remove: leader.ID, Add: hub.Peer{ID: "n9", Raft: leader.Peer().Raft, Link: nobody}}, hub.WhySilent},
-		{hub.Change{Remove: dead.ID, Add: leader.Peer()}, hub.WhyTaken},
-		{hub.Change{Remove: dead.ID, Add: dead.Peer()}, hub.WhyNameUsed},
-		{hub.Change{Remove: "n9"}, hub.WhyNoMember},
-		{hub.Change{Remove: here.ID}, hub.WhyMajority},
+		{hub.Change{Add: hub.Peer{ID: "n9", Raft: "no port", Link: nobody}}, hub.ReasonAddress},
+		{hub.Change{Add: hub.Peer{ID: "n9", Raft: nobody, Link: nobody}}, hub.ReasonUnreachable},
+		{hub.Change{Remove: dead.ID, Add: hub.Peer{ID: "n9", Raft: leader.Peer().Raft, Link: nobody}}, hub.ReasonTaken},
+		{hub.Change{Remove: leader.ID, Add: hub.Peer{ID: "n9", Raft: leader.Peer().Raft, Link: nobody}}, hub.ReasonUnreachable},
+		{hub.Change{Remove: dead.ID, Add: leader.Peer()}, hub.ReasonTaken},
+		{hub.Change{Remove: dead.ID, Add: dead.Peer()}, hub.ReasonNameUsed},
+		{hub.Change{Remove: "n9"}, hub.ReasonNoMember},
+		{hub.Change{Remove: here.ID}, hub.ReasonMajority},
 	} {
 		err := hub.ErrNotLeader
-		for end := time.Now().Add(replicationtest.Patience); errors.Is(err, hub.ErrNotLeader) && time.Now().Before(end); {
+		for end := time.Now().Add(replicationtest.Timeout); errors.Is(err, hub.ErrNotLeader) && time.Now().Before(end); {
 			err = here.Hub().ChangeMembers(t.Context(), c.Change)
 		}
-		if hub.WhyOf(err) != c.want || len(here.Hub().Peers()) != 3 {
+		if hub.ReasonOf(err) != c.want || len(here.Hub().Peers()) != 3 {
 			t.Errorf("%s: %v, want %s", c.Change, err, c.want)
 		}
 	}
 }
 
-func FuzzWord(f *testing.F) {
+func FuzzNodeReport(f *testing.F) {
 	f.Add([]byte(`{"started":"2027-03-01T08:00:00Z","machine":{"disk_free":1},"down":[{"id":"n3","applied":99}]}`))
 	f.Fuzz(func(t *testing.T, about []byte) {
 		members := answering(5, 5, 0)
 		members[1].About = about
-		if all := judge("n1", members, nil, eight); all[0].State != Up || all[2].State != Down || all[2].Behind > 5 {
+		if all := mergeStatus("n1", members, nil, eight); all[0].State != Up || all[2].State != Down || all[2].Behind > 5 {
 			t.Errorf("what a node tells has changed what this one saw: %+v", all)
 		}
 	})

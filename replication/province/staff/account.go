@@ -30,7 +30,7 @@ type Account struct {
 }
 
 // NeedsEnrollment reports whether the user must still enroll a second factor.
-func (a Account) OwesFactor() bool { return a.MustFactor && a.Factor == "" }
+func (a Account) NeedsEnrollment() bool { return a.MustFactor && a.Factor == "" }
 
 func (a Account) operates() bool { return a.Role == Operator && !a.Disabled }
 
@@ -40,29 +40,29 @@ type roster struct {
 }
 
 const (
-	accounts  docstore.Shelf[Account] = hub.AccountShelf
-	usedCodes docstore.Shelf[int64]   = "staff-code"
-	rosters   docstore.Shelf[roster]  = "staff-roster"
-	rosterKey                         = "all"
+	accounts  docstore.Collection[Account] = hub.AccountCollection
+	usedCodes docstore.Collection[int64]   = "staff-code"
+	rosters   docstore.Collection[roster]  = "staff-roster"
+	rosterKey                              = "all"
 )
 
 // RequestError is the reason for rejecting an account change. Pages use Key to select a
 // translated message.
-type Refusal struct{ Key, text string }
+type RequestError struct{ Key, text string }
 
-func (r Refusal) Error() string { return r.text }
+func (r RequestError) Error() string { return r.text }
 
 // The reasons for rejecting an account change.
 var (
-	ErrLogin   = Refusal{"login", "a login must be 1 to 40 characters from a-z, 0-9, dot and hyphen"}
-	ErrName    = Refusal{"name", "a name must be one line of 1 to 100 characters"}
-	ErrRole    = Refusal{"role", "the roles are operator, analyst, auditor and agency"}
-	ErrTaken   = Refusal{"taken", "this login is taken already"}
-	ErrUnknown = Refusal{"unknown", "there is no such login"}
-	ErrSelf    = Refusal{"self", "another operator has to do this to your account"}
-	ErrLast    = Refusal{"last", "the hub would have no operator; make another one first"}
-	ErrRight   = Refusal{"right", "your own account has changed meanwhile; log in again"}
-	ErrCode    = Refusal{"code", "the code does not match the key"}
+	ErrLogin        = RequestError{"login", "a login must be 1 to 40 characters from a-z, 0-9, dot and hyphen"}
+	ErrName         = RequestError{"name", "a name must be one line of 1 to 100 characters"}
+	ErrRole         = RequestError{"role", "the roles are operator, analyst, auditor and agency"}
+	ErrLoginTaken   = RequestError{"taken", "this login is taken already"}
+	ErrUnknownLogin = RequestError{"unknown", "there is no such login"}
+	ErrSelf         = RequestError{"self", "another operator has to do this to your account"}
+	ErrLastOperator = RequestError{"last", "the hub would have no operator; make another one first"}
+	ErrActorChanged = RequestError{"right", "your own account has changed meanwhile; log in again"}
+	ErrCode         = RequestError{"code", "the code does not match the key"}
 )
 
 func plainLogin(login string) bool {

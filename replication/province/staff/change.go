@@ -20,8 +20,8 @@ type Actor struct {
 
 // Add creates an account. On a hub without a document store it can create only local operators
 // without a second factor.
-func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) error {
-	p.Login = auth.Plain(p.Login)
+func (o *Service) Add(ctx context.Context, by Actor, p Profile, password string) error {
+	p.Login = auth.NormalizeLogin(p.Login)
 	p.Name = cmp.Or(oneLine(p.Name), p.Login)
 	if !plainLogin(p.Login) {
 		return ErrLogin
@@ -30,7 +30,7 @@ func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) 
 		return err
 	}
 	if _, err := o.Account(p.Login); err == nil {
-		return ErrTaken
+		return ErrLoginTaken
 	}
 	if err := auth.CheckNewPassword(password, p.Login, p.Name); err != nil {
 		return err
@@ -39,15 +39,15 @@ func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) 
 		return hub.ErrNotLeader
 	}
 	if !o.Shared() && p.Role == Operator && !p.MustFactor {
-		return o.setOwn(ctx, p, password)
+		return o.setLocal(ctx, p, password)
 	}
-	secret, err := o.auth.Seal(ctx, password)
+	secret, err := o.auth.HashPassword(ctx, password)
 	if err != nil {
 		return err
 	}
 	return o.write(ctx, by, p.Login, func(a *Account) (string, error) {
 		if a.Login != "" {
-			return "", ErrTaken
+			return "", ErrLoginTaken
 		}
 		*a = Account{Profile: p, Secrets: []auth.Secret{secret}, Stamp: 1}
 		return "operator.add", nil
@@ -56,8 +56,8 @@ func (o *Office) Add(ctx context.Context, by Actor, p Profile, password string) 
 
 // Change applies edit to another user's profile; the login cannot change. Disabling an account
 // ends its sessions on every node.
-func (o *Office) Change(ctx context.Context, by Actor, login string, edit func(*Profile)) error {
-	if auth.Plain(login) == by.Login {
+func (o *Service) Change(ctx context.Context, by Actor, login string, edit func(*Profile)) error {
+	if auth.NormalizeLogin(login) == by.Login {
 		return ErrSelf
 	}
 	return o.change(ctx, by, login, func(a *Account) (string, error) {
@@ -78,7 +78,7 @@ func (o *Office) Change(ctx context.Context, by Actor, login string, edit func(*
 
 // Confirm ends the suspension that a restore put on an account. Enabling the account or
 // giving it a new password ends it too.
-func (o *Office) Confirm(ctx context.Context, by Actor, login string) error {
+func (o *Service) Confirm(ctx context.Context, by Actor, login string) error {
 	a, err := o.Account(login)
 	if err == nil && a.Local && !o.Shared() {
 		o.moving.Lock()
@@ -86,7 +86,7 @@ func (o *Office) Confirm(ctx context.Context, by Actor, login string) error {
 		if err := o.auth.SetSuspended(a.Login, false); err != nil {
 			return err
 		}
-		o.Note(ctx, Entry{Who: by.Login, What: "access.confirm", About: "account " + a.Login, Why: by.Why, From: by.From})
+		o.Log(ctx, Entry{Who: by.Login, What: "access.confirm", About: "account " + a.Login, Why: by.Why, From: by.From})
 		return nil
 	}
 	return o.change(ctx, by, login, func(a *Account) (string, error) {
@@ -96,17 +96,17 @@ func (o *Office) Confirm(ctx context.Context, by Actor, login string) error {
 }
 
 // SetPassword sets another user's password and ends the user's sessions. It keeps the second factor.
-func (o *Office) SetPassword(ctx context.Context, by Actor, login, password string) error {
+func (o *Service) SetPassword(ctx context.Context, by Actor, login, password string) error {
 	return o.renew(ctx, by, login, password, false)
 }
 
 // Reset is like SetPassword but also removes the second factor.
-func (o *Office) Reset(ctx context.Context, by Actor, login, password string) error {
+func (o *Service) Reset(ctx context.Context, by Actor, login, password string) error {
 	return o.renew(ctx, by, login, password, true)
 }
 
-func (o *Office) renew(ctx context.Context, by Actor, login, password string, factorToo bool) error {
-	if auth.Plain(login) == by.Login {
+func (o *Service) renew(ctx context.Context, by Actor, login, password string, factorToo bool) error {
+	if auth.NormalizeLogin(login) == by.Login {
 		return ErrSelf // ChangeOwnPassword requires the old password
 	}
 	was, err := o.Account(login) // write reports an unknown login, after catching up
@@ -114,9 +114,9 @@ func (o *Office) renew(ctx context.Context, by Actor, login, password string, fa
 		return err
 	}
 	if err == nil && was.Local && !o.Shared() {
-		return o.setOwn(ctx, was.Profile, password)
+		return o.setLocal(ctx, was.Profile, password)
 	}
-	secret, err := o.auth.Seal(ctx, password)
+	secret, err := o.auth.HashPassword(ctx, password)
 	if err != nil {
 		return err
 	}
@@ -136,10 +136,10 @@ func (o *Office) renew(ctx context.Context, by Actor, login, password string, fa
 type decision func(*Account) (what string, err error)
 
 // change is like write but requires the account to exist.
-func (o *Office) change(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {
-	return o.write(ctx, by, auth.Plain(login), func(a *Account) (string, error) {
+func (o *Service) change(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {
+	return o.write(ctx, by, auth.NormalizeLogin(login), func(a *Account) (string, error) {
 		if a.Login == "" {
-			return "", ErrUnknown
+			return "", ErrUnknownLogin
 		}
 		return decide(a)
 	}, more...)
@@ -147,11 +147,11 @@ func (o *Office) change(ctx context.Context, by Actor, login string, decide deci
 
 // write commits an account change with its audit log entry, provided that the actor is still
 // authorized and an operator remains.
-func (o *Office) write(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {
+func (o *Service) write(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {
 	if o.hub == nil {
 		return hub.ErrOldNodes
 	}
-	if err := o.moveIn(ctx); err != nil {
+	if err := o.migrateLocal(ctx); err != nil {
 		return err
 	}
 	o.catchUp(ctx)
@@ -189,16 +189,16 @@ func allowed(v *fsm.View, by Actor, changed Account) error {
 	case err != nil:
 		return err
 	case by.Login != Console && by.Login != changed.Login && !slices.ContainsFunc(others, func(d docstore.Doc[Account]) bool { return d.Key == by.Login }):
-		return ErrRight
+		return ErrActorChanged
 	case len(others) == 0 && !changed.operates():
-		return ErrLast
+		return ErrLastOperator
 	}
 	return nil
 }
 
 // catchUp briefly waits for this node to apply the latest committed changes.
-func (o *Office) catchUp(ctx context.Context) {
-	_ = o.briefly(ctx, func(ctx context.Context) error { // without a leader, use the local state
+func (o *Service) catchUp(ctx context.Context) {
+	_ = o.tryWrite(ctx, func(ctx context.Context) error { // without a leader, use the local state
 		o.hub.CatchUp(ctx)
 		return nil
 	})

@@ -27,7 +27,7 @@ type refusals struct {
 // LogDenied queues an audit log entry for a denied request. It does not block, so the response
 // time reveals nothing. Who, What and About must not contain client input; only From may have
 // unbounded values.
-func (o *Office) Refused(e Entry) {
+func (o *Service) LogDenied(e Entry) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	e.At = o.now()
@@ -47,7 +47,7 @@ func (o *Office) Refused(e Entry) {
 }
 
 // rotateRefusals starts a new window if the current one is over. The caller holds mu.
-func (o *Office) rotateRefusals(now time.Time) {
+func (o *Service) rotateRefusals(now time.Time) {
 	if o.refusals.counts == nil || now.Sub(o.refusals.since).Abs() >= refusalWindow {
 		o.summarizeRefusals(now)
 		o.refusals = refusals{since: now, counts: make(map[refusalKind]refusalCount)}
@@ -55,7 +55,7 @@ func (o *Office) rotateRefusals(now time.Time) {
 }
 
 // summarizeRefusals queues the counts of the refusals that have no entry. The caller holds mu.
-func (o *Office) summarizeRefusals(now time.Time) {
+func (o *Service) summarizeRefusals(now time.Time) {
 	for kind, c := range o.refusals.counts {
 		if c.skipped > 0 {
 			about := fmt.Sprintf("%d × %s %s", c.skipped, kind.what, kind.about)

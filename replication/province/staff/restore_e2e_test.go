@@ -11,8 +11,8 @@ import (
 )
 
 // Below fold version 4, each node confirms its own accounts.
-func TestSuspendedAccountsWithoutADesk(t *testing.T) {
-	p, ctx := newProvince(t, fsm.DeskFold-1), t.Context()
+func TestSuspendedLocalAccounts(t *testing.T) {
+	p, ctx := newProvince(t, fsm.DocumentsFold-1), t.Context()
 	for _, file := range p.files {
 		p.want(file.Add(ctx, 1, "lan", password), nil)
 		p.want(file.SetSuspended("lan", true), nil)
@@ -25,19 +25,19 @@ func TestSuspendedAccountsWithoutADesk(t *testing.T) {
 	const next = "mưa rơi ba bến"
 	lan := staff.Actor{Login: "lan"}
 	p.want(p.at[0].SetPassword(ctx, lan, "lan", next), staff.ErrSelf)
-	_, err := p.at[0].OwnPassword(ctx, lan, "not her password", next)
-	p.want(err, auth.ErrWrong)
-	_, err = p.at[0].OwnPassword(ctx, lan, password, next)
+	_, err := p.at[0].ChangeOwnPassword(ctx, lan, "not her password", next)
+	p.want(err, auth.ErrBadCredentials)
+	_, err = p.at[0].ChangeOwnPassword(ctx, lan, password, next)
 	p.want(err, nil)
 
 	// In the desk the confirmed account wins, whether a suspended one moves in before or after it.
 	for _, n := range p.Nodes {
-		p.want(n.Hub().Allow(fsm.DeskFold), nil)
+		p.want(n.Hub().Allow(fsm.DocumentsFold), nil)
 	}
-	p.open(fsm.DeskFold)
+	p.open(fsm.DocumentsFold)
 	for _, node := range []int{1, 0, 2} {
-		p.want(p.at[node].Tend(ctx), nil)
+		p.want(p.at[node].Maintain(ctx), nil)
 	}
 	p.login(2, "lan", next, "", nil)
-	p.login(2, "lan", password, "", auth.ErrWrong)
+	p.login(2, "lan", password, "", auth.ErrBadCredentials)
 }

@@ -17,23 +17,23 @@ const (
 var Roles = []Role{Operator, Analyst, Auditor, Agency}
 
 // Permission is a capability that a page requires.
-type Right int
+type Permission int
 
 // The values of Permission.
 const (
-	SeeFigures Right = iota // counts of communes and of the province
-	SeeWork                 // stations, servers, boards
-	SeePersons              // personal data; every access is audited
-	Manage                  // change anything
-	Audit                   // read the audit log
+	SeeFigures    Permission = iota // counts of communes and of the province
+	SeeOperations                   // stations, servers, boards
+	SeePersons                      // personal data; every access is audited
+	Manage                          // change anything
+	Audit                           // read the audit log
 )
 
-var rights = map[Role][]Right{
-	Operator: {SeeFigures, SeeWork, SeePersons, Manage, Audit},
-	Analyst:  {SeeFigures, SeeWork},
-	Auditor:  {SeeFigures, SeeWork, Audit},
+var rights = map[Role][]Permission{
+	Operator: {SeeFigures, SeeOperations, SeePersons, Manage, Audit},
+	Analyst:  {SeeFigures, SeeOperations},
+	Auditor:  {SeeFigures, SeeOperations, Audit},
 	Agency:   {SeeFigures},
 }
 
 // May reports whether the role has a permission. An unknown role has none.
-func (r Role) May(right Right) bool { return slices.Contains(rights[r], right) }
+func (r Role) May(right Permission) bool { return slices.Contains(rights[r], right) }

@@ -21,29 +21,29 @@ import (
 // tend calls Maintain on a node until the condition holds.
 func (p *province) tend(node int, until func() bool) {
 	p.t.Helper()
-	for end := time.Now().Add(replicationtest.Patience); !until(); time.Sleep(20 * time.Millisecond) {
-		if err := p.at[node].Tend(p.t.Context()); time.Now().After(end) {
+	for end := time.Now().Add(replicationtest.Timeout); !until(); time.Sleep(20 * time.Millisecond) {
+		if err := p.at[node].Maintain(p.t.Context()); time.Now().After(end) {
 			p.t.Fatalf("not so in time: %v", err)
 		}
 	}
-	p.WaitSame(replicationtest.Patience)
+	p.WaitConverged(replicationtest.Timeout)
 }
 
 func disable(p *staff.Profile) { p.Disabled = true }
 
-func TestOneOperatorIsAlwaysLeft(t *testing.T) {
-	p, ctx := newProvince(t, fsm.DeskFold), t.Context()
-	p.want(p.at[0].Add(ctx, console, staff.Profile{Login: "hoa", Role: staff.Analyst}, password), staff.ErrLast)
+func TestLastOperatorCannotBeDisabled(t *testing.T) {
+	p, ctx := newProvince(t, fsm.DocumentsFold), t.Context()
+	p.want(p.at[0].Add(ctx, console, staff.Profile{Login: "hoa", Role: staff.Analyst}, password), staff.ErrLastOperator)
 	lan, hoa := p.add("lan", staff.Operator), p.add("hoa", staff.Analyst)
-	for want, profile := range map[error]staff.Profile{staff.ErrTaken: {Login: "LAN", Role: staff.Agency}, staff.ErrLogin: {Login: staff.Console},
+	for want, profile := range map[error]staff.Profile{staff.ErrLoginTaken: {Login: "LAN", Role: staff.Agency}, staff.ErrLogin: {Login: staff.Console},
 		staff.ErrRole: {Login: "x", Role: "king"}, staff.ErrName: {Login: "x", Name: strings.Repeat("a", 101)}} {
 		p.want(p.at[1].Add(ctx, lan, profile, password), want)
 	}
 	p.want(p.at[0].Change(ctx, lan, "lan", disable), staff.ErrSelf)
-	p.want(p.at[0].Change(ctx, lan, "nobody", disable), staff.ErrUnknown)
-	p.want(p.at[0].Change(ctx, hoa, "lan", disable), staff.ErrRight)
-	p.want(p.at[0].Change(ctx, console, "lan", disable), staff.ErrLast)
-	p.want(p.at[0].Change(ctx, console, "lan", func(p *staff.Profile) { p.Role = staff.Auditor }), staff.ErrLast)
+	p.want(p.at[0].Change(ctx, lan, "nobody", disable), staff.ErrUnknownLogin)
+	p.want(p.at[0].Change(ctx, hoa, "lan", disable), staff.ErrActorChanged)
+	p.want(p.at[0].Change(ctx, console, "lan", disable), staff.ErrLastOperator)
+	p.want(p.at[0].Change(ctx, console, "lan", func(p *staff.Profile) { p.Role = staff.Auditor }), staff.ErrLastOperator)
 
 	two := []staff.Actor{lan, p.add("binh", staff.Operator)}
 	for range 3 {
@@ -57,17 +57,17 @@ func TestOneOperatorIsAlwaysLeft(t *testing.T) {
 			t.Fatalf("two disable each other: %v", errs)
 		}
 		out := 1 - slices.Index(errs, nil)
-		p.WaitSame(replicationtest.Patience)
-		p.login(2, two[out].Login, password, "", auth.ErrWrong)
+		p.WaitConverged(replicationtest.Timeout)
+		p.login(2, two[out].Login, password, "", auth.ErrBadCredentials)
 		p.want(p.at[2].Change(ctx, console, two[out].Login, func(p *staff.Profile) { p.Disabled = false }), nil)
-		p.WaitSame(replicationtest.Patience)
-		_, err := p.at[2].Of(sessions[out])
-		p.want(err, auth.ErrEnded)
+		p.WaitConverged(replicationtest.Timeout)
+		_, err := p.at[2].SessionAccount(sessions[out])
+		p.want(err, auth.ErrSessionEnded)
 	}
 }
 
-func TestAccountsOfNodesMoveIn(t *testing.T) {
-	p, ctx := newProvince(t, fsm.DeskFold-1), t.Context()
+func TestLocalAccountsMigrate(t *testing.T) {
+	p, ctx := newProvince(t, fsm.DocumentsFold-1), t.Context()
 	for i, a := range p.files {
 		p.want(a.Add(ctx, 1, "lan", fmt.Sprint("password of ", i)), nil)
 	}
@@ -76,39 +76,39 @@ func TestAccountsOfNodesMoveIn(t *testing.T) {
 	p.want(p.at[0].Add(ctx, console, staff.Profile{Login: "hoa", Role: staff.Analyst}, password), hub.ErrOldNodes)
 	p.want(staff.Record(ctx, p.Nodes[0].Hub(), staff.Entry{Who: "lan"}), staff.ErrUnrecorded)
 	before := p.login(0, "binh", "a new password", "", nil)
-	p.login(1, "binh", "a new password", "", auth.ErrWrong)
+	p.login(1, "binh", "a new password", "", auth.ErrBadCredentials)
 
 	for _, n := range p.Nodes {
 		p.Kill(n)
-		n.Change(func(o *hub.Options) { o.Level = fsm.DeskFold })
+		n.Change(func(o *hub.Options) { o.Level = fsm.DocumentsFold })
 		p.Start(n)
 	}
-	p.open(fsm.DeskFold)
+	p.open(fsm.DocumentsFold)
 	p.tend(0, p.files[0].Empty)
 	p.tend(1, p.files[1].Empty)
-	_, err := p.at[0].Of(before)
+	_, err := p.at[0].SessionAccount(before)
 	p.want(err, nil)
 	p.login(1, "binh", "a new password", "", nil)
 	for i := range p.files {
 		p.login(2, "lan", fmt.Sprint("password of ", i), "", nil)
 	}
 	// The third node comes late with a password that was changed meanwhile.
-	_, err = p.at[0].OwnPassword(ctx, staff.Actor{Login: "lan"}, "password of 1", password)
+	_, err = p.at[0].ChangeOwnPassword(ctx, staff.Actor{Login: "lan"}, "password of 1", password)
 	p.want(err, nil)
 	p.tend(2, p.files[2].Empty)
-	p.login(2, "lan", "password of 2", "", auth.ErrWrong)
+	p.login(2, "lan", "password of 2", "", auth.ErrBadCredentials)
 	p.login(2, "lan", password, "", nil)
 }
 
-func TestWithoutAMajorityOneLogsInAndSeesNobody(t *testing.T) {
-	p, ctx := newProvince(t, fsm.DeskFold), t.Context()
-	_, err := p.at[0].Enrol(ctx, p.add("lan", staff.Operator), password, rfcKey, p.nextCode(rfcKey))
+func TestLoginWithoutQuorumIsRestricted(t *testing.T) {
+	p, ctx := newProvince(t, fsm.DocumentsFold), t.Context()
+	_, err := p.at[0].Enroll(ctx, p.add("lan", staff.Operator), password, rfcKey, p.nextCode(rfcKey))
 	p.want(err, nil)
-	p.WaitSame(replicationtest.Patience)
+	p.WaitConverged(replicationtest.Timeout)
 	p.Kill(p.Nodes[1])
 	p.Kill(p.Nodes[2])
 	p.WaitStatus(p.Nodes[0], "no leader", func(s hub.Status) bool { return s.Leader == "" })
-	p.login(0, "lan", password, "", auth.ErrWrong)
+	p.login(0, "lan", password, "", auth.ErrBadCredentials)
 	code := p.nextCode(rfcKey)
 	if !p.login(0, "lan", password, code, nil).Narrow {
 		t.Error("a code that the others could take again opens everything")

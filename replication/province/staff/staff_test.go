@@ -25,17 +25,17 @@ var console = staff.Actor{Login: staff.Console}
 
 // province is a three-node hub with a Service on each node and a simulated clock.
 type province struct {
-	*replicationtest.World
+	*replicationtest.Cluster
 	t     *testing.T
 	now   time.Time
 	files []*auth.Auth
-	at    []*staff.Office
+	at    []*staff.Service
 }
 
 func newProvince(t *testing.T, level uint8) *province {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Tune: func(o *hub.Options) { o.Level = level }})
-	p := &province{World: w, t: t, now: time.Date(2027, 3, 1, 8, 0, 0, 0, time.UTC)}
+	p := &province{Cluster: w, t: t, now: time.Date(2027, 3, 1, 8, 0, 0, 0, time.UTC)}
 	p.open(level)
 	return p
 }
@@ -72,7 +72,7 @@ func (p *province) login(node int, login, password, code string, want error) aut
 func (p *province) add(login string, role staff.Role) staff.Actor {
 	p.t.Helper()
 	p.want(p.at[0].Add(p.t.Context(), console, staff.Profile{Login: login, Role: role}, password), nil)
-	p.WaitSame(replicationtest.Patience)
+	p.WaitConverged(replicationtest.Timeout)
 	return staff.Actor{Login: login}
 }
 
@@ -95,24 +95,24 @@ func (p *province) trail(q staff.Query) (keys []string, list []staff.Entry) {
 // rfcKey is the key of RFC 6238, appendix B.
 const rfcKey = "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ"
 
-func TestACodeOpensOneLoginInTheWholeHub(t *testing.T) {
-	p, ctx := newProvince(t, fsm.DeskFold), t.Context()
+func TestTOTPCodeIsSingleUseAcrossNodes(t *testing.T) {
+	p, ctx := newProvince(t, fsm.DocumentsFold), t.Context()
 	lan, binh := p.add("lan", staff.Operator), p.add("binh", staff.Operator)
 	p.now = time.Unix(1234567890, 0) // the RFC's table has 89005924
 	enrol := func(password, code string) error {
-		_, err := p.at[0].Enrol(ctx, lan, password, rfcKey, code)
+		_, err := p.at[0].Enroll(ctx, lan, password, rfcKey, code)
 		return err
 	}
 	p.want(enrol(password, "005925"), staff.ErrCode)
-	p.want(enrol("not her password", "005924"), auth.ErrWrong)
+	p.want(enrol("not her password", "005924"), auth.ErrBadCredentials)
 	p.want(enrol(password, "005 924"), nil)
 	p.want(enrol(password, "005924"), staff.ErrSelf)
-	p.WaitSame(replicationtest.Patience)
-	p.login(1, "lan", password, "", auth.ErrWrong)
+	p.WaitConverged(replicationtest.Timeout)
+	p.login(1, "lan", password, "", auth.ErrBadCredentials)
 	p.login(1, "lan", password, "005924", staff.ErrCodeUsed)
 
 	code, whole := p.nextCode(rfcKey), make(chan auth.Session, 3)
-	p.login(2, "lan", "not her password", code, auth.ErrWrong)
+	p.login(2, "lan", "not her password", code, auth.ErrBadCredentials)
 	var all sync.WaitGroup
 	for _, o := range p.at {
 		all.Go(func() {
@@ -126,35 +126,35 @@ func TestACodeOpensOneLoginInTheWholeHub(t *testing.T) {
 	}
 	late := p.nextCode(rfcKey)
 	p.now = p.now.Add(time.Minute)
-	for range auth.Free {
-		p.login(0, "lan", password, late, auth.ErrWrong)
+	for range auth.FreeAttempts {
+		p.login(0, "lan", password, late, auth.ErrBadCredentials)
 	}
 	p.login(0, "lan", password, p.nextCode(rfcKey), auth.ErrLocked)
 
 	p.want(p.at[1].Reset(ctx, lan, "lan", "a new password"), staff.ErrSelf)
 	p.want(p.at[1].Reset(ctx, binh, "lan", "a new password"), nil)
-	p.WaitSame(replicationtest.Patience)
-	_, err := p.at[2].Of(<-whole)
-	p.want(err, auth.ErrEnded)
-	if a, err := p.at[2].Of(p.login(2, "lan", "a new password", "", nil)); err != nil || !a.OwesFactor() {
+	p.WaitConverged(replicationtest.Timeout)
+	_, err := p.at[2].SessionAccount(<-whole)
+	p.want(err, auth.ErrSessionEnded)
+	if a, err := p.at[2].SessionAccount(p.login(2, "lan", "a new password", "", nil)); err != nil || !a.NeedsEnrollment() {
 		t.Errorf("after the reset: %+v, %v", a.Profile, err)
 	}
 }
 
-func TestTrailIsReadByPagesAndDays(t *testing.T) {
-	p := newProvince(t, fsm.DeskFold)
+func TestAuditLogPagingAndDateFilter(t *testing.T) {
+	p := newProvince(t, fsm.DocumentsFold)
 	var edits []docstore.Edit
 	for i := range 480 { // two in the same moment, every hour
 		edits = append(edits, staff.Entry{At: p.now.Add(time.Duration(i/2) * time.Hour), Who: fmt.Sprint("u", i%2), About: fmt.Sprintf("<%d>", i), Why: "a\nb\x1b", Person: i%4 == 0}.Edit())
 	}
 	p.want(docstore.Write(t.Context(), p.Follower().Hub(), edits...), nil)
-	p.WaitSame(replicationtest.Patience)
+	p.WaitConverged(replicationtest.Timeout)
 	keys, list := p.trail(staff.Query{})
 	if len(list) != 480 || list[0].Why != "a b" || !slices.IsSortedFunc(list, func(a, b staff.Entry) int { return b.At.Compare(a.At) }) {
 		t.Fatalf("%d entries, the first %+v", len(list), list[0])
 	}
 	var days staff.Query
-	p.want(days.Days("2027-03-03", "2027-03-04", time.FixedZone("", 7*3600)), nil)
+	p.want(days.SetDays("2027-03-03", "2027-03-04", time.FixedZone("", 7*3600)), nil)
 	for want, q := range map[int]staff.Query{96: days, 240: {Who: "U1"}, 120: {Persons: true}, 1: {Text: "<7>"}, 429: {Before: keys[50]}} {
 		if got, _ := p.trail(q); len(got) != want {
 			t.Errorf("%+v picks %d, want %d", q, len(got), want)

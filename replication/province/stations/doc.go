@@ -21,7 +21,7 @@ import (
 )
 
 // Service manages stations on one hub node. All fields are required.
-type Office struct {
+type Service struct {
 	Hub *hub.Hub
 	Pin identity.Pin
 	Now func() time.Time
@@ -46,7 +46,7 @@ func rowOf(v *fsm.View, s journal.Station) (fsm.StationRow, error) {
 }
 
 // Addresses returns the addresses at which stations connect to the nodes.
-func (o *Office) Addresses() (list []string) {
+func (o *Service) Addresses() (list []string) {
 	for _, p := range o.Hub.Peers() {
 		if p.Link != "" {
 			list = append(list, p.Link)

@@ -19,16 +19,16 @@ import (
 )
 
 // InvitationTTL is how long an invitation remains valid.
-const Life = 72 * time.Hour
+const InvitationTTL = 72 * time.Hour
 
 const (
-	invitations docstore.Shelf[invitation] = hub.InvitationShelf
+	invitations docstore.Collection[invitation] = hub.InvitationCollection
 
 	maxName = 120 // bytes
 )
 
 // InviteRequest describes the station to invite.
-type Wish struct {
+type InviteRequest struct {
 	Station  journal.Station `json:"station"` // 0: the next free number
 	Unit     string          `json:"unit"`
 	Name     string          `json:"name,omitempty"`
@@ -36,13 +36,13 @@ type Wish struct {
 }
 
 // PendingInvitation is an invitation that has not been used.
-type Invited struct {
-	Wish
+type PendingInvitation struct {
+	InviteRequest
 	Until time.Time `json:"until"`
 }
 
 type invitation struct {
-	Invited
+	PendingInvitation
 	Key  []byte `json:"key,omitempty"`  // nil if withdrawn
 	Used []byte `json:"used,omitempty"` // hash of the genesis of the station that used it
 	Mint uint32 `json:"mint,omitempty"` // national; 0: the station number
@@ -51,8 +51,8 @@ type invitation struct {
 }
 
 // NewInvitation is a newly created invitation with its code, which cannot be retrieved later.
-type Letter struct {
-	Invited
+type NewInvitation struct {
+	PendingInvitation
 	Code string   `json:"code"`
 	Text string   `json:"text"` // for the QR code
 	Hub  []string `json:"hub"`
@@ -71,21 +71,21 @@ var (
 
 // Invite creates an invitation. It replaces any earlier invitation for the same station number,
 // whose values fill the empty fields of the request.
-func (o *Office) Invite(ctx context.Context, wish Wish) (l Letter, err error) {
+func (o *Service) Invite(ctx context.Context, wish InviteRequest) (l NewInvitation, err error) {
 	o.Hub.CatchUp(ctx)
 	var mint uint32
 	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
-		doc, err := o.place(v, wish)
+		doc, err := o.resolveRequest(v, wish)
 		if err != nil {
 			return nil, err
 		}
-		w := doc.Value.Wish
+		w := doc.Value.InviteRequest
 		code := enrolment.NewInvitation(w.Station, o.Addresses(), o.Pin)
-		l = Letter{Invited{w, o.Now().Add(Life).UTC().Truncate(time.Second)}, code.Code(), code.Text(), code.Hub}
+		l = NewInvitation{PendingInvitation{w, o.Now().Add(InvitationTTL).UTC().Truncate(time.Second)}, code.Code(), code.Text(), code.Hub}
 		if mint, err = o.mintFor(v, w.Unit); err != nil {
 			return nil, err
 		}
-		doc.Value = invitation{Invited: l.Invited, Mint: mint}
+		doc.Value = invitation{PendingInvitation: l.PendingInvitation, Mint: mint}
 		if doc.Value.Key, err = code.Key(o.Pin); err != nil || w.Succeeds == 0 {
 			return []docstore.Edit{invitations.Put(doc)}, err
 		}
@@ -96,12 +96,12 @@ func (o *Office) Invite(ctx context.Context, wish Wish) (l Letter, err error) {
 		return l, err
 	}
 	if mint != 0 {
-		if err := o.Hub.Order(ctx, fsm.GrantMint{At: o.Now().Unix(), Station: l.Station, Epoch: 1, Mint: mint}); err != nil && !errors.Is(err, hub.ErrRefused) {
+		if err := o.Hub.Execute(ctx, fsm.GrantMint{At: o.Now().Unix(), Station: l.Station, Epoch: 1, Mint: mint}); err != nil && !errors.Is(err, hub.ErrRefused) {
 			return l, err
 		}
 	}
 	// Reserve the number against manual registrations. The hub refuses if it is already reserved.
-	err = o.Hub.Order(ctx, fsm.GrantMint{At: o.Now().Unix(), Station: l.Station, Epoch: 1, Mint: uint32(l.Station)})
+	err = o.Hub.Execute(ctx, fsm.GrantMint{At: o.Now().Unix(), Station: l.Station, Epoch: 1, Mint: uint32(l.Station)})
 	if errors.Is(err, hub.ErrRefused) {
 		return l, nil
 	}
@@ -109,7 +109,7 @@ func (o *Office) Invite(ctx context.Context, wish Wish) (l Letter, err error) {
 }
 
 // resolveRequest validates a request and returns its invitation document with defaults filled in.
-func (o *Office) place(v *fsm.View, w Wish) (doc docstore.Doc[invitation], err error) {
+func (o *Service) resolveRequest(v *fsm.View, w InviteRequest) (doc docstore.Doc[invitation], err error) {
 	if w.Station == 0 {
 		if w.Station, err = o.freeNumber(v); err != nil {
 			return doc, err
@@ -133,7 +133,7 @@ func (o *Office) place(v *fsm.View, w Wish) (doc docstore.Doc[invitation], err e
 	if len(w.Name) > maxName || !utf8.ValidString(w.Name) || strings.ContainsFunc(w.Name, unicode.IsControl) || strings.ContainsAny(w.Name, "<>") {
 		err = cmp.Or[error](err, errName)
 	}
-	doc.Value.Wish = w
+	doc.Value.InviteRequest = w
 	return doc, err
 }
 
@@ -149,7 +149,7 @@ func checkUnit(v *fsm.View, code string) error {
 	return v.Units(func(fsm.UnitRow) error { return errList })
 }
 
-func (o *Office) freeNumber(v *fsm.View) (journal.Station, error) {
+func (o *Service) freeNumber(v *fsm.View) (journal.Station, error) {
 	for n := o.Hub.FirstNumber(); ; n++ {
 		_, known, err1 := v.Station(n)
 		taken, err2 := v.MintTaken(uint32(n))
@@ -161,34 +161,34 @@ func (o *Office) freeNumber(v *fsm.View) (journal.Station, error) {
 }
 
 // Pending returns the unused invitations, including expired ones.
-func (o *Office) Waiting() ([]Invited, error) {
+func (o *Service) Pending() ([]PendingInvitation, error) {
 	return o.waiting(func(invitation) bool { return true })
 }
 
 // Suspended lists the invitations that could be used if a restore of the hub had not suspended them.
-func (o *Office) Suspended() ([]Invited, error) {
+func (o *Service) Suspended() ([]PendingInvitation, error) {
 	return o.waiting(func(i invitation) bool { return i.Suspended && !o.Now().After(i.Until) })
 }
 
-func (o *Office) waiting(keep func(invitation) bool) ([]Invited, error) {
-	list := []Invited{}
+func (o *Service) waiting(keep func(invitation) bool) ([]PendingInvitation, error) {
+	list := []PendingInvitation{}
 	err := o.Hub.View(func(v *fsm.View) error {
 		docs, err := invitations.List(v, docstore.Range{})
 		for _, d := range docs {
 			_, known, wrong := v.Station(d.Value.Station)
 			if err = cmp.Or(err, wrong); !known && d.Value.Key != nil && keep(d.Value) {
-				list = append(list, d.Value.Invited)
+				list = append(list, d.Value.PendingInvitation)
 			}
 		}
 		return err
 	})
-	slices.SortFunc(list, func(a, b Invited) int { return cmp.Compare(a.Station, b.Station) })
+	slices.SortFunc(list, func(a, b PendingInvitation) int { return cmp.Compare(a.Station, b.Station) })
 	return list, err
 }
 
 // Withdraw invalidates an invitation. Its station number is not reused. If the station has
 // joined as a pending successor, it counts independently from now on.
-func (o *Office) Withdraw(ctx context.Context, s journal.Station) error {
+func (o *Service) Withdraw(ctx context.Context, s journal.Station) error {
 	o.Hub.CatchUp(ctx)
 	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		doc, err1 := invitations.Get(v, keyOf(s))

@@ -15,7 +15,7 @@ const mintsFold = 5
 func (i invitation) mint() uint32 { return cmp.Or(i.Mint, uint32(i.Station)) }
 
 // mintFor returns the national mint for an invitation to a commune, or 0.
-func (o *Office) mintFor(v *fsm.View, unit string) (uint32, error) {
+func (o *Service) mintFor(v *fsm.View, unit string) (uint32, error) {
 	if fold, err := v.Fold(); err != nil || fold < mintsFold {
 		return 0, err
 	}
@@ -31,5 +31,5 @@ func CreatedByInvitation(v *fsm.View, s fsm.StationRow) (bool, error) {
 		return false, err
 	}
 	g, err := journal.ParseGenesis(epoch.Genesis)
-	return err == nil && g.Created >= doc.Value.Until.Add(-Life).Unix(), err
+	return err == nil && g.Created >= doc.Value.Until.Add(-InvitationTTL).Unix(), err
 }

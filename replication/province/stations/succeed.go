@@ -35,16 +35,16 @@ var ErrLoss = errors.New("use --anyway to proceed")
 
 // Replace unbinds a station from its PC, so that the next PC with the station's keys or
 // recovery code can take over.
-func (o *Office) Replace(ctx context.Context, s journal.Station) error {
+func (o *Service) Replace(ctx context.Context, s journal.Station) error {
 	row, err := o.row(ctx, s)
 	if err != nil || row.Fenced {
 		return cmp.Or[error](err, errClosed)
 	}
-	return o.Hub.Release(ctx, s, row.Epoch)
+	return o.Hub.Unbind(ctx, s, row.Epoch)
 }
 
 // Readmit lets the replaced PCs of a station bind again, after a Replace made by mistake.
-func (o *Office) Readmit(ctx context.Context, s journal.Station) error {
+func (o *Service) Readmit(ctx context.Context, s journal.Station) error {
 	row, err := o.row(ctx, s)
 	if err != nil || row.Fenced {
 		return cmp.Or[error](err, errClosed)
@@ -54,18 +54,18 @@ func (o *Office) Readmit(ctx context.Context, s journal.Station) error {
 
 // Close permanently stops all exchange with a station. Its register still counts until it has a
 // successor.
-func (o *Office) Close(ctx context.Context, s journal.Station) error {
+func (o *Service) Close(ctx context.Context, s journal.Station) error {
 	row, err := o.row(ctx, s)
 	if err != nil {
 		return err
 	}
-	if !o.Hub.HasDesk() {
+	if !o.Hub.HasDocuments() {
 		return o.Hub.Fence(ctx, s, row.Epoch)
 	}
-	return o.Hub.Order(ctx, fsm.FenceStation{At: o.Now().Unix(), Station: s, Epoch: row.Epoch})
+	return o.Hub.Execute(ctx, fsm.FenceStation{At: o.Now().Unix(), Station: s, Epoch: row.Epoch})
 }
 
-func (o *Office) row(ctx context.Context, s journal.Station) (row fsm.StationRow, err error) {
+func (o *Service) row(ctx context.Context, s journal.Station) (row fsm.StationRow, err error) {
 	o.Hub.CatchUp(ctx)
 	err = o.Hub.View(func(v *fsm.View) error {
 		row, err = rowOf(v, s)
@@ -75,14 +75,14 @@ func (o *Office) row(ctx context.Context, s journal.Station) (row fsm.StationRow
 }
 
 // Month returns the current month in Vietnam.
-func (o *Office) Month() population.Period {
+func (o *Service) Month() population.Period {
 	return population.PeriodOf(population.DateOf(o.Now().In(clock.Country)))
 }
 
 // SetSuccessor counts station s.New instead of s.Old from the month s.From (0 for the current
 // month), and closes s.Old. Calling it again changes the month. Unless force is set, it returns
 // ErrLoss if persons or events would drop out of the counts.
-func (o *Office) Succeed(ctx context.Context, s hub.Succession, anyway bool) error {
+func (o *Service) SetSuccessor(ctx context.Context, s hub.Succession, force bool) error {
 	if s.From = cmp.Or(s.From, o.Month()); s.From > o.Month() {
 		return errMonth
 	}
@@ -98,7 +98,7 @@ func (o *Office) Succeed(ctx context.Context, s hub.Succession, anyway bool) err
 		}
 		edit, err := succession(v, s)
 		if err == nil {
-			err = o.checkBooks(v, s, anyway)
+			err = o.checkBooks(v, s, force)
 		}
 		return []docstore.Edit{edit}, err
 	})
@@ -109,7 +109,7 @@ func (o *Office) Succeed(ctx context.Context, s hub.Succession, anyway bool) err
 }
 
 // checkBooks refuses a succession by which persons or events would vanish from the counts.
-func (o *Office) checkBooks(v *fsm.View, s hub.Succession, anyway bool) error {
+func (o *Service) checkBooks(v *fsm.View, s hub.Succession, force bool) error {
 	all, err1 := hub.Successions.Get(v, hub.SuccessionsKey)
 	old, err2 := report.Compute(v.Register(s.Old), report.Options{From: s.From, To: o.Month()})
 	has, err3 := persons(v, s.New, s.From)
@@ -126,7 +126,7 @@ func (o *Office) checkBooks(v *fsm.View, s hub.Succession, anyway bool) error {
 		return errOwnPast
 	case had > 0 && has == 0:
 		return errEmpty
-	case anyway || events == 0 && has >= had-had/20:
+	case force || events == 0 && has >= had-had/20:
 		return nil
 	}
 	return fmt.Errorf("%w; %w", refusal(

@@ -52,7 +52,7 @@ type Station struct {
 	SignedOn   population.Date   `json:"signed_on,omitzero"`
 	SignedLate bool              `json:"signed_late,omitempty"`
 	Differs    int               `json:"differs,omitempty"` // signed lines that differ from the hub's count
-	Odd        []Odd             `json:"odd,omitempty"`
+	Odd        []Outlier         `json:"odd,omitempty"`
 	Reasons    []Reason          `json:"reasons"` // based on the station's current health
 	Contact    time.Time         `json:"last_contact,omitzero"`
 	Reminded   time.Time         `json:"reminded,omitzero"` // last reminder for this month
@@ -65,27 +65,27 @@ func (r Row) Odd() bool {
 }
 
 // HasProblems reports whether a station of the commune has a technical problem.
-func (r Row) Ails() bool {
+func (r Row) HasProblems() bool {
 	return slices.ContainsFunc(r.Reasons, func(why Reason) bool { return why != NoStation && why != NotStarted })
 }
 
 // rank orders the rows so that those where a phone call can help come first.
 func (r Row) rank() int {
 	running := len(r.Stations) > 0
-	return slices.Index([]bool{r.Ails() && r.State != Signed, running && r.State == Open, r.State == Closed, r.Ails(), r.Odd(), !running, true}, true)
+	return slices.Index([]bool{r.HasProblems() && r.State != Signed, running && r.State == Open, r.State == Closed, r.HasProblems(), r.Odd(), !running, true}, true)
 }
 
 // DueMonth returns the month whose reports are due at now: the previous month.
 func DueMonth(now time.Time) population.Period { return population.PeriodOf(DayOf(now)).Prev() }
 
 // boardReader holds the inputs for reading the rows of a Board.
-type reading struct {
+type boardReader struct {
 	*Board
 	h        *hub.Hub
 	v        *fsm.View
 	now      time.Time
 	calendar calendar.Calendar
-	heard    map[journal.Station]hub.Word
+	heard    map[journal.Station]hub.Health
 }
 
 // ReadBoard returns the board of a month in the borders of its last day.
@@ -95,15 +95,15 @@ func ReadBoard(ctx context.Context, h *hub.Hub, month population.Period, now tim
 		return nil, err
 	}
 	b := &Board{Deadline: Deadline{Month: month}, Today: DayOf(now), Rows: []Row{}}
-	return b, h.View(func(v *fsm.View) error { return reading{b, h, v, now, calendar, h.Words()}.read(ctx) })
+	return b, h.View(func(v *fsm.View) error { return boardReader{b, h, v, now, calendar, h.StationHealth()}.read(ctx) })
 }
 
-func (r reading) read(ctx context.Context) error {
-	land, err := borders.On(r.h, r.v, r.Month.Last())
+func (r boardReader) read(ctx context.Context) error {
+	land, err := borders.MapOn(r.h, r.v, r.Month.Last())
 	if err != nil {
 		return err
 	}
-	books, err := keepers(r.h, r.v, land, report.Months{From: r.Month, To: r.Month})
+	books, err := sourcesOf(r.h, r.v, land, report.Months{From: r.Month, To: r.Month})
 	if err != nil {
 		return err
 	}
@@ -127,7 +127,7 @@ func (r reading) read(ctx context.Context) error {
 // Overdue reports whether the deadline has passed.
 func (b *Board) Overdue() bool { return b.Today.Days() > b.Due.Days() }
 
-func (r reading) row(c borders.Commune, books []keeper) (Row, error) {
+func (r boardReader) row(c borders.Commune, books []source) (Row, error) {
 	row := Row{Unit: c.Unit, State: Signed, Reasons: []Reason{}, Stations: []Station{}}
 	if len(books) == 0 {
 		row.State, row.Reasons = Open, []Reason{NoStation}
@@ -149,15 +149,15 @@ func (r reading) row(c borders.Commune, books []keeper) (Row, error) {
 
 // station returns the state of one station. It omits the reasons if the station is not current,
 // that is, has a successor.
-func (r reading) station(k keeper, current bool) (Station, error) {
+func (r boardReader) station(k source, current bool) (Station, error) {
 	s := Station{Station: k.Station, Name: k.Name, State: Open, Closed: k.closed, Reasons: []Reason{}}
 	facts, err1 := factsOf(r.h, r.v, k)
-	word, err2 := WordOf(r.v, k.Station)
+	word, err2 := StationHealth(r.v, k.Station)
 	reminded, err3 := reminders.Get(r.v, keyOf(k.Station))
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return s, err
 	}
-	if complete([]keeper{k}) {
+	if complete([]source{k}) {
 		if s.State = Closed; facts.signed {
 			s.State, s.SignedOn, s.SignedLate = Signed, facts.on, facts.on.Exact() && facts.on.Days() > r.Due.Days()
 			if facts.on.Exact() && facts.on.Days() > r.Today.Days()+1 { // signed under a clock that was ahead

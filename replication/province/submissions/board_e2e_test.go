@@ -22,16 +22,16 @@ var troubles = map[uint32]struct {
 	why   Reason
 	hello func(*link.Hello)
 }{
-	1:  {DeadClock, func(h *link.Hello) { h.Clock = 0 }},
+	1:  {WrongClock, func(h *link.Hello) { h.Clock = 0 }},
 	2:  {Stopped, func(h *link.Hello) { h.Heads[0].Hash[0]++ }},
-	4:  {Disk, func(h *link.Hello) { h.Capabilities = link.AilDiskFull.Names() }},
-	7:  {NoLine, func(h *link.Hello) { h.Heads, h.Clock = nil, h.Clock-5*86400 }},
-	8:  {Other, func(h *link.Hello) { h.Install[0]++ }},
-	11: {NoLine, func(h *link.Hello) { h.Heads[0].Seq += 40 }},
+	4:  {Disk, func(h *link.Hello) { h.Capabilities = link.ProblemDiskFull.Names() }},
+	7:  {NoConnection, func(h *link.Hello) { h.Heads, h.Clock = nil, h.Clock-5*86400 }},
+	8:  {OtherMachine, func(h *link.Hello) { h.Install[0]++ }},
+	11: {NoConnection, func(h *link.Hello) { h.Heads[0].Seq += 40 }},
 }
 
 // TestBoardFindsPlantedProblems prints its table with -v. TRAMXA_LONG selects 168 communes.
-func TestPlantedTroubleIsFound(t *testing.T) {
+func TestBoardFindsPlantedProblems(t *testing.T) {
 	o := synthetic.ProvinceOptions{Communes: 12, Persons: 300, Months: 14, Signed: 2}
 	if os.Getenv("TRAMXA_LONG") != "" {
 		o.Communes = 168
@@ -61,7 +61,7 @@ func TestPlantedTroubleIsFound(t *testing.T) {
 	say(t, w, 11, troubles[11].hello) // it goes on calling
 	b := board(t, w, w.Last)
 	score(t, b, planted)
-	if first, last := b.Rows[0], b.Rows[len(b.Rows)-1]; !first.Late || !first.Ails() || len(planted[last.Code]) > 0 {
+	if first, last := b.Rows[0], b.Rows[len(b.Rows)-1]; !first.Late || !first.HasProblems() || len(planted[last.Code]) > 0 {
 		t.Errorf("trouble is not first: %+v, %+v", first, last)
 	}
 }

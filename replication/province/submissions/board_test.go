@@ -21,7 +21,7 @@ import (
 	"tramxa/replication/province/provincetest"
 )
 
-func board(t testing.TB, w *provincetest.World, month population.Period) *Board {
+func board(t testing.TB, w *provincetest.Fixture, month population.Period) *Board {
 	t.Helper()
 	b, err := ReadBoard(t.Context(), w.Hub, month, w.Now())
 	must(t, err)
@@ -29,7 +29,7 @@ func board(t testing.TB, w *provincetest.World, month population.Period) *Board 
 }
 
 // say sends an encoded hello from a station.
-func say(t *testing.T, w *provincetest.World, station uint32, change func(*link.Hello)) {
+func say(t *testing.T, w *provincetest.Fixture, station uint32, change func(*link.Hello)) {
 	s := w.Stations[station-1]
 	seq, hash := s.Head(journal.LaneRegister)
 	h := link.Hello{ProtocolMin: 1, ProtocolMax: 1, Station: s.Origin.Station, Epoch: 1, Install: [16]byte{1}, ClockTrusted: true, Clock: w.Now().Unix(),
@@ -42,7 +42,7 @@ func say(t *testing.T, w *provincetest.World, station uint32, change func(*link.
 	must(t, err)
 }
 
-func TestChanceIsSeldomOdd(t *testing.T) {
+func TestOutlierFalsePositiveRate(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	draw := func(mean float64) (n int) {
 		for at := rng.ExpFloat64(); at < mean; at += rng.ExpFloat64() {
@@ -57,10 +57,10 @@ func TestChanceIsSeldomOdd(t *testing.T) {
 		for p := month - 24; p <= month; p++ {
 			all[p] = report.Turnover{draw(30), draw(12), draw(20) + 4*draw(4), draw(20) + 4*draw(4)}
 		}
-		alarms += len(oddIn(all, reach{closed: month}, month))
+		alarms += len(findOutliers(all, monthRange{closed: month}, month))
 		all[month] = report.Turnover{5, 12, 36, 36}
-		found += len(oddIn(all, reach{closed: month}, month))
-		if odd := oddIn(all, reach{closed: month - 1}, month); odd != nil {
+		found += len(findOutliers(all, monthRange{closed: month}, month))
+		if odd := findOutliers(all, monthRange{closed: month - 1}, month); odd != nil {
 			t.Fatalf("an open month has too few: %v", odd)
 		}
 	}
@@ -86,7 +86,7 @@ func TestDeadlinesCountWorkingDays(t *testing.T) {
 	}
 }
 
-func TestRemindersGoOnceADayToWhoHasNotSigned(t *testing.T) {
+func TestUnsignedStationsAreRemindedOnceADay(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 6, Persons: 60, Months: 3, Signed: 1})
 	remind := func(want []journal.Station, codes ...string) {
 		t.Helper()
@@ -102,9 +102,9 @@ func TestRemindersGoOnceADayToWhoHasNotSigned(t *testing.T) {
 	must(t, w.Hub.Fence(t.Context(), 5, 1))
 	remind([]journal.Station{4, 6})
 	must(t, w.Hub.View(func(v *fsm.View) error {
-		letters, err := v.Letters(fsm.StationBox(6), 0, 1<<20)
+		letters, err := v.Messages(fsm.StationBox(6), 0, 1<<20)
 		must(t, err)
-		plain, err := identity.Unseal(w.Stations[5].Key, letters[0].Sealed)
+		plain, err := identity.Unseal(w.Stations[5].Key, letters[0].Ciphertext)
 		must(t, err)
 		n, err := notice.Parse(plain)
 		if len(letters) != 2 || !strings.Contains(n.Text, "21/07/2026. Tháng đã chốt") {
@@ -114,14 +114,14 @@ func TestRemindersGoOnceADayToWhoHasNotSigned(t *testing.T) {
 	}))
 }
 
-func TestDifferencesNameTheirPersons(t *testing.T) {
+func TestChangedPersons(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 2, Persons: 2500, Months: 2, Signed: 1})
-	var birth population.Located
+	var birth population.LiveEntry
 	must(t, w.Hub.Register(1, func(book *register.View) error {
-		return book.EntriesOfPeriod(w.Last, func(l population.Located) bool { birth = l; return false }, population.KindBirth)
+		return book.EntriesOfPeriod(w.Last, func(l population.LiveEntry) bool { birth = l; return false }, population.KindBirth)
 	}))
 	w.Write(1, population.Death{Person: living(t, w, 1)[1][0], Date: w.Last.Last(), Period: w.Last + 1}) // late: it counts in the next month
-	signed := form(t, w, Ask{Months: one(w.Last)})
+	signed := form(t, w, Query{Months: one(w.Last)})
 	w.Write(1, population.Annulment{First: birth.Seq, Last: birth.Seq})
 	c, err := Compare(w.Hub, 1, one(w.Last))
 	must(t, err)
@@ -130,13 +130,13 @@ func TestDifferencesNameTheirPersons(t *testing.T) {
 			t.Errorf("%+v", p)
 		}
 	}
-	who, _, err := WhoDiffers(w.Hub, 1, one(w.Last))
+	who, _, err := ChangedPersons(w.Hub, 1, one(w.Last))
 	must(t, err)
-	child := slices.IndexFunc(who, func(d report.Differing) bool { return d.Was.ID == birth.Entry.(population.Birth).Child.ID })
+	child := slices.IndexFunc(who, func(d report.ChangedPerson) bool { return d.Was.ID == birth.Entry.(population.Birth).Child.ID })
 	if c.Differs < 3 || len(who) != 1 || child < 0 || len(who[child].Then) != 2 || len(who[child].Today) != 0 || who[child].Entries[0].Live() {
 		t.Errorf("%d lines differ: %+v", c.Differs, who)
 	}
-	if !slices.Equal(form(t, w, Ask{Months: one(w.Last)}).Rows, signed.Rows) {
+	if !slices.Equal(form(t, w, Query{Months: one(w.Last)}).Rows, signed.Rows) {
 		t.Error("the sum of signed reports has changed")
 	}
 	if _, err := Compare(w.Hub, 1, one(w.Last+1)); !errors.Is(err, ErrUnsigned) {

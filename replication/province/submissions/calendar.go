@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	calendars docstore.Shelf[calendar.Calendar] = hub.CalendarShelf
+	calendars docstore.Collection[calendar.Calendar] = hub.CalendarCollection
 
 	calendarKey = hub.CalendarKey
 )
@@ -102,7 +102,7 @@ func ParseDays(text string) (days []population.Date, err error) {
 		from, err1 := borders.ParseDay(first)
 		to, err2 := borders.ParseDay(cmp.Or(last, first))
 		if n := to.Days() - from.Days(); err1 != nil || err2 != nil || n < 0 || n > longest {
-			return nil, &borders.Fault{Key: "day", What: item}
+			return nil, &borders.Error{Key: "day", What: item}
 		}
 		for ; from.Days() <= to.Days(); from = from.AddDays(1) {
 			days = append(days, from)

@@ -19,10 +19,10 @@ func TestCarriedTotalsCompleteACommune(t *testing.T) {
 		layout, err = report.LayoutOf(v, one(w.Last))
 		return err
 	}))
-	if sum := form(t, w, Ask{Months: one(opened - 1)}); !sum.NoData || !sum.Rows[0].Blank {
+	if sum := form(t, w, Query{Months: one(opened - 1)}); !sum.NoData || !sum.Rows[0].Blank {
 		t.Errorf("the month before the books opened has data: %+v", sum.Rows[0])
 	}
-	ask := Ask{Form: report.Form01DSX, Months: report.Months{From: opened - 1, To: w.Last}}
+	ask := Query{Form: report.Form01DSX, Months: report.Months{From: opened - 1, To: w.Last}}
 	before := form(t, w, ask)
 	totals := population.TotalsCarried{From: opened - 1, To: opened - 1}
 	for _, row := range layout.Rows {

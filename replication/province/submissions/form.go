@@ -17,7 +17,7 @@ import (
 )
 
 // Query selects the form, months and communes to aggregate.
-type Ask struct {
+type Query struct {
 	Form     string // "" selects the form for the period, or else 01-DSX
 	Months   report.Months
 	Communes []string        // codes; none: all
@@ -39,7 +39,7 @@ type Line struct {
 }
 
 // SenderName is the name of the provincial office shown on reminders and aggregate reports.
-const Office = "Chi cục Dân số"
+const SenderName = "Chi cục Dân số"
 
 // WriteXLSX writes the form with a column for each commune.
 func (s *Sum) WriteXLSX(w io.Writer) error {
@@ -57,7 +57,7 @@ func (s *Sum) WriteXLSX(w io.Writer) error {
 // Aggregate sums a report form over communes at one raft index. It uses a station's signed
 // figures where they exist, and counts its register otherwise or if the register spans several
 // communes. Errors caused by the query wrap ErrCommune, report.ErrOptions or report.ErrLayout.
-func Form(ctx context.Context, h *hub.Hub, a Ask) (sum *Sum, err error) {
+func Aggregate(ctx context.Context, h *hub.Hub, a Query) (sum *Sum, err error) {
 	err = h.View(func(v *fsm.View) error {
 		c, err := prepare(h, v, a)
 		if err == nil {
@@ -69,24 +69,24 @@ func Form(ctx context.Context, h *hub.Hub, a Ask) (sum *Sum, err error) {
 }
 
 // aggregator computes one form for a range of months within one set of borders.
-type counting struct {
+type aggregator struct {
 	h      *hub.Hub
 	land   *borders.Map
 	months report.Months
 	layout report.Layout
-	books  map[string][]keeper
+	books  map[string][]source
 	blank  *report.Report // the report of an empty register
 }
 
-func prepare(h *hub.Hub, v *fsm.View, a Ask) (c *counting, err error) {
+func prepare(h *hub.Hub, v *fsm.View, a Query) (c *aggregator, err error) {
 	if m := a.Months; m.From == 0 || !m.To.Valid() || m.To < m.From {
 		return nil, fmt.Errorf("%w: months are needed", report.ErrOptions)
 	}
-	c = &counting{h: h, months: a.Months}
-	if c.land, err = borders.On(h, v, cmp.Or(a.Borders, a.Months.To.Last())); err != nil {
+	c = &aggregator{h: h, months: a.Months}
+	if c.land, err = borders.MapOn(h, v, cmp.Or(a.Borders, a.Months.To.Last())); err != nil {
 		return nil, err
 	}
-	if c.books, err = keepers(h, v, c.land, a.Months); err != nil {
+	if c.books, err = sourcesOf(h, v, c.land, a.Months); err != nil {
 		return nil, err
 	}
 	if err = c.findLayout(v, cmp.Or(a.Form, a.Months.Form())); errors.Is(err, report.ErrLayout) && a.Form == "" {
@@ -98,7 +98,7 @@ func prepare(h *hub.Hub, v *fsm.View, a Ask) (c *counting, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c.blank, err = report.CountPiece(v.Register(0), report.Options{From: a.Months.From, To: a.Months.To}, c.layout, report.Piece{})
+	c.blank, err = report.ComputeSubset(v.Register(0), report.Options{From: a.Months.From, To: a.Months.To}, c.layout, report.Subset{})
 	return c, err
 }
 
@@ -108,7 +108,7 @@ type carriedKey struct {
 }
 
 // carryIn extends the month range of the registers whose carried totals complete the form.
-func (c *counting) carryIn(v *fsm.View) error {
+func (c *aggregator) carryIn(v *fsm.View) error {
 	if c.layout.Form == report.Overview { // its readers use the balance, which has no carried totals
 		return nil
 	}
@@ -117,7 +117,7 @@ func (c *counting) carryIn(v *fsm.View) error {
 			if k.begun(k.months.From) || !k.begun(k.months.To) {
 				continue
 			}
-			all, err := hub.Keep(c.h, v, k.StationRow, carriedKey{c.layout.ID, k.months}, func(book *register.View) (bool, error) {
+			all, err := hub.Cached(c.h, v, k.StationRow, carriedKey{c.layout.ID, k.months}, func(book *register.View) (bool, error) {
 				return report.CarriesAll(book, c.layout, k.months), book.Err()
 			})
 			if err != nil {
@@ -135,7 +135,7 @@ type layoutsKey struct{}
 
 // findLayout selects the newest layout that any station has adopted, so that stations without
 // the latest circular do not hold back the sum.
-func (c *counting) findLayout(v *fsm.View, form string) error {
+func (c *aggregator) findLayout(v *fsm.View, form string) error {
 	own, err1 := report.Layouts()
 	books, err2 := hub.Books(v)
 	if err := cmp.Or(err1, err2); err != nil {
@@ -143,8 +143,8 @@ func (c *counting) findLayout(v *fsm.View, form string) error {
 	}
 	all := append([]report.Layout{}, own...)
 	for _, s := range books {
-		known, err := hub.Keep(c.h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
-			list, _ := report.Known(book) // skip unreadable circulars
+		known, err := hub.Cached(c.h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
+			list, _ := report.AllLayouts(book) // skip unreadable circulars
 			return list, nil
 		})
 		if err != nil {
@@ -157,7 +157,7 @@ func (c *counting) findLayout(v *fsm.View, form string) error {
 	return err
 }
 
-func (c *counting) sum(ctx context.Context, v *fsm.View, codes []string) (*Sum, error) {
+func (c *aggregator) sum(ctx context.Context, v *fsm.View, codes []string) (*Sum, error) {
 	communes, err := chosen(c.land, codes)
 	if err != nil {
 		return nil, err
@@ -190,7 +190,7 @@ func (c *counting) sum(ctx context.Context, v *fsm.View, codes []string) (*Sum, 
 }
 
 // parts returns the reports of a commune's non-empty registers.
-func (c *counting) parts(v *fsm.View, code string) (list []*report.Report, err error) {
+func (c *aggregator) parts(v *fsm.View, code string) (list []*report.Report, err error) {
 	for _, k := range c.books[code] {
 		if k.Lane[0].Seq == 0 {
 			continue
@@ -210,23 +210,23 @@ type partKey struct {
 }
 
 // part returns one register's contribution to one commune.
-func (c *counting) part(v *fsm.View, k keeper, code string) (*report.Report, error) {
+func (c *aggregator) part(v *fsm.View, k source, code string) (*report.Report, error) {
 	share := c.land.Of(k.Station)
 	key := partKey{c.layout.ID, code, share.Stamp, c.months, k.months}
-	return hub.Keep(c.h, v, k.StationRow, key, func(book *register.View) (r *report.Report, err error) {
-		var piece report.Piece
+	return hub.Cached(c.h, v, k.StationRow, key, func(book *register.View) (r *report.Report, err error) {
+		var piece report.Subset
 		if share.Commune == "" {
-			piece = report.Piece{Main: code == share.Main, Holds: func(id population.ID) bool { return share.Household(id) == code }}
+			piece = report.Subset{Main: code == share.Main, Contains: func(id population.ID) bool { return share.Household(id) == code }}
 		} else if signed := report.SignedReport(book, c.layout.Form, k.months); signed != nil && signed.Layout == c.layout.ID {
-			r, _ = report.AsSigned(book, signed) // invalid signed rows are recounted, and the board flags them
+			r, _ = report.FromSigned(book, signed) // invalid signed rows are recounted, and the board flags them
 		}
 		if r == nil {
-			if r, err = report.CountPiece(book, report.Options{From: k.months.From, To: k.months.To}, c.layout, piece); err != nil {
+			if r, err = report.ComputeSubset(book, report.Options{From: k.months.From, To: k.months.To}, c.layout, piece); err != nil {
 				return nil, err
 			}
 		}
 		if k.months != c.months {
-			r.Widen(c.layout, c.months)
+			r.ExtendTo(c.layout, c.months)
 		}
 		r.Unit, r.Hamlets = code, nil
 		return r, nil

@@ -13,15 +13,15 @@ type Reason string
 
 // The values of Reason.
 const (
-	NoStation  Reason = "no_station"    // the commune has none
-	NotStarted Reason = "not_started"   // the register is empty in that month
-	Stopped    Reason = "stopped"       // the station cannot send until an operator intervenes
-	Other      Reason = "other_machine" // another PC is trying to connect as this station
-	Disk       Reason = "disk"          // full or failing: nothing can be written
-	DeadClock  Reason = "clock"         // wrong by a day or more
-	NoLine     Reason = "no_line"       // it sends by courier, or its records do not get through
-	Silent     Reason = "silent"        // no contact for silentDays full working days
-	Outside    Reason = "quarantined"   // the hub cannot count some of its records
+	NoStation    Reason = "no_station"    // the commune has none
+	NotStarted   Reason = "not_started"   // the register is empty in that month
+	Stopped      Reason = "stopped"       // the station cannot send until an operator intervenes
+	OtherMachine Reason = "other_machine" // another PC is trying to connect as this station
+	Disk         Reason = "disk"          // full or failing: nothing can be written
+	WrongClock   Reason = "clock"         // wrong by a day or more
+	NoConnection Reason = "no_line"       // it sends by courier, or its records do not get through
+	Silent       Reason = "silent"        // no contact for silentDays full working days
+	Quarantined  Reason = "quarantined"   // the hub cannot count some of its records
 )
 
 const (
@@ -30,7 +30,7 @@ const (
 	otherFor   = 48 * time.Hour // how long another machine is reported after its last attempt
 )
 
-func (r reading) reasons(k keeper, w hub.Word) []Reason {
+func (r boardReader) reasons(k source, w hub.Health) []Reason {
 	list := []Reason{}
 	add := func(why Reason, is bool) {
 		if is {
@@ -45,12 +45,12 @@ func (r reading) reasons(k keeper, w hub.Word) []Reason {
 	}
 	noLine := w.Carried || w.Head > k.Lane[0].Seq && r.now.Sub(moved) > stuck
 	add(Stopped, stopped)
-	add(Other, r.now.Sub(w.Other) < otherFor)
-	add(Disk, w.Ails&(link.AilDiskFull|link.AilDiskFailed) != 0)
-	add(DeadClock, w.Clock)
-	add(NoLine, !stopped && noLine)
+	add(OtherMachine, r.now.Sub(w.Other) < otherFor)
+	add(Disk, w.Problems&(link.ProblemDiskFull|link.ProblemDiskFailed) != 0)
+	add(WrongClock, w.Clock)
+	add(NoConnection, !stopped && noLine)
 	add(Silent, !stopped && !noLine && k.Contact > 0 && r.Today.Days() > r.calendar.After(DayOf(contact), silentDays).Days())
 	add(NotStarted, !k.begun(r.Month))
-	add(Outside, k.Quarantined > 0)
+	add(Quarantined, k.Quarantined > 0)
 	return list
 }

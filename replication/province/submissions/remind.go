@@ -20,14 +20,14 @@ type reminder struct {
 	At    time.Time         `json:"at"`
 }
 
-const reminders docstore.Shelf[reminder] = "reminder"
+const reminders docstore.Collection[reminder] = "reminder"
 
 // shownDays is the number of working days for which a station shows an unread reminder.
 const shownDays = 10
 
 // RemindResult lists the stations that were reminded, and those that could not be because their
 // mailbox is full or they are fenced.
-type Reminded struct {
+type RemindResult struct {
 	Sent    []journal.Station `json:"sent"`
 	Refused []journal.Station `json:"refused"`
 }
@@ -40,8 +40,8 @@ func (b *Board) Remindable(s Station) bool {
 
 // Remind sends a reminder to each Remindable station of the communes with the given codes, or
 // of all communes if there are none.
-func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.Time, codes ...string) (Reminded, error) {
-	done := Reminded{[]journal.Station{}, []journal.Station{}}
+func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.Time, codes ...string) (RemindResult, error) {
+	done := RemindResult{[]journal.Station{}, []journal.Station{}}
 	b, err := ReadBoard(ctx, h, month, now)
 	if err != nil {
 		return done, err
@@ -101,6 +101,6 @@ func (b *Board) reminder(s Station) notice.Notice {
 	if b.Overdue() {
 		due = "Đã quá hạn nộp ngày"
 	}
-	return notice.Notice{Title: "Nhắc nộp báo cáo tháng " + b.Month.Vi(), By: Office, Until: b.Today.AddWorkingDays(shownDays).String(),
+	return notice.Notice{Title: "Nhắc nộp báo cáo tháng " + b.Month.Vi(), By: SenderName, Until: b.Today.AddWorkingDays(shownDays).String(),
 		Text: fmt.Sprintf("Đến ngày %s tỉnh chưa nhận được báo cáo đã ký. %s %s. %s", b.Today.Vi(), due, b.Due.Vi(), todo)}
 }

@@ -39,16 +39,16 @@ func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger
 			}
 		}
 	}
-	a := ahead{h: h}
+	a := precomputer{h: h}
 	jobs.Go(func() {
-		repeat("cannot replicate station health", func() error { return Spread(ctx, h, now()) })
+		repeat("cannot replicate station health", func() error { return ReplicateHealth(ctx, h, now()) })
 	})
 	repeat("cannot precompute reports", func() error { return a.step(ctx, DueMonth(now())) })
 	jobs.Wait()
 }
 
 // precomputer fills the cache for the common periods. It skips stations that are still sending.
-type ahead struct {
+type precomputer struct {
 	h     *hub.Hub
 	marks map[journal.Station]journal.Seq // watermarks at the previous step
 	done  position                        // last position at which all was cached
@@ -61,12 +61,12 @@ type position struct {
 
 // commonPeriods returns the periods that users request while a month's reports arrive, most
 // frequent first.
-func usual(month population.Period) []report.Months {
+func commonPeriods(month population.Period) []report.Months {
 	now := month.Next()
 	return []report.Months{{From: month, To: month}, {From: now, To: now}, report.QuarterOf(now).Step(-1), report.QuarterOf(now), report.YearOf(month)}
 }
 
-func (a *ahead) step(ctx context.Context, month population.Period) error {
+func (a *precomputer) step(ctx context.Context, month population.Period) error {
 	return a.h.View(func(v *fsm.View) error {
 		at := position{v.Applied().Index, month}
 		if at == a.done {
@@ -79,7 +79,7 @@ func (a *ahead) step(ctx context.Context, month population.Period) error {
 		}
 		short, cancel := context.WithTimeout(ctx, turn)
 		defer cancel()
-		for i, m := range usual(month) {
+		for i, m := range commonPeriods(month) {
 			within := ctx
 			if m.From != m.To {
 				within = short
@@ -99,8 +99,8 @@ func (a *ahead) step(ctx context.Context, month population.Period) error {
 
 // count caches the months m for the registers whose watermarks equal marks and, if board is
 // set, their board data.
-func (a *ahead) count(ctx context.Context, v *fsm.View, m report.Months, marks map[journal.Station]journal.Seq, board bool) error {
-	c, err := prepare(a.h, v, Ask{Months: m})
+func (a *precomputer) count(ctx context.Context, v *fsm.View, m report.Months, marks map[journal.Station]journal.Seq, board bool) error {
+	c, err := prepare(a.h, v, Query{Months: m})
 	if err != nil {
 		return err
 	}

@@ -40,7 +40,7 @@ var ErrUnsigned = errors.New("the station has signed no report for these months"
 
 // Compare compares the latest signed version of a station's report with the hub's count.
 func Compare(h *hub.Hub, s journal.Station, m report.Months) (c Comparison, err error) {
-	err = withSigned(h, s, m, func(book *register.View, k *population.KeptReport) error {
+	err = withSigned(h, s, m, func(book *register.View, k *population.StoredReport) error {
 		c, err = compare(book, k)
 		return err
 	})
@@ -48,16 +48,16 @@ func Compare(h *hub.Hub, s journal.Station, m report.Months) (c Comparison, err 
 }
 
 // ChangedPersons returns the persons who cause the differences in a Comparison; see
-// report.WhoDiffers. The caller must write the access to the audit log.
-func WhoDiffers(h *hub.Hub, s journal.Station, m report.Months) (list []report.Differing, health int, err error) {
-	err = withSigned(h, s, m, func(book *register.View, k *population.KeptReport) error {
-		list, health, err = report.WhoDiffers(book, k)
+// report.ChangedPersons. The caller must write the access to the audit log.
+func ChangedPersons(h *hub.Hub, s journal.Station, m report.Months) (list []report.ChangedPerson, health int, err error) {
+	err = withSigned(h, s, m, func(book *register.View, k *population.StoredReport) error {
+		list, health, err = report.ChangedPersons(book, k)
 		return err
 	})
 	return list, health, err
 }
 
-func withSigned(h *hub.Hub, s journal.Station, m report.Months, fn func(*register.View, *population.KeptReport) error) error {
+func withSigned(h *hub.Hub, s journal.Station, m report.Months, fn func(*register.View, *population.StoredReport) error) error {
 	return h.Register(s, func(book *register.View) error {
 		if k := report.SignedReport(book, m.Form(), m); k != nil {
 			return fn(book, k)
@@ -66,9 +66,9 @@ func withSigned(h *hub.Hub, s journal.Station, m report.Months, fn func(*registe
 	})
 }
 
-func compare(book *register.View, k *population.KeptReport) (Comparison, error) {
+func compare(book *register.View, k *population.StoredReport) (Comparison, error) {
 	c := Comparison{Form: k.Form, Lines: []Pair{}}
-	signed, err := report.AsSigned(book, k)
+	signed, err := report.FromSigned(book, k)
 	if errors.Is(err, report.ErrSigned) || errors.Is(err, report.ErrLayout) {
 		c.Unread, c.Differs = true, len(k.Rows)
 		return c, nil
@@ -116,7 +116,7 @@ type facts struct {
 	signed  bool
 	on      population.Date // of the first issue
 	differs int
-	odd     []Odd
+	odd     []Outlier
 }
 
 type (
@@ -124,12 +124,12 @@ type (
 	turnoverKey struct{}
 )
 
-func factsOf(h *hub.Hub, v *fsm.View, k keeper) (facts, error) {
+func factsOf(h *hub.Hub, v *fsm.View, k source) (facts, error) {
 	month := k.months.To
-	return hub.Keep(h, v, k.StationRow, factsKey(month), func(book *register.View) (f facts, _ error) {
-		all, err := hub.Keep(h, v, k.StationRow, turnoverKey{}, report.Turnovers)
-		f.odd = oddIn(all, k.reach, month)
-		issues := slices.DeleteFunc(book.Month(month).Reports, func(r population.KeptReport) bool { return r.Form != report.Form01DSX || r.From != month })
+	return hub.Cached(h, v, k.StationRow, factsKey(month), func(book *register.View) (f facts, _ error) {
+		all, err := hub.Cached(h, v, k.StationRow, turnoverKey{}, report.Turnovers)
+		f.odd = findOutliers(all, k.monthRange, month)
+		issues := slices.DeleteFunc(book.Month(month).Reports, func(r population.StoredReport) bool { return r.Form != report.Form01DSX || r.From != month })
 		if err != nil || len(issues) == 0 {
 			return f, err
 		}

@@ -19,7 +19,7 @@ func (m *Mirror) Export(ctx context.Context, limit int, put func([]byte) error) 
 	m.scanned = time.Time{}
 	m.mu.Unlock()
 	errLimit := errors.New("the courier's file is full")
-	r := &round{Mirror: m, carry: func(q stationfiles.Request) error {
+	r := &round{Mirror: m, writeCourier: func(q stationfiles.Request) error {
 		b := q.Marshal()
 		if limit -= len(b); limit < 0 {
 			return errLimit

@@ -86,5 +86,5 @@ func (inventoryStore) Merge(name string, newer, older []byte) ([]byte, bool) {
 
 func (s inventoryStore) Expect(name string) {
 	s.Inventory.Expect(name)
-	s.Suspect(name)
+	s.Recheck(name)
 }

@@ -56,8 +56,8 @@ type Options struct {
 	Installed time.Time
 	Metered   func() bool
 	// SendAt returns when to send changes that have been pending since the given time.
-	Leave func(since time.Time) time.Time
-	Now   func() time.Time
+	SendAt func(since time.Time) time.Time
+	Now    func() time.Time
 	// OnChange is called when an exchange may have changed the status. It must not block.
 	OnChange func()
 	Log      *slog.Logger
@@ -206,9 +206,9 @@ func (m *Mirror) Due(ctx context.Context) time.Time {
 	case m.refused:
 		return due
 	case !m.since.IsZero():
-		due = m.o.Leave(m.since)
+		due = m.o.SendAt(m.since)
 	case !m.logSince.IsZero() && !metered: // a metered station sends it with the daily contact
-		due = m.o.Leave(m.logSince).Add(logDelay)
+		due = m.o.SendAt(m.logSince).Add(logDelay)
 	default:
 		return due
 	}
@@ -276,7 +276,7 @@ func (m *Mirror) Exchange(ctx context.Context, call Caller, yield func() bool) (
 	m.noteChanges(ctx)
 	r := &round{Mirror: m, call: call, yield: yield, metered: m.o.Metered()}
 	now := m.o.Now()
-	isDue := func(since time.Time) bool { return !since.IsZero() && !m.o.Leave(since).After(now) }
+	isDue := func(since time.Time) bool { return !since.IsZero() && !m.o.SendAt(since).After(now) }
 
 	m.mu.Lock()
 	flushes := len(m.flushes)

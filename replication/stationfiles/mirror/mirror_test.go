@@ -211,7 +211,7 @@ func testFenced(t *testing.T, p *pc) {
 	p.write(pointsName, "1")
 	p.sync()
 	p.write(pointsName, "2")
-	p.hub.apply(t, fsm.ReleaseInstall{Station: p.station, Epoch: 1})
+	p.hub.apply(t, fsm.UnbindInstall{Station: p.station, Epoch: 1})
 	if p.connect() == nil {
 		t.Error("a replaced PC wrote before its successor")
 	}

@@ -16,11 +16,11 @@ import (
 // A round is one exchange with the hub.
 type round struct {
 	*Mirror
-	call    Caller                           // nil for a courier
-	carry   func(stationfiles.Request) error // writes to a courier's file
-	yield   func() bool                      // may be nil
-	metered bool
-	repair  bool // verify every file and send nothing
+	call         Caller                           // nil for a courier
+	writeCourier func(stationfiles.Request) error // writes to a courier's file
+	yield        func() bool                      // may be nil
+	metered      bool
+	repair       bool // verify every file and send nothing
 
 	queue   []upload
 	queued  int // sum of Put.Len over queue

@@ -132,7 +132,7 @@ func (r *round) flush(ctx context.Context) error {
 func (r *round) put(ctx context.Context, puts ...stationfiles.Put) ([]stationfiles.Result, error) {
 	q := stationfiles.Request{Op: stationfiles.OpPut, Puts: puts}
 	if r.call == nil {
-		if err := r.carry(q); err != nil {
+		if err := r.writeCourier(q); err != nil {
 			return nil, callError{err}
 		}
 		return nil, nil

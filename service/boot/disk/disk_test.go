@@ -67,7 +67,7 @@ func TestTableAgreesWithSfdisk(t *testing.T) {
 	}
 }
 
-func TestDataTakesTheRestOfTheDisk(t *testing.T) {
+func TestGrowFillsDisk(t *testing.T) {
 	tab := layout(t)
 	for _, size := range []int64{1 << 30, 500107862016, 4 << 40} {
 		g, err := tab.Grow(size)
@@ -89,7 +89,7 @@ func TestDataTakesTheRestOfTheDisk(t *testing.T) {
 
 // TestLayoutRejectsOverflow checks that sizes too large for the table are rejected instead of
 // wrapping around.
-func TestLayoutIsWhatWasAskedFor(t *testing.T) {
+func TestLayoutRejectsOverflow(t *testing.T) {
 	for _, data := range []int{15, 2 << 20, math.MaxInt/2 + 1, math.MaxInt} {
 		if tab, err := disk.Layout(1, disk.Sizes{Boot: 160, Root: 288, Data: data}); !errors.Is(err, disk.ErrTable) {
 			t.Errorf("%d MB: %+v, %v", data, tab, err)
@@ -162,7 +162,7 @@ func sample() disk.FAT {
 	)
 }
 
-func TestFATHoldsItsFilesInOnePiece(t *testing.T) {
+func TestFATFilesAreContiguous(t *testing.T) {
 	f := sample()
 	name, at := writeFAT(t, f)
 	b, err := os.ReadFile(name)
@@ -180,7 +180,7 @@ func TestFATHoldsItsFilesInOnePiece(t *testing.T) {
 	}
 }
 
-func TestFATPleasesOtherReaders(t *testing.T) {
+func TestFATIsReadableByOtherTools(t *testing.T) {
 	for _, tool := range []string{"fsck.fat", "mcopy"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Skip("skipped: no " + tool + " here")

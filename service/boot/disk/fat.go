@@ -39,11 +39,11 @@ const (
 
 // node is a file or directory with its allocated clusters.
 type node struct {
-	name    string // long name; "" for the root
-	file    *File
-	kids    []*node
-	cluster uint32
-	count   uint32
+	name     string // long name; "" for the root
+	file     *File
+	children []*node
+	cluster  uint32
+	count    uint32
 }
 
 // Write writes the file system to w at offset base and returns the offset of each file's data
@@ -113,14 +113,14 @@ func (f FAT) tree() (*node, error) {
 			if strings.Trim(word, ".") == "" || len(word) > 100 || strings.ContainsFunc(word, func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune(`"*/:<>?\|`, r) }) {
 				return nil, fmt.Errorf("%w: name %q", ErrFAT, word)
 			}
-			kid := at.kid(word)
+			kid := at.child(word)
 			last := j == len(words)-1
 			if kid != nil && (last || kid.file != nil) {
 				return nil, fmt.Errorf("%w: duplicate path %q", ErrFAT, files[i].Path)
 			}
 			if kid == nil {
 				kid = &node{name: word}
-				at.kids = append(at.kids, kid)
+				at.children = append(at.children, kid)
 			}
 			if last {
 				kid.file = &files[i]
@@ -131,8 +131,8 @@ func (f FAT) tree() (*node, error) {
 	return root, nil
 }
 
-func (n *node) kid(name string) *node {
-	for _, k := range n.kids {
+func (n *node) child(name string) *node {
+	for _, k := range n.children {
 		if strings.EqualFold(k.name, name) {
 			return k
 		}
@@ -160,7 +160,7 @@ func (n *node) place(table *[]uint32) {
 	if n.count == 0 {
 		n.cluster = 0 // an empty file has no cluster
 	}
-	for _, k := range n.kids {
+	for _, k := range n.children {
 		k.place(table)
 	}
 }
@@ -169,7 +169,7 @@ func (n *node) place(table *[]uint32) {
 // the long and short name of each child.
 func (n *node) entries() int {
 	c := 3
-	for _, k := range n.kids {
+	for _, k := range n.children {
 		c += 1 + (len(k.name)+12)/13
 	}
 	return c
@@ -187,7 +187,7 @@ func (f FAT) writeNode(w io.WriterAt, base int64, g geometry, n, parent *node, a
 	if _, err := w.WriteAt(f.directory(n, parent), base+g.offset(n.cluster)); err != nil {
 		return err
 	}
-	for _, k := range n.kids {
+	for _, k := range n.children {
 		if err := f.writeNode(w, base, g, k, n, path.Join(at, k.name), where); err != nil {
 			return err
 		}
@@ -209,7 +209,7 @@ func (f FAT) directory(n, parent *node) []byte {
 		b = append(b, f.entry(padded(".."), 0x10, up, 0)...)
 	}
 	used := map[string]bool{}
-	for _, k := range n.kids {
+	for _, k := range n.children {
 		short := shorten(k.name, used)
 		b = append(b, longName(k.name, short)...)
 		if k.file != nil {

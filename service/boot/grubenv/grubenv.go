@@ -15,7 +15,7 @@ const Size = 1024
 const header = "# GRUB Environment Block\n"
 
 // ErrInvalid is wrapped by every error about an invalid environment block.
-var ErrBad = errors.New("invalid GRUB environment block")
+var ErrInvalid = errors.New("invalid GRUB environment block")
 
 // Slot names one of the two root partitions: 'A' or 'B'.
 type Slot byte
@@ -68,7 +68,7 @@ func (e Env) Confirm() Env {
 }
 
 // Rollback returns the state after falling back to the other, previously good slot.
-func (e Env) Back() Env {
+func (e Env) Rollback() Env {
 	return Env{Slot: e.Slot.Other(), Good: true, Rolled: true, Seq: e.Seq}
 }
 
@@ -77,13 +77,13 @@ func (e Env) Back() Env {
 func (e Env) Boot(has func(Slot) bool) (Slot, Env) {
 	if !e.Good {
 		if e.Tries == 0 {
-			e = e.Back()
+			e = e.Rollback()
 		} else {
 			e.Tries--
 		}
 	}
 	if !has(e.Slot) {
-		e = e.Back()
+		e = e.Rollback()
 	}
 	return e.Slot, e
 }
@@ -92,7 +92,7 @@ func (e Env) Boot(has func(Slot) bool) (Slot, Env) {
 // rejected, because writing the block back would lose them.
 func Parse(b []byte) (Env, error) {
 	bad := func(format string, a ...any) (Env, error) {
-		return Env{}, fmt.Errorf("%w: "+format, append([]any{ErrBad}, a...)...)
+		return Env{}, fmt.Errorf("%w: "+format, append([]any{ErrInvalid}, a...)...)
 	}
 	if len(b) != Size {
 		return bad("%d bytes instead of %d", len(b), Size)

@@ -44,7 +44,7 @@ func TestTriesCountOnlyUntilConfirmed(t *testing.T) {
 	}
 }
 
-func TestSlotThatNeverConfirmsIsLeft(t *testing.T) {
+func TestUnconfirmedSlotRollsBack(t *testing.T) {
 	e := grubenv.New().Trial(5)
 	for i := range grubenv.MaxTries {
 		var slot grubenv.Slot
@@ -58,7 +58,7 @@ func TestSlotThatNeverConfirmsIsLeft(t *testing.T) {
 	}
 }
 
-func TestSlotWithoutKernelIsLeft(t *testing.T) {
+func TestSlotWithoutKernelRollsBack(t *testing.T) {
 	slot, e := grubenv.New().Boot(func(s grubenv.Slot) bool { return s == grubenv.B })
 	if slot != grubenv.B || !e.Rolled {
 		t.Errorf("%v %+v", slot, e)
@@ -78,7 +78,7 @@ func TestParseRefuses(t *testing.T) {
 		"no slot":    strings.Replace(good, "slot=A\n", "", 1) + "#######",
 		"empty file": "",
 	} {
-		if _, err := grubenv.Parse([]byte(s)); !errors.Is(err, grubenv.ErrBad) {
+		if _, err := grubenv.Parse([]byte(s)); !errors.Is(err, grubenv.ErrInvalid) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -70,7 +70,7 @@ func setClock(at time.Time) error {
 	if err := unix.Settimeofday(&tv); err != nil {
 		return fmt.Errorf("set the clock: %w", err)
 	}
-	return errors.Join(setRTC(at), keepClock(at))
+	return errors.Join(setRTC(at), touchTimesync(at))
 }
 
 // setRTC sets the hardware clock, if the machine has one.
@@ -94,7 +94,7 @@ func setRTC(at time.Time) error {
 
 // touchTimesync updates timesyncMark as systemd-timesyncd does, and gives it the owner of its
 // directory.
-func keepClock(at time.Time) error {
+func touchTimesync(at time.Time) error {
 	f, err := os.OpenFile(timesyncMark, os.O_WRONLY|os.O_CREATE, 0o644)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // no data partition

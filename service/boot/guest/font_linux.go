@@ -23,7 +23,7 @@ func Framebuffer() string {
 // SetFont loads a Vietnamese font on the first console, at double size if 80 columns still fit.
 func SetFont(ctx context.Context) error {
 	args := []string{"-C", "/dev/tty1", fontFile}
-	if double(Framebuffer()) {
+	if fitsDoubleFont(Framebuffer()) {
 		args = append([]string{"-d"}, args...)
 	}
 	if out, err := exec.CommandContext(ctx, "setfont", args...).CombinedOutput(); err != nil {

@@ -13,7 +13,7 @@ import (
 
 // TestInterruptedInstallCanBeRepeated checks that an interruption at any step leaves an
 // unbootable disk that a second attempt accepts.
-func TestInstallCutAnywhereStartsOver(t *testing.T) {
+func TestInterruptedInstallCanBeRepeated(t *testing.T) {
 	needs(t, "mke2fs")
 	img, boot, _ := stick(t)
 	const size = int64(3) << 30
@@ -22,8 +22,8 @@ func TestInstallCutAnywhereStartsOver(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		n := 0
 		j := Job{Source: img, Target: target, Boot: boot, ID: 0x22, Size: size, Now: time.Now(),
-			Say:  func(string, int64, int64) { n++; stopAt(n, cut, cancel) },
-			Fill: func(context.Context, int64, int64) error { n++; stopAt(n, cut, cancel); return nil }}
+			Progress: func(string, int64, int64) { n++; stopAt(n, cut, cancel) },
+			Fill:     func(context.Context, int64, int64) error { n++; stopAt(n, cut, cancel); return nil }}
 		err := j.Install(ctx)
 		cancel()
 		f, oerr := os.Open(target)

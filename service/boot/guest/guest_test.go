@@ -88,9 +88,9 @@ func source(t *testing.T) disk.Table {
 	return tab
 }
 
-func judged(t *testing.T, list ...Target) []Target { return Judge(list, "/dev/sdz", source(t)) }
+func judged(t *testing.T, list ...Target) []Target { return CheckTargets(list, "/dev/sdz", source(t)) }
 
-func TestDisksThatAreNeverTaken(t *testing.T) {
+func TestUnusableDisksAreRefused(t *testing.T) {
 	big := int64(500) << 30
 	for name, d := range map[string]Disk{
 		"running": {Name: "sdz", Size: big}, "stick": {Name: "sdb", Size: big, Removable: true}, "read-only": {Name: "sdb", Size: big, ReadOnly: true},
@@ -105,7 +105,7 @@ func TestDisksThatAreNeverTaken(t *testing.T) {
 	}
 }
 
-func TestUnattendedTakesOnlyWhatIsNamed(t *testing.T) {
+func TestChooseSelectsOnlyNamedDisk(t *testing.T) {
 	a := Target{Disk: Disk{Name: "sda", Serial: "AAA1", Size: 32 << 30}}
 	b := Target{Disk: Disk{Name: "sdb", Serial: "BBB2", Size: 32 << 30}}
 	old := Target{Disk: Disk{Name: "sda", Serial: "AAA1", Size: 32 << 30}, Station: true}
@@ -255,7 +255,7 @@ func needs(t *testing.T, names ...string) {
 	}
 }
 
-func TestInstalledDiskIsWhole(t *testing.T) {
+func TestInstalledDiskIsValid(t *testing.T) {
 	needs(t, "mke2fs", "e2fsck", "fsck.fat", "mtype")
 	img, boot, _ := stick(t)
 	const size = int64(5)<<30 + 12345*512
@@ -327,7 +327,7 @@ func TestSeedIsHandedOver(t *testing.T) {
 	if err := os.WriteFile(file, []byte("version = 1\nunit = \"x\"\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, has, err := readSeed(file); has || !errors.Is(err, seed.ErrBad) {
+	if _, has, err := readSeed(file); has || !errors.Is(err, seed.ErrInvalid) {
 		t.Errorf("a bad seed: %v, %v", has, err)
 	}
 	s := seed.Seed{Version: 1, Unit: "23764", SSHKey: "ssh-ed25519 A", Unattended: true, EraseDisk: "only"}
@@ -335,7 +335,7 @@ func TestSeedIsHandedOver(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(base, "station"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if err := giveSeed(base, s); err != nil {
+	if err := installSeed(base, s); err != nil {
 		t.Fatal(err)
 	}
 	got, _, err := readSeed(filepath.Join(base, "seed.toml"))
@@ -346,7 +346,7 @@ func TestSeedIsHandedOver(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Unit = "23767"
-	if err := giveSeed(base, s); err != nil {
+	if err := installSeed(base, s); err != nil {
 		t.Fatal(err)
 	}
 	if got, _, _ := readSeed(filepath.Join(base, "seed.toml")); got.Unit != "23764" {
@@ -373,7 +373,7 @@ func TestNetworkAndKeys(t *testing.T) {
 	}
 }
 
-func TestClockIsSetToATimeAndNothingElse(t *testing.T) {
+func TestParseClockRequest(t *testing.T) {
 	at := time.Date(2026, 12, 24, 3, 30, 0, 0, time.UTC)
 	if got, err := parseClockRequest(ClockRequest(at)); err != nil || !got.Equal(at) {
 		t.Errorf("%v, %v", got, err)
@@ -385,7 +385,7 @@ func TestClockIsSetToATimeAndNothingElse(t *testing.T) {
 	}
 }
 
-func TestScreenFitsAndSays(t *testing.T) {
+func TestScreenText(t *testing.T) {
 	v := View{Release: "1.0", State: State{Slot: "A", Removable: true, Seed: strings.Repeat("sai ", 100)}, LAN: []string{"192.168.1.10", "10.0.0.1"}}
 	for name, c := range map[string]struct {
 		change func(*View)
@@ -399,7 +399,7 @@ func TestScreenFitsAndSays(t *testing.T) {
 		"no lan":  {func(v *View) { v.Station.Stage, v.LAN = "running", nil }, []string{"cắm dây mạng"}},
 		"stuck":   {func(v *View) { v.Waiting = time.Hour }, []string{"CHƯA TRẢ LỜI", "Cứu hộ"}},
 		"mended": {func(v *View) {
-			v.State.Mended, v.Station = true, Station{Stage: "setup", Code: "ABCDE-12345", Mark: strings.Repeat("2DA8 ", 16)}
+			v.State.Repaired, v.Station = true, Station{Stage: "setup", Code: "ABCDE-12345", Mark: strings.Repeat("2DA8 ", 16)}
 		}, []string{"đã được sửa", "ABCDE-12345"}},
 		"no data": {func(v *View) { v.State.Data = strings.Repeat("e2fsck: lỗi ", 60) }, []string{"KHÔNG MỞ ĐƯỢC Ổ DỮ LIỆU", "Cứu hộ", "e2fsck"}},
 	} {
@@ -421,7 +421,7 @@ func TestScreenFitsAndSays(t *testing.T) {
 			}
 		}
 	}
-	if !double("bochs-drmdrmfb 1280,800") || double("efifb 1024,768") || double("") {
+	if !fitsDoubleFont("bochs-drmdrmfb 1280,800") || fitsDoubleFont("efifb 1024,768") || fitsDoubleFont("") {
 		t.Error("size of the letters")
 	}
 }

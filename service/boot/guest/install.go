@@ -27,7 +27,7 @@ const minData = 2 << 30
 
 // CheckTargets sets Refused on each unusable disk in list and returns list. running is the
 // device of the boot disk, and source is its partition table.
-func Judge(list []Target, running string, source disk.Table) []Target {
+func CheckTargets(list []Target, running string, source disk.Table) []Target {
 	need := source.Parts[disk.Data].Start() + minData
 	for i := range list {
 		t := &list[i]

@@ -52,7 +52,7 @@ func FindTargets(ctx context.Context, s State) ([]Target, error) {
 		}
 		list = append(list, t)
 	}
-	return Judge(list, s.Disk, source), nil
+	return CheckTargets(list, s.Disk, source), nil
 }
 
 // holds describes a disk's partitions for display.
@@ -109,7 +109,7 @@ func HasStation() bool {
 
 // CopyStation returns a function for Job.Fill that copies the station from the boot USB drive
 // to the new data partition on target.
-func TakeStation(target string) func(ctx context.Context, offset, size int64) error {
+func CopyStation(target string) func(ctx context.Context, offset, size int64) error {
 	return func(ctx context.Context, offset, size int64) (err error) {
 		dir, err := os.MkdirTemp(Run, "new")
 		if err != nil {
@@ -138,7 +138,7 @@ func TakeStation(target string) func(ctx context.Context, offset, size int64) er
 
 // RetireStation renames the station's data and key on the USB drive after they were copied,
 // because the hub rejects two machines with the same keys. It deletes nothing.
-func LeaveStation() error {
+func RetireStation() error {
 	return errors.Join(
 		os.Rename("/data/tramxa/station", "/data/tramxa/station.moved"),
 		os.Rename("/data/tramxa-keys/station.key", "/data/tramxa-keys/station.moved.key"))

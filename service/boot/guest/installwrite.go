@@ -28,7 +28,7 @@ type Job struct {
 	Size   int64  // of the target in bytes
 	Now    time.Time
 
-	Say func(step string, done, all int64) // progress in bytes
+	Progress func(step string, done, all int64) // progress in bytes
 	// Fill, if not nil, is called with the offset and size of the new, empty data partition
 	// before the disk is made bootable.
 	Fill func(ctx context.Context, offset, size int64) error
@@ -135,8 +135,8 @@ func (j Job) copyRoots(ctx context.Context, dst, src *os.File, t disk.Table) err
 }
 
 func (j Job) say(step string, done, all int64) {
-	if j.Say != nil {
-		j.Say(step, done, all)
+	if j.Progress != nil {
+		j.Progress(step, done, all)
 	}
 }
 

@@ -43,7 +43,7 @@ func Prepare(ctx context.Context, log *slog.Logger) (State, error) {
 		s.Data = err.Error()
 		log.Error("data partition", "error", err)
 	}
-	p.settle()
+	p.configure()
 	return s, s.write(machine)
 }
 
@@ -79,16 +79,16 @@ func (p *preparation) data(ctx context.Context) error {
 		p.log.Error("cannot grow the data partition", "error", err)
 	}
 	undo := filepath.Join(Run, "repair", "data.e2undo")
-	says, hard, err := mendFS(ctx, dev, undo)
+	says, hard, err := repairFS(ctx, dev, undo)
 	p.log.Info("data partition was checked", "says", says)
 	if err != nil {
 		return fmt.Errorf("phân vùng dữ liệu hỏng / the data partition is damaged: %w", err)
 	}
-	p.state.Mended = hard
+	p.state.Repaired = hard
 	if err := mount(dev, Data, "ext4", unix.MS_NOSUID|unix.MS_NODEV|unix.MS_NOATIME, "errors=remount-ro"); err != nil {
 		return fmt.Errorf("không gắn được phân vùng dữ liệu / the data partition cannot be mounted: %w", err)
 	}
-	if err := keepUndo(undo, filepath.Join(Data, "repairs"), time.Now()); err != nil {
+	if err := saveUndo(undo, filepath.Join(Data, "repairs"), time.Now()); err != nil {
 		p.log.Error("cannot save the undo files of the data partition repair", "error", err)
 	}
 	if smaller(dev) {
@@ -173,7 +173,7 @@ func smaller(dev string) bool {
 }
 
 // configure installs the seed file, network settings, SSH keys and machine ID.
-func (p *preparation) settle() {
+func (p *preparation) configure() {
 	note := func(what string, err error) {
 		if err != nil {
 			p.log.Error(what, "error", err)
@@ -187,14 +187,14 @@ func (p *preparation) settle() {
 		note("ssh", err)
 		p.state.SSH = err == nil
 	}
-	note("sticks", os.MkdirAll(Sticks, 0o755))
+	note("sticks", os.MkdirAll(USBMounts, 0o755))
 	if p.state.Data != "" {
 		return
 	}
 	base := "/var/lib/tramxa"
 	note("clock", os.RemoveAll(filepath.Join(base, ClockFile))) // a request from an earlier boot is stale
 	if p.has {
-		note("seed", errors.Join(giveSeed(base, p.seed), chown(filepath.Join(base, "seed.toml"))))
+		note("seed", errors.Join(installSeed(base, p.seed), chown(filepath.Join(base, "seed.toml"))))
 		if _, err := os.Stat(filepath.Join(base, "station", "tramxa.toml")); err != nil && p.seed.Unattended {
 			p.state.Unattended = true
 			note("unattended", writeFile(Run+"/unattended", "", 0o644))

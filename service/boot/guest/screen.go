@@ -65,7 +65,7 @@ func (v View) Text() string {
 		line("Tệp seed.toml trên USB không đọc được: %s", short(v.State.Seed))
 		line("seed.toml on the USB drive was ignored; enter the settings in the setup.")
 	}
-	if v.State.Mended && v.State.Data == "" {
+	if v.State.Repaired && v.State.Data == "" {
 		line("Ổ dữ liệu bị hỏng và đã được sửa: hãy xem lại sổ, báo kỹ thuật viên.")
 		line("The data disk was damaged and repaired: check the book, tell the technician.")
 	}
@@ -123,7 +123,7 @@ func (v View) Line() string {
 }
 
 // fitsDoubleFont reports whether a 16x32 font fits on a framebuffer described as "driver 1280,800".
-func double(framebuffer string) bool {
+func fitsDoubleFont(framebuffer string) bool {
 	var width, height int
 	_, size, _ := strings.Cut(framebuffer, " ")
 	_, err := fmt.Sscanf(size, "%d,%d", &width, &height)

@@ -70,7 +70,7 @@ func sshKeys(s seed.Seed, files ...string) string {
 }
 
 // installSeed writes the seed file for the setup pages, unless the station already exists.
-func giveSeed(base string, s seed.Seed) error {
+func installSeed(base string, s seed.Seed) error {
 	if _, err := os.Stat(filepath.Join(base, "station", "tramxa.toml")); err == nil {
 		return nil
 	}

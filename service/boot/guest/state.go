@@ -12,11 +12,11 @@ import (
 
 // Paths on a machine that runs the image.
 const (
-	Run     = "/run/tramxa"   // state of this boot
-	BootDir = Run + "/boot"   // the boot partition, read-only
-	Sticks  = Run + "/sticks" // one mount point per USB drive
-	Data    = "/data"         // the data partition
-	machine = Run + "/machine.json"
+	Run       = "/run/tramxa"   // state of this boot
+	BootDir   = Run + "/boot"   // the boot partition, read-only
+	USBMounts = Run + "/sticks" // one mount point per USB drive
+	Data      = "/data"         // the data partition
+	machine   = Run + "/machine.json"
 
 	user = 900 // UID of the user tramxa, the same in every image
 )
@@ -32,7 +32,7 @@ type State struct {
 	Parts      []string `json:"parts"` // devices of boot, root A, root B, data
 	Removable  bool     `json:"removable"`
 	Data       string   `json:"data"`             // mount error; "": mounted
-	Mended     bool     `json:"mended,omitempty"` // the data partition needed a forced repair
+	Repaired   bool     `json:"mended,omitempty"` // the data partition needed a forced repair
 	Seed       string   `json:"seed"`             // seed file error; "": none
 	SSH        bool     `json:"ssh"`
 	Unattended bool     `json:"unattended"`

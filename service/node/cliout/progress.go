@@ -36,7 +36,7 @@ func (p *ProgressPrinter) Show(stage string, done, total int64) {
 }
 
 // StoreProgress returns a callback that prints a store's progress with p.
-func ShowStore(p *ProgressPrinter) func(store.Progress) {
+func StoreProgress(p *ProgressPrinter) func(store.Progress) {
 	return func(s store.Progress) { p.Show(s.Stage, s.Done, s.Total) }
 }
 

@@ -47,12 +47,12 @@ func ReadVersion() VersionInfo {
 // which can take a second if the file is not cached.
 func ReadBuild() (VersionInfo, error) {
 	v := ReadVersion()
-	sum, err := ownSum()
+	sum, err := executableHash()
 	v.Build = sum
 	return v, err
 }
 
-var ownSum = sync.OnceValues(func() (string, error) {
+var executableHash = sync.OnceValues(func() (string, error) {
 	// On Linux, use /proc: a package or an update may have replaced the file at the executable's path.
 	file := "/proc/self/exe"
 	if runtime.GOOS != "linux" {

@@ -22,7 +22,7 @@ import (
 
 // FileName is the name of the configuration file in the directory of a station or hub node.
 // Flags override TRAMXA_* environment variables, which override the file.
-const Name = "tramxa.toml"
+const FileName = "tramxa.toml"
 
 // File is the content of the configuration file. Exactly one of its fields is set.
 type File struct {
@@ -80,7 +80,7 @@ const (
 
 // Read reads the configuration file in dir and applies the environment variables.
 func Read(dir string) (File, error) {
-	name := filepath.Join(dir, Name)
+	name := filepath.Join(dir, FileName)
 	b, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return File{}, hint.Wrap(fmt.Errorf("%s holds no station and no hub", dir),
@@ -102,11 +102,11 @@ func Read(dir string) (File, error) {
 	if (c.Station == nil) == (c.Hub == nil) {
 		return File{}, fmt.Errorf("%s must have a [station] or a [hub] part, and only one", name)
 	}
-	return c, c.Environment(os.Getenv)
+	return c, c.ApplyEnv(os.Getenv)
 }
 
 // ApplyEnv overrides settings with environment variables such as TRAMXA_LISTEN and TRAMXA_HUB.
-func (c *File) Environment(getenv func(string) string) error {
+func (c *File) ApplyEnv(getenv func(string) string) error {
 	set := func(name string, to *string) {
 		if v := getenv("TRAMXA_" + name); v != "" {
 			*to = v
@@ -143,7 +143,7 @@ func (c *File) Environment(getenv func(string) string) error {
 
 // Write creates the configuration file in dir. It fails if the file exists.
 func Write(dir string, c File) error {
-	name := filepath.Join(dir, Name)
+	name := filepath.Join(dir, FileName)
 	if _, err := os.Stat(name); err == nil {
 		return hint.Wrap(fmt.Errorf("%s already exists", name), "choose another --dir; an existing one is never overwritten")
 	}
@@ -155,14 +155,14 @@ func Write(dir string, c File) error {
 }
 
 // updateMu serializes UpdateHub calls within this process.
-var changing sync.Mutex
+var updateMu sync.Mutex
 
 // UpdateHub applies change to the hub section of the file in dir and rewrites the file. It
 // ignores environment variables.
-func ChangeHub(dir string, change func(*Hub)) error {
-	changing.Lock()
-	defer changing.Unlock()
-	name := filepath.Join(dir, Name)
+func UpdateHub(dir string, change func(*Hub)) error {
+	updateMu.Lock()
+	defer updateMu.Unlock()
+	name := filepath.Join(dir, FileName)
 	b, err := os.ReadFile(name)
 	if err != nil {
 		return err
@@ -183,7 +183,7 @@ func ChangeHub(dir string, change func(*Hub)) error {
 
 // ReadStation reads the configuration in dir and returns its station section. It fails if dir
 // holds a hub node.
-func StationPart(dir string) (Station, error) {
+func ReadStation(dir string) (Station, error) {
 	c, err := Read(dir)
 	if err != nil {
 		return Station{}, err
@@ -195,7 +195,7 @@ func StationPart(dir string) (Station, error) {
 }
 
 // ReadHub reads the configuration in dir and returns its hub section. It fails if dir holds a station.
-func HubPart(dir string) (Hub, error) {
+func ReadHub(dir string) (Hub, error) {
 	c, err := Read(dir)
 	if err != nil {
 		return Hub{}, err

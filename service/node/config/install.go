@@ -12,7 +12,7 @@ import (
 
 // NewInstallID writes a new random installation ID to a station's directory, so that the hub
 // can distinguish the directory from a copy of it.
-func NewInstall(dir string) error {
+func NewInstallID(dir string) error {
 	id := make([]byte, 16)
 	if _, err := rand.Read(id); err != nil {
 		return err
@@ -23,8 +23,8 @@ func NewInstall(dir string) error {
 // PendingInstallID returns the installation ID stored in the named file, creating it if
 // necessary. The province may have to approve a new installation manually, so a retry must
 // present the same ID.
-func KeptInstall(name string) ([]byte, error) {
-	b, err := ReadIfThere(name, 16)
+func PendingInstallID(name string) ([]byte, error) {
+	b, err := ReadIfExists(name, 16)
 	if err != nil || len(b) == 16 {
 		return b, err
 	}
@@ -40,19 +40,19 @@ func KeptInstall(name string) ([]byte, error) {
 
 // FromBackup returns the configuration of a restored station: the settings in the backup's
 // metadata, with the pages served on loopback only.
-func From(info backups.Info, key string) Station {
+func FromBackup(info backups.Info, key string) Station {
 	return Station{Key: key, Listen: DefaultPage, Name: info.Name, Hub: info.Hub, HubPin: info.HubPin, Metered: info.Metered}
 }
 
 // StationFilesWriter returns a function that calls WriteStationFiles for a restored directory.
 // It uses install as the installation ID, or a new ID if install is nil.
-func Furnisher(c Station, keys store.Keys, install []byte) func(dir string) error {
+func StationFilesWriter(c Station, keys store.Keys, install []byte) func(dir string) error {
 	return func(dir string) error {
 		g, err := store.Genesis(vfs.OS, dir, keys.Epoch)
 		if err != nil {
 			return err
 		}
-		if _, err := Furnish(dir, c, g, keys); err != nil || install == nil {
+		if _, err := WriteStationFiles(dir, c, g, keys); err != nil || install == nil {
 			return err
 		}
 		return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, InstallFile), install, 0o600)

@@ -10,7 +10,7 @@ import (
 // MaxLevel returns the highest data level at which the station or hub data in dir may be
 // written, so that any version this machine can roll back to can still read them. Data levels
 // and the levels of package register use the same numbers.
-func OwnLevel(dir string) uint8 {
+func MaxLevel(dir string) uint8 {
 	return uint8(min(update.Level(installdir.Base(filepath.Dir(dir)).App()), 255))
 }
 

@@ -24,9 +24,9 @@ var (
 // of the file, including comments, unless the layout is unusual.
 func SetMetered(dir string, metered bool) error {
 	if os.Getenv("TRAMXA_METERED") != "" {
-		return cliout.Usagef("TRAMXA_METERED is set for this station and overrides %s", Name)
+		return cliout.Usagef("TRAMXA_METERED is set for this station and overrides %s", FileName)
 	}
-	name := filepath.Join(dir, Name)
+	name := filepath.Join(dir, FileName)
 	old, err := os.ReadFile(name)
 	if err != nil {
 		return err

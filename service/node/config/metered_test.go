@@ -17,19 +17,19 @@ func TestMeteredIsChangedInPlace(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			if err := os.WriteFile(filepath.Join(dir, Name), []byte(text), 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(dir, FileName), []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
 			for _, metered := range []bool{true, false, true} {
 				if err := SetMetered(dir, metered); err != nil {
 					t.Fatal(err)
 				}
-				c, err := StationPart(dir)
+				c, err := ReadStation(dir)
 				if err != nil || c.Metered != metered || c.Key != "k" || c.Listen != "127.0.0.1:0" {
 					t.Fatalf("%+v, %v", c, err)
 				}
 			}
-			got, err := os.ReadFile(filepath.Join(dir, Name))
+			got, err := os.ReadFile(filepath.Join(dir, FileName))
 			if err != nil || strings.Contains(text, "note") && !strings.Contains(string(got), "# the technician's note\n") {
 				t.Errorf("%s, %v", got, err)
 			}

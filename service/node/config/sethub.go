@@ -14,7 +14,7 @@ import (
 // SetHub stores the hub's addresses and public key in a station's configuration file. It
 // preserves the other values but not comments.
 func SetHub(dir string, hub []string, pin string) error {
-	name := filepath.Join(dir, Name)
+	name := filepath.Join(dir, FileName)
 	b, err := os.ReadFile(name)
 	if err != nil {
 		return err

@@ -76,7 +76,7 @@ func (s Site) Check(name string) error {
 		if _, p, err := net.SplitHostPort(typed); err == nil {
 			port = p
 		}
-		if _, err := strconv.ParseUint(port, 10, 16); err != nil || net.ParseIP(host) == nil && !plainHost(host) {
+		if _, err := strconv.ParseUint(port, 10, 16); err != nil || net.ParseIP(host) == nil && !isDNSName(host) {
 			return cliout.Usagef("--%s-name: %q is not a name such as tinh.lan or 10.52.0.11:8443", name, typed)
 		}
 	}
@@ -96,7 +96,7 @@ func (s Site) Check(name string) error {
 }
 
 // isDNSName reports whether host is a valid lower-case DNS name.
-func plainHost(host string) bool {
+func isDNSName(host string) bool {
 	const letters = "abcdefghijklmnopqrstuvwxyz0123456789-"
 	labels := strings.Split(host, ".")
 	return len(host) < 254 && !slices.ContainsFunc(labels, func(l string) bool {

@@ -7,7 +7,7 @@ import (
 )
 
 // TestSiteAddressesAndCheck checks that names become URLs and that errors name the invalid flag.
-func TestSitesAsPeopleWriteThem(t *testing.T) {
+func TestSiteAddressesAndCheck(t *testing.T) {
 	s := Site{Listen: ":8443", Names: []string{"Tinh.LAN", "10.52.0.11", "danso.tinh.gov.vn:443", "2001:db8::1", "[2001:db8::1]:443"}}
 	if err := s.Check("office"); err != nil {
 		t.Error(err)

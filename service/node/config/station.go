@@ -41,7 +41,7 @@ func InitStation(dir string, c Station, number, mint uint32, unit string) (ident
 	if mint == 0 {
 		mint = number
 	}
-	if _, err := os.Stat(filepath.Join(dir, Name)); err == nil {
+	if _, err := os.Stat(filepath.Join(dir, FileName)); err == nil {
 		return identity.Registration{}, hint.Wrap(fmt.Errorf("%s holds a station or hub already", dir), "choose another --dir; an existing one is never overwritten")
 	}
 	g, err := appliance.Init(store.InitOptions{Dir: dir, KeyFile: c.Key, Station: journal.Station(number), Mint: mint, Unit: unit, Now: time.Now()})
@@ -52,13 +52,13 @@ func InitStation(dir string, c Station, number, mint uint32, unit string) (ident
 	if err != nil {
 		return identity.Registration{}, err
 	}
-	return Furnish(dir, c, g, keys)
+	return WriteStationFiles(dir, c, g, keys)
 }
 
 // WriteStationFiles writes a station's registration, a new installation ID and its
 // configuration. The configuration is written last, because it marks dir as a station's
 // directory.
-func Furnish(dir string, c Station, g journal.Genesis, keys store.Keys) (identity.Registration, error) {
+func WriteStationFiles(dir string, c Station, g journal.Genesis, keys store.Keys) (identity.Registration, error) {
 	reg, err := identity.NewRegistration(g, keys.Secret)
 	if err != nil {
 		return identity.Registration{}, err
@@ -86,7 +86,7 @@ const (
 )
 
 // ReadIfExists reads a file of at most most bytes. It returns nil, nil if the file does not exist.
-func ReadIfThere(name string, most int64) ([]byte, error) {
+func ReadIfExists(name string, most int64) ([]byte, error) {
 	b, err := vfs.ReadFile(vfs.OS, name, most)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil

@@ -26,10 +26,10 @@ import (
 )
 
 // FileName is the name of the file in which a running process stores its Endpoint.
-const File = "control.json"
+const FileName = "control.json"
 
 // Endpoint holds the address and token of a control port and the ID of its process.
-type Point struct {
+type Endpoint struct {
 	Address string `json:"address"`
 	Token   string `json:"token"`
 	PID     int    `json:"pid"`
@@ -46,12 +46,12 @@ func Serve(dir string, h http.Handler) (stop func(), err error) {
 	if _, err := rand.Read(raw); err != nil {
 		return nil, err
 	}
-	point := Point{Address: l.Addr().String(), Token: hex.EncodeToString(raw), PID: os.Getpid()}
+	point := Endpoint{Address: l.Addr().String(), Token: hex.EncodeToString(raw), PID: os.Getpid()}
 	b, err := json.Marshal(point)
 	if err != nil {
 		return nil, err
 	}
-	name := filepath.Join(dir, File)
+	name := filepath.Join(dir, FileName)
 	if err := vfs.WriteFileAtomic(vfs.OS, name, b, 0o600); err != nil {
 		return nil, err
 	}
@@ -106,32 +106,32 @@ type Opener func(ctx context.Context) (http.Handler, func() error, error)
 
 // pingTimeout is how long a running process may take to respond. An old PC with a busy disk
 // needs seconds.
-const pingPatience = 10 * time.Second
+const pingTimeout = 10 * time.Second
 
 // Dial connects to the process that serves dir. It returns nil, nil if there is none.
 func Dial(ctx context.Context, dir string) (*Client, error) {
-	b, err := os.ReadFile(filepath.Join(dir, File))
+	b, err := os.ReadFile(filepath.Join(dir, FileName))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	var p Point
+	var p Endpoint
 	if err := json.Unmarshal(b, &p); err != nil {
 		return nil, nil // torn by a power cut, so the process is gone
 	}
 	c := &Client{Client: &http.Client{}, Base: "http://" + p.Address, Token: p.Token, Close: func() error { return nil }}
-	ping, cancel := context.WithTimeout(ctx, pingPatience)
+	ping, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
-	if !proves(ping, c.Base, p.Token) {
+	if !verifyServer(ping, c.Base, p.Token) {
 		return nil, nil // left behind by a process that was killed
 	}
 	return c, nil
 }
 
 // verifyServer reports whether the server at base can prove that it knows the token.
-func proves(ctx context.Context, base, token string) bool {
+func verifyServer(ctx context.Context, base, token string) bool {
 	raw := make([]byte, 16)
 	if _, err := rand.Read(raw); err != nil {
 		return false
@@ -159,7 +159,7 @@ func Open(ctx context.Context, dir string, open Opener) (*Client, error) {
 	if c != nil || err != nil {
 		return c, err
 	}
-	left := pingPatience - time.Since(began)
+	left := pingTimeout - time.Since(began)
 	h, closeDir, err := open(ctx)
 	if err != nil {
 		again, cancel := context.WithTimeout(ctx, left)
@@ -182,7 +182,7 @@ type Problem struct {
 // NewProblem returns the Problem for err.
 func NewProblem(err error) Problem {
 	text, advice := hint.Split(err)
-	return Problem{Error: text, Hint: advice, Code: cliout.Code(err)}
+	return Problem{Error: text, Hint: advice, Code: cliout.ExitCode(err)}
 }
 
 // WriteProblem writes err as a Problem response, with its exit code and hint.
@@ -232,16 +232,16 @@ func readProblem(resp *http.Response) error {
 	if json.Unmarshal(b, &p) != nil || p.Error == "" {
 		return fmt.Errorf("%s: %s", resp.Status, strings.TrimSpace(string(b)))
 	}
-	return &cliout.Coded{Code: p.Code, Err: hint.New(p.Error, p.Hint)}
+	return &cliout.ExitError{Code: p.Code, Err: hint.New(p.Error, p.Hint)}
 }
 
 // DecodeProblem decodes a JSON Problem and returns it as an error with its exit code and hint.
-func ProblemIn(b json.RawMessage) error {
+func DecodeProblem(b json.RawMessage) error {
 	var p Problem
 	if err := json.Unmarshal(b, &p); err != nil {
 		return err
 	}
-	return &cliout.Coded{Code: p.Code, Err: hint.New(p.Error, p.Hint)}
+	return &cliout.ExitError{Code: p.Code, Err: hint.New(p.Error, p.Hint)}
 }
 
 // Get sends a GET request and decodes the JSON response into v.

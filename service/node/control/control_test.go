@@ -16,7 +16,7 @@ import (
 
 // TestDialHidesTokenFromOtherServer uses a stale control file whose port now belongs to another
 // program.
-func TestStrangerOnThePortNeverSeesTheToken(t *testing.T) {
+func TestDialHidesTokenFromOtherServer(t *testing.T) {
 	const token = "0123456789abcdef"
 	var heard []string
 	stranger := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -24,11 +24,11 @@ func TestStrangerOnThePortNeverSeesTheToken(t *testing.T) {
 	}))
 	defer stranger.Close()
 	dir := t.TempDir()
-	b, err := json.Marshal(Point{Address: strings.TrimPrefix(stranger.URL, "http://"), Token: token})
+	b, err := json.Marshal(Endpoint{Address: strings.TrimPrefix(stranger.URL, "http://"), Token: token})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, File), b, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, FileName), b, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if c, err := Dial(t.Context(), dir); c != nil || err != nil {
@@ -40,7 +40,7 @@ func TestStrangerOnThePortNeverSeesTheToken(t *testing.T) {
 }
 
 // TestServeRequiresToken checks that only a client with the file's token is served.
-func TestControlPortAnswersItsOwn(t *testing.T) {
+func TestServeRequiresToken(t *testing.T) {
 	dir := t.TempDir()
 	stop, err := Serve(dir, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = w.Write([]byte("{}")) }))
 	if err != nil {
@@ -63,14 +63,14 @@ func TestControlPortAnswersItsOwn(t *testing.T) {
 		t.Fatalf("without a token: %s", resp.Status)
 	}
 	stop()
-	if _, err := os.Stat(filepath.Join(dir, File)); !os.IsNotExist(err) {
+	if _, err := os.Stat(filepath.Join(dir, FileName)); !os.IsNotExist(err) {
 		t.Fatalf("the file outlives the process: %v", err)
 	}
 }
 
 // TestOpenWhileServiceStarts checks that a command uses the service if it locked the directory
 // just before the command could.
-func TestVerbBesideAStart(t *testing.T) {
+func TestOpenWhileServiceStarts(t *testing.T) {
 	dir := t.TempDir()
 	var stop func()
 	c, err := Open(t.Context(), dir, func(context.Context) (http.Handler, func() error, error) {
@@ -96,7 +96,7 @@ func TestVerbBesideAStart(t *testing.T) {
 
 // TestOpenReturnsLockError checks that Open returns the opener's error if no process serves the
 // directory.
-func TestLockedStaysLocked(t *testing.T) {
+func TestOpenReturnsLockError(t *testing.T) {
 	_, err := Open(t.Context(), t.TempDir(), func(context.Context) (http.Handler, func() error, error) { return nil, nil, store.ErrLocked })
 	if !errors.Is(err, store.ErrLocked) {
 		t.Error(err)

@@ -24,7 +24,7 @@ func TestOperatorSeesUnknownAndLateFiles(t *testing.T) {
 	office := browse(t, pages.Addr).post("/dang-nhap", "_login", "tinh", "_password", password)
 
 	s := replicationtest.NewStation(12, 1)
-	carrier := must(spoke.NewCarrier(spoke.Options{Outbox: new(replicationtest.World).Outbox(s), Origin: s.Origin, Secret: s.Secret, Signer: s.Key, Install: [16]byte{1}}))
+	carrier := must(spoke.NewCourier(spoke.Options{Outbox: new(replicationtest.Cluster).Outbox(s), Origin: s.Origin, Secret: s.Secret, Signer: s.Key, Install: [16]byte{1}}))
 	upload := func() *browser {
 		var body bytes.Buffer
 		form := multipart.NewWriter(&body)

@@ -34,7 +34,7 @@ import (
 
 // TestEnrollAndRecoverInBrowser invites, sets up, loses and recovers a station without the
 // command line.
-func TestInvitedLostAndBackByThePages(t *testing.T) {
+func TestEnrollAndRecoverInBrowser(t *testing.T) {
 	nodes, dirs := openHub(t, 1)
 	pages := must(hubnode.ServePages(dirs[0], nodes[0], false, io.Discard, quiet))
 	defer pages.Close()
@@ -49,12 +49,12 @@ func TestInvitedLostAndBackByThePages(t *testing.T) {
 	pc.scan(code + "@" + addr).sees("Giấy mời đúng")
 	sheet := pc.setUp(first)
 	pc.awaits("/trang-thai", "Tỉnh đang giữ")
-	await(t, "the head at the hub", func() bool { return must(nodes[0].Office().Standing(1)).Watermark > 0 })
+	await(t, "the head at the hub", func() bool { return must(nodes[0].Office().Status(1)).Watermark > 0 })
 	off()
 	var wire link.Meter
 	file := func(name string) []byte { return must(os.ReadFile(filepath.Join(first.Dir, name))) }
-	again := enrolment.PC{Hub: []string{addr}, Station: 1, Install: file(config.InstallFile), NetDial: wire.Dial(nil)}
-	must(0, again.Deposit(t.Context(), must(identity.ParseRegistration(file(config.RegistrationFile))).Secret, file(backups.SealedName)))
+	again := enrolment.Client{Hub: []string{addr}, Station: 1, Install: file(config.InstallFile), NetDial: wire.Dial(nil)}
+	must(0, again.StoreKeys(t.Context(), must(identity.ParseRegistration(file(config.RegistrationFile))).Secret, file(backups.KeysFileName)))
 	if t.Log("bytes of a deposit:", wire.In()+wire.Out()); wire.In()+wire.Out() > 6000 {
 		t.Error("a deposit costs more than 6 kB")
 	}
@@ -90,10 +90,10 @@ func (b *browser) scan(text string) *browser {
 }
 
 // setUp accepts the defaults of each setup step, logs in, and returns the recovery code.
-func (b *browser) setUp(r *station.Running) string {
+func (b *browser) setUp(r *station.Process) string {
 	b.get("/cai-dat/").post("/cai-dat/don-vi").post("/cai-dat/dong-ho").post("/cai-dat/may").post("/cai-dat/noi-tinh")
 	b.post("/cai-dat/truong-tram", "name", "Lê Thị Hoa", "login", "hoa", "password", password, "again", password)
-	code := must((&setup.Founding{Running: r}).Secret()).Code
+	code := must((&setup.Wizard{Process: r}).Secret()).Code
 	group := func(field string) string {
 		return strings.Split(code, "-")[must(strconv.Atoi(b.sees(`for="`+field+`">\D*(\d)`)))-1]
 	}
@@ -104,20 +104,20 @@ func (b *browser) setUp(r *station.Running) string {
 }
 
 // join retries after a leader change, as a station does.
-func join(t *testing.T, l stations.Letter, n *hubnode.Node, r identity.Registration) (err error) {
+func join(t *testing.T, l stations.NewInvitation, n *hubnode.Node, r identity.Registration) (err error) {
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
-		if _, err = must(enrol.Parse(l.Code, n.Config.Link)).Join(t.Context(), r); !enrol.Passing(err) {
+		if _, err = must(enrol.Parse(l.Code, n.Config.Link)).Join(t.Context(), r); !enrol.IsTemporary(err) {
 			break
 		}
 	}
 	return err
 }
 
-func TestAnInvitationIsForOnePC(t *testing.T) {
+func TestInvitationIsSingleUse(t *testing.T) {
 	nodes, _ := openHub(t, 3)
-	pc := func(l stations.Letter, seed int, unit string) identity.Registration {
+	pc := func(l stations.NewInvitation, seed int, unit string) identity.Registration {
 		s := replicationtest.NewStation(l.Station, uint64(seed))
-		s.Settle(uint32(l.Station), unit, time.Unix(1, 0))
+		s.SetGenesis(uint32(l.Station), unit, time.Unix(1, 0))
 		return s.Registration()
 	}
 	want := func(err, want error) {
@@ -127,9 +127,9 @@ func TestAnInvitationIsForOnePC(t *testing.T) {
 		}
 	}
 	var all sync.WaitGroup
-	var letters [3]stations.Letter
+	var letters [3]stations.NewInvitation
 	for i, n := range nodes {
-		all.Go(func() { letters[i] = must(n.Office().Invite(t.Context(), stations.Wish{Unit: "23764"})) })
+		all.Go(func() { letters[i] = must(n.Office().Invite(t.Context(), stations.InviteRequest{Unit: "23764"})) })
 	}
 	all.Wait()
 	a, b, c := letters[0], letters[1], letters[2]
@@ -137,7 +137,7 @@ func TestAnInvitationIsForOnePC(t *testing.T) {
 		t.Fatalf("a number was given twice: %v", letters)
 	}
 
-	want(join(t, a, nodes[1], pc(a, 0, "23765")), enrolment.ErrOther)
+	want(join(t, a, nodes[1], pc(a, 0, "23765")), enrolment.ErrMismatch)
 	var errs [6]error
 	for i := range errs {
 		all.Go(func() { errs[i] = join(t, a, nodes[i%3], pc(a, i, a.Unit)) })
@@ -160,8 +160,8 @@ func TestAnInvitationIsForOnePC(t *testing.T) {
 	want(join(t, b, nodes[0], pc(b, 0, b.Unit)), enrolment.ErrNotInvited)
 
 	past := *nodes[2].Office()
-	past.Now = func() time.Time { return time.Now().Add(-stations.Life - time.Minute) }
-	old := must(past.Invite(t.Context(), stations.Wish{Station: c.Station}))
+	past.Now = func() time.Time { return time.Now().Add(-stations.InvitationTTL - time.Minute) }
+	old := must(past.Invite(t.Context(), stations.InviteRequest{Station: c.Station}))
 	want(join(t, c, nodes[2], pc(c, 0, c.Unit)), enrolment.ErrProof)
 	want(join(t, old, nodes[2], pc(c, 0, c.Unit)), enrolment.ErrExpired)
 }

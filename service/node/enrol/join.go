@@ -30,13 +30,13 @@ func Parse(text, addresses string) (enrolment.Invitation, error) {
 }
 
 // Accept looks up the invitation's station at the hub and stores the invitation in dir for Redeem.
-func Accept(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.Particulars, error) {
-	p, err := i.Look(ctx)
+func Accept(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.StationInfo, error) {
+	p, err := i.Lookup(ctx)
 	if err != nil {
 		return p, err
 	}
 	if p.Name == "" && p.Commune != "" {
-		p.Name = localui.PlaceOf(p.Commune)
+		p.Name = localui.StationName(p.Commune)
 	}
 	i.Hub, i.Pin = p.Hub, p.Pin
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -46,8 +46,8 @@ func Accept(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.
 }
 
 // PendingInvitation returns the invitation stored in dir. Its Station is 0 if there is none.
-func Kept(dir string) (enrolment.Invitation, error) {
-	b, err := config.ReadIfThere(filepath.Join(dir, invitationFile), maxFile)
+func PendingInvitation(dir string) (enrolment.Invitation, error) {
+	b, err := config.ReadIfExists(filepath.Join(dir, invitationFile), maxFile)
 	if err != nil || b == nil {
 		return enrolment.Invitation{}, err
 	}
@@ -55,7 +55,7 @@ func Kept(dir string) (enrolment.Invitation, error) {
 }
 
 // RemoveInvitation removes the invitation stored in dir, if any.
-func Forget(dir string) error {
+func RemoveInvitation(dir string) error {
 	if err := os.Remove(filepath.Join(dir, invitationFile)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -65,7 +65,7 @@ func Forget(dir string) error {
 // Redeem registers the station in dir with the hub, using the stored invitation. It reports
 // whether the station was registered.
 func Redeem(ctx context.Context, dir string) (bool, error) {
-	i, err := Kept(dir)
+	i, err := PendingInvitation(dir)
 	if err != nil || i.Station == 0 {
 		return false, err
 	}
@@ -80,5 +80,5 @@ func Redeem(ctx context.Context, dir string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return true, Forget(dir)
+	return true, RemoveInvitation(dir)
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // RecoverySheet holds the values that the user enters from a printed recovery sheet.
-type Sheet struct {
+type RecoverySheet struct {
 	Station   journal.Station
 	Code      string
 	Addresses string // of the hub
@@ -28,19 +28,19 @@ type Sheet struct {
 // the station's configuration; Restore fills in the key file, name and hub. t.Finish may add
 // files. After an interruption, Restore can be called again without a new approval by the hub's
 // operator.
-func (s Sheet) Return(ctx context.Context, c config.Station, t rescue.Target, log *slog.Logger) (none rescue.Settled, err error) {
+func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.Target, log *slog.Logger) (none rescue.Result, err error) {
 	code, err1 := backups.ParseRecoveryCode(s.Code)
 	hub, err2 := enrolment.ParseAddresses(s.Addresses)
 	if err := cmp.Or(err1, err2); err != nil {
 		return none, err
 	}
-	install, err := config.KeptInstall(t.Dir + ".install")
+	install, err := config.PendingInstallID(t.Dir + ".install")
 	if err != nil {
 		return none, err
 	}
 	var keys store.Keys
 	var sealed []byte
-	p, err := enrolment.PC{Hub: hub, Station: s.Station, Install: install}.Return(ctx, func(b []byte) (_ journal.Secret, err error) {
+	p, err := enrolment.Client{Hub: hub, Station: s.Station, Install: install}.Recover(ctx, func(b []byte) (_ journal.Secret, err error) {
 		sealed = b
 		keys, err = backups.OpenKeys(b, code)
 		return keys.Secret, err
@@ -54,7 +54,7 @@ func (s Sheet) Return(ctx context.Context, c config.Station, t rescue.Target, lo
 	if err := cmp.Or(err1, err2); err != nil {
 		return none, err
 	}
-	t.Finish = finish(t.Finish, sealed, config.Furnisher(c, keys, install))
+	t.Finish = finish(t.Finish, sealed, config.StationFilesWriter(c, keys, install))
 	settled, err := rescue.FromHub(ctx, g, keys, records, t)
 	if err != nil {
 		return none, err
@@ -71,7 +71,7 @@ func finish(first func(string) error, sealed []byte, furnish func(string) error)
 				return err
 			}
 		}
-		if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, backups.SealedName), sealed, 0o600); err != nil {
+		if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, backups.KeysFileName), sealed, 0o600); err != nil {
 			return err
 		}
 		return furnish(dir)

@@ -31,10 +31,10 @@ func NewServer() *Server {
 func (p *Server) Serve(addr string, secure *tls.Config, h http.Handler) (string, error) {
 	l, err := net.Listen("tcp", addr)
 	if err != nil {
-		return "", hint.Wrap(fmt.Errorf("listen for pages: %w", err), "another program is using this address: stop it, or change the address in "+config.Name)
+		return "", hint.Wrap(fmt.Errorf("listen for pages: %w", err), "another program is using this address: stop it, or change the address in "+config.FileName)
 	}
 	at := l.Addr().String()
-	c := newCrowd(l, mostGuests)
+	c := newLimitListener(l, maxConns)
 	if l = c; secure != nil {
 		l = tls.NewListener(l, secure)
 	}

@@ -141,15 +141,15 @@ func (p *port) state() (at string, fault i18n.Text) {
 // Limits of a site, sized for a small machine. A phone on a poor connection needs minutes to
 // load the app, and a second for each step of a handshake.
 const (
-	mostGuests  = 1000
-	headPatient = 20 * time.Second
-	sendPatient = 3 * time.Minute
-	readPatient = 15 * time.Minute
-	idlePatient = time.Minute
-	maxStreams  = 64
-	maxHeader   = 16 << 10
-	maxUnread   = 128 << 10 // receive buffer per connection, in bytes
-	openAgain   = 3 * time.Second
+	maxConns          = 1000
+	siteHeaderTimeout = 20 * time.Second
+	siteReadTimeout   = 3 * time.Minute
+	siteWriteTimeout  = 15 * time.Minute
+	siteIdleTimeout   = time.Minute
+	maxStreams        = 64
+	maxHeader         = 16 << 10
+	maxUnread         = 128 << 10 // receive buffer per connection, in bytes
+	listenRetry       = 3 * time.Second
 )
 
 // open serves h on addr until the site is closed; it returns after the first attempt.
@@ -162,7 +162,7 @@ func (s *Site) open(addr string, secure *tls.Config, h http.Handler) *port {
 			select {
 			case <-s.ctx.Done():
 				return
-			case <-time.After(openAgain):
+			case <-time.After(listenRetry):
 				l = p.listen(s.o.Log)
 			}
 		}
@@ -178,7 +178,7 @@ func (p *port) listen(log *slog.Logger) net.Listener {
 	defer p.mu.Unlock()
 	if err != nil {
 		log.Error("pages for other machines: cannot listen, trying again", "address", p.addr, "error", err)
-		p.fault = shut(p.addr, err)
+		p.fault = listenProblem(p.addr, err)
 		return nil
 	}
 	p.at, p.fault = l.Addr().String(), i18n.Text{}
@@ -186,7 +186,7 @@ func (p *port) listen(log *slog.Logger) net.Listener {
 }
 
 // listenProblem returns a bilingual explanation of a listen error, with advice.
-func shut(addr string, err error) i18n.Text {
+func listenProblem(addr string, err error) i18n.Text {
 	why := i18n.Text{Vi: "Sửa địa chỉ bằng “tramxa hub pages”.", En: "Change the address with 'tramxa hub pages'."}
 	switch {
 	case errors.Is(err, os.ErrPermission):
@@ -198,8 +198,8 @@ func shut(addr string, err error) i18n.Text {
 }
 
 func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
-	c := newCrowd(l, mostGuests)
-	srv := &http.Server{Handler: h, TLSConfig: secure, ReadHeaderTimeout: headPatient, ReadTimeout: sendPatient, WriteTimeout: readPatient, IdleTimeout: idlePatient,
+	c := newLimitListener(l, maxConns)
+	srv := &http.Server{Handler: h, TLSConfig: secure, ReadHeaderTimeout: siteHeaderTimeout, ReadTimeout: siteReadTimeout, WriteTimeout: siteWriteTimeout, IdleTimeout: siteIdleTimeout,
 		MaxHeaderBytes: maxHeader, BaseContext: func(net.Listener) context.Context { return s.ctx },
 		HTTP2:    &http.HTTP2Config{MaxConcurrentStreams: maxStreams, MaxReceiveBufferPerConnection: maxUnread, MaxReceiveBufferPerStream: maxUnread},
 		ErrorLog: slog.NewLogLogger(s.o.Log.Handler(), slog.LevelDebug)} // keep client addresses out of the log
@@ -227,7 +227,7 @@ func (s *Site) serve(l net.Listener, secure *tls.Config, h http.Handler) {
 }
 
 // RestrictHosts passes requests for the given hosts to next and responds to all others with status 421.
-func OnlyFor(hosts []string, next http.Handler) http.Handler {
+func RestrictHosts(hosts []string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !slices.Contains(hosts, config.HostOf(r.Host)) {
 			http.Error(w, "địa chỉ này không phải của máy chủ / this address is not the server's", http.StatusMisdirectedRequest)

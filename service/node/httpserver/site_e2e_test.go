@@ -18,7 +18,7 @@ import (
 
 // TestSiteRetriesBusyPort starts a site whose port is in use. It also checks that plain HTTP
 // redirects to one of the site's names, whatever the Host header.
-func TestASiteWaitsForItsPort(t *testing.T) {
+func TestSiteRetriesBusyPort(t *testing.T) {
 	other, err := replicationtest.Listen()
 	if err != nil {
 		t.Fatal(err)
@@ -41,7 +41,7 @@ func TestASiteWaitsForItsPort(t *testing.T) {
 	if err := other.Close(); err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(replicationtest.Patience); len(s.Status().Faults) > 0; time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(replicationtest.Timeout); len(s.Status().Faults) > 0; time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("the port is free and not taken")
 		}

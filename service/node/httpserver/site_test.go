@@ -12,13 +12,13 @@ import (
 
 // TestLongestIdleConnectionIsReplaced checks that, at the limit, the longest idle connection is
 // closed and active ones are not.
-func TestWhoAsksNothingLeaves(t *testing.T) {
+func TestLongestIdleConnectionIsReplaced(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	house, served := newCrowd(l, 2), make(chan struct{})
-	house.grace = replicationtest.Patience
+	house, served := newLimitListener(l, 2), make(chan struct{})
+	house.grace = replicationtest.Timeout
 	srv := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/long" {
 			_, _ = io.WriteString(w, "b")
@@ -32,7 +32,7 @@ func TestWhoAsksNothingLeaves(t *testing.T) {
 	defer srv.Close()
 	ask := func(path string) *http.Response { // each keeps a connection of its own
 		t.Helper()
-		ctx, stop := context.WithTimeout(t.Context(), replicationtest.Patience)
+		ctx, stop := context.WithTimeout(t.Context(), replicationtest.Timeout)
 		t.Cleanup(stop)
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+l.Addr().String()+path, nil)
 		if err != nil {

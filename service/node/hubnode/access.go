@@ -23,18 +23,18 @@ type AccessRequest struct {
 // closePhonesEvery is the number of seconds between the leader's checks for reopened mailboxes.
 const closePhonesEvery = 5
 
-func (n *Node) openAccess(w *work) {
-	o := &access.Office{Staff: n.accounts, Agency: agency.Office{Hub: n.Hub, Now: n.Hub.Now}, Stations: n.Office(),
-		Feed: pgfeed.Feed{Hub: n.Hub, Pin: n.Copies.pin, Now: n.Hub.Now}}
+func (n *Node) openAccess(w *components) {
+	o := &access.Service{Staff: n.accounts, Agency: agency.Service{Hub: n.Hub, Now: n.Hub.Now}, Stations: n.Office(),
+		Feed: pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now}}
 	w.pages.Staff.Access = o
-	share(w, "access/list", func(context.Context, struct{}) (any, error) {
+	handleJSON(w, "access/list", func(context.Context, struct{}) (any, error) {
 		s, err := o.Status()
 		return cmp.Or(s, &access.Status{Waiting: []access.Group{}}), err
 	})
 	for name, do := range map[string]func(context.Context, staff.Actor, access.Kind, []string) error{"confirm": o.Confirm, "revoke": o.Revoke} {
-		share(w, "access/"+name, func(ctx context.Context, q AccessRequest) (any, error) {
+		handleJSON(w, "access/"+name, func(ctx context.Context, q AccessRequest) (any, error) {
 			err := do(ctx, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why}, q.Kind, q.Keys)
-			if errors.As(err, new(staff.Refusal)) {
+			if errors.As(err, new(staff.RequestError)) {
 				return nil, cliout.Refusedf("%w", err)
 			} else if err != nil {
 				return nil, err
@@ -50,7 +50,7 @@ func (n *Node) openAccess(w *work) {
 			case <-time.After(time.Second):
 			}
 			err := n.writeQueuedAudit(ctx)
-			if second%closePhonesEvery == 0 && n.Leads() {
+			if second%closePhonesEvery == 0 && n.IsLeader() {
 				err = errors.Join(err, o.ClosePhones(ctx))
 			}
 			if err != nil {

@@ -12,7 +12,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-func (n *Node) openACME(w *work) {
+func (n *Node) openACME(w *components) {
 	n.acme = acmecert.New(n.Hub, w.log.For("acme", n.Config.ID))
 	w.run(n.acme.Run)
 	w.handle("POST /v1/acme/{command}", n.controlACME)
@@ -40,7 +40,7 @@ func (n *Node) controlACME(w http.ResponseWriter, r *http.Request) (err error) {
 	case errors.Is(err, acmecert.ErrInvalid):
 		return cliout.Usagef("%v", err)
 	case errors.Is(err, acmecert.ErrOff):
-		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, "turn it on with 'tramxa hub acme start'")}
+		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(err, "turn it on with 'tramxa hub acme start'")}
 	case err != nil:
 		return err
 	}

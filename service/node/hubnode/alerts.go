@@ -20,12 +20,12 @@ import (
 const alertsFile = "alerts.json"
 
 // AlertsResponse is the output of 'hub alerts'.
-type AlertsAnswer struct {
+type AlertsResponse struct {
 	Alerts    []monitor.Alert    `json:"alerts"`
 	Receivers []monitor.Delivery `json:"receivers"`
 }
 
-func (n *Node) openAlerts(w *work) {
+func (n *Node) openAlerts(w *components) {
 	n.monitor = monitor.New(monitor.Options{Hub: n.Hub, Node: n.Config.ID, File: filepath.Join(w.dir, alertsFile),
 		Snapshot: n.snapshot, Share: w.pages.Staff.Servers.ShareAlerts, Log: w.log.For("alerts", n.Config.ID)})
 	w.pages.Monitor = n.monitor
@@ -51,11 +51,11 @@ func (n *Node) openAlerts(w *work) {
 
 // snapshot collects the existing health checks for the monitor.
 func (n *Node) snapshot() monitor.Snapshot {
-	stations, err1 := n.Office().Standings()
+	stations, err1 := n.Office().Statuses()
 	fed, err2 := pgfeed.Feed{Hub: n.Hub}.Status()
 	return monitor.Snapshot{
-		Time: n.Hub.Now(), Servers: n.work.pages.Staff.Servers.Last(), Stations: stations,
-		FeedFailing: fed.State == pgfeed.Failing || fed.State == pgfeed.Held, ACMEFailing: n.acme.Status().State == acmecert.Failing,
+		Time: n.Hub.Now(), Servers: n.components.pages.Staff.Servers.Last(), Stations: stations,
+		FeedFailing: fed.State == pgfeed.Failing || fed.State == pgfeed.Paused, ACMEFailing: n.acme.Status().State == acmecert.Failing,
 		Unreadable: err1 != nil || err2 != nil,
 	}
 }
@@ -65,7 +65,7 @@ func (n *Node) listAlerts(w http.ResponseWriter, _ *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return cliout.WriteJSON(w, AlertsAnswer{n.monitor.Alerts(), receivers})
+	return cliout.WriteJSON(w, AlertsResponse{n.monitor.Alerts(), receivers})
 }
 
 func (n *Node) setReceiver(w http.ResponseWriter, r *http.Request) error {
@@ -85,15 +85,15 @@ func (n *Node) setReceiver(w http.ResponseWriter, r *http.Request) error {
 
 // Monitoring is the part of 'hub status' about alerts, metrics and ACME.
 type Monitoring struct {
-	AlertsAnswer
+	AlertsResponse
 	ACME    acmecert.Status `json:"acme"`
-	Metrics MetricsAnswer   `json:"metrics"`
+	Metrics MetricsResponse `json:"metrics"`
 }
 
 // Monitoring returns the node's current alerts, ACME status and metrics address.
 func (n *Node) Monitoring() Monitoring {
 	receivers, _ := n.monitor.Deliveries() // 'hub status' reports an unreadable state elsewhere
-	return Monitoring{AlertsAnswer{n.monitor.Alerts(), receivers}, n.acme.Status(), n.metrics.answer()}
+	return Monitoring{AlertsResponse{n.monitor.Alerts(), receivers}, n.acme.Status(), n.metrics.answer()}
 }
 
 // ShowMonitoring prints firing alerts and the failures of monitoring and ACME for 'hub status'.

@@ -56,15 +56,15 @@ func auditID(entry []byte) string {
 
 // writeQueuedAudit writes the restore and the queued entries to the audit log.
 func (n *Node) writeQueuedAudit(ctx context.Context) error {
-	if _, led := n.Leader(); !led || n.Allowed() < fsm.DeskFold {
+	if _, led := n.Leader(); !led || n.Allowed() < fsm.DocumentsFold {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, auditTimeout)
 	defer cancel()
-	if err := n.work.pages.Staff.Access.AuditRestore(ctx); err != nil {
+	if err := n.components.pages.Staff.Access.AuditRestore(ctx); err != nil {
 		return err
 	}
-	dir := filepath.Join(n.work.dir, auditQueue)
+	dir := filepath.Join(n.components.dir, auditQueue)
 	files, err := os.ReadDir(dir)
 	for _, f := range files {
 		if id, ok := strings.CutSuffix(f.Name(), ".json"); ok {
@@ -104,15 +104,15 @@ func (n *Node) flushAudit(ctx context.Context) {
 	}
 }
 
-// refused records a refused access; see staff.Office.Refused.
+// refused records a refused access; see staff.Service.LogDenied.
 func (n *Node) refused(e staff.Entry) {
 	if o, err := n.accounts(); err == nil {
-		o.Refused(e)
+		o.LogDenied(e)
 	}
 }
 
 // audit records a backup or its failure.
-func (h *hubCopies) audit(place string, c *hubbackup.Copy, failure error) {
+func (h *backupRunner) audit(place string, c *hubbackup.Backup, failure error) {
 	e := staff.Entry{At: time.Now(), Who: staff.Console, What: "hub.backup.failed", About: place, From: h.Config.ID}
 	if c != nil {
 		e.What, e.About = "hub.backup", c.Path()
@@ -140,10 +140,10 @@ func (a auditedLink) Hello(ctx context.Context, hello link.Hello) (link.Welcome,
 	return w, err
 }
 
-func (a auditedLink) gate(o *stations.Office) func(context.Context, *tls.Conn) error {
+func (a auditedLink) gate(o *stations.Service) func(context.Context, *tls.Conn) error {
 	return func(ctx context.Context, c *tls.Conn) error {
-		err := o.Gate(ctx, c)
-		if why, ok := errors.AsType[enrolment.Refusal](err); ok && why != enrolment.ErrBusy {
+		err := o.ServeEnrollment(ctx, c)
+		if why, ok := errors.AsType[enrolment.Error](err); ok && why != enrolment.ErrBusy {
 			from, _, _ := net.SplitHostPort(c.RemoteAddr().String())
 			a.refused(staff.Entry{Who: staff.Unknown, What: "gate.refused", About: string(why), From: from})
 		}

@@ -16,7 +16,7 @@ const (
 )
 
 // openClock serves 'hub clock' and watches the node's clock.
-func (n *Node) openClock(w *work) {
+func (n *Node) openClock(w *components) {
 	w.pages.Now = n.Hub.Now
 	k := n.clock
 	if k == nil {

@@ -32,8 +32,8 @@ func Handler(n *Node) http.Handler {
 		})
 	}
 	handle("GET /v1/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Summary()) })
-	handle("POST /v1/backup", n.Copies.handle)
-	sites := siteControl{n.Copies.dir, n.pages.Load, n.Copies.log}
+	handle("POST /v1/backup", n.Backups.handle)
+	sites := siteControl{n.Backups.dir, n.pages.Load, n.Backups.log}
 	handle("GET /v1/pages", sites.list)
 	handle("POST /v1/pages", sites.set)
 	handle("GET /v1/stations", func(w http.ResponseWriter, _ *http.Request) error {
@@ -58,12 +58,12 @@ func Handler(n *Node) http.Handler {
 		return cliout.WriteJSON(w, list)
 	})
 	handle("POST /v1/stations", func(w http.ResponseWriter, r *http.Request) error { return addStation(h, w, r) })
-	handle("POST /v1/courier", func(w http.ResponseWriter, r *http.Request) error { return takeCarried(h, w, r) })
+	handle("POST /v1/courier", func(w http.ResponseWriter, r *http.Request) error { return importCourier(h, w, r) })
 	handle("POST /v1/fence", func(w http.ResponseWriter, r *http.Request) error {
-		return aboutEpoch(w, r, "fenced", n.noted("close", h.Fence))
+		return serveEpochAction(w, r, "fenced", n.withAudit("close", h.Fence))
 	})
 	handle("POST /v1/replace", func(w http.ResponseWriter, r *http.Request) error {
-		return aboutEpoch(w, r, "replaced", n.noted("replace", h.Release))
+		return serveEpochAction(w, r, "replaced", n.withAudit("replace", h.Unbind))
 	})
 	handle("GET /v1/members", func(w http.ResponseWriter, r *http.Request) error { return cliout.WriteJSON(w, h.Members(r.Context())) })
 	handle("POST /v1/members", func(w http.ResponseWriter, r *http.Request) error { return changeMembers(h, w, r) })
@@ -71,7 +71,7 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/units", func(w http.ResponseWriter, r *http.Request) error { return importUnits(h, w, r) })
 	handle("POST /v1/circulars", func(w http.ResponseWriter, r *http.Request) error { return publishCircular(h, w, r) })
 	handle("POST /v1/notices", func(w http.ResponseWriter, r *http.Request) error { return notify(h, w, r) })
-	for pattern, fn := range n.work.requests {
+	for pattern, fn := range n.components.requests {
 		handle(pattern, fn)
 	}
 	releaseRoutes(mux, h)
@@ -89,7 +89,7 @@ func hubError(h *hub.Hub, err error) error {
 	case errors.Is(err, hub.ErrUnknownOutcome), errors.Is(err, hub.ErrBusy):
 		return hint.Wrap(err, "run the command again; repeating it is safe")
 	case errors.Is(err, hub.ErrRefused):
-		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+		return &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
 	}
 	return err
 }
@@ -122,20 +122,20 @@ func publishCircular(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 }
 
 // epochAction is an operation on one epoch of a station.
-type epochAct = func(context.Context, journal.Station, journal.Epoch) error
+type epochAction = func(context.Context, journal.Station, journal.Epoch) error
 
 // withAudit wraps do so that it writes an audit entry after succeeding.
-func (n *Node) noted(what string, do epochAct) epochAct {
+func (n *Node) withAudit(what string, do epochAction) epochAction {
 	return func(ctx context.Context, s journal.Station, e journal.Epoch) error {
 		if err := do(ctx, s, e); err != nil {
 			return err
 		}
-		return n.noteStation(ctx, what, s)
+		return n.auditStation(ctx, what, s)
 	}
 }
 
 // serveEpochAction calls do for the station and epoch named in the request.
-func aboutEpoch(w http.ResponseWriter, r *http.Request, what string, do epochAct) error {
+func serveEpochAction(w http.ResponseWriter, r *http.Request, what string, do epochAction) error {
 	station, err1 := strconv.ParseUint(r.URL.Query().Get("station"), 10, 32)
 	epoch, err2 := strconv.ParseUint(r.URL.Query().Get("epoch"), 10, 32)
 	if err := errors.Join(err1, err2); err != nil {

@@ -18,8 +18,8 @@ import (
 )
 
 // CourierResponse is the result of importing a courier file, with the file to return to the station.
-type Carried struct {
-	hub.Carried
+type CourierResponse struct {
+	hub.CourierResult
 	Answer  []byte `json:"answer"`
 	Unknown bool   `json:"unknown,omitempty"` // the station is not registered; the returned file says so
 }
@@ -28,33 +28,33 @@ type Carried struct {
 type Courier struct{ H *hub.Hub }
 
 // Import implements hubpages.Courier.
-func (c Courier) Take(ctx context.Context, file []byte) (hubpages.Carried, error) {
+func (c Courier) Import(ctx context.Context, file []byte) (hubpages.CourierResult, error) {
 	var b bytes.Buffer
-	got, err := c.H.Courier(ctx, file, &b)
+	got, err := c.H.ImportCourier(ctx, file, &b)
 	switch {
 	case errors.Is(err, hub.ErrNotLeader):
 		p, _ := c.H.Leader()
-		err = &hubpages.Elsewhere{Node: p.ID}
+		err = &hubpages.NotLeaderError{Node: p.ID}
 	case errors.Is(err, hub.ErrUnknownStation):
-		return hubpages.Carried{Station: uint32(got.Station), Unknown: true, Answer: b.Bytes()}, nil
+		return hubpages.CourierResult{Station: uint32(got.Station), Unknown: true, Response: b.Bytes()}, nil
 	case errors.Is(err, hub.ErrRefused):
-		err = whyNot(err)
+		err = explainCourierError(err)
 	}
-	return hubpages.Carried{Station: uint32(got.Station), Records: uint64(got.Records), Refused: got.Refused, Again: got.Again, Late: got.Late, Answer: b.Bytes()}, err
+	return hubpages.CourierResult{Station: uint32(got.Station), Records: uint64(got.Records), Refused: got.Refused, Resend: got.Again, Late: got.Late, Response: b.Bytes()}, err
 }
 
 // explainCourierError converts the rejection of a courier file to a message for the operator.
-func whyNot(err error) error {
+func explainCourierError(err error) error {
 	for _, known := range []struct {
 		err error
 		vi  string
 	}{
 		{courier.ErrNotCourier, "Đây không phải tệp mà trạm lưu để gửi tỉnh."},
 		{courier.ErrNewer, "Tệp do bản tramxa mới hơn ghi. Hãy cập nhật máy chủ trước."},
-		{courier.ErrCut, "Tệp thiếu một phần: hãy chép lại."},
+		{courier.ErrTruncated, "Tệp thiếu một phần: hãy chép lại."},
 		{courier.ErrAltered, "Tệp bị hỏng trên đường, hoặc là của tỉnh khác. Hãy xin trạm gửi lại."},
 		{hub.ErrNotForHub, "Đây là tệp tỉnh trả lời: hãy đưa lại cho trạm."},
-		{hub.ErrOtherRecords, "Sổ của trạm khác với sổ tỉnh đang giữ. Trạm vừa khôi phục thì phải nối mạng một lần."},
+		{hub.ErrHistoryMismatch, "Sổ của trạm khác với sổ tỉnh đang giữ. Trạm vừa khôi phục thì phải nối mạng một lần."},
 	} {
 		if errors.Is(err, known.err) {
 			return i18n.NewError(known.vi, "The reason: "+known.err.Error()+".")
@@ -63,13 +63,13 @@ func whyNot(err error) error {
 	return fmt.Errorf("%w: %w", localui.ErrBadInput, err)
 }
 
-func takeCarried(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
+func importCourier(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	file, err := io.ReadAll(io.LimitReader(r.Body, courier.MaxFile+1))
 	if err != nil {
 		return err
 	}
 	var b bytes.Buffer
-	c, err := h.Courier(r.Context(), file, &b)
+	c, err := h.ImportCourier(r.Context(), file, &b)
 	unknown := errors.Is(err, hub.ErrUnknownStation)
 	if c.Late > 0 {
 		err = errors.Join(err, staff.Record(r.Context(), h, staff.Entry{Who: staff.Console, What: "station.late", About: fmt.Sprintf("%d (%d)", c.Station, c.Late)}))
@@ -77,5 +77,5 @@ func takeCarried(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	if err != nil && !unknown {
 		return err
 	}
-	return cliout.WriteJSON(w, Carried{c, b.Bytes(), unknown})
+	return cliout.WriteJSON(w, CourierResponse{c, b.Bytes(), unknown})
 }

@@ -18,19 +18,19 @@ import (
 // the stored feed settings.
 type FeedRequest struct {
 	pgfeed.Target
-	Every int  `json:"every_seconds"`
-	Anew  bool `json:"anew"`
+	Every   int  `json:"every_seconds"`
+	Rebuild bool `json:"anew"`
 }
 
-func (n *Node) openFeed(w *work) {
-	f := pgfeed.Feed{Hub: n.Hub, Pin: n.Copies.pin, Now: n.Hub.Now}
-	w.run(func(ctx context.Context) { f.Keep(ctx, w.log.For("feed", n.Config.ID)) })
+func (n *Node) openFeed(w *components) {
+	f := pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now}
+	w.run(func(ctx context.Context) { f.Run(ctx, w.log.For("feed", n.Config.ID)) })
 	w.handle("POST /v1/feed/{verb}", func(w http.ResponseWriter, r *http.Request) error {
 		var q FeedRequest
 		if err := json.NewDecoder(r.Body).Decode(&q); err != nil {
 			return err
 		}
-		result, err := askFeed(r.Context(), f, r.PathValue("verb"), q)
+		result, err := runFeedCommand(r.Context(), f, r.PathValue("verb"), q)
 		if err != nil {
 			return feedError(err)
 		}
@@ -38,8 +38,8 @@ func (n *Node) openFeed(w *work) {
 	})
 }
 
-func askFeed(ctx context.Context, f pgfeed.Feed, verb string, q FeedRequest) (any, error) {
-	to, err := f.Complete(q.Target)
+func runFeedCommand(ctx context.Context, f pgfeed.Feed, verb string, q FeedRequest) (any, error) {
+	to, err := f.ResolveTarget(q.Target)
 	switch {
 	case verb == "status":
 		return f.Status()
@@ -47,7 +47,7 @@ func askFeed(ctx context.Context, f pgfeed.Feed, verb string, q FeedRequest) (an
 		err = f.Stop(ctx, staff.Console)
 	case err != nil:
 	case verb == "run":
-		return f.Once(ctx, staff.Console, to, q.Anew)
+		return f.SyncOnce(ctx, staff.Console, to, q.Rebuild)
 	case verb == "check":
 		return f.Check(ctx, to)
 	case verb == "start":
@@ -65,11 +65,11 @@ func feedError(err error) error {
 	_, unreached := errors.AsType[*pgconn.ConnectError](err)
 	switch {
 	case errors.Is(err, pgfeed.ErrTarget):
-		return &cliout.Coded{Code: cliout.ExitWrongUse, Err: hint.Wrap(err, "--to names the database, --province the code")}
-	case errors.Is(err, pgfeed.ErrTaken):
-		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
-	case errors.Is(err, pgfeed.ErrHeld):
-		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, "if this is the province's hub now, 'tramxa hub feed start' resumes the feed")}
+		return &cliout.ExitError{Code: cliout.ExitUsage, Err: hint.Wrap(err, "--to names the database, --province the code")}
+	case errors.Is(err, pgfeed.ErrClaimed):
+		return &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
+	case errors.Is(err, pgfeed.ErrPaused):
+		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(err, "if this is the province's hub now, 'tramxa hub feed start' resumes the feed")}
 	case unreached:
 		return cliout.Unreachable(err, "does PostgreSQL (14 or later) run there, and are database, user and password right?")
 	}

@@ -20,35 +20,35 @@ import (
 )
 
 // FiguresResponse is the output of 'hub figures'.
-type FiguresAnswer struct {
-	Period     string            `json:"period"`
-	Cover      report.Cover      `json:"cover"`
-	Indicators []IndicatorAnswer `json:"indicators"`
+type FiguresResponse struct {
+	Period     string           `json:"period"`
+	Cover      report.Cover     `json:"cover"`
+	Indicators []IndicatorValue `json:"indicators"`
 }
 
 // IndicatorValue is an indicator with its computed value.
-type IndicatorAnswer struct {
+type IndicatorValue struct {
 	indicator.Indicator
 	indicator.Figure
 }
 
 // ForecastResponse is the output of 'hub forecast'.
-type ForecastAnswer struct {
+type ForecastResponse struct {
 	forecast.Forecast
 	Trial forecast.Trial `json:"trial,omitzero"`
 }
 
 func (n *Node) today() population.Date { return submissions.DayOf(n.Hub.Now()) }
 
-func (n *Node) openFigures(w *work) {
-	w.handle("GET /v1/figures", n.ofPlace(answerFigures))
-	w.handle("GET /v1/forecast", n.ofPlace(answerForecast))
-	w.handle("GET /v1/yearbook", n.ofPlace(answerYearbook))
-	w.handle("POST /v1/outlines", n.takeOutlines)
+func (n *Node) openFigures(w *components) {
+	w.handle("GET /v1/figures", n.withPlace(serveFigures))
+	w.handle("GET /v1/forecast", n.withPlace(serveForecast))
+	w.handle("GET /v1/yearbook", n.withPlace(serveYearbook))
+	w.handle("POST /v1/outlines", n.importOutlines)
 	w.run(func(ctx context.Context) { figures.Run(ctx, n.Hub, n.today, w.log.For("figures", n.Config.ID)) })
 }
 
-func (n *Node) bordersAsked(r *http.Request) (population.Date, error) {
+func (n *Node) bordersParam(r *http.Request) (population.Date, error) {
 	day, err := borders.ParseDay(cmp.Or(r.URL.Query().Get("borders"), n.today().String()))
 	if err != nil {
 		return day, cliout.Usagef("--borders is a day, such as 2025-06-30")
@@ -58,13 +58,13 @@ func (n *Node) bordersAsked(r *http.Request) (population.Date, error) {
 
 // withPlace returns a handler that calls say with the commune named in the request, or with the
 // province if none is named.
-func (n *Node) ofPlace(say func(http.ResponseWriter, *http.Request, figures.Land, indicator.Place) error) request {
+func (n *Node) withPlace(say func(http.ResponseWriter, *http.Request, figures.Snapshot, indicator.Place) error) controlHandler {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		day, err := n.bordersAsked(r)
+		day, err := n.bordersParam(r)
 		if err != nil {
 			return err
 		}
-		return figures.Read(r.Context(), n.Hub, n.today(), day, func(land figures.Land) error {
+		return figures.Read(r.Context(), n.Hub, n.today(), day, func(land figures.Snapshot) error {
 			place, ok := land.Find(r.FormValue("commune"))
 			if !ok {
 				return hint.Wrap(cliout.Usagef("the province has no commune %q on %s", r.FormValue("commune"), day), "'tramxa hub borders' lists them")
@@ -74,42 +74,42 @@ func (n *Node) ofPlace(say func(http.ResponseWriter, *http.Request, figures.Land
 	}
 }
 
-func answerFigures(w http.ResponseWriter, r *http.Request, land figures.Land, place indicator.Place) error {
+func serveFigures(w http.ResponseWriter, r *http.Request, land figures.Snapshot, place indicator.Place) error {
 	usual := report.Months{From: land.LastFull() - 11, To: land.LastFull()}
 	m, err := report.ParseMonths(cmp.Or(r.FormValue("period"), usual.String()))
 	if err != nil {
 		return cliout.Usagef("--period is 2026-03, 2026-Q1, 2026 or 2026-01..2026-05")
 	}
-	a, sum := FiguresAnswer{Period: m.String()}, place.Sum(m.From, m.To)
+	a, sum := FiguresResponse{Period: m.String()}, place.Sum(m.From, m.To)
 	if a.Cover, err = land.Cover(m, place.Code); err != nil {
 		return err
 	}
 	for _, i := range indicator.All {
-		a.Indicators = append(a.Indicators, IndicatorAnswer{i, i.Of(sum)})
+		a.Indicators = append(a.Indicators, IndicatorValue{i, i.Of(sum)})
 	}
 	return cliout.WriteJSON(w, a)
 }
 
-func answerForecast(w http.ResponseWriter, _ *http.Request, land figures.Land, place indicator.Place) error {
+func serveForecast(w http.ResponseWriter, _ *http.Request, land figures.Snapshot, place indicator.Place) error {
 	start := forecast.Start(place)
-	a := ForecastAnswer{Forecast: forecast.Of(land.Region, place, start)}
+	a := ForecastResponse{Forecast: forecast.Project(land.Region, place, start)}
 	if a.Years == nil {
 		return cliout.Refusedf("nobody is in the books yet, so there is nothing to forecast from")
 	}
-	a.Trial, _ = forecast.HoldBack(land.Region, place, start)
+	a.Trial, _ = forecast.Backtest(land.Region, place, start)
 	return cliout.WriteJSON(w, a)
 }
 
-func answerYearbook(w http.ResponseWriter, r *http.Request, land figures.Land, place indicator.Place) error {
-	err := dashboard.Yearbook(w, dashboard.Land{Region: land.Region, Shapes: land.Shapes, Cover: land.Cover}, place.Code, r.FormValue("year"), r.FormValue("format"))
+func serveYearbook(w http.ResponseWriter, r *http.Request, land figures.Snapshot, place indicator.Place) error {
+	err := dashboard.Yearbook(w, dashboard.Data{Region: land.Region, Shapes: land.Shapes, Coverage: land.Cover}, place.Code, r.FormValue("year"), r.FormValue("format"))
 	if errors.Is(err, localui.ErrBadInput) {
 		return cliout.Usagef("--year must be a year with a registered population, such as %d", land.LastFull().Year())
 	}
 	return err
 }
 
-func (n *Node) takeOutlines(w http.ResponseWriter, r *http.Request) error {
-	day, err := n.bordersAsked(r)
+func (n *Node) importOutlines(w http.ResponseWriter, r *http.Request) error {
+	day, err := n.bordersParam(r)
 	if err != nil {
 		return err
 	}

@@ -19,12 +19,12 @@ import (
 )
 
 // FinalizeResponse is the output of 'hub finalize'.
-type FinalizeAnswer struct {
+type FinalizeResponse struct {
 	hub.Levels
 	Backup string `json:"backup,omitempty"` // the verified backup; "" if the hub was finalized before
 }
 
-func (n *Node) openFinalize(w *work) {
+func (n *Node) openFinalize(w *components) {
 	w.handle("POST /v1/finalize", n.handleFinalize)
 	w.pages.Staff.Finalize = func(ctx context.Context) error {
 		_, err := n.finalize(ctx, "")
@@ -37,7 +37,7 @@ func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) (err error
 	if to != "" && !filepath.IsAbs(to) {
 		return cliout.Usagef("the backup folder must be an absolute path")
 	}
-	var a FinalizeAnswer
+	var a FinalizeResponse
 	if a.Backup, err = n.finalize(ctx, to); err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) (err error
 		err = note("finalize")
 	}
 	if err == nil && r.URL.Query().Get("stations") == "true" {
-		if err = n.OrderStations(ctx); err == nil {
+		if err = n.FinalizeStations(ctx); err == nil {
 			err = note("finalize.stations")
 		}
 	}
@@ -64,14 +64,14 @@ func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) (err error
 // finalize finalizes the hub and returns the backup that it took in the folder to.
 func (n *Node) finalize(ctx context.Context, to string) (backup string, err error) {
 	err = n.Finalize(ctx, func(ctx context.Context) error {
-		if _, err := os.Stat(filepath.Join(n.Copies.dir, hubbackup.KeyName)); errors.Is(err, os.ErrNotExist) {
-			return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(hubpages.ErrNoBackupKey,
-				"create it once with 'tramxa hub backup code --dir "+n.Copies.dir+" --ca FILE', then finalize again")}
+		if _, err := os.Stat(filepath.Join(n.Backups.dir, hubbackup.KeyName)); errors.Is(err, os.ErrNotExist) {
+			return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(hubpages.ErrNoBackupKey,
+				"create it once with 'tramxa hub backup code --dir "+n.Backups.dir+" --ca FILE', then finalize again")}
 		}
 		if to == "" {
 			to = n.finalizeFolder()
 		}
-		c, err := n.Copies.take(ctx, to)
+		c, err := n.Backups.backup(ctx, to)
 		if err != nil {
 			return fmt.Errorf("%w: %w", hubpages.ErrBackupFailed, err)
 		}
@@ -84,9 +84,9 @@ func (n *Node) finalize(ctx context.Context, to string) (backup string, err erro
 // finalizeFolder is the default folder of the backup, on the backup disk if one is
 // mounted. Nightly backups do not prune it.
 func (n *Node) finalizeFolder() string {
-	parent := filepath.Join(n.Copies.dir, "backups")
+	parent := filepath.Join(n.Backups.dir, "backups")
 	for _, place := range n.Config.Backup {
-		if n.Copies.mounted(place) == nil {
+		if n.Backups.checkMounted(place) == nil {
 			parent = place
 			break
 		}

@@ -71,7 +71,7 @@ func rows(id string, class inventory.Class, patterns ...string) *inventory.Kind 
 // FileKinds lists the files in a node's directory. Replicated means that a new node gets the
 // content from the others. Code that stores a new file or row adds a kind; a test fails otherwise.
 var FileKinds = []*inventory.Kind{
-	{ID: "temporary", Class: derived, Patterns: []string{control.File, copiesWork + "/", "data/ballast", "data/disk.try", "data/releases/incoming-*", "data/releases/*.part"}},
+	{ID: "temporary", Class: derived, Patterns: []string{control.FileName, backupWorkDir + "/", "data/ballast", "data/disk.try", "data/releases/incoming-*", "data/releases/*.part"}},
 
 	// These three hold the rows. The log has the newest, the others can be rebuilt from log and peers.
 	{ID: "raft-log", Class: durable, Patterns: []string{"data/raft/"}, Backup: true, Replicated: true, Remedy: replaceNode},
@@ -87,7 +87,7 @@ var FileKinds = []*inventory.Kind{
 	{ID: "node-key", Class: durable, Patterns: []string{"node.key", "node.crt", "hub.pin"}, Remedy: replaceNode},
 	{ID: "pages-key", Class: durable, Patterns: []string{"pages.key"}, Remedy: "run 'tramxa hub pages --ca FILE'"},
 	{ID: "backup-key", Class: durable, Patterns: []string{hubbackup.KeyName}, Remedy: "run 'tramxa hub backup code --ca FILE'; earlier backups open with the earlier code"},
-	{ID: "settings", Class: durable, Patterns: []string{config.Name}, Remedy: "correct the file; 'tramxa hub pages' sets the sites again"},
+	{ID: "settings", Class: durable, Patterns: []string{config.FileName}, Remedy: "correct the file; 'tramxa hub pages' sets the sites again"},
 	{ID: "node-accounts", Class: durable, Patterns: []string{config.AccountsFile}, Backup: true, // holds no account from data level 4 on
 		Remedy: "remove the file and restart; below data level 4, add this node's operators again with 'tramxa hub operator add'"},
 	{ID: "audit-queue", Class: durable, Patterns: []string{auditQueue + "/"}, Remedy: "none; the audit log says that an entry was damaged"},
@@ -132,8 +132,8 @@ func damagedFiles(dir string) (list []DamagedFile) {
 	}
 	_, err := identity.LoadNode(dir)
 	check("node.key", err)
-	_, err = config.HubPart(dir)
-	check(config.Name, err)
+	_, err = config.ReadHub(dir)
+	check(config.FileName, err)
 	_, err = identity.LoadPageKey(dir)
 	optional("pages.key", err)
 	_, err = hubbackup.LoadKeys(filepath.Join(dir, hubbackup.KeyName))
@@ -158,7 +158,7 @@ var errAccountsDamaged = errors.New(config.AccountsFile + " is damaged")
 
 // readAccounts returns the verified contents of the node's accounts file, or nil if there is none.
 func readAccounts(dir string) ([]byte, error) {
-	b, err := config.ReadIfThere(filepath.Join(dir, config.AccountsFile), 1<<20)
+	b, err := config.ReadIfExists(filepath.Join(dir, config.AccountsFile), 1<<20)
 	if err != nil || b == nil {
 		return nil, err
 	}
@@ -178,7 +178,7 @@ func usableAccounts(dir string, state hubbackup.Source) ([]byte, error) {
 	}
 	shared := false
 	viewErr := state.View(func(v *fsm.View) error {
-		return v.Documents(hub.AccountShelf+"/", "", false, func(fsm.Document) bool { shared = true; return false })
+		return v.Documents(hub.AccountCollection+"/", "", false, func(fsm.Document) bool { shared = true; return false })
 	})
 	if viewErr != nil || !shared {
 		return nil, hint.Wrap(err, KindOf(FileKinds, config.AccountsFile).Remedy)

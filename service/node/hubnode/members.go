@@ -12,7 +12,7 @@ import (
 )
 
 // MemberResponse is the output of 'hub member add', 'remove' and 'replace'.
-type MemberDone struct {
+type MemberResponse struct {
 	Added   string             `json:"added,omitempty"`
 	Removed string             `json:"removed,omitempty"`
 	Members []hub.MemberStatus `json:"members"`
@@ -26,23 +26,23 @@ func changeMembers(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 		return cliout.Usagef("name a node to add or to remove")
 	}
 	c := hub.Change{Remove: old, Add: p}
-	if _, led := h.Leader(); led && h.HasDesk() { // a degraded hub must be repairable even if the audit log cannot be written
+	if _, led := h.Leader(); led && h.HasDocuments() { // a degraded hub must be repairable even if the audit log cannot be written
 		_ = staff.Record(r.Context(), h, staff.Entry{Who: staff.Console, What: "member.change", About: c.String(), From: h.Status().Node})
 	}
 	err := h.ChangeMembers(r.Context(), c)
 	if errors.Is(err, hub.ErrMajority) {
-		return &cliout.Coded{Err: hint.Wrap(err, "'tramxa hub member list' shows which nodes respond"), Code: cliout.ExitRefused}
+		return &cliout.ExitError{Err: hint.Wrap(err, "'tramxa hub member list' shows which nodes respond"), Code: cliout.ExitRefused}
 	}
 	if err != nil {
 		return err
 	}
-	return cliout.WriteJSON(w, MemberDone{Added: p.ID, Removed: old, Members: h.Members(r.Context())})
+	return cliout.WriteJSON(w, MemberResponse{Added: p.ID, Removed: old, Members: h.Members(r.Context())})
 }
 
 // savePeers writes the hub's members to the node's configuration file for the next start, which
 // may be of an older version.
-func keepPeers(dir string, peers []hub.Peer) error {
-	return config.ChangeHub(dir, func(c *config.Hub) {
+func savePeers(dir string, peers []hub.Peer) error {
+	return config.UpdateHub(dir, func(c *config.Hub) {
 		c.Peers = nil
 		for _, p := range peers {
 			c.Peers = append(c.Peers, config.Peer(p))

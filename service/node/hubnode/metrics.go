@@ -42,7 +42,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 }
 
 // MetricsResponse is the output of 'hub metrics'.
-type MetricsAnswer struct {
+type MetricsResponse struct {
 	Listen  string `json:"listen"` // empty: off
 	Problem string `json:"problem,omitempty"`
 }
@@ -54,14 +54,14 @@ type metricsServer struct {
 	log     *slog.Logger
 
 	mu     sync.Mutex
-	status MetricsAnswer
+	status MetricsResponse
 	server *httpserver.Server // nil: not listening
 }
 
 // listenRetry is the interval between attempts to open a configured address.
 const listenRetry = 5 * time.Second
 
-func (n *Node) openMetrics(w *work) {
+func (n *Node) openMetrics(w *components) {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collector{n.monitor}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "tramxa_hub_ready", Help: "1 if /readyz answers 200."}, func() float64 {
@@ -73,7 +73,7 @@ func (n *Node) openMetrics(w *work) {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: 8}))
 	mux.Handle("GET /readyz", n.ready)
-	s := &metricsServer{dir: w.dir, handler: mux, log: w.log.For("metrics", n.Config.ID), status: MetricsAnswer{Listen: n.Config.Metrics}}
+	s := &metricsServer{dir: w.dir, handler: mux, log: w.log.For("metrics", n.Config.ID), status: MetricsResponse{Listen: n.Config.Metrics}}
 	n.metrics = s
 	w.run(s.run)
 	w.handle("GET /v1/metrics", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, s.answer()) })
@@ -85,7 +85,7 @@ func (n *Node) openMetrics(w *work) {
 	})
 }
 
-func (s *metricsServer) answer() MetricsAnswer {
+func (s *metricsServer) answer() MetricsResponse {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.status
@@ -114,7 +114,7 @@ func (s *metricsServer) run(ctx context.Context) {
 
 // listen serves addr. s.mu must be held and s.server nil.
 func (s *metricsServer) listen(addr string) error {
-	c, err := config.HubPart(s.dir)
+	c, err := config.ReadHub(s.dir)
 	if err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (s *metricsServer) listen(addr string) error {
 		}
 		return err
 	}
-	s.server, s.status = server, MetricsAnswer{Listen: addr}
+	s.server, s.status = server, MetricsResponse{Listen: addr}
 	return nil
 }
 
@@ -139,7 +139,7 @@ func (s *metricsServer) close() {
 	if s.server != nil {
 		s.server.Close()
 	}
-	s.server, s.status = nil, MetricsAnswer{}
+	s.server, s.status = nil, MetricsResponse{}
 }
 
 // move serves addr from now on and stores it in the configuration. "" turns the metrics off.
@@ -153,7 +153,7 @@ func (s *metricsServer) move(addr string) error {
 		err = s.listen(addr)
 	}
 	if err == nil {
-		err = config.ChangeHub(s.dir, func(c *config.Hub) { c.Metrics = addr })
+		err = config.UpdateHub(s.dir, func(c *config.Hub) { c.Metrics = addr })
 	}
 	if err == nil {
 		return nil

@@ -21,7 +21,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-func (n *Node) openMonths(w *work) {
+func (n *Node) openMonths(w *components) {
 	w.run(func(ctx context.Context) { submissions.Run(ctx, n.Hub, n.Hub.Now, w.log.For("months", n.Config.ID)) })
 	w.handle("GET /v1/report", func(w http.ResponseWriter, r *http.Request) error { return monthsError(n.writeReport(w, r)) })
 	for pattern, ask := range map[string]func(*http.Request) (any, error){
@@ -42,9 +42,9 @@ func (n *Node) openMonths(w *work) {
 
 func monthsError(err error) error {
 	if errors.Is(err, submissions.ErrCommune) {
-		return &cliout.Coded{Code: cliout.ExitWrongUse, Err: hint.Wrap(err, "'tramxa hub borders --on DAY' lists the communes of a day")}
+		return &cliout.ExitError{Code: cliout.ExitUsage, Err: hint.Wrap(err, "'tramxa hub borders --on DAY' lists the communes of a day")}
 	}
-	if _, wrong := errors.AsType[*borders.Fault](err); wrong || errors.Is(err, calendar.ErrInvalid) {
+	if _, wrong := errors.AsType[*borders.Error](err); wrong || errors.Is(err, calendar.ErrInvalid) {
 		return cliout.Usagef("%v", err)
 	}
 	return err
@@ -141,14 +141,14 @@ func (n *Node) listBorders(r *http.Request) (any, error) {
 	b := new(Borders)
 	return b, n.View(func(v *fsm.View) (err error) {
 		if b.Changes, err = borders.Changes(v); err == nil {
-			b.Map, err = borders.On(n.Hub, v, day)
+			b.Map, err = borders.MapOn(n.Hub, v, day)
 		}
 		return err
 	})
 }
 
 func (n *Node) previewBorder(r *http.Request) (any, error) {
-	var o borders.Order
+	var o borders.Request
 	if err := json.NewDecoder(r.Body).Decode(&o); err != nil {
 		return nil, cliout.Usagef("not a change of borders: %v", err)
 	}
@@ -160,11 +160,11 @@ func (n *Node) previewBorder(r *http.Request) (any, error) {
 }
 
 func (n *Node) enterBorder(r *http.Request) (any, error) {
-	o := borders.Order{By: staff.Console}
+	o := borders.Request{By: staff.Console}
 	if err := json.NewDecoder(r.Body).Decode(&o); err != nil {
 		return nil, cliout.Usagef("not a change of borders: %v", err)
 	}
-	c, err := borders.Enter(r.Context(), n.Hub, o)
+	c, err := borders.Apply(r.Context(), n.Hub, o)
 	if err != nil {
 		return nil, err
 	}

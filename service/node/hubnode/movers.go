@@ -12,28 +12,28 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-func (n *Node) openMovers(w *work) {
+func (n *Node) openMovers(w *components) {
 	l := movers.New(n.Hub, n.Hub.Now)
 	w.pages.Movers.Ledger = l
 	w.run(func(ctx context.Context) { l.Run(ctx, w.log.For("movers", n.Config.ID)) })
-	w.handle("GET /v1/movers", n.answerMovers)
+	w.handle("GET /v1/movers", n.serveMovers)
 }
 
 // Movers returns the node's ledger of moves and duplicates between communes.
-func (n *Node) Movers() *movers.Ledger { return n.work.pages.Movers.Ledger }
+func (n *Node) Movers() *movers.Matcher { return n.components.pages.Movers.Ledger }
 
 // MoversResponse is the output of 'hub movers'. Balance always covers the whole province.
-type MoversAnswer struct {
-	Index    uint64            `json:"index"`
-	Balance  movers.Balance    `json:"balance"`
-	Missing  []string          `json:"missing"` // communes without a book
-	Counts   map[string]int    `json:"counts"`  // by list
-	Communes map[string]string `json:"communes"`
-	Flows    []movers.Flow     `json:"flows"`
-	Cases    []movers.Named    `json:"cases,omitzero"` // the requested list
+type MoversResponse struct {
+	Index    uint64             `json:"index"`
+	Balance  movers.Balance     `json:"balance"`
+	Missing  []string           `json:"missing"` // communes without a book
+	Counts   map[string]int     `json:"counts"`  // by list
+	Communes map[string]string  `json:"communes"`
+	Flows    []movers.Flow      `json:"flows"`
+	Cases    []movers.NamedCase `json:"cases,omitzero"` // the requested list
 }
 
-func (n *Node) answerMovers(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) serveMovers(w http.ResponseWriter, r *http.Request) error {
 	res, err := n.Movers().Update(r.Context())
 	if err != nil {
 		return err
@@ -43,7 +43,7 @@ func (n *Node) answerMovers(w http.ResponseWriter, r *http.Request) error {
 		return hint.Wrap(cliout.Usagef("the province has no commune %q", commune), "give its code of five digits")
 	}
 	year, _ := strconv.Atoi(r.FormValue("year"))
-	a := MoversAnswer{Index: res.Index, Balance: res.Balance, Missing: res.Missing, Counts: make(map[string]int), Communes: make(map[string]string),
+	a := MoversResponse{Index: res.Index, Balance: res.Balance, Missing: res.Missing, Counts: make(map[string]int), Communes: make(map[string]string),
 		Flows: slices.DeleteFunc(res.Flows(year), func(f movers.Flow) bool { return commune != "" && f.From != commune && f.To != commune })}
 	for _, c := range res.Map.Communes {
 		a.Communes[c.Code] = c.Title()
@@ -53,7 +53,7 @@ func (n *Node) answerMovers(w http.ResponseWriter, r *http.Request) error {
 		a.Counts[name] = len(cases)
 	}
 	if cases, ok := res.List(list, commune); ok {
-		a.Cases, err = n.Movers().Name(cases, func(ids string) error {
+		a.Cases, err = n.Movers().Identify(cases, func(ids string) error {
 			return staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "movers." + list, About: ids, Why: r.FormValue("why"), Person: true})
 		})
 		if err != nil {

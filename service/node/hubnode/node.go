@@ -52,31 +52,31 @@ func Init(dir, caFile string, c config.Hub) (identity.Pin, error) {
 // Node is a running hub node: raft, the replicated state and the listener for stations.
 type Node struct {
 	*hub.Hub
-	Config config.Hub
-	Copies *hubCopies
-	Volume AtRest // of the data disk; "" if not checked
-	work   *work
-	clock  *hubclock.Keeper // nil if Tuning.Now is set
-	links  net.Listener
-	stop   context.CancelFunc
-	served chan error
-	pages  *atomic.Pointer[Pages] // holds nil until the pages are served
+	Config     config.Hub
+	Backups    *backupRunner
+	Volume     VolumeEncryption // of the data disk; "" if not checked
+	components *components
+	clock      *hubclock.Keeper // nil if Tuning.Now is set
+	links      net.Listener
+	stop       context.CancelFunc
+	served     chan error
+	pages      *atomic.Pointer[Pages] // holds nil until the pages are served
 
 	ready   *readiness
 	acme    *acmecert.Manager
 	monitor *monitor.Monitor
 	metrics *metricsServer
 
-	accounts func() (*staff.Office, error) // opened on first use
+	accounts func() (*staff.Service, error) // opened on first use
 }
 
 // TuneGC lowers the garbage collector's target for a hub node. The live heap is mostly database
 // tables, up to 300 MB, and the default target would double it.
-func BeFit() { debug.SetGCPercent(40) }
+func TuneGC() { debug.SetGCPercent(40) }
 
 // Tuning overrides a node's defaults, for the demo and tests. The zero value suits a server.
 type Tuning struct {
-	Times                   hub.Times
+	Times                   hub.Timeouts
 	BlockCache, IndexCache  int64
 	LogSegment              int
 	WatchDisk, ContactEvery time.Duration
@@ -119,23 +119,23 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 		keeper = hubclock.Open(dir, clock.Options{})
 	}
 	h, err := hub.Open(hub.Options{
-		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Peers: peers, Bootstrap: true, Level: config.OwnLevel(dir), Slots: slots,
-		Times: tune.Times, BlockCache: tune.BlockCache, IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
+		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Peers: peers, Bootstrap: true, Level: config.MaxLevel(dir), Slots: slots,
+		Timeouts: tune.Times, BlockCache: tune.BlockCache, IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
 		WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, OpenBundle: tune.openBundle(), Now: tune.Now, Keeper: keeper,
 		Invited:   stations.CreatedByInvitation,
 		Site:      func() string { return pages.Load().PhoneSite() },
-		KeepPeers: func(peers []hub.Peer) error { return keepPeers(dir, peers) }, Log: log.For("hub", c.ID),
+		SavePeers: func(peers []hub.Peer) error { return savePeers(dir, peers) }, Log: log.For("hub", c.ID),
 	})
 	if err != nil {
 		return nil, err
 	}
 	// This process has the state open, so no backup is being verified.
-	if err := os.RemoveAll(filepath.Join(dir, copiesWork)); err != nil {
-		log.For("copies", c.ID).Warn("cannot remove the unencrypted files of an interrupted backup", "folder", copiesWork, "error", err)
+	if err := os.RemoveAll(filepath.Join(dir, backupWorkDir)); err != nil {
+		log.For("copies", c.ID).Warn("cannot remove the unencrypted files of an interrupted backup", "folder", backupWorkDir, "error", err)
 	}
 	var n *Node // set before the link is served
 	audited := auditedLink{h, func(e staff.Entry) { n.refused(e) }}
-	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.Known), Intake: audited, Archive: h, Releases: h, Post: h, Gate: audited.gate(officeOf(h, node.Pin)), Log: log.For("link", c.ID)})
+	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.Known), Intake: audited, Archive: h, Releases: h, Mailboxes: h, Enroll: audited.gate(officeOf(h, node.Pin)), Log: log.For("link", c.ID)})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
@@ -146,20 +146,20 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 		}
 	}
 	serve, stop := context.WithCancel(context.WithoutCancel(ctx))
-	copies := &hubCopies{dir: dir, Config: c, pin: node.Pin, hub: h, Peers: h.Peers, leader: h.Leader, Sick: func() string { s := h.Status(); return cmp.Or(s.Waits, s.Diverged, s.Error) }, log: log}
-	n = &Node{Hub: h, clock: keeper, Config: c, Copies: copies, links: ln, pages: pages, ready: &readiness{hub: h}, stop: stop, served: make(chan error, 1)}
-	n.startWork(serve, dir, log)
-	n.work.running.Go(func() { n.watchLevels(serve, lh) })
+	copies := &backupRunner{dir: dir, Config: c, pin: node.Pin, hub: h, Peers: h.Peers, leader: h.Leader, StateProblem: func() string { s := h.Status(); return cmp.Or(s.Waits, s.Diverged, s.Error) }, log: log}
+	n = &Node{Hub: h, clock: keeper, Config: c, Backups: copies, links: ln, pages: pages, ready: &readiness{hub: h}, stop: stop, served: make(chan error, 1)}
+	n.startComponents(serve, dir, log)
+	n.components.running.Go(func() { n.watchLevels(serve, lh) })
 	go func() { n.served <- lh.Serve(serve, ln) }()
 	return n, nil
 }
 
 // Shutdown stops accepting stations, waits for background work, and then stops raft.
-func (n *Node) Shut() error {
+func (n *Node) Shutdown() error {
 	n.flushAudit(context.Background())
 	n.stop()
 	_ = n.links.Close()
 	<-n.served
-	n.work.running.Wait()
+	n.components.running.Wait()
 	return n.Hub.Close()
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // NoticeRequest is the request body of 'hub notice'.
-type NoticeOrder struct {
+type NoticeRequest struct {
 	notice.Notice
 	To []journal.Station `json:"to"` // empty means all stations
 }
@@ -23,7 +23,7 @@ func notify(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	var o NoticeOrder
+	var o NoticeRequest
 	if err := json.Unmarshal(b, &o); err != nil {
 		return cliout.Usagef("not a notice: %v", err)
 	}

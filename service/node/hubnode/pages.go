@@ -31,13 +31,13 @@ type Pages struct {
 
 	dir     string
 	options hubpages.Options
-	post    phonesite.Post
+	post    phonesite.Mailboxes
 	shared  http.Handler // for agencies, on every site
 	ready   http.Handler
 	acme    *acmecert.Manager
 	log     cliout.Logger
 	local   *httpserver.Server
-	now     atomic.Pointer[http.Handler] // serves the local listener
+	handler atomic.Pointer[http.Handler] // serves the local listener
 
 	opening sync.Mutex // serializes Configure
 	mu      sync.Mutex
@@ -55,8 +55,8 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Lo
 	if err != nil {
 		return nil, err
 	}
-	o := n.work.pages
-	o.Board, o.Releases, o.Courier = Board{n}, Shelf{n}, Courier{n.Hub}
+	o := n.components.pages
+	o.Board, o.Releases, o.Courier = Board{n}, ReleaseAdapter{n}, Courier{n.Hub}
 	o.Auth, o.SetupCode, o.Practice = accounts.Auth(), code, practice
 	o.Staff.Office = accounts
 	o.Place, o.Log = "Máy chủ tỉnh "+n.Config.ID, log.For("pages", n.Config.ID)
@@ -64,9 +64,9 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Lo
 	if p.shared, err = sharesite.New(o.Sharing.Office, log.For("agencies", n.Config.ID)); err != nil {
 		return nil, err
 	}
-	err = p.Open(n.Config)
+	err = p.Configure(n.Config)
 	if err == nil {
-		p.Addr, err = p.local.Serve(n.Config.Page, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { (*p.now.Load()).ServeHTTP(w, r) }))
+		p.Addr, err = p.local.Serve(n.Config.Page, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { (*p.handler.Load()).ServeHTTP(w, r) }))
 	}
 	if err != nil {
 		p.Close()
@@ -80,7 +80,7 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Lo
 }
 
 // Configure replaces the HTTPS sites with those configured in c.
-func (p *Pages) Open(c config.Hub) error {
+func (p *Pages) Configure(c config.Hub) error {
 	p.opening.Lock()
 	defer p.opening.Unlock()
 	sites, o := sitesOf(p.dir, c, p.acme, p.log), p.options
@@ -96,7 +96,7 @@ func (p *Pages) Open(c config.Hub) error {
 	if err != nil {
 		return err
 	}
-	h = sharesite.Beside(localui.Guard(o.Hosts, p.shared), h)
+	h = sharesite.Mount(localui.Guard(o.Hosts, p.shared), h)
 	h = withReadyz(localui.Guard(o.Hosts, p.ready), h)
 	p.replace(nil) // the new sites may need the same ports
 	address := ""
@@ -114,7 +114,7 @@ func (p *Pages) Open(c config.Hub) error {
 			return err
 		}
 	}
-	p.now.Store(&h)
+	p.handler.Store(&h)
 	p.replace(sites)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -124,12 +124,12 @@ func (p *Pages) Open(c config.Hub) error {
 
 // ServePhonesLocally serves the phone app on loopback, where browsers need no certificate, and
 // returns its URL. It is meant for the demo.
-func (p *Pages) ServePhonesHere() (string, error) {
-	h, err := phonesite.New(phonesite.Options{Post: p.post, Log: p.log.For("phones", "local")})
+func (p *Pages) ServePhonesLocally() (string, error) {
+	h, err := phonesite.New(phonesite.Options{Mailboxes: p.post, Log: p.log.For("phones", "local")})
 	if err != nil {
 		return "", err
 	}
-	addr, err := p.local.Serve("127.0.0.1:0", nil, sharesite.Beside(p.shared, h))
+	addr, err := p.local.Serve("127.0.0.1:0", nil, sharesite.Mount(p.shared, h))
 	if err != nil {
 		return "", err
 	}
@@ -157,18 +157,18 @@ func (p *Pages) replace(sites []*site) {
 	p.sites = sites
 	p.mu.Unlock()
 	for _, s := range before {
-		s.doors.Close()
+		s.server.Close()
 	}
 }
 
 // Sites returns the status of the HTTPS sites. It returns an empty list if p is nil.
-func (p *Pages) Sites() []SiteAnswer {
+func (p *Pages) Sites() []SiteStatus {
 	if p == nil {
-		return []SiteAnswer{}
+		return []SiteStatus{}
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return answers(p.sites)
+	return siteStatuses(p.sites)
 }
 
 // Close stops serving all pages.
@@ -228,6 +228,6 @@ func (b Board) Status() hubpages.Status {
 	for _, site := range b.N.pages.Load().Sites() {
 		out.Sites = append(out.Sites, hubpages.Site{Kind: site.Kind, Addresses: site.Addresses, Until: site.Until, Own: site.Root != nil, Faults: site.faults})
 	}
-	out.Problems = append(out.Problems, OldCopies(b.N.Copies.Look(), time.Now())...)
+	out.Problems = append(out.Problems, BackupProblems(b.N.Backups.Status(), time.Now())...)
 	return out
 }

@@ -51,7 +51,7 @@ func notReady(h *hub.Hub) string {
 	ctx, cancel := context.WithTimeout(context.Background(), readyTimeout)
 	defer cancel()
 	// A partitioned leader may not know that it has lost its majority, so make it check.
-	switch err := h.Current(ctx); {
+	switch err := h.SyncWithLeader(ctx); {
 	case errors.Is(err, hub.ErrBusy):
 		return notCaughtUp
 	case err != nil:

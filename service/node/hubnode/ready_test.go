@@ -11,14 +11,14 @@ import (
 func TestReadiness(t *testing.T) {
 	w := replicationtest.New(t, replicationtest.Options{})
 	for _, n := range w.Nodes {
-		for end := time.Now().Add(replicationtest.Patience); notReady(n.Hub()) != ""; time.Sleep(20 * time.Millisecond) {
+		for end := time.Now().Add(replicationtest.Timeout); notReady(n.Hub()) != ""; time.Sleep(20 * time.Millisecond) {
 			if time.Now().After(end) {
 				t.Fatalf("%s: %s", n.ID, notReady(n.Hub()))
 			}
 		}
 	}
 	full := w.Follower()
-	free, _, err := full.Hub().Room()
+	free, _, err := full.Hub().DiskSpace()
 	if err != nil {
 		t.Fatal(err)
 	}

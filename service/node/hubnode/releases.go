@@ -76,12 +76,12 @@ func releaseError(h *hub.Hub, err error) error {
 	switch {
 	case errors.Is(err, hub.ErrOldPeer):
 		return hint.Wrap(err, "update that node first; --insist publishes anyway, and a node with an older version then stops until it is updated")
-	case errors.Is(err, hub.ErrNoRoom):
+	case errors.Is(err, hub.ErrNoSpace):
 		return hint.Wrap(err, "make room on the disk of this node; a release is removed automatically once two newer ones have replaced it everywhere")
-	case errors.Is(err, hub.ErrAltered):
-		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(err, "the bundle was damaged in transit: copy it again")}
+	case errors.Is(err, hub.ErrPartMismatch):
+		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(err, "the bundle was damaged in transit: copy it again")}
 	case errors.Is(err, update.ErrFormat), errors.Is(err, update.ErrUnsigned), errors.Is(err, update.ErrDevelopment):
-		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+		return &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
 	}
 	return hubError(h, err)
 }
@@ -92,11 +92,11 @@ func OpenBundle(r io.ReaderAt, size int64) (*hub.Bundle, error) {
 	if err != nil {
 		return nil, err
 	}
-	return BundleFor(trust)(r, size)
+	return BundleVerifier(trust)(r, size)
 }
 
 // BundleVerifier returns a hub.Verifier that accepts the bundles signed by the keys in trust.
-func BundleFor(trust update.Trust) hub.Verifier {
+func BundleVerifier(trust update.Trust) hub.Verifier {
 	return func(r io.ReaderAt, size int64) (*hub.Bundle, error) {
 		b, err := update.OpenBundle(r, size, trust)
 		if err != nil {
@@ -117,9 +117,9 @@ func BundleFor(trust update.Trust) hub.Verifier {
 }
 
 // ReleaseAdapter implements hubpages.Releases on a node.
-type Shelf struct{ N *Node }
+type ReleaseAdapter struct{ N *Node }
 
-func (s Shelf) List(context.Context) ([]hubpages.ReleaseLine, error) {
+func (s ReleaseAdapter) List(context.Context) ([]hubpages.ReleaseLine, error) {
 	list, err := s.N.Releases()
 	if err != nil {
 		return nil, err
@@ -137,7 +137,7 @@ func (s Shelf) List(context.Context) ([]hubpages.ReleaseLine, error) {
 	return lines, nil
 }
 
-func (s Shelf) SetRing(ctx context.Context, sequence uint64, ring int, by string) error {
+func (s ReleaseAdapter) SetRing(ctx context.Context, sequence uint64, ring int, by string) error {
 	err := s.N.SetRing(ctx, sequence, fsm.Ring(ring), by, "")
 	if errors.Is(err, hub.ErrNotLeader) {
 		err = hubpages.ErrNotLeader

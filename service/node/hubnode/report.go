@@ -34,7 +34,7 @@ func (n *Node) writeReport(w http.ResponseWriter, r *http.Request) error {
 	}
 	switch q.Get("format") {
 	case "pdf":
-		return dsx.OfProvince(sum.Report, submissions.Office).Write(w)
+		return dsx.ProvinceDocument(sum.Report, submissions.SenderName).Write(w)
 	case "xlsx":
 		return sum.WriteXLSX(w)
 	}
@@ -46,7 +46,7 @@ func (n *Node) sumOf(r *http.Request, o report.Options) (_ *submissions.Sum, err
 		return nil, cliout.Usagef("--area, --hamlet and --collaborator need --station")
 	}
 	q := r.URL.Query()
-	a := submissions.Ask{Form: o.Layout, Months: report.Months{From: o.From, To: o.To}, Communes: q["commune"]}
+	a := submissions.Query{Form: o.Layout, Months: report.Months{From: o.From, To: o.To}, Communes: q["commune"]}
 	if o.Layout == "" { // a range of months, even one that equals a quarter
 		a.Form = report.Form01DSX
 	}
@@ -55,7 +55,7 @@ func (n *Node) sumOf(r *http.Request, o report.Options) (_ *submissions.Sum, err
 			return nil, err
 		}
 	}
-	return submissions.Form(r.Context(), n.Hub, a)
+	return submissions.Aggregate(r.Context(), n.Hub, a)
 }
 
 // stationReport computes a station's report. As text, JSON and CSV it is byte-identical to the

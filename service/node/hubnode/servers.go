@@ -14,7 +14,7 @@ import (
 // nodeCertificateSoon is how long before expiry a node's certificate is reported as a problem.
 const nodeCertificateSoon = 90 * 24 * time.Hour
 
-func (n *Node) openServers(w *work) {
+func (n *Node) openServers(w *components) {
 	var until time.Time
 	if node, err := identity.LoadNode(w.dir); err == nil { // otherwise the certificate is reported as bad
 		until = node.Cert.Leaf.NotAfter
@@ -28,7 +28,7 @@ func (n *Node) openServers(w *work) {
 func (n *Node) machine(version string, started, until time.Time) servers.Machine {
 	m := servers.Machine{Version: version, Certificates: []servers.Certificate{{Kind: "node", Until: until, Bad: time.Until(until) < nodeCertificateSoon}}}
 	var err error
-	if m.Free, m.Reserve, err = n.Room(); err != nil {
+	if m.Free, m.Reserve, err = n.DiskSpace(); err != nil {
 		m.Problems = append(m.Problems, err.Error())
 	}
 	s := n.Status()
@@ -37,9 +37,9 @@ func (n *Node) machine(version string, started, until time.Time) servers.Machine
 			m.Problems = append(m.Problems, fmt.Sprintf("%.1000s", bad))
 		}
 	}
-	for _, p := range n.Copies.Look() {
-		m.Copies = append(m.Copies, servers.Copy{Place: p.Place, Made: p.Made, Failed: p.failed, Bad: len(OldCopies([]placeCopies{p}, time.Now())) > 0})
-		m.Starting = m.Starting || p.Unread && time.Since(started) < 2*slowPlace
+	for _, p := range n.Backups.Status() {
+		m.Backups = append(m.Backups, servers.Backup{Place: p.Place, Made: p.Made, Failed: p.failed, Bad: len(BackupProblems([]folderStatus{p}, time.Now())) > 0})
+		m.Starting = m.Starting || p.Unread && time.Since(started) < 2*folderTimeout
 	}
 	if pages := n.pages.Load(); pages != nil { // Volume is set before the pages are served
 		m.Volume = string(n.Volume)
@@ -53,7 +53,7 @@ func (n *Node) machine(version string, started, until time.Time) servers.Machine
 }
 
 // ShowServers prints the state of each node for 'hub status'.
-func ShowServers(w io.Writer, all servers.All) error {
+func ShowServers(w io.Writer, all servers.List) error {
 	var b strings.Builder
 	for _, s := range all {
 		b.WriteString(serverLine(s) + "\n")
@@ -82,7 +82,7 @@ func serverLine(s servers.Server) string {
 		return fmt.Sprintf("server %s is %s, %d commands behind", s.ID, s.State, s.Behind)
 	}
 	line := fmt.Sprintf("server %s is %s %s, %d commands behind, %.1f GB free", s.ID, s.State, since, s.Behind, float64(s.Machine.Free)/(1<<30))
-	if s.Machine.Troubled() && !s.Here {
+	if s.Machine.HasProblems() && !s.Here {
 		line += "; its disk, copies or certificates need care: see 'tramxa hub status' there"
 	}
 	return line

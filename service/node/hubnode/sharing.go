@@ -16,7 +16,7 @@ import (
 )
 
 // YearRequest selects a year of open data to draft, publish or withdraw.
-type YearOrder struct {
+type YearRequest struct {
 	Year       int  `json:"year"`
 	Incomplete bool `json:"incomplete"`
 }
@@ -28,7 +28,7 @@ type YearDraft struct {
 }
 
 // PushRequest asks the node to send a period's figures to a DHIS2 server.
-type PushOrder struct {
+type PushRequest struct {
 	dhis2.Server
 	Period string `json:"period"`
 	DryRun bool   `json:"dry_run"`
@@ -40,37 +40,37 @@ type ValueSet struct {
 	File dhis2.Set `json:"file"`
 }
 
-func (n *Node) openSharing(w *work) {
-	o := agency.Office{Hub: n.Hub, Now: n.Hub.Now, Refused: n.refused}
+func (n *Node) openSharing(w *components) {
+	o := agency.Service{Hub: n.Hub, Now: n.Hub.Now, OnDenied: n.refused}
 	w.pages.Sharing = hubpages.Sharing{Office: o, Public: func() string { return n.pages.Load().PhoneSite() }}
-	share(w, "token/list", func(context.Context, struct{}) (any, error) { return o.Tokens() })
-	share(w, "token/issue", func(ctx context.Context, g agency.Grant) (any, error) {
+	handleJSON(w, "token/list", func(context.Context, struct{}) (any, error) { return o.Tokens() })
+	handleJSON(w, "token/issue", func(ctx context.Context, g agency.Grant) (any, error) {
 		return o.Issue(ctx, staff.Console, agency.NewID(), g)
 	})
-	share(w, "token/revoke", func(ctx context.Context, id string) (any, error) { return o.Revoke(ctx, staff.Console, id) })
-	shareYears(w, o)
-	share(w, "dhis2/mapping", func(context.Context, struct{}) (any, error) { return dhis2.Table(o) })
-	share(w, "dhis2/import", func(ctx context.Context, file []byte) (any, error) { return dhis2.Import(ctx, o, staff.Console, file) })
-	share(w, "dhis2/file", func(ctx context.Context, period string) (any, error) {
-		e, err := dhis2.Make(ctx, o, period)
+	handleJSON(w, "token/revoke", func(ctx context.Context, id string) (any, error) { return o.Revoke(ctx, staff.Console, id) })
+	handleOpenData(w, o)
+	handleJSON(w, "dhis2/mapping", func(context.Context, struct{}) (any, error) { return dhis2.Table(o) })
+	handleJSON(w, "dhis2/import", func(ctx context.Context, file []byte) (any, error) { return dhis2.Import(ctx, o, staff.Console, file) })
+	handleJSON(w, "dhis2/file", func(ctx context.Context, period string) (any, error) {
+		e, err := dhis2.BuildExport(ctx, o, period)
 		return ValueSet{e, e.Set}, err
 	})
-	share(w, "dhis2/push", func(ctx context.Context, p PushOrder) (any, error) {
+	handleJSON(w, "dhis2/push", func(ctx context.Context, p PushRequest) (any, error) {
 		return dhis2.Push(ctx, o, staff.Console, p.Period, p.Server, p.DryRun)
 	})
 }
 
-func shareYears(w *work, o agency.Office) {
-	share(w, "opendata/list", func(context.Context, struct{}) (any, error) { return opendata.Editions(o.Hub) })
-	share(w, "opendata/draft", func(ctx context.Context, y YearOrder) (any, error) {
+func handleOpenData(w *components, o agency.Service) {
+	handleJSON(w, "opendata/list", func(context.Context, struct{}) (any, error) { return opendata.Editions(o.Hub) })
+	handleJSON(w, "opendata/draft", func(ctx context.Context, y YearRequest) (any, error) {
 		e, csv, err := opendata.Draft(ctx, o, y.Year)
 		return YearDraft{e, string(csv)}, err
 	})
-	share(w, "opendata/publish", func(ctx context.Context, y YearOrder) (any, error) {
+	handleJSON(w, "opendata/publish", func(ctx context.Context, y YearRequest) (any, error) {
 		e, err := opendata.Publish(ctx, o, staff.Console, y.Year, y.Incomplete)
 		return []opendata.Edition{e}, err
 	})
-	share(w, "opendata/withdraw", func(ctx context.Context, y YearOrder) (any, error) {
+	handleJSON(w, "opendata/withdraw", func(ctx context.Context, y YearRequest) (any, error) {
 		if err := opendata.Withdraw(ctx, o, staff.Console, y.Year); err != nil {
 			return nil, err
 		}
@@ -79,14 +79,14 @@ func shareYears(w *work, o agency.Office) {
 }
 
 // handleJSON registers a command whose request and response bodies are JSON.
-func share[Order any](w *work, verb string, do func(context.Context, Order) (any, error)) {
+func handleJSON[Order any](w *components, verb string, do func(context.Context, Order) (any, error)) {
 	w.handle("POST /v1/"+verb, func(w http.ResponseWriter, r *http.Request) error {
 		var order Order
 		if err := json.NewDecoder(r.Body).Decode(&order); err != nil {
 			return cliout.Usagef("the request is too long or not valid JSON")
 		}
 		switch result, err := do(r.Context(), order); {
-		case errors.As(err, new(dhis2.Unreachable)):
+		case errors.As(err, new(dhis2.UnreachableError)):
 			return cliout.Unreachable(err, "")
 		case errors.As(err, new(*i18n.Error)):
 			return cliout.Refusedf("%w", err)

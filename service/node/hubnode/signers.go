@@ -12,7 +12,7 @@ import (
 )
 
 // openSigners serves 'hub signers'. Each request returns the resulting list.
-func (n *Node) openSigners(w *work) {
+func (n *Node) openSigners(w *components) {
 	w.handle("GET /v1/signers", n.listSigners)
 	w.handle("POST /v1/signers", n.addSigners)
 	w.handle("DELETE /v1/signers", n.removeSigner)

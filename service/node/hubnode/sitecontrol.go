@@ -13,7 +13,7 @@ import (
 )
 
 // SitesRequest is the new site configuration sent by 'hub pages'. A nil site is turned off.
-type SitesWanted struct{ Office, Phones *config.Site }
+type SitesRequest struct{ Office, Phones *config.Site }
 
 // siteControl serves 'hub pages'.
 type siteControl struct {
@@ -26,21 +26,21 @@ func (s siteControl) list(w http.ResponseWriter, _ *http.Request) error {
 	if p := s.pages(); p != nil {
 		return cliout.WriteJSON(w, p.Sites())
 	}
-	c, err := config.HubPart(s.dir)
+	c, err := config.ReadHub(s.dir)
 	if err != nil {
 		return err
 	}
-	return cliout.WriteJSON(w, SitesOf(s.dir, c, s.log))
+	return cliout.WriteJSON(w, CheckSites(s.dir, c, s.log))
 }
 
 // set stores the requested sites and serves them immediately. It changes nothing if a site has
 // no usable certificate.
 func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
-	var want SitesWanted
+	var want SitesRequest
 	if err := json.NewDecoder(r.Body).Decode(&want); err != nil {
 		return cliout.Usagef("invalid site configuration: %v", err)
 	}
-	c, err := config.HubPart(s.dir)
+	c, err := config.ReadHub(s.dir)
 	if err != nil {
 		return err
 	}
@@ -50,15 +50,15 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 	}
 	for _, site := range sitesOf(s.dir, c, nil, s.log) {
 		// With ACME the site must listen first, to answer the validation.
-		if a := site.answer(); a.Until.IsZero() && site.Cert != config.ACME {
-			return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(errors.New(a.Problems[0]), "nothing was changed")}
+		if a := site.status(); a.Until.IsZero() && site.Cert != config.ACME {
+			return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(errors.New(a.Problems[0]), "nothing was changed")}
 		}
 	}
-	if err := config.ChangeHub(s.dir, func(c *config.Hub) { c.Office, c.Phones = want.Office, want.Phones }); err != nil {
+	if err := config.UpdateHub(s.dir, func(c *config.Hub) { c.Office, c.Phones = want.Office, want.Phones }); err != nil {
 		return err
 	}
 	if p := s.pages(); p != nil {
-		if err := p.Open(c); err != nil {
+		if err := p.Configure(c); err != nil {
 			return err
 		}
 	}
@@ -66,7 +66,7 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 }
 
 // OfflinePagesOpener returns an Opener that serves 'hub pages' for a stopped node.
-func StoppedPages(dir string, log cliout.Logger) control.Opener {
+func OfflinePagesOpener(dir string, log cliout.Logger) control.Opener {
 	return func(context.Context) (http.Handler, func() error, error) {
 		s := siteControl{dir, func() *Pages { return nil }, log}
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -34,12 +34,12 @@ const (
 // site is an HTTPS site for other machines.
 type site struct {
 	config.Site
-	kind  string
-	cert  httpserver.Certificate // nil if the site cannot be served
-	root  []byte                 // the hub's CA certificate; nil if another CA issued cert
-	fault i18n.Text              // why it cannot be served
-	doors *httpserver.Site       // nil while not served
-	acme  *acmecert.Manager      // nil if the node is stopped
+	kind   string
+	cert   httpserver.Certificate // nil if the site cannot be served
+	root   []byte                 // the hub's CA certificate; nil if another CA issued cert
+	fault  i18n.Text              // why it cannot be served
+	server *httpserver.Site       // nil while not served
+	acme   *acmecert.Manager      // nil if the node is stopped
 }
 
 // sitesOf prepares the sites configured in c. Errors are stored in each site instead of
@@ -57,7 +57,7 @@ func sitesOf(dir string, c config.Hub, acme *acmecert.Manager, log cliout.Logger
 func newSite(dir, kind string, c config.Site, acme *acmecert.Manager, log cliout.Logger) *site {
 	s := &site{Site: c, kind: kind, acme: acme}
 	if err := c.Check(kind); err != nil {
-		s.fault = i18n.Text{Vi: fmt.Sprintf("Phần [hub.%s] của %s có lỗi: %v", kind, config.Name, err), En: fmt.Sprintf("[hub.%s] in %s is wrong: %v", kind, config.Name, err)}
+		s.fault = i18n.Text{Vi: fmt.Sprintf("Phần [hub.%s] của %s có lỗi: %v", kind, config.FileName, err), En: fmt.Sprintf("[hub.%s] in %s is wrong: %v", kind, config.FileName, err)}
 		return s
 	}
 	if c.Cert != "" {
@@ -110,16 +110,16 @@ func (s *site) openOffice(h http.Handler, trust *hubpages.Trust, log cliout.Logg
 
 // openPhones serves phones and agencies, but none of the office's pages. It sets HSTS for a
 // year, unless the office site has the same host name, whose plain-HTTP page HSTS would block.
-func (s *site) openPhones(post phonesite.Post, shared, ready http.Handler, offices []string, log cliout.Logger) error {
-	h, err := phonesite.New(phonesite.Options{Post: post, Log: log.For("phones", s.kind)})
+func (s *site) openPhones(post phonesite.Mailboxes, shared, ready http.Handler, offices []string, log cliout.Logger) error {
+	h, err := phonesite.New(phonesite.Options{Mailboxes: post, Log: log.For("phones", s.kind)})
 	if err != nil {
 		return err
 	}
-	h = sharesite.Beside(shared, h)
+	h = sharesite.Mount(shared, h)
 	hosts := s.Hosts()
 	own := !slices.ContainsFunc(offices, func(h string) bool { return slices.Contains(hosts, h) })
 	// A load balancer asks for /readyz by address, not by name.
-	s.open(withReadyz(ready, httpserver.OnlyFor(hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	s.open(withReadyz(ready, httpserver.RestrictHosts(hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if own {
 			w.Header().Set("Strict-Transport-Security", "max-age=31536000")
 		}
@@ -130,12 +130,12 @@ func (s *site) openPhones(post phonesite.Post, shared, ready http.Handler, offic
 
 func (s *site) open(h, plain http.Handler, log cliout.Logger) {
 	if s.cert != nil {
-		s.doors = httpserver.OpenSite(httpserver.SiteOptions{Site: s.Site, Certificate: s.cert, ACME: s.acme, Pages: h, Plain: plain, Log: log.For("site", s.kind)})
+		s.server = httpserver.OpenSite(httpserver.SiteOptions{Site: s.Site, Certificate: s.cert, ACME: s.acme, Pages: h, Plain: plain, Log: log.For("site", s.kind)})
 	}
 }
 
 // SiteStatus describes an HTTPS site in command output.
-type SiteAnswer struct {
+type SiteStatus struct {
 	Kind        string    `json:"kind"` // office, phones
 	Addresses   []string  `json:"addresses"`
 	Until       time.Time `json:"until,omitzero"`        // certificate expiry; zero if there is no certificate
@@ -148,11 +148,11 @@ type SiteAnswer struct {
 }
 
 // status returns the site's status, whether or not it is being served.
-func (s *site) answer() SiteAnswer {
-	a := SiteAnswer{Kind: s.kind, Addresses: s.Addresses(s.Listen)}
+func (s *site) status() SiteStatus {
+	a := SiteStatus{Kind: s.kind, Addresses: s.Addresses(s.Listen)}
 	switch {
-	case s.doors != nil:
-		st := s.doors.Status()
+	case s.server != nil:
+		st := s.server.Status()
 		a.Addresses, a.Until, a.faults = st.Addresses, st.State.Until, st.Faults
 	case s.cert != nil:
 		st := s.cert.State()
@@ -173,20 +173,20 @@ func (s *site) answer() SiteAnswer {
 }
 
 // CheckSites returns the status that the sites in c would have, without serving them.
-func SitesOf(dir string, c config.Hub, log cliout.Logger) []SiteAnswer {
-	return answers(sitesOf(dir, c, nil, log))
+func CheckSites(dir string, c config.Hub, log cliout.Logger) []SiteStatus {
+	return siteStatuses(sitesOf(dir, c, nil, log))
 }
 
-func answers(all []*site) []SiteAnswer {
-	list := make([]SiteAnswer, 0, len(all))
+func siteStatuses(all []*site) []SiteStatus {
+	list := make([]SiteStatus, 0, len(all))
 	for _, s := range all {
-		list = append(list, s.answer())
+		list = append(list, s.status())
 	}
 	return list
 }
 
 // ShowSites prints the status of the sites for 'hub pages' and 'hub status'.
-func ShowSites(w io.Writer, list []SiteAnswer) error {
+func ShowSites(w io.Writer, list []SiteStatus) error {
 	var b strings.Builder
 	if len(list) == 0 {
 		b.WriteString("pages open on this machine alone; 'tramxa hub pages' lets others in\n")

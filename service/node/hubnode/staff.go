@@ -20,9 +20,9 @@ import (
 	"tramxa/service/node/config"
 )
 
-func (n *Node) openStaff(w *work) {
+func (n *Node) openStaff(w *components) {
 	n.openServers(w)
-	n.accounts = sync.OnceValues(func() (*staff.Office, error) {
+	n.accounts = sync.OnceValues(func() (*staff.Service, error) {
 		if _, err := usableAccounts(w.dir, n.Hub); err != nil {
 			return nil, err
 		}
@@ -31,7 +31,7 @@ func (n *Node) openStaff(w *work) {
 	})
 	w.handle("GET /v1/operators", n.listOperators)
 	w.handle("POST /v1/operators", n.changeOperator)
-	w.handle("GET /v1/audit", n.listTrail)
+	w.handle("GET /v1/audit", n.listAudit)
 	w.run(func(ctx context.Context) {
 		for {
 			select {
@@ -40,7 +40,7 @@ func (n *Node) openStaff(w *work) {
 			case <-time.After(time.Second):
 			}
 			if p := n.pages.Load(); p != nil {
-				if err := p.options.Staff.Office.Tend(ctx); err != nil {
+				if err := p.options.Staff.Office.Maintain(ctx); err != nil {
 					w.log.For("staff", n.Config.ID).Debug("cannot replicate accounts or audit entries yet", "error", err)
 				}
 			}
@@ -89,13 +89,13 @@ func (n *Node) changeOperator(w http.ResponseWriter, r *http.Request) error {
 	}
 	o, err := n.accounts()
 	if err == nil {
-		err = q.carryOut(r.Context(), o, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why})
+		err = q.execute(r.Context(), o, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why})
 	}
 	if q.Do == "add" && errors.Is(err, hub.ErrOldNodes) {
 		return hint.Wrap(err, "until then '--role operator --factor=false' makes an operator of this node alone")
 	}
-	if errors.As(err, new(staff.Refusal)) || errors.Is(err, auth.ErrWeak) || errors.Is(err, auth.ErrCommon) {
-		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+	if errors.As(err, new(staff.RequestError)) || errors.Is(err, auth.ErrPasswordLength) || errors.Is(err, auth.ErrCommon) {
+		return &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
 	}
 	if err != nil {
 		return err
@@ -103,7 +103,7 @@ func (n *Node) changeOperator(w http.ResponseWriter, r *http.Request) error {
 	return n.listOperators(w, r)
 }
 
-func (q OperatorRequest) carryOut(ctx context.Context, o *staff.Office, by staff.Actor) error {
+func (q OperatorRequest) execute(ctx context.Context, o *staff.Service, by staff.Actor) error {
 	switch q.Do {
 	case "add":
 		return o.Add(ctx, by, q.Profile, q.Password)
@@ -124,17 +124,17 @@ func (q OperatorRequest) carryOut(ctx context.Context, o *staff.Office, by staff
 }
 
 // maxAuditEntries limits the output of 'hub audit'. The page's CSV export has no limit.
-const maxTrail = 100_000
+const maxAuditEntries = 100_000
 
-func (n *Node) listTrail(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) listAudit(w http.ResponseWriter, r *http.Request) error {
 	f := r.URL.Query()
 	q := staff.Query{Who: f.Get("who"), Text: f.Get("find"), Persons: f.Get("persons") == "true"}
-	if err := q.Days(f.Get("from"), f.Get("to"), clock.Country); err != nil {
+	if err := q.SetDays(f.Get("from"), f.Get("to"), clock.Country); err != nil {
 		return cliout.Usagef("%v", err)
 	}
 	limit, err := strconv.Atoi(f.Get("limit"))
-	if err != nil || limit < 1 || limit > maxTrail {
-		return cliout.Usagef("--limit is 1 to %d", maxTrail)
+	if err != nil || limit < 1 || limit > maxAuditEntries {
+		return cliout.Usagef("--limit is 1 to %d", maxAuditEntries)
 	}
 	n.flushAudit(r.Context())
 	list := []staff.Entry{}

@@ -20,19 +20,19 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-func officeOf(h *hub.Hub, pin identity.Pin) *stations.Office {
-	return &stations.Office{Hub: h, Pin: pin, Now: h.Now}
+func officeOf(h *hub.Hub, pin identity.Pin) *stations.Service {
+	return &stations.Service{Hub: h, Pin: pin, Now: h.Now}
 }
 
 // Office returns the service that invites, replaces and closes stations.
-func (n *Node) Office() *stations.Office { return officeOf(n.Hub, n.Copies.pin) }
+func (n *Node) Office() *stations.Service { return officeOf(n.Hub, n.Backups.pin) }
 
-func (n *Node) openStations(w *work) {
+func (n *Node) openStations(w *components) {
 	w.pages.Stations.Office = n.Office()
 	w.handle("GET /v1/invitations", n.listInvited)
 	w.handle("POST /v1/invitations", n.invite)
 	w.handle("POST /v1/invitations/withdraw", n.withdraw)
-	w.handle("POST /v1/station", n.aboutStation)
+	w.handle("POST /v1/station", n.serveStation)
 	w.handle("GET /v1/stations/unknown", func(w http.ResponseWriter, _ *http.Request) error {
 		list, err := n.UnknownStations()
 		if err != nil {
@@ -57,7 +57,7 @@ func ShowUnknown(w io.Writer, list []hub.UnknownStation) error {
 }
 
 // stationParam parses the named station number parameter. A missing parameter yields 0.
-func stationIn(q url.Values, name string) (journal.Station, error) {
+func stationParam(q url.Values, name string) (journal.Station, error) {
 	n, err := strconv.ParseUint(cmp.Or(q.Get(name), "0"), 10, 32)
 	if err != nil {
 		return 0, cliout.Usagef("%q is not a station number", q.Get(name))
@@ -66,15 +66,15 @@ func stationIn(q url.Values, name string) (journal.Station, error) {
 }
 
 // auditStation writes a command's action on a station to the audit log.
-func (n *Node) noteStation(ctx context.Context, what string, s journal.Station) error {
-	if !n.HasDesk() { // the audit log needs the document store
+func (n *Node) auditStation(ctx context.Context, what string, s journal.Station) error {
+	if !n.HasDocuments() { // the audit log needs the document store
 		return nil
 	}
 	return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: "station." + what, About: strconv.FormatUint(uint64(s), 10)})
 }
 
 func (n *Node) listInvited(w http.ResponseWriter, _ *http.Request) error {
-	list, err := n.Office().Waiting()
+	list, err := n.Office().Pending()
 	if err != nil {
 		return err
 	}
@@ -83,14 +83,14 @@ func (n *Node) listInvited(w http.ResponseWriter, _ *http.Request) error {
 
 func (n *Node) invite(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
-	s, err1 := stationIn(q, "station")
-	old, err2 := stationIn(q, "succeeds")
+	s, err1 := stationParam(q, "station")
+	old, err2 := stationParam(q, "succeeds")
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
-	l, err := n.Office().Invite(r.Context(), stations.Wish{Station: s, Unit: q.Get("unit"), Name: q.Get("name"), Succeeds: old})
+	l, err := n.Office().Invite(r.Context(), stations.InviteRequest{Station: s, Unit: q.Get("unit"), Name: q.Get("name"), Succeeds: old})
 	if err == nil {
-		err = n.noteStation(r.Context(), "invite", l.Station)
+		err = n.auditStation(r.Context(), "invite", l.Station)
 	}
 	if err != nil {
 		return err
@@ -99,12 +99,12 @@ func (n *Node) invite(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (n *Node) withdraw(w http.ResponseWriter, r *http.Request) error {
-	s, err := stationIn(r.URL.Query(), "station")
+	s, err := stationParam(r.URL.Query(), "station")
 	if err == nil {
 		err = n.Office().Withdraw(r.Context(), s)
 	}
 	if err == nil {
-		err = n.noteStation(r.Context(), "withdraw", s)
+		err = n.auditStation(r.Context(), "withdraw", s)
 	}
 	if err != nil {
 		return err
@@ -113,31 +113,31 @@ func (n *Node) withdraw(w http.ResponseWriter, r *http.Request) error {
 }
 
 // StationResponse is the output of 'hub station'.
-type StationAnswer struct {
-	stations.Standing
+type StationResponse struct {
+	stations.Status
 	Advice string `json:"advice"` // the action needed, and by whom
 }
 
-func (n *Node) aboutStation(w http.ResponseWriter, r *http.Request) error {
-	s, err := stationIn(r.URL.Query(), "station")
+func (n *Node) serveStation(w http.ResponseWriter, r *http.Request) error {
+	s, err := stationParam(r.URL.Query(), "station")
 	if err == nil {
-		err = n.decideAbout(r.Context(), s, r.URL.Query())
+		err = n.applyStationAction(r.Context(), s, r.URL.Query())
 	}
 	if do := r.URL.Query().Get("do"); err == nil && do != "" {
-		err = n.noteStation(r.Context(), do, s)
+		err = n.auditStation(r.Context(), do, s)
 	}
 	if err != nil {
 		return err
 	}
-	standing, err1 := n.Office().Standing(s)
-	pages, err2 := localui.TheRenderer()
+	standing, err1 := n.Office().Status(s)
+	pages, err2 := localui.SharedRenderer()
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
-	return cliout.WriteJSON(w, StationAnswer{standing, hubpages.StationAdvice(localui.Words{Locale: pages.Locales["en"], Lang: "en"}, standing)})
+	return cliout.WriteJSON(w, StationResponse{standing, hubpages.StationAdvice(localui.Words{Locale: pages.Locales["en"], Lang: "en"}, standing)})
 }
 
-func (n *Node) decideAbout(ctx context.Context, s journal.Station, q url.Values) error {
+func (n *Node) applyStationAction(ctx context.Context, s journal.Station, q url.Values) error {
 	switch q.Get("do") {
 	case "replace":
 		return n.Office().Replace(ctx, s)
@@ -146,12 +146,12 @@ func (n *Node) decideAbout(ctx context.Context, s journal.Station, q url.Values)
 	case "close":
 		return n.Office().Close(ctx, s)
 	case "succeed":
-		by, err1 := stationIn(q, "by")
+		by, err1 := stationParam(q, "by")
 		from, err2 := population.ParsePeriod(q.Get("from"))
 		if err := cmp.Or(err1, err2); err != nil {
 			return cliout.Usagef("%v", err)
 		}
-		return n.Office().Succeed(ctx, hub.Succession{Old: s, New: by, From: from}, q.Get("anyway") == "true")
+		return n.Office().SetSuccessor(ctx, hub.Succession{Old: s, New: by, From: from}, q.Get("anyway") == "true")
 	}
 	n.CatchUp(ctx)
 	return nil

@@ -12,10 +12,10 @@ import (
 
 // Supervision reports a hub node's lifecycle to the launcher. If Report is nil, as in the
 // foreground, nothing is reported.
-type Life struct{ Report *service.Reporter }
+type Supervision struct{ Report *service.Reporter }
 
 // UntilStopped returns a context that is also canceled when the launcher asks the node to stop.
-func (l Life) UntilStopped(ctx context.Context) (context.Context, context.CancelFunc) {
+func (l Supervision) UntilStopped(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, stop := context.WithCancel(ctx)
 	if l.Report != nil {
 		go func() {
@@ -33,11 +33,11 @@ func (l Life) UntilStopped(ctx context.Context) (context.Context, context.Cancel
 // openTimeout is how long a node may take to open before the launcher considers it hung. Raft
 // reports no progress while it loads a snapshot, which takes minutes for a large province on a
 // slow disk.
-const openLimit = 30 * time.Minute
+const openTimeout = 30 * time.Minute
 
 // Opening reports startup progress to the launcher until opened is called or openTimeout elapses.
-func (l Life) Opening(ctx context.Context) (opened func()) {
-	ctx, opened = context.WithTimeout(ctx, openLimit)
+func (l Supervision) Opening(ctx context.Context) (opened func()) {
+	ctx, opened = context.WithTimeout(ctx, openTimeout)
 	began := time.Now()
 	go func() {
 		tick := time.NewTicker(15 * time.Second)
@@ -55,11 +55,11 @@ func (l Life) Opening(ctx context.Context) (opened func()) {
 
 // Serve reports to the launcher that the node is ready, and then sends health reports until ctx
 // is done. A node without a leader counts as healthy, because a restart would not help.
-func (l Life) Serve(ctx context.Context, n *Node, page string, log cliout.Logger) {
+func (l Supervision) Serve(ctx context.Context, n *Node, page string, log cliout.Logger) {
 	l.Report.Ready()
 	probes := []service.Probe{
-		{Name: "page", Ask: httpserver.PageAnswers(page)},
-		{Name: "state", Ask: func(context.Context) error { _, err := n.Stations(); return err }},
+		{Name: "page", Check: httpserver.HealthCheck(page)},
+		{Name: "state", Check: func(context.Context) error { _, err := n.Stations(); return err }},
 	}
 	l.Report.Health(ctx, probes, service.HealthOptions{Log: log.For("health", n.Config.ID)})
 }

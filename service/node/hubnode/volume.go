@@ -7,16 +7,16 @@ import (
 
 // VolumeEncryption indicates whether the operating system encrypts the disk that holds a hub's
 // data. tramxa does not encrypt those data itself.
-type AtRest string
+type VolumeEncryption string
 
 const (
-	VolumeEncrypted AtRest = "encrypted"
-	VolumeClear     AtRest = "clear"
-	VolumeUnknown   AtRest = "unknown" // could not be determined
+	VolumeEncrypted VolumeEncryption = "encrypted"
+	VolumeClear     VolumeEncryption = "clear"
+	VolumeUnknown   VolumeEncryption = "unknown" // could not be determined
 )
 
 // Show prints the encryption state for 'hub status'.
-func (v AtRest) Show(w io.Writer) error {
+func (v VolumeEncryption) Show(w io.Writer) error {
 	text := "data: cannot tell whether their disk is encrypted; see to it yourself (docs/tinh.md)"
 	switch v {
 	case VolumeEncrypted:
@@ -29,7 +29,7 @@ func (v AtRest) Show(w io.Writer) error {
 }
 
 // Problem returns a bilingual warning for the pages if the disk is not encrypted, and nil otherwise.
-func (v AtRest) Problem() []string {
+func (v VolumeEncryption) Problem() []string {
 	if v != VolumeClear {
 		return nil
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // VolumeOf reports whether the disk that holds dir is encrypted, according to the device mapper.
-func VolumeOf(dir string) AtRest {
+func VolumeOf(dir string) VolumeEncryption {
 	var st unix.Stat_t
 	if err := unix.Stat(dir, &st); err != nil {
 		return VolumeUnknown
@@ -28,7 +28,7 @@ func VolumeOf(dir string) AtRest {
 }
 
 // deviceVolume checks a block device and its underlying devices, because LUKS may be below LVM or RAID.
-func deviceVolume(sys string, depth int) AtRest {
+func deviceVolume(sys string, depth int) VolumeEncryption {
 	if _, err := os.Stat(sys); err != nil || depth > 8 {
 		return VolumeUnknown
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // TestVolumeChecksAllUnderlyingDevices uses a fake /sys with LUKS, LVM on LUKS, and RAID.
-func TestVolumeIsToldByAllDisksBelow(t *testing.T) {
+func TestVolumeChecksAllUnderlyingDevices(t *testing.T) {
 	sys := t.TempDir()
 	device := func(name, uuid string, below ...string) {
 		t.Helper()
@@ -36,7 +36,7 @@ func TestVolumeIsToldByAllDisksBelow(t *testing.T) {
 	device("lvm", "LVM-00", "luks")
 	device("plain", "LVM-01", "sda")
 	device("raid", "", "luks", "sdb")
-	for name, want := range map[string]AtRest{"sda": VolumeClear, "luks": VolumeEncrypted, "lvm": VolumeEncrypted, "plain": VolumeClear, "raid": VolumeClear, "none": VolumeUnknown} {
+	for name, want := range map[string]VolumeEncryption{"sda": VolumeClear, "luks": VolumeEncrypted, "lvm": VolumeEncrypted, "plain": VolumeClear, "raid": VolumeClear, "none": VolumeUnknown} {
 		if got := deviceVolume(filepath.Join(sys, name), 0); got != want {
 			t.Errorf("%s: %s, want %s", name, got, want)
 		}

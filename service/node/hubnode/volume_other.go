@@ -3,4 +3,4 @@
 package hubnode
 
 // VolumeOf returns VolumeUnknown on this operating system.
-func VolumeOf(string) AtRest { return VolumeUnknown }
+func VolumeOf(string) VolumeEncryption { return VolumeUnknown }

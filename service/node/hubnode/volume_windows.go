@@ -10,7 +10,7 @@ import (
 
 // VolumeOf reports whether BitLocker protects the drive that holds dir. It avoids manage-bde,
 // which has localized output and requires an administrator.
-func VolumeOf(dir string) AtRest {
+func VolumeOf(dir string) VolumeEncryption {
 	whole, err := filepath.Abs(dir)
 	drive := filepath.VolumeName(whole)
 	if err != nil || len(drive) != 2 || drive[1] != ':' {

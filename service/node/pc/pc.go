@@ -22,17 +22,17 @@ import (
 // PC describes the computer that a station runs on: its hardware, its recorded history and the
 // runtime settings that suit it.
 type PC struct {
-	dir     string // holds the history and disk tests, on the station's disk
-	Facts   machine.Facts
-	Profile machine.Profile
-	Watch   *machine.Watch
-	log     cliout.Logger
-	SmartAt string // the file in which a privileged job stores SMART data
-	seen    bool   // RecordStart was called
+	dir       string // holds the history and disk tests, on the station's disk
+	Facts     machine.Facts
+	Profile   machine.Profile
+	Watch     *machine.Watch
+	log       cliout.Logger
+	SmartPath string // the file in which a privileged job stores SMART data
+	started   bool   // RecordStart was called
 
-	mu    sync.Mutex
-	Asked time.Time     // time of the last SMART query
-	Told  machine.Smart // its result
+	mu        sync.Mutex
+	SmartTime time.Time     // time of the last SMART query
+	Smart     machine.Smart // its result
 }
 
 // Open reads the machine's history from dir. It also evaluates a disk test that was ended by a
@@ -45,7 +45,7 @@ func Open(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &PC{dir: dir, Facts: facts, Profile: facts.Profile(), Watch: w, log: log, SmartAt: machine.SmartPath}
+	p := &PC{dir: dir, Facts: facts, Profile: facts.Profile(), Watch: w, log: log, SmartPath: machine.SmartPath}
 	if aside != nil {
 		log.Warn("starting a new machine history", "cause", aside)
 	}
@@ -54,15 +54,15 @@ func Open(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
 	case err != nil:
 		log.Warn("cannot evaluate an interrupted disk test", "error", err)
 	case found:
-		p.Note(machine.Tested{Result: r})
+		p.Observe(machine.Tested{Result: r})
 	}
 	return p, nil
 }
 
 // Observe adds an observation to the history. It only logs a write error, because the journal
 // reports a failing disk too.
-func (p *PC) Note(o machine.Observation) {
-	if err := p.Watch.See(o); err != nil {
+func (p *PC) Observe(o machine.Observation) {
+	if err := p.Watch.Observe(o); err != nil {
 		p.log.Warn("cannot save the machine's history", "error", err)
 	}
 }
@@ -70,26 +70,26 @@ func (p *PC) Note(o machine.Observation) {
 // Moved reports whether the station last ran on another machine, as after cloning the disk or
 // moving it to another PC.
 func (p *PC) Moved() bool {
-	return machine.Compare(p.Watch.History().Print, machine.PrintOf(p.Facts)) == machine.Different
+	return machine.Compare(p.Watch.History().Print, machine.FingerprintOf(p.Facts)) == machine.Different
 }
 
 // RecordStart records the start of the process, once. floor is a time that is known to have passed.
-func (p *PC) Started(floor time.Time) {
-	if p.seen {
+func (p *PC) RecordStart(floor time.Time) {
+	if p.started {
 		return
 	}
-	p.seen = true
-	p.Note(machine.Started{Boot: p.Facts.Boot, Clock: time.Now(), Floor: floor, NoRTC: p.Facts.Clock.Missing, Print: machine.PrintOf(p.Facts)})
+	p.started = true
+	p.Observe(machine.Started{Boot: p.Facts.Boot, Clock: time.Now(), Floor: floor, NoRTC: p.Facts.Clock.Missing, Print: machine.FingerprintOf(p.Facts)})
 }
 
 // Measure records the daily measurements: disk health, fsync latency, temperature and free space.
 func (p *PC) Measure(ctx context.Context, free, reserve uint64) {
-	f := machine.Look(ctx, p.dir)
+	f := machine.Inspect(ctx, p.dir)
 	m := machine.Measured{At: time.Now(), Flush: f.Flush.Median, Free: free, Reserve: reserve, Heat: f.Heat}
-	if s := p.smart(ctx); s.Verdict != machine.Untold {
+	if s := p.smart(ctx); s.Verdict != machine.HealthUnknown {
 		m.Smart = &s
 	}
-	p.Note(m)
+	p.Observe(m)
 }
 
 // smartAge is how long SMART data are cached. A sleeping disk can take half a minute to wake up.
@@ -100,18 +100,18 @@ const smartAge = 6 * time.Hour
 func (p *PC) smart(ctx context.Context) machine.Smart {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.Asked.IsZero() || time.Since(p.Asked) > smartAge {
-		p.Told, p.Asked = p.askSmart(ctx), time.Now()
+	if p.SmartTime.IsZero() || time.Since(p.SmartTime) > smartAge {
+		p.Smart, p.SmartTime = p.querySmart(ctx), time.Now()
 	}
-	return p.Told
+	return p.Smart
 }
 
-func (p *PC) askSmart(ctx context.Context) machine.Smart {
-	left, _ := machine.LoadSmart(vfs.OS, p.SmartAt) // a damaged file counts as missing
-	if left.Verdict != machine.Untold {
+func (p *PC) querySmart(ctx context.Context) machine.Smart {
+	left, _ := machine.LoadSmart(vfs.OS, p.SmartPath) // a damaged file counts as missing
+	if left.Verdict != machine.HealthUnknown {
 		return left
 	}
-	return machine.Truer(machine.AskSmart(ctx, p.Facts.Disk.Device), left)
+	return machine.BetterSmart(machine.QuerySmart(ctx, p.Facts.Disk.Device), left)
 }
 
 // Sections returns the machine's health sheet for display on a page.
@@ -120,15 +120,15 @@ func (p *PC) Sections(ctx context.Context) []localui.Section {
 	sheet := machine.NewSheet(p.Facts, p.Profile, h.Tested, p.smart(ctx), p.Watch.Warnings())
 	var out []localui.Section
 	for _, s := range sheet.Sections {
-		sec := localui.Section{Title: said(s.Key, nil)}
+		sec := localui.Section{Title: localized(s.Key, nil)}
 		for _, r := range s.Rows {
 			row := localui.Row{State: stateOf(r.Level)}
 			if r.Key != "" {
-				row.Label = said(r.Key, r.Values)
+				row.Label = localized(r.Key, r.Values)
 			}
 			row.Value = i18n.Text{Vi: r.Value, En: r.Value}
 			if r.Text != "" {
-				row.Value = said(r.Text, r.Values)
+				row.Value = localized(r.Text, r.Values)
 			}
 			sec.Rows = append(sec.Rows, row)
 		}
@@ -137,8 +137,8 @@ func (p *PC) Sections(ctx context.Context) []localui.Section {
 	return out
 }
 
-func said(key string, values map[string]string) i18n.Text {
-	return i18n.Text{Vi: machine.Say("vi", key, values), En: machine.Say("en", key, values)}
+func localized(key string, values map[string]string) i18n.Text {
+	return i18n.Text{Vi: machine.Localize("vi", key, values), En: machine.Localize("en", key, values)}
 }
 
 func stateOf(l machine.Level) string {
@@ -155,7 +155,7 @@ func stateOf(l machine.Level) string {
 func (p *PC) Warnings() []adminpages.Warning {
 	var out []adminpages.Warning
 	for _, w := range p.Watch.Warnings() {
-		out = append(out, adminpages.Warning{Text: said(w.Key, w.Values), Bad: w.Level == machine.Alarm})
+		out = append(out, adminpages.Warning{Text: localized(w.Key, w.Values), Bad: w.Level == machine.Alarm})
 	}
 	return out
 }
@@ -163,18 +163,18 @@ func (p *PC) Warnings() []adminpages.Warning {
 // DiskTest measures the disk's speed, tests whether synced writes are durable, and records the result.
 func (p *PC) DiskTest(ctx context.Context, say localui.Progress) error {
 	r, err := machine.DiskTest(ctx, p.dir, machine.TestOptions{Facts: p.Facts, Progress: func(t machine.TestProgress) {
-		say(said("test."+t.Stage, nil), t.Done, t.Total)
+		say(localized("test."+t.Stage, nil), t.Done, t.Total)
 	}})
 	if err != nil {
 		return err
 	}
-	p.Note(machine.Tested{Result: r})
+	p.Observe(machine.Tested{Result: r})
 	return nil
 }
 
 // TuneRuntime configures the Go runtime for this machine. GOMEMLIMIT, GOGC and GOMAXPROCS take
 // precedence if they are set.
-func (p *PC) BeFit() {
+func (p *PC) TuneRuntime() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(p.Profile.GCPercent)
 	}

@@ -24,7 +24,7 @@ import (
 // Before it writes anything, it describes the action and asks the user to type a confirmation
 // word.
 type Menu struct {
-	*Call
+	*Command
 	In      *bufio.Reader
 	Out     io.Writer
 	logName string // one log file for the whole dialog
@@ -32,8 +32,8 @@ type Menu struct {
 
 // ErrBack returns to the main menu. errEndOfInput ends the dialog.
 var (
-	ErrBack = errors.New("back")
-	errOver = errors.New("the input has ended")
+	ErrBack       = errors.New("back")
+	errEndOfInput = errors.New("the input has ended")
 )
 
 func (m *Menu) text(t i18n.Text) string { return t.In(m.Lang) }
@@ -53,7 +53,7 @@ func (m *Menu) ask(t i18n.Text, args ...any) (string, error) {
 	fmt.Fprint(m.Out, m.textf(t, args...))
 	line, err := m.In.ReadString('\n')
 	if err != nil && line == "" {
-		return "", errOver
+		return "", errEndOfInput
 	}
 	return strings.TrimSpace(line), nil
 }
@@ -93,7 +93,7 @@ func (m *Menu) confirm(word string) error {
 func (m *Menu) run(ctx context.Context) error {
 	defer unmountRescued()
 	m.Log.Show = func(t i18n.Text) { fmt.Fprintln(m.Out, "  "+m.text(t)) }
-	acts := []func(context.Context) error{m.checkAll, m.mend, m.moving, m.restoring}
+	acts := []func(context.Context) error{m.checkAll, m.repair, m.moveStation, m.restoreStation}
 	for ctx.Err() == nil {
 		fmt.Fprintf(m.Out, "\n%s\n\n%s\n\n", m.text(rtTitle), m.text(rtMain))
 		n, err := m.number(len(acts))
@@ -118,12 +118,12 @@ func (m *Menu) act(ctx context.Context, fn func(context.Context) error) error {
 	before := len(m.Log.Text())
 	err := fn(ctx)
 	switch {
-	case errors.Is(err, errOver):
+	case errors.Is(err, errEndOfInput):
 		return err
 	case errors.Is(err, ErrBack):
 		return nil
 	case err != nil:
-		err = restoresource.ExplainMending(err)
+		err = restoresource.ExplainRepair(err)
 		text, advice := hint.Split(err)
 		m.say(rtFailed, text)
 		if advice != "" {
@@ -168,13 +168,13 @@ func (m *Menu) saveLog(ctx context.Context) {
 }
 
 // found searches for stations and backups of the kind what, or of any kind if what is "".
-func (m *Menu) found(ctx context.Context, what rescue.What, none i18n.Text) ([]rescue.Found, error) {
+func (m *Menu) found(ctx context.Context, what rescue.Kind, none i18n.Text) ([]rescue.Found, error) {
 	m.say(rtLooking)
 	list, err := m.search(ctx)
 	if err != nil {
 		return nil, err
 	}
-	list = slices.DeleteFunc(list, func(f rescue.Found) bool { return what != "" && f.What != what })
+	list = slices.DeleteFunc(list, func(f rescue.Found) bool { return what != "" && f.Kind != what })
 	if len(list) == 0 {
 		m.say(none)
 		return nil, ErrBack
@@ -189,12 +189,12 @@ func (m *Menu) Describe(f rescue.Found) string {
 	if f.Changed.IsZero() {
 		when = m.text(rtNever)
 	}
-	if f.What == rescue.Backup {
+	if f.Kind == rescue.Backup {
 		s = m.textf(rtBackup, g.Origin.Station, g.Unit, when, f.Backup.Manifest.Seq, f.Path)
 	} else {
 		s = m.textf(rtStation, g.Origin.Station, g.Unit, when, f.Path)
 	}
-	if f.Unread() != nil {
+	if f.Unreadable() != nil {
 		s += " " + m.textf(rtNewerOne, cliout.Version)
 	} else if f.Newer() != nil {
 		s += " " + m.text(rtNewer)
@@ -225,7 +225,7 @@ func (m *Menu) askKeys(f rescue.Found) (store.Keys, error) {
 	if f.KeyFile != "" {
 		return store.ReadKeys(vfs.OS, f.KeyFile)
 	}
-	if f.Sealed == "" {
+	if f.EncryptedKeys == "" {
 		m.say(rtNoKeys)
 		return store.Keys{}, ErrBack
 	}
@@ -253,7 +253,7 @@ func (m *Menu) checkAll(ctx context.Context) error {
 	}
 	seen := map[string]bool{}
 	for _, f := range list {
-		if f.What == rescue.Backup && seen[f.Path] {
+		if f.Kind == rescue.Backup && seen[f.Path] {
 			continue // check only the newest backup in each folder
 		}
 		seen[f.Path] = true

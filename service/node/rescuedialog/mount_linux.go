@@ -12,7 +12,7 @@ import (
 )
 
 // rescueMountDir is the directory in which disks are mounted read-only for searching.
-const mountedForRescue = "/run/tramxa/rescue"
+const rescueMountDir = "/run/tramxa/rescue"
 
 // mountForRescue mounts every unmounted partition read-only, if running as root. It lets the
 // kernel replay the file system's journal, because the newest records may otherwise be missing.
@@ -30,7 +30,7 @@ func mountForRescue(ctx context.Context) {
 			if len(p.Mounts) > 0 || d.Boot {
 				continue
 			}
-			dir := filepath.Join(mountedForRescue, filepath.Base(p.Device))
+			dir := filepath.Join(rescueMountDir, filepath.Base(p.Device))
 			if os.MkdirAll(dir, 0o700) != nil || !mountReadOnly(p.Device, dir, p.FS) {
 				_ = os.Remove(dir) // empty
 			}
@@ -65,12 +65,12 @@ func mountReadOnly(dev, dir, kind string) bool {
 
 // unmountRescued unmounts the partitions that mountForRescue mounted.
 func unmountRescued() {
-	entries, err := os.ReadDir(mountedForRescue)
+	entries, err := os.ReadDir(rescueMountDir)
 	if err != nil {
 		return
 	}
 	for _, e := range entries {
-		dir := filepath.Join(mountedForRescue, e.Name())
+		dir := filepath.Join(rescueMountDir, e.Name())
 		if unix.Unmount(dir, unix.MNT_DETACH) == nil {
 			_ = os.Remove(dir)
 		}
@@ -88,7 +88,7 @@ func switchOff(ctx context.Context, how string) error { return RestartMachine(ct
 
 // chownLike recursively gives the named files to the owner of folder, so that the service can
 // read files that root created.
-func ownLike(folder string, names ...string) error {
+func chownLike(folder string, names ...string) error {
 	var st unix.Stat_t
 	if os.Geteuid() != 0 || unix.Stat(folder, &st) != nil {
 		return nil

@@ -18,7 +18,7 @@ import (
 
 // TestRescueMountIsReadOnly mounts a real ext4 file system, finds the station on it, and checks
 // that writes fail.
-func TestARescuedDiskIsMountedReadOnly(t *testing.T) {
+func TestRescueMountIsReadOnly(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("skipped: only root mounts")
 	}
@@ -48,7 +48,7 @@ func TestARescuedDiskIsMountedReadOnly(t *testing.T) {
 	if err != nil || len(list) != 1 || list[0].KeyFile == "" || list[0].Genesis.Origin.Station != 7 {
 		t.Fatalf("%+v, %v", list, err)
 	}
-	if c := rescue.Check(t.Context(), list[0], rescue.CheckOptions{}); !c.Whole {
+	if c := rescue.Check(t.Context(), list[0], rescue.CheckOptions{}); !c.Intact {
 		t.Errorf("%+v", c)
 	}
 	if err := os.WriteFile(filepath.Join(at, "x"), nil, 0o600); !errors.Is(err, unix.EROFS) {

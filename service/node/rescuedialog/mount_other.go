@@ -5,7 +5,7 @@ package rescuedialog
 import "context"
 
 // rescueMountDir is unused here, where the system mounts every drive.
-const mountedForRescue = ""
+const rescueMountDir = ""
 
 func mountForRescue(context.Context) {}
 
@@ -15,4 +15,4 @@ func rescueMode() bool { return false }
 
 func switchOff(context.Context, string) error { return nil }
 
-func ownLike(string, ...string) error { return nil }
+func chownLike(string, ...string) error { return nil }

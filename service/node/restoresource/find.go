@@ -28,8 +28,8 @@ func Find(from string, number int) (rescue.Found, error) {
 	if err != nil {
 		return rescue.Found{}, err
 	}
-	list, err := backups.Look(nil, from)
-	if serr := oneStation(from); serr != nil {
+	list, err := backups.Find(nil, from)
+	if serr := checkSingleStation(from); serr != nil {
 		return rescue.Found{}, serr
 	}
 	newer := errors.Is(err, journal.ErrNewer)
@@ -41,11 +41,11 @@ func Find(from string, number int) (rescue.Found, error) {
 		return rescue.Found{}, ExplainNewer(err)
 	case len(list) == 0: // the error says what is missing
 		c, err := backups.OpenFolder(nil, from)
-		return rescue.Found{What: rescue.Backup, Path: from, Backup: c}, ExplainNewer(err)
+		return rescue.Found{Kind: rescue.Backup, Path: from, Backup: c}, ExplainNewer(err)
 	}
 	for _, c := range slices.Backward(list) { // the newest is last
 		if number == 0 || c.Number == number {
-			return rescue.FoundCopy(c), nil
+			return rescue.FromBackup(c), nil
 		}
 	}
 	if err != nil {
@@ -56,7 +56,7 @@ func Find(from string, number int) (rescue.Found, error) {
 
 // checkSingleStation returns an error if a folder holds backups of more than one station,
 // including backups that only a newer version can read.
-func oneStation(place string) error {
+func checkSingleStation(place string) error {
 	entries, err := os.ReadDir(place)
 	if err != nil {
 		return nil // the caller reports this error
@@ -66,7 +66,7 @@ func oneStation(place string) error {
 		if !strings.HasPrefix(e.Name(), "station-") {
 			continue
 		}
-		if list, _, err := backups.Copies(nil, filepath.Join(place, e.Name())); len(list) > 0 || errors.Is(err, journal.ErrNewer) {
+		if list, _, err := backups.List(nil, filepath.Join(place, e.Name())); len(list) > 0 || errors.Is(err, journal.ErrNewer) {
 			folders = append(folders, e.Name())
 		}
 	}
@@ -77,7 +77,7 @@ func oneStation(place string) error {
 }
 
 // KeySource specifies where the keys of a backup come from.
-type KeysWanted struct {
+type KeySource struct {
 	File string
 	Code bool   // read the recovery code from In
 	Dir  string // a local station whose key file is the default; may be ""
@@ -86,7 +86,7 @@ type KeysWanted struct {
 
 // Open returns the keys for f: from the recovery code, from File, or from the key file of the
 // station in Dir.
-func (k KeysWanted) Open(f rescue.Found) (store.Keys, error) {
+func (k KeySource) Open(f rescue.Found) (store.Keys, error) {
 	switch {
 	case k.Code:
 		s := bufio.NewScanner(io.LimitReader(k.In, 4<<10))
@@ -95,7 +95,7 @@ func (k KeysWanted) Open(f rescue.Found) (store.Keys, error) {
 		}
 		return OpenWithCode(f, s.Text())
 	case k.File == "":
-		c, err := config.StationPart(k.Dir)
+		c, err := config.ReadStation(k.Dir)
 		if err != nil {
 			return store.Keys{}, hint.Wrap(err, "give --key FILE, or --code and the code from the recovery sheet")
 		}
@@ -111,13 +111,13 @@ func OpenWithCode(f rescue.Found, typed string) (store.Keys, error) {
 		return store.Keys{}, err
 	}
 	var b []byte
-	if f.Sealed != "" {
-		b, err = vfs.ReadFile(vfs.OS, f.Sealed, backups.SealedSize)
+	if f.EncryptedKeys != "" {
+		b, err = vfs.ReadFile(vfs.OS, f.EncryptedKeys, backups.KeysFileSize)
 	} else if b, err = nil, os.ErrNotExist; f.Backup.Folder != "" {
-		b, err = f.Backup.Sealed()
+		b, err = f.Backup.EncryptedKeys()
 	}
 	if err != nil {
-		return store.Keys{}, hint.Wrap(fmt.Errorf("read the encrypted keys: %w", err), "without "+backups.SealedName+" the code cannot be used; give the key file")
+		return store.Keys{}, hint.Wrap(fmt.Errorf("read the encrypted keys: %w", err), "without "+backups.KeysFileName+" the code cannot be used; give the key file")
 	}
 	keys, err := backups.OpenKeys(b, code)
 	if err != nil {

@@ -26,7 +26,7 @@ import (
 func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Logger) (store.Source, error) {
 	pin, err := identity.ParsePin(c.HubPin)
 	if err != nil {
-		return nil, hint.Wrap(fmt.Errorf("hub_pin in %s: %w", config.Name, err), "'tramxa hub init' prints it")
+		return nil, hint.Wrap(fmt.Errorf("hub_pin in %s: %w", config.FileName, err), "'tramxa hub init' prints it")
 	}
 	now := clock.New(clock.Options{})
 	tls, err := identity.ClientTLS(identity.ClientOptions{Station: keys.Station, Key: keys.Signer, Pin: pin, Metered: c.Metered,
@@ -45,7 +45,7 @@ func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Log
 }
 
 // ExplainRepair adds a hint to errors from a repair or a fetch from the hub.
-func ExplainMending(err error) error {
+func ExplainRepair(err error) error {
 	switch {
 	case errors.Is(err, spoke.ErrFenced):
 		return hint.Wrap(err, "if the other copy is off for good, 'tramxa hub stations replace STATION EPOCH' at the province lets this one take its place; then run it again")
@@ -58,13 +58,13 @@ func ExplainMending(err error) error {
 }
 
 // LazyBackup is a store.Source that opens its backup only when records are requested.
-type LateSource struct {
+type LazyBackup struct {
 	F    rescue.Found
 	Keys store.Keys
 }
 
 // Records implements store.Source.
-func (l LateSource) Records(ctx context.Context, s journal.Stretch, fn func(journal.Record) error) error {
+func (l LazyBackup) Records(ctx context.Context, s journal.Range, fn func(journal.Record) error) error {
 	src, dir := l.F.Backup.FS()
 	b, err := store.OpenBackupWith(src, dir, l.Keys)
 	if err != nil {

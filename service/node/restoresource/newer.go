@@ -22,11 +22,11 @@ func ExplainNewer(err error) error {
 }
 
 // ExplainNewerBackup is like ExplainNewer, but the hint names the version that wrote the backup c.
-func ExplainCopy(err error, c backups.Copy) error {
+func ExplainNewerBackup(err error, c backups.Backup) error {
 	if !errors.Is(err, journal.ErrNewer) {
 		return err
 	}
-	maker := makerOf(c)
+	maker := writerVersion(c)
 	if maker == "" {
 		return ExplainNewer(err)
 	}
@@ -35,11 +35,11 @@ func ExplainCopy(err error, c backups.Copy) error {
 }
 
 // LocalizeNewerBackup is like ExplainNewerBackup but returns an *i18n.Error for the setup pages.
-func RefuseCopy(err error, c backups.Copy) error {
+func LocalizeNewerBackup(err error, c backups.Backup) error {
 	if !errors.Is(err, journal.ErrNewer) {
 		return err
 	}
-	maker := makerOf(c)
+	maker := writerVersion(c)
 	if maker == "" {
 		maker = "?"
 	}
@@ -49,7 +49,7 @@ func RefuseCopy(err error, c backups.Copy) error {
 }
 
 // writerVersion returns the version that wrote a backup, or "" if it is unknown.
-func makerOf(c backups.Copy) string {
+func writerVersion(c backups.Backup) string {
 	if c.Folder == "" {
 		return ""
 	}

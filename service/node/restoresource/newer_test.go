@@ -16,8 +16,8 @@ import (
 
 // TestOlderBackupMustBeRequested checks that Find does not pick an older backup by default when
 // a newer version wrote the latest.
-func TestOlderCopyBesideANewerOneIsNamed(t *testing.T) {
-	stick := filepath.Join(t.TempDir(), backups.StickFolder)
+func TestOlderBackupMustBeRequested(t *testing.T) {
+	stick := filepath.Join(t.TempDir(), backups.USBFolder)
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -27,7 +27,7 @@ func TestOlderCopyBesideANewerOneIsNamed(t *testing.T) {
 	check(os.CopyFS(stick, os.DirFS(testfiles.Path(t, "appliance/recovery/backups/testdata/place1"))))
 	f, err := Find(stick, 0)
 	check(err)
-	b, err := store.Seal(map[string]any{"version": 2, "number": 2})
+	b, err := store.EncodeJSON(map[string]any{"version": 2, "number": 2})
 	check(err)
 	check(os.WriteFile(filepath.Join(f.Path, "copies", "000002.json"), b, 0o600))
 	if _, err := Find(stick, 0); !errors.Is(err, journal.ErrNewer) || !strings.Contains(hint.From(err), "--copy 1 takes the newest that this one reads, up to record 13") {

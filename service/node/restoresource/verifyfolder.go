@@ -10,21 +10,21 @@ import (
 // A backup is verified by restoring it, unencrypted, into a temporary folder. A killed process
 // leaves its folder behind, so the next verification removes it.
 const (
-	verifyPrefix = "tramxa-verify-"
-	verifyYoung  = 10 * time.Minute // a running verification touches its folder this often
-	verifyOld    = time.Hour        // a folder untouched for this long is abandoned
+	verifyPrefix        = "tramxa-verify-"
+	verifyTouchInterval = 10 * time.Minute // a running verification touches its folder this often
+	verifyMaxAge        = time.Hour        // a folder untouched for this long is abandoned
 )
 
 // NewVerifyDir creates a folder in temp for verifying a backup, after removing the current
 // user's abandoned ones. Calling done removes the folder.
-func VerifyFolder(temp string, now time.Time) (work string, done func(), err error) {
+func NewVerifyDir(temp string, now time.Time) (work string, done func(), err error) {
 	sweepVerify(temp, now)
 	if work, err = os.MkdirTemp(temp, verifyPrefix); err != nil {
 		return "", nil, err
 	}
 	over := make(chan struct{})
 	go func() {
-		tick := time.NewTicker(verifyYoung)
+		tick := time.NewTicker(verifyTouchInterval)
 		defer tick.Stop()
 		for {
 			select {
@@ -51,7 +51,7 @@ func sweepVerify(temp string, now time.Time) {
 		if err != nil || !strings.HasPrefix(e.Name(), verifyPrefix) || !info.IsDir() || !isMine(info) {
 			continue
 		}
-		if now.Sub(info.ModTime()) > verifyOld {
+		if now.Sub(info.ModTime()) > verifyMaxAge {
 			_ = os.RemoveAll(filepath.Join(temp, e.Name())) // on failure, the next sweep retries
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 // TestStaleVerifyDirsAreRemoved checks that abandoned folders are removed after an hour, and
 // that newer folders, other names and files stay.
-func TestKilledProofsAreSwept(t *testing.T) {
+func TestStaleVerifyDirsAreRemoved(t *testing.T) {
 	temp, now := t.TempDir(), time.Now()
 	leave := func(name string, age time.Duration) string {
 		t.Helper()
@@ -23,7 +23,7 @@ func TestKilledProofsAreSwept(t *testing.T) {
 		return dir
 	}
 	old, young, other := leave("tramxa-verify-1", 2*time.Hour), leave("tramxa-verify-2", 50*time.Minute), leave("tramxa-3", 2*time.Hour)
-	work, done, err := VerifyFolder(temp, now)
+	work, done, err := NewVerifyDir(temp, now)
 	if err != nil {
 		t.Fatal(err)
 	}

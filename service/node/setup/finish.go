@@ -26,34 +26,34 @@ import (
 // Finish creates the station and the account of its head. After an interruption it resumes when
 // called again. If the configuration was already written, CompleteInterrupted finishes at the
 // next start, and the head sets a password on the first page.
-func (f *Founding) Finish(ctx context.Context, a setuppages.Answers) error {
+func (f *Wizard) Finish(ctx context.Context, a setuppages.Answers) error {
 	s, err := f.Secret()
 	if err != nil {
 		return err
 	}
-	if err := f.stillInvited(ctx, a); err != nil {
+	if err := f.checkInvitation(ctx, a); err != nil {
 		return err
 	}
-	if err := f.MakeStation(a, s); err != nil {
+	if err := f.CreateStation(a, s); err != nil {
 		return err
 	}
-	if err := sealKeys(f.Running, s); err != nil {
+	if err := sealKeys(f.Process, s); err != nil {
 		return err
 	}
-	if err := f.makeHead(ctx, a); err != nil {
+	if err := f.createHead(ctx, a); err != nil {
 		return err
 	}
 	f.redeem(ctx)
-	return forgetFounding(f.Running)
+	return removeSetupFiles(f.Process)
 }
 
 // removeSetupFiles removes the setup's temporary files. The secret goes last, because
 // CompleteInterrupted retries while it exists.
-func forgetFounding(r *station.Running) error {
-	return errors.Join(removeIfThere(r.Base.Setup()), removeIfThere(TakenKey(r)), removeIfThere(secretFile(r)))
+func removeSetupFiles(r *station.Process) error {
+	return errors.Join(removeIfExists(r.Base.Setup()), removeIfExists(ImportedKeyFile(r)), removeIfExists(secretFile(r)))
 }
 
-func removeIfThere(name string) error {
+func removeIfExists(name string) error {
 	if err := os.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -61,20 +61,22 @@ func removeIfThere(name string) error {
 }
 
 // secretFile returns the path of the setup's Secret.
-func secretFile(r *station.Running) string { return filepath.Join(filepath.Dir(r.Key), FoundingSecret) }
+func secretFile(r *station.Process) string { return filepath.Join(filepath.Dir(r.Key), SecretFileName) }
 
 // ImportedKeyFile returns the path at which an imported key file is stored for a restore. A new
 // station generates its own keys.
-func TakenKey(r *station.Running) string { return filepath.Join(filepath.Dir(r.Key), "taken.key") }
+func ImportedKeyFile(r *station.Process) string {
+	return filepath.Join(filepath.Dir(r.Key), "taken.key")
+}
 
 // CompleteInterrupted completes a setup that was interrupted after the station's configuration
 // was written. Otherwise the printed recovery sheet would not work, and the secret from which
 // the keys derive would stay on disk.
-func SettleFounding(r *station.Running) error {
+func CompleteInterrupted(r *station.Process) error {
 	if r.Base == "" {
 		return nil
 	}
-	s, err := readFounding(secretFile(r))
+	s, err := readSecret(secretFile(r))
 	if err != nil {
 		return err
 	}
@@ -83,24 +85,24 @@ func SettleFounding(r *station.Running) error {
 		if err != nil {
 			return err
 		}
-		if madeFrom(keys, *s) { // otherwise a backup was restored, which has its own sheet
+		if derivedFrom(keys, *s) { // otherwise a backup was restored, which has its own sheet
 			if err := sealKeys(r, *s); err != nil {
 				return err
 			}
 		}
 	}
-	return forgetFounding(r)
+	return removeSetupFiles(r)
 }
 
 // derivedFrom reports whether keys were derived from the secret.
-func madeFrom(keys store.Keys, s Secret) bool {
+func derivedFrom(keys store.Keys, s Secret) bool {
 	k, err := store.NewKeys(keys.Station, keys.Epoch, s.Source())
 	return err == nil && k.Signer.Equal(keys.Signer)
 }
 
 // CreateStation creates the station's directory and keys, unless an interrupted attempt already did.
-func (f *Founding) MakeStation(a setuppages.Answers, s Secret) error {
-	if _, err := os.Stat(filepath.Join(f.Dir, config.Name)); err == nil {
+func (f *Wizard) CreateStation(a setuppages.Answers, s Secret) error {
+	if _, err := os.Stat(filepath.Join(f.Dir, config.FileName)); err == nil {
 		return nil // created before an interruption
 	}
 	mint := a.Mint
@@ -108,7 +110,7 @@ func (f *Founding) MakeStation(a setuppages.Answers, s Secret) error {
 		mint = a.Station
 	}
 	o := store.InitOptions{Dir: f.Dir, KeyFile: f.Key, Station: journal.Station(a.Station), Mint: mint, Unit: a.Unit, Now: a.Clock.Confirmed, Rand: s.Source()}
-	if err := f.dropHalf(o, s); err != nil {
+	if err := f.removePartial(o, s); err != nil {
 		return err
 	}
 	_, err := appliance.Init(o)
@@ -124,17 +126,17 @@ func (f *Founding) MakeStation(a setuppages.Answers, s Secret) error {
 		return err
 	}
 	if g.Origin.Station != o.Station || g.Unit != o.Unit {
-		return occupied(g)
+		return occupiedError(g)
 	}
 	c := config.Station{Key: f.Key, Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp, Name: a.Place, Hub: a.Hub, HubPin: a.HubPin, Metered: a.Metered}
-	_, err = config.Furnish(f.Dir, c, g, keys)
+	_, err = config.WriteStationFiles(f.Dir, c, g, keys)
 	return err
 }
 
 // removePartial removes the keys and journal of an interrupted Finish if the answers have
 // changed since. It removes only keys derived from this setup's secret. Their journal has no
 // entries, because a station is never opened without a configuration.
-func (f *Founding) dropHalf(o store.InitOptions, s Secret) error {
+func (f *Wizard) removePartial(o store.InitOptions, s Secret) error {
 	keys, err := store.ReadKeys(vfs.OS, f.Key)
 	if errors.Is(err, store.ErrNoKeys) {
 		return nil
@@ -146,20 +148,20 @@ func (f *Founding) dropHalf(o store.InitOptions, s Secret) error {
 	if keys.Station == o.Station && err == nil && g.Origin.Mint == o.Mint && g.Unit == o.Unit {
 		return nil
 	}
-	if !madeFrom(keys, s) {
+	if !derivedFrom(keys, s) {
 		if err == nil || keys.Station != o.Station {
-			return occupied(journal.Genesis{Origin: journal.Origin{Station: keys.Station}, Unit: g.Unit})
+			return occupiedError(journal.Genesis{Origin: journal.Origin{Station: keys.Station}, Unit: g.Unit})
 		}
 		return nil
 	}
 	if err := os.RemoveAll(filepath.Join(f.Dir, "journal")); err != nil {
 		return err
 	}
-	return removeIfThere(f.Key)
+	return removeIfExists(f.Key)
 }
 
 // occupiedError returns the error for an existing register or key, which setup must not touch.
-func occupied(g journal.Genesis) error {
+func occupiedError(g journal.Genesis) error {
 	unit := g.Unit
 	if unit == "" {
 		unit = "?"
@@ -170,7 +172,7 @@ func occupied(g journal.Genesis) error {
 }
 
 // sealKeys writes the station's keys, encrypted with the recovery code.
-func sealKeys(r *station.Running, s Secret) error {
+func sealKeys(r *station.Process, s Secret) error {
 	code, err := backups.ParseRecoveryCode(s.Code)
 	if err != nil {
 		return err
@@ -183,11 +185,11 @@ func sealKeys(r *station.Running, s Secret) error {
 	if err != nil {
 		return err
 	}
-	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(r.Dir, backups.SealedName), b, 0o600)
+	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(r.Dir, backups.KeysFileName), b, 0o600)
 }
 
 // createHead records the head of the station as user 1 and sets the password.
-func (f *Founding) makeHead(ctx context.Context, a setuppages.Answers) error {
+func (f *Wizard) createHead(ctx context.Context, a setuppages.Answers) error {
 	n, err := station.Open(ctx, f.Dir, f.Log, f.Tune)
 	if err != nil {
 		return err
@@ -199,7 +201,7 @@ func (f *Founding) makeHead(ctx context.Context, a setuppages.Answers) error {
 		return err
 	case written == "":
 		e := population.Tidy(population.UserCreated{Number: 1, Login: a.HeadLogin, Name: a.HeadName, Role: population.RoleHead})
-		if err := n.Invent(ctx, e); err != nil {
+		if err := n.RecordConfirmed(ctx, e); err != nil {
 			return err
 		}
 	case written != a.HeadLogin: // from an interrupted Finish
@@ -207,7 +209,7 @@ func (f *Founding) makeHead(ctx context.Context, a setuppages.Answers) error {
 			fmt.Sprintf("Trưởng trạm đã được ghi vào sổ với tên đăng nhập “%s”. Quay lại và dùng tên đó.", written),
 			fmt.Sprintf("The head is in the book already with the login “%s”. Go back and use that one.", written))
 	}
-	if err := n.Auth.Add(ctx, 1, a.HeadLogin, a.HeadPassword); err != nil && !errors.Is(err, auth.ErrTaken) {
+	if err := n.Auth.Add(ctx, 1, a.HeadLogin, a.HeadPassword); err != nil && !errors.Is(err, auth.ErrLoginExists) {
 		return err
 	}
 	return nil

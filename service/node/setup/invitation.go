@@ -20,43 +20,43 @@ import (
 
 // enrollTimeout is how long the last setup step waits for the hub. After that, the station
 // retries in the background.
-const gatePatience = 12 * time.Second
+const enrollTimeout = 12 * time.Second
 
 // acceptInvitation looks up and stores an invitation; see setuppages.Options.
-func (f *Founding) invited(ctx context.Context, text, addresses string) (setuppages.Prefill, error) {
+func (f *Wizard) acceptInvitation(ctx context.Context, text, addresses string) (setuppages.Prefill, error) {
 	i, err := enrol.Parse(text, addresses)
 	if err != nil {
-		return setuppages.Prefill{}, enrol.Say(err)
+		return setuppages.Prefill{}, enrol.Explain(err)
 	}
 	p, err := enrol.Accept(ctx, f.Dir, i)
-	return setuppages.Prefill{Station: uint32(p.Station), Mint: p.Mint, Unit: p.Unit, Place: p.Name, Hub: p.Hub, HubPin: p.Pin}, enrol.Say(err)
+	return setuppages.Prefill{Station: uint32(p.Station), Mint: p.Mint, Unit: p.Unit, Place: p.Name, Hub: p.Hub, HubPin: p.Pin}, enrol.Explain(err)
 }
 
 // checkInvitation returns an error if the hub would reject the station, whose number and
 // commune cannot be changed once it is created.
-func (f *Founding) stillInvited(ctx context.Context, a setuppages.Answers) error {
-	if _, err := os.Stat(filepath.Join(f.Dir, config.Name)); err == nil {
+func (f *Wizard) checkInvitation(ctx context.Context, a setuppages.Answers) error {
+	if _, err := os.Stat(filepath.Join(f.Dir, config.FileName)); err == nil {
 		return nil // created before an interruption
 	}
-	i, err := enrol.Kept(f.Dir)
+	i, err := enrol.PendingInvitation(f.Dir)
 	if err != nil || uint32(i.Station) != a.Station || i.Pin != a.HubPin {
-		return enrol.Forget(f.Dir)
+		return enrol.RemoveInvitation(f.Dir)
 	}
-	ctx, cancel := context.WithTimeout(ctx, gatePatience)
+	ctx, cancel := context.WithTimeout(ctx, enrollTimeout)
 	defer cancel()
-	switch p, err := i.Look(ctx); {
-	case enrol.Passing(err):
+	switch p, err := i.Lookup(ctx); {
+	case enrol.IsTemporary(err):
 		return nil
 	case err == nil && p.Unit != a.Unit:
-		return enrol.Say(enrolment.ErrOther)
+		return enrol.Explain(enrolment.ErrMismatch)
 	default:
-		return enrol.Say(err)
+		return enrol.Explain(err)
 	}
 }
 
 // redeem uses the invitation as soon as the station exists, before another PC can.
-func (f *Founding) redeem(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, gatePatience)
+func (f *Wizard) redeem(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, enrollTimeout)
 	defer cancel()
 	if _, err := enrol.Redeem(ctx, f.Dir); err != nil {
 		f.Log.Warn("the station is not registered with the hub yet", "error", err)
@@ -64,19 +64,19 @@ func (f *Founding) redeem(ctx context.Context) {
 }
 
 // fromSheet restores a station from the hub with its recovery sheet; see setuppages.Options.
-func (f *Founding) fromSheet(ctx context.Context, s setuppages.Sheet, say localui.Progress) error {
+func (f *Wizard) fromSheet(ctx context.Context, s setuppages.RecoveryInput, say localui.Progress) error {
 	say(i18n.Text{Vi: "Đang gọi tỉnh", En: "Calling the province"}, 0, 0)
 	c := config.Station{Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp, Metered: s.Metered}
-	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.keepLAN, Progress: func(p store.Progress) {
+	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.copyLANCert, Progress: func(p store.Progress) {
 		say(i18n.Text{Vi: "Đang nhận lại sổ từ tỉnh", En: "Restoring the book from the province"}, p.Done, p.Total)
 	}}
-	sheet := enrol.Sheet{Station: journal.Station(s.Station), Code: s.Code, Addresses: s.Hub}
-	if _, err := sheet.Return(ctx, c, t, f.Log.For("fetch", f.Dir)); err != nil {
-		return enrol.Say(err)
+	sheet := enrol.RecoverySheet{Station: journal.Station(s.Station), Code: s.Code, Addresses: s.Hub}
+	if _, err := sheet.Restore(ctx, c, t, f.Log.For("fetch", f.Dir)); err != nil {
+		return enrol.Explain(err)
 	}
 	say(i18n.Text{Vi: "Đang nhận lại phiếu thu tin và bản ký", En: "Fetching slips and signed reports"}, 0, 0)
 	if files := station.FetchFiles(ctx, f.Dir, f.Log); files.Problem != "" || len(files.Missing) > 0 { // the status page names them
 		f.Log.Warn("some files were not restored from the hub", "missing", len(files.Missing), "problem", files.Problem)
 	}
-	return forgetFounding(f.Running)
+	return removeSetupFiles(f.Process)
 }

@@ -22,7 +22,7 @@ import (
 // Setup can also restore a station, from a backup or from the previous PC's disk.
 
 // FindSources searches removable drives and the local backup folder for stations and backups.
-func (f *Founding) FindOld(ctx context.Context) ([]rescue.Found, error) {
+func (f *Wizard) FindSources(ctx context.Context) ([]rescue.Found, error) {
 	roots := []string{f.Base.Backups()}
 	sticks, err := machine.Removable(ctx)
 	if err != nil {
@@ -31,12 +31,12 @@ func (f *Founding) FindOld(ctx context.Context) ([]rescue.Found, error) {
 	for _, v := range sticks {
 		roots = append(roots, v.Dir)
 	}
-	return rescue.Find(ctx, rescue.FindOptions{Roots: roots, Most: 5000})
+	return rescue.Find(ctx, rescue.FindOptions{Roots: roots, MaxFolders: 5000})
 }
 
 // RestoreChoices returns the results of FindSources as choices for the setup pages.
-func (f *Founding) OldOnes(ctx context.Context) ([]setuppages.BackupChoice, error) {
-	found, err := f.FindOld(ctx)
+func (f *Wizard) RestoreChoices(ctx context.Context) ([]setuppages.BackupChoice, error) {
+	found, err := f.FindSources(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -47,11 +47,11 @@ func (f *Founding) OldOnes(ctx context.Context) ([]setuppages.BackupChoice, erro
 		if !o.Changed.IsZero() {
 			day = o.Changed.In(clock.Country).Format("15:04 02/01/2006")
 		}
-		c := setuppages.BackupChoice{ID: oldID(o), NeedsCode: f.keysOf(o) == nil,
+		c := setuppages.BackupChoice{ID: sourceID(o), NeedsCode: f.keysOf(o) == nil,
 			Label: i18n.Text{Vi: fmt.Sprintf("Bản sao lưu trạm %d, xã %s, %s", station, o.Genesis.Unit, day),
 				En: fmt.Sprintf("Backup of station %d, commune %s, %s", station, o.Genesis.Unit, day)},
 			Detail: i18n.Text{Vi: fmt.Sprintf("%s · %d KB", o.Path, o.Bytes>>10), En: fmt.Sprintf("%s · %d KB", o.Path, o.Bytes>>10)}}
-		if o.What == rescue.Station {
+		if o.Kind == rescue.Station {
 			c.Label = i18n.Text{Vi: fmt.Sprintf("Sổ trên ổ đĩa cũ: trạm %d, xã %s, %s", station, o.Genesis.Unit, day),
 				En: fmt.Sprintf("The book on the old disk: station %d, commune %s, %s", station, o.Genesis.Unit, day)}
 		}
@@ -64,8 +64,8 @@ func (f *Founding) OldOnes(ctx context.Context) ([]setuppages.BackupChoice, erro
 }
 
 // sourceID identifies a station or backup. One folder can hold many backups.
-func oldID(o rescue.Found) string {
-	if o.What == rescue.Station {
+func sourceID(o rescue.Found) string {
+	if o.Kind == rescue.Station {
 		return o.Path
 	}
 	return fmt.Sprintf("%s#%d", o.Path, o.Backup.Number)
@@ -85,8 +85,8 @@ func newerChoice(o rescue.Found, c setuppages.BackupChoice) setuppages.BackupCho
 
 // keysOf returns the matching keys from the same drive or from the imported key file. It
 // returns nil if the recovery code is needed.
-func (f *Founding) keysOf(o rescue.Found) *store.Keys {
-	for _, name := range []string{o.KeyFile, TakenKey(f.Running)} {
+func (f *Wizard) keysOf(o rescue.Found) *store.Keys {
+	for _, name := range []string{o.KeyFile, ImportedKeyFile(f.Process)} {
 		if name == "" {
 			continue
 		}
@@ -99,14 +99,14 @@ func (f *Founding) keysOf(o rescue.Found) *store.Keys {
 }
 
 // RestoreByID calls Restore for the choice with the given ID.
-func (f *Founding) BringBack(ctx context.Context, id, typed string, say localui.Progress) error {
-	found, err := f.FindOld(ctx)
+func (f *Wizard) RestoreByID(ctx context.Context, id, typed string, say localui.Progress) error {
+	found, err := f.FindSources(ctx)
 	if err != nil {
 		return err
 	}
 	for _, o := range found {
-		if oldID(o) == id {
-			return f.SettleOld(ctx, o, typed, say)
+		if sourceID(o) == id {
+			return f.Restore(ctx, o, typed, say)
 		}
 	}
 	return i18n.NewError("Bản đó không còn ở đây. Cắm lại USB và thử lần nữa.", "That backup is not there any more. Plug the USB drive in again and try once more.")
@@ -114,9 +114,9 @@ func (f *Founding) BringBack(ctx context.Context, id, typed string, say localui.
 
 // Restore restores the backup o, or moves the station o here from another disk. typed is the
 // recovery code, which is needed if no key file matches.
-func (f *Founding) SettleOld(ctx context.Context, o rescue.Found, typed string, say localui.Progress) error {
+func (f *Wizard) Restore(ctx context.Context, o rescue.Found, typed string, say localui.Progress) error {
 	if err := o.Newer(); err != nil { // also for an older backup, which lacks the newer records
-		return restoresource.RefuseCopy(err, o.Backup)
+		return restoresource.LocalizeNewerBackup(err, o.Backup)
 	}
 	keys := f.keysOf(o)
 	if keys == nil {
@@ -130,39 +130,39 @@ func (f *Founding) SettleOld(ctx context.Context, o rescue.Found, typed string, 
 		}
 		keys = &k
 	}
-	c, err := firstConfig(f.Running)
+	c, err := firstConfig(f.Process)
 	if err != nil {
 		return err
 	}
 	c.Listen, c.LAN, c.LANHelp = config.DefaultPage, config.DefaultLAN, config.DefaultLANHelp
-	if info, err := o.Backup.Info(); o.What == rescue.Backup && err == nil {
+	if info, err := o.Backup.Info(); o.Kind == rescue.Backup && err == nil {
 		c.Name, c.Hub, c.HubPin, c.Metered = info.Name, info.Hub, info.HubPin, info.Metered
 	}
-	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.settled(c, *keys), Progress: func(p store.Progress) {
+	t := rescue.Target{Dir: f.Dir, KeyFile: f.Key, SetAside: true, Finish: f.finishRestore(c, *keys), Progress: func(p store.Progress) {
 		stage := i18n.Text{Vi: "Đang khôi phục", En: "Restoring"}
 		say(stage, p.Done, p.Total)
 	}}
 	bring := rescue.Restore
-	if o.What == rescue.Station {
+	if o.Kind == rescue.Station {
 		bring = rescue.Move
 	}
 	s, err := bring(ctx, o, *keys, t)
 	if err != nil {
-		return restoresource.RefuseCopy(err, o.Backup)
+		return restoresource.LocalizeNewerBackup(err, o.Backup)
 	}
-	if err := forgetFounding(f.Running); err != nil || s.Differs == nil {
+	if err := removeSetupFiles(f.Process); err != nil || s.Differs == nil {
 		return err
 	}
 	f.Log.Warn("the restored register does not match the backup's manifest", "error", s.Differs)
-	return setuppages.ErrDiffers
+	return setuppages.ErrRegisterMismatch
 }
 
 // finishRestore returns a function that writes a restored station's files. It keeps the setup's
 // LAN certificate, whose fingerprint is shown on the last page and on the wall sheet.
-func (f *Founding) settled(c config.Station, keys store.Keys) func(dir string) error {
-	furnish := config.Furnisher(c, keys, nil)
+func (f *Wizard) finishRestore(c config.Station, keys store.Keys) func(dir string) error {
+	furnish := config.StationFilesWriter(c, keys, nil)
 	return func(dir string) error {
-		if err := f.keepLAN(dir); err != nil {
+		if err := f.copyLANCert(dir); err != nil {
 			return err
 		}
 		return furnish(dir)
@@ -170,8 +170,8 @@ func (f *Founding) settled(c config.Station, keys store.Keys) func(dir string) e
 }
 
 // copyLANCert copies the setup's LAN certificate to dir.
-func (f *Founding) keepLAN(dir string) error {
-	b, err := config.ReadIfThere(filepath.Join(f.Dir, lanFile), 64<<10)
+func (f *Wizard) copyLANCert(dir string) error {
+	b, err := config.ReadIfExists(filepath.Join(f.Dir, lanFile), 64<<10)
 	if err != nil || b == nil {
 		return err
 	}

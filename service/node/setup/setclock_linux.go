@@ -14,7 +14,7 @@ import (
 
 // setClockTimeout is how long the system may take to set its clock, which starts a systemd unit
 // on a PC that may still be booting. It must be below the HTTP server's 30-second read timeout.
-const clockPatience = 20 * time.Second
+const setClockTimeout = 20 * time.Second
 
 // clockSetter returns a function that sets the clock through a privileged unit if the PC runs
 // tramxa's image. Otherwise it returns nil, and the PC's owner must set the clock.
@@ -27,10 +27,10 @@ func clockSetter(base installdir.Base) func(context.Context, time.Time) error {
 		if err := vfs.WriteFileAtomic(vfs.OS, name, guest.ClockRequest(now), 0o600); err != nil {
 			return err
 		}
-		ctx, cancel := context.WithTimeout(ctx, clockPatience)
+		ctx, cancel := context.WithTimeout(ctx, setClockTimeout)
 		defer cancel()
 		for began := time.Now(); ; {
-			if off := time.Now().Round(0).Sub(now); off > -time.Minute && off < 2*clockPatience {
+			if off := time.Now().Round(0).Sub(now); off > -time.Minute && off < 2*setClockTimeout {
 				return nil
 			}
 			select {

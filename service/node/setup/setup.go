@@ -40,14 +40,14 @@ import (
 )
 
 // Run serves the setup pages while an installation has no station, and then runs the station.
-func Run(ctx context.Context, r *station.Running) error {
-	var d *httpserver.Doors
-	if _, err := os.Stat(filepath.Join(r.Dir, config.Name)); r.Base != "" && errors.Is(err, os.ErrNotExist) {
+func Run(ctx context.Context, r *station.Process) error {
+	var d *httpserver.StationServer
+	if _, err := os.Stat(filepath.Join(r.Dir, config.FileName)); r.Base != "" && errors.Is(err, os.ErrNotExist) {
 		if d, err = setup(ctx, r); err != nil || ctx.Err() != nil {
 			return err
 		}
 	}
-	if err := SettleFounding(r); err != nil { // the next start retries
+	if err := CompleteInterrupted(r); err != nil { // the next start retries
 		r.Log.Error("setup is incomplete: the recovery sheet does not work yet", "error", err)
 	}
 	return r.Run(ctx, d)
@@ -55,28 +55,28 @@ func Run(ctx context.Context, r *station.Running) error {
 
 // Wizard implements the actions of the setup pages, which an installation serves until it has a
 // station.
-type Founding struct {
-	*station.Running
-	doors  *httpserver.Doors
+type Wizard struct {
+	*station.Process
+	server *httpserver.StationServer
 	opened chan struct{}
 }
 
 // Names of the setup's files.
 const (
-	FoundingSecret = "setup.secret" // in the key directory, until the station is created
+	SecretFileName = "setup.secret" // in the key directory, until the station is created
 	unitsFile      = "units.csv"    // an optional dated list of communes
 )
 
 // firstConfig returns the configuration that is used until the station has its own.
-func firstConfig(r *station.Running) (config.Station, error) {
+func firstConfig(r *station.Process) (config.Station, error) {
 	c := config.File{Station: &config.Station{Key: r.Key, Listen: config.DefaultPage, LAN: config.DefaultLAN, LANHelp: config.DefaultLANHelp}}
-	return *c.Station, c.Environment(os.Getenv)
+	return *c.Station, c.ApplyEnv(os.Getenv)
 }
 
 // setup serves the setup pages until the station is created and its first page is requested. It
 // returns the server with its listeners still open. An interrupted setup resumes at the same
 // step.
-func setup(ctx context.Context, r *station.Running) (*httpserver.Doors, error) {
+func setup(ctx context.Context, r *station.Process) (*httpserver.StationServer, error) {
 	for _, dir := range []string{r.Dir, filepath.Dir(r.Key)} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return nil, err
@@ -90,15 +90,15 @@ func setup(ctx context.Context, r *station.Running) (*httpserver.Doors, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.PC.Started(clock.New(clock.Options{}).Floor())
-	f := &Founding{Running: r, doors: d, opened: make(chan struct{})}
+	r.PC.RecordStart(clock.New(clock.Options{}).Floor())
+	f := &Wizard{Process: r, server: d, opened: make(chan struct{})}
 	if err := f.serve(ctx); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
 	return d, nil
 }
 
-func (f *Founding) serve(ctx context.Context) error {
+func (f *Wizard) serve(ctx context.Context) error {
 	code, err := httpserver.SetupCode()
 	if err != nil {
 		return err
@@ -111,18 +111,18 @@ func (f *Founding) serve(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	f.doors.Show(h)
+	f.server.SetHandler(h)
 	again := make(chan struct{}, 1)
-	stop, err := control.Serve(f.Dir, control.Restartable(f.Report, f.control(code), again))
+	stop, err := control.Serve(f.Dir, control.WithRestart(f.Report, f.control(code), again))
 	if err != nil {
 		return err
 	}
 	defer stop()
-	fmt.Fprintf(f.Out, "setup: open http://%s on this machine\nfrom another machine: %s with the code %s\n", f.doors.Page, strings.Join(f.doors.Addresses(), " "), code)
+	fmt.Fprintf(f.Out, "setup: open http://%s on this machine\nfrom another machine: %s with the code %s\n", f.server.Page, strings.Join(f.server.Addresses(), " "), code)
 	f.Report.Ready()
 	healthy, unwell := context.WithCancel(ctx)
 	defer unwell()
-	go f.Report.Health(healthy, []service.Probe{{Name: "page", Ask: httpserver.PageAnswers(f.doors.Page)}}, service.HealthOptions{Log: f.Log.For("health", f.Dir)})
+	go f.Report.Health(healthy, []service.Probe{{Name: "page", Check: httpserver.HealthCheck(f.server.Page)}}, service.HealthOptions{Log: f.Log.For("health", f.Dir)})
 	select {
 	case <-ctx.Done():
 	case <-again:
@@ -132,15 +132,15 @@ func (f *Founding) serve(ctx context.Context) error {
 	return nil
 }
 
-func (f *Founding) control(code string) http.Handler {
+func (f *Wizard) control(code string) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) {
-		_ = cliout.WriteJSON(w, station.Screen{Stage: "setup", Code: code, Addresses: f.doors.Addresses(), Mark: f.doors.Fingerprint()})
+		_ = cliout.WriteJSON(w, station.Screen{Stage: "setup", Code: code, Addresses: f.server.Addresses(), Mark: f.server.Fingerprint()})
 	})
 	return mux
 }
 
-func (f *Founding) options(code string) (setuppages.Options, error) {
+func (f *Wizard) options(code string) (setuppages.Options, error) {
 	s, err := f.seed()
 	if err != nil {
 		return setuppages.Options{}, err
@@ -151,17 +151,17 @@ func (f *Founding) options(code string) (setuppages.Options, error) {
 	}
 	state := f.Base.Setup()
 	return setuppages.Options{
-		Load:     func() ([]byte, error) { return config.ReadIfThere(state, 64<<10) },
+		Load:     func() ([]byte, error) { return config.ReadIfExists(state, 64<<10) },
 		Save:     func(b []byte) error { return vfs.WriteFileAtomic(vfs.OS, state, b, 0o600) },
 		Finish:   f.Finish,
 		Recovery: f.recovery,
 		Prefill:  prefillOf(s), Units: units, Clock: clock.New(clock.Options{}).Now, SetClock: clockSetter(f.Base),
 		Machine: func() []localui.Section { return f.PC.Sections(context.Background()) }, DiskTest: f.PC.DiskTest,
 		CheckPin: func(pin string) error { _, err := identity.ParsePin(pin); return err },
-		Backups:  f.OldOnes, Restore: f.BringBack,
-		Invited: f.invited, Return: f.fromSheet,
-		Take: f.take, Sticks: f.sticks, TakeFrom: f.takeFrom,
-		Addresses: f.doors.Addresses, Fingerprint: f.doors.Fingerprint,
+		Backups:  f.RestoreChoices, Restore: f.RestoreByID,
+		LookupInvitation: f.acceptInvitation, RestoreFromHub: f.fromSheet,
+		ImportFile: f.importFile, USBFiles: f.usbFiles, ImportUSBFile: f.importUSBFile,
+		Addresses: f.server.Addresses, Fingerprint: f.server.Fingerprint,
 		Opened:    sync.OnceFunc(func() { close(f.opened) }),
 		SetupCode: code, Version: cliout.ReadVersion().Version, Log: f.Log.For("setup", f.Dir),
 	}, nil
@@ -169,8 +169,8 @@ func (f *Founding) options(code string) (setuppages.Options, error) {
 
 // seed reads the seed file from the installer or image. An invalid file is logged and ignored,
 // because the user can enter all values manually.
-func (f *Founding) seed() (seed.Seed, error) {
-	b, err := config.ReadIfThere(f.Base.Seed(), seed.MaxSize)
+func (f *Wizard) seed() (seed.Seed, error) {
+	b, err := config.ReadIfExists(f.Base.Seed(), seed.MaxSize)
 	if err != nil || b == nil {
 		return seed.Seed{}, err
 	}
@@ -187,7 +187,7 @@ func prefillOf(s seed.Seed) setuppages.Prefill {
 }
 
 // units reads the optional list of communes.
-func (f *Founding) units() (*codelist.Units, error) {
+func (f *Wizard) units() (*codelist.Units, error) {
 	file, err := os.Open(filepath.Join(string(f.Base), unitsFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -218,8 +218,8 @@ type Secret struct {
 }
 
 // Secret returns the setup's secret, generating and storing it on first use.
-func (f *Founding) Secret() (Secret, error) {
-	if s, err := readFounding(secretFile(f.Running)); s != nil || err != nil {
+func (f *Wizard) Secret() (Secret, error) {
+	if s, err := readSecret(secretFile(f.Process)); s != nil || err != nil {
 		return *cmp.Or(s, &Secret{}), err
 	}
 	code, err := backups.NewRecoveryCode(rand.Reader)
@@ -230,21 +230,21 @@ func (f *Founding) Secret() (Secret, error) {
 	if _, err := rand.Read(s.Seed[:]); err != nil {
 		return s, err
 	}
-	b, err := store.Seal(s)
+	b, err := store.EncodeJSON(s)
 	if err != nil {
 		return s, err
 	}
-	return s, vfs.WriteFileAtomic(vfs.OS, secretFile(f.Running), b, 0o600)
+	return s, vfs.WriteFileAtomic(vfs.OS, secretFile(f.Process), b, 0o600)
 }
 
 // readSecret reads a setup's secret. It returns nil if the file is missing or damaged.
-func readFounding(name string) (*Secret, error) {
-	b, err := config.ReadIfThere(name, 4<<10)
+func readSecret(name string) (*Secret, error) {
+	b, err := config.ReadIfExists(name, 4<<10)
 	if err != nil || b == nil {
 		return nil, err
 	}
 	var s Secret
-	if store.Unseal(b, &s) != nil || s.Version != 1 {
+	if store.DecodeJSON(b, &s) != nil || s.Version != 1 {
 		return nil, nil
 	}
 	return &s, nil
@@ -253,7 +253,7 @@ func readFounding(name string) (*Secret, error) {
 // Source returns the deterministic ChaCha8 stream from which the keys are generated.
 func (s Secret) Source() io.Reader { return mathrand.NewChaCha8(s.Seed) }
 
-func (f *Founding) recovery(context.Context) (setuppages.Recovery, error) {
+func (f *Wizard) recovery(context.Context) (setuppages.Recovery, error) {
 	s, err := f.Secret()
 	if err != nil {
 		return setuppages.Recovery{}, err
@@ -262,37 +262,37 @@ func (f *Founding) recovery(context.Context) (setuppages.Recovery, error) {
 	if err != nil {
 		return setuppages.Recovery{}, err
 	}
-	return setuppages.Recovery{Code: s.Code, Fingerprint: keyMark(k)}, nil
+	return setuppages.Recovery{Code: s.Code, Fingerprint: keyFingerprint(k)}, nil
 }
 
 // keyFingerprint returns the first 8 bytes of the hash of a station's public key, formatted for
 // comparison by eye.
-func keyMark(k store.Keys) string {
+func keyFingerprint(k store.Keys) string {
 	sum := sha256.Sum256(k.Signer.Public().(ed25519.PublicKey))
 	h := strings.ToUpper(hex.EncodeToString(sum[:8]))
 	return h[:4] + " " + h[4:8] + " " + h[8:12] + " " + h[12:16]
 }
 
 // importFile accepts a seed file or a station's key file.
-func (f *Founding) take(_ context.Context, b []byte) (setuppages.Taken, error) {
+func (f *Wizard) importFile(_ context.Context, b []byte) (setuppages.ImportedFile, error) {
 	if s, err := seed.Parse(b); err == nil {
-		return setuppages.Taken{What: i18n.Text{Vi: "tệp của tỉnh", En: "the province's file"}, Prefill: prefillOf(s)}, nil
+		return setuppages.ImportedFile{What: i18n.Text{Vi: "tệp của tỉnh", En: "the province's file"}, Prefill: prefillOf(s)}, nil
 	}
 	if k, err := store.ParseKeys(b); err == nil {
-		if err := vfs.WriteFileAtomic(vfs.OS, TakenKey(f.Running), b, 0o600); err != nil {
-			return setuppages.Taken{}, err
+		if err := vfs.WriteFileAtomic(vfs.OS, ImportedKeyFile(f.Process), b, 0o600); err != nil {
+			return setuppages.ImportedFile{}, err
 		}
-		return setuppages.Taken{What: i18n.Text{Vi: "tệp khóa của trạm", En: "the station's key file"}, KeyFile: true,
+		return setuppages.ImportedFile{What: i18n.Text{Vi: "tệp khóa của trạm", En: "the station's key file"}, KeyFile: true,
 			Prefill: setuppages.Prefill{Station: uint32(k.Station)}}, nil
 	}
-	return setuppages.Taken{}, i18n.NewError(
+	return setuppages.ImportedFile{}, i18n.NewError(
 		"Không phải tệp của tỉnh (seed.toml) hay tệp khóa của trạm. Xem lại trên USB, hoặc gõ tay.",
 		"This is neither the province's file (seed.toml) nor a station's key file. Check the USB drive again, or type the values.")
 }
 
 // usbFiles lists the seed and key files in the root and the tramxa folder of each USB drive.
-func (f *Founding) sticks(ctx context.Context) []setuppages.StickFile {
-	var list []setuppages.StickFile
+func (f *Wizard) usbFiles(ctx context.Context) []setuppages.USBFile {
+	var list []setuppages.USBFile
 	sticks, err := machine.Removable(ctx)
 	if err != nil {
 		f.Log.Warn("cannot list USB drives", "error", err)
@@ -306,7 +306,7 @@ func (f *Founding) sticks(ctx context.Context) []setuppages.StickFile {
 			for _, name := range names {
 				rel, _ := filepath.Rel(v.Dir, name)
 				label := rel + " (" + v.Label + ")"
-				list = append(list, setuppages.StickFile{ID: name, Label: i18n.Text{Vi: label, En: label}})
+				list = append(list, setuppages.USBFile{ID: name, Label: i18n.Text{Vi: label, En: label}})
 			}
 		}
 	}
@@ -314,15 +314,15 @@ func (f *Founding) sticks(ctx context.Context) []setuppages.StickFile {
 }
 
 // importUSBFile imports a file, but only one that usbFiles lists.
-func (f *Founding) takeFrom(ctx context.Context, id string) (setuppages.Taken, error) {
-	for _, s := range f.sticks(ctx) {
+func (f *Wizard) importUSBFile(ctx context.Context, id string) (setuppages.ImportedFile, error) {
+	for _, s := range f.usbFiles(ctx) {
 		if s.ID != id {
 			continue
 		}
-		b, err := config.ReadIfThere(id, seed.MaxSize)
+		b, err := config.ReadIfExists(id, seed.MaxSize)
 		if err == nil && b != nil {
-			return f.take(ctx, b)
+			return f.importFile(ctx, b)
 		}
 	}
-	return setuppages.Taken{}, i18n.NewError("Không đọc được tệp đó nữa. Cắm lại USB và thử lần nữa.", "That file cannot be read any more. Plug the USB drive in again and try once more.")
+	return setuppages.ImportedFile{}, i18n.NewError("Không đọc được tệp đó nữa. Cắm lại USB và thử lần nữa.", "That file cannot be read any more. Plug the USB drive in again and try once more.")
 }

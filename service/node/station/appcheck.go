@@ -13,10 +13,10 @@ import (
 const (
 	// appCheckInterval is how often the phone app served by the hub is compared with the one in
 	// this binary. Metered connections skip the download.
-	appEvery = 24 * time.Hour
+	appCheckInterval = 24 * time.Hour
 	// appCheckDelay keeps the check from slowing down startup.
-	appFirst    = 10 * time.Minute
-	appPatience = 5 * time.Minute
+	appCheckDelay   = 10 * time.Minute
+	appCheckTimeout = 5 * time.Minute
 )
 
 // compareApp periodically verifies the phone app that the hub serves, until ctx is done.
@@ -28,25 +28,25 @@ func (m *phoneMail) compareApp(ctx context.Context) error {
 	}
 	// The response is compared byte for byte, so the server need not be authenticated, and this
 	// station may not know the site's CA.
-	client := &http.Client{Timeout: appPatience, Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
-	for wait := appFirst; ; wait = appEvery {
+	client := &http.Client{Timeout: appCheckTimeout, Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+	for wait := appCheckDelay; ; wait = appCheckInterval {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-time.After(wait):
 		}
-		site := m.post.Phones().Post().Site
+		site := m.post.Phones().Mailbox().Site
 		if site == "" || m.n.Metered() {
 			continue
 		}
-		m.judgeApp(own.Compare(ctx, client, site))
+		m.recordAppCheck(own.Compare(ctx, client, site))
 		client.CloseIdleConnections()
 	}
 }
 
 // recordAppCheck stores the result of a comparison. An unreachable site leaves the previous
 // result unchanged.
-func (m *phoneMail) judgeApp(err error) {
+func (m *phoneMail) recordAppCheck(err error) {
 	var altered *phonesite.AlteredError
 	switch {
 	case errors.As(err, &altered):

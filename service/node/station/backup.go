@@ -13,7 +13,7 @@ import (
 )
 
 // BackupResponse is the output of a station backup.
-type BackupAnswer struct {
+type BackupResponse struct {
 	Files    int    `json:"files"`
 	Sequence uint64 `json:"sequence"`
 	Key      string `json:"key"`              // path of the key file, which is not in the backup
@@ -31,17 +31,17 @@ func (n *Node) handleBackup(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	sealed, err := n.besideBackup(to)
+	sealed, err := n.writeBackupMetadata(to)
 	if err != nil {
 		return err
 	}
-	return cliout.WriteJSON(w, BackupAnswer{Files: len(m.Files), Sequence: uint64(m.Seq), Key: n.Config.Key, Sealed: sealed,
+	return cliout.WriteJSON(w, BackupResponse{Files: len(m.Files), Sequence: uint64(m.Seq), Key: n.Config.Key, Sealed: sealed,
 		Items: n.Store().Inventory().Problems().InBackups()})
 }
 
 // writeBackupMetadata adds the station's metadata and, if they exist, its encrypted keys to a
 // backup's folder.
-func (n *Node) besideBackup(to string) (sealed bool, err error) {
+func (n *Node) writeBackupMetadata(to string) (sealed bool, err error) {
 	info, g := n.BackupInfo(), n.Store().Genesis()
 	info.Genesis = g.Marshal()
 	b, err := info.Marshal()
@@ -51,12 +51,12 @@ func (n *Node) besideBackup(to string) (sealed bool, err error) {
 	if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(to, backups.InfoName), b, 0o600); err != nil {
 		return false, err
 	}
-	b, err = config.ReadIfThere(filepath.Join(n.Dir, backups.SealedName), backups.SealedSize)
+	b, err = config.ReadIfExists(filepath.Join(n.Dir, backups.KeysFileName), backups.KeysFileSize)
 	if err != nil || b == nil {
 		return false, err
 	}
-	if _, err := backups.ReadSealed(b); err != nil {
+	if _, err := backups.ParseKeysInfo(b); err != nil {
 		return false, hint.Wrap(err, "the backup opens only with the key file; 'tramxa backup code' creates a new recovery code")
 	}
-	return true, vfs.WriteFileAtomic(vfs.OS, filepath.Join(to, backups.SealedName), b, 0o600)
+	return true, vfs.WriteFileAtomic(vfs.OS, filepath.Join(to, backups.KeysFileName), b, 0o600)
 }

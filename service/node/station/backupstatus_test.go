@@ -14,9 +14,9 @@ import (
 
 // TestStatusReportsBackups makes real backups and checks the output of 'station status', also
 // after the process that made them has exited.
-func TestStatusTellsOfTheCopies(t *testing.T) {
+func TestStatusReportsBackups(t *testing.T) {
 	root := t.TempDir()
-	dir, place := filepath.Join(root, "station"), filepath.Join(root, "stick", backups.StickFolder)
+	dir, place := filepath.Join(root, "station"), filepath.Join(root, "stick", backups.USBFolder)
 	if _, err := config.InitStation(dir, config.Station{Listen: config.DefaultPage, Reserve: 1}, 7, 0, "23764"); err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestStatusTellsOfTheCopies(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, err = b.Once(t.Context())
+		_, err = b.RunOnce(t.Context())
 		return err
 	}
 	if err := copyOnce(backups.Local); err != nil {
@@ -56,7 +56,7 @@ func TestStatusTellsOfTheCopies(t *testing.T) {
 	if got := said(); !strings.Contains(got, "proven: restored") || !strings.Contains(got, "a dead disk takes all") {
 		t.Errorf("a copy on the same disk: %q", got)
 	}
-	if err := copyOnce(backups.Stick); err != nil {
+	if err := copyOnce(backups.USB); err != nil {
 		t.Fatal(err)
 	}
 	if got := said(); !strings.Contains(got, "(0 h old)") || strings.Contains(got, "dead disk") || strings.Contains(got, "problem") {
@@ -68,7 +68,7 @@ func TestStatusTellsOfTheCopies(t *testing.T) {
 	if err := os.WriteFile(filepath.Dir(place), nil, 0o600); err != nil { // nothing can be written there
 		t.Fatal(err)
 	}
-	if err := copyOnce(backups.Stick); err == nil {
+	if err := copyOnce(backups.USB); err == nil {
 		t.Error("a place that is a file took a copy")
 	}
 	if got := said(); !strings.Contains(got, "backup problem: "+place) {

@@ -65,7 +65,7 @@ func (n *Node) provinceCalendar() calendar.Calendar { return n.calendars().get()
 
 // storeCalendar stores the calendar that the hub had at asOf, unless a later one is stored: a
 // courier file can be weeks old. A zero asOf means now.
-func (n *Node) keepCalendar(doc []byte, asOf time.Time) error {
+func (n *Node) storeCalendar(doc []byte, asOf time.Time) error {
 	now := n.now()
 	carried := !asOf.IsZero()
 	if !carried || asOf.After(now) {
@@ -114,7 +114,7 @@ func (n *Node) fetchCalendar(ctx context.Context) {
 		var doc []byte
 		var changed bool
 		if doc, changed, err = client.Calendar(ctx, n.calendars().get().Of); changed {
-			err = n.keepCalendar(doc, time.Time{})
+			err = n.storeCalendar(doc, time.Time{})
 		}
 	}
 	if err != nil && ctx.Err() == nil {

@@ -20,15 +20,15 @@ import (
 // circulars fetches, previews and adopts the province's circulars, for the pages and the command line.
 type circulars struct{ n *Node }
 
-// Look returns the changes that adopting a signed circular would make.
-func (c circulars) Look(ctx context.Context, file []byte) (change *adopt.Change, err error) {
+// Preview returns the changes that adopting a signed circular would make.
+func (c circulars) Preview(ctx context.Context, file []byte) (change *adopt.Change, err error) {
 	pin, err := identity.ParsePin(c.n.Config.HubPin)
 	if err != nil {
 		return nil, adopt.ErrNoProvince
 	}
 	today, _ := c.n.Clock().Today()
 	err = c.n.View(ctx, func(v *register.View) error {
-		change, err = adopt.Look(v, file, ed25519.PublicKey(pin[:]), today)
+		change, err = adopt.Preview(v, file, ed25519.PublicKey(pin[:]), today)
 		return err
 	})
 	return change, err
@@ -36,7 +36,7 @@ func (c circulars) Look(ctx context.Context, file []byte) (change *adopt.Change,
 
 // Adopt puts a signed circular in force. It is idempotent for a given key.
 func (c circulars) Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error) {
-	change, err := c.Look(ctx, file)
+	change, err := c.Preview(ctx, file)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func (c circulars) Adopt(ctx context.Context, actor uint32, key registrar.Key, f
 }
 
 // learn loads the codes defined by the adopted circulars.
-func (c circulars) learn(ctx context.Context) error { return c.n.View(ctx, circular.Learn) }
+func (c circulars) learn(ctx context.Context) error { return c.n.View(ctx, circular.LoadCodes) }
 
 // handleCircular adopts a circular, unless a preview is requested, and returns its changes.
 func (n *Node) handleCircular(w http.ResponseWriter, r *http.Request) error {
@@ -62,7 +62,7 @@ func (n *Node) handleCircular(w http.ResponseWriter, r *http.Request) error {
 	c := circulars{n}
 	var change *adopt.Change
 	if r.URL.Query().Get("preview") == "true" {
-		change, err = c.Look(r.Context(), file)
+		change, err = c.Preview(r.Context(), file)
 	} else {
 		var actor uint32
 		if actor, err = n.actor(r.Context(), r.URL.Query().Get("as")); err != nil {

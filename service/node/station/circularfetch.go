@@ -26,13 +26,13 @@ import (
 const circularDir = "circulars"
 
 const (
-	circularLook     = time.Minute     // how often to check whether a request is due; see news
-	circularPatience = 5 * time.Second // for the optional requests at the end of 'station sync'
+	circularPoll      = time.Minute     // how often to check whether a request is due; see news
+	syncExtrasTimeout = 5 * time.Second // for the optional requests at the end of 'station sync'
 )
 
 // watch fetches circulars whenever there may be new ones, until ctx is done.
 func (c circulars) watch(ctx context.Context) error {
-	tick := time.NewTicker(circularLook)
+	tick := time.NewTicker(circularPoll)
 	defer tick.Stop()
 	for {
 		select {
@@ -41,7 +41,7 @@ func (c circulars) watch(ctx context.Context) error {
 		case <-tick.C:
 		}
 		now, _ := c.n.Clock().Now()
-		if !c.n.line.news.due(askCirculars, c.n.Metered(), now) {
+		if !c.n.conn.news.due(askCirculars, c.n.Metered(), now) {
 			continue
 		}
 		if err := c.fetch(ctx); err != nil && ctx.Err() == nil {
@@ -81,24 +81,24 @@ func (c circulars) fetch(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("a circular of the province: %w", err)
 		}
-		if err := c.keep(of.Name, file); err != nil {
+		if err := c.save(of.Name, file); err != nil {
 			return err
 		}
 		have = append(have, sha256.Sum256(file))
 	}
-	if !c.n.Metered() || !c.n.line.news.current(askCirculars) { // a request costs 2 kB on a metered connection
+	if !c.n.Metered() || !c.n.conn.news.current(askCirculars) { // a request costs 2 kB on a metered connection
 		if err := c.n.fetchSignerRoots(ctx, client); err != nil {
 			return err
 		}
 	}
 	now, _ := c.n.Clock().Now()
-	c.n.line.news.settled(askCirculars, now)
-	c.n.keepLine()
+	c.n.conn.news.settled(askCirculars, now)
+	c.n.saveConnectionCache()
 	return nil
 }
 
 // save stores a circular under a readable file name.
-func (c circulars) keep(name string, file []byte) error {
+func (c circulars) save(name string, file []byte) error {
 	dir := filepath.Join(c.n.Dir, circularDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -133,14 +133,14 @@ func (c circulars) known(ctx context.Context) (have []link.Hash, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, w := range c.lying() {
+	for _, w := range c.stored() {
 		have = append(have, sha256.Sum256(w.File))
 	}
 	return have, nil
 }
 
 // stored reads the circulars in circularDir. It skips a damaged file, which is therefore fetched again.
-func (c circulars) lying() (list []reportpages.Circulated) {
+func (c circulars) stored() (list []reportpages.CircularFile) {
 	pin, err := identity.ParsePin(c.n.Config.HubPin)
 	if err != nil {
 		return nil
@@ -152,21 +152,21 @@ func (c circulars) lying() (list []reportpages.Circulated) {
 			_, err = circular.Open(file, ed25519.PublicKey(pin[:]))
 		}
 		if err == nil {
-			list = append(list, reportpages.Circulated{Name: filepath.Base(name), File: file})
+			list = append(list, reportpages.CircularFile{Name: filepath.Base(name), File: file})
 		}
 	}
 	return list
 }
 
-// Waiting returns the stored circulars that the station has not adopted.
-func (c circulars) Waiting(v *register.View) (list []reportpages.Circulated) {
+// Pending returns the stored circulars that the station has not adopted.
+func (c circulars) Pending(v *register.View) (list []reportpages.CircularFile) {
 	adopted := make(map[string]bool)
 	for _, l := range v.Layouts() {
 		if e, ok := l.Entry.(population.LayoutAdopted); ok {
 			adopted[string(e.File)] = true
 		}
 	}
-	for _, w := range c.lying() {
+	for _, w := range c.stored() {
 		if !adopted[string(w.File)] {
 			list = append(list, w)
 		}

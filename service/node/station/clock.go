@@ -28,7 +28,7 @@ func (n *Node) refreshTime(ctx context.Context) {
 	if c := n.Clock().Status(); old == nil || !old.Status().Connected || c.Doubt == "" && c.Hub.IsZero() {
 		return
 	}
-	n.line.turn()
+	n.conn.reconnect()
 	ctx, cancel := context.WithTimeout(ctx, welcomeTimeout)
 	defer cancel()
 	for ctx.Err() == nil {

@@ -36,11 +36,11 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.screen()) })
 	handle("POST /v1/restart", n.handleRestart)
 	handle("GET /v1/restart", func(w http.ResponseWriter, _ *http.Request) error {
-		return cliout.WriteJSON(w, RestartWaiting{n.Works.Waiting()})
+		return cliout.WriteJSON(w, RestartWaiting{n.Tasks.Waiting()})
 	})
 	handle("POST /v1/record", n.handleRecord)
-	handle("POST /v1/import", n.long("import", n.handleImport))
-	handle("POST /v1/undo", n.long("undo", n.handleUndo))
+	handle("POST /v1/import", n.longHandler("import", n.handleImport))
+	handle("POST /v1/undo", n.longHandler("undo", n.handleUndo))
 	handle("GET /v1/users", n.handleUsers)
 	handle("POST /v1/users", n.handleAddUser)
 	handle("POST /v1/password", n.handlePassword)
@@ -51,15 +51,15 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/join", n.handleJoin)
 	handle("GET /v1/courier", n.handleCourierExport)
 	handle("POST /v1/courier", n.handleCourierImport)
-	handle("POST /v1/backup", n.long("backup", n.handleBackup))
+	handle("POST /v1/backup", n.longHandler("backup", n.handleBackup))
 	handle("POST /v1/finalize", n.handleFinalize)
-	handle("POST /v1/verify", n.long("verify", n.handleVerify))
+	handle("POST /v1/verify", n.longHandler("verify", n.handleVerify))
 	handle("GET /v1/export", n.handleExport)
 	handle("GET /v1/list", n.handleList)
 	handle("GET /v1/print/a0", n.handlePrintA0)
 	handle("GET /v1/print/check", n.handlePrintCheck)
 	handle("POST /v1/circular", n.handleCircular)
-	handle("GET /v1/doubles", n.handleDoubles)
+	handle("GET /v1/doubles", n.handleDuplicates)
 	handle("GET /v1/report", n.handleReport)
 	handle("GET /v1/phones", n.handlePhones)
 	handle("POST /v1/phones", n.handlePhoneInvite)
@@ -104,7 +104,7 @@ func (n *Node) Summary() Status {
 	st := n.Status()
 	s := Status{Station: uint32(st.Origin.Station), Epoch: uint32(st.Origin.Epoch), Unit: st.Unit,
 		Saved: uint64(st.Head), Acked: uint64(st.Acked.Seq), Waiting: st.Waiting, AckedAt: st.Acked.At, Line: "offline",
-		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Heals, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
+		FreeMB: st.Free >> 20, Full: st.Full, Clock: n.Clock().Status().Wall, Trusted: st.Trusted, Heals: st.Rebuilds, Accounts: len(n.Auth.Logins()), Backup: n.backupState(st.Now)}
 	s.Keys, s.Files = province{n}.Keys(), n.fileSummary()
 	s.Level, s.Finalize = n.Store().Level(), string(n.finalizeState())
 	if st.Failed != nil {
@@ -112,7 +112,7 @@ func (n *Node) Summary() Status {
 	}
 	if sp := n.Spoke.Load(); sp != nil {
 		ss := sp.Status()
-		s.Line, s.Leaves = string(ss.Stage), ss.Leaves
+		s.Line, s.Leaves = string(ss.Stage), ss.NextSend
 		if ss.LastError != nil {
 			s.Problem = ss.LastError.Error()
 		}
@@ -126,7 +126,7 @@ func (n *Node) Summary() Status {
 // screen returns the status for the machine's console.
 func (n *Node) screen() Screen {
 	s := Screen{Stage: "running", Place: n.Config.Place(n.Store().Genesis().Unit)}
-	if d := n.doors.Load(); d != nil {
+	if d := n.server.Load(); d != nil {
 		s.Addresses, s.Mark = d.Addresses(), d.Fingerprint()
 	}
 	if code := n.code.Load(); code != nil && n.Auth.Empty() {
@@ -136,7 +136,7 @@ func (n *Node) screen() Screen {
 }
 
 // RestartResponse reports whether the station restarts now, or which tasks it waits for.
-type RestartAnswer struct {
+type RestartResponse struct {
 	Restarting bool     `json:"restarting"`
 	WaitsFor   []string `json:"waits_for,omitempty"`
 }
@@ -152,17 +152,17 @@ func (n *Node) handleRestart(w http.ResponseWriter, r *http.Request) error {
 	if n.Launcher == nil || n.Restart == nil {
 		return hint.New("this station was started by hand", "stop it and start it again yourself")
 	}
-	answered, err := n.Works.Begin("")
+	answered, err := n.Tasks.Begin("")
 	if err != nil {
-		return cliout.WriteJSON(w, RestartAnswer{Restarting: true})
+		return cliout.WriteJSON(w, RestartResponse{Restarting: true})
 	}
 	defer answered()
 	waits := n.RestartWhenIdle(r.URL.Query().Get("why"))
-	return cliout.WriteJSON(w, RestartAnswer{Restarting: len(waits) == 0, WaitsFor: waits})
+	return cliout.WriteJSON(w, RestartResponse{Restarting: len(waits) == 0, WaitsFor: waits})
 }
 
 // RecordResult is the output of 'station record' for one input line.
-type AnswerLine struct {
+type RecordResult struct {
 	Line     int             `json:"line"`
 	Key      string          `json:"key,omitempty"`
 	Status   string          `json:"status"` // recorded, ask, refused, error
@@ -244,22 +244,22 @@ func readLine(in *bufio.Reader) ([]byte, error) {
 	return []byte{}, errLongLine
 }
 
-func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr error, lang string) AnswerLine {
+func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr error, lang string) RecordResult {
 	if errors.Is(readErr, errLongLine) {
-		return AnswerLine{Status: "error", Error: readErr.Error()}
+		return RecordResult{Status: "error", Error: readErr.Error()}
 	}
 	if len(trimSpace(b)) == 0 {
-		return AnswerLine{}
+		return RecordResult{}
 	}
 	cmd, err := registrar.ParseCommand(b)
 	if err != nil {
-		return AnswerLine{Status: "error", Error: err.Error()}
+		return RecordResult{Status: "error", Error: err.Error()}
 	}
 	a, err := n.Registrar().Record(ctx, actor, cmd)
 	if err != nil {
-		return AnswerLine{Key: cmd.Key.String(), Status: "error", Error: err.Error()}
+		return RecordResult{Key: cmd.Key.String(), Status: "error", Error: err.Error()}
 	}
-	return AnswerLine{Key: cmd.Key.String(), Status: string(a.Status), Seqs: a.Seqs, IDs: a.IDs, Repeat: a.Repeat,
+	return RecordResult{Key: cmd.Key.String(), Status: string(a.Status), Seqs: a.Seqs, IDs: a.IDs, Repeat: a.Repeat,
 		Findings: findingLines(a.Findings, lang)}
 }
 
@@ -296,7 +296,7 @@ func (n *Node) actor(ctx context.Context, login string) (uint32, error) {
 }
 
 // syncTimeout is how long 'station sync' waits without progress. It is longer than a leader election.
-const syncPatience = 30 * time.Second
+const syncTimeout = 30 * time.Second
 
 // rejectedTimeout is how long 'station sync' retries a rejected key when nothing is pending.
 // A hub node may not have applied a new registration yet.
@@ -309,7 +309,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 	sp := n.Spoke.Load()
 	if sp == nil {
 		if len(n.Config.Hub) == 0 {
-			return cliout.Usagef("this station has no hub: put it into %s", config.Name)
+			return cliout.Usagef("this station has no hub: put it into %s", config.FileName)
 		}
 		ctx, stop := context.WithCancel(r.Context())
 		defer stop()
@@ -323,7 +323,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 	}
 	asked := time.Now()
 	flushed := n.flushFiles()
-	sp.Now()
+	sp.SyncNow()
 	moved, since := n.Status().Acked.Seq, asked
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
@@ -339,8 +339,8 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 		if st.Waiting == 0 && rejected && time.Since(asked) > rejectedTimeout {
 			return cliout.Unreachable(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")
 		}
-		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncPatience) {
-			ctx, stop := context.WithTimeout(r.Context(), circularPatience)
+		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncTimeout) {
+			ctx, stop := context.WithTimeout(r.Context(), syncExtrasTimeout)
 			if err := (circulars{n}).fetch(ctx); err != nil {
 				n.log.Info("cannot fetch circulars", "error", err)
 			}
@@ -362,16 +362,16 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 			return cliout.WriteJSON(w, out)
 		}
 		if line.Stage == spokeStopped && checked {
-			return &cliout.Coded{Err: line.LastError, Code: cliout.ExitFailed}
+			return &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}
 		}
 		if line.Stage == spoke.StageIdle && st.Waiting > 0 { // records were written after the request
-			sp.Now()
+			sp.SyncNow()
 		}
 		if st.Acked.Seq != moved {
 			moved, since = st.Acked.Seq, time.Now()
 		}
-		if st.Waiting > 0 && time.Since(since) > syncPatience {
-			return cliout.Unreachable(fmt.Errorf("%d records still wait, and none moved for %s: %w", st.Waiting, syncPatience, lineProblem(line.LastError)), "nothing is lost; they are sent when the connection is back")
+		if st.Waiting > 0 && time.Since(since) > syncTimeout {
+			return cliout.Unreachable(fmt.Errorf("%d records still wait, and none moved for %s: %w", st.Waiting, syncTimeout, lineProblem(line.LastError)), "nothing is lost; they are sent when the connection is back")
 		}
 		select {
 		case <-tick.C:

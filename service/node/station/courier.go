@@ -24,16 +24,16 @@ import (
 // carrier exports and imports the station's courier files.
 type carrier struct{ n *Node }
 
-func (c carrier) open(withFiles bool) (*spoke.Carrier, error) {
-	o, err := c.n.post()
+func (c carrier) open(withFiles bool) (*spoke.Courier, error) {
+	o, err := c.n.spokeOptions()
 	if err != nil {
 		return nil, err
 	}
 	if !withFiles {
 		o.Files = nil
 	}
-	s, err := spoke.NewCarrier(o)
-	s.Keep, s.AckedAt = c.n.Outbox().SetCarried, c.n.Store().Acked().At
+	s, err := spoke.NewCourier(o)
+	s.SetAcked, s.AckedAt = c.n.Outbox().SetAckedByCourier, c.n.Store().Acked().At
 	if pin, err := identity.ParsePin(c.n.Config.HubPin); err == nil {
 		s.Pin = &pin
 	}
@@ -58,11 +58,11 @@ func (c carrier) Import(ctx context.Context, file []byte) (*adminpages.LateFile,
 	}
 	before := c.n.Outbox().Acked()
 	_, err = s.Read(ctx, file)
-	if errors.Is(err, spoke.ErrNoAnswer) {
+	if errors.Is(err, spoke.ErrNotResponse) {
 		return c.importLate(ctx, s, file)
 	}
 	if c.n.Outbox().Acked() != before { // otherwise the connection keeps its old cursor
-		c.n.line.turn()
+		c.n.conn.reconnect()
 	}
 	return nil, err
 }
@@ -70,11 +70,11 @@ func (c carrier) Import(ctx context.Context, file []byte) (*adminpages.LateFile,
 // importLate replays the records of a replaced PC's file that the register lacks. Entries that
 // the rules reject are listed for the user, as after a rejoin. Importing a file again replays
 // it again, so the result describes the current register.
-func (c carrier) importLate(ctx context.Context, s *spoke.Carrier, file []byte) (*adminpages.LateFile, error) {
+func (c carrier) importLate(ctx context.Context, s *spoke.Courier, file []byte) (*adminpages.LateFile, error) {
 	n := c.n
-	n.line.late.Lock()
-	defer n.line.late.Unlock()
-	records, err := s.Late(file)
+	n.conn.late.Lock()
+	defer n.conn.late.Unlock()
+	records, err := s.MissingRecords(file)
 	if err != nil || len(records) == 0 {
 		return &adminpages.LateFile{}, err
 	}
@@ -84,7 +84,7 @@ func (c carrier) importLate(ctx context.Context, s *spoke.Carrier, file []byte) 
 	if err := n.Store().AddBranch(ctx, records); err != nil {
 		return nil, err
 	}
-	left := cmp.Or(n.left, &leftovers{n: n})
+	left := cmp.Or(n.left, &branchReplayer{n: n})
 	folder, err := c.branchFolder(records)
 	if err != nil {
 		return nil, err
@@ -92,7 +92,7 @@ func (c carrier) importLate(ctx context.Context, s *spoke.Carrier, file []byte) 
 	if err := left.reopen(folder); err != nil {
 		return nil, err
 	}
-	results, err := left.all(ctx)
+	results, err := left.replayAll(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +100,7 @@ func (c carrier) importLate(ctx context.Context, s *spoke.Carrier, file []byte) 
 	if !ok {
 		return nil, hint.New("the file was not replayed", "import it again")
 	}
-	return &adminpages.LateFile{Records: len(records), Left: len(left.Left()), Recorded: res.recorded, Present: res.present, NotRecorded: len(res.left)}, nil
+	return &adminpages.LateFile{Records: len(records), Left: len(left.List()), Recorded: res.recorded, Present: res.present, NotRecorded: len(res.left)}, nil
 }
 
 // branchFolder returns the name of the folder in which Store.AddBranch has stored records.
@@ -123,7 +123,7 @@ func (c carrier) branchFolder(records []journal.Record) (string, error) {
 }
 
 // CourierImportResponse is the output of 'courier import' at a station.
-type Imported struct {
+type CourierImportResponse struct {
 	Acked   uint64               `json:"acked"`
 	Waiting uint64               `json:"waiting"`
 	Late    *adminpages.LateFile `json:"late,omitempty"`
@@ -152,10 +152,10 @@ func (n *Node) handleCourierImport(w http.ResponseWriter, r *http.Request) error
 	late, err := carrier{n}.Import(r.Context(), file)
 	switch {
 	case errors.Is(err, spoke.ErrUnregistered) && n.delivery().Forgotten():
-		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(errForgotten, n.rejoinHint())}
+		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(errForgotten, n.rejoinHint())}
 	case err != nil:
-		return &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+		return &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
 	}
 	s := n.Summary()
-	return cliout.WriteJSON(w, Imported{Acked: s.Acked, Waiting: s.Waiting, Late: late})
+	return cliout.WriteJSON(w, CourierImportResponse{Acked: s.Acked, Waiting: s.Waiting, Late: late})
 }

@@ -28,16 +28,16 @@ func (n *Node) rejoinHint() string {
 
 // delivery returns the delivery state that the connection and courier files share.
 func (n *Node) delivery() *spoke.State {
-	s := &n.line.state
-	n.line.loadState.Do(func() {
+	s := &n.conn.state
+	n.conn.loadState.Do(func() {
 		s.Save = func(data []byte) error {
-			d, err := n.lineDrawer()
+			d, err := n.connectionFiles()
 			if err != nil {
 				return err
 			}
 			return d.Put(deliveryFile, bytes.NewReader(data), maxLineFile)
 		}
-		if err := n.loadDelivery(s); err != nil && !errors.Is(err, cryptfile.ErrNone) {
+		if err := n.loadDelivery(s); err != nil && !errors.Is(err, cryptfile.ErrNotFound) {
 			n.log.Info("the delivery state starts empty", "error", err)
 		}
 	})
@@ -48,7 +48,7 @@ func (n *Node) loadDelivery(s *spoke.State) error {
 	if _, err := os.Stat(filepath.Join(n.Dir, lineDir)); errors.Is(err, fs.ErrNotExist) {
 		return nil // reading the status must not create the folder
 	}
-	d, err := n.lineDrawer()
+	d, err := n.connectionFiles()
 	if err != nil {
 		return err
 	}

@@ -67,16 +67,16 @@ func (n *Node) diagnosis(_ context.Context, w io.Writer) error {
 	for _, p := range []struct {
 		name string
 		v    any
-	}{{"version.json", cliout.ReadVersion()}, {"status.json", n.Summary()}, {"care.json", n.Care.report()}} {
+	}{{"version.json", cliout.ReadVersion()}, {"status.json", n.Summary()}, {"care.json", n.Maintenance.report()}} {
 		if err := part(p.name, p.v); err != nil {
 			return err
 		}
 	}
-	f, err := z.Create(config.Name)
+	f, err := z.Create(config.FileName)
 	if err != nil {
 		return err
 	}
-	b, err := os.ReadFile(filepath.Join(n.Dir, config.Name))
+	b, err := os.ReadFile(filepath.Join(n.Dir, config.FileName))
 	if err != nil {
 		return err
 	}

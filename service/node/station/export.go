@@ -28,7 +28,7 @@ func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return cliout.Usagef("%v", err)
 	}
-	if err := n.looked(r.Context(), 0, pagekit.LookExport, 0); err != nil {
+	if err := n.logAccess(r.Context(), 0, pagekit.AccessExport, 0); err != nil {
 		return err
 	}
 	persons, health, reader := 0, r.URL.Query().Get("health") != "false", uint32(0)
@@ -48,7 +48,7 @@ func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
 		return err
 	})
 	if err == nil && health {
-		err = n.looked(r.Context(), reader, pagekit.LookHealth, 0)
+		err = n.logAccess(r.Context(), reader, pagekit.AccessHealth, 0)
 		w.Header().Set(HealthHeader, "true")
 	}
 	if err == nil {

@@ -31,14 +31,14 @@ type lazyMirror struct {
 
 // mirror returns the replication of the station's files and access log.
 func (n *Node) mirror() (*mirror.Mirror, error) {
-	l := &n.line.files
+	l := &n.conn.files
 	l.once.Do(func() {
 		key := n.Store().Keys().Data.Bytes
 		o := mirror.Options{Key: key[:], Store: mirror.InventoryStore(n.Store().Inventory(), n.Dir), AccessLog: n.Store().AccessLog(),
-			StateFile: filepath.Join(n.Dir, mirror.StateName), Metered: n.Metered, OnChange: n.Store().Announce, Log: n.log.For("files", n.Dir)}
+			StateFile: filepath.Join(n.Dir, mirror.StateName), Metered: n.Metered, OnChange: n.Store().Notify, Log: n.log.For("files", n.Dir)}
 		o.Now = func() time.Time { now, _ := n.Clock().Now(); return now }
-		o.Leave = func(since time.Time) time.Time {
-			return newSchedule(n.Store().Origin().Station, n.Metered(), n.Config.Gather, n.Clock()).leaveFiles(since)
+		o.SendAt = func(since time.Time) time.Time {
+			return newSchedule(n.Store().Origin().Station, n.Metered(), n.Config.Gather, n.Clock()).filesSendAt(since)
 		}
 		if info, err := os.Stat(filepath.Join(n.Dir, config.InstallFile)); err == nil {
 			o.Installed = info.ModTime()
@@ -50,14 +50,14 @@ func (n *Node) mirror() (*mirror.Mirror, error) {
 
 // filesSendAt returns when to send files that have been waiting since the given time. A metered
 // station sends them once a day, in the evening.
-func (s schedule) leaveFiles(since time.Time) time.Time {
+func (s schedule) filesSendAt(since time.Time) time.Time {
 	if s.gather == 0 {
 		return since
 	}
 	if end, known := s.evening(since); known && s.metered && s.gather < 0 {
 		return end
 	}
-	return s.leave(since)
+	return s.sendAt(since)
 }
 
 // hubLacksFiles reports whether the hub is known to store no files, because it is not
@@ -150,12 +150,12 @@ func (n *Node) awaitFiles(ctx context.Context, sp *spoke.Spoke, flushed <-chan s
 		switch line := sp.Status(); {
 		case line.Connected:
 			connected = time.Now()
-		case line.LastError == nil && time.Since(connected) <= syncPatience:
+		case line.LastError == nil && time.Since(connected) <= syncTimeout:
 		case !sendable():
 			return n.filesWaiting(), nil
 		case line.Stage == spoke.StageStopped:
-			return 0, &cliout.Coded{Err: line.LastError, Code: cliout.ExitFailed}
-		case time.Since(connected) > syncPatience:
+			return 0, &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}
+		case time.Since(connected) > syncTimeout:
 			return 0, cliout.Unreachable(fmt.Errorf("%d files still wait: %w", n.filesWaiting(), lineProblem(line.LastError)),
 				"nothing is lost; they are sent when the connection is back")
 		}
@@ -210,7 +210,7 @@ func (n *Node) repairFromHub(ctx context.Context, done []backups.Repair) []backu
 }
 
 // RestoredFiles summarizes the files that were fetched for a station restored from the hub.
-type ReturnedFiles struct {
+type RestoredFiles struct {
 	Fetched  int      `json:"fetched"`           // files, without the access log
 	Accesses uint64   `json:"accesses"`          // records of the access log
 	Missing  []string `json:"missing,omitempty"` // files that are known to have existed and were not restored
@@ -219,10 +219,10 @@ type ReturnedFiles struct {
 
 // FetchFiles downloads the files of the stopped station in dir from the hub. If it fails, the
 // station fetches them when it next runs.
-func FetchFiles(ctx context.Context, dir string, log cliout.Logger) (r ReturnedFiles) {
+func FetchFiles(ctx context.Context, dir string, log cliout.Logger) (r RestoredFiles) {
 	n, err := Open(ctx, dir, log, nil)
 	if err == nil {
-		r, err = n.returnFiles(ctx)
+		r, err = n.restoreFiles(ctx)
 		err = errors.Join(err, n.Close())
 	}
 	if errors.Is(err, spoke.ErrNoFiles) {
@@ -234,7 +234,7 @@ func FetchFiles(ctx context.Context, dir string, log cliout.Logger) (r ReturnedF
 	return r
 }
 
-func (n *Node) returnFiles(ctx context.Context) (r ReturnedFiles, err error) {
+func (n *Node) restoreFiles(ctx context.Context) (r RestoredFiles, err error) {
 	names, fetchErr := n.fetchFiles(ctx)
 	r.Fetched, r.Accesses = len(slices.DeleteFunc(names, mirror.IsAccessLog)), uint64(n.Status().AccessHead)
 	problems, checkErr := n.Store().CheckItems(ctx)
@@ -257,7 +257,7 @@ func (n *Node) returnFiles(ctx context.Context) (r ReturnedFiles, err error) {
 }
 
 // Show writes r to w as text.
-func (r ReturnedFiles) Show(w io.Writer) {
+func (r RestoredFiles) Show(w io.Writer) {
 	fmt.Fprintf(w, "files from the province: %d, and %d records of the access log\n", r.Fetched, r.Accesses)
 	for _, name := range r.Missing {
 		fmt.Fprintf(w, "không lấy lại được / not back: %s\n", name)

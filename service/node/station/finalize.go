@@ -32,7 +32,7 @@ var (
 	errHubNotFinal = i18n.NewError(
 		"Máy chủ tỉnh chưa hoàn tất cập nhật. Hãy báo người vận hành ở tỉnh.",
 		"The province's hub is not finalized yet. Its operator must run 'tramxa hub finalize' first.")
-	errHubNotHeard = i18n.NewError(
+	errHubUnreachable = i18n.NewError(
 		"Trạm chưa liên lạc được với tỉnh. Hãy xem đường truyền, hoặc gửi tỉnh bằng USB, rồi làm lại.",
 		"The station cannot reach the province's hub. Check the connection or exchange a courier file, then try again.")
 	errNoBackup = i18n.NewError(
@@ -41,7 +41,7 @@ var (
 )
 
 // FinalizeResponse is the output of 'update finalize' on a station.
-type FinalizeAnswer struct {
+type FinalizeResponse struct {
 	Level  uint8  `json:"level"`
 	Newest uint8  `json:"newest"`           // the highest level that this version can write
 	Backup string `json:"backup,omitempty"` // folder of the verified backup; "" if the level was in force before
@@ -54,15 +54,15 @@ func (n *Node) slots() (*update.Store, error) { return config.Slots(n.Dir) }
 // above the hub's. It is 0 until the hub's level is known.
 func (n *Node) finalizeTarget() uint8 {
 	if len(n.Config.Hub) == 0 {
-		return register.Newest()
+		return register.MaxLevel()
 	}
 	hub, _ := n.hubLevel()
-	return min(hub.Level, register.Newest())
+	return min(hub.Level, register.MaxLevel())
 }
 
 func (n *Node) finalizeState() pagekit.FinalizeState {
 	level := n.Store().Level()
-	if level >= register.Newest() {
+	if level >= register.MaxLevel() {
 		return pagekit.FinalizeDone
 	}
 	switch target := n.finalizeTarget(); {
@@ -71,7 +71,7 @@ func (n *Node) finalizeState() pagekit.FinalizeState {
 	case target <= level:
 		return pagekit.FinalizeHub
 	default:
-		if slots, _ := n.slots(); n.Works.Waiting() || slots != nil && update.AsRefusal(slots.CanFinalize(int(target))) != nil {
+		if slots, _ := n.slots(); n.Tasks.Waiting() || slots != nil && update.AsRefusal(slots.CanFinalize(int(target))) != nil {
 			return pagekit.FinalizeTrial
 		}
 	}
@@ -80,25 +80,25 @@ func (n *Node) finalizeState() pagekit.FinalizeState {
 
 // finalize raises the station's data level as far as its hub allows. The backup goes to the
 // folder to; "" means a folder next to the nightly backups, which they do not prune.
-func (n *Node) finalize(ctx context.Context, to string) (a FinalizeAnswer, err error) {
+func (n *Node) finalize(ctx context.Context, to string) (a FinalizeResponse, err error) {
 	n.finalizing.Lock()
 	defer n.finalizing.Unlock()
-	if n.Store().Level() < register.Newest() && n.finalizeTarget() < register.Newest() {
+	if n.Store().Level() < register.MaxLevel() && n.finalizeTarget() < register.MaxLevel() {
 		n.askHub(ctx)
 	}
-	a = FinalizeAnswer{Level: n.Store().Level(), Newest: register.Newest()}
+	a = FinalizeResponse{Level: n.Store().Level(), Newest: register.MaxLevel()}
 	target := n.finalizeTarget()
 	switch {
 	case a.Level >= a.Newest:
 		return a, nil
 	case target == 0:
-		return a, errHubNotHeard
+		return a, errHubUnreachable
 	case target <= a.Level:
 		return a, errHubNotFinal
-	case n.Works.Waiting():
-		return a, ErrRestartWaits
+	case n.Tasks.Waiting():
+		return a, ErrRestartPending
 	}
-	end, err := n.Works.Begin("backup")
+	end, err := n.Tasks.Begin("backup")
 	if err != nil {
 		return a, err
 	}
@@ -115,7 +115,7 @@ func (n *Node) finalize(ctx context.Context, to string) (a FinalizeAnswer, err e
 		to = filepath.Join(home, fmt.Sprintf("before-level-%d", target))
 	}
 	err = raiseLevel(ctx, n.Store(), slots, target, backups.Options{
-		FS: vfs.OS, Home: to, KeyFile: n.Config.Key, Sealed: filepath.Join(n.Dir, backups.SealedName), Info: n.BackupInfo,
+		FS: vfs.OS, Home: to, KeyFile: n.Config.Key, EncryptedKeys: filepath.Join(n.Dir, backups.KeysFileName), Info: n.BackupInfo,
 		Targets: func() []backups.Target { return []backups.Target{{Dir: to, Kind: backups.Local}} },
 		Reserve: n.Status().Reserve, Now: n.Clock().Time, Log: n.log.For("backups", n.Dir),
 	})
@@ -146,7 +146,7 @@ func raiseLevel(ctx context.Context, s *store.Store, slots *update.Store, level 
 			return err
 		}
 	}
-	return s.Raise(level)
+	return s.RaiseLevel(level)
 }
 
 // backUpOnce takes one backup and verifies it by restoring it.
@@ -160,7 +160,7 @@ func backUpOnce(ctx context.Context, o backups.Options) error {
 	if err != nil {
 		return err
 	}
-	_, err = b.Once(ctx)
+	_, err = b.RunOnce(ctx)
 	return err
 }
 
@@ -172,7 +172,7 @@ func (n *Node) askHub(ctx context.Context) {
 	old := n.Spoke.Load()
 	current := n.Spoke.Load
 	if old != nil {
-		n.line.turn()
+		n.conn.reconnect()
 	} else { // the station is not serving
 		sp, err := n.newSpoke()
 		if err != nil {
@@ -190,7 +190,7 @@ func (n *Node) askHub(ctx context.Context) {
 		}
 		if sp := current(); sp != old {
 			old = sp
-			sp.Now() // a metered connection does not dial by itself
+			sp.SyncNow() // a metered connection does not dial by itself
 		}
 	}
 }
@@ -207,14 +207,14 @@ func (n *Node) followHub(ctx context.Context) error {
 		}
 		wait = orderInterval
 		level := n.Store().Level()
-		if err := n.recordLevel(level); err == nil && level >= register.Newest() {
+		if err := n.recordLevel(level); err == nil && level >= register.MaxLevel() {
 			return nil
 		}
-		if sp := n.Spoke.Load(); sp != nil && level < register.Newest() && !n.Metered() {
+		if sp := n.Spoke.Load(); sp != nil && level < register.MaxLevel() && !n.Metered() {
 			// The hub closes the connection when its level or finalize request changes, and an
 			// idle spoke does not reconnect by itself.
 			if st := sp.Status(); st.Stage == spoke.StageIdle && !st.Connected {
-				sp.Now()
+				sp.SyncNow()
 			}
 		}
 		if hub, _ := n.hubLevel(); hub.Ordered <= level || hub.Ordered < n.finalizeTarget() || n.finalizeState() != pagekit.FinalizeReady {
@@ -230,7 +230,7 @@ func (n *Node) followHub(ctx context.Context) error {
 // recordLevel makes the slots record a level that the data already have. It fails during a
 // trial.
 func (n *Node) recordLevel(level uint8) error {
-	if level <= config.OwnLevel(n.Dir) {
+	if level <= config.MaxLevel(n.Dir) {
 		return nil
 	}
 	slots, err := n.slots()
@@ -251,7 +251,7 @@ func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) error {
 		if no == errNoBackup {
 			code = cliout.ExitFailed
 		}
-		return &cliout.Coded{Err: fmt.Errorf("%s\n%w", no.Vi, err), Code: code}
+		return &cliout.ExitError{Err: fmt.Errorf("%s\n%w", no.Vi, err), Code: code}
 	}
 	if err != nil {
 		return err

@@ -78,7 +78,7 @@ func newUpdatedPC(t *testing.T) *updatedPC {
 	check(t, vfs.WriteFileAtomic(pc.disk, "/keys/launcher", []byte("old"), 0o755))
 	slots := pc.openSlots()
 	_, err = slots.Next(t.Context())
-	check(t, errors.Join(err, slots.StageBundle(t.Context(), b, update.Choice{ByHand: true})))
+	check(t, errors.Join(err, slots.StageBundle(t.Context(), b, update.Choice{Manual: true})))
 	p, err := slots.Next(t.Context())
 	check(t, errors.Join(err, slots.Confirmed(p)))
 	return pc
@@ -105,7 +105,7 @@ func (pc *updatedPC) finalize(s *store.Store, cut int) (calls int, err error) {
 	slots := pc.openSlots()
 	pc.disk.CutAt(cut)
 	calls = pc.disk.Calls()
-	err = raiseLevel(pc.t.Context(), s, slots, register.Newest(), backups.Options{FS: pc.disk, Home: pc.t.TempDir(), KeyFile: pc.key, Reserve: 1,
+	err = raiseLevel(pc.t.Context(), s, slots, register.MaxLevel(), backups.Options{FS: pc.disk, Home: pc.t.TempDir(), KeyFile: pc.key, Reserve: 1,
 		Targets: func() []backups.Target { return []backups.Target{{Dir: finalizeBackup, Kind: backups.Local}} }})
 	return pc.disk.Calls() - calls, err
 }
@@ -123,11 +123,11 @@ func (pc *updatedPC) restart() (s *store.Store, stage string) {
 	if head, _ := s.Head(); p.Label != "2.0.0" || head != 1 {
 		t.Errorf("version %s runs with %d records", p.Label, head)
 	}
-	if int(s.Level()) > st.Level || st.CanGoBack != (st.Level == 1) {
-		t.Errorf("the data are at level %d, the slots at %d; rollback possible: %v", s.Level(), st.Level, st.CanGoBack)
+	if int(s.Level()) > st.Level || st.CanRollBack != (st.Level == 1) {
+		t.Errorf("the data are at level %d, the slots at %d; rollback possible: %v", s.Level(), st.Level, st.CanRollBack)
 	}
-	if !st.CanGoBack {
-		list, err := backups.Look(pc.disk, finalizeBackup)
+	if !st.CanRollBack {
+		list, err := backups.Find(pc.disk, finalizeBackup)
 		if err != nil || len(list) == 0 {
 			t.Fatalf("rollback is given up without a backup: %v", err)
 		}
@@ -153,7 +153,7 @@ func TestPowerCutWhileFinalizing(t *testing.T) {
 	calls, err := pc.finalize(s, 0)
 	check(t, errors.Join(err, s.Close()))
 
-	newest := register.Newest()
+	newest := register.MaxLevel()
 	stages := map[string]int{}
 	var every []int
 	for call := range calls + 1 { // the last cut comes after the end

@@ -14,11 +14,11 @@ import (
 // the trial of a new version it also tests writing to the journal.
 func (n *Node) health(ctx context.Context) error {
 	probes := []service.Probe{
-		{Name: "page", Ask: httpserver.PageAnswers(n.PageAddr)},
-		{Name: "station", Ask: n.Answers},
+		{Name: "page", Check: httpserver.HealthCheck(n.PageAddr)},
+		{Name: "station", Check: n.CheckHealth},
 	}
 	if n.Launcher.Trial() {
-		probes = append(probes, service.Probe{Name: "trial", Ask: n.trial()})
+		probes = append(probes, service.Probe{Name: "trial", Check: n.trial()})
 	}
 	n.Launcher.Health(ctx, probes, service.HealthOptions{Log: n.log.For("health", n.Dir)})
 	return ctx.Err()
@@ -30,7 +30,7 @@ func (n *Node) trial() func(context.Context) error {
 	var written atomic.Bool
 	return func(ctx context.Context) error {
 		if !written.Load() {
-			if err := n.Try(ctx, cliout.ReadVersion().Version); err != nil {
+			if err := n.SelfTest(ctx, cliout.ReadVersion().Version); err != nil {
 				return err
 			}
 			written.Store(true)

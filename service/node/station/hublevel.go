@@ -37,7 +37,7 @@ func (n *Node) hubLevel() (l hubLevel, welcomes int) {
 	defer c.mu.Unlock()
 	if !c.loaded {
 		var err error
-		if c.value, err = n.readHubLevel(); err != nil && !errors.Is(err, cryptfile.ErrNone) {
+		if c.value, err = n.readHubLevel(); err != nil && !errors.Is(err, cryptfile.ErrNotFound) {
 			n.log.Info("the hub's data level is unknown until the next contact", "error", err)
 		}
 		c.loaded = true
@@ -46,7 +46,7 @@ func (n *Node) hubLevel() (l hubLevel, welcomes int) {
 }
 
 func (n *Node) readHubLevel() (l hubLevel, err error) {
-	d, err := n.lineDrawer()
+	d, err := n.connectionFiles()
 	if err != nil {
 		return l, err
 	}
@@ -73,7 +73,7 @@ func (n *Node) setHubLevel(l hubLevel) {
 		return
 	}
 	b, _ := json.Marshal(l) // cannot fail
-	d, err := n.lineDrawer()
+	d, err := n.connectionFiles()
 	if err == nil {
 		err = d.Put(hubLevelFile, bytes.NewReader(b), maxLineFile)
 	}

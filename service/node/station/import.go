@@ -39,8 +39,8 @@ func (n *Node) handleImport(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return inLanguage(err, call.lang)
 	}
-	memory := &importer.Memory{Dir: n.Dir, Inventory: n.Store().Inventory()}
-	plan, remembered, err := memory.Understand(t, said, o)
+	memory := &importer.MappingStore{Dir: n.Dir, Inventory: n.Store().Inventory()}
+	plan, remembered, err := memory.Analyze(t, said, o)
 	if errors.Is(err, columnmap.ErrMapping) {
 		return cliout.Usagef("%v", err)
 	}
@@ -61,13 +61,13 @@ func (n *Node) handleImport(w http.ResponseWriter, r *http.Request) error {
 		call.report(ImportLine{Columns: columnLines(plan, call.lang), Questions: questionLines(plan.Questions, call.lang)}, true)
 	}
 	if len(plan.Questions) > 0 && !call.preview {
-		call.report(ImportLine{Problem: problemOf(&cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(errors.New(plan.Questions[0].Text(call.lang)),
+		call.report(ImportLine{Problem: problemOf(&cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(errors.New(plan.Questions[0].Text(call.lang)),
 			"nothing was written; answer the questions above and import again")})}, true)
 		return nil
 	}
 	call.remembered = remembered
 	if !call.preview {
-		if err := memory.Keep(plan.Shape, plan.Mapping()); err != nil {
+		if err := memory.Save(plan.Shape, plan.Mapping()); err != nil {
 			return err
 		}
 	}
@@ -128,13 +128,13 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 	}
 	do := importer.Run
 	if c.preview {
-		do = importer.Foresee
+		do = importer.Preview
 	}
 	res, err := do(ctx, book, importer.Options{Registrar: c.node.Registrar(), Store: c.node.Store(), Actor: c.actor, Source: q.Get("source"),
 		Unit: uint32(unit), KnownAreas: q.Get("known") == "true", Progress: func(stage string, done, total int) {
 			c.report(ImportLine{Stage: stage, Done: done, Total: total}, false)
 		}})
-	if errors.Is(err, importer.ErrAlreadyIn) && res != nil && len(res.StillInBook()) > 0 {
+	if errors.Is(err, importer.ErrAlreadyImported) && res != nil && len(res.StillInBook()) > 0 {
 		c.report(ImportLine{Refusals: refusalLines(book.Lines, res.StillInBook(), c.lang)}, true)
 	}
 	if err != nil {
@@ -143,7 +143,7 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 	}
 	out := importOutcome{Preview: c.preview, Operation: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed,
 		Refused: res.RefusedLines(), Households: res.Households, Areas: res.Areas, Resumed: res.Resumed, Remembered: c.remembered, Confirmed: res.Confirmed,
-		Refusals: refusalLines(book.Lines, res.Refused, c.lang), Missing: missingLines(book.Lines, res.Lost, c.lang), Doubles: twiceLines(book.Lines, res.Doubles)}
+		Refusals: refusalLines(book.Lines, res.Refused, c.lang), Missing: missingLines(book.Lines, res.Lost, c.lang), Doubles: duplicateRows(book.Lines, res.Duplicates)}
 	out.unread, out.Date, out.Doubts = c.unread, book.Date().String(), doubtLines(book.Lines, res.Doubts, c.lang)
 	if res.Health != (importer.HealthCounts{}) {
 		out.Health = &res.Health
@@ -154,8 +154,8 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 }
 
 func importHint(err error) error {
-	if errors.Is(err, importer.ErrAlreadyIn) {
-		return &cliout.Coded{Code: cliout.ExitRefused, Err: hint.Wrap(importer.ErrAlreadyIn, "undo the import first to import the file again")}
+	if errors.Is(err, importer.ErrAlreadyImported) {
+		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(importer.ErrAlreadyImported, "undo the import first to import the file again")}
 	}
 	return hint.Wrap(err, "import the same file again to resume")
 }
@@ -233,7 +233,7 @@ func (n *Node) handleUndo(w http.ResponseWriter, r *http.Request) error {
 		report(ImportLine{Stage: "undo", Done: done, Total: total}, false)
 	})
 	if errors.Is(err, registrar.ErrHealthRemains) {
-		err = &cliout.Coded{Err: err, Code: cliout.ExitRefused}
+		err = &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
 	}
 	if err != nil {
 		report(ImportLine{Problem: problemOf(err)}, true)
@@ -273,7 +273,7 @@ type importOutcome struct {
 	Confirmed  map[string]int         `json:"confirmed,omitempty"`  // soft findings accepted with the reason "import", by rule
 	Refusals   []refusalLine          `json:"refusals,omitempty"`
 	Missing    []refusalLine          `json:"missing,omitempty"` // values that imported persons lack
-	Doubles    []twiceLine            `json:"doubles,omitempty"`
+	Doubles    []duplicateRow         `json:"doubles,omitempty"`
 	Date       string                 `json:"date,omitempty"` // the file's reference date; "" if none was given
 	Health     *importer.HealthCounts `json:"health,omitempty"`
 	Doubts     []doubtLine            `json:"doubts,omitempty"`
@@ -292,7 +292,7 @@ type refusalLine struct {
 }
 
 // duplicateRow is a row whose person may be a duplicate.
-type twiceLine struct {
+type duplicateRow struct {
 	Sheet string `json:"sheet,omitempty"`
 	Line  int    `json:"line"`
 	Other int    `json:"other,omitempty"` // the other row; 0 if the other person is in the register
@@ -344,7 +344,7 @@ func refusalLines(p columnmap.Lines, list []importer.Refusal, lang string) []ref
 	return out
 }
 
-func missingLines(p columnmap.Lines, list []importer.Lost, lang string) []refusalLine {
+func missingLines(p columnmap.Lines, list []importer.DroppedValue, lang string) []refusalLine {
 	out := make([]refusalLine, 0, len(list))
 	for _, x := range list {
 		l := refusalLine{Column: string(x.Column), Reason: string(x.Reason), Text: x.Text(lang)}
@@ -357,10 +357,10 @@ func missingLines(p columnmap.Lines, list []importer.Lost, lang string) []refusa
 	return out
 }
 
-func twiceLines(p columnmap.Lines, list []importer.Double) []twiceLine {
-	out := make([]twiceLine, 0, len(list))
+func duplicateRows(p columnmap.Lines, list []importer.Duplicate) []duplicateRow {
+	out := make([]duplicateRow, 0, len(list))
 	for _, d := range list {
-		var l twiceLine
+		var l duplicateRow
 		l.Sheet, l.Line = p.Where(d.Line)
 		if d.OtherLine > 0 {
 			_, l.Other = p.Where(d.OtherLine)

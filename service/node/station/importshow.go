@@ -14,36 +14,36 @@ const (
 
 // Language selects the language of the import's text output: Vietnamese for "vi", and English
 // otherwise.
-type Tongue string
+type Language string
 
-func (t Tongue) say(en, vi string, args ...any) string {
+func (t Language) sprintf(en, vi string, args ...any) string {
 	if t == "vi" {
 		en = vi
 	}
 	return fmt.Sprintf(en, args...)
 }
 
-func (o *importOutcome) Show(w io.Writer, in Tongue) {
+func (o *importOutcome) Show(w io.Writer, in Language) {
 	o.unread.show(w, in, o.Preview)
 	ShowRefusals(w, o.Refusals, in)
 	showDoubts(w, o.Doubts, in)
-	showGrouped(w, in.say("taken without a value", "đã ghi, còn thiếu thông tin"), o.Missing, in)
+	showGrouped(w, in.sprintf("taken without a value", "đã ghi, còn thiếu thông tin"), o.Missing, in)
 	for i, d := range o.Doubles {
 		if i == maxShown {
-			fmt.Fprintln(w, in.say("… and %d more likely doubles; --json lists all", "… và %d người có thể ghi trùng nữa; --json liệt kê hết", len(o.Doubles)-i))
+			fmt.Fprintln(w, in.sprintf("… and %d more likely doubles; --json lists all", "… và %d người có thể ghi trùng nữa; --json liệt kê hết", len(o.Doubles)-i))
 			break
 		}
-		other := in.say("somebody in the book", "một người trong sổ")
+		other := in.sprintf("somebody in the book", "một người trong sổ")
 		if d.Other > 0 {
-			other = in.say("line %d", "dòng %d", d.Other)
+			other = in.sprintf("line %d", "dòng %d", d.Other)
 		}
-		fmt.Fprintln(w, in.say("likely double: %s and %s", "có thể ghi trùng: %s và %s", refusalLine{Sheet: d.Sheet, Line: d.Line}.where(in), other))
+		fmt.Fprintln(w, in.sprintf("likely double: %s and %s", "có thể ghi trùng: %s và %s", refusalLine{Sheet: d.Sheet, Line: d.Line}.where(in), other))
 	}
-	word := in.say("taken", "đã ghi")
+	word := in.sprintf("taken", "đã ghi")
 	if o.Preview {
-		word = in.say("would be taken", "sẽ ghi")
+		word = in.sprintf("would be taken", "sẽ ghi")
 	}
-	fmt.Fprint(w, in.say("%s: %d of %d lines in %d households, refused: %d", "%s: %d trong %d dòng, %d hộ, từ chối: %d", word, o.Taken, o.Lines, o.Households, o.Refused))
+	fmt.Fprint(w, in.sprintf("%s: %d of %d lines in %d households, refused: %d", "%s: %d trong %d dòng, %d hộ, từ chối: %d", word, o.Taken, o.Lines, o.Households, o.Refused))
 	for _, x := range []struct {
 		n      int
 		en, vi string
@@ -52,29 +52,29 @@ func (o *importOutcome) Show(w io.Writer, in Tongue) {
 		{len(o.Missing), "values to be filled in", "thông tin cần bổ sung"}, {len(o.Doubles), "likely doubles", "có thể ghi trùng"},
 	} {
 		if x.n > 0 {
-			fmt.Fprintf(w, ", %s: %d", in.say(x.en, x.vi), x.n)
+			fmt.Fprintf(w, ", %s: %d", in.sprintf(x.en, x.vi), x.n)
 		}
 	}
 	fmt.Fprintf(w, ", %.1f s, %d MB\n", o.Seconds, o.RSS)
 	if h := o.Health; h != nil {
-		fmt.Fprintln(w, in.say("mục II: methods: %d (new since the book opened: %d), pregnancies: %d, numbers of children: %d, checks: %d; in the book already: %d",
+		fmt.Fprintln(w, in.sprintf("mục II: methods: %d (new since the book opened: %d), pregnancies: %d, numbers of children: %d, checks: %d; in the book already: %d",
 			"mục II: biện pháp tránh thai: %d (mới từ khi mở sổ: %d), mang thai: %d, số con: %d, sàng lọc và khám: %d; đã có trong sổ: %d",
 			h.Methods, h.NewMethods, h.Pregnancies, h.Children, h.Checks, h.Known))
 	}
 	if o.Date == "" && o.Taken > 0 {
-		fmt.Fprintln(w, in.say("hint: without --date the book opens this month, and earlier months have no data; the page /mo-so corrects the date",
+		fmt.Fprintln(w, in.sprintf("hint: without --date the book opens this month, and earlier months have no data; the page /mo-so corrects the date",
 			"gợi ý: không có --date thì sổ mở từ tháng này, các tháng trước không có số liệu; trang /mo-so sửa được ngày mở sổ"))
 	}
 	if o.Date == "" && o.Taken > 0 && o.TitleDate != "" {
-		fmt.Fprintln(w, in.say("hint: the title of the file suggests --date %s", "gợi ý: theo tiêu đề của tệp thì dùng --date %s", o.TitleDate))
+		fmt.Fprintln(w, in.sprintf("hint: the title of the file suggests --date %s", "gợi ý: theo tiêu đề của tệp thì dùng --date %s", o.TitleDate))
 	}
 	if !o.Preview {
-		fmt.Fprintln(w, in.say("hint: 'tramxa station import undo %d' takes the whole import back", "gợi ý: 'tramxa station import undo %d' hủy cả lần nhập này", o.Operation))
+		fmt.Fprintln(w, in.sprintf("hint: 'tramxa station import undo %d' takes the whole import back", "gợi ý: 'tramxa station import undo %d' hủy cả lần nhập này", o.Operation))
 	}
 }
 
 // ShowRefusals prints the rows that were not imported, with the reasons.
-func ShowRefusals(w io.Writer, list []refusalLine, in Tongue) {
+func ShowRefusals(w io.Writer, list []refusalLine, in Language) {
 	for _, r := range list {
 		page := ""
 		if r.Person != "" {
@@ -85,7 +85,7 @@ func ShowRefusals(w io.Writer, list []refusalLine, in Tongue) {
 }
 
 // showGrouped prints rows grouped by column and reason.
-func showGrouped(w io.Writer, what string, list []refusalLine, in Tongue) {
+func showGrouped(w io.Writer, what string, list []refusalLine, in Language) {
 	type kind struct{ column, text string }
 	lines := make(map[kind][]string)
 	var order []kind
@@ -101,13 +101,13 @@ func showGrouped(w io.Writer, what string, list []refusalLine, in Tongue) {
 		lines[k] = append(lines[k], place)
 	}
 	for _, k := range order {
-		all, word := lines[k], in.say("line", "dòng")
+		all, word := lines[k], in.sprintf("line", "dòng")
 		if len(all) > 1 {
-			word = in.say("lines", "các dòng")
+			word = in.sprintf("lines", "các dòng")
 		}
 		more := ""
 		if len(all) > maxLines {
-			more = in.say(" and %d more", " và %d dòng nữa", len(all)-maxLines)
+			more = in.sprintf(" and %d more", " và %d dòng nữa", len(all)-maxLines)
 		}
 		if k.column != "" {
 			more += " (" + k.column + ")"
@@ -117,8 +117,8 @@ func showGrouped(w io.Writer, what string, list []refusalLine, in Tongue) {
 }
 
 // where names the line, with its sheet and column where there are any.
-func (r refusalLine) where(in Tongue) string {
-	s := in.say("line %d", "dòng %d", r.Line)
+func (r refusalLine) where(in Language) string {
+	s := in.sprintf("line %d", "dòng %d", r.Line)
 	if r.Sheet != "" {
 		s = r.Sheet + ", " + s
 	}
@@ -129,27 +129,27 @@ func (r refusalLine) where(in Tongue) string {
 }
 
 // ShowColumns prints how each column of a file is interpreted.
-func ShowColumns(w io.Writer, list []columnLine, in Tongue) {
+func ShowColumns(w io.Writer, list []columnLine, in Language) {
 	for _, c := range list {
 		if c.Means == "" {
-			fmt.Fprintln(w, in.say("column %q: not read", "cột %q: không đọc", c.Header))
+			fmt.Fprintln(w, in.sprintf("column %q: not read", "cột %q: không đọc", c.Header))
 			continue
 		}
-		fmt.Fprintln(w, in.say("column %q: %s", "cột %q: %s", c.Header, strings.Join(append([]string{c.Label}, c.Reading...), "; ")))
+		fmt.Fprintln(w, in.sprintf("column %q: %s", "cột %q: %s", c.Header, strings.Join(append([]string{c.Label}, c.Reading...), "; ")))
 		if len(c.Values) > 0 {
-			fmt.Fprintln(w, in.say("  not understood: %s; hint: --value \"%s=…\"", "  chưa hiểu: %s; gợi ý: --value \"%s=…\"", strings.Join(c.Values, ", "), c.Values[0]))
+			fmt.Fprintln(w, in.sprintf("  not understood: %s; hint: --value \"%s=…\"", "  chưa hiểu: %s; gợi ý: --value \"%s=…\"", strings.Join(c.Values, ", "), c.Values[0]))
 		}
 	}
 }
 
 // ShowQuestions prints the questions that must be answered before a file can be imported, with
 // the flags that answer them.
-func ShowQuestions(w io.Writer, list []questionLine, in Tongue) {
-	hint := in.say("  hint: ", "  gợi ý: ")
+func ShowQuestions(w io.Writer, list []questionLine, in Language) {
+	hint := in.sprintf("  hint: ", "  gợi ý: ")
 	for _, q := range list {
-		fmt.Fprintln(w, in.say("question: %s", "câu hỏi: %s", q.Text))
+		fmt.Fprintln(w, in.sprintf("question: %s", "câu hỏi: %s", q.Text))
 		if len(q.Values) > 0 {
-			fmt.Fprintln(w, in.say("  values: %s; hint: --value \"%s=…\" for each", "  các giá trị: %s; gợi ý: --value \"%s=…\" cho từng giá trị", strings.Join(q.Values, ", "), q.Values[0]))
+			fmt.Fprintln(w, in.sprintf("  values: %s; hint: --value \"%s=…\" for each", "  các giá trị: %s; gợi ý: --value \"%s=…\" cho từng giá trị", strings.Join(q.Values, ", "), q.Values[0]))
 		}
 		switch {
 		case q.ID == "name-column":

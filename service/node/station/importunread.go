@@ -46,42 +46,42 @@ func unreadOf(p *columnmap.Plan, lang string) unread {
 }
 
 // show prints what is not read. A preview has printed all columns already.
-func (u unread) show(w io.Writer, in Tongue, preview bool) {
+func (u unread) show(w io.Writer, in Language, preview bool) {
 	for i := 0; i < len(u.Unused) && !preview; i++ {
 		c := u.Unused[i]
-		fmt.Fprintln(w, in.say("column %q: not read (values: %d)", "cột %q: không đọc (%d giá trị)", c.Header, c.Filled))
+		fmt.Fprintln(w, in.sprintf("column %q: not read (values: %d)", "cột %q: không đọc (%d giá trị)", c.Header, c.Filled))
 	}
 	for _, text := range u.Warnings {
-		fmt.Fprintln(w, in.say("warning: %s", "lưu ý: %s", text))
+		fmt.Fprintln(w, in.sprintf("warning: %s", "lưu ý: %s", text))
 	}
 	var plain []refusalLine
 	for _, a := range u.Aside {
 		switch {
 		case a.Line == 0:
-			fmt.Fprintln(w, in.say("sheet %q: not read (rows: %d): %s", "trang tính %q: không đọc (%d dòng): %s", a.Sheet, a.Rows, a.Text))
+			fmt.Fprintln(w, in.sprintf("sheet %q: not read (rows: %d): %s", "trang tính %q: không đọc (%d dòng): %s", a.Sheet, a.Rows, a.Text))
 		case a.Doubtful:
-			fmt.Fprintln(w, in.say("not read: %s %q: %s", "không đọc: %s %q: %s", a.where(in), a.Written, a.Text))
+			fmt.Fprintln(w, in.sprintf("not read: %s %q: %s", "không đọc: %s %q: %s", a.where(in), a.Written, a.Text))
 		default:
 			plain = append(plain, a.refusalLine)
 		}
 	}
 	if len(plain) > 1 || len(plain) == 1 && plain[0].Reason != string(columnmap.Header) { // do not mention a single header row
-		showGrouped(w, in.say("no person", "không phải người"), plain, in)
+		showGrouped(w, in.sprintf("no person", "không phải người"), plain, in)
 	}
 	for _, q := range u.Defaults {
-		fmt.Fprintln(w, in.say("assumed: %s %s; hint: --answer %s=%s", "tạm hiểu: %s %s; gợi ý: --answer %s=%s",
+		fmt.Fprintln(w, in.sprintf("assumed: %s %s; hint: --answer %s=%s", "tạm hiểu: %s %s; gợi ý: --answer %s=%s",
 			q.Text, q.Meanings[slices.Index(q.Answers, q.Default)], q.ID, strings.Join(q.Answers, "|")))
 		if q.Rows > 0 {
-			fmt.Fprintln(w, in.say("  rows (%d): %s", "  %d dòng: %s", q.Rows, joinFirst(q.Examples)))
+			fmt.Fprintln(w, in.sprintf("  rows (%d): %s", "  %d dòng: %s", q.Rows, joinFirst(q.Examples)))
 		}
 		if len(q.Columns) > 0 {
-			fmt.Fprintln(w, in.say("  columns: %s", "  cột: %s", joinFirst(q.Columns)))
+			fmt.Fprintln(w, in.sprintf("  columns: %s", "  cột: %s", joinFirst(q.Columns)))
 		}
 		if len(q.Values) > 0 {
-			fmt.Fprintln(w, in.say("  values: %s; hint: --value \"%s=…\" for each", "  các giá trị: %s; gợi ý: --value \"%s=…\" cho từng giá trị", joinFirst(q.Values), q.Values[0]))
+			fmt.Fprintln(w, in.sprintf("  values: %s; hint: --value \"%s=…\" for each", "  các giá trị: %s; gợi ý: --value \"%s=…\" cho từng giá trị", joinFirst(q.Values), q.Values[0]))
 		}
 		if q.ID == columnmap.AskTemporary {
-			fmt.Fprintln(w, in.say("  the page /tam-tru lists them for the officer", "  trang /tam-tru liệt kê những người này để xác định"))
+			fmt.Fprintln(w, in.sprintf("  the page /tam-tru lists them for the officer", "  trang /tam-tru liệt kê những người này để xác định"))
 		}
 	}
 }
@@ -124,15 +124,15 @@ func doubtLines(p columnmap.Lines, list []importer.Doubt, lang string) []doubtLi
 	return out
 }
 
-func showDoubts(w io.Writer, list []doubtLine, in Tongue) {
+func showDoubts(w io.Writer, list []doubtLine, in Language) {
 	for _, d := range list {
 		if d.Reason == string(importer.Chosen) || d.Reason == string(importer.Skipped) {
 			continue
 		}
 		if d.Chosen != "" {
-			fmt.Fprintln(w, in.say("%s: taken for %s: %s", "%s: ghi cho %s: %s", d.where(in), d.Chosen, d.Text))
+			fmt.Fprintln(w, in.sprintf("%s: taken for %s: %s", "%s: ghi cho %s: %s", d.where(in), d.Chosen, d.Text))
 		}
-		fmt.Fprintln(w, in.say("hint: to name the person of %s, add --answer %s=ID|NUMBER|NAME|skip", "gợi ý: để chọn người cho %s, thêm --answer %s=MÃ|SỐ|TÊN|skip", d.where(in), d.Question))
+		fmt.Fprintln(w, in.sprintf("hint: to name the person of %s, add --answer %s=ID|NUMBER|NAME|skip", "gợi ý: để chọn người cho %s, thêm --answer %s=MÃ|SỐ|TÊN|skip", d.where(in), d.Question))
 		for _, c := range d.Candidates {
 			fmt.Fprintf(w, "  %s  %s, %s, %s %s\n", c.Ref, c.Name, c.Born, c.Hamlet, c.Household)
 		}

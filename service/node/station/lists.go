@@ -16,18 +16,18 @@ import (
 const listsDir = "lists"
 
 // jobRunner runs the pages' background jobs while the station is serving.
-type errands struct {
-	works *LongWorks
+type jobRunner struct {
+	works *LongTasks
 	jobs  chan func(context.Context)
 	over  chan struct{}
 }
 
-func newErrands(works *LongWorks) *errands {
-	return &errands{works: works, jobs: make(chan func(context.Context)), over: make(chan struct{})}
+func newJobRunner(works *LongTasks) *jobRunner {
+	return &jobRunner{works: works, jobs: make(chan func(context.Context)), over: make(chan struct{})}
 }
 
 // begin runs fn in the background. A restart for an update waits for it.
-func (e *errands) begin(name string, fn func(context.Context)) error {
+func (e *jobRunner) begin(name string, fn func(context.Context)) error {
 	end, err := e.works.Begin(name)
 	if err != nil {
 		return err
@@ -42,7 +42,7 @@ func (e *errands) begin(name string, fn func(context.Context)) error {
 }
 
 // Run runs jobs until ctx is done, and then waits for those in progress.
-func (e *errands) Run(ctx context.Context) error {
+func (e *jobRunner) Run(ctx context.Context) error {
 	var under sync.WaitGroup
 	defer under.Wait()
 	defer close(e.over)
@@ -68,8 +68,8 @@ func (n *Node) lists() (o *importpages.ListOptions, parts []func(context.Context
 	if err != nil {
 		return nil, nil, err
 	}
-	e := newErrands(&n.Works)
-	o = &importpages.ListOptions{Drawer: d, Memory: &importer.Memory{Dir: n.Dir, Inventory: n.Store().Inventory()}, Work: e.begin,
+	e := newJobRunner(&n.Tasks)
+	o = &importpages.ListOptions{Uploads: d, Memory: &importer.MappingStore{Dir: n.Dir, Inventory: n.Store().Inventory()}, Work: e.begin,
 		Import: func() importer.Options {
 			return importer.Options{Registrar: n.Registrar(), Store: n.Store(), Unit: uint32(unit)}
 		}}

@@ -14,21 +14,21 @@ import (
 // askForMint makes the spoke ask the hub for a mint while this copy has no granted one, or
 // only a local one. o.Install must be set before the spoke runs.
 func (n *Node) askForMint(o *spoke.Options) {
-	o.Copy = func() (name [16]byte, waits bool) {
-		c, waits := n.Store().Copy()
+	o.MintRequest = func() (name [16]byte, waits bool) {
+		c, waits := n.Store().CopyID()
 		switch {
 		case waits || !n.Store().WantsNationalMint():
 			return c, waits
-		case c != store.Copy{}:
+		case c != store.CopyID{}:
 			return c, true
 		case n.madeBySetup():
 			return o.Install, true // the hub grants a mint to any name but link.FirstCopy
 		}
 		return link.FirstCopy(o.Install), true
 	}
-	o.Granted = func(name [16]byte, mint uint32) {
-		c, m := store.Copy(name), population.Mint(mint)
-		if err := errors.Join(n.Store().Grant(c, m), n.Store().ChangeMint(c, m)); err != nil {
+	o.OnMint = func(name [16]byte, mint uint32) {
+		c, m := store.CopyID(name), population.Mint(mint)
+		if err := errors.Join(n.Store().SetGrantedMint(c, m), n.Store().ChangeMint(c, m)); err != nil {
 			o.Log.Error("cannot store the granted mint; ids keep the previous one", "error", err)
 		}
 	}

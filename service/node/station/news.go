@@ -16,10 +16,10 @@ const (
 // Polling intervals. The hub announces changes in each welcome, but older hubs do not, and an
 // unmetered connection gets no new welcome while it stays open.
 const (
-	askFree      = 6 * time.Hour
-	askOldHub    = 7 * 24 * time.Hour // if metered: a poll costs more than a day's records
-	askAgain     = 10 * time.Minute   // after a failure
-	askAgainCost = 24 * time.Hour     // after a failure, if metered
+	pollUnmetered    = 6 * time.Hour
+	pollOldHub       = 7 * 24 * time.Hour // if metered: a poll costs more than a day's records
+	pollRetry        = 10 * time.Minute   // after a failure
+	pollRetryMetered = 24 * time.Hour     // after a failure, if metered
 )
 
 // news decides when to poll the hub for circulars and releases. The zero value is ready to use,
@@ -27,15 +27,15 @@ const (
 type news struct {
 	mu      sync.Mutex
 	contact spoke.Contact
-	said    bool                 // this process has received a welcome
-	since   time.Time            // time of the first call to due
-	word    string               // the hub's opaque version of its circulars and releases; "" if it sends none
-	asked   map[string]asked     // the last completed poll, by subject
-	tried   map[string]time.Time // the last attempt, by this process's clock
+	said    bool                  // this process has received a welcome
+	since   time.Time             // time of the first call to due
+	version string                // the hub's opaque version of its circulars and releases; "" if it sends none
+	asked   map[string]pollResult // the last completed poll, by subject
+	tried   map[string]time.Time  // the last attempt, by this process's clock
 }
 
 // pollResult records that the station was up to date with the hub's version Word at the time At.
-type asked struct {
+type pollResult struct {
 	Word string    `json:"word,omitempty"`
 	At   time.Time `json:"at"`
 }
@@ -44,7 +44,7 @@ type asked struct {
 func (s *news) heard(word string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.said, s.word = true, word
+	s.said, s.version = true, word
 }
 
 func (s *news) last() spoke.Contact {
@@ -57,25 +57,25 @@ func (s *news) last() spoke.Contact {
 func (s *news) due(what string, metered bool, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	again := askAgain
+	again := pollRetry
 	if metered {
-		again = askAgainCost
+		again = pollRetryMetered
 	}
 	if s.since.IsZero() {
 		s.since = time.Now()
 	}
 	tried, ok := s.tried[what]
-	if ok && time.Since(tried) < again || !s.said && time.Since(s.since) < askAgain {
+	if ok && time.Since(tried) < again || !s.said && time.Since(s.since) < pollRetry {
 		return false // too soon after an attempt, or a welcome may still arrive
 	}
 	a, answered := s.asked[what]
 	age := now.Sub(a.At)
 	switch {
 	case !answered || age < 0:
-	case s.word != "" && s.word != a.Word:
-	case metered && s.word != "":
+	case s.version != "" && s.version != a.Word:
+	case metered && s.version != "":
 		return false
-	case metered && age < askOldHub, !metered && age < askFree:
+	case metered && age < pollOldHub, !metered && age < pollUnmetered:
 		return false
 	}
 	if s.tried == nil {
@@ -90,7 +90,7 @@ func (s *news) current(what string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a, answered := s.asked[what]
-	return answered && a.Word == s.word
+	return answered && a.Word == s.version
 }
 
 // settled records that the station is up to date for what.
@@ -98,8 +98,8 @@ func (s *news) settled(what string, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.asked == nil {
-		s.asked = make(map[string]asked)
+		s.asked = make(map[string]pollResult)
 	}
-	s.asked[what] = asked{s.word, now}
+	s.asked[what] = pollResult{s.version, now}
 	delete(s.tried, what)
 }

@@ -8,7 +8,7 @@ import (
 
 // TestNewsPolling checks that the hub is polled after it announces a change, and that a metered
 // station rarely polls a hub that announces nothing.
-func TestTheProvinceIsAskedForNews(t *testing.T) {
+func TestNewsPolling(t *testing.T) {
 	type step struct {
 		after time.Duration
 		word  string // announced in a welcome; "-" for no welcome
@@ -49,7 +49,7 @@ func TestTheProvinceIsAskedForNews(t *testing.T) {
 			if got := n.due(askReleases, false, time.Now()); got != want {
 				t.Errorf("try %d: %v", i, got)
 			}
-			time.Sleep(askAgain/2 + time.Second)
+			time.Sleep(pollRetry/2 + time.Second)
 		}
 	})
 }

@@ -31,46 +31,46 @@ import (
 // Node is an open station with its configuration, accounts and connection to the hub.
 type Node struct {
 	*appliance.Station
-	Dir      string
-	Config   config.Station
-	Auth     *auth.Auth
-	Spoke    atomic.Pointer[spoke.Spoke] // nil if there is no hub or the station is not serving
-	Wire     *link.Meter
-	line     line
-	gate     gateVisits
-	Practice bool          // the data are synthetic, and every page says so
-	Trying   *Practice     // the practice commune of a real station; may be nil
-	PageAddr string        // local address of the pages, once they are served
-	Notices  *notice.Board // notices from the province
-	log      cliout.Logger
-	beside   beside
+	Dir             string
+	Config          config.Station
+	Auth            *auth.Auth
+	Spoke           atomic.Pointer[spoke.Spoke] // nil if there is no hub or the station is not serving
+	Wire            *link.Meter
+	conn            connection
+	enrollment      enrollState
+	Practice        bool          // the data are synthetic, and every page says so
+	PracticeCommune *Practice     // the practice commune of a real station; may be nil
+	PageAddr        string        // local address of the pages, once they are served
+	Notices         *notice.Board // notices from the province
+	log             cliout.Logger
+	lazy            lazyStores
 
-	Launcher *service.Reporter                // nil without a launcher
-	recent   *RecentLog                       // may be nil
-	Care     *Care                            // nil if maintenance is not running
-	doors    atomic.Pointer[httpserver.Doors] // nil while the pages are not served
-	code     atomic.Pointer[string]           // setup code for the first account
-	Restart  func(why string)                 // exits immediately for a restart; set by Serve; see RestartWhenIdle
-	Works    LongWorks                        // the tasks that RestartWhenIdle waits for
+	Launcher    *service.Reporter                        // nil without a launcher
+	recent      *RecentLog                               // may be nil
+	Maintenance *Maintenance                             // nil if maintenance is not running
+	server      atomic.Pointer[httpserver.StationServer] // nil while the pages are not served
+	code        atomic.Pointer[string]                   // setup code for the first account
+	Restart     func(why string)                         // exits immediately for a restart; set by Serve; see RestartWhenIdle
+	Tasks       LongTasks                                // the tasks that RestartWhenIdle waits for
 
 	heardLevel    hubLevelCache
 	calendarCache calendarCache
 	finalizing    sync.Mutex
 
-	comesBack bool      // the caller of Serve handles *behindError
-	backFrom  time.Time // earliest time of the next rejoin
-	left      *leftovers
+	canRejoin   bool      // the caller of Serve handles *behindError
+	rejoinAfter time.Time // earliest time of the next rejoin
+	left        *branchReplayer
 }
 
 // Open opens the station in dir. If tune is not nil, it may modify the options first.
 func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*appliance.Options)) (*Node, error) {
-	c, err := config.StationPart(dir)
+	c, err := config.ReadStation(dir)
 	if err != nil {
 		return nil, err
 	}
 	o := appliance.Options{Dir: dir, KeyFile: c.Key, Log: log.For("station", dir), Reserve: c.Reserve << 20}
 	if len(c.Hub) == 0 { // otherwise the hub sets the level; see spokeOptions
-		o.Level = config.OwnLevel(dir)
+		o.Level = config.MaxLevel(dir)
 	}
 	if tune != nil {
 		tune(&o)
@@ -83,7 +83,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
-	if err := s.View(ctx, circular.Learn); err != nil {
+	if err := s.View(ctx, circular.LoadCodes); err != nil {
 		log.For("station", dir).Warn("a circular that was adopted cannot be read; update the program", "err", err)
 	}
 	board, err := notice.Open(dir)
@@ -100,15 +100,15 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 			log.For("station", dir).Error("the restored notices are shown after the next start", "error", err)
 		}
 	})
-	return &Node{Station: s, Dir: dir, Config: c, Auth: a, Notices: board, Wire: &link.Meter{}, line: line{metered: c.Metered}, log: log}, nil
+	return &Node{Station: s, Dir: dir, Config: c, Auth: a, Notices: board, Wire: &link.Meter{}, conn: connection{metered: c.Metered}, log: log}, nil
 }
 
 // lockTimeout is how long Open waits for another command to release the directory, so that a
 // status query cannot make the service fail to start.
-const lockPatience = 10 * time.Second
+const lockTimeout = 10 * time.Second
 
 func openWaiting(ctx context.Context, o appliance.Options) (*appliance.Station, error) {
-	wait, cancel := context.WithTimeout(ctx, lockPatience)
+	wait, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
 	for {
 		s, err := appliance.Open(ctx, o)
@@ -139,16 +139,16 @@ func explainOpen(err error, dir string) error {
 
 // tuneForCommand configures the Go runtime for a short-lived command, which should use little
 // memory next to other programs.
-func beSmall(ctx context.Context) {
-	p := machine.Look(ctx, "").Profile()
+func tuneForCommand(ctx context.Context) {
+	p := machine.Inspect(ctx, "").Profile()
 	p.GCPercent = min(p.GCPercent, 40)
-	(&pc.PC{Profile: p}).BeFit()
+	(&pc.PC{Profile: p}).TuneRuntime()
 }
 
 // Opener returns a control.Opener that opens the station in dir for one command.
 func Opener(dir string, log cliout.Logger) control.Opener {
 	return func(ctx context.Context) (http.Handler, func() error, error) {
-		beSmall(ctx)
+		tuneForCommand(ctx)
 		n, err := Open(ctx, dir, log, nil)
 		if err != nil {
 			return nil, nil, err

@@ -23,7 +23,7 @@ import (
 )
 
 // showPages serves the station's pages on d. lists may be nil.
-func (n *Node) showPages(d *httpserver.Doors, lists *importpages.ListOptions, out io.Writer) error {
+func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOptions, out io.Writer) error {
 	code, err := httpserver.SetupCode()
 	if err != nil {
 		return err
@@ -34,19 +34,19 @@ func (n *Node) showPages(d *httpserver.Doors, lists *importpages.ListOptions, ou
 	}
 	o := stationpages.Options{
 		Book: n.Station, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
-		SyncNow: n.syncNow, Access: n.looked, Seen: n.seen, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
-		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Suspense: n.suspense(), Log: n.log.For("pages", n.Dir),
+		SyncNow: n.syncNow, Access: n.logAccess, Accesses: n.seen, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
+		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Unmatched: n.unmatchedMoves(), Log: n.log.For("pages", n.Dir),
 	}
 	o.Calendar = n.provinceCalendar
 	o.Clock = &adminpages.Clock{Status: n.Clock().Status, Confirm: n.ConfirmClock}
 	if !n.Practice {
-		o.Courier, o.Province, o.Files = carrier{n}, province{n}, stationFiles{n}
+		o.Courier, o.Enrollment, o.Files = carrier{n}, province{n}, stationFiles{n}
 		o.SignSlip = func(s handover.Slip) ([]byte, error) { return s.Sign(n.Store().Keys().Signer) }
 		key := n.Store().Keys().Data.Bytes
-		if o.Papers, err = cryptfile.Open(filepath.Join(n.Dir, inventory.PapersDir), key[:], nil); err != nil {
+		if o.Documents, err = cryptfile.Open(filepath.Join(n.Dir, inventory.PapersDir), key[:], nil); err != nil {
 			return err
 		}
-		o.Papers.Track(n.Store().Inventory())
+		o.Documents.Track(n.Store().Inventory())
 	}
 	if m, err := n.phones(); err == nil {
 		o.Phones = m.pages()
@@ -59,43 +59,43 @@ func (n *Node) showPages(d *httpserver.Doors, lists *importpages.ListOptions, ou
 	if n.Config.HubPin != "" && !n.Practice {
 		o.Circulars, o.SignerRoots = circulars{n}, n.signerRoots
 	}
-	if n.Trying != nil {
-		n.Trying.hosts = n.Config.Names
-		o.PracticeOf = n.Trying
+	if n.PracticeCommune != nil {
+		n.PracticeCommune.hosts = n.Config.Names
+		o.PracticeOf = n.PracticeCommune
 	}
-	if n.Care != nil {
-		o.Care = n.Care.pages(d)
+	if n.Maintenance != nil {
+		o.Maintenance = n.Maintenance.pages(d)
 	}
-	if n.comesBack {
-		n.left = &leftovers{n: n}
-		o.Left = n.left
+	if n.canRejoin {
+		n.left = &branchReplayer{n: n}
+		o.Leftovers = n.left
 	}
 	h, err := stationpages.New(o)
 	if err != nil {
 		return err
 	}
-	if n.Trying != nil {
-		h = stationpages.WithPractice(h, n.Trying.Handler)
+	if n.PracticeCommune != nil {
+		h = stationpages.WithPractice(h, n.PracticeCommune.Handler)
 	}
 	n.PageAddr = d.Page
-	n.doors.Store(d)
+	n.server.Store(d)
 	n.code.Store(&code)
-	d.Show(h)
+	d.SetHandler(h)
 	if n.Auth.Empty() {
 		fmt.Fprintf(out, "no account yet: open the page on this machine, or give this code on another: %s\n", code)
 	}
 	return nil
 }
 
-func (n *Node) looked(ctx context.Context, actor uint32, look string, ref population.ID) error {
-	return n.Looked(ctx, actor, appliance.Look{What: look, Of: ref})
+func (n *Node) logAccess(ctx context.Context, actor uint32, look string, ref population.ID) error {
+	return n.LogAccess(ctx, actor, appliance.AccessEvent{What: look, Of: ref})
 }
 
-func (n *Node) seen(ctx context.Context, of ...population.ID) ([]bookpages.Seen, error) {
-	list, err := n.Seen(ctx, of...)
-	out := make([]bookpages.Seen, len(list))
+func (n *Node) seen(ctx context.Context, of ...population.ID) ([]bookpages.Access, error) {
+	list, err := n.AccessHistory(ctx, of...)
+	out := make([]bookpages.Access, len(list))
 	for i, l := range list {
-		out[i] = bookpages.Seen{At: l.At, Actor: l.Actor, Look: l.What}
+		out[i] = bookpages.Access{At: l.At, Actor: l.Actor, Kind: l.What}
 	}
 	return out, err
 }
@@ -103,7 +103,7 @@ func (n *Node) seen(ctx context.Context, of ...population.ID) ([]bookpages.Seen,
 func (n *Node) syncNow() {
 	if sp := n.Spoke.Load(); sp != nil {
 		n.flushFiles()
-		sp.Now()
+		sp.SyncNow()
 	}
 }
 
@@ -121,11 +121,11 @@ func (n *Node) pageStatus() pagekit.Status {
 		s.Failed = st.Failed.Error()
 	}
 	if n.left != nil {
-		s.Left = len(n.left.Left())
+		s.Left = len(n.left.List())
 	}
 	if sp := n.Spoke.Load(); sp != nil {
 		line := sp.Status()
-		s.Line, s.Connected, s.Hub, s.Leaves = lineOf(line, time.Now()), line.Connected, line.Hub, line.Leaves
+		s.Line, s.Connected, s.Hub, s.Leaves = lineOf(line, time.Now()), line.Connected, line.Hub, line.NextSend
 		if wall, _ := n.Clock().Now(); !s.Leaves.IsZero() { // the spoke plans by the system clock
 			s.Leaves = s.Leaves.Add(st.Now.Sub(wall))
 		}
@@ -134,7 +134,7 @@ func (n *Node) pageStatus() pagekit.Status {
 			s.Problem = line.LastError.Error()
 		}
 		if line.Stage == spoke.StageStopped || isUnknown(line, s.Acked) {
-			s.Line, s.Stopped = pagekit.LineStopped, stoppedBy(line.LastError)
+			s.Line, s.Stopped = pagekit.LineStopped, stopReason(line.LastError)
 		}
 	}
 	if n.delivery().Forgotten() {

@@ -25,11 +25,11 @@ type provinceMail struct {
 }
 
 func (p provinceMail) Open(ctx context.Context, id phonemsg.BoxID, secretSum [32]byte, until time.Time) error {
-	return mailError(p.client.Open(ctx, link.Box{ID: link.BoxID(id), Access: secretSum, Until: until}))
+	return mailError(p.client.OpenBox(ctx, link.Box{ID: link.BoxID(id), Access: secretSum, Until: until}))
 }
 
 func (p provinceMail) Shut(ctx context.Context, id phonemsg.BoxID) error {
-	return mailError(p.client.Shut(ctx, link.BoxID(id)))
+	return mailError(p.client.CloseBox(ctx, link.BoxID(id)))
 }
 
 func (p provinceMail) Put(ctx context.Context, to phonemsg.BoxID, number uint64, sealed []byte) error {
@@ -37,18 +37,18 @@ func (p provinceMail) Put(ctx context.Context, to phonemsg.BoxID, number uint64,
 }
 
 func (p provinceMail) Take(ctx context.Context, after uint64, fn func(number uint64, sealed []byte) error) error {
-	return p.client.Take(ctx, after, func(l link.Letter) error {
+	return p.client.Receive(ctx, after, func(l link.MailMessage) error {
 		if l.From != link.HubBox {
-			return fn(l.Number, l.Sealed)
+			return fn(l.Number, l.Ciphertext)
 		}
-		plain, err := identity.Unseal(p.key, l.Sealed)
+		plain, err := identity.Unseal(p.key, l.Ciphertext)
 		if err != nil { // probably from a newer version; do not block later messages
 			return p.passed(l.Number)
 		}
-		if err := p.suspense.Take(plain); err != nil {
+		if err := p.suspense.Apply(plain); err != nil {
 			return err
 		}
-		if err := p.notices.Take(time.Unix(l.At, 0), plain); err != nil {
+		if err := p.notices.Add(time.Unix(l.At, 0), plain); err != nil {
 			return err
 		}
 		return p.passed(l.Number)

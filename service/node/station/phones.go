@@ -28,7 +28,7 @@ import (
 // hub's mailboxes.
 type phoneMail struct {
 	n    *Node
-	post *phonesync.Post
+	post *phonesync.Syncer
 	log  *slog.Logger
 
 	newest atomic.Uint64 // number of the newest message, as announced by the hub
@@ -43,37 +43,37 @@ type phoneMail struct {
 
 // lazyStores holds the stores that are opened on first use. Each is opened only once, because
 // it caches what it reads.
-type beside struct {
+type lazyStores struct {
 	mu       sync.Mutex
-	slips    *slip.Slips
+	slips    *slip.Store
 	suspense *unmatched.List
 	mail     atomic.Pointer[phoneMail]
 }
 
 // slips returns the store of the collaborators' slips.
-func (n *Node) slips() (*slip.Slips, error) {
-	n.beside.mu.Lock()
-	defer n.beside.mu.Unlock()
+func (n *Node) slips() (*slip.Store, error) {
+	n.lazy.mu.Lock()
+	defer n.lazy.mu.Unlock()
 	return n.openSlips()
 }
 
-func (n *Node) openSlips() (*slip.Slips, error) {
-	if n.beside.slips != nil {
-		return n.beside.slips, nil
+func (n *Node) openSlips() (*slip.Store, error) {
+	if n.lazy.slips != nil {
+		return n.lazy.slips, nil
 	}
 	key := n.Store().Keys().Data.Bytes
 	s, err := slip.Open(slip.Options{Dir: n.Dir, Key: key[:], Now: n.now, Ledger: n.Store().Inventory()})
 	if err == nil {
-		n.beside.slips = s
+		n.lazy.slips = s
 	}
 	return s, err
 }
 
 // phones returns the station's phoneMail, opening it on first use.
 func (n *Node) phones() (*phoneMail, error) {
-	n.beside.mu.Lock()
-	defer n.beside.mu.Unlock()
-	if m := n.beside.mail.Load(); m != nil {
+	n.lazy.mu.Lock()
+	defer n.lazy.mu.Unlock()
+	if m := n.lazy.mail.Load(); m != nil {
 		return m, nil
 	}
 	slips, err := n.openSlips()
@@ -85,11 +85,11 @@ func (n *Node) phones() (*phoneMail, error) {
 		return nil, err
 	}
 	m := &phoneMail{n: n, post: post, log: n.log.For("phones", n.Dir), told: make(chan struct{}, 1)}
-	n.beside.mail.Store(m)
+	n.lazy.mail.Store(m)
 	return m, nil
 }
 
-func (n *Node) openPost(slips *slip.Slips) (*phonesync.Post, error) {
+func (n *Node) openPost(slips *slip.Store) (*phonesync.Syncer, error) {
 	keys := n.Store().Keys()
 	known, err := phones.Open(n.Dir, keys.Data.Bytes[:])
 	if known == nil {
@@ -114,28 +114,28 @@ func (n *Node) openPost(slips *slip.Slips) (*phonesync.Post, error) {
 		return nil, err
 	}
 	origin, place := n.Store().Origin(), n.Config.Place(n.Store().Genesis().Unit)
-	copyID, _ := n.Store().Copy()
+	copyID, _ := n.Store().CopyID()
 	const lang = "vi" // the collaborators' language
 	return phonesync.New(phonesync.Options{
-		Desk:   slipentry.Desk{View: n.View, Registrar: n.Registrar(), Slips: slips, Today: func() population.Date { return n.Status().Today }},
-		Phones: known, Keys: seal, Station: uint32(origin.Station), Epoch: uint32(origin.Epoch), Copy: copyID.String(), Commune: localui.First(localui.UnitOf(place), place),
+		Approver: slipentry.Approver{View: n.View, Registrar: n.Registrar(), Slips: slips, Today: func() population.Date { return n.Status().Today }},
+		Phones:   known, Keys: seal, Station: uint32(origin.Station), Epoch: uint32(origin.Epoch), CopyID: copyID.String(), Commune: localui.First(localui.UnitName(place), place),
 		Now:     n.now,
 		Words:   localui.Words{Locale: locales[lang], Lang: lang},
 		Health:  func() bool { return int(n.Store().Level()) >= population.KindContraceptionStarted.Level() },
 		Metered: n.Metered,
 		Entries: func(v *register.View, areas []population.ID, health bool) ([]byte, error) {
-			return offlinebook.Cut(v, offlinebook.Areas{IDs: areas, Health: health, Today: n.Status().Today})
+			return offlinebook.Extract(v, offlinebook.Options{IDs: areas, Health: health, Today: n.Status().Today})
 		},
-		Given: func(ctx context.Context, user uint32, area population.ID) error {
-			return n.looked(ctx, user, pagekit.LookExport+":phone", area)
+		LogAccess: func(ctx context.Context, user uint32, area population.ID) error {
+			return n.logAccess(ctx, user, pagekit.AccessExport+":phone", area)
 		},
 	})
 }
 
 // onMail is called with the number of the newest message in the station's mailbox, at each
 // welcome and when a message arrives. It does not block.
-func (n *Node) heardOfMail(newest uint64) {
-	m := n.beside.mail.Load()
+func (n *Node) onMail(newest uint64) {
+	m := n.lazy.mail.Load()
 	if m == nil {
 		return
 	}
@@ -148,11 +148,11 @@ func (n *Node) heardOfMail(newest uint64) {
 
 const (
 	// mailInterval is how often an unmetered station sends slip results to the phones.
-	lookEvery = 10 * time.Minute
+	mailInterval = 10 * time.Minute
 	// mailRetry is the delay after a failure on an unmetered connection.
-	mailAgain = time.Minute
+	mailRetry = time.Minute
 	// mailTimeout limits an exchange that a user waits for.
-	mailPatience = 45 * time.Second
+	mailTimeout = 45 * time.Second
 	// siteEvery is how often an unmetered station requests the phone site's address. Each
 	// invitation requests it too.
 	siteEvery = 24 * time.Hour
@@ -165,7 +165,7 @@ func (m *phoneMail) run(ctx context.Context) error {
 		<-ctx.Done()
 		return nil
 	}
-	look := time.NewTicker(lookEvery)
+	look := time.NewTicker(mailInterval)
 	defer look.Stop()
 	var again <-chan time.Time
 	for {
@@ -183,7 +183,7 @@ func (m *phoneMail) run(ctx context.Context) error {
 		if err := m.exchange(ctx, false); err != nil && ctx.Err() == nil {
 			m.log.Info("cannot exchange phone messages", "error", err)
 			if !errors.Is(err, link.ErrNoMail) && !m.n.Metered() {
-				again = time.After(mailAgain)
+				again = time.After(mailRetry)
 			}
 		}
 	}
@@ -191,7 +191,7 @@ func (m *phoneMail) run(ctx context.Context) error {
 
 // now exchanges messages immediately, for a waiting user.
 func (m *phoneMail) now(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, mailPatience)
+	ctx, cancel := context.WithTimeout(ctx, mailTimeout)
 	defer cancel()
 	return m.exchange(ctx, true)
 }
@@ -234,22 +234,22 @@ func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 		}
 		m.asked = time.Now()
 	}
-	mail := provinceMail{client: client, key: m.n.Store().Keys().Signer, notices: m.n.Notices, suspense: m.n.suspense(), passed: m.post.Phones().Passed}
-	var x phonesync.Exchanged
-	if asked || m.newest.Load() > m.post.Phones().Post().After {
+	mail := provinceMail{client: client, key: m.n.Store().Keys().Signer, notices: m.n.Notices, suspense: m.n.unmatchedMoves(), passed: m.post.Phones().MarkProcessed}
+	var x phonesync.ExchangeResult
+	if asked || m.newest.Load() > m.post.Phones().Mailbox().After {
 		x, err = m.post.Exchange(ctx, mail)
 	} else {
 		x.Put, err = m.post.Deliver(ctx, mail)
 	}
-	if len(x.Taken)+x.Put > 0 {
-		m.log.Info("exchanged phone messages", "taken", len(x.Taken), "sent", x.Put)
+	if len(x.Received)+x.Put > 0 {
+		m.log.Info("exchanged phone messages", "taken", len(x.Received), "sent", x.Put)
 	}
 	return err
 }
 
 // pages returns the phone callbacks for the station's pages.
 func (m *phoneMail) pages() *slippages.Phones {
-	p := &slippages.Phones{Post: m.post, Site: func() string { return m.post.Phones().Post().Site }, Altered: m.altered.Load, Unknown: m.unknown.Load}
+	p := &slippages.Phones{Post: m.post, Site: func() string { return m.post.Phones().Mailbox().Site }, Altered: m.altered.Load, Unknown: m.unknown.Load}
 	if len(m.n.Config.Hub) > 0 {
 		p.Fetch = m.now
 	}

@@ -46,7 +46,7 @@ type Practice struct {
 	level func() uint8 // of the real station, which may be finalized while it runs; may be nil
 
 	mu      sync.Mutex
-	Now     *practiceBook
+	Current *practiceBook
 	closing chan struct{}  // closed once the previous commune is closed; nil if none is closing
 	Resets  sync.WaitGroup // old communes that are being closed
 	leaving []string       // their directories
@@ -55,11 +55,11 @@ type Practice struct {
 
 // practiceBook is one instance of the practice commune. Reset replaces it.
 type practiceBook struct {
-	Dir   string
-	Node  *Node
-	pages http.Handler
-	used  atomic.Int64 // unix seconds
-	door  sync.Mutex   // serializes enter
+	Dir     string
+	Node    *Node
+	pages   http.Handler
+	used    atomic.Int64 // unix seconds
+	enterMu sync.Mutex   // serializes enter
 
 	Open    sync.RWMutex // read-locked by every request, write-locked by close
 	closing context.Context
@@ -128,15 +128,15 @@ func (p *Practice) Book(ctx context.Context) (*practiceBook, error) {
 	if p.stopped {
 		return nil, errPracticeStopped
 	}
-	if p.Now != nil {
-		return p.Now, nil
+	if p.Current != nil {
+		return p.Current, nil
 	}
 	dir, err := p.newest()
 	if err != nil {
 		return nil, err
 	}
-	p.Now, err = p.start(ctx, dir)
-	return p.Now, err
+	p.Current, err = p.start(ctx, dir)
+	return p.Current, err
 }
 
 var errPracticeStopped = errors.New("the station is stopping")
@@ -197,13 +197,13 @@ func (p *Practice) start(ctx context.Context, dir string) (*practiceBook, error)
 	if fresh {
 		err = p.fill(ctx, n, dir)
 	}
-	var slips *slip.Slips
+	var slips *slip.Store
 	if err == nil {
 		slips, err = n.slips()
 	}
 	if err == nil {
 		b.pages, err = stationpages.New(stationpages.Options{Book: n.Station, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Slips: slips,
-			Changed: n.Changed, Access: n.looked, Place: n.Config.Name, Hosts: p.hosts, Practice: true, PracticeOf: p, Log: p.Log.For("practice", dir)})
+			Changed: n.Changed, Access: n.logAccess, Place: n.Config.Name, Hosts: p.hosts, Practice: true, PracticeOf: p, Log: p.Log.For("practice", dir)})
 	}
 	if err != nil {
 		return nil, errors.Join(err, n.Close())
@@ -220,7 +220,7 @@ func (p *Practice) fill(ctx context.Context, n *Node, dir string) error {
 	}
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: practicePersons, Mint: 1, Unit: uint32(unit),
 		Start: population.MonthPeriod(now.Year(), int(now.Month())).First()})
-	if err := n.Settle(ctx, c, &cliout.ProgressPrinter{W: io.Discard}); err != nil {
+	if err := n.Populate(ctx, c, &cliout.ProgressPrinter{W: io.Discard}); err != nil {
 		return err
 	}
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, PracticeReady), nil, 0o600)
@@ -242,8 +242,8 @@ func (p *Practice) Enter(ctx context.Context, u population.User) (string, error)
 
 // enter creates the user's account with a random password and returns a session token.
 func (b *practiceBook) enter(ctx context.Context, u population.User) (string, error) {
-	b.door.Lock() // concurrent calls would overwrite each other's password
-	defer b.door.Unlock()
+	b.enterMu.Lock() // concurrent calls would overwrite each other's password
+	defer b.enterMu.Unlock()
 	login := u.Login
 	number, role, areas := b.user(ctx, login)
 	if number != 0 && role != u.Role { // a synthetic user has this login
@@ -255,7 +255,7 @@ func (b *practiceBook) enter(ctx context.Context, u population.User) (string, er
 		if u.Role == population.RoleCollaborator {
 			e.Areas = areas
 		}
-		if err := b.Node.Invent(ctx, population.Tidy(e)); err != nil {
+		if err := b.Node.RecordConfirmed(ctx, population.Tidy(e)); err != nil {
 			return "", err
 		}
 		number, _, _ = b.user(ctx, login)
@@ -298,15 +298,15 @@ func (p *Practice) Reset(ctx context.Context) error {
 		return errPracticeStopped
 	}
 	n := 0
-	if p.Now != nil {
-		n, _ = strconv.Atoi(filepath.Base(p.Now.Dir))
+	if p.Current != nil {
+		n, _ = strconv.Atoi(filepath.Base(p.Current.Dir))
 	}
 	b, err := p.start(ctx, filepath.Join(p.Dir, strconv.Itoa(n+1)))
 	if err != nil {
 		return err
 	}
-	old := p.Now
-	p.Now = b
+	old := p.Current
+	p.Current = b
 	if old != nil {
 		p.leaving = append(p.leaving, old.Dir)
 		p.Resets.Go(func() { // waits for running requests, which may include this one
@@ -330,7 +330,7 @@ func (p *Practice) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return errors.Join(ctx.Err(), p.Stop())
 		case <-tick.C:
-			if err := p.Leave(practiceIdle); err != nil {
+			if err := p.CloseIfIdle(practiceIdle); err != nil {
 				return err
 			}
 		}
@@ -343,19 +343,19 @@ func (p *Practice) Stop() error {
 	p.stopped = true
 	p.mu.Unlock()
 	p.Resets.Wait()
-	return p.Leave(0)
+	return p.CloseIfIdle(0)
 }
 
 // CloseIfIdle closes the commune if it has been unused for at least idle.
-func (p *Practice) Leave(idle time.Duration) error {
+func (p *Practice) CloseIfIdle(idle time.Duration) error {
 	p.mu.Lock()
-	b := p.Now
+	b := p.Current
 	if b == nil || time.Since(time.Unix(b.used.Load(), 0)) < idle {
 		p.mu.Unlock()
 		return nil
 	}
 	closed := make(chan struct{})
-	p.Now, p.closing = nil, closed
+	p.Current, p.closing = nil, closed
 	p.mu.Unlock()
 	err := b.close()
 	p.mu.Lock()

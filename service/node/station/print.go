@@ -37,10 +37,10 @@ func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
-		if err := n.lookedAtA0(r.Context(), o); err != nil {
+		if err := n.logA0Access(r.Context(), o); err != nil {
 			return err
 		}
-		o.Today, o.Place, o.Mark = n.Status().Today, n.Config.Place(n.Store().Genesis().Unit), func(seq uint64) (_ string, err error) {
+		o.Today, o.Place, o.HeadCode = n.Status().Today, n.Config.Place(n.Store().Genesis().Unit), func(seq uint64) (_ string, err error) {
 			code, err = n.headCode(seq)
 			return code, err
 		}
@@ -61,14 +61,14 @@ func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 }
 
 // logA0Access records in the access log which sheets were printed.
-func (n *Node) lookedAtA0(ctx context.Context, o bookpages.A0Options) error {
+func (n *Node) logA0Access(ctx context.Context, o bookpages.A0Options) error {
 	switch {
 	case o.Blank > 0:
 		return nil
 	case o.Household != 0:
-		return n.looked(ctx, 0, pagekit.LookPrint, o.Household)
+		return n.logAccess(ctx, 0, pagekit.AccessPrint, o.Household)
 	}
-	return n.looked(ctx, 0, pagekit.LookExport+":a0", 0)
+	return n.logAccess(ctx, 0, pagekit.AccessExport+":a0", 0)
 }
 
 func a0Options(v *register.View, q url.Values) (o bookpages.A0Options, err error) {
@@ -137,7 +137,7 @@ func (n *Node) handlePrintCheck(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	a := HeadAnswer{Known: known, Record: uint64(seq)}
+	a := HeadCodeResponse{Known: known, Record: uint64(seq)}
 	if known {
 		head, _ := j.Head()
 		a.Since = uint64(head - seq)
@@ -171,7 +171,7 @@ type A0Line struct {
 }
 
 // HeadCodeResponse reports whether a printed head code matches the journal, and at which record.
-type HeadAnswer struct {
+type HeadCodeResponse struct {
 	Known  bool      `json:"known"`
 	Record uint64    `json:"record"`
 	At     time.Time `json:"written,omitzero"` // when that record was written

@@ -9,10 +9,10 @@ import (
 
 // RepairItems restores damaged and missing items from the given backups, then from the
 // station's own nightly backups, and finally from the hub.
-func (n *Node) RepairItems(ctx context.Context, list []backups.Copy) ([]backups.Repair, error) {
+func (n *Node) RepairItems(ctx context.Context, list []backups.Backup) ([]backups.Repair, error) {
 	g := n.Store().Genesis()
 	for _, dir := range n.backupPlaces() {
-		own, _, err := backups.Copies(nil, filepath.Join(dir, backups.FolderName(g.Origin.Station, g.Key)))
+		own, _, err := backups.List(nil, filepath.Join(dir, backups.FolderName(g.Origin.Station, g.Key)))
 		if err != nil {
 			n.log.Warn("cannot read a backup folder", "place", dir, "error", err)
 		}
@@ -27,9 +27,9 @@ func (n *Node) RepairItems(ctx context.Context, list []backups.Copy) ([]backups.
 
 // backupPlaces returns the folders that may hold nightly backups of the station.
 func (n *Node) backupPlaces() (dirs []string) {
-	care := n.Care
+	care := n.Maintenance
 	if care == nil {
-		care = &Care{n: n}
+		care = &Maintenance{n: n}
 		dirs = append(dirs, filepath.Join(filepath.Dir(n.Dir), "backups")) // of an installed station
 	}
 	for _, t := range care.targets() {
@@ -47,7 +47,7 @@ func (n *Node) checkItems(ctx context.Context) error {
 		n.log.Warn("the stored items were not verified", "error", err)
 	case len(problems) > 0:
 		n.log.Error("stored items are damaged or missing", "items", problems.Error())
-		n.Store().Announce()
+		n.Store().Notify()
 	}
 	return nil
 }

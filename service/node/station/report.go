@@ -33,7 +33,7 @@ func (n *Node) handleReport(w http.ResponseWriter, r *http.Request) error {
 		if err != nil || !asPDF {
 			return err
 		}
-		return reportpages.WriteReport(&paper, v, rep, reportpages.PaperOptions{Place: place, Mark: n.headCode})
+		return reportpages.WriteReport(&paper, v, rep, reportpages.PDFOptions{Place: place, HeadCode: n.headCode})
 	})
 	if err != nil {
 		return err

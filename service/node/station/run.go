@@ -24,7 +24,7 @@ import (
 )
 
 // Process holds the settings of a station's process, from startup until it exits.
-type Running struct {
+type Process struct {
 	Dir    string
 	Key    string          // key file for a new station
 	Base   installdir.Base // the installation directory; "" if started manually
@@ -34,11 +34,11 @@ type Running struct {
 	Recent *RecentLog
 	PC     *pc.PC
 
-	backFrom time.Time // earliest time of the next rejoin
+	rejoinAfter time.Time // earliest time of the next rejoin
 }
 
 // UseInstalledPaths defaults Dir and Key to their locations in the installation directory.
-func (r *Running) AtBase(dirGiven bool) {
+func (r *Process) UseInstalledPaths(dirGiven bool) {
 	if !dirGiven {
 		r.Dir = r.Base.Station()
 	}
@@ -64,7 +64,7 @@ func UntilStopped(ctx context.Context, report *service.Reporter) (context.Contex
 }
 
 // InspectMachine detects the hardware and sets r.PC.
-func (r *Running) LookAround(ctx context.Context) (err error) {
+func (r *Process) InspectMachine(ctx context.Context) (err error) {
 	dir := r.Dir
 	if r.Base != "" {
 		dir = string(r.Base)
@@ -72,12 +72,12 @@ func (r *Running) LookAround(ctx context.Context) (err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	r.PC, err = pc.Open(dir, machine.Look(ctx, dir), r.Log)
+	r.PC, err = pc.Open(dir, machine.Inspect(ctx, dir), r.Log)
 	return err
 }
 
 // Tune sizes the store's caches for the machine and forwards opening progress to the launcher.
-func (r *Running) Tune(o *appliance.Options) {
+func (r *Process) Tune(o *appliance.Options) {
 	p := r.PC.Profile
 	o.View = store.ViewOptions{BlockCache: p.BlockCache, IndexCache: p.IndexCache, MemTable: p.MemTable}
 	o.CheckpointEvery = p.CheckpointEvery
@@ -87,14 +87,14 @@ func (r *Running) Tune(o *appliance.Options) {
 }
 
 // Run serves the station until ctx is done. d is nil, or the listeners that the setup left open.
-func (r *Running) Run(ctx context.Context, d *httpserver.Doors) error {
+func (r *Process) Run(ctx context.Context, d *httpserver.StationServer) error {
 	for {
-		err := r.live(ctx, d)
-		var b *behind
+		err := r.openAndServe(ctx, d)
+		var b *behindError
 		if !errors.As(err, &b) || ctx.Err() != nil {
 			return err
 		}
-		if d, err = r.comeBack(ctx, b); err != nil {
+		if d, err = r.rejoin(ctx, b); err != nil {
 			return err
 		}
 	}
@@ -102,9 +102,9 @@ func (r *Running) Run(ctx context.Context, d *httpserver.Doors) error {
 
 // openAndServe opens the station and serves it until it stops. It returns a *behindError if the
 // station must rejoin and reopen. d is nil or an open server.
-func (r *Running) live(ctx context.Context, d *httpserver.Doors) error {
+func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer) error {
 	debug.FreeOSMemory() // encrypting the keys used more memory than the station needs
-	opened := r.stayAlive(ctx, d)
+	opened := r.keepAlive(ctx, d)
 	n, d, err := r.open(ctx, d)
 	opened()
 	if ctx.Err() != nil && n == nil { // stopped while opening
@@ -114,11 +114,11 @@ func (r *Running) live(ctx context.Context, d *httpserver.Doors) error {
 		return errors.Join(err, d.Close())
 	}
 	defer n.Close()
-	n.recent, n.Launcher, n.comesBack, n.backFrom = r.Recent, r.Report, true, r.backFrom
-	n.Trying = &Practice{Dir: filepath.Join(n.Dir, config.PracticeDir), Unit: n.Store().Genesis().Unit, Log: r.Log, level: n.Store().Level}
-	if n.Care, err = NewCare(r, n); err != nil { // the register must stay usable
+	n.recent, n.Launcher, n.canRejoin, n.rejoinAfter = r.Recent, r.Report, true, r.rejoinAfter
+	n.PracticeCommune = &Practice{Dir: filepath.Join(n.Dir, config.PracticeDir), Unit: n.Store().Genesis().Unit, Log: r.Log, level: n.Store().Level}
+	if n.Maintenance, err = NewMaintenance(r, n); err != nil { // the register must stay usable
 		n.log.Error("backups, hardware monitoring and updates are disabled until the next start", "error", err)
-		n.Care = nil
+		n.Maintenance = nil
 	}
 	if d == nil {
 		if d, err = httpserver.Open(n.Config, n.Dir, n.Config.Place(n.Store().Genesis().Unit), r.Log, r.Out); err != nil {
@@ -129,31 +129,31 @@ func (r *Running) live(ctx context.Context, d *httpserver.Doors) error {
 }
 
 // openTimeout limits keepAlive. An open that takes longer is considered hung.
-const openPatience = 10 * time.Minute
+const openTimeout = 10 * time.Minute
 
 // keepAlive sends health reports to the launcher until opened is called. The launcher expects
 // them once setup has reported ready, and opening a restored station can take minutes.
-func (r *Running) stayAlive(ctx context.Context, d *httpserver.Doors) (opened func()) {
+func (r *Process) keepAlive(ctx context.Context, d *httpserver.StationServer) (opened func()) {
 	if d == nil || r.Report == nil {
 		return func() {}
 	}
-	ctx, stop := context.WithTimeout(ctx, openPatience)
+	ctx, stop := context.WithTimeout(ctx, openTimeout)
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		r.Report.Health(ctx, []service.Probe{{Name: "page", Ask: httpserver.PageAnswers(d.Page)}}, service.HealthOptions{Log: r.Log.For("health", r.Dir)})
+		r.Report.Health(ctx, []service.Probe{{Name: "page", Check: httpserver.HealthCheck(d.Page)}}, service.HealthOptions{Log: r.Log.For("health", r.Dir)})
 	}()
 	return func() { stop(); <-done }
 }
 
 // DiskFullRetry is the interval between attempts to open a station whose disk is full. Tests
 // shorten it.
-var FullPatience = 15 * time.Second
+var DiskFullRetry = 15 * time.Second
 
 // open opens the station. If the disk is too full, an installed station serves a page that
 // explains this and retries, instead of restarting in a loop. A version on trial fails instead,
 // because the previous one may need less space.
-func (r *Running) open(ctx context.Context, d *httpserver.Doors) (*Node, *httpserver.Doors, error) {
+func (r *Process) open(ctx context.Context, d *httpserver.StationServer) (*Node, *httpserver.StationServer, error) {
 	for {
 		n, err := Open(ctx, r.Dir, r.Log, r.Tune)
 		if !errors.Is(err, store.ErrFull) || r.Base == "" || r.Report.Trial() {
@@ -161,7 +161,7 @@ func (r *Running) open(ctx context.Context, d *httpserver.Doors) (*Node, *httpse
 		}
 		r.Log.Error("the station is waiting for disk space", "error", err)
 		if d == nil {
-			c, cerr := config.StationPart(r.Dir)
+			c, cerr := config.ReadStation(r.Dir)
 			if cerr != nil {
 				return nil, nil, errors.Join(err, cerr)
 			}
@@ -169,12 +169,12 @@ func (r *Running) open(ctx context.Context, d *httpserver.Doors) (*Node, *httpse
 				return nil, nil, errors.Join(err, cerr)
 			}
 		}
-		d.Show(fullPage)
+		d.SetHandler(fullPage)
 		r.Report.Starting("the disk is full")
 		select {
 		case <-ctx.Done():
 			return nil, d, ctx.Err()
-		case <-time.After(FullPatience):
+		case <-time.After(DiskFullRetry):
 		}
 	}
 }
@@ -188,7 +188,7 @@ var fullPage = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 
 // Serve runs all parts of a station until ctx is done or one fails. It closes d; the caller
 // must close n.
-func Serve(ctx context.Context, n *Node, d *httpserver.Doors, out io.Writer) error {
+func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Writer) error {
 	defer d.Close()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -209,18 +209,18 @@ func Serve(ctx context.Context, n *Node, d *httpserver.Doors, out io.Writer) err
 		return err
 	}
 	n.Launcher.Ready()
-	parts = append(parts, n.Exchange, n.visitGate, n.followHub, n.Run, n.checkItems, n.health, circulars{n}.watch, n.watchCalendar)
+	parts = append(parts, n.Exchange, n.runEnrollment, n.followHub, n.Run, n.checkItems, n.health, circulars{n}.watch, n.watchCalendar)
 	if m, err := n.phones(); err == nil {
 		parts = append(parts, m.run, m.compareApp)
 	}
-	if n.Trying != nil {
-		parts = append(parts, n.Trying.Run)
+	if n.PracticeCommune != nil {
+		parts = append(parts, n.PracticeCommune.Run)
 	}
-	if n.Care != nil {
-		parts = append(parts, n.Care.Run)
+	if n.Maintenance != nil {
+		parts = append(parts, n.Maintenance.Run)
 	}
-	if n.comesBack {
-		parts = append(parts, n.lookBehind, n.left.writeAgain)
+	if n.canRejoin {
+		parts = append(parts, n.watchBehind, n.left.run)
 	}
 	done := make(chan struct{}, len(parts))
 	for _, part := range parts {

@@ -10,12 +10,12 @@ import (
 
 // FileSchedule returns a station's default schedule for sending files. It is exported for
 // traffic measurements.
-func FilesLeaveOf(number journal.Station, metered bool, c *clock.Clock) func(since time.Time) time.Time {
-	return newSchedule(number, metered, "", c).leaveFiles
+func FileSchedule(number journal.Station, metered bool, c *clock.Clock) func(since time.Time) time.Time {
+	return newSchedule(number, metered, "", c).filesSendAt
 }
 
 // SyncSchedule returns a station's default schedule for contacting the hub. It is exported for
 // traffic measurements.
-func PaceOf(number journal.Station, metered bool, c *clock.Clock) spoke.Pace {
+func SyncSchedule(number journal.Station, metered bool, c *clock.Clock) spoke.Schedule {
 	return newSchedule(number, metered, "", c).pace()
 }

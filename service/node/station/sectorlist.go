@@ -27,7 +27,7 @@ const UnsureHeader = "Tramxa-Unsure"
 // the access log, and buffers the list so that a failure sends nothing.
 func (n *Node) handleList(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
-	list, day, err := listAsked(q)
+	list, day, err := parseListQuery(q)
 	if err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func (n *Node) handleList(w http.ResponseWriter, r *http.Request) error {
 			return cliout.Usagef("%v, json", err)
 		}
 	}
-	if err := n.looked(r.Context(), 0, pagekit.LookExport+":"+list.Name+":"+q.Get("purpose"), 0); err != nil {
+	if err := n.logAccess(r.Context(), 0, pagekit.AccessExport+":"+list.Name+":"+q.Get("purpose"), 0); err != nil {
 		return err
 	}
 	var found agencylist.Found
@@ -64,8 +64,8 @@ func (n *Node) handleList(w http.ResponseWriter, r *http.Request) error {
 }
 
 // parseListQuery parses the list's name and date, and requires a valid purpose.
-func listAsked(q url.Values) (list agencylist.List, day population.Date, err error) {
-	list, ok := agencylist.Named(q.Get("name"))
+func parseListQuery(q url.Values) (list agencylist.List, day population.Date, err error) {
+	list, ok := agencylist.Lookup(q.Get("name"))
 	if !ok {
 		var names []string
 		for _, l := range agencylist.Lists() {

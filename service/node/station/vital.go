@@ -18,7 +18,7 @@ import (
 // VitalRequest is the request body of 'station certificates': the parsed certificates and those
 // to confirm.
 type VitalRequest struct {
-	Papers           []vitalcert.Paper
+	Papers           []vitalcert.Certificate
 	Confirm          []string // certificate IDs
 	As, Reason, Lang string
 }
@@ -34,13 +34,13 @@ func (n *Node) handleVital(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	c := vitalforms.Clerk{Words: localui.Words{Locale: locales[q.Lang], Lang: q.Lang}, View: n.View, Registrar: n.Registrar(), User: user, Today: n.Status().Today, Roots: n.signerRoots()}
-	acts := make([]vitalforms.Act, len(q.Papers))
-	err := n.looked(r.Context(), user, pagekit.LookList, 0)
+	acts := make([]vitalforms.Proposal, len(q.Papers))
+	err := n.logAccess(r.Context(), user, pagekit.AccessList, 0)
 	for i := 0; i < len(acts) && err == nil; i++ {
 		if p := q.Papers[i]; slices.Contains(q.Confirm, p.ID()) {
 			acts[i], err = c.Confirm(r.Context(), p, q.Reason)
 		} else {
-			acts[i], err = c.Look(r.Context(), p)
+			acts[i], err = c.Preview(r.Context(), p)
 		}
 	}
 	if err != nil {

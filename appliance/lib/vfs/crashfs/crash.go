@@ -31,7 +31,7 @@ func (f *FS) Crash(rng *rand.Rand) {
 			node.crash(rng)
 		}
 	}
-	f.life++
+	f.generation++
 	f.fault = faults{calls: f.fault.calls}
 }
 

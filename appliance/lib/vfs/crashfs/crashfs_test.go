@@ -63,7 +63,7 @@ func wantAll(t *testing.T, got map[string]int, want ...string) {
 	}
 }
 
-func TestSyncedContentAndNamesStay(t *testing.T) {
+func TestSyncedDataSurvivesCrash(t *testing.T) {
 	got := outcomes(t, func(disk *crashfs.FS) {
 		f := create(t, disk, "/f")
 		_, err := f.Write([]byte("kept"))
@@ -74,7 +74,7 @@ func TestSyncedContentAndNamesStay(t *testing.T) {
 	wantAll(t, got, "kept")
 }
 
-func TestUnsyncedWritesMayStayInPart(t *testing.T) {
+func TestUnsyncedWritesMayPartlySurvive(t *testing.T) {
 	block := func(c byte) []byte { return bytes.Repeat([]byte{c}, 512) }
 	got := outcomes(t, func(disk *crashfs.FS) {
 		f := create(t, disk, "/f")
@@ -91,7 +91,7 @@ func TestUnsyncedWritesMayStayInPart(t *testing.T) {
 	wantAll(t, got, "aabb", "ccbb", "aadd", "ccdd")
 }
 
-func TestUnsyncedSizeMayStayOrNot(t *testing.T) {
+func TestUnsyncedSizeMayBeLost(t *testing.T) {
 	got := outcomes(t, func(disk *crashfs.FS) {
 		f := create(t, disk, "/f")
 		must(t, f.Allocate(0, 100))
@@ -103,7 +103,7 @@ func TestUnsyncedSizeMayStayOrNot(t *testing.T) {
 	wantAll(t, got, "100", "150", "7")
 }
 
-func TestUnsyncedNamesMayVanishOrComeBack(t *testing.T) {
+func TestUnsyncedDirectoryChangesMayBeLost(t *testing.T) {
 	story := func(disk *crashfs.FS) {
 		for _, name := range []string{"old", "gone"} {
 			must(t, vfs.WriteFileAtomic(disk, "/"+name, []byte("1"), 0o600))
@@ -149,7 +149,7 @@ func TestAtomicFileIsOldOrNew(t *testing.T) {
 }
 
 // After a failed sync the data can be read, counts as clean, and is lost.
-func TestFailedSyncForgets(t *testing.T) {
+func TestFailedSyncLosesData(t *testing.T) {
 	lost := 0
 	for seed := range uint64(40) {
 		disk := crashfs.New(crashfs.Options{Seed: seed})
@@ -177,7 +177,7 @@ func TestFailedSyncForgets(t *testing.T) {
 	}
 }
 
-func TestFailingWriteIsShortAndAFullDiskRefuses(t *testing.T) {
+func TestShortWriteAndQuota(t *testing.T) {
 	short := 0
 	for seed := range uint64(20) {
 		disk := crashfs.New(crashfs.Options{Seed: seed, Quota: 100})
@@ -207,7 +207,7 @@ func TestFailingWriteIsShortAndAFullDiskRefuses(t *testing.T) {
 	}
 }
 
-func TestPowerOffEndsEverythingUntilCrash(t *testing.T) {
+func TestCallsFailWhilePowerIsOff(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	f := create(t, disk, "/f")
 	disk.CutAt(1)
@@ -221,13 +221,13 @@ func TestPowerOffEndsEverythingUntilCrash(t *testing.T) {
 		}
 	}
 	disk.Crash(rand.New(rand.NewPCG(1, 1)))
-	if err := f.Sync(); !errors.Is(err, crashfs.ErrDead) {
+	if err := f.Sync(); !errors.Is(err, crashfs.ErrStale) {
 		t.Fatalf("a file from before: %v", err)
 	}
 	must(t, create(t, disk, "/g").Sync())
 }
 
-func TestTheSameSeedsGiveTheSameDisk(t *testing.T) {
+func TestCrashIsDeterministic(t *testing.T) {
 	run := func() string {
 		disk := crashfs.New(crashfs.Options{Seed: 5})
 		rng := rand.New(rand.NewPCG(5, 5))
@@ -253,7 +253,7 @@ func TestTheSameSeedsGiveTheSameDisk(t *testing.T) {
 	}
 }
 
-func TestCloneIsApart(t *testing.T) {
+func TestCloneIsIndependent(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	f := create(t, disk, "/f")
 	_, err := f.Write([]byte("abc"))
@@ -268,7 +268,7 @@ func TestCloneIsApart(t *testing.T) {
 
 // TestDirectoryRenameIsAtomic checks that after a crash the complete directory exists under
 // exactly one of its names.
-func TestRenamedDirectoryIsThereOnce(t *testing.T) {
+func TestDirectoryRenameIsAtomic(t *testing.T) {
 	for _, synced := range []bool{false, true} {
 		got := outcomes(t, func(disk *crashfs.FS) {
 			must(t, disk.MkdirAll("a/b/old", 0o700))

@@ -8,13 +8,13 @@ import (
 
 // file is an open handle.
 type file struct {
-	fs       *FS
-	name     string
-	node     *inode
-	life     int
-	pos      int64
-	writable bool
-	closed   bool
+	fs         *FS
+	name       string
+	node       *inode
+	generation int
+	pos        int64
+	writable   bool
+	closed     bool
 }
 
 // ready must be called with the lock held.
@@ -22,8 +22,8 @@ func (h *file) ready(op string) error {
 	switch {
 	case h.closed:
 		return pathError(op, h.name, fs.ErrClosed)
-	case h.life != h.fs.life:
-		return pathError(op, h.name, ErrDead)
+	case h.generation != h.fs.generation:
+		return pathError(op, h.name, ErrStale)
 	case h.fs.fault.off:
 		return pathError(op, h.name, ErrPower)
 	}

@@ -19,7 +19,7 @@ import (
 // Errors returned after a simulated power failure.
 var (
 	ErrPower = errors.New("crashfs: the power is off")
-	ErrDead  = errors.New("crashfs: file was opened before the crash")
+	ErrStale = errors.New("crashfs: file was opened before the crash")
 )
 
 // Options configures an FS. The zero value gives an empty disk of unlimited size.
@@ -30,16 +30,16 @@ type Options struct {
 
 // FS is the file system. Its methods may be called from any goroutine.
 type FS struct {
-	mu      sync.Mutex
-	rng     *rand.Rand
-	quota   int64
-	life    int // number of crashes; files opened in an earlier generation are stale
-	names   map[string]*inode
-	onDisk  map[string]*inode // names, without the pending changes
-	pending []dirChange
-	dirs    map[string]bool
-	dirDisk map[string]bool // dirs, without the pending renames
-	fault   faults
+	mu         sync.Mutex
+	rng        *rand.Rand
+	quota      int64
+	generation int // number of crashes; files opened in an earlier generation are stale
+	names      map[string]*inode
+	onDisk     map[string]*inode // names, without the pending changes
+	pending    []dirChange
+	dirs       map[string]bool
+	dirDisk    map[string]bool // dirs, without the pending renames
+	fault      faults
 }
 
 // dirChange is an unsynced creation (to), removal (from) or rename (both). A
@@ -85,7 +85,7 @@ func (f *FS) OpenFile(name string, flag int, _ fs.FileMode) (vfs.File, error) {
 	case ok && flag&os.O_CREATE != 0 && flag&os.O_EXCL != 0:
 		return nil, pathError("open", name, fs.ErrExist)
 	}
-	h := &file{fs: f, name: name, node: node, life: f.life, writable: flag&(os.O_WRONLY|os.O_RDWR) != 0}
+	h := &file{fs: f, name: name, node: node, generation: f.generation, writable: flag&(os.O_WRONLY|os.O_RDWR) != 0}
 	if !ok {
 		skip, err := f.fault.hit(OpCreate)
 		if !skip {

@@ -19,10 +19,10 @@ import (
 
 // Errors for a well-formed circular that cannot be adopted.
 var (
-	ErrNoProvince = errors.New("cannot verify the signature: this station is not enrolled with its province's server")
-	ErrClosed     = errors.New("a form of this circular begins in a month that is closed here; the province must sign one that begins later")
-	ErrAgain      = errors.New("this circular is in force here already")
-	ErrNewer      = hint.New("this circular counts data that this version does not support", "update tramxa first")
+	ErrNoProvince     = errors.New("cannot verify the signature: this station is not enrolled with its province's server")
+	ErrClosed         = errors.New("a form of this circular begins in a month that is closed here; the province must sign one that begins later")
+	ErrAlreadyAdopted = errors.New("this circular is in force here already")
+	ErrUnsupported    = hint.New("this circular counts data that this version does not support", "update tramxa first")
 )
 
 // Change describes the effect of adopting a circular at a station.
@@ -59,14 +59,14 @@ type Code struct {
 // Preview verifies a signed circular and compares it with the layouts and codes in force. today
 // is the day of adoption. The error wraps an error of package circular, report.ErrLayout,
 // ErrClosed, ErrAlreadyAdopted or ErrUnsupported.
-func Look(v *register.View, file []byte, hub ed25519.PublicKey, today population.Date) (*Change, error) {
+func Preview(v *register.View, file []byte, hub ed25519.PublicKey, today population.Date) (*Change, error) {
 	c, err := circular.Open(file, hub)
 	if err != nil {
 		return nil, err
 	}
 	for _, l := range v.Layouts() {
 		if e, ok := l.Entry.(population.LayoutAdopted); ok && slices.Equal(e.File, file) {
-			return nil, ErrAgain
+			return nil, ErrAlreadyAdopted
 		}
 	}
 	ch := &Change{Name: c.Name, Reports: c.Reports, entry: population.LayoutAdopted{Name: c.Name, Date: today, File: file}}
@@ -87,13 +87,13 @@ func (c *Change) forms(v *register.View, of circular.Circular) error {
 	if err != nil {
 		return err
 	}
-	known, err := report.Known(v)
+	known, err := report.AllLayouts(v)
 	if err != nil {
 		return err
 	}
 	for _, l := range layouts {
-		if l.Level > register.Newest() {
-			return ErrNewer
+		if l.Level > register.MaxLevel() {
+			return ErrUnsupported
 		}
 		if v.PeriodClosed(l.From) {
 			return ErrClosed
@@ -176,7 +176,7 @@ func count(v *register.View, codes map[key]int) error {
 	if err != nil {
 		return err
 	}
-	return v.Healths(func(h *population.HealthState) bool {
+	return v.EachHealth(func(h *population.HealthState) bool {
 		if m := timeline.Of(v, h.ID).Unstopped(); m != nil {
 			add(codelist.Contraception, m.Method)
 		}

@@ -116,7 +116,7 @@ func New(seed uint64, persons, areas, year int, opening time.Month) *Commune {
 		}
 		c.Areas = append(c.Areas, a)
 		for size := 0; size < persons/areas; {
-			size += len(c.settle(a).Members)
+			size += len(c.addFamily(a).Members)
 		}
 	}
 	c.dormitory(c.Areas[0])

@@ -3,7 +3,7 @@ package families
 import "time"
 
 // advancePregnancy may produce a birth, a miscarriage or a screening.
-func (c *Commune) expect(mother *Person) {
+func (c *Commune) advancePregnancy(mother *Person) {
 	g := mother.pregnancy
 	switch left := int(g.due.Sub(c.today()).Hours() / 24); {
 	case left <= 0:

@@ -49,12 +49,12 @@ func (c *Commune) couple(a *Area, p *Person) (husband, wife *Person) {
 		day = c.today().AddDate(0, -1-c.r.IntN(10), 0)
 	}
 	wed(husband, wife, day)
-	c.bear(a, wife, day)
+	c.addBirthsSince(a, wife, day)
 	return husband, wife
 }
 
-// bear gives a wife the children that she has had since a day.
-func (c *Commune) bear(a *Area, wife *Person, since time.Time) {
+// addBirthsSince gives a wife the children that she has had since a day.
+func (c *Commune) addBirthsSince(a *Area, wife *Person, since time.Time) {
 	born := since.AddDate(0, 10, c.r.IntN(600))
 	for range pick(c, 0, 1, 1, 2, 2, 2, 2, 2, 2, 3, 3, 3, 4) {
 		if born.After(c.today()) || wife.Age(born) > 43 {
@@ -83,8 +83,8 @@ func widow(survivor *Person) {
 	survivor.Spouse.dead, survivor.Marital, survivor.Spouse = true, Widowed, nil
 }
 
-// settle adds one family to an area.
-func (c *Commune) settle(a *Area) *Household {
+// addFamily adds one family to an area.
+func (c *Commune) addFamily(a *Area) *Household {
 	h := a.newHousehold()
 	age := 24 + c.r.IntN(28) + c.r.IntN(2)*c.r.IntN(40)
 	if c.chance(0.04) {
@@ -118,7 +118,7 @@ func (c *Commune) settle(a *Area) *Household {
 				day = c.today().AddDate(0, -1, 0)
 			}
 			wed(husband, wife, day)
-			c.bear(a, wife, day)
+			c.addBirthsSince(a, wife, day)
 			children = append(children, wife.children...)
 		}
 		h.Head = husband

@@ -72,7 +72,7 @@ func (c *Commune) Month() []Row {
 	}
 	for _, p := range c.Residents() {
 		if p.pregnancy != nil && !c.busy[p.Home] {
-			c.expect(p)
+			c.advancePregnancy(p)
 		}
 	}
 	for _, p := range c.Residents() {

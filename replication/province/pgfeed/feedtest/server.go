@@ -17,7 +17,7 @@ import (
 )
 
 // ErrNotInstalled means that PostgreSQL is not installed on this machine.
-var ErrAbsent = errors.New("PostgreSQL is not installed (Debian: apt-get install postgresql)")
+var ErrNotInstalled = errors.New("PostgreSQL is not installed (Debian: apt-get install postgresql)")
 
 // Server is a running PostgreSQL with its default settings.
 type Server struct {
@@ -32,7 +32,7 @@ type Server struct {
 func Start(ctx context.Context) (*Server, error) {
 	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb") // the pattern is good
 	if len(found) == 0 {
-		return nil, ErrAbsent
+		return nil, ErrNotInstalled
 	}
 	dir, err := os.MkdirTemp("/tmp", "tramxa-pg") // TMPDIR may be too long for a socket, or closed to the server's user
 	if err != nil {

@@ -4,4 +4,4 @@ package feedtest
 
 import "syscall"
 
-func unprivileged(string) (*syscall.SysProcAttr, error) { return nil, ErrAbsent }
+func unprivileged(string) (*syscall.SysProcAttr, error) { return nil, ErrNotInstalled }

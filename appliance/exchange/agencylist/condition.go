@@ -1,0 +1,91 @@
+package agencylist
+
+import (
+	"slices"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// query holds the register view and the date for which a list is built.
+type query struct {
+	v   *register.View
+	day population.Date
+}
+
+// condition is a requirement for being on a list.
+type condition struct {
+	needs i18n.Text // the field needed to evaluate it
+	holds func(query, *population.Person) population.Tri
+}
+
+var (
+	male   = ofSex(population.Male)
+	female = ofSex(population.Female)
+
+	citizen = condition{i18n.Text{}, func(_ query, p *population.Person) population.Tri { return truth(p.Ethnicity != foreigner) }}
+
+	// usualResident applies to every list, as it does to the reports.
+	usualResident = condition{lackStay, func(_ query, p *population.Person) population.Tri {
+		if p.Residence == population.ResTemporary {
+			return population.Maybe
+		}
+		return truth(!p.IsVisitor())
+	}}
+)
+
+// foreigner is the ethnicity code of foreign nationals.
+const foreigner = 55
+
+func ofSex(s population.Sex) condition {
+	return condition{lackSex, func(_ query, p *population.Person) population.Tri {
+		if p.Sex == population.SexUnknown {
+			return population.Maybe
+		}
+		return truth(p.Sex == s)
+	}}
+}
+
+// turns selects persons who reach one of the ages in the year of the query date.
+func turns(ages ...int) condition {
+	return condition{lackYear, func(at query, p *population.Person) population.Tri {
+		if p.Born.IsZero() {
+			return population.Maybe
+		}
+		return truth(slices.Contains(ages, turning(at, p)))
+	}}
+}
+
+// turning returns the age that p reaches in the year of the query date.
+func turning(at query, p *population.Person) int { return int(at.day.Year) - int(p.Born.Year) }
+
+// aged selects persons of at least the given age.
+func aged(years int) condition {
+	return condition{lackBorn, func(at query, p *population.Person) population.Tri { return reached(p.Born, at.day, years) }}
+}
+
+// under selects persons who are already born and younger than the given age.
+func under(years int) condition {
+	return condition{lackBorn, func(at query, p *population.Person) population.Tri {
+		return min(reached(p.Born, at.day, 0), -reached(p.Born, at.day, years))
+	}}
+}
+
+// reached reports whether a person born on born is at least years old on day.
+func reached(born, day population.Date, years int) population.Tri {
+	switch least, most := born.AgeOn(day); {
+	case least >= years:
+		return population.Yes
+	case most < years:
+		return population.No
+	}
+	return population.Maybe
+}
+
+func truth(ok bool) population.Tri {
+	if ok {
+		return population.Yes
+	}
+	return population.No
+}

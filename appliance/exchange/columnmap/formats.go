@@ -1,0 +1,172 @@
+package columnmap
+
+import (
+	"strings"
+
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+)
+
+// formats holds the column formats of a sheet, as detected from all its rows.
+type formats struct {
+	dates     dateFormat
+	askMonth  bool
+	dateOrder bool     // there are dates whose order matters
+	dateOpen  []string // examples of dates
+	sexes     map[string]population.Sex
+	sexSeen   map[string]*sexVotes
+	idLost    bool // the personal numbers have no leading zeros
+	idInCard  bool // the insurance column holds personal numbers
+	pointZero bool // household numbers are 12.0, 13.0
+	codes     bool // household numbers are codes with unique digits
+	ordinals  bool // they are codes whose digits are not unique
+	hamletOf  bool // the address contains the hamlet
+}
+
+// votes holds the evidence collected from the rows of a sheet.
+type votes struct {
+	fonts  []fontVotes
+	dates  dateVotes
+	sexes  map[string]*sexVotes
+	ids    idVotes
+	cards  idVotes
+	fits   int // ten-digit insurance numbers that match the person's birth year
+	fits10 int // all ten-digit insurance numbers
+	houses houseVotes
+	places int // addresses that contain a hamlet
+	homes  int // all addresses
+}
+
+// detectFormats reads all rows and sets the sheet's formats.
+func (s *sheet) detectFormats(answers map[string]string, codes *codeVotes) {
+	v := votes{fonts: make([]fontVotes, len(s.cols)), sexes: make(map[string]*sexVotes), houses: newHouseVotes()}
+	var others dateVotes // of mục II
+	for r := range s.rows() {
+		if s.classify(r) != "" {
+			continue
+		}
+		method, _ := s.methodText(r)
+		codes.add(method)
+		for i, c := range s.cols {
+			if c.means != ColSkip && c.at < len(r.Cells) {
+				v.fonts[i].add(r.Cells[c.at].Text)
+				if s.hasHealth && c.means.IsHealth() {
+					others.add(r.Cells[c.at])
+				}
+			}
+		}
+		for _, c := range []Column{ColBorn, ColMale, ColFemale} {
+			if x := s.cell(r, c); !crossed(x.Text) {
+				v.dates.add(x)
+				if len(s.dateOpen) < 3 && strings.Contains(x.Text, "/") {
+					s.dateOpen = append(s.dateOpen, strings.Clone(x.Text))
+				}
+			}
+		}
+		s.voteSex(&v, r)
+		s.voteNumbers(&v, r)
+		v.houses.add(s.cell(r, ColNumber).Text, s.cell(r, ColHamlet).Text)
+		if a := s.cell(r, ColAddress).Text; a != "" {
+			v.homes++
+			if hamletOf(a) != "" {
+				v.places++
+			}
+		}
+	}
+	for i := range s.cols {
+		s.cols[i].font = v.fonts[i].font()
+	}
+	s.dates, s.askMonth = v.dates.decide(answers["month-first"])
+	if v.dates.day+v.dates.month == 0 && others.day+others.month+others.open > 0 { // the birth dates leave the order ambiguous
+		others.filled += v.dates.filled
+		others.openShort += v.dates.openShort
+		how, ask := others.decide(answers["month-first"])
+		s.dates.monthFirst, s.askMonth = how.monthFirst, ask
+	}
+	s.dateOrder = v.dates.day+v.dates.month+v.dates.open > 0
+	s.sexSeen, s.sexes = v.sexes, make(map[string]population.Sex)
+	for written, x := range v.sexes {
+		s.sexes[written] = x.meant()
+	}
+	s.idLost = v.ids.lost()
+	s.idInCard = v.cards.short > 0 && v.fits*2 > v.fits10
+	s.pointZero, s.codes, s.ordinals = v.houses.decide()
+	_, hamlet := s.of[ColHamlet]
+	s.hamletOf = !hamlet && v.homes > 0 && v.places*10 >= v.homes*8
+}
+
+// voteSex collects evidence from other columns for a sex value that is not a known word.
+func (s *sheet) voteSex(v *votes, r tablereader.Row) {
+	text := s.cell(r, ColSex).Text
+	if none(text) && text != "0" {
+		return
+	}
+	if _, ok := sexWord(text); ok || len(v.sexes) > 50 && v.sexes[text] == nil {
+		return
+	}
+	x := v.sexes[text]
+	if x == nil {
+		x = &sexVotes{}
+		v.sexes[strings.Clone(text)] = x
+	}
+	x.count++
+	switch sexByOthers(s.cell(r, ColID), s.cell(r, ColRelation).Text, s.name(r)) {
+	case population.Male:
+		x.male++
+	case population.Female:
+		x.female++
+	}
+}
+
+func (s *sheet) voteNumbers(v *votes, r tablereader.Row) {
+	v.ids.add(s.cell(r, ColID))
+	card := s.cell(r, ColInsurance)
+	v.cards.add(card)
+	number, why := wholeNumber(card.Text)
+	if why != "" || len(number) != 10 || number[0] == '0' {
+		return
+	}
+	v.fits10++
+	m, ok := population.DecodeNumber("00" + number)
+	if born := s.cell(r, ColBorn).Text; ok && strings.Contains(born, itoa(m.Year)) {
+		v.fits++
+	}
+}
+
+// cell returns the row's cell for column c, or an empty cell if there is no such column.
+func (s *sheet) cell(r tablereader.Row, c Column) tablereader.Cell {
+	i, ok := s.of[c]
+	if !ok {
+		return tablereader.Cell{}
+	}
+	x := s.cellAt(r, i)
+	if i+1 < len(s.cols) && s.cols[i+1].joined {
+		if rest := s.cellAt(r, i+1); rest.Text != "" && (!rest.Merged || rest.Text != x.Text) {
+			x.Text = strings.TrimSpace(x.Text + " " + rest.Text)
+		}
+	}
+	if j, ok := s.spare[c]; ok {
+		if y := s.cellAt(r, j); none(x.Text) || c == ColBorn && isFullDate(y) && !isFullDate(x) {
+			return y
+		}
+	}
+	return x
+}
+
+func (s *sheet) cellAt(r tablereader.Row, i int) tablereader.Cell {
+	x := cellAt(r.Cells, i)
+	x.Text = s.cols[i].font.decode(x.Text)
+	return x
+}
+
+// name returns the row's full name.
+func (s *sheet) name(r tablereader.Row) string {
+	name := s.cell(r, ColName).Text
+	if name == "" {
+		name = strings.TrimSpace(s.cell(r, ColSurname).Text + " " + s.cell(r, ColGiven).Text)
+	}
+	if before, remark, ok := strings.Cut(name, "("); ok && saysGone(remark) {
+		return strings.TrimSpace(before)
+	}
+	return name
+}

@@ -1,0 +1,112 @@
+package columnmap
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"tramxa/appliance/population"
+)
+
+func itoa(n int) string { return strconv.Itoa(n) }
+
+// houseVotes counts the evidence for the format of household numbers.
+type houseVotes struct {
+	plain, sheets, zeros int               // 12 · 12.1 · 12.0
+	codes                map[string]string // the code by hamlet and digits
+	same                 bool              // two codes have the same digits
+	other                int               // codes
+}
+
+func newHouseVotes() houseVotes { return houseVotes{codes: make(map[string]string)} }
+
+func (v *houseVotes) add(s, hamlet string) {
+	if s == "" {
+		return
+	}
+	n, ok := plainHouse(s)
+	switch {
+	case ok && n.Sheet == 0 && strings.ContainsAny(s, ".,"):
+		v.zeros++
+	case ok && n.Sheet == 0:
+		v.plain++
+	case ok:
+		v.sheets++
+	default:
+		v.other++
+		digits := lastDigits(s)
+		if digits == 0 {
+			v.same = true
+			return
+		}
+		key := population.Key2(hamlet) + "|" + strconv.Itoa(int(digits))
+		if was, seen := v.codes[key]; seen && was != s {
+			v.same = true
+		} else if !seen && len(v.codes) < maxValues {
+			v.codes[key] = strings.Clone(s)
+		}
+	}
+}
+
+func (v *houseVotes) decide() (pointZero, codes, ordinals bool) {
+	mostly := v.other*2 > v.plain+v.sheets+v.zeros // a minority are typos
+	return v.zeros > 0 && v.plain == 0, mostly && !v.same, mostly && v.same
+}
+
+// plainHouse parses a household number: "12", "12.1", Vietnamese Excel's "12,1", "1.2E+01" or "hộ 12".
+func plainHouse(s string) (n population.HouseholdNumber, ok bool) {
+	s = norm.NFKC.String(s) // full-width digits
+	if strings.ContainsAny(s, "eE") {
+		if f, err := strconv.ParseFloat(s, 64); err == nil && f == math.Trunc(f) && f > 0 && f < 1<<31 {
+			return population.HouseholdNumber{Number: uint32(f)}, true
+		}
+	}
+	if i := strings.LastIndexByte(s, ' '); i > 0 && !strings.ContainsAny(s[:i], "0123456789") {
+		s = s[i+1:]
+	}
+	num, sheet, split := strings.Cut(strings.ReplaceAll(s, ",", "."), ".")
+	a, err := strconv.ParseUint(strings.TrimSpace(num), 10, 31)
+	b, err2 := uint64(0), error(nil)
+	if split {
+		b, err2 = strconv.ParseUint(sheet, 10, 8)
+	}
+	return population.HouseholdNumber{Number: uint32(a), Sheet: uint8(b)}, err == nil && err2 == nil && a > 0
+}
+
+// lastDigits returns the number at the end of a code such as HK011 or 26113-005101, or 0.
+func lastDigits(s string) uint32 {
+	s = strings.TrimSpace(s)
+	i := len(s)
+	for i > 0 && s[i-1] >= '0' && s[i-1] <= '9' {
+		i--
+	}
+	n, err := strconv.ParseUint(s[i:], 10, 31)
+	if err != nil {
+		return 0
+	}
+	return uint32(n)
+}
+
+// hamletWords begin the name of a hamlet.
+var hamletWords = keyed(map[string]bool{"thôn": true, "làng": true, "buôn": true, "bản": true, "ấp": true, "khóm": true, "xóm": true, "plei": true,
+	"kon": true, "tdp": true, "thon": true, "lang": true, "buon": true, "xom": true})
+
+// hamletOf returns the part of an address that names a hamlet, or "".
+func hamletOf(address string) string {
+	for _, part := range strings.FieldsFunc(address, func(r rune) bool { return r == ',' || r == ';' || r == '-' || r == '–' || r == ':' }) {
+		words := strings.Fields(part)
+		if len(words) < 2 || len(part) >= 60 {
+			continue
+		}
+		first, second := population.Key1(words[0]), population.Key2(words[1])
+		switch {
+		case hamletWords[first],
+			population.Key2(words[0]) == "to" && (second == "dan" || second[:min(1, len(second))] <= "9" && second != ""),
+			population.Key2(words[0]) == "khu" && second == "pho":
+			return strings.Join(words, " ")
+		}
+	}
+	return ""
+}

@@ -1,0 +1,62 @@
+package importer
+
+import (
+	"runtime"
+	"runtime/debug"
+	"sync"
+)
+
+// An import allocates more in a minute than a station does in a year. So that it fits on a PC
+// with 2 GB, it sets a memory limit that keeps heap growth within room. A large file raises the
+// limit, even above the configured one, or garbage collection would take longer than the
+// import.
+const (
+	room    = 52 << 20 // bytes
+	percent = 40       // GOGC
+	least   = 40 << 20 // base allowance in bytes
+	perLine = 670      // bytes per row
+	large   = 60_000   // threshold in rows
+	perMore = 1300     // bytes per row above the threshold
+)
+
+// memoryAllowance returns the memory limit in bytes for importing the given number of rows.
+func memoryAllowance(lines int) int64 {
+	return int64(least + min(lines, large)*perLine + max(0, lines-large)*perMore)
+}
+
+var gcState struct {
+	sync.Mutex
+	running int
+	limit   int64
+	percent int
+}
+
+// limitMemory tunes the garbage collector for reading or importing the given number of rows.
+// The returned function restores the previous settings.
+func limitMemory(lines int) (end func()) {
+	gcState.Lock()
+	defer gcState.Unlock()
+	limit := memoryAllowance(lines)
+	if gcState.running++; gcState.running == 1 {
+		runtime.GC()
+		var m runtime.MemStats
+		runtime.ReadMemStats(&m)
+		gcState.limit = debug.SetMemoryLimit(-1)
+		gcState.percent = debug.SetGCPercent(percent)
+		if gcState.percent >= 0 && gcState.percent < percent {
+			debug.SetGCPercent(gcState.percent)
+		}
+		limit = max(limit, min(gcState.limit, int64(m.HeapAlloc)+room))
+	}
+	if gcState.running == 1 || limit > debug.SetMemoryLimit(-1) {
+		debug.SetMemoryLimit(limit)
+	}
+	return func() {
+		gcState.Lock()
+		defer gcState.Unlock()
+		if gcState.running--; gcState.running == 0 {
+			debug.SetMemoryLimit(gcState.limit)
+			debug.SetGCPercent(gcState.percent)
+		}
+	}
+}

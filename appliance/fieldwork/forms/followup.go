@@ -1,0 +1,72 @@
+package forms
+
+import "tramxa/appliance/population"
+
+// reasonMarriage is the code of a move because of a marriage.
+const reasonMarriage = "2"
+
+// lastMarriage returns a person's most recent marriage entry.
+func (s *Subject) lastMarriage(id population.ID) (m population.Marriage, ok bool) {
+	for _, l := range s.V.Live(population.Ref{Type: population.TypePerson, ID: id}) {
+		if e, is := l.Entry.(population.Marriage); is {
+			m, ok = e, true
+		}
+	}
+	return m, ok
+}
+
+// fillDeath proposes the spouse as the successor of a deceased head of household.
+func fillDeath(sub *Subject, set func(string, string)) {
+	if sub.Person == nil || sub.Household == nil || sub.Household.Head != sub.Person.ID {
+		return
+	}
+	if p := sub.partner(sub.Person.ID); p != nil && p.Household() == sub.Household.ID {
+		set("hc.head", p.ID.String())
+	}
+}
+
+// fillMove selects the person who moves. If the person married into another household, it
+// proposes that household.
+func fillMove(sub *Subject, set func(string, string)) {
+	fillLeaving(sub, set)
+	if sub.Person == nil || sub.Person.Spouse == 0 {
+		return
+	}
+	spouse := sub.V.Person(sub.Person.Spouse)
+	m, ok := sub.lastMarriage(sub.Person.ID)
+	if !ok || spouse == nil || !spouse.Active() || spouse.Household() == sub.Person.Household() {
+		return
+	}
+	set("into", spouse.Household().String())
+	set("date", m.Date.Vi())
+	set("persons.rel."+sub.Person.ID.String(), Code(marriedTo(spouse)))
+}
+
+// fillArrival proposes defaults from the household. If the form was opened for a member who
+// married a person outside the register, it also fills in that spouse.
+func fillArrival(sub *Subject, set func(string, string)) {
+	fillMember("member.")(sub, set)
+	one := sub.Person
+	if one == nil || !one.Active() || one.Spouse != 0 {
+		return
+	}
+	m, ok := sub.lastMarriage(one.ID)
+	if !ok || m.OtherName == "" {
+		return
+	}
+	set("date", m.Date.Vi())
+	set("reason", reasonMarriage)
+	set("member.name", m.OtherName)
+	set("member.sex", map[population.Sex]string{population.Male: "female", population.Female: "male"}[one.Sex])
+	set("member.relation", Code(marriedTo(one)))
+	set("member.marital", Code(population.Married))
+	set("member.spouse", one.ID.String())
+}
+
+// marriedTo returns the relation of p's spouse to the head of household.
+func marriedTo(p *population.Person) population.Code {
+	if p.Relation == population.RelSpouse || coupled[p.Relation] == 0 {
+		return population.RelOther
+	}
+	return coupled[p.Relation]
+}

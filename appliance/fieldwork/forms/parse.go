@@ -1,0 +1,326 @@
+package forms
+
+import (
+	"encoding/json"
+	"errors"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/population"
+)
+
+// MaxRows is the maximum number of persons in one form. Their entries and the household's entry
+// must fit in one command.
+const MaxRows = population.MaxCommandEntries - 1
+
+// fault is a parse error in one input of a form.
+type fault struct {
+	Name string // name of the input
+	Key  string // locale key of the message
+}
+
+// empty reports whether the fault is a missing value. While the user is still typing (the
+// request has "_form"), such faults do not stop the other checks.
+func (f fault) empty() bool {
+	return f.Key == "fault.must" || f.Key == "fault.nobody" || f.Key == "fault.relation"
+}
+
+// Parser holds the state and the faults of parsing one form into entries.
+type Parser struct {
+	form   *Form
+	sub    *Subject
+	values url.Values
+	target uint64 // the entry being amended, or 0
+
+	tree   map[string]any    // the main entry as JSON
+	alias  map[string]string // JSON path → name of the input, where they differ
+	before []population.Entry
+	names  []map[string]string // aliases of the entries in before
+	finish func(population.Entry) ([]population.Entry, []map[string]string)
+	Faults []fault
+}
+
+// Parse converts the submitted values of form f into entries. If target is not 0, the result
+// amends that entry. Invalid input is reported in rd.Faults; the rules are not checked.
+func Parse(f *Form, sub *Subject, values url.Values, target uint64) (entries []population.Entry, rd *Parser) {
+	rd = &Parser{form: f, sub: sub, values: values, target: target,
+		tree: map[string]any{"kind": f.Kind.String()}, alias: make(map[string]string)}
+	for _, fd := range f.Fields {
+		if !fd.Aside {
+			rd.field(fd)
+		}
+	}
+	switch {
+	case f.About == AboutHousehold && sub.Household != nil:
+		rd.tree[f.Subject] = sub.Household.ID.String()
+	case f.About == AboutPerson && sub.Person != nil:
+		rd.tree[f.Subject] = sub.Person.ID.String()
+	}
+	rd.oldID()
+	if f.Assemble != nil {
+		f.Assemble(rd)
+	}
+	for _, f := range rd.Faults {
+		if rd.values.Get("_form") == "" || !f.empty() {
+			return nil, rd
+		}
+	}
+	if err := rd.splitLarge(); err != nil {
+		return nil, rd
+	}
+	e, err := rd.entry(rd.tree)
+	if err != nil {
+		return nil, rd
+	}
+	return rd.all(e), rd
+}
+
+func (rd *Parser) entry(tree map[string]any) (population.Entry, error) {
+	b, err := json.Marshal(tree)
+	if err != nil {
+		return nil, err
+	}
+	e, err := population.UnmarshalEntry(b)
+	var bad *population.FieldError
+	if errors.As(err, &bad) {
+		rd.fail(rd.input(bad.Field, rd.alias), "fault.malformed")
+	} else if err != nil {
+		rd.fail("", "fault.malformed")
+	}
+	return e, err
+}
+
+// all returns the entries of the command in order.
+func (rd *Parser) all(e population.Entry) []population.Entry {
+	if rd.target != 0 {
+		rd.before, rd.names = nil, nil
+		return []population.Entry{population.Amendment{Target: rd.target, By: e}}
+	}
+	if rd.finish != nil {
+		list, names := rd.finish(e)
+		rd.names = append(rd.names, names...)
+		return append(rd.before, list...)
+	}
+	return append(rd.before, e)
+}
+
+func (rd *Parser) fail(name, key string) { rd.Faults = append(rd.Faults, fault{name, key}) }
+
+// get returns a value without the spaces around it.
+func (rd *Parser) get(name string) string { return strings.TrimSpace(rd.values.Get(name)) }
+
+func (rd *Parser) field(fd Field) {
+	switch fd.Type {
+	case TypePeople:
+		rd.people(fd)
+	case TypePlaced:
+		rd.placed(fd)
+	case TypeRelation:
+		id, _ := population.ParseID(rd.get("head"))
+		rd.setList(fd.Path, rd.relations(fd.Path, id, rd.alias))
+	case TypeRows:
+		rd.rows(fd)
+	case TypeResults:
+		rd.results(fd)
+	default:
+		v, ok := rd.value(fd, fd.Path)
+		if ok && v == nil && fd.Must && fd.Type != TypeFlag {
+			rd.fail(fd.Path, "fault.must")
+		}
+		if v != nil {
+			setPath(rd.tree, fd.Path, v)
+		}
+	}
+}
+
+// value parses one input and returns nil if it is empty. ok is false if a fault was recorded.
+func (rd *Parser) value(fd Field, name string) (v any, ok bool) {
+	raw := rd.get(name)
+	if fd.Type == TypePerson {
+		return rd.personValue(name)
+	}
+	if raw == "" {
+		return nil, true
+	}
+	bad := func(key string) (any, bool) {
+		rd.fail(name, key)
+		return nil, false
+	}
+	switch fd.Type {
+	case typeDate:
+		d, err := ReadDate(raw, fd.Path, 0, rd.sub.Today)
+		if err != nil {
+			return bad("fault.date")
+		}
+		if d.IsZero() {
+			return nil, true
+		}
+		return d.String(), true
+	case TypeDigits, TypeCode, TypeUser:
+		n, err := strconv.ParseUint(PlainDigits(raw), 10, 32)
+		if err != nil {
+			return bad("fault.digits")
+		}
+		return n, true
+	case typeSheet:
+		if _, err := population.ParseHouseholdNumber(raw); err != nil {
+			return bad("fault.sheet")
+		}
+		return raw, true
+	case TypeFlag:
+		return true, true
+	case TypeMember, TypeArea:
+		id, err := population.ParseID(raw)
+		if err != nil {
+			return bad("fault.person")
+		}
+		return id.String(), true
+	case TypeHome:
+		id := rd.sub.findHousehold(raw)
+		if id == 0 {
+			return bad("fault.household")
+		}
+		return id.String(), true
+	case TypeWord:
+		if !slices.ContainsFunc(fd.Words, func(w Word) bool { return w.Value == raw }) {
+			return bad("fault.malformed")
+		}
+	}
+	return raw, true
+}
+
+// PlainDigits removes thousands separators ("2.900") and a gram suffix ("2900 g") from a whole
+// number. It returns other text unchanged.
+func PlainDigits(s string) string {
+	number, weighed := strings.CutSuffix(s, "g")
+	if weighed {
+		number = strings.TrimSuffix(number, " ")
+	}
+	groups := strings.Split(strings.Map(func(r rune) rune {
+		if r == ',' || r == ' ' {
+			return '.'
+		}
+		return r
+	}, number), ".")
+	for i, g := range groups {
+		if g == "" || strings.Trim(g, "0123456789") != "" || i > 0 && len(g) != 3 || len(groups) > 1 && len(g) > 3 {
+			return s
+		}
+	}
+	return strings.Join(groups, "")
+}
+
+// personValue parses a person selected from the list, or entered in the adjacent input by ID,
+// personal number or unique name.
+func (rd *Parser) personValue(name string) (any, bool) {
+	raw := rd.get(name + "~")
+	if raw == "" {
+		raw = rd.get(name)
+	}
+	if raw == "" {
+		return nil, true
+	}
+	if id, err := population.ParseID(strings.Fields(raw)[0]); err == nil {
+		return id.String(), true
+	}
+	if n, ok := population.NormNumber(raw); ok {
+		if ids := rd.sub.V.ByNumber(n); len(ids) == 1 {
+			return ids[0].String(), true
+		}
+	}
+	c := Choice{Sub: rd.sub, Form: rd.form, Field: name, Values: rd.values}
+	switch list, _ := c.Find(raw); len(list) {
+	case 0:
+		rd.fail(name, "fault.person")
+	case 1:
+		return list[0].ID.String(), true
+	default:
+		rd.fail(name, "fault.persons")
+	}
+	return nil, false
+}
+
+// findHousehold resolves an ID, a household number in the same area, or an area and household
+// number such as 3-12.
+func (s *Subject) findHousehold(raw string) population.ID {
+	raw = strings.Fields(raw)[0]
+	if id, err := population.ParseID(raw); err == nil && s.V.Household(id) != nil {
+		return id
+	}
+	area, number, both := strings.Cut(raw, "-")
+	if !both {
+		number = area
+	}
+	n, err := population.ParseHouseholdNumber(number)
+	if err != nil || n.IsZero() {
+		return 0
+	}
+	if both {
+		k, err := strconv.ParseUint(area, 10, 32)
+		if err != nil {
+			return 0
+		}
+		return s.V.HouseholdAt(s.V.AreaByNumber(uint32(k)), n)
+	}
+	if s.Area == nil {
+		return 0
+	}
+	return s.V.HouseholdAt(s.Area.ID, n)
+}
+
+// setPath sets the value at a dotted path such as "child.born".
+func setPath(tree map[string]any, path string, v any) {
+	for {
+		head, rest, deeper := strings.Cut(path, ".")
+		if !deeper {
+			tree[head] = v
+			return
+		}
+		next, ok := tree[head].(map[string]any)
+		if !ok {
+			next = make(map[string]any)
+			tree[head] = next
+		}
+		tree, path = next, rest
+	}
+}
+
+// InputOf returns the name of the input next to which a finding about path is shown. n is the
+// number of entries in the command.
+func (rd *Parser) InputOf(path string, n int) string {
+	i := 0
+	if rest, ok := strings.CutPrefix(path, "entries["); ok && n > 1 {
+		num, after, _ := strings.Cut(rest, "]")
+		i, _ = strconv.Atoi(num)
+		path = strings.TrimPrefix(after, ".")
+	}
+	path = strings.TrimPrefix(path, "by.")
+	if i < len(rd.names) && rd.names[i] != nil {
+		return rd.input(path, rd.names[i])
+	}
+	return rd.input(path, rd.alias)
+}
+
+// input returns the name of the input for path or for its nearest parent, or "" if the form has none.
+func (rd *Parser) input(path string, alias map[string]string) string {
+	for path != "" {
+		if name, ok := alias[path]; ok {
+			return name
+		}
+		if rd.form.has(path) {
+			return path
+		}
+		cut := strings.LastIndexAny(path, ".[")
+		if cut < 0 {
+			return ""
+		}
+		path = path[:cut]
+	}
+	return ""
+}
+
+func (f *Form) has(path string) bool {
+	return slices.ContainsFunc(f.Fields, func(fd Field) bool { return fd.Path == path && !fd.Aside })
+}

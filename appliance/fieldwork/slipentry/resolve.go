@@ -1,0 +1,163 @@
+package slipentry
+
+import (
+	"maps"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+)
+
+// Book is the context in which a slip's rows are parsed: the register or a phone's offline
+// book, the date, and the slip's other rows.
+type Book struct {
+	V     forms.Book
+	Today population.Date
+	Rows  []slip.Row // the slip's rows; their newborns and arrivals are not in V yet
+}
+
+// Resolve returns r with household and line numbers replaced by IDs, since the numbers may
+// change before approval, and with partial dates completed. A value that cannot be resolved
+// yet, such as a newborn of the same slip, stays as typed. Resolve is idempotent.
+func (b Book) Resolve(k slip.Key, r slip.Row) slip.Row {
+	s := resolver{Book: b, keyed: len(r.Values[colKeyed]) > 0}
+	return s.resolve(k, r)
+}
+
+// A resolver resolves the numbers of one row.
+type resolver struct {
+	Book
+	keyed bool // the row is Keyed
+	open  bool // a line number was not resolved
+	stale bool // a line number meant another person in the release that saved the row
+}
+
+func (s *resolver) resolve(k slip.Key, r slip.Row) slip.Row {
+	b := s.Book
+	t, ok := TableByNumber(r.Table)
+	if !ok {
+		return r
+	}
+	r.Values = maps.Clone(r.Values)
+	get := func(name string) string { return strings.TrimSpace(strings.Join(r.Values[name], " ")) }
+	set := func(name, value string) {
+		if delete(r.Values, name); value != "" {
+			r.Values[name] = []string{value}
+		}
+	}
+	set(ColHome, b.inArea(k, get(ColHome)))
+	home := b.home(k, get(ColHome))
+	for _, c := range t.Columns {
+		raw := get(c.Name)
+		switch c.Kind {
+		case Home:
+			if home != 0 {
+				raw = home.String()
+			}
+		case Person:
+			if id := s.person(home, raw); id != 0 {
+				raw = id.String()
+				if t.Health() {
+					raw = b.meant(t, home, id)
+				}
+			}
+		case Persons:
+			raw = s.several(home, raw)
+		case Day:
+			if d, err := forms.ReadDate(raw, c.Name, k.Month, b.Today); err == nil && !d.IsZero() {
+				raw = d.Vi()
+			}
+		}
+		if c.Name == colValue && get(colWhat) == marriage {
+			if list, sure := s.spouses(k, raw); sure {
+				raw = list[0].String()
+			}
+		}
+		set(c.Name, raw)
+	}
+	if id, err := population.ParseID(get(ColPerson)); err == nil && get(ColHome) == "" {
+		if p := b.V.Person(id); p != nil && p.Active() {
+			set(ColHome, p.Household().String())
+		}
+	}
+	if !s.open {
+		set(colKeyed, "")
+	}
+	return r
+}
+
+// inArea strips the slip's own area from a household number: "3-12" on a slip of area 3 becomes "12".
+func (b Book) inArea(k slip.Key, raw string) string {
+	area, number, both := strings.Cut(raw, "-")
+	if a := b.V.Area(k.Area); both && a != nil && area == strconv.Itoa(int(a.Number)) {
+		if _, err := population.ParseHouseholdNumber(number); err == nil && number != "" {
+			return number
+		}
+	}
+	return raw
+}
+
+// person resolves an ID, a line number on the household's sheet, a personal number, or a name
+// that is unique in the household.
+func (s *resolver) person(home population.ID, raw string) population.ID {
+	b := s.Book
+	if id, err := population.ParseID(raw); err == nil {
+		if b.V.Person(id) != nil {
+			return id
+		}
+		return 0
+	}
+	if n, name, ok := onSheet(raw); ok {
+		return s.line(home, n, name)
+	}
+	if n, ok := population.NormNumber(raw); ok {
+		if ids := b.V.ByNumber(n); len(ids) == 1 {
+			return ids[0]
+		}
+		return 0
+	}
+	if home == 0 {
+		return 0
+	}
+	var found population.ID
+	for _, id := range b.V.Members(home) {
+		if p := b.V.Person(id); p == nil || !matchesName(p.Name, raw) {
+			continue
+		}
+		if found != 0 {
+			return 0
+		}
+		found = id
+	}
+	return found
+}
+
+// All is the column value that selects all members of a household.
+const All = "*"
+
+// several resolves "1 3", "1,3" or comma-separated names to space-separated IDs, and "cả hộ" to
+// All. It returns raw if any person is not found.
+func (s *resolver) several(home population.ID, raw string) string {
+	switch population.Key2(raw) {
+	case "ca ho", "ca", "ca nha", "tat ca", "all":
+		return All
+	}
+	if raw == All {
+		return All
+	}
+	parts := strings.FieldsFunc(raw, func(r rune) bool { return r == ',' || r == ';' || r == '+' })
+	if strings.Trim(raw, "0123456789 ,;+") == "" || strings.Count(raw, "-") >= 2 {
+		parts = strings.Fields(strings.Join(parts, " "))
+	}
+	var ids []string
+	for _, part := range parts {
+		id := s.person(home, strings.TrimSpace(part))
+		if id == 0 {
+			return raw
+		}
+		ids = append(ids, id.String())
+	}
+	return strings.Join(ids, " ")
+}

@@ -1,0 +1,87 @@
+package tablereader
+
+import (
+	"bytes"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/unicode/norm"
+
+	"tramxa/appliance/lib/textenc"
+)
+
+// sampleSize is the number of bytes examined to detect a file's encoding.
+const sampleSize = 256 << 10
+
+// decodeText converts a text file to UTF-8 and returns the name of its original encoding.
+func decodeText(b []byte) (text []byte, name string, err error) {
+	if wide(b) {
+		return textenc.UTF8(b), "utf-16", nil
+	}
+	b = bytes.TrimPrefix(b, []byte("\ufeff"))
+	if mostlyUTF8(b) {
+		return b, "utf-8", nil
+	}
+	var from func([]byte) []byte
+	best := 0
+	for _, try := range []struct {
+		name string
+		from func([]byte) []byte
+	}{{"windows-1258", from1258}, {"tcvn3", fromTCVN3}, {"vni", fromVNI}} {
+		if n := VietnameseScore(string(try.from(b[:min(len(b), sampleSize)]))); n > best {
+			best, name, from = n, try.name, try.from
+		}
+	}
+	if from == nil {
+		return nil, "", newError(UnknownEncoding)
+	}
+	return from(b), name, nil
+}
+
+// wide reports whether b is UTF-16: it has a byte-order mark, or more than a quarter of its
+// bytes are zero. Stray zero bytes occur in other encodings too.
+func wide(b []byte) bool {
+	if bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff")) {
+		return true
+	}
+	b = b[:min(len(b), sampleSize)]
+	return bytes.Count(b, []byte{0}) > len(b)/4
+}
+
+// mostlyUTF8 reports whether b is UTF-8 apart from a few invalid bytes.
+func mostlyUTF8(b []byte) bool {
+	if utf8.Valid(b) {
+		return true
+	}
+	good, bad := 0, 0
+	for i := 0; i < len(b); {
+		if b[i] < utf8.RuneSelf {
+			i++
+			continue
+		}
+		r, n := utf8.DecodeRune(b[i:])
+		if r == utf8.RuneError && n == 1 {
+			bad++
+		} else {
+			good++
+		}
+		i += n
+	}
+	return good > 10*bad
+}
+
+// from1258 decodes windows-1258, which stores tone marks as separate characters.
+func from1258(b []byte) []byte {
+	out, _ := charmap.Windows1258.NewDecoder().Bytes(b) // unknown bytes become U+FFFD
+	return norm.NFC.Bytes(out)
+}
+
+func fromTCVN3(b []byte) []byte { return []byte(FromTCVN3(latin(b))) }
+
+func fromVNI(b []byte) []byte { return []byte(FromVNI(latin(b))) }
+
+// latin decodes b as Latin-1.
+func latin(b []byte) string {
+	out, _ := charmap.ISO8859_1.NewDecoder().Bytes(b)
+	return string(out)
+}

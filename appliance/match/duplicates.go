@@ -1,0 +1,87 @@
+package match
+
+import (
+	"context"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// Duplicate is a pair of records in the register that may describe the same person. A is the lower id.
+type Duplicate struct {
+	A, B       population.ID
+	Similarity float64
+	Reasons    []Reason
+}
+
+// LessSure reports whether the pair's similarity is below [DuplicateThreshold].
+func (d Duplicate) LessSure() bool { return d.Similarity < DuplicateThreshold }
+
+// Viewer provides read access to a register. A station implements it.
+type Viewer interface {
+	View(ctx context.Context, fn func(v *register.View) error) error
+}
+
+// Duplicates returns the pairs of [AllDuplicates] that reach [DuplicateThreshold].
+func Duplicates(ctx context.Context, book Viewer) (list []Duplicate, at uint64, err error) {
+	list, at, err = AllDuplicates(ctx, book)
+	return slices.DeleteFunc(list, Duplicate.LessSure), at, err
+}
+
+// AllDuplicates searches the whole register for duplicates and returns them likeliest first,
+// including less sure pairs and resolved ones (see [Unresolved]). It compares the records after
+// releasing the view. at is the sequence number of the newest journal record it read.
+func AllDuplicates(ctx context.Context, book Viewer) (list []Duplicate, at uint64, err error) {
+	var people []Person
+	err = book.View(ctx, func(v *register.View) (err error) {
+		at = uint64(v.Applied())
+		people, err = ReadPersons(v, false)
+		return err
+	})
+	if err != nil {
+		return nil, 0, err
+	}
+	pairs := NewIndex(people).AllPairs()
+	for _, p := range pairs {
+		a, b := population.ID(people[p.A].Ref), population.ID(people[p.B].Ref)
+		list = append(list, Duplicate{min(a, b), max(a, b), p.Similarity, p.Reasons})
+	}
+	return list, at, nil
+}
+
+// Unresolved returns the pairs that still need a decision: both persons are active, and no user
+// has marked them as distinct.
+func Unresolved(v *register.View, list []Duplicate) []Duplicate {
+	var out []Duplicate
+	for _, d := range list {
+		a, b := v.Person(d.A), v.Person(d.B)
+		if a != nil && b != nil && a.Active() && b.Active() && MarkedDistinct(v, d.A, d.B) == 0 {
+			out = append(out, d)
+		}
+	}
+	return out
+}
+
+// MarkedDistinct returns the sequence number of the entry by which a user marked a and b as
+// different persons, or 0 if there is none or it was annulled. The mark is stored as a
+// SamePerson entry and a SamePersonUndone entry in one command.
+func MarkedDistinct(v *register.View, a, b population.ID) uint64 {
+	if p := v.Person(b); p == nil || len(p.Stays) > 0 && p.Last == p.Stays[0].FromSeq {
+		return 0 // b has no entry besides its registration
+	}
+	live := v.Live(population.Ref{Type: population.TypePerson, ID: b})
+	for _, l := range live {
+		s, ok := l.Entry.(population.SamePerson)
+		if !ok || min(s.Canonical, s.Other) != min(a, b) || max(s.Canonical, s.Other) != max(a, b) {
+			continue
+		}
+		for _, m := range live {
+			u, ok := m.Entry.(population.SamePersonUndone)
+			if ok && u.Canonical == s.Canonical && u.Other == s.Other && m.Seq > l.Seq && slices.Contains(v.ActOf(l.Seq), m.Seq) {
+				return l.Seq
+			}
+		}
+	}
+	return 0
+}

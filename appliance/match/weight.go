@@ -1,0 +1,73 @@
+package match
+
+import (
+	"math"
+	"slices"
+)
+
+// Weight is the evidence that two records of different registers are the same person. It
+// depends only on the two records: every name is treated as common.
+type Weight struct {
+	Reasons []Reason
+
+	stranger, family float32 // bits
+}
+
+// Weigh compares two records without an index. Relatives are compared by name.
+func Weigh(a, b Person) Weight {
+	x := Index{freq: &frequencies{}}
+	a.Household, a.Area = 0, 0
+	first, second := x.externalRecord(&a), x.externalRecord(&b)
+	v := weigh(&first, &second, priors{kin: math.Inf(1)})
+	// Namesakes are frequent among millions, so a completely different mother's name weighs
+	// more than a misspelled one.
+	m, n := newRecord(&Person{Name: a.Mother.Name}), newRecord(&Person{Name: b.Mother.Name})
+	if _, why := weighName(&m, &n); why == NameDiffers {
+		v.bits, v.reasons = v.bits-3, append(v.reasons, MotherDiffers)
+	}
+	return Weight{v.reasons, float32(v.bits), float32(v.family)}
+}
+
+// Has reports whether r is among the reasons.
+func (w Weight) Has(r Reason) bool { return slices.Contains(w.Reasons, r) }
+
+// Similarity returns the probability of a match, given a prior of one true match in that many pairs.
+func (w Weight) Similarity(pairs float64) float64 {
+	bits := float64(w.stranger) - math.Log2(pairs)
+	if w.Has(MotherSame) || w.Has(FatherSame) {
+		bits = min(bits, float64(w.family)+joinedPrior)
+	}
+	return probability(bits)
+}
+
+// Fingerprints are short blocking keys of a record, for callers that cannot hold an Index of
+// all persons. Records that share a key are candidates for [Weigh]. A key is 0 if the record
+// lacks its fields.
+type Fingerprints struct {
+	// Narrow keys are selective among millions of records. They hash the personal number; the
+	// insurance number; and the surname, given name, sex and date of birth, with day and month
+	// in either order.
+	Narrow [3]uint32
+	// Wide keys are selective among a few thousand records. They hash the surname, given name
+	// and year of birth; and the date of birth and sex.
+	Wide [2]uint32
+}
+
+// FingerprintsOf returns the blocking keys of p.
+func FingerprintsOf(p Person) (k Fingerprints) {
+	short := func(parts ...uint64) uint32 { return max(uint32(key(parts...)>>16), 1) }
+	for i, number := range [...]string{cleanNumber(p.Number), cleanInsurance(p.Insurance)} {
+		if number != "" { // an insurance card may show the personal number
+			k.Narrow[i] = short(1, hashText(number))
+		}
+	}
+	year, month, day, sex := uint64(p.Born.Year), uint64(p.Born.Month), uint64(p.Born.Day), uint64(p.Sex)
+	if p.Born.Exact() {
+		k.Wide[1] = short(2, year, month, day, sex)
+	}
+	if words, _ := foldName(p.Name); len(words) > 0 && year != 0 {
+		ends := key(hashText(words[0].text), hashText(words[len(words)-1].text))
+		k.Narrow[2], k.Wide[0] = short(3, ends, sex, year, min(month, day), max(month, day)), short(4, ends, year)
+	}
+	return k
+}

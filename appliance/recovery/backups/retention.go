@@ -1,0 +1,44 @@
+package backups
+
+import (
+	"time"
+
+	"tramxa/appliance/clock"
+)
+
+// A Policy specifies backup retention: the newest backup is retained for each of the last Days
+// days, Weeks weeks and Months months that have one. It counts periods with backups, not
+// elapsed time, so a wrong clock or a long shutdown removes nothing.
+type Policy struct{ Days, Weeks, Months int }
+
+// DefaultPolicy retains 7 daily, 4 weekly and 12 monthly backups.
+var DefaultPolicy = Policy{Days: 7, Weeks: 4, Months: 12}
+
+// surplus returns the backups in list, which is sorted oldest first, that may be removed. It
+// never includes the newest.
+func (p Policy) surplus(list []Backup) []Backup {
+	keep := map[int]bool{}
+	periods := []struct {
+		most int
+		of   func(time.Time) [2]int
+	}{
+		{p.Days, func(t time.Time) [2]int { return [2]int{t.Year(), t.YearDay()} }},
+		{p.Weeks, func(t time.Time) [2]int { y, w := t.ISOWeek(); return [2]int{y, w} }},
+		{p.Months, func(t time.Time) [2]int { return [2]int{t.Year(), int(t.Month())} }},
+	}
+	for _, per := range periods {
+		seen := map[[2]int]bool{}
+		for i := len(list) - 1; i >= 0 && len(seen) < per.most; i-- {
+			if of := per.of(list[i].Made().In(clock.Country)); !seen[of] {
+				seen[of], keep[list[i].Number] = true, true
+			}
+		}
+	}
+	var gone []Backup
+	for i, c := range list {
+		if !keep[c.Number] && i < len(list)-1 {
+			gone = append(gone, c)
+		}
+	}
+	return gone
+}

@@ -1,0 +1,42 @@
+package register
+
+import "tramxa/appliance/population"
+
+// Change describes a record and its effect on the register.
+type Change struct {
+	Seq      uint64
+	Entry    population.Entry // as written; may be an amendment or annulment
+	Affected []uint64         // the entries that the record adds, amends, annuls or restores
+	Refs     []population.Ref // the entities that any version of those entries refers to
+}
+
+// ChangesSince visits the folded records after seq, in order, until fn returns false.
+func (v *View) ChangesSince(seq uint64, fn func(Change) bool) error {
+	for last := uint64(v.Applied()); seq < last; {
+		seq++
+		e, err := v.book.written(seq)
+		if err != nil {
+			return err
+		}
+		if _, unknown := e.(population.Unknown); e == nil || unknown {
+			continue
+		}
+		var s step
+		if err := v.book.collectBases(seq, e, make(map[uint64]bool), &s); err != nil {
+			return err
+		}
+		c := Change{Seq: seq, Entry: e, Affected: s.bases}
+		var refs refSet
+		for _, of := range s.bases {
+			list, err := v.book.allRefs(of)
+			if err != nil {
+				return err
+			}
+			refs.add(list)
+		}
+		if c.Refs = refs.list; !fn(c) {
+			break
+		}
+	}
+	return v.err
+}

@@ -1,0 +1,103 @@
+package register
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"tramxa/appliance/population"
+)
+
+// This file reads the entities added by data level 2. Only health has a state row, because
+// reports read it for every woman. The other entities are folded on each read.
+
+// Health returns the stored fold of one record's contraception and pregnancy entries, or nil if it has none.
+// The fold ignores births, spouses and duplicates, so it serves only as an index: package timeline has a person's state.
+func (v *View) Health(person population.ID) *population.HealthState {
+	h, err := state(v.book.rows, tabHealth, person, parseHealth)
+	v.setErr(err)
+	return h
+}
+
+// EachHealth calls fn for each stored health state in id order, until fn returns false.
+func (v *View) EachHealth(fn func(*population.HealthState) bool) error {
+	return walk(v, tabHealth, parseHealth, fn)
+}
+
+// MethodUsers returns the sorted ids of the persons who ever started one of the given
+// contraceptive methods.
+func (v *View) MethodUsers(methods ...population.Code) (ids []population.ID) {
+	v.setErr(v.EachHealth(func(h *population.HealthState) bool {
+		if slices.ContainsFunc(h.Methods, func(m population.MethodSpell) bool { return slices.Contains(methods, m.Method) }) {
+			ids = append(ids, h.ID)
+		}
+		return true
+	}))
+	return ids
+}
+
+// Upkeep returns a household's verification visits and administrative units.
+func (v *View) Upkeep(household population.ID) population.Upkeep {
+	return population.FoldUpkeep(household, v.Live(population.Ref{Type: population.TypeUpkeep, ID: household}))
+}
+
+// Month returns the manually entered figures, signed reports and documents of a month.
+func (v *View) Month(p population.Period) population.Month {
+	return population.FoldMonth(p, v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(p)}))
+}
+
+// Phones returns all phones ever paired, including closed ones, ordered by number.
+func (v *View) Phones() (list []population.Phone) {
+	for _, id := range v.entities(population.TypePhone) {
+		if live := v.Live(population.Ref{Type: population.TypePhone, ID: id}); len(live) > 0 {
+			list = append(list, population.FoldPhone(uint32(id), live))
+		}
+	}
+	return list
+}
+
+// Cases returns the cases under the personal data protection law, ordered by number.
+func (v *View) Cases() (list []population.Case) {
+	for _, id := range v.entities(population.TypeCase) {
+		if live := v.Live(population.Ref{Type: population.TypeCase, ID: id}); len(live) > 0 {
+			list = append(list, population.FoldCase(uint32(id), live))
+		}
+	}
+	return list
+}
+
+// Handovers returns the live entries about outgoing and incoming handovers.
+func (v *View) Handovers() (list []population.LiveEntry) {
+	for _, id := range v.entities(population.TypeHandover) {
+		list = append(list, v.Live(population.Ref{Type: population.TypeHandover, ID: id})...)
+	}
+	return list
+}
+
+// LastHandoverGiven returns the latest live outgoing handover for exactly these persons, and
+// its sequence number. seq is 0 if there is none.
+func (v *View) LastHandoverGiven(persons []population.ID) (seq uint64, given population.HandoverGiven) {
+	for _, l := range v.Handovers() {
+		if e, ok := l.Entry.(population.HandoverGiven); ok && l.Seq > seq && slices.Equal(e.Persons, persons) {
+			seq, given = l.Seq, e
+		}
+	}
+	return seq, given
+}
+
+// Layouts returns the entries that adopted a circular's data file, in order of adoption.
+func (v *View) Layouts() []population.LiveEntry {
+	return v.Live(population.Ref{Type: population.TypeLayouts, ID: 1})
+}
+
+// entities returns the ids of type t that any entry, live or annulled, refers to.
+func (v *View) entities(t population.EntityType) (ids []population.ID) {
+	prefix := append(v.book.of(tabRefs, 1), byte(t))
+	v.setErr(v.book.keys(prefix, func(key []byte) (bool, error) {
+		if len(key) != 14 {
+			return false, ErrRow
+		}
+		ids = append(ids, population.ID(binary.BigEndian.Uint64(key[6:])))
+		return true, nil
+	}))
+	return ids
+}

@@ -1,0 +1,83 @@
+package register
+
+import (
+	"bytes"
+
+	"tramxa/appliance/population"
+)
+
+// When the active data level rises, the register is rebuilt from its stored records: call
+// Unfold until no derived rows remain, then Refold until no records remain. After a Flush,
+// either step can resume in another transaction or process. Folding only the pending records
+// would be wrong, because annulments skip pending records, amendments of them are quarantined,
+// and later records depend on both.
+
+// NeedsRefold reports whether raising the data level from was to is may change the rows. That
+// is the case if an unfolded record has a level in (was, is] or is an amendment.
+func (v *View) NeedsRefold(was, is uint8) (waits bool, err error) {
+	err = v.EachUnfolded(func(seq uint64, _ Reason) bool {
+		m, _ := v.Meta(seq)
+		kind := population.Kind(m.Envelope.Kind)
+		l := LevelOf(kind, m.Envelope.Version)
+		waits = l > was && l <= is || kind == population.KindAmendment
+		return !waits
+	})
+	if err == nil {
+		err = v.err
+	}
+	return waits, err
+}
+
+// Unfold deletes up to most derived rows, keeping the stored records. left reports whether more remain.
+func (t *Tx) Unfold(most int) (left bool, err error) {
+	b := t.book
+	b.refolding = true
+	for _, tab := range tables {
+		if tab == tabBody {
+			continue
+		}
+		err := b.scan(b.of(tab, 0), false, func(r row) (bool, error) {
+			if left = most == 0; !left {
+				b.del(r.key)
+				most--
+			}
+			return !left, nil
+		})
+		if err != nil || left {
+			return left, err
+		}
+	}
+	return false, nil
+}
+
+// Refold folds the next stored record at the active data level. ok is false when no record
+// remains and the rebuild is complete.
+func (t *Tx) Refold() (out Outcome, ok bool, err error) {
+	b := t.book
+	b.refolding = true
+	applied, _, err := b.applied()
+	if err != nil {
+		return out, false, err
+	}
+	m, ok, err := b.record(applied + 1)
+	if err != nil || !ok {
+		return out, false, err
+	}
+	if m.Outside != BadEnvelope { // a bad envelope is unreadable at every level
+		m.Outside = Folded
+	}
+	out, err = b.apply(m)
+	return out, err == nil, err
+}
+
+// storeRecord writes the body row of m, unless a refold finds it unchanged.
+func (b *book) storeRecord(m record) error {
+	key, val := b.num(tabBody, m.Seq), m.encode()
+	if b.refolding {
+		if was, err := b.get(key); err != nil || bytes.Equal(was, val) {
+			return err
+		}
+	}
+	b.set(key, val)
+	return nil
+}

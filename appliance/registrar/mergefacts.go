@@ -1,0 +1,195 @@
+package registrar
+
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// A merge adds derived entries to its command. They copy the facts that only the duplicate has
+// to the canonical record, and redirect mother, father and spouse references to that record.
+// Health entries are not copied, because package timeline follows the link.
+
+// MergedFacts returns the change that link would make to the canonical record's details. ok is
+// false if there is none. The link must not be in v yet.
+func MergedFacts(v *register.View, link population.SamePerson) (e population.InformationChanged, ok bool) {
+	link = orientLink(v, link).(population.SamePerson)
+	keep, other := v.Person(link.Canonical), v.Person(link.Other)
+	if keep == nil || other == nil || !keep.Active() {
+		return e, false
+	}
+	return mergedFacts(v, keep, other, link.Date)
+}
+
+func mergedFacts(v *register.View, keep, other *population.Person, day population.Date) (e population.InformationChanged, ok bool) {
+	fields := betterFields(keep, other)
+	if len(fields) == 0 {
+		return e, false
+	}
+	to := other.Facts
+	to.Mother, to.Father, to.Spouse = canonicalID(v, to.Mother), canonicalID(v, to.Father), canonicalID(v, to.Spouse)
+	return population.Tidy(population.InformationChanged{Person: keep.ID, Changed: fields, To: to, Date: day}).(population.InformationChanged), true
+}
+
+// betterFields returns the fields in which other has more information than keep.
+func betterFields(keep, other *population.Person) []population.Field {
+	unnamed := func(p *population.Person) bool { return p.Name == "Trai" || p.Name == "Gái" }
+	// A status of never married is always the older one.
+	married := keep.Marital < other.Marital && keep.Marital <= population.NeverMarried
+	same := married || keep.Marital == 0 || keep.Marital == other.Marital
+	var out []population.Field
+	for _, f := range []struct {
+		field population.Field
+		more  bool
+	}{
+		{population.FieldName, unnamed(keep) && !unnamed(other) && other.Name != ""},
+		{population.FieldSex, keep.Sex == population.SexUnknown && other.Sex != population.SexUnknown},
+		{population.FieldBorn, isMorePrecise(other.Born, keep.Born)},
+		{population.FieldEthnicity, (keep.Ethnicity == 0 || keep.Ethnicity == unknownEthnicity) && other.Ethnicity != 0 && other.Ethnicity != keep.Ethnicity},
+		{population.FieldNumber, len(other.Number) > len(keep.Number)}, // a 12-digit number replaces an old 9-digit one
+		{population.FieldInsurance, keep.Insurance == "" && other.Insurance != ""},
+		{population.FieldEducation, keep.Education == 0 && other.Education != 0},
+		{population.FieldMarital, married},
+		{population.FieldResidence, keep.Residence == 0 && other.Residence != 0},
+		{population.FieldMother, keep.Mother == 0 && other.Mother != 0 && other.Mother != keep.ID},
+		{population.FieldFather, keep.Father == 0 && other.Father != 0 && other.Father != keep.ID},
+		{population.FieldSpouse, same && keep.Spouse == 0 && other.Spouse != 0 && other.Spouse != keep.ID},
+	} {
+		if f.more {
+			out = append(out, f.field)
+		}
+	}
+	return out
+}
+
+// unknownEthnicity is the code for "not stated".
+const unknownEthnicity = 99
+
+// isMorePrecise reports whether a agrees with b and has more date components.
+func isMorePrecise(a, b population.Date) bool {
+	switch {
+	case b.IsZero():
+		return !a.IsZero()
+	case a.Year != b.Year || b.Exact():
+		return false
+	case b.Month == 0:
+		return a.Month != 0
+	}
+	return a.Month == b.Month && a.Exact()
+}
+
+// linkOf returns the duplicate link that e creates, either directly or as a scope correction
+// that removes a duplicate.
+func linkOf(e population.Entry) (link population.SamePerson, ok bool) {
+	if c, ok := e.(population.ScopeCorrection); ok && c.Scope == population.ScopeDuplicate {
+		return population.SamePerson{Canonical: c.Canonical, Other: c.Person, Date: c.Date}, true
+	}
+	link, ok = e.(population.SamePerson)
+	return link, ok
+}
+
+// mergeEntries returns the derived entries for the links in es, which v must already contain.
+func mergeEntries(v *register.View, es []population.Entry) []population.Entry {
+	var out []population.Entry
+	for _, e := range es {
+		link, ok := linkOf(e)
+		if !ok {
+			continue
+		}
+		keep, other := v.Person(link.Canonical), v.Person(link.Other)
+		if keep != nil && other != nil && keep.Same == other.ID {
+			keep, other = other, keep
+		}
+		if keep == nil || other == nil || other.Same != keep.ID || !keep.Active() {
+			continue // the link was undone, or the person is not a resident
+		}
+		if e, ok := mergedFacts(v, keep, other, link.Date); ok {
+			out = append(out, e)
+		}
+		out = append(out, relinkFamily(v, keep, other, link.Date)...)
+	}
+	return out[:min(len(out), maxDerived)]
+}
+
+// maxDerived bounds the entries that merges add to one command.
+const maxDerived = 40
+
+// canonicalID returns the record that id was merged into, or id itself.
+func canonicalID(v *register.View, id population.ID) population.ID {
+	if p := v.Person(id); id != 0 && p != nil && p.Same != 0 {
+		return p.Same
+	}
+	return id
+}
+
+// relinkFamily returns the entries that redirect the relatives' references from other to keep.
+func relinkFamily(v *register.View, keep, other *population.Person, day population.Date) []population.Entry {
+	family := append(v.Children(other.ID), v.Members(keep.Household())...)
+	if n := len(other.Stays); n > 0 {
+		family = append(family, v.Members(other.Stays[n-1].Household)...)
+	}
+	if other.Spouse != 0 {
+		family = append(family, other.Spouse)
+	}
+	slices.Sort(family)
+	var out []population.Entry
+	for _, id := range slices.Compact(family) {
+		p := v.Person(id)
+		if p == nil || !p.Active() || id == keep.ID {
+			continue
+		}
+		e := population.InformationChanged{Person: id, Date: day}
+		for _, f := range []struct {
+			field population.Field
+			was   population.ID
+			is    *population.ID
+		}{{population.FieldMother, p.Mother, &e.To.Mother}, {population.FieldFather, p.Father, &e.To.Father}, {population.FieldSpouse, p.Spouse, &e.To.Spouse}} {
+			if f.was == other.ID {
+				e.Changed, *f.is = append(e.Changed, f.field), keep.ID
+			}
+		}
+		if len(e.Changed) > 0 {
+			out = append(out, population.Tidy(e))
+		}
+	}
+	return out
+}
+
+// unmergeEntries returns annulments of the derived entries of each link that es undoes or annuls.
+func unmergeEntries(v *register.View, es []population.Entry) []population.Entry {
+	var out []population.Entry
+	takeBack := func(seq uint64, link population.SamePerson) {
+		for _, n := range v.ActOf(seq) {
+			if c, live := v.Entry(n); live && n > seq && isMergeEntry(c, link.Canonical) {
+				out = append(out, population.Annulment{First: n, Last: n})
+			}
+		}
+	}
+	for _, e := range es {
+		switch e := e.(type) {
+		case population.SamePersonUndone:
+			a, b := e.Canonical, e.Other
+			for _, l := range v.Live(population.Ref{Type: population.TypePerson, ID: b}) {
+				if link, ok := l.Entry.(population.SamePerson); ok && min(link.Canonical, link.Other) == min(a, b) && max(link.Canonical, link.Other) == max(a, b) {
+					takeBack(l.Seq, link)
+				}
+			}
+		case population.Annulment:
+			annulled, live := v.Entry(e.First)
+			if link, ok := linkOf(annulled); ok && !live && e.Last <= e.First {
+				takeBack(e.First, link)
+			}
+		}
+	}
+	return out
+}
+
+// isMergeEntry reports whether e could be a derived entry of a merge into keep.
+func isMergeEntry(e population.Entry, keep population.ID) bool {
+	if population.GroupOf(e) == population.Health { // copied by earlier releases
+		return slices.Contains(population.Subjects(e), keep)
+	}
+	c, ok := e.(population.InformationChanged)
+	return ok && (c.Person == keep || c.To.Mother == keep || c.To.Father == keep || c.To.Spouse == keep)
+}

@@ -1,0 +1,262 @@
+package registrar
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/store"
+)
+
+// ErrManualReplay means that a command cannot be replayed and a user must enter it again.
+var ErrManualReplay = fmt.Errorf("%w: it must be re-entered manually", ErrBadCommand)
+
+// OrphanedEntry is an entry from a journal branch that the station abandoned.
+type OrphanedEntry struct {
+	Seq      uint64
+	Envelope journal.Envelope
+	Entry    population.Entry
+}
+
+// Replayer re-records the commands of a journal branch that store.Rejoin abandoned. Commands
+// must be passed in their original order, and keep their users, idempotency keys and, where
+// possible, ids. The rules apply as usual, because the register may already contain the same
+// events. A command that was already replayed is not written twice, so an interrupted replay
+// can restart from the beginning.
+type Replayer struct {
+	r       *Registrar
+	common  uint64                          // last sequence number that both branches share
+	seqs    map[uint64]uint64               // old sequence numbers to new ones
+	ids     map[population.ID]population.ID // old ids to new ones, where they differ
+	skipped map[population.ID]bool          // ids created by skipped commands; here they may identify other entities
+	logins  map[uint32]string               // logins of the users that exist only in the old branch
+}
+
+// NewReplayer returns a Replayer for a branch that diverged after the record common.
+func (r *Registrar) NewReplayer(common journal.Seq) *Replayer {
+	return &Replayer{r: r, common: uint64(common), seqs: map[uint64]uint64{}, ids: map[population.ID]population.ID{},
+		skipped: map[population.ID]bool{}, logins: map[uint32]string{}}
+}
+
+// Record replays the entries of one command. If the status is not StatusRecorded, or the error
+// is ErrBadCommand or ErrForbidden, a user must handle the command.
+func (a *Replayer) Record(ctx context.Context, old []OrphanedEntry) (Answer, error) {
+	answer, err := a.record(ctx, old)
+	if err == nil && answer.Status == StatusRecorded {
+		return answer, nil
+	}
+	return answer, cmp.Or(a.markSkipped(ctx, old), err)
+}
+
+func (a *Replayer) record(ctx context.Context, old []OrphanedEntry) (Answer, error) {
+	env := old[0].Envelope
+	key := Key{Device: env.Device, Seq: env.DeviceSeq}
+	if key == (Key{}) || env.Op != 0 {
+		return Answer{}, ErrManualReplay
+	}
+	cmd := Command{Key: key, original: &env}
+	for _, o := range old {
+		e, err := a.translate(o.Entry, len(old))
+		if err != nil {
+			return Answer{}, err
+		}
+		cmd.Entries = append(cmd.Entries, e)
+		for _, c := range e.Extra().Confirmed {
+			if !strings.HasPrefix(c.Rule, duplicateRulePrefix) && len(cmd.Confirm) < MaxConfirm {
+				cmd.Confirm = append(cmd.Confirm, c)
+			}
+		}
+	}
+	var had []uint64
+	err := a.r.store.View(ctx, func(v *register.View) error {
+		had, _ = v.LookupKey(key.Device, key.Seq)
+		if len(had) > 0 && !sameCommand(v, cmd.Entries, had) || !a.sameUser(v, env.Actor) {
+			return ErrManualReplay
+		}
+		return nil
+	})
+	if err != nil {
+		return Answer{}, err
+	}
+	if len(had) > 0 {
+		return Answer{Status: StatusRecorded, Seqs: had, Repeat: true}, a.addMappings(ctx, old, had)
+	}
+	answer, err := a.r.execute(ctx, env.Actor, cmd, false)
+	if err == nil && answer.Status == StatusRecorded {
+		err = a.addMappings(ctx, old, answer.Seqs)
+	}
+	return answer, err
+}
+
+// sameCommand reports whether the records seqs equal es, apart from newly assigned ids. The two
+// branches may have used one key for different commands, because scripts number their keys
+// sequentially.
+func sameCommand(v *register.View, es []population.Entry, seqs []uint64) bool {
+	if len(seqs) < len(es) {
+		return false
+	}
+	ids := map[population.ID]population.ID{}
+	for i, e := range es {
+		there := v.Written(seqs[i])
+		if there == nil {
+			return false
+		}
+		was, is := newIDs(e), newIDs(there)
+		for j := range min(len(was), len(is)) {
+			ids[was[j]] = is[j]
+		}
+		e = population.MapIDs(e, func(id population.ID) population.ID { return or(ids[id], id) })
+		mine, err1 := population.MarshalEntry(population.Stamp(e, there.Extra(), there.Counted()))
+		theirs, err2 := population.MarshalEntry(population.Stamp(there, there.Extra(), there.Counted()))
+		if err1 != nil || err2 != nil || !bytes.Equal(mine, theirs) {
+			return false
+		}
+	}
+	return true
+}
+
+// sameUser reports whether a user number identifies the same user in both branches.
+func (a *Replayer) sameUser(v *register.View, number uint32) bool {
+	login, made := a.logins[number]
+	return !made || v.UserByLogin(login) == number
+}
+
+// markSkipped records the ids and users created by a command that was not replayed, so that
+// later commands are not applied to other entities with the same numbers.
+func (a *Replayer) markSkipped(ctx context.Context, old []OrphanedEntry) error {
+	return a.r.store.View(ctx, func(v *register.View) error {
+		for _, o := range old {
+			if u, is := o.Entry.(population.UserCreated); is {
+				a.logins[u.Number] = u.Login
+			}
+			for _, n := range population.RefFields(o.Entry) {
+				if !n.New || n.ID == 0 {
+					continue
+				}
+				a.skipped[n.ID] = !slices.ContainsFunc(v.Live(n.Ref), func(l population.LiveEntry) bool { return l.Seq <= a.common })
+			}
+		}
+		return nil
+	})
+}
+
+// duplicateRulePrefix starts the names of the duplicate detection rules. Their confirmations
+// are not replayed, because they referred to the persons of the old branch.
+const duplicateRulePrefix = "X"
+
+// translate returns e with the ids and sequence numbers of the current branch. together is the
+// number of entries in its command. An amendment or link with other entries is not replayed,
+// because the journal does not show which of them were derived.
+func (a *Replayer) translate(e population.Entry, together int) (population.Entry, error) {
+	moved := func(seq uint64) (uint64, bool) {
+		if seq <= a.common {
+			return seq, true
+		}
+		now, ok := a.seqs[seq]
+		return now, ok
+	}
+	lacks := false
+	here := func(id population.ID) population.ID {
+		lacks = lacks || a.skipped[id]
+		return or(a.ids[id], id)
+	}
+	if e = population.MapIDs(e, here); lacks {
+		return nil, ErrManualReplay
+	}
+	switch e := e.(type) {
+	case population.Amendment:
+		target, ok := moved(e.Target)
+		if !ok || together > 1 || !isReplayable(e.By) {
+			return nil, ErrManualReplay
+		}
+		e.Target = target
+		if e.By = population.MapIDs(e.By, here); lacks {
+			return nil, ErrManualReplay
+		}
+		return e, nil
+	case population.HouseholdVerified:
+		if e.Round > a.common { // the review exists only in the old branch
+			return nil, ErrManualReplay
+		}
+	case population.Annulment:
+		first, ok1 := moved(e.First)
+		last, ok2 := moved(e.Last)
+		if !ok1 || !ok2 || last-first != e.Last-e.First {
+			return nil, ErrManualReplay
+		}
+		e.First, e.Last = first, last
+		return e, nil
+	case population.SamePerson, population.SamePersonUndone:
+		if together > 1 {
+			return nil, ErrManualReplay
+		}
+		return e, nil
+	}
+	if !isReplayable(e) {
+		return nil, ErrManualReplay
+	}
+	return e, nil
+}
+
+// isReplayable reports whether an entry keeps its meaning in another branch. The numbers of
+// users, phones and operations may collide, and closing a month or signing a report needs a
+// user's review.
+func isReplayable(e population.Entry) bool {
+	switch e.(type) {
+	case nil, population.Unknown:
+		return false
+	case population.AreaDefined, population.HouseholdVerified, population.HandoverGiven:
+		return true
+	}
+	return population.GroupOf(e) != population.Office
+}
+
+// addMappings records the new sequence numbers and ids of replayed entries.
+func (a *Replayer) addMappings(ctx context.Context, old []OrphanedEntry, seqs []uint64) error {
+	return a.r.store.View(ctx, func(v *register.View) error {
+		for i, o := range old[:min(len(old), len(seqs))] {
+			a.seqs[o.Seq] = seqs[i]
+			was, is := newIDs(o.Entry), newIDs(v.Written(seqs[i]))
+			for j := range min(len(was), len(is)) {
+				if was[j] != is[j] {
+					a.ids[was[j]] = is[j]
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// keepID returns id if it is unused, and otherwise mints a replacement.
+func (m *minter) keepID(id population.ID) population.ID {
+	if m.unused(id) && !slices.Contains(m.minted, id) {
+		m.minted = append(m.minted, id)
+		return id
+	}
+	if m.renamed == nil {
+		m.renamed = map[population.ID]population.ID{}
+	}
+	m.renamed[id] = m.next()
+	return m.renamed[id]
+}
+
+// unusedIn returns a function that reports whether a replayed command, or one with reserved
+// ids, may keep an id. It returns nil for any other command.
+func (c Command) unusedIn(tx *store.Tx) func(population.ID) bool {
+	switch {
+	case c.original != nil:
+		return tx.Unused
+	case c.Reserved:
+		return func(id population.ID) bool {
+			v := tx.View()
+			return id.Valid() && id.Mint() == tx.NextID().Mint() && v.Person(id) == nil && v.Household(id) == nil && v.Area(id) == nil
+		}
+	}
+	return nil
+}

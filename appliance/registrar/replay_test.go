@@ -1,0 +1,196 @@
+package registrar_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/store"
+)
+
+// copied returns a second station restored from a fresh backup of s.
+func (s *station) copied() *station {
+	s.t.Helper()
+	root := s.t.TempDir()
+	if _, err := s.store.Backup(s.t.Context(), filepath.Join(root, "backup")); err != nil {
+		s.t.Fatal(err)
+	}
+	o := s.o
+	o.Dir = filepath.Join(root, "station")
+	if _, err := store.Restore(s.t.Context(), filepath.Join(root, "backup"), o); err != nil {
+		s.t.Fatal(err)
+	}
+	return openStation(s.t, o)
+}
+
+// commands returns the records after a sequence number, grouped by command.
+func (s *station) commands(after journal.Seq) (list [][]registrar.OrphanedEntry) {
+	s.t.Helper()
+	err := s.store.Journal(journal.LaneRegister).Read(s.t.Context(), after+1, func(r journal.Record) error {
+		env, err := r.Envelope()
+		if err != nil {
+			return err
+		}
+		e, err := population.DecodeBody(mint, population.Kind(env.Kind), env.Version, r.Body)
+		if err != nil {
+			return err
+		}
+		old := registrar.OrphanedEntry{Seq: uint64(r.Seq), Envelope: env, Entry: e}
+		if n := len(list); n > 0 && env.DeviceSeq != 0 && list[n-1][0].Envelope.DeviceSeq == env.DeviceSeq {
+			list[n-1] = append(list[n-1], old)
+		} else {
+			list = append(list, []registrar.OrphanedEntry{old})
+		}
+		return nil
+	})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return list
+}
+
+// TestReplay replays a household, a birth, an amendment and a death from a diverged branch.
+// They keep their ids, commands that conflict or need review are skipped, and a second replay
+// changes nothing.
+func TestReplay(t *testing.T) {
+	s := newStation(t).withOfficer()
+	area := s.areaOne()
+	home := s.must(2, family(area, 1))
+	common, _ := s.store.Head()
+	c := s.copied()
+
+	s.must(2, family(area, 2))
+	s.must(2, population.Death{Person: home.IDs[1], Date: day(2026, 3, 2)}, population.HeadChanged{Household: home.IDs[0], Head: home.IDs[2], Date: day(2026, 3, 2)})
+
+	n := uint64(0)
+	keyed := func(es ...population.Entry) registrar.Answer {
+		t.Helper()
+		n++
+		a := c.record(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: n}, Entries: es, ConfirmAll: "asked"})
+		if a.Status != registrar.StatusRecorded {
+			t.Fatalf("%v: %+v", es[0].Kind(), a)
+		}
+		return a
+	}
+	house := keyed(family(area, 3))
+	child := population.Member{Relation: population.RelChild, Facts: population.Facts{Name: "Nguyễn Văn Mới", Sex: population.Male, Born: day(2026, 3, 3), Mother: house.IDs[2]}}
+	birth := population.Birth{Household: house.IDs[0], Child: child, Order: 2, Weight: 3100}
+	born := keyed(birth)
+	birth.Weight = 3300
+	keyed(population.Amendment{Target: born.Seqs[0], By: birth})
+	keyed(population.Death{Person: home.IDs[1], Date: day(2026, 3, 2)}, population.HeadChanged{Household: home.IDs[0], Head: home.IDs[2], Date: day(2026, 3, 2)}) // the station knows
+	keyed(family(area, 2))                                                                                                                                        // and this family
+	c.must(1, population.UserCreated{Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer})
+
+	want := []registrar.Status{registrar.StatusRecorded, registrar.StatusRecorded, registrar.StatusRecorded, registrar.StatusRefused, registrar.StatusRefused, ""}
+	for round := range 2 {
+		again := s.NewReplayer(common)
+		for i, cmd := range c.commands(common) {
+			a, err := again.Record(t.Context(), cmd)
+			if a.Status != want[i] || a.Repeat != (round == 1 && i < 3) || want[i] == "" != errors.Is(err, registrar.ErrManualReplay) {
+				t.Fatalf("round %d, command %d: %+v, %v", round, i, a, err)
+			}
+		}
+	}
+	for _, id := range slices.Concat(house.IDs[1:], born.IDs) {
+		if p := s.person(id); p == nil || p.Household() != house.IDs[0] {
+			t.Errorf("%v is not in the household: %+v", id, p)
+		}
+	}
+	s.view(func(v *register.View) {
+		seqs, _ := v.LookupKey(77, 2)
+		e, live := v.Entry(seqs[0])
+		if b, ok := e.(population.Birth); !ok || !live || b.Weight != 3300 {
+			t.Errorf("the correction is lost: %+v", e)
+		}
+		if got := len(v.HouseholdsOf(area)); got != 3 {
+			t.Errorf("%d households", got)
+		}
+	})
+}
+
+func (s *station) areaOne() (id population.ID) {
+	s.view(func(v *register.View) { id = v.AreaByNumber(1) })
+	return id
+}
+
+// Two copies of a station minted ids with the same prefix, as old releases did. Replayed
+// entities must get new ids, in later references too.
+func TestReplayRemapsCollidingIDs(t *testing.T) {
+	s := newStation(t).withOfficer()
+	area := s.areaOne()
+	common, _ := s.store.Head()
+	c := s.copied()
+	if err := os.Remove(filepath.Join(c.o.Dir, "mint.json")); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.store.Close(); err != nil {
+		t.Fatal(err)
+	}
+	c = openStation(t, c.o)
+	theirs := s.must(2, family(area, 2))
+	a := c.record(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: 1}, Entries: []population.Entry{family(area, 3)}})
+	if !slices.Equal(a.IDs, theirs.IDs) {
+		t.Fatal("the disks did not count alike")
+	}
+	child := population.Member{Relation: population.RelChild, Facts: population.Facts{Name: "Nguyễn Văn Mới", Sex: population.Male, Born: day(2026, 3, 3), Mother: a.IDs[2]}}
+	c.record(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: 2}, Entries: []population.Entry{population.Birth{Household: a.IDs[0], Child: child, Order: 2, Weight: 3100}}})
+
+	again := s.NewReplayer(common)
+	for i, cmd := range c.commands(common) {
+		if got, err := again.Record(t.Context(), cmd); err != nil || got.Status != registrar.StatusRecorded {
+			t.Fatalf("command %d: %+v, %v", i, got, err)
+		}
+	}
+	s.view(func(v *register.View) {
+		house := v.HouseholdAt(area, population.HouseholdNumber{Number: 3})
+		members := v.Members(house)
+		if house == a.IDs[0] || len(members) != 4 || len(v.Members(theirs.IDs[0])) != 3 {
+			t.Fatalf("household %v has %v", house, members)
+		}
+		if baby := v.Person(members[3]); baby.Name != "Nguyễn Văn Mới" || baby.Mother != members[1] {
+			t.Errorf("%+v", baby)
+		}
+	})
+}
+
+// Two copies of a station used the same key, ids and user number for different things. No such
+// command may be replayed.
+func TestReplaySkipsCollidingKeysAndUsers(t *testing.T) {
+	s := newStation(t).withOfficer()
+	area := s.areaOne()
+	common, _ := s.store.Head()
+	c := s.copied()
+	if err := errors.Join(os.Remove(filepath.Join(c.o.Dir, "mint.json")), c.store.Close()); err != nil {
+		t.Fatal(err)
+	}
+	c = openStation(t, c.o)
+	keyed := func(at *station, actor uint32, n uint64, e population.Entry) registrar.Answer {
+		t.Helper()
+		a := at.record(actor, registrar.Command{Key: registrar.Key{Device: 77, Seq: n}, Entries: []population.Entry{e}, ConfirmAll: "asked"})
+		if a.Status != registrar.StatusRecorded {
+			t.Fatalf("%v: %+v", e.Kind(), a)
+		}
+		return a
+	}
+	keyed(s, 2, 1, family(area, 2))
+	s.must(1, population.UserCreated{Login: "mai", Name: "Lê Thị Mai", Role: population.RoleOfficer})
+
+	house := keyed(c, 2, 1, family(area, 3))
+	keyed(c, 2, 2, population.Death{Person: house.IDs[3], Date: day(2026, 3, 2)})
+	c.must(1, population.UserCreated{Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer})
+	keyed(c, 3, 3, family(area, 4))
+
+	again := s.NewReplayer(common)
+	for i, cmd := range c.commands(common) {
+		if a, err := again.Record(t.Context(), cmd); !errors.Is(err, registrar.ErrManualReplay) {
+			t.Errorf("command %d: %+v, %v", i, a, err)
+		}
+	}
+}

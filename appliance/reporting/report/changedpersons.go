@@ -1,0 +1,124 @@
+package report
+
+import (
+	"maps"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// ChangedPerson describes a person who is now counted differently than in a signed report, or
+// who has an entry in the report's months that changed after signing.
+type ChangedPerson struct {
+	Was, Now *population.Person      // at signing and today; nil if not in the register
+	Then     []Line                  // balance lines that counted the person at signing, without counts
+	Today    []Line                  // balance lines that count the person now
+	Entries  []register.HistoryEntry // entries of the months that were added or changed after signing
+}
+
+// ChangedPersons returns the persons whose records changed in a way that affects the signed
+// report k, sorted by id. Health entries are sensitive, so they are not attributed to persons;
+// health is their number.
+func ChangedPersons(v *register.View, k *population.StoredReport) (list []ChangedPerson, health int, err error) {
+	touched, health, err := touchedSince(v, k)
+	if err != nil {
+		return nil, 0, err
+	}
+	s := newSpan(k.From, k.To)
+	histories, err := newHistoryReader(v, nil, k.From)
+	if err == nil && isLegacy(k) {
+		err = v.PersonSummaries(func(p *population.Person) bool {
+			if _, known := touched[p.ID]; !known && !slices.Equal(transitionsOf(nil, p, nil), histories.history(nil, p)) {
+				touched[p.ID] = nil
+			}
+			return true
+		})
+	}
+	if err != nil {
+		return nil, 0, err
+	}
+	for _, id := range slices.Sorted(maps.Keys(touched)) {
+		d := ChangedPerson{Now: v.Person(id)}
+		if d.Was, err = v.PersonAsOf(id, population.Date{}, k.AsOf); err != nil {
+			return nil, 0, err
+		}
+		d.Then = balanceLinesOf(historyAsSigned(v, k, d.Was), s)
+		if d.Now != nil {
+			d.Today = balanceLinesOf(histories.history(nil, d.Now), s)
+		}
+		for _, seq := range touched[id] {
+			p, err := v.HistoryEntry(seq)
+			if err != nil {
+				return nil, 0, err
+			}
+			d.Entries = append(d.Entries, p)
+		}
+		if d.matters() {
+			list = append(list, d)
+		}
+	}
+	return list, health, v.Err()
+}
+
+func (d ChangedPerson) matters() bool {
+	if !slices.Equal(d.Then, d.Today) {
+		return true
+	}
+	return len(d.Then) > 0 && (len(d.Entries) > 0 || d.Was.Sex != d.Now.Sex || d.Was.Born != d.Now.Born)
+}
+
+// touchedSince returns the persons changed since k was signed, each with the changed entries
+// that count in k's months.
+func touchedSince(v *register.View, k *population.StoredReport) (touched map[population.ID][]uint64, health int, err error) {
+	touched = make(map[population.ID][]uint64)
+	seen := make(map[uint64]bool)
+	err = v.ChangesSince(k.AsOf, func(c register.Change) bool {
+		for _, r := range c.Refs {
+			if _, known := touched[r.ID]; r.Type == population.TypePerson && !known {
+				touched[r.ID] = nil
+			}
+		}
+		for _, seq := range c.Affected {
+			e := v.Written(seq)
+			if e == nil || seen[seq] || e.Counted() < k.From || e.Counted() > k.To || population.GroupOf(e) == population.Office {
+				continue
+			}
+			if seen[seq] = true; population.GroupOf(e) == population.Health {
+				health++
+				continue
+			}
+			for _, id := range population.Subjects(e) {
+				touched[id] = append(touched[id], seq)
+			}
+		}
+		return true
+	})
+	return touched, health, err
+}
+
+// balanceLinesOf returns the balance lines that count a person's history in span s.
+func balanceLinesOf(history []transition, s span) (list []Line) {
+	add := func(what term, counts bool) {
+		if a := what.info(); counts {
+			list = append(list, Line{Term: a.name, Vi: a.vi, En: a.en, Sign: a.sign})
+		}
+	}
+	add(termStart, locationAtEnd(history, s.from.Prev()).present)
+	for _, st := range history {
+		if s.contains(st.per) {
+			add(st.crossing())
+		}
+	}
+	add(termEnd, locationAtEnd(history, s.to).present)
+	return list
+}
+
+// Recount recomputes a signed report from the current register, with the same layout.
+func Recount(v *register.View, signed *Report) (*Report, error) {
+	layout, err := layoutNamed(v, signed.Layout)
+	if err != nil {
+		return nil, err
+	}
+	return computeWithLayout(v, Options{From: signed.From, To: signed.To}, layout)
+}

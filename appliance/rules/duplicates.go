@@ -1,0 +1,110 @@
+package rules
+
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+)
+
+// ruleDuplicates reports persons who may already be in the register:
+//
+//   - X01: same folded name, date of birth and sex
+//   - X02: same folded name and mother
+//   - X06: an unnamed newborn and another child with the same mother and day
+//   - X07: same folded name, sex and household, and compatible partial dates
+//
+// A name alone, or with the year of birth, is too weak; package match searches the whole
+// register for such pairs.
+func ruleDuplicates(x *Examination, p *population.Person) []violation {
+	var out []violation
+	if p.Mother != 0 {
+		out = x.sameMother(p)
+	}
+	if unnamed(p.Name) {
+		return out
+	}
+	if p.Born.Exact() {
+		for _, q := range x.namesakes(p, x.sameNameAndBirthday(p)) {
+			if q.Sex == p.Sex && (p.Mother == 0 || q.Mother != p.Mother) {
+				out = append(out, duplicateViolation("X01", p, q.ID))
+			}
+		}
+	}
+	for _, q := range x.namesakes(p, x.v.Members(p.Household())) {
+		if q.Sex == p.Sex && (p.Mother == 0 || q.Mother != p.Mother) && !(p.Born.Exact() && q.Born.Exact()) && mayBeSameDay(p.Born, q.Born) {
+			out = append(out, duplicateViolation("X07", p, q.ID))
+		}
+	}
+	return out
+}
+
+// sameMother compares p with the other children of its mother.
+func (x *Examination) sameMother(p *population.Person) []violation {
+	var out []violation
+	children := x.v.Children(p.Mother)
+	if !unnamed(p.Name) {
+		for _, q := range x.namesakes(p, children) {
+			out = append(out, duplicateViolation("X02", p, q.ID))
+		}
+	}
+	for _, id := range children {
+		q := x.v.Person(id)
+		if q == nil || id == p.ID || !q.Active() || q.Same != 0 || q.Sex != p.Sex || !(unnamed(p.Name) || unnamed(q.Name)) {
+			continue
+		}
+		if mayBeSameDay(p.Born, q.Born) {
+			out = append(out, duplicateViolation("X06", p, id))
+		}
+	}
+	return out
+}
+
+// mayBeSameDay reports whether two non-zero dates can be the same day.
+func mayBeSameDay(a, b population.Date) bool {
+	return !a.IsZero() && !b.IsZero() && a.Before(b) != population.Yes && b.Before(a) != population.Yes
+}
+
+// sameNameAndBirthday returns the persons with p's folded name and date of birth. It intersects
+// two indexes, so its cost hardly depends on the size of the register.
+func (x *Examination) sameNameAndBirthday(p *population.Person) []population.ID {
+	born := x.v.Born(p.Born)
+	if len(born) == 0 || len(born) == 1 && born[0] == p.ID {
+		return nil
+	}
+	named := x.v.Similar(population.Key2(p.Name))
+	return slices.DeleteFunc(born, func(id population.ID) bool {
+		_, found := slices.BinarySearch(named, id)
+		return !found
+	})
+}
+
+// namesakes returns the other active persons among ids who have p's folded name.
+func (x *Examination) namesakes(p *population.Person, ids []population.ID) []*population.Person {
+	key := population.Key2(p.Name)
+	var out []*population.Person
+	for _, id := range ids {
+		if id == p.ID {
+			continue
+		}
+		if q := x.v.Person(id); q != nil && q.Active() && q.Same == 0 && (q.Name == p.Name || population.Key2(q.Name) == key) {
+			out = append(out, q)
+		}
+	}
+	return out
+}
+
+// duplicateViolation returns a violation whose key includes both persons, so that a pair is
+// reported only once.
+func duplicateViolation(rule string, p *population.Person, other population.ID) violation {
+	return violation{violationKey: violationKey{rule: rule, id: p.ID, other: other}, field: "name", about: []population.ID{other}}
+}
+
+// unnamed reports whether name is a placeholder for a newborn. Comparing such names would make
+// all twins duplicates.
+func unnamed(name string) bool {
+	switch population.Key2(name) {
+	case "trai", "gai":
+		return true
+	}
+	return false
+}

@@ -1,0 +1,269 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/vfs"
+)
+
+// A Source supplies records that this station wrote, from the hub's archive or a backup.
+type Source interface {
+	// Records calls fn for the records in s, in order and without gaps, starting at s.From. It
+	// is not an error if the source has fewer. The source verifies the records, and returns
+	// journal.ErrForked if they do not follow s.Pre. fn may retain a record.
+	Records(ctx context.Context, s journal.Range, fn func(journal.Record) error) error
+}
+
+// RepairOptions configure RepairJournal.
+type RepairOptions struct {
+	Options
+	Sources []Source // tried in this order
+	// AcceptEnd accepts a journal with a damaged end as complete once all sources are
+	// exhausted, although later records may have existed.
+	AcceptEnd bool
+}
+
+// A RepairedLane describes the repair of one journal.
+type RepairedLane struct {
+	Lane    journal.Lane
+	Damage  []*journal.Damage // the damage found
+	Fetched uint64            // records fetched from sources
+	Head    journal.Seq       // last record of the rebuilt journal
+	Hash    journal.Hash
+	Aside   string // new path of the damaged journal
+}
+
+// ErrLost means that records are damaged and no source has them. Every *LostError wraps it.
+var ErrLost = errors.New("damaged records are nowhere else")
+
+// A LostError identifies records that cannot be recovered. The journal is unchanged.
+type LostError struct {
+	Lane     journal.Lane
+	From, To journal.Seq // To is 0 if the number of lost records, possibly none, is unknown
+}
+
+func (e *LostError) Error() string { return e.Unwrap().Error() }
+
+// Unwrap returns ErrLost with the details and a hint.
+func (e *LostError) Unwrap() error {
+	if e.To == 0 {
+		return hint.Wrap(fmt.Errorf("%w: lane %d is damaged at its end, and nobody can say whether records from %d on were there", ErrLost, e.Lane, e.From),
+			fmt.Sprintf("nothing was changed; accept the end at %d, or restore a newer backup", e.From-1))
+	}
+	return hint.Wrap(fmt.Errorf("%w: lane %d, records %d to %d", ErrLost, e.Lane, e.From, e.To), "nothing was changed; provide a backup that has them")
+}
+
+// RepairJournal rebuilds the damaged journals of a stopped station from their intact records
+// and the sources. It builds each new journal in a temporary folder, checks its chain from the
+// genesis against every hash in the old headers and seals, verifies it in full, and renames it
+// into place. The old journal is retained. An interruption loses nothing: call RepairJournal
+// again, or the next Open completes the rename.
+//
+// If no source has some records, it returns ErrLost and leaves that journal unchanged.
+// Undamaged journals are not modified and not listed in the result.
+func RepairJournal(ctx context.Context, ho RepairOptions) (healed []RepairedLane, err error) {
+	o, err := ho.Options.defaults()
+	if err != nil {
+		return nil, err
+	}
+	keys, release, err := lockOffline(o)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, release()) }()
+	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
+		h := repairer{o: o, keys: keys, sources: ho.Sources, acceptEnd: ho.AcceptEnd, lane: lane, dir: laneDir(o.Dir, keys.Epoch, lane)}
+		if err := h.repair(ctx); err != nil {
+			return healed, fmt.Errorf("lane %d: %w", lane, err)
+		}
+		if len(h.result.Damage) > 0 {
+			healed = append(healed, h.result)
+		}
+	}
+	return healed, nil
+}
+
+// lockOffline reads the keys of a stopped station, locks its directory, and completes any
+// interrupted journal swap.
+func lockOffline(o Options) (keys Keys, release func() error, err error) {
+	if keys, err = ReadKeys(o.FS, o.KeyFile); err != nil {
+		return keys, nil, err
+	}
+	var lock *lockFile
+	if o.FS == vfs.OS {
+		if lock, err = takeLock(filepath.Join(o.Dir, lockName), o.Now()); err != nil {
+			return keys, nil, err
+		}
+	}
+	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
+		if err := finishSwap(o.FS, laneDir(o.Dir, keys.Epoch, lane)); err != nil {
+			return keys, nil, errors.Join(err, lock.release())
+		}
+	}
+	return keys, lock.release, nil
+}
+
+// Suffixes of a lane's folder during and after a repair.
+const (
+	repairingExt = ".healing" // being built; safe to delete
+	repairedExt  = ".healed"  // complete; about to be renamed into place
+	asideExt     = ".bad-"    // followed by the UTC time; the damaged journal
+	branchExt    = ".branch-" // followed by the branch's first sequence, "-" and the time; see Branch
+)
+
+// A repairer rebuilds one lane.
+type repairer struct {
+	o         Options
+	keys      Keys
+	sources   []Source
+	acceptEnd bool
+	lane      journal.Lane
+	dir       string
+	genesis   journal.Genesis
+	known     journal.Seq // last record known to have existed
+	open      bool        // later records may have existed too
+	result    RepairedLane
+}
+
+func (h *repairer) repair(ctx context.Context) error {
+	h.result.Lane = h.lane
+	if err := h.examine(ctx); err != nil || len(h.result.Damage) == 0 {
+		return err
+	}
+	temp := h.dir + repairingExt
+	for _, left := range []string{temp, h.dir + repairedExt} {
+		if err := removeFolder(h.o.FS, left); err != nil {
+			return err
+		}
+	}
+	head, hash, err := h.build(ctx, temp)
+	if err != nil {
+		return errors.Join(err, removeFolder(h.o.FS, temp))
+	}
+	r, err := journal.Verify(ctx, h.options(temp), nil)
+	if err == nil && (r.Head != head || r.Hash != hash) {
+		err = fmt.Errorf("%w: the rebuilt journal fails verification", journal.ErrDamaged)
+	}
+	if err != nil {
+		return err
+	}
+	if h.open && h.lane == journal.LaneRegister { // lost records may have allocated ids
+		if err := ResetCopyID(h.o.FS, h.o.Dir); err != nil {
+			return err
+		}
+	}
+	h.result.Head, h.result.Hash = head, hash
+	h.result.Aside, err = swapFolder(h.o.FS, h.dir, asideExt, h.o.Now())
+	return err
+}
+
+// examine finds the damage and the last record known to have existed.
+func (h *repairer) examine(ctx context.Context) (err error) {
+	if h.genesis, err = journal.ReadGenesis(h.o.FS, h.dir); err != nil {
+		return hint.Wrap(err, "the other lane's folder has the same file")
+	}
+	r, err := VerifyLane(ctx, h.o, h.lane, h.o.Progress)
+	if err != nil && len(r.Damage) == 0 {
+		return err
+	}
+	h.result.Damage = r.Damage
+	h.known = r.Head
+	if h.lane == journal.LaneRegister {
+		known, _, err := knownDurable(h.o.FS, h.o.Dir, h.genesis.Origin)
+		if err != nil {
+			return err
+		}
+		h.known = max(h.known, known)
+	}
+	for _, d := range r.Damage {
+		if h.open = h.open || d.Open; !d.Open || d.To > d.From {
+			h.known = max(h.known, d.To) // a single record at an open end is only a guess
+		}
+	}
+	return nil
+}
+
+func (h *repairer) options(dir string) journal.Options {
+	return journal.Options{FS: h.o.FS, Dir: dir, Lane: h.lane, Genesis: h.genesis, Key: h.keys.Data, Secret: h.keys.Secret,
+		Signer: h.keys.Signer, SegmentSize: h.o.SegmentSize, Log: h.o.Log}
+}
+
+// build writes the new journal into dir and returns its head.
+func (h *repairer) build(ctx context.Context, dir string) (journal.Seq, journal.Hash, error) {
+	if err := journal.Create(h.options(dir)); err != nil {
+		return 0, journal.Hash{}, err
+	}
+	j, _, err := journal.Open(ctx, h.options(dir))
+	if err != nil {
+		return 0, journal.Hash{}, err
+	}
+	w := rewriter{h: h, to: j}
+	err = journal.Salvage(ctx, h.options(h.dir), func(r journal.Record) error { return w.record(ctx, r) },
+		func(seq journal.Seq, hash journal.Hash) error { return w.checkHash(ctx, seq, hash) })
+	if err == nil {
+		err = w.end(ctx)
+	}
+	seq, hash := j.Head()
+	return seq, hash, errors.Join(err, j.Close())
+}
+
+// swapFolder replaces a lane's folder with the rebuilt one and retains the old one. finishSwap
+// recovers from an interruption between the steps.
+func swapFolder(fsys vfs.FS, dir, ext string, now time.Time) (aside string, err error) {
+	aside = dir + ext + now.UTC().Format("20060102T150405")
+	for {
+		if _, err := fsys.ReadDir(aside); errors.Is(err, fs.ErrNotExist) {
+			break
+		} else if err != nil {
+			return "", err
+		}
+		aside += "x" // the name is taken: same second, or a stopped clock
+	}
+	for _, step := range [][2]string{{dir + repairingExt, dir + repairedExt}, {dir, aside}, {dir + repairedExt, dir}} {
+		if err := fsys.Rename(step[0], step[1]); err != nil {
+			return "", fmt.Errorf("rename the repaired journal into place: %w", err)
+		}
+		if err := syncParent(fsys, dir); err != nil {
+			return "", fmt.Errorf("rename the repaired journal into place: %w", err)
+		}
+	}
+	return aside, nil
+}
+
+// finishSwap completes a swap that was interrupted after the damaged folder was set aside.
+func finishSwap(fsys vfs.FS, dir string) error {
+	if _, err := fsys.ReadDir(dir); !errors.Is(err, fs.ErrNotExist) {
+		return nil // the folder exists; opening it reports any error
+	}
+	if _, err := fsys.ReadDir(dir + repairedExt); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err := fsys.Rename(dir+repairedExt, dir); err != nil {
+		return fmt.Errorf("rename the repaired journal into place: %w", err)
+	}
+	return syncParent(fsys, dir)
+}
+
+// removeFolder removes dir and its files. A missing folder is not an error.
+func removeFolder(fsys vfs.FS, dir string) error {
+	names, err := fsys.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	for _, name := range names {
+		if err == nil {
+			err = fsys.Remove(filepath.Join(dir, name))
+		}
+	}
+	if err == nil {
+		err = errors.Join(fsys.SyncDir(dir), fsys.Remove(dir))
+	}
+	return err
+}

@@ -1,0 +1,126 @@
+package store
+
+import (
+	"fmt"
+
+	"github.com/dgraph-io/badger/v4"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/rowsum"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// A replayer applies journal records to a view that has no readers. It writes the records' own
+// rows as they arrive, but folds persons and households only when many are pending or at the
+// end, once for all their records, which makes replay fast. The view is inconsistent until
+// finish returns.
+type replayer struct {
+	v      *view
+	origin journal.Origin
+	txn    *badger.Txn // for reads
+	sum    rowsum.Sum
+	reg    *register.Tx
+	last   journal.Seq
+	at     uint64 // timestamp of the newest commit
+}
+
+const (
+	maxBufferedRows  = 32 << 10 // buffered before they are written
+	maxBufferedBytes = 6 << 20
+	maxPending       = 100_000 // entities pending a fold; about 10 MB
+	foldAtOnce       = 256     // entities folded between checks of the buffer's size
+)
+
+func newReplayer(v *view, origin journal.Origin) *replayer {
+	f := &replayer{v: v, origin: origin, sum: v.sum, last: v.seq(), at: stamp(v.seq())}
+	f.txn = v.db.NewTransactionAt(f.at, false)
+	f.reg = register.Begin(f.txn, origin.Station)
+	f.reg.TrackSum(&f.sum)
+	return f
+}
+
+func (f *replayer) discard() { f.txn.Discard() }
+
+// fold applies the next record.
+func (f *replayer) fold(rec journal.Record) error {
+	if _, err := f.reg.Apply(population.Mint(f.origin.Mint), rec); err != nil {
+		return err
+	}
+	f.last = rec.Seq
+	if err := f.flushIfFull(); err != nil || f.reg.StaleEntities() < maxPending {
+		return err
+	}
+	return f.foldPending()
+}
+
+// foldPending folds all pending entities.
+func (f *replayer) foldPending() error {
+	for f.reg.StaleEntities() > 0 {
+		if err := f.reg.Fold(foldAtOnce); err != nil {
+			return err
+		}
+		if err := f.flushIfFull(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// flushIfFull writes the buffered rows if they exceed the limits. Each write uses a free
+// timestamp below that of the last record; if there is none yet, the write is postponed.
+func (f *replayer) flushIfFull() error {
+	if rows, bytes := f.reg.Buffered(); rows < maxBufferedRows && bytes < maxBufferedBytes || f.at+1 >= stamp(f.last) {
+		return nil
+	}
+	if err := f.write(f.at + 1); err != nil {
+		return err
+	}
+	f.txn.Discard()
+	f.txn = f.v.db.NewTransactionAt(f.at, false)
+	f.reg.Continue(f.txn)
+	return nil
+}
+
+// finish commits the view at the last applied record.
+func (f *replayer) finish() error {
+	if f.last == f.v.seq() {
+		return nil
+	}
+	if err := f.foldPending(); err != nil {
+		return err
+	}
+	if err := f.write(stamp(f.last)); err != nil {
+		return err
+	}
+	return f.v.commit(f.v.db.NewTransactionAt(f.at, true), f.last, f.sum)
+}
+
+// write commits the buffered rows at timestamp at, in as many transactions as necessary.
+func (f *replayer) write(at uint64) error {
+	w := f.v.db.NewTransactionAt(f.at, true)
+	defer func() { w.Discard() }()
+	rows, bytes := 0, 0
+	err := f.reg.Spill(func(key, val []byte) error {
+		if rows, bytes = rows+1, bytes+len(key)+len(val); !f.v.fits(rows, bytes) {
+			if err := w.CommitAt(at, nil); err != nil {
+				return err
+			}
+			w = f.v.db.NewTransactionAt(f.at, true)
+			rows, bytes = 1, len(key)+len(val)
+		}
+		if val == nil {
+			return w.Delete(key)
+		}
+		return w.Set(key, val)
+	})
+	if err == nil {
+		err = w.CommitAt(at, nil)
+	}
+	if err != nil {
+		return fmt.Errorf("write the folded rows: %w", err)
+	}
+	f.at = at
+	f.v.db.SetDiscardTs(at)
+	return nil
+}

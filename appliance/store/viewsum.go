@@ -1,0 +1,102 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/dgraph-io/badger/v4"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/rowsum"
+	"tramxa/appliance/register"
+)
+
+// sumKey is the key of the row that holds the checksum of all other rows. It sorts last and
+// belongs to no station, so checkpoints and State exclude it.
+var sumKey = []byte("\xff\xff\xff\xff\xff\xff\xff\xffsum")
+
+// errBadBlock means that badger encountered an unreadable block, in this view or another
+// database. If it was in this view, reads may have missed rows.
+var errBadBlock = errors.New("encountered an unreadable block")
+
+// checkBadBlocks returns errBadBlock if an unreadable block was encountered since the view was
+// last verified.
+func (v *view) checkBadBlocks() error {
+	if badblocks.Count() != v.badBlocksSeen.Load() {
+		return errBadBlock
+	}
+	return nil
+}
+
+// recoverBadView, when deferred, converts badger's panic on a corrupt block to an error.
+func recoverBadView(err *error) {
+	if p := recover(); p != nil {
+		*err = fmt.Errorf("%w: %v", errBadView, p)
+	}
+}
+
+// sumAt reads the row checksum in txn and checks that it is for sequence seq.
+func (v *view) sumAt(txn *badger.Txn, seq journal.Seq) (rowsum.Sum, error) {
+	item, err := txn.Get(sumKey)
+	if errors.Is(err, badger.ErrKeyNotFound) && seq == 0 {
+		return rowsum.Sum{}, nil
+	}
+	if err != nil {
+		return rowsum.Sum{}, fmt.Errorf("%w: row checksum: %w", errBadView, err)
+	}
+	var sum rowsum.Sum
+	var at uint64
+	err = item.Value(func(val []byte) error { sum, at, err = rowsum.Parse(val); return err })
+	if err == nil && at != uint64(seq) {
+		err = fmt.Errorf("it is for record %d, the rows are at %d", at, seq)
+	}
+	if err != nil {
+		return rowsum.Sum{}, fmt.Errorf("%w: row checksum: %w", errBadView, err)
+	}
+	return sum, nil
+}
+
+// rows calls fn, in key order, for each row of the register in txn, which is at sequence seq.
+// It returns errBadView if the rows do not match their checksum.
+func (v *view) rows(txn *badger.Txn, seq journal.Seq, station journal.Station, fn func(key, val []byte) error) (err error) {
+	defer recoverBadView(&err)
+	met := badblocks.Count()
+	want, err := v.sumAt(txn, seq)
+	if err != nil {
+		return err
+	}
+	var got rowsum.Sum
+	err = register.Rows(txn, station, func(key, val []byte) error {
+		got.Add(key, val)
+		return fn(key, val)
+	})
+	if err != nil {
+		return err
+	}
+	if got != want {
+		return fmt.Errorf("%w: it has %d rows, %d can be read", errBadView, want.Rows, got.Rows)
+	}
+	if err := v.verifyIndexes(); err != nil {
+		return err
+	}
+	v.badBlocksSeen.Store(met)
+	return nil
+}
+
+// verify reads all committed rows and checks their checksum.
+func (v *view) verify(station journal.Station) error {
+	txn, seq, done := v.read()
+	defer done()
+	return v.rows(txn, seq, station, func(_, _ []byte) error { return nil })
+}
+
+// state returns the State of the rows in txn, which is at sequence seq.
+func (v *view) state(txn *badger.Txn, seq journal.Seq, station journal.Station) (State, error) {
+	h, rows, err := register.HashOf(func(row func(key, val []byte) error) error { return v.rows(txn, seq, station, row) })
+	if err != nil {
+		return State{}, fmt.Errorf("%w: %w", errBadView, err)
+	}
+	level, err := levelOf(txn, station)
+	return State{Fold: level, Rows: rows, Hash: h}, err
+}

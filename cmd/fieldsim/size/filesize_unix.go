@@ -1,0 +1,11 @@
+//go:build unix
+
+package size
+
+import (
+	"io/fs"
+	"syscall"
+)
+
+// allocatedSize returns a file's size on disk, excluding holes.
+func allocatedSize(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Blocks * 512 }

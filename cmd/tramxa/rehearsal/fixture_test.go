@@ -1,0 +1,150 @@
+//go:build e2e
+
+package rehearsal_test
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strconv"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"tramxa/appliance"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/register"
+	"tramxa/replication/fsm"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/station"
+)
+
+const (
+	unit     = "23764"
+	password = "gạo trắng nước trong"
+)
+
+// A fixture is an empty station and its hub, on a clock that the test sets.
+type fixture struct {
+	*browser                // of the head of the station
+	commands   http.Handler // what the command line talks to
+	year       int
+	station    *station.Node
+	hub        *hubnode.Node
+	incomplete []string     // what imports have left out
+	ahead      atomic.Int64 // of the machine's clock, as a time.Duration
+}
+
+func (w *fixture) now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
+
+// travel sets the clocks to the morning of a day.
+func (w *fixture) travel(day time.Time) {
+	w.ahead.Store(int64(time.Until(day.Add(2 * time.Hour))))
+}
+
+func newFixture(t *testing.T, day time.Time) *fixture {
+	w, log, dir := &fixture{year: day.Year()}, cliout.NewLogger(nil, 0), t.TempDir()
+	w.travel(day)
+
+	raft, links := must(net.Listen("tcp", "127.0.0.1:0")), must(net.Listen("tcp", "127.0.0.1:0"))
+	peer := config.Peer{ID: "n1", Raft: raft.Addr().String(), Link: links.Addr().String()}
+	hubConfig, hubDir := config.Hub{ID: peer.ID, Raft: peer.Raft, Link: peer.Link, Page: "127.0.0.1:0", Peers: []config.Peer{peer}}, t.TempDir()
+	pin := must(hubnode.Init(hubDir, filepath.Join(dir, "authority.key"), hubConfig))
+	tuning := hubnode.Tuning{Raft: raft, Links: links, Now: w.now, BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 8 << 20, WatchDisk: -1}
+	w.hub = must(hubnode.Open(t.Context(), hubDir, hubConfig, tuning, log))
+	t.Cleanup(func() { must(0, w.hub.Shutdown()) })
+	await(t, "the hub", w.hub.HasDocuments)
+	must(0, w.hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: unit, Name: "Ia Grai", Kind: "xa", Province: "52", From: "2025-07-01"}}))
+
+	stationDir := filepath.Join(dir, "station")
+	c := config.Station{Listen: "127.0.0.1:0", Name: "Trạm y tế xã Ia Grai", Hub: []string{peer.Link}, HubPin: pin.String(), Key: filepath.Join(dir, "station.key"), Reserve: 1, Gather: "1s"}
+	must(0, w.hub.RegisterStation(t.Context(), must(config.InitStation(stationDir, c, 1, 1, unit)), ""))
+	w.station = must(station.Open(t.Context(), stationDir, log, func(o *appliance.Options) { o.Ballast, o.Now, o.Built = -1, w.now, day }))
+	listeners := must(httpserver.Open(w.station.Config, stationDir, c.Name, log, io.Discard))
+	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
+	served := make(chan error)
+	go func() { served <- station.Serve(ctx, w.station, listeners, io.Discard) }()
+	t.Cleanup(func() {
+		stop()
+		must(0, <-served)
+		must(0, w.station.Close())
+	})
+	await(t, "the hub's welcome", func() bool { return w.station.Store().Level() == register.MaxLevel() })
+
+	w.browser, w.commands = newBrowser(t, listeners.Page), station.Handler(w.station)
+	w.createAccount()
+	return w
+}
+
+func await(t testing.TB, what string, done func() bool) {
+	t.Helper()
+	for end := time.Now().Add(5 * time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("timeout waiting for %s", what)
+		}
+	}
+}
+
+// sync sends pending records and waits until the hub has folded them.
+func (w *fixture) sync() {
+	w.t.Helper()
+	w.command(w.commands, http.MethodPost, "/v1/sync")
+	head := w.station.Status().Head
+	await(w.t, "the hub to have all records", func() bool {
+		var applied journal.Seq
+		return w.hub.Register(1, func(v *register.View) error { applied = v.Applied(); return nil }) == nil && applied >= head
+	})
+}
+
+// command sends the control request of a command and returns the response.
+func (w *fixture) command(h http.Handler, method, path string) []byte {
+	w.t.Helper()
+	out := httptest.NewRecorder()
+	if h.ServeHTTP(out, httptest.NewRequestWithContext(w.t.Context(), method, path, nil)); out.Code != http.StatusOK {
+		w.t.Fatalf("%s: %d: %s", path, out.Code, out.Body)
+	}
+	return out.Body.Bytes()
+}
+
+// A line is a numbered line of a report, as --json prints it.
+type line struct {
+	Code, En, Lacks            string
+	Value, Unclassified        int
+	Heading, Blank, Incomplete bool
+}
+
+func (w *fixture) report(h http.Handler, period string) []line {
+	w.t.Helper()
+	var report struct{ Rows []line }
+	must(0, json.Unmarshal(w.command(h, http.MethodGet, "/v1/report?format=json&period="+period), &report))
+	return report.Rows
+}
+
+// workbook saves rows as an XLSX file, with numbers as numbers.
+func workbook(rows [][]string) []byte {
+	f := excelize.NewFile()
+	defer f.Close()
+	sheet := must(f.NewStreamWriter("Sheet1"))
+	for i, row := range rows {
+		cells := make([]any, len(row))
+		for j, text := range row {
+			if n, err := strconv.Atoi(text); err == nil && text == strconv.Itoa(n) && n < 1e6 {
+				cells[j] = n
+			} else if text != "" {
+				cells[j] = text
+			}
+		}
+		must(0, sheet.SetRow("A"+strconv.Itoa(i+1), cells))
+	}
+	must(0, sheet.Flush())
+	return must(f.WriteToBuffer()).Bytes()
+}

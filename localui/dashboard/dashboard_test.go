@@ -1,0 +1,229 @@
+//go:build e2e
+
+package dashboard_test
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/xml"
+	"html"
+	"io"
+	"mime/multipart"
+	"net/http"
+	"net/http/cookiejar"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/synthetic"
+	"tramxa/localui"
+	"tramxa/localui/browsertest"
+	"tramxa/localui/hubpages"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/submissions"
+)
+
+const password = "mat-khau-thu-nghiem"
+
+// fixture serves a hub's pages for a synthetic province, with a logged-in user.
+type fixture struct {
+	*provincetest.Fixture
+	client *http.Client
+	url    string
+}
+
+// stubBoard provides the status for the page frame, which is all that these pages need from a Board.
+type stubBoard struct{ hubpages.Board }
+
+func (stubBoard) Status() hubpages.Status { return hubpages.Status{Leader: "n1"} }
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func newFixture(t *testing.T, w *provincetest.Fixture) fixture {
+	a := must(auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts")}))
+	must(0, a.Add(t.Context(), 1, "lan", password))
+	server := httptest.NewServer(must(hubpages.New(hubpages.Options{Board: stubBoard{}, Hub: w.Hub, Auth: a, Now: w.Now, Place: synthetic.ProvinceName})))
+	t.Cleanup(server.Close)
+	o := fixture{w, &http.Client{Jar: must(cookiejar.New(nil))}, server.URL}
+	o.logIn(t, "lan")
+	return o
+}
+
+func (o fixture) logIn(t *testing.T, login string) {
+	answered(t, must(o.client.PostForm(o.url+"/dang-nhap", url.Values{"_login": {login}, "_password": {password}, "next": {"/thong-ke"}})), http.StatusOK)
+}
+
+var unfinished = regexp.MustCompile(`NaN|Inf\b|\{[a-z]+\}|[> ]atlas\.\w+|%!`)
+
+func answered(t *testing.T, r *http.Response, status int, parts ...string) string {
+	t.Helper()
+	defer r.Body.Close()
+	body := string(must(io.ReadAll(r.Body)))
+	if r.StatusCode != status {
+		t.Fatalf("%s: status %d, want %d", r.Request.URL, r.StatusCode, status)
+	}
+	if strings.HasPrefix(body, "<!doctype") && unfinished.MatchString(body) {
+		t.Errorf("%s shows %q", r.Request.URL, unfinished.FindString(body))
+	}
+	holds(t, html.UnescapeString(body), parts...)
+	return body
+}
+
+func holds(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("%q is missing", part)
+		}
+	}
+}
+
+func (o fixture) get(t *testing.T, path string, parts ...string) string {
+	t.Helper()
+	return answered(t, must(o.client.Get(o.url+path)), http.StatusOK, parts...)
+}
+
+func (o fixture) upload(file []byte) *http.Response {
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	must(0, form.WriteField("ngay", o.Today.Vi()))
+	must(must(form.CreateFormFile("tep", "xa.geojson")).Write(file))
+	must(0, form.Close())
+	return must(o.client.Post(o.url+localui.OutlinesPath, form.FormDataContentType(), &body))
+}
+
+var pages = []string{"/thong-ke", "/thong-ke/bieu-do", "/thong-ke/bang", "/ban-do", "/du-bao", "/nien-giam"}
+
+func TestPagesWithAndWithoutData(t *testing.T) {
+	o := newFixture(t, provincetest.Open(t, synthetic.NewProvince(synthetic.ProvinceOptions{Communes: 6, Persons: 500, Months: 31, Signed: -1})))
+	o.SetDay(o.Today)
+	for _, page := range pages {
+		o.get(t, page, "chưa có ai")
+	}
+	o.Play(o.Today)
+	t.Run("outlines", o.outlines)
+	t.Run("figures", o.figures)
+	t.Run("nonsense", o.nonsense)
+	t.Run("yearbook", o.yearbook)
+	t.Run("browser", o.browser)
+	t.Run("a name stays text", o.names)
+	t.Run("another office", o.outsider)
+}
+
+func (o fixture) outlines(t *testing.T) {
+	o.get(t, "/ban-do", "Xã chưa có ranh giới")
+	codes := []string{"99001", "99002", "99003", "99004", "99005", "99006"}
+	answered(t, o.upload([]byte("<kml/>")), http.StatusUnprocessableEntity, "lưu lại thành GeoJSON")
+	answered(t, o.upload(geo.SyntheticMap(codes[1:])), http.StatusOK, "của 5 xã", "không có ranh giới của: "+o.Places[0].Title())
+	answered(t, o.upload(append(geo.SyntheticMap(codes), bytes.Repeat([]byte(" "), 1<<20)...)), http.StatusOK, "của 6 xã")
+	if page := o.get(t, "/ban-do?ky=2025&so-voi=2024", "Trường Sa"); strings.Count(page, "Hoàng Sa") != 2 || strings.Contains(page, "://") {
+		t.Error("want two maps, and nothing from another host")
+	}
+}
+
+func (o fixture) counted(t *testing.T, term string) string {
+	return report.FormatNumber(must(submissions.Aggregate(t.Context(), o.Hub, submissions.Query{Months: must(report.ParseMonths("2025"))})).Line(term).Total)
+}
+
+func (o fixture) figures(t *testing.T) {
+	o.get(t, "/thong-ke?tu=1/2025&den=12/2025", "Năm 2025: đủ số liệu 6/6", "<b>"+o.counted(t, "end")+"</b>", "<b>"+o.counted(t, "births")+"</b>", "Chỉ tiêu 2025")
+	o.get(t, "/thong-ke", "đủ số liệu 4/6", "tạm tính: "+o.Places[3].Title()+", "+o.Places[4].Title())
+	o.get(t, "/thong-ke?noi=99001", "Hạng với xã giáp ranh", "/3</td>", "/6</td>")
+	o.get(t, "/du-bao?noi=99002", "12/2035", "Thử dự báo cho 12/2025")
+	for _, i := range indicator.All {
+		o.get(t, "/thong-ke/bieu-do?ky=2026-07&noi=99005&chi-so="+i.Code, i.Formula.Vi)
+		o.get(t, "/ban-do?ky=2026-Q1&so-voi=2001&chi-so="+i.Code, "Chưa có số liệu")
+	}
+	for _, page := range pages {
+		o.get(t, page+"?lang=en&ky=2026", "Source: the register")
+		o.get(t, page+"?lang=vi&tep=pdf&noi=99003", "%PDF")
+	}
+}
+
+func (o fixture) nonsense(t *testing.T) {
+	for _, query := range []string{"ky=abc", "ky=2099", "ky=0001", "tu=13/2025", "tu=5/2025&den=4/2025", "den=x&tep=pdf", "noi=1", "chi-so=x", "dia-gioi=31/02/2025", "so-voi=%00"} {
+		answered(t, must(o.client.Get(o.url+"/ban-do?"+query)), http.StatusUnprocessableEntity, "Hãy ", "Hoàng Sa")
+	}
+}
+
+// workbook returns all XML of a workbook, which must be well formed.
+func workbook(t *testing.T, file string) (all string) {
+	for _, f := range must(zip.NewReader(strings.NewReader(file), int64(len(file)))).File {
+		part := must(io.ReadAll(must(f.Open())))
+		if err := xml.Unmarshal(part, new(struct{})); err != nil {
+			t.Errorf("%s: %v", f.Name, err)
+		}
+		all += string(part)
+	}
+	return all
+}
+
+func (o fixture) yearbook(t *testing.T) {
+	said := []string{"Dân số là " + o.counted(t, "end") + " người", "Số người chết là " + o.counted(t, "deaths") + " người", "đủ số liệu 6/6", "chưa khác rõ"}
+	o.get(t, "/nien-giam", append(said, "Triệt sản", "sàng lọc sơ sinh là")...)
+	if small := o.get(t, "/nien-giam?noi=99003"); strings.Contains(small, "Triệt sản") || strings.Contains(small, "sàng lọc sơ sinh là") {
+		t.Error("the yearbook of a small commune tells of the health of a handful")
+	}
+	holds(t, workbook(t, o.get(t, "/nien-giam?tep=xlsx")), append(said, "<lineChart>", "<v>"+o.counted(t, "births")+"</v>")...)
+	reader := exec.Command("pdftotext", "-", "-")
+	if reader.Err != nil {
+		t.Skip("skipped: pdftotext (poppler-utils) reads the PDF")
+	}
+	reader.Stdin = strings.NewReader(o.get(t, "/nien-giam?tep=pdf"))
+	holds(t, string(must(reader.Output())), append(said, "NIÊN GIÁM DÂN SỐ", "Hoàng Sa")...)
+}
+
+func (o fixture) browser(t *testing.T) {
+	h := browsertest.Start(t, browsertest.Options{}).Open(o.url + "/thong-ke")
+	h.WaitPage("/dang-nhap", "#login")
+	h.WaitFocus("#login")
+	h.Write("lan")
+	h.Press("Tab")
+	h.WriteSecret(password)
+	h.Press("Enter")
+	h.WaitPage("/thong-ke", ".atlas")
+	h.SetViewport(360, 740)
+	for _, page := range []string{"/thong-ke", "/ban-do", "/du-bao", localui.OutlinesPath} {
+		h.Go(o.url + page)
+		h.Until("String(document.documentElement.scrollWidth <= 360)", "true")
+		if os.Getenv("TRAMXA_AXE") != "" {
+			h.CheckAccessibility(page)
+		}
+	}
+}
+
+func (o fixture) names(t *testing.T) {
+	must(borders.Apply(t.Context(), o.Hub, borders.Request{Kind: borders.Rename, Day: o.Today.String(), From: []string{"99001"}, To: `99001 Xã =1+1 <i>"&`}))
+	for _, page := range pages {
+		if strings.Contains(o.get(t, page+"?noi=99001", `<i>"&`)+workbook(t, o.get(t, page+"?noi=99001&tep=xlsx")), "<i>") {
+			t.Errorf("%s takes a name for markup", page)
+		}
+	}
+}
+
+func (o fixture) outsider(t *testing.T) {
+	answered(t, must(o.client.PostForm(o.url+"/nguoi-dung", url.Values{"login": {"hoa"}, "name": {"Võ Thị Hoa"}, "role": {"agency"}, "password": {password}})), http.StatusOK)
+	o.logIn(t, "hoa")
+	asked := answered(t, must(o.client.Get(o.url+"/ban-do?chi-so=any_method")), http.StatusUnprocessableEntity)
+	for _, page := range pages {
+		if text := asked + o.get(t, page) + workbook(t, o.get(t, page+"?tep=xlsx")); strings.Contains(text, "tránh thai") || strings.Contains(text, "Tỷ lệ sàng lọc") {
+			t.Errorf("%s tells another office of health", page)
+		}
+	}
+	answered(t, o.upload(nil), http.StatusForbidden)
+}

@@ -1,0 +1,165 @@
+// Package dashboard serves the statistics pages: the dashboard, one indicator as a chart, table
+// or map, the forecast and the yearbook. A hub serves them for a province and its communes, and
+// a station for a commune and its hamlets.
+//
+// A page is a list of panels. The page's PDF and workbook are built from the same panels, so
+// the three cannot differ. The package receives aggregates only and never reads personal data.
+package dashboard
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"mime"
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+
+	"github.com/paulmach/orb"
+
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui"
+)
+
+// URL paths of the pages.
+const (
+	Path         = "/thong-ke"
+	chartPath    = "/thong-ke/bieu-do"
+	tablePath    = "/thong-ke/bang"
+	MapPath      = "/ban-do"
+	ForecastPath = "/du-bao"
+	YearbookPath = "/nien-giam"
+)
+
+// Data holds the statistics and geography that the pages show.
+type Data struct {
+	*indicator.Region
+	Shapes []geo.Shape          // commune outlines
+	Points map[string]orb.Point // hamlet locations
+	// PartsIn, if set, returns the subdivisions that existed during m, under their names at
+	// that time. It also resolves asked, any name of a subdivision, to its code.
+	PartsIn func(m report.Months, asked string) (parts []indicator.Place, code string)
+	// Coverage reports how complete the data for m are in the subdivision code, or in the whole
+	// region if code is "".
+	Coverage func(m report.Months, code string) (report.Cover, error)
+}
+
+// Options configures the pages and their data source.
+type Options struct {
+	Site    *localui.Site
+	Hamlets bool // the subdivisions are hamlets, which have no dated borders
+	// Read calls show with the data grouped by the borders in force on the given day. The zero
+	// day means today.
+	Read func(ctx context.Context, borders population.Date, show func(Data) error) error
+	// PlacesPath is the path of the page that edits outlines or points. It is linked if
+	// CanEditPlaces returns true.
+	PlacesPath    string
+	CanEditPlaces func(*localui.Visit) bool
+	// IsExternal reports whether the user belongs to another agency and must not see health
+	// indicators. If it is nil, no user is external.
+	IsExternal func(*localui.Visit) bool
+}
+
+// Pages returns the handlers by route pattern. The caller must require a login for them.
+func Pages(o Options) map[string]localui.Handler {
+	return map[string]localui.Handler{
+		"GET " + Path:         o.serve((*view).dashboard),
+		"GET " + chartPath:    o.serve((*view).chartPage),
+		"GET " + tablePath:    o.serve((*view).tablePage),
+		"GET " + MapPath:      o.serve((*view).mapPage),
+		"GET " + ForecastPath: o.serve((*view).forecastPage),
+		"GET " + YearbookPath: o.serve((*view).yearbook),
+	}
+}
+
+// body is the template data of a page: the document, its filter form and its navigation.
+type body struct {
+	*document
+	Filter      filter
+	Pages, Tabs []link
+	Files       []link
+	Places      link
+	Wrong       []string
+	Pairs       bool // two charts per row instead of three
+}
+
+func (o Options) serve(build func(*view) *document) localui.Handler {
+	return func(w http.ResponseWriter, r *http.Request, visit *localui.Visit) error {
+		v := &view{Words: visit.Words, path: r.URL.Path, query: r.URL.Query(), hamlets: o.Hamlets}
+		v.external = o.IsExternal != nil && o.IsExternal(visit)
+		v.readBorders()
+		var d *document
+		err := o.Read(r.Context(), v.borders, func(land Data) (err error) {
+			d, err = v.build(land, build)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		if format := v.query.Get("tep"); format != "" && v.problems == nil {
+			return v.send(w, d, format)
+		}
+		status := http.StatusOK
+		if v.problems != nil {
+			status = http.StatusUnprocessableEntity
+		}
+		b := v.frame(d)
+		if v.path == MapPath && o.CanEditPlaces(visit) {
+			b.Places = link{Label: v.either("atlas.outlines", "atlas.points"), Href: o.PlacesPath}
+		}
+		page := o.Site.Page(visit, d.Title, b)
+		page.MarkMenu(Path)
+		return o.Site.Write(w, status, "atlas", page)
+	}
+}
+
+func (v *view) send(w http.ResponseWriter, d *document, format string) error {
+	var file bytes.Buffer
+	if err := d.write(&file, format); err != nil {
+		return err
+	}
+	kind := "application/pdf"
+	if format != "pdf" {
+		kind = tablewriter.ContentType(format)
+	}
+	name := fmt.Sprintf("%s_%s_%s.%s", path.Base(v.path), strings.ReplaceAll(population.Key2(v.place.Name), " ", "-"), v.months, format)
+	w.Header().Set("Content-Type", kind)
+	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
+	_, _ = file.WriteTo(w) // fails only if the client has disconnected
+	return nil
+}
+
+func (d *document) write(w io.Writer, format string) error {
+	switch format {
+	case "pdf":
+		return d.writePDF(w)
+	case "xlsx":
+		return d.writeXLSX(w)
+	}
+	return localui.ErrNotFound
+}
+
+// Yearbook writes the Vietnamese yearbook of the subdivision code, or of the whole province if
+// code is "". The format is "pdf" or "xlsx". An empty year means the last complete year.
+// Yearbook returns localui.ErrBadInput if the year or code has no data.
+func Yearbook(w io.Writer, land Data, code, year, format string) error {
+	r, err := localui.SharedRenderer()
+	if err != nil {
+		return err
+	}
+	v := &view{Words: localui.Words{Locale: r.Locales["vi"], Lang: "vi"}, path: YearbookPath, query: url.Values{"noi": {code}, "ky": {year}}}
+	d, err := v.build(land, (*view).yearbook)
+	if err != nil {
+		return err
+	}
+	if v.problems != nil || d.Panels == nil {
+		return localui.ErrBadInput
+	}
+	return d.write(w, format)
+}

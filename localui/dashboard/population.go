@@ -1,0 +1,113 @@
+package dashboard
+
+import (
+	"fmt"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui/chart"
+)
+
+// pyramid charts the age structure at the end of the period against that of one year and ten
+// years before, or as far back as the data go.
+func (v *view) pyramid() panel {
+	years := min(10, (int(v.end())-int(v.place.First))/12)
+	var ages []chart.Ages
+	for back := 0; back <= years; back++ {
+		if per := v.end() - population.Period(12*back); back <= 1 || back == years {
+			persons := &v.place.At(per).Persons
+			ages = append(ages, agesOf(per, persons[population.Male][:], persons[population.Female][:]))
+		}
+	}
+	p, end := v.ages(v.Text("atlas.pyramid"), ages), v.place.At(v.end())
+	if years < 10 {
+		p.Note = v.Text("atlas.no_decade") + " "
+	}
+	if n := end.Total() - end.Of(population.Male, 0, indicator.OldestAge) - end.Of(population.Female, 0, indicator.OldestAge); n > 0 {
+		p.Note += v.Text("atlas.unknown_ages", "n", v.Num(n))
+	}
+	p.Links = v.viewLinks("population")
+	return p
+}
+
+func agesOf[N int32 | float64](end population.Period, men, women []N) chart.Ages {
+	a := chart.Ages{Name: end.Vi()}
+	for sex, persons := range [][]N{men, women} {
+		a.Sexes[sex] = make([]float64, indicator.Groups)
+		for age, n := range persons[:indicator.OldestAge+1] {
+			a.Sexes[sex][indicator.GroupOf(age)] += float64(n)
+		}
+	}
+	return a
+}
+
+func (v *view) ages(title string, ages []chart.Ages) panel {
+	sexes := [2]string{v.Sex(population.Male), v.Sex(population.Female)}
+	p := panel{Title: title, Heads: v.texts("col.age"), plotted: 2, bars: true}
+	for _, a := range ages {
+		p.Heads = append(p.Heads, sexes[0]+" "+a.Name, sexes[1]+" "+a.Name)
+	}
+	groups := make([]string, indicator.Groups)
+	for g := range groups {
+		if groups[g] = fmt.Sprintf("%d–%d", g*5, g*5+4); g == len(groups)-1 {
+			groups[g] = fmt.Sprintf("%d+", g*5)
+		}
+		row := []cell{{Text: groups[g]}}
+		for _, a := range ages {
+			row = append(row, v.cell(a.Sexes[0][g], 0), v.cell(a.Sexes[1][g], 0))
+		}
+		p.Rows = append(p.Rows, row)
+	}
+	p.Drawing = chart.Pyramid(title, sexes, groups, ages, v.number)
+	return p
+}
+
+// methods charts the contraceptive methods in use at the end of the period.
+func (v *view) methods() panel {
+	couples := v.current(named("any_method")).Of
+	p := panel{Title: v.Text("atlas.methods"), Note: v.Text("atlas.methods_note", "n", v.number(couples, 0)), Links: v.viewLinks("modern_method"),
+		Heads: append(v.texts("atlas.methods", "atlas.couples"), "%"), plotted: 1, bars: true}
+	var bars []chart.Bar
+	for n := range indicator.Methods {
+		method, name := (n+1)%indicator.Methods, v.Text("atlas.no_method")
+		if method != 0 {
+			name = v.Code("contraception", population.Code(method))
+		}
+		users := int(v.place.At(v.end()).Couples[method])
+		share := v.cell(100*float64(users)/max(couples, 1), 1)
+		bars, p.Rows = append(bars, chart.Bar{Name: name, Text: share.Text + "%", Value: share.value}), append(p.Rows, []cell{{Text: name}, v.count(users), share})
+	}
+	p.Drawing = chart.Bars(p.Title, "", 100, bars)
+	return p
+}
+
+// checks charts screening rates against the national goals, and the year to date against the
+// local targets.
+func (v *view) checks() panel {
+	year := report.Months{From: report.YearOf(v.end()).From, To: v.end()}
+	p := panel{Title: v.Text("atlas.checks"), Note: v.Text("atlas.no_targets", "year", year.To.Year()), Links: v.viewLinks("prenatal_screening"),
+		Heads: v.texts("atlas.indicator", "atlas.reached", "atlas.target", "atlas.counts"), plotted: 2, bars: true}
+	var bars []chart.Bar
+	add := func(name string, value cell, goal float64, counts cell) {
+		bar, target := chart.Bar{Name: name, Text: value.Text, Value: value.value, Goal: goal}, cell{}
+		if goal > 0 {
+			target = v.cell(goal, 0)
+		}
+		bars, p.Rows = append(bars, bar), append(p.Rows, []cell{{Text: name}, value, target, counts})
+	}
+	for _, code := range []string{"prenatal_screening", "newborn_screening", "premarital_check", "elderly_check"} {
+		i := named(code)
+		row := v.detailed(i, v.current(i))
+		add(i.Name.In(v.Lang), row[0], i.Goal, row[1])
+	}
+	s := v.sum(v.place, year)
+	for check, key := range []string{"atlas.plan_prenatal", "atlas.plan_newborn", "atlas.plan_premarital", "atlas.plan_elderly"} {
+		if reached, target := int(s.WithTarget[check]), int(s.End.Targets[check]); target > 0 {
+			add(v.Text(key, "year", year.To.Year()), v.cell(100*float64(reached)/float64(target), 1), 100, cell{Text: v.Num(reached) + " / " + v.Num(target)})
+			p.Note = v.Text("atlas.targets_note", "month", year.To.Vi())
+		}
+	}
+	p.Drawing = chart.Bars(p.Title, v.Text("atlas.goal_or_target"), 100, bars)
+	return p
+}

@@ -1,0 +1,111 @@
+package hubpages
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/localui"
+	"tramxa/replication/province/staff"
+)
+
+const (
+	auditPageLines  = 50  // lines
+	auditAboutRunes = 160 // runes of About on the page; the file has all
+)
+
+// auditBody is the template data of one page of the audit log.
+type auditBody struct {
+	Form        url.Values
+	Lines       []auditLine
+	Older, File string
+	Error       string
+	Shared      bool
+}
+
+type auditLine struct {
+	staff.Entry
+	When, Act string
+}
+
+func auditLineOf(w localui.Words, e staff.Entry) auditLine {
+	if e.Who == staff.Console {
+		e.Who = w.Text("trail.console")
+	}
+	if e.Who == staff.Unknown {
+		e.Who = w.Text("audit.unknown")
+	}
+	if strings.HasSuffix(e.What, ".refused") {
+		e.About = cmp.Or(w.Locale["audit.reason."+e.About], e.About)
+	}
+	return auditLine{e, e.At.In(clock.Country).Format("02/01/2006 15:04:05"), cmp.Or(w.Locale["audit."+e.What], e.What)}
+}
+
+func auditQuery(v *localui.Visit, f url.Values) (staff.Query, error) {
+	q := staff.Query{Who: strings.TrimSpace(f.Get("ai")), Text: strings.TrimSpace(f.Get("tim")), Persons: f.Has("nguoi"), Before: f.Get("truoc"),
+		Translate: func(what string) string { return v.Locale["audit."+what] }}
+	if q.Who == v.Text("trail.console") {
+		q.Who = staff.Console
+	}
+	err := q.SetDays(f.Get("tu"), f.Get("den"), clock.Country)
+	return q, err
+}
+
+func (h *hubPages) auditPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	b := auditBody{Form: r.URL.Query(), Shared: h.o.Staff.Office.Shared()}
+	q, err := auditQuery(v, b.Form)
+	if err != nil {
+		b.Error = v.Text("trail.days")
+		return h.Show(w, v, http.StatusUnprocessableEntity, "trail", v.Text("trail.title"), b)
+	}
+	b.Form.Del("truoc")
+	b.File = auditPath + ".csv?" + b.Form.Encode()
+	err = staff.Walk(r.Context(), h.o.Hub, q, func(key string, e staff.Entry) bool {
+		if len(b.Lines) == auditPageLines {
+			b.Older = auditPath + "?" + b.Form.Encode()
+			return false
+		}
+		if about := []rune(e.About); len(about) > auditAboutRunes {
+			e.About = string(about[:auditAboutRunes]) + "…"
+		}
+		b.Form.Set("truoc", key)
+		b.Lines = append(b.Lines, auditLineOf(v.Words, e))
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	return h.Show(w, v, http.StatusOK, "trail", v.Text("trail.title"), b)
+}
+
+func (h *hubPages) auditFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	q, err := auditQuery(v, r.URL.Query())
+	if err != nil {
+		return localui.ErrBadInput
+	}
+	h.o.Staff.Office.Log(r.Context(), h.auditEntry(r, v, "trail.file", ""))
+	w.Header().Set("Content-Type", tablewriter.ContentType("csv"))
+	w.Header().Set("Content-Disposition", `attachment; filename="nhat-ky-`+h.o.Now().In(clock.Country).Format("2006-01-02")+`.csv"`)
+	out, err := tablewriter.New("csv", w, "")
+	if err != nil {
+		return err
+	}
+	err = out.Row(v.Text("trail.when"), v.Text("trail.who"), v.Text("trail.from"), v.Text("trail.what"), v.Text("trail.person"), v.Text("trail.about"), v.Text("trail.why"))
+	walked := staff.Walk(r.Context(), h.o.Hub, q, func(_ string, e staff.Entry) bool {
+		l, mark := auditLineOf(v.Words, e), ""
+		if l.Person {
+			mark = "x"
+		}
+		err = errors.Join(err, out.Row(l.When, l.Who, l.From, l.Act, mark, l.About, l.Why))
+		return err == nil
+	})
+	if err = errors.Join(walked, err, out.Close()); err != nil {
+		h.Log.Warn("audit log export was truncated", "error", err)
+		panic(http.ErrAbortHandler) // a truncated export must not look complete
+	}
+	return nil
+}

@@ -1,0 +1,112 @@
+package hubpages
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"html/template"
+	"io"
+	"net/http"
+	"strconv"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/localui"
+)
+
+// CourierResult is the result of importing a courier file that a station sent by USB drive or phone.
+type CourierResult struct {
+	Station  uint32
+	Records  uint64
+	Refused  string // why the station may no longer send records
+	Resend   bool   // the hub needs older records again
+	Late     int    // rejected records of a replaced PC
+	Unknown  bool   // the station is not registered; nothing was imported
+	Response []byte // the file to return to the station
+}
+
+// A Courier imports the courier files of stations that have no connection.
+type Courier interface {
+	// Import imports a courier file. It returns a *NotLeaderError if another node is the
+	// leader. For an unacceptable file it returns an *i18n.Error or an error that wraps
+	// localui.ErrBadInput.
+	Import(ctx context.Context, file []byte) (CourierResult, error)
+}
+
+// NotLeaderError reports that another node, Node, is the leader.
+type NotLeaderError struct{ Node string }
+
+func (e *NotLeaderError) Error() string { return "server " + e.Node + " is the leader" }
+
+type courierBody struct {
+	Wrong, Detail string
+	Done          string
+	Refused       string
+	Again         bool
+	Name          string
+	Answer        template.URL
+}
+
+func (h *hubPages) courierPage(w http.ResponseWriter, _ *http.Request, v *localui.Visit) error {
+	return h.courierShow(w, v, http.StatusOK, courierBody{})
+}
+
+func (h *hubPages) courierShow(w http.ResponseWriter, v *localui.Visit, status int, b courierBody) error {
+	return h.Show(w, v, status, "carried", v.Text("carried.title"), b)
+}
+
+func (h *hubPages) courierPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	file, err := uploadedFile(r)
+	if err != nil {
+		return err
+	}
+	if file == nil {
+		return h.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text("courier.none")})
+	}
+	c, err := h.o.Courier.Import(r.Context(), file)
+	var elsewhere *NotLeaderError
+	var no *i18n.Error
+	switch {
+	case errors.As(err, &no):
+		return h.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text("carried.wrong") + " " + no.In(v.Lang)})
+	case errors.As(err, &elsewhere):
+		return h.courierShow(w, v, http.StatusConflict, courierBody{Wrong: v.Text("carried.elsewhere", "node", elsewhere.Node)})
+	case errors.Is(err, localui.ErrBadInput):
+		return h.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text("carried.wrong"), Detail: err.Error()})
+	case err != nil:
+		return err
+	}
+	b := courierBody{Done: v.Text("carried.done", "station", strconv.FormatUint(uint64(c.Station), 10), "n", v.Num(c.Records)), Again: c.Resend,
+		Name: "tram-" + strconv.FormatUint(uint64(c.Station), 10) + "-tra-loi.tramxa-thu", Answer: template.URL("data:application/octet-stream;base64," + base64.StdEncoding.EncodeToString(c.Response))}
+	switch {
+	case c.Unknown:
+		b.Done, b.Wrong = "", v.Text("carried.unknown", "station", strconv.FormatUint(uint64(c.Station), 10))
+		return h.courierShow(w, v, http.StatusUnprocessableEntity, b)
+	case c.Late > 0:
+		b.Done, b.Refused = "", v.Text("carried.late", "n", v.Num(c.Late))
+		if err := h.record(r, v, "station.late", fmt.Sprintf("%d (%d)", c.Station, c.Late)); err != nil {
+			return err
+		}
+	case c.Refused != "":
+		b.Refused = v.Text("carried.refused", "why", c.Refused)
+	}
+	return h.courierShow(w, v, http.StatusOK, b)
+}
+
+func uploadedFile(r *http.Request) ([]byte, error) {
+	parts, err := r.MultipartReader()
+	if err != nil {
+		return nil, nil // the upload was interrupted by a login
+	}
+	for {
+		part, err := parts.NextPart()
+		switch {
+		case errors.Is(err, io.EOF):
+			return nil, nil
+		case err != nil:
+			return nil, localui.ErrTooLarge
+		case part.FormName() == "tep" && part.FileName() != "":
+			return io.ReadAll(part)
+		}
+	}
+}

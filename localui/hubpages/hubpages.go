@@ -1,0 +1,54 @@
+package hubpages
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+
+	"tramxa/localui"
+)
+
+// hubPages holds the handlers and menu of a hub node's pages.
+type hubPages struct {
+	*localui.Site
+	o    Options
+	menu []menuEntry
+}
+
+// New returns the handler for a hub node's pages.
+func New(o Options) (http.Handler, error) {
+	if o.Board == nil {
+		return nil, errors.New("hubpages: Board is required")
+	}
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	base, err := localui.NewSite(o.Auth, o.Hosts, o.Place, o.SetupCode, o.Practice, o.Log)
+	if err != nil {
+		return nil, err
+	}
+	h := &hubPages{Site: base, o: o}
+	base.Frame = h.frameOf
+	for _, add := range []func(){h.addStaff, h.addMonths, h.addFigures, h.addMovers, h.addStations, h.addSharing, h.addSigners} {
+		add()
+	}
+	if o.Courier != nil {
+		h.handle("GET "+localui.CourierUploadPath, manage, h.courierPage)
+		h.handle("POST "+localui.CourierUploadPath, manage, h.courierPost)
+		h.addToMenu(localui.CourierUploadPath, "menu.carried", manage)
+	}
+	if o.Releases != nil {
+		h.handle("GET /phat-hanh", seeWork, h.releases)
+		h.handle("POST /phat-hanh", manage, h.releaseSet)
+		h.addToMenu("/phat-hanh", "menu.releases", seeWork)
+	}
+	if o.Trust != nil {
+		trust, err := o.Trust.Handler()
+		if err != nil {
+			return nil, err
+		}
+		h.Mux.Handle("GET "+TrustPath, http.StripPrefix(strings.TrimSuffix(TrustPath, "/"), trust))
+	}
+	return base.Handler(), nil
+}

@@ -1,0 +1,188 @@
+package hubpages
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/exchange/export"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/stations"
+)
+
+// stateStyle holds the color, icon and message keys of a station state.
+type stateStyle struct {
+	state                     stations.State
+	class, sign, name, advice string
+}
+
+// stateStyles lists every state, most urgent first.
+var stateStyles = []stateStyle{
+	{stations.OtherMachine, "bad", "⚠", "tram.other", "tram.other.do"},
+	{stations.Rejected, "bad", "⚠", "tram.rejected", "tram.rejected.do"},
+	{stations.Closed, "bad", "■", "tram.closed", "tram.closed.do"},
+	{stations.Quarantined, "bad", "⚠", "tram.quarantined", "tram.quarantined.do"},
+	{stations.Unbound, "warn", "●", "tram.free", "tram.free.do"},
+	{stations.PendingSuccessor, "warn", "●", "tram.waits", "tram.waits.do"},
+	{stations.Behind, "warn", "↻", "tram.behind", "tram.behind.do"},
+	{stations.Silent, "warn", "⌁", "tram.silent", "tram.silent.do"},
+	{stations.NeverSeen, "off", "⌁", "tram.never", "tram.never.do"},
+	{stations.NoKeys, "info", "●", "tram.no_keys", "tram.no_keys.do"},
+	{stations.Healthy, "good", "✓", "tram.works", "tram.works.do"},
+	{stations.Succeeded, "off", "→", "tram.succeeded", "tram.succeeded.do"},
+}
+
+func rankOfStanding(s stations.Status) int {
+	return slices.IndexFunc(stateStyles, func(w stateStyle) bool { return w.state == s.State })
+}
+
+// StationAdvice returns localized advice on the action that a station's state requires.
+func StationAdvice(w localui.Words, s stations.Status) string {
+	return w.Text(stateStyles[rankOfStanding(s)].advice, "old", s.Predecessor.Old, "new", s.Successor.New, "month", s.Successor.From.Vi(), "n", s.Quarantined)
+}
+
+type standingView struct {
+	stations.Status
+	localui.Check
+	Title, Contact, Keys string
+	rank                 int
+}
+
+func (h *hubPages) viewOfStanding(w localui.Words, s stations.Status) standingView {
+	view := standingView{Status: s, rank: rankOfStanding(s), Title: cmp.Or(s.Name, s.UnitName, w.Text("tram.number", "n", s.Station)),
+		Contact: ago(w, s.LastContact, h.o.Now())}
+	words := stateStyles[view.rank]
+	view.Check = localui.Check{Class: words.class, Sign: words.sign, Label: w.Text(words.name), Text: StationAdvice(w, s)}
+	if !s.KeysAt.IsZero() {
+		view.Keys = w.Clock(s.KeysAt, h.o.Now())
+	}
+	return view
+}
+
+// standingBody is the template data of a station's page.
+type standingBody struct {
+	standingView
+	Persons       int
+	Heirs, Months []localui.OptionView // possible successors and starting months
+	Error, Tried  string
+	Done, Manages bool
+	Loses         bool // the attempted succession would drop data from the counts
+}
+
+func (h *hubPages) standingOf(r *http.Request) (s stations.Status, err error) {
+	n, err := parseStation(r.PathValue("n"))
+	if err == nil {
+		s, err = h.o.Stations.Office.Status(n)
+	}
+	if errors.As(err, new(*i18n.Error)) {
+		err = localui.ErrNoStation
+	}
+	return s, err
+}
+
+func (h *hubPages) standingShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, failed error) error {
+	text, status, err1 := stationFault(v, failed)
+	s, err2 := h.standingOf(r)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	b := standingBody{standingView: h.viewOfStanding(v.Words, s), Error: text, Tried: r.PostForm.Get("do"), Done: r.Form.Has("xong"), Manages: h.may(v, manage)}
+	b.Loses = errors.Is(failed, stations.ErrLoss)
+	b.Persons, err1 = h.o.Stations.Office.Persons(s.Station)
+	b.Heirs, err2 = h.successorOptions(v.Words, s, cmp.Or(r.PostForm.Get("by"), fmt.Sprint(s.Successor.New)))
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	from := cmp.Or(r.PostForm.Get("from"), s.Successor.From.String())
+	for p := h.o.Stations.Office.Month(); len(b.Months) < 12; p = p.Prev() {
+		b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p.String() == from})
+	}
+	return h.Show(w, v, status, "standing", b.Title, b)
+}
+
+// successorOptions lists the commune's other open stations, each with its number of persons.
+func (h *hubPages) successorOptions(w localui.Words, s stations.Status, chosen string) (heirs []localui.OptionView, _ error) {
+	all, err := h.o.Stations.Office.Statuses()
+	for _, x := range all {
+		if x.Unit != s.Unit || x.Station == s.Station || x.Fenced {
+			continue
+		}
+		persons, wrong := h.o.Stations.Office.Persons(x.Station)
+		err = cmp.Or(err, wrong)
+		n := fmt.Sprint(x.Station)
+		heirs = append(heirs, localui.OptionView{Value: n, Label: w.Text("tram.heir", "n", n, "persons", w.Num(persons)), On: n == chosen})
+	}
+	return heirs, err
+}
+
+func (h *hubPages) standingPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s, err := h.standingOf(r)
+	if err != nil {
+		return err
+	}
+	if err := h.applyStationAction(r, v, s); err != nil {
+		return h.standingShow(w, r, v, err)
+	}
+	http.Redirect(w, r, fmt.Sprintf("/tram/%d?xong=1", s.Station), http.StatusSeeOther)
+	return nil
+}
+
+func (h *hubPages) applyStationAction(r *http.Request, v *localui.Visit, s stations.Status) (err error) {
+	if r.PostForm.Get("sure") == "" {
+		return i18n.NewError("Chưa làm gì. Hãy đánh dấu ô xác nhận rồi bấm lại.", "Nothing was done. Tick the box and press again.")
+	}
+	office, do, about := h.o.Stations.Office, r.PostForm.Get("do"), fmt.Sprint(s.Station)
+	switch do {
+	case "replace":
+		err = office.Replace(r.Context(), s.Station)
+	case "close":
+		err = office.Close(r.Context(), s.Station)
+	case "succeed":
+		by, err1 := parseStation(r.PostForm.Get("by"))
+		from, err2 := population.ParsePeriod(r.PostForm.Get("from"))
+		if err1 != nil || err2 != nil {
+			return localui.ErrBadInput
+		}
+		about = fmt.Sprintf("%d → %d, %s", s.Station, by, from)
+		err = office.SetSuccessor(r.Context(), hub.Succession{Old: s.Station, New: by, From: from}, r.PostForm.Has("anyway"))
+	default:
+		err = localui.ErrBadInput
+	}
+	if err != nil || !h.o.Hub.HasDocuments() { // the audit log needs the document store
+		return err
+	}
+	return h.record(r, v, "station."+do, about)
+}
+
+// bookForSuccessor exports section I (mục I) of a closed station's register as a table that
+// another station can import. It does not export the register of an active station.
+func (h *hubPages) bookForSuccessor(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s, err := h.standingOf(r)
+	if err != nil || s.State != stations.Closed || !h.may(v, manage) {
+		return cmp.Or(err, localui.ErrForbidden)
+	}
+	var file bytes.Buffer
+	table, err := tablewriter.New("xlsx", &file, "Sổ A0")
+	if err := cmp.Or(err, h.record(r, v, "station.book", fmt.Sprint(s.Station))); err != nil {
+		return err
+	}
+	err = h.o.Hub.Register(s.Station, func(book *register.View) error {
+		_, err := export.Register(book, table)
+		return cmp.Or(err, table.Close())
+	})
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", tablewriter.ContentType("xlsx"))
+	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="so-a0-tram-%d.xlsx"`, s.Station))
+	_, _ = file.WriteTo(w) // the user can repeat the download
+	return nil
+}

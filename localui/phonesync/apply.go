@@ -1,0 +1,187 @@
+package phonesync
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// Outcome is the result of applying a message.
+type Outcome string
+
+// The outcomes. Result.Rejected is true for those after Duplicate.
+const (
+	Paired         Outcome = "met"     // an invited phone was paired
+	Applied        Outcome = "filled"  // the message was merged into the slip
+	BookRequested  Outcome = "asked"   // the phone will be sent its register again
+	Duplicate      Outcome = "known"   // this or a newer message of the same slip was already applied
+	Unknown        Outcome = "unknown" // the phone was not invited by this station
+	Closed         Outcome = "closed"  // the phone is closed; its rows are held for the officer
+	Expired        Outcome = "over"    // the invitation is no longer valid
+	Invalid        Outcome = "strange" // not encrypted for this station, or not signed by the phone
+	Unsupported    Outcome = "newer"   // an unknown message kind, from a newer app
+	WrongDirection Outcome = "not_up"  // a message to a phone, not from one
+)
+
+// Result describes the effects of one message.
+type Result struct {
+	Outcome   Outcome
+	Box       phonemsg.BoxID
+	User      uint32 // the phone's owner
+	Slip      slip.Key
+	New       int  // rows added or corrected
+	Removed   int  // rows
+	Conflicts int  // rows that the office also edited; both versions are kept
+	Pending   int  // rows held for the officer
+	Done      bool // the message submitted the slip
+}
+
+// Rejected reports whether the message was not applied normally and the officer should be notified.
+func (t Result) Rejected() bool {
+	return t.Outcome != Paired && t.Outcome != Applied && t.Outcome != BookRequested && t.Outcome != Duplicate
+}
+
+// Apply decrypts and applies a message. If the error is nil, the effects are durable or the
+// Outcome explains why there are none. Otherwise the caller must retry.
+func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
+	p.applyMu.Lock()
+	defer p.applyMu.Unlock()
+	h, err := phonemsg.ParseHeader(sealed)
+	if err != nil {
+		return Result{Outcome: Invalid}, nil
+	}
+	t := Result{Box: h.Box}
+	if h.Down {
+		t.Outcome = WrongDirection
+		return t, nil
+	}
+	phone, ok := p.o.Phones.Get(h.Box)
+	if !ok {
+		if phone, ok, err = p.recreatePhone(ctx, h.Box); err != nil {
+			return t, err
+		}
+	}
+	t.User = phone.User
+	if !ok {
+		t.Outcome = Unknown
+		return t, nil
+	}
+	if phone.Number != 0 {
+		if phone.Closed, err = p.closeIfRetired(ctx, phone); err != nil {
+			return t, err
+		}
+	}
+	paired, keys, err := p.paired(ctx, h.Box)
+	switch {
+	case err != nil:
+		return t, err
+	case phone.Closed || paired.Closed:
+		phone.Closed = true
+		if paired.Number != 0 {
+			if u, bad := p.o.Keys.Open(sealed, keys); bad == nil && u.Kind == phonemsg.KindSlip {
+				t, err = p.fill(ctx, t, phone, u, h.Number)
+			}
+		}
+		t.Outcome = Closed
+		return t, err
+	case phone.Number == 0 || paired.Number == 0: // the latter if a restore lost the pairing
+		return p.applyHello(ctx, t, phone, sealed)
+	}
+	u, err := p.o.Keys.Open(sealed, keys)
+	if err != nil {
+		t.Outcome = Invalid
+		return t, nil
+	}
+	switch u.Kind {
+	case phonemsg.KindSlip:
+		t, err = p.fill(ctx, t, phone, u, h.Number)
+	case phonemsg.KindRequest:
+		if t.Outcome = BookRequested; h.Number <= phone.Up {
+			t.Outcome = Duplicate
+		}
+	case phonemsg.KindHello:
+		t.Outcome = Duplicate
+	default:
+		t.Outcome = Unsupported
+	}
+	if err != nil {
+		return t, err
+	}
+	_, err = p.o.Phones.Update(h.Box, func(f *phones.Phone) error {
+		f.Wants = f.Wants || t.Outcome == BookRequested && u.Want == phonemsg.WantBook
+		if u.Kind == phonemsg.KindHello && h.Number > f.Up && f.Got == 0 { // a repeated hello means that the register never arrived
+			f.Wants = true
+		}
+		p.noteContact(f, u, h.Number)
+		return nil
+	})
+	return t, err
+}
+
+// noteContact records that a message came from the phone.
+func (p *Syncer) noteContact(f *phones.Phone, u phonemsg.Up, number uint64) {
+	f.Heard, f.Got = p.o.Now().UTC().Truncate(time.Second), max(f.Got, u.Got)
+	if number > f.Up {
+		f.Up, f.App = number, u.App
+	}
+}
+
+// applyHello applies an invited phone's first message and pairs it.
+func (p *Syncer) applyHello(ctx context.Context, t Result, phone phones.Phone, sealed []byte) (Result, error) {
+	u, keys, err := p.o.Keys.OpenHello(sealed)
+	if err != nil {
+		t.Outcome = Invalid
+		return t, nil
+	}
+	// The station does not know when the hub admitted the phone. Allow a month after expiry,
+	// because the message may have waited for a connection.
+	const grace = 31
+	if phonemsg.Day(p.o.Now()) > phone.Until+grace || phone.InvitedAfter(p.o.Now()) {
+		t.Outcome = Expired
+		return t, nil
+	}
+	number, err := p.pair(ctx, phone, keys, u.Device)
+	if errors.Is(err, errRefused) { // no longer a collaborator; do not block later messages
+		t.Outcome = Expired
+		return t, nil
+	}
+	if err != nil {
+		return t, err
+	}
+	t.Outcome = Paired
+	_, err = p.o.Phones.Update(t.Box, func(f *phones.Phone) error {
+		f.Number, f.Code = number, ""
+		p.noteContact(f, u, 1)
+		return nil
+	})
+	return t, err
+}
+
+// paired returns the register's record of the phone with mailbox id. Its Number is 0 if there is none.
+func (p *Syncer) paired(ctx context.Context, id phonemsg.BoxID) (found population.Phone, keys phonemsg.Phone, err error) {
+	err = p.view(ctx, func(v *register.View) error {
+		for _, f := range v.Phones() {
+			if k, err := phonemsg.ParsePhone(f.Keys); err == nil && k.Box == id {
+				found, keys = f, k
+			}
+		}
+		return nil
+	})
+	return found, keys, err
+}
+
+// recreatePhone recreates a phone's missing file from the register.
+func (p *Syncer) recreatePhone(ctx context.Context, id phonemsg.BoxID) (phone phones.Phone, ok bool, err error) {
+	f, _, err := p.paired(ctx, id)
+	if err != nil || f.Number == 0 {
+		return phone, false, err
+	}
+	phone = phones.Phone{Box: id[:], Number: f.Number, User: f.User, Health: f.Health, Closed: f.Closed, Invited: p.o.Now().UTC().Truncate(time.Second)}
+	return phone, true, p.o.Phones.Add(phone)
+}

@@ -1,0 +1,84 @@
+package phonesync
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"tramxa/appliance/fieldwork/phonemsg"
+	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+)
+
+// Options configures a Syncer. Fields are required unless they document a nil value.
+type Options struct {
+	slipentry.Approver
+	Phones  *phones.Store
+	Keys    *phonemsg.Station
+	Station uint32
+	Epoch   uint32
+	CopyID  string           // identifies this copy of the station; a change makes it resend all slip statuses
+	Commune string           // the commune's name, shown on the phone
+	Now     func() time.Time // the station's clock
+	Words   localui.Words    // in the collaborators' language
+	Health  func() bool      // whether health tables are enabled; nil means no
+	Metered func() bool      // whether the connection is metered, which limits register updates to one a month; nil means no
+	// LogAccess, if not nil, is called before an area's register is sent to a phone, to write
+	// the access log.
+	LogAccess func(ctx context.Context, user uint32, area population.ID) error
+	// Entries, if not nil, returns the encoded entries of the areas for the rules on the phone.
+	Entries func(v *register.View, areas []population.ID, health bool) ([]byte, error)
+}
+
+// Syncer exchanges messages with a station's phones. It is safe for concurrent use.
+type Syncer struct {
+	o          Options
+	applyMu    sync.Mutex // one message at a time
+	exchangeMu sync.Mutex // one exchange at a time
+	closeMu    sync.Mutex // one Close at a time
+}
+
+// New returns a Syncer.
+func New(o Options) (*Syncer, error) {
+	if o.Phones == nil || o.Keys == nil || o.Now == nil || o.Station == 0 || o.Slips == nil {
+		return nil, errors.New("phonesync: Phones, Keys, Slips, Now and Station are required")
+	}
+	if o.Health == nil {
+		o.Health = func() bool { return false }
+	}
+	if o.Metered == nil {
+		o.Metered = func() bool { return false }
+	}
+	return &Syncer{o: o}, nil
+}
+
+// Errors of Invite and Invitation that are shown to the user.
+var (
+	ErrNotCollaborator    = errors.New("the user is not a collaborator")
+	ErrNoAreas            = errors.New("the collaborator has no area")
+	ErrInvitationExpired  = errors.New("the invitation is no longer valid")
+	ErrTooManyInvitations = errors.New("too many unused invitations")
+)
+
+func (p *Syncer) view(ctx context.Context, fn func(v *register.View) error) error {
+	return p.o.View(ctx, func(v *register.View) error {
+		if err := fn(v); err != nil {
+			return err
+		}
+		return v.Err()
+	})
+}
+
+// Areas lists the open areas that are assigned to a user, by number.
+func Areas(v *register.View, user uint32) (list []*population.Area) {
+	for _, id := range v.Territory().AreasOf(user) {
+		if a := v.Area(id); a != nil && !a.Closed {
+			list = append(list, a)
+		}
+	}
+	return list
+}

@@ -1,0 +1,126 @@
+package setuppages
+
+import (
+	"context"
+	"io"
+	"strings"
+
+	"tramxa/localui"
+	"tramxa/localui/printout"
+)
+
+// RecoveryInput is the input of the form that restores a station from the hub with its recovery sheet.
+type RecoveryInput struct {
+	Station   uint32
+	Code, Hub string
+	Metered   bool
+}
+
+// enrollmentView is the data of the invitation page and the page that restores from the hub.
+type enrollmentView struct {
+	Station, Code, Hub string
+	Metered            bool
+	Taken              *setupKnown // the values from the invitation
+	Failed             string
+	Test               localui.TaskView
+}
+
+func (s *setup) enrollmentRoutes() {
+	open := func(h func(*setupVisit) error) func(*setupVisit) error {
+		return func(v *setupVisit) error {
+			if s.done {
+				return s.toOpenStep(v)
+			}
+			return h(v)
+		}
+	}
+	if s.o.LookupInvitation != nil {
+		s.handle("GET "+localui.InvitationPath, open(s.invitationPage))
+		s.handle("POST "+localui.InvitationPath, open(s.invitationPost))
+	}
+	if s.o.RestoreFromHub != nil {
+		s.handle("GET /cai-dat/tu-tinh", open(s.returnPage))
+		s.handle("POST /cai-dat/tu-tinh", open(s.returnPost))
+	}
+}
+
+func (s *setup) invitationPage(v *setupVisit) error {
+	b := enrollmentView{Code: v.fieldValue("code", ""), Hub: v.fieldValue("hub", strings.Join(s.state.Known.Hub, ", "))}
+	if v.r.URL.Query().Has("xong") && s.state.Known.Station != 0 {
+		b.Taken = &s.state.Known
+	}
+	return s.show(v, "setup-invitation", v.Text("gate.invitation"), setupBody{Data: b})
+}
+
+// invitationPost looks up an invitation at the hub and prefills the unit and hub steps.
+func (s *setup) invitationPost(v *setupVisit) error {
+	text := v.sent("code")
+	if f, _, err := v.r.FormFile("picture"); err == nil {
+		defer f.Close()
+		picture, err := io.ReadAll(f)
+		if err == nil {
+			text, err = printout.ReadQR(picture)
+		}
+		if err != nil {
+			v.fieldError("picture", "gate.picture_wrong")
+			return s.invitationPage(v)
+		}
+	}
+	p, err := s.o.LookupInvitation(v.r.Context(), text, v.sent("hub"))
+	if err != nil {
+		v.fieldErrorText("code", v.FailureDetail(err))
+		return s.invitationPage(v)
+	}
+	st := &s.state
+	if st.Unit != p.Unit {
+		st.Unit, st.UnitName, st.Province, st.Place, st.Known.Place = "", "", "", "", ""
+	}
+	if st.Station != p.Station { // a printed recovery sheet has the old number
+		st.Sheet = ""
+	}
+	st.Known.merge(p)
+	st.Language, st.Station, st.Mint, st.Hub, st.HubPin = v.Lang, 0, 0, nil, ""
+	if err := s.save(); err != nil {
+		return err
+	}
+	v.redirect("giay-moi?xong=1")
+	return nil
+}
+
+func (s *setup) returnPage(v *setupVisit) error {
+	was, k := s.sheet, s.state.Known
+	b := enrollmentView{Station: v.fieldValue("station", localui.First(number(was.Station), number(k.Station))), Code: v.fieldValue("code", was.Code),
+		Hub: v.fieldValue("hub", localui.First(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || v.sent("metered") != "", Test: s.restore.View(v.Words)}
+	if b.Test.Running {
+		v.w.Header().Set("Refresh", "2; url=/cai-dat/tu-tinh")
+	}
+	if was.Station != 0 && len(v.faults) == 0 {
+		b.Failed = b.Test.Failed
+	}
+	return s.show(v, "setup-return", v.Text("gate.return"), setupBody{Data: b})
+}
+
+// returnPost starts to restore keys and records from the hub.
+func (s *setup) returnPost(v *setupVisit) error {
+	n, ok := readNumber(v.sent("station"))
+	if !ok || n == 0 {
+		v.fieldError("station", "gate.station_wrong")
+		return s.returnPage(v)
+	}
+	sheet := RecoveryInput{Station: n, Code: v.sent("code"), Hub: v.sent("hub"), Metered: v.sent("metered") != ""}
+	s.sheet = sheet
+	s.restore.Start(func(ctx context.Context, progress localui.Progress) error {
+		return s.o.RestoreFromHub(ctx, sheet, progress)
+	}, func(err error) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if err != nil {
+			s.o.Log.Warn("setup: restore from the hub failed", "error", err)
+			return
+		}
+		s.restored, s.returned, s.sheet = true, true, RecoveryInput{}
+		s.end(openAfter)
+	})
+	v.redirect("tu-tinh")
+	return nil
+}

@@ -1,0 +1,146 @@
+package setuppages
+
+import (
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/subtle"
+	"encoding/hex"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"tramxa/localui"
+)
+
+// remoteAccess admits other machines to the setup, first by the code on this machine's screen
+// and then by a cookie. Wrong codes cause a backoff per address and count against an hourly
+// limit for all addresses.
+type remoteAccess struct {
+	code string
+
+	mu     sync.Mutex
+	tokens map[[32]byte]bool
+	wrong  map[string]wrongCodes
+	hour   wrongCodes // of all addresses together
+}
+
+// wrongCodes is a count of wrong codes and the end of the resulting backoff.
+type wrongCodes struct {
+	n     int
+	until time.Time
+}
+
+const (
+	codeTries    = 5  // per address, before the backoff starts
+	codeBudget   = 60 // per hour, for all addresses
+	codeWait     = time.Minute
+	codeMaxWait  = 15 * time.Minute
+	maxTokens    = 100
+	maxAddresses = 1000
+	accessCookie = "__Host-tramxa-setup"
+)
+
+// authorized reports whether the request has a cookie issued for a correct code.
+func (d *remoteAccess) authorized(r *http.Request) bool {
+	c, err := r.Cookie(accessCookie)
+	if err != nil {
+		return false
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.tokens[sha256.Sum256([]byte(c.Value))]
+}
+
+// try checks a code. It returns a cookie token if the code is right, a wait if the client is
+// rate limited, and neither if the code is wrong.
+func (d *remoteAccess) try(code, from string, now time.Time) (token string, wait time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.tokens == nil {
+		d.tokens, d.wrong = make(map[[32]byte]bool), make(map[string]wrongCodes)
+	}
+	w := d.wrong[from]
+	if d.hour.n >= codeBudget && now.Before(d.hour.until) {
+		return "", d.hour.until.Sub(now)
+	}
+	if now.Before(w.until) {
+		return "", w.until.Sub(now)
+	}
+	if d.code != "" && subtle.ConstantTimeCompare([]byte(normalizeCode(code)), []byte(normalizeCode(d.code))) == 1 && len(d.tokens) < maxTokens {
+		delete(d.wrong, from)
+		token = rand.Text()
+		d.tokens[sha256.Sum256([]byte(token))] = true
+		return token, 0
+	}
+	d.count(from, w, now)
+	return "", 0
+}
+
+func (d *remoteAccess) count(from string, w wrongCodes, now time.Time) {
+	if w.n++; w.n >= codeTries {
+		w.until = now.Add(min(codeWait<<min(w.n-codeTries, 10), codeMaxWait))
+	}
+	if len(d.wrong) >= maxAddresses { // the hourly limit still applies
+		clear(d.wrong)
+	}
+	d.wrong[from] = w
+	if now.After(d.hour.until) {
+		d.hour = wrongCodes{until: now.Add(time.Hour)}
+	}
+	d.hour.n++
+}
+
+// normalizeCode converts a code to upper case and removes spaces and hyphens.
+func normalizeCode(code string) string {
+	return strings.Map(func(r rune) rune {
+		if r == ' ' || r == '-' || r == '\t' {
+			return -1
+		}
+		return r
+	}, strings.ToUpper(strings.TrimSpace(code)))
+}
+
+// clientKey returns the client's IPv4 address, or its /64 prefix for IPv6, where one machine
+// can use many addresses.
+func clientKey(r *http.Request) string {
+	host, _, err := net.SplitHostPort(r.RemoteAddr)
+	if err != nil {
+		return r.RemoteAddr
+	}
+	if ip := net.ParseIP(host); ip != nil && ip.To4() == nil {
+		return hex.EncodeToString(ip[:8])
+	}
+	return host
+}
+
+// codePage serves the code form to a remote client that is not yet authorized.
+func (s *setup) codePage(v *setupVisit) error {
+	if s.o.SetupCode == "" {
+		v.status = http.StatusForbidden
+		return s.show(v, "setup-code", v.Text("setup.code.title"), setupBody{Data: codeView{HereOnly: true}})
+	}
+	if v.r.Method == http.MethodPost && v.r.URL.Path == "/cai-dat/ma" {
+		if err := localui.ParseForm(v.r); err != nil {
+			return err
+		}
+		token, wait := s.access.try(v.sent("code"), clientKey(v.r), time.Now())
+		switch {
+		case token != "":
+			http.SetCookie(v.w, &http.Cookie{Name: accessCookie, Value: token, Path: "/", HttpOnly: true, Secure: true, SameSite: http.SameSiteStrictMode})
+			http.Redirect(v.w, v.r, "/cai-dat/", http.StatusSeeOther)
+			return nil
+		case wait > 0:
+			v.status = http.StatusTooManyRequests
+			v.fieldError("code", "setup.code.wait", "minutes", v.Num(int(wait.Minutes())+1))
+		default:
+			v.fieldError("code", "setup.code.wrong")
+		}
+	} else {
+		v.status = http.StatusUnauthorized
+	}
+	return s.show(v, "setup-code", v.Text("setup.code.title"), setupBody{Data: codeView{}})
+}
+
+type codeView struct{ HereOnly bool }

@@ -1,0 +1,148 @@
+package sharesite
+
+import (
+	"context"
+	"errors"
+	"math"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"golang.org/x/time/rate"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/staff"
+)
+
+// Rate limits per token and node. Reads are limited because each one adds an audit entry. The
+// limit on all requests allows for the token checks of a whole agency's open pages.
+const (
+	burst        = 200
+	readEvery    = 2 * time.Second
+	requestEvery = 20 * time.Millisecond
+)
+
+// tokenLimits holds a token's rate limiters. They are created only for valid tokens.
+type tokenLimits struct {
+	requests, reads *rate.Limiter
+	turn            chan struct{} // allows one read at a time
+}
+
+func (s *site) limitsOf(id string) *tokenLimits {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.limits[id] == nil {
+		s.limits[id] = &tokenLimits{rate.NewLimiter(rate.Every(requestEvery), 2*burst),
+			rate.NewLimiter(rate.Every(readEvery), burst), make(chan struct{}, 1)}
+	}
+	return s.limits[id]
+}
+
+// rateLimitError holds the time that the client must wait.
+type rateLimitError time.Duration
+
+func (t rateLimitError) Error() string { return "too many requests" }
+
+func (s *site) allow(l *rate.Limiter) error {
+	now := s.office.Now()
+	r := l.ReserveN(now, 1)
+	if wait := r.DelayFrom(now); wait > 0 {
+		r.CancelAt(now)
+		return rateLimitError(wait)
+	}
+	return nil
+}
+
+// call is a request with a valid token.
+type call struct {
+	agency.Token
+	*tokenLimits
+	lang  string
+	line  staff.Entry // for the audit log
+	shown int         // number of persons returned
+}
+
+type callKey struct{}
+
+// authenticate rejects requests without a valid token, before any parameter is parsed.
+func (s *site) authenticate(ctx huma.Context, next func(huma.Context)) {
+	c := &call{lang: "vi"}
+	if strings.HasPrefix(ctx.Header("Accept-Language"), "en") {
+		c.lang = "en"
+	}
+	scheme, secret, _ := strings.Cut(ctx.Header("Authorization"), " ")
+	if !strings.EqualFold(scheme, "Bearer") {
+		secret = ""
+	}
+	c.line.From, _, _ = net.SplitHostPort(ctx.RemoteAddr())
+	var err error
+	if c.Token, err = s.office.Authenticate(secret, c.line.From); err == nil {
+		c.tokenLimits = s.limitsOf(c.ID)
+		err = s.allow(c.requests)
+	}
+	if err != nil {
+		status, words, header := s.errorResponse(err, c.lang)
+		for name := range header {
+			ctx.SetHeader(name, header.Get(name))
+		}
+		_ = huma.WriteErr(s.api, ctx, status, words)
+		return
+	}
+	next(huma.WithValue(ctx, callKey{}, c))
+}
+
+// auditedRead calls read, one call at a time per token, and writes the read or its denial to
+// the audit log.
+func auditedRead[T any](ctx context.Context, s *site, c *call, about string, read func() (T, error)) (none T, err error) {
+	if err := s.allow(c.reads); err != nil {
+		return none, err
+	}
+	select {
+	case c.turn <- struct{}{}:
+		defer func() { <-c.turn }()
+	case <-ctx.Done():
+		return none, ctx.Err()
+	}
+	c.line.What, c.line.About = "token.counts", about
+	answer, err := read()
+	if errors.Is(err, agency.ErrScope) || errors.Is(err, agency.ErrBordersChanged) {
+		c.line.What = "token.refused"
+	} else if err != nil {
+		return none, err
+	}
+	if err := s.office.RecordAccess(ctx, c.Token, c.line, c.shown); err != nil {
+		return none, err
+	}
+	return answer, err
+}
+
+// errorResponse converts an error to an HTTP response. Internal errors are logged and not
+// revealed to the client.
+func (s *site) errorResponse(err error, lang string) (status int, words string, header http.Header) {
+	text := s.pages.Locales[lang].Text
+	if wait, ok := errors.AsType[rateLimitError](err); ok {
+		seconds := strconv.Itoa(int(math.Ceil(time.Duration(wait).Seconds())))
+		return http.StatusTooManyRequests, text("agency.too_soon", "n", seconds), http.Header{"Retry-After": {seconds}}
+	}
+	f, _ := errors.AsType[*i18n.Error](err)
+	switch f {
+	case nil:
+		if !errors.Is(err, context.Canceled) {
+			s.log.Warn("an agency's request failed", "error", err)
+		}
+		return http.StatusServiceUnavailable, text("agency.busy"), http.Header{"Retry-After": {"30"}}
+	case agency.ErrToken, agency.ErrSuspended:
+		return http.StatusUnauthorized, f.In(lang), http.Header{"Www-Authenticate": {"Bearer"}}
+	case agency.ErrDailyLimit:
+		return http.StatusTooManyRequests, f.In(lang), http.Header{"Retry-After": {"3600"}}
+	case agency.ErrScope, agency.ErrBordersChanged:
+		return http.StatusForbidden, f.In(lang), nil
+	case agency.ErrListChanged:
+		return http.StatusConflict, f.In(lang), nil
+	}
+	return http.StatusUnprocessableEntity, f.In(lang), nil
+}

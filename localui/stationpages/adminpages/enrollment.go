@@ -1,0 +1,87 @@
+package adminpages
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// Enrollment reports the station's enrollment and key backup state at the hub, and enrolls the station.
+type Enrollment interface {
+	Keys() string   // returns one of the Keys… constants
+	Refused() error // why the hub rejected the invitation given at setup, or nil
+	// Join enrolls the station with an invitation. restart is true if the station had no hub
+	// before and must restart to begin sending.
+	Join(ctx context.Context, text, addresses string) (restart bool, err error)
+}
+
+// Results of Enrollment.Keys: where the station's keys, encrypted with the recovery code, are stored.
+const (
+	KeysNoCode = "no_code" // there is no recovery code
+	KeysHere   = "here"
+	KeysAtHub  = "at_hub"
+)
+
+// joinView is the data of the invitation form on the sync status page.
+type joinView struct {
+	Code, Hub, Failed string
+	Restart           bool
+}
+
+// rolesJoin returns the roles that may enter an invitation. A station without a hub sends its
+// whole book to the inviting hub, so in that case only the head may.
+func rolesJoin(st pagekit.Status) []population.Role {
+	if st.Line == pagekit.LineNone {
+		return pagekit.RolesHead
+	}
+	return rolesOperate
+}
+
+// showProvince adds the key backup check to b, and the invitation form if the station needs to enroll.
+func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
+	p := s.Enrollment
+	if p == nil {
+		return
+	}
+	b.Joined = r.Form.Has("nhan")
+	if b.Line != pagekit.LineNone {
+		c := localui.Check{Label: v.Text("gate.keys"), Class: "warn", Sign: "⚠", Text: v.Text("gate.keys_here")}
+		switch p.Keys() {
+		case KeysNoCode:
+			c.Text = v.Text("gate.keys_no_code")
+		case KeysAtHub:
+			c.Class, c.Sign, c.Text = "good", "✓", v.Text("gate.keys_at_hub")
+		}
+		b.Checks = append(b.Checks, c)
+	}
+	if b.Line != pagekit.LineNone && b.Stopped != pagekit.StoppedUnknown && b.Stopped != pagekit.StoppedForgotten || !slices.Contains(rolesJoin(b.Status), v.User.Role) {
+		return
+	}
+	b.Join = &joinView{Code: r.PostForm.Get("code"), Hub: r.PostForm.Get("hub"), Restart: r.Form.Has("mo-lai")}
+	if r.PostForm.Has("code") {
+		b.Join.Failed, b.Refused = b.Refused, ""
+	} else if err := p.Refused(); err != nil {
+		b.Join.Failed = v.Failure(err)
+	}
+}
+
+func (s *Pages) joinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.Enrollment == nil || !slices.Contains(rolesJoin(s.Status()), v.User.Role) {
+		return localui.ErrForbidden
+	}
+	restart, err := s.Enrollment.Join(r.Context(), r.PostForm.Get("code"), r.PostForm.Get("hub"))
+	switch {
+	case err != nil:
+		s.Log.Warn("localui: cannot enroll at the hub", "error", err)
+		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, v.Failure(err))
+	case restart:
+		http.Redirect(w, r, "/trang-thai?mo-lai=1#giay-moi", http.StatusSeeOther)
+	default:
+		http.Redirect(w, r, "/trang-thai?gui=1&nhan=1", http.StatusSeeOther)
+	}
+	return nil
+}

@@ -1,0 +1,195 @@
+package movepages
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+func (s *Pages) unmatchedRoutes() {
+	if s.Unmatched != nil {
+		s.Handle("GET "+pagekit.UnmatchedPath, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+			return s.unmatchedShow(w, r, v, unmatched.Kind(r.URL.Query().Get("loai")), nil)
+		})
+		s.Handle("POST "+pagekit.UnmatchedPath, pagekit.RolesWrite, s.unmatchedPost)
+	}
+}
+
+type unmatchedBody struct {
+	Kind  unmatched.Kind
+	Tabs  []unmatchedTab
+	Cards []unmatchedCard
+	By    uint32
+	More  bool
+	Gone  bool   // the posted item is no longer in the list
+	Saved uint64 // the entry of the answer just recorded
+	Begun string // the household into which part of a family was just accepted
+}
+
+type unmatchedTab struct {
+	Kind unmatched.Kind
+	Open int
+}
+
+// unmatchedCard is an unmatched move with its details from the book.
+type unmatchedCard struct {
+	unmatched.Item
+	Day, Key     string
+	People       []unmatchedPerson
+	For, Against []string
+	Answer       population.Code
+	AnswerAt     uint64
+	Welcome      *acceptForm
+	Problem      *unmatchedProblem
+}
+
+type unmatchedPerson struct{ Book, Href, Name, Born, Sex, Number, Hamlet string }
+
+// unmatchedCards returns the items that the book has not resolved, the unanswered first.
+func (s *Pages) unmatchedCards(book *register.View) (cards []unmatchedCard, more bool) {
+	if s.Unmatched == nil {
+		return nil, false
+	}
+	items, more := s.Unmatched.Items()
+	for _, it := range items {
+		if rest, open := it.Remaining(book); open {
+			c := unmatchedCard{Item: rest}
+			c.Answer, c.AnswerAt = unmatched.Answered(book, it.Number)
+			cards = append(cards, c)
+		}
+	}
+	slices.SortStableFunc(cards, func(a, b unmatchedCard) int { return cmp.Compare(a.Answer, b.Answer) })
+	return cards, more
+}
+
+// unmatchedCardOf finds a card by its number.
+func (s *Pages) unmatchedCardOf(book *register.View, number string) (unmatchedCard, bool) {
+	cards, _ := s.unmatchedCards(book)
+	for _, c := range cards {
+		if strconv.FormatUint(c.Number, 10) == number {
+			return c, true
+		}
+	}
+	return unmatchedCard{}, false
+}
+
+// UnmatchedTodos returns the home page's to-do lines for unmatched moves that this commune must act on.
+func (s *Pages) UnmatchedTodos(v *localui.Visit, book *register.View) (lines []pagekit.Todo, err error) {
+	cards, _ := s.unmatchedCards(book)
+	for _, kind := range unmatched.Kinds() {
+		n := 0
+		for _, c := range cards {
+			if c.Kind == kind && c.Answer == 0 && (c.Entry == 0 || c.Said != 0) {
+				n += max(len(c.Ours), len(c.Theirs))
+			}
+		}
+		if n > 0 {
+			lines = append(lines, pagekit.Todo{Text: v.Text("suspense.todo_"+string(kind), "n", n), Href: pagekit.UnmatchedPath + "?loai=" + string(kind)})
+		}
+	}
+	return lines, book.Err()
+}
+
+// unmatchedShow renders the items of a kind or, if problem is set, only the affected item.
+func (s *Pages) unmatchedShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, kind unmatched.Kind, problem *unmatchedProblem) error {
+	if kind != "" && !slices.Contains(unmatched.Kinds(), kind) {
+		return localui.ErrNotFound
+	}
+	b, status := unmatchedBody{Kind: kind, By: v.User.Number, Gone: r.URL.Query().Has("het")}, http.StatusOK
+	err := s.View(r.Context(), func(book *register.View) (err error) {
+		b.Cards, b.More = s.unmatchedCards(book)
+		b.tabs()
+		b.Cards = slices.DeleteFunc(b.Cards, func(c unmatchedCard) bool { return c.Kind != b.Kind || problem != nil && c.Number != problem.number })
+		for i := range b.Cards {
+			c := &b.Cards[i]
+			if c.Key, err = s.NewFormKey(v); err != nil {
+				return err
+			}
+			c.Problem = problem
+			c.describe(v.Words, book, r.PostForm, s.Today())
+		}
+		seq, _ := strconv.ParseUint(r.URL.Query().Get("ghi"), 10, 64)
+		b.confirm(book, seq)
+		return nil
+	})
+	if err == nil && len(b.Cards) > 0 {
+		err = s.LogAccess(r.Context(), v, pagekit.AccessList, 0)
+	}
+	if err != nil {
+		return err
+	}
+	if problem != nil {
+		status = http.StatusUnprocessableEntity
+	}
+	return s.Show(w, v, status, "suspense", v.Text("suspense.title"), b)
+}
+
+// confirm sets b.Saved and b.Begun from the command that wrote record of, if it exists.
+func (b *unmatchedBody) confirm(book *register.View, of uint64) {
+	for _, seq := range book.ActOf(of) {
+		e, live := book.Entry(seq)
+		if taken, ok := e.(population.HandoverTaken); ok && live && book.Household(taken.Household) != nil {
+			b.Begun = localui.HouseholdLabel(book, book.Household(taken.Household))
+		}
+		if _, ok := e.(population.NoticeAnswered); ok && live {
+			b.Saved = seq
+		}
+	}
+}
+
+// tabs counts the pending persons by kind. If no kind is selected, it selects the first nonempty one.
+func (b *unmatchedBody) tabs() {
+	for _, kind := range unmatched.Kinds() {
+		tab := unmatchedTab{Kind: kind}
+		for _, c := range b.Cards {
+			if c.Kind == kind && c.Answer == 0 {
+				tab.Open += max(len(c.Ours), len(c.Theirs))
+				b.Kind = cmp.Or(b.Kind, kind)
+			}
+		}
+		b.Tabs = append(b.Tabs, tab)
+	}
+	b.Kind = cmp.Or(b.Kind, unmatched.Coming)
+}
+
+func (c *unmatchedCard) describe(w localui.Words, book *register.View, typed url.Values, today population.Date) {
+	c.Day = w.Date(c.Date)
+	c.For, c.Against = w.Reasons(c.Reasons)
+	for _, id := range c.Ours {
+		p := book.Person(id)
+		line := unmatchedPerson{w.Text("suspense.this_book"), "/nguoi/" + id.String(), p.Name, w.Date(p.Born), w.Sex(p.Sex), localui.Mask(p.Number), ""}
+		if h := book.Household(p.Household()); h != nil && book.Area(h.Area) != nil {
+			line.Hamlet = book.Area(h.Area).Hamlet
+		}
+		c.People = append(c.People, line)
+	}
+	for _, p := range c.Theirs {
+		c.People = append(c.People, unmatchedPerson{c.Place, "", p.Name, w.Date(p.Born), w.Sex(p.Sex), localui.MaskEnd(p.Number), p.Hamlet})
+	}
+	if c.Kind == unmatched.Coming && c.Answer == 0 {
+		c.Welcome = acceptFormOf(w, book, c.Item, typed, today)
+	}
+}
+
+// FillForm prefills a form with the other commune's data from the unmatched move with the given number.
+func (s *Pages) FillForm(w localui.Words, book *register.View, number string, values url.Values) {
+	if number == "" {
+		return
+	}
+	switch c, _ := s.unmatchedCardOf(book, number); c.Kind {
+	case unmatched.Claimed:
+		values.Set("to", c.Place)
+		values.Set("date", c.Date.Vi())
+	case unmatched.Doubt:
+		values.Set("note", w.Text("suspense.note", "place", c.Place))
+		values.Set("date", s.Today().Vi())
+	}
+}

@@ -1,0 +1,124 @@
+package reportpages
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"tramxa/appliance/exchange/agencylist"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+const agencyPath = localui.ImportPath + "/co-quan"
+
+// agencyBody is the data of the page of lists that other agencies request.
+type agencyBody struct {
+	Date  string // the user's input
+	Wrong bool   // Date is invalid
+	Lists []agencyLine
+}
+
+// agencyLine is a list and its number of persons on the chosen date.
+type agencyLine struct {
+	Title, Form     string
+	Blank           string // columns that the agency fills in
+	Persons, Unsure int
+	Doubts          string                  // URL of the uncertain persons
+	Download        *pagekit.DownloadButton // nil if the list is empty
+}
+
+func (s *Pages) agencyPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	day, b := s.Today(), agencyBody{Date: r.URL.Query().Get("ngay")}
+	if b.Date != "" {
+		if typed, err := population.ParseViDate(b.Date); err == nil && typed.Exact() {
+			day = typed
+		} else {
+			b.Wrong = true
+			return s.Show(w, v, http.StatusUnprocessableEntity, "sector", v.Text("sector.title"), b)
+		}
+	}
+	b.Date = day.Vi()
+	var doubts *pagekit.ListBody
+	err := s.View(r.Context(), func(book *register.View) error {
+		lists := agencylist.Lists()
+		found, err := agencylist.Find(book, day, lists...)
+		if err != nil {
+			return err
+		}
+		for i, l := range lists {
+			b.Lists = append(b.Lists, s.agencyLine(v.Words, l, day, found[i]))
+			if len(found[i].Unsure) > 0 && l.Name == r.URL.Query().Get("chua-ro") {
+				if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
+					return err
+				}
+				doubts = s.agencyUncertain(book, v.Words, l, day, found[i].Unsure, r.URL.Query())
+			}
+		}
+		return book.Err()
+	})
+	if err != nil {
+		return err
+	}
+	if doubts != nil {
+		return s.Show(w, v, http.StatusOK, "list", doubts.Title, doubts)
+	}
+	return s.Show(w, v, http.StatusOK, "sector", v.Text("sector.title"), b)
+}
+
+func (s *Pages) agencyLine(w localui.Words, l agencylist.List, day population.Date, f agencylist.Found) agencyLine {
+	of := url.Values{"ds": {l.Name}, "ngay": {day.String()}}
+	line := agencyLine{Title: i18n.Text{Vi: l.Vi, En: l.En}.In(w.Lang), Form: l.Form, Blank: strings.Join(l.Blank(), " · "),
+		Persons: len(f.Persons), Unsure: len(f.Unsure), Doubts: agencyPath + "?" + url.Values{"ngay": {day.Vi()}, "chua-ro": {l.Name}}.Encode()}
+	if line.Persons > 0 {
+		line.Download = s.DownloadButton(w, "co-quan", of)
+		for i, p := range line.Download.Purposes {
+			line.Download.Purposes[i].On = p.Value == "office"
+		}
+	}
+	return line
+}
+
+// agencyUncertain returns the page of persons who may belong on a list but whose data is incomplete.
+func (s *Pages) agencyUncertain(book *register.View, w localui.Words, l agencylist.List, day population.Date, unsure []agencylist.Unsure, q url.Values) *pagekit.ListBody {
+	person := func(i int) *population.Person { return cmp.Or(book.Person(unsure[i].Person), new(population.Person)) }
+	missing := func(i int) string { return unsure[i].Missing.In(w.Lang) }
+	doubts := &pagekit.List{Count: len(unsure), Columns: []pagekit.Column{
+		{Label: "f.name", Class: "lead", Name: "ten", Order: func(i int) string { return pagekit.NameSortKey(person(i).Name) }},
+		{Label: "f.born", Class: "mono"},
+		{Label: "f.household_number", Class: "mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(pagekit.HouseholdName(book, person(i))) }},
+		{Label: "sector.missing"},
+	}, Row: func(i int) []pagekit.Cell {
+		p := w.InHousehold(book, person(i), s.Today())
+		return []pagekit.Cell{{Text: p.Name, Href: p.Href}, {Text: p.Born}, {Text: p.Home, Href: p.HomeHref}, {Text: missing(i)}}
+	}, Filters: []pagekit.Filter{
+		{Name: "diaban", Label: "f.area", Of: func(i int) string { return pagekit.AreaName(book, w, person(i)) }},
+		{Name: "thieu", Label: "sector.missing", Of: missing},
+	}}
+	at := url.Values{"ngay": {day.Vi()}}
+	up := localui.Link{Href: agencyPath + "?" + at.Encode(), Label: w.Text("sector.title")}
+	at.Set("chua-ro", l.Name)
+	return &pagekit.ListBody{Up: up, Title: w.Text("sector.unsure_of", "list", i18n.Text{Vi: l.Vi, En: l.En}.In(w.Lang)), About: w.Text("sector.unsure_about"),
+		List: doubts.View(w, agencyPath, at, q, "")}
+}
+
+// agencyFile serves a list as a file.
+func (s *Pages) agencyFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	l, ok := agencylist.Lookup(r.PostForm.Get("ds"))
+	day, err := population.ParseDate(r.PostForm.Get("ngay"))
+	if !ok || err != nil || !day.Exact() {
+		return localui.ErrBadInput
+	}
+	return s.SendList(w, r, v, l.Name, l.Vi, func(r *http.Request, _ *localui.Visit, out tablewriter.Writer) (string, error) {
+		err := s.View(r.Context(), func(book *register.View) error {
+			_, err := l.Write(book, day, out)
+			return err
+		})
+		return strings.ReplaceAll(population.Key2(l.Vi), " ", "-") + "-" + day.String(), err
+	})
+}

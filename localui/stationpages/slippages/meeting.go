@@ -1,0 +1,164 @@
+package slippages
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/fieldwork/review"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/visits"
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/phonesync"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// meetingBody is the data of the monthly meeting's sheets, one per area: the entries recorded
+// from the last slip, and the questions for the next visits.
+type meetingBody struct {
+	Taken, Next string // months
+	Sheets      []meetingSheet
+	One         bool
+	Health      bool
+}
+
+type meetingSheet struct {
+	Area, By string
+	State    slipState // of the slip
+	Note     string    // reason for returning the slip
+	Taken    []meetingLine
+	Asks     []meetingLine
+	Old      []meetingLine // not examined this year
+	Doubles  []string
+}
+
+// meetingLine is a question about a person, or a recorded entry.
+type meetingLine struct {
+	Home string
+	Who  string
+	Born uint16
+	Text string
+
+	order population.HouseholdNumber
+}
+
+// meetingPage shows a month's meeting sheets, for all areas or the one in the parameter diaban.
+func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	var month population.Period
+	if month.UnmarshalText([]byte(r.PathValue("ky"))) != nil || month == 0 || month > population.PeriodOf(s.Today()) {
+		return localui.ErrNotFound
+	}
+	only, err := population.ParseID(r.URL.Query().Get("diaban"))
+	b := meetingBody{Taken: v.Period(month), Next: v.Period(month.Next()), One: err == nil, Health: s.HasHealth()}
+	look := pagekit.AccessList
+	if b.Health {
+		look = pagekit.AccessHealth
+	}
+	if err := s.LogAccess(r.Context(), v, look, 0); err != nil {
+		return err
+	}
+	doubles := s.CheckPages.CachedDuplicates()
+	err = s.View(r.Context(), func(book *register.View) error {
+		taken, err := entriesByArea(v.Words, book, month)
+		if err != nil {
+			return err
+		}
+		pairs := duplicatesByArea(v.Words, book, doubles)
+		for _, a := range book.Areas() {
+			if a.Closed || b.One && a.ID != only {
+				continue
+			}
+			sh := meetingSheet{Area: v.AreaName(a), Taken: taken[a.ID], Doubles: pairs[a.ID]}
+			sh.By = pagekit.CollaboratorName(book, a.ID, month.Last())
+			if now, err := s.Slips.Get(slip.Key{Area: a.ID, Month: month}); err == nil { // the slip list reports errors
+				sh.State = stateOf(v.Words, now)
+				if n := len(now.Steps); n > 0 && now.State() == slip.Returned {
+					sh.Note = now.Steps[n-1].Note
+				}
+			}
+			asks, err := visits.Questions(book, a.ID, month.Next(), b.Health)
+			if err != nil {
+				return err
+			}
+			for _, ask := range asks {
+				line := meetingLine{Home: ask.Household.Number.String(), Who: ask.Person.Name, Born: ask.Person.Born.Year, Text: phonesync.Question(v.Words, month.Next(), ask)}
+				if ask.Topic == visits.Unchecked {
+					sh.Old = append(sh.Old, line)
+				} else {
+					sh.Asks = append(sh.Asks, line)
+				}
+			}
+			b.Sheets = append(b.Sheets, sh)
+		}
+		if len(b.Sheets) == 0 {
+			return localui.ErrNotFound
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return s.Show(w, v, http.StatusOK, "slipround", v.Text("round.title", "month", b.Next), b)
+}
+
+// entriesByArea describes the entries that count in a month, by area.
+func entriesByArea(w localui.Words, book *register.View, month population.Period) (map[population.ID][]meetingLine, error) {
+	var list []population.LiveEntry
+	err := book.EntriesOfPeriod(month, func(l population.LiveEntry) bool {
+		first, is := l.Entry.(population.HouseholdOpened)
+		if taken := is && len(first.Members) > 0; !taken && !review.IsReviewEntry(book, l) { // initial registrations are not on slips
+			list = append(list, l)
+		}
+		return true
+	}, pagekit.EventKinds()...)
+	if err != nil {
+		return nil, err
+	}
+	slices.Reverse(list)
+	out := make(map[population.ID][]meetingLine)
+	for _, l := range pagekit.OnePerCommand(book, list) {
+		home := book.Household(pagekit.HomeOf(book, l.Entry))
+		if about := population.Subjects(l.Entry); home == nil && len(about) > 0 {
+			if p := book.Person(about[0]); p != nil && len(p.Stays) > 0 {
+				home = book.Household(p.Stays[len(p.Stays)-1].Household)
+			}
+		}
+		if home == nil {
+			continue
+		}
+		e := pagekit.DescribeEntry(w, book, l.Seq, l.Entry, 0)
+		var names []string
+		for _, p := range e.People {
+			names = append(names, p.Label)
+		}
+		out[home.Area] = append(out[home.Area], meetingLine{Home: home.Number.String(), Who: strings.Join(names, ", "), Text: e.Kind + " " + e.When, order: home.Number})
+	}
+	for _, lines := range out {
+		slices.SortStableFunc(lines, func(a, b meetingLine) int {
+			return cmp.Or(cmp.Compare(a.order.Number, b.order.Number), cmp.Compare(a.Home, b.Home))
+		})
+	}
+	return out, nil
+}
+
+// duplicatesByArea describes the possible duplicates, listing each pair under the areas of both
+// persons.
+func duplicatesByArea(w localui.Words, book *register.View, found []match.Duplicate) map[population.ID][]string {
+	out := make(map[population.ID][]string)
+	for _, d := range match.Unresolved(book, found) {
+		a, b := book.Person(d.A), book.Person(d.B)
+		if a == nil || b == nil {
+			continue
+		}
+		text := w.Text("round.double", "a", a.Name, "home_a", pagekit.HouseholdName(book, a), "b", b.Name, "home_b", pagekit.HouseholdName(book, b))
+		at, other := pagekit.AreaOf(book, a), pagekit.AreaOf(book, b)
+		if out[at] = append(out[at], text); other != at {
+			out[other] = append(out[other], text)
+		}
+	}
+	return out
+}

@@ -1,0 +1,204 @@
+// Package vitalforms turns birth and death certificates (package vitalcert) into filled-in
+// forms for a user to confirm. Both the page and the command use it.
+//
+// No event is recorded twice. The command's idempotency key derives from the certificate, and a
+// birth or death that was entered another way is recognized by person and date.
+package vitalforms
+
+import (
+	"context"
+	"net/url"
+	"strings"
+
+	"tramxa/appliance/exchange/signers"
+	"tramxa/appliance/exchange/vitalcert"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+	"tramxa/localui"
+)
+
+// Values of Proposal.State.
+const (
+	Ready           = "ready"    // can be recorded as is
+	NeedsReview     = "check"    // a user must review the Doubts
+	AlreadyRecorded = "known"    // the register already has the event
+	NotResident     = "stranger" // the person is not found or has left the commune
+	Altered         = "altered"  // the certificate does not match its signature
+	Recorded        = "recorded" // recorded by this call
+)
+
+// Proposal is the result of matching a certificate against the register.
+type Proposal struct {
+	ID     string                `json:"id"`
+	State  string                `json:"state"`
+	Paper  vitalcert.Certificate `json:"paper"`
+	Person population.ID         `json:"person,omitempty"` // the mother or the deceased; the child if the birth is already recorded
+	Doubts []string              `json:"doubts,omitempty"`
+	Seq    uint64                `json:"seq,omitempty"` // of the entry recorded from this certificate
+
+	Form    *forms.Form `json:"-"` // nil unless Ready or NeedsReview
+	Values  url.Values  `json:"-"` // of the form, with the command's key
+	command registrar.Command
+}
+
+// Open reports whether the proposal can be recorded.
+func (a Proposal) Open() bool { return a.State == Ready || a.State == NeedsReview }
+
+// Registrar is the subset of *registrar.Registrar that Clerk uses.
+type Registrar interface {
+	Check(context.Context, uint32, registrar.Command) (registrar.Answer, error)
+	Record(context.Context, uint32, registrar.Command) (registrar.Answer, error)
+}
+
+// Clerk checks and records certificates on behalf of a user. All fields except Roots are required.
+type Clerk struct {
+	localui.Words
+	View      func(context.Context, func(*register.View) error) error
+	Registrar Registrar
+	User      uint32
+	Today     population.Date
+	Roots     signers.Roots // may be empty
+}
+
+// Preview matches a certificate against the register and runs the rules. It writes nothing.
+func (c Clerk) Preview(ctx context.Context, p vitalcert.Certificate) (a Proposal, err error) {
+	err = c.View(ctx, func(v *register.View) error {
+		a = c.Propose(v, p)
+		return v.Err()
+	})
+	if err != nil || a.command.Entries == nil {
+		return a, err
+	}
+	answer, err := c.Registrar.Check(ctx, c.User, a.command)
+	if answer.Status != registrar.StatusPassed {
+		for _, f := range answer.Findings {
+			a.doubt(rules.Text(rules.ViDates(f), c.Lang))
+		}
+	}
+	return a, err
+}
+
+// Confirm records a certificate that is Ready. Given a reason, it also records one that needs
+// review, unless a rule forbids it.
+func (c Clerk) Confirm(ctx context.Context, p vitalcert.Certificate, reason string) (Proposal, error) {
+	a, err := c.Preview(ctx, p)
+	if err != nil || a.command.Entries == nil || a.State == NeedsReview && reason == "" {
+		return a, err
+	}
+	answer, err := c.Registrar.Record(ctx, c.User, a.command)
+	if answer.Status == registrar.StatusAsk && reason != "" {
+		for _, f := range answer.Findings {
+			a.command.Confirm = append(a.command.Confirm, population.Confirmation{Rule: f.Rule, Reason: reason})
+		}
+		answer, err = c.Registrar.Record(ctx, c.User, a.command)
+	}
+	if err != nil {
+		return a, err
+	}
+	if answer.Status != registrar.StatusRecorded || answer.Repeat {
+		return c.Preview(ctx, p)
+	}
+	a.State, a.Seq = Recorded, answer.Seqs[0]
+	return a, nil
+}
+
+func (a *Proposal) doubt(text string) {
+	if a.Doubts = append(a.Doubts, text); a.State == Ready {
+		a.State = NeedsReview
+	}
+}
+
+// Propose is like Preview but does not run the rules.
+func (c Clerk) Propose(v *register.View, p vitalcert.Certificate) Proposal {
+	p.CheckSigner(c.Roots, c.Today)
+	a := Proposal{ID: p.ID(), State: Ready, Paper: p}
+	if p.Signature.State == vitalcert.Altered {
+		a.State = Altered
+		return a
+	}
+	a.command.Key, a.Seq = keyOf(v, p)
+	who, sure := p.Person.Find(v)
+	if who != nil {
+		a.Person = who.ID
+		c.checkRecorded(v, &a, who)
+	}
+	switch {
+	case a.Seq != 0:
+		a.State, a.Doubts = AlreadyRecorded, nil
+	case a.State == AlreadyRecorded:
+		if !sure {
+			a.doubt(c.Text("vital.unsure", "name", who.Name, "born", who.Born.Vi()))
+		}
+	case who == nil || !who.Active():
+		a.State = NotResident
+	default:
+		c.doubts(&a, who, sure)
+		c.fill(v, &a, who)
+	}
+	if len(p.Unread) > 0 && a.State != AlreadyRecorded {
+		a.doubt(c.Text("vital.unread", "fields", strings.Join(p.Unread, ", ")))
+	}
+	return a
+}
+
+// checkRecorded updates a if the register already has the birth or death.
+func (c Clerk) checkRecorded(v *register.View, a *Proposal, who *population.Person) {
+	if a.Paper.Kind == vitalcert.Birth {
+		if child, doubt := a.Paper.FindChild(v, who); child != nil {
+			a.State, a.Person = AlreadyRecorded, child.ID
+		} else if doubt {
+			a.doubt(c.Text("vital.twin"))
+		}
+	} else if who.Dead {
+		if a.State = AlreadyRecorded; who.Died != a.Paper.Date {
+			a.doubt(c.Text("vital.other_day", "day", who.Died.Vi()))
+		}
+	}
+}
+
+func (c Clerk) doubts(a *Proposal, who *population.Person, sure bool) {
+	p, s := a.Paper, a.Paper.Signature
+	for _, d := range []struct {
+		is  bool
+		key string
+	}{
+		{!sure, "vital.unsure"},
+		{s.State != vitalcert.Intact, "vital.compare"},
+		{!s.Until.IsZero() && !p.Date.IsZero() && s.Until.Days() < p.Date.First().Days(), "vital.expired"},
+		{s.Trust == signers.UnknownIssuer || s.Trust == signers.Expired, "signers.compare"},
+		{p.Child.NoneLives, "vital.none_lives"},
+		{p.Child.Surrogate, "vital.surrogate"},
+		{p.Kind == vitalcert.Death && who.Relation == population.RelHead, "vital.head"},
+		{a.command.Key.Seq%tries > 1, "vital.annulled"},
+	} {
+		if d.is {
+			a.doubt(c.Text(d.key, "name", who.Name, "born", who.Born.Vi()))
+		}
+	}
+}
+
+// A certificate's command key is this device and Mark()*tries+n, where n counts the attempts
+// after annulments.
+const (
+	device = 1<<31 - 1
+	tries  = 256
+)
+
+// keyOf returns the key and sequence number of the live entry recorded from a certificate, or
+// else an unused key and 0.
+func keyOf(v *register.View, p vitalcert.Certificate) (key registrar.Key, written uint64) {
+	for try := uint64(1); try < tries; try++ {
+		key = registrar.Key{Device: device, Seq: p.Mark()*tries + try}
+		seqs, _ := v.LookupKey(key.Device, key.Seq)
+		if len(seqs) == 0 {
+			break
+		}
+		if _, live := v.Entry(seqs[0]); live {
+			return key, seqs[0]
+		}
+	}
+	return key, 0
+}

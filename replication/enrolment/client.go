@@ -1,0 +1,138 @@
+package enrolment
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+)
+
+// Lookup returns the details of the invitation's station without using the invitation.
+func (i Invitation) Lookup(ctx context.Context) (StationInfo, error) {
+	return i.request(ctx, OpLookup, nil)
+}
+
+// Join uses the invitation to register a station. The same station may repeat the call.
+func (i Invitation) Join(ctx context.Context, r identity.Registration) (StationInfo, error) {
+	b, err := r.Marshal()
+	if err != nil {
+		return StationInfo{}, err
+	}
+	return i.request(ctx, OpJoin, b)
+}
+
+func (i Invitation) request(ctx context.Context, e Op, payload []byte) (StationInfo, error) {
+	pc := Client{Hub: i.Hub, Pin: i.Pin, Station: i.Station}
+	return pc.request(ctx, e, payload, func(pin identity.Pin, _ []byte) ([]byte, error) { return i.Key(pin) })
+}
+
+// Client makes enrollment requests for an existing station.
+type Client struct {
+	Hub     []string
+	Pin     string // "": not known
+	Station journal.Station
+	Install []byte
+	NetDial func(ctx context.Context, network, addr string) (net.Conn, error) // nil: net.Dialer
+}
+
+// StoreKeys uploads the station's encrypted keys, replacing any earlier ones.
+func (pc Client) StoreKeys(ctx context.Context, secret journal.Secret, sealed []byte) error {
+	_, err := pc.request(ctx, OpStoreKeys, sealed, func(identity.Pin, []byte) ([]byte, error) { return secret[:], nil })
+	return err
+}
+
+// Recover downloads the station's encrypted keys and passes them to open, which must return the
+// epoch's secret. An error from open is wrapped in ErrProof.
+func (pc Client) Recover(ctx context.Context, open func(sealed []byte) (journal.Secret, error)) (StationInfo, error) {
+	return pc.request(ctx, OpRecover, nil, func(_ identity.Pin, sealed []byte) ([]byte, error) {
+		secret, err := open(sealed)
+		return secret[:], err
+	})
+}
+
+// secretFunc derives the shared secret from the hub's greeting.
+type secretFunc func(pin identity.Pin, sealed []byte) ([]byte, error)
+
+// request tries each node in turn, because a lagging node may refuse what another allows. It
+// returns the most informative Error. The address that succeeded comes first in
+// StationInfo.Hub.
+func (pc Client) request(ctx context.Context, e Op, payload []byte, secret secretFunc) (StationInfo, error) {
+	var failed error = ErrAddress
+	for _, addr := range pc.Hub {
+		p, err := pc.requestNode(ctx, addr, e, payload, secret)
+		if err == nil {
+			p.Hub = append([]string{addr}, slices.DeleteFunc(p.Hub, func(a string) bool { return a == addr })...)
+			return p, nil
+		}
+		if !errors.As(err, new(Error)) {
+			err = fmt.Errorf("%w: %w", ErrUnreachable, err)
+		}
+		if errors.Is(failed, ErrAddress) || errors.Is(failed, ErrUnreachable) || errors.Is(err, ErrBusy) {
+			failed = err
+		}
+	}
+	return StationInfo{}, failed
+}
+
+func (pc Client) requestNode(ctx context.Context, addr string, e Op, payload []byte, secret secretFunc) (none StationInfo, err error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	c, err := link.DialEnroll(ctx, pc.NetDial, addr)
+	if err != nil {
+		return none, err
+	}
+	defer c.Close()
+	defer context.AfterFunc(ctx, func() { _ = c.NetConn().Close() })()
+	if c.ConnectionState().NegotiatedProtocol != link.EnrollProtocol {
+		return none, ErrUnsupported
+	}
+	k := Hello{Op: e, Station: pc.Station}
+	if pc.Install != nil {
+		k.Install = hashInstall(pc.Install)
+	}
+	greeting, err := roundTrip(c, k)
+	if err != nil {
+		return none, err
+	}
+	proof, err := pc.verifyHub(c, greeting, secret)
+	if err != nil {
+		return none, err
+	}
+	answer, err := roundTrip(c, message{Proof: proof, Payload: payload})
+	answer.Info.Pin = greeting.Pin
+	return answer.Info, err
+}
+
+// verifyHub verifies the hub's greeting and returns the client's own proof.
+func (pc Client) verifyHub(c *tls.Conn, greeting message, secret secretFunc) ([]byte, error) {
+	pin, err := identity.ParsePin(greeting.Pin)
+	if err != nil || pc.Pin != "" && pc.Pin != greeting.Pin || !pin.SignedPeer(c.ConnectionState()) {
+		return nil, ErrProof
+	}
+	key, err := secret(pin, greeting.Payload)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrProof, err)
+	}
+	wanted, own, err := proofs(c, key, pin)
+	if err != nil || !hmac.Equal(greeting.Proof, wanted) {
+		return nil, ErrProof
+	}
+	return own, nil
+}
+
+func roundTrip(c *tls.Conn, v any) (m message, err error) {
+	if err = write(c, v); err == nil {
+		err = read(c, &m)
+	}
+	if err == nil && m.Refused != "" {
+		err = m.Refused
+	}
+	return m, err
+}

@@ -1,0 +1,210 @@
+package fsm
+
+import (
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/dgraph-io/badger/v4"
+
+	"tramxa/appliance/lib/badblocks"
+	"tramxa/appliance/lib/rowsum"
+)
+
+// Badger treats an unreadable block as the end of its table. Rows then go missing without an
+// error, and a compaction writes a shorter table with valid checksums. So every write updates a
+// sum of all replicated rows, and every full scan must match it.
+
+// tip is the position from which the next transaction continues.
+type tip struct {
+	ledger ledgerEntry // newest
+	rows   rowsum.Sum  // sum of all replicated rows, including those of a partly applied command
+}
+
+// all calls fn for every replicated row in key order. It returns ErrDamaged if rows are missing
+// or corrupt; the caller must then discard fn's results.
+func (v *View) all(fn func(key, value []byte) error) error {
+	got, err := v.count(fn)
+	if err != nil {
+		return err
+	}
+	return compareSums(got, v.at.rows)
+}
+
+// count calls fn for every readable replicated row and returns their sum.
+func (v *View) count(fn func(key, value []byte) error) (got rowsum.Sum, err error) {
+	defer recoverDamage(&err)
+	for _, space := range []byte{spaceRegister, spaceState} {
+		err = v.each([]byte{space}, true, func(key, value []byte) error {
+			got.Add(key, value)
+			return fn(key, value)
+		})
+		if err != nil {
+			break
+		}
+	}
+	return got, err
+}
+
+// recoverDamage, when deferred, converts a badger panic on an unreadable table into ErrDamaged.
+func recoverDamage(err *error) {
+	if p := recover(); p != nil {
+		*err = fmt.Errorf("%w: badger panicked: %v", ErrDamaged, p)
+	}
+}
+
+func skipRow(_, _ []byte) error { return nil }
+
+func compareSums(got, want rowsum.Sum) error {
+	switch {
+	case got.Rows != want.Rows:
+		return fmt.Errorf("%w: read %d rows, want %d", ErrDamaged, got.Rows, want.Rows)
+	case got != want:
+		return fmt.Errorf("%w: row checksum mismatch", ErrDamaged)
+	}
+	return nil
+}
+
+// loadPosition reads the applied command and the tip of a database, and verifies that no
+// transaction or row is missing.
+func loadPosition(db *database) (a Applied, t tip, err error) {
+	defer recoverDamage(&err)
+	txn := db.NewTransactionAt(math.MaxUint64, false)
+	defer txn.Discard()
+	if t.ledger, err = readLedger(txn); err != nil {
+		return a, t, err
+	}
+	v := &View{txn: txn}
+	a, _, err = row(v, nodeKey(nodeApplied), decodeApplied)
+	if err == nil && t.ledger.at < a.at {
+		err = fmt.Errorf("%w: applied row and ledger disagree", ErrDamaged)
+	}
+	if err != nil {
+		return a, t, err
+	}
+	if t.rows, err = v.verifyRows(db, t.ledger.at); err != nil {
+		return a, t, err
+	}
+	a.rows = t.rows
+	if t.ledger.at != a.at { // a command is partly applied, and readers must not see it yet
+		a.rows, err = countAt(db, a.at)
+	}
+	return a, t, err
+}
+
+func countAt(db *database, at uint64) (rowsum.Sum, error) {
+	txn := db.NewTransactionAt(at, false)
+	defer txn.Discard()
+	return (&View{txn: txn}).count(skipRow)
+}
+
+// verifyRows sums the rows and compares the result with the sum stored by the newest
+// transaction. Older versions left no sum, or a stale one. In that case verifyRows checks only
+// the table checksums, and the computed sum is used from then on.
+func (v *View) verifyRows(db *database, newest uint64) (got rowsum.Sum, err error) {
+	b, ok, err := v.get(nodeKey(nodeRows))
+	if err != nil {
+		return got, fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	var want rowsum.Sum
+	var at uint64
+	if ok {
+		if want, at, err = rowsum.Parse(b); err != nil {
+			return got, fmt.Errorf("%w: %w", ErrDamaged, err)
+		}
+	}
+	met := badblocks.Count()
+	if got, err = v.count(skipRow); err != nil {
+		return got, err
+	}
+	if newest == 0 && got.Rows > 0 {
+		return got, fmt.Errorf("%w: database has rows but no transaction ledger", ErrDamaged)
+	}
+	known := ok && at == newest
+	if !known || badblocks.Count() != met {
+		if err := verifyChecksums(db.DB); err != nil {
+			return got, err
+		}
+	}
+	if known {
+		err = compareSums(got, want)
+	}
+	return got, err
+}
+
+// verifyChecksums verifies the checksums of all tables.
+func verifyChecksums(db *badger.DB) (err error) {
+	defer recoverDamage(&err)
+	if err := db.VerifyChecksum(); err != nil {
+		return fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	return nil
+}
+
+// stopIfDamaged stops the state machine if err is ErrDamaged, so that no response, snapshot or
+// backup is made from a damaged database.
+func (f *FSM) stopIfDamaged(err error) error {
+	if errors.Is(err, ErrDamaged) && !errors.Is(err, ErrStopped) {
+		return f.stop(err)
+	}
+	return err
+}
+
+// verifyIfBadBlocks verifies the whole state if the count of unreadable blocks has changed from
+// met. The count covers all databases in the process.
+func (f *FSM) verifyIfBadBlocks(met uint64) error {
+	if badblocks.Count() == met {
+		return nil
+	}
+	f.verifying.Lock()
+	defer f.verifying.Unlock()
+	now := badblocks.Count()
+	if now == f.cleared {
+		return f.damaged()
+	}
+	err := f.verify()
+	if err == nil {
+		f.cleared = now
+	}
+	return err
+}
+
+// CheckBadBlocks verifies the whole state if badger has hit an unreadable block since the last
+// call, for example in a compaction. It returns ErrStopped if rows are missing.
+func (f *FSM) CheckBadBlocks() error {
+	f.verifying.Lock()
+	met := f.cleared
+	f.verifying.Unlock()
+	return f.verifyIfBadBlocks(met)
+}
+
+// damaged returns the error that stopped the state machine if it is ErrDamaged.
+func (f *FSM) damaged() error {
+	if err := f.Err(); errors.Is(err, ErrDamaged) {
+		return err
+	}
+	return nil
+}
+
+// Verify reads and verifies the whole state. If the state is damaged, it stops the state
+// machine and returns ErrStopped.
+func (f *FSM) Verify() error {
+	f.verifying.Lock()
+	defer f.verifying.Unlock()
+	return f.verify()
+}
+
+func (f *FSM) verify() error {
+	if err := f.damaged(); err != nil {
+		return err
+	}
+	p, err := f.pin()
+	if err != nil {
+		return err
+	}
+	defer p.release()
+	if err = verifyChecksums(p.db.DB); err == nil {
+		err = p.all(skipRow)
+	}
+	return f.stopIfDamaged(err)
+}

@@ -1,0 +1,25 @@
+package hub
+
+// openSpace is how much badger may write while it opens or closes: the existing memtables and a
+// new one.
+const openSpace = 320 << 20
+
+// ensureSpace checks that there is enough disk space to open or close the state, and deletes
+// the ballast file if necessary. It returns diskspace.ErrFull if that is not enough.
+func (h *Hub) ensureSpace() error {
+	need := min(openSpace, h.o.Reserve)
+	if h.disk.Need(need) == nil {
+		return nil
+	}
+	if err := h.disk.RemoveBallast(); err != nil {
+		return err
+	}
+	return h.disk.Need(need)
+}
+
+// DiskSpace returns the free bytes on the node's disk, and the reserve below which the node
+// stops writing.
+func (h *Hub) DiskSpace() (free, reserve uint64, err error) {
+	free, err = h.disk.FS.Free(h.o.Dir)
+	return free, h.o.Reserve, err
+}

@@ -1,0 +1,186 @@
+package hub
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"tramxa/appliance/lib/vfs"
+)
+
+// A node without state is either new or has had its disk wiped. A wiped node has lost its log
+// and votes, so if it voted, acknowledged records could be lost. Therefore such a node keeps
+// its raft port closed until it has asked the others.
+//
+// If any node has seen it before, it was wiped. It is new if enough nodes have not seen it that
+// one of them would have been in any majority with it: nodes - majority + 1. Once the cluster
+// has history, a node with an empty disk does not count, because it may have been wiped too.
+
+// freshNode reports whether raft has nothing on this node's disk.
+func (h *Hub) freshNode() (bool, error) {
+	term, err := h.logs.GetUint64([]byte("CurrentTerm"))
+	if err != nil && err.Error() != "not found" {
+		return false, err
+	}
+	last, err := h.logs.LastIndex()
+	if err != nil {
+		return false, err
+	}
+	list, err := h.snaps.List()
+	if err != nil {
+		return false, err
+	}
+	if term == 0 && last == 0 && len(list) > 0 {
+		return false, fmt.Errorf("%w: there are snapshots and no log", ErrLogLost)
+	}
+	return term == 0 && last == 0, nil
+}
+
+// witnesses returns how many other nodes must confirm that they have never seen a node.
+func witnesses(nodes int) int {
+	majority := nodes/2 + 1
+	return min(nodes-majority+1, nodes-1)
+}
+
+// WaitReason returns why this node is not participating in raft, or "" if it is.
+func (h *Hub) WaitReason() string {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.waits
+}
+
+func (h *Hub) setWaitReason(why string) {
+	h.mu.Lock()
+	changed := why != h.waits
+	h.waits = why
+	h.mu.Unlock()
+	if changed && why != "" {
+		h.o.Log.Warn("this node is not participating in raft", "because", why)
+	}
+}
+
+// joinOrBootstrap retries tryJoin until this node has joined or is known to be wiped.
+func (h *Hub) joinOrBootstrap() {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	for wait := 100 * time.Millisecond; ; wait = min(2*wait, 5*time.Second) {
+		done, err := h.tryJoin(ctx)
+		if err != nil {
+			h.fail(err)
+		}
+		if done || err != nil {
+			return
+		}
+		select {
+		case <-h.stop:
+			return
+		case <-h.down:
+			return
+		case <-time.After(wait):
+		}
+	}
+}
+
+// tryJoin queries the other nodes once. done reports that no further attempt is needed.
+func (h *Hub) tryJoin(ctx context.Context) (done bool, err error) {
+	if h.seen.knows(h.o.Node.ID) {
+		h.setWaitReason(h.wipedDiskReason("its own HEARD file"))
+		return true, nil
+	}
+	others := h.others()
+	answers, silent := h.queryNodes(ctx, others)
+	var begun []nodeInfo
+	for _, n := range answers {
+		if n.Heard {
+			h.setWaitReason(h.wipedDiskReason("node " + n.ID))
+			return true, nil
+		}
+		if n.Begun {
+			begun = append(begun, n)
+		}
+	}
+	for id, n := range answers {
+		if len(begun) > 0 && !n.Begun {
+			silent[id] = errEmptyToo
+		}
+	}
+	need := witnesses(len(others) + 1)
+	if len(begun) > 0 && len(begun) < need || len(answers) < need {
+		h.setWaitReason(waitingReason(silent))
+		return false, nil
+	}
+	if len(begun) > 0 {
+		return true, h.join(begun)
+	}
+	if !h.o.Bootstrap {
+		h.setWaitReason("no other node has started the hub, and this node may not bootstrap it")
+		return false, nil
+	}
+	return true, h.bootstrap()
+}
+
+func (h *Hub) wipedDiskReason(who string) string {
+	return fmt.Sprintf("the disk of node %s is empty, but according to %s it was a member of this hub: it has lost its raft log and must not vote. "+
+		"Create a new node under a new name ('tramxa hub init --id NEW …'), start it, and on the leader run 'tramxa hub member replace %s NEW=RAFT,LINK'",
+		h.o.Node.ID, who, h.o.Node.ID)
+}
+
+var errEmptyToo = errors.New("has an empty disk too; if most disks are lost, restore the hub from a backup ('tramxa hub restore')")
+
+func waitingReason(silent map[string]error) string {
+	var all []string
+	for id, err := range silent {
+		why := "does not answer"
+		switch {
+		case errors.Is(err, errOldNode):
+			why = errOldNode.Error() + "; update it first"
+		case errors.Is(err, errEmptyToo):
+			why = err.Error()
+		}
+		all = append(all, fmt.Sprintf("node %s %s", id, why))
+	}
+	slices.Sort(all)
+	return "this node has an empty disk and asks the others whether it is new: " + strings.Join(all, "; ")
+}
+
+// bootstrap starts a new hub. Every node writes the same first log entry.
+func (h *Hub) bootstrap() error {
+	err := h.await(context.Background(), h.raft.BootstrapCluster(h.o.servers()))
+	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
+		return fmt.Errorf("bootstrap the hub: %w", err)
+	}
+	return h.openRaftPort()
+}
+
+// join prepares a new node for an existing hub. The leader sends it the state once it is a member.
+func (h *Hub) join(begun []nodeInfo) error {
+	kin := begun[0].Lineage
+	if kin != (Lineage{}) {
+		if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(h.o.Dir, lineageFile), kin[:], 0o600); err != nil {
+			return err
+		}
+		h.stream.setLineage(kin)
+	}
+	// Store a term, so that the node is not treated as new after a restart.
+	if err := h.logs.SetUint64([]byte("CurrentTerm"), 1); err != nil {
+		return err
+	}
+	return h.openRaftPort()
+}
+
+// openRaftPort starts accepting raft connections. It first adds this node to its own HEARD
+// file, so that a later loss of the raft log is detected.
+func (h *Hub) openRaftPort() error {
+	if err := h.seen.add(h.o.Node.ID); err != nil {
+		return err
+	}
+	h.setWaitReason("")
+	h.stream.admits.Store(true)
+	return h.campaignIfAlone()
+}

@@ -1,0 +1,131 @@
+package hub
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"tramxa/replication/fsm"
+)
+
+// A node whose state is damaged fetches a fresh snapshot from another node before raft starts,
+// and stores it with its own snapshots. Its log and votes are intact, so it remains a member.
+
+// snapshotMeta precedes the bytes of a transferred snapshot.
+type snapshotMeta struct {
+	Index         uint64 `json:"index"`
+	Term          uint64 `json:"term"`
+	Size          int64  `json:"size"`
+	Configuration []byte `json:"configuration"` // as raft encodes it
+	ConfiguredAt  uint64 `json:"configured_at"`
+}
+
+// snapshotTimeout is how long the other node may take to create a snapshot.
+const snapshotTimeout = 20 * time.Minute
+
+// sendSnapshot takes a snapshot and sends it to another member.
+func (h *Hub) sendSnapshot(c net.Conn) error {
+	if err := c.SetDeadline(time.Now().Add(snapshotTimeout)); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), snapshotTimeout)
+	defer cancel()
+	if err := h.Snapshot(ctx); err != nil { // fails if this node is damaged too
+		return err
+	}
+	list, err := h.snaps.List()
+	if err != nil || len(list) == 0 {
+		return errors.Join(err, errors.New("no snapshot to send"))
+	}
+	meta, r, err := h.snaps.Open(list[0].ID)
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	l := snapshotMeta{meta.Index, meta.Term, meta.Size, raft.EncodeConfiguration(meta.Configuration), meta.ConfigurationIndex}
+	if err := writeFrame(c, l); err != nil {
+		return err
+	}
+	_, err = io.Copy(deadlineWriter{c}, r)
+	return err
+}
+
+// fetchSnapshot fetches a snapshot from the first node that provides one, and reports whether
+// it succeeded.
+func (h *Hub) fetchSnapshot() bool {
+	for _, p := range h.others() {
+		index, err := h.fetchSnapshotFrom(p)
+		if err == nil {
+			h.o.Log.Warn("fetched the state from another node", "node", p.ID, "index", index, "cause", h.fsm.Damage())
+			return true
+		}
+		h.o.Log.Info("cannot fetch the state from a node", "node", p.ID, "error", err)
+	}
+	return false
+}
+
+func (h *Hub) fetchSnapshotFrom(p Peer) (uint64, error) {
+	c, err := h.startRPC(context.Background(), p, rpcSnapshot)
+	if err != nil {
+		return 0, err
+	}
+	defer c.Close()
+	if err := c.SetDeadline(time.Now().Add(snapshotTimeout)); err != nil {
+		return 0, err
+	}
+	var l snapshotMeta
+	if err := readFrame(c, &l); err != nil {
+		return 0, err
+	}
+	if l.Index == 0 || l.Term == 0 || l.Size <= 0 {
+		return 0, errors.New("the snapshot is from a hub that never ran")
+	}
+	return l.Index, h.storeSnapshot(l, io.LimitReader(deadlineReader{c}, l.Size))
+}
+
+// storeSnapshot verifies a snapshot and adds it to raft's snapshot store.
+func (h *Hub) storeSnapshot(l snapshotMeta, from io.Reader) (err error) {
+	defer func() {
+		if p := recover(); p != nil { // raft panics on an invalid configuration
+			err = fmt.Errorf("configuration of the snapshot: %v", p)
+		}
+	}()
+	_, trans := raft.NewInmemTransport("") // needed only to encode addresses
+	sink, err := h.snaps.Create(1, l.Index, l.Term, raft.DecodeConfiguration(l.Configuration), l.ConfiguredAt, trans)
+	if err != nil {
+		return err
+	}
+	if _, _, err := fsm.SnapshotHash(io.TeeReader(from, sink)); err != nil {
+		return errors.Join(err, sink.Cancel())
+	}
+	if err := sink.Close(); err != nil {
+		return err
+	}
+	return h.dropLogBefore(l.Index)
+}
+
+// dropLogBefore deletes the log if it ends before index. The snapshot contains all its entries,
+// and raft's next entry would not be contiguous with it.
+func (h *Hub) dropLogBefore(index uint64) error {
+	first, err1 := h.logs.FirstIndex()
+	last, err2 := h.logs.LastIndex()
+	if err := errors.Join(err1, err2); err != nil || last == 0 || last >= index {
+		return err
+	}
+	return h.logs.DeleteRange(first, last)
+}
+
+// deadlineReader resets the deadline before each Read.
+type deadlineReader struct{ net.Conn }
+
+func (r deadlineReader) Read(b []byte) (int, error) {
+	if err := r.SetDeadline(time.Now().Add(peerTimeout)); err != nil {
+		return 0, err
+	}
+	return r.Conn.Read(b)
+}

@@ -1,0 +1,43 @@
+package link
+
+import (
+	"strconv"
+	"strings"
+)
+
+// Problems is a bit set of faults that a station reports to the hub. Bits are never reused, and
+// a hub ignores unknown bits.
+type Problems uint16
+
+// The problems that a station can report.
+const (
+	ProblemDiskFull   Problems = 1 << iota // writes fail until disk space is freed
+	ProblemDiskFailed                      // writes fail until the next start
+	ProblemRejected                        // sending has stopped: the hub rejected a batch
+	ProblemForked                          // sending has stopped: the hub has a different history
+	ProblemClock                           // the station does not trust its clock
+)
+
+// capProblems is the prefix of the hello capability that reports Problems, as in "ail-5". Older
+// hubs ignore it.
+const capProblems = "ail-"
+
+// Names returns the hello capabilities that report a, or nil if a is zero.
+func (a Problems) Names() []string {
+	if a == 0 {
+		return nil
+	}
+	return []string{capProblems + strconv.FormatUint(uint64(a), 36)}
+}
+
+// Problems returns the problems that the station reports in h.
+func (h Hello) Problems() Problems {
+	for _, name := range h.Capabilities {
+		if digits, ok := strings.CutPrefix(name, capProblems); ok {
+			if n, err := strconv.ParseUint(digits, 36, 16); err == nil {
+				return Problems(n)
+			}
+		}
+	}
+	return 0
+}

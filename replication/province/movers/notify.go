@@ -1,0 +1,197 @@
+package movers
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"time"
+
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/journal"
+	"tramxa/replication/docstore"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+)
+
+// sent stores the sentState of each station by number. It holds no personal data.
+const sent docstore.Collection[sentState] = "movers-sent"
+
+type sentState struct {
+	Pages [unmatched.Pages]string `json:"pages"` // a hash of each; "": it is empty
+	More  bool                    `json:"more,omitempty"`
+	To    recipient               `json:"to"`
+	At    int64                   `json:"at"`
+	Whole int64                   `json:"whole"` // when all pages were last sent
+
+	Read   uint64 `json:"read"`   // how far the station had read its mailbox then
+	Unread int    `json:"unread"` // messages sent since Read last changed
+	Life   int64  `json:"life"`   // last contact time plus record count; changes on any contact
+}
+
+// recipient identifies the installation that received the messages. A change means they may be
+// lost: the station or the hub was restored, or an older release dropped them.
+type recipient struct {
+	Install string `json:"install"`
+	Program string `json:"program,omitempty"`
+}
+
+// posted is a state in which a station needs no message.
+type posted struct {
+	matters uint64 // hash of the items
+	to      recipient
+	version uint64
+}
+
+// Limits that keep messages from filling the mailbox of a station that does not read them.
+const (
+	unreadIfSilent = 4  // beyond this, wait until the station makes contact
+	unreadAtMost   = 40 // beyond this, send one message a week
+	week           = int64(7 * 24 * time.Hour / time.Second)
+	wholeAfter     = 4 * week // after this, resend all pages to repair a lost list
+)
+
+// draft is a message with the state to store after sending it.
+type draft struct {
+	to     journal.Station
+	letter []byte
+	note   docstore.Doc[sentState]
+}
+
+// NotifyStations sends each station the changed pages of its list and returns the number of
+// messages sent. It does nothing on a hub without a document store.
+func (l *Matcher) NotifyStations(ctx context.Context) (letters int, err error) {
+	if !l.hub.HasDocuments() {
+		return 0, nil
+	}
+	l.posting.Lock()
+	defer l.posting.Unlock()
+	drafts, err := l.drafts(ctx)
+	for _, d := range drafts {
+		_, failed := l.hub.Notify(ctx, d.letter, d.to)
+		if failed == nil {
+			letters++
+			failed = docstore.Write(ctx, l.hub, sent.Put(d.note))
+		}
+		if err = errors.Join(err, failed); failed != nil && !errors.Is(failed, hub.ErrRefused) {
+			break // a full mailbox affects one station; other errors affect all
+		}
+	}
+	return letters, err
+}
+
+func (l *Matcher) drafts(ctx context.Context) (list []draft, err error) {
+	board, err := l.hub.Stations()
+	if err != nil {
+		return nil, err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	err = l.hub.View(func(v *fsm.View) error {
+		if err := l.update(ctx, v); err != nil {
+			return err
+		}
+		matters := l.Result().itemsByStation()
+		for _, s := range board {
+			if s.Fenced || l.books[s.Station] == nil {
+				continue
+			}
+			d, err := l.draft(v, s.Station, s.Version, matters[s.Station])
+			if err = cmp.Or(err, ctx.Err()); err != nil {
+				return err
+			}
+			if d.letter != nil {
+				list = append(list, d)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return list, nil
+}
+
+// draft builds the message that is due for a station. d.letter is nil if none is due.
+func (l *Matcher) draft(v *fsm.View, station journal.Station, program string, matters []*itemCases) (d draft, err error) {
+	if d.note, err = sent.Get(v, fmt.Sprint(station)); err != nil {
+		return d, err
+	}
+	was := d.note.Value
+	now, err := was.next(v, station, program, l.now().Unix())
+	state := posted{l.sum(matters), now.To, d.note.Version}
+	if err != nil || l.posted[station] == state || now.waits(was) {
+		return d, err
+	}
+	letter, err := l.Result().message(registersOf(v), matters)
+	if err != nil {
+		return d, err
+	}
+	if now.Pages, err = hashes(letter); err != nil {
+		return d, err
+	}
+	if now.More = letter.More; now.Pages == was.Pages && now.More == was.More && (now.To == was.To || len(matters) == 0) {
+		l.posted[station] = state
+		return d, nil
+	}
+	if now.To == was.To && now.At-was.Whole < wholeAfter {
+		now.Whole = was.Whole
+		for page, hash := range now.Pages {
+			if hash == was.Pages[page] {
+				delete(letter.Pages, page)
+			}
+		}
+	}
+	d.to, d.note.Value = station, now
+	d.letter, err = letter.Marshal()
+	return d, err
+}
+
+// sum hashes the items and the watermarks of their registers, so it changes whenever the message might.
+func (l *Matcher) sum(matters []*itemCases) uint64 {
+	h := fnv.New64a()
+	fmt.Fprint(h, l.Result().Map.Stamp)
+	for _, m := range matters {
+		if b := l.books[m.there.Station]; b != nil {
+			h.Write(b.mark.Hash[:])
+		}
+		for _, c := range m.cases {
+			fmt.Fprint(h, c.number, c.From, c.To, c.Date, c.Reasons)
+		}
+	}
+	return h.Sum64()
+}
+
+// next returns the state after sending a complete message now, without the page hashes.
+func (t sentState) next(v *fsm.View, station journal.Station, program string, now int64) (sentState, error) {
+	s, _, err1 := v.Station(station)
+	box, _, err2 := v.Box(fsm.StationBox(station))
+	incarnation, err3 := v.Incarnation()
+	next := sentState{At: now, Whole: now, Read: box.After, Unread: 1, Life: s.Contact + int64(s.Lane[journal.LaneRegister].Seq),
+		To: recipient{Install: fmt.Sprintf("%x %d %x", incarnation, s.Epoch, s.Install), Program: cmp.Or(program, t.To.Program)}}
+	if next.Read == t.Read && next.To == t.To {
+		next.Unread += t.Unread
+	}
+	return next, errors.Join(err1, err2, err3)
+}
+
+func (t sentState) waits(was sentState) bool {
+	return t.Unread > unreadIfSilent && t.Life == was.Life || t.Unread > unreadAtMost && t.At-was.At < week
+}
+
+func hashes(l unmatched.Message) (pages [unmatched.Pages]string, err error) {
+	for page, items := range l.Pages {
+		if len(items) == 0 {
+			continue
+		}
+		sum := sha256.New()
+		if err := json.NewEncoder(sum).Encode(items); err != nil {
+			return pages, err
+		}
+		pages[page] = fmt.Sprintf("%x", sum.Sum(nil)[:8])
+	}
+	return pages, nil
+}

@@ -1,0 +1,112 @@
+package movers
+
+import (
+	"slices"
+
+	"tramxa/appliance/exchange/unmatched"
+	"tramxa/appliance/journal"
+)
+
+// stations returns the stations to notify for one side of a case: the one that has the person,
+// or else all of the commune's.
+func (r *Result) stations(e Side) []journal.Station {
+	if e.Station != 0 {
+		return []journal.Station{e.Station}
+	}
+	c, _ := r.Map.Commune(e.Commune)
+	return c.Stations
+}
+
+// addUnpaired classifies a departure or arrival that has no counterpart.
+func (s *settlement) addUnpaired(x PersonRef, g *leg) {
+	here, there := s.end(x), Side{Commune: s.places.commune(g.place)}
+	c := Case{Kind: Arrival, From: there, To: here, Date: g.date(), seq: g.seq}
+	if g.out {
+		c.Kind, c.From, c.To = Departure, here, there
+	}
+	// Only a register that was already open can hold the counterpart.
+	if slices.ContainsFunc(s.stations(there), func(at journal.Station) bool {
+		b := s.books[at]
+		return at != x.Station && b != nil && b.opened != 0 && b.opened <= g.day
+	}) {
+		c.number = numberOf(c.Kind, uint64(x.Station), g.seq, there.Commune)
+	}
+	if g.out {
+		s.departure(&c, g)
+	} else {
+		s.arrival(&c, g)
+	}
+	s.flows[route{c.From.Commune, c.To.Commune, g.period.Year()}]++
+}
+
+func (s *settlement) departure(c *Case, g *leg) {
+	b := &s.Balance
+	found, _ := s.findElsewhere(c.From.PersonRef, g, func(y PersonRef) bool { return s.line(y).until > g.day && !s.cameAfter(y, g.day) })
+	switch {
+	case found.Station != 0:
+		b.Settled--
+		c.To = s.end(found)
+	case c.number == 0 || g.over:
+		b.Out++
+	case s.answerOf(c.From, c.To, c.number) != 0 || s.arrivedElsewhere(c.From.PersonRef, g):
+		b.Out++
+		c.To = Side{}
+	default:
+		b.OnTheWay++
+		c.To.Said = s.answerOf(c.To, c.From, c.number)
+		s.Waiting = append(s.Waiting, *c)
+	}
+}
+
+// cameAfter reports whether the person has an arrival on or after d.
+func (s *settlement) cameAfter(x PersonRef, d day) bool {
+	return slices.ContainsFunc(s.legs(x), func(g leg) bool { return !g.out && g.day >= d })
+}
+
+// arrivedElsewhere reports whether a departed person has since arrived somewhere by another move.
+func (s *settlement) arrivedElsewhere(x PersonRef, g *leg) bool {
+	found, _ := s.findElsewhere(x, g, func(y PersonRef) bool { return s.cameAfter(y, g.day) })
+	return found.Station != 0
+}
+
+func (s *settlement) arrival(c *Case, g *leg) {
+	b, x := &s.Balance, c.To.PersonRef
+	if c.number == 0 {
+		b.In++
+		return
+	}
+	c.From.PersonRef, c.By = s.findElsewhere(x, g, func(y PersonRef) bool { return s.names(g, y) })
+	wentBack := slices.ContainsFunc(s.legs(x), func(o leg) bool { return o.out && o.day >= g.day && s.places.commune(o.place) == c.From.Commune })
+	switch {
+	case wentBack || s.line(x).until == 0 || c.From.Station != 0 && s.line(c.From.PersonRef).until != stillHere:
+		b.Settled++
+	case s.answerOf(c.To, c.From, c.number) != 0 || s.answerOf(c.From, c.To, c.number) == unmatched.Denied:
+		b.In++
+		c.From = Side{}
+	case c.From.Station == 0: // only one register is known to count the person
+		b.In++
+		b.Untraced++
+		s.Waiting = append(s.Waiting, *c)
+	default:
+		b.NotLetGo++
+		p := pairOf(x, c.From.PersonRef)
+		c.Reasons, s.asked[p] = s.pairs[p].Reasons, true
+		s.Waiting = append(s.Waiting, *c)
+	}
+}
+
+// findElsewhere returns the best certain match for x in another register among those that ok
+// accepts, or the zero PersonRef.
+func (s *settlement) findElsewhere(x PersonRef, g *leg, ok func(PersonRef) bool) (best PersonRef, proof Evidence) {
+	most := matchThreshold
+	for _, y := range s.linked[x] {
+		among := s.amongAll
+		if s.names(g, y) {
+			among = amongCommune
+		}
+		if by, score := s.matchScore(x, y, among); (score > most || score == most && y.compare(best) > 0) && ok(y) {
+			best, proof, most = y, by, score
+		}
+	}
+	return best, proof
+}

@@ -1,0 +1,160 @@
+package stations
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"time"
+
+	"tramxa/appliance/recovery/backups"
+	"tramxa/replication/docstore"
+	"tramxa/replication/enrolment"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/identity"
+)
+
+const sealedKeys docstore.Collection[deposit] = "sealed-keys"
+
+// deposit holds a station's keys, encrypted with its recovery code.
+type deposit struct {
+	Sealed []byte    `json:"sealed"`
+	At     time.Time `json:"at"`
+}
+
+// ServeEnrollment handles one connection to the enrollment endpoint; see link.HubOptions.
+func (o *Service) ServeEnrollment(ctx context.Context, c *tls.Conn) error {
+	return enrolment.Serve(ctx, c, o.Pin, o.admit)
+}
+
+func (o *Service) admit(ctx context.Context, k enrolment.Hello) (a enrolment.Admission, err error) {
+	if err := o.Hub.SyncWithLeader(ctx); err != nil { // a node that is cut off may not know that a station was closed
+		return a, err
+	}
+	err = o.Hub.View(func(v *fsm.View) error {
+		switch k.Op {
+		case enrolment.OpLookup, enrolment.OpJoin:
+			a, err = o.admitInvited(ctx, v, k)
+		case enrolment.OpStoreKeys, enrolment.OpRecover:
+			a, err = o.admitStation(ctx, v, k)
+		default:
+			err = enrolment.ErrUnsupported
+		}
+		return err
+	})
+	return a, err
+}
+
+func (o *Service) admitInvited(ctx context.Context, v *fsm.View, k enrolment.Hello) (enrolment.Admission, error) {
+	doc, err := invitations.Get(v, keyOf(k.Station))
+	i := doc.Value
+	if err != nil || i.Key == nil {
+		return enrolment.Admission{}, cmp.Or[error](err, enrolment.ErrNotInvited)
+	}
+	unit, _, err := v.Unit(i.Unit)
+	return enrolment.Admission{Secret: i.Key, Do: func(load []byte) (enrolment.StationInfo, error) {
+		p := enrolment.StationInfo{Station: i.Station, Mint: i.mint(), Unit: i.Unit, Commune: UnitName(unit), Name: i.Name, Hub: o.Addresses()}
+		if k.Op == enrolment.OpLookup {
+			err := i.usable(o.Now())
+			if err == nil && o.Hub.Restored() && o.Hub.Claimed(i.Station) {
+				err = enrolment.ErrUsed // a station that the restore lost already has this number
+			}
+			return p, err
+		}
+		return p, o.join(ctx, i, load)
+	}}, err
+}
+
+// UnitName returns the display name of a commune, such as "Xã Ia Grai".
+func UnitName(u fsm.UnitRow) string {
+	return map[string]string{"xa": "Xã ", "phuong": "Phường ", "dac-khu": "Đặc khu "}[u.Kind] + u.Name
+}
+
+// Expired reports whether the invitation has run out or was made under a clock that was ahead.
+func (i PendingInvitation) Expired(now time.Time) bool {
+	return now.After(i.Until) || i.Until.Sub(now) > 2*InvitationTTL
+}
+
+func (i invitation) usable(now time.Time) error {
+	switch {
+	case i.Used != nil:
+		return enrolment.ErrUsed
+	case i.Expired(now):
+		return enrolment.ErrExpired
+	case i.Suspended:
+		return enrolment.ErrSuspended
+	}
+	return nil
+}
+
+// join binds the invitation to one genesis and then registers the station. If two PCs race,
+// only one completes the first step, and it may retry both after a disconnect.
+func (o *Service) join(ctx context.Context, i invitation, load []byte) error {
+	r, err := identity.ParseRegistration(load)
+	if err != nil || r.Station != i.Station || r.Epoch != 1 || r.Unit != i.Unit { // a station that exists already keeps its mint
+		return enrolment.ErrMismatch
+	}
+	err = docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+		doc, err := invitations.Get(v, keyOf(i.Station))
+		switch {
+		case err != nil || bytes.Equal(doc.Value.Used, r.GenesisHash[:]):
+			return nil, err
+		case !bytes.Equal(doc.Value.Key, i.Key):
+			return nil, enrolment.ErrNotInvited
+		}
+		err = doc.Value.usable(o.Now())
+		doc.Value.Used = r.GenesisHash[:]
+		return []docstore.Edit{invitations.Put(doc)}, err
+	})
+	if err != nil {
+		return err
+	}
+	err = o.Hub.Execute(ctx, fsm.RegisterStation{At: o.Now().Unix(), Name: i.Name, Secret: r.Secret, Genesis: r.Genesis})
+	if errors.Is(err, hub.ErrRefused) { // a registration file had the number first
+		return errors.Join(enrolment.ErrUsed, err)
+	}
+	return err
+}
+
+func (o *Service) admitStation(ctx context.Context, v *fsm.View, k enrolment.Hello) (a enrolment.Admission, err error) {
+	row, known, err1 := v.Station(k.Station)
+	epoch, _, err2 := v.Epoch(k.Station, row.Epoch)
+	kept, err3 := sealedKeys.Get(v, keyOf(k.Station))
+	returns, free := k.Op == enrolment.OpRecover, row.Install == [16]byte{}
+	switch err := cmp.Or(err1, err2, err3); {
+	case err != nil:
+		return a, err
+	case !known:
+		return a, enrolment.ErrUnknown
+	case row.Fenced:
+		return a, enrolment.ErrClosed
+	case returns && !kept.Found():
+		return a, enrolment.ErrNoKeys
+	case free && !returns, !free && !k.From(row.Install): // only the bound PC may replace the keys
+		return a, enrolment.ErrBound
+	}
+	a.Secret = epoch.Secret[:]
+	if !returns {
+		a.Do = func(load []byte) (enrolment.StationInfo, error) {
+			return enrolment.StationInfo{}, o.storeKeys(ctx, row, kept.Value, load)
+		}
+		return a, nil
+	}
+	a.EncryptedKeys = kept.Value.Sealed
+	a.Do = func([]byte) (enrolment.StationInfo, error) {
+		return enrolment.StationInfo{Station: row.Station, Mint: row.Mint, Unit: row.Unit, Name: row.Name, Hub: o.Addresses(), Genesis: epoch.Genesis}, nil
+	}
+	return a, nil
+}
+
+func (o *Service) storeKeys(ctx context.Context, row fsm.StationRow, was deposit, sealed []byte) error {
+	if of, err := backups.ParseKeysInfo(sealed); err != nil || of.Station != row.Station || of.Epoch != row.Epoch {
+		return enrolment.ErrMismatch
+	}
+	if bytes.Equal(was.Sealed, sealed) {
+		return nil
+	}
+	return docstore.Write(ctx, o.Hub, sealedKeys.Set(keyOf(row.Station), deposit{sealed, o.Now().UTC().Truncate(time.Second)}))
+}

@@ -1,0 +1,126 @@
+package stations
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/submissions"
+)
+
+// SilentAfter is the time without contact after which a station counts as silent.
+const SilentAfter = 7 * 24 * time.Hour
+
+// otherFor is how long a rejected PC is reported.
+const otherFor = 48 * time.Hour
+
+// State is the most important condition of a station, as shown to operators.
+type State string
+
+// The values of State.
+const (
+	Healthy          State = "works"
+	Succeeded        State = "succeeded"   // replaced by a successor
+	Closed           State = "closed"      // permanently closed, without a successor
+	Unbound          State = "free"        // an operator has allowed a new PC, and none has connected
+	OtherMachine     State = "other"       // another PC is trying to connect as this station
+	Behind           State = "behind"      // restoring its own records from the hub
+	Rejected         State = "rejected"    // the hub rejects its batches
+	Quarantined      State = "quarantined" // some of its records are quarantined
+	NeverSeen        State = "never"       // registered but never connected
+	PendingSuccessor State = "waits"       // a successor that does not count yet
+	Silent           State = "silent"
+	NoKeys           State = "no_keys" // working, but the hub lacks the keys that a recovery needs
+)
+
+// Status is the status of one station on the hub.
+type Status struct {
+	hub.StationStatus
+	State       State          `json:"state"`
+	KeysAt      time.Time      `json:"keys_at,omitzero"`     // when it deposited its encrypted keys
+	Successor   hub.Succession `json:"successor,omitzero"`   // the newest in which it is the old station
+	Predecessor hub.Succession `json:"predecessor,omitzero"` // in which it is the new one
+}
+
+// Statuses returns the status of every station, ordered by number.
+func (o *Service) Statuses() ([]Status, error) {
+	board, err := o.Hub.Stations()
+	if err != nil {
+		return nil, err
+	}
+	list := make([]Status, len(board))
+	return list, o.Hub.View(func(v *fsm.View) error {
+		all, err := hub.Successions.Get(v, hub.SuccessionsKey)
+		for i := 0; i < len(list) && err == nil; i++ {
+			list[i], err = o.standing(v, board[i], all.Value)
+		}
+		return err
+	})
+}
+
+// Status returns the status of one station, or ErrNoStation.
+func (o *Service) Status(s journal.Station) (Status, error) {
+	list, err := o.Statuses()
+	i := slices.IndexFunc(list, func(x Status) bool { return x.Station == s })
+	if err != nil || i < 0 {
+		return Status{}, cmp.Or[error](err, ErrNoStation)
+	}
+	return list[i], nil
+}
+
+// Persons returns the current population in a station's register.
+func (o *Service) Persons(s journal.Station) (n int, err error) {
+	err = o.Hub.View(func(v *fsm.View) error {
+		n, err = persons(v, s, o.Month())
+		return err
+	})
+	return n, err
+}
+
+func (o *Service) standing(v *fsm.View, line hub.StationStatus, all []hub.Succession) (Status, error) {
+	row, err1 := rowOf(v, line.Station)
+	keys, err2 := sealedKeys.Get(v, keyOf(line.Station))
+	word, err3 := submissions.StationHealth(v, line.Station)
+	s := Status{StationStatus: line, KeysAt: keys.Value.At}
+	for _, x := range all {
+		switch s.Station {
+		case x.Old:
+			s.Successor = x
+		case x.New:
+			s.Predecessor = x
+		}
+	}
+	s.State = s.state(row, word, o.Now())
+	return s, cmp.Or(err1, err2, err3)
+}
+
+func (s Status) state(row fsm.StationRow, word hub.Health, now time.Time) State {
+	switch {
+	case s.Successor.From != 0:
+		return Succeeded
+	case s.Fenced:
+		return Closed
+	case s.LastContact.IsZero():
+		return NeverSeen
+	case row.Install == [16]byte{}:
+		return Unbound
+	case !s.Other.IsZero() || now.Sub(word.Other) < otherFor:
+		return OtherMachine
+	case word.Stopped == "rejected":
+		return Rejected
+	case word.Stopped != "":
+		return Behind
+	case s.Quarantined > 0:
+		return Quarantined
+	case s.Predecessor.Old != 0 && s.Predecessor.From == 0:
+		return PendingSuccessor
+	case now.Sub(s.LastContact) > SilentAfter:
+		return Silent
+	case s.KeysAt.IsZero():
+		return NoKeys
+	}
+	return Healthy
+}

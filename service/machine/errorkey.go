@@ -1,0 +1,53 @@
+package machine
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"os/exec"
+	"slices"
+	"syscall"
+)
+
+// Errors for facts that are unavailable without a system error.
+var (
+	errSilent = errors.New("not reported by the system")
+	errNoDisk = errors.New("no local disk found")
+	errNoTime = errors.New("cannot read the hardware clock")
+	// errNotHere reports an unsupported operating system.
+	errNotHere = errors.New("unsupported operating system")
+)
+
+// errorKey returns the locale key that explains err to a technician. More specific causes are
+// checked first.
+func errorKey(err error) string {
+	is := func(causes ...error) bool {
+		return slices.ContainsFunc(causes, func(c error) bool { return errors.Is(err, c) })
+	}
+	var no syscall.Errno
+	errors.As(err, &no)
+	for _, c := range []struct {
+		is  bool
+		key string
+	}{
+		{is(fs.ErrPermission), "unread.norights"},
+		{is(exec.ErrNotFound), "unread.notool"},
+		{is(os.ErrDeadlineExceeded, context.DeadlineExceeded, errLate) || slices.Contains(errnoLate, no), "unread.late"},
+		{is(context.Canceled), "unread.stopped"},
+		{slices.Contains(errnoFull, no), "unread.full"},
+		{slices.Contains(errnoReadOnly, no), "unread.readonly"},
+		{slices.Contains(errnoBroken, no), "unread.broken"},
+		{slices.Contains(errnoNoDevice, no), "unread.nodevice"},
+		{is(errors.ErrUnsupported, errNotHere) || slices.Contains(errnoUnsupported, no), "unread.unsupported"},
+		{is(fs.ErrNotExist), "unread.missing"},
+		{is(errNoDisk), "unread.nodisk"},
+		{is(errNoTime), "unread.clock"},
+		{is(errSilent), "unread.silent"},
+	} {
+		if c.is {
+			return c.key
+		}
+	}
+	return "unread.other"
+}

@@ -1,0 +1,29 @@
+package machine
+
+import (
+	"os"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// system returns the tree of the running system.
+func system() tree { return tree{os.DirFS("/")} }
+
+func inspect(f *Facts, dir string) {
+	system().inspect(f, dir, time.Now())
+	if dir != "" {
+		var err error
+		f.Disk.Free, f.Disk.Total, err = space(dir)
+		f.missing("space", err)
+	}
+}
+
+// space returns the bytes available to unprivileged users and the total size of dir's file system.
+func space(dir string) (free, total uint64, err error) {
+	var st unix.Statfs_t
+	if err := unix.Statfs(dir, &st); err != nil {
+		return 0, 0, err
+	}
+	return st.Bavail * uint64(st.Bsize), st.Blocks * uint64(st.Bsize), nil
+}

@@ -1,0 +1,27 @@
+//go:build !linux && !windows
+
+package machine
+
+import (
+	"context"
+	"time"
+
+	"tramxa/appliance/lib/vfs"
+)
+
+func inspect(f *Facts, dir string) {
+	f.Clock.Now = time.Now()
+	f.missing("machine", errNotHere)
+	if dir != "" {
+		f.Disk.Free, f.Disk.Total, _ = space(dir) // already reported above
+	}
+}
+
+func space(dir string) (free, total uint64, err error) {
+	free, err = vfs.OS.Free(dir)
+	return free, 0, err
+}
+
+func disks(context.Context) ([]Device, error) { return nil, errNotHere }
+
+func removable(context.Context) ([]Volume, error) { return nil, errNotHere }

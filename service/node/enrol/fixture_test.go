@@ -1,0 +1,148 @@
+//go:build e2e
+
+package enrol_test
+
+import (
+	"context"
+	"fmt"
+	"html"
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"net/url"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"tramxa/appliance/auth"
+	"tramxa/replication/hub"
+	"tramxa/replication/replicationtest"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/hubnode"
+	"tramxa/service/node/setup"
+	"tramxa/service/node/station"
+)
+
+const password = "mua xuan tren ban 7"
+
+var quiet = cliout.NewLogger(nil, 0)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func await(t *testing.T, what string, is func() bool) {
+	t.Helper()
+	for end := time.Now().Add(2 * time.Minute); !is(); time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("waited in vain for ", what)
+		}
+	}
+}
+
+// openHub runs a hub as the program does, and returns its nodes with their directories.
+func openHub(t *testing.T, size int) (nodes []*hubnode.Node, dirs []string) {
+	var peers []config.Peer
+	var tunes []hubnode.Tuning
+	for i := range size {
+		tune := hubnode.Tuning{Raft: must(replicationtest.Listen()), Links: must(replicationtest.Listen()), BlockCache: 8 << 20, IndexCache: 4 << 20, LogSegment: 1 << 20,
+			Times: hub.Timeouts{Heartbeat: time.Second, Election: time.Second, Lease: time.Second, Commit: 10 * time.Millisecond}}
+		tunes, peers = append(tunes, tune), append(peers, config.Peer{ID: fmt.Sprint("n", i), Raft: tune.Raft.Addr().String(), Link: tune.Links.Addr().String()})
+	}
+	ca := filepath.Join(t.TempDir(), "ca")
+	for i, p := range peers {
+		dir, c := t.TempDir(), config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: peers}
+		must(hubnode.Init(dir, ca, c))
+		must(0, must(auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})).Add(t.Context(), 1, "tinh", password))
+		n := must(hubnode.Open(t.Context(), dir, c, tunes[i], quiet))
+		t.Cleanup(func() { _ = n.Shutdown() })
+		nodes, dirs = append(nodes, n), append(dirs, dir)
+	}
+	for _, n := range nodes {
+		await(t, "the desk", n.HasDocuments)
+	}
+	return nodes, dirs
+}
+
+// browser keeps cookies, follows redirects and remembers the last page.
+type browser struct {
+	t          *testing.T
+	client     *http.Client
+	site, page string
+}
+
+func browse(t *testing.T, addr string) *browser {
+	return &browser{t: t, site: "http://" + addr, client: &http.Client{Jar: must(cookiejar.New(nil))}}
+}
+
+func (b *browser) read(r *http.Response, err error) *browser {
+	if b.page = fmt.Sprint(err); err == nil {
+		defer r.Body.Close()
+		b.page = html.UnescapeString(string(must(io.ReadAll(r.Body))))
+	}
+	return b
+}
+
+func (b *browser) get(path string) *browser { return b.read(b.client.Get(b.site + path)) }
+
+var input = regexp.MustCompile(`<input [^>]*?name="(\w+)"[^>]*? value="([^"]*)"`)
+
+// post submits the last page's text fields, overridden by the given name, value pairs.
+func (b *browser) post(path string, typed ...string) *browser {
+	form := url.Values{}
+	for _, m := range input.FindAllStringSubmatch(b.page, -1) {
+		if !strings.Contains(m[0], `"checkbox"`) {
+			form.Set(m[1], m[2])
+		}
+	}
+	for i := 0; i < len(typed); i += 2 {
+		form.Set(typed[i], typed[i+1])
+	}
+	return b.read(b.client.PostForm(b.site+path, form))
+}
+
+// sees checks that the last page matches pattern and returns the last submatch.
+func (b *browser) sees(pattern string) string {
+	b.t.Helper()
+	m := regexp.MustCompile(pattern).FindStringSubmatch(b.page)
+	if m == nil {
+		b.t.Fatalf("no %q in:\n%s", pattern, b.page)
+	}
+	return m[len(m)-1]
+}
+
+func (b *browser) awaits(path, text string) {
+	b.t.Helper()
+	await(b.t, text, func() bool { return strings.Contains(b.get(path).page, text) })
+}
+
+// emptyPC starts an installed program that has no station.
+func emptyPC(t *testing.T) (_ *browser, _ *station.Process, off func()) {
+	addr := replicationtest.FreeAddress(t)
+	for name, value := range map[string]string{"LISTEN": addr, "LAN": "127.0.0.1:0", "LAN_HELP": "127.0.0.1:0"} {
+		t.Setenv("TRAMXA_"+name, value)
+	}
+	r := &station.Process{Base: installdir.Base(filepath.Join(t.TempDir(), "tramxa")), Out: io.Discard, Log: quiet, Recent: station.NewRecentLog()}
+	r.UseInstalledPaths(false)
+	must(0, r.InspectMachine(t.Context()))
+	ctx, stop := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() {
+		if err := setup.Run(ctx, r); err != nil {
+			t.Error(err)
+		}
+	})
+	off = func() { stop(); running.Wait() }
+	t.Cleanup(off)
+	b := browse(t, addr)
+	b.awaits("/", "/cai-dat/giay-moi")
+	return b, r, off
+}

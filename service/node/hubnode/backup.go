@@ -1,0 +1,297 @@
+package hubnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"syscall"
+	"time"
+
+	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/hubbackup"
+	"tramxa/replication/identity"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+)
+
+// backupRunner makes the backups of one node, one at a time. The node need not be running.
+type backupRunner struct {
+	dir          string
+	Config       config.Hub
+	pin          identity.Pin
+	hub          hubbackup.Source
+	Peers        func() []hub.Peer // if nil, the configured peers are used
+	leader       func() (hub.Peer, bool)
+	StateProblem func() string // why the state must not be backed up; "" if it may be
+	log          cliout.Logger
+
+	SameDisk func(a, b string) bool // if nil, sameDevice is used
+
+	running      sync.Mutex
+	mu           sync.Mutex
+	failed       map[string]string       // why the last backup failed, by folder
+	seen         map[string]folderStatus // the last result of reading each folder
+	readingSince map[string]time.Time    // start of the read in progress, by folder
+}
+
+// backupWorkDir is the subdirectory of the node's directory in which backups are verified. Its
+// content is not encrypted.
+const backupWorkDir = "copies-work"
+
+// BackupResponse describes a hub backup in command output.
+type BackupResponse struct {
+	File      string    `json:"file"`
+	Number    uint64    `json:"number"`
+	Made      time.Time `json:"made"`
+	Bytes     int64     `json:"bytes"`
+	Index     uint64    `json:"index"`
+	Stations  int       `json:"stations"`
+	Records   uint64    `json:"records"`
+	State     string    `json:"state"`
+	CutOff    bool      `json:"cut_off,omitempty"`   // the node knew of no leader
+	Authority bool      `json:"authority,omitempty"` // the backup is known to contain the hub's CA key
+	Verified  bool      `json:"proven"`
+	SameDisk  bool      `json:"same_disk,omitempty"` // the backup is on the same disk as the hub's data
+}
+
+// DescribeBackup returns the command output for a backup. The caller sets Verified and SameDisk.
+func DescribeBackup(c *hubbackup.Backup) BackupResponse {
+	m := c.Manifest
+	return BackupResponse{File: c.Path(), Number: c.Header.Number, Made: c.Header.Made, Bytes: c.Size(), Index: m.Index, Stations: m.Stations,
+		Records: m.Records, State: m.State, CutOff: m.CutOff, Authority: c.CA != nil}
+}
+
+func (h *backupRunner) handle(w http.ResponseWriter, r *http.Request) error {
+	to := r.URL.Query().Get("to")
+	if !filepath.IsAbs(to) {
+		return cliout.Usagef("the backup folder must be an absolute path")
+	}
+	c, err := h.backup(r.Context(), to)
+	if err != nil {
+		return err
+	}
+	a := DescribeBackup(c)
+	a.Verified, a.SameDisk = true, h.onDataDisk(to)
+	return cliout.WriteJSON(w, a)
+}
+
+// onDataDisk reports whether a folder is on the same disk as the node's data, so that both
+// would be lost together.
+func (h *backupRunner) onDataDisk(place string) bool {
+	if h.SameDisk != nil {
+		return h.SameDisk(place, h.dir)
+	}
+	return sameDevice(place, h.dir)
+}
+
+// backup creates and verifies a backup in the folder place.
+func (h *backupRunner) backup(ctx context.Context, place string) (*hubbackup.Backup, error) {
+	return h.track(place, func() (*hubbackup.Backup, error) { return h.create(ctx, place) })
+}
+
+// track calls do and records its result in the audit log and the folder's status. It fails if
+// another backup is running.
+func (h *backupRunner) track(place string, do func() (*hubbackup.Backup, error)) (*hubbackup.Backup, error) {
+	if !h.running.TryLock() {
+		return nil, hint.New("a backup is already running", "wait until it is finished")
+	}
+	defer h.running.Unlock()
+	c, err := do()
+	h.audit(place, c, err)
+	h.mu.Lock()
+	if h.failed == nil {
+		h.failed = map[string]string{}
+	}
+	delete(h.failed, place)
+	if err != nil {
+		h.failed[place] = err.Error()
+	}
+	h.mu.Unlock()
+	h.read(place)
+	return c, err
+}
+
+func (h *backupRunner) create(ctx context.Context, place string) (*hubbackup.Backup, error) {
+	if why := h.StateProblem(); why != "" { // this also keeps older backups from being pruned
+		return nil, hint.Wrap(fmt.Errorf("cannot back up a state that is not to be relied on: %s", why),
+			"earlier backups are kept; back up another node, and restart this one")
+	}
+	k, err := hubbackup.LoadKeys(filepath.Join(h.dir, hubbackup.KeyName))
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, hint.New("this node has no backup key yet", "create it once with 'tramxa hub backup code --dir "+h.dir+" --ca FILE', and lock the printout away")
+	}
+	if err != nil {
+		return nil, err
+	}
+	if k.Pin != h.pin {
+		return nil, hint.Wrap(fmt.Errorf("%s belongs to another hub", hubbackup.KeyName), "create a new one with 'tramxa hub backup code --dir "+h.dir+"'")
+	}
+	accounts, err := usableAccounts(h.dir, h.hub)
+	if err != nil {
+		return nil, err
+	}
+	_, led := h.leader()
+	work := filepath.Join(h.dir, backupWorkDir)
+	o := hubbackup.CreateOptions{Hub: h.hub, Keys: k, Dest: place, WorkDir: work, Node: h.Config.ID, Program: cliout.ReadVersion().Version,
+		Accounts: accounts, CutOff: !led, Log: h.log.For("copies", h.Config.ID)}
+	for _, p := range h.members() {
+		o.Peers = append(o.Peers, hubbackup.Peer(p))
+	}
+	began := time.Now()
+	c, err := hubbackup.Create(ctx, o)
+	if err != nil {
+		return nil, ExplainBackupError(err)
+	}
+	h.log.For("copies", h.Config.ID).Info("copy made and proven", "file", c.Path(), "bytes", c.Size(), "index", c.Manifest.Index, "took", time.Since(began).Round(time.Millisecond))
+	return c, os.RemoveAll(work)
+}
+
+// ExplainBackupError adds a hint to known backup and restore errors. It returns other errors unchanged.
+func ExplainBackupError(err error) error {
+	switch {
+	case errors.Is(err, fsm.ErrDamaged):
+		return hint.Wrap(err, "nothing was backed up; restart this node to rebuild it from its snapshot and the other nodes; meanwhile back up another node")
+	case errors.Is(err, fsm.ErrNewer):
+		return hint.Wrap(err, "a newer tramxa made this backup: restore it with that version or a later one; nothing was changed")
+	case errors.Is(err, os.ErrPermission) || isReadOnly(err):
+		return hint.Wrap(err, "the service may write below /mnt, /media and its own directory; mount the disk there, writable for its user")
+	case errors.Is(err, hubbackup.ErrDamaged), errors.Is(err, hubbackup.ErrMismatch):
+		return hint.Wrap(err, "this backup cannot be relied on; make a new one on another disk, and try the older ones")
+	}
+	return err
+}
+
+// Nightly backups start at backupHour, an hour after the nodes have written snapshots and
+// compared their states. The nodes start backupStagger apart, because they may share a disk.
+const (
+	backupHour    = 3
+	backupStagger = 40 * time.Minute
+)
+
+// RunNightly backs up to each configured folder every night until ctx is done. It also backs up
+// soon after starting if the newest backup is about a day old or older.
+func (h *backupRunner) RunNightly(ctx context.Context) {
+	if len(h.Config.Backup) == 0 {
+		return
+	}
+	h.refresh()
+	turn := h.StartOffset()
+	wait := 10*time.Minute + turn
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(wait):
+		}
+		h.BackUpStale(ctx, time.Now(), 23*time.Hour)
+		wait = time.Until(NextBackupTime(time.Now(), turn))
+	}
+}
+
+// members returns the hub's nodes.
+func (h *backupRunner) members() (all []hub.Peer) {
+	if h.Peers != nil {
+		return h.Peers()
+	}
+	for _, p := range h.Config.Peers {
+		all = append(all, hub.Peer(p))
+	}
+	return all
+}
+
+// StartOffset returns how long after the first node this node starts its nightly backup.
+func (h *backupRunner) StartOffset() (after time.Duration) {
+	for _, p := range h.members() {
+		if p.ID < h.Config.ID {
+			after += backupStagger
+		}
+	}
+	return after
+}
+
+// NextBackupTime returns the time of the next nightly backup for a node with the start offset turn.
+func NextBackupTime(now time.Time, turn time.Duration) time.Time {
+	next := time.Date(now.Year(), now.Month(), now.Day(), backupHour, int(turn/time.Minute), 0, 0, now.Location())
+	if !next.After(now) {
+		next = next.AddDate(0, 0, 1)
+	}
+	return next
+}
+
+// BackUpStale backs up to each configured folder that has a problem or whose newest backup is
+// older than age.
+func (h *backupRunner) BackUpStale(ctx context.Context, now time.Time, age time.Duration) {
+	h.refresh()
+	for _, c := range h.Status() {
+		if c.Problem == "" && now.Sub(c.Made) < age && !c.Made.After(now) {
+			continue
+		}
+		_, err := h.track(c.Place, func() (*hubbackup.Backup, error) {
+			if err := h.checkMounted(c.Place); err != nil {
+				return nil, err
+			}
+			return h.create(ctx, c.Place)
+		})
+		if err != nil {
+			h.log.For("copies", h.Config.ID).Error("nightly hub backup failed", "place", c.Place, "error", err)
+		}
+	}
+}
+
+// checkMounted verifies that a nightly backup folder exists and is not on the data disk.
+// Otherwise a backup to an unmounted disk would end up on the system disk.
+func (h *backupRunner) checkMounted(place string) error {
+	if _, err := vfs.OS.ReadDir(place); err != nil {
+		return hint.Wrap(fmt.Errorf("the backup folder is not there: %w", err), "is the disk mounted? create the folder on it once; it is not created automatically")
+	}
+	if h.onDataDisk(place) {
+		return hint.Wrap(fmt.Errorf("%s is on the disk of the hub's own data", place), "is the other disk mounted? a backup here would be lost with the data")
+	}
+	return nil
+}
+
+// OfflineBackupOpener returns an Opener that opens the state of a stopped node and serves
+// backup requests.
+func OfflineBackupOpener(dir string, log cliout.Logger) control.Opener {
+	return func(context.Context) (http.Handler, func() error, error) {
+		c, err := config.ReadHub(dir)
+		if err != nil {
+			return nil, nil, err
+		}
+		if err := BecomeOwner(dir); err != nil {
+			return nil, nil, err
+		}
+		node, err := identity.LoadNode(dir)
+		if err != nil {
+			return nil, nil, fmt.Errorf("node certificate: %w", err)
+		}
+		state := filepath.Join(dir, "data", "state")
+		if _, err := vfs.OS.ReadDir(state); err != nil {
+			return nil, nil, hint.Wrap(fmt.Errorf("this node has no state yet: %w", err), "start it once with 'tramxa hub run --dir "+dir+"'")
+		}
+		f, err := fsm.Open(fsm.Options{Dir: state, BlockCache: 16 << 20, IndexCache: 16 << 20, Log: log.For("state", c.ID)})
+		if err != nil {
+			return nil, nil, err
+		}
+		if why := f.Damage(); why != nil {
+			return nil, nil, hint.Wrap(errors.Join(why, f.Close()), "start the node to rebuild it from its snapshot and the other nodes, or back up another node")
+		}
+		copies := &backupRunner{dir: dir, Config: c, pin: node.Pin, hub: f, leader: func() (hub.Peer, bool) { return hub.Peer{}, false }, log: log,
+			StateProblem: func() string { return "" }} // fsm.Open has verified the state
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if err := copies.handle(w, r); err != nil {
+				control.WriteProblem(w, err)
+			}
+		}), f.Close, nil
+	}
+}
+
+func isReadOnly(err error) bool { return errors.Is(err, syscall.EROFS) }

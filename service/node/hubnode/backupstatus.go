@@ -1,0 +1,157 @@
+package hubnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"tramxa/replication/hub"
+	"tramxa/replication/hubbackup"
+	"tramxa/replication/province/access"
+	"tramxa/replication/province/servers"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+// folderTimeout is the time after which an unresponsive backup folder is reported as a problem.
+const folderTimeout = time.Minute
+
+// folderStatus describes the newest backup in a configured folder.
+type folderStatus struct {
+	Place   string    `json:"place"`
+	Number  uint64    `json:"number,omitempty"`
+	Made    time.Time `json:"made,omitzero"`
+	Problem string    `json:"problem,omitempty"`
+	Unread  bool      `json:"unread,omitempty"` // the node has not read the folder since it started
+	failed  bool      // Problem is more than the lack of a first backup
+}
+
+// Status returns the cached status of each configured folder. It does no I/O, so a hung disk or
+// network mount cannot block the caller.
+func (h *backupRunner) Status() []folderStatus {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	list := []folderStatus{}
+	for _, place := range h.Config.Backup {
+		p, ok := h.seen[place]
+		if !ok {
+			p = folderStatus{Place: place, Unread: true}
+		}
+		if why := h.failed[place]; why != "" {
+			p.Problem, p.failed = why, true
+		}
+		if since, ok := h.readingSince[place]; ok && time.Since(since) > folderTimeout {
+			p.Problem = fmt.Sprintf("the folder has not answered since %s; hint: is the disk broken, or the connection to it?", cliout.ShortTime(since.Local()))
+			p.failed = true
+		}
+		list = append(list, p)
+	}
+	return list
+}
+
+// refresh updates the cached status of all configured folders.
+func (h *backupRunner) refresh() {
+	for _, place := range h.Config.Backup {
+		h.read(place)
+	}
+}
+
+// read updates the cached status of one folder. It has no timeout.
+func (h *backupRunner) read(place string) {
+	h.mu.Lock()
+	if h.seen == nil {
+		h.seen, h.readingSince = map[string]folderStatus{}, map[string]time.Time{}
+	}
+	h.readingSince[place] = time.Now()
+	h.mu.Unlock()
+	p := folderStatus{Place: place}
+	head, err := hubbackup.Newest(place, h.pin, h.Config.ID)
+	if err != nil {
+		p.Problem, p.failed = err.Error(), !errors.Is(err, hubbackup.ErrNoBackup)
+	} else {
+		p.Number, p.Made = head.Number, head.Made
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.seen[place] = p
+	delete(h.readingSince, place)
+}
+
+// StatusResponse is the output of 'hub status'.
+type StatusResponse struct {
+	hub.Status
+	Copies []folderStatus   `json:"copies"`
+	Volume VolumeEncryption `json:"volume,omitempty"` // whether the data disk is encrypted
+	Sites  []SiteStatus     `json:"sites"`            // pages for other machines
+	Mail   hub.MailStatus   `json:"mail"`
+
+	Unknown []hub.UnknownStation `json:"unknown_stations,omitempty"` // unregistered stations that have contacted this node
+
+	Servers servers.List `json:"servers"` // all nodes, freshly queried
+
+	Monitoring
+
+	Restore *access.Status `json:"restore,omitempty"` // nil if the hub was never restored
+	Damaged []DamagedFile  `json:"damaged_files,omitempty"`
+}
+
+// Summary returns the output of 'hub status'. It queries the other nodes.
+func (n *Node) Summary() StatusResponse {
+	s := StatusResponse{Status: n.Status(), Copies: n.Backups.Status(), Volume: n.Volume, Sites: n.pages.Load().Sites()}
+	s.Damaged = damagedFiles(n.components.dir)
+	s.Servers = n.components.pages.Staff.Servers.Poll(context.Background())
+	s.Monitoring = n.Monitoring()
+	var err error
+	if s.Mail, err = n.Mail(); err != nil && s.Error == "" {
+		s.Error = err.Error()
+	}
+	if s.Unknown, err = n.UnknownStations(); err != nil && s.Error == "" {
+		s.Error = err.Error()
+	}
+	if s.Restore, err = n.components.pages.Staff.Access.Status(); err != nil && s.Error == "" {
+		s.Error = err.Error()
+	}
+	return s
+}
+
+// ShowBackups prints the status of the backup folders for 'hub status'.
+func ShowBackups(w io.Writer, list []folderStatus, now time.Time) error {
+	if len(list) == 0 {
+		_, err := fmt.Fprintf(w, "no nightly copies: write backup = [\"/mnt/…\"] under [hub] in %s, a folder on another disk, and restart\n", config.FileName)
+		return err
+	}
+	for _, p := range list {
+		if p.Unread && p.Problem == "" {
+			if _, err := fmt.Fprintf(w, "copies in %s: not looked at yet\n", p.Place); err != nil {
+				return err
+			}
+		}
+		if p.Number > 0 {
+			if _, err := fmt.Fprintf(w, "copy %d in %s: made %s, %s old\n", p.Number, p.Place, cliout.ShortTime(p.Made.Local()), now.Sub(p.Made).Round(time.Hour)); err != nil {
+				return err
+			}
+		}
+		if p.Problem != "" {
+			if _, err := fmt.Fprintf(w, "problem: copies in %s: %s\n", p.Place, p.Problem); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// BackupProblems returns a bilingual message for each backup folder that has failed or whose
+// newest backup is too old.
+func BackupProblems(list []folderStatus, now time.Time) (bad []string) {
+	for _, p := range list {
+		switch {
+		case p.Problem != "":
+			bad = append(bad, fmt.Sprintf("Bản sao máy chủ ở %s có lỗi / copies in %s: %s", p.Place, p.Place, p.Problem))
+		case !p.Unread && now.Sub(p.Made) > servers.MaxBackupAge:
+			bad = append(bad, fmt.Sprintf("Bản sao máy chủ ở %s đã cũ %d ngày / the newest copy in %s is %d days old", p.Place, int(now.Sub(p.Made).Hours()/24), p.Place, int(now.Sub(p.Made).Hours()/24)))
+		}
+	}
+	return bad
+}

@@ -1,0 +1,44 @@
+package hubnode
+
+import (
+	"context"
+	"net/http"
+	"sync"
+
+	"tramxa/localui/hubpages"
+	"tramxa/service/node/cliout"
+)
+
+// components collects the node's features other than record replication. Each feature adds its
+// page options, control handlers and background jobs.
+type components struct {
+	dir      string
+	log      cliout.Logger
+	pages    hubpages.Options
+	requests map[string]controlHandler
+	jobs     []func(context.Context)
+	running  sync.WaitGroup
+}
+
+// controlHandler serves a command on the control port.
+type controlHandler = func(http.ResponseWriter, *http.Request) error
+
+// startComponents opens all features and runs their jobs until ctx is done.
+func (n *Node) startComponents(ctx context.Context, dir string, log cliout.Logger) {
+	w := &components{dir: dir, log: log, requests: make(map[string]controlHandler), pages: hubpages.Options{Hub: n.Hub}}
+	n.components = w
+	for _, open := range []func(*components){n.openClock, n.openStaff, n.openAccess, n.openStations, n.openMonths, n.openMovers, n.openFigures, n.openSharing, n.openFeed, n.openSigners, n.openFinalize,
+		n.openACME, n.openAlerts, n.openMetrics} {
+		open(w)
+	}
+	for _, job := range w.jobs {
+		w.running.Go(func() { job(ctx) })
+	}
+}
+
+// handle registers a handler on the control port.
+func (w *components) handle(pattern string, r controlHandler) { w.requests[pattern] = r }
+
+// run registers a job that starts once all features are open. The job must return soon after
+// its context is canceled.
+func (w *components) run(job func(context.Context)) { w.jobs = append(w.jobs, job) }

@@ -1,0 +1,442 @@
+package rescuedialog
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/appliance/recovery/rescue"
+	"tramxa/appliance/store"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/restoresource"
+	"tramxa/service/node/station"
+)
+
+// repair is menu item 2: it repairs a station's damaged journal and rebuilds its register.
+func (m *Menu) repair(ctx context.Context) error {
+	list, err := m.found(ctx, "", rtNothing)
+	if err != nil {
+		return err
+	}
+	f, err := m.choose(Filter(list, rescue.Station))
+	if err != nil {
+		return err
+	}
+	if store.InUse(f.Path) {
+		m.say(rtInUse)
+		return ErrBack
+	}
+	if f, err = m.CheckVersion(f, false); err != nil {
+		return err
+	}
+	keys, err := m.askKeys(f)
+	if err != nil {
+		return err
+	}
+	m.say(rtMend, f.Path)
+	if err := m.confirm("CHUA"); err != nil {
+		return err
+	}
+	file, forget, err := keyOnDisk(f, keys)
+	if err != nil {
+		return err
+	}
+	defer forget()
+	if err := m.repairJournal(ctx, f, keys, file, m.sources(list, f, keys)); err != nil {
+		return err
+	}
+	if _, err := rescue.Rebuild(ctx, f, file, nil, m.Log); err != nil {
+		return err
+	}
+	if err = rescue.RepairItems(ctx, f, file, list, m.Log); err == nil {
+		m.say(rtDone)
+	}
+	return errors.Join(err, chownLike(filepath.Dir(f.Path), f.Path))
+}
+
+// Filter returns the entries of list that are of the kind what.
+func Filter(list []rescue.Found, what rescue.Kind) (out []rescue.Found) {
+	for _, f := range list {
+		if f.Kind == what {
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+// keyOnDisk returns a file that holds the keys: the one found near the station, or a temporary
+// file that forget removes.
+func keyOnDisk(f rescue.Found, keys store.Keys) (file string, forget func(), err error) {
+	if f.KeyFile != "" {
+		return f.KeyFile, func() {}, nil
+	}
+	dir, err := os.MkdirTemp("", "tramxa-rescue-")
+	if err != nil {
+		return "", nil, err
+	}
+	file = filepath.Join(dir, "station.key")
+	if err := store.PutKeys(vfs.OS, file, keys); err != nil {
+		return "", nil, errors.Join(err, os.RemoveAll(dir))
+	}
+	return file, func() { _ = os.RemoveAll(dir) }, nil
+}
+
+// sources returns the backups of the same station, followed by the hub if the station has one.
+func (m *Menu) sources(list []rescue.Found, f rescue.Found, keys store.Keys) (src []store.Source) {
+	for _, b := range Filter(list, rescue.Backup) {
+		if len(f.Genesis.Key) > 0 && b.Problem == "" && bytes.Equal(b.Genesis.Key, f.Genesis.Key) {
+			src = append(src, restoresource.LazyBackup{F: b, Keys: keys})
+		}
+	}
+	c, err := config.Read(f.Path)
+	if err != nil || c.Station == nil || len(c.Station.Hub) == 0 {
+		return src
+	}
+	id, err := config.ReadIfExists(filepath.Join(f.Path, config.InstallFile), 16)
+	if err != nil || id == nil {
+		return src
+	}
+	if h, err := restoresource.HubRecords(*c.Station, keys, id, cliout.NewLogger(m.Std.Err, 0).For("fetch", f.Path)); err == nil {
+		src = append(src, optionalHub{h, m.Log})
+	}
+	return src
+}
+
+// optionalHub is a hub source that logs and ignores connection failures, leaving the backups to
+// supply the records. A rejection by the hub is still an error.
+type optionalHub struct {
+	store.Source
+	log *rescue.Log
+}
+
+// Records implements store.Source.
+func (l optionalHub) Records(ctx context.Context, s journal.Range, fn func(journal.Record) error) error {
+	var ours error // fn's error, which must be returned
+	err := l.Source.Records(ctx, s, func(r journal.Record) error {
+		ours = fn(r)
+		return ours
+	})
+	if err == nil || ours != nil || ctx.Err() != nil {
+		return err
+	}
+	for _, refused := range []error{spoke.ErrFenced, spoke.ErrUnregistered, spoke.ErrRejected, journal.ErrForked} {
+		if errors.Is(err, refused) {
+			return err
+		}
+	}
+	l.log.Add(i18n.Sprintf("máy chủ tỉnh không trả lời: %v", "the province does not answer: %v", err))
+	return nil
+}
+
+// repairJournal restores damaged records. If it is unknown whether the journal's last records
+// are lost, it asks the user to accept that.
+func (m *Menu) repairJournal(ctx context.Context, f rescue.Found, keys store.Keys, file string, src []store.Source) error {
+	o := store.RepairOptions{Options: store.Options{Dir: f.Path, KeyFile: file, Ballast: -1}, Sources: src}
+	healed, err := store.RepairJournal(ctx, o)
+	var lost *store.LostError
+	if errors.As(err, &lost) {
+		m.say(rtLost, err)
+		if lost.To != 0 {
+			return err
+		}
+		m.say(rtEnd)
+		if cerr := m.confirm("CHAP NHAN"); cerr != nil {
+			return cerr
+		}
+		o.AcceptEnd = true
+		healed, err = store.RepairJournal(ctx, o)
+	}
+	for _, h := range healed {
+		m.Log.Add(i18n.Sprintf("quyển %d được làm lại: lấy về %d bản ghi, tới số %d; cái hỏng được giữ ở %s",
+			"lane %d rebuilt: %d records brought back, up to %d; the damaged one is kept in %s", h.Lane, h.Fetched, h.Head, h.Aside))
+	}
+	return err
+}
+
+// moveStation is menu item 3.
+func (m *Menu) moveStation(ctx context.Context) error {
+	list, err := m.found(ctx, "", rtNothing)
+	if err != nil {
+		return err
+	}
+	stations := Filter(list, rescue.Station)
+	if len(stations) == 0 {
+		m.say(rtNoStation)
+		return ErrBack
+	}
+	f, err := m.choose(stations)
+	if err != nil {
+		return err
+	}
+	m.say(rtTo)
+	m.say(rtBack)
+	n, err := m.number(2)
+	if err != nil {
+		return err
+	}
+	if n == 2 {
+		return m.copyToUSB(ctx, f)
+	}
+	if f, err = m.CheckVersion(f, false); err != nil {
+		return err
+	}
+	keys, err := m.askKeys(f)
+	if err != nil {
+		return err
+	}
+	t, err := m.target(f.Genesis.Origin.Station, "CHUYEN")
+	if err != nil {
+		return err
+	}
+	t.Sources = m.sources(list, f, keys)
+	_, err = moveHere(ctx, f, keys, t, true)
+	var lost *store.LostError
+	if errors.As(err, &lost) && lost.To == 0 {
+		m.say(rtLost, err)
+		m.say(rtEnd)
+		if err := m.confirm("CHAP NHAN"); err != nil {
+			return err
+		}
+		t.AcceptEnd = true
+		_, err = moveHere(ctx, f, keys, t, true)
+	}
+	return m.finishInstall(err)
+}
+
+// target shows where the station will be installed on this PC and asks the user to type word to
+// confirm.
+func (m *Menu) target(station journal.Station, word string) (rescue.Target, error) {
+	t := rescue.Target{Dir: m.Base.Station(), KeyFile: m.Base.StationKey(), SetAside: true, Log: m.Log}
+	if store.InUse(t.Dir) {
+		m.say(rtInUse)
+		return t, ErrBack
+	}
+	m.say(rtHere, station, t.Dir)
+	if names, err := os.ReadDir(t.Dir); err == nil && len(names) > 0 {
+		m.say(rtHereFull)
+	}
+	m.say(rtKnown)
+	return t, m.confirm(word)
+}
+
+// finishInstall sets the owner of a newly installed station's files and prints the next steps.
+func (m *Menu) finishInstall(err error) error {
+	if err != nil {
+		return err
+	}
+	if err := chownLike(string(m.Base), m.Base.Station(), m.Base.Keys()); err != nil {
+		return err
+	}
+	m.say(rtDone)
+	m.say(rtStart)
+	return nil
+}
+
+// chooseVolume asks the user to choose a USB drive.
+func (m *Menu) chooseVolume(ctx context.Context) (Volume, error) {
+	list := m.Volume(ctx)
+	if len(list) == 0 {
+		m.say(rtNoStick)
+		return Volume{}, ErrBack
+	}
+	m.say(rtWhich)
+	for i, v := range list {
+		fmt.Fprintf(m.Out, "%3d  %s\n", i+1, m.textf(rtVolume, v.Dir, v.label, v.free>>20))
+	}
+	m.say(rtBack)
+	n, err := m.number(len(list))
+	if err != nil {
+		return Volume{}, err
+	}
+	return list[n-1], nil
+}
+
+func (m *Menu) copyToUSB(ctx context.Context, f rescue.Found) error {
+	v, err := m.chooseVolume(ctx)
+	if err != nil {
+		return err
+	}
+	o := rescue.ExtractOptions{To: v.Dir, Log: m.Log}
+	if f.KeyFile != "" {
+		m.say(rtWithKey)
+		n, err := m.number(2)
+		if err != nil {
+			return err
+		}
+		o.WithKey = n == 2
+	}
+	m.say(rtTake, f.Genesis.Origin.Station, f.Path, v.Dir)
+	if err := m.confirm("CHEP"); err != nil {
+		return err
+	}
+	if _, err = rescue.Extract(ctx, f, o); err == nil {
+		m.say(rtDone)
+	}
+	return err
+}
+
+// restoreStation is menu item 4.
+func (m *Menu) restoreStation(ctx context.Context) error {
+	m.say(rtSource)
+	m.say(rtBack)
+	n, err := m.number(2)
+	if err != nil {
+		return err
+	}
+	list, err := m.found(ctx, "", rtNothing)
+	if err != nil {
+		return err
+	}
+	if n == 1 {
+		if list = Filter(list, rescue.Backup); len(list) == 0 {
+			m.say(rtNoBackup)
+			return ErrBack
+		}
+	}
+	f, err := m.choose(list)
+	if err != nil {
+		return err
+	}
+	if f, err = m.CheckVersion(f, n == 1); err != nil {
+		return err
+	}
+	keys, err := m.askKeys(f)
+	if err != nil {
+		return err
+	}
+	c := m.configOf(f)
+	if n == 2 {
+		if err := m.askHub(&c); err != nil {
+			return err
+		}
+	}
+	t, err := m.target(f.Genesis.Origin.Station, "KHOI PHUC")
+	if err != nil {
+		return err
+	}
+	if n == 2 {
+		err = m.fromHub(ctx, f, c, keys, t)
+	} else {
+		t.Finish = config.StationFilesWriter(c, keys, nil)
+		_, err = rescue.Restore(ctx, f, keys, t)
+		err = restoresource.ExplainNewerBackup(err, f.Backup)
+	}
+	if err != nil {
+		return err
+	}
+	if err := m.newPassword(ctx); err != nil && !errors.Is(err, ErrBack) {
+		return err
+	}
+	return m.finishInstall(nil)
+}
+
+// CheckVersion rejects a station or backup that a newer version wrote. If f is an older backup
+// next to such a backup, the user must confirm using it. If copy is false, f only has to
+// identify the station, so any readable genesis is accepted.
+func (m *Menu) CheckVersion(f rescue.Found, copy bool) (rescue.Found, error) {
+	err := f.Newer()
+	if err == nil || !copy && len(f.Genesis.Key) > 0 {
+		return f, nil
+	}
+	if f.Unreadable() != nil {
+		return f, restoresource.ExplainNewerBackup(err, f.Backup)
+	}
+	m.say(rtOlder, restoresource.ExplainNewerBackup(err, f.Backup), f.Backup.Manifest.Seq)
+	f.Err = nil
+	return f, m.confirm("BAN CU")
+}
+
+// configOf returns the restored station's configuration, based on the backup's metadata or the
+// old station's file.
+func (m *Menu) configOf(f rescue.Found) config.Station {
+	c := config.Station{}
+	if f.Kind == rescue.Backup {
+		if info, err := f.Backup.Info(); err == nil {
+			c = config.FromBackup(info, "")
+		}
+	} else if old, err := config.Read(f.Path); err == nil && old.Station != nil {
+		c = *old.Station
+	}
+	c.Key, c.Listen, c.LAN, c.LANHelp, c.Backup = m.Base.StationKey(), config.DefaultPage, config.DefaultLAN, config.DefaultLANHelp, nil
+	return c
+}
+
+func (m *Menu) askHub(c *config.Station) error {
+	s, err := m.ask(rtHub, strings.Join(c.Hub, ","))
+	if err != nil {
+		return err
+	}
+	if s != "" {
+		c.Hub = strings.Split(s, ",")
+	}
+	if s, err = m.ask(rtPin, c.HubPin); err == nil && s != "" {
+		c.HubPin = s
+	}
+	return err
+}
+
+func (m *Menu) fromHub(ctx context.Context, f rescue.Found, c config.Station, keys store.Keys, t rescue.Target) error {
+	id, err := config.PendingInstallID(t.Dir + ".install")
+	if err != nil {
+		return err
+	}
+	hub, err := restoresource.HubRecords(c, keys, id, cliout.NewLogger(m.Std.Err, 0).For("fetch", t.Dir))
+	if err != nil {
+		return err
+	}
+	t.Finish = config.StationFilesWriter(c, keys, id)
+	if _, err := rescue.FromHub(ctx, f.Genesis, keys, hub, t); err != nil {
+		return err
+	}
+	return os.Remove(t.Dir + ".install")
+}
+
+// newPassword lets the user set one account's password, because backups contain no passwords.
+func (m *Menu) newPassword(ctx context.Context) error {
+	n, err := station.Open(ctx, m.Base.Station(), cliout.NewLogger(m.Std.Err, 8), nil)
+	if err != nil {
+		return err
+	}
+	defer n.Close()
+	users, err := n.Users(ctx)
+	if err != nil || len(users) == 0 {
+		return err
+	}
+	m.say(rtPassword)
+	for i, u := range users {
+		fmt.Fprintf(m.Out, "%3d  %s (%s)\n", i+1, u.Login, u.Role)
+	}
+	m.say(rtBack)
+	at, err := m.number(len(users))
+	if err != nil {
+		return err
+	}
+	for {
+		once, err := m.ask(rtNew)
+		if err != nil {
+			return err
+		}
+		again, err := m.ask(rtAgain)
+		if err != nil {
+			return err
+		}
+		if once != again {
+			m.say(rtDiffer)
+			continue
+		}
+		if err := n.SetPassword(ctx, station.UserRequest{Login: users[at-1].Login, Password: once}); err != nil {
+			m.say(rtFailed, err)
+			continue
+		}
+		return nil
+	}
+}

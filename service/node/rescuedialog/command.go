@@ -1,0 +1,264 @@
+package rescuedialog
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/recovery/rescue"
+	"tramxa/appliance/store"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/restoresource"
+	"tramxa/service/node/station"
+)
+
+// Command holds the options and environment of one run of 'tramxa rescue'.
+type Command struct {
+	Base     installdir.Base
+	Roots    []string
+	Lang     string
+	JSON     bool
+	Dir      string // move: the destination
+	SetAside bool
+	From     string // move: a backup with the records that a damaged journal lacks
+	Keys     restoresource.KeySource
+	KeyTo    string
+	WithKey  bool // takeoff: also copy the key file
+	Std      cliout.Stdio
+	Log      *rescue.Log
+	Now      func() time.Time
+	Volume   func(context.Context) []Volume // lists the writable removable drives
+}
+
+// Run runs a subcommand of 'tramxa rescue'. The caller must have checked the number of arguments.
+func (c *Command) Run(ctx context.Context, command string, args []string) error {
+	if command == "find" {
+		return c.find(ctx)
+	}
+	found, err := c.findAt(ctx, args[0])
+	if err != nil {
+		return err
+	}
+	switch command {
+	case "check":
+		return c.check(ctx, found)
+	case "takeoff":
+		return c.takeOff(ctx, found, args[1])
+	case "rebuild":
+		return c.rebuild(ctx, found)
+	}
+	return c.move(ctx, found)
+}
+
+// foundLine is one line of 'rescue find'.
+type foundLine struct {
+	What    rescue.Kind     `json:"what"`
+	Path    string          `json:"path"`
+	Station journal.Station `json:"station"`
+	Epoch   journal.Epoch   `json:"epoch"`
+	Unit    string          `json:"unit"`
+	Copy    int             `json:"copy,omitempty"`
+	Changed time.Time       `json:"changed,omitzero"`
+	Bytes   int64           `json:"bytes"`
+	Key     string          `json:"key,omitempty"`
+	Sealed  string          `json:"sealed_keys,omitempty"`
+	Problem string          `json:"problem,omitempty"`
+}
+
+func lineOfFound(f rescue.Found) foundLine {
+	return foundLine{What: f.Kind, Path: f.Path, Station: f.Genesis.Origin.Station, Epoch: f.Genesis.Origin.Epoch, Unit: f.Genesis.Unit,
+		Copy: f.Backup.Number, Changed: f.Changed, Bytes: f.Bytes, Key: f.KeyFile, Sealed: f.EncryptedKeys, Problem: f.Problem}
+}
+
+func (c *Command) search(ctx context.Context) ([]rescue.Found, error) {
+	roots := c.Roots
+	if roots == nil {
+		roots = rescueRoots(ctx, c.Base)
+	}
+	return rescue.Find(ctx, rescue.FindOptions{Roots: roots})
+}
+
+func (c *Command) find(ctx context.Context) error {
+	list, err := c.search(ctx)
+	if err != nil {
+		return err
+	}
+	lines := make([]foundLine, 0, len(list))
+	for _, f := range list {
+		lines = append(lines, lineOfFound(f))
+	}
+	if c.JSON {
+		return cliout.WriteJSON(c.Std.Out, lines)
+	}
+	for _, l := range lines {
+		fmt.Fprintf(c.Std.Out, "%s %d, unit %s: %s", l.What, l.Station, l.Unit, l.Path)
+		if l.Copy > 0 {
+			fmt.Fprintf(c.Std.Out, " (copy %d)", l.Copy)
+		}
+		fmt.Fprintf(c.Std.Out, ", %d MB, %s\n", l.Bytes>>20, l.Changed.Local().Format("2006-01-02 15:04"))
+	}
+	if len(lines) == 0 {
+		fmt.Fprintln(c.Std.Out, "no station and no copy found")
+	}
+	return nil
+}
+
+// findAt returns the station or the newest backup at path.
+func (c *Command) findAt(ctx context.Context, path string) (rescue.Found, error) {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return rescue.Found{}, err
+	}
+	// Keys are stored nearby: in the parent folder, or in its sibling with the suffix "-keys".
+	up := filepath.Dir(path)
+	list, err := rescue.Find(ctx, rescue.FindOptions{Roots: []string{path, up, up + "-keys", filepath.Dir(up)}, Depth: 2})
+	if err != nil {
+		return rescue.Found{}, err
+	}
+	for _, f := range list {
+		if f.Path == path || strings.HasPrefix(f.Path, path+string(filepath.Separator)) {
+			return f, nil
+		}
+	}
+	return rescue.Found{}, hint.Wrap(fmt.Errorf("there is no station and no copy at %s", path), "'tramxa rescue find' lists the stations and backups")
+}
+
+// printResult prints the log of actions, or v as JSON.
+func (c *Command) printResult(v any) error {
+	if c.JSON {
+		return cliout.WriteJSON(c.Std.Out, v)
+	}
+	_, err := c.Log.WriteTo(c.Std.Out)
+	return err
+}
+
+func (c *Command) check(ctx context.Context, f rescue.Found) error {
+	r := rescue.Check(ctx, f, rescue.CheckOptions{KeyFile: c.Keys.File, Log: c.Log, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: c.Std.Err})})
+	d := station.Diagnosis{Whole: r.Intact, Items: r.Items}
+	for _, l := range r.Lanes {
+		d.Records += l.Records
+		d.Lanes = append(d.Lanes, station.LaneDiagnosis{Lane: l.Lane, Records: l.Records})
+	}
+	for _, bad := range r.Damage {
+		d.Damage = append(d.Damage, station.DamagedRange{Segment: bad.Segment, From: bad.From, To: bad.To, Offset: bad.Offset, Length: bad.Length})
+	}
+	if err := c.printResult(d); err != nil {
+		return err
+	}
+	switch {
+	case r.NoKey:
+		return hint.New("there is no key file", "give --key FILE")
+	case r.Err != nil:
+		return restoresource.ExplainNewerBackup(r.Err, f.Backup)
+	case len(r.Items) > 0 && len(r.Damage) == 0:
+		return hint.Wrap(r.Items, "nothing was changed; the journal is whole, and 'tramxa doctor --heal --from COPY' repairs these files in a station")
+	case !r.Intact:
+		return hint.New("it is damaged", "nothing was changed; 'tramxa rescue move' with --from COPY makes an intact station elsewhere")
+	}
+	return nil
+}
+
+func (c *Command) takeOff(ctx context.Context, f rescue.Found, to string) error {
+	to, err := filepath.Abs(to)
+	if err != nil {
+		return err
+	}
+	t, err := rescue.Extract(ctx, f, rescue.ExtractOptions{To: to, WithKey: c.WithKey, Log: c.Log})
+	if err != nil {
+		return err
+	}
+	return c.printResult(t)
+}
+
+func (c *Command) rebuild(ctx context.Context, f rescue.Found) error {
+	if f.Kind != rescue.Station {
+		return cliout.Usagef("only a station has a register to rebuild")
+	}
+	key := c.Keys.File
+	if key == "" {
+		key = f.KeyFile
+	}
+	state, err := rescue.Rebuild(ctx, f, key, cliout.StoreProgress(&cliout.ProgressPrinter{W: c.Std.Err}), c.Log)
+	if err != nil {
+		return restoresource.ExplainRepair(err)
+	}
+	return c.printResult(map[string]any{"rows": state.Rows, "state": fmt.Sprintf("%x", state.Hash[:])})
+}
+
+func (c *Command) move(ctx context.Context, f rescue.Found) error {
+	if c.Dir == "" {
+		return cliout.Usagef("--dir must name the station's new directory")
+	}
+	dir, err := filepath.Abs(c.Dir)
+	if err != nil {
+		return err
+	}
+	keys, err := c.keysOf(f)
+	if err != nil {
+		return err
+	}
+	if c.KeyTo == "" {
+		c.KeyTo = dir + ".key"
+	}
+	keyTo, err := filepath.Abs(c.KeyTo)
+	if err != nil {
+		return err
+	}
+	t := rescue.Target{Dir: dir, KeyFile: keyTo, SetAside: c.SetAside, Log: c.Log, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: c.Std.Err})}
+	if c.From != "" {
+		b, err := restoresource.Find(c.From, 0)
+		if err != nil {
+			return err
+		}
+		t.Sources = append(t.Sources, restoresource.LazyBackup{F: b, Keys: keys})
+	}
+	s, err := moveHere(ctx, f, keys, t, false)
+	if err != nil {
+		return restoresource.ExplainRepair(err)
+	}
+	return c.printResult(map[string]any{"sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside, "unreadable": s.Bad})
+}
+
+// keysOf returns a station's keys from the named file, the recovery code, or a key file found
+// near it. It fails if f is unreadable.
+func (c *Command) keysOf(f rescue.Found) (store.Keys, error) {
+	if err := f.Unreadable(); err != nil {
+		return store.Keys{}, restoresource.ExplainNewerBackup(err, f.Backup)
+	}
+	k := c.Keys
+	if k.File == "" && !k.Code {
+		if k.File = f.KeyFile; k.File == "" {
+			return store.Keys{}, hint.New("no key file was found near the station", "give --key FILE, or --code and the code from the recovery sheet")
+		}
+	}
+	return k.Open(f)
+}
+
+// moveHere moves a station and keeps its configuration, except for the key file and backup
+// folders. If installed is true, it becomes this PC's installed station.
+func moveHere(ctx context.Context, f rescue.Found, keys store.Keys, t rescue.Target, installed bool) (rescue.Result, error) {
+	c := config.Station{Listen: config.DefaultPage}
+	if old, err := config.Read(f.Path); err == nil && old.Station != nil {
+		c = *old.Station
+	}
+	c.Key, c.Backup = t.KeyFile, nil // folders of another PC
+	if installed {
+		c.Listen, c.LAN, c.LANHelp = config.DefaultPage, config.DefaultLAN, config.DefaultLANHelp
+	}
+	t.Omit = append(t.Omit, config.FileName, config.InstallFile, config.RegistrationFile, config.PracticeDir)
+	t.Finish = config.StationFilesWriter(c, keys, nil)
+	return rescue.Move(ctx, f, keys, t)
+}
+
+// Menu runs the interactive menu until the user leaves or the input ends.
+func (c *Command) Menu(ctx context.Context) error {
+	m := Menu{Command: c, In: bufio.NewReader(c.Std.In), Out: c.Std.Out}
+	return m.run(ctx)
+}

@@ -1,0 +1,76 @@
+package rescuedialog
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"runtime"
+
+	"tramxa/service/installdir"
+	"tramxa/service/machine"
+)
+
+// Volume is a writable drive that can receive a station's files or the rescue log.
+type Volume struct {
+	Dir, label string
+	free       uint64
+}
+
+// RemovableVolumes returns the writable USB drives and removable disks.
+func RemovableVolumes(ctx context.Context) []Volume {
+	list, err := machine.Removable(ctx)
+	if err != nil {
+		return nil // the dialog reports that there are none
+	}
+	var out []Volume
+	for _, v := range list {
+		if !v.ReadOnly {
+			out = append(out, Volume{Dir: v.Dir, label: v.Label, free: v.Free})
+		}
+	}
+	return out
+}
+
+// FixedRoots returns the existing directories in which stations are usually installed: base,
+// its key and parent directories, and the standard locations on other drives.
+func FixedRoots(base installdir.Base) []string {
+	roots := []string{string(base), base.Keys(), filepath.Dir(string(base))}
+	if runtime.GOOS == "windows" {
+		for drive := 'C'; drive <= 'Z'; drive++ {
+			for _, name := range []string{`ProgramData\tramxa`, `ProgramData\tramxa-keys`, `tramxa`, `tramxa-backup`, `tramxa-data`} {
+				roots = append(roots, string(drive)+`:\`+name)
+			}
+		}
+		return existingDirs(roots)
+	}
+	return existingDirs(append(roots, "/data", "/mnt", "/media", "/run/media", machine.USBMountDir, rescueMountDir))
+}
+
+// existingDirs returns the roots that exist and are directories.
+func existingDirs(roots []string) []string {
+	var out []string
+	for _, r := range roots {
+		if info, err := os.Stat(r); err == nil && info.IsDir() {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// rescueRoots returns all directories to search: the fixed roots and every removable drive. It
+// first mounts unmounted disks read-only, if permitted.
+func rescueRoots(ctx context.Context, base installdir.Base) []string {
+	mountForRescue(ctx)
+	roots := FixedRoots(base)
+	for _, v := range RemovableVolumes(ctx) {
+		roots = append(roots, v.Dir)
+	}
+	if list, err := machine.Removable(ctx); err == nil {
+		for _, v := range list {
+			if v.ReadOnly {
+				roots = append(roots, v.Dir)
+			}
+		}
+	}
+	return roots
+}

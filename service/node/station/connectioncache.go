@@ -1,0 +1,120 @@
+package station
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"maps"
+	"path/filepath"
+	"time"
+
+	"tramxa/appliance/lib/cryptfile"
+	"tramxa/replication/spoke"
+)
+
+// The station caches its last contact, the leader and TLS sessions across restarts. Otherwise a
+// metered station would start each day with a needless contact, at a follower, with a full
+// handshake. The file is encrypted with the station's key, because the sessions would let an
+// attacker impersonate the station. Losing it costs a few kilobytes once.
+const (
+	lineDir     = "line"
+	lineFile    = "last"
+	lineVersion = 1
+	maxLineFile = 256 << 10
+)
+
+// connectionCache is the content of lineFile.
+type connectionCache struct {
+	Version  int                   `json:"version"`
+	At       time.Time             `json:"at"`
+	Leader   string                `json:"leader,omitempty"`
+	Asked    map[string]pollResult `json:"asked,omitempty"`
+	Sessions json.RawMessage       `json:"sessions,omitempty"`
+}
+
+func (n *Node) connectionFiles() (*cryptfile.Dir, error) {
+	key := n.Store().Keys().Data.Bytes
+	return cryptfile.Open(filepath.Join(n.Dir, lineDir), key[:], nil)
+}
+
+// loadConnectionCache loads lineFile. It ignores an unreadable file.
+func (n *Node) loadConnectionCache() {
+	m, err := n.readConnectionCache()
+	if err != nil {
+		if !errors.Is(err, cryptfile.ErrNotFound) {
+			n.log.Info("cannot read the connection cache", "error", err)
+		}
+		return
+	}
+	if err := n.conn.sessions.Load(m.Sessions); err != nil {
+		n.log.Info("cannot load the TLS sessions", "error", err)
+	}
+	s := &n.conn.news
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.contact, s.asked = spoke.Contact{At: m.At, Leader: m.Leader}, m.Asked
+}
+
+func (n *Node) readConnectionCache() (m connectionCache, err error) {
+	d, err := n.connectionFiles()
+	if err != nil {
+		return m, err
+	}
+	f, err := d.Get(lineFile)
+	if err != nil {
+		return m, err
+	}
+	defer f.Close()
+	b, err := io.ReadAll(io.LimitReader(f, maxLineFile))
+	if err == nil {
+		err = json.Unmarshal(b, &m)
+	}
+	if err == nil && m.Version != lineVersion {
+		err = errors.New("unsupported file version")
+	}
+	return m, err
+}
+
+// contacted records a completed contact with the hub.
+func (n *Node) contacted(c spoke.Contact) {
+	s := &n.conn.news
+	s.mu.Lock()
+	s.contact = c
+	s.mu.Unlock()
+	n.saveConnectionCache()
+}
+
+// saveConnectionCache writes lineFile. A failure is harmless and only logged.
+func (n *Node) saveConnectionCache() {
+	sessions, err := n.conn.sessions.Marshal()
+	if err != nil {
+		n.log.Info("cannot save the TLS sessions", "error", err)
+	}
+	s := &n.conn.news
+	s.mu.Lock()
+	m := connectionCache{Version: lineVersion, At: s.contact.At, Leader: s.contact.Leader, Asked: maps.Clone(s.asked), Sessions: sessions}
+	s.mu.Unlock()
+	n.conn.saveMu.Lock()
+	defer n.conn.saveMu.Unlock()
+	b, err := json.Marshal(m)
+	if err == nil {
+		var d *cryptfile.Dir
+		if d, err = n.connectionFiles(); err == nil {
+			err = d.Put(lineFile, bytes.NewReader(b), maxLineFile)
+		}
+	}
+	if err != nil {
+		n.log.Info("cannot save the connection cache", "error", err)
+	}
+}
+
+// clearConnectionCache removes lineFile, so that a station that was moved to another machine
+// contacts the hub immediately.
+func (n *Node) clearConnectionCache() error {
+	d, err := n.connectionFiles()
+	if err != nil {
+		return err
+	}
+	return d.Remove(lineFile)
+}

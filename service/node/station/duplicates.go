@@ -1,0 +1,83 @@
+package station
+
+import (
+	"fmt"
+	"math"
+	"net/http"
+	"strings"
+
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/service/node/cliout"
+)
+
+// DuplicateLine is a pair of register entries that may describe the same person.
+type DuplicateLine struct {
+	A          personLine     `json:"a"`
+	B          personLine     `json:"b"`
+	Similarity float64        `json:"likeness"` // at most 1
+	Reasons    []match.Reason `json:"reasons"`
+	LessSure   bool           `json:"less_sure,omitempty"`
+}
+
+// personLine identifies a person and their household in command output.
+type personLine struct {
+	ID        population.ID   `json:"id"`
+	Name      string          `json:"name"`
+	Born      population.Date `json:"born"`
+	Household string          `json:"household"` // area and number, as 3-12
+}
+
+// Why returns the reasons for the match in the given language.
+func (d *DuplicateLine) Why(lang string) string {
+	words := make([]string, len(d.Reasons))
+	for i, r := range d.Reasons {
+		words[i] = r.Text(lang)
+	}
+	return strings.Join(words, ", ")
+}
+
+func (s personLine) String() string {
+	return fmt.Sprintf("%-10s %-14s %-10s %s", s.Household, s.ID, s.Born.Vi(), s.Name)
+}
+
+// handleDuplicates searches the register and writes one line per pair. With the parameter
+// less-sure, the less certain pairs follow the others.
+func (n *Node) handleDuplicates(w http.ResponseWriter, r *http.Request) error {
+	find := match.Duplicates
+	if r.URL.Query().Has("less-sure") {
+		find = match.AllDuplicates
+	}
+	list, _, err := find(r.Context(), n)
+	if err != nil {
+		return err
+	}
+	var lines []DuplicateLine
+	err = n.View(r.Context(), func(v *register.View) error {
+		for _, d := range match.Unresolved(v, list) {
+			lines = append(lines, DuplicateLine{personOf(v, d.A), personOf(v, d.B), math.Round(d.Similarity*1e4) / 1e4, d.Reasons, d.LessSure()})
+		}
+		return v.Err()
+	})
+	for i := range lines {
+		if err == nil {
+			err = cliout.WriteJSON(w, lines[i])
+		}
+	}
+	return err
+}
+
+func personOf(v *register.View, id population.ID) personLine {
+	s := personLine{ID: id}
+	if p := v.Person(id); p != nil {
+		s.Name, s.Born = p.Name, p.Born
+		if h := v.Household(p.Household()); h != nil {
+			s.Household = h.Number.String()
+			if a := v.Area(h.Area); a != nil {
+				s.Household = fmt.Sprintf("%d-%s", a.Number, s.Household)
+			}
+		}
+	}
+	return s
+}

@@ -1,0 +1,167 @@
+package station
+
+import (
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"tramxa/appliance/lib/hint"
+)
+
+// TaskTimeout is how long a task, from its start, can delay a restart, and how long a restart
+// waits in total. A full import takes ten minutes on the oldest PC, so a task that has run for
+// two hours is hung, and the pending version may fix it. An interrupted import keeps what it
+// saved and resumes when repeated.
+const TaskTimeout = 2 * time.Hour
+
+// LongTasks tracks the tasks that a restart for an update waits for: imports, undos, backups
+// and verifications. Stopping the service or the PC does not wait for them. The zero value is
+// ready to use, and its methods are safe for concurrent use.
+type LongTasks struct {
+	mu      sync.Mutex
+	running map[*longTask]struct{}
+	restart func(left []string) // the pending restart, or nil
+	asked   time.Time           // when the restart was first requested
+	going   bool                // the restart has begun
+	wake    *time.Timer         // fires when the last task times out
+}
+
+type longTask struct {
+	name  string // "" hides the task from messages
+	began time.Time
+}
+
+// Begin registers a task until end is called. It fails once a restart has begun.
+func (l *LongTasks) Begin(name string) (end func(), err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.going {
+		return nil, hint.New("the station is restarting with another version", "đợi một phút rồi làm lại / wait a minute, then do it again")
+	}
+	if l.running == nil {
+		l.running = make(map[*longTask]struct{})
+	}
+	w := &longTask{name: name, began: time.Now()}
+	l.running[w] = struct{}{}
+	return func() {
+		l.mu.Lock()
+		delete(l.running, w)
+		l.mu.Unlock()
+		l.restartIfDue()
+	}, nil
+}
+
+// WhenIdle calls restart once, as soon as every task has ended or timed out; left names the
+// tasks still running. It returns the names of the tasks that it waits for. A later call
+// replaces a pending restart function.
+func (l *LongTasks) WhenIdle(restart func(left []string)) (waits []string) {
+	l.mu.Lock()
+	if !l.going {
+		if l.restart == nil {
+			l.asked = time.Now()
+		}
+		l.restart = restart
+	}
+	l.mu.Unlock()
+	l.restartIfDue()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.restart == nil {
+		return nil
+	}
+	return l.names(func(w *longTask) bool { return l.remaining(w) > 0 })
+}
+
+// remaining returns how much longer the restart waits for w. l.mu must be held.
+func (l *LongTasks) remaining(w *longTask) time.Duration {
+	return TaskTimeout - max(time.Since(w.began), time.Since(l.asked))
+}
+
+// Waiting reports whether a restart is pending.
+func (l *LongTasks) Waiting() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.restart != nil
+}
+
+// restartIfDue calls the pending restart if it is due.
+func (l *LongTasks) restartIfDue() {
+	l.mu.Lock()
+	restart, left := l.due()
+	l.mu.Unlock()
+	if restart != nil {
+		restart(left)
+	}
+}
+
+// due returns the restart to call now, or nil. l.mu must be held.
+func (l *LongTasks) due() (restart func(left []string), left []string) {
+	if l.restart == nil {
+		return nil, nil
+	}
+	if l.wake != nil {
+		l.wake.Stop()
+	}
+	wait := time.Duration(0)
+	for w := range l.running {
+		wait = max(wait, l.remaining(w))
+	}
+	if wait > 0 {
+		l.wake = time.AfterFunc(wait, l.restartIfDue)
+		return nil, nil
+	}
+	restart, l.restart, l.going = l.restart, nil, true
+	return restart, l.names(func(*longTask) bool { return true })
+}
+
+// names returns the sorted names of the running tasks that meant selects. l.mu must be held.
+func (l *LongTasks) names(meant func(*longTask) bool) (list []string) {
+	for w := range l.running {
+		if w.name != "" && meant(w) {
+			list = append(list, w.name)
+		}
+	}
+	slices.Sort(list)
+	return list
+}
+
+// RestartWhenIdle restarts the station for an update as soon as no long task is running. It
+// returns the names of the tasks that it waits for.
+func (n *Node) RestartWhenIdle(why string) (waits []string) {
+	waits = n.Tasks.WhenIdle(func(left []string) {
+		if len(left) > 0 {
+			n.log.Warn("the restart interrupts tasks that have run too long; their saved work is kept", "restart", why, "works", left, "longer_than", TaskTimeout)
+		}
+		n.Restart(why)
+	})
+	if len(waits) > 0 {
+		n.log.Info("the restart waits", "restart", why, "works", waits)
+	}
+	return waits
+}
+
+// longHandler wraps fn so that a restart waits for it.
+func (n *Node) longHandler(name string, fn func(http.ResponseWriter, *http.Request) error) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		end, err := n.Tasks.Begin(name)
+		if err != nil {
+			return err
+		}
+		defer end()
+		return fn(w, r)
+	}
+}
+
+// BackupTracker returns a callback that registers nightly backups and their verification as
+// long tasks. The calls must not overlap.
+func (n *Node) BackupTracker() func(running bool) {
+	var end func()
+	return func(running bool) {
+		if running {
+			end, _ = n.Tasks.Begin("backup") // on failure, the restart ends the backup anyway
+		} else if end != nil {
+			end()
+		}
+	}
+}

@@ -1,0 +1,206 @@
+package station
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"tramxa/appliance/recovery/backups"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/service/installdir"
+	"tramxa/service/machine"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/httpserver"
+	"tramxa/service/node/pc"
+)
+
+// Maintenance runs a station's nightly backups, hardware monitoring and software updates.
+type Maintenance struct {
+	n       *Node
+	base    installdir.Base // "" if started manually
+	Backups *backups.Nightly
+	pc      *pc.PC
+	updates *Updater // nil if not installed, or if no launcher has run yet
+
+	wanted chan struct{} // signals a request for an immediate backup
+}
+
+// NewMaintenance returns the Maintenance of a running station. It also records the start and
+// detects a move to another machine.
+func NewMaintenance(r *Process, n *Node) (*Maintenance, error) {
+	c := &Maintenance{n: n, base: r.Base, pc: r.PC, wanted: make(chan struct{}, 1)}
+	c.recordMachine()
+	home := filepath.Join(n.Dir, "backups")
+	if c.base != "" {
+		home = c.base.Backups()
+	}
+	var err error
+	c.Backups, err = backups.New(backups.Options{
+		Station: n.Store(), KeyFile: n.Config.Key, EncryptedKeys: filepath.Join(n.Dir, backups.KeysFileName), Info: n.BackupInfo,
+		Targets: c.targets, Home: home, Now: n.Clock().Time, Running: n.BackupTracker(), Log: n.log.For("backups", n.Dir),
+	})
+	if err != nil || c.base == "" {
+		return c, err
+	}
+	slots, err := OpenSlots(c.base)
+	if err == nil {
+		_, err = slots.State()
+	}
+	if err != nil {
+		n.log.Info("updates are not available", "cause", err)
+		return c, nil
+	}
+	c.updates = NewUpdater(n, slots)
+	return c, nil
+}
+
+// recordMachine records the start on this machine. A station that was moved from another
+// machine first gets a new ID prefix and installation ID, so that the hub can detect a clone.
+// If that fails, nothing is recorded and the next start retries.
+func (c *Maintenance) recordMachine() {
+	if c.pc.Moved() {
+		c.n.log.Warn("this station last ran on another machine; the province must decide which of the two continues")
+		if err := errors.Join(c.n.Store().ResetCopyID(), c.n.clearConnectionCache(), config.NewInstallID(c.n.Dir)); err != nil {
+			c.n.log.Error("cannot mark the station as a clone yet", "error", err)
+			return
+		}
+	}
+	c.pc.RecordStart(c.n.Clock().Floor())
+}
+
+// BackupInfo returns the metadata that a restore needs in addition to the data and keys.
+func (n *Node) BackupInfo() backups.Info {
+	return backups.Info{Station: uint32(n.Store().Origin().Station), Unit: n.Store().Genesis().Unit, Name: n.Config.Name,
+		Hub: n.Config.Hub, HubPin: n.Config.HubPin, Metered: n.Metered(), Program: cliout.ReadVersion().Version}
+}
+
+// targets returns the available backup destinations: other disks and USB drives first, then the
+// station's own disk.
+func (c *Maintenance) targets() []backups.Target {
+	var list []backups.Target
+	for _, dir := range c.n.Config.Backup {
+		list = append(list, backups.Target{Dir: dir, Kind: backups.Disk, Label: dir})
+	}
+	sticks, err := machine.Removable(context.Background())
+	if err != nil {
+		c.n.log.Warn("cannot list USB drives", "error", err)
+	}
+	for _, v := range sticks {
+		dir := filepath.Join(v.Dir, backups.USBFolder)
+		if fi, err := os.Stat(dir); err == nil && fi.IsDir() {
+			list = append(list, backups.Target{Dir: dir, Kind: backups.USB, Label: v.Label})
+		}
+	}
+	if c.base != "" {
+		list = append(list, backups.Target{Dir: c.base.Backups(), Kind: backups.Local})
+	}
+	return list
+}
+
+// Run runs the periodic maintenance tasks until ctx is done.
+func (c *Maintenance) Run(ctx context.Context) error {
+	var parts sync.WaitGroup
+	defer parts.Wait()
+	parts.Go(func() { c.measure(ctx) })
+	parts.Go(func() { c.backUpOnRequest(ctx) })
+	if c.updates != nil {
+		parts.Go(func() { c.updates.confirmRoot(ctx) })
+		parts.Go(func() { _ = c.updates.Run(ctx) }) // only returns ctx's error
+	}
+	return c.Backups.Run(ctx)
+}
+
+// measure measures the machine five minutes after startup, when the startup load is over, and
+// then daily.
+func (c *Maintenance) measure(ctx context.Context) {
+	for wait := 5 * time.Minute; ; wait = 24 * time.Hour {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(wait):
+		}
+		st := c.n.Status()
+		c.pc.Measure(ctx, st.Free, st.Reserve)
+	}
+}
+
+// BackupNow requests a backup in the background. Repeated requests are merged.
+func (c *Maintenance) BackupNow() {
+	select {
+	case c.wanted <- struct{}{}:
+	default:
+	}
+}
+
+// backUpOnRequest runs the requested backups until ctx is done. Run waits for it, so the store
+// is not closed during a backup.
+func (c *Maintenance) backUpOnRequest(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-c.wanted:
+			_, _ = c.Backups.RunOnce(ctx) // errors are logged and shown in the status
+		}
+	}
+}
+
+// pages returns the maintenance callbacks for the station's pages.
+func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance {
+	p := adminpages.Maintenance{
+		Warnings:    c.pc.Warnings,
+		Machine:     c.pc.Sections,
+		Moved:       func() bool { return c.pc.Watch.History().Moved },
+		ConfirmMove: func() error { return c.pc.Watch.Observe(machine.Accepted{}) },
+		Addresses:   func() ([]string, string) { return d.Addresses(), d.Fingerprint() },
+		Backups:     c.backupStatus,
+		BackupNow:   c.BackupNow,
+		Diagnosis:   c.n.diagnosis,
+
+		Inventory: c.n.Store().Inventory(),
+		RepairItems: func(ctx context.Context) error {
+			_, err := c.n.RepairItems(ctx, nil)
+			return err
+		},
+
+		FinalizeState: c.n.finalizeState,
+		Finalize: func(ctx context.Context) error {
+			_, err := c.n.finalize(ctx, "")
+			return err
+		},
+	}
+	if u := c.updates; u != nil {
+		p.Updates, p.UpdateCheck, p.UpdateApply, p.UpdateRollback = u.status, u.check, u.Apply, u.rollBack
+	}
+	return p
+}
+
+func (c *Maintenance) backupStatus() adminpages.BackupStatus {
+	st := c.Backups.Status()
+	out := adminpages.BackupStatus{Running: st.Running}
+	for _, p := range st.Places {
+		l := adminpages.BackupPlace{Name: p.Label, At: p.Made, Bytes: p.Bytes, Verified: p.Verified == backups.VerifiedByRestore || p.Verified == backups.VerifiedByRead,
+			Problem: string(p.Problem), Other: p.Kind != backups.Local}
+		out.Places = append(out.Places, l)
+	}
+	return out
+}
+
+// maintenanceReport is the machine and backup section of the diagnosis bundle.
+type maintenanceReport struct {
+	At      time.Time       `json:"at"`
+	Machine machine.Facts   `json:"machine"`
+	History machine.History `json:"history"`
+	Backups backups.Status  `json:"backups"`
+}
+
+func (c *Maintenance) report() any {
+	if c == nil {
+		return nil
+	}
+	return maintenanceReport{At: time.Now(), Machine: c.pc.Facts, History: c.pc.Watch.History(), Backups: c.Backups.Status()}
+}

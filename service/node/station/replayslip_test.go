@@ -1,0 +1,76 @@
+package station
+
+import (
+	"errors"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/store"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+// TestBranchSlipIsReopenedAfterRejoin approves a slip on a restored station before it rejoins.
+// The slip must not count as recorded afterwards.
+func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
+	ctx, root := t.Context(), t.TempDir()
+	must := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	open := func(dir string) (*Node, slipentry.Approver) {
+		n, err := Open(ctx, dir, cliout.NewLogger(t.Output(), 0), nil)
+		must(nil, err)
+		slips, err := n.slips()
+		must(nil, err)
+		return n, slipentry.Approver{View: n.View, Registrar: n.Registrar(), Slips: slips, Today: func() population.Date { return n.Status().Today }}
+	}
+	o := store.Options{Dir: filepath.Join(root, "restored"), KeyFile: filepath.Join(root, "key"), Reserve: 1 << 20}
+	settings := config.Station{Key: o.KeyFile, Listen: "127.0.0.1:0", Reserve: 1}
+	must(config.InitStation(filepath.Join(root, "lost"), settings, 8, 8, "23764"))
+	area := population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Làng Dút", Date: population.DateOf(time.Now().AddDate(0, -4, 0))}
+	lost, _ := open(filepath.Join(root, "lost"))
+	must(nil, errors.Join(lost.RecordConfirmed(ctx, population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead}), lost.RecordConfirmed(ctx, area)))
+	must(lost.Store().Backup(ctx, filepath.Join(root, "stick")))
+	area.Number = 2
+	must(nil, lost.RecordConfirmed(ctx, area))
+	must(lost.Store().Backup(ctx, filepath.Join(root, "hub")))
+	must(nil, lost.Close())
+
+	must(store.Restore(ctx, filepath.Join(root, "stick"), o))
+	must(nil, config.Write(o.Dir, config.File{Station: &settings}))
+	n, desk := open(o.Dir)
+	k := slip.Key{Month: population.PeriodOf(area.Date).Next(), Area: population.NewID(8, 1)}
+	must(desk.Slips.Put(k, 1, slip.Row{Ref: "1", Table: 4, Values: map[string][]string{"ho": {"1"}, "date": {"9"},
+		"member.name": {"Lê Văn Mới"}, "member.sex": {"male"}, "member.relation": {"1"}, "member.born": {"1990"}, "member.marital": {"1"}}}))
+	must(desk.Slips.SetState(k, 1, slip.HandedIn, ""))
+	must(desk.Approve(ctx, 1, k, "đã hỏi"))
+	must(nil, errors.Join(n.Close(), BeforeRejoin(o)))
+	hub, err := store.OpenBackup(filepath.Join(root, "hub"), o)
+	must(nil, err)
+	must(store.Rejoin(ctx, store.RejoinOptions{Options: o, Hub: hub}))
+
+	n, desk = open(o.Dir)
+	defer n.Close()
+	for _, want := range []slip.State{slip.Undone, slip.Approved} { // each start looks again
+		left := &branchReplayer{n: n}
+		must(left.replayAll(ctx))
+		if now, err := desk.Slips.Get(k); err != nil || now.State() != want || len(left.List()) != 1 || !left.List()[0].Slip {
+			t.Fatalf("the slip is %s, want %s; left %+v; %v", now.State(), want, left.List(), err)
+		}
+		must(desk.Approve(ctx, 1, k, "đã hỏi"))
+	}
+	must(nil, n.View(ctx, func(v *register.View) error {
+		if homes := v.HouseholdsOf(k.Area); len(homes) != 1 || len(v.Members(homes[0].ID)) != 1 {
+			t.Errorf("the book has %+v", homes)
+		}
+		return nil
+	}))
+}

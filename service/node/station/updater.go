@@ -1,0 +1,261 @@
+package station
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+	"tramxa/service/machine"
+	"tramxa/service/update"
+)
+
+// Updater finds new releases on USB drives and at the hub, downloads them at night, and reports
+// the outcome to the hub.
+type Updater struct {
+	n     *Node
+	store *update.Store
+
+	mu       sync.Mutex
+	Stage    string // "", checking, fetching; see adminpages.UpdateStatus
+	percent  int
+	Offer    *Offer
+	hubOffer *Offer // the hub's last offer
+
+	Requested chan struct{} // signals a request to download now
+}
+
+// Offer is a release that can be installed, from a file or from the hub.
+type Offer struct {
+	release update.Release
+	File    string        // "" if the hub offers it
+	after   time.Duration // delay after the start of the night, to spread the load
+}
+
+// The updater's schedule.
+const (
+	updateFirst = time.Minute      // after startup and during a trial, so that the outcome is reported soon
+	updateEvery = 10 * time.Minute // between reports to the hub
+	askEvery    = time.Hour        // between checks for releases; the hub is polled only if due
+	nightBegins = 22               // hour in Vietnam
+	nightEnds   = 5
+)
+
+// NewUpdater returns an Updater that installs releases into the slots s.
+func NewUpdater(n *Node, s *update.Store) *Updater {
+	return &Updater{n: n, store: s, Requested: make(chan struct{}, 1)}
+}
+
+// Run checks for and installs updates until ctx is done. Failures are logged and retried later.
+func (u *Updater) Run(ctx context.Context) error {
+	tick := time.NewTicker(updateFirst)
+	defer tick.Stop()
+	var asked time.Time
+	for {
+		byHand := false
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-u.Requested:
+			byHand = true
+		case <-tick.C:
+		}
+		if u.n.Launcher.Trial() || u.n.Tasks.Waiting() {
+			continue // one update at a time
+		}
+		tick.Reset(updateEvery)
+		u.sendReports(ctx)
+		if !byHand && time.Since(asked) < askEvery {
+			continue
+		}
+		asked = time.Now()
+		if err := u.round(ctx, byHand); err != nil && ctx.Err() == nil {
+			u.n.log.Warn("update", "error", err)
+		}
+	}
+}
+
+// round looks for a release and installs the hub's offer if it is night, the release is
+// overdue, or a user asked. A release on a USB drive is installed only by Apply.
+func (u *Updater) round(ctx context.Context, byHand bool) error {
+	if err := u.findRelease(ctx, byHand); err != nil {
+		return err
+	}
+	u.mu.Lock()
+	o := u.Offer
+	u.mu.Unlock()
+	if o == nil || o.File != "" || !byHand && !u.night(o.after) && !u.overdue(o.release) {
+		return nil
+	}
+	return u.install(ctx, o, byHand)
+}
+
+// night is IsNight for the current time. It always returns true if the clock is not trusted.
+func (u *Updater) night(after time.Duration) bool {
+	now, trusted := u.n.Clock().Time()
+	return !trusted || IsNight(now, after)
+}
+
+// overdue reports whether a release is old enough to be installed by day, since many PCs are
+// switched off at night.
+func (u *Updater) overdue(r update.Release) bool {
+	now, trusted := u.n.Clock().Time()
+	return trusted && now.Sub(r.Released) > maxNightWait
+}
+
+const maxNightWait = 7 * 24 * time.Hour
+
+// IsNight reports whether now is between 22:00 plus after and 05:00 in Vietnam.
+func IsNight(now time.Time, after time.Duration) bool {
+	const long = (nightEnds + 24 - nightBegins) * time.Hour
+	now = now.In(clock.Country)
+	since := time.Duration(now.Hour()+24-nightBegins)%24*time.Hour + time.Duration(now.Minute())*time.Minute
+	return since < long && since >= min(after, long-2*askEvery) // a longer delay still gets the last two hours
+}
+
+// findRelease sets u.Offer to the newest installable release. If byHand is true, it polls the
+// hub even if nothing new was announced.
+func (u *Updater) findRelease(ctx context.Context, byHand bool) error {
+	u.set("checking", 0)
+	defer u.set("", 0)
+	best, err := u.findOnUSB(ctx)
+	hub, hubErr := u.fromProvince(ctx, byHand)
+	if hub != nil && (best == nil || hub.release.Sequence > best.release.Sequence) {
+		best = hub
+	}
+	u.mu.Lock()
+	u.Offer = best
+	u.mu.Unlock()
+	return errors.Join(err, hubErr)
+}
+
+func (u *Updater) findOnUSB(ctx context.Context) (*Offer, error) {
+	sticks, err := machine.Removable(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var places []string
+	for _, v := range sticks {
+		places = append(places, v.Dir)
+	}
+	if len(places) == 0 {
+		return nil, nil
+	}
+	found, err := u.store.Find(places...)
+	if err != nil || len(found) == 0 {
+		return nil, err
+	}
+	f, _, err := u.store.Best(found, update.Choice{Manual: true})
+	if err != nil {
+		return nil, nil // none is newer, or none is for this machine: nothing to offer
+	}
+	return &Offer{release: f.Release, File: f.Path}, nil
+}
+
+// fromProvince returns the hub's offer. It polls the hub only if the offer may have changed or
+// byHand is true.
+func (u *Updater) fromProvince(ctx context.Context, byHand bool) (*Offer, error) {
+	now, _ := u.n.Clock().Now()
+	if !u.n.conn.news.due(askReleases, u.n.Metered(), now) && !byHand {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		return u.hubOffer, nil
+	}
+	o, err := u.queryHub(ctx)
+	if o == nil && (err == nil || update.AsRefusal(err) != nil) {
+		u.n.conn.news.settled(askReleases, now)
+		u.n.saveConnectionCache()
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.hubOffer = o
+	return o, err
+}
+
+// queryHub requests and verifies the hub's offer. It returns nil if there is no offer or no hub.
+func (u *Updater) queryHub(ctx context.Context) (*Offer, error) {
+	client, err := u.client()
+	if client == nil || err != nil {
+		return nil, err
+	}
+	st, err := u.store.Status()
+	if err != nil {
+		return nil, err
+	}
+	a := link.UpdateQuery{App: st.Current.Version, Sequence: st.Current.Sequence, Systems: append([]string{update.System()}, rootSystems()...), From: []link.Hash{link.Hash(st.Current.SHA256)}}
+	if st.Previous != nil {
+		a.From = append(a.From, link.Hash(st.Previous.SHA256))
+	}
+	offer, err := client.Check(ctx, a)
+	if err != nil || offer == nil {
+		return nil, err
+	}
+	trust, err := u.store.Trust()
+	if err != nil {
+		return nil, err
+	}
+	r, err := trust.Verify(offer.Manifest, offer.Signatures)
+	if err != nil {
+		return nil, fmt.Errorf("the province's offer: %w", err)
+	}
+	if _, err := u.store.Check(r, update.Choice{}); err != nil {
+		if no := update.AsRefusal(err); no != nil && no.Reason != update.ReasonFailed { // a rollback is reported separately
+			return nil, errors.Join(err, u.store.Refuse(r, no))
+		}
+		return nil, err
+	}
+	return &Offer{release: r, after: time.Duration(offer.After) * time.Second}, nil
+}
+
+// client returns a client for the hub's releases, or nil if the station has no hub.
+func (u *Updater) client() (*spoke.Updates, error) {
+	if len(u.n.Config.Hub) == 0 {
+		return nil, nil
+	}
+	dialer, err := u.n.dialer()
+	if err != nil {
+		return nil, err
+	}
+	return &spoke.Updates{Dialer: dialer, Addresses: u.n.Config.Hub, Log: u.n.log.For("update", u.n.Dir),
+		Busy: func() bool { sp := u.n.Spoke.Load(); return sp != nil && sp.Status().Stage == spoke.StageSending }}, nil
+}
+
+// sendReports sends the update reports that the hub has not acknowledged.
+func (u *Updater) sendReports(ctx context.Context) {
+	reports, err := u.store.Reports()
+	if err != nil || len(reports) == 0 || u.n.hubRefuses() {
+		return
+	}
+	client, err := u.client()
+	if client == nil || err != nil {
+		return
+	}
+	st, err := u.store.Status()
+	if err != nil {
+		return
+	}
+	for _, r := range reports {
+		err := client.Report(ctx, link.Report{Sequence: r.Sequence, Stage: r.Outcome, Running: st.Current.Sequence, Version: st.Current.Version, Reason: r.Reason.Vi})
+		if errors.Is(err, link.ErrConflict) || errors.Is(err, link.ErrProtocol) {
+			u.n.log.Warn("the hub rejected an update report; dropping it", "error", err)
+			err = nil
+		}
+		if err == nil {
+			err = u.store.AckReports(r.Number)
+		}
+		if err != nil {
+			u.n.log.Info("cannot send an update report; will retry", "error", err)
+			return
+		}
+	}
+}
+
+func (u *Updater) set(stage string, percent int) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.Stage, u.percent = stage, percent
+}

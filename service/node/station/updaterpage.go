@@ -1,0 +1,105 @@
+package station
+
+import (
+	"context"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/service/node/cliout"
+	"tramxa/service/update"
+)
+
+// status returns the update status for the pages.
+func (u *Updater) status() adminpages.UpdateStatus {
+	v, err := cliout.ReadBuild()
+	if err != nil {
+		v = cliout.ReadVersion()
+	}
+	out := adminpages.UpdateStatus{Version: v.Version, Commit: v.Commit, Build: v.Build, Trial: u.n.Launcher.Trial()}
+	u.mu.Lock()
+	out.Stage, out.Percent = u.Stage, u.percent
+	if u.Offer != nil {
+		out.Offered = u.Offer.release.Version
+	}
+	u.mu.Unlock()
+	switch {
+	case out.Trial:
+		out.Stage = "trying"
+	case u.n.Tasks.Waiting():
+		out.Stage = "waiting"
+	}
+	st, err := u.store.Status()
+	if err != nil {
+		return out // the error is logged elsewhere; show what is known
+	}
+	out.Development = st.Development
+	if st.CanRollBack && st.Previous != nil {
+		out.Previous = st.Previous.Version
+	}
+	if n := len(st.Left); n > 0 && st.Left[n-1].Sequence > st.Current.Sequence {
+		out.Refused = st.Left[n-1].Version
+		out.Why = st.Left[n-1].Reason
+	}
+	return out
+}
+
+// check, Apply and rollBack implement the buttons of the update page.
+//
+// check ignores a connection failure if a USB drive has a new version.
+func (u *Updater) check(ctx context.Context) error {
+	err := u.findRelease(ctx, true)
+	u.mu.Lock()
+	found := u.Offer != nil
+	u.mu.Unlock()
+	if err != nil && found {
+		u.n.log.Info("found a new version, but could not check all sources", "error", err)
+		return nil
+	}
+	return refusalOf(err)
+}
+
+func (u *Updater) Apply(ctx context.Context) error {
+	u.mu.Lock()
+	o, stage := u.Offer, u.Stage
+	u.mu.Unlock()
+	switch {
+	case u.n.Tasks.Waiting():
+		return ErrRestartPending
+	case u.n.Launcher.Trial():
+		return i18n.NewError("Một bản mới đang được thử. Đợi ba phút rồi bấm lại.", "A new version is on trial. Wait three minutes and press again.")
+	case o == nil || stage != "" && o.File != "":
+		return i18n.NewError("Không có bản mới nào để nhận lúc này. Bấm Tìm bản mới.", "There is no new version to take now. Press Look for a new version.")
+	case stage == "fetching":
+		return nil // already in progress
+	case o.File == "": // starts once the search is done
+		select {
+		case u.Requested <- struct{}{}: // the download may take an hour
+		default:
+		}
+		return nil
+	}
+	return refusalOf(u.install(ctx, o, true))
+}
+
+func (u *Updater) rollBack(context.Context) error {
+	if u.n.Tasks.Waiting() {
+		return ErrRestartPending
+	}
+	if err := u.store.Rollback(); err != nil {
+		return refusalOf(err)
+	}
+	u.n.RestartWhenIdle("back to the version before")
+	return nil
+}
+
+// ErrRestartPending is returned for an action that is not allowed while a restart is pending.
+var ErrRestartPending = i18n.NewError("Trạm đang đợi việc đang chạy xong để khởi động lại. Đợi trạm khởi động lại rồi làm lại.",
+	"The station will restart when the running work is finished. Wait for the restart, then try again.")
+
+// refusalOf converts a refusal of package update to an *i18n.Error for the pages.
+func refusalOf(err error) error {
+	if no := update.AsRefusal(err); no != nil {
+		return &i18n.Error{Text: no.Text}
+	}
+	return err
+}

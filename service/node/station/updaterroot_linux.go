@@ -1,0 +1,66 @@
+package station
+
+import (
+	"context"
+	"time"
+
+	"tramxa/service/boot/guest"
+	"tramxa/service/update"
+)
+
+// A machine that runs tramxa's image also updates its operating system, which has two root
+// partitions as the binary has two slots. A privileged systemd unit writes them; the station
+// only downloads the parts and confirms the new root.
+
+// rootTrial is how long the station must serve before the new root is confirmed, the same as
+// the trial of a binary.
+const rootTrial = 3 * time.Minute
+
+// onImage reports whether this machine runs tramxa's image.
+func onImage() bool {
+	_, err := guest.ReadState()
+	return err == nil
+}
+
+// confirmRoot confirms the running root once the station has served for rootTrial and is
+// healthy. It retries on failure.
+func (u *Updater) confirmRoot(ctx context.Context) {
+	if !onImage() {
+		return
+	}
+	for wait := rootTrial; ; wait = time.Minute {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(wait):
+		}
+		err := u.n.CheckHealth(ctx)
+		if err == nil {
+			err = u.store.RequestRootConfirm()
+		}
+		if err == nil {
+			err = u.store.ReportRoot()
+		}
+		if err == nil || ctx.Err() != nil {
+			return
+		}
+		u.n.log.Warn("cannot confirm the running root file system yet", "error", err)
+	}
+}
+
+// rootSystems returns the root image platforms that this machine accepts.
+func rootSystems() []string {
+	if onImage() {
+		return []string{ImageSystem()}
+	}
+	return nil
+}
+
+// hasRoot reports whether a release contains a root image for this machine.
+func hasRoot(r update.Release) bool {
+	if !onImage() {
+		return false
+	}
+	_, ok := r.File(ImageSystem(), update.KindRoot)
+	return ok
+}

@@ -1,0 +1,19 @@
+//go:build !linux
+
+package station
+
+import (
+	"context"
+
+	"tramxa/service/update"
+)
+
+// ImageSystem returns "", because tramxa's image is Linux only.
+
+func ImageSystem() string { return "" }
+
+func (u *Updater) confirmRoot(context.Context) {}
+
+func rootSystems() []string { return nil }
+
+func hasRoot(update.Release) bool { return false }

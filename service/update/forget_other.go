@@ -1,7 +1,0 @@
-//go:build !linux
-
-package update
-
-import "tramxa/appliance/lib/vfs"
-
-func forget(vfs.File) {}
