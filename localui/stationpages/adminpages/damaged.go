@@ -77,6 +77,7 @@ func (s *Pages) itemsCheck(v *localui.Visit) []localui.Check {
 	return []localui.Check{c}
 }
 
+// DamageTodos returns a to-do line if any stored item is damaged or missing.
 func (s *Pages) DamageTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
 	if n := len(s.problems()); n > 0 {
 		return []pagekit.Todo{{Text: v.Text("damaged.todo", "n", n), Href: damagedPath, Warn: true}}, nil

@@ -39,6 +39,7 @@ func (k Keyboard) Form(digit, slug, field string) {
 	k.On(field)
 }
 
+// On waits until the named field has the focus.
 func (k Keyboard) On(field string) { k.T.Helper(); k.WaitFocus("[name='" + field + "']") }
 
 // Fill types a value into the focused field, presses Enter, and waits until next has the focus.
