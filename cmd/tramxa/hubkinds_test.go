@@ -16,7 +16,7 @@ import (
 func TestHubKindsCoverTheSource(t *testing.T) {
 	t.Parallel()
 	declarations := map[string]*regexp.Regexp{
-		"shelf/": regexp.MustCompile(`Shelf(?:\[.*\])? += "([^"]+)"`),
+		"shelf/": regexp.MustCompile(`Collection(?:\[.*\])? += "([^"]+)"`),
 		"table/": regexp.MustCompile(`\btable[A-Z]\w+ +byte = '([^d])'`), // d holds the collections
 	}
 	source, found := os.DirFS(moduleRoot(t)), 0

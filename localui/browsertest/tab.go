@@ -74,7 +74,7 @@ func (h *Tab) Go(address string) {
 	navigate(h, page.Navigate, page.NavigateParams{URL: address})
 }
 
-// Reload reloads the page and waits as [Hand.Go] does.
+// Reload reloads the page and waits as [Tab.Go] does.
 func (h *Tab) Reload() {
 	h.t.Helper()
 	navigate(h, page.Reload, page.ReloadParams{})
@@ -229,7 +229,7 @@ func (h *Tab) Compose(s string) {
 	call(h, input.ImeSetComposition, input.ImeSetCompositionParams{Text: s, SelectionStart: n, SelectionEnd: n})
 }
 
-// WriteSecret is like [Hand.Write] but leaves s out of the recorded steps.
+// WriteSecret is like [Tab.Write] but leaves s out of the recorded steps.
 func (h *Tab) WriteSecret(s string) { h.write(s, "“…”") }
 
 func (h *Tab) write(s, shown string) {
@@ -246,7 +246,7 @@ func (h *Tab) Click(selector string) {
 	h.ClickOn(`document.querySelector(` + quote(selector) + `)`)
 }
 
-// ClickOn is like [Hand.Click] but takes a JavaScript expression for the element. The
+// ClickOn is like [Tab.Click] but takes a JavaScript expression for the element. The
 // expression is evaluated repeatedly, so the page may re-render in the meantime.
 func (h *Tab) ClickOn(element string) {
 	h.t.Helper()

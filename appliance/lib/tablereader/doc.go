@@ -11,4 +11,7 @@
 // says how to save the file instead, or lists the cells that it could not read
 // in full in [Table.Warnings]. Memory is bounded for every input, and nothing is
 // written to disk, so personal data never reaches a temporary file.
+//
+// The package does not use excelize, which reads only XLSX, spills sheets over 16 MiB to
+// unencrypted temporary files, and adds 1.7 MB to the binary.
 package tablereader

@@ -139,7 +139,7 @@ func (n *Node) depositNow(ctx context.Context) {
 	n.deposit(ctx)
 }
 
-// province implements stationpages.Province.
+// province implements adminpages.Enrollment.
 type province struct{ *Node }
 
 func (n province) Keys() string {
