@@ -2,6 +2,7 @@ package reportpages
 
 import (
 	"bytes"
+	"errors"
 	"net/http"
 	"net/url"
 	"strings"
@@ -46,6 +47,9 @@ func (s *Pages) letterOf(book *register.View, q url.Values) (*report.Report, err
 func draftOf(book *register.View, now *report.Report) ([]reports.Section, error) {
 	m := report.Months{From: now.From, To: now.To}.Step(-1)
 	before, err := report.Read(book, report.Options{From: m.From, To: m.To, Layout: now.Form})
+	if errors.Is(err, report.ErrLayout) { // the previous period had no such form
+		before, err = nil, nil
+	}
 	if err != nil {
 		return nil, err
 	}

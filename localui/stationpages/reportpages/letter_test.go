@@ -76,3 +76,13 @@ func TestLetterWithTheReport(t *testing.T) {
 	}
 	w.Login("kiem").Get("/thang/cong-van?ky=2027-03").Is(http.StatusForbidden)
 }
+
+// The forms begin in 2026, so these periods have no previous report to compare with.
+func TestLetterOfFirstPeriod(t *testing.T) {
+	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 1, 1))
+	b := w.Login("nam")
+	for _, period := range []string{"2026-01", "2026-Q1", "2026"} {
+		b.Get("/thang/cong-van?ky="+period).Is(http.StatusOK).Has("toàn xã có 1 hộ", "In công văn")
+		b.Post("/thang/cong-van", url.Values{"ky": {period}}).IsPDF()
+	}
+}
