@@ -56,8 +56,9 @@ type Page struct {
 	Search                    bool
 	Query                     string
 	Pill                      Pill
-	Alert                     Link // a warning above the page; the zero value is none
-	Live                      bool // the script keeps the pill up to date
+	Alert                     Link   // a warning above the page; the zero value is none
+	Live                      bool   // the script keeps the pill up to date
+	Guide                     string // URL of the guide's section on this page, if the site has a guide
 	Body                      any
 }
 

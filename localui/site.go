@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
+	"tramxa/localui/guide"
 )
 
 // Errors that a Handler returns to select an error page.
@@ -38,6 +39,7 @@ type Site struct {
 	InPractice     bool // a station's practice commune, entered from the real register
 	Log            *slog.Logger
 	Mux            *http.ServeMux
+	hasGuide       bool
 	firstAccountMu sync.Mutex // serializes the creation of the first account
 
 	User               func(ctx context.Context, number uint32, login string) (population.User, error) // looks up the current user; ErrForbidden if disabled
@@ -120,6 +122,12 @@ func NewSite(a *auth.Auth, hosts []string, place, code string, practice bool, lo
 	return s, nil
 }
 
+// ServeGuide adds the officer's guide to the site, and a link to it to every page.
+func (s *Site) ServeGuide() {
+	s.hasGuide = true
+	s.Mux.Handle("GET "+guide.Prefix, guide.Handler(s.Assets.url))
+}
+
 // Handler returns the site's handler, wrapped in Guard. Until an account exists it redirects to
 // the first-account page.
 func (s *Site) Handler() http.Handler {
@@ -133,7 +141,7 @@ func (s *Site) Handler() http.Handler {
 }
 
 func openWithoutAccount(path string) bool {
-	return path == "/bat-dau" || path == "/healthz" || strings.HasPrefix(path, "/static/")
+	return path == "/bat-dau" || path == "/healthz" || strings.HasPrefix(path, "/static/") || strings.HasPrefix(path, guide.Prefix)
 }
 
 // Handle registers a page that requires login and, if roles is not nil, one of the roles.
@@ -263,7 +271,11 @@ func (s *Site) anonymousPage(r *http.Request, lang, title string, body any) Page
 	if r.Method != http.MethodGet {
 		href = "/?lang=" + other
 	}
-	return Page{Lang: lang, OtherLang: other, LangHref: href, Title: title, Place: s.place, Practice: s.Practice, Entered: s.InPractice, Body: body}
+	p := Page{Lang: lang, OtherLang: other, LangHref: href, Title: title, Place: s.place, Practice: s.Practice, Entered: s.InPractice, Body: body}
+	if s.hasGuide {
+		p.Guide = guide.URL(r.URL.Path)
+	}
+	return p
 }
 
 // writeError sends the error page for err.

@@ -58,6 +58,7 @@ func New(o Options) (http.Handler, error) {
 		return nil, err
 	}
 	site.InPractice = o.Practice && o.PracticeOf != nil
+	site.ServeGuide()
 	kit := &pagekit.Station{Site: site, Book: o.Book, Registrar: o.Registrar, Forms: forms.BySlug(), Place: o.Place,
 		Status: o.Status, Access: o.Access, HeadCode: o.HeadCode,
 		Calendar: orZero(o.Calendar), SignerRoots: orZero(o.SignerRoots), FinalizeState: orZero(o.Maintenance.FinalizeState)}

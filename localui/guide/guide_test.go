@@ -1,0 +1,173 @@
+package guide
+
+import (
+	"bytes"
+	"io"
+	"io/fs"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/net/html"
+
+	"tramxa/docs"
+)
+
+func serve(t *testing.T) *httptest.Server {
+	s := httptest.NewServer(Handler(func(name string) string { return "/static/" + name }))
+	t.Cleanup(s.Close)
+	return s
+}
+
+func get(t *testing.T, url string) (*http.Response, []byte) {
+	t.Helper()
+	res, err := http.Get(url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer res.Body.Close()
+	body, err := io.ReadAll(res.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return res, body
+}
+
+// TestLinks crawls the guide from its first page and from every topic.
+func TestLinks(t *testing.T) {
+	s := serve(t)
+	type ref struct{ from, to string }
+	queue := []ref{{Prefix, URL("/")}}
+	for p := range topics {
+		queue = append(queue, ref{p, URL(p)})
+	}
+	ids := make(map[string][]string) // by path, for every file fetched
+	for i := 0; i < len(queue); i++ {
+		r := queue[i]
+		u, err := (&url.URL{Path: r.from}).Parse(r.to)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if u.Host != "" || u.Path == "/" || strings.HasPrefix(u.Path, "/static/") {
+			continue // outside the guide
+		}
+		if _, fetched := ids[u.Path]; !fetched {
+			ids[u.Path] = nil
+			res, body := get(t, s.URL+u.Path)
+			want := map[string]string{"": "text/html", ".css": "text/css", ".png": "image/png"}[path.Ext(u.Path)]
+			if got := res.Header.Get("Content-Type"); res.StatusCode != http.StatusOK || !strings.HasPrefix(got, want) {
+				t.Errorf("%s links to %s: %s, %s", r.from, r.to, res.Status, got)
+			}
+			if want != "text/html" {
+				continue
+			}
+			if bytes.Contains(body, []byte("**")) || bytes.Contains(body, []byte("raw HTML omitted")) {
+				t.Errorf("%s has Markdown that was not rendered", u.Path)
+			}
+			root, err := html.Parse(bytes.NewReader(body))
+			if err != nil {
+				t.Fatal(err)
+			}
+			for n := range root.Descendants() {
+				for _, a := range n.Attr {
+					switch {
+					case a.Key == "href" || a.Key == "src" && n.Data == "img" && !strings.Contains(a.Val, "//"):
+						queue = append(queue, ref{u.Path, a.Val})
+					case a.Key == "id" && !slices.Contains(ids[u.Path], a.Val):
+						ids[u.Path] = append(ids[u.Path], a.Val)
+					case a.Key == "id", a.Key == "src", a.Key == "style", a.Key == "alt" && a.Val == "":
+						t.Errorf("%s: <%s %s=%q> is a duplicate, is blocked by the CSP or lacks a description", u.Path, n.Data, a.Key, a.Val)
+					}
+				}
+			}
+		}
+		if u.Fragment != "" && !slices.Contains(ids[u.Path], u.Fragment) {
+			t.Errorf("%s links to %s#%s, which does not exist", r.from, u.Path, u.Fragment)
+		}
+	}
+
+	size := 0
+	for name, b := range readFiles(t, docs.Guide, regexp.MustCompile(``)) {
+		if _, fetched := ids[Prefix+strings.TrimSuffix(name, ".md")]; !fetched {
+			t.Errorf("nothing links to %s", name)
+		}
+		size += len(b)
+	}
+	if size > 900_000 {
+		t.Errorf("the guide adds %d bytes to the binary, want at most 900000", size)
+	}
+}
+
+func TestNotFound(t *testing.T) {
+	s := serve(t)
+	for _, name := range []string{"khong-co", "testing", "vien-chuc/anh/", "vien-chuc/anh/khong-co.png", "page.html", "%3Cb%3E", "%ff"} {
+		if res, body := get(t, s.URL+Prefix+name); res.StatusCode != http.StatusNotFound || bytes.Contains(body, []byte(name)) {
+			t.Errorf("GET %s: %s: %s", name, res.Status, body)
+		}
+	}
+}
+
+func TestURL(t *testing.T) {
+	for page, want := range map[string]string{
+		"":                         "/tro-giup/vien-chuc",
+		"/nguoi-dung":              "/tro-giup/vien-chuc",
+		"/nguoi/1-12-R":            "/tro-giup/vien-chuc/hang-ngay",
+		"/phieu-thu-tin/2026-11/1": "/tro-giup/vien-chuc/hang-thang#gõ-phiếu-thu-tin",
+		"/thang/khoa":              "/tro-giup/vien-chuc/hang-thang#chốt-và-ký-báo-cáo-tháng",
+	} {
+		if got, err := url.PathUnescape(URL(page)); got != want || err != nil {
+			t.Errorf("URL(%q) = %q, %v; want %q", page, got, err, want)
+		}
+	}
+}
+
+// TestLabels checks that the product has every label that the officer's guide prints in bold.
+// In a label, "→" separates the steps of a path and "…" or a final number stands for a variable part.
+func TestLabels(t *testing.T) {
+	var texts strings.Builder
+	for _, b := range readFiles(t, os.DirFS(".."), regexp.MustCompile(`[/.]vi\.json$|templates/.*\.html$`)) {
+		texts.Write(b)
+	}
+	// The forms define the labels of some fields.
+	for _, b := range readFiles(t, os.DirFS("../../appliance/fieldwork"), regexp.MustCompile(`^(forms|slip)/[^_]*\.go$`)) {
+		texts.Write(b)
+	}
+	product := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(texts.String(), "…")
+
+	bold, number, checked := regexp.MustCompile(`\*\*([^*]+)\*\*`), regexp.MustCompile(`\d+$`), 0
+	for name, b := range readFiles(t, docs.Guide, regexp.MustCompile(`^vien-chuc.*\.md$`)) {
+		for _, m := range bold.FindAllSubmatch(b, -1) {
+			for label := range strings.SplitSeq(string(m[1]), " → ") {
+				label = strings.TrimPrefix(label, "✓ ")
+				if checked++; !strings.Contains(product, label) && !strings.Contains(product, number.ReplaceAllString(label, "…")) {
+					t.Errorf("%s: the product has no label %q", name, label)
+				}
+			}
+		}
+	}
+	if checked < 100 {
+		t.Errorf("found only %d labels in the guide", checked)
+	}
+}
+
+// readFiles returns the contents of the files whose path matches pattern.
+func readFiles(t *testing.T, fsys fs.FS, pattern *regexp.Regexp) map[string][]byte {
+	t.Helper()
+	contents := make(map[string][]byte)
+	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() && pattern.MatchString(name) {
+			contents[name], err = fs.ReadFile(fsys, name)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return contents
+}
