@@ -110,30 +110,43 @@ func codeBlocks(text string) []string {
 	return blocks
 }
 
-// TestPromisesNameExistingTests looks up the tests and fields named in docs/promises.md.
+// TestPromisesNameExistingTests looks up the tests and fields named in the tables of docs/promises.md.
 func TestPromisesNameExistingTests(t *testing.T) {
 	t.Parallel()
 	root, text := moduleRoot(t), manual(t)["docs/promises.md"]
-	// A test follows its package, or another test of that package.
-	tests := regexp.MustCompile("(?:`([a-z0-9/]+)`\\s+)?\\b(Test[A-Z]\\w+)(?:/\\w+)?(\\s+\\((?:e2e|release|campaign)\\))?").FindAllStringSubmatch(text, -1)
-	if len(tests) < 10 {
-		t.Errorf("only %d promises name their test", len(tests))
+	rows := regexp.MustCompile(`(?m)^\| ([A-Z].*?) \|.*\|(.*)\|$`).FindAllStringSubmatch(text, -1)
+	if len(rows) < 10 {
+		t.Errorf("docs/promises.md has only %d guarantees", len(rows))
 	}
-	var dir string
-	for _, m := range tests {
-		dir = cmp.Or(m[1], dir)
-		names, err := filepath.Glob(filepath.Join(root, dir, "*_test.go"))
-		noError(t, err)
-		var source []byte
-		found := slices.ContainsFunc(names, func(name string) bool {
-			source, err = os.ReadFile(name)
-			return err == nil && bytes.Contains(source, []byte("func "+m[2]+"("))
-		})
-		if !found {
-			t.Errorf("docs/promises.md says that %s of %s shows a promise; there is no such test", m[2], dir)
-		} else if marked, tagged := m[3] != "", bytes.HasPrefix(source, []byte("//go:build e2e")); marked != tagged {
-			t.Errorf("docs/promises.md names the wrong tier for %s: write (e2e), (release) or (campaign) after a test with the e2e tag, and no other", m[2])
+	// A test follows its package, or another test of that package in the same cell.
+	test := regexp.MustCompile("(?:`([a-z0-9/]+)` )?\\b(Test[A-Z]\\w+)(?:/\\w+)?( \\((?:e2e|release|campaign)\\))?")
+	checked := 0
+	for _, row := range rows {
+		guarantee, cell := row[1], row[2]
+		tests := test.FindAllStringSubmatch(cell, -1)
+		if len(tests) == 0 && !strings.Contains(cell, "`tramxa demo ") {
+			t.Errorf("docs/promises.md names no test for %q", guarantee)
 		}
+		checked += len(tests)
+		var dir string
+		for _, m := range tests {
+			dir = cmp.Or(m[1], dir)
+			names, err := filepath.Glob(filepath.Join(root, dir, "*_test.go"))
+			noError(t, err)
+			var source []byte
+			found := slices.ContainsFunc(names, func(name string) bool {
+				source, err = os.ReadFile(name)
+				return err == nil && bytes.Contains(source, []byte("func "+m[2]+"("))
+			})
+			if !found {
+				t.Errorf("docs/promises.md names %s, which package %q does not have", m[2], dir)
+			} else if marked, tagged := m[3] != "", bytes.HasPrefix(source, []byte("//go:build e2e")); marked != tagged {
+				t.Errorf("docs/promises.md names the wrong tier for %s: write (e2e), (release) or (campaign) after a test with the e2e tag, and no other", m[2])
+			}
+		}
+	}
+	if named := len(test.FindAllString(text, -1)); named != checked {
+		t.Errorf("docs/promises.md names %d tests, but only %d are in the last column of a table", named, checked)
 	}
 	var fields []string
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[demo.Result]()) {
