@@ -1,6 +1,7 @@
 package appliance
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -63,9 +64,7 @@ type Station struct {
 
 // Open opens the station in o.Dir and recovers it where needed; see store.Open.
 func Open(ctx context.Context, o Options) (*Station, error) {
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	s, err := store.Open(ctx, o.store())
 	if err != nil {
 		return nil, err

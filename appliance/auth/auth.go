@@ -2,6 +2,7 @@ package auth
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
@@ -88,9 +89,7 @@ type Auth struct {
 
 // Open reads the accounts file, or starts with no accounts if the file does not exist.
 func Open(o Options) (*Auth, error) {
-	if o.FS == nil {
-		o.FS = vfs.OS
-	}
+	o.FS = cmp.Or(o.FS, vfs.OS)
 	if o.Now == nil {
 		o.Now = time.Now
 	}

@@ -2,6 +2,7 @@ package journal
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
@@ -37,18 +38,12 @@ type Options struct {
 }
 
 func (o Options) defaults() Options {
-	if o.FS == nil {
-		o.FS = vfs.OS
-	}
+	o.FS = cmp.Or(o.FS, vfs.OS)
 	if o.SegmentSize <= 0 || o.SegmentSize > MaxSegmentSize {
 		o.SegmentSize = MaxSegmentSize
 	}
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
-	if o.salts == nil {
-		o.salts = rand.Reader
-	}
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
+	o.salts = cmp.Or(o.salts, rand.Reader)
 	return o
 }
 
@@ -78,9 +73,7 @@ func Create(o Options) error {
 
 // ReadGenesis returns the verified genesis of the journal in dir. A nil fsys means vfs.OS.
 func ReadGenesis(fsys vfs.FS, dir string) (Genesis, error) {
-	if fsys == nil {
-		fsys = vfs.OS
-	}
+	fsys = cmp.Or(fsys, vfs.OS)
 	b, err := vfs.ReadFile(fsys, filepath.Join(dir, genesisName), MaxGenesis)
 	if err != nil {
 		return Genesis{}, fmt.Errorf("genesis: %w", err)

@@ -1,6 +1,7 @@
 package register
 
 import (
+	"cmp"
 	"slices"
 
 	"tramxa/appliance/population"
@@ -89,9 +90,7 @@ func (v *View) HouseholdAsOf(id population.ID, on population.Date, known uint64)
 }
 
 func (v *View) asOf(ref population.Ref, on population.Date, known uint64) ([]population.LiveEntry, error) {
-	if known == 0 {
-		known = latest
-	}
+	known = cmp.Or(known, latest)
 	live, err := v.book.liveEntries(ref, known)
 	if err != nil || on.IsZero() {
 		return live, err

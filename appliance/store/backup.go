@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -353,9 +354,7 @@ func restore(ctx context.Context, src vfs.FS, from string, o Options, lenient bo
 	if err != nil {
 		return Manifest{}, err
 	}
-	if src == nil {
-		src = vfs.OS
-	}
+	src = cmp.Or(src, vfs.OS)
 	keys, err := ReadKeys(o.FS, o.KeyFile)
 	if err != nil {
 		return Manifest{}, err
@@ -414,9 +413,7 @@ func restoreDamaged(src vfs.FS, from string, o Options, keys Keys, names []strin
 // writing. It returns journal.ErrNewer if the backup has records of a newer version. A nil src
 // means vfs.OS.
 func VerifyBackup(ctx context.Context, src vfs.FS, dir string, keys Keys) (Manifest, error) {
-	if src == nil {
-		src = vfs.OS
-	}
+	src = cmp.Or(src, vfs.OS)
 	m, err := ReadManifest(src, dir)
 	if err != nil {
 		return Manifest{}, err
@@ -438,9 +435,7 @@ func verifyFor(ctx context.Context, src vfs.FS, dir string, m Manifest, keys Key
 
 // ReadManifest reads the manifest of the backup in dir. A nil fsys means vfs.OS.
 func ReadManifest(fsys vfs.FS, dir string) (Manifest, error) {
-	if fsys == nil {
-		fsys = vfs.OS
-	}
+	fsys = cmp.Or(fsys, vfs.OS)
 	b, err := vfs.ReadFile(fsys, filepath.Join(dir, manifestName), MaxManifest)
 	if err != nil {
 		return Manifest{}, hint.Wrap(fmt.Errorf("%w: %w", ErrBadBackup, err), "a backup without a manifest was never finished")

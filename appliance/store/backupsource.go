@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,9 +40,7 @@ func OpenBackupFrom(src vfs.FS, dir string, o Options) (*BackupSource, error) {
 
 // OpenBackupWith is like OpenBackupFrom but takes the keys directly.
 func OpenBackupWith(src vfs.FS, dir string, keys Keys) (*BackupSource, error) {
-	if src == nil {
-		src = vfs.OS
-	}
+	src = cmp.Or(src, vfs.OS)
 	m, err := ReadManifest(src, dir)
 	if err == nil && (m.Station != keys.Station || m.Epoch != keys.Epoch) {
 		err = fmt.Errorf("%w: the backup is of station %d, epoch %d", journal.ErrWrongKey, m.Station, m.Epoch)

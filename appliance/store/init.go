@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -31,12 +32,8 @@ type InitOptions struct {
 // fs.ErrExist if the directory already holds a station. After an interruption it can be called
 // again with the same options.
 func Init(o InitOptions) (journal.Genesis, error) {
-	if o.FS == nil {
-		o.FS = vfs.OS
-	}
-	if o.Rand == nil {
-		o.Rand = rand.Reader
-	}
+	o.FS = cmp.Or(o.FS, vfs.OS)
+	o.Rand = cmp.Or(o.Rand, rand.Reader)
 	o.Epoch = max(o.Epoch, 1)
 	if o.Dir == "" || o.KeyFile == "" || o.Station == 0 || o.Mint == 0 {
 		return journal.Genesis{}, errors.New("a station needs a directory, a key file, its number and its mint number")

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
@@ -134,9 +135,7 @@ func writeKeys(fsys vfs.FS, name string, k Keys) error {
 // PutKeys writes the key file of a restored or moved station. It succeeds if the file already
 // holds the same keys, and returns fs.ErrExist if it holds others.
 func PutKeys(fsys vfs.FS, name string, k Keys) error {
-	if fsys == nil {
-		fsys = vfs.OS
-	}
+	fsys = cmp.Or(fsys, vfs.OS)
 	old, err := ReadKeys(fsys, name)
 	if err == nil && old.Station == k.Station && old.Epoch == k.Epoch && old.Signer.Equal(k.Signer) && old.Data == k.Data {
 		return nil

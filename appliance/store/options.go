@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"log/slog"
 	"path/filepath"
@@ -68,12 +69,8 @@ func (o Options) defaults() (Options, error) {
 	if o.Dir == "" || o.KeyFile == "" {
 		return o, errors.New("store needs a directory and a key file")
 	}
-	if o.ViewDir == "" {
-		o.ViewDir = filepath.Join(o.Dir, viewName)
-	}
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
+	o.ViewDir = cmp.Or(o.ViewDir, filepath.Join(o.Dir, viewName))
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	if o.Now == nil {
 		o.Now = time.Now
 	}
@@ -94,8 +91,6 @@ func (o Options) defaults() (Options, error) {
 		o.Ballast = defaultBallast
 	}
 	o.Reserve = reserve(o)
-	if o.FS == nil {
-		o.FS = vfs.OS
-	}
+	o.FS = cmp.Or(o.FS, vfs.OS)
 	return o, nil
 }

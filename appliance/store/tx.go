@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -57,9 +58,7 @@ func (tx *Tx) Add(d journal.Draft) (journal.Seq, error) {
 	g.drafts = append(g.drafts, d)
 	g.size += size
 	g.next++
-	if tx.first == 0 {
-		tx.first = r.Seq
-	}
+	tx.first = cmp.Or(tx.first, r.Seq)
 	tx.last = r.Seq
 	return r.Seq, nil
 }

@@ -1,6 +1,8 @@
 package synthetic
 
 import (
+	"cmp"
+
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/population"
 )
@@ -55,22 +57,16 @@ func PublishedRates() ErrorRates {
 }
 
 func (o Options) withDefaults() Options {
-	if o.Persons == 0 {
-		o.Persons = 10_000
-	}
+	o.Persons = cmp.Or(o.Persons, 10_000)
 	o.Persons = max(o.Persons, 50)
 	if o.Start.IsZero() {
 		o.Start = population.Date{Year: 2026, Month: 1, Day: 1}
 	}
 	o.Start = o.Start.First()
-	if o.Mint == 0 {
-		o.Mint = 1
-	}
+	o.Mint = cmp.Or(o.Mint, 1)
 	if o.Unit == 0 {
 		o.Unit = [...]uint32{24022, 12688, 25195}[o.Flavour%3]
 	}
-	if o.Errors.Late == 0 {
-		o.Errors.Late = 0.1
-	}
+	o.Errors.Late = cmp.Or(o.Errors.Late, 0.1)
 	return o
 }

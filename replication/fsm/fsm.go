@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -45,18 +46,10 @@ type Options struct {
 }
 
 func (o Options) withDefaults() Options {
-	if o.BlockCache == 0 {
-		o.BlockCache = 128 << 20
-	}
-	if o.IndexCache == 0 {
-		o.IndexCache = 64 << 20
-	}
-	if o.ValueLogFile == 0 {
-		o.ValueLogFile = 256 << 20
-	}
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
+	o.BlockCache = cmp.Or(o.BlockCache, 128<<20)
+	o.IndexCache = cmp.Or(o.IndexCache, 64<<20)
+	o.ValueLogFile = cmp.Or(o.ValueLogFile, 256<<20)
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	return o
 }
 

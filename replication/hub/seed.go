@@ -1,6 +1,7 @@
 package hub
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -46,9 +47,7 @@ func SeedNode(o SeedOptions, from io.Reader) (r fsm.RewriteResult, err error) {
 	if o.Lineage == (Lineage{}) || len(o.Peers) == 0 {
 		return r, errors.New("a restored hub needs peers and a lineage")
 	}
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	if o.Now == nil {
 		o.Now = time.Now
 	}

@@ -1,6 +1,7 @@
 package hubbackup
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
@@ -46,18 +47,12 @@ func (o CreateOptions) withDefaults() CreateOptions {
 	if o.Keep <= 0 {
 		o.Keep = 7
 	}
-	if o.Reserve == 0 {
-		o.Reserve = 256 << 20
-	}
-	if o.FS == nil {
-		o.FS = vfs.OS
-	}
+	o.Reserve = cmp.Or(o.Reserve, 256<<20)
+	o.FS = cmp.Or(o.FS, vfs.OS)
 	if o.Now.IsZero() {
 		o.Now = time.Now()
 	}
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	return o
 }
 

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -50,9 +51,7 @@ func NewHub(o HubOptions) (*Hub, error) {
 	if o.TLS == nil || o.Intake == nil {
 		return nil, errors.New("link: a hub needs TLS settings and an intake")
 	}
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	if o.PartialBytes <= 0 {
 		o.PartialBytes = 64 << 20
 	}

@@ -1,6 +1,7 @@
 package spoke
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -56,9 +57,7 @@ func (f *Fetcher) Fetch(ctx context.Context, w Range, fn func(*batch.Batch) erro
 		return errors.New("spoke: Fetch needs a dialer, addresses, station, epoch and first record")
 	}
 	g := fetchState{f: f, w: w, fn: fn, next: w.From, log: f.Log}
-	if g.log == nil {
-		g.log = slog.New(slog.DiscardHandler)
-	}
+	g.log = cmp.Or(g.log, slog.New(slog.DiscardHandler))
 	for failures := 0; ; {
 		before, held := g.next, len(g.got)
 		err := g.useLink(ctx)

@@ -1,6 +1,7 @@
 package spoke
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -177,9 +178,7 @@ func prepare(o Options) (*Spoke, error) {
 	if o.Outbox == nil || len(o.Signer) != ed25519.PrivateKeySize || o.Origin.Station == 0 || o.Origin.Epoch == 0 {
 		return nil, errors.New("spoke: outbox, origin and signer are required")
 	}
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	if o.Clock == nil {
 		o.Clock = func() (time.Time, bool) { return time.Now(), true }
 	}

@@ -1,6 +1,7 @@
 package columnmap
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -142,9 +143,7 @@ func (r *reader) where(row tablereader.Row) {
 	if p.Hamlet == "" && r.sheet.hamletOf {
 		p.Hamlet = hamletOf(p.Address)
 	}
-	if p.Hamlet == "" {
-		p.Hamlet = r.place
-	}
+	p.Hamlet = cmp.Or(p.Hamlet, r.place)
 	area := strings.TrimSuffix(r.text(row, ColArea), ".0")
 	if area == "" {
 		area = r.plan.mapping.Answers["area"]

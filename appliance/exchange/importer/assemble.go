@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -130,9 +131,7 @@ func (a *assembly) lost(x *columnmap.Person, l columnmap.DroppedValue) DroppedVa
 
 // locate fills in a household's area, hamlet and address from a row.
 func (a *assembly) locate(g *group, x *columnmap.Person) {
-	if g.area == 0 {
-		g.area = x.Area
-	}
+	g.area = cmp.Or(g.area, x.Area)
 	if x.Hamlet != "" && !g.written {
 		g.hamlet, g.written = a.texts.clone(x.Hamlet), true
 	}

@@ -154,9 +154,7 @@ func stateOn(now *population.Person, history []population.LiveEntry, day populat
 		if slices.Contains(e.Changed, population.FieldSpouse) && then.Spouse == 0 {
 			then.Spouse = e.To.Spouse
 		}
-		if then.Marital == 0 {
-			then.Marital = e.To.Marital
-		}
+		then.Marital = cmp.Or(then.Marital, e.To.Marital)
 	}
 	return then
 }

@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/hex"
@@ -166,9 +167,7 @@ func copyNumber(name string) (int, bool) {
 // journal.ErrNewer. The folder must then not be modified, because the pool files that backup
 // needs are unknown. A nil fsys means vfs.OS.
 func List(fsys vfs.FS, folder string) (list []Backup, bad []string, err error) {
-	if fsys == nil {
-		fsys = vfs.OS
-	}
+	fsys = cmp.Or(fsys, vfs.OS)
 	names, err := fsys.ReadDir(filepath.Join(folder, copiesName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, nil
@@ -204,9 +203,7 @@ func List(fsys vfs.FS, folder string) (list []Backup, bad []string, err error) {
 
 // OpenFolder reads the manifest of a standalone backup folder. The error may wrap store.ErrBadBackup.
 func OpenFolder(fsys vfs.FS, dir string) (Backup, error) {
-	if fsys == nil {
-		fsys = vfs.OS
-	}
+	fsys = cmp.Or(fsys, vfs.OS)
 	m, err := store.ReadManifest(fsys, dir)
 	return Backup{Folder: dir, Manifest: m, fs: fsys}, err
 }
@@ -215,9 +212,7 @@ func OpenFolder(fsys vfs.FS, dir string) (Backup, error) {
 // standalone backup. Finding none is not an error. Like List, it may return backups together
 // with an error.
 func Find(fsys vfs.FS, dir string) ([]Backup, error) {
-	if fsys == nil {
-		fsys = vfs.OS
-	}
+	fsys = cmp.Or(fsys, vfs.OS)
 	if _, err := fsys.Stat(filepath.Join(dir, store.ManifestName)); err == nil {
 		c, err := OpenFolder(fsys, dir)
 		if err != nil {

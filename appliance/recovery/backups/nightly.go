@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -77,21 +78,13 @@ func New(o Options) (*Nightly, error) {
 	if o.Keep == (Policy{}) {
 		o.Keep = DefaultPolicy
 	}
-	if o.Reserve == 0 {
-		o.Reserve = localReserve
-	}
+	o.Reserve = cmp.Or(o.Reserve, localReserve)
 	if o.Now == nil {
 		o.Now = func() (time.Time, bool) { return time.Now(), true }
 	}
-	if o.StartDelay == 0 {
-		o.StartDelay = defaultStartDelay
-	}
-	if o.FS == nil {
-		o.FS = vfs.OS
-	}
-	if o.Log == nil {
-		o.Log = slog.New(slog.DiscardHandler)
-	}
+	o.StartDelay = cmp.Or(o.StartDelay, defaultStartDelay)
+	o.FS = cmp.Or(o.FS, vfs.OS)
+	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	if err := os.MkdirAll(o.Home, 0o700); err != nil {
 		return nil, err
 	}

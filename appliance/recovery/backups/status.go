@@ -123,9 +123,7 @@ func (s Status) Elsewhere() bool {
 // ReadStatus reads a status file. If the file is missing or damaged, it returns the zero
 // Status; the next run rewrites the file.
 func ReadStatus(fsys vfs.FS, name string) (Status, error) {
-	if fsys == nil {
-		fsys = vfs.OS
-	}
+	fsys = cmp.Or(fsys, vfs.OS)
 	b, err := vfs.ReadFile(fsys, name, maxStatus)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Status{}, nil

@@ -1,6 +1,7 @@
 package rescue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,9 +40,7 @@ type CheckOptions struct {
 
 // Check verifies every byte of a station's journals and inventory, or of a backup, without writing.
 func Check(ctx context.Context, f Found, o CheckOptions) CheckResult {
-	if o.KeyFile == "" {
-		o.KeyFile = f.KeyFile
-	}
+	o.KeyFile = cmp.Or(o.KeyFile, f.KeyFile)
 	o.Log.addf(sayCheck, f.Path)
 	c := examine(ctx, f, o)
 	for _, l := range c.Lanes {

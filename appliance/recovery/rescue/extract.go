@@ -1,6 +1,7 @@
 package rescue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,9 +44,7 @@ type Extraction struct {
 // folder. Unreadable ranges are retried in small blocks at the end; those that still fail are
 // zero-filled and listed. Find can locate the copy, and Move can repair and install it.
 func Extract(ctx context.Context, f Found, o ExtractOptions) (t Extraction, err error) {
-	if o.FS == nil {
-		o.FS = vfs.OS
-	}
+	o.FS = cmp.Or(o.FS, vfs.OS)
 	if o.Now == nil {
 		o.Now = time.Now
 	}

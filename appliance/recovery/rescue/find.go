@@ -1,6 +1,7 @@
 package rescue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -79,12 +80,8 @@ type FindOptions struct {
 // newest first.
 func Find(ctx context.Context, o FindOptions) ([]Found, error) {
 	w := walk{o: o}
-	if w.o.Depth == 0 {
-		w.o.Depth = 5
-	}
-	if w.o.MaxFolders == 0 {
-		w.o.MaxFolders = 100_000
-	}
+	w.o.Depth = cmp.Or(w.o.Depth, 5)
+	w.o.MaxFolders = cmp.Or(w.o.MaxFolders, 100_000)
 	if w.o.Progress == nil {
 		w.o.Progress = func(string) {}
 	}

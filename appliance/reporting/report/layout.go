@@ -2,6 +2,7 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"encoding/json"
 	"errors"
@@ -165,9 +166,7 @@ func LayoutsOf(c circular.Circular) ([]Layout, error) {
 // adopted circular cannot be parsed, it fails for every form but Overview, because the circular
 // might replace the layout.
 func layoutFor(v *register.View, form string, at population.Period) (Layout, error) {
-	if form == "" {
-		form = Form01DSX
-	}
+	form = cmp.Or(form, Form01DSX)
 	list, err := AllLayouts(v)
 	if err != nil && form != Overview {
 		return Layout{}, err

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"sort"
@@ -25,9 +26,7 @@ type Options struct {
 }
 
 func (o *Options) check() error {
-	if o.To == 0 {
-		o.To = o.From
-	}
+	o.To = cmp.Or(o.To, o.From)
 	if o.From == 0 || o.To < o.From || o.To-o.From >= maxMonths || !o.From.Valid() || !o.To.Valid() {
 		return fmt.Errorf("%w: the range must be 1 to %d months", ErrOptions, maxMonths)
 	}

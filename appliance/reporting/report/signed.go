@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -120,9 +121,7 @@ func Read(v *register.View, o Options) (*Report, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	if o.Layout == "" {
-		o.Layout = Form01DSX
-	}
+	o.Layout = cmp.Or(o.Layout, Form01DSX)
 	form, _, pinned := strings.Cut(o.Layout, "/")
 	if k := SignedReport(v, form, Months{o.From, o.To}); k != nil && o.Scope.Whole() && (!pinned || k.Layout == o.Layout) {
 		return FromSigned(v, k)

@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -58,9 +59,7 @@ func digestOf(content []byte) string {
 }
 
 func appendEntry(b []byte, name string, e entry) []byte {
-	if e.digest == "" {
-		e.digest = "-"
-	}
+	e.digest = cmp.Or(e.digest, "-")
 	start := len(b)
 	b = fmt.Appendf(b, "%s %s %d %s %s", ledgerVersion, name, e.lines, e.digest, e.state)
 	return fmt.Appendf(b, " %08x\n", crc32.ChecksumIEEE(b[start:]))

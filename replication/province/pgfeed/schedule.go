@@ -83,12 +83,8 @@ func (f Feed) Status() (Status, error) {
 // ResolveTarget fills the empty fields of t from the periodic feed's target and validates the result.
 func (f Feed) ResolveTarget(t Target) (Target, error) {
 	d, _, err := f.readSchedule()
-	if t.URL == "" {
-		t.URL = d.Value.URL
-	}
-	if t.Province == 0 {
-		t.Province = d.Value.Province
-	}
+	t.URL = cmp.Or(t.URL, d.Value.URL)
+	t.Province = cmp.Or(t.Province, d.Value.Province)
 	return t, errors.Join(err, t.Validate())
 }
 

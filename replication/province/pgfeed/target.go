@@ -1,6 +1,7 @@
 package pgfeed
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -73,9 +74,7 @@ func (t Target) config() (*pgconn.Config, error) {
 			return nil, hint.Wrap(fmt.Errorf("%w: personal data may be sent to another machine only over TLS", ErrTarget), "add ?sslmode=verify-full, and &sslrootcert=FILE for a private CA")
 		}
 	}
-	if c.ConnectTimeout == 0 {
-		c.ConnectTimeout = 30 * time.Second
-	}
+	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, 30*time.Second)
 	c.RuntimeParams["application_name"] = "tramxa feed"
 	c.RuntimeParams["client_encoding"] = "UTF8"
 	c.RuntimeParams["search_path"] = schemaOf(t.Province)
