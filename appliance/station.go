@@ -47,11 +47,6 @@ func (o Options) store() store.Options {
 // Init creates a new station; see store.Init.
 func Init(o store.InitOptions) (journal.Genesis, error) { return store.Init(o) }
 
-// Restore restores the backup in directory from into o.Dir; see store.Restore.
-func Restore(ctx context.Context, from string, o Options) (store.Manifest, error) {
-	return store.Restore(ctx, from, o.store())
-}
-
 // A Station is an open station. It is safe for concurrent use.
 type Station struct {
 	store     *store.Store
@@ -95,9 +90,6 @@ func (s *Station) Store() *store.Store { return s.store }
 func (s *Station) View(ctx context.Context, fn func(*register.View) error) error {
 	return s.store.View(ctx, fn)
 }
-
-// Access appends a record to the access log; see store.Store.Access.
-func (s *Station) Access(ctx context.Context, d journal.Draft) error { return s.store.Access(ctx, d) }
 
 // Changed returns a channel that is closed at the next commit, acknowledgment or failure. To
 // miss no change, get the channel before reading the state.

@@ -209,28 +209,6 @@ func (a *Auth) Add(ctx context.Context, user uint32, login, password string) err
 	return a.save(f)
 }
 
-// SetPassword gives a login a new password and ends its sessions.
-func (a *Auth) SetPassword(ctx context.Context, login, password string) error {
-	s, err := a.hasher.newSecret(ctx, password, a.cost)
-	if err != nil {
-		return err
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	i := a.file.find(NormalizeLogin(login))
-	if i < 0 {
-		return ErrUnknownLogin
-	}
-	f := a.file
-	f.Accounts = append([]Account(nil), f.Accounts...)
-	f.Accounts[i].Secret = s
-	if err := a.save(f); err != nil {
-		return err
-	}
-	a.endSessions(f.Accounts[i].User)
-	return nil
-}
-
 // ChangePassword is like SetPassword but requires the old password. A wrong one counts toward
 // the lockout of the address from, as in Login.
 func (a *Auth) ChangePassword(ctx context.Context, login, old, password, from string) error {

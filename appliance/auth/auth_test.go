@@ -80,9 +80,6 @@ func TestRejectsBadLengthDuplicateAndUnknownLogin(t *testing.T) {
 	if _, _, err := w.Login(ctx, "nobody", "12345678", "x"); !errors.Is(err, ErrBadCredentials) {
 		t.Fatalf("unknown login: %v", err)
 	}
-	if err := w.SetPassword(ctx, "nobody", "12345678"); !errors.Is(err, ErrUnknownLogin) {
-		t.Fatalf("unknown login: %v", err)
-	}
 }
 
 func TestLockoutBacksOffPerAddress(t *testing.T) {
@@ -148,7 +145,7 @@ func TestSessionsEnd(t *testing.T) {
 	if _, err := w.Session(out); !errors.Is(err, ErrSessionEnded) {
 		t.Fatalf("logged out session lives: %v", err)
 	}
-	if err := w.SetPassword(ctx, "lan", "87654321"); err != nil {
+	if err := w.Set(ctx, 1, "lan", "87654321"); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := w.Session(other); !errors.Is(err, ErrSessionEnded) {

@@ -207,10 +207,6 @@ func (a *Auth) Logout(token string) {
 func (a *Auth) EndSessions(user uint32) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.endSessions(user)
-}
-
-func (a *Auth) endSessions(user uint32) {
 	for k, s := range a.sessions {
 		if s.User == user {
 			delete(a.sessions, k)

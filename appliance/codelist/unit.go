@@ -26,7 +26,6 @@ type Unit struct {
 // concurrent use.
 type Units struct {
 	rows   []Unit // by code, then from
-	byName map[string][]int
 	review grid.Review
 }
 
@@ -51,42 +50,10 @@ func (u *Units) ByCode(code string, on population.Date) (Unit, bool) {
 	return Unit{}, false
 }
 
-// Find returns the units with the given name in a province, which is given by name or code. It
-// ignores tone placement, case and apostrophes, and ignores tones too if nothing matches
-// otherwise. Several results may be different units or one unit in different date ranges; the
-// caller asks the user. An empty province matches nothing, because names are not unique: ten
-// communes are called Tân An.
-func (u *Units) Find(name, province string) []Unit {
-	p := provinceKey(province)
-	if p == "" {
-		return nil
-	}
-	name = trimKind(name)
-	if found := u.named(p + exactKey(name)); len(found) > 0 {
-		return found
-	}
-	return u.named(p + "~" + looseKey(name))
-}
-
-func (u *Units) named(key string) []Unit {
-	var out []Unit
-	for _, i := range u.byName[key] {
-		out = append(out, u.rows[i])
-	}
-	return out
-}
-
-func (u *Units) index() {
+func (u *Units) sort() {
 	slices.SortFunc(u.rows, func(a, b Unit) int {
 		return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(dateKey(a.From), dateKey(b.From)))
 	})
-	u.byName = make(map[string][]int, 2*len(u.rows))
-	for i, r := range u.rows {
-		p := provinceKey(r.Province)
-		for _, k := range []string{p + exactKey(r.Name), p + "~" + looseKey(r.Name)} {
-			u.byName[k] = append(u.byName[k], i)
-		}
-	}
 }
 
 // provinceKey returns a comparison key that is the same for a province's code and for its name,
@@ -109,16 +76,4 @@ func provinceKey(s string) string {
 		return ""
 	}
 	return key + "/"
-}
-
-// trimKind removes a prefix such as "xã" from a unit's name.
-func trimKind(s string) string {
-	s = strings.TrimSpace(s)
-	low := strings.ToLower(s)
-	for _, w := range []string{"xã ", "phường ", "đặc khu ", "thị trấn "} {
-		if strings.HasPrefix(low, w) && len(low) == len(s) {
-			return strings.TrimSpace(s[len(w):])
-		}
-	}
-	return s
 }

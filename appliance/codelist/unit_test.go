@@ -2,7 +2,6 @@ package codelist_test
 
 import (
 	"bytes"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"slices"
@@ -44,29 +43,6 @@ func TestUnitsAreDated(t *testing.T) {
 	}
 }
 
-func TestUnitsAreFoundInEverySpelling(t *testing.T) {
-	u := mustUnits(t, someUnits)
-	for _, c := range []struct {
-		name, province, code string
-	}{
-		{"M’Đrắk", "tỉnh Đắk Lắk", "24415"},
-		{"xã M'Đrắk", "66", "24415"},
-		{"nha trang", "Khánh Hòa", "22366"},
-		{"Nha Trang", "tỉnh Khánh Hòa", "22366"},
-		{"mdrak", "dak lak", "24415"},
-	} {
-		if got := u.Find(c.name, c.province); len(got) != 1 || got[0].Code != c.code {
-			t.Errorf("Find(%q, %q) = %v, want %s", c.name, c.province, got, c.code)
-		}
-	}
-	if got := u.Find("Tân An", ""); got != nil {
-		t.Errorf("found by name alone: %v", got)
-	}
-	if got := u.Find("Tân An", "Đồng Nai"); len(got) != 2 {
-		t.Errorf("%d rows of one unit at two times, want 2", len(got))
-	}
-}
-
 func TestReadUnitsReportsInvalidLines(t *testing.T) {
 	in := "commune_code,kind,name,province_code,province\n" +
 		"00004,Phường,Ba Đình,01,Hà Nội\n" +
@@ -101,27 +77,10 @@ func TestReadUnitsSpreadsheetCSV(t *testing.T) {
 	}
 }
 
-// Find must join every row of two public files that spell 640 of 3,321 names differently.
-func TestUnitsJoinThePopulationFile(t *testing.T) {
+func TestReadUnitsReadsAllCommunes(t *testing.T) {
 	u, bad, err := codelist.ReadUnits(shared(t, "communes_2025.csv"))
 	if err != nil || len(bad) > 0 || u.Len() != 3321 {
 		t.Fatal(err, bad, u.Len())
-	}
-	rows, err := csv.NewReader(shared(t, "commune_population_2025.csv")).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
-	found := make(map[string]bool)
-	for _, r := range rows[1:] {
-		got := u.Find(r[2], r[0])
-		if len(got) != 1 {
-			t.Errorf("%s, %s: %d units", r[2], r[0], len(got))
-			continue
-		}
-		found[got[0].Code] = true
-	}
-	if len(found) != 3321 {
-		t.Errorf("%d units found, want all 3321", len(found))
 	}
 }
 

@@ -105,7 +105,7 @@ func ReadUnits(r io.Reader) (*Units, []LineError, error) {
 	if !slices.ContainsFunc(u.review.Skipped, func(s grid.Skipped) bool { return s.Reason != grid.NoHeadings }) {
 		return nil, nil, fmt.Errorf("%w: it needs the headings commune_code (or Mã), name (or Tên) and province_code (or Mã TP, Tỉnh)", ErrUnitFile)
 	}
-	u.index()
+	u.sort()
 	return u, bad, nil
 }
 

@@ -42,9 +42,6 @@ func NewIndex(people []Person) *Index {
 	return x
 }
 
-// Len returns the number of persons in the index.
-func (x *Index) Len() int { return len(x.list) }
-
 // kin finds a relative by Ref in the list, else by name.
 func (x *Index) kin(k Kin) kin {
 	if at, ok := x.refs[k.Ref]; ok && k.Ref != 0 {

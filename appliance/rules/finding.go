@@ -50,23 +50,3 @@ func AnyHard(fs []Finding) bool {
 	}
 	return false
 }
-
-// Unconfirmed returns the soft findings whose rule has no confirmation with a reason.
-func Unconfirmed(fs []Finding, confirmed []population.Confirmation) []Finding {
-	var open []Finding
-	for _, f := range fs {
-		if !f.Hard && !answered(f.Rule, confirmed) {
-			open = append(open, f)
-		}
-	}
-	return open
-}
-
-func answered(rule string, confirmed []population.Confirmation) bool {
-	for _, c := range confirmed {
-		if c.Rule == rule && c.Reason != "" {
-			return true
-		}
-	}
-	return false
-}

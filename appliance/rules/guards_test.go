@@ -89,14 +89,6 @@ func TestTexts(t *testing.T) {
 	}
 }
 
-func TestUnconfirmed(t *testing.T) {
-	fs := []rules.Finding{{Rule: "B03"}, {Rule: "B04"}, {Rule: "B01", Hard: true}}
-	open := rules.Unconfirmed(fs, []population.Confirmation{{Rule: "B03", Reason: "seen the papers"}, {Rule: "B04"}})
-	if len(open) != 1 || open[0].Rule != "B04" {
-		t.Errorf("got %v", open)
-	}
-}
-
 // A station whose clock was reset to 1970 still has rules.
 func TestPackOnAnyDay(t *testing.T) {
 	for _, y := range []uint16{1970, 2026, 2080} {

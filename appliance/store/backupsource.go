@@ -20,12 +20,8 @@ type BackupSource struct {
 	good [2]bool // the lane's chain is verified
 }
 
-// OpenBackup opens the backup in dir as a Source for RepairJournal. o identifies the station to
-// repair, whose keys must match the backup.
-func OpenBackup(dir string, o Options) (*BackupSource, error) { return OpenBackupFrom(o.FS, dir, o) }
-
-// OpenBackupFrom is like OpenBackup but reads the backup from the file system src. A nil src
-// means vfs.OS.
+// OpenBackupFrom opens the backup in dir on the file system src as a Source for RepairJournal.
+// o identifies the station to repair, whose keys must match the backup. A nil src means vfs.OS.
 func OpenBackupFrom(src vfs.FS, dir string, o Options) (*BackupSource, error) {
 	o, err := o.defaults()
 	if err != nil {

@@ -44,7 +44,7 @@ func backedUp(t *testing.T) (o store.Options, partly, whole string, head journal
 
 func backupSource(t *testing.T, dir string, o store.Options) store.Source {
 	t.Helper()
-	b, err := store.OpenBackup(dir, o)
+	b, err := store.OpenBackupFrom(o.FS, dir, o)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -95,17 +95,6 @@ func (c *Commune) People() iter.Seq[Resident] {
 	}
 }
 
-// HouseholdCount returns the number of open households.
-func (c *Commune) HouseholdCount() int {
-	n := 0
-	for _, h := range c.houses {
-		if !h.closed {
-			n++
-		}
-	}
-	return n
-}
-
 func (c *Commune) mint() population.ID {
 	c.serial++
 	return population.NewID(c.opt.Mint, c.serial)

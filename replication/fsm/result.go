@@ -54,6 +54,3 @@ type Result struct {
 
 	Files *[]stationfiles.Result // for PutFiles; a pointer keeps Result comparable
 }
-
-// Committed reports whether the hub has committed the whole batch.
-func (v Result) Committed() bool { return v.Outcome == Accepted || v.Outcome == Duplicate }

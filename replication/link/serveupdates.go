@@ -30,7 +30,6 @@ type requests struct {
 	mu   sync.Mutex
 	busy map[journal.Station]int
 	all  int
-	sent int64
 
 	closed bool
 	done   sync.WaitGroup
@@ -67,20 +66,6 @@ func (u *requests) closeAll() {
 	u.closed = true
 	u.mu.Unlock()
 	u.done.Wait()
-}
-
-func (u *requests) count(n int) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.sent += int64(n)
-}
-
-// UpdateBytes returns how many bytes of release parts this node has sent to stations, excluding
-// TLS and HTTP overhead.
-func (h *Hub) UpdateBytes() int64 {
-	h.updates.mu.Lock()
-	defer h.updates.mu.Unlock()
-	return h.updates.sent
 }
 
 func (h *Hub) serveUpdates(w http.ResponseWriter, r *http.Request) {
@@ -283,7 +268,6 @@ func (p *throttledWriter) Write(b []byte) (n int, err error) {
 		k, err := p.ResponseWriter.Write(b[n:min(n+throttleChunk, len(b))])
 		n += k
 		p.sent += k
-		p.hub.updates.count(k)
 		if err != nil {
 			return n, err
 		}

@@ -133,9 +133,6 @@ func TestInvalidUpdateRequestsAreRejected(t *testing.T) {
 	if n := len(h.releases.Reports()); n != 1 {
 		t.Errorf("%d reports were taken", n)
 	}
-	if n := h.end.UpdateBytes(); n < 16 || n > 100 { // ten, six, and the words of a 416
-		t.Errorf("%d bytes counted", n)
-	}
 }
 
 // TestConcurrentRequestLimit checks the limit for one station.

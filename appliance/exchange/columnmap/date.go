@@ -189,7 +189,7 @@ func (how dateFormat) read(c tablereader.Cell, today population.Date) (d populat
 		return how.typed(x)
 	}
 	if x.parts == 1 {
-		return how.one(x, c.Text)
+		return how.one(x)
 	}
 	if x.parts == 3 || x.parts == 2 {
 		var ok bool
@@ -231,7 +231,7 @@ func yearOfSerial(d population.Date) (population.Date, bool) {
 }
 
 // one parses a date written as a single number.
-func (how dateFormat) one(x dateText, text string) (population.Date, bool, Reason) {
+func (how dateFormat) one(x dateText) (population.Date, bool, Reason) {
 	n, digits := x.n[0], x.digits[0]
 	switch {
 	case digits == 4:

@@ -17,7 +17,6 @@ type formats struct {
 	sexSeen   map[string]*sexVotes
 	idLost    bool // the personal numbers have no leading zeros
 	idInCard  bool // the insurance column holds personal numbers
-	pointZero bool // household numbers are 12.0, 13.0
 	codes     bool // household numbers are codes with unique digits
 	ordinals  bool // they are codes whose digits are not unique
 	hamletOf  bool // the address contains the hamlet
@@ -90,7 +89,7 @@ func (s *sheet) detectFormats(answers map[string]string, codes *codeVotes) {
 	}
 	s.idLost = v.ids.lost()
 	s.idInCard = v.cards.short > 0 && v.fits*2 > v.fits10
-	s.pointZero, s.codes, s.ordinals = v.houses.decide()
+	s.codes, s.ordinals = v.houses.decide()
 	_, hamlet := s.of[ColHamlet]
 	s.hamletOf = !hamlet && v.homes > 0 && v.places*10 >= v.homes*8
 }

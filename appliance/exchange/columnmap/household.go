@@ -14,10 +14,10 @@ func itoa(n int) string { return strconv.Itoa(n) }
 
 // houseVotes counts the evidence for the format of household numbers.
 type houseVotes struct {
-	plain, sheets, zeros int               // 12 · 12.1 · 12.0
-	codes                map[string]string // the code by hamlet and digits
-	same                 bool              // two codes have the same digits
-	other                int               // codes
+	numbers int               // such as 12, 12.1 or 12.0
+	codes   map[string]string // the code by hamlet and digits
+	same    bool              // two codes have the same digits
+	other   int               // codes
 }
 
 func newHouseVotes() houseVotes { return houseVotes{codes: make(map[string]string)} }
@@ -26,33 +26,27 @@ func (v *houseVotes) add(s, hamlet string) {
 	if s == "" {
 		return
 	}
-	n, ok := plainHouse(s)
-	switch {
-	case ok && n.Sheet == 0 && strings.ContainsAny(s, ".,"):
-		v.zeros++
-	case ok && n.Sheet == 0:
-		v.plain++
-	case ok:
-		v.sheets++
-	default:
-		v.other++
-		digits := lastDigits(s)
-		if digits == 0 {
-			v.same = true
-			return
-		}
-		key := population.Key2(hamlet) + "|" + strconv.Itoa(int(digits))
-		if was, seen := v.codes[key]; seen && was != s {
-			v.same = true
-		} else if !seen && len(v.codes) < maxValues {
-			v.codes[key] = strings.Clone(s)
-		}
+	if _, ok := plainHouse(s); ok {
+		v.numbers++
+		return
+	}
+	v.other++
+	digits := lastDigits(s)
+	if digits == 0 {
+		v.same = true
+		return
+	}
+	key := population.Key2(hamlet) + "|" + strconv.Itoa(int(digits))
+	if was, seen := v.codes[key]; seen && was != s {
+		v.same = true
+	} else if !seen && len(v.codes) < maxValues {
+		v.codes[key] = strings.Clone(s)
 	}
 }
 
-func (v *houseVotes) decide() (pointZero, codes, ordinals bool) {
-	mostly := v.other*2 > v.plain+v.sheets+v.zeros // a minority are typos
-	return v.zeros > 0 && v.plain == 0, mostly && !v.same, mostly && v.same
+func (v *houseVotes) decide() (codes, ordinals bool) {
+	mostly := v.other*2 > v.numbers // a minority are typos
+	return mostly && !v.same, mostly && v.same
 }
 
 // plainHouse parses a household number: "12", "12.1", Vietnamese Excel's "12,1", "1.2E+01" or "hộ 12".

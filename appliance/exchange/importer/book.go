@@ -2,7 +2,6 @@ package importer
 
 import (
 	"crypto/sha256"
-	"errors"
 	"io"
 
 	"tramxa/appliance/exchange/columnmap"
@@ -79,9 +78,6 @@ func (b *Book) Lost() []DroppedValue {
 	sortLost(out)
 	return out
 }
-
-// ErrFile is wrapped by errors about the file as a whole.
-var ErrFile = errors.New("cannot read file")
 
 // ReadOptions configures Read.
 type ReadOptions struct {

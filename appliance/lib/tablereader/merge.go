@@ -3,7 +3,6 @@ package tablereader
 import (
 	"cmp"
 	"slices"
-	"sort"
 )
 
 // maxMerges bounds the merged ranges of a file.
@@ -13,20 +12,6 @@ const maxMerges = 2 * MaxRows
 type Merge struct {
 	Top, Bottom int // lines
 	Left, Right int // columns, from 0
-}
-
-// MergeAt returns the merged range that contains a cell.
-func (s *Sheet) MergeAt(line, column int) (Merge, bool) {
-	end := sort.Search(len(s.merges), func(i int) bool { return s.merges[i].Top > line })
-	for _, m := range slices.Backward(s.merges[:end]) {
-		if m.Top+s.tallest < line {
-			break
-		}
-		if line <= m.Bottom && m.Left <= column && column <= m.Right {
-			return m, true
-		}
-	}
-	return Merge{}, false
 }
 
 // merge records a merged range. It ignores a range without cells.
@@ -42,12 +27,9 @@ func (b *sheetBuilder) merge(m Merge) error {
 	return nil
 }
 
-// sortMerges prepares the merges for Rows and MergeAt.
+// sortMerges prepares the merges for Rows.
 func (s *Sheet) sortMerges() {
 	slices.SortFunc(s.merges, func(a, b Merge) int { return cmp.Or(a.Top-b.Top, a.Left-b.Left) })
-	for _, m := range s.merges {
-		s.tallest = max(s.tallest, m.Bottom-m.Top)
-	}
 }
 
 // mergeFiller copies the first cell of each merged range into its other cells.

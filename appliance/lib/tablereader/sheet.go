@@ -18,7 +18,6 @@ type Sheet struct {
 	line          int      // of the last row
 	packed        []string // encoded rows, in chunks
 	merges        []Merge
-	tallest       int // largest Bottom-Top in merges
 	hiddenColumns [MaxColumns]bool
 	fonts         fontVotes
 	warnings      []Warning

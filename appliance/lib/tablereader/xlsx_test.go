@@ -188,14 +188,7 @@ func TestOversizeFileIsNotRead(t *testing.T) {
 	}
 }
 
-func TestMergeAtAndRowStruck(t *testing.T) {
-	s := mustRead(t, []byte(`<table><tr><td rowspan=3>1<td><s>An</s><td>x<tr><td colspan=2>Bình<tr><td><s>x</s><td>y<td>z</table>`)).Sheets[0]
-	if m, ok := s.MergeAt(3, 0); !ok || m != (tablereader.Merge{Top: 1, Bottom: 3}) {
-		t.Errorf("MergeAt(3, 0) = %v, %v", m, ok)
-	}
-	if m, ok := s.MergeAt(3, 1); ok {
-		t.Errorf("MergeAt(3, 1) = %v", m)
-	}
+func TestRowStruck(t *testing.T) {
 	plain, struck := tablereader.Cell{Text: "a"}, tablereader.Cell{Text: "a", Struck: true}
 	if !(tablereader.Row{Cells: []tablereader.Cell{{Text: "a", Merged: true}, plain, struck, {}}}).Struck() || (tablereader.Row{Cells: []tablereader.Cell{plain, plain, struck}}).Struck() {
 		t.Error("a row is struck if half of its own cells are")

@@ -62,11 +62,6 @@ func (f Found) Unreadable() error {
 	return f.Newer()
 }
 
-// Label returns the station number and unit code for display.
-func (f Found) Label() string {
-	return "station " + strconv.FormatUint(uint64(f.Genesis.Origin.Station), 10) + ", unit " + f.Genesis.Unit
-}
-
 // FindOptions configure Find. Roots is required.
 type FindOptions struct {
 	Roots      []string         // mounted volumes, or folders

@@ -53,7 +53,7 @@ func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
 	must(desk.Slips.SetState(k, 1, slip.HandedIn, ""))
 	must(desk.Approve(ctx, 1, k, "đã hỏi"))
 	must(nil, errors.Join(n.Close(), BeforeRejoin(o)))
-	hub, err := store.OpenBackup(filepath.Join(root, "hub"), o)
+	hub, err := store.OpenBackupFrom(o.FS, filepath.Join(root, "hub"), o)
 	must(nil, err)
 	must(store.Rejoin(ctx, store.RejoinOptions{Options: o, Hub: hub}))
 
