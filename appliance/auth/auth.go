@@ -11,6 +11,8 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -174,12 +176,7 @@ func NormalizeLogin(login string) string {
 }
 
 func (f file) find(login string) int {
-	for i, acc := range f.Accounts {
-		if acc.Login == login {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(f.Accounts, func(acc Account) bool { return acc.Login == login })
 }
 
 // Empty reports whether there are no accounts. Only then may an account be created without logging in.
@@ -244,11 +241,8 @@ func (a *Auth) Set(ctx context.Context, user uint32, login, password string) err
 	if err := a.save(f); err != nil {
 		return err
 	}
-	for k, session := range a.sessions { // match by login, not by user number
-		if session.Login == f.Accounts[i].Login {
-			delete(a.sessions, k)
-		}
-	}
+	// Match by login, not by user number.
+	maps.DeleteFunc(a.sessions, func(_ sessionKey, s *Session) bool { return s.Login == f.Accounts[i].Login })
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"errors"
+	"maps"
 	"time"
 )
 
@@ -115,11 +116,7 @@ func (a *Auth) locked(key string) error {
 func (a *Auth) failed(key string) {
 	now := a.now()
 	if len(a.failures) >= maxTracked {
-		for k, f := range a.failures {
-			if !f.until.After(now) {
-				delete(a.failures, k)
-			}
-		}
+		maps.DeleteFunc(a.failures, func(_ string, f failure) bool { return !f.until.After(now) })
 		if len(a.failures) >= maxTracked {
 			clear(a.failures)
 		}
@@ -207,17 +204,9 @@ func (a *Auth) Logout(token string) {
 func (a *Auth) EndSessions(user uint32) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	for k, s := range a.sessions {
-		if s.User == user {
-			delete(a.sessions, k)
-		}
-	}
+	maps.DeleteFunc(a.sessions, func(_ sessionKey, s *Session) bool { return s.User == user })
 }
 
 func (a *Auth) sweep(now time.Time) {
-	for k, s := range a.sessions {
-		if s.expired(now) {
-			delete(a.sessions, k)
-		}
-	}
+	maps.DeleteFunc(a.sessions, func(_ sessionKey, s *Session) bool { return s.expired(now) })
 }

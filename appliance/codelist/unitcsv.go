@@ -203,10 +203,7 @@ func (u *Units) add(row Unit, seen map[string][]int) error {
 }
 
 func digits(s string, n int) bool {
-	if len(s) != n {
-		return false
-	}
-	return strings.Trim(s, "0123456789") == ""
+	return len(s) == n && strings.Trim(s, "0123456789") == ""
 }
 
 // WriteTo writes the list as canonical CSV: all columns, sorted by code and start date. Equal

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"strings"
 )
 
 // Encoded genesis, version 1, frozen; numbers big-endian:
@@ -61,12 +62,7 @@ func (g Genesis) check() error {
 }
 
 func digits(s string) bool {
-	for _, c := range []byte(s) {
-		if c < '0' || c > '9' {
-			return false
-		}
-	}
-	return true
+	return strings.Trim(s, "0123456789") == ""
 }
 
 // Marshal returns the encoding of g, including the signature. It does not validate g;

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"hash/crc32"
+	"slices"
 )
 
 // This file classifies the bytes after a segment's last valid frame as nothing, a seal, a torn
@@ -135,12 +136,7 @@ func allZero(b []byte) bool {
 		}
 		b = b[8:]
 	}
-	for _, c := range b {
-		if c != 0 {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(b, func(c byte) bool { return c != 0 })
 }
 
 // contentEnd returns the length of seg without trailing zeros.

@@ -1,6 +1,10 @@
 package match
 
-import "tramxa/appliance/population"
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+)
 
 // evidence is a weight in bits: the base-2 logarithm of how much likelier an observation is for
 // one person than for two. The weights estimate how often clerks write a value differently the
@@ -113,12 +117,7 @@ func weighMiddle(x, y []word) (e evidence, clash bool) {
 }
 
 func find(words []word, text string) bool {
-	for _, w := range words {
-		if w.text == text {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(words, func(w word) bool { return w.text == text })
 }
 
 func weighSex(a, b *record) (evidence, Reason) {

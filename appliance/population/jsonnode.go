@@ -3,6 +3,7 @@ package population
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"unicode/utf8"
 )
 
@@ -76,10 +77,8 @@ func (n *node) readItem(d *json.Decoder, depth int) (reason string) {
 		if err != nil || !ok {
 			return "not one JSON value"
 		}
-		for _, have := range n.keys {
-			if have == key {
-				return "duplicate field"
-			}
+		if slices.Contains(n.keys, key) {
+			return "duplicate field"
 		}
 		n.keys = append(n.keys, key)
 		if len(n.keys) > maxJSONFields {

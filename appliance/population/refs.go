@@ -1,17 +1,14 @@
 package population
 
+import "slices"
+
 // refs collects the entities of an entry: no zero ids, no duplicates.
 type refs []Ref
 
 func (rs refs) add(t EntityType, id ID) refs {
-	if id == 0 {
-		return rs
-	}
 	r := Ref{t, id}
-	for _, have := range rs {
-		if have == r {
-			return rs
-		}
+	if id == 0 || slices.Contains(rs, r) {
+		return rs
 	}
 	return append(rs, r)
 }

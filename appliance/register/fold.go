@@ -110,8 +110,7 @@ func foldArea(id population.ID, live []population.LiveEntry) *population.Area {
 	if len(live) == 0 {
 		return nil
 	}
-	a := population.FoldArea(id, live)
-	return &a
+	return new(population.FoldArea(id, live))
 }
 
 func foldUser(id population.ID, live []population.LiveEntry) *population.User {
@@ -126,8 +125,7 @@ func foldOperation(id population.ID, live []population.LiveEntry) *population.Op
 	if len(live) == 0 {
 		return nil
 	}
-	o := population.FoldOperation(uint64(id), live)
-	return &o
+	return new(population.FoldOperation(uint64(id), live))
 }
 
 func foldHealth(id population.ID, live []population.LiveEntry) *population.HealthState {

@@ -2,6 +2,7 @@ package register
 
 import (
 	"math"
+	"slices"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
@@ -154,10 +155,5 @@ func (b *book) liveEntries(ref population.Ref, known uint64) ([]population.LiveE
 // concerns reports whether e refers to ref. An entry stays in an entity's list even after an
 // amendment removes the entity from it.
 func concerns(seq uint64, e population.Entry, ref population.Ref) bool {
-	for _, r := range refsOf(seq, e) {
-		if r == ref {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(refsOf(seq, e), ref)
 }

@@ -1,6 +1,7 @@
 package registrar
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -96,7 +97,7 @@ func (m *minter) localize(e population.Entry) population.Entry {
 		}
 		m.settled = m.foreign[id]
 	}
-	out := population.MapIDs(e, func(id population.ID) population.ID { return or(m.foreign[id], id) })
+	out := population.MapIDs(e, func(id population.ID) population.ID { return cmp.Or(m.foreign[id], id) })
 	for _, n := range population.RefFields(e) {
 		if here, is := m.foreign[n.ID]; is && here == 0 && n.Type == population.TypePerson && m.seq == 0 {
 			m.fail("an entry refers to a person from another commune before the person's arrival")

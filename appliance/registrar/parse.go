@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"unicode/utf8"
 
 	"tramxa/appliance/population"
@@ -112,7 +113,7 @@ func object(b []byte, names ...string) (map[string]json.RawMessage, error) {
 			return nil, errors.New("malformed JSON")
 		}
 		name, ok := t.(string)
-		if !ok || !contains(names, name) {
+		if !ok || !slices.Contains(names, name) {
 			return nil, fmt.Errorf("unknown field; allowed fields are %q", names)
 		}
 		if _, twice := out[name]; twice {
@@ -167,13 +168,4 @@ func text(raw json.RawMessage) (string, error) {
 		return "", errors.New("not a string")
 	}
 	return *s, nil
-}
-
-func contains(names []string, name string) bool {
-	for _, n := range names {
-		if n == name {
-			return true
-		}
-	}
-	return false
 }

@@ -111,7 +111,7 @@ func sameCommand(v *register.View, es []population.Entry, seqs []uint64) bool {
 		for j := range min(len(was), len(is)) {
 			ids[was[j]] = is[j]
 		}
-		e = population.MapIDs(e, func(id population.ID) population.ID { return or(ids[id], id) })
+		e = population.MapIDs(e, func(id population.ID) population.ID { return cmp.Or(ids[id], id) })
 		mine, err1 := population.MarshalEntry(population.Stamp(e, there.Extra(), there.Counted()))
 		theirs, err2 := population.MarshalEntry(population.Stamp(there, there.Extra(), there.Counted()))
 		if err1 != nil || err2 != nil || !bytes.Equal(mine, theirs) {
@@ -164,7 +164,7 @@ func (a *Replayer) translate(e population.Entry, together int) (population.Entry
 	lacks := false
 	here := func(id population.ID) population.ID {
 		lacks = lacks || a.skipped[id]
-		return or(a.ids[id], id)
+		return cmp.Or(a.ids[id], id)
 	}
 	if e = population.MapIDs(e, here); lacks {
 		return nil, ErrManualReplay

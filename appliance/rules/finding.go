@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"strings"
 
 	"tramxa/appliance/population"
@@ -43,10 +44,5 @@ func ViDates(f Finding) Finding {
 
 // AnyHard reports whether any of the findings is hard.
 func AnyHard(fs []Finding) bool {
-	for _, f := range fs {
-		if f.Hard {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(fs, func(f Finding) bool { return f.Hard })
 }

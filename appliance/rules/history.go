@@ -183,10 +183,5 @@ func (w *walker) wrong(rule string) {
 }
 
 func hasMember(ms []population.Member, id population.ID) bool {
-	for _, m := range ms {
-		if m.ID == id {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(ms, func(m population.Member) bool { return m.ID == id })
 }

@@ -1,6 +1,10 @@
 package rules
 
-import "tramxa/appliance/population"
+import (
+	"slices"
+
+	"tramxa/appliance/population"
+)
 
 // violations returns the violations in the state of every affected entity.
 func (x *Examination) violations() []violation {
@@ -18,10 +22,8 @@ func (x *Examination) violations() []violation {
 }
 
 func (x *Examination) personViolations(id population.ID) []violation {
-	for _, m := range x.missing {
-		if m == id {
-			return nil // already reported as G02
-		}
+	if slices.Contains(x.missing, id) {
+		return nil // already reported as G02
 	}
 	p := x.v.Person(id)
 	if p == nil && !x.past && !x.after {

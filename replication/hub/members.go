@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -128,11 +129,7 @@ func (n *seenNodes) write() error {
 }
 
 func (n *seenNodes) encode() []byte {
-	ids := make([]string, 0, len(n.ids))
-	for id := range n.ids {
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
+	ids := slices.Sorted(maps.Keys(n.ids))
 	b := []byte(strings.Join(append(ids, ""), "\n"))
 	return fmt.Appendf(b, "%s%08x\n", heardSum, crc32.ChecksumIEEE(b))
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -71,9 +72,8 @@ func (f *Fetcher) Fetch(ctx context.Context, w Range, fn func(*batch.Batch) erro
 			return fmt.Errorf("records cannot be fetched: %w", err)
 		}
 		g.log.Info("retrying fetch over a new link", "station", uint32(f.Origin.Station), "from", uint64(g.next), "error", err)
-		var busy *busyError
 		wait := backoff(max(failures, 1), orDefault(f.MinBackoff, time.Second), orDefault(f.MaxBackoff, 30*time.Second))
-		if errors.As(err, &busy) {
+		if busy, ok := errors.AsType[*busyError](err); ok {
 			wait = max(wait, busy.after)
 		}
 		select {
@@ -192,10 +192,8 @@ func (g *fetchState) connect(ctx context.Context) (*link.Conn, error) {
 
 // checkSupport returns conn if the hub supports read-only links, and closes it otherwise.
 func (g *fetchState) checkSupport(conn *link.Conn) (*link.Conn, error) {
-	for _, c := range conn.Welcome().Capabilities {
-		if c == link.CapFetch {
-			return conn, nil
-		}
+	if slices.Contains(conn.Welcome().Capabilities, link.CapFetch) {
+		return conn, nil
 	}
 	conn.Close()
 	return nil, g.fail(link.ErrNoFetch)

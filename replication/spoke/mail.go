@@ -2,6 +2,7 @@ package spoke
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -247,8 +248,5 @@ func mailFailure(status int, said string) error {
 }
 
 func (m *Mail) log() *slog.Logger {
-	if m.Log == nil {
-		return slog.New(slog.DiscardHandler)
-	}
-	return m.Log
+	return cmp.Or(m.Log, slog.New(slog.DiscardHandler))
 }

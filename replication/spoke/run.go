@@ -43,8 +43,7 @@ func (s *Spoke) Run(ctx context.Context) error {
 		} else {
 			s.o.Log.Info("link failed", "station", uint32(s.o.Origin.Station), "error", err, "retry_in", delay)
 		}
-		var busy *busyError
-		if errors.As(err, &busy) {
+		if busy, ok := errors.AsType[*busyError](err); ok {
 			delay = max(delay, busy.after)
 		}
 		s.set(func(st *Status) {

@@ -1,6 +1,7 @@
 package spoke
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -219,8 +220,7 @@ func (u *Updates) yield(ctx context.Context) error {
 func (u *Updates) pause(ctx context.Context, failures int, err error) error {
 	most := orDefault(u.MaxBackoff, 5*time.Minute)
 	wait := backoff(failures, orDefault(u.MinBackoff, time.Second), most)
-	var busy *busyError
-	if errors.As(err, &busy) {
+	if busy, ok := errors.AsType[*busyError](err); ok {
 		wait = min(max(wait, busy.after), most)
 	}
 	select {
@@ -232,10 +232,7 @@ func (u *Updates) pause(ctx context.Context, failures int, err error) error {
 }
 
 func (u *Updates) log() *slog.Logger {
-	if u.Log == nil {
-		return slog.New(slog.DiscardHandler)
-	}
-	return u.Log
+	return cmp.Or(u.Log, slog.New(slog.DiscardHandler))
 }
 
 func (u *Updates) responseTimeout() time.Duration {

@@ -109,10 +109,7 @@ func (p *Plan) tally(x *Person, row tablereader.Row) {
 
 func (c *ColumnPlan) add(col column, written string, x *Person) {
 	c.Filled++
-	lost := false
-	for _, l := range x.Lost {
-		lost = lost || l.Column == col.means
-	}
+	lost := slices.ContainsFunc(x.Lost, func(l DroppedValue) bool { return l.Column == col.means })
 	if lost {
 		c.Unread++
 	}

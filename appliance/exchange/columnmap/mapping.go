@@ -119,11 +119,7 @@ func (m Mapping) With(over Mapping) Mapping {
 	out := Mapping{Columns: make(map[string]Column), Values: make(map[string]string), Answers: make(map[string]string)}
 	maps.Copy(out.Columns, m.Columns)
 	for header, c := range over.Columns {
-		for was := range out.Columns {
-			if foldHeader(was) == foldHeader(header) {
-				delete(out.Columns, was)
-			}
-		}
+		maps.DeleteFunc(out.Columns, func(was string, _ Column) bool { return foldHeader(was) == foldHeader(header) })
 		out.Columns[header] = c
 	}
 	for _, x := range []Mapping{m, over} {

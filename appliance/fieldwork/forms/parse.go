@@ -83,8 +83,7 @@ func (rd *Parser) entry(tree map[string]any) (population.Entry, error) {
 		return nil, err
 	}
 	e, err := population.UnmarshalEntry(b)
-	var bad *population.FieldError
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*population.FieldError](err); ok {
 		rd.fail(rd.input(bad.Field, rd.alias), "fault.malformed")
 	} else if err != nil {
 		rd.fail("", "fault.malformed")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/registrar"
@@ -56,10 +57,9 @@ func (r *Review) Renumber(ctx context.Context, to *registrar.Registrar, actor ui
 	if err != nil {
 		return err
 	}
-	for len(steps) > 0 {
-		n := min(len(steps), registrar.MaxEntries)
-		es := make([]population.Entry, n)
-		for i, p := range steps[:n] {
+	for chunk := range slices.Chunk(steps, registrar.MaxEntries) {
+		es := make([]population.Entry, len(chunk))
+		for i, p := range chunk {
 			es[i] = population.HouseholdChanged{Household: p.Household, Number: p.Number, Date: today}
 		}
 		a, err := to.Record(ctx, actor, r.command(es...))
@@ -69,7 +69,6 @@ func (r *Review) Renumber(ctx context.Context, to *registrar.Registrar, actor ui
 		if a.Status != registrar.StatusRecorded {
 			return fmt.Errorf("%w: %v", ErrNumbers, a.Findings)
 		}
-		steps = steps[n:]
 	}
 	return nil
 }

@@ -222,9 +222,7 @@ func (s Slip) with(l line) Slip {
 		s.Removed = removed
 	case l.Paper != nil:
 		paper := make(map[int]int)
-		for t, n := range s.Paper {
-			paper[t] = n
-		}
+		maps.Copy(paper, s.Paper)
 		if paper[l.Paper.Table] = l.Paper.Count; l.Paper.Count < 0 {
 			delete(paper, l.Paper.Table)
 		}

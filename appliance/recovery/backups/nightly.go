@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -133,10 +134,7 @@ const maxTargets = 16
 func merge(old, looked []TargetStatus) []TargetStatus {
 	list := append([]TargetStatus(nil), looked...)
 	for _, p := range old {
-		there := false
-		for _, l := range looked {
-			there = there || l.Dir == p.Dir
-		}
+		there := slices.ContainsFunc(looked, func(l TargetStatus) bool { return l.Dir == p.Dir })
 		if p.There = false; !there && len(list) < maxTargets {
 			list = append(list, p)
 		}

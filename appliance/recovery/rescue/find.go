@@ -182,10 +182,8 @@ func (w *walk) collect(dir string, names map[string]bool) bool {
 		return false
 	}
 	if info, err := os.Stat(dir); err == nil {
-		for _, s := range w.seen {
-			if os.SameFile(s, info) {
-				return true
-			}
+		if slices.ContainsFunc(w.seen, func(s os.FileInfo) bool { return os.SameFile(s, info) }) {
+			return true
 		}
 		w.seen = append(w.seen, info)
 	}

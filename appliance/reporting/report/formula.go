@@ -1,6 +1,7 @@
 package report
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -140,10 +141,7 @@ func parseFormula(text string) (f formula, ok bool) {
 // conditionsOf returns the conditions that are valid for entries of kind k, and whether each
 // takes numbers.
 func conditionsOf(k population.Kind) map[string]bool {
-	known := make(map[string]bool)
-	for w, numbers := range personConditions {
-		known[w] = numbers
-	}
+	known := maps.Clone(personConditions)
 	for w, numbers := range entryConditions {
 		known[w] = numbers && k == population.KindHealthChecked
 		if w != "once" && k != population.KindHealthChecked {

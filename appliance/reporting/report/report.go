@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"sort"
+	"slices"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
@@ -310,7 +310,7 @@ func hamlets(areas []territory.Area, t *tally) []Hamlet {
 			lost = append(lost, id)
 		}
 	}
-	sort.Slice(lost, func(i, j int) bool { return lost[i] < lost[j] })
+	slices.Sort(lost)
 	for _, id := range lost {
 		put(0, "", t.areas[id], 0)
 	}
