@@ -94,7 +94,8 @@ func (m *MappingStore) Save(shape string, what columnmap.Mapping) error {
 	}
 	what = what.With(columnmap.Mapping{})
 	maps.DeleteFunc(what.Answers, func(id, _ string) bool { return columnmap.PerFile(id) })
-	if len(what.Columns)+len(what.Values)+len(what.Answers) == 0 || len(all) >= maxShapes {
+	_, stored := all[shape]
+	if len(what.Columns)+len(what.Values)+len(what.Answers) == 0 || !stored && len(all) >= maxShapes {
 		return nil
 	}
 	all[shape] = what
