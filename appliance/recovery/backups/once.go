@@ -348,9 +348,9 @@ func (st *TargetStatus) count(p *repository) {
 // problemOf classifies an error.
 func problemOf(err error, t Target) Problem {
 	switch {
-	case errors.Is(err, ErrNoSpace) && !errors.Is(err, syscall.ENOSPC):
-		return NoSpace
-	case errors.Is(err, syscall.ENOSPC):
+	case errors.Is(err, errNoRestoreSpace):
+		return NotTestRestored
+	case errors.Is(err, ErrNoSpace), errors.Is(err, syscall.ENOSPC):
 		return NoSpace
 	case errors.Is(err, syscall.EROFS), errors.Is(err, fs.ErrPermission):
 		return ReadOnly

@@ -91,6 +91,9 @@ func (c Backup) Matches(restored store.State) (bool, error) {
 	return true, nil
 }
 
+// errNoRestoreSpace is an ErrNoSpace caused by the disk that holds the test restore, not by the target.
+var errNoRestoreSpace = fmt.Errorf("%w", ErrNoSpace)
+
 // checkRestoreSpace checks that dir has space to restore a backup of the given size and build its view.
 func checkRestoreSpace(dir string, size int64) error {
 	const factor, beside = 6, 128 << 20
@@ -99,7 +102,7 @@ func checkRestoreSpace(dir string, size int64) error {
 		return fmt.Errorf("get free disk space: %w", err)
 	}
 	if need := uint64(size)*factor + beside; free < need {
-		return fmt.Errorf("%w: a test restore needs %d MiB and %d MiB are free", ErrNoSpace, need>>20, free>>20)
+		return fmt.Errorf("%w: a test restore needs %d MiB and %d MiB are free", errNoRestoreSpace, need>>20, free>>20)
 	}
 	return nil
 }
