@@ -206,7 +206,7 @@ func (a *Auth) Add(ctx context.Context, user uint32, login, password string) err
 	return a.save(f)
 }
 
-// ChangePassword is like SetPassword but requires the old password. A wrong one counts toward
+// ChangePassword is like Set but requires the old password. A wrong one counts toward
 // the lockout of the address from, as in Login.
 func (a *Auth) ChangePassword(ctx context.Context, login, old, password, from string) error {
 	token, s, err := a.Login(ctx, login, old, from)

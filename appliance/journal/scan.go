@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"hash/crc32"
-	"slices"
 )
 
 // This file classifies the bytes after a segment's last valid frame as nothing, a seal, a torn
@@ -136,7 +135,12 @@ func allZero(b []byte) bool {
 		}
 		b = b[8:]
 	}
-	return !slices.ContainsFunc(b, func(c byte) bool { return c != 0 })
+	for _, c := range b {
+		if c != 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // contentEnd returns the length of seg without trailing zeros.

@@ -31,8 +31,7 @@ type Status struct {
 	Checkpoint journal.Seq // newest checkpoint
 	Rows       uint64      // rows in that checkpoint
 	View       ViewState
-	Recovery   journal.Recovery // result of journal recovery at startup
-	Groups     uint64           // groups written since startup, one fsync each
+	Groups     uint64 // groups written since startup, one fsync each
 	Records    uint64
 	Rebuilds   int
 	Free       uint64 // bytes free on the disk
@@ -45,7 +44,7 @@ type Status struct {
 // Status returns the store's state. It costs a system call and
 // may be called inside View.
 func (s *Store) Status() Status {
-	st := Status{Origin: s.origin, Acked: s.Acked(), Recovery: s.recovery, Reserve: s.o.Reserve}
+	st := Status{Origin: s.origin, Acked: s.Acked(), Reserve: s.o.Reserve}
 	st.Head, _ = s.Head()
 	st.AccessHead, _ = s.lanes[journal.LaneAccess].Head()
 	if free, err := s.fs.Free(s.dir); err == nil {

@@ -30,11 +30,10 @@ type Store struct {
 
 	inventory *inventory.Inventory
 
-	lock     *lockFile
-	space    diskspace.Guard
-	lanes    [2]*journal.Journal
-	recovery journal.Recovery // of lane 0
-	origin   journal.Origin   // of lane 0
+	lock   *lockFile
+	space  diskspace.Guard
+	lanes  [2]*journal.Journal
+	origin journal.Origin // of lane 0
 
 	viewMu    sync.RWMutex // read-locked while the view is in use, write-locked while it is replaced
 	view      *view
@@ -176,13 +175,13 @@ func (s *Store) openLanes(ctx context.Context) error {
 		if lane > 0 {
 			o.Genesis = s.lanes[0].Genesis()
 		}
-		j, r, err := journal.Open(ctx, o)
+		j, _, err := journal.Open(ctx, o)
 		if err != nil {
 			return fmt.Errorf("lane %d: %w", lane, err)
 		}
 		s.lanes[lane] = j
 		if lane == int(journal.LaneRegister) {
-			s.recovery, s.origin = r, j.Origin()
+			s.origin = j.Origin()
 		}
 	}
 	g := s.lanes[0].Genesis()

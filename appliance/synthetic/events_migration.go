@@ -100,9 +100,9 @@ func (c *Commune) admit(d rng, p *person, h *house, reason population.Code, day 
 	p.id, p.since = c.mint(), day
 	c.addToHousehold(p, h)
 	c.fillLinks(p)
-	unit, place := c.elsewhere(d)
+	place := elsewhere(d)
 	c.put(population.Arrival{
-		Household: h.id, Member: member(p), FromUnit: unit, From: place, Reason: reason,
+		Household: h.id, Member: member(p), From: place, Reason: reason,
 		Date: population.DateOfDays(day), Period: c.period(),
 	})
 }
@@ -142,9 +142,9 @@ func (c *Commune) depart(d rng, h *house, party []*person, head *person, reason 
 	if head != nil {
 		c.changeHead(h, head, day)
 	}
-	unit, place := c.elsewhere(d)
+	place := elsewhere(d)
 	e := population.Departure{
-		Household: h.id, Whole: len(party) == len(h.members), ToUnit: unit, To: place, Reason: reason,
+		Household: h.id, Whole: len(party) == len(h.members), To: place, Reason: reason,
 		Date: population.DateOfDays(day), Period: c.period(),
 	}
 	party = slices.Clone(party)
@@ -163,16 +163,7 @@ func (c *Commune) depart(d rng, h *house, party []*person, head *person, reason 
 }
 
 // elsewhere draws the origin or destination of a move.
-func (c *Commune) elsewhere(d rng) (uint32, string) {
-	if u := c.opt.Units; u != nil && u.Len() > 0 {
-		r := u.All()[d.IntN(u.Len())]
-		code := uint32(0)
-		for _, ch := range r.Code {
-			code = code*10 + uint32(ch-'0')
-		}
-		kind := map[string]string{"xa": "Xã", "phuong": "Phường", "dac-khu": "Đặc khu"}[r.Kind]
-		return code, kind + " " + r.Name + ", " + r.Province
-	}
+func elsewhere(d rng) string {
 	places := [...]string{"TP. Hồ Chí Minh", "Đồng Nai", "Hà Nội", "Đắk Lắk", "Lâm Đồng", "Đà Nẵng", "Hưng Yên", "Nghệ An", "Thanh Hóa", "Cần Thơ", "xã bên"}
-	return 0, places[d.IntN(len(places))]
+	return places[d.IntN(len(places))]
 }

@@ -3,7 +3,6 @@ package synthetic
 import (
 	"cmp"
 
-	"tramxa/appliance/codelist"
 	"tramxa/appliance/population"
 )
 
@@ -26,7 +25,6 @@ type Options struct {
 	Start   population.Date // day of first registration; default 2026-01-01
 	Mint    population.Mint // default 1
 	Unit    uint32          // commune code; default one in the flavour's province
-	Units   *codelist.Units // origins and destinations of moves; if nil, a few names without codes
 	Errors  ErrorRates
 }
 

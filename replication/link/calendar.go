@@ -9,7 +9,6 @@ import (
 	"io"
 	"net/http"
 	"strconv"
-	"strings"
 )
 
 // The province's calendar of deadlines and holidays is a JSON document that this package does
@@ -48,14 +47,7 @@ func CalendarCapabilities(calendar []byte) []string {
 }
 
 // Calendar returns the version of the hub's calendar, or "" if the welcome names none.
-func (w Welcome) Calendar() string {
-	for _, name := range w.Capabilities {
-		if version, ok := strings.CutPrefix(name, capCalendar); ok {
-			return version
-		}
-	}
-	return ""
-}
+func (w Welcome) Calendar() string { return w.value(capCalendar) }
 
 // PackCalendar compresses a calendar with DEFLATE.
 func PackCalendar(calendar []byte) []byte {

@@ -1,6 +1,9 @@
 package columnmap
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // none reports whether s is empty or a placeholder such as "không có" or "-".
 func none(s string) bool {
@@ -12,12 +15,7 @@ func none(s string) bool {
 	}
 	switch s[0] | 0x20 {
 	case 'c', 'k', 't', 'n':
-		for _, w := range nothing {
-			if strings.EqualFold(s, w) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(nothing, func(w string) bool { return strings.EqualFold(s, w) })
 	}
 	return strings.Trim(s, "0-–—_.…/\\? ") == ""
 }
