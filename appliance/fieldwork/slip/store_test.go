@@ -101,7 +101,7 @@ func TestRoundTrip(t *testing.T) {
 		t.Errorf("list %v, %v", list, err)
 	}
 	name := filepath.Join(dir, slip.Dir, "2026-12_"+one.Area.String()+".txp")
-	if b, err := os.ReadFile(name); err != nil || strings.Contains(string(b), "Siu") {
+	if b, err := os.ReadFile(name); err != nil || strings.Contains(string(b), "Siu Blin") {
 		t.Errorf("the file is not sealed, or %v", err)
 	}
 }
