@@ -36,7 +36,7 @@ func hubRunCommand(std cliout.Stdio) *cobra.Command {
 		if life.Report != nil {
 			out = std.Err // the launcher reads standard output
 		}
-		ctx, stop := life.UntilStopped(ctx)
+		ctx, stop := control.UntilStopped(ctx, life.Report)
 		defer stop()
 		for {
 			err := runNode(ctx, *dir, life, out, log)

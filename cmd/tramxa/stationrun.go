@@ -12,6 +12,7 @@ import (
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 	"tramxa/service/node/setup"
 	"tramxa/service/node/station"
 )
@@ -34,7 +35,7 @@ func stationRunCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		r.PC.TuneRuntime()
-		ctx, stop := station.UntilStopped(ctx, r.Report)
+		ctx, stop := control.UntilStopped(ctx, r.Report)
 		defer stop()
 		err := setup.Run(ctx, r)
 		r.PC.Observe(machine.Stopped{})

@@ -192,6 +192,26 @@ func WriteProblem(w http.ResponseWriter, err error) {
 	_ = cliout.WriteJSON(w, NewProblem(err))
 }
 
+// HandlerFunc is a control port handler. If it returns an error, the response is a Problem.
+type HandlerFunc func(http.ResponseWriter, *http.Request) error
+
+func (f HandlerFunc) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if err := f(w, r); err != nil {
+		WriteProblem(w, err)
+	}
+}
+
+// JSON returns a handler that responds with the result of fn, encoded as JSON.
+func JSON[T any](fn func(*http.Request) (T, error)) HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		v, err := fn(r)
+		if err != nil {
+			return err
+		}
+		return cliout.WriteJSON(w, v)
+	}
+}
+
 // Call sends a request and copies the response body to out.
 func (c *Client) Call(ctx context.Context, method, path string, query url.Values, body io.Reader, out io.Writer) error {
 	_, err := c.Send(ctx, method, path, query, body, out)

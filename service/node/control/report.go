@@ -48,7 +48,7 @@ func ReportOptions(q interface{ Get(string) string }) (report.Options, error) {
 }
 
 // WriteReport writes a report to w as text, JSON, CSV or XLSX.
-func WriteReport(w http.ResponseWriter, rep *report.Report, format, lang string) error {
+func WriteReport(w http.ResponseWriter, rep *report.Report, format string) error {
 	switch format {
 	case "json":
 		return rep.WriteJSON(w)

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"context"
 	"net/http"
 
 	"tramxa/appliance/lib/hint"
@@ -28,4 +29,20 @@ func WithRestart(report *service.Reporter, h http.Handler, again chan<- struct{}
 		}
 	})
 	return mux
+}
+
+// UntilStopped returns a context that is also canceled when the launcher asks the process to stop.
+func UntilStopped(ctx context.Context, report *service.Reporter) (context.Context, context.CancelFunc) {
+	ctx, stop := context.WithCancel(ctx)
+	if report != nil {
+		go func() {
+			select {
+			case <-report.Stopped():
+				report.Stopping()
+				stop()
+			case <-ctx.Done():
+			}
+		}()
+	}
+	return ctx, stop
 }

@@ -14,6 +14,7 @@ import (
 	"tramxa/replication/province/pgfeed"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 // alertsFile records which alerts were sent. If it is lost, the node gets the record from its peers.
@@ -30,23 +31,19 @@ func (n *Node) openAlerts(w *components) {
 		Snapshot: n.snapshot, Share: w.pages.Staff.Servers.ShareAlerts, Log: w.log.For("alerts", n.Config.ID)})
 	w.pages.Monitor = n.monitor
 	w.run(n.monitor.Run)
-	w.handle("GET /v1/alerts", n.listAlerts)
-	w.handle("POST /v1/alerts/receiver", n.setReceiver)
-	w.handle("POST /v1/alerts/off", func(w http.ResponseWriter, r *http.Request) error {
+	w.handle("GET /v1/alerts", control.JSON(n.listAlerts))
+	w.handle("POST /v1/alerts/receiver", control.JSON(n.setReceiver))
+	w.handle("POST /v1/alerts/off", control.JSON(func(r *http.Request) (any, error) {
 		n.CatchUp(r.Context())
 		if err := monitor.RemoveReceiver(r.Context(), n.Hub, staff.Console, r.URL.Query().Get("channel")); err != nil {
-			return err
+			return nil, err
 		}
-		return n.listAlerts(w, r)
-	})
-	w.handle("POST /v1/alerts/test", func(w http.ResponseWriter, r *http.Request) error {
+		return n.listAlerts(r)
+	}))
+	w.handle("POST /v1/alerts/test", control.JSON(func(r *http.Request) (any, error) {
 		n.CatchUp(r.Context())
-		list, err := n.monitor.Test(r.Context())
-		if err != nil {
-			return err
-		}
-		return cliout.WriteJSON(w, list)
-	})
+		return n.monitor.Test(r.Context())
+	}))
 }
 
 // snapshot collects the existing health checks for the monitor.
@@ -60,27 +57,24 @@ func (n *Node) snapshot() monitor.Snapshot {
 	}
 }
 
-func (n *Node) listAlerts(w http.ResponseWriter, _ *http.Request) error {
+func (n *Node) listAlerts(*http.Request) (any, error) {
 	receivers, err := n.monitor.Deliveries()
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, AlertsResponse{n.monitor.Alerts(), receivers})
+	return AlertsResponse{n.monitor.Alerts(), receivers}, err
 }
 
-func (n *Node) setReceiver(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) setReceiver(r *http.Request) (any, error) {
 	var receiver monitor.Receiver
 	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&receiver); err != nil {
-		return cliout.Usagef("the settings are too long")
+		return nil, cliout.Usagef("the settings are too long")
 	}
 	err := monitor.SetReceiver(r.Context(), n.Hub, staff.Console, receiver)
 	if errors.Is(err, monitor.ErrInvalid) {
-		return cliout.Usagef("%v", err)
+		return nil, cliout.Usagef("%v", err)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return n.listAlerts(w, r)
+	return n.listAlerts(r)
 }
 
 // Monitoring is the part of 'hub status' about alerts, metrics and ACME.

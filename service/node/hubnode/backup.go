@@ -161,7 +161,7 @@ func ExplainBackupError(err error) error {
 		return hint.Wrap(err, "nothing was backed up; restart this node to rebuild it from its snapshot and the other nodes; meanwhile back up another node")
 	case errors.Is(err, fsm.ErrNewer):
 		return hint.Wrap(err, "a newer tramxa made this backup: restore it with that version or a later one; nothing was changed")
-	case errors.Is(err, os.ErrPermission) || isReadOnly(err):
+	case errors.Is(err, os.ErrPermission) || errors.Is(err, syscall.EROFS):
 		return hint.Wrap(err, "the service may write below /mnt, /media and its own directory; mount the disk there, writable for its user")
 	case errors.Is(err, hubbackup.ErrDamaged), errors.Is(err, hubbackup.ErrMismatch):
 		return hint.Wrap(err, "this backup cannot be relied on; make a new one on another disk, and try the older ones")
@@ -286,12 +286,6 @@ func OfflineBackupOpener(dir string, log cliout.Logger) control.Opener {
 		}
 		copies := &backupRunner{dir: dir, Config: c, pin: node.Pin, hub: f, leader: func() (hub.Peer, bool) { return hub.Peer{}, false }, log: log,
 			StateProblem: func() string { return "" }} // fsm.Open has verified the state
-		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if err := copies.handle(w, r); err != nil {
-				control.WriteProblem(w, err)
-			}
-		}), f.Close, nil
+		return control.HandlerFunc(copies.handle), f.Close, nil
 	}
 }
-
-func isReadOnly(err error) bool { return errors.Is(err, syscall.EROFS) }

@@ -2,11 +2,11 @@ package hubnode
 
 import (
 	"context"
-	"net/http"
 	"sync"
 
 	"tramxa/localui/hubpages"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 // components collects the node's features other than record replication. Each feature adds its
@@ -15,17 +15,14 @@ type components struct {
 	dir      string
 	log      cliout.Logger
 	pages    hubpages.Options
-	requests map[string]controlHandler
+	requests map[string]control.HandlerFunc
 	jobs     []func(context.Context)
 	running  sync.WaitGroup
 }
 
-// controlHandler serves a command on the control port.
-type controlHandler = func(http.ResponseWriter, *http.Request) error
-
 // startComponents opens all features and runs their jobs until ctx is done.
 func (n *Node) startComponents(ctx context.Context, dir string, log cliout.Logger) {
-	w := &components{dir: dir, log: log, requests: make(map[string]controlHandler), pages: hubpages.Options{Hub: n.Hub}}
+	w := &components{dir: dir, log: log, requests: make(map[string]control.HandlerFunc), pages: hubpages.Options{Hub: n.Hub}}
 	n.components = w
 	for _, open := range []func(*components){n.openClock, n.openStaff, n.openAccess, n.openStations, n.openMonths, n.openMovers, n.openFigures, n.openSharing, n.openFeed, n.openSigners, n.openFinalize,
 		n.openACME, n.openAlerts, n.openMetrics} {
@@ -37,7 +34,7 @@ func (n *Node) startComponents(ctx context.Context, dir string, log cliout.Logge
 }
 
 // handle registers a handler on the control port.
-func (w *components) handle(pattern string, r controlHandler) { w.requests[pattern] = r }
+func (w *components) handle(pattern string, r control.HandlerFunc) { w.requests[pattern] = r }
 
 // run registers a job that starts once all features are open. The job must return soon after
 // its context is canceled.

@@ -23,40 +23,15 @@ import (
 func Handler(n *Node) http.Handler {
 	h := n.Hub
 	mux := http.NewServeMux()
-	handle := func(pattern string, fn func(w http.ResponseWriter, r *http.Request) error) {
-		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			r.Body = http.MaxBytesReader(w, r.Body, control.MaxUpload)
-			if err := fn(w, r); err != nil {
-				control.WriteProblem(w, hubError(h, err))
-			}
-		})
-	}
+	handle := limitedRoutes(mux, control.MaxUpload, func(err error) error { return hubError(h, err) })
 	handle("GET /v1/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Summary()) })
 	handle("POST /v1/backup", n.Backups.handle)
 	sites := siteControl{n.Backups.dir, n.pages.Load, n.Backups.log}
 	handle("GET /v1/pages", sites.list)
 	handle("POST /v1/pages", sites.set)
-	handle("GET /v1/stations", func(w http.ResponseWriter, _ *http.Request) error {
-		list, err := h.Stations()
-		if err != nil {
-			return err
-		}
-		return cliout.WriteJSON(w, list)
-	})
-	handle("POST /v1/numbers", func(w http.ResponseWriter, r *http.Request) error {
-		g, err := h.GrantStation(r.Context())
-		if err != nil {
-			return err
-		}
-		return cliout.WriteJSON(w, g)
-	})
-	handle("GET /v1/moves", func(w http.ResponseWriter, _ *http.Request) error {
-		list, err := movers.Handovers(h)
-		if err != nil {
-			return err
-		}
-		return cliout.WriteJSON(w, list)
-	})
+	handle("GET /v1/stations", control.JSON(func(*http.Request) (any, error) { return h.Stations() }))
+	handle("POST /v1/numbers", control.JSON(func(r *http.Request) (any, error) { return h.GrantStation(r.Context()) }))
+	handle("GET /v1/moves", control.JSON(func(*http.Request) (any, error) { return movers.Handovers(h) }))
 	handle("POST /v1/stations", func(w http.ResponseWriter, r *http.Request) error { return addStation(h, w, r) })
 	handle("POST /v1/courier", func(w http.ResponseWriter, r *http.Request) error { return importCourier(h, w, r) })
 	handle("POST /v1/fence", func(w http.ResponseWriter, r *http.Request) error {
@@ -67,7 +42,7 @@ func Handler(n *Node) http.Handler {
 	})
 	handle("GET /v1/members", func(w http.ResponseWriter, r *http.Request) error { return cliout.WriteJSON(w, h.Members(r.Context())) })
 	handle("POST /v1/members", func(w http.ResponseWriter, r *http.Request) error { return changeMembers(h, w, r) })
-	handle("GET /v1/units", func(w http.ResponseWriter, _ *http.Request) error { return listUnits(h, w) })
+	handle("GET /v1/units", control.JSON(func(*http.Request) (any, error) { return listUnits(h) }))
 	handle("POST /v1/units", func(w http.ResponseWriter, r *http.Request) error { return importUnits(h, w, r) })
 	handle("POST /v1/circulars", func(w http.ResponseWriter, r *http.Request) error { return publishCircular(h, w, r) })
 	handle("POST /v1/notices", func(w http.ResponseWriter, r *http.Request) error { return notify(h, w, r) })
@@ -76,6 +51,19 @@ func Handler(n *Node) http.Handler {
 	}
 	releaseRoutes(mux, h)
 	return mux
+}
+
+// limitedRoutes returns a function that adds handlers to mux. Their request bodies are limited to
+// maxBody bytes, and their errors pass through explain.
+func limitedRoutes(mux *http.ServeMux, maxBody int64, explain func(error) error) func(string, control.HandlerFunc) {
+	return func(pattern string, fn control.HandlerFunc) {
+		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			r.Body = http.MaxBytesReader(w, r.Body, maxBody)
+			if err := fn(w, r); err != nil {
+				control.WriteProblem(w, explain(err))
+			}
+		})
+	}
 }
 
 // hubError adds a hint or exit code to errors that the operator can act on.
@@ -147,7 +135,7 @@ func serveEpochAction(w http.ResponseWriter, r *http.Request, what string, do ep
 	return cliout.WriteJSON(w, map[string]any{"station": station, "epoch": epoch, what: true})
 }
 
-func listUnits(h *hub.Hub, w http.ResponseWriter) error {
+func listUnits(h *hub.Hub) ([]fsm.UnitRow, error) {
 	units := []fsm.UnitRow{}
 	err := h.View(func(v *fsm.View) error {
 		return v.Units(func(u fsm.UnitRow) error {
@@ -155,10 +143,7 @@ func listUnits(h *hub.Hub, w http.ResponseWriter) error {
 			return nil
 		})
 	})
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, units)
+	return units, err
 }
 
 func importUnits(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {

@@ -12,6 +12,7 @@ import (
 	"tramxa/replication/province/pgfeed"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 // FeedRequest is the request body of the 'hub feed' commands. Empty target fields default to
@@ -25,17 +26,14 @@ type FeedRequest struct {
 func (n *Node) openFeed(w *components) {
 	f := pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now}
 	w.run(func(ctx context.Context) { f.Run(ctx, w.log.For("feed", n.Config.ID)) })
-	w.handle("POST /v1/feed/{verb}", func(w http.ResponseWriter, r *http.Request) error {
+	w.handle("POST /v1/feed/{verb}", control.JSON(func(r *http.Request) (any, error) {
 		var q FeedRequest
 		if err := json.NewDecoder(r.Body).Decode(&q); err != nil {
-			return err
+			return nil, err
 		}
 		result, err := runFeedCommand(r.Context(), f, r.PathValue("verb"), q)
-		if err != nil {
-			return feedError(err)
-		}
-		return cliout.WriteJSON(w, result)
-	})
+		return result, feedError(err)
+	}))
 }
 
 func runFeedCommand(ctx context.Context, f pgfeed.Feed, verb string, q FeedRequest) (any, error) {

@@ -17,6 +17,7 @@ import (
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 // FiguresResponse is the output of 'hub figures'.
@@ -44,7 +45,7 @@ func (n *Node) openFigures(w *components) {
 	w.handle("GET /v1/figures", n.withPlace(serveFigures))
 	w.handle("GET /v1/forecast", n.withPlace(serveForecast))
 	w.handle("GET /v1/yearbook", n.withPlace(serveYearbook))
-	w.handle("POST /v1/outlines", n.importOutlines)
+	w.handle("POST /v1/outlines", control.JSON(n.importOutlines))
 	w.run(func(ctx context.Context) { figures.Run(ctx, n.Hub, n.today, w.log.For("figures", n.Config.ID)) })
 }
 
@@ -58,7 +59,7 @@ func (n *Node) bordersParam(r *http.Request) (population.Date, error) {
 
 // withPlace returns a handler that calls say with the commune named in the request, or with the
 // province if none is named.
-func (n *Node) withPlace(say func(http.ResponseWriter, *http.Request, figures.Snapshot, indicator.Place) error) controlHandler {
+func (n *Node) withPlace(say func(http.ResponseWriter, *http.Request, figures.Snapshot, indicator.Place) error) control.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		day, err := n.bordersParam(r)
 		if err != nil {
@@ -108,14 +109,10 @@ func serveYearbook(w http.ResponseWriter, r *http.Request, land figures.Snapshot
 	return err
 }
 
-func (n *Node) importOutlines(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) importOutlines(r *http.Request) (any, error) {
 	day, err := n.bordersParam(r)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	done, err := figures.ImportOutlines(r.Context(), n.Hub, r.Body, day)
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, done)
+	return figures.ImportOutlines(r.Context(), n.Hub, r.Body, day)
 }

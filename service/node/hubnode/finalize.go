@@ -16,6 +16,7 @@ import (
 	"tramxa/replication/link"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 // FinalizeResponse is the output of 'hub finalize'.
@@ -25,21 +26,21 @@ type FinalizeResponse struct {
 }
 
 func (n *Node) openFinalize(w *components) {
-	w.handle("POST /v1/finalize", n.handleFinalize)
+	w.handle("POST /v1/finalize", control.JSON(n.handleFinalize))
 	w.pages.Staff.Finalize = func(ctx context.Context) error {
 		_, err := n.finalize(ctx, "")
 		return err
 	}
 }
 
-func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) (err error) {
+func (n *Node) handleFinalize(r *http.Request) (_ any, err error) {
 	ctx, to := r.Context(), r.URL.Query().Get("to")
 	if to != "" && !filepath.IsAbs(to) {
-		return cliout.Usagef("the backup folder must be an absolute path")
+		return nil, cliout.Usagef("the backup folder must be an absolute path")
 	}
 	var a FinalizeResponse
 	if a.Backup, err = n.finalize(ctx, to); err != nil {
-		return err
+		return nil, err
 	}
 	note := func(what string) error {
 		return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: what, From: n.Config.ID})
@@ -53,12 +54,10 @@ func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) (err error
 		}
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if a.Levels, err = n.Levels(); err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, a)
+	a.Levels, err = n.Levels()
+	return a, err
 }
 
 // finalize finalizes the hub and returns the backup that it took in the folder to.

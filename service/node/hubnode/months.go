@@ -19,6 +19,7 @@ import (
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 func (n *Node) openMonths(w *components) {
@@ -30,13 +31,10 @@ func (n *Node) openMonths(w *components) {
 		"GET /v1/borders": n.listBorders, "POST /v1/borders": n.enterBorder, "DELETE /v1/borders": n.removeBorder,
 		"POST /v1/borders/preview": n.previewBorder,
 	} {
-		w.handle(pattern, func(w http.ResponseWriter, r *http.Request) error {
+		w.handle(pattern, control.JSON(func(r *http.Request) (any, error) {
 			v, err := ask(r)
-			if err != nil {
-				return monthsError(err)
-			}
-			return cliout.WriteJSON(w, v)
-		})
+			return v, monthsError(err)
+		}))
 	}
 }
 

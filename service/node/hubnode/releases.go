@@ -22,21 +22,8 @@ const maxBundle = 4 << 30
 
 // releaseRoutes registers the handlers of 'hub release'.
 func releaseRoutes(mux *http.ServeMux, h *hub.Hub) {
-	handle := func(pattern string, fn func(w http.ResponseWriter, r *http.Request) error) {
-		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			r.Body = http.MaxBytesReader(w, r.Body, maxBundle)
-			if err := fn(w, r); err != nil {
-				control.WriteProblem(w, releaseError(h, err))
-			}
-		})
-	}
-	handle("GET /v1/releases", func(w http.ResponseWriter, _ *http.Request) error {
-		list, err := h.Releases()
-		if err != nil {
-			return err
-		}
-		return cliout.WriteJSON(w, list)
-	})
+	handle := limitedRoutes(mux, maxBundle, func(err error) error { return releaseError(h, err) })
+	handle("GET /v1/releases", control.JSON(func(*http.Request) (any, error) { return h.Releases() }))
 	handle("POST /v1/releases", func(w http.ResponseWriter, r *http.Request) error {
 		q := r.URL.Query()
 		c, err := h.PublishFrom(r.Context(), r.Body, q.Get("by"), q.Get("insist") == "true")

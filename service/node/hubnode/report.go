@@ -38,7 +38,7 @@ func (n *Node) writeReport(w http.ResponseWriter, r *http.Request) error {
 	case "xlsx":
 		return sum.WriteXLSX(w)
 	}
-	return control.WriteReport(w, sum.Report, q.Get("format"), q.Get("lang"))
+	return control.WriteReport(w, sum.Report, q.Get("format"))
 }
 
 func (n *Node) sumOf(r *http.Request, o report.Options) (_ *submissions.Sum, err error) {

@@ -9,54 +9,55 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 // openSigners serves 'hub signers'. Each request returns the resulting list.
 func (n *Node) openSigners(w *components) {
-	w.handle("GET /v1/signers", n.listSigners)
-	w.handle("POST /v1/signers", n.addSigners)
-	w.handle("DELETE /v1/signers", n.removeSigner)
+	w.handle("GET /v1/signers", control.JSON(n.listSigners))
+	w.handle("POST /v1/signers", control.JSON(n.addSigners))
+	w.handle("DELETE /v1/signers", control.JSON(n.removeSigner))
 }
 
-func (n *Node) listSigners(w http.ResponseWriter, _ *http.Request) error {
+func (n *Node) listSigners(*http.Request) (any, error) {
 	roots, err := n.SignerRoots()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return cliout.WriteJSON(w, roots.List())
+	return roots.List(), nil
 }
 
-func (n *Node) addSigners(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) addSigners(r *http.Request) (any, error) {
 	file, err := io.ReadAll(io.LimitReader(r.Body, signers.MaxRoots+1))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	roots, err := signers.ReadRoots(file)
 	if err != nil {
-		return cliout.Refusedf("%w; nothing was changed", err)
+		return nil, cliout.Refusedf("%w; nothing was changed", err)
 	}
 	if err = n.AddSignerRoots(r.Context(), roots); errors.Is(err, signers.ErrTooLarge) {
-		return cliout.Refusedf("%w; nothing was changed", err)
+		return nil, cliout.Refusedf("%w; nothing was changed", err)
 	}
 	for i := 0; i < len(roots) && err == nil; i++ {
 		err = staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "signers.add", About: signers.Label(roots[i])})
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return n.listSigners(w, r)
+	return n.listSigners(r)
 }
 
-func (n *Node) removeSigner(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) removeSigner(r *http.Request) (any, error) {
 	removed, err := n.RemoveSignerRoot(r.Context(), r.URL.Query().Get("fingerprint"))
 	if errors.Is(err, hub.ErrUnknownRoot) {
-		return cliout.Usagef("%v", err)
+		return nil, cliout.Usagef("%v", err)
 	}
 	if err == nil {
 		err = staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "signers.remove", About: signers.Label(removed)})
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return n.listSigners(w, r)
+	return n.listSigners(r)
 }

@@ -69,14 +69,11 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 func OfflinePagesOpener(dir string, log cliout.Logger) control.Opener {
 	return func(context.Context) (http.Handler, func() error, error) {
 		s := siteControl{dir, func() *Pages { return nil }, log}
-		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			do := s.list
+		return control.HandlerFunc(func(w http.ResponseWriter, r *http.Request) error {
 			if r.Method == http.MethodPost {
-				do = s.set
+				return s.set(w, r)
 			}
-			if err := do(w, r); err != nil {
-				control.WriteProblem(w, err)
-			}
+			return s.list(w, r)
 		}), func() error { return nil }, nil
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/control"
 )
 
 func (n *Node) openStaff(w *components) {
@@ -29,9 +30,9 @@ func (n *Node) openStaff(w *components) {
 		a, err := auth.Open(auth.Options{File: filepath.Join(w.dir, config.AccountsFile)})
 		return staff.New(n.Hub, a, n.Hub.Now), err
 	})
-	w.handle("GET /v1/operators", n.listOperators)
-	w.handle("POST /v1/operators", n.changeOperator)
-	w.handle("GET /v1/audit", n.listAudit)
+	w.handle("GET /v1/operators", control.JSON(n.listOperators))
+	w.handle("POST /v1/operators", control.JSON(n.changeOperator))
+	w.handle("GET /v1/audit", control.JSON(n.listAudit))
 	w.run(func(ctx context.Context) {
 		for {
 			select {
@@ -66,41 +67,41 @@ type OperatorRequest struct {
 	Why      string `json:"why"`
 }
 
-func (n *Node) listOperators(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) listOperators(r *http.Request) (any, error) {
 	o, err := n.accounts()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	list, err := o.Accounts()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	lines := make([]OperatorLine, len(list))
 	for i, a := range list {
 		lines[i] = OperatorLine{a.Profile, a.Factor != "", a.Local, a.Suspended}
 	}
-	return cliout.WriteJSON(w, lines)
+	return lines, nil
 }
 
-func (n *Node) changeOperator(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) changeOperator(r *http.Request) (any, error) {
 	var q OperatorRequest
 	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&q); err != nil {
-		return cliout.Usagef("the request is too long or not valid JSON")
+		return nil, cliout.Usagef("the request is too long or not valid JSON")
 	}
 	o, err := n.accounts()
 	if err == nil {
 		err = q.execute(r.Context(), o, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why})
 	}
 	if q.Do == "add" && errors.Is(err, hub.ErrOldNodes) {
-		return hint.Wrap(err, "until then '--role operator --factor=false' makes an operator of this node alone")
+		return nil, hint.Wrap(err, "until then '--role operator --factor=false' makes an operator of this node alone")
 	}
 	if errors.As(err, new(staff.RequestError)) || errors.Is(err, auth.ErrPasswordLength) || errors.Is(err, auth.ErrCommon) {
-		return &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
+		return nil, &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return n.listOperators(w, r)
+	return n.listOperators(r)
 }
 
 func (q OperatorRequest) execute(ctx context.Context, o *staff.Service, by staff.Actor) error {
@@ -126,15 +127,15 @@ func (q OperatorRequest) execute(ctx context.Context, o *staff.Service, by staff
 // maxAuditEntries limits the output of 'hub audit'. The page's CSV export has no limit.
 const maxAuditEntries = 100_000
 
-func (n *Node) listAudit(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) listAudit(r *http.Request) (any, error) {
 	f := r.URL.Query()
 	q := staff.Query{Who: f.Get("who"), Text: f.Get("find"), Persons: f.Get("persons") == "true"}
 	if err := q.SetDays(f.Get("from"), f.Get("to"), clock.Country); err != nil {
-		return cliout.Usagef("%v", err)
+		return nil, cliout.Usagef("%v", err)
 	}
 	limit, err := strconv.Atoi(f.Get("limit"))
 	if err != nil || limit < 1 || limit > maxAuditEntries {
-		return cliout.Usagef("--limit is 1 to %d", maxAuditEntries)
+		return nil, cliout.Usagef("--limit is 1 to %d", maxAuditEntries)
 	}
 	n.flushAudit(r.Context())
 	list := []staff.Entry{}
@@ -142,8 +143,5 @@ func (n *Node) listAudit(w http.ResponseWriter, r *http.Request) error {
 		list = append(list, e)
 		return len(list) < limit
 	})
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, list)
+	return list, err
 }

@@ -18,6 +18,7 @@ import (
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
 )
 
 func officeOf(h *hub.Hub, pin identity.Pin) *stations.Service {
@@ -29,17 +30,11 @@ func (n *Node) Office() *stations.Service { return officeOf(n.Hub, n.Backups.pin
 
 func (n *Node) openStations(w *components) {
 	w.pages.Stations.Office = n.Office()
-	w.handle("GET /v1/invitations", n.listInvited)
-	w.handle("POST /v1/invitations", n.invite)
-	w.handle("POST /v1/invitations/withdraw", n.withdraw)
+	w.handle("GET /v1/invitations", control.JSON(n.listInvited))
+	w.handle("POST /v1/invitations", control.JSON(n.invite))
+	w.handle("POST /v1/invitations/withdraw", control.JSON(n.withdraw))
 	w.handle("POST /v1/station", n.serveStation)
-	w.handle("GET /v1/stations/unknown", func(w http.ResponseWriter, _ *http.Request) error {
-		list, err := n.UnknownStations()
-		if err != nil {
-			return err
-		}
-		return cliout.WriteJSON(w, list)
-	})
+	w.handle("GET /v1/stations/unknown", control.JSON(func(*http.Request) (any, error) { return n.UnknownStations() }))
 }
 
 // ShowUnknown prints the stations that contact the node and are not registered.
@@ -73,32 +68,25 @@ func (n *Node) auditStation(ctx context.Context, what string, s journal.Station)
 	return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: "station." + what, About: strconv.FormatUint(uint64(s), 10)})
 }
 
-func (n *Node) listInvited(w http.ResponseWriter, _ *http.Request) error {
-	list, err := n.Office().Pending()
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, list)
+func (n *Node) listInvited(*http.Request) (any, error) {
+	return n.Office().Pending()
 }
 
-func (n *Node) invite(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) invite(r *http.Request) (any, error) {
 	q := r.URL.Query()
 	s, err1 := stationParam(q, "station")
 	old, err2 := stationParam(q, "succeeds")
 	if err := cmp.Or(err1, err2); err != nil {
-		return err
+		return nil, err
 	}
 	l, err := n.Office().Invite(r.Context(), stations.InviteRequest{Station: s, Unit: q.Get("unit"), Name: q.Get("name"), Succeeds: old})
 	if err == nil {
 		err = n.auditStation(r.Context(), "invite", l.Station)
 	}
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, l)
+	return l, err
 }
 
-func (n *Node) withdraw(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) withdraw(r *http.Request) (any, error) {
 	s, err := stationParam(r.URL.Query(), "station")
 	if err == nil {
 		err = n.Office().Withdraw(r.Context(), s)
@@ -107,9 +95,9 @@ func (n *Node) withdraw(w http.ResponseWriter, r *http.Request) error {
 		err = n.auditStation(r.Context(), "withdraw", s)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return n.listInvited(w, r)
+	return n.listInvited(r)
 }
 
 // StationResponse is the output of 'hub station'.

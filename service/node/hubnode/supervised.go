@@ -14,22 +14,6 @@ import (
 // foreground, nothing is reported.
 type Supervision struct{ Report *service.Reporter }
 
-// UntilStopped returns a context that is also canceled when the launcher asks the node to stop.
-func (l Supervision) UntilStopped(ctx context.Context) (context.Context, context.CancelFunc) {
-	ctx, stop := context.WithCancel(ctx)
-	if l.Report != nil {
-		go func() {
-			select {
-			case <-l.Report.Stopped():
-				l.Report.Stopping()
-				stop()
-			case <-ctx.Done():
-			}
-		}()
-	}
-	return ctx, stop
-}
-
 // openTimeout is how long a node may take to open before the launcher considers it hung. Raft
 // reports no progress while it loads a snapshot, which takes minutes for a large province on a
 // slow disk.

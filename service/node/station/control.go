@@ -25,13 +25,7 @@ import (
 // Handler returns the station's control port handler, which serves the 'tramxa station' commands.
 func Handler(n *Node) http.Handler {
 	mux := http.NewServeMux()
-	handle := func(pattern string, fn func(w http.ResponseWriter, r *http.Request) error) {
-		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			if err := fn(w, r); err != nil {
-				control.WriteProblem(w, err)
-			}
-		})
-	}
+	handle := func(pattern string, fn control.HandlerFunc) { mux.Handle(pattern, fn) }
 	handle("GET /v1/status", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.Summary()) })
 	handle("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.screen()) })
 	handle("POST /v1/restart", n.handleRestart)
@@ -41,7 +35,7 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/record", n.handleRecord)
 	handle("POST /v1/import", n.longHandler("import", n.handleImport))
 	handle("POST /v1/undo", n.longHandler("undo", n.handleUndo))
-	handle("GET /v1/users", n.handleUsers)
+	handle("GET /v1/users", control.JSON(func(r *http.Request) ([]UserLine, error) { return n.Users(r.Context()) }))
 	handle("POST /v1/users", n.handleAddUser)
 	handle("POST /v1/password", n.handlePassword)
 	handle("GET /v1/clock", n.handleClock)
@@ -52,16 +46,16 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/courier", n.handleCourierExport)
 	handle("POST /v1/courier", n.handleCourierImport)
 	handle("POST /v1/backup", n.longHandler("backup", n.handleBackup))
-	handle("POST /v1/finalize", n.handleFinalize)
+	handle("POST /v1/finalize", control.JSON(n.handleFinalize))
 	handle("POST /v1/verify", n.longHandler("verify", n.handleVerify))
 	handle("GET /v1/export", n.handleExport)
 	handle("GET /v1/list", n.handleList)
 	handle("GET /v1/print/a0", n.handlePrintA0)
-	handle("GET /v1/print/check", n.handlePrintCheck)
+	handle("GET /v1/print/check", control.JSON(n.handlePrintCheck))
 	handle("POST /v1/circular", n.handleCircular)
 	handle("GET /v1/doubles", n.handleDuplicates)
 	handle("GET /v1/report", n.handleReport)
-	handle("GET /v1/phones", n.handlePhones)
+	handle("GET /v1/phones", control.JSON(n.handlePhones))
 	handle("POST /v1/phones", n.handlePhoneInvite)
 	handle("POST /v1/phones/close", n.handlePhoneClose)
 	handle("POST /v1/phones/letters", n.handlePhoneLetters)

@@ -240,10 +240,10 @@ func (n *Node) recordLevel(level uint8) error {
 	return slots.Finalize(int(level))
 }
 
-func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) handleFinalize(r *http.Request) (any, error) {
 	to := r.URL.Query().Get("to")
 	if to != "" && !filepath.IsAbs(to) {
-		return cliout.Usagef("the backup folder must be an absolute path")
+		return nil, cliout.Usagef("the backup folder must be an absolute path")
 	}
 	a, err := n.finalize(r.Context(), to)
 	if no, ok := errors.AsType[*i18n.Error](err); ok {
@@ -251,10 +251,7 @@ func (n *Node) handleFinalize(w http.ResponseWriter, r *http.Request) error {
 		if no == errNoBackup {
 			code = cliout.ExitFailed
 		}
-		return &cliout.ExitError{Err: fmt.Errorf("%s\n%w", no.Vi, err), Code: code}
+		return nil, &cliout.ExitError{Err: fmt.Errorf("%s\n%w", no.Vi, err), Code: code}
 	}
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, a)
+	return a, err
 }

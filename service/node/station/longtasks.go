@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/service/node/control"
 )
 
 // TaskTimeout is how long a task, from its start, can delay a restart, and how long a restart
@@ -142,7 +143,7 @@ func (n *Node) RestartWhenIdle(why string) (waits []string) {
 }
 
 // longHandler wraps fn so that a restart waits for it.
-func (n *Node) longHandler(name string, fn func(http.ResponseWriter, *http.Request) error) func(http.ResponseWriter, *http.Request) error {
+func (n *Node) longHandler(name string, fn control.HandlerFunc) control.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		end, err := n.Tasks.Begin(name)
 		if err != nil {

@@ -39,10 +39,10 @@ type PhoneInvitation struct {
 	Until string `json:"until"` // last day of validity
 }
 
-func (n *Node) handlePhones(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) handlePhones(r *http.Request) (any, error) {
 	m, err := n.phones()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := m.post.CloseRetired(r.Context()); err != nil {
 		m.log.Error("phones of retired users were not closed", "error", err)
@@ -67,10 +67,7 @@ func (n *Node) handlePhones(w http.ResponseWriter, r *http.Request) error {
 		}
 		return v.Err()
 	})
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, list)
+	return list, err
 }
 
 func phoneState(one phones.Phone, now time.Time) string {

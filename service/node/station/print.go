@@ -128,14 +128,14 @@ func householdNamed(v *register.View, s string) (population.ID, error) {
 	return id, nil
 }
 
-func (n *Node) handlePrintCheck(w http.ResponseWriter, r *http.Request) error {
+func (n *Node) handlePrintCheck(r *http.Request) (any, error) {
 	j := n.Store().Journal(journal.LaneRegister)
 	seq, known, err := j.CheckHeadCode(r.URL.Query().Get("code"))
 	if errors.Is(err, journal.ErrHeadCode) {
-		return cliout.Usagef("%v", err)
+		return nil, cliout.Usagef("%v", err)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	a := HeadCodeResponse{Known: known, Record: uint64(seq)}
 	if known {
@@ -148,10 +148,7 @@ func (n *Node) handlePrintCheck(w http.ResponseWriter, r *http.Request) error {
 			return v.Err()
 		})
 	}
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, a)
+	return a, err
 }
 
 // MaxBlank is the maximum number of blank sheets per request.

@@ -42,5 +42,5 @@ func (n *Node) handleReport(w http.ResponseWriter, r *http.Request) error {
 		_, _ = paper.WriteTo(w)
 		return nil
 	}
-	return control.WriteReport(w, rep, q.Get("format"), q.Get("lang"))
+	return control.WriteReport(w, rep, q.Get("format"))
 }

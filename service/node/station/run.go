@@ -47,22 +47,6 @@ func (r *Process) UseInstalledPaths(dirGiven bool) {
 	}
 }
 
-// UntilStopped returns a context that is also canceled when the launcher asks the process to stop.
-func UntilStopped(ctx context.Context, report *service.Reporter) (context.Context, context.CancelFunc) {
-	ctx, stop := context.WithCancel(ctx)
-	if report != nil {
-		go func() {
-			select {
-			case <-report.Stopped():
-				report.Stopping()
-				stop()
-			case <-ctx.Done():
-			}
-		}()
-	}
-	return ctx, stop
-}
-
 // InspectMachine detects the hardware and sets r.PC.
 func (r *Process) InspectMachine(ctx context.Context) (err error) {
 	dir := r.Dir

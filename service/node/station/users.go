@@ -43,14 +43,6 @@ type UserLine struct {
 // UserRequest is the request body of the 'station user' commands.
 type UserRequest struct{ Login, Name, Role, Password, As string }
 
-func (n *Node) handleUsers(w http.ResponseWriter, r *http.Request) error {
-	list, err := n.Users(r.Context())
-	if err != nil {
-		return err
-	}
-	return cliout.WriteJSON(w, list)
-}
-
 // Users returns the register's users and whether each has an account on this machine.
 func (n *Node) Users(ctx context.Context) ([]UserLine, error) {
 	accounts := n.Auth.Logins()
