@@ -1,14 +1,11 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"slices"
 	"strings"
@@ -50,7 +47,8 @@ func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
-		acts, err := sendCertificates(ctx, *dir, std, q)
+		var acts []vitalforms.Proposal
+		err = withStation(ctx, *dir, std, func(c *control.Client) error { return c.Post(ctx, "/v1/certificates", q, &acts) })
 		if err != nil {
 			return err
 		}
@@ -99,21 +97,6 @@ func chosenCertificates(papers []vitalcert.Certificate, confirm string) (all []s
 		}
 	}
 	return chosen, nil
-}
-
-func sendCertificates(ctx context.Context, dir string, std cliout.Stdio, q station.VitalRequest) (acts []vitalforms.Proposal, _ error) {
-	request, err := json.Marshal(q)
-	if err != nil {
-		return nil, err
-	}
-	var b bytes.Buffer
-	err = withStation(ctx, dir, std, func(c *control.Client) error {
-		return c.Call(ctx, http.MethodPost, "/v1/certificates", nil, bytes.NewReader(request), &b)
-	})
-	if err == nil {
-		err = json.Unmarshal(b.Bytes(), &acts)
-	}
-	return acts, err
 }
 
 func showCertificates(out io.Writer, w localui.Words, acts []vitalforms.Proposal) error {

@@ -89,8 +89,7 @@ func stationAdoptCommand(std cliout.Stdio) *cobra.Command {
 		defer file.Close()
 		q := url.Values{"as": {*as}, "preview": {strconv.FormatBool(*preview)}}
 		return withStation(ctx, *dir, std, func(c *control.Client) error {
-			_, err := c.Send(ctx, http.MethodPost, "/v1/circular", q, file, std.Out)
-			return err
+			return c.Call(ctx, http.MethodPost, "/v1/circular", q, file, std.Out)
 		})
 	})
 }

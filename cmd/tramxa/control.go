@@ -69,27 +69,17 @@ func sendFile(ctx context.Context, c *control.Client, path string, q url.Values,
 
 // printOrJSON gets path and prints the response, as JSON or with show.
 func printOrJSON[T any](ctx context.Context, c *control.Client, path string, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
-	if asJSON {
-		return c.Call(ctx, http.MethodGet, path, nil, nil, out)
-	}
-	var v T
-	if err := c.Get(ctx, path, nil, &v); err != nil {
-		return err
-	}
-	return show(out, v)
+	return callAndShow(ctx, c, http.MethodGet, path, nil, nil, asJSON, out, show)
 }
 
-// postAndShow is printOrJSON for a request that changes something.
-func postAndShow[T any](ctx context.Context, c *control.Client, path string, q url.Values, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
+// callAndShow sends a request and prints the response, unchanged if asJSON is set and otherwise with show.
+func callAndShow[T any](ctx context.Context, c *control.Client, method, path string, q url.Values, body io.Reader,
+	asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
 	if asJSON {
-		return c.Call(ctx, http.MethodPost, path, q, nil, out)
-	}
-	var b bytes.Buffer
-	if err := c.Call(ctx, http.MethodPost, path, q, nil, &b); err != nil {
-		return err
+		return c.Call(ctx, method, path, q, body, out)
 	}
 	var v T
-	if err := json.Unmarshal(b.Bytes(), &v); err != nil {
+	if err := c.Decode(ctx, method, path, q, body, &v); err != nil {
 		return err
 	}
 	return show(out, v)
@@ -123,21 +113,13 @@ func getFromHub[T any](ctx context.Context, c hubCall, path string, show func(io
 
 // postQuery is getFromHub for a request that changes something.
 func postQuery[T any](ctx context.Context, c hubCall, path string, q url.Values, show func(io.Writer, T) error) error {
-	return withHub(ctx, *c.dir, func(node *control.Client) error { return postAndShow(ctx, node, path, q, *c.asJSON, c.out, show) })
+	return withHub(ctx, *c.dir, func(node *control.Client) error {
+		return callAndShow(ctx, node, http.MethodPost, path, q, nil, *c.asJSON, c.out, show)
+	})
 }
 
 func callHub[T any](ctx context.Context, c hubCall, path string, request any) (result T, err error) {
-	body, err := json.Marshal(request)
-	if err != nil {
-		return result, err
-	}
-	var got bytes.Buffer
-	err = withHub(ctx, *c.dir, func(node *control.Client) error {
-		return node.Call(ctx, http.MethodPost, "/v1/"+path, nil, bytes.NewReader(body), &got)
-	})
-	if err == nil {
-		err = json.Unmarshal(got.Bytes(), &result)
-	}
+	err = withHub(ctx, *c.dir, func(node *control.Client) error { return node.Post(ctx, "/v1/"+path, request, &result) })
 	return result, err
 }
 

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -59,11 +57,7 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 		}
 		var d station.Diagnosis
 		err := withStation(ctx, *dir, std, func(c *control.Client) error {
-			var b bytes.Buffer
-			if err := c.Call(ctx, http.MethodPost, "/v1/verify", nil, nil, &b); err != nil {
-				return err
-			}
-			return json.Unmarshal(b.Bytes(), &d)
+			return c.Decode(ctx, http.MethodPost, "/v1/verify", nil, nil, &d)
 		})
 		if errors.Is(err, journal.ErrDamaged) {
 			d, err = examineClosed(ctx, *dir, std)

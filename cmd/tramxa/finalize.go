@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -118,19 +116,10 @@ func postFinalize[T any](ctx context.Context, f finalizeFlags, c *control.Client
 		}
 		q.Set("to", to)
 	}
-	if *f.asJSON {
-		return c.Call(ctx, http.MethodPost, "/v1/finalize", q, nil, out)
-	}
-	var b bytes.Buffer
-	if err := c.Call(ctx, http.MethodPost, "/v1/finalize", q, nil, &b); err != nil {
-		return err
-	}
-	var a T
-	if err := json.Unmarshal(b.Bytes(), &a); err != nil {
-		return err
-	}
-	show(a)
-	return nil
+	return callAndShow(ctx, c, http.MethodPost, "/v1/finalize", q, nil, *f.asJSON, out, func(_ io.Writer, a T) error {
+		show(a)
+		return nil
+	})
 }
 
 func showFinalized(w io.Writer, level uint8, backup string) {

@@ -2,11 +2,9 @@ package main
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -70,20 +68,10 @@ func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.St
 		return err
 	}
 	return withControl(ctx, dir, hubnode.OfflineBackupOpener(dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
-		var b bytes.Buffer
-		if err := c.Call(ctx, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, &b); err != nil {
-			return err
-		}
-		if asJSON {
-			_, err := b.WriteTo(std.Out)
-			return err
-		}
-		var a hubnode.BackupResponse
-		if err := json.Unmarshal(b.Bytes(), &a); err != nil {
-			return err
-		}
-		_, err := fmt.Fprintf(std.Out, "copied and restored to prove it: %s\n", a.File)
-		return errors.Join(err, showHubBackup(std.Out, a))
+		return callAndShow(ctx, c, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, asJSON, std.Out, func(w io.Writer, a hubnode.BackupResponse) error {
+			_, err := fmt.Fprintf(w, "copied and restored to prove it: %s\n", a.File)
+			return errors.Join(err, showHubBackup(w, a))
+		})
 	})
 }
 

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -72,18 +70,8 @@ func changeBorders(ctx context.Context, c hubCall, o borders.Request, listFile s
 	if preview {
 		path += "/preview"
 	}
-	body, err := json.Marshal(o)
+	err := withHub(ctx, *c.dir, func(node *control.Client) error { return node.Post(ctx, path, o, &result.Change) })
 	if err != nil {
-		return err
-	}
-	var out bytes.Buffer
-	err = withHub(ctx, *c.dir, func(node *control.Client) error {
-		return node.Call(ctx, http.MethodPost, path, nil, bytes.NewReader(body), &out)
-	})
-	if err != nil {
-		return err
-	}
-	if err := json.Unmarshal(out.Bytes(), &result.Change); err != nil {
 		return err
 	}
 	if *c.asJSON {

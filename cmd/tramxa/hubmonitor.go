@@ -15,25 +15,21 @@ import (
 	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/monitor"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
 func hubMetricsCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("metrics", "Show or change the address of this node's Prometheus metrics", "--listen 10.52.0.11:8493 --dir hub")
-	dir := dirFlag(f, "hub node")
+	c := newHubCall(f, std)
 	listen := f.String("listen", "", "serve /metrics at this internal address, such as 10.52.0.11:8493; none turns metrics off")
-	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		switch *listen {
 		case "":
-			return withHub(ctx, *dir, func(c *control.Client) error {
-				return printOrJSON(ctx, c, "/v1/metrics", *asJSON, std.Out, showMetrics)
-			})
+			return getFromHub(ctx, c, "/v1/metrics", showMetrics)
 		case "none":
 			*listen = ""
 		}
-		return postToHub(ctx, *dir, "/v1/metrics", url.Values{"listen": {*listen}}, nil, *asJSON, std.Out, showMetrics)
+		return postToHub(ctx, *c.dir, "/v1/metrics", url.Values{"listen": {*listen}}, nil, *c.asJSON, std.Out, showMetrics)
 	})
 }
 

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -53,20 +51,11 @@ func communeFlag(f *pflag.FlagSet, q url.Values) {
 // queryHub sends the query and prints the response, as JSON or as the table that show writes.
 func queryHub[T any](ctx context.Context, c *queryCall, method, path string, show func(io.Writer, T)) error {
 	return withHub(ctx, *c.dir, func(node *control.Client) error {
-		if *c.asJSON {
-			return node.Call(ctx, method, path, c.query, c.body, c.out)
-		}
-		var raw bytes.Buffer
-		if err := node.Call(ctx, method, path, c.query, c.body, &raw); err != nil {
-			return err
-		}
-		var v T
-		if err := json.Unmarshal(raw.Bytes(), &v); err != nil {
-			return err
-		}
-		t := tabwriter.NewWriter(c.out, 2, 8, 2, ' ', 0)
-		show(t, v)
-		return t.Flush()
+		return callAndShow(ctx, node, method, path, c.query, c.body, *c.asJSON, c.out, func(w io.Writer, v T) error {
+			t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
+			show(t, v)
+			return t.Flush()
+		})
 	})
 }
 

@@ -11,18 +11,14 @@ import (
 	"tramxa/cmd/internal/cli"
 	"tramxa/replication/province/movers"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
 )
 
 func hubMovesCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("moves", "List households that moved with a slip: who left, arrived or is expected", "--dir hub")
 	cmd.Long = `In JSON, a move is "confirmed" once both sides agree.`
-	dir := dirFlag(f, "hub node")
-	asJSON := jsonFlag(f)
+	c := newHubCall(f, std)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return withHub(ctx, *dir, func(c *control.Client) error {
-			return printOrJSON(ctx, c, "/v1/moves", *asJSON, std.Out, showMoves)
-		})
+		return getFromHub(ctx, c, "/v1/moves", showMoves)
 	})
 }
 

@@ -1,13 +1,10 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -116,22 +113,14 @@ func hubPagesCommand(std cliout.Stdio) *cobra.Command {
 		if err := installPageKey(*dir, *ca); err != nil {
 			return err
 		}
-		body, err := json.Marshal(want)
-		if err != nil {
-			return err
-		}
-		var out bytes.Buffer
+		var sites []hubnode.SiteStatus
 		err = withControl(ctx, *dir, hubnode.OfflinePagesOpener(*dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
 			if !office.given() && !phones.given() && *ca == "" {
-				return c.Call(ctx, http.MethodGet, "/v1/pages", nil, nil, &out)
+				return c.Get(ctx, "/v1/pages", nil, &sites)
 			}
-			return c.Call(ctx, http.MethodPost, "/v1/pages", nil, bytes.NewReader(body), &out)
+			return c.Post(ctx, "/v1/pages", want, &sites)
 		})
 		if err != nil {
-			return err
-		}
-		var sites []hubnode.SiteStatus
-		if err := json.Unmarshal(out.Bytes(), &sites); err != nil {
 			return err
 		}
 		return showPages(std.Out, sites, *asJSON, *root)

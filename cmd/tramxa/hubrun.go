@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"net/url"
+	"sync"
 	"text/tabwriter"
 	"time"
 
@@ -96,20 +97,12 @@ func runNode(ctx context.Context, dir string, life hubnode.Supervision, out io.W
 		return err
 	}
 	defer pages.Close()
-	asked := make(chan struct{})
-	go func() {
-		defer close(asked)
-		life.Serve(ctx, n, pages.Addr, log)
-	}()
-	copied := make(chan struct{})
-	go func() {
-		defer close(copied)
-		n.Backups.RunNightly(ctx)
-	}()
+	var background sync.WaitGroup
+	background.Go(func() { life.Serve(ctx, n, pages.Addr, log) })
+	background.Go(func() { n.Backups.RunNightly(ctx) })
 	defer func() { // stop the probes and backups before the node closes
 		stop()
-		<-asked
-		<-copied
+		background.Wait()
 	}()
 	fmt.Fprintf(out, "hub node %s: stations at %s, pages at http://%s\n", c.ID, c.Link, pages.Addr)
 	if err := hubnode.ShowSites(out, pages.Sites()); err != nil {
@@ -136,32 +129,31 @@ func explainLost(id string, err error) error {
 
 func hubStatusCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("status", "Show the state of each node: lag, disk, backups and certificates", "--dir hub")
-	dir := dirFlag(f, "hub node")
-	asJSON := jsonFlag(f)
+	c := newHubCall(f, std)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return withHub(ctx, *dir, func(c *control.Client) error {
-			return printOrJSON(ctx, c, "/v1/status", *asJSON, std.Out, func(w io.Writer, s hubnode.StatusResponse) error {
-				_, err := fmt.Fprintf(w, "node %s is %s; leader %s; term %d; applied %d; stations %d\n", s.Node, s.State, s.Leader, s.Term, s.Applied, s.Stations)
-				for _, bad := range []string{s.Waits, s.Disk, s.Damage, s.Diverged, s.Error, s.Clock} {
-					if bad != "" {
-						_, err = fmt.Fprintf(w, "problem: %s\n", bad)
-					}
-				}
-				if newest := uint32(register.MaxLevel()); s.Fold < newest {
-					_, err = fmt.Fprintf(w, "data level %d; level %d waits until every node is updated and 'tramxa hub finalize' is run\n", s.Fold, newest)
-				}
-				if s.Volume != "" {
-					err = errors.Join(err, s.Volume.Show(w))
-				}
-				if s.Mail.Phones > 0 {
-					_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
-					err = errors.Join(err, err2)
-				}
-				return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknown(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowBackups(w, s.Copies, time.Now()), hubnode.ShowSites(w, s.Sites),
-					hubnode.ShowMonitoring(w, s.Monitoring))
-			})
-		})
+		return getFromHub(ctx, c, "/v1/status", showHubStatus)
 	})
+}
+
+func showHubStatus(w io.Writer, s hubnode.StatusResponse) error {
+	_, err := fmt.Fprintf(w, "node %s is %s; leader %s; term %d; applied %d; stations %d\n", s.Node, s.State, s.Leader, s.Term, s.Applied, s.Stations)
+	for _, bad := range []string{s.Waits, s.Disk, s.Damage, s.Diverged, s.Error, s.Clock} {
+		if bad != "" {
+			_, err = fmt.Fprintf(w, "problem: %s\n", bad)
+		}
+	}
+	if newest := uint32(register.MaxLevel()); s.Fold < newest {
+		_, err = fmt.Fprintf(w, "data level %d; level %d waits until every node is updated and 'tramxa hub finalize' is run\n", s.Fold, newest)
+	}
+	if s.Volume != "" {
+		err = errors.Join(err, s.Volume.Show(w))
+	}
+	if s.Mail.Phones > 0 {
+		_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
+		err = errors.Join(err, err2)
+	}
+	return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknown(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowBackups(w, s.Copies, time.Now()), hubnode.ShowSites(w, s.Sites),
+		hubnode.ShowMonitoring(w, s.Monitoring))
 }
 
 func hubStationsCommand(std cliout.Stdio) *cobra.Command {

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -61,16 +59,8 @@ func sendOperator(ctx context.Context, c *control.Client, q hubnode.OperatorRequ
 			return err
 		}
 	}
-	body, err := json.Marshal(q)
-	if err != nil {
-		return err
-	}
-	var out bytes.Buffer
-	if err := c.Call(ctx, http.MethodPost, "/v1/operators", nil, bytes.NewReader(body), &out); err != nil {
-		return err
-	}
 	var list []hubnode.OperatorLine
-	if err := json.Unmarshal(out.Bytes(), &list); err != nil {
+	if err := c.Post(ctx, "/v1/operators", q, &list); err != nil {
 		return err
 	}
 	if asJSON {
@@ -114,22 +104,17 @@ func hubAuditCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		q := url.Values{"who": {*who}, "find": {*find}, "from": {*from}, "to": {*to}, "persons": {strconv.FormatBool(*persons)}, "limit": {strconv.Itoa(*limit)}}
 		return withHub(ctx, *dir, func(c *control.Client) error {
-			if *asJSON {
-				return c.Call(ctx, http.MethodGet, "/v1/audit", q, nil, std.Out)
-			}
-			var list []staff.Entry
-			if err := c.Get(ctx, "/v1/audit", q, &list); err != nil {
-				return err
-			}
-			t := tabwriter.NewWriter(std.Out, 2, 8, 2, ' ', 0)
-			fmt.Fprintln(t, "when\twho\tfrom\twhat\twhy\tabout")
-			for _, e := range list {
-				fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", e.At.In(clock.Country).Format(time.DateTime), e.Who, e.From, e.What, e.Why, e.About)
-			}
-			if len(list) == *limit {
-				fmt.Fprintln(t, "hint: there may be older lines; raise --limit")
-			}
-			return t.Flush()
+			return callAndShow(ctx, c, http.MethodGet, "/v1/audit", q, nil, *asJSON, std.Out, func(w io.Writer, list []staff.Entry) error {
+				t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
+				fmt.Fprintln(t, "when\twho\tfrom\twhat\twhy\tabout")
+				for _, e := range list {
+					fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\n", e.At.In(clock.Country).Format(time.DateTime), e.Who, e.From, e.What, e.Why, e.About)
+				}
+				if len(list) == *limit {
+					fmt.Fprintln(t, "hint: there may be older lines; raise --limit")
+				}
+				return t.Flush()
+			})
 		})
 	})
 }

@@ -2,14 +2,12 @@ package main
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
-	"net/http"
 	"os"
 	"path/filepath"
 
@@ -116,17 +114,9 @@ func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.JoinR
 }
 
 func (f *enrollFlags) joinExisting(ctx context.Context, text string) (j station.JoinResponse, err error) {
-	request, err := json.Marshal(station.JoinRequest{Text: text, Addresses: f.hub})
-	if err != nil {
-		return j, err
-	}
-	var b bytes.Buffer
 	err = withStation(ctx, *f.dir, f.std, func(c *control.Client) error {
-		return c.Call(ctx, http.MethodPost, "/v1/join", nil, bytes.NewReader(request), &b)
+		return c.Post(ctx, "/v1/join", station.JoinRequest{Text: text, Addresses: f.hub}, &j)
 	})
-	if err == nil {
-		err = json.Unmarshal(b.Bytes(), &j)
-	}
 	return j, err
 }
 

@@ -57,8 +57,7 @@ func hubNoticeCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		return withHub(ctx, *dir, func(c *control.Client) error {
-			_, err := c.Send(ctx, http.MethodPost, "/v1/notices", nil, bytes.NewReader(b), std.Out)
-			return err
+			return c.Call(ctx, http.MethodPost, "/v1/notices", nil, bytes.NewReader(b), std.Out)
 		})
 	})
 }

@@ -61,11 +61,9 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 		}
 		incomplete := itemsError("the station is restored and can be used, but it is not whole", s.Items,
 			"'tramxa doctor --heal --from BACKUP --dir "+r.shown+"' takes the rest from another backup")
-		if r.fromHub { // the hub stores files separately; they are fetched below
-			incomplete = nil
-		}
 		var fetched *station.RestoredFiles
-		if r.fromHub {
+		if r.fromHub { // the hub stores files separately
+			incomplete = nil
 			fetched = new(station.FetchFiles(ctx, r.dir, cliout.NewLogger(std.Err, slog.LevelWarn)))
 		}
 		if *asJSON {

@@ -119,29 +119,27 @@ func stationSyncCommand(std cliout.Stdio) *cobra.Command {
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return withStation(ctx, *dir, std, func(c *control.Client) error {
-			if *asJSON {
-				return c.Call(ctx, http.MethodPost, "/v1/sync", nil, nil, std.Out)
-			}
-			var moved struct {
-				Moved, Waiting uint64
-				Files          uint64 `json:"files_waiting"`
-				OldHub         bool   `json:"hub_not_finalized"`
-			}
-			pr, pw := io.Pipe()
-			go func() { pw.CloseWithError(c.Call(ctx, http.MethodPost, "/v1/sync", nil, nil, pw)) }()
-			if err := json.NewDecoder(pr).Decode(&moved); err != nil {
-				return err
-			}
-			_, err := fmt.Fprintf(std.Out, "moved: %d\npending: %d\n", moved.Moved, moved.Waiting)
-			if why := "'tramxa station status --json' lists them"; moved.Files > 0 {
-				if moved.OldHub {
-					why = "the hub stores files once it is updated and finalized"
-				}
-				_, err = fmt.Fprintf(std.Out, "files pending: %d (%s)\n", moved.Files, why)
-			}
-			return err
+			return callAndShow(ctx, c, http.MethodPost, "/v1/sync", nil, nil, *asJSON, std.Out, showSync)
 		})
 	})
+}
+
+// syncResult is the response to 'station sync'.
+type syncResult struct {
+	Moved, Waiting uint64
+	Files          uint64 `json:"files_waiting"`
+	OldHub         bool   `json:"hub_not_finalized"`
+}
+
+func showSync(w io.Writer, r syncResult) error {
+	_, err := fmt.Fprintf(w, "moved: %d\npending: %d\n", r.Moved, r.Waiting)
+	if why := "'tramxa station status --json' lists them"; r.Files > 0 {
+		if r.OldHub {
+			why = "the hub stores files once it is updated and finalized"
+		}
+		_, err = fmt.Fprintf(w, "files pending: %d (%s)\n", r.Files, why)
+	}
+	return err
 }
 
 // readSecret reads one line, such as a password, without its line ending.

@@ -264,13 +264,27 @@ func DecodeProblem(b json.RawMessage) error {
 	return &cliout.ExitError{Code: p.Code, Err: hint.New(p.Error, p.Hint)}
 }
 
-// Get sends a GET request and decodes the JSON response into v.
-func (c *Client) Get(ctx context.Context, path string, query url.Values, v any) error {
+// Decode sends a request and decodes the JSON response into v.
+func (c *Client) Decode(ctx context.Context, method, path string, query url.Values, body io.Reader, v any) error {
 	var b bytes.Buffer
-	if err := c.Call(ctx, http.MethodGet, path, query, nil, &b); err != nil {
+	if err := c.Call(ctx, method, path, query, body, &b); err != nil {
 		return err
 	}
 	return json.Unmarshal(b.Bytes(), v)
+}
+
+// Get sends a GET request and decodes the JSON response into v.
+func (c *Client) Get(ctx context.Context, path string, query url.Values, v any) error {
+	return c.Decode(ctx, http.MethodGet, path, query, nil, v)
+}
+
+// Post sends request as JSON and decodes the JSON response into v.
+func (c *Client) Post(ctx context.Context, path string, request, v any) error {
+	body, err := json.Marshal(request)
+	if err != nil {
+		return err
+	}
+	return c.Decode(ctx, http.MethodPost, path, nil, bytes.NewReader(body), v)
 }
 
 // HandlerTransport is an http.RoundTripper that calls a handler in this process.
