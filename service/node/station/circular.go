@@ -47,11 +47,8 @@ func (c circulars) Adopt(ctx context.Context, actor uint32, key registrar.Key, f
 	if a.Status != registrar.StatusRecorded {
 		return nil, errors.New(rules.Text(a.Findings[0], "en"))
 	}
-	return change, c.learn(ctx)
+	return change, c.n.View(ctx, circular.LoadCodes)
 }
-
-// learn loads the codes defined by the adopted circulars.
-func (c circulars) learn(ctx context.Context) error { return c.n.View(ctx, circular.LoadCodes) }
 
 // handleCircular adopts a circular, unless a preview is requested, and returns its changes.
 func (n *Node) handleCircular(w http.ResponseWriter, r *http.Request) error {

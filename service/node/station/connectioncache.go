@@ -57,16 +57,7 @@ func (n *Node) loadConnectionCache() {
 }
 
 func (n *Node) readConnectionCache() (m connectionCache, err error) {
-	d, err := n.connectionFiles()
-	if err != nil {
-		return m, err
-	}
-	f, err := d.Get(lineFile)
-	if err != nil {
-		return m, err
-	}
-	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, maxLineFile))
+	b, err := n.readConnectionFile(lineFile)
 	if err == nil {
 		err = json.Unmarshal(b, &m)
 	}
@@ -74,6 +65,29 @@ func (n *Node) readConnectionCache() (m connectionCache, err error) {
 		err = errors.New("unsupported file version")
 	}
 	return m, err
+}
+
+// readConnectionFile returns the decrypted contents of a file in lineDir.
+func (n *Node) readConnectionFile(name string) ([]byte, error) {
+	d, err := n.connectionFiles()
+	if err != nil {
+		return nil, err
+	}
+	f, err := d.Get(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(f, maxLineFile))
+}
+
+// writeConnectionFile encrypts data and stores it in lineDir.
+func (n *Node) writeConnectionFile(name string, data []byte) error {
+	d, err := n.connectionFiles()
+	if err != nil {
+		return err
+	}
+	return d.Put(name, bytes.NewReader(data), maxLineFile)
 }
 
 // contacted records a completed contact with the hub.
@@ -99,10 +113,7 @@ func (n *Node) saveConnectionCache() {
 	defer n.conn.saveMu.Unlock()
 	b, err := json.Marshal(m)
 	if err == nil {
-		var d *cryptfile.Dir
-		if d, err = n.connectionFiles(); err == nil {
-			err = d.Put(lineFile, bytes.NewReader(b), maxLineFile)
-		}
+		err = n.writeConnectionFile(lineFile, b)
 	}
 	if err != nil {
 		n.log.Info("cannot save the connection cache", "error", err)

@@ -2,6 +2,7 @@ package station
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -242,7 +243,7 @@ func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr e
 	if errors.Is(readErr, errLongLine) {
 		return RecordResult{Status: "error", Error: readErr.Error()}
 	}
-	if len(trimSpace(b)) == 0 {
+	if len(bytes.TrimRight(b, "\r \t")) == 0 {
 		return RecordResult{}
 	}
 	cmd, err := registrar.ParseCommand(b)
@@ -255,13 +256,6 @@ func (n *Node) recordLine(ctx context.Context, actor uint32, b []byte, readErr e
 	}
 	return RecordResult{Key: cmd.Key.String(), Status: string(a.Status), Seqs: a.Seqs, IDs: a.IDs, Repeat: a.Repeat,
 		Findings: findingLines(a.Findings, lang)}
-}
-
-func trimSpace(b []byte) []byte {
-	for len(b) > 0 && (b[len(b)-1] == '\r' || b[len(b)-1] == ' ' || b[len(b)-1] == '\t') {
-		b = b[:len(b)-1]
-	}
-	return b
 }
 
 // actor returns the number of the user with the given login or, if login is "", of the only
@@ -355,7 +349,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 			}
 			return cliout.WriteJSON(w, out)
 		}
-		if line.Stage == spokeStopped && checked {
+		if line.Stage == spoke.StageStopped && checked {
 			return &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}
 		}
 		if line.Stage == spoke.StageIdle && st.Waiting > 0 { // records were written after the request
@@ -374,8 +368,6 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 }
-
-const spokeStopped = spoke.StageStopped
 
 func lineProblem(err error) error {
 	if err == nil {

@@ -1,10 +1,8 @@
 package station
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -30,13 +28,7 @@ func (n *Node) rejoinHint() string {
 func (n *Node) delivery() *spoke.State {
 	s := &n.conn.state
 	n.conn.loadState.Do(func() {
-		s.Save = func(data []byte) error {
-			d, err := n.connectionFiles()
-			if err != nil {
-				return err
-			}
-			return d.Put(deliveryFile, bytes.NewReader(data), maxLineFile)
-		}
+		s.Save = func(data []byte) error { return n.writeConnectionFile(deliveryFile, data) }
 		if err := n.loadDelivery(s); err != nil && !errors.Is(err, cryptfile.ErrNotFound) {
 			n.log.Info("the delivery state starts empty", "error", err)
 		}
@@ -48,16 +40,7 @@ func (n *Node) loadDelivery(s *spoke.State) error {
 	if _, err := os.Stat(filepath.Join(n.Dir, lineDir)); errors.Is(err, fs.ErrNotExist) {
 		return nil // reading the status must not create the folder
 	}
-	d, err := n.connectionFiles()
-	if err != nil {
-		return err
-	}
-	f, err := d.Get(deliveryFile)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxLineFile))
+	data, err := n.readConnectionFile(deliveryFile)
 	if err != nil {
 		return err
 	}

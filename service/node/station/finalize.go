@@ -47,9 +47,6 @@ type FinalizeResponse struct {
 	Backup string `json:"backup,omitempty"` // folder of the verified backup; "" if the level was in force before
 }
 
-// slots returns the machine's update slots, or nil if tramxa is not installed.
-func (n *Node) slots() (*update.Store, error) { return config.Slots(n.Dir) }
-
 // finalizeTarget returns the level that finalizing would reach: this version's newest, but not
 // above the hub's. It is 0 until the hub's level is known.
 func (n *Node) finalizeTarget() uint8 {
@@ -71,7 +68,7 @@ func (n *Node) finalizeState() pagekit.FinalizeState {
 	case target <= level:
 		return pagekit.FinalizeHub
 	default:
-		if slots, _ := n.slots(); n.Tasks.Waiting() || slots != nil && update.AsRefusal(slots.CanFinalize(int(target))) != nil {
+		if slots, _ := config.Slots(n.Dir); n.Tasks.Waiting() || slots != nil && update.AsRefusal(slots.CanFinalize(int(target))) != nil {
 			return pagekit.FinalizeTrial
 		}
 	}
@@ -103,7 +100,7 @@ func (n *Node) finalize(ctx context.Context, to string) (a FinalizeResponse, err
 		return a, err
 	}
 	defer end()
-	slots, err := n.slots()
+	slots, err := config.Slots(n.Dir)
 	if err != nil {
 		return a, err
 	}
@@ -233,7 +230,7 @@ func (n *Node) recordLevel(level uint8) error {
 	if level <= config.MaxLevel(n.Dir) {
 		return nil
 	}
-	slots, err := n.slots()
+	slots, err := config.Slots(n.Dir)
 	if slots == nil {
 		return err
 	}

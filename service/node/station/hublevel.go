@@ -1,10 +1,8 @@
 package station
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
-	"io"
 	"sync"
 
 	"tramxa/appliance/lib/cryptfile"
@@ -46,16 +44,11 @@ func (n *Node) hubLevel() (l hubLevel, welcomes int) {
 }
 
 func (n *Node) readHubLevel() (l hubLevel, err error) {
-	d, err := n.connectionFiles()
+	b, err := n.readConnectionFile(hubLevelFile)
 	if err != nil {
 		return l, err
 	}
-	f, err := d.Get(hubLevelFile)
-	if err != nil {
-		return l, err
-	}
-	defer f.Close()
-	if err := json.NewDecoder(io.LimitReader(f, maxLineFile)).Decode(&l); err != nil {
+	if err := json.Unmarshal(b, &l); err != nil {
 		return hubLevel{}, err
 	}
 	return l, nil
@@ -73,11 +66,7 @@ func (n *Node) setHubLevel(l hubLevel) {
 		return
 	}
 	b, _ := json.Marshal(l) // cannot fail
-	d, err := n.connectionFiles()
-	if err == nil {
-		err = d.Put(hubLevelFile, bytes.NewReader(b), maxLineFile)
-	}
-	if err != nil {
+	if err := n.writeConnectionFile(hubLevelFile, b); err != nil {
 		n.log.Info("the hub's data level is not saved", "error", err)
 	}
 }

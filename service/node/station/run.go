@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"sync"
 	"time"
 
 	"tramxa/appliance"
@@ -206,19 +207,16 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 	if n.canRejoin {
 		parts = append(parts, n.watchBehind, n.left.run)
 	}
-	done := make(chan struct{}, len(parts))
+	var running sync.WaitGroup
 	for _, part := range parts {
-		go func() {
-			defer func() { done <- struct{}{} }()
+		running.Go(func() {
 			if err := part(ctx); err != nil && ctx.Err() == nil {
 				stop(err)
 			}
-		}()
+		})
 	}
 	<-ctx.Done()
-	for range parts {
-		<-done
-	}
+	running.Wait()
 	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
 		return err
 	}
