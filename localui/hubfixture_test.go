@@ -13,6 +13,7 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/hub"
 	"tramxa/replication/province/movers"
 )
 
@@ -34,17 +35,17 @@ func hubPages(w *pagetest.Station) (http.Handler, string) {
 // board is a fake hub backed by this station's register. The tests of cmd/tramxa use a real hub.
 type board struct{ w *pagetest.Station }
 
-func (b *board) Stations(context.Context) ([]hubpages.StationLine, error) {
-	head := b.w.Head()
+func (b *board) Stations(context.Context) ([]hub.StationStatus, error) {
+	head := journal.Seq(b.w.Head())
 	ago := func(d time.Duration) time.Time { return pagetest.Start.Add(-d) }
-	return []hubpages.StationLine{
+	return []hub.StationStatus{
 		{Station: 7, Epoch: 1, Unit: "23764", UnitName: "Xã Ia Grai", LastContact: ago(4 * time.Minute), Watermark: head, Batches: 31,
-			Version: "1.8.2", Update: &hubpages.UpdateLine{Sequence: 8, Outcome: "confirmed"}},
+			Version: "1.8.2", Update: &hub.UpdateStatus{Sequence: 8, Outcome: "confirmed"}},
 		{Station: 8, Epoch: 1, Unit: "23767", UnitName: "Xã Ia O", LastContact: ago(3 * time.Hour), Watermark: 5120, Waiting: 140, Batches: 88},
 		{Station: 9, Epoch: 2, Unit: "23563", UnitName: "Phường Pleiku", LastContact: ago(70 * time.Hour), Watermark: 40210, Waiting: 12, Batches: 402},
 		{Station: 10, Epoch: 1, Unit: "23602", UnitName: "Phường An Phú", LastContact: ago(12 * 24 * time.Hour), Watermark: 8800, Waiting: 903},
 		{Station: 11, Epoch: 1, Unit: "23614", UnitName: "Phường An Khê", LastContact: ago(time.Hour), Watermark: 7312, Quarantined: 2, Version: "1.8.2",
-			Update: &hubpages.UpdateLine{Sequence: 9, Outcome: "rolled_back", Reason: "trang không trả lời trong 3 phút"}},
+			Update: &hub.UpdateStatus{Sequence: 9, Outcome: "rolled_back", Reason: "trang không trả lời trong 3 phút"}},
 		{Station: 12, Epoch: 1, Unit: "23638", UnitName: "Xã Kbang", LastContact: ago(2 * time.Hour), Watermark: 611, Fenced: true},
 		{Station: 13, Epoch: 1, Unit: "23674", UnitName: "Xã Đak Đoa"},
 		{Station: 14, Epoch: 1, Unit: "23680", UnitName: "Xã Ia Băng", LastContact: ago(20 * time.Hour), Watermark: 9100, Other: ago(time.Hour)},

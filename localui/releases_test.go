@@ -12,16 +12,18 @@ import (
 
 	"tramxa/localui/hubpages"
 	"tramxa/localui/stationpages/pagetest"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
 )
 
 // fakeReleases holds releases in memory. The tests of cmd/tramxa use a real hub.
 type fakeReleases struct {
-	list []hubpages.ReleaseLine
+	list []hub.ReleaseStatus
 	set  []string
 	err  error
 }
 
-func (s *fakeReleases) List(context.Context) ([]hubpages.ReleaseLine, error) { return s.list, nil }
+func (s *fakeReleases) List(context.Context) ([]hub.ReleaseStatus, error) { return s.list, nil }
 
 func (s *fakeReleases) SetRing(_ context.Context, sequence uint64, ring int, by string) error {
 	if s.err == nil {
@@ -32,16 +34,16 @@ func (s *fakeReleases) SetRing(_ context.Context, sequence uint64, ring int, by 
 
 func sampleReleases() *fakeReleases {
 	ago := func(d time.Duration) time.Time { return pagetest.Start.Add(-d) }
-	return &fakeReleases{list: []hubpages.ReleaseLine{
+	return &fakeReleases{list: []hub.ReleaseStatus{
 		{Sequence: 9, Version: "1.9.0", By: "lan", Published: ago(30 * time.Hour), Ring: 1, Stopped: true, Parts: 12, Held: 12, Bytes: 140 << 20,
-			Stop:  hubpages.ReleaseStop{Ring: 1, Bad: 1, Tried: 2, Station: 12, Text: "trang không trả lời trong 3 phút"},
-			Rings: [3]hubpages.RingLine{{Stations: 2, Confirmed: 1, Bad: 1}, {Stations: 12}, {Stations: 121}}},
+			Stop:  fsm.Stop{Ring: 1, Bad: 1, Tried: 2, Station: 12, Text: "trang không trả lời trong 3 phút"},
+			Rings: [3]fsm.Tally{{Stations: 2, Confirmed: 1, Bad: 1}, {Stations: 12}, {Stations: 121}}},
 		{Sequence: 8, Version: "1.8.2", By: "lan", Published: ago(9 * 24 * time.Hour), Ring: 2, Parts: 12, Held: 11, Bytes: 138 << 20,
-			Rings: [3]hubpages.RingLine{{Stations: 2, Confirmed: 2}, {Stations: 12, Confirmed: 7, Underway: 2, Refused: 1}, {Stations: 121}}},
+			Rings: [3]fsm.Tally{{Stations: 2, Confirmed: 2}, {Stations: 12, Confirmed: 7, Underway: 2, Refused: 1}, {Stations: 121}}},
 		{Sequence: 7, Version: "1.7.0", Published: ago(60 * 24 * time.Hour), Ring: 3, Parts: 12, Held: 12, Bytes: 138 << 20,
-			Rings: [3]hubpages.RingLine{{Stations: 2, Confirmed: 2}, {Stations: 12, Confirmed: 12}, {Stations: 121, Confirmed: 117, Refused: 3}}},
+			Rings: [3]fsm.Tally{{Stations: 2, Confirmed: 2}, {Stations: 12, Confirmed: 12}, {Stations: 121, Confirmed: 117, Refused: 3}}},
 		{Sequence: 5, Version: "1.5.1", Published: ago(200 * 24 * time.Hour), Ring: 3, Retired: true,
-			Rings: [3]hubpages.RingLine{{Stations: 2, Confirmed: 2}, {Stations: 12, Confirmed: 12}, {Stations: 121, Confirmed: 120}}},
+			Rings: [3]fsm.Tally{{Stations: 2, Confirmed: 2}, {Stations: 12, Confirmed: 12}, {Stations: 121, Confirmed: 120}}},
 	}}
 }
 

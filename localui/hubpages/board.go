@@ -1,10 +1,12 @@
 package hubpages
 
 import (
+	"cmp"
 	"net/http"
 	"time"
 
 	"tramxa/localui"
+	"tramxa/replication/hub"
 )
 
 // Times without contact after which a station is shown as late or lost.
@@ -17,7 +19,6 @@ const (
 type boardBody struct {
 	Lines   []boardLine
 	Counts  []localui.Check // number of stations in each state
-	Month   string
 	Filter  string
 	Total   int
 	Records uint64
@@ -26,10 +27,11 @@ type boardBody struct {
 
 // boardLine is a station with its state as an icon, a label and a color.
 type boardLine struct {
-	StationLine
-	Title   string
-	Contact string
-	Ago     string
+	hub.StationStatus
+	Watermark, Waiting uint64 // as plain numbers, for the template
+	Title              string
+	Contact            string
+	Ago                string
 	localui.Check
 	Share int           // percentage of its records that the hub has
 	State localui.Check // update state; Text is empty if there is none
@@ -46,8 +48,8 @@ func (h *hubPages) board(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	for _, s := range list {
 		l := lineOfBoard(v.Words, s, now)
 		counts[l.Label]++
-		b.Records += s.Watermark
-		b.Waiting += s.Waiting
+		b.Records += l.Watermark
+		b.Waiting += l.Waiting
 		if b.Filter == "" || b.Filter == l.Label {
 			b.Lines = append(b.Lines, l)
 		}
@@ -62,7 +64,7 @@ func (h *hubPages) board(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return h.Show(w, v, http.StatusOK, "board", v.Text("board.title"), b)
 }
 
-func lineOfBoard(w localui.Words, s StationLine, now time.Time) boardLine {
+func lineOfBoard(w localui.Words, s hub.StationStatus, now time.Time) boardLine {
 	key := "good"
 	age := now.Sub(s.LastContact)
 	switch {
@@ -81,13 +83,8 @@ func lineOfBoard(w localui.Words, s StationLine, now time.Time) boardLine {
 	case s.Waiting > 0:
 		key = "waiting"
 	}
-	l := boardLine{StationLine: s, Title: s.Name, Contact: w.Clock(s.LastContact, now), Ago: ago(w, s.LastContact, now), Check: stationState(key)}
-	if l.Title == "" {
-		l.Title = s.UnitName
-	}
-	if l.Title == "" {
-		l.Title = w.Text("board.station", "n", s.Station)
-	}
+	l := boardLine{StationStatus: s, Watermark: uint64(s.Watermark), Waiting: uint64(s.Waiting),
+		Title: cmp.Or(s.Name, s.UnitName, w.Text("board.station", "n", s.Station)), Contact: w.Clock(s.LastContact, now), Ago: ago(w, s.LastContact, now), Check: stationState(key)}
 	if s.LastContact.IsZero() {
 		l.Contact = ""
 	}

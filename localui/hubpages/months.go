@@ -1,8 +1,5 @@
 package hubpages
 
-// Months holds the options of the monthly report pages. They currently need only Options.Hub.
-type Months struct{}
-
 func (h *hubPages) addMonths() {
 	h.handle("GET /bang-tram", seeWork, h.board)
 	h.addToMenu("/tong-hop", "menu.rollup", seeWork)

@@ -28,9 +28,9 @@ func (h *hubPages) moves(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
-	names := map[uint32]string{0: "–"}
+	names := map[journal.Station]string{0: "–"}
 	name := func(station journal.Station) string {
-		return cmp.Or(names[uint32(station)], v.Text("board.station", "n", uint32(station)))
+		return cmp.Or(names[station], v.Text("board.station", "n", uint32(station)))
 	}
 	for _, s := range stations {
 		names[s.Station] = lineOfBoard(v.Words, s, h.o.Now()).Title

@@ -30,7 +30,6 @@ type Options struct {
 	Hub      *hub.Hub         // nil disables the pages that use the replicated state
 	Monitor  *monitor.Monitor // if nil, the servers page lists no alerts
 	Staff    Staff
-	Months   Months
 	Movers   Movers
 	Stations Stations
 	Sharing  Sharing
@@ -39,30 +38,12 @@ type Options struct {
 // A Board provides the stations, reports and node status that the pages show. Package hubnode
 // implements it on a *hub.Hub.
 type Board interface {
-	Stations(ctx context.Context) ([]StationLine, error) // sorted by station number
+	Stations(ctx context.Context) ([]hub.StationStatus, error) // sorted by station number
 	// Report computes the report of one station, or of all if station is 0, from this node's
 	// registers. It returns localui.ErrNoStation for an unknown station.
 	Report(ctx context.Context, station uint32, o report.Options) (*report.Report, error)
 	Status() Status
 	Moves(ctx context.Context) ([]movers.Handover, error) // pending handovers first
-}
-
-// StationLine is a station's row in the station list.
-type StationLine struct {
-	Station     uint32
-	Epoch       uint32
-	Name        string
-	Unit        string
-	UnitName    string
-	LastContact time.Time // zero if never
-	Watermark   uint64    // number of records that the hub has
-	Waiting     uint64    // number of unsent records at the last contact
-	Batches     uint64
-	Fenced      bool
-	Quarantined uint64
-	Other       time.Time   // when another machine last claimed to be this station; zero if not recently
-	Version     string      // software version; "" if unknown
-	Update      *UpdateLine // nil if the station has reported no update
 }
 
 // Status is the state of this node and its view of the cluster.

@@ -8,13 +8,15 @@ import (
 	"time"
 
 	"tramxa/localui"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
 )
 
 // Releases lists software releases and controls their rollout. Package hubnode implements it on
 // a *hub.Hub.
 type Releases interface {
 	// List returns all releases, newest first.
-	List(ctx context.Context) ([]ReleaseLine, error)
+	List(ctx context.Context) ([]hub.ReleaseStatus, error)
 	// SetRing rolls a release out to ring 1, 2 or 3, even if it was stopped; ring 0 stops it.
 	// SetRing returns once the change is committed, or ErrNotLeader if this node is not the
 	// leader.
@@ -24,42 +26,6 @@ type Releases interface {
 // ErrNotLeader is returned when a change is requested on a node that is not the leader.
 var ErrNotLeader = errors.New("this node is not the hub's leader")
 
-// ReleaseLine describes a software release and its rollout.
-type ReleaseLine struct {
-	Sequence  uint64
-	Version   string
-	By        string
-	Published time.Time
-	Ring      int // 1 to 3
-	Stopped   bool
-	Stop      ReleaseStop // set if Stopped
-	Retired   bool        // newer releases have replaced it everywhere
-	Rings     [3]RingLine
-	Parts     int // number of files
-	Held      int // number of files stored on this node
-	Bytes     int64
-}
-
-// ReleaseStop records why a release was stopped: by an operator, or because stations in a ring
-// reported failures.
-type ReleaseStop struct {
-	By         string
-	Ring       int
-	Bad, Tried uint64
-	Station    uint32
-	Text       string // the reason given by the operator or station
-}
-
-// RingLine counts the stations of one release ring by update outcome.
-type RingLine struct{ Stations, Confirmed, Underway, Refused, Bad int }
-
-// UpdateLine is a station's latest report on installing a release.
-type UpdateLine struct {
-	Sequence uint64
-	Outcome  string // staged, trying, confirmed, rolled_back, refused, failed
-	Reason   string
-}
-
 // releasesBody is the template data of the releases page.
 type releasesBody struct {
 	List  []releaseView
@@ -68,7 +34,7 @@ type releasesBody struct {
 }
 
 type releaseView struct {
-	ReleaseLine
+	hub.ReleaseStatus
 	localui.Check
 	When  string
 	Why   string
@@ -79,7 +45,7 @@ type releaseView struct {
 }
 
 type ringView struct {
-	RingLine
+	fsm.Tally
 	Number int
 	On     bool // the release is offered to this ring
 }
@@ -99,8 +65,8 @@ func (h *hubPages) releasesShow(w http.ResponseWriter, r *http.Request, v *local
 	return h.Show(w, v, status, "releases", v.Text("release.title"), b)
 }
 
-func release(w localui.Words, l ReleaseLine, now time.Time) releaseView {
-	view := releaseView{ReleaseLine: l, When: w.Clock(l.Published, now), Size: w.Bytes(l.Bytes)}
+func release(w localui.Words, l hub.ReleaseStatus, now time.Time) releaseView {
+	view := releaseView{ReleaseStatus: l, When: w.Clock(l.Published, now), Size: w.Bytes(l.Bytes)}
 	switch {
 	case l.Stopped:
 		view.Check = localui.Check{Class: "bad", Sign: "■", Text: w.Text("release.stopped")}
@@ -111,16 +77,16 @@ func release(w localui.Words, l ReleaseLine, now time.Time) releaseView {
 		view.Check = localui.Check{Class: "good", Sign: "✓", Text: w.Text("release.all")}
 	default:
 		view.Check = localui.Check{Class: "info", Sign: "●", Text: w.Text("release.out", "n", l.Ring)}
-		view.Next = l.Ring + 1
+		view.Next = int(l.Ring) + 1
 	}
 	for i, ring := range l.Rings {
-		view.Rows = append(view.Rows, ringView{RingLine: ring, Number: i + 1, On: !l.Stopped && i < l.Ring})
+		view.Rows = append(view.Rows, ringView{Tally: ring, Number: i + 1, On: !l.Stopped && i < int(l.Ring)})
 	}
 	return view
 }
 
 // stopReason returns a localized explanation of why a release was stopped.
-func stopReason(w localui.Words, s ReleaseStop) string {
+func stopReason(w localui.Words, s fsm.Stop) string {
 	text := w.Text("release.stop_reports", "ring", s.Ring, "bad", w.Num(s.Bad), "tried", w.Num(s.Tried), "station", s.Station)
 	if s.By != "" {
 		text = w.Text("release.stop_by", "by", s.By)
@@ -154,7 +120,7 @@ func (h *hubPages) releaseSet(w http.ResponseWriter, r *http.Request, v *localui
 }
 
 // updateState formats a station's update report. The Text is empty if there is nothing to show.
-func updateState(w localui.Words, u *UpdateLine) (c localui.Check) {
+func updateState(w localui.Words, u *hub.UpdateStatus) (c localui.Check) {
 	if u == nil {
 		return c
 	}

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strconv"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
@@ -73,7 +74,7 @@ func (h *hubPages) rollUp(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return path + "?" + q.Encode()
 	}
 	b.Prev, b.Next, b.CSV = at("/tong-hop", o.From.Prev()), at("/tong-hop", o.From.Next()), at("/tong-hop.csv", o.From)
-	names := make(map[uint32]string)
+	names := make(map[journal.Station]string)
 	for _, s := range list {
 		names[s.Station] = lineOfBoard(v.Words, s, h.o.Now()).Title
 		n := strconv.FormatUint(uint64(s.Station), 10)
@@ -86,10 +87,10 @@ func (h *hubPages) rollUp(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		b.Fill(v.Words, rep, "")
 		if station != 0 {
-			b.Scope = names[station]
+			b.Scope = names[journal.Station(station)]
 		}
 		for _, p := range rep.Parts {
-			b.Parts = append(b.Parts, partLine{Title: names[uint32(p.Station)], Href: "/tong-hop?ky=" + b.Ky + "&tram=" + strconv.FormatUint(uint64(p.Station), 10),
+			b.Parts = append(b.Parts, partLine{Title: names[p.Station], Href: "/tong-hop?ky=" + b.Ky + "&tram=" + strconv.FormatUint(uint64(p.Station), 10),
 				Unit: p.Unit, Homes: p.Households, Start: p.Start.Total, End: p.End.Total, Change: p.End.Total - p.Start.Total})
 		}
 	}

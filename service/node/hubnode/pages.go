@@ -180,22 +180,7 @@ func (p *Pages) Close() {
 // Board implements hubpages.Board on a node.
 type Board struct{ N *Node }
 
-func (b Board) Stations(context.Context) ([]hubpages.StationLine, error) {
-	list, err := b.N.Stations()
-	if err != nil {
-		return nil, err
-	}
-	lines := make([]hubpages.StationLine, 0, len(list))
-	for _, s := range list {
-		l := hubpages.StationLine{Station: uint32(s.Station), Epoch: uint32(s.Epoch), Name: s.Name, Unit: s.Unit, UnitName: s.UnitName, LastContact: s.LastContact,
-			Watermark: uint64(s.Watermark), Waiting: uint64(s.Waiting), Batches: s.Batches, Fenced: s.Fenced, Quarantined: s.Quarantined, Other: s.Other, Version: s.Version}
-		if u := s.Update; u != nil {
-			l.Update = &hubpages.UpdateLine{Sequence: u.Sequence, Outcome: u.Outcome, Reason: u.Reason}
-		}
-		lines = append(lines, l)
-	}
-	return lines, nil
-}
+func (b Board) Stations(context.Context) ([]hub.StationStatus, error) { return b.N.Stations() }
 
 func (b Board) Report(ctx context.Context, station uint32, o report.Options) (*report.Report, error) {
 	if station == 0 {

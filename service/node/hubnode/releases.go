@@ -106,23 +106,7 @@ func BundleVerifier(trust update.Trust) hub.Verifier {
 // ReleaseAdapter implements hubpages.Releases on a node.
 type ReleaseAdapter struct{ N *Node }
 
-func (s ReleaseAdapter) List(context.Context) ([]hubpages.ReleaseLine, error) {
-	list, err := s.N.Releases()
-	if err != nil {
-		return nil, err
-	}
-	lines := make([]hubpages.ReleaseLine, 0, len(list))
-	for _, r := range list {
-		l := hubpages.ReleaseLine{Sequence: r.Sequence, Version: r.Version, By: r.By, Published: r.Published, Ring: int(r.Ring), Stopped: r.Stopped,
-			Stop:    hubpages.ReleaseStop{By: r.Stop.By, Ring: int(r.Stop.Ring), Bad: r.Stop.Bad, Tried: r.Stop.Tried, Station: uint32(r.Stop.Station), Text: r.Stop.Text},
-			Retired: r.Retired, Parts: r.Parts, Held: r.Held, Bytes: r.Bytes}
-		for i, t := range r.Rings {
-			l.Rings[i] = hubpages.RingLine{Stations: t.Stations, Confirmed: t.Confirmed, Underway: t.Underway, Refused: t.Refused, Bad: t.Bad}
-		}
-		lines = append(lines, l)
-	}
-	return lines, nil
-}
+func (s ReleaseAdapter) List(context.Context) ([]hub.ReleaseStatus, error) { return s.N.Releases() }
 
 func (s ReleaseAdapter) SetRing(ctx context.Context, sequence uint64, ring int, by string) error {
 	err := s.N.SetRing(ctx, sequence, fsm.Ring(ring), by, "")
