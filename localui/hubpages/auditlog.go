@@ -88,8 +88,7 @@ func (h *hubPages) auditFile(w http.ResponseWriter, r *http.Request, v *localui.
 		return localui.ErrBadInput
 	}
 	h.o.Staff.Office.Log(r.Context(), h.auditEntry(r, v, "trail.file", ""))
-	w.Header().Set("Content-Type", tablewriter.ContentType("csv"))
-	w.Header().Set("Content-Disposition", `attachment; filename="nhat-ky-`+h.o.Now().In(clock.Country).Format("2006-01-02")+`.csv"`)
+	localui.SetAttachment(w, tablewriter.ContentType("csv"), "nhat-ky-"+h.o.Now().In(clock.Country).Format("2006-01-02")+".csv")
 	out, err := tablewriter.New("csv", w, "")
 	if err != nil {
 		return err

@@ -116,6 +116,5 @@ func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui
 	if err := h.record(r, v, what, cmp.Or(plan.ID, f.Get("huy"))); err != nil {
 		return err
 	}
-	http.Redirect(w, r, "/dia-gioi?xong", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/dia-gioi?xong")
 }

@@ -68,8 +68,7 @@ func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localu
 		err = h.record(r, v, "deadline.set", strconv.Itoa(days))
 	}
 	if err == nil {
-		http.Redirect(w, r, "/han-nop?xong", http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, "/han-nop?xong")
 	}
 	status := http.StatusUnprocessableEntity
 	if b.Error = v.Text("deadline.wrong"); !errors.Is(err, calendar.ErrInvalid) {

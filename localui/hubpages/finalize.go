@@ -64,6 +64,5 @@ func (h *hubPages) finalizePost(w http.ResponseWriter, r *http.Request, v *local
 	}
 	h.o.Staff.Office.Log(r.Context(), h.auditEntry(r, v, what, ""))
 	callOf(r).recorded = true
-	http.Redirect(w, r, finalizePath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, finalizePath)
 }

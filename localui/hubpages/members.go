@@ -141,6 +141,5 @@ func (h *hubPages) memberPost(w http.ResponseWriter, r *http.Request, v *localui
 	case <-time.After(memberWait):
 	case <-r.Context().Done():
 	}
-	http.Redirect(w, r, serversPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, serversPath)
 }

@@ -180,6 +180,5 @@ func (h *hubPages) remind(w http.ResponseWriter, r *http.Request, _ *localui.Vis
 	if err != nil {
 		return err
 	}
-	http.Redirect(w, r, fmt.Sprintf("/?ky=%s&nhac=%d&loi=%d", month, len(done.Sent), len(done.Refused)), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, fmt.Sprintf("/?ky=%s&nhac=%d&loi=%d", month, len(done.Sent), len(done.Refused)))
 }

@@ -119,8 +119,7 @@ func (h *hubPages) matrixFile(w http.ResponseWriter, r *http.Request, v *localui
 	if err = errors.Join(err, out.Close()); err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", tablewriter.ContentType(format))
-	w.Header().Set("Content-Disposition", `attachment; filename="noi-di-noi-den_`+name+"."+format+`"`)
+	localui.SetAttachment(w, tablewriter.ContentType(format), "noi-di-noi-den_"+name+"."+format)
 	_, err = w.Write(b.Bytes())
 	return err
 }

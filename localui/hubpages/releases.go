@@ -106,8 +106,7 @@ func (h *hubPages) releaseSet(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	err := h.o.Releases.SetRing(r.Context(), sequence, ring, v.User.Login)
 	if err == nil {
-		http.Redirect(w, r, "/phat-hanh?xong=1", http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, "/phat-hanh?xong=1")
 	}
 	said := v.Text("release.failed", "why", v.FailureDetail(err))
 	if errors.Is(err, ErrNotLeader) {

@@ -56,8 +56,7 @@ func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 	h.Handle(pattern, nil, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		elsewhere, err := h.authorize(r, v, need)
 		if elsewhere != "" {
-			http.Redirect(w, r, elsewhere, http.StatusSeeOther)
-			return nil
+			return localui.Redirect(w, r, elsewhere)
 		}
 		if err == nil {
 			err = h.callPage(&pageCall{ResponseWriter: w, right: need}, r, v, page)

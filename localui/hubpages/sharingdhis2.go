@@ -45,7 +45,7 @@ func (h *hubPages) dhis2File(w http.ResponseWriter, r *http.Request, v *localui.
 	if err != nil {
 		return h.dhis2Show(w, r, v, e, err)
 	}
-	asSharedFile(w, "application/json", fmt.Sprintf("dhis2-%s-%d-trong-%d-xa.json", e.Period, e.Taken, e.Communes))
+	localui.SetAttachment(w, "application/json", fmt.Sprintf("dhis2-%s-%d-trong-%d-xa.json", e.Period, e.Taken, e.Communes))
 	return json.NewEncoder(w).Encode(e.Set)
 }
 
@@ -61,7 +61,7 @@ func (h *hubPages) dhis2Mapping(w http.ResponseWriter, _ *http.Request, _ *local
 	if err != nil {
 		return err
 	}
-	asSharedFile(w, tablewriter.ContentType("xlsx"), "bang-ma-dhis2.xlsx")
+	localui.SetAttachment(w, tablewriter.ContentType("xlsx"), "bang-ma-dhis2.xlsx")
 	return m.Write(w, "xlsx")
 }
 
@@ -76,6 +76,5 @@ func (h *hubPages) dhis2Import(w http.ResponseWriter, r *http.Request, v *localu
 	if err != nil {
 		return h.dhis2Show(w, r, v, dhis2.Export{}, err)
 	}
-	http.Redirect(w, r, dhis2Path+"?xong=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, dhis2Path+"?xong=1")
 }

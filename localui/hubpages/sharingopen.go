@@ -39,7 +39,7 @@ func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *local
 	default:
 		var csv []byte
 		if _, csv, err = opendata.Draft(r.Context(), o, year); err == nil {
-			asSharedFile(w, tablewriter.ContentType("csv"), "xem-truoc-dan-so-"+strconv.Itoa(year)+".csv")
+			localui.SetAttachment(w, tablewriter.ContentType("csv"), "xem-truoc-dan-so-"+strconv.Itoa(year)+".csv")
 			_, err = w.Write(csv)
 			return err
 		}
@@ -47,11 +47,5 @@ func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *local
 	if err != nil {
 		return h.openDataShow(w, r, v, err)
 	}
-	http.Redirect(w, r, openDataPath+"?xong=1", http.StatusSeeOther)
-	return nil
-}
-
-func asSharedFile(w http.ResponseWriter, kind, name string) {
-	w.Header().Set("Content-Type", kind)
-	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+	return localui.Redirect(w, r, openDataPath+"?xong=1")
 }

@@ -126,6 +126,5 @@ func (h *hubPages) tokenRevoke(w http.ResponseWriter, r *http.Request, v *localu
 	if _, err := h.o.Sharing.Office.Revoke(r.Context(), actorOf(r, v).Login, r.PostForm.Get("id")); err != nil {
 		return h.tokensShow(w, r, v, err)
 	}
-	http.Redirect(w, r, tokensPath+"?xong=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, tokensPath+"?xong=1")
 }

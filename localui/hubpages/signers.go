@@ -66,8 +66,7 @@ func (h *hubPages) signersResult(w http.ResponseWriter, r *http.Request, v *loca
 	b, status := signersBody{}, http.StatusUnprocessableEntity
 	switch {
 	case err == nil, errors.Is(err, hub.ErrUnknownRoot): // the form was sent twice
-		http.Redirect(w, r, localui.SignersPath+"?xong", http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, localui.SignersPath+"?xong")
 	case errors.Is(err, signers.ErrNoCertificate):
 		b.Error = v.Text("signers.no_certificate")
 	case errors.Is(err, signers.ErrNotAuthority):

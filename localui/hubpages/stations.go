@@ -153,6 +153,5 @@ func (h *hubPages) withdrawPost(w http.ResponseWriter, r *http.Request, v *local
 	if err != nil {
 		return h.stationsShow(w, r, v, err)
 	}
-	http.Redirect(w, r, "/tram", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/tram")
 }

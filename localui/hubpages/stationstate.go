@@ -131,8 +131,7 @@ func (h *hubPages) standingPost(w http.ResponseWriter, r *http.Request, v *local
 	if err := h.applyStationAction(r, v, s); err != nil {
 		return h.standingShow(w, r, v, err)
 	}
-	http.Redirect(w, r, fmt.Sprintf("/tram/%d?xong=1", s.Station), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, fmt.Sprintf("/tram/%d?xong=1", s.Station))
 }
 
 func (h *hubPages) applyStationAction(r *http.Request, v *localui.Visit, s stations.Status) (err error) {

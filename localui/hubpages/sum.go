@@ -156,8 +156,7 @@ func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	case "csv":
 		return reports.SendCSV(w, sum.Report, name)
 	case "xlsx":
-		w.Header().Set("Content-Type", tablewriter.ContentType(ending))
-		w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+		localui.SetAttachment(w, tablewriter.ContentType(ending), name)
 		return sum.WriteXLSX(w)
 	}
 	var out bytes.Buffer

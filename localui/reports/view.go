@@ -170,7 +170,6 @@ func RowName(w localui.Words, r report.Row) string {
 
 // SendCSV sends a report as a CSV download with the given file name.
 func SendCSV(w http.ResponseWriter, rep *report.Report, name string) error {
-	w.Header().Set("Content-Type", "text/csv; charset=utf-8")
-	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+	localui.SetAttachment(w, "text/csv; charset=utf-8", name)
 	return rep.WriteCSV(w)
 }

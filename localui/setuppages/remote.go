@@ -129,8 +129,7 @@ func (s *setup) codePage(v *setupVisit) error {
 		switch {
 		case token != "":
 			http.SetCookie(v.w, &http.Cookie{Name: accessCookie, Value: token, Path: "/", HttpOnly: true, Secure: true, SameSite: http.SameSiteStrictMode})
-			http.Redirect(v.w, v.r, "/cai-dat/", http.StatusSeeOther)
-			return nil
+			return localui.Redirect(v.w, v.r, "/cai-dat/")
 		case wait > 0:
 			v.status = http.StatusTooManyRequests
 			v.fieldError("code", "setup.code.wait", "minutes", v.Num(int(wait.Minutes())+1))

@@ -134,8 +134,7 @@ func (s *site) openFile(w http.ResponseWriter, r *http.Request, _ localui.Words)
 	} else if body, err = gzip.NewReader(body); err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", tablewriter.ContentType("csv"))
-	w.Header().Set("Content-Disposition", `attachment; filename="dan-so-`+strconv.Itoa(year)+`.csv"`)
+	localui.SetAttachment(w, tablewriter.ContentType("csv"), "dan-so-"+strconv.Itoa(year)+".csv")
 	w.Header().Set("Access-Control-Allow-Origin", "*")
 	_, _ = io.Copy(w, body) // fails only if the client has disconnected
 	return nil

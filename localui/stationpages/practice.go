@@ -46,8 +46,7 @@ func (s *station) enterPractice(w http.ResponseWriter, r *http.Request, v *local
 		return err
 	}
 	localui.SetSession(w, r, true, token)
-	http.Redirect(w, r, "/", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/")
 }
 
 // resetPractice rebuilds the practice commune and enters it again.

@@ -175,8 +175,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return err
 	}
 	if written {
-		http.Redirect(w, r, pagekit.CasesPath, http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, pagekit.CasesPath)
 	}
 	e.Due = dueAfter(e.What, e.Step, e.Date, s.Calendar())
 	a, err := s.Record(r, v, e)
@@ -186,8 +185,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if a.Status != registrar.StatusRecorded {
 		return localui.ErrBadInput // the form lacks a required choice
 	}
-	http.Redirect(w, r, pagekit.CasesPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.CasesPath)
 }
 
 func codeIn(r *http.Request, name string) population.Code {

@@ -118,8 +118,7 @@ func (s *Pages) clockPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if b.Error != "" {
 		return s.clockShow(w, r, v, http.StatusUnprocessableEntity, b)
 	}
-	http.Redirect(w, r, pagekit.ClockPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.ClockPath)
 }
 
 // datedEntry identifies an entry and its earliest possible date.

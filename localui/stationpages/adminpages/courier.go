@@ -97,8 +97,7 @@ func (s *Pages) courierAnswer(w http.ResponseWriter, r *http.Request, v *localui
 		if late != nil {
 			done = "?may-cu=" + fmt.Sprintf(lateCounts, late.Recorded, late.Present, late.NotRecorded)
 		}
-		http.Redirect(w, r, pagekit.CourierPath+done, http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, pagekit.CourierPath+done)
 	}
 	key := courierProblem(err)
 	if key == "" {

@@ -130,8 +130,7 @@ func (s *Pages) damagedPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		if k, ok := slip.ParseName(path.Base(name)); ok {
 			to = pagekit.SlipURL(k)
 		}
-		http.Redirect(w, r, to, http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, to)
 	}
 	return localui.ErrBadInput
 }

@@ -60,8 +60,7 @@ func (s *Pages) finalizePost(w http.ResponseWriter, r *http.Request, v *localui.
 		s.Log.Warn("localui: finalize", "error", err)
 		return s.finalizeShow(w, v, http.StatusUnprocessableEntity, finalizeBody{Error: userMessage(v.Words, err)})
 	}
-	http.Redirect(w, r, pagekit.FinalizePath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.FinalizePath)
 }
 
 // BlockedPage responds to a request for a feature above the station's data level.

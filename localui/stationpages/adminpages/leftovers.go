@@ -45,8 +45,7 @@ func (s *Pages) leftRoutes() {
 		if err := s.Leftovers.Done(); err != nil {
 			return err
 		}
-		http.Redirect(w, r, "/trang-thai", http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, "/trang-thai")
 	})
 }
 

@@ -161,8 +161,7 @@ func (s *Pages) backupNow(w http.ResponseWriter, r *http.Request, _ *localui.Vis
 		return localui.ErrNotFound
 	}
 	s.Maintenance.BackupNow()
-	http.Redirect(w, r, "/ky-thuat?xong=sao-luu", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/ky-thuat?xong=sao-luu")
 }
 
 func (s *Pages) confirmMove(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
@@ -172,8 +171,7 @@ func (s *Pages) confirmMove(w http.ResponseWriter, r *http.Request, _ *localui.V
 	if err := s.Maintenance.ConfirmMove(); err != nil {
 		return err
 	}
-	http.Redirect(w, r, "/ky-thuat?xong=may-nay", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/ky-thuat?xong=may-nay")
 }
 
 // updatePost checks for, applies or rolls back an update. If the action fails, the page shows
@@ -199,8 +197,7 @@ func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		s.Log.Warn("localui: update", "what", what, "error", err)
 		return s.maintenanceShow(w, r, v, http.StatusUnprocessableEntity, maintenanceBody{Error: v.Text("update.refused") + " " + userMessage(v.Words, err)})
 	}
-	http.Redirect(w, r, "/ky-thuat?xong="+what, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/ky-thuat?xong="+what)
 }
 
 // userMessage returns the user-facing text of an i18n.Error, and a generic message for any other error.
@@ -219,8 +216,7 @@ func (s *Pages) diagnosis(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return localui.ErrNotFound
 	}
 	name := "tramxa-" + strconv.Itoa(int(s.Status().Station)) + "-" + s.Status().Now.UTC().Format("20060102-1504") + ".zip"
-	w.Header().Set("Content-Type", "application/zip")
-	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+	localui.SetAttachment(w, "application/zip", name)
 	return s.Maintenance.Diagnosis(r.Context(), w)
 }
 

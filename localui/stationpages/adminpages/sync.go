@@ -135,8 +135,7 @@ func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return err
 	}
-	http.Redirect(w, r, "/trang-thai", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/trang-thai")
 }
 
 // checks returns the basic health checks: journal, disk, clock, book and checkpoint.
@@ -178,6 +177,5 @@ func (s *Pages) syncNow(w http.ResponseWriter, r *http.Request, _ *localui.Visit
 	if s.SyncNow != nil {
 		s.SyncNow()
 	}
-	http.Redirect(w, r, "/trang-thai?gui=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/trang-thai?gui=1")
 }

@@ -119,6 +119,5 @@ func (s *Pages) filesPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	} else if err != nil {
 		return err
 	}
-	http.Redirect(w, r, "/trang-thai#tep", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/trang-thai#tep")
 }

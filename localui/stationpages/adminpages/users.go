@@ -126,8 +126,7 @@ func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	if err != nil {
 		return err
 	}
-	http.Redirect(w, r, "/nguoi-dung?xong=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/nguoi-dung?xong=1")
 }
 
 // userChange updates a user's name, role, areas and disabled flag, and ends the user's sessions
@@ -159,8 +158,7 @@ func (s *Pages) userChange(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			s.Log.Error("localui: the user's phones will be closed at the next exchange", "error", err)
 		}
 	}
-	http.Redirect(w, r, "/nguoi-dung?xong=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/nguoi-dung?xong=1")
 }
 
 // userPassword sets a user's password, also for a user who has no account on this machine
@@ -193,9 +191,7 @@ func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.
 		return err
 	}
 	if uint32(number) == v.User.Number { // Auth.Set has ended this user's sessions
-		http.Redirect(w, r, "/dang-nhap", http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, "/dang-nhap")
 	}
-	http.Redirect(w, r, "/nguoi-dung?xong=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/nguoi-dung?xong=1")
 }

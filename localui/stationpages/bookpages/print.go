@@ -226,8 +226,7 @@ func (s *Pages) printPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		case <-time.After(printWait):
 		}
 	}
-	http.Redirect(w, r, pagekit.PrintPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.PrintPath)
 }
 
 // printOptions parses the form. fault is a message about invalid input.
@@ -295,8 +294,7 @@ func (s *Pages) printedFile(w http.ResponseWriter, r *http.Request, v *localui.V
 		localui.ServePDF(w, "so-a0.pdf", made.pdf)
 		return nil
 	}
-	http.Redirect(w, r, pagekit.PrintPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.PrintPath)
 }
 
 // sheetsPrinted marks the last step of the go-live checklist as done.

@@ -53,8 +53,7 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 			return err
 		}
 		if to != "" && !part {
-			http.Redirect(w, r, to, http.StatusSeeOther)
-			return nil
+			return localui.Redirect(w, r, to)
 		}
 	}
 	hits, more, err := s.SearchPersons(r, v, body.Text, page*hitsPerPage, hitsPerPage, body.Active)

@@ -289,8 +289,7 @@ func (s *Pages) duplicatesPost(w http.ResponseWriter, r *http.Request, v *localu
 	default:
 		q.Set("ghi", strconv.FormatUint(ans.Seqs[len(ans.Seqs)-1], 10))
 	}
-	http.Redirect(w, r, "/nguoi-trung?"+q.Encode(), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/nguoi-trung?"+q.Encode())
 }
 
 // decideDuplicate records a decision about the records a and b, or undoes the decision at

@@ -200,8 +200,7 @@ func (s *Pages) kinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit
 			q.Set(name, value)
 		}
 	}
-	http.Redirect(w, r, pagekit.KinPath+"?"+q.Encode(), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.KinPath+"?"+q.Encode())
 }
 
 // errKinSettled means that the answer would not change the book.

@@ -156,8 +156,7 @@ func (s *Pages) reviewPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return err
 	}
-	http.Redirect(w, r, pagekit.ReviewPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.ReviewPath)
 }
 
 // ReviewTodos returns the home page's to-do line for a review in progress.

@@ -68,8 +68,7 @@ func (s *Pages) reviewNext(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return err
 	}
-	http.Redirect(w, r, to, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, to)
 }
 
 // reviewHousehold shows a household's sheet for comparison with the paper book.
@@ -84,12 +83,10 @@ func (s *Pages) reviewHousehold(w http.ResponseWriter, r *http.Request, v *local
 			return localui.ErrNotFound
 		}
 		if now == nil {
-			http.Redirect(w, r, "/ho/"+id.String(), http.StatusSeeOther)
-			return nil
+			return localui.Redirect(w, r, "/ho/"+id.String())
 		}
 		if h.Closed { // a closed household needs no review
-			http.Redirect(w, r, nextAfter(h), http.StatusSeeOther)
-			return nil
+			return localui.Redirect(w, r, nextAfter(h))
 		}
 		if err := s.LogAccess(r.Context(), v, pagekit.AccessHousehold, id); err != nil {
 			return err
@@ -155,8 +152,7 @@ func (s *Pages) reviewConfirm(w http.ResponseWriter, r *http.Request, v *localui
 		}
 	}
 	s.reviewing.Delete(v.User.Number)
-	http.Redirect(w, r, nextAfter(h), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, nextAfter(h))
 }
 
 // ReviewLink returns a link from a saved entry back to the household that the user is

@@ -51,8 +51,7 @@ func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localu
 			return localui.ErrNotFound
 		}
 		if now == nil {
-			http.Redirect(w, r, pagekit.ReviewPath, http.StatusSeeOther)
-			return nil
+			return localui.Redirect(w, r, pagekit.ReviewPath)
 		}
 		seen, err := now.Seen(book)
 		if err != nil {
@@ -113,8 +112,7 @@ func (s *Pages) reviewNumbers(w http.ResponseWriter, r *http.Request, v *localui
 		return err
 	}
 	if now == nil || !now.Renews || len(homes) == 0 {
-		http.Redirect(w, r, pagekit.ReviewPath, http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, pagekit.ReviewPath)
 	}
 	// Numbers that the user changed are fixed; the others are assigned around them.
 	typed, fixed := make(map[population.ID]string), make(map[population.ID]population.HouseholdNumber)
@@ -134,6 +132,5 @@ func (s *Pages) reviewNumbers(w http.ResponseWriter, r *http.Request, v *localui
 	if err != nil {
 		return err
 	}
-	http.Redirect(w, r, pagekit.ReviewPath+"/dia-ban/"+id.String(), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.ReviewPath+"/dia-ban/"+id.String())
 }

@@ -172,8 +172,7 @@ func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.
 		b.Errors = []string{v.Text("visitors.none_ticked")}
 	}
 	if len(b.Errors) == 0 {
-		http.Redirect(w, r, pagekit.VisitorsPath+"?"+url.Values{"da-luu": {strconv.Itoa(saved)}}.Encode(), http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, pagekit.VisitorsPath+"?"+url.Values{"da-luu": {strconv.Itoa(saved)}}.Encode())
 	}
 	if saved > 0 {
 		b.Saved = v.Text("visitors.saved", "n", v.Num(saved))

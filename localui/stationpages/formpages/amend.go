@@ -206,8 +206,7 @@ func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		body.Error = v.Text("form.not_saved")
 		return s.annulShow(w, r, v, http.StatusServiceUnavailable, body, nil)
 	case a.Status == registrar.StatusRecorded:
-		http.Redirect(w, r, "/da-luu/"+strconv.FormatUint(a.Seqs[0], 10), http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, "/da-luu/"+strconv.FormatUint(a.Seqs[0], 10))
 	}
 	return s.annulShow(w, r, v, http.StatusUnprocessableEntity, body, a.Findings)
 }

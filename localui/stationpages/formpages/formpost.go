@@ -337,8 +337,7 @@ func (s *Pages) redirectSaved(w http.ResponseWriter, r *http.Request, v *localui
 		to = pagekit.VitalPath + "?saved=1"
 	}
 	w.Header().Set("X-Saved", seq)
-	http.Redirect(w, r, to, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, to)
 }
 
 // checkPost validates a partly filled form for the page's script and responds with the findings

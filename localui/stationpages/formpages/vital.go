@@ -87,8 +87,7 @@ func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.V
 	if wrong != nil {
 		return s.vitalShow(w, r, v, wrong)
 	}
-	http.Redirect(w, r, pagekit.VitalPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.VitalPath)
 }
 
 type vitalBody struct {
@@ -148,16 +147,14 @@ func (s *Pages) vitalConfirm(w http.ResponseWriter, r *http.Request, v *localui.
 			saved++
 		}
 	}
-	http.Redirect(w, r, fmt.Sprint(pagekit.VitalPath, "?saved=", saved), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, fmt.Sprint(pagekit.VitalPath, "?saved=", saved))
 }
 
 func (s *Pages) vitalDrop(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	if err := s.Uploads.Remove(vitalFile); err != nil {
 		return err
 	}
-	http.Redirect(w, r, pagekit.VitalPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.VitalPath)
 }
 
 // fillFromVital fills a form that was opened from a certificate.

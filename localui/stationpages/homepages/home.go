@@ -82,8 +82,7 @@ var quickForms = []string{"sinh", "chet", "chuyen-den", "chuyen-di", "ket-hon", 
 func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	st := s.Status()
 	if v.User.Role == population.RoleTechnician {
-		http.Redirect(w, r, "/trang-thai", http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, "/trang-thai")
 	}
 	b := homeBody{Waiting: st.Unsent(), CanWrite: pagekit.MayWrite(v.User), CanTry: s.HasPractice && !s.InPractice, Today: v.Date(st.Today)}
 	if v.User.Role == population.RoleCollaborator {

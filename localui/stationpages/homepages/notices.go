@@ -41,6 +41,5 @@ func (s *Pages) noticeRead(w http.ResponseWriter, r *http.Request, _ *localui.Vi
 	if err := s.Notices.MarkRead(r.PostFormValue("id")); err != nil {
 		return err
 	}
-	http.Redirect(w, r, "/", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/")
 }

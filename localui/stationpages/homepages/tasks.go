@@ -119,8 +119,7 @@ func (s *Pages) stepPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err := s.SetSetting(r.Context(), v.User.Number, pagekit.StepSetting+name, pagekit.StepMarks[name]); err != nil {
 		return err
 	}
-	http.Redirect(w, r, "/", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, "/")
 }
 
 // monthTasks returns the steps for the next month to sign or, until that month ends, for the

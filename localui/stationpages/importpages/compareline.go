@@ -119,6 +119,5 @@ func (s *Pages) dismissLine(w http.ResponseWriter, r *http.Request, _ *localui.V
 	if err := s.compares.setDismissed(i, r.PostForm.Get("lai") == ""); err != nil {
 		return err
 	}
-	http.Redirect(w, r, pagekit.ComparePath+"?"+url.Values{"xem": {r.PostForm.Get("xem")}}.Encode(), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.ComparePath+"?"+url.Values{"xem": {r.PostForm.Get("xem")}}.Encode())
 }

@@ -136,15 +136,13 @@ func (s *Pages) importPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if text := strings.TrimSpace(r.PostForm.Get("ngay")); text != "" {
 		var err error
 		if date, err = importer.ParseDate(text, s.Today()); err != nil {
-			http.Redirect(w, r, localui.ImportPath+"?ngay=sai", http.StatusSeeOther)
-			return nil
+			return localui.Redirect(w, r, localui.ImportPath+"?ngay=sai")
 		}
 	}
 	if err := s.startImport(v.User.Number, date); err != nil && err != errBusy {
 		return err
 	}
-	http.Redirect(w, r, localui.ImportPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, localui.ImportPath)
 }
 
 func (s *Pages) undoPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -153,8 +151,7 @@ func (s *Pages) undoPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return localui.ErrBadInput
 	}
 	s.startUndo(v.User.Number, op)
-	http.Redirect(w, r, localui.ImportPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, localui.ImportPath)
 }
 
 // writeIssues exports the lines of the file that need attention.

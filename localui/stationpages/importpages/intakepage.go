@@ -23,8 +23,7 @@ const uploadTimeout = 15 * time.Minute
 func (s *Pages) intakeRoutes(at string, in *intake) {
 	back := func(w http.ResponseWriter, r *http.Request, err error) error {
 		if errors.Is(err, errBusy) || err == nil { // the page shows the running task
-			http.Redirect(w, r, at, http.StatusSeeOther)
-			return nil
+			return localui.Redirect(w, r, at)
 		}
 		return err
 	}
@@ -35,8 +34,7 @@ func (s *Pages) intakeRoutes(at string, in *intake) {
 			return localui.ErrTooLarge
 		}
 		if name == "" && err == nil {
-			http.Redirect(w, r, at+"?thieu=1", http.StatusSeeOther)
-			return nil
+			return localui.Redirect(w, r, at+"?thieu=1")
 		}
 		return back(w, r, err)
 	})

@@ -159,8 +159,7 @@ func (s *Pages) givePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err := s.give(r.Context(), v.User.Number, key, d); err != nil {
 		return err
 	}
-	http.Redirect(w, r, pagekit.GiveSlipPath+strconv.FormatUint(seq, 10), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.GiveSlipPath+strconv.FormatUint(seq, 10))
 }
 
 // give records that a slip was issued.

@@ -74,8 +74,7 @@ func (s *Station) SendList(w http.ResponseWriter, r *http.Request, v *localui.Vi
 
 // sendFile responds with a file download. name must be trusted and contain no quotes.
 func sendFile(w http.ResponseWriter, name, kind string, b []byte) {
-	w.Header().Set("Content-Type", kind)
-	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+	localui.SetAttachment(w, kind, name)
 	w.Header().Set("Content-Length", strconv.Itoa(len(b)))
 	_, _ = w.Write(b)
 }

@@ -124,8 +124,7 @@ func (s *Pages) circularAdopt(w http.ResponseWriter, r *http.Request, v *localui
 	if err != nil {
 		return s.circularError(w, r, v, err)
 	}
-	http.Redirect(w, r, pagekit.CircularPath+"?"+url.Values{"xong": {change.Name}}.Encode(), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.CircularPath+"?"+url.Values{"xong": {change.Name}}.Encode())
 }
 
 // CircularTodos returns the home page's to-do line for circulars that are not adopted yet.

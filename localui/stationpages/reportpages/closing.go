@@ -208,8 +208,7 @@ func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if typed.Error != "" {
 		return s.closeShow(w, r, v, http.StatusUnprocessableEntity, m, typed)
 	}
-	http.Redirect(w, r, pagekit.ReportURL(m, ""), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.ReportURL(m, ""))
 }
 
 // signed returns the entry that stores a report with its signers.

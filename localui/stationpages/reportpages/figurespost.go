@@ -105,8 +105,7 @@ func (s *Pages) figuresRecord(w http.ResponseWriter, r *http.Request, v *localui
 		s.Log.Error("localui: cannot record figures", "error", err)
 		b.Message, status = v.Text("form.not_saved"), http.StatusServiceUnavailable
 	case a.Status == registrar.StatusRecorded:
-		http.Redirect(w, r, pagekit.FiguresURL(quarter)+"&saved="+strconv.FormatUint(a.Seqs[0], 10), http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, pagekit.FiguresURL(quarter)+"&saved="+strconv.FormatUint(a.Seqs[0], 10))
 	default:
 		for _, f := range a.Findings {
 			b.Findings = append(b.Findings, pagekit.Finding{Rule: f.Rule, Hard: f.Hard, Text: pagekit.FindingText(f, v.Lang), Asks: !f.Hard, Reason: r.PostForm.Get("reason." + f.Rule)})

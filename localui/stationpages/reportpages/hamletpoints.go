@@ -127,8 +127,7 @@ func (s *Pages) pointsPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err := s.savePoints(points); err != nil {
 		return err
 	}
-	http.Redirect(w, r, dashboard.MapPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, dashboard.MapPath)
 }
 
 // pointsMu serializes writes of the points file, as package cryptfile requires.

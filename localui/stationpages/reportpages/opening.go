@@ -75,8 +75,7 @@ func (s *Pages) openingPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	switch {
 	case err == nil:
-		http.Redirect(w, r, pagekit.OpeningPath+"?da-sua="+strconv.Itoa(moved), http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, pagekit.OpeningPath+"?da-sua="+strconv.Itoa(moved))
 	case errors.Is(err, registrar.ErrOpeningDate):
 		b.Error = v.Text("opening.bad_date")
 	case errors.Is(err, registrar.ErrOpeningClosed), errors.Is(err, registrar.ErrOpeningEmpty):

@@ -112,8 +112,7 @@ func (s *Pages) documentPost(w http.ResponseWriter, r *http.Request, v *localui.
 	if fault != "" {
 		to += "&" + url.Values{"loi": {fault}}.Encode()
 	}
-	http.Redirect(w, r, to+"#ban-ky", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, to+"#ban-ky")
 }
 
 // documentFaults maps the URL values for a rejected upload to locale keys.

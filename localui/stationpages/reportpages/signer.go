@@ -54,6 +54,5 @@ func (s *Pages) signerPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err := s.SetSetting(r.Context(), v.User.Number, pagekit.SignerSetting, title); err != nil {
 		return err
 	}
-	http.Redirect(w, r, pagekit.SignerPath+"?da-luu=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.SignerPath+"?da-luu=1")
 }

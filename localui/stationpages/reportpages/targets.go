@@ -194,6 +194,5 @@ func (s *Pages) targetsPost(w http.ResponseWriter, r *http.Request, v *localui.V
 			return localui.ErrBadInput
 		}
 	}
-	http.Redirect(w, r, targetsHref(year, hamlet)+"&xong=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, targetsHref(year, hamlet)+"&xong=1")
 }

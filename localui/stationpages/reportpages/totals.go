@@ -271,8 +271,7 @@ func (s *Pages) totalsPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			return s.totalsShow(w, r, v, http.StatusUnprocessableEntity, totalsBody{Message: pagekit.FindingsText(a.Findings, v.Lang)}, in)
 		}
 	}
-	http.Redirect(w, r, pagekit.TotalsPath+"?da-luu=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.TotalsPath+"?da-luu=1")
 }
 
 var skipTexts = map[reports.SkipReason]string{

@@ -144,8 +144,7 @@ func (s *Pages) phoneFile(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	w.Header().Set("Content-Disposition", `attachment; filename="so-tramxa-`+s.Today().String()+`.txt"`)
+	localui.SetAttachment(w, "text/plain; charset=utf-8", "so-tramxa-"+s.Today().String()+".txt")
 	_, _ = io.WriteString(w, phonemsg.EncodeText(v.Text("phone.file_says"), b))
 	return nil
 }

@@ -233,8 +233,7 @@ func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.V
 		defer cancel()
 		_ = s.Phones.Fetch(ctx) // the invitation page reports missing data
 	}
-	http.Redirect(w, r, phoneHref(one), http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, phoneHref(one))
 }
 
 func (s *Pages) phoneFetch(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -290,8 +289,7 @@ func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil && !errors.Is(err, phonesync.ErrNotPending) {
 		return err
 	}
-	http.Redirect(w, r, pagekit.PhonesPath, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.PhonesPath)
 }
 
 // PhoneTodos returns the home page's to-do line for rows that arrived too late for their slips.

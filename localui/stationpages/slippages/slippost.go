@@ -74,8 +74,7 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if table != 0 {
 		to = pagekit.SlipURL(k) + "?bang=" + strconv.Itoa(table) // keep the focus in this table
 	}
-	http.Redirect(w, r, to, http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, to)
 }
 
 // slipProblem returns the locale key and HTTP status for an error. The key is "" if the general

@@ -207,8 +207,7 @@ func (s *Pages) collaboratorPost(w http.ResponseWriter, r *http.Request, v *loca
 	if f.failed() {
 		return s.collaboratorShow(w, r, v, f)
 	}
-	http.Redirect(w, r, pagekit.CollaboratorsPath+"?xong=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.CollaboratorsPath+"?xong=1")
 }
 
 func without(ids, drop []population.ID) []population.ID {

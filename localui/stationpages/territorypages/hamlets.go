@@ -153,8 +153,7 @@ func (s *Pages) hamletPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if f.failed() {
 		return s.hamletShow(w, r, v, f)
 	}
-	http.Redirect(w, r, pagekit.HamletsPath+"?xong=1", http.StatusSeeOther)
-	return nil
+	return localui.Redirect(w, r, pagekit.HamletsPath+"?xong=1")
 }
 
 // hamletChange returns the entry for a rename, merger or split of h, or sets f.Error.
