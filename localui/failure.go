@@ -16,8 +16,6 @@ func (w Words) Failure(err error) string {
 	if refusal, ok := errors.AsType[*i18n.Error](err); ok {
 		return refusal.In(w.Lang)
 	}
-	var op *net.OpError
-	var dns *net.DNSError
 	key := "failure.other"
 	switch {
 	case errors.Is(err, syscall.ENOSPC):
@@ -26,7 +24,7 @@ func (w Words) Failure(err error) string {
 		key = "failure.permission"
 	case errors.Is(err, fs.ErrNotExist):
 		key = "failure.not_found"
-	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &op), errors.As(err, &dns):
+	case errors.Is(err, context.DeadlineExceeded), errors.As(err, new(*net.OpError)), errors.As(err, new(*net.DNSError)):
 		key = "failure.network"
 	}
 	return w.Text(key)

@@ -1,6 +1,7 @@
 package localui
 
 import (
+	"cmp"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -74,7 +75,7 @@ func (l PublicPage) Handler() (http.Handler, error) {
 		})
 	}
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, q *http.Request) {
-		lang := First(SupportedLanguage(q.URL.Query().Get("lang")), Languages[0])
+		lang := cmp.Or(SupportedLanguage(q.URL.Query().Get("lang")), Languages[0])
 		other := Languages[0]
 		if lang == other {
 			other = Languages[1]

@@ -144,11 +144,3 @@ func (w Words) Bytes(n int64) string {
 	}
 	return w.Num((n+1023)>>10) + " KB"
 }
-
-// First returns a, or b if a is empty.
-func First(a, b string) string {
-	if a != "" {
-		return a
-	}
-	return b
-}

@@ -85,8 +85,7 @@ func countLines(w http.ResponseWriter, r *http.Request) {
 func (p *httpsPeer) postWithRetry(ctx context.Context, lines []byte) error {
 	for {
 		err := p.post(ctx, lines)
-		var refused *refusedError
-		if err == nil || ctx.Err() != nil || errors.As(err, &refused) {
+		if err == nil || ctx.Err() != nil || errors.As(err, new(*refusedError)) {
 			return err
 		}
 		select {

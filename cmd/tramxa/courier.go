@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -68,9 +69,7 @@ At a station, FILE is that reply, or the file of a replaced PC.`
 				return importReply(ctx, c, args[0], *asJSON, std.Out)
 			})
 		}
-		if *out == "" {
-			*out = strings.TrimSuffix(args[0], courier.Extension) + "-tra-loi" + courier.Extension
-		}
+		*out = cmp.Or(*out, strings.TrimSuffix(args[0], courier.Extension)+"-tra-loi"+courier.Extension)
 		return withHub(ctx, *dir, func(c *control.Client) error {
 			var b bytes.Buffer
 			if err := sendFile(ctx, c, "/v1/courier", nil, args[0], &b); err != nil {

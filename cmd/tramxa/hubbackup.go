@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -173,9 +174,7 @@ func (k hubBackupKey) open(from string) (*hubbackup.Backup, error) {
 		}
 		return hubbackup.OpenWithCode(path, code)
 	}
-	if k.file == "" {
-		k.file = filepath.Join(k.dir, hubbackup.KeyName)
-	}
+	k.file = cmp.Or(k.file, filepath.Join(k.dir, hubbackup.KeyName))
 	keys, err := hubbackup.LoadKeys(k.file)
 	if err != nil {
 		return nil, hint.Wrap(fmt.Errorf("backup key: %w", err), "give --key FILE, or --code and the recovery code")

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -208,10 +209,7 @@ func showStations(w io.Writer, list []hub.StationStatus) error {
 		case s.LastContact.IsZero():
 			state = "never seen"
 		}
-		name := s.Name
-		if name == "" {
-			name = s.UnitName
-		}
+		name := cmp.Or(s.Name, s.UnitName)
 		fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%d\t%s\n", s.Station, s.Unit, name, cliout.ShortTime(s.LastContact.Local().Round(time.Second)), s.Watermark, s.Waiting, state)
 	}
 	return t.Flush()

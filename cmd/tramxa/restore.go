@@ -104,9 +104,7 @@ func (r *restoreOptions) run(ctx context.Context, std cliout.Stdio) (s rescue.Re
 	if r.dir, err = filepath.Abs(r.dir); err != nil {
 		return s, 0, err
 	}
-	if r.keys.File == "" {
-		r.keys.File = r.dir + ".key"
-	}
+	r.keys.File = cmp.Or(r.keys.File, r.dir+".key")
 	if r.keys.File, err = filepath.Abs(r.keys.File); err != nil {
 		return s, 0, err
 	}
@@ -157,9 +155,7 @@ func (r *restoreOptions) restoreFromHub(ctx context.Context, src restoreSource, 
 	if r.hub != "" {
 		c.Hub = strings.Split(r.hub, ",")
 	}
-	if r.pin != "" {
-		c.HubPin = r.pin
-	}
+	c.HubPin = cmp.Or(r.pin, c.HubPin)
 	if len(c.Hub) == 0 {
 		return rescue.Result{}, cliout.Usagef("the backup does not name a hub; give --hub and --hub-pin")
 	}

@@ -3,6 +3,7 @@
 package browsertest
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"strings"
@@ -44,9 +45,7 @@ func Start(t testing.TB, o Options) *Browser {
 	if _, err := os.Stat(Chromium); err != nil {
 		t.Skip("skipped: chromium is not installed")
 	}
-	if o.Timeout == 0 {
-		o.Timeout = 2 * time.Minute
-	}
+	o.Timeout = cmp.Or(o.Timeout, 2*time.Minute)
 	profile := o.Profile
 	if profile == "" {
 		profile = Profile(t)

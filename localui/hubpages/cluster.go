@@ -1,6 +1,7 @@
 package hubpages
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -198,7 +199,7 @@ func (c *serverCard) machine(w localui.Words, m servers.Machine, now time.Time) 
 		case cert.Renews:
 			text = w.Text("servers.renews")
 		}
-		c.addFact(w.Text("servers.certificate"), localui.First(w.Locale["cluster.site."+cert.Kind], cert.Kind)+": "+text, cert.Bad)
+		c.addFact(w.Text("servers.certificate"), cmp.Or(w.Locale["cluster.site."+cert.Kind], cert.Kind)+": "+text, cert.Bad)
 	}
 	c.addFact(w.Text("sync.version"), m.Version, false)
 	if len(m.Problems) > 0 {

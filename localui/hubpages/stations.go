@@ -71,8 +71,7 @@ func (h *hubPages) viewOfInvited(i stations.PendingInvitation) invitedView {
 // stationFault returns the localized text and HTTP status for an *i18n.Error. It returns other
 // errors unchanged.
 func stationFault(v *localui.Visit, err error) (text string, status int, _ error) {
-	var fault *i18n.Error
-	if errors.As(err, &fault) {
+	if fault, ok := errors.AsType[*i18n.Error](err); ok {
 		return fault.In(v.Lang), http.StatusUnprocessableEntity, nil
 	}
 	return "", http.StatusOK, err

@@ -2,6 +2,7 @@ package phonesite
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"crypto/sha256"
 	"embed"
@@ -11,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"mime"
 	"net/http"
 	"path"
@@ -92,11 +94,7 @@ func (s *Site) Release() string { return s.release }
 
 // release hashes the name, length and content of each file, in name order.
 func release(files map[string][]byte) string {
-	names := make([]string, 0, len(files))
-	for name := range files {
-		names = append(names, name)
-	}
-	slices.Sort(names)
+	names := slices.Sorted(maps.Keys(files))
 	h := sha256.New()
 	for _, name := range names {
 		b := files[name]
@@ -121,9 +119,7 @@ func (s *Site) add(name string, b []byte) {
 	f := s.files["/"+name]
 	if f == nil {
 		f = &file{kind: kinds[path.Ext(name)], compressed: make(map[string][]byte)}
-		if f.kind == "" {
-			f.kind = mime.TypeByExtension(path.Ext(name))
-		}
+		f.kind = cmp.Or(f.kind, mime.TypeByExtension(path.Ext(name)))
 		s.files["/"+name] = f
 	}
 	if encoding == "" {

@@ -51,9 +51,7 @@ func (p *Syncer) Invite(ctx context.Context, by, user uint32, health bool) (phon
 		return phones.Phone{}, ErrTooManyInvitations
 	}
 	box := make([]byte, len(phonemsg.BoxID{}))
-	if _, err := rand.Read(box); err != nil {
-		return phones.Phone{}, err
-	}
+	rand.Read(box)
 	code, err := phonemsg.NewCode()
 	if err != nil {
 		return phones.Phone{}, err

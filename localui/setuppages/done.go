@@ -1,6 +1,7 @@
 package setuppages
 
 import (
+	"cmp"
 	"context"
 	"html/template"
 	"net/http"
@@ -28,7 +29,7 @@ type choiceView struct {
 }
 
 func viewData(s *setup, v *setupVisit) (any, error) {
-	on := v.fieldValue("data", localui.First(s.state.Data, DataEmpty))
+	on := v.fieldValue("data", cmp.Or(s.state.Data, DataEmpty))
 	return dataView{
 		Choices: []choiceView{
 			{DataEmpty, v.Text("setup.data.empty"), v.Text("setup.data.empty.about"), on == DataEmpty},

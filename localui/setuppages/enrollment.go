@@ -1,6 +1,7 @@
 package setuppages
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"strings"
@@ -89,8 +90,8 @@ func (s *setup) invitationPost(v *setupVisit) error {
 
 func (s *setup) returnPage(v *setupVisit) error {
 	was, k := s.sheet, s.state.Known
-	b := enrollmentView{Station: v.fieldValue("station", localui.First(number(was.Station), number(k.Station))), Code: v.fieldValue("code", was.Code),
-		Hub: v.fieldValue("hub", localui.First(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || v.sent("metered") != "", Test: s.restore.View(v.Words)}
+	b := enrollmentView{Station: v.fieldValue("station", cmp.Or(number(was.Station), number(k.Station))), Code: v.fieldValue("code", was.Code),
+		Hub: v.fieldValue("hub", cmp.Or(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || v.sent("metered") != "", Test: s.restore.View(v.Words)}
 	if b.Test.Running {
 		v.w.Header().Set("Refresh", "2; url=/cai-dat/tu-tinh")
 	}

@@ -1,6 +1,7 @@
 package setuppages
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -179,9 +180,8 @@ func parseSetupForm(r *http.Request) error {
 		return localui.ParseForm(r)
 	}
 	err := r.ParseMultipartForm(localui.MaxBody)
-	var large *http.MaxBytesError
 	switch {
-	case errors.As(err, &large):
+	case errors.As(err, new(*http.MaxBytesError)):
 		return localui.ErrTooLarge
 	case err != nil:
 		return localui.ErrBadInput
@@ -193,7 +193,7 @@ func parseSetupForm(r *http.Request) error {
 func (s *setup) wordsFor(w http.ResponseWriter, r *http.Request) localui.Words {
 	lang := localui.Language(w, r)
 	if _, err := r.Cookie(localui.LangCookie); err != nil && localui.SupportedLanguage(r.URL.Query().Get("lang")) == "" {
-		lang = localui.First(localui.First(s.state.Language, s.state.Known.Language), lang)
+		lang = cmp.Or(cmp.Or(s.state.Language, s.state.Known.Language), lang)
 	}
 	return localui.Words{Locale: s.Locales[lang], Lang: lang}
 }
@@ -265,7 +265,7 @@ func (s *setup) page(v *setupVisit, title string, body any) localui.Page {
 		q.Set("lang", other)
 		href = v.r.URL.Path + "?" + q.Encode()
 	}
-	return localui.Page{Lang: v.Lang, OtherLang: other, LangHref: href, Title: title, Place: localui.First(s.state.Place, v.Text("setup.title")), Body: body}
+	return localui.Page{Lang: v.Lang, OtherLang: other, LangHref: href, Title: title, Place: cmp.Or(s.state.Place, v.Text("setup.title")), Body: body}
 }
 
 // writeError sends the error page for an error that belongs to no field.

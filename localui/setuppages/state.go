@@ -2,6 +2,7 @@ package setuppages
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -124,10 +125,10 @@ func (st *setupState) check() error {
 
 // merge copies the non-zero fields of p into k.
 func (k *setupKnown) merge(p Prefill) {
-	k.Language = localui.First(localui.SupportedLanguage(p.Language), k.Language)
-	k.Unit = localui.First(p.Unit, k.Unit)
-	k.Place = localui.First(p.Place, k.Place)
-	k.HubPin = localui.First(p.HubPin, k.HubPin)
+	k.Language = cmp.Or(localui.SupportedLanguage(p.Language), k.Language)
+	k.Unit = cmp.Or(p.Unit, k.Unit)
+	k.Place = cmp.Or(p.Place, k.Place)
+	k.HubPin = cmp.Or(p.HubPin, k.HubPin)
 	if p.Station != 0 {
 		k.Station, k.Mint = p.Station, p.Mint
 	}

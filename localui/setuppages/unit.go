@@ -67,7 +67,7 @@ func viewUnit(s *setup, v *setupVisit) (any, error) {
 		}
 	}
 	if code == "" && !b.Asked {
-		code = localui.First(s.state.Unit, s.state.Known.Unit)
+		code = cmp.Or(s.state.Unit, s.state.Known.Unit)
 	}
 	b.Manual = !b.HasList || q.Has("tay") || v.r.PostForm.Has("unit_name")
 	b.Code, b.Name = code, v.fieldValue("unit_name", "")
@@ -90,7 +90,7 @@ func viewUnit(s *setup, v *setupVisit) (any, error) {
 	if code != s.state.Unit {
 		was = ""
 	}
-	b.Place = v.fieldValue("place", localui.First(localui.First(was, s.state.Known.Place), localui.StationName(b.Name)))
+	b.Place = v.fieldValue("place", cmp.Or(cmp.Or(was, s.state.Known.Place), localui.StationName(b.Name)))
 	b.Focus = "place"
 	if b.Manual {
 		switch "" {
@@ -119,9 +119,7 @@ func postUnit(s *setup, v *setupVisit) error {
 	case !isPlace(line.Name):
 		v.fieldError("unit_name", "setup.unit.name_wrong", "max", maxPlace)
 	}
-	if place == "" {
-		place = localui.StationName(line.Name)
-	}
+	place = cmp.Or(place, localui.StationName(line.Name))
 	if !isPlace(place) && line.Name != "" {
 		v.fieldError("place", "setup.unit.name_wrong", "max", maxPlace)
 	}

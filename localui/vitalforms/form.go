@@ -69,8 +69,7 @@ func SignatureText(w localui.Words, s vitalcert.Signature) string {
 
 // FileErrorText returns a localized message for an error from vitalcert.Read.
 func FileErrorText(w localui.Words, name string, err error) string {
-	var inner vitalcert.FileError
-	if errors.As(err, &inner) {
+	if inner, ok := errors.AsType[vitalcert.FileError](err); ok {
 		name += " › " + inner.Name
 	}
 	key := "vital.not_xml"

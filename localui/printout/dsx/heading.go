@@ -1,6 +1,7 @@
 package dsx
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -83,10 +84,7 @@ func (p *Document) office(c *pdf.Canvas) {
 		y += 5
 	}
 	c.Line(leftMiddle-12, y-3, leftMiddle+12, y-3, thin)
-	number := p.Number
-	if number == "" {
-		number = "........."
-	}
+	number := cmp.Or(p.Number, ".........")
 	if number += "/BC"; !p.province {
 		number += "-TYT"
 	}

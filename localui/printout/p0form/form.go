@@ -1,6 +1,7 @@
 package p0form
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 
@@ -73,10 +74,7 @@ func (s *Slip) heading(c *pdf.Canvas) {
 	c.Right(pdf.Regular, 10, right, top+4, "Mẫu P0/CTV")
 	c.Center(pdf.Bold, 14, middle, top+5, "PHIẾU THU TIN VỀ DÂN SỐ")
 	c.Center(pdf.Regular, 11, middle, top+11, s.Month)
-	who := s.Collaborator
-	if who == "" {
-		who = "........................................"
-	}
+	who := cmp.Or(s.Collaborator, "........................................")
 	c.Text(pdf.Regular, 11, left, top+18, s.Area+"     Cộng tác viên: "+who)
 }
 

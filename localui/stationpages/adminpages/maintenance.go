@@ -1,6 +1,7 @@
 package adminpages
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"strconv"
@@ -121,7 +122,7 @@ func Backups(w localui.Words, st BackupStatus, now time.Time) *BackupView {
 	for _, p := range st.Places {
 		l := backupLine{Name: p.Name, When: w.Clock(p.At, now), Size: w.Bytes(p.Bytes)}
 		if p.Problem != "" {
-			l.Problem = w.Text(localui.First(backupProblems[p.Problem], "backup.problem.failed"))
+			l.Problem = w.Text(cmp.Or(backupProblems[p.Problem], "backup.problem.failed"))
 		}
 		if p.Name == "" {
 			l.Name = w.Text("backup.here")
@@ -202,8 +203,7 @@ func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 
 // userMessage returns the user-facing text of an i18n.Error, and a generic message for any other error.
 func userMessage(w localui.Words, err error) string {
-	var r *i18n.Error
-	if errors.As(err, &r) {
+	if r, ok := errors.AsType[*i18n.Error](err); ok {
 		return r.In(w.Lang)
 	}
 	return w.Text("update.failed")

@@ -1,6 +1,7 @@
 package adminpages
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"slices"
@@ -96,7 +97,7 @@ func ConnectionText(w localui.Words, st pagekit.Status) string {
 	case st.Line == pagekit.LineSending && st.Takes > 0:
 		return w.Text("line.sending_left", "left", remainingText(w, st.Takes))
 	case st.Line == pagekit.LineNone, st.Line == pagekit.LineStopped, st.Line == pagekit.LineSending, st.Line == pagekit.LineWaiting:
-		return w.Text("line." + localui.First(st.Line, "none"))
+		return w.Text("line." + cmp.Or(st.Line, "none"))
 	case waits && st.Leaves.IsZero():
 		return w.Text("line.next")
 	case waits && soon:
@@ -128,8 +129,7 @@ func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		return localui.ErrNotFound
 	}
 	err := s.SetMetered(r.PostForm.Get("metered") != "")
-	var no *i18n.Error
-	if errors.As(err, &no) {
+	if no, ok := errors.AsType[*i18n.Error](err); ok {
 		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, no.In(v.Lang))
 	}
 	if err != nil {

@@ -42,9 +42,7 @@ func (s *Pages) users(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 }
 
 func (s *Pages) usersShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b usersBody) error {
-	if b.New.RoleCode == "" {
-		b.New.RoleCode = "2"
-	}
+	b.New.RoleCode = cmp.Or(b.New.RoleCode, "2")
 	key, err := s.NewFormKey(v)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package bookpages
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,9 +15,7 @@ func (s *a0Source) cover(homes []*population.Household) a0.Cover {
 	out := a0.Cover{Place: s.place(homes[0].Area), From: homes[0].Number.String(), To: homes[len(homes)-1].Number.String(), Homes: len(homes)}
 	for _, h := range homes {
 		at := streetOf(h.Address)
-		if at[0] == "" {
-			at[0] = out.Hamlet
-		}
+		at[0] = cmp.Or(at[0], out.Hamlet)
 		n := len(out.Streets) - 1
 		if n < 0 || out.Streets[n].Parts != at {
 			out.Streets, n = append(out.Streets, a0.Street{Parts: at, From: h.Number.String()}), n+1

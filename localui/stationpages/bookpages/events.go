@@ -1,6 +1,7 @@
 package bookpages
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -132,6 +133,6 @@ func homesList(w localui.Words, book *register.View, homes []*population.Househo
 		{Label: "col.persons", Class: "num", Name: "so-nguoi", Order: func(i int) string { return pagekit.TextSortKey(strconv.Itoa(len(book.Members(homes[i].ID)))) }},
 	}, Row: func(i int) []pagekit.Cell {
 		h := w.HouseholdLine(book, homes[i])
-		return []pagekit.Cell{{Text: h.Number, Href: h.Href}, {Text: localui.First(h.Head, "–"), Href: h.Href}, {Text: h.Address}, {Text: strconv.Itoa(len(book.Members(homes[i].ID)))}}
+		return []pagekit.Cell{{Text: h.Number, Href: h.Href}, {Text: cmp.Or(h.Head, "–"), Href: h.Href}, {Text: h.Address}, {Text: strconv.Itoa(len(book.Members(homes[i].ID)))}}
 	}}
 }

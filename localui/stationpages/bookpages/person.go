@@ -62,9 +62,7 @@ func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.
 	today := s.Status().Today
 	b := personBody{PersonLine: v.InHousehold(book, p, today), CanWrite: pagekit.MayWrite(v.User)}
 	add := func(key, value string) {
-		if value == "" {
-			value = "–"
-		}
+		value = cmp.Or(value, "–")
 		b.Facts = append(b.Facts, pagekit.Fact{Label: v.Text(key), Value: value})
 	}
 	add("f.born", p.Born.Vi())

@@ -1,6 +1,7 @@
 package formpages
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -158,9 +159,7 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 		hide(vitalField, id)
 		body.Cancel, body.Next = pagekit.VitalPath, false
 	}
-	if body.Cancel == "" {
-		body.Cancel = "/ghi"
-	}
+	body.Cancel = cmp.Or(body.Cancel, "/ghi")
 	for _, fd := range sh.form.Fields {
 		if fd.Type == forms.TypeRows {
 			hide("_rows", strconv.Itoa(forms.RowsShown(sh.values)))

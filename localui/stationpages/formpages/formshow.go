@@ -1,6 +1,7 @@
 package formpages
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
@@ -115,9 +116,7 @@ func (sh *formRenderer) fields() []fieldView {
 func (sh *formRenderer) view(fd forms.Field, name string) fieldView {
 	fv := fieldView{Type: fd.Type, Name: name, ID: pagekit.ElementID(name), Label: sh.Text(fd.Label), Must: fd.Must, Span: fd.Span,
 		Value: sh.values.Get(name), Findings: sh.findingsAt(name), Proposed: sh.proposed[name]}
-	if fv.Span == 0 {
-		fv.Span = 6
-	}
+	fv.Span = cmp.Or(fv.Span, 6)
 	if fd.Help != "" {
 		fv.Help = sh.Text(fd.Help)
 	}
@@ -224,10 +223,7 @@ func (sh *formRenderer) line(fd forms.Field, row int) lineView {
 		}
 		fv := sh.view(c, prefix+c.Path)
 		fv.Proposed = proposed
-		fv.Span = map[string]int{"name": 4, "sex": 2, "born": 2, "relation": 2, "marital": 2}[c.Path]
-		if fv.Span == 0 {
-			fv.Span = 3
-		}
+		fv.Span = cmp.Or(map[string]int{"name": 4, "sex": 2, "born": 2, "relation": 2, "marital": 2}[c.Path], 3)
 		if fv.Must, fv.Help = false, ""; c.Type == forms.TypeWord {
 			fv.Type = forms.TypeCode // a select is narrower than two buttons
 			for i := range fv.Options {

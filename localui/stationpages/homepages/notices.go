@@ -1,6 +1,7 @@
 package homepages
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 
@@ -28,10 +29,7 @@ func (s *Pages) notices(w localui.Words) (out []noticeView) {
 		return nil
 	}
 	for _, k := range s.Notices.Unread(s.Today().String()) {
-		who := k.By
-		if who == "" {
-			who = w.Text("notice.province")
-		}
+		who := cmp.Or(k.By, w.Text("notice.province"))
 		out = append(out, noticeView{ID: k.ID, Title: k.Title, From: who + ", " + w.Clock(k.At, s.Status().Now), Lines: strings.Split(k.Text, "\n")})
 	}
 	return out

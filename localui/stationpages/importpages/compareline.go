@@ -1,6 +1,7 @@
 package importpages
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -36,7 +37,7 @@ func (s *Pages) comparedLine(w http.ResponseWriter, r *http.Request, v *localui.
 	}
 	b := lineBody{At: pagekit.ComparePath, Text: strings.TrimSpace(r.URL.Query().Get("q"))}
 	if !r.URL.Query().Has("q") { // search for a parent's name by default
-		b.Text = localui.First(c.lines[i].Kin.Mother.Name, c.lines[i].Kin.Father.Name)
+		b.Text = cmp.Or(c.lines[i].Kin.Mother.Name, c.lines[i].Kin.Father.Name)
 	}
 	hits, _, err := s.SearchPersons(r, v, b.Text, 0, 20, true)
 	if err != nil {
@@ -94,10 +95,7 @@ func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 		return
 	}
 	l := c.lines[i]
-	prefix := map[string]string{"sinh": "child.", "doi-thong-tin": "to.", "mo-ho": "members[0].", "ho-den": "members[0]."}[f.Slug]
-	if prefix == "" {
-		prefix = "member."
-	}
+	prefix := cmp.Or(map[string]string{"sinh": "child.", "doi-thong-tin": "to.", "mo-ho": "members[0].", "ho-den": "members[0]."}[f.Slug], "member.")
 	m := l.Member
 	m.Relation = 0 // the list's relation refers to another head
 	for path, value := range forms.Flatten(population.PersonRegistered{Member: m}) {

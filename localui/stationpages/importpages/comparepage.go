@@ -1,6 +1,7 @@
 package importpages
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -111,9 +112,7 @@ func (s *Pages) fillCompare(book *register.View, v *localui.Visit, now intakeVie
 			b.Tab = t.Word // the first tab with open lines
 		}
 	}
-	if b.Tab == "" {
-		b.Tab = compareTabs[0].Word
-	}
+	b.Tab = cmp.Or(b.Tab, compareTabs[0].Word)
 	for i, t := range compareTabs {
 		if b.Tab == t.Word {
 			shown = t.Of

@@ -68,8 +68,7 @@ func receiveFile(r *http.Request, in *intake, by uint32) (name string, err error
 		if errors.Is(err, cryptfile.ErrEmpty) {
 			return "", nil
 		}
-		var large *http.MaxBytesError
-		if errors.As(err, &large) {
+		if errors.As(err, new(*http.MaxBytesError)) {
 			err = cryptfile.ErrTooLarge
 		}
 		return name, err
@@ -173,9 +172,7 @@ func viewOfPlan(w localui.Words, at, file string, p *columnmap.Plan) *planView {
 }
 
 func meanings(w localui.Words, now columnmap.Column) []localui.OptionView {
-	if now == "" {
-		now = columnmap.ColSkip
-	}
+	now = cmp.Or(now, columnmap.ColSkip)
 	var out []localui.OptionView
 	for _, c := range append([]columnmap.Column{columnmap.ColSkip}, columnmap.Columns()...) {
 		out = append(out, localui.OptionView{Value: string(c), Label: c.Label(w.Lang), On: c == now})

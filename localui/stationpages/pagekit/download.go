@@ -2,6 +2,7 @@ package pagekit
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"maps"
 	"net/http"
@@ -115,9 +116,6 @@ func (l *PersonWriter) Add(p *population.Person) {
 			area, hamlet = strconv.FormatUint(uint64(a.Number), 10), a.Hamlet
 		}
 	}
-	state := line.State
-	if state == "" {
-		state = l.Text("state.here")
-	}
+	state := cmp.Or(line.State, l.Text("state.here"))
 	l.Err = errors.Join(l.out.Row(p.Name, p.Born.Vi(), line.Age, line.Sex, line.Relation, area, hamlet, number, address, line.Number, state), l.book.Err())
 }

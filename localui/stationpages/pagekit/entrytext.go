@@ -1,6 +1,7 @@
 package pagekit
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -128,7 +129,7 @@ func describeOther(w localui.Words, v *register.View, e population.Entry, add fu
 	case population.CollaboratorDefined:
 		add(e.Name)
 	case population.AreasAssigned:
-		add(localui.First(v.Territory().Collaborator(e.Collaborator, territory.Now).Name, w.Text("collaborators.nobody")))
+		add(cmp.Or(v.Territory().Collaborator(e.Collaborator, territory.Now).Name, w.Text("collaborators.nobody")))
 		describeAreas(w, v, e.Areas, add)
 	case population.UserCreated:
 		add(e.Name)
@@ -153,7 +154,7 @@ func describeOther(w localui.Words, v *register.View, e population.Entry, add fu
 		}
 	case population.SettingChanged:
 		if e.Name == SignerSetting {
-			add(w.Text("signer.title") + ": " + localui.First(e.Value, dsx.DefaultTitle))
+			add(w.Text("signer.title") + ": " + cmp.Or(e.Value, dsx.DefaultTitle))
 		} else if name := strings.TrimPrefix(e.Name, StepSetting); StepMarks[name] != "" {
 			add(w.Text("step."+name) + ": " + w.Text("step.is."+StepMarks[name]))
 		}

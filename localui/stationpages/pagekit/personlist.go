@@ -1,6 +1,7 @@
 package pagekit
 
 import (
+	"cmp"
 	"net/url"
 
 	"tramxa/appliance/population"
@@ -50,7 +51,7 @@ func personCells(w localui.Words, p localui.PersonLine) []Cell {
 		state = Cell{Text: w.Text("state.here")}
 	}
 	return []Cell{{Text: p.Name, Href: p.Href}, {Text: p.Born}, {Text: p.Age, Suffix: " " + w.Text("age.suffix")}, {Text: p.Sex},
-		{Text: localui.First(p.Home, "–"), Href: p.HomeHref}, {Text: localui.First(p.Number, "–")}, state}
+		{Text: cmp.Or(p.Home, "–"), Href: p.HomeHref}, {Text: cmp.Or(p.Number, "–")}, state}
 }
 
 // annulledCells returns the row of a person whose entry was annulled, which a report can still

@@ -1,6 +1,7 @@
 package reportpages
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -161,9 +162,7 @@ func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return localui.ErrBadInput
 	}
 	typed := closeBody{Maker: localui.CleanLine(f.Get("nguoi-lap")), Head: localui.CleanLine(f.Get("truong-tram"))}
-	if typed.Maker == "" {
-		typed.Maker = v.User.Name
-	}
+	typed.Maker = cmp.Or(typed.Maker, v.User.Name)
 	var entries []population.Entry
 	var done bool
 	err = s.View(r.Context(), func(book *register.View) error {

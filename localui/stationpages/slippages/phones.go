@@ -1,6 +1,7 @@
 package slippages
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -169,7 +170,7 @@ func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phon
 	}
 	for _, f := range book.Phones() {
 		if f.Number == one.Number && one.Number != 0 {
-			l.Name = localui.First(f.Name, v.Text("phone.one"))
+			l.Name = cmp.Or(f.Name, v.Text("phone.one"))
 		}
 	}
 	const quiet = 35 // days; longer means a missed monthly meeting

@@ -1,6 +1,7 @@
 package territorypages
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strconv"
@@ -83,7 +84,7 @@ func (s *Pages) areaMoveShow(w http.ResponseWriter, r *http.Request, v *localui.
 		}
 		ticked := f.ids("households")
 		for _, h := range book.HouseholdsOf(from.ID) {
-			label := h.Number.String() + " · " + localui.First(v.HouseholdLine(book, h).Head, "–")
+			label := h.Number.String() + " · " + cmp.Or(v.HouseholdLine(book, h).Head, "–")
 			b.Households = append(b.Households, localui.OptionView{Value: h.ID.String(), Label: label, On: slices.Contains(ticked, h.ID)})
 		}
 		return nil

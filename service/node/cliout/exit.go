@@ -43,8 +43,7 @@ func Unreachable(err error, advice string) error {
 
 // ExitCode returns the exit code for a non-nil error.
 func ExitCode(err error) int {
-	var c *ExitError
-	if errors.As(err, &c) {
+	if c, ok := errors.AsType[*ExitError](err); ok {
 		return c.Code
 	}
 	if errors.Is(err, ErrRestart) {

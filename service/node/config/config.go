@@ -2,6 +2,7 @@ package config
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -93,8 +94,7 @@ func Read(dir string) (File, error) {
 	dec := toml.NewDecoder(bytes.NewReader(textenc.UTF8(b)))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&c); err != nil {
-		var strict *toml.StrictMissingError
-		if errors.As(err, &strict) {
+		if strict, ok := errors.AsType[*toml.StrictMissingError](err); ok {
 			err = errors.New(strings.TrimSpace(strict.String()))
 		}
 		return File{}, fmt.Errorf("%s: %w", name, err)
@@ -208,8 +208,5 @@ func ReadHub(dir string) (Hub, error) {
 
 // Place returns the station's name as shown on its pages.
 func (c Station) Place(unit string) string {
-	if c.Name != "" {
-		return c.Name
-	}
-	return "Trạm y tế " + unit
+	return cmp.Or(c.Name, "Trạm y tế "+unit)
 }

@@ -14,9 +14,7 @@ import (
 // can distinguish the directory from a copy of it.
 func NewInstallID(dir string) error {
 	id := make([]byte, 16)
-	if _, err := rand.Read(id); err != nil {
-		return err
-	}
+	rand.Read(id)
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, InstallFile), id, 0o600)
 }
 
@@ -29,9 +27,7 @@ func PendingInstallID(name string) ([]byte, error) {
 		return b, err
 	}
 	b = make([]byte, 16)
-	if _, err := rand.Read(b); err != nil {
-		return nil, err
-	}
+	rand.Read(b)
 	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 		return nil, err
 	}

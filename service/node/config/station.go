@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -38,9 +39,7 @@ func InitStation(dir string, c Station, number, mint uint32, unit string) (ident
 		}
 		c.Key = abs + ".key"
 	}
-	if mint == 0 {
-		mint = number
-	}
+	mint = cmp.Or(mint, number)
 	if _, err := os.Stat(filepath.Join(dir, FileName)); err == nil {
 		return identity.Registration{}, hint.Wrap(fmt.Errorf("%s holds a station or hub already", dir), "choose another --dir; an existing one is never overwritten")
 	}
@@ -68,9 +67,7 @@ func WriteStationFiles(dir string, c Station, g journal.Genesis, keys store.Keys
 		return identity.Registration{}, err
 	}
 	id := make([]byte, 16)
-	if _, err := rand.Read(id); err != nil {
-		return identity.Registration{}, err
-	}
+	rand.Read(id)
 	return reg, errors.Join(
 		vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, InstallFile), id, 0o600),
 		vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, RegistrationFile), b, 0o600),

@@ -43,9 +43,7 @@ func Serve(dir string, h http.Handler) (stop func(), err error) {
 		return nil, fmt.Errorf("listen on control port: %w", err)
 	}
 	raw := make([]byte, 24)
-	if _, err := rand.Read(raw); err != nil {
-		return nil, err
-	}
+	rand.Read(raw)
 	point := Endpoint{Address: l.Addr().String(), Token: hex.EncodeToString(raw), PID: os.Getpid()}
 	b, err := json.Marshal(point)
 	if err != nil {
@@ -133,9 +131,7 @@ func Dial(ctx context.Context, dir string) (*Client, error) {
 // verifyServer reports whether the server at base can prove that it knows the token.
 func verifyServer(ctx context.Context, base, token string) bool {
 	raw := make([]byte, 16)
-	if _, err := rand.Read(raw); err != nil {
-		return false
-	}
+	rand.Read(raw)
 	nonce := hex.EncodeToString(raw)
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, base+provePath+"?nonce="+nonce, nil)
 	if err != nil {

@@ -61,14 +61,12 @@ func (p *Server) Close() {
 
 // SetupCode returns a random code that authorizes creating the first account from another
 // machine. Callers print it to the console, and only while no account exists.
-func SetupCode() (string, error) {
+func SetupCode() string {
 	const letters = "ABCDEFGHJKMNPQRSTVWXYZ23456789"
 	b := make([]byte, 10)
-	if _, err := rand.Read(b); err != nil {
-		return "", err
-	}
+	rand.Read(b)
 	for i := range b {
 		b[i] = letters[int(b[i])%len(letters)]
 	}
-	return string(b[:5]) + "-" + string(b[5:]), nil
+	return string(b[:5]) + "-" + string(b[5:])
 }

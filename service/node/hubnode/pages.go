@@ -51,10 +51,7 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Lo
 	if err != nil {
 		return nil, err
 	}
-	code, err := httpserver.SetupCode()
-	if err != nil {
-		return nil, err
-	}
+	code := httpserver.SetupCode()
 	o := n.components.pages
 	o.Board, o.Releases, o.Courier = Board{n}, ReleaseAdapter{n}, Courier{n.Hub}
 	o.Auth, o.SetupCode, o.Practice = accounts.Auth(), code, practice

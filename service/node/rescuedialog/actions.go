@@ -142,8 +142,7 @@ func (l optionalHub) Records(ctx context.Context, s journal.Range, fn func(journ
 func (m *Menu) repairJournal(ctx context.Context, f rescue.Found, keys store.Keys, file string, src []store.Source) error {
 	o := store.RepairOptions{Options: store.Options{Dir: f.Path, KeyFile: file, Ballast: -1}, Sources: src}
 	healed, err := store.RepairJournal(ctx, o)
-	var lost *store.LostError
-	if errors.As(err, &lost) {
+	if lost, ok := errors.AsType[*store.LostError](err); ok {
 		m.say(rtLost, err)
 		if lost.To != 0 {
 			return err
@@ -199,8 +198,7 @@ func (m *Menu) moveStation(ctx context.Context) error {
 	}
 	t.Sources = m.sources(list, f, keys)
 	_, err = moveHere(ctx, f, keys, t, true)
-	var lost *store.LostError
-	if errors.As(err, &lost) && lost.To == 0 {
+	if lost, ok := errors.AsType[*store.LostError](err); ok && lost.To == 0 {
 		m.say(rtLost, err)
 		m.say(rtEnd)
 		if err := m.confirm("CHAP NHAN"); err != nil {

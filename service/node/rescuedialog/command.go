@@ -2,6 +2,7 @@ package rescuedialog
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -181,10 +182,7 @@ func (c *Command) rebuild(ctx context.Context, f rescue.Found) error {
 	if f.Kind != rescue.Station {
 		return cliout.Usagef("only a station has a register to rebuild")
 	}
-	key := c.Keys.File
-	if key == "" {
-		key = f.KeyFile
-	}
+	key := cmp.Or(c.Keys.File, f.KeyFile)
 	state, err := rescue.Rebuild(ctx, f, key, cliout.StoreProgress(&cliout.ProgressPrinter{W: c.Std.Err}), c.Log)
 	if err != nil {
 		return restoresource.ExplainRepair(err)
@@ -204,9 +202,7 @@ func (c *Command) move(ctx context.Context, f rescue.Found) error {
 	if err != nil {
 		return err
 	}
-	if c.KeyTo == "" {
-		c.KeyTo = dir + ".key"
-	}
+	c.KeyTo = cmp.Or(c.KeyTo, dir+".key")
 	keyTo, err := filepath.Abs(c.KeyTo)
 	if err != nil {
 		return err

@@ -38,9 +38,7 @@ func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Log
 		App: cliout.ReadVersion().Version, Metered: c.Metered, Log: log, Clock: now.Now,
 		MaxBackoff: 3 * time.Second} // a user is waiting
 	copy(f.Install[:], install)
-	if _, err := rand.Read(f.Boot[:]); err != nil {
-		return nil, err
-	}
+	rand.Read(f.Boot[:])
 	return &spoke.HubRecords{Fetcher: f, Epoch: keys.Epoch, Key: keys.Signer.Public().(ed25519.PublicKey), Secret: keys.Secret}, nil
 }
 

@@ -1,6 +1,7 @@
 package restoresource
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -39,10 +40,7 @@ func LocalizeNewerBackup(err error, c backups.Backup) error {
 	if !errors.Is(err, journal.ErrNewer) {
 		return err
 	}
-	maker := writerVersion(c)
-	if maker == "" {
-		maker = "?"
-	}
+	maker := cmp.Or(writerVersion(c), "?")
 	return i18n.NewError(
 		fmt.Sprintf("Sổ này do phiên bản mới hơn của chương trình ghi (%s); máy này có %s. Không có gì thay đổi. Hãy cài bằng USB mới hơn rồi phục hồi lại.", maker, cliout.Version),
 		fmt.Sprintf("A newer version of the program wrote this book (%s); this is %s. Nothing was changed. Install from a newer stick, then restore again.", maker, cliout.Version))

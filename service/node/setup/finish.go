@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -105,10 +106,7 @@ func (f *Wizard) CreateStation(a setuppages.Answers, s Secret) error {
 	if _, err := os.Stat(filepath.Join(f.Dir, config.FileName)); err == nil {
 		return nil // created before an interruption
 	}
-	mint := a.Mint
-	if mint == 0 {
-		mint = a.Station
-	}
+	mint := cmp.Or(a.Mint, a.Station)
 	o := store.InitOptions{Dir: f.Dir, KeyFile: f.Key, Station: journal.Station(a.Station), Mint: mint, Unit: a.Unit, Now: a.Clock.Confirmed, Rand: s.Source()}
 	if err := f.removePartial(o, s); err != nil {
 		return err
@@ -162,10 +160,7 @@ func (f *Wizard) removePartial(o store.InitOptions, s Secret) error {
 
 // occupiedError returns the error for an existing register or key, which setup must not touch.
 func occupiedError(g journal.Genesis) error {
-	unit := g.Unit
-	if unit == "" {
-		unit = "?"
-	}
+	unit := cmp.Or(g.Unit, "?")
 	return i18n.NewError(
 		fmt.Sprintf("Trên máy này đã có sổ hoặc khóa của trạm %d, xã %s; không có gì bị thay đổi. Quay lại và nhập đúng số trạm và xã đó, hoặc gọi tỉnh.", g.Origin.Station, unit),
 		fmt.Sprintf("There is a book or a key of station %d, commune %s, on this PC already; nothing was changed. Go back and give that station and commune, or call the province.", g.Origin.Station, unit))

@@ -99,10 +99,7 @@ func setup(ctx context.Context, r *station.Process) (*httpserver.StationServer, 
 }
 
 func (f *Wizard) serve(ctx context.Context) error {
-	code, err := httpserver.SetupCode()
-	if err != nil {
-		return err
-	}
+	code := httpserver.SetupCode()
 	o, err := f.options(code)
 	if err != nil {
 		return err
@@ -227,9 +224,7 @@ func (f *Wizard) Secret() (Secret, error) {
 		return Secret{}, err
 	}
 	s := Secret{Version: 1, Code: code.Reveal()}
-	if _, err := rand.Read(s.Seed[:]); err != nil {
-		return s, err
-	}
+	rand.Read(s.Seed[:])
 	b, err := store.EncodeJSON(s)
 	if err != nil {
 		return s, err

@@ -1,6 +1,7 @@
 package station
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -347,10 +348,7 @@ func refusalLines(p columnmap.Lines, list []importer.Refusal, lang string) []ref
 func missingLines(p columnmap.Lines, list []importer.DroppedValue, lang string) []refusalLine {
 	out := make([]refusalLine, 0, len(list))
 	for _, x := range list {
-		l := refusalLine{Column: string(x.Column), Reason: string(x.Reason), Text: x.Text(lang)}
-		if x.Finding != "" {
-			l.Reason = x.Finding
-		}
+		l := refusalLine{Column: string(x.Column), Reason: cmp.Or(x.Finding, string(x.Reason)), Text: x.Text(lang)}
 		l.Sheet, l.Line = p.Where(x.Line)
 		out = append(out, l)
 	}

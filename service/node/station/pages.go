@@ -24,10 +24,7 @@ import (
 
 // showPages serves the station's pages on d. lists may be nil.
 func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOptions, out io.Writer) error {
-	code, err := httpserver.SetupCode()
-	if err != nil {
-		return err
-	}
+	code := httpserver.SetupCode()
 	slips, err := n.slips()
 	if err != nil {
 		return err

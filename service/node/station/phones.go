@@ -1,6 +1,7 @@
 package station
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -118,7 +119,7 @@ func (n *Node) openPost(slips *slip.Store) (*phonesync.Syncer, error) {
 	const lang = "vi" // the collaborators' language
 	return phonesync.New(phonesync.Options{
 		Approver: slipentry.Approver{View: n.View, Registrar: n.Registrar(), Slips: slips, Today: func() population.Date { return n.Status().Today }},
-		Phones:   known, Keys: seal, Station: uint32(origin.Station), Epoch: uint32(origin.Epoch), CopyID: copyID.String(), Commune: localui.First(localui.UnitName(place), place),
+		Phones:   known, Keys: seal, Station: uint32(origin.Station), Epoch: uint32(origin.Epoch), CopyID: copyID.String(), Commune: cmp.Or(localui.UnitName(place), place),
 		Now:     n.now,
 		Words:   localui.Words{Locale: locales[lang], Lang: lang},
 		Health:  func() bool { return int(n.Store().Level()) >= population.KindContraceptionStarted.Level() },

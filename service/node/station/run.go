@@ -1,6 +1,7 @@
 package station
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,9 +44,7 @@ func (r *Process) UseInstalledPaths(dirGiven bool) {
 	if !dirGiven {
 		r.Dir = r.Base.Station()
 	}
-	if r.Key == "" {
-		r.Key = r.Base.StationKey()
-	}
+	r.Key = cmp.Or(r.Key, r.Base.StationKey())
 }
 
 // InspectMachine detects the hardware and sets r.PC.
