@@ -15,3 +15,11 @@ func SetAttachment(w http.ResponseWriter, contentType, name string) {
 	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
 }
+
+// FormStatus returns the status of a form page that shows the given error text, which may be empty.
+func FormStatus(fault string) int {
+	if fault != "" {
+		return http.StatusUnprocessableEntity
+	}
+	return http.StatusOK
+}

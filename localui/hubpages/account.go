@@ -44,7 +44,7 @@ func (h *hubPages) ownAccountShow(w http.ResponseWriter, r *http.Request, v *loc
 			return err
 		}
 	}
-	return h.Show(w, v, statusOfFault(fault), "account", v.Text("account.title"), b)
+	return h.Show(w, v, localui.FormStatus(fault), "account", v.Text("account.title"), b)
 }
 
 // ownAccountPost sets up the second factor, or changes the password.

@@ -42,16 +42,13 @@ type outlinesBody struct {
 }
 
 func (h *hubPages) outlines(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b, status := outlinesBody{Day: submissions.DayOf(h.o.Now()).Vi()}, http.StatusOK
+	b := outlinesBody{Day: submissions.DayOf(h.o.Now()).Vi()}
 	if r.Method == http.MethodPost {
 		if err := h.importOutlines(r, v, &b); err != nil {
 			return err
 		}
 	}
-	if b.Wrong != "" {
-		status = http.StatusUnprocessableEntity
-	}
-	return h.Show(w, v, status, "outlines", v.Text("atlas.outlines"), b)
+	return h.Show(w, v, localui.FormStatus(b.Wrong), "outlines", v.Text("atlas.outlines"), b)
 }
 
 var outlineFaults = map[error]string{geo.ErrFormat: "outlines.format", geo.ErrLarge: "outlines.large", geo.ErrCodes: "outlines.codes", geo.ErrDegrees: "outlines.degrees"}

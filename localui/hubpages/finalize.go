@@ -43,7 +43,7 @@ func (h *hubPages) finalizeShow(w http.ResponseWriter, r *http.Request, v *local
 			b.Blockers = append(b.Blockers, v.Text(blockerTexts[blocker.Reason], "id", blocker.Node))
 		}
 	}
-	return h.Show(w, v, statusOfFault(fault), "finalize-hub", v.Text("finalize.title"), b)
+	return h.Show(w, v, localui.FormStatus(fault), "finalize-hub", v.Text("finalize.title"), b)
 }
 
 func (h *hubPages) finalizePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

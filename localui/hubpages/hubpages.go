@@ -29,7 +29,6 @@ func New(o Options) (http.Handler, error) {
 		return nil, err
 	}
 	h := &hubPages{Site: base, o: o}
-	base.Frame = h.frameOf
 	for _, add := range []func(){h.addStaff, h.addMonths, h.addFigures, h.addMovers, h.addStations, h.addSharing, h.addSigners} {
 		add()
 	}

@@ -109,7 +109,7 @@ func (h *hubPages) memberShow(w http.ResponseWriter, v *localui.Visit, f url.Val
 	if refused != "" {
 		b.Error = v.Text(refused)
 	}
-	return h.Show(w, v, statusOfFault(b.Error), "member", describeChange(v.Words, c, b.Removing), b)
+	return h.Show(w, v, localui.FormStatus(b.Error), "member", describeChange(v.Words, c, b.Removing), b)
 }
 
 func describeChange(w localui.Words, c hub.Change, removing bool) string {

@@ -58,14 +58,7 @@ func (h *hubPages) operatorsShow(w http.ResponseWriter, r *http.Request, v *loca
 		b.Lines = append(b.Lines, l)
 	}
 	b.Alone = operators == 1
-	return h.Show(w, v, statusOfFault(fault), "operators", v.Text("menu.operators"), b)
-}
-
-func statusOfFault(fault string) int {
-	if fault != "" {
-		return http.StatusUnprocessableEntity
-	}
-	return http.StatusOK
+	return h.Show(w, v, localui.FormStatus(fault), "operators", v.Text("menu.operators"), b)
 }
 
 func parseProfile(f url.Values) staff.Profile {

@@ -41,7 +41,7 @@ func (h *hubPages) restoredShow(w http.ResponseWriter, r *http.Request, v *local
 	if s != nil {
 		b.When = s.Backup.Made.In(clock.Country).Format("15:04 02/01/2006")
 	}
-	return h.Show(w, v, statusOfFault(fault), "restored", v.Text("restored.title"), b)
+	return h.Show(w, v, localui.FormStatus(fault), "restored", v.Text("restored.title"), b)
 }
 
 func (h *hubPages) restoredPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

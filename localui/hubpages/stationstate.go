@@ -180,8 +180,7 @@ func (h *hubPages) bookForSuccessor(w http.ResponseWriter, r *http.Request, v *l
 	if err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", tablewriter.ContentType("xlsx"))
-	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="so-a0-tram-%d.xlsx"`, s.Station))
+	localui.SetAttachment(w, tablewriter.ContentType("xlsx"), fmt.Sprintf("so-a0-tram-%d.xlsx", s.Station))
 	_, _ = file.WriteTo(w) // the user can repeat the download
 	return nil
 }

@@ -193,7 +193,7 @@ func parseSetupForm(r *http.Request) error {
 func (s *setup) wordsFor(w http.ResponseWriter, r *http.Request) localui.Words {
 	lang := localui.Language(w, r)
 	if _, err := r.Cookie(localui.LangCookie); err != nil && localui.SupportedLanguage(r.URL.Query().Get("lang")) == "" {
-		lang = cmp.Or(cmp.Or(s.state.Language, s.state.Known.Language), lang)
+		lang = cmp.Or(s.state.Language, s.state.Known.Language, lang)
 	}
 	return localui.Words{Locale: s.Locales[lang], Lang: lang}
 }

@@ -90,7 +90,7 @@ func viewUnit(s *setup, v *setupVisit) (any, error) {
 	if code != s.state.Unit {
 		was = ""
 	}
-	b.Place = v.fieldValue("place", cmp.Or(cmp.Or(was, s.state.Known.Place), localui.StationName(b.Name)))
+	b.Place = v.fieldValue("place", cmp.Or(was, s.state.Known.Place, localui.StationName(b.Name)))
 	b.Focus = "place"
 	if b.Manual {
 		switch "" {

@@ -104,11 +104,7 @@ func (s *Pages) casesShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	slices.Reverse(b.Cases)
 	slices.SortStableFunc(b.Cases, func(a, c caseLine) int { return openFirst(a) - openFirst(c) })
-	status := http.StatusOK
-	if b.Wrong != "" {
-		status = http.StatusUnprocessableEntity
-	}
-	return s.Show(w, v, status, "cases", v.Text("cases.title"), b)
+	return s.Show(w, v, localui.FormStatus(b.Wrong), "cases", v.Text("cases.title"), b)
 }
 
 func openFirst(c caseLine) int {

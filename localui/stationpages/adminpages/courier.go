@@ -76,8 +76,7 @@ func (s *Pages) courierFile(w http.ResponseWriter, r *http.Request, _ *localui.V
 	if _, err := s.Courier.Export(r.Context(), &b); err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="tram-%d-gui-tinh%s"`, s.Status().Station, courier.Extension))
+	localui.SetAttachment(w, "application/octet-stream", fmt.Sprintf("tram-%d-gui-tinh%s", s.Status().Station, courier.Extension))
 	w.Header().Set("Content-Length", strconv.Itoa(b.Len()))
 	_, _ = b.WriteTo(w)
 	return nil

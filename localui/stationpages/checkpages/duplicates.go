@@ -138,23 +138,13 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 
 // DuplicateTodos returns the home page's to-do line for duplicates, from the cached count.
 func (s *Pages) DuplicateTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	n := s.duplicates.Peek(s.Status().Head).left
-	if n == 0 {
-		return nil, nil
-	}
-	return []pagekit.Todo{{Text: v.Text("doubles.home", "n", v.Num(n)), Href: "/nguoi-trung"}}, nil
+	return pagekit.CountTodo(v.Words, "doubles.home", s.duplicates.Peek(s.Status().Head).left, "/nguoi-trung"), nil
 }
 
 func (s *Pages) duplicateCard(book *register.View, v *localui.Visit, d duplicateGroup) (duplicateCard, error) {
 	a, b := book.Person(d.A), book.Person(d.B)
 	c := duplicateCard{A: d.A.String(), B: d.B.String(), Percent: int(100 * d.Similarity), Sure: v.Text(similarityKey(d.Similarity))}
-	for _, why := range d.Reasons {
-		if why.Against() {
-			c.Against = append(c.Against, why.Text(v.Lang))
-		} else {
-			c.For = append(c.For, why.Text(v.Lang))
-		}
-	}
+	c.For, c.Against = v.Reasons(d.Reasons)
 	c.Rows, c.House = sideBySide(v.Words, book, a, b), d.With != nil
 	for _, p := range d.With {
 		c.With = append(c.With, relatedPair{p.A.String() + " " + p.B.String(), v.ShortPerson(book.Person(p.A)), v.ShortPerson(book.Person(p.B))})

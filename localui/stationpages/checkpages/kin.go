@@ -73,11 +73,7 @@ func (s *Pages) countKinQuestions(ctx context.Context) (n int, at uint64, err er
 
 // KinTodos returns the home page's to-do line for uncertain family links, from the cached count.
 func (s *Pages) KinTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	n := s.kinOpen.Peek(s.Status().Head)
-	if n == 0 {
-		return nil, nil
-	}
-	return []pagekit.Todo{{Text: v.Text("kin.todo", "n", v.Num(n)), Href: pagekit.KinPath}}, nil
+	return pagekit.CountTodo(v.Words, "kin.todo", s.kinOpen.Peek(s.Status().Head), pagekit.KinPath), nil
 }
 
 func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

@@ -48,11 +48,7 @@ func (s *Pages) countOverdue(ctx context.Context) (n int, at uint64, err error) 
 
 // OverdueTodos returns the home page's to-do line for overdue pregnancies, from the cached count.
 func (s *Pages) OverdueTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	n := s.overdue.Peek(s.Status().Head)
-	if n == 0 {
-		return nil, nil
-	}
-	return []pagekit.Todo{{Text: v.Text("todo.overdue", "n", v.Num(n)), Href: pagekit.OverduePath}}, nil
+	return pagekit.CountTodo(v.Words, "todo.overdue", s.overdue.Peek(s.Status().Head), pagekit.OverduePath), nil
 }
 
 func (s *Pages) overduePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

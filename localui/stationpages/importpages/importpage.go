@@ -200,11 +200,7 @@ func (s *Pages) MissingValueTodos(v *localui.Visit, _ *register.View) ([]pagekit
 	if s.imports == nil {
 		return nil, nil
 	}
-	n := s.missing.Peek(s.Status().Head)
-	if n == 0 {
-		return nil, nil
-	}
-	return []pagekit.Todo{{Text: v.Text("todo.missing", "n", v.Num(n)), Href: localui.ImportPath + "/bo-sung"}}, nil
+	return pagekit.CountTodo(v.Words, "todo.missing", s.missing.Peek(s.Status().Head), localui.ImportPath+"/bo-sung"), nil
 }
 
 // missingList returns the values that imports rejected and that are still missing.

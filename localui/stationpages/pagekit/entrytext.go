@@ -222,10 +222,7 @@ func changedValue(w localui.Words, v *register.View, f population.Field, e popul
 		population.FieldMother: person(e.To.Mother), population.FieldFather: person(e.To.Father), population.FieldSpouse: person(e.To.Spouse),
 		population.FieldRelation: w.Code("relation", e.Relation),
 	}[f]
-	if s == "" {
-		return "–"
-	}
-	return s
+	return cmp.Or(s, "–")
 }
 
 // RoleName returns the translated name of r, or "" for an unknown role.

@@ -19,7 +19,7 @@ func DescribeFinding(w localui.Words, v *register.View, f rules.Finding, name st
 	if p := v.Person(f.Who); f.Who != 0 && p != nil {
 		fv.Text = p.Name + ": " + fv.Text
 	}
-	back, _, _ := cutLast(name)
+	back := name[:max(0, strings.LastIndexByte(name, '.'))] // the path of the field's parent
 	for _, id := range f.About {
 		p := v.Person(id)
 		switch {
@@ -46,14 +46,6 @@ type AnswerButton struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
 	Label string `json:"label"`
-}
-
-func cutLast(path string) (before, after string, found bool) {
-	i := strings.LastIndexByte(path, '.')
-	if i < 0 {
-		return "", path, false
-	}
-	return path[:i], path[i+1:], true
 }
 
 // fixLinks returns links to the forms that resolve a finding.

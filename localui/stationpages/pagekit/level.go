@@ -34,7 +34,7 @@ var finalizeTexts = map[FinalizeState]string{
 func (s *Station) Handle(pattern string, roles []population.Role, h localui.Handler) {
 	s.Site.Handle(pattern, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		err := h(w, r, v)
-		if level := (*registrar.LevelError)(nil); errors.As(err, &level) {
+		if errors.As(err, new(*registrar.LevelError)) {
 			return s.LevelErrorPage(w, r, v)
 		}
 		return err

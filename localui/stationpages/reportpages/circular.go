@@ -73,11 +73,7 @@ func (s *Pages) circularPage(w http.ResponseWriter, r *http.Request, v *localui.
 	if err != nil {
 		return err
 	}
-	status := http.StatusOK
-	if b.Wrong != "" {
-		status = http.StatusUnprocessableEntity
-	}
-	return s.Show(w, v, status, "circular", v.Text("circular.title"), b)
+	return s.Show(w, v, localui.FormStatus(b.Wrong), "circular", v.Text("circular.title"), b)
 }
 
 // circularPreview shows what an uploaded or received file would change.

@@ -98,7 +98,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 
 // missingFigureTodos returns the to-do line for figures that a quarterly or yearly report still lacks.
 func (s *Pages) missingFigureTodos(v *localui.Visit, book *register.View, m report.Months) ([]pagekit.Todo, error) {
-	if m.From == m.To || !s.writesFigures() {
+	if m.From == m.To || !s.CanRecord(population.KindFiguresGiven) {
 		return nil, nil
 	}
 	quarter := report.QuarterOf(m.To)

@@ -14,11 +14,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// writesFigures reports whether the data level allows manually entered figures.
-func (s *Pages) writesFigures() bool {
-	return population.KindFiguresGiven.Level() <= max(1, int(s.Status().Level))
-}
-
 // figuresPart holds the manual figures that one report form needs, and their values in the
 // previous period.
 type figuresPart struct {
@@ -74,7 +69,7 @@ func missing(parts []figuresPart) (n int) {
 // FigureTodos returns the home page's to-do line for missing figures of the last quarter, if
 // that quarter has entries.
 func (s *Pages) FigureTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
-	if !s.writesFigures() {
+	if !s.CanRecord(population.KindFiguresGiven) {
 		return nil, nil
 	}
 	quarter, happened := report.QuarterOf(s.ThisMonth()).Step(-1), false
@@ -100,7 +95,7 @@ func (s *Pages) FigureTodos(v *localui.Visit, book *register.View) ([]pagekit.To
 // figuresLink returns the link from a report to its manual figures, or nil if it has none or
 // the user may not enter them.
 func (s *Pages) figuresLink(v *localui.Visit, book *register.View, m report.Months) (*localui.Link, error) {
-	if m.From == m.To || m.Form() == "" || !pagekit.MayWrite(v.User) || !s.writesFigures() {
+	if m.From == m.To || m.Form() == "" || !pagekit.MayWrite(v.User) || !s.CanRecord(population.KindFiguresGiven) {
 		return nil, nil
 	}
 	quarter := report.QuarterOf(m.To)
@@ -174,7 +169,7 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil {
 		return err
 	}
-	if !s.writesFigures() {
+	if !s.CanRecord(population.KindFiguresGiven) {
 		return localui.ErrNotFound
 	}
 	if b.Key == "" {

@@ -132,8 +132,7 @@ func (s *Pages) letterPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 	}
 	if saveOnly {
-		http.Redirect(w, r, pagekit.LetterURL(m)+"&xong=1", http.StatusSeeOther)
-		return nil
+		return localui.Redirect(w, r, pagekit.LetterURL(m)+"&xong=1")
 	}
 	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, 0); err != nil {
 		return err

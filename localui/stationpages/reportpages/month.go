@@ -76,7 +76,7 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return err
 		}
 		b.SetYearBefore(before)
-		if m == report.YearOf(m.From) && pagekit.MayWrite(v.User) && s.writesFigures() {
+		if m == report.YearOf(m.From) && pagekit.MayWrite(v.User) && s.CanRecord(population.KindFiguresGiven) {
 			b.Targets = targetsHref(m, "")
 		}
 		if b.Figures, err = s.figuresLink(v, book, m); err != nil {

@@ -39,7 +39,7 @@ type targetRow struct {
 
 // targetsScope parses the year and hamlet from a query or form.
 func (s *Pages) targetsScope(q url.Values) (year report.Months, hamlet string, err error) {
-	if !s.writesFigures() {
+	if !s.CanRecord(population.KindFiguresGiven) {
 		return year, "", localui.ErrNotFound
 	}
 	year = report.YearOf(s.ThisMonth())

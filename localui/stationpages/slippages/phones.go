@@ -154,11 +154,7 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	for _, o := range slices.Backward(s.Phones.Post.Phones().Mailbox().Odd) {
 		b.Odd = append(b.Odd, v.Clock(o.At, s.Status().Now)+": "+v.Text("phone.took."+o.Why))
 	}
-	status := http.StatusOK
-	if b.Wrong != "" {
-		status = http.StatusUnprocessableEntity
-	}
-	return s.Show(w, v, status, "phones", v.Text("phone.title"), b)
+	return s.Show(w, v, localui.FormStatus(b.Wrong), "phones", v.Text("phone.title"), b)
 }
 
 // phoneLine returns a phone's row in the list.
