@@ -100,7 +100,6 @@ type HouseholdLine struct {
 	ID, Href string
 	Number   string // household number (hộ số)
 	Area     string
-	AreaNo   uint32
 	Address  string
 	Head     string
 	Closed   bool
@@ -111,7 +110,7 @@ type HouseholdLine struct {
 func (w Words) HouseholdLine(v rules.View, h *population.Household) HouseholdLine {
 	l := HouseholdLine{ID: h.ID.String(), Href: "/ho/" + h.ID.String(), Number: h.Number.String(), Address: h.Address, Closed: h.Closed}
 	if a := v.Area(h.Area); a != nil {
-		l.Area, l.AreaNo = w.AreaName(a), a.Number
+		l.Area = w.AreaName(a)
 	}
 	if p := v.Person(h.Head); p != nil && h.Head != 0 {
 		l.Head = p.Name

@@ -2,7 +2,6 @@ package localui
 
 import (
 	"errors"
-	"slices"
 	"strings"
 
 	"tramxa/appliance/auth"
@@ -32,11 +31,6 @@ func (w Words) PasswordError(password string, known ...string) string {
 		return w.Text("first.weak", "min", auth.MinPassword)
 	}
 	return ""
-}
-
-// SortUsers orders accounts by their number.
-func SortUsers(list []UserLine) {
-	slices.SortFunc(list, func(a, b UserLine) int { return int(a.Number) - int(b.Number) })
 }
 
 // ValidLogin reports whether s has 1 to 32 characters from a–z, 0–9, dot and hyphen, and starts

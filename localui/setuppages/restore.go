@@ -24,7 +24,7 @@ type restoreView struct {
 
 type restoreLine struct {
 	ID, Label, Detail string
-	NeedsCode, On     bool
+	On                bool
 }
 
 func (s *setup) restorePage(v *setupVisit) error {
@@ -42,7 +42,7 @@ func (s *setup) restorePage(v *setupVisit) error {
 			b.Failed = v.FailureDetail(err)
 		}
 		for i, c := range list {
-			b.List = append(b.List, restoreLine{c.ID, c.Label.In(v.Lang), c.Detail.In(v.Lang), c.NeedsCode, c.ID == b.ID || b.ID == "" && i == 0})
+			b.List = append(b.List, restoreLine{c.ID, c.Label.In(v.Lang), c.Detail.In(v.Lang), c.ID == b.ID || b.ID == "" && i == 0})
 		}
 	}
 	return s.show(v, "setup-restore", v.Text("setup.restore.title"), setupBody{Data: b})

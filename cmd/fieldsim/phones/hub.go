@@ -20,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/cmd/fieldsim/size"
 	"tramxa/replication/identity"
 	"tramxa/service/node/config"
 	"tramxa/service/node/hubnode"
@@ -159,10 +160,9 @@ func (p *province) certificate(root string) error {
 
 // usage is a node's resource usage.
 type usage struct {
-	cpu    time.Duration
-	memory int64 // current resident bytes
-	peak   int64 // peak resident bytes
-	disk   int64
+	cpu  time.Duration
+	peak int64 // peak resident bytes
+	disk int64
 }
 
 // used returns the node's resource usage. Memory and CPU are measured only on Linux.
@@ -173,7 +173,7 @@ func (n *process) used() (u usage, err error) {
 		}
 		i, err := d.Info()
 		if err == nil {
-			u.disk += onDisk(i)
+			u.disk += size.Allocated(i)
 		}
 		return ignoreGone(err)
 	})
@@ -183,7 +183,7 @@ func (n *process) used() (u usage, err error) {
 	if err1 != nil || err2 != nil {
 		return u, err
 	}
-	u.memory, u.peak = kilobytes(string(status), "VmRSS:"), kilobytes(string(status), "VmHWM:")
+	u.peak = kilobytes(string(status), "VmHWM:")
 	_, rest, _ := strings.Cut(string(stat), ") ")
 	if f := strings.Fields(rest); len(f) > 12 {
 		user, _ := strconv.Atoi(f[11]) // always numeric

@@ -4,4 +4,5 @@ package size
 
 import "io/fs"
 
-func allocatedSize(info fs.FileInfo) int64 { return info.Size() }
+// Allocated returns a file's size.
+func Allocated(info fs.FileInfo) int64 { return info.Size() }

@@ -7,5 +7,5 @@ import (
 	"syscall"
 )
 
-// allocatedSize returns a file's size on disk, excluding holes.
-func allocatedSize(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Blocks * 512 }
+// Allocated returns a file's size on disk, excluding holes.
+func Allocated(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Blocks * 512 }

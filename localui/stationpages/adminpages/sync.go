@@ -25,8 +25,6 @@ type syncBody struct {
 	CanSync   bool
 	Asked     bool
 	Technical bool
-	Areas     int
-	Persons   string
 	Join      *joinView  // nil if no invitation is needed
 	Joined    bool       // an invitation was just accepted
 	Files     *filesView // nil if no files are replicated

@@ -120,7 +120,7 @@ func (s *Pages) Household(book *register.View, v *localui.Visit, h *population.H
 	if b.History, err = sheetHistory(v.Words, book, h.ID); err != nil {
 		return b, err
 	}
-	b.Prev, b.Next = neighbors(v.Words, book, h)
+	b.Prev, b.Next = neighbors(book, h)
 	b.Forms, b.Others = formLinks(v.Words, forms.AboutHousehold, b.ID, "sinh", "chuyen-den", "chuyen-di", "tach-ho")
 	return b, nil
 }
@@ -226,7 +226,7 @@ func causeKey(c population.Cause) string {
 }
 
 // neighbors returns links to the previous and next households of the area.
-func neighbors(w localui.Words, book *register.View, h *population.Household) (prev, next *localui.Link) {
+func neighbors(book *register.View, h *population.Household) (prev, next *localui.Link) {
 	list := book.HouseholdsOf(h.Area)
 	i := slices.IndexFunc(list, func(o *population.Household) bool { return o.ID == h.ID })
 	at := func(o *population.Household) *localui.Link {

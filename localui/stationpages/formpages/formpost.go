@@ -211,7 +211,7 @@ func (s *Pages) submit(w http.ResponseWriter, r *http.Request, v *localui.Visit,
 		return err
 	}
 	if at.err == nil && at.answer.Status == registrar.StatusRecorded {
-		return s.redirectSaved(w, r, v, f, at.answer)
+		return s.redirectSaved(w, r, f, at.answer)
 	}
 	status := http.StatusUnprocessableEntity
 	switch {
@@ -317,7 +317,7 @@ func (s *Pages) explain(book *register.View, sh *formRenderer, at *attempt, body
 }
 
 // redirectSaved redirects to the next page after a form was recorded.
-func (s *Pages) redirectSaved(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, a registrar.Answer) error {
+func (s *Pages) redirectSaved(w http.ResponseWriter, r *http.Request, f *forms.Form, a registrar.Answer) error {
 	seq := strconv.FormatUint(a.Seqs[len(a.Seqs)-1], 10)
 	to := "/da-luu/" + seq
 	if r.PostForm.Get("then") == "next" {

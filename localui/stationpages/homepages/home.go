@@ -22,7 +22,6 @@ type homeBody struct {
 	Href     string // URL of the month's report
 	Tiles    []tile
 	Balance  []reports.Term
-	Stock    int
 	Homes    int
 	Waiting  uint64
 	Recent   []pagekit.EntryLine
@@ -103,7 +102,7 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 			return err
 		}
 		b.Period, b.Href = v.Period(p), "/thang?ky="+p.String()
-		b.Stock, b.Homes = endOf(rep), rep.Households
+		b.Homes = rep.Households
 		b.Balance = reports.Terms(v.Words, rep, b.Href)
 		for _, row := range rep.Rows {
 			if key, ok := tileNames[row.Formula]; ok {
@@ -206,15 +205,6 @@ func (s *Pages) recent(book *register.View, v *localui.Visit, n int) []pagekit.E
 		}
 	}
 	return out
-}
-
-func endOf(rep *report.Report) int {
-	for _, l := range rep.Balance {
-		if l.Term == "end" {
-			return l.Total
-		}
-	}
-	return 0
 }
 
 // todo returns the to-do lines of the home page, in order. The sources run on every view, so

@@ -79,7 +79,6 @@ func receiveFile(r *http.Request, in *intake, by uint32) (name string, err error
 type planView struct {
 	At, File  string
 	Lines     int
-	Shape     string
 	Questions []questionView
 	Columns   []columnView
 	Doubtful  int // columns with unrecognized values
@@ -89,7 +88,6 @@ type planView struct {
 	Aside     issueList
 	Suspect   int // rows and sheets among Aside that may hold persons
 	Complete  bool
-	Remembers bool
 }
 
 type questionView struct {
@@ -126,7 +124,7 @@ const nameColumn = "name-column"
 const maxValues = 12
 
 func viewOfPlan(w localui.Words, at, file string, p *columnmap.Plan) *planView {
-	b := &planView{At: at, File: file, Lines: p.Lines, Shape: p.Shape, Unused: unusedOf(p), Aside: skippedRows(p), Complete: p.Complete()}
+	b := &planView{At: at, File: file, Lines: p.Lines, Unused: unusedOf(p), Aside: skippedRows(p), Complete: p.Complete()}
 	for _, x := range p.Warnings {
 		b.Warnings = append(b.Warnings, x.Text(w.Lang))
 	}

@@ -51,7 +51,7 @@ func (m *Menu) repair(ctx context.Context) error {
 		return err
 	}
 	defer forget()
-	if err := m.repairJournal(ctx, f, keys, file, m.sources(list, f, keys)); err != nil {
+	if err := m.repairJournal(ctx, f, file, m.sources(list, f, keys)); err != nil {
 		return err
 	}
 	if _, err := rescue.Rebuild(ctx, f, file, nil, m.Log); err != nil {
@@ -139,7 +139,7 @@ func (l optionalHub) Records(ctx context.Context, s journal.Range, fn func(journ
 
 // repairJournal restores damaged records. If it is unknown whether the journal's last records
 // are lost, it asks the user to accept that.
-func (m *Menu) repairJournal(ctx context.Context, f rescue.Found, keys store.Keys, file string, src []store.Source) error {
+func (m *Menu) repairJournal(ctx context.Context, f rescue.Found, file string, src []store.Source) error {
 	o := store.RepairOptions{Options: store.Options{Dir: f.Path, KeyFile: file, Ballast: -1}, Sources: src}
 	healed, err := store.RepairJournal(ctx, o)
 	if lost, ok := errors.AsType[*store.LostError](err); ok {
