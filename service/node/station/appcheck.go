@@ -29,12 +29,7 @@ func (m *phoneMail) compareApp(ctx context.Context) error {
 	// The response is compared byte for byte, so the server need not be authenticated, and this
 	// station may not know the site's CA.
 	client := &http.Client{Timeout: appCheckTimeout, Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
-	for wait := appCheckDelay; ; wait = appCheckInterval {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(wait):
-		}
+	for wait := appCheckDelay; sleep(ctx, wait); wait = appCheckInterval {
 		site := m.post.Phones().Mailbox().Site
 		if site == "" || m.n.Metered() {
 			continue
@@ -42,6 +37,7 @@ func (m *phoneMail) compareApp(ctx context.Context) error {
 		m.recordAppCheck(own.Compare(ctx, client, site))
 		client.CloseIdleConnections()
 	}
+	return nil
 }
 
 // recordAppCheck stores the result of a comparison. An unreachable site leaves the previous

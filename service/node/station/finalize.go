@@ -196,12 +196,7 @@ func (n *Node) askHub(ctx context.Context) {
 // data are above the level that the slots record, as after a restore. It returns when ctx is
 // done or nothing is left to do.
 func (n *Node) followHub(ctx context.Context) error {
-	for wait := orderInterval; ; {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(wait):
-		}
+	for wait := orderInterval; sleep(ctx, wait); {
 		wait = orderInterval
 		level := n.Store().Level()
 		if err := n.recordLevel(level); err == nil && level >= register.MaxLevel() {
@@ -222,6 +217,7 @@ func (n *Node) followHub(ctx context.Context) error {
 			wait = orderRetry
 		}
 	}
+	return nil
 }
 
 // recordLevel makes the slots record a level that the data already have. It fails during a

@@ -117,12 +117,7 @@ func (c *Maintenance) Run(ctx context.Context) error {
 // measure measures the machine five minutes after startup, when the startup load is over, and
 // then daily.
 func (c *Maintenance) measure(ctx context.Context) {
-	for wait := 5 * time.Minute; ; wait = 24 * time.Hour {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(wait):
-		}
+	for wait := 5 * time.Minute; sleep(ctx, wait); wait = 24 * time.Hour {
 		st := c.n.Status()
 		c.pc.Measure(ctx, st.Free, st.Reserve)
 	}

@@ -118,10 +118,8 @@ func openWaiting(ctx context.Context, o appliance.Options) (*appliance.Station, 
 		if running, _ := control.Dial(wait, o.Dir); running != nil {
 			return s, err // a running service will not release the lock
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep(ctx, 100*time.Millisecond) {
 			return nil, ctx.Err()
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
@@ -154,5 +152,15 @@ func Opener(dir string, log cliout.Logger) control.Opener {
 			return nil, nil, err
 		}
 		return Handler(n), n.Close, nil
+	}
+}
+
+// sleep waits for d and returns true. It returns false as soon as ctx is done.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
 	}
 }

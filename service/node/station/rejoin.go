@@ -42,10 +42,8 @@ const (
 
 // watchBehind returns a *behindError once the missing records are fetched and no long task is running.
 func (n *Node) watchBehind(ctx context.Context) error {
-	select {
-	case <-ctx.Done():
+	if !sleep(ctx, time.Until(n.rejoinAfter)) {
 		return nil
-	case <-time.After(time.Until(n.rejoinAfter)):
 	}
 	for {
 		changed := n.Changed()

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"time"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/fieldwork/slipentry"
@@ -133,10 +132,7 @@ func (l *branchReplayer) run(ctx context.Context) error {
 			return nil
 		}
 		l.n.log.Warn("cannot replay the records written before the rejoin yet", "error", err, "again", fetchRetry)
-		select {
-		case <-ctx.Done():
-		case <-time.After(fetchRetry):
-		}
+		sleep(ctx, fetchRetry)
 	}
 	return nil
 }

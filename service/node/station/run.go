@@ -155,10 +155,8 @@ func (r *Process) open(ctx context.Context, d *httpserver.StationServer) (*Node,
 		}
 		d.SetHandler(fullPage)
 		r.Report.Starting("the disk is full")
-		select {
-		case <-ctx.Done():
+		if !sleep(ctx, DiskFullRetry) {
 			return nil, d, ctx.Err()
-		case <-time.After(DiskFullRetry):
 		}
 	}
 }

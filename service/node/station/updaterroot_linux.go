@@ -28,12 +28,7 @@ func (u *Updater) confirmRoot(ctx context.Context) {
 	if !onImage() {
 		return
 	}
-	for wait := rootTrial; ; wait = time.Minute {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(wait):
-		}
+	for wait := rootTrial; sleep(ctx, wait); wait = time.Minute {
 		err := u.n.CheckHealth(ctx)
 		if err == nil {
 			err = u.store.RequestRootConfirm()
