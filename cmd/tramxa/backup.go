@@ -148,7 +148,7 @@ func verifyBackup(ctx context.Context, from string, number int, want restoresour
 	if err != nil {
 		return hint.Wrap(err, "this backup is unreliable; make a new one now, and verify the older ones")
 	}
-	incomplete := itemsError("this copy is incomplete", p.Items, "its journal is whole; 'tramxa doctor --heal --from' takes the rest from an older backup")
+	incomplete := itemsError("this copy is incomplete", p.Items, "its journal is intact; 'tramxa doctor --heal --from' takes the rest from an older backup")
 	if asJSON {
 		out := map[string]any{"whole": incomplete == nil, "sequence": p.Seq, "rows": p.State.Rows, "state": hex.EncodeToString(p.State.Hash[:]),
 			"compared": p.Compared, "made": found.Backup.Manifest.Made}

@@ -99,7 +99,7 @@ func newHubCode(dir, caFile string, asJSON bool, std cliout.Stdio) error {
 	var err error
 	if caFile != "" { // read it before dropping privileges
 		if ca, err = identity.LoadKey(caFile); err != nil {
-			return fmt.Errorf("authority of the hub: %w", err)
+			return fmt.Errorf("hub CA: %w", err)
 		}
 	}
 	if err := hubnode.BecomeOwner(dir); err != nil {
@@ -107,7 +107,7 @@ func newHubCode(dir, caFile string, asJSON bool, std cliout.Stdio) error {
 	}
 	node, err := identity.LoadNode(dir)
 	if err != nil {
-		return fmt.Errorf("certificate of the node: %w", err)
+		return fmt.Errorf("node certificate: %w", err)
 	}
 	code, err := backups.NewRecoveryCode(rand.Reader)
 	if err != nil {

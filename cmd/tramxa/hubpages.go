@@ -149,7 +149,7 @@ func installPageKey(dir, caFile string) error {
 	if caFile != "" {
 		var err error
 		if ca, err = identity.LoadCA(caFile); err != nil {
-			return fmt.Errorf("authority of the hub: %w", err)
+			return fmt.Errorf("hub CA: %w", err)
 		}
 	}
 	if err := hubnode.BecomeOwner(dir); err != nil || ca == nil {
@@ -157,7 +157,7 @@ func installPageKey(dir, caFile string) error {
 	}
 	node, err := identity.LoadNode(dir)
 	if err != nil {
-		return fmt.Errorf("certificate of the node: %w", err)
+		return fmt.Errorf("node certificate: %w", err)
 	}
 	if node.Pin != ca.Pin() {
 		return cliout.Usagef("%s is the authority of another hub", caFile)

@@ -192,7 +192,7 @@ func (r hubRestoreOptions) build(dir string, c *hubbackup.Backup, ca *identity.C
 		return a, err
 	}
 	if _, err := ca.CreateNode(dir, r.config.ID, time.Now()); err != nil {
-		return a, fmt.Errorf("certificate of the node: %w", err)
+		return a, fmt.Errorf("node certificate: %w", err)
 	}
 	if len(c.Manifest.Accounts) > 0 {
 		// Damaged accounts must not prevent restoring the records.

@@ -187,4 +187,4 @@ func compared(agrees bool) string {
 // the backup records.
 var differsText = i18n.Text{
 	Vi: "CHÚ Ý: nhật ký nguyên vẹn và trạm đã được khôi phục theo nhật ký, nhưng sổ dựng từ nhật ký khác với sổ mà bản sao ghi. Hãy báo tỉnh và giữ bản sao này.",
-	En: "ATTENTION: the journal is whole and the station is restored as the journal has it, but the register made from it is not the one the copy states. Tell the province and keep this copy."}
+	En: "ATTENTION: the journal is intact and the station was restored from it, but the rebuilt register differs from the one recorded in the backup. Tell the province and keep this backup."}

@@ -64,7 +64,7 @@ func TestRestoreReportsRegisterMismatch(t *testing.T) {
 		if code := run(t.Context(), []string{"restore", stick, "--dir", filepath.Join(t.TempDir(), "station"), "--code", "--copy", copy}, std); code != cliout.ExitOK {
 			t.Fatalf("exit code %d\n%s", code, &out)
 		}
-		vi, en := strings.Index(out.String(), "CHÚ Ý: nhật ký nguyên vẹn"), strings.Index(out.String(), "ATTENTION: the journal is whole")
+		vi, en := strings.Index(out.String(), "CHÚ Ý: nhật ký nguyên vẹn"), strings.Index(out.String(), "ATTENTION: the journal is intact")
 		if (vi >= 0) != want || (en > vi) != want {
 			t.Errorf("copy %s:\n%s", copy, out.String())
 		}

@@ -99,7 +99,7 @@ func TestSetupRejectsBackupNextToNewerFormat(t *testing.T) {
 		}
 		var refused *i18n.Error
 		err := f.RestoreByID(t.Context(), list[0].ID, "", noProgress)
-		if !errors.As(err, &refused) || !strings.Contains(refused.Vi, "USB mới hơn") || !strings.Contains(refused.En, "newer stick") {
+		if !errors.As(err, &refused) || !strings.Contains(refused.Vi, "USB mới hơn") || !strings.Contains(refused.En, "newer USB drive") {
 			t.Errorf("brought back: %v", err)
 		}
 		if _, err := os.Stat(f.Dir); !errors.Is(err, os.ErrNotExist) {

@@ -159,7 +159,7 @@ func (c *Command) check(ctx context.Context, f rescue.Found) error {
 	case r.Err != nil:
 		return restoresource.ExplainNewerBackup(r.Err, f.Backup)
 	case len(r.Items) > 0 && len(r.Damage) == 0:
-		return hint.Wrap(r.Items, "nothing was changed; the journal is whole, and 'tramxa doctor --heal --from COPY' repairs these files in a station")
+		return hint.Wrap(r.Items, "nothing was changed; the journal is intact, and 'tramxa doctor --heal --from BACKUP' repairs these files in a station")
 	case !r.Intact:
 		return hint.New("it is damaged", "nothing was changed; 'tramxa rescue move' with --from COPY makes an intact station elsewhere")
 	}

@@ -9,11 +9,11 @@ var (
   2  Chữa tại chỗ
   3  Chuyển trạm sang máy này, hoặc ra USB
   4  Khôi phục từ bản sao lưu (USB, ổ đĩa khác, hoặc máy chủ tỉnh)
-  0  Thoát`, En: `  1  Check disks and books (only reading)
-  2  Mend in place
-  3  Move a station to this PC, or to a stick
-  4  Restore from a backup (stick, another disk, or the province)
-  0  Leave`}
+  0  Thoát`, En: `  1  Check disks and books (read-only)
+  2  Repair in place
+  3  Move a station to this PC, or to a USB drive
+  4  Restore from a backup (USB drive, another disk, or the province)
+  0  Exit`}
 	rtNumber    = i18n.Text{Vi: "Gõ số rồi bấm Enter: ", En: "Type the number and press Enter: "}
 	rtWhat      = i18n.Text{Vi: "Không có mục đó.", En: "There is no such choice."}
 	rtLooking   = i18n.Text{Vi: "Đang tìm trên các ổ đĩa, có thể mất vài phút ...", En: "Looking on all disks, this can take minutes ..."}
@@ -21,15 +21,15 @@ var (
 	rtNoStation = i18n.Text{Vi: "Không tìm thấy trạm nào.", En: "No station was found."}
 	rtNoBackup  = i18n.Text{Vi: "Không tìm thấy bản sao lưu nào. Cắm USB có thư mục tramxa-backup rồi chọn lại.", En: "No backup was found. Plug in the USB drive with the folder tramxa-backup and choose again."}
 	rtStation   = i18n.Text{Vi: "trạm %d, xã %s, ghi lần cuối %s, %s", En: "station %d, commune %s, last written %s, %s"}
-	rtBackup    = i18n.Text{Vi: "bản sao của trạm %d, xã %s, ngày %s, tới bản ghi %d, %s", En: "copy of station %d, commune %s, of %s, up to record %d, %s"}
+	rtBackup    = i18n.Text{Vi: "bản sao của trạm %d, xã %s, ngày %s, tới bản ghi %d, %s", En: "backup of station %d, commune %s, made %s, up to record %d, %s"}
 	rtNever     = i18n.Text{Vi: "chưa", En: "never"}
 	rtBroken    = i18n.Text{Vi: "(không đọc được: %s)", En: "(cannot be read: %s)"}
-	rtNewer     = i18n.Text{Vi: "(cần USB mới hơn: cạnh đó có bản do phiên bản mới hơn ghi)", En: "(needs a newer stick: a newer version wrote another backup in this folder)"}
-	rtNewerOne  = i18n.Text{Vi: "(do phiên bản mới hơn ghi: cần USB mới hơn bản này (%s))", En: "(a newer version wrote it: needs a stick that is newer than this version (%s))"}
+	rtNewer     = i18n.Text{Vi: "(cần USB mới hơn: cạnh đó có bản do phiên bản mới hơn ghi)", En: "(needs a newer rescue USB drive: a newer version wrote another backup in this folder)"}
+	rtNewerOne  = i18n.Text{Vi: "(do phiên bản mới hơn ghi: cần USB mới hơn bản này (%s))", En: "(a newer version wrote it: needs a rescue USB drive that is newer than this version (%s))"}
 	rtOlder     = i18n.Text{Vi: `Không phải bản sao mới nhất: %v.
 Hãy dùng USB cứu hộ mới hơn. Bản này chỉ tới bản ghi %d; những gì ghi sau đó sẽ thiếu.`,
-		En: `This is not the newest copy: %v.
-Use a newer rescue stick. This one goes up to record %d only; what was written after that will be missing.`}
+		En: `This is not the newest backup: %v.
+Use a newer rescue USB drive. This backup ends at record %d; later records will be missing.`}
 	rtBack  = i18n.Text{Vi: "  0  Quay lại", En: "  0  Back"}
 	rtWhich = i18n.Text{Vi: "Chọn cái nào?", En: "Which one?"}
 	rtCode  = i18n.Text{Vi: "Không có tệp khóa. Gõ mã khôi phục trên tờ giấy niêm phong (25 ký tự, 5 nhóm), hoặc 0 để quay lại: ",
@@ -50,17 +50,17 @@ Use a newer rescue stick. This one goes up to record %d only; what was written a
 	rtEnd  = i18n.Text{Vi: "Không ai biết sau bản ghi cuối đọc được còn gì không. Chấp nhận kết thúc ở đó?", En: "It is unknown whether more records followed the last readable one. Accept the end there?"}
 	rtTo   = i18n.Text{Vi: `  1  Sang máy này
   2  Ra USB (chỉ chép, máy cũ không bị thay đổi)`, En: `  1  To this PC
-  2  To a stick (only copied, the old PC stays as it is)`}
+  2  To a USB drive (copies the station and leaves the old PC unchanged)`}
 	rtNoStick = i18n.Text{Vi: "Không thấy USB ghi được. Cắm USB rồi chọn lại.", En: "There is no writable USB drive. Plug one in and choose again."}
 	rtVolume  = i18n.Text{Vi: "%s %s, còn trống %d MB", En: "%s %s, %d MB free"}
 	rtTake    = i18n.Text{Vi: "Sẽ chép trạm %d từ %s ra %s. Nơi cũ chỉ đọc.", En: "Station %d will be copied from %s to %s. The old place is only read."}
 	rtWithKey = i18n.Text{Vi: "Chép cả tệp khóa? Ai có USB sẽ đọc được sổ; chỉ chép khi không còn tờ mã khôi phục.\n  1  Không\n  2  Chép cả khóa",
-		En: "Copy the key file too? Who has the stick can then read the book; only without the recovery sheet.\n  1  No\n  2  The key too"}
+		En: "Copy the key file too? Anyone with the USB drive can then read the book. Do this only if the recovery sheet is lost.\n  1  No\n  2  Yes, copy the key"}
 	rtHere     = i18n.Text{Vi: "Sẽ đặt trạm %d vào máy này, ở %s.", En: "Station %d will be put on this PC, at %s."}
 	rtHereFull = i18n.Text{Vi: "Máy này đang có một trạm ở đó: nó được đổi tên, không xóa.", En: "There is a station there: it is renamed, not deleted."}
 	rtKnown    = i18n.Text{Vi: "Lần liên lạc tới, tỉnh nhận ra đây là bản khác của trạm và hỏi lại. Máy cũ không được chạy nữa.", En: "At the next contact the province recognises another copy of the station and asks. The old PC must not run any more."}
 	rtSource   = i18n.Text{Vi: `  1  Từ bản sao lưu trên USB hoặc ổ đĩa
-  2  Từ máy chủ tỉnh`, En: `  1  From a backup on a stick or disk
+  2  Từ máy chủ tỉnh`, En: `  1  From a backup on a USB drive or disk
   2  From the province`}
 	rtHub      = i18n.Text{Vi: "Địa chỉ máy chủ tỉnh (máy:cổng), Enter để dùng %q: ", En: "Address of the province's server (host:port), Enter for %q: "}
 	rtPin      = i18n.Text{Vi: "Mã của máy chủ tỉnh (txhub1-...), Enter để dùng %q: ", En: "Public key of the province's server (txhub1-...), Enter for %q: "}

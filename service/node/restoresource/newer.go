@@ -19,7 +19,7 @@ func ExplainNewer(err error) error {
 		return err
 	}
 	return hint.Wrap(err, fmt.Sprintf("không có gì thay đổi; hãy dùng USB, gói cài hoặc bản cập nhật mới hơn bản này (%s) / "+
-		"nothing was changed; use a stick, package or update that is newer than this version (%s)", cliout.Version, cliout.Version))
+		"nothing was changed; use a USB drive, package or update that is newer than this version (%s)", cliout.Version, cliout.Version))
 }
 
 // ExplainNewerBackup is like ExplainNewer, but the hint names the version that wrote the backup c.
@@ -32,7 +32,7 @@ func ExplainNewerBackup(err error, c backups.Backup) error {
 		return ExplainNewer(err)
 	}
 	return hint.Wrap(err, fmt.Sprintf("không có gì thay đổi; bản sao do phiên bản %s ghi, đây là %s: hãy dùng USB, gói cài hoặc bản cập nhật từ %s trở lên / "+
-		"nothing was changed; version %s made the copy, this is %s: use a stick, package or update of %s or later", maker, cliout.Version, maker, maker, cliout.Version, maker))
+		"nothing was changed; version %s made the backup, this is %s: use a USB drive, package or update of %s or later", maker, cliout.Version, maker, maker, cliout.Version, maker))
 }
 
 // LocalizeNewerBackup is like ExplainNewerBackup but returns an *i18n.Error for the setup pages.
@@ -43,7 +43,7 @@ func LocalizeNewerBackup(err error, c backups.Backup) error {
 	maker := cmp.Or(writerVersion(c), "?")
 	return i18n.NewError(
 		fmt.Sprintf("Sổ này do phiên bản mới hơn của chương trình ghi (%s); máy này có %s. Không có gì thay đổi. Hãy cài bằng USB mới hơn rồi phục hồi lại.", maker, cliout.Version),
-		fmt.Sprintf("A newer version of the program wrote this book (%s); this is %s. Nothing was changed. Install from a newer stick, then restore again.", maker, cliout.Version))
+		fmt.Sprintf("A newer version of the program wrote this book (%s); this is %s. Nothing was changed. Install from a newer USB drive, then restore again.", maker, cliout.Version))
 }
 
 // writerVersion returns the version that wrote a backup, or "" if it is unknown.

@@ -79,7 +79,7 @@ func newerChoice(o rescue.Found, c setuppages.BackupChoice) setuppages.BackupCho
 	}
 	c.NeedsCode = false
 	c.Detail.Vi += " · cần USB cài đặt mới hơn"
-	c.Detail.En += " · needs a newer stick"
+	c.Detail.En += " · needs a newer USB drive"
 	return c
 }
 
