@@ -347,7 +347,7 @@ func (t *diskTest) compareAlive() error {
 	if err != nil {
 		return err
 	}
-	if found.lies() || found.last != t.result.Acknowledged {
+	if found.losesWrites() || found.last != t.result.Acknowledged {
 		return hint.New("blocks read back differently than they were written", "this disk must not hold a register, replace it")
 	}
 	return nil

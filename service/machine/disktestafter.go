@@ -45,11 +45,11 @@ func (r *DiskResult) evaluateCut(c comparison, seen uint64, cut bool) {
 	r.Acknowledged, r.Cut, r.Torn = c.last, cut, c.torn
 	n := strconv.FormatUint(c.last, 10)
 	switch {
-	case !cut && c.lies():
+	case !cut && c.losesWrites():
 		r.because(Unproven, "disk.test.broken")
 	case !cut:
 		r.because(Unproven, "disk.test.killed")
-	case c.lies():
+	case c.losesWrites():
 		r.because(LosesWrites, "disk.test.lost", "lost", strconv.Itoa(c.lost), "promised", n)
 	case seen > c.last:
 		r.because(LosesWrites, "disk.test.unwritten", "lost", strconv.FormatUint(seen-c.last, 10), "promised", strconv.FormatUint(seen, 10))
@@ -132,7 +132,7 @@ type comparison struct {
 	torn   bool   // the block in flight was partly written
 }
 
-func (c comparison) lies() bool { return c.lost > 0 || c.ahead > 0 }
+func (c comparison) losesWrites() bool { return c.lost > 0 || c.ahead > 0 }
 
 // compare checks every block of the pattern file against the ledger.
 func compare(pattern, ledger vfs.File, s testState) (comparison, error) {

@@ -31,7 +31,7 @@ func warning(level Level, key string, pairs ...string) *Warning {
 // Warnings returns the problems that the history shows, most severe first.
 func (h History) Warnings() []Warning {
 	var list []Warning
-	for _, w := range []*Warning{h.lies(), h.failing(), h.space(), h.moved(), h.clock(), h.watched(), h.slow(), h.unclean(), h.crashing(), h.hot()} {
+	for _, w := range []*Warning{h.losesWrites(), h.failing(), h.space(), h.moved(), h.clock(), h.watched(), h.slow(), h.unclean(), h.crashing(), h.hot()} {
 		if w != nil {
 			list = append(list, *w)
 		}
@@ -95,7 +95,7 @@ func (h History) crashing() *Warning {
 	return nil
 }
 
-func (h History) lies() *Warning {
+func (h History) losesWrites() *Warning {
 	if h.Tested != nil && h.Tested.Verdict == LosesWrites {
 		return warning(Alarm, "warn.disk.lies")
 	}
