@@ -9,6 +9,8 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+
+	"tramxa/appliance/lib/bounded"
 )
 
 // The province's calendar of deadlines and holidays is a JSON document that this package does
@@ -60,11 +62,7 @@ func PackCalendar(calendar []byte) []byte {
 
 // UnpackCalendar reads what PackCalendar returns.
 func UnpackCalendar(r io.Reader) ([]byte, error) {
-	b, err := io.ReadAll(io.LimitReader(flate.NewReader(io.LimitReader(r, MaxCalendar)), MaxCalendar+1))
-	if err == nil && len(b) > MaxCalendar {
-		err = fmt.Errorf("%w: calendar exceeds %d bytes", ErrProtocol, MaxCalendar)
-	}
-	return b, err
+	return bounded.ReadAll(flate.NewReader(io.LimitReader(r, MaxCalendar)), MaxCalendar, fmt.Errorf("%w: calendar exceeds %d bytes", ErrProtocol, MaxCalendar))
 }
 
 func (h *Hub) calendar(w http.ResponseWriter, r *http.Request, p Peer) error {

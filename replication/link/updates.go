@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/bounded"
 )
 
 // Software updates use plain HTTP requests on the link port, with the same certificates:
@@ -136,14 +137,11 @@ func ParseReport(r io.Reader) (Report, error) {
 
 // ParseOffer reads exactly one offer and ignores unknown fields.
 func ParseOffer(r io.Reader) (*Offer, error) {
-	b, err := io.ReadAll(io.LimitReader(r, MaxOffer+1))
+	b, err := bounded.ReadAll(r, MaxOffer, fmt.Errorf("%w: offer exceeds %d bytes", ErrProtocol, MaxOffer))
 	if err != nil {
 		return nil, err
 	}
 	var o Offer
-	if len(b) > MaxOffer {
-		return nil, fmt.Errorf("%w: offer exceeds %d bytes", ErrProtocol, MaxOffer)
-	}
 	if err := json.Unmarshal(b, &o); err != nil {
 		return nil, fmt.Errorf("%w: offer: %w", ErrProtocol, err)
 	}
@@ -159,12 +157,9 @@ func ParseOffer(r io.Reader) (*Offer, error) {
 }
 
 func strictJSON(r io.Reader, max int64, into any) error {
-	b, err := io.ReadAll(io.LimitReader(r, max+1))
+	b, err := bounded.ReadAll(r, max, fmt.Errorf("%w: more than %d bytes", ErrProtocol, max))
 	if err != nil {
 		return err
-	}
-	if int64(len(b)) > max {
-		return fmt.Errorf("%w: more than %d bytes", ErrProtocol, max)
 	}
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()

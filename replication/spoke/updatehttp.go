@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/replication/link"
 )
 
@@ -126,9 +127,7 @@ func (u *Updates) getOptional(ctx context.Context, path string, limit int, fallb
 		if resp.failure != nil || resp.StatusCode != http.StatusOK {
 			return resp.failure
 		}
-		if body, err = io.ReadAll(io.LimitReader(resp.Body, int64(limit)+1)); err == nil && len(body) > limit {
-			err = fmt.Errorf("%w: response exceeds %d bytes", link.ErrProtocol, limit)
-		}
+		body, err = bounded.ReadAll(resp.Body, int64(limit), fmt.Errorf("%w: response exceeds %d bytes", link.ErrProtocol, limit))
 		return err
 	})
 	if errors.Is(err, link.ErrNoPart) {

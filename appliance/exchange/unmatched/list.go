@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"sync"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/cryptfile"
 )
 
@@ -52,7 +52,7 @@ func (l *List) read() (Message, error) {
 		return Message{}, err
 	}
 	defer r.Close()
-	b, err := io.ReadAll(io.LimitReader(r, maxJSON))
+	b, err := bounded.ReadAll(r, maxJSON, ErrFormat)
 	if err != nil {
 		return Message{}, err
 	}

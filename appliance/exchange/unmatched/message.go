@@ -6,10 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 
 	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/lib/bounded"
 )
 
 // Limits of the list and its encoding.
@@ -48,8 +48,8 @@ func Parse(b []byte) (l Message, err error) {
 		return l, ErrFormat
 	}
 	from := bytes.NewReader(packed)
-	plain, err := io.ReadAll(io.LimitReader(flate.NewReader(from), maxJSON+1))
-	if err != nil || len(plain) > maxJSON || from.Len() > 0 || json.Unmarshal(plain, &l) != nil {
+	plain, err := bounded.ReadAll(flate.NewReader(from), maxJSON, ErrFormat)
+	if err != nil || from.Len() > 0 || json.Unmarshal(plain, &l) != nil {
 		return Message{}, ErrFormat
 	}
 	for page, items := range l.Pages {

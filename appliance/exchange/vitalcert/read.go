@@ -13,6 +13,7 @@ import (
 
 	"github.com/beevik/etree"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/textenc"
 )
 
@@ -43,11 +44,9 @@ func (e FileError) Unwrap() error { return e.Err }
 // Read returns the certificates in an XML or ZIP file. If any part is invalid, it returns only
 // an error.
 func Read(r io.Reader) (certs []Certificate, err error) {
-	b, err := io.ReadAll(io.LimitReader(r, MaxFile+1))
+	b, err := bounded.ReadAll(r, MaxFile, ErrTooLarge)
 	switch {
 	case err != nil:
-	case len(b) > MaxFile:
-		err = ErrTooLarge
 	case bytes.HasPrefix(b, []byte("PK")):
 		certs, err = readZIP(b)
 	default:

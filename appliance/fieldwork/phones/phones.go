@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/cryptfile"
 )
 
@@ -126,7 +126,7 @@ func (p *Store) load(name string, into any, has func() int) error {
 		return err
 	}
 	defer r.Close()
-	b, err := io.ReadAll(io.LimitReader(r, maxFile+1))
+	b, err := bounded.ReadAll(r, maxFile, fmt.Errorf("file exceeds %d bytes", maxFile))
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+
+	"tramxa/appliance/lib/bounded"
 )
 
 // Limits of a file. The messages in words.json repeat them.
@@ -114,11 +116,7 @@ func readAll(r io.Reader) ([]byte, error) {
 	if err := CheckSize(r); err != nil {
 		return nil, err
 	}
-	b, err := io.ReadAll(io.LimitReader(r, MaxFile+1))
-	if len(b) > MaxFile {
-		return nil, newError(TooLarge)
-	}
-	return b, err
+	return bounded.ReadAll(r, MaxFile, newError(TooLarge))
 }
 
 // parse detects the format from the content, since file extensions are often wrong.

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/hint"
 )
 
@@ -54,11 +55,11 @@ type object struct {
 // communes by the property that holds the most of these codes, whatever its name, and ignores
 // all other features.
 func Read(from io.Reader, codes []string) ([]Shape, error) {
-	b, err := io.ReadAll(io.LimitReader(transform.NewReader(from, unicode.BOMOverride(transform.Nop)), MaxFile+1))
+	b, err := bounded.ReadAll(transform.NewReader(from, unicode.BOMOverride(transform.Nop)), MaxFile, ErrLarge)
 	if err != nil {
 		return nil, err
 	}
-	if len(b) > MaxFile || bytes.Count(b, []byte("{")) > maxObjects {
+	if bytes.Count(b, []byte("{")) > maxObjects {
 		return nil, ErrLarge
 	}
 	var file object

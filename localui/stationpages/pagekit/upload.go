@@ -5,10 +5,12 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"strings"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/reporting/circular"
 )
 
@@ -41,11 +43,11 @@ func PackFile(file []byte) string {
 	return base64.RawURLEncoding.EncodeToString(b.Bytes())
 }
 
-// UnpackFile reverses PackFile.
+// UnpackFile reverses PackFile. It rejects a file larger than circular.MaxFile.
 func UnpackFile(s string) ([]byte, error) {
 	z, err := gzip.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(s)))
 	if err != nil {
 		return nil, err
 	}
-	return io.ReadAll(io.LimitReader(z, circular.MaxFile+1))
+	return bounded.ReadAll(z, circular.MaxFile, fmt.Errorf("packed file exceeds %d bytes", circular.MaxFile))
 }

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -169,8 +170,8 @@ func readDocumentUpload(r *http.Request) (name string, file []byte, err error) {
 		if part.FormName() != "tep" {
 			continue
 		}
-		file, err = io.ReadAll(io.LimitReader(part, maxDocument+1))
-		if err != nil || len(file) > maxDocument {
+		file, err = bounded.ReadAll(part, maxDocument, localui.ErrTooLarge)
+		if err != nil {
 			return "", nil, localui.ErrTooLarge
 		}
 		name = localui.CleanLine(path.Base(strings.ReplaceAll(part.FileName(), `\`, "/")))

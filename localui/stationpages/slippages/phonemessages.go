@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -49,8 +50,8 @@ func readOfflineInput(r *http.Request) (c offlineInput, err error) {
 }
 
 func (c *offlineInput) add(part *multipart.Part) error {
-	b, err := io.ReadAll(io.LimitReader(part, maxOfflineFile+1))
-	if err != nil || len(b) > maxOfflineFile {
+	b, err := bounded.ReadAll(part, maxOfflineFile, localui.ErrTooLarge)
+	if err != nil {
 		return localui.ErrTooLarge
 	}
 	switch part.FormName() {

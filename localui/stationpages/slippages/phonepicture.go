@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/localui"
 	"tramxa/localui/printout"
 )
@@ -22,8 +23,8 @@ func readPicture(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error
 	if err != nil {
 		return localui.ErrBadInput
 	}
-	picture, err := io.ReadAll(io.LimitReader(part, maxPicture+1))
-	if err != nil || len(picture) > maxPicture {
+	picture, err := bounded.ReadAll(part, maxPicture, localui.ErrTooLarge)
+	if err != nil {
 		return localui.ErrTooLarge
 	}
 	text, err := printout.ReadQR(picture)

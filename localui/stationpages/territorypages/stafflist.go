@@ -121,7 +121,7 @@ func (b *staffListBody) upload(r *http.Request, v *localui.Visit) (*stafflist.Li
 		}
 		text, _ := json.Marshal(list) // strings and numbers only
 		b.List = pagekit.PackFile(text)
-		if back, _ := pagekit.UnpackFile(b.List); err != nil || len(back) != len(text) || len(b.List) > localui.MaxBody*3/4 {
+		if _, unpackErr := pagekit.UnpackFile(b.List); err != nil || unpackErr != nil || len(b.List) > localui.MaxBody*3/4 {
 			return nil, v.Text("stafflist.too_long")
 		}
 		for _, warning := range t.Warnings {

@@ -4,11 +4,12 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"io"
+	"fmt"
 	"maps"
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/replication/spoke"
 )
@@ -78,7 +79,7 @@ func (n *Node) readConnectionFile(name string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, maxLineFile))
+	return bounded.ReadAll(f, maxLineFile, fmt.Errorf("%s exceeds %d bytes", name, maxLineFile))
 }
 
 // writeConnectionFile encrypts data and stores it in lineDir.

@@ -3,7 +3,6 @@ package station
 import (
 	"encoding/hex"
 	"errors"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
+	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -156,8 +156,7 @@ func (n *Node) handlePhoneLetters(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	const most = 2 << 20
-	text, err := io.ReadAll(io.LimitReader(r.Body, most))
+	text, err := bounded.ReadAll(r.Body, 2<<20, cliout.Usagef("the text exceeds 2 MiB; split it between messages and import each part"))
 	if err != nil {
 		return err
 	}
