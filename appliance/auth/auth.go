@@ -1,7 +1,6 @@
 package auth
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/rand"
@@ -9,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"slices"
@@ -21,6 +19,7 @@ import (
 
 	"tramxa/appliance/lib/crcjson"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/strictjson"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -136,13 +135,8 @@ func (a *Auth) skip(bits int) error {
 
 func parse(b []byte) (file, error) {
 	var f file
-	dec := json.NewDecoder(bytes.NewReader(b))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(&f); err != nil {
+	if err := strictjson.Unmarshal(b, &f); err != nil {
 		return file{}, err
-	}
-	if _, err := dec.Token(); err != io.EOF { // dec.More would miss an extra closing bracket
-		return file{}, errors.New("trailing data")
 	}
 	if f.Version != fileVersion {
 		return file{}, fmt.Errorf("unsupported version %d", f.Version)

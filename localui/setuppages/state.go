@@ -1,18 +1,17 @@
 package setuppages
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 	"unicode/utf8"
 
+	"tramxa/appliance/lib/strictjson"
 	"tramxa/localui"
 )
 
@@ -77,13 +76,8 @@ func parseSetup(b []byte) (setupState, error) {
 		return setupState{}, fmt.Errorf("%w: %d bytes, at most %d", errSetupState, len(b), maxSetupState)
 	}
 	var st setupState
-	dec := json.NewDecoder(bytes.NewReader(b))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(&st); err != nil {
+	if err := strictjson.Unmarshal(b, &st); err != nil {
 		return setupState{}, fmt.Errorf("%w: %w", errSetupState, err)
-	}
-	if _, err := dec.Token(); err != io.EOF {
-		return setupState{}, fmt.Errorf("%w: trailing data", errSetupState)
 	}
 	if err := st.check(); err != nil {
 		return setupState{}, err

@@ -1,15 +1,14 @@
 package hubbackup
 
 import (
-	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/strictjson"
 	"tramxa/replication/identity"
 )
 
@@ -85,14 +84,8 @@ func (m Manifest) marshal() ([]byte, error) {
 
 // parseManifest decodes a manifest. The error is ErrDamaged.
 func parseManifest(b []byte) (m Manifest, err error) {
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	if err = d.Decode(&m); err == nil {
-		if _, err = d.Token(); errors.Is(err, io.EOF) {
-			err = m.check()
-		} else {
-			err = errors.New("trailing data")
-		}
+	if err = strictjson.Unmarshal(b, &m); err == nil {
+		err = m.check()
 	}
 	if err != nil {
 		return m, fmt.Errorf("%w: manifest: %w", ErrDamaged, err)

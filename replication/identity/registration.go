@@ -7,10 +7,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/strictjson"
 )
 
 const registrationFormat = "tramxa station registration 1"
@@ -99,13 +99,8 @@ func ParseRegistration(b []byte) (Registration, error) {
 		return Registration{}, fmt.Errorf("registration of %d bytes is too long", len(b))
 	}
 	var j registrationJSON
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	if err := d.Decode(&j); err != nil {
+	if err := strictjson.Unmarshal(b, &j); err != nil {
 		return Registration{}, fmt.Errorf("invalid registration: %w", err)
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return Registration{}, errors.New("registration has trailing data")
 	}
 	if j.Format != registrationFormat {
 		return Registration{}, fmt.Errorf("registration has format %q, want %q", j.Format, registrationFormat)

@@ -1,7 +1,6 @@
 package link
 
 import (
-	"bytes"
 	"context"
 	"crypto/ed25519"
 	"encoding/hex"
@@ -13,6 +12,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/bounded"
+	"tramxa/appliance/lib/strictjson"
 )
 
 // Software updates use plain HTTP requests on the link port, with the same certificates:
@@ -161,13 +161,8 @@ func strictJSON(r io.Reader, max int64, into any) error {
 	if err != nil {
 		return err
 	}
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
+	if err := strictjson.Unmarshal(b, into); err != nil {
 		return fmt.Errorf("%w: %w", ErrProtocol, err)
-	}
-	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return fmt.Errorf("%w: more than one value", ErrProtocol)
 	}
 	return nil
 }

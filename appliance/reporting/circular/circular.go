@@ -1,16 +1,15 @@
 package circular
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/strictjson"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 )
@@ -50,14 +49,9 @@ type Code struct {
 
 // Parse parses and validates the JSON of a circular. Errors wrap ErrFormat.
 func Parse(data []byte) (Circular, error) {
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
 	var c Circular
-	if err := d.Decode(&c); err != nil {
+	if err := strictjson.Unmarshal(data, &c); err != nil {
 		return Circular{}, fmt.Errorf("%w: %w", ErrFormat, err)
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return Circular{}, fmt.Errorf("%w: trailing data", ErrFormat)
 	}
 	if c.Version != version {
 		return Circular{}, fmt.Errorf("%w: format version is %d, want %d", ErrFormat, c.Version, version)

@@ -1,19 +1,17 @@
 package report
 
 import (
-	"bytes"
 	"cmp"
 	"embed"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"slices"
 	"strings"
 	"sync"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/strictjson"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/circular"
@@ -96,14 +94,9 @@ var builtIn = sync.OnceValues(func() ([]Layout, error) {
 // ParseLayout parses the JSON of a layout. Unknown fields, invalid formulas and duplicate row
 // codes are errors that wrap ErrLayout.
 func ParseLayout(data []byte) (Layout, error) {
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
 	var l Layout
-	if err := d.Decode(&l); err != nil {
+	if err := strictjson.Unmarshal(data, &l); err != nil {
 		return Layout{}, fmt.Errorf("%w: %w", ErrLayout, err)
-	}
-	if _, err := d.Token(); err != io.EOF { // Decoder.More would accept an extra closing bracket
-		return Layout{}, fmt.Errorf("%w: data after the layout", ErrLayout)
 	}
 	if l.Form == "" || l.ID == "" || l.From == 0 || len(l.Rows) == 0 {
 		return Layout{}, fmt.Errorf("%w: form, id, from and rows are required", ErrLayout)
