@@ -7,6 +7,8 @@ import (
 	"net"
 	"strconv"
 	"time"
+
+	"tramxa/appliance/lib/ctxtime"
 )
 
 // Change is a membership change. It adds a node, removes one or, if both fields are set, replaces one.
@@ -122,10 +124,8 @@ func (h *Hub) ChangeMembers(ctx context.Context, c Change) error {
 		if !errors.Is(err, ErrNotLeader) || errors.Is(err, errOldNode) || try == changeTries {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, changePause) {
 			return err
-		case <-time.After(changePause):
 		}
 	}
 }

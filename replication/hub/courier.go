@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/batch"
 	"tramxa/replication/courier"
 	"tramxa/replication/fsm"
@@ -241,12 +242,10 @@ func (h *Hub) submitWithRetry(ctx context.Context, b []byte) (link.Result, error
 }
 
 func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
+	if !ctxtime.Sleep(ctx, max(d, 100*time.Millisecond)) {
 		return ctx.Err()
-	case <-time.After(max(d, 100*time.Millisecond)):
-		return nil
 	}
+	return nil
 }
 
 func writeCourierResponse(to io.Writer, head courier.Header, secret journal.Secret, w link.Welcome, again bool, files []courier.Chunk) error {

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"tramxa/appliance/lib/ctxtime"
 )
 
 // campaign makes a follower that has not heard from a leader start an election
@@ -36,10 +38,8 @@ func (h *Hub) campaignIfAlone() error {
 func ElectFirst(ctx context.Context, nodes ...*Hub) error {
 	for _, h := range nodes {
 		for !h.stream.admits.Load() {
-			select {
-			case <-ctx.Done():
+			if !ctxtime.Sleep(ctx, 5*time.Millisecond) {
 				return ctx.Err()
-			case <-time.After(5 * time.Millisecond):
 			}
 		}
 	}

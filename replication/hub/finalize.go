@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/register"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
@@ -140,10 +141,8 @@ func (h *Hub) Finalize(ctx context.Context, backup func(context.Context) error) 
 		if err := h.allowAll(ctx, l.Newest); err != nil {
 			return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, changePause) {
 			return fmt.Errorf("%w: the nodes are finalized, but the level has not risen yet: %w", ErrUnknownOutcome, ctx.Err())
-		case <-time.After(changePause):
 		}
 		if l, err = h.Levels(); err != nil || l.Final() {
 			return err

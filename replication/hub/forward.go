@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
 )
@@ -205,9 +206,7 @@ func (h *Hub) waitApplied(ctx context.Context, index uint64) {
 	ctx, cancel := context.WithTimeout(ctx, applyWait)
 	defer cancel()
 	for h.fsm.Applied().Index < index {
-		select {
-		case <-time.After(5 * time.Millisecond):
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, 5*time.Millisecond) {
 			return
 		}
 	}

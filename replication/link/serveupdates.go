@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/identity"
 )
 
@@ -256,9 +257,7 @@ type throttledWriter struct {
 func (p *throttledWriter) Write(b []byte) (n int, err error) {
 	for n < len(b) {
 		if p.hub.sessions.sending(p.station, time.Now()) {
-			select {
-			case <-time.After(throttleWait):
-			case <-p.r.Context().Done():
+			if !ctxtime.Sleep(p.r.Context(), throttleWait) {
 				return n, p.r.Context().Err()
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/batch"
 	"tramxa/replication/link"
 )
@@ -76,9 +77,7 @@ func (f *Fetcher) Fetch(ctx context.Context, w Range, fn func(*batch.Batch) erro
 		if busy, ok := errors.AsType[*busyError](err); ok {
 			wait = max(wait, busy.after)
 		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, wait) {
 			return ctx.Err()
 		}
 	}

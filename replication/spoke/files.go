@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/courier"
 	"tramxa/replication/link"
@@ -124,9 +125,7 @@ func (f *Fetcher) Files(fn func(FileCaller) error) error {
 			if failures == fetchTries {
 				return a, fmt.Errorf("files cannot be fetched: %w", err)
 			}
-			select {
-			case <-time.After(backoff(failures, orDefault(f.MinBackoff, time.Second), orDefault(f.MaxBackoff, 30*time.Second))):
-			case <-ctx.Done():
+			if !ctxtime.Sleep(ctx, backoff(failures, orDefault(f.MinBackoff, time.Second), orDefault(f.MaxBackoff, 30*time.Second))) {
 				return a, ctx.Err()
 			}
 		}

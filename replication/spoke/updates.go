@@ -16,6 +16,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/link"
 )
 
@@ -208,9 +209,7 @@ func stallCause(ctx context.Context, err error) error {
 // yield waits while records are being sent.
 func (u *Updates) yield(ctx context.Context) error {
 	for u.Busy != nil && u.Busy() {
-		select {
-		case <-time.After(200 * time.Millisecond):
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, 200*time.Millisecond) {
 			return ctx.Err()
 		}
 	}
@@ -223,12 +222,10 @@ func (u *Updates) pause(ctx context.Context, failures int, err error) error {
 	if busy, ok := errors.AsType[*busyError](err); ok {
 		wait = min(max(wait, busy.after), most)
 	}
-	select {
-	case <-time.After(wait):
-		return nil
-	case <-ctx.Done():
+	if !ctxtime.Sleep(ctx, wait) {
 		return ctx.Err()
 	}
+	return nil
 }
 
 func (u *Updates) log() *slog.Logger {

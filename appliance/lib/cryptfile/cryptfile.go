@@ -19,6 +19,7 @@ import (
 
 	"github.com/minio/sio"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/vfs"
 )
 
@@ -164,16 +165,12 @@ func (d *Dir) Remove(name string) error {
 // Run calls Sweep immediately and then every hour until ctx is canceled. It passes errors to
 // failed and continues.
 func (d *Dir) Run(ctx context.Context, failed func(error)) {
-	tick := time.NewTicker(time.Hour)
-	defer tick.Stop()
 	for {
 		if err := d.Sweep(); err != nil {
 			failed(err)
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, time.Hour) {
 			return
-		case <-tick.C:
 		}
 	}
 }

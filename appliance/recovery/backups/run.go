@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/ctxtime"
 )
 
 const (
@@ -21,7 +22,7 @@ const (
 // newest backup to USB drives that are plugged in later. It runs until ctx is done and returns
 // ctx's error.
 func (n *Nightly) Run(ctx context.Context) error {
-	if !sleep(ctx, n.o.StartDelay) {
+	if !ctxtime.Sleep(ctx, n.o.StartDelay) {
 		return ctx.Err()
 	}
 	var s schedule
@@ -36,20 +37,9 @@ func (n *Nightly) Run(ctx context.Context) error {
 		} else if err := n.copyToNewTargets(ctx, &s); err != nil && ctx.Err() == nil {
 			n.o.Log.Error("backups: cannot copy the backup to a newly connected drive", "cause", err)
 		}
-		if !sleep(ctx, lookEvery) {
+		if !ctxtime.Sleep(ctx, lookEvery) {
 			return ctx.Err()
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 

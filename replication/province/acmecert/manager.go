@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/crypto/acme"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -81,12 +82,7 @@ func (m *Manager) Certificate() (pair *tls.Certificate, on bool) {
 // Run follows the replicated state and renews the certificate until ctx is done.
 func (m *Manager) Run(ctx context.Context) {
 	var notBefore time.Time // holds off the next attempt if the outcome could not be stored
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(pollInterval):
-		}
+	for ctxtime.Sleep(ctx, pollInterval) {
 		if m.reload() != nil || !m.due() || time.Now().Before(notBefore) {
 			continue
 		}

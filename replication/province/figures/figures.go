@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/geo"
@@ -119,12 +120,7 @@ func seriesOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, share borders.Assignmen
 // ingesting batches has priority. Pages recount any register that changed since the last pass.
 func Run(ctx context.Context, h *hub.Hub, today func() population.Date, log *slog.Logger) {
 	const every = 5 * time.Second
-	for rest := every; ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(rest):
-		}
+	for rest := every; ctxtime.Sleep(ctx, rest); {
 		began := time.Now()
 		if _, err := Province(ctx, h, today(), today()); err != nil && ctx.Err() == nil {
 			log.Debug("cannot precompute figures", "error", err)

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/docstore"
@@ -61,13 +62,8 @@ func New(o Options) *Monitor {
 
 // Run evaluates and sends until ctx is done.
 func (m *Monitor) Run(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(interval):
-			m.step(ctx)
-		}
+	for ctxtime.Sleep(ctx, interval) {
+		m.step(ctx)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/replication/fsm"
@@ -55,12 +56,7 @@ const (
 func (l *Matcher) Run(ctx context.Context, log *slog.Logger) {
 	var seen uint64
 	var last time.Time
-	for rest := shortestRest; ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(rest):
-		}
+	for rest := shortestRest; ctxtime.Sleep(ctx, rest); {
 		rest = shortestRest
 		index := l.hub.Status().Applied
 		if index == seen && time.Since(last) < longestRest {

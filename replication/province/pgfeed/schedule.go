@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/province/staff"
@@ -143,7 +144,7 @@ func (f Feed) Stop(ctx context.Context, who string) error {
 func (f Feed) Run(ctx context.Context, log *slog.Logger) {
 	var ended time.Time
 	var served uint64 // version of the schedule
-	for tick(ctx) {
+	for ctxtime.Sleep(ctx, time.Second) {
 		d, _, err := f.readSchedule()
 		o := d.Value
 		rest := time.Duration(o.Every) * time.Second
@@ -161,16 +162,6 @@ func (f Feed) Run(ctx context.Context, log *slog.Logger) {
 	}
 }
 
-// tick waits one second. It returns false if ctx is canceled.
-func tick(ctx context.Context) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(time.Second):
-		return true
-	}
-}
-
 // runPass runs one sync, cancels it if the schedule changes, and stores the resulting state.
 func (f Feed) runPass(ctx context.Context, d docstore.Doc[schedule]) error {
 	stands, cancel := context.WithCancel(ctx)
@@ -181,7 +172,7 @@ func (f Feed) runPass(ctx context.Context, d docstore.Doc[schedule]) error {
 		defer cancel()
 		_, err = f.Sync(stands, d.Value.Target, false)
 	}()
-	for tick(stands) {
+	for ctxtime.Sleep(stands, time.Second) {
 		if now, _, _ := f.readSchedule(); now.Version != d.Version {
 			cancel()
 		}

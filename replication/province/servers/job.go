@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/hub"
 )
 
@@ -66,12 +67,7 @@ func (w *Watcher) runChange(ctx context.Context, o changeRequest) {
 // untilLost returns once the new node has been down for a minute, so that the operator can
 // remove it again.
 func (w *Watcher) untilLost(ctx context.Context, id string) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(pollInterval):
-		}
+	for ctxtime.Sleep(ctx, pollInterval) {
 		for _, s := range w.Last() {
 			if s.ID == id && s.State == Down && time.Since(s.Since) > time.Minute {
 				return

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/fsm"
@@ -27,12 +28,7 @@ const (
 func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger) {
 	var jobs sync.WaitGroup
 	repeat := func(what string, job func() error) {
-		for said := ""; ; {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(every):
-			}
+		for said := ""; ctxtime.Sleep(ctx, every); {
 			if err := job(); err != nil && ctx.Err() == nil && !errors.Is(err, hub.ErrOldNodes) && err.Error() != said {
 				said = err.Error()
 				log.Warn(what, "err", err)

@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui/pagecert"
 	"tramxa/replication/province/acmecert"
@@ -159,12 +160,10 @@ func (s *Site) open(addr string, secure *tls.Config, h http.Handler) *port {
 	go func() {
 		defer close(p.done)
 		for l == nil {
-			select {
-			case <-s.ctx.Done():
+			if !ctxtime.Sleep(s.ctx, listenRetry) {
 				return
-			case <-time.After(listenRetry):
-				l = p.listen(s.o.Log)
 			}
+			l = p.listen(s.o.Log)
 		}
 		s.serve(l, secure, h)
 	}()

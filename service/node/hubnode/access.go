@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/replication/province/access"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/pgfeed"
@@ -43,12 +44,7 @@ func (n *Node) openAccess(w *components) {
 		})
 	}
 	w.run(func(ctx context.Context) {
-		for second := 1; ; second++ {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(time.Second):
-			}
+		for second := 1; ctxtime.Sleep(ctx, time.Second); second++ {
 			err := n.writeQueuedAudit(ctx)
 			if second%closePhonesEvery == 0 && n.IsLeader() {
 				err = errors.Join(err, o.ClosePhones(ctx))

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/fsm"
@@ -185,12 +186,7 @@ func (h *backupRunner) RunNightly(ctx context.Context) {
 	h.refresh()
 	turn := h.StartOffset()
 	wait := 10*time.Minute + turn
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(wait):
-		}
+	for ctxtime.Sleep(ctx, wait) {
 		h.BackUpStale(ctx, time.Now(), 23*time.Hour)
 		wait = time.Until(NextBackupTime(time.Now(), turn))
 	}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/hub"
@@ -98,14 +99,7 @@ func (n *Node) finalizeFolder() string {
 // changes, because stations learn both only from the welcome message. It also disables rollback
 // on a node that joined or restored a hub with a higher level than its update slots record.
 func (n *Node) watchLevels(ctx context.Context, links *link.Hub) {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for ctxtime.Sleep(ctx, time.Second) {
 		l, err := n.Levels()
 		if err != nil {
 			continue // the node's status reports it

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/province/monitor"
 	"tramxa/service/node/cliout"
@@ -102,10 +103,7 @@ func (s *metricsServer) run(ctx context.Context) {
 			}
 		}
 		s.mu.Unlock()
-		select {
-		case <-ctx.Done():
-		case <-time.After(listenRetry):
-		}
+		ctxtime.Sleep(ctx, listenRetry)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
@@ -34,12 +35,7 @@ func (n *Node) openStaff(w *components) {
 	w.handle("POST /v1/operators", control.JSON(n.changeOperator))
 	w.handle("GET /v1/audit", control.JSON(n.listAudit))
 	w.run(func(ctx context.Context) {
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(time.Second):
-			}
+		for ctxtime.Sleep(ctx, time.Second) {
 			if p := n.pages.Load(); p != nil {
 				if err := p.options.Staff.Office.Maintain(ctx); err != nil {
 					w.log.For("staff", n.Config.ID).Debug("cannot replicate accounts or audit entries yet", "error", err)

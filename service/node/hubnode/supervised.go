@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/service"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/httpserver"
@@ -24,14 +25,9 @@ func (l Supervision) Opening(ctx context.Context) (opened func()) {
 	ctx, opened = context.WithTimeout(ctx, openTimeout)
 	began := time.Now()
 	go func() {
-		tick := time.NewTicker(15 * time.Second)
-		defer tick.Stop()
 		for ctx.Err() == nil {
 			l.Report.Starting(fmt.Sprintf("opening the hub node for %s", time.Since(began).Round(time.Second)))
-			select {
-			case <-ctx.Done():
-			case <-tick.C:
-			}
+			ctxtime.Sleep(ctx, 15*time.Second)
 		}
 	}()
 	return opened

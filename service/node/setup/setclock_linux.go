@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/service/boot/guest"
 	"tramxa/service/installdir"
@@ -33,10 +34,8 @@ func clockSetter(base installdir.Base) func(context.Context, time.Time) error {
 			if off := time.Now().Round(0).Sub(now); off > -time.Minute && off < 2*setClockTimeout {
 				return nil
 			}
-			select {
-			case <-ctx.Done():
+			if !ctxtime.Sleep(ctx, 200*time.Millisecond) {
 				return errors.Join(fmt.Errorf("the system has not set its clock within %s", time.Since(began).Round(time.Second)), vfs.OS.Remove(name))
-			case <-time.After(200 * time.Millisecond):
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/localui/phonesite"
 )
 
@@ -29,7 +30,7 @@ func (m *phoneMail) compareApp(ctx context.Context) error {
 	// The response is compared byte for byte, so the server need not be authenticated, and this
 	// station may not know the site's CA.
 	client := &http.Client{Timeout: appCheckTimeout, Transport: &http.Transport{ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
-	for wait := appCheckDelay; sleep(ctx, wait); wait = appCheckInterval {
+	for wait := appCheckDelay; ctxtime.Sleep(ctx, wait); wait = appCheckInterval {
 		site := m.post.Phones().Mailbox().Site
 		if site == "" || m.n.Metered() {
 			continue

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -32,14 +33,7 @@ const (
 
 // watch fetches circulars whenever there may be new ones, until ctx is done.
 func (c circulars) watch(ctx context.Context) error {
-	tick := time.NewTicker(circularPoll)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		}
+	for ctxtime.Sleep(ctx, circularPoll) {
 		now, _ := c.n.Clock().Now()
 		if !c.n.conn.news.due(askCirculars, c.n.Metered(), now) {
 			continue
@@ -48,6 +42,7 @@ func (c circulars) watch(ctx context.Context) error {
 			c.n.log.Info("cannot fetch circulars", "error", err)
 		}
 	}
+	return nil
 }
 
 // fetch downloads the circulars that the station lacks. It stores only those with a valid hub

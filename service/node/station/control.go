@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/population"
@@ -313,8 +314,6 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 	flushed := n.flushFiles()
 	sp.SyncNow()
 	moved, since := n.Status().Acked.Seq, asked
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
 	for {
 		line, st := sp.Status(), n.Status()
 		before = min(before, st.Acked.Seq)
@@ -361,9 +360,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 		if st.Waiting > 0 && time.Since(since) > syncTimeout {
 			return cliout.Unreachable(fmt.Errorf("%d records still wait, and none moved for %s: %w", st.Waiting, syncTimeout, lineProblem(line.LastError)), "nothing is lost; they are sent when the connection is back")
 		}
-		select {
-		case <-tick.C:
-		case <-r.Context().Done():
+		if !ctxtime.Sleep(r.Context(), 50*time.Millisecond) {
 			return r.Context().Err()
 		}
 	}

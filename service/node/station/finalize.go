@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/recovery/backups"
@@ -196,7 +197,7 @@ func (n *Node) askHub(ctx context.Context) {
 // data are above the level that the slots record, as after a restore. It returns when ctx is
 // done or nothing is left to do.
 func (n *Node) followHub(ctx context.Context) error {
-	for wait := orderInterval; sleep(ctx, wait); {
+	for wait := orderInterval; ctxtime.Sleep(ctx, wait); {
 		wait = orderInterval
 		level := n.Store().Level()
 		if err := n.recordLevel(level); err == nil && level >= register.MaxLevel() {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/localui/stationpages/adminpages"
 	"tramxa/service/installdir"
@@ -117,7 +118,7 @@ func (c *Maintenance) Run(ctx context.Context) error {
 // measure measures the machine five minutes after startup, when the startup load is over, and
 // then daily.
 func (c *Maintenance) measure(ctx context.Context) {
-	for wait := 5 * time.Minute; sleep(ctx, wait); wait = 24 * time.Hour {
+	for wait := 5 * time.Minute; ctxtime.Sleep(ctx, wait); wait = 24 * time.Hour {
 		st := c.n.Status()
 		c.pc.Measure(ctx, st.Free, st.Reserve)
 	}

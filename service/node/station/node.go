@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/auth"
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/store"
@@ -118,7 +119,7 @@ func openWaiting(ctx context.Context, o appliance.Options) (*appliance.Station, 
 		if running, _ := control.Dial(wait, o.Dir); running != nil {
 			return s, err // a running service will not release the lock
 		}
-		if !sleep(ctx, 100*time.Millisecond) {
+		if !ctxtime.Sleep(ctx, 100*time.Millisecond) {
 			return nil, ctx.Err()
 		}
 	}
@@ -152,15 +153,5 @@ func Opener(dir string, log cliout.Logger) control.Opener {
 			return nil, nil, err
 		}
 		return Handler(n), n.Close, nil
-	}
-}
-
-// sleep waits for d and returns true. It returns false as soon as ctx is done.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"tramxa/appliance"
 	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/territory"
@@ -323,18 +324,12 @@ func (p *Practice) Reset(ctx context.Context) error {
 
 // Run closes the commune whenever it is idle, until ctx is done.
 func (p *Practice) Run(ctx context.Context) error {
-	tick := time.NewTicker(time.Minute)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return errors.Join(ctx.Err(), p.Stop())
-		case <-tick.C:
-			if err := p.CloseIfIdle(practiceIdle); err != nil {
-				return err
-			}
+	for ctxtime.Sleep(ctx, time.Minute) {
+		if err := p.CloseIfIdle(practiceIdle); err != nil {
+			return err
 		}
 	}
+	return errors.Join(ctx.Err(), p.Stop())
 }
 
 // Stop closes the commune and prevents it from being reopened.

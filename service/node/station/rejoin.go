@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/store"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/spoke"
@@ -42,7 +43,7 @@ const (
 
 // watchBehind returns a *behindError once the missing records are fetched and no long task is running.
 func (n *Node) watchBehind(ctx context.Context) error {
-	if !sleep(ctx, time.Until(n.rejoinAfter)) {
+	if !ctxtime.Sleep(ctx, time.Until(n.rejoinAfter)) {
 		return nil
 	}
 	for {

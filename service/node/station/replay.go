@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -132,7 +133,7 @@ func (l *branchReplayer) run(ctx context.Context) error {
 			return nil
 		}
 		l.n.log.Warn("cannot replay the records written before the rejoin yet", "error", err, "again", fetchRetry)
-		sleep(ctx, fetchRetry)
+		ctxtime.Sleep(ctx, fetchRetry)
 	}
 	return nil
 }

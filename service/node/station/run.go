@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"tramxa/appliance"
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/store"
 	"tramxa/service"
 	"tramxa/service/installdir"
@@ -155,7 +156,7 @@ func (r *Process) open(ctx context.Context, d *httpserver.StationServer) (*Node,
 		}
 		d.SetHandler(fullPage)
 		r.Report.Starting("the disk is full")
-		if !sleep(ctx, DiskFullRetry) {
+		if !ctxtime.Sleep(ctx, DiskFullRetry) {
 			return nil, d, ctx.Err()
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/service/boot/guest"
 	"tramxa/service/update"
 )
@@ -28,7 +29,7 @@ func (u *Updater) confirmRoot(ctx context.Context) {
 	if !onImage() {
 		return
 	}
-	for wait := rootTrial; sleep(ctx, wait); wait = time.Minute {
+	for wait := rootTrial; ctxtime.Sleep(ctx, wait); wait = time.Minute {
 		err := u.n.CheckHealth(ctx)
 		if err == nil {
 			err = u.store.RequestRootConfirm()
