@@ -120,7 +120,7 @@ func VerifyLane(ctx context.Context, o Options, lane journal.Lane, progress func
 		return r, err
 	}
 	err = checkTail(r.Head, known, source)
-	if d := (*journal.Damage)(nil); errors.As(err, &d) {
+	if d, ok := errors.AsType[*journal.Damage](err); ok {
 		r.Damage = append(r.Damage, d)
 	}
 	return r, err

@@ -168,7 +168,7 @@ func writeError(w http.ResponseWriter, err error) int {
 			break
 		}
 	}
-	if number := (*link.NumberError)(nil); errors.As(err, &number) {
+	if number, ok := errors.AsType[*link.NumberError](err); ok {
 		status, say, again = http.StatusConflict, "Số thư này đã dùng.", 0
 		w.Header().Set("Tx-Number", strconv.FormatUint(number.Last, 10))
 	}

@@ -126,8 +126,7 @@ func (p *Syncer) syncMailbox(ctx context.Context, m Mail, phone phones.Phone) er
 	if err := m.Open(ctx, i.Code.Box, sha256.Sum256(i.Code.Access[:]), time.Unix(0, 0).Add(time.Duration(phone.Until+1)*day)); err != nil {
 		return err
 	}
-	var given *NumberError // already sent before a crash
-	if err := m.Put(ctx, i.Code.Box, 1, sealed); err != nil && !errors.As(err, &given) {
+	if err := m.Put(ctx, i.Code.Box, 1, sealed); err != nil && !errors.As(err, new(*NumberError)) { // NumberError: already sent before a crash
 		return err
 	}
 	_, err = p.o.Phones.Update(id, func(f *phones.Phone) error { f.Waits = true; return nil })

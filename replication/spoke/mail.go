@@ -187,8 +187,7 @@ func (m *Mail) clientAndAddr() (*http.Client, string) {
 
 // tryNextNode reports whether another node might succeed after err.
 func tryNextNode(err error) bool {
-	var said *mailError
-	return !errors.As(err, &said) || errors.Is(err, link.ErrUnavailable) || errors.Is(err, link.ErrFenced)
+	return !errors.As(err, new(*mailError)) || errors.Is(err, link.ErrUnavailable) || errors.Is(err, link.ErrFenced)
 }
 
 // mailError is an error response from a node.

@@ -15,8 +15,7 @@ var errNoWelcome = errors.New("cannot reach the hub")
 
 // markNetworkError wraps a dial error in errNoWelcome if the network caused it.
 func markNetworkError(err error) error {
-	var line net.Error
-	if errors.Is(err, link.ErrUnreachable) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &line) {
+	if errors.Is(err, link.ErrUnreachable) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, new(net.Error)) {
 		return wrapCause(errNoWelcome, err)
 	}
 	return err

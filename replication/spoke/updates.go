@@ -195,8 +195,7 @@ func (e *localError) Unwrap() error { return e.error }
 // isPermanent reports whether another node would fail with the same error. A rejected key is
 // not permanent, because a lagging node may not know it yet.
 func isPermanent(err error) bool {
-	var local *localError
-	return errors.As(err, &local) || errors.Is(err, link.ErrFenced) || errors.Is(err, link.ErrNoPart) || errors.Is(err, ErrPartMismatch)
+	return errors.As(err, new(*localError)) || errors.Is(err, link.ErrFenced) || errors.Is(err, link.ErrNoPart) || errors.Is(err, ErrPartMismatch)
 }
 
 func stallCause(ctx context.Context, err error) error {

@@ -134,12 +134,10 @@ func (r *round) health() {
 
 // examined reports whether an older person was examined in the year.
 func (r *round) examined(id population.ID) bool {
-	for _, l := range timeline.Live(r.v, population.TypeHealth, id) {
-		if e, ok := l.Entry.(population.HealthChecked); ok && e.What == r.limits.Old && int(e.Date.Year) == r.month.Year() {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(timeline.Live(r.v, population.TypeHealth, id), func(l population.LiveEntry) bool {
+		e, ok := l.Entry.(population.HealthChecked)
+		return ok && e.What == r.limits.Old && int(e.Date.Year) == r.month.Year()
+	})
 }
 
 // runsOut reports whether a method is due for renewal in the month. A method that lasts less

@@ -43,12 +43,10 @@ func isRhyme(s string) bool {
 	if slices.Contains(vowels, s) {
 		return true
 	}
-	for _, e := range finals {
-		if v, ok := strings.CutSuffix(s, e); ok && slices.Contains(vowels, v) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(finals, func(e string) bool {
+		v, ok := strings.CutSuffix(s, e)
+		return ok && slices.Contains(vowels, v)
+	})
 }
 
 // VietnameseScore returns the number of non-ASCII words in s that are valid Vietnamese

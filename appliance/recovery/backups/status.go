@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"time"
 
 	"tramxa/appliance/lib/vfs"
@@ -102,22 +103,14 @@ func (s Status) Best() (best TargetStatus, ok bool) {
 
 // lastRunVerified reports whether the last run verified a backup in any target.
 func (s Status) lastRunVerified() bool {
-	for _, p := range s.Places {
-		if p.Verified != Unverified && !p.VerifiedAt.IsZero() && p.VerifiedAt.Equal(s.Tried) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Places, func(p TargetStatus) bool {
+		return p.Verified != Unverified && !p.VerifiedAt.IsZero() && p.VerifiedAt.Equal(s.Tried)
+	})
 }
 
 // Elsewhere reports whether a verified backup exists on a drive other than the station's.
 func (s Status) Elsewhere() bool {
-	for _, p := range s.Places {
-		if p.Kind != Local && p.Verified != Unverified && p.Verified != "" {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Places, func(p TargetStatus) bool { return p.Kind != Local && p.Verified != Unverified && p.Verified != "" })
 }
 
 // ReadStatus reads a status file. If the file is missing or damaged, it returns the zero
