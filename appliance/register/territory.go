@@ -62,3 +62,14 @@ func (v *View) currentHamlet(a *population.Area) {
 	}
 	a.Hamlet = v.Territory().Area(a.ID, territory.Now).HamletName
 }
+
+// UnitChanges returns the upkeep of each household that an entry assigns to an administrative unit.
+func (v *View) UnitChanges() map[population.ID]population.Upkeep {
+	changed := make(map[population.ID]population.Upkeep)
+	for _, id := range v.entities(population.TypeUpkeep) {
+		if u := v.Upkeep(id); len(u.Units) > 0 {
+			changed[id] = u
+		}
+	}
+	return changed
+}

@@ -245,3 +245,41 @@ func (v *View) EachUnfolded(fn func(seq uint64, why Reason) bool) error {
 		return fn(binary.BigEndian.Uint64(r.key[5:]), Reason(r.val[0])), nil
 	})
 }
+
+// LiveAsOf is like Live but uses only the records up to sequence number known, or all if known is 0.
+func (v *View) LiveAsOf(ref population.Ref, known uint64) []population.LiveEntry {
+	live, err := v.asOf(ref, population.Date{}, known)
+	v.setErr(err)
+	return live
+}
+
+// Written returns entry seq as originally written, ignoring amendments and annulments. It
+// returns nil if the record is missing or quarantined.
+func (v *View) Written(seq uint64) population.Entry {
+	e, err := v.book.written(seq)
+	v.setErr(err)
+	return e
+}
+
+// Undone reports whether an operation is currently undone, that is, undone and not redone. In
+// contrast, population.Operation.Undone stays true after a redo.
+func (v *View) Undone(op uint64) bool {
+	for _, o := range v.Operations() {
+		b, ok := v.Written(o.ID).(population.OperationBegun)
+		if ok && b.Undoes == op && o.ID > op && !v.Undone(o.ID) {
+			return true
+		}
+	}
+	return false
+}
+
+// Settings returns the station's settings by name, as they were after the record seq.
+func (v *View) Settings(seq uint64) map[string]string {
+	settings := make(map[string]string)
+	for _, l := range v.LiveAsOf(population.Ref{Type: population.TypeSettings, ID: 1}, seq) {
+		if e, ok := l.Entry.(population.SettingChanged); ok {
+			settings[e.Name] = e.Value
+		}
+	}
+	return settings
+}

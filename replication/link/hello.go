@@ -4,6 +4,7 @@ import (
 	"crypto/ed25519"
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -225,4 +226,15 @@ func fromHeader(s string, max int) ([]byte, error) {
 		return nil, fmt.Errorf("%w: header is not base64", ErrMalformed)
 	}
 	return b, nil
+}
+
+// CapNoTime in a welcome means that the hub's clock is unconfirmed and the station must ignore HubTime.
+const CapNoTime = "no-time"
+
+// Time returns the hub's time, or the zero Time if the hub's clock is unconfirmed.
+func (w Welcome) Time() time.Time {
+	if slices.Contains(w.Capabilities, CapNoTime) {
+		return time.Time{}
+	}
+	return time.Unix(w.HubTime, 0)
 }

@@ -172,3 +172,8 @@ func (p *Phone) RemovePending(ref string) (PendingRow, bool) {
 func (p *Phone) without(ref string) []PendingRow {
 	return slices.DeleteFunc(slices.Clone(p.Late), func(l PendingRow) bool { return l.Row.Ref == ref })
 }
+
+// InvitedAfter reports whether the invitation is dated more than a day after now. Such an
+// invitation was created while the clock was ahead, so its expiry date is meaningless and it
+// counts as expired.
+func (p Phone) InvitedAfter(now time.Time) bool { return p.Invited.Sub(now) > 24*time.Hour }

@@ -3,6 +3,7 @@ package inventory
 import (
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	"tramxa/appliance/exchange/notice"
@@ -163,3 +164,8 @@ func match(pattern, name string) bool {
 
 // Managed reports whether an Inventory lists, verifies and restores the items of k.
 func (k *Kind) Managed() bool { return k != nil && k.format != nil }
+
+// Matches reports whether one of k's patterns matches name. A hub node has its own list of kinds.
+func (k *Kind) Matches(name string) bool {
+	return name != "" && slices.ContainsFunc(k.Patterns, func(p string) bool { return match(p, name) })
+}
