@@ -147,7 +147,7 @@ func (t *testbed) register(ctx context.Context) error {
 		return err
 	}
 	defer file.Close()
-	hub, err := t.hub.control(ctx)
+	hub, err := t.hub.control()
 	if err != nil {
 		return err
 	}

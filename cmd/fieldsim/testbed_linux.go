@@ -102,7 +102,7 @@ func (t *testbed) waitDelivered(ctx context.Context) error {
 
 // save records commands as 'station record' does and confirms all findings.
 func (t *testbed) save(ctx context.Context, acts ...[]population.Entry) error {
-	c, err := t.pc.control(ctx)
+	c, err := t.pc.control()
 	if err != nil {
 		return err
 	}
@@ -151,7 +151,7 @@ func command(act []population.Entry, confirm []map[string]string) ([]byte, error
 
 // sync makes the station contact the hub now.
 func (t *testbed) sync(ctx context.Context) error {
-	c, err := t.pc.control(ctx)
+	c, err := t.pc.control()
 	if err != nil {
 		return err
 	}
@@ -217,7 +217,7 @@ func (p *process) stop() error {
 }
 
 // control returns a client for the process's control port, dialed inside its namespace.
-func (p *process) control(ctx context.Context) (*control.Client, error) {
+func (p *process) control() (*control.Client, error) {
 	b, err := os.ReadFile(filepath.Join(p.dir, control.FileName))
 	if err != nil {
 		return nil, err
@@ -238,7 +238,7 @@ func (p *process) waitUntil(ctx context.Context, ready func(*control.Client) boo
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		if c, err := p.control(ctx); err == nil && ready(c) {
+		if c, err := p.control(); err == nil && ready(c) {
 			return nil
 		}
 		select {

@@ -159,20 +159,7 @@ func (r *restoreOptions) restoreFromHub(ctx context.Context, src restoreSource, 
 	if len(c.Hub) == 0 {
 		return rescue.Result{}, cliout.Usagef("the backup does not name a hub; give --hub and --hub-pin")
 	}
-	id, err := config.PendingInstallID(t.Dir + ".install")
-	if err != nil {
-		return rescue.Result{}, err
-	}
-	hub, err := restoresource.HubRecords(c, keys, id, cliout.NewLogger(std.Err, 0).For("fetch", t.Dir))
-	if err != nil {
-		return rescue.Result{}, err
-	}
-	t.Finish = config.StationFilesWriter(c, keys, id)
-	s, err := rescue.FromHub(ctx, src.g, keys, hub, t)
-	if err == nil {
-		err = os.Remove(t.Dir + ".install")
-	}
-	return s, err
+	return restoresource.FromHub(ctx, src.g, c, keys, t, cliout.NewLogger(std.Err, 0).For("fetch", t.Dir))
 }
 
 // compared returns the suffix for a restored state that matches the one recorded in the backup.

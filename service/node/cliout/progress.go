@@ -41,12 +41,9 @@ func StoreProgress(p *ProgressPrinter) func(store.Progress) {
 }
 
 // ShortTime formats t for a table. It returns "never" for the zero time.
-func ShortTime(t interface {
-	IsZero() bool
-	Format(string) string
-}) string {
+func ShortTime(t time.Time) string {
 	if t.IsZero() {
 		return "never"
 	}
-	return fmt.Sprint(t.Format("2006-01-02 15:04:05"))
+	return t.Format(time.DateTime)
 }

@@ -3,6 +3,7 @@ package cliout
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -69,7 +70,7 @@ var executableHash = sync.OnceValues(func() (string, error) {
 })
 
 // WriteJSON writes v as one line of JSON, without HTML escaping.
-func WriteJSON(w interface{ Write([]byte) (int, error) }, v any) error {
+func WriteJSON(w io.Writer, v any) error {
 	enc := json.NewEncoder(w)
 	enc.SetEscapeHTML(false)
 	return enc.Encode(v)

@@ -2,7 +2,6 @@ package config
 
 import (
 	"cmp"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -66,10 +65,8 @@ func WriteStationFiles(dir string, c Station, g journal.Genesis, keys store.Keys
 	if err != nil {
 		return identity.Registration{}, err
 	}
-	id := make([]byte, 16)
-	rand.Read(id)
 	return reg, errors.Join(
-		vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, InstallFile), id, 0o600),
+		NewInstallID(dir),
 		vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, RegistrationFile), b, 0o600),
 		Write(dir, File{Station: &c}))
 }

@@ -23,7 +23,7 @@ import (
 
 // repair is menu item 2: it repairs a station's damaged journal and rebuilds its register.
 func (m *Menu) repair(ctx context.Context) error {
-	list, err := m.found(ctx, "", rtNothing)
+	list, err := m.found(ctx)
 	if err != nil {
 		return err
 	}
@@ -163,7 +163,7 @@ func (m *Menu) repairJournal(ctx context.Context, f rescue.Found, file string, s
 
 // moveStation is menu item 3.
 func (m *Menu) moveStation(ctx context.Context) error {
-	list, err := m.found(ctx, "", rtNothing)
+	list, err := m.found(ctx)
 	if err != nil {
 		return err
 	}
@@ -290,7 +290,7 @@ func (m *Menu) restoreStation(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	list, err := m.found(ctx, "", rtNothing)
+	list, err := m.found(ctx)
 	if err != nil {
 		return err
 	}
@@ -322,7 +322,7 @@ func (m *Menu) restoreStation(ctx context.Context) error {
 		return err
 	}
 	if n == 2 {
-		err = m.fromHub(ctx, f, c, keys, t)
+		_, err = restoresource.FromHub(ctx, f.Genesis, c, keys, t, cliout.NewLogger(m.Std.Err, 0).For("fetch", t.Dir))
 	} else {
 		t.Finish = config.StationFilesWriter(c, keys, nil)
 		_, err = rescue.Restore(ctx, f, keys, t)
@@ -380,22 +380,6 @@ func (m *Menu) askHub(c *config.Station) error {
 		c.HubPin = s
 	}
 	return err
-}
-
-func (m *Menu) fromHub(ctx context.Context, f rescue.Found, c config.Station, keys store.Keys, t rescue.Target) error {
-	id, err := config.PendingInstallID(t.Dir + ".install")
-	if err != nil {
-		return err
-	}
-	hub, err := restoresource.HubRecords(c, keys, id, cliout.NewLogger(m.Std.Err, 0).For("fetch", t.Dir))
-	if err != nil {
-		return err
-	}
-	t.Finish = config.StationFilesWriter(c, keys, id)
-	if _, err := rescue.FromHub(ctx, f.Genesis, keys, hub, t); err != nil {
-		return err
-	}
-	return os.Remove(t.Dir + ".install")
 }
 
 // newPassword lets the user set one account's password, because backups contain no passwords.

@@ -161,7 +161,7 @@ func (c *Command) check(ctx context.Context, f rescue.Found) error {
 	case len(r.Items) > 0 && len(r.Damage) == 0:
 		return hint.Wrap(r.Items, "nothing was changed; the journal is intact, and 'tramxa doctor --heal --from BACKUP' repairs these files in a station")
 	case !r.Intact:
-		return hint.New("it is damaged", "nothing was changed; 'tramxa rescue move' with --from COPY makes an intact station elsewhere")
+		return hint.New("it is damaged", "nothing was changed; 'tramxa rescue move' with --from BACKUP makes an intact station elsewhere")
 	}
 	return nil
 }

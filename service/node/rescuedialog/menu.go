@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -149,7 +148,7 @@ func (m *Menu) leave(ctx context.Context) error {
 		return err
 	}
 	unmountRescued()
-	return switchOff(ctx, []string{"reboot", "poweroff"}[n-1])
+	return RestartMachine(ctx, []string{"reboot", "poweroff"}[n-1])
 }
 
 // saveLog writes the log to the first USB drive that accepts it.
@@ -167,16 +166,15 @@ func (m *Menu) saveLog(ctx context.Context) {
 	m.say(rtNoLog)
 }
 
-// found searches for stations and backups of the kind what, or of any kind if what is "".
-func (m *Menu) found(ctx context.Context, what rescue.Kind, none i18n.Text) ([]rescue.Found, error) {
+// found searches for stations and backups.
+func (m *Menu) found(ctx context.Context) ([]rescue.Found, error) {
 	m.say(rtLooking)
 	list, err := m.search(ctx)
 	if err != nil {
 		return nil, err
 	}
-	list = slices.DeleteFunc(list, func(f rescue.Found) bool { return what != "" && f.Kind != what })
 	if len(list) == 0 {
-		m.say(none)
+		m.say(rtNothing)
 		return nil, ErrBack
 	}
 	return list, nil
@@ -247,7 +245,7 @@ func (m *Menu) askKeys(f rescue.Found) (store.Keys, error) {
 
 // checkAll is menu item 1: it verifies all stations and backups found, and writes nothing.
 func (m *Menu) checkAll(ctx context.Context) error {
-	list, err := m.found(ctx, "", rtNothing)
+	list, err := m.found(ctx)
 	if err != nil {
 		return err
 	}

@@ -83,9 +83,6 @@ func rescueMode() bool {
 	return err == nil && strings.Contains(" "+strings.TrimSpace(string(b))+" ", " tramxa.mode=rescue ")
 }
 
-// switchOff ends rescue mode. how is "reboot" or "poweroff".
-func switchOff(ctx context.Context, how string) error { return RestartMachine(ctx, how) }
-
 // chownLike recursively gives the named files to the owner of folder, so that the service can
 // read files that root created.
 func chownLike(folder string, names ...string) error {

@@ -13,6 +13,7 @@ func unmountRescued() {}
 
 func rescueMode() bool { return false }
 
-func switchOff(context.Context, string) error { return nil }
+// RestartMachine does nothing: the rescue image runs Linux.
+func RestartMachine(context.Context, string) error { return nil }
 
 func chownLike(string, ...string) error { return nil }

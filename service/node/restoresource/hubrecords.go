@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"time"
 
 	"tramxa/appliance/clock"
@@ -40,6 +41,25 @@ func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Log
 	copy(f.Install[:], install)
 	rand.Read(f.Boot[:])
 	return &spoke.HubRecords{Fetcher: f, Epoch: keys.Epoch, Key: keys.Signer.Public().(ed25519.PublicKey), Secret: keys.Secret}, nil
+}
+
+// FromHub restores a station from the records that its hub has. A retry presents the same
+// installation ID.
+func FromHub(ctx context.Context, g journal.Genesis, c config.Station, keys store.Keys, t rescue.Target, log *slog.Logger) (rescue.Result, error) {
+	id, err := config.PendingInstallID(t.Dir + ".install")
+	if err != nil {
+		return rescue.Result{}, err
+	}
+	hub, err := HubRecords(c, keys, id, log)
+	if err != nil {
+		return rescue.Result{}, err
+	}
+	t.Finish = config.StationFilesWriter(c, keys, id)
+	s, err := rescue.FromHub(ctx, g, keys, hub, t)
+	if err == nil {
+		err = os.Remove(t.Dir + ".install")
+	}
+	return s, err
 }
 
 // ExplainRepair adds a hint to errors from a repair or a fetch from the hub.
