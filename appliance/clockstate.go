@@ -25,7 +25,6 @@ const (
 	wrongYearGap = 60 * 24 * time.Hour
 )
 
-// clockFile is the format of ClockFile.
 type clockFile struct {
 	Version int         `json:"version"`
 	Head    journal.Seq `json:"head"` // the state overrides the timestamps of records up to here
@@ -112,7 +111,6 @@ func beforeJump(stamps []time.Time, now time.Time) (time.Time, bool) {
 	return stamps[i-1], true
 }
 
-// saveClock writes ClockFile.
 func (s *Station) saveClock() error {
 	s.clockFile.mu.Lock()
 	defer s.clockFile.mu.Unlock()

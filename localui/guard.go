@@ -63,7 +63,6 @@ func allowedHost(hosts []string, host string) bool {
 	return slices.Contains(hosts, name)
 }
 
-// hostOf returns a Host header in lower case, without the port.
 func hostOf(host string) string {
 	if h, _, err := net.SplitHostPort(host); err == nil {
 		host = h
@@ -131,7 +130,6 @@ const (
 	MaxSignedReport  = 4 << 20
 )
 
-// bodyLimit returns the size limit for the request's body.
 func bodyLimit(r *http.Request) int64 {
 	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err == nil && kind == "multipart/form-data" && slices.Contains(uploads, r.URL.Path) {

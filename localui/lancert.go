@@ -105,7 +105,6 @@ func (c *LANCert) refresh() error {
 	return nil
 }
 
-// GetCertificate implements tls.Config.GetCertificate.
 func (c *LANCert) GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	cert, err := c.current()
 	return &cert, err

@@ -179,7 +179,6 @@ func isReplayable(path string) bool {
 	return strings.HasPrefix(path, "/ghi/") || strings.HasPrefix(path, "/dinh-chinh/") || strings.HasPrefix(path, "/huy/")
 }
 
-// hiddenFields returns a form's fields except the credentials.
 func hiddenFields(form url.Values) []HiddenField {
 	var out []HiddenField
 	for name, values := range form {

@@ -56,7 +56,6 @@ type Accounts interface {
 	User(auth.Session) (population.User, error) // auth.ErrSessionEnded if the account changed after login
 }
 
-// hasNoAccounts reports whether the first account has yet to be created.
 func (s *Site) hasNoAccounts() bool {
 	if s.Accounts != nil {
 		return s.Accounts.Empty()
@@ -259,7 +258,6 @@ func (s *Site) Page(v *Visit, title string, body any) Page {
 	return p
 }
 
-// anonymousPage returns the template data for a user who is not logged in.
 func (s *Site) anonymousPage(r *http.Request, lang, title string, body any) Page {
 	other := Languages[0]
 	if lang == other {

@@ -11,7 +11,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// funcs returns the template functions for one language.
 func (l Locale) funcs(lang string) template.FuncMap {
 	w := Words{l, lang}
 	return template.FuncMap{
@@ -53,7 +52,6 @@ func (w Words) Num(v any) string {
 	return head
 }
 
-// signed formats a term of the population balance with its sign.
 func (w Words) signed(sign, n int) string {
 	switch {
 	case n == 0:

@@ -151,7 +151,6 @@ func parse(b []byte) (file, error) {
 	return f, nil
 }
 
-// save writes f to disk and, on success, makes it the current state.
 func (a *Auth) save(f file) error {
 	b, err := json.MarshalIndent(f, "", " ")
 	if err != nil {

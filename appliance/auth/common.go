@@ -58,7 +58,6 @@ func CheckNewPassword(password string, known ...string) error {
 	return nil
 }
 
-// fold converts s to lower case and removes its marks.
 func fold(s string) string {
 	return strings.Map(func(r rune) rune {
 		switch {

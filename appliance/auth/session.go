@@ -103,7 +103,6 @@ func (a *Auth) LoginWith(ctx context.Context, login, from string, check func(Pas
 	return base64.RawURLEncoding.EncodeToString(raw), s, nil
 }
 
-// locked returns a *LockedError if the login is locked out.
 func (a *Auth) locked(key string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -153,13 +153,11 @@ func (c *Clock) evaluate() {
 	}
 }
 
-// within reports whether t is between the floor and gap after it.
 func (c *Clock) within(t time.Time, gap time.Duration) bool {
 	d := t.Sub(c.floor)
 	return d >= -slack && d <= gap
 }
 
-// estimate is the most likely time.
 func (c *Clock) estimate() time.Time {
 	if t := c.corrected(); c.doubt == Ahead && c.within(t, LongGap) {
 		return t

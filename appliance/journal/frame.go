@@ -40,7 +40,6 @@ func (f frame) last() Seq { return f.first + Seq(f.count) - 1 }
 
 func (f frame) end() int { return f.off + frameHeaderLen + f.length + crcLen }
 
-// cipherText returns the frame's ciphertext inside the segment's bytes.
 func (f frame) cipherText(seg []byte) []byte {
 	return seg[f.off+frameHeaderLen : f.end()-crcLen]
 }

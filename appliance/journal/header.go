@@ -89,7 +89,6 @@ func keyCheck(key Key, salt [saltLen]byte) (c [8]byte, err error) {
 	return c, err
 }
 
-// frameCipher encrypts and decrypts the frames of one segment.
 type frameCipher struct {
 	aead cipher.AEAD
 	head Hash // SHA-256 of the segment header, authenticated with every frame

@@ -18,7 +18,6 @@ const (
 
 func segmentName(number uint32) string { return fmt.Sprintf("%08d%s", number, segmentExt) }
 
-// segmentNumber parses the number in a segment's file name.
 func segmentNumber(name string) (uint32, bool) {
 	stem, ok := strings.CutSuffix(name, segmentExt)
 	if !ok {

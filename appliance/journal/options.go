@@ -81,7 +81,6 @@ func ReadGenesis(fsys vfs.FS, dir string) (Genesis, error) {
 	return ParseGenesis(b)
 }
 
-// genesis reads the directory's genesis and compares it with the one expected.
 func (o Options) genesis() (Genesis, error) {
 	g, err := ReadGenesis(o.FS, o.Dir)
 	if err != nil {

@@ -51,7 +51,6 @@ func (j *Journal) Read(ctx context.Context, from Seq, fn func(Record) error) err
 	return nil
 }
 
-// snapshot returns a consistent copy of the segment list and the head.
 func (j *Journal) snapshot() ([]segment, Seq) {
 	j.mu.RLock()
 	defer j.mu.RUnlock()
@@ -140,7 +139,6 @@ func (j *Journal) hashIn(ctx context.Context, s segment, seq Seq) (Hash, error) 
 	return chain.Hash, nil
 }
 
-// cacheMarks stores the marks of a sealed segment unless it already has as many.
 func (j *Journal) cacheMarks(number uint32, marks []mark) {
 	j.mu.Lock()
 	defer j.mu.Unlock()

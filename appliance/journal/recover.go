@@ -102,7 +102,6 @@ func (s *survey) remove(name string) error {
 	return s.o.FS.SyncDir(s.o.Dir)
 }
 
-// lastNumber returns the highest number in s.names, or 0 if it is empty.
 func (s *survey) lastNumber() uint32 {
 	if len(s.names) == 0 {
 		return 0
@@ -111,7 +110,6 @@ func (s *survey) lastNumber() uint32 {
 	return n
 }
 
-// newHeader returns the header of the next segment, with a fresh salt.
 func (o Options) newHeader(g Genesis, number uint32, next Seq, pre Hash) (header, error) {
 	h := header{origin: g.Origin, number: number, keyID: o.Key.ID, first: next, pre: pre}
 	h.origin.Lane = o.Lane

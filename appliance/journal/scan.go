@@ -143,7 +143,6 @@ func allZero(b []byte) bool {
 	return true
 }
 
-// contentEnd returns the length of seg without trailing zeros.
 func contentEnd(seg []byte) int {
 	n := len(seg)
 	for n >= 8 && binary.LittleEndian.Uint64(seg[n-8:]) == 0 {

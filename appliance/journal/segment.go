@@ -159,7 +159,6 @@ func inspect(ctx context.Context, seg []byte, h header, s *frameCipher, secret S
 	}
 }
 
-// addFrame adds the records of one valid frame to the chain.
 func (in *inspection) addFrame(f frame, plain []byte) error {
 	chain := in.chain
 	err := eachRecord(f, plain, func(r Record) error {

@@ -140,7 +140,6 @@ func (s *survey) acceptSealed(h header) bool {
 	return true
 }
 
-// addInspection adds the result of inspecting one segment to the survey.
 func (s *survey) addInspection(in *inspection) {
 	s.damage = append(s.damage, in.damage...)
 	s.records += in.records

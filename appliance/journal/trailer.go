@@ -50,7 +50,6 @@ func (t *trailer) sign(h header, key ed25519.PrivateKey) {
 	copy(t.signature[:], ed25519.Sign(key, t.message(h)))
 }
 
-// verify checks that the trailer belongs to the header and was signed by key.
 func (t trailer) verify(h header, key ed25519.PublicKey) error {
 	if uint64(t.last)+1 != uint64(h.first)+t.count {
 		return fmt.Errorf("%w: seal counts %d records from %d to %d", ErrFormat, t.count, h.first, t.last)
@@ -61,7 +60,6 @@ func (t trailer) verify(h header, key ed25519.PublicKey) error {
 	return nil
 }
 
-// parseTrailer decodes the trailer at off, or returns errInvalid.
 func parseTrailer(seg []byte, off int) (trailer, error) {
 	if off < 0 || len(seg)-off < trailerLen {
 		return trailer{}, errInvalid

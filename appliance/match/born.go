@@ -2,7 +2,6 @@ package match
 
 import "tramxa/appliance/population"
 
-// weighBorn compares dates of birth, of which parts may be unknown.
 func weighBorn(a, b *record) (evidence, Reason) {
 	x, y := a.born, b.born
 	switch {

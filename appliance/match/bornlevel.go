@@ -6,7 +6,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A bornLevel classifies the difference between two dates of birth.
 type bornLevel uint8
 
 const (

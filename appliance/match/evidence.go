@@ -20,7 +20,6 @@ func (e *evidence) add(stranger, kin float64) {
 	e.kin += kin
 }
 
-// weighName compares the names of two records.
 func weighName(a, b *record) (evidence, Reason) {
 	switch {
 	case a.key3 == 0 && b.key3 == 0, a.key3 == 0 || b.key3 == 0:

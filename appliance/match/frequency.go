@@ -6,7 +6,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// frequencies counts the names and dates of birth in a list.
 type frequencies struct {
 	persons [3]int // all, men, women
 	words   map[string]*[3][3]int32

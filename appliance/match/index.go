@@ -72,7 +72,6 @@ func (x *Index) sortKeys() {
 	x.sort(x.keys)
 }
 
-// sort orders keys by key, then as record.order.
 func (x *Index) sort(keys []keyed) {
 	slices.SortFunc(keys, func(a, b keyed) int {
 		if a.key != b.key {
@@ -82,7 +81,6 @@ func (x *Index) sort(keys []keyed) {
 	})
 }
 
-// run returns the number of equal keys starting at position i.
 func (x *Index) run(i int) int {
 	n := 1
 	for i+n < len(x.keys) && x.keys[i+n].key == x.keys[i].key {

@@ -140,7 +140,6 @@ func (s *search) learn() {
 	}
 }
 
-// share returns the share of counts[level] in counts, smoothed toward initial.
 func share(counts []float64, level int, initial float64) float64 {
 	return (counts[level] + initialPairs*initial) / (sum(counts) + initialPairs)
 }

@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A nameLevel classifies the difference between two names.
 type nameLevel uint8
 
 const (

@@ -61,7 +61,6 @@ func (x *Index) Search(p Person) []Pair {
 	return out
 }
 
-// externalRecord returns the record for a person who is not in the index.
 func (x *Index) externalRecord(p *Person) record {
 	r := newRecord(p)
 	r.readPlaceholder(p.Name, x.newest)

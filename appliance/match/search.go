@@ -6,7 +6,6 @@ import (
 	"slices"
 )
 
-// A search holds the state of one search for duplicates within an Index.
 type search struct {
 	*Index
 	size       float64 // number of records, at least minListSize
@@ -106,7 +105,6 @@ func (s *search) compare(i, j int32) (c comparison, ok bool) {
 	return c, true
 }
 
-// differingDigits counts the positions at which two numbers of equal length differ.
 func differingDigits(a, b string) (n int) {
 	for i := range len(a) {
 		if a[i] != b[i] {
@@ -180,7 +178,6 @@ func (s *search) sortComparisons() {
 	slices.SortFunc(s.pairs, func(p, q comparison) int { return cmp.Or(cmp.Compare(p.i, q.i), cmp.Compare(p.j, q.j)) })
 }
 
-// find returns the position of the pair of records i and j in s.pairs.
 func (s *search) find(i, j int32) (int, bool) {
 	return slices.BinarySearchFunc(s.pairs, [2]int32{min(i, j), max(i, j)}, func(c comparison, t [2]int32) int {
 		return cmp.Or(cmp.Compare(c.i, t[0]), cmp.Compare(c.j, t[1]))

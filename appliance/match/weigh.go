@@ -23,7 +23,6 @@ func listPriors(n int) priors {
 	return priors{math.Log2(inList / float64(max(n, minListSize))), math.Log2(inList)}
 }
 
-// weighResult is the result of comparing two records.
 type weighResult struct {
 	bits    float64 // log odds of a match
 	family  float64 // the same evidence between two of one family, without a prior

@@ -176,7 +176,6 @@ func digits(s string, pos, n int) (int, bool) {
 	return v, true
 }
 
-// appendDigits appends n in decimal with leading zeros up to the width.
 func appendDigits(b []byte, n, width int) []byte {
 	for div := pow10(width - 1); div > 0; div /= 10 {
 		b = append(b, byte('0'+n/div%10))
@@ -192,10 +191,8 @@ func pow10(n int) int {
 	return p
 }
 
-// MarshalText implements [encoding.TextMarshaler] using [Date.String].
 func (d Date) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText implements [encoding.TextUnmarshaler] using [ParseDate].
 func (d *Date) UnmarshalText(b []byte) error {
 	v, err := ParseDate(string(b))
 	if err == nil {

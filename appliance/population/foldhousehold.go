@@ -104,7 +104,6 @@ func (h *Household) addMember(person ID, relation Code) {
 	}
 }
 
-// removeMembers clears Head if the head is among the persons.
 func (h *Household) removeMembers(persons []Placed) {
 	for i := range persons {
 		if persons[i].Person == h.Head {

@@ -47,7 +47,6 @@ func FoldMonth(p Period, live []LiveEntry) Month {
 	return m
 }
 
-// setFigure adds f or replaces its previous value.
 func (m *Month) setFigure(f GivenFigure) {
 	for i := range m.Figures {
 		if g := &m.Figures[i]; g.Hamlet == f.Hamlet && g.Target == f.Target && g.What == f.What {

@@ -23,7 +23,6 @@ func FoldPerson(id ID, live []LiveEntry) Person {
 // Exists reports whether any live entry ever put the person in the book.
 func (p *Person) Exists() bool { return len(p.Stays) > 0 }
 
-// personFold is a Person being folded.
 type personFold struct {
 	Person
 	live []LiveEntry
@@ -103,7 +102,6 @@ func (p *personFold) undone(seq uint64, link SamePerson) bool {
 	return false
 }
 
-// correct applies a scope correction.
 func (p *personFold) correct(l LiveEntry, e ScopeCorrection) {
 	switch {
 	case e.subject() != p.ID:
@@ -141,7 +139,6 @@ func (p *personFold) open(l LiveEntry, place int, cause Cause, household ID, rel
 // placeBits is the number of low bits of Person.Order that hold the position within the entry.
 const placeBits = 10
 
-// leave closes the open stay, if there is one.
 func (p *personFold) leave(l LiveEntry, cause Cause) {
 	if !p.Active() {
 		return
@@ -167,7 +164,6 @@ func (p *personFold) move(l LiveEntry, into ID, persons []Placed) {
 	}
 }
 
-// relate sets the person's relation to the new head of the household.
 func (p *personFold) relate(e HeadChanged) {
 	if p.Household() != e.Household || e.Household == 0 {
 		return

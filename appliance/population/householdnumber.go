@@ -41,10 +41,8 @@ func ParseHouseholdNumber(s string) (HouseholdNumber, error) {
 	return HouseholdNumber{Number: n, Sheet: uint8(k)}, nil
 }
 
-// MarshalText implements [encoding.TextMarshaler] using [HouseholdNumber.String].
 func (n HouseholdNumber) MarshalText() ([]byte, error) { return []byte(n.String()), nil }
 
-// UnmarshalText implements [encoding.TextUnmarshaler] using [ParseHouseholdNumber].
 func (n *HouseholdNumber) UnmarshalText(b []byte) error {
 	v, err := ParseHouseholdNumber(string(b))
 	if err == nil {

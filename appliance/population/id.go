@@ -97,7 +97,6 @@ func parseDecimal(s string) (uint32, bool) {
 	return uint32(n), err == nil
 }
 
-// MarshalText implements [encoding.TextMarshaler] using [ID.String].
 func (id ID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 
 // UnmarshalText implements [encoding.TextUnmarshaler] using [ParseID]. It parses "" as the zero ID.

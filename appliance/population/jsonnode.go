@@ -105,7 +105,6 @@ func (n *node) field(name string) *node {
 	return nil
 }
 
-// unusedField returns the name of a field that the visitor did not read.
 func (n *node) unusedField() (name string, ok bool) {
 	for i, taken := range n.used {
 		if !taken {

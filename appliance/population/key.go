@@ -182,7 +182,6 @@ func Key3(s string) string {
 	return string(b)
 }
 
-// separatorToSpace maps hyphens and dots to a space.
 func separatorToSpace(r rune) rune {
 	if r == '.' || isHyphen(r) {
 		return ' '

@@ -84,7 +84,6 @@ func allDigits(s string) bool {
 	return s != ""
 }
 
-// stripSeparators removes spaces, dots, apostrophes and hyphens from a number.
 func stripSeparators(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r == ' ' || r == '.' || r == 0x00A0 || r == '\t' || isApostrophe(r) || isHyphen(r) {

@@ -80,10 +80,8 @@ func ParsePeriod(s string) (Period, error) {
 	return PeriodOf(d), nil
 }
 
-// MarshalText implements [encoding.TextMarshaler] using [Period.String].
 func (p Period) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
 
-// UnmarshalText implements [encoding.TextUnmarshaler] using [ParsePeriod].
 func (p *Period) UnmarshalText(b []byte) error {
 	v, err := ParsePeriod(string(b))
 	if err == nil {

@@ -190,7 +190,6 @@ func (b *book) link(seq uint64, e population.Entry, s step) error {
 	return nil
 }
 
-// addRefs adds seq to the entry list of each entity in refs.
 func (b *book) addRefs(seq uint64, refs []population.Ref) error {
 	for _, ref := range refs {
 		if err := b.include(b.refs(ref), seq); err != nil {

@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// candidate is a person found in an index.
 type candidate struct {
 	id    population.ID
 	rank  Rank
@@ -218,7 +217,6 @@ func intersect(a, b []population.ID) []population.ID {
 	return out
 }
 
-// hasPrefixes reports whether every word begins some word of name.
 func hasPrefixes(name, words []string) bool {
 	for _, w := range words {
 		if !slices.ContainsFunc(name, func(n string) bool { return strings.HasPrefix(n, w) }) {

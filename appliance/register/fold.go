@@ -22,7 +22,6 @@ func (b *book) foldTouched() error {
 	return b.refold(refs)
 }
 
-// clearTouched unmarks all entities without recomputing them.
 func (b *book) clearTouched() { b.touched, b.lazyFold = refSet{}, nil }
 
 // refold recomputes the states of entities from their live entries and updates the indexes.

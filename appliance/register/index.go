@@ -7,7 +7,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// personIndex holds the indexed fields of a person.
 type personIndex struct {
 	words     []string // of the normalized name
 	name      string   // normalized

@@ -38,7 +38,6 @@ func (r *rows) list(key []byte) ([]uint64, error) {
 	return parseList(b)
 }
 
-// include adds n to the list at key.
 func (r *rows) include(key []byte, n uint64) error {
 	list, err := r.list(key)
 	if err != nil {
@@ -52,7 +51,6 @@ func (r *rows) include(key []byte, n uint64) error {
 	return nil
 }
 
-// exclude removes n from the list at key.
 func (r *rows) exclude(key []byte, n uint64) error {
 	list, err := r.list(key)
 	if err != nil {

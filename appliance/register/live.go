@@ -77,7 +77,6 @@ func (b *book) annulledBy(l links, known uint64) (uint64, error) {
 	return 0, nil
 }
 
-// resolvedEntry is an entry with its effective amendment and annulment.
 type resolvedEntry struct {
 	entry      population.Entry // as amended; nil if the entry does not exist
 	annulledBy uint64           // 0 if live

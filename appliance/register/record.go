@@ -94,7 +94,6 @@ func parseRecord(seq uint64, b []byte) (record, error) {
 	return m, r.close("record")
 }
 
-// record reads the body row of seq; ok is false when there is none.
 func (r *rows) record(seq uint64) (m record, ok bool, err error) {
 	b, err := r.get(r.num(tabBody, seq))
 	if err != nil || b == nil {

@@ -34,7 +34,6 @@ func (t *Tx) Fold(n int) error {
 	return nil
 }
 
-// take removes and returns the first n entities in order of type and id.
 func (s *refSet) take(n int) []population.Ref {
 	order := func(x, y population.Ref) int { return cmp.Or(cmp.Compare(x.Type, y.Type), cmp.Compare(x.ID, y.ID)) }
 	if !slices.IsSortedFunc(s.list, order) {

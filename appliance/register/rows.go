@@ -19,7 +19,6 @@ var ErrRow = errors.New("register row is damaged")
 // ErrNested means that Flush was called with an open savepoint, or Release or Rollback without one.
 var ErrNested = errors.New("savepoints of the register are not balanced")
 
-// change is a buffered write or deletion.
 type change struct {
 	val     []byte
 	deleted bool
@@ -269,7 +268,6 @@ func (r *rows) fresh(key []byte) bool {
 	return false
 }
 
-// updateSum applies one row change to the checksum.
 func (r *rows) updateSum(key []byte, c change) error {
 	if r.sum == nil {
 		return nil
@@ -290,7 +288,6 @@ func (r *rows) updateSum(key []byte, c change) error {
 	return nil
 }
 
-// pending lists the keys of the overlay under a prefix, sorted.
 func (r *rows) pending(prefix []byte) []string {
 	var keys []string
 	p := string(prefix)

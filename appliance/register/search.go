@@ -111,14 +111,12 @@ func ParseHouseholdQuery(s string) (area uint32, n population.HouseholdNumber, o
 	return t.area, t.sheet, t.sheet.Number != 0 && t.born.Year == 0 && len(t.words) == 0
 }
 
-// loadHousehold sets h.Household.
 func (v *View) loadHousehold(h *Hit) {
 	if at := h.Person.Household(); at != 0 && h.Household == nil {
 		h.Household = v.Household(at)
 	}
 }
 
-// livesIn reports whether the person of h lives in the given area.
 func (v *View) livesIn(h *Hit, area population.ID) bool {
 	v.loadHousehold(h)
 	return h.Household != nil && h.Household.Area == area

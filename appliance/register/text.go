@@ -7,7 +7,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// parsedQuery is the parsed form of Query.Text.
 type parsedQuery struct {
 	raw     string   // the words of the name as typed
 	words   []string // normalized by population.Key2
@@ -65,7 +64,6 @@ func householdPrefixLen(fields []string) int {
 	return n
 }
 
-// parseHouseholdField parses f strictly as a household number.
 func (t *parsedQuery) parseHouseholdField(f string) (ok bool) {
 	t.area, t.sheet, ok = parseSheet(f)
 	return ok
@@ -178,7 +176,6 @@ func bornWithin(born, asked population.Date) bool {
 	return asked.Year == 0 || born.Year == asked.Year && open(born.Month, asked.Month) && open(born.Day, asked.Day)
 }
 
-// isAsPrecise reports whether born has every date component that asked has.
 func isAsPrecise(born, asked population.Date) bool {
 	return (asked.Month == 0 || born.Month != 0) && (asked.Day == 0 || born.Day != 0)
 }

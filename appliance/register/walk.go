@@ -7,7 +7,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// walk calls fn for each state in a table, in id order.
 func walk[T any](v *View, t table, parse func(population.ID, []byte) (*T, error), fn func(*T) bool) error {
 	return v.book.scan(v.book.of(t, 0), true, func(r row) (bool, error) {
 		if len(r.key) != 13 {

@@ -115,7 +115,6 @@ func mergeEntries(v *register.View, es []population.Entry) []population.Entry {
 // maxDerived bounds the entries that merges add to one command.
 const maxDerived = 40
 
-// canonicalID returns the record that id was merged into, or id itself.
 func canonicalID(v *register.View, id population.ID) population.ID {
 	if p := v.Person(id); id != 0 && p != nil && p.Same != 0 {
 		return p.Same

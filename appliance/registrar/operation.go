@@ -62,7 +62,6 @@ func (r *Registrar) writeSystemEntry(ctx context.Context, actor uint32, make fun
 	})
 }
 
-// operation reads an operation's state.
 func (r *Registrar) operation(ctx context.Context, op journal.Seq) (*population.Operation, error) {
 	var o *population.Operation
 	err := r.store.View(ctx, func(v *register.View) error {

@@ -128,7 +128,6 @@ func object(b []byte, names ...string) (map[string]json.RawMessage, error) {
 	return out, expectEnd(dec)
 }
 
-// array splits a JSON array of 1 to max items.
 func array(b []byte, max int) ([]json.RawMessage, error) {
 	dec := json.NewDecoder(bytes.NewReader(b))
 	if t, err := dec.Token(); err != nil || t != json.Delim('[') {
@@ -151,7 +150,6 @@ func array(b []byte, max int) ([]json.RawMessage, error) {
 	return out, expectEnd(dec)
 }
 
-// expectEnd consumes the closing delimiter and checks that no data follows.
 func expectEnd(dec *json.Decoder) error {
 	if _, err := dec.Token(); err != nil {
 		return errors.New("malformed JSON")

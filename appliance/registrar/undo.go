@@ -241,7 +241,6 @@ func (s span) command() Command {
 	return Command{Entries: []population.Entry{population.Annulment{First: s.first, Last: s.last}}, ConfirmAll: "undo"}
 }
 
-// alreadyAnnulled reports whether the only finding is that nothing is left to annul.
 func alreadyAnnulled(fs []rules.Finding) bool {
 	return len(fs) == 1 && fs[0].Rule == "A01"
 }

@@ -123,7 +123,6 @@ func (x *Examination) mayAnnul(p population.Period) bool {
 	return true
 }
 
-// lastIsSigned reports whether the last closed month has a signed report.
 func (x *Examination) lastIsSigned() bool {
 	last := x.v.LastClosed()
 	return slices.ContainsFunc(x.v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(last)}), func(l population.LiveEntry) bool {

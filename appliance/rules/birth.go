@@ -5,7 +5,6 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// birth returns the entry if it is a Birth, and the mother if she is registered.
 func (x *Examination) birth() (b population.Birth, mother *population.Person, ok bool) {
 	b, ok = x.e.(population.Birth)
 	if ok && b.Child.Mother != 0 {

@@ -2,7 +2,6 @@ package rules
 
 import "tramxa/appliance/population"
 
-// couple returns the persons of a marriage or divorce.
 func couple(e population.Entry) (a, b population.ID, ok bool) {
 	switch e := e.(type) {
 	case population.Marriage:

@@ -15,7 +15,6 @@ func ruleOffice(x *Examination) {
 	}
 }
 
-// need adds the finding G01 (required field) unless given is true.
 func (x *Examination) need(given bool, field string) {
 	if !given {
 		x.add("G01", field, nil)
@@ -184,7 +183,6 @@ func ruleNotice(x *Examination) {
 	x.once(population.Ref{Type: population.TypeNotice, ID: population.ID(e.Notice)}, "V08", "notice")
 }
 
-// once adds a finding if the register has another entry of the same kind about ref.
 func (x *Examination) once(ref population.Ref, rule, field string) {
 	for _, l := range x.v.Live(ref) {
 		if l.Entry.Kind() == x.e.Kind() && l.Seq != x.seq {

@@ -2,7 +2,6 @@ package rules
 
 import "tramxa/appliance/population"
 
-// spouses returns the members listed as spouse of the head.
 func spouses(h *population.Household, members []*population.Person) []*population.Person {
 	var out []*population.Person
 	for _, p := range members {
@@ -134,7 +133,6 @@ func ruleParentOlder(_ *Examination, h *population.Household, members []*populat
 	return out
 }
 
-// pairViolation returns a violation that involves a member and the head.
 func pairViolation(rule string, p, head *population.Person, field string, a map[string]string) violation {
 	return violation{violationKey: violationKey{rule: rule, id: p.ID, other: head.ID}, field: field, args: a, about: []population.ID{head.ID}}
 }

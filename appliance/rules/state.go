@@ -6,7 +6,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// violations returns the violations in the state of every affected entity.
 func (x *Examination) violations() []violation {
 	var out []violation
 	for _, id := range x.persons {
@@ -58,7 +57,6 @@ var personRules = []personRule{
 	ruleNumberUnique, ruleInsuranceUnique, ruleNumberAgrees, ruleDuplicates,
 }
 
-// A householdRule checks the state of a household and its members.
 type householdRule func(x *Examination, h *population.Household, members []*population.Person) []violation
 
 var householdRules = []householdRule{

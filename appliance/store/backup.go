@@ -93,7 +93,6 @@ func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) 
 	return b.manifest(), state, nil
 }
 
-// folderSink is a Sink that stores files under their own names in a folder.
 type folderSink struct {
 	fs  vfs.FS
 	dir string
@@ -132,7 +131,6 @@ func emptyDir(fsys vfs.FS, dir string) error {
 	return nil
 }
 
-// backup is the state of a backup in progress.
 type backup struct {
 	s      *Store
 	to     Sink
@@ -146,7 +144,6 @@ type backup struct {
 	release func()
 }
 
-// copy writes one file of the station's directory to the sink.
 func (b *backup) copy(name string) error {
 	rel, err := filepath.Rel(b.s.dir, name)
 	if err != nil {
@@ -246,7 +243,6 @@ func (b *backup) snapshot() error {
 	return nil
 }
 
-// state returns the State of the register that snapshot pinned.
 func (b *backup) state() (State, error) {
 	state, err := b.view.state(b.txn, b.seq, b.s.origin.Station)
 	if err != nil {
@@ -264,7 +260,6 @@ func (b *backup) cursor() error {
 	return b.copy(filepath.Join(b.s.dir, cursorName))
 }
 
-// items copies the inventory's items.
 func (b *backup) items(ctx context.Context) error {
 	if err := b.s.expectItems(ctx); err != nil {
 		return err

@@ -9,7 +9,6 @@ import (
 // fsync calls work on this system.
 const survivesReboot = true
 
-// bootID returns the id of the current boot, or "" if it is unknown.
 func bootID() string {
 	b, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {

@@ -62,7 +62,6 @@ func readCheckpoint(ctx context.Context, r io.Reader, key journal.Key, accept fu
 	return content, n, nil
 }
 
-// endOfFile checks the trailer and that nothing follows it.
 func endOfFile(in io.Reader, want []byte) error {
 	rest, err := io.ReadAll(io.LimitReader(in, sha256.Size+1))
 	if err != nil {
@@ -74,7 +73,6 @@ func endOfFile(in io.Reader, want []byte) error {
 	return nil
 }
 
-// contextReader fails once its context is done.
 type contextReader struct {
 	ctx context.Context
 	r   io.Reader
@@ -164,7 +162,6 @@ func (rr *rowReader) bytes(b []byte, n uint64) ([]byte, error) {
 	return b, nil
 }
 
-// fail wraps err in ErrBadCheckpoint unless the context was canceled or expired.
 func (rr *rowReader) fail(err error) error {
 	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, ErrBadCheckpoint) {
 		return err

@@ -56,7 +56,6 @@ func writeCheckpoint(w io.Writer, info CheckpointInfo, key journal.Key, salt [ck
 	return journal.Hash(rw.content.Sum(nil)), rw.n, nil
 }
 
-// rowWriter encodes the rows and the end marker.
 type rowWriter struct {
 	w       io.Writer
 	content hash.Hash

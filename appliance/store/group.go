@@ -193,7 +193,6 @@ func (g *group) run(reqs []*request) (int, error) {
 	return len(reqs), nil
 }
 
-// tooBig reports whether the pending rows exceed one transaction of the view.
 func (g *group) tooBig() bool {
 	rows, bytes := g.reg.Size()
 	return !g.s.view.fits(rows, bytes)
@@ -234,7 +233,6 @@ func (g *group) commit() error {
 	return nil
 }
 
-// wrapFull wraps journal.ErrNoSpace in ErrFull.
 func wrapFull(err error) error {
 	if errors.Is(err, journal.ErrNoSpace) {
 		return fmt.Errorf("%w: %w", ErrFull, err)

@@ -46,7 +46,6 @@ func ckptPath(dir string, seq journal.Seq) string {
 	return filepath.Join(dir, ckptName, fmt.Sprintf("%016d%s", seq, ckptExt))
 }
 
-// ckptSeq parses the sequence in a checkpoint's file name.
 func ckptSeq(name string) (journal.Seq, bool) {
 	stem, ok := strings.CutSuffix(name, ckptExt)
 	if !ok {

@@ -131,7 +131,6 @@ func (v *view) hasFoldablePending(station journal.Station) (waits bool) {
 	return waits && err == nil
 }
 
-// levelOf returns the data level of the rows that txn sees.
 func levelOf(txn *badger.Txn, station journal.Station) (uint32, error) {
 	reg := register.NewView(txn, station)
 	level := uint32(reg.Level())

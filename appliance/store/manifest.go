@@ -113,7 +113,6 @@ func writeCopy(fsys vfs.FS, in io.Reader, to string) (ManifestFile, error) {
 	return ManifestFile{Size: n, SHA256: hexHash(sum.Sum(nil))}, err
 }
 
-// verifyFile checks the size and hash of one file of a backup.
 func verifyFile(fsys vfs.FS, dir string, want ManifestFile) error {
 	f, err := fsys.OpenFile(filepath.Join(dir, filepath.FromSlash(want.Name)), os.O_RDONLY, 0)
 	if err != nil {

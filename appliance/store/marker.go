@@ -97,7 +97,6 @@ func sumFile(name string) (viewFile, error) {
 	return viewFile{Name: filepath.Base(name), Size: n, CRC: h.Sum32()}, err
 }
 
-// hexHash is a hash that is encoded as hexadecimal in JSON.
 type hexHash journal.Hash
 
 func (h hexHash) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, h[:]), nil }

@@ -179,7 +179,6 @@ func (s *Store) ChangeMint(c CopyID, number population.Mint) error {
 	return nil
 }
 
-// mint returns the mint of new ids.
 func (s *Store) mint() population.Mint {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()

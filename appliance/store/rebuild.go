@@ -123,7 +123,6 @@ func (s *Store) compareFiles(want []viewFile) error {
 	return nil
 }
 
-// loadState reads the view's applied sequence and row checksum.
 func (v *view) loadState(station journal.Station) (err error) {
 	txn := v.db.NewTransactionAt(^uint64(0)-1, false)
 	defer txn.Discard()

@@ -42,7 +42,6 @@ func Refold(ctx context.Context, o Options) (seq journal.Seq, state State, err e
 	return seq, state, errors.Join(err, s.Close())
 }
 
-// dropCheckpoints removes all checkpoint files.
 func dropCheckpoints(o Options) error {
 	folder := filepath.Join(o.Dir, ckptName)
 	names, err := o.FS.ReadDir(folder)

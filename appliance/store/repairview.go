@@ -35,7 +35,6 @@ func (s *Store) suspect(v *view, why error) {
 // readers get ErrRebuilding meanwhile. An error disables writing.
 func (s *Store) repairView(why error) error { return s.repairViewWith(why, s.rebuild) }
 
-// repairViewWith is like repairView but builds the new view with make.
 func (s *Store) repairViewWith(why error, make viewBuilder) error {
 	s.viewMu.Lock()
 	old := s.view
@@ -53,7 +52,6 @@ func (s *Store) repairViewWith(why error, make viewBuilder) error {
 	return err
 }
 
-// A viewBuilder builds a new view in the view's directory.
 type viewBuilder func(ctx context.Context, key []byte, why error) (*view, error)
 
 func (s *Store) rebuildUntilValid(old *view, why error, make viewBuilder) error {

@@ -42,7 +42,6 @@ func newReplayer(v *view, origin journal.Origin) *replayer {
 
 func (f *replayer) discard() { f.txn.Discard() }
 
-// fold applies the next record.
 func (f *replayer) fold(rec journal.Record) error {
 	if _, err := f.reg.Apply(population.Mint(f.origin.Mint), rec); err != nil {
 		return err
@@ -54,7 +53,6 @@ func (f *replayer) fold(rec journal.Record) error {
 	return f.foldPending()
 }
 
-// foldPending folds all pending entities.
 func (f *replayer) foldPending() error {
 	for f.reg.StaleEntities() > 0 {
 		if err := f.reg.Fold(foldAtOnce); err != nil {

@@ -18,7 +18,6 @@ type rewriter struct {
 	size  int
 }
 
-// next returns the sequence of the next record to append.
 func (w *rewriter) next() journal.Seq {
 	head, _ := w.to.Head()
 	return head + journal.Seq(len(w.group)) + 1
@@ -119,7 +118,6 @@ func (w *rewriter) fetch(ctx context.Context, to journal.Seq) error {
 	return w.flush()
 }
 
-// add adds a record to the current group, first flushing the group if it is full.
 func (w *rewriter) add(r journal.Record) error {
 	size := journal.Draft{Body: r.Body}.Size()
 	if len(w.group) == journal.MaxGroup || w.size+size > journal.MaxFrame {

@@ -26,7 +26,6 @@ const (
 // work, and writes resume once space is available.
 var ErrFull = diskspace.ErrFull
 
-// reserve returns the disk space to leave free: o.Reserve or the default.
 func reserve(o Options) uint64 {
 	if o.Reserve != 0 {
 		return o.Reserve

@@ -60,7 +60,6 @@ func (s *Store) Status() Status {
 	return st
 }
 
-// markReady records that the view is readable and at sequence seq.
 func (s *Store) markReady(seq journal.Seq) {
 	s.statusMu.Lock()
 	defer s.statusMu.Unlock()

@@ -206,7 +206,6 @@ func (s *Store) openCursor() error {
 	return nil
 }
 
-// sameOrigin reports whether a checkpoint belongs to this station and epoch.
 func (s *Store) sameOrigin(info CheckpointInfo) bool { return info.Origin == s.origin }
 
 // Journal returns a lane's journal, for reading. Only the store appends.

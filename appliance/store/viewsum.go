@@ -84,14 +84,12 @@ func (v *view) rows(txn *badger.Txn, seq journal.Seq, station journal.Station, f
 	return nil
 }
 
-// verify reads all committed rows and checks their checksum.
 func (v *view) verify(station journal.Station) error {
 	txn, seq, done := v.read()
 	defer done()
 	return v.rows(txn, seq, station, func(_, _ []byte) error { return nil })
 }
 
-// state returns the State of the rows in txn, which is at sequence seq.
 func (v *view) state(txn *badger.Txn, seq journal.Seq, station journal.Station) (State, error) {
 	h, rows, err := register.HashOf(func(row func(key, val []byte) error) error { return v.rows(txn, seq, station, row) })
 	if err != nil {

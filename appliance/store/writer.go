@@ -83,7 +83,6 @@ func (s *Store) runInWriter(ctx context.Context, fn func() error) error {
 // regardless of ctx.
 func (s *Store) CheckHealth(ctx context.Context) error { return s.runInWriter(ctx, s.failure) }
 
-// checkWritable returns an error if writes have failed or the disk is full.
 func (s *Store) checkWritable() error {
 	if err := s.failure(); err != nil {
 		return err
@@ -108,7 +107,6 @@ func (s *Store) failure() error {
 	return s.failed
 }
 
-// committed updates the statistics after a group, and requests a checkpoint if one is due.
 func (s *Store) committed(last journal.Seq, records int, rows uint64) {
 	s.statusMu.Lock()
 	s.stats.groups++
@@ -131,7 +129,6 @@ func (s *Store) checkpointDue() bool {
 	return uint64(s.stats.applied-s.stats.checkpoint) > s.checkpointAfter(s.stats.size)
 }
 
-// checkpointLoop writes checkpoints in the background when they are due.
 func (s *Store) checkpointLoop() {
 	defer s.checkpointer.Done()
 	for {

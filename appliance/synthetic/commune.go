@@ -100,13 +100,11 @@ func (c *Commune) mint() population.ID {
 	return population.NewID(c.opt.Mint, c.serial)
 }
 
-// enter adds a person to c.active.
 func (c *Commune) enter(p *person) {
 	p.pos = len(c.active)
 	c.active = append(c.active, p)
 }
 
-// leave removes a person from c.active and from the household.
 func (c *Commune) leave(p *person) {
 	last := c.active[len(c.active)-1]
 	c.active[p.pos], last.pos = last, p.pos

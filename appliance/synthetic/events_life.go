@@ -74,7 +74,6 @@ func (c *Commune) bear(d rng, m *person, day int) {
 	})
 }
 
-// addToHousehold adds a person who has an id to a household and to the register.
 func (c *Commune) addToHousehold(p *person, h *house) {
 	p.house = h
 	h.members = append(h.members, p)

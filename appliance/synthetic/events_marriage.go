@@ -134,7 +134,6 @@ func (c *Commune) divorce(d rng) {
 	c.put(population.Divorce{A: p.id, B: s.id, Date: population.DateOfDays(day), Period: c.period()})
 }
 
-// withMinors returns a person and the minor children who live with them.
 func (c *Commune) withMinors(p *person) []*person {
 	out := []*person{p}
 	for _, m := range p.house.members {

@@ -79,7 +79,6 @@ func (c *Commune) newcomers(d rng, a *area, group population.Code) (*house, int)
 	return h, day
 }
 
-// stranger creates a person who is not yet in the register.
 func (c *Commune) stranger(d rng, g population.Code, sex population.Sex, age int) *person {
 	p := &person{since: c.start}
 	p.Sex, p.Ethnicity = sex, g
@@ -95,7 +94,6 @@ func (c *Commune) stranger(d rng, g population.Code, sex population.Sex, age int
 	return p
 }
 
-// admit emits the arrival of a person into a household.
 func (c *Commune) admit(d rng, p *person, h *house, reason population.Code, day int) {
 	p.id, p.since = c.mint(), day
 	c.addToHousehold(p, h)

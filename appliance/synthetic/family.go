@@ -16,7 +16,6 @@ type nucleus struct {
 	merged        bool
 }
 
-// members returns all persons of the nucleus and of those merged into it.
 func (n *nucleus) members() []*person {
 	var out []*person
 	for _, p := range []*person{n.husband, n.wife} {
@@ -41,7 +40,6 @@ func (n *nucleus) motherYears(day int) int {
 	return n.husband.age(day) - 3
 }
 
-// byAge groups persons by completed years.
 type byAge [111][]*person
 
 // take removes and returns a person whose age is nearest to want and not below least. It

@@ -118,7 +118,6 @@ func (c *Commune) dayOf(d rng, p *person, first int) int {
 	return p.since
 }
 
-// emitAlone emits e as its own command.
 func (c *Commune) emitAlone(e population.Entry) {
 	c.begin()
 	c.put(e)

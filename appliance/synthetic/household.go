@@ -91,7 +91,6 @@ func (c *Commune) under(d rng, g population.Code, n *nucleus, x *person, parents
 	return false
 }
 
-// within reports whether other is below n.
 func (n *nucleus) within(other *nucleus) bool {
 	return slices.ContainsFunc(n.below, func(b *nucleus) bool { return b == other || b.within(other) })
 }

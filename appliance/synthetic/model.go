@@ -28,7 +28,6 @@ type person struct {
 	been                   []*Place // the communes that a mover has left
 }
 
-// house is a household.
 type house struct {
 	id      population.ID
 	area    *area
@@ -42,7 +41,6 @@ type house struct {
 	closed  bool
 }
 
-// area is a collaborator's area.
 type area struct {
 	id       population.ID
 	number   uint32
@@ -53,7 +51,6 @@ type area struct {
 	nextSlot uint32   // newest hộ số given
 }
 
-// age returns completed years on a day.
 func (p *person) age(day int) int { return yearsBetween(p.born, day) }
 
 // yearsBetween returns the completed years between two days. It may be off by a day around birthdays.
@@ -89,7 +86,6 @@ func relation(head, m *person) population.Code {
 	return population.RelOther
 }
 
-// married reports whether the two are husband and wife.
 func married(a, b *person) bool {
 	return a.spouse == b && b.spouse == a && a.Marital == population.Married && b.Marital == population.Married
 }
@@ -102,7 +98,6 @@ func order(members []*person) {
 	})
 }
 
-// settle sets the head of a household and the relations of all members.
 func (h *house) settle(head *person) {
 	h.head = head
 	for _, m := range h.members {

@@ -34,7 +34,6 @@ func (c *Commune) Month(p population.Period) []Event {
 	return out
 }
 
-// task is an event scheduled for a day.
 type task struct {
 	day int
 	do  func(rng)
@@ -100,7 +99,6 @@ func (c *Commune) when(d rng, people []*person, houses ...*house) int {
 // maxDelay is the maximum number of days by which an event is reported late.
 const maxDelay = 180
 
-// put adds an entry to the current command.
 func (c *Commune) put(e population.Entry) {
 	late := false
 	if w := e.When(); !w.IsZero() {
@@ -109,7 +107,6 @@ func (c *Commune) put(e population.Entry) {
 	c.out = append(c.out, Event{Day: population.DateOfDays(c.today), Command: c.command, Late: late, Entry: e})
 }
 
-// begin starts a new command.
 func (c *Commune) begin() { c.command++ }
 
 // period returns the month in which emitted entries count.
@@ -129,7 +126,6 @@ func (c *Commune) find(d rng, ok func(*person) bool) *person {
 	return nil
 }
 
-// findHouse is like find for open family households.
 func (c *Commune) findHouse(d rng, ok func(*house) bool) *house {
 	for range 400 {
 		if h := c.houses[d.IntN(len(c.houses))]; !h.closed && len(h.members) > 0 && h.kind == population.KindFamily && ok(h) {
@@ -189,7 +185,6 @@ func (c *Commune) changeHead(h *house, head *person, day int) {
 	c.put(e)
 }
 
-// closeIfEmpty emits an entry that closes h if it has no members.
 func (c *Commune) closeIfEmpty(h *house, day int) {
 	if len(h.members) > 0 || h.closed {
 		return

@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// namebook holds the parsed lists of names.
 type namebook struct {
 	surname  map[population.Code]*weighted
 	menOld   weighted
@@ -116,7 +115,6 @@ func (n *namebook) plain(d rng, man bool, year int) string {
 	return "Thị " + d.pick(&n.women)
 }
 
-// two draws a middle and a given name that are not the same word.
 func (n *namebook) two(d rng, middle, given *weighted) string {
 	m := d.pick(middle)
 	for {
@@ -152,7 +150,6 @@ func otherStyle(name string) (string, bool) {
 
 func tone(r rune) bool { return strings.ContainsRune("\u0300\u0301\u0303\u0309\u0323", r) }
 
-// toned reports whether a name has a tone mark.
 func toned(name string) bool { return strings.ContainsFunc(norm.NFD.String(name), tone) }
 
 // wrongTone drops or changes the tone of one word, which changes Key1 but not Key2. A name

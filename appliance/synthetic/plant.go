@@ -52,7 +52,6 @@ type planter struct {
 	list    []planting
 }
 
-// plant puts all errors in, in a fixed order.
 func (c *Commune) plant(d rng) {
 	p := &planter{c: c, d: d, touched: make(map[*person]bool)}
 	for _, h := range c.houses {
@@ -241,7 +240,6 @@ func (c *Commune) houseAgain(d rng, h *house) *house {
 	return dup
 }
 
-// namePlanted fills in the ids of what was planted.
 func (c *Commune) namePlanted() {
 	id := func(p *person) population.ID {
 		if p == nil {

@@ -85,7 +85,6 @@ func everMarried(g population.Code, f Flavour, age int) float64 {
 	return 0.96 * 0.5 * math.Erfc(-(float64(age)-mean)/(4.5*math.Sqrt2))
 }
 
-// motherAge draws the age of a mother at a birth.
 func motherAge(d rng, g population.Code) int {
 	n := d.IntN(10_000)
 	for i, part := range fertility() {

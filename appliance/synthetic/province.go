@@ -87,7 +87,6 @@ type Command struct {
 	Sign    population.Period // if not 0, the month to sign; then Entries is empty
 }
 
-// maker generates a province.
 type maker struct {
 	*Province
 	o     ProvinceOptions
@@ -163,7 +162,6 @@ func placeName(i int) string {
 	return first[i%len(first)] + " " + second[i%len(second)]
 }
 
-// write appends a command.
 func (p *Place) write(a Command) {
 	if n := len(p.Commands); n > 0 && a.Day.Days() < p.Commands[n-1].Day.Days() {
 		a.Day = p.Commands[n-1].Day
@@ -217,7 +215,6 @@ func (m *maker) month(month population.Period) {
 	}
 }
 
-// setTargets writes the commune's targets for the year.
 func (p *Place) setTargets(month population.Period) {
 	e := population.FiguresGiven{Period: population.MonthPeriod(month.Year(), 12), Target: true}
 	births := p.c.rates.births

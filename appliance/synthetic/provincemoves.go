@@ -23,7 +23,6 @@ type party struct {
 // and methods.
 const largestParty = 8
 
-// neighbour draws another commune, mostly a near one.
 func (m *maker) neighbour(of *Place) *Place {
 	n := len(m.Places)
 	step := 1 + int(m.d.ExpFloat64()*2)%(n-1)

@@ -16,7 +16,6 @@ func newRNG(seed int64, stream uint64) rng {
 	return rng{rand.New(rand.NewPCG(uint64(seed), stream))}
 }
 
-// chance returns true with probability p.
 func (d rng) chance(p float64) bool { return d.Float64() < p }
 
 // between returns a number in [lo, hi].
@@ -27,10 +26,8 @@ func (d rng) between(lo, hi int) int {
 	return lo + d.IntN(hi-lo+1)
 }
 
-// normal returns a rounded normal number.
 func (d rng) normal(mean, sd float64) int { return int(math.Round(d.NormFloat64()*sd + mean)) }
 
-// poisson counts events with the given mean.
 func (d rng) poisson(mean float64) int {
 	if mean > 30 { // the normal approximation is faster
 		return max(0, d.normal(mean, math.Sqrt(mean)))

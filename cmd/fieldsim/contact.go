@@ -64,7 +64,6 @@ func (s *sender) primeSession(ctx context.Context) error {
 	return s.primeSession(ctx) // the connection was cut; retry
 }
 
-// waitConnected waits until the spoke has a link.
 func (s *sender) waitConnected(ctx context.Context) error {
 	s.sp.SyncNow()
 	for !s.sp.Status().Connected {

@@ -40,7 +40,6 @@ const (
 	after
 )
 
-// newDeployment builds the binary and both state directories under dir.
 func newDeployment(ctx context.Context, dir string, seed int64, persons int) (*deployment, error) {
 	c := &deployment{dir: dir, program: filepath.Join(dir, "program"), books: [2]string{filepath.Join(dir, "before"), filepath.Join(dir, "after")}, evening: monday()}
 	fmt.Fprintln(os.Stderr, "building the program with a clock that can run faster; the first time takes minutes")

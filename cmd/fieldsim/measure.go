@@ -80,7 +80,6 @@ func (p *province) measure(ctx context.Context, l condition, kinds []kind, runs 
 	return nil
 }
 
-// median returns the run with the median time.
 func median(runs []row) row {
 	slices.SortFunc(runs, func(a, b row) int { return cmp.Compare(a.Seconds, b.Seconds) })
 	r := runs[(len(runs)-1)/2]
@@ -90,7 +89,6 @@ func median(runs []row) row {
 	return r
 }
 
-// once measures one run of a row.
 func (p *province) once(ctx context.Context, l condition, k kind, run, runs int) (row, error) {
 	r, err := l.open(run, runs)
 	if err != nil {

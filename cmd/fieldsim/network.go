@@ -17,7 +17,6 @@ type network interface {
 	close()
 }
 
-// loopback is a network without delay or loss.
 type loopback struct {
 	mu   sync.Mutex
 	taps []*tap

@@ -66,7 +66,6 @@ func (p *httpsPeer) newClient(r network, pool *x509.CertPool) {
 
 func (p *httpsPeer) close() { p.client.CloseIdleConnections() }
 
-// countLines responds with the number of lines in the request.
 func countLines(w http.ResponseWriter, r *http.Request) {
 	z, err := gzip.NewReader(r.Body)
 	if err != nil {
@@ -81,7 +80,6 @@ func countLines(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(w, `{"taken":%d}`, bytes.Count(b, []byte("\n")))
 }
 
-// postWithRetry posts the lines until the server accepts them.
 func (p *httpsPeer) postWithRetry(ctx context.Context, lines []byte) error {
 	for {
 		err := p.post(ctx, lines)

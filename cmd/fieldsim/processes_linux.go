@@ -252,7 +252,6 @@ func (t *testbed) waitUntil(ctx context.Context, since time.Duration) error {
 	}
 }
 
-// runSteps runs steps in order until one fails.
 func runSteps(steps ...func() error) error {
 	for _, step := range steps {
 		if err := step(); err != nil {

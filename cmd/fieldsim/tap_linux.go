@@ -10,7 +10,6 @@ import (
 // method describes how packets are counted on this system.
 const method = "tcp payload + 52 B for each segment the kernel counted (TCP_INFO, MSS 1460)"
 
-// setEthernetMSS makes a loopback socket use the segment size of Ethernet.
 func setEthernetMSS(_, _ string, c syscall.RawConn) error {
 	var serr error
 	err := c.Control(func(fd uintptr) {

@@ -65,7 +65,6 @@ func (c *deployment) scratchDir(faster int) string {
 	return c.dir
 }
 
-// startHub creates the network and starts the hub.
 func (t *testbed) startHub(ctx context.Context, q badline.Quality) (err error) {
 	t.clock.True = time.Now()
 	if t.line, err = badline.Open(q, 1); err != nil {
@@ -92,7 +91,6 @@ func (t *testbed) startStation(ctx context.Context) (err error) {
 	return t.pc.waitUntil(ctx, func(*control.Client) bool { return true })
 }
 
-// waitDelivered waits until the hub has all records.
 func (t *testbed) waitDelivered(ctx context.Context) error {
 	return t.pc.waitUntil(ctx, func(c *control.Client) bool {
 		var st station.Status
@@ -149,7 +147,6 @@ func command(act []population.Entry, confirm []map[string]string) ([]byte, error
 	return json.Marshal(words)
 }
 
-// sync makes the station contact the hub now.
 func (t *testbed) sync(ctx context.Context) error {
 	c, err := t.pc.control()
 	if err != nil {
@@ -158,7 +155,6 @@ func (t *testbed) sync(ctx context.Context) error {
 	return c.Call(ctx, http.MethodPost, "/v1/sync", nil, nil, io.Discard)
 }
 
-// stop stops the processes and closes the network.
 func (t *testbed) stop() error {
 	err := errors.Join(t.pc.stop(), t.hub.stop())
 	if t.line != nil {
@@ -167,10 +163,8 @@ func (t *testbed) stop() error {
 	return err
 }
 
-// close stops the testbed and removes its directory.
 func (t *testbed) close() error { return errors.Join(t.stop(), os.RemoveAll(t.dir)) }
 
-// process is a running tramxa.
 type process struct {
 	cmd   *exec.Cmd
 	end   *badline.End
@@ -233,7 +227,6 @@ func (p *process) control() (*control.Client, error) {
 		Base: "http://" + at.Address, Token: at.Token, Close: func() error { return nil }}, nil
 }
 
-// waitUntil waits until the control port is open and ready returns true.
 func (p *process) waitUntil(ctx context.Context, ready func(*control.Client) bool) error {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -251,7 +244,6 @@ func (p *process) waitUntil(ctx context.Context, ready func(*control.Client) boo
 	}
 }
 
-// exitError describes an unexpected exit, with the process's log.
 func (p *process) exitError() error {
 	said, err := os.ReadFile(p.log)
 	return errors.Join(fmt.Errorf("%s ended, %s:\n%s", p.cmd, p.cmd.ProcessState, said), err)

@@ -42,7 +42,6 @@ type row struct {
 	KeepAlives bool `json:"keepalives,omitempty"` // TCP keep-alives are on, and undercounted with an accelerated clock
 }
 
-// wireOptions are the flags of the wire command.
 type wireOptions struct {
 	asJSON, processes     bool
 	persons, runs, faster int
@@ -99,7 +98,6 @@ func wire(ctx context.Context, o wireOptions, stdout io.Writer) error {
 	return nil
 }
 
-// printer returns a function that prints one row.
 func printer(stdout io.Writer, asJSON bool) func(row) error {
 	if asJSON {
 		return func(r row) error { return json.NewEncoder(stdout).Encode(r) }
@@ -125,7 +123,6 @@ func printer(stdout io.Writer, asJSON bool) func(row) error {
 // contactTimeout limits one contact over a bad link.
 const contactTimeout = 3 * time.Minute
 
-// condition is a named link quality.
 type condition struct {
 	name string
 	badline.Quality
@@ -170,7 +167,6 @@ func (m meter) end(ctx context.Context, w workload, peer, state string) row {
 	return m.fill(row{Work: w.name, Peer: peer, State: state, Records: len(w.records), Never: ctx.Err() != nil})
 }
 
-// fill stores the measurements in r.
 func (m meter) fill(r row) row {
 	c := m.network.count().Minus(m.before)
 	r.Bytes, r.Payload, r.Packets, r.Seconds = c.Bytes, c.Payload, c.Packets, time.Since(m.start).Seconds()

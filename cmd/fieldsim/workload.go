@@ -26,7 +26,6 @@ type recordBuilder struct {
 	key  uint64
 }
 
-// add appends the record and the JSON line of e.
 func (m *recordBuilder) add(w *workload, e population.Entry) error {
 	kind, version, body, err := population.EncodeBody(m.mint, e)
 	if err != nil {

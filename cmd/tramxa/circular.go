@@ -104,7 +104,6 @@ func readCircular(name string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(file, circular.MaxFile+1))
 }
 
-// writeNewFile creates a file and fails if it already exists.
 func writeNewFile(name string, data []byte) error {
 	err := vfs.CreateOutputFile(name, data, 0o644)
 	if errors.Is(err, fs.ErrExist) {

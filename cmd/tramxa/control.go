@@ -38,7 +38,6 @@ func withStation(ctx context.Context, dir string, std cliout.Stdio, fn func(*con
 	return withControl(ctx, dir, station.Opener(dir, cliout.NewLogger(std.Err, slog.LevelWarn)), fn)
 }
 
-// withHub calls fn with a client of the hub node that runs in dir.
 func withHub(ctx context.Context, dir string, fn func(*control.Client) error) error {
 	return withControl(ctx, dir, hubOpener(dir), fn)
 }
@@ -54,7 +53,6 @@ func hubOpener(dir string) control.Opener {
 	}
 }
 
-// sendFile posts the named file, or standard input if name is "-".
 func sendFile(ctx context.Context, c *control.Client, path string, q url.Values, name string, out io.Writer) error {
 	file := os.Stdin
 	if name != "-" {
@@ -67,7 +65,6 @@ func sendFile(ctx context.Context, c *control.Client, path string, q url.Values,
 	return c.Call(ctx, http.MethodPost, path, q, file, out)
 }
 
-// printOrJSON gets path and prints the response, as JSON or with show.
 func printOrJSON[T any](ctx context.Context, c *control.Client, path string, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
 	return callAndShow(ctx, c, http.MethodGet, path, nil, nil, asJSON, out, show)
 }
@@ -85,7 +82,6 @@ func callAndShow[T any](ctx context.Context, c *control.Client, method, path str
 	return show(out, v)
 }
 
-// hubCall holds the --dir and --json flags of a hub command, and its output.
 type hubCall struct {
 	dir    *string
 	asJSON *bool
@@ -96,17 +92,14 @@ func newHubCall(f *pflag.FlagSet, std cliout.Stdio) hubCall {
 	return hubCall{dirFlag(f, "hub node"), jsonFlag(f), std.Out}
 }
 
-// post sends a request without a body and prints the response unchanged.
 func (c hubCall) post(ctx context.Context, path string, q url.Values) error {
 	return withHub(ctx, *c.dir, func(node *control.Client) error { return node.Call(ctx, http.MethodPost, path, q, nil, c.out) })
 }
 
-// postFile sends the named file and prints the response unchanged.
 func (c hubCall) postFile(ctx context.Context, path string, q url.Values, name string) error {
 	return withHub(ctx, *c.dir, func(node *control.Client) error { return sendFile(ctx, node, path, q, name, c.out) })
 }
 
-// getFromHub gets path from the hub node and prints it, as JSON or with show.
 func getFromHub[T any](ctx context.Context, c hubCall, path string, show func(io.Writer, T) error) error {
 	return withHub(ctx, *c.dir, func(node *control.Client) error { return printOrJSON(ctx, node, path, *c.asJSON, c.out, show) })
 }
@@ -123,7 +116,6 @@ func callHub[T any](ctx context.Context, c hubCall, path string, request any) (r
 	return result, err
 }
 
-// callAndPrint posts request as JSON and prints the result, as JSON or with show.
 func callAndPrint[T any](ctx context.Context, c hubCall, path string, request any, show func(io.Writer, T) error) error {
 	result, err := callHub[T](ctx, c, path, request)
 	if err != nil {

@@ -157,7 +157,6 @@ func showDiagnosis(w io.Writer, d station.Diagnosis) error {
 	return nil
 }
 
-// showProblems prints one line for each damaged or missing item.
 func showProblems(w io.Writer, list inventory.Problems) {
 	for _, p := range list {
 		if k := inventory.KindOf(p.Name); k != nil && k.Remedy != "" {

@@ -50,7 +50,6 @@ func stationExportCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// exportTo writes the station's export to the named file.
 func exportTo(ctx context.Context, c *control.Client, name string, q url.Values) (persons int, health bool, err error) {
 	err = vfs.WriteOutput(name, 0o600, func(w io.Writer) error {
 		head, err := c.Send(ctx, http.MethodGet, "/v1/export", q, nil, w)

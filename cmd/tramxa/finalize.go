@@ -106,7 +106,6 @@ func (f finalizeFlags) finalizeHub(ctx context.Context, dir string, std cliout.S
 	})
 }
 
-// postFinalize sends the request and prints the response, as JSON or with show.
 func postFinalize[T any](ctx context.Context, f finalizeFlags, c *control.Client, out io.Writer, show func(T)) error {
 	q := url.Values{"stations": {strconv.FormatBool(*f.stations)}}
 	if *f.to != "" {

@@ -16,7 +16,6 @@ const jsonUsage = "print JSON"
 
 func jsonFlag(f *pflag.FlagSet) *bool { return f.Bool("json", false, jsonUsage) }
 
-// dirFlag defines --dir, the data directory of a station or hub node.
 func dirFlag(f *pflag.FlagSet, of string) *string {
 	return f.String("dir", cmp.Or(os.Getenv("TRAMXA_DIR"), "tramxa-data"), "data directory of the "+of)
 }
@@ -50,7 +49,6 @@ func onlyFlags(f *pflag.FlagSet, command string) (err error) {
 	return err
 }
 
-// splitList returns the non-empty items of a comma-separated list.
 func splitList(list string) (items []string) {
 	for item := range strings.SplitSeq(list, ",") {
 		if item = strings.TrimSpace(item); item != "" {

@@ -29,7 +29,6 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 		hubOpenDataCommand(std), hubDHIS2Command(std), hubFeedCommand(std))
 }
 
-// peerList collects the values of --peer.
 type peerList []config.Peer
 
 func (p *peerList) Set(s string) error {
@@ -42,7 +41,6 @@ func (p *peerList) Set(s string) error {
 	return nil
 }
 
-// backupDirs converts the value of --backup to its form in the configuration.
 func backupDirs(folder string) ([]string, error) {
 	if folder == "" {
 		return nil, nil

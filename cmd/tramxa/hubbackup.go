@@ -76,7 +76,6 @@ func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.St
 	})
 }
 
-// showHubBackup prints a summary of a backup.
 func showHubBackup(w io.Writer, a hubnode.BackupResponse) error {
 	_, err := fmt.Fprintf(w, "copy %d of %s: %d stations, %d records, command %d, state %.16s, %d kB\n", a.Number, cliout.ShortTime(a.Made.Local()), a.Stations, a.Records, a.Index, a.State, (a.Bytes+1023)>>10)
 	if a.SameDisk && err == nil {

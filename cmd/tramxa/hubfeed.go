@@ -39,7 +39,6 @@ func hubFeedCommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-// feedCall holds the flags of 'hub feed'.
 type feedCall struct {
 	hubnode.FeedRequest
 	dir    *string

@@ -37,7 +37,6 @@ func newSiteFlags(f *pflag.FlagSet, name, what string) *siteFlags {
 	}
 }
 
-// given reports whether any of the site's flags was set.
 func (s *siteFlags) given() (is bool) {
 	s.f.VisitAll(func(g *pflag.Flag) { is = is || g.Changed && strings.HasPrefix(g.Name, s.name) })
 	return is

@@ -26,7 +26,6 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// hubRestoreOptions holds the flags of 'hub restore'.
 type hubRestoreOptions struct {
 	from, dir, ca string
 	config        config.Hub
@@ -87,7 +86,6 @@ func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// hubRestored is the output of 'hub restore'.
 type hubRestored struct {
 	ID      string                 `json:"id"`
 	Dir     string                 `json:"dir"`
@@ -143,7 +141,6 @@ func warnLeftover(dir, what string, log cliout.Logger) {
 	}
 }
 
-// checkEmpty returns an error if dir exists and is not empty.
 func checkEmpty(dir string) error {
 	names, err := os.ReadDir(dir)
 	if err == nil && len(names) > 0 {

@@ -187,7 +187,6 @@ func hubStationsCommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-// showGranted prints the numbers of a new station and how to use them.
 func showGranted(out io.Writer, g hub.Granted) error {
 	_, err := fmt.Fprintf(out, "station %d, epoch %d, mint number %d: kept for a new station\nhint: type them in its setup, or 'tramxa station init --station %d --mint %d …'; then 'hub stations add' its registration\n",
 		g.Station, g.Epoch, g.Mint, g.Station, g.Mint)

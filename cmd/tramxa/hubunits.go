@@ -71,7 +71,6 @@ func importUnits(ctx context.Context, name, dir string, preview, asJSON bool, st
 	return cliout.WriteJSON(std.Out, result)
 }
 
-// unitImport is the output of hub units import.
 type unitImport struct {
 	Taken   int                `json:"taken"`
 	Valid   int                `json:"valid"`
@@ -79,7 +78,6 @@ type unitImport struct {
 	Review  tablereader.Review `json:"review"`
 }
 
-// readUnitFile reads a list of units from a file, or from stdin if name is "-".
 func readUnitFile(name string, stdin io.Reader) (*codelist.Units, unitImport, error) {
 	r := stdin
 	if name != "-" {

@@ -83,7 +83,6 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// keyValue returns a flag parser that splits "KEY=VALUE" and calls set.
 func keyValue(set func(what, meaning string)) func(string) error {
 	return func(s string) error {
 		what, meaning, ok := strings.Cut(s, "=")
@@ -144,7 +143,6 @@ func (s *importOutput) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// finish prints the outcome, or returns the error that prevented one.
 func (s *importOutput) finish(err error) error {
 	if err != nil {
 		return err

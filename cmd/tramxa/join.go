@@ -45,7 +45,6 @@ func newEnrollFlags(f *pflag.FlagSet, std cliout.Stdio) *enrollFlags {
 	return g
 }
 
-// readLine returns the first line of standard input.
 func readLine(std cliout.Stdio) string {
 	s := bufio.NewScanner(textenc.Reader(io.LimitReader(std.In, 8<<10)))
 	s.Scan()

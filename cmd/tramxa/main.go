@@ -28,7 +28,6 @@ func main() {
 	os.Exit(run(ctx, args, cliout.Stdio{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}))
 }
 
-// run executes a command line, prints its error and returns the exit code.
 func run(ctx context.Context, args []string, std cliout.Stdio) int {
 	err := cli.Execute(ctx, rootCommand(std), expandVersion(args))
 	if err == nil {
@@ -51,7 +50,6 @@ func rootCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Setup(root, std.Out, std.Err)
 }
 
-// expandVersion replaces a leading --version with the version command.
 func expandVersion(args []string) []string {
 	if len(args) > 0 && (args[0] == "--version" || args[0] == "-version") {
 		return append([]string{"version"}, args[1:]...)

@@ -19,7 +19,6 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// stationList collects the values of --station.
 type stationList []journal.Station
 
 func (l *stationList) Set(s string) error {

@@ -53,7 +53,6 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-// printA0 holds the flags of 'station print a0'.
 type printA0 struct {
 	std                                               cliout.Stdio
 	out, hamlet, area, collaborator, household, since string

@@ -25,7 +25,6 @@ import (
 	"tramxa/service/node/station"
 )
 
-// restoreOptions holds the flags and argument of 'restore'.
 type restoreOptions struct {
 	from    string
 	dir     string

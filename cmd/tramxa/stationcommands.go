@@ -124,7 +124,6 @@ func stationSyncCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// syncResult is the response to 'station sync'.
 type syncResult struct {
 	Moved, Waiting uint64
 	Files          uint64 `json:"files_waiting"`
@@ -142,7 +141,6 @@ func showSync(w io.Writer, r syncResult) error {
 	return err
 }
 
-// readSecret reads one line, such as a password, without its line ending.
 func readSecret(in io.Reader) (string, error) {
 	s := bufio.NewScanner(io.LimitReader(in, 1<<10))
 	if !s.Scan() {

@@ -111,7 +111,6 @@ func (r *Remote) Screenshot(file string) {
 
 type object = map[string]any
 
-// requireProgram skips the test unless program is installed.
 func requireProgram(t testing.TB, program string) {
 	t.Helper()
 	if _, err := exec.LookPath(program); err != nil {
@@ -119,7 +118,6 @@ func requireProgram(t testing.TB, program string) {
 	}
 }
 
-// launch starts a program and stops it when the test ends.
 func launch(t testing.TB, cmd *exec.Cmd) {
 	t.Helper()
 	if err := cmd.Start(); err != nil {

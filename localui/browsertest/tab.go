@@ -43,14 +43,12 @@ type Step struct {
 	Typed  int // characters typed into fields
 }
 
-// try runs a chromedp action in the tab, with a timeout.
 func try[T any](h *Tab, action chromedp.Action[T]) (T, error) {
 	ctx, cancel := context.WithTimeout(h.ctx, h.browser.timeout+time.Minute)
 	defer cancel()
 	return chromedp.Run(ctx, action)
 }
 
-// run is like try but fails the test on error.
 func run[T any](h *Tab, action chromedp.Action[T]) T {
 	h.t.Helper()
 	result, err := try(h, action)
@@ -302,7 +300,6 @@ func (h *Tab) Eval(expression string) string {
 // hold almost at once.
 const minPollInterval = 5 * time.Millisecond
 
-// backoff sleeps for wait and returns the next, longer delay.
 func backoff(wait time.Duration) time.Duration {
 	time.Sleep(wait)
 	return min(2*wait, 100*time.Millisecond)

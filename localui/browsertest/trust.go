@@ -43,7 +43,6 @@ func HubKey() ed25519.PrivateKey {
 //go:embed testdata/cert9.db.gz
 var nssDatabase []byte
 
-// installRoot installs the test root certificate in a home directory.
 func installRoot(home string) error {
 	r, err := gzip.NewReader(bytes.NewReader(nssDatabase))
 	if err != nil {

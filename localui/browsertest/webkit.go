@@ -72,7 +72,6 @@ func WebKit(t testing.TB, width, height int) *Remote {
 	return r
 }
 
-// webDriver is a WebDriver client for one session.
 type webDriver struct {
 	client *http.Client
 	url    string

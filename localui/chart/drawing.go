@@ -88,7 +88,6 @@ type key struct {
 	paint pdf.Paint
 }
 
-// legend appends a legend to the bottom of the drawing.
 func (d *Drawing) legend(keys ...key) {
 	x := float64(width)
 	for _, k := range keys {

@@ -90,7 +90,6 @@ func (v *view) indicators() panel {
 	return p
 }
 
-// neighbours returns the communes that border the selected place.
 func (v *view) neighbours() (list []indicator.Place) {
 	for _, code := range v.shape(v.place.Code).Neighbours {
 		if p, ok := v.land.Find(code); ok {

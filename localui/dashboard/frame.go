@@ -49,7 +49,6 @@ func (v *view) link(key, path string, more ...string) link {
 	return link{v.Text(key), v.href(path, more...), path == v.path}
 }
 
-// viewLinks returns the links to an indicator's chart, table and map.
 func (v *view) viewLinks(code string) []link {
 	return []link{v.link("atlas.chart", chartPath, "chi-so", code), v.link("atlas.table", tablePath, "chi-so", code), v.link("atlas.map", MapPath, "chi-so", code)}
 }
@@ -64,7 +63,6 @@ func (v *view) frame(d *document) body {
 	return b
 }
 
-// isIndicatorPage reports whether the page shows a single indicator.
 func (v *view) isIndicatorPage() bool {
 	return v.path == chartPath || v.path == tablePath || v.path == MapPath
 }

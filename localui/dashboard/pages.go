@@ -78,7 +78,6 @@ func Pages(o Options) map[string]localui.Handler {
 	}
 }
 
-// body is the template data of a page: the document, its filter form and its navigation.
 type body struct {
 	*document
 	Filter      filter

@@ -53,7 +53,6 @@ type cell struct {
 
 const dash = "–"
 
-// number formats a value in the user's locale.
 func (v *view) number(value float64, decimals int) string {
 	scale := int(math.Pow10(decimals))
 	n := int(math.Round(math.Abs(value) * float64(scale)))
@@ -117,12 +116,10 @@ func named(code string) indicator.Indicator {
 	return i
 }
 
-// heading returns an indicator's name with its unit.
 func (v *view) heading(i indicator.Indicator) string {
 	return i.Name.In(v.Lang) + " (" + i.Unit.In(v.Lang) + ")"
 }
 
-// amount formats a value with its unit.
 func (v *view) amount(i indicator.Indicator, value float64) string {
 	unit := i.Unit.In(v.Lang)
 	if !strings.ContainsAny(unit, "%‰") {
@@ -143,7 +140,6 @@ func (v *view) period(m report.Months) string {
 	return m.From.Vi() + " – " + m.To.Vi()
 }
 
-// plottable returns value, or NaN if it is unknown.
 func plottable(known bool, value float64) float64 {
 	if !known {
 		return math.NaN()

@@ -10,7 +10,6 @@ import (
 	"tramxa/localui/chart"
 )
 
-// indicatorPage returns a page about the selected indicator.
 func (v *view) indicatorPage(panels ...panel) *document {
 	d := &document{Title: v.selected.Name.In(v.Lang)}
 	if !v.empty() {
@@ -41,7 +40,6 @@ func (v *view) mapPage() *document {
 	return v.indicatorPage(append(maps, v.parts())...)
 }
 
-// placeFigure is a place with its value of an indicator.
 type placeFigure struct {
 	indicator.Place
 	indicator.Figure

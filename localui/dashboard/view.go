@@ -114,7 +114,6 @@ func (v *view) readPeriods() {
 
 func (v *view) hidden(i indicator.Indicator) bool { return i.Health && v.external }
 
-// shown returns the indicators that the user may see.
 func (v *view) shown() []indicator.Indicator {
 	return slices.DeleteFunc(slices.Clone(indicator.All), v.hidden)
 }

@@ -25,7 +25,6 @@ var files embed.FS
 
 var layout = template.Must(template.ParseFS(files, "page.html"))
 
-// A link is an entry in a table of contents.
 type link struct{ Href, Text string }
 
 // parts are the pages in the guide's menu.

@@ -11,7 +11,6 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// accountBody is the template data of the user's own account page.
 type accountBody struct {
 	staff.Profile
 	Shared bool

@@ -8,7 +8,6 @@ import (
 	"tramxa/replication/province/monitor"
 )
 
-// alertsCard is the section of the servers' page that lists alerts and their receivers.
 type alertsCard struct {
 	Groups    []alertGroup
 	Receivers []localui.Check

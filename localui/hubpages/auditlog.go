@@ -18,7 +18,6 @@ const (
 	auditAboutRunes = 160 // runes of About on the page; the file has all
 )
 
-// auditBody is the template data of one page of the audit log.
 type auditBody struct {
 	Form        url.Values
 	Lines       []auditLine

@@ -120,7 +120,6 @@ func stationState(key string) localui.Check {
 	return localui.Check{Label: key, Class: "bad", Sign: "⚠"}
 }
 
-// ago formats the time elapsed since at.
 func ago(w localui.Words, at, now time.Time) string {
 	if at.IsZero() {
 		return w.Text("never")

@@ -121,7 +121,6 @@ func jobNote(w localui.Words, job servers.Job, now time.Time) localui.Check {
 	return localui.Check{Class: "good", Sign: "✓", Text: what + w.Text("member.done")}
 }
 
-// serverCard is the localized description of a server.
 type serverCard struct {
 	servers.Server
 	Head    localui.Check
@@ -134,7 +133,6 @@ type serverFact struct {
 	Lines []localui.Check
 }
 
-// addFact adds a line under a label.
 func (c *serverCard) addFact(label, text string, bad bool) {
 	if len(c.Facts) == 0 || c.Facts[len(c.Facts)-1].Label != label {
 		c.Facts = append(c.Facts, serverFact{Label: label})

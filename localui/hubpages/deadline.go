@@ -15,7 +15,6 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// deadlineBody is the template data of the reporting calendar, including the submitted form.
 type deadlineBody struct {
 	Days, From, Holidays, Workdays string
 	Coming                         []submissions.Deadline
@@ -77,7 +76,6 @@ func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localu
 	return h.deadlineShow(w, v, status, b)
 }
 
-// formError returns the message and HTTP status for a form that could not be saved.
 func (h *hubPages) formError(v *localui.Visit, err error) (text string, status int) {
 	if f, ok := errors.AsType[*borders.Error](err); ok {
 		return v.Text("problem.border."+f.Key, "what", f.What), http.StatusUnprocessableEntity

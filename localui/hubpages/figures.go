@@ -35,7 +35,6 @@ func (h *hubPages) addFigures() {
 	h.addToMenu(dashboard.Path, "menu.atlas", seeFigures)
 }
 
-// outlinesBody is the template data of the page that imports commune outlines.
 type outlinesBody struct {
 	Day, Wrong, Missing string
 	Done                int

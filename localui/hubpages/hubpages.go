@@ -9,7 +9,6 @@ import (
 	"tramxa/localui"
 )
 
-// hubPages holds the handlers and menu of a hub node's pages.
 type hubPages struct {
 	*localui.Site
 	o    Options

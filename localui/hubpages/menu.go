@@ -7,7 +7,6 @@ import (
 	"tramxa/localui"
 )
 
-// menuEntry is a menu item, shown to users who have its right.
 type menuEntry struct {
 	href, key string
 	right     right

@@ -10,7 +10,6 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// operatorsBody is the template data of the operator accounts page.
 type operatorsBody struct {
 	Lines  []operatorLine
 	New    staff.Profile

@@ -26,7 +26,6 @@ type Releases interface {
 // ErrNotLeader is returned when a change is requested on a node that is not the leader.
 var ErrNotLeader = errors.New("this node is not the hub's leader")
 
-// releasesBody is the template data of the releases page.
 type releasesBody struct {
 	List  []releaseView
 	Error string
@@ -85,7 +84,6 @@ func release(w localui.Words, l hub.ReleaseStatus, now time.Time) releaseView {
 	return view
 }
 
-// stopReason returns a localized explanation of why a release was stopped.
 func stopReason(w localui.Words, s fsm.Stop) string {
 	text := w.Text("release.stop_reports", "ring", s.Ring, "bad", w.Num(s.Bad), "tried", w.Num(s.Tried), "station", s.Station)
 	if s.By != "" {

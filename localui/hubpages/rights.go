@@ -123,7 +123,6 @@ func hubErrorText(err error) (status int, key string) {
 	return 0, ""
 }
 
-// may reports whether the user has a right.
 func (h *hubPages) may(v *localui.Visit, need right) bool {
 	a, err := h.o.Staff.Office.SessionAccount(v.Session)
 	return err == nil && a.Role.May(need)

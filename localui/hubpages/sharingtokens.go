@@ -54,7 +54,6 @@ func appsOf(g agency.Grant) []sharesite.App {
 	return slices.DeleteFunc(sharesite.Apps(), func(a sharesite.App) bool { return a.List != "" && !slices.Contains(g.Lists, a.List) })
 }
 
-// tokenFormBody is the template data of the new token form, including the submitted values.
 type tokenFormBody struct {
 	ID              string
 	Typed           url.Values

@@ -116,7 +116,6 @@ func parseStation(text string) (journal.Station, error) {
 	return journal.Station(n), nil
 }
 
-// invitationBody is the template data of a printed invitation.
 type invitationBody struct {
 	stations.NewInvitation
 	Ends string

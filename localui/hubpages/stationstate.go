@@ -18,7 +18,6 @@ import (
 	"tramxa/replication/province/stations"
 )
 
-// stateStyle holds the color, icon and message keys of a station state.
 type stateStyle struct {
 	state                     stations.State
 	class, sign, name, advice string

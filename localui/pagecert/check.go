@@ -80,7 +80,6 @@ func readPEM(name, kind string) ([]byte, i18n.Text) {
 		"%s has no PEM part %q. For a .pfx file run: openssl pkcs12 -nodes -in FILE.pfx -out all.pem, and use all.pem as both certificate and key.", name, kind)
 }
 
-// missing returns the hosts that leaf does not cover.
 func missing(leaf *x509.Certificate, hosts []string) (list []string) {
 	for _, h := range hosts {
 		if leaf.VerifyHostname(h) != nil {

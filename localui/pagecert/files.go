@@ -56,7 +56,6 @@ func Open(o Options) *Files {
 // ErrNoCertificate fails the TLS handshake while no certificate is available.
 var ErrNoCertificate = errors.New("there is no certificate for these pages")
 
-// GetCertificate implements tls.Config.GetCertificate.
 func (f *Files) GetCertificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -82,7 +81,6 @@ func (f *Files) State() State {
 	return s
 }
 
-// reload reads the files again if reloadInterval has passed.
 func (f *Files) reload() {
 	now := f.o.Now()
 	if d := now.Sub(f.loadedAt); d >= 0 && d < reloadInterval {
@@ -102,7 +100,6 @@ func (f *Files) reload() {
 	}
 }
 
-// usable reports whether leaf covers all hosts and is currently valid.
 func (f *Files) usable(leaf *x509.Certificate) bool {
 	now := f.o.Now()
 	return len(missing(leaf, f.o.Hosts)) == 0 && !now.After(leaf.NotAfter) && !now.Before(leaf.NotBefore)

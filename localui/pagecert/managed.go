@@ -30,7 +30,6 @@ func (m Managed) pick() (pair *tls.Certificate, useFiles bool) {
 	return pair, m.Files.State().Until.After(time.Now())
 }
 
-// GetCertificate implements tls.Config.GetCertificate.
 func (m Managed) GetCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 	switch pair, useFiles := m.pick(); {
 	case useFiles:

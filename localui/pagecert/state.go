@@ -20,7 +20,6 @@ func warnBefore(leaf *x509.Certificate) time.Duration {
 	return min(21*24*time.Hour, leaf.NotAfter.Sub(leaf.NotBefore)/4)
 }
 
-// checkDates returns a problem if leaf has expired, is not yet valid or expires soon.
 func checkDates(leaf *x509.Certificate, now time.Time) (f i18n.Text) {
 	day := leaf.NotAfter.Local().Format("02/01/2006")
 	switch {

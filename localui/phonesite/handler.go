@@ -53,7 +53,6 @@ type Options struct {
 	Log       *slog.Logger // nil discards; addresses, mailboxes and messages are never logged
 }
 
-// handler serves the app and the API.
 type handler struct {
 	o             Options
 	slots         chan struct{}
@@ -121,7 +120,6 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// call runs fn, or returns errBusy if maxConcurrent calls are running.
 func (h *handler) call(fn func() error) error {
 	select {
 	case h.slots <- struct{}{}:
@@ -159,7 +157,6 @@ var errorResponses = []struct {
 	{link.ErrMailFull, http.StatusTooManyRequests, "Hòm thư đầy, chờ trạm nhận thư.", 6 * 60 * 60},
 }
 
-// writeError sends the response for err and returns its status.
 func writeError(w http.ResponseWriter, err error) int {
 	status, say, again := http.StatusServiceUnavailable, "Máy chủ chưa trả lời được, xin thử lại sau.", 30
 	for _, a := range errorResponses {

@@ -27,14 +27,12 @@ func (l *rateLimiter) recent(key string) bool {
 	return time.Now().Before(l.used[key])
 }
 
-// allows reports whether key has a token left.
 func (l *rateLimiter) allows(key string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return time.Until(l.used[key]) <= time.Duration(l.burst-1)*l.every
 }
 
-// take consumes one of key's tokens.
 func (l *rateLimiter) take(key string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -124,7 +124,6 @@ func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
 	return t, err
 }
 
-// noteContact records that a message came from the phone.
 func (p *Syncer) noteContact(f *phones.Phone, u phonemsg.Up, number uint64) {
 	f.Heard, f.Got = p.o.Now().UTC().Truncate(time.Second), max(f.Got, u.Got)
 	if number > f.Up {

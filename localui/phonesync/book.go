@@ -218,7 +218,6 @@ func shrink(b *phonemsg.Book) bool {
 	return true
 }
 
-// markSent records that a message was sent.
 func (p *Syncer) markSent(id phonemsg.BoxID, out *Outgoing, number uint64) error {
 	_, err := p.o.Phones.Update(id, func(f *phones.Phone) error {
 		f.Down, f.Told = max(f.Down, number), out.told

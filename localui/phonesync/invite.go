@@ -119,7 +119,6 @@ func (p *Syncer) Close(ctx context.Context, by uint32, id phonemsg.BoxID, reason
 	return err
 }
 
-// record records e in the register as user by.
 func (p *Syncer) record(ctx context.Context, by uint32, e population.Entry) error {
 	a, err := p.o.Registrar.Record(ctx, by, registrar.Command{Entries: []population.Entry{population.Tidy(e)}, ConfirmAll: "phone"})
 	if err == nil && a.Status != registrar.StatusRecorded {

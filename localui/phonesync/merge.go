@@ -116,7 +116,6 @@ func (f *slipMerge) notePlaced(u phonemsg.Up) {
 	}
 }
 
-// retryOnConflict calls fn up to three times while it returns slip.ErrChanged.
 func retryOnConflict(fn func() error) (err error) {
 	for range 3 {
 		if err = fn(); !errors.Is(err, slip.ErrChanged) {

@@ -87,7 +87,6 @@ func userEntries(v *register.View, user uint32) []population.LiveEntry {
 	return v.Live(population.Ref{Type: population.TypeUser, ID: population.ID(user)})
 }
 
-// userSeq returns the sequence of the newest entry about a user.
 func userSeq(v *register.View, user uint32) (seq uint64) {
 	for _, l := range userEntries(v, user) {
 		seq = max(seq, l.Seq)

@@ -100,7 +100,6 @@ func moved(s phones.Slip, ref string) bool {
 	return slices.ContainsFunc(s.Moved, func(m phones.Moved) bool { return m.Ref == ref })
 }
 
-// missingRowStatus returns the status of a row that is not in its slip.
 func (p *Syncer) missingRowStatus(phone phones.Phone, sent phones.Slip, ref string) phonemsg.RowStatus {
 	out := phonemsg.RowStatus{Ref: ref, State: phonemsg.Returned, Note: p.o.Words.Text("phone.row_out")}
 	for _, l := range phone.Late {

@@ -50,7 +50,6 @@ type cell struct {
 // Locales returns the texts of all languages, loaded once. Printouts are bilingual.
 var Locales = sync.OnceValues(localui.LoadLocales)
 
-// newDocument starts a document that has footer on every page.
 func newDocument(title, footer string) (*document, error) {
 	all, err := Locales()
 	if err != nil {
@@ -66,14 +65,12 @@ func (p *document) addPage() {
 	p.line(paperHeight-14, 5, cell{margin, textWidth, style{size: 9, colour: grey, centered: true}, p.footer})
 }
 
-// reserve starts a new page unless the current one has height left.
 func (p *document) reserve(height float64) {
 	if p.y+height > paperHeight-margin {
 		p.addPage()
 	}
 }
 
-// draw adds a drawing to the current page.
 func (p *document) draw(f func(*pdf.Canvas)) {
 	last := len(p.pages) - 1
 	p.pages[last] = append(p.pages[last], f)
@@ -93,7 +90,6 @@ func (p *document) line(top, height float64, c cell) {
 	})
 }
 
-// symbol draws a symbol at x in the row that starts at top.
 func (p *document) symbol(x, top float64, s string) {
 	const size = 12
 	p.draw(func(c *pdf.Canvas) { c.Symbol(size, x, baseline(top, rowHeight, size), s) })
@@ -133,7 +129,6 @@ func (p *document) both(key string) {
 	p.y++
 }
 
-// fact adds a label and its value.
 func (p *document) fact(label, value string) {
 	const labelWidth = 48
 	p.row(rowHeight, cell{margin, labelWidth - 2, style{size: 12, colour: grey}, label},
@@ -170,7 +165,6 @@ func (p *document) qr(text string, x, y, side float64) error {
 	return nil
 }
 
-// bytes returns the document as a PDF.
 func (p *document) bytes() ([]byte, error) {
 	var b bytes.Buffer
 	doc := pdf.New(&b, p.title)

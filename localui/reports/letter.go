@@ -169,7 +169,6 @@ func nextTasks(now *report.Report) Section {
 	return s
 }
 
-// lower converts the first letter of s to lower case.
 func lower(s string) string {
 	first := []rune(s)[:1]
 	return strings.ToLower(string(first)) + s[len(string(first)):]

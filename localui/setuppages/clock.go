@@ -89,7 +89,6 @@ func postClock(s *setup, v *setupVisit) error {
 	return nil
 }
 
-// parseDateTime parses a date and time of day and records field errors in v.
 func parseDateTime(v *setupVisit, date, hour string) (time.Time, bool) {
 	day, err := population.ParseViDate(date)
 	if err != nil || day.Day == 0 {

@@ -81,7 +81,6 @@ func (s *setup) answers() Answers {
 		HeadName: st.Name, HeadLogin: st.Login, HeadPassword: s.password, Data: st.Data}
 }
 
-// doneView is the data of the last page.
 type doneView struct {
 	Place       string
 	Login       string
@@ -126,7 +125,6 @@ func addressesOf(list func() []string, most int) (out []addressView) {
 	return out
 }
 
-// posterPDF serves the address poster.
 func (s *setup) posterPDF(v *setupVisit) error {
 	if s.o.Addresses == nil || len(s.o.Addresses()) == 0 {
 		return localui.ErrNotFound
@@ -152,7 +150,6 @@ func (s *setup) end(wait time.Duration) {
 	time.AfterFunc(wait, s.openOnce)
 }
 
-// openOnce calls Options.Opened at most once.
 func (s *setup) openOnce() {
 	s.opened.Do(func() {
 		if s.o.Opened != nil {

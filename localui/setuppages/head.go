@@ -8,7 +8,6 @@ import (
 	"tramxa/localui"
 )
 
-// headView is the data of the step that creates the head's account.
 type headView struct {
 	Name, Login string
 	Min         int

@@ -18,7 +18,6 @@ const maxStation = 1 << 31
 // maxHubs limits the number of hub addresses.
 const maxHubs = 9
 
-// hubView is the data of the hub step.
 type hubView struct {
 	Station, Mint, Hub, Pin string
 	PinShort                string // abbreviated Pin
@@ -99,7 +98,6 @@ func postHub(s *setup, v *setupVisit) error {
 	return nil
 }
 
-// checkHub validates the hub addresses and pin and records field errors in v.
 func (s *setup) checkHub(v *setupVisit, hub []string, pin string) {
 	if len(hub) == 0 {
 		v.fieldError("hub", "setup.hub.missing")

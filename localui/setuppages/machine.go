@@ -5,7 +5,6 @@ import (
 	"tramxa/localui/printout"
 )
 
-// machineView is the data of the hardware step.
 type machineView struct {
 	Sections []localui.SectionView
 	CanTest  bool
@@ -48,7 +47,6 @@ func (s *setup) testPost(v *setupVisit) error {
 	return nil
 }
 
-// machinePDF serves the machine health sheet.
 func (s *setup) machinePDF(v *setupVisit) error {
 	b, err := printout.HealthSheet(printout.HealthData{Place: s.state.Place, Date: s.today(), Version: s.o.Version, Sections: s.machine()})
 	if err != nil {

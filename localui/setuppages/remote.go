@@ -92,7 +92,6 @@ func (d *remoteAccess) count(from string, w wrongCodes, now time.Time) {
 	d.hour.n++
 }
 
-// normalizeCode converts a code to upper case and removes spaces and hyphens.
 func normalizeCode(code string) string {
 	return strings.Map(func(r rune) rune {
 		if r == ' ' || r == '-' || r == '\t' {

@@ -12,7 +12,6 @@ import (
 // journal, but the rebuilt register differs from the hash in the backup's manifest.
 var ErrRegisterMismatch = errors.New("the restored register does not match the backup's manifest")
 
-// restoreView is the data of the page that restores a backup.
 type restoreView struct {
 	Can    bool
 	List   []restoreLine

@@ -61,7 +61,6 @@ func (v *setupVisit) fieldErrorText(field, text string) {
 	}
 }
 
-// fieldValue returns the posted value of a field, or was if it was not posted.
 func (v *setupVisit) fieldValue(field, was string) string {
 	if v.r.PostForm.Has(field) {
 		return v.r.PostForm.Get(field)
@@ -126,7 +125,6 @@ func (s *setup) load() error {
 	return nil
 }
 
-// save stores the current state.
 func (s *setup) save() error {
 	b, err := json.Marshal(s.state)
 	if err != nil {
@@ -174,7 +172,6 @@ func (s *setup) handle(pattern string, h func(v *setupVisit) error) {
 	})
 }
 
-// parseSetupForm parses a URL-encoded or multipart form.
 func parseSetupForm(r *http.Request) error {
 	if !strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data") {
 		return localui.ParseForm(r)
@@ -213,7 +210,6 @@ func (s *setup) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// toOpenStep redirects to the current step.
 func (s *setup) toOpenStep(v *setupVisit) error {
 	if s.left {
 		return s.opening(v)
@@ -238,7 +234,6 @@ func (s *setup) now() time.Time {
 
 func (s *setup) today() population.Date { return population.DateOf(s.now()) }
 
-// show writes a page of the setup.
 func (s *setup) show(v *setupVisit, name, title string, b setupBody) error {
 	b.Faults, b.FirstFault = v.faults, v.firstFault
 	b.Invites, b.Returns = s.o.LookupInvitation != nil, s.o.RestoreFromHub != nil

@@ -9,7 +9,6 @@ import (
 	"tramxa/localui/printout"
 )
 
-// sheetView is the data of the recovery sheet step.
 type sheetView struct {
 	Groups []groupView
 	First  int // numbers of the two groups to retype

@@ -117,7 +117,6 @@ func (st *setupState) check() error {
 	return nil
 }
 
-// merge copies the non-zero fields of p into k.
 func (k *setupKnown) merge(p Prefill) {
 	k.Language = cmp.Or(localui.SupportedLanguage(p.Language), k.Language)
 	k.Unit = cmp.Or(p.Unit, k.Unit)

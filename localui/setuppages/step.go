@@ -19,7 +19,6 @@ type setupStep struct {
 	post func(s *setup, v *setupVisit) error
 }
 
-// setupSteps returns the steps in order.
 func setupSteps() []setupStep {
 	return []setupStep{
 		{"ngon-ngu", "setup.step.language", func(s *setup, _ context.Context) bool { return s.state.Language != "" }, viewLanguage, postLanguage},

@@ -17,7 +17,6 @@ const (
 	maxUnitFound = 30  // units shown at once, when they are not those of one province
 )
 
-// unitView is the data of the step that selects the administrative unit.
 type unitView struct {
 	HasList   bool
 	Provinces []localui.OptionView
@@ -36,7 +35,6 @@ type unitView struct {
 
 type unitLine struct{ Code, Name, Province string }
 
-// unitFullName returns a unit's name prefixed with its kind.
 func unitFullName(u codelist.Unit) string {
 	switch u.Kind {
 	case "xa":
@@ -172,7 +170,6 @@ func findUnits(list *codelist.Units, query, province string) (found []unitLine, 
 	return found, more
 }
 
-// allArePrefixes reports whether each word is a prefix of a string in the second list.
 func allArePrefixes(words, of []string) bool {
 	for _, w := range words {
 		if !slices.ContainsFunc(of, func(o string) bool { return strings.HasPrefix(o, w) }) {
@@ -184,7 +181,6 @@ func allArePrefixes(words, of []string) bool {
 
 func isUnitCode(s string) bool { return len(s) == 5 && localui.IsDigits(s) && s != "00000" }
 
-// isPlace reports whether s can be the name of a place.
 func isPlace(s string) bool {
 	return s != "" && utf8.RuneCountInString(s) <= maxPlace && strings.ContainsFunc(s, unicode.IsLetter) &&
 		!strings.ContainsFunc(s, func(r rune) bool { return unicode.IsControl(r) || r == '<' || r == '>' || r == utf8.RuneError })

@@ -89,7 +89,6 @@ func counts[T agency.Figures | agency.Ages](s *site, what string, of func(*indic
 // listName is a parameter that names one of the sectors' lists.
 type listName string
 
-// Schema implements huma.SchemaProvider.
 func (listName) Schema(huma.Registry) *huma.Schema {
 	s := &huma.Schema{Type: huma.TypeString}
 	for _, name := range agency.ListNames() {

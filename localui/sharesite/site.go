@@ -52,7 +52,6 @@ func New(o agency.Service, log *slog.Logger) (http.Handler, error) {
 	return s, err
 }
 
-// ServeHTTP implements http.Handler.
 func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Security-Policy", "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")

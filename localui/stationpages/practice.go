@@ -39,7 +39,6 @@ func WithPractice(book http.Handler, practice func() http.Handler) http.Handler 
 	})
 }
 
-// enterPractice switches the browser to the practice commune.
 func (s *station) enterPractice(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	token, err := s.o.PracticeOf.Enter(r.Context(), v.User)
 	if err != nil {
@@ -49,7 +48,6 @@ func (s *station) enterPractice(w http.ResponseWriter, r *http.Request, v *local
 	return localui.Redirect(w, r, "/")
 }
 
-// resetPractice rebuilds the practice commune and enters it again.
 func (s *station) resetPractice(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if err := s.o.PracticeOf.Reset(r.Context()); err != nil {
 		return err

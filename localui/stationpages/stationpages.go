@@ -95,7 +95,6 @@ func New(o Options) (http.Handler, error) {
 	return site.Handler(), nil
 }
 
-// orZero returns fn, or a function that returns the zero value if fn is nil.
 func orZero[T any](fn func() T) func() T {
 	if fn != nil {
 		return fn

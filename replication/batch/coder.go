@@ -71,7 +71,6 @@ func (c *coder) tail() []byte {
 
 func be(v uint32) []byte { return []byte{byte(v >> 24), byte(v >> 16), byte(v >> 8), byte(v)} }
 
-// finish ends the encoding and returns all bytes.
 func (c *coder) finish() []byte { return append(c.b, c.tail()...) }
 
 // atEnd reports, after decoding, whether the input ends exactly where the encoder would have ended it.

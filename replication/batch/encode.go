@@ -38,12 +38,10 @@ func Encode(src Source, signer ed25519.PrivateKey) ([]byte, error) {
 	return b, nil
 }
 
-// signAndAssemble signs a batch and assembles it.
 func signAndAssemble(h Header, packed []byte, signer ed25519.PrivateKey) []byte {
 	return assemble(h, packed, ed25519.Sign(signer, h.statement()))
 }
 
-// assemble puts header, packed records, checksum and signature together.
 func assemble(h Header, packed, signature []byte) []byte {
 	b := h.append(make([]byte, 0, minHeader+32+len(packed)+tailSize))
 	b = append(b, packed...)

@@ -255,7 +255,6 @@ func (m *model) raw(key uint32, b []byte, max int) []byte {
 	return out
 }
 
-// envelopeKey returns the column key of the n-th field of an envelope.
 func envelopeKey(n uint32) uint32 { return join(0xe, n) }
 
 // envelope codes the fields of a head.

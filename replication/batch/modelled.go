@@ -27,7 +27,6 @@ type transcoder struct {
 	max int    // decoding: size limit of the body
 }
 
-// packModelled packs recs with a model trained on a dictionary.
 func packModelled(recs []journal.Record, dictionary uint32) ([]byte, error) {
 	m, err := primedModel(dictionary, newEncoder())
 	if err != nil {
@@ -107,7 +106,6 @@ func (t *transcoder) body(key uint32) {
 	}
 }
 
-// values counts the values of a canonical tuple.
 func values(b []byte) (n int) {
 	err := tuple.Walk(b, func(path []int, _ tuple.Type, _ uint64, _ []byte) error {
 		n = path[0] + 1

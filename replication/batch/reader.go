@@ -34,5 +34,4 @@ func (r *reader) take(n int) []byte {
 	return b
 }
 
-// done reports whether all input was read without error.
 func (r *reader) done() bool { return !r.bad && r.pos == len(r.b) }

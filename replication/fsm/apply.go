@@ -185,7 +185,6 @@ func (f *FSM) applyPart(l *raft.Log) (v Result, finished bool, err error) {
 	return v, true, nil
 }
 
-// afterCommit starts hashing the state if the last entry was a MarkState.
 func (f *FSM) afterCommit(last *raft.Log) {
 	if isMark(last) {
 		f.startMark(last.Index)

@@ -138,7 +138,6 @@ func (f *FSM) checkFoldVersion() error {
 	})
 }
 
-// load opens and verifies the named database.
 func (f *FSM) load(name string) error {
 	dir := filepath.Join(f.o.Dir, name)
 	if err := verifyTables(dir, f.o); err != nil {

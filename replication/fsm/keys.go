@@ -76,7 +76,6 @@ func epochKey(s journal.Station, e journal.Epoch) []byte {
 
 func mintKey(mint uint32) []byte { return be32(stateKey(tableMint), mint) }
 
-// lanePrefix returns the key prefix of one lane's batches in table.
 func lanePrefix(table byte, s journal.Station, e journal.Epoch, l journal.Lane) []byte {
 	return append(be32(be32(stateKey(table), s), e), byte(l))
 }

@@ -65,7 +65,6 @@ func (w *writeTxn) applyCloseBox(c CloseBox) (Result, error) {
 
 func (w *writeTxn) setBox(b BoxRow) error { return w.set(boxKey(b.ID), b.encode()) }
 
-// closeBox closes a phone's mailbox unless it is already closed.
 func (w *writeTxn) closeBox(b *BoxRow, at int64) error {
 	if b.Closed != 0 {
 		return nil

@@ -79,7 +79,6 @@ func decodeBox(id BoxID, b []byte) (BoxRow, error) {
 	return x, r.Close()
 }
 
-// expired reports whether the mailbox is closed or has expired at the given time.
 func (b BoxRow) expired(at int64) bool { return b.Closed != 0 || b.Until != 0 && at >= b.Until }
 
 // read advances the reader's position and reports whether it changed. Reads on one day share a

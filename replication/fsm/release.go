@@ -243,7 +243,6 @@ func (c UpdateReport) Check() error {
 	return nil
 }
 
-// isPlainText reports whether s is UTF-8 of at most max bytes without control characters.
 func isPlainText(s string, max int) bool {
 	return len(s) <= max && utf8.ValidString(s) && strings.IndexFunc(s, unicode.IsControl) < 0
 }

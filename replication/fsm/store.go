@@ -212,7 +212,6 @@ func generation(name string) (int, bool) {
 	return n, err == nil && n > 0 && n < math.MaxInt32 && name == dirPrefix+strconv.Itoa(n)
 }
 
-// nextName returns a database name not in use in dir.
 func nextName(dir string) (string, error) {
 	names, err := vfs.OS.ReadDir(dir)
 	if err != nil {

@@ -40,7 +40,6 @@ func (w *writeTxn) set(key, value []byte) error {
 	return w.txn.Set(key, value)
 }
 
-// drop removes a row, if it is there.
 func (w *writeTxn) drop(key []byte) error {
 	was, ok, err := w.get(key)
 	if err != nil || !ok {

@@ -7,7 +7,6 @@ import (
 	"tramxa/replication/batch"
 )
 
-// validatedBatch is the result of validating a batch, with the rows needed to apply it.
 type validatedBatch struct {
 	result  Result
 	batch   *batch.Batch

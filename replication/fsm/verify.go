@@ -132,7 +132,6 @@ func (v *View) verifyRows(db *database, newest uint64) (got rowsum.Sum, err erro
 	return got, err
 }
 
-// verifyChecksums verifies the checksums of all tables.
 func verifyChecksums(db *badger.DB) (err error) {
 	defer recoverDamage(&err)
 	if err := db.VerifyChecksum(); err != nil {
@@ -178,7 +177,6 @@ func (f *FSM) CheckBadBlocks() error {
 	return f.verifyIfBadBlocks(met)
 }
 
-// damaged returns the error that stopped the state machine if it is ErrDamaged.
 func (f *FSM) damaged() error {
 	if err := f.Err(); errors.Is(err, ErrDamaged) {
 		return err

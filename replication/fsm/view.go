@@ -25,7 +25,6 @@ type View struct {
 // Applied returns the last command that the view contains.
 func (v *View) Applied() Applied { return v.at }
 
-// get returns a copy of a row's value, or false if the row is absent.
 func (v *View) get(key []byte) ([]byte, bool, error) {
 	item, err := v.txn.Get(key)
 	if errors.Is(err, badger.ErrKeyNotFound) {
@@ -276,7 +275,6 @@ func (v *View) HashWithCheck(going func() error) (journal.Hash, error) {
 	return sum.hash(), nil
 }
 
-// rowHash computes Hash row by row.
 type rowHash struct{ sum hash.Hash }
 
 func newRowHash() rowHash { return rowHash{sha256.New()} }

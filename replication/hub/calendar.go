@@ -21,7 +21,6 @@ func calendarIn(v *fsm.View) ([]byte, error) {
 	return d.Body, err
 }
 
-// Calendar implements link.Calendars.
 func (h *Hub) Calendar(_ context.Context, p link.Peer) (calendar []byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		if _, err := activeStation(v, p); err != nil {

@@ -122,7 +122,6 @@ func (h *Hub) RemoveMember(ctx context.Context, id string) error {
 	return h.awaitChange(ctx, h.raft.RemoveServer(raft.ServerID(id), 0, h.o.ProposeTimeout))
 }
 
-// server returns a node of raft's configuration.
 func (h *Hub) server(id string) (raft.Server, error) {
 	for _, s := range h.configuration() {
 		if string(s.ID) == id {
@@ -242,7 +241,6 @@ func (h *Hub) addNonvoter(ctx context.Context, p Peer) error {
 	}
 }
 
-// promote makes a member a voter.
 func (h *Hub) promote(ctx context.Context, p Peer) error {
 	if s, err := h.server(p.ID); err != nil || s.Suffrage == raft.Voter {
 		return err
@@ -254,7 +252,6 @@ func (h *Hub) promote(ctx context.Context, p Peer) error {
 	return h.awaitChange(ctx, h.raft.AddVoter(raft.ServerID(p.ID), raft.ServerAddress(p.Raft), 0, h.o.ProposeTimeout))
 }
 
-// awaitChange waits for a change of raft's configuration.
 func (h *Hub) awaitChange(ctx context.Context, f raft.IndexFuture) error {
 	switch err := h.await(ctx, f); {
 	case err == nil:

@@ -68,7 +68,6 @@ func (e changeError) Unwrap() error {
 	return ErrRefused
 }
 
-// refuseChange returns an ErrRefused with a Reason.
 func refuseChange(why Reason, format string, args ...any) error {
 	return changeError{why, ErrRefused.Error() + ": " + fmt.Errorf(format, args...).Error()}
 }

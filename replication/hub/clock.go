@@ -11,7 +11,6 @@ import (
 // Now returns the node's time. Deadlines and expiries must use it instead of time.Now.
 func (h *Hub) Now() time.Time { return h.o.Now() }
 
-// clockProblem describes what is wrong with the node's clock, or returns "".
 func (h *Hub) clockProblem() (problem string) {
 	if h.o.Keeper != nil {
 		_, problem = h.o.Keeper.Status()
@@ -22,7 +21,6 @@ func (h *Hub) clockProblem() (problem string) {
 // clockSettled reports whether the time is certain enough to delete data or widen a rollout.
 func (h *Hub) clockSettled() bool { return h.o.Keeper == nil || h.o.Keeper.Settled() }
 
-// setWelcomeTime sets the time in a welcome that accepts the station.
 func (h *Hub) setWelcomeTime(w *link.Welcome, hello link.Hello) {
 	if h.o.Keeper == nil {
 		return

@@ -161,7 +161,6 @@ func (h *Hub) courierInstall(hello link.Hello) (install [16]byte, err error) {
 // courierBatch is a batch of a file with its suffix signatures, if the file has them.
 type courierBatch struct{ raw, suffixes []byte }
 
-// parseCourierChunks extracts the hello and the batches from a courier file.
 func parseCourierChunks(pieces []courier.Chunk, head courier.Header, key ed25519.PublicKey) (hello link.Hello, batches []courierBatch, err error) {
 	if len(pieces) == 0 || pieces[0].Kind != courier.Hello {
 		return hello, nil, fmt.Errorf("%w: the file has no hello", ErrRefused)

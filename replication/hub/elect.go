@@ -23,7 +23,6 @@ func (h *Hub) campaign() error {
 	return h.raft.ReloadConfig(normal)
 }
 
-// campaignIfAlone starts an election if this node is the only member of the hub.
 func (h *Hub) campaignIfAlone() error {
 	servers := h.raft.GetConfiguration().Configuration().Servers
 	if len(servers) != 1 || servers[0].ID != raft.ServerID(h.o.Node.ID) {

@@ -47,7 +47,6 @@ func (h *Hub) Execute(ctx context.Context, c fsm.Command) error {
 	}
 }
 
-// isOperatorCommand reports whether Execute accepts c.
 func isOperatorCommand(c fsm.Command) bool {
 	switch c.(type) {
 	case fsm.EditDocuments, fsm.RegisterStation, fsm.FenceStation, fsm.UnbindInstall, fsm.AddUnits, fsm.GrantMint:

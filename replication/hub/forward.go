@@ -28,7 +28,6 @@ const (
 	applyWait          = 2 * time.Second // how long to wait for this node to catch up with the leader
 )
 
-// forwardResponse is the leader's result for a forwarded command.
 type forwardResponse struct {
 	Outcome fsm.Outcome `json:"outcome"`
 	Seq     journal.Seq `json:"seq,omitempty"`
@@ -133,7 +132,6 @@ func (l *forwardConn) roundTrip(ctx context.Context, command []byte) (a forwardR
 	return a, readFrame(l, &a)
 }
 
-// serveForwarded handles a follower's forwarded commands until it disconnects.
 func (h *Hub) serveForwarded(c net.Conn) {
 	defer c.Close()
 	for {

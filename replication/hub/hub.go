@@ -318,7 +318,6 @@ func (h *Hub) close(handOver bool) (err error) {
 	return err
 }
 
-// closeResources closes what open opened.
 func (h *Hub) closeResources() error {
 	var errs []error
 	if h.trans != nil {

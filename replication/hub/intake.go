@@ -241,7 +241,6 @@ func (h *Hub) leaderLink() string {
 	return p.Link
 }
 
-// linkResult converts a result of the state machine to its wire form.
 func linkResult(v fsm.Result) link.Result {
 	kinds := map[fsm.Outcome]link.ResultKind{
 		fsm.Accepted: link.ResultAccepted, fsm.Duplicate: link.ResultDuplicate, fsm.Gap: link.ResultGap,

@@ -71,7 +71,6 @@ func (h *Hub) checkInvitation(ctx context.Context, t phonemsg.Token) (b fsm.BoxR
 	return b, good, h.stationError(err)
 }
 
-// checkMailEnabled returns link.ErrNoMail if the fold version has no mailboxes.
 func checkMailEnabled(v *fsm.View) error {
 	fold, err := v.Fold()
 	if err == nil && fold < mailFold {

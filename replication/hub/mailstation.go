@@ -22,7 +22,6 @@ func (h *Hub) mailStation(p link.Peer) (st fsm.StationRow, err error) {
 	return st, h.stationError(err)
 }
 
-// forwardMail runs a station's mail command on the leader.
 func (h *Hub) forwardMail(ctx context.Context, c fsm.Command) error {
 	v, _, err := h.forward(ctx, c)
 	if err != nil {

@@ -76,7 +76,6 @@ func (h *Hub) Peers() []Peer { return h.members.all() }
 // It must be valid JSON of at most a few kB.
 func (h *Hub) Describe(about json.RawMessage) { h.members.about.Store(&about) }
 
-// others returns all nodes but this one.
 func (h *Hub) others() []Peer {
 	return slices.DeleteFunc(h.members.all(), func(p Peer) bool { return p.ID == h.o.Node.ID })
 }
@@ -155,7 +154,6 @@ func (n *seenNodes) add(id string) error {
 	return nil
 }
 
-// configuration returns the servers of raft's latest configuration, or nil if there is none.
 func (h *Hub) configuration() []raft.Server {
 	f := h.raft.GetConfiguration()
 	if f.Error() != nil {

@@ -152,7 +152,6 @@ func seek0(f *os.File) error {
 	return err
 }
 
-// checkSpace returns ErrNoSpace unless the given number of bytes can be written.
 func (p *parts) checkSpace(bytes int64) error {
 	free, err := vfs.OS.Free(p.dir)
 	if err != nil {

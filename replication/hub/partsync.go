@@ -91,7 +91,6 @@ func (h *Hub) syncPartsOnce(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// fetchParts requests the missing parts from the other nodes, in random order.
 func (h *Hub) fetchParts(ctx context.Context, missing map[hash]int64) error {
 	peers := h.others()
 	rand.Shuffle(len(peers), func(i, k int) { peers[i], peers[k] = peers[k], peers[i] })
@@ -152,7 +151,6 @@ func (h *Hub) missingParts() int {
 	return h.partsMissing
 }
 
-// setPartsError records why parts are missing, for ReleaseStatus.
 func (h *Hub) setPartsError(err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

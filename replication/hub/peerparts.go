@@ -33,7 +33,6 @@ const (
 
 var errNotHeld = errors.New("the peer does not hold this part")
 
-// serveParts serves a peer's requests for parts until it disconnects or the node stops.
 func (h *Hub) serveParts(c net.Conn) {
 	defer c.Close()
 	for {
@@ -72,7 +71,6 @@ func (h *Hub) servePartRequest(c net.Conn) error {
 	return err
 }
 
-// deadlineWriter resets the deadline before each Write.
 type deadlineWriter struct{ net.Conn }
 
 func (w deadlineWriter) Write(b []byte) (int, error) {
@@ -82,7 +80,6 @@ func (w deadlineWriter) Write(b []byte) (int, error) {
 	return w.Conn.Write(b)
 }
 
-// partClient is a connection for fetching parts from another node.
 type partClient struct{ net.Conn }
 
 func (h *Hub) dialParts(ctx context.Context, p Peer) (*partClient, error) {

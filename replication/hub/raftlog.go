@@ -16,7 +16,6 @@ func raftLog(log *slog.Logger) hclog.Logger {
 	})
 }
 
-// lineLog forwards hclog lines to slog.
 type lineLog struct{ log *slog.Logger }
 
 func (l lineLog) Write(p []byte) (int, error) {

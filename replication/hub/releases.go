@@ -335,7 +335,6 @@ func (h *Hub) SubmitReport(ctx context.Context, p link.Peer, r link.Report) erro
 	return nil
 }
 
-// wakePartsSync makes syncParts run now.
 func (h *Hub) wakePartsSync() {
 	select {
 	case h.wake <- struct{}{}:

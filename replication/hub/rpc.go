@@ -57,7 +57,6 @@ type nodeInfo struct {
 	About json.RawMessage `json:"about,omitempty"` // see Describe
 }
 
-// serveRPC handles one RPC and closes the connection.
 func (h *Hub) serveRPC(c net.Conn) {
 	defer c.Close()
 	if err := h.handleRPC(c); err != nil {
@@ -99,7 +98,6 @@ func (h *Hub) handleRPC(c net.Conn) error {
 	return fmt.Errorf("unknown RPC %d of version %d", q[1], q[0])
 }
 
-// nodeInfoFor returns this node's response to rpcNodeInfo from the node id.
 func (h *Hub) nodeInfoFor(id string) nodeInfo {
 	n := nodeInfo{ID: h.o.Node.ID, Heard: h.seen.knows(id), Begun: h.hasHistory(), Waits: h.WaitReason(), Applied: h.fsm.Applied().Index, Level: h.Allowed(),
 		Newest: register.MaxLevel(), Trial: h.onTrial(), Lineage: h.stream.getLineage(), Members: h.members.all(), Voters: []string{}, Clock: h.clockSample()}
@@ -150,7 +148,6 @@ func readFrame(r io.Reader, v any) error {
 	return json.Unmarshal(b, v)
 }
 
-// decodeNodeInfo reads and validates a nodeInfo.
 func decodeNodeInfo(r io.Reader) (n nodeInfo, err error) {
 	if err := readFrame(r, &n); err != nil {
 		return n, err

@@ -120,7 +120,6 @@ func (h *Hub) dropLogBefore(index uint64) error {
 	return h.logs.DeleteRange(first, last)
 }
 
-// deadlineReader resets the deadline before each Read.
 type deadlineReader struct{ net.Conn }
 
 func (r deadlineReader) Read(b []byte) (int, error) {

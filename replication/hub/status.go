@@ -26,7 +26,6 @@ type contact struct {
 // last attempt.
 const rejectedInstallTTL = 48 * time.Hour
 
-// noteRejectedInstall records that a second installation of a station was rejected.
 func (h *Hub) noteRejectedInstall(hello link.Hello) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -48,7 +47,6 @@ func (h *Hub) noteHello(hello link.Hello) {
 	h.contacts[hello.Station] = c
 }
 
-// noteVersion records the version that a station reports.
 func (h *Hub) noteVersion(s journal.Station, app string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

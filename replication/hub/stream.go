@@ -204,7 +204,6 @@ func (s *stream) Dial(address raft.ServerAddress, timeout time.Duration) (net.Co
 	return &recordingConn{Conn: c, note: func() error { return s.heard(p.ID) }}, nil
 }
 
-// getLineage returns the lineage of this node's hub.
 func (s *stream) getLineage() Lineage { return *s.lineage.Load() }
 
 func (s *stream) setLineage(l Lineage) { s.lineage.Store(&l) }

@@ -115,7 +115,6 @@ func (o CreateOptions) write(ctx context.Context, f vfs.File, dir string, h Head
 	return f.Sync()
 }
 
-// fill writes manifest and state.
 func (o CreateOptions) fill(ctx context.Context, s io.WriteCloser, h Header, v *fsm.View) error {
 	m, err := o.manifest(ctx, h, v)
 	if err != nil {

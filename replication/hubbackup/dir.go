@@ -26,7 +26,6 @@ const (
 // ErrNoBackup means that a directory contains no matching backup.
 var ErrNoBackup = errors.New("no hub backup found")
 
-// folderName returns the name of a node's folder in the backup destination.
 func folderName(pin identity.Pin, node string) string {
 	return fmt.Sprintf("%s%x-%s", folderPrefix, pin[:4], node)
 }
@@ -35,7 +34,6 @@ func backupName(number uint64) string {
 	return fmt.Sprintf("%s%06d%s", backupPrefix, number, backupExt)
 }
 
-// numberOf parses the number in a backup's file name.
 func numberOf(name string) (uint64, bool) {
 	digits, ok := strings.CutPrefix(name, backupPrefix)
 	digits, ok2 := strings.CutSuffix(digits, backupExt)
@@ -139,7 +137,6 @@ func Newest(place string, pin identity.Pin, node string) (Header, error) {
 	return headerOf(filepath.Join(folder, backupName(all[len(all)-1])))
 }
 
-// sweep removes incomplete backups.
 func sweep(fsys vfs.FS, folder string) error {
 	names, err := fsys.ReadDir(folder)
 	if err != nil {
@@ -155,7 +152,6 @@ func sweep(fsys vfs.FS, folder string) error {
 	return nil
 }
 
-// prune removes all but the newest keep backups.
 func prune(fsys vfs.FS, folder string, keep int) error {
 	all, err := numbers(fsys, folder)
 	if err != nil || len(all) <= keep {

@@ -98,7 +98,6 @@ func codeData(head []byte, pin identity.Pin) []byte {
 	return append(append([]byte(nil), head...), pin[:]...)
 }
 
-// parseKeyWrap reads the parameters at the start of encrypted keys.
 func parseKeyWrap(b []byte) aesgcm.KeyWrap {
 	cost := aesgcm.Cost{Time: binary.BigEndian.Uint32(b[4:]), Memory: binary.BigEndian.Uint32(b[8:])}
 	return aesgcm.KeyWrap{Cost: cost, Salt: [16]byte(b[12:28]), Nonce: [12]byte(b[28:40])}

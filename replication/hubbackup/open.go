@@ -62,7 +62,6 @@ func openBackup(fsys vfs.FS, path string, k Keys) (*Backup, error) {
 	return c, err
 }
 
-// open returns the file and a reader of its decrypted contents.
 func (c *Backup) open() (vfs.File, io.Reader, error) {
 	f, err := c.fs.OpenFile(c.path, os.O_RDONLY, 0)
 	if err != nil {
@@ -79,7 +78,6 @@ func (c *Backup) open() (vfs.File, io.Reader, error) {
 	return f, r, nil
 }
 
-// decrypt reads the header and returns a reader of the plaintext that follows.
 func (c *Backup) decrypt(f io.Reader) (io.Reader, error) {
 	h, err := ReadHeader(f)
 	if err != nil {
@@ -126,7 +124,6 @@ func (c *Backup) Size() int64 { return c.size }
 // Path returns the path of the backup file.
 func (c *Backup) Path() string { return c.path }
 
-// snapshot returns the snapshot stream in the backup.
 func (c *Backup) snapshot() (io.ReadCloser, error) {
 	f, r, err := c.open()
 	if err != nil {

@@ -98,7 +98,6 @@ func (r *spaceCheckReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// checkState compares a state with the manifest.
 func (c *Backup) checkState(ctx context.Context, v *fsm.View) error {
 	m := c.Manifest
 	hash, err := v.HashWithCheck(ctx.Err)

@@ -21,7 +21,6 @@ type Pin [ed25519.PublicKeySize]byte
 
 const pinPrefix = "txhub1-"
 
-// pinText returns the encoding of pins: base32 without padding.
 func pinText() *base32.Encoding { return base32.StdEncoding.WithPadding(base32.NoPadding) }
 
 // String returns the pin as written in configuration files: "txhub1-" and 52 lower-case letters

@@ -63,7 +63,6 @@ func certificate(der []byte, key ed25519.PrivateKey) (tls.Certificate, error) {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}, nil
 }
 
-// stationOf reads the number and the key out of a station's certificate.
 func stationOf(leaf *x509.Certificate) (journal.Station, ed25519.PublicKey, error) {
 	key, ok := leaf.PublicKey.(ed25519.PublicKey)
 	n, err := strconv.ParseUint(leaf.Subject.CommonName, 10, 32)
@@ -73,7 +72,6 @@ func stationOf(leaf *x509.Certificate) (journal.Station, ed25519.PublicKey, erro
 	return journal.Station(n), key, nil
 }
 
-// nodeOf reads the id out of a hub node's certificate.
 func nodeOf(leaf *x509.Certificate) (string, error) {
 	id, ok := strings.CutPrefix(leaf.Subject.CommonName, nodePrefix)
 	if !ok || !validNodeID(id) {

@@ -20,7 +20,6 @@ type Sessions struct {
 // maxSessions is more than a hub has nodes.
 const maxSessions = 9
 
-// Get implements tls.ClientSessionCache.
 func (s *Sessions) Get(node string) (*tls.ClientSessionState, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -28,7 +27,6 @@ func (s *Sessions) Get(node string) (*tls.ClientSessionState, bool) {
 	return cs, cs != nil
 }
 
-// Put implements tls.ClientSessionCache.
 func (s *Sessions) Put(node string, cs *tls.ClientSessionState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -56,7 +54,6 @@ func (s *Sessions) drop(node string) {
 	}
 }
 
-// savedSession is the stored form of a session.
 type savedSession struct {
 	Node   string `json:"node"`
 	Ticket []byte `json:"ticket"`

@@ -108,7 +108,6 @@ func PeerTLS(node *Node, clock Clock, allowed func(id string) bool) *tls.Config 
 	}
 }
 
-// verify checks the certificate of a node at the other end.
 func (p Pin) verify(cs tls.ConnectionState, clock Clock) (string, error) {
 	if len(cs.PeerCertificates) != 1 {
 		return "", fmt.Errorf("%w: one certificate expected", ErrFormat)

@@ -151,7 +151,6 @@ func (c *Client) sendSlices(at time.Duration) (effects []ClientEffect) {
 	return effects
 }
 
-// allSent reports whether all of the current batch has been sent.
 func (c *Client) allSent() bool { return c.out == nil || c.sent == len(c.out.Batch) }
 
 func (c *Client) handleHave(have int, at time.Duration) []ClientEffect {

@@ -10,7 +10,6 @@ import (
 // ErrMalformed is wrapped by every decoding error.
 var ErrMalformed = errors.New("malformed link message")
 
-// writer appends the parts of a message.
 type writer struct{ b []byte }
 
 func (w *writer) u8(v uint8)       { w.b = append(w.b, v) }
@@ -84,7 +83,6 @@ func (r *reader) names() (names []string) {
 	return names
 }
 
-// millis reads a duration of at most a day.
 func (r *reader) millis() time.Duration {
 	return time.Duration(r.uvarint(uint64(24*time.Hour/time.Millisecond))) * time.Millisecond
 }

@@ -135,7 +135,6 @@ func (h *Hub) welcome(ctx context.Context, hello Hello) (Welcome, error) {
 	return w, nil
 }
 
-// hubLink is one open link at the hub.
 type hubLink struct {
 	hub      *Hub
 	hello    Hello
@@ -209,7 +208,6 @@ func (l *hubLink) runEffects(ctx context.Context, step *Server, effects []Server
 	return nil
 }
 
-// startHeartbeat sends message every second until stop is called.
 func (l *hubLink) startHeartbeat(message []byte) (stop func()) {
 	ended, done := make(chan struct{}), make(chan struct{})
 	go func() {
@@ -253,7 +251,6 @@ func (l *hubLink) ping() {
 // nothing to the station.
 const mailPollInterval = 10 * time.Second
 
-// notifyMail notifies the station of new mail until the link closes.
 func (l *hubLink) notifyMail() {
 	look := time.NewTicker(mailPollInterval)
 	defer look.Stop()

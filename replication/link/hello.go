@@ -213,7 +213,6 @@ func ParseWelcome(b []byte) (Welcome, error) {
 	return w, r.end("welcome")
 }
 
-// header turns a message into the text of an HTTP header.
 func header(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
 
 // fromHeader reverses header. max bounds the length of the result.

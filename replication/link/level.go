@@ -62,7 +62,6 @@ func NewsCapability(word uint32) string { return capNews + strconv.FormatUint(ui
 // News returns the checksum of the downloads available to the station, or "" if the welcome has none.
 func (w Welcome) News() string { return w.value(capNews) }
 
-// value returns the text after prefix in the first capability that starts with it, or "".
 func (w Welcome) value(prefix string) string {
 	for _, name := range w.Capabilities {
 		if value, ok := strings.CutPrefix(name, prefix); ok {

@@ -14,7 +14,6 @@ type rttEstimator struct {
 	missed    int // timeouts since the last success
 }
 
-// observe records one sample.
 func (h *rttEstimator) observe(took time.Duration) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

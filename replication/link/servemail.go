@@ -61,7 +61,6 @@ func (h *Hub) serveMail(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// writeMailError writes the HTTP status for an error from Mailboxes.
 func writeMailError(w http.ResponseWriter, err error) {
 	var number *NumberError
 	status := 0
@@ -138,7 +137,6 @@ func (h *Hub) putMessage(w http.ResponseWriter, r *http.Request, p Peer) error {
 	return err
 }
 
-// boxJSON is the wire form of a Box.
 type boxJSON struct {
 	ID     string `json:"id"` // hexadecimal, as in URLs
 	Access []byte `json:"access"`

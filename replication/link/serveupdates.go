@@ -61,7 +61,6 @@ func (u *requests) leave(s journal.Station) {
 	u.done.Done()
 }
 
-// closeAll rejects new requests and waits for those in progress.
 func (u *requests) closeAll() {
 	u.mu.Lock()
 	u.closed = true
@@ -109,7 +108,6 @@ func (h *Hub) serveUpdates(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// writeUpdateError writes the HTTP status for an error from Releases.
 func writeUpdateError(w http.ResponseWriter, err error) {
 	var elsewhere *NotLeaderError
 	switch {

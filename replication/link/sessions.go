@@ -155,7 +155,6 @@ func (o *session) probe() bool {
 	return false
 }
 
-// markAlive records that the station has responded.
 func (o *session) markAlive() {
 	select {
 	case o.pong <- struct{}{}:
@@ -175,7 +174,6 @@ func (s *sessions) sending(st journal.Station, now time.Time) bool {
 	return spoke != nil && now.Sub(*spoke) < sendingFor
 }
 
-// write sends one message.
 func (o *session) write(b []byte) error {
 	o.writing.Lock()
 	defer o.writing.Unlock()
@@ -185,7 +183,6 @@ func (o *session) write(b []byte) error {
 	return o.ws.WriteMessage(websocket.BinaryMessage, b)
 }
 
-// subscribeMail enables mail notifications for o.
 func (s *sessions) subscribeMail(o *session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -239,7 +236,6 @@ func (h *Hub) CloseOutdated(level, ordered uint8) {
 	}
 }
 
-// closeAll rejects new connections, closes the links and waits for their handlers.
 func (s *sessions) closeAll() {
 	s.mu.Lock()
 	s.closed = true

@@ -76,10 +76,8 @@ func ParseHash(s string) (h Hash, err error) {
 
 func cut(s string, n int) string { return s[:min(len(s), n)] }
 
-// MarshalText implements encoding.TextMarshaler.
 func (h Hash) MarshalText() ([]byte, error) { return []byte(h.String()), nil }
 
-// UnmarshalText implements encoding.TextUnmarshaler.
 func (h *Hash) UnmarshalText(b []byte) (err error) {
 	*h, err = ParseHash(string(b))
 	return err

@@ -84,7 +84,6 @@ func New(t testing.TB, o Options) *Cluster {
 	return w
 }
 
-// setup creates the CA and three nodes.
 func (w *Cluster) setup(o Options) {
 	w.T.Helper()
 	var err error

@@ -14,13 +14,11 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// linkServer serves the link port of a running node.
 type linkServer struct {
 	stop context.CancelFunc
 	done chan struct{}
 }
 
-// startLinkServer serves links for h at addr.
 func startLinkServer(t testing.TB, h *hub.Hub, node *identity.Node, addr string) *linkServer {
 	t.Helper()
 	ln, err := net.Listen("tcp", addr)

@@ -7,7 +7,6 @@ import (
 	"sync"
 )
 
-// network connects the nodes and can partition them.
 type network struct {
 	mu    sync.Mutex
 	cut   map[[2]string]bool // has both directions
@@ -15,7 +14,6 @@ type network struct {
 	names map[string]string // address → node
 }
 
-// wire is a connection from one node to another.
 type wire struct {
 	net.Conn
 	from, to string
@@ -28,7 +26,6 @@ func newNetwork() *network {
 	return &network{cut: map[[2]string]bool{}, conns: map[*wire]bool{}, names: map[string]string{}}
 }
 
-// name records the node that has an address.
 func (n *network) name(addr, id string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

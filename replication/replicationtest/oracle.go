@@ -57,7 +57,6 @@ func (w *Cluster) WaitProgress(within time.Duration) {
 	w.T.Fatalf("no batch was acknowledged for %v with all nodes up and connected", within)
 }
 
-// checkWatermark fails the test if a leader reports a watermark below an acknowledged record.
 func (o *Oracle) checkWatermark(t testing.TB, s *Station, at journal.Seq) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -33,7 +33,6 @@ func (w *Cluster) WaitRecovered(within time.Duration) {
 	w.T.Fatalf("without %s the hub does not serve after %v: %s, %d batches acknowledged in all", struck.ID, within, state, acked)
 }
 
-// hasOtherLeader reports whether a node other than struck is the leader.
 func (w *Cluster) hasOtherLeader(struck *Node) bool {
 	for _, n := range w.Nodes {
 		if h := n.Hub(); n != struck && h != nil && h.IsLeader() {
@@ -43,7 +42,6 @@ func (w *Cluster) hasOtherLeader(struck *Node) bool {
 	return false
 }
 
-// hasNoLeader reports whether a running node knows of no leader.
 func hasNoLeader(n *Node) bool {
 	h := n.Hub()
 	if h == nil {

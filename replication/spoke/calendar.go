@@ -35,7 +35,6 @@ func (u *Updates) Calendar(ctx context.Context, have string) (calendar []byte, c
 	return calendar, changed, err
 }
 
-// readCalendar passes the calendar in the hub's response file to Options.Calendar.
 func (c *Courier) readCalendar(w link.Welcome, pieces []courier.Chunk) error {
 	i := slices.IndexFunc(pieces, func(p courier.Chunk) bool { return p.Kind == courier.Calendar })
 	if i < 0 || c.s.o.Calendar == nil {

@@ -16,7 +16,6 @@ type busyError struct{ after time.Duration }
 
 func (b *busyError) Error() string { return "the hub is busy" }
 
-// wrapCause returns an error that wraps both sentinel and cause.
 func wrapCause(sentinel, cause error) error { return fmt.Errorf("%w (%w)", sentinel, cause) }
 
 // welcomeError returns the error for a refused hello, or nil if w redirects to the leader.

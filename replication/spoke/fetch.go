@@ -83,7 +83,6 @@ func (f *Fetcher) Fetch(ctx context.Context, w Range, fn func(*batch.Batch) erro
 	}
 }
 
-// fetchState is the state of one call of Fetch.
 type fetchState struct {
 	f     *Fetcher
 	w     Range
@@ -128,7 +127,6 @@ func (g *fetchState) fail(err error) error {
 	return err
 }
 
-// deliver verifies a batch and passes it to fn.
 func (g *fetchState) deliver(raw []byte) error {
 	b, err := batch.Decode(raw)
 	if err != nil {
@@ -189,7 +187,6 @@ func (g *fetchState) connect(ctx context.Context) (*link.Conn, error) {
 	return nil, errors.New("too many leader redirects")
 }
 
-// checkSupport returns conn if the hub supports read-only links, and closes it otherwise.
 func (g *fetchState) checkSupport(conn *link.Conn) (*link.Conn, error) {
 	if slices.Contains(conn.Welcome().Capabilities, link.CapFetch) {
 		return conn, nil

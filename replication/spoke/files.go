@@ -64,7 +64,6 @@ func (s *Spoke) filesDue(ctx context.Context, at time.Time) time.Time {
 // messaging app.
 const courierFileBytes = 16 << 20
 
-// writeFiles adds the unsent station files to a courier file.
 func (c *Courier) writeFiles(ctx context.Context, w *courier.Writer) error {
 	if c.s.o.Files == nil {
 		return nil

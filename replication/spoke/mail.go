@@ -129,7 +129,6 @@ func (m *Mail) receiveOnce(ctx context.Context, after uint64, fn func(link.MailM
 	}
 }
 
-// progressReader calls alive after each Read that returns data.
 type progressReader struct {
 	io.Reader
 	alive func()
@@ -174,7 +173,6 @@ func (m *Mail) do(ctx context.Context, method, path string, body []byte) (*http.
 	return nil, errors.Join(all...)
 }
 
-// clientAndAddr returns the HTTP client, created on first use, and the address to try.
 func (m *Mail) clientAndAddr() (*http.Client, string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -190,7 +188,6 @@ func tryNextNode(err error) bool {
 	return !errors.As(err, new(*mailError)) || errors.Is(err, link.ErrUnavailable) || errors.Is(err, link.ErrFenced)
 }
 
-// mailError is an error response from a node.
 type mailError struct{ error }
 
 func (e *mailError) Unwrap() error { return e.error }

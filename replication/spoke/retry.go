@@ -13,7 +13,6 @@ import (
 // errNoWelcome means that a network error prevented the hub's response to the hello.
 var errNoWelcome = errors.New("cannot reach the hub")
 
-// markNetworkError wraps a dial error in errNoWelcome if the network caused it.
 func markNetworkError(err error) error {
 	if errors.Is(err, link.ErrUnreachable) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, new(net.Error)) {
 		return wrapCause(errNoWelcome, err)
@@ -21,7 +20,6 @@ func markNetworkError(err error) error {
 	return err
 }
 
-// timedOut reports whether err is a timeout.
 func timedOut(err error) bool {
 	var line net.Error
 	return errors.Is(err, link.ErrStalled) || errors.As(err, &line) && line.Timeout()
@@ -35,7 +33,6 @@ const fewFailures = 4
 // backoff after the hub's first busy response.
 type failures struct{ network, refused, other int }
 
-// count records a failure and returns the count for its kind.
 func (f *failures) count(err error) int {
 	n := &f.other
 	switch {
@@ -71,7 +68,6 @@ const (
 	meteredBackoffFactor = 10
 )
 
-// maxBackoff returns the longest delay before a retry after err.
 func (s *Spoke) maxBackoff(err error) time.Duration {
 	st, line := s.Status(), errors.Is(err, errNoWelcome)
 	worth := !s.o.Metered || st.Down.IsZero() || time.Since(st.Down) < meteredFastRetry || st.Active && errors.Is(err, link.ErrUnreachable)

@@ -67,7 +67,6 @@ func needsOperator(err error) bool {
 	return errors.Is(err, ErrRewound) || errors.Is(err, ErrForked) || errors.Is(err, ErrFenced) || errors.Is(err, ErrRejected)
 }
 
-// sleep waits for d and reports whether SyncNow ended the wait.
 func (s *Spoke) sleep(ctx context.Context, d time.Duration) (woken bool) {
 	t := time.NewTimer(d)
 	defer t.Stop()

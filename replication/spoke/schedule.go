@@ -174,14 +174,12 @@ func (s *Spoke) timeLeft() time.Duration {
 	return time.Duration(float64(time.Since(s.began)) / float64(l.done-s.from) * float64(head-l.done))
 }
 
-// markAllDue marks all pending records as due.
 func (s *Spoke) markAllDue() {
 	for _, l := range s.lanes {
 		l.goal, _ = l.Head()
 	}
 }
 
-// takeSyncRequest reports whether SyncNow was called, and clears the request.
 func (s *Spoke) takeSyncRequest() bool {
 	select {
 	case <-s.wake:
@@ -196,7 +194,6 @@ func (s *Spoke) beginContact() {
 	s.wanted, s.last = false, s.now()
 }
 
-// endContact records the end of a contact.
 func (s *Spoke) endContact() {
 	s.last = s.now()
 	if s.o.OnContact != nil {

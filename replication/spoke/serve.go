@@ -83,7 +83,6 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 	}
 }
 
-// applyWatermark checks a watermark from the hub and moves the cursor to it.
 func (s *Spoke) applyWatermark(ctx context.Context, l *lane, seq journal.Seq, hash journal.Hash, hubTime time.Time) error {
 	if err := l.checkWatermark(seq, hash); err != nil {
 		return err

@@ -145,7 +145,6 @@ type Spoke struct {
 	status Status
 }
 
-// lane is an Outbox with its transfer state.
 type lane struct {
 	Outbox
 	origin  journal.Origin

@@ -78,7 +78,6 @@ func (s *State) update(change func(*stateFile)) error {
 	return s.Save(data)
 }
 
-// nextCut returns the first stored cut after seq, or 0.
 func (s *State) nextCut(seq journal.Seq) journal.Seq {
 	for _, cut := range s.get().Cuts {
 		if cut > seq {
@@ -88,7 +87,6 @@ func (s *State) nextCut(seq journal.Seq) journal.Seq {
 	return 0
 }
 
-// addCuts stores cuts and drops those up to acked.
 func (s *State) addCuts(cuts []journal.Seq, acked journal.Seq) error {
 	return s.update(func(v *stateFile) {
 		all := slices.DeleteFunc(slices.Concat(v.Cuts, cuts), func(cut journal.Seq) bool { return cut <= acked })
@@ -147,7 +145,6 @@ func (s *Spoke) resetCursors(ctx context.Context, at time.Time) error {
 	return nil
 }
 
-// markKnown records that the hub knows the station.
 func (s *Spoke) markKnown() {
 	if s.o.State.Forgotten() {
 		s.save(func(v *stateFile) { v.Forgotten = false })

@@ -89,7 +89,6 @@ func (u *Updates) Report(ctx context.Context, r link.Report) error {
 	})
 }
 
-// sanitize returns s as one line of valid UTF-8 of at most max bytes.
 func sanitize(s string, max int) string {
 	s = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
@@ -205,7 +204,6 @@ func stallCause(ctx context.Context, err error) error {
 	return err
 }
 
-// yield waits while records are being sent.
 func (u *Updates) yield(ctx context.Context) error {
 	for u.Busy != nil && u.Busy() {
 		if !ctxtime.Sleep(ctx, 200*time.Millisecond) {

@@ -14,7 +14,6 @@ type block struct {
 	slaves []string // underlying devices, such as sda2
 }
 
-// blockPart is a partition of a block device.
 type blockPart struct {
 	name   string // sda1
 	dev    string
@@ -25,7 +24,6 @@ type blockPart struct {
 
 const sector = 512 // unit of all sizes in /sys/block, regardless of the disk's sector size
 
-// blocks lists the devices in /sys/block.
 func (t tree) blocks() []block {
 	var list []block
 	for _, name := range t.names("sys/block") {

@@ -110,7 +110,6 @@ func (o TestOptions) defaults() TestOptions {
 	return o
 }
 
-// diskTest is a running test.
 type diskTest struct {
 	o       TestOptions
 	dir     string // the disktest subdirectory
@@ -329,7 +328,6 @@ func (t *diskTest) synced(f vfs.File, p []byte, off int64) error {
 	return nil
 }
 
-// writeWitness records an acknowledged write in the witness file.
 func (t *diskTest) writeWitness(l []byte) error {
 	if t.witness == nil {
 		return nil
@@ -368,7 +366,6 @@ func (t *diskTest) end() error {
 	return errors.Join(err, removeTest(t.o.FS, t.dir))
 }
 
-// removeTest removes the test files and dir.
 func removeTest(fsys vfs.FS, dir string) error {
 	for _, name := range []string{stateFile, patternFile, ledgerFile, stateFile + vfs.TempSuffix} {
 		if err := fsys.Remove(filepath.Join(dir, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {

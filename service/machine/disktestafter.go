@@ -123,7 +123,6 @@ func compareFiles(fsys vfs.FS, dir string, s testState) (c comparison, last line
 	return c, c.newest, err
 }
 
-// comparison is the result of comparing the ledger with the pattern file.
 type comparison struct {
 	last   uint64 // last line before any gap: the last acknowledged write
 	newest line   // that line

@@ -139,7 +139,6 @@ type Unknown struct {
 	Why  string `json:"why"`  // the system's error text
 }
 
-// missing records that the named fact could not be read, unless err is nil.
 func (f *Facts) missing(what string, err error) {
 	if err != nil {
 		f.Unknown = append(f.Unknown, Unknown{What: what, Key: errorKey(err), Why: cut(err.Error())})

@@ -106,10 +106,8 @@ func Same(a, b Fingerprint) bool { return Compare(a, b) != Different }
 // String returns the fingerprint in hexadecimal.
 func (p Fingerprint) String() string { return hex.EncodeToString(p[:]) }
 
-// MarshalText implements encoding.TextMarshaler.
 func (p Fingerprint) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
 
-// UnmarshalText implements encoding.TextUnmarshaler.
 func (p *Fingerprint) UnmarshalText(b []byte) error {
 	if len(b) != 2*len(p) {
 		return errors.New("a machine fingerprint must have 32 hexadecimal digits")

@@ -169,7 +169,6 @@ func (t Tested) see(h *History) {
 
 func (Accepted) see(h *History) { h.Moved = false }
 
-// check validates a history that was read from a file.
 func (h History) check() error {
 	switch {
 	case h.Version != historyVersion:

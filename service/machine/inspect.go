@@ -99,7 +99,6 @@ func timeSyncs(ctx context.Context, f vfs.File, n int, limit time.Duration) ([]t
 	return took, nil
 }
 
-// flushOf summarizes durations.
 func flushOf(took []time.Duration) Flush {
 	if len(took) == 0 {
 		return Flush{}

@@ -7,7 +7,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// system returns the tree of the running system.
 func system() tree { return tree{os.DirFS("/")} }
 
 func inspect(f *Facts, dir string) {

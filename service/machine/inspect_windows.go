@@ -82,7 +82,6 @@ func memory(m *Memory) error {
 	return nil
 }
 
-// power calls GetSystemPowerStatus.
 func power() Power {
 	var status struct {
 		line, flag, percent, saver byte
@@ -119,7 +118,6 @@ func firmware() (Board, error) {
 	return parseSMBIOS(table), nil
 }
 
-// diskBehind finds the disk that holds dir.
 func diskBehind(d *Disk, dir string) error {
 	root, err := volumeRoot(dir)
 	if err != nil {
@@ -161,7 +159,6 @@ func volumeInfo(root string) (label, fsName string, flags uint32, err error) {
 	return windows.UTF16ToString(name), windows.UTF16ToString(kind), flags, nil
 }
 
-// space returns the free and total bytes of dir's volume.
 func space(dir string) (free, total uint64, err error) {
 	p, err := windows.UTF16PtrFromString(dir)
 	if err != nil {

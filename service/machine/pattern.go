@@ -112,7 +112,6 @@ func (l line) put(p []byte) {
 	binary.LittleEndian.PutUint32(p[lineSize-4:], crc32.Checksum(p[:lineSize-4], castagnoli))
 }
 
-// readLine decodes a line strictly.
 func readLine(p []byte) (line, error) {
 	if len(p) != lineSize || string(p[:4]) != ledgerMagic || p[4] != testVersion ||
 		binary.LittleEndian.Uint32(p[lineSize-4:]) != crc32.Checksum(p[:lineSize-4], castagnoli) {

@@ -55,7 +55,6 @@ func SmartSheet(s Smart) Sheet {
 	return Sheet{[]Section{sec}}
 }
 
-// tidy removes empty sections.
 func (s Sheet) tidy() Sheet {
 	var kept []Section
 	for _, sec := range s.Sections {

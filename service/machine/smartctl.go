@@ -63,7 +63,6 @@ func queryWithFallback(device string, ask func(how ...string) (Smart, error)) Sm
 	return s
 }
 
-// noAnswer returns the Reason for a failed smartctl run.
 func noAnswer(err error) Reason {
 	if errors.Is(err, errLate) {
 		return reason("smart.late")

@@ -27,19 +27,16 @@ func (t tree) bytes(name string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(f, maxText))
 }
 
-// text returns a file's contents without surrounding spaces and zero bytes.
 func (t tree) text(name string) (string, error) {
 	b, err := t.bytes(name)
 	return strings.Trim(string(b), " \t\r\n\x00"), err
 }
 
-// word is like text but returns "" on error.
 func (t tree) word(parts ...string) string {
 	s, _ := t.text(path.Join(parts...))
 	return s
 }
 
-// number parses a file as an integer and reports whether that succeeded.
 func (t tree) number(parts ...string) (n int64, ok bool) {
 	n, err := strconv.ParseInt(t.word(parts...), 10, 64)
 	return n, err == nil
@@ -55,7 +52,6 @@ func (t tree) names(dir string) []string {
 	return names
 }
 
-// lines calls fn for each line of a file.
 func (t tree) lines(name string, fn func(line string)) error {
 	b, err := t.bytes(name)
 	if err != nil {
@@ -87,7 +83,6 @@ func (m mount) option(name string) bool {
 	return false
 }
 
-// mounts returns the mounts visible to this process, in order.
 func (t tree) mounts() ([]mount, error) {
 	var list []mount
 	err := t.lines("proc/self/mountinfo", func(line string) {

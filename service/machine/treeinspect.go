@@ -182,7 +182,6 @@ func (t tree) heat() float64 {
 	return float64(hottest) / 1000
 }
 
-// diskBehind finds the disk that holds dir.
 func (t tree) diskBehind(d *Disk, dir string) error {
 	list, err := t.mounts()
 	if err != nil {

@@ -88,7 +88,6 @@ func (t tree) systemDisks(list []block, mounts []mount) map[string]bool {
 	return found
 }
 
-// isRemovable reports whether d is a USB drive, a memory card or another removable disk.
 func isRemovable(d Disk) bool {
 	return d.Bus == BusUSB || d.Bus == BusSD || (d.Removable && d.Bus != BusVirtual)
 }

@@ -126,7 +126,6 @@ func disks(context.Context) ([]Device, error) {
 	return list, nil
 }
 
-// windowsRoot returns the root of the Windows system drive.
 func windowsRoot() string {
 	dir, err := windows.GetSystemWindowsDirectory()
 	if err != nil || len(dir) < 3 {
@@ -135,7 +134,6 @@ func windowsRoot() string {
 	return dir[:3]
 }
 
-// drives returns the root of each drive letter.
 func drives() ([]string, error) {
 	mask, err := windows.GetLogicalDrives()
 	if err != nil {

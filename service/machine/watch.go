@@ -68,7 +68,6 @@ func ReadHistory(fsys vfs.FS, name string) (History, error) {
 	return parseHistory(b)
 }
 
-// parseHistory strictly decodes and validates a history file.
 func parseHistory(b []byte) (History, error) {
 	var h History
 	if err := decodeFile(b, &h); err != nil {

@@ -114,7 +114,6 @@ func diskLength(b []byte) uint64 {
 	return uint64(max(int64(binary.LittleEndian.Uint64(b[24:])), 0))
 }
 
-// windowsName returns the marketing name of a Windows version.
 func windowsName(major, minor, build uint32, server bool) string {
 	if server {
 		return fmt.Sprintf("Windows Server (%d.%d.%d)", major, minor, build)

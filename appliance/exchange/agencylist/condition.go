@@ -8,13 +8,11 @@ import (
 	"tramxa/appliance/register"
 )
 
-// query holds the register view and the date for which a list is built.
 type query struct {
 	v   *register.View
 	day population.Date
 }
 
-// condition is a requirement for being on a list.
 type condition struct {
 	needs i18n.Text // the field needed to evaluate it
 	holds func(query, *population.Person) population.Tri
@@ -60,19 +58,16 @@ func turns(ages ...int) condition {
 // turning returns the age that p reaches in the year of the query date.
 func turning(at query, p *population.Person) int { return int(at.day.Year) - int(p.Born.Year) }
 
-// aged selects persons of at least the given age.
 func aged(years int) condition {
 	return condition{lackBorn, func(at query, p *population.Person) population.Tri { return reached(p.Born, at.day, years) }}
 }
 
-// under selects persons who are already born and younger than the given age.
 func under(years int) condition {
 	return condition{lackBorn, func(at query, p *population.Person) population.Tri {
 		return min(reached(p.Born, at.day, 0), -reached(p.Born, at.day, years))
 	}}
 }
 
-// reached reports whether a person born on born is at least years old on day.
 func reached(born, day population.Date, years int) population.Tri {
 	switch least, most := born.AgeOn(day); {
 	case least >= years:

@@ -9,7 +9,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// row holds the current person of a list, with household and area.
 type row struct {
 	query
 	n         int // from 1
@@ -49,7 +48,6 @@ func (r *row) of(id population.ID, columns []column) []string {
 
 func (r *row) lack(what i18n.Text) { r.lacks = append(r.lacks, what.Vi) }
 
-// remark lists the values missing from the row.
 func (r *row) remark() string {
 	if len(r.lacks) == 0 {
 		return ""
@@ -78,7 +76,6 @@ func sex(r *row) string {
 	return ""
 }
 
-// marked returns a cell function that writes "x" for persons of sex s.
 func marked(s population.Sex) func(*row) string {
 	return func(r *row) string {
 		if r.person.Sex == s {
@@ -214,7 +211,6 @@ func joined(cells ...func(*row) string) func(*row) string {
 	}
 }
 
-// titled prefixes a non-empty cell with a title.
 func titled(title string, cell func(*row) string) func(*row) string {
 	return func(r *row) string {
 		if s := cell(r); s != "" {
@@ -224,7 +220,6 @@ func titled(title string, cell func(*row) string) func(*row) string {
 	}
 }
 
-// join joins the non-empty parts with sign.
 func join(sign string, parts ...string) string {
 	var there []string
 	for _, p := range parts {

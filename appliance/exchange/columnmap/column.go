@@ -100,7 +100,6 @@ var headers = func() map[string]Column {
 var marked = keyed(map[string]Column{"họ": ColSurname, "hộ": ColNumber, "năm": ColYear, "ngày": ColDay, "tháng": ColMonth,
 	"nam": ColMale, "tổ": ColHamlet, "bản": ColHamlet})
 
-// keyed returns m with its keys normalized by Key1.
 func keyed[V any](m map[string]V) map[string]V {
 	out := make(map[string]V, len(m))
 	for k, v := range m {

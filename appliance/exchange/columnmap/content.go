@@ -51,7 +51,6 @@ func (s *sheet) sample() *sample {
 	return in
 }
 
-// share returns the fraction of the values of column i that fit, or 0 if it has none.
 func (in *sample) share(i int, fits func(tablereader.Cell) bool) float64 {
 	n := 0
 	for _, c := range in.values[i] {
@@ -62,12 +61,10 @@ func (in *sample) share(i int, fits func(tablereader.Cell) bool) float64 {
 	return float64(n) / float64(max(1, len(in.values[i])))
 }
 
-// mostly reports whether four in five values of column i fit.
 func (in *sample) mostly(i int, fits func(tablereader.Cell) bool) bool {
 	return in.share(i, fits) >= 0.8
 }
 
-// dense reports whether most rows have a value in column i.
 func (in *sample) dense(i int) bool {
 	n := 0
 	for _, r := range in.rows {
@@ -145,7 +142,6 @@ func isInsuranceCard(c tablereader.Cell) bool {
 	return ok && len(s) == 15
 }
 
-// isName returns a predicate for names of least to most words.
 func isName(least, most int) func(tablereader.Cell) bool {
 	return func(c tablereader.Cell) bool {
 		words := strings.Fields(c.Text)

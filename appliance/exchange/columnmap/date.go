@@ -8,7 +8,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// dateText is a date split into its numbers.
 type dateText struct {
 	n       [3]int
 	digits  [3]int // number of digits in each part
@@ -141,7 +140,6 @@ func (v *dateVotes) add(c tablereader.Cell) {
 	}
 }
 
-// dateFormat describes how a column writes its dates.
 type dateFormat struct {
 	monthFirst bool
 	serial     bool // days since 1900

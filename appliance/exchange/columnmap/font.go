@@ -117,7 +117,6 @@ func isVietnameseLatin(r rune) bool {
 	return false
 }
 
-// fontVotes counts the evidence for a column's font.
 type fontVotes struct {
 	count [4]int // by textKind
 	sum   [3]int

@@ -22,7 +22,6 @@ type formats struct {
 	hamletOf  bool // the address contains the hamlet
 }
 
-// votes holds the evidence collected from the rows of a sheet.
 type votes struct {
 	fonts  []fontVotes
 	dates  dateVotes
@@ -132,7 +131,6 @@ func (s *sheet) voteNumbers(v *votes, r tablereader.Row) {
 	}
 }
 
-// cell returns the row's cell for column c, or an empty cell if there is no such column.
 func (s *sheet) cell(r tablereader.Row, c Column) tablereader.Cell {
 	i, ok := s.of[c]
 	if !ok {
@@ -158,7 +156,6 @@ func (s *sheet) cellAt(r tablereader.Row, i int) tablereader.Cell {
 	return x
 }
 
-// name returns the row's full name.
 func (s *sheet) name(r tablereader.Row) string {
 	name := s.cell(r, ColName).Text
 	if name == "" {

@@ -14,7 +14,6 @@ import (
 // headerRows is the number of rows searched for a header.
 const headerRows = 60
 
-// column is a column of one sheet as it is read.
 type column struct {
 	at     int    // index in the row
 	header string // as written; a repeated heading gets the suffix " (2)"
@@ -63,7 +62,6 @@ func (s *sheet) means(c Column) bool {
 	return slices.ContainsFunc(s.cols, func(x column) bool { return x.means == c })
 }
 
-// rows returns the rows of the part.
 func (s *sheet) rows() iter.Seq[tablereader.Row] {
 	return func(yield func(tablereader.Row) bool) {
 		for r := range s.Rows() {

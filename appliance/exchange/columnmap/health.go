@@ -374,7 +374,6 @@ var foundWords = [...][]string{
 	population.FoundAwaited:   {"chưa có kết quả", "chờ kết quả", "chưa có kq"},
 }
 
-// foundOf returns the result that a text names, or 0.
 func foundOf(text string) population.Found {
 	words := foldHeader(text)
 	for found, list := range foundWords {
@@ -463,7 +462,6 @@ func FormatResults(results []population.Result) string {
 	return strings.Join(parts, "; ")
 }
 
-// value returns the value of column c as display text.
 func (h *Health) value(c Column, lang string) string {
 	switch {
 	case h == nil:

@@ -242,7 +242,6 @@ func topicOf(c Column) Column {
 	return ""
 }
 
-// readTitle sets s.topic from the sheet's title or name.
 func (s *sheet) readTitle() {
 	words := foldHeader(strings.Join(append(slices.Clone(s.titles), s.Name), " "))
 	switch s.topic = checkOf(words); {

@@ -12,7 +12,6 @@ import (
 
 func itoa(n int) string { return strconv.Itoa(n) }
 
-// houseVotes counts the evidence for the format of household numbers.
 type houseVotes struct {
 	numbers int               // such as 12, 12.1 or 12.0
 	codes   map[string]string // the code by hamlet and digits

@@ -57,7 +57,6 @@ func (v *idVotes) add(c tablereader.Cell) {
 	}
 }
 
-// lost reports whether the whole column has lost its leading zeros.
 func (v idVotes) lost() bool { return v.short > 0 && v.full == 0 }
 
 // readID parses a personal number. It restores the leading zeros of a short number if the

@@ -77,7 +77,6 @@ func kinMeaning(words string) Column {
 	return ""
 }
 
-// relative reads the columns about one relative.
 func (r *reader) relative(row tablereader.Row, c Column) Relative {
 	x := Relative{Name: strings.Join(strings.Fields(r.text(row, c)), " ")}
 	var why Reason

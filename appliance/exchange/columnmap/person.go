@@ -43,7 +43,6 @@ type DroppedValue struct {
 	Written string
 }
 
-// reader parses the rows of one sheet.
 type reader struct {
 	plan  *Plan
 	sheet *sheet
@@ -55,7 +54,6 @@ type reader struct {
 	p     Person
 }
 
-// lose records a dropped value.
 func (r *reader) lose(c Column, why Reason, written string) {
 	if len(written) > maxCell {
 		written = strings.ToValidUTF8(written[:maxCell], "")
@@ -63,7 +61,6 @@ func (r *reader) lose(c Column, why Reason, written string) {
 	r.p.Lost = append(r.p.Lost, DroppedValue{Column: c, Reason: why, Written: written})
 }
 
-// lost reports whether a value of column c was dropped.
 func (r *reader) lost(c Column) bool {
 	return slices.ContainsFunc(r.p.Lost, func(l DroppedValue) bool { return l.Column == c })
 }
@@ -298,7 +295,6 @@ func (r *reader) century(row tablereader.Row, d population.Date) uint16 {
 	return d.Year
 }
 
-// word returns the code for the text in column c.
 func (r *reader) word(row tablereader.Row, c Column) population.Code {
 	return r.coded(c, r.text(row, c))
 }

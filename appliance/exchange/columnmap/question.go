@@ -57,7 +57,6 @@ func ValidAnswer(id, answer string) bool {
 	return !closed || slices.Contains(list, answer)
 }
 
-// checkAnswers rejects an answer that is not among the choices of its question.
 func (m Mapping) checkAnswers() error {
 	for id, answer := range m.Answers {
 		if !ValidAnswer(id, answer) {

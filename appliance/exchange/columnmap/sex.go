@@ -7,7 +7,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// sexWord parses a word for a sex.
 func sexWord(s string) (population.Sex, bool) {
 	sex, ok := sexWords.of(s)
 	return sex, ok

@@ -99,7 +99,6 @@ func (r *run) makeArea(ctx context.Context, i int) error {
 	return nil
 }
 
-// refuseArea refuses every line of an area.
 func (r *run) refuseArea(i int, why Refusal) {
 	for _, h := range r.book.Households {
 		if h.Area == i {

@@ -41,7 +41,6 @@ type assembly struct {
 	answers map[string]string
 }
 
-// key returns Key2 of a hamlet name, cached.
 func (a *assembly) key(hamlet string) string {
 	k, ok := a.keys[hamlet]
 	if !ok {
@@ -129,7 +128,6 @@ func (a *assembly) lost(x *columnmap.Person, l columnmap.DroppedValue) DroppedVa
 	return DroppedValue{Line: x.At, Column: l.Column, Written: a.texts.clone(l.Written), Reason: l.Reason}
 }
 
-// locate fills in a household's area, hamlet and address from a row.
 func (a *assembly) locate(g *group, x *columnmap.Person) {
 	g.area = cmp.Or(g.area, x.Area)
 	if x.Hamlet != "" && !g.written {
@@ -152,7 +150,6 @@ func (a *assembly) skip(x *columnmap.Person) {
 	a.locate(g, x)
 }
 
-// takeHealth saves a row's health data.
 func (a *assembly) takeHealth(x *columnmap.Person) {
 	row := healthRow{line: x.At, Health: x.Health, sex: x.Member.Sex, born: x.Member.Born, wed: x.Member.Marital == population.Married}
 	for _, l := range x.Lost {
@@ -267,13 +264,11 @@ func (a *assembly) fixNumberTypo(x *columnmap.Person, at place) bool {
 	return true
 }
 
-// isAt reports whether a group is indexed under the household number house.
 func (a *assembly) isAt(group int, house string) bool {
 	list := a.index[place{a.key(a.groups[group].hamlet), house}]
 	return slices.Contains(list, int32(group))
 }
 
-// repeated reports whether x duplicates a row that is already in the household.
 func (a *assembly) repeated(g *group, x *columnmap.Person) bool {
 	m := x.Member
 	return slices.ContainsFunc(g.Members, func(o population.Member) bool {

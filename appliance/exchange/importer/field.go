@@ -6,7 +6,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// field describes an optional column of a person.
 type field struct {
 	name   string // in the findings of the rules
 	column columnmap.Column
@@ -68,7 +67,6 @@ func without(m *population.Member, name string) (c columnmap.Column, written str
 	return "", "", false
 }
 
-// lacks reports whether m has no value in column c.
 func lacks(m *population.Member, c columnmap.Column) bool {
 	for _, f := range fields {
 		if f.column == c {

@@ -176,7 +176,6 @@ func (r *run) removeRejected(h Household, fs []rules.Finding) Household {
 	return h.drop(bad)
 }
 
-// drop returns h without the given members and their dropped values.
 func (h Household) drop(bad map[int]bool) Household {
 	if len(bad) == 0 {
 		return h

@@ -148,7 +148,6 @@ func (r *run) join(ctx context.Context, h Household, k known) error {
 	return nil
 }
 
-// of returns the dropped values of one row.
 func (h Household) of(line int) []DroppedValue {
 	var out []DroppedValue
 	for _, l := range h.Lost {

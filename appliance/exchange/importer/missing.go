@@ -50,7 +50,6 @@ func note(h Household) string {
 	return b.String()
 }
 
-// cut truncates s to n bytes at a character boundary and appends an ellipsis.
 func cut(s string, n int) string {
 	if len(s) <= n {
 		return s
@@ -95,7 +94,6 @@ func ListMissing(v *register.View) ([]Missing, error) {
 	return out, v.Err()
 }
 
-// missingFromNote parses a note and returns the values that are still missing.
 func missingFromNote(v *register.View, note string, members []population.Member) []Missing {
 	var out []Missing
 	for _, found := range noteItem.FindAllStringSubmatch(note, -1) {

@@ -23,7 +23,6 @@ type packed struct {
 	ID                                    population.ID
 }
 
-// pack moves b.Households into b.packed.
 func (b *Book) pack() error {
 	b.open()
 	for some := range slices.Chunk(b.Households, packedAtOnce) {
@@ -41,7 +40,6 @@ func (b *Book) pack() error {
 	return nil
 }
 
-// unpack decodes one chunk written by pack.
 func unpack(b []byte) []Household {
 	var list []packed
 	if err := gob.NewDecoder(bytes.NewReader(b)).Decode(&list); err != nil {
@@ -56,7 +54,6 @@ func unpack(b []byte) []Household {
 	return out
 }
 
-// open moves packed households back into b.Households.
 func (b *Book) open() {
 	for _, p := range b.packed {
 		b.Households = append(b.Households, unpack(p)...)

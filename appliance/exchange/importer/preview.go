@@ -34,7 +34,6 @@ func Preview(ctx context.Context, b *Book, o Options) (*Result, error) {
 	return &r.res, nil
 }
 
-// duplicates returns the likely duplicates among the file's rows.
 func (b *Book) duplicates() []Duplicate {
 	people := make([]match.Person, 0, b.Persons())
 	for i, h := range b.Households {

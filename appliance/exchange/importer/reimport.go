@@ -17,7 +17,6 @@ import (
 
 var errAlreadyImported = hint.Wrap(ErrAlreadyImported, "undo that import first")
 
-// hasChanges reports whether the import adds anything to the register.
 func (r *Result) hasChanges() bool { return r.Taken+r.Changed > 0 }
 
 // requireChanges returns ErrAlreadyImported if the file was imported before and adds nothing.

@@ -82,7 +82,6 @@ const (
 	firstFact = 1 << 48
 )
 
-// run holds the state of an import or preview.
 type run struct {
 	o      Options
 	book   *Book
@@ -130,7 +129,6 @@ func Run(ctx context.Context, b *Book, o Options) (*Result, error) {
 	})
 }
 
-// all imports areas, households, relatives and health data, in that order.
 func (r *run) all(ctx context.Context) error {
 	defer limitMemory(r.book.Count)()
 	err := r.o.Store.View(ctx, func(v *register.View) error {
@@ -149,7 +147,6 @@ func (r *run) all(ctx context.Context) error {
 	return nil
 }
 
-// begin starts the operation or resumes an interrupted one.
 func (r *run) begin(ctx context.Context) (err error) {
 	r.op, err = r.earlier(ctx)
 	if r.res.Resumed = r.op != 0; err == nil && !r.res.Resumed {

@@ -121,7 +121,6 @@ func (b *Board) MarkRead(id string) error {
 	return b.save(list)
 }
 
-// save writes list to the file and, on success, updates b.list.
 func (b *Board) save(list []Stored) error {
 	raw, err := crcjson.Encode(file{Version: version, Notices: list})
 	write := func() error { return vfs.WriteFileAtomic(vfs.OS, b.name, raw, 0o600) }

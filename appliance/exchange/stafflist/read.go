@@ -18,7 +18,6 @@ var (
 	ErrTooLong   = errors.New("too many rows for a list of collaborators")
 )
 
-// column is the meaning of a column.
 type column int
 
 const (

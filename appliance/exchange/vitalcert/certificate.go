@@ -152,7 +152,6 @@ func (f *fields) date(tag string) population.Date {
 	return d
 }
 
-// name parses a name and converts an all-capitals name to title case.
 func (f *fields) name(tag string) string {
 	text := f.text(tag)
 	name, err := population.CleanName(text)

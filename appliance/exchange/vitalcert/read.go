@@ -199,7 +199,6 @@ func descend(el *etree.Element, enter func(*etree.Element) bool) (list []*etree.
 	return list
 }
 
-// textOf returns the text of el's child tag, with white space collapsed.
 func textOf(el *etree.Element, tag string) string {
 	if child := el.SelectElement(tag); child != nil && tag != "" {
 		return strings.Join(strings.Fields(child.Text()), " ")

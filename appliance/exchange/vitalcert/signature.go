@@ -64,7 +64,6 @@ var (
 		dsig.RSASHA384SignatureMethod: x509.SHA384WithRSA, dsig.RSASHA512SignatureMethod: x509.SHA512WithRSA}
 )
 
-// coverage is a signature with the elements that it covers.
 type coverage struct {
 	Signature
 	covers []*etree.Element
@@ -72,7 +71,6 @@ type coverage struct {
 
 type coverages []coverage
 
-// of returns the signature that covers el.
 func (all coverages) of(el *etree.Element) Signature {
 	found := Signature{State: Unsigned}
 	for _, s := range all {
@@ -147,7 +145,6 @@ func signerOf(signature, info *etree.Element) Signature {
 	return found
 }
 
-// certificatesOf returns the usable certificates that come with a signature.
 func certificatesOf(signature *etree.Element) (certs []*x509.Certificate) {
 	list := signature.FindElements("KeyInfo/X509Data/X509Certificate")
 	for _, el := range list[:min(len(list), maxSigned)] {

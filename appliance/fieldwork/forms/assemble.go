@@ -111,7 +111,6 @@ func areaDefined(rd *Parser) {
 	}
 }
 
-// everyField returns all fields that InformationChanged can change.
 func everyField() []population.Field {
 	var list []population.Field
 	for f := population.FieldName; f <= population.FieldRelation; f++ {
@@ -120,7 +119,6 @@ func everyField() []population.Field {
 	return list
 }
 
-// fillFacts fills the form with the person's current data.
 func fillFacts(sub *Subject, set func(string, string)) {
 	if sub.Person == nil {
 		return

@@ -5,7 +5,6 @@ import "tramxa/appliance/population"
 // reasonMarriage is the code of a move because of a marriage.
 const reasonMarriage = "2"
 
-// lastMarriage returns a person's most recent marriage entry.
 func (s *Subject) lastMarriage(id population.ID) (m population.Marriage, ok bool) {
 	for _, l := range s.V.Live(population.Ref{Type: population.TypePerson, ID: id}) {
 		if e, is := l.Entry.(population.Marriage); is {

@@ -209,7 +209,6 @@ func fillMember(prefix string) func(*Subject, func(string, string)) {
 	}
 }
 
-// fillLeaving selects the person for whom the form was opened.
 func fillLeaving(sub *Subject, set func(string, string)) {
 	if sub.Person != nil {
 		set("persons", sub.Person.ID.String())

@@ -15,7 +15,6 @@ import (
 // must fit in one command.
 const MaxRows = population.MaxCommandEntries - 1
 
-// fault is a parse error in one input of a form.
 type fault struct {
 	Name string // name of the input
 	Key  string // locale key of the message
@@ -91,7 +90,6 @@ func (rd *Parser) entry(tree map[string]any) (population.Entry, error) {
 	return e, err
 }
 
-// all returns the entries of the command in order.
 func (rd *Parser) all(e population.Entry) []population.Entry {
 	if rd.target != 0 {
 		rd.before, rd.names = nil, nil
@@ -107,7 +105,6 @@ func (rd *Parser) all(e population.Entry) []population.Entry {
 
 func (rd *Parser) fail(name, key string) { rd.Faults = append(rd.Faults, fault{name, key}) }
 
-// get returns a value without the spaces around it.
 func (rd *Parser) get(name string) string { return strings.TrimSpace(rd.values.Get(name)) }
 
 func (rd *Parser) field(fd Field) {

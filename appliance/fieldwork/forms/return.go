@@ -9,7 +9,6 @@ import (
 
 // A person who returns keeps the old ID, so that one record holds the whole history.
 
-// mayReturn reports whether the person of the form has left and can come back.
 func (s *Subject) mayReturn() bool { return CanReturn(s.Person) }
 
 // CanReturn reports whether p is a former resident who has neither died nor been merged into

@@ -132,12 +132,10 @@ func (s *Subject) partner(id population.ID) *population.Person {
 	return found
 }
 
-// stillMarried reports whether p is married, separated or of unknown status.
 func stillMarried(p *population.Person) bool {
 	return p.Marital == population.Married || p.Marital == population.Separated || p.Marital == 0
 }
 
-// head returns the head of the household, nil when there is none.
 func (s *Subject) head() *population.Person {
 	for _, p := range s.Members {
 		if p.ID == s.Household.Head {

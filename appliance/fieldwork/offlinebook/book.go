@@ -20,7 +20,6 @@ type Book struct {
 	names   map[population.ID]string // cache of normalized names
 }
 
-// states are the entities of one type, by id.
 type states[T any] struct {
 	ids  []population.ID
 	byID map[population.ID]*T
@@ -40,7 +39,6 @@ func (s *states[T]) set(id population.ID, v *T) {
 	}
 }
 
-// where returns the sorted IDs of the entities that satisfy is.
 func (s *states[T]) where(is func(*T) bool) (ids []population.ID) {
 	for _, id := range s.ids {
 		if is(s.byID[id]) {
@@ -75,7 +73,6 @@ func (b *Book) add(list ...population.LiveEntry) {
 	}
 }
 
-// drop removes all entries after the first n.
 func (b *Book) drop(n int) {
 	gone := b.entries[n:]
 	b.entries = b.entries[:n]

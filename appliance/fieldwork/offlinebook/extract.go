@@ -64,7 +64,6 @@ func Extract(v *register.View, a Options) ([]byte, error) {
 	return Encode(mint, a.Today, list)
 }
 
-// extractor collects the entries of an extract.
 type extractor struct {
 	*register.View
 	since  population.Date

@@ -109,7 +109,6 @@ func ParsePhone(b []byte) (p Phone, err error) {
 	return p, p.check()
 }
 
-// check verifies that both keys are points on the curve.
 func (p Phone) check() error {
 	_, err := ecdh.P256().NewPublicKey(p.Seal[:])
 	if err == nil {

@@ -22,10 +22,8 @@ const (
 // Bytes is a byte slice that is encoded in JSON as base64url.
 type Bytes []byte
 
-// MarshalText implements encoding.TextMarshaler.
 func (b Bytes) MarshalText() ([]byte, error) { return b64.AppendEncode(nil, b), nil }
 
-// UnmarshalText implements encoding.TextUnmarshaler.
 func (b *Bytes) UnmarshalText(text []byte) (err error) {
 	*b, err = b64.AppendDecode(nil, text)
 	return err

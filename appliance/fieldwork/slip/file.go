@@ -43,7 +43,6 @@ var text = base64.RawStdEncoding.Strict()
 // ErrDamaged is wrapped by errors about a file that cannot be read.
 var ErrDamaged = hint.New("the slip's file is damaged", "'tramxa doctor --heal --from BACKUP' repairs it")
 
-// crypt encrypts and decrypts the lines of one file.
 type crypt struct{ aead cipher.AEAD }
 
 func newCrypt(station []byte, name string, salt []byte) (crypt, error) {

@@ -268,7 +268,6 @@ func (s *Store) append(f *file, l line) error {
 	return nil
 }
 
-// write writes b at offset at and syncs the file.
 func (s *Store) write(name string, b []byte, at int) error {
 	out, err := s.o.FS.OpenFile(name, os.O_WRONLY, 0o600)
 	if err != nil {
@@ -299,7 +298,6 @@ func (s *Store) rewrite(f *file) error {
 
 func (s *Store) path(f *file) string { return filepath.Join(s.dir, f.slip.name()) }
 
-// checkEditable returns ErrClosed if the slip is approved or being approved.
 func (s Slip) checkEditable() error {
 	if st := s.State(); st == Approved || st == Approving {
 		return ErrClosed

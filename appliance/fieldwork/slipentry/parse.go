@@ -40,7 +40,6 @@ type ParsedRow struct {
 	rd    *forms.Parser
 }
 
-// row holds the state of parsing one row.
 type row struct {
 	Book
 	key    slip.Key

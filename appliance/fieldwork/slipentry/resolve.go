@@ -26,7 +26,6 @@ func (b Book) Resolve(k slip.Key, r slip.Row) slip.Row {
 	return s.resolve(k, r)
 }
 
-// A resolver resolves the numbers of one row.
 type resolver struct {
 	Book
 	keyed bool // the row is Keyed

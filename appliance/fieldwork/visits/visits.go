@@ -93,7 +93,6 @@ func (r *round) book() {
 	}
 }
 
-// relatives asks about the person's doubtful mother or husband.
 func (r *round) relatives(doubts []kin.Question) {
 	for _, q := range doubts {
 		if q.Person != r.about.Person.ID {
@@ -132,7 +131,6 @@ func (r *round) health() {
 	}
 }
 
-// examined reports whether an older person was examined in the year.
 func (r *round) examined(id population.ID) bool {
 	return slices.ContainsFunc(timeline.Live(r.v, population.TypeHealth, id), func(l population.LiveEntry) bool {
 		e, ok := l.Entry.(population.HealthChecked)

@@ -21,7 +21,6 @@ var count atomic.Uint64
 // encountered. If the count grows during a read, the result of that read may be incomplete.
 func Count() uint64 { return count.Load() }
 
-// countingError increments count on each call to Error.
 type countingError struct{ error }
 
 func (c countingError) Error() string {

@@ -67,7 +67,6 @@ func Open(dir string, key []byte, now func() time.Time) (*Dir, error) {
 	return &Dir{dir: dir, key: key, now: now}, os.MkdirAll(dir, 0o700)
 }
 
-// config returns the encryption settings for the file with the given name and salt.
 func (d *Dir) config(name string, salt []byte) (sio.Config, error) {
 	key, err := hkdf.Key(sha256.New, d.key, salt, "tramxa drawer v1 "+name, 32)
 	return sio.Config{MinVersion: sio.Version20, Key: key}, err

@@ -57,7 +57,6 @@ func Find(dir string, words ...string) (found []string, err error) {
 	return found, err
 }
 
-// scanner holds the state of one search.
 type scanner struct {
 	words []string
 	z     *zstd.Decoder

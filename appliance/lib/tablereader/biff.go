@@ -45,7 +45,6 @@ type record struct {
 	err  error
 }
 
-// parseRecord returns the record at the start of stream.
 func parseRecord(stream []byte) record {
 	if len(stream) >= 4 {
 		if end := 4 + int(binary.LittleEndian.Uint16(stream[2:])); end <= len(stream) {

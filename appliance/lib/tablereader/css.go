@@ -47,7 +47,6 @@ func (a appearance) with(b appearance) appearance {
 	return appearance{struck: a.struck || b.struck, hidden: a.hidden || b.hidden}
 }
 
-// appearance combines an element's inline style, classes and hidden attribute.
 func (m *markup) appearance(a attributes) appearance {
 	look := parseDeclarations(a["style"]).with(m.classes[a["styleid"]])
 	for class := range strings.FieldsSeq(a["class"]) {

@@ -7,7 +7,6 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 )
 
-// readSeparated reads delimited text.
 func (t *Table) readSeparated(text []byte) error {
 	s := t.newSheet("")
 	r := reader{text: text, line: 1}
@@ -68,7 +67,6 @@ func separator(text []byte) byte {
 	return best
 }
 
-// countUnquoted counts the occurrences of sep outside quotes.
 func countUnquoted(line []byte, sep byte) int {
 	n, quoted := 0, false
 	for _, c := range line {
@@ -82,7 +80,6 @@ func countUnquoted(line []byte, sep byte) int {
 	return n
 }
 
-// reader splits delimited text into rows of cells.
 type reader struct {
 	text []byte
 	sep  byte
@@ -90,7 +87,6 @@ type reader struct {
 	wide int // separators of the widest row so far
 }
 
-// row reads one record into the current row of s.
 func (r *reader) row(s *sheetBuilder) {
 	for column := 0; ; column++ {
 		text, ended := r.cell()

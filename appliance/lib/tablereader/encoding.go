@@ -70,7 +70,6 @@ func mostlyUTF8(b []byte) bool {
 	return good > 10*bad
 }
 
-// from1258 decodes windows-1258, which stores tone marks as separate characters.
 func from1258(b []byte) []byte {
 	out, _ := charmap.Windows1258.NewDecoder().Bytes(b) // unknown bytes become U+FFFD
 	return norm.NFC.Bytes(out)
@@ -80,7 +79,6 @@ func fromTCVN3(b []byte) []byte { return []byte(FromTCVN3(latin(b))) }
 
 func fromVNI(b []byte) []byte { return []byte(FromVNI(latin(b))) }
 
-// latin decodes b as Latin-1.
 func latin(b []byte) string {
 	out, _ := charmap.ISO8859_1.NewDecoder().Bytes(b)
 	return string(out)

@@ -50,7 +50,6 @@ func (t *Table) readMarkup(text []byte) error {
 	}
 }
 
-// markup is the state of a page being read.
 type markup struct {
 	table   *Table
 	z       *html.Tokenizer
@@ -65,7 +64,6 @@ type markup struct {
 	sheetName string
 }
 
-// markupTable is a table being read.
 type markupTable struct {
 	*sheetBuilder
 	width     int
@@ -83,7 +81,6 @@ type markupTable struct {
 	struckBy  []string // the element that started a strike-through, and open ones of its name
 }
 
-// tagName returns the current tag's name without the prefix of Excel's namespace.
 func (m *markup) tagName() string {
 	name, _ := m.z.TagName()
 	return strings.TrimPrefix(string(name), "ss:")
@@ -104,7 +101,6 @@ func (m *markup) attributes() attributes {
 
 type attributes map[string]string
 
-// number returns an attribute as an integer from 0 to maxLine.
 func (a attributes) number(name string) int {
 	n, _ := strconv.Atoi(strings.TrimSpace(a[name]))
 	return min(max(n, 0), maxLine)
@@ -269,7 +265,6 @@ func hasHeading(s *Sheet) bool {
 	return false
 }
 
-// append adds the rows of next below those of s.
 func (s *Sheet) append(next *Sheet) {
 	for _, m := range next.merges {
 		m.Top, m.Bottom = s.line+m.Top, s.line+m.Bottom

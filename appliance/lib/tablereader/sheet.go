@@ -45,7 +45,6 @@ func (s *Sheet) ColumnHidden(column int) bool {
 	return column >= 0 && column < MaxColumns && s.hiddenColumns[column]
 }
 
-// hideColumns hides the columns first to last, inclusive.
 func (s *Sheet) hideColumns(first, last int) {
 	for i := max(first, 0); i <= min(last, MaxColumns-1); i++ {
 		s.hiddenColumns[i] = true
@@ -79,7 +78,6 @@ func (s *Sheet) Rows() iter.Seq[Row] {
 	}
 }
 
-// uvarint consumes a uvarint from the front of *p.
 func uvarint(p *string) int {
 	v := 0
 	for shift := 0; ; shift += 7 {
@@ -108,7 +106,6 @@ func strikeOf(struck bool) strike {
 	return plainRun
 }
 
-// rawCell is a cell as a parser produces it.
 type rawCell struct {
 	text   string
 	kind   Kind
@@ -116,7 +113,6 @@ type rawCell struct {
 	font   font
 }
 
-// richText collects the runs of a cell's text.
 type richText struct {
 	text   []byte
 	strike strike
@@ -240,7 +236,6 @@ func (b *sheetBuilder) flush() {
 	}
 }
 
-// finish ends the sheet and adds it to the table.
 func (b *sheetBuilder) finish() error {
 	if err := b.endRow(); err != nil {
 		return err

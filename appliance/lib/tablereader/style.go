@@ -70,7 +70,6 @@ func (s *styles) font(i int) fontStyle {
 	return s.fonts[i]
 }
 
-// applyFont returns c with the font of a cell style applied.
 func (s *styles) applyFont(c rawCell, style int) rawCell {
 	var f fontStyle
 	if style >= 0 && style < len(s.cells) {

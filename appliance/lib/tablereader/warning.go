@@ -34,7 +34,6 @@ func (w Warning) Text(lang string) string {
 	return place + ": " + message(w.Reason, lang)
 }
 
-// warn records a warning about a cell of the current row.
 func (b *sheetBuilder) warn(why Reason, column int) {
 	b.addWarning(Warning{Reason: why, Sheet: b.Name, Line: b.at, Column: column, Count: 1})
 }

@@ -18,7 +18,6 @@ const (
 	maxParts    = 100_000
 )
 
-// readXLSX reads an XLSX file.
 func (t *Table) readXLSX(b []byte) error {
 	if bytes.Count(b, []byte("PK\x01\x02")) > maxParts { // zip.NewReader allocates for every entry
 		return newError(TooMuchData)
@@ -41,7 +40,6 @@ func (t *Table) readXLSX(b []byte) error {
 	return w.read()
 }
 
-// workbook is the state of an XLSX file being read.
 type workbook struct {
 	table *Table
 	parts map[string]*zip.File // by partName
@@ -113,7 +111,6 @@ type relation struct {
 
 type relations []relation
 
-// find returns the first related part of a kind, or fallback if there is none.
 func (rels relations) find(kind, fallback string) string {
 	for _, r := range rels {
 		if r.kind == kind {
@@ -142,7 +139,6 @@ func (w *workbook) relations(of string) (relations, error) {
 	return rels, err
 }
 
-// partName resolves a name relative to dir and normalizes it.
 func partName(dir, name string) string {
 	name = strings.ToLower(strings.ReplaceAll(name, `\`, "/"))
 	if abs, ok := strings.CutPrefix(name, "/"); ok {
@@ -193,7 +189,6 @@ func (b *budget) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// readStrings reads the shared string table.
 func (w *workbook) readStrings(part string) error {
 	return w.walk(part, func(x *xmlReader, name string) error {
 		if name != "si" {

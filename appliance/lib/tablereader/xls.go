@@ -47,7 +47,6 @@ func workbookStream(b []byte) ([]byte, error) {
 	return nil, newError(why)
 }
 
-// xlsBook is the state of an Excel 97–2003 workbook being read.
 type xlsBook struct {
 	stream []byte
 	left   int // bytes that may still be scanned; bounds sheets that overlap

@@ -13,7 +13,6 @@ import (
 // maxToken bounds one XML token, which xml.Decoder buffers in full.
 const maxToken = 8 << 20
 
-// xmlReader streams the tags of a workbook part.
 type xmlReader struct {
 	d     *xml.Decoder
 	in    io.LimitedReader // reset before each token
@@ -70,7 +69,6 @@ func (x *xmlReader) next() (string, error) {
 	}
 }
 
-// get returns an attribute of the last start tag by its local name.
 func (x *xmlReader) get(name string) string {
 	for _, a := range x.attr {
 		if a.Name.Local == name && a.Name.Space != "xmlns" {
@@ -80,7 +78,6 @@ func (x *xmlReader) get(name string) string {
 	return ""
 }
 
-// number returns an integer attribute, or 0.
 func (x *xmlReader) number(name string) int {
 	v := x.get(name)
 	if v == "" {
@@ -90,13 +87,11 @@ func (x *xmlReader) number(name string) int {
 	return int(n)
 }
 
-// flag reports whether a boolean attribute is true.
 func (x *xmlReader) flag(name string) bool {
 	v := x.get(name)
 	return v == "1" || v == "true"
 }
 
-// zero reports whether an attribute is present and zero.
 func (x *xmlReader) zero(name string) bool {
 	v := x.get(name)
 	return v != "" && strings.Trim(v, "0.") == ""

@@ -36,7 +36,6 @@ func (l *listWriter) Row(cells ...string) error {
 	return l.x.err
 }
 
-// flushSample starts the workbook and writes the buffered rows.
 func (l *listWriter) flushSample() {
 	widths := slices.Repeat([]int{6}, max(1, l.columns))
 	for _, row := range l.sample {

@@ -149,7 +149,6 @@ func column(n int) string {
 	return s
 }
 
-// sheetName turns s into a valid sheet name.
 func sheetName(s string) string {
 	s = strings.Map(func(r rune) rune {
 		if strings.ContainsRune(`[]:*?/\'`, r) {

@@ -12,7 +12,6 @@ type Reader struct {
 	open []openList // lists being read, innermost last
 }
 
-// openList is the state of a list being read.
 type openList struct {
 	left   int
 	record bool // reading past its end yields zero values

@@ -67,7 +67,6 @@ func newFamily(members []population.Member) *family {
 	return f
 }
 
-// indexOf returns the index of the member with that id, or -1.
 func indexOf(members []population.Member, id population.ID) int {
 	return slices.IndexFunc(members, func(m population.Member) bool { return id != 0 && m.ID == id })
 }

@@ -90,7 +90,6 @@ func (m *Map) foldPeople() {
 	}
 }
 
-// resolve maps the number of a user to that of the collaborator whose login it is.
 func (m *Map) resolve(n uint32) uint32 { return cmp.Or(m.logins[n], n) }
 
 // Collaborator returns the collaborator with a number, or with that user number, as she

@@ -127,7 +127,6 @@ func (c uncachedFS) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File,
 	return f, err
 }
 
-// memFile is a small file in memory.
 type memFile struct {
 	b  []byte
 	at strings.Reader

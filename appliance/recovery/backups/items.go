@@ -32,7 +32,6 @@ func (c Backup) file(name string) []byte {
 	return b
 }
 
-// filesIn returns the readable files with the given name in the backups, in list order.
 func filesIn(list []Backup, name string) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for _, c := range list {

@@ -61,7 +61,6 @@ func b2i(b bool) int {
 	return 0
 }
 
-// run is the state of one backup run.
 type run struct {
 	n      *Nightly
 	now    time.Time
@@ -276,7 +275,6 @@ func (n *Nightly) verifyOptions() VerifyOptions {
 	return VerifyOptions{KeyFile: n.o.KeyFile, Work: n.o.Home, Log: n.o.Log}
 }
 
-// readBack reads and verifies all files of a backup.
 func (n *Nightly) readBack(ctx context.Context, c Backup) error {
 	keys, err := store.ReadKeys(vfs.OS, n.o.KeyFile)
 	if err != nil {
@@ -320,7 +318,6 @@ func (n *Nightly) open(t Target) (*repository, error) {
 	return p, p.fs.MkdirAll(p.folder, 0o700)
 }
 
-// lastStatus returns a target's status from the previous run.
 func (n *Nightly) lastStatus(t Target) TargetStatus {
 	for _, p := range n.Status().Places {
 		if p.Dir == t.Dir {
@@ -331,7 +328,6 @@ func (n *Nightly) lastStatus(t Target) TargetStatus {
 	return TargetStatus{Dir: t.Dir, Kind: t.Kind, Label: t.Label, There: true, Verified: Unverified}
 }
 
-// count updates st with the target's current contents.
 func (st *TargetStatus) count(p *repository) {
 	if _, err := p.fs.ReadDir(p.folder); err != nil {
 		return // the target is gone; retain the last known values
@@ -345,7 +341,6 @@ func (st *TargetStatus) count(p *repository) {
 	st.HasKeys = err == nil
 }
 
-// problemOf classifies an error.
 func problemOf(err error, t Target) Problem {
 	switch {
 	case errors.Is(err, errNoRestoreSpace):

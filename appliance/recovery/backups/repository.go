@@ -102,7 +102,6 @@ func (p *repository) put(to string, in io.Reader, want store.ManifestFile) error
 	})
 }
 
-// sumOf returns the size and SHA-256 of the data that open provides.
 func sumOf(open func() (io.ReadCloser, error)) (store.ManifestFile, error) {
 	in, err := open()
 	if err != nil {
@@ -116,7 +115,6 @@ func sumOf(open func() (io.ReadCloser, error)) (store.ManifestFile, error) {
 	return f, err
 }
 
-// replace writes a small file in the station's folder unless it is unchanged.
 func (p *repository) replace(name string, b []byte) error {
 	at := filepath.Join(p.folder, name)
 	if old, err := vfs.ReadFile(p.fs, at, maxInfo); err == nil && string(old) == string(b) {
@@ -176,7 +174,6 @@ func (p *repository) discard(bad []store.ManifestFile) error {
 	return nil
 }
 
-// prune removes the given backups and then calls collect.
 func (p *repository) prune(gone []Backup) error {
 	for _, c := range gone {
 		if err := p.fs.Remove(filepath.Join(p.folder, copiesName, copyName(c.Number))); err != nil {
@@ -218,7 +215,6 @@ func (p *repository) collect() error {
 	})
 }
 
-// eachPooled visits the files of the pool.
 func (p *repository) eachPooled(fn func(dir, name string) error) error {
 	pool := filepath.Join(p.folder, poolName)
 	dirs, err := p.fs.ReadDir(pool)

@@ -101,7 +101,6 @@ func (s Status) Best() (best TargetStatus, ok bool) {
 	return best, ok
 }
 
-// lastRunVerified reports whether the last run verified a backup in any target.
 func (s Status) lastRunVerified() bool {
 	return slices.ContainsFunc(s.Places, func(p TargetStatus) bool {
 		return p.Verified != Unverified && !p.VerifiedAt.IsZero() && p.VerifiedAt.Equal(s.Tried)

@@ -13,7 +13,6 @@ import (
 
 // Files in the way, and data copied off a disk that cannot be installed, are renamed and never deleted.
 
-// occupied reports whether dir exists and is not empty.
 func occupied(dir string) (bool, error) {
 	names, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -65,7 +64,6 @@ func (t Target) abort(f Found, temp string, err error) error {
 	return fmt.Errorf("%w; the copied data is kept in %s", err, kept)
 }
 
-// freeName returns name, extended if necessary so that no such file exists.
 func freeName(name string) string {
 	for _, err := os.Lstat(name); err == nil; _, err = os.Lstat(name) {
 		name += "x"

@@ -111,7 +111,6 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c CheckResult) {
 // errReadOnly is returned for every write to a readOnly file system.
 var errReadOnly = errors.New("the rescue source is read-only")
 
-// readOnly is a file system that rejects writes.
 type readOnly struct{ vfs.FS }
 
 func (r readOnly) OpenFile(name string, flag int, perm fs.FileMode) (vfs.File, error) {

@@ -109,7 +109,6 @@ type folder struct {
 	depth int // remaining depth
 }
 
-// walk is the state of one search.
 type walk struct {
 	next    []folder
 	o       FindOptions

@@ -134,7 +134,6 @@ func FromHub(ctx context.Context, g journal.Genesis, keys store.Keys, hub store.
 	})
 }
 
-// defaults fills in the optional fields.
 func (t Target) defaults() Target {
 	if t.Now == nil {
 		t.Now = time.Now

@@ -181,7 +181,6 @@ func (c *copier) refill(r Range) (err error) {
 	return errors.Join(err, out.Close())
 }
 
-// note adds a bad range, merging it with the previous one if they are adjacent.
 func (c *copier) note(r Range) {
 	if n := len(c.bad); n > 0 && c.bad[n-1].File == r.File && c.bad[n-1].Offset+c.bad[n-1].Length == r.Offset {
 		c.bad[n-1].Length += r.Length

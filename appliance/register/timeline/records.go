@@ -92,7 +92,6 @@ func endsMarriage(e population.Entry) bool {
 	return e.Kind() == population.KindMarriage || maritalSetBy(e) > population.Married
 }
 
-// maritalSetBy returns the marital status that e changes a person's to, or 0.
 func maritalSetBy(e population.Entry) population.Code {
 	switch e := e.(type) {
 	case population.Marriage:

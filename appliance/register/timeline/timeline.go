@@ -173,7 +173,6 @@ func withBirths(entries []population.LiveEntry, children []child) []population.L
 	return entries
 }
 
-// builder holds the state of build.
 type builder struct {
 	Timeline
 	book    Book

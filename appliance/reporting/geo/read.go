@@ -147,7 +147,6 @@ func rowNumber(column string) bool {
 	return slices.Contains([]string{"", "id", "fid", "gid", "objectid", "stt"}, strings.ToLower(column))
 }
 
-// reader converts polygons to rings and counts their points.
 type reader struct {
 	arcs   [][]orb.Point // of TopoJSON, in degrees
 	points int

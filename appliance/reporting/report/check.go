@@ -48,7 +48,6 @@ func (r *Report) Check() error {
 	return nil
 }
 
-// hasAllLines reports whether r has all age groups, and all required balance lines in order.
 func (r *Report) hasAllLines() bool {
 	i := 0
 	for what := range balanceTerms {

@@ -44,7 +44,6 @@ type cond struct {
 	numbers []intRange
 }
 
-// intRange is an inclusive range of integers.
 type intRange struct{ from, to int }
 
 // unbounded is the end of an open range such as "60-".

@@ -58,7 +58,6 @@ func parseGap(s string) (g gap) {
 	return g
 }
 
-// text lists the gaps in a language, "vi" or "en".
 func (g gap) text(lang string) string {
 	var words []string
 	for i, n := range gapNames {

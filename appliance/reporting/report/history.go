@@ -19,7 +19,6 @@ type transition struct {
 	inBook   bool            // the visitor is still registered after the transition
 }
 
-// householdInfo holds the fields of a household that reports need.
 type householdInfo struct {
 	area   population.ID         // used if the household never changed area
 	moves  []population.AreaStay // used otherwise; periods never decrease
@@ -91,7 +90,6 @@ func sameMove(a, b population.Stay) bool {
 	return a.Out == population.CauseMoved && b.In == population.CauseMoved && a.ToPer == b.FromPer
 }
 
-// locationAtEnd returns the person's location at the end of a period.
 func locationAtEnd(history []transition, per population.Period) location {
 	var at location
 	for _, s := range history {

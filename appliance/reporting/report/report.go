@@ -161,7 +161,6 @@ func Compute(v *register.View, o Options) (*Report, error) {
 	return computeWithLayout(v, o, layout)
 }
 
-// computeWithLayout is like Compute but uses the given layout.
 func computeWithLayout(v *register.View, o Options, layout Layout) (*Report, error) {
 	return ComputeSubset(v, o, layout, Subset{})
 }

@@ -64,7 +64,6 @@ func (p Subset) reassign(homes map[population.ID]householdInfo) {
 	}
 }
 
-// newAreaFilter resolves a scope to its areas at the end of a month.
 func newAreaFilter(v *register.View, s Scope, end population.Period) areaFilter {
 	e := areaFilter{whole: s.Whole(), areas: make(map[population.ID]bool)}
 	for _, a := range s.Areas(v, end.Last()) {
@@ -106,7 +105,6 @@ func (s Scope) Resolve(v *register.View, on population.Date) Scope {
 	return s
 }
 
-// readHouseholds returns the householdInfo of every household.
 func readHouseholds(v *register.View) (map[population.ID]householdInfo, error) {
 	homes := make(map[population.ID]householdInfo)
 	err := v.Households(func(h *population.Household) bool {

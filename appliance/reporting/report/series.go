@@ -30,7 +30,6 @@ func Series(v *register.View, last population.Period, d Partition) (map[string]i
 	return c.parts, v.Err()
 }
 
-// seriesCounter holds the state for counting a series.
 type seriesCounter struct {
 	v           *register.View
 	d           Partition

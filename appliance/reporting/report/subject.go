@@ -20,7 +20,6 @@ type subject struct {
 	recorded *bool // the person has a recorded method or pregnancy
 }
 
-// cached returns the value in *slot, after filling it with read if it is nil.
 func cached[T any](s *subject, slot **T, read func(*population.Person, population.Period) T) T {
 	if *slot == nil {
 		value := read(s.p, s.per)

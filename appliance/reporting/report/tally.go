@@ -32,7 +32,6 @@ func ageGroup(born, day population.Date) uint8 {
 // cells holds counts by population.Sex and age group.
 type cells [3][ageGroups]int
 
-// tally accumulates the counts for one report.
 type tally struct {
 	terms           []cells
 	formulas        []formula
@@ -64,7 +63,6 @@ func newTally(l Layout) *tally {
 	}
 }
 
-// value returns the total of a term.
 func (t *tally) value(what term) int { return t.terms[what].sum().Total + t.values[what] }
 
 // areaCount is the final population of one area.
@@ -238,7 +236,6 @@ func (t *tally) birth(v *register.View, child *population.Person, seq uint64, gr
 	return v.Err()
 }
 
-// motherBorn returns the date of birth of a child's mother, or the zero Date.
 func motherBorn(v *register.View, id population.ID) population.Date {
 	if child := v.Person(id); child != nil {
 		if mother := v.Person(v.WithKin(child).Mother); mother != nil {
@@ -270,7 +267,6 @@ func (t *tally) stock(p *population.Person, at location, s span, homes map[popul
 	}
 }
 
-// householdAt returns the household of a person at the end of a period.
 func householdAt(p *population.Person, per population.Period) population.ID {
 	for i := len(p.Stays) - 1; i >= 0; i-- {
 		if s := p.Stays[i]; s.FromPer <= per {

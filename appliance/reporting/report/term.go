@@ -43,7 +43,6 @@ const (
 // if they are zero.
 const balanceTerms = termEnd + 1
 
-// termInfo holds the name and labels of a term, and its sign in the balance.
 type termInfo struct {
 	name   string
 	vi, en string

@@ -130,7 +130,6 @@ func (r *Report) WriteText(w io.Writer) error {
 	return err
 }
 
-// writeBalance writes the balance, the age groups, and the hamlets or stations.
 func (r *Report) writeBalance(b *strings.Builder) {
 	b.WriteString("\n")
 	rows := [][]string{{"", "Cân đối dân số", "Tổng", "Nam", "Nữ", "Balance"}}
@@ -177,7 +176,6 @@ func (s *Signature) text() string {
 	return fmt.Sprintf("\nĐã ký, lần %d, ngày %s: %s / signed, issue %d", s.Issue, s.Date.Vi(), strings.Join(names, ", "), s.Issue)
 }
 
-// writeParts writes the final population by hamlet or, for a roll-up, by station.
 func (r *Report) writeParts(b *strings.Builder) {
 	if len(r.Hamlets) > 0 {
 		b.WriteString("\n")

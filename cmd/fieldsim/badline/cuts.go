@@ -5,7 +5,6 @@ import (
 	"time"
 )
 
-// cuts tracks TCP connections and decides which ones are cut.
 type cuts struct {
 	Quality
 	began time.Time
@@ -14,7 +13,6 @@ type cuts struct {
 	flows map[flow]*connState
 }
 
-// connState is the tracked state of one connection.
 type connState struct {
 	round int64     // the Up and Dark cycle in which it was opened
 	next  [2]uint32 // next sequence number that each end expects, by index of the end
@@ -31,7 +29,6 @@ func (c *cuts) round(now time.Time) (n int64, dark bool) {
 	return int64(since / whole), since%whole >= c.Up
 }
 
-// until returns the time until the next cut.
 func (c *cuts) until(now time.Time) time.Duration {
 	n, dark := c.round(now)
 	if dark {

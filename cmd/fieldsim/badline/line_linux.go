@@ -43,7 +43,6 @@ func Open(q Quality, seed uint64) (*Line, error) {
 	return l, nil
 }
 
-// flying is a packet in transit.
 type flying struct {
 	arrives time.Time
 	b       []byte
@@ -68,7 +67,6 @@ func (l *Line) send(p *path, from *End, air chan<- flying) {
 	}
 }
 
-// deliver passes packets to an end at their arrival time.
 func (l *Line) deliver(air <-chan flying, ends [2]*End, to int) {
 	for f := range air {
 		time.Sleep(time.Until(f.arrives))
@@ -85,7 +83,6 @@ func (l *Line) deliver(air <-chan flying, ends [2]*End, to int) {
 	}
 }
 
-// cut periodically cuts all connections.
 func (l *Line) cut(ends [2]*End) {
 	for {
 		select {

@@ -13,7 +13,6 @@ const (
 // segment is an IPv4 packet that contains a TCP segment.
 type segment []byte
 
-// parse returns b as a segment, or nil if it is not TCP over IPv4.
 func parse(b []byte) segment {
 	if len(b) < ipHead+tcpHead || b[0]>>4 != 4 || b[9] != tcp || len(b) < int(b[0]&15)*4+tcpHead {
 		return nil
@@ -51,7 +50,6 @@ func (s segment) flow(to int) (f flow) {
 	return f
 }
 
-// answer returns a reset addressed to the sender of s.
 func (s segment) answer(seq uint32) []byte { return s.flow(1).reset(0, seq) }
 
 // reset returns a reset packet for end to, which expects sequence number seq.

@@ -26,7 +26,6 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// station is a simulated commune station.
 type station struct {
 	number       journal.Station
 	key          ed25519.PrivateKey
@@ -50,7 +49,6 @@ func newStation(n int) (*station, error) {
 	return s, err
 }
 
-// phone is a simulated collaborator's phone.
 type phone struct {
 	of     *station
 	box    link.BoxID
@@ -162,7 +160,6 @@ func noise(size int) []byte {
 	return b
 }
 
-// people creates the stations and distributes the phones among them.
 func people(stations, phones int) (all []*station, users []*phone, err error) {
 	for i := range stations {
 		s, err := newStation(i + 1)
@@ -179,7 +176,6 @@ func people(stations, phones int) (all []*station, users []*phone, err error) {
 	return all, users, nil
 }
 
-// connect gives the stations and phones the hub's addresses.
 func (p *province) connect(all []*station) error {
 	var links []string
 	for _, n := range p.nodes {

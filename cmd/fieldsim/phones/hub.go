@@ -31,14 +31,12 @@ const (
 	keyFile  = "site.key"
 )
 
-// process is a hub node running as a child process.
 type process struct {
 	id, dir, site, link string
 	cmd                 *exec.Cmd
 	in                  io.Closer
 }
 
-// province is a hub of several processes.
 type province struct {
 	nodes []*process
 	pin   identity.Pin
@@ -114,7 +112,6 @@ func (n *process) start(again []string, ready chan<- error) error {
 	return nil
 }
 
-// stop stops the nodes one after another.
 func (p *province) stop() (err error) {
 	for _, n := range p.nodes {
 		if n.cmd != nil && n.cmd.Process != nil {
@@ -124,7 +121,6 @@ func (p *province) stop() (err error) {
 	return err
 }
 
-// free returns n unused local addresses.
 func free(n int) (list []string, err error) {
 	for range n {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -137,7 +133,6 @@ func free(n int) (list []string, err error) {
 	return list, nil
 }
 
-// certificate creates the TLS certificate of the phone site.
 func (p *province) certificate(root string) error {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -158,7 +153,6 @@ func (p *province) certificate(root string) error {
 		os.WriteFile(filepath.Join(root, keyFile), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}), 0o600))
 }
 
-// usage is a node's resource usage.
 type usage struct {
 	cpu  time.Duration
 	peak int64 // peak resident bytes

@@ -93,14 +93,12 @@ func Measure(ctx context.Context, dir string, o Options, emit func(Row) error) (
 	return nil
 }
 
-// meter measures steps.
 type meter struct {
 	*province
 	emit func(Row) error
 	lost func() int // evaluated after the next step; may be nil
 }
 
-// tally collects the latencies and refusals of a step.
 type tally struct {
 	mu       sync.Mutex
 	times    []time.Duration

@@ -6,7 +6,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// position locates a row of the book by household and member index.
 type position struct{ house, at int }
 
 // lookAlikes creates distinct people with similar data: twins, a father and son with the same

@@ -40,7 +40,6 @@ type truePerson struct {
 	here           bool // lives in the commune
 }
 
-// bookRow describes one row of the book.
 type bookRow struct {
 	soul   int    // index of the true person; -1: an empty household
 	said   string // the name before re-encoding
@@ -60,7 +59,6 @@ type scenario struct {
 	numbers map[string]bool
 }
 
-// newScenario generates a commune and plants errors in its book.
 func newScenario(seed int64, persons int) *scenario {
 	c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Flavour: synthetic.Flavour((seed + 2) % 3)})
 	w := &scenario{scribe: scribe{rand.New(rand.NewPCG(uint64(seed), 77))}, commune: c, twice: make(map[int]int), alike: make(map[[2]int]bool), numbers: make(map[string]bool)}

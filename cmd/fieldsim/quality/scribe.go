@@ -138,7 +138,6 @@ func swapped(d population.Date) population.Date {
 	return d
 }
 
-// digit changes the day, month or year.
 func (h scribe) digit(d population.Date) population.Date {
 	year, month, day := int(d.Year), int(d.Month), int(d.Day)
 	switch h.IntN(3) {
@@ -173,7 +172,6 @@ func (h scribe) number(s string, age int) string {
 	return string(b)
 }
 
-// slip changes one digit at or after index from.
 func (h scribe) slip(s string, from int) string {
 	b := []byte(s)
 	i := from + h.IntN(len(b)-from)

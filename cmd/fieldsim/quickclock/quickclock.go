@@ -16,7 +16,6 @@ import (
 	"time"
 )
 
-// change is a text replacement in a runtime source file.
 type change struct{ file, from, to string }
 
 var changes = []change{

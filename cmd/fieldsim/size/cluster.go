@@ -17,7 +17,6 @@ import (
 	"tramxa/service/node/control"
 )
 
-// node is a running 'tramxa hub run'.
 type node struct {
 	config.Hub
 	dir   string
@@ -29,7 +28,6 @@ type node struct {
 
 func (n *node) cpu() float64 { return n.spent + cpu(int(n.pid.Load())) }
 
-// cluster is the hub that is measured.
 type cluster struct {
 	Options
 	nodes []*node
@@ -39,7 +37,6 @@ type cluster struct {
 
 func (o Options) nodeDir(i int) string { return filepath.Join(o.Dir, fmt.Sprintf("n%d", i+1)) }
 
-// command runs tramxa with args and returns its output.
 func (o Options) command(ctx context.Context, args ...string) ([]byte, error) {
 	out, err := exec.CommandContext(ctx, o.Program, args...).Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
@@ -75,7 +72,6 @@ func (o Options) initNodes(ctx context.Context) error {
 	return nil
 }
 
-// start starts all configured nodes.
 func (c *cluster) start() error {
 	first, err := config.ReadHub(c.nodeDir(0))
 	if err != nil {
@@ -121,7 +117,6 @@ func (c *cluster) run(n *node) (err error) {
 	return nil
 }
 
-// restart kills a node and starts it again.
 func (c *cluster) restart(n *node) error {
 	n.spent = n.cpu()
 	n.pid.Store(0)
@@ -132,7 +127,6 @@ func (c *cluster) restart(n *node) error {
 	return c.run(n)
 }
 
-// stop interrupts the nodes and kills those that do not exit.
 func (c *cluster) stop() {
 	for _, n := range c.nodes {
 		if n.cmd.Process.Signal(os.Interrupt) != nil {
@@ -149,7 +143,6 @@ func (c *cluster) stop() {
 	}
 }
 
-// with calls fn with a control client for the node.
 func (n *node) with(ctx context.Context, fn func(*control.Client) error) error {
 	c, err := control.Dial(ctx, n.dir)
 	if c == nil {
@@ -192,7 +185,6 @@ const fold = 2
 // retryTimeout limits retry. It is long because a node reads all rows at startup.
 const retryTimeout = 20 * time.Minute
 
-// retry calls try until it succeeds or retryTimeout passes.
 func retry(ctx context.Context, try func() error) error {
 	for end := time.After(retryTimeout); ; {
 		err := try()

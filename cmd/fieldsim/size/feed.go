@@ -47,7 +47,6 @@ func (c *cluster) feed(ctx context.Context) (err error) {
 	return nil
 }
 
-// measureStep measures a step, including the database's resource usage.
 func (f feeding) measureStep(ctx context.Context, name string, step func(context.Context, *pgx.Conn, *Row) error) error {
 	before := cpu(f.server.Pid)
 	db, err := pgx.Connect(ctx, f.server.URL("postgres"))
@@ -69,7 +68,6 @@ func (f feeding) measureStep(ctx context.Context, name string, step func(context
 	return f.Emit(r)
 }
 
-// call runs a 'tramxa hub' command on the first node.
 func (f feeding) call(ctx context.Context, answer any, args ...string) error {
 	out, err := f.command(ctx, append(append([]string{"hub"}, args...), "--json", "--dir", f.nodeDir(0))...)
 	if err != nil {

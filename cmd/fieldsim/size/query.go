@@ -80,7 +80,6 @@ func (c *cluster) ask(ctx context.Context) error {
 	return nil
 }
 
-// browser fetches the pages of a node.
 type browser struct {
 	client *http.Client
 	base   string

@@ -56,7 +56,6 @@ func megabytes(dir string) int64 {
 	return sum / 1e6
 }
 
-// measure runs a step and emits its row, to which the step may add results.
 func (c *cluster) measure(name string, step func(*Row) error) error {
 	r, err := c.watch(name, step)
 	if err != nil {

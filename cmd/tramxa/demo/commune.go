@@ -33,7 +33,6 @@ type Commune struct {
 
 func (c *Commune) silent() bool { return c.Conduct == synthetic.Silent }
 
-// run creates the station, records its history and waits until every hub node has it.
 func (c *Commune) run(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{c.open, c.write, c.serve, c.wait} {
 		if err := step(ctx); err != nil {

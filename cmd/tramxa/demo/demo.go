@@ -136,7 +136,6 @@ func Start(ctx context.Context, o Options, out io.Writer) (_ *Demo, err error) {
 	return d, d.startStation(ctx, pin, d.log)
 }
 
-// createHub starts a hub and adds the units to it.
 func (d *Demo) createHub(ctx context.Context, units ...fsm.UnitRow) (identity.Pin, error) {
 	d.log = cliout.NewLogger(nil, 0)
 	if os.Getenv("TRAMXA_DEBUG") != "" {

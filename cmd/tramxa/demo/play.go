@@ -16,7 +16,6 @@ import (
 	"tramxa/service/node/station"
 )
 
-// sameReport reports whether two reports have the same JSON.
 func sameReport(a, b *report.Report) (bool, error) {
 	var x, y bytes.Buffer
 	if err := a.WriteJSON(&x); err != nil {

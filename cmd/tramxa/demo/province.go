@@ -85,7 +85,6 @@ func (d *Province) Start(ctx context.Context) (err error) {
 	return d.WithLeader(ctx, d.configure)
 }
 
-// configure sets the commune outlines and the report deadline.
 func (d *Province) configure(ctx context.Context, lead *hubnode.Node) error {
 	var codes []string
 	for _, p := range d.Data.Places {

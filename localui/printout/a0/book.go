@@ -55,7 +55,6 @@ func (b *Book) Add(h Household) error {
 	return nil
 }
 
-// page draws a page and its footer.
 func (b *Book) page(draw func(*pdf.Canvas)) error {
 	b.sheets++
 	return b.doc.Page(pageWidth, pageHeight, func(c *pdf.Canvas) {
@@ -80,13 +79,11 @@ const (
 	changes = 7
 )
 
-// sheets returns the number of sheets that h needs, at least one.
 func (h *Household) sheets() int {
 	need := func(n, capacity int) int { return (n + capacity - 1) / capacity }
 	return max(1, need(len(h.People), people), len(h.Wives), need(len(h.Births), births), need(len(h.Changes), changes))
 }
 
-// part returns the elements of list that go on sheet i.
 func part[T any](list []T, i, capacity int) []T {
 	from := min(i*capacity, len(list))
 	return list[from:min(from+capacity, len(list))]

@@ -32,7 +32,6 @@ const (
 	changesRow  = 6.8
 )
 
-// column is a table column's heading and width.
 type column struct {
 	head  string
 	width float64

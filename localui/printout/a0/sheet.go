@@ -80,7 +80,6 @@ func (s *sheet) drawMethods(c *pdf.Canvas) {
 	}
 }
 
-// field draws a label and its value, or a blank line if value is empty.
 func field(c *pdf.Canvas, x, y, w float64, label, value string) {
 	const size = 9
 	c.Text(pdf.Regular, size, x, y, label)
@@ -92,7 +91,6 @@ func field(c *pdf.Canvas, x, y, w float64, label, value string) {
 	cell(c, pdf.Bold, size, from-0.8, y-3.6, x+w-from+1.6, 5, start, value)
 }
 
-// row fills in a table row.
 func row(c *pdf.Canvas, x, y, h float64, columns []column, values ...string) {
 	for i, v := range values {
 		a := start
@@ -104,7 +102,6 @@ func row(c *pdf.Canvas, x, y, h float64, columns []column, values ...string) {
 	}
 }
 
-// mark draws a dot next to a new row.
 func mark(c *pdf.Canvas, x, y, h float64, isNew bool) {
 	if isNew {
 		c.Right(pdf.Bold, 14, x-0.6, y+h/2+1.7, "•")

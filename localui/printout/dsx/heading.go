@@ -91,7 +91,6 @@ func (p *Document) office(c *pdf.Canvas) {
 	c.Center(pdf.Regular, 13, leftMiddle, max(y+2, top+17), "Số: "+number)
 }
 
-// nationalHeading draws the country's name and motto.
 func nationalHeading(c *pdf.Canvas) {
 	const motto = "Độc lập - Tự do - Hạnh phúc"
 	c.Center(pdf.Bold, 12, rightMiddle, top, "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM")
@@ -158,7 +157,6 @@ func (p *Document) headSignature(c *pdf.Canvas, y float64) {
 	c.Center(pdf.Bold, 13, rightMiddle, y+27+titleLeading*float64(len(lines)-1), p.Head)
 }
 
-// recipients draws the list of recipients.
 func (p *Document) recipients(c *pdf.Canvas, y float64) {
 	if len(p.To) == 0 {
 		return

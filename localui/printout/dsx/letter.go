@@ -102,7 +102,6 @@ func (l *Letter) lines() (list []textLine) {
 	return list
 }
 
-// wrapIndented wraps a paragraph and indents its first line.
 func wrapIndented(text string) (list []textLine) {
 	words := strings.Fields(text)
 	x := float64(left + indent)
@@ -141,7 +140,6 @@ func (l *Letter) pages(lines []textLine) (pages [][]textLine) {
 	return append(pages, lines[from:])
 }
 
-// signature draws the signature block and recipients.
 func (l *Letter) signature(c *pdf.Canvas, y float64) {
 	y += 10
 	l.headSignature(c, y)

@@ -22,7 +22,6 @@ var columns = []struct {
 	width float64
 }{{"STT", 13}, {"Tên chỉ tiêu", 92}, {"Đơn vị tính", 20}, {"Số lượng (toàn xã)", 22}, {"Ghi chú", 18}}
 
-// line is one line of the form.
 type line struct {
 	cells  [4]string // all columns but the remarks
 	text   []string  // the second column, wrapped

@@ -9,7 +9,6 @@ import (
 
 const thin = 0.15
 
-// widths divides the page width among the columns.
 func (t *Table) widths() []float64 {
 	sum := 0.0
 	for _, c := range t.Columns {
@@ -83,7 +82,6 @@ func cells(no int, high float64, texts [][]string, widths []float64) block {
 	}}
 }
 
-// signatures returns the signature block for the collaborator and the officer.
 func signatures() block {
 	return block{height: 36, paint: func(c *pdf.Canvas, y float64) {
 		c.Slanted(pdf.Regular, 10, right-75, y+6, "Ngày ..... tháng ..... năm .........")

@@ -175,7 +175,6 @@ func (d *Document) font(number int, name string, s *subset) {
 	d.print("<</Type/Font/Subtype/Type0/BaseFont/%s/Encoding/Identity-H/DescendantFonts[%d 0 R]/ToUnicode %d 0 R>>\nendobj\n", name, glyphs, text)
 }
 
-// hex16 returns s as hexadecimal UTF-16.
 func hex16(s string) string {
 	out := ""
 	for _, u := range utf16.Encode([]rune(s)) {

@@ -70,7 +70,6 @@ func (s *Pages) courierShow(w http.ResponseWriter, v *localui.Visit, status int,
 	return s.Show(w, v, status, "courier", v.Text("courier.title"), b)
 }
 
-// courierFile serves the courier file for the province as a download.
 func (s *Pages) courierFile(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	var b bytes.Buffer
 	if _, err := s.Courier.Export(r.Context(), &b); err != nil {

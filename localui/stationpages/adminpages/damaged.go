@@ -62,7 +62,6 @@ func (s *Pages) IsDamaged(name string) bool {
 	return slices.ContainsFunc(s.problems(), func(p inventory.Problem) bool { return p.Name == name })
 }
 
-// itemsCheck returns the inventory's row in the table of checks.
 func (s *Pages) itemsCheck(v *localui.Visit) []localui.Check {
 	if s.Maintenance.Inventory == nil {
 		return nil

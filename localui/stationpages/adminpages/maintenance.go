@@ -17,7 +17,6 @@ import (
 // rolesMaintenance lists the roles that may maintain the machine.
 var rolesMaintenance = []population.Role{population.RoleHead, population.RoleTechnician}
 
-// maintenanceBody is the data of the maintenance page.
 type maintenanceBody struct {
 	Checks    []localui.Check
 	Warnings  []WarningLine
@@ -220,7 +219,6 @@ func (s *Pages) diagnosis(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Maintenance.Diagnosis(r.Context(), w)
 }
 
-// machineBody is the data of the machine health page.
 type machineBody struct {
 	Sections []localui.SectionView
 	Warnings []WarningLine

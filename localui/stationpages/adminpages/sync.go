@@ -51,7 +51,6 @@ func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return s.Show(w, v, status, "sync", v.Text("sync.title"), b)
 }
 
-// countUnapplied counts the quarantined and pending records, which the book could not apply.
 func (s *Pages) countUnapplied(r *http.Request) (quarantined, pending int, err error) {
 	err = s.View(r.Context(), func(book *register.View) error {
 		quarantined, pending = book.Quarantined()
@@ -110,7 +109,6 @@ func ConnectionText(w localui.Words, st pagekit.Status) string {
 	return w.Text("line." + st.Line)
 }
 
-// remainingText formats a remaining duration, rounded to ten seconds or to minutes.
 func remainingText(w localui.Words, d time.Duration) string {
 	if d < 90*time.Second {
 		return w.Text("left.seconds", "n", 10*(int(d/(10*time.Second))+1))

@@ -16,7 +16,6 @@ import (
 	"tramxa/localui/stationpages/territorypages"
 )
 
-// usersBody is the data of the user administration page.
 type usersBody struct {
 	Users []localui.UserLine
 	Roles []localui.OptionView

@@ -90,7 +90,6 @@ func WriteA0(ctx context.Context, w io.Writer, book *register.View, o A0Options)
 	return out.Sheets(), errors.Join(book.Err(), out.Close())
 }
 
-// a0Source builds A0 sheets from the book.
 type a0Source struct {
 	A0Options
 	localui.Words
@@ -144,7 +143,6 @@ func (s *a0Source) homes() (out []*population.Household) {
 	return out
 }
 
-// commune returns the commune name printed on the sheets.
 func (s *a0Source) commune() string { return cmp.Or(localui.UnitName(s.Place), s.Place) }
 
 func (s *a0Source) blankPlace() a0.Place {

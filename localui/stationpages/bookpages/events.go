@@ -124,7 +124,6 @@ type areaLine struct {
 	Closed                       bool
 }
 
-// homesList returns the table of an area's households.
 func homesList(w localui.Words, book *register.View, homes []*population.Household) *pagekit.List {
 	return &pagekit.List{Count: len(homes), Columns: []pagekit.Column{
 		{Label: "f.household_number", Class: "lead mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(homes[i].Number.String()) }},

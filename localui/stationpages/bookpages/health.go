@@ -173,7 +173,6 @@ func statusText(w localui.Words, s timeline.Status) string {
 	return ""
 }
 
-// healthForms returns links to the health forms that apply to a person.
 func (s *Pages) healthForms(w localui.Words, p *population.Person, today population.Date) (out []localui.Link) {
 	if !p.Active() {
 		return nil

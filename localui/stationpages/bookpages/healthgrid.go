@@ -17,7 +17,6 @@ const bookYears = 5
 // firstYear returns the first year of the paper book that covers year.
 func firstYear(year int) int { return (year-1)/bookYears*bookYears + 1 }
 
-// gridYear is a row of the part II grid.
 type gridYear struct {
 	Year   int
 	Months [12]gridCell
@@ -83,7 +82,6 @@ func (g grid) years(first int) (out []gridYear) {
 	return out
 }
 
-// legend returns the codes of the grid with their labels.
 func legend(w localui.Words, today population.Date) (out []localui.OptionView) {
 	add := func(c gridCell, key string) { out = append(out, localui.OptionView{Value: c.Code, Label: w.Text(key)}) }
 	add(cellNone, "two.none")

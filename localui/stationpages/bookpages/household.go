@@ -225,7 +225,6 @@ func causeKey(c population.Cause) string {
 	return "out"
 }
 
-// neighbors returns links to the previous and next households of the area.
 func neighbors(book *register.View, h *population.Household) (prev, next *localui.Link) {
 	list := book.HouseholdsOf(h.Area)
 	i := slices.IndexFunc(list, func(o *population.Household) bool { return o.ID == h.ID })

@@ -13,7 +13,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// personBody is the data of the person page, including the person's history.
 type personBody struct {
 	localui.PersonLine
 	Facts    []pagekit.Fact

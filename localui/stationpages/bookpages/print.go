@@ -38,7 +38,6 @@ type printJob struct {
 	drop    *time.Timer
 }
 
-// printResult is the result of a print job.
 type printResult struct {
 	pdf    []byte
 	sheets int
@@ -111,7 +110,6 @@ func (p *printJob) ready(by uint32) printResult {
 	return made
 }
 
-// printBody is the data of the print page.
 type printBody struct {
 	Task     localui.TaskView
 	Fault    string
@@ -269,7 +267,6 @@ func (s *Pages) sheetsOf(ctx context.Context, o A0Options) (made printResult) {
 	return made
 }
 
-// printHousehold serves the sheets of one household.
 func (s *Pages) printHousehold(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	id, err := population.ParseID(r.PathValue("id"))
 	if err != nil {

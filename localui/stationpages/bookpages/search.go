@@ -17,7 +17,6 @@ import (
 
 const hitsPerPage = 50
 
-// searchBody is the data of the search page.
 type searchBody struct {
 	Text   string
 	Hits   []localui.PersonLine

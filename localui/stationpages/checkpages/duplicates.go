@@ -21,7 +21,6 @@ const duplicatesPerPage = 10
 // lessSureList is the value of the parameter muc that selects the less sure pairs.
 const lessSureList = "chua-chac"
 
-// duplicatesBody is the data of the duplicates page.
 type duplicatesBody struct {
 	Pairs    []duplicateCard
 	Total    int
@@ -204,7 +203,6 @@ func inheritedValues(w localui.Words, book *register.View, es []population.Entry
 	return out
 }
 
-// similarityKey returns the locale key that describes a similarity.
 func similarityKey(p float64) string {
 	switch {
 	case p >= 0.99:

@@ -8,7 +8,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// duplicateSet is the result of a search for duplicates.
 type duplicateSet struct {
 	list     []match.Duplicate
 	lessSure []match.Duplicate // shown on request and not counted elsewhere

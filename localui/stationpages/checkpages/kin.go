@@ -42,7 +42,6 @@ type kinCard struct {
 	Answers  []localui.OptionView // On marks the current link
 }
 
-// questionsOf returns the open questions of one household.
 func questionsOf(book *register.View, household population.ID, today population.Date) []kin.Question {
 	var members []*population.Person
 	for _, id := range book.Members(household) {

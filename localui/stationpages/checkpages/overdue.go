@@ -12,7 +12,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// overduePregnancy is a woman and her overdue pregnancy.
 type overduePregnancy struct {
 	who *population.Person
 	timeline.Pregnancy

@@ -29,7 +29,6 @@ type reviewBody struct {
 
 type reviewCount struct{ Seen, Total, Share int }
 
-// count adds one household to the totals.
 func (c *reviewCount) count(seen bool) {
 	one := reviewCount{Total: 1}
 	if seen {

@@ -117,7 +117,6 @@ func conflicts(book *register.View, e population.Entry, values url.Values) ([]co
 	return list, nil
 }
 
-// showConflicts adds a finding for each conflict to its field.
 func (sh *formRenderer) showConflicts(book *register.View, list []conflict) {
 	for _, c := range list {
 		fv := pagekit.Finding{Name: c.input, ID: pagekit.ElementID(c.input), Label: sh.labels()[c.input]}

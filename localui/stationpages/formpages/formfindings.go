@@ -11,7 +11,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// findingsAt returns the findings for the named input.
 func (sh *formRenderer) findingsAt(name string) []pagekit.Finding {
 	var out []pagekit.Finding
 	for _, f := range sh.findings {
@@ -52,7 +51,6 @@ func (sh *formRenderer) placeFindings(book *register.View, rd *forms.Parser, lis
 	}
 }
 
-// labels returns the labels of the inputs by name.
 func (sh *formRenderer) labels() map[string]string {
 	out := make(map[string]string)
 	for _, fd := range sh.form.Fields {

@@ -8,7 +8,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// formGroup is a titled group of links on the page that lists all forms.
 type formGroup struct {
 	Title string
 	Forms []localui.Link

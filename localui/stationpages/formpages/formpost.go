@@ -90,7 +90,6 @@ type pickBody struct {
 	Saved       uint64 // the entry just saved
 }
 
-// subject loads the person, household or area that a form is about.
 func (s *Pages) subject(book *register.View, f *forms.Form, values url.Values) (*forms.Subject, error) {
 	sub, err := forms.LoadSubject(book, f, values, s.Status().Today)
 	if errors.Is(err, forms.ErrNoSubject) {
@@ -168,7 +167,6 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 	return s.Show(w, v, status, "form", body.Title, body)
 }
 
-// formPost records a form, or shows it again with its errors.
 func (s *Pages) formPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := s.Forms[r.PathValue("phieu")]
 	if !s.OffersForm(f) {
@@ -316,7 +314,6 @@ func (s *Pages) explain(book *register.View, sh *formRenderer, at *attempt, body
 	}
 }
 
-// redirectSaved redirects to the next page after a form was recorded.
 func (s *Pages) redirectSaved(w http.ResponseWriter, r *http.Request, f *forms.Form, a registrar.Answer) error {
 	seq := strconv.FormatUint(a.Seqs[len(a.Seqs)-1], 10)
 	to := "/da-luu/" + seq

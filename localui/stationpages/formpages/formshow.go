@@ -92,7 +92,6 @@ type lineView struct {
 	Fields []fieldView
 }
 
-// formRenderer builds the template data of a form.
 type formRenderer struct {
 	localui.Words
 	sub      *forms.Subject

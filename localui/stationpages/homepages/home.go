@@ -42,7 +42,6 @@ type homeBody struct {
 	Import   string       // URL of the import page; "" if imports are disabled
 }
 
-// tile is a count on the home page and its link.
 type tile struct {
 	Label string
 	N     int
@@ -181,7 +180,6 @@ func (s *Pages) monthShown(book *register.View, now population.Period) (populati
 	return now, rep, nil
 }
 
-// hasEvents reports whether any tile of the report is nonzero.
 func hasEvents(rep *report.Report) bool {
 	return slices.ContainsFunc(rep.Rows, func(r report.Row) bool { return tileNames[r.Formula] != "" && r.Value > 0 })
 }

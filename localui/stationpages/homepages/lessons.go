@@ -78,7 +78,6 @@ func beginsOperation(book *register.View, seq uint64, what string) bool {
 	return ok && begun.What == what
 }
 
-// lessonsTitle returns the heading that shows the progress of the lessons.
 func lessonsTitle(w localui.Words, list []lessonLine, done int) string {
 	return w.Text("lesson.title", "done", strconv.Itoa(done), "all", strconv.Itoa(len(list)))
 }

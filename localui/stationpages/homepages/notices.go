@@ -11,7 +11,6 @@ import (
 
 const noticesPath = "/thong-bao"
 
-// noticeView is a notice from the province on the home page.
 type noticeView struct {
 	ID, Title, From string
 	Lines           []string

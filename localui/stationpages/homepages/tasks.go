@@ -107,7 +107,6 @@ func (s *Pages) goLive(w localui.Words, book *register.View, empty bool, todo []
 	return list, todo, nil
 }
 
-// stepPost marks a step as skipped or done.
 func (s *Pages) stepPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	name := r.PostForm.Get("buoc")
 	if pagekit.StepMarks[name] == "" {

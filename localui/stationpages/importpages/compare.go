@@ -39,7 +39,6 @@ type namedBorn struct {
 	born population.Date
 }
 
-// listLine is one line of the list.
 type listLine struct {
 	columnmap.Person
 	who     population.ID      // the matching person, or 0

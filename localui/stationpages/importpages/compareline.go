@@ -108,7 +108,6 @@ func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 	}
 }
 
-// dismissLine dismisses a line or restores it.
 func (s *Pages) dismissLine(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	c, i := s.lineOf(r.PostForm.Get("dong"))
 	if c == nil {

@@ -39,7 +39,6 @@ var compareTabs = []compareTab{
 
 const onlyTab = "trong-so"
 
-// compareBody is the data of the comparison page.
 type compareBody struct {
 	At       string
 	Task     localui.TaskView
@@ -55,7 +54,6 @@ type compareBody struct {
 	Save     *pagekit.DownloadButton
 }
 
-// compareRow is one line of the list.
 type compareRow struct {
 	No                int
 	Name, Born, Sex   string

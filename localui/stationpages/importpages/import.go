@@ -51,7 +51,6 @@ type issueList struct {
 	Lines []issueLine `json:"lines,omitempty"`
 }
 
-// issueLine is a line of the file and its problem.
 type issueLine struct {
 	Sheet   string     `json:"sheet,omitempty"`
 	Line    int        `json:"line"`
@@ -293,7 +292,6 @@ func (s *Pages) abortImport(ctx context.Context, by uint32, op uint64) error {
 	return s.Registrar.End(ctx, by, population.OperationEnded{Operation: op, Broken: true})
 }
 
-// pastImport describes an import recorded in the book.
 type pastImport struct {
 	Op      uint64
 	File    string

@@ -37,12 +37,10 @@ func uncertainRows(p *columnmap.Plan, list []importer.Doubt) []uncertainRow {
 	return out
 }
 
-// joinFilled joins the parts that are not empty.
 func joinFilled(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
 }
 
-// uncertainRowView is an uncertainRow as a row of a form.
 type uncertainRowView struct {
 	uncertainRow
 	Field   string

@@ -51,7 +51,6 @@ type intakeState struct {
 	Result  json.RawMessage   `json:"result,omitempty"` // if set, the file has been deleted
 }
 
-// intakeView is a snapshot of an intake.
 type intakeView struct {
 	intakeState
 	Plan  *columnmap.Plan
@@ -109,7 +108,6 @@ func loadJSON(d *cryptfile.Dir, name string, v any) error {
 	return json.NewDecoder(r).Decode(v)
 }
 
-// upload replaces the stored file and starts parsing it.
 func (in *intake) upload(name string, r io.Reader, by uint32) error {
 	if running, _ := in.task.State(); running {
 		return errBusy
@@ -124,7 +122,6 @@ func (in *intake) upload(name string, r io.Reader, by uint32) error {
 	return nil
 }
 
-// correct adds the user's corrections and parses the list again.
 func (in *intake) correct(said columnmap.Mapping) error {
 	if err := in.change(func(k *intakeState) { k.Mapping = k.Mapping.With(said) }); err != nil {
 		return err
@@ -155,7 +152,6 @@ func (in *intake) update(fn func(k *intakeState)) error {
 	return in.save()
 }
 
-// setDismissed dismisses a line or restores it.
 func (in *intake) setDismissed(line int, aside bool) error {
 	return in.update(func(k *intakeState) {
 		k.Aside = slices.DeleteFunc(slices.Clone(k.Aside), func(n int) bool { return n == line })
@@ -165,7 +161,6 @@ func (in *intake) setDismissed(line int, aside bool) error {
 	})
 }
 
-// finish stores the result and deletes the file.
 func (in *intake) finish(result any) error {
 	b, err := json.Marshal(result)
 	if err != nil {
@@ -178,7 +173,6 @@ func (in *intake) finish(result any) error {
 	return errors.Join(err, in.o.Uploads.Remove(in.kind))
 }
 
-// drop deletes the list and its state.
 func (in *intake) drop() error {
 	if err := in.change(func(k *intakeState) { *k = intakeState{} }); err != nil {
 		return err
@@ -241,7 +235,6 @@ func (in *intake) work(fn func(ctx context.Context, progress localui.Progress) e
 	}, nil)
 }
 
-// evictIdle drops the parsed list from memory once it has been unused for idleIntake.
 func (in *intake) evictIdle() {
 	running, _ := in.task.State()
 	in.mu.Lock()

@@ -261,7 +261,6 @@ func isFileError(err error) bool {
 	return errors.As(err, &said)
 }
 
-// fileProblem returns the user-facing message for an error in processing a file.
 func fileProblem(w localui.Words, err error) string {
 	var said interface{ Text(lang string) string }
 	switch {

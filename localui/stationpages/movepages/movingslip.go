@@ -57,7 +57,6 @@ type giveBody struct {
 	TooMany int  // capacity of a slip; set only if it is exceeded
 }
 
-// loadDeparture returns the departure with sequence number raw, which must be in force.
 func loadDeparture(book *register.View, raw string) (seq uint64, d population.Departure, err error) {
 	if seq, err = strconv.ParseUint(raw, 10, 64); err != nil {
 		return 0, d, localui.ErrNotFound

@@ -70,7 +70,6 @@ func (s *Pages) unmatchedCards(book *register.View) (cards []unmatchedCard, more
 	return cards, more
 }
 
-// unmatchedCardOf finds a card by its number.
 func (s *Pages) unmatchedCardOf(book *register.View, number string) (unmatchedCard, bool) {
 	cards, _ := s.unmatchedCards(book)
 	for _, c := range cards {

@@ -65,7 +65,6 @@ func DescribeCommand(w localui.Words, v *register.View, seq uint64) (EntryLine, 
 	return commandLine(w, v, act, lead, act, 0)
 }
 
-// annullable reports whether the user can annul e.
 func annullable(e population.Entry) bool {
 	switch e.(type) {
 	case population.SamePerson, population.SamePersonUndone, population.FiguresGiven, population.HamletDefined, population.AreasAssigned:

@@ -206,7 +206,6 @@ func FieldName(f population.Field) string {
 	return forms.FieldNames()[int(f)-1].(string)
 }
 
-// changedValue formats the new value of one changed field.
 func changedValue(w localui.Words, v *register.View, f population.Field, e population.InformationChanged) string {
 	person := func(id population.ID) string {
 		if p := v.Person(id); p != nil {

@@ -31,7 +31,6 @@ func PersonList(w localui.Words, book *register.View, today population.Date, ids
 	return l
 }
 
-// sortBy makes the column with the given label sortable.
 func (l *List) sortBy(label, name string, order func(i int) string) {
 	for i := range l.Columns {
 		if c := &l.Columns[i]; c.Label == label {

@@ -107,7 +107,6 @@ func (s *Pages) agencyUncertain(book *register.View, w localui.Words, l agencyli
 		List: doubts.View(w, agencyPath, at, q, "")}
 }
 
-// agencyFile serves a list as a file.
 func (s *Pages) agencyFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	l, ok := agencylist.Lookup(r.PostForm.Get("ds"))
 	day, err := population.ParseDate(r.PostForm.Get("ngay"))

@@ -54,7 +54,6 @@ func find(list []report.ManualFigure, what population.Code) *report.ManualFigure
 	return nil
 }
 
-// missing counts the figures that have not been entered.
 func missing(parts []figuresPart) (n int) {
 	for _, p := range parts {
 		for _, w := range p.wanted {
@@ -110,7 +109,6 @@ func (s *Pages) figuresLink(v *localui.Visit, book *register.View, m report.Mont
 	return l, nil
 }
 
-// figuresBody is the data of the manual figures page.
 type figuresBody struct {
 	Ky, Name   string
 	Prev, Next string

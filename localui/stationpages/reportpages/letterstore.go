@@ -34,7 +34,6 @@ func letterName(m report.Months) string {
 	return inventory.LetterPrefix + m.From.String() + "_" + m.To.String()
 }
 
-// normalText trims a textarea's value and converts CR LF to LF.
 func normalText(s string) string { return strings.TrimSpace(strings.ReplaceAll(s, "\r\n", "\n")) }
 
 func textDigest(s string) string {

@@ -168,7 +168,6 @@ func (b *monthBody) open(book *register.View, w localui.Words, rep *report.Repor
 	return nil
 }
 
-// monthCSV serves the report as a CSV file.
 func (s *Pages) monthCSV(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.reportFile(w, r, v, "csv", func(rep *report.Report, out http.ResponseWriter) error {
 		out.Header().Set("Content-Type", "text/csv; charset=utf-8")

@@ -15,7 +15,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// periodGroup is a group of options in the list of periods.
 type periodGroup struct {
 	Label   string
 	Options []localui.OptionView
@@ -93,7 +92,6 @@ func (s *Pages) noForm(w http.ResponseWriter, v *localui.Visit, name string, err
 	return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ProblemBody{Title: name, Hint: v.Text("months.no_form")})
 }
 
-// reportXLSX serves the report as a workbook.
 func (s *Pages) reportXLSX(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.reportFile(w, r, v, "xlsx", func(rep *report.Report, out http.ResponseWriter) error {
 		out.Header().Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
@@ -101,7 +99,6 @@ func (s *Pages) reportXLSX(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	})
 }
 
-// reportFile logs the access and serves a report as a file.
 func (s *Pages) reportFile(w http.ResponseWriter, r *http.Request, v *localui.Visit, ending string, write func(*report.Report, http.ResponseWriter) error) error {
 	o, err := s.ReportOptions(r.URL.Query())
 	if err != nil {

@@ -57,7 +57,6 @@ func printoutOf(book *register.View, rep *report.Report, o PDFOptions) (*dsx.Doc
 	return p, nil
 }
 
-// signerOf returns the name of the signer with the given role, or "".
 func signerOf(s *report.Signature, as population.Code) string {
 	for _, by := range s.Signers {
 		if by.As == as {
@@ -75,7 +74,6 @@ func townOf(unit string) string {
 	return unit
 }
 
-// headName returns the name of the station's head, or "" unless there is exactly one.
 func headName(book *register.View) string {
 	heads := slices.DeleteFunc(book.Users(), func(u *population.User) bool { return u.Disabled || u.Role != population.RoleHead })
 	if len(heads) != 1 {

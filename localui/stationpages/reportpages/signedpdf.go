@@ -44,7 +44,6 @@ func (s *Pages) documentRoutes() {
 	s.Handle("GET "+documentPath+"/{so}", pagekit.RolesWholeBook, s.documentGet)
 }
 
-// documentLine describes a stored signed PDF.
 type documentLine struct {
 	Name, Date, Href string
 	Labels           []signatureLabel
@@ -179,7 +178,6 @@ func readDocumentUpload(r *http.Request) (name string, file []byte, err error) {
 	}
 }
 
-// readDocument returns the file that e records, and verifies its digest.
 func (s *Pages) readDocument(e population.DocumentKept) ([]byte, error) {
 	file := e.Data
 	if len(file) == 0 && s.Documents != nil {

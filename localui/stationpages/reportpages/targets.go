@@ -37,7 +37,6 @@ type targetRow struct {
 	Fault             bool
 }
 
-// targetsScope parses the year and hamlet from a query or form.
 func (s *Pages) targetsScope(q url.Values) (year report.Months, hamlet string, err error) {
 	if !s.CanRecord(population.KindFiguresGiven) {
 		return year, "", localui.ErrNotFound

@@ -106,7 +106,6 @@ func (s *Pages) phoneMessages(w http.ResponseWriter, r *http.Request, v *localui
 	return s.phonesShow(w, r, v, b)
 }
 
-// describeMessage describes the result of importing a phone message.
 func (s *Pages) describeMessage(ctx context.Context, w localui.Words, t phonesync.Result) (said string, err error) {
 	said = w.Text("phone.took." + string(t.Outcome))
 	err = s.View(ctx, func(book *register.View) error {

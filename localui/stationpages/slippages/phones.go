@@ -60,7 +60,6 @@ func (s *Pages) phoneRoutes() {
 	s.Handle("POST "+pagekit.PhonesPath+"/{id}", pagekit.RolesWrite, s.phonePost)
 }
 
-// phonesBody is the data of the page that lists the collaborators' phones.
 type phonesBody struct {
 	People  []phonePerson
 	Closed  []phoneLine
@@ -77,7 +76,6 @@ type phonesBody struct {
 	Missing string   // numbers of the codes still to scan
 }
 
-// phonePerson is a collaborator with her phones.
 type phonePerson struct {
 	Number uint32
 	Name   string
@@ -244,7 +242,6 @@ func (s *Pages) phoneFetch(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.phonesShow(w, r, v, phonesBody{Said: []string{v.Text("phone.fetched")}})
 }
 
-// phoneOf returns the phone that the request's path names.
 func (s *Pages) phoneOf(r *http.Request) (one phones.Phone, err error) {
 	var id phonemsg.BoxID
 	b, err := hex.DecodeString(r.PathValue("id"))
@@ -304,7 +301,6 @@ func (s *Pages) PhoneTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, 
 	return []pagekit.Todo{{Text: v.Text("phone.todo", "n", v.Num(n)), Href: pagekit.PhonesPath}}, nil
 }
 
-// phoneBody is the data of the page of one phone or invitation.
 type phoneBody struct {
 	phoneLine
 	Post    string

@@ -105,7 +105,6 @@ func (s *Pages) slipKey(r *http.Request) (k slip.Key, err error) {
 	return k, err
 }
 
-// slipListBody is the data of the page that lists a month's slips, one per area.
 type slipListBody struct {
 	Month  string
 	Round  string // URL of the meeting sheets
@@ -122,7 +121,6 @@ type slipLine struct {
 	First        bool // gets the initial focus
 }
 
-// slipState is a status label and its CSS class.
 type slipState struct{ Class, Text string }
 
 func stateOf(w localui.Words, now slip.Slip) slipState {

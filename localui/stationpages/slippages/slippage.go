@@ -79,7 +79,6 @@ type slipRow struct {
 	Newer string // the phone's version, if it conflicts with the office's
 }
 
-// rowNote is a finding or note on a row, with its CSS class.
 type rowNote struct {
 	Class string
 	pagekit.Finding

@@ -20,7 +20,6 @@ var linesOfTable = map[int]int{1: 5, 2: 4, 3: 4, 4: 8, 5: 6, 6: 8, 7: 6, 8: 5, 9
 // columnWidths holds the relative column widths by kind.
 var columnWidths = map[slipentry.Kind]float64{slipentry.Home: 1.3, slipentry.Day: 2, slipentry.Number: 2.2, slipentry.Choice: 2, slipentry.Text: 3.5, slipentry.Person: 4, slipentry.Persons: 4}
 
-// slipPaper serves a filled slip as a PDF.
 func (s *Pages) slipPaper(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	k, err := s.slipKey(r)
 	if err != nil {
@@ -33,7 +32,6 @@ func (s *Pages) slipPaper(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.printSlips(w, r, v, "phieu-thu-tin-"+k.Month.String()+".pdf", []slip.Slip{now}, false)
 }
 
-// blankSlips serves a PDF with a blank slip for each area.
 func (s *Pages) blankSlips(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var month population.Period
 	if month.UnmarshalText([]byte(r.PathValue("ky"))) != nil || month == 0 {

@@ -71,7 +71,6 @@ func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.CheckedRow)
 	return out
 }
 
-// label returns a column's heading.
 func (sv slipView) label(c slipentry.Column) string {
 	if c.Of != 0 {
 		return sv.Code(string(codelist.Disease), c.Of)

@@ -55,7 +55,6 @@ func (f *changeForm) day(w localui.Words, today population.Date) population.Date
 	return d
 }
 
-// ids returns the ids that a field of checkboxes submitted.
 func (f *changeForm) ids(field string) []population.ID {
 	var list []population.ID
 	for _, text := range f.Values[field] {

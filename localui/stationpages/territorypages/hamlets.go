@@ -80,7 +80,6 @@ type hamletBody struct {
 	Areas   []localui.OptionView
 }
 
-// requestedHamlet returns the current hamlet that the path names.
 func requestedHamlet(r *http.Request, m *territory.Map) (*territory.Hamlet, error) {
 	list := m.Hamlets(territory.Now)
 	if i := slices.IndexFunc(list, func(h *territory.Hamlet) bool { return HamletKey(h) == r.PathValue("id") }); i >= 0 {

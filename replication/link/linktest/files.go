@@ -9,7 +9,6 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// FileDigest implements link.Files.
 func (in *Intake) FileDigest(s journal.Station) (digest uint32, ok bool, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

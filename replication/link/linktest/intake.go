@@ -175,7 +175,6 @@ func (l *lane) mark() link.Mark {
 	return link.Mark{Seq: journal.Seq(n), Hash: l.hashes[n]}
 }
 
-// Submit implements link.Intake.
 func (in *Intake) Submit(_ context.Context, b []byte) (link.Result, error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -50,7 +50,6 @@ func New(h *hub.Hub, log *slog.Logger) *Manager {
 	return m
 }
 
-// reload refreshes the cache from the replicated state.
 func (m *Manager) reload() error {
 	m.reloading.Lock()
 	defer m.reloading.Unlock()

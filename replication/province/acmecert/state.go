@@ -66,7 +66,6 @@ func readState(v *fsm.View) (s state, err error) {
 	return s, err
 }
 
-// current reports whether the certificate was issued for the current request.
 func (s state) current() bool {
 	return s.leaf != nil && s.certificate.Value.Request == s.request.Value.ID
 }

@@ -122,7 +122,6 @@ func Count[T Figures | Ages](ctx context.Context, o Service, g Grant, q Query, o
 	return c, nil
 }
 
-// selectCommunes returns the commune of g with the given code, or all of them if code is "".
 func (o Service) selectCommunes(g Grant, code string, m report.Months) (list []Commune, cover report.Cover, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
 		land, err := borders.MapOn(o.Hub, v, o.Today())

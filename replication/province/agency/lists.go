@@ -46,7 +46,6 @@ var ErrListChanged = i18n.Errorf("Danh sách vừa thay đổi. Hãy xem lại t
 // may no longer read persons.
 var ErrBordersChanged = i18n.Errorf("Địa giới xã đã đổi từ khi cấp mã. Hãy xin tỉnh cấp mã mới.", "borders have changed since the token was issued: ask the province for a new one")
 
-// member identifies a person on a list.
 type member struct {
 	station journal.Station
 	id      population.ID

@@ -41,7 +41,6 @@ const (
 	Suspended = "suspended" // by a restore of the hub, until it is confirmed
 )
 
-// storedToken is a token as stored in the document store.
 type storedToken struct {
 	Token
 	Hash  []byte `json:"sha256"`

@@ -116,7 +116,6 @@ func (l unitHistory) assignmentOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, day
 	})
 }
 
-// isUniform reports whether all households always belong to the same commune.
 func (c route) isUniform() bool {
 	for area := range c.areas {
 		if c.initialCommune(area) != c.unit {

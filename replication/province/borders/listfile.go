@@ -165,14 +165,12 @@ func (p *listParser) addItems(r tablereader.Record) {
 	p.Items = append(p.Items, items...)
 }
 
-// oneLine returns a cell's text with spaces in place of the separators of a list.
 func oneLine(c tablereader.Cell) string {
 	return strings.Join(strings.FieldsFunc(c.Text, func(r rune) bool { return strings.ContainsRune(" \r\n\t,;|", r) }), " ")
 }
 
 func isNumber(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 
-// quote joins the invalid lines or items for an Error.
 func quote(wrong []string) string {
 	var b strings.Builder
 	for i, s := range wrong {

@@ -185,7 +185,6 @@ func (c *Change) readUnits(o Request, before, after *Map) (err error) {
 	return nil
 }
 
-// checkConflicts returns an error if c contradicts a stored change.
 func (c Change) checkConflicts(v *fsm.View, all []Change) error {
 	for _, o := range all {
 		if code := cmp.Or(o.ends(c), c.ends(o)); code != "" {

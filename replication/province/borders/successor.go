@@ -9,7 +9,6 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// withPredecessors returns s and all stations that it replaced.
 func (l unitHistory) withPredecessors(s journal.Station) []journal.Station {
 	line := []journal.Station{s}
 	for i := 0; i < len(line); i++ {

@@ -44,7 +44,6 @@ type Line struct {
 // Mapping is the province's table of DHIS2 ids.
 type Mapping []Line
 
-// find returns a line, or the zero Line.
 func (m Mapping) find(kind, key string) Line {
 	for _, l := range m {
 		if l.Kind == kind && l.Key == key {

@@ -40,7 +40,6 @@ type Outcome struct {
 	Conflicts []string `json:"conflicts,omitempty"` // messages from the server
 }
 
-// endpoint validates the address and secret and returns the import URL.
 func (s Server) endpoint() (*url.URL, error) {
 	u, err := url.Parse(strings.TrimSpace(s.Address))
 	if err != nil || len(s.Address) > 200 || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" ||
@@ -55,7 +54,6 @@ func (s Server) endpoint() (*url.URL, error) {
 	return u, nil
 }
 
-// send does a dry run and, if it succeeds and dryRun is false, the real import.
 func (s Server) send(ctx context.Context, set Set, dryRun bool) (Outcome, error) {
 	body, err := json.Marshal(set)
 	if err != nil {
@@ -135,7 +133,6 @@ func readOutcome(status int, body io.Reader) (Outcome, error) {
 	return o, nil
 }
 
-// sanitize removes control characters from a server's message and truncates it.
 func sanitize(s string) string {
 	r := []rune(strings.Join(strings.FieldsFunc(s, unicode.IsControl), " "))
 	return string(r[:min(len(r), 300)])

@@ -99,5 +99,4 @@ func (e evaluation) known(key seriesKey) bool {
 	return e.sampled[key] || e.snapshot.gone(e.rule.Metric, key.labels(e.rule.Metric))
 }
 
-// keys returns the keys of the active alerts in order.
 func (e evaluation) keys() []seriesKey { return slices.Sorted(maps.Keys(e.active)) }

@@ -38,7 +38,6 @@ type attempt struct {
 	Error    string `json:"error,omitempty"`    // also set if only some recipients were rejected
 }
 
-// retryDelay returns the time to wait after the attempt.
 func (a attempt) retryDelay() time.Duration {
 	if a.Failures <= 0 {
 		return 0
@@ -56,7 +55,6 @@ type sent struct {
 // Further series are sent when earlier ones resolve.
 const maxKeys = 500
 
-// decodeLedger decodes the ledger of a peer or a file.
 func decodeLedger(b []byte) (ledger, error) {
 	var l ledger
 	if err := json.Unmarshal(b, &l); err != nil {
@@ -70,7 +68,6 @@ func decodeLedger(b []byte) (ledger, error) {
 	return l, nil
 }
 
-// merge takes the newer entries of other.
 func (r *record) merge(other *record) {
 	if other == nil {
 		return

@@ -24,7 +24,6 @@ var (
 	headings    = map[Status]string{Firing: "CẢNH BÁO", Reminder: "NHẮC LẠI", Resolved: "ĐÃ HẾT"}
 )
 
-// newMessage formats one or more alerts.
 func newMessage(node string, now time.Time, alerts []Alert) message {
 	slices.SortStableFunc(alerts, func(a, b Alert) int { return slices.Index(statusOrder, a.Status) - slices.Index(statusOrder, b.Status) })
 	subject := fmt.Sprintf("[tramxa] %s: %.120s", headings[alerts[0].Status], alerts[0].Summary.Vi)

@@ -109,7 +109,6 @@ func (r *Rule) violated(value float64) bool {
 	return value > r.Threshold
 }
 
-// summary fills label values into the summary.
 func (r *Rule) summary(values []string) i18n.Text {
 	var pairs []string
 	for i, name := range r.Metric.Labels {
@@ -154,7 +153,6 @@ var unreachable = Rule{
 		En: "Check power and network and start the nodes. If they run, check the address with 'tramxa hub metrics'."},
 }
 
-// oneLine returns s as valid UTF-8 with spaces in place of control characters.
 func oneLine(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {

@@ -58,7 +58,6 @@ func (s *settlement) departure(c *Case, g *leg) {
 	}
 }
 
-// cameAfter reports whether the person has an arrival on or after d.
 func (s *settlement) cameAfter(x PersonRef, d day) bool {
 	return slices.ContainsFunc(s.legs(x), func(g leg) bool { return !g.out && g.day >= d })
 }

@@ -28,7 +28,6 @@ func newCube(size coord) *cube {
 
 func (c *cube) index(p coord) int { return (p[0]*c.size[1]+p[1])*c.size[2] + p[2] }
 
-// cells yields the coordinates of all cells in order.
 func (c *cube) cells(yield func(coord) bool) {
 	for i := range c.counts {
 		p := coord{i / c.size[2] / c.size[1], i / c.size[2] % c.size[1], i % c.size[2]}

@@ -30,7 +30,6 @@ type copyData struct {
 
 func (s *copyData) reader() io.Reader { return bytes.NewReader(s.text) }
 
-// keys returns s.only as a PostgreSQL array literal.
 func (s *copyData) keys() string {
 	var list []string
 	for key := range s.only {

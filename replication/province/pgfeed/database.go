@@ -176,7 +176,6 @@ func (db *database) advanceCursor(ctx context.Context, p *update) error {
 
 const ofStation = " WHERE province = $1 AND station = $2"
 
-// replace deletes the rows that s covers and inserts the new ones.
 func (db *database) replace(ctx context.Context, station journal.Station, s *copyData) error {
 	sql, args := "DELETE FROM "+s.name+ofStation, []any{db.province, int(station)}
 	if s.only != nil {

@@ -206,7 +206,6 @@ func readStationList(v *fsm.View, province int) (stationList, error) {
 	}))
 }
 
-// lacks returns the stations that have a cursor but are not in the list.
 func (r stationList) lacks(cursors map[journal.Station]cursor) []journal.Station {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(cursors)), func(s journal.Station) bool { return slices.Contains(r.numbers, s) })
 }

@@ -55,7 +55,6 @@ type Status struct {
 	Error    string    `json:"trouble,omitempty"`
 }
 
-// readSchedule returns the schedule and this hub's incarnation.
 func (f Feed) readSchedule() (d docstore.Doc[schedule], incarnation string, err error) {
 	err = f.Hub.View(func(v *fsm.View) error {
 		own, err := v.Incarnation()

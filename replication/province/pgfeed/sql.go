@@ -38,7 +38,6 @@ func (db *database) exec(ctx context.Context, sql string) error {
 	return db.conn.Exec(ctx, sql).Close()
 }
 
-// transact runs fn, which uses the connection, in one transaction.
 func (db *database) transact(ctx context.Context, fn func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()

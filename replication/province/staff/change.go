@@ -135,7 +135,6 @@ func (o *Service) renew(ctx context.Context, by Actor, login, password string, f
 // confirms the account.
 type decision func(*Account) (what string, err error)
 
-// change is like write but requires the account to exist.
 func (o *Service) change(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {
 	return o.write(ctx, by, auth.NormalizeLogin(login), func(a *Account) (string, error) {
 		if a.Login == "" {

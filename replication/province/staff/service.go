@@ -129,7 +129,6 @@ func (o *Service) queue(edit docstore.Edit) {
 	}
 }
 
-// hasLeader reports whether the hub has a document store and a leader.
 func (o *Service) hasLeader() bool {
 	if !o.Shared() {
 		return false
@@ -138,7 +137,6 @@ func (o *Service) hasLeader() bool {
 	return ok
 }
 
-// tryWrite calls write with a short timeout, or fails at once if there is no leader.
 func (o *Service) tryWrite(ctx context.Context, write func(context.Context) error) error {
 	if !o.hasLeader() {
 		return hub.ErrNotLeader

@@ -78,7 +78,6 @@ func (r Row) rank() int {
 // DueMonth returns the month whose reports are due at now: the previous month.
 func DueMonth(now time.Time) population.Period { return population.PeriodOf(DayOf(now)).Prev() }
 
-// boardReader holds the inputs for reading the rows of a Board.
 type boardReader struct {
 	*Board
 	h        *hub.Hub

@@ -96,7 +96,6 @@ func complete(books []source) bool {
 		!slices.ContainsFunc(books, func(k source) bool { return !k.begun(max(k.months.From, k.joined)) || k.closed < k.months.To })
 }
 
-// chosen returns the communes with the given codes, or all if there are none.
 func chosen(land *borders.Map, codes []string) ([]borders.Commune, error) {
 	for _, code := range codes {
 		if _, ok := land.Commune(code); !ok {

@@ -14,7 +14,6 @@ import (
 	"tramxa/replication/hub"
 )
 
-// reminder records the latest reminder sent to a station.
 type reminder struct {
 	Month population.Period `json:"month"`
 	At    time.Time         `json:"at"`

@@ -61,7 +61,6 @@ func (m *Mirror) Resolve(key string, use bool) error {
 	return nil
 }
 
-// revertAsides performs the swaps that Resolve has asked for.
 func (r *round) revertAsides(ctx context.Context) error {
 	for {
 		r.mu.Lock()

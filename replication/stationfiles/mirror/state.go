@@ -164,7 +164,6 @@ func (m *Mirror) record(id stationfiles.ID) record {
 	return m.records[id]
 }
 
-// update applies change to a record and returns the result.
 func (m *Mirror) update(id stationfiles.ID, change func(*record)) record {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -70,7 +70,6 @@ func (r *round) send(ctx context.Context, f localFile, content []byte, canAppend
 	return r.enqueue(ctx, u)
 }
 
-// postpone holds f back.
 func (r *round) postpone(ctx context.Context, f localFile, why State) error {
 	r.hold(f.id, f.Stamp, why)
 	return r.sendPlaceholder(ctx, f.Name)
@@ -86,7 +85,6 @@ func (r *round) sendPlaceholder(ctx context.Context, name string) error {
 	return r.enqueue(ctx, upload{Put: stationfiles.Put{ID: id, Tag: r.keys.tag(id, 0, nil), Data: r.keys.encode(name, nil, 0)}})
 }
 
-// limit returns the most that the puts of one request may take.
 func (r *round) limit() int {
 	if r.call == nil {
 		return stationfiles.CourierData
@@ -94,7 +92,6 @@ func (r *round) limit() int {
 	return stationfiles.LinkData
 }
 
-// enqueue adds u to the next request, or sends it in parts if it fits in none.
 func (r *round) enqueue(ctx context.Context, u upload) error {
 	if r.queued+u.Len() > r.limit() || len(r.queue) == stationfiles.MaxPuts {
 		if err := r.flush(ctx); err != nil {
@@ -108,7 +105,6 @@ func (r *round) enqueue(ctx context.Context, u upload) error {
 	return nil
 }
 
-// flush sends the queued uploads.
 func (r *round) flush(ctx context.Context) error {
 	queue := r.queue
 	if r.queue, r.queued = nil, 0; len(queue) == 0 {

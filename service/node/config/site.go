@@ -95,7 +95,6 @@ func (s Site) Check(name string) error {
 	return nil
 }
 
-// isDNSName reports whether host is a valid lower-case DNS name.
 func isDNSName(host string) bool {
 	const letters = "abcdefghijklmnopqrstuvwxyz0123456789-"
 	labels := strings.Split(host, ".")

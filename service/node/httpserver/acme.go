@@ -25,7 +25,6 @@ func (o SiteOptions) tlsConfig() *tls.Config {
 	return config
 }
 
-// withChallenges answers http-01 validations and passes other requests to next.
 func (o SiteOptions) withChallenges(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if o.ACME != nil && strings.HasPrefix(r.URL.Path, acmecert.HTTPPath) {

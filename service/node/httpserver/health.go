@@ -12,7 +12,6 @@ func HealthCheck(addr string) func(context.Context) error {
 	return func(ctx context.Context) error { return checkHTTP(ctx, "http://"+addr+"/healthz") }
 }
 
-// checkHTTP gets url and returns an error unless it can read a 200 response.
 func checkHTTP(ctx context.Context, url string) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {

@@ -184,7 +184,6 @@ func (p *port) listen(log *slog.Logger) net.Listener {
 	return l
 }
 
-// listenProblem returns a bilingual explanation of a listen error, with advice.
 func listenProblem(addr string, err error) i18n.Text {
 	why := i18n.Text{Vi: "Sửa địa chỉ bằng “tramxa hub pages”.", En: "Change the address with 'tramxa hub pages'."}
 	switch {

@@ -104,7 +104,6 @@ func (n *Node) flushAudit(ctx context.Context) {
 	}
 }
 
-// refused records a refused access; see staff.Service.LogDenied.
 func (n *Node) refused(e staff.Entry) {
 	if o, err := n.accounts(); err == nil {
 		o.LogDenied(e)
@@ -131,7 +130,6 @@ type auditedLink struct {
 	refused func(staff.Entry)
 }
 
-// Hello implements link.Intake.
 func (a auditedLink) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error) {
 	w, err := a.Hub.Hello(ctx, hello)
 	if err == nil && w.Status == link.StatusFenced {

@@ -93,7 +93,6 @@ func (h *backupRunner) onDataDisk(place string) bool {
 	return sameDevice(place, h.dir)
 }
 
-// backup creates and verifies a backup in the folder place.
 func (h *backupRunner) backup(ctx context.Context, place string) (*hubbackup.Backup, error) {
 	return h.track(place, func() (*hubbackup.Backup, error) { return h.create(ctx, place) })
 }
@@ -192,7 +191,6 @@ func (h *backupRunner) RunNightly(ctx context.Context) {
 	}
 }
 
-// members returns the hub's nodes.
 func (h *backupRunner) members() (all []hub.Peer) {
 	if h.Peers != nil {
 		return h.Peers()

@@ -51,7 +51,6 @@ func (h *backupRunner) Status() []folderStatus {
 	return list
 }
 
-// refresh updates the cached status of all configured folders.
 func (h *backupRunner) refresh() {
 	for _, place := range h.Config.Backup {
 		h.read(place)

@@ -33,7 +33,6 @@ func (n *Node) startComponents(ctx context.Context, dir string, log cliout.Logge
 	}
 }
 
-// handle registers a handler on the control port.
 func (w *components) handle(pattern string, r control.HandlerFunc) { w.requests[pattern] = r }
 
 // run registers a job that starts once all features are open. The job must return soon after

@@ -109,10 +109,8 @@ func publishCircular(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, map[string]any{"published": c.Name})
 }
 
-// epochAction is an operation on one epoch of a station.
 type epochAction = func(context.Context, journal.Station, journal.Epoch) error
 
-// withAudit wraps do so that it writes an audit entry after succeeding.
 func (n *Node) withAudit(what string, do epochAction) epochAction {
 	return func(ctx context.Context, s journal.Station, e journal.Epoch) error {
 		if err := do(ctx, s, e); err != nil {
@@ -122,7 +120,6 @@ func (n *Node) withAudit(what string, do epochAction) epochAction {
 	}
 }
 
-// serveEpochAction calls do for the station and epoch named in the request.
 func serveEpochAction(w http.ResponseWriter, r *http.Request, what string, do epochAction) error {
 	station, err1 := strconv.ParseUint(r.URL.Query().Get("station"), 10, 32)
 	epoch, err2 := strconv.ParseUint(r.URL.Query().Get("epoch"), 10, 32)

@@ -27,7 +27,6 @@ type CourierResponse struct {
 // Courier implements hubpages.Courier on a hub.
 type Courier struct{ H *hub.Hub }
 
-// Import implements hubpages.Courier.
 func (c Courier) Import(ctx context.Context, file []byte) (hubpages.CourierResult, error) {
 	var b bytes.Buffer
 	got, err := c.H.ImportCourier(ctx, file, &b)
@@ -43,7 +42,6 @@ func (c Courier) Import(ctx context.Context, file []byte) (hubpages.CourierResul
 	return hubpages.CourierResult{Station: uint32(got.Station), Records: uint64(got.Records), Refused: got.Refused, Resend: got.Again, Late: got.Late, Response: b.Bytes()}, err
 }
 
-// explainCourierError converts the rejection of a courier file to a message for the operator.
 func explainCourierError(err error) error {
 	for _, known := range []struct {
 		err error

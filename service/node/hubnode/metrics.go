@@ -21,21 +21,18 @@ import (
 	"tramxa/service/node/httpserver"
 )
 
-// collector exports a monitor's samples.
 type collector struct{ monitor *monitor.Monitor }
 
 func describe(m *monitor.Metric) *prometheus.Desc {
 	return prometheus.NewDesc(m.Name, m.Help, m.Labels, nil)
 }
 
-// Describe implements prometheus.Collector.
 func (c collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, m := range monitor.Metrics {
 		ch <- describe(m)
 	}
 }
 
-// Collect implements prometheus.Collector.
 func (c collector) Collect(ch chan<- prometheus.Metric) {
 	for _, s := range c.monitor.Samples() {
 		ch <- prometheus.MustNewConstMetric(describe(s.Metric), prometheus.GaugeValue, s.Value, s.Labels...)

@@ -17,7 +17,6 @@ type NoticeRequest struct {
 	To []journal.Station `json:"to"` // empty means all stations
 }
 
-// notify sends a notice to stations.
 func notify(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	b, err := io.ReadAll(r.Body)
 	if err != nil {

@@ -190,7 +190,6 @@ func (b Board) Report(ctx context.Context, station uint32, o report.Options) (*r
 	return rep, err
 }
 
-// Moves implements hubpages.Board.
 func (b Board) Moves(context.Context) ([]movers.Handover, error) {
 	return movers.Handovers(b.N.Hub)
 }

@@ -70,7 +70,6 @@ func (c *readiness) check() string {
 	return c.reason
 }
 
-// ServeHTTP implements http.Handler.
 func (c *readiness) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	if reason := c.check(); reason != "" {
@@ -80,7 +79,6 @@ func (c *readiness) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	fmt.Fprintln(w, "ok")
 }
 
-// withReadyz passes requests for /readyz to ready and all others to next.
 func withReadyz(ready, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" {

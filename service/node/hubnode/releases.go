@@ -20,7 +20,6 @@ import (
 // and root file system images.
 const maxBundle = 4 << 30
 
-// releaseRoutes registers the handlers of 'hub release'.
 func releaseRoutes(mux *http.ServeMux, h *hub.Hub) {
 	handle := limitedRoutes(mux, maxBundle, func(err error) error { return releaseError(h, err) })
 	handle("GET /v1/releases", control.JSON(func(*http.Request) (any, error) { return h.Releases() }))

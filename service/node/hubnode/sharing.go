@@ -78,7 +78,6 @@ func handleOpenData(w *components, o agency.Service) {
 	})
 }
 
-// handleJSON registers a command whose request and response bodies are JSON.
 func handleJSON[Order any](w *components, verb string, do func(context.Context, Order) (any, error)) {
 	w.handle("POST /v1/"+verb, func(w http.ResponseWriter, r *http.Request) error {
 		var order Order

@@ -60,7 +60,6 @@ func stationParam(q url.Values, name string) (journal.Station, error) {
 	return journal.Station(n), nil
 }
 
-// auditStation writes a command's action on a station to the audit log.
 func (n *Node) auditStation(ctx context.Context, what string, s journal.Station) error {
 	if !n.HasDocuments() { // the audit log needs the document store
 		return nil

@@ -118,7 +118,6 @@ type optionalHub struct {
 	log *rescue.Log
 }
 
-// Records implements store.Source.
 func (l optionalHub) Records(ctx context.Context, s journal.Range, fn func(journal.Record) error) error {
 	var ours error // fn's error, which must be returned
 	err := l.Source.Records(ctx, s, func(r journal.Record) error {
@@ -239,7 +238,6 @@ func (m *Menu) finishInstall(err error) error {
 	return nil
 }
 
-// chooseVolume asks the user to choose a USB drive.
 func (m *Menu) chooseVolume(ctx context.Context) (Volume, error) {
 	list := m.Volume(ctx)
 	if len(list) == 0 {

@@ -131,7 +131,6 @@ func (c *Command) findAt(ctx context.Context, path string) (rescue.Found, error)
 	return rescue.Found{}, hint.Wrap(fmt.Errorf("there is no station and no copy at %s", path), "'tramxa rescue find' lists the stations and backups")
 }
 
-// printResult prints the log of actions, or v as JSON.
 func (c *Command) printResult(v any) error {
 	if c.JSON {
 		return cliout.WriteJSON(c.Std.Out, v)

@@ -37,7 +37,6 @@ var (
 
 func (m *Menu) text(t i18n.Text) string { return t.In(m.Lang) }
 
-// say prints a localized message and a newline.
 func (m *Menu) say(t i18n.Text, args ...any) { fmt.Fprintln(m.Out, m.textf(t, args...)) }
 
 func (m *Menu) textf(t i18n.Text, args ...any) string {
@@ -202,7 +201,6 @@ func (m *Menu) Describe(f rescue.Found) string {
 	return s
 }
 
-// choose prints a list and asks the user to pick an entry.
 func (m *Menu) choose(list []rescue.Found) (rescue.Found, error) {
 	m.say(rtWhich)
 	const most = 30

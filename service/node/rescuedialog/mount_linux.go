@@ -63,7 +63,6 @@ func mountReadOnly(dev, dir, kind string) bool {
 	return false
 }
 
-// unmountRescued unmounts the partitions that mountForRescue mounted.
 func unmountRescued() {
 	entries, err := os.ReadDir(rescueMountDir)
 	if err != nil {

@@ -46,7 +46,6 @@ func FixedRoots(base installdir.Base) []string {
 	return existingDirs(append(roots, "/data", "/mnt", "/media", "/run/media", machine.USBMountDir, rescueMountDir))
 }
 
-// existingDirs returns the roots that exist and are directories.
 func existingDirs(roots []string) []string {
 	var out []string
 	for _, r := range roots {

@@ -81,7 +81,6 @@ type LazyBackup struct {
 	Keys store.Keys
 }
 
-// Records implements store.Source.
 func (l LazyBackup) Records(ctx context.Context, s journal.Range, fn func(journal.Record) error) error {
 	src, dir := l.F.Backup.FS()
 	b, err := store.OpenBackupWith(src, dir, l.Keys)

@@ -46,7 +46,6 @@ func LocalizeNewerBackup(err error, c backups.Backup) error {
 		fmt.Sprintf("A newer version of the program wrote this book (%s); this is %s. Nothing was changed. Install from a newer USB drive, then restore again.", maker, cliout.Version))
 }
 
-// writerVersion returns the version that wrote a backup, or "" if it is unknown.
 func writerVersion(c backups.Backup) string {
 	if c.Folder == "" {
 		return ""

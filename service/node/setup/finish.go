@@ -61,7 +61,6 @@ func removeIfExists(name string) error {
 	return nil
 }
 
-// secretFile returns the path of the setup's Secret.
 func secretFile(r *station.Process) string { return filepath.Join(filepath.Dir(r.Key), SecretFileName) }
 
 // ImportedKeyFile returns the path at which an imported key file is stored for a restore. A new
@@ -95,7 +94,6 @@ func CompleteInterrupted(r *station.Process) error {
 	return removeSetupFiles(r)
 }
 
-// derivedFrom reports whether keys were derived from the secret.
 func derivedFrom(keys store.Keys, s Secret) bool {
 	k, err := store.NewKeys(keys.Station, keys.Epoch, s.Source())
 	return err == nil && k.Signer.Equal(keys.Signer)

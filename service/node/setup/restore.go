@@ -169,7 +169,6 @@ func (f *Wizard) finishRestore(c config.Station, keys store.Keys) func(dir strin
 	}
 }
 
-// copyLANCert copies the setup's LAN certificate to dir.
 func (f *Wizard) copyLANCert(dir string) error {
 	b, err := config.ReadIfExists(filepath.Join(f.Dir, lanFile), 64<<10)
 	if err != nil || b == nil {

@@ -92,7 +92,6 @@ func (c circulars) fetch(ctx context.Context) error {
 	return nil
 }
 
-// save stores a circular under a readable file name.
 func (c circulars) save(name string, file []byte) error {
 	dir := filepath.Join(c.n.Dir, circularDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {

@@ -11,7 +11,6 @@ import (
 // welcomeTimeout is how long 'station sync' waits for the hub's time.
 const welcomeTimeout = 5 * time.Second
 
-// now returns the station's most likely time.
 func (n *Node) now() time.Time { return n.Clock().Status().Time }
 
 func (n *Node) handleClock(w http.ResponseWriter, r *http.Request) error {

@@ -68,7 +68,6 @@ func (n *Node) readConnectionCache() (m connectionCache, err error) {
 	return m, err
 }
 
-// readConnectionFile returns the decrypted contents of a file in lineDir.
 func (n *Node) readConnectionFile(name string) ([]byte, error) {
 	d, err := n.connectionFiles()
 	if err != nil {
@@ -91,7 +90,6 @@ func (n *Node) writeConnectionFile(name string, data []byte) error {
 	return d.Put(name, bytes.NewReader(data), maxLineFile)
 }
 
-// contacted records a completed contact with the hub.
 func (n *Node) contacted(c spoke.Contact) {
 	s := &n.conn.news
 	s.mu.Lock()

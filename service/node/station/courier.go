@@ -21,7 +21,6 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// carrier exports and imports the station's courier files.
 type carrier struct{ n *Node }
 
 func (c carrier) open(withFiles bool) (*spoke.Courier, error) {

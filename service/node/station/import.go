@@ -109,7 +109,6 @@ func (n *Node) importOptions(ctx context.Context, q url.Values) (o columnmap.Opt
 	return o, said, err
 }
 
-// importCall holds the state of one import request.
 type importCall struct {
 	node       *Node
 	began      time.Time

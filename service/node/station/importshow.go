@@ -116,7 +116,6 @@ func showGrouped(w io.Writer, what string, list []refusalLine, in Language) {
 	}
 }
 
-// where names the line, with its sheet and column where there are any.
 func (r refusalLine) where(in Language) string {
 	s := in.sprintf("line %d", "dòng %d", r.Line)
 	if r.Sheet != "" {

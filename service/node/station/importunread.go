@@ -86,7 +86,6 @@ func (u unread) show(w io.Writer, in Language, preview bool) {
 	}
 }
 
-// joinFirst joins at most maxLines items.
 func joinFirst(list []string) string {
 	if len(list) > maxLines {
 		return strings.Join(list[:maxLines], ", ") + ", …"

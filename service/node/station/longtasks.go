@@ -86,7 +86,6 @@ func (l *LongTasks) Waiting() bool {
 	return l.restart != nil
 }
 
-// restartIfDue calls the pending restart if it is due.
 func (l *LongTasks) restartIfDue() {
 	l.mu.Lock()
 	restart, left := l.due()

@@ -125,7 +125,6 @@ func openWaiting(ctx context.Context, o appliance.Options) (*appliance.Station, 
 	}
 }
 
-// explainOpen adds a hint to an error from opening a station.
 func explainOpen(err error, dir string) error {
 	switch {
 	case errors.Is(err, store.ErrLocked):

@@ -142,7 +142,6 @@ func (n *Node) handlePhoneClose(w http.ResponseWriter, r *http.Request) error {
 	return hint.Wrap(cliout.Refusedf("there is no phone %q", id), "'tramxa station phone list' names them; eight digits are enough")
 }
 
-// phoneMessageResult is the outcome of importing one phone message.
 type phoneMessageResult struct {
 	Outcome phonesync.Outcome `json:"outcome"`
 	New     int               `json:"new,omitempty"`

@@ -55,7 +55,6 @@ func (p provinceMail) Take(ctx context.Context, after uint64, fn func(number uin
 	})
 }
 
-// mailError converts the hub's mailbox errors to those of package phonesync.
 func mailError(err error) error {
 	var number *link.NumberError
 	switch {

@@ -51,7 +51,6 @@ type lazyStores struct {
 	mail     atomic.Pointer[phoneMail]
 }
 
-// slips returns the store of the collaborators' slips.
 func (n *Node) slips() (*slip.Store, error) {
 	n.lazy.mu.Lock()
 	defer n.lazy.mu.Unlock()
@@ -70,7 +69,6 @@ func (n *Node) openSlips() (*slip.Store, error) {
 	return s, err
 }
 
-// phones returns the station's phoneMail, opening it on first use.
 func (n *Node) phones() (*phoneMail, error) {
 	n.lazy.mu.Lock()
 	defer n.lazy.mu.Unlock()
@@ -248,7 +246,6 @@ func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 	return err
 }
 
-// pages returns the phone callbacks for the station's pages.
 func (m *phoneMail) pages() *slippages.Phones {
 	p := &slippages.Phones{Post: m.post, Site: func() string { return m.post.Phones().Mailbox().Site }, Altered: m.altered.Load, Unknown: m.unknown.Load}
 	if len(m.n.Config.Hub) > 0 {

@@ -60,7 +60,6 @@ func (n *Node) handlePrintA0(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// logA0Access records in the access log which sheets were printed.
 func (n *Node) logA0Access(ctx context.Context, o bookpages.A0Options) error {
 	switch {
 	case o.Blank > 0:

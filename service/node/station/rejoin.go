@@ -87,7 +87,6 @@ func isUnknown(line spoke.Status, acked uint64) bool {
 	return errors.Is(line.LastError, spoke.ErrUnregistered) && !line.Down.IsZero() && (acked == 0 || time.Since(line.Down) > offlineAfter)
 }
 
-// stopReason maps the error that stopped syncing to a reason for the pages.
 func stopReason(err error) string {
 	switch {
 	case isBehind(err):

@@ -138,7 +138,6 @@ func (l *branchReplayer) run(ctx context.Context) error {
 	return nil
 }
 
-// replayResult is the outcome of replaying the commands of one branch.
 type replayResult struct {
 	recorded int // by this replay
 	present  int // in the book before this replay

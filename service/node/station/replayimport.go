@@ -33,7 +33,6 @@ func (b *branchImports) file(v *register.View, op uint64) (name string, ok bool)
 	return name, ok
 }
 
-// areaNumber returns the number of the area in which e opens a household, or 0.
 func (b *branchImports) areaNumber(v *register.View, e population.Entry) uint32 {
 	h, ok := e.(population.HouseholdOpened)
 	if !ok {

@@ -26,7 +26,6 @@ func (n *Node) signerRoots() signers.Roots {
 	return roots
 }
 
-// fetchSignerRoots updates the station's copy from the hub.
 func (n *Node) fetchSignerRoots(ctx context.Context, client *spoke.Updates) error {
 	have := n.signerRoots().DER()
 	der, err := client.SignerRoots(ctx, have)

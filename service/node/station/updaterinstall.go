@@ -105,7 +105,6 @@ func (u *Updater) fetch(ctx context.Context, client *spoke.Updates, p update.Par
 	return errors.Join(in.Done(), err) // Done discards a corrupt part
 }
 
-// progressWriter reports the download progress of a part.
 type progressWriter struct {
 	*update.Incoming
 	size int64

@@ -96,7 +96,6 @@ func (u *Updater) rollBack(context.Context) error {
 var ErrRestartPending = i18n.NewError("Trạm đang đợi việc đang chạy xong để khởi động lại. Đợi trạm khởi động lại rồi làm lại.",
 	"The station will restart when the running work is finished. Wait for the restart, then try again.")
 
-// refusalOf converts a refusal of package update to an *i18n.Error for the pages.
 func refusalOf(err error) error {
 	if no := update.AsRefusal(err); no != nil {
 		return &i18n.Error{Text: no.Text}

@@ -52,7 +52,6 @@ func rootSystems() []string {
 	return nil
 }
 
-// hasRoot reports whether a release contains a root image for this machine.
 func hasRoot(r update.Release) bool {
 	if !onImage() {
 		return false

@@ -175,7 +175,6 @@ func (f *FS) renameDir(oldname, newname string) error {
 	return nil
 }
 
-// move renames from and all below it.
 func move[T any](names map[string]T, from, to string) {
 	for name, v := range maps.Clone(names) {
 		if name == from || under(name, from) {
@@ -257,7 +256,6 @@ func (f *FS) Stat(name string) (int64, error) {
 	return node.data.size, nil
 }
 
-// SyncDir implements vfs.FS.
 func (f *FS) SyncDir(dir string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -331,7 +329,6 @@ func (f *FS) Files() []string {
 	return slices.Sorted(maps.Keys(f.names))
 }
 
-// under reports whether name is in dir or one of its subdirectories.
 func under(name, dir string) bool {
 	return dir == "/" || dir == "." || strings.HasPrefix(name, dir+"/")
 }

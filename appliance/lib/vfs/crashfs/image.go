@@ -51,7 +51,6 @@ func (m *image) put(p []byte, off int64) {
 	}
 }
 
-// resize sets the size and discards any data beyond it.
 func (m *image) resize(size int64) {
 	m.size = size
 	for n, p := range m.pages {

@@ -2,7 +2,6 @@ package crashfs
 
 import "math/rand/v2"
 
-// inode holds the content of a file.
 type inode struct {
 	data    *image   // the page cache, which reads use
 	durable *image   // the content on disk
@@ -56,7 +55,6 @@ func (n *inode) settle(rng *rand.Rand) {
 	n.pending = nil
 }
 
-// crash calls settle and discards the page cache.
 func (n *inode) crash(rng *rand.Rand) {
 	n.settle(rng)
 	n.data = n.durable.clone()

@@ -119,7 +119,6 @@ func current(known []report.Layout, l report.Layout) (was report.Layout) {
 	return was
 }
 
-// missing returns the names of the rows of a whose formula is not in b.
 func missing(a, b []report.LayoutRow) (names []string) {
 	for _, r := range a {
 		if !r.Heading && !slices.ContainsFunc(b, func(o report.LayoutRow) bool { return o.Formula == r.Formula }) {

@@ -53,7 +53,6 @@ func (c *Commune) couple(a *Area, p *Person) (husband, wife *Person) {
 	return husband, wife
 }
 
-// addBirthsSince gives a wife the children that she has had since a day.
 func (c *Commune) addBirthsSince(a *Area, wife *Person, since time.Time) {
 	born := since.AddDate(0, 10, c.r.IntN(600))
 	for range pick(c, 0, 1, 1, 2, 2, 2, 2, 2, 2, 3, 3, 3, 4) {

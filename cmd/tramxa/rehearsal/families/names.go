@@ -33,7 +33,6 @@ func hamletName(n int) string {
 	return fmt.Sprint("Thôn ", n/2)
 }
 
-// familyName draws a surname or a clan.
 func (c *Commune) familyName(a *Area) string {
 	if a.Ethnicity == jarai {
 		return pick(c, clans...)
