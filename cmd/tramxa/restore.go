@@ -39,6 +39,7 @@ type restoreOptions struct {
 
 func restoreCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("restore FROM", "Restore a station to a new directory from a backup or from the hub", "/media/usb/backup --code --dir station")
+	cmd.Long = `Backups hold no passwords. Set them again with 'tramxa station user reset'.`
 	dir := dirFlag(f, "new station")
 	r := restoreOptions{keys: restoresource.KeySource{In: std.In}}
 	f.StringVar(&r.keys.File, "key", "", "the station's key file; with --code, where to create it")

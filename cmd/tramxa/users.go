@@ -19,11 +19,11 @@ import (
 
 func stationUserCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("user", "Manage the station's users")
-	cmd.Long = `Common passwords are rejected.`
+	cmd.Long = `add and reset read the password from standard input and print JSON. Common passwords are rejected.`
 	dir := dirFlag(f, "station")
 	name := f.String("name", "", "the user's full name")
 	role := f.String("role", "officer", "head, officer, collaborator, technician or auditor")
-	as := f.String("as", "", "login of the head who adds the user; not needed for the first user")
+	as := f.String("as", "", "login of the head under whose name the user is added (default: the first active head)")
 	asJSON := jsonFlag(f)
 	cli.FlagsOf(f, "add", "name", "role", "as")
 	cli.Default(cli.Sub(cmd, "list", "List the users", "--dir station", func(ctx context.Context, _ []string) error {
@@ -46,7 +46,7 @@ func stationUserCommand(std cliout.Stdio) *cobra.Command {
 			})
 		}
 	}
-	cli.Sub(cmd, "add LOGIN", "Add a user; reads the password from standard input", "lan --name 'Trần Thị Lan' --role head --dir station", send("/v1/users"))
+	cli.Sub(cmd, "add LOGIN", "Add a user; reads the password from standard input", "lan --name 'Trần Thị Lan' --role head --dir station < password.txt", send("/v1/users"))
 	cli.Sub(cmd, "reset LOGIN", "Set a new password, read from standard input", "lan --dir station", send("/v1/password"))
 	return cmd
 }

@@ -97,7 +97,8 @@ func (k KeySource) Open(f rescue.Found) (store.Keys, error) {
 	case k.File == "":
 		c, err := config.ReadStation(k.Dir)
 		if err != nil {
-			return store.Keys{}, hint.Wrap(err, "give --key FILE, or --code and the code from the recovery sheet")
+			cause, _ := hint.Split(err) // its advice to create a station is wrong here
+			return store.Keys{}, hint.New(cause, "give the station's --dir, its --key FILE, or --code and the code from the recovery sheet")
 		}
 		k.File = c.Key
 	}
