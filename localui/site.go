@@ -276,7 +276,6 @@ func (s *Site) anonymousPage(r *http.Request, lang, title string, body any) Page
 	return p
 }
 
-// writeError sends the error page for err.
 func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang string, err error) {
 	status, key := http.StatusInternalServerError, "internal"
 	switch {

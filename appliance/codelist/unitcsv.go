@@ -40,7 +40,6 @@ func (e LineError) Error() string {
 	return fmt.Sprintf("line %d: %v", e.Line, e.Err)
 }
 
-// Unwrap returns the cause.
 func (e LineError) Unwrap() error { return e.Err }
 
 // unitHeader is the canonical header. The last two columns may be missing.

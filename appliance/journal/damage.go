@@ -24,5 +24,4 @@ func (d *Damage) Error() string {
 		ErrDamaged, d.From, d.To, d.Cause, d.Offset, d.Segment)
 }
 
-// Unwrap makes errors.Is(d, ErrDamaged) true.
 func (d *Damage) Unwrap() error { return ErrDamaged }

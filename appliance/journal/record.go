@@ -15,7 +15,6 @@ import (
 // The key id is reserved for encrypting sensitive bodies with separate keys. The sequence is
 // not stored; it follows from the frame.
 
-// castagnoli is the CRC32C table.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 const crcLen = 4

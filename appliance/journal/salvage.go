@@ -54,7 +54,6 @@ func Salvage(ctx context.Context, o Options, record func(Record) error, stated f
 	return nil
 }
 
-// salvage visits one segment.
 func (o Options) salvage(ctx context.Context, seg []byte, h header, record func(Record) error, stated func(Seq, Hash) error) error {
 	fc, err := newFrameCipher(h, o.Key)
 	if err != nil {

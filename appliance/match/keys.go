@@ -21,7 +21,6 @@ func key(parts ...uint64) uint64 {
 	return h
 }
 
-// keys appends the keys of r.
 func (r *record) keys(out []uint64) []uint64 {
 	year, month, day := uint64(r.born.Year), uint64(r.born.Month), uint64(r.born.Day)
 	given, ends := uint64(0), uint64(0)

@@ -29,7 +29,6 @@ type weighResult struct {
 	reasons []Reason
 }
 
-// weigh compares two records.
 func weigh(a, b *record, p priors) weighResult {
 	var v weighResult
 	var e evidence

@@ -90,7 +90,6 @@ func (n *node) readItem(d *json.Decoder, depth int) (reason string) {
 	return reason
 }
 
-// maxJSONFields bounds the fields of one object.
 const maxJSONFields = 64
 
 // field returns the named field of an object and marks it as used. It returns nil if the field

@@ -56,7 +56,6 @@ func (t table) folded() bool {
 	return true
 }
 
-// tables lists all tables.
 var tables = [...]table{
 	tabApplied, tabBody, tabLinks, tabRefs, tabPerson, tabHousehold, tabArea, tabUser, tabOperation, tabMembers,
 	tabToken, tabName, tabBorn, tabNumber, tabInsurance, tabChildren, tabSheet, tabAreaNo, tabLogin, tabCounted,

@@ -37,7 +37,6 @@ func (r Reason) Pending() bool { return r == UnknownKind }
 // Quarantined reports whether the record is invalid at every data level.
 func (r Reason) Quarantined() bool { return r != Folded && r != UnknownKind }
 
-// String returns an English description of the reason.
 func (r Reason) String() string {
 	words := [reasonsDefined]string{
 		"folded", "envelope cannot be read", "body cannot be read", "amends nothing that can be amended",

@@ -310,7 +310,6 @@ func (r *rows) scan(prefix []byte, values bool, fn func(row) (bool, error)) erro
 	return r.scanFrom(prefix, prefix, values, fn)
 }
 
-// scanFrom is like scan but starts at the key seek.
 func (r *rows) scanFrom(prefix, seek []byte, values bool, fn func(row) (bool, error)) error {
 	if err := r.ready(prefix); err != nil {
 		return err

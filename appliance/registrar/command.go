@@ -31,7 +31,6 @@ type Key struct {
 	Seq    uint64
 }
 
-// String returns "device:seq", or "" for the zero Key.
 func (k Key) String() string {
 	if k == (Key{}) {
 		return ""

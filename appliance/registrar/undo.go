@@ -73,7 +73,6 @@ type healthRemains struct{}
 
 func (e healthRemains) Error() string { return e.Text("en") }
 
-// Text returns the message in English if lang is "en", and otherwise in Vietnamese.
 func (healthRemains) Text(lang string) string {
 	if lang == "en" {
 		return "persons of this import have later entries in mục II; undo the later lists or annul those entries first"

@@ -30,7 +30,6 @@ func factValues(f population.Facts) [len(factFields)]any {
 	return [...]any{f.Name, f.Sex, f.Born, f.Ethnicity, f.Number, f.Insurance, f.Education, f.Marital, f.Residence, f.Mother, f.Father, f.Spouse}
 }
 
-// settingsOf lists the values that an entry sets.
 func settingsOf(e population.Entry) []setting {
 	var list []setting
 	set := func(t population.EntityType, id population.ID, field string, value any, path string) {

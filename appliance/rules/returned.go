@@ -6,7 +6,6 @@ import (
 	"tramxa/appliance/population"
 )
 
-// maxReturned is the maximum number of persons that FindDeparted returns.
 const maxReturned = 3
 
 // ruleReturned (X09) reports a new person who may be a former resident. A person should have

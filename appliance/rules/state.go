@@ -152,7 +152,6 @@ func (x *Examination) who(id population.ID) population.ID {
 	return id
 }
 
-// maxConflicts is the maximum number of entries listed as conflicting with an annulment.
 const maxConflicts = 8
 
 // laterEntries returns the entries about a person or household that were written after those

@@ -11,7 +11,6 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// branchingExt is the name suffix of a branch that is being built.
 const branchingExt = ".branching"
 
 // AddBranch stores, as a Branch, records that another copy of this station wrote. They must be

@@ -26,8 +26,7 @@ const (
 	defaultCheckpointEvery = 5000
 	// rowsPerRecord is the approximate number of rows per person. checkpointAfter uses it to
 	// estimate the number of persons.
-	rowsPerRecord = 16
-	// maxReplayRecords limits the number of records that are replayed after a crash.
+	rowsPerRecord    = 16
 	maxReplayRecords = 40_000
 )
 
@@ -205,7 +204,6 @@ func (s *Store) checkCheckpointInfo(info CheckpointInfo, seq journal.Seq) error 
 	return nil
 }
 
-// fromCheckpoint loads the checkpoint at seq into a fresh view.
 func (s *Store) fromCheckpoint(ctx context.Context, key []byte, seq journal.Seq) (*view, error) {
 	f, err := s.fs.OpenFile(ckptPath(s.dir, seq), os.O_RDONLY, 0)
 	if err != nil {

@@ -12,12 +12,10 @@ import (
 
 // Small files (keys, clean marker, cursor, manifest) are JSON with a checksum; see package crcjson.
 
-// maxSmallFile is the maximum size of such a file in bytes.
 const maxSmallFile = 4 << 20
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// errBadFile is wrapped by errors about the contents of such a file.
 var errBadFile = errors.New("file is damaged or has an unknown format")
 
 // EncodeJSON returns v as JSON with a checksum trailer, the format of the store's small files.

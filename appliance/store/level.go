@@ -39,7 +39,6 @@ type LevelError struct {
 
 func (e *LevelError) Error() string { return e.Unwrap().Error() }
 
-// Unwrap returns the message with a hint.
 func (e *LevelError) Unwrap() error {
 	return hint.Wrap(fmt.Errorf("entries of kind %s are not written yet: they need level %d, this station writes level %d", e.Kind, e.Needs, e.InForce),
 		"finalize the update, first at the province's hub ('tramxa hub finalize'), then here ('tramxa update finalize')")

@@ -51,7 +51,6 @@ type LostError struct {
 
 func (e *LostError) Error() string { return e.Unwrap().Error() }
 
-// Unwrap returns ErrLost with the details and a hint.
 func (e *LostError) Unwrap() error {
 	if e.To == 0 {
 		return hint.Wrap(fmt.Errorf("%w: lane %d is damaged at its end, and nobody can say whether records from %d on were there", ErrLost, e.Lane, e.From),

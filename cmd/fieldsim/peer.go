@@ -100,7 +100,6 @@ func (e *refusedError) Error() string {
 	return fmt.Sprintf("peer responded %q, want %q", e.answer, e.want)
 }
 
-// post sends the lines and checks the response.
 func (p *httpsPeer) post(ctx context.Context, lines []byte) error {
 	var body bytes.Buffer
 	if len(lines) > 0 {

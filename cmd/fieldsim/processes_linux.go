@@ -50,7 +50,6 @@ func measureProcesses(ctx context.Context, o wireOptions, emit func(row) error) 
 	return inOrder(jobs, emit)
 }
 
-// parallelTestbeds is the number of hub and station pairs that run concurrently.
 const parallelTestbeds = 4
 
 // inOrder runs the jobs concurrently and emits their rows in order.

@@ -7,7 +7,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// method describes how packets are counted on this system.
 const method = "tcp payload + 52 B for each segment the kernel counted (TCP_INFO, MSS 1460)"
 
 func setEthernetMSS(_, _ string, c syscall.RawConn) error {

@@ -7,7 +7,6 @@ import (
 	"syscall"
 )
 
-// method describes how packets are counted on this system.
 const method = "tcp payload + 52 B for each packet, packets estimated from the sizes of reads and writes"
 
 func setEthernetMSS(_, _ string, _ syscall.RawConn) error { return nil }

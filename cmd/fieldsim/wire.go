@@ -120,7 +120,6 @@ func printer(stdout io.Writer, asJSON bool) func(row) error {
 	}
 }
 
-// contactTimeout limits one contact over a bad link.
 const contactTimeout = 3 * time.Minute
 
 type condition struct {

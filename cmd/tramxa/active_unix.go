@@ -12,7 +12,6 @@ func execProgram(program string, args []string) error {
 	return syscall.Exec(program, append([]string{program}, args...), os.Environ())
 }
 
-// owns reports whether this process runs as the owner of dir.
 func owns(dir string) bool {
 	info, err := os.Stat(dir)
 	if err != nil {

@@ -153,7 +153,6 @@ func hubKeyFlags(f *pflag.FlagSet, std cliout.Stdio) *hubBackupKey {
 	return k
 }
 
-// open finds and opens the backup at from.
 func (k hubBackupKey) open(from string) (*hubbackup.Backup, error) {
 	if k.number < 0 {
 		return nil, cliout.Usagef("--copy must be the number of a backup")

@@ -129,7 +129,6 @@ func (r hubRestoreOptions) run() (a hubRestored, err error) {
 	return a, renameNode(temp, r.dir)
 }
 
-// restoringExt is the suffix of the directory of an unfinished restore.
 const restoringExt = ".restoring"
 
 // warnLeftover logs a warning if an interrupted restore into dir left the hub's state unencrypted
@@ -175,7 +174,6 @@ func (r hubRestoreOptions) authority(c *hubbackup.Backup) (*identity.CA, error) 
 	return identity.NewCA(c.CA), nil
 }
 
-// build creates the node in dir.
 func (r hubRestoreOptions) build(dir string, c *hubbackup.Backup, ca *identity.CA) (a hubRestored, err error) {
 	var peers []hub.Peer
 	for _, p := range r.config.Peers {

@@ -71,7 +71,6 @@ const (
 	diskFullDelay = 15 * time.Second
 )
 
-// runNode opens a node and serves it until it stops.
 func runNode(ctx context.Context, dir string, life hubnode.Supervision, out io.Writer, log cliout.Logger) error {
 	c, err := config.ReadHub(dir)
 	if err != nil {

@@ -146,7 +146,6 @@ func (r *restoreOptions) source() (restoreSource, error) {
 	return src, nil
 }
 
-// maxRegistration is the maximum size of a registration file in bytes.
 const maxRegistration = 64 << 10
 
 // restoreFromHub creates the station from the hub's records. It gets a new installation ID, so the

@@ -42,7 +42,6 @@ func rootUpdateCommand(name, short string, run func(ctx context.Context, base st
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error { return run(ctx, *base, std) })
 }
 
-// updateCall holds the flags and state of an update command.
 type updateCall struct {
 	base   *string
 	asJSON *bool
@@ -95,7 +94,6 @@ func (c *updateCall) open(ctx context.Context) error {
 	return err
 }
 
-// searchPaths returns the paths to search for bundles.
 func (c *updateCall) searchPaths(ctx context.Context) ([]string, error) {
 	if *c.from != "" {
 		return []string{*c.from}, nil
@@ -186,10 +184,8 @@ func showFound(w io.Writer, b foundBundle) {
 	}
 }
 
-// printBoth prints t in Vietnamese and then in English.
 func printBoth(w io.Writer, t i18n.Text) { fmt.Fprintf(w, "%s\n%s\n", t.Vi, t.En) }
 
-// explainUpdate converts a refusal to a bilingual error with exit code 3.
 func explainUpdate(err error) error {
 	var no *update.Refusal
 	if !errors.As(err, &no) {

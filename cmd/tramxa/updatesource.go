@@ -28,7 +28,6 @@ func programSource(base installdir.Base) (service.Source, error) {
 	return slotSource{s}, nil
 }
 
-// slotSource adapts the slots to service.Source.
 type slotSource struct{ *update.Store }
 
 func (s slotSource) Next(ctx context.Context) (service.Program, error) {

@@ -108,7 +108,6 @@ func (b *Browser) ForSubtest(sub testing.TB) *Browser {
 	return b
 }
 
-// shutdownTimeout is how long a browser may take to exit before it is killed.
 const shutdownTimeout = 10 * time.Second
 
 // Profile creates a browser profile directory that is removed when the test ends. It

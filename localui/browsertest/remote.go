@@ -14,7 +14,6 @@ import (
 	"time"
 )
 
-// remoteTimeout bounds the wait for one command or condition.
 const remoteTimeout = 2 * time.Minute
 
 // protocol is the part of WebDriver or WebDriver BiDi that Remote uses.

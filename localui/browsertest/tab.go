@@ -166,7 +166,6 @@ func (h *Tab) record(how string, keys, clicks, typed int) {
 // Steps returns the steps recorded so far.
 func (h *Tab) Steps() []Step { return h.steps }
 
-// keyCodes maps key names to their Windows virtual key code and the text they insert.
 var keyCodes = map[string]struct {
 	vk   int64
 	text string

@@ -10,7 +10,6 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// maxPoints is the maximum number of points in a chart.
 const maxPoints = 41
 
 // windows returns rolling spans of the given number of months, oldest first. The newest ends

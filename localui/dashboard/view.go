@@ -65,7 +65,6 @@ func (v *view) readBorders() {
 	}
 }
 
-// build builds the requested document.
 func (v *view) build(land Data, build func(*view) *document) (*document, error) {
 	v.land, v.sums = land, make(map[sumKey]*indicator.Sum)
 	code, ok := v.param("noi"), false

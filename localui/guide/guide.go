@@ -17,7 +17,6 @@ import (
 // Prefix is the URL path of the guide. The document docs/NAME.md is at Prefix + NAME.
 const Prefix = "/tro-giup/"
 
-// index is the name of the guide's first page.
 const index = "vien-chuc"
 
 //go:embed page.html guide.css

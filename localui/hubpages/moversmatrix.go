@@ -26,7 +26,6 @@ type matrixCell struct {
 	Class string
 }
 
-// maxMatrixCommunes is the maximum number of commune rows on a page.
 const maxMatrixCommunes = 12
 
 // busiest sorts the communes by their moves within the province, or by their moves to and from
@@ -90,7 +89,6 @@ func (a moversQuery) matrix(w localui.Words, every bool) (t moveMatrix) {
 	return t
 }
 
-// matrixFile serves the complete table as a spreadsheet.
 func (h *hubPages) matrixFile(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversQuery) error {
 	var b bytes.Buffer
 	format, t, period, name := r.PathValue("format"), a.matrix(v.Words, true), v.Text("movers.all_years"), "moi-nam"

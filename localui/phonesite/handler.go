@@ -82,7 +82,6 @@ func New(o Options) (http.Handler, error) {
 		authenticated: rateLimiter{burst: 1, every: 24 * time.Hour}}, nil
 }
 
-// ServeHTTP implements http.Handler.
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	path, ours := strings.CutPrefix(r.URL.Path, hopPath)
 	if !ours {

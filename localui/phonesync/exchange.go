@@ -133,7 +133,6 @@ func (p *Syncer) syncMailbox(ctx context.Context, m Mail, phone phones.Phone) er
 	return err
 }
 
-// deliver sends a phone's pending message, if any.
 func (p *Syncer) deliver(ctx context.Context, m Mail, phone phones.Phone) (put bool, err error) {
 	out, err := p.pending(ctx, phone)
 	if err != nil {

@@ -22,7 +22,6 @@ type clockView struct {
 	Battery    bool
 }
 
-// weekdays are the locale keys of the days of the week.
 var weekdays = [7]string{"setup.sunday", "setup.monday", "setup.tuesday", "setup.wednesday", "setup.thursday", "setup.friday", "setup.saturday"}
 
 // batteryOff is the clock error that suggests a dead CMOS battery. A clock set by hand is off

@@ -15,7 +15,6 @@ import (
 // maxStation is the largest number a hub grants.
 const maxStation = 1 << 31
 
-// maxHubs limits the number of hub addresses.
 const maxHubs = 9
 
 type hubView struct {

@@ -47,7 +47,6 @@ func (s *setup) restorePage(v *setupVisit) error {
 	return s.show(v, "setup-restore", v.Text("setup.restore.title"), setupBody{Data: b})
 }
 
-// restorePost starts to restore the chosen backup.
 func (s *setup) restorePost(v *setupVisit) error {
 	if s.o.Restore == nil || s.o.Backups == nil || s.done {
 		return localui.ErrNotFound

@@ -18,7 +18,6 @@ import (
 // setupVersion is the format version of the saved state. Any other version restarts the setup.
 const setupVersion = 1
 
-// maxSetupState limits the saved state, in bytes.
 const maxSetupState = 64 << 10
 
 // setupState is the user's input, saved across requests and restarts. It never holds a password

@@ -118,7 +118,6 @@ func (s *setup) stepPost(v *setupVisit) error {
 	return nil
 }
 
-// errShown means that the response has already been written.
 var errShown = errors.New("response already written")
 
 // setupBody is the data of every setup page. Data is specific to the page.
@@ -152,7 +151,6 @@ func (b *setupBody) fill(v *setupVisit) {
 	}
 }
 
-// Fault returns a field's error message, for templates.
 func (b setupBody) Fault(field string) string { return b.Faults[field] }
 
 // Auto reports whether a field gets the initial focus: the first invalid field if there is one,

@@ -66,7 +66,6 @@ func Cut(src Source, signer ed25519.PrivateKey, l Limits) (b []byte, taken int, 
 	}
 }
 
-// buildHeader validates the records and returns their header.
 func buildHeader(src Source) (Header, error) {
 	if len(src.Records) == 0 {
 		return Header{}, errors.New("batch has no records")

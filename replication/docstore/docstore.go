@@ -144,7 +144,6 @@ func Write(ctx context.Context, h Hub, edits ...Edit) error {
 	return h.Execute(ctx, c)
 }
 
-// maxAttempts bounds the calls of decide in Change.
 const maxAttempts = 50
 
 // Change calls decide with the current state and writes the edits that it returns. If a

@@ -200,7 +200,6 @@ var (
 
 func tooBig(err error) bool { return errors.Is(err, badger.ErrTxnTooBig) || errors.Is(err, errFull) }
 
-// applyEntry applies one entry of the raft log inside the transaction.
 func (w *writeTxn) applyEntry(l *raft.Log) (Result, error) {
 	if l.Type != raft.LogCommand {
 		return Result{Outcome: Done}, nil

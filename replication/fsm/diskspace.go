@@ -12,7 +12,6 @@ import (
 // transaction starts, and nothing large is written, while Options.CheckSpace reports a nearly
 // full disk. Applying resumes when space is freed; meanwhile raft holds new entries in its log.
 
-// spaceRetryInterval is how often a full disk is checked again.
 const spaceRetryInterval = time.Second
 
 // waitForSpace blocks until there is enough disk space. After Halt it returns the disk space

@@ -17,7 +17,6 @@ type marks struct {
 	diverged error
 }
 
-// keepMarks bounds how many marks are remembered.
 const keepMarks = 8
 
 func newMarks() *marks {

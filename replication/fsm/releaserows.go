@@ -35,7 +35,6 @@ type Stop struct {
 	Text       string // the reason given by the operator or the station
 }
 
-// String describes s in English.
 func (s Stop) String() string {
 	text := "stopped by " + s.By
 	if s.By == "" {

@@ -170,7 +170,6 @@ func (h *Hub) handleForwarded(c net.Conn) error {
 	return writeFrame(c, a)
 }
 
-// applyForwarded decodes and proposes a forwarded command.
 func (h *Hub) applyForwarded(b []byte) (a forwardResponse, err error) {
 	if !h.IsLeader() {
 		return forwardResponse{Error: "leader"}, nil

@@ -59,7 +59,6 @@ func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) 
 	return done, nil
 }
 
-// notify sends a message to one station.
 func (h *Hub) notify(ctx context.Context, s journal.Station, e journal.Epoch, letter []byte) error {
 	epoch, err := h.epoch(s, e)
 	if err != nil {

@@ -21,7 +21,6 @@ var ErrNoSpace = errors.New("not enough disk space")
 // hash is the SHA-256 of a part, and its name.
 type hash = [32]byte
 
-// partSuffix ends the name of an incomplete part.
 const partSuffix = ".part"
 
 const spoolPattern = "incoming-*"

@@ -35,7 +35,6 @@ const (
 	maxMembers  = 64
 )
 
-// errOldNode means that the node's version does not support the RPC.
 var errOldNode = errors.New("runs an older tramxa, which cannot answer")
 
 // nodeInfo is a node's response to rpcNodeInfo: its own status, and whether it has seen the caller.

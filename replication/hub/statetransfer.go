@@ -28,7 +28,6 @@ type snapshotMeta struct {
 // snapshotTimeout is how long the other node may take to create a snapshot.
 const snapshotTimeout = 20 * time.Minute
 
-// sendSnapshot takes a snapshot and sends it to another member.
 func (h *Hub) sendSnapshot(c net.Conn) error {
 	if err := c.SetDeadline(time.Now().Add(snapshotTimeout)); err != nil {
 		return err

@@ -168,7 +168,6 @@ func (s *stream) untilClosed(c *inbound) (end func()) {
 	return sync.OnceFunc(func() { close(over) })
 }
 
-// Accept returns the next connection for raft.
 func (s *stream) Accept() (net.Conn, error) {
 	select {
 	case c := <-s.raft:

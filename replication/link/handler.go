@@ -14,7 +14,6 @@ import (
 	"tramxa/replication/identity"
 )
 
-// helloTimeout bounds Intake.Hello.
 const helloTimeout = 15 * time.Second
 
 // ServeHTTP handles a station's link upgrade and its update and mail requests.

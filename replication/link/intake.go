@@ -40,7 +40,6 @@ const (
 	ResultBusy         ResultKind = 13 // send again after RetryAfter
 )
 
-// String returns the name of k for logs and status output.
 func (k ResultKind) String() string {
 	names := [...]string{"none", "accepted", "duplicate", "gap", "fork", "fenced", "unregistered", "bad-signature",
 		"bad-chain", "wrong-mint", "not-understood", "not-leader", "unknown", "busy"}
@@ -75,7 +74,6 @@ const (
 	StatusBusy         Status = 8 // retry after RetryAfter
 )
 
-// String returns the name of s for logs.
 func (s Status) String() string {
 	names := [...]string{"none", "welcome", "not-leader", "fenced", "rewound", "forked", "unregistered", "upgrade", "busy"}
 	if int(s) < len(names) {

@@ -36,7 +36,6 @@ type metered struct {
 	m *Meter
 }
 
-// NetConn returns the underlying connection.
 func (c *metered) NetConn() net.Conn { return c.Conn }
 
 func (c *metered) Read(b []byte) (int, error) {

@@ -44,5 +44,4 @@ func (l noKeepAliveListener) Accept() (net.Conn, error) {
 	return c, err
 }
 
-// netDialer also disables TCP keep-alives.
 var netDialer = &net.Dialer{KeepAlive: -1}

@@ -156,7 +156,6 @@ func (h *Hub) offer(w http.ResponseWriter, r *http.Request, p Peer) error {
 	return nil
 }
 
-// parseUpdateQuery parses the query of GET /v1/update and rejects unknown parameters.
 func parseUpdateQuery(r *http.Request) (a UpdateQuery, err error) {
 	q := r.URL.Query()
 	for key := range q {

@@ -54,7 +54,6 @@ const (
 // Hash is the SHA-256 of a file, written in hexadecimal in JSON and URLs. The zero value means no file.
 type Hash [32]byte
 
-// String returns h in hexadecimal, or "" if h is zero.
 func (h Hash) String() string {
 	if h == (Hash{}) {
 		return ""

@@ -32,7 +32,6 @@ func (n *network) name(addr, id string) {
 	n.names[addr] = id
 }
 
-// dialer returns the Dial of a node.
 func (n *network) dialer(from string) func(context.Context, string) (net.Conn, error) {
 	return func(ctx context.Context, addr string) (net.Conn, error) {
 		n.mu.Lock()

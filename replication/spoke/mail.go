@@ -32,7 +32,6 @@ type Mail struct {
 }
 
 const (
-	// idleConnTimeout is how long an idle connection stays open.
 	idleConnTimeout = 5 * time.Second
 	// mailTimeout allows for a message of the largest size on a slow connection.
 	mailTimeout = 5 * time.Minute
@@ -214,7 +213,6 @@ func mailRequest(ctx context.Context, c *http.Client, method, addr, path string,
 	return nil, &mailError{mailFailure(resp.StatusCode, strings.TrimSpace(string(b)))}
 }
 
-// mailFailure returns the error for an HTTP status and body.
 func mailFailure(status int, said string) error {
 	switch status {
 	case http.StatusNotFound:

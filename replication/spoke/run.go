@@ -8,7 +8,6 @@ import (
 	"tramxa/replication/link"
 )
 
-// maxRedirects bounds the leader redirects that one attempt follows.
 const maxRedirects = 3
 
 // Run sends until ctx ends; it returns nil then. Failures are retried with

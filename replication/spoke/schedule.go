@@ -28,7 +28,6 @@ type Schedule struct {
 // maxSleep bounds one sleep, because the clock may be changed or the PC suspended.
 const maxSleep = 5 * time.Minute
 
-// errIdleClosed means that a link closed while there was nothing to send.
 var errIdleClosed = errors.New("idle link closed")
 
 // waitUntilDue waits until records or files are due, a poll is due, or SyncNow is called, and

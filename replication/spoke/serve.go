@@ -112,7 +112,6 @@ var errStopRead = errors.New("enough")
 // progress and little is resent after a change of leader.
 const slowRecords = 500
 
-// prepareBatch encodes the lane's next batch unless it is already pending.
 func (s *Spoke) prepareBatch(ctx context.Context, l *lane) error {
 	if l.pending != nil && l.pending.first == l.done+1 {
 		return nil

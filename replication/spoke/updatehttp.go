@@ -33,7 +33,6 @@ func (u *Updates) client() *http.Client {
 	}
 }
 
-// do sends one request; body, when not nil, goes as JSON.
 func (u *Updates) do(ctx context.Context, c *http.Client, method, addr, path string, body any, span string) (*response, error) {
 	var from io.Reader
 	if body != nil {
@@ -64,7 +63,6 @@ func (u *Updates) do(ctx context.Context, c *http.Client, method, addr, path str
 	return a, nil
 }
 
-// failureOf returns the error for an unsuccessful response.
 func failureOf(resp *http.Response) error {
 	b, err := io.ReadAll(io.LimitReader(resp.Body, 4<<10))
 	if err != nil {

@@ -79,7 +79,6 @@ func (b block) has(dev, name string) bool {
 	return false
 }
 
-// disk reads the properties of b.
 func (t tree) disk(b block) Disk {
 	dir := path.Join("sys/block", b.name)
 	udev := t.udev(b.dev)

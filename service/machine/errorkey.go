@@ -12,10 +12,9 @@ import (
 
 // Errors for facts that are unavailable without a system error.
 var (
-	errSilent = errors.New("not reported by the system")
-	errNoDisk = errors.New("no local disk found")
-	errNoTime = errors.New("cannot read the hardware clock")
-	// errNotHere reports an unsupported operating system.
+	errSilent  = errors.New("not reported by the system")
+	errNoDisk  = errors.New("no local disk found")
+	errNoTime  = errors.New("cannot read the hardware clock")
 	errNotHere = errors.New("unsupported operating system")
 )
 

@@ -7,7 +7,6 @@ import (
 	"tramxa/appliance/lib/crcjson"
 )
 
-// maxFileSize is the maximum size of this package's JSON files, in bytes.
 const maxFileSize = 1 << 20
 
 // ErrDamaged is wrapped by errors about the contents of one of this package's files. Such a

@@ -103,7 +103,6 @@ func Compare(a, b Fingerprint) Match {
 // differ, as for a disk clone in another PC.
 func Same(a, b Fingerprint) bool { return Compare(a, b) != Different }
 
-// String returns the fingerprint in hexadecimal.
 func (p Fingerprint) String() string { return hex.EncodeToString(p[:]) }
 
 func (p Fingerprint) MarshalText() ([]byte, error) { return []byte(p.String()), nil }

@@ -59,7 +59,6 @@ func Localize(lang, key string, values map[string]string) string {
 	return strings.NewReplacer(pairs...).Replace(text)
 }
 
-// decimal matches a decimal number with an optional unit.
 var decimal = regexp.MustCompile(`^(\d+)\.(\d+(?: [A-Za-z/]+)?)$`)
 
 // withoutBraces removes the placeholders from a nested text, whose values are unknown.

@@ -221,7 +221,6 @@ const (
 	oldHours        = 50_000
 )
 
-// grade sets the verdict and its reasons from the counts.
 func (s *Smart) grade() {
 	c := s.Counts
 	if c == noCounts() {

@@ -70,7 +70,6 @@ func noAnswer(err error) Reason {
 	return reason("smart.unread", "cause", cut(err.Error()))
 }
 
-// errLate reports that smartctl did not finish within smartTime.
 var errLate = errors.New("the disk did not respond in time")
 
 // runSmart runs smartctl. It ignores the exit status, a bit mask whose failures also appear in

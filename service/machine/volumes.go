@@ -55,7 +55,6 @@ func Removable(ctx context.Context) ([]Volume, error) { return removable(ctx) }
 // empty card readers.
 func Disks(ctx context.Context) ([]Device, error) { return disks(ctx) }
 
-// systemDirs lists the mount points that belong to the running system.
 var systemDirs = []string{"/", "/boot", "/boot/efi", "/usr", "/etc", "/run/ro", "/data", "/var", "/var/lib", "/var/lib/tramxa"}
 
 // systemDisks returns the names of the disks that hold a system directory or the root named on
@@ -128,7 +127,6 @@ func (t tree) label(dev string) string {
 	return first(hexUnescape(u["ID_FS_LABEL_ENC"]), u["ID_FS_LABEL"])
 }
 
-// notDisks lists the name prefixes in /sys/block that are not physical disks.
 var notDisks = []string{"loop", "ram", "zram", "sr", "fd", "dm-", "md", "nbd", "mtdblock"}
 
 // disks lists the disks of a tree. probe identifies file systems that udev does not know.

@@ -137,7 +137,6 @@ func firstKey(rs []Reason) string {
 	return rs[0].Key
 }
 
-// trendDays is the number of recent days that are checked for trends.
 const trendDays = 30
 
 // growth returns a counter's first and last value in recent days and the number of increases. A

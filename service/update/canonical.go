@@ -15,7 +15,6 @@ import (
 // ErrFormat is wrapped by every error about a malformed, damaged or truncated document or bundle.
 var ErrFormat = errors.New("not a valid update document")
 
-// canonical returns the canonical JSON encoding of v.
 func canonical(v any) ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)

@@ -55,7 +55,6 @@ func packChunks(w io.Writer, old io.ReaderAt, oldSize int64, file io.ReaderAt, s
 	return nil
 }
 
-// readRange fills p from off.
 func readRange(r io.ReaderAt, p []byte, off int64) error {
 	n, err := r.ReadAt(p, off)
 	if n == len(p) {

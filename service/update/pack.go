@@ -142,5 +142,4 @@ func (o onlyReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// patchWorthwhile reports whether a patch is at most 60% of the size of the full part.
 func patchWorthwhile(patch, whole int64) bool { return patch*5 <= whole*3 }

@@ -118,7 +118,6 @@ func checkOrder(r Release, f ManifestFile, q PreflightInput) *Refusal {
 	return nil
 }
 
-// keptPrevious reports whether f is the binary retained for rollback.
 func keptPrevious(s State, f ManifestFile) bool {
 	p := s.In(s.Previous)
 	return p != nil && p.SHA256 == f.SHA256

@@ -70,7 +70,6 @@ func (s *Store) ensure(st State, slot Slot, p Installed) error {
 
 func (s *Store) copyPath(sum Hash) string { return s.path("copies", sum.String()+".zst") }
 
-// unpackCopy restores a binary from its compressed copy.
 func (s *Store) unpackCopy(to string, p Installed) error {
 	f, err := s.fs.OpenFile(s.copyPath(p.SHA256), os.O_RDONLY, 0)
 	if err != nil {

@@ -141,7 +141,6 @@ func (s *Store) Failed(p Program, reason string) error {
 	})
 }
 
-// slotOf returns the slot that holds p's binary, or "".
 func (s *Store) slotOf(st State, p Program) Slot {
 	for _, slot := range []Slot{SlotA, SlotB, Factory} {
 		if filepath.Clean(p.Path) == filepath.Clean(s.program(st, slot)) {

@@ -162,7 +162,6 @@ func (s *Store) unpackPart(ctx context.Context, st State, p Packing, f ManifestF
 	})
 }
 
-// contextReader is a reader that fails once its context is done.
 type contextReader struct {
 	ctx context.Context
 	r   io.Reader
@@ -175,7 +174,6 @@ func (s *contextReader) Read(p []byte) (int, error) {
 	return s.r.Read(p)
 }
 
-// holding returns the slot that holds the binary with the given hash.
 func (s State) holding(sum Hash) (Slot, bool) {
 	for _, slot := range []Slot{s.Current, s.Previous, Factory} {
 		if p := s.In(slot); p != nil && p.SHA256 == sum {

@@ -138,7 +138,6 @@ func (s *State) put(slot Slot, p *Installed) {
 	}
 }
 
-// mark returns the mark of the binary with the given hash, or nil.
 func (s State) mark(sum Hash) *Mark {
 	for i := range s.Marks {
 		if s.Marks[i].SHA256 == sum {
@@ -184,7 +183,6 @@ func (s State) marshal() ([]byte, error) {
 	return crcjson.AppendChecksum(b), nil
 }
 
-// parseState decodes and validates the output of marshal.
 func parseState(b []byte) (State, error) {
 	body, err := crcjson.Body(b)
 	if err != nil {

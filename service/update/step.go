@@ -280,7 +280,6 @@ func (t *stepper) confirmedChoice(broken []Slot) Effect {
 	return Stuck{stuckText(*t.s.In(t.s.Current))}
 }
 
-// reportOnce queues a report unless it equals the last one.
 func (t *stepper) reportOnce(p Installed, outcome string, reason i18n.Text) {
 	if n := len(t.s.Reports); n > 0 {
 		last := t.s.Reports[n-1]

@@ -95,7 +95,6 @@ func (s *Store) path(elem ...string) string {
 	return filepath.Join(append([]string{s.o.Dir}, elem...)...)
 }
 
-// programName returns the file name of the binary in a slot.
 func programName() string {
 	if runtime.GOOS == "windows" {
 		return "tramxa.exe"
@@ -103,7 +102,6 @@ func programName() string {
 	return "tramxa"
 }
 
-// program returns the path of a slot's binary.
 func (s *Store) program(st State, slot Slot) string {
 	if slot == Factory {
 		return st.Launcher
@@ -182,7 +180,6 @@ func (s *Store) do(e Event) error {
 	})
 }
 
-// refusalIn returns the refusal of a Reject effect, or nil.
 func refusalIn(effects []Effect) error {
 	for _, e := range effects {
 		if no, ok := e.(Reject); ok {

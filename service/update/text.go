@@ -10,7 +10,6 @@ import (
 // maxReason is the maximum length of a stored message in each language, in bytes.
 const maxReason = 240
 
-// truncate limits both languages to maxReason bytes.
 func truncate(t i18n.Text) i18n.Text { return i18n.Text{Vi: cutText(t.Vi), En: cutText(t.En)} }
 
 func cutText(s string) string {

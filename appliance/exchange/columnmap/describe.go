@@ -146,7 +146,6 @@ func (p *Plan) unread(c Column) []Value {
 	return out
 }
 
-// notes returns the notes on how a column is read.
 func (s *sheet) notes(c column) []Note {
 	var out []Note
 	add := func(is bool, n Note) {

@@ -35,7 +35,6 @@ type votes struct {
 	homes  int // all addresses
 }
 
-// detectFormats reads all rows and sets the sheet's formats.
 func (s *sheet) detectFormats(answers map[string]string, codes *codeVotes) {
 	v := votes{fonts: make([]fontVotes, len(s.cols)), sexes: make(map[string]*sexVotes), houses: newHouseVotes()}
 	var others dateVotes // of mục II

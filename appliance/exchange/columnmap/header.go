@@ -258,7 +258,6 @@ func newSheet(s *tablereader.Sheet, head []headRow, known map[string]Column) *sh
 	return out
 }
 
-// addColumn appends the column under the given rows of the header.
 func (s *sheet) addColumn(parts []string) {
 	c := column{at: len(s.cols), blank: len(parts) == 0}
 	if c.blank {

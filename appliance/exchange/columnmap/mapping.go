@@ -32,7 +32,6 @@ type Mapping struct {
 // ErrMapping is wrapped by errors about mapping files.
 var ErrMapping = errors.New("invalid mapping file")
 
-// maxMapping bounds a mapping file, in bytes.
 const maxMapping = 64 << 10
 
 // ParseMapping parses a mapping file, as JSON if it begins with "{" and as TOML otherwise.

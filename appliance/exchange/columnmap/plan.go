@@ -59,7 +59,6 @@ type noList struct{}
 
 func (e noList) Error() string { return e.Text("en") }
 
-// Text returns the error message in English if lang is "en", and in Vietnamese otherwise.
 func (noList) Text(lang string) string {
 	text, _ := translate("no_list", lang)
 	return text

@@ -27,7 +27,6 @@ func (e *LineError) Error() string {
 	return fmt.Sprintf("line %d of the slip is wrong or missing", e.Line)
 }
 
-// Unwrap returns ErrText.
 func (e *LineError) Unwrap() error { return ErrText }
 
 // Lines splits the text of a slip into numbered lines with check digits, to be printed for

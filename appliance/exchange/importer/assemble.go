@@ -74,7 +74,6 @@ func (b *Book) refuse(line int, c columnmap.Column, why Reason) {
 	b.Refused = append(b.Refused, Refusal{Line: line, Column: c, Reason: why})
 }
 
-// add puts a line into its household.
 func (a *assembly) add(x *columnmap.Person) {
 	b := a.book
 	b.Count++

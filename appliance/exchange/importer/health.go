@@ -49,7 +49,6 @@ type patient struct {
 	rows []healthRow
 }
 
-// health records the file's health data.
 func (r *run) health(ctx context.Context) error {
 	if len(r.book.health) == 0 {
 		return nil

@@ -18,7 +18,6 @@ import (
 // itself are within population.MaxEntities.
 const maxMembers = population.MaxEntities - 1
 
-// household imports one household of the file.
 func (r *run) household(ctx context.Context, h Household) error {
 	lines := len(h.Lines)
 	defer func() {

@@ -13,7 +13,6 @@ import (
 // scan. Scanning every person of a large file repeatedly would take longer than the import
 // itself.
 
-// packedAtOnce is how many households are unpacked together.
 const packedAtOnce = 256
 
 // packed is a Household with exported copies of the fields that gob would skip.

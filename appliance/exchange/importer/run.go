@@ -64,7 +64,6 @@ type alreadyImportedError struct{}
 
 func (alreadyImportedError) Error() string { return "this file is in the book already" }
 
-// Text returns the error message in English if lang is "en", and in Vietnamese otherwise.
 func (alreadyImportedError) Text(lang string) string { return ReasonText(AlreadyIn, lang) }
 
 // reason is stored with every soft finding that an import confirms.

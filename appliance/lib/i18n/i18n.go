@@ -21,7 +21,6 @@ func (t Text) In(lang string) string {
 	return t.Vi
 }
 
-// String returns the English text.
 func (t Text) String() string { return t.En }
 
 // IsZero reports whether t is empty in both languages.
@@ -59,8 +58,6 @@ func NewError(vi, en string) *Error { return &Error{Text: Text{Vi: vi, En: en}} 
 // Errorf returns an Error whose texts are formatted by [Sprintf].
 func Errorf(vi, en string, args ...any) *Error { return &Error{Text: Sprintf(vi, en, args...)} }
 
-// Error returns the English text.
 func (e *Error) Error() string { return e.En }
 
-// Unwrap returns e.Err.
 func (e *Error) Unwrap() error { return e.Err }

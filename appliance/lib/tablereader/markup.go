@@ -12,7 +12,6 @@ import (
 	"golang.org/x/net/html"
 )
 
-// maxNesting bounds the depth of tables within tables.
 const maxNesting = 32
 
 var markupTag = regexp.MustCompile(`(?i)<(?:table|html|(?:ss:)?workbook)\b`)

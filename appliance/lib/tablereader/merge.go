@@ -5,7 +5,6 @@ import (
 	"slices"
 )
 
-// maxMerges bounds the merged ranges of a file.
 const maxMerges = 2 * MaxRows
 
 // Merge is a range of cells shown as one. All bounds are inclusive.

@@ -166,7 +166,6 @@ func (b *sheetBuilder) startRow(line int, hidden bool) error {
 	return err
 }
 
-// set stores a cell of the current row.
 func (b *sheetBuilder) set(column int, c rawCell) {
 	if c.text == "" {
 		return
@@ -192,7 +191,6 @@ func (b *sheetBuilder) set(column int, c rawCell) {
 	b.cells[column] = c
 }
 
-// endRow packs the current row unless it is empty.
 func (b *sheetBuilder) endRow() error {
 	if len(b.cells) == 0 {
 		return nil

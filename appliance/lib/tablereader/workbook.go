@@ -202,7 +202,6 @@ func (w *workbook) readStrings(part string) error {
 	})
 }
 
-// readStyles reads the number formats, fonts and cell styles.
 func (w *workbook) readStyles(part string) error {
 	section := "" // the same element names recur in conditional and named styles
 	return w.walk(part, func(x *xmlReader, name string) error {

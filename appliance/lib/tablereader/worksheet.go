@@ -57,7 +57,6 @@ func (w *workbook) readSheet(part string, s *sheetBuilder) error {
 	return s.finish()
 }
 
-// readCell reads the current <c> element into a column of the current row.
 func (w *workbook) readCell(x *xmlReader, s *sheetBuilder, column int) error {
 	typ, style := x.get("t"), x.number("s")
 	var (

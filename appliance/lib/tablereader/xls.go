@@ -55,7 +55,6 @@ type xlsBook struct {
 	strings sharedStrings
 }
 
-// readXLS reads an Excel 97–2003 file.
 func (t *Table) readXLS(b []byte) (err error) {
 	if bytes.HasPrefix(b, []byte(oleMagic)) {
 		if b, err = workbookStream(b); err != nil {

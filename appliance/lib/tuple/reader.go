@@ -129,7 +129,6 @@ func (r *Reader) Bytes(max int) []byte {
 	return b
 }
 
-// String reads a byte string as a string.
 func (r *Reader) String(max int) string { return string(r.Bytes(max)) }
 
 // List opens a list of at most max values and returns how many it has. The

@@ -33,7 +33,6 @@ const USBFolder = "tramxa-backup"
 
 const copyVersion = 1
 
-// maxBackupFile is the maximum size of a backupFile in bytes.
 const maxBackupFile = store.MaxManifest
 
 // FolderName returns the name of a station's folder in a target. It includes a hash of the key,

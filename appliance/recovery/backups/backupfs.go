@@ -15,7 +15,6 @@ import (
 	"tramxa/appliance/store"
 )
 
-// errReadOnly is returned for any attempt to modify a backup.
 var errReadOnly = errors.New("backup is read-only")
 
 // backupFS presents a pooled backup as a read-only folder in the layout of package store, by

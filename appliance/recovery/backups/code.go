@@ -30,7 +30,6 @@ type CodeError struct {
 
 func (e *CodeError) Error() string { return e.Unwrap().Error() }
 
-// Unwrap returns ErrBadCode with the details and a hint.
 func (e *CodeError) Unwrap() error {
 	if e.Group == 0 {
 		return hint.Wrap(fmt.Errorf("%w: %s", ErrBadCode, e.What), "it has five groups of five characters, as the recovery sheet shows")
@@ -137,7 +136,6 @@ func (c RecoveryCode) Reveal() string {
 	return strings.Join(g[:], "-")
 }
 
-// String returns a placeholder that hides the code.
 func (RecoveryCode) String() string { return "recovery code (secret)" }
 
 // GoString hides the code, like String.

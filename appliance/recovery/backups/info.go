@@ -13,7 +13,6 @@ const InfoName = "station.json"
 
 const infoVersion = 1
 
-// maxInfo is the maximum size of that file in bytes.
 const maxInfo = 64 << 10
 
 // ErrBadInfo is wrapped by errors about the contents of the InfoName file.

@@ -128,7 +128,6 @@ func (n *Nightly) save(now time.Time, looked []TargetStatus) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(n.o.Home, StatusName), b, 0o600)
 }
 
-// maxTargets is the maximum number of targets in the status.
 const maxTargets = 16
 
 func merge(old, looked []TargetStatus) []TargetStatus {

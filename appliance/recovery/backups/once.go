@@ -157,7 +157,6 @@ func (n *Nightly) checkSpaceForNew(p *repository) error {
 	return p.checkSpace(uint64(max(size, 0)) + beside)
 }
 
-// copyTo copies a backup to another target.
 func (n *Nightly) copyTo(ctx context.Context, c Backup, p *repository) (Backup, error) {
 	var need int64
 	for _, f := range c.Manifest.Files {

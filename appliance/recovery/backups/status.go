@@ -14,7 +14,6 @@ import (
 
 const statusVersion = 1
 
-// maxStatus bounds the status file in bytes.
 const maxStatus = 256 << 10
 
 // Kind is the type of storage that holds a backup target.

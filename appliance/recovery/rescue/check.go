@@ -108,7 +108,6 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c CheckResult) {
 	return c
 }
 
-// errReadOnly is returned for every write to a readOnly file system.
 var errReadOnly = errors.New("the rescue source is read-only")
 
 type readOnly struct{ vfs.FS }

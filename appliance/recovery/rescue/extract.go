@@ -16,7 +16,6 @@ import (
 // ErrNoSpace means that the destination has too little free space. Nothing was changed.
 var ErrNoSpace = errors.New("not enough disk space")
 
-// unfinished is the name suffix of a folder that is being filled.
 const unfinished = ".unfinished"
 
 // ExtractOptions configure Extract.

@@ -17,7 +17,6 @@ import (
 // ErrFormat indicates that a file is not a circular that this release can parse.
 var ErrFormat = errors.New("invalid or unsupported circular")
 
-// version is the version of the JSON format.
 const version = 1
 
 // Limits on the contents of a circular, in addition to MaxFile.

@@ -36,7 +36,6 @@ var gapNames = [...]struct{ key, vi, en string }{
 	{"health", "mục II khi mở sổ", "section II at the opening"},
 }
 
-// String returns the names of the gaps, separated by commas.
 func (g gap) String() string {
 	var keys []string
 	for i, n := range gapNames {

@@ -15,7 +15,6 @@ import (
 // ErrOptions indicates invalid report options.
 var ErrOptions = errors.New("report options")
 
-// maxMonths is the maximum number of months in one report.
 const maxMonths = 120
 
 // Options selects the months, scope and layout of a report.

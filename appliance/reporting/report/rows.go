@@ -80,7 +80,6 @@ func matchesCodes(codes []population.CodeField, conds []cond) bool {
 	return true
 }
 
-// elderlyAge is the age from which a person counts as elderly.
 const elderlyAge = 60
 
 // tooYoung reports whether e is a check of the elderly and p does not reach elderlyAge in its year.

@@ -21,7 +21,6 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-// stationsFile holds the registrations of all stations.
 const stationsFile = "stations.json"
 
 // Node runs the hub node in dir until in reaches EOF. It prints "ready" to out once all

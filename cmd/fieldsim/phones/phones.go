@@ -139,7 +139,6 @@ func (m *meter) total() (sum usage, err error) {
 	return sum, nil
 }
 
-// step runs do for n clients and emits the result.
 func (m *meter) step(ctx context.Context, name string, n int, within time.Duration, do func(context.Context, int) error) error {
 	before, err := m.total()
 	if err != nil {
@@ -170,7 +169,6 @@ func (m *meter) step(ctx context.Context, name string, n int, within time.Durati
 // atOnce limits the concurrency of a step that is not spread over a period.
 const atOnce = 32
 
-// maxTries is the number of attempts after which a client gives up.
 const maxTries = 50
 
 // run starts n clients evenly over within, or atOnce at a time if within is 0. A refused client

@@ -76,7 +76,6 @@ func (w *scenario) namesakes(seats []position, n int, fit func(a, b *truePerson)
 	}
 }
 
-// twins gives n children a twin.
 func (w *scenario) twins(n int) {
 	for _, s := range w.shuffled() {
 		if n == 0 {

@@ -61,7 +61,6 @@ type measure struct {
 
 func (m *measure) line(s position) *bookRow { return &m.w.lines[s.house][s.at] }
 
-// duplicates measures the duplicate search over the whole book.
 func (m *measure) duplicates(ctx context.Context) error {
 	pairs, _, err := match.Duplicates(ctx, m.b)
 	if err != nil {

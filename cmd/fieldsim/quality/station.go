@@ -28,7 +28,6 @@ type book struct {
 
 const head = 1 // the user who writes
 
-// importBook creates a station in dir and imports w's book.
 func importBook(ctx context.Context, dir string, w *scenario) (*book, error) {
 	o := w.commune.Options()
 	b := &book{}

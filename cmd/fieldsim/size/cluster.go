@@ -45,7 +45,6 @@ func (o Options) command(ctx context.Context, args ...string) ([]byte, error) {
 	return out, err
 }
 
-// initNodes initializes the nodes' directories unless they exist.
 func (o Options) initNodes(ctx context.Context) error {
 	if _, err := os.Stat(o.nodeDir(0)); err == nil {
 		return nil

@@ -49,7 +49,6 @@ const (
 	thick = 0.35
 )
 
-// drawForm draws the blank form.
 func drawForm(c *pdf.Canvas, firstYear int) {
 	c.Text(pdf.Bold, 11, left, 11, "SỔ GHI CHÉP BAN ĐẦU VỀ DÂN SỐ (SỔ A0/CTV) "+strconv.Itoa(firstYear)+"–"+strconv.Itoa(firstYear+years-1))
 	c.Right(pdf.Regular, 11, right-34, 11.5, "Hộ số:")

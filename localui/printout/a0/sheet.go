@@ -18,7 +18,6 @@ type sheet struct {
 	changes []Change
 }
 
-// draw fills in the form.
 func (s *sheet) draw(c *pdf.Canvas) {
 	cell(c, pdf.Bold, 15, right-32, 5.5, 32, 8.5, middle, s.number)
 	s.Place.draw(c)

@@ -131,7 +131,6 @@ func (p *Document) signatures(c *pdf.Canvas, y float64) float64 {
 	return height + receivers
 }
 
-// titleLeading is the distance between the lines of the head's title.
 const titleLeading = 5.5
 
 // headTitle returns the lines of the head's title; there is at least one.

@@ -36,7 +36,6 @@ func readTrueType(b []byte) *truetype {
 	return f
 }
 
-// readCmap reads the format 4 subtable of the cmap table.
 func (f *truetype) readCmap() {
 	cmap := f.tables["cmap"]
 	for i := range int(u16(cmap, 2)) {

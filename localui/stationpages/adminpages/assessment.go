@@ -20,7 +20,6 @@ type assessmentBody struct {
 	Asks  []string // checklist items for the staff
 }
 
-// assessmentChecklist holds the locale keys of the checklist items.
 var assessmentChecklist = [...]string{"assess.ask.room", "assess.ask.password", "assess.ask.paper", "assess.ask.stick", "assess.ask.left", "assess.ask.phone", "assess.ask.lists", "assess.ask.told"}
 
 func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

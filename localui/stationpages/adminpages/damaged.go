@@ -18,7 +18,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// damagedPath is the path of the page that lists damaged and missing stored items.
 const damagedPath = "/tep-hong"
 
 // maxDamagedLines bounds the page when a whole folder is lost.
@@ -168,7 +167,6 @@ var damagedFaults = map[inventory.Fault]string{
 	inventory.Damaged: "damaged.fault.damaged", inventory.Missing: "damaged.fault.missing", inventory.Incomplete: "damaged.fault.incomplete",
 }
 
-// damagedLine describes a problem in the user's language.
 func (s *Pages) damagedLine(v *localui.Visit, book *register.View, p inventory.Problem) damagedLine {
 	keys, ok := damagedKinds[p.Kind]
 	if !ok {

@@ -14,7 +14,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// rolesMaintenance lists the roles that may maintain the machine.
 var rolesMaintenance = []population.Role{population.RoleHead, population.RoleTechnician}
 
 type maintenanceBody struct {
@@ -111,7 +110,6 @@ func Warnings(w localui.Words, c Maintenance) []WarningLine {
 	return out
 }
 
-// backupProblems maps BackupPlace.Problem to locale keys.
 var backupProblems = map[string]string{"no_room": "backup.problem.no_room", "damaged": "backup.problem.damaged", "read_only": "backup.problem.read_only",
 	"gone": "backup.problem.gone", "unproven": "backup.problem.unproven", "incomplete": "backup.problem.incomplete"}
 

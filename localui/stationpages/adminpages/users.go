@@ -28,7 +28,6 @@ type usersBody struct {
 	For   territory.Collaborator // collaborator who gets the new login; Number is 0 if none
 }
 
-// roleNames maps form values to roles.
 var roleNames = map[string]population.Role{"1": population.RoleCollaborator, "2": population.RoleOfficer,
 	"3": population.RoleHead, "4": population.RoleTechnician, "5": population.RoleAuditor}
 

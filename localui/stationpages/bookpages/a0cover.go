@@ -30,7 +30,6 @@ func (s *a0Source) cover(homes []*population.Household) a0.Cover {
 // area's street list. Any other part is a hamlet or a street.
 var streetWords = [4][]string{1: {"xóm", "ngõ", "tổ", "kiệt", "đội"}, 2: {"ngách"}, 3: {"hẻm"}}
 
-// houseNumber matches the house number at the start of an address part.
 var houseNumber = regexp.MustCompile(`(?i)^(số nhà|nhà số|số)\s+[0-9]+[a-z]?(/[0-9a-z]+)*\s*`)
 
 // streetOf splits an address into thôn or phố, xóm or ngõ, ngách and hẻm, and drops the house number.

@@ -172,7 +172,6 @@ func (s *a0Source) place(area population.ID) a0.Place {
 	return p
 }
 
-// household returns the content of one household's sheets.
 func (s *a0Source) household(h *population.Household) a0.Household {
 	out := a0.Household{Place: s.place(h.Area), Number: h.Number, Address: h.Address, Closed: h.Closed, OldNumber: review.OldNumber(s.book, h.ID).String()}
 	out.LastUsedSheet = s.sheets[h.Number.Number]

@@ -128,7 +128,6 @@ const (
 	printBlank = "trong"
 )
 
-// maxBlankSheets bounds the blank sheets in one file.
 const maxBlankSheets = 1000
 
 func (s *Pages) printPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {

@@ -64,7 +64,6 @@ type duplicateChoice struct {
 	Disabled bool
 }
 
-// maxListedMembers bounds the members that a choice lists.
 const maxListedMembers = 12
 
 type relatedPair struct {

@@ -18,7 +18,6 @@ import (
 
 const kinPerPage = 20
 
-// kinFields maps form values to the fields in question.
 var kinFields = map[string]population.Field{"me": population.FieldMother, "vo-chong": population.FieldSpouse, "hon-nhan": population.FieldMarital}
 
 type kinBody struct {
@@ -198,7 +197,6 @@ func (s *Pages) kinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	return localui.Redirect(w, r, pagekit.KinPath+"?"+q.Encode())
 }
 
-// errKinSettled means that the answer would not change the book.
 var errKinSettled = errors.New("question is already answered")
 
 // answerKin records the answer "la" to the question "hoi" about the person "ai".

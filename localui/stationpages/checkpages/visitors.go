@@ -18,7 +18,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// visitorsPerPage bounds the persons on one page.
 const visitorsPerPage = 200
 
 // undecidedVisitors returns the temporary residents whose length of stay is unknown, sorted by

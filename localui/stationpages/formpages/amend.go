@@ -38,7 +38,6 @@ func (s *Pages) target(r *http.Request, book *register.View) (uint64, population
 	return seq, e, f, live
 }
 
-// amendPage shows an entry in its form so that the user can amend it.
 func (s *Pages) amendPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.View(r.Context(), func(book *register.View) error {
 		seq, e, f, live := s.target(r, book)

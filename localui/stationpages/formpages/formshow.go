@@ -15,7 +15,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// formBody is the template data of a form.
 type formBody struct {
 	Action  string
 	Title   string

@@ -12,7 +12,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// maxSuggestions bounds the suggestions shown for a field.
 const maxSuggestions = 8
 
 // suggestion is an option of a form's picker. Value is submitted, Name is displayed, and About

@@ -16,7 +16,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// homeBody is the data of the home page.
 type homeBody struct {
 	Period   string
 	Href     string // URL of the month's report

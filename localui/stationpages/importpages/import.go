@@ -65,15 +65,12 @@ type issueLine struct {
 // storedText is an i18n.Text with the JSON keys of stored import results, "Vi" and "En".
 type storedText struct{ Vi, En string }
 
-// In returns the text in the given language.
 func (t storedText) In(lang string) string { return i18n.Text(t).In(lang) }
 
-// HasHealth reports whether the file has data for part II (health).
 func (o outcome) HasHealth() bool { return o.Health != importer.HealthCounts{} }
 
 const maxIssues = 5000
 
-// First returns the lines that the page shows.
 func (h issueList) First() []issueLine { return h.Lines[:min(len(h.Lines), 50)] }
 
 func (h *issueList) add(l issueLine) {

@@ -32,7 +32,6 @@ func (s *Pages) importRoutes() {
 	s.Handle("POST /tai-ve/nhap", pagekit.RolesWrite, s.Download("import", "export.import", s.writeIssues))
 }
 
-// importBody is the data of the import page.
 type importBody struct {
 	At      string
 	Task    localui.TaskView

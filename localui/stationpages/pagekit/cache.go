@@ -21,7 +21,6 @@ type Cache[T any] struct {
 	ended   time.Time
 }
 
-// cacheTimeout bounds how long Get waits.
 const cacheTimeout = 5 * time.Second
 
 // cacheIdleFactor is the pause between refreshes, as a multiple of the last query's duration.

@@ -8,7 +8,6 @@ import (
 	"tramxa/localui"
 )
 
-// describeHealth describes a health entry.
 func describeHealth(w localui.Words, e population.Entry, add func(string)) {
 	switch e := e.(type) {
 	case population.ContraceptionStarted:

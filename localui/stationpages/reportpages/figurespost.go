@@ -16,7 +16,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// maxTyped bounds an entered figure.
 const maxTyped = 1_000_000_000_000
 
 // figuresPost records all changed figures in one entry.

@@ -82,7 +82,6 @@ func headName(book *register.View) string {
 	return heads[0].Name
 }
 
-// reportPDF serves a report as a PDF.
 func (s *Pages) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	o, err := s.ReportOptions(r.URL.Query())
 	if err != nil || o.Scope.Area != 0 || o.Layout == report.Overview {

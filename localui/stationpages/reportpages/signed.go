@@ -27,7 +27,6 @@ type signedView struct {
 	Wrong    string // why an upload was rejected
 }
 
-// maxChanges bounds the changes that the page lists.
 const maxChanges = 100
 
 // signedView returns nil for an unsigned report. For a signed one, it also adds to b the

@@ -196,7 +196,6 @@ func (s *Pages) readDocument(e population.DocumentKept) ([]byte, error) {
 	return file, nil
 }
 
-// documentGet serves a stored PDF.
 func (s *Pages) documentGet(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	seq, err := strconv.ParseUint(r.PathValue("so"), 10, 64)
 	if err != nil {

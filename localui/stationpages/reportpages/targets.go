@@ -144,7 +144,6 @@ func parseTarget(s string) (n uint64, bad bool) {
 	return n, err != nil
 }
 
-// targetsPost records the targets that changed.
 func (s *Pages) targetsPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	year, hamlet, err := s.targetsScope(r.PostForm)
 	if err != nil {

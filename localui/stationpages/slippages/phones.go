@@ -155,7 +155,6 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, localui.FormStatus(b.Wrong), "phones", v.Text("phone.title"), b)
 }
 
-// phoneLine returns a phone's row in the list.
 func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phone) phoneLine {
 	now := s.Status().Now
 	l := phoneLine{Href: phoneHref(one), Name: v.Text("phone.invited"), Heard: v.Clock(one.Heard, now)}
@@ -200,7 +199,6 @@ func phoneMissing(w localui.Words, one phones.Phone) (months []string) {
 	return months
 }
 
-// phoneInvite creates an invitation and shows it.
 func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if r.PostForm.Get("viec") == "nhan" {
 		return s.phoneFetch(w, r, v)

@@ -17,7 +17,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// slipBody is the data of a slip's page.
 type slipBody struct {
 	At, Month string
 	Round     string // URL of the meeting sheet

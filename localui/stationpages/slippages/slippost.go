@@ -15,7 +15,6 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// slipPost performs the action of a form on the slip's page.
 func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	k, err := s.slipKey(r)
 	if err != nil {

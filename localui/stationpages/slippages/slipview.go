@@ -96,7 +96,6 @@ func (sv slipView) options(c slipentry.Column) (out []localui.OptionView) {
 	return out
 }
 
-// notes returns the findings and notes for a row.
 func (sv slipView) notes(r slip.Row, j slipentry.CheckedRow) (out []rowNote) {
 	add := func(class, text string) { out = append(out, rowNote{class, pagekit.Finding{Text: text}}) }
 	if id, err := population.ParseID(strings.Join(r.Values[slipentry.ColReturns], "")); err == nil && sv.book.V.Person(id) != nil {

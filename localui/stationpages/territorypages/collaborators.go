@@ -83,7 +83,6 @@ type collaboratorBody struct {
 	Held           []population.ID // when the form was opened; only ticks that differ from these are saved
 }
 
-// answers maps the values of a yes/no/unknown field.
 var answers = map[string]population.Tri{"co": population.Yes, "khong": population.No}
 
 func answerOptions(w localui.Words, on population.Tri) []localui.OptionView {

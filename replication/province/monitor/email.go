@@ -44,7 +44,6 @@ var errSomeRejected = errors.New("some recipients were rejected")
 
 const maxRecipients = 20
 
-// String returns the recipients and the server.
 func (e *Email) String() string { return strings.Join(e.To, ", ") + " (" + e.Server + ")" }
 
 func (e *Email) security() string {

@@ -125,7 +125,6 @@ func number(b bool) float64 {
 	return 0
 }
 
-// samples returns the samples of all nodes.
 func (s Snapshot) samples() (all samples) {
 	if len(s.Servers) == 0 {
 		return nil // the first survey has not ended

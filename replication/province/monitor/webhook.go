@@ -14,7 +14,6 @@ import (
 // A Webhook is a URL to which alerts are posted as JSON. All but its scheme and host is secret.
 type Webhook string
 
-// String returns the scheme and host.
 func (w Webhook) String() string {
 	u, err := url.Parse(string(w))
 	if err != nil {

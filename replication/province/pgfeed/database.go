@@ -138,7 +138,6 @@ func (db *database) readCursors(ctx context.Context) error {
 	return err
 }
 
-// errCounts means that the database's row counts differ from the hub's.
 var errCounts = errors.New("row counts differ between the database and the hub")
 
 // apply writes an update and advances the cursor in one transaction.

@@ -153,7 +153,6 @@ func ShowDamagedFiles(w io.Writer, list []DamagedFile) error {
 	return nil
 }
 
-// errAccountsDamaged is wrapped by readAccounts.
 var errAccountsDamaged = errors.New(config.AccountsFile + " is damaged")
 
 // readAccounts returns the verified contents of the node's accounts file, or nil if there is none.

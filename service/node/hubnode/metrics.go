@@ -56,7 +56,6 @@ type metricsServer struct {
 	server *httpserver.Server // nil: not listening
 }
 
-// listenRetry is the interval between attempts to open a configured address.
 const listenRetry = 5 * time.Second
 
 func (n *Node) openMetrics(w *components) {

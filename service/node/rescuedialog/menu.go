@@ -165,7 +165,6 @@ func (m *Menu) saveLog(ctx context.Context) {
 	m.say(rtNoLog)
 }
 
-// found searches for stations and backups.
 func (m *Menu) found(ctx context.Context) ([]rescue.Found, error) {
 	m.say(rtLooking)
 	list, err := m.search(ctx)

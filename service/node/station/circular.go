@@ -20,7 +20,6 @@ import (
 // circulars fetches, previews and adopts the province's circulars, for the pages and the command line.
 type circulars struct{ n *Node }
 
-// Preview returns the changes that adopting a signed circular would make.
 func (c circulars) Preview(ctx context.Context, file []byte) (change *adopt.Change, err error) {
 	pin, err := identity.ParsePin(c.n.Config.HubPin)
 	if err != nil {

@@ -23,7 +23,6 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// circularDir is the folder for circulars fetched from the hub.
 const circularDir = "circulars"
 
 const (

@@ -120,7 +120,6 @@ type importCall struct {
 	report     func(v any, always bool)
 }
 
-// run imports the book, or previews the import.
 func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values) error {
 	unit, err := strconv.ParseUint(c.node.Store().Genesis().Unit, 10, 32)
 	if err != nil {

@@ -84,7 +84,6 @@ func ShowRefusals(w io.Writer, list []refusalLine, in Language) {
 	}
 }
 
-// showGrouped prints rows grouped by column and reason.
 func showGrouped(w io.Writer, what string, list []refusalLine, in Language) {
 	type kind struct{ column, text string }
 	lines := make(map[kind][]string)

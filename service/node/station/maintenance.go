@@ -145,7 +145,6 @@ func (c *Maintenance) backUpOnRequest(ctx context.Context) {
 	}
 }
 
-// pages returns the maintenance callbacks for the station's pages.
 func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance {
 	p := adminpages.Maintenance{
 		Warnings:    c.pc.Warnings,

@@ -104,7 +104,6 @@ func (n *Node) syncNow() {
 	}
 }
 
-// pageStatus returns the station's status for the pages.
 func (n *Node) pageStatus() pagekit.Status {
 	st := n.Status()
 	s := pagekit.Status{

@@ -51,7 +51,6 @@ func BeforeRejoin(o store.Options) error {
 	return f.write(name)
 }
 
-// maxBranchesFile is the maximum size of branchesFile in bytes.
 const maxBranchesFile = 1 << 20
 
 func (f branchesDone) write(name string) error {
@@ -181,7 +180,6 @@ func (l *branchReplayer) replayAll(ctx context.Context) (map[string]replayResult
 	return results, l.finish(whole)
 }
 
-// replayBranch replays the commands of one branch.
 func (l *branchReplayer) replayBranch(ctx context.Context, o store.Options, b store.Branch) (res replayResult, err error) {
 	again := l.n.Registrar().NewReplayer(b.From - 1)
 	var cmd []registrar.OrphanedEntry

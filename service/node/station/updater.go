@@ -224,7 +224,6 @@ func (u *Updater) client() (*spoke.Updates, error) {
 		Busy: func() bool { sp := u.n.Spoke.Load(); return sp != nil && sp.Status().Stage == spoke.StageSending }}, nil
 }
 
-// sendReports sends the update reports that the hub has not acknowledged.
 func (u *Updater) sendReports(ctx context.Context) {
 	reports, err := u.store.Reports()
 	if err != nil || len(reports) == 0 || u.n.hubRefuses() {

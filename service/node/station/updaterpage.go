@@ -9,7 +9,6 @@ import (
 	"tramxa/service/update"
 )
 
-// status returns the update status for the pages.
 func (u *Updater) status() adminpages.UpdateStatus {
 	v, err := cliout.ReadBuild()
 	if err != nil {

@@ -82,7 +82,6 @@ func widow(survivor *Person) {
 	survivor.Spouse.dead, survivor.Marital, survivor.Spouse = true, Widowed, nil
 }
 
-// addFamily adds one family to an area.
 func (c *Commune) addFamily(a *Area) *Household {
 	h := a.newHousehold()
 	age := 24 + c.r.IntN(28) + c.r.IntN(2)*c.r.IntN(40)
