@@ -62,9 +62,7 @@ func (o Options) withDefaults() Options {
 	}
 	o.Start = o.Start.First()
 	o.Mint = cmp.Or(o.Mint, 1)
-	if o.Unit == 0 {
-		o.Unit = [...]uint32{24022, 12688, 25195}[o.Flavour%3]
-	}
+	o.Unit = cmp.Or(o.Unit, [...]uint32{24022, 12688, 25195}[o.Flavour%3])
 	o.Errors.Late = cmp.Or(o.Errors.Late, 0.1)
 	return o
 }

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -33,10 +34,7 @@ const (
 func FingerprintOf(f Facts) Fingerprint {
 	var p Fingerprint
 	p.put(printUUID, known(f.Board.UUID))
-	board := known(f.Board.BoardSerial)
-	if board == "" {
-		board = known(f.Board.ProductSerial)
-	}
+	board := cmp.Or(known(f.Board.BoardSerial), known(f.Board.ProductSerial))
 	if board != "" { // serial numbers are unique only per vendor
 		p.put(printBoard, f.Board.Vendor+"\x00"+f.Board.Name+"\x00"+board)
 	}

@@ -2,6 +2,7 @@ package machine
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,9 +58,7 @@ func queryWithFallback(device string, ask func(how ...string) (Smart, error)) Sm
 	if err != nil { // a second query would fail too
 		s = Smart{Verdict: HealthUnknown, Counts: noCounts(), Reasons: []Reason{noAnswer(err)}}
 	}
-	if s.Device == "" {
-		s.Device = device
-	}
+	s.Device = cmp.Or(s.Device, device)
 	return s
 }
 

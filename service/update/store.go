@@ -1,6 +1,7 @@
 package update
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -64,9 +65,7 @@ func Open(o Options) (*Store, error) {
 	if o.Dir == "" || !o.Self.SHA256.IsZero() && o.Self.Formats.check() != nil {
 		return nil, errors.New("open the slots: a directory is required, and a launcher must give a valid build")
 	}
-	if o.Channel == "" {
-		o.Channel = DefaultChannel
-	}
+	o.Channel = cmp.Or(o.Channel, DefaultChannel)
 	if o.Now == nil {
 		o.Now = time.Now
 	}

@@ -48,10 +48,7 @@ func (at query) support(mother *population.Person) claim {
 		}
 		next := claim{c.Born, groundFew, in}
 		if !slices.Contains(smallEthnicGroups, mother.Ethnicity) {
-			order := at.order(c.ID)
-			if order == 0 {
-				order = i + 1
-			}
+			order := cmp.Or(at.order(c.ID), i+1)
 			next.ground, next.sure = groundSecond, min(in, truth(order == 2), -reached(mother.Born, c.Born, 35))
 		}
 		if next.sure > best.sure {

@@ -1,6 +1,7 @@
 package columnmap
 
 import (
+	"cmp"
 	"strings"
 
 	"tramxa/appliance/lib/tablereader"
@@ -156,10 +157,7 @@ func (s *sheet) cellAt(r tablereader.Row, i int) tablereader.Cell {
 }
 
 func (s *sheet) name(r tablereader.Row) string {
-	name := s.cell(r, ColName).Text
-	if name == "" {
-		name = strings.TrimSpace(s.cell(r, ColSurname).Text + " " + s.cell(r, ColGiven).Text)
-	}
+	name := cmp.Or(s.cell(r, ColName).Text, strings.TrimSpace(s.cell(r, ColSurname).Text+" "+s.cell(r, ColGiven).Text))
 	if before, remark, ok := strings.Cut(name, "("); ok && saysGone(remark) {
 		return strings.TrimSpace(before)
 	}

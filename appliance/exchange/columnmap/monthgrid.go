@@ -1,6 +1,7 @@
 package columnmap
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -46,8 +47,6 @@ func (s *sheet) methodText(r tablereader.Row) (text string, changed bool) {
 			}
 		}
 	}
-	if text == "" {
-		text = s.cell(r, ColMethod).Text
-	}
+	text = cmp.Or(text, s.cell(r, ColMethod).Text)
 	return text, changed
 }

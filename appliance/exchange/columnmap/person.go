@@ -141,10 +141,7 @@ func (r *reader) where(row tablereader.Row) {
 		p.Hamlet = hamletOf(p.Address)
 	}
 	p.Hamlet = cmp.Or(p.Hamlet, r.place)
-	area := strings.TrimSuffix(r.text(row, ColArea), ".0")
-	if area == "" {
-		area = r.plan.mapping.Answers["area"]
-	}
+	area := cmp.Or(strings.TrimSuffix(r.text(row, ColArea), ".0"), r.plan.mapping.Answers["area"])
 	if area != "" {
 		n, err := strconv.ParseUint(area, 10, 31)
 		if err != nil || n == 0 {

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -27,15 +28,9 @@ func (r *run) makeAreas(ctx context.Context) error {
 		case r.o.KnownAreas:
 			r.refuseArea(i, Refusal{Column: "area", Reason: UnknownArea})
 		default:
-			number := a.Number
-			if number == 0 {
-				number = max(free, 1)
-			}
+			number := cmp.Or(a.Number, max(free, 1))
 			free = max(free, number+1)
-			hamlet := a.Hamlet
-			if hamlet == "" {
-				hamlet = fmt.Sprintf("Địa bàn %d", number)
-			}
+			hamlet := cmp.Or(a.Hamlet, fmt.Sprintf("Địa bàn %d", number))
 			r.res.Areas++
 			r.making[i] = population.AreaDefined{Number: number, Unit: r.o.Unit, Hamlet: hamlet, Date: r.book.options.Date}
 			if err := r.makeArea(ctx, i); err != nil {

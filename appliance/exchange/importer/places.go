@@ -88,9 +88,7 @@ func (a *assembly) fillAreas() {
 			}
 			g := &a.groups[i]
 			k := a.key(g.hamlet)
-			if g.area == 0 {
-				g.area = last[k]
-			}
+			g.area = cmp.Or(g.area, last[k])
 			last[k] = g.area
 		}
 	}

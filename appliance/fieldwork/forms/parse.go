@@ -1,6 +1,7 @@
 package forms
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"net/url"
@@ -211,10 +212,7 @@ func PlainDigits(s string) string {
 // personValue parses a person selected from the list, or entered in the adjacent input by ID,
 // personal number or unique name.
 func (rd *Parser) personValue(name string) (any, bool) {
-	raw := rd.get(name + "~")
-	if raw == "" {
-		raw = rd.get(name)
-	}
+	raw := cmp.Or(rd.get(name+"~"), rd.get(name))
 	if raw == "" {
 		return nil, true
 	}

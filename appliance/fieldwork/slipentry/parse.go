@@ -1,6 +1,7 @@
 package slipentry
 
 import (
+	"cmp"
 	"maps"
 	"net/url"
 	"slices"
@@ -248,9 +249,7 @@ func (r *row) put(c Column, sub *forms.Subject) {
 		r.leaving(value, sub)
 		return
 	case colHead:
-		if value == "" {
-			value = r.values.Get(colHead) // the form's default
-		}
+		value = cmp.Or(value, r.values.Get(colHead)) // the form's default
 		for _, p := range sub.Members {
 			r.values.Add("hc.relations.of", p.ID.String())
 		}

@@ -2,6 +2,7 @@ package rescuedialog
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -152,9 +153,7 @@ func (m *Menu) leave(ctx context.Context) error {
 
 // saveLog writes the log to the first USB drive that accepts it.
 func (m *Menu) saveLog(ctx context.Context) {
-	if m.logName == "" {
-		m.logName = "tramxa-cuu-ho-" + m.Now().Format("20060102-150405") + ".txt"
-	}
+	m.logName = cmp.Or(m.logName, "tramxa-cuu-ho-"+m.Now().Format("20060102-150405")+".txt")
 	for _, v := range m.Volume(ctx) {
 		at := filepath.Join(v.Dir, m.logName)
 		if vfs.WriteOutputFile(at, []byte("\ufeff"+strings.ReplaceAll(m.Log.Text(), "\n", "\r\n")), 0o600) == nil { // BOM and CRLF for old Windows Notepad
