@@ -19,21 +19,14 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 )
 
 var begun = time.Date(2027, 3, 5, 2, 0, 0, 0, time.UTC)
 
 func options(t *testing.T, now func() time.Time) appliance.Options {
 	t.Helper()
-	root := t.TempDir()
-	o := appliance.Options{
-		Dir: filepath.Join(root, "station"), KeyFile: filepath.Join(root, "key"), Now: now, Reserve: 1, Ballast: -1,
-	}
-	_, err := appliance.Init(store.InitOptions{Dir: o.Dir, KeyFile: o.KeyFile, Station: 7, Mint: 12, Unit: "23764", Now: now()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return o
+	return appliancetest.Create(t, appliancetest.Options{Now: now})
 }
 
 func open(t *testing.T, o appliance.Options) *appliance.Station {

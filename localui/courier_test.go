@@ -123,7 +123,7 @@ func TestCourierFileRoundTrip(t *testing.T) {
 	}
 	srv := httptest.NewServer(pages)
 	defer srv.Close()
-	operator := (&pagetest.Station{T: t, Auth: w.Auth, App: w.App, Now: w.Now, Server: srv}).Login("nam")
+	operator := (&pagetest.Station{Station: w.Station, Auth: w.Auth, Now: w.Now, Server: srv}).Login("nam")
 	operator.Upload("/mang-den", []byte(file.Body[:len(file.Body)/2])).Is(http.StatusUnprocessableEntity).Has("Không nhận được tệp này")
 	done := operator.Upload("/mang-den", []byte(file.Body)).Is(http.StatusOK).Has("Trạm 7: tỉnh đã có", "Tải tệp trả lời")
 	m := regexp.MustCompile(`data:application/octet-stream;base64,([^"]+)`).FindStringSubmatch(done.Body)

@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/localui"
 	"tramxa/localui/setuppages"
 	"tramxa/localui/stationpages/pagetest"
@@ -76,7 +77,7 @@ func newFirstStart(t testing.TB, tune func(*setuppages.Options)) *firstStart {
 	if tune != nil {
 		tune(&f.o)
 	}
-	f.Browser = &pagetest.Browser{Station: &pagetest.Station{T: t}}
+	f.Browser = &pagetest.Browser{Station: &pagetest.Station{Station: &appliancetest.Station{T: t}}}
 	f.restart()
 	return f
 }

@@ -21,7 +21,7 @@ func widowed(house, man, wife, child population.ID, on population.Date) []popula
 
 // state returns the states of some persons and households, without sequence numbers.
 func (s *station) state(ids ...population.ID) (out []any) {
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		for _, id := range ids {
 			if p := v.Person(id); p != nil {
 				p.Last = 0
@@ -41,14 +41,14 @@ func same(a, b []any) bool { return reflect.DeepEqual(a, b) }
 func TestAnnulActAnnulsAllEntries(t *testing.T) {
 	s := newStation(t).withOfficer()
 	ctx := context.Background()
-	f := s.must(2, family(population.NewID(mint, 1), 1))
+	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 	house, man, wife, child := f.IDs[0], f.IDs[1], f.IDs[2], f.IDs[3]
 	before := s.state(f.IDs...)
-	a := s.record(2, registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: widowed(house, man, wife, child, day(2026, 3, 1))})
+	a := s.Submit(2, registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: widowed(house, man, wife, child, day(2026, 3, 1))})
 	if a.Status != registrar.StatusRecorded || len(a.Seqs) != 3 {
 		t.Fatalf("%+v", a)
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		for _, seq := range a.Seqs {
 			act := v.ActOf(seq)
 			if lead, e := v.MainEntry(act); len(act) != 3 || lead != a.Seqs[1] || e.Kind() != population.KindDeath {
@@ -76,10 +76,10 @@ func TestAnnulActAnnulsAllEntries(t *testing.T) {
 
 func TestAnnulActReportsDependentEntries(t *testing.T) {
 	s := newStation(t).withOfficer()
-	f := s.must(2, family(population.NewID(mint, 1), 1))
+	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 	house, man, wife, child := f.IDs[0], f.IDs[1], f.IDs[2], f.IDs[3]
-	a := s.record(2, registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: widowed(house, man, wife, child, day(2026, 3, 1))})
-	left := s.must(2, population.Departure{Household: house, Persons: []population.ID{wife, child}, Whole: true, Date: day(2026, 3, 5)})
+	a := s.Submit(2, registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: widowed(house, man, wife, child, day(2026, 3, 1))})
+	left := s.MustRecord(2, population.Departure{Household: house, Persons: []population.ID{wife, child}, Whole: true, Date: day(2026, 3, 5)})
 	u, err := s.AnnulAct(context.Background(), 2, registrar.Key{Device: 3, Seq: 2}, a.Seqs[0], "nhầm")
 	if err != nil || u.Status != registrar.StatusRefused {
 		t.Fatalf("%+v %v", u, err)
@@ -91,19 +91,19 @@ func TestAnnulActReportsDependentEntries(t *testing.T) {
 
 func TestAmendingDateMovesDependentEntries(t *testing.T) {
 	s := newStation(t).withOfficer()
-	f := s.must(2, family(population.NewID(mint, 1), 1))
+	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 	house, man, wife, child := f.IDs[0], f.IDs[1], f.IDs[2], f.IDs[3]
-	a := s.record(2, registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: widowed(house, man, wife, child, day(2026, 3, 9))})
+	a := s.Submit(2, registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: widowed(house, man, wife, child, day(2026, 3, 9))})
 	cmd := registrar.Command{Key: registrar.Key{Device: 3, Seq: 2}, Entries: []population.Entry{
 		population.Amendment{Target: a.Seqs[1], By: population.Death{Person: man, Date: day(2026, 2, 27), Place: 1}}}}
-	first := s.record(2, cmd)
+	first := s.Submit(2, cmd)
 	if first.Status != registrar.StatusRecorded || len(first.Seqs) != 3 {
 		t.Fatalf("%+v", first)
 	}
-	if again := s.record(2, cmd); !again.Repeat {
+	if again := s.Submit(2, cmd); !again.Repeat {
 		t.Fatalf("sent again: %+v", again)
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		for _, seq := range a.Seqs {
 			if e, _ := v.Entry(seq); e.When() != day(2026, 2, 27) || e.Counted() != population.MonthPeriod(2026, 2) {
 				t.Errorf("%v is on %v, counts in %v", e.Kind(), e.When(), e.Counted())
@@ -112,7 +112,7 @@ func TestAmendingDateMovesDependentEntries(t *testing.T) {
 	})
 	// What was brought along is amended alone.
 	widow := population.InformationChanged{Person: wife, Changed: []population.Field{population.FieldMarital}, To: population.Facts{Marital: population.Widowed}, Date: day(2026, 3, 1)}
-	if b := s.must(2, population.Amendment{Target: a.Seqs[2], By: widow}); len(b.Seqs) != 1 {
+	if b := s.MustRecord(2, population.Amendment{Target: a.Seqs[2], By: widow}); len(b.Seqs) != 1 {
 		t.Errorf("%+v", b)
 	}
 }
@@ -123,16 +123,16 @@ func TestMergeKeepsActiveRecord(t *testing.T) {
 	ctx := context.Background()
 	for _, swapped := range []bool{false, true} {
 		s := newStation(t).withOfficer()
-		f := s.must(2, family(population.NewID(mint, 1), 1))
+		f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 		house, old := f.IDs[0], f.IDs[3]
-		s.must(2, population.Departure{Household: house, Persons: []population.ID{old}, Date: day(2026, 2, 1)})
+		s.MustRecord(2, population.Departure{Household: house, Persons: []population.ID{old}, Date: day(2026, 2, 1)})
 		back := population.Arrival{Household: house, Date: day(2026, 3, 1), Member: population.Member{Relation: population.RelOther,
 			Facts: population.Facts{Name: "Nguyễn Thị Chị", Sex: population.Female, Born: population.Date{Year: 2012}}}}
-		b := s.record(2, registrar.Command{Entries: []population.Entry{back}})
+		b := s.Submit(2, registrar.Command{Entries: []population.Entry{back}})
 		if b.Status != registrar.StatusAsk || b.Findings[0].Rule != "X09" || b.Findings[0].About[0] != old {
 			t.Fatalf("the one who left is not thought of: %+v", b)
 		}
-		b = s.record(2, registrar.Command{Entries: []population.Entry{back}, Confirm: []population.Confirmation{{Rule: "X09", Reason: "người khác"}}})
+		b = s.Submit(2, registrar.Command{Entries: []population.Entry{back}, Confirm: []population.Confirmation{{Rule: "X09", Reason: "người khác"}}})
 		before := s.state(house, old, b.IDs[0])
 		keep, other := old, b.IDs[0]
 		if swapped {
@@ -161,8 +161,8 @@ func TestMergeKeepsActiveRecord(t *testing.T) {
 func TestMarkDistinct(t *testing.T) {
 	ctx := context.Background()
 	s := newStation(t).withOfficer()
-	f := s.must(2, family(population.NewID(mint, 1), 1))
-	g := s.must(2, family(population.NewID(mint, 1), 2))
+	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
+	g := s.MustRecord(2, family(population.NewID(mint, 1), 2))
 	before := s.state(append(f.IDs, g.IDs...)...)
 	a, err := s.MarkDistinct(ctx, 2, registrar.Key{Device: 3, Seq: 1}, f.IDs[1], g.IDs[1], "hai anh em họ") // both are heads
 	if err != nil || a.Status != registrar.StatusRecorded || len(a.Seqs) != 2 {

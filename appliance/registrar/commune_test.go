@@ -48,7 +48,7 @@ func TestSyntheticHalfYearHasNoFindings(t *testing.T) {
 			s.silent(2, population.PeriodClosed{Period: p})
 		}
 		lines := 0
-		s.view(func(v *register.View) {
+		s.View(func(v *register.View) {
 			for l := range c.People() {
 				lines++
 				p := v.Person(l.ID)
@@ -63,10 +63,10 @@ func TestSyntheticHalfYearHasNoFindings(t *testing.T) {
 
 // silent records entries that must raise no finding.
 func (s *station) silent(actor uint32, es ...population.Entry) {
-	s.t.Helper()
-	a := s.record(actor, registrar.Command{Entries: es})
+	s.T.Helper()
+	a := s.Submit(actor, registrar.Command{Entries: es})
 	if len(a.Findings) > 0 || a.Status != registrar.StatusRecorded {
 		b, _ := population.MarshalEntry(es[0])
-		s.t.Errorf("%s %+v for %s", a.Status, a.Findings, b)
+		s.T.Errorf("%s %+v for %s", a.Status, a.Findings, b)
 	}
 }

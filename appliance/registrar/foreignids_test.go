@@ -21,8 +21,8 @@ func TestForeignIDs(t *testing.T) {
 		t.Fatal(err)
 	}
 	area := own(1)
-	residents := s.must(2, family(area, 1)).IDs // the household, then three persons
-	s.must(2, population.ContraceptionStarted{Person: residents[2], Method: 1, How: 1, Date: day(2026, 2, 1)})
+	residents := s.MustRecord(2, family(area, 1)).IDs // the household, then three persons
+	s.MustRecord(2, population.ContraceptionStarted{Person: residents[2], Method: 1, How: 1, Date: day(2026, 2, 1)})
 	names := map[population.ID]string{}
 	for _, id := range residents[1:] {
 		names[id] = s.person(id).Name
@@ -46,7 +46,7 @@ func TestForeignIDs(t *testing.T) {
 			{ID: c.woman, Name: "Lò Thị " + c.given, Sex: population.Female, Born: population.Date{Year: year}, Marital: population.Married, Spouse: c.man, Method: 5, Since: day(2025, 1, 1)},
 		}}
 		cmd := registrar.Command{Key: registrar.Key{Device: 3, Seq: uint64(i + 1)}, ConfirmAll: "theo thư"}
-		s.view(func(v *register.View) {
+		s.View(func(v *register.View) {
 			rest, _ := item.Remaining(v)
 			if len(rest.Theirs) != 2 {
 				t.Fatalf("%s: the item offers %+v", c.what, rest.Theirs)
@@ -54,14 +54,14 @@ func TestForeignIDs(t *testing.T) {
 			cmd.Entries = rest.Accept(v, unmatched.AcceptOptions{Area: area, Date: day(2026, 3, 2),
 				Relations: map[population.ID]population.Code{c.man: population.RelHead, c.woman: population.RelSpouse}})
 		})
-		a := s.record(2, cmd)
+		a := s.Submit(2, cmd)
 		if a.Status != registrar.StatusRecorded {
 			t.Fatalf("%s: %+v", c.what, a)
 		}
-		if again := s.record(2, cmd); !again.Repeat || !slices.Equal(again.IDs, a.IDs) {
+		if again := s.Submit(2, cmd); !again.Repeat || !slices.Equal(again.IDs, a.IDs) {
 			t.Errorf("%s: sent twice: %+v, want %+v", c.what, again, a)
 		}
-		s.view(func(v *register.View) {
+		s.View(func(v *register.View) {
 			ids := v.Members(a.IDs[0])
 			man, woman := v.Person(ids[0]), v.Person(ids[1])
 			names[man.ID], names[woman.ID] = item.Theirs[0].Name, item.Theirs[1].Name
@@ -84,7 +84,7 @@ func TestForeignIDs(t *testing.T) {
 			t.Errorf("%s became %+v", name, p)
 		}
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		if h := v.Health(residents[2]); len(names) != 15 || len(h.Methods) != 1 || h.Methods[0].Method != 1 {
 			t.Errorf("%d persons; the resident's method is %+v", len(names), h)
 		}

@@ -1,96 +1,53 @@
 package registrar_test
 
 import (
-	"context"
-	"path/filepath"
 	"testing"
 	"time"
 
-	"tramxa/appliance/clock"
+	"tramxa/appliance"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 )
 
 const mint = population.Mint(12)
 
 var start = time.Date(2026, 3, 20, 2, 0, 0, 0, time.UTC)
 
-// station is a real store in a temporary directory with its registrar.
+// station is a test station with its registrar and store. Setting now moves its clock.
 type station struct {
+	*appliancetest.Station
 	*registrar.Registrar
-	t     testing.TB
 	store *store.Store
 	now   time.Time
-	o     store.Options
 }
 
 func newStation(t testing.TB) *station {
 	t.Helper()
-	root := t.TempDir()
-	o := store.Options{
-		Dir: filepath.Join(root, "station"), KeyFile: filepath.Join(root, "keys", "station.key"), Reserve: 1, Ballast: -1,
-	}
-	if _, err := store.Init(store.InitOptions{Dir: o.Dir, KeyFile: o.KeyFile, Station: 7, Mint: uint32(mint), Unit: "23764", Now: start}); err != nil {
-		t.Fatal(err)
-	}
-	return openStation(t, o)
+	return openStation(t, appliancetest.Create(t, appliancetest.Options{Mint: mint, Now: func() time.Time { return start }, Built: start}))
 }
 
-func openStation(t testing.TB, o store.Options) *station {
+func openStation(t testing.TB, o appliance.Options) *station {
 	t.Helper()
-	s, err := store.Open(context.Background(), o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := s.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	st := &station{t: t, store: s, now: start, o: o}
-	c := clock.New(clock.Options{Now: func() time.Time { return st.now }, Floor: start})
-	st.Registrar = registrar.New(registrar.Options{Store: s, Clock: c})
-	return st
+	s := &station{now: start}
+	o.Now = func() time.Time { return s.now }
+	s.Station = appliancetest.Open(t, o)
+	s.Registrar, s.store = s.App.Registrar(), s.App.Store()
+	return s
 }
 
 // withOfficer makes user 1 the head of the station, user 2 an officer and area 1.
 func (s *station) withOfficer() *station {
-	s.t.Helper()
-	s.must(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
-	s.must(1, population.UserCreated{Login: "nam", Name: "Trần Văn Nam", Role: population.RoleOfficer})
-	s.must(2, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn 1", Date: day(2025, 1, 1)})
+	s.T.Helper()
+	s.AddUsers()
+	s.AddArea()
 	return s
 }
 
-func (s *station) record(actor uint32, cmd registrar.Command) registrar.Answer {
-	s.t.Helper()
-	a, err := s.Record(context.Background(), actor, cmd)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	return a
-}
-
-func (s *station) must(actor uint32, es ...population.Entry) registrar.Answer {
-	s.t.Helper()
-	a := s.record(actor, registrar.Command{Entries: es})
-	if a.Status != registrar.StatusRecorded {
-		s.t.Fatalf("%v: %s: %v", es[0].Kind(), a.Status, a.Findings)
-	}
-	return a
-}
-
-func (s *station) view(fn func(v *register.View)) {
-	s.t.Helper()
-	if err := s.store.View(context.Background(), func(v *register.View) error { fn(v); return v.Err() }); err != nil {
-		s.t.Fatal(err)
-	}
-}
-
 func (s *station) person(id population.ID) (p *population.Person) {
-	s.view(func(v *register.View) { p = v.Person(id) })
+	s.View(func(v *register.View) { p = v.Person(id) })
 	return p
 }
 

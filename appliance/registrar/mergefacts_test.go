@@ -15,20 +15,20 @@ import (
 func TestMergeCopiesMissingFacts(t *testing.T) {
 	ctx := context.Background()
 	s := newStation(t).withOfficer()
-	f := s.must(2, family(population.NewID(mint, 1), 1))
+	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 	member := func(rel population.Code, facts population.Facts) population.Member {
 		return population.Member{Relation: rel, Facts: facts}
 	}
-	vague := s.must(2, population.PersonRegistered{Household: f.IDs[0], Date: day(2026, 1, 1), Member: member(population.RelOther,
+	vague := s.MustRecord(2, population.PersonRegistered{Household: f.IDs[0], Date: day(2026, 1, 1), Member: member(population.RelOther,
 		population.Facts{Name: "Lê Thị Hoa", Sex: population.Female, Born: population.Date{Year: 1990}, Education: 3})}).IDs[0]
-	second := s.must(2, population.HouseholdOpened{Type: population.KindFamily, Area: population.NewID(mint, 1), Number: population.HouseholdNumber{Number: 9}, Date: day(2026, 1, 1),
+	second := s.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: population.NewID(mint, 1), Number: population.HouseholdNumber{Number: 9}, Date: day(2026, 1, 1),
 		Members: []population.Member{
 			member(population.RelHead, population.Facts{Name: "Lê Văn Tư", Sex: population.Male, Born: day(1960, 1, 1)}),
 			member(population.RelChild, population.Facts{Name: "Lê Thị Hoa", Sex: population.Female, Born: day(1990, 4, 9), Number: "064190012345", Education: 4}),
 		}}).IDs
 	known := second[2]
-	s.must(2, population.InformationChanged{Person: known, Changed: []population.Field{population.FieldFather}, To: population.Facts{Father: second[1]}, Date: day(2026, 1, 2)})
-	child := s.must(2, population.PersonRegistered{Household: second[0], Date: day(2026, 1, 1), Member: member(population.RelOther,
+	s.MustRecord(2, population.InformationChanged{Person: known, Changed: []population.Field{population.FieldFather}, To: population.Facts{Father: second[1]}, Date: day(2026, 1, 2)})
+	child := s.MustRecord(2, population.PersonRegistered{Household: second[0], Date: day(2026, 1, 1), Member: member(population.RelOther,
 		population.Facts{Name: "Phạm Văn Út", Sex: population.Male, Born: day(2015, 4, 9), Mother: known})}).IDs[0]
 
 	all := append(append([]population.ID{vague, child}, f.IDs...), second...)
@@ -78,11 +78,11 @@ func TestMergeKeepsContraception(t *testing.T) {
 	if err := s.store.RaiseLevel(2); err != nil {
 		t.Fatal(err)
 	}
-	a, b := s.must(2, family(population.NewID(mint, 1), 1)), s.must(2, family(population.NewID(mint, 1), 2))
+	a, b := s.MustRecord(2, family(population.NewID(mint, 1), 1)), s.MustRecord(2, family(population.NewID(mint, 1), 2))
 	stays, goes := a.IDs[2], b.IDs[2]
 	record := func(es ...population.Entry) {
 		t.Helper()
-		got := s.record(2, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
+		got := s.Submit(2, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
 		if got.Status != registrar.StatusRecorded {
 			t.Fatalf("%+v", got.Findings)
 		}
@@ -94,7 +94,7 @@ func TestMergeKeepsContraception(t *testing.T) {
 			t.Fatalf("%+v %v", a, err)
 		}
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		h := timeline.Of(v, stays)
 		if len(h.Spells) != 1 || h.MethodOn(day(2026, 2, 1)) == nil || h.Spells[0].From != day(2026, 1, 5) ||
 			h.Unended() == nil || h.Unended().Due != day(2026, 10, 1) {
@@ -104,7 +104,7 @@ func TestMergeKeepsContraception(t *testing.T) {
 	if a, err := s.Unmerge(ctx, 2, registrar.Key{Device: 3, Seq: 2}, stays, goes, ""); err != nil || a.Status != registrar.StatusRecorded {
 		t.Fatalf("%+v %v", a, err)
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		if h := timeline.Of(v, stays); len(h.Spells) > 0 || h.Unended() != nil {
 			t.Errorf("parted, it still has %+v", h)
 		}

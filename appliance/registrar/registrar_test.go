@@ -28,17 +28,17 @@ func TestRoles(t *testing.T) {
 	if err := try(0, area); !errors.Is(err, registrar.ErrForbidden) {
 		t.Errorf("nobody writes an area: %v", err)
 	}
-	if a := s.record(0, registrar.Command{Entries: []population.Entry{user("nam", population.RoleOfficer)}}); a.Status != registrar.StatusRefused {
+	if a := s.Submit(0, registrar.Command{Entries: []population.Entry{user("nam", population.RoleOfficer)}}); a.Status != registrar.StatusRefused {
 		t.Errorf("the first user must be a head: %v", a)
 	}
-	s.must(0, user("huong", population.RoleHead))
+	s.MustRecord(0, user("huong", population.RoleHead))
 	if err := try(0, user("lan", population.RoleHead)); !errors.Is(err, registrar.ErrForbidden) {
 		t.Errorf("a second first user: %v", err)
 	}
-	s.must(1, user("nam", population.RoleOfficer))
-	s.must(1, user("ctv", population.RoleCollaborator))
-	s.must(1, user("tech", population.RoleTechnician))
-	s.must(1, user("audit", population.RoleAuditor))
+	s.MustRecord(1, user("nam", population.RoleOfficer))
+	s.MustRecord(1, user("ctv", population.RoleCollaborator))
+	s.MustRecord(1, user("tech", population.RoleTechnician))
+	s.MustRecord(1, user("audit", population.RoleAuditor))
 	for actor, want := range map[uint32]bool{2: true, 3: false, 4: false, 5: false, 9: false} {
 		a := area
 		a.Number = actor
@@ -49,7 +49,7 @@ func TestRoles(t *testing.T) {
 	if err := try(2, user("x", population.RoleOfficer)); !errors.Is(err, registrar.ErrForbidden) {
 		t.Errorf("an officer makes a user: %v", err)
 	}
-	s.must(1, population.UserChanged{Number: 2, Name: "Trần Văn Nam", Role: population.RoleOfficer, Disabled: true})
+	s.MustRecord(1, population.UserChanged{Number: 2, Name: "Trần Văn Nam", Role: population.RoleOfficer, Disabled: true})
 	if err := try(2, area); !errors.Is(err, registrar.ErrForbidden) {
 		t.Errorf("a disabled user writes: %v", err)
 	}
@@ -58,14 +58,14 @@ func TestRoles(t *testing.T) {
 func TestIDsPeriodsAndState(t *testing.T) {
 	s := newStation(t).withOfficer()
 	area := population.NewID(mint, 1)
-	a := s.must(2, family(area, 1))
+	a := s.MustRecord(2, family(area, 1))
 	if want := []population.ID{population.NewID(mint, 2), population.NewID(mint, 3), population.NewID(mint, 4), population.NewID(mint, 5)}; !slices.Equal(a.IDs, want) {
 		t.Fatalf("minted %v, want %v", a.IDs, want)
 	}
 	house, wife := a.IDs[0], a.IDs[2]
 	late := population.Death{Person: wife, Date: day(2026, 2, 10)}
-	b := s.must(2, late)
-	s.view(func(v *register.View) {
+	b := s.MustRecord(2, late)
+	s.View(func(v *register.View) {
 		e, live := v.Entry(b.Seqs[0])
 		if !live || e.Counted() != population.MonthPeriod(2026, 2) {
 			t.Errorf("a death of February counts in %v", e.Counted())
@@ -75,12 +75,12 @@ func TestIDsPeriodsAndState(t *testing.T) {
 		t.Error("she is not dead in the book")
 	}
 	s.now = clock.Earliest // closing needs a trusted clock
-	s.must(2, population.PeriodClosed{Period: population.MonthPeriod(2026, 1)})
-	s.must(2, population.PeriodClosed{Period: population.MonthPeriod(2026, 2)})
-	c := s.must(2, population.Arrival{Household: house, Date: day(2026, 2, 20), From: "xã khác", Member: population.Member{
+	s.MustRecord(2, population.PeriodClosed{Period: population.MonthPeriod(2026, 1)})
+	s.MustRecord(2, population.PeriodClosed{Period: population.MonthPeriod(2026, 2)})
+	c := s.MustRecord(2, population.Arrival{Household: house, Date: day(2026, 2, 20), From: "xã khác", Member: population.Member{
 		Relation: population.RelOther, Facts: population.Facts{Name: "Lê Văn Dũng", Sex: population.Male, Born: population.Date{Year: 1990}},
 	}})
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		e, _ := v.Entry(c.Seqs[0])
 		if e.Counted() != population.MonthPeriod(2026, 3) || e.When() != day(2026, 2, 20) {
 			t.Errorf("a late arrival counts in %v with date %v", e.Counted(), e.When())
@@ -90,10 +90,10 @@ func TestIDsPeriodsAndState(t *testing.T) {
 
 func TestUnrecordedCommandsWriteNothing(t *testing.T) {
 	s := newStation(t).withOfficer()
-	a := s.must(2, family(population.NewID(mint, 1), 1))
+	a := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 	before, hash := s.store.Head()
 	died := population.Death{Person: a.IDs[1], Date: day(2026, 3, 1)} // the head
-	ans := s.record(2, registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: []population.Entry{died}})
+	ans := s.Submit(2, registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: []population.Entry{died}})
 	if ans.Status != registrar.StatusRefused || ans.Findings[0].Rule != "H02" || ans.Seqs != nil {
 		t.Fatalf("got %+v", ans)
 	}
@@ -101,7 +101,7 @@ func TestUnrecordedCommandsWriteNothing(t *testing.T) {
 		Name: "Trai", Sex: population.Male, Born: day(2026, 3, 1), Mother: a.IDs[2],
 	}}}
 	cmd := registrar.Command{Key: registrar.Key{Device: 3, Seq: 2}, Entries: []population.Entry{birth}}
-	ans = s.record(2, cmd)
+	ans = s.Submit(2, cmd)
 	if ans.Status != registrar.StatusAsk || len(ans.Findings) != 1 || ans.Findings[0].Rule != "B10" {
 		t.Fatalf("got %+v", ans)
 	}
@@ -119,11 +119,11 @@ func TestUnrecordedCommandsWriteNothing(t *testing.T) {
 	if head, _ := s.store.Head(); head != before {
 		t.Fatal("the journal has grown")
 	}
-	ans = s.record(2, cmd)
+	ans = s.Submit(2, cmd)
 	if ans.Status != registrar.StatusRecorded || ans.IDs[0] != population.NewID(mint, 6) {
 		t.Fatalf("got %+v", ans)
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		e, _ := v.Entry(ans.Seqs[0])
 		if got := e.Extra().Confirmed; len(got) != 1 || got[0].Rule != "B10" || got[0].Reason != "weighed twice" {
 			t.Errorf("kept %v", got)
@@ -135,9 +135,9 @@ func TestSameKeyTwiceRecordsOnce(t *testing.T) {
 	s := newStation(t).withOfficer()
 	key := registrar.Key{Device: 3, Seq: 1}
 	cmd := registrar.Command{Key: key, Entries: []population.Entry{family(population.NewID(mint, 1), 1)}}
-	first := s.record(2, cmd)
+	first := s.Submit(2, cmd)
 	head, _ := s.store.Head()
-	again := s.record(2, cmd)
+	again := s.Submit(2, cmd)
 	if !again.Repeat || !slices.Equal(first.Seqs, again.Seqs) || !slices.Equal(first.IDs, again.IDs) || again.Status != registrar.StatusRecorded {
 		t.Fatalf("first %+v, again %+v", first, again)
 	}
@@ -157,11 +157,11 @@ func TestSameKeyTwiceRecordsOnce(t *testing.T) {
 		amend.Members[i].ID = first.IDs[i+1]
 	}
 	am := registrar.Command{Key: registrar.Key{Device: 3, Seq: 2}, Entries: []population.Entry{population.Amendment{Target: first.Seqs[0], By: amend}}}
-	if a := s.record(2, am); a.Status != registrar.StatusRecorded {
+	if a := s.Submit(2, am); a.Status != registrar.StatusRecorded {
 		t.Fatalf("amendment: %+v", a)
 	}
 	for _, c := range []registrar.Command{cmd, am} {
-		if a := s.record(2, c); !a.Repeat {
+		if a := s.Submit(2, c); !a.Repeat {
 			t.Errorf("key %s: not recognised: %+v", c.Key, a)
 		}
 	}
@@ -169,21 +169,21 @@ func TestSameKeyTwiceRecordsOnce(t *testing.T) {
 
 func TestCommandIsAtomic(t *testing.T) {
 	s := newStation(t).withOfficer()
-	f := s.must(2, family(population.NewID(mint, 1), 1))
+	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 	house, man, wife, child := f.IDs[0], f.IDs[1], f.IDs[2], f.IDs[3]
 	head := population.HeadChanged{Household: house, Head: wife, Date: day(2026, 3, 1), Relations: []population.Placed{
 		{Person: man, Relation: population.RelSpouse}, {Person: child, Relation: population.RelChild},
 	}}
 	death := population.Death{Person: man, Date: day(2026, 3, 1)}
 	before, _ := s.store.Head()
-	a := s.record(2, registrar.Command{Entries: []population.Entry{head, death, death}})
+	a := s.Submit(2, registrar.Command{Entries: []population.Entry{head, death, death}})
 	if a.Status != registrar.StatusRefused || a.Findings[0].Field != "entries[2].person" || a.Findings[0].Rule != "L02" {
 		t.Fatalf("got %+v", a)
 	}
 	if now, _ := s.store.Head(); now != before {
 		t.Fatal("a part of it was recorded")
 	}
-	s.must(2, head, death)
+	s.MustRecord(2, head, death)
 	// A family from elsewhere: the household and who comes, in one command.
 	open := family(population.NewID(mint, 1), 9)
 	members := open.Members
@@ -192,7 +192,7 @@ func TestCommandIsAtomic(t *testing.T) {
 	for _, m := range members {
 		cmd = append(cmd, population.Arrival{Household: registrar.NewID(1), Member: m, Date: day(2026, 3, 2), From: "Đồng Nai"})
 	}
-	b := s.must(2, cmd...)
+	b := s.MustRecord(2, cmd...)
 	if p := s.person(b.IDs[1]); p == nil || p.Household() != b.IDs[0] || p.Stays[0].In != population.CauseArrival {
 		t.Fatalf("got %+v", p)
 	}
@@ -206,7 +206,7 @@ func TestCallerCannotChooseIDs(t *testing.T) {
 		t.Errorf("an id from nowhere: %v", err)
 	}
 	h.ID = population.NewID(mint, 2) // the next
-	s.must(2, h)
+	s.MustRecord(2, h)
 	if _, err := s.Record(context.Background(), 2, registrar.Command{Entries: []population.Entry{population.Death{Person: registrar.NewID(3), Date: day(2026, 3, 1)}}}); !errors.Is(err, registrar.ErrBadCommand) {
 		t.Errorf("a stand-in for nothing: %v", err)
 	}
@@ -225,9 +225,9 @@ func TestUndoAndRedo(t *testing.T) {
 	}
 	var ids []population.ID
 	for i := range uint32(3) {
-		a := s.record(2, registrar.Command{Key: registrar.SeriesKey(op, uint64(i+1)), Op: op, Entries: []population.Entry{family(population.NewID(mint, 1), i+1)}})
+		a := s.Submit(2, registrar.Command{Key: registrar.SeriesKey(op, uint64(i+1)), Op: op, Entries: []population.Entry{family(population.NewID(mint, 1), i+1)}})
 		ids = append(ids, a.IDs[0])
-		s.must(2, family(population.NewID(mint, 1), i+100)) // an interleaved command outside the operation
+		s.MustRecord(2, family(population.NewID(mint, 1), i+100)) // an interleaved command outside the operation
 	}
 	if _, err := s.Undo(ctx, 2, op, nil); !errors.Is(err, registrar.ErrBadCommand) {
 		t.Fatalf("undone before its end: %v", err)
@@ -236,7 +236,7 @@ func TestUndoAndRedo(t *testing.T) {
 		t.Fatal(err)
 	}
 	members := func() (n int) {
-		s.view(func(v *register.View) {
+		s.View(func(v *register.View) {
 			for _, id := range ids {
 				n += len(v.Members(id))
 			}
@@ -244,7 +244,7 @@ func TestUndoAndRedo(t *testing.T) {
 		return n
 	}
 	other := func() (n int) {
-		s.view(func(v *register.View) { n = len(v.HouseholdsOf(population.NewID(mint, 1))) })
+		s.View(func(v *register.View) { n = len(v.HouseholdsOf(population.NewID(mint, 1))) })
 		return n
 	}
 	u, err := s.Undo(ctx, 2, op, nil)
@@ -270,11 +270,11 @@ func TestUndoIsRefusedWithDependentEntries(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := s.record(2, registrar.Command{Op: op, Entries: []population.Entry{family(population.NewID(mint, 1), 1)}})
+	a := s.Submit(2, registrar.Command{Op: op, Entries: []population.Entry{family(population.NewID(mint, 1), 1)}})
 	if err := s.End(ctx, 2, population.OperationEnded{Operation: uint64(op)}); err != nil {
 		t.Fatal(err)
 	}
-	s.must(2, population.Death{Person: a.IDs[3], Date: day(2026, 3, 1)})
+	s.MustRecord(2, population.Death{Person: a.IDs[3], Date: day(2026, 3, 1)})
 	head, _ := s.store.Head()
 	u, err := s.Undo(ctx, 2, op, nil)
 	if err != nil || !rules.AnyHard(u.Findings) || u.Op != 0 {
@@ -291,13 +291,13 @@ func TestUndoResumesAfterInterruption(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := s.record(2, registrar.Command{Op: op, Entries: []population.Entry{population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2"}}})
+	a := s.Submit(2, registrar.Command{Op: op, Entries: []population.Entry{population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2"}}})
 	area := a.IDs[0]
 	for i := range uint32(6) {
-		s.record(2, registrar.Command{Op: op, Entries: []population.Entry{family(area, i+1)}})
-		s.must(2, family(population.NewID(mint, 1), i+20)) // breaks the series into six runs
+		s.Submit(2, registrar.Command{Op: op, Entries: []population.Entry{family(area, i+1)}})
+		s.MustRecord(2, family(population.NewID(mint, 1), i+20)) // breaks the series into six runs
 	}
-	s.must(2, family(area, 99)) // somebody else's, in the area of the import
+	s.MustRecord(2, family(area, 99)) // somebody else's, in the area of the import
 	if err := s.End(context.Background(), 2, population.OperationEnded{Operation: uint64(op)}); err != nil {
 		t.Fatal(err)
 	}
@@ -322,7 +322,7 @@ func TestUndoResumesAfterInterruption(t *testing.T) {
 	if stopped != 3 {
 		t.Errorf("stopped %d times", stopped)
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		if n := len(v.HouseholdsOf(area)); n != 1 || v.Area(area) == nil {
 			t.Errorf("%d households are left in the area", n)
 		}
@@ -337,14 +337,14 @@ func TestUndoResumesAfterInterruption(t *testing.T) {
 
 func TestUntrustedClockGivesSoftFinding(t *testing.T) {
 	s := newStation(t).withOfficer()
-	f := s.must(2, family(population.NewID(mint, 1), 1))
+	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 	s.now = start.AddDate(-50, 0, 0)                                   // the battery is dead
 	death := population.Death{Person: f.IDs[3], Date: day(2150, 5, 1)} // after the program's release date
-	a := s.record(2, registrar.Command{Entries: []population.Entry{death}})
+	a := s.Submit(2, registrar.Command{Entries: []population.Entry{death}})
 	if a.Status != registrar.StatusAsk || a.Findings[0].Rule != "D01" {
 		t.Fatalf("got %+v", a)
 	}
-	a = s.record(2, registrar.Command{Entries: []population.Entry{death}, Confirm: []population.Confirmation{{Rule: "D01", Reason: "clock"}}})
+	a = s.Submit(2, registrar.Command{Entries: []population.Entry{death}, Confirm: []population.Confirmation{{Rule: "D01", Reason: "clock"}}})
 	if a.Status != registrar.StatusRecorded {
 		t.Fatalf("got %+v", a)
 	}
@@ -358,20 +358,20 @@ func TestHandoverGetsID(t *testing.T) {
 	if err := s.store.RaiseLevel(2); err != nil {
 		t.Fatal(err)
 	}
-	f := s.must(2, family(population.NewID(mint, 1), 1))
+	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 	leave := f.IDs[1:]
 	cmd := registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, Entries: []population.Entry{
 		population.Departure{Household: f.IDs[0], Persons: leave, Whole: true, Date: day(2026, 3, 2), To: "Đồng Nai"},
 		population.HandoverGiven{Household: f.IDs[0], Persons: leave, Date: day(2026, 3, 2)},
 	}}
-	a := s.record(2, cmd)
+	a := s.Submit(2, cmd)
 	if a.Status != registrar.StatusRecorded || len(a.IDs) != 1 || a.IDs[0] != f.IDs[3]+1 {
 		t.Fatalf("%+v", a)
 	}
-	if again := s.record(2, cmd); !again.Repeat || !slices.Equal(again.IDs, a.IDs) {
+	if again := s.Submit(2, cmd); !again.Repeat || !slices.Equal(again.IDs, a.IDs) {
 		t.Errorf("again %+v", again)
 	}
-	if next := s.must(2, family(population.NewID(mint, 1), 2)); next.IDs[0] != a.IDs[0]+1 {
+	if next := s.MustRecord(2, family(population.NewID(mint, 1), 2)); next.IDs[0] != a.IDs[0]+1 {
 		t.Errorf("the next household is %v, after the hand-over %v", next.IDs[0], a.IDs[0])
 	}
 }
@@ -403,14 +403,14 @@ func TestHandoverPreservesPersonIDs(t *testing.T) {
 	if _, err := s.Record(context.Background(), 2, bare); !errors.Is(err, registrar.ErrBadCommand) {
 		t.Fatalf("ids of another commune without its slip: %v", err)
 	}
-	a := s.record(2, cmd)
+	a := s.Submit(2, cmd)
 	if a.Status != registrar.StatusRecorded || len(a.IDs) != 1 {
 		t.Fatalf("%+v", a)
 	}
-	if again := s.record(2, cmd); !again.Repeat {
+	if again := s.Submit(2, cmd); !again.Repeat {
 		t.Errorf("sent twice: %+v", again)
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		if got := v.Members(a.IDs[0]); !slices.Equal(got, []population.ID{far(10), far(11), far(12)}) {
 			t.Errorf("members %v", got)
 		}
@@ -422,7 +422,7 @@ func TestHandoverPreservesPersonIDs(t *testing.T) {
 
 func TestEntryAboveDataLevelIsRejected(t *testing.T) {
 	s := newStation(t).withOfficer()
-	f := s.must(2, family(population.NewID(mint, 1), 1))
+	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 	before, _ := s.store.Head()
 	_, err := s.Record(context.Background(), 2, registrar.Command{Entries: []population.Entry{population.PregnancyNoticed{Person: f.IDs[2], Date: day(2026, 3, 1)}}})
 	var level *store.LevelError

@@ -16,23 +16,23 @@ import (
 
 // copied returns a second station restored from a fresh backup of s.
 func (s *station) copied() *station {
-	s.t.Helper()
-	root := s.t.TempDir()
-	if _, err := s.store.Backup(s.t.Context(), filepath.Join(root, "backup")); err != nil {
-		s.t.Fatal(err)
+	s.T.Helper()
+	root := s.T.TempDir()
+	if _, err := s.store.Backup(s.T.Context(), filepath.Join(root, "backup")); err != nil {
+		s.T.Fatal(err)
 	}
-	o := s.o
+	o := s.Options
 	o.Dir = filepath.Join(root, "station")
-	if _, err := store.Restore(s.t.Context(), filepath.Join(root, "backup"), o); err != nil {
-		s.t.Fatal(err)
+	if _, err := store.Restore(s.T.Context(), filepath.Join(root, "backup"), store.Options{Dir: o.Dir, KeyFile: o.KeyFile, Reserve: o.Reserve, Ballast: o.Ballast}); err != nil {
+		s.T.Fatal(err)
 	}
-	return openStation(s.t, o)
+	return openStation(s.T, o)
 }
 
 // commands returns the records after a sequence number, grouped by command.
 func (s *station) commands(after journal.Seq) (list [][]registrar.OrphanedEntry) {
-	s.t.Helper()
-	err := s.store.Journal(journal.LaneRegister).Read(s.t.Context(), after+1, func(r journal.Record) error {
+	s.T.Helper()
+	err := s.store.Journal(journal.LaneRegister).Read(s.T.Context(), after+1, func(r journal.Record) error {
 		env, err := r.Envelope()
 		if err != nil {
 			return err
@@ -50,7 +50,7 @@ func (s *station) commands(after journal.Seq) (list [][]registrar.OrphanedEntry)
 		return nil
 	})
 	if err != nil {
-		s.t.Fatal(err)
+		s.T.Fatal(err)
 	}
 	return list
 }
@@ -61,18 +61,18 @@ func (s *station) commands(after journal.Seq) (list [][]registrar.OrphanedEntry)
 func TestReplay(t *testing.T) {
 	s := newStation(t).withOfficer()
 	area := s.areaOne()
-	home := s.must(2, family(area, 1))
+	home := s.MustRecord(2, family(area, 1))
 	common, _ := s.store.Head()
 	c := s.copied()
 
-	s.must(2, family(area, 2))
-	s.must(2, population.Death{Person: home.IDs[1], Date: day(2026, 3, 2)}, population.HeadChanged{Household: home.IDs[0], Head: home.IDs[2], Date: day(2026, 3, 2)})
+	s.MustRecord(2, family(area, 2))
+	s.MustRecord(2, population.Death{Person: home.IDs[1], Date: day(2026, 3, 2)}, population.HeadChanged{Household: home.IDs[0], Head: home.IDs[2], Date: day(2026, 3, 2)})
 
 	n := uint64(0)
 	keyed := func(es ...population.Entry) registrar.Answer {
 		t.Helper()
 		n++
-		a := c.record(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: n}, Entries: es, ConfirmAll: "asked"})
+		a := c.Submit(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: n}, Entries: es, ConfirmAll: "asked"})
 		if a.Status != registrar.StatusRecorded {
 			t.Fatalf("%v: %+v", es[0].Kind(), a)
 		}
@@ -86,7 +86,7 @@ func TestReplay(t *testing.T) {
 	keyed(population.Amendment{Target: born.Seqs[0], By: birth})
 	keyed(population.Death{Person: home.IDs[1], Date: day(2026, 3, 2)}, population.HeadChanged{Household: home.IDs[0], Head: home.IDs[2], Date: day(2026, 3, 2)}) // the station knows
 	keyed(family(area, 2))                                                                                                                                        // and this family
-	c.must(1, population.UserCreated{Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer})
+	c.MustRecord(1, population.UserCreated{Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer})
 
 	want := []registrar.Status{registrar.StatusRecorded, registrar.StatusRecorded, registrar.StatusRecorded, registrar.StatusRefused, registrar.StatusRefused, ""}
 	for round := range 2 {
@@ -103,7 +103,7 @@ func TestReplay(t *testing.T) {
 			t.Errorf("%v is not in the household: %+v", id, p)
 		}
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		seqs, _ := v.LookupKey(77, 2)
 		e, live := v.Entry(seqs[0])
 		if b, ok := e.(population.Birth); !ok || !live || b.Weight != 3300 {
@@ -116,7 +116,7 @@ func TestReplay(t *testing.T) {
 }
 
 func (s *station) areaOne() (id population.ID) {
-	s.view(func(v *register.View) { id = v.AreaByNumber(1) })
+	s.View(func(v *register.View) { id = v.AreaByNumber(1) })
 	return id
 }
 
@@ -127,20 +127,20 @@ func TestReplayRemapsCollidingIDs(t *testing.T) {
 	area := s.areaOne()
 	common, _ := s.store.Head()
 	c := s.copied()
-	if err := os.Remove(filepath.Join(c.o.Dir, "mint.json")); err != nil {
+	if err := os.Remove(filepath.Join(c.Options.Dir, "mint.json")); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.store.Close(); err != nil {
 		t.Fatal(err)
 	}
-	c = openStation(t, c.o)
-	theirs := s.must(2, family(area, 2))
-	a := c.record(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: 1}, Entries: []population.Entry{family(area, 3)}})
+	c = openStation(t, c.Options)
+	theirs := s.MustRecord(2, family(area, 2))
+	a := c.Submit(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: 1}, Entries: []population.Entry{family(area, 3)}})
 	if !slices.Equal(a.IDs, theirs.IDs) {
 		t.Fatal("the disks did not count alike")
 	}
 	child := population.Member{Relation: population.RelChild, Facts: population.Facts{Name: "Nguyễn Văn Mới", Sex: population.Male, Born: day(2026, 3, 3), Mother: a.IDs[2]}}
-	c.record(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: 2}, Entries: []population.Entry{population.Birth{Household: a.IDs[0], Child: child, Order: 2, Weight: 3100}}})
+	c.Submit(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: 2}, Entries: []population.Entry{population.Birth{Household: a.IDs[0], Child: child, Order: 2, Weight: 3100}}})
 
 	again := s.NewReplayer(common)
 	for i, cmd := range c.commands(common) {
@@ -148,7 +148,7 @@ func TestReplayRemapsCollidingIDs(t *testing.T) {
 			t.Fatalf("command %d: %+v, %v", i, got, err)
 		}
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		house := v.HouseholdAt(area, population.HouseholdNumber{Number: 3})
 		members := v.Members(house)
 		if house == a.IDs[0] || len(members) != 4 || len(v.Members(theirs.IDs[0])) != 3 {
@@ -167,24 +167,24 @@ func TestReplaySkipsCollidingKeysAndUsers(t *testing.T) {
 	area := s.areaOne()
 	common, _ := s.store.Head()
 	c := s.copied()
-	if err := errors.Join(os.Remove(filepath.Join(c.o.Dir, "mint.json")), c.store.Close()); err != nil {
+	if err := errors.Join(os.Remove(filepath.Join(c.Options.Dir, "mint.json")), c.store.Close()); err != nil {
 		t.Fatal(err)
 	}
-	c = openStation(t, c.o)
+	c = openStation(t, c.Options)
 	keyed := func(at *station, actor uint32, n uint64, e population.Entry) registrar.Answer {
 		t.Helper()
-		a := at.record(actor, registrar.Command{Key: registrar.Key{Device: 77, Seq: n}, Entries: []population.Entry{e}, ConfirmAll: "asked"})
+		a := at.Submit(actor, registrar.Command{Key: registrar.Key{Device: 77, Seq: n}, Entries: []population.Entry{e}, ConfirmAll: "asked"})
 		if a.Status != registrar.StatusRecorded {
 			t.Fatalf("%v: %+v", e.Kind(), a)
 		}
 		return a
 	}
 	keyed(s, 2, 1, family(area, 2))
-	s.must(1, population.UserCreated{Login: "mai", Name: "Lê Thị Mai", Role: population.RoleOfficer})
+	s.MustRecord(1, population.UserCreated{Login: "mai", Name: "Lê Thị Mai", Role: population.RoleOfficer})
 
 	house := keyed(c, 2, 1, family(area, 3))
 	keyed(c, 2, 2, population.Death{Person: house.IDs[3], Date: day(2026, 3, 2)})
-	c.must(1, population.UserCreated{Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer})
+	c.MustRecord(1, population.UserCreated{Login: "hoa", Name: "Lê Thị Hoa", Role: population.RoleOfficer})
 	keyed(c, 3, 3, family(area, 4))
 
 	again := s.NewReplayer(common)

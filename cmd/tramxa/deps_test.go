@@ -132,7 +132,7 @@ func importRules() []importRule {
 		from: []string{"replication/batch", "replication/link", "replication/spoke"}, deny: []string{"appliance/population"},
 		reason: "the transport treats entries as opaque, so it can carry those of a newer version and cannot leak a name",
 	}, {
-		from: []string{"localui"}, except: []string{"localui/stationpages/pagetest"},
+		from: []string{"localui"},
 		deny: []string{"github.com/dgraph-io/badger", "github.com/hashicorp/raft", "appliance/store/."}, direct: true,
 		reason: "pages write through the registrar, which enforces rules and roles, and read through a view",
 	}, {
@@ -148,7 +148,8 @@ func importRules() []importRule {
 		from: []string{"service/node/hubnode"}, deny: []string{"service/node/station"},
 		reason: "a hub node and a station communicate only over the network",
 	}, {
-		from: []string{"cmd/tramxa/."}, deny: []string{"localui/browsertest", "localui/stationpages/pagetest", "github.com/chromedp", "appliance/lib/testfiles"},
+		from: []string{"cmd/tramxa/."}, deny: []string{"localui/browsertest", "localui/stationpages/pagetest", "github.com/chromedp", "appliance/lib/testfiles",
+			"appliance/synthetic/appliancetest"},
 		reason: "the product links no test support",
 	}, {
 		from: []string{"cmd/tramxa/rehearsal/families"}, deny: layers,

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -24,8 +23,8 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/store"
 	"tramxa/appliance/synthetic"
+	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/localui"
 	"tramxa/localui/phonesite"
 	"tramxa/localui/phonesync"
@@ -102,24 +101,11 @@ func (w *fixture) begin() *fixture {
 
 // open creates the station, a register of about 500 persons, and the phone sync.
 func (w *fixture) open() {
-	root, now := w.t.TempDir(), time.Now()
-	dir, key := filepath.Join(root, "station"), filepath.Join(root, "keys", "station.key")
-	if _, err := appliance.Init(store.InitOptions{Dir: dir, KeyFile: key, Station: 7, Mint: 12, Unit: "23764", Now: now}); err != nil {
-		w.t.Fatal(err)
-	}
-	s, err := appliance.Open(context.Background(), appliance.Options{Dir: dir, KeyFile: key, Reserve: 1, Ballast: -1, Level: 2, Now: time.Now, Built: now.Add(-time.Hour)})
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.t.Cleanup(func() { _ = s.Close() })
+	now := time.Now()
+	s := appliancetest.New(w.t, appliancetest.Options{Level: 2, Now: time.Now, Built: now.Add(-time.Hour)})
 	start := population.Date{Year: uint16(now.Year() - 1), Month: 1, Day: 1}
 	c := synthetic.New(synthetic.Options{Seed: 4, Persons: 500, Mint: 12, Start: start, Unit: 23764})
-	record := func(actor uint32, es ...population.Entry) {
-		a, err := s.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
-		if err != nil || a.Status != registrar.StatusRecorded {
-			w.t.Fatalf("%s: %v %v", a.Status, a.Findings, err)
-		}
-	}
+	record := func(actor uint32, es ...population.Entry) { s.MustConfirm(actor, "đã hỏi", es...) }
 	for i, e := range c.Setup() {
 		record(uint32(min(i, 1)), e)
 	}
@@ -133,7 +119,7 @@ func (w *fixture) open() {
 	for list := range slices.Chunk(c.Methods(), registrar.MaxEntries) {
 		record(officer, list...)
 	}
-	w.user, w.area, w.dir, w.station = c.Areas[0].Collaborator, population.NewID(12, 1), dir, s
+	w.user, w.area, w.dir, w.station = c.Areas[0].Collaborator, population.NewID(12, 1), s.Options.Dir, s.App
 	w.restart()
 }
 

@@ -22,7 +22,7 @@ func (m directMail) Put(_ context.Context, to phonemsg.BoxID, _ uint64, sealed [
 
 func TestPhonesFollowAreaHandoverAtOnce(t *testing.T) {
 	o := newOffice(t)
-	o.must(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)})
+	o.MustRecord(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)})
 	old, successor := o.phone(blin, true), o.phone(hnhan, true)
 	mail := directMail{phones: map[phonemsg.BoxID]*phonetest.Phone{old.Invitation.Token.Box: old, successor.Invitation.Token.Box: successor}}
 	deliver := func() int {
@@ -36,7 +36,7 @@ func TestPhonesFollowAreaHandoverAtOnce(t *testing.T) {
 	if n := deliver(); n != 0 {
 		t.Fatalf("%d letters without a change", n)
 	}
-	o.must(officer, population.AreaDefined{ID: o.area, Number: 1, Unit: 23764, Hamlet: "Thôn 1", Collaborator: hnhan, Date: day(2026, 12, 20)})
+	o.MustRecord(officer, population.AreaDefined{ID: o.area, Number: 1, Unit: 23764, Hamlet: "Thôn 1", Collaborator: hnhan, Date: day(2026, 12, 20)})
 	deliver()
 	if old.Book.Areas == nil || len(old.Book.Areas) != 0 || len(successor.Book.Areas) != 2 {
 		t.Errorf("the old phone has %d areas and the successor's %d, want 0 and 2", len(old.Book.Areas), len(successor.Book.Areas))

@@ -21,14 +21,14 @@ func rename(line, name string) map[string][]string {
 }
 
 func (o *office) check(err error) {
-	o.t.Helper()
+	o.T.Helper()
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 }
 
 func (o *office) slipFile() string {
-	return filepath.Join(o.dir, slip.Dir, o.slip.Month.String()+"_"+o.area.String()+".txp")
+	return filepath.Join(o.Options.Dir, slip.Dir, o.slip.Month.String()+"_"+o.area.String()+".txp")
 }
 
 func (o *office) readSlipFile() []byte {
@@ -187,7 +187,7 @@ func TestRetiringAUserClosesHerPhones(t *testing.T) {
 			s := p.Slip(o.area, o.slip.Month)
 			p.Put(s, "a", 6, rename("1", "An Mới"))
 			for _, e := range changes {
-				o.must(head, e)
+				o.MustRecord(head, e)
 			}
 			if _, err := o.post.ExportBook(t.Context(), o.file(p).ID()); !errors.Is(err, phones.ErrNotFound) {
 				t.Errorf("the phone gets the book: %v", err)
@@ -210,12 +210,12 @@ func TestRetiringAUserClosesHerPhones(t *testing.T) {
 
 func TestAPhoneLosesAMovedHouseholdAtOnce(t *testing.T) {
 	o := newOffice(t)
-	other := o.must(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)})[0]
+	other := o.MustRecord(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)}).IDs[0]
 	p := o.phone(blin, true)
 	mail := directMail{phones: map[phonemsg.BoxID]*phonetest.Phone{p.Invitation.Token.Box: p}}
 	_, err := o.post.Deliver(t.Context(), mail)
 	o.check(err)
-	o.must(officer, population.HouseholdChanged{Household: o.home, Area: other, Date: day(2026, 12, 20)})
+	o.MustRecord(officer, population.HouseholdChanged{Household: o.home, Area: other, Date: day(2026, 12, 20)})
 	_, err = o.post.Deliver(t.Context(), mail)
 	o.check(err)
 	if homes := p.Book.Areas[0].Households; len(homes) != 1 || homes[0].No != "15" {

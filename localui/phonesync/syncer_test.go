@@ -3,31 +3,26 @@ package phonesync_test
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"tramxa/appliance"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/appliance/fieldwork/phones"
 	"tramxa/appliance/fieldwork/phonetest"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
-	"tramxa/appliance/registrar"
-	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/localui"
 	"tramxa/localui/phonesync"
 )
 
 // office is a real station with a Syncer, an officer, a collaborator and an area of two households.
 type office struct {
-	t       testing.TB
+	*appliancetest.Station
 	now     time.Time
-	dir     string
-	station *appliance.Station
 	desk    slipentry.Approver
 	phones  *phones.Store
 	post    *phonesync.Syncer
@@ -47,36 +42,21 @@ func day(y, m, d int) population.Date {
 
 func newOffice(t testing.TB) *office {
 	t.Helper()
-	root := t.TempDir()
-	o := &office{t: t, now: time.Date(2026, 12, 20, 2, 0, 0, 0, time.UTC), dir: filepath.Join(root, "station")}
-	keyFile := filepath.Join(root, "keys", "station.key")
-	if _, err := appliance.Init(store.InitOptions{Dir: o.dir, KeyFile: keyFile, Station: 7, Mint: 12, Unit: "23764", Now: o.now}); err != nil {
-		t.Fatal(err)
-	}
-	s, err := appliance.Open(context.Background(), appliance.Options{Dir: o.dir, KeyFile: keyFile, Reserve: 1, Ballast: -1, Level: 2,
-		Now: func() time.Time { return o.now }, Built: o.now.Add(-time.Hour)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = s.Close() })
-	o.station = s
-	o.must(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
-	o.must(head, population.UserCreated{Login: "nam", Name: "Trần Văn Nam", Role: population.RoleOfficer})
-	o.must(head, population.UserCreated{Login: "blin", Name: "Siu H'Blin", Role: population.RoleCollaborator})
-	o.must(head, population.UserCreated{Login: "hnhan", Name: "Rơ Châm H'Nhan", Role: population.RoleCollaborator})
-	o.area = o.must(officer, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn 1", Collaborator: blin, Date: day(2025, 1, 1)})[0]
-	person := func(name string, rel population.Code, sex population.Sex, born population.Date, marital population.Code) population.Member {
-		return population.Member{Relation: rel, Facts: population.Facts{Name: name, Sex: sex, Born: born, Ethnicity: 1, Marital: marital, Residence: 1}}
-	}
-	an := person("Nguyễn Văn An", population.RelHead, population.Male, day(1980, 5, 2), population.Married)
+	o := &office{now: time.Date(2026, 12, 20, 2, 0, 0, 0, time.UTC)}
+	o.Station = appliancetest.New(t, appliancetest.Options{Level: 2, Now: func() time.Time { return o.now }, Built: o.now.Add(-time.Hour)})
+	o.AddUsers()
+	o.MustRecord(head, population.UserCreated{Login: "blin", Name: "Siu H'Blin", Role: population.RoleCollaborator})
+	o.MustRecord(head, population.UserCreated{Login: "hnhan", Name: "Rơ Châm H'Nhan", Role: population.RoleCollaborator})
+	o.area = o.MustRecord(officer, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn 1", Collaborator: blin, Date: day(2025, 1, 1)}).IDs[0]
+	an := appliancetest.Member("Nguyễn Văn An", population.RelHead, population.Male, day(1980, 5, 2), population.Married)
 	an.Number = "064080001234"
-	ids := o.must(officer, population.HouseholdOpened{Type: population.KindFamily, Area: o.area, Number: population.HouseholdNumber{Number: 12}, Date: day(2026, 1, 1), Address: "Xóm trên",
+	ids := o.MustRecord(officer, population.HouseholdOpened{Type: population.KindFamily, Area: o.area, Number: population.HouseholdNumber{Number: 12}, Date: day(2026, 1, 1), Address: "Xóm trên",
 		Members: []population.Member{an,
-			person("Trần Thị Bình", population.RelSpouse, population.Female, day(1984, 6, 3), population.Married),
-			person("Nguyễn Thị Chi", population.RelChild, population.Female, day(2005, 7, 4), population.NeverMarried)}})
+			appliancetest.Member("Trần Thị Bình", population.RelSpouse, population.Female, day(1984, 6, 3), population.Married),
+			appliancetest.Member("Nguyễn Thị Chi", population.RelChild, population.Female, day(2005, 7, 4), population.NeverMarried)}}).IDs
 	o.home, o.members = ids[0], ids[1:]
-	o.must(officer, population.HouseholdOpened{Type: population.KindFamily, Area: o.area, Number: population.HouseholdNumber{Number: 15}, Date: day(2026, 1, 1),
-		Members: []population.Member{person("Rơ Châm Già", population.RelHead, population.Female, day(1940, 5, 2), population.NeverMarried)}})
+	o.MustRecord(officer, population.HouseholdOpened{Type: population.KindFamily, Area: o.area, Number: population.HouseholdNumber{Number: 15}, Date: day(2026, 1, 1),
+		Members: []population.Member{appliancetest.Member("Rơ Châm Già", population.RelHead, population.Female, day(1940, 5, 2), population.NeverMarried)}})
 	o.slip = slip.Key{Area: o.area, Month: population.MonthPeriod(2026, 12)}
 	o.open()
 	return o
@@ -84,123 +64,114 @@ func newOffice(t testing.TB) *office {
 
 // open loads the slips and phones from disk, as at startup.
 func (o *office) open() {
-	o.t.Helper()
-	keys := o.station.Store().Keys()
+	o.T.Helper()
+	keys := o.App.Store().Keys()
 	clock := func() time.Time { return o.now }
-	slips, err := slip.Open(slip.Options{Dir: o.dir, Key: keys.Data.Bytes[:], Now: clock})
+	slips, err := slip.Open(slip.Options{Dir: o.Options.Dir, Key: keys.Data.Bytes[:], Now: clock})
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
-	if o.phones, err = phones.Open(o.dir, keys.Data.Bytes[:]); err != nil {
-		o.t.Fatal(err)
+	if o.phones, err = phones.Open(o.Options.Dir, keys.Data.Bytes[:]); err != nil {
+		o.T.Fatal(err)
 	}
 	seal, err := phonemsg.NewStation(keys.Signer)
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	locales, err := localui.LoadLocales()
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
-	o.desk = slipentry.Approver{View: o.station.View, Registrar: o.station.Registrar(), Slips: slips, Today: func() population.Date { return o.station.Status().Today }}
+	o.desk = slipentry.Approver{View: o.App.View, Registrar: o.App.Registrar(), Slips: slips, Today: func() population.Date { return o.App.Status().Today }}
 	o.post, err = phonesync.New(phonesync.Options{Approver: o.desk, Phones: o.phones, Keys: seal, Station: 7, Epoch: 1, Commune: "Xã Ia Grai", Now: clock,
 		Words: localui.Words{Locale: locales["vi"], Lang: "vi"}, Health: func() bool { return true }})
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
-}
-
-func (o *office) must(actor uint32, es ...population.Entry) []population.ID {
-	o.t.Helper()
-	a, err := o.station.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es})
-	if err != nil || a.Status != registrar.StatusRecorded {
-		o.t.Fatalf("%v: %s: %v %v", es[0].Kind(), a.Status, a.Findings, err)
-	}
-	return a.IDs
 }
 
 // invited returns a phone that has read an invitation.
 func (o *office) invited(user uint32, health bool) *phonetest.Phone {
-	o.t.Helper()
+	o.T.Helper()
 	phone, err := o.post.Invite(context.Background(), officer, user, health)
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	i, err := o.post.Invitation(context.Background(), phone.ID())
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	p, err := phonetest.New(i.Invitation)
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	return p
 }
 
 // phone returns a paired phone.
 func (o *office) phone(user uint32, health bool) *phonetest.Phone {
-	o.t.Helper()
+	o.T.Helper()
 	p := o.invited(user, health)
 	if t := o.take(p.Hello("Nokia")); t.Outcome != phonesync.Paired {
-		o.t.Fatalf("%+v", t)
+		o.T.Fatalf("%+v", t)
 	}
 	return p
 }
 
 func (o *office) take(sealed []byte, err error) phonesync.Result {
-	o.t.Helper()
+	o.T.Helper()
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	t, err := o.post.Receive(context.Background(), sealed)
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	return t
 }
 
 // tell delivers the station's message to the phone.
 func (o *office) tell(p *phonetest.Phone) {
-	o.t.Helper()
+	o.T.Helper()
 	b, err := o.post.ExportBook(context.Background(), p.Invitation.Token.Box)
 	if err == nil {
 		err = p.Read(b)
 	}
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 }
 
 func (o *office) now1() slip.Slip {
-	o.t.Helper()
+	o.T.Helper()
 	s, err := o.desk.Slips.Get(o.slip)
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	return s
 }
 
 func (o *office) row(ref string) slip.Row {
-	o.t.Helper()
+	o.T.Helper()
 	r, ok := o.now1().Row(slipentry.PhoneRef(blin, ref))
 	if !ok {
-		o.t.Fatalf("row %s is not in the slip: %+v", ref, o.now1().Rows)
+		o.T.Fatalf("row %s is not in the slip: %+v", ref, o.now1().Rows)
 	}
 	return r
 }
 
 func (o *office) put(r slip.Row) {
-	o.t.Helper()
+	o.T.Helper()
 	if _, err := o.desk.Slips.Put(o.slip, officer, r); err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 }
 
 func (o *office) approve() slip.Slip {
-	o.t.Helper()
+	o.T.Helper()
 	s, err := o.desk.Approve(context.Background(), officer, o.slip, "đã hỏi")
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	return s
 }
@@ -450,7 +421,7 @@ func TestNewPhoneContinuesSlip(t *testing.T) {
 
 func TestRowsForOtherAreasAreHeld(t *testing.T) {
 	o := newOffice(t)
-	o.must(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)})
+	o.MustRecord(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)})
 	p := o.phone(hnhan, false)
 	s := p.Slip(o.area, o.slip.Month)
 	p.Put(s, "a", 6, values("ho", "12", "nguoi", "1", "what", "name", "value", "Nguyễn Văn Ân", "date", "10"))
@@ -478,7 +449,7 @@ func TestBadMessageDoesNotBlockMailbox(t *testing.T) {
 		t.Errorf("a phone that the book has lost: %+v", got)
 	}
 	o.tell(lost)
-	o.must(head, population.UserChanged{Number: blin, Name: "Siu H'Blin", Role: population.RoleCollaborator, Disabled: true})
+	o.MustRecord(head, population.UserChanged{Number: blin, Name: "Siu H'Blin", Role: population.RoleCollaborator, Disabled: true})
 	if got := o.take(gone.Hello("Nokia")); got.Outcome != phonesync.Expired {
 		t.Errorf("the phone of somebody who has left: %+v", got)
 	}

@@ -3,7 +3,6 @@ package vitalforms_test
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -14,7 +13,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/localui"
 	"tramxa/localui/vitalforms"
 )
@@ -42,10 +41,7 @@ type book struct {
 }
 
 func open(t *testing.T) book {
-	dir := filepath.Join(t.TempDir(), "xa")
-	must(appliance.Init(store.InitOptions{Dir: dir, KeyFile: dir + ".key", Station: 1, Mint: 1, Unit: "23764", Now: time.Now()}))
-	s := must(appliance.Open(t.Context(), appliance.Options{Dir: dir, KeyFile: dir + ".key", Reserve: 1 << 20}))
-	t.Cleanup(func() { _ = s.Close() })
+	s := appliancetest.New(t, appliancetest.Options{Number: 1, Mint: 1, Now: time.Now}).App
 	b := book{vitalforms.Clerk{Words: localui.Words{Locale: must(localui.LoadLocales())["en"], Lang: "en"}, View: s.View, Registrar: s.Registrar(), Today: s.Status().Today}, t, s}
 	b.write(`{"kind":"user_created","number":1,"login":"lan","name":"Trần Thị Lan","role":"head"}`)
 	b.User = 1

@@ -80,6 +80,9 @@ func (n *Node) Peer() hub.Peer {
 	return hub.Peer{}
 }
 
+// Link returns the address of the node's link port.
+func (n *Node) Link() string { return n.link }
+
 // Forget removes a node from w.Nodes, so that later checks skip it.
 func (w *Cluster) Forget(n *Node) {
 	w.Nodes = slices.DeleteFunc(w.Nodes, func(o *Node) bool { return o == n })

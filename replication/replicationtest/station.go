@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync"
+	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
@@ -39,12 +40,18 @@ func NewStation(number journal.Station, seed uint64) *Station {
 	fill(rng, ks[:])
 	fill(rng, s.Secret[:])
 	s.Key = ed25519.NewKeyFromSeed(ks[:])
-	s.Genesis = journal.Genesis{Origin: s.Origin, Unit: "23764", Created: 1_772_000_000}
+	s.SetGenesis(s.Origin.Mint, "23764", time.Unix(1_772_000_000, 0))
+	return s
+}
+
+// SetGenesis sets the mint, commune and creation time of a station that has no records yet.
+func (s *Station) SetGenesis(mint uint32, unit string, created time.Time) {
+	s.Origin.Mint = mint
+	s.Genesis = journal.Genesis{Origin: s.Origin, Unit: unit, Created: created.Unix()}
 	s.Genesis.Sign(s.Key)
 	for l := range s.lanes {
 		s.lanes[l].hashes = []journal.Hash{journal.Base(s.Genesis, journal.Lane(l))}
 	}
-	return s
 }
 
 func fill(rng *rand.Rand, b []byte) {

@@ -35,6 +35,14 @@ func (w *Cluster) Updates(s *Station, nodes ...*Node) *spoke.Updates {
 	return u
 }
 
+// Mail returns a station's mail client for the given nodes, or for all if none are given. It
+// needs Options.Links.
+func (w *Cluster) Mail(s *Station, nodes ...*Node) *spoke.Mail {
+	w.T.Helper()
+	u := w.Updates(s, nodes...)
+	return &spoke.Mail{Dialer: u.Dialer, Addresses: u.Addresses}
+}
+
 // Bundle is an unsigned release bundle for tests. Its file is a line of JSON followed by the parts.
 type Bundle struct {
 	Sequence uint64

@@ -94,13 +94,13 @@ func TestCommuneBook(t *testing.T) {
 		rows, took.Round(time.Millisecond), wasRead.Round(time.Millisecond), res.RefusedLines(), res.Areas, res.Confirmed, mem.HeapAlloc>>20, mem.Sys>>20)
 
 	began = time.Now()
-	u, err := s.reg.Undo(t.Context(), 2, res.Op, nil)
+	u, err := s.App.Registrar().Undo(t.Context(), 2, res.Op, nil)
 	if err != nil || len(u.Findings) > 0 || s.members() != 0 {
 		t.Fatalf("undo: %+v %v, %d left", u, err, s.members())
 	}
 	undone := time.Since(began)
 	began = time.Now()
-	r, err := s.reg.Undo(t.Context(), 2, u.Op, nil)
+	r, err := s.App.Registrar().Undo(t.Context(), 2, u.Op, nil)
 	if err != nil || len(r.Findings) > 0 {
 		t.Fatalf("redo: %+v %v", r, err)
 	}
@@ -136,7 +136,7 @@ func count(t *testing.T, text string, broken []synthetic.BrokenRow) map[string]i
 // count is the same count of the book.
 func (s *station) count() map[string]int {
 	n := make(map[string]int)
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		for _, a := range v.Areas() {
 			for _, h := range v.HouseholdsOf(a.ID) {
 				for _, id := range v.Members(h.ID) {

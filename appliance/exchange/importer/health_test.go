@@ -53,7 +53,7 @@ var withHealth = bookWith("BPTT;Ngày bắt đầu;Số con;Ngày kết hôn;D�
 
 func newestStation(t *testing.T) *station {
 	s := newStation(t)
-	if err := s.store.RaiseLevel(register.MaxLevel()); err != nil {
+	if err := s.App.Store().RaiseLevel(register.MaxLevel()); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -61,7 +61,7 @@ func newestStation(t *testing.T) *station {
 
 // assemble reads a file as the pages and the command line do. answers are pairs of question and answer.
 func (s *station) assemble(file string, answers ...string) *importer.Book {
-	s.t.Helper()
+	s.T.Helper()
 	var m columnmap.Mapping
 	for i := 0; i < len(answers); i += 2 {
 		m.SetAnswer(answers[i], answers[i+1])
@@ -69,39 +69,39 @@ func (s *station) assemble(file string, answers ...string) *importer.Book {
 	o := columnmap.Options{Today: today, Date: opening, House: true, Book: s.members() > 0}
 	x, err := tablereader.Read(strings.NewReader(file))
 	if err != nil {
-		s.t.Fatal(err)
+		s.T.Fatal(err)
 	}
 	p, err := columnmap.Analyze(x, m, o)
 	if err != nil || len(p.Questions) > 0 {
-		s.t.Fatalf("%v; questions: %+v", err, p.Questions)
+		s.T.Fatalf("%v; questions: %+v", err, p.Questions)
 	}
 	return importer.Assemble(p, o)
 }
 
 // take previews and imports a file, and verifies that the preview was right.
 func (s *station) take(file string, answers ...string) *importer.Result {
-	s.t.Helper()
+	s.T.Helper()
 	b := s.assemble(file, answers...)
-	want, err := importer.Preview(s.t.Context(), b, s.options())
+	want, err := importer.Preview(s.T.Context(), b, s.options())
 	if err != nil {
-		s.t.Fatal(err)
+		s.T.Fatal(err)
 	}
 	got := s.run(b, s.options())
 	if got.Health != want.Health || got.Taken != want.Taken || got.Known != want.Known || got.Changed != want.Changed || len(got.Lost) != len(want.Lost) {
-		s.t.Errorf("previewed\n%+v\nimported\n%+v", want, got)
+		s.T.Errorf("previewed\n%+v\nimported\n%+v", want, got)
 	}
 	return got
 }
 
 // rows returns rows of a report for the months from July 2026 on.
 func (s *station) rows(form string, months int, codes ...string) string {
-	s.t.Helper()
+	s.T.Helper()
 	var out []string
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		from := population.PeriodOf(opening)
 		r, err := report.Compute(v, report.Options{Layout: form, From: from, To: from + population.Period(months-1)})
 		if err != nil {
-			s.t.Fatal(err)
+			s.T.Fatal(err)
 		}
 		for _, code := range codes {
 			for _, row := range r.Rows {
@@ -115,35 +115,35 @@ func (s *station) rows(form string, months int, codes ...string) string {
 }
 
 func (s *station) wantHealth() {
-	s.t.Helper()
+	s.T.Helper()
 	if got, want := s.rows("02-DSX", 3, "6", "11", "12", "14", "16", "18", "18.1", "18.2", "18.4", "19", "21", "25"),
 		"6=0 11=0 12=0 14=0 16=1 18=3 18.1=1 18.2=1 18.4=1 19=1 21=1 25=1"; got != want {
-		s.t.Errorf("02-DSX: %s, want %s", got, want)
+		s.T.Errorf("02-DSX: %s, want %s", got, want)
 	}
 	if got, want := s.rows("01-DSX", 1, "2")+" "+s.rows("03-DSX", 6, "3.3", "20.3"), "2=1 3.3=1 20.3=1"; got != want {
-		s.t.Errorf("01- and 03-DSX: %s, want %s", got, want)
+		s.T.Errorf("01- and 03-DSX: %s, want %s", got, want)
 	}
 }
 
 func (s *station) export() string {
-	s.t.Helper()
+	s.T.Helper()
 	var b bytes.Buffer
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		out, err := tablewriter.New("csv", &b, "")
 		if err == nil {
 			_, _, err = export.WithHealth(v, out, today)
 		}
 		if err := errors.Join(err, out.Close()); err != nil {
-			s.t.Fatal(err)
+			s.T.Fatal(err)
 		}
 	})
 	return b.String()
 }
 
 func (s *station) undo(r *importer.Result) {
-	s.t.Helper()
-	if u, err := s.reg.Undo(s.t.Context(), 2, r.Op, nil); err != nil || len(u.Findings) > 0 {
-		s.t.Fatalf("undo: %v %+v", err, u.Findings)
+	s.T.Helper()
+	if u, err := s.App.Registrar().Undo(s.T.Context(), 2, r.Op, nil); err != nil || len(u.Findings) > 0 {
+		s.T.Fatalf("undo: %v %+v", err, u.Findings)
 	}
 }
 
@@ -190,7 +190,7 @@ func TestHealthRequiresDataLevel(t *testing.T) {
 	if r.Taken != 9 || r.Health.Methods != 0 || len(r.Lost) == 0 || r.Lost[0].Reason != importer.NeedsUpdate {
 		t.Fatalf("%+v", r)
 	}
-	if err := s.store.RaiseLevel(register.MaxLevel()); err != nil {
+	if err := s.App.Store().RaiseLevel(register.MaxLevel()); err != nil {
 		t.Fatal(err)
 	}
 	s.take(withHealth)
@@ -200,7 +200,7 @@ func TestHealthRequiresDataLevel(t *testing.T) {
 func TestDroppedHealthValuesAreNotInNotes(t *testing.T) {
 	s := newestStation(t)
 	r := s.take(bookWith("BPTT", "", "lá ngón"))
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		for seq := range uint64(v.Applied()) {
 			if e := v.Written(seq + 1); e != nil && strings.Contains(e.Extra().Note, "lá ngón") {
 				t.Errorf("entry %d has the note %q", seq+1, e.Extra().Note)
@@ -251,7 +251,7 @@ func TestListsAreMatchedToPersons(t *testing.T) {
 	if got := s.rows("02-DSX", 3, "18", "18.1", "18.7", "12"); got != "18=3 18.1=1 18.7=1 12=0" || second.Health.Known != 1 {
 		t.Errorf("%s; %+v", got, second)
 	}
-	if u, err := s.reg.Undo(t.Context(), 2, book.Op, nil); !errors.Is(err, registrar.ErrHealthRemains) || s.members() != 9 {
+	if u, err := s.App.Registrar().Undo(t.Context(), 2, book.Op, nil); !errors.Is(err, registrar.ErrHealthRemains) || s.members() != 9 {
 		t.Errorf("the book was undone under its lists: %+v %v", u, err)
 	}
 	s.undo(second)
@@ -314,7 +314,7 @@ func TestIDsFollowTheFile(t *testing.T) {
 	}
 	s := newStation(t)
 	s.run(s.assemble(file.String()), s.options())
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		for want := range c.People() { // the generator numbers areas, then each household and its members
 			if p := v.Person(want.ID); p == nil || p.Name != want.Facts.Name || p.Household() != want.Household {
 				t.Fatalf("%s is %+v, want %s", want.ID, p, want.Facts.Name)

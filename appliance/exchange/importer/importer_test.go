@@ -103,7 +103,7 @@ func TestRunUndoRedo(t *testing.T) {
 	if res.Taken != 8 || res.Areas != 1 || res.RefusedLines() != 1 || res.Households != 5 {
 		t.Fatalf("got %+v", res)
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		h := v.HouseholdAt(v.AreaByNumber(1), population.HouseholdNumber{Number: 1})
 		ids := v.Members(h)
 		if len(ids) != 3 || v.Person(ids[0]).Spouse != ids[1] || v.Person(ids[1]).Spouse != ids[0] {
@@ -117,28 +117,28 @@ func TestRunUndoRedo(t *testing.T) {
 	if _, err := importer.Run(context.Background(), b, s.options()); !errors.Is(err, importer.ErrAlreadyImported) {
 		t.Fatalf("twice: %v", err)
 	}
-	u, err := s.reg.Undo(context.Background(), 2, res.Op, nil)
+	u, err := s.App.Registrar().Undo(context.Background(), 2, res.Op, nil)
 	if err != nil || len(u.Findings) > 0 || s.members() != 0 {
 		t.Fatalf("undo: %+v %v", u, err)
 	}
-	if r, err := s.reg.Undo(context.Background(), 2, u.Op, nil); err != nil || len(r.Findings) > 0 || s.members() != 8 {
+	if r, err := s.App.Registrar().Undo(context.Background(), 2, u.Op, nil); err != nil || len(r.Findings) > 0 || s.members() != 8 {
 		t.Fatalf("redo: %+v %v, %d members", r, err, s.members())
 	}
 	if _, err := importer.Run(context.Background(), b, s.options()); !errors.Is(err, importer.ErrAlreadyImported) {
 		t.Fatalf("taken a second time after it was redone: %v", err)
 	}
-	if _, err := s.reg.Undo(context.Background(), 2, u.Op, nil); !errors.Is(err, registrar.ErrBadCommand) {
+	if _, err := s.App.Registrar().Undo(context.Background(), 2, u.Op, nil); !errors.Is(err, registrar.ErrBadCommand) {
 		t.Fatalf("one undoing undone twice: %v", err)
 	}
-	if u, err := s.reg.Undo(context.Background(), 2, res.Op, nil); err != nil || len(u.Findings) > 0 || s.members() != 0 {
+	if u, err := s.App.Registrar().Undo(context.Background(), 2, res.Op, nil); err != nil || len(u.Findings) > 0 || s.members() != 0 {
 		t.Fatalf("undo after redo: %+v %v, %d members", u, err, s.members())
 	}
 }
 
 func TestRulesRefuseSingleLines(t *testing.T) {
 	s := newStation(t)
-	s.must(2, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn 1"})
-	s.must(2, population.HouseholdOpened{
+	s.MustRecord(2, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn 1"})
+	s.MustRecord(2, population.HouseholdOpened{
 		Type: population.KindFamily, Area: population.NewID(mint, 1), Number: population.HouseholdNumber{Number: 7},
 		Members: []population.Member{{Relation: population.RelHead, Facts: population.Facts{Name: "Lê Văn Khoa", Sex: population.Male, Number: "052080000009"}}},
 	})
@@ -204,7 +204,7 @@ func TestResumeInterruptedImport(t *testing.T) {
 	if n := s.members(); n != 600 {
 		t.Errorf("%d persons in the book", n)
 	}
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		if ops := v.Operations(); len(ops) != 1 || !ops[0].Ended || ops[0].Taken != 600 {
 			t.Errorf("operations %+v", ops)
 		}
@@ -214,7 +214,7 @@ func TestResumeInterruptedImport(t *testing.T) {
 
 func TestImportChecksRole(t *testing.T) {
 	s := newStation(t)
-	s.must(1, population.UserCreated{Login: "ctv", Name: "Siu H'Brit", Role: population.RoleCollaborator})
+	s.MustRecord(1, population.UserCreated{Login: "ctv", Name: "Siu H'Brit", Role: population.RoleCollaborator})
 	o := s.options()
 	o.Actor = 3
 	if _, err := importer.Run(context.Background(), read(t, small), o); !errors.Is(err, registrar.ErrForbidden) {

@@ -23,7 +23,7 @@ Làng Hố;3;;Chủ hộ;Nam;10/07/1989;Kinh;
 // book formats the persons in the register, one per line.
 func (s *station) book() string {
 	var out []string
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		for _, a := range v.Areas() {
 			for _, h := range v.HouseholdsOf(a.ID) {
 				for _, id := range v.Members(h.ID) {
@@ -39,10 +39,10 @@ func (s *station) book() string {
 
 func (s *station) missing() string {
 	var out []string
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		list, err := importer.ListMissing(v)
 		if err != nil {
-			s.t.Fatal(err)
+			s.T.Fatal(err)
 		}
 		for _, m := range list {
 			out = append(out, fmt.Sprintf("%s %s “%s”", v.Person(m.Person).Name, m.Column, m.Written))
@@ -74,7 +74,7 @@ Làng Hố 3 Phạm Văn Ước 1 1989-07-10 1 `
 	if got := s.book(); got != want || s.missing() != "" {
 		t.Errorf("missing %q, book\n%s", s.missing(), got)
 	}
-	u, err := s.reg.Undo(t.Context(), 2, res.Op, nil)
+	u, err := s.App.Registrar().Undo(t.Context(), 2, res.Op, nil)
 	if err != nil || len(u.Findings) > 0 || s.book() != before {
 		t.Errorf("undone: %+v %v\n%s", u, err, s.book())
 	}
@@ -86,13 +86,13 @@ func TestImportPreservesManualChanges(t *testing.T) {
 	s := newStation(t)
 	s.run(read(t, given), s.options())
 	var khăm, hường population.ID
-	s.view(func(v *register.View) {
+	s.View(func(v *register.View) {
 		khăm, hường = v.ByNumber("064070001234")[0], v.ByNumber("001161009012")[0]
 	})
-	s.must(2, population.InformationChanged{Person: khăm, Changed: []population.Field{population.FieldBorn}, To: population.Facts{Born: population.Date{Year: 1970, Month: 4}}})
+	s.MustRecord(2, population.InformationChanged{Person: khăm, Changed: []population.Field{population.FieldBorn}, To: population.Facts{Born: population.Date{Year: 1970, Month: 4}}})
 	var house population.ID
-	s.view(func(v *register.View) { house = v.Person(hường).Household() })
-	s.must(2, population.Departure{Persons: []population.ID{hường}, Household: house, Whole: true, Date: population.Date{Year: 2027, Month: 1, Day: 2}})
+	s.View(func(v *register.View) { house = v.Person(hường).Household() })
+	s.MustRecord(2, population.Departure{Persons: []population.ID{hường}, Household: house, Whole: true, Date: population.Date{Year: 2027, Month: 1, Day: 2}})
 	res := s.run(read(t, strings.Replace(given, "31/02/1970", "05/03/1970", 1)), s.options())
 	want := "4  left_book, 5 name no_name, 2 -born book_differs, 3 -ethnicity ambiguous_word"
 	if got := told(res.Refused, res.Lost); got != want || res.Taken != 0 {
@@ -126,7 +126,7 @@ func TestPreviewDetectsImportedFile(t *testing.T) {
 	if !errors.Is(err, importer.ErrAlreadyImported) || !errors.As(err, &said) || !strings.Contains(said.Text("vi"), "đã được nhập") {
 		t.Fatalf("the file is in: %v", err)
 	}
-	if _, err := s.reg.Undo(t.Context(), 2, did.Op, nil); err != nil {
+	if _, err := s.App.Registrar().Undo(t.Context(), 2, did.Op, nil); err != nil {
 		t.Fatal(err)
 	}
 	if saw, err := importer.Preview(t.Context(), read(t, given), s.options()); err != nil || saw.Taken != 3 {

@@ -1,20 +1,17 @@
 package review_test
 
 import (
-	"context"
 	"errors"
 	"math/rand/v2"
-	"path/filepath"
 	"testing"
 	"time"
 
-	"tramxa/appliance"
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
-	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 )
 
 var (
@@ -24,85 +21,53 @@ var (
 
 // book is a real station with one area.
 type book struct {
-	*appliance.Station
-	t    *testing.T
+	*appliancetest.Station
 	area population.ID
 }
 
 func newBook(t *testing.T) *book {
 	t.Helper()
-	root := t.TempDir()
-	dir, key := filepath.Join(root, "station"), filepath.Join(root, "station.key")
-	if _, err := appliance.Init(store.InitOptions{Dir: dir, KeyFile: key, Station: 7, Mint: 12, Unit: "23764", Now: start}); err != nil {
-		t.Fatal(err)
-	}
-	s, err := appliance.Open(t.Context(), appliance.Options{Dir: dir, KeyFile: key, Reserve: 1, Ballast: -1,
-		Now: func() time.Time { return start }, Built: start.Add(-time.Hour)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := s.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	b := &book{Station: s, t: t}
-	b.must(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
-	b.area = b.must(1, population.AreaDefined{Number: 3, Unit: 23764, Hamlet: "Thôn 3", Date: today})[0]
+	b := &book{Station: appliancetest.New(t, appliancetest.Options{Now: func() time.Time { return start }, Built: start.Add(-time.Hour)})}
+	b.MustConfirm(0, "x", population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
+	b.area = b.MustConfirm(1, "x", population.AreaDefined{Number: 3, Unit: 23764, Hamlet: "Thôn 3", Date: today}).IDs[0]
 	return b
-}
-
-func (b *book) must(actor uint32, es ...population.Entry) []population.ID {
-	b.t.Helper()
-	a, err := b.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es, ConfirmAll: "x"})
-	if err != nil || a.Status != registrar.StatusRecorded {
-		b.t.Fatalf("%v: %v", err, a.Findings)
-	}
-	return a.IDs
 }
 
 // open opens a household of one person.
 func (b *book) open(n population.HouseholdNumber) population.ID {
-	b.t.Helper()
-	return b.must(1, population.HouseholdOpened{Type: population.KindFamily, Area: b.area, Number: n, Date: today, Members: []population.Member{
-		{Relation: population.RelHead, Facts: population.Facts{Name: "Nguyễn Văn An", Sex: population.Male, Born: population.Date{Year: 1980}}}}})[0]
-}
-
-func (b *book) view(fn func(v *register.View)) {
-	b.t.Helper()
-	if err := b.View(context.Background(), func(v *register.View) error { fn(v); return v.Err() }); err != nil {
-		b.t.Fatal(err)
-	}
+	b.T.Helper()
+	return b.MustConfirm(1, "x", population.HouseholdOpened{Type: population.KindFamily, Area: b.area, Number: n, Date: today, Members: []population.Member{
+		{Relation: population.RelHead, Facts: population.Facts{Name: "Nguyễn Văn An", Sex: population.Male, Born: population.Date{Year: 1980}}}}}).IDs[0]
 }
 
 func (b *book) homes() (list []*population.Household) {
-	b.view(func(v *register.View) { list = v.HouseholdsOf(b.area) })
+	b.View(func(v *register.View) { list = v.HouseholdsOf(b.area) })
 	return list
 }
 
 // under returns the current review and the households that it has checked.
 func (b *book) under() (r *review.Review, seen review.Seen) {
-	b.t.Helper()
-	b.view(func(v *register.View) {
+	b.T.Helper()
+	b.View(func(v *register.View) {
 		var err error
 		if r = review.Current(v); r != nil {
 			seen, err = r.Seen(v)
 		}
 		if err != nil {
-			b.t.Fatal(err)
+			b.T.Fatal(err)
 		}
 	})
 	return r, seen
 }
 
 func (b *book) begin(r review.Review) *review.Review {
-	b.t.Helper()
-	if err := review.Begin(b.t.Context(), b.Registrar(), 1, r); err != nil {
-		b.t.Fatal(err)
+	b.T.Helper()
+	if err := review.Begin(b.T.Context(), b.App.Registrar(), 1, r); err != nil {
+		b.T.Fatal(err)
 	}
 	got, _ := b.under()
 	if got == nil || got.Years != r.Years || got.Renews != r.Renews {
-		b.t.Fatalf("%+v is under way", got)
+		b.T.Fatalf("%+v is under way", got)
 	}
 	return got
 }
@@ -118,7 +83,7 @@ func TestSeen(t *testing.T) {
 		t.Fatalf("%+v is under way", r)
 	}
 	r := b.begin(review.Review{Years: "2026"})
-	a, err := r.Confirm(t.Context(), b.Registrar(), 1, first, today)
+	a, err := r.Confirm(t.Context(), b.App.Registrar(), 1, first, today)
 	if err != nil || a.Status != registrar.StatusRecorded {
 		t.Fatalf("%v %v", err, a.Findings)
 	}
@@ -133,11 +98,11 @@ func TestSeen(t *testing.T) {
 		}
 	}
 	want(true, false, true)
-	b.must(1, population.Annulment{First: a.Seqs[0], Last: a.Seqs[0]})
+	b.MustConfirm(1, "x", population.Annulment{First: a.Seqs[0], Last: a.Seqs[0]})
 	want(false, false, true)
-	b.must(1, population.HouseholdChanged{Household: second, Address: "Xóm mới", Date: today}) // not of the review
+	b.MustConfirm(1, "x", population.HouseholdChanged{Household: second, Address: "Xóm mới", Date: today}) // not of the review
 	want(false, false, true)
-	if err := r.End(t.Context(), b.Registrar(), 1, 1); err != nil {
+	if err := r.End(t.Context(), b.App.Registrar(), 1, 1); err != nil {
 		t.Fatal(err)
 	}
 	if r, _ := b.under(); r != nil {
@@ -150,17 +115,17 @@ func TestSeen(t *testing.T) {
 func TestVerifiedHouseholdsAreSeen(t *testing.T) {
 	defer register.SetLevelsForTest(2, func(k population.Kind) uint8 { return uint8(k.Level()) })()
 	b := newBook(t)
-	if err := b.Store().RaiseLevel(2); err != nil {
+	if err := b.App.Store().RaiseLevel(2); err != nil {
 		t.Fatal(err)
 	}
 	homes := []population.ID{b.open(at(1)), b.open(at(2)), b.open(at(3))}
 	r := b.begin(review.Review{Years: "2026"})
-	if _, err := r.Confirm(t.Context(), b.Registrar(), 1, homes[0], today); err != nil {
+	if _, err := r.Confirm(t.Context(), b.App.Registrar(), 1, homes[0], today); err != nil {
 		t.Fatal(err)
 	}
 	for i, found := range []population.Code{1, population.NobodyHome} {
 		e := population.HouseholdVerified{Household: homes[i+1], Round: r.ID, Date: today, Found: found}
-		a, err := b.Registrar().Record(t.Context(), 1, registrar.Command{Op: journal.Seq(r.ID), Entries: []population.Entry{e}})
+		a, err := b.App.Registrar().Record(t.Context(), 1, registrar.Command{Op: journal.Seq(r.ID), Entries: []population.Entry{e}})
 		if err != nil || a.Status != registrar.StatusRecorded {
 			t.Fatalf("%v %v", err, a.Findings)
 		}
@@ -199,14 +164,14 @@ func TestNewNumbers(t *testing.T) {
 		for _, p := range proposed {
 			wanted[p.Household] = p.Number
 		}
-		if err := r.Renumber(t.Context(), b.Registrar(), 1, b.homes(), proposed, today); err != nil {
+		if err := r.Renumber(t.Context(), b.App.Registrar(), 1, b.homes(), proposed, today); err != nil {
 			t.Fatal(err)
 		}
 		for _, h := range b.homes() {
 			if h.Number != wanted[h.ID] {
 				t.Errorf("%v became %v instead of %v", old[h.ID], h.Number, wanted[h.ID])
 			}
-			b.view(func(v *register.View) {
+			b.View(func(v *register.View) {
 				if h.Number == old[h.ID] {
 					return
 				}
@@ -226,18 +191,18 @@ func TestRenumberRejectsInvalidNumbers(t *testing.T) {
 	b := newBook(t)
 	one, two := b.open(at(1)), b.open(at(2))
 	r := b.begin(review.Review{Years: "2026–2030", Renews: true})
-	before := b.Status().Head
+	before := b.App.Status().Head
 	for name, wanted := range map[string][]review.Assignment{
 		"twice":   {{Household: one, Number: at(5)}, {Household: two, Number: at(5)}},
 		"none":    {{Household: one, Number: at(5)}, {Household: two}},
 		"one out": {{Household: one, Number: at(5)}},
 		"other":   {{Household: one, Number: at(5)}, {Household: b.area, Number: at(6)}},
 	} {
-		if err := r.Renumber(t.Context(), b.Registrar(), 1, b.homes(), wanted, today); !errors.Is(err, review.ErrNumbers) {
+		if err := r.Renumber(t.Context(), b.App.Registrar(), 1, b.homes(), wanted, today); !errors.Is(err, review.ErrNumbers) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if b.Status().Head != before {
+	if b.App.Status().Head != before {
 		t.Error("something was written")
 	}
 }

@@ -15,35 +15,35 @@ import (
 // approve types rows of the form "table|column=value|…" into the slip of a month and
 // approves it. A row may use only columns that its table has.
 func (o *office) approve(month population.Period, rows ...string) {
-	o.t.Helper()
+	o.T.Helper()
 	o.key.Month = month
 	for i, typed := range rows {
 		var no int
 		head, cells, _ := strings.Cut(typed, "|")
 		if _, err := fmt.Sscan(head, &no); err != nil {
-			o.t.Fatal(err)
+			o.T.Fatal(err)
 		}
 		r := row(fmt.Sprint(i), no, cells)
 		table, _ := slipentry.TableByNumber(no)
 		for name := range r.Values {
 			if _, ok := table.Column(name); !ok {
-				o.t.Fatalf("table %d has no column %s", no, name)
+				o.T.Fatalf("table %d has no column %s", no, name)
 			}
 		}
 		o.put(slipentry.Keyed(r))
 	}
 	if _, err := o.desk.Slips.SetState(o.key, 2, slip.HandedIn, ""); err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
-	now, err := o.desk.Approve(o.t.Context(), 1, o.key, "đã hỏi")
+	now, err := o.desk.Approve(o.T.Context(), 1, o.key, "đã hỏi")
 	if err != nil || now.State() != slip.Approved {
-		judged, _, _ := o.desk.Validate(o.t.Context(), 1, now, slipentry.FindingCache{})
+		judged, _, _ := o.desk.Validate(o.T.Context(), 1, now, slipentry.FindingCache{})
 		for _, r := range now.Rows {
 			if j, open := judged[r.Seen]; open {
-				o.t.Errorf("%v: %+v %+v", r.Values, j.Faults, j.Findings)
+				o.T.Errorf("%v: %+v %+v", r.Values, j.Faults, j.Findings)
 			}
 		}
-		o.t.Fatalf("%s: %s, %v", month, now.State(), err)
+		o.T.Fatalf("%s: %s, %v", month, now.State(), err)
 	}
 }
 
@@ -52,9 +52,8 @@ func (o *office) approve(month population.Period, rows ...string) {
 // the printed slip have the same columns (phonesite's TestForms).
 func TestEveryReportRowCanBeFedFromSlips(t *testing.T) {
 	o := emptyOffice(t)
-	o.must(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
-	o.must(1, population.UserCreated{Login: "nam", Name: "Trần Văn Nam", Role: population.RoleOfficer})
-	o.key.Area = o.must(2, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn 1", Date: day(2025, 1, 1)})[0]
+	o.AddUsers()
+	o.key.Area = o.AddArea()
 
 	var rows []string
 	add := func(format string, args ...any) { rows = append(rows, fmt.Sprintf(format, args...)) }
@@ -114,7 +113,7 @@ func TestEveryReportRowCanBeFedFromSlips(t *testing.T) {
 		t.Fatal(err)
 	}
 	fed := make(map[string]bool) // by formula; an earlier layout is no longer computed
-	o.view(func(v *register.View) {
+	o.View(func(v *register.View) {
 		for _, l := range layouts {
 			if current, err := report.InForce(layouts, l.Form, december); err != nil || current.ID != l.ID {
 				continue

@@ -16,20 +16,20 @@ import (
 // onPhone checks that a phone validates a slip as the station does, except for duplicates in
 // other areas. It returns the number of rows with messages.
 func (q *quarter) onPhone(now slip.Slip) (told int) {
-	q.t.Helper()
-	here, _, err := q.desk.Validate(q.t.Context(), 1, now, slipentry.FindingCache{})
+	q.T.Helper()
+	here, _, err := q.desk.Validate(q.T.Context(), 1, now, slipentry.FindingCache{})
 	if err != nil {
-		q.t.Fatal(err)
+		q.T.Fatal(err)
 	}
 	var cut []byte
-	q.view(func(v *register.View) {
+	q.View(func(v *register.View) {
 		if cut, err = offlinebook.Extract(v, offlinebook.Options{IDs: []population.ID{now.Area}, Health: true, Today: q.desk.Today()}); err != nil {
-			q.t.Fatal(err)
+			q.T.Fatal(err)
 		}
 	})
 	book, err := offlinebook.Decode(cut)
 	if err != nil {
-		q.t.Fatal(err)
+		q.T.Fatal(err)
 	}
 	there, is := slipentry.Book{V: book, Today: q.desk.Today(), Rows: now.Rows}.ParseAll(now)
 	slipentry.Validate(now, there, is, slipentry.FindingCache{}, func(es []population.Entry) ([]rules.Finding, error) {
@@ -38,7 +38,7 @@ func (q *quarter) onPhone(now slip.Slip) (told int) {
 	for _, r := range now.Rows {
 		want, got := sayings(book, here[r.Seen]), sayings(book, there[r.Seen])
 		if want != got {
-			q.t.Errorf("%s table %d %v:\nthe station says %s\nthe phone says   %s", now.Month, r.Table, r.Values, want, got)
+			q.T.Errorf("%s table %d %v:\nthe station says %s\nthe phone says   %s", now.Month, r.Table, r.Values, want, got)
 		}
 		if want != "" {
 			told++

@@ -54,7 +54,7 @@ func TestQuarterOfSlips(t *testing.T) {
 	q.slips(december.To, nil)
 	q.sign(december, 1)
 
-	q.must(1, population.FiguresGiven{Period: december.To, Figures: []population.Figure{{What: 2, Value: 7}, {What: 3, Value: 410}}})
+	q.MustRecord(1, population.FiguresGiven{Period: december.To, Figures: []population.Figure{{What: 2, Value: 7}, {What: 3, Value: 410}}})
 	q.typed.count(december.To, 7, talks)
 	q.typed.count(december.To, 410, listeners)
 	q.sign(report.QuarterOf(december.To), 1)
@@ -75,10 +75,10 @@ type quarter struct {
 
 // settle records the commune's population as of the end of September.
 func (q *quarter) settle(c *synthetic.Commune) {
-	q.t.Helper()
+	q.T.Helper()
 	actor := uint32(0)
 	for _, e := range c.Setup() {
-		q.must(actor, e)
+		q.MustRecord(actor, e)
 		actor = 1
 		if u, ok := e.(population.UserCreated); ok && u.Role == population.RoleCollaborator {
 			q.typed.count(0, 1, collaborators)
@@ -102,27 +102,20 @@ func (q *quarter) settle(c *synthetic.Commune) {
 
 // record writes entries and confirms their soft findings.
 func (q *quarter) record(es ...population.Entry) {
-	q.t.Helper()
-	a, err := q.station.Registrar().Record(q.t.Context(), 1, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
+	q.T.Helper()
+	a, err := q.App.Registrar().Record(q.T.Context(), 1, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
 	if err != nil || a.Status != registrar.StatusRecorded {
-		q.t.Fatalf("%s, %v, %v", a.Status, a.Findings, err)
-	}
-}
-
-func (o *office) view(fn func(v *register.View)) {
-	o.t.Helper()
-	if err := o.station.View(context.Background(), func(v *register.View) error { fn(v); return v.Err() }); err != nil {
-		o.t.Fatal(err)
+		q.T.Fatalf("%s, %v, %v", a.Status, a.Findings, err)
 	}
 }
 
 // slips types and approves one slip per area for a month. Every tenth slip has an invalid date.
 // late adds rows to the first slip.
 func (q *quarter) slips(month population.Period, late func(y *typing)) {
-	q.t.Helper()
+	q.T.Helper()
 	tables, began, rows := make(map[int]bool), time.Now(), 0
 	var keys []slip.Key
-	q.view(func(v *register.View) {
+	q.View(func(v *register.View) {
 		for i, a := range v.Areas() {
 			y := typing{v: v, key: slip.Key{Area: a.ID, Month: month}, told: q.told, typed: q.typed}
 			y.all()
@@ -135,52 +128,52 @@ func (q *quarter) slips(month population.Period, late func(y *typing)) {
 			for _, r := range y.rows {
 				tables[r.Table] = true
 				if _, err := q.desk.Slips.Put(y.key, 2, slipentry.Book{V: v, Today: q.desk.Today(), Rows: y.rows}.Resolve(y.key, r)); err != nil {
-					q.t.Fatal(err)
+					q.T.Fatal(err)
 				}
 			}
 			keys, rows = append(keys, y.key), rows+len(y.rows)
 		}
 	})
 	if len(tables) != len(slipentry.Tables()) {
-		q.t.Errorf("%s: typed were only the tables %v", month, tables)
+		q.T.Errorf("%s: typed were only the tables %v", month, tables)
 	}
 	returned, told := 0, 0
 	for i, k := range keys {
 		q.step(k, slip.HandedIn, "")
 		now, err := q.desk.Slips.Get(k)
 		if err != nil {
-			q.t.Fatal(err)
+			q.T.Fatal(err)
 		}
 		told += q.onPhone(now)
-		now, err = q.desk.Approve(q.t.Context(), 1, k, "đã hỏi cộng tác viên")
+		now, err = q.desk.Approve(q.T.Context(), 1, k, "đã hỏi cộng tác viên")
 		if i%10 == 0 && err == nil && now.State() == slip.HandedIn {
 			returned++
 			now, err = q.correct(now)
 		}
 		if err != nil || now.State() != slip.Approved {
 			q.explain(now)
-			q.t.Fatalf("%s: %s, %d of %d rows, %v", k.Area, now.State(), len(now.Taken), len(now.Rows), err)
+			q.T.Fatalf("%s: %s, %d of %d rows, %v", k.Area, now.State(), len(now.Taken), len(now.Rows), err)
 		}
 	}
 	if returned == 0 {
-		q.t.Error("no slip was returned")
+		q.T.Error("no slip was returned")
 	}
 	if told == 0 {
-		q.t.Error("of no row there was anything to say")
+		q.T.Error("of no row there was anything to say")
 	}
-	q.t.Logf("%s: %d slips with %d rows, %d of them returned, in %v", month, len(keys), rows, returned, time.Since(began).Round(time.Millisecond))
+	q.T.Logf("%s: %d slips with %d rows, %d of them returned, in %v", month, len(keys), rows, returned, time.Since(began).Round(time.Millisecond))
 }
 
 func (q *quarter) step(k slip.Key, to slip.State, note string) {
-	q.t.Helper()
+	q.T.Helper()
 	if _, err := q.desk.Slips.SetState(k, 2, to, note); err != nil {
-		q.t.Fatal(err)
+		q.T.Fatal(err)
 	}
 }
 
 // correct returns a slip to the collaborator, who fixes its last row.
 func (q *quarter) correct(now slip.Slip) (slip.Slip, error) {
-	q.t.Helper()
+	q.T.Helper()
 	wrong := now.Rows[len(now.Rows)-1]
 	if len(now.Taken) != len(now.Rows)-1 || now.Taken[wrong.Ref] {
 		return now, errors.New("other rows are refused than the wrong one")
@@ -191,26 +184,26 @@ func (q *quarter) correct(now slip.Slip) (slip.Slip, error) {
 		return now, err
 	}
 	q.step(now.Key, slip.HandedIn, "")
-	return q.desk.Approve(q.t.Context(), 1, now.Key, "đã hỏi cộng tác viên")
+	return q.desk.Approve(q.T.Context(), 1, now.Key, "đã hỏi cộng tác viên")
 }
 
 // explain logs what is wrong with the rows of a slip.
 func (q *quarter) explain(now slip.Slip) {
-	judged, _, err := q.desk.Validate(q.t.Context(), 1, now, slipentry.FindingCache{})
+	judged, _, err := q.desk.Validate(q.T.Context(), 1, now, slipentry.FindingCache{})
 	for _, j := range judged {
-		q.t.Logf("table %d: %+v %+v", j.Table().No, j.Faults, j.Findings)
+		q.T.Logf("table %d: %+v %+v", j.Table().No, j.Faults, j.Findings)
 	}
-	q.t.Log(err)
+	q.T.Log(err)
 }
 
 // sign compares a report with the tally and signs it. A monthly report also closes its month.
 func (q *quarter) sign(m report.Months, issue uint8) {
-	q.t.Helper()
+	q.T.Helper()
 	var entries []population.Entry
-	q.view(func(v *register.View) {
+	q.View(func(v *register.View) {
 		r, err := report.Compute(v, report.Options{From: m.From, To: m.To, Layout: m.Form()})
 		if err != nil {
-			q.t.Fatal(err)
+			q.T.Fatal(err)
 		}
 		q.compare(r, m)
 		e := report.Sign(r)
@@ -223,7 +216,7 @@ func (q *quarter) sign(m report.Months, issue uint8) {
 	q.record(entries...)
 	r := q.read(m)
 	if r.Signed == nil || r.Signed.Issue != int(issue) {
-		q.t.Fatalf("%s is not signed as issue %d: %+v", m, issue, r.Signed)
+		q.T.Fatalf("%s is not signed as issue %d: %+v", m, issue, r.Signed)
 	}
 	q.signed[m] = r
 }
@@ -231,9 +224,9 @@ func (q *quarter) sign(m report.Months, issue uint8) {
 // compare checks a report against the tally, and its opening figures against the previous
 // month's report.
 func (q *quarter) compare(r *report.Report, m report.Months) {
-	q.t.Helper()
+	q.T.Helper()
 	if err := r.Check(); err != nil {
-		q.t.Error(err)
+		q.T.Error(err)
 	}
 	want, lines := q.typed.form(m), 0
 	for _, row := range r.Rows {
@@ -241,34 +234,34 @@ func (q *quarter) compare(r *report.Report, m report.Months) {
 			continue
 		}
 		if lines++; row.Value != want[row.Code] {
-			q.t.Errorf("%s, line %s (%s) is %d, typed were %d", m, row.Code, row.En, row.Value, want[row.Code])
+			q.T.Errorf("%s, line %s (%s) is %d, typed were %d", m, row.Code, row.En, row.Value, want[row.Code])
 		}
 		delete(want, row.Code)
 	}
 	if len(want) > 0 {
-		q.t.Errorf("%s has no lines %v", r.Form, want)
+		q.T.Errorf("%s has no lines %v", r.Form, want)
 	}
-	q.t.Logf("%s %s: %d lines compared", r.Form, m, lines)
+	q.T.Logf("%s %s: %d lines compared", r.Form, m, lines)
 	last := q.signed[m.Step(-1)]
 	if last == nil {
 		return
 	}
 	if r.Line("start") != last.Line("end") {
-		q.t.Errorf("%s starts with %+v, the month before ended with %+v", m, r.Line("start"), last.Line("end"))
+		q.T.Errorf("%s starts with %+v, the month before ended with %+v", m, r.Line("start"), last.Line("end"))
 	}
 	for i, a := range r.Ages {
 		if a.Start != last.Ages[i].End {
-			q.t.Errorf("%s: ages %s start with %+v, the month before ended with %+v", m, a.Label(), a.Start, last.Ages[i].End)
+			q.T.Errorf("%s: ages %s start with %+v, the month before ended with %+v", m, a.Label(), a.Start, last.Ages[i].End)
 		}
 	}
 }
 
 func (q *quarter) read(m report.Months) (r *report.Report) {
-	q.t.Helper()
-	q.view(func(v *register.View) {
+	q.T.Helper()
+	q.View(func(v *register.View) {
 		var err error
 		if r, err = report.Read(v, report.Options{From: m.From, To: m.To, Layout: m.Form()}); err != nil {
-			q.t.Fatal(err)
+			q.T.Fatal(err)
 		}
 	})
 	return r
@@ -276,23 +269,23 @@ func (q *quarter) read(m report.Months) (r *report.Report) {
 
 // checkSigned checks that no signed report has changed.
 func (q *quarter) checkSigned() {
-	q.t.Helper()
+	q.T.Helper()
 	for m, signed := range q.signed {
 		if r := q.read(m); !reflect.DeepEqual(r, signed) {
-			q.t.Errorf("%s was signed as\n%+v\nand is now\n%+v", m, signed, r)
+			q.T.Errorf("%s was signed as\n%+v\nand is now\n%+v", m, signed, r)
 		}
 	}
 }
 
 // correctOctober annuls a death and corrects the sex of a newborn.
 func (q *quarter) correctOctober() (back, boy population.ID) {
-	q.t.Helper()
+	q.T.Helper()
 	var death uint64
 	var birth population.LiveEntry
-	q.view(func(v *register.View) {
+	q.View(func(v *register.View) {
 		find := func(k population.Kind) (found population.LiveEntry) {
 			if err := v.EntriesOfPeriod(october.To, func(l population.LiveEntry) bool { found = l; return false }, k); err != nil || found.Seq == 0 {
-				q.t.Fatalf("no %s in October: %v", k, err)
+				q.T.Fatalf("no %s in October: %v", k, err)
 			}
 			return found
 		}
@@ -300,8 +293,8 @@ func (q *quarter) correctOctober() (back, boy population.ID) {
 		back = v.Written(death).(population.Death).Person
 		q.typed.people(october.To, 1, v.Person(back).Facts)
 	})
-	if a, err := q.station.Registrar().AnnulAct(q.t.Context(), 1, registrar.Key{}, death, "ghi nhầm người"); err != nil || a.Status != registrar.StatusRecorded {
-		q.t.Fatalf("%s, %v, %v", a.Status, a.Findings, err)
+	if a, err := q.App.Registrar().AnnulAct(q.T.Context(), 1, registrar.Key{}, death, "ghi nhầm người"); err != nil || a.Status != registrar.StatusRecorded {
+		q.T.Fatalf("%s, %v, %v", a.Status, a.Findings, err)
 	}
 	e := birth.Entry.(population.Birth)
 	q.typed.people(october.To, -1, e.Child.Facts)
@@ -316,19 +309,19 @@ func (q *quarter) correctOctober() (back, boy population.ID) {
 // checkCorrections checks that the next month's report lists the corrections with their
 // persons, and that the signed report shows the later changes.
 func (q *quarter) checkCorrections(next report.Months, back, boy population.ID) {
-	q.t.Helper()
+	q.T.Helper()
 	q.checkSigned()
 	r := q.read(next)
 	if in, out := r.Line("corrected_in"), r.Line("corrected_out"); in.Total != 2 || out != (report.Count{Total: 1, Female: 1}) {
-		q.t.Errorf("corrected: %+v more, %+v fewer", in, out)
+		q.T.Errorf("corrected: %+v more, %+v fewer", in, out)
 	}
-	q.view(func(v *register.View) {
+	q.View(func(v *register.View) {
 		in, err := report.People(v, report.Options{From: next.From}, "balance.corrected_in")
 		out, err2 := report.People(v, report.Options{From: next.From}, "balance.corrected_out")
 		want := []population.ID{back, boy}
 		slices.Sort(want)
 		if err := errors.Join(err, err2); err != nil || !slices.Equal(in, want) || !slices.Equal(out, []population.ID{boy}) {
-			q.t.Errorf("corrected are %v and %v, not %v; %v", in, out, want, err)
+			q.T.Errorf("corrected are %v and %v, not %v; %v", in, out, want, err)
 		}
 		seqs, err := report.ChangesSinceSigning(v, report.SignedReport(v, october.Form(), october))
 		kinds := make(map[population.Kind]int)
@@ -336,7 +329,7 @@ func (q *quarter) checkCorrections(next report.Months, back, boy population.ID) 
 			kinds[v.Written(seq).Kind()]++
 		}
 		if err != nil || !reflect.DeepEqual(kinds, map[population.Kind]int{population.KindBirth: 2, population.KindDeath: 2}) {
-			q.t.Errorf("unknown to the signed report were %v; %v", kinds, err)
+			q.T.Errorf("unknown to the signed report were %v; %v", kinds, err)
 		}
 	})
 }
@@ -344,12 +337,12 @@ func (q *quarter) checkCorrections(next report.Months, back, boy population.ID) 
 // checkProvince sends the station's records to a hub and checks that it computes byte-identical
 // reports.
 func (q *quarter) checkProvince() {
-	q.t.Helper()
-	w := replicationtest.New(q.t, replicationtest.Options{Tune: func(o *hub.Options) { o.RolloutEvery = 20 * time.Millisecond }})
-	s := q.station.Store()
+	q.T.Helper()
+	w := replicationtest.New(q.T, replicationtest.Options{Tune: func(o *hub.Options) { o.RolloutEvery = 20 * time.Millisecond }})
+	s := q.App.Store()
 	known, err := identity.NewRegistration(s.Genesis(), s.Keys().Secret)
 	if err != nil {
-		q.t.Fatal(err)
+		q.T.Fatal(err)
 	}
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.RegisterStation(ctx, known, "Ia Grai") })
 	w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
@@ -364,7 +357,7 @@ func (q *quarter) checkProvince() {
 	for m := range q.signed {
 		var here, there bytes.Buffer
 		if err := q.read(m).WriteJSON(&here); err != nil {
-			q.t.Fatal(err)
+			q.T.Fatal(err)
 		}
 		w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
 			there.Reset()
@@ -375,31 +368,31 @@ func (q *quarter) checkProvince() {
 			return r.WriteJSON(&there)
 		})
 		if here.String() != there.String() {
-			q.t.Errorf("%s: the province has another report", m)
+			q.T.Errorf("%s: the province has another report", m)
 		}
 	}
 }
 
 func (q *quarter) send(w *replicationtest.Cluster) {
-	q.t.Helper()
-	s, box := q.station.Store(), q.station.Outbox()
+	q.T.Helper()
+	s, box := q.App.Store(), q.App.Outbox()
 	var records []journal.Record
-	err := box.Read(q.t.Context(), 1, func(r journal.Record) error {
+	err := box.Read(q.T.Context(), 1, func(r journal.Record) error {
 		r.Head, r.Body = bytes.Clone(r.Head), bytes.Clone(r.Body)
 		records = append(records, r)
 		return nil
 	})
 	if err != nil {
-		q.t.Fatal(err)
+		q.T.Fatal(err)
 	}
 	for sent := 0; sent < len(records); {
 		pre, err := box.HashAt(journal.Seq(sent))
 		if err != nil {
-			q.t.Fatal(err)
+			q.T.Fatal(err)
 		}
 		b, n, err := batch.Cut(batch.Source{Origin: s.Origin(), Secret: s.Keys().Secret, PreHash: pre, Records: records[sent:]}, s.Keys().Signer, batch.Limits{})
 		if err != nil {
-			q.t.Fatal(err)
+			q.T.Fatal(err)
 		}
 		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 			v, err := h.Submit(ctx, b)

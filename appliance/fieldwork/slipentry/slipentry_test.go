@@ -5,20 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
-	"tramxa/appliance"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/registrar"
-	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 )
 
 var now = time.Date(2027, 1, 4, 2, 0, 0, 0, time.UTC)
@@ -26,10 +23,9 @@ var now = time.Date(2027, 1, 4, 2, 0, 0, 0, time.UTC)
 // office is a real station with household 12 (a couple with a daughter), 13 (a man
 // alone) and 15 (an old woman) in area 1, and the slip of December.
 type office struct {
-	t       *testing.T
-	station *appliance.Station
-	desk    slipentry.Approver
-	key     slip.Key
+	*appliancetest.Station
+	desk slipentry.Approver
+	key  slip.Key
 }
 
 func day(y, m, d int) population.Date {
@@ -39,52 +35,31 @@ func day(y, m, d int) population.Date {
 func newOffice(t *testing.T) *office {
 	t.Helper()
 	o := emptyOffice(t)
-	o.must(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
-	o.must(1, population.UserCreated{Login: "nam", Name: "Trần Văn Nam", Role: population.RoleOfficer})
-	area := o.must(2, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn 1", Date: day(2025, 1, 1)})[0]
+	o.AddUsers()
+	area := o.AddArea()
 	o.key = slip.Key{Area: area, Month: population.MonthPeriod(2026, 12)}
-	person := func(name string, rel population.Code, sex population.Sex, born population.Date, marital population.Code) population.Member {
-		return population.Member{Relation: rel, Facts: population.Facts{Name: name, Sex: sex, Born: born, Ethnicity: 1, Marital: marital, Residence: 1}}
-	}
 	home := func(n uint32, ms ...population.Member) {
-		o.must(2, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: n}, Date: day(2026, 1, 1), Members: ms})
+		o.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: n}, Date: day(2026, 1, 1), Members: ms})
 	}
-	home(12, person("Nguyễn Văn An", population.RelHead, population.Male, day(1980, 5, 2), population.Married),
-		person("Trần Thị Bình", population.RelSpouse, population.Female, day(1984, 6, 3), population.Married),
-		person("Nguyễn Thị Chi", population.RelChild, population.Female, day(2005, 7, 4), population.NeverMarried))
-	home(13, person("Siu Blin", population.RelHead, population.Male, day(1999, 5, 2), population.NeverMarried))
-	home(15, person("Rơ Châm Già", population.RelHead, population.Female, day(1940, 5, 2), population.NeverMarried))
+	home(12, appliancetest.Member("Nguyễn Văn An", population.RelHead, population.Male, day(1980, 5, 2), population.Married),
+		appliancetest.Member("Trần Thị Bình", population.RelSpouse, population.Female, day(1984, 6, 3), population.Married),
+		appliancetest.Member("Nguyễn Thị Chi", population.RelChild, population.Female, day(2005, 7, 4), population.NeverMarried))
+	home(13, appliancetest.Member("Siu Blin", population.RelHead, population.Male, day(1999, 5, 2), population.NeverMarried))
+	home(15, appliancetest.Member("Rơ Châm Già", population.RelHead, population.Female, day(1940, 5, 2), population.NeverMarried))
 	return o
 }
 
 // emptyOffice returns a station with an empty register.
 func emptyOffice(t *testing.T) *office {
 	t.Helper()
-	root := t.TempDir()
-	dir, keys := filepath.Join(root, "station"), filepath.Join(root, "keys", "station.key")
-	if _, err := appliance.Init(store.InitOptions{Dir: dir, KeyFile: keys, Station: 7, Mint: 12, Unit: "23764", Now: now}); err != nil {
-		t.Fatal(err)
-	}
-	s, err := appliance.Open(context.Background(), appliance.Options{Dir: dir, KeyFile: keys, Reserve: 1, Ballast: -1, Level: 2, Now: func() time.Time { return now }, Built: now.Add(-time.Hour)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = s.Close() })
+	station := appliancetest.New(t, appliancetest.Options{Level: 2, Now: func() time.Time { return now }, Built: now.Add(-time.Hour)})
+	s := station.App
 	key := s.Store().Keys().Data.Bytes
-	slips, err := slip.Open(slip.Options{Dir: dir, Key: key[:], Now: func() time.Time { return now }})
+	slips, err := slip.Open(slip.Options{Dir: station.Options.Dir, Key: key[:], Now: station.Options.Now})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &office{t: t, station: s, desk: slipentry.Approver{View: s.View, Registrar: s.Registrar(), Slips: slips, Today: func() population.Date { return s.Status().Today }}}
-}
-
-func (o *office) must(actor uint32, es ...population.Entry) []population.ID {
-	o.t.Helper()
-	a, err := o.station.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es})
-	if err != nil || a.Status != registrar.StatusRecorded {
-		o.t.Fatalf("%s, %v, %v", a.Status, a.Findings, err)
-	}
-	return a.IDs
+	return &office{Station: station, desk: slipentry.Approver{View: s.View, Registrar: s.Registrar(), Slips: slips, Today: func() population.Date { return s.Status().Today }}}
 }
 
 // row builds a row from "column=value|column=value".
@@ -98,13 +73,13 @@ func row(ref string, table int, typed string) slip.Row {
 }
 
 func (o *office) read(r slip.Row) (got *slipentry.ParsedRow) {
-	o.t.Helper()
-	err := o.station.View(context.Background(), func(v *register.View) error {
+	o.T.Helper()
+	err := o.App.View(context.Background(), func(v *register.View) error {
 		got = slipentry.Book{V: v, Today: o.desk.Today()}.Parse(o.key, r)
 		return v.Err()
 	})
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	return got
 }
@@ -184,9 +159,9 @@ func TestParseRow(t *testing.T) {
 }
 
 func (o *office) put(rows ...slip.Row) {
-	o.t.Helper()
+	o.T.Helper()
 	for _, r := range rows {
-		err := o.station.View(context.Background(), func(v *register.View) error {
+		err := o.App.View(context.Background(), func(v *register.View) error {
 			r = slipentry.Book{V: v, Today: o.desk.Today()}.Resolve(o.key, r)
 			return v.Err()
 		})
@@ -194,14 +169,14 @@ func (o *office) put(rows ...slip.Row) {
 			_, err = o.desk.Slips.Put(o.key, 2, r)
 		}
 		if err != nil {
-			o.t.Fatal(err)
+			o.T.Fatal(err)
 		}
 	}
 }
 
 func (o *office) names() string {
 	var out []string
-	err := o.station.View(context.Background(), func(v *register.View) error {
+	err := o.App.View(context.Background(), func(v *register.View) error {
 		return v.Persons(func(p *population.Person) bool {
 			if p.Active() {
 				out = append(out, p.Name)
@@ -210,7 +185,7 @@ func (o *office) names() string {
 		})
 	})
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	return strings.Join(out, ", ")
 }
@@ -256,8 +231,8 @@ func TestApproveWritesOneOperation(t *testing.T) {
 
 // all formats the live entries that count in a month.
 func (o *office) all() (out string) {
-	o.t.Helper()
-	err := o.station.View(context.Background(), func(v *register.View) error {
+	o.T.Helper()
+	err := o.App.View(context.Background(), func(v *register.View) error {
 		for seq := uint64(1); seq <= uint64(v.Applied()); seq++ {
 			if e, live := v.Entry(seq); e != nil && live && e.Counted() != 0 {
 				out += fmt.Sprintln(seq, e.Kind())
@@ -266,7 +241,7 @@ func (o *office) all() (out string) {
 		return v.Err()
 	})
 	if err != nil {
-		o.t.Fatal(err)
+		o.T.Fatal(err)
 	}
 	return out
 }
@@ -326,7 +301,7 @@ func TestRestoredSlipIsNotWrittenTwice(t *testing.T) {
 		t.Fatalf("%s, %v", got.State(), err)
 	}
 	before := o.all()
-	key := o.station.Store().Keys().Data.Bytes
+	key := o.App.Store().Keys().Data.Bytes
 	copied, err := slip.Open(slip.Options{Dir: t.TempDir(), Key: key[:]})
 	if err != nil {
 		t.Fatal(err)
@@ -363,7 +338,7 @@ func TestUndoPartlyApprovedSlip(t *testing.T) {
 // to the child, whichever relative the row names.
 func TestHealthRowSubject(t *testing.T) {
 	o := newOffice(t)
-	o.view(func(v *register.View) {
+	o.View(func(v *register.View) {
 		b := slipentry.Book{V: v, Today: o.desk.Today()}
 		birth := b.Resolve(o.key, row("a", 1, "ho=12|nguoi=2|child.name=Nguyễn Văn Dũng|child.born=5"))
 		b.Rows = []slip.Row{birth}

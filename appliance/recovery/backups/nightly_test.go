@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 )
 
 var day1 = time.Date(2026, 3, 2, 20, 0, 0, 0, time.UTC) // three in the morning of the third
@@ -37,9 +38,7 @@ func newFixtureIn(t *testing.T, root string, segment int64, tune func(*fixture, 
 	w := &fixture{root: root, stick: filepath.Join(root, "stick", backups.USBFolder), now: day1}
 	w.o = store.Options{Dir: filepath.Join(root, "base", "station"), KeyFile: filepath.Join(root, "base-keys", "station.key"),
 		Reserve: 1, Ballast: -1, SegmentSize: segment, Now: func() time.Time { return w.now }}
-	if _, err := store.Init(store.InitOptions{Dir: w.o.Dir, KeyFile: w.o.KeyFile, Station: 7, Mint: 12, Unit: "23764", Now: day1}); err != nil {
-		t.Fatal(err)
-	}
+	appliancetest.Init(t, store.InitOptions{Dir: w.o.Dir, KeyFile: w.o.KeyFile, Now: day1})
 	local := filepath.Join(root, "base", "backups")
 	for _, dir := range []string{w.stick, local} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {

@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 )
 
 // newerCopy adds a backup of a newer version to a station's backup folder.
@@ -132,8 +133,8 @@ func TestNewerGenesisIsReported(t *testing.T) {
 		d := &disk{volume: tempDir(t)}
 		if d.o.Dir, d.o.KeyFile = filepath.Join(d.volume, "station"), filepath.Join(d.volume, "station.key"); households > 0 {
 			d = newDisk(t, households)
-		} else if _, err := store.Init(store.InitOptions{Dir: d.o.Dir, KeyFile: d.o.KeyFile, Station: 7, Mint: 12, Unit: "23764", Now: day}); err != nil {
-			t.Fatal(err)
+		} else {
+			appliancetest.Init(t, store.InitOptions{Dir: d.o.Dir, KeyFile: d.o.KeyFile, Now: day})
 		}
 		all, err := filepath.Glob(filepath.Join(d.o.Dir, "journal", "e1", "lane*", "genesis.txg"))
 		if err != nil || len(all) != 2 {

@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 )
 
 var ctx = context.Background()
@@ -51,9 +52,7 @@ func newDisk(t *testing.T, households int) *disk {
 	d := &disk{volume: filepath.Join(root, "volume"), stick: filepath.Join(root, "stick")}
 	base := filepath.Join(d.volume, "data", "tramxa")
 	d.o = store.Options{Dir: filepath.Join(base, "station"), KeyFile: filepath.Join(base+"-keys", "station.key"), Reserve: 1, Ballast: -1, SegmentSize: 32 << 10}
-	if _, err := store.Init(store.InitOptions{Dir: d.o.Dir, KeyFile: d.o.KeyFile, Station: 7, Mint: 12, Unit: "23764", Now: day}); err != nil {
-		t.Fatal(err)
-	}
+	appliancetest.Init(t, store.InitOptions{Dir: d.o.Dir, KeyFile: d.o.KeyFile, Now: day})
 	d.record(t, 1, households)
 	for _, name := range []string{"Windows/System32", "Users/lan", "data/tramxa/app"} {
 		if err := os.MkdirAll(filepath.Join(d.volume, filepath.FromSlash(name)), 0o700); err != nil {

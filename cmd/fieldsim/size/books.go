@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/vfs"
@@ -36,7 +37,9 @@ func unitOf(n int) uint32 { return 90000 + uint32(n) }
 
 // sender returns station n with an empty journal.
 func sender(n int) *replicationtest.Station {
-	return replicationtest.NewStationOf(journal.Station(n), 1, fmt.Sprint(unitOf(n)))
+	s := replicationtest.NewStation(journal.Station(n), 1)
+	s.SetGenesis(s.Origin.Mint, fmt.Sprint(unitOf(n)), time.Unix(s.Genesis.Created, 0))
+	return s
 }
 
 func (b Books) file(n int) string {

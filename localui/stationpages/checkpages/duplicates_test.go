@@ -24,7 +24,7 @@ func answerDuplicate(b *pagetest.Browser, page pagetest.Response, button string)
 func TestDuplicatesAreDecidedOnce(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
-	w.AddDuplicate(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)),
+	w.OpenHousehold(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)),
 		pagetest.Member("Nguyen Thị Chi", population.RelOther, population.Female, pagetest.Day(2012, 7, 4)))
 	b := w.Login("nam")
 	for _, answer := range []struct {
@@ -50,7 +50,7 @@ func TestDuplicatesAreDecidedOnce(t *testing.T) {
 func TestHouseholdWrittenTwiceBecomesOne(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
-	second := w.AddDuplicate(31, pagetest.Member("Nguyễn Văn An", population.RelHead, population.Male, pagetest.Day(1980, 5, 2)),
+	second := w.OpenHousehold(31, pagetest.Member("Nguyễn Văn An", population.RelHead, population.Male, pagetest.Day(1980, 5, 2)),
 		pagetest.Member("Trần Thị Bình", population.RelSpouse, population.Female, population.Date{Year: 1984}),
 		pagetest.Member("Nguyễn Văn Dũng", population.RelChild, population.Male, pagetest.Day(2016, 1, 9)))
 	b := w.Login("nam")
@@ -75,7 +75,7 @@ func TestHouseholdWrittenTwiceBecomesOne(t *testing.T) {
 func TestDuplicatesAccessControl(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
-	ids := w.AddDuplicate(20, pagetest.Member("Nguyễn Văn An", population.RelHead, population.Male, pagetest.Day(1980, 5, 2)))
+	ids := w.OpenHousehold(20, pagetest.Member("Nguyễn Văn An", population.RelHead, population.Male, pagetest.Day(1980, 5, 2)))
 	page := w.Login("kiem").Get(doubles).Is(http.StatusOK).Has("Nguyễn Văn An")
 	if strings.Contains(page.Body, `value="mot"`) {
 		t.Error("an auditor gets a button that writes")
@@ -96,7 +96,7 @@ func TestMergeShowsInheritedValues(t *testing.T) {
 	ids := w.AddFamily()
 	second := pagetest.Member("Nguyễn Thị Chi", population.RelOther, population.Female, pagetest.Day(2012, 7, 4))
 	second.Number, second.Education = "064312012345", 3
-	w.AddDuplicate(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)), second)
+	w.OpenHousehold(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)), second)
 	b := w.Login("nam")
 	page := b.Get(doubles+"?moi=1").Has("nhận thêm từ bản ghi kia", "Số định danh: •••345")
 	for range 2 {
@@ -118,7 +118,7 @@ func TestLessSurePairsAreListedApart(t *testing.T) {
 		if i == 0 {
 			w.AddFamily()
 		}
-		w.AddDuplicate(uint32(20+i), m)
+		w.OpenHousehold(uint32(20+i), m)
 	}
 	b := w.Login("nam")
 	if page := b.Get(doubles+"?moi=1").Has("Chưa thấy ai", "Xem riêng 1 cặp chưa chắc"); strings.Contains(page.Body, "Đinh Văn Lực") {

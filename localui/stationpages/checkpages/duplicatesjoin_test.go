@@ -20,7 +20,7 @@ var checkedKeep = regexp.MustCompile(`name="giu" value="([^"]+)" checked`)
 func withDaughter(w *pagetest.Station) population.ID {
 	daughter := pagetest.Member("Trần Thị Bình", population.RelChild, population.Female, pagetest.Day(1984, 6, 3))
 	daughter.Marital = population.NeverMarried
-	return w.AddDuplicate(20, pagetest.Member("Trần Văn Tám", population.RelHead, population.Male, pagetest.Day(1955, 1, 2)), daughter)[2]
+	return w.OpenHousehold(20, pagetest.Member("Trần Văn Tám", population.RelHead, population.Male, pagetest.Day(1955, 1, 2)), daughter)[2]
 }
 
 func TestJoinKeepsTheChosenHousehold(t *testing.T) {

@@ -1,53 +1,31 @@
 package pagetest
 
 import (
-	"context"
 	"testing"
 	"time"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
+	"tramxa/appliance/synthetic/appliancetest"
 )
-
-// MustRecord records entries as the user actor and fails the test unless they are accepted.
-func (w *Station) MustRecord(actor uint32, es ...population.Entry) registrar.Answer {
-	w.T.Helper()
-	a, err := w.App.Registrar().Record(context.Background(), actor, registrar.Command{Entries: es})
-	if err != nil {
-		w.T.Fatal(err)
-	}
-	if a.Status != registrar.StatusRecorded {
-		w.T.Fatalf("%v: %s: %v", es[0].Kind(), a.Status, a.Findings)
-	}
-	return a
-}
 
 // RecordConfirmed records entries and confirms every soft finding.
 func (w *Station) RecordConfirmed(es ...population.Entry) registrar.Answer {
 	w.T.Helper()
-	a, err := w.App.Registrar().Record(w.T.Context(), 2, registrar.Command{Entries: es, ConfirmAll: "đã hỏi"})
-	if err != nil || a.Status != registrar.StatusRecorded {
-		w.T.Fatalf("%s, %v, %v", a.Status, a.Findings, err)
-	}
-	return a
+	return w.MustConfirm(2, "đã hỏi", es...)
 }
 
 // AddFamily opens household 12 of area 1 and returns the IDs of the household, husband, wife
 // and daughter.
 func (w *Station) AddFamily() []population.ID {
 	w.T.Helper()
-	var area population.ID
-	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
-	person := func(name string, rel population.Code, sex population.Sex, born population.Date, marital population.Code) population.Member {
-		return population.Member{Relation: rel, Facts: population.Facts{Name: name, Sex: sex, Born: born, Ethnicity: 1, Marital: marital, Residence: 1}}
-	}
 	return w.MustRecord(2, population.HouseholdOpened{
-		Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 12}, Date: Day(2027, 1, 1), Address: "Xóm trên",
+		Type: population.KindFamily, Area: w.AreaID(1), Number: population.HouseholdNumber{Number: 12}, Date: Day(2027, 1, 1), Address: "Xóm trên",
 		Members: []population.Member{
-			person("Nguyễn Văn An", population.RelHead, population.Male, Day(1980, 5, 2), population.Married),
-			person("Trần Thị Bình", population.RelSpouse, population.Female, Day(1984, 6, 3), population.Married),
-			person("Nguyễn Thị Chi", population.RelChild, population.Female, Day(2012, 7, 4), population.NeverMarried),
+			appliancetest.Member("Nguyễn Văn An", population.RelHead, population.Male, Day(1980, 5, 2), population.Married),
+			appliancetest.Member("Trần Thị Bình", population.RelSpouse, population.Female, Day(1984, 6, 3), population.Married),
+			appliancetest.Member("Nguyễn Thị Chi", population.RelChild, population.Female, Day(2012, 7, 4), population.NeverMarried),
 		},
 	}).IDs
 }
@@ -55,11 +33,9 @@ func (w *Station) AddFamily() []population.ID {
 // AddVillage opens households 7, 9 and 12 in area 1. It returns the IDs by person name and by "hộ N".
 func (w *Station) AddVillage() map[string]population.ID {
 	w.T.Helper()
-	var area population.ID
-	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
 	ids := make(map[string]population.ID)
 	p := func(name string, relation population.Code, sex population.Sex, year int, marital population.Code) population.Member {
-		return population.Member{Relation: relation, Facts: population.Facts{Name: name, Sex: sex, Born: Day(year, 5, 6), Ethnicity: 1, Marital: marital, Residence: 1}}
+		return appliancetest.Member(name, relation, sex, Day(year, 5, 6), marital)
 	}
 	man, woman := population.Male, population.Female
 	for number, people := range map[uint32][]population.Member{
@@ -67,7 +43,7 @@ func (w *Station) AddVillage() map[string]population.ID {
 		9:  {p("Phạm Văn Bảy", 1, man, 1965, 2), p("Đỗ Thị Hoa", 2, woman, 1968, 2), p("Phạm Văn Sơn", 3, man, 1995, 1), p("Phạm Thị Mai", 3, woman, 2000, 1)},
 		12: {p("Nguyễn Văn An", 1, man, 1980, 2), p("Trần Thị Bình", 2, woman, 1984, 2), p("Nguyễn Thị Chi", 3, woman, 2012, 1)},
 	} {
-		got := w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: number}, Date: Day(2027, 1, 1), Members: people}).IDs
+		got := w.MustRecord(2, w.household(number, people...)).IDs
 		for i, m := range people {
 			ids[m.Name] = got[i+1]
 		}
@@ -84,9 +60,7 @@ func (w *Station) AddTwoHouseholds() (home, other population.ID) {
 		Facts: population.Facts{Name: "Trai", Sex: population.Male, Born: Day(2027, 2, 3), Ethnicity: 1, Mother: mother}}}).IDs[0]
 	w.MustRecord(2, population.InformationChanged{Person: son, Changed: []population.Field{population.FieldName}, To: population.Facts{Name: "Nguyễn Blơ̆"}, Date: Day(2027, 2, 9)})
 	w.MustRecord(2, population.InformationChanged{Person: mother, Changed: []population.Field{population.FieldInsurance}, To: population.Facts{Insurance: "DN4646412345678"}, Date: Day(2027, 2, 1)})
-	var area population.ID
-	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
-	other = w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 13}, Date: Day(2027, 1, 1),
+	other = w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: w.AreaID(1), Number: population.HouseholdNumber{Number: 13}, Date: Day(2027, 1, 1),
 		Members: []population.Member{{Relation: population.RelHead, Facts: population.Facts{Name: "Siu Čhĕp", Sex: population.Female, Born: population.Date{Year: 1960}}}}}).IDs[0]
 	w.ClockOffset.Store(int64(240 * time.Hour)) // the 30th
 	w.MustRecord(2, population.Departure{Persons: []population.ID{ids[3]}, Household: home, To: "xã Ia Ly", Date: Day(2027, 3, 21)})
@@ -96,9 +70,7 @@ func (w *Station) AddTwoHouseholds() (home, other population.ID) {
 // OpenHousehold opens a household of area 1 and returns its id and those of its members.
 func (w *Station) OpenHousehold(number uint32, members ...population.Member) []population.ID {
 	w.T.Helper()
-	var area population.ID
-	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
-	return w.RecordConfirmed(population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: number}, Date: Day(2027, 1, 1), Members: members}).IDs
+	return w.RecordConfirmed(w.household(number, members...)).IDs
 }
 
 // AddSiblings opens household 1 with a head and four children, and returns the IDs as
@@ -111,25 +83,17 @@ func (w *Station) AddSiblings() []population.ID {
 
 // Resident returns a member born in the given year.
 func Resident(name string, relation population.Code, sex population.Sex, year int) population.Member {
-	return population.Member{Relation: relation, Facts: population.Facts{Name: name, Sex: sex, Born: Day(year, 1, 15), Ethnicity: 1, Marital: population.NeverMarried, Residence: 1}}
+	return appliancetest.Member(name, relation, sex, Day(year, 1, 15), population.NeverMarried)
 }
 
 // Member returns a member with the given facts.
 func Member(name string, rel population.Code, sex population.Sex, born population.Date) population.Member {
-	return population.Member{Relation: rel, Facts: population.Facts{Name: name, Sex: sex, Born: born, Ethnicity: 1, Residence: 1}}
+	return appliancetest.Member(name, rel, sex, born, 0)
 }
 
-// AddDuplicate opens a household in area 1, confirming the findings about duplicate members.
-func (w *Station) AddDuplicate(number uint32, members ...population.Member) []population.ID {
-	w.T.Helper()
-	var area population.ID
-	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
-	a, err := w.App.Registrar().Record(w.T.Context(), 2, registrar.Command{ConfirmAll: "sổ cũ", Entries: []population.Entry{population.HouseholdOpened{
-		Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: number}, Date: Day(2027, 1, 1), Members: members}}})
-	if err != nil || a.Status != registrar.StatusRecorded {
-		w.T.Fatal(err, a)
-	}
-	return a.IDs
+// household returns the entry that opens a household in area 1 on 1 January 2027.
+func (w *Station) household(number uint32, members ...population.Member) population.HouseholdOpened {
+	return population.HouseholdOpened{Type: population.KindFamily, Area: w.AreaID(1), Number: population.HouseholdNumber{Number: number}, Date: Day(2027, 1, 1), Members: members}
 }
 
 // AreaID returns the id of the area with the given number.
@@ -162,19 +126,11 @@ func (w *Station) Members(id population.ID) (ids []population.ID) {
 // The ids are those of the household, a husband, his wife and his mother.
 func NewOpenedOn(t *testing.T, date population.Date) (*Station, []population.ID) {
 	t.Helper()
-	w := New(t).WithUsers()
-	if err := w.App.Store().RaiseLevel(register.MaxLevel()); err != nil {
-		t.Fatal(err)
-	}
-	var area population.ID
-	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
-	person := func(name string, rel population.Code, sex population.Sex, year int, marital population.Code) population.Member {
-		return population.Member{Relation: rel, Facts: population.Facts{Name: name, Sex: sex, Born: Day(year, 5, 2), Ethnicity: 1, Marital: marital, Residence: 1}}
-	}
-	return w, w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 1}, Date: date,
+	w := New(t).WithUsers().Finalize()
+	return w, w.MustRecord(2, population.HouseholdOpened{Type: population.KindFamily, Area: w.AreaID(1), Number: population.HouseholdNumber{Number: 1}, Date: date,
 		Members: []population.Member{
-			person("Nguyễn Văn An", population.RelHead, population.Male, 1990, population.Married),
-			person("Trần Thị Bình", population.RelSpouse, population.Female, 1994, population.Married),
-			person("Lê Thị Cúc", population.RelParent, population.Female, 1950, population.Widowed),
+			appliancetest.Member("Nguyễn Văn An", population.RelHead, population.Male, Day(1990, 5, 2), population.Married),
+			appliancetest.Member("Trần Thị Bình", population.RelSpouse, population.Female, Day(1994, 5, 2), population.Married),
+			appliancetest.Member("Lê Thị Cúc", population.RelParent, population.Female, Day(1950, 5, 2), population.Widowed),
 		}}).IDs
 }

@@ -24,9 +24,7 @@ type Browser struct {
 // NewBrowser returns a browser that is not logged in.
 func (w *Station) NewBrowser() *Browser {
 	jar, err := cookiejar.New(nil)
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
 	return &Browser{Station: w, Client: &http.Client{Jar: jar}}
 }
 
@@ -45,35 +43,32 @@ func (w *Station) Login(login string) *Browser {
 func (b *Browser) Do(req *http.Request) Response {
 	b.Station.T.Helper()
 	res, err := b.Client.Do(req)
-	if err != nil {
-		b.Station.T.Fatal(err)
-	}
+	b.Station.check(err)
 	defer res.Body.Close()
 	body, err := io.ReadAll(res.Body)
-	if err != nil {
-		b.Station.T.Fatal(err)
-	}
+	b.Station.check(err)
 	return Response{b.Station.T, res.StatusCode, res.Request.URL.RequestURI(), res.Header, string(body)}
 }
 
 // Get requests a path.
 func (b *Browser) Get(path string) Response {
 	b.Station.T.Helper()
-	req, err := http.NewRequest(http.MethodGet, b.Station.Server.URL+path, nil)
-	if err != nil {
-		b.Station.T.Fatal(err)
-	}
-	return b.Do(req)
+	return b.send(http.MethodGet, path, "", nil)
 }
 
 // Post submits a form.
 func (b *Browser) Post(path string, form url.Values) Response {
 	b.Station.T.Helper()
-	req, err := http.NewRequest(http.MethodPost, b.Station.Server.URL+path, strings.NewReader(form.Encode()))
-	if err != nil {
-		b.Station.T.Fatal(err)
+	return b.send(http.MethodPost, path, "application/x-www-form-urlencoded", strings.NewReader(form.Encode()))
+}
+
+func (b *Browser) send(method, path, contentType string, body io.Reader) Response {
+	b.Station.T.Helper()
+	req, err := http.NewRequest(method, b.Station.Server.URL+path, body)
+	b.Station.check(err)
+	if contentType != "" {
+		req.Header.Set("Content-Type", contentType)
 	}
-	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	return b.Do(req)
 }
 
@@ -81,30 +76,14 @@ func (b *Browser) Post(path string, form url.Values) Response {
 // is not nil.
 func (b *Browser) PostPhoneMessage(sealed []byte, err error) Response {
 	b.Station.T.Helper()
-	if err != nil {
-		b.Station.T.Fatal(err)
-	}
+	b.Station.check(err)
 	return b.Post("/dien-thoai/thu", url.Values{"thu": {phonemsg.EncodeText("Phiếu của chị Blin", sealed)}}).Is(200)
 }
 
 // Upload posts a file in the multipart field "tep".
 func (b *Browser) Upload(path string, file []byte) Response {
 	b.Station.T.Helper()
-	var body bytes.Buffer
-	m := multipart.NewWriter(&body)
-	part, err := m.CreateFormFile("tep", "tram.tramxa-thu")
-	if err == nil {
-		_, err = part.Write(file)
-	}
-	if err = errors.Join(err, m.Close()); err != nil {
-		b.Station.T.Fatal(err)
-	}
-	req, err := http.NewRequest(http.MethodPost, b.Station.Server.URL+path, &body)
-	if err != nil {
-		b.Station.T.Fatal(err)
-	}
-	req.Header.Set("Content-Type", m.FormDataContentType())
-	return b.Do(req)
+	return b.PostFile(path, "tram.tramxa-thu", string(file))
 }
 
 // PostFile is like Upload with a file name. An empty name means that no file was chosen.
@@ -116,18 +95,8 @@ func (b *Browser) PostFile(at, name, text string) Response {
 	if err == nil {
 		_, err = part.Write([]byte(text))
 	}
-	if err == nil {
-		err = form.Close()
-	}
-	if err != nil {
-		b.Station.T.Fatal(err)
-	}
-	req, err := http.NewRequest(http.MethodPost, b.Station.Server.URL+at, &body)
-	if err != nil {
-		b.Station.T.Fatal(err)
-	}
-	req.Header.Set("Content-Type", form.FormDataContentType())
-	return b.Do(req)
+	b.Station.check(errors.Join(err, form.Close()))
+	return b.send(http.MethodPost, at, form.FormDataContentType(), &body)
 }
 
 // SendList uploads a list and waits until it has been processed.
@@ -140,7 +109,7 @@ func (b *Browser) SendList(at, name, text string) Response {
 // has ended.
 func (b *Browser) WaitSettled(a Response) Response {
 	b.Station.T.Helper()
-	for end := time.Now().Add(2 * time.Minute); a.Header.Get("Refresh") != ""; a = b.Get(a.Path) {
+	for end := time.Now().Add(Timeout); a.Header.Get("Refresh") != ""; a = b.Get(a.Path) {
 		if time.Now().After(end) {
 			b.Station.T.Fatalf("%s: timed out waiting for the task:\n%s", a.Path, a.Text())
 		}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/register"
 )
 
 // OpenForm gets a form and returns the page and its hidden fields, merged with more.
@@ -106,10 +105,7 @@ func (w *Station) AddHealth(b *Browser, ids []population.ID) (seqs []string) {
 }
 
 // SlipURL returns the URL of area 1's slip for February 2027.
-func (w *Station) SlipURL() (at string) {
-	w.View(func(v *register.View) { at = "/phieu-thu-tin/2027-02/" + v.AreaByNumber(1).String() })
-	return at
-}
+func (w *Station) SlipURL() string { return "/phieu-thu-tin/2027-02/" + w.AreaID(1).String() }
 
 // SlipRow returns the form values that add a row to a slip; more holds names and values in turn.
 func SlipRow(table, ref string, more ...string) url.Values {

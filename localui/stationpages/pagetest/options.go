@@ -40,9 +40,7 @@ import (
 func WithLists(w *Station, o *stationpages.Options) {
 	w.T.Helper()
 	d, err := cryptfile.Open(filepath.Join(w.T.TempDir(), "drawer"), bytes.Repeat([]byte{3}, 32), nil)
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
 	ctx, stop := context.WithCancel(context.Background())
 	w.StopWork = stop
 	var works sync.WaitGroup
@@ -58,9 +56,7 @@ func WithLists(w *Station, o *stationpages.Options) {
 // WithDocuments enables storing signed documents.
 func WithDocuments(w *Station, o *stationpages.Options) {
 	d, err := cryptfile.Open(filepath.Join(w.T.TempDir(), "papers"), []byte("secret"), nil)
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
 	o.Documents = d
 }
 
@@ -68,9 +64,7 @@ func WithDocuments(w *Station, o *stationpages.Options) {
 func WithSlips(w *Station, o *stationpages.Options) {
 	key := w.App.Store().Keys().Data.Bytes
 	slips, err := slip.Open(slip.Options{Dir: w.T.TempDir(), Key: key[:]})
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
 	o.Slips = slips
 }
 
@@ -79,41 +73,27 @@ func WithPhones(w *Station, o *stationpages.Options) {
 	WithSlips(w, o)
 	keys := w.App.Store().Keys()
 	known, err := phones.Open(w.T.TempDir(), keys.Data.Bytes[:])
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
 	seal, err := phonemsg.NewStation(keys.Signer)
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
 	locales, err := localui.LoadLocales()
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
 	post, err := phonesync.New(phonesync.Options{
 		Approver: slipentry.Approver{View: w.App.View, Registrar: w.App.Registrar(), Slips: o.Slips, Today: func() population.Date { return w.App.Status().Today }},
 		Phones:   known, Keys: seal, Station: 7, Epoch: 1, Commune: "Xã Ia Grai", Words: localui.Words{Locale: locales["vi"], Lang: "vi"},
 		Now: func() time.Time { return w.App.Status().Now }, Health: func() bool { return true },
 	})
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
 	o.Phones = &slippages.Phones{Post: post, Site: func() string { return "https://phieu.gialai.gov.vn" }}
 }
 
 // WithNotice adds an unread notice from the province.
 func WithNotice(w *Station, o *stationpages.Options) {
 	board, err := notice.Open(w.T.TempDir())
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
 	letter, err := notice.Notice{Title: "Tập huấn <mới>", Text: "Thứ ba tới, 8 giờ, tại Chi cục.\nMang theo sổ.", By: "Chi cục Dân số"}.Marshal()
-	if err != nil {
-		w.T.Fatal(err)
-	}
-	if err := board.Add(Start, letter); err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
+	w.check(board.Add(Start, letter))
 	o.Notices = board
 }
 
@@ -175,9 +155,7 @@ func (w *Station) Updating(stage string) http.Handler {
 	}
 	h, err := stationpages.New(stationpages.Options{Book: w.App, Registrar: w.App.Registrar(), Auth: w.Auth, Status: w.Status,
 		Changed: w.App.Changed, Place: "Xã Ia Grai", Maintenance: care})
-	if err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(err)
 	return h
 }
 

@@ -11,12 +11,11 @@ import (
 	"testing"
 	"time"
 
-	"tramxa/appliance"
 	"tramxa/appliance/auth"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -29,8 +28,7 @@ var Start = time.Date(2027, 3, 20, 2, 0, 0, 0, time.UTC)
 
 // Station is a real station in a temporary directory, with its pages on a loopback server.
 type Station struct {
-	T           testing.TB
-	App         *appliance.Station
+	*appliancetest.Station
 	Auth        *auth.Auth
 	Pages       http.Handler
 	Server      *httptest.Server
@@ -49,28 +47,15 @@ func New(t testing.TB, tune ...func(*Station, *stationpages.Options)) *Station {
 // NewNumbered is like New, for tests that need a second station.
 func NewNumbered(t testing.TB, number journal.Station, mint population.Mint, tune ...func(*Station, *stationpages.Options)) *Station {
 	t.Helper()
-	root := t.TempDir()
-	dir, key := filepath.Join(root, "station"), filepath.Join(root, "keys", "station.key")
-	if _, err := appliance.Init(store.InitOptions{Dir: dir, KeyFile: key, Station: number, Mint: uint32(mint), Unit: "23764", Now: Start}); err != nil {
-		t.Fatal(err)
-	}
-	w := &Station{T: t, Now: Start}
-	s, err := appliance.Open(context.Background(), appliance.Options{Dir: dir, KeyFile: key, Reserve: 1, Ballast: -1, Level: 2,
+	w := &Station{Now: Start}
+	w.Station = appliancetest.New(t, appliancetest.Options{Number: number, Mint: mint, Level: 2,
 		Now: func() time.Time { return Start.Add(time.Duration(w.ClockOffset.Load())) }, Built: Start.Add(-time.Hour)})
-	if err != nil {
+	var err error
+	if w.Auth, err = auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: func() time.Time { return w.Now }, Cheap: true}); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		if err := s.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	w.App = s
-	if w.Auth, err = auth.Open(auth.Options{File: filepath.Join(root, "accounts.json"), Now: func() time.Time { return w.Now }, Cheap: true}); err != nil {
-		t.Fatal(err)
-	}
-	o := stationpages.Options{Book: s, Registrar: s.Registrar(), Auth: w.Auth, Status: w.Status,
-		Changed: s.Changed, Place: "Xã Ia Grai", Hosts: []string{"tram.lan"}, SetupCode: "724 118",
+	o := stationpages.Options{Book: w.App, Registrar: w.App.Registrar(), Auth: w.Auth, Status: w.Status,
+		Changed: w.App.Changed, Place: "Xã Ia Grai", Hosts: []string{"tram.lan"}, SetupCode: "724 118",
 		Access: func(_ context.Context, _ uint32, look string, ref population.ID) error {
 			w.AccessLog = append(w.AccessLog, look+" "+ref.String())
 			return nil
@@ -87,6 +72,14 @@ func NewNumbered(t testing.TB, number journal.Station, mint population.Mint, tun
 	return w
 }
 
+// check fails the test if err is not nil.
+func (w *Station) check(err error) {
+	w.T.Helper()
+	if err != nil {
+		w.T.Fatal(err)
+	}
+}
+
 // Status returns the status that the pages show.
 func (w *Station) Status() pagekit.Status {
 	st := w.App.Status()
@@ -98,12 +91,11 @@ func (w *Station) Status() pagekit.Status {
 // auditor, 4 "tho" a technician, and area 1.
 func (w *Station) WithUsers() *Station {
 	w.T.Helper()
-	w.MustRecord(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
-	w.MustRecord(1, population.UserCreated{Login: "nam", Name: "Trần Văn Nam", Role: population.RoleOfficer})
+	w.AddUsers()
 	w.MustRecord(1, population.UserCreated{Login: "kiem", Name: "Lê Thị Kiểm", Role: population.RoleAuditor})
 	w.MustRecord(1, population.UserCreated{Login: "tho", Name: "Phạm Văn Thợ", Role: population.RoleTechnician})
 	w.AddAccount("huong") // without an account, every page is the first-start page
-	w.MustRecord(2, population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn 1", Date: Day(2025, 1, 1)})
+	w.AddArea()
 	return w
 }
 
@@ -115,17 +107,7 @@ func (w *Station) AddAccount(login string) {
 	}
 	var number uint32
 	w.View(func(v *register.View) { number = v.UserByLogin(login) })
-	if err := w.Auth.Add(context.Background(), number, login, Password); err != nil {
-		w.T.Fatal(err)
-	}
-}
-
-// View calls fn with a snapshot of the book.
-func (w *Station) View(fn func(v *register.View)) {
-	w.T.Helper()
-	if err := w.App.View(context.Background(), func(v *register.View) error { fn(v); return v.Err() }); err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(w.Auth.Add(context.Background(), number, login, Password))
 }
 
 // Head returns the sequence number of the last record.
@@ -137,9 +119,7 @@ func (w *Station) Head() (n uint64) {
 // Finalize raises the station to the newest data level.
 func (w *Station) Finalize() *Station {
 	w.T.Helper()
-	if err := w.App.Store().RaiseLevel(register.MaxLevel()); err != nil {
-		w.T.Fatal(err)
-	}
+	w.check(w.App.Store().RaiseLevel(register.MaxLevel()))
 	return w
 }
 

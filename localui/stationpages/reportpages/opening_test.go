@@ -22,6 +22,7 @@ import (
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/store"
+	"tramxa/appliance/synthetic/appliancetest"
 	"tramxa/localui/reports"
 	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
@@ -152,17 +153,10 @@ func TestOpenBookOfRelease97433b6(t *testing.T) {
 		t.Fatal(err)
 	}
 	w := pagetest.New(t, pagetest.WithDocuments, func(w *pagetest.Station, o *stationpages.Options) {
-		s, err := appliance.Open(context.Background(), appliance.Options{Dir: filepath.Join(root, "xa1"), KeyFile: key, Reserve: 1, Ballast: -1, Level: 2,
+		w.Station = appliancetest.Open(t, appliance.Options{Dir: filepath.Join(root, "xa1"), KeyFile: key, Reserve: 1, Ballast: -1, Level: 2,
 			Now: func() time.Time { return pagetest.Start }, Built: pagetest.Start.Add(-time.Hour)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() {
-			if err := s.Close(); err != nil {
-				t.Error(err)
-			}
-		})
-		w.App, o.Book, o.Registrar, o.Changed, o.Place = s, s, s.Registrar(), s.Changed, "Trạm y tế 23764"
+		s := w.App
+		o.Book, o.Registrar, o.Changed, o.Place = s, s.Registrar(), s.Changed, "Trạm y tế 23764"
 		o.HeadCode = func(seq uint64) (string, error) {
 			return s.Store().Journal(journal.LaneRegister).HeadCodeAt(journal.Seq(seq))
 		}
