@@ -38,14 +38,14 @@ func onPC(t *testing.T, base installdir.Base, serial string, done func(n *statio
 	if n.Maintenance, err = station.NewMaintenance(r, n); err != nil {
 		t.Fatal(err)
 	}
-	ctx, stop := context.WithTimeout(t.Context(), patience)
+	ctx, stop := context.WithTimeout(t.Context(), testTimeout)
 	talking := make(chan struct{})
 	go func() { defer close(talking); _ = n.Exchange(ctx) }()
 	for !done(n) && ctx.Err() == nil {
 		time.Sleep(10 * time.Millisecond)
 	}
 	if ctx.Err() != nil {
-		t.Errorf("on %s: not within %v; %+v", serial, patience, n.Summary())
+		t.Errorf("on %s: not within %v; %+v", serial, testTimeout, n.Summary())
 	}
 	stop()
 	<-talking

@@ -61,7 +61,7 @@ func TestDemoStopsOnInterrupt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			usePrivateTempDir(t)
-			ctx, cancel := context.WithTimeout(t.Context(), patience)
+			ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 			defer cancel()
 			says := &watcher{at: at, then: cancel}
 			code := run(ctx, []string{"demo", "--persons", "50"}, cliout.Stdio{In: strings.NewReader(""), Out: says, Err: says})
@@ -81,7 +81,7 @@ func TestDemoStopsOnInterrupt(t *testing.T) {
 // TestDemoPrintsWorkingLogins logs in to station and hub with the credentials that the demo prints.
 func TestDemoPrintsWorkingLogins(t *testing.T) {
 	usePrivateTempDir(t)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	printed := make(chan struct{})
 	says := &watcher{at: "happens within a minute", then: func() { close(printed) }}
@@ -116,7 +116,7 @@ func TestDemoPrintsWorkingLogins(t *testing.T) {
 // IDs that the month's births and arrivals expected.
 func TestDemoToleratesConcurrentEdits(t *testing.T) {
 	usePrivateTempDir(t)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	const persons = 500
 	seed := seedWhere(t, persons, func(list [][]population.Entry) bool {
@@ -162,7 +162,7 @@ func TestDemoKeepsADirectory(t *testing.T) {
 	usePrivateTempDir(t)
 	dir := filepath.Join(t.TempDir(), "demo")
 	args := []string{"demo", "--once", "--persons", "50", "--dir", dir}
-	verb := func(want int, args ...string) string {
+	command := func(want int, args ...string) string {
 		t.Helper()
 		says := &watcher{}
 		if code := run(t.Context(), args, cliout.Stdio{In: strings.NewReader(""), Out: says, Err: says}); code != want {
@@ -170,11 +170,11 @@ func TestDemoKeepsADirectory(t *testing.T) {
 		}
 		return says.String()
 	}
-	verb(cliout.ExitOK, args...)
-	if s := verb(cliout.ExitOK, "doctor", "--dir", filepath.Join(dir, "station")); !strings.HasPrefix(s, "whole: ") {
+	command(cliout.ExitOK, args...)
+	if s := command(cliout.ExitOK, "doctor", "--dir", filepath.Join(dir, "station")); !strings.HasPrefix(s, "whole: ") {
 		t.Errorf("the doctor says %s", s)
 	}
-	if s := verb(cliout.ExitFailed, args...); !strings.Contains(s, "holds a demo already") {
+	if s := command(cliout.ExitFailed, args...); !strings.Contains(s, "holds a demo already") {
 		t.Errorf("a second demo in the same directory says %s", s)
 	}
 }

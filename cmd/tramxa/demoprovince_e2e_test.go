@@ -95,7 +95,7 @@ func (p *provinceVisit) press(at int, values url.Values, want string) {
 // listed waits until the list has n cases for a person.
 func (p *provinceVisit) listed(list string, id population.ID, n int) {
 	p.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); ; time.Sleep(200 * time.Millisecond) {
 		var out bytes.Buffer
 		var a hubnode.MoversResponse
 		run(p.t.Context(), []string{"hub", "movers", "--dir", filepath.Join(p.Options.Dir, "hub", "n1"), "--list", list, "--json"}, cliout.Stdio{Out: &out, Err: &out})

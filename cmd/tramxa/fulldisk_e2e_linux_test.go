@@ -90,7 +90,7 @@ func TestFullDiskDoesNotCauseRestartLoop(t *testing.T) {
 	fill(t, filepath.Join(disk, "film2"))
 	third := startFirst(t, base)
 	answer := ""
-	for end := time.Now().Add(patience); !strings.HasPrefix(answer, "503 Ổ đĩa của máy trạm đã đầy") && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); !strings.HasPrefix(answer, "503 Ổ đĩa của máy trạm đã đầy") && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		resp, err := http.Get("http://" + third.page + "/")
 		if err != nil {
 			t.Fatal(err)

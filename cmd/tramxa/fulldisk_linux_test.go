@@ -64,7 +64,7 @@ func TestStopDuringBackup(t *testing.T) {
 	n.Maintenance.BackupNow()
 	select {
 	case <-held.begun:
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		t.Fatal("no copy is made")
 	}
 	stop()
@@ -76,7 +76,7 @@ func TestStopDuringBackup(t *testing.T) {
 	close(held.release)
 	select {
 	case <-done:
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		t.Fatal("the stop hangs")
 	}
 	st := n.Maintenance.Backups.Status()

@@ -42,7 +42,7 @@ const (
 func (u *chapterUser) visit(site string) *chapterUser {
 	jar, err := cookiejar.New(nil)
 	u.check(err)
-	u.site, u.client = site, &http.Client{Jar: jar, Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}}
+	u.site, u.client = site, &http.Client{Jar: jar, Timeout: testTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	return u
 }
 

@@ -64,12 +64,12 @@ func (p *oneHub) kill(cmd *exec.Cmd) {
 // control waits for a process's control port and returns a client.
 func (p *oneHub) control(dir string) *control.Client {
 	p.t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		if c, err := control.Dial(p.t.Context(), dir); err == nil && c != nil {
 			return c
 		}
 	}
-	p.t.Fatalf("%s does not answer after %v", dir, patience)
+	p.t.Fatalf("%s does not answer after %v", dir, testTimeout)
 	return nil
 }
 
@@ -77,7 +77,7 @@ func (p *oneHub) control(dir string) *control.Client {
 func (p *oneHub) held(dir string, want uint64) (watermark uint64) {
 	p.t.Helper()
 	h, s := p.control(dir), p.control(p.dir)
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
 		var board []hub.StationStatus
 		if err := h.Get(p.t.Context(), "/v1/stations", nil, &board); err == nil && len(board) == 1 && uint64(board[0].Watermark) >= want {
 			return uint64(board[0].Watermark)
@@ -103,7 +103,7 @@ func (p *oneHub) write(dir string, n int) uint64 {
 		p.t.Fatal(err)
 	}
 	p.held(dir, st.Saved)
-	for end := time.Now().Add(patience); st.Acked < st.Saved && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); st.Acked < st.Saved && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		if err := c.Get(p.t.Context(), "/v1/status", nil, &st); err != nil {
 			p.t.Fatal(err)
 		}
@@ -123,7 +123,7 @@ func TestLostHubIsRestored(t *testing.T) {
 	in := func(name string) string { return filepath.Join(base, name) }
 	port := func() string { return replicationtest.FreeAddress(t) }
 	p := &oneHub{killing: &killing{t: t, program: buildProgram(t), dir: in("xa"), random: rand.New(rand.NewPCG(20261122, 1))}, base: base, links: port()}
-	p.verb("", "hub", "init", "--dir", in("tinh"), "--ca", in("authority.key"), "--peer", "n1="+port()+","+p.links, "--page", "127.0.0.1:0")
+	p.command("", "hub", "init", "--dir", in("tinh"), "--ca", in("authority.key"), "--peer", "n1="+port()+","+p.links, "--page", "127.0.0.1:0")
 	pin, err := os.ReadFile(in("tinh/hub.pin"))
 	if err != nil {
 		t.Fatal(err)
@@ -132,7 +132,7 @@ func TestLostHubIsRestored(t *testing.T) {
 	p.hub = p.start(in("tinh"), "hub", "run")
 	p.control(in("tinh"))
 	p.untilLeads(in("tinh"))
-	p.verb("", "hub", "stations", "add", in("xa/registration.json"), "--dir", in("tinh"))
+	p.command("", "hub", "stations", "add", in("xa/registration.json"), "--dir", in("tinh"))
 	p.station = p.start(p.dir, "station", "run")
 
 	first := p.write(in("tinh"), 6)
@@ -217,7 +217,7 @@ func TestLostHubIsRestored(t *testing.T) {
 func (p *oneHub) untilLeads(dir string) {
 	p.t.Helper()
 	var st hub.Status
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		if p.control(dir).Get(p.t.Context(), "/v1/status", nil, &st) == nil && st.State == "leader" {
 			return
 		}
@@ -234,7 +234,7 @@ func (p *oneHub) try(in string, args ...string) (code int, out, errs string) {
 
 func (p *oneHub) json(v any, in string, args ...string) {
 	p.t.Helper()
-	if b := p.verb(in, args...); json.Unmarshal(b, v) != nil {
+	if b := p.command(in, args...); json.Unmarshal(b, v) != nil {
 		p.t.Fatalf("%s", b)
 	}
 }
@@ -294,7 +294,7 @@ func TestNightlyHubBackups(t *testing.T) {
 	calls := p.calls()
 	p.answers(calls[1]) // runs hub init and starts the node
 	c := p.node.Backups
-	p.answers(call{verb: "hub backup", dir: "tinh", args: []string{"code"}})
+	p.answers(call{command: "hub backup", dir: "tinh", args: []string{"code"}})
 	c.Config.Backup = []string{good, bad}
 	now := time.Now()
 	c.BackUpStale(t.Context(), now, 23*time.Hour)
@@ -373,7 +373,7 @@ func TestUnprintedRecoveryCodeIsDiscarded(t *testing.T) {
 	p := newPlace(t)
 	p.dir = t.TempDir()
 	p.answers(p.calls()[1]) // runs hub init and starts the node
-	p.answers(call{verb: "hub backup", dir: "tinh", args: []string{"code"}})
+	p.answers(call{command: "hub backup", dir: "tinh", args: []string{"code"}})
 	name := filepath.Join(p.dir, "tinh", hubbackup.KeyName)
 	before, err := os.ReadFile(name)
 	if err != nil {
@@ -405,13 +405,13 @@ func TestKilledHubBackupAndRestore(t *testing.T) {
 	s.dir = p.dir
 	for _, c := range s.calls() {
 		s.answers(c)
-		if c.verb == "station sync" {
+		if c.command == "station sync" {
 			break
 		}
 	}
 	s.stop()
-	p.verb("", "hub", "backup", "code", "--ca", in("ca.key"), "--dir", in("tinh"))
-	p.verb("", "hub", "backup", "--to", in("disk"), "--dir", in("tinh"))
+	p.command("", "hub", "backup", "code", "--ca", in("ca.key"), "--dir", in("tinh"))
+	p.command("", "hub", "backup", "--to", in("disk"), "--dir", in("tinh"))
 	keys, err := hubbackup.LoadKeys(in("tinh/copies.key"))
 	if err != nil {
 		t.Fatal(err)
@@ -477,7 +477,7 @@ func TestKilledHubBackupAndRestore(t *testing.T) {
 			nodes++
 		}
 	}
-	p.verb("", restore...)
+	p.command("", restore...)
 	if !whole() {
 		t.Error("no node at the end")
 	}

@@ -43,7 +43,7 @@ func (s *hubSite) tramxa(words ...string) *exec.Cmd {
 	return cmd
 }
 
-func (s *hubSite) verb(words ...string) string {
+func (s *hubSite) command(words ...string) string {
 	s.t.Helper()
 	out, err := s.tramxa(words...).CombinedOutput()
 	if err != nil {
@@ -59,7 +59,7 @@ func newHubSite(t *testing.T, flags ...string) *hubSite {
 		t.Fatal(err)
 	}
 	free := func() string { return replicationtest.FreeAddress(t) }
-	s.verb(append([]string{"hub", "init", "--ca", "ca.key", "--page", "127.0.0.1:0", "--peer", "n1=" + free() + "," + free()}, flags...)...)
+	s.command(append([]string{"hub", "init", "--ca", "ca.key", "--page", "127.0.0.1:0", "--peer", "n1=" + free() + "," + free()}, flags...)...)
 	cmd := s.tramxa("hub", "run")
 	cmd.Stdout, cmd.Stderr = &s.said, &s.said
 	if err := cmd.Start(); err != nil {
@@ -95,7 +95,7 @@ func (s *hubSite) client() *http.Client {
 // get retries until the site responds.
 func (s *hubSite) get(c *http.Client, address string) (*http.Response, string) {
 	s.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); ; time.Sleep(50 * time.Millisecond) {
 		resp, err := c.Get(address)
 		if err == nil {
 			defer resp.Body.Close()
@@ -148,8 +148,8 @@ func TestOfficePagesOverHTTPS(t *testing.T) {
 	}
 	resp.Body.Close()
 
-	// What people install is the same from the verb, in the clear and by https.
-	root, _ := pem.Decode([]byte(s.verb("hub", "pages", "--root")))
+	// What people install is the same from the command, in the clear and by https.
+	root, _ := pem.Decode([]byte(s.command("hub", "pages", "--root")))
 	for _, place := range []string{"http://" + plain + "/", home + hubpages.TrustPath} {
 		_, page := s.get(c, place)
 		_, file := s.get(c, place+"tramxa-tinh.crt")
@@ -209,7 +209,7 @@ func (s *hubSite) withOwnCertificate(c *http.Client, home, plain string) {
 	}
 	s.get(c, home+"/") // as before
 	put(10)
-	said := s.verb(set...)
+	said := s.command(set...)
 	ends := func() time.Time {
 		resp, _ := s.get(c, home+"/dang-nhap")
 		return resp.TLS.PeerCertificates[0].NotAfter
@@ -219,7 +219,7 @@ func (s *hubSite) withOwnCertificate(c *http.Client, home, plain string) {
 		s.t.Errorf("'hub pages' says\n%s", said)
 	}
 	put(90)
-	for end := time.Now().Add(patience); !ends().After(before); time.Sleep(200 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); !ends().After(before); time.Sleep(200 * time.Millisecond) {
 		if time.Now().After(end) {
 			s.t.Fatal("the renewed certificate is not taken")
 		}
@@ -227,7 +227,7 @@ func (s *hubSite) withOwnCertificate(c *http.Client, home, plain string) {
 	if resp, _ := s.get(c, "http://"+plain+"/trang-thai?a=1"); resp.Header.Get("Location") != home+"/trang-thai?a=1" {
 		s.t.Errorf("plain http leads to %q", resp.Header.Get("Location"))
 	}
-	if out := s.verb("hub", "status"); !strings.Contains(out, home) {
+	if out := s.command("hub", "status"); !strings.Contains(out, home) {
 		s.t.Errorf("'hub status' says\n%s", out)
 	}
 }
@@ -267,7 +267,7 @@ func TestPhoneSiteHasNoOfficePages(t *testing.T) {
 	if resp, _ := s.get(c, "http://"+plain+"/x"); resp.Header.Get("Location") != home+"/x" {
 		t.Errorf("plain http leads to %q", resp.Header.Get("Location"))
 	}
-	if out := s.verb("hub", "pages"); !strings.Contains(out, "pages of the phones: "+home) || strings.Contains(out, "problem") {
+	if out := s.command("hub", "pages"); !strings.Contains(out, "pages of the phones: "+home) || strings.Contains(out, "problem") {
 		t.Errorf("'hub pages' says\n%s", out)
 	}
 	h := browsertest.Start(t, browsertest.Options{TrustHubRoot: true}).Open(home + "/")
@@ -290,11 +290,11 @@ func TestStationsReceivePhoneSiteURL(t *testing.T) {
 	if site := p.node.Site(); site != "" {
 		t.Errorf("%s before there is one", site)
 	}
-	p.answers(call{verb: "hub pages", dir: "tinh", args: phoneFlags(t, p.port(), "dan.example:443")})
+	p.answers(call{command: "hub pages", dir: "tinh", args: phoneFlags(t, p.port(), "dan.example:443")})
 	if site := p.node.Site(); site != "https://dan.example" {
 		t.Errorf("stations hear %q", site)
 	}
-	p.answers(call{verb: "hub pages", dir: "tinh", args: []string{"--phones", "none"}})
+	p.answers(call{command: "hub pages", dir: "tinh", args: []string{"--phones", "none"}})
 	if site := p.node.Site(); site != "" {
 		t.Errorf("%s after it was taken away", site)
 	}

@@ -14,7 +14,7 @@ import (
 func TestNodesShareRootCertificate(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	verb := func(words ...string) string {
+	command := func(words ...string) string {
 		t.Helper()
 		var out, errs bytes.Buffer
 		if code := run(t.Context(), words, cliout.Stdio{In: strings.NewReader(""), Out: &out, Err: &errs}); code != cliout.ExitOK {
@@ -26,15 +26,15 @@ func TestNodesShareRootCertificate(t *testing.T) {
 	var roots []string
 	for _, id := range []string{"n1", "n2", "n3"} {
 		node := filepath.Join(dir, id)
-		verb(append([]string{"hub", "init", "--dir", node, "--id", id, "--ca", filepath.Join(dir, "ca.key")}, peers...)...)
+		command(append([]string{"hub", "init", "--dir", node, "--id", id, "--ca", filepath.Join(dir, "ca.key")}, peers...)...)
 		if err := os.Remove(filepath.Join(node, "pages.key")); err != nil { // of an earlier version
 			t.Fatal(err)
 		}
-		out := verb("hub", "pages", "--dir", node, "--office", ":8443", "--ca", filepath.Join(dir, "ca.key"))
+		out := command("hub", "pages", "--dir", node, "--office", ":8443", "--ca", filepath.Join(dir, "ca.key"))
 		if !strings.Contains(out, "https://10.0.0.1:8443 https://10.0.0.2:8443 https://10.0.0.3:8443") {
 			t.Errorf("without names the pages have the hosts of the nodes:\n%s", out)
 		}
-		roots = append(roots, verb("hub", "pages", "--root", "--dir", node))
+		roots = append(roots, command("hub", "pages", "--root", "--dir", node))
 	}
 	if roots[0] != roots[1] || roots[1] != roots[2] {
 		t.Errorf("three roots:\n%s", strings.Join(roots, "\n"))

@@ -101,7 +101,7 @@ func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, cli
 		t.Fatal(err)
 	}
 	t.Cleanup(stop)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	if _, err := n.WaitLeader(ctx); err != nil {
 		t.Fatal(err)

@@ -25,7 +25,7 @@ func TestNextVersionRestoresHubBackup(t *testing.T) {
 	p := newPlace(t)
 	for _, c := range p.calls() { // a hub with a station's records
 		p.answers(c)
-		if c.verb == "station sync" {
+		if c.command == "station sync" {
 			break
 		}
 	}
@@ -83,7 +83,7 @@ func TestNextVersionRestoresHubBackup(t *testing.T) {
 		_ = cmd.Wait() // it says "killed", as it should
 	}()
 	var st hub.Status
-	for end := time.Now().Add(patience); st.State != "leader"; time.Sleep(100 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); st.State != "leader"; time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("the next version does not serve it: %+v", st)
 		}

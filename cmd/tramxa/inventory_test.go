@@ -60,19 +60,19 @@ var samples = []sample{
 		u.c.post("/ban-do/thon", url.Values{"thon.Làng Dút": {"13.98765, 107.87654"}})
 	}, func(u *usedStation) bool { return u.shows("/ban-do/thon", "13.98765, 107.87654") }},
 	{inventory.Phone, func(u *usedStation) {
-		u.verb(usedPassword, "station", "user", "add", "blin", "--name", "Siu Blin", "--role", "collaborator", "--dir", u.dir)
+		u.command(usedPassword, "station", "user", "add", "blin", "--name", "Siu Blin", "--role", "collaborator", "--dir", u.dir)
 		u.record(fmt.Sprintf(`{"kind":"area_defined","number":2,"unit":23764,"hamlet":"Làng Dút","collaborator":2,"date":"%s-01"}`, u.thisMonth))
-		u.verb("", "station", "phone", "invite", "blin", "--dir", u.dir)
+		u.command("", "station", "phone", "invite", "blin", "--dir", u.dir)
 	}, func(u *usedStation) bool {
-		return bytes.Contains(u.verb("", "station", "phone", "list", "--dir", u.dir, "--json"), []byte(`"invited"`))
+		return bytes.Contains(u.command("", "station", "phone", "list", "--dir", u.dir, "--json"), []byte(`"invited"`))
 	}},
 	{"notices", func(u *usedStation) {
-		u.verb("", "hub", "notice", "Thứ ba tới, 8 giờ.", "--title", "Tập huấn", "--dir", u.hub)
-		u.verb("", "station", "sync", "--dir", u.dir)
+		u.command("", "hub", "notice", "Thứ ba tới, 8 giờ.", "--title", "Tập huấn", "--dir", u.hub)
+		u.command("", "station", "sync", "--dir", u.dir)
 		u.c.waitForText("/", "Tập huấn")
 	}, func(u *usedStation) bool { return u.shows("/", "Tập huấn") }},
 	{"import-mappings", func(u *usedStation) {
-		u.verb("", "station", "import", u.list("Rah Lan Phin"), "--column", "Cột X=name", "--dir", u.dir)
+		u.command("", "station", "import", u.list("Rah Lan Phin"), "--column", "Cột X=name", "--dir", u.dir)
 	}, func(u *usedStation) bool {
 		_, out := u.run("station", "import", u.list("Rah Lan Hoa"), "--preview", "--json", "--dir", u.dir)
 		return strings.Contains(out, `"remembered":true`)
@@ -95,7 +95,7 @@ func newUsedStation(t *testing.T) *usedStation {
 	root, now := t.TempDir(), time.Now().In(time.FixedZone("", 7*3600))
 	u := &usedStation{killing: &killing{t: t, program: buildProgram(t), dir: filepath.Join(root, "xa")}, root: root, hub: filepath.Join(root, "tinh"),
 		link: replicationtest.FreeAddress(t), month: now.AddDate(0, -2, 1-now.Day()).Format("2006-01"), thisMonth: now.Format("2006-01")}
-	u.verb("", "hub", "init", "--dir", u.hub, "--id", "n1", "--ca", filepath.Join(root, "ca.key"), "--page", "127.0.0.1:0",
+	u.command("", "hub", "init", "--dir", u.hub, "--id", "n1", "--ca", filepath.Join(root, "ca.key"), "--page", "127.0.0.1:0",
 		"--peer", "n1="+replicationtest.FreeAddress(t)+","+u.link)
 	hub := exec.Command(u.program, "hub", "run", "--dir", u.hub)
 	noError(t, hub.Start())
@@ -103,10 +103,10 @@ func newUsedStation(t *testing.T) *usedStation {
 	waitUntil(t, "the hub's control port", func() bool { return fileExists(filepath.Join(u.hub, "control.json")) })
 	ready := regexp.MustCompile(`"fold":([5-9]|\d\d)`)
 	waitUntil(t, "the hub", func() bool { _, out := u.run("hub", "status", "--dir", u.hub, "--json"); return ready.MatchString(out) })
-	invitation := u.verb("", "hub", "invite", "--unit", "23764", "--name", "Trạm", "--dir", u.hub, "--json")
-	u.code = string(regexp.MustCompile(`([A-Z2-9]{5}-){4}[A-Z2-9]{5}`).Find(u.verb(string(invitation), "station", "join", "-", "--dir", u.dir)))
-	u.verb(usedPassword, "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", u.dir)
-	u.verb("", "station", "sync", "--dir", u.dir)
+	invitation := u.command("", "hub", "invite", "--unit", "23764", "--name", "Trạm", "--dir", u.hub, "--json")
+	u.code = string(regexp.MustCompile(`([A-Z2-9]{5}-){4}[A-Z2-9]{5}`).Find(u.command(string(invitation), "station", "join", "-", "--dir", u.dir)))
+	u.command(usedPassword, "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", u.dir)
+	u.command("", "station", "sync", "--dir", u.dir)
 	u.start()
 	u.area = u.record(fmt.Sprintf(`{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"%s-01"}`, u.month)).IDs[0].String()
 	for _, s := range samples {
@@ -156,13 +156,13 @@ func (u *usedStation) refuses(name string, args ...string) {
 
 func (u *usedStation) record(entry string) (a station.RecordResult) {
 	u.t.Helper()
-	noError(u.t, json.Unmarshal(u.verb(`{"entry":`+entry+"}\n", "station", "record", "--dir", u.dir, "--as", "lan"), &a))
+	noError(u.t, json.Unmarshal(u.command(`{"entry":`+entry+"}\n", "station", "record", "--dir", u.dir, "--as", "lan"), &a))
 	return a
 }
 
 func (u *usedStation) accessRecords() uint64 {
 	var d station.Diagnosis
-	noError(u.t, json.Unmarshal(u.verb("", "doctor", "--dir", u.dir, "--json"), &d))
+	noError(u.t, json.Unmarshal(u.command("", "doctor", "--dir", u.dir, "--json"), &d))
 	return d.Lanes[1].Records
 }
 
@@ -260,7 +260,7 @@ func TestEveryKindOfState(t *testing.T) {
 	u.start()
 	u.wantSamples("a kill")
 	good := filepath.Join(u.root, "good")
-	u.verb("", "backup", good, "--dir", u.dir)
+	u.command("", "backup", good, "--dir", u.dir)
 	u.kill()
 	files := u.files()
 
@@ -272,7 +272,7 @@ func TestEveryKindOfState(t *testing.T) {
 		}
 		u.flip(name)
 		u.refuses(filepath.Base(name), "doctor", "--dir", u.dir)
-		u.verb("", "doctor", "--heal", "--from", good, "--dir", u.dir)
+		u.command("", "doctor", "--heal", "--from", good, "--dir", u.dir)
 	}
 	for _, kind := range []string{"accounts", "sealed-keys"} { // in no backup; doctor names the remedy
 		u.flip(files[kind][0])
@@ -282,7 +282,7 @@ func TestEveryKindOfState(t *testing.T) {
 	u.start()
 	u.wantSamples("a flipped bit and doctor --heal")
 
-	u.verb("", "station", "sync", "--dir", u.dir)
+	u.command("", "station", "sync", "--dir", u.dir)
 
 	// All are damaged at once, while the station runs. Other work goes on, and the officer is told.
 	for _, name := range items {
@@ -308,7 +308,7 @@ func TestEveryKindOfState(t *testing.T) {
 	if u.closeMonth(next); !u.shows("/thang?ky="+next, `action="/thang/ban-ky`) {
 		t.Error("a damaged slip blocks closing a month")
 	}
-	u.verb("", "station", "sync", "--dir", u.dir)
+	u.command("", "station", "sync", "--dir", u.dir)
 	u.wantSamples("damage and an exchange with the hub")
 	u.kill()
 
@@ -321,17 +321,17 @@ func TestEveryKindOfState(t *testing.T) {
 			t.Errorf("doctor does not miss %s:\n%s", name, out)
 		}
 	}
-	u.verb("", "doctor", "--heal", "--from", good, "--dir", u.dir)
-	u.verb("", "doctor", "--dir", u.dir)
+	u.command("", "doctor", "--heal", "--from", good, "--dir", u.dir)
+	u.command("", "doctor", "--dir", u.dir)
 	u.files()
 
 	// The backup of the healed station has everything, so the healed station had.
 	again, key := filepath.Join(u.root, "again"), u.dir+".key"
-	u.verb("", "backup", again, "--dir", u.dir)
-	u.verb("", "backup", "verify", again, "--key", key)
+	u.command("", "backup", again, "--dir", u.dir)
+	u.command("", "backup", "verify", again, "--key", key)
 	u.dir = filepath.Join(u.root, "restored")
-	u.verb("", "restore", again, "--key", key, "--dir", u.dir)
-	u.verb(usedPassword, "station", "user", "reset", "lan", "--dir", u.dir)
+	u.command("", "restore", again, "--key", key, "--dir", u.dir)
+	u.command(usedPassword, "station", "user", "reset", "lan", "--dir", u.dir)
 	u.start()
 	u.wantSamples("deletion, doctor --heal, backup and restore")
 	u.kill()
@@ -342,15 +342,15 @@ func TestEveryKindOfState(t *testing.T) {
 	u.files()
 
 	// A change that only a courier has carried comes back too.
-	u.verb("", "station", "sync", "--dir", u.dir)
+	u.command("", "station", "sync", "--dir", u.dir)
 	u.c.post("/ban-do/thon", url.Values{"thon.Làng Dút": {"13.12345, 107.54321"}})
 	if !u.shows("/trang-thai", "Còn 1 tệp chưa lên tỉnh") {
 		t.Error("the status page does not say that a file waits")
 	}
 	up, down := filepath.Join(u.root, "up.tramxa-thu"), filepath.Join(u.root, "down.tramxa-thu")
-	u.verb("", "courier", "export", "--dir", u.dir, "--out", up)
-	u.verb("", "courier", "import", up, "--dir", u.hub, "--out", down)
-	u.verb("", "courier", "import", down, "--dir", u.dir)
+	u.command("", "courier", "export", "--dir", u.dir, "--out", up)
+	u.command("", "courier", "import", up, "--dir", u.hub, "--out", down)
+	u.command("", "courier", "import", down, "--dir", u.dir)
 	if !u.shows("/trang-thai", "Không có tệp nào chờ gửi") {
 		t.Error("a file waits after the courier's answer")
 	}
@@ -364,22 +364,22 @@ func TestEveryKindOfState(t *testing.T) {
 	for _, name := range items {
 		u.flip(name)
 	}
-	u.verb("", "doctor", "--heal", "--dir", u.dir) // this PC has no backup
-	u.verb("", "doctor", "--dir", u.dir)
+	u.command("", "doctor", "--heal", "--dir", u.dir) // this PC has no backup
+	u.command("", "doctor", "--dir", u.dir)
 }
 
 // returnFromHub replaces the stopped station with one made from the hub alone, and starts it.
 func (u *usedStation) returnFromHub(folder string) {
 	u.t.Helper()
 	u.dir = filepath.Join(u.root, folder)
-	u.verb("", "hub", "station", "1", "replace", "--dir", u.hub)
+	u.command("", "hub", "station", "1", "replace", "--dir", u.hub)
 	var out struct {
 		Files station.RestoredFiles `json:"from_hub"`
 	}
-	noError(u.t, json.Unmarshal(u.verb(u.code+"\n", "station", "return", "--station", "1", "--hub", u.link, "--dir", u.dir, "--json"), &out))
+	noError(u.t, json.Unmarshal(u.command(u.code+"\n", "station", "return", "--station", "1", "--hub", u.link, "--dir", u.dir, "--json"), &out))
 	if f := out.Files; f.Fetched == 0 || len(f.Missing) > 0 || f.Problem != "" {
 		u.t.Errorf("station return: %+v", f)
 	}
-	u.verb(usedPassword, "station", "user", "reset", "lan", "--dir", u.dir)
+	u.command(usedPassword, "station", "user", "reset", "lan", "--dir", u.dir)
 	u.start()
 }

@@ -99,9 +99,9 @@ type killing struct {
 
 // settle creates the station with extra flags, its head, an area and the clerks.
 func (k *killing) settle(flags ...string) {
-	k.verb("", append([]string{"station", "init", "--dir", k.dir, "--station", "1", "--unit", "23764", "--listen", "127.0.0.1:0"}, flags...)...)
-	k.verb("gạo trắng nước trong\n", "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", k.dir)
-	out := k.verb(`{"entry":{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01"}}`, "station", "record", "--dir", k.dir)
+	k.command("", append([]string{"station", "init", "--dir", k.dir, "--station", "1", "--unit", "23764", "--listen", "127.0.0.1:0"}, flags...)...)
+	k.command("gạo trắng nước trong\n", "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head", "--dir", k.dir)
+	out := k.command(`{"entry":{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01"}}`, "station", "record", "--dir", k.dir)
 	var a station.RecordResult
 	if err := json.Unmarshal(out, &a); err != nil || len(a.IDs) != 1 {
 		k.t.Fatalf("area: %s", out)
@@ -112,8 +112,8 @@ func (k *killing) settle(flags ...string) {
 	}
 }
 
-// verb runs a command in this process.
-func (k *killing) verb(in string, args ...string) []byte {
+// command runs a command in this process.
+func (k *killing) command(in string, args ...string) []byte {
 	k.t.Helper()
 	var out, errs bytes.Buffer
 	if code := run(k.t.Context(), args, cliout.Stdio{In: strings.NewReader(in), Out: &out, Err: &errs}); code != cliout.ExitOK {
@@ -156,7 +156,7 @@ func (k *killing) round() {
 // reach waits for the station's control port and returns a client.
 func (k *killing) reach(cmd *exec.Cmd) *control.Client {
 	k.t.Helper()
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
 		c, err := control.Dial(k.t.Context(), k.dir)
 		if err != nil {
 			k.t.Fatal(err)
@@ -167,7 +167,7 @@ func (k *killing) reach(cmd *exec.Cmd) *control.Client {
 	}
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
-	k.t.Fatalf("the station does not answer after %v\n%s", patience, k.logs.String())
+	k.t.Fatalf("the station does not answer after %v\n%s", testTimeout, k.logs.String())
 	return nil
 }
 
@@ -209,7 +209,7 @@ func (k *killing) verifyLedgers(kills int) {
 	if status.Saved != uint64(len(records)) {
 		k.t.Errorf("the journal has %d records, the clerks know of %d", status.Saved, len(records))
 	}
-	if out := k.verb("", "doctor", "--dir", k.dir, "--json"); !bytes.Contains(out, []byte(`"whole":true`)) {
+	if out := k.command("", "doctor", "--dir", k.dir, "--json"); !bytes.Contains(out, []byte(`"whole":true`)) {
 		k.t.Errorf("the doctor says %s", out)
 	}
 	if bytes.Contains(k.logs.Bytes(), []byte(clerkFamily)) {

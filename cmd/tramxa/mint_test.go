@@ -17,7 +17,7 @@ import (
 // waitForFoldVersion waits until a new hub has reached the newest fold version.
 func waitForFoldVersion(t *testing.T, n *hubnode.Node) {
 	t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); ; time.Sleep(10 * time.Millisecond) {
 		var fold uint32
 		if err := n.View(func(v *fsm.View) (err error) { fold, err = v.Fold(); return err }); err != nil {
 			t.Fatal(err)
@@ -26,7 +26,7 @@ func waitForFoldVersion(t *testing.T, n *hubnode.Node) {
 			return
 		}
 		if time.Now().After(end) {
-			t.Fatalf("the hub folds version %d after %v", fold, patience)
+			t.Fatalf("the hub folds version %d after %v", fold, testTimeout)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func TestPhoneSyncThroughHub(t *testing.T) {
 	t.Parallel()
 	p := newPlace(t)
 	for _, c := range p.calls() {
-		if c.verb == "station user" {
+		if c.command == "station user" {
 			break
 		}
 		for i, a := range c.args {

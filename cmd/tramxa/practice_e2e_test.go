@@ -38,13 +38,13 @@ func (c *clerkAtPC) websocket(path string) *websocket.Conn {
 // waitForText returns the page once it contains words.
 func (c *clerkAtPC) waitForText(path, words string) string {
 	c.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); ; time.Sleep(50 * time.Millisecond) {
 		page := c.get(path)
 		if strings.Contains(page, words) {
 			return page
 		}
 		if time.Now().After(end) {
-			c.t.Fatalf("%s does not say %q within %v:\n%s", path, words, patience, page)
+			c.t.Fatalf("%s does not say %q within %v:\n%s", path, words, testTimeout, page)
 		}
 	}
 }

@@ -39,9 +39,9 @@ func newClerkAtPC(t *testing.T, addr string) *clerkAtPC {
 // waitFor waits until sees returns true.
 func (c *clerkAtPC) waitFor(path string) {
 	c.t.Helper()
-	for end := time.Now().Add(patience); !c.sees(path); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); !c.sees(path); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
-			c.t.Fatalf("no page %s within %v", path, patience)
+			c.t.Fatalf("no page %s within %v", path, testTimeout)
 		}
 	}
 }

@@ -100,7 +100,7 @@ func (c *chapter) find(pattern, text string) string {
 
 func (c *chapter) until(what string, so func() bool) {
 	c.t.Helper()
-	for end := time.Now().Add(patience); !so(); time.Sleep(400 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); !so(); time.Sleep(400 * time.Millisecond) {
 		if time.Now().After(end) {
 			c.t.Fatalf("waited in vain: %s", what)
 		}
@@ -188,9 +188,9 @@ func (p *chapterPC) kill() {
 }
 
 // ask runs a command in this process and decodes its JSON output.
-func (p *chapterPC) ask(verb, input string, v any) bool {
+func (p *chapterPC) ask(command, input string, v any) bool {
 	var out bytes.Buffer
-	code := run(p.t.Context(), append(strings.Fields(verb), "--json", "--dir", p.dir), cliout.Stdio{In: strings.NewReader(input), Out: &out, Err: &p.said})
+	code := run(p.t.Context(), append(strings.Fields(command), "--json", "--dir", p.dir), cliout.Stdio{In: strings.NewReader(input), Out: &out, Err: &p.said})
 	return code == cliout.ExitOK && json.Unmarshal(out.Bytes(), v) == nil
 }
 
@@ -241,7 +241,7 @@ func (u *chapterUser) logIn(p *chapterPC) string {
 	u.t.Helper()
 	jar, err := cookiejar.New(nil)
 	u.check(err)
-	u.site, u.client = "http://"+p.port(p.id), &http.Client{Jar: jar, Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}}
+	u.site, u.client = "http://"+p.port(p.id), &http.Client{Jar: jar, Timeout: testTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	return u.page(http.StatusOK, "/dang-nhap", "_login", u.login, "_password", u.password, "_code", u.code())
 }
 

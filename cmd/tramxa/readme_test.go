@@ -89,7 +89,7 @@ func TestManualCommandsExist(t *testing.T) {
 				found++
 				words := m[1]
 				if !slices.ContainsFunc(known, func(leaf string) bool { return leaf == words || strings.HasPrefix(words, leaf+" ") }) {
-					t.Errorf("%s types 'tramxa %s', which is no verb", name, words)
+					t.Errorf("%s types 'tramxa %s', which is no command", name, words)
 				}
 			}
 		}
@@ -239,11 +239,11 @@ type scene struct {
 
 // call is a command with its arguments, except --json and --dir.
 type call struct {
-	verb  string
-	args  []string
-	dir   string
-	in    string
-	lines bool // answers JSON lines, else one object or list
+	command string
+	args    []string
+	dir     string
+	in      string
+	lines   bool // answers JSON lines, else one object or list
 }
 
 func newPlace(t *testing.T) *scene {
@@ -262,83 +262,83 @@ func (p *scene) calls() []call {
 	p.file("tt.json", `{"version":1,"name":"Thông tư thử","codes":{"marital":[{"code":90,"vi":"thử","en":"trial"}]}}`)
 	const password = "gạo trắng nước trong\n"
 	return []call{
-		{verb: "version"},
-		{verb: "hub init", dir: "tinh", args: []string{"--id", "n1", "--ca", in("ca.key"), "--page", "127.0.0.1:0", "--peer", "n1=" + raft + "," + links}},
-		{verb: "station init", dir: "xa", args: []string{"--station", "1", "--unit", "23764", "--listen", "127.0.0.1:0", "--hub", links, "--hub-pin", "PIN"}},
-		{verb: "hub status", dir: "tinh"},
-		{verb: "hub finalize", dir: "tinh"},
-		{verb: "hub pages", dir: "tinh"},
-		{verb: "hub acme", dir: "tinh"},
-		{verb: "hub metrics", dir: "tinh"},
-		{verb: "hub alerts", dir: "tinh"},
-		{verb: "hub member", dir: "tinh", args: []string{"list"}},
-		{verb: "hub stations", dir: "tinh", args: []string{"list"}},
-		{verb: "hub stations", dir: "tinh", args: []string{"add", in("xa/registration.json")}},
-		{verb: "hub operator", dir: "tinh", args: []string{"add", "lan"}, in: password},
-		{verb: "hub audit", dir: "tinh"},
-		{verb: "hub access", dir: "tinh"},
-		{verb: "hub moves", dir: "tinh"},
-		{verb: "hub units", dir: "tinh", args: []string{"list"}},
-		{verb: "hub units", dir: "tinh", args: []string{"import", in("units.csv")}},
-		{verb: "hub notice", dir: "tinh", args: []string{"Thứ ba tới, 8 giờ.", "--title", "Tập huấn"}},
-		{verb: "hub release", dir: "tinh", args: []string{"list"}},
-		{verb: "station user", dir: "xa", args: []string{"add", "lan", "--name", "Trần Thị Lan", "--role", "head"}, in: password},
-		{verb: "station user", dir: "xa", args: []string{"reset", "lan"}, in: password},
-		{verb: "station user", dir: "xa", args: []string{"list"}},
-		{verb: "station phone", dir: "xa", args: []string{"list"}},
-		{verb: "station record", dir: "xa", lines: true, in: `{"entry":{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01"}}` + "\n\n" +
+		{command: "version"},
+		{command: "hub init", dir: "tinh", args: []string{"--id", "n1", "--ca", in("ca.key"), "--page", "127.0.0.1:0", "--peer", "n1=" + raft + "," + links}},
+		{command: "station init", dir: "xa", args: []string{"--station", "1", "--unit", "23764", "--listen", "127.0.0.1:0", "--hub", links, "--hub-pin", "PIN"}},
+		{command: "hub status", dir: "tinh"},
+		{command: "hub finalize", dir: "tinh"},
+		{command: "hub pages", dir: "tinh"},
+		{command: "hub acme", dir: "tinh"},
+		{command: "hub metrics", dir: "tinh"},
+		{command: "hub alerts", dir: "tinh"},
+		{command: "hub member", dir: "tinh", args: []string{"list"}},
+		{command: "hub stations", dir: "tinh", args: []string{"list"}},
+		{command: "hub stations", dir: "tinh", args: []string{"add", in("xa/registration.json")}},
+		{command: "hub operator", dir: "tinh", args: []string{"add", "lan"}, in: password},
+		{command: "hub audit", dir: "tinh"},
+		{command: "hub access", dir: "tinh"},
+		{command: "hub moves", dir: "tinh"},
+		{command: "hub units", dir: "tinh", args: []string{"list"}},
+		{command: "hub units", dir: "tinh", args: []string{"import", in("units.csv")}},
+		{command: "hub notice", dir: "tinh", args: []string{"Thứ ba tới, 8 giờ.", "--title", "Tập huấn"}},
+		{command: "hub release", dir: "tinh", args: []string{"list"}},
+		{command: "station user", dir: "xa", args: []string{"add", "lan", "--name", "Trần Thị Lan", "--role", "head"}, in: password},
+		{command: "station user", dir: "xa", args: []string{"reset", "lan"}, in: password},
+		{command: "station user", dir: "xa", args: []string{"list"}},
+		{command: "station phone", dir: "xa", args: []string{"list"}},
+		{command: "station record", dir: "xa", lines: true, in: `{"entry":{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01"}}` + "\n\n" +
 			`{"entry":{"kind":"area_defined","number":2,"unit":23764,"hamlet":"Làng Kép","date":"2026-03-01"}}` + "\n"},
-		{verb: "station import", dir: "xa", lines: true, args: []string{in("so.csv"), "--date", "2026-02-01"}},
-		{verb: "station doubles", dir: "xa", lines: true},
-		{verb: "station import", dir: "xa", lines: true, args: []string{"undo", "4"}},
-		{verb: "station status", dir: "xa"},
-		{verb: "station report", dir: "xa", args: []string{"--period", "2026-03"}},
-		{verb: "station export", dir: "xa", args: []string{"--out", in("so.xlsx")}},
-		{verb: "station list", dir: "xa", args: []string{"voters", "--date", "2026-03-15", "--purpose", "office"}},
-		{verb: "station print", dir: "xa", args: []string{"a0", "--out", in("so.pdf"), "--blank", "1"}},
-		{verb: "hub circular", args: []string{"sign", in("tt.json"), "--ca", in("ca.key"), "--out", in("tt.tramxa-tt")}},
-		{verb: "station adopt", dir: "xa", args: []string{in("tt.tramxa-tt"), "--preview"}},
-		{verb: "station sync", dir: "xa"},
-		{verb: "courier export", dir: "xa", args: []string{"--out", in("gui.tramxa-thu")}},
-		{verb: "courier import", dir: "tinh", args: []string{in("gui.tramxa-thu"), "--out", in("tra-loi.tramxa-thu")}},
-		{verb: "courier import", dir: "xa", args: []string{in("tra-loi.tramxa-thu")}},
-		{verb: "hub report", dir: "tinh", args: []string{"--period", "2026-03", "--station", "1"}},
-		{verb: "hub report", dir: "tinh", args: []string{"--period", "2026-01..2026-03"}},
-		{verb: "hub board", dir: "tinh"},
-		{verb: "hub remind", dir: "tinh"},
-		{verb: "hub deadline", dir: "tinh"},
-		{verb: "hub clock", dir: "tinh"},
-		{verb: "station clock", dir: "xa"},
-		{verb: "hub borders", dir: "tinh"},
-		{verb: "hub invite", dir: "tinh", args: []string{"list"}},
-		{verb: "hub station", dir: "tinh", args: []string{"1"}},
-		{verb: "hub movers", dir: "tinh"},
-		{verb: "station import", dir: "xa", lines: true, args: []string{in("nua.csv"), "--date", "2026-02-01"}},
-		{verb: "station sync", dir: "xa"},
-		{verb: "hub outlines", dir: "tinh", args: []string{in("xa.geojson")}},
-		{verb: "hub figures", dir: "tinh", args: []string{"--period", "2026", "--commune", "23764"}},
-		{verb: "hub forecast", dir: "tinh"},
-		{verb: "hub yearbook", dir: "tinh", args: []string{"--out", in("nien-giam.pdf")}},
-		{verb: "hub token", dir: "tinh", args: []string{"list"}},
-		{verb: "hub opendata", dir: "tinh", args: []string{"list"}},
-		{verb: "hub dhis2", dir: "tinh", args: []string{"mapping"}},
-		{verb: "hub feed", dir: "tinh", args: []string{"status"}},
-		{verb: "hub stations", dir: "tinh", args: []string{"fence", "1", "1"}},
-		{verb: "hub backup", dir: "tinh", args: []string{"code", "--ca", in("ca.key")}},
-		{verb: "hub backup", dir: "tinh", args: []string{"--to", in("copies")}},
-		{verb: "hub backup", dir: "tinh", args: []string{"verify", in("copies")}},
-		{verb: "hub restore", dir: "tinh-moi", args: []string{"--from", in("copies"), "--key", in("tinh/copies.key"), "--ca", in("ca.key"), "--id", "n4", "--peer", "n4=" + raft + "," + links}},
-		{verb: "backup", dir: "xa", args: []string{in("copy")}},
-		{verb: "restore", dir: "xa-moi", args: []string{in("copy"), "--key", in("xa.key")}},
-		{verb: "doctor", dir: "xa-moi"},
-		{verb: "rescue", args: []string{"find", "--roots", p.dir}},
+		{command: "station import", dir: "xa", lines: true, args: []string{in("so.csv"), "--date", "2026-02-01"}},
+		{command: "station doubles", dir: "xa", lines: true},
+		{command: "station import", dir: "xa", lines: true, args: []string{"undo", "4"}},
+		{command: "station status", dir: "xa"},
+		{command: "station report", dir: "xa", args: []string{"--period", "2026-03"}},
+		{command: "station export", dir: "xa", args: []string{"--out", in("so.xlsx")}},
+		{command: "station list", dir: "xa", args: []string{"voters", "--date", "2026-03-15", "--purpose", "office"}},
+		{command: "station print", dir: "xa", args: []string{"a0", "--out", in("so.pdf"), "--blank", "1"}},
+		{command: "hub circular", args: []string{"sign", in("tt.json"), "--ca", in("ca.key"), "--out", in("tt.tramxa-tt")}},
+		{command: "station adopt", dir: "xa", args: []string{in("tt.tramxa-tt"), "--preview"}},
+		{command: "station sync", dir: "xa"},
+		{command: "courier export", dir: "xa", args: []string{"--out", in("gui.tramxa-thu")}},
+		{command: "courier import", dir: "tinh", args: []string{in("gui.tramxa-thu"), "--out", in("tra-loi.tramxa-thu")}},
+		{command: "courier import", dir: "xa", args: []string{in("tra-loi.tramxa-thu")}},
+		{command: "hub report", dir: "tinh", args: []string{"--period", "2026-03", "--station", "1"}},
+		{command: "hub report", dir: "tinh", args: []string{"--period", "2026-01..2026-03"}},
+		{command: "hub board", dir: "tinh"},
+		{command: "hub remind", dir: "tinh"},
+		{command: "hub deadline", dir: "tinh"},
+		{command: "hub clock", dir: "tinh"},
+		{command: "station clock", dir: "xa"},
+		{command: "hub borders", dir: "tinh"},
+		{command: "hub invite", dir: "tinh", args: []string{"list"}},
+		{command: "hub station", dir: "tinh", args: []string{"1"}},
+		{command: "hub movers", dir: "tinh"},
+		{command: "station import", dir: "xa", lines: true, args: []string{in("nua.csv"), "--date", "2026-02-01"}},
+		{command: "station sync", dir: "xa"},
+		{command: "hub outlines", dir: "tinh", args: []string{in("xa.geojson")}},
+		{command: "hub figures", dir: "tinh", args: []string{"--period", "2026", "--commune", "23764"}},
+		{command: "hub forecast", dir: "tinh"},
+		{command: "hub yearbook", dir: "tinh", args: []string{"--out", in("nien-giam.pdf")}},
+		{command: "hub token", dir: "tinh", args: []string{"list"}},
+		{command: "hub opendata", dir: "tinh", args: []string{"list"}},
+		{command: "hub dhis2", dir: "tinh", args: []string{"mapping"}},
+		{command: "hub feed", dir: "tinh", args: []string{"status"}},
+		{command: "hub stations", dir: "tinh", args: []string{"fence", "1", "1"}},
+		{command: "hub backup", dir: "tinh", args: []string{"code", "--ca", in("ca.key")}},
+		{command: "hub backup", dir: "tinh", args: []string{"--to", in("copies")}},
+		{command: "hub backup", dir: "tinh", args: []string{"verify", in("copies")}},
+		{command: "hub restore", dir: "tinh-moi", args: []string{"--from", in("copies"), "--key", in("tinh/copies.key"), "--ca", in("ca.key"), "--id", "n4", "--peer", "n4=" + raft + "," + links}},
+		{command: "backup", dir: "xa", args: []string{in("copy")}},
+		{command: "restore", dir: "xa-moi", args: []string{in("copy"), "--key", in("xa.key")}},
+		{command: "doctor", dir: "xa-moi"},
+		{command: "rescue", args: []string{"find", "--roots", p.dir}},
 	}
 }
 
 // answers runs a call and requires its output to be only JSON.
 func (p *scene) answers(c call) {
 	p.t.Helper()
-	args := append(strings.Fields(c.verb), c.args...)
+	args := append(strings.Fields(c.command), c.args...)
 	for i, a := range args {
 		if a == "PIN" {
 			args[i] = p.pin()
@@ -366,8 +366,8 @@ func (p *scene) answers(c call) {
 	if n == 0 || n > 1 && !c.lines {
 		p.t.Errorf("tramxa %s answers %d JSON values", strings.Join(args, " "), n)
 	}
-	p.met[c.verb] = true
-	if c.verb == "hub init" {
+	p.met[c.command] = true
+	if c.command == "hub init" {
 		p.serveHub()
 	}
 }
@@ -395,7 +395,7 @@ func (p *scene) serveHub() {
 		}
 	})
 	p.t.Cleanup(p.stop)
-	for end := time.Now().Add(patience); !n.IsLeader(); time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); !n.IsLeader(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
 			p.t.Fatal("the only node does not lead")
 		}

@@ -25,9 +25,9 @@ import (
 	"tramxa/service/node/control"
 )
 
-// patience is the timeout for every wait in a script. It allows for two hub elections on a busy
+// testTimeout is the timeout for every wait in a script. It allows for two hub elections on a busy
 // machine.
-const patience = 2 * time.Minute
+const testTimeout = 2 * time.Minute
 
 // TestScript runs the scripts in testdata/script that start no hub. A script holds
 // the commands that a technician types and their expected output.
@@ -170,13 +170,13 @@ func quietly(ts *testscript.TestScript, name string, args ...string) (string, er
 
 // poll calls ok five times a second until it succeeds.
 func poll(ts *testscript.TestScript, ok func() (bool, string)) {
-	for end := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); ; time.Sleep(200 * time.Millisecond) {
 		done, last := ok()
 		if done {
 			return
 		}
 		if time.Now().After(end) {
-			ts.Fatalf("not so after %v; the last answer:\n%s", patience, last)
+			ts.Fatalf("not so after %v; the last answer:\n%s", testTimeout, last)
 		}
 	}
 }
@@ -259,7 +259,7 @@ func cmdSign(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	jar, err := cookiejar.New(nil)
 	ts.Check(err)
-	browser := &http.Client{Jar: jar, Timeout: patience}
+	browser := &http.Client{Jar: jar, Timeout: testTimeout}
 	read := func(resp *http.Response, err error) string {
 		ts.Check(err)
 		defer resp.Body.Close()

@@ -21,9 +21,9 @@ func TestPowerCutsWhileUpdating(t *testing.T) {
 	known := map[update.Hash]string{sumOf(t, filepath.Join(r.dir, "one")): "1.0.0", sumOf(t, filepath.Join(r.dir, "two")): "2.0.0"}
 	seen := map[string]int{}
 	s.start()
-	s.write(s.until(patience, anyone).Client, 5)
+	s.write(s.until(testTimeout, anyone).Client, 5)
 	for range 20 {
-		c := s.until(patience, anyone)
+		c := s.until(testTimeout, anyone)
 		sum, _, err := update.HashFile(c.file)
 		noError(t, err)
 		if known[sum] == "" {
@@ -38,16 +38,16 @@ func TestPowerCutsWhileUpdating(t *testing.T) {
 		s.verifyWrites(c.Client)
 		done := make(chan struct{})
 		go func() { s.clerks[2].work(c.Client); close(done) }()
-		verb := s.applying(bundle, st)
+		command := s.applying(bundle, st)
 		time.Sleep(time.Duration(s.random.IntN(4000)) * time.Millisecond)
 		s.powerCut()
-		_ = verb.Process.Kill()
-		_ = verb.Wait()
+		_ = command.Process.Kill()
+		_ = command.Wait()
 		<-done
 		s.start()
 	}
 	t.Logf("served after the cuts: %v", seen)
-	s.verifyWrites(s.until(patience, anyone).Client)
+	s.verifyWrites(s.until(testTimeout, anyone).Client)
 }
 
 // applying starts to install the release or, if it is installed, to roll it back for the next round.

@@ -136,7 +136,7 @@ func (s *installed) end() {
 	go func() { _ = s.launcher.Wait(); close(ended) }()
 	select {
 	case <-ended:
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		s.t.Error("the launcher does not stop")
 		_ = s.launcher.Process.Kill()
 	}
@@ -155,7 +155,7 @@ func (s *installed) powerCut() {
 	_ = s.launcher.Wait()
 	s.launcher = nil
 	for _, pid := range children {
-		for end := time.Now().Add(patience); alive(pid); time.Sleep(time.Millisecond) {
+		for end := time.Now().Add(testTimeout); alive(pid); time.Sleep(time.Millisecond) {
 			if time.Now().After(end) {
 				s.t.Fatal("a killed program does not end")
 			}
@@ -304,7 +304,7 @@ func (s *installed) confirmed(version string, meanwhile func()) time.Duration {
 		meanwhile()
 	}
 	is := ` version=` + regexp.QuoteMeta(version) + `$`
-	took := s.waitForLog(patience, `msg=confirmed`+is, 1).Sub(s.waitForLog(patience, `msg=ready`+is, 1))
+	took := s.waitForLog(testTimeout, `msg=confirmed`+is, 1).Sub(s.waitForLog(testTimeout, `msg=ready`+is, 1))
 	s.t.Logf("confirmed %v after it was ready", took.Round(time.Second))
 	return took
 }
@@ -388,7 +388,7 @@ func (s *installed) page() *clerkAtPC {
 func (s *installed) browser(path string) *clerkAtPC {
 	s.t.Helper()
 	pages := regexp.MustCompile(`(?m)^pages: http://(\S+)$`)
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
 		all := pages.FindAllStringSubmatch(s.log.String(), -1)
 		if all == nil {
 			continue
@@ -397,7 +397,7 @@ func (s *installed) browser(path string) *clerkAtPC {
 			return c
 		}
 	}
-	s.t.Fatalf("no page %s within %v", path, patience)
+	s.t.Fatalf("no page %s within %v", path, testTimeout)
 	return nil
 }
 

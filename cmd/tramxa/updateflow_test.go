@@ -17,11 +17,11 @@ func TestUpdateFlow(t *testing.T) {
 	r := buildReleases(t)
 	s := install(t, r)
 	s.start()
-	c := s.runs(patience, "one")
+	c := s.runs(testTimeout, "one")
 	s.write(c.Client, 5)
 	s.apply(r.bundle(t, 2, r.bad(t, "crashes")))
 	bad := s.waitForRollback("2.0.0")
-	c = s.runs(patience, "one")
+	c = s.runs(testTimeout, "one")
 	t.Logf("crash: the version before serves again %v after the first start of the bad one", time.Since(bad).Round(10*time.Millisecond))
 	s.verifyWrites(c.Client)
 	if st := s.slots(); st.Current.Version != "1.0.0" || len(st.Left) != 1 || st.Left[0].Version != "2.0.0" {
@@ -29,7 +29,7 @@ func TestUpdateFlow(t *testing.T) {
 	}
 
 	s.apply(r.bundle(t, 3, r.dir+"/two"))
-	c = s.runs(patience, "two")
+	c = s.runs(testTimeout, "two")
 	s.write(c.Client, 5)
 	s.do("update", "confirm", "--base", string(s.base))
 	s.antivirus()
@@ -43,11 +43,11 @@ func TestUpdateFlow(t *testing.T) {
 // antivirus deletes and kills the running binary. The launcher must start the spare copy.
 func (s *installed) antivirus() {
 	s.t.Helper()
-	c := s.runs(patience, "two")
+	c := s.runs(testTimeout, "two")
 	s.quarantine(c.file)
 	began := time.Now()
 	noError(s.t, syscall.Kill(c.pid, syscall.SIGKILL))
-	c = s.runs(patience, "two")
+	c = s.runs(testTimeout, "two")
 	s.t.Logf("antivirus: the same version serves again after %v, from %s", time.Since(began).Round(10*time.Millisecond), strings.TrimPrefix(c.file, string(s.base)))
 	s.verifyWrites(c.Client)
 }
@@ -60,7 +60,7 @@ func (s *installed) repeatedPowerCuts(cuts int) {
 		if n%3 == 0 {
 			time.Sleep(time.Duration(s.random.IntN(300)) * time.Millisecond) // maybe it does not even serve
 		} else {
-			c := s.runs(patience, "two")
+			c := s.runs(testTimeout, "two")
 			done := make(chan struct{})
 			go func() { s.clerks[1].work(c.Client); close(done) }()
 			time.Sleep(time.Duration(s.random.IntN(400)) * time.Millisecond)
@@ -72,7 +72,7 @@ func (s *installed) repeatedPowerCuts(cuts int) {
 		}
 		s.start()
 	}
-	c := s.runs(patience, "two")
+	c := s.runs(testTimeout, "two")
 	s.verifyWrites(c.Client)
 	if st := s.slots(); st.Trial != nil || st.Current.SHA256 != sumOf(s.t, s.releases.dir+"/two") {
 		s.t.Fatalf("demoted: %+v", st)

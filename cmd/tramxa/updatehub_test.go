@@ -61,7 +61,7 @@ func openProvince(t *testing.T, r *releases) *province {
 	noError(t, err)
 	t.Cleanup(func() { _ = p.line.Close() })
 	go p.carry()
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); ; time.Sleep(50 * time.Millisecond) {
 		out, err := exec.Command(p.program, "hub", "status", "--dir", p.dir, "--json").Output()
 		var st hub.Status
 		if err == nil && json.Unmarshal(out, &st) == nil && st.State == "leader" {
@@ -161,7 +161,7 @@ func (s *installed) take(want string) {
 	s.t.Helper()
 	page := s.page()
 	page.post("/ky-thuat/cap-nhat", url.Values{"viec": {"kiem-tra"}})
-	for end := time.Now().Add(patience); ; time.Sleep(200 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); ; time.Sleep(200 * time.Millisecond) {
 		got := page.get("/ky-thuat")
 		switch {
 		case strings.Contains(got, "Đang tải bản mới"):
@@ -188,7 +188,7 @@ func TestUpdateThroughHub(t *testing.T) {
 	// would trigger the cut before the test presses the button.
 	bundle := r.bundle(t, 2, r.dir+"/two")
 	s.start()
-	s.write(s.runs(patience, "one").Client, 5)
+	s.write(s.runs(testTimeout, "one").Client, 5)
 
 	whole, err := os.Stat(bundle)
 	if err != nil {
@@ -248,17 +248,17 @@ func (s *installed) losesPower(p *province, after int64) {
 	p.cutAt.Store(after)
 	p.fragile.Store(true)
 	s.take("2.0.0")
-	for end := time.Now().Add(patience); p.cuts.Load() == 0; time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); p.cuts.Load() == 0; time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(end) {
 			s.t.Fatal("nothing is fetched")
 		}
 	}
-	s.waitForLog(patience, `retrying part download`, 1) // it has all that came through
+	s.waitForLog(testTimeout, `retrying part download`, 1) // it has all that came through
 	s.powerCut()
 	p.fragile.Store(false)
 	p.down.Store(false)
 	s.start()
-	s.verifyWrites(s.runs(patience, "one").Client)
+	s.verifyWrites(s.runs(testTimeout, "one").Client)
 }
 
 // patch downloads a release that differs little from the running one.

@@ -64,7 +64,7 @@ func (p releasedProvince) cutWhileFinalizing(level uint8) {
 		until := progress() + step.count
 		cmd := first.inSlot("hub", "finalize", "--dir", first.dir)
 		noError(t, cmd.Start())
-		for end := time.Now().Add(patience); progress() < until; time.Sleep(200 * time.Microsecond) {
+		for end := time.Now().Add(testTimeout); progress() < until; time.Sleep(200 * time.Microsecond) {
 			if time.Now().After(end) {
 				t.Fatalf("finalizing did not reach %v", step)
 			}
@@ -130,7 +130,7 @@ func (p releasedProvince) powerCut() {
 func (p releasedProvince) awaitLevel(level uint8) {
 	p.nodes[0].t.Helper()
 	for _, n := range p.nodes {
-		n.until(patience, func(now *serving) bool {
+		n.until(testTimeout, func(now *serving) bool {
 			var st hub.Status
 			return now.Get(n.t.Context(), "/v1/status", nil, &st) == nil && st.Leader != "" && st.Fold == uint32(level)
 		})

@@ -28,25 +28,25 @@ func TestHubNodeUpdates(t *testing.T) {
 	s.do("hub", "init", "--dir", s.dir, "--ca", filepath.Join(t.TempDir(), "authority.key"),
 		"--peer", "n1="+replicationtest.FreeAddress(t)+","+replicationtest.FreeAddress(t), "--page", "127.0.0.1:0")
 	s.start()
-	s.leads(s.runs(patience, "one"))
+	s.leads(s.runs(testTimeout, "one"))
 	s.apply(r.bundle(t, 2, r.bad(t, "crashes")))
 	s.waitForRollback("2.0.0")
-	s.leads(s.runs(patience, "one"))
+	s.leads(s.runs(testTimeout, "one"))
 
 	s.apply(r.bundle(t, 3, filepath.Join(r.dir, "two")))
-	s.leads(s.runs(patience, "two"))
+	s.leads(s.runs(testTimeout, "two"))
 	s.confirmed("3.0.0", func() {})
 	if out := string(s.do("update", "rollback", "--base", string(s.base))); !strings.Contains(out, "starts again now") {
 		t.Error(out)
 	}
-	s.leads(s.runs(patience, "one"))
+	s.leads(s.runs(testTimeout, "one"))
 }
 
 // leads waits until the node leads.
 func (s *installed) leads(c *serving) {
 	s.t.Helper()
 	var st hub.Status
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		if c.Get(s.t.Context(), "/v1/status", nil, &st) == nil && st.State == "leader" && st.Error == "" {
 			return
 		}

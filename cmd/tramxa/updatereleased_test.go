@@ -40,7 +40,7 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 			p := installProvince(t, r, old, level > 1)
 			nodes, byButton, byOrder, alone := p.nodes, p.stations[0], p.stations[1], p.stations[2]
 			for _, s := range p.stations {
-				s.write(s.until(patience, anyone).Client, 5)
+				s.write(s.until(testTimeout, anyone).Client, 5)
 			}
 
 			// The hub waits for its last node, and the stations wait for the hub.
@@ -52,7 +52,7 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 			byButton.waitForLevel(level, "hub")
 			wantText(t, byButton.page().get("/hoan-tat"), "Đang chờ tỉnh")
 			nodes[2].apply(bundle)
-			nodes[2].runs(patience, "two")
+			nodes[2].runs(testTimeout, "two")
 			nodes[0].refuses("node n3 is trying", "hub", "finalize", "--dir", nodes[0].dir)
 			nodes[2].do("update", "confirm", "--base", string(nodes[2].base))
 			nodes[0].refuses("hub backup code", "hub", "finalize", "--dir", nodes[0].dir)
@@ -94,10 +94,10 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 			alone.start()
 
 			for _, s := range append(p.nodes, p.stations...) {
-				s.runs(patience, "two")
+				s.runs(testTimeout, "two")
 				s.powerCut()
 				s.start()
-				now := s.runs(patience, "two")
+				now := s.runs(testTimeout, "two")
 				if st := s.slots(); st.Level != int(register.MaxLevel()) || st.CanRollBack {
 					t.Errorf("%s: the released program reads the slots as %+v", s.dir, st)
 				}
@@ -175,7 +175,7 @@ func (p releasedProvince) useNewFeatures(s *installed) {
 
 	wantText(t, string(s.active("station", "sync", "--dir", s.dir)), "pending: 0")
 	report := s.active("station", "report", "--period", "2026-03", "--dir", s.dir, "--csv")
-	node.until(patience, func(now *serving) bool { // the node may be a follower
+	node.until(testTimeout, func(now *serving) bool { // the node may be a follower
 		var st hubnode.StatusResponse
 		return now.Get(t.Context(), "/v1/status", nil, &st) == nil && st.Mail.Letters > 0 && // the invitation
 			bytes.Equal(report, node.active("hub", "report", "--station", "2", "--period", "2026-03", "--dir", node.dir, "--csv"))
@@ -204,7 +204,7 @@ func TestCommandsRunUpdatedVersion(t *testing.T) {
 		return string(out)
 	}
 	s.start()
-	s.runs(patience, "one")
+	s.runs(testTimeout, "one")
 	wantText(t, version(), "tramxa 1.0.0")
 	s.update(r.bundle(t, 2, filepath.Join(r.dir, "two")))
 	wantText(t, version(), "tramxa 2.0.0")
@@ -272,7 +272,7 @@ func installProvince(t *testing.T, r *releases, program string, invite bool) (p 
 // register adds the station on whichever node leads.
 func (p releasedProvince) register(s *installed) {
 	var err error
-	for i, end := 0, time.Now().Add(patience); time.Now().Before(end); i++ {
+	for i, end := 0, time.Now().Add(testTimeout); time.Now().Before(end); i++ {
 		if _, err = s.try("hub", "stations", "add", filepath.Join(s.dir, "registration.json"), "--dir", p.nodes[i%len(p.nodes)].dir); err == nil {
 			return
 		}
@@ -294,9 +294,9 @@ func (s *installed) typed(input string, words ...string) []byte {
 // update applies the bundle and confirms it without waiting for the trial to end.
 func (s *installed) update(bundle string) {
 	s.t.Helper()
-	s.until(patience, anyone)
+	s.until(testTimeout, anyone)
 	s.apply(bundle)
-	s.runs(patience, "two")
+	s.runs(testTimeout, "two")
 	s.do("update", "confirm", "--base", string(s.base))
 }
 
@@ -341,7 +341,7 @@ func (s *installed) refuses(text string, words ...string) {
 // waitForLevel waits until the station reports the level and the reason for waiting.
 func (s *installed) waitForLevel(level uint8, waits string) {
 	s.t.Helper()
-	s.until(patience, func(now *serving) bool {
+	s.until(testTimeout, func(now *serving) bool {
 		var st station.Status
 		return now.Get(s.t.Context(), "/v1/status", nil, &st) == nil && st.Level == level && st.Finalize == waits
 	})

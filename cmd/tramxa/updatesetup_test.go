@@ -24,12 +24,12 @@ func TestUpdateBeforeTheSetup(t *testing.T) {
 		killing: &killing{t: t, dir: base.Station(), program: filepath.Join(r.dir, "one"), random: rand.New(rand.NewPCG(20260701, 9))}}
 	t.Cleanup(s.cleanUp)
 	s.start()
-	s.runs(patience, "one")
+	s.runs(testTimeout, "one")
 	s.apply(r.bundle(t, 2, r.bad(t, "crashes")))
 	s.waitForRollback("2.0.0")
-	s.runs(patience, "one")
+	s.runs(testTimeout, "one")
 	s.apply(r.bundle(t, 3, filepath.Join(r.dir, "two")))
-	s.runs(patience, "two")
+	s.runs(testTimeout, "two")
 
 	c := s.browser("/cai-dat/ngon-ngu")
 	c.get("/cai-dat/phieu")
@@ -44,7 +44,7 @@ func TestUpdateBeforeTheSetup(t *testing.T) {
 	s.confirmed("3.0.0", func() {})
 	s.powerCut()
 	s.start()
-	s.runs(patience, "two")
+	s.runs(testTimeout, "two")
 	if st := s.slots(); st.Current.Version != "3.0.0" {
 		t.Errorf("%+v", st)
 	}

@@ -26,12 +26,12 @@ func TestUpdateFromFileIsConfirmed(t *testing.T) {
 	r := buildReleases(t)
 	s := install(t, r)
 	s.start()
-	c := s.runs(patience, "one")
+	c := s.runs(testTimeout, "one")
 	s.write(c.Client, 5)
 	bundle := r.bundle(t, 2, r.dir+"/two")
 	began := time.Now()
 	s.apply(bundle)
-	c = s.runs(patience, "two")
+	c = s.runs(testTimeout, "two")
 	t.Logf("the new version serves %v after apply began", time.Since(began).Round(time.Millisecond))
 	if st := s.slots(); st.Trial == nil || st.Trial.Version != "2.0.0" || st.Current.Version != "1.0.0" {
 		t.Fatalf("%+v", st)
@@ -51,7 +51,7 @@ func TestUpdateFromFileIsConfirmed(t *testing.T) {
 	}
 	s.powerCut()
 	s.start()
-	c = s.runs(patience, "two")
+	c = s.runs(testTimeout, "two")
 	s.verifyWrites(c.Client)
 }
 
@@ -69,11 +69,11 @@ func TestBadReleaseIsRolledBack(t *testing.T) {
 			t.Parallel()
 			s := install(t, r)
 			s.start()
-			s.write(s.runs(patience, "one").Client, 5)
+			s.write(s.runs(testTimeout, "one").Client, 5)
 			s.apply(bundle)
 			bad := s.waitForRollback("2.0.0")
 			c := s.runs(trialTimeout, "one")
-			took := s.waitForLog(patience, `msg=ready version=1\.0\.0$`, 2).Sub(bad)
+			took := s.waitForLog(testTimeout, `msg=ready version=1\.0\.0$`, 2).Sub(bad)
 			t.Logf("%s: the version before serves again %v after the bad one's first start", behaviour, took.Round(10*time.Millisecond))
 			s.verifyWrites(c.Client)
 			st := s.slots()

@@ -131,7 +131,7 @@ func newVersionsOf(t *testing.T, next string) *versions {
 // today runs a command with this version; newer runs one with the next, as after a confirmed update.
 func (v *versions) today(in string, args ...string) []byte {
 	v.t.Helper()
-	return (&killing{t: v.t}).verb(in, args...)
+	return (&killing{t: v.t}).command(in, args...)
 }
 
 func (v *versions) newer(in string, args ...string) []byte {

@@ -44,8 +44,8 @@ type thumb struct {
 // start starts a browser. TRAMXA_PATIENCE shortens its timeout.
 func start(t *testing.T, profile string) *browsertest.Browser {
 	t.Setenv("TZ", "Asia/Ho_Chi_Minh") // phone and station have the same day
-	patience, _ := time.ParseDuration(os.Getenv("TRAMXA_PATIENCE"))
-	return browsertest.Start(t, browsertest.Options{Profile: profile, Timeout: patience, Flags: []string{"--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream"}})
+	testTimeout, _ := time.ParseDuration(os.Getenv("TRAMXA_PATIENCE"))
+	return browsertest.Start(t, browsertest.Options{Profile: profile, Timeout: testTimeout, Flags: []string{"--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream"}})
 }
 
 func newThumb(t *testing.T, b *browsertest.Browser) *thumb {

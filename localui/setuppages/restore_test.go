@@ -32,8 +32,8 @@ func TestLastPageReportsRestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	over := func() bool { s.mu.Lock(); defer s.mu.Unlock(); return s.done }
-	const patience = 2 * time.Minute // ends what hangs
-	for end := time.Now().Add(patience); !over() && time.Now().Before(end); {
+	const testTimeout = 2 * time.Minute // ends what hangs
+	for end := time.Now().Add(testTimeout); !over() && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}
 	said := make(chan bool, 1)
@@ -46,7 +46,7 @@ func TestLastPageReportsRestore(t *testing.T) {
 		if !restored {
 			t.Error("the last page does not know of it")
 		}
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		t.Error("the last page waits for the work")
 	}
 	s.restore.Mu.Unlock()
