@@ -40,7 +40,7 @@ func TestMonthEndClickBudget(t *testing.T) {
 	h.SetViewport(1366, 768)
 	h.Go(srv.URL + "/")
 	h.WaitPage("/", "#buoc-sign")
-	h.Click(`#buoc-sign a[href="/thang/khoa?ky=2027-02"]`)
+	h.Click(`#buoc-sign a[href="/thang/khoa?ky=2027-01"]`)
 	h.WaitPage("/thang/khoa", "form[action='/thang/khoa'] .main-act")
 	h.Click("form[action='/thang/khoa'] .main-act")
 	h.WaitPage("/thang", `a[href^="/thang/cong-van"]`)
@@ -50,7 +50,7 @@ func TestMonthEndClickBudget(t *testing.T) {
 	if at := <-printed; at != "/thang/cong-van" {
 		t.Errorf("%s was printed, not the letter", at)
 	}
-	h.Click(`form.letter a[href="/thang?ky=2027-02"]`)
+	h.Click(`form.letter a[href="/thang?ky=2027-01"]`)
 	h.WaitPage("/thang", `a[href^="/thang.pdf"]`)
 	h.Click(`a[href^="/thang.pdf"]`)
 	if at := <-printed; at != "/thang.pdf" {
@@ -62,7 +62,7 @@ func TestMonthEndClickBudget(t *testing.T) {
 		t.Errorf("%+v", sum)
 	}
 	w.View(func(v *register.View) {
-		if reports := v.Month(population.MonthPeriod(2027, 2)).Reports; len(reports) != 1 {
+		if reports := v.Month(population.MonthPeriod(2027, 1)).Reports; len(reports) != 1 {
 			t.Errorf("%d reports are signed", len(reports))
 		}
 	})

@@ -20,7 +20,7 @@ func TestHomeShowsLatestMonthWithEvents(t *testing.T) {
 			Facts: population.Facts{Name: "Gái", Sex: population.Female, Born: d, Ethnicity: 1, Residence: 1, Mother: ids[2]}}})
 	}
 	birth(pagetest.Day(2027, 2, 20), 2)
-	b.Get("/").Is(http.StatusOK).Has("Tháng 02/2027", "Tháng 02/2027 chưa chốt")
+	b.Get("/").Is(http.StatusOK).Has("Tháng 02/2027", "Tháng 01/2027 chưa chốt")
 	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 3, 2)})
 	if page := b.Get("/").Is(http.StatusOK).Has("Tháng 03/2027"); strings.Contains(page.Body, "Trai, Gái") {
 		t.Error("a newborn of a month needs no name yet")

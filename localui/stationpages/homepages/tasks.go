@@ -126,8 +126,8 @@ func (s *Pages) stepPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[string]bool) (*taskList, error) {
 	now, last := s.ThisMonth(), book.LastClosed()
 	month := max(last.Next(), book.Opening().Period)
-	if last == 0 {
-		month = max(now.Prev(), book.Opening().Period)
+	if last == 0 && book.Opening().Period == 0 {
+		month = now.Prev()
 	}
 	list := &taskList{}
 	if last != 0 {

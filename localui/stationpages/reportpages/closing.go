@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -29,10 +30,11 @@ const (
 // Signing a monthly report closes the month.
 type closeBody struct {
 	reports.View
-	Next      string // month in which late entries will count; "" if no month is closed
-	First     string // the opening date, if this is the first month to close
-	Due       string // the report's deadline
-	Issue     int    // issue number; 0 if the data level allows closing but not signing
+	Next      string       // month in which late entries will count; "" if no month is closed
+	First     string       // the opening date, if this is the first month to close
+	Earlier   localui.Link // warns that signing also closes earlier months, and links to the first
+	Due       string       // the report's deadline
+	Issue     int          // issue number; 0 if the data level allows closing but not signing
 	Bars      []pagekit.Todo
 	Doubts    []pagekit.Todo
 	Maker     string
@@ -48,7 +50,7 @@ func (s *Pages) closePage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil || m.Form() == "" {
 		return localui.ErrNotFound
 	}
-	return s.closeShow(w, r, v, http.StatusOK, m, closeBody{Maker: v.User.Name})
+	return s.closeShow(w, r, v, http.StatusOK, m, closeBody{})
 }
 
 // closeShow renders the signing page. The caller sets only the user's input and the error in b.
@@ -71,11 +73,17 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		if book.LastClosed() == 0 {
 			b.First = book.Opening().Date.Vi()
+			if first := book.Opening().Period; first < m.To {
+				months := v.Period(first)
+				if first < m.To.Prev() {
+					months += " – " + v.Period(m.To.Prev())
+				}
+				b.Earlier = localui.Link{Href: "/thang/khoa?ky=" + first.String(), Label: v.Text("close.earlier", "months", months, "first", v.Period(first))}
+			}
 		}
 		b.HeadTitle = signerTitle(book, book.Newest())
-		if b.Head == "" {
-			b.Head = headName(book)
-		}
+		names := lastSigners(book, m)
+		b.Maker, b.Head = cmp.Or(b.Maker, names[signerMaker], v.User.Name), cmp.Or(b.Head, names[signerHead], headName(book))
 		b.Doubts, err = pagekit.CollectTodos(v, book, s.AdminPages.ClockTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos,
 			s.SlipPages.SlipTodos, s.CheckPages.UnnamedTodos, s.CheckPages.DuplicateTodos, s.ImportPages.MissingValueTodos, s.CheckPages.RecountVisitorTodos)
 		if err != nil {
@@ -94,6 +102,22 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return s.noForm(w, v, reports.MonthsName(v.Words, m), err)
 	}
 	return s.Show(w, v, status, "close", v.Text("close.title"), b)
+}
+
+// lastSigners returns the signers' names, by role, of the previous issue of the report for m or,
+// if there is none, of the last report of the last closed month.
+func lastSigners(book *register.View, m report.Months) map[population.Code]string {
+	signed := book.Month(book.LastClosed()).Reports
+	if previous := report.SignedReport(book, m.Form(), m); previous != nil {
+		signed = append(slices.Clip(signed), *previous)
+	}
+	names := make(map[population.Code]string)
+	for _, r := range signed {
+		for _, signer := range r.Signers {
+			names[signer.As] = signer.Name
+		}
+	}
+	return names
 }
 
 // missingFigureTodos returns the to-do line for figures that a quarterly or yearly report still lacks.

@@ -2,6 +2,7 @@ package reportpages_test
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 
 	"tramxa/localui/stationpages/pagetest"
@@ -33,4 +34,39 @@ func TestClosingNeedsAMonth(t *testing.T) {
 	b := pagetest.New(t).WithUsers().Login("nam")
 	b.Get("/thang/khoa").Is(http.StatusNotFound)
 	b.Get("/thang/khoa?ky=2027-02").Is(http.StatusOK).Has("02/2027")
+}
+
+func TestEarliestUnsignedMonthComesFirst(t *testing.T) {
+	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 12, 1))
+	b := w.Login("nam")
+	const link = `href="/thang/khoa?ky=2026-12"`
+	b.Get("/").Has("Tháng 12/2026 chưa chốt", link)
+	b.Get("/thang/khoa?ky=2027-01").Has("chốt luôn tháng 12/2026 mà", link)
+	b.Get("/thang/khoa?ky=2027-02").Has("chốt luôn tháng 12/2026 – 01/2027 mà", link)
+	if strings.Contains(b.Get("/thang/khoa?ky=2026-12").Body, "chốt luôn") {
+		t.Error("the first month warns of earlier months")
+	}
+	b.SignReport("2027-02").Has("đã ký, lần 1")
+}
+
+func TestSignersArePrefilled(t *testing.T) {
+	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 11, 1))
+	b := w.Login("nam")
+	sign := func(month, maker, head string) {
+		f := b.Get("/thang/khoa?ky=" + month).Hidden()
+		f.Set("nguoi-lap", maker)
+		f.Set("truong-tram", head)
+		b.Post("/thang/khoa", f).Has("đã ký, lần 1")
+	}
+	check := func(period, maker, head string) {
+		t.Helper()
+		const rest = `" autocomplete="off" required`
+		b.Get("/thang/khoa?ky="+period).Has(`name="nguoi-lap" value="`+maker+rest, `name="truong-tram" value="`+head+rest)
+	}
+	check("2026-11", "Trần Văn Nam", "Nguyễn Thị Hương")
+	sign("2026-11", "Lê Thị Mai", "Đỗ Văn Sơn")
+	sign("2026-12", "Cao Thị Lý", "Tô Văn Hà")
+	check("2026-11", "Lê Thị Mai", "Đỗ Văn Sơn")
+	check("2026-Q4", "Cao Thị Lý", "Tô Văn Hà")
+	check("2027-01", "Cao Thị Lý", "Tô Văn Hà")
 }
