@@ -239,6 +239,10 @@ func (s *Pages) startImport(by uint32, date population.Date) error {
 		if err != nil {
 			return err
 		}
+		// The import's rules find only close duplicates. The preview also matched the file's rows.
+		if f.Doubles.N >= o.Doubles.N {
+			o.Doubles = f.Doubles
+		}
 		return s.imports.finish(o)
 	})
 	return nil

@@ -133,3 +133,13 @@ func TestImportResumesAfterInterruption(t *testing.T) {
 		t.Errorf("%d persons are in the book", n)
 	}
 }
+
+func TestResultCountsDuplicatesWithinTheFile(t *testing.T) {
+	for _, born := range []string{"09/08/1961", "08/09/1961"} {
+		b := pagetest.New(t, pagetest.WithLists).WithUsers().Login("nam")
+		const tile = "<b>1</b><span>người có thể trùng"
+		b.SendList("/nhap", "so.csv", "Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh\n"+
+			"Làng Kép;1;Đỗ Thị Hường;Chủ hộ;Nữ;08/09/1961\nLàng Kép;2;Đỗ Thị Hường;Chủ hộ;Nữ;"+born+"\n").Has(tile)
+		b.WaitSettled(b.Post("/nhap/vao", nil)).Has("Đã nhập vào sổ", tile)
+	}
+}
