@@ -18,6 +18,9 @@ import (
 
 const kinPerPage = 20
 
+// minSpouseAge is below the legal age because the book also records underage marriages.
+const minSpouseAge = 13
+
 var kinFields = map[string]population.Field{"me": population.FieldMother, "vo-chong": population.FieldSpouse, "hon-nhan": population.FieldMarital}
 
 type kinBody struct {
@@ -93,7 +96,7 @@ func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		page, _ := strconv.Atoi(q.Get(pagekit.PageParam))
 		b.Total, b.Page = len(open), min(max(page, 0), max(len(open)-1, 0)/kinPerPage)
 		for _, question := range open[b.Page*kinPerPage : min((b.Page+1)*kinPerPage, len(open))] {
-			b.Cards = append(b.Cards, kinCardOf(v.Words, book, question))
+			b.Cards = append(b.Cards, kinCardOf(v.Words, book, question, s.Today()))
 		}
 		return nil
 	})
@@ -132,7 +135,7 @@ func linksOf(book *register.View, p *population.Person) []kin.Question {
 	return list
 }
 
-func kinCardOf(w localui.Words, book *register.View, q kin.Question) kinCard {
+func kinCardOf(w localui.Words, book *register.View, q kin.Question, today population.Date) kinCard {
 	p := book.Person(q.Person)
 	home := p.Stays[len(p.Stays)-1].Household
 	c := kinCard{
@@ -153,6 +156,9 @@ func kinCardOf(w localui.Words, book *register.View, q kin.Question) kinCard {
 	var offered []population.ID
 	for _, id := range slices.Concat([]population.ID{q.Other}, q.Candidates, kin.Candidates(book, p, q.Field)) {
 		if other := book.Person(id); other != nil && !slices.Contains(offered, id) {
+			if q.Field == population.FieldSpouse && id != q.Other && int(today.Year)-int(other.Born.Year) < minSpouseAge {
+				continue
+			}
 			offered = append(offered, id)
 			c.Answers = append(c.Answers, localui.OptionView{Value: id.String(), Label: w.ShortPerson(other), On: id == q.Other})
 		}

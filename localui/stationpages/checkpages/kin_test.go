@@ -120,3 +120,14 @@ func TestUncertainLinksAreListed(t *testing.T) {
 	// One answer settles the other couple too.
 	answerKin(b, "/quan-he", "vo-chong", sen, quy.String()).Has("Tô Văn Oai đã chết")
 }
+
+func TestChildIsNotOfferedAsSpouse(t *testing.T) {
+	w := pagetest.New(t).WithUsers()
+	ids := w.OpenHousehold(5,
+		pagetest.Member("Cao Thị Phúc", population.RelHead, population.Female, pagetest.Day(1994, 2, 3)),
+		pagetest.Member("Tô Văn Oai", population.RelOther, population.Male, pagetest.Day(1990, 2, 3)),
+		pagetest.Member("Tô Gia Huy", population.RelOther, population.Male, pagetest.Day(2020, 2, 3)))
+	if page := w.Login("nam").Get("/quan-he?nguoi=" + ids[1].String()).Has("Tô Văn Oai"); strings.Contains(page.Body, "Tô Gia Huy") {
+		t.Error("a child is offered as her husband")
+	}
+}
