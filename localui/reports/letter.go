@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -38,6 +39,16 @@ func DraftLetter(now, before, year *report.Report) []Section {
 		{Name: "nguyen-nhan", Part: partView, Title: "Nguyên nhân"}, nextTasks(now), {Name: "kien-nghi", Part: "Kiến nghị, đề xuất"}}
 }
 
+// termPhrases replaces the balance labels that do not fit into a sentence.
+var termPhrases = map[string]string{
+	"registered":    "ghi vào sổ lần đầu",
+	"missed":        "thêm do trước đây bỏ sót",
+	"double":        "bớt do ghi trùng",
+	"out_of_scope":  "bớt do không thuộc diện",
+	"corrected_in":  "thêm do đính chính kỳ trước",
+	"corrected_out": "bớt do đính chính kỳ trước",
+}
+
 // people drafts the section on the population and its changes.
 func people(now *report.Report) Section {
 	s := Section{Name: "dan-so", Part: partDone, Title: "Dân số và biến động"}
@@ -54,7 +65,7 @@ func people(now *report.Report) Section {
 		case l.Term == "end":
 			end = l.Total
 		case l.Total > 0:
-			changes = append(changes, lower(l.Vi)+" "+report.FormatNumber(l.Total)+" người")
+			changes = append(changes, cmp.Or(termPhrases[l.Term], lower(l.Vi))+" "+report.FormatNumber(l.Total)+" người")
 			s.Figures = append(s.Figures, Figure{l.Vi, l.Total, "balance." + l.Term})
 		}
 	}
