@@ -220,10 +220,11 @@ type FirstAccount struct{ Name, Login, Password string }
 
 type firstBody struct {
 	FirstAccount
-	Far   bool // remote client: ask for the code on the station's screen
-	Error string
-	Min   int
-	Key   func(string) string // see Site.key
+	Far      bool // remote client: ask for the code on the station's screen
+	Restored bool // the book has users, but none has a password
+	Error    string
+	Min      int
+	Key      func(string) string // see Site.key
 }
 
 func (s *Site) firstPage(w http.ResponseWriter, r *http.Request) { s.firstShow(w, r, firstBody{}) }
@@ -234,7 +235,7 @@ func (s *Site) firstShow(w http.ResponseWriter, r *http.Request, body firstBody)
 		http.Redirect(w, r, "/dang-nhap", http.StatusSeeOther)
 		return
 	}
-	body.Key = s.key
+	body.Key, body.Restored = s.key, s.HasUsers != nil && s.HasUsers(r.Context())
 	body.Far, body.Min, body.Password = !IsLoopback(r), auth.MinPassword, ""
 	status := http.StatusOK
 	switch {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"testing"
 
+	"tramxa/appliance/population"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -82,5 +83,17 @@ func TestFirstAccountPressedTwice(t *testing.T) {
 	}
 	if n := len(w.Auth.Logins()); n != 1 {
 		t.Fatalf("%d accounts", n)
+	}
+}
+
+func TestFirstPageOfRestoredStation(t *testing.T) {
+	w := pagetest.New(t)
+	b := w.NewBrowser()
+	b.Get("/").Has("Chưa có ai dùng trạm này", "Tạo tài khoản")
+	w.MustRecord(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
+	b.Get("/").Has("vừa khôi phục", "tên đăng nhập cũ", "Đặt mật khẩu")
+	form := url.Values{"name": {"Hương"}, "login": {"huong"}, "password": {pagetest.Password}, "again": {pagetest.Password}}
+	if res := b.Post("/bat-dau", form).Is(http.StatusOK); res.Path != "/" {
+		t.Fatalf("redirected to %s, want /", res.Path)
 	}
 }

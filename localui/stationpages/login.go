@@ -29,6 +29,15 @@ func (s *station) currentUser(ctx context.Context, number uint32, login string) 
 	return u, err
 }
 
+// hasUsers reports whether the book is readable and has users.
+func (s *station) hasUsers(ctx context.Context) (found bool) {
+	err := s.View(ctx, func(v *register.View) error {
+		found = v.User(1) != nil
+		return nil
+	})
+	return err == nil && found
+}
+
 // createFirstAccount creates the account of the station's head. If the book already has users
 // (it was restored, or the accounts were lost), it sets the password of an existing head
 // instead.

@@ -89,7 +89,7 @@ func New(o Options) (http.Handler, error) {
 	}
 
 	s := &station{Station: kit, o: o, admin: admin}
-	site.User, site.CreateFirstAccount, site.Frame = s.currentUser, s.createFirstAccount, s.frameOf
+	site.User, site.HasUsers, site.CreateFirstAccount, site.Frame = s.currentUser, s.hasUsers, s.createFirstAccount, s.frameOf
 	site.Mux.Handle("GET /cai-dat/", http.RedirectHandler("/", http.StatusSeeOther)) // a tab left open from the setup
 	s.practiceRoutes()
 	return site.Handler(), nil
