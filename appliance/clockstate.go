@@ -31,7 +31,7 @@ type clockFile struct {
 	clock.State
 }
 
-// clockSaver caches the state last written to ClockFile.
+// clockSaver caches the clock state that was last written to ClockFile.
 type clockSaver struct {
 	fs   vfs.FS
 	name string
@@ -40,7 +40,7 @@ type clockSaver struct {
 	saved clock.State
 }
 
-// loadClock opens the clock from its saved state and the records written since.
+// loadClock initializes the station's clock from ClockFile and the timestamps of newer records.
 func (s *Station) loadClock(ctx context.Context, o Options) error {
 	if s.clockFile.fs = o.FS; o.FS == nil {
 		s.clockFile.fs = vfs.OS
@@ -99,9 +99,8 @@ func trustedStamps(ctx context.Context, s *store.Store, after journal.Seq) (stam
 	return stamps, err
 }
 
-// beforeJump detects timestamps that an older version trusted while the clock was far ahead:
-// now is close to the earlier timestamps, and the next timestamp is months away. It returns the
-// last timestamp before the jump.
+// beforeJump finds a jump of months in the record timestamps, left by an older version that trusted a
+// wrong clock. If now is shortly after the last timestamp before the jump, it returns that timestamp.
 func beforeJump(stamps []time.Time, now time.Time) (time.Time, bool) {
 	slices.SortFunc(stamps, time.Time.Compare)
 	i := slices.IndexFunc(stamps, func(t time.Time) bool { return t.Sub(now) > time.Minute })
@@ -154,8 +153,7 @@ func (s *Station) ConfirmClock(t time.Time) error {
 	return s.saveClock()
 }
 
-// watchClock saves the clock's state and notifies waiters if the reason for distrusting the
-// clock has changed.
+// watchClock saves the clock state and signals Station.Changed if the clock's trust status has changed.
 func (s *Station) watchClock(was clock.Doubt) clock.Doubt {
 	s.saveClockIfStale()
 	st := s.clock.Status()

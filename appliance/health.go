@@ -11,10 +11,10 @@ import (
 	"tramxa/appliance/register"
 )
 
-// KindProgram is the kind of the access log record that SelfTest writes when a new version
+// KindProgram is the kind of the access log record that SelfTest writes when a new program version
 // first runs. It shows which version wrote the records that follow.
 //
-// Body, version 1: a tuple of the version, a string of at most 64 bytes.
+// Body, version 1: a tuple of the program version, a string of at most 64 bytes.
 const KindProgram = 2
 
 const (
@@ -64,7 +64,7 @@ func (s *Station) SelfTest(ctx context.Context, version string) error {
 		return err
 	})
 	if err == nil && !found {
-		err = errors.New("test record was written but not found on reading back")
+		err = errors.New("self-test wrote an access log record but could not read it back")
 	}
 	return err
 }

@@ -9,9 +9,8 @@ import (
 	"tramxa/appliance/store"
 )
 
-// An Outbox gives the link to the hub access to the records of one journal lane and to the
-// cursor that marks those acknowledged. It reads the journal directly and stores no records of
-// its own.
+// An Outbox lets the send loop read a journal's records and move the cursor of those that the hub has
+// acknowledged. It reads the journal directly and stores no records of its own.
 type Outbox struct {
 	s *Station
 	j *journal.Journal

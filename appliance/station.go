@@ -57,7 +57,7 @@ type Station struct {
 	closing   sync.Once
 }
 
-// Open opens the station in o.Dir and recovers it where needed; see store.Open.
+// Open opens the station in o.Dir, recovering from a crash if necessary; see store.Open.
 func Open(ctx context.Context, o Options) (*Station, error) {
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	s, err := store.Open(ctx, o.store())
@@ -91,8 +91,8 @@ func (s *Station) View(ctx context.Context, fn func(*register.View) error) error
 	return s.store.View(ctx, fn)
 }
 
-// Changed returns a channel that is closed at the next commit, acknowledgment or failure. To
-// miss no change, get the channel before reading the state.
+// Changed returns a channel that is closed at the next commit, hub acknowledgment or write failure. To
+// miss no change, get the channel before reading the station's status.
 func (s *Station) Changed() <-chan struct{} { return s.store.Changed() }
 
 // Close shuts the station down cleanly. The caller must first stop the web pages, the link and Run.
@@ -101,7 +101,7 @@ func (s *Station) Close() error {
 	return s.store.Close()
 }
 
-// Status is a snapshot of a station's state.
+// Status is a snapshot of a station's store, clock and count of unacknowledged records.
 type Status struct {
 	store.Status
 	Unit    string          // administrative unit code at the beginning of the epoch
@@ -111,7 +111,7 @@ type Status struct {
 	Today   population.Date // the date of Now
 }
 
-// Status returns the station's current state.
+// Status returns the current status of the station's store and clock.
 func (s *Station) Status() Status {
 	st := Status{Status: s.store.Status(), Unit: s.store.Genesis().Unit}
 	if st.Head > st.Acked.Seq {

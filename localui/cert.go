@@ -22,7 +22,7 @@ import (
 // because the PC's clock may be behind.
 const lanCertYears = 30
 
-var errNotPair = errors.New("not a certificate and key")
+var errNotPair = errors.New("the file does not hold a PEM certificate and its private key")
 
 func readPair(file string) (tls.Certificate, error) {
 	b, err := os.ReadFile(file)

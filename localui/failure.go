@@ -30,7 +30,7 @@ func (w Words) Failure(err error) string {
 	return w.Text(key)
 }
 
-// FailureDetail is Failure followed by the error's own text. It is for technicians' pages,
+// DetailedErrorMessage is ErrorMessage followed by the error's own text. It is for technicians' pages,
 // such as the setup, where there is no log to read yet.
 func (w Words) FailureDetail(err error) string {
 	if errors.As(err, new(*i18n.Error)) {

@@ -50,8 +50,7 @@ func setHeaders(h http.Header) {
 	h.Set("Cache-Control", "no-store")
 }
 
-// allowedHost reports whether host, with or without a port, is one of hosts, or
-// a loopback name.
+// allowedHost reports whether host, ignoring any port, is listed in hosts or is a loopback name.
 func allowedHost(hosts []string, host string) bool {
 	name := hostOf(host)
 	if name == "localhost" {
@@ -92,7 +91,7 @@ func IsLoopback(r *http.Request) bool {
 	return ip != nil && ip.IsLoopback()
 }
 
-// uploads are the paths that accept a file, and therefore a larger body.
+// uploads lists the URL paths that accept a file upload, and therefore a larger request body.
 var uploads = []string{"/dia-gioi", "/nhap/tep", "/so-lieu-truoc/tep", "/so-danh-sach/tep", SignedReportPath, PhoneMessagesPath, ScanQRPath, CourierReplyPath, CourierUploadPath, OutlinesPath, InvitationPath, VitalPath, DHIS2MappingPath, StaffListPath, SignersPath}
 
 // Upload paths for files carried by hand: messages from phones, the hub's reply to a courier

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// HelpOptions configures NewHelp.
+// HelpOptions configures NewHelpHandler.
 type HelpOptions struct {
 	Place       string
 	Addresses   []string // URLs of the pages on the LAN, e.g. "https://192.168.1.10:8443"
@@ -24,7 +24,7 @@ type HelpOptions struct {
 // addresses and certificate fingerprint.
 func NewHelp(o HelpOptions) (http.Handler, error) {
 	if o.Now == nil && (len(o.Addresses) == 0 || o.Fingerprint == "") {
-		return nil, errors.New("localui: Addresses and Fingerprint, or Now, are required")
+		return nil, errors.New("localui: HelpOptions needs either Now, or both Addresses and Fingerprint")
 	}
 	body := func() any {
 		b := o

@@ -31,7 +31,7 @@ func (w Words) PersonLine(p *population.Person, today population.Date) PersonLin
 		Age: w.age(p, today), Relation: w.Code("relation", p.Relation), Number: Mask(p.Number), State: w.state(p)}
 }
 
-// state returns why p is no longer in the register, or "".
+// state returns the localized reason why p is no longer in the register, or "" if p still is.
 func (w Words) state(p *population.Person) string {
 	switch {
 	case p.Dead:
@@ -71,7 +71,7 @@ func (w Words) age(p *population.Person, today population.Date) string {
 	return "~" + strconv.Itoa(max)
 }
 
-// ShortPerson returns p's name, year of birth and relation to the head.
+// ShortPerson returns p's name, year of birth and relation to the head of the household.
 func (w Words) ShortPerson(p *population.Person) string {
 	s := p.Name
 	if p.Born.Year != 0 {
@@ -118,7 +118,7 @@ func (w Words) HouseholdLine(v rules.View, h *population.Household) HouseholdLin
 	return l
 }
 
-// HouseholdLabel returns a household's area number and its own, such as "3-12".
+// HouseholdLabel returns h's area number and household number, such as "3-12".
 func HouseholdLabel(v rules.View, h *population.Household) string {
 	if a := v.Area(h.Area); a != nil {
 		return strconv.FormatUint(uint64(a.Number), 10) + "-" + h.Number.String()

@@ -32,8 +32,8 @@ func CookieName(r *http.Request, practice bool) string {
 // CookieName returns the name of the site's session cookie.
 func (s *Site) CookieName(r *http.Request) string { return CookieName(r, s.InPractice) }
 
-// SetSession sets the session cookie for the real register or the practice commune. An empty
-// token deletes the cookie.
+// SetSessionCookie sets the session cookie of the real register or, if practice is set, of the
+// synthetic one used for training. An empty token deletes the cookie.
 func SetSession(w http.ResponseWriter, r *http.Request, practice bool, token string) {
 	c := &http.Cookie{Name: CookieName(r, practice), Value: token, Path: "/", HttpOnly: true, Secure: r.TLS != nil, SameSite: http.SameSiteStrictMode}
 	if token == "" {
@@ -55,8 +55,7 @@ func (s *Site) session(r *http.Request) (string, auth.Session, error) {
 	return c.Value, sess, err
 }
 
-// firstLogin is a short-lived cookie that passes the head's login name from the setup to the
-// login page.
+// firstLogin names a short-lived cookie that passes the first user's login from the setup to the login page.
 const firstLogin = "tramxa-truong-tram"
 
 // SetFirstLogin sets a cookie that prefills the login page with login.
@@ -64,8 +63,8 @@ func SetFirstLogin(w http.ResponseWriter, r *http.Request, login string) {
 	http.SetCookie(w, &http.Cookie{Name: firstLogin, Value: login, Path: "/dang-nhap", MaxAge: 600, HttpOnly: true, Secure: r.TLS != nil, SameSite: http.SameSiteStrictMode})
 }
 
-// forgetFirstLogin deletes the cookie of SetFirstLogin, so that the browser's next user does
-// not see the name.
+// forgetFirstLogin deletes the cookie of SetLoginPrefill, so that the browser's next user does not see
+// the name.
 func forgetFirstLogin(w http.ResponseWriter, r *http.Request) {
 	if _, err := r.Cookie(firstLogin); err != nil {
 		return
@@ -73,7 +72,7 @@ func forgetFirstLogin(w http.ResponseWriter, r *http.Request) {
 	http.SetCookie(w, &http.Cookie{Name: firstLogin, Path: "/dang-nhap", MaxAge: -1, HttpOnly: true, Secure: r.TLS != nil, SameSite: http.SameSiteStrictMode})
 }
 
-// knownLogin returns the name set by SetFirstLogin, or "".
+// knownLogin returns the login name set by SetLoginPrefill, or "".
 func knownLogin(r *http.Request) string {
 	if c, err := r.Cookie(firstLogin); err == nil && ValidLogin(c.Value) {
 		return c.Value
@@ -90,7 +89,7 @@ func ClientIP(r *http.Request) string {
 	return from
 }
 
-// tryLogin checks the login fields of a form and sets the cookie.
+// tryLogin verifies the credentials in a posted form and sets the session cookie.
 func (s *Site) tryLogin(w http.ResponseWriter, r *http.Request) (token string, sess auth.Session, err error) {
 	login, password := r.PostForm.Get("_login"), r.PostForm.Get("_password")
 	if s.Accounts != nil {
@@ -173,8 +172,8 @@ func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang strin
 	return s.Write(w, status, "login", s.anonymousPage(r, lang, l.Text("login.title"), body))
 }
 
-// isReplayable reports whether a form posted to path is reposted after login. Only register
-// forms are, never forms with passwords.
+// isReplayable reports whether a form posted to path with an expired session is posted again after
+// login. That holds for forms that write to the register, and never for forms with passwords.
 func isReplayable(path string) bool {
 	return strings.HasPrefix(path, "/ghi/") || strings.HasPrefix(path, "/dinh-chinh/") || strings.HasPrefix(path, "/huy/")
 }
@@ -306,8 +305,7 @@ func (s *Site) createFirstAccountOnce(ctx context.Context, f FirstAccount) error
 	return s.CreateFirstAccount(ctx, f)
 }
 
-// mayCreateFirstAccount reports whether the request is from loopback or has the code shown on
-// this machine's screen.
+// mayCreateFirstAccount reports whether the request is from loopback or has the setup code shown on this PC.
 func (s *Site) mayCreateFirstAccount(r *http.Request) bool {
 	if IsLoopback(r) {
 		return true

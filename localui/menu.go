@@ -11,7 +11,7 @@ type MenuItem struct {
 	Also        []string   // other paths that belong to the item
 }
 
-// MarkMenu marks the item that path belongs to, and its group. The longest match wins.
+// MarkMenu highlights the menu item whose URL is the longest prefix of path, and that item's group.
 func (p *Page) MarkMenu(path string) {
 	var group, page *MenuItem
 	longest := 0

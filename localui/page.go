@@ -16,7 +16,7 @@ import (
 //go:embed templates/*.html locale
 var files embed.FS
 
-// registered holds the files of this package and of those that called Register.
+// registered holds the templates and texts of this package and of those that called RegisterTemplates.
 var registered = []fs.FS{files}
 
 // Register adds a package's templates (templates/*.html) and texts (locale/vi.json, locale/en.json).

@@ -16,7 +16,7 @@ func SetAttachment(w http.ResponseWriter, contentType, name string) {
 	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
 }
 
-// FormStatus returns the status of a form page that shows the given error text, which may be empty.
+// FormStatus returns the HTTP status of a form page: 422 if there is an error text, and otherwise 200.
 func FormStatus(fault string) int {
 	if fault != "" {
 		return http.StatusUnprocessableEntity

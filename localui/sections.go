@@ -19,7 +19,7 @@ type Row struct {
 	Hint         i18n.Text // what to do; may be empty
 }
 
-// SectionView is a Section in one language.
+// SectionView is a Section of a machine's status report, translated for a template.
 type SectionView struct {
 	Title string
 	Rows  []rowView
@@ -30,7 +30,7 @@ type rowView struct{ Label, Value, State, Sign, Hint string }
 // RowSigns maps each Row.State to a symbol, so that color is not the only cue.
 var RowSigns = map[string]string{"good": "✓", "warn": "⚠", "bad": "✕"}
 
-// Sections localizes list. bad reports whether any row has the state "bad".
+// Sections translates the sections of a status report. bad reports whether any row is rated "bad".
 func (w Words) Sections(list []Section) (out []SectionView, bad bool) {
 	for _, s := range list {
 		sv := SectionView{Title: s.Title.In(w.Lang)}

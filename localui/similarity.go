@@ -2,7 +2,7 @@ package localui
 
 import "tramxa/appliance/match"
 
-// Reasons returns the localized reasons for and against two records being the same person.
+// MatchReasons returns the localized reasons for and against two persons being duplicates.
 func (w Words) Reasons(list []match.Reason) (pro, against []string) {
 	for _, why := range list {
 		if why.Against() {
@@ -14,7 +14,7 @@ func (w Words) Reasons(list []match.Reason) (pro, against []string) {
 	return pro, against
 }
 
-// MaskEnd is like Mask for a number that may already be cut to its last digits.
+// MaskSuffix is like Mask, but also accepts a number of which only the last digits are known.
 func MaskEnd(s string) string {
 	if s == "" {
 		return ""

@@ -21,8 +21,8 @@ import (
 // Errors that a Handler returns to select an error page.
 var (
 	ErrNotFound  = errors.New("no such page")
-	ErrForbidden = errors.New("not allowed for this role")
-	ErrTooLarge  = errors.New("body is too large")
+	ErrForbidden = errors.New("the user's role does not allow this action")
+	ErrTooLarge  = errors.New("the request body is too large")
 	ErrBadInput  = errors.New("invalid input")
 	// ErrNoStation is returned by a Board that does not know the station.
 	ErrNoStation = errors.New("no such station")
@@ -64,7 +64,7 @@ func (s *Site) hasNoAccounts() bool {
 	return s.Auth.Empty()
 }
 
-// key returns the hub's variant of a locale key if this is a hub and one exists.
+// key returns "hub."+key if the site is a hub's and that locale key exists, and otherwise key.
 func (s *Site) key(key string) string {
 	if s.Accounts != nil && s.Locales[Languages[0]]["hub."+key] != "" {
 		return "hub." + key
@@ -81,7 +81,7 @@ type Frame struct {
 	Live   bool
 }
 
-// Visit is the context of one authenticated request.
+// Visit holds the user, session and language of one authenticated HTTP request.
 type Visit struct {
 	Words
 	r       *http.Request
@@ -128,8 +128,8 @@ func (s *Site) ServeGuide() {
 	s.Mux.Handle("GET "+guide.Prefix, guide.Handler(s.Assets.url))
 }
 
-// Handler returns the site's handler, wrapped in Guard. Until an account exists it redirects to
-// the first-account page.
+// Handler returns the site's handler, wrapped in WithRequestChecks. Until an account exists it
+// redirects to the first-account page.
 func (s *Site) Handler() http.Handler {
 	return Guard(s.hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !openWithoutAccount(r.URL.Path) && s.hasNoAccounts() {
@@ -318,13 +318,13 @@ type ProblemBody struct{ Title, Hint string }
 // ErrOtherUser means that a form opened by one user was posted by another.
 var ErrOtherUser = errors.New("the form was opened by another user")
 
-// errOtherBook means that a practice form was posted to the real register, or the reverse.
-var errOtherBook = errors.New("the form was opened in the other register")
+// errOtherBook means that a form of the practice register was posted to the real one, or the reverse.
+var errOtherBook = errors.New("the form was opened before a switch between the real and the practice register")
 
 // IsForbidden reports whether err is registrar.ErrForbidden.
 func IsForbidden(err error) bool { return errors.Is(err, registrar.ErrForbidden) }
 
-// more serves the full menu on phones, which show only four tabs.
+// more serves the full menu as a page, because the layout shows only four tabs on a phone.
 func (s *Site) more(w http.ResponseWriter, _ *http.Request, v *Visit) error {
 	return s.Show(w, v, http.StatusOK, "more", v.Text("menu.all"), nil)
 }

@@ -24,7 +24,7 @@ type Task struct {
 // TaskView is the progress of a Task, localized for a template.
 type TaskView struct {
 	Running, Ended bool
-	Failed         string // for technicians; see FailureDetail
+	Failed         string // for technicians; see DetailedErrorMessage
 	Stage          string
 	Percent        int // −1: not known
 	Seconds        int // since it began

@@ -9,8 +9,8 @@ type OptionView struct {
 // Link is a hyperlink.
 type Link struct{ Href, Label string }
 
-// Pill is the badge that shows the sync state of a station's data, as symbol, text and color.
-// Offline is gray because it is normal.
+// Pill is the badge that shows a station's sync state as symbol, text and color. Offline is gray
+// because it is normal.
 type Pill struct {
 	Class string `json:"class"` // good, wait, off, bad
 	Sign  string `json:"sign"`

@@ -19,7 +19,7 @@ func (l Locale) funcs(lang string) template.FuncMap {
 	}
 }
 
-// Words formats texts and values in one language.
+// Localizer translates messages and formats numbers, dates and codes in one language.
 type Words struct {
 	Locale
 	Lang string
@@ -97,7 +97,7 @@ func (w Words) Sex(s population.Sex) string {
 	return ""
 }
 
-// Clock formats at in Vietnamese time. It omits the date if that is the date of now.
+// Clock formats the time at in Vietnam's time zone. It omits the date if at and now are on the same day.
 func (w Words) Clock(at, now time.Time) string {
 	if at.IsZero() {
 		return w.Text("never")

@@ -114,16 +114,16 @@ func Open(o Options) (*Auth, error) {
 	return a, a.skip(oldDevices)
 }
 
-// Open skips a random count of device numbers, of this many bits: newDevices without an
-// accounts file, oldDevices with one. The file may be lost or older than the register, and
-// reusing a number would make a new form look like a duplicate of an old one. For at least
-// 50,000 starts the numbers stay below 1<<31, where the registrar's own range begins.
+// Open skips a random count of device numbers (the prefixes of idempotency keys), of this many bits:
+// newDevices without an accounts file, oldDevices with one. The file may be lost or stale, and a reused
+// number would make a new form look like a duplicate of an old one. For at least 50,000 starts the
+// numbers stay below 1<<31, where the registrar's own range begins.
 const (
 	newDevices = 28
 	oldDevices = 15
 )
 
-// skip skips a random count of device numbers, fewer than 1<<bits.
+// skip advances the device number counter by a random amount below 1<<bits.
 func (a *Auth) skip(bits int) error {
 	var b [4]byte
 	if _, err := rand.Read(b[:]); err != nil {
@@ -139,12 +139,12 @@ func parse(b []byte) (file, error) {
 		return file{}, err
 	}
 	if f.Version != fileVersion {
-		return file{}, fmt.Errorf("unsupported version %d", f.Version)
+		return file{}, fmt.Errorf("unsupported accounts file version %d", f.Version)
 	}
 	seen := make(map[string]bool)
 	for _, acc := range f.Accounts {
 		if acc.User == 0 || acc.Login == "" || seen[acc.Login] || !acc.Secret.valid() {
-			return file{}, errors.New("incomplete or duplicate account")
+			return file{}, errors.New("an account is incomplete or has a duplicate login")
 		}
 		seen[acc.Login] = true
 	}
@@ -199,8 +199,8 @@ func (a *Auth) Add(ctx context.Context, user uint32, login, password string) err
 	return a.save(f)
 }
 
-// ChangePassword is like Set but requires the old password. A wrong one counts toward
-// the lockout of the address from, as in Login.
+// ChangePassword is like SetPassword but requires the old password. A wrong one counts toward the
+// lockout of the client address from, as in Login.
 func (a *Auth) ChangePassword(ctx context.Context, login, old, password, from string) error {
 	token, s, err := a.Login(ctx, login, old, from)
 	if err != nil {
@@ -210,9 +210,8 @@ func (a *Auth) ChangePassword(ctx context.Context, login, old, password, from st
 	return a.Set(ctx, s.User, login, password)
 }
 
-// Set sets a user's password, creating the account if necessary, and ends the login's sessions.
-// If the login belongs to another user number, as can happen after a restore, Set reassigns it
-// to user.
+// SetPassword sets a user's password, creating the account if necessary, and ends the login's sessions.
+// If the login belongs to another user number, as can happen after a restore, it is reassigned to user.
 func (a *Auth) Set(ctx context.Context, user uint32, login, password string) error {
 	err := a.Add(ctx, user, login, password)
 	if !errors.Is(err, ErrLoginExists) {
@@ -250,7 +249,7 @@ func (a *Auth) Logins() map[string]uint32 {
 	return m
 }
 
-// NextDevice allocates an unused device number. The allocation is durable when NextDevice returns.
+// NextDevice durably allocates a device number, the unique prefix of one client's idempotency keys.
 func (a *Auth) NextDevice() (uint32, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -260,7 +259,7 @@ func (a *Auth) NextDevice() (uint32, error) {
 func (a *Auth) nextDevice() (uint32, error) {
 	f := a.file
 	if f.LastDevice++; f.LastDevice >= 1<<31 {
-		return 0, errors.New("device numbers are exhausted")
+		return 0, errors.New("no device numbers are left for idempotency keys")
 	}
 	if err := a.save(f); err != nil {
 		return 0, err

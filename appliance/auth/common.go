@@ -14,10 +14,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// ErrCommon is returned for a password that an attacker would try early.
+// ErrCommonPassword is returned for a password that is too common or easy to guess.
 var ErrCommon = errors.New("this password is too common or too easy to guess; use three or four unrelated words, and not your name")
 
-// See common/README.md for the sources.
+// The embedded lists of common passwords; common/README.md gives their sources.
 var (
 	//go:embed common/zxcvbn.txt.gz
 	zxcvbnList []byte
@@ -25,7 +25,7 @@ var (
 	vietnameseList string
 )
 
-// commonList holds both lists, with a newline before and after each entry.
+// commonList returns the English and Vietnamese common passwords, each between newlines.
 var commonList = sync.OnceValue(func() string {
 	var list []byte
 	r, err := gzip.NewReader(bytes.NewReader(zxcvbnList))
@@ -38,12 +38,12 @@ var commonList = sync.OnceValue(func() string {
 	return "\n" + string(list) + strings.ReplaceAll(vietnameseList, "\r", "")
 })
 
-// maxGuessedDigits is the length of a personal number. Dates and phone numbers are shorter.
+// maxGuessedDigits is the length of a national ID number. Dates and phone numbers are shorter.
 const maxGuessedDigits = 12
 
-// CheckNewPassword returns ErrPasswordLength or ErrCommon if a user must not choose password.
-// known lists the user's login and name, and other words that colleagues could guess. Login
-// does not call it, so existing passwords keep working.
+// CheckNewPassword returns ErrPasswordLength or ErrCommonPassword if a user must not choose password.
+// known lists the user's login and name, and other words that colleagues could guess. Login does not
+// call it, so existing passwords keep working.
 func CheckNewPassword(password string, known ...string) error {
 	if err := CheckPassword(password); err != nil {
 		return err
@@ -81,8 +81,8 @@ func keepOnly(s string, keep ...*unicode.RangeTable) string {
 
 var unleet = strings.NewReplacer("@", "a", "4", "a", "3", "e", "1", "i", "!", "i", "0", "o", "$", "s", "5", "s")
 
-// guessable reports whether a folded password is a pattern, or a listed or known word with at
-// most digits and symbols around it.
+// guessable reports whether password, in lower case without accents, is a simple pattern, a common
+// password or one of the known words, with at most digits and symbols around it.
 func guessable(password string, known []string) bool {
 	plain := keepOnly(password, unicode.Letter, unicode.Digit)
 	if isPattern(password) || len(plain) > len(password)/2 && isPattern(plain) || isListed(plain) {
@@ -111,7 +111,7 @@ func guessable(password string, known []string) bool {
 
 func isListed(s string) bool { return s != "" && strings.Contains(commonList(), "\n"+s+"\n") }
 
-// isPattern reports whether s repeats a short string or consists of a few runs.
+// isPattern reports whether s repeats a short string or joins a few sequences such as "abc" or "111".
 func isPattern(s string) bool {
 	unit := repeatedUnit(s)
 	return unit != s && len([]rune(unit)) < MinPassword || isRuns(s, max(2, len(s)/4))
@@ -132,7 +132,7 @@ func repeatedUnit(s string) string {
 var sequences = []string{"abcdefghijklmnopqrstuvwxyz", "01234567890123456789", "qwertyuiopasdfghjklzxcvbnm", "!@#$%^&*()_+",
 	"1qaz2wsx3edc4rfv5tgb6yhn7ujm", "qazwsxedcrfvtgbyhnujm", "1q2w3e4r5t6y7u8i9o0p", "a1b2c3d4e5f6g7h8", "1a2b3c4d5e6f7g8h", "112233445566778899"}
 
-// isRuns reports whether s consists of at most n runs. A run is part of a sequence, or one
+// isRuns reports whether s consists of at most n runs: parts of a keyboard or alphabet sequence, or one
 // character repeated. Runs shorter than three characters count only if n is at most 2.
 func isRuns(s string, n int) bool {
 	shortest := 1
@@ -159,7 +159,7 @@ func isRun(s string) bool {
 	})
 }
 
-// madeOf reports whether s is a concatenation of words.
+// madeOf reports whether s is a concatenation of the given words.
 func madeOf(s string, words []string) bool {
 	reached := make([]bool, len(s)+1)
 	reached[0] = true

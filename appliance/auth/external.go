@@ -9,8 +9,8 @@ import (
 	"tramxa/appliance/lib/crcjson"
 )
 
-// A Grant holds the attributes that an external account store attaches to a session created by
-// LoginWith.
+// A Grant holds the session attributes that the hub's account store returns at login: the account's
+// version, and whether the login was only partly checked.
 type Grant struct {
 	Stamp  uint32 // the account's version at login; the account store ends its sessions by changing it
 	Narrow bool   // the login could not be checked in full
@@ -42,8 +42,7 @@ func (a *Auth) Account(login string) (Account, bool) {
 	return Account{}, false
 }
 
-// Remove deletes an account from the file after it has moved to another store. Its sessions
-// remain valid.
+// RemoveAccount deletes an account that has moved to another store. Its sessions remain valid.
 func (a *Auth) Remove(login string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -52,7 +51,7 @@ func (a *Auth) Remove(login string) error {
 	return a.save(f)
 }
 
-// SetSuspended suspends or confirms the account with the given login.
+// SetSuspended suspends the account with the given login, or lifts its suspension.
 func (a *Auth) SetSuspended(login string, suspended bool) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()

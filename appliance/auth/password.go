@@ -69,7 +69,7 @@ func (s Secret) valid() bool {
 		s.Cost.Threads >= 1 && s.Cost.Threads <= 16
 }
 
-// CheckPassword returns ErrPasswordLength if password is too short or too long. Use
+// CheckPasswordLength returns ErrPasswordLength if password is too short or too long. Use
 // CheckNewPassword when a user chooses a password.
 func CheckPassword(password string) error {
 	if n := utf8.RuneCountInString(norm.NFC.String(password)); n < MinPassword || n > MaxPassword {

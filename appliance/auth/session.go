@@ -173,7 +173,7 @@ func (s *Session) expired(now time.Time) bool {
 	return now.Sub(s.seen) > IdleTimeout || now.Sub(s.began) > MaxSessionAge
 }
 
-// NextForm allocates the next command key of a session. Each form gets its own key, so that a
+// NextCommandKey allocates a session's next idempotency key. Each web form gets its own key, so that a
 // form submitted twice is recorded once.
 func (a *Auth) NextForm(token string) (device uint32, seq uint64, err error) {
 	k, ok := keyOf(token)

@@ -42,7 +42,7 @@ const (
 	Ahead  Doubt = "ahead"  // too far after the floor
 )
 
-// State is the part of a Clock that is saved across restarts.
+// State holds the values that a Clock saves across restarts, such as the latest time known to have passed.
 type State struct {
 	Floor    time.Time     `json:"floor"`             // zero: no history
 	Verified time.Time     `json:"verified,omitzero"` // when the system clock last agreed with the hub
@@ -58,7 +58,7 @@ type Options struct {
 	State  State
 }
 
-// A Clock is safe for concurrent use.
+// A Clock provides the current time and reports whether it can be trusted. It is safe for concurrent use.
 type Clock struct {
 	o        Options
 	earliest time.Time
@@ -75,7 +75,7 @@ type Clock struct {
 	hubSkew  time.Duration // the hub's time minus the floor, if the hub was not followed
 }
 
-// New returns a Clock.
+// New returns a Clock that resumes from o.State and checks the system clock against it.
 func New(o Options) *Clock {
 	if o.Now == nil {
 		o.Now = time.Now
@@ -100,10 +100,10 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// Agree reports whether two clocks differ by at most Tolerance.
+// WithinTolerance reports whether the times a and b differ by at most Tolerance.
 func Agree(a, b time.Time) bool { return a.Round(0).Sub(b).Abs() <= Tolerance }
 
-// update reads the system clock and compares its progress with the monotonic clock's.
+// update reads the system clock and detects jumps by comparing it with the monotonic clock.
 func (c *Clock) update() {
 	wall := c.o.Now()
 	elapsed := wall.Sub(c.wall)
@@ -208,9 +208,9 @@ func (c *Clock) follows(t time.Time) bool {
 	return ahead <= c.o.MaxGap
 }
 
-// Observe passes the Clock a hub timestamp that is hours or weeks old, from a courier file. It
-// restores trust if the system clock is shortly after t, and raises a floor that is shortly
-// before t. It ignores any other t, which may be the hub's error.
+// ObservePastHubTime passes the Clock a hub timestamp t that is hours or weeks old, from a courier
+// file. It restores trust if the system clock is shortly after t, and advances Floor to t if Floor is
+// shortly before t. It ignores any other t, because the hub's clock may be wrong.
 func (c *Clock) Observe(t time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -227,7 +227,7 @@ func (c *Clock) Observe(t time.Time) {
 }
 
 // ErrImplausible is returned by Confirm for a time that cannot be the present.
-var ErrImplausible = errors.New("implausible time: before this program was written, or decades after")
+var ErrImplausible = errors.New("the time is implausible: it is before this program was written, or decades later")
 
 // Confirm sets the Clock to t, which a user has stated to be the current time.
 func (c *Clock) Confirm(t time.Time) error {
@@ -245,7 +245,7 @@ func (c *Clock) Confirm(t time.Time) error {
 	return nil
 }
 
-// Status is a snapshot of a Clock.
+// Status is a snapshot of a Clock: the system time, the most likely time and any reason for distrust.
 type Status struct {
 	Wall  time.Time // the system clock
 	Time  time.Time // the most likely time
@@ -266,7 +266,7 @@ func (c *Clock) Status() Status {
 	return s
 }
 
-// State returns what to pass in Options.State after a restart.
+// State returns the values to save and to pass in Options.State after a restart.
 func (c *Clock) State() State {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -283,7 +283,7 @@ func (c *Clock) Time() (t time.Time, trusted bool) {
 	return s.Time, s.Doubt == ""
 }
 
-// Now returns the uncorrected system clock and whether Time is trusted.
+// Now returns the uncorrected system time, and whether the corrected time (see Time) is trusted.
 func (c *Clock) Now() (wall time.Time, trusted bool) {
 	s := c.Status()
 	return s.Wall, s.Doubt == ""
@@ -292,21 +292,21 @@ func (c *Clock) Now() (wall time.Time, trusted bool) {
 // Floor returns the latest time known to have passed.
 func (c *Clock) Floor() time.Time { return c.Status().Floor }
 
-// Today returns the date of Time in Vietnam. While the time is not trusted, rules against
-// future dates only ask for confirmation, and no month can be closed.
+// Today returns the most likely date in Vietnam and whether it is trusted. While it is not, rules
+// against future dates only ask for confirmation, and no month can be closed.
 func (c *Clock) Today() (day population.Date, trusted bool) {
 	t, trusted := c.Time()
 	return population.DateOf(t.In(Country)), trusted
 }
 
-// Reading is the timestamp of a record.
+// A Reading is a record's timestamp: the system time, its correction and whether the clock was trusted.
 type Reading struct {
 	At      int64 // the system clock in Unix seconds; Time if the offset is too large to store
 	Offset  int32 // seconds from At to Time
 	Trusted bool
 }
 
-// Read returns the current Reading.
+// Read returns the timestamp for a record that is written now.
 func (c *Clock) Read() Reading {
 	s := c.Status()
 	r := Reading{At: s.Wall.Unix(), Trusted: s.Doubt == ""}
@@ -318,5 +318,5 @@ func (c *Clock) Read() Reading {
 	return r
 }
 
-// Stamp returns the time of a record from the At and Offset of its Reading, in Vietnam's zone.
+// RecordTime returns a record's corrected time in Vietnam's zone, given Reading.At and Reading.Offset.
 func Stamp(at int64, offset int32) time.Time { return time.Unix(at+int64(offset), 0).In(Country) }

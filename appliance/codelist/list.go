@@ -52,8 +52,6 @@ type Item struct {
 	Provisional bool // the official code number is not confirmed
 }
 
-// valid reports whether the item is valid on the day. From and To are inclusive, and a zero
-// bound is no limit. The zero day selects items without an end date.
 func (it Item) valid(on population.Date) bool {
 	return validOn(it.From, it.To, on)
 }

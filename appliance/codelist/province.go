@@ -25,7 +25,7 @@ type NumberPrefix struct {
 // from 100 on (born abroad) are not in the list.
 func NumberPrefixes() []NumberPrefix { return append([]NumberPrefix(nil), tables().prefixes...) }
 
-// NumberPrefixOf returns the entry of a three-digit prefix.
+// NumberPrefixOf returns the NumberPrefix for the first three digits of a personal number.
 func NumberPrefixOf(prefix string) (NumberPrefix, bool) {
 	for _, p := range tables().prefixes {
 		if p.Prefix == prefix {

@@ -18,7 +18,7 @@ import (
 //go:embed data/*.csv
 var files embed.FS
 
-// table holds all lists. It is immutable: Extend replaces it with a modified copy.
+// table holds all code lists. It is immutable: Extend replaces it with a modified copy.
 type table struct {
 	lists     map[List][]Item
 	words     map[List]spellings

@@ -32,10 +32,10 @@ type Units struct {
 // Review reports the rows and columns of the file that ReadUnits did not use.
 func (u *Units) Review() grid.Review { return u.review }
 
-// Len returns the number of rows.
+// Len returns the number of units in the list.
 func (u *Units) Len() int { return len(u.rows) }
 
-// All returns the rows, sorted by code and then by start date. The caller must not modify them.
+// All returns the units, sorted by code and then by start date. The caller must not modify them.
 func (u *Units) All() []Unit { return u.rows }
 
 // ByCode returns the unit that has the code on the given day. The zero Date selects the unit

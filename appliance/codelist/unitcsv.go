@@ -42,13 +42,13 @@ func (e LineError) Error() string {
 
 func (e LineError) Unwrap() error { return e.Err }
 
-// unitHeader is the canonical header. The last two columns may be missing.
+// unitHeader returns the standard header of a file of units. The two date columns are optional.
 func unitHeader() []string {
 	return []string{"province_code", "province", "commune_code", "kind", "name", "valid_from", "valid_to"}
 }
 
-// unitHeadings holds the other headings of each column of unitHeader, as looseKey
-// writes them. They include those of the statistics office's downloads.
+// unitHeadings maps each column of unitHeader to its alternative headings, normalized by looseKey. They
+// include those of the statistics office's downloads.
 var unitHeadings = map[string][]string{
 	"province_code": {"matp", "matinh", "matinhtp", "matinhthanh", "matinhthanhpho"},
 	"province":      {"tinh", "tentinh", "tinhtp", "tentinhtp", "tinhthanh", "tinhthanhpho", "tentinhthanhpho"},
@@ -87,7 +87,7 @@ func ReadUnits(r io.Reader) (*Units, []LineError, error) {
 		return nil, nil, fmt.Errorf("%w: %w", ErrUnitFile, err)
 	}
 	if t.Rows() > maxUnitRows {
-		return nil, nil, fmt.Errorf("%w: it has more than %d rows", ErrUnitFile, maxUnitRows)
+		return nil, nil, fmt.Errorf("%w: the file has more than %d rows", ErrUnitFile, maxUnitRows)
 	}
 	u := &Units{}
 	seen := make(map[string][]int)
@@ -102,7 +102,7 @@ func ReadUnits(r io.Reader) (*Units, []LineError, error) {
 		}
 	})
 	if !slices.ContainsFunc(u.review.Skipped, func(s grid.Skipped) bool { return s.Reason != grid.NoHeadings }) {
-		return nil, nil, fmt.Errorf("%w: it needs the headings commune_code (or Mã), name (or Tên) and province_code (or Mã TP, Tỉnh)", ErrUnitFile)
+		return nil, nil, fmt.Errorf("%w: the file needs the headings commune_code (or Mã), name (or Tên) and province_code (or Mã TP, Tỉnh)", ErrUnitFile)
 	}
 	u.sort()
 	return u, bad, nil
@@ -153,12 +153,12 @@ func parseUnit(rec grid.Record) (Unit, error) {
 		case unitKinds[kind] == "":
 			return u, errors.New("unknown kind, want Xã, Phường or Đặc khu")
 		case u.Kind != "" && u.Kind != kind:
-			return u, errors.New("kind differs from the first word of the name")
+			return u, errors.New("the unit's kind differs from the first word of the name")
 		}
 		u.Kind = kind
 	}
 	if again, _ := cutKind(u.Name); again != "" {
-		return u, errors.New("name starts with two kinds")
+		return u, errors.New("the name starts with two kinds of unit, such as Xã Phường")
 	}
 	if u.Name == "" || !utf8.ValidString(u.Name) || strings.ContainsFunc(u.Name, func(r rune) bool { return unicode.IsControl(r) || r == '"' }) || utf8.RuneCountInString(u.Name) > maxUnitName {
 		return u, errors.New("name is missing, too long or not text")

@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// active is the segment being written. Only the writer uses it.
+// active is the segment that is being appended to. Only the appending goroutine uses it.
 type active struct {
 	header    header
 	sealer    *frameCipher
@@ -77,7 +77,7 @@ func (j *Journal) append(recs []Record) (first Seq, err error) {
 	return first, nil
 }
 
-// encode writes records to j.plain and returns the chain after them.
+// encode encodes recs into the buffer j.plain and returns the hash chain extended by them.
 func (j *Journal) encode(recs []Record) (Chain, error) {
 	if len(recs) == 0 || len(recs) > MaxGroup {
 		return Chain{}, fmt.Errorf("%w: group of %d records, want 1 to %d", ErrTooLarge, len(recs), MaxGroup)
@@ -99,7 +99,7 @@ func (j *Journal) encode(recs []Record) (Chain, error) {
 	return chain, nil
 }
 
-// publish makes a synced group visible.
+// publish makes a synced group of records visible to readers.
 func (j *Journal) publish(chain Chain, end int64) {
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -38,8 +38,8 @@ func BodyHash(salt [16]byte, body []byte) Hash {
 	return sum
 }
 
-// Next returns the chain hash after record seq, whose body has the given BodyHash: SHA-256(prev
-// ‖ be64 seq ‖ uvarint len(head) ‖ head ‖ body).
+// NextChainHash returns the chain hash after record seq, whose body has the given BodyHash:
+// SHA-256(prev ‖ be64 seq ‖ uvarint len(head) ‖ head ‖ body).
 func Next(prev Hash, seq Seq, head []byte, body Hash) Hash {
 	m := make([]byte, 0, 32+8+2+MaxHead+32)
 	m = append(m, prev[:]...)
@@ -63,8 +63,8 @@ func Base(g Genesis, lane Lane) Hash {
 	return sha256.Sum256(m)
 }
 
-// A Chain computes the hash chain of one lane. Seq and Hash describe the last record added;
-// initially they are 0 and Base.
+// A Chain computes the hash chain of one lane. Seq and Hash describe the last record added; initially
+// they are 0 and the InitialChainHash.
 type Chain struct {
 	Secret Secret
 	Lane   Lane

@@ -21,7 +21,7 @@ const (
 	envelopeFields  = 9
 )
 
-// fields returns the numbers after byte 0, in order.
+// fields returns the envelope's numeric fields in encoding order.
 func (e Envelope) fields() [envelopeFields]uint64 {
 	return [envelopeFields]uint64{
 		zigzag(e.At), uint64(e.Kind), uint64(e.Version), uint64(e.Actor),
@@ -48,7 +48,7 @@ func (e Envelope) Append(b []byte) []byte {
 	return b
 }
 
-// ClassOf returns the data class of an encoded envelope of any version. An empty head is
+// ClassOf returns the sensitivity class of an encoded envelope of any version. An empty head is
 // sensitive, and callers must treat an unknown class as sensitive.
 func ClassOf(head []byte) Class {
 	if len(head) == 0 {
@@ -62,13 +62,13 @@ func ClassOf(head []byte) Class {
 // chained, because heads are never re-encoded.
 func ParseEnvelope(head []byte) (Envelope, error) {
 	if len(head) == 0 || len(head) > MaxHead {
-		return Envelope{}, fmt.Errorf("%w: envelope of %d bytes", ErrFormat, len(head))
+		return Envelope{}, fmt.Errorf("%w: record envelope has an invalid length of %d bytes", ErrFormat, len(head))
 	}
 	if v := head[0] >> 4; v != envelopeVersion {
 		return Envelope{}, fmt.Errorf("%w: envelope version %d, this program supports %d", ErrFormat, v, envelopeVersion)
 	}
 	if head[0]&reservedBit != 0 {
-		return Envelope{}, fmt.Errorf("%w: reserved bit in envelope", ErrFormat)
+		return Envelope{}, fmt.Errorf("%w: reserved bit is set in the record envelope", ErrFormat)
 	}
 	f, err := envelopeNumbers(head[1:])
 	if err != nil {
@@ -89,14 +89,14 @@ func ParseEnvelope(head []byte) (Envelope, error) {
 func envelopeNumbers(b []byte) (f [envelopeFields]uint64, err error) {
 	for i := 0; len(b) > 0; i++ {
 		if i == envelopeFields {
-			return f, fmt.Errorf("%w: bytes after the envelope", ErrFormat)
+			return f, fmt.Errorf("%w: record envelope has trailing bytes", ErrFormat)
 		}
 		v, n, ok := uvarint(b)
 		if !ok {
-			return f, fmt.Errorf("%w: envelope field %d", ErrFormat, i+1)
+			return f, fmt.Errorf("%w: field %d of the record envelope is not a valid varint", ErrFormat, i+1)
 		}
 		if v == 0 && n == len(b) {
-			return f, fmt.Errorf("%w: zero field at the end of the envelope", ErrFormat)
+			return f, fmt.Errorf("%w: record envelope ends with a zero field, which must be omitted", ErrFormat)
 		}
 		f[i], b = v, b[n:]
 	}

@@ -26,9 +26,9 @@ const (
 
 // errInvalid reports bytes that fail a check. It never leaves the package: scan.go classifies
 // the bytes as a torn write or as damage.
-var errInvalid = errors.New("bytes do not verify")
+var errInvalid = errors.New("journal bytes fail verification")
 
-// frame is the position of one group in its segment.
+// A frame locates one encrypted group of records in its segment file.
 type frame struct {
 	first  Seq
 	count  int

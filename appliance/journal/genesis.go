@@ -48,13 +48,13 @@ func (g Genesis) Verify() error {
 func (g Genesis) check() error {
 	switch {
 	case g.Origin.Lane != LaneRegister:
-		return fmt.Errorf("%w: genesis of lane %d", ErrFormat, g.Origin.Lane)
+		return fmt.Errorf("%w: genesis is for lane %d, not the register's lane", ErrFormat, g.Origin.Lane)
 	case g.Origin.Epoch == 0:
-		return fmt.Errorf("%w: genesis of epoch 0", ErrFormat)
+		return fmt.Errorf("%w: genesis has epoch 0, but epochs start at 1", ErrFormat)
 	case len(g.Unit) > maxUnit || !digits(g.Unit):
 		return fmt.Errorf("%w: unit code of a genesis must be at most %d digits", ErrFormat, maxUnit)
 	case len(g.Parents) > maxParents:
-		return fmt.Errorf("%w: genesis with %d parents", ErrFormat, len(g.Parents))
+		return fmt.Errorf("%w: genesis lists too many parent journals (%d)", ErrFormat, len(g.Parents))
 	case len(g.Key) != ed25519.PublicKeySize || len(g.Signature) != ed25519.SignatureSize:
 		return fmt.Errorf("%w: genesis is not signed", ErrFormat)
 	}
@@ -95,7 +95,7 @@ func ParseGenesis(b []byte) (Genesis, error) {
 	var g Genesis
 	r := reader{b: b}
 	if string(r.take(4)) != genesisMagic {
-		return Genesis{}, fmt.Errorf("%w: not a genesis", ErrFormat)
+		return Genesis{}, fmt.Errorf("%w: data lacks the magic number of a genesis", ErrFormat)
 	}
 	v := r.u8()
 	if v > genesisVersion {
@@ -114,7 +114,7 @@ func ParseGenesis(b []byte) (Genesis, error) {
 	g.Key = append(ed25519.PublicKey(nil), r.take(ed25519.PublicKeySize)...)
 	g.Signature = append([]byte(nil), r.take(ed25519.SignatureSize)...)
 	if r.bad || len(r.b) != 0 {
-		return Genesis{}, fmt.Errorf("%w: genesis of %d bytes", ErrFormat, len(b))
+		return Genesis{}, fmt.Errorf("%w: genesis has an invalid length of %d bytes", ErrFormat, len(b))
 	}
 	if err := g.Verify(); err != nil {
 		return Genesis{}, err

@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// headLetters is base32 without the easily confused letters I, L, O and U.
+// headLetters is the base32 encoding of a HeadCode. It omits the easily confused I, L, O and U.
 var headLetters = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ").WithPadding(base32.NoPadding)
 
-// ErrHeadCode is returned for a malformed head code.
+// ErrHeadCode is returned by CheckHeadCode for text that is not in the format of a HeadCode.
 var ErrHeadCode = errors.New("invalid code: expected the printed form, such as 1042-7KQ2MA3X")
 
 // HeadCode returns the short code that identifies, on a printout, the journal state it was
@@ -20,7 +20,7 @@ func HeadCode(seq Seq, h Hash) string {
 	return strconv.FormatUint(uint64(seq), 10) + "-" + headLetters.EncodeToString(h[:5])
 }
 
-// HeadCodeAt returns the HeadCode of record seq.
+// HeadCodeAt returns the short printable code (see HeadCode) that identifies the journal up to record seq.
 func (j *Journal) HeadCodeAt(seq Seq) (string, error) {
 	h, err := j.HashAt(seq)
 	return HeadCode(seq, h), err

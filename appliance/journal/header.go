@@ -32,7 +32,7 @@ const (
 	checkInfo = "tramxa journal key check v1"
 )
 
-// header starts a segment file. It identifies the journal, the first sequence and the key.
+// A header starts a segment file. It identifies the journal, the first record and the encryption key.
 type header struct {
 	origin Origin
 	number uint32
@@ -70,7 +70,7 @@ func parseHeader(b []byte) (header, error) {
 		return header{}, fmt.Errorf("%w: %w: segment version %d", ErrFormat, ErrNewer, b[4])
 	}
 	if b[4] != segmentVersion || b[5] != cipherAESGCM || b[7] != 0 {
-		return header{}, fmt.Errorf("%w: segment version %d, cipher %d", ErrFormat, b[4], b[5])
+		return header{}, fmt.Errorf("%w: segment has unsupported version %d or cipher %d", ErrFormat, b[4], b[5])
 	}
 	r := reader{b: b[8:]}
 	h := header{origin: Origin{Station: Station(r.u32()), Epoch: Epoch(r.u32()), Lane: Lane(b[6]), Mint: r.u32()}}

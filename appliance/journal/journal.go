@@ -69,8 +69,8 @@ func Open(ctx context.Context, o Options) (*Journal, Recovery, error) {
 	}, r, nil
 }
 
-// Head returns the sequence and chain hash of the last durable record, or (0, Base) if the
-// journal is empty.
+// Head returns the sequence and chain hash of the last durable record, or 0 and the InitialChainHash if
+// the journal is empty.
 func (j *Journal) Head() (Seq, Hash) {
 	j.mu.RLock()
 	defer j.mu.RUnlock()

@@ -92,7 +92,7 @@ func (o Options) genesis() (Genesis, error) {
 	return g, nil
 }
 
-// checkSigner makes sure that seals written now will verify.
+// checkSigner returns an error unless o.Signer is the private key of the public key in the genesis.
 func (o Options) checkSigner(g Genesis) error {
 	if len(o.Signer) != ed25519.PrivateKeySize {
 		return errors.New("journal needs the station's signing key to seal segments")

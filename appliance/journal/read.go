@@ -57,7 +57,7 @@ func (j *Journal) snapshot() ([]segment, Seq) {
 	return slices.Clone(j.segments), j.chain.Seq
 }
 
-// readSegment visits the frames of s from m to s.end. It returns its buffer for reuse.
+// readSegment calls visit for each frame of s after the seek point m. It returns buf for reuse.
 func (j *Journal) readSegment(ctx context.Context, s segment, m mark, buf []byte, visit func(frame, []byte) error) ([]byte, error) {
 	fc, err := newFrameCipher(s.header, j.o.Key)
 	if err != nil {
@@ -82,18 +82,18 @@ func (j *Journal) readSegment(ctx context.Context, s segment, m mark, buf []byte
 	return buf, nil
 }
 
-// errStopWalk ends a walk early; it never leaves the package.
+// errStopWalk is returned by a callback to stop reading a segment's frames early.
 var errStopWalk = errors.New("enough")
 
-// HashAt returns the chain hash after record seq, or Base if seq is 0. It returns ErrNotFound
-// if seq is beyond the head.
+// HashAt returns the chain hash after record seq, or the InitialChainHash if seq is 0. It returns
+// ErrNotFound if seq is beyond the last record.
 func (j *Journal) HashAt(seq Seq) (Hash, error) {
 	head, hash := j.Head()
 	switch {
 	case seq == head:
 		return hash, nil
 	case seq > head:
-		return Hash{}, fmt.Errorf("%w: %d is beyond the head %d", ErrNotFound, seq, head)
+		return Hash{}, fmt.Errorf("%w: record %d is beyond the last record, %d", ErrNotFound, seq, head)
 	}
 	segments, _ := j.snapshot()
 	for _, s := range segments {
@@ -107,7 +107,7 @@ func (j *Journal) HashAt(seq Seq) (Hash, error) {
 	return Hash{}, fmt.Errorf("%w: %d", ErrNotFound, seq)
 }
 
-// hashIn computes the chain hash at seq in s, starting from the nearest mark, and caches new marks.
+// hashIn computes the chain hash at record seq from the nearest seek point of s, and caches new ones.
 func (j *Journal) hashIn(ctx context.Context, s segment, seq Seq) (Hash, error) {
 	m := s.markBefore(seq)
 	if m.seq == seq {

@@ -49,7 +49,7 @@ func ParseRecord(b []byte, seq Seq) (rec Record, rest []byte, err error) {
 	r := reader{b: b[n+m:]}
 	head := r.take(int(headLen))
 	if ClassOf(head) != ClassOrdinary && r.u8() != 0 {
-		return Record{}, nil, fmt.Errorf("%w: body of record %d uses a separate key", ErrFormat, seq)
+		return Record{}, nil, fmt.Errorf("%w: body of record %d is encrypted with a separate key, which is not supported", ErrFormat, seq)
 	}
 	body := r.take(int(bodyLen))
 	size := len(b) - len(r.b)

@@ -14,7 +14,7 @@ import (
 // frame has some zero sectors, or is a prefix followed by zeros. Any other mismatch arose
 // later, and is damage even at the very end of the file.
 
-// ending classifies the bytes after the last valid frame.
+// An ending says what follows a segment's last valid frame: nothing, a seal, a torn write or damage.
 type ending uint8
 
 const (
@@ -24,10 +24,11 @@ const (
 	endBad                  // damage
 )
 
-// maxCandidates limits how many frames with a valid header resync checks.
+// maxCandidates limits how many possible frames resync checks when it searches past damaged bytes.
 const maxCandidates = 256
 
-// classifyEnd classifies the bytes at off, where the frame with sequence next is expected.
+// classifyEnd reports whether the bytes at off, where record next was expected, are zeros, a seal, a
+// torn write or damage.
 func classifyEnd(seg []byte, off int, next Seq) (ending, trailer) {
 	if allZero(seg[off:]) {
 		return endClean, trailer{}
@@ -63,7 +64,7 @@ func resync(seg []byte, off int, next Seq) (at int, first Seq, found bool) {
 	return 0, 0, false
 }
 
-// isTorn reports whether a power cut can explain the bytes at off.
+// isTorn reports whether the invalid bytes at off are a write that a power cut interrupted.
 func isTorn(seg []byte, off int, next Seq) bool {
 	f, err := parseFrameHeader(seg, off)
 	if err == nil {

@@ -30,7 +30,7 @@ type mark struct {
 	off  int64
 }
 
-// markStep is the least distance in bytes between two marks of a segment.
+// markStep is the minimum distance in bytes between two seek points of a segment.
 const markStep = 64 << 10
 
 func (s *segment) name() string { return segmentName(s.header.number) }
@@ -39,7 +39,7 @@ func (s *segment) empty() bool { return s.last < s.header.first }
 
 func (s *segment) start() mark { return mark{s.header.first - 1, s.header.pre, headerLen} }
 
-// markBefore returns the last mark at or before record seq.
+// markBefore returns the segment's last seek point at or before record seq.
 func (s *segment) markBefore(seq Seq) mark {
 	m := s.start()
 	for _, c := range s.marks {
@@ -51,7 +51,7 @@ func (s *segment) markBefore(seq Seq) mark {
 	return m
 }
 
-// addMark appends m if it is at least markStep bytes after the previous mark.
+// addMark appends the seek point m if it is at least markStep bytes after the previous one.
 func addMark(marks []mark, m mark) []mark {
 	before := int64(headerLen)
 	if len(marks) > 0 {
@@ -118,7 +118,7 @@ func walk(ctx context.Context, seg []byte, off int, next Seq, s *frameCipher,
 	}
 }
 
-// inspection is the result of reading one segment in full.
+// An inspection holds the records, chain hash and damage found by reading one whole segment.
 type inspection struct {
 	segment
 	chain   Chain // after the last valid record; Hash is meaningful only if known is set
@@ -130,8 +130,7 @@ type inspection struct {
 	damage  []*Damage
 }
 
-// inspect decrypts in place and chains every frame of seg, and classifies its ending. It
-// continues after damage.
+// inspect decrypts seg in place, computes its hash chain and determines how it ends. It skips damage.
 func inspect(ctx context.Context, seg []byte, h header, s *frameCipher, secret Secret) (*inspection, error) {
 	in := &inspection{
 		segment: segment{header: h, last: h.first - 1, end: headerLen},

@@ -6,8 +6,8 @@ import (
 	"fmt"
 )
 
-// survey scans a directory's segments in order, checks that each starts where the previous one
-// ended, and collects damage. Open and Verify use it.
+// A survey scans a journal's segments in order, checks that each starts where the previous one ended,
+// and collects damage. Open and Verify use it.
 type survey struct {
 	o        Options
 	genesis  Genesis
@@ -88,7 +88,7 @@ func (s *survey) segment(ctx context.Context, name string, newest bool) error {
 	return nil
 }
 
-// link checks that the segment with header h begins where the one before ended.
+// link records damage unless the segment with header h starts where the previous segment ended.
 func (s *survey) link(h header) {
 	name := segmentName(h.number)
 	if n := len(s.damage); n > 0 && s.damage[n-1].From != 0 && s.next == s.damage[n-1].From {
@@ -169,8 +169,8 @@ func (s *survey) checkSeal(in *inspection) {
 	s.add(d)
 }
 
-// unreadable handles a read error. A full survey records it as damage and continues. Open fails
-// instead, because a retry may succeed.
+// unreadable handles an error from reading a segment. Verify records it as damage and continues. Open
+// fails instead, because a retry may succeed.
 func (s *survey) unreadable(name string, err error) error {
 	if !s.full {
 		return err

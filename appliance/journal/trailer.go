@@ -52,7 +52,7 @@ func (t *trailer) sign(h header, key ed25519.PrivateKey) {
 
 func (t trailer) verify(h header, key ed25519.PublicKey) error {
 	if uint64(t.last)+1 != uint64(h.first)+t.count {
-		return fmt.Errorf("%w: seal counts %d records from %d to %d", ErrFormat, t.count, h.first, t.last)
+		return fmt.Errorf("%w: segment seal counts %d records, but the segment holds records %d to %d", ErrFormat, t.count, h.first, t.last)
 	}
 	if !ed25519.Verify(key, t.message(h), t.signature[:]) {
 		return fmt.Errorf("seal: %w", ErrSignature)

@@ -29,7 +29,7 @@ const (
 // Class is the sensitivity of a record's body. It lets records be filtered without decoding the body.
 type Class uint8
 
-// The data classes; the numbers are part of the format (two bits).
+// The sensitivity classes of records. The numbers are stored in two bits of the envelope.
 const (
 	ClassOrdinary  Class = 0
 	ClassSensitive Class = 1 // contraception, pregnancy, screening
@@ -38,8 +38,7 @@ const (
 // Hash is a SHA-256 hash, such as a link of the hash chain.
 type Hash [32]byte
 
-// Secret is the epoch secret, known to the station and its hub, from which the
-// salts of bodies are derived.
+// A Secret is a per-epoch key, shared by a station and its hub, that salts the hashes of record bodies.
 type Secret [32]byte
 
 // Origin identifies a journal by station, epoch and lane. Mint is the prefix of the ids that
@@ -80,7 +79,7 @@ type Draft struct {
 	Body     []byte
 }
 
-// Limits of one record and one group.
+// Size limits of a record, a group of records and a segment.
 const (
 	MaxBody        = 64 << 10
 	MaxHead        = 64
@@ -103,8 +102,8 @@ var (
 	ErrNewer    = errors.New("written by a newer version of the program") // apparently intact, but in an unsupported format
 )
 
-// A Genesis is the signed description of an epoch that precedes its first record. The hash
-// chain starts from it; see Base.
+// A Genesis is the signed description of an epoch that precedes its first record. The hash chain starts
+// from it; see InitialChainHash.
 type Genesis struct {
 	Origin     Origin   // Lane is LaneRegister; other lanes of the epoch share the genesis
 	Unit       string   // administrative unit code at that time, five digits

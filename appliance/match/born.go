@@ -42,7 +42,7 @@ func weighPart(a, b *record) evidence {
 	return e
 }
 
-// weighDays compares two full dates that differ.
+// weighDays returns the evidence that two different full dates of birth belong to one person.
 func weighDays(x, y population.Date) (evidence, Reason) {
 	apart := x.Days() - y.Days()
 	switch {

@@ -29,8 +29,8 @@ const (
 	bornUnknown
 )
 
-// bornLevels holds, for each level, its initial share among duplicates, the number of
-// days that are at this level from a given day, and its share among twins.
+// bornLevels gives, for each way in which two birth dates can differ, its initial frequency among
+// duplicates, how many dates differ in that way from any given date, and its frequency among twins.
 var bornLevels = [...]struct {
 	duplicates, days, twins float64
 	reason                  Reason
@@ -77,7 +77,8 @@ func precisionOf(d population.Date) precision {
 // twinShare is the share of twins among the pairs of one family.
 const twinShare = 0.004
 
-// compareDates is like compareNames for dates of birth.
+// compareDates classifies how the birth dates of persons i and j differ, and returns the probability of
+// such agreement with a stranger and with another family member.
 func (s *search) compareDates(i, j int32) (level bornLevel, stranger, family float64) {
 	x, y := s.list[i].born, s.list[j].born
 	if x.Year == 0 || y.Year == 0 {
@@ -119,7 +120,7 @@ func (s *search) compareDates(i, j int32) (level bornLevel, stranger, family flo
 	return level, stranger, 2*stranger + twinShare*bornLevels[level].twins
 }
 
-// dayLevel compares two full dates. apart is x minus y in days.
+// dayLevel classifies how two full dates of birth differ. apart is x minus y in days.
 func dayLevel(x, y population.Date, apart int32) bornLevel {
 	if apart < 0 {
 		x, y, apart = y, x, -apart

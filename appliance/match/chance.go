@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// wordInfo describes one folded word of the book's names.
+// wordInfo holds the pronunciation and frequency of one normalized word of the persons' names.
 type wordInfo struct {
 	sound string
 	count int32
@@ -14,8 +14,8 @@ type wordInfo struct {
 	short int32 // those of them that have no middle name
 }
 
-// countNames estimates for each record the chance that a stranger of the same sex has
-// its name. It blends the count of the whole name with the frequencies of its words.
+// countNames estimates for each person the probability that a stranger of the same sex has the same
+// name. It blends the count of the whole name with the frequencies of its words.
 func (s *search) countNames() {
 	s.words = make(map[string]*wordInfo, len(s.freq.words))
 	single := 0.0
@@ -59,8 +59,8 @@ func (s *search) countNames() {
 	}
 }
 
-// countSpellings estimates how often namesakes born years apart, who are different
-// persons, spell their name at each level.
+// countSpellings estimates how often two different persons with the same name differ in its spelling,
+// tones or word order. It samples namesakes born years apart.
 func (s *search) countSpellings() {
 	counts, total := [...]float64{nameEqual: 32, nameSpelling: 3, nameTone: 4, nameReordered: 1}, 40.0
 	previous := make(map[uint64]*record, len(s.freq.names))
@@ -77,8 +77,8 @@ func (s *search) countSpellings() {
 	}
 }
 
-// countDates estimates for each record the chance that a stranger has its date of
-// birth, written with the same precision.
+// countDates estimates for each person the probability that a stranger has the same date of birth,
+// written with the same precision.
 func (s *search) countDates() {
 	type class struct {
 		year uint16
@@ -142,7 +142,7 @@ func (s *search) countNamesakes() {
 	s.namesakes = max(observed-expected-1, 0) / (pairs + 1)
 }
 
-// roleOf groups relations to the head of the household. It returns 0 if unknown.
+// roleOf classifies a person's relation to the head of the household. It returns 0 if that is unknown.
 func (s *search) roleOf(r *record) uint8 {
 	switch {
 	case r.relation == 0 || r.household == 0:

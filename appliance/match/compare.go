@@ -2,7 +2,7 @@ package match
 
 import "tramxa/appliance/population"
 
-// Line is the result of matching one row of an external list.
+// RowMatch is the result of matching one row of an external list.
 type Line struct {
 	Person     int // position of the matching person in the index; -1 if there is none
 	Similarity float64
@@ -30,7 +30,7 @@ func (x *Index) Compare(list []Person) []Line {
 	return out
 }
 
-// differences compares the fields as written, so a different tone is a difference.
+// differences returns the fields in which p differs from the indexed person, and those that only p has.
 func (x *Index) differences(at int, p *Person) (differs, lacks []population.Field) {
 	have, said := &x.list[at], newRecord(p)
 	look := func(f population.Field, book, list, same bool) {

@@ -8,14 +8,14 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Duplicate is a pair of records in the register that may describe the same person. A is the lower id.
+// Duplicate is a pair of registered persons who may be the same person. A is the lower id.
 type Duplicate struct {
 	A, B       population.ID
 	Similarity float64
 	Reasons    []Reason
 }
 
-// LessSure reports whether the pair's similarity is below [DuplicateThreshold].
+// BelowThreshold reports whether the pair's similarity is below [DuplicateThreshold].
 func (d Duplicate) LessSure() bool { return d.Similarity < DuplicateThreshold }
 
 // Viewer provides read access to a register. A station implements it.
@@ -23,15 +23,15 @@ type Viewer interface {
 	View(ctx context.Context, fn func(v *register.View) error) error
 }
 
-// Duplicates returns the pairs of [AllDuplicates] that reach [DuplicateThreshold].
+// Duplicates is like [AllDuplicates] but omits pairs with a similarity below [DuplicateThreshold].
 func Duplicates(ctx context.Context, book Viewer) (list []Duplicate, at uint64, err error) {
 	list, at, err = AllDuplicates(ctx, book)
 	return slices.DeleteFunc(list, Duplicate.LessSure), at, err
 }
 
-// AllDuplicates searches the whole register for duplicates and returns them likeliest first,
-// including less sure pairs and resolved ones (see [Unresolved]). It compares the records after
-// releasing the view. at is the sequence number of the newest journal record it read.
+// AllDuplicates searches the whole register for duplicate persons and returns them likeliest first,
+// including pairs below [DuplicateThreshold] and pairs that a user has already resolved. It compares
+// the persons after releasing the view. at is the sequence number of the newest journal record it read.
 func AllDuplicates(ctx context.Context, book Viewer) (list []Duplicate, at uint64, err error) {
 	var people []Person
 	err = book.View(ctx, func(v *register.View) (err error) {
@@ -50,8 +50,7 @@ func AllDuplicates(ctx context.Context, book Viewer) (list []Duplicate, at uint6
 	return list, at, nil
 }
 
-// Unresolved returns the pairs that still need a decision: both persons are active, and no user
-// has marked them as distinct.
+// UnresolvedDuplicates returns the pairs whose persons are both active and not marked as distinct.
 func Unresolved(v *register.View, list []Duplicate) []Duplicate {
 	var out []Duplicate
 	for _, d := range list {

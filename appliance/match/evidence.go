@@ -129,8 +129,8 @@ func weighSex(a, b *record) (evidence, Reason) {
 	return evidence{-6, -6}, SexDiffers
 }
 
-// weighKin compares the same relative of two records. same reports whether the relatives are
-// one record or have the same name.
+// weighKin returns the evidence from comparing two persons' mothers, fathers or spouses. same reports
+// whether the two relatives are one person or have the same name.
 func weighKin(a, b kin) (bits float64, same bool) {
 	switch {
 	case a.key3 == 0 || b.key3 == 0:

@@ -73,8 +73,8 @@ func count(list []record) *frequencies {
 	return f
 }
 
-// weigh sets the rarity of the name and date of birth of r. Each count is reduced by two,
-// because the pair being compared may be one person.
+// weigh stores in r how rare its name and date of birth are. Each count is reduced by two, because the
+// pair being compared may be one person.
 func (f *frequencies) weigh(r *record) {
 	all := float64(f.persons[r.sex])
 	sum := 0.0

@@ -17,8 +17,8 @@ const (
 	familyOverlap = 3
 )
 
-// joinHouseholds finds households that have at least two persons in common and scores
-// their members as members of one family. Several weak pairs can add up to a sure one.
+// joinHouseholds finds pairs of households that seem to share at least two persons and scores their
+// members as one family, so that several weak matches can add up to a strong one.
 func (s *search) joinHouseholds() {
 	done := make(map[[2]uint64]bool)
 	var added []comparison

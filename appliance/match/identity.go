@@ -2,7 +2,7 @@ package match
 
 import "tramxa/appliance/population"
 
-// Persons is the part of a book that Identify reads.
+// PersonLookup finds the persons of a register by ID or by personal number.
 type Persons interface {
 	Person(id population.ID) *population.Person
 	ByNumber(norm string) []population.ID
@@ -27,10 +27,10 @@ func Identify(book Persons, m population.Member) population.ID {
 	return 0
 }
 
-// Agree reports whether two records with the same ID describe the same person. If the personal
-// numbers are equal, the name or date of birth must be equal too. Otherwise the name must be
-// equal and no other field may conflict. When in doubt Agree returns false, because duplicates
-// can be merged later.
+// IsSamePerson reports whether a and b, the details of two persons with the same ID, describe one
+// person. If the personal numbers are equal, the name or date of birth must be equal too. Otherwise the
+// name must be equal and no other field may conflict. When in doubt it returns false, because
+// duplicates can be merged later.
 func Agree(a, b population.Facts) bool {
 	name := population.Key2(a.Name) == population.Key2(b.Name)
 	switch {

@@ -42,7 +42,6 @@ func NewIndex(people []Person) *Index {
 	return x
 }
 
-// kin finds a relative by Ref in the list, else by name.
 func (x *Index) kin(k Kin) kin {
 	if at, ok := x.refs[k.Ref]; ok && k.Ref != 0 {
 		return kin{at: at + 1, key3: x.list[at].key3, bits: x.list[at].nameBits}
@@ -89,6 +88,6 @@ func (x *Index) run(i int) int {
 	return n
 }
 
-// window is the number of neighbors compared when many records share a key. Comparing all of
-// them would take quadratic time.
+// window is the number of neighbors that a person is compared with when many share a blocking key.
+// Comparing all of them would take quadratic time.
 const window = 40

@@ -5,13 +5,13 @@ import "tramxa/appliance/population"
 // Two records are compared if they share a blocking key. Each key omits the parts that one kind
 // of mistake changes, and keeps enough that few records share it.
 
-// keyed is a blocking key and the position of its record.
+// keyed pairs a blocking key with the position in the index of the person who has it.
 type keyed struct {
 	key uint64
 	at  int32
 }
 
-// key hashes parts. The first part identifies the kind of key.
+// key hashes parts into a blocking key. The first part identifies the kind of key.
 func key(parts ...uint64) uint64 {
 	h := uint64(0)
 	for _, p := range parts {
@@ -58,8 +58,9 @@ func (r *record) keys(out []uint64) []uint64 {
 	return out
 }
 
-// numberKeys appends keys that each omit one part of a number, so that one wrong digit leaves a
-// key unchanged. The first half of a personal number encodes province, sex and year of birth.
+// numberKeys appends blocking keys that each omit one part of a personal or insurance number, so that
+// one wrong digit leaves a key unchanged. The first half of a personal number encodes province, sex and
+// year of birth.
 func numberKeys(out []uint64, number, insurance string) []uint64 {
 	if n := len(number); n != 0 {
 		out = append(out, key(13, hashText(number[:n-3])), key(14, hashText(number[:n-6]+number[n-3:])), key(15, hashText(number[n-6:])))
@@ -73,7 +74,6 @@ func numberKeys(out []uint64, number, insurance string) []uint64 {
 	return out
 }
 
-// order compares records by date of birth and name, so that similar records sort together.
 func (r *record) order(o *record) int {
 	if d := days(r.born) - days(o.born); d != 0 {
 		return d

@@ -2,7 +2,7 @@ package match
 
 import "math"
 
-// weights are the learned part of the evidence, in bits.
+// weights holds the log odds, in bits, that the duplicate search learns from the register.
 type weights struct {
 	name    [len(nameLevels)]float64
 	born    [len(bornLevels)]float64
@@ -11,7 +11,7 @@ type weights struct {
 	unnamed [joined + 1]float64 // the same if one name is a placeholder
 }
 
-// shared returns the bits that apply in every setting.
+// shared returns the part of a pair's log odds that does not depend on the two households.
 func (w *weights) shared(c *comparison) float64 {
 	bits := w.name[c.name] + w.born[c.born]
 	for f, level := range c.profile[:featureArea] {
@@ -27,12 +27,12 @@ func (w *weights) prior(c *comparison, s setting) float64 {
 	return w.named[s]
 }
 
-// alone returns the log odds of a pair without regard to its households.
+// alone returns the log odds that a pair is one person, ignoring the households.
 func (w *weights) alone(c *comparison) float64 {
 	return w.prior(c, apart) + w.shared(c) + c.fixed.stranger
 }
 
-// inFamily returns the log odds of a pair whose records belong to one family.
+// inFamily returns the log odds that a pair is one person rather than two members of one family.
 func (w *weights) inFamily(c *comparison, s setting) float64 {
 	return w.prior(c, s) + w.shared(c) + c.fixed.kin
 }

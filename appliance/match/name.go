@@ -9,9 +9,9 @@ import (
 	"tramxa/appliance/population"
 )
 
-// foldName returns the words of a name and a hash of them in any order. It removes
-// what population.Key3 removes and leftover keystrokes, and puts a clan name first,
-// in one spelling. It returns nil, 0 for a placeholder.
+// foldName returns the normalized words of a name and their order-independent hash. It applies
+// population.Key3, removes stray Telex and VNI keystrokes, and moves a clan name to the front. It
+// returns nil, 0 for a placeholder such as "no name yet".
 func foldName(name string) ([]word, uint64) {
 	texts := foldWords(name)
 	if len(texts) == 0 || isPlaceholder(texts) {
@@ -48,7 +48,7 @@ func foldWords(name string) []string {
 	return out
 }
 
-// clans maps the folded spellings of Jrai and Ê Đê clan names to one of them.
+// clans maps each normalized spelling of a Jrai or Ê Đê clan name to its canonical spelling.
 var clans = func() map[string]string {
 	m := make(map[string]string)
 	for _, forms := range []string{

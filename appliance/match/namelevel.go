@@ -27,8 +27,8 @@ const (
 	nameBothMissing
 )
 
-// nameLevels holds, for each level, its initial share among duplicates and its share
-// among other pairs of one family.
+// nameLevels gives, for each way in which two names can differ, its initial frequency among duplicates
+// and its frequency among different members of one family.
 var nameLevels = [...]struct {
 	duplicates, family float64
 	reason             Reason
@@ -49,8 +49,8 @@ var nameLevels = [...]struct {
 	nameBothMissing:  {1, 1, Unnamed},
 }
 
-// compareNames returns the level of two names and the chance that a stranger, and
-// another member of the family, agrees that well.
+// compareNames classifies how the names of persons i and j differ, and returns the probability of such
+// agreement with a stranger and with another family member.
 func (s *search) compareNames(i, j int32) (level nameLevel, stranger, family float64) {
 	a, b := &s.list[i], &s.list[j]
 	p, q := s.nameChance[i], s.nameChance[j]
@@ -81,7 +81,7 @@ func (s *search) compareNames(i, j int32) (level nameLevel, stranger, family flo
 	return level, min(stranger, 1), nameLevels[level].family * (1 + doubt)
 }
 
-// spellingLevel compares names that have the same words.
+// spellingLevel classifies how two names with the same words differ: in order, tones or spelling.
 func spellingLevel(a, b *record) nameLevel {
 	switch {
 	case a.key1 == b.key1:
@@ -94,8 +94,8 @@ func spellingLevel(a, b *record) nameLevel {
 	return nameSpelling
 }
 
-// compareWords compares names of equal length whose chances are p and q.
-// doubt is the result of typoDoubt for the words that differ.
+// compareWords classifies how two names with equally many words differ. p and q are the names'
+// frequencies; doubt is the sum of typoDoubt over the words that differ.
 func (s *search) compareWords(x, y []word, p, q float64) (level nameLevel, chance, doubt float64) {
 	typos, short, other := 0, 0, -1
 	for k := range x {
@@ -196,8 +196,8 @@ func (s *search) alike(v, w string) bool {
 	return isTypo(v, w) || s.words[v].sound == s.words[w].sound
 }
 
-// typoDoubt measures how much likelier two alike words are two names than one name
-// with a typo. It is 0 if the rarer word occurs nowhere else in the book.
+// typoDoubt returns the odds that two similar words are two real names rather than one name and its
+// typo. It is 0 if the rarer word occurs nowhere else in the register.
 func (s *search) typoDoubt(v, w string) float64 {
 	a, b := s.words[v], s.words[w]
 	variants := 30.0

@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// Pairs returns the pairs that reach [DuplicateThreshold], likeliest first.
+// Pairs returns the pairs of persons whose similarity reaches [DuplicateThreshold], likeliest first.
 func (x *Index) Pairs() []Pair {
 	return slices.DeleteFunc(x.AllPairs(), func(p Pair) bool { return p.Similarity < DuplicateThreshold })
 }
 
-// AllPairs returns the result of Pairs followed by the less sure pairs.
+// AllPairs is like [Index.Pairs] but includes the pairs down to [PossibleThreshold].
 func (x *Index) AllPairs() []Pair {
 	s := newSearch(x)
 	s.collect()
@@ -36,13 +36,13 @@ func sortPairs(list []Pair) {
 	})
 }
 
-// related reports whether one record is the father, mother or spouse of the other.
+// related reports whether one person is the father, mother or spouse of the other.
 func related(i, j int, a, b *record) bool {
 	of := func(r *record, at int) bool { return r.mother.at == at+1 || r.father.at == at+1 || r.spouse.at == at+1 }
 	return of(a, j) || of(b, i)
 }
 
-// Search returns the persons of the index that may be p, likeliest first. B is 0 in every pair.
+// Search returns the indexed persons who may be p, likeliest first, each as Pair.A; Pair.B is 0.
 func (x *Index) Search(p Person) []Pair {
 	r := x.externalRecord(&p)
 	var near []int32
@@ -69,8 +69,8 @@ func (x *Index) externalRecord(p *Person) record {
 	return r
 }
 
-// appendCandidates appends the positions of the records that have the key. If there are many,
-// it appends only those nearest to r.
+// appendCandidates appends the positions of the persons who have the given blocking key. If there are
+// many, it appends only those that sort nearest to r.
 func (x *Index) appendCandidates(out []int32, key uint64, r *record) []int32 {
 	i, ok := slices.BinarySearchFunc(x.keys, key, func(k keyed, key uint64) int { return cmp.Compare(k.key, key) })
 	if !ok {

@@ -2,7 +2,7 @@ package match
 
 import "tramxa/appliance/population"
 
-// Person is a record to be matched. Every field but the name may be unknown.
+// Person holds the details by which persons are matched. Every field but the name may be unknown.
 type Person struct {
 	Ref               uint64 // the caller's id or row number; from 1, unique in its list
 	Name              string // as written
@@ -20,13 +20,13 @@ type Person struct {
 	Relation, Ethnicity, Education, Marital population.Code
 }
 
-// Kin is a relative: the Ref of a person in the same list, or just a name.
+// Kin identifies a mother, father or spouse, by Person.Ref within the same list or only by name.
 type Kin struct {
 	Ref  uint64
 	Name string
 }
 
-// Pair is two records that may describe the same person.
+// Pair identifies two list entries that may describe the same person, with their similarity.
 type Pair struct {
 	A, B       int     // positions in the compared lists; A < B within one list
 	Similarity float64 // probability that both are the same person; above 0 and below 1
@@ -41,5 +41,5 @@ const MatchThreshold = 0.5
 // question.
 const DuplicateThreshold = 0.3
 
-// PossibleThreshold is the minimum similarity at which a pair is listed as less sure.
+// PossibleThreshold is the minimum similarity at which a pair is listed as a possible duplicate.
 const PossibleThreshold = 0.08

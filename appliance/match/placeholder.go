@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// A hint holds the family details in a baby's placeholder name, as folded words.
+// A hint holds what a baby's placeholder name, such as "child of Lan", reveals about the family.
 type hint struct {
 	surname string // "Nguyễn (chưa đặt tên)"
 	parent  string // the given name in "Con chị Lan"
 	ordinal byte   // tells twins apart: "Gái 1", "Gái 2"
 }
 
-// The lists are in the spelling of foldWords.
+// Words and phrases of placeholder names for unnamed babies, normalized as by foldWords.
 var (
 	placeholderPhrases = []string{
 		"chua dat", "chua co ten", "chua ten", "chua ro", "chua khai sinh", "chua biet", "khong ten", "khong co ten", "khong ro",
@@ -22,7 +22,7 @@ var (
 	parentTitles     = []string{"chi", "ba", "me", "cua", "anh", "ong", "co"}
 )
 
-// isPlaceholder reports whether the words stand for a missing name at any age.
+// isPlaceholder reports whether a name's words mean "no name", whatever the person's age.
 func isPlaceholder(words []string) bool {
 	switch first := words[0]; {
 	case len(words) == 1:

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// A profile holds the levels of the features that mean different things in different registers,
-// such as whether duplicates tend to be in the same area. Level 0 is unknown. The weights of
-// the levels start at zero and are learned from the register.
+// A profile classifies a pair of persons by features whose significance varies between registers, such
+// as living in the same area. The value 0 means unknown. The weight of each value starts at zero and is
+// learned from the register.
 type profile [features]uint8
 
 const (
@@ -57,8 +57,8 @@ func (s *search) profileOf(i, j int32) (c profile) {
 	return c
 }
 
-// sampleProfiles counts the profile levels of strangers who resemble each other as
-// namesakes do: they have the same sex, surname and year of birth.
+// sampleProfiles counts how often each profile value occurs among pairs of strangers who have the same
+// sex, surname and year of birth.
 func (s *search) sampleProfiles() {
 	sample := make([]keyed, len(s.list))
 	for i := range s.list {

@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Reason identifies evidence for or against two records being the same person.
+// Reason identifies a piece of evidence for or against two persons being the same.
 type Reason string
 
 // Reasons that support a match.
@@ -40,7 +40,7 @@ const (
 	SexDiffers    Reason = "sex_differs"
 	BornDiffers   Reason = "born_differs"
 	NumberDiffers Reason = "number_differs"
-	MotherDiffers Reason = "mother_differs" // returned only by Weigh
+	MotherDiffers Reason = "mother_differs" // returned only by WeighPair
 )
 
 // Against reports whether r is evidence against a match.

@@ -37,7 +37,7 @@ type word struct {
 	bits float64 // rarity of the word in its position in the name
 }
 
-// kin is a relative: the 1-based position in the same list (0 if unknown) and the hash of the name.
+// kin identifies a relative by 1-based position in the same list (0 if unknown) and by name hash.
 type kin struct {
 	at   int
 	key3 uint64
@@ -55,7 +55,7 @@ func hashText(s string) uint64 {
 	return h | 1
 }
 
-// newRecord normalizes the fields of p that do not depend on other records.
+// newRecord normalizes the fields of p that do not depend on other persons in the list.
 func newRecord(p *Person) record {
 	r := record{sex: p.Sex, born: p.Born, household: p.Household, area: p.Area,
 		number: cleanNumber(p.Number), insurance: cleanInsurance(p.Insurance)}

@@ -22,7 +22,7 @@ type search struct {
 	pairs      []comparison // sorted by i, then j
 }
 
-// A setting is the relationship between the households of two records.
+// A setting says whether two compared persons live in unrelated, identical or overlapping households.
 type setting uint8
 
 const (
@@ -31,7 +31,7 @@ const (
 	joined           // two households that have other persons in common
 )
 
-// A comparison is the evidence about two records, i < j.
+// A comparison holds the evidence that the persons at positions i < j are the same.
 type comparison struct {
 	i, j       int32
 	name       nameLevel
@@ -64,7 +64,7 @@ func newSearch(x *Index) *search {
 	return s
 }
 
-// compare compares two records. It returns false if they cannot be one person.
+// compare compares the persons at positions i and j. It returns false if they cannot be one person.
 func (s *search) compare(i, j int32) (c comparison, ok bool) {
 	c.i, c.j = min(i, j), max(i, j)
 	a, b := &s.list[c.i], &s.list[c.j]
@@ -114,10 +114,10 @@ func differingDigits(a, b string) (n int) {
 	return n
 }
 
-// hopeless is the initial score, in bits, below which learning cannot save a pair.
+// hopeless is the initial log odds, in bits, below which a pair is dropped before any learning.
 const hopeless = -8
 
-// collect compares the records that share a key and keeps the pairs worth scoring.
+// collect compares the persons who share a blocking key and keeps the pairs that may be duplicates.
 func (s *search) collect() {
 	kept := make(map[[2]int32]bool)
 	scan := func(keys []keyed, window int) {
@@ -153,7 +153,7 @@ const (
 	looseWindow = 8
 )
 
-// looseKey returns the key of the given kind, or 0 if r has none.
+// looseKey returns r's coarse blocking key of the given kind, or 0 if r lacks the fields for it.
 func (r *record) looseKey(kind int) uint64 {
 	if kind == 0 {
 		return r.household
@@ -184,12 +184,12 @@ func (s *search) find(i, j int32) (int, bool) {
 	})
 }
 
-// maxRivalOdds limits what a rival in another household takes from a pair,
-// because a person may be in the book three times.
+// maxRivalOdds limits how much a competing match in another household lowers a pair's similarity,
+// because a person may be registered three times.
 const maxRivalOdds = 16
 
-// score sets the similarity of every pair. If a record resembles two records that do not
-// resemble each other, the two pairs are rivals and share the probability.
+// score sets the similarity of every pair. If a person resembles two others who do not resemble each
+// other, the two pairs compete and share the probability.
 func (s *search) score() {
 	odds := make([]float64, len(s.pairs))
 	of := make(map[int32][]int) // the pairs of a record that can be rivals

@@ -13,8 +13,8 @@ const (
 	inList      = 0.9
 )
 
-// minListSize is the smallest list size that the priors assume, so that a short list does not
-// turn every resemblance into a duplicate.
+// minListSize is the smallest number of persons that the prior probabilities assume, so that a short
+// list does not turn every resemblance into a duplicate.
 const minListSize = 500
 
 // listPriors returns the priors for matching an external list against n persons. Most rows of
@@ -81,7 +81,7 @@ func weigh(a, b *record, p priors) weighResult {
 	return v
 }
 
-// rare is the number of bits above which a name is reported as NameRare.
+// rare is the rarity (negative log2 of the frequency) above which a name is reported as NameRare.
 const rare = 13
 
 func (r *record) hasNoName() bool { return r.key3 == 0 }

@@ -5,15 +5,15 @@ import (
 	"slices"
 )
 
-// Weight is the evidence that two records of different registers are the same person. It
-// depends only on the two records: every name is treated as common.
+// PairEvidence is the evidence that two persons of different registers are the same. It depends only on
+// the two persons: every name is treated as common.
 type Weight struct {
 	Reasons []Reason
 
 	stranger, family float32 // bits
 }
 
-// Weigh compares two records without an index. Relatives are compared by name.
+// WeighPair returns the evidence that a and b are one person. Relatives are compared by name.
 func Weigh(a, b Person) Weight {
 	x := Index{freq: &frequencies{}}
 	a.Household, a.Area = 0, 0
@@ -28,10 +28,10 @@ func Weigh(a, b Person) Weight {
 	return Weight{v.reasons, float32(v.bits), float32(v.family)}
 }
 
-// Has reports whether r is among the reasons.
+// Has reports whether r is among w.Reasons.
 func (w Weight) Has(r Reason) bool { return slices.Contains(w.Reasons, r) }
 
-// Similarity returns the probability of a match, given a prior of one true match in that many pairs.
+// Similarity returns the probability of a match, assuming that one in the given number of pairs matches.
 func (w Weight) Similarity(pairs float64) float64 {
 	bits := float64(w.stranger) - math.Log2(pairs)
 	if w.Has(MotherSame) || w.Has(FatherSame) {
@@ -40,9 +40,9 @@ func (w Weight) Similarity(pairs float64) float64 {
 	return probability(bits)
 }
 
-// Fingerprints are short blocking keys of a record, for callers that cannot hold an Index of
-// all persons. Records that share a key are candidates for [Weigh]. A key is 0 if the record
-// lacks its fields.
+// Fingerprints are short hashes of a person's details, for callers that cannot hold an Index of all
+// persons. Persons who share a hash are candidates for [WeighPair]. A hash is 0 if its fields are
+// unknown.
 type Fingerprints struct {
 	// Narrow keys are selective among millions of records. They hash the personal number; the
 	// insurance number; and the surname, given name, sex and date of birth, with day and month
@@ -53,7 +53,7 @@ type Fingerprints struct {
 	Wide [2]uint32
 }
 
-// FingerprintsOf returns the blocking keys of p.
+// FingerprintsOf returns the hashes by which candidate duplicates of p are found.
 func FingerprintsOf(p Person) (k Fingerprints) {
 	short := func(parts ...uint64) uint32 { return max(uint32(key(parts...)>>16), 1) }
 	for i, number := range [...]string{cleanNumber(p.Number), cleanInsurance(p.Insurance)} {

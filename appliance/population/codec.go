@@ -8,10 +8,10 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// Version is the layout version of the bodies that EncodeBody writes.
+// Version is the encoding version of the entries that EncodeBody writes.
 const Version = 1
 
-// MaxBody is the maximum size of a body in bytes. It equals journal.MaxBody.
+// MaxBody is the maximum size of an encoded entry in bytes. It equals journal.MaxBody.
 const MaxBody = 64 << 10
 
 // EncodeBody encodes e for a journal whose ids use mint m. The encoding is canonical: an entry
@@ -28,10 +28,10 @@ func EncodeBody(m Mint, e Entry) (kind Kind, version uint8, body []byte, err err
 		return u.Of, u.Version, bytes.Clone(u.Body), nil
 	}
 	if e == nil || !e.Kind().Known() {
-		return 0, 0, nil, fmt.Errorf("%w: no entry", ErrInvalid)
+		return 0, 0, nil, fmt.Errorf("%w: the entry is nil or of an unknown kind", ErrInvalid)
 	}
 	if m == 0 {
-		return 0, 0, nil, fmt.Errorf("%w: no mint", ErrInvalid)
+		return 0, 0, nil, fmt.Errorf("%w: the mint (id prefix) is 0", ErrInvalid)
 	}
 	w := &bodyWriter{mint: m}
 	if visit(w, e); w.failed() {
@@ -43,7 +43,7 @@ func EncodeBody(m Mint, e Entry) (kind Kind, version uint8, body []byte, err err
 	}
 	body = w.w.Tuple()
 	if len(body) > MaxBody {
-		return 0, 0, nil, fmt.Errorf("%w: larger than %d bytes", ErrInvalid, MaxBody)
+		return 0, 0, nil, fmt.Errorf("%w: the entry is larger than %d bytes", ErrInvalid, MaxBody)
 	}
 	return e.Kind(), Version, body, nil
 }
@@ -67,9 +67,9 @@ func DecodeBodyAs(supported func(Kind, uint8) bool, m Mint, kind Kind, version u
 	case version == 0:
 		return nil, fmt.Errorf("%w: version 0", ErrMalformed)
 	case m == 0:
-		return nil, fmt.Errorf("%w: no mint", ErrMalformed)
+		return nil, fmt.Errorf("%w: the mint (id prefix) is 0", ErrMalformed)
 	case len(body) > MaxBody:
-		return nil, fmt.Errorf("%w: larger than %d bytes", ErrMalformed, MaxBody)
+		return nil, fmt.Errorf("%w: the entry is larger than %d bytes", ErrMalformed, MaxBody)
 	case !supported(kind, version):
 		return Unknown{Of: kind, Version: version, Body: bytes.Clone(body)}, nil
 	}

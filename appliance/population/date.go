@@ -19,7 +19,7 @@ const (
 // Tri is a three-valued boolean: Yes, No or Maybe (unknown).
 type Tri int8
 
-// The values of a Tri. The zero value is Maybe.
+// The values of a TriState. The zero value is Maybe.
 const (
 	No    Tri = -1
 	Maybe Tri = 0
@@ -103,7 +103,6 @@ func (d Date) Before(o Date) Tri {
 // After reports whether d is later than o, like [Date.Before].
 func (d Date) After(o Date) Tri { return o.Before(d) }
 
-// less orders exact days.
 func (d Date) less(o Date) bool {
 	if d.Year != o.Year {
 		return d.Year < o.Year

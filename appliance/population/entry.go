@@ -34,7 +34,7 @@ type Entry interface {
 	Extra() Common
 }
 
-// MaxEntities is the maximum number of entities that one entry can change.
+// MaxEntities is the maximum number of persons, households and other entities that one entry can change.
 const MaxEntities = 500
 
 // MaxCommandEntries is the maximum number of entries in one command. They are committed atomically.
@@ -143,7 +143,7 @@ type Divorce struct {
 // relation to the head of the household. The numbers are part of the format.
 type Field uint8
 
-// The fields.
+// The values of Field.
 const (
 	FieldName      Field = 1
 	FieldSex       Field = 2
@@ -219,10 +219,10 @@ type HouseholdJoined struct {
 	Period  Period
 }
 
-// Scope is the type of a ScopeCorrection.
+// ScopeErrorKind says whether a ScopeCorrection concerns a missed, duplicate or wrongly included person.
 type Scope uint8
 
-// The scopes; the numbers are part of the format.
+// The values of ScopeErrorKind. The numbers are stored in the journal.
 const (
 	ScopeMissed    Scope = 1 // a person living here was not in the book (+1)
 	ScopeDuplicate Scope = 2 // the person is registered twice (−1)
@@ -257,8 +257,8 @@ type Annulment struct {
 	First, Last uint64
 }
 
-// SamePerson links the duplicate record Other to Canonical, the record that remains: the active
-// one, or else the one the user chose. From then on Other is not counted (CauseSame).
+// SamePerson merges the duplicate person Other into Canonical, the one that remains: the active one, or
+// else the one the user chose. From then on Other is not counted (CauseSame).
 type SamePerson struct {
 	Common
 	Canonical, Other ID
@@ -266,7 +266,7 @@ type SamePerson struct {
 	Period           Period
 }
 
-// SamePersonUndone removes a SamePerson link, as if the link had never existed.
+// SamePersonUndone reverses a SamePerson merge, as if the merge had never happened.
 type SamePersonUndone struct {
 	Common
 	Canonical, Other ID

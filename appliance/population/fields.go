@@ -13,7 +13,7 @@ type RefField struct {
 	Kin  bool   // the id is a parent or spouse in a person's Facts
 }
 
-// RefFields returns the id fields of e in layout order, including those that are zero.
+// RefFields returns the id fields of e in encoding order, including those that are zero.
 func RefFields(e Entry) []RefField {
 	n := &refCollector{}
 	visit(n, e)
@@ -37,9 +37,8 @@ func Subjects(e Entry) (ids []ID) {
 // MapIDs returns e with fn applied to every id in it.
 func MapIDs(e Entry, fn func(ID) ID) Entry { return visit(idMapper{fn: fn}, e) }
 
-// Stamp returns e with the fields that the registrar sets: the Common part and, for kinds that
-// are counted in a month, the period. In a health entry, confirmations keep only their rule
-// ids.
+// WithCommonAndPeriod returns e with its Common fields set to c and, if its kind counts in reports, its
+// period set to p. In a health entry, confirmations keep only their rule ids.
 func Stamp(e Entry, c Common, p Period) Entry {
 	if _, unknown := e.(Unknown); e == nil || unknown {
 		return e
@@ -58,7 +57,7 @@ func Stamp(e Entry, c Common, p Period) Entry {
 // addresses and destinations. It keeps the names of persons.
 func Redact(e Entry) Entry { return Stamp(visit(redactor{}, e), Common{}, e.Counted()) }
 
-// CodeField is a field of an entry that holds a code.
+// CodeField is a field of an entry that holds a value from a code list.
 type CodeField struct {
 	Path string
 	List CodeList
@@ -85,7 +84,7 @@ func TooLong(e Entry) []LongField {
 	return m.found
 }
 
-// walker is a visitor that tracks the path of the current field and changes nothing.
+// walker visits the fields of an entry, tracking the path of the current field and changing nothing.
 type walker struct {
 	nopVisitor
 	pathTracker

@@ -10,8 +10,8 @@ type HealthState struct {
 	Last        uint64        // sequence of the newest entry folded
 }
 
-// MethodSpell is an interval in which a person used one method of contraception. Reports use
-// its periods; the person's history uses its dates.
+// MethodUse is an interval in which a person used one method of contraception. It has both dates, for
+// the person's history, and periods, for reports.
 type MethodSpell struct {
 	Method, How, Place Code
 	From               Date
@@ -69,7 +69,7 @@ func FoldHealth(id ID, live []LiveEntry) HealthState {
 // HasHistory reports whether any method of contraception or pregnancy is recorded.
 func (h *HealthState) HasHistory() bool { return len(h.Methods)+len(h.Pregnancies) > 0 }
 
-// Method returns the method in use, or nil.
+// Method returns the contraceptive method in use, or nil.
 func (h *HealthState) Method() *MethodSpell {
 	if n := len(h.Methods); n > 0 && h.Methods[n-1].ToSeq == 0 {
 		return &h.Methods[n-1]

@@ -1,6 +1,6 @@
 package population
 
-// Month holds the figures, signed reports and documents recorded for a month.
+// Month holds the manually entered figures, signed reports and attached documents of a month.
 type Month struct {
 	Period    Period
 	Figures   []GivenFigure  // one for each hamlet, code and Target flag, in the order first given
@@ -8,7 +8,7 @@ type Month struct {
 	Documents []StoredDocument
 }
 
-// GivenFigure is the current value of a figure from a FiguresGiven entry.
+// GivenFigure is the current value of a manually entered report figure; see [FiguresGiven].
 type GivenFigure struct {
 	Hamlet string // "" for the whole commune
 	Target bool

@@ -2,7 +2,7 @@ package population
 
 import "slices"
 
-// FoldArea returns the state of an area: its last live definition.
+// FoldArea returns the state of an area, as set by its last live AreaDefined entry.
 func FoldArea(id ID, live []LiveEntry) Area {
 	a := Area{ID: id}
 	for _, l := range inOrder(live) {
@@ -85,7 +85,7 @@ type Case struct {
 	Steps  []LiveEntry // CaseNoted, oldest first
 }
 
-// FoldCase returns the state of a case.
+// FoldPrivacyCase computes the state of a data subject's request or an incident from its live entries.
 func FoldCase(number uint32, live []LiveEntry) Case {
 	c := Case{Number: number}
 	for _, l := range inOrder(live) {

@@ -65,7 +65,7 @@ func (p *personFold) apply(l LiveEntry) {
 	}
 }
 
-// applyFacts applies changes to the person's Facts, and same-person links.
+// applyFacts applies the entries that change a person's details or merge the person as a duplicate.
 func (p *personFold) applyFacts(l LiveEntry) {
 	switch e := l.Entry.(type) {
 	case Marriage:
@@ -91,7 +91,7 @@ func (p *personFold) applyFacts(l LiveEntry) {
 	}
 }
 
-// undone reports whether a later SamePersonUndone entry removes the link.
+// undone reports whether a later SamePersonUndone entry reverses the merge recorded at seq.
 func (p *personFold) undone(seq uint64, link SamePerson) bool {
 	for i := range p.live {
 		u, ok := p.live[i].Entry.(SamePersonUndone)
@@ -117,7 +117,7 @@ func (p *personFold) correct(l LiveEntry, e ScopeCorrection) {
 	}
 }
 
-// enter opens a stay, unless one is open or the person is dead or a duplicate.
+// enter adds the person to a household, unless the person is already in one, dead or a duplicate.
 func (p *personFold) enter(l LiveEntry, place int, cause Cause, household ID, m *Member) {
 	if m.ID != p.ID || household == 0 || p.Dead || p.Same != 0 || p.Active() {
 		return
@@ -147,8 +147,7 @@ func (p *personFold) leave(l LiveEntry, cause Cause) {
 	s.Out, s.To, s.ToPer, s.ToSeq = cause, l.Entry.When(), max(periodOf(l.Entry), s.FromPer), l.Seq
 }
 
-// move closes the open stay and opens one in another household. A move to the current household
-// changes only the relation.
+// move moves the person to another household. A move to the current household changes only the relation.
 func (p *personFold) move(l LiveEntry, into ID, persons []Placed) {
 	for i := range persons {
 		if persons[i].Person != p.ID || !p.Active() || into == 0 {
@@ -180,8 +179,7 @@ func (p *personFold) relate(e HeadChanged) {
 	}
 }
 
-// mergeFacts fills the unknown fields of facts from before, so that a returning person keeps
-// earlier details.
+// mergeFacts fills the unknown fields of facts from the person's earlier details, for a returning person.
 func mergeFacts(facts, before Facts) Facts {
 	if before == (Facts{}) {
 		return facts

@@ -1,6 +1,6 @@
 package population
 
-// Upkeep holds a household's verification visits and the administrative units it has belonged to.
+// HouseholdAdmin holds a household's verification visits and the administrative units it has been in.
 type Upkeep struct {
 	ID     ID
 	Visits []Visit    // oldest first
@@ -22,8 +22,8 @@ type UnitStay struct {
 	Seq  uint64
 }
 
-// FoldUpkeep computes a household's Upkeep from the live entries that refer to it, given in any
-// order. It has no side effects and never fails.
+// FoldHouseholdAdmin computes a household's visits and administrative units from the live entries that
+// refer to it, given in any order. It has no side effects and never fails.
 func FoldUpkeep(id ID, live []LiveEntry) Upkeep {
 	u := Upkeep{ID: id}
 	for _, l := range inOrder(live) {

@@ -1,11 +1,11 @@
 package population
 
-// Health entries are sensitive (see ClassOf), so their layouts hold no free text: there is no
-// note, a confirmation stores only the rule id, and a test has one of five results. The sex of
-// an unborn child therefore cannot be recorded.
+// Health entries are sensitive (see SensitivityClass), so they hold no free text: there is no note, a
+// confirmation stores only the rule id, and a test has one of five results. The sex of an unborn child
+// therefore cannot be recorded.
 //
-// They change the person's TypeHealth entity, never the TypePerson entity, so code that reads
-// persons does not see them.
+// They change the person's TypeHealth entity, never the TypePerson entity, so code that reads persons
+// does not see them.
 
 // ContraceptionStarted records that a woman uses a method of contraception (biện pháp tránh
 // thai) from Date on (table 7 of form P0/CTV). A husband's method is recorded for his wife,
@@ -133,11 +133,11 @@ type Result struct {
 	Found   Found
 }
 
-// Found is the result of a test.
+// TestOutcome is the outcome of a screening test for one disease.
 type Found uint8
 
-// The test results; the numbers are part of the format. They are deliberately not a code list,
-// because a list could be extended to record anything.
+// The values of TestOutcome. The numbers are stored in the journal. They are deliberately not a code
+// list, because a list could be extended to record anything.
 const (
 	FoundNotDone   Found = 1 // không làm
 	FoundNormal    Found = 2 // bình thường, nguy cơ thấp
@@ -174,8 +174,7 @@ func (e HealthChecked) When() Date      { return e.Date }
 func (e HealthChecked) Counted() Period { return e.Period }
 func (e HealthChecked) Refs() []Ref     { return refs(nil).add(TypeHealth, e.Person) }
 
-// visitRuleIDs visits the Common part of a health entry, which holds only the rule ids of its
-// confirmations.
+// visitRuleIDs visits the Common fields of a health entry: only the ids of the confirmed rules.
 func (c *Common) visitRuleIDs(v visitor) {
 	c.Confirmed = sized(c.Confirmed, v.list("confirmed", len(c.Confirmed), maxConfirmed))
 	for i := range c.Confirmed {

@@ -18,14 +18,13 @@ type ID uint64
 // NewID returns the ID (mint, serial). Both must be above 0.
 func NewID(m Mint, serial uint32) ID { return ID(m)<<32 | ID(serial) }
 
-// PlaceholderID returns a placeholder for the n-th id (from 1) that the enclosing command will
-// allocate.
+// PlaceholderID returns a placeholder for the n-th id (from 1) that the enclosing command will allocate.
 func PlaceholderID(n int) ID { return ID(n) }
 
 // Mint returns the mint number of the id.
 func (id ID) Mint() Mint { return Mint(id >> 32) }
 
-// Serial returns the serial under the mint.
+// Serial returns the id's serial number, which is unique among the ids with the same mint.
 func (id ID) Serial() uint32 { return uint32(id) }
 
 // Valid reports whether the id can denote a person, household or area.
@@ -115,7 +114,7 @@ func (id *ID) UnmarshalText(b []byte) error {
 // EntityType is the type of an entity, such as a person or a household.
 type EntityType uint8
 
-// The entity types; the numbers are part of the register's keys.
+// The values of EntityType. The numbers are stored in the view's keys.
 const (
 	TypePerson    EntityType = 1
 	TypeHousehold EntityType = 2

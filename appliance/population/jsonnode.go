@@ -13,7 +13,7 @@ const (
 	maxJSONDepth = 8
 )
 
-// node is a fully parsed JSON value, so that a visitor can read its fields in layout order.
+// node is a fully parsed JSON value, so that the fields of an entry can be read in encoding order.
 type node struct {
 	kind  byte // '{', '[', '"', '0' a number, 't' a boolean, 'n' null
 	text  string

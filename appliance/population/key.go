@@ -10,9 +10,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Names of persons and places are compared exactly, then by Key1, Key2 and Key3, each looser
-// than the one before. Keys are never displayed. The words of a key are separated by single
-// spaces.
+// Names of persons and places are compared exactly, then by StrictNameKey, PlainNameKey and
+// LooseNameKey. Keys are never displayed. The words of a key are separated by single spaces.
 
 // Key1 returns the strictest comparison key of a name. It ignores Unicode normalization, case,
 // the position of the tone mark (hòa, hoà), the variants of apostrophes and hyphens, Ð written
@@ -82,7 +81,7 @@ func Key2(s string) string {
 	return strings.TrimSuffix(string(b), " ")
 }
 
-// decomposedKey2 is the slow path of Key2 and handles any text. It allocates a kilobyte per call.
+// decomposedKey2 is the slow path of PlainNameKey, for any text. It allocates a kilobyte per call.
 func decomposedKey2(s string) string {
 	b := make([]byte, 0, len(s))
 	for _, r := range norm.NFKD.String(s) {
@@ -209,8 +208,8 @@ func isClanPrefix(w, k string) bool {
 	return false
 }
 
-// dropPrefix drops H and Y written together with the name, and the ơ of Rơ in
-// front of another syllable. k is the Key2 of w.
+// dropPrefix removes the highland name prefixes H and Y from the start of word w, and the ơ of a
+// leading Rơ. k is the PlainNameKey of w.
 func dropPrefix(w, k string) string {
 	if len(k) < 2 {
 		return k

@@ -1,12 +1,12 @@
 package population
 
-// Extra returns the Common part of an entry.
+// Extra returns the note and confirmations that every entry has.
 func (c Common) Extra() Common { return c }
 
 // Extra returns the zero Common, because the body of an Unknown is not decoded.
 func (Unknown) Extra() Common { return Common{} }
 
-// Kind implements Entry.
+// Kind returns the entry's kind.
 
 func (HouseholdOpened) Kind() Kind    { return KindHouseholdOpened }
 func (PersonRegistered) Kind() Kind   { return KindPersonRegistered }
@@ -35,7 +35,7 @@ func (OperationEnded) Kind() Kind     { return KindOperationEnded }
 func (PeriodClosed) Kind() Kind       { return KindPeriodClosed }
 func (e Unknown) Kind() Kind          { return e.Of }
 
-// When implements Entry.
+// When returns the date of the event, or the zero Date for kinds without one.
 
 func (e HouseholdOpened) When() Date    { return e.Date }
 func (e PersonRegistered) When() Date   { return e.Date }
@@ -64,7 +64,7 @@ func (OperationEnded) When() Date       { return Date{} }
 func (PeriodClosed) When() Date         { return Date{} }
 func (Unknown) When() Date              { return Date{} }
 
-// Counted implements Entry. PeriodClosed is not counted in any month.
+// Counted returns the month in whose report the entry counts, or 0 if it counts in none.
 
 func (e HouseholdOpened) Counted() Period    { return e.Period }
 func (e PersonRegistered) Counted() Period   { return e.Period }

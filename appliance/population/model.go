@@ -3,7 +3,7 @@ package population
 // Sex is a person's sex (column 5 of the A0 book).
 type Sex uint8
 
-// The sexes; the numbers are part of the format.
+// The values of Sex. The numbers are stored in the journal.
 const (
 	SexUnknown Sex = 0
 	Male       Sex = 1
@@ -45,7 +45,7 @@ const (
 // HouseholdKind is the kind of a household.
 type HouseholdKind uint8
 
-// The kinds of household; the numbers are part of the format.
+// The values of HouseholdKind. The numbers are stored in the journal.
 const (
 	KindFamily     HouseholdKind = 1 // hộ gia đình
 	KindCollective HouseholdKind = 2 // hộ tập thể
@@ -75,14 +75,14 @@ type Facts struct {
 	Spouse    ID
 }
 
-// Member is a person being put into a household.
+// Member describes a person whom an entry adds to a household: id, relation to the head, and details.
 type Member struct {
 	ID       ID
 	Relation Code
 	Facts
 }
 
-// Placed is a registered person with a new relation to the head of a household.
+// MemberRelation pairs a registered person with a new relation to the head of a household.
 type Placed struct {
 	Person   ID
 	Relation Code
@@ -91,7 +91,7 @@ type Placed struct {
 // Role is the role of a station user.
 type Role uint8
 
-// The roles; the numbers are part of the format.
+// The values of Role. The numbers are stored in the journal.
 const (
 	RoleCollaborator Role = 1 // CTV, own areas
 	RoleOfficer      Role = 2 // viên chức dân số xã

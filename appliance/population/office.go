@@ -1,6 +1,6 @@
 package population
 
-// Limits on the fields of office entries.
+// Size limits on the fields of administrative entries, such as signed reports and phone pairings.
 const (
 	maxForm      = 32
 	maxLayout    = 64
@@ -27,7 +27,7 @@ type FiguresGiven struct {
 	Figures []Figure
 }
 
-// Figure is a value with a code from the list "figure".
+// Figure is one manually entered report number, identified by a code from the code list "figure".
 type Figure struct {
 	What  Code
 	Value uint64

@@ -1,17 +1,17 @@
 package population
 
-// The entities of TypeOpening.
+// The ids of the two entities of TypeOpening, which describe the start of the register.
 const (
 	OpeningDate   ID = 1 // has the BookOpened entries
 	OpeningTotals ID = 2 // has the TotalsCarried entries
 )
 
-// maxFormula bounds the formula of a carried total, in bytes.
+// maxFormula is the maximum length of RowTotal.Formula in bytes.
 const maxFormula = 200
 
-// BookOpened corrects the day that the first registration describes. A correction writes two
-// of them: one before the amendments that move the entries to their new months, and one with
-// Done after them.
+// BookOpened corrects the register's opening date, the day on which its data starts. A correction
+// writes two such entries: one before the amendments that move other entries to their new months, and
+// one with Done after them.
 type BookOpened struct {
 	Common
 	Date Date
@@ -31,8 +31,8 @@ func (e BookOpened) When() Date    { return e.Date }
 func (BookOpened) Counted() Period { return 0 }
 func (BookOpened) Refs() []Ref     { return refs(nil).add(TypeOpening, OpeningDate) }
 
-// TotalsCarried holds what the commune reported for a month or a quarter before the book was
-// opened. It replaces all totals recorded earlier for the same months.
+// TotalsCarried holds the totals that the commune reported for a month or quarter before the register's
+// opening date. It replaces all totals recorded earlier for the same months.
 type TotalsCarried struct {
 	Common
 	From, To Period

@@ -80,7 +80,7 @@ func unpackNumber(head, tail uint64, sex Sex, born Date) (s string, ok bool) {
 	return string(appendDigits(appendDigits(make([]byte, 0, 12), six, 6), int(tail), 6)), true
 }
 
-// maxNumberHead is the largest first integer of a number.
+// maxNumberHead is the largest value of the first of the two integers that encode a personal number.
 const maxNumberHead = numberLong + 999999
 
 // An insurance number is encoded as 0 if absent and 1 if equal to the personal number. The

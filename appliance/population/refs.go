@@ -2,7 +2,7 @@ package population
 
 import "slices"
 
-// refs collects the entities of an entry: no zero ids, no duplicates.
+// refs is a list of the entities that an entry changes, without zero ids or duplicates.
 type refs []Ref
 
 func (rs refs) add(t EntityType, id ID) refs {
@@ -23,7 +23,7 @@ func (rs refs) placed(ps []Placed) refs {
 	return rs
 }
 
-// Refs implements Entry.
+// Refs returns the entities whose state the entry changes.
 
 func (e HouseholdOpened) Refs() []Ref {
 	rs := make(refs, 0, 1+len(e.Members)).household(e.ID)
@@ -83,7 +83,7 @@ func (e ScopeCorrection) Refs() []Ref {
 	return refs(nil).household(e.Household).person(e.subject())
 }
 
-// subject is the person whose stay the correction opens or ends.
+// subject returns the person whom the correction adds to or removes from the register.
 func (e ScopeCorrection) subject() ID {
 	if e.Scope == ScopeMissed {
 		return e.Member.ID

@@ -1,6 +1,6 @@
 package population
 
-// Limits on a setting, in bytes.
+// Maximum sizes in bytes of a station setting's name and value.
 const (
 	maxSettingName  = 32
 	maxSettingValue = 200

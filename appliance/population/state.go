@@ -7,10 +7,10 @@ type LiveEntry struct {
 	Entry Entry
 }
 
-// Cause is the reason why a stay began or ended.
+// StayCause is the reason why a person joined or left a household; see [Stay].
 type Cause uint8
 
-// The causes; the numbers are part of the register's rows.
+// The values of StayCause. The numbers are stored in the view's rows.
 const (
 	CauseNone       Cause = 0
 	CauseRegistered Cause = 1 // first registration
@@ -25,8 +25,8 @@ const (
 	CauseSame       Cause = 10 // same-person link: this id is no longer counted
 )
 
-// Stay is an interval in which a person belonged to one household. Population counts and
-// balances use its periods; the person's history uses its dates.
+// Stay is an interval in which a person belonged to one household. It has both dates, for the person's
+// history, and periods, for population counts.
 type Stay struct {
 	Household ID
 	In        Cause

@@ -1,6 +1,6 @@
 package population
 
-// TerritoryRef is the entity of all entries about hamlets, collaborators and assignments.
+// TerritoryRef is the entity that all entries about hamlets, collaborators and assignments refer to.
 var TerritoryRef = Ref{TypeTerritory, 1}
 
 // FirstCollaborator is the lowest number of a collaborator who was defined without a

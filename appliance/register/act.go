@@ -2,9 +2,9 @@ package register
 
 import "tramxa/appliance/population"
 
-// ActOf returns the sequence numbers of all entries written by the same command as entry seq
-// (an act), in order. An entry without an idempotency key forms an act by itself. ActOf returns
-// nil if seq has not been applied.
+// CommandSeqs returns the sequence numbers of all entries written by the same command as entry seq (an
+// act), in order. An entry without an idempotency key forms an act by itself. The result is nil if seq
+// has not been applied.
 func (v *View) ActOf(seq uint64) []uint64 {
 	m, ok := v.Meta(seq)
 	if !ok {

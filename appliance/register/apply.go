@@ -45,7 +45,8 @@ func (t *Tx) Apply(mint population.Mint, rec journal.Record) (Outcome, error) {
 	return t.book.apply(m)
 }
 
-// apply applies the next record. m.Outside must be BadEnvelope or Folded.
+// apply applies the next journal record. m.Outside must be BadEnvelope if its envelope is unreadable,
+// and otherwise Folded.
 func (b *book) apply(m record) (Outcome, error) {
 	_, level, err := b.applied()
 	if err != nil {
@@ -110,7 +111,7 @@ func (b *book) index(m Meta) error {
 	return b.include(b.command(m.Envelope.Device, m.Envelope.DeviceSeq), m.Seq)
 }
 
-// applyEntry applies a planned entry and returns the affected entities. Their states are
+// applyEntry writes the effects s of entry e and returns the affected entities. Their states are
 // recomputed before the next read.
 func (b *book) applyEntry(seq uint64, e population.Entry, s step) ([]population.Ref, error) {
 	b.remember(seq, e)
@@ -165,7 +166,7 @@ func inForce(s resolvedEntry) population.Entry {
 	return nil
 }
 
-// link records in each target that the record seq amends or annuls it.
+// link adds seq to the links row of each entry that e amends or annuls.
 func (b *book) link(seq uint64, e population.Entry, s step) error {
 	if a, ok := e.(population.Amendment); ok {
 		l, err := b.links(a.Target)

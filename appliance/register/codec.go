@@ -28,8 +28,7 @@ func (w *writer) date(d population.Date) {
 	w.uint(uint64(d.Year)<<9 | uint64(d.Month&15)<<5 | uint64(d.Day&31))
 }
 
-// id writes 0 for no id, only the serial for an id with the mint own, and otherwise the mint
-// followed by the serial.
+// id encodes an id: 0 for none, only the serial if the id's mint equals own, and otherwise both.
 func (w *writer) id(own population.Mint, id population.ID) {
 	switch {
 	case id == 0:

@@ -10,7 +10,7 @@ import (
 // The rows have no index from a person to the duplicates that were merged into it, and the rows of released levels cannot change.
 // So the index is built in memory, from one scan of the entries.
 
-// duplicateIndex holds the direct links between merged records. It is immutable once built.
+// duplicateIndex maps persons to the duplicates merged into them, and back. It is immutable once built.
 type duplicateIndex struct {
 	of   map[population.ID][]population.ID // the duplicates of a record
 	into map[population.ID]population.ID   // the record that a duplicate was merged into
@@ -23,7 +23,7 @@ type DuplicateCache struct {
 	index *duplicateIndex
 }
 
-// duplicates is a view's copy of the index.
+// duplicates is one view's reference to the index of merged duplicates.
 type duplicates struct {
 	shared    *DuplicateCache
 	committed uint64 // records after it may still be rolled back
@@ -31,19 +31,21 @@ type duplicates struct {
 	index     *duplicateIndex
 }
 
-// maxCatchUp is the number of new records above which a scan is cheaper than checking each of them.
+// maxCatchUp is the number of new journal records above which rebuilding the duplicate index is cheaper
+// than checking each record.
 const maxCatchUp = 2000
 
-// ShareDuplicates makes v use and update c. It must be called before any record is applied through v's transaction.
+// UseDuplicateCache makes v use and update c. It must be called before any record is applied through
+// v's transaction.
 func (v *View) ShareDuplicates(c *DuplicateCache) {
 	v.book.duplicates = duplicates{shared: c, committed: v.Newest()}
 }
 
-// Duplicates lists the records that were merged directly into a person, by a SamePerson link or by a scope correction.
-// The caller must not modify the result.
+// Duplicates returns the ids of the duplicates that were merged directly into a person, by a SamePerson
+// or ScopeCorrection entry. The caller must not modify the result.
 func (v *View) Duplicates(id population.ID) []population.ID { return v.links().of[id] }
 
-// MergedInto returns Person(id).Same without reading the person.
+// MergedInto returns the person into whom the duplicate id was merged, or 0. It reads only an index.
 func (v *View) MergedInto(id population.ID) population.ID { return v.links().into[id] }
 
 func (v *View) links() *duplicateIndex {

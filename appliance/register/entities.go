@@ -10,8 +10,9 @@ import (
 // This file reads the entities added by data level 2. Only health has a state row, because
 // reports read it for every woman. The other entities are folded on each read.
 
-// Health returns the stored fold of one record's contraception and pregnancy entries, or nil if it has none.
-// The fold ignores births, spouses and duplicates, so it serves only as an index: package timeline has a person's state.
+// Health returns the stored state of a person's contraception and pregnancy entries, or nil if there
+// are none. That state ignores births, spouses and duplicates, so it serves only as an index; package
+// timeline computes the full history.
 func (v *View) Health(person population.ID) *population.HealthState {
 	h, err := state(v.book.rows, tabHealth, person, parseHealth)
 	v.setErr(err)
@@ -35,7 +36,7 @@ func (v *View) MethodUsers(methods ...population.Code) (ids []population.ID) {
 	return ids
 }
 
-// Upkeep returns a household's verification visits and administrative units.
+// HouseholdAdmin returns a household's verification visits and the administrative units it has been in.
 func (v *View) Upkeep(household population.ID) population.Upkeep {
 	return population.FoldUpkeep(household, v.Live(population.Ref{Type: population.TypeUpkeep, ID: household}))
 }
@@ -55,7 +56,7 @@ func (v *View) Phones() (list []population.Phone) {
 	return list
 }
 
-// Cases returns the cases under the personal data protection law, ordered by number.
+// PrivacyCases returns the data subjects' requests and the personal data incidents, ordered by number.
 func (v *View) Cases() (list []population.Case) {
 	for _, id := range v.entities(population.TypeCase) {
 		if live := v.Live(population.Ref{Type: population.TypeCase, ID: id}); len(live) > 0 {

@@ -14,7 +14,7 @@ type candidate struct {
 	whole bool // the query matches the full name; such candidates precede other name matches
 }
 
-// find looks up t in the indexes. cut reports whether there were more than maxSeen candidates.
+// find looks up the query t in the indexes. cut reports whether there were more than maxSeen candidates.
 func (v *View) find(t parsedQuery) (found []candidate, cut bool, err error) {
 	seen := make(map[population.ID]bool)
 	whole := false
@@ -150,8 +150,8 @@ func (v *View) findByName(t parsedQuery) ([]population.ID, error) {
 	return slices.Compact(ids), nil
 }
 
-// withWords intersects the matches of each word. If one word has few matches, it returns those
-// without reading the others in full, so the caller must check the names.
+// withWords returns the persons whose names match all words. If one word has few matches, it returns
+// those without reading the others in full, so the caller must check the names.
 func (v *View) withWords(words []string) ([]population.ID, error) {
 	const few = 200
 	if len(words) == 1 {

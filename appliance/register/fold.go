@@ -15,7 +15,7 @@ func (b *book) touch(refs []population.Ref) {
 	}
 }
 
-// foldTouched recomputes each marked entity once.
+// foldTouched recomputes, once each, the state of the entities that touch marked as stale.
 func (b *book) foldTouched() error {
 	refs := b.touched.list
 	b.clearTouched()
@@ -135,8 +135,8 @@ func foldHealth(id population.ID, live []population.LiveEntry) *population.Healt
 	return &h
 }
 
-// indexEntry updates the period indexes when entry seq changes from was to is. A nil entry is
-// one that is not live.
+// indexEntry updates the period indexes when entry seq changes from the value was to the value is.
+// Either is nil if the entry is not live.
 func (b *book) indexEntry(seq uint64, was, is population.Entry) error {
 	for side, e := range [...]population.Entry{was, is} {
 		if e == nil {

@@ -31,7 +31,7 @@ func Hash(txn *badger.Txn, station journal.Station) (h journal.Hash, rows int, e
 	return HashOf(func(row func(key, val []byte) error) error { return Rows(txn, station, row) })
 }
 
-// HashOf is like [Hash] for the rows that visit produces.
+// HashOf is like [Hash] but hashes the rows that the iterator visit yields.
 func HashOf(visit func(row func(key, val []byte) error) error) (h journal.Hash, rows int, err error) {
 	sum := sha256.New()
 	var size [8]byte

@@ -85,7 +85,7 @@ func (b *book) indexPerson(id population.ID, was, is *population.Person) error {
 	return nil
 }
 
-// opt, optBorn and optID return the key of an index list, or nil for an empty value.
+// opt returns the key of the index row for s, or nil if s is empty.
 func (b *book) opt(t table, s string) []byte {
 	if s == "" {
 		return nil
@@ -107,7 +107,7 @@ func (b *book) optID(t table, id population.ID) []byte {
 	return b.num(t, uint64(id))
 }
 
-// relist moves id from the list with key old to the list with key new. Either key may be nil.
+// relist moves id from the index row with key old to the one with key new. Either key may be nil.
 func (b *book) relist(old, new []byte, id uint64) error {
 	if string(old) == string(new) {
 		return nil

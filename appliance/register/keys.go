@@ -39,7 +39,7 @@ const (
 	tabSeries    table = 's' // operation (8) sequence (8) → —
 	tabSerial    table = 'y' // mint (4) → highest serial seen
 	tabClosed    table = 'z' // — → the entries that close periods: period<<48 | sequence
-	tabOutside   table = 'q' // sequence (8) → Reason of a pending or quarantined record
+	tabOutside   table = 'q' // sequence (8) → SkipReason of a pending or quarantined record
 
 	// Tables of data level 2. All tables must sort after tabApplied, because Hash reads the
 	// level from the first row.
@@ -62,12 +62,12 @@ var tables = [...]table{
 	tabMonth, tabKey, tabSeries, tabSerial, tabClosed, tabOutside, tabHealth,
 }
 
-// Prefix returns the common prefix of a station's keys.
+// KeyPrefix returns the common prefix of a station's keys in the view.
 func Prefix(station journal.Station) []byte {
 	return binary.BigEndian.AppendUint32(nil, uint32(station))
 }
 
-// key builds keys of one station.
+// key builds the database keys of one station's rows.
 type key struct{ station journal.Station }
 
 func (k key) of(t table, size int) []byte {

@@ -8,13 +8,13 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A data level is a set of entry kinds and encoding versions; each level includes the lower
-// ones. The active level is agreed by the hub's nodes (package fsm) or read from a station's
-// own journal. It is never inferred from the program version. A record above the active level
-// stays pending until Refold.
+// A data level is a set of entry kinds and encoding versions; each level includes the lower ones. The
+// active level is agreed by the hub's nodes (package fsm) or read from a station's own journal. It is
+// never inferred from the program version. A record above the active level stays pending until
+// RefoldNext.
 //
-// A level only adds rows for its own kinds and never changes the encoding of lower ones, so all
-// program versions produce identical rows.
+// A level only adds rows for its own kinds and never changes the encoding of lower ones, so all program
+// versions produce identical rows.
 
 // FoldVersion is the highest data level that this release can fold.
 const FoldVersion = 5
@@ -53,8 +53,8 @@ func SetLevelsForTest(highest uint8, levels func(population.Kind) uint8) (undo f
 	return func() { maxLevel, levelOfKind = n, l }
 }
 
-// supports reports whether the active level includes a kind and version. If so, it raises
-// b.rowLevel to their level.
+// supports reports whether the active data level includes an entry kind and version. If so, it raises
+// b.rowLevel to the data level that introduced them.
 func (b *book) supports(kind population.Kind, version uint8) bool {
 	l := LevelOf(kind, version)
 	if l > b.inForce {
@@ -72,7 +72,7 @@ func (r *rows) applied() (seq uint64, level uint8, err error) {
 		return 0, 1, err
 	}
 	if len(b) != 9 {
-		return 0, 1, fmt.Errorf("%w: applied sequence", ErrRow)
+		return 0, 1, fmt.Errorf("%w: cannot decode the last applied sequence number", ErrRow)
 	}
 	return binary.BigEndian.Uint64(b), b[8], nil
 }

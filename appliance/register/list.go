@@ -68,7 +68,7 @@ func (r *rows) exclude(key []byte, n uint64) error {
 	return nil
 }
 
-// place is a person's place in a household's A0 sheet.
+// place is a person's sort position on a household's A0 sheet.
 type place struct {
 	order uint64
 	id    population.ID

@@ -14,7 +14,7 @@ const latest = math.MaxUint64
 // maxDecoded bounds the cache of decoded entries.
 const maxDecoded = 512
 
-// book adds entry decoding and folding to rows.
+// book is one station's register: its database rows, with methods that decode and fold entries.
 type book struct {
 	*rows
 	decoded   map[uint64]population.Entry // cache; cleared when full and on rollback
@@ -54,8 +54,8 @@ func (b *book) remember(seq uint64, e population.Entry) {
 	b.decoded[seq] = e
 }
 
-// live reports whether entry seq has no live annulment among the records up to known. The
-// recursion ends because annulments follow their targets, and maxDepth bounds it.
+// live reports whether entry seq is not annulled as of sequence number known. The recursion ends
+// because annulments follow their targets, and maxDepth bounds it.
 func (b *book) live(seq, known uint64) (bool, error) {
 	l, err := b.links(seq)
 	if err != nil {
@@ -85,7 +85,7 @@ type resolvedEntry struct {
 
 func (s resolvedEntry) live() bool { return s.entry != nil && s.annulledBy == 0 }
 
-// resolve returns entry seq as amended and annulled by the records up to known.
+// resolve returns entry seq with the amendments and annulments up to sequence number known applied.
 func (b *book) resolve(seq, known uint64) (resolvedEntry, error) {
 	e, err := b.written(seq)
 	if err != nil || e == nil || seq > known {
@@ -132,7 +132,7 @@ func refsOf(seq uint64, e population.Entry) []population.Ref {
 	return e.Refs()
 }
 
-// liveEntries returns the live entries about an entity among the records up to known, in journal order.
+// liveEntries returns the live entries about an entity as of sequence number known, in journal order.
 func (b *book) liveEntries(ref population.Ref, known uint64) ([]population.LiveEntry, error) {
 	seqs, err := b.list(b.refs(ref))
 	if err != nil {

@@ -6,22 +6,22 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Opening is the day that the book's first registration describes. The book has no data for
-// the time before it. The zero Opening is that of an empty book.
+// Opening is the date on which the register starts: the day that the initial registration of households
+// describes. The register has no earlier data. An empty register has the zero Opening.
 type Opening struct {
 	Date   population.Date   // exact
 	Period population.Period // the month of Date; nothing counts earlier
 	Moving bool              // a correction was interrupted: some entries still count in their old months
 }
 
-// Precedes reports whether d is certainly before the opening day.
+// IsAfter reports whether the register's opening day is certainly after d.
 func (o Opening) Precedes(d population.Date) bool {
 	return o.Period != 0 && d.Year != 0 && d.Last().Days() < o.Date.Days()
 }
 
-// Opening returns the register's opening date: that of the last correction, or else that of the
-// first entry that counts. A correction lapses when all entries before it are annulled, as when
-// an import is undone.
+// Opening returns the register's opening date: the one set by the last correction, or else the date of
+// the first entry that counts in a period. A correction lapses when all entries before it are annulled,
+// as when an import is undone.
 func (v *View) Opening() Opening {
 	var period population.Period
 	var seq uint64

@@ -101,7 +101,7 @@ func (b *book) planAnnulment(seq uint64, e population.Annulment) (step, error) {
 	return s, b.checkRefLimit(&s, 0)
 }
 
-// collectBases adds to s.bases the ordinary entries that change when seq is annulled or restored.
+// collectBases adds to s.bases the entries whose effect changes when entry seq is annulled or restored.
 func (b *book) collectBases(seq uint64, e population.Entry, seen map[uint64]bool, s *step) error {
 	if s.reason != Folded || seen[seq] {
 		return nil
@@ -141,7 +141,7 @@ func (b *book) collectBases(seq uint64, e population.Entry, seen map[uint64]bool
 	return nil
 }
 
-// checkRefLimit sets s.reason to TooMany if the entities of s.bases, plus extra, exceed maxRefs.
+// checkRefLimit rejects s as TooMany if its entries, plus extra, affect more than maxRefs entities.
 func (b *book) checkRefLimit(s *step, extra int) error {
 	total := extra
 	for _, base := range s.bases {

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Meta is the stored metadata of a record.
+// RecordMeta is the stored metadata of a journal record.
 type Meta struct {
 	Seq      uint64
 	Mint     population.Mint // id prefix for the serial numbers in the body
@@ -15,11 +15,10 @@ type Meta struct {
 	Outside  Reason // why it was not folded; Folded for ordinary entries
 }
 
-// Reason is the cause for which a record was stored but not folded. The numeric values are
-// stored in rows.
+// SkipReason says why a record was stored but not folded. The numeric values are stored in rows.
 type Reason uint8
 
-// The values of Reason.
+// The values of SkipReason.
 const (
 	Folded         Reason = 0
 	BadEnvelope    Reason = 1 // the envelope cannot be read
@@ -31,7 +30,7 @@ const (
 	reasonsDefined        = 7
 )
 
-// Pending reports whether a higher level may fold the record.
+// Pending reports whether the record was skipped only because it needs a higher data level.
 func (r Reason) Pending() bool { return r == UnknownKind }
 
 // Quarantined reports whether the record is invalid at every data level.
@@ -48,7 +47,7 @@ func (r Reason) String() string {
 	return fmt.Sprintf("reason %d", uint8(r))
 }
 
-// record is the content of a body row.
+// record is a journal record as the view stores it: its metadata and encoded entry.
 type record struct {
 	Meta
 	body []byte

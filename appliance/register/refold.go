@@ -7,13 +7,13 @@ import (
 )
 
 // When the active data level rises, the register is rebuilt from its stored records: call
-// Unfold until no derived rows remain, then Refold until no records remain. After a Flush,
-// either step can resume in another transaction or process. Folding only the pending records
-// would be wrong, because annulments skip pending records, amendments of them are quarantined,
-// and later records depend on both.
+// DeleteDerivedRows until none remain, then RefoldNext until no records remain. After a Flush, either
+// step can resume in another transaction or process. Folding only the pending records would be wrong,
+// because annulments skip pending records, amendments of them are quarantined, and later records depend
+// on both.
 
-// NeedsRefold reports whether raising the data level from was to is may change the rows. That
-// is the case if an unfolded record has a level in (was, is] or is an amendment.
+// NeedsRefold reports whether raising the data level requires the register to be rebuilt: whether a
+// skipped record is an amendment or has a level in the range (was, is].
 func (v *View) NeedsRefold(was, is uint8) (waits bool, err error) {
 	err = v.EachUnfolded(func(seq uint64, _ Reason) bool {
 		m, _ := v.Meta(seq)
@@ -28,7 +28,8 @@ func (v *View) NeedsRefold(was, is uint8) (waits bool, err error) {
 	return waits, err
 }
 
-// Unfold deletes up to most derived rows, keeping the stored records. left reports whether more remain.
+// DeleteDerivedRows deletes at most the given number of state and index rows, keeping the stored
+// records. left reports whether more remain.
 func (t *Tx) Unfold(most int) (left bool, err error) {
 	b := t.book
 	b.refolding = true
@@ -70,7 +71,7 @@ func (t *Tx) Refold() (out Outcome, ok bool, err error) {
 	return out, err == nil, err
 }
 
-// storeRecord writes the body row of m, unless a refold finds it unchanged.
+// storeRecord stores the journal record m in the view, unless a rebuild finds it unchanged.
 func (b *book) storeRecord(m record) error {
 	key, val := b.num(tabBody, m.Seq), m.encode()
 	if b.refolding {

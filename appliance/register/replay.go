@@ -9,10 +9,9 @@ import (
 	"tramxa/appliance/population"
 )
 
-// The methods in this file let a Tx replay a long journal across several badger transactions,
-// folding each entity only once. There must be no readers meanwhile. The caller repeats Apply,
-// Spill and Continue for all records, and then Fold, Spill and Continue until StaleEntities
-// returns 0.
+// The methods in this file let a Tx replay a long journal across several badger transactions, folding
+// each entity only once. There must be no readers meanwhile. The caller repeats Apply, Spill and
+// Continue for all records, and then FoldStale, Spill and Continue until StaleEntities returns 0.
 
 // Buffered returns the number of rows and bytes that Spill would write now.
 func (t *Tx) Buffered() (rows, bytes int) { return len(t.book.overlay), t.book.bytes }

@@ -24,7 +24,7 @@ type change struct {
 	deleted bool
 }
 
-// undo holds the previous state of an overlay row, for rollback.
+// undo holds the previous state of a row in the write buffer, for rollback.
 type undo struct {
 	key string
 	was change
@@ -62,7 +62,7 @@ func (r *rows) get(key []byte) ([]byte, error) {
 	return r.stored(key)
 }
 
-// stored is like get but ignores the overlay.
+// stored is like get but ignores buffered writes.
 func (r *rows) stored(key []byte) ([]byte, error) {
 	if val, ok := r.cache.vals[string(key)]; ok {
 		return val, nil
@@ -122,7 +122,7 @@ func (r *rows) isUnallocated(key []byte) bool {
 	return id.Serial() > r.cache.highest
 }
 
-// ready runs any deferred fold that the table of a key or prefix depends on.
+// ready recomputes the stale entities if the rows under prefix depend on their state.
 func (r *rows) ready(prefix []byte) error {
 	if r.lazyFold == nil || len(prefix) > 4 && !table(prefix[4]).folded() {
 		return nil
@@ -244,7 +244,7 @@ func (r *rows) flush(write func(key, val []byte) error) error {
 	return nil
 }
 
-// loadKnown sets r.known to the last sequence number stored in the transaction.
+// loadKnown sets r.known to the sequence number of the last record stored in the transaction.
 func (r *rows) loadKnown() error {
 	if r.sum == nil {
 		return nil
@@ -256,7 +256,7 @@ func (r *rows) loadKnown() error {
 	return err
 }
 
-// fresh reports whether key belongs to a record after r.known, so that the row cannot exist yet.
+// fresh reports whether key belongs to a record that has not been flushed, so its row cannot exist yet.
 func (r *rows) fresh(key []byte) bool {
 	if r.refolding {
 		return false

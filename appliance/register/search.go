@@ -23,7 +23,7 @@ type Query struct {
 // Rank is the quality of a match. Lower is better.
 type Rank uint8
 
-// The ranks.
+// The values of Rank, best match first.
 const (
 	RankNumber    Rank = 0 // identification or insurance number
 	RankHousehold Rank = 1 // household number
@@ -35,7 +35,7 @@ const (
 	RankYear      Rank = 7 // birth date only, recorded less precisely than in the query
 )
 
-// Hit is one person found.
+// Hit is one person in the results of a search.
 type Hit struct {
 	Person    *population.Person
 	Household *population.Household // the current one, nil when there is none

@@ -44,7 +44,7 @@ func encodePerson(p *population.Person) []byte {
 	return w.b
 }
 
-// parseBrief decodes sex, birth date and stays into p and returns a reader for the remaining fields.
+// parseBrief decodes a person's sex, birth date and Stays into p and returns a reader for the rest.
 func parseBrief(p *population.Person, b []byte) reader {
 	own := p.ID.Mint()
 	r := reader{b: b}

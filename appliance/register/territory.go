@@ -51,8 +51,8 @@ func (v *View) recordedAt(seq uint64) time.Time {
 	return at
 }
 
-// currentHamlet sets the hamlet of a stored area, which knows only AreaDefined entries, to
-// the one that the territory has.
+// currentHamlet sets a.Hamlet to the current name from Territory, because an area's stored row reflects
+// only AreaDefined entries.
 func (v *View) currentHamlet(a *population.Area) {
 	if v.book.territory == nil {
 		row, err := v.book.get(v.book.refs(population.TerritoryRef))
@@ -63,7 +63,7 @@ func (v *View) currentHamlet(a *population.Area) {
 	a.Hamlet = v.Territory().Area(a.ID, territory.Now).HamletName
 }
 
-// UnitChanges returns the upkeep of each household that an entry assigns to an administrative unit.
+// UnitChanges returns the visits and units of each household that was moved to another administrative unit.
 func (v *View) UnitChanges() map[population.ID]population.Upkeep {
 	changed := make(map[population.ID]population.Upkeep)
 	for _, id := range v.entities(population.TypeUpkeep) {

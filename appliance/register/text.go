@@ -169,8 +169,8 @@ func (t parsedQuery) matches(h *Hit) bool {
 	return true
 }
 
-// bornWithin reports whether two dates are compatible. A missing month or day matches any
-// value, and a zero asked matches any date.
+// bornWithin reports whether the birth date born matches the date asked in a query. A missing month or
+// day matches any value, and a zero query date matches any date.
 func bornWithin(born, asked population.Date) bool {
 	open := func(a, b uint8) bool { return a == 0 || b == 0 || a == b }
 	return asked.Year == 0 || born.Year == asked.Year && open(born.Month, asked.Month) && open(born.Day, asked.Day)

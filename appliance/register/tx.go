@@ -78,8 +78,8 @@ func (t *Tx) Rollback() error {
 // savepoint is open.
 func (t *Tx) Release() error { return t.book.release() }
 
-// TrackSum makes each later Flush update sum with the rows that it writes. After a failed
-// Flush, sum is invalid.
+// TrackChecksum makes each later Flush update the checksum sum with the rows that it writes. After a
+// failed Flush, sum is invalid.
 func (t *Tx) TrackSum(sum *rowsum.Sum) { t.book.sum = sum }
 
 // Size returns the number of rows, and the bytes of keys and values, that Flush would write

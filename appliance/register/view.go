@@ -49,7 +49,7 @@ func (v *View) Applied() journal.Seq {
 	return journal.Seq(n)
 }
 
-// Newest returns Applied as a uint64, for callers that do not import package journal.
+// NewestSeq returns the sequence number of the last applied record as a plain uint64.
 func (v *View) Newest() uint64 { return uint64(v.Applied()) }
 
 // Level returns the data level of the rows. Any program that supports this level can read them;
@@ -221,7 +221,7 @@ func (v *View) LastClosed() population.Period {
 // earlier ones, so that a late entry cannot change the balance of a submitted report.
 func (v *View) PeriodClosed(p population.Period) bool { return p != 0 && p <= v.LastClosed() }
 
-// Quarantined returns the numbers of quarantined and of pending records.
+// CountUnfolded returns how many records were not folded because they are invalid or pending.
 func (v *View) Quarantined() (quarantined, pending int) {
 	err := v.EachUnfolded(func(_ uint64, why Reason) bool {
 		if why.Pending() {
@@ -246,7 +246,7 @@ func (v *View) EachUnfolded(fn func(seq uint64, why Reason) bool) error {
 	})
 }
 
-// LiveAsOf is like Live but uses only the records up to sequence number known, or all if known is 0.
+// LiveAsOf is like LiveEntries but uses only the records up to sequence number known (0 means all).
 func (v *View) LiveAsOf(ref population.Ref, known uint64) []population.LiveEntry {
 	live, err := v.asOf(ref, population.Date{}, known)
 	v.setErr(err)

@@ -150,9 +150,8 @@ func withDate(e population.Entry, d population.Date) (moved population.Entry, ok
 	return e, false
 }
 
-// orientLink orders the two ids of a duplicate link so that the canonical record is the active
-// one, or the head of a shared household. For an undone link it uses the order of the existing
-// link.
+// orientLink orders the two ids of a SamePerson entry so that the person who is kept is the active one,
+// or the head of a shared household. For SamePersonUndone it uses the order of the existing merge.
 func orientLink(v rules.View, e population.Entry) population.Entry {
 	switch e := e.(type) {
 	case population.SamePerson:
@@ -174,7 +173,7 @@ func orientLink(v rules.View, e population.Entry) population.Entry {
 	return e
 }
 
-// orientLike orders the two ids of the duplicate link e as in was.
+// orientLike orders the two ids of e, a merge or unmerge entry, as they are in the recorded entry was.
 func orientLike(e, was population.Entry) population.Entry {
 	switch e := e.(type) {
 	case population.SamePerson:

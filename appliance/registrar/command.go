@@ -55,8 +55,8 @@ func ParseKey(s string) (Key, error) {
 
 // Command is a list of entries to record atomically.
 //
-// The registrar mints an id for each new person, household or area whose id is zero. Later
-// entries of the same command refer to it with NewID.
+// The registrar mints an id for each new person, household or area whose id is zero. Later entries of
+// the same command refer to it with PlaceholderID.
 type Command struct {
 	Key     Key
 	Entries []population.Entry
@@ -84,10 +84,10 @@ const (
 	StatusRecorded Status = "recorded" // durable
 	StatusAsk      Status = "ask"      // soft findings need confirmation; nothing was written
 	StatusRefused  Status = "refused"  // there is a hard finding; nothing was written
-	StatusPassed   Status = "passed"   // returned by Check for a command that would be recorded
+	StatusPassed   Status = "passed"   // returned by DryRun for a command that would be recorded
 )
 
-// Answer is the result of a command.
+// Result is the outcome of a command, with its findings and the sequence numbers and ids that it received.
 type Answer struct {
 	Status   Status          `json:"status"`
 	Seqs     []uint64        `json:"seqs,omitempty"`     // sequence numbers of the recorded entries

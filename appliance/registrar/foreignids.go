@@ -84,8 +84,8 @@ func annulledPerson(book *register.View, m population.Member) bool {
 	})
 }
 
-// localize returns e with foreign ids replaced by local ones. It mints an id when the person
-// arrives, if necessary.
+// localize returns e with the ids from another commune replaced by local ones. If an arriving person
+// has no local id, it mints one.
 func (m *minter) localize(e population.Entry) population.Entry {
 	if m.settled = 0; len(m.foreign) == 0 {
 		return e
@@ -123,7 +123,7 @@ func (m *minter) localize(e population.Entry) population.Entry {
 	return out
 }
 
-// replace returns the local id for a foreign id that has no mapping.
+// replace returns the local id for an id from another commune that has not been mapped yet.
 func (m *minter) replace(id population.ID) population.ID {
 	switch {
 	case len(m.queue) > 0:

@@ -8,10 +8,9 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Merge records that two person records are the same person. If both are active, keep becomes
-// the canonical record; if only one is, that one does, so the population count loses no
-// resident. A dead and a living person cannot be merged. note is stored and confirms every soft
-// finding. Unmerge reverses the merge.
+// Merge records that two registered persons are the same person. If both are active, keep remains; if
+// only one is, that one does, so the population count loses no resident. A dead and a living person
+// cannot be merged. note is stored and confirms every soft finding. Unmerge reverses the merge.
 func (r *Registrar) Merge(ctx context.Context, actor uint32, key Key, keep, other population.ID, note string) (Answer, error) {
 	return r.recordLinks(ctx, actor, key, note, population.SamePerson{Canonical: keep, Other: other})
 }
@@ -28,7 +27,7 @@ func (r *Registrar) MarkDistinct(ctx context.Context, actor uint32, key Key, a, 
 	return r.recordLinks(ctx, actor, key, note, population.SamePerson{Canonical: a, Other: b}, population.SamePersonUndone{Canonical: a, Other: b})
 }
 
-// recordLinks records duplicate link entries with the note and today's date.
+// recordLinks records SamePerson or SamePersonUndone entries with the note and today's date.
 func (r *Registrar) recordLinks(ctx context.Context, actor uint32, key Key, note string, es ...population.Entry) (Answer, error) {
 	day, err := r.commandDate(ctx, key)
 	if err != nil {

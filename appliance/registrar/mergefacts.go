@@ -11,8 +11,8 @@ import (
 // to the canonical record, and redirect mother, father and spouse references to that record.
 // Health entries are not copied, because package timeline follows the link.
 
-// MergedFacts returns the change that link would make to the canonical record's details. ok is
-// false if there is none. The link must not be in v yet.
+// MergedFacts returns the entry that merging a duplicate would add to complete the remaining person's
+// details. ok is false if there is nothing to add. link must not be recorded in v yet.
 func MergedFacts(v *register.View, link population.SamePerson) (e population.InformationChanged, ok bool) {
 	link = orientLink(v, link).(population.SamePerson)
 	keep, other := v.Person(link.Canonical), v.Person(link.Other)
@@ -32,7 +32,7 @@ func mergedFacts(v *register.View, keep, other *population.Person, day populatio
 	return population.Tidy(population.InformationChanged{Person: keep.ID, Changed: fields, To: to, Date: day}).(population.InformationChanged), true
 }
 
-// betterFields returns the fields in which other has more information than keep.
+// betterFields returns the fields in which the duplicate other has more information than the person keep.
 func betterFields(keep, other *population.Person) []population.Field {
 	unnamed := func(p *population.Person) bool { return p.Name == "Trai" || p.Name == "Gái" }
 	// A status of never married is always the older one.
@@ -79,8 +79,7 @@ func isMorePrecise(a, b population.Date) bool {
 	return a.Month == b.Month && a.Exact()
 }
 
-// linkOf returns the duplicate link that e creates, either directly or as a scope correction
-// that removes a duplicate.
+// linkOf returns the merge of duplicates that e records, if e is a SamePerson or such a ScopeCorrection.
 func linkOf(e population.Entry) (link population.SamePerson, ok bool) {
 	if c, ok := e.(population.ScopeCorrection); ok && c.Scope == population.ScopeDuplicate {
 		return population.SamePerson{Canonical: c.Canonical, Other: c.Person, Date: c.Date}, true
@@ -89,7 +88,8 @@ func linkOf(e population.Entry) (link population.SamePerson, ok bool) {
 	return link, ok
 }
 
-// mergeEntries returns the derived entries for the links in es, which v must already contain.
+// mergeEntries returns the entries that copy details and redirect relatives for each merge in es. v
+// must already contain es.
 func mergeEntries(v *register.View, es []population.Entry) []population.Entry {
 	var out []population.Entry
 	for _, e := range es {
@@ -112,7 +112,7 @@ func mergeEntries(v *register.View, es []population.Entry) []population.Entry {
 	return out[:min(len(out), maxDerived)]
 }
 
-// maxDerived bounds the entries that merges add to one command.
+// maxDerived limits how many entries the registrar adds to a command that merges duplicates.
 const maxDerived = 40
 
 func canonicalID(v *register.View, id population.ID) population.ID {
@@ -122,7 +122,7 @@ func canonicalID(v *register.View, id population.ID) population.ID {
 	return id
 }
 
-// relinkFamily returns the entries that redirect the relatives' references from other to keep.
+// relinkFamily returns the entries that point the relatives of the duplicate other at the person keep.
 func relinkFamily(v *register.View, keep, other *population.Person, day population.Date) []population.Entry {
 	family := append(v.Children(other.ID), v.Members(keep.Household())...)
 	if n := len(other.Stays); n > 0 {
@@ -155,7 +155,7 @@ func relinkFamily(v *register.View, keep, other *population.Person, day populati
 	return out
 }
 
-// unmergeEntries returns annulments of the derived entries of each link that es undoes or annuls.
+// unmergeEntries returns annulments of the entries that were added for each merge that es reverses.
 func unmergeEntries(v *register.View, es []population.Entry) []population.Entry {
 	var out []population.Entry
 	takeBack := func(seq uint64, link population.SamePerson) {
@@ -184,7 +184,7 @@ func unmergeEntries(v *register.View, es []population.Entry) []population.Entry 
 	return out
 }
 
-// isMergeEntry reports whether e could be a derived entry of a merge into keep.
+// isMergeEntry reports whether the registrar may have added e when merging a duplicate into keep.
 func isMergeEntry(e population.Entry, keep population.ID) bool {
 	if population.GroupOf(e) == population.Health { // copied by earlier releases
 		return slices.Contains(population.Subjects(e), keep)

@@ -12,7 +12,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// Errors of CorrectOpening.
+// Errors returned by CorrectOpeningDate.
 var (
 	ErrOpeningDate   = errors.New("the opening date must be an exact day, not in the future")
 	ErrOpeningClosed = errors.New("the opening date cannot change after a month is closed")
@@ -22,13 +22,13 @@ var (
 // openingBatch is the number of amendments in one commit.
 const openingBatch = 32
 
-// openingNote is the reason that the amendments of a correction show in a person's history.
+// openingNote is the note on the amendments that CorrectOpeningDate writes.
 const openingNote = "sửa ngày mở sổ"
 
-// CorrectOpening changes the book's opening date and returns the number of entries that moved.
-// It amends the first registration and every entry that now counts in another month, so that
-// readers need not know about corrections. If it is interrupted, register.Opening.Moving is set
-// until it is called again.
+// CorrectOpeningDate changes the date on which the register starts and returns the number of entries
+// amended. It amends the initial registration and every entry that now counts in another month, so that
+// readers need not know about corrections. If it is interrupted, register.Opening.Moving is set until
+// it is called again.
 func (r *Registrar) CorrectOpening(ctx context.Context, actor uint32, date population.Date) (moved int, err error) {
 	if today, trusted := r.clock.Today(); !date.Valid() || !date.Exact() || trusted && date.Days() > today.Days() {
 		return 0, ErrOpeningDate
@@ -105,7 +105,7 @@ func (r *Registrar) moveEntries(tx *store.Tx, actor uint32, seqs []uint64) error
 	return v.Err()
 }
 
-// correction holds the current opening date and the dates that it replaced.
+// correction holds the register's current opening date and the former ones.
 type correction struct {
 	register.Opening
 	former []population.Date
@@ -122,8 +122,8 @@ func correctionOf(v *register.View) correction {
 	return c
 }
 
-// apply returns the entry as it is under the new opening date, or nil if it does not change.
-// Dates only move back: a later registration could pass the person's death or departure.
+// apply returns l adjusted to the register's new opening date, or nil if l does not change. Dates only
+// move back, because a later registration date could fall after the person's death or departure.
 func (c correction) apply(v *register.View, l population.LiveEntry) population.Entry {
 	e, period := l.Entry, l.Entry.Counted()
 	if period > max(c.latest, c.Period) {
@@ -141,8 +141,8 @@ func (c correction) apply(v *register.View, l population.LiveEntry) population.E
 	return population.Stamp(e, e.Extra(), period)
 }
 
-// redate gives the opening date to an entry that describes the opening state: a first
-// registration, or a fact of unknown date, which imports date on the opening day or the day before.
+// redate sets the date of l to the register's opening date if l is an initial registration or a fact of
+// unknown date. Imports date such facts on the opening day or the day before.
 func (c correction) redate(v *register.View, l population.LiveEntry) population.Entry {
 	const inUseBefore = 3 // of the list contraception_start
 	when := l.Entry.When()

@@ -24,7 +24,7 @@ const MaxLine = 64 << 10
 // trailing data are errors. Errors wrap ErrBadCommand and never quote the input.
 func ParseCommand(line []byte) (Command, error) {
 	if len(line) > MaxLine {
-		return Command{}, fmt.Errorf("%w: longer than %d bytes", ErrBadCommand, MaxLine)
+		return Command{}, fmt.Errorf("%w: the command is longer than %d bytes", ErrBadCommand, MaxLine)
 	}
 	if !utf8.Valid(line) {
 		return Command{}, fmt.Errorf("%w: not UTF-8", ErrBadCommand)

@@ -5,10 +5,9 @@ import (
 	"tramxa/appliance/register"
 )
 
-// PeriodOf returns the month in whose report e counts: the month of the event, or the first
-// open month if that is later. An event dated only by year counts in December or, if earlier,
-// the current month; an undated one in the current month. Office entries count in no period,
-// and the result is 0.
+// PeriodOf returns the month in whose report e counts: the month of the event, or the first open month
+// if that is later. An event dated only by year counts in December or, if earlier, the current month;
+// an undated one in the current month. The result is 0 for administrative entries (population.Office).
 func PeriodOf(v *register.View, e population.Entry, today population.Date) population.Period {
 	if population.GroupOf(e) == population.Office {
 		return 0

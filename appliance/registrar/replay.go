@@ -15,7 +15,7 @@ import (
 )
 
 // ErrManualReplay means that a command cannot be replayed and a user must enter it again.
-var ErrManualReplay = fmt.Errorf("%w: it must be re-entered manually", ErrBadCommand)
+var ErrManualReplay = fmt.Errorf("%w: the command must be re-entered manually", ErrBadCommand)
 
 // OrphanedEntry is an entry from a journal branch that the station abandoned.
 type OrphanedEntry struct {
@@ -38,7 +38,7 @@ type Replayer struct {
 	logins  map[uint32]string               // logins of the users that exist only in the old branch
 }
 
-// NewReplayer returns a Replayer for a branch that diverged after the record common.
+// NewReplayer returns a Replayer for a branch that diverged after sequence number common.
 func (r *Registrar) NewReplayer(common journal.Seq) *Replayer {
 	return &Replayer{r: r, common: uint64(common), seqs: map[uint64]uint64{}, ids: map[population.ID]population.ID{},
 		skipped: map[population.ID]bool{}, logins: map[uint32]string{}}
@@ -150,9 +150,9 @@ func (a *Replayer) markSkipped(ctx context.Context, old []OrphanedEntry) error {
 // are not replayed, because they referred to the persons of the old branch.
 const duplicateRulePrefix = "X"
 
-// translate returns e with the ids and sequence numbers of the current branch. together is the
-// number of entries in its command. An amendment or link with other entries is not replayed,
-// because the journal does not show which of them were derived.
+// translate returns e with the ids and sequence numbers of the current branch. together is the number
+// of entries in its command. An amendment or merge is replayed only if it is alone in its command,
+// because the journal does not show which entries the registrar added.
 func (a *Replayer) translate(e population.Entry, together int) (population.Entry, error) {
 	moved := func(seq uint64) (uint64, bool) {
 		if seq <= a.common {
@@ -246,8 +246,8 @@ func (m *minter) keepID(id population.ID) population.ID {
 	return m.renamed[id]
 }
 
-// unusedIn returns a function that reports whether a replayed command, or one with reserved
-// ids, may keep an id. It returns nil for any other command.
+// unusedIn returns a function that reports whether an id that c proposes for a new entity is free. It
+// returns nil unless c is replayed or has Reserved set.
 func (c Command) unusedIn(tx *store.Tx) func(population.ID) bool {
 	switch {
 	case c.original != nil:

@@ -12,7 +12,7 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// UndoResult is the result of [Registrar.Undo].
+// UndoResult is the result of [Registrar.UndoOperation].
 type UndoResult struct {
 	Op       journal.Seq     // the operation that holds the annulments; undoing it redoes the original
 	Entries  int             // number of entries annulled
@@ -20,12 +20,12 @@ type UndoResult struct {
 	Findings []rules.Finding // why the undo was refused; if Op is 0, nothing was written
 }
 
-// Undo annuls all entries of an operation, newest first. The annulments form a new operation,
-// and each covers at most population.MaxEntities entities. Undoing that operation restores the
-// original one. An interrupted Undo resumes when called again.
+// UndoOperation annuls all entries of an operation, newest first. The annulments form a new operation,
+// and each covers at most population.MaxEntities entities. Undoing that operation restores the original
+// one. An interrupted undo resumes when called again.
 //
-// Undo writes nothing if a later entry depends on the operation or a closed period counts it.
-// progress may be nil.
+// Nothing is written if a later entry depends on the operation or a closed period counts it. progress
+// may be nil.
 func (r *Registrar) Undo(ctx context.Context, actor uint32, op journal.Seq, progress func(done, total int)) (UndoResult, error) {
 	if progress == nil {
 		progress = func(int, int) {}
@@ -43,7 +43,7 @@ func (r *Registrar) Undo(ctx context.Context, actor uint32, op journal.Seq, prog
 	}
 	if under == 0 {
 		if undone, err := r.undone(ctx, op); err != nil || undone {
-			return UndoResult{}, errors.Join(err, fmt.Errorf("%w: operation %d is undone", ErrBadCommand, op))
+			return UndoResult{}, errors.Join(err, fmt.Errorf("%w: operation %d is undone already", ErrBadCommand, op))
 		}
 	}
 	ranges, err := r.ranges(ctx, op)
@@ -65,7 +65,7 @@ func (r *Registrar) Undo(ctx context.Context, actor uint32, op journal.Seq, prog
 	return r.annul(ctx, actor, under, ranges, progress)
 }
 
-// ErrHealthRemains is returned by Undo if persons added by the operation have health entries
+// ErrHealthRemains is returned by UndoOperation if persons added by the operation have health entries
 // that are not part of it.
 var ErrHealthRemains error = healthRemains{}
 
@@ -111,8 +111,8 @@ type span struct {
 	isArea      bool // the entry defines an area, which is annulled only once it is empty
 }
 
-// ranges splits an operation into spans, newest first. A span contains no records of other
-// commands and at most population.MaxEntities entities.
+// ranges splits an operation into runs of consecutive records, newest first, each of which affects at
+// most population.MaxEntities entities and so fits one annulment.
 func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) {
 	var out []span
 	err := r.store.View(ctx, func(v *register.View) error {
@@ -153,7 +153,7 @@ func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) 
 	return out, err
 }
 
-// weight returns the number of entities affected by annulling e, or 0 if Undo skips e.
+// weight returns the number of entities affected by annulling e, or 0 if an undo skips e.
 func weight(e population.Entry) int {
 	switch e.(type) {
 	case nil, population.OperationBegun, population.OperationEnded, population.Unknown:

@@ -19,8 +19,8 @@ import (
 //   - Later entries must remain valid. The histories of all affected persons are checked again,
 //     and any new violation rejects the change.
 
-// amendment prepares to examine an amendment by setting x.e to its new body. It returns false
-// if the examination cannot continue.
+// amendment checks the target of an amendment and makes its replacement the entry to validate. It
+// returns false if validation cannot continue.
 func (x *Examination) amendment(a population.Amendment) bool {
 	old, live := x.v.Entry(a.Target)
 	switch {
@@ -51,7 +51,7 @@ func (x *Examination) amendment(a population.Amendment) bool {
 	return true
 }
 
-// annulment prepares the examination of an annulment.
+// annulment checks the targets of an annulment. It returns false if validation cannot continue.
 func (x *Examination) annulment(a population.Annulment) bool {
 	if a.First == 0 || a.Last < a.First || a.Last-a.First >= population.MaxEntities {
 		x.add("A01", "first", args("seq", utoa(a.First)))
@@ -142,8 +142,7 @@ func amendable(e population.Entry) bool {
 	return population.GroupOf(e) != population.Office
 }
 
-// annullable reports whether e can be annulled. It allows more kinds than amendable: for
-// example, a mistyped same-person link can be annulled as well as undone.
+// annullable reports whether e can be annulled. It allows more kinds than amendable, such as a merge.
 func annullable(e population.Entry) bool {
 	switch e.(type) {
 	case population.SamePerson, population.SamePersonUndone, population.NoticeAnswered, population.DocumentKept:

@@ -129,9 +129,9 @@ func (x *Examination) births(mother population.ID, child population.Member) (bef
 	return before, twins
 }
 
-// motherless counts the members of m's household who have no recorded mother and could be hers
-// by age. perhaps counts all of them. own counts those listed as children of her and her
-// spouse, with neither parent recorded.
+// motherless counts the members of mother m's household who have no recorded mother and could be her
+// children by age. The result perhaps counts all of them; own counts those listed as children of her
+// and her spouse, with neither parent recorded.
 func (x *Examination) motherless(m *population.Person, child population.Member) (own, perhaps int) {
 	couple := m.Relation == population.RelHead || m.Relation == population.RelSpouse
 	for _, id := range x.v.Members(m.Household()) {
@@ -155,7 +155,7 @@ func (x *Examination) motherless(m *population.Person, child population.Member) 
 	return own, perhaps
 }
 
-// ruleMotherGiven (B12) checks that a birth has a mother or her name.
+// ruleMotherGiven (B12) checks that a birth identifies the mother, by id or by name.
 func ruleMotherGiven(x *Examination) {
 	if b, _, ok := x.birth(); ok && b.Child.Mother == 0 && b.MotherName == "" {
 		x.add("B12", "child.mother", nil)

@@ -6,15 +6,15 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ruleDuplicates reports persons who may already be in the register:
+// ruleDuplicates reports persons who may already be in the register. Names are compared without diacritics:
 //
-//   - X01: same folded name, date of birth and sex
-//   - X02: same folded name and mother
+//   - X01: same name, date of birth and sex
+//   - X02: same name and mother
 //   - X06: an unnamed newborn and another child with the same mother and day
-//   - X07: same folded name, sex and household, and compatible partial dates
+//   - X07: same name, sex and household, and compatible partial dates
 //
-// A name alone, or with the year of birth, is too weak; package match searches the whole
-// register for such pairs.
+// A name alone, or with the year of birth, is too weak; package match searches the whole register for
+// such pairs.
 func ruleDuplicates(x *Examination, p *population.Person) []violation {
 	var out []violation
 	if p.Mother != 0 {
@@ -38,7 +38,7 @@ func ruleDuplicates(x *Examination, p *population.Person) []violation {
 	return out
 }
 
-// sameMother compares p with the other children of its mother.
+// sameMother returns a violation for each other child of p's mother who may be a duplicate of p.
 func (x *Examination) sameMother(p *population.Person) []violation {
 	var out []violation
 	children := x.v.Children(p.Mother)
@@ -64,8 +64,8 @@ func mayBeSameDay(a, b population.Date) bool {
 	return !a.IsZero() && !b.IsZero() && a.Before(b) != population.Yes && b.Before(a) != population.Yes
 }
 
-// sameNameAndBirthday returns the persons with p's folded name and date of birth. It intersects
-// two indexes, so its cost hardly depends on the size of the register.
+// sameNameAndBirthday returns the persons with p's date of birth and name, ignoring diacritics. It
+// intersects two indexes, so its cost hardly depends on the size of the register.
 func (x *Examination) sameNameAndBirthday(p *population.Person) []population.ID {
 	born := x.v.Born(p.Born)
 	if len(born) == 0 || len(born) == 1 && born[0] == p.ID {
@@ -78,7 +78,7 @@ func (x *Examination) sameNameAndBirthday(p *population.Person) []population.ID 
 	})
 }
 
-// namesakes returns the other active persons among ids who have p's folded name.
+// namesakes returns the other active persons among ids who have p's name, ignoring diacritics.
 func (x *Examination) namesakes(p *population.Person, ids []population.ID) []*population.Person {
 	key := population.Key2(p.Name)
 	var out []*population.Person

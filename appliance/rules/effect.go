@@ -90,7 +90,7 @@ func settingsOf(e population.Entry) []setting {
 	return list
 }
 
-// holds reports whether the register now has the value of a setting.
+// holds reports whether the field that s sets now has that value in the register.
 func (x *Examination) holds(s setting) bool {
 	var now map[string]any
 	switch id := s.of.ID; s.of.Type {
@@ -132,8 +132,8 @@ func (x *Examination) assigned(area population.ID, n uint32) bool {
 	return c.Number == n || n != 0 && c.User == n
 }
 
-// ruleTakesEffect (Y01, Y02, Y03) reports changes that do not affect the current state. For an
-// amendment it checks only the amended values.
+// ruleTakesEffect (Y01, Y02, Y03) warns of a change that has no effect on the current state, usually
+// because an entry with a later date overrides it. For an amendment it checks only the amended values.
 func ruleTakesEffect(x *Examination) {
 	switch e := x.e.(type) {
 	case population.UserChanged:

@@ -38,7 +38,8 @@ func (x *Examination) healthSubject() (p *population.Person, day population.Date
 	return p, x.e.When(), p != nil
 }
 
-// healthOn returns a person's timeline up to a day (zero: all of it), without the entry under examination.
+// healthOn returns a person's contraception and pregnancies up to day (zero: no limit), omitting the
+// entry being validated.
 func (x *Examination) healthOn(id population.ID, day population.Date) timeline.Timeline {
 	return timeline.Until(timeline.Without(x.v, func(l population.LiveEntry) bool { return l.Seq == x.seq }), id, day)
 }

@@ -45,7 +45,7 @@ func ruleUnitChanged(x *Examination) {
 	x.some(len(e.Households), "households")
 }
 
-// ruleFigures (V02, A06) checks that no figure occurs twice in an entry. It also warns before a
+// ruleFigures (V02, A06) checks that no report figure occurs twice in an entry. It also warns before a
 // figure of a closed month is changed, because it may have been reported.
 func ruleFigures(x *Examination) {
 	e, ok := x.e.(population.FiguresGiven)
@@ -68,7 +68,7 @@ func ruleFigures(x *Examination) {
 	}
 }
 
-// replaces reports whether e changes the value of an existing figure.
+// replaces reports whether e changes a report figure that was entered before.
 func (x *Examination) replaces(e population.FiguresGiven) bool {
 	m := population.FoldMonth(e.Period, x.v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(e.Period)}))
 	return slices.ContainsFunc(m.Figures, func(old population.GivenFigure) bool {
@@ -172,7 +172,7 @@ func PriorHandover(v View, e population.HandoverTaken, seq uint64) *population.H
 	return nil
 }
 
-// ruleNotice (V08) checks that a notice is answered only once.
+// ruleNotice (V08) checks that a notice from the province is answered only once.
 func ruleNotice(x *Examination) {
 	e, ok := x.e.(population.NoticeAnswered)
 	if !ok {

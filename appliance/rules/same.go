@@ -2,8 +2,8 @@ package rules
 
 import "tramxa/appliance/population"
 
-// ruleSamePerson (X03, X04) checks that a link joins two different unlinked records, and that
-// an undone link exists.
+// ruleSamePerson (X03, X04) checks that a merge joins two different persons, neither already a
+// duplicate, and that an unmerge refers to an existing merge.
 func ruleSamePerson(x *Examination) {
 	switch e := x.e.(type) {
 	case population.SamePerson:
@@ -23,8 +23,8 @@ func ruleSamePerson(x *Examination) {
 	}
 }
 
-// ruleBothLive (X08) reports a link between a dead record and an active one. Either the death
-// was recorded for the wrong person, or it is missing from the other record.
+// ruleBothLive (X08) reports a merge of a dead person with a living one. Either the death was recorded
+// for the wrong person, or it is missing from the duplicate.
 func ruleBothLive(x *Examination) {
 	e, ok := x.e.(population.SamePerson)
 	if !ok {
@@ -40,8 +40,8 @@ func ruleBothLive(x *Examination) {
 	}
 }
 
-// linkCycle (X04) reports a cycle of same-person links, which would leave no record to count.
-// Annulling a SamePersonUndone can create one.
+// linkCycle (X04) reports a cycle of merged duplicates, which would leave no person to count. Annulling
+// a SamePersonUndone can create one.
 func (x *Examination) linkCycle(p *population.Person) []violation {
 	at := p
 	for range population.MaxEntities {
@@ -55,7 +55,7 @@ func (x *Examination) linkCycle(p *population.Person) []violation {
 	return []violation{personViolation("X04", p, "", "", nil)}
 }
 
-// ruleCanonicalStays (X05) checks that when a duplicate is removed, the other record is active.
+// ruleCanonicalStays (X05) checks that when a duplicate is removed, the person who remains is active.
 func ruleCanonicalStays(x *Examination) {
 	e, ok := x.e.(population.ScopeCorrection)
 	if !ok || e.Scope != population.ScopeDuplicate {

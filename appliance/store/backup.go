@@ -66,9 +66,8 @@ func (s *Store) Backup(ctx context.Context, to string) (Manifest, error) {
 	return m, verifyBackup(ctx, s.fs, to, m, s.keys)
 }
 
-// BackupTo writes the files of a backup to a sink, without verifying them. It returns the
-// manifest, which the caller must write last, and the state of the register at the manifest's
-// sequence.
+// BackupTo writes the files of a backup to a sink, without verifying them. It returns the manifest,
+// which the caller must write last, and the register's fingerprint at the manifest's sequence.
 func (s *Store) BackupTo(ctx context.Context, to Sink) (Manifest, State, error) {
 	b := backup{s: s, to: to, got: map[string]ManifestFile{}, release: func() {}}
 	defer func() { b.release() }()
@@ -216,7 +215,7 @@ func withoutNewest(names []string) []string {
 	})
 }
 
-// copyTail copies the newest segments. It runs in the writer, with appends blocked.
+// copyTail backs up the newest journal segments. It runs in the writer goroutine, with appends blocked.
 func (b *backup) copyTail(ctx context.Context) error {
 	b.s.access.Lock()
 	defer b.s.access.Unlock()
@@ -228,8 +227,9 @@ func (b *backup) copyTail(ctx context.Context) error {
 	return b.segments(ctx, true)
 }
 
-// snapshot pins the current register for the state method. It runs in the writer, so it must
-// not wait for the writer's own lock on the view. Any goroutine may call release.
+// snapshot opens a read transaction from which the backup's register fingerprint is computed. It runs
+// in the writer goroutine, so it must not wait for the writer's lock on the view. Any goroutine may
+// call release.
 func (b *backup) snapshot() error {
 	b.s.viewMu.RLock()
 	v := b.s.view
@@ -386,8 +386,8 @@ func restore(ctx context.Context, src vfs.FS, from string, o Options, lenient bo
 	return m, openOnce(ctx, o, m)
 }
 
-// restoreDamaged handles the named items, which are damaged or missing in the backup. It
-// reproduces the problem in the restored station, which preserves a slip's readable changes.
+// restoreDamaged makes the named items, which are damaged or missing in the backup, equally so in the
+// restored station. The loss is then reported, and a slip's readable changes are preserved.
 func restoreDamaged(src vfs.FS, from string, o Options, keys Keys, names []string) error {
 	inv := inventory.New(o.FS, o.Dir, keys.Data.Bytes[:])
 	inv.Expect(names...)
@@ -469,7 +469,7 @@ func restoreFiles(ctx context.Context, src vfs.FS, from string, fsys vfs.FS, to 
 			return fsys.SyncDir(laneDir(to, m.Epoch, journal.LaneRegister))
 		}
 	}
-	return fmt.Errorf("%w: it has no genesis", ErrBadBackup)
+	return fmt.Errorf("%w: the backup has no genesis", ErrBadBackup)
 }
 
 // File names in a lane's folder, as defined by package journal.

@@ -70,7 +70,7 @@ func ReadBranch(ctx context.Context, o Options, b Branch, fn func(journal.Record
 	}
 	jo := journal.Options{FS: o.FS, Dir: b.Folder, Lane: b.Lane, Key: keys.Data, Secret: keys.Secret, Log: o.Log}
 	if _, err := journal.Verify(ctx, jo, nil); err != nil {
-		return fmt.Errorf("branch of record %d: %w", b.From, err)
+		return fmt.Errorf("verify the branch that starts at record %d: %w", b.From, err)
 	}
 	if jo.Genesis, err = journal.ReadGenesis(o.FS, b.Folder); err != nil {
 		return err

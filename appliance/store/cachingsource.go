@@ -9,8 +9,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// A CachingSource is a Source that caches the responses of From, so that Rejoin need not wait
-// for the network while the station is closed. It is not safe for concurrent use.
+// A CachingSource is a Source that caches the records of another, so that Rejoin need not wait for the
+// network while the station is closed. It is not safe for concurrent use.
 type CachingSource struct {
 	From  Source
 	cache map[journal.Range]cachedRange

@@ -62,7 +62,8 @@ func (s *Store) checkpoint(ctx context.Context) (journal.Seq, error) {
 	return seq, err
 }
 
-// checkpointOf is like checkpoint for the view v. made reports that all of v was read into a new file.
+// checkpointOf writes a checkpoint of the view v if necessary. made reports whether it wrote a new
+// file, and thus read every row of v.
 func (s *Store) checkpointOf(ctx context.Context, v *view) (seq journal.Seq, made bool, err error) {
 	txn, seq, done := v.read()
 	defer done()
@@ -193,13 +194,13 @@ func (s *Store) checkCheckpointInfo(info CheckpointInfo, seq journal.Seq) error 
 	chain, err := s.lanes[journal.LaneRegister].HashAt(seq)
 	switch {
 	case info.Seq != seq || !s.sameOrigin(info):
-		return fmt.Errorf("%w: its header has the wrong sequence or station", ErrBadCheckpoint)
+		return fmt.Errorf("%w: the checkpoint's header has the wrong sequence or station", ErrBadCheckpoint)
 	case info.Fold < 1 || info.Fold > uint32(register.MaxLevel()):
-		return fmt.Errorf("%w: its rows have data level %d, this program supports up to %d", ErrBadCheckpoint, info.Fold, register.MaxLevel())
+		return fmt.Errorf("%w: the checkpoint has data level %d, but this program supports up to %d", ErrBadCheckpoint, info.Fold, register.MaxLevel())
 	case err != nil:
 		return err
 	case chain != info.Chain:
-		return fmt.Errorf("%w: its chain hash does not match the journal", ErrBadCheckpoint)
+		return fmt.Errorf("%w: the checkpoint's chain hash does not match the journal", ErrBadCheckpoint)
 	}
 	return nil
 }
@@ -225,7 +226,7 @@ func (s *Store) fromCheckpoint(ctx context.Context, key []byte, seq journal.Seq)
 		err = v.loadState(s.origin.Station)
 	}
 	if err == nil && v.seq() != seq {
-		err = fmt.Errorf("%w: its rows are at record %d", ErrBadCheckpoint, v.seq())
+		err = fmt.Errorf("%w: the checkpoint's rows are at record %d, which differs from its header", ErrBadCheckpoint, v.seq())
 	}
 	if err == nil && v.hasFoldablePending(s.origin.Station) {
 		err = fmt.Errorf("%w: %w", ErrBadCheckpoint, errPendingRecords)

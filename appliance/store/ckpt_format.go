@@ -84,13 +84,13 @@ func parseCkptHead(b []byte) (ckptHead, error) {
 	var h ckptHead
 	switch {
 	case len(b) != ckptHeader || string(b[:4]) != ckptMagic:
-		return h, fmt.Errorf("%w: not a checkpoint", ErrBadCheckpoint)
+		return h, fmt.Errorf("%w: the file does not start with a checkpoint header", ErrBadCheckpoint)
 	case binary.BigEndian.Uint32(b[ckptHeader-4:]) != crc32.Checksum(b[:ckptHeader-4], castagnoli):
 		return h, fmt.Errorf("%w: header checksum mismatch", ErrBadCheckpoint)
 	case b[4] > ckptVersion:
 		return h, fmt.Errorf("%w: %w: version %d", ErrBadCheckpoint, journal.ErrNewer, b[4])
 	case b[4] != ckptVersion || b[5] != ckptAESGCM || b[6] != ckptZstd || b[7] != 0:
-		return h, fmt.Errorf("%w: version %d, cipher %d, compression %d", ErrBadCheckpoint, b[4], b[5], b[6])
+		return h, fmt.Errorf("%w: unsupported version %d, cipher %d or compression %d", ErrBadCheckpoint, b[4], b[5], b[6])
 	}
 	u32 := binary.BigEndian.Uint32
 	h.Origin = journal.Origin{Station: journal.Station(u32(b[8:])), Epoch: journal.Epoch(u32(b[12:])), Mint: u32(b[16:])}
@@ -101,7 +101,7 @@ func parseCkptHead(b []byte) (ckptHead, error) {
 	return h, nil
 }
 
-// content starts the content hash of a checkpoint with this header.
+// content returns a hash, initialized from the header, that computes the checkpoint's content hash.
 func (h ckptHead) content() hash.Hash {
 	s := sha256.New()
 	s.Write([]byte(ckptDomain))

@@ -52,7 +52,7 @@ func readCheckpoint(ctx context.Context, r io.Reader, key journal.Key, accept fu
 		return journal.Hash{}, 0, err
 	}
 	if _, err := chunks.Read(make([]byte, 1)); err == nil {
-		return journal.Hash{}, 0, fmt.Errorf("%w: bytes after the rows", ErrBadCheckpoint)
+		return journal.Hash{}, 0, fmt.Errorf("%w: unexpected data after the last row", ErrBadCheckpoint)
 	} else if err != io.EOF {
 		return journal.Hash{}, 0, err
 	}
@@ -138,7 +138,7 @@ func (rr *rowReader) end(w *rowWriter) (journal.Hash, uint64, error) {
 		if err != nil {
 			return journal.Hash{}, 0, rr.fail(err)
 		}
-		return journal.Hash{}, 0, fmt.Errorf("%w: bytes after the rows", ErrBadCheckpoint)
+		return journal.Hash{}, 0, fmt.Errorf("%w: unexpected data after the last row", ErrBadCheckpoint)
 	}
 	return content, w.n, nil
 }
@@ -149,7 +149,7 @@ func (rr *rowReader) length(most uint64) (uint64, error) {
 		return 0, rr.fail(err)
 	}
 	if n > most {
-		return 0, fmt.Errorf("%w: length %d in a row", ErrBadCheckpoint, n)
+		return 0, fmt.Errorf("%w: row key or value of %d bytes is too long", ErrBadCheckpoint, n)
 	}
 	return n, nil
 }

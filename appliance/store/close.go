@@ -93,7 +93,7 @@ func (s *Store) finalCheck() (m cleanMarker, err error) {
 		return m, fmt.Errorf("checksum the view: %w", err)
 	}
 	if !slices.Equal(onlyTables(tables), onlyTables(files)) {
-		return m, fmt.Errorf("%w: a table has changed while it was read", errBadView)
+		return m, fmt.Errorf("%w: a badger table file changed while it was being verified", errBadView)
 	}
 	chain, err := s.lanes[journal.LaneRegister].HashAt(seq)
 	if err != nil {
@@ -106,8 +106,8 @@ func onlyTables(files []viewFile) []viewFile {
 	return slices.DeleteFunc(slices.Clone(files), func(f viewFile) bool { return filepath.Ext(f.Name) != ".sst" })
 }
 
-// finalCheckpoint reads all of v, into a checkpoint if one is due. missed is the error from
-// writing the checkpoint; bad reports damage in the view.
+// finalCheckpoint verifies every row of v at shutdown and writes a checkpoint if there are new records.
+// missed is the error from writing the checkpoint; bad reports damage in the view.
 func (s *Store) finalCheckpoint(v *view) (missed, bad error) {
 	s.checkpointing.Lock()
 	defer s.checkpointing.Unlock()

@@ -116,7 +116,8 @@ func failAll(reqs []*request, err error) {
 	}
 }
 
-// group executes and completes the first n of reqs. On error it completes none.
+// group executes the first n commands of reqs in one commit and delivers their results. On error it
+// delivers none.
 func (s *Store) group(reqs []*request) (n int, err error) {
 	if err := s.checkWritable(); err != nil {
 		return 0, err
@@ -187,7 +188,7 @@ func (g *group) run(reqs []*request) (int, error) {
 			return i, nil // retry this command in the next group
 		}
 		if tx.over {
-			r.err = fmt.Errorf("%w: the limits are %d records, %d bytes and one transaction of the view", ErrTooLarge, journal.MaxGroup, journal.MaxFrame)
+			r.err = fmt.Errorf("%w: a command may write at most %d records and %d bytes, and must fit in one view transaction", ErrTooLarge, journal.MaxGroup, journal.MaxFrame)
 		}
 	}
 	return len(reqs), nil
@@ -198,7 +199,7 @@ func (g *group) tooBig() bool {
 	return !g.s.view.fits(rows, bytes)
 }
 
-// call runs the command and catches its panic for the caller.
+// call runs the command and saves any panic, which Update raises again in the caller's goroutine.
 func (r *request) call(tx *Tx) (err error) {
 	defer func() {
 		tx.closed = true
@@ -207,7 +208,7 @@ func (r *request) call(tx *Tx) (err error) {
 	return r.fn(tx)
 }
 
-// commit makes the group durable, then visible.
+// commit appends the group's records to the journal and then makes them visible in the view.
 func (g *group) commit() error {
 	if g.taken == 0 {
 		return nil

@@ -21,9 +21,9 @@ func (s *Store) CheckItems(ctx context.Context) (inventory.Problems, error) {
 // The years in which expectItems looks for signed reports.
 const firstReportYear, lastReportYear = 2010, 2070
 
-// minSessionDevice distinguishes uploads from scripts. Only the upload page stores a PDF;
-// 'station record' can write a digest for which no file ever existed. Login sessions number
-// their devices from a random 28-bit start, and scripts use none or small ones.
+// minSessionDevice is the lowest envelope device number that is taken to be a login session's. Sessions
+// start at a random 28-bit number; scripts use none or small ones. Only a session's upload stores a
+// signed PDF; 'station record' can write a digest for which no file ever existed.
 const minSessionDevice = 256
 
 // expectItems registers with the inventory the signed PDFs and approved slips that the register

@@ -41,7 +41,7 @@ func (k Keys) String() string {
 // GoString hides the keys, like String.
 func (k Keys) GoString() string { return k.String() }
 
-// keyFile is the file's JSON, version 1, frozen.
+// keyFile is the JSON form of a station's key file, version 1, frozen.
 type keyFile struct {
 	Format  string          `json:"format"`
 	Version int             `json:"version"`

@@ -20,8 +20,8 @@ import (
 // rolled back to an older version and the hub must fold them too. The level rises once both are
 // safe, and never falls.
 
-// levelFile is the JSON of level.json, version 1, frozen. If the file is lost, the level of the
-// rows applies until RaiseLevel is called again.
+// levelFile is the JSON of level.json, version 1, frozen. If the file is lost, the data level recorded
+// in the view applies until RaiseLevel is called again.
 type levelFile struct {
 	Version int   `json:"version"`
 	Level   uint8 `json:"level"`
@@ -68,7 +68,7 @@ func readLevel(fsys vfs.FS, dir string) (uint8, error) {
 		return 0, nil
 	}
 	if err != nil {
-		return 0, fmt.Errorf("read level: %w", err)
+		return 0, fmt.Errorf("read the data level file: %w", err)
 	}
 	var f levelFile
 	if decodeJSON(b, &f) != nil || f.Version != levelVersion {
@@ -94,7 +94,7 @@ func (s *Store) RaiseLevel(level uint8) error {
 		err = vfs.WriteFileAtomic(s.fs, filepath.Join(s.dir, levelName), b, 0o600)
 	}
 	if err != nil {
-		return fmt.Errorf("write level: %w", err)
+		return fmt.Errorf("write the data level file: %w", err)
 	}
 	s.level.Store(uint32(level))
 	s.notify()
@@ -113,7 +113,7 @@ func (s *Store) checkLevel(e journal.Envelope) error {
 
 // errPendingRecords means that an older version folded the rows and left records pending that
 // this version can fold.
-var errPendingRecords = errors.New("it has pending records that this version can fold")
+var errPendingRecords = errors.New("an older version left records pending that this version can fold")
 
 // hasFoldablePending reports whether the committed rows have a pending record that this version
 // can fold. Read errors are left for the next reader to report.

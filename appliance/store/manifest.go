@@ -57,7 +57,7 @@ func (m Manifest) Marshal() ([]byte, error) {
 	}
 	b, err := encodeJSON(m)
 	if len(b) > MaxManifest {
-		return nil, fmt.Errorf("%w: the manifest of %d files", vfs.ErrTooLarge, len(m.Files))
+		return nil, fmt.Errorf("%w: the manifest of %d files exceeds the size limit", vfs.ErrTooLarge, len(m.Files))
 	}
 	return b, err
 }

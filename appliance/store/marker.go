@@ -34,8 +34,8 @@ type viewFile struct {
 
 const cleanVersion = 1
 
-// stillValid reports whether the marker can be trusted: badger's files survive a reboot, or
-// there has been none.
+// stillValid reports whether the clean marker can be trusted: badger's files survive a reboot on this
+// system, or there has been no reboot.
 func (m cleanMarker) stillValid() bool {
 	return survivesReboot || m.Boot != "" && m.Boot == bootID()
 }
@@ -103,7 +103,7 @@ func (h hexHash) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, h[
 
 func (h *hexHash) UnmarshalText(b []byte) error {
 	if len(b) != hex.EncodedLen(len(h)) {
-		return fmt.Errorf("hash of %d digits", len(b))
+		return fmt.Errorf("hexadecimal hash has an invalid length of %d digits", len(b))
 	}
 	_, err := hex.Decode(h[:], b)
 	return err

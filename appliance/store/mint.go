@@ -28,7 +28,7 @@ func (c CopyID) String() string { return base64.RawURLEncoding.EncodeToString(c[
 // ownMints is the start of the range of self-assigned mints. The hub never grants these.
 const ownMints population.Mint = 1 << 31
 
-// mint returns the mint that the copy uses until the hub grants one.
+// mint returns the self-assigned mint that the station's copy c uses until the hub grants one.
 func (c CopyID) mint() population.Mint {
 	return ownMints | population.Mint(c[0])<<24 | population.Mint(c[1])<<16 | population.Mint(c[2])<<8 | population.Mint(c[3])
 }
@@ -43,13 +43,13 @@ type mintFile struct {
 
 const mintVersion = 1
 
-// minting is the state that determines the mint of new ids.
+// minting holds the station's CopyID and the mint granted by the hub, which determine the mint of new ids.
 type minting struct {
 	copy    CopyID
 	granted population.Mint // by the hub; 0 if not yet
 }
 
-// number returns the mint in use; first is the mint of the genesis.
+// number returns the mint for new ids. first is the mint of the genesis.
 func (m minting) number(first population.Mint) population.Mint {
 	switch {
 	case m.copy == CopyID{}:
@@ -104,7 +104,7 @@ func (s *Store) openMinting() error {
 	return nil
 }
 
-// ResetCopyID is like the function ResetCopyID for an open station.
+// ResetCopyID durably gives the open station a new random CopyID, and thus a new mint.
 func (s *Store) ResetCopyID() error {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
@@ -143,8 +143,8 @@ func (s *Store) SetGrantedMint(c CopyID, number population.Mint) error {
 // of earlier versions granted them, and stations in other provinces may have them too.
 const minNationalMint population.Mint = 1_000_000
 
-// WantsNationalMint reports whether the station has a local mint that the hub has neither
-// replaced nor confirmed.
+// NeedsNationwideMint reports whether the station's mint is unique only within its province, and the
+// hub has neither replaced nor confirmed it.
 func (s *Store) WantsNationalMint() bool {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
@@ -156,10 +156,9 @@ func (s *Store) wantsNationalMint() bool {
 	return !confirmed && s.minting.number(population.Mint(s.origin.Mint)) < minNationalMint
 }
 
-// ChangeMint applies the hub's response to a station with a local mint that requested a
-// national one under the id c. A national mint is used for all later ids, and the original copy
-// becomes copy c. The mint of the genesis confirms that the original keeps it. Other responses,
-// such as a local mint from an older hub, are ignored.
+// ChangeMint applies the hub's response to a request, made under the id c, for a mint that is unique
+// nationwide. If number is such a mint, all later ids use it and the station's CopyID becomes c. If it
+// is the mint of the genesis, the original station keeps that mint. Any other number is ignored.
 func (s *Store) ChangeMint(c CopyID, number population.Mint) error {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()

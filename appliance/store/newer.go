@@ -24,8 +24,8 @@ func (s *Store) rejectNewer(ctx context.Context) error {
 	return s.lanes[journal.LaneRegister].Read(ctx, 1, rejectNewerRecord)
 }
 
-// rejectPending returns journal.ErrNewer if the register has records pending for a newer
-// version, which no checkpoint revealed.
+// rejectPending returns journal.ErrNewer if the register has pending records that only a newer version
+// can fold. It catches those that rejectNewer misses.
 func (s *Store) rejectPending() error {
 	txn, _, done := s.view.read()
 	defer done()
@@ -54,7 +54,7 @@ func rejectNewerRecord(r journal.Record) error {
 }
 
 func newerRecord(seq journal.Seq) error {
-	return fmt.Errorf("%w: record %d and maybe later ones", journal.ErrNewer, seq)
+	return fmt.Errorf("%w: record %d, and possibly later records, cannot be folded", journal.ErrNewer, seq)
 }
 
 // rejectNewerIn is like rejectNewer for a backup or a stopped station.

@@ -57,7 +57,7 @@ var (
 	ErrTooLarge   = errors.New("command is too large")
 	ErrRebuilding = errors.New("the register is being rebuilt from the journal, try again in a moment")
 	ErrNotFolded  = errors.New("entry cannot be applied to the register")
-	Err32Bit      = hint.New("this is a 32-bit program, and the database it uses corrupts its files on 32 bits", "install the 64-bit build")
+	Err32Bit      = hint.New("this is a 32-bit program, and the badger database corrupts its files in 32-bit builds", "install the 64-bit build")
 	errBadView    = errors.New("the view is damaged")
 	errNotTrusted = errors.New("the view is not trusted")
 )

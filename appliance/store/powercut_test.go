@@ -46,7 +46,7 @@ func TestPowerCutKeepsAcknowledgedCommands(t *testing.T) {
 		}
 	}
 	t.Logf("%d cuts, %d commands answered, views: %v", total.cuts, total.answers, total.found)
-	for _, kind := range []string{"trusted", "no clean stop"} {
+	for _, kind := range []string{"trusted", "there was no clean shutdown"} {
 		if total.found[kind] == 0 {
 			t.Errorf("no start found the view %s", kind)
 		}

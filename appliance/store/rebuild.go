@@ -72,31 +72,31 @@ func (s *Store) openTrusted(key []byte) (*view, error) {
 	}
 	switch {
 	case !ok:
-		return nil, fmt.Errorf("%w: no clean stop", errNotTrusted)
+		return nil, fmt.Errorf("%w: there was no clean shutdown", errNotTrusted)
 	case !m.stillValid():
-		return nil, fmt.Errorf("%w: the system was restarted since", errNotTrusted)
+		return nil, fmt.Errorf("%w: the operating system was restarted after the clean marker was written", errNotTrusted)
 	case m.Fold < 1 || m.Fold > uint32(register.MaxLevel()):
-		return nil, fmt.Errorf("%w: its rows have data level %d, this program supports up to %d", errNotTrusted, m.Fold, register.MaxLevel())
+		return nil, fmt.Errorf("%w: the view has data level %d, but this program supports up to %d", errNotTrusted, m.Fold, register.MaxLevel())
 	}
 	chain, err := s.lanes[journal.LaneRegister].HashAt(m.Seq)
 	if err != nil {
 		return nil, err
 	}
 	if chain != journal.Hash(m.Chain) {
-		return nil, fmt.Errorf("%w: it was folded from another journal", errNotTrusted)
+		return nil, fmt.Errorf("%w: the view was folded from another journal", errNotTrusted)
 	}
 	if err := s.compareFiles(m.Files); err != nil {
 		return nil, err
 	}
 	if isUnencrypted(s.o.ViewDir, key) {
-		return nil, fmt.Errorf("%w: an earlier version wrote it without a key", errNotTrusted)
+		return nil, fmt.Errorf("%w: an earlier version wrote the view without encryption", errNotTrusted)
 	}
 	v, err := openView(s.o.ViewDir, s.o.View, key, s.log)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errBadView, err)
 	}
 	if err := v.loadState(s.origin.Station); err != nil || v.seq() != m.Seq {
-		return nil, errors.Join(fmt.Errorf("%w: it is at record %d, the clean stop was at %d", errBadView, v.seq(), m.Seq), err, v.close())
+		return nil, errors.Join(fmt.Errorf("%w: the view is at record %d, but the last clean shutdown was at record %d", errBadView, v.seq(), m.Seq), err, v.close())
 	}
 	if v.hasFoldablePending(s.origin.Station) {
 		return nil, errors.Join(fmt.Errorf("%w: %w", errNotTrusted, errPendingRecords), v.close())
@@ -118,7 +118,7 @@ func (s *Store) compareFiles(want []viewFile) error {
 		return fmt.Errorf("%w: %w", errBadView, err)
 	}
 	if !slices.Equal(got, want) {
-		return fmt.Errorf("%w: its files have changed since the clean stop", errBadView)
+		return fmt.Errorf("%w: the view's files have changed since the last clean shutdown", errBadView)
 	}
 	return nil
 }
@@ -186,7 +186,7 @@ func (s *Store) rebuild(ctx context.Context, key []byte, why error) (*view, erro
 	return s.finish(ctx, v, state)
 }
 
-// finish replays the records after the view's checkpoint and records state.
+// finish completes a rebuild: it replays the records after v's checkpoint and saves state for Status.
 func (s *Store) finish(ctx context.Context, v *view, state ViewState) (*view, error) {
 	from := v.seq()
 	if err := s.replay(ctx, v); err != nil {

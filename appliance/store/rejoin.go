@@ -134,7 +134,7 @@ func (r *rejoiner) compare(ctx context.Context) (behind bool, err error) {
 	return behind, err
 }
 
-// same reports whether the hub's record seq equals this journal's.
+// same reports whether the hub and the local journal have the same record at sequence seq.
 func (r *rejoiner) same(ctx context.Context, seq journal.Seq) (bool, error) {
 	hash, there, err := r.hubHashAt(ctx, seq)
 	if errors.Is(err, journal.ErrForked) {
@@ -163,7 +163,7 @@ func (r *rejoiner) hubHashAt(ctx context.Context, seq journal.Seq) (hash journal
 	return hash, there, err
 }
 
-// replace builds the joined journal in a temporary folder and swaps it in.
+// replace builds a journal of the common records and the hub's in a temporary folder, and swaps it in.
 func (r *rejoiner) replace(ctx context.Context) error {
 	temp := r.h.dir + repairingExt
 	var err error
@@ -193,7 +193,7 @@ func (r *rejoiner) replace(ctx context.Context) error {
 	return err
 }
 
-// join writes the common records and the hub's into dir.
+// join writes a new journal in dir: the records that both sides have, followed by the hub's later ones.
 func (r *rejoiner) join(ctx context.Context, dir string) error {
 	if err := journal.Create(r.h.options(dir)); err != nil {
 		return err

@@ -41,7 +41,7 @@ type RepairedLane struct {
 }
 
 // ErrLost means that records are damaged and no source has them. Every *LostError wraps it.
-var ErrLost = errors.New("damaged records are nowhere else")
+var ErrLost = errors.New("damaged records are nowhere else, in no backup or hub that was tried")
 
 // A LostError identifies records that cannot be recovered. The journal is unchanged.
 type LostError struct {
@@ -117,7 +117,7 @@ const (
 	branchExt    = ".branch-" // followed by the branch's first sequence, "-" and the time; see Branch
 )
 
-// A repairer rebuilds one lane.
+// A repairer rebuilds the damaged journal of one lane.
 type repairer struct {
 	o         Options
 	keys      Keys
@@ -163,7 +163,7 @@ func (h *repairer) repair(ctx context.Context) error {
 	return err
 }
 
-// examine finds the damage and the last record known to have existed.
+// examine finds the journal's damage and the last record known to have existed.
 func (h *repairer) examine(ctx context.Context) (err error) {
 	if h.genesis, err = journal.ReadGenesis(h.o.FS, h.dir); err != nil {
 		return hint.Wrap(err, "the other lane's folder has the same file")

@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/lib/hint"
 )
 
-// maxRebuilds limits how often the view is rebuilt with no record in between. If that many
+// maxRebuilds limits how often the view is rebuilt with no record written in between. If that many
 // rebuilds do not help, the fault is not in the view.
 const (
 	maxRebuilds   = 3
@@ -22,7 +22,7 @@ type viewDamage struct {
 	why  error
 }
 
-// suspect asks the writer to check or rebuild the view v.
+// suspect reports possible damage in the view v to the writer goroutine, which verifies or rebuilds it.
 func (s *Store) suspect(v *view, why error) {
 	select {
 	case s.damaged <- viewDamage{v, why}:

@@ -65,8 +65,8 @@ func (f *replayer) foldPending() error {
 	return nil
 }
 
-// flushIfFull writes the buffered rows if they exceed the limits. Each write uses a free
-// timestamp below that of the last record; if there is none yet, the write is postponed.
+// flushIfFull writes the buffered rows to the view if there are too many. Each write needs an unused
+// badger timestamp below the last record's; if there is none yet, the write is postponed.
 func (f *replayer) flushIfFull() error {
 	if rows, bytes := f.reg.Buffered(); rows < maxBufferedRows && bytes < maxBufferedBytes || f.at+1 >= stamp(f.last) {
 		return nil

@@ -49,7 +49,7 @@ func (w *rewriter) checkHash(ctx context.Context, seq journal.Seq, hash journal.
 	return err
 }
 
-// end fetches the records after the damaged end, and returns a *LostError if any are, or may be, lost.
+// end fetches the records lost at the damaged journal's end. It returns a *LostError if any may be missing.
 func (w *rewriter) end(ctx context.Context) error {
 	if w.next() <= w.h.known || w.h.open {
 		if err := w.fetch(ctx, 0); err != nil {
@@ -113,7 +113,7 @@ func (w *rewriter) fetch(ctx context.Context, to journal.Seq) error {
 		}
 	}
 	if short := to == 0 && (w.next() <= w.h.known || !w.h.acceptEnd); failed != nil && (short || w.next() <= to) {
-		return fmt.Errorf("records from %d on cannot be had: %w", w.next(), failed)
+		return fmt.Errorf("records from %d on cannot be had from the hub or a backup: %w", w.next(), failed)
 	}
 	return w.flush()
 }

@@ -66,7 +66,7 @@ func (s *Store) ensureSpace(need uint64) error {
 		ErrFull, free>>20, need>>20), "remove files that are not the station's")
 }
 
-// dropAside removes the views that setAside retained.
+// dropAside deletes the old, untrusted views that setAside renamed.
 func (s *Store) dropAside(dir string) error {
 	old, err := filepath.Glob(filepath.Join(dir, badName+"*"))
 	for _, o := range old {

@@ -13,7 +13,7 @@ type State struct {
 	Hash journal.Hash
 }
 
-// State returns the register's last applied sequence and its State. It reads every row.
+// State returns the register's last applied sequence and its fingerprint. It reads every row.
 func (s *Store) State(ctx context.Context) (journal.Seq, State, error) {
 	if err := ctx.Err(); err != nil {
 		return 0, State{}, err

@@ -21,7 +21,7 @@ type stats struct {
 	size            uint64      // rows of the register after the last group
 }
 
-// Status is a snapshot of a store's state.
+// Status is a snapshot of a store's journal position, view, counters and free disk space.
 type Status struct {
 	Origin     journal.Origin
 	Head       journal.Seq // last durable record
@@ -41,8 +41,7 @@ type Status struct {
 	Failed     error // if not nil, writes are disabled until restart
 }
 
-// Status returns the store's state. It costs a system call and
-// may be called inside View.
+// Status returns the store's current status. It costs a system call and may be called inside View.
 func (s *Store) Status() Status {
 	st := Status{Origin: s.origin, Acked: s.Acked(), Reserve: s.o.Reserve}
 	st.Head, _ = s.Head()

@@ -223,8 +223,8 @@ func (s *Store) Genesis() journal.Genesis { return s.lanes[journal.LaneRegister]
 // Keys returns the station's secret keys, for example to sign batches.
 func (s *Store) Keys() Keys { return s.keys }
 
-// Changed returns a channel that is closed at the next commit, acknowledgment or failure. To
-// miss no change, get the channel before reading the state.
+// Changed returns a channel that is closed at the next commit, hub acknowledgment or write failure. To
+// miss no change, get the channel before reading the store's status.
 func (s *Store) Changed() <-chan struct{} {
 	s.statusMu.Lock()
 	defer s.statusMu.Unlock()

@@ -46,7 +46,7 @@ func verifyIndex(name string) error {
 		}
 		n := int64(y.BytesToU32(size))
 		if end -= 4 + n; end < 0 {
-			return nil, errors.New("a part is longer than the file")
+			return nil, errors.New("a field of the badger table's footer is longer than the file")
 		}
 		b := make([]byte, n)
 		_, err := f.ReadAt(b, end)

@@ -35,7 +35,7 @@ func (tx *Tx) Add(d journal.Draft) (journal.Seq, error) {
 		return 0, errors.New("store: a transaction was used after its function returned")
 	}
 	if len(d.Body) > journal.MaxBody {
-		return 0, fmt.Errorf("%w: a body of %d bytes", ErrTooLarge, len(d.Body))
+		return 0, fmt.Errorf("%w: a record body of %d bytes exceeds the limit", ErrTooLarge, len(d.Body))
 	}
 	g := tx.g
 	size := journal.MaxHead + 16 + len(d.Body)
@@ -66,12 +66,11 @@ func (tx *Tx) Add(d journal.Draft) (journal.Seq, error) {
 // View returns the register as this command sees it, including its own records.
 func (tx *Tx) View() *register.View { return tx.g.reg.View() }
 
-// Mint returns the mint of the genesis, relative to which bodies are encoded. New ids may have
-// a different mint.
+// GenesisMint returns the mint of the genesis, relative to which record bodies encode ids. New ids may
+// have a different mint.
 func (tx *Tx) Mint() population.Mint { return population.Mint(tx.g.s.origin.Mint) }
 
-// NextID returns the lowest id that is free along with all later serials, or 0 if the serials
-// are exhausted.
+// NextID returns the next unused id under the station's mint, or 0 if none is left.
 func (tx *Tx) NextID() population.ID {
 	m := tx.g.s.mint()
 	serial := tx.g.reg.NextSerial(m)
@@ -81,9 +80,9 @@ func (tx *Tx) NextID() population.ID {
 	return population.NewID(m, serial)
 }
 
-// Unused reports whether an id that another copy of the station allocated can be reused here,
-// because the register has not reached its serial under that mint. It is always false for the
-// genesis' mint, which several copies may have used.
+// IDAvailable reports whether an id that another copy of the station allocated can be used here,
+// because it is above every id of that mint in the register. It is always false for the genesis' mint,
+// which several copies may have used.
 func (tx *Tx) Unused(id population.ID) bool {
 	next := tx.g.reg.NextSerial(id.Mint())
 	return id.Valid() && id.Mint() != tx.Mint() && next != 0 && id.Serial() >= next

@@ -148,7 +148,7 @@ func (s *Store) compareFold(ctx context.Context, r *Verification, progress func(
 		return err
 	}
 	if r.Fold != r.View {
-		err := fmt.Errorf("%w: it does not match the journal at record %d and is being rebuilt", errBadView, seq)
+		err := fmt.Errorf("%w: the view does not match the journal at record %d and is being rebuilt", errBadView, seq)
 		return errors.Join(err, s.runInWriter(ctx, func() error { return s.replaceView(dir, err) }))
 	}
 	return nil
@@ -213,7 +213,7 @@ func (s *Store) foldInto(ctx context.Context, dir string, seq journal.Seq, progr
 	return state.Hash, err
 }
 
-// verifyCheckpoint decodes a checkpoint without using it.
+// verifyCheckpoint decrypts and verifies a checkpoint file without loading its rows.
 func verifyCheckpoint(ctx context.Context, fsys vfs.FS, name string, key journal.Key) error {
 	f, err := fsys.OpenFile(name, os.O_RDONLY, 0)
 	if err != nil {

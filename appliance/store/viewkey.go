@@ -25,17 +25,16 @@ func viewKey(data journal.Key) ([]byte, error) {
 // 1970, so with a long period, or a clock in 1970, it creates no key and silently writes
 // plaintext.
 
-// firstDataKey is the number of the only data key of a view.
+// firstDataKey is the id of a view's only encryption key in badger's key registry.
 const firstDataKey = 1
 
-// ensureDataKey adds a data key to the registry of the view in dir, which it creates if
-// necessary, unless it has one.
+// ensureDataKey creates badger's key registry and encryption key for the view in dir if they are missing.
 func ensureDataKey(dir string, key []byte) error {
 	r, err := badger.OpenKeyRegistry(badger.KeyRegistryOptions{
 		Dir: dir, EncryptionKey: key, EncryptionKeyRotationDuration: math.MinInt64, // forces a new key
 	})
 	if err != nil {
-		return fmt.Errorf("key of the view: %w", err)
+		return fmt.Errorf("open the view's encryption key registry: %w", err)
 	}
 	if _, err = r.DataKey(firstDataKey); err != nil {
 		_, err = r.LatestDataKey()

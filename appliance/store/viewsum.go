@@ -18,7 +18,7 @@ var sumKey = []byte("\xff\xff\xff\xff\xff\xff\xff\xffsum")
 
 // errBadBlock means that badger encountered an unreadable block, in this view or another
 // database. If it was in this view, reads may have missed rows.
-var errBadBlock = errors.New("encountered an unreadable block")
+var errBadBlock = errors.New("badger encountered an unreadable table block")
 
 // checkBadBlocks returns errBadBlock if an unreadable block was encountered since the view was
 // last verified.
@@ -49,7 +49,7 @@ func (v *view) sumAt(txn *badger.Txn, seq journal.Seq) (rowsum.Sum, error) {
 	var at uint64
 	err = item.Value(func(val []byte) error { sum, at, err = rowsum.Parse(val); return err })
 	if err == nil && at != uint64(seq) {
-		err = fmt.Errorf("it is for record %d, the rows are at %d", at, seq)
+		err = fmt.Errorf("the checksum is for record %d, but the rows are at record %d", at, seq)
 	}
 	if err != nil {
 		return rowsum.Sum{}, fmt.Errorf("%w: row checksum: %w", errBadView, err)
@@ -75,7 +75,7 @@ func (v *view) rows(txn *badger.Txn, seq journal.Seq, station journal.Station, f
 		return err
 	}
 	if got != want {
-		return fmt.Errorf("%w: it has %d rows, %d can be read", errBadView, want.Rows, got.Rows)
+		return fmt.Errorf("%w: the view should have %d rows, but %d can be read", errBadView, want.Rows, got.Rows)
 	}
 	if err := v.verifyIndexes(); err != nil {
 		return err

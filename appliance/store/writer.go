@@ -44,7 +44,7 @@ func (s *Store) handleDamage(report viewDamage) {
 	}
 }
 
-// queued returns first and the requests queued behind it, except canceled ones.
+// queued returns the command first and those waiting behind it in the queue, except canceled ones.
 func (s *Store) queued(first *request) []*request {
 	reqs := make([]*request, 0, journal.MaxGroup)
 	take := func(r *request) {

@@ -11,10 +11,10 @@ import (
 // Commune is a synthetic commune. The exported slices hold its register on the start date, and
 // [Commune.Month] generates later entries. A Commune is not safe for concurrent use.
 type Commune struct {
-	Areas      []population.AreaDefined     // with their collaborators; see Setup
+	Areas      []population.AreaDefined     // with their collaborators; see SetupEntries
 	Users      []population.UserCreated     // 1 is the head of the station, 2 the officer, then one collaborator per area
 	Households []population.HouseholdOpened // ids follow those of the areas: each household, then its members
-	Planted    []Planted                    // the errors planted by Options.Errors, in register order
+	Planted    []Planted                    // the errors injected by Options.Errors, in register order
 	Broken     []BrokenRow                  // the invalid rows of the last WriteCSV
 
 	opt    Options
@@ -39,7 +39,7 @@ type Commune struct {
 	planted []planting
 	today   int
 	command int
-	cared   bool // Health has been called
+	cared   bool // HealthEvents has been called
 	out     []Event
 }
 
@@ -51,7 +51,8 @@ func New(o Options) *Commune {
 	return c
 }
 
-// draft generates a commune without emitting its entries. It does not reuse any of numbers.
+// draft generates a commune without building its entries. numbers holds the personal and insurance
+// numbers that are already in use.
 func draft(o Options, numbers map[uint64]struct{}) *Commune {
 	c := &Commune{
 		opt: o, start: o.Start.Days(), names: newNamebook(o.Flavour), rates: ratesOf(o.Flavour),
@@ -70,7 +71,7 @@ func draft(o Options, numbers map[uint64]struct{}) *Commune {
 // Options returns the options with their defaults filled in.
 func (c *Commune) Options() Options { return c.opt }
 
-// Persons returns the current number of persons in the register, including planted duplicates.
+// PersonCount returns the current number of persons in the register, including injected duplicates.
 func (c *Commune) Persons() int { return len(c.active) }
 
 // Resident is the state that the register should have for a person.

@@ -17,10 +17,10 @@ type CSVOptions struct {
 	BrokenShare float64 // fraction of rows that are invalid, 0–0.5
 }
 
-// Reason describes why a row is invalid.
+// RowDefect describes why a generated CSV row is invalid.
 type Reason string
 
-// The reasons. Each invalid row has exactly one.
+// The values of RowDefect. Each invalid row has exactly one.
 const (
 	ReasonDate            Reason = "impossible date"
 	ReasonFuture          Reason = "born in the future"
@@ -112,7 +112,7 @@ func (c *Commune) WriteCSV(w io.Writer, o CSVOptions) (rows, bad int, err error)
 	return rows, len(c.Broken), err
 }
 
-// broken draws the number of invalid rows that accompany n valid ones.
+// broken randomly chooses how many invalid CSV rows accompany n valid ones.
 func broken(d rng, share float64, n int) int {
 	k := 0
 	for range n {

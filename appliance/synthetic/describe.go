@@ -27,7 +27,7 @@ func (c *Commune) describe(d rng) {
 	}
 }
 
-// inherit sets the clan: the mother's among Jrai and Ê Đê, else the father's.
+// inherit sets a person's family name: the mother's among the Jrai and Ê Đê, otherwise the father's.
 func (c *Commune) inherit(d rng, p *person) {
 	from := p.father
 	if matrilocal(p.Ethnicity) || from == nil {

@@ -61,7 +61,7 @@ func (c *Commune) staffName(d rng) string {
 	return c.names.name(d, kinh, sex, c.names.clan(d, kinh), d.between(1968, 1998))
 }
 
-// opened mints the ids of a household of the first registration.
+// opened allocates the ids of an initial household and returns its HouseholdOpened entry.
 func (c *Commune) opened(h *house) population.HouseholdOpened {
 	h.id = c.mint()
 	e := population.HouseholdOpened{

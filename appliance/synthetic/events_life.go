@@ -131,7 +131,7 @@ func (c *Commune) death(d rng) {
 	c.closeIfEmpty(h, day)
 }
 
-// change draws one of the usual changes of basic information.
+// change generates a typical change to a random person's number, residence or education.
 func (c *Commune) change(d rng) {
 	p := c.find(d, func(p *person) bool { return p.Number == "" && p.Born.Year >= 1900 || d.chance(0.15) })
 	if p == nil {
@@ -179,7 +179,7 @@ func (c *Commune) nameNewborn(d rng) {
 	c.changeFacts(p, population.FieldName, population.Facts{Name: p.Name}, c.when(d, []*person{p}))
 }
 
-// review generates a scope correction for one of the planted errors.
+// review generates the ScopeCorrection entry that fixes one of the injected registration errors.
 func (c *Commune) review(d rng) {
 	if len(c.pending) == 0 {
 		return

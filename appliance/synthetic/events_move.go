@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// moveParty moves persons to another household. If none remain, the households are joined (nhập hộ).
+// moveParty moves persons to another household. If their old one is left empty, the two are merged.
 func (c *Commune) moveParty(party []*person, head *person, into *house, day int) {
 	from := party[0].house
 	if head != nil {

@@ -32,7 +32,7 @@ func (n *nucleus) members() []*person {
 
 func (n *nucleus) size() int { return len(n.members()) }
 
-// motherYears returns the age used to match children to the nucleus.
+// motherYears returns the age of the family's wife, or an estimate from her husband's age.
 func (n *nucleus) motherYears(day int) int {
 	if n.wife != nil {
 		return n.wife.age(day)
@@ -58,8 +58,8 @@ func (b *byAge) take(want, far, least int) *person {
 	return nil
 }
 
-// families pairs the adults of one ethnic group and assigns children to mothers. Every person
-// ends up in one of the returned nuclei.
+// families pairs the adults of one ethnic group and assigns children to mothers. Every person ends up
+// in one of the returned nuclear families.
 func (c *Commune) families(d rng, g population.Code, people []*person) []*nucleus {
 	var men byAge
 	var nuclei []*nucleus
@@ -99,7 +99,7 @@ func (c *Commune) families(d rng, g population.Code, people []*person) []*nucleu
 	return append(nuclei, c.children(d, g, nuclei, single)...)
 }
 
-// wed creates the nucleus of an ever-married woman. The husband is 3 ± 3.5 years older, at most
+// wed creates the nuclear family of an ever-married woman. The husband is 3 ± 3.5 years older, at most
 // 12 years older, and at least 20.
 func (c *Commune) wed(d rng, g population.Code, w *person, age int, men *byAge) *nucleus {
 	n := &nucleus{wife: w, want: wanted(d, g)}
@@ -144,8 +144,8 @@ func wanted(d rng, g population.Code) int {
 	return 2
 }
 
-// children assigns never-married persons to mothers who are old enough: all minors, and adults
-// with a probability that falls with age. It returns nuclei for the rest.
+// children assigns never-married persons to mothers who are old enough: all minors, and adults with a
+// probability that falls with age. It returns a one-person family for each of the rest.
 func (c *Commune) children(d rng, g population.Code, nuclei []*nucleus, single []*person) []*nucleus {
 	var mothers [140][]*nucleus
 	for _, n := range nuclei {
@@ -200,8 +200,8 @@ func (c *Commune) giveMother(d rng, g population.Code, p *person, age int, mothe
 	return false
 }
 
-// adopt makes p a child of the nucleus, unless a sibling was born within ten months. About one
-// in a hundred such children becomes a twin instead.
+// adopt makes p a child of family n, unless a sibling was born within ten months. About one in a
+// hundred such children becomes a twin instead.
 func (c *Commune) adopt(d rng, n *nucleus, p *person) bool {
 	for _, k := range n.kids {
 		if gap := abs(k.born - p.born); gap < 310 {
@@ -220,7 +220,7 @@ func (c *Commune) adopt(d rng, n *nucleus, p *person) bool {
 	return true
 }
 
-// link sets father and mother where their ages allow it.
+// link makes the couple of family n the parents of p, omitting a father who would be too young.
 func (c *Commune) link(n *nucleus, p *person) {
 	p.mother, p.father = n.wife, nil
 	if n.husband != nil && n.husband.age(p.born) >= 16 {

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// hamlet is a thôn, làng, ấp or tổ dân phố with its main group.
+// hamlet is a generated hamlet with its main ethnic group.
 type hamlet struct {
 	name    string
 	group   population.Code
@@ -59,7 +59,7 @@ func (c *Commune) hamlets(d rng) ([]*hamlet, map[population.Code]int) {
 	return list, total
 }
 
-// mains draws the main group of each hamlet in the proportions of the mix.
+// mains randomly chooses each hamlet's main ethnic group, in proportion to the shares in mix.
 func (c *Commune) mains(d rng, mix []share, n int) []population.Code {
 	sum := 0
 	for _, s := range mix {

@@ -17,7 +17,7 @@ type care struct {
 	lost     int // day on which a pregnancy last ended without a birth; 0 if none
 }
 
-// Codes of the lists of package codelist that appear.
+// The codes from package codelist that the generated health entries use.
 const (
 	coil, sterilised, pill, implant = population.Code(1), population.Code(3), population.Code(5), population.Code(7)
 
@@ -26,11 +26,11 @@ const (
 	forPregnancy, forNewborn, forMarriage, forOld = population.Code(1), population.Code(2), population.Code(3), population.Code(4)
 )
 
-// methods returns the estimated percentage of users of each method, by code: vòng, triệt sản
-// nam, triệt sản nữ, bao cao su, thuốc uống, tiêm, cấy, other.
+// methods returns the estimated percentage of users of each contraceptive method, by code: IUD,
+// vasectomy, female sterilization, condom, pill, injection, implant, other.
 func methods() [8]int { return [8]int{47, 1, 3, 15, 19, 2, 1, 12} }
 
-// Users per 100 couples; events per 1,000 persons and year.
+// Rates of health events: contraception users per 100 couples, and events per 1,000 persons per year.
 const (
 	using       = 75
 	changes     = 40.0 // of a method
@@ -59,8 +59,8 @@ func (c *Commune) Methods() []population.Entry {
 	return out
 }
 
-// fertile reports whether contraception is tracked for p: a married woman of childbearing age
-// who is not a planted duplicate.
+// fertile reports whether contraception is tracked for p: a married woman of childbearing age who is
+// not an injected duplicate.
 func fertile(p *person, day int) bool {
 	age := p.age(day)
 	return p.Sex == population.Female && p.Marital == population.Married && age >= 16 && age < 49 && !p.extra
@@ -76,8 +76,8 @@ func drawMethod(d rng) population.Code {
 	return pill
 }
 
-// Health generates the health entries (data level 2) of month p, which must be the month last
-// passed to [Commune.Month]. Once Health has been called, births go to pregnant women whenever
+// HealthEvents generates the health entries (data level 2) of month p, which must be the month last
+// passed to [Commune.GenerateMonth]. After the first call, births go to pregnant women whenever
 // possible.
 func (c *Commune) Health(p population.Period) []Event {
 	if p != c.last {
@@ -155,7 +155,7 @@ func (c *Commune) follow(d rng, p *person, first int) {
 	}
 }
 
-// check emits a check with results for the diseases from one to another.
+// check generates a HealthChecked entry with a result for each disease code in the given range.
 func (c *Commune) check(d rng, p *person, day int, what, from, to population.Code) {
 	e := population.HealthChecked{Person: p.id, Date: population.DateOfDays(day), What: what, Place: population.Code(1 + d.IntN(2)), Period: c.period()}
 	for n := from; from != 0 && n <= to; n++ {

@@ -6,9 +6,9 @@ import (
 	"tramxa/appliance/population"
 )
 
-// households merges nuclei until about the target number remains. Lone elders move in with a
-// child, young couples live with the husband's parents (the wife's among Jrai and Ê Đê), and
-// some single persons become lodgers. One household in 300 is collective.
+// households merges nuclear families until about the target number of households remains. Lone elders
+// move in with a child, young couples live with the husband's parents (the wife's among Jrai and Ê Đê),
+// and some single persons become lodgers. One household in 300 is collective.
 func (c *Commune) households(d rng, g population.Code, people []*person) []*house {
 	nuclei := c.families(d, g, people)
 	goal := len(people) * 100 / householdMean(c.opt.Flavour, g)
@@ -46,7 +46,7 @@ func (c *Commune) households(d rng, g population.Code, people []*person) []*hous
 	return out
 }
 
-// anchor returns the partner whose parents the nucleus may live with, or nil.
+// anchor returns the partner with whose parents the family may live, or nil.
 func (n *nucleus) anchor(g population.Code) *person {
 	first, second := n.husband, n.wife
 	if matrilocal(g) {
@@ -61,7 +61,7 @@ func (n *nucleus) anchor(g population.Code) *person {
 	return nil
 }
 
-// under puts n under a nucleus that can be the parents of its anchor.
+// under tries to move family n in with an older family that can be the parents of its member x.
 func (c *Commune) under(d rng, g population.Code, n *nucleus, x *person, parents map[int][]*nucleus, eldersOnly bool) bool {
 	age := x.age(c.start)
 	if age < 20 || age > 62 {

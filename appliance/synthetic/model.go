@@ -61,7 +61,7 @@ func yearsBetween(from, to int) int {
 	return int(float64(to-from) / 365.2425)
 }
 
-// relation returns m's relation to the head, derived from their links.
+// relation returns m's relation to the head of the household, derived from their parents and spouses.
 func relation(head, m *person) population.Code {
 	childOf := func(c, p *person) bool { return p != nil && (c.mother == p || c.father == p) }
 	childOfHead := func(c *person) bool { return c != nil && (childOf(c, head) || childOf(c, head.spouse)) }

@@ -112,8 +112,8 @@ func (c *Commune) begin() { c.command++ }
 // period returns the month in which emitted entries count.
 func (c *Commune) period() population.Period { return c.last }
 
-// find draws active persons until one satisfies ok, and returns nil after too many tries. It
-// skips planted duplicates, which have no events.
+// find picks random active persons until one satisfies ok, and returns nil after too many tries. It
+// skips injected duplicates, which have no events.
 func (c *Commune) find(d rng, ok func(*person) bool) *person {
 	if len(c.active) == 0 {
 		return nil

@@ -95,7 +95,7 @@ func (n *namebook) name(d rng, g population.Code, sex population.Sex, clan strin
 	return "Thị " + given
 }
 
-// plain draws middle and given names of the Kinh pattern.
+// plain picks random middle and given names of the Kinh (majority Vietnamese) pattern.
 func (n *namebook) plain(d rng, man bool, year int) string {
 	modern := d.chance(between01(float64(year-1985) / 25))
 	switch {
@@ -152,8 +152,7 @@ func tone(r rune) bool { return strings.ContainsRune("\u0300\u0301\u0303\u0309\u
 
 func toned(name string) bool { return strings.ContainsFunc(norm.NFD.String(name), tone) }
 
-// wrongTone drops or changes the tone of one word, which changes Key1 but not Key2. A name
-// without tones is returned unchanged.
+// wrongTone drops or changes the tone mark of one word. A name without tones is returned unchanged.
 func wrongTone(d rng, name string) string {
 	r := []rune(norm.NFD.String(name))
 	var at []int

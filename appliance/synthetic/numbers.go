@@ -2,9 +2,8 @@ package synthetic
 
 import "fmt"
 
-// number draws a số định danh: province of birth registration, sex and century,
-// year, six random digits. 15 % have none: most children
-// under six and many highland elders.
+// number generates a 12-digit personal number: province of birth, sex and century, year, six random
+// digits. It returns "" for 15% of persons: most children under six and many highland elders.
 func (c *Commune) number(d rng, p *person) string {
 	age := p.age(c.start)
 	without := 0.05
@@ -42,7 +41,7 @@ func (c *Commune) newNumber(d rng, p *person) string {
 	}
 }
 
-// take reserves a number and reports whether it was free.
+// take reserves a personal or insurance number and reports whether it was free.
 func (c *Commune) take(n uint64) bool {
 	if _, ok := c.numbers[n]; ok {
 		return false
@@ -51,9 +50,8 @@ func (c *Commune) take(n uint64) bool {
 	return true
 }
 
-// birthProvince draws the old province where the birth was registered: the
-// commune's own for highlanders and for nearly all born lately, else also those
-// people have come from (general knowledge).
+// birthProvince picks the code of the pre-2025 province where a person was born: usually the commune's
+// own for highland groups and the young, otherwise often a typical origin of migrants.
 func (c *Commune) birthProvince(d rng, p *person) int {
 	own, from := 64, []int{52, 52, 52, 52, 34, 36, 40, 42, 38, 49, 51, 30, 4, 20}
 	stay := 0.55
@@ -96,7 +94,7 @@ func (c *Commune) insuranceCore(d rng) string {
 	}
 }
 
-// cardPrefix returns the beneficiary group, rate and province of an old 15-character card.
+// cardPrefix returns the beneficiary group, rate and province that start a 15-character insurance number.
 func (c *Commune) cardPrefix(d rng, p *person) string {
 	province := [...]string{"64", "34", "75"}[c.opt.Flavour%3]
 	age := p.age(c.start)

@@ -6,10 +6,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Flavour selects the region whose demographics a commune has.
+// Region selects the province whose demographics a synthetic commune follows.
 type Flavour uint8
 
-// The flavours, named after the provinces whose statistics they follow.
+// The values of Region.
 const (
 	GiaLai   Flavour = 0 // highlands: young; Kinh, Jrai and Ba Na villages
 	ThaiBinh Flavour = 1 // Red River delta: Kinh, old, few arrivals
@@ -24,13 +24,13 @@ type Options struct {
 	Flavour Flavour
 	Start   population.Date // day of first registration; default 2026-01-01
 	Mint    population.Mint // default 1
-	Unit    uint32          // commune code; default one in the flavour's province
+	Unit    uint32          // commune code; by default one in the province of the region
 	Errors  ErrorRates
 }
 
-// ErrorRates gives the rate, from 0 to 1, at which each kind of error is planted in the
-// register. With the zero value, the entries are meant to raise no findings. [PublishedRates]
-// returns realistic rates.
+// ErrorRates gives the rate, from 0 to 1, at which each kind of error is injected into the register.
+// With the zero value, the entries are meant to raise no findings. [TypicalErrorRates] returns
+// realistic rates.
 type ErrorRates struct {
 	Duplicate          float64 // persons registered twice, in different households
 	Missed             float64 // residents missing from the register

@@ -6,10 +6,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Fault is a kind of planted error.
+// Fault is a kind of error injected into a synthetic register.
 type Fault string
 
-// The faults; see the fields of ErrorRates with these names.
+// The values of Fault; see the fields of ErrorRates with these names.
 const (
 	FaultDuplicate          Fault = "duplicate"           // Person duplicates Other
 	FaultMissed             Fault = "missed"              // Truth lives in Household but is not registered
@@ -21,7 +21,7 @@ const (
 	FaultSpouseSwapped      Fault = "spouse_swapped"      // Person and Other
 )
 
-// Planted describes one error planted in the register, and the correct values.
+// InjectedError describes one error deliberately put into the register, and the correct values.
 type Planted struct {
 	Fault                     Fault
 	Person, Other             population.ID
@@ -29,21 +29,21 @@ type Planted struct {
 	Truth                     population.Facts // the correct facts, for faults that have them
 }
 
-// scopeFind is a planted error that a review of Month may find.
+// scopeFind is an injected registration error that a generated ScopeCorrection may later fix.
 type scopeFind struct {
 	scope        population.Scope
 	person, same *person
 	house        *house
 }
 
-// planting is an entry of Planted before the ids are known.
+// planting is an InjectedError whose persons and households have no ids yet.
 type planting struct {
 	Planted
 	person, other *person
 	house, same   *house
 }
 
-// planter plants errors in the register, at most one per person.
+// planter injects errors into a synthetic register, at most one per person.
 type planter struct {
 	c       *Commune
 	d       rng
@@ -156,7 +156,7 @@ func (p *planter) scopes(e ErrorRates) {
 	})
 }
 
-// duplicates writes persons a second time, in another household.
+// duplicates registers a share of the persons a second time, in another household.
 func (p *planter) duplicates(rate float64) {
 	c := p.c
 	p.some(p.part(rate), func(*person) bool { return len(c.houses) > 1 }, func(x *person) {
@@ -202,7 +202,7 @@ func (c *Commune) copyOf(d rng, p *person) *person {
 	return q
 }
 
-// houses writes whole households again under another number.
+// houses registers a share of the households a second time, under another number.
 func (p *planter) houses(rate float64) {
 	c, left := p.c, int(rate*float64(len(p.c.houses))+0.5)
 	for _, i := range p.d.Perm(len(c.houses)) {

@@ -6,8 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// pool returns n persons of one group, their ages and sexes those of the
-// pyramid to within one person a cell.
+// pool generates n persons of one ethnic group, whose ages and sexes follow the region's age pyramid.
 func (c *Commune) pool(d rng, g population.Code, n int) []*person {
 	pyr := pyramidOf(c.opt.Flavour)
 	total := 0
@@ -35,8 +34,8 @@ func (c *Commune) pool(d rng, g population.Code, n int) []*person {
 	return out
 }
 
-// ageDays draws an age in days in a five-year group; the last is open and thins
-// out by half every five years or so.
+// ageDays picks a random age in days within a five-year age group. The last group is open-ended and
+// halves about every five years.
 func (c *Commune) ageDays(d rng, group int) int {
 	years := float64(group*5) + 5*d.Float64()
 	if group == 16 {

@@ -43,8 +43,8 @@ type Province struct {
 // Conduct is how promptly a station closes and signs its months.
 type Conduct string
 
-// The values of Conduct. In every twelve communes, the 4th and 11th are Late, the 5th is Silent
-// and the 6th Unsigned.
+// The values of Punctuality. In every twelve communes, the 4th and 11th are Late, the 5th is Silent and
+// the 6th Unsigned.
 const (
 	OnTime   Conduct = "on_time"  // closes and signs by the 3rd of the next month
 	Late     Conduct = "late"     // closes and signs after the 20th, and has not closed the last month
@@ -52,7 +52,7 @@ const (
 	Silent   Conduct = "silent"   // has no entries for the last two months
 )
 
-// Place is a commune of a province, with its one station.
+// ProvinceCommune is a commune of a synthetic province, with its one station.
 type Place struct {
 	Station  uint32 // from 1; also the station's mint
 	Unit     uint32 // 99001, 99002 …
@@ -117,7 +117,7 @@ func NewProvince(o ProvinceOptions) *Province {
 	return m.Province
 }
 
-// createCommunes draws the communes with their sizes, flavours and rates.
+// createCommunes generates the province's communes with random sizes, regions and event rates.
 func (m *maker) createCommunes() {
 	weights, sum := make([]int, m.o.Communes), 0
 	for i := range weights {
@@ -169,7 +169,7 @@ func (p *Place) write(a Command) {
 	p.Commands = append(p.Commands, a)
 }
 
-// open writes the commands of the first day.
+// open generates the commands that set up the commune's register on its first day.
 func (p *Place) open() {
 	c := p.c
 	c.emit()

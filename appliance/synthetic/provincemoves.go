@@ -19,8 +19,7 @@ type party struct {
 	slip   population.HandoverGiven
 }
 
-// largestParty is the largest party whose arrival fits in one command, with its handover slip
-// and methods.
+// largestParty is the most persons whose arrival, handover and contraception entries fit in one command.
 const largestParty = 8
 
 func (m *maker) neighbour(of *Place) *Place {
@@ -111,7 +110,7 @@ func (m *maker) arrivals(to *Place, month population.Period) []Event {
 	return c.out
 }
 
-// arrive writes a party into a household of its own.
+// arrive registers a group of persons from another commune in a new household.
 func (m *maker) arrive(to *Place, g party) {
 	c, day := to.c, min(g.day, to.c.today)
 	a, date := c.areas[m.d.IntN(len(c.areas))], population.DateOfDays(day)
@@ -142,8 +141,8 @@ func (m *maker) arrive(to *Place, g party) {
 	}
 }
 
-// retype applies the omissions and typing errors of the new commune's clerk to p, and returns
-// the resulting kind of case.
+// retype applies to p the omissions and typos of the clerk who registers the arrival, and returns the
+// resulting TruthKind.
 func (m *maker) retype(c *Commune, p *person, kind CaseKind) CaseKind {
 	if kind == MoverSlip {
 		return kind

@@ -7,10 +7,10 @@ import (
 	"tramxa/appliance/population"
 )
 
-// CaseKind is the type of a planted [Case].
+// TruthKind says which kind of move, duplicate or namesake a [GroundTruth] describes.
 type CaseKind string
 
-// The kinds of case. A is the commune that the person left or was first registered in, and B is
+// The values of TruthKind. A is the commune that the person left or was first registered in, and B is
 // the other commune.
 const (
 	MoverSlip     CaseKind = "mover_slip"      // moved with a handover slip and kept the id
@@ -30,7 +30,7 @@ const (
 	NamesakeChild CaseKind = "namesake_child" // like Namesake, but without numbers and with different mothers
 )
 
-// RecordRef identifies a person's record at a station.
+// PersonRef identifies a person in one station's register.
 type RecordRef struct {
 	Station uint32
 	Person  population.ID
@@ -43,7 +43,7 @@ type Case struct {
 	Over bool // both records were active at once, and one has since left
 }
 
-// pendingCase is a Case before the ids are known.
+// pendingCase is a GroundTruth whose persons have no ids yet.
 type pendingCase struct {
 	kind     CaseKind
 	from, to *Place
@@ -66,8 +66,8 @@ func (m *maker) resolveCases() {
 	}
 }
 
-// plantDuplicates plants each kind of duplicate and namesake for one person in 1,500. These
-// records have no later events.
+// plantDuplicates injects each kind of duplicate and namesake for one person in 1,500. These persons
+// have no later events.
 func (m *maker) plantDuplicates() {
 	for _, from := range m.Places {
 		for i := range max(from.c.opt.Persons/1500, 1) {
@@ -82,7 +82,7 @@ func (m *maker) plantDuplicates() {
 	}
 }
 
-// drawPerson draws a person who satisfies ok from a commune that is not yet emitted, or returns nil.
+// drawPerson picks a random person who satisfies ok from a commune under construction, or returns nil.
 func (m *maker) drawPerson(at *Place, ok func(*person) bool) *person {
 	h := at.c.findHouse(m.d, func(h *house) bool {
 		return !slices.ContainsFunc(h.members, isExtra) && slices.ContainsFunc(h.members, ok)
@@ -124,7 +124,7 @@ func (m *maker) plantDuplicate(kind CaseKind, from, to *Place) {
 	m.twice(kind, from, to, a, b)
 }
 
-// plantChildren gives a child the name and birthday of another of its age.
+// plantChildren gives a child the name and birthday of a child of the same age in another commune.
 func (m *maker) plantChildren(from, to *Place) {
 	child := func(p *person) bool {
 		age := p.age(from.c.start)
@@ -157,7 +157,7 @@ func (m *maker) plantFamily(from, to *Place) {
 	a.houses, to.c.houses = append(a.houses, h), append(to.c.houses, h)
 }
 
-// copies returns copies of the persons for another register. It retains only the links among them.
+// copies returns copies of the persons for another register, keeping only their mutual family links.
 func copies(people []*person) []*person {
 	of, out := make(map[*person]*person), make([]*person, len(people))
 	for i, p := range people {

@@ -23,8 +23,8 @@ func pyramidOf(f Flavour) pyramid {
 		{280, 280}, {235, 238}, {192, 199}, {132, 142}, {78, 93}, {47, 69}, {33, 48}, {26, 53}}
 }
 
-// mortality is mx per million person-years from an age on. WPP2022, Việt Nam
-// 2020–25.
+// mortality returns the deaths per million person-years in each age group (UN World Population
+// Prospects 2022, Vietnam 2020–25).
 func mortality() [22]struct{ from, men, women int } {
 	return [22]struct{ from, men, women int }{
 		{0, 17980, 12890}, {1, 1310, 860}, {5, 1200, 400}, {10, 880, 320}, {15, 1640, 490}, {20, 2370, 690}, {25, 2480, 820},
@@ -33,8 +33,8 @@ func mortality() [22]struct{ from, men, women int } {
 		{85, 189690, 113960}, {90, 288030, 181590}, {95, 440750, 279410}, {100, 576120, 427190}}
 }
 
-// fertility is the share of births by age of the mother, 15–19 … 45–49, in
-// hundredths of a percent. WPP2022 2020–25.
+// fertility returns the share of births by age of the mother, 15–19 … 45–49, in hundredths of a percent
+// (UN World Population Prospects 2022).
 func fertility() [7]int { return [7]int{910, 2801, 3174, 1999, 907, 182, 22} }
 
 // rates are events per 1,000 persons and year (published figures;
@@ -66,8 +66,8 @@ type share struct {
 	part  int
 }
 
-// mixOf is the ethnic mix, census of 1/4/2019, the largest
-// groups only; Đồng Nai carries the Xtiêng of old Bình Phước.
+// mixOf returns the shares of a region's largest ethnic groups (census of 1 April 2019). Đồng Nai
+// includes the Xtiêng of the former Bình Phước.
 func mixOf(f Flavour) []share {
 	switch f {
 	case ThaiBinh:
@@ -78,7 +78,7 @@ func mixOf(f Flavour) []share {
 	return []share{{kinh, 5378}, {jrai, 3037}, {bana, 1251}, {nung, 90}, {tay, 82}, {muong, 62}, {thai, 40}, {dao, 32}, {mong, 22}, {ede, 6}}
 }
 
-// Codes of the ethnic groups that appear, QĐ 121-TCTK/PPCĐ.
+// The official codes (QĐ 121-TCTK/PPCĐ) of the ethnic groups that the generator uses.
 const (
 	kinh   population.Code = 1
 	tay    population.Code = 2

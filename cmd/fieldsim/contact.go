@@ -22,7 +22,7 @@ type sender struct {
 	stop  func()
 }
 
-// newSender returns a station whose journal is acknowledged up to head.
+// newSender returns a simulated station whose records the hub has acknowledged up to head.
 func (p *province) newSender(r network, hub string, head journal.Seq) (*sender, error) {
 	conf, err := identity.ClientTLS(identity.ClientOptions{Station: origin.Station, Key: p.key, Pin: p.node.Pin, Metered: true})
 	if err != nil {
@@ -76,7 +76,7 @@ func (s *sender) waitConnected(ctx context.Context) error {
 	return nil
 }
 
-// contact sends workload number at over r and measures the traffic.
+// contact sends the workload with index at to a hub over r and measures the traffic.
 func (p *province) contact(ctx context.Context, r network, at int, state string) (row, error) {
 	head := journal.Seq(0)
 	for _, w := range p.works[:at] {
@@ -119,7 +119,7 @@ func (p *province) contact(ctx context.Context, r network, at int, state string)
 	return m.end(ctx, w, "tramxa", state), nil
 }
 
-// post sends a workload to the HTTPS peer over r, retrying until it arrives, and measures the traffic.
+// post sends a workload to the baseline HTTPS server over r, with retries, and measures the traffic.
 func post(ctx context.Context, r network, w workload, state string) (row, error) {
 	p, err := newHTTPSPeer(r)
 	if err != nil {

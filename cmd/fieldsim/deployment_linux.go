@@ -110,7 +110,7 @@ func (c *deployment) initDirs(ctx context.Context, seed int64, persons int) erro
 	return nil
 }
 
-// acts groups events into the commands that record them.
+// acts groups the entries of synthetic events by the command that records them.
 func acts(list []synthetic.Event) (all [][]population.Entry) {
 	for i, e := range list {
 		if i == 0 || e.Command == 0 || e.Command != list[i-1].Command {

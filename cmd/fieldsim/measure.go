@@ -14,14 +14,14 @@ const parallelContacts = 12
 
 const packets = "IP packets between two network namespaces"
 
-// kind identifies a row to measure.
+// A kind identifies one measurement: a workload, a protocol and a connection state.
 type kind struct {
 	at    int // index of the workload
 	peer  string
 	state string
 }
 
-// kinds returns the rows that o selects. With --processes it returns only those of the HTTPS peer.
+// kinds returns the measurements that o selects; with --processes, only those of the HTTPS baseline.
 func (p *province) kinds(o wireOptions) (all []kind) {
 	for _, state := range []string{"fresh", "resumed", "open"} {
 		for _, peer := range o.peers {
@@ -35,7 +35,7 @@ func (p *province) kinds(o wireOptions) (all []kind) {
 	return all
 }
 
-// measure measures all rows of a link, and emits them in order.
+// measure runs the given measurements on one simulated link and emits their results in order.
 func (p *province) measure(ctx context.Context, l condition, kinds []kind, runs int, emit func(row) error) error {
 	width := parallelContacts
 	if l.name == "none" {

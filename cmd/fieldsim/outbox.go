@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// outbox is the station's journal, visible up to a head that grow advances.
+// An outbox is the measured station's journal. The spoke sees its records only up to head.
 type outbox struct {
 	*province
 	mu          sync.Mutex

@@ -93,7 +93,7 @@ func (p *httpsPeer) postWithRetry(ctx context.Context, lines []byte) error {
 	}
 }
 
-// refusedError is a wrong response, which is not retried.
+// A refusedError reports an unexpected response from the HTTPS server. The request is not retried.
 type refusedError struct{ answer, want string }
 
 func (e *refusedError) Error() string {

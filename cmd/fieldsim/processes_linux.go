@@ -103,8 +103,7 @@ func entries(acts [][]population.Entry) (n int) {
 	return n
 }
 
-// gatherEnv makes the station wait long enough to save a month's entries before it sends. The
-// wait is not measured.
+// gatherEnv delays the station's sync until a month's entries are saved. The delay is not measured.
 const gatherEnv = "TRAMXA_GATHER=10s"
 
 // contacts returns the jobs that measure one workload on one link.
@@ -135,8 +134,8 @@ func (c *deployment) contacts(ctx context.Context, l condition, work string) []f
 	}
 }
 
-// contact runs the steps in a new testbed and measures from the last step until the hub has all
-// records. The time starts at the first packet.
+// contact runs the steps in a new testbed. It measures the traffic from the last step until the hub has
+// all records, and the time from the first packet.
 func (c *deployment) contact(ctx context.Context, l condition, book int, r row, steps ...func(*testbed) error) (row, error) {
 	ctx, stop := context.WithTimeout(ctx, 2*contactTimeout)
 	defer stop()
@@ -209,7 +208,7 @@ func (c *deployment) day(ctx context.Context, d workday, faster int) (row, error
 	return r, errors.Join(err, t.close())
 }
 
-// runDay syncs once in the evening and then measures the next 24 hours.
+// runDay syncs the station once in the evening and then measures the traffic of the next 24 hours.
 func (t *testbed) runDay(ctx context.Context, d workday) (row, error) {
 	on := func() error { return t.startStation(ctx) }
 	if err := runSteps(on, func() error { return t.sync(ctx) }); err != nil {
@@ -239,7 +238,7 @@ func (t *testbed) runDay(ctx context.Context, d workday) (row, error) {
 	return r, keepAlives(t.pc.cmd.Process.Pid, &r)
 }
 
-// waitUntil waits until since has passed on the simulated clock.
+// waitUntil waits until the simulated clock has advanced by the given duration from its start.
 func (t *testbed) waitUntil(ctx context.Context, since time.Duration) error {
 	select {
 	case <-time.After(t.clock.RealDuration(t.clock.Shown.Add(since).Sub(t.clock.Now()))):

@@ -14,7 +14,7 @@ import (
 	"tramxa/replication/link/linktest"
 )
 
-// origin identifies the measured station. Its numbers have a typical encoded size.
+// origin identifies the measured station, with numbers that encode to a typical size.
 var origin = journal.Origin{Station: 135, Epoch: 1, Mint: 1}
 
 // province holds the credentials of a hub and its one station, and the station's journal, which
@@ -88,7 +88,7 @@ func (p *province) workEnd(done int) int {
 	return end
 }
 
-// openHub starts a hub that already has the records up to has. It runs until stop is called.
+// openHub starts a hub that already holds the records up to sequence has. It runs until stop is called.
 func (p *province) openHub(r network, has journal.Seq) (addr string, stop func(), err error) {
 	intake := new(linktest.Intake)
 	if err := intake.Register(p.reg); err != nil {

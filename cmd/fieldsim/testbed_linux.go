@@ -221,7 +221,7 @@ func (p *process) control() (*control.Client, error) {
 		return nil, err
 	}
 	if at.PID != p.cmd.Process.Pid && !p.child {
-		return nil, errors.New("control port is not open yet")
+		return nil, errors.New("the process has not opened its control port yet")
 	}
 	return &control.Client{Client: &http.Client{Transport: &http.Transport{DialContext: p.end.Dial, DisableKeepAlives: true}},
 		Base: "http://" + at.Address, Token: at.Token, Close: func() error { return nil }}, nil

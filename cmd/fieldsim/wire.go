@@ -74,7 +74,7 @@ func wireCommand(stdout io.Writer) *cobra.Command {
 	})
 }
 
-// wire prints the traffic of each contact, for tramxa and for the HTTPS peer.
+// wire prints the network traffic of each sync, for tramxa and for the plain HTTPS baseline.
 func wire(ctx context.Context, o wireOptions, stdout io.Writer) error {
 	emit := printer(stdout, o.asJSON)
 	if o.processes {
@@ -139,8 +139,7 @@ func linksOf(name string) ([]condition, error) {
 	return nil, fmt.Errorf("unknown link %q", name)
 }
 
-// open creates the network for one run. On a link with periodic cuts, each run starts at a
-// different phase.
+// open creates the network for one run. Each run starts at a different point of the link's outage cycle.
 func (l condition) open(run, runs int) (network, error) {
 	if l.name == "none" {
 		return new(loopback), nil

@@ -12,7 +12,7 @@ const (
 	maxMemory   = 64 << 20
 )
 
-// A data segment consists of segmentAt, its offset, segmentEnd, its length and its bytes.
+// A wasm data segment consists of segmentAt, the offset, segmentEnd, the length and the bytes.
 var (
 	segmentAt  = []byte{0x00, 0x41} // memory 0, i32.const
 	segmentEnd = []byte{0x0b}

@@ -93,8 +93,8 @@ func build() ([]byte, error) {
 	return joinData(wasm)
 }
 
-// loader returns Go's wasm_exec.js with Go's license and the hash of the rules, which the
-// browser checks before it runs them.
+// loader returns Go's wasm_exec.js with Go's license and the hash of the wasm module, which the browser
+// verifies before it runs the module.
 func loader(wasm []byte) ([]byte, error) {
 	root, err := goCommand("env", "GOROOT")
 	if err != nil {

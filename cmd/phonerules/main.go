@@ -32,7 +32,7 @@ func main() {
 		case what == "examine" && len(args) == 1:
 			return phone.Examine([]byte(args[0].String()))
 		}
-		return nil, errors.New("not understood: " + what)
+		return nil, errors.New("unknown operation or wrong number of arguments: " + what)
 	}
 	js.Global().Set("tramxaRules", js.FuncOf(func(_ js.Value, args []js.Value) any {
 		out, err := answer(args[0].String(), args[1:])

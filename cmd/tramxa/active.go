@@ -13,9 +13,8 @@ import (
 	"tramxa/service/update"
 )
 
-// runActive replaces this process with the version that the service runs, if this is the packaged
-// binary and a bundle has since updated the machine. It returns only if this binary must run the
-// command itself.
+// runActive replaces this process with the binary that the service runs, if this binary came from the
+// installation package and has since been updated. It returns only if this binary must run the command.
 func runActive(args []string, stderr io.Writer) {
 	if _, supervised := os.LookupEnv(update.EnvLevel); supervised || !update.Released() || staysWithLauncher(args) {
 		return
@@ -43,8 +42,8 @@ func runActive(args []string, stderr io.Writer) {
 	}
 }
 
-// staysWithLauncher reports whether the packaged binary must run a command itself, because the
-// command concerns that binary or the machine, or must work when the updated version does not.
+// staysWithLauncher reports whether the originally installed binary must run a command itself, because
+// the command concerns that binary or the machine, or must work when the updated version does not.
 func staysWithLauncher(args []string) bool {
 	if len(args) == 0 {
 		return false
@@ -60,7 +59,7 @@ func staysWithLauncher(args []string) bool {
 	return false
 }
 
-// basesOf returns the installations that a command may refer to, the most likely first.
+// basesOf returns the installation directories that a command may refer to, the most likely first.
 func basesOf(args []string) []installdir.Base {
 	if base := flagValue(args, "base"); base != "" {
 		return []installdir.Base{installdir.Base(base)}

@@ -49,7 +49,7 @@ func backupCommand(std cliout.Stdio) *cobra.Command {
 		})
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		if *key != "" || *code || *number != 0 {
-			return cliout.Usagef("--key, --code and --copy belong to 'backup verify'")
+			return cliout.Usagef("--key, --code and --copy apply only to 'backup verify'")
 		}
 		return backupTo(ctx, args[0], *dir, *asJSON, std)
 	})

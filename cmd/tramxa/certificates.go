@@ -38,7 +38,7 @@ func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		if locales[q.Lang] == nil || q.Reason != "" && (*confirm == "" || *confirm == vitalforms.Ready) {
-			return cliout.Usagef("station certificates takes XML or ZIP files; --lang is vi or en; --reason goes with --confirm ID")
+			return cliout.Usagef("station certificates takes XML or ZIP files; --lang must be vi or en; --reason requires --confirm ID")
 		}
 		words := localui.Words{Locale: locales[q.Lang], Lang: q.Lang}
 		var err1, err2 error
@@ -93,7 +93,7 @@ func chosenCertificates(papers []vitalcert.Certificate, confirm string) (all []s
 	chosen := strings.Fields(strings.ReplaceAll(confirm, ",", " "))
 	for _, id := range chosen {
 		if !slices.Contains(all, id) {
-			return nil, cliout.Usagef("--confirm takes 'ready' or ids from the list, and these files have no %q", id)
+			return nil, cliout.Usagef("--confirm must be 'ready' or certificate ids, but these files have no certificate %q", id)
 		}
 	}
 	return chosen, nil

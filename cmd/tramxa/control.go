@@ -20,7 +20,7 @@ import (
 	"tramxa/service/node/station"
 )
 
-// withControl calls fn with a client of the process that runs in dir. If none runs, it uses open.
+// withControl calls fn with a client of the process that serves dir. If there is none, it calls open.
 func withControl(ctx context.Context, dir string, open control.Opener, fn func(*control.Client) error) (err error) {
 	c, err := control.Open(ctx, dir, open)
 	if err != nil {
@@ -104,7 +104,7 @@ func getFromHub[T any](ctx context.Context, c hubCall, path string, show func(io
 	return withHub(ctx, *c.dir, func(node *control.Client) error { return printOrJSON(ctx, node, path, *c.asJSON, c.out, show) })
 }
 
-// postQuery is getFromHub for a request that changes something.
+// postQuery sends a POST request with the parameters q to the hub node and prints the response.
 func postQuery[T any](ctx context.Context, c hubCall, path string, q url.Values, show func(io.Writer, T) error) error {
 	return withHub(ctx, *c.dir, func(node *control.Client) error {
 		return callAndShow(ctx, node, http.MethodPost, path, q, nil, *c.asJSON, c.out, show)

@@ -35,7 +35,7 @@ func courierExportCommand(std cliout.Stdio) *cobra.Command {
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		if *out == "" {
-			return cliout.Usagef("--out names the file to write, such as tram-7%s", courier.Extension)
+			return cliout.Usagef("--out must name the file to write, such as tram-7%s", courier.Extension)
 		}
 		return withStation(ctx, *dir, std, func(c *control.Client) error {
 			records := ""
@@ -84,7 +84,7 @@ At a station, FILE is that reply, or the file of a replaced PC.`
 				return err
 			}
 			if got.Unknown {
-				return hint.Wrap(fmt.Errorf("no such station: station %d is not registered, and nothing was taken", got.Station),
+				return hint.Wrap(fmt.Errorf("no such station: station %d is not registered, so no records were imported", got.Station),
 					"register it with 'tramxa hub stations add'. If the hub was restored, also give the station the answer "+*out+": its next file then holds the whole book")
 			}
 			if *asJSON {

@@ -26,7 +26,7 @@ func demoCommand(std cliout.Stdio) *cobra.Command {
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		if o.Persons < 50 || o.Persons > 300_000 {
-			return cliout.Usagef("--persons is 50 to 300,000")
+			return cliout.Usagef("--persons must be between 50 and 300,000")
 		}
 		if err := checkProvinceFlags(&o, f); err != nil {
 			return err
@@ -39,16 +39,16 @@ func demoCommand(std cliout.Stdio) *cobra.Command {
 func checkProvinceFlags(o *demo.Options, f *pflag.FlagSet) error {
 	switch {
 	case !f.Changed("communes") && f.Changed("months"):
-		return cliout.Usagef("--months goes with --communes")
+		return cliout.Usagef("--months requires --communes")
 	case !f.Changed("communes"):
 	case o.Communes < 2 || o.Communes > 40:
-		return cliout.Usagef("--communes is 2 to 40")
+		return cliout.Usagef("--communes must be between 2 and 40")
 	case o.Months < 3 || o.Months > 180:
-		return cliout.Usagef("--months is 3 to 180")
+		return cliout.Usagef("--months must be between 3 and 180")
 	case !f.Changed("persons"):
 		o.Persons = 1500
 	case o.Persons*o.Communes > 300_000:
-		return cliout.Usagef("--communes times --persons is at most 300,000")
+		return cliout.Usagef("--communes times --persons must not exceed 300,000")
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 		case *heal && !*rejoin && !*branch:
 			return runHeal(ctx, *dir, *from, *acceptEnd, *acceptLoss, *asJSON, std)
 		case *heal || *from != "" || *acceptEnd || *acceptLoss || *rejoin && *branch:
-			return cliout.Usagef("--heal, --rejoin and --branch exclude each other; --from, --accept-end and --accept-loss belong to --heal")
+			return cliout.Usagef("--heal, --rejoin and --branch exclude each other; --from, --accept-end and --accept-loss require --heal")
 		case *rejoin:
 			return runRejoin(ctx, *dir, *asJSON, std)
 		case *branch:

@@ -31,7 +31,7 @@ func stationExportCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		format := strings.ToLower(strings.TrimPrefix(filepath.Ext(*out), "."))
 		if !slices.Contains(tablewriter.Formats, format) {
-			return cliout.Usagef("--out is a file whose name ends in .xlsx or .csv")
+			return cliout.Usagef("--out must name a file that ends in .xlsx or .csv")
 		}
 		return withStation(ctx, *dir, std, func(c *control.Client) error {
 			persons, health, err := exportTo(ctx, c, *out, url.Values{"format": {format}, "as": {*as}, "health": {strconv.FormatBool(!*noHealth)}})

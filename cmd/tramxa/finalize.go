@@ -26,7 +26,7 @@ import (
 	"tramxa/service/update"
 )
 
-// finalizeNext names, for 'station status', the step that the newest data level is waiting for.
+// finalizeNext holds the text in 'station status' for each step that finalizing may be waiting for.
 var finalizeNext = map[pagekit.FinalizeState]string{
 	pagekit.FinalizeTrial:   "the version on trial to be confirmed, then 'tramxa update finalize'",
 	pagekit.FinalizeContact: "a contact with the hub",
@@ -63,7 +63,7 @@ func updateFinalizeCommand(std cliout.Stdio) *cobra.Command {
 			return hint.Wrap(fmt.Errorf("no installed station or hub: %w", err), "name its directory with --base; a program that is run by hand needs no finalizing")
 		}
 		if *opts.stations {
-			return cliout.Usagef("--stations is for a hub")
+			return cliout.Usagef("--stations applies only to a hub")
 		}
 		if err := hubnode.BecomeOwner(*baseDir); err != nil {
 			return err
@@ -128,7 +128,7 @@ func showFinalized(w io.Writer, level uint8, backup string) {
 	printBoth(w, i18n.Text{Vi: fmt.Sprintf("Đã hoàn tất cập nhật: mức dữ liệu %d.", level), En: fmt.Sprintf("the update is finalized: data level %d.", level)})
 }
 
-// showFinalizeNext mentions the finalize step if the confirmed version still needs it.
+// showFinalizeNext prints a reminder if an update is confirmed but not yet finalized.
 func showFinalizeNext(w io.Writer, st update.Status) {
 	if st.Trial == nil && st.Level < st.Current.Formats.Writes {
 		printBoth(w, i18n.Text{

@@ -24,8 +24,8 @@ func baseFlag(f *pflag.FlagSet) *string {
 	return f.String("base", string(installdir.Default()), "installation directory, which holds data, program versions and backups")
 }
 
-// byFlag defines --by and returns a function that reports its value. The default is looked
-// up only then, because that can be slow on Windows.
+// byFlag defines --by and returns a function that returns its value. The default, the system user's
+// name, is looked up lazily because the lookup can be slow on Windows.
 func byFlag(f *pflag.FlagSet) func() string {
 	by := f.String("by", "", "operator name to record (default: the current system user)")
 	return func() string {

@@ -42,7 +42,7 @@ func stepsAfterRestore(dir string) []string {
 	}
 }
 
-// accessHints holds the next step for each kind of access.
+// accessHints names the commands that confirm or revoke each kind of access after a hub is restored.
 var accessHints = map[access.Kind]string{
 	access.Account:    "'tramxa hub access confirm|revoke account LOGIN…'; if a password changed after the backup, 'tramxa hub operator reset LOGIN' instead",
 	access.Token:      "'tramxa hub access confirm|revoke token ID…'",

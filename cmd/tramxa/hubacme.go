@@ -52,7 +52,7 @@ func hubACMECommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-// completeACME sets the DNS names and root certificates in s.
+// completeACME fills in the DNS names and root certificates of s from the flags and the configuration.
 func completeACME(s *acmecert.Settings, dir, names, rootsFile string) error {
 	c, err := config.ReadHub(dir)
 	if err != nil {
@@ -63,7 +63,7 @@ func completeACME(s *acmecert.Settings, dir, names, rootsFile string) error {
 		site = *c.Phones
 	}
 	if s.Names = site.Hosts(); len(s.Names) == 0 {
-		return cliout.Usagef("this node has no phones' site: set it up with 'tramxa hub pages --phones … --phones-cert acme', or give --name")
+		return cliout.Usagef("this node serves no site for phones: set it up with 'tramxa hub pages --phones … --phones-cert acme', or give --name")
 	}
 	if rootsFile == "" {
 		return nil

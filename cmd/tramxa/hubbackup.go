@@ -164,7 +164,7 @@ func (k hubBackupKey) open(from string) (*hubbackup.Backup, error) {
 	if k.code {
 		s := bufio.NewScanner(io.LimitReader(k.in, 4<<10))
 		if !s.Scan() {
-			return nil, cliout.Usagef("the recovery code is read from the standard input")
+			return nil, cliout.Usagef("expected the recovery code on standard input")
 		}
 		code, err := backups.ParseRecoveryCode(s.Text())
 		if err != nil {

@@ -335,10 +335,10 @@ func TestNightlyHubBackups(t *testing.T) {
 	if err := hubnode.ShowBackups(&shown, p.node.Summary().Copies, now.Add(26*time.Hour)); err != nil || !strings.Contains(shown.String(), "copy 2 in "+good) {
 		t.Errorf("%s %v", shown.String(), err)
 	}
-	// A state that is not to be relied on is not copied, and no older copy goes.
+	// A state that is state is unreliable is not copied, and no older copy goes.
 	c.StateProblem = func() string { return "it has parted from the leader's" }
 	c.BackUpStale(t.Context(), now.Add(50*time.Hour), 23*time.Hour)
-	if sick := c.Status(); sick[0].Number != 2 || !strings.Contains(sick[0].Problem, "parted") || !strings.Contains(sick[1].Problem, "not to be relied on") {
+	if sick := c.Status(); sick[0].Number != 2 || !strings.Contains(sick[0].Problem, "parted") || !strings.Contains(sick[1].Problem, "state is unreliable") {
 		t.Errorf("%+v", sick)
 	}
 	var out bytes.Buffer

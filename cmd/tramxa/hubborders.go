@@ -49,7 +49,7 @@ func hubBordersCommand(std cliout.Stdio) *cobra.Command {
 	cli.Sub(cmd, "rename CODE...", "Change the name or kind of a commune", "23764 --to '23764 Phường Ia Grai' --on 2026-07-01 --dir hub", change("rename"))
 	cli.Sub(cmd, "remove ID", "Undo a change; 'list' shows its ID", "ID --dir hub", func(ctx context.Context, args []string) error {
 		if *preview {
-			return cliout.Usagef("--preview goes with merge, split and rename")
+			return cliout.Usagef("--preview applies only to merge, split and rename")
 		}
 		c.query.Set("id", args[0])
 		return queryHub(ctx, c, http.MethodDelete, "/v1/borders", func(w io.Writer, _ any) { fmt.Fprintln(w, "taken back:", args[0]) })

@@ -48,10 +48,10 @@ type feedCall struct {
 
 func (c *feedCall) read(province string, every time.Duration, in io.Reader) error {
 	if c.Province, _ = strconv.Atoi(province); province != "" && c.Province < 1 { // an integer flag would parse 08 as octal
-		return cliout.Usagef("--province is the code of the province, as 52 or 08")
+		return cliout.Usagef("--province must be the code of the province, such as 52 or 08")
 	}
 	if c.Every = int(every.Seconds()); every < time.Second || every > 7*24*time.Hour {
-		return cliout.Usagef("--every is from 1s to 168h")
+		return cliout.Usagef("--every must be between 1s and 168h")
 	}
 	if c.URL == "-" {
 		line := bufio.NewScanner(in)
@@ -66,7 +66,7 @@ func (c *feedCall) read(province string, every time.Duration, in io.Reader) erro
 func (c feedCall) schema() error {
 	sql, err := pgfeed.Schema(c.Province)
 	if err != nil {
-		return cliout.Usagef("--province is the code of the province, 1 to 99")
+		return cliout.Usagef("--province must be the code of the province, from 1 to 99")
 	}
 	if c.asJSON {
 		return cliout.WriteJSON(c.out, map[string]string{"sql": sql})
@@ -91,7 +91,7 @@ func showFeed(w io.Writer, s pgfeed.Status) error {
 	case pgfeed.Failing:
 		return hint.Wrap(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since.Local()), s.Error), "the feed retries automatically and resumes where it stopped")
 	case pgfeed.Paused:
-		return hint.New("this hub was restored from a copy", "once the stations have resent their records, resume with 'tramxa hub feed start'")
+		return hint.New("this hub was restored from a backup", "once the stations have resent their records, resume with 'tramxa hub feed start'")
 	}
 	return err
 }

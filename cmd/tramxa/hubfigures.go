@@ -89,7 +89,7 @@ func hubYearbookCommand(std cliout.Stdio) *cobra.Command {
 		name := q.Get("out")
 		ending := strings.ToLower(filepath.Ext(name))
 		if ending != ".pdf" && ending != ".xlsx" {
-			return cliout.Usagef("--out names a file that ends with .pdf or .xlsx")
+			return cliout.Usagef("--out must name a file that ends in .pdf or .xlsx")
 		}
 		q.Set("format", ending[1:])
 		var file bytes.Buffer

@@ -33,9 +33,9 @@ func hubMoversCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		switch {
 		case *list != "" && !slices.Contains(movers.Lists(), *list):
-			return cliout.Usagef("--list is one of %s", strings.Join(movers.Lists(), ", "))
+			return cliout.Usagef("--list must be one of %s", strings.Join(movers.Lists(), ", "))
 		case *year != 0 && (*list != "" || *year < population.MinYear || *year > population.MaxYear):
-			return cliout.Usagef("--year is written like 2026, and does not go with --list")
+			return cliout.Usagef("--year must be a year such as 2026, and cannot be combined with --list")
 		}
 		return withHub(ctx, *dir, func(c *control.Client) error {
 			var a hubnode.MoversResponse

@@ -138,7 +138,7 @@ func showPages(w io.Writer, sites []hubnode.SiteStatus, asJSON, root bool) error
 			return pem.Encode(w, &pem.Block{Type: "CERTIFICATE", Bytes: s.Root})
 		}
 	}
-	return hint.New("no pages are served with a certificate of the hub's own authority", "'tramxa hub pages --office :8443' serves some")
+	return hint.New("no site uses a certificate from the hub's own certificate authority", "'tramxa hub pages --office :8443' serves some")
 }
 
 // installPageKey stores the key with which a node issues page certificates, unless caFile is
@@ -159,7 +159,7 @@ func installPageKey(dir, caFile string) error {
 		return fmt.Errorf("node certificate: %w", err)
 	}
 	if node.Pin != ca.Pin() {
-		return cliout.Usagef("%s is the authority of another hub", caFile)
+		return cliout.Usagef("%s is the certificate authority of another hub", caFile)
 	}
 	return ca.SavePageKey(dir)
 }

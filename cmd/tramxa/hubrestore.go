@@ -96,8 +96,8 @@ type hubRestored struct {
 	Next    []string               `json:"next"` // steps to regain access
 }
 
-// run builds the node in a temporary directory and then renames it, so that a power cut never
-// leaves a partial node.
+// run restores the node in a temporary directory and then renames the directory, so that a power cut
+// never leaves a partial node.
 func (r hubRestoreOptions) run() (a hubRestored, err error) {
 	if r.dir, err = filepath.Abs(r.dir); err != nil {
 		return a, err
@@ -157,13 +157,13 @@ func (r hubRestoreOptions) authority(c *hubbackup.Backup) (*identity.CA, error) 
 		ca, err := identity.LoadCA(r.ca)
 		switch {
 		case err == nil && ca.Pin() != c.Header.Pin:
-			return nil, hint.Wrap(fmt.Errorf("%s is the authority of another hub", r.ca), "the stations know the hub by "+c.Manifest.Pin)
+			return nil, hint.Wrap(fmt.Errorf("%s is the certificate authority of another hub", r.ca), "the stations know the hub by "+c.Manifest.Pin)
 		case err == nil || !errors.Is(err, os.ErrNotExist):
 			return ca, err
 		}
 	}
 	if c.CA == nil {
-		return nil, hint.New("the hub's authority is needed to create a node that the stations trust",
+		return nil, hint.New("the hub's certificate authority is needed to create a node that the stations trust",
 			"--ca names its file; or use --code if the backup includes it, after 'hub backup code --ca'")
 	}
 	if r.ca != "" {
@@ -178,7 +178,7 @@ func (r hubRestoreOptions) build(dir string, c *hubbackup.Backup, ca *identity.C
 	var peers []hub.Peer
 	for _, p := range r.config.Peers {
 		if slices.ContainsFunc(peers, func(q hub.Peer) bool { return q.ID == p.ID || q.Raft == p.Raft }) {
-			return a, cliout.Usagef("peer %s: ids and raft addresses must differ", p.ID)
+			return a, cliout.Usagef("peer %s has the same id or raft address as another peer", p.ID)
 		}
 		peers = append(peers, hub.Peer{ID: p.ID, Raft: p.Raft, Link: p.Link})
 	}

@@ -118,7 +118,7 @@ func runNode(ctx context.Context, dir string, life hubnode.Supervision, out io.W
 	}
 }
 
-// explainLost adds a hint to the error of a node that must no longer vote.
+// explainLost adds recovery instructions to err if the node has lost its raft log or state.
 func explainLost(id string, err error) error {
 	if errors.Is(err, hub.ErrLogLost) || errors.Is(err, hub.ErrStateLost) {
 		return hint.Wrap(err, "start the other nodes first, and this one again; if the error persists, create a new node under another name and run "+

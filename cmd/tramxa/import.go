@@ -94,7 +94,7 @@ func keyValue(set func(what, meaning string)) func(string) error {
 	}
 }
 
-// setMapping adds the mapping in the named file, overridden by the flags, to q.
+// setMapping reads a column mapping from the named file, applies overrides, and adds the result to q.
 func setMapping(q url.Values, name string, overrides columnmap.Mapping) error {
 	if name != "" {
 		b, err := os.ReadFile(name)

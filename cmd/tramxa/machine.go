@@ -174,8 +174,8 @@ func machineSheetCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-// machineSheet builds the health sheet from current measurements and the history in base, which it
-// does not change.
+// machineSheet returns the machine's health report, from current measurements and the history in base.
+// It does not change the history.
 func machineSheet(ctx context.Context, base string) (machine.Sheet, error) {
 	facts := machine.Inspect(ctx, base)
 	history, err := machine.ReadHistory(vfs.OS, filepath.Join(base, machine.WatchFile))

@@ -24,7 +24,7 @@ type stationList []journal.Station
 func (l *stationList) Set(s string) error {
 	n, err := strconv.ParseUint(s, 10, 24)
 	if err != nil || n == 0 {
-		return errors.New("a station is a number")
+		return errors.New("the station must be a positive number")
 	}
 	*l = append(*l, journal.Station(n))
 	return nil

@@ -39,7 +39,7 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 	cli.Sub(cmd, "a0", "Write the sheets of the commune, or a part of it, to a PDF",
 		"--out so.pdf --household 3-100 --dir station", func(ctx context.Context, _ []string) error {
 			if f.Changed("blank") && (p.blank == 0 || p.blank > station.MaxBlank) {
-				return cliout.Usagef("--blank is a number of sheets from 1 to %d", station.MaxBlank)
+				return cliout.Usagef("--blank must be a number of sheets from 1 to %d", station.MaxBlank)
 			}
 			if err := p.check(); err != nil {
 				return err
@@ -63,12 +63,12 @@ type printA0 struct {
 func (p *printA0) check() error {
 	switch {
 	case !strings.EqualFold(filepath.Ext(p.out), ".pdf"):
-		return cliout.Usagef("--out is a file whose name ends in .pdf")
+		return cliout.Usagef("--out must name a file that ends in .pdf")
 	case p.blank > 0 && (p.since != "" || p.household != ""):
-		return cliout.Usagef("empty sheets are of no household: leave --blank out, or --household and --changed-since")
+		return cliout.Usagef("blank sheets belong to no household: --blank cannot be combined with --household or --changed-since")
 	}
 	if d, err := population.ParseDate(p.since); p.since != "" && (err != nil || !d.Exact()) {
-		return cliout.Usagef("--changed-since is a day such as 2026-03-31")
+		return cliout.Usagef("--changed-since must be a date such as 2026-03-31")
 	}
 	return nil
 }

@@ -119,7 +119,7 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 		"try another backup with --from, or run this again when the hub is reachable; if no copy has it, --accept-loss keeps what can be read, and the rest must be entered again from paper"))
 }
 
-// itemRepairs lists the inventory items that --heal repaired, gave up or left damaged.
+// itemRepairs lists the stored files that --heal repaired, accepted as lost, or left damaged.
 type itemRepairs struct {
 	Repaired []backups.Repair   `json:"repaired_items,omitempty"`
 	Accepted inventory.Problems `json:"accepted_losses,omitempty"`
@@ -198,7 +198,7 @@ func runRejoin(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) e
 	return nil
 }
 
-// branchLine is one line of 'doctor --branch'. Its IDs may since have been given to others.
+// branchLine is one record in the output of 'doctor --branch'. Its IDs may since have been reused.
 type branchLine struct {
 	Sequence journal.Seq     `json:"sequence"`
 	At       string          `json:"at"` // by the station's clock, RFC 3339

@@ -53,7 +53,7 @@ func restoreCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		r.from, r.dir, r.shown = args[0], *dir, *dir
 		if r.keys.File == "" && !r.keys.Code {
-			return cliout.Usagef("--key names the station's key file, or --code takes the code from the recovery sheet")
+			return cliout.Usagef("give --key with the station's key file, or --code to enter the code from the recovery sheet")
 		}
 		s, files, err := r.run(ctx, std)
 		if err != nil {
@@ -119,7 +119,7 @@ func (r *restoreOptions) run(ctx context.Context, std cliout.Stdio) (s rescue.Re
 	return s, len(src.found.Backup.Manifest.Files), restoresource.ExplainNewerBackup(err, src.found.Backup)
 }
 
-// restoreSource describes the station in the FROM argument.
+// restoreSource describes the backup or registration that the FROM argument of a restore names.
 type restoreSource struct {
 	found rescue.Found // the backup; zero if FROM is a registration
 	info  backups.Info // zero if the backup has none
@@ -161,7 +161,7 @@ func (r *restoreOptions) restoreFromHub(ctx context.Context, src restoreSource, 
 	return restoresource.FromHub(ctx, src.g, c, keys, t, cliout.NewLogger(std.Err, 0).For("fetch", t.Dir))
 }
 
-// compared returns the suffix for a restored state that matches the one recorded in the backup.
+// compared returns the text to append to the output if the restored register matches the original.
 func compared(agrees bool) string {
 	if agrees {
 		return ", the register the station had"

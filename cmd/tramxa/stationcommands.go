@@ -144,7 +144,7 @@ func showSync(w io.Writer, r syncResult) error {
 func readSecret(in io.Reader) (string, error) {
 	s := bufio.NewScanner(io.LimitReader(in, 1<<10))
 	if !s.Scan() {
-		return "", cliout.Usagef("a password is read from the standard input")
+		return "", cliout.Usagef("expected a password on standard input")
 	}
 	return s.Text(), s.Err()
 }

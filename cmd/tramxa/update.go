@@ -56,14 +56,14 @@ func newUpdateCall(f *pflag.FlagSet, std cliout.Stdio) *updateCall {
 	return &updateCall{std: std, base: baseFlag(f), asJSON: jsonFlag(f)}
 }
 
-// withFromFlag defines --from, which makes open search for bundles.
+// withFromFlag defines the --from flag, which names where to search for release bundles.
 func (c *updateCall) withFromFlag(f *pflag.FlagSet) *updateCall {
 	c.from = f.String("from", "", "a bundle, or a folder of bundles (default: all USB drives)")
 	return c
 }
 
-// open opens the bundles and the slots. It opens the bundles before dropping privileges, because
-// the service's user may not be able to read a USB drive.
+// open opens the release bundles and the update slots. It opens the bundles before dropping privileges,
+// because the service's user may not be able to read a USB drive.
 func (c *updateCall) open(ctx context.Context) error {
 	if c.from != nil {
 		searchPaths, err := c.searchPaths(ctx)
@@ -223,8 +223,8 @@ func (c *updateCall) restart(ctx context.Context) i18n.Text {
 	return i18n.Text{Vi: "Có hiệu lực ở lần khởi động sau: " + words, En: "takes effect when the service starts next: " + words}
 }
 
-// checkNoRestartPending fails while a restart is pending. The slots already name the version to
-// start, and a second change would reverse that.
+// checkNoRestartPending fails while a restart is pending. The update slots already name the version to
+// start, and a second change would reverse the first.
 func (c *updateCall) checkNoRestartPending(ctx context.Context) error {
 	running, err := control.Dial(ctx, installdir.Base(*c.base).Station())
 	if err != nil || running == nil {

@@ -24,8 +24,8 @@ import (
 	"tramxa/service/update"
 )
 
-// applyRoot stages the newest operating system among the bundles for a systemd unit to write. It
-// returns a zero text if there is nothing to do.
+// applyRoot stages the newest operating system image in the bundles, which a systemd unit then writes
+// to disk. It returns an empty message if there is nothing to do.
 func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (i18n.Text, error) {
 	if _, err := guest.ReadState(); err != nil {
 		return i18n.Text{}, nil // not running from the image
@@ -48,14 +48,14 @@ func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (i18n.
 	return i18n.Text{}, nil
 }
 
-// rootMachine describes this image machine. The caller must close the returned Closer.
+// rootMachine describes this machine, which must run the bootable image. The caller closes the Closer.
 func rootMachine(base string) (update.RootMachine, io.Closer, error) {
 	st, err := guest.ReadState()
 	if err != nil {
 		return update.RootMachine{}, nil, hint.Wrap(err, "tramxa updates the operating system only on machines that boot its image")
 	}
 	if len(st.Slot) != 1 || len(st.Parts) <= disk.RootB {
-		return update.RootMachine{}, nil, fmt.Errorf("this machine's slot is %q with %d partitions", st.Slot, len(st.Parts))
+		return update.RootMachine{}, nil, fmt.Errorf("unexpected disk layout: the boot slot is %q and there are %d partitions", st.Slot, len(st.Parts))
 	}
 	// The station's user owns the directory, so symbolic links must not escape it.
 	dir := filepath.Join(installdir.Base(base).App(), "root")
@@ -110,9 +110,9 @@ func runRootConfirm(_ context.Context, base string, std cliout.Stdio) error {
 	return err
 }
 
-// runRootLeave reboots if the system is on trial and the station is not up. The boot loader counts
-// the attempts and rolls back after the last. A station that is serving or still opening its
-// register is left alone.
+// runRootLeave reboots if an updated operating system is on trial and the station has failed to start.
+// The boot loader counts the attempts and rolls back after the last. A station that is serving or still
+// opening its register causes no reboot.
 func runRootLeave(ctx context.Context, base string, std cliout.Stdio) error {
 	m, inside, err := rootMachine(base)
 	if err != nil {
@@ -124,7 +124,7 @@ func runRootLeave(ctx context.Context, base string, std cliout.Stdio) error {
 	}
 	state, err := exec.CommandContext(ctx, "systemctl", "show", "--property=SubState", "--value", installdir.StationService+".service").Output()
 	if err != nil {
-		return fmt.Errorf("state of the station's unit: %w", err)
+		return fmt.Errorf("query the station's systemd unit: %w", err)
 	}
 	var since unix.Sysinfo_t
 	if err := unix.Sysinfo(&since); err != nil {

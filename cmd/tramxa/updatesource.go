@@ -13,8 +13,8 @@ import (
 	"tramxa/service/update"
 )
 
-// programSource returns the source of the versions that the launcher starts: the slots under base
-// or, if they cannot be opened, as on a read-only disk, the launcher's own binary.
+// programSource returns the provider of the binaries that the launcher starts: the update slots under
+// base or, if they cannot be opened, as on a read-only disk, the launcher's own binary.
 func programSource(base installdir.Base) (service.Source, error) {
 	self, err := update.Self(cliout.Version)
 	if err != nil {

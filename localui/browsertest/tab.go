@@ -31,7 +31,7 @@ type Tab struct {
 	steps   []Step
 
 	mu      sync.Mutex
-	console []any // events since the last call to Console
+	console []any // events since the last call to ConsoleMessages
 }
 
 // Step records the input that one step of a task required.
@@ -145,7 +145,7 @@ func (h *Tab) recordConsole(event any) {
 	}
 }
 
-// Step starts a new [Step], to which all further input is added.
+// BeginStep starts a new [Step], which counts all further key presses and clicks.
 func (h *Tab) Step(what string) { h.steps = append(h.steps, Step{What: what}) }
 
 // AddManualStep records input that a test cannot send, such as keys in the boot menu, a
@@ -371,7 +371,7 @@ func (h *Tab) capture() []byte {
 	}
 }
 
-// Total returns the sum of all steps.
+// TotalInput returns the key presses, clicks and typed text of all steps, added up.
 func (h *Tab) Total() (s Step) {
 	for _, l := range h.steps {
 		s.Keys, s.Clicks, s.Typed = s.Keys+l.Keys, s.Clicks+l.Clicks, s.Typed+l.Typed

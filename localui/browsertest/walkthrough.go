@@ -15,7 +15,7 @@ import (
 // the USB drive and recording the first birth.
 const MaxInputs = 40
 
-// Walkthrough configures [Tab.SetUpAndRecordBirth]. The seed file must already name the
+// Walkthrough configures [Tab.SetUpAndRecordBirth]. The setup's preset answers must already name the
 // station, unit, place and hub.
 type Walkthrough struct {
 	Code   string                            // setup code on the station's screen; "" if the browser runs on the station
@@ -42,8 +42,7 @@ func (h *Tab) SetUpAndRecordBirth(w Walkthrough) {
 	h.recordFirstBirth(&w)
 }
 
-// expectPage waits for a page and its focused element, and takes a screenshot if w asks
-// for one.
+// expectPage waits for a page and its focused element, and takes a screenshot if w.Shots is set.
 func (h *Tab) expectPage(w *Walkthrough, path, there, focus string) {
 	h.t.Helper()
 	h.WaitPage(path, there)
@@ -98,7 +97,7 @@ func (h *Tab) setUp(w *Walkthrough) {
 	h.Press("Enter")
 }
 
-// confirmRecoverySheet opens the recovery sheet and types the two requested groups of the code.
+// confirmRecoverySheet opens the recovery sheet and types the two requested parts of the recovery code.
 func (h *Tab) confirmRecoverySheet(w *Walkthrough) {
 	h.t.Helper()
 	h.Step("7 Phiếu khôi phục: mở")

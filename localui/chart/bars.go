@@ -14,8 +14,8 @@ type Bar struct {
 	Value, Goal float64
 }
 
-// Bars returns a horizontal bar chart with each bar below its name. goal is the legend
-// text for the goal marks. The axis extends at least to full.
+// Bars returns a horizontal bar chart with each bar below its name. goal is the legend text for the
+// goal marks, and full is the least value at which the axis may end.
 func Bars(title, goal string, full float64, bars []Bar) *Drawing {
 	below := 0.0
 	for _, b := range bars {

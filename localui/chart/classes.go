@@ -7,19 +7,18 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// shades run from light to dark. Black text is legible on all of them.
+// shades are a map's fill colors, from light to dark. Black text is legible on all of them.
 var shades = []pdf.Colour{0xF4F9D0, 0xC7E9B4, 0x86CFBD, 0x4FB0CB, 0x3C86C6}
 
 const noValue pdf.Colour = 0xD9D9D9
 
-// Classes assigns a shade to each range of values on a map. Maps that are compared
-// should share their Classes.
+// ColorScale assigns a shade to each range of values on a map. Maps that are compared should share one.
 type Classes struct {
 	ranges   [][2]float64 // minimum and maximum of each class
 	decimals int
 }
 
-// ClassesOf splits values into at most five quantile classes. It ignores NaN.
+// NewColorScale splits values into at most five quantile ranges, each with its own shade. It ignores NaN.
 func ClassesOf(values []float64, decimals int) Classes {
 	c := Classes{decimals: decimals}
 	values = slices.DeleteFunc(slices.Sorted(slices.Values(values)), math.IsNaN)

@@ -52,7 +52,7 @@ type shape struct {
 	tip, href string
 }
 
-// anchor is the fraction of a label's width that lies to the left of its x.
+// anchor is a label's horizontal alignment: 0 for left, 0.5 for centered, 1 for right.
 type anchor float64
 
 const (

@@ -77,7 +77,7 @@ func (p plot) at(i int, v float64) orb.Point {
 	return orb.Point{p.left + (float64(i)+.5)*(width-14-p.left)/float64(p.times), plotTop + plotHeight*(1-p.fraction(v))}
 }
 
-// runs converts values to points and splits them at missing values.
+// runs converts values to line segments, starting a new one after each missing value.
 func (p plot) runs(values []float64) (runs [][]orb.Point) {
 	for i, v := range values {
 		if math.IsNaN(v) {

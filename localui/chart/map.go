@@ -31,8 +31,8 @@ type Map struct {
 	None    string // legend text for areas without a value
 }
 
-// archipelago is an offshore island group. Every map with outlines shows both
-// archipelagos as insets, whatever the province.
+// archipelago is an offshore island group. Every map with outlines shows Vietnam's two as insets,
+// whatever the province.
 type archipelago struct {
 	code, name string
 	islands    []orb.Point // main islands, drawn if the map has no outline for the archipelago
@@ -125,8 +125,7 @@ func (d *Drawing) labelOutline(name string, ring orb.Ring) {
 	}
 }
 
-// inset draws an archipelago in a box. The box carries the shade, because the islands
-// are too small to show it.
+// inset draws an archipelago in a box. It shades the whole box, because the islands are too small.
 func (m Map) inset(d *Drawing, s archipelago, x, y float64) {
 	d.box(pdf.Paint{Fill: white, Stroke: Grey, Width: .4}, x, y, 70, 40)
 	if i := slices.IndexFunc(m.Areas, func(a Area) bool { return a.Code == s.code && a.Rings != nil }); i >= 0 {
@@ -156,7 +155,7 @@ func (m Map) point(d *Drawing, a Area, at orb.Point) {
 	d.labels = append(d.labels, label{at[0], at[1] + radius + 10, 8.5, middle, a.Name})
 }
 
-// rows draws the areas that have no location in rows below the map.
+// rows draws the map areas that have no coordinates in rows below the map.
 func (m Map) rows(d *Drawing, areas []Area) {
 	const inRow = 4
 	for row := range slices.Chunk(areas, inRow) {

@@ -32,8 +32,8 @@ func (v *view) dashboard() *document {
 // empty reports whether the place had no registered population in the selected months.
 func (v *view) empty() bool { return !v.current(named("population")).Known }
 
-// of returns the value of i for p and m. Yearbooks are distributed outside the office, so they
-// suppress health figures that concern fewer than five persons.
+// of returns indicator i for place p and months m. In a yearbook, which is distributed outside the
+// office, it suppresses health figures that concern fewer than five persons.
 func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) indicator.Figure {
 	const handful = 5
 	f := i.Of(v.sum(p, m))
@@ -45,9 +45,8 @@ func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) ind
 
 func (v *view) current(i indicator.Indicator) indicator.Figure { return v.of(i, v.place, v.months) }
 
-// earlier returns the value for the same months a year before. The value is unknown if a
-// register was opened since then, because the change would reflect coverage and not population
-// growth.
+// earlier returns indicator i for the same months a year before. The value is unknown if a register was
+// started since then, because the change would reflect coverage and not population growth.
 func (v *view) earlier(i indicator.Indicator, p indicator.Place) indicator.Figure {
 	before := v.yearBefore()
 	if before.From < p.First || v.sum(p, report.Months{From: before.From + 1, To: v.end()}).HasInitialRegistration() {
@@ -66,8 +65,7 @@ func (v *view) tile(i indicator.Indicator) tile {
 	return t
 }
 
-// indicators lists all indicators with formula, counts and confidence interval, and a
-// subdivision's ranks.
+// indicators returns a table of all indicators with their formulas, counts, confidence intervals and ranks.
 func (v *view) indicators() panel {
 	p := panel{Title: v.Text("atlas.indicators"), Note: v.Text("atlas.reading"),
 		Heads: v.texts("atlas.indicator", "atlas.value", "atlas.counts", "atlas.interval", "atlas.year_before")}

@@ -51,7 +51,7 @@ func (v *view) outlook(f forecast.Forecast) []string {
 	}
 }
 
-// fan charts the past population and the forecast with its low and high variants.
+// fan returns a chart of the past population and of the forecast with its low and high variants.
 func (v *view) fan(f forecast.Forecast) panel {
 	p := panel{Title: v.Text(everybody.key), Heads: v.texts("atlas.end_of", "atlas.forecast", "atlas.low", "atlas.high"), plotted: 3}
 	c := chart.Lines{Title: p.Title, Whole: true, Band: v.Text("atlas.variants"),
@@ -86,7 +86,7 @@ func (v *view) seriesPanel(f forecast.Forecast, n series) panel {
 	return p
 }
 
-// years tabulates all series by year and notes the assumptions.
+// years returns a table of the forecast's values by year, with a note on its assumptions.
 func (v *view) years(f forecast.Forecast) panel {
 	men, women := f.Rates.Life()
 	prior := v.Text("atlas.nation")

@@ -14,7 +14,7 @@ type link struct {
 	Here        bool
 }
 
-// filter is the form above the panels.
+// filter is the form that selects the place and period of a statistics page.
 type filter struct {
 	Action            string
 	Choices           []choice

@@ -144,9 +144,9 @@ func (d *document) write(w io.Writer, format string) error {
 	return localui.ErrNotFound
 }
 
-// Yearbook writes the Vietnamese yearbook of the subdivision code, or of the whole province if
-// code is "". The format is "pdf" or "xlsx". An empty year means the last complete year.
-// Yearbook returns localui.ErrBadInput if the year or code has no data.
+// WriteYearbook writes the statistical yearbook, in Vietnamese, of the commune or hamlet with the given
+// code, or of the whole region if code is "". The format is "pdf" or "xlsx". An empty year means the
+// last complete year. The error is localui.ErrBadInput if the year or code has no data.
 func Yearbook(w io.Writer, land Data, code, year, format string) error {
 	r, err := localui.SharedRenderer()
 	if err != nil {

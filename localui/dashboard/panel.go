@@ -84,7 +84,7 @@ func (v *view) figure(i indicator.Indicator, f indicator.Figure) cell {
 	return c
 }
 
-// detailed returns cells for a value, its counts and, if it is wide, its confidence interval.
+// detailed returns table cells for an indicator's value, its counts and, if wide, its confidence interval.
 func (v *view) detailed(i indicator.Indicator, f indicator.Figure) []cell {
 	row := []cell{v.figure(i, f), {}, {}}
 	if f.Of > 0 {
@@ -103,7 +103,7 @@ func (v *view) texts(keys ...string) (list []string) {
 	return list
 }
 
-// either translates the key communes on a hub and the key hamlets on a station.
+// either returns the text for the first locale key on a hub, and for the second on a station.
 func (v *view) either(communes, hamlets string) string {
 	if v.hamlets {
 		return v.Text(hamlets)

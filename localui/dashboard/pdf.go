@@ -48,7 +48,7 @@ func stack(blocks ...block) (all block) {
 	return all
 }
 
-// sideBySide places blocks in a row: the second at offset first, and each later one step further right.
+// sideBySide places blocks in a row. first is the second block's x offset, and step the distance to each next.
 func sideBySide(first, step float64, blocks ...block) (all block) {
 	for _, b := range blocks {
 		all.height = max(all.height, b.height)

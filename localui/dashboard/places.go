@@ -45,7 +45,7 @@ type placeFigure struct {
 	indicator.Figure
 }
 
-// ranked sorts places by descending value. Places without a value come last.
+// ranked sorts communes or hamlets by an indicator, highest first. Those without a value come last.
 func (v *view) ranked(i indicator.Indicator, places []indicator.Place) (list []placeFigure) {
 	for _, p := range places {
 		list = append(list, placeFigure{p, i.Of(v.sum(p, v.months))})
@@ -56,8 +56,8 @@ func (v *view) ranked(i indicator.Indicator, places []indicator.Place) (list []p
 	return list
 }
 
-// ranking compares the place with its neighbors or, if it has none, shows the highest and
-// lowest subdivisions.
+// ranking returns a bar chart that compares the selected place with its neighbors or, if it has none,
+// shows the communes or hamlets with the highest and lowest values.
 func (v *view) ranking() panel {
 	const ends = 6
 	p, places := panel{Title: v.either("atlas.by_commune", "atlas.by_hamlet")}, v.land.Parts
@@ -77,7 +77,7 @@ func (v *view) ranking() panel {
 	return p
 }
 
-// parts tabulates the indicator for the region and each subdivision.
+// parts returns a table of the selected indicator for the whole region and each commune or hamlet.
 func (v *view) parts() panel {
 	i, other := v.selected, cmp.Or(v.compared, v.yearBefore())
 	p := panel{Title: v.heading(i), Note: i.Formula.In(v.Lang) + ". " + v.Text("atlas.reading"),

@@ -82,8 +82,7 @@ func (v *view) methods() panel {
 	return p
 }
 
-// checks charts screening rates against the national goals, and the year to date against the
-// local targets.
+// checks returns a chart of screening rates against national goals, and this year's counts against targets.
 func (v *view) checks() panel {
 	year := report.Months{From: report.YearOf(v.end()).From, To: v.end()}
 	p := panel{Title: v.Text("atlas.checks"), Note: v.Text("atlas.no_targets", "year", year.To.Year()), Links: v.viewLinks("prenatal_screening"),

@@ -33,7 +33,7 @@ func (v *view) line(name string, colour pdf.Colour, i indicator.Indicator, p ind
 	return l
 }
 
-// events shows two counts month by month.
+// events returns a line chart of two event counts, such as births and deaths, by month.
 func (v *view) events(key, first, second string) panel {
 	a, b, windows := named(first), named(second), v.windows(1)
 	p := panel{Title: v.Text(key), Heads: []string{v.Text("atlas.period"), a.Name.In(v.Lang), b.Name.In(v.Lang)}, Links: v.viewLinks(first), plotted: 2}

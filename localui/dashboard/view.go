@@ -117,7 +117,7 @@ func (v *view) shown() []indicator.Indicator {
 	return slices.DeleteFunc(slices.Clone(indicator.All), v.hidden)
 }
 
-// named supplies a default name for a province that has not imported a list of units.
+// named returns p with a default name if it has none, as when the province has no list of units.
 func (v *view) named(p indicator.Place) indicator.Place {
 	p.Name = cmp.Or(p.Name, v.Text("atlas.province"))
 	return p

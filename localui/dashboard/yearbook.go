@@ -41,8 +41,8 @@ func (v *view) health() []panel {
 	return []panel{v.methods(), v.checks()}
 }
 
-// spread maps an indicator across the subdivisions. For a single subdivision, or without
-// outlines, it charts the trend.
+// spread returns a map of an indicator by commune or hamlet. If only one of them is selected, or the
+// map has no outlines, it returns a chart of the trend instead.
 func (v *view) spread(code string) panel {
 	if v.place.Code != "" || !v.hamlets && v.land.Shapes == nil {
 		return v.trend(named(code), 12)
@@ -95,8 +95,8 @@ func (v *view) describe(i indicator.Indicator) string {
 	return strings.TrimSpace(strings.Join(append(said, v.extremes(i)), " "))
 }
 
-// extremes names the highest and lowest subdivision, provided that the data are complete and
-// neither value is tied or based on few cases.
+// extremes returns a sentence that names the communes or hamlets with the highest and lowest value. It
+// returns "" if the data are incomplete, or either value is tied or based on few cases.
 func (v *view) extremes(i indicator.Indicator) string {
 	list := slices.DeleteFunc(v.ranked(i, v.land.Parts), func(s placeFigure) bool { return !s.Known })
 	if v.place.Code != "" || v.partial || len(list) < 2 {

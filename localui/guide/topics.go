@@ -8,7 +8,7 @@ import (
 // A topic is a page of the guide and a heading on it. An empty heading means the top of the page.
 type topic struct{ page, heading string }
 
-// topics maps the station's paths to the tasks that explain them.
+// topics maps the URL paths of the station's pages to the sections of the guide that explain them.
 var topics = map[string]topic{
 	"/nhap":           {"ngay-dau", "Nhập sổ có sẵn"},
 	"/mo-so":          {"ngay-dau", "Xem ngày mở sổ và ghi các số đã báo cáo"},

@@ -13,7 +13,7 @@ type alertsCard struct {
 	Receivers []localui.Check
 }
 
-// alertGroup holds the alerts of one rule, which share their advice.
+// alertGroup holds the alerts of one monitoring rule, which share one recommended action.
 type alertGroup struct {
 	Name, Class, Action string
 	Lines               []localui.Check

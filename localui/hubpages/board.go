@@ -96,8 +96,7 @@ func lineOfBoard(w localui.Words, s hub.StationStatus, now time.Time) boardLine 
 	return l
 }
 
-// stationLabel returns the label of a sync state. The label concerns records only; the month
-// board shows whether a month is complete.
+// stationLabel returns the label of a station's sync state, which says nothing about its monthly reports.
 func stationLabel(w localui.Words, key string) string {
 	if key == "good" {
 		key = "received"

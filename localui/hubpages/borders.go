@@ -53,8 +53,8 @@ func (h *hubPages) borderShow(w http.ResponseWriter, v *localui.Visit, status in
 	return h.Show(w, v, status, "borders", v.Text("border.title"), b)
 }
 
-// readList reviews the uploaded or typed list. An uploaded list replaces the typed
-// one, so the user can edit it and confirm without choosing the file again.
+// readList parses and checks an uploaded or typed list of border changes. An uploaded list replaces the
+// typed one, so the user can edit it and confirm without choosing the file again.
 func (b *borderBody) readList(r *http.Request, lang string) error {
 	var from io.Reader = strings.NewReader(b.Order.List)
 	file, _, err := r.FormFile("tep")
@@ -76,7 +76,7 @@ func (b *borderBody) readList(r *http.Request, lang string) error {
 	return nil
 }
 
-// borderPost previews an order, enters it once it is confirmed, or removes a change.
+// borderPost previews a change of commune borders, stores it once it is confirmed, or removes one.
 func (h *hubPages) borderPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) (err error) {
 	// The limit keeps an uploaded list in memory instead of a temporary file.
 	if err := r.ParseMultipartForm(tablereader.MaxFile + localui.MaxBody); errors.As(err, new(*http.MaxBytesError)) {

@@ -23,7 +23,7 @@ func hubPill(w localui.Words, s Status) localui.Pill {
 	return localui.Pill{Class: "good", Sign: "✓", Text: w.Text("hub.works")}
 }
 
-// serversPill returns the status indicator for the cluster if it shows a problem, and own otherwise.
+// serversPill returns a warning badge if the cluster has a problem, and otherwise the node's badge, own.
 func serversPill(w localui.Words, all servers.List, own localui.Pill) localui.Pill {
 	switch working, voters := all.Working(); {
 	case voters > 0 && all.Spare() < 0:

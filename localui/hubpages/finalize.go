@@ -10,7 +10,7 @@ import (
 
 const finalizePath = "/hoan-tat"
 
-// Errors of Staff.Finalize that the page explains.
+// Errors of StaffOptions.Finalize that the page explains.
 var (
 	ErrNoBackupKey  = errors.New("finalizing requires a backup, and this node has no backup key yet")
 	ErrBackupFailed = errors.New("the backup failed, so the hub was not finalized")

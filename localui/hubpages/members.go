@@ -21,17 +21,16 @@ const (
 	linkPort = "8492"
 )
 
-// memberWait is how long the form waits for a change before it redirects to the servers page.
+// memberWait is how long a request waits for a cluster membership change before it redirects.
 const memberWait = 8 * time.Second
 
-// The input becomes part of a command that the operator copies, so it must not contain shell
-// metacharacters.
+// A node's name and address go into a shell command that the operator copies, so they allow no metacharacters.
 var (
 	memberName    = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,31}$`)
 	memberAddress = regexp.MustCompile(`^([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\]):[0-9]+$`)
 )
 
-// memberBody is the form that adds a server, replaces ("thay") or removes ("bo") one.
+// memberBody is the template data of the form that adds, replaces or removes a hub node.
 type memberBody struct {
 	Form     url.Values
 	Old      string

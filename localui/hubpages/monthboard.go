@@ -15,7 +15,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// dueBody is the template data of the month board, which shows each commune's reporting state.
+// dueBody is the template data of the page that shows which communes have submitted a month's report.
 type dueBody struct {
 	*submissions.Board
 	Query, Filter string
@@ -89,7 +89,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	return h.Show(w, v, http.StatusOK, "due", v.Text("due.title", "period", v.Period(month)), b)
 }
 
-// filter counts the rows for each filter chip and returns the rows that match the request.
+// filter counts the table rows for each filter button and returns the rows that match the request.
 func (b *dueBody) filter(w localui.Words) []submissions.Row {
 	shown := slices.Clone(b.Rows)
 	for _, f := range dueFilters {

@@ -31,14 +31,14 @@ func (h *hubPages) addMovers() {
 	h.addToMenu(moversPath, "menu.movers", seeWork)
 }
 
-// moversQuery is the latest matching result with the commune and year named in the request.
+// moversQuery holds the latest matching of moves between communes, and the requested commune and year.
 type moversQuery struct {
 	*movers.Result
 	Commune string // "" means all
 	Year    int    // 0 means all
 }
 
-// withMovers passes the latest result of the background matching to page. It never waits for a result.
+// withMovers passes the latest matching of moves between communes to page. It never waits for a new one.
 func (h *hubPages) withMovers(page func(http.ResponseWriter, *http.Request, *localui.Visit, moversQuery) error) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		q := r.URL.Query()
@@ -93,7 +93,7 @@ type moverEnd struct {
 	Commune, Name, Born, Number, Said string
 }
 
-// moversList shows the persons on one list and records the access in the audit log.
+// moversList shows the persons of unmatched, doubtful or matched moves, and logs the access in the audit log.
 func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversQuery) error {
 	b := moversListBody{moversQuery: a, List: map[string]string{"cho": "waiting", "trung": "doubts", "da-khop": "moved"}[r.PathValue("list")]}
 	cases, ok := a.List(b.List, a.Commune)

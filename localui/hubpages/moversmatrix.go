@@ -28,8 +28,7 @@ type matrixCell struct {
 
 const maxMatrixCommunes = 12
 
-// busiest sorts the communes by their moves within the province, or by their moves to and from
-// the selected commune.
+// busiest returns commune codes, most moves first. If a commune is selected, only its moves count.
 func (a moversQuery) busiest() (codes []string) {
 	moves := make(map[string]int)
 	for _, f := range a.Flows(a.Year) {

@@ -10,7 +10,7 @@ import (
 	"tramxa/replication/province/movers"
 )
 
-// moveLine is a household handover. It holds no personal names.
+// moveLine is a table row about a household's handover between communes. It holds no personal names.
 type moveLine struct {
 	movers.Handover
 	FromName, ToName string

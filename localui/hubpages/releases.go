@@ -95,7 +95,7 @@ func stopReason(w localui.Words, s fsm.Stop) string {
 	return text
 }
 
-// releaseSet moves a release to a ring, or stops it.
+// releaseSet assigns a release to a ring, or halts its rollout.
 func (h *hubPages) releaseSet(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	sequence, err1 := strconv.ParseUint(r.PostForm.Get("so"), 10, 60)
 	ring, err2 := strconv.Atoi(r.PostForm.Get("vong"))

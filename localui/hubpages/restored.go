@@ -19,7 +19,7 @@ type restoredBody struct {
 	Done   bool
 }
 
-// accessPending reports whether a restore has left access to confirm or review.
+// accessPending reports whether accounts or other access still await confirmation after a hub restore.
 func (h *hubPages) accessPending() bool {
 	if h.o.Staff.Access == nil {
 		return false

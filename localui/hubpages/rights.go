@@ -50,8 +50,8 @@ func callOf(r *http.Request) *pageCall {
 	return new(pageCall)
 }
 
-// handle registers a page that requires a login and a right. A change that does not call record
-// is written to the audit log under its path.
+// handle registers a page that requires a login and a permission. If the handler changes data without
+// calling record, the request is written to the audit log under its URL path.
 func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 	h.Handle(pattern, nil, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		elsewhere, err := h.authorize(r, v, need)
@@ -128,8 +128,8 @@ func (h *hubPages) may(v *localui.Visit, need right) bool {
 	return err == nil && a.Role.May(need)
 }
 
-// record writes an action or access to the audit log, with the form field "why". If record
-// fails, the page must not show personal data.
+// record writes an action or a data access to the audit log, with the reason from the form field "why".
+// If record fails, the page must not show personal data.
 func (h *hubPages) record(r *http.Request, v *localui.Visit, what, about string) error {
 	if h.o.Hub == nil {
 		return staff.ErrUnrecorded

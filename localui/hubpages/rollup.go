@@ -13,7 +13,7 @@ import (
 	"tramxa/localui/reports"
 )
 
-// rollBody is the template data of the combined report, or of one station's report.
+// rollBody is the template data of the report of one station, or of all stations added up.
 type rollBody struct {
 	reports.View
 	Scope   string

@@ -49,8 +49,7 @@ type sharingBody struct {
 	Own                         any
 }
 
-// showSharing renders a sharing page. It displays wrong if that is an *i18n.Error and returns
-// any other error.
+// showSharing renders a data sharing page. An *i18n.Error in wrong is displayed; other errors are returned.
 func (h *hubPages) showSharing(w http.ResponseWriter, r *http.Request, v *localui.Visit, name, titleKey string, own any, wrong error) error {
 	b := sharingBody{Site: h.sharingSite(r), Done: r.URL.Query().Has("xong"), Manage: h.may(v, manage), Audit: h.may(v, audit), Public: h.o.Sharing.Public() != "", Own: own}
 	status := http.StatusOK

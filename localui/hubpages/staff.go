@@ -78,7 +78,7 @@ func (h *hubPages) createFirstOperator(ctx context.Context, f localui.FirstAccou
 	return err
 }
 
-// ownFrame appends the account pages to the menu and extends the status indicator to all servers.
+// ownFrame returns the layout's menu with the account pages added, and a status badge for all hub nodes.
 func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 	f := h.frameOf(v)
 	add := func(href, label string) { f.Menu = append(f.Menu, localui.MenuItem{Href: href, Label: label}) }
@@ -111,8 +111,7 @@ func (h *hubPages) lacksFactor(v *localui.Visit) bool {
 	return err == nil && a.Factor == "" && !h.Practice && h.o.Staff.Office.Shared()
 }
 
-// actorOf returns the user as the actor of a change that writes its own audit entry, and marks
-// the request as recorded.
+// actorOf returns the user for a change that writes its own audit entry, and marks the request as audited.
 func actorOf(r *http.Request, v *localui.Visit) staff.Actor {
 	callOf(r).recorded = true
 	return staff.Actor{Login: v.User.Login, From: localui.ClientIP(r), Why: r.Form.Get("why")}

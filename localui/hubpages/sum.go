@@ -108,7 +108,7 @@ func periodsOffered(w localui.Words, asked report.Months, now population.Period)
 	return out
 }
 
-// placesOffered lists the communes to choose from, and the days before and after each change of borders.
+// placesOffered fills in b's options: the communes, and the days before and after each change of borders.
 func (h *hubPages) placesOffered(view *fsm.View, w localui.Words, a submissions.Query, b *sumBody) error {
 	land, err1 := borders.MapOn(h.o.Hub, view, cmp.Or(a.Borders, a.Months.To.Last()))
 	changes, err2 := borders.Changes(view)

@@ -41,7 +41,7 @@ func read(certFile, keyFile string) (*tls.Certificate, i18n.Text) {
 	return &pair, i18n.Text{}
 }
 
-// match finds the key's certificate in certs. A file converted from .pfx may list the issuers first.
+// match finds the certificate in certs that belongs to key. A file converted from .pfx may list issuers first.
 func match(certs, key []byte) (pair tls.Certificate, err error) {
 	if pair, err = tls.X509KeyPair(certs, key); err == nil {
 		return pair, nil
@@ -89,7 +89,7 @@ func missing(leaf *x509.Certificate, hosts []string) (list []string) {
 	return list
 }
 
-// checkPair returns the first problem with the pair's names, key type, key permissions or chain.
+// checkPair returns the first problem with a certificate's host names, key type, key file mode or chain.
 func (f *Files) checkPair(pair *tls.Certificate) (none i18n.Text) {
 	if list := missing(pair.Leaf, f.o.Hosts); len(list) > 0 {
 		return i18n.Sprintf("Chứng thư không mang tên %s, trình duyệt sẽ báo lỗi. Nó mang tên: %s.",

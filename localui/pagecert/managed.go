@@ -16,7 +16,7 @@ type Managed struct {
 	Hosts  []string
 }
 
-// pick returns the ACME certificate and whether to use the files instead.
+// pick returns the ACME certificate, and whether to serve the manually installed one instead.
 func (m Managed) pick() (pair *tls.Certificate, useFiles bool) {
 	pair, renewed := m.Source()
 	switch {
@@ -41,7 +41,7 @@ func (m Managed) GetCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate, e
 	}
 }
 
-// State describes the certificate that is served.
+// State returns the status of the certificate that is currently served.
 func (m Managed) State() State {
 	pair, useFiles := m.pick()
 	if useFiles {

@@ -54,7 +54,7 @@ func (s *Site) Compare(ctx context.Context, client *http.Client, address string)
 	return nil
 }
 
-// fetch returns up to most bytes of a file, after decompression.
+// fetch downloads address and returns the decompressed body, truncated to the given number of bytes.
 func fetch(ctx context.Context, client *http.Client, address string, most int64) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {

@@ -17,10 +17,10 @@ type rateLimiter struct {
 	used map[string]time.Time // when each bucket is full again
 }
 
-// maxKeys bounds memory. Beyond it, the fullest buckets are evicted.
+// maxKeys limits the number of a rateLimiter's buckets. Beyond it, the fullest are evicted.
 const maxKeys = 50_000
 
-// recent reports whether key's bucket is not full.
+// recent reports whether key was used so recently that its token bucket has not refilled.
 func (l *rateLimiter) recent(key string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

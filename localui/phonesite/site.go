@@ -24,16 +24,16 @@ import (
 //go:embed app
 var embedded embed.FS
 
-// NewSite inserts the release hash into both files, and the file list into the service worker.
+// Files of the app into which NewSite inserts the release hash. The service worker also gets the file list.
 const (
 	index  = "index.html"
 	worker = "sw.js"
 )
 
-// rulesPrefix is the name prefix of the files that load after the first screen.
+// rulesPrefix starts the names of the validation files, which the app loads after its first screen.
 const rulesPrefix = "rules"
 
-// rulesFile is the largest of them by far.
+// rulesFile is the WebAssembly build of the rules, by far the app's largest file.
 const rulesFile = "/rules.wasm"
 
 // policy is the Content-Security-Policy: same-origin resources only, and WebAssembly for the rules.
@@ -105,7 +105,7 @@ func release(files map[string][]byte) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// kinds are MIME types that the system's table may lack.
+// kinds maps file extensions to MIME types that the operating system's table may lack.
 var kinds = map[string]string{
 	".js": "text/javascript; charset=utf-8", ".wasm": "application/wasm", ".webmanifest": "application/manifest+json", ".json": "application/json",
 	".css": "text/css; charset=utf-8", ".html": "text/html; charset=utf-8",

@@ -29,7 +29,7 @@ type transfer struct {
 	size    int // 0 once it has ended
 }
 
-// begin registers a transfer of size bytes. The handler must call end before it returns.
+// begin registers an HTTP transfer of size bytes. The handler must call the returned function when done.
 func (t *transfers) begin(w http.ResponseWriter, size int) (end func()) {
 	size += transferOverhead
 	t.mu.Lock()

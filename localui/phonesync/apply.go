@@ -12,24 +12,24 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Outcome is the result of applying a message.
+// Outcome is the result of applying a phone's message at the station.
 type Outcome string
 
-// The outcomes. Result.Rejected is true for those after Duplicate.
+// Values of Outcome. Result.Rejected is true for those listed after Duplicate.
 const (
 	Paired         Outcome = "met"     // an invited phone was paired
 	Applied        Outcome = "filled"  // the message was merged into the slip
 	BookRequested  Outcome = "asked"   // the phone will be sent its register again
 	Duplicate      Outcome = "known"   // this or a newer message of the same slip was already applied
 	Unknown        Outcome = "unknown" // the phone was not invited by this station
-	Closed         Outcome = "closed"  // the phone is closed; its rows are held for the officer
+	Closed         Outcome = "closed"  // the phone is revoked; its rows are held for the officer
 	Expired        Outcome = "over"    // the invitation is no longer valid
 	Invalid        Outcome = "strange" // not encrypted for this station, or not signed by the phone
 	Unsupported    Outcome = "newer"   // an unknown message kind, from a newer app
 	WrongDirection Outcome = "not_up"  // a message to a phone, not from one
 )
 
-// Result describes the effects of one message.
+// Result describes the effects of one message from a phone.
 type Result struct {
 	Outcome   Outcome
 	Box       phonemsg.BoxID
@@ -47,7 +47,7 @@ func (t Result) Rejected() bool {
 	return t.Outcome != Paired && t.Outcome != Applied && t.Outcome != BookRequested && t.Outcome != Duplicate
 }
 
-// Apply decrypts and applies a message. If the error is nil, the effects are durable or the
+// Apply decrypts and applies a phone's message. If the error is nil, the effects are durable or the
 // Outcome explains why there are none. Otherwise the caller must retry.
 func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
 	p.applyMu.Lock()
@@ -162,7 +162,7 @@ func (p *Syncer) applyHello(ctx context.Context, t Result, phone phones.Phone, s
 	return t, err
 }
 
-// paired returns the register's record of the phone with mailbox id. Its Number is 0 if there is none.
+// paired returns the register's data on the phone with the given mailbox; Number is 0 if it is not paired.
 func (p *Syncer) paired(ctx context.Context, id phonemsg.BoxID) (found population.Phone, keys phonemsg.Phone, err error) {
 	err = p.view(ctx, func(v *register.View) error {
 		for _, f := range v.Phones() {
@@ -175,7 +175,7 @@ func (p *Syncer) paired(ctx context.Context, id phonemsg.BoxID) (found populatio
 	return found, keys, err
 }
 
-// recreatePhone recreates a phone's missing file from the register.
+// recreatePhone rebuilds the station's missing state file for a paired phone from the register.
 func (p *Syncer) recreatePhone(ctx context.Context, id phonemsg.BoxID) (phone phones.Phone, ok bool, err error) {
 	f, _, err := p.paired(ctx, id)
 	if err != nil || f.Number == 0 {

@@ -18,7 +18,7 @@ import (
 	"tramxa/localui"
 )
 
-// extractBook returns the part of the register that a phone gets.
+// extractBook returns the extract of the register that is sent to a phone.
 func (p *Syncer) extractBook(ctx context.Context, phone phones.Phone) (*phonemsg.Book, error) {
 	today := p.o.Today()
 	b := &phonemsg.Book{Made: today.String(), Month: population.PeriodOf(today), Commune: p.o.Commune, Health: phone.Health && p.o.Health()}
@@ -104,10 +104,10 @@ func sumOf(v any) string {
 	return hex.EncodeToString(h[:8])
 }
 
-// bookInterval is the minimum time between routine register updates within a month.
+// bookInterval is the minimum time, within a month, between two register extracts routinely sent to a phone.
 const bookInterval = 7 * 24 * time.Hour
 
-// pending returns the next message for a phone, or nil.
+// pending returns the next message to send to a phone, or nil.
 func (p *Syncer) pending(ctx context.Context, phone phones.Phone) (*Outgoing, error) {
 	if phone.Number == 0 || phone.Closed {
 		return nil, nil
@@ -158,8 +158,8 @@ func (p *Syncer) pending(ctx context.Context, phone phones.Phone) (*Outgoing, er
 	return out, nil
 }
 
-// markBookCurrent records that the phone's register is up to date, so that it is not extracted
-// again until the next interval.
+// markBookCurrent records that the phone's register extract is up to date, so that it is not rebuilt
+// until the next interval.
 func (p *Syncer) markBookCurrent(id phonemsg.BoxID, areas string) error {
 	_, err := p.o.Phones.Update(id, func(f *phones.Phone) error {
 		f.Book.At, f.Book.Areas = p.o.Now().UTC().Truncate(time.Second), areas
@@ -178,8 +178,8 @@ func (p *Syncer) isFormerCollaborator(ctx context.Context, user uint32) (gone bo
 	return gone, err
 }
 
-// seal encrypts a message under the next number. Numbers follow the clock, so that a station
-// restored from a backup does not reuse one.
+// seal encrypts a message for a phone and assigns its message number. The number is at least the Unix
+// time, so that a station restored from a backup does not reuse one.
 func (p *Syncer) seal(ctx context.Context, phone phones.Phone, out *Outgoing, above uint64) (sealed []byte, number uint64, err error) {
 	f, keys, err := p.paired(ctx, phone.ID())
 	if err != nil || f.Number == 0 || f.Closed {
@@ -205,7 +205,7 @@ func (p *Syncer) seal(ctx context.Context, phone phones.Phone, out *Outgoing, ab
 	return sealed, number, err
 }
 
-// shrink drops one optional part of an oversized register and reports whether there was one.
+// shrink drops one optional part of a register extract that is too large, and reports whether it found one.
 func shrink(b *phonemsg.Book) bool {
 	switch {
 	case b.Entries != nil:

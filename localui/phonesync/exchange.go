@@ -27,7 +27,7 @@ type Mail interface {
 	Take(ctx context.Context, after uint64, fn func(number uint64, sealed []byte) error) error
 }
 
-// NumberError means that a message needs a number above Last.
+// NumberError reports that a mailbox rejected a message because its number is not greater than Last.
 type NumberError struct{ Last uint64 }
 
 func (e *NumberError) Error() string {
@@ -89,7 +89,7 @@ func (p *Syncer) Deliver(ctx context.Context, m Mail) (put int, err error) {
 }
 
 // errPrepare marks an error that affects only one phone's message.
-var errPrepare = errors.New("prepare message")
+var errPrepare = errors.New("cannot prepare the message for a phone")
 
 // Receive is like Apply but also records a rejected message for the officer to see.
 func (p *Syncer) Receive(ctx context.Context, sealed []byte) (Result, error) {
@@ -100,8 +100,7 @@ func (p *Syncer) Receive(ctx context.Context, sealed []byte) (Result, error) {
 	return t, err
 }
 
-// syncMailbox publishes a phone's invitation under its short code, or closes the mailbox of a
-// closed phone.
+// syncMailbox publishes a phone's invitation at the hub, or closes the mailbox of a revoked phone.
 func (p *Syncer) syncMailbox(ctx context.Context, m Mail, phone phones.Phone) error {
 	id := phone.ID()
 	switch {
@@ -164,9 +163,9 @@ func (p *Syncer) deliver(ctx context.Context, m Mail, phone phones.Phone) (put b
 	}
 }
 
-// ExportBook returns a message with a phone's register and slip statuses, for transfer as a
-// file. It is not marked as sent, so the mailbox is used as before. The error is
-// phones.ErrNotFound unless the phone is paired and open.
+// ExportBook returns a message with a phone's register extract and slip statuses, for transfer as a
+// file. The data is not marked as sent, so the mailbox still gets it. The error is phones.ErrNotFound
+// unless the phone is paired and not revoked.
 func (p *Syncer) ExportBook(ctx context.Context, id phonemsg.BoxID) ([]byte, error) {
 	return p.export(ctx, id, true)
 }

@@ -96,8 +96,8 @@ func (p *Syncer) Invitation(ctx context.Context, id phonemsg.BoxID) (i Invitatio
 	return i, err
 }
 
-// Close closes a phone and withdraws its invitation. The phone gets no more messages, and rows
-// that still arrive from it are held for the officer. Close is idempotent.
+// RevokePhone ends a phone's pairing and withdraws its invitation. The phone gets no more messages, and
+// slip rows that still arrive from it are held for the officer to decide. RevokePhone is idempotent.
 func (p *Syncer) Close(ctx context.Context, by uint32, id phonemsg.BoxID, reason population.Code) error {
 	p.closeMu.Lock()
 	defer p.closeMu.Unlock()
@@ -127,7 +127,7 @@ func (p *Syncer) record(ctx context.Context, by uint32, e population.Entry) erro
 	return err
 }
 
-var errRefused = errors.New("rejected by the register")
+var errRefused = errors.New("the registrar rejected the entry")
 
 // pair records a phone's pairing in the register and returns its number. It is idempotent.
 func (p *Syncer) pair(ctx context.Context, phone phones.Phone, keys phonemsg.Phone, device string) (number uint32, err error) {
@@ -153,7 +153,7 @@ func (p *Syncer) pair(ctx context.Context, phone phones.Phone, keys phonemsg.Pho
 	return number, p.record(ctx, by, population.PhonePaired{Number: number, User: phone.User, Name: device, Keys: keys.Marshal(), Health: phone.Health, Date: p.o.Today()})
 }
 
-// writer returns by if that user can still write, otherwise any active head or officer.
+// writer returns the user number by if that user may still write, otherwise any active station head or officer.
 func writer(v *register.View, by uint32) uint32 {
 	may := func(u *population.User) bool {
 		return u != nil && !u.Disabled && (u.Role == population.RoleHead || u.Role == population.RoleOfficer)

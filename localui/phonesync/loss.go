@@ -16,7 +16,7 @@ type loss struct {
 	rows       map[string]bool // missing or outdated rows, by ref
 }
 
-// lossOf compares the station's slip with what a phone has sent of it.
+// lossOf finds the rows that a phone has sent but that are missing from the station's copy of the slip.
 func (p *Syncer) lossOf(phone phones.Phone, sent phones.Slip) loss {
 	k := sent.Key()
 	own, err := p.o.Slips.Get(k)
@@ -46,7 +46,7 @@ func (p *Syncer) lossOf(phone phones.Phone, sent phones.Slip) loss {
 	return l
 }
 
-// placedBefore derives Slip.Placed for a file of an earlier release, which lacks it.
+// placedBefore reconstructs Slip.Placed for a phone state file written by a release without that field.
 func placedBefore(phone phones.Phone, sent phones.Slip) map[string]uint64 {
 	placed := make(map[string]uint64)
 	for _, ref := range sent.Refs {

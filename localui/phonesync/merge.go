@@ -14,7 +14,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// monthsBack is the number of past months whose slips still accept rows.
+// monthsBack is the number of past months whose slips still accept rows from phones.
 const monthsBack = 3
 
 // slipMerge is the state of merging a phone's slip into the station's.
@@ -31,7 +31,7 @@ type slipMerge struct {
 	others []phones.Slip // the same slip as the user's other phones sent it
 }
 
-// fill merges a slip message into the station's slip.
+// fill merges the rows of a phone's message into the station's copy of the slip.
 func (p *Syncer) fill(ctx context.Context, t Result, phone phones.Phone, u phonemsg.Up, number uint64) (Result, error) {
 	k := slip.Key{Area: u.Area, Month: u.Month}
 	t.Slip, t.Outcome = k, Applied
@@ -125,7 +125,7 @@ func retryOnConflict(fn func() error) (err error) {
 	return err
 }
 
-// checkOpen sets f.why if the slip does not accept rows from this phone.
+// checkOpen stores in f.why the reason, if any, why the slip accepts no rows from this phone.
 func (f *slipMerge) checkOpen(k slip.Key) error {
 	this := population.PeriodOf(f.o.Today())
 	return f.view(f.ctx, func(v *register.View) error {
@@ -145,8 +145,8 @@ func (f *slipMerge) checkOpen(k slip.Key) error {
 	})
 }
 
-// home returns the slip that holds a row. The officer may have moved the row when it came
-// from this phone, or from an earlier pairing of the same user.
+// home returns the key of the slip that holds a row. The officer may have moved the row to another
+// month, whether it came from this phone or from the user's earlier one.
 func (f *slipMerge) home(ref string) slip.Key {
 	k := f.was.Key()
 	if at := f.was.Home(ref); at != k {
@@ -165,8 +165,8 @@ func (f *slipMerge) hold(k slip.Key, r phonemsg.Row, why phones.Reason) {
 	f.late = append(f.late, phones.PendingRow{Area: k.Area, Month: k.Month, Row: r, Why: why, At: f.o.Now().UTC().Truncate(time.Second)})
 }
 
-// row puts a row in its slip. A row that was received before is skipped, because the office may
-// have removed it since, unless the slip has lost it.
+// row stores a phone's row in its slip. A row that was received before is skipped, because the officer
+// may have deleted it, unless it was lost with the slip's file.
 func (f *slipMerge) row(k slip.Key, r phonemsg.Row) error {
 	at, ref := f.home(r.Ref), slipentry.PhoneRef(f.one.User, r.Ref)
 	fresh := r.N > f.was.Last || f.loss.rows[r.Ref]
@@ -217,7 +217,7 @@ func (f *slipMerge) row(k slip.Key, r phonemsg.Row) error {
 	return f.holdIfRejected(k, r, err)
 }
 
-// holdIfRejected holds a row for the officer if err means that the slip rejected it. It returns
+// holdIfRejected sets a row aside for the officer if err means that the slip rejected it. It returns
 // other errors.
 func (f *slipMerge) holdIfRejected(k slip.Key, r phonemsg.Row, err error) error {
 	switch {
@@ -276,15 +276,15 @@ func (f *slipMerge) deleteRow(k slip.Key, g phonemsg.DeletedRow) error {
 	return f.holdIfRejected(k, row, err)
 }
 
-// release removes a row from those held for the officer.
+// release removes a slip row from the list of rows that await the officer's decision.
 func (f *slipMerge) release(ref string) error {
 	f.late = slices.DeleteFunc(f.late, func(l phones.PendingRow) bool { return l.Row.Ref == ref })
 	_, err := f.o.Phones.Update(f.one.ID(), func(file *phones.Phone) error { file.RemovePending(ref); return nil })
 	return err
 }
 
-// handIn submits the slip if the phone has marked it done. A returned slip stays returned until
-// it changes, because the phone may not know of the return yet.
+// handIn submits the slip for approval if the phone has marked it done. A slip that the officer sent
+// back is resubmitted only once it changes, because the phone may not know yet that it was sent back.
 func (f *slipMerge) handIn(k slip.Key, u phonemsg.Up) error {
 	if !u.Done || f.why != "" {
 		return nil

@@ -14,15 +14,15 @@ import (
 	"tramxa/appliance/register"
 )
 
-// ErrNotPending means that the row is no longer held for the officer, or cannot be moved.
-var ErrNotPending = errors.New("the row is no longer pending")
+// ErrNotPending means that a slip row no longer awaits the officer's decision, or cannot be moved.
+var ErrNotPending = errors.New("the slip row no longer awaits the officer's decision")
 
-// Movable reports whether a held row can be moved to the current month's slip.
+// CanMoveRow reports whether a row that its own slip did not accept can go into the current month's slip.
 func Movable(l phones.PendingRow) bool {
 	return slices.Contains([]phones.Reason{phones.SlipClosed, phones.TooOld, phones.TooSoon, phones.NotAssigned, phones.Damaged, phones.ClosedNew}, l.Why)
 }
 
-// ResolveRow returns a held row as it would be stored in its slip, with short dates completed.
+// ResolveRow returns a phone's unaccepted row as a slip would store it, with abbreviated dates completed.
 func (p *Syncer) ResolveRow(v *register.View, l phones.PendingRow) slip.Row {
 	k := slip.Key{Area: l.Area, Month: l.Month}
 	if this := population.PeriodOf(p.o.Today()); l.Month > this { // the phone's clock was wrong
@@ -31,7 +31,7 @@ func (p *Syncer) ResolveRow(v *register.View, l phones.PendingRow) slip.Row {
 	return slipentry.Book{V: v, Today: p.o.Today()}.Resolve(k, slip.Row{Table: l.Row.Table, Values: l.Row.Values})
 }
 
-// Move moves a held row to the current month's slip. It is safe to retry and never duplicates the row.
+// MovePendingRow moves a row that its own slip did not accept to the current month's slip. It is idempotent.
 func (p *Syncer) Move(ctx context.Context, id phonemsg.BoxID, ref string) (slip.Key, error) {
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()
@@ -77,7 +77,7 @@ func (p *Syncer) Move(ctx context.Context, id phonemsg.BoxID, ref string) (slip.
 	return to, err
 }
 
-// Drop discards a held row.
+// DropPendingRow discards a phone's row that its slip did not accept.
 func (p *Syncer) Drop(id phonemsg.BoxID, ref string) error {
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()

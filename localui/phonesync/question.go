@@ -8,7 +8,7 @@ import (
 	"tramxa/localui"
 )
 
-// Question returns the localized question for a collaborator to ask on a visit in month.
+// QuestionText returns the localized question for a collaborator to ask on a house visit in month.
 func Question(w localui.Words, month population.Period, a visits.Question) string {
 	switch a.Topic {
 	case visits.Unnamed:

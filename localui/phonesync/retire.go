@@ -13,12 +13,12 @@ import (
 // reasonRetired is "no longer a collaborator" in codelist.PhoneClosed.
 const reasonRetired population.Code = 3
 
-// CloseRetired closes the phones and invitations of users who were disabled or given another
-// role, even if that change has since been reverted. The next exchange notifies the hub.
+// RevokeFormerCollaborators revokes the phones and invitations of users who were disabled or given
+// another role, even if that change has since been reverted. The next exchange notifies the hub.
 func (p *Syncer) CloseRetired(ctx context.Context) error {
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()
-	var boxes []phonemsg.BoxID // of open phones in the register that are to be closed, and of closed ones
+	var boxes []phonemsg.BoxID // of phones in the register that are to be revoked, and of revoked ones
 	err := p.view(ctx, func(v *register.View) error {
 		for _, f := range v.Phones() {
 			keys, err := phonemsg.ParsePhone(f.Keys)
@@ -42,16 +42,16 @@ func (p *Syncer) CloseRetired(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// closeRegistered closes a phone whose file is missing, or older than the register.
+// closeRegistered revokes a phone that the register lists, but whose state file is missing or outdated.
 func (p *Syncer) closeRegistered(ctx context.Context, id phonemsg.BoxID) error {
 	if _, ok := p.o.Phones.Get(id); !ok {
 		_, _, err := p.recreatePhone(ctx, id) // closeIfRetired finds the new file
 		return err
 	}
-	return p.Close(ctx, 0, id, reasonRetired) // records nothing: the register has it closed
+	return p.Close(ctx, 0, id, reasonRetired) // records nothing: the register has it revoked
 }
 
-// closeIfRetired closes a phone if its user has retired, and reports whether the phone is closed.
+// closeIfRetired revokes a phone if its user is no longer a collaborator, and reports whether it is revoked.
 func (p *Syncer) closeIfRetired(ctx context.Context, phone phones.Phone) (closed bool, err error) {
 	if phone.Closed {
 		return true, nil

@@ -39,7 +39,7 @@ type Syncer struct {
 	o          Options
 	applyMu    sync.Mutex // one message at a time
 	exchangeMu sync.Mutex // one exchange at a time
-	closeMu    sync.Mutex // one Close at a time
+	closeMu    sync.Mutex // one RevokePhone at a time
 }
 
 // New returns a Syncer.

@@ -122,7 +122,7 @@ func (p *document) text(s style, text string) {
 	p.y += s.size * 0.1
 }
 
-// both adds a message in Vietnamese and, in smaller type, in English.
+// both adds the text for a locale key in Vietnamese and, in smaller type, in English.
 func (p *document) both(key string) {
 	p.text(style{size: 12}, p.vi.Text(key))
 	p.text(style{size: 10, colour: grey}, p.en.Text(key))

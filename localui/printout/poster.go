@@ -6,7 +6,7 @@ import (
 	"tramxa/localui/printout/pdf"
 )
 
-// PosterData is the content of the poster. None of it is secret.
+// PosterData is the content of the poster that shows the station's LAN address. None of it is secret.
 type PosterData struct {
 	Place       string
 	Address     string // e.g. "https://192.168.1.10:8443"; required
@@ -16,7 +16,7 @@ type PosterData struct {
 // Poster returns an A4 PDF with the station's LAN address as text and as a QR code.
 func Poster(f PosterData) ([]byte, error) {
 	if f.Address == "" {
-		return nil, errors.New("poster: no address")
+		return nil, errors.New("poster: the station's LAN address is missing")
 	}
 	p, err := newDocument("Địa chỉ trạm · "+f.Place, f.Place+" · tramxa")
 	if err != nil {

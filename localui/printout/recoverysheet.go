@@ -66,7 +66,7 @@ func RecoverySheet(f RecoveryData) ([]byte, error) {
 	return p.bytes()
 }
 
-// codeBlock draws the code's groups, three per line, next to its QR code.
+// codeBlock draws the recovery code's character groups, three per line, next to its QR code.
 func (p *document) codeBlock(f RecoveryData, groups []string) error {
 	const side, high, wide = 46, 18, 40
 	top := p.y
@@ -85,7 +85,7 @@ func (p *document) codeBlock(f RecoveryData, groups []string) error {
 	return nil
 }
 
-// signatures draws signature lines for the head and the sheet's keeper.
+// signatures draws signature lines for the station's head and the person who keeps the recovery sheet.
 func (p *document) signatures() {
 	p.reserve(37)
 	top, s := max(p.y+6, 235), style{size: 12, centered: true}

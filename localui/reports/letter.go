@@ -25,15 +25,14 @@ type Figure struct {
 	Code  string // selects the list of persons on the report page
 }
 
-// Parts of the letter with several sections.
+// Headings of the cover letter's parts that have several sections.
 const (
 	partDone = "Kết quả thực hiện"
 	partView = "Đánh giá"
 )
 
-// DraftLetter drafts the cover letter of the report now. before is the report of the previous
-// period and year that of the same period a year earlier; either may be nil. The result is
-// deterministic.
+// DraftLetter returns a deterministic draft of a report's cover letter. The arguments are that report,
+// the previous period's, and that of the same period a year earlier; the last two may be nil.
 func DraftLetter(now, before, year *report.Report) []Section {
 	return []Section{people(now), rows(now, before, year), {Name: "duoc", Part: partView, Title: "Ưu điểm"}, shortcomings(now),
 		{Name: "nguyen-nhan", Part: partView, Title: "Nguyên nhân"}, nextTasks(now), {Name: "kien-nghi", Part: "Kiến nghị, đề xuất"}}
@@ -143,7 +142,7 @@ func rows(now, before, year *report.Report) Section {
 	return s
 }
 
-// amount formats a row's value, as a lower bound if the row lacks months or persons.
+// amount formats a report row's value, prefixed with "at least" in Vietnamese if its data is incomplete.
 func amount(row report.Row) string {
 	if row.Incomplete || row.Unclassified > 0 {
 		return "ít nhất " + report.FormatNumber(row.Value)

@@ -12,18 +12,18 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// TotalRow is a row of the monthly form, the quarterly form or both.
+// TotalRow is a line of the monthly or quarterly report whose total from before the register can be entered.
 type TotalRow struct {
 	report.LayoutRow
 	Monthly, Quarterly string // its code in each form; "" if the form lacks it
 	monthlyVi          string
 }
 
-// Key identifies the row in the names of form fields.
+// Key returns the identifier of the report row that is used in the names of form fields.
 func (r TotalRow) Key() string { return cmp.Or(r.Quarterly, "t"+r.Monthly) }
 
-// Fits reports whether a total for the row can be carried in for the month or quarter m. A
-// month accepts every event row, because the quarterly form needs events that the monthly form
+// AppliesTo reports whether a total can be entered for this row and the month or quarter m. A month
+// accepts every row that counts events, because the quarterly report needs events that the monthly one
 // lacks.
 func (r TotalRow) Fits(m report.Months) bool {
 	if m.From != m.To {
@@ -32,7 +32,7 @@ func (r TotalRow) Fits(m report.Months) bool {
 	return r.Monthly != "" || r.Measure() == report.Flow
 }
 
-// TotalRows merges the rows of the two forms by their formulas.
+// TotalRows returns the rows of the monthly and quarterly layouts, merging those with the same formula.
 func TotalRows(monthly, quarterly report.Layout) (rows []TotalRow) {
 	for _, r := range quarterly.Rows {
 		if !r.Heading {
@@ -49,13 +49,13 @@ func TotalRows(monthly, quarterly report.Layout) (rows []TotalRow) {
 	return rows
 }
 
-// TotalCell identifies the value of one row for one month or quarter.
+// TotalCell identifies the total of one report row for one month or quarter.
 type TotalCell struct {
 	Months report.Months
 	Key    string // TotalRow.Key
 }
 
-// Skipped is a part of a file that ReadTotals did not use.
+// Skipped is a part of a spreadsheet that ReadTotals did not use.
 type Skipped struct {
 	Sheet string
 	Line  int
@@ -177,7 +177,7 @@ func (s *totalsSheet) readTitle(text string) {
 	}
 }
 
-// readHeader reports whether a line is the header, and notes its columns if so.
+// readHeader reports whether a spreadsheet line is the header, and if so stores the positions of its columns.
 func (s *totalsSheet) readHeader(line int, cells []string) bool {
 	keys := make([]string, len(cells))
 	for i, c := range cells {
@@ -205,8 +205,9 @@ func (s *totalsSheet) readHeader(line int, cells []string) bool {
 	return true
 }
 
-// monthlyCodes reports whether the sheet numbers its lines as the monthly form does. The names
-// decide; without them, whether it has only months and only codes of that form.
+// monthlyCodes reports whether the sheet numbers its lines as the monthly report does. It decides by
+// the lines' names or, failing that, by whether the sheet has only month columns and only that report's
+// codes.
 func (s *totalsSheet) monthlyCodes() bool {
 	votes, fits := 0, !slices.ContainsFunc(s.columns, func(c totalsColumn) bool { return c.months.From != c.months.To })
 	for _, l := range s.lines {
@@ -244,7 +245,7 @@ func (s *totalsSheet) codeOf(l totalsLine) string {
 	return strings.TrimSuffix(strings.ReplaceAll(l.cell(s.code), ",", "."), ".")
 }
 
-// rowNameFiller matches the parts of a folded row name that do not tell rows apart.
+// rowNameFiller matches the filler words in a report row's name, written in lower case without diacritics.
 var rowNameFiller = regexp.MustCompile(`^(trong do |trong tong so )?(tong )?(so )?(luong )?(nguoi )?| (trong|(tinh )?den cuoi|cuoi) (quy|thang|ky)$`)
 
 // shortName reduces a row name to its distinctive words: "Tổng số trẻ em sinh ra trong quý" to "tre sinh ra".
@@ -253,7 +254,7 @@ func shortName(name string) string {
 	return strings.ReplaceAll(rowNameFiller.ReplaceAllString(name, ""), "tre em", "tre")
 }
 
-// usualNames lists, by formula, the short names that clerks use besides those of the forms.
+// usualNames maps a report row's formula to the short names that clerks use for that row.
 var usualNames = map[string][]string{
 	"households":     {"ho"},
 	"end":            {"dan", "dan so", "nhan khau", "khau", "nhan khau thuong tru", "nhan khau thuc te thuong tru"},
@@ -269,7 +270,7 @@ var usualNames = map[string][]string{
 	"persons(pregnancy_noticed, once)": {"mang thai", "phu nu co thai", "ba me mang thai"},
 }
 
-// named returns the only row with the line's name, or nil.
+// named returns the only report row whose name matches a spreadsheet line, or nil.
 func (s *totalsSheet) named(l totalsLine) (found *TotalRow) {
 	name := shortName(l.cell(s.label))
 	for i, r := range s.Rows {

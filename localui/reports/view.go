@@ -50,7 +50,7 @@ type ageRow struct {
 	Left, Right int // percentage of the widest bar
 }
 
-// Term is a line of the population balance.
+// BalanceLine is a line of the balance that leads from a period's opening to its closing population.
 type Term struct {
 	Label string
 	Sign  int
@@ -138,8 +138,8 @@ func (b *View) Today(changed []report.Difference) {
 	}
 }
 
-// Terms returns the lines of the population balance. It omits zero lines, except for the
-// totals, births, deaths, arrivals and departures.
+// BalanceLines returns the lines that lead from a report's opening to its closing population. It omits
+// zero lines, except for the totals, births, deaths, arrivals and departures.
 func Terms(w localui.Words, rep *report.Report, href string) []Term {
 	always := map[string]bool{"start": true, "end": true, "births": true, "deaths": true, "arrivals": true, "departures": true}
 	var out []Term

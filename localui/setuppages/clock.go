@@ -24,8 +24,8 @@ type clockView struct {
 
 var weekdays = [7]string{"setup.sunday", "setup.monday", "setup.tuesday", "setup.wednesday", "setup.thursday", "setup.friday", "setup.saturday"}
 
-// batteryOff is the clock error that suggests a dead CMOS battery. A clock set by hand is off
-// by minutes, a reset one by years.
+// batteryOff is the clock offset that suggests a dead CMOS battery. A clock set by hand is off by
+// minutes, a reset one by years.
 const batteryOff = 24 * time.Hour
 
 func clockDone(s *setup, _ context.Context) bool {

@@ -13,7 +13,7 @@ import (
 
 var setupData = []string{DataEmpty, DataPractice, DataImport}
 
-// dataView is the data of the last form, which selects the initial data.
+// dataView is the template data of the setup's last form, which selects the register's initial contents.
 type dataView struct {
 	Choices []choiceView
 	CanBack bool
@@ -41,7 +41,7 @@ func viewData(s *setup, v *setupVisit) (any, error) {
 	}, nil
 }
 
-// postData stores the choice and creates the station. It clears the password even if that fails.
+// postData stores the choice of initial data and creates the station. It clears the password even on failure.
 func postData(s *setup, v *setupVisit) error {
 	switch d := v.sent("data"); d {
 	case DataEmpty, DataPractice, DataImport:
@@ -106,8 +106,7 @@ func viewDone(s *setup, v *setupVisit) (any, error) {
 	return b, nil
 }
 
-// addressesOf returns up to most addresses with their QR codes. An address too long for a code
-// has none.
+// addressesOf returns a limited number of the station's URLs, each with a QR code unless it is too long.
 func addressesOf(list func() []string, most int) (out []addressView) {
 	if list == nil {
 		return nil
@@ -141,7 +140,7 @@ func (s *setup) posterPDF(v *setupVisit) error {
 	return nil
 }
 
-// openAfter is the time after which the station opens even if the user stays on the last page.
+// openAfter is how long the setup's last page stays up before the station starts on its own.
 const openAfter = 10 * time.Minute
 
 // end marks the setup as done and opens the station after wait. The caller holds s.mu.

@@ -12,7 +12,7 @@ import (
 	"tramxa/localui"
 )
 
-// maxStation is the largest number a hub grants.
+// maxStation is the largest station number that a hub assigns.
 const maxStation = 1 << 31
 
 const maxHubs = 9
@@ -63,7 +63,7 @@ func number(n uint32) string {
 	return strconv.FormatUint(uint64(n), 10)
 }
 
-// shortPin abbreviates a pin for comparison by eye.
+// shortPin abbreviates the hub's pinned key fingerprint for comparison by eye.
 func shortPin(pin string) string {
 	pin = strings.Join(strings.Fields(pin), "")
 	if len(pin) < 16 {
@@ -178,7 +178,7 @@ func (s *setup) usbPost(v *setupVisit) error {
 	return s.applyFile(v, taken, err)
 }
 
-// applyFile prefills the hub step from an imported file. It rejects a file for another commune.
+// applyFile prefills the setup's hub step from a seed or key file. It rejects a file for another commune.
 func (s *setup) applyFile(v *setupVisit, t ImportedFile, err error) error {
 	switch {
 	case err != nil:

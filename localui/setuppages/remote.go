@@ -26,7 +26,7 @@ type remoteAccess struct {
 	hour   wrongCodes // of all addresses together
 }
 
-// wrongCodes is a count of wrong codes and the end of the resulting backoff.
+// wrongCodes counts wrong setup codes and holds the end of the resulting backoff.
 type wrongCodes struct {
 	n     int
 	until time.Time
@@ -42,7 +42,7 @@ const (
 	accessCookie = "__Host-tramxa-setup"
 )
 
-// authorized reports whether the request has a cookie issued for a correct code.
+// authorized reports whether the request has a cookie issued for a correct setup code.
 func (d *remoteAccess) authorized(r *http.Request) bool {
 	c, err := r.Cookie(accessCookie)
 	if err != nil {
@@ -53,8 +53,8 @@ func (d *remoteAccess) authorized(r *http.Request) bool {
 	return d.tokens[sha256.Sum256([]byte(c.Value))]
 }
 
-// try checks a code. It returns a cookie token if the code is right, a wait if the client is
-// rate limited, and neither if the code is wrong.
+// try checks a setup code. It returns a cookie token if the code is right, the time to wait if the
+// client is rate limited, and zero values if the code is wrong.
 func (d *remoteAccess) try(code, from string, now time.Time) (token string, wait time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -114,7 +114,7 @@ func clientKey(r *http.Request) string {
 	return host
 }
 
-// codePage serves the code form to a remote client that is not yet authorized.
+// codePage asks a remote client that is not yet authorized for the setup code.
 func (s *setup) codePage(v *setupVisit) error {
 	if s.o.SetupCode == "" {
 		v.status = http.StatusForbidden

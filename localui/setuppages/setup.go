@@ -186,7 +186,7 @@ func parseSetupForm(r *http.Request) error {
 	return nil
 }
 
-// wordsFor uses the language chosen in the browser, or else the setup's.
+// wordsFor returns the localizer for the language chosen in the browser, or else in the setup.
 func (s *setup) wordsFor(w http.ResponseWriter, r *http.Request) localui.Words {
 	lang := localui.Language(w, r)
 	if _, err := r.Cookie(localui.LangCookie); err != nil && localui.SupportedLanguage(r.URL.Query().Get("lang")) == "" {
@@ -195,7 +195,7 @@ func (s *setup) wordsFor(w http.ResponseWriter, r *http.Request) localui.Words {
 	return localui.Words{Locale: s.Locales[lang], Lang: lang}
 }
 
-// serve admits loopback and authorized clients and asks all others for the code.
+// serve admits loopback and authorized clients and asks all others for the setup code.
 func (s *setup) serve(w http.ResponseWriter, r *http.Request) {
 	open := r.URL.Path == "/healthz" || strings.HasPrefix(r.URL.Path, "/static/")
 	if open || localui.IsLoopback(r) || s.access.authorized(r) {

@@ -22,8 +22,8 @@ type groupView struct {
 	Asked  bool
 }
 
-// askedGroups picks the two groups of a code that the user must retype. They derive from the
-// code, so the sheet and the page agree without stored state.
+// askedGroups picks the two character groups of a recovery code that the user must retype. The choice
+// depends only on the code, so the printed sheet and the page agree without stored state.
 func askedGroups(code string) (a, b int) {
 	n := len(printout.CodeGroups(code))
 	if n < 2 {
@@ -58,7 +58,7 @@ func viewSheet(s *setup, v *setupVisit) (any, error) {
 	return b, nil
 }
 
-// postSheet checks two groups that appear only on the recovery sheet, to verify that it was printed.
+// postSheet verifies that the recovery sheet was printed, by checking two retyped parts of its code.
 func postSheet(s *setup, v *setupVisit) error {
 	r, err := s.o.Recovery(v.r.Context())
 	if err != nil {
@@ -83,7 +83,7 @@ func postSheet(s *setup, v *setupVisit) error {
 	return nil
 }
 
-// sameGroup compares code groups, ignoring case and reading O as 0 and I or L as 1.
+// sameGroup compares two parts of a recovery code, ignoring case and reading O as 0 and I or L as 1.
 func sameGroup(a, b string) bool {
 	read := strings.NewReplacer("O", "0", "I", "1", "L", "1")
 	return read.Replace(normalizeCode(a)) == read.Replace(normalizeCode(b))

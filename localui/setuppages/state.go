@@ -72,7 +72,7 @@ func parseSetup(b []byte) (setupState, error) {
 		return setupState{Version: setupVersion}, nil
 	}
 	if len(b) > maxSetupState {
-		return setupState{}, fmt.Errorf("%w: %d bytes, at most %d", errSetupState, len(b), maxSetupState)
+		return setupState{}, fmt.Errorf("%w: the saved state has %d bytes, but the limit is %d", errSetupState, len(b), maxSetupState)
 	}
 	var st setupState
 	if err := strictjson.Unmarshal(b, &st); err != nil {
@@ -83,7 +83,7 @@ func parseSetup(b []byte) (setupState, error) {
 	}
 	// JSON escaping can make the state grow, and it must still be readable once saved again.
 	if out, err := json.Marshal(st); err != nil || len(out) > maxSetupState {
-		return setupState{}, fmt.Errorf("%w: %d bytes when written, at most %d", errSetupState, len(out), maxSetupState)
+		return setupState{}, fmt.Errorf("%w: the re-encoded state has %d bytes, but the limit is %d", errSetupState, len(out), maxSetupState)
 	}
 	return st, nil
 }

@@ -33,7 +33,7 @@ func setupSteps() []setupStep {
 	}
 }
 
-// openStep is the first step that is not done.
+// openStep returns the URL slug of the first setup step that is not done.
 func (s *setup) openStep(ctx context.Context) string {
 	slug, _ := s.open(ctx)
 	return slug
@@ -139,7 +139,7 @@ type stepView struct {
 	Here, Before, Open bool // Open: the user can go back to it
 }
 
-// fill adds the row of steps.
+// fill adds the progress bar of setup steps, and the link to the previous step.
 func (b *setupBody) fill(v *setupVisit) {
 	steps := setupSteps()
 	b.Of = len(steps)
@@ -153,8 +153,8 @@ func (b *setupBody) fill(v *setupVisit) {
 
 func (b setupBody) Fault(field string) string { return b.Faults[field] }
 
-// Auto reports whether a field gets the initial focus: the first invalid field if there is one,
-// otherwise the field for which meant is true.
+// Auto reports whether a field gets the initial focus: the first invalid field if there is one, and
+// otherwise the field for which the template passes true.
 func (b setupBody) Auto(field string, meant bool) bool {
 	if len(b.Faults) > 0 {
 		return field == b.FirstFault

@@ -86,7 +86,7 @@ func counts[T agency.Figures | agency.Ages](s *site, what string, of func(*indic
 	}
 }
 
-// listName is a parameter that names one of the sectors' lists.
+// listName is a path parameter that names one of the lists of persons made for other agencies.
 type listName string
 
 func (listName) Schema(huma.Registry) *huma.Schema {

@@ -18,8 +18,8 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// Rate limits per token and node. Reads are limited because each one adds an audit entry. The
-// limit on all requests allows for the token checks of a whole agency's open pages.
+// Rate limits per API token on each node. Data reads are limited because each adds an audit entry. The
+// limit on all requests is high enough for the periodic token checks of a whole agency's open pages.
 const (
 	burst        = 200
 	readEvery    = 2 * time.Second

@@ -28,7 +28,7 @@ type App struct {
 	Title      i18n.Text
 }
 
-// Apps returns the indicators app followed by an app for each sector list.
+// Apps returns the installable web apps: one for the indicators, then one for each list made for agencies.
 func Apps() []App {
 	all := []App{{Path: Path + "so-lieu/", Title: i18n.Text{Vi: "Số liệu dân số", En: "Population figures"}}}
 	for _, l := range agencylist.Lists() {

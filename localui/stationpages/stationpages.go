@@ -41,7 +41,7 @@ var files embed.FS
 
 func init() { localui.Register(files) }
 
-// station serves the parts of the site that belong to no feature.
+// station serves the parts of the station's site that belong to no page package, such as login and menu.
 type station struct {
 	*pagekit.Station
 	o     Options
@@ -51,7 +51,7 @@ type station struct {
 // New returns the pages of a station; see Options.
 func New(o Options) (http.Handler, error) {
 	if o.Book == nil || o.Registrar == nil || o.Status == nil {
-		return nil, errors.New("localui: Book, Registrar and Status are required")
+		return nil, errors.New("stationpages: Options.Book, Registrar and Status are required")
 	}
 	site, err := localui.NewSite(o.Auth, o.Hosts, o.Place, o.SetupCode, o.Practice, o.Log)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"tramxa/localui"
 )
 
-// fill fills in the form from the certificate and parses it into entries.
+// fill fills in a birth or death form from a certificate and parses the form into entries.
 func (c Clerk) fill(v *register.View, a *Proposal, who *population.Person) {
 	p, slug, note := a.Paper, "chet", "Theo giấy báo tử điện tử"
 	if p.Kind == vitalcert.Birth {

@@ -30,7 +30,7 @@ const (
 	Recorded        = "recorded" // recorded by this call
 )
 
-// Proposal is the result of matching a certificate against the register.
+// Proposal is the result of matching a birth or death certificate against the register.
 type Proposal struct {
 	ID     string                `json:"id"`
 	State  string                `json:"state"`
@@ -44,7 +44,7 @@ type Proposal struct {
 	command registrar.Command
 }
 
-// Open reports whether the proposal can be recorded.
+// Open reports whether the certificate can be recorded, directly or after a review.
 func (a Proposal) Open() bool { return a.State == Ready || a.State == NeedsReview }
 
 // Registrar is the subset of *registrar.Registrar that Clerk uses.
@@ -63,7 +63,7 @@ type Clerk struct {
 	Roots     signers.Roots // may be empty
 }
 
-// Preview matches a certificate against the register and runs the rules. It writes nothing.
+// Preview matches a birth or death certificate against the register and runs the rules. It writes nothing.
 func (c Clerk) Preview(ctx context.Context, p vitalcert.Certificate) (a Proposal, err error) {
 	err = c.View(ctx, func(v *register.View) error {
 		a = c.Propose(v, p)
@@ -144,7 +144,7 @@ func (c Clerk) Propose(v *register.View, p vitalcert.Certificate) Proposal {
 	return a
 }
 
-// checkRecorded updates a if the register already has the birth or death.
+// checkRecorded marks the proposal as already recorded, or as doubtful, if the register has the birth or death.
 func (c Clerk) checkRecorded(v *register.View, a *Proposal, who *population.Person) {
 	if a.Paper.Kind == vitalcert.Birth {
 		if child, doubt := a.Paper.FindChild(v, who); child != nil {
@@ -180,8 +180,8 @@ func (c Clerk) doubts(a *Proposal, who *population.Person, sure bool) {
 	}
 }
 
-// A certificate's command key is this device and Mark()*tries+n, where n counts the attempts
-// after annulments.
+// A certificate's idempotency key has this device number and the sequence number Mark()*tries+n, where
+// n counts how often its entry was annulled.
 const (
 	device = 1<<31 - 1
 	tries  = 256

@@ -11,9 +11,9 @@ import (
 
 const cacheVersion = 1
 
-// DecodedCache returns the records in a form that is about three times as large as the batch
-// but much faster to decode: u8 version ‖ the rows as one Snappy block. It lets other nodes
-// skip decoding. It returns nil if the batch's own packing is fast to decode.
+// DecodedCache returns b's records in a form that is three times as large but much faster to decode, so
+// that other hub nodes can skip decoding: u8 version ‖ the records as one Snappy block. It returns nil
+// if b's own compression method is fast to decode.
 func (b *Batch) DecodedCache() []byte {
 	if b.Packing != Modelled {
 		return nil

@@ -54,8 +54,8 @@ func (c *coder) bit(bit int, p uint32) int {
 	return bit
 }
 
-// tail returns the shortest byte string that, padded with zeros, lies in the final interval.
-// Encoder and decoder compute the same tail.
+// tail returns the last bytes of the arithmetic coder's output: the shortest byte string that, padded
+// with zeros, lies in the final interval. Encoder and decoder compute the same bytes.
 func (c *coder) tail() []byte {
 	if c.lo == 0 {
 		return nil

@@ -29,8 +29,8 @@ func Decode(b []byte) (*Batch, error) {
 	return &Batch{Header: h, Records: recs, Signature: sig}, nil
 }
 
-// Inspect returns the header of b and verifies its signature, without decoding or checking the
-// records. It is much cheaper than Decode.
+// VerifyHeader returns the header of the encoded batch b and verifies its signature, without decoding
+// or checking the records. It is much cheaper than Decode.
 func Inspect(b []byte, pub ed25519.PublicKey) (Header, error) {
 	h, _, err := split(b)
 	if err != nil {
@@ -54,7 +54,7 @@ func (b *Batch) VerifyChain(secret journal.Secret) error {
 		chain.Add(r.Head, r.Body)
 	}
 	if chain.Hash != b.PostHash || chain.Seq != b.Last {
-		return fmt.Errorf("%w between %d and %d", ErrChain, b.First, b.Last)
+		return fmt.Errorf("%w between records %d and %d", ErrChain, b.First, b.Last)
 	}
 	return nil
 }

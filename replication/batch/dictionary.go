@@ -15,13 +15,13 @@ import (
 //go:embed dictionary1.bin
 var dictionary1 []byte
 
-// newestDictionary is the one the encoder uses.
+// newestDictionary is the ID of the compression dictionary that the encoder uses.
 const newestDictionary = 1
 
-// maxDictionary bounds the rows of a dictionary.
+// maxDictionary limits the uncompressed size of a compression dictionary.
 const maxDictionary = 256 << 10
 
-// dictionary returns the records of a dictionary; 0 is the empty one.
+// dictionary returns the sample records of the compression dictionary id. Dictionary 0 is empty.
 func dictionary(id uint32) ([]journal.Record, error) {
 	switch id {
 	case 0:
@@ -32,8 +32,8 @@ func dictionary(id uint32) ([]journal.Record, error) {
 	return nil, fmt.Errorf("%w: dictionary %d", ErrNewer, id)
 }
 
-// trained returns the model primed with the newest dictionary. It is built on first use, never
-// modified, and cloned for each batch, which is ten times faster than training.
+// trained returns the compression model after training on the newest dictionary. The model is built on
+// first use, never modified, and cloned for each batch, which is ten times faster than training.
 var trained = sync.OnceValues(func() (*model, error) { return train(newestDictionary) })
 
 // Prepare trains the compression model now, so that the first batch does not wait for it.
@@ -51,7 +51,7 @@ func train(id uint32) (*model, error) {
 	return t.model, nil
 }
 
-// primedModel returns a new model that is trained on a dictionary.
+// primedModel returns a new compression model that is trained on a dictionary's sample records.
 func primedModel(id uint32, c *coder) (*model, error) {
 	if id != newestDictionary {
 		m, err := train(id)
@@ -67,8 +67,7 @@ func primedModel(id uint32, c *coder) (*model, error) {
 	return m.clone(c), nil
 }
 
-// MarshalDictionary encodes records as a dictionary file: rows in a zstd frame without its
-// magic number.
+// MarshalDictionary encodes sample records as a compression dictionary: a zstd frame without magic number.
 func MarshalDictionary(recs []journal.Record) []byte { return compress(packRows(recs, 0)) }
 
 func parseDictionary(b []byte) (recs []journal.Record, err error) {

@@ -16,9 +16,8 @@ type Source struct {
 	Records []journal.Record // consecutive
 }
 
-// Encode encodes all records of src as one batch, signed by signer. It picks the smallest
-// packing, and its output is deterministic. It returns ErrTooLarge if the records do not fit in
-// one batch; see Cut.
+// Encode encodes all records of src as one batch, signed by signer. It deterministically picks the best
+// compression method. It returns ErrTooLarge if the records do not fit in one batch; see EncodePrefix.
 func Encode(src Source, signer ed25519.PrivateKey) ([]byte, error) {
 	h, err := buildHeader(src)
 	if err != nil {
@@ -33,7 +32,7 @@ func Encode(src Source, signer ed25519.PrivateKey) ([]byte, error) {
 	}
 	b := signAndAssemble(h, packed, signer)
 	if len(b) > MaxPacked {
-		return nil, fmt.Errorf("%w: %d bytes packed", ErrTooLarge, len(b))
+		return nil, fmt.Errorf("%w: the compressed batch has %d bytes", ErrTooLarge, len(b))
 	}
 	return b, nil
 }

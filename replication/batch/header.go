@@ -20,7 +20,7 @@ const (
 	minHeader = len(magic) + 1 + 9 + 64
 )
 
-// Header describes the records of a batch and how they are packed.
+// Header describes the records of a batch and how they are compressed.
 type Header struct {
 	Origin     journal.Origin
 	First      journal.Seq
@@ -35,8 +35,8 @@ type Header struct {
 // Count returns the number of records.
 func (h Header) Count() int { return int(h.Last - h.First + 1) }
 
-// statement returns the bytes that the signature covers. They exclude the packing, so a batch
-// can be repacked without invalidating its signature.
+// statement returns the header bytes that a batch's signature covers. They exclude the compression
+// method, so a batch can be recompressed without invalidating its signature.
 func (h Header) statement() []byte {
 	b := append(make([]byte, 0, 128), "tramxa batch statement v1\x00"...)
 	b = binary.BigEndian.AppendUint32(b, uint32(h.Origin.Station))
@@ -77,13 +77,13 @@ func ID(b []byte) [16]byte {
 	return [16]byte(sum[:16])
 }
 
-// checksum returns the big-endian CRC32C of b. It protects the packing, which neither the
-// signature nor the chain covers.
+// checksum returns the big-endian CRC32C of b. It protects a batch's compressed bytes, which neither
+// the signature nor the hash chain covers.
 func checksum(b []byte) []byte {
 	return binary.BigEndian.AppendUint32(nil, crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// split parses the header and returns the packed records behind it.
+// split parses a batch's header and returns the compressed records that follow it.
 func split(b []byte) (Header, []byte, error) {
 	if len(b) > MaxPacked {
 		return Header{}, nil, fmt.Errorf("%w: %d bytes", ErrTooLarge, len(b))
@@ -132,13 +132,13 @@ func split(b []byte) (Header, []byte, error) {
 func checkBounds(first journal.Seq, count, raw uint64, packed int) error {
 	switch {
 	case first == 0 || count == 0 || uint64(first) > math.MaxInt64-count:
-		return fmt.Errorf("%w: sequence range", ErrMalformed)
+		return fmt.Errorf("%w: the range of sequence numbers is invalid", ErrMalformed)
 	case count > MaxRecords || raw > MaxRaw:
-		return fmt.Errorf("%w: %d records of %d bytes", ErrTooLarge, count, raw)
+		return fmt.Errorf("%w: the header declares %d records with %d bytes in total", ErrTooLarge, count, raw)
 	case raw < count:
 		return fmt.Errorf("%w: %d bytes cannot hold %d records", ErrMalformed, raw, count)
 	case exceedsRatio(int(raw), packed):
-		return fmt.Errorf("%w: %d bytes from %d", ErrTooLarge, raw, packed)
+		return fmt.Errorf("%w: %d bytes compressed to %d exceed the maximum compression ratio", ErrTooLarge, raw, packed)
 	}
 	return nil
 }

@@ -17,14 +17,14 @@ const (
 
 // Errors that callers test for.
 var (
-	ErrMalformed = errors.New("malformed batch")                // the encoding is invalid
-	ErrNewer     = errors.New("batch format is newer")          // needs a newer version of tramxa
-	ErrTooLarge  = errors.New("batch exceeds its bounds")       // use fewer records
-	ErrChain     = errors.New("batch breaks the chain")         // the records do not hash from PreHash to PostHash
-	ErrSignature = errors.New("batch signature does not match") // the header is not signed by the given key
+	ErrMalformed = errors.New("malformed batch")                                  // the encoding is invalid
+	ErrNewer     = errors.New("batch format is newer than this version supports") // needs a newer version of tramxa
+	ErrTooLarge  = errors.New("batch exceeds a size limit")                       // use fewer records
+	ErrChain     = errors.New("batch's records do not match its hash chain")      // the records do not hash from PreHash to PostHash
+	ErrSignature = errors.New("batch signature does not match")                   // the header is not signed by the given key
 )
 
-// Limits bound the batches that Cut produces. A zero field means the format's limit.
+// Limits bound the batches that EncodePrefix produces. A zero field means the format's limit.
 type Limits struct {
 	Packed  int // bytes of the batch
 	Raw     int // bytes of heads and bodies

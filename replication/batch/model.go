@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// model codes numbers and byte strings, each in the column for its position in a record. Its
-// methods serve both directions: they take a value when encoding and return it when decoding.
+// model is the adaptive compression model. It keeps statistics (a column) for each field of a record.
+// Its methods serve both directions: they take a value when encoding and return it when decoding.
 type model struct {
 	*predictor
 	cols  []column
@@ -42,11 +42,11 @@ func (m *model) clone(c *coder) *model {
 	return &n
 }
 
-// columns is the size of the column table; real batches use a few hundred. It is fixed to bound
-// a decoder's memory.
+// columns is the number of record fields for which the compression model keeps statistics; real batches
+// use a few hundred. It is fixed to bound a decoder's memory.
 const columns = 1 << 13
 
-// column holds the history of one tuple position in one kind of entry.
+// A column holds the compression statistics of one field of one kind of entry.
 type column struct {
 	value     int64  // last number
 	lastHash  uint32 // hash of the last coded value
@@ -64,7 +64,7 @@ const (
 	typeList
 )
 
-// Mixer weight sets, by kind of bit.
+// The predictor mixes its estimates with a separate set of weights for each of these kinds of bit.
 const (
 	setHead  = 0  // 8: type and size, by bit
 	setTop   = 8  // 12: the bits below the first, by bit
@@ -73,12 +73,12 @@ const (
 	setDelta = 32 // offset of the same sets for deltas
 )
 
-// plainBits is how many leading bits of a number are modeled in context. The rest are treated as noise.
+// plainBits is how many leading bits of a number the compressor predicts. The rest are treated as noise.
 const plainBits = 12
 
 func (m *model) column(key uint32) *column { return &m.cols[mix32(key)%columns] }
 
-// contexts returns the contexts of the next value in col.
+// contexts returns the hashed contexts from which the compressor predicts the next value in col.
 func (m *model) contexts(key uint32, c *column) [inputs]uint32 {
 	return [inputs]uint32{
 		join(key, 1),
@@ -89,8 +89,8 @@ func (m *model) contexts(key uint32, c *column) [inputs]uint32 {
 	}
 }
 
-// delta reports whether deltas have recently been cheaper than absolute values. Encoder and
-// decoder have the same history, so they agree.
+// delta reports whether a field's values have recently compressed better as differences than as
+// absolute values. Encoder and decoder have the same history, so they agree.
 func (c *column) delta() bool { return c.seen >= 2 && c.costDelta+24 < c.cost }
 
 func (c *column) learn(v int64) {
@@ -112,8 +112,7 @@ func (m *model) remember(c *column, h uint32) {
 	m.last2, m.last = m.last, h
 }
 
-// value codes one value's type and number: the number itself, the length of a
-// byte string, or the length of a list.
+// value encodes or decodes a value's type and its number: the integer, or the length of a string or list.
 func (m *model) value(key uint32, t tuple.Type, n uint64) (tuple.Type, uint64) {
 	c := m.column(key)
 	ctx := m.contexts(key, c)
@@ -172,7 +171,7 @@ func (m *model) value(key uint32, t tuple.Type, n uint64) (tuple.Type, uint64) {
 	return t, size
 }
 
-// symbol codes n bits of v, each under the bits before it.
+// symbol encodes or decodes n bits of v, predicting each bit from the bits before it.
 func (m *model) symbol(v, n int, set uint32, ctx *[inputs]uint32) int {
 	done := uint32(1)
 	for left := n; left > 0; {
@@ -188,8 +187,7 @@ func (m *model) symbol(v, n int, set uint32, ctx *[inputs]uint32) int {
 	return int(done) - 1<<n
 }
 
-// number codes a type and a number below 2^61: its length in bits, then the bits
-// below the first.
+// number encodes or decodes a type and a number below 2^61: its bit length, then all bits but the first.
 func (m *model) number(kind int, n uint64, set uint32, ctx *[inputs]uint32) (int, uint64) {
 	head := m.symbol(kind<<6|bits.Len64(n), 8, set+setHead, ctx)
 	kind, length := head>>6, head&63
@@ -222,7 +220,7 @@ func (m *model) number(kind int, n uint64, set uint32, ctx *[inputs]uint32) (int
 	return kind, v
 }
 
-// bytes codes the content of a byte string whose length is already coded.
+// bytes encodes or decodes the content of a byte string whose length is already coded.
 func (m *model) bytes(key uint32, b []byte) {
 	prefix := join(0, uint32(len(b)))
 	var b1, b2 uint32
@@ -241,7 +239,7 @@ func (m *model) bytes(key uint32, b []byte) {
 	m.word, m.last = prefix, prefix
 }
 
-// raw codes an unstructured byte string with its length. max bounds the length when decoding.
+// raw encodes or decodes an opaque byte string and its length. max bounds the length when decoding.
 func (m *model) raw(key uint32, b []byte, max int) []byte {
 	ctx := m.contexts(key, m.column(key))
 	_, n := m.number(typeBytes, uint64(len(b)), 0, &ctx)
@@ -257,7 +255,7 @@ func (m *model) raw(key uint32, b []byte, max int) []byte {
 
 func envelopeKey(n uint32) uint32 { return join(0xe, n) }
 
-// envelope codes the fields of a head.
+// envelope encodes or decodes the fields of a record's envelope.
 func (m *model) envelope(e journal.Envelope) journal.Envelope {
 	kind := m.num(envelopeKey(0), uint64(e.Kind))
 	under := func(n uint32) uint32 { return join(envelopeKey(n), uint32(kind)) }
@@ -278,7 +276,7 @@ func (m *model) envelope(e journal.Envelope) journal.Envelope {
 	return e
 }
 
-// num codes a number up to tuple.MaxInt, int one of either sign.
+// num encodes or decodes an unsigned number up to tuple.MaxInt.
 func (m *model) num(key uint32, n uint64) uint64 {
 	t, n := m.value(key, tuple.Uint, n)
 	m.bad = m.bad || t != tuple.Uint

@@ -15,10 +15,10 @@ const (
 	bodyAsIs
 )
 
-// maxPlaces is how many elements of a list get their own column.
+// maxPlaces is how many leading elements of a list get compression statistics of their own.
 const maxPlaces = 60
 
-// transcoder encodes or decodes records with a model.
+// transcoder encodes or decodes records with a compression model.
 type transcoder struct {
 	*model
 	in  []byte // encoding: the body
@@ -61,7 +61,7 @@ func unpackModelled(packed []byte, h Header) ([]journal.Record, error) {
 	return recs, nil
 }
 
-// record codes one record. When decoding, it reads only r.Seq.
+// record encodes or decodes one record. When decoding, it reads only r.Seq.
 func (t *transcoder) record(r journal.Record) journal.Record {
 	form := 0
 	var e journal.Envelope
@@ -94,7 +94,7 @@ func (t *transcoder) record(r journal.Record) journal.Record {
 	return r
 }
 
-// body codes a tuple: how many values, then each.
+// body encodes or decodes a record's body: the number of its values, then each value.
 func (t *transcoder) body(key uint32) {
 	n := 0
 	if t.c.enc {
@@ -117,8 +117,8 @@ func values(b []byte) (n int) {
 	return n
 }
 
-// item codes one value and its contents. Each list element has the column for its index, but
-// lists within a list, such as the members of a household, share their columns.
+// item encodes or decodes one value and its contents. Each list index has its own compression
+// statistics, but lists within a list, such as the members of a household, share theirs.
 func (t *transcoder) item(list uint32, i uint64, depth int) {
 	key := join(list, uint32(min(i, maxPlaces))+1)
 	var kind tuple.Type

@@ -21,8 +21,8 @@ const (
 	packingsKnown = 3
 )
 
-// pack returns the smallest packing of recs and records it in h. It skips the model if most
-// bytes are not tuples, and skips zstd if the model compresses well.
+// pack compresses recs with the best method and records the method in h. It skips the compression model
+// if most bytes are not in the tuple encoding, and skips zstd if the model compresses well.
 func pack(recs []journal.Record, h *Header) ([]byte, error) {
 	rows := packRows(recs, h.Raw)
 	best := rows
@@ -43,7 +43,7 @@ func pack(recs []journal.Record, h *Header) ([]byte, error) {
 	return best, nil
 }
 
-// opaque counts the bytes of bodies that are not tuples.
+// opaque returns the total size of the record bodies that are not in the tuple encoding.
 func opaque(recs []journal.Record) (n int) {
 	for _, r := range recs {
 		if tuple.Check(r.Body) != nil {
@@ -55,7 +55,7 @@ func opaque(recs []journal.Record) (n int) {
 
 func unpack(packed []byte, h Header) ([]journal.Record, error) {
 	if h.Packing != Modelled && h.Dictionary != 0 {
-		return nil, fmt.Errorf("%w: rows with a dictionary", ErrMalformed)
+		return nil, fmt.Errorf("%w: the header names a dictionary, but the compression method uses none", ErrMalformed)
 	}
 	switch h.Packing {
 	case Modelled:

@@ -19,8 +19,8 @@ type slot struct {
 	n uint16
 }
 
-// predictor holds the 5 MB of slots for one batch. Hash collisions between contexts reduce
-// compression but not correctness.
+// predictor holds the 5 MB of bit statistics for compressing one batch. Hash collisions between
+// contexts reduce compression but not correctness.
 type predictor struct {
 	c       *coder
 	tables  [inputs][]slot
@@ -47,7 +47,7 @@ func newPredictor(c *coder) *predictor {
 	return p
 }
 
-// logistic is 4096/(1+e^(−x/256)) at every 128 from x = −2048.
+// logistic tabulates 4096/(1+e^(−x/256)) for x from −2048 in steps of 128.
 var logistic = [33]int32{1, 2, 3, 6, 10, 16, 27, 45, 73, 120, 194, 310, 488, 747, 1101, 1546, 2047,
 	2549, 2994, 3348, 3607, 3785, 3901, 3975, 4022, 4050, 4068, 4079, 4085, 4089, 4092, 4093, 4094}
 
@@ -59,7 +59,7 @@ func squash(x int32) int32 {
 	return (logistic[i]*(128-w) + logistic[i+1]*w + 64) >> 7
 }
 
-// fillStretch makes the inverse of squash.
+// fillStretch fills the lookup table for the inverse of the logistic function (squash).
 func fillStretch(t *[4096]int16) {
 	next := 0
 	for x := int32(-2047); x <= 2047; x++ {
@@ -72,7 +72,7 @@ func fillStretch(t *[4096]int16) {
 	}
 }
 
-// begin selects the slots for a group of at most four bits in the contexts ctx: sixteen
+// begin selects the statistics for predicting the next four bits or fewer in the contexts ctx: sixteen
 // adjacent slots in each table, which share a cache line.
 func (p *predictor) begin(ctx *[inputs]uint32, more uint32) {
 	for i, c := range ctx {
@@ -80,8 +80,8 @@ func (p *predictor) begin(ctx *[inputs]uint32, more uint32) {
 	}
 }
 
-// bit codes one bit of the group; node is 1 and then the bits of the group so
-// far. set chooses the weights.
+// bit encodes or decodes one bit after begin. node is 1 followed by the bits since begin; set selects
+// the weights.
 func (p *predictor) bit(bit int, set, node uint32) int {
 	w := &p.weights[set]
 	var st [inputs]int32
@@ -109,7 +109,6 @@ func (p *predictor) bit(bit int, set, node uint32) int {
 	return bit
 }
 
-// mix32 hashes a context.
 func mix32(h uint32) uint32 {
 	h ^= h >> 16
 	h *= 0x7feb352d
@@ -118,5 +117,5 @@ func mix32(h uint32) uint32 {
 	return h ^ h>>16
 }
 
-// join combines two numbers into one context.
+// join hashes two numbers into one prediction context.
 func join(h, v uint32) uint32 { return (h+v+1)*0x9e3779b1 ^ h>>13 }

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// maxRowPrefix bounds the two lengths in front of a row.
+// maxRowPrefix is the maximum size of the two length fields that precede an uncompressed record.
 const maxRowPrefix = 1 + 3
 
 // packRows writes each record as uvarint len(head), uvarint len(body), head,

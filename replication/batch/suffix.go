@@ -21,7 +21,8 @@ func (b *Batch) Hashes(secret journal.Secret) []journal.Hash {
 	return hashes
 }
 
-// SignSuffixes returns the signatures of the suffixes that start at First+1 to Last, concatenated.
+// SignSuffixes signs each shorter batch that results from dropping leading records of b. It returns the
+// concatenated signatures of those that start at First+1 to Last.
 func (b *Batch) SignSuffixes(secret journal.Secret, signer ed25519.PrivateKey) []byte {
 	var signatures []byte
 	h := b.Header
@@ -32,11 +33,11 @@ func (b *Batch) SignSuffixes(secret journal.Secret, signer ed25519.PrivateKey) [
 	return signatures
 }
 
-// Suffix encodes the suffix that starts at first. signatures is the result of SignSuffixes;
-// Suffix does not verify it.
+// Suffix encodes b's records from first on as a batch. It takes the signature, without verifying it,
+// from signatures, the result of SignSuffixes.
 func (b *Batch) Suffix(secret journal.Secret, first journal.Seq, signatures []byte) ([]byte, error) {
 	if first <= b.First || first > b.Last || len(signatures) != (len(b.Records)-1)*ed25519.SignatureSize {
-		return nil, fmt.Errorf("batch %d to %d has no signed suffix at %d", b.First, b.Last, first)
+		return nil, fmt.Errorf("the batch of records %d to %d has no signature for its records from %d on", b.First, b.Last, first)
 	}
 	skip := int(first - b.First)
 	src := Source{Origin: b.Origin, Secret: secret, PreHash: b.Hashes(secret)[skip], Records: b.Records[skip:]}

@@ -9,7 +9,7 @@ import (
 // zstdMagic starts every zstd frame; it is left out of a batch.
 var zstdMagic = [4]byte{0x28, 0xb5, 0x2f, 0xfd}
 
-// maxWindow bounds the window and so the memory of a decoder.
+// maxWindow limits the zstd window size, and so the memory of a decoder.
 const maxWindow = 2 * MaxRaw
 
 // compress returns b in one zstd frame without its magic number. It creates an encoder for each
@@ -24,13 +24,13 @@ func compress(b []byte) []byte {
 	return e.EncodeAll(b, nil)[len(zstdMagic):]
 }
 
-// expand undoes compress; the result has at most max bytes.
+// expand decompresses the output of compress to at most max bytes.
 func expand(b []byte, max int) ([]byte, error) {
 	frame := append(append(make([]byte, 0, len(b)+4), zstdMagic[:]...), b...)
 	var head zstd.Header
 	if err := head.Decode(frame); err != nil || head.Skippable || head.DictionaryID != 0 ||
 		!head.HasFCS || head.FrameContentSize > uint64(max) || frameEnd(frame, head.HeaderSize) != len(frame) {
-		return nil, fmt.Errorf("%w: zstd frame", ErrMalformed)
+		return nil, fmt.Errorf("%w: the zstd frame has an invalid header or length", ErrMalformed)
 	}
 	size := int(head.FrameContentSize)
 	d, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
@@ -41,13 +41,13 @@ func expand(b []byte, max int) ([]byte, error) {
 	defer d.Close()
 	out, err := d.DecodeAll(frame, make([]byte, 0, size))
 	if err != nil || len(out) != size {
-		return nil, fmt.Errorf("%w: zstd frame", ErrMalformed)
+		return nil, fmt.Errorf("%w: the zstd frame cannot be decompressed", ErrMalformed)
 	}
 	return out, nil
 }
 
-// frameEnd walks the blocks that start at pos and returns where the last one ends, or -1. The
-// zstd decoder alone would accept a second frame.
+// frameEnd returns the end offset of the zstd frame whose blocks start at pos, or -1. The zstd decoder
+// alone would accept a second frame.
 func frameEnd(b []byte, pos int) int {
 	for pos+3 <= len(b) {
 		head := int(b[pos]) | int(b[pos+1])<<8 | int(b[pos+2])<<16

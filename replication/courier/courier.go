@@ -39,7 +39,7 @@ const (
 // Direction is whether a file goes to the hub or to a station.
 type Direction uint8
 
-// The directions.
+// Directions of a courier file.
 const (
 	ToHub     Direction = 1
 	ToStation Direction = 2
@@ -48,7 +48,7 @@ const (
 // Kind is the type of a chunk's content.
 type Kind uint8
 
-// The kinds; 0 ends a file.
+// Kinds of chunk in a courier file. Kind 0 ends the file.
 const (
 	Hello   Kind = 1 // link.Hello
 	Batch   Kind = 2 // package batch
@@ -105,7 +105,8 @@ func NewWriter(to io.Writer, h Header, secret journal.Secret) (*Writer, error) {
 	return &Writer{to: to, c: c}, err
 }
 
-// newCipher returns the cipher for the pieces of a file. A piece of kind 0 marks the end, so no nonce does.
+// newCipher returns the cipher for a courier file's chunks. The nonce has no last-chunk flag, because a
+// chunk of kind 0 ends the file.
 func newCipher(head []byte, secret journal.Secret) (*aesgcm.ChunkCipher, error) {
 	aead, err := aesgcm.Derive(secret[:], head[headSize-saltSize:], "tramxa courier v1"+string(head[len(magic)+1]))
 	return &aesgcm.ChunkCipher{AEAD: aead, Data: head, CounterOffset: 4}, err

@@ -67,7 +67,7 @@ func (s Collection[T]) Get(v *fsm.View, key string) (Doc[T], error) {
 	return s.decode(key, d)
 }
 
-// Read is like Get on the node's current state.
+// Read returns the document with the given key from the node's current state; see Doc.Found.
 func (s Collection[T]) Read(h Hub, key string) (d Doc[T], err error) {
 	err = h.View(func(v *fsm.View) error {
 		d, err = s.Get(v, key)
@@ -132,7 +132,7 @@ func Write(ctx context.Context, h Hub, edits ...Edit) error {
 		return nil
 	}
 	if len(edits) > fsm.MaxEdits {
-		return fmt.Errorf("%d document edits in one write, at most %d", len(edits), fsm.MaxEdits)
+		return fmt.Errorf("one write has %d document edits, but the limit is %d", len(edits), fsm.MaxEdits)
 	}
 	c := fsm.EditDocuments{Version: 1 + rand.Uint64N(tuple.MaxInt)}
 	for _, e := range edits {

@@ -14,7 +14,7 @@ import (
 	"tramxa/replication/link"
 )
 
-// Lookup returns the details of the invitation's station without using the invitation.
+// Lookup asks the hub for the invited station's details without consuming the invitation.
 func (i Invitation) Lookup(ctx context.Context) (StationInfo, error) {
 	return i.request(ctx, OpLookup, nil)
 }
@@ -48,8 +48,8 @@ func (pc Client) StoreKeys(ctx context.Context, secret journal.Secret, sealed []
 	return err
 }
 
-// Recover downloads the station's encrypted keys and passes them to open, which must return the
-// epoch's secret. An error from open is wrapped in ErrProof.
+// Recover downloads the station's encrypted keys and passes them to open, which must decrypt them and
+// return the journal's secret. An error from open is wrapped in ErrProof.
 func (pc Client) Recover(ctx context.Context, open func(sealed []byte) (journal.Secret, error)) (StationInfo, error) {
 	return pc.request(ctx, OpRecover, nil, func(_ identity.Pin, sealed []byte) ([]byte, error) {
 		secret, err := open(sealed)
@@ -57,7 +57,7 @@ func (pc Client) Recover(ctx context.Context, open func(sealed []byte) (journal.
 	})
 }
 
-// secretFunc derives the shared secret from the hub's greeting.
+// A secretFunc derives the secret shared with the hub from the hub's first message.
 type secretFunc func(pin identity.Pin, sealed []byte) ([]byte, error)
 
 // request tries each node in turn, because a lagging node may refuse what another allows. It
@@ -110,7 +110,7 @@ func (pc Client) requestNode(ctx context.Context, addr string, e Op, payload []b
 	return answer.Info, err
 }
 
-// verifyHub verifies the hub's greeting and returns the client's own proof.
+// verifyHub checks that the hub knows the shared secret and returns the client's proof of knowing it.
 func (pc Client) verifyHub(c *tls.Conn, greeting message, secret secretFunc) ([]byte, error) {
 	pin, err := identity.ParsePin(greeting.Pin)
 	if err != nil || pc.Pin != "" && pc.Pin != greeting.Pin || !pin.SignedPeer(c.ConnectionState()) {

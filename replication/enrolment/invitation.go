@@ -25,8 +25,8 @@ const (
 	maxInput         = 2048
 )
 
-// Invitation allows one PC to become a station. Its text form is CODE@HOST:PORT,…#PIN; the pin
-// may be omitted when it is typed.
+// An Invitation allows one PC to become a station. Its text form is CODE@HOST:PORT,…#PIN, where PIN is
+// the public key of the hub's CA and may be omitted when typing.
 type Invitation struct {
 	Station journal.Station
 	Hub     []string
@@ -62,13 +62,13 @@ func (i Invitation) Text() string {
 	return text
 }
 
-// Key derives the shared secret from the code. The hub stores it instead of the code.
+// SharedSecret derives the enrollment secret from the invitation code. The hub stores it, not the code.
 func (i Invitation) Key(pin identity.Pin) ([]byte, error) {
 	return pbkdf2.Key(sha256.New, i.secret, fmt.Appendf(nil, "tramxa invitation v1 %d %s", i.Station, pin), pbkdf2Iterations, 32)
 }
 
-// ParseInvitation parses a typed Code or Text. It ignores case, spaces and dashes, and reads O
-// as 0, and I and L as 1. The error is ErrCode or ErrAddress.
+// ParseInvitation parses an invitation that a user typed, in short or full form. It ignores case,
+// spaces and dashes, and reads O as 0, and I and L as 1. The error is ErrCode or ErrAddress.
 func ParseInvitation(text string) (i Invitation, err error) {
 	if len(text) > maxInput {
 		return i, ErrCode

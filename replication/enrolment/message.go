@@ -50,7 +50,7 @@ const (
 // Op is the operation of an enrollment request.
 type Op string
 
-// The operations.
+// The enrollment operations.
 const (
 	OpLookup    Op = "look"    // returns an invitation's details without using it
 	OpJoin      Op = "join"    // uses an invitation to register a station
@@ -58,14 +58,14 @@ const (
 	OpRecover   Op = "return"  // downloads the station's encrypted keys
 )
 
-// Hello is the client's first message. It is not authenticated.
+// Hello is the enrollment client's first message. It is not authenticated.
 type Hello struct {
 	Op      Op              `json:"errand"`
 	Station journal.Station `json:"station"`
 	Install []byte          `json:"install,omitempty"` // SHA-256 of the installation ID
 }
 
-// From reports whether k names the given installation.
+// From reports whether the hello carries the hash of the given installation ID.
 func (k Hello) From(install [16]byte) bool { return hmac.Equal(k.Install, hashInstall(install[:])) }
 
 func hashInstall(install []byte) []byte {
@@ -85,7 +85,7 @@ type StationInfo struct {
 	Genesis []byte          `json:"genesis,omitempty"` // for OpRecover
 }
 
-// message is any of the three messages after the Hello.
+// A message is any of the three enrollment messages that follow the Hello.
 type message struct {
 	Refused Error       `json:"refused,omitempty"`
 	Pin     string      `json:"pin,omitempty"`
@@ -121,7 +121,7 @@ func read(r io.Reader, v any) error {
 	return json.Unmarshal(b, v)
 }
 
-// proofs returns the hub's and the client's proofs of the secret for this connection.
+// proofs returns the HMACs with which hub and client show, on this connection, that they know secret.
 func proofs(c *tls.Conn, secret []byte, pin identity.Pin) (hub, station []byte, err error) {
 	state := c.ConnectionState()
 	bound, err := state.ExportKeyingMaterial("EXPORTER-tramxa-gate", nil, 32)

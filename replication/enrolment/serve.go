@@ -9,11 +9,11 @@ import (
 	"tramxa/replication/identity"
 )
 
-// Authorizer decides whether to allow a request. An Error is sent to the client as is, and any
-// other error as ErrBusy.
+// An Authorizer decides whether to allow an enrollment request. An Error is sent to the client as is,
+// and any other error as ErrBusy.
 type Authorizer func(ctx context.Context, k Hello) (Admission, error)
 
-// Admission tells Serve how to continue an allowed request.
+// An Admission holds the shared secret and the action for an enrollment request that was allowed.
 type Admission struct {
 	Secret        []byte // the shared secret that the client must prove
 	EncryptedKeys []byte // sent before the client's proof, so that it can extract the secret
@@ -21,7 +21,7 @@ type Admission struct {
 	Do func(load []byte) (StationInfo, error)
 }
 
-// Serve handles one request and closes the connection. The error is for logging.
+// Serve handles one enrollment request and closes the connection. The error is for logging.
 func Serve(ctx context.Context, c *tls.Conn, pin identity.Pin, keep Authorizer) error {
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)

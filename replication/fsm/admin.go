@@ -16,8 +16,8 @@ func refuse(format string, args ...any) (Result, error) {
 
 func done(err error) (Result, error) { return Result{Outcome: Done}, err }
 
-// register registers a station's first epoch, or a later one if the station has sent nothing
-// yet. The watermarks start at the base hashes of the genesis.
+// register registers a station's first epoch, or a later one if the station has sent nothing yet. Each
+// lane's watermark starts at the initial chain hash given by the genesis.
 func (w *writeTxn) register(c RegisterStation) (Result, error) {
 	g, err := journal.ParseGenesis(c.Genesis)
 	if err != nil {
@@ -61,8 +61,7 @@ func (w *writeTxn) register(c RegisterStation) (Result, error) {
 	))
 }
 
-// currentEpoch reads a station and an epoch. The result is Done if the epoch is the station's
-// current one.
+// currentEpoch reads the rows of station s and epoch e. The outcome is Done if e is s's current epoch.
 func (w *writeTxn) currentEpoch(s journal.Station, e journal.Epoch) (StationRow, EpochRow, Result, error) {
 	st, ok, err := w.Station(s)
 	if err != nil {
@@ -89,8 +88,8 @@ func (w *writeTxn) fence(c FenceStation) (Result, error) {
 	return v, errors.Join(w.set(stationKey(c.Station), st.encode()), w.set(epochKey(c.Station, c.Epoch), ep.encode()))
 }
 
-// contact records a contact and binds the epoch to the first installation that makes one. Any
-// other installation is a clone and gets Fenced.
+// contact records that a station contacted the hub, and binds its epoch to the first installation that
+// does so. Any other installation is a clone and gets the outcome Fenced.
 func (w *writeTxn) contact(c Contact) (Result, error) {
 	st, _, v, err := w.currentEpoch(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
@@ -125,7 +124,7 @@ func (w *writeTxn) noteContact(st *StationRow, at int64) error {
 	return err
 }
 
-// unbind lets the next installation that makes contact replace the bound one.
+// unbind lets the next installation that contacts the hub take over the station from the current one.
 func (w *writeTxn) unbind(c UnbindInstall) (Result, error) {
 	st, _, v, err := w.currentEpoch(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
@@ -161,8 +160,7 @@ func (w *writeTxn) initCluster(c InitCluster) (Result, error) {
 	return done(w.set(stateKey(tableMeta), m.encode()))
 }
 
-// stateHash stores the leader's hash. It is compared with this node's as soon as that has been
-// computed.
+// stateHash stores the leader's hash of the replicated state, for comparison with this node's own.
 func (w *writeTxn) stateHash(c StateHash) (Result, error) {
 	w.f.marks.setLeader(c.Index, c.Hash)
 	return done(w.set(hashKey(c.Index), c.Hash[:]))

@@ -11,7 +11,7 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// Applied identifies the last command that the state contains.
+// AppliedPosition identifies the last raft command that the state machine has applied.
 type Applied struct {
 	Index, Term uint64
 	at          uint64 // badger timestamp of the transaction that completed it
@@ -44,7 +44,7 @@ type progress struct {
 	Index       uint64
 	Quarantined uint64 // records quarantined by the completed parts
 
-	// For RaiseFold: the station whose register is being refolded, and the phase reached.
+	// For RaiseFoldVersion: the station whose register is being rebuilt, and the phase reached.
 	Station journal.Station
 	Phase   phase
 }
@@ -64,11 +64,11 @@ func decodeProgress(b []byte) (progress, error) {
 	return p, r.Close()
 }
 
-// ledgerSlots is the size of the ledger, a ring buffer that detects lost transactions. Badger
-// silently drops everything after a flipped bit in a write-ahead file, while a newer file may
-// survive. So each transaction writes its number, its timestamp and the previous timestamp to
-// the ledger, in which a lost transaction leaves an old number. The ledger has more slots than
-// a write-ahead file has transactions of ordinary size.
+// txnHistorySize is the size of the transaction history, a ring buffer that detects lost transactions.
+// Badger silently drops everything after a flipped bit in a write-ahead file, while a newer file may
+// survive. So each transaction writes its number, its timestamp and the previous timestamp to the
+// history, in which a lost one leaves an old number. The history has more entries than a write-ahead
+// file has transactions of ordinary size.
 const ledgerSlots = 1 << 16
 
 type ledgerEntry struct{ number, at, before uint64 }
@@ -80,15 +80,15 @@ func (l ledgerEntry) encode() []byte {
 
 func decodeLedger(b []byte) (ledgerEntry, error) {
 	if len(b) != 24 {
-		return ledgerEntry{}, fmt.Errorf("ledger entry of %d bytes", len(b))
+		return ledgerEntry{}, fmt.Errorf("transaction history entry has an invalid length of %d bytes", len(b))
 	}
 	return ledgerEntry{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:]), binary.BigEndian.Uint64(b[16:])}, nil
 }
 
 func (l ledgerEntry) key() []byte { return ledgerKey(uint16(l.number % ledgerSlots)) }
 
-// readLedger returns the newest entry after checking that the ring has all earlier ones. It
-// returns the zero entry for an empty database.
+// readTxnHistory returns the newest entry of the transaction history after checking that no earlier one
+// is missing. It returns the zero entry for an empty database.
 func readLedger(txn *badger.Txn) (ledgerEntry, error) {
 	slots := map[uint64]ledgerEntry{}
 	var newest ledgerEntry

@@ -48,8 +48,8 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return out
 }
 
-// groupLen returns how many leading entries share a transaction. MarkState ends its group, so
-// that every node hashes the state at the same command.
+// groupLen returns how many leading raft entries share a transaction. A MarkState is the last in its
+// transaction, so that every node hashes the state at the same command.
 func groupLen(logs []*raft.Log) int {
 	bytes := 0
 	for i, l := range logs {
@@ -63,8 +63,8 @@ func groupLen(logs []*raft.Log) int {
 	return len(logs)
 }
 
-// weight estimates the size of a command's writes. A batch counts by its uncompressed records,
-// so a group holds about 2,000 persons, a quarter of a transaction.
+// weight estimates the size of a command's writes. A batch counts by its uncompressed records, so that
+// the commands applied together hold about 2,000 persons, a quarter of badger's transaction limit.
 func weight(l *raft.Log) int {
 	c, _ := DecodeCommand(l.Data) // a decoding error is reported when the entry is applied
 	if take, ok := c.(SubmitBatch); ok {
@@ -79,8 +79,8 @@ func isMark(l *raft.Log) bool {
 	return l.Type == raft.LogCommand && len(l.Data) > 1 && commandKind(l.Data[1]) == kindMark
 }
 
-// applyGroup applies as many leading entries as fit in one transaction, at least
-// one, and returns how many.
+// applyGroup applies as many leading raft entries as fit in one transaction (at least one) and returns
+// their number.
 func (f *FSM) applyGroup(logs []*raft.Log, out []any) (int, error) {
 	if err := f.waitForSpace(); err != nil {
 		return 0, err
@@ -120,8 +120,8 @@ func (f *FSM) applyGroup(logs []*raft.Log, out []any) (int, error) {
 	return len(logs), nil
 }
 
-// split handles a group that does not fit in one transaction. It applies only the first fit
-// entries or, if fit is 0, the first entry in several transactions.
+// split handles raft entries that do not fit in one transaction. It applies only the first fit entries
+// or, if fit is 0, the first entry in several transactions.
 func (f *FSM) split(logs []*raft.Log, out []any, fit int) (int, error) {
 	clear(out)
 	if fit > 0 {
@@ -295,8 +295,8 @@ func (w *writeTxn) submitBatch(c SubmitBatch) (Result, error) {
 	)
 }
 
-// fold applies the records of an accepted batch to the register and returns how many were
-// quarantined, including those of earlier parts.
+// fold applies the records of an accepted batch to the register. It returns how many were quarantined
+// (stored but not folded, being invalid), including those in earlier transactions of the same command.
 func (w *writeTxn) fold(tx *register.Tx, o validatedBatch) (uint64, error) {
 	p, err := w.progress()
 	if err != nil {

@@ -78,7 +78,7 @@ func (v *View) NewestCircular() (index uint64, err error) {
 	prefix := stateKey(tableCircular)
 	err = v.each(prefix, false, func(key, _ []byte) error {
 		if len(key) != len(prefix)+8 {
-			return fmt.Errorf("circular key of %d bytes", len(key))
+			return fmt.Errorf("database key of a circular has an invalid length of %d bytes", len(key))
 		}
 		index = binary.BigEndian.Uint64(key[len(prefix):])
 		return nil

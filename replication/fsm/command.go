@@ -71,8 +71,8 @@ const (
 	lastKind = kindFiles
 )
 
-// Command is an entry of the raft log. A command's At field is the leader's time in Unix
-// seconds; it never determines the order of commands.
+// A Command is an entry of the raft log. Its At field is the leader's time in Unix seconds and never
+// determines the order of commands.
 type Command interface {
 	kind() commandKind
 	body(w *tuple.Writer)
@@ -109,14 +109,14 @@ type AddUnits struct {
 	Rows []UnitRow
 }
 
-// RaiseFold raises the fold version of the cluster by one, to To.
+// RaiseFoldVersion is the command that raises the hub's fold version by one, to the value of To.
 type RaiseFold struct{ To uint32 }
 
-// MarkState makes every node compute the hash of its state at this command.
+// MarkState is the command that makes every node hash its replicated state at that point of the log.
 type MarkState struct{ At int64 }
 
-// StateHash announces the leader's hash for the MarkState at Index. A node with a different
-// hash reports it in FSM.Diverged.
+// StateHash is the command that announces the leader's hash of the replicated state at the MarkState
+// with raft index Index. A node with a different hash reports it in FSM.Diverged.
 type StateHash struct {
 	Index uint64
 	Hash  journal.Hash
@@ -225,7 +225,7 @@ func EncodeCommand(c Command) ([]byte, error) {
 		b = append(b, w.Tuple()...)
 	}
 	if len(b)+crcLen > MaxCommand {
-		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrCommand, len(b)+crcLen, MaxCommand)
+		return nil, fmt.Errorf("%w: the command has %d bytes, but the limit is %d", ErrCommand, len(b)+crcLen, MaxCommand)
 	}
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli)), nil
 }
@@ -242,7 +242,7 @@ func DecodeCommand(b []byte) (Command, error) {
 	}
 	kind := commandKind(b[1])
 	if b[0] > commandVersion || kind > lastKind {
-		return nil, fmt.Errorf("%w: version %d kind %d", ErrNewer, b[0], kind)
+		return nil, fmt.Errorf("%w: the command has format version %d and kind %d", ErrNewer, b[0], kind)
 	}
 	if b[0] != commandVersion {
 		return nil, fmt.Errorf("%w: version %d", ErrCommand, b[0])
@@ -315,7 +315,7 @@ func decodeTuple(kind commandKind, b []byte) (Command, error) {
 	return c, nil
 }
 
-// Each of these functions reads one field. An invalid value fails r.
+// The following functions each decode one field of a command. An invalid value sets r's error.
 
 func readSecond(r *tuple.Reader) int64 { return int64(r.Uint(maxSecond)) }
 
@@ -330,8 +330,8 @@ func readHash(r *tuple.Reader) (h journal.Hash) {
 	return h
 }
 
-// readInstall reads an optional ID. It rejects an explicit zero ID, so that a command has only
-// one encoding.
+// readInstall reads an optional installation ID. It rejects an explicit zero, so that a command has
+// only one encoding.
 func readInstall(r *tuple.Reader) (id [16]byte) {
 	b := r.Bytes(len(id))
 	if b == nil {

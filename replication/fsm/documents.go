@@ -31,7 +31,7 @@ type EditDocuments struct {
 	Edits   []Edit
 }
 
-// Edit writes or removes one document.
+// A DocumentEdit writes or removes one document in the document store.
 type Edit struct {
 	Name          string
 	IfVersion     uint64 // the expected version; 0: the document must not exist

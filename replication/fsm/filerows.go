@@ -21,7 +21,7 @@ func fileChunkKey(s journal.Station, f fileRow, piece uint32) []byte {
 	return be32(append(append(be32(stateKey(tableFileChunk), s), f.ID[:]...), f.slot), piece)
 }
 
-// fileRow describes a stored file. The zero value is an absent file.
+// fileRow describes a station's file that is stored at the hub. The zero value is an absent file.
 type fileRow struct {
 	stationfiles.Entry
 	slot byte // 0 or 1: which of the file's two key ranges holds its bytes
@@ -136,7 +136,7 @@ func (v *View) ReadFiles(s journal.Station, q stationfiles.Request) (a stationfi
 	return a, nil
 }
 
-// listFiles returns a page of entries that starts after the first of after, if any.
+// listFiles returns one page of a station's file list, starting after the ID after[0] if that is given.
 func (v *View) listFiles(s journal.Station, after []stationfiles.ID) (list []stationfiles.Entry, err error) {
 	start := be32(stateKey(tableFile), s)
 	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: start})

@@ -71,8 +71,8 @@ func (w *writeTxn) putFiles(c PutFiles) (Result, error) {
 	return v, w.set(fileUsageKey(c.Station), u.encode())
 }
 
-// putFile applies one put. An upload in parts fills the file's other slot, so the stored
-// version stays readable until the last part has arrived.
+// putFile applies one file write request. An upload in several requests goes to the file's second
+// storage location, so the stored version stays readable until the upload is complete.
 func (w *writeTxn) putFile(s journal.Station, u *FileUsage, p stationfiles.Put) (stationfiles.Result, error) {
 	old, err := w.file(s, p.ID)
 	if err != nil {
@@ -119,7 +119,7 @@ func (w *writeTxn) putFile(s journal.Station, u *FileUsage, p stationfiles.Put) 
 	return stationfiles.Result{Status: stationfiles.Stored}, errors.Join(err, w.set(fileKey(s, p.ID), next.encode()))
 }
 
-// check returns the status of a put that changes nothing, or 0 if next may replace old.
+// check returns the status of a file write that is refused or redundant, or 0 if next may replace old.
 func (u FileUsage) check(old, next fileRow, p stationfiles.Put) stationfiles.Status {
 	based := old.Exists() && slices.Contains(p.Bases, old.Tag)
 	quota := int64(FileQuota)
@@ -137,7 +137,7 @@ func (u FileUsage) check(old, next fileRow, p stationfiles.Put) stationfiles.Sta
 	return 0
 }
 
-// writeChunks appends data to the offset bytes that f's slot holds.
+// writeChunks appends data to the stored contents of f, which have offset bytes so far.
 func (w *writeTxn) writeChunks(s journal.Station, f fileRow, offset uint32, data []byte) error {
 	for piece := offset / fileChunkSize; len(data) > 0; piece++ {
 		key := fileChunkKey(s, f, piece)
@@ -157,7 +157,7 @@ func (w *writeTxn) writeChunks(s journal.Station, f fileRow, offset uint32, data
 	return nil
 }
 
-// dropChunks removes the size bytes that f's slot holds.
+// dropChunks deletes the stored contents of f, which have size bytes.
 func (w *writeTxn) dropChunks(s journal.Station, f fileRow, size uint32) error {
 	for piece := uint32(0); piece*fileChunkSize < size; piece++ {
 		if err := w.drop(fileChunkKey(s, f, piece)); err != nil {

@@ -131,7 +131,7 @@ func (f *FSM) checkFoldVersion() error {
 	return f.View(func(v *View) error {
 		fold, err := v.Fold()
 		if err == nil && fold > uint32(register.MaxLevel()) {
-			err = hint.Wrap(fmt.Errorf("%w: the state here has fold version %d, this version supports %d", ErrNewer, fold, register.MaxLevel()),
+			err = hint.Wrap(fmt.Errorf("%w: this node's state has fold version %d, but this binary supports only up to %d", ErrNewer, fold, register.MaxLevel()),
 				"start the newer version of tramxa that ran before")
 		}
 		return err
@@ -175,10 +175,10 @@ func (f *FSM) use(db *database, a Applied, t tip) {
 	}
 }
 
-// Damage returns why Open set a database aside, or nil.
+// Damage returns the error for which Open replaced a damaged database with an empty one, or nil.
 func (f *FSM) Damage() error { return f.damage }
 
-// Applied returns the last command that the state contains.
+// Applied returns the position of the last raft command that the state machine has applied.
 func (f *FSM) Applied() Applied {
 	f.mu.RLock()
 	defer f.mu.RUnlock()

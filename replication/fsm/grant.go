@@ -48,7 +48,7 @@ func copyKey(s journal.Station, name [16]byte) []byte {
 	return append(be32(stateKey(tableCopy), s), name[:]...)
 }
 
-// copyRow holds the mint of a station copy.
+// copyRow records the mint that was granted to one copy of a station.
 type copyRow struct {
 	Mint uint32
 	At   int64
@@ -124,7 +124,7 @@ func (w *writeTxn) checkGrant(c GrantMint) (Result, error) {
 	prefix := be32(stateKey(tableCopy), c.Station)
 	err = w.each(prefix, false, func(key, _ []byte) error {
 		if len(key) != len(prefix)+len(c.Copy) {
-			return fmt.Errorf("copy key of %d bytes", len(key))
+			return fmt.Errorf("database key of a station copy has an invalid length of %d bytes", len(key))
 		}
 		copies++
 		return nil

@@ -11,13 +11,13 @@ import (
 const (
 	spaceRegister byte = 0x00 // be32 station ‖ the register's own key
 	spaceState    byte = 0x01 // replicated rows of this package: in snapshots and state hashes
-	spaceNode     byte = 0x02 // rows of this node only: applied index, ledger, progress
+	spaceNode     byte = 0x02 // rows of this node only: applied index, transaction history, progress
 )
 
 // MaxStation is the largest station number a hub can hold.
 const MaxStation journal.Station = 1<<24 - 1
 
-// The second byte of a replicated row's key. Numbers are big-endian.
+// The second byte of a replicated row's key selects one of these tables. Numbers in keys are big-endian.
 const (
 	tableMeta    byte = 'v' // no suffix
 	tableStation byte = 's' // station u32
@@ -50,7 +50,7 @@ const (
 	tableNewest  byte = 'z' // mailbox 16 ‖ sender 16: the sender's newest message, even if deleted
 )
 
-// The second byte of a node's own row.
+// The second byte of the key of a node-local (not replicated) row selects one of these tables.
 const (
 	nodeApplied  byte = 'a' // no suffix
 	nodeLedger   byte = 'l' // slot u16

@@ -22,7 +22,7 @@ func StationBox(s journal.Station) (id BoxID) {
 	return id
 }
 
-// Owner returns the station whose own mailbox id is, or false for any other mailbox.
+// Owner returns the station that id belongs to, or false if id is not a station's own mailbox.
 func (id BoxID) Owner() (journal.Station, bool) {
 	if [12]byte(id[:12]) != [12]byte{} || id == (BoxID{}) {
 		return 0, false
@@ -57,8 +57,8 @@ const (
 	day = 24 * 60 * 60
 )
 
-// OpenBox creates a mailbox. Package hub proposes it for a phone after verifying the station's
-// signature on the invitation, or at the station's request for a typed invitation.
+// OpenBox is the command that creates a mailbox. Package hub proposes it when a phone presents an
+// invitation signed by its station, or when a station requests it for an invitation that is typed in.
 type OpenBox struct {
 	At      int64
 	Box     BoxID
@@ -90,7 +90,7 @@ type MarkRead struct {
 	Reads []Read
 }
 
-// Read acknowledges that the reader of Box has durably stored the messages up to After.
+// A ReadAck confirms that the reader of mailbox Box has durably stored the messages up to number After.
 type Read struct {
 	Box   BoxID
 	After uint64
@@ -158,7 +158,7 @@ func readMail(kind commandKind, r *tuple.Reader) Command {
 		c := MarkRead{At: at}
 		for range r.List(MaxReads) {
 			if n := r.List(2); n != 2 {
-				r.Fail(fmt.Errorf("%w: read mark has %d fields", tuple.ErrMalformed, n))
+				r.Fail(fmt.Errorf("%w: a read acknowledgment has %d fields instead of 2", tuple.ErrMalformed, n))
 			}
 			c.Reads = append(c.Reads, Read{Box: readBox(r), After: r.Uint(tuple.MaxInt)})
 			r.End()

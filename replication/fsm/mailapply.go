@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// openBox creates a mailbox. A retry gets Duplicate.
+// openBox creates a mailbox. A repeated command has the outcome Duplicate.
 func (w *writeTxn) openBox(c OpenBox) (Result, error) {
 	st, _, v, err := w.currentEpoch(c.Station, c.Epoch)
 	switch {
@@ -78,7 +78,7 @@ func (w *writeTxn) closeBox(b *BoxRow, at int64) error {
 	return errors.Join(w.setBox(own), w.setBox(*b))
 }
 
-// putMessage adds a message to a mailbox. A retry gets Duplicate and the same number.
+// putMessage adds a message to a mailbox. A retry has the outcome Duplicate and the same message number.
 func (w *writeTxn) putMessage(c PutMessage) (Result, error) {
 	if len(c.Ciphertext) == 0 || c.Sent == 0 {
 		return refuse("a message needs a number and content")
@@ -154,7 +154,7 @@ func (w *writeTxn) destination(c PutMessage) (BoxRow, Result, error) {
 	return b, Result{Outcome: Done}, nil
 }
 
-// repeatedMessage returns the result for a message whose number does not exceed its sender's newest.
+// repeatedMessage returns the result for a message whose number its sender has already used or passed.
 func (w *writeTxn) repeatedMessage(c PutMessage, s, newest sentRow) (Result, error) {
 	was, ok := newest, true
 	if s.Sent < newest.Sent {
@@ -198,7 +198,7 @@ func (w *writeTxn) evictRead(b *BoxRow, from BoxID, size uint64) (bool, error) {
 	return true, nil
 }
 
-// remove deletes a message and updates b, which the caller must store.
+// remove deletes a message and updates its mailbox's row b, which the caller must store.
 func (w *writeTxn) remove(b *BoxRow, number uint64, l messageRow) error {
 	b.Letters, b.Bytes = b.Letters-1, b.Bytes-l.Size
 	err := w.drop(sentKey(b.ID, l.From, l.Sent))

@@ -81,8 +81,8 @@ func decodeBox(id BoxID, b []byte) (BoxRow, error) {
 
 func (b BoxRow) expired(at int64) bool { return b.Closed != 0 || b.Until != 0 && at >= b.Until }
 
-// read advances the reader's position and reports whether it changed. Reads on one day share a
-// mark, which keeps marks few. A clock that goes back does not shorten retention.
+// read advances a mailbox's read position and reports whether it changed. To save space, all reads of
+// one day share a readMark. A clock that goes back does not shorten retention.
 func (b *BoxRow) read(after uint64, at int64) bool {
 	after = min(after, b.Last)
 	if after <= b.After {
@@ -101,8 +101,7 @@ func (b *BoxRow) read(after uint64, at int64) bool {
 	return true
 }
 
-// expireMarks removes the expired read marks and returns the number up to which messages may be
-// deleted.
+// expireMarks removes a mailbox's expired readMarks and returns the last message number that may be deleted.
 func (b *BoxRow) expireMarks(at int64) (upTo uint64) {
 	for len(b.readMarks) > 0 && at/day > b.readMarks[0].Day+ReadDays {
 		upTo, b.readMarks = b.readMarks[0].After, b.readMarks[1:]
@@ -133,8 +132,8 @@ func decodeMessage(b []byte) (messageRow, error) {
 	return l, r.Close()
 }
 
-// sentRow indexes a message by its sender's number. There is one for each stored message, and a
-// permanent one for each sender's newest.
+// sentRow is an index row that finds a message by the number that its sender gave it. There is one for
+// each stored message, and a permanent one for each sender's newest message.
 type sentRow struct {
 	Sent   uint64
 	Number uint64 // in the mailbox
@@ -189,7 +188,7 @@ func (v *View) Box(id BoxID) (BoxRow, bool, error) {
 	return b, ok, err
 }
 
-// Boxes calls fn for every mailbox that has a row, by id.
+// Boxes calls fn for every stored mailbox, in order of ID.
 func (v *View) Boxes(fn func(BoxRow) error) error {
 	return scan(v, stateKey(tableBox), len(BoxID{}), fn, func(id, value []byte) (BoxRow, error) {
 		return decodeBox(BoxID(id), value)

@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// marks holds the state hashes that this node and the leader computed for MarkState commands.
-// Hashing reads the whole state, so it runs in the background on a pinned view.
+// marks holds the state hashes that this node and the leader computed for MarkState commands. Hashing
+// reads the whole state, so it runs in the background on a read snapshot.
 type marks struct {
 	mu       sync.Mutex
 	work     sync.WaitGroup

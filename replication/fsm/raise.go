@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// phase is the progress of refolding one register.
+// A phase is a step in rebuilding one register after the fold version was raised.
 type phase uint8
 
 const (
@@ -30,7 +30,7 @@ func (w *writeTxn) raise(c RaiseFold) (Result, error) {
 	case c.To > m.Fold+1:
 		return refuse("fold version %d does not follow %d", c.To, m.Fold)
 	case c.To > uint32(register.MaxLevel()):
-		return Result{}, fmt.Errorf("%w: fold version %d", ErrNewer, c.To)
+		return Result{}, fmt.Errorf("%w: fold version %d is not supported", ErrNewer, c.To)
 	}
 	if err := w.refoldPending(uint8(m.Fold), uint8(c.To)); err != nil {
 		return Result{}, err
@@ -113,7 +113,7 @@ func (w *writeTxn) refoldPart(p *progress, level uint8) error {
 	return tx.Flush()
 }
 
-// progress returns how far earlier transactions got with the current command.
+// progress returns how much of the current command has been applied by earlier transactions.
 func (w *writeTxn) progress() (progress, error) {
 	p, _, err := row(&w.View, nodeKey(nodeProgress), decodeProgress)
 	if p.Index != w.index {

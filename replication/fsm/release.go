@@ -32,7 +32,7 @@ const (
 // reaches all. The numbers are part of the format.
 type Ring uint8
 
-// The rings. RingStop is valid only in SetRing, where it stops a release.
+// The rollout rings. RingStop is valid only in SetRing, where it halts a release's rollout.
 const (
 	RingStop Ring = 0
 	RingOne  Ring = 1
@@ -43,8 +43,8 @@ const (
 // Stage is a station's progress in installing a release. The numbers are part of the format.
 type Stage uint8
 
-// The stages. StageRefused means that a precondition failed, such as disk space or memory.
-// Unlike StageRolledBack and StageFailed, it does not count against the release.
+// The stages of installing a release. StageRefused means that a precondition failed, such as disk space
+// or memory. Unlike StageRolledBack and StageFailed, it does not count toward stopping the rollout.
 const (
 	StageStaged     Stage = 1 // fetched and verified, not started yet
 	StageTrying     Stage = 2 // running, not confirmed yet
@@ -75,13 +75,13 @@ func ParseStage(s string) (Stage, bool) {
 	return 0, false
 }
 
-// Bad reports whether the stage counts against the release.
+// Bad reports whether the stage means that the release failed or was rolled back on the station.
 func (s Stage) Bad() bool { return s == StageRolledBack || s == StageFailed }
 
 // settled reports whether the station has finished trying the release.
 func (s Stage) settled() bool { return s == StageConfirmed || s.Bad() }
 
-// ReleasePart is a file of a release.
+// A ReleasePart describes one downloadable file of a release: a full file or a patch.
 type ReleasePart struct {
 	Hash   [32]byte // SHA-256 of the file, and its name on the nodes
 	Size   int64
@@ -89,8 +89,8 @@ type ReleasePart struct {
 	From   [32]byte // hash of the file that this part patches; zero for a full file
 }
 
-// PublishRelease publishes a release in ring 1. The contents of its parts are on the nodes'
-// disks, not in the command.
+// PublishRelease is the command that publishes a release in ring 1. The release's files are on the
+// nodes' disks, not in the command.
 type PublishRelease struct {
 	At         int64
 	By         string // the operator
@@ -190,14 +190,14 @@ func writeParts(w *tuple.Writer, parts []ReleasePart) {
 func readParts(r *tuple.Reader) (parts []ReleasePart) {
 	for range r.List(MaxParts) {
 		if n := r.List(4); n != 4 {
-			r.Fail(fmt.Errorf("%w: part of %d fields", tuple.ErrMalformed, n))
+			r.Fail(fmt.Errorf("%w: the description of a release file has %d fields instead of 4", tuple.ErrMalformed, n))
 			break
 		}
 		p := ReleasePart{Hash: readHash(r), Size: int64(r.Uint(MaxPart)), System: r.String(maxSystem)}
 		if b := r.Bytes(len(p.From)); b != nil {
 			fill(r, p.From[:], b)
 			if p.From == ([32]byte{}) { // a full file has only one encoding
-				r.Fail(fmt.Errorf("%w: explicit zero base hash in a part", tuple.ErrMalformed))
+				r.Fail(fmt.Errorf("%w: a release file is described as a patch to the zero hash", tuple.ErrMalformed))
 			}
 		}
 		r.End()
@@ -215,17 +215,17 @@ func (c PublishRelease) Check() error {
 	case c.MinFrom > c.Sequence:
 		return fmt.Errorf("a release cannot require a later release")
 	case c.Version == "" || !isPlainText(c.Version, maxVersion) || !isPlainText(c.By, maxLogin):
-		return fmt.Errorf("a release needs a version of at most %d bytes", maxVersion)
+		return fmt.Errorf("a release needs a version string of at most %d bytes", maxVersion)
 	case len(c.Manifest) == 0 || len(c.Signatures) == 0 || len(c.Manifest)+len(c.Signatures) > MaxManifest:
 		return fmt.Errorf("manifest and signatures have %d bytes, want 2 to %d", len(c.Manifest)+len(c.Signatures), MaxManifest)
 	case len(c.Parts) == 0 || len(c.Parts) > MaxParts:
-		return fmt.Errorf("a release has 1 to %d parts, not %d", MaxParts, len(c.Parts))
+		return fmt.Errorf("a release must have 1 to %d files, not %d", MaxParts, len(c.Parts))
 	}
 	sizes := map[[32]byte]int64{}
 	for _, p := range c.Parts {
 		known, twice := sizes[p.Hash]
 		if p.Size <= 0 || p.Size > MaxPart || p.System == "" || !isPlainText(p.System, maxSystem) || twice && known != p.Size {
-			return fmt.Errorf("a part of %d bytes for %q is not within bounds", p.Size, p.System)
+			return fmt.Errorf("a release file of %d bytes for platform %q is not within bounds", p.Size, p.System)
 		}
 		sizes[p.Hash] = p.Size
 	}
@@ -236,7 +236,7 @@ func (c PublishRelease) Check() error {
 func (c UpdateReport) Check() error {
 	switch {
 	case c.Sequence == 0 || c.Stage == 0 || c.Stage > lastStage:
-		return fmt.Errorf("a report needs a release and a stage")
+		return fmt.Errorf("an update report needs a release number and an installation stage")
 	case !isPlainText(c.Version, maxVersion) || !isPlainText(c.Reason, MaxReason):
 		return fmt.Errorf("version and reason must be plain text of at most %d and %d bytes", maxVersion, MaxReason)
 	}

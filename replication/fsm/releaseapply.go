@@ -42,8 +42,8 @@ func (w *writeTxn) publish(c PublishRelease) (Result, error) {
 	))
 }
 
-// ringCutoffs returns the scores at which rings 1 and 2 end: 1% and 10% of the active stations,
-// and at least one in ring 1.
+// ringCutoffs returns the station ranks (see ReleaseRow.Score) at which rings 1 and 2 end: 1% and 10%
+// of the active stations, and at least one in ring 1.
 func (w *writeTxn) ringCutoffs(c PublishRelease) ([2]uint64, error) {
 	var there, known []uint64
 	err := w.Stations(func(s StationRow) error {
@@ -102,8 +102,7 @@ func (w *writeTxn) setRing(c SetRing) (Result, error) {
 	return done(w.set(releaseKey(tableRelease, c.Sequence), r.encode()))
 }
 
-// applyReport stores a station's report, and stops the release if that makes the station's ring
-// unhealthy.
+// applyReport stores a station's update report, and stops the release if its ring has too many failures.
 func (w *writeTxn) applyReport(c UpdateReport) (Result, error) {
 	st, _, v, err := w.currentEpoch(c.Station, c.Epoch)
 	if err != nil || v.Outcome != Done {
@@ -128,13 +127,13 @@ func (w *writeTxn) applyReport(c UpdateReport) (Result, error) {
 	return done(w.stopIfUnhealthy(c))
 }
 
-// Repeats reports whether c has the same content as the stored report u.
+// Repeats reports whether c has the same content as the stored update report u.
 func (c UpdateReport) Repeats(u UpdateRow) bool {
 	return u.Epoch == c.Epoch && u.Sequence == c.Sequence && u.Stage == c.Stage && u.Running == c.Running && u.Version == c.Version && u.Reason == c.Reason
 }
 
-// stopIfUnhealthy stops the release of a failure report if the station's ring is now unhealthy.
-// The decision depends only on reports, not on time or on silent stations.
+// stopIfUnhealthy stops a release after a failure report if the reporting station's ring now has too
+// many failures. The decision depends only on reports, not on time or on silent stations.
 func (w *writeTxn) stopIfUnhealthy(c UpdateReport) error {
 	r, ok, err := w.Release(c.Sequence)
 	if err != nil || !ok || r.Stopped {
@@ -172,7 +171,7 @@ func unhealthy(ring Ring, bad, settled int) bool {
 	return bad > 1 && bad*10 > settled
 }
 
-// Tally counts the stations of one ring of a release.
+// A RingTally counts the stations of one ring by their progress in installing a release.
 type Tally struct {
 	Stations  int // in the ring
 	Confirmed int
@@ -215,10 +214,10 @@ type Health struct {
 	Confirmed int // members that confirmed it long enough ago
 }
 
-// Health counts the stations in r's current and earlier rings. A station is Confirmed if it
-// confirmed r by the Unix time confirmed. It is also a member if it made contact at or after
-// heard. Stations that refused r, or that failed before r was resumed, are excluded. The result
-// depends on a clock, so only the leader may act on it.
+// RolloutHealth counts the stations in r's current and earlier rings. A station counts as Confirmed if
+// it confirmed r by the Unix time confirmed. Other stations count only if they contacted the hub at or
+// after the time heard. Stations that refused r, or failed before r was resumed, are excluded. The
+// result depends on a clock, so only the leader may act on it.
 func (v *View) Health(r ReleaseRow, heard, confirmed int64) (h Health, err error) {
 	stages := map[journal.Station]OutcomeRow{}
 	err = v.Outcomes(r.Sequence, func(o OutcomeRow) error { stages[o.Station] = o; return nil })

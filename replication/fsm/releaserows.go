@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// ReleaseRow is a stored release, which is never deleted. Its manifest and parts are in separate rows.
+// ReleaseRow is a stored release, which is never deleted. Its manifest and file list are in separate rows.
 type ReleaseRow struct {
 	Sequence uint64
 	MinFrom  uint64
@@ -189,7 +189,7 @@ func decodeOutcome(s journal.Station, b []byte) (OutcomeRow, error) {
 		return o, err
 	}
 	if o.Stage == 0 {
-		return o, fmt.Errorf("%w: outcome without a stage", tuple.ErrMalformed)
+		return o, fmt.Errorf("%w: a station's stored update progress lacks its stage", tuple.ErrMalformed)
 	}
 	return o, nil
 }

@@ -27,7 +27,7 @@ func (v *View) Manifest(sequence uint64) (Manifest, bool, error) {
 	return row(v, releaseKey(tableManifest, sequence), decodeManifest)
 }
 
-// Parts returns the parts of a release.
+// ReleaseParts returns the descriptions of a release's files.
 func (v *View) Parts(sequence uint64) ([]ReleasePart, error) {
 	parts, _, err := row(v, releaseKey(tableParts, sequence), decodeParts)
 	return parts, err
@@ -38,7 +38,7 @@ func (v *View) Update(s journal.Station) (UpdateRow, bool, error) {
 	return row(v, updateKey(s), func(b []byte) (UpdateRow, error) { return decodeUpdate(s, b) })
 }
 
-// Outcome returns a station's progress with a release.
+// ReleaseOutcome returns a station's progress in installing a release.
 func (v *View) Outcome(sequence uint64, s journal.Station) (OutcomeRow, bool, error) {
 	return row(v, outcomeKey(sequence, s), func(b []byte) (OutcomeRow, error) { return decodeOutcome(s, b) })
 }
@@ -50,12 +50,12 @@ func (v *View) Outcomes(sequence uint64, fn func(OutcomeRow) error) error {
 	})
 }
 
-// maxSequence sorts after every release.
+// maxSequence is greater than every release number.
 const maxSequence = uint64(math.MaxUint64)
 
-// Offers calls fn, newest first and until fn returns true, for the releases after running that
-// station s may install. Such a release is offered to s, can be installed directly, and has not
-// failed on s since it was last resumed.
+// OfferedReleases calls fn, newest first and until fn returns true, for each release newer than number
+// running that station s may install: one that has reached s's ring, can be installed directly, and has
+// not failed on s since it was last resumed.
 func (v *View) Offers(s journal.Station, running uint64, fn func(ReleaseRow) (enough bool, err error)) error {
 	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: stateKey(tableRelease), Reverse: true, PrefetchValues: true, PrefetchSize: 8})
 	defer it.Close()

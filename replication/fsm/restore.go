@@ -15,9 +15,9 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Restore replaces the state with a snapshot. It builds, verifies and syncs a new database
-// before CURRENT points to it. A crash before that leaves the old state, and Open removes the
-// unfinished database.
+// Restore replaces the state with a snapshot. It builds, verifies and syncs a new database before the
+// file CURRENT points to it. A crash before that leaves the old state, and Open removes the unfinished
+// database.
 func (f *FSM) Restore(from io.ReadCloser) error {
 	defer from.Close()
 	name, err := nextName(f.o.Dir)
@@ -75,8 +75,7 @@ func TrialRestore(o Options, from io.Reader, fn func(*View) error) error {
 	return fn(&View{txn, applied, new(batchCache)})
 }
 
-// build writes a database from a snapshot and closes it, so that all of it is
-// in tables and synced.
+// build writes a database from a snapshot and closes it, so that all data is synced to badger's table files.
 func build(dir string, o Options, from io.Reader) error {
 	o.lean = true
 	db, err := openDatabase(dir, o, false)
@@ -107,7 +106,7 @@ func fillDatabase(db *badger.DB, from io.Reader) error {
 	}
 	if head.Fold > uint32(register.MaxLevel()) {
 		w.Cancel()
-		return fmt.Errorf("%w: snapshot of fold version %d", ErrNewer, head.Fold)
+		return fmt.Errorf("%w: the snapshot has the unsupported fold version %d", ErrNewer, head.Fold)
 	}
 	at := max(head.Index<<partBits, 1)
 	buf := z.NewBuffer(4<<20, "snapshot")

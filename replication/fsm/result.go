@@ -8,8 +8,8 @@ import (
 // Outcome classifies the Result of a command.
 type Outcome uint8
 
-// The outcomes. They are never stored in the state. Nodes send these numbers to each other for
-// forwarded commands; package link has its own.
+// The outcomes of a command. They are never stored in the state. Nodes send these numbers to each other
+// for forwarded commands; package link has its own.
 const (
 	Done         Outcome = iota // a command other than SubmitBatch took effect, now or earlier
 	Accepted                    // the batch advanced the watermark

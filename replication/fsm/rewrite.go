@@ -9,21 +9,21 @@ import (
 	"tramxa/appliance/register"
 )
 
-// RewriteResult describes the input and output of Rewrite.
+// RewriteResult describes the input and output of RewriteSnapshot.
 type RewriteResult struct {
 	Header  Header
 	OldHash journal.Hash // state hash of the rows read, as View.Hash
 	NewHash journal.Hash // of the rows written
 }
 
-// DocumentChanges are the changes that Rewrite makes to the document store. They must be deterministic.
+// DocumentChanges are the changes that RewriteSnapshot makes to documents. They must be deterministic.
 type DocumentChanges struct {
 	Edit func(Document) (body []byte, err error) // returns each document's new body; nil: none changes
 	Put  Document                                // is added or replaced, unless its Name is empty
 }
 
-// Rewrite copies a snapshot stream, replacing its incarnation and applying changes to its
-// documents. The output is valid only if the error is nil. Invalid input causes ErrSnapshot or
+// RewriteSnapshot copies a snapshot stream, replacing the hub's random ID (incarnation) and changing
+// its documents. The output is valid only if the error is nil. Invalid input causes ErrSnapshot or
 // ErrNewer.
 func Rewrite(from io.Reader, to io.Writer, incarnation [8]byte, changes DocumentChanges) (r RewriteResult, err error) {
 	head, from, err := PeekHeader(from)
@@ -31,7 +31,7 @@ func Rewrite(from io.Reader, to io.Writer, incarnation [8]byte, changes Document
 		return r, err
 	}
 	if head.Fold > uint32(register.MaxLevel()) {
-		return r, fmt.Errorf("%w: snapshot of fold version %d", ErrNewer, head.Fold)
+		return r, fmt.Errorf("%w: the snapshot has the unsupported fold version %d", ErrNewer, head.Fold)
 	}
 	w, err := newSnapshotWriter(to, head)
 	if err != nil {
@@ -93,7 +93,7 @@ func (d *documentRewriter) row(key, value []byte) error {
 	return d.next(key, encodeDocument(doc.Version, doc.Body))
 }
 
-// flush writes Put, once.
+// flush writes the document DocumentChanges.Put unless it has been written already.
 func (d *documentRewriter) flush() error {
 	doc := d.Put
 	if d.Put = (Document{}); doc.Name == "" {
@@ -102,8 +102,8 @@ func (d *documentRewriter) flush() error {
 	return d.next(documentKey(doc.Name), encodeDocument(doc.Version, doc.Body))
 }
 
-// metaRewriter passes rows on in order and sets the incarnation in the meta row. It adds that
-// row if the hub was never initialized.
+// metaRewriter copies a snapshot's rows and sets the hub's random ID (incarnation) in the settings row.
+// It adds that row if the hub was never initialized.
 type metaRewriter struct {
 	incarnation [8]byte
 	put         func(key, value []byte) error
@@ -130,7 +130,7 @@ func (c *metaRewriter) row(key, value []byte) error {
 	return c.put(key, value)
 }
 
-// end adds the meta row if there was none.
+// end adds the row of cluster-wide settings if the snapshot had none.
 func (c *metaRewriter) end() error {
 	if c.done {
 		return nil

@@ -12,9 +12,9 @@ func HasChecksum(b []byte) bool {
 	return end >= 2 && crc32.Checksum(b[:end], castagnoli) == binary.BigEndian.Uint32(b[end:])
 }
 
-// Rows calls fn for every replicated row and verifies their sum. kind is "register", "table/"
-// and the table's letter, or "shelf/" and the name of a document collection. key and value are
-// valid only during the call.
+// Rows calls fn for every replicated row and verifies their checksum. kind is "register", "table/" and
+// the table's letter, or "shelf/" and the name of a document collection. key and value are valid only
+// during the call.
 func (v *View) Rows(fn func(kind string, key, value []byte) error) error {
 	return v.all(func(key, value []byte) error {
 		kind := "register"

@@ -144,7 +144,7 @@ func (u UnitRow) write(w *tuple.Writer) {
 
 func readUnit(r *tuple.Reader) UnitRow {
 	if n := r.List(6); n != 6 {
-		r.Fail(fmt.Errorf("%w: unit of %d fields", tuple.ErrMalformed, n))
+		r.Fail(fmt.Errorf("%w: an administrative unit has %d fields instead of 6", tuple.ErrMalformed, n))
 	}
 	u := UnitRow{Code: r.String(16), Kind: r.String(32), Name: r.String(maxName),
 		Province: r.String(16), From: r.String(10), To: r.String(10)}

@@ -69,12 +69,12 @@ func readHeader(r io.Reader) (Header, []byte, error) {
 		return Header{}, nil, fmt.Errorf("%w: header", ErrSnapshot)
 	}
 	if b[4] != snapshotVersion {
-		return Header{}, nil, fmt.Errorf("%w: snapshot version %d", ErrNewer, b[4])
+		return Header{}, nil, fmt.Errorf("%w: snapshot format version %d is not supported", ErrNewer, b[4])
 	}
 	return Header{Index: binary.BigEndian.Uint64(b[5:]), Term: binary.BigEndian.Uint64(b[13:]), Fold: binary.BigEndian.Uint32(b[21:])}, b, nil
 }
 
-// Snapshot pins the current state. Persist can then write it concurrently with Apply.
+// Snapshot captures the current state for raft, which can then persist it concurrently with Apply.
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	if err := f.Err(); err != nil {
 		return nil, err
@@ -225,7 +225,7 @@ func (s *snapshotReader) frame(row func(key, value []byte) error) (bool, error) 
 	}
 	raw := binary.BigEndian.Uint32(n[4:])
 	if raw == 0 || raw > maxFrame || packed > maxFrame+maxFrame/128+64 {
-		return false, errors.New("frame exceeds its size limit")
+		return false, errors.New("snapshot frame exceeds its size limit")
 	}
 	if cap(s.packed) < int(packed)+crcLen {
 		s.packed = make([]byte, packed+crcLen)
@@ -236,14 +236,14 @@ func (s *snapshotReader) frame(row func(key, value []byte) error) (bool, error) 
 	}
 	body := s.packed[:packed]
 	if crc32.Checksum(body, castagnoli) != binary.BigEndian.Uint32(s.packed[packed:]) {
-		return false, errors.New("frame checksum mismatch")
+		return false, errors.New("snapshot frame fails its checksum")
 	}
 	var err error
 	if s.raw, err = s.unzip.DecodeAll(body, s.raw[:0]); err != nil {
 		return false, err
 	}
 	if len(s.raw) != int(raw) {
-		return false, errors.New("frame length mismatch")
+		return false, errors.New("snapshot frame does not have its declared length")
 	}
 	s.sum.Write(s.raw)
 	return true, s.split(row)
@@ -252,12 +252,12 @@ func (s *snapshotReader) frame(row func(key, value []byte) error) (bool, error) 
 func (s *snapshotReader) split(row func(key, value []byte) error) error {
 	for b := s.raw; len(b) > 0; {
 		if len(b) < rowHead {
-			return errors.New("truncated row")
+			return errors.New("snapshot frame ends in a truncated row")
 		}
 		k, v := int(binary.BigEndian.Uint16(b)), int(binary.BigEndian.Uint32(b[2:]))
 		b = b[rowHead:]
 		if k < 2 || k > len(b) || v > len(b)-k {
-			return errors.New("truncated row")
+			return errors.New("snapshot frame ends in a truncated row")
 		}
 		key, value := b[:k], b[k:k+v]
 		b = b[k+v:]
@@ -282,12 +282,12 @@ func (s *snapshotReader) end() error {
 		return errors.New("row count or hash mismatch in the trailer")
 	}
 	if n, err := s.r.Read(make([]byte, 1)); n != 0 || !errors.Is(err, io.EOF) {
-		return errors.New("trailing data")
+		return errors.New("snapshot has trailing data")
 	}
 	return nil
 }
 
-// PeekHeader returns the header and a reader of the whole stream, including the header.
+// PeekHeader returns a snapshot's header and a reader of the whole snapshot, including the header.
 func PeekHeader(from io.Reader) (Header, io.Reader, error) {
 	r := bufio.NewReaderSize(from, 256<<10)
 	b, err := r.Peek(snapshotHeader)

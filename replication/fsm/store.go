@@ -72,10 +72,10 @@ func badgerOptions(dir string, o Options, sync bool) badger.Options {
 
 // openDatabase opens badger and converts its panics on damaged files into errors.
 //
-// Badger 4.9.6 creates a memtable file and then sets its size. A kill in between leaves an
-// empty file. The next open sizes that file but fails, and the open after that removes it. So
-// openDatabase retries. It never touches the file itself, because another process may be
-// creating it. This hides no data loss: the ledger detects a missing transaction.
+// Badger 4.9.6 creates a memtable file and then sets its size. A kill in between leaves an empty file.
+// The next open sizes that file but fails, and the open after that removes it. So openDatabase retries.
+// It never touches the file itself, because another process may be creating it. This hides no data
+// loss: readTxnHistory detects a missing transaction.
 func openDatabase(dir string, o Options, sync bool) (db *database, err error) {
 	for range memTables + 1 { // a kill leaves one empty file, a power loss at most one per memtable
 		if db, err = tryDatabase(dir, o, sync); err == nil || !strings.Contains(err.Error(), z.NewFile.Error()) {
@@ -102,8 +102,7 @@ func tryDatabase(dir string, o Options, sync bool) (db *database, err error) {
 	return &database{DB: b, dir: dir, pins: map[uint64]int{}, done: make(chan struct{})}, nil
 }
 
-// pin keeps the versions visible at ts from being dropped; false when the
-// database is closing.
+// pin keeps badger from discarding the row versions visible at ts. It returns false if d is closing.
 func (d *database) pin(ts uint64) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -127,7 +126,7 @@ func (d *database) unpin(ts uint64) {
 	}
 }
 
-// advance allows versions below ts to be discarded once no reader needs them.
+// advance lets badger discard row versions older than timestamp ts once no reader needs them.
 func (d *database) advance(ts uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -178,11 +177,11 @@ func (q badgerLogger) Debugf(string, ...any) {}
 // The FSM's directory holds databases named state-<n> and the file CURRENT, which names the
 // active one. A damaged database is renamed to bad-<n>.
 
-// errCurrent means that CURRENT is damaged and the active database is unknown.
+// errCurrent means that the file CURRENT, which names the active database, is damaged.
 var errCurrent = errors.New(currentFile + " does not name a database")
 
-// currentName returns the name in CURRENT, "" when there is none yet. If it names no
-// database and there is exactly one, CURRENT is repaired; Open verifies that database.
+// currentName returns the database name in the file CURRENT, or "" if there is none yet. If the file
+// names no database and exactly one exists, the file is repaired; Open verifies that database.
 func currentName(dir string) (string, error) {
 	b, err := vfs.ReadFile(vfs.OS, filepath.Join(dir, currentFile), 64)
 	if errors.Is(err, fs.ErrNotExist) {

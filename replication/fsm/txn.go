@@ -5,8 +5,8 @@ import (
 	"tramxa/appliance/lib/rowsum"
 )
 
-// writeTxn is one transaction of the applying goroutine. Its View includes its own writes and
-// the committed parts of the current command.
+// writeTxn is a write transaction of the state machine. Its View includes its own writes and those of
+// earlier transactions of the current command.
 type writeTxn struct {
 	View
 	f         *FSM
@@ -66,7 +66,7 @@ func (w *writeTxn) complete(a Applied) error {
 	return nil
 }
 
-// commitPart commits the transaction as a part of the current command.
+// commitPart commits the transaction without marking the current command as applied.
 func (w *writeTxn) commitPart() error {
 	w.ts++
 	return w.write()

@@ -15,7 +15,7 @@ import (
 // error, and a compaction writes a shorter table with valid checksums. So every write updates a
 // sum of all replicated rows, and every full scan must match it.
 
-// tip is the position from which the next transaction continues.
+// tip holds the newest transaction's number and row checksum, from which the next transaction continues.
 type tip struct {
 	ledger ledgerEntry // newest
 	rows   rowsum.Sum  // sum of all replicated rows, including those of a partly applied command
@@ -31,7 +31,7 @@ func (v *View) all(fn func(key, value []byte) error) error {
 	return compareSums(got, v.at.rows)
 }
 
-// count calls fn for every readable replicated row and returns their sum.
+// count calls fn for every readable replicated row and returns the rows' count and checksum.
 func (v *View) count(fn func(key, value []byte) error) (got rowsum.Sum, err error) {
 	defer recoverDamage(&err)
 	for _, space := range []byte{spaceRegister, spaceState} {
@@ -65,7 +65,7 @@ func compareSums(got, want rowsum.Sum) error {
 	return nil
 }
 
-// loadPosition reads the applied command and the tip of a database, and verifies that no
+// loadPosition reads a database's last applied command and last transaction, and verifies that no
 // transaction or row is missing.
 func loadPosition(db *database) (a Applied, t tip, err error) {
 	defer recoverDamage(&err)
@@ -77,7 +77,7 @@ func loadPosition(db *database) (a Applied, t tip, err error) {
 	v := &View{txn: txn}
 	a, _, err = row(v, nodeKey(nodeApplied), decodeApplied)
 	if err == nil && t.ledger.at < a.at {
-		err = fmt.Errorf("%w: applied row and ledger disagree", ErrDamaged)
+		err = fmt.Errorf("%w: the last applied command does not match the transaction history", ErrDamaged)
 	}
 	if err != nil {
 		return a, t, err
@@ -98,9 +98,9 @@ func countAt(db *database, at uint64) (rowsum.Sum, error) {
 	return (&View{txn: txn}).count(skipRow)
 }
 
-// verifyRows sums the rows and compares the result with the sum stored by the newest
-// transaction. Older versions left no sum, or a stale one. In that case verifyRows checks only
-// the table checksums, and the computed sum is used from then on.
+// verifyRows compares the checksum of all rows with the one stored by the newest transaction. Older
+// versions stored none, or a stale one. In that case verifyRows checks only badger's table checksums,
+// and the computed checksum is used from then on.
 func (v *View) verifyRows(db *database, newest uint64) (got rowsum.Sum, err error) {
 	b, ok, err := v.get(nodeKey(nodeRows))
 	if err != nil {
@@ -118,7 +118,7 @@ func (v *View) verifyRows(db *database, newest uint64) (got rowsum.Sum, err erro
 		return got, err
 	}
 	if newest == 0 && got.Rows > 0 {
-		return got, fmt.Errorf("%w: database has rows but no transaction ledger", ErrDamaged)
+		return got, fmt.Errorf("%w: the database has rows but no transaction history", ErrDamaged)
 	}
 	known := ok && at == newest
 	if !known || badblocks.Count() != met {
@@ -149,8 +149,8 @@ func (f *FSM) stopIfDamaged(err error) error {
 	return err
 }
 
-// verifyIfBadBlocks verifies the whole state if the count of unreadable blocks has changed from
-// met. The count covers all databases in the process.
+// verifyIfBadBlocks verifies the whole state if the process-wide count of badger's unreadable blocks
+// differs from met, an earlier value of that count.
 func (f *FSM) verifyIfBadBlocks(met uint64) error {
 	if badblocks.Count() == met {
 		return nil

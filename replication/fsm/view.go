@@ -22,7 +22,7 @@ type View struct {
 	batchCache *batchCache
 }
 
-// Applied returns the last command that the view contains.
+// Applied returns the position of the last raft command that the view reflects.
 func (v *View) Applied() Applied { return v.at }
 
 func (v *View) get(key []byte) ([]byte, bool, error) {
@@ -56,7 +56,7 @@ func (v *View) Fold() (uint32, error) {
 	return m.Fold, err
 }
 
-// Incarnation returns the random ID set by InitCluster, or zero before that.
+// Incarnation returns the hub's random ID, which InitCluster sets, or zero before that.
 func (v *View) Incarnation() ([8]byte, error) {
 	m, err := v.meta()
 	return m.Incarnation, err
@@ -87,7 +87,7 @@ func (v *View) Stations(fn func(StationRow) error) error {
 	})
 }
 
-// Units calls fn for every row of the unit table, by code and first day.
+// Units calls fn for every administrative unit, ordered by code and start date.
 func (v *View) Units(fn func(UnitRow) error) error {
 	return v.each(stateKey(tableUnit), true, func(_, value []byte) error {
 		u, err := decodeUnit(value)
@@ -98,7 +98,7 @@ func (v *View) Units(fn func(UnitRow) error) error {
 	})
 }
 
-// Unit returns the newest row of a unit code.
+// Unit returns the newest row of the administrative unit with the given code.
 func (v *View) Unit(code string) (u UnitRow, ok bool, err error) {
 	err = v.each(append(append(stateKey(tableUnit), code...), 0), true, func(_, value []byte) error {
 		u, err = decodeUnit(value)
@@ -136,7 +136,7 @@ func (v *View) Archived(s journal.Station, e journal.Epoch, l journal.Lane, at j
 	}
 	b, ok, err := v.get(batchKey(tableBatch, s, e, l, first))
 	if err == nil && !ok {
-		err = fmt.Errorf("archived batch at %d of station %d is missing", first, s)
+		err = fmt.Errorf("the archived batch at record %d of station %d is missing", first, s)
 	}
 	return b, err
 }
@@ -208,7 +208,7 @@ func (v *View) HashAt(s journal.Station, e journal.Epoch, l journal.Lane, at jou
 		return journal.Hash{}, err
 	}
 	if !ok {
-		return journal.Hash{}, fmt.Errorf("%w: epoch %d of station %d", journal.ErrNotFound, e, s)
+		return journal.Hash{}, fmt.Errorf("%w: the hub has no epoch %d of station %d", journal.ErrNotFound, e, s)
 	}
 	if at == 0 {
 		g, err := journal.ParseGenesis(ep.Genesis)
@@ -223,7 +223,7 @@ func (v *View) HashAt(s journal.Station, e journal.Epoch, l journal.Lane, at jou
 	}
 	switch {
 	case first == 0 || at > end.Last:
-		return journal.Hash{}, fmt.Errorf("%w: sequence %d of station %d", journal.ErrNotFound, at, s)
+		return journal.Hash{}, fmt.Errorf("%w: the hub has no record %d of station %d", journal.ErrNotFound, at, s)
 	case at == end.Last:
 		return end.Post, nil
 	}
@@ -232,11 +232,11 @@ func (v *View) HashAt(s journal.Station, e journal.Epoch, l journal.Lane, at jou
 		return journal.Hash{}, err
 	}
 	if !ok {
-		return journal.Hash{}, fmt.Errorf("archived batch at %d of station %d is missing", first, s)
+		return journal.Hash{}, fmt.Errorf("the archived batch at record %d of station %d is missing", first, s)
 	}
 	b, err := v.batchCache.decode(raw)
 	if err != nil {
-		return journal.Hash{}, fmt.Errorf("archived batch at %d of station %d: %w", first, s, err)
+		return journal.Hash{}, fmt.Errorf("decode the archived batch at record %d of station %d: %w", first, s, err)
 	}
 	return hashInside(b, ep.Secret, at), nil
 }
@@ -257,7 +257,7 @@ func hashInside(b *batch.Batch, secret journal.Secret, at journal.Seq) journal.H
 // key ‖ be32 length ‖ value. It reads the whole state.
 func (v *View) Hash() (journal.Hash, error) { return v.HashWithCheck(func() error { return nil }) }
 
-// HashWithCheck is like Hash, but calls going periodically and stops at its first error.
+// HashWithCheck is like Hash, but periodically calls the function going and stops if that fails.
 func (v *View) HashWithCheck(going func() error) (journal.Hash, error) {
 	sum := newRowHash()
 	rows := 0

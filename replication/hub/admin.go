@@ -33,7 +33,7 @@ func (h *Hub) AddUnits(ctx context.Context, rows []fsm.UnitRow) error {
 	for len(rows) > 0 {
 		n := min(len(rows), fsm.MaxUnitRows)
 		if err := h.proposeAdmin(ctx, fsm.AddUnits{At: h.now(), Rows: rows[:n]}); err != nil {
-			return fmt.Errorf("with %d units left: %w", len(rows), err)
+			return fmt.Errorf("add administrative units (%d remain): %w", len(rows), err)
 		}
 		rows = rows[n:]
 	}

@@ -17,11 +17,11 @@ type Succession struct {
 	From population.Period `json:"from,omitzero"`
 }
 
-// Successions holds all successions in one document, so that a change can be checked against
-// the others atomically.
+// Successions is the collection that records which stations replace which. It has one document, so that
+// a change can be checked against the others atomically.
 const Successions docstore.Collection[[]Succession] = "successions"
 
-// SuccessionsKey is the key of that document.
+// SuccessionsKey is the key of the only document in Successions.
 const SuccessionsKey = "all"
 
 // Book is a station with the range of months for which its register is included in the

@@ -24,15 +24,15 @@ type cacheEntry struct {
 	value any
 }
 
-// bookState identifies the contents of a register.
+// bookState identifies the contents of a register by its chain hash and the fold version.
 type bookState struct {
 	hash journal.Hash
 	fold uint32
 }
 
-// Cached returns the result of count for a station's register in v. It caches the result in
-// memory until the register changes or the entry is evicted. key must be comparable and cover
-// all other inputs of count. The result is shared and must not be modified.
+// CachedResult calls the function count on a station's register in v and caches the result in memory
+// until the register changes or the entry is evicted. key must be comparable and cover all other inputs
+// of count. The result is shared and must not be modified.
 func Cached[T any](h *Hub, v *fsm.View, s fsm.StationRow, key any, count func(*register.View) (T, error)) (value T, err error) {
 	of := bookState{hash: s.Lane[journal.LaneRegister].Hash}
 	if of.fold, err = v.Fold(); err != nil {

@@ -25,7 +25,7 @@ type MemberStatus struct {
 	Problem string `json:"problem,omitempty"` // why it is unreachable or not participating in raft
 	Silent  bool   `json:"silent,omitempty"`  // it is unreachable
 
-	About json.RawMessage `json:"-"` // see Describe; nil for an older version
+	About json.RawMessage `json:"-"` // see SetMachineInfo; nil for an older version
 }
 
 // Members queries all nodes of the hub and returns their status.
@@ -136,7 +136,7 @@ func (h *Hub) checkAdd(ctx context.Context, p Peer) error {
 		return ErrNotLeader
 	}
 	if p.ID == "" || p.Raft == "" || p.Link == "" {
-		return fmt.Errorf("%w: a node needs a name, a raft address and an address for stations", ErrRefused)
+		return fmt.Errorf("%w: a node needs a name, a raft address and an address to which stations connect", ErrRefused)
 	}
 	for _, s := range h.configuration() {
 		switch {

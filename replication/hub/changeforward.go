@@ -29,10 +29,10 @@ func (c Change) String() string {
 	return "replace " + c.Remove + " " + node
 }
 
-// Reason is a code for why a membership change failed, so that callers can translate the error.
+// ChangeFailure is a code for why a membership change failed, so that callers can translate the error.
 type Reason string
 
-// The reasons.
+// Reasons why a membership change can fail.
 const (
 	ReasonAddress     Reason = "address"     // the new node lacks a name, or an address is not host:port
 	ReasonNameUsed    Reason = "name_used"   // a node had this name before
@@ -72,7 +72,7 @@ func refuseChange(why Reason, format string, args ...any) error {
 	return changeError{why, ErrRefused.Error() + ": " + fmt.Errorf(format, args...).Error()}
 }
 
-// ReasonOf returns the Reason of an error from ChangeMembers, or "" for nil.
+// ChangeFailureOf returns the code for an error from ChangeMembers, or "" for nil.
 func ReasonOf(err error) Reason {
 	var e changeError
 	switch {
@@ -104,7 +104,7 @@ func (c Change) Check() error {
 	return nil
 }
 
-// ChangeMembers retries changeTries times, changePause apart, which is long enough for an election.
+// ChangeMembers makes changeTries attempts, changePause apart, which is long enough for an election.
 const (
 	changeTries = 40
 	changePause = 250 * time.Millisecond

@@ -40,7 +40,7 @@ func (h *Hub) PublishCircular(ctx context.Context, file []byte, by string) (circ
 
 var errFound = errors.New("found")
 
-// Circular returns the oldest circular that a station does not have.
+// Circular returns the oldest circular that the requesting station does not have yet.
 func (h *Hub) Circular(_ context.Context, p link.Peer, have []link.Hash) (file []byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		if _, err := activeStation(v, p); err != nil {

@@ -38,7 +38,7 @@ func (h *Hub) clockSample() hubclock.Sample {
 	return h.o.Keeper.Sample()
 }
 
-// CompareClocks collects the time of the other nodes and passes it to Options.Keeper.
+// CompareClocks reads the other nodes' clocks and passes their times to the clock guard, Options.Keeper.
 func (h *Hub) CompareClocks(ctx context.Context) {
 	others := h.others()
 	answers, _ := h.queryNodes(ctx, others)

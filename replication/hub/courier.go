@@ -145,7 +145,7 @@ func (h *Hub) writeNotice(to io.Writer, head courier.Header) error {
 	return err
 }
 
-// courierInstall returns the installation to bind for a file's hello; zero binds none.
+// courierInstall returns the installation ID to bind to the sender of a courier file, or zero for none.
 func (h *Hub) courierInstall(hello link.Hello) (install [16]byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		st, _, err1 := v.Station(hello.Station)
@@ -158,15 +158,15 @@ func (h *Hub) courierInstall(hello link.Hello) (install [16]byte, err error) {
 	return install, err
 }
 
-// courierBatch is a batch of a file with its suffix signatures, if the file has them.
+// courierBatch is a batch from a courier file, with the result of batch.Batch.SignSuffixes if present.
 type courierBatch struct{ raw, suffixes []byte }
 
 func parseCourierChunks(pieces []courier.Chunk, head courier.Header, key ed25519.PublicKey) (hello link.Hello, batches []courierBatch, err error) {
 	if len(pieces) == 0 || pieces[0].Kind != courier.Hello {
-		return hello, nil, fmt.Errorf("%w: the file has no hello", ErrRefused)
+		return hello, nil, fmt.Errorf("%w: the courier file has no hello", ErrRefused)
 	}
 	if hello, err = link.ParseHello(pieces[0].Bytes); err != nil || hello.Station != head.Station || hello.Epoch != head.Epoch {
-		return hello, nil, fmt.Errorf("%w: the file has an invalid hello: %w", ErrRefused, err)
+		return hello, nil, fmt.Errorf("%w: the courier file has an invalid hello: %w", ErrRefused, err)
 	}
 	hello.PeerKey = key // knowing the epoch's secret authenticates the station
 	for _, p := range pieces[1:] {

@@ -1,7 +1,6 @@
 package hub
 
-// openSpace is how much badger may write while it opens or closes: the existing memtables and a
-// new one.
+// openSpace is the disk space that badger may need to open or close: its memtables and a new one.
 const openSpace = 320 << 20
 
 // ensureSpace checks that there is enough disk space to open or close the state, and deletes

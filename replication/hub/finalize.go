@@ -24,7 +24,7 @@ type Slots interface {
 // finalizeTimeout bounds the wait for the leader to raise the fold version.
 const finalizeTimeout = 5 * time.Minute
 
-// finalizeRequests holds, under finalizeKey, the level to which stations must finalize.
+// finalizeRequests is the collection that records the data level to which stations must finalize.
 const finalizeRequests docstore.Collection[uint8] = "finalize"
 
 const finalizeKey = "stations"
@@ -36,10 +36,10 @@ type Levels struct {
 	Ordered uint8 `json:"stations_ordered"` // the level to which stations must finalize; 0: none
 }
 
-// Final reports whether the hub is at the highest level that this binary supports.
+// Final reports whether the hub is at the highest data level that this binary supports.
 func (l Levels) Final() bool { return l.InForce >= l.Newest }
 
-// Levels reads the levels from this node's state.
+// Levels returns the hub's data levels according to this node.
 func (h *Hub) Levels() (l Levels, err error) {
 	err = h.fsm.View(func(v *fsm.View) (err error) {
 		l, err = levelsIn(v)
@@ -67,7 +67,7 @@ const (
 // Blocker is a node that keeps the hub from being finalized.
 type Blocker struct{ Node, Reason string }
 
-// BlockedError lists the blockers. It wraps ErrRefused.
+// BlockedError lists the nodes that keep the hub from being finalized. It wraps ErrRefused.
 type BlockedError []Blocker
 
 func (e BlockedError) Unwrap() error { return ErrRefused }
@@ -142,7 +142,7 @@ func (h *Hub) Finalize(ctx context.Context, backup func(context.Context) error) 
 			return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 		}
 		if !ctxtime.Sleep(ctx, changePause) {
-			return fmt.Errorf("%w: the nodes are finalized, but the level has not risen yet: %w", ErrUnknownOutcome, ctx.Err())
+			return fmt.Errorf("%w: the nodes are finalized, but the hub's data level has not risen yet: %w", ErrUnknownOutcome, ctx.Err())
 		}
 		if l, err = h.Levels(); err != nil || l.Final() {
 			return err
@@ -150,7 +150,7 @@ func (h *Hub) Finalize(ctx context.Context, backup func(context.Context) error) 
 	}
 }
 
-// allAllow reports whether no node has a rollback below level left to give up.
+// allAllow reports whether every node already permits raising the fold version to level.
 func (h *Hub) allAllow(ctx context.Context, level uint8) bool {
 	if h.Allowed() < level {
 		return false
@@ -196,8 +196,8 @@ func (h *Hub) serveFinalize(c net.Conn) error {
 	return writeFrame(c, errorText(h.Allow(level)))
 }
 
-// Allow durably gives up this node's rollback below level, and lets the leader raise the
-// fold version that far.
+// AllowLevel durably gives up this node's rollback to versions that lack the given data level, and lets
+// the leader raise the fold version that far.
 func (h *Hub) Allow(level uint8) error {
 	if level > register.MaxLevel() {
 		return fmt.Errorf("%w: this version supports levels up to %d, not %d", ErrRefused, register.MaxLevel(), level)
@@ -220,11 +220,11 @@ func (h *Hub) Allow(level uint8) error {
 	return nil
 }
 
-// Allowed returns the highest fold version that this node permits: Options.Level, or what
-// Allow has raised it to.
+// AllowedLevel returns the highest fold version that this node permits: Options.Level, unless
+// AllowLevel has raised it.
 func (h *Hub) Allowed() uint8 { return max(h.o.Level, uint8(h.allowed.Load())) }
 
-// onTrial reports whether this node's slots refuse to be finalized now.
+// onTrial reports whether this node cannot be finalized now because an update is on trial or in progress.
 func (h *Hub) onTrial() bool {
 	return h.Allowed() < register.MaxLevel() && h.o.Slots != nil && h.o.Slots.CanFinalize(int(register.MaxLevel())) != nil
 }

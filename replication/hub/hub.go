@@ -25,17 +25,17 @@ var (
 	ErrNotLeader = errors.New("this node does not lead the hub")
 	// ErrUnknownOutcome means that the command may or may not take effect. Every command can
 	// safely be retried.
-	ErrUnknownOutcome = errors.New("the outcome is unknown")
+	ErrUnknownOutcome = errors.New("it is unknown whether the hub committed the request")
 	// ErrBusy means that the command was not proposed. Retry later.
 	ErrBusy = errors.New("the hub is busy")
 	// ErrRefused is wrapped by errors that explain why a command was rejected.
 	ErrRefused = errors.New("refused")
 	// ErrStateLost means that neither the state nor a snapshot reaches the start of the raft
 	// log. The node must be replaced by an empty one with a new ID.
-	ErrStateLost = errors.New("state of this node is lost")
+	ErrStateLost = errors.New("this node's replicated state is lost")
 	// ErrLogLost means that the raft log has lost entries. The node must not vote, and must be
 	// replaced as for ErrStateLost.
-	ErrLogLost = errors.New("raft log of this node has lost its end")
+	ErrLogLost = errors.New("the last entries of this node's raft log are lost")
 )
 
 // Hub is a running node of the hub.
@@ -60,8 +60,8 @@ type Hub struct {
 	mail       mailState
 	unknown    unknownStations
 
-	allowing sync.Mutex    // held by Allow
-	allowed  atomic.Uint32 // see Allowed
+	allowing sync.Mutex    // held by AllowLevel
+	allowed  atomic.Uint32 // see AllowedLevel
 
 	transferredAt time.Time // when leadership was last transferred for lack of disk space; used only by watch
 
@@ -111,7 +111,7 @@ func prepare(o Options) (*Hub, error) {
 	return h, nil
 }
 
-// start starts the background goroutines. take is initLeader, or a test's wrapper for it.
+// start starts the node's background goroutines. The argument take is initLeader, or a test's wrapper.
 func (h *Hub) start(take func() error) {
 	h.work.Go(func() { h.lead(take) })
 	h.work.Go(h.throttle)
@@ -254,7 +254,7 @@ func (h *Hub) mustRestore() (bool, error) {
 	}
 	if len(list) == 0 {
 		if first > 1 && applied+1 < first {
-			return false, fmt.Errorf("%w: state ends at %d, the log begins at %d, and there is no snapshot", ErrStateLost, applied, first)
+			return false, fmt.Errorf("%w: the state ends at raft index %d, the log begins at %d, and there is no snapshot", ErrStateLost, applied, first)
 		}
 		return false, checkLogEnd(applied, last)
 	}
@@ -270,7 +270,7 @@ func (h *Hub) mustRestore() (bool, error) {
 		h.o.Log.Error("newest snapshot cannot be read; the state is ahead of it", "snapshot", newest.ID, "error", err)
 		return false, nil
 	case err != nil:
-		return false, fmt.Errorf("%w: state ends at %d and snapshot %s cannot be read: %w", ErrStateLost, applied, newest.ID, err)
+		return false, fmt.Errorf("%w: the state ends at raft index %d and snapshot %s cannot be read: %w", ErrStateLost, applied, newest.ID, err)
 	}
 	h.o.Log.Warn("restoring the state from a snapshot", "applied", applied, "snapshot", newest.Index, "cause", h.fsm.Damage())
 	return true, nil
@@ -278,7 +278,7 @@ func (h *Hub) mustRestore() (bool, error) {
 
 func checkLogEnd(applied, last uint64) error {
 	if applied > last {
-		return fmt.Errorf("%w: state contains %d, the log ends at %d", ErrLogLost, applied, last)
+		return fmt.Errorf("%w: the state has applied raft index %d, but the log ends at %d", ErrLogLost, applied, last)
 	}
 	return nil
 }

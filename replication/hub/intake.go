@@ -23,8 +23,8 @@ var (
 	_ link.Archive = (*Hub)(nil)
 )
 
-// Known implements identity.Known. It accepts the key of the station's current epoch, and those
-// of earlier epochs so that they can learn that they are fenced. It does not block.
+// IsStationKey implements identity.KeyChecker. It accepts the key of the station's current epoch, and
+// those of earlier epochs so that their users learn that they are fenced. It does not block.
 func (h *Hub) Known(station journal.Station, key ed25519.PublicKey) bool {
 	known := false
 	err := h.fsm.View(func(v *fsm.View) error {
@@ -173,8 +173,7 @@ func compareHeads(v *fsm.View, st fsm.StationRow, heads []link.Head) (link.Statu
 	return link.StatusWelcome, nil
 }
 
-// Archived implements link.Archive. Any node can serve it, because applied batches are
-// committed and never change.
+// ArchivedBatch implements link.Archive. Any node can serve it, because applied batches never change.
 func (h *Hub) Archived(_ context.Context, s journal.Station, p link.BatchRef) (b []byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		b, err = v.Archived(s, p.Epoch, p.Lane, p.Seq)

@@ -22,7 +22,7 @@ import (
 // one of them would have been in any majority with it: nodes - majority + 1. Once the cluster
 // has history, a node with an empty disk does not count, because it may have been wiped too.
 
-// freshNode reports whether raft has nothing on this node's disk.
+// freshNode reports whether this node has no raft term, log or snapshot on disk.
 func (h *Hub) freshNode() (bool, error) {
 	term, err := h.logs.GetUint64([]byte("CurrentTerm"))
 	if err != nil && err.Error() != "not found" {
@@ -37,12 +37,12 @@ func (h *Hub) freshNode() (bool, error) {
 		return false, err
 	}
 	if term == 0 && last == 0 && len(list) > 0 {
-		return false, fmt.Errorf("%w: there are snapshots and no log", ErrLogLost)
+		return false, fmt.Errorf("%w: the node has snapshots but no raft log", ErrLogLost)
 	}
 	return term == 0 && last == 0, nil
 }
 
-// witnesses returns how many other nodes must confirm that they have never seen a node.
+// witnesses returns how many other nodes must confirm that a node with an empty disk is new, not wiped.
 func witnesses(nodes int) int {
 	majority := nodes/2 + 1
 	return min(nodes-majority+1, nodes-1)
@@ -65,7 +65,7 @@ func (h *Hub) setWaitReason(why string) {
 	}
 }
 
-// joinOrBootstrap retries tryJoin until this node has joined or is known to be wiped.
+// joinOrBootstrap retries tryJoin until this node has joined the hub or learns that its disk was wiped.
 func (h *Hub) joinOrBootstrap() {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -174,8 +174,8 @@ func (h *Hub) join(begun []nodeInfo) error {
 	return h.openRaftPort()
 }
 
-// openRaftPort starts accepting raft connections. It first adds this node to its own HEARD
-// file, so that a later loss of the raft log is detected.
+// openRaftPort starts accepting raft connections. It first adds this node to its own list of raft
+// participants (heardFile), so that a later loss of the raft log is detected.
 func (h *Hub) openRaftPort() error {
 	if err := h.seen.add(h.o.Node.ID); err != nil {
 		return err

@@ -42,7 +42,7 @@ func (s *raftStore) StoreLogs(l []*raft.Log) error {
 	}
 	// A node stops at a damaged command, so one from a leader's bad disk must not be stored.
 	if i := slices.IndexFunc(l, s.isDamaged); i >= 0 {
-		return fmt.Errorf("entry %d fails its checksum", l[i].Index)
+		return fmt.Errorf("raft log entry %d fails its checksum", l[i].Index)
 	}
 	return s.WAL.StoreLogs(l)
 }
@@ -98,7 +98,7 @@ func (h *Hub) repairLog() {
 func (h *Hub) newRaft(conf *raft.Config) (r *raft.Raft, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("%w: an entry is damaged: %v", ErrLogLost, p)
+			err = fmt.Errorf("%w: a raft log entry is damaged: %v", ErrLogLost, p)
 		}
 	}()
 	return raft.NewRaft(conf, h.fsm, h.logs, h.logs, h.snaps, throttledTransport{h.trans, h.calls})

@@ -13,7 +13,7 @@ import (
 // mailFold is the first fold version with mailboxes.
 const mailFold = 3
 
-// How often a node forwards its read marks, and how often the leader removes expired messages.
+// How often a node forwards read acknowledgments to the leader, and how often expired mail is removed.
 const (
 	readMarkInterval = 5 * time.Second
 	sweepInterval    = time.Hour
@@ -72,14 +72,14 @@ func (p *mailState) notify(s journal.Station, number uint64) {
 	}
 }
 
-// read records that a mailbox's reader has the messages up to after.
+// read records that a mailbox's reader has stored the messages up to number after.
 func (p *mailState) read(box fsm.BoxID, after uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.reads[box] = max(p.reads[box], after)
 }
 
-// marks removes and returns up to fsm.MaxReads read marks.
+// marks dequeues and returns up to fsm.MaxReads pending read acknowledgments.
 func (p *mailState) marks() (list []fsm.Read) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -93,8 +93,7 @@ func (p *mailState) marks() (list []fsm.Read) {
 	return list
 }
 
-// maintainMail periodically forwards the read marks to the leader and, on the leader, removes
-// expired mail.
+// maintainMail periodically forwards read acknowledgments and, on the leader, removes expired mail.
 func (h *Hub) maintainMail() {
 	tick := time.NewTicker(readMarkInterval)
 	defer tick.Stop()
@@ -136,7 +135,7 @@ func (h *Hub) timeoutContext(most time.Duration) (context.Context, context.Cance
 	return ctx, cancel
 }
 
-// sendMarks forwards all read marks. Those that fail are retried in the next call.
+// sendMarks forwards pending read acknowledgments to the leader. Failed ones are retried in the next call.
 func (h *Hub) sendMarks(ctx context.Context) error {
 	for list := h.mail.marks(); len(list) > 0; list = h.mail.marks() {
 		if _, _, err := h.forward(ctx, fsm.MarkRead{At: h.now(), Reads: list}); err != nil {
@@ -149,7 +148,7 @@ func (h *Hub) sendMarks(ctx context.Context) error {
 	return nil
 }
 
-var errHasMailbox = errors.New("a mailbox exists")
+var errHasMailbox = errors.New("at least one mailbox exists")
 
 // sweepMail removes expired messages and mailboxes. It runs on the leader.
 func (h *Hub) sweepMail(ctx context.Context) error {

@@ -78,8 +78,8 @@ func (h *Hub) ReadMessages(ctx context.Context, p link.Peer, after uint64, first
 	return h.readMessages(b, after, mailPageBytes, first)
 }
 
-// Newest returns the number of a station's newest message, or 0 if there is none or the state
-// cannot be read.
+// NewestMessage returns the number of the newest message in a station's mailbox, or 0 if there is none
+// or the state cannot be read.
 func (h *Hub) Newest(s journal.Station) (number uint64) {
 	_ = h.fsm.View(func(v *fsm.View) error { // the caller polls again
 		b, _, err := v.Box(fsm.StationBox(s))
@@ -89,7 +89,7 @@ func (h *Hub) Newest(s journal.Station) (number uint64) {
 	return number
 }
 
-// Site returns the address of the phone site, or "" if there is none.
+// PhoneSite returns the address of the phone app's site, or "" if there is none.
 func (h *Hub) Site() string {
 	if h.o.Site == nil {
 		return ""
@@ -97,7 +97,7 @@ func (h *Hub) Site() string {
 	return h.o.Site()
 }
 
-// Watch registers tell to be called for each message to a station that this node commits as leader.
+// WatchMail registers a callback for each message to a station that this node commits as leader.
 func (h *Hub) Watch(tell func(s journal.Station, number uint64)) {
 	h.mail.mu.Lock()
 	defer h.mail.mu.Unlock()

@@ -26,10 +26,10 @@ type members struct {
 	list  []Peer
 	saved []Peer // as last saved, sorted by ID
 
-	about atomic.Pointer[json.RawMessage] // see Describe
+	about atomic.Pointer[json.RawMessage] // see SetMachineInfo
 }
 
-// changed records list as saved and reports whether it differs from the previous one.
+// changed reports whether the member list differs from the one last saved, and remembers it as saved.
 func (m *members) changed(list []Peer) bool {
 	list = slices.Clone(list)
 	slices.SortFunc(list, func(a, b Peer) int { return strings.Compare(a.ID, b.ID) })
@@ -84,15 +84,15 @@ func (h *Hub) others() []Peer {
 // exchanged raft traffic with. It is used to detect a node whose disk was wiped.
 const heardFile = "HEARD"
 
-// seenNodes is the content of heardFile.
+// seenNodes is the stored set of nodes with which this node has exchanged raft traffic.
 type seenNodes struct {
 	mu   sync.Mutex
 	name string
 	ids  map[string]bool
 }
 
-// heardSum begins the file's last line, the CRC32 of the others. Older versions write no
-// checksum, and read the line as an ID that sorts last.
+// heardSum is the prefix of heardFile's last line, which holds the CRC32 of the other lines. Older
+// versions write no checksum, and read the line as a node ID that sorts last.
 const heardSum = "~crc32="
 
 // openSeenNodes reads heardFile. If it is damaged, or the node is older than the file, the node
@@ -139,7 +139,7 @@ func (n *seenNodes) knows(id string) bool {
 	return n.ids[id]
 }
 
-// add durably records a node. It must return before raft processes that node's messages.
+// add durably records a node as a raft participant. It must return before raft handles its messages.
 func (n *seenNodes) add(id string) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -94,8 +94,8 @@ func (h *Hub) mintFromInvitation(v *fsm.View, row fsm.StationRow) (bool, error) 
 	return h.o.Invited(v, row)
 }
 
-// FreeMint returns an unused national mint for a new station of the commune unit, which may be
-// "". The caller reserves it with fsm.GrantMint.
+// FreeMint returns a nationally unique, unused mint for a new station in the commune with code unit,
+// which may be "". The caller reserves it with fsm.GrantMint.
 func (h *Hub) FreeMint(v *fsm.View, unit string) (uint32, error) {
 	return h.freeMint(v, unit, rand.Uint64())
 }
@@ -126,7 +126,7 @@ func (h *Hub) freeMint(v *fsm.View, unit string, start uint64) (uint32, error) {
 	return 0, errors.New("no mint number is free")
 }
 
-// mintUsed reports whether a mint is reserved, or a register contains its first ID.
+// mintUsed reports whether a mint is reserved, or a register contains the first ID issued under it.
 func mintUsed(v *fsm.View, mint uint32) (used bool, err error) {
 	if used, err = v.MintTaken(mint); err != nil || used {
 		return used, err

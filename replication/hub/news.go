@@ -9,8 +9,8 @@ import (
 	"tramxa/replication/link"
 )
 
-// newsCapability returns a capability with a checksum of the releases, circulars and signer
-// roots available to a station. The station polls only when it changes, because on some
+// newsCapability returns the welcome capability with a checksum of the releases, circulars and trusted
+// root certificates available to a station. The station polls only when it changes, because on some
 // networks a poll costs more than a day's records.
 func newsCapability(v *fsm.View, s journal.Station) (string, error) {
 	newest, err := v.NewestCircular()

@@ -15,10 +15,10 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// ErrNoSpace means that the parts of a release would not leave the reserved disk space free.
+// ErrNoSpace means that storing a release's files would not leave the reserved disk space free.
 var ErrNoSpace = errors.New("not enough disk space")
 
-// hash is the SHA-256 of a part, and its name.
+// A hash is the SHA-256 of a release file, and also its file name.
 type hash = [32]byte
 
 const partSuffix = ".part"
@@ -53,7 +53,7 @@ func openParts(dir string, reserve uint64) (*parts, error) {
 
 func (p *parts) name(h hash) string { return filepath.Join(p.dir, hex.EncodeToString(h[:])) }
 
-// holds returns the size of a complete, verified part.
+// holds returns the size of a release file and whether this node has it complete and verified.
 func (p *parts) holds(h hash) (int64, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -61,7 +61,7 @@ func (p *parts) holds(h hash) (int64, bool) {
 	return n, ok
 }
 
-// claim reserves a part for writing. It returns false if the part is already claimed.
+// claim reserves a release file for writing. It returns false if the file is already reserved.
 func (p *parts) claim(h hash) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -78,7 +78,7 @@ func (p *parts) unclaim(h hash) {
 	delete(p.busy, h)
 }
 
-// check reports whether a part is present. It verifies a file left by an earlier run, and
+// check reports whether a release file is present. It verifies a file left by an earlier run, and
 // removes it if its hash or size is wrong.
 func (p *parts) check(h hash, size int64) (bool, error) {
 	if n, ok := p.holds(h); ok {
@@ -106,8 +106,8 @@ func (p *parts) check(h hash, size int64) (bool, error) {
 	return true, nil
 }
 
-// ErrPartMismatch means that a part does not have the size or hash that its release lists.
-var ErrPartMismatch = errors.New("part does not match the release")
+// ErrPartMismatch means that a release file does not have the size or hash that the release lists.
+var ErrPartMismatch = errors.New("release file does not have the listed size or hash")
 
 func verify(name string, h hash) error {
 	f, err := os.Open(name)
@@ -125,7 +125,7 @@ func verify(name string, h hash) error {
 	return nil
 }
 
-// begin opens the incomplete file of a claimed part for appending, and returns its current
+// begin opens an incomplete release file, reserved with claim, for appending, and returns its current
 // size. It fails if the disk lacks space for the rest.
 func (p *parts) begin(h hash, size int64) (*os.File, int64, error) {
 	f, err := os.OpenFile(p.name(h)+partSuffix, os.O_CREATE|os.O_RDWR, 0o600)
@@ -190,7 +190,7 @@ func (p *parts) finish(f *os.File, h hash, size int64) error {
 	return nil
 }
 
-// spool writes a stream to a file that the caller closes and removes.
+// spool copies a stream to a temporary file, which the caller must close and remove.
 func (p *parts) spool(from io.Reader) (*os.File, int64, error) {
 	f, err := os.CreateTemp(p.dir, spoolPattern)
 	if err != nil {
@@ -212,7 +212,7 @@ func (p *parts) spool(from io.Reader) (*os.File, int64, error) {
 	}
 }
 
-// put stores a complete part from a reader, unless it is already present.
+// put stores a complete release file from a reader, unless the file is already present.
 func (p *parts) put(h hash, size int64, from io.Reader) error {
 	if ok, err := p.check(h, size); ok || err != nil {
 		return err
@@ -234,7 +234,7 @@ func (p *parts) put(h hash, size int64, from io.Reader) error {
 	return p.finish(f, h, size)
 }
 
-// open opens a complete, verified part.
+// open opens a complete, verified release file.
 func (p *parts) open(h hash) (*os.File, int64, error) {
 	size, ok := p.holds(h)
 	if !ok {
@@ -249,7 +249,7 @@ func (p *parts) open(h hash) (*os.File, int64, error) {
 	return f, size, err
 }
 
-// sweep removes every part that is neither in wanted nor being written.
+// sweep removes every release file that is neither in wanted nor being written.
 func (p *parts) sweep(wanted map[hash]int64) error {
 	names, err := vfs.OS.ReadDir(p.dir)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// requiredParts returns the hashes and sizes of the parts that this node must store: those of
+// requiredParts returns the hashes and sizes of the release files that this node must store: those of
 // every release that has not been superseded by two fully rolled out releases.
 func requiredParts(v *fsm.View) (map[hash]int64, error) {
 	var all []fsm.ReleaseRow
@@ -36,7 +36,7 @@ func requiredParts(v *fsm.View) (map[hash]int64, error) {
 	return want, nil
 }
 
-// syncParts runs until the node stops. It fetches missing parts from other nodes and deletes
+// syncParts runs until the node stops. It fetches missing release files from other nodes and deletes
 // those that are no longer required.
 func (h *Hub) syncParts() {
 	tick := time.NewTicker(h.o.PartsSyncEvery)
@@ -128,7 +128,7 @@ func (h *Hub) fetchFromPeer(a *partClient, missing map[hash]int64) error {
 	return nil
 }
 
-var errClaimed = errors.New("part is already being written")
+var errClaimed = errors.New("release file is already being written")
 
 func (h *Hub) fetchPart(a *partClient, x hash, size int64) error {
 	if !h.parts.claim(x) {

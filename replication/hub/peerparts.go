@@ -31,7 +31,7 @@ const (
 	peerTimeout      = 30 * time.Second // without a byte
 )
 
-var errNotHeld = errors.New("the peer does not hold this part")
+var errNotHeld = errors.New("the other node does not have this release file")
 
 func (h *Hub) serveParts(c net.Conn) {
 	defer c.Close()
@@ -52,7 +52,7 @@ func (h *Hub) servePartRequest(c net.Conn) error {
 		return err
 	}
 	if q[0] != peerVersion {
-		return fmt.Errorf("unsupported parts protocol version %d", q[0])
+		return fmt.Errorf("unsupported version %d of the protocol for release files", q[0])
 	}
 	file, size, err := h.parts.open(hash(q[1:33]))
 	offset := binary.BigEndian.Uint64(q[33:])
@@ -92,7 +92,7 @@ func (h *Hub) dialParts(ctx context.Context, p Peer) (*partClient, error) {
 	return &partClient{c}, nil
 }
 
-// request requests a part from an offset and returns its size, or errNotHeld.
+// request asks another node for a release file from an offset. It returns the size, or errNotHeld.
 func (a *partClient) request(x hash, offset int64) (int64, error) {
 	if err := a.SetDeadline(time.Now().Add(peerTimeout)); err != nil {
 		return 0, err
@@ -111,10 +111,10 @@ func (a *partClient) request(x hash, offset int64) (int64, error) {
 	case peerNotHeld:
 		return 0, errNotHeld
 	}
-	return 0, fmt.Errorf("unknown parts response status %d", b[0])
+	return 0, fmt.Errorf("unknown status %d in the response to a request for a release file", b[0])
 }
 
-// download appends the rest of a part to f.
+// download fetches the rest of a release file from another node and appends it to f.
 func (a *partClient) download(x hash, size, have int64, f *os.File) error {
 	n, err := a.request(x, have)
 	if err != nil {

@@ -92,8 +92,8 @@ const (
 	leaderInitWarnAfter  = time.Minute
 )
 
-// lead reacts to leadership changes. A new leader calls take, which waits until all earlier
-// entries are applied, before it serves stations.
+// lead reacts to leadership changes. Before a new leader serves stations, lead calls the function take,
+// which waits until all earlier raft entries are applied.
 func (h *Hub) lead(take func() error) {
 	var begin <-chan time.Time // when to call take; nil if this node is a follower or already ready
 	var elected time.Time
@@ -141,7 +141,7 @@ func (h *Hub) initLeader() error {
 	return nil
 }
 
-// initCluster sets the incarnation of a new hub.
+// initCluster gives a new hub its random ID (incarnation).
 func (h *Hub) initCluster() error {
 	var known [8]byte
 	err := h.fsm.View(func(v *fsm.View) (err error) {

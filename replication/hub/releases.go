@@ -33,7 +33,7 @@ type Bundle struct {
 	Parts      []BundlePart
 }
 
-// BundlePart is a file of a bundle. The bytes from Open need not be verified.
+// A BundlePart is a file in a release bundle. Open may return unverified bytes.
 type BundlePart struct {
 	fsm.ReleasePart
 	Open func() (io.ReadCloser, error)
@@ -42,9 +42,9 @@ type BundlePart struct {
 // Verifier opens a bundle and verifies its signatures.
 type Verifier func(r io.ReaderAt, size int64) (*Bundle, error)
 
-// Publish stores a bundle's parts on this node and commits its manifest, which starts the
-// release in ring 1. The other nodes then fetch the parts. Publish is idempotent. With force,
-// it proceeds even if a node does not respond.
+// Publish stores a bundle's files on this node and commits its manifest, which starts the release in
+// ring 1. The other nodes then fetch the files. Publish is idempotent. With force, it proceeds even if
+// a node does not respond.
 func (h *Hub) Publish(ctx context.Context, from io.ReaderAt, size int64, by string, force bool) (fsm.PublishRelease, error) {
 	var c fsm.PublishRelease
 	if h.o.OpenBundle == nil {
@@ -88,8 +88,8 @@ func (h *Hub) PublishFrom(ctx context.Context, from io.Reader, by string, force 
 	return c, errors.Join(err, f.Close(), os.Remove(f.Name()))
 }
 
-// storeParts writes a bundle's parts to disk. They stay claimed until release is called, so
-// that a sweep does not remove them.
+// storeParts writes a bundle's files to disk. They are protected from cleanup until the caller calls
+// the returned function.
 func (h *Hub) storeParts(b *Bundle) (release func(), err error) {
 	var claimed []hash
 	release = func() {
@@ -111,11 +111,11 @@ func (h *Hub) storeParts(b *Bundle) (release func(), err error) {
 			continue
 		}
 		if !h.parts.claim(p.Hash) {
-			return release, fmt.Errorf("%w: a part of this release is being fetched", ErrBusy)
+			return release, fmt.Errorf("%w: a file of this release is being fetched from another node", ErrBusy)
 		}
 		claimed = append(claimed, p.Hash)
 		if err := h.storePart(p); err != nil {
-			return release, fmt.Errorf("part for %s of release %d: %w", p.System, b.Sequence, err)
+			return release, fmt.Errorf("store the file for platform %s of release %d: %w", p.System, b.Sequence, err)
 		}
 	}
 	return release, nil
@@ -170,7 +170,7 @@ func (h *Hub) Resume(ctx context.Context, sequence uint64, by string) error {
 	return h.SetRing(ctx, sequence, ring, by, "")
 }
 
-// downloadSpread is the period after the start of the night over which stations start downloading.
+// downloadSpread is the period at the start of the night over which stations' release downloads are spread.
 const downloadSpread = 5 * time.Hour
 
 // Offer implements link.Releases. It returns the newest release that the station may install.
@@ -200,7 +200,7 @@ func (h *Hub) Offer(_ context.Context, p link.Peer, a link.UpdateQuery) (offer *
 	return offer, h.stationError(err)
 }
 
-// usableParts returns the parts that a station can use, patches first.
+// usableParts returns the release files that a station can use, patches first.
 func usableParts(list []fsm.ReleasePart, a link.UpdateQuery) []link.OfferedPart {
 	var patches, whole []link.OfferedPart
 	for _, p := range list {
@@ -245,7 +245,7 @@ func (h *Hub) stationError(err error) error {
 	return fmt.Errorf("%w: %w", link.ErrUnavailable, err)
 }
 
-// Part implements link.Releases. It opens a part of a release that is offered to the station.
+// OpenReleasePart implements link.Releases. It opens a file of a release that is offered to the station.
 func (h *Hub) Part(_ context.Context, p link.Peer, x link.Hash) (io.ReadSeekCloser, error) {
 	may := false
 	err := h.fsm.View(func(v *fsm.View) error {
@@ -273,8 +273,8 @@ func (h *Hub) Part(_ context.Context, p link.Peer, x link.Hash) (io.ReadSeekClos
 	return f, nil
 }
 
-// partOffered reports whether a part belongs to a release that is offered to a station.
-// Stopping a release therefore also stops partial downloads from resuming.
+// partOffered reports whether a file belongs to a release that is offered to a station. Stopping a
+// release therefore also stops partial downloads from resuming.
 func partOffered(v *fsm.View, s journal.Station, x link.Hash) (may bool, err error) {
 	err = v.Releases(func(r fsm.ReleaseRow) error {
 		if may || !r.Open(s) {

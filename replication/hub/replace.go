@@ -13,10 +13,10 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// replacements holds a replacement for each station that had one, by station number.
+// replacements is the collection that lists each station's replaced installations, by station number.
 const replacements docstore.Collection[replacement] = "replaced-installations"
 
-// replacement lists the installations of a station that must not bind again.
+// A replacement lists the replaced installations of a station, which the hub must never accept again.
 type replacement struct {
 	Installs []string `json:"installs,omitempty"` // hex
 	// Unknown is set if the replaced installation had never contacted the hub. Any courier
@@ -32,11 +32,10 @@ func (r replacement) has(install [16]byte) bool {
 	return slices.Contains(r.Installs, hex.EncodeToString(install[:]))
 }
 
-// Unbind lets the next installation that contacts the hub replace the bound one, which can
-// never bind again. The caller must make sure that the old PC is off.
+// UnbindInstall lets the next installation that contacts the hub take over a station. The current one
+// is never accepted again. The caller must make sure that the old PC is off.
 //
-// A hub without the document store cannot remember the old installation, and only its leader
-// can unbind.
+// A hub without the document store cannot remember the old installation, and only its leader can unbind.
 func (h *Hub) Unbind(ctx context.Context, station journal.Station, epoch journal.Epoch) error {
 	release := fsm.UnbindInstall{At: h.now(), Station: station, Epoch: epoch}
 	if !h.HasDocuments() {
@@ -63,8 +62,8 @@ func (h *Hub) Unbind(ctx context.Context, station journal.Station, epoch journal
 	return h.Execute(ctx, release)
 }
 
-// Readmit clears the list of a station's replaced installations. It undoes an Unbind made by
-// mistake, and leaves a bound installation in place.
+// ReadmitInstalls clears the list of a station's replaced installations. It undoes an UnbindInstall
+// made by mistake, and does not affect the station's current installation.
 func (h *Hub) Readmit(ctx context.Context, station journal.Station) error {
 	return docstore.Write(ctx, h, replacements.Set(strconv.FormatUint(uint64(station), 10), replacement{}))
 }

@@ -30,10 +30,10 @@ type Restore struct {
 	Reviewed []string  `json:"reviewed,omitempty"` // see package access
 }
 
-// Restores holds the latest restore under RestoreKey. A hub that was never restored has none.
+// Restores is the document collection that records the hub's latest restore from a backup, if any.
 const Restores docstore.Collection[Restore] = "restore"
 
-// RestoreKey is the only key of Restores.
+// RestoreKey is the key of the only document in Restores.
 const RestoreKey = "latest"
 
 // Collections whose documents grant access and may have been revoked after a backup. SeedNode
@@ -46,7 +46,8 @@ const (
 	OpenDataCollection   = "open-data"
 )
 
-// restoreChanges depends on the backup and the peers alone: all nodes must start with one state.
+// restoreChanges returns the document changes that record a restore and suspend credentials. They
+// depend only on the backup and the peers, because all nodes must start with the same state.
 func restoreChanges(o SeedOptions) (fsm.DocumentChanges, error) {
 	record, err := json.Marshal(Restore{Backup: o.Backup, Lineage: hex.EncodeToString(o.Lineage[:])})
 	return fsm.DocumentChanges{Edit: suspend, Put: fsm.Document{Name: string(Restores) + "/" + RestoreKey, Version: 1, Body: record}}, err
@@ -59,7 +60,7 @@ func suspend(d fsm.Document) ([]byte, error) {
 	}
 	var fields map[string]json.RawMessage
 	if err := json.Unmarshal(d.Body, &fields); err != nil || fields == nil {
-		return nil, cmp.Or(err, errors.New("not a JSON object"))
+		return nil, cmp.Or(err, errors.New("document is not a JSON object"))
 	}
 	fields["suspended"] = json.RawMessage("true")
 	return json.Marshal(fields)

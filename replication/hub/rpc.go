@@ -53,7 +53,7 @@ type nodeInfo struct {
 	Voters  []string `json:"voters"`  // IDs, from raft's configuration
 
 	Clock hubclock.Sample `json:"clock,omitzero"`
-	About json.RawMessage `json:"about,omitempty"` // see Describe
+	About json.RawMessage `json:"about,omitempty"` // see SetMachineInfo
 }
 
 func (h *Hub) serveRPC(c net.Conn) {
@@ -114,7 +114,7 @@ func (h *Hub) nodeInfoFor(id string) nodeInfo {
 	return n
 }
 
-// hasHistory reports whether this node has more than the bootstrap entry.
+// hasHistory reports whether this node's raft log has entries beyond the bootstrap entry.
 func (h *Hub) hasHistory() bool {
 	last, err := h.logs.LastIndex()
 	return err != nil || last > 1 || h.fsm.Applied().Index > 0
@@ -138,7 +138,7 @@ func readFrame(r io.Reader, v any) error {
 	}
 	size := binary.BigEndian.Uint32(n[:])
 	if size > maxFrame {
-		return fmt.Errorf("frame of %d bytes is too large", size)
+		return fmt.Errorf("RPC frame of %d bytes is too large", size)
 	}
 	b := make([]byte, size)
 	if _, err := io.ReadFull(r, b); err != nil {

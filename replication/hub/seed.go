@@ -16,13 +16,12 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Lineage identifies a hub that was restored from a backup, and is also the incarnation in its
-// state. Nodes of different lineages reject each other's raft connections, which separates a
-// restored hub from the original and from other restores. It is zero for a hub that was never
-// restored.
+// A Lineage is the ID of a hub that was restored from a backup; fsm.View.Incarnation returns the same
+// ID. Nodes of different lineages reject each other's raft connections, which separates a restored hub
+// from the original and from other restores. It is zero for a hub that was never restored.
 type Lineage [8]byte
 
-// lineageFile holds the Lineage in the directory of a restored hub's node.
+// lineageFile names the file in which a node of a restored hub stores its Lineage.
 const lineageFile = "LINEAGE"
 
 // SeedOptions configure SeedNode. Dir, Peers and Lineage are required.
@@ -45,7 +44,7 @@ var ErrNodeExists = errors.New("the directory holds a hub node already")
 // it under a temporary name.
 func SeedNode(o SeedOptions, from io.Reader) (r fsm.RewriteResult, err error) {
 	if o.Lineage == (Lineage{}) || len(o.Peers) == 0 {
-		return r, errors.New("a restored hub needs peers and a lineage")
+		return r, errors.New("a restored hub needs a list of peers and a lineage ID")
 	}
 	o.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	if o.Now == nil {
@@ -74,7 +73,7 @@ func seedSnapshot(o SeedOptions, from io.Reader) (r fsm.RewriteResult, err error
 		return r, err
 	}
 	if head.Index == 0 || head.Term == 0 {
-		return r, fmt.Errorf("%w: it is from a hub that never ran", fsm.ErrSnapshot)
+		return r, fmt.Errorf("%w: the snapshot is from a hub that never ran", fsm.ErrSnapshot)
 	}
 	changes, err := restoreChanges(o)
 	if err != nil {
@@ -111,8 +110,9 @@ func seedTerm(o SeedOptions, raftDir string, term uint64) error {
 	return errors.Join(logs.SetUint64([]byte("CurrentTerm"), term), logs.Close())
 }
 
-// lineage returns this node's lineage. The state repeats it with a checksum, so a damaged or
-// missing file is repaired: with another lineage the node would be refused by all others.
+// lineage returns the ID of the restore that this node belongs to. The state has a checksummed copy,
+// from which a damaged or missing file is repaired: with a wrong ID, all other nodes would refuse this
+// one.
 func (h *Hub) lineage() (Lineage, error) {
 	l, readErr := lineageOf(h.o.Dir)
 	var want Lineage
@@ -130,7 +130,7 @@ func (h *Hub) lineage() (Lineage, error) {
 	return want, vfs.WriteFileAtomic(vfs.OS, filepath.Join(h.o.Dir, lineageFile), want[:], 0o600)
 }
 
-// lineageOf reads a node's lineage. It is zero if the hub was never restored.
+// lineageOf reads a node's Lineage from its directory. It is zero if the hub was never restored.
 func lineageOf(dir string) (l Lineage, err error) {
 	name := filepath.Join(dir, lineageFile)
 	if _, err := vfs.OS.Stat(name); err != nil {

@@ -91,7 +91,7 @@ func (h *Hub) fetchSnapshotFrom(p Peer) (uint64, error) {
 func (h *Hub) storeSnapshot(l snapshotMeta, from io.Reader) (err error) {
 	defer func() {
 		if p := recover(); p != nil { // raft panics on an invalid configuration
-			err = fmt.Errorf("configuration of the snapshot: %v", p)
+			err = fmt.Errorf("the snapshot has an invalid raft configuration: %v", p)
 		}
 	}()
 	_, trans := raft.NewInmemTransport("") // needed only to encode addresses

@@ -19,7 +19,7 @@ type contact struct {
 	otherAt time.Time // when it was last rejected
 
 	health Health       // from its last hello
-	cache  *resultCache // results computed from its register; see Cached
+	cache  *resultCache // results computed from its register; see CachedResult
 }
 
 // rejectedInstallTTL is how long StationStatus.Other reports a rejected installation after its

@@ -27,7 +27,7 @@ const (
 	handshakeTimeout      = 10 * time.Second
 )
 
-// stream is raft's StreamLayer; other connections go to serve.
+// stream implements raft.StreamLayer on the raft port, and passes non-raft connections to a handler.
 type stream struct {
 	listener net.Listener
 	server   *tls.Config
@@ -85,7 +85,7 @@ func (s *stream) run() {
 	}
 }
 
-// admit performs the handshake and dispatches the connection by its purpose.
+// admit performs the TLS handshake and dispatches the connection by its first byte, the purpose.
 func (s *stream) admit(c *inbound) {
 	end := s.untilClosed(c)
 	err := c.SetDeadline(time.Now().Add(handshakeTimeout))
@@ -136,7 +136,7 @@ func (s *stream) admit(c *inbound) {
 	}
 }
 
-// purposeBytes returns the first bytes of a raft connection.
+// purposeBytes returns the prefix that identifies a connection as raft traffic of a hub with lineage l.
 func (l Lineage) purposeBytes() []byte {
 	if l == (Lineage{}) {
 		return []byte{purposeRaft}
@@ -144,8 +144,8 @@ func (l Lineage) purposeBytes() []byte {
 	return append([]byte{purposeRestored}, l[:]...)
 }
 
-// readPurpose reads the first bytes of a connection. It returns purposeRestored as purposeRaft
-// with a lineage.
+// readPurpose reads the prefix that identifies a connection's protocol. For the raft connection of a
+// restored hub it returns purposeRaft and the hub's Lineage.
 func readPurpose(c io.Reader) (purpose byte, l Lineage, err error) {
 	var b [1]byte
 	if _, err = io.ReadFull(c, b[:]); err != nil || b[0] != purposeRestored {
@@ -155,7 +155,7 @@ func readPurpose(c io.Reader) (purpose byte, l Lineage, err error) {
 	return purposeRaft, l, err
 }
 
-// untilClosed closes c when the stream is closed, unless end was called before.
+// untilClosed arranges for c to be closed when s closes. The returned function cancels that.
 func (s *stream) untilClosed(c *inbound) (end func()) {
 	over := make(chan struct{})
 	go func() {
@@ -255,7 +255,7 @@ func (c *recordingConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// inbound is an accepted connection that frees its slot when it is closed.
+// inbound is an accepted connection that counts against the connection limit until it is closed.
 type inbound struct {
 	*tls.Conn
 	free func()

@@ -57,7 +57,7 @@ func (h *Hub) waitForBacklog() {
 	}
 }
 
-// mayApply is called before each transaction of the state machine.
+// mayApply returns an error if the disk is too full for the state machine's next transaction.
 func (h *Hub) mayApply() error {
 	if h.o.brake != nil {
 		h.o.brake()

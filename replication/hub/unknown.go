@@ -34,14 +34,15 @@ type UnknownStation struct {
 	key ed25519.PublicKey // nil for a file
 }
 
-// unknownStations is held in memory only, because such a station keeps retrying every node.
+// unknownStations tracks unregistered stations that contact this node. It is held in memory only,
+// because such a station keeps retrying every node.
 type unknownStations struct {
 	mu    sync.Mutex
 	list  []UnknownStation // least recently heard first
 	first journal.Station  // see Hub.FirstNumber; 0 until drawn
 }
 
-// noteUnknown records a contact. key is nil for a courier's file.
+// noteUnknown records a contact from an unregistered station. key is nil for a courier file.
 func (h *Hub) noteUnknown(station journal.Station, key ed25519.PublicKey) {
 	u, now := &h.unknown, h.o.Now().UTC().Truncate(time.Second)
 	u.mu.Lock()
@@ -83,8 +84,8 @@ func (h *Hub) UnknownStations() (list []UnknownStation, err error) {
 	return list, err
 }
 
-// Claimed reports whether a station that was not registered has contacted this node under
-// the number. Such a number is not given to a new station.
+// IsNumberClaimed reports whether an unregistered station has contacted this node under the given
+// station number. Such a number is not given to a new station.
 func (h *Hub) Claimed(station journal.Station) bool {
 	h.unknown.mu.Lock()
 	defer h.unknown.mu.Unlock()
@@ -94,7 +95,7 @@ func (h *Hub) Claimed(station journal.Station) bool {
 // Restored reports whether the hub was restored from a backup, by any version of tramxa.
 func (h *Hub) Restored() bool { return h.stream.getLineage() != Lineage{} }
 
-// FirstNumber returns where the search for a free station number starts.
+// FirstStationNumber returns the number at which the search for a free station number starts.
 func (h *Hub) FirstNumber() journal.Station {
 	if !h.Restored() {
 		return 1

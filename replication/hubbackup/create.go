@@ -19,8 +19,8 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Source is the state to back up: that of a running or a stopped node. The data that fn read is
-// valid only if View returns nil.
+// A Source provides the replicated state of a running or stopped node for a backup. The data that fn
+// has read is valid only if View returns nil.
 type Source interface {
 	View(fn func(*fsm.View) error) error
 }

@@ -41,7 +41,7 @@ func numberOf(name string) (uint64, bool) {
 	return n, ok && ok2 && err == nil && n > 0 && n <= maxNumber && backupName(n) == name
 }
 
-// numbers lists the backups in a folder in ascending order. A missing folder has none.
+// numbers returns the serial numbers of the backups in a folder, ascending. A missing folder has none.
 func numbers(fsys vfs.FS, folder string) (all []uint64, err error) {
 	names, err := fsys.ReadDir(folder)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -56,10 +56,10 @@ func numbers(fsys vfs.FS, folder string) (all []uint64, err error) {
 	return all, err
 }
 
-// Find returns the path of a backup. If at is a file, it returns at. Otherwise it searches at
-// and its node folders for the backup with the given number, or for the newest if number is 0.
-// If several nodes have that number, at must be the folder of one. It returns ErrNoBackup if
-// there is no match.
+// Find returns the path of a backup. If the path at is a file, Find returns it. Otherwise it searches
+// that directory and its per-node folders for the backup with the given number, or the newest if number
+// is 0. If several nodes have that number, at must be the folder of one. It returns ErrNoBackup if
+// nothing matches.
 func Find(at string, number uint64) (string, error) {
 	info, err := os.Stat(at)
 	if err != nil {
@@ -123,8 +123,7 @@ func headerOf(name string) (Header, error) {
 	return ReadHeader(f)
 }
 
-// Newest returns the header of a node's newest complete backup in the destination place, or
-// ErrNoBackup.
+// Newest returns the header of a node's newest complete backup in the directory place, or ErrNoBackup.
 func Newest(place string, pin identity.Pin, node string) (Header, error) {
 	folder := filepath.Join(place, folderName(pin, node))
 	all, err := numbers(vfs.OS, folder)

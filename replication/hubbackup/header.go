@@ -76,7 +76,7 @@ func ReadHeader(r io.Reader) (Header, error) {
 	b := make([]byte, headerSize)
 	if _, err := io.ReadFull(r, b); err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return Header{}, fmt.Errorf("%w: cut short", ErrDamaged)
+			return Header{}, fmt.Errorf("%w: the header is cut short", ErrDamaged)
 		}
 		return Header{}, err
 	}

@@ -34,7 +34,7 @@ const (
 	cipherGCM   = 1
 )
 
-// Errors about keys.
+// Errors about the backup key file and the recovery code.
 var (
 	ErrBadKeys   = errors.New("hub backup key file is damaged or not a tramxa file")
 	ErrWrongCode = hint.New("recovery code does not open this backup", "it is the code of another hub or node, or an older one")
@@ -63,14 +63,14 @@ func newKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey,
 		return k, errors.New("encrypt keys: a recovery code is needed")
 	}
 	if ca != nil && (len(ca) != ed25519.PrivateKeySize || identity.Pin(ca.Public().(ed25519.PublicKey)) != pin) {
-		return k, hint.New("the authority is not this hub's", "its file was made by the first 'tramxa hub init'")
+		return k, hint.New("the CA key does not belong to this hub", "its file was made by the first 'tramxa hub init'")
 	}
 	if _, err := io.ReadFull(rand, k.data[:]); err != nil {
-		return k, fmt.Errorf("make keys: %w", err)
+		return k, fmt.Errorf("generate backup keys: %w", err)
 	}
 	wrap, err := aesgcm.NewKeyWrap(cost, rand)
 	if err != nil {
-		return k, fmt.Errorf("make keys: %w", err)
+		return k, fmt.Errorf("generate backup keys: %w", err)
 	}
 	head := []byte{kdfArgon2id, cipherGCM, 0, 0}
 	head = binary.BigEndian.AppendUint32(head, wrap.Time)
@@ -87,7 +87,7 @@ func newKeys(pin identity.Pin, code backups.RecoveryCode, ca ed25519.PrivateKey,
 	return k, err
 }
 
-// codeText returns the 25 characters of the code, from which its key is derived.
+// codeText returns the 25 characters of the recovery code, from which an encryption key is derived.
 func codeText(code backups.RecoveryCode) string {
 	g := code.Groups()
 	return strings.Join(g[:], "")
@@ -109,12 +109,12 @@ func checkSealed(b []byte) error {
 		return fmt.Errorf("%w: unknown encryption method", ErrBadKeys)
 	}
 	if !parseKeyWrap(b).Valid() {
-		return fmt.Errorf("%w: a number is out of range", ErrBadKeys)
+		return fmt.Errorf("%w: the Argon2 cost is out of range", ErrBadKeys)
 	}
 	return nil
 }
 
-// openSealed decrypts the keys or returns ErrWrongCode. ca is nil if they contain no CA key.
+// openSealed decrypts the backup keys with the recovery code, or returns ErrWrongCode. ca may be nil.
 func openSealed(sealed [sealedSize]byte, pin identity.Pin, code backups.RecoveryCode) (k Keys, ca ed25519.PrivateKey, err error) {
 	head := sealed[:sealedHead]
 	plain, err := parseKeyWrap(head).Open(codeText(code), sealed[sealedHead:], codeData(head, pin))
@@ -159,13 +159,13 @@ func LoadKeys(name string) (Keys, error) {
 	return ParseKeys(b)
 }
 
-// Save writes the key file to dir, readable only by its owner. It replaces an existing file,
-// after which older backups need their own recovery code.
+// Save writes the backup key file to dir, readable only by its owner. It replaces an existing file,
+// after which older backups open only with the recovery code of their time.
 func (k Keys) Save(dir string) error {
 	return vfs.WriteFileAtomic(vfs.OS, filepath.Join(dir, KeyName), k.Marshal(), 0o600)
 }
 
-// id returns an identifier of the data key that does not reveal it.
+// id returns an identifier of the backup encryption key that does not reveal the key.
 func (k Keys) id() [8]byte {
 	id, _ := hkdf.Key(sha256.New, k.data[:], nil, "tramxa hub copy key id", 8) // fails only for lengths beyond 8 kB
 	return [8]byte(id)

@@ -62,14 +62,14 @@ func (m Manifest) check() error {
 		return err
 	}
 	if m.Version != version || len(state) != len(journal.Hash{}) || len(incarnation) != 8 || m.Index == 0 || m.Term == 0 || m.Fold == 0 || m.Stations < 0 {
-		return errors.New("a field is out of range")
+		return errors.New("a manifest field is out of range")
 	}
 	if len(m.Peers) == 0 || len(m.Peers) > maxPeers || len(m.Accounts) > maxAccounts || len(m.Program) > maxText || len(m.Node) > maxText {
-		return errors.New("a field is out of range")
+		return errors.New("a manifest field is empty or too long")
 	}
 	for _, p := range m.Peers {
 		if p.ID == "" || max(len(p.ID), len(p.Raft), len(p.Link)) > maxText {
-			return errors.New("a peer is invalid")
+			return errors.New("a node in the manifest has an invalid ID or address")
 		}
 	}
 	return nil

@@ -101,7 +101,7 @@ func (c *Backup) readManifest(r io.Reader) error {
 	}
 	size := binary.BigEndian.Uint32(n[:])
 	if size > maxManifest {
-		return fmt.Errorf("%w: manifest of %d bytes", ErrDamaged, size)
+		return fmt.Errorf("%w: the manifest of %d bytes is too large", ErrDamaged, size)
 	}
 	b := make([]byte, size)
 	if _, err := io.ReadFull(r, b); err != nil {

@@ -13,8 +13,8 @@ import (
 	"tramxa/replication/hub"
 )
 
-// Lineage returns the lineage of the hub that peers form when restored from this backup. It is
-// the same on each of them, and differs for other peers or another backup.
+// Lineage returns the cluster identifier for the hub that peers form when restored from this backup. It
+// is the same on each of them, and differs for other peers or another backup.
 func (c *Backup) Lineage(peers []hub.Peer) (l hub.Lineage) {
 	peers = slices.SortedFunc(slices.Values(peers), func(a, b hub.Peer) int { return strings.Compare(a.ID, b.ID) })
 	state := c.Manifest.StateHash()

@@ -59,15 +59,14 @@ func (c *Backup) verify(ctx context.Context, work string, log *slog.Logger, free
 	return fmt.Errorf("%w: %w", ErrDamaged, err)
 }
 
-// freeSpace is vfs.FS.Free.
+// A freeSpace returns the free bytes on the disk of dir. Tests replace vfs.FS.Free with it.
 type freeSpace func(dir string) (uint64, error)
 
 // verifyReserve is the disk space that Verify leaves free. It uses the hub's data disk, and the
 // hub stops if that fills up.
 const verifyReserve = 256 << 20
 
-// verifyCheckBytes is the number of backup bytes between checks of the disk space. They take
-// several times as much once decompressed.
+// verifyCheckBytes is how much of a backup is read between disk space checks. It expands several times.
 const verifyCheckBytes = 1 << 20
 
 // spaceCheckReader fails when ctx is done or the disk of dir has less than verifyReserve free.
@@ -110,11 +109,11 @@ func (c *Backup) checkState(ctx context.Context, v *fsm.View) error {
 	}
 	switch at := v.Applied(); {
 	case hash != m.StateHash():
-		return fmt.Errorf("%w: its hash is %x, the manifest has %s", ErrMismatch, hash[:8], m.State[:16])
+		return fmt.Errorf("%w: the state hash is %x, but the manifest has %s", ErrMismatch, hash[:8], m.State[:16])
 	case at.Index != m.Index || at.Term != m.Term:
-		return fmt.Errorf("%w: its raft index is %d, the manifest has %d", ErrMismatch, at.Index, m.Index)
+		return fmt.Errorf("%w: the restored raft index is %d, but the manifest has %d", ErrMismatch, at.Index, m.Index)
 	case hex.EncodeToString(incarnation[:]) != m.Incarnation:
-		return fmt.Errorf("%w: it has another incarnation", ErrMismatch)
+		return fmt.Errorf("%w: the hub's incarnation ID does not match the manifest", ErrMismatch)
 	}
 	return nil
 }

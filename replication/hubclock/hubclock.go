@@ -32,7 +32,7 @@ type file struct {
 	clock.State
 }
 
-// A Keeper is the clock of one hub node. It is safe for concurrent use.
+// A Clock provides the time of one hub node. It is safe for concurrent use.
 type Keeper struct {
 	clock  *clock.Clock
 	name   string
@@ -46,7 +46,7 @@ type Keeper struct {
 	dissent   map[journal.Station]time.Duration // how far the others are ahead of it
 }
 
-// Open returns the Keeper of the node in dir. Tests set o.Now and o.Uptime.
+// Open returns the Clock of the node in dir. Tests set o.Now and o.Uptime.
 func Open(dir string, o clock.Options) *Keeper {
 	k := &Keeper{name: filepath.Join(dir, File)}
 	var f file
@@ -62,7 +62,7 @@ func Open(dir string, o clock.Options) *Keeper {
 	return k
 }
 
-// Save writes the clock's state.
+// Save writes the last good time and the rest of the clock's state to the node's directory.
 func (k *Keeper) Save() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -77,7 +77,7 @@ func (k *Keeper) Save() error {
 // plus the uptime since.
 func (k *Keeper) Now() time.Time { return k.clock.Floor().Local() }
 
-// read returns the clock's status, and resets the votes after a jump.
+// read returns the clock's status. If the system clock has jumped, it discards earlier confirmations.
 func (k *Keeper) read() clock.Status {
 	s := k.clock.Status()
 	if boot := s.Wall.Round(0).Add(-k.uptime()); boot.Sub(k.boot).Abs() > time.Minute {
@@ -92,8 +92,8 @@ func (k *Keeper) reset() {
 	k.agreed, k.dissent = map[journal.Station]bool{}, map[journal.Station]time.Duration{}
 }
 
-// votes returns the confirmations of the node's time, and the size and skew of the largest
-// group of stations that agree on another time.
+// votes returns how many stations and operators have confirmed the node's time, and the size and skew
+// of the largest group of stations that agree on another time.
 func (k *Keeper) votes() (pro, contra int, skew time.Duration) {
 	if pro = len(k.agreed); k.confirmed {
 		pro++
@@ -112,9 +112,9 @@ func (k *Keeper) votes() (pro, contra int, skew time.Duration) {
 	return pro, contra, skew
 }
 
-// TimeFor counts a station's clock as a vote and returns the time for its welcome. If usable is
-// false, the station must ignore t. Older stations cannot ignore it, so t is then the time that
-// harms them least.
+// TimeForStation notes whether a station's clock agrees with the node's, and returns the time to send
+// in the welcome. If usable is false, the station must ignore t. Older stations cannot, so t is then
+// the time that harms them least.
 func (k *Keeper) TimeFor(hello link.Hello) (t time.Time, usable bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -156,15 +156,15 @@ type Sample struct {
 	Trusted bool  `json:"trusted"`
 }
 
-// Sample returns this node's Sample.
+// Sample returns this node's time and whether it is trusted, for the other nodes.
 func (k *Keeper) Sample() Sample {
 	s := k.clock.Status()
 	return Sample{s.Floor.Unix(), s.Doubt == ""}
 }
 
-// Compare adopts the time of the other nodes if a majority of all members agrees on it. A node
-// that distrusts its clock also adopts a single node's time if its own clock or history
-// supports it.
+// SyncWithPeers adopts the time of the other nodes if a majority of all members agrees on it. A node
+// that distrusts its clock also adopts a single node's time if that is near its system clock or last
+// good time.
 func (k *Keeper) Compare(others []Sample, members int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -203,7 +203,7 @@ func (k *Keeper) Confirm(t time.Time) error {
 	return k.Save()
 }
 
-// Settled reports whether the time is certain enough to delete data by it.
+// SafeToExpire reports whether the node's time is certain enough to delete expired data.
 func (k *Keeper) Settled() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -87,11 +87,11 @@ var nodeIDs = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]{0,31}$`)
 
 func validNodeID(id string) bool { return nodeIDs.MatchString(id) }
 
-// CreateNode writes a key, a certificate, the pin and the page key for the node id to dir,
+// CreateNode writes the key and certificate of node id, the CA's public key and the PageKey to dir,
 // which must exist. now is the certificate's NotBefore.
 func (c *CA) CreateNode(dir, id string, now time.Time) (*Node, error) {
 	if !validNodeID(id) {
-		return nil, fmt.Errorf("node id %q: at most 32 lower-case letters, digits, dots and hyphens", id)
+		return nil, fmt.Errorf("node id %q must consist of at most 32 lower-case letters, digits, dots and hyphens", id)
 	}
 	pub, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {

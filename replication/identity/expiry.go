@@ -16,11 +16,11 @@ type Clock struct {
 	Floor func() time.Time                      // last time known to be good; nil: none
 }
 
-// maxClockJump is how far a clock may be ahead of the last good time and still be trusted.
+// maxClockJump is how far a clock may be ahead of the last trusted time and still be trusted.
 const maxClockJump = 15 * 365 * 24 * time.Hour
 
-// check compares leaf's expiry with max(now, last good time, NotBefore). It ignores a clock
-// that is untrusted or implausibly far ahead, so that a dead clock battery does not lock a
+// check compares leaf's expiry with the latest of now, the last trusted time and NotBefore. It ignores
+// a clock that is untrusted or implausibly far ahead, so that a dead clock battery does not lock a
 // station out. NotBefore is never enforced, because a station's time may be behind.
 func (c Clock) check(leaf *x509.Certificate) error {
 	at := leaf.NotBefore

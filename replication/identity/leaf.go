@@ -21,7 +21,7 @@ import (
 // from the hub's state or replacing the CA, not by expiry.
 const certLifetime = 20 * 365 * 24 * time.Hour
 
-// nodePrefix starts the common name of a hub node; a station's is its number.
+// nodePrefix starts the common name in a hub node's certificate. A station's common name is its number.
 const nodePrefix = "hub/"
 
 // StationLeaf returns a station's self-signed client certificate; the hub checks the key

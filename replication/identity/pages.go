@@ -16,7 +16,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// pageKeyFile holds the result of PageKey on every node.
+// pageKeyFile names the file in which every node stores the result of CA.PageKey.
 const pageKeyFile = "pages.key"
 
 // PageKey returns the key of the root certificate for the hub's web pages. It is P-256, because
@@ -35,7 +35,7 @@ func (c *CA) PageKey() (*ecdsa.PrivateKey, error) {
 	}
 }
 
-// SavePageKey writes the page key to a node's directory. It replaces a damaged file, but not
+// SavePageKey writes the result of PageKey to a node's directory. It replaces a damaged file, but not
 // another hub's key.
 func (c *CA) SavePageKey(dir string) error {
 	key, err := c.PageKey()

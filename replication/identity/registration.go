@@ -28,7 +28,7 @@ type Registration struct {
 	Genesis     []byte       // encoded and signed
 }
 
-// registrationJSON is the file form; byte fields are base64.
+// registrationJSON is the JSON encoding of a Registration. Byte fields are base64.
 type registrationJSON struct {
 	Format      string `json:"format"`
 	Station     uint32 `json:"station"`
@@ -108,7 +108,7 @@ func ParseRegistration(b []byte) (Registration, error) {
 	r := Registration{Station: journal.Station(j.Station), Epoch: journal.Epoch(j.Epoch), Mint: j.Mint, Unit: j.Unit,
 		PublicKey: j.PublicKey, Genesis: j.Genesis}
 	if len(j.Secret) != len(r.Secret) || len(j.GenesisHash) != len(r.GenesisHash) {
-		return Registration{}, errors.New("registration: secret and genesis hash have 32 bytes each")
+		return Registration{}, errors.New("registration: the secret and the genesis hash must have 32 bytes each")
 	}
 	copy(r.Secret[:], j.Secret)
 	copy(r.GenesisHash[:], j.GenesisHash)

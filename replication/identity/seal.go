@@ -26,11 +26,11 @@ var ErrDecrypt = errors.New("message is damaged or not encrypted for this statio
 func Seal(station ed25519.PublicKey, plain []byte) ([]byte, error) {
 	point, err := new(edwards25519.Point).SetBytes(station)
 	if err != nil {
-		return nil, fmt.Errorf("the station's key: %w", err)
+		return nil, fmt.Errorf("invalid public key of the station: %w", err)
 	}
 	to, err := hpke.DHKEM(ecdh.X25519()).NewPublicKey(point.BytesMontgomery())
 	if err != nil {
-		return nil, fmt.Errorf("the station's key: %w", err)
+		return nil, fmt.Errorf("invalid public key of the station: %w", err)
 	}
 	sealed, err := hpke.Seal(to, hpke.HKDFSHA256(), hpke.AES256GCM(), []byte(sealInfo), plain)
 	return append([]byte{sealVersion}, sealed...), err

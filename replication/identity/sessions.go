@@ -17,7 +17,7 @@ type Sessions struct {
 	last []string // nodes, the newest last
 }
 
-// maxSessions is more than a hub has nodes.
+// maxSessions limits the cached TLS sessions, one per node. No hub has that many nodes.
 const maxSessions = 9
 
 func (s *Sessions) Get(node string) (*tls.ClientSessionState, bool) {
@@ -68,7 +68,7 @@ func (s *Sessions) Marshal() ([]byte, error) {
 	for _, node := range s.last {
 		ticket, state, err := s.byID[node].ResumptionState()
 		if err != nil || state == nil {
-			return nil, fmt.Errorf("the session with %s: %w", node, err)
+			return nil, fmt.Errorf("encode the TLS session with node %s: %w", node, err)
 		}
 		b, err := state.Bytes()
 		if err != nil {

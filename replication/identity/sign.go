@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-// signContext separates these signatures from those of TLS handshakes.
+// signContext separates the signatures of Node.Sign from those of TLS handshakes.
 const signContext = "tramxa node statement v1\x00"
 
 // Sign returns the node's signature of text, followed by its certificate.

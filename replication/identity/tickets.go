@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// maxTickets bounds the sessions remembered: about 1 kB each.
+// maxTickets limits the TLS sessions, about 1 kB each, that a node stores for resumption.
 const maxTickets = 4096
 
 // tickets stores TLS session state, including the client's certificate, on the server and gives
@@ -43,7 +43,7 @@ func (t *tickets) wrap(_ tls.ConnectionState, s *tls.SessionState) ([]byte, erro
 	return id[:], nil
 }
 
-// unwrap returns nil for an unknown ticket, which causes a full handshake. Each ticket is valid once.
+// unwrap returns the TLS session for a ticket, which is valid once, or nil to cause a full handshake.
 func (t *tickets) unwrap(identity []byte, _ tls.ConnectionState) (*tls.SessionState, error) {
 	if len(identity) != len(ticket{}) {
 		return nil, nil

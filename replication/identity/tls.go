@@ -45,7 +45,7 @@ func ServerTLS(node *Node, known Known) *tls.Config {
 // Peer returns the number and key of the station at the other end of an established connection.
 func Peer(cs tls.ConnectionState) (journal.Station, ed25519.PublicKey, error) {
 	if len(cs.PeerCertificates) != 1 {
-		return 0, nil, fmt.Errorf("%w: one certificate expected", ErrFormat)
+		return 0, nil, fmt.Errorf("%w: the peer must present exactly one certificate", ErrFormat)
 	}
 	return stationOf(cs.PeerCertificates[0])
 }
@@ -110,7 +110,7 @@ func PeerTLS(node *Node, clock Clock, allowed func(id string) bool) *tls.Config 
 
 func (p Pin) verify(cs tls.ConnectionState, clock Clock) (string, error) {
 	if len(cs.PeerCertificates) != 1 {
-		return "", fmt.Errorf("%w: one certificate expected", ErrFormat)
+		return "", fmt.Errorf("%w: the peer must present exactly one certificate", ErrFormat)
 	}
 	leaf := cs.PeerCertificates[0]
 	id, err := p.node(leaf)
@@ -126,7 +126,7 @@ func NodeOf(cs tls.ConnectionState) (string, error) {
 	if len(cs.PeerCertificates) == 1 {
 		return nodeOf(cs.PeerCertificates[0])
 	}
-	return "", fmt.Errorf("%w: one certificate expected", ErrFormat)
+	return "", fmt.Errorf("%w: the peer must present exactly one certificate", ErrFormat)
 }
 
 // SignedPeer reports whether the CA has signed the peer's node certificate. It ignores the

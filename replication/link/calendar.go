@@ -26,7 +26,7 @@ const (
 	capCalendar = "cal-"
 )
 
-// Calendars is implemented by Releases that also serve the calendar.
+// CalendarSource is an optional interface of a Releases that also serves the province's calendar.
 type Calendars interface {
 	// Calendar returns the calendar, or nil if the province has set none.
 	Calendar(context.Context, Peer) ([]byte, error)

@@ -56,7 +56,7 @@ type Client struct {
 	marks     []mark
 }
 
-// mark remembers when the bytes up to an offset were sent.
+// A mark records when a batch's bytes up to an offset were sent, to time their acknowledgment.
 type mark struct {
 	offset int
 	at     time.Duration
@@ -107,7 +107,7 @@ func (c *Client) Step(ev ClientEvent) []ClientEffect {
 	case m.Type == TypeResult:
 		return c.handleResult(m)
 	}
-	return failed(fmt.Errorf("%w: message type %d from a hub", ErrProtocol, m.Type))
+	return failed(fmt.Errorf("%w: the hub sent a message of unexpected type %d", ErrProtocol, m.Type))
 }
 
 func failed(err error) []ClientEffect { return []ClientEffect{{Err: err}} }
@@ -139,7 +139,7 @@ func (c *Client) sliceSize() int {
 	return maxSlice
 }
 
-// sendSlices sends as much of the batch as the window allows.
+// sendSlices sends as much of the current batch as the flow control window allows.
 func (c *Client) sendSlices(at time.Duration) (effects []ClientEffect) {
 	for c.sent < len(c.out.Batch) && c.sent < c.acked+c.window {
 		n := min(c.sliceSize(), len(c.out.Batch)-c.sent, c.acked+c.window-c.sent)

@@ -79,8 +79,8 @@ func (d *Dialer) responseTimeout() time.Duration {
 // take longer than the acknowledgments that are measured.
 func (d *Dialer) fetchTimeout() time.Duration { return cmp.Or(d.ResponseTimeout, 90*time.Second) }
 
-// observeHandshake records how long a link took to open, which is three round trips. This is
-// the only estimate available for the first batch.
+// observeHandshake records how long a link took to open, which is three round trips. This is the only
+// latency estimate available for the first batch.
 func (d *Dialer) observeHandshake(took time.Duration) {
 	d.handshakes.observe(took)
 	if d.responses.smoothed() == 0 {
@@ -139,9 +139,9 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	}
 	switch {
 	case herr != nil:
-		return nil, fmt.Errorf("%w: no welcome (http status %d)", ErrProtocol, resp.StatusCode)
+		return nil, fmt.Errorf("%w: the hub's response (http status %d) has no welcome", ErrProtocol, resp.StatusCode)
 	case w.Status == StatusWelcome:
-		return nil, fmt.Errorf("%w: welcome without upgrade", ErrProtocol)
+		return nil, fmt.Errorf("%w: the hub sent a welcome but did not upgrade the connection to WebSocket", ErrProtocol)
 	}
 	return nil, &RefusedError{w}
 }

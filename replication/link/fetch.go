@@ -171,7 +171,7 @@ func (l *FetchServer) Step(ev FetchEvent) []FetchEffect {
 	return l.chunks(m)
 }
 
-// chunks returns the responses to one request.
+// chunks returns the messages that carry the requested byte range of a batch.
 func (l *FetchServer) chunks(m Message) (effects []FetchEffect) {
 	piece := Message{Type: TypeChunk, Stream: m.Stream, Seq: m.Seq, Size: uint32(len(l.batch))}
 	if len(l.batch) == 0 {

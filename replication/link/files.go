@@ -53,8 +53,8 @@ func (h *Hub) fileCapabilities(hello Hello) []string {
 	return []string{CapFiles + "-" + strconv.FormatUint(uint64(digest), 36)}
 }
 
-// withFiles returns a message handler that answers file requests and passes all other
-// messages to next. A read-only link refuses puts.
+// withFiles returns a message handler that answers file requests and passes all other messages to next.
+// A read-only link refuses file writes.
 func (l *hubLink) withFiles(ctx context.Context, readOnly bool, next func([]byte) error) func([]byte) error {
 	files, ok := l.hub.o.Intake.(Files)
 	if !ok {
@@ -70,7 +70,7 @@ func (l *hubLink) withFiles(ctx context.Context, readOnly bool, next func([]byte
 			return err
 		}
 		if readOnly && q.Op == stationfiles.OpPut {
-			return fmt.Errorf("%w: put on a read-only link", ErrProtocol)
+			return fmt.Errorf("%w: the station tried to write a file over a read-only link", ErrProtocol)
 		}
 		a, err := files.FileRequest(ctx, l.hello, q)
 		if err != nil {

@@ -141,7 +141,7 @@ type hubLink struct {
 	notified uint64 // number of the newest mail message announced to the station
 }
 
-// run passes each received message to on until the link fails or on returns an error.
+// run passes each received message to the callback on, until the link fails or on returns an error.
 func (l *hubLink) run(ctx context.Context, on func(b []byte) error) error {
 	ws := l.session.ws
 	defer ws.Close()
@@ -245,9 +245,9 @@ func (l *hubLink) ping() {
 	}
 }
 
-// mailPollInterval is how often a node checks its own state for mail that Watch did not report:
-// messages that arrived while the link was opening or while another node leads. The check sends
-// nothing to the station.
+// mailPollInterval is how often a node checks its own state for mail that WatchMail did not report:
+// messages that arrived while the link was opening or while another node leads. The check sends nothing
+// to the station.
 const mailPollInterval = 10 * time.Second
 
 func (l *hubLink) notifyMail() {

@@ -30,7 +30,7 @@ const (
 // cryptographic proof.
 type HashPrefix [8]byte
 
-// Prefix returns the start of h.
+// HashPrefixOf returns the first 8 bytes of the chain hash h.
 func Prefix(h journal.Hash) HashPrefix { return HashPrefix(h[:8]) }
 
 // Head identifies the last record in one lane of a station's journal.
@@ -127,7 +127,7 @@ func (h Hello) Marshal() []byte {
 // ParseHello decodes the output of Hello.Marshal and rejects any other encoding.
 func ParseHello(b []byte) (Hello, error) {
 	if len(b) > maxHello {
-		return Hello{}, fmt.Errorf("%w: hello of %d bytes", ErrMalformed, len(b))
+		return Hello{}, fmt.Errorf("%w: a hello of %d bytes is too long", ErrMalformed, len(b))
 	}
 	r := reader{b: b}
 	h := Hello{ProtocolMin: r.u8(), ProtocolMax: r.u8()}
@@ -182,7 +182,7 @@ func (w Welcome) Marshal() []byte {
 // preserves an unknown Status.
 func ParseWelcome(b []byte) (Welcome, error) {
 	if len(b) > maxWelcome {
-		return Welcome{}, fmt.Errorf("%w: welcome of %d bytes", ErrMalformed, len(b))
+		return Welcome{}, fmt.Errorf("%w: a welcome of %d bytes is too long", ErrMalformed, len(b))
 	}
 	r := reader{b: b}
 	w := Welcome{Status: Status(r.u8()), Protocol: r.u8(), Epoch: journal.Epoch(r.uvarint(1<<32 - 1))}
@@ -215,10 +215,10 @@ func ParseWelcome(b []byte) (Welcome, error) {
 
 func header(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
 
-// fromHeader reverses header. max bounds the length of the result.
+// fromHeader decodes a base64 HTTP header value of at most max decoded bytes.
 func fromHeader(s string, max int) ([]byte, error) {
 	if len(s) > base64.RawURLEncoding.EncodedLen(max) {
-		return nil, fmt.Errorf("%w: header of %d characters", ErrMalformed, len(s))
+		return nil, fmt.Errorf("%w: an HTTP header of %d characters is too long", ErrMalformed, len(s))
 	}
 	b, err := base64.RawURLEncoding.Strict().DecodeString(s)
 	if err != nil {

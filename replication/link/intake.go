@@ -62,7 +62,7 @@ type Result struct {
 // Status is the outcome of a hello.
 type Status uint8
 
-// The statuses; the numbers are part of the format.
+// The statuses of a Welcome. The numbers are part of the wire format.
 const (
 	StatusWelcome      Status = 1 // batches may follow
 	StatusNotLeader    Status = 2 // retry at Leader

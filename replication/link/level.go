@@ -50,9 +50,9 @@ func (w Welcome) level(prefix string) uint8 {
 	return uint8(level)
 }
 
-// capNews is the prefix of the capability that carries a checksum of the releases, circulars
-// and signer roots available to the station. While the checksum is unchanged, there is nothing
-// new to download.
+// capNews is the prefix of the capability that carries a checksum of the releases, circulars and
+// trusted root certificates available to the station. While it is unchanged, there is nothing new to
+// download.
 const capNews = "news-"
 
 // NewsCapability returns the welcome capability that carries a checksum of the downloads

@@ -74,7 +74,7 @@ func StationBox(s journal.Station) (id BoxID) {
 	return id
 }
 
-// Box is a mailbox that a station opens.
+// A Box describes a mailbox that a station asks the hub to create.
 type Box struct {
 	ID     BoxID
 	Access [32]byte  // SHA-256 of the reader's secret

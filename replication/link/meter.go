@@ -10,8 +10,8 @@ import (
 // headers not. Safe for concurrent use.
 type Meter struct{ in, out atomic.Int64 }
 
-// Dial returns a function for Dialer.NetDial that dials with next and counts the bytes. A nil
-// next means net.Dialer.
+// Dial returns a function for Dialer.NetDial that dials with next and counts the connection's bytes. A
+// nil next means net.Dialer.
 func (m *Meter) Dial(next func(ctx context.Context, network, addr string) (net.Conn, error)) func(context.Context, string, string) (net.Conn, error) {
 	if next == nil {
 		next = netDialer.DialContext

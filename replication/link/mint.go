@@ -11,21 +11,19 @@ import (
 // that needs its own mint; in a welcome it carries the granted mint. Older versions ignore it.
 const capMint = "mint-"
 
-// MintRequestCapability returns the hello capability that requests a mint for the station copy
-// with the given name.
+// MintRequestCapability returns the hello capability that requests a mint for the given copy of a station.
 func MintRequestCapability(name [16]byte) string {
 	return capMint + base64.RawURLEncoding.EncodeToString(name[:])
 }
 
-// FirstCopy returns the name with which the original installation of a station requests a
-// replacement for its local mint. The hub grants a national mint, or repeats the station's own.
+// FirstCopyID returns the ID under which a station's original installation requests a nationally unique
+// mint in place of a local one. The hub grants such a mint, or repeats the station's own.
 func FirstCopy(install [16]byte) [16]byte {
 	sum := sha256.Sum256(append([]byte("tramxa first copy v1\x00"), install[:]...))
 	return [16]byte(sum[:16])
 }
 
-// MintRequest returns the name of the station copy that requests a mint. ok is false if h has
-// no such request.
+// MintRequest returns the ID of the station copy that requests a mint. ok is false if h requests none.
 func (h Hello) MintRequest() (name [16]byte, ok bool) {
 	for _, c := range h.Capabilities {
 		if text, is := strings.CutPrefix(c, capMint); is {

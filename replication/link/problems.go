@@ -22,7 +22,7 @@ const (
 // hubs ignore it.
 const capProblems = "ail-"
 
-// Names returns the hello capabilities that report a, or nil if a is zero.
+// Names returns the hello capabilities that report these problems, or nil if there are none.
 func (a Problems) Names() []string {
 	if a == 0 {
 		return nil

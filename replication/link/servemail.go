@@ -191,7 +191,7 @@ func (h *Hub) body(w http.ResponseWriter, r *http.Request, max int64) ([]byte, e
 	}
 	b, err := io.ReadAll(io.LimitReader(r.Body, max+1))
 	if err == nil && (len(b) == 0 || int64(len(b)) > max) {
-		err = fmt.Errorf("%w: %d bytes, at most %d", ErrProtocol, len(b), max)
+		err = fmt.Errorf("%w: the request body has %d bytes, but must have 1 to %d", ErrProtocol, len(b), max)
 	}
 	return b, err
 }

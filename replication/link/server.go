@@ -8,8 +8,8 @@ import (
 	"tramxa/replication/batch"
 )
 
-// ackInterval is the number of received bytes after which the hub sends TypeHave. On a fast
-// connection every message is larger.
+// ackInterval is the number of received batch bytes after which the hub sends an acknowledgment
+// (TypeHave). On a fast connection every message is larger.
 const ackInterval = 4 << 10
 
 // BatchBuffer holds the bytes of a batch that the hub has received from a station so far.
@@ -62,7 +62,7 @@ func (s *Server) Step(ev ServerEvent) []ServerEffect {
 	case err != nil:
 		return refused(err)
 	case s.awaiting:
-		return refused(fmt.Errorf("%w: message while a result is pending", ErrProtocol))
+		return refused(fmt.Errorf("%w: the station sent a message while waiting for a batch's result", ErrProtocol))
 	case m.Type == TypeOffer && !s.offered:
 		return s.offer(m)
 	case m.Type == TypeSlice && s.offered && m.Stream == s.lane:
@@ -90,7 +90,7 @@ func (s *Server) offer(m Message) []ServerEffect {
 func (s *Server) write(offset int, data []byte) []ServerEffect {
 	have := len(s.buf.Data)
 	if offset > have || offset+len(data) > s.buf.Size {
-		return refused(fmt.Errorf("%w: got bytes %d to %d with %d of %d received", ErrProtocol, offset, offset+len(data), have, s.buf.Size))
+		return refused(fmt.Errorf("%w: got bytes %d to %d of a batch, but only %d of its %d bytes were received before", ErrProtocol, offset, offset+len(data), have, s.buf.Size))
 	}
 	if end := offset + len(data); end > have {
 		s.buf.Data = append(s.buf.Data, data[have-offset:]...)
@@ -111,18 +111,18 @@ func (s *Server) have() ServerEffect {
 	return ServerEffect{Send: Message{Type: TypeHave, Stream: s.lane, Offset: uint32(s.acked)}.Marshal()}
 }
 
-// complete submits the batch if it matches the offer and belongs to the station.
+// complete submits a fully received batch if it has the announced ID and belongs to the station.
 func (s *Server) complete() []ServerEffect {
 	kept := s.buf
 	head, err := batch.Peek(kept.Data)
 	switch {
 	case batch.ID(kept.Data) != kept.ID:
-		err = fmt.Errorf("%w: batch does not match the offer", ErrProtocol)
+		err = fmt.Errorf("%w: the batch does not have the ID that the station announced", ErrProtocol)
 	case err != nil:
 		s.buf = BatchBuffer{}
 		return append([]ServerEffect{{Keep: &BatchBuffer{}}}, s.respond(Result{Kind: ResultUnsupported})...)
 	case head.Origin.Station != s.station || head.Origin.Lane != s.lane:
-		err = fmt.Errorf("%w: batch belongs to station %d lane %d", ErrProtocol, head.Origin.Station, head.Origin.Lane)
+		err = fmt.Errorf("%w: the batch belongs to station %d lane %d, which is not the sender's station or the announced lane", ErrProtocol, head.Origin.Station, head.Origin.Lane)
 	}
 	if err != nil {
 		return []ServerEffect{{Keep: &BatchBuffer{}}, {Err: err}}
@@ -133,7 +133,7 @@ func (s *Server) complete() []ServerEffect {
 
 func (s *Server) handleResult(v Result) []ServerEffect {
 	if !s.awaiting {
-		return refused(errors.New("link: internal error: result without a batch"))
+		return refused(errors.New("link: internal error: got a result, but no batch was submitted"))
 	}
 	return append(s.respond(v), ServerEffect{Keep: s.bufferAfter(v)})
 }

@@ -10,7 +10,7 @@ import (
 // empty.
 const SignersPath = UpdatePath + "/signers"
 
-// MaxSigners bounds the bytes of that list.
+// MaxSigners is the maximum size in bytes of the root certificates served at SignersPath.
 const MaxSigners = 60_000
 
 func (h *Hub) signers(w http.ResponseWriter, r *http.Request, p Peer) error {

@@ -26,7 +26,7 @@ const (
 	requestTimeout     = 30 * time.Second
 )
 
-// requests counts and limits concurrent requests.
+// requests counts and limits stations' concurrent update and mail requests.
 type requests struct {
 	mu   sync.Mutex
 	busy map[journal.Station]int
@@ -167,7 +167,7 @@ func parseUpdateQuery(r *http.Request) (a UpdateQuery, err error) {
 	}
 	a.App, a.Systems = q.Get("app"), q["system"]
 	if len(a.App) > maxApp || len(a.Systems) == 0 || len(a.Systems) > maxSystems || len(q["from"]) > maxSystems {
-		return a, fmt.Errorf("%w: query needs a version and 1 to %d systems", ErrProtocol, maxSystems)
+		return a, fmt.Errorf("%w: an update query must name a version and 1 to %d platforms", ErrProtocol, maxSystems)
 	}
 	if a.Sequence, err = strconv.ParseUint(q.Get("sequence"), 10, 60); err != nil {
 		return a, fmt.Errorf("%w: parameter sequence must be a number", ErrProtocol)
@@ -185,7 +185,7 @@ func parseUpdateQuery(r *http.Request) (a UpdateQuery, err error) {
 func (h *Hub) part(w http.ResponseWriter, r *http.Request, p Peer, name string) error {
 	hash, err := ParseHash(name)
 	if err != nil || hash == (Hash{}) {
-		return fmt.Errorf("%w: invalid part hash", ErrProtocol)
+		return fmt.Errorf("%w: the hash of the requested release file is invalid", ErrProtocol)
 	}
 	file, err := h.o.Releases.Part(r.Context(), p, hash)
 	if err != nil {
@@ -204,7 +204,7 @@ func (h *Hub) part(w http.ResponseWriter, r *http.Request, p Peer, name string) 
 func (h *Hub) circular(w http.ResponseWriter, r *http.Request, p Peer) error {
 	names := r.URL.Query()["have"]
 	if len(names) > MaxHave {
-		return fmt.Errorf("%w: more than %d circulars named", ErrProtocol, MaxHave)
+		return fmt.Errorf("%w: the request lists more than %d circulars", ErrProtocol, MaxHave)
 	}
 	have := make([]Hash, len(names))
 	for i, name := range names {

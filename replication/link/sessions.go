@@ -14,11 +14,11 @@ import (
 // replaces it. It is a variable for tests.
 var probeTimeout = 5 * time.Second
 
-// maxPerStation bounds the connections of one station: a link and its successor.
+// maxPerStation limits a station's connections to its current link and the one that replaces it.
 const maxPerStation = 2
 
-// session is one connection of a station. It holds a slot from enter to leave, is the station's
-// active session after activate, and has an open link after attach.
+// A session is one connection of a station. It counts against the connection limit from enter to leave,
+// is the station's active session after activate, and has an open link after attach.
 type session struct {
 	boot   [8]byte
 	ended  bool            // replaced by another session; guarded by sessions.mu
@@ -103,8 +103,8 @@ func (s *sessions) activate(st journal.Station, o *session) bool {
 	return true
 }
 
-// tryActivate makes o the active session and returns nil, unless a session other than over is
-// active, which it returns. over is a session that has already been ended.
+// tryActivate makes o the station's active session and returns nil. If another session is active, it
+// returns that one instead, unless it is the already ended session given as over.
 func (s *sessions) tryActivate(st journal.Station, o, over *session) *session {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -115,7 +115,7 @@ func (s *sessions) tryActivate(st journal.Station, o, over *session) *session {
 	return nil
 }
 
-// end closes the link of o, or makes attach close it.
+// end closes the link of session o now or, if the link is still opening, as soon as it is attached.
 func (s *sessions) end(o *session) {
 	s.mu.Lock()
 	o.ended = true
@@ -162,7 +162,7 @@ func (o *session) markAlive() {
 	}
 }
 
-// sending reports whether a station is sending records over its link here.
+// sending reports whether a station is currently sending records to this node.
 func (s *sessions) sending(st journal.Station, now time.Time) bool {
 	s.mu.Lock()
 	o := s.open[st]

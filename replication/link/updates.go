@@ -107,7 +107,7 @@ type Offer struct {
 	After      int64         `json:"after,omitempty"` // delay in seconds from the start of the night, to spread the load
 }
 
-// OfferedPart is a file of an offer that this station can use.
+// An OfferedPart describes a downloadable file of an offered release that the station can use.
 type OfferedPart struct {
 	SHA256 Hash   `json:"sha256"`
 	Size   int64  `json:"size"`
@@ -143,18 +143,18 @@ func ParseOffer(r io.Reader) (*Offer, error) {
 		return nil, fmt.Errorf("%w: offer: %w", ErrProtocol, err)
 	}
 	if o.Sequence == 0 || len(o.Manifest) == 0 || len(o.Parts) == 0 {
-		return nil, fmt.Errorf("%w: an offer without number, manifest or parts", ErrProtocol)
+		return nil, fmt.Errorf("%w: an offered release lacks its number, manifest or files", ErrProtocol)
 	}
 	for _, p := range o.Parts {
 		if p.SHA256 == (Hash{}) || p.Size <= 0 {
-			return nil, fmt.Errorf("%w: an offered part without hash or size", ErrProtocol)
+			return nil, fmt.Errorf("%w: an offered release file lacks its hash or size", ErrProtocol)
 		}
 	}
 	return &o, nil
 }
 
 func strictJSON(r io.Reader, max int64, into any) error {
-	b, err := bounded.ReadAll(r, max, fmt.Errorf("%w: more than %d bytes", ErrProtocol, max))
+	b, err := bounded.ReadAll(r, max, fmt.Errorf("%w: the JSON body exceeds %d bytes", ErrProtocol, max))
 	if err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ var (
 	// ErrFenced means that the station is fenced or its key is not that of its current epoch.
 	ErrFenced = errors.New("this epoch of the station is fenced")
 	// ErrNoPart means that no release available to the station contains the file.
-	ErrNoPart = errors.New("no release has this part")
+	ErrNoPart = errors.New("no offered release has this file")
 	// ErrUnavailable means that this node cannot serve the request now. Retry later or on another node.
 	ErrUnavailable = errors.New("temporarily unavailable")
 	// ErrConflict means that the request conflicts with the hub's state. A retry would fail too.

@@ -72,7 +72,7 @@ func (b *Outbox) HashAt(at journal.Seq) (journal.Hash, error) {
 	return b.Station.HashAt(journal.LaneRegister, at), nil
 }
 
-// Read calls fn for the records from a sequence.
+// Read calls fn for each record, starting at the sequence from.
 func (b *Outbox) Read(ctx context.Context, from journal.Seq, fn func(journal.Record) error) error {
 	b.Station.mu.Lock()
 	recs := b.lanes[journal.LaneRegister].records
@@ -85,7 +85,7 @@ func (b *Outbox) Read(ctx context.Context, from journal.Seq, fn func(journal.Rec
 	return ctx.Err()
 }
 
-// Wait polls until the head is above after.
+// Wait blocks until the station has a record beyond the sequence after.
 func (b *Outbox) Wait(ctx context.Context, after journal.Seq) error {
 	for tick := time.NewTicker(5 * time.Millisecond); ; {
 		if head, _ := b.Head(); head > after {
@@ -108,7 +108,7 @@ func (b *Outbox) Acked() journal.Seq {
 	return b.acked
 }
 
-// SetAcked moves the cursor and records the acknowledgment in the Oracle.
+// SetAcked advances the station's cursor and records the acknowledgment for Cluster.Check to verify.
 func (b *Outbox) SetAcked(_ context.Context, seq journal.Seq, _ journal.Hash, _ time.Time) error {
 	b.mu.Lock()
 	b.acked = seq
@@ -120,8 +120,8 @@ func (b *Outbox) SetAcked(_ context.Context, seq journal.Seq, _ journal.Hash, _ 
 // maxUnacked bounds a station's unacknowledged records under load, so that a slow machine can catch up.
 const maxUnacked = 150
 
-// LinkLoad makes every station write records and send them with a real Spoke. stop ends the
-// writing, waits until all records are acknowledged, and stops the spokes.
+// StartLinkLoad makes every station write records and send them over a real link. The returned function
+// ends the writing, waits until all records are acknowledged, and closes the links.
 func (w *Cluster) LinkLoad() (stop func()) {
 	w.T.Helper()
 	ctx, cancel := context.WithCancel(context.Background())

@@ -10,8 +10,7 @@ import (
 	"tramxa/replication/link"
 )
 
-// Load makes every station write records and submit them directly to the nodes. stop ends the
-// load and waits for it.
+// StartLoad makes every station write records and submit them directly to the nodes, until stop is called.
 func (w *Cluster) Load() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup

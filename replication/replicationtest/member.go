@@ -56,8 +56,7 @@ func (w *Cluster) NewNode() *Node {
 	return n
 }
 
-// WaitStatus waits until is returns true for the node's status. want describes the condition
-// for the failure message.
+// WaitStatus waits until the node's status satisfies the predicate, which want describes for a failure.
 func (w *Cluster) WaitStatus(n *Node, want string, is func(hub.Status) bool) {
 	w.T.Helper()
 	ctx, cancel := context.WithTimeout(w.T.Context(), Timeout)

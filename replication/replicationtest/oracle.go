@@ -95,14 +95,14 @@ func (w *Cluster) Check() {
 func (s *Station) check(t testing.TB, v *fsm.View, acked journal.Seq, folds map[journal.Seq]journal.Hash) error {
 	st, ok, err := v.Station(s.Origin.Station)
 	if err != nil || !ok {
-		return fmt.Errorf("not known: %w", err)
+		return fmt.Errorf("the node does not know the station: %w", err)
 	}
 	mark := st.Lane[journal.LaneRegister]
 	if mark.Seq < acked {
-		return fmt.Errorf("%d acknowledged, the watermark is %d", acked, mark.Seq)
+		return fmt.Errorf("record %d was acknowledged, but the node's watermark is %d", acked, mark.Seq)
 	}
 	if mark.Hash != s.HashAt(0, mark.Seq) {
-		return fmt.Errorf("hash at %d differs from the station's", mark.Seq)
+		return fmt.Errorf("the node's chain hash at record %d differs from the station's", mark.Seq)
 	}
 	next := journal.Seq(1)
 	err = v.Batches(st.Station, st.Epoch, 0, 1, func(first journal.Seq, raw []byte) error {
@@ -111,7 +111,7 @@ func (s *Station) check(t testing.TB, v *fsm.View, acked journal.Seq, folds map[
 			return err
 		}
 		if first != next || b.First != next || b.PreHash != s.HashAt(0, next-1) || b.PostHash != s.HashAt(0, b.Last) {
-			return fmt.Errorf("archive has %d–%d where %d should begin", b.First, b.Last, next)
+			return fmt.Errorf("a stored batch has records %d–%d but should begin at %d", b.First, b.Last, next)
 		}
 		next = b.Last + 1
 		return nil
@@ -120,7 +120,7 @@ func (s *Station) check(t testing.TB, v *fsm.View, acked journal.Seq, folds map[
 		return err
 	}
 	if next != mark.Seq+1 {
-		return fmt.Errorf("archive ends at %d, the watermark is %d", next-1, mark.Seq)
+		return fmt.Errorf("the stored batches end at record %d, but the watermark is %d", next-1, mark.Seq)
 	}
 	want, ok := folds[mark.Seq]
 	if !ok {
@@ -131,13 +131,12 @@ func (s *Station) check(t testing.TB, v *fsm.View, acked journal.Seq, folds map[
 	}
 	got, err := v.RegisterHash(st.Station)
 	if err == nil && got != want {
-		err = fmt.Errorf("register at %d is not the fold of the journal", mark.Seq)
+		err = fmt.Errorf("the node's register at record %d differs from the one folded from the station's journal", mark.Seq)
 	}
 	return err
 }
 
-// fold returns the hash of the rows that the station's journal up to a sequence
-// folds to.
+// fold returns the hash of the register that results from the station's records up to a sequence.
 func (s *Station) fold(t testing.TB, to journal.Seq) (h journal.Hash, err error) {
 	t.Helper()
 	err = s.Fold(to, func(txn *badger.Txn) (err error) {

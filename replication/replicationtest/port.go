@@ -58,7 +58,7 @@ var ownHost = sync.OnceValue(func() string {
 func Listen() (net.Listener, error) { return listen(loopback) }
 
 func listen(host string) (net.Listener, error) {
-	err := errors.New("all ports were handed out before")
+	err := errors.New("no unused test port was found")
 	for range 100 {
 		address := fmt.Sprintf("%s:%d", host, firstPort+rand.IntN(ports))
 		if !claimAddr(address) {

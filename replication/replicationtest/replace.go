@@ -19,9 +19,9 @@ func (w *Cluster) Sign(text []byte) []byte { return w.ca.Sign(text) }
 // Peers returns the configured nodes of the hub.
 func (w *Cluster) Peers() []hub.Peer { return w.Nodes[0].o.Peers }
 
-// ReplaceAll kills all nodes permanently and starts three new ones, with new names, directories
-// and raft addresses but the same CA and link addresses. plant creates each node's directory
-// first.
+// ReplaceAll kills all nodes permanently and starts three new ones, with new names, directories and
+// raft addresses but the same CA and link addresses. It first calls plant to fill each node's
+// directory.
 func (w *Cluster) ReplaceAll(plant func(dir string, peers []hub.Peer) error) {
 	w.T.Helper()
 	for _, n := range w.Nodes {

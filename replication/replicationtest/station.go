@@ -73,7 +73,7 @@ func (s *Station) Clone(seed uint64) *Station {
 	return c
 }
 
-// Registration returns the station's registration.
+// Registration returns the document with which the station is registered at a hub.
 func (s *Station) Registration() identity.Registration {
 	r, err := identity.NewRegistration(s.Genesis, s.Secret)
 	if err != nil {

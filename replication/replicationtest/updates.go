@@ -43,7 +43,7 @@ func (w *Cluster) Mail(s *Station, nodes ...*Node) *spoke.Mail {
 	return &spoke.Mail{Dialer: u.Dialer, Addresses: u.Addresses}
 }
 
-// Bundle is an unsigned release bundle for tests. Its file is a line of JSON followed by the parts.
+// A Bundle is an unsigned release bundle for tests: a line of JSON followed by the files' contents.
 type Bundle struct {
 	Sequence uint64
 	MinFrom  uint64
@@ -51,7 +51,7 @@ type Bundle struct {
 	content  [][]byte
 }
 
-// BundlePart describes one part of a Bundle.
+// A BundlePart describes one file or patch in a test Bundle.
 type BundlePart struct {
 	Hash   [32]byte
 	Size   int64
@@ -59,7 +59,7 @@ type BundlePart struct {
 	From   [32]byte
 }
 
-// Add puts a part into the bundle and returns its hash.
+// Add puts a file or patch into the bundle and returns its hash.
 func (b *Bundle) Add(system string, content []byte, from [32]byte) [32]byte {
 	h := sha256.Sum256(content)
 	b.Parts = append(b.Parts, BundlePart{h, int64(len(content)), system, from})

@@ -13,8 +13,8 @@ import (
 	"tramxa/replication/link"
 )
 
-// Calendar fetches the province's calendar unless its version is have. A changed calendar is
-// empty if the province has removed it. An older hub reports no change.
+// Calendar downloads the province's calendar if its version differs from the argument have. The result
+// is empty if the province has removed the calendar. An older hub reports no change.
 func (u *Updates) Calendar(ctx context.Context, have string) (calendar []byte, changed bool, err error) {
 	err = u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
 		resp, err := u.do(ctx, c, http.MethodGet, addr, link.CalendarPath+"?have="+url.QueryEscape(have), nil, "")

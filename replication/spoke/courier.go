@@ -63,7 +63,7 @@ func (c *Courier) Write(ctx context.Context, to io.Writer) (records uint64, err 
 	return records, w.Close()
 }
 
-// maxSuffixes bounds the records of a file that get a suffix signature, at 64 bytes each.
+// maxSuffixes limits the 64-byte signatures in a courier file that let the hub accept part of a batch.
 const maxSuffixes = 20_000
 
 // writeLane writes the batches after a lane's cursor and returns the number of their records.
@@ -170,7 +170,8 @@ func (c *Courier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 	return w, nil
 }
 
-// readNotice resets the cursor and returns ErrUnregistered, unless the notice is invalid.
+// readNotice handles the hub's notice that it does not know the station. If the notice is valid,
+// readNotice resets the cursor and returns ErrUnregistered.
 func (c *Courier) readNotice(ctx context.Context, file []byte) error {
 	n, err := courier.ReadNotice(file, c.Pin)
 	switch {

@@ -43,7 +43,7 @@ func welcomeError(w link.Welcome) error {
 	case link.StatusUnregistered:
 		return ErrUnregistered
 	case link.StatusUpgrade:
-		return fmt.Errorf("%w: it uses protocol version %d", ErrRejected, w.Protocol)
+		return fmt.Errorf("%w: the hub uses protocol version %d", ErrRejected, w.Protocol)
 	}
 	return fmt.Errorf("%w: unknown status %d from a newer version", ErrRejected, w.Status)
 }
@@ -77,7 +77,7 @@ func (l *lane) checkWatermark(seq journal.Seq, hash journal.Hash) error {
 	}
 	head, _ := l.Head()
 	if seq > head {
-		return fmt.Errorf("%w: hub at %d, journal at %d", ErrRewound, seq, head)
+		return fmt.Errorf("%w: the hub is at record %d, but the journal ends at record %d", ErrRewound, seq, head)
 	}
 	own, err := l.HashAt(seq)
 	if err != nil {

@@ -133,13 +133,13 @@ func (g *fetchState) deliver(raw []byte) error {
 		return err
 	}
 	if o := b.Origin; o.Station != g.f.Origin.Station || o.Epoch != g.w.Epoch || o.Lane != g.w.Lane || b.First > g.next || b.Last < g.next {
-		return fmt.Errorf("%w: unrequested batch", link.ErrProtocol)
+		return fmt.Errorf("%w: the hub sent a batch that was not requested", link.ErrProtocol)
 	}
 	if err := b.Verify(g.w.Key, g.w.Secret); err != nil {
-		return fmt.Errorf("records %d to %d from the hub: %w", b.First, b.Last, err)
+		return fmt.Errorf("verify records %d to %d from the hub: %w", b.First, b.Last, err)
 	}
 	if g.post != nil && (b.First != g.next || b.PreHash != *g.post) {
-		return fmt.Errorf("records %d to %d from the hub: %w", b.First, b.Last, batch.ErrChain)
+		return fmt.Errorf("verify records %d to %d from the hub: %w", b.First, b.Last, batch.ErrChain)
 	}
 	if err := g.fn(b); err != nil {
 		return err

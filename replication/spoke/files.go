@@ -15,8 +15,7 @@ import (
 // A FileCaller sends one file request to the hub.
 type FileCaller = func(context.Context, stationfiles.Request) (stationfiles.Reply, error)
 
-// Files replicates a station's files over the spoke's connections and in a courier's
-// files. See package mirror for the methods.
+// A FileReplicator copies a station's files to the hub, over links and in courier files.
 type Files interface {
 	Welcomed(digest uint32, ok bool)
 	Due(context.Context) time.Time
@@ -29,8 +28,8 @@ type Files interface {
 // maxFileTime is how long a file exchange may delay new records.
 const maxFileTime = 30 * time.Second
 
-// exchangeFiles replicates files over conn. more is true if it stopped early to let records
-// through. progress is true if the hub completed a put or a get.
+// exchangeFiles replicates the station's files over conn. more is true if it stopped early to let
+// records through. progress is true if an upload or download completed.
 func (s *Spoke) exchangeFiles(ctx context.Context, conn *link.Conn) (more, progress bool, err error) {
 	if s.o.Files == nil {
 		return false, false, nil
@@ -48,8 +47,7 @@ func (s *Spoke) exchangeFiles(ctx context.Context, conn *link.Conn) (more, progr
 	return more, progress, err
 }
 
-// filesDue returns the earlier of at and the time at which the files need a contact. The
-// zero time is never.
+// filesDue returns the earlier of at and the time when file replication is next due. Zero means never.
 func (s *Spoke) filesDue(ctx context.Context, at time.Time) time.Time {
 	if s.o.Files == nil {
 		return at

@@ -37,7 +37,7 @@ const (
 	mailTimeout = 5 * time.Minute
 )
 
-// OpenBox creates a mailbox owned by this station, for example for a typed invitation.
+// OpenBox creates a mailbox owned by this station, for example for a phone that is paired by typed code.
 func (m *Mail) OpenBox(ctx context.Context, b link.Box) error {
 	body, err := json.Marshal(b)
 	if err != nil {
@@ -60,7 +60,7 @@ func (m *Mail) Put(ctx context.Context, to link.BoxID, number uint64, sealed []b
 	return m.command(ctx, http.MethodPost, link.MessagePath+"?"+q.Encode(), sealed)
 }
 
-// Site returns the address of the phone site, or "" if the province has none.
+// Site returns the address of the phone app's site, or "" if the province has none.
 func (m *Mail) Site(ctx context.Context) (string, error) {
 	ctx, stop := context.WithTimeoutCause(ctx, orDefault(m.Dialer.ResponseTimeout, 90*time.Second), link.ErrStalled)
 	defer stop()
@@ -114,7 +114,7 @@ func (m *Mail) receiveOnce(ctx context.Context, after uint64, fn func(link.MailM
 			return after, nil
 		}
 		if err == nil && l.Number <= after {
-			err = fmt.Errorf("%w: message %d after %d", link.ErrProtocol, l.Number, after)
+			err = fmt.Errorf("%w: the hub sent message %d out of order, after message %d", link.ErrProtocol, l.Number, after)
 		}
 		if err != nil {
 			return after, stallCause(ctx, err)

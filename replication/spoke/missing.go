@@ -52,7 +52,7 @@ func (c *Courier) MissingRecords(file []byte) ([]journal.Record, error) {
 			return nil, courier.ErrAltered
 		case len(late) > 0:
 		case l.checkWatermark(b.First-1, b.PreHash) != nil:
-			return nil, fmt.Errorf("%w: the file starts at record %d", ErrRewound, b.First)
+			return nil, fmt.Errorf("%w: the courier file starts at record %d", ErrRewound, b.First)
 		default:
 			hashes := b.Hashes(o.Secret)
 			for shared < len(b.Records) && l.checkWatermark(b.Records[shared].Seq, hashes[shared+1]) == nil {

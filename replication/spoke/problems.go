@@ -18,7 +18,7 @@ func (s *Spoke) problems() link.Problems {
 	return s.o.Problems()
 }
 
-// stopReason returns the problem that stopped the previous attempt, which the hub may not know about.
+// stopReason returns the problem that ended the previous attempt to send, which the hub may not know about.
 func (s *Spoke) stopReason() link.Problems {
 	switch err := s.Status().LastError; {
 	case errors.Is(err, ErrRejected):

@@ -39,7 +39,7 @@ func (s *Spoke) refusedBackoff(n int) time.Duration {
 	return d + rand.N(d/4+1)
 }
 
-// sleepUntilNetworkChanges is sleep that also ends when the machine's addresses change.
+// sleepUntilNetworkChanges sleeps for d, but returns early when the machine's IP addresses change.
 func (s *Spoke) sleepUntilNetworkChanges(ctx context.Context, d time.Duration) {
 	network := s.o.Network()
 	for ; d > 0 && ctx.Err() == nil && s.o.Network() == network; d -= networkPoll {
@@ -49,7 +49,7 @@ func (s *Spoke) sleepUntilNetworkChanges(ctx context.Context, d time.Duration) {
 	}
 }
 
-// localAddresses is the default of Options.Network.
+// localAddresses returns the machine's IP addresses as text. It is the default of Options.Network.
 func localAddresses() string {
 	addrs, _ := net.InterfaceAddrs() // an error is a state like any other
 	return fmt.Sprint(addrs)

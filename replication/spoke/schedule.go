@@ -116,8 +116,7 @@ func (s *Spoke) watchChanges(ctx context.Context) <-chan struct{} {
 	return some
 }
 
-// due returns when to contact the hub, or zero if no contact is scheduled. some reports whether
-// records are pending.
+// due returns when to contact the hub, or zero for never, and reports whether any records are unsent.
 func (s *Spoke) due(ctx context.Context, now time.Time, open bool) (at time.Time, some bool) {
 	for _, l := range s.lanes {
 		head, _ := l.Head()

@@ -57,14 +57,14 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 		case link.ResultAccepted, link.ResultDuplicate:
 			odd, progress, s.reportedAt = 0, true, s.now().Round(0)
 			if v.Seq < l.pending.out.Last {
-				return progress, fmt.Errorf("%w: acknowledged up to %d only", link.ErrProtocol, v.Seq)
+				return progress, fmt.Errorf("%w: the hub acknowledged the batch only up to record %d", link.ErrProtocol, v.Seq)
 			}
 			err = s.applyWatermark(ctx, l, v.Seq, v.Hash, hubNow())
 		case link.ResultGap:
 			odd++
 			seq := v.Seq
 			if v.Want > 0 && v.Want != v.Seq+1 {
-				return progress, fmt.Errorf("%w: hub has record %d but requests %d", link.ErrProtocol, v.Seq, v.Want)
+				return progress, fmt.Errorf("%w: the hub has record %d but requests record %d", link.ErrProtocol, v.Seq, v.Want)
 			}
 			l.pending = nil
 			err = s.applyWatermark(ctx, l, seq, v.Hash, hubNow())
@@ -108,8 +108,8 @@ func (s *Spoke) nextLane() (*lane, error) {
 // errStopRead ends Outbox.Read early.
 var errStopRead = errors.New("enough")
 
-// slowRecords is the batch size on a slow connection. It takes a few seconds, so users see
-// progress and little is resent after a change of leader.
+// slowRecords is the number of records per batch on a slow connection. Such a batch takes a few
+// seconds, so users see progress and little is resent after a change of leader.
 const slowRecords = 500
 
 func (s *Spoke) prepareBatch(ctx context.Context, l *lane) error {

@@ -7,8 +7,8 @@ import (
 	"tramxa/replication/link"
 )
 
-// SignerRoots returns the province's root certificates for signed documents, as concatenated
-// DER. It returns have if they are unchanged, or if the hub is too old to keep any.
+// SignerRoots returns the province's root certificates for signed documents, as concatenated DER. It
+// returns the caller's list, have, if they are unchanged or the hub is too old to store any.
 func (u *Updates) SignerRoots(ctx context.Context, have []byte) (der []byte, err error) {
 	return u.getOptional(ctx, link.SignersPath+"?have="+link.Hash(sha256.Sum256(have)).String(), link.MaxSigners, have)
 }

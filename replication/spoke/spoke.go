@@ -99,7 +99,7 @@ type Contact struct {
 // Stage is the current activity of a Spoke.
 type Stage string
 
-// The stages.
+// The stages of a Spoke's activity.
 const (
 	StageIdle       Stage = "idle"       // nothing to send
 	StageConnecting Stage = "connecting" // dialing or waiting for the welcome
@@ -172,7 +172,7 @@ func New(o Options) (*Spoke, error) {
 	return prepare(o)
 }
 
-// prepare is New without the need for a Dialer and Addresses.
+// prepare is like New, but does not require Options.Dialer and Options.Addresses.
 func prepare(o Options) (*Spoke, error) {
 	if o.Outbox == nil || len(o.Signer) != ed25519.PrivateKeySize || o.Origin.Station == 0 || o.Origin.Epoch == 0 {
 		return nil, errors.New("spoke: outbox, origin and signer are required")

@@ -20,8 +20,8 @@ const (
 	maxClockLead = 24 * time.Hour
 )
 
-// State is what a station stores about delivery, besides the cursor. Its Spoke and its Couriers
-// share one. The zero State is held in memory only. Losing it loses no record.
+// State is a station's stored replication state, other than the cursor. The station's Spoke and
+// Couriers share one State. The zero State is held in memory only. Losing it loses no record.
 type State struct {
 	// Save stores the encoded state durably. It may be nil.
 	Save func([]byte) error
@@ -62,7 +62,7 @@ func (s *State) get() stateFile {
 	return s.v
 }
 
-// update applies change and saves the result. change must not modify Cuts in place.
+// update applies change to the replication state and saves it. change must not modify Cuts in place.
 func (s *State) update(change func(*stateFile)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -96,20 +96,20 @@ func (s *State) addCuts(cuts []journal.Seq, acked journal.Seq) error {
 	})
 }
 
-// save is State.update for a caller that continues when the disk is full.
+// save updates the stored replication state and only logs a failure, such as a full disk.
 func (s *Spoke) save(change func(*stateFile)) {
 	if err := s.o.State.update(change); err != nil {
 		s.o.Log.Warn("cannot save the delivery state", "error", err)
 	}
 }
 
-// before reports whether t is before a stored time that the station's clock finds plausible.
+// before reports whether t is before stored. It returns false if stored is implausibly far in the future.
 func (s *Spoke) before(t, stored time.Time) bool {
 	return t.Before(stored) && stored.Sub(s.now()) < maxClockLead
 }
 
-// hubLost records that the hub lacked acknowledged records at the given time. Responses that it
-// wrote earlier are void.
+// hubLost records that the hub lacked acknowledged records at the given time, which invalidates the
+// hub's earlier courier files.
 func (s *Spoke) hubLost(at time.Time) {
 	at = at.Truncate(time.Second) // responses have whole seconds
 	s.save(func(v *stateFile) {

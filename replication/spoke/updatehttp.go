@@ -16,7 +16,7 @@ import (
 	"tramxa/replication/link"
 )
 
-// response is an HTTP response; failure is the error for an unsuccessful status.
+// A response is an HTTP response together with the error that its status maps to, if any.
 type response struct {
 	*http.Response
 	failure error

@@ -20,12 +20,12 @@ import (
 	"tramxa/replication/link"
 )
 
-// ErrPartMismatch means that a downloaded part does not have the offered size or hash.
-var ErrPartMismatch = errors.New("downloaded part does not match the offer")
+// ErrPartMismatch means that a downloaded release file does not have the offered size or hash.
+var ErrPartMismatch = errors.New("downloaded release file does not have the offered size or hash")
 
-// Updates checks the hub for newer releases, downloads their parts and reports installation
-// progress. It verifies hashes; the caller verifies signatures and chooses when to update. It
-// is not safe for concurrent use.
+// UpdateClient checks the hub for newer releases, downloads their files and reports installation
+// progress. It verifies hashes; the caller verifies signatures and chooses when to update. It is not
+// safe for concurrent use.
 type Updates struct {
 	Dialer    *link.Dialer // required
 	Addresses []string     // required: "host:port" of the hub's nodes
@@ -45,8 +45,7 @@ type File interface {
 	io.WriterAt
 }
 
-// Check returns the release the hub has for this station now, nil when there is
-// none.
+// Check returns the release that the hub currently offers this station, or nil if there is none.
 func (u *Updates) Check(ctx context.Context, a link.UpdateQuery) (*link.Offer, error) {
 	q := url.Values{"app": {a.App}, "sequence": {strconv.FormatUint(a.Sequence, 10)}, "system": a.Systems}
 	for _, h := range a.From {
@@ -103,14 +102,13 @@ func sanitize(s string, max int) string {
 	return s
 }
 
-// Fetch downloads part p into a file that already holds its first have bytes. It returns the
-// number of bytes now present, from which another call can resume. After a disconnect it
-// resumes on any node. A nil error means that the file is complete and its hash is verified.
-// After ErrPartMismatch the download must restart from zero. link.ErrNoPart means that the part
-// is no longer offered.
+// Fetch downloads the release file p into a file that already holds its first have bytes. It returns
+// the number of bytes now present, from which another call can resume. After a disconnect it resumes on
+// any node. A nil error means that the file is complete and its hash is verified. After ErrPartMismatch
+// the download must restart from zero. link.ErrNoPart means that p is no longer offered.
 func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have int64) (int64, error) {
 	if have < 0 || have > p.Size {
-		return 0, fmt.Errorf("%w: file has %d bytes, part has %d", ErrPartMismatch, have, p.Size)
+		return 0, fmt.Errorf("%w: the local file has %d bytes, but the release file has %d", ErrPartMismatch, have, p.Size)
 	}
 	c := u.client()
 	defer c.CloseIdleConnections()
@@ -145,7 +143,7 @@ func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have i
 	return have, nil
 }
 
-// fetchOnce requests the rest of the part from one node and returns the number of bytes received.
+// fetchOnce requests the rest of a release file from one node and returns the number of bytes received.
 func (u *Updates) fetchOnce(ctx context.Context, c *http.Client, p link.OfferedPart, to File, have int64) (int64, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)

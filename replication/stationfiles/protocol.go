@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-// Limits of the protocol.
+// Size limits of the requests and replies that copy a station's files to the hub.
 const (
 	// MaxSize bounds the stored bytes of one file.
 	MaxSize = 32 << 20
@@ -29,7 +29,7 @@ const (
 )
 
 // ErrMalformed is wrapped by every decoding error.
-var ErrMalformed = errors.New("malformed file message")
+var ErrMalformed = errors.New("malformed file replication message")
 
 // An ID identifies a file of one station. It is a keyed hash of the file's name.
 type ID [8]byte
@@ -48,7 +48,7 @@ type Entry struct {
 // Exists reports whether the hub has the file.
 func (e Entry) Exists() bool { return e.Size > 0 }
 
-// Digest returns e's share of a station's digest, which is the XOR over all of its entries.
+// Digest returns a checksum of the file's ID and tag. XORed over all files, it summarizes what the hub has.
 func (e Entry) Digest() uint32 {
 	if !e.Exists() {
 		return 0
@@ -57,7 +57,7 @@ func (e Entry) Digest() uint32 {
 	return binary.BigEndian.Uint32(sum[:])
 }
 
-// A Put stores a version of a file, or a part of an upload that needs several requests.
+// A Put asks the hub to store a version of a file, or one chunk of an upload that needs several requests.
 type Put struct {
 	ID      ID
 	Version uint32
@@ -78,7 +78,7 @@ func (p Put) Len() int { return len(p.Data) + len(p.Bases)*len(Tag{}) + 64 }
 // An Op is the operation of a request. The numbers are part of the format.
 type Op uint8
 
-// The operations.
+// The operations on a station's files at the hub.
 const (
 	OpPut  Op = 1 // apply Puts in order; the reply has a Result for each
 	OpList Op = 2 // list MaxEntries entries after IDs[0], or from the start; fewer end the list
@@ -86,7 +86,7 @@ const (
 	OpGet  Op = 4 // return the entries and the concatenated bytes of IDs, the first from Offset, up to LinkData
 )
 
-// A Request is a station's message.
+// A Request asks the hub to store, list or return a station's files.
 type Request struct {
 	Op     Op
 	Puts   []Put
@@ -94,10 +94,10 @@ type Request struct {
 	Offset uint32
 }
 
-// A Status is the outcome of a put. The numbers are part of the format.
+// A Status is the outcome of storing a file at the hub. The numbers are part of the wire format.
 type Status uint8
 
-// The outcomes.
+// The values of Status.
 const (
 	Stored   Status = 1 // the hub has this version, now or from an earlier request
 	Partial  Status = 2 // the upload continues at Result.Offset
@@ -105,7 +105,7 @@ const (
 	Full     Status = 4 // the station's quota is used up
 )
 
-// A Result answers one put.
+// A Result is the hub's response to one Put.
 type Result struct {
 	Status Status
 	Offset uint32
@@ -118,7 +118,7 @@ type Reply struct {
 	Data    []byte
 }
 
-// Marshal encodes r as a tuple.
+// Marshal encodes the request in the binary format of package tuple.
 func (r Request) Marshal() []byte {
 	var w tuple.Writer
 	w.Uint(uint64(r.Op))
@@ -133,12 +133,12 @@ func ParseRequest(b []byte) (Request, error) {
 	r := tuple.NewReader(b)
 	q := Request{Op: Op(r.Uint(uint64(OpGet))), Puts: ReadPuts(r), IDs: split[ID](r, MaxIDs), Offset: uint32(r.Uint(MaxSize))}
 	if q.Op == 0 {
-		r.Fail(errors.New("no operation"))
+		r.Fail(errors.New("the request has no operation"))
 	}
 	return q, finish(r)
 }
 
-// WritePuts appends puts to a tuple as one list.
+// WritePuts encodes file uploads to w as one list.
 func WritePuts(w *tuple.Writer, puts []Put) {
 	w.List(len(puts))
 	for _, p := range puts {
@@ -158,7 +158,7 @@ func WritePuts(w *tuple.Writer, puts []Put) {
 	}
 }
 
-// ReadPuts reads the list that WritePuts wrote. An invalid put fails r.
+// ReadPuts decodes the file uploads that WritePuts encoded. An invalid one sets r's error.
 func ReadPuts(r *tuple.Reader) (puts []Put) {
 	for range r.List(MaxPuts) {
 		r.Begin(9)
@@ -170,7 +170,7 @@ func ReadPuts(r *tuple.Reader) (puts []Put) {
 			valid = !p.Append && int(p.Offset)+len(p.Data) <= int(p.Total)
 		}
 		if !valid {
-			r.Fail(errors.New("invalid put"))
+			r.Fail(errors.New("a file upload has missing data or inconsistent fields"))
 		}
 		r.End()
 		puts = append(puts, p)
@@ -179,7 +179,7 @@ func ReadPuts(r *tuple.Reader) (puts []Put) {
 	return puts
 }
 
-// Marshal encodes r as a tuple.
+// Marshal encodes the reply in the binary format of package tuple.
 func (r Reply) Marshal() []byte {
 	var w tuple.Writer
 	w.List(len(r.Results))
@@ -206,7 +206,7 @@ func ParseReply(b []byte) (a Reply, err error) {
 		r.Begin(2)
 		res := Result{Status: Status(r.Uint(uint64(Full))), Offset: uint32(r.Uint(MaxSize))}
 		if res.Status == 0 {
-			r.Fail(errors.New("no status"))
+			r.Fail(errors.New("an upload result has no status"))
 		}
 		a.Results = append(a.Results, res)
 		r.End()
@@ -222,7 +222,7 @@ func ParseReply(b []byte) (a Reply, err error) {
 	return a, finish(r)
 }
 
-// Write appends e to a tuple as four values.
+// Write encodes the file's ID, version, tag and size to w.
 func (e Entry) Write(w *tuple.Writer) {
 	w.Bytes(e.ID[:])
 	w.Uint(uint64(e.Version))
@@ -244,7 +244,7 @@ func finish(r *tuple.Reader) error {
 
 func fixed(r *tuple.Reader) (v [8]byte) {
 	if copy(v[:], r.Bytes(len(v))) != len(v) {
-		r.Fail(errors.New("short hash"))
+		r.Fail(errors.New("a file ID, tag or checksum is truncated"))
 	}
 	return v
 }
@@ -262,7 +262,7 @@ func split[T ~[8]byte](r *tuple.Reader, limit int) (list []T) {
 		list = append(list, T(b[:8]))
 	}
 	if len(b) > 0 {
-		r.Fail(errors.New("short hash"))
+		r.Fail(errors.New("a list of file IDs or tags is truncated"))
 	}
 	return list
 }

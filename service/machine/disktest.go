@@ -16,7 +16,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// TestOptions configures a disk test. The zero value gives the production defaults.
+// DiskTestOptions configures a disk test. The zero value gives the production defaults.
 type TestOptions struct {
 	FS    vfs.FS // nil: vfs.OS
 	Facts Facts  // from Inspect for the same directory; Boot must be the current boot
@@ -29,8 +29,8 @@ type TestOptions struct {
 	// each acknowledged write there, which also detects a disk that loses its newest writes in
 	// order.
 	Witness string
-	// Seen is the last sequence number that the user saw on screen before the power cut. Only
-	// DiskTestAfter uses it.
+	// Seen is the last write number that the user saw on screen before the power cut. Only
+	// EvaluateInterruptedDiskTest uses it.
 	Seen uint64
 
 	Progress func(TestProgress) // may be nil
@@ -85,7 +85,7 @@ type testState struct {
 
 func (s testState) check() error {
 	if s.Version != testVersion || s.Slots < 1 || s.Slots > mostPattern/blockSize {
-		return fmt.Errorf("%w: disk test of version %d with %d blocks", ErrDamaged, s.Version, s.Slots)
+		return fmt.Errorf("%w: the saved disk test has version %d and %d blocks", ErrDamaged, s.Version, s.Slots)
 	}
 	return nil
 }
@@ -122,11 +122,10 @@ type diskTest struct {
 	took    []time.Duration
 }
 
-// DiskTest measures the disk that holds dir and tests whether it keeps synced writes. It takes
-// about a minute and uses 48 MiB in a subdirectory, which it removes afterward. It writes
-// blocks and a ledger of those that were synced; if the power is cut meanwhile, [DiskTestAfter]
-// compares the two at the next start. An error means that the test gave no result or that the
-// disk failed to store the data.
+// DiskTest measures the disk that holds dir and tests whether it keeps synced writes. It takes about a
+// minute and temporarily uses 48 MiB. It writes blocks and a log of those that were synced; if the
+// power is cut meanwhile, [EvaluateInterruptedDiskTest] compares the two at the next start. An error
+// means that the test gave no result or that the disk failed to store the data.
 func DiskTest(ctx context.Context, dir string, o TestOptions) (DiskResult, error) {
 	o = o.defaults()
 	t := &diskTest{o: o, dir: filepath.Join(dir, testDir), began: time.Now()}
@@ -151,7 +150,6 @@ func DiskTest(ctx context.Context, dir string, o TestOptions) (DiskResult, error
 	return t.result, nil
 }
 
-// begin creates the empty test files.
 func (t *diskTest) begin() error {
 	var run [8]byte
 	rand.Read(run[:])
@@ -198,8 +196,8 @@ func (t *diskTest) run(ctx context.Context) error {
 	return t.compareAlive()
 }
 
-// fill writes the whole pattern file once, so that later writes only overwrite, and measures
-// the sequential write speed. It shortens the file on a very slow disk.
+// fill writes the whole test data file once, so that later writes only overwrite, and measures the
+// sequential write speed. It shortens the file on a very slow disk.
 func (t *diskTest) fill(ctx context.Context) error {
 	buf := make([]byte, fillChunk*blockSize)
 	start := time.Now()
@@ -241,8 +239,7 @@ func speed(bytes int64, took time.Duration) uint64 {
 	return uint64(float64(bytes) / max(took.Seconds(), 1e-6))
 }
 
-// readBack verifies the pattern file. It measures the read speed only if it can drop the page
-// cache first.
+// readBack verifies the test data file. It measures the read speed only if it can drop the page cache.
 func (t *diskTest) readBack(ctx context.Context) error {
 	cold := t.o.FS == vfs.OS && dropPageCache(filepath.Join(t.dir, patternFile)) == nil
 	buf := make([]byte, blockSize*64)
@@ -273,7 +270,7 @@ func (t *diskTest) readBack(ctx context.Context) error {
 	return nil
 }
 
-// arm saves the test state. From then on a power cut can be evaluated.
+// arm saves the disk test's state file, which lets the next start evaluate a power cut.
 func (t *diskTest) arm() error {
 	b, err := crcjson.Encode(t.state)
 	if err != nil {
@@ -282,7 +279,7 @@ func (t *diskTest) arm() error {
 	return vfs.WriteFileAtomic(t.o.FS, filepath.Join(t.dir, stateFile), b, 0o600)
 }
 
-// rounds is the main loop: it writes and syncs a block, then its ledger line.
+// rounds repeatedly writes and syncs a test block and then the log line that records that write.
 func (t *diskTest) rounds(ctx context.Context) error {
 	block := make([]byte, blockSize)
 	start, told := time.Now(), time.Time{}
@@ -333,7 +330,7 @@ func (t *diskTest) writeWitness(l []byte) error {
 		return nil
 	}
 	if _, err := t.witness.WriteAt(l, 0); err != nil {
-		return fmt.Errorf("write the witness file: %w", err)
+		return fmt.Errorf("record the disk test's progress on the second disk: %w", err)
 	}
 	return t.witness.Sync()
 }
@@ -351,8 +348,7 @@ func (t *diskTest) compareAlive() error {
 	return nil
 }
 
-// end closes and removes the test files. The state goes first, so that a power cut during
-// cleanup is not evaluated.
+// end closes and removes the test files, state.json first, so that a power cut meanwhile is not evaluated.
 func (t *diskTest) end() error {
 	var err error
 	for _, f := range []vfs.File{t.pattern, t.ledger} {

@@ -13,11 +13,10 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// DiskTestAfter evaluates and removes an interrupted disk test in dir; found reports whether
-// there was one. Call it at every start, before anything else writes there. The disk passes if
-// it holds every write up to the ledger's last line and none beyond the next one. o.Facts.Boot
-// must be the current boot. o.Seen and the witness file, if given, also detect a disk that
-// loses its newest writes in order.
+// EvaluateInterruptedDiskTest evaluates and removes an interrupted disk test in dir; found reports
+// whether there was one. Call it at every start, before anything else writes there. The disk passes if
+// it holds every write that the test logged and at most one more. o.Facts.Boot must be the current
+// boot. o.Seen and o.Witness, if set, also detect a disk that loses its newest writes in order.
 func DiskTestAfter(dir string, o TestOptions) (r DiskResult, found bool, err error) {
 	o = o.defaults()
 	dir = filepath.Join(dir, testDir)
@@ -40,7 +39,7 @@ func DiskTestAfter(dir string, o TestOptions) (r DiskResult, found bool, err err
 	return r, true, removeTest(o.FS, dir)
 }
 
-// evaluateCut sets the verdict from the comparison of ledger and blocks.
+// evaluateCut sets the disk test's verdict from the comparison of the logged writes with the blocks found.
 func (r *DiskResult) evaluateCut(c comparison, seen uint64, cut bool) {
 	r.Acknowledged, r.Cut, r.Torn = c.last, cut, c.torn
 	n := strconv.FormatUint(c.last, 10)
@@ -87,7 +86,7 @@ func rebooted(s testState, last line, now Boot) bool {
 	return now.Uptime > 0 && now.Uptime < max(s.Uptime, time.Duration(min(last.uptime, 1<<62)))
 }
 
-// readWitness returns the sequence number in the witness file for this run, or 0.
+// readWitness returns the last write number that this test run recorded on the second disk, or 0.
 func readWitness(dir string, run uint64) uint64 {
 	if dir == "" {
 		return 0
@@ -133,7 +132,7 @@ type comparison struct {
 
 func (c comparison) losesWrites() bool { return c.lost > 0 || c.ahead > 0 }
 
-// compare checks every block of the pattern file against the ledger.
+// compare checks every block of the test data file against the log of synced writes.
 func compare(pattern, ledger vfs.File, s testState) (comparison, error) {
 	var c comparison
 	if err := c.readLedger(ledger, s.Run); err != nil {
@@ -156,7 +155,7 @@ func compare(pattern, ledger vfs.File, s testState) (comparison, error) {
 	return c, nil
 }
 
-// classify counts one block. inFlight reports whether write number next went to this block.
+// classify counts a block as intact, lost, torn or too new. inFlight is set if write next targeted it.
 func (c *comparison) classify(b blockState, want, next uint64, inFlight bool) {
 	switch {
 	case b.whole(want):
@@ -170,7 +169,7 @@ func (c *comparison) classify(b blockState, want, next uint64, inFlight bool) {
 	}
 }
 
-// readLedger finds the last valid line before any gap. Valid lines after a gap count as lost writes.
+// readLedger finds the last valid line of the write log before any gap. Later valid lines count as lost.
 func (c *comparison) readLedger(ledger vfs.File, run uint64) error {
 	size, err := ledger.Size()
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"syscall"
 )
 
-// Errors for facts that are unavailable without a system error.
+// Reasons why a hardware fact is unavailable although no system call failed.
 var (
 	errSilent  = errors.New("not reported by the system")
 	errNoDisk  = errors.New("no local disk found")

@@ -4,7 +4,7 @@ package machine
 
 import "syscall"
 
-// Unix error numbers, grouped by their explanation.
+// Unix error numbers, grouped by the message that a technician sees for them.
 var (
 	errnoLate        = []syscall.Errno{syscall.ETIMEDOUT}
 	errnoFull        = []syscall.Errno{syscall.ENOSPC, syscall.EDQUOT}

@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// Windows error codes, grouped by their explanation.
+// Windows error codes, grouped by the message that a technician sees for them.
 var (
 	errnoLate        = []syscall.Errno{windows.ERROR_SEM_TIMEOUT, windows.ERROR_TIMEOUT}
 	errnoFull        = []syscall.Errno{windows.ERROR_DISK_FULL, windows.ERROR_HANDLE_DISK_FULL}

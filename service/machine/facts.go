@@ -132,7 +132,7 @@ type Power struct {
 	Percent int  `json:"percent,omitempty"`
 }
 
-// Unknown is a fact that could not be read.
+// An UnknownFact is a hardware or system property that could not be read, with the reason.
 type Unknown struct {
 	What string `json:"what"` // "memory", "disk", "flush", …; its locale key is "what." + What
 	Key  string `json:"key"`  // locale key of the reason

@@ -63,8 +63,7 @@ func (p Fingerprint) part(i int) [4]byte { return [4]byte(p[4*i : 4*i+4]) }
 // Match is the result of comparing two fingerprints.
 type Match uint8
 
-// Alike means the same machine and Different another one. Inconclusive means that the
-// fingerprints do not decide.
+// The results of comparing two fingerprints: undecided, the same machine, or different machines.
 const (
 	Inconclusive Match = iota
 	Alike
@@ -113,7 +112,7 @@ func (p *Fingerprint) UnmarshalText(b []byte) error {
 	return err
 }
 
-// parts returns how many of UUID, board and disk are known.
+// parts returns how many of the firmware UUID, board serial and disk serial are known.
 func (p Fingerprint) parts() int {
 	n := 0
 	for i := range printModel {

@@ -12,7 +12,7 @@ import (
 type History struct {
 	Version int         `json:"version"`
 	Print   Fingerprint `json:"print"`
-	Moved   bool        `json:"moved"` // the fingerprint changed to another machine's; cleared by Accepted
+	Moved   bool        `json:"moved"` // the fingerprint changed to another machine's; cleared by MoveAccepted
 	Boots   []BootSeen  `json:"boots"` // oldest first; the last is the current boot
 	Days    []Day       `json:"days"`  // oldest first
 	Smart   *Smart      `json:"smart,omitempty"`
@@ -50,7 +50,7 @@ type Day struct {
 	Heat        float64       `json:"heat,omitempty"` // of the processor
 }
 
-// Observation is an event that updates a [History]: Started, Stopped, Measured, Tested or Accepted.
+// An Observation is an event that updates a [History]: Started, Stopped, Measured, Tested or MoveAccepted.
 type Observation interface{ see(*History) }
 
 // Started records a start of the program.
@@ -74,7 +74,7 @@ type Measured struct {
 	Heat          float64
 }
 
-// Tested records the result of DiskTest or DiskTestAfter.
+// Tested records the result of a disk test.
 type Tested struct{ Result DiskResult }
 
 // Accepted records a technician's confirmation that the station was moved to this machine.
@@ -107,8 +107,8 @@ func (s Started) see(h *History) {
 		BadClock: s.Clock.Before(s.Floor), NoRTC: s.NoRTC})
 }
 
-// with merges the known fields of now into p, because privileged and unprivileged processes see
-// different fields. If now is from another machine, it returns now.
+// with adds the known fields of the fingerprint now to p, because privileged and unprivileged processes
+// see different fields. If now is from another machine, it returns now.
 func (p Fingerprint) with(now Fingerprint) Fingerprint {
 	if Compare(p, now) == Different {
 		return now
@@ -121,7 +121,7 @@ func (p Fingerprint) with(now Fingerprint) Fingerprint {
 	return p
 }
 
-// same reports whether now is the boot b. Without IDs it checks that the uptime has not decreased.
+// same reports whether b and now are the same boot. Without boot IDs it checks that uptime has not decreased.
 func (b BootSeen) same(now Boot) bool {
 	if b.ID != "" || now.ID != "" {
 		return b.ID == now.ID
@@ -174,9 +174,9 @@ func (h History) check() error {
 	case h.Version != historyVersion:
 		return fmt.Errorf("%w: history of version %d, this program reads %d", ErrDamaged, h.Version, historyVersion)
 	case len(h.Boots) > keptBoots || len(h.Days) > keptDays:
-		return fmt.Errorf("%w: %d boots and %d days", ErrDamaged, len(h.Boots), len(h.Days))
+		return fmt.Errorf("%w: the machine history has too many entries: %d boots and %d days", ErrDamaged, len(h.Boots), len(h.Days))
 	case h.Smart != nil && len(h.Smart.Reasons) > maxReasons, h.Tested != nil && len(h.Tested.Reasons) > maxReasons:
-		return fmt.Errorf("%w: too many reasons", ErrDamaged)
+		return fmt.Errorf("%w: the machine history lists too many reasons for a disk's verdict", ErrDamaged)
 	}
 	return nil
 }

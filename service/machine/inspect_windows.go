@@ -68,7 +68,7 @@ func registryText(path, name string) string {
 	return s
 }
 
-// memory calls GlobalMemoryStatusEx, which returns length, load and seven sizes.
+// memory fills m with the total and available physical memory that Windows reports.
 func memory(m *Memory) error {
 	var status struct {
 		length, load uint32

@@ -61,7 +61,7 @@ func Localize(lang, key string, values map[string]string) string {
 
 var decimal = regexp.MustCompile(`^(\d+)\.(\d+(?: [A-Za-z/]+)?)$`)
 
-// withoutBraces removes the placeholders from a nested text, whose values are unknown.
+// withoutBraces removes the {placeholders} from a text that is inserted into another and has no values.
 func withoutBraces(s string) string {
 	var b strings.Builder
 	for {
@@ -91,25 +91,25 @@ func (w Warning) Text(lang string) string { return Localize(lang, w.Key, w.Value
 // Text returns the reason's message in lang.
 func (r Reason) Text(lang string) string { return Localize(lang, r.Key, r.Values) }
 
-// Text returns the setting and its explanation in lang.
+// Text returns the tuning setting and its explanation in the language lang.
 func (c Choice) Text(lang string) string {
 	return Localize(lang, c.Key, c.Values) + ": " + Localize(lang, c.Why, c.Values)
 }
 
-// Block is a [Section] translated into one language.
+// A LocalizedSection is a section of the machine's health report in one language.
 type Block struct {
 	Title string `json:"title"`
 	Lines []Line `json:"lines"`
 }
 
-// Line is one translated row of a [Block]. An empty Label continues the previous line.
+// A LocalizedRow is one translated row of the health report. An empty Label continues the previous row.
 type Line struct {
 	Label string `json:"label,omitempty"`
 	Text  string `json:"text"`
 	Level Level  `json:"level,omitempty"`
 }
 
-// Lines translates the sheet into lang, for web pages and PDF.
+// Lines translates the health report into lang, for web pages and PDF.
 func (s Sheet) Lines(lang string) []Block {
 	var out []Block
 	for _, sec := range s.Sections {
@@ -129,7 +129,7 @@ func (s Sheet) Lines(lang string) []Block {
 	return out
 }
 
-// Write writes the sheet as text for a terminal.
+// Write writes the health report as text for a terminal.
 func (s Sheet) Write(w io.Writer, lang string) error {
 	for _, b := range s.Lines(lang) {
 		if _, err := fmt.Fprintf(w, "%s\n", b.Title); err != nil {

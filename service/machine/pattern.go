@@ -34,7 +34,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 var errPattern = errors.New("data does not match the disk test pattern")
 
-// putBlock fills b, of length blockSize, with the pattern for write seq to slot.
+// putBlock fills b, of length blockSize, with the test data of write number seq for block number slot.
 func putBlock(b []byte, run, seq uint64, slot uint32) {
 	for s := 0; s < blockSize/sectorSize; s++ {
 		p := b[s*sectorSize : (s+1)*sectorSize]
@@ -61,7 +61,7 @@ func fill(p []byte, state uint64) {
 	}
 }
 
-// readSector verifies sector s of a block and returns its sequence number.
+// readSector verifies sector s of a test block and returns the number of the write that produced it.
 func readSector(p []byte, run uint64, slot uint32, s int) (seq uint64, err error) {
 	if len(p) != sectorSize || string(p[:4]) != patternMagic || p[4] != testVersion || int(p[5]) != s ||
 		binary.LittleEndian.Uint64(p[8:]) != run || binary.LittleEndian.Uint32(p[24:]) != slot ||
@@ -97,7 +97,7 @@ func readBlock(b []byte, run uint64, slot uint32) blockState {
 	return st
 }
 
-// line is a line of the ledger.
+// A line is one entry of the disk test's log of synced writes.
 type line struct {
 	run, seq, uptime uint64
 }
@@ -127,8 +127,8 @@ func readLine(p []byte) (line, error) {
 	return line{run: binary.LittleEndian.Uint64(p[8:]), seq: binary.LittleEndian.Uint64(p[16:]), uptime: binary.LittleEndian.Uint64(p[24:])}, nil
 }
 
-// slotOf returns the block for write seq. Consecutive writes are far apart, which encourages
-// the disk to reorder them.
+// slotOf returns the block for write number seq. Consecutive writes are far apart, which encourages the
+// disk to reorder them.
 func slotOf(seq, slots uint64) uint32 {
 	return uint32(seq * 2654435761 % slots) // a prime, so every slot is used
 }

@@ -59,7 +59,7 @@ func extKind(features []byte) string {
 	return "ext2"
 }
 
-// plain returns a label without padding or invalid UTF-8.
+// plain returns a file system label without padding or invalid UTF-8.
 func plain(b []byte) string {
 	if i := bytes.IndexByte(b, 0); i >= 0 {
 		b = b[:i]

@@ -32,7 +32,7 @@ type Profile struct {
 	Choices []Choice `json:"choices"` // explanations, in health sheet order
 }
 
-// Choice explains one setting of a [Profile], as locale keys and their placeholder values.
+// A SettingExplanation explains one setting of a [Profile], as locale keys and placeholder values.
 type Choice struct {
 	Key    string            `json:"key"` // "profile.memory", …
 	Why    string            `json:"why"` // "why.memory.small", …
@@ -137,7 +137,7 @@ func (p *Profile) disk(f Facts) {
 	p.choose("profile.checkpoint", why, "every", strconv.Itoa(p.CheckpointEvery))
 }
 
-// choose appends a Choice; pairs alternates names and values.
+// choose appends the explanation of a tuning setting; pairs alternates placeholder names and values.
 func (p *Profile) choose(key, why string, pairs ...string) {
 	c := Choice{Key: key, Why: why}
 	for i := 0; i+1 < len(pairs); i += 2 {

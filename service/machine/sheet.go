@@ -13,14 +13,13 @@ type Sheet struct {
 	Sections []Section `json:"sections"`
 }
 
-// Section is a titled group of rows in a [Sheet].
+// A Section is a titled group of rows in the machine's health report.
 type Section struct {
 	Key  string `json:"key"` // "sheet.disk"
 	Rows []Row  `json:"rows"`
 }
 
-// Row is one labeled line of a [Sheet]. It has either a literal value or a locale key with
-// placeholder values.
+// A Row is one labeled line of the health report: a literal value, or a locale key with placeholder values.
 type Row struct {
 	Key    string            `json:"key"`             // locale key of the label; "" continues the previous row
 	Value  string            `json:"value,omitempty"` // names, whole numbers
@@ -36,17 +35,16 @@ func NewSheet(f Facts, p Profile, result *DiskResult, s Smart, warnings []Warnin
 	}}.tidy()
 }
 
-// FactsSheet builds a sheet with only the machine's facts and profile.
+// FactsSheet builds a health report with only the machine's hardware facts and tuning settings.
 func FactsSheet(f Facts, p Profile) Sheet {
 	disk := diskSection(f, nil)
 	return Sheet{[]Section{machineSection(f), disk, clockSection(f), profileSection(p), unknownSection(f)}}.tidy()
 }
 
-// DiskSheet builds a sheet with only the result of a disk test.
+// DiskSheet builds a health report with only the result of a disk test.
 func DiskSheet(f Facts, r DiskResult) Sheet { return Sheet{[]Section{diskSection(f, &r)}} }
 
-// SmartSheet builds a sheet with only the SMART data. If smartctl failed, it includes
-// smartctl's error text.
+// SmartSheet builds a health report with only the SMART data, and smartctl's error text if it failed.
 func SmartSheet(s Smart) Sheet {
 	sec := smartSection(s)
 	for _, why := range s.Reasons {
@@ -230,7 +228,7 @@ func Bytes(n uint64) string {
 	return strconv.FormatUint(n/1e6, 10) + " MB"
 }
 
-// Millis formats a duration in milliseconds, with a decimal point like [Bytes].
+// FormatMillis formats a duration in milliseconds. It always uses a decimal point.
 func Millis(d time.Duration) string {
 	return strconv.FormatFloat(float64(d)/1e6, 'f', 1, 64) + " ms"
 }

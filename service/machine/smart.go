@@ -130,8 +130,7 @@ func ParseSmart(b []byte) (Smart, error) {
 	return s, nil
 }
 
-// refusal converts a smartctl error message to a Reason. The original message is kept in the
-// value "cause", which no locale text uses.
+// refusal converts a smartctl error message to a localizable Reason, keeping the original as "cause".
 func refusal(cause string) Reason {
 	key := "smart.refused"
 	switch low := strings.ToLower(cause); {

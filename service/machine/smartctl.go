@@ -108,9 +108,9 @@ func (b *bounded) Write(p []byte) (int, error) {
 	return b.Buffer.Write(p)
 }
 
-// BetterSmart returns the more informative of two SMART results: asked, from a direct query,
-// and left, saved earlier by the privileged job. If neither has data and the direct query was
-// denied permission, it prefers the job's reason, such as a USB bridge.
+// MoreInformativeSmart chooses between the SMART result of a direct query (asked) and the one that the
+// privileged service saved earlier (left). If neither has data and the direct query was denied
+// permission, it prefers the saved reason, such as a USB bridge.
 func BetterSmart(asked, left Smart) Smart {
 	learned := !slices.Contains([]string{"", "smart.notasked", "smart.notool", "smart.norights"}, firstKey(left.Reasons))
 	switch {
@@ -122,8 +122,8 @@ func BetterSmart(asked, left Smart) Smart {
 	return asked
 }
 
-// SmartPath is the file in which the privileged job saves the SMART result for the unprivileged
-// service. Only the job can write its directory.
+// SmartPath is the file in which a job running as root saves SMART data for the unprivileged station.
+// Only that job can write the directory.
 const SmartPath = "/run/tramxa/smart.json"
 
 const smartVersion = 1
@@ -157,7 +157,7 @@ func LoadSmart(fsys vfs.FS, name string) (Smart, error) {
 		return none, fmt.Errorf("%s: %w", name, err)
 	}
 	if f.Version != smartVersion {
-		return none, fmt.Errorf("%w: SMART file of version %d", ErrDamaged, f.Version)
+		return none, fmt.Errorf("%w: the SMART file has unsupported version %d", ErrDamaged, f.Version)
 	}
 	return f.Smart, nil
 }

@@ -91,7 +91,7 @@ func (t tree) mounts() ([]mount, error) {
 		}
 	})
 	if err == nil && len(list) == 0 {
-		err = fmt.Errorf("%w: list of mounts", errSilent)
+		err = fmt.Errorf("%w: the list of mounts is empty", errSilent)
 	}
 	return list, err
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// inspect fills f from the tree. If dir is "", it skips the disk.
+// inspect fills f from /proc and /sys. If dir is "", it skips the disk.
 func (t tree) inspect(f *Facts, dir string, now time.Time) {
 	f.System.Name = t.release()
 	f.System.Version = t.word("proc/sys/kernel/osrelease")
@@ -39,7 +39,7 @@ func (t tree) release() string {
 	return name
 }
 
-// board reads the DMI of a PC, or the device tree of a small board.
+// board reads vendor and model from a PC's DMI data or a single-board computer's device tree.
 func (t tree) board() Board {
 	const dmi = "sys/class/dmi/id"
 	b := Board{
@@ -105,7 +105,7 @@ func (t tree) memory(m *Memory) error {
 		}
 	})
 	if err == nil && m.Total == 0 {
-		err = fmt.Errorf("%w: memory size", errSilent)
+		err = fmt.Errorf("%w: the memory size is missing", errSilent)
 	}
 	return err
 }

@@ -19,7 +19,7 @@ const (
 	LosesWrites Verdict = "lies"
 )
 
-// Reason explains a verdict, as a locale key such as "disk.flush.fast" and its placeholder values.
+// A Reason explains a disk test's or SMART verdict, as a locale key and its placeholder values.
 type Reason struct {
 	Key    string            `json:"key"`
 	Values map[string]string `json:"values,omitempty"`
@@ -55,7 +55,7 @@ func reason(key string, pairs ...string) Reason {
 	return re
 }
 
-// Spread is a distribution of durations.
+// LatencyStats summarizes measured durations by their median, percentiles and maximum.
 type Spread struct {
 	Count  int           `json:"count"`
 	Median time.Duration `json:"median"`
@@ -80,8 +80,8 @@ const (
 	doubtRotating   = 3 * time.Millisecond
 )
 
-// evaluateFlush adds to r the conclusions from the flush latency, the bus and the mount
-// options. It never concludes Durable.
+// evaluateFlush adds to the disk test result r what the sync latency, bus and mount options imply. It
+// never gives the verdict Durable.
 func evaluateFlush(r *DiskResult, f Facts, s Spread) {
 	ms := func(d time.Duration) string { return strconv.FormatFloat(float64(d)/1e6, 'f', 2, 64) }
 	d := f.Disk

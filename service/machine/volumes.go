@@ -91,7 +91,7 @@ func isRemovable(d Disk) bool {
 	return d.Bus == BusUSB || d.Bus == BusSD || (d.Removable && d.Bus != BusVirtual)
 }
 
-// removable lists the removable volumes of a tree. room returns a directory's free and total bytes.
+// removable lists the mounted removable volumes. room returns a directory's free and total bytes.
 func (t tree) removable(room func(dir string) (free, total uint64, err error)) ([]Volume, error) {
 	mounts, err := t.mounts()
 	if err != nil {
@@ -129,7 +129,7 @@ func (t tree) label(dev string) string {
 
 var notDisks = []string{"loop", "ram", "zram", "sr", "fd", "dm-", "md", "nbd", "mtdblock"}
 
-// disks lists the disks of a tree. probe identifies file systems that udev does not know.
+// disks lists the disks in /sys/block. probe identifies file systems that udev does not know.
 func (t tree) disks(probe func(device string) (fsKind, label string)) ([]Device, error) {
 	mounts, err := t.mounts()
 	if err != nil {

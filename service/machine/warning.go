@@ -28,7 +28,7 @@ func warning(level Level, key string, pairs ...string) *Warning {
 	return &Warning{Key: key, Level: level, Values: r.Values}
 }
 
-// Warnings returns the problems that the history shows, most severe first.
+// Warnings returns the hardware problems that the machine's history shows, most severe first.
 func (h History) Warnings() []Warning {
 	var list []Warning
 	for _, w := range []*Warning{h.losesWrites(), h.failing(), h.space(), h.moved(), h.clock(), h.watched(), h.slow(), h.unclean(), h.crashing(), h.hot()} {
@@ -139,7 +139,7 @@ func firstKey(rs []Reason) string {
 
 const trendDays = 30
 
-// growth returns a counter's first and last value in recent days and the number of increases. A
+// growth returns a SMART counter's first and last value in recent days and the number of increases. A
 // decrease means a new disk and restarts the count.
 func (h History) growth(of func(Day) int64) (from, to int64, times int) {
 	began := false
@@ -204,8 +204,7 @@ func (h History) space() *Warning {
 	return nil
 }
 
-// daysLeft estimates the days until the free space reaches the reserve. It needs a week of
-// measurements with increasing times.
+// daysLeft estimates the days until low disk space stops writes. It needs a week of measurements in time order.
 func (h History) daysLeft() (days int, ok bool) {
 	last := h.Days[max(0, len(h.Days)-trendDays):]
 	for i := 1; i < len(last); i++ {

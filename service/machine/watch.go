@@ -11,7 +11,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Watch persists a [History] in a file. It is safe for concurrent use.
+// A HistoryFile persists a machine's health [History]. It is safe for concurrent use.
 type Watch struct {
 	fs   vfs.FS
 	name string
@@ -21,15 +21,15 @@ type Watch struct {
 	written []byte
 }
 
-// WatchFile is the name of the history file in the base directory.
+// HistoryFileName is the name of the machine's health history in the installation directory.
 const WatchFile = "machine.json"
 
-// badExt is appended to the name of a history that cannot be read.
+// badExt is appended to the name of a health history file that cannot be read.
 const badExt = ".bad"
 
-// OpenWatch loads the history from the named file, or starts an empty one. A damaged file must
-// not stop the station, so OpenWatch renames it, starts a new history and reports this in
-// aside. err is non-nil only for an I/O error.
+// OpenHistoryFile loads the machine's health history, or starts an empty one. A damaged file must not
+// stop the station, so it is renamed, and the result aside reports that. err is non-nil only for an I/O
+// error.
 func OpenWatch(fsys vfs.FS, name string) (w *Watch, aside error, err error) {
 	w = &Watch{fs: fsys, name: name, history: History{Version: historyVersion}}
 	b, err := vfs.ReadFile(fsys, name, maxFileSize)
@@ -95,12 +95,12 @@ func (w *Watch) Observe(obs ...Observation) error {
 	return nil
 }
 
-// History returns the current history.
+// History returns the machine's current health history.
 func (w *Watch) History() History {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.history
 }
 
-// Warnings returns the warnings for the current history.
+// Warnings returns the hardware problems that the current history shows.
 func (w *Watch) Warnings() []Warning { return w.History().Warnings() }

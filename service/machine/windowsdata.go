@@ -70,7 +70,7 @@ func storageSerial(s string) string {
 	return strings.TrimSpace(string(raw))
 }
 
-// seekPenalty reads DEVICE_SEEK_PENALTY_DESCRIPTOR.
+// seekPenalty reports from a DEVICE_SEEK_PENALTY_DESCRIPTOR whether a disk is rotating or solid-state.
 func seekPenalty(b []byte) Kind {
 	switch {
 	case len(b) < 9:
@@ -81,7 +81,7 @@ func seekPenalty(b []byte) Kind {
 	return KindSolid
 }
 
-// writeCache reads STORAGE_WRITE_CACHE_PROPERTY.
+// writeCache returns a disk's write cache mode from a STORAGE_WRITE_CACHE_PROPERTY.
 func writeCache(b []byte) string {
 	if len(b) < 16 {
 		return ""

@@ -9,14 +9,14 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Active verifies the confirmed binary in the slot directory app and returns its path, if self
-// is the launcher of those slots and that binary is newer. Otherwise it returns "". It writes
-// nothing in app.
+// NewerBinary verifies the confirmed binary in the slot directory app and returns its path, if self is
+// the launcher of those slots and that binary is newer. Otherwise it returns "". It writes nothing in
+// app.
 //
-// The service account owns the slots, and the caller may be an administrator. The binary must
-// therefore be signed with the launcher's keys, and it is copied to cache, a directory owned by
-// the caller, where the service account cannot replace it after verification. If cache is "",
-// which only the service account may pass, Active returns the path inside the slot.
+// The service account owns the slots, and the caller may be an administrator. The binary must therefore
+// be signed with the launcher's keys, and it is copied to cache, a directory owned by the caller, where
+// the service account cannot replace it after verification. If cache is "", which only the service
+// account may pass, the path is inside the slot.
 func Active(app, self, cache string) (string, error) {
 	machine := ThisMachine()
 	s := &Store{fs: vfs.OS, o: Options{Dir: app, Machine: &machine, Log: slog.New(slog.DiscardHandler)}}

@@ -14,7 +14,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Draft describes a release for [Pack]. Released, Expires and Formats must be set.
+// A Draft describes a release for [Pack] to build. Released, Expires and Formats are required.
 type Draft struct {
 	Channel  string // "stable"
 	Sequence uint64
@@ -28,7 +28,7 @@ type Draft struct {
 	Files    []DraftFile
 }
 
-// DraftFile names one input file of a release.
+// A DraftFile names one input file of a release.
 type DraftFile struct {
 	System string // "linux/amd64", or "image/amd64" for root, kernel, initrd
 	Kind   string // KindProgram, …
@@ -36,15 +36,15 @@ type DraftFile struct {
 	Older  []string // files of earlier releases to build patches from
 }
 
-// Packed is a release that is ready for signing: its manifest, and its parts as files in a directory.
+// A PackedRelease is a release ready for signing: a manifest and a directory of compressed files.
 type Packed struct {
 	Manifest Manifest
 	Bytes    []byte // the encoded manifest, which is signed
 	dir      string
 }
 
-// Pack builds the manifest of a release and writes its parts to dir, which must exist. The
-// output is reproducible. Patches that save too little space are omitted.
+// Pack builds the manifest of a release and writes its compressed files and patches to dir, which must
+// exist. The output is reproducible. Patches that save too little space are omitted.
 func Pack(ctx context.Context, d Draft, dir string) (*Packed, error) {
 	m := Manifest{
 		Format: manifestFormat, FormatV: 1, Product: product,
@@ -102,8 +102,7 @@ func packFile(f DraftFile, dir string) (ManifestFile, error) {
 	return m, nil
 }
 
-// patchFrom writes a patch from the file older to f into dir. A root is large, so it is patched
-// in chunks.
+// patchFrom writes to dir a patch from the file older to f. A root file system is patched in chunks.
 func patchFrom(older string, f DraftFile, dir string) (Packing, error) {
 	from, _, err := HashFile(older)
 	if err != nil {
@@ -156,7 +155,7 @@ func chunkedPatch(w io.Writer, older, file string) error {
 	return packChunks(w, old, oldInfo.Size(), f, info.Size(), chunkSize)
 }
 
-// writePartFile writes a part to dir in a file named after its hash.
+// writePartFile stores the output of write in dir, in a file named after its hash.
 func writePartFile(dir string, write func(io.Writer) error) (Packing, error) {
 	f, err := vfs.CreateTemp(vfs.OS, filepath.Join(dir, "part-"+rand.Text()+vfs.TempSuffix), 0o600)
 	if err != nil {
@@ -185,14 +184,13 @@ func (p *Packed) Sign(chain Chain, keys ...*PrivateKey) (Signatures, error) {
 	return NewSignatures(chain, sigs...), chain.Last().verify(domainManifest, p.Bytes, sigs)
 }
 
-// OpenPart opens one part of the release for reading.
+// OpenPart opens one compressed file or patch of the release for reading.
 func (p *Packed) OpenPart(part Part) (io.ReadCloser, error) {
 	return os.Open(filepath.Join(p.dir, part.SHA256.String()))
 }
 
-// Write writes the release as a bundle with the parts for the given systems, or with all parts
-// if no system is given. "linux/amd64" (the binary) and "image/amd64" (the root) are different
-// systems.
+// Write writes a bundle with the release's files for the given platforms, or for all if none is given.
+// "linux/amd64" (the binary) and "image/amd64" (the root file system) are different platforms.
 func (p *Packed) Write(w io.Writer, s Signatures, systems ...string) error {
 	sigs, err := s.Bytes()
 	if err != nil {
@@ -205,8 +203,8 @@ func (p *Packed) Write(w io.Writer, s Signatures, systems ...string) error {
 	return WriteBundle(w, p.Bytes, sigs, parts, p.OpenPart)
 }
 
-// BuildBundle packs and signs a release and writes the bundle to the file name. The parts
-// remain in dir for further bundles and for the hub.
+// BuildBundle packs and signs a release and writes the bundle to the named file. The compressed files
+// and patches remain in dir for further bundles and for the hub.
 func BuildBundle(ctx context.Context, d Draft, dir, name string, chain Chain, keys ...*PrivateKey) (*Packed, error) {
 	p, err := Pack(ctx, d, dir)
 	if err != nil {
@@ -219,7 +217,7 @@ func BuildBundle(ctx context.Context, d Draft, dir, name string, chain Chain, ke
 	return p, p.WriteFile(name, s)
 }
 
-// WriteFile is like [Packed.Write] but creates the named file atomically.
+// WriteFile is like [PackedRelease.Write] but creates the named bundle file atomically.
 func (p *Packed) WriteFile(name string, s Signatures, systems ...string) error {
 	return vfs.WriteOutput(name, 0o644, func(w io.Writer) error { return p.Write(w, s, systems...) })
 }

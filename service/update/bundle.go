@@ -39,8 +39,8 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Bundle is an open bundle whose release has been verified. Its parts are verified when they
-// are unpacked. It is safe for concurrent use if the underlying reader is.
+// A Bundle is an open release file with verified signatures. The files in it are verified when they are
+// unpacked. It is safe for concurrent use if the underlying reader is.
 type Bundle struct {
 	Release
 	r     io.ReaderAt
@@ -52,8 +52,8 @@ type placedPart struct {
 	off int64
 }
 
-// OpenBundle reads the header of a bundle of size bytes and verifies its release. The error
-// wraps ErrFormat (damaged or truncated), ErrUnsigned or ErrDevelopment, or is a *SourceError.
+// OpenBundle reads the header of a bundle of size bytes and verifies its signatures. The error wraps
+// ErrFormat (damaged or truncated), ErrUnsigned or ErrDevelopment, or is a *BundleReadError.
 func OpenBundle(r io.ReaderAt, size int64, trust Trust) (*Bundle, error) {
 	h, err := readHead(io.NewSectionReader(r, 0, size))
 	if err != nil {
@@ -98,7 +98,7 @@ func OpenBundleFile(name string, trust Trust) (*Bundle, io.Closer, error) {
 	return b, f, nil
 }
 
-// Parts returns the parts that the bundle contains, which may be fewer than its manifest lists.
+// Parts lists the compressed files and patches in the bundle. Its manifest may list more.
 func (b *Bundle) Parts() []Part {
 	parts := make([]Part, len(b.parts))
 	for i, p := range b.parts {
@@ -107,8 +107,8 @@ func (b *Bundle) Parts() []Part {
 	return parts
 }
 
-// OpenPart opens the part with the given hash for reading. The caller must verify the data
-// against the hash. OpenPart returns ErrNoPart if the bundle does not contain the part.
+// OpenPart opens the compressed file or patch with the given hash, or returns ErrNoPart if the bundle
+// lacks it. The caller must verify the data against the hash.
 func (b *Bundle) OpenPart(sum Hash) (*io.SectionReader, error) {
 	for _, p := range b.parts {
 		if p.SHA256 == sum {
@@ -118,12 +118,12 @@ func (b *Bundle) OpenPart(sum Hash) (*io.SectionReader, error) {
 	return nil, fmt.Errorf("%w: %s", ErrNoPart, sum.Short())
 }
 
-// ErrNoPart reports that a bundle or other source does not contain the requested part.
-var ErrNoPart = errors.New("the bundle does not contain the part")
+// ErrNoPart means that a file of a release is not in the bundle or has not been downloaded.
+var ErrNoPart = errors.New("the bundle does not contain the requested file")
 
-// StreamBundle reads a bundle sequentially and returns its verified release. It calls take for
-// each part in order, and take must read the part to its end. The hash is checked after take
-// returns, so the data is valid only if StreamBundle then continues without error.
+// StreamBundle reads a bundle sequentially and returns its verified release. It calls take for each
+// file or patch in order, and take must read all of it. The hash is checked after take returns, so the
+// data is valid only if StreamBundle then continues without error.
 func StreamBundle(r io.Reader, trust Trust, take func(Release, Part, io.Reader) error) (Release, error) {
 	h, err := readHead(r)
 	if err != nil {
@@ -208,7 +208,7 @@ func readAll(r io.Reader, p []byte) error {
 	return nil
 }
 
-// verify verifies the release and checks that every listed part belongs to it.
+// verify verifies the bundle's signatures and checks that the manifest lists every file in the bundle.
 func (h head) verify(trust Trust) (Release, []Part, error) {
 	rel, err := trust.Verify(h.manifest, h.signatures)
 	if err != nil {
@@ -219,14 +219,14 @@ func (h head) verify(trust Trust) (Release, []Part, error) {
 	for _, l := range h.parts {
 		i := slices.IndexFunc(all, func(p Part) bool { return p.SHA256 == l.sum })
 		if i < 0 || uint64(all[i].Size) != l.size || slices.ContainsFunc(parts, func(p Part) bool { return p.SHA256 == l.sum }) {
-			return Release{}, nil, fmt.Errorf("%w: part %s is not in the signed release, or is listed twice", ErrFormat, l.sum.Short())
+			return Release{}, nil, fmt.Errorf("%w: bundle file %s is not in the signed manifest, or is listed twice", ErrFormat, l.sum.Short())
 		}
 		parts = append(parts, all[i])
 	}
 	return rel, parts, nil
 }
 
-// WriteBundle writes a bundle with the given manifest, signatures and parts. It reads each part
+// WriteBundle writes a bundle with the given manifest, signatures and files (parts). It reads each file
 // through open and verifies it while copying.
 func WriteBundle(w io.Writer, manifest, signatures []byte, parts []Part, open func(Part) (io.ReadCloser, error)) error {
 	b := []byte(bundleMagic)
@@ -257,7 +257,7 @@ func writePart(w io.Writer, p Part, open func(Part) (io.ReadCloser, error)) erro
 	defer r.Close()
 	got, n, err := hashOf(io.TeeReader(io.LimitReader(r, p.Size+1), w))
 	if err == nil && (got != p.SHA256 || n != p.Size) {
-		err = fmt.Errorf("%w: the %d bytes read do not match the part's size or hash", ErrFormat, n)
+		err = fmt.Errorf("%w: the %d bytes read do not match the release file's size or hash", ErrFormat, n)
 	}
 	return err
 }

@@ -37,7 +37,7 @@ func decode(what string, b []byte, max int, v any) error {
 		return fmt.Errorf("%w: %s: %w", ErrFormat, what, err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return fmt.Errorf("%w: %s: more than one value", ErrFormat, what)
+		return fmt.Errorf("%w: %s contains more than one JSON value", ErrFormat, what)
 	}
 	again, err := canonical(v)
 	if err != nil {

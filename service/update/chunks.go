@@ -66,8 +66,8 @@ func readRange(r io.ReaderAt, p []byte, off int64) error {
 	return err
 }
 
-// unpackChunks is like unpack for a chunked part. It uses about 60 MB of memory. old is not
-// verified, because the result is.
+// unpackChunks applies a chunked patch to old, writes the result to w and verifies it, so old needs no
+// verification. It uses about 60 MB of memory.
 func unpackChunks(w io.Writer, part io.Reader, p Packing, old io.ReaderAt, f ManifestFile) error {
 	carried, sum := sha256.New(), sha256.New()
 	counted := &counter{r: io.TeeReader(part, carried)}
@@ -79,7 +79,7 @@ func unpackChunks(w io.Writer, part io.Reader, p Packing, old io.ReaderAt, f Man
 			return &SourceError{counted.err}
 		}
 		if err != nil {
-			return fmt.Errorf("%w: part %s, at %d: %w", ErrFormat, p.SHA256.Short(), done, err)
+			return fmt.Errorf("%w: cannot apply patch %s at offset %d: %w", ErrFormat, p.SHA256.Short(), done, err)
 		}
 		if _, err := io.MultiWriter(w, sum).Write(piece); err != nil {
 			return err
@@ -90,10 +90,10 @@ func unpackChunks(w io.Writer, part io.Reader, p Packing, old io.ReaderAt, f Man
 		return &SourceError{err}
 	}
 	if Hash(carried.Sum(nil)) != p.SHA256 || counted.n != p.Size {
-		return fmt.Errorf("%w: part %s was altered", ErrFormat, p.SHA256.Short())
+		return fmt.Errorf("%w: release file %s was altered", ErrFormat, p.SHA256.Short())
 	}
 	if Hash(sum.Sum(nil)) != f.SHA256 {
-		return fmt.Errorf("%w: part %s does not unpack to the signed file", ErrFormat, p.SHA256.Short())
+		return fmt.Errorf("%w: patch %s does not produce the signed file", ErrFormat, p.SHA256.Short())
 	}
 	return nil
 }
@@ -110,11 +110,11 @@ func unpackChunk(in io.Reader, old io.ReaderAt, left int64) ([]byte, error) {
 		n[i] = binary.LittleEndian.Uint32(head[8+4*i:])
 	}
 	if from > maxFileSize || n[0] > maxRegion || n[1] < 1 || n[1] > chunkSize || int64(n[1]) > left || n[2] > maxFrame {
-		return nil, fmt.Errorf("invalid chunk header: %d bytes, region of %d at offset %d, frame of %d", n[1], n[0], from, n[2])
+		return nil, fmt.Errorf("invalid patch chunk header: %d output bytes, %d base file bytes at offset %d, %d compressed bytes", n[1], n[0], from, n[2])
 	}
 	region := make([]byte, n[0])
 	if err := readRange(old, region, int64(from)); err != nil {
-		return nil, fmt.Errorf("read base file: %w", err)
+		return nil, fmt.Errorf("read the file to be patched: %w", err)
 	}
 	var frame bytes.Buffer
 	if _, err := io.CopyN(&frame, in, int64(n[2])); err != nil {
@@ -128,7 +128,7 @@ func unpackChunk(in io.Reader, old io.ReaderAt, left int64) ([]byte, error) {
 	defer dec.Close()
 	piece, err := dec.DecodeAll(frame.Bytes(), make([]byte, 0, n[1]))
 	if err == nil && len(piece) != int(n[1]) {
-		err = fmt.Errorf("chunk of %d bytes decodes to %d", n[1], len(piece))
+		err = fmt.Errorf("a patch chunk should decode to %d bytes but decodes to %d", n[1], len(piece))
 	}
 	return piece, err
 }

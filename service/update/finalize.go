@@ -9,15 +9,15 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Finalize raises the data level and gives up rollback to a program that cannot read it.
-// The caller takes a backup first, and writes no data of that level until Finalize has
-// returned nil. Finalizing again has no effect. The error is a *Refusal if a program is
-// on trial or the current program does not write the level.
+// Finalize raises the data level and gives up rollback to a version that cannot read it. The caller
+// takes a backup first, and writes no data of that level until Finalize has returned nil. It is
+// idempotent. The error is a *Refusal if a version is on trial or the current one cannot write the
+// level.
 //
-// Only Level and Previous of the state change, so launchers of all releases read it.
+// It changes only State.Level and State.Previous, so launchers of all releases can still read the state.
 func (s *Store) Finalize(level int) error { return s.do(Finalized{level}) }
 
-// CanFinalize returns the refusal that Finalize would return now. It changes nothing.
+// CanFinalize returns the error that Finalize would return now. It changes nothing.
 func (s *Store) CanFinalize(level int) error {
 	st, err := s.State()
 	if err != nil {
@@ -46,8 +46,7 @@ func (t *stepper) finalized(level int) []Effect {
 	return nil
 }
 
-// OpenExisting opens the slots in app. It returns nil and creates nothing if no launcher
-// has run there.
+// OpenExisting opens the slot directory app. If no launcher has run there, it returns nil and creates nothing.
 func OpenExisting(app string) (*Store, error) {
 	if _, err := os.Stat(filepath.Join(app, stateName)); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil

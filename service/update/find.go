@@ -13,11 +13,11 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// maxFound limits the number of files that Collect opens.
+// maxFound limits the number of files that OpenBundleFiles opens.
 const maxFound = 64
 
-// Collection is a set of open files that may be bundles. Opening it needs only read permission,
-// so a process can open it before dropping privileges.
+// BundleFiles is a set of open files that may be bundles. Opening them needs only read permission, so a
+// process can do it before dropping privileges.
 type Collection struct{ files []openFile }
 
 type openFile struct {
@@ -26,8 +26,8 @@ type openFile struct {
 	err  error
 }
 
-// Collect opens the named files and, in each named directory, *.tramup and
-// tram-update/*.tramup. The caller must close the collection.
+// OpenBundleFiles opens the named files and, in each named directory, *.tramup and
+// tram-update/*.tramup. The caller must close the result.
 func Collect(places ...string) *Collection {
 	c := &Collection{}
 	for _, name := range bundleNames(places) {
@@ -71,15 +71,15 @@ func bundleNames(places []string) []string {
 	return names[:min(len(names), maxFound)]
 }
 
-// Found is the result of verifying one file as a bundle.
+// A FoundBundle is the result of verifying one file as a bundle.
 type Found struct {
 	Path    string
 	Release Release // valid if Err is nil
-	Bundle  *Bundle // set by FindIn if Err is nil
+	Bundle  *Bundle // set by VerifyBundles if Err is nil
 	Err     error
 }
 
-// Find is like [Store.FindIn] for named files and directories. It leaves no file open.
+// FindBundles verifies the bundles among the named files and directories. It leaves no file open.
 func (s *Store) Find(places ...string) ([]Found, error) {
 	c := Collect(places...)
 	found, err := s.FindIn(c)
@@ -89,8 +89,7 @@ func (s *Store) Find(places ...string) ([]Found, error) {
 	return found, errors.Join(err, c.Close())
 }
 
-// FindIn verifies the bundles in c. The results are sorted by descending sequence number, with
-// invalid files last.
+// VerifyBundles verifies the bundles in c. It returns the newest release first and invalid files last.
 func (s *Store) FindIn(c *Collection) ([]Found, error) {
 	trust, err := s.Trust()
 	if err != nil {
@@ -123,8 +122,8 @@ func (f openFile) open(trust Trust) (*Bundle, error) {
 	return OpenBundle(f.file, info.Size(), trust)
 }
 
-// Best returns the bundle with the highest sequence number that may be installed now, and its
-// warnings. If there is none, Best returns the refusal of the first bundle.
+// NewestInstallable returns the newest bundle that may be installed now, with any warnings. If there is
+// none, the error says why the first bundle cannot be installed.
 func (s *Store) Best(found []Found, c Choice) (Found, []i18n.Text, error) {
 	var first error
 	for _, f := range found {

@@ -20,7 +20,7 @@ const (
 	partStep = 1 << 20
 )
 
-// Needed checks a release offered by the hub and returns the parts to download, with any
+// PartsToDownload checks a release offered by the hub and returns the files to download, with any
 // warnings. It selects a patch from an installed binary if one is smaller than the full binary.
 func (s *Store) Needed(r Release) ([]Part, []i18n.Text, error) {
 	st, err := s.State()
@@ -50,7 +50,7 @@ func (s *Store) Needed(r Release) ([]Part, []i18n.Text, error) {
 	return []Part{{SHA256: p.SHA256, Size: p.Size, System: f.System, Kind: f.Kind, Encoding: p.Encoding, From: p.From}}, warnings, nil
 }
 
-// Incoming is a part that is being downloaded. It is not safe for concurrent use.
+// A Download is a release file or patch that is being downloaded. It is not safe for concurrent use.
 type Incoming struct {
 	s     *Store
 	part  Part
@@ -58,7 +58,7 @@ type Incoming struct {
 	dirty int64
 }
 
-// Incoming opens or creates the download file for p. The caller must close it.
+// OpenDownload opens or creates the file into which p is downloaded. The caller must close it.
 func (s *Store) Incoming(p Part) (*Incoming, error) {
 	f, err := s.fs.OpenFile(s.partPath(p), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -81,10 +81,10 @@ func (in *Incoming) ResumeOffset() (int64, error) {
 // ReadAt implements [io.ReaderAt] for the bytes downloaded so far.
 func (in *Incoming) ReadAt(p []byte, off int64) (int, error) { return in.f.ReadAt(p, off) }
 
-// WriteAt implements [io.WriterAt]. Writes must be within the part and in ascending order.
+// WriteAt implements [io.WriterAt]. Writes must be in ascending order and within the expected size.
 func (in *Incoming) WriteAt(p []byte, off int64) (int, error) {
 	if off < 0 || off+int64(len(p)) > in.part.Size {
-		return 0, fmt.Errorf("%w: write of %d bytes at offset %d exceeds the part size %d", ErrFormat, len(p), off, in.part.Size)
+		return 0, fmt.Errorf("%w: write of %d bytes at offset %d exceeds the download's size of %d", ErrFormat, len(p), off, in.part.Size)
 	}
 	n, err := in.f.WriteAt(p, off)
 	if in.dirty += int64(n); err == nil && in.dirty >= partStep {
@@ -109,7 +109,7 @@ func (in *Incoming) Done() error {
 		return err
 	}
 	if n != in.part.Size || got != in.part.SHA256 {
-		return errors.Join(fmt.Errorf("%w: part %s was corrupted in transfer; it will be downloaded again", ErrFormat, in.part.SHA256.Short()), in.f.Truncate(0))
+		return errors.Join(fmt.Errorf("%w: release file %s was corrupted in transfer; it will be downloaded again", ErrFormat, in.part.SHA256.Short()), in.f.Truncate(0))
 	}
 	return in.s.fs.SyncDir(in.s.path("incoming"))
 }
@@ -117,7 +117,7 @@ func (in *Incoming) Done() error {
 // Close closes the file and keeps the downloaded bytes.
 func (in *Incoming) Close() error { return in.f.Close() }
 
-// StageIncoming is like [Store.Stage] but reads the downloaded parts.
+// StageDownloaded is like [Store.StageBundle] but installs from the downloaded files.
 func (s *Store) StageIncoming(ctx context.Context, r Release, c Choice) error {
 	err := s.Stage(ctx, r, c, s.openIncoming)
 	if err == nil {

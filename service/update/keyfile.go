@@ -45,7 +45,7 @@ func (k *PrivateKey) Public() PublicKey {
 // SignManifest signs the bytes of a manifest.
 func (k *PrivateKey) SignManifest(manifest []byte) Signature { return k.sign(domainManifest, manifest) }
 
-// SignKeySet signs s. The key belongs to s or to the set that s replaces.
+// SignKeySet signs the list of release keys s. k must belong to s or to the set that s replaces.
 func (k *PrivateKey) SignKeySet(s KeySet) Signature { return k.sign(domainKeySet, s.Bytes()) }
 
 func (k *PrivateKey) sign(domain string, doc []byte) Signature {
@@ -140,7 +140,7 @@ func parseKeyFile(b []byte) (keyFile, error) {
 	case f.Time < 1 || f.Time > 16 || f.Memory < 8 || f.Memory > 1<<20:
 		return f, fmt.Errorf("%w: key file has an invalid Argon2 cost of %d passes over %d KiB", ErrFormat, f.Time, f.Memory)
 	case len(f.Salt) != 16 || len(f.Nonce) != chacha20poly1305.NonceSizeX || len(f.Sealed) != ed25519.SeedSize+chacha20poly1305.Overhead:
-		return f, fmt.Errorf("%w: key file with fields of the wrong length", ErrFormat)
+		return f, fmt.Errorf("%w: the key file's salt, nonce or ciphertext has the wrong length", ErrFormat)
 	}
 	return f, nil
 }

@@ -89,11 +89,11 @@ func (s KeySet) check() error {
 	case s.Format != keySetFormat || s.Version != 1:
 		return fmt.Errorf("%w: key set of format %q version %d; this program knows %q version 1", ErrFormat, s.Format, s.Version, keySetFormat)
 	case s.Number < 1 || s.Number > maxChain:
-		return fmt.Errorf("%w: key set number %d, want 1 to %d", ErrFormat, s.Number, maxChain)
+		return fmt.Errorf("%w: the key set has number %d, want 1 to %d", ErrFormat, s.Number, maxChain)
 	case len(s.Keys) == 0 || len(s.Keys) > maxKeys:
-		return fmt.Errorf("%w: a key set of %d keys, want 1 to %d", ErrFormat, len(s.Keys), maxKeys)
+		return fmt.Errorf("%w: the key set has %d keys, want 1 to %d", ErrFormat, len(s.Keys), maxKeys)
 	case s.Threshold < 1 || s.Threshold > len(s.Keys):
-		return fmt.Errorf("%w: invalid threshold %d for %d keys", ErrFormat, s.Threshold, len(s.Keys))
+		return fmt.Errorf("%w: a key set cannot require %d signatures from %d keys", ErrFormat, s.Threshold, len(s.Keys))
 	}
 	for i, k := range s.Keys {
 		if slices.Contains(s.Keys[:i], k) {
@@ -113,8 +113,8 @@ type Signature struct {
 	Sig []byte `json:"sig"` // 64 bytes
 }
 
-// verify checks that Threshold distinct keys of the set have signed domain and doc. An invalid
-// signature is an error even if the others suffice.
+// verify checks that Threshold distinct keys of the set have signed doc, prefixed with domain. An
+// invalid signature is an error even if the others suffice.
 func (s KeySet) verify(domain string, doc []byte, sigs []Signature) error {
 	message := append([]byte(domain), doc...)
 	var signed []string
@@ -131,35 +131,35 @@ func (s KeySet) verify(domain string, doc []byte, sigs []Signature) error {
 		}
 	}
 	if len(signed) < s.Threshold {
-		return fmt.Errorf("%w: %d of %d signatures of key set %d", ErrUnsigned, len(signed), s.Threshold, s.Number)
+		return fmt.Errorf("%w: found %d of %d signatures required by key set %d", ErrUnsigned, len(signed), s.Threshold, s.Number)
 	}
 	return nil
 }
 
-// Link is one key set in a [Chain], with the signatures that authorize it. The first set needs none.
+// A SignedKeySet is one key set in a [Chain] with the signatures that authorize it. The first needs none.
 type Link struct {
 	Keys       KeySet      `json:"keys"`
 	Signatures []Signature `json:"signatures"`
 }
 
-// Chain is the sequence of key sets from number 1 to the current one.
+// A Chain is the rotation history of the release keys: every key set from number 1 to the current one.
 type Chain []Link
 
-// chainFile is the file format in which maintainers store a chain.
+// chainFile is the file format in which maintainers store the rotation history of the release keys.
 type chainFile struct {
 	Format  string `json:"format"` // "tramxa-key-chain"
 	Version int    `json:"version"`
 	Chain   Chain  `json:"chain"`
 }
 
-// NewChain returns a chain that contains only the first key set.
+// NewChain returns a key rotation history that contains only the first key set.
 func NewChain(first KeySet) (Chain, error) {
 	c := Chain{{Keys: first, Signatures: []Signature{}}}
 	return c, c.verify(first)
 }
 
-// Rotate returns c with the key set next appended. The signers must meet the threshold of both
-// the current set and next.
+// Rotate returns c with the key set next appended. The signers must include the required number of keys
+// of both the current set and next.
 func (c Chain) Rotate(next KeySet, signers ...*PrivateKey) (Chain, error) {
 	l := Link{Keys: next, Signatures: []Signature{}}
 	for _, k := range signers {
@@ -172,19 +172,19 @@ func (c Chain) Rotate(next KeySet, signers ...*PrivateKey) (Chain, error) {
 	return longer, longer.verify(c[0].Keys)
 }
 
-// Bytes returns the chain in the file format in which maintainers store it.
+// Bytes encodes the key rotation history as the file that maintainers store.
 func (c Chain) Bytes() ([]byte, error) {
 	return canonical(chainFile{Format: chainFormat, Version: 1, Chain: c})
 }
 
-// ParseChain parses a chain encoded by [Chain.Bytes] and verifies it from its first key set.
+// ParseChain parses a key rotation history encoded by [Chain.Bytes] and verifies each rotation.
 func ParseChain(b []byte) (Chain, error) {
 	var f chainFile
 	if err := decode("chain of key sets", b, MaxSignatures, &f); err != nil {
 		return nil, err
 	}
 	if f.Format != chainFormat || f.Version != 1 || len(f.Chain) == 0 {
-		return nil, fmt.Errorf("%w: chain of format %q version %d; this program knows %q version 1", ErrFormat, f.Format, f.Version, chainFormat)
+		return nil, fmt.Errorf("%w: key chain of format %q version %d; this program knows %q version 1", ErrFormat, f.Format, f.Version, chainFormat)
 	}
 	return f.Chain, f.Chain.verify(f.Chain[0].Keys)
 }
@@ -192,15 +192,14 @@ func ParseChain(b []byte) (Chain, error) {
 // Last returns the current key set.
 func (c Chain) Last() KeySet { return c[len(c)-1].Keys }
 
-// verify checks that the chain contains the trusted set from and that every later set is
-// properly signed.
+// verify checks that c contains the trusted key set from and that every later set is properly signed.
 func (c Chain) verify(from KeySet) error {
 	if len(c) == 0 || len(c) > maxChain {
-		return fmt.Errorf("%w: a chain of %d key sets, want 1 to %d", ErrFormat, len(c), maxChain)
+		return fmt.Errorf("%w: the key chain has %d key sets, want 1 to %d", ErrFormat, len(c), maxChain)
 	}
 	for i, l := range c {
 		if l.Keys.Number != i+1 {
-			return fmt.Errorf("%w: key set %d is at position %d of the chain", ErrFormat, l.Keys.Number, i+1)
+			return fmt.Errorf("%w: key set %d is at the wrong position %d of the key chain", ErrFormat, l.Keys.Number, i+1)
 		}
 		if err := l.Keys.check(); err != nil {
 			return err
@@ -210,15 +209,15 @@ func (c Chain) verify(from KeySet) error {
 		return fmt.Errorf("%w: signed with key set %d, which key set %d has replaced", ErrUnsigned, len(c), from.Number)
 	}
 	if !bytes.Equal(c[from.Number-1].Keys.Bytes(), from.Bytes()) {
-		return fmt.Errorf("%w: its key set %d differs from the one built into this program", ErrUnsigned, from.Number)
+		return fmt.Errorf("%w: the release's key set %d differs from the one built into this program", ErrUnsigned, from.Number)
 	}
 	for i := from.Number; i < len(c); i++ {
 		doc := c[i].Keys.Bytes()
 		if err := c[i-1].Keys.verify(domainKeySet, doc, c[i].Signatures); err != nil {
-			return fmt.Errorf("key set %d, signatures of the previous set: %w", i+1, err)
+			return fmt.Errorf("verify that key set %d is signed by the previous set: %w", i+1, err)
 		}
 		if err := c[i].Keys.verify(domainKeySet, doc, c[i].Signatures); err != nil {
-			return fmt.Errorf("key set %d, its own signatures: %w", i+1, err)
+			return fmt.Errorf("verify that key set %d is signed by its own keys: %w", i+1, err)
 		}
 	}
 	return nil

@@ -8,10 +8,9 @@ import (
 	"strconv"
 )
 
-// Level returns the highest data level that this process may write. That is the value of
-// EnvLevel if the launcher set it, and otherwise the level in the slot directory app. Without
-// slots there is no version to roll back to, so Level returns ThisFormats.Writes. If the level
-// cannot be read, it returns 1.
+// WritableLevel returns the highest data level that this process may write: the value of EnvLevel if
+// the launcher set it, and otherwise the level in the slot directory app. Without slots there is no
+// version to roll back to, so it returns ThisFormats.Writes. If the level cannot be read, it returns 1.
 func Level(app string) int {
 	if said, ok := os.LookupEnv(EnvLevel); ok {
 		n, err := strconv.Atoi(said)

@@ -14,7 +14,7 @@ func osVersion() string {
 
 var globalMemoryStatus = windows.NewLazySystemDLL("kernel32.dll").NewProc("GlobalMemoryStatusEx")
 
-// ramBytes reads MEMORYSTATUSEX.
+// ramBytes returns the size of physical memory, or 0 if Windows does not report it.
 func ramBytes() int64 {
 	var m struct {
 		length, load uint32

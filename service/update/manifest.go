@@ -30,7 +30,7 @@ const (
 	KindInitrd  = "initrd"
 )
 
-// Encodings of a part.
+// The encodings in which a release file is distributed.
 const (
 	EncodingZstd   = "zstd"        // the whole file
 	EncodingPatch  = "zstd-patch"  // a patch that uses the file named by From as dictionary
@@ -45,12 +45,12 @@ type Formats struct {
 	Writes int    `json:"writes"`
 }
 
-// Covers reports whether a version with these formats reads data at level.
+// CanRead reports whether a version with these formats can read data of the given data level.
 func (f Formats) Covers(level int) bool { return f.Reads[0] <= level && level <= f.Reads[1] }
 
 func (f Formats) check() error {
 	if f.Reads[0] < 1 || f.Reads[1] < f.Reads[0] || f.Reads[1] > 1<<16 || !f.Covers(f.Writes) {
-		return fmt.Errorf("%w: reads levels %d to %d and writes %d", ErrFormat, f.Reads[0], f.Reads[1], f.Writes)
+		return fmt.Errorf("%w: a release cannot read data levels %d to %d and write level %d", ErrFormat, f.Reads[0], f.Reads[1], f.Writes)
 	}
 	return nil
 }
@@ -139,17 +139,17 @@ func (m Manifest) check() error {
 	case m.Format != manifestFormat || m.FormatV != 1:
 		return fmt.Errorf("%w: manifest of format %q version %d; this program knows %q version 1", ErrFormat, m.Format, m.FormatV, manifestFormat)
 	case m.Product != product:
-		return fmt.Errorf("%w: a release of %q, not of %s", ErrFormat, m.Product, product)
+		return fmt.Errorf("%w: the release is for the product %q, not %s", ErrFormat, m.Product, product)
 	case !wordPattern.MatchString(m.Channel):
 		return fmt.Errorf("%w: channel %q", ErrFormat, m.Channel)
 	case m.Sequence < 1 || m.Sequence > maxSequence || m.MinFrom > m.Sequence:
-		return fmt.Errorf("%w: invalid sequence %d or min_from %d", ErrFormat, m.Sequence, m.MinFrom)
+		return fmt.Errorf("%w: the manifest has an invalid release number %d or min_from %d", ErrFormat, m.Sequence, m.MinFrom)
 	case !versionText.MatchString(m.Version) || !commitText.MatchString(m.Commit):
 		return fmt.Errorf("%w: invalid version %q or commit %q", ErrFormat, m.Version, m.Commit)
 	case !plainTime(m.Released) || !plainTime(m.Expires) || m.Expires.Before(m.Released):
 		return fmt.Errorf("%w: released %v, expires %v; both must be whole seconds in UTC, in this order", ErrFormat, m.Released, m.Expires)
 	case len(m.Files) < 1 || len(m.Files) > maxFiles:
-		return fmt.Errorf("%w: a release of %d files, want 1 to %d", ErrFormat, len(m.Files), maxFiles)
+		return fmt.Errorf("%w: the release has %d files, want 1 to %d", ErrFormat, len(m.Files), maxFiles)
 	}
 	if err := m.Formats.check(); err != nil {
 		return err
@@ -162,7 +162,7 @@ func (m Manifest) check() error {
 			return err
 		}
 		if slices.ContainsFunc(m.Files[:i], func(g ManifestFile) bool { return g.System == f.System && g.Kind == f.Kind }) {
-			return fmt.Errorf("%w: two files of kind %s for %s", ErrFormat, f.Kind, f.System)
+			return fmt.Errorf("%w: the manifest lists two files of kind %s for %s", ErrFormat, f.Kind, f.System)
 		}
 	}
 	return nil
@@ -196,22 +196,21 @@ func (f ManifestFile) check() error {
 		!slices.Contains([]string{KindProgram, KindRoot, KindKernel, KindInitrd}, f.Kind):
 		return fmt.Errorf("%w: invalid file kind %q for system %s", ErrFormat, f.Kind, f.System)
 	case f.Size < 1 || f.Size > maxFileSize || f.SHA256.IsZero():
-		return fmt.Errorf("%w: %s of %s has %d bytes", ErrFormat, f.Kind, f.System, f.Size)
+		return fmt.Errorf("%w: the %s file for %s has no hash or an invalid size of %d bytes", ErrFormat, f.Kind, f.System, f.Size)
 	case len(f.Packings) < 1 || len(f.Packings) > maxPackings:
-		return fmt.Errorf("%w: %d packings of %s %s, want 1 to %d", ErrFormat, len(f.Packings), f.System, f.Kind, maxPackings)
+		return fmt.Errorf("%w: the manifest lists %d encodings of the %s %s file, want 1 to %d", ErrFormat, len(f.Packings), f.System, f.Kind, maxPackings)
 	}
 	for i, p := range f.Packings {
 		whole := p.Encoding == EncodingZstd && p.From.IsZero()
 		patch := p.Encoding == patchEncoding(f.Kind) && !p.From.IsZero()
 		if whole != (i == 0) || patch == (i == 0) || p.Size < 1 || p.Size > maxFileSize || p.SHA256.IsZero() {
-			return fmt.Errorf("%w: invalid packing %d of %s %s: %q of %d bytes; the first must be the full file and the others patches", ErrFormat, i, f.System, f.Kind, p.Encoding, p.Size)
+			return fmt.Errorf("%w: encoding %d of the %s %s file is invalid (%q, %d bytes); the first must be the full file and the others patches", ErrFormat, i, f.System, f.Kind, p.Encoding, p.Size)
 		}
 	}
 	return nil
 }
 
-// patchEncoding returns the patch encoding for a kind of file. Roots are large and are patched
-// in chunks.
+// patchEncoding returns the patch encoding for a kind of file. Root file systems are patched in chunks.
 func patchEncoding(kind string) string {
 	if kind == KindRoot {
 		return EncodingPieces
@@ -219,7 +218,7 @@ func patchEncoding(kind string) string {
 	return EncodingPatch
 }
 
-// File returns the release's file of the given system and kind, and whether there is one.
+// File returns the release's file of the given platform and kind, and whether there is one.
 func (m Manifest) File(system, kind string) (ManifestFile, bool) {
 	for _, f := range m.Files {
 		if f.System == system && f.Kind == kind {
@@ -239,7 +238,7 @@ type Part struct {
 	From     Hash // patch only: hash of the base file
 }
 
-// Parts returns the distinct parts of the release in manifest order.
+// Parts returns the distinct compressed files and patches of the release in manifest order.
 func (m Manifest) Parts() []Part {
 	var parts []Part
 	for _, f := range m.Files {

@@ -50,14 +50,14 @@ func packPatch(old, file []byte) ([]byte, error) {
 	return enc.EncodeAll(file, nil), nil
 }
 
-// unpack decodes part into w and verifies both the part and the resulting file. The output is
-// valid only if unpack returns nil. old is the base file of a patch, or nil for a full file; it
-// is not verified, because the result is.
+// unpack decompresses a release file or applies a patch, writes the result to w, and verifies input and
+// output. The output is valid only if unpack returns nil. old is the file to patch, or nil; it is not
+// verified, because the result is.
 func unpack(w io.Writer, part io.Reader, p Packing, old []byte, f ManifestFile) error {
 	opts := []zstd.DOption{zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderLowmem(true)}
 	if p.Encoding == EncodingPatch {
 		if len(old) > maxDictionary {
-			return fmt.Errorf("the file to patch has %d bytes, at most %d", len(old), maxDictionary)
+			return fmt.Errorf("the file to patch has %d bytes, but the limit is %d", len(old), maxDictionary)
 		}
 		opts = append(opts, zstd.WithDecoderDictRaw(dictionaryID, old))
 	}
@@ -88,19 +88,19 @@ func unpack(w io.Writer, part io.Reader, p Packing, old []byte, f ManifestFile) 
 	}
 	var got Hash
 	if carried.Sum(got[:0]); got != p.SHA256 {
-		return fmt.Errorf("%w: part %s was altered", ErrFormat, p.SHA256.Short())
+		return fmt.Errorf("%w: release file %s was altered", ErrFormat, p.SHA256.Short())
 	}
 	if sum.Sum(got[:0]); n != f.Size || got != f.SHA256 {
-		return fmt.Errorf("%w: part %s does not unpack to the signed file", ErrFormat, p.SHA256.Short())
+		return fmt.Errorf("%w: release file %s does not unpack to the signed contents", ErrFormat, p.SHA256.Short())
 	}
 	return nil
 }
 
-// SourceError is an error in reading a bundle or part, for example because the USB drive was
-// unplugged or the file is truncated.
+// A BundleReadError means that a bundle or download could not be read to its end, for example because
+// the USB drive was unplugged.
 type SourceError struct{ Err error }
 
-func (e *SourceError) Error() string { return "the source cannot be read to its end: " + e.Err.Error() }
+func (e *SourceError) Error() string { return "the update cannot be read to its end: " + e.Err.Error() }
 func (e *SourceError) Unwrap() error { return e.Err }
 
 // counter counts the bytes read and records the first error other than io.EOF.
@@ -121,7 +121,7 @@ func (c *counter) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// packError marks an error as coming from the decoder rather than the writer.
+// packError marks an error as coming from the zstd decoder rather than from writing the output.
 type packError struct{ error }
 
 func (e packError) Unwrap() error { return e.error }
@@ -131,7 +131,7 @@ func isPackError(err error) bool {
 	return errors.As(err, &p)
 }
 
-// onlyReader hides WriteTo and marks errors as the decoder's.
+// onlyReader hides the zstd decoder's WriteTo method and wraps its errors in packError.
 type onlyReader struct{ io.Reader }
 
 func (o onlyReader) Read(p []byte) (int, error) {

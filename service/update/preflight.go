@@ -23,9 +23,8 @@ type PreflightInput struct {
 	Again   bool // --again was given; ignore all marks
 }
 
-// Preflight checks whether a release may be installed and returns a refusal if not. It has no
-// side effects and runs before any change. Warnings are for display and do not block the
-// update.
+// Preflight checks whether a release may be installed and returns a *Refusal if not. It has no side
+// effects. Warnings are for display and do not block the update.
 func Preflight(r Release, q PreflightInput) (warnings []i18n.Text, _ *Refusal) {
 	f, ok := r.File(q.Machine.System, KindProgram)
 	if !ok {
@@ -88,8 +87,7 @@ func checkDisk(r Release, f ManifestFile, q PreflightInput) *Refusal {
 	return errDiskFull(need, int64(q.Free))
 }
 
-// diskNeeded returns the disk space needed to stage f: the downloaded part, the binary, its
-// compressed copy and a margin.
+// diskNeeded returns the disk space needed to install f: download, binary, compressed copy and a margin.
 func diskNeeded(f ManifestFile) int64 { return f.Size + 2*f.Packings[0].Size + margin }
 
 func errDiskFull(need, free int64) *Refusal {

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// rebuild creates the state for a machine that has none. If the state was lost, it recovers the
-// binaries that have signed documents in their slots: the older one becomes current and the
-// newer one goes on trial again. It chooses a data level that both can read.
+// rebuild creates the slot state for a machine that has none. If the state was lost, it recovers the
+// slots' binaries that have a signed manifest: the older one becomes current and the newer one goes on
+// trial again. It chooses a data level that both can read.
 func (s *Store) rebuild(damaged bool) (State, error) {
 	if s.o.Self.SHA256.IsZero() {
 		return State{}, ErrNoState

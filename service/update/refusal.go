@@ -42,8 +42,8 @@ func (r *Refusal) Unwrap() error { return r.Err }
 
 func refuse(why Reason, t i18n.Text) *Refusal { return &Refusal{Reason: why, Text: t} }
 
-// AsRefusal returns the Refusal in err's chain, or converts an error from reading a bundle into
-// one. It returns nil for any other error.
+// AsRefusal returns the Refusal that err wraps, or converts an error from reading a bundle into one. It
+// returns nil for any other error.
 func AsRefusal(err error) *Refusal {
 	var r *Refusal
 	var src *SourceError

@@ -12,9 +12,8 @@ import (
 // -ldflags "-X tramxa/service/update.releaseSequence=12".
 var releaseSequence = ""
 
-// ThisFormats holds the data levels that this source reads and writes. Raising Writes requires
-// the three steps in the package comment, so that the previous version can always read the
-// data.
+// ThisFormats holds the data levels that this version reads and writes. Raising Writes requires the
+// three steps in the package comment, so that the previous version can always read the data.
 var ThisFormats = Formats{Reads: [2]int{1, 5}, Writes: 5}
 
 // Build describes the running binary.
@@ -31,7 +30,7 @@ type Build struct {
 // Released reports whether this is a release build, which has keys and a sequence number.
 func Released() bool { return releaseKeys != "" && Sequence() > 0 }
 
-// Sequence returns the sequence number of this release, or 0 for a development build.
+// ReleaseSequence returns the number of this release, or 0 for a development build.
 func Sequence() uint64 {
 	n, err := strconv.ParseUint(releaseSequence, 10, 64)
 	if err != nil || n > maxSequence {
@@ -55,8 +54,7 @@ var ownHash = sync.OnceValues(func() (Build, error) {
 	return Build{Sequence: Sequence(), System: System(), SHA256: sum, Size: size, Formats: ThisFormats, Path: name}, nil
 })
 
-// Self describes the running binary, with version as its display version. The executable is
-// hashed only once.
+// CurrentBuild describes the running binary, with the given display version. It hashes the file only once.
 func Self(version string) (Build, error) {
 	b, err := ownHash()
 	b.Version = version

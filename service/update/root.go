@@ -33,7 +33,7 @@ const (
 	rootFormat = "tramxa-root"
 )
 
-// pendingRoot is the station's request to install a staged root.
+// pendingRoot is the station's request to install a root file system that it has downloaded or copied.
 type pendingRoot struct {
 	Format   string `json:"format"`
 	Version  int    `json:"version"`
@@ -49,7 +49,7 @@ type Root struct {
 	Size     int64  `json:"size"`
 }
 
-// NewRoot returns the Root to store in the file RootName.
+// NewRoot returns the description of a root file system that is stored in the file RootName.
 func NewRoot(sequence uint64, sum Hash, size int64) Root {
 	return Root{Format: rootFormat, Version: 1, Sequence: sequence, SHA256: sum, Size: size}
 }
@@ -67,14 +67,14 @@ type RootResult struct {
 	Text     i18n.Text `json:"text"`
 }
 
-// RootMachine installs and confirms root file systems on a machine that runs the bootable image.
+// A RootInstaller installs and confirms root file systems on a machine that runs the bootable image.
 type RootMachine struct {
 	Dir     string                  // installdir.Base.App() + "/root"
 	Boot    string                  // mount point of the boot partition
 	Devices map[grubenv.Slot]string // partition of each root slot
 	Running grubenv.Slot            // the running slot
 	System  string                  // "image/amd64"
-	Trust   *Trust                  // nil: BuiltIn
+	Trust   *Trust                  // nil: BuiltInTrust
 	FS      vfs.FS                  // for Boot and Devices; nil: vfs.OS
 
 	// DirFS is the file system for Dir. An unprivileged user owns Dir, so a privileged process
@@ -110,10 +110,10 @@ func (m RootMachine) readEnv() (grubenv.Env, error) {
 	return env, err
 }
 
-// Apply writes the pending root to the inactive slot, reads it back to verify it, and tells
-// GRUB to try it at the next boot. It returns the release. A failure before the environment
-// block is written leaves the running root selected. Unless ctx is canceled, Apply removes the
-// staged files and records the result, also on failure.
+// Apply writes the staged root file system to the inactive partition, reads it back to verify it, and
+// tells GRUB to try it at the next boot. It returns the release. A failure before GRUB's environment
+// block is written leaves the running system selected. Unless ctx is canceled, Apply removes the staged
+// files and records the result, also on failure.
 func (m RootMachine) Apply(ctx context.Context) (Release, error) {
 	r, err := m.apply(ctx)
 	outcome := RootResult{Format: rootFormat, Version: 1, Sequence: r.Sequence, Release: r.Version, Outcome: OutcomeStaged}
@@ -153,12 +153,12 @@ func (m RootMachine) apply(ctx context.Context) (Release, error) {
 	slot := m.Running.Other()
 	root, _ := r.File(m.System, KindRoot)
 	if err := m.writeRoot(ctx, m.Devices[slot], root); err != nil {
-		return r, fmt.Errorf("write root %s: %w", slot, err)
+		return r, fmt.Errorf("write root partition %s: %w", slot, err)
 	}
 	for _, b := range []struct{ kind, name string }{{KindKernel, "vmlinuz"}, {KindInitrd, "initrd.img"}} {
 		f, _ := r.File(m.System, b.kind)
 		if err := m.writeBootFile(ctx, filepath.Join(m.Boot, slot.String(), b.name), f); err != nil {
-			return r, fmt.Errorf("write %s of root %s: %w", b.kind, slot, err)
+			return r, fmt.Errorf("write the %s for root partition %s: %w", b.kind, slot, err)
 		}
 	}
 	doc, err := NewRoot(r.Sequence, root.SHA256, root.Size).Bytes()
@@ -186,7 +186,7 @@ func (m RootMachine) pending() (Release, error) {
 		return Release{}, err
 	}
 	if ask.Format != rootFormat || ask.Version != 1 {
-		return Release{}, fmt.Errorf("%w: pending root of format %q version %d", ErrFormat, ask.Format, ask.Version)
+		return Release{}, fmt.Errorf("%w: the request to install a root file system has unknown format %q version %d", ErrFormat, ask.Format, ask.Version)
 	}
 	var trust Trust
 	var err error
@@ -203,7 +203,7 @@ func (m RootMachine) pending() (Release, error) {
 	return r, err
 }
 
-// Confirm marks the running root as good. If the boot loader fell back from a root on trial,
+// Confirm marks the running root file system as good. If the boot loader fell back from one on trial,
 // the result reports the rollback.
 func (m RootMachine) Confirm() (RootResult, error) {
 	env, err := m.readEnv()
@@ -214,7 +214,7 @@ func (m RootMachine) Confirm() (RootResult, error) {
 	res := RootResult{Format: rootFormat, Version: 1, Sequence: env.Seq, Outcome: OutcomeConfirmed}
 	switch {
 	case env.Slot != m.Running:
-		return res, fmt.Errorf("root %s is running, but the boot loader selects %s; nothing was changed", m.Running, env.Slot)
+		return res, fmt.Errorf("root partition %s is running, but the boot loader selects %s; nothing was changed", m.Running, env.Slot)
 	case env.Good && !env.Rolled:
 		return res, m.drop(isConfirm)
 	case env.Rolled:
@@ -230,14 +230,13 @@ func (m RootMachine) Confirm() (RootResult, error) {
 	return res, errors.Join(m.result(res), m.drop(isConfirm))
 }
 
-// OnTrial reports whether the running root is not yet confirmed.
+// OnTrial reports whether the running root file system is not yet confirmed.
 func (m RootMachine) OnTrial() (bool, error) {
 	env, err := m.readEnv()
 	return err == nil && env.Slot == m.Running && !env.Good, err
 }
 
-// recordRunning records the running root for the station, which needs it to download a patch
-// instead of a full root.
+// recordRunning tells the station, in a file, which root file system runs, so that it can download a patch.
 func (m RootMachine) recordRunning() {
 	var r Root
 	b, err := vfs.ReadFile(m.fs(), filepath.Join(m.Boot, m.Running.String(), RootName), maxState)

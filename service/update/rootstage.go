@@ -12,9 +12,8 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// StageRoot copies the root of a bundle to the directory that the privileged unit reads. It
-// checks only the release and the free space. [RootMachine.Apply] verifies everything again and
-// decides whether to install.
+// StageRoot copies a bundle's root file system to the directory that the privileged installer reads. It
+// checks only the release and the free space; [RootInstaller.Apply] verifies everything again.
 func (s *Store) StageRoot(ctx context.Context, b *Bundle, system string) error {
 	parts, err := rootParts(b.Release, system, Hash{})
 	if err != nil {
@@ -26,8 +25,8 @@ func (s *Store) StageRoot(ctx context.Context, b *Bundle, system string) error {
 	})
 }
 
-// NeededRoot returns the parts to download for a release's root: the kernel, the initrd, and a
-// patch from the running root if there is one or else the full root.
+// RootPartsToDownload returns the files needed to update the bootable image: the kernel, the initrd,
+// and a patch for the running root file system if there is one, or else the full file system.
 func (s *Store) NeededRoot(r Release, system string) ([]Part, error) {
 	running, err := s.RunningRoot()
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -36,7 +35,7 @@ func (s *Store) NeededRoot(r Release, system string) ([]Part, error) {
 	return rootParts(r, system, running.SHA256)
 }
 
-// StageRootIncoming is like [Store.StageRoot] but reads the downloaded parts.
+// StageDownloadedRoot is like [Store.StageRoot] but copies the downloaded files.
 func (s *Store) StageRootIncoming(ctx context.Context, r Release, system string) error {
 	parts, err := s.NeededRoot(r, system)
 	if err != nil {
@@ -91,7 +90,7 @@ func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open Ope
 	return s.stageError(vfs.WriteFileAtomic(s.fs, filepath.Join(dir, pendingName), doc, 0o644))
 }
 
-// isStagedFile reports whether a file in the root directory belongs to a single update.
+// isStagedFile reports whether a file in the staging directory root/ belongs to a single update.
 func isStagedFile(name string) bool { return name != resultName && name != runningName }
 
 func (s *Store) copyPart(ctx context.Context, open OpenPart, p Part, to string) error {
@@ -107,14 +106,13 @@ func (s *Store) copyPart(ctx context.Context, open OpenPart, p Part, to string) 
 		case counted.err != nil:
 			return &SourceError{counted.err}
 		case err == nil && (got != p.SHA256 || n != p.Size):
-			return fmt.Errorf("%w: part %s was altered", ErrFormat, p.SHA256.Short())
+			return fmt.Errorf("%w: release file %s was altered", ErrFormat, p.SHA256.Short())
 		}
 		return err
 	})
 }
 
-// rootParts returns the kernel, the initrd, and a patch from the running root if there is one
-// or else the full root.
+// rootParts selects a release's kernel, initrd and root file system, the last as a patch if possible.
 func rootParts(r Release, system string, running Hash) ([]Part, error) {
 	var parts []Part
 	for _, kind := range []string{KindRoot, KindKernel, KindInitrd} {
@@ -135,7 +133,7 @@ func rootParts(r Release, system string, running Hash) ([]Part, error) {
 	return parts, nil
 }
 
-// RequestRootConfirm asks the privileged unit to mark the running root as good.
+// RequestRootConfirm asks the privileged installer to mark the running root file system as good.
 func (s *Store) RequestRootConfirm() error {
 	if err := s.fs.MkdirAll(s.path("root"), 0o755); err != nil {
 		return err
@@ -143,8 +141,7 @@ func (s *Store) RequestRootConfirm() error {
 	return vfs.WriteFileAtomic(s.fs, s.path("root", confirmName), []byte("good\n"), 0o644)
 }
 
-// ReportRoot queues the result of the last root update, if any, as a report for the hub. Each
-// result is queued once.
+// QueueRootReport queues the result of the last root file system update, if any, for the hub, once.
 func (s *Store) ReportRoot() error {
 	r, err := s.RootResult()
 	if errors.Is(err, fs.ErrNotExist) {
@@ -156,8 +153,7 @@ func (s *Store) ReportRoot() error {
 	return s.do(RootUpdated{r})
 }
 
-// RunningRoot returns the running root as recorded by the privileged unit, or fs.ErrNotExist if
-// it is unknown.
+// RunningRoot describes the running root file system, or returns fs.ErrNotExist if it was not recorded.
 func (s *Store) RunningRoot() (Root, error) {
 	var r Root
 	b, err := vfs.ReadFile(s.fs, s.path("root", runningName), maxState)
@@ -167,7 +163,7 @@ func (s *Store) RunningRoot() (Root, error) {
 	return r, err
 }
 
-// RootResult returns the result of the last root update, or fs.ErrNotExist if there was none.
+// RootResult returns the result of the last root file system update, or fs.ErrNotExist if there was none.
 func (s *Store) RootResult() (RootResult, error) {
 	var r RootResult
 	b, err := vfs.ReadFile(s.fs, s.path("root", resultName), maxState)

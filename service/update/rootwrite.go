@@ -33,7 +33,7 @@ func (m RootMachine) fill(ctx context.Context, d vfs.File, f ManifestFile) error
 		return err
 	}
 	if size < f.Size {
-		return fmt.Errorf("the partition has %d bytes, the system needs %d", size, f.Size)
+		return fmt.Errorf("the partition has %d bytes, but the root file system needs %d", size, f.Size)
 	}
 	if err := m.unpackTo(ctx, f, func() io.Writer { return &writerAt{f: d} }); err != nil {
 		return err
@@ -49,7 +49,7 @@ func (m RootMachine) fill(ctx context.Context, d vfs.File, f ManifestFile) error
 	return err
 }
 
-// unpackTo unpacks the best staged part: a patch from the running root, or else the full file.
+// unpackTo writes the release file f from its staged patch or, failing that, from the staged full file.
 func (m RootMachine) unpackTo(ctx context.Context, f ManifestFile, to func() io.Writer) error {
 	err := error(ErrNoPart)
 	for _, p := range slices.Backward(f.Packings) {
@@ -114,8 +114,7 @@ func (m RootMachine) writeBootFile(ctx context.Context, name string, f ManifestF
 	return d.Commit(name)
 }
 
-// writeEnv overwrites the block in place. All changes are in the first sector, which is written
-// atomically.
+// writeEnv overwrites GRUB's environment block in place. It changes only the first sector, which is atomic.
 func (m RootMachine) writeEnv(env grubenv.Env) error {
 	const sector = 512
 	b := env.Marshal()

@@ -19,7 +19,7 @@ const (
 	repairName     = "heal" + vfs.TempSuffix
 )
 
-// intact verifies a slot's binary against its signed hash and size. The factory slot always
+// intact verifies a slot's binary against its signed hash and size. The OS package's binary always
 // passes, because it is the running launcher.
 func (s *Store) intact(st State, slot Slot, p Installed) error {
 	if slot == Factory {

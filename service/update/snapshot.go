@@ -33,7 +33,7 @@ func (s *Store) before(sequence uint64, elem ...string) string {
 	return s.path(append([]string{beforePrefix + strconv.FormatUint(sequence, 10)}, elem...)...)
 }
 
-// snapshot copies the small files. The program is not running meanwhile.
+// snapshot copies the configuration and other files in Options.Small. The station is stopped meanwhile.
 func (s *Store) snapshot(sequence uint64) error {
 	if err := s.fs.MkdirAll(s.before(sequence), 0o700); err != nil {
 		return err
@@ -54,8 +54,7 @@ func (s *Store) snapshot(sequence uint64) error {
 	return nil
 }
 
-// restoreSnapshot restores the small files that a trial lost or damaged. It saves a damaged
-// file next to its copy.
+// restoreSnapshot restores the files in Options.Small that a trial lost or damaged, and keeps the damaged ones.
 func (s *Store) restoreSnapshot(sequence uint64) error {
 	var errs []error
 	for _, name := range s.o.Small {
@@ -91,7 +90,7 @@ func (s *Store) restoreSnapshot(sequence uint64) error {
 	return errors.Join(errs...)
 }
 
-// readable reports whether a small file is intact, as far as its format allows checking.
+// readable reports whether a configuration or state file is intact, as far as its format allows checking.
 func readable(name string, b []byte) bool {
 	if len(bytes.TrimSpace(b)) == 0 {
 		return false
@@ -106,7 +105,7 @@ func readable(name string, b []byte) bool {
 	return true
 }
 
-// dropOldSnapshots removes all snapshots except the given one and the newest other one.
+// dropOldSnapshots removes the pre-trial file copies of all releases but the given one and the newest other.
 func (s *Store) dropOldSnapshots(sequence uint64) {
 	names, err := s.fs.ReadDir(s.o.Dir)
 	if err != nil {

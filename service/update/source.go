@@ -12,8 +12,8 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// EnvLevel is the environment variable in which the launcher passes the data level to write;
-// see [Level]. [Step] starts only versions that can read that level.
+// EnvLevel is the environment variable in which the launcher passes the data level to write; see
+// [WritableLevel]. [Step] starts only versions that can read that level.
 const EnvLevel = "TRAMXA_LEVEL"
 
 // lateAfter is the run time after which a single failure ends a trial; an earlier failure is
@@ -32,7 +32,7 @@ type Program struct {
 	Label string
 }
 
-// ErrStuck is wrapped when no intact binary can read the data.
+// ErrStuck means that no installed binary is both intact and able to read the data.
 var ErrStuck = errors.New("no program to start")
 
 // Next selects the binary to start. It durably counts the start of an unconfirmed version
@@ -118,8 +118,8 @@ func (s *Store) try(st State, broken []Slot) (State, Run, error) {
 	return next, Run{}, ErrStuck
 }
 
-// Confirmed records that p passed its trial. It does not confirm a different version that has
-// since been staged in the same slot and not yet started.
+// Confirmed records that the binary p passed its trial. It does not confirm a different version that
+// has since been installed in the same slot and not yet started.
 func (s *Store) Confirmed(p Program) error {
 	return s.change(func(st State) (State, error) {
 		if slot := s.slotOf(st, p); slot != "" && slot == slotOnTrial(st) && st.Trial.Tries > 0 {
@@ -129,7 +129,7 @@ func (s *Store) Confirmed(p Program) error {
 	})
 }
 
-// Failed records that a start of p failed. It has an effect only if p is on trial.
+// Failed records that a start of the binary p failed. It has an effect only if p is on trial.
 func (s *Store) Failed(p Program, reason string) error {
 	late := time.Since(s.start) >= lateAfter
 	return s.change(func(st State) (State, error) {
@@ -171,16 +171,16 @@ func (s *Store) ConfirmNow() error {
 // read the data.
 func (s *Store) Rollback() error { return s.do(Rollback{}) }
 
-// Reports returns the reports that the hub has not acknowledged, oldest first.
+// Reports returns the update events that the hub has not acknowledged, oldest first.
 func (s *Store) Reports() ([]Report, error) {
 	st, err := s.State()
 	return st.Reports, err
 }
 
-// AckReports drops the reports up to number, which the hub has received.
+// AckReports drops the queued update events up to number, which the hub has received.
 func (s *Store) AckReports(number uint64) error { return s.do(ReportsAcked{number}) }
 
-// Refuse queues a report for the hub that the offered release r was refused.
+// ReportRefusal queues a report for the hub that this machine refused the offered release r.
 func (s *Store) Refuse(r Release, no *Refusal) error {
 	return s.do(Refused{Sequence: r.Sequence, Version: r.Version, Reason: no.Text})
 }

@@ -17,7 +17,7 @@ import (
 
 const unpackName = "program" + vfs.TempSuffix
 
-// Choice describes how a release was selected, which decides whether an earlier rollback blocks it.
+// InstallOptions says how a release was requested, which decides whether an earlier rollback blocks it.
 type Choice struct {
 	Manual bool // a user requested it, from a USB drive, a file or the web page
 	Again  bool // retry even if it failed here before
@@ -45,13 +45,13 @@ func (s *Store) check(st State, r Release, c Choice) ([]i18n.Text, error) {
 	return warnings, nil
 }
 
-// OpenPart is a function that opens a part of a release, or returns ErrNoPart if the part is
+// A PartOpener opens a compressed file or patch of a release, or returns ErrNoPart if it is
 // unavailable. The caller verifies the data.
 type OpenPart func(Part) (io.ReadCloser, error)
 
-// StageBundle checks a bundle and installs its binary in the free slot, for a trial at the next
-// start of the service. The version that runs is unaffected unless it returns nil. Errors that
-// a user can fix are of type *Refusal.
+// StageBundle checks a bundle and installs its binary in the free slot, for a trial at the next start
+// of the service. A failure leaves the running version unaffected. Errors that a user can fix are of
+// type *Refusal.
 func (s *Store) StageBundle(ctx context.Context, b *Bundle, c Choice) error {
 	return s.Stage(ctx, b.Release, c, func(p Part) (io.ReadCloser, error) {
 		r, err := b.OpenPart(p.SHA256)
@@ -62,7 +62,7 @@ func (s *Store) StageBundle(ctx context.Context, b *Bundle, c Choice) error {
 	})
 }
 
-// Stage is like [Store.StageBundle] but reads the parts through open.
+// Stage is like [Store.StageBundle] but reads the release's files through open.
 func (s *Store) Stage(ctx context.Context, r Release, c Choice, open OpenPart) error {
 	unlock, err := s.big.lock()
 	if err != nil {

@@ -25,15 +25,15 @@ const (
 // Slot names a location that holds one tramxa binary.
 type Slot string
 
-// The slots. Factory is the binary that the OS package installed, which is also the launcher.
-// Only the package replaces it.
+// The slots. Factory is the binary that the OS package installed, which is also the launcher. Only the
+// package replaces it.
 const (
 	SlotA   Slot = "a"
 	SlotB   Slot = "b"
 	Factory Slot = "factory"
 )
 
-// Installed describes the binary in a slot.
+// An InstalledBinary describes the binary in a slot.
 type Installed struct {
 	Sequence uint64  `json:"sequence"` // 0: a development build
 	Version  string  `json:"version"`
@@ -51,14 +51,14 @@ type Trial struct {
 	Last     i18n.Text `json:"last"`     // the last failure
 }
 
-// Values of Mark.Why.
+// The reasons for a rollback, as stored in RolledBackVersion.Why.
 const (
 	MarkFailed   = "failed"   // it failed on trial
 	MarkUnproven = "unproven" // every start on trial was interrupted
 	MarkUser     = "user"     // a user rolled it back
 )
 
-// Mark records a version that was rolled back, so that it is not installed again automatically.
+// A RolledBackVersion records a rollback, so that the version is not installed again automatically.
 type Mark struct {
 	Sequence uint64    `json:"sequence"`
 	Version  string    `json:"version"`
@@ -171,7 +171,7 @@ func (s State) check() error {
 	return nil
 }
 
-// marshal encodes the state as canonical JSON with a crcjson checksum.
+// marshal encodes the slot state as canonical JSON with a checksum.
 func (s State) marshal() ([]byte, error) {
 	if err := s.check(); err != nil {
 		return nil, err

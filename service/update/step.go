@@ -69,8 +69,8 @@ func (Refused) event()          {}
 func (RootUpdated) event()      {}
 func (ReportsAcked) event()     {}
 
-// Effect is an action that [Step] asks the store to perform. Effects are performed in order:
-// Run after the new state is saved, all others before.
+// An Effect is an action that [Step] asks the [Store] to perform. Effects are performed in order: Run
+// after the new slot state is saved, all others before.
 type Effect interface{ effect() }
 
 type (
@@ -97,8 +97,8 @@ func (RestoreSnapshot) effect() {}
 func (Stuck) effect()           {}
 func (Reject) effect()          {}
 
-// New returns the state of a machine that has only the binary from the OS package, at path. The
-// data level is the highest that this binary writes.
+// NewState returns the slot state of a machine that has only the binary from the OS package, at path.
+// The data level is the highest that this binary writes.
 func New(factory Installed, path string) State {
 	return State{
 		Format: stateFormat, Version: 1,

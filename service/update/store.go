@@ -43,7 +43,7 @@ type Options struct {
 	// skipped. It must not include the journal.
 	Small []string
 
-	Trust   *Trust   // nil: BuiltIn
+	Trust   *Trust   // nil: BuiltInTrust
 	FS      vfs.FS   // nil: vfs.OS
 	Machine *Machine // nil: ThisMachine
 	Now     func() time.Time
@@ -112,7 +112,6 @@ func (s *Store) program(st State, slot Slot) string {
 // which creates it at its first start.
 var ErrNoState = hint.New("the service has not run on this machine yet", "start it first")
 
-// factory describes the launcher's binary.
 func (s *Store) factory() Installed {
 	b := s.o.Self
 	return Installed{Sequence: b.Sequence, Version: b.Version, SHA256: b.SHA256, Size: b.Size, Formats: b.Formats}
@@ -125,8 +124,9 @@ func (s *Store) trust() (Trust, error) {
 	return BuiltIn()
 }
 
-// Trust returns the Trust with which this machine verifies bundles. It uses the keys built into
-// the binary and requires chains to include the newest key set seen here.
+// TrustedKeys returns the keys with which this machine verifies releases: those built into the binary,
+// with the rule that a release's key rotation history must include the newest key set that the machine
+// has seen.
 func (s *Store) Trust() (Trust, error) {
 	st, err := s.State()
 	if err != nil {
@@ -153,7 +153,7 @@ func (s *Store) State() (State, error) {
 	return s.load()
 }
 
-// change loads the state under the lock, applies fn and saves the result if it differs.
+// change loads the slot state under the lock, applies fn and saves the result if it differs.
 func (s *Store) change(fn func(State) (State, error)) error {
 	unlock, err := s.locks.lock()
 	if err != nil {
@@ -171,7 +171,7 @@ func (s *Store) change(fn func(State) (State, error)) error {
 	return s.save(next)
 }
 
-// do applies one event that has no effects other than a possible rejection.
+// do applies an event to the slot state and saves it. The event's only possible effect must be Reject.
 func (s *Store) do(e Event) error {
 	return s.change(func(st State) (State, error) {
 		next, effects := Step(st, s.o.Now(), e)
@@ -188,8 +188,7 @@ func refusalIn(effects []Effect) error {
 	return nil
 }
 
-// load reads the first intact state file. If neither is intact, it creates a new state or
-// rebuilds it from the slots.
+// load reads the first intact copy of the slot state. If neither is intact, it rebuilds the state.
 func (s *Store) load() (State, error) {
 	damaged := false
 	for _, name := range []string{stateName, copyName} {
@@ -212,7 +211,7 @@ func (s *Store) load() (State, error) {
 	return s.rebuild(damaged)
 }
 
-// save writes both state files. The change is committed once the first is written.
+// save writes both copies of the slot state. The change is committed once the first is written.
 func (s *Store) save(st State) error {
 	b, err := st.marshal()
 	if err != nil {

@@ -8,9 +8,8 @@ const domainSums = "tramxa checksums v1\n"
 // package manually.
 func (k *PrivateKey) SignSums(sums []byte) Signature { return k.sign(domainSums, sums) }
 
-// VerifySums checks that the checksum file sums is signed by the threshold of trusted keys.
-// signatures is the output of [Signatures.Bytes]. The error wraps ErrFormat, ErrUnsigned or
-// ErrDevelopment.
+// VerifySums checks that the checksum file sums is signed by enough trusted keys. signatures is the
+// output of [Signatures.Bytes]. The error wraps ErrFormat, ErrUnsigned or ErrDevelopment.
 func (t Trust) VerifySums(sums, signatures []byte) error {
 	if t.keys.Number == 0 {
 		return ErrDevelopment

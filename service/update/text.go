@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// maxReason is the maximum length of a stored message in each language, in bytes.
+// maxReason is the maximum length in bytes of a stored failure reason, in each language.
 const maxReason = 240
 
 func truncate(t i18n.Text) i18n.Text { return i18n.Text{Vi: cutText(t.Vi), En: cutText(t.En)} }

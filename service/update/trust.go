@@ -16,8 +16,7 @@ var releaseKeys = ""
 // an update.
 var ErrDevelopment = errors.New("this is a development build without release keys: it takes no updates; install a released package first")
 
-// Signatures is the second document of a release: the chain of key sets and the
-// signatures on the manifest.
+// Signatures holds the signatures on a release's manifest and the rotation history of the signing keys.
 type Signatures struct {
 	Format     string      `json:"format"` // "tramxa-signatures"
 	Version    int         `json:"version"`
@@ -25,7 +24,7 @@ type Signatures struct {
 	Signatures []Signature `json:"signatures"`
 }
 
-// NewSignatures combines a key chain and the signatures of a manifest into a document.
+// NewSignatures combines a key rotation history and the signatures of a manifest.
 func NewSignatures(chain Chain, sigs ...Signature) Signatures {
 	return Signatures{Format: signaturesFormat, Version: 1, Chain: chain, Signatures: sigs}
 }
@@ -67,19 +66,17 @@ func (r Release) SignatureBytes() []byte { return r.signatures }
 // KeySet returns the key set that signed the release.
 func (r Release) KeySet() KeySet { return r.keys }
 
-// Trust verifies releases against a trusted key set. The zero value rejects every release with
-// ErrDevelopment.
+// A Trust verifies releases against trusted keys. The zero value rejects every release with ErrDevelopment.
 type Trust struct {
 	keys KeySet
 	min  int  // number of a key set that chains must include
 	at   Hash // hash of that set
 }
 
-// NewTrust returns a Trust for s and the key sets derived from it by signed rotation.
+// NewTrust returns a Trust that accepts releases signed by s or by a key set rotated from it.
 func NewTrust(s KeySet) Trust { return Trust{keys: s, min: s.Number, at: s.Hash()} }
 
-// BuiltIn returns the Trust for the keys built into this binary. In a development build it
-// returns ErrDevelopment.
+// BuiltInTrust returns a Trust for the release keys built into this binary, or ErrDevelopment if it has none.
 func BuiltIn() (Trust, error) {
 	if releaseKeys == "" {
 		return Trust{}, ErrDevelopment
@@ -95,7 +92,7 @@ func BuiltIn() (Trust, error) {
 	return NewTrust(s), nil
 }
 
-// reaching returns a Trust that also requires chains to include the previously seen key set
+// reaching returns a Trust that also requires a release's key rotation history to include the key set
 // with this number and hash.
 func (t Trust) reaching(number int, at Hash) Trust {
 	if number > t.min {
@@ -104,8 +101,8 @@ func (t Trust) reaching(number int, at Hash) Trust {
 	return t
 }
 
-// Verify reads and verifies the two documents of a release. Errors wrap
-// ErrFormat, ErrUnsigned or ErrDevelopment.
+// Verify parses and verifies a manifest and its signatures. Errors wrap ErrFormat, ErrUnsigned or
+// ErrDevelopment.
 func (t Trust) Verify(manifest, signatures []byte) (Release, error) {
 	if t.keys.Number == 0 {
 		return Release{}, ErrDevelopment
@@ -122,7 +119,7 @@ func (t Trust) Verify(manifest, signatures []byte) (Release, error) {
 		return Release{}, err
 	}
 	if len(s.Chain) < t.min || s.Chain[t.min-1].Keys.Hash() != t.at {
-		return Release{}, fmt.Errorf("%w: its key chain does not include key set %d, which this machine has already seen", ErrUnsigned, t.min)
+		return Release{}, fmt.Errorf("%w: the release's key chain does not include key set %d, which this machine has already seen", ErrUnsigned, t.min)
 	}
 	if err := s.Chain.Last().verify(domainManifest, manifest, s.Signatures); err != nil {
 		return Release{}, err

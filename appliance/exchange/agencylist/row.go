@@ -18,7 +18,7 @@ type row struct {
 	lacks     []string
 }
 
-// of advances to the given person and returns the cells of that row.
+// of returns the cells of the next row, which describes the person with the given ID.
 func (r *row) of(id population.ID, columns []column) []string {
 	r.n, r.person, r.lacks = r.n+1, r.v.Person(id), nil
 	if r.person == nil {

@@ -15,7 +15,7 @@ const (
 	groundFew    = "Dân tộc rất ít người"
 )
 
-// supportSince is when the law came into force.
+// supportSince is the day on which the 2025 population law came into force.
 var supportSince = population.Date{Year: 2026, Month: 7, Day: 1}
 
 // smallEthnicGroups are the ethnic groups that had fewer than 10,000 persons in 2019: Ngái, Lự,
@@ -24,14 +24,14 @@ var smallEthnicGroups = []population.Code{11, 42, 43, 44, 45, 46, 47, 48, 49, 50
 
 var supported = condition{lackBirths, func(at query, p *population.Person) population.Tri { return at.support(p).sure }}
 
-// claim is a birth that gives a mother a right to support.
+// A claim is a birth that entitles the mother to financial support under the 2025 population law.
 type claim struct {
 	born   population.Date
 	ground string
 	sure   population.Tri
 }
 
-// support returns a woman's most certain claim among her births from January 1 up to the query date.
+// support returns a woman's most certain claim to state support, from her births in the year up to at.day.
 func (at query) support(mother *population.Person) claim {
 	best := claim{sure: population.No}
 	if mother.Born.Year != 0 && turning(at, mother) > 60 {

@@ -52,7 +52,7 @@ func Columns() []Column {
 	return append(out, healthColumns...)
 }
 
-// synonyms lists the known headings of each column, normalized by Key2 and without spaces.
+// synonyms lists the known headings of each column, in lower case without diacritics or spaces.
 var synonyms = map[Column]string{
 	ColArea:      "diaban diabanso sodiaban madiaban db dbso sodb madb dban dbds area",
 	ColHamlet:    "thon thonpho thonban thonto lang buon ap ban khom khupho xom todanpho tdp thonlang thontodanpho thonbuon thonap tenthon tenthonbuon donvithon hamlet",
@@ -96,7 +96,7 @@ var headers = func() map[string]Column {
 	return m
 }()
 
-// marked holds the headings that differ only in their diacritics.
+// marked maps the headings that can be distinguished only by their diacritics to their columns.
 var marked = keyed(map[string]Column{"họ": ColSurname, "hộ": ColNumber, "năm": ColYear, "ngày": ColDay, "tháng": ColMonth,
 	"nam": ColMale, "tổ": ColHamlet, "bản": ColHamlet})
 
@@ -108,8 +108,8 @@ func keyed[V any](m map[string]V) map[string]V {
 	return out
 }
 
-// headingPhrases identifies longer headings by a phrase, the most specific first. A heading
-// matches if it contains the phrase all and no word of none.
+// headingPhrases identifies longer headings by a phrase, the most specific first. A heading matches if
+// it contains the phrase in field all and none of the words in field none.
 var headingPhrases = []struct {
 	all, none string
 	means     Column
@@ -131,7 +131,7 @@ var headingPhrases = []struct {
 	{"dia chi", "", ColAddress}, {"thuong tru", "", ColAddress},
 }
 
-// meaning returns the column that a heading identifies by itself, or "".
+// meaning returns the Column that a heading denotes, judging by its text alone, or "".
 func meaning(header string) Column {
 	if c, ok := marked[population.Key1(header)]; ok {
 		return c
@@ -161,7 +161,7 @@ func meaning(header string) Column {
 	return ownMeaning(words)
 }
 
-// ownMeaning returns the meaning of a folded heading of mục I about the row's own person.
+// ownMeaning returns the Column for a normalized heading about the row's person rather than a relative.
 func ownMeaning(words string) Column {
 	if c, ok := headers[squash(words)]; ok {
 		return c
@@ -177,7 +177,7 @@ func ownMeaning(words string) Column {
 	return ""
 }
 
-// foldHeader normalizes a heading for comparison: it replaces punctuation with spaces and applies Key2.
+// foldHeader normalizes a heading: it becomes lower case and loses its diacritics and punctuation.
 func foldHeader(s string) string {
 	s = strings.Map(func(r rune) rune {
 		switch r {

@@ -11,7 +11,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// sampleSize is the number of rows, and of values of each column, that identify looks at.
+// sampleSize is the number of rows, and of values per column, that are sampled to identify columns.
 const sampleSize = 300
 
 // sample holds the first rows of a sheet and the first values of each column.
@@ -20,7 +20,7 @@ type sample struct {
 	values [][]tablereader.Cell
 }
 
-// sample reads the sheet and adds a column for each cell to the right of the headings.
+// sample collects the sheet's first rows and values. Cells beyond the last heading get new columns.
 func (s *sheet) sample() *sample {
 	in := &sample{}
 	for r := range s.rows() {
@@ -75,7 +75,7 @@ func (in *sample) dense(i int) bool {
 	return n*10 >= len(in.rows)*7 && n > 0
 }
 
-// varied reports whether column i has about as many different values as a column of persons would.
+// varied reports whether at least 70% of the sampled values of column i are distinct.
 func (in *sample) varied(i int) bool {
 	seen := make(map[string]bool)
 	for _, c := range in.values[i] {
@@ -84,8 +84,7 @@ func (in *sample) varied(i int) bool {
 	return len(seen)*10 >= len(in.values[i])*7
 }
 
-// allOld reports whether nearly all persons with a date in column i were about 60 or older in
-// that year.
+// allOld reports whether nearly all persons were about 60 or older on their date in column i.
 func (in *sample) allOld(s *sheet, i int) bool {
 	born := slices.IndexFunc(s.cols, func(c column) bool { return c.means == ColBorn || c.means == ColYear })
 	old, all := 0, 0
@@ -157,7 +156,7 @@ func isWordOf(list codelist.List) func(tablereader.Cell) bool {
 	}
 }
 
-// byContent lists the columns that their values identify, the most distinctive first.
+// byContent lists the columns that can be recognized from their values, the most distinctive first.
 var byContent = []struct {
 	means Column
 	fits  func(tablereader.Cell) bool
@@ -176,8 +175,8 @@ var byContent = []struct {
 	{ColBorn, isFullDate},
 }
 
-// identify determines the meaning of each column from its heading, its values and its
-// neighbors. It never overrides the mapping.
+// identify determines the meaning of each column from its heading, its values and its neighbors. It
+// never overrides the user's Mapping.
 func (s *sheet) identify(o Options) {
 	in := s.sample()
 	s.readTitle()
@@ -250,7 +249,7 @@ func (s *sheet) joinNames(in *sample) {
 	}
 }
 
-// repeats reports whether the values of column i are the ends of those in the column before.
+// repeats reports whether most values of column i repeat the last word of the previous column.
 func (in *sample) repeats(i int) bool {
 	n, all := 0, 0
 	for _, r := range in.rows {
@@ -380,7 +379,7 @@ func (s *sheet) guess(in *sample) {
 	}
 }
 
-// numberWords matches a folded heading that may be that of a household's number.
+// numberWords matches a normalized heading that may denote the household number.
 var numberWords = regexp.MustCompile(`\b(so|ma|ho|hk)|(so|ho|hk)$`)
 
 // spansYears reports whether the dates of column i span at least 15 years, as the births of a
@@ -422,8 +421,7 @@ func (in *sample) numbersHouseholds(i, relation int) bool {
 	return len(seen) > 1 && members > 0
 }
 
-// findSubject treats the wife or the mother as the row's person in a health list that has no
-// other name column.
+// findSubject makes the wife's or mother's column the name column if a sheet of health data has no other.
 func (s *sheet) findSubject() {
 	if s.means(ColName) || s.means(ColGiven) || s.topic == "" && !slices.ContainsFunc(s.cols, func(c column) bool { return c.means.IsHealth() }) {
 		return
@@ -442,9 +440,9 @@ func (s *sheet) findSubject() {
 	}
 }
 
-// choose selects which of several columns with the same meaning is read: the one named by the
-// mapping, or else the one with the best values. A second column of birth dates or personal
-// numbers fills its gaps.
+// choose selects which of several columns with the same meaning is read: the one named by the user's
+// Mapping, or else the one with the best values. A second column of birth dates or personal numbers is
+// used where the first is empty.
 func (s *sheet) choose(in *sample) {
 	clear(s.of)
 	rank := func(i int) float64 {

@@ -147,7 +147,7 @@ type dateFormat struct {
 	iso8       bool // 19800305
 }
 
-// rare is the percentage of values that may contradict their column and still count as typos.
+// rare is the percentage of a column's dates that may contradict its format and still count as typos.
 const rare = 3
 
 // decide returns the date format. ask is true if the order of day and month is ambiguous.
@@ -218,7 +218,7 @@ func (how dateFormat) typed(x dateText) (population.Date, bool, Reason) {
 	return d, false, ""
 }
 
-// yearOfSerial turns a day of 1905 back into the year that was typed.
+// yearOfSerial recovers a year such as 1980 that Excel interpreted as a day number and showed in 1905.
 func yearOfSerial(d population.Date) (population.Date, bool) {
 	for year := 1890; year <= 2100; year++ {
 		if s, _ := tablereader.SerialDate(float64(year), false); s == d.String() {

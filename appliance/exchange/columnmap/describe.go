@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ColumnPlan describes for display how one column is read.
+// ColumnPlan describes, for display to the user, how one spreadsheet column will be parsed.
 type ColumnPlan struct {
 	Header   string // as written; the key in Mapping.Columns
 	Means    Column // "" if the column is unknown and not read
@@ -21,7 +21,7 @@ type ColumnPlan struct {
 	blank bool
 }
 
-// Used reports whether the column is read.
+// Used reports whether the column's values are imported.
 func (c ColumnPlan) Used() bool { return c.Means != "" && c.Means != ColSkip }
 
 // Example is a cell's text and its parsed value.
@@ -29,7 +29,7 @@ type Example struct {
 	Written, Read string
 }
 
-// Note identifies a remark on how a column is read, such as its date order.
+// Note identifies a message to the user about how a column is parsed, such as its day and month order.
 type Note string
 
 // Text returns the note in English if lang is "en", and in Vietnamese otherwise.
@@ -82,7 +82,7 @@ func (p *Plan) describe() {
 	slices.SortStableFunc(p.Aside, func(a, b SkippedRow) int { return a.At - b.At })
 }
 
-// tally counts a person toward the questions that are asked once per file.
+// tally counts x toward the questions about struck, hidden or temporary persons, and updates p.LastBorn.
 func (p *Plan) tally(x *Person, row tablereader.Row) {
 	count := func(why Reason, q Question) {
 		if p.marked[why] == nil {
@@ -118,7 +118,7 @@ func (c *ColumnPlan) add(col column, written string, x *Person) {
 	}
 }
 
-// unread returns the unrecognized values of a coded column.
+// unread returns the values of column c that match no item of its code list.
 func (p *Plan) unread(c Column) []Value {
 	var out []Value
 	if v := p.words[c]; v != nil {

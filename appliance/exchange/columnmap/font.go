@@ -122,7 +122,7 @@ type fontVotes struct {
 	sum   [3]int
 }
 
-// enoughVotes is the number of non-Vietnamese texts that suffices to identify a font.
+// enoughVotes is the number of cells in a legacy encoding that suffices to identify a column's font.
 const enoughVotes = 500
 
 func (v *fontVotes) add(s string) {

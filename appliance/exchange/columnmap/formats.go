@@ -93,7 +93,7 @@ func (s *sheet) detectFormats(answers map[string]string, codes *codeVotes) {
 	s.hamletOf = !hamlet && v.homes > 0 && v.places*10 >= v.homes*8
 }
 
-// voteSex collects evidence from other columns for a sex value that is not a known word.
+// voteSex tallies the sex that other columns imply when the sex column has an unknown value such as "1".
 func (s *sheet) voteSex(v *votes, r tablereader.Row) {
 	text := s.cell(r, ColSex).Text
 	if none(text) && text != "0" {

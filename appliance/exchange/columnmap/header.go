@@ -57,7 +57,7 @@ func (s *sheet) has(c Column) bool {
 	return ok
 }
 
-// means reports whether any column has the meaning, read or not.
+// means reports whether any column of the sheet, even an unused duplicate, is identified as c.
 func (s *sheet) means(c Column) bool {
 	return slices.ContainsFunc(s.cols, func(x column) bool { return x.means == c })
 }
@@ -72,10 +72,10 @@ func (s *sheet) rows() iter.Seq[tablereader.Row] {
 	}
 }
 
-// maxParts bounds the tables of one sheet.
+// maxParts is the maximum number of separately headed tables in one sheet.
 const maxParts = 50
 
-// split returns the sheet in parts: a new one begins at each header that differs from the one before.
+// split divides the sheet into tables, starting a new one at each header that differs from the previous.
 func (s *sheet) split() []*sheet {
 	parts := []*sheet{s}
 	for r := range s.Rows() {
@@ -188,7 +188,7 @@ func isUpperHeader(cells []tablereader.Cell) bool {
 	return headings*2 > len(texts) || groups
 }
 
-// holdsValues reports whether a row has a date or a personal number, as no header has.
+// holdsValues reports whether a row has a date or a personal number and so cannot be a header.
 func holdsValues(cells []tablereader.Cell) bool {
 	return !slices.ContainsFunc(cells, func(c tablereader.Cell) bool { return meaning(c.Text) == ColName }) &&
 		slices.ContainsFunc(cells, func(c tablereader.Cell) bool { return isFullDate(c) || isPersonalNumber(c) })
@@ -216,7 +216,7 @@ func isSecond(top, row headRow) bool {
 	return fresh > 0 && free*2 > fresh && fresh < 40
 }
 
-// distinct returns the texts of a row, those of merged cells once.
+// distinct returns the non-empty cell texts of a row, counting merged cells once.
 func distinct(cells []tablereader.Cell) []string {
 	var out []string
 	for _, c := range cells {
@@ -282,8 +282,8 @@ func (s *sheet) addColumn(parts []string) {
 	s.cols = append(s.cols, c)
 }
 
-// nameColumn joins the header rows of a column and returns its meaning. It tries the mapping,
-// then both rows together, then the lower row, then the upper.
+// nameColumn joins the header cells of a column and identifies the column. It tries the user's Mapping,
+// then both header rows together, then the lower row, then the upper.
 func nameColumn(parts []string, known map[string]Column) (header string, means Column, said bool) {
 	header = strings.Join(parts, " ")
 	tries := []string{header}

@@ -44,15 +44,15 @@ const PregnancyDays = 280
 // Separator separates several checks of the same kind within a cell.
 const Separator = " | "
 
-// Codes of the code list contraception_start, for Health.How.
+// Values of Health.How: a contraceptive method is new, a replacement, or was already in use.
 const (
 	HowNew      population.Code = 1
 	HowReplaced population.Code = 2
 	HowBefore   population.Code = 3
 )
 
-// misMethods translates the codes of the ministry's former program. Codes 3 and 11 mean that a
-// coil or an implant was replaced; 4 and 12, that it was removed.
+// misMethods translates the contraceptive method codes of MIS, the ministry's former software. Codes 3
+// and 11 mean that an IUD or an implant was replaced; 4 and 12, that it was removed.
 var misMethods = map[int]population.Code{0: noMethod, 1: noMethod, 2: coil, 3: coil, 4: noMethod, 5: vasectomy, 6: tubal, 7: condom, 8: pill,
 	9: injection, 10: implant, 11: implant, 12: noMethod, 13: otherMethod}
 
@@ -75,7 +75,7 @@ func (r *reader) health(row tablereader.Row) {
 	}
 }
 
-// titled reports whether the title says that c applies to every row and the sheet has no column c.
+// titled reports whether the sheet has no column c but its title implies c for every row.
 func (s *sheet) titled(c Column) bool { return s.list && s.topic == c && !s.has(c) }
 
 // day parses a date of mục II. Only a due date may be in the future.
@@ -108,13 +108,13 @@ func (r *reader) day(c Column, cell tablereader.Cell) (d population.Date, ok boo
 	return d, true
 }
 
-// yes reports whether a cell is a cross or a word that affirms its heading.
+// yes reports whether a cell holds a check mark or a Vietnamese word for yes or done.
 func yes(s string) bool {
 	return crossed(s) || slices.Contains([]string{"co", "roi", "yes", "da", "dang", "da kham", "co kham", "da lam", "da sang loc", "co thai", "mang thai",
 		"dang mang thai", "dang co thai", "dang dung", "dang su dung", "can theo doi"}, foldHeader(s))
 }
 
-// no reports whether a cell is empty or denies its heading.
+// no reports whether a cell is empty or starts with a word for no or not yet.
 func no(s string) bool {
 	if none(s) {
 		return true
@@ -123,7 +123,7 @@ func no(s string) bool {
 	return first == "khong" || first == "chua" || first == "ko" || first == "no" || first == "false"
 }
 
-// mark reads a cell that holds a cross or a date.
+// mark parses a cell that holds a check mark or a date.
 func (r *reader) mark(c Column, cell tablereader.Cell) (d population.Date, marked bool) {
 	switch {
 	case no(cell.Text):
@@ -190,7 +190,7 @@ func (r *reader) method(row tablereader.Row, h *Health) {
 	h.Stopped = !no(until.Text) || s.list && s.topic == ColUntil
 }
 
-// beforeDate matches the words that lead from a method to its date.
+// beforeDate matches the words, such as "từ ngày" (since), between a method's name and its start date.
 var beforeDate = regexp.MustCompile(`( (tu|ngay|thang|t))+$`)
 
 // methodCell reads a method written as a word or a code, and the date that may follow the word.
@@ -219,7 +219,7 @@ func (r *reader) methodCell(text string, h *Health) (code population.Code, since
 	return r.coded(ColMethod, text), since
 }
 
-// methodCode translates a number by the code list that the file uses.
+// methodCode converts a number in the contraceptive method column, using the file's code list.
 func (r *reader) methodCode(n int, text string, h *Health) population.Code {
 	code := population.Code(0)
 	switch list := r.plan.methodCodes(); {
@@ -241,8 +241,9 @@ func (r *reader) methodCode(n int, text string, h *Health) population.Code {
 	return code
 }
 
-// methodCodes returns the code list used in the method column: "circular", "mis", "unknown", or
-// "" if the user must be asked. Only the former MIS program has codes above 8, and it has no 0.
+// methodCodes returns the code list of the contraceptive method column: "circular", "mis", "unknown",
+// or "" if the user must be asked. Only MIS, the ministry's former software, has codes above 8 and no
+// 0.
 func (p *Plan) methodCodes() string {
 	if a := p.mapping.Answers[AskMethodCodes]; a != "" {
 		return a
@@ -253,7 +254,7 @@ func (p *Plan) methodCodes() string {
 	return ""
 }
 
-// codeVotes counts the numbers in a column of methods.
+// codeVotes counts the numeric codes in the contraceptive method column, to detect their code list.
 type codeVotes struct{ all, zero, high int }
 
 func (v *codeVotes) add(text string) {
@@ -322,7 +323,7 @@ func (r *reader) pregnancy(row tablereader.Row, h *Health) {
 	}
 }
 
-// checks reads the checks of one kind. Its cells may hold several, divided by Separator.
+// checks parses a row's health checks of one kind. A cell may hold several, divided by Separator.
 func (r *reader) checks(row tablereader.Row, h *Health, what population.Code) {
 	s, c := r.sheet, CheckColumn(what)
 	dates := s.cell(row, c)
@@ -365,7 +366,7 @@ func (r *reader) checks(row tablereader.Row, h *Health, what population.Code) {
 	}
 }
 
-// foundWords lists the spellings of each result; the first is the one that FormatResults writes.
+// foundWords lists the spellings of each medical test result. FormatResults writes the first.
 var foundWords = [...][]string{
 	population.FoundNotDone:   {"không làm", "chưa làm", "không thực hiện"},
 	population.FoundNormal:    {"bình thường", "nguy cơ thấp", "âm tính", "bt", "không mắc", "không mắc bệnh", "không có nguy cơ", "thấp"},
@@ -384,7 +385,7 @@ func foundOf(text string) population.Found {
 	return 0
 }
 
-// diseaseCount returns the 4 of "đủ 4 bệnh", or 0.
+// diseaseCount parses the number of diseases tested from a text such as "đủ 4 bệnh", or returns 0.
 func diseaseCount(text string) int {
 	number, ok := strings.CutSuffix(without(foldHeader(text), "du"), " benh")
 	n, _ := strconv.Atoi(number)
@@ -394,7 +395,7 @@ func diseaseCount(text string) int {
 	return n
 }
 
-// found parses the result cell of one disease. A cross means only that the test was done.
+// found parses the test result for one disease. A check mark means only that the test was done.
 func (r *reader) found(c Column, text string) population.Found {
 	found := foundOf(text)
 	switch {
@@ -407,8 +408,8 @@ func (r *reader) found(c Column, text string) population.Found {
 	return found
 }
 
-// results reads the result of a check: one for each disease, as FormatResults writes them, or one
-// for all diseases that the file's screenings cover.
+// results parses the result cell of a health check. The cell holds either one result per disease, as
+// FormatResults writes them, or a single result for all screened diseases.
 func (r *reader) results(c Column, text string) []population.Result {
 	var out []population.Result
 	for item := range strings.SplitSeq(text, ";") {
@@ -451,7 +452,7 @@ func (r *reader) results(c Column, text string) []population.Result {
 	return out
 }
 
-// FormatResults formats the results of a check in the form that this package parses.
+// FormatResults formats the test results of a health check as cell text that this package can parse.
 func FormatResults(results []population.Result) string {
 	var parts []string
 	for _, x := range results {

@@ -33,7 +33,7 @@ const (
 	ColElderly    Column = "elderly"
 )
 
-// Provisional meanings, which are resolved from neighboring columns or the title.
+// Temporary column meanings, which are later resolved from neighboring columns or the sheet's title.
 const (
 	colDate     Column = "?date"
 	colResult   Column = "?result"
@@ -47,14 +47,14 @@ const resultSuffix, followUpSuffix = "_result", "_follow_up"
 func (c Column) result() Column   { return c + resultSuffix }
 func (c Column) followUp() Column { return c + followUpSuffix }
 
-// These are indexed by code - 1 of the lists health_check, contraception and disease.
+// The columns for each health check, contraceptive method and disease, indexed by code minus 1.
 var (
 	checks        = []Column{ColPrenatal, ColNewborn, ColPremarital, ColElderly}
 	methodColumns = []Column{"method_coil", "method_vasectomy", "method_tubal", "method_condom", "method_pill", "method_injection", "method_implant", "method_other"}
 	diseases      = []Column{"down", "edwards", "patau", "thalassemia", "hypothyroidism", "g6pd", "adrenal", "deafness", "heart"}
 )
 
-// prenatalDiseases is the number of diseases that belong to prenatal screening. They come first.
+// prenatalDiseases is the number of leading elements of diseases that prenatal screening tests for.
 const prenatalDiseases = 4
 
 var healthColumns = func() []Column {
@@ -76,7 +76,7 @@ func CheckColumns() []Column { return slices.Clone(checks) }
 // CheckColumn returns the date column of the health check with the given code.
 func CheckColumn(what population.Code) Column { return checks[what-1] }
 
-// Codes of the list contraception.
+// Codes of the contraceptive methods.
 const (
 	coil, vasectomy, tubal, condom, pill, injection, implant, otherMethod population.Code = 1, 2, 3, 4, 5, 6, 7, 8
 
@@ -106,7 +106,7 @@ var methodWords = func() map[string]population.Code {
 	return m
 }()
 
-// methodOf returns the method that a folded heading or value names, or 0.
+// methodOf returns the contraceptive method that a normalized heading or cell names, or 0.
 func methodOf(words string) population.Code {
 	if code := methodWords[squash(words)]; code != 0 {
 		return code
@@ -115,7 +115,7 @@ func methodOf(words string) population.Code {
 		"dat", "thay", "thuoc", "bp", "tt", "sd"))]
 }
 
-// without removes whole words and phrases from a folded text.
+// without removes whole words and phrases from a normalized text.
 func without(words string, drop ...string) string {
 	words = " " + words + " "
 	for _, d := range drop {
@@ -124,7 +124,7 @@ func without(words string, drop ...string) string {
 	return strings.Join(strings.Fields(words), " ")
 }
 
-// hasPhrase reports whether a folded text contains any of the phrases as whole words.
+// hasPhrase reports whether a normalized text contains any of the phrases as whole words.
 func hasPhrase(words string, phrases ...string) bool {
 	words = " " + words + " "
 	return slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(words, " "+p+" ") })
@@ -133,12 +133,12 @@ func hasPhrase(words string, phrases ...string) bool {
 var diseaseWords = [][]string{{"down", "t21"}, {"edwards", "edward", "t18"}, {"patau", "t13"}, {"thalassemia", "thalassaemia", "thalasemia", "tan mau"},
 	{"suy giap"}, {"g6pd"}, {"thuong than", "cah"}, {"khiem thinh", "thinh luc"}, {"tim bam sinh", "benh tim"}}
 
-// diseaseOf returns the code of the first disease that a folded text names, or 0.
+// diseaseOf returns the code of the first disease that a normalized text names, or 0.
 func diseaseOf(words string) population.Code {
 	return population.Code(1 + slices.IndexFunc(diseaseWords, func(w []string) bool { return hasPhrase(words, w...) }))
 }
 
-// checkOf returns the check that a folded heading or title is about, or "".
+// checkOf returns the column of the health check that a normalized heading or title names, or "".
 func checkOf(words string) Column {
 	switch {
 	case hasPhrase(words, "slts", "sang loc truoc sinh", "sl truoc sinh", "chan doan truoc sinh"):
@@ -153,7 +153,7 @@ func checkOf(words string) Column {
 	return ""
 }
 
-// healthMeaning returns the meaning of a folded heading of mục II, or "".
+// healthMeaning returns the mục II column that a normalized heading denotes, or "".
 func healthMeaning(words string) Column {
 	when := hasPhrase(words, "ngay", "thang", "nam", "thoi gian", "thoi diem", "tu")
 	method := hasPhrase(words, "bptt", "tranh thai", "khhgd", "bien phap", "ke hoach hoa")
@@ -222,7 +222,7 @@ func healthMeaning(words string) Column {
 	return ""
 }
 
-// topicOf returns the date column that belongs with c, or "".
+// topicOf returns the date column of the health check, method or pregnancy that c describes, or "".
 func topicOf(c Column) Column {
 	for _, check := range checks {
 		if c == check || c == check.result() || c == check.followUp() {
@@ -257,8 +257,9 @@ func (s *sheet) readTitle() {
 	}
 }
 
-// placeHealth gives a meaning to headings such as "Ngày khám" and "Kết quả": that of the
-// nearest column of mục II before them, else of the title, else of the first after them.
+// placeHealth resolves generic headings such as "Ngày khám" (exam date) and "Kết quả" (result). Their
+// topic is that of the nearest health column to the left, else of the title, else of the nearest to the
+// right.
 func (s *sheet) placeHealth(in *sample) {
 	for i := range s.cols {
 		c := &s.cols[i]

@@ -82,7 +82,7 @@ func lastDigits(s string) uint32 {
 	return uint32(n)
 }
 
-// hamletWords begin the name of a hamlet.
+// hamletWords are the words with which a hamlet's name can begin.
 var hamletWords = keyed(map[string]bool{"thôn": true, "làng": true, "buôn": true, "bản": true, "ấp": true, "khóm": true, "xóm": true, "plei": true,
 	"kon": true, "tdp": true, "thon": true, "lang": true, "buon": true, "xom": true})
 

@@ -89,8 +89,8 @@ func readID(c tablereader.Cell, sex population.Sex, born population.Date, lost b
 	return "", BadIDNumber
 }
 
-// fitsPerson compares a number with sex and year of birth; known is false when
-// neither is known.
+// fitsPerson reports whether a personal number encodes the given sex and birth year. known is false if
+// either is unknown.
 func fitsPerson(number string, sex population.Sex, born population.Date) (fits, known bool) {
 	m, ok := population.DecodeNumber(number)
 	if !ok {

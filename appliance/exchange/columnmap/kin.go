@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Columns that name a relative. Each has companions for the relative's date of birth
-// and personal number; see Column.born and Column.id.
+// Columns that name a relative. Column.born and Column.id give the columns of the relative's date of
+// birth and personal number.
 const (
 	ColMother  Column = "mother"
 	ColFather  Column = "father"
@@ -39,7 +39,7 @@ type Kin struct {
 	Spouse         Relative
 }
 
-// roles maps the words of a heading to the person it is about, longer phrases first.
+// roles maps a phrase in a heading to the relative that the column describes, longer phrases first.
 var roles = []struct {
 	words string
 	role  Column

@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/lib/textenc"
 )
 
-// Mapping holds the user's corrections and answers for files with one header. It is stored as
-// JSON or TOML:
+// Mapping holds the user's corrections and answers for all spreadsheets that have the same header. It
+// is stored as JSON or TOML:
 //
 //	"Mã hộ khẩu" = "number"      a column
 //	[values]
@@ -93,8 +93,7 @@ func (m *Mapping) SetColumn(header string, c Column) error {
 	return nil
 }
 
-// SetValue maps the cell text written to the code list label meant. If c is "", the mapping
-// applies to every column.
+// SetValue makes cells of column c with the text written be read as meant. An empty c means all columns.
 func (m *Mapping) SetValue(c Column, written, meant string) {
 	if m.Values == nil {
 		m.Values = make(map[string]string)

@@ -9,10 +9,10 @@ import (
 	"tramxa/appliance/lib/tablereader"
 )
 
-// monthHeading matches a folded heading of the month grid: "T3", "Tháng 3 2026", "Năm 2026 (2)".
+// monthHeading matches the normalized heading of a per-month column: "T3", "Tháng 3 2026", "Năm 2026 (2)".
 var monthHeading = regexp.MustCompile(`^(nam )?(\d{4} )?(thang |t ?)?\d{1,4}( \d{1,4})?$`)
 
-// findMonths finds the grid of mục II in the A0 book, which has a method code for each month.
+// findMonths finds a run of columns that hold a contraceptive method code for each month, as in mục II.
 func (s *sheet) findMonths(in *sample) {
 	title := foldHeader(strings.Join(append(slices.Clone(s.titles), s.Name), " "))
 	if !s.means(ColSince) && !s.means(ColMethod) && !hasPhrase(title, "bptt", "tranh thai", "muc ii") {
@@ -37,8 +37,8 @@ func (s *sheet) findMonths(in *sample) {
 	}
 }
 
-// methodText returns the cell that names the method: the last filled month of the grid, else the
-// column of methods. changed reports that an earlier month has another method.
+// methodText returns a row's contraceptive method as written: the last filled per-month column, or else
+// the method column. changed reports whether an earlier month has another method.
 func (s *sheet) methodText(r tablereader.Row) (text string, changed bool) {
 	if s.has(ColMethodMonth) {
 		for _, c := range s.cols {

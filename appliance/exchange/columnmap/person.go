@@ -65,7 +65,7 @@ func (r *reader) lost(c Column) bool {
 	return slices.ContainsFunc(r.p.Lost, func(l DroppedValue) bool { return l.Column == c })
 }
 
-// text returns the text of column c, or "" for a placeholder.
+// text returns the row's text in column c, or "" if the cell holds a placeholder such as "-".
 func (r *reader) text(row tablereader.Row, c Column) string {
 	s := r.sheet.cell(row, c).Text
 	switch {
@@ -122,7 +122,8 @@ func (r *reader) name(row tablereader.Row) {
 	r.p.Member.Name = name
 }
 
-// relation parses the relation to the head. A column with the head's name identifies only the head.
+// relation parses the person's relation to the head of household. Without one, a person whose name is
+// in the head's column is the head.
 func (r *reader) relation(row tablereader.Row) {
 	m := &r.p.Member
 	r.p.Relation = r.text(row, ColRelation)
@@ -260,7 +261,7 @@ func (r *reader) born(row tablereader.Row) {
 	}
 }
 
-// apart joins day, month and year from separate columns.
+// apart joins the day, month and year of birth from separate columns into one cell.
 func (r *reader) apart(row tablereader.Row) tablereader.Cell {
 	var parts []string
 	for _, x := range []Column{ColDay, ColMonth, ColYear} {
@@ -296,8 +297,8 @@ func (r *reader) word(row tablereader.Row, c Column) population.Code {
 	return r.coded(c, r.text(row, c))
 }
 
-// residence parses the residence status. The answer to AskTemporary decides whether a bare "Tạm
-// trú" is long-term.
+// residence parses the residence status. The user's answer to AskTemporary decides whether "Tạm trú"
+// (temporary) means a long-term resident or a visitor.
 func (r *reader) residence(row tablereader.Row) population.Code {
 	text := r.text(row, ColResidence)
 	if r.p.Mark == MarkedGone && saysGone(text) {

@@ -11,8 +11,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// lineBits is the number of low bits of Person.At that hold the line. The higher bits hold the
-// sheet index.
+// lineBits is the number of low bits of Person.At that hold the row number. The rest is the sheet index.
 const lineBits = 21
 
 // Options configures Analyze.
@@ -134,8 +133,8 @@ func (p *Plan) findSheets() {
 	}
 }
 
-// findLists separates health lists from sheets of households. A health list has no households
-// with heads, and needs persons to refer to, in this file or in the register.
+// findLists marks the sheets that are health lists: they have health data but no households, and refer
+// to persons who are listed elsewhere in the file or in the register.
 func (p *Plan) findLists() {
 	if !p.options.House {
 		return
@@ -170,8 +169,7 @@ func (p *Plan) findLists() {
 	}
 }
 
-// hasHouseholds reports whether the sheet has the relation to the head, and a head for most
-// of its household numbers.
+// hasHouseholds reports whether the sheet has a relation column and most of its households have a head.
 func (s *sheet) hasHouseholds() bool {
 	if !s.has(ColRelation) {
 		return false
@@ -200,7 +198,7 @@ func (s *sheet) hasName() bool {
 	return name || given
 }
 
-// said returns the mapping's replacement for a value.
+// said returns the text that the user's Mapping substitutes for a cell value of column c.
 func (p *Plan) said(c Column, written string) (meant string, ok bool) {
 	if len(p.values) == 0 {
 		return "", false
@@ -212,12 +210,12 @@ func (p *Plan) said(c Column, written string) (meant string, ok bool) {
 	return meant, ok
 }
 
-// Has reports whether any sheet other than a health list has column c.
+// HasColumn reports whether any sheet that lists households has column c.
 func (p *Plan) Has(c Column) bool {
 	return slices.ContainsFunc(p.sheets, func(s *sheet) bool { return s.has(c) && !s.list })
 }
 
-// OnlyLists reports whether the file holds only health lists and no households.
+// OnlyHealthLists reports whether all sheets hold health data for existing persons, and no households.
 func (p *Plan) OnlyLists() bool {
 	return !slices.ContainsFunc(p.sheets, func(s *sheet) bool { return !s.list })
 }
@@ -239,8 +237,7 @@ func (p *Plan) Mapping() Mapping { return p.mapping }
 // Digest returns the SHA-256 hash of the file.
 func (p *Plan) Digest() [sha256.Size]byte { return p.table.Digest }
 
-// Lines converts row positions to sheet names and line numbers. It holds no reference to the
-// file's contents.
+// Lines maps a row position (Person.At) to a sheet name and row number. It does not retain the file.
 type Lines struct {
 	sheets []string // sheet names; nil if the file has one sheet
 }
@@ -257,7 +254,7 @@ func (l Lines) Where(at int) (sheet string, line int) {
 // Where returns the sheet name and line number for a Person.At value.
 func (p *Plan) Where(at int) (sheet string, line int) { return p.Places().Where(at) }
 
-// Places returns a Lines value, which resolves row positions without retaining the plan.
+// Locator returns a value that maps row positions to sheet names and row numbers without retaining p.
 func (p *Plan) Places() Lines {
 	var l Lines
 	if len(p.table.Sheets) > 1 {

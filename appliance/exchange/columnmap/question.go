@@ -22,7 +22,7 @@ const (
 	diseasesSuffix = "-diseases" // after "prenatal" or "newborn"
 )
 
-// PerFile reports whether the answer to a question must not be reused for another file.
+// IsPerFileQuestion reports whether the answer to question id must not be reused for another file.
 func PerFile(id string) bool {
 	_, closed := choices[id]
 	return closed || id == "hamlet" || id == "area" || id == AskDate || strings.HasPrefix(id, AskLine)
@@ -38,12 +38,12 @@ var (
 	}
 )
 
-// safeDefaults are the answers of an unattended import. Hidden rows are taken because a filter
-// hides living persons.
+// safeDefaults are the answers that an unattended import uses. Hidden rows are imported, because a
+// spreadsheet filter may hide current residents.
 var safeDefaults = map[string]string{AskGone: "skip", AskStruck: "skip", AskHidden: "take", AskTemporary: "unknown",
 	AskMethodCodes: "unknown", "values-" + string(ColMethod): "empty"}
 
-// answer returns the answer in force for a question, or "" if there is none.
+// answer returns the user's answer to a question or, in an unattended import, the default, or else "".
 func (p *Plan) answer(id string) string {
 	if a := p.mapping.Answers[id]; a != "" || !p.options.Unattended {
 		return a
@@ -163,7 +163,7 @@ func (p *Plan) ask() {
 	}
 }
 
-// assume collects the questions that have a safe default, with their current answers.
+// assume adds to p.Defaults the questions that have a safe default answer.
 func (p *Plan) assume() {
 	if p.hidden {
 		p.Defaults = append(p.Defaults, Question{ID: AskHiddenSheets, Choices: skipOrTake, Default: "skip"})

@@ -55,7 +55,7 @@ const (
 	HiddenSheet Reason = "hidden_sheet"
 )
 
-// Markings that suggest that a row's person does not belong in the register.
+// Reasons for suspecting that a row's person has died or moved away: a remark, strikethrough or hidden row.
 const (
 	MarkedGone Reason = "marked_gone"
 	Struck     Reason = "struck"

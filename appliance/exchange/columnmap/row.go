@@ -38,7 +38,7 @@ func asideOf(s *sheet, row tablereader.Row, why Reason) SkippedRow {
 	return SkippedRow{At: s.index<<lineBits | row.Line, Rows: 1, Reason: why, Text: strings.Join(strings.Fields(b.String()), " ")}
 }
 
-// facts are the columns that indicate a person row.
+// facts are the columns in which a value suggests that the row describes a person.
 var facts = []Column{ColRelation, ColSex, ColMale, ColFemale, ColBorn, ColYear, ColEthnicity, ColID, ColInsurance, ColNumber}
 
 // classify returns the reason why a row holds no person, or "" if it holds one.
@@ -85,7 +85,7 @@ func (s *sheet) classify(r tablereader.Row) Reason {
 	return ""
 }
 
-// hasFact reports whether a row has a value that only a person has.
+// hasFact reports whether a row has a valid sex, date of birth or relation, and so describes a person.
 func (s *sheet) hasFact(r tablereader.Row) bool {
 	if c := s.cell(r, ColSex); !c.Merged && c.Text != "" {
 		if _, ok := sexWord(c.Text); ok {
@@ -110,8 +110,8 @@ func firstText(cells []tablereader.Cell) string {
 	return ""
 }
 
-// sums matches the folded start of a row of totals or signatures. A word such as "tong" is not
-// enough: Tòng, Tống and Công are surnames.
+// sums matches the normalized start of a row of totals or signatures. The word "tong" (total) alone is
+// not enough, because Tòng, Tống and Công are surnames.
 var sums = regexp.MustCompile(`^((tong|cong|total|sum)( \d|$)|(tong|cong) (cong|so|hop|thon|ho|lang|ban|xa|dia ban|toan|nhan khau|trang|chung|cuoi|luy ke)\b` +
 	`|nguoi (lap|ghi|bao cao)\b|xac nhan\b|cong tac vien\b|(truong|pho) (tram|thon)\b|can bo dan so\b|ky (va )?ghi ro\b|ngay( \d+)? thang\b|ngay \d)`)
 
@@ -142,8 +142,8 @@ func isHeader(cells []tablereader.Cell) bool {
 	return n == len(texts) || name && n*2 > len(texts)
 }
 
-// gone matches a folded remark that says the person has died or moved away. It does not match
-// "chồng đã chết" or "mất thẻ".
+// gone matches a normalized remark that the row's person has died or moved away. It does not match
+// "chồng đã chết" (husband died) or "mất thẻ" (card lost).
 var gone = regexp.MustCompile(`^(da )?((chet|tu vong|qua doi|tu tran|khai tu|chuyen di|chuyen khau|cat khau|xoa khau|xoa dktt|xoa thuong tru|xoa ten|di khoi|khong con o)\b` +
 	`|(mat|xoa|chuyen|di)($| \d| ngay| thang| nam \d| t\d))`)
 
@@ -159,10 +159,10 @@ func saysGone(text string) bool {
 	return false
 }
 
-// goneWords are the words that look like given names once their diacritics are removed.
+// goneWords are words for dying or leaving that look like given names without their diacritics.
 var goneWords = keyed(map[string]bool{"mất": true, "đi": true, "xóa": true, "chuyển": true})
 
-// mark returns how a row is marked as not belonging in the book, or "".
+// mark returns MarkedGone, Struck or Hidden if the row suggests that its person has left, or else "".
 func (s *sheet) mark(r tablereader.Row) Reason {
 	for _, c := range s.cols {
 		text := cellAt(r.Cells, c.at).Text

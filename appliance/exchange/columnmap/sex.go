@@ -31,7 +31,7 @@ type sexVotes struct {
 	male, female int
 }
 
-// meant returns the sex that the value stands for, if its rows agree.
+// meant returns the sex that an unknown value of the sex column stands for, if its rows agree.
 func (v *sexVotes) meant() population.Sex {
 	const agree = 20 // one in twenty may be a typo
 	switch {

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// vocabulary maps words, normalized by Key2, to values. It caches raw spellings, because a
+// vocabulary maps lower-case words without diacritics to values. It caches raw spellings, because a
 // column may have 100,000 cells but few distinct values.
 type vocabulary[V any] struct {
 	list map[string]V

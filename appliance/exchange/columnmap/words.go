@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// coded are the columns whose values are words of a code list.
+// coded maps each column whose values are labels from a code list to that list.
 var coded = map[Column]codelist.List{
 	ColRelation: codelist.Relation, ColEthnicity: codelist.Ethnicity, ColEducation: codelist.Education,
 	ColMarital: codelist.Marital, ColResidence: codelist.Residence,
@@ -65,7 +65,7 @@ func (v *values) find(written string) *Value {
 	return x
 }
 
-// ordinal matches a number after a relation: con thứ 2, con trai thứ ba, con (1).
+// ordinal matches an ordinal after a relation, as in "con thứ 2" (second child) or "con (1)".
 var ordinal = regexp.MustCompile(`(?i)[\s(]*(thứ\s*)?(\d+|nhất|hai|ba|tư|năm|sáu|bảy|tám|chín)\)?$`)
 
 // match is like codelist.Match but ignores trailing punctuation and a number after a relation.

@@ -23,8 +23,8 @@ func healthHeads() []string {
 	return heads
 }
 
-// healthOf returns the cells under healthHeads: the method and pregnancy of today, the number of
-// children if it was ever reported, and all checks.
+// healthOf returns p's cells for the health columns: the current contraceptive method and pregnancy,
+// the number of children if it was ever reported, and all health checks.
 func healthOf(v *register.View, r *timeline.Reader, p *population.Person, today population.Date) []string {
 	cells := make([]string, 11, 23)
 	entries := timeline.Live(v, population.TypeHealth, p.ID)

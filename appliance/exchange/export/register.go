@@ -13,25 +13,23 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// Headings returns the column headings that Register writes: the household's location and the
+// Headings returns the column headings that WriteRegister writes: the household's location and the
 // personal data of mục I of the A0 book. The importer recognizes these headings.
 func Headings() []string {
 	return []string{"Địa bàn", "Thôn", "Hộ số", "Địa chỉ", "Loại hộ", "Số TT", "Họ và tên", "Quan hệ với chủ hộ", "Giới tính", "Ngày sinh",
 		"Dân tộc", "Số định danh", "Số thẻ BHYT", "Trình độ học vấn", "Tình trạng hôn nhân", "Tình trạng cư trú", "Họ tên mẹ", "Họ tên cha"}
 }
 
-// Register writes one row for each current resident, ordered by area and household, and returns
-// the number of persons. Labels are in Vietnamese, numbers are not masked, and parents are
-// given by name. Former residents and past events are not exported; only a backup has those.
-//
-// Register writes no health data; see WithHealth.
+// WriteRegister writes one row for each current resident, ordered by area and household, and returns
+// the number of persons. Labels are in Vietnamese, personal numbers are not masked, and parents are
+// given by name. It omits former residents, past events and health data.
 func Register(v *register.View, out tablewriter.Writer) (persons int, err error) {
 	persons, _, err = write(v, out, spouses(v))
 	return persons, err
 }
 
-// WithHealth is like Register but adds the health columns (mục II) as of today, and reports
-// whether there was any health data. The caller must check that the user may see health data.
+// WriteRegisterWithHealth is like WriteRegister but adds the health columns (mục II) as of today, and
+// reports whether there was any health data. The caller must check that the user may see health data.
 func WithHealth(v *register.View, out tablewriter.Writer, today population.Date) (persons int, health bool, err error) {
 	r := timeline.NewReader(v)
 	persons, heads, err := write(v, out, spouses(v), extra{healthHeads(), func(p *population.Person) []string { return healthOf(v, r, p, today) }})
@@ -44,7 +42,7 @@ type extra struct {
 	cells func(*population.Person) []string
 }
 
-// spouses names the recorded spouses that the relation to the head does not imply.
+// spouses returns a column with the spouse's name, left empty for the head of household's own couple.
 func spouses(v *register.View) extra {
 	return extra{[]string{"Họ tên vợ/chồng"}, func(p *population.Person) []string {
 		s := v.Person(p.Spouse)

@@ -20,7 +20,7 @@ const (
 	groupDigits = 5
 )
 
-// LineError reports a typed line of a slip that is wrong or missing.
+// LineError reports a wrong or missing line in the manually typed digits of a moving slip.
 type LineError struct{ Line int }
 
 func (e *LineError) Error() string {
@@ -29,8 +29,7 @@ func (e *LineError) Error() string {
 
 func (e *LineError) Unwrap() error { return ErrText }
 
-// Lines splits the text of a slip into numbered lines with check digits, to be printed for
-// manual entry.
+// FormatLines splits a moving slip's digits into numbered lines with check digits, for manual entry.
 func Lines(text string) (lines []string) {
 	for n := 1; text != ""; n++ {
 		digits := text[:min(lineDigits, len(text))]
@@ -44,7 +43,7 @@ func Lines(text string) (lines []string) {
 	return lines
 }
 
-// checkDigits returns the last two digits of a line.
+// checkDigits computes the two check digits of a printed line.
 func checkDigits(line int, digits string) string {
 	rest := 0
 	for _, d := range strconv.Itoa(line) + digits + "00" {
@@ -55,8 +54,8 @@ func checkDigits(line int, digits string) string {
 
 var typedLine = regexp.MustCompile(`^(?:\d{1,2}\.)?(\d{1,30})(\d\d)$`)
 
-// ParseLines verifies typed lines in the format of Lines and returns the slip's text. Spaces
-// and line numbers are optional. Lines missing at the end are detected only by Parse.
+// ParseLines verifies typed lines in the format of FormatLines and returns the moving slip's digits.
+// Spaces and line numbers are optional. Lines missing at the end are detected only by Parse.
 func ParseLines(typed string) (string, error) {
 	var text strings.Builder
 	n := 0

@@ -7,9 +7,9 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// Resume returns the entries that record the contraceptive method (0 for none) that a person
-// uses on arrival. If the register still has another method for a returning person, the entries
-// stop it. Reports do not count these entries.
+// MethodEntries returns the entries that record the contraceptive method (0 for none) that a person
+// uses on arrival. If the register still has another method for a returning person, the entries stop
+// it. Reports do not count these entries.
 func Resume(book timeline.Book, person population.ID, method population.Code, since, arrival population.Date) (list []population.Entry) {
 	t := timeline.Of(book, person)
 	if since = cmp.Or(since, arrival); len(t.Spells) > 0 || t.Unended() != nil {
@@ -28,8 +28,8 @@ func Resume(book timeline.Book, person population.ID, method population.Code, si
 	return list
 }
 
-// ResumeBrought is like Resume, but the entries refer to the person by brought, the ID from
-// another commune. known is the person's local ID, as returned by Identify.
+// MethodEntriesForForeignID is like MethodEntries, but the entries refer to the person by brought, the
+// ID from another commune. known is the person's ID in this register, or 0.
 func ResumeBrought(book timeline.Book, brought, known population.ID, method population.Code, since, arrival population.Date) (list []population.Entry) {
 	if known == 0 {
 		if method != 0 {

@@ -63,9 +63,9 @@ type Slip struct {
 	Verified ed25519.PublicKey // the signer's key; set by Parse
 }
 
-// New returns s with people added as its members. method returns a person's current
-// contraceptive method, or nil. Links to relatives who stay behind are removed, because the new
-// commune has no record of them.
+// New returns s with people added as its members. method returns a person's current contraceptive
+// method, or nil. Links to relatives who stay behind are removed, because the new commune does not know
+// them.
 func New(s Slip, people []*population.Person, method func(*population.Person) *timeline.Spell) (Slip, error) {
 	if len(people) == 0 || len(people) > MaxPersons {
 		return s, ErrPersons
@@ -88,7 +88,7 @@ func New(s Slip, people []*population.Person, method func(*population.Person) *t
 	return s, nil
 }
 
-// HubMint is the mint of the IDs of handovers that arrive through the hub without a slip. It is
+// HubMint is the mint in the ID of a handover that the hub relays without a printed moving slip. It is
 // above the mints that a hub grants and below those that restored stations choose at random.
 const HubMint population.Mint = 1<<31 - 1
 
@@ -113,7 +113,7 @@ func (s *Slip) putHeadFirst() {
 	}
 }
 
-// relation returns m's relation to a new head, or 0 if the officer must ask.
+// relation returns m's relation to the new head of household, or 0 if it cannot be derived.
 func relation(m, head population.Member) population.Code {
 	switch {
 	case m.ID == head.ID:
@@ -161,16 +161,16 @@ func (s Slip) Sign(key ed25519.PrivateKey) ([]byte, error) {
 	return b, nil
 }
 
-// Digest returns the SHA-256 hash by which journal entries refer to a signed slip.
+// Digest returns the SHA-256 hash by which journal entries refer to a signed moving slip.
 func Digest(signed []byte) []byte {
 	sum := sha256.Sum256(signed)
 	return sum[:]
 }
 
-// Text returns a signed slip as the decimal digits that the QR code holds.
+// EncodeDigits returns a signed moving slip as the decimal digits that the QR code holds.
 func Text(signed []byte) string { return new(big.Int).SetBytes(signed).String() }
 
-// Parse decodes and verifies the text of a slip, and returns the slip and its signed bytes. It
+// Parse decodes and verifies the digits of a moving slip, and returns the slip and its signed bytes. It
 // ignores white space added by a scanner or messaging app.
 func Parse(text string) (Slip, []byte, error) {
 	text = strings.Join(strings.Fields(text), "")

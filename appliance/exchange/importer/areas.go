@@ -41,8 +41,7 @@ func (r *run) makeAreas(ctx context.Context) error {
 	return nil
 }
 
-// findArea looks an area up by number, or by hamlet where the file has no
-// numbers; free becomes the first number above all in use.
+// findArea looks up an area by number, or by hamlet if it has none. It raises *free above all used numbers.
 func (r *run) findArea(ctx context.Context, a Area, free *uint32) (id population.ID, err error) {
 	err = r.o.Store.View(ctx, func(v *register.View) error {
 		var known []population.ID // the hamlet's areas, if the file uses a former name

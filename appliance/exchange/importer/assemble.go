@@ -137,7 +137,7 @@ func (a *assembly) locate(g *group, x *columnmap.Person) {
 	}
 }
 
-// skip passes over a line that is left out. It may still begin the household of the lines below.
+// skip handles a row that is not imported but may still start the household of the rows below it.
 func (a *assembly) skip(x *columnmap.Person) {
 	head := x.Member.Relation == population.RelHead
 	if x.Listed || head && x.House != "" && a.last >= 0 && a.isAt(a.last, x.House) && a.groups[a.last].head {
@@ -294,7 +294,7 @@ func (a *assembly) dropDuplicateNumber(g *group, line int, c columnmap.Column, f
 	*field = ""
 }
 
-// finish puts the lines of a household in order, the head first.
+// finish sorts the members of a household, the head first, and adds the household to the Book.
 func (a *assembly) finish(g *group, firstHead bool) {
 	b := a.book
 	order := make([]int, len(g.Members))

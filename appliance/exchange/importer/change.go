@@ -9,8 +9,8 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// change updates an existing person from a row. It sets a field only if the field is empty or
-// only imports have written about the person.
+// change updates an existing person from a row. It overwrites a non-empty field only if no user has
+// edited the person.
 func (r *run) change(ctx context.Context, id population.ID, m population.Member, line int, lost []DroppedValue) error {
 	var p *population.Person
 	ours := false
@@ -91,7 +91,7 @@ func differences(p *population.Person, m *population.Member, ours bool, line int
 	return out, lost
 }
 
-// only returns the listed fields of m, in the form that InformationChanged needs.
+// only returns the listed fields of m, split into the facts and relation of an InformationChanged entry.
 func only(m population.Member, list []population.Field) (population.Facts, population.Code) {
 	var out population.Member
 	for _, f := range fields {

@@ -10,8 +10,7 @@ import (
 // ErrDate is returned by ParseDate for a date that is malformed, before 2000 or in the future.
 var ErrDate = errors.New("the date of a file must be a day such as 2026-01-01, and not in the future")
 
-// ParseDate reads the date that a file describes, written 2026-07-01 or 1/7/2026. A month or a
-// year means its first day.
+// ParseDate parses a file's as-of date, such as 2026-07-01 or 1/7/2026. A month or year means its first day.
 func ParseDate(text string, today population.Date) (population.Date, error) {
 	d, err := population.ParseDate(text)
 	if err != nil {
@@ -23,19 +22,18 @@ func ParseDate(text string, today population.Date) (population.Date, error) {
 	return d.First(), nil
 }
 
-// Date returns the date that the file describes, or the zero date if none was given.
+// Date returns the as-of date of the file's data, or the zero date if none was given.
 func (b *Book) Date() population.Date { return b.options.Date }
 
-// SetDate sets the date that the file describes. No birth in the file may be later than d.
+// SetDate sets the as-of date of the file's data. No birth in the file may be later than d.
 func (b *Book) SetDate(d population.Date) { b.options.Date = d }
 
-// ProposeDate returns the date that a file most likely describes. For an empty register this is
-// the first day of the previous month, whose slips are entered next. Otherwise it is the first
-// day of the earliest open month. The result is never before lastBorn, the latest birth in the
-// file.
+// ProposeDate returns the most likely as-of date of an imported file. For an empty register this is the
+// first day of the previous month, whose slips are entered next. Otherwise it is the first day of the
+// earliest open month. The result is never before lastBorn, the latest birth in the file.
 //
-// A nonzero title, the date that the file states, takes precedence unless it is in the future,
-// before lastBorn, or before the open months.
+// A nonzero title, the date that the file states, takes precedence unless it is in the future, before
+// lastBorn, or before the open months.
 func ProposeDate(v *register.View, today, lastBorn, title population.Date) population.Date {
 	date := v.Opening().Date
 	if closed := v.LastClosed(); closed != 0 {

@@ -26,7 +26,7 @@ type HealthCounts struct {
 	Known       int `json:"known"` // facts already in the register; the other counts exclude them
 }
 
-// healthRow is a row with health data, or any row of a health list.
+// healthRow is a spreadsheet row with health data, or any row of a health-only sheet.
 type healthRow struct {
 	line int
 	*columnmap.Health
@@ -40,8 +40,7 @@ type healthRow struct {
 // ofMen reports whether a method can be a man's: vasectomy, condom or other.
 func ofMen(method population.Code) bool { return method == 2 || method == 4 || method == 8 }
 
-// patient is a person with the health rows about that person. In a preview, the id of a new
-// person is the line number.
+// patient groups the rows of health data about one person. In a preview, a new person's id is a row number.
 type patient struct {
 	id   population.ID
 	sex  population.Sex
@@ -95,8 +94,8 @@ func (r *run) health(ctx context.Context) error {
 	}, r.patient)
 }
 
-// toWives moves data about a couple from the husband's row to the wife: the number of children,
-// a method that only women use, and a method that her own row also has.
+// toWives moves data about a couple from the husband's row to the wife: the number of children, and a
+// contraceptive method that only women use or that her own row also has.
 func (r *run) toWives(v *register.View, patients map[population.ID]*patient, add func(match.Person, healthRow)) {
 	wives := r.newWives()
 	for _, id := range slices.Sorted(maps.Keys(patients)) {
@@ -124,8 +123,8 @@ func (r *run) toWives(v *register.View, patients map[population.ID]*patient, add
 	}
 }
 
-// newWives returns, for the head and spouse of each household in the file, the other partner,
-// keyed by line. A preview uses it for couples not yet in the register.
+// newWives maps the row of each head of household to the spouse, and vice versa. A preview uses it for
+// couples who are not yet in the register.
 func (r *run) newWives() map[population.ID]match.Person {
 	out := make(map[population.ID]match.Person)
 	for _, h := range r.book.Households {
@@ -151,7 +150,7 @@ type chart struct {
 	todo       []fact
 }
 
-// fact is an entry to be written, with its origin.
+// fact holds health entries to be written, with the row and column that they came from.
 type fact struct {
 	line    int
 	key     uint64
@@ -160,7 +159,7 @@ type fact struct {
 	entries []population.Entry
 }
 
-// patient records the facts about one person that the book lacks.
+// patient records the imported health data about one person that the register lacks.
 func (r *run) patient(ctx context.Context, p *patient) error {
 	c := &chart{patient: p, run: r, wed: p.rows[0].wed || p.rows[0].who != nil, marriage: population.Marriage{A: p.id}}
 	err := r.o.Store.View(ctx, func(v *register.View) error {
@@ -240,7 +239,7 @@ func (r *run) counted(f fact, fs []rules.Finding) {
 	}
 }
 
-// plan adds a fact unless it cannot be written, and reports whether it did.
+// plan queues entries for writing. It returns false if the data level or the birth date rules them out.
 func (c *chart) plan(row healthRow, column columnmap.Column, written string, entries ...population.Entry) bool {
 	e := entries[0]
 	switch {
@@ -273,7 +272,7 @@ func (c *chart) known() bool {
 	return false
 }
 
-// asOf returns the date assigned to facts that have none in the file.
+// asOf returns the date given to health data that is undated in the file.
 func (r *run) asOf() population.Date {
 	if d := r.book.options.Date; r.opened.Before(d) == population.Yes {
 		return d.First()
@@ -285,7 +284,7 @@ func overlap(a, b population.Date) bool {
 	return a.Before(b) != population.Yes && b.Before(a) != population.Yes
 }
 
-// method plans the method of a row, and reports whether it did.
+// method queues the entry for a row's contraceptive method and reports whether it did.
 func (c *chart) method(row healthRow) bool {
 	if row.Method == 0 {
 		return false
@@ -335,8 +334,8 @@ func (c *chart) method(row healthRow) bool {
 	return c.plan(row, columnmap.ColMethod, written, e)
 }
 
-// children plans the entry for the number of children. At data levels without that kind of
-// entry, the method's entry carries the number.
+// children queues the entry for the number of children. At data levels without that kind of entry, the
+// number is stored in the contraception entry.
 func (c *chart) children(row healthRow, withMethod bool) {
 	r := c.run
 	const adult = 15
@@ -377,9 +376,8 @@ func (c *chart) children(row healthRow, withMethod bool) {
 
 func isMarriage(l population.LiveEntry) bool { return l.Entry.Kind() == population.KindMarriage }
 
-// wedding plans the marriage entry of a childless wife, because the yearly report counts such
-// couples by length of marriage. A wedding after the opening date is an event and must come
-// from a slip.
+// wedding queues the marriage entry of a childless wife, because the yearly report counts such couples
+// by length of marriage. A wedding after the register's opening date must come from a slip instead.
 func (c *chart) wedding(row healthRow) {
 	switch {
 	case row.Wedding.IsZero() || row.Children > 0 || c.sex != population.Female || c.dated:
@@ -393,8 +391,8 @@ func (c *chart) wedding(row healthRow) {
 	}
 }
 
-// pregnancy plans a pregnancy entry. If the row has no date for it, the date is derived from
-// the due date, or else chosen so that the register's first month does not count it.
+// pregnancy queues a pregnancy entry. If the row has no date for it, the date is derived from the due
+// date, or else chosen so that the register's first month does not count it.
 func (c *chart) pregnancy(row healthRow) {
 	if !row.Pregnant {
 		return
@@ -430,8 +428,8 @@ func (c *chart) pregnancy(row healthRow) {
 	}
 }
 
-// checks plans screenings and examinations. One without a date is dated before the book opened,
-// so that no month counts it; that of a newborn is dated by the birth.
+// checks queues the entries for a row's health checks. An undated check is dated before the register
+// opened, so that no report counts it; an undated newborn screening gets the date of birth.
 func (c *chart) checks(row healthRow) {
 	for _, k := range row.Checks {
 		column := columnmap.CheckColumn(k.What)

@@ -13,12 +13,12 @@ import (
 	"tramxa/appliance/register"
 )
 
-// SkipRow is the answer that skips a row of a health list because its person is not in the register.
+// SkipRow is the user's answer that skips a row of health data whose person is not in the register.
 const SkipRow = "skip"
 
-// A Doubt is a row of a health list that could not be matched to a person with certainty. The
-// user resolves it by answering the question columnmap.AskLine+Line with a candidate's Ref, a
-// person's ID, personal number or name, or SkipRow.
+// An UncertainMatch is a row of a health-only sheet whose person could not be identified with
+// certainty. The user resolves it by answering the question columnmap.AskLine+Line with a candidate's
+// Ref, a person's ID, personal number or name, or SkipRow.
 type Doubt struct {
 	Line       int
 	Reason     Reason // NoMatch, Ambiguous, Similar, Chosen or Skipped
@@ -26,7 +26,7 @@ type Doubt struct {
 	Candidates []Candidate
 }
 
-// A Candidate is a person who may match a row of a health list.
+// A Candidate is a person who may be the subject of a row of a health-only sheet.
 type Candidate struct {
 	Ref    string
 	Name   string
@@ -38,7 +38,7 @@ type Candidate struct {
 
 const maxCandidates = 8
 
-// listed holds the fields by which a row of a health list identifies its person.
+// listed holds the fields by which a row of a health-only sheet identifies its person.
 type listed struct {
 	match.Person
 	home
@@ -46,7 +46,7 @@ type listed struct {
 	answer string
 }
 
-// home is where a household is. Any part may be unknown.
+// home is a household's area, hamlet and number, any of which may be unknown.
 type home struct {
 	area   uint32
 	hamlet string
@@ -63,8 +63,8 @@ func (a *assembly) listed(x *columnmap.Person) *listed {
 	}
 }
 
-// directory indexes the persons that a health list can refer to. In a preview it includes the
-// persons that the same file would add, with their line number as Ref.
+// directory indexes the persons that a health-only sheet can refer to. In a preview it includes the
+// persons that the same file would add, with their row number as Ref.
 type directory struct {
 	people   []match.Person
 	index    *match.Index
@@ -125,7 +125,7 @@ func (r *run) directory(ctx context.Context) (*directory, error) {
 	return d, nil
 }
 
-// hamletKey folds the name of a hamlet and drops words such as "thôn".
+// hamletKey normalizes the name of a hamlet and drops prefixes such as "thôn".
 func (d *directory) hamletKey(name string) string {
 	key, ok := d.hamlets[name]
 	if !ok {
@@ -138,7 +138,7 @@ func (d *directory) hamletKey(name string) string {
 	return key
 }
 
-// A vote says whether one fact of a row agrees with a person.
+// A vote records whether one field of a row agrees with a candidate, contradicts her, or is unknown.
 type vote int8
 
 const (
@@ -168,7 +168,7 @@ func (d *directory) place(l *listed, h home) vote {
 	return max(area, hamlet)
 }
 
-// evidence is the comparison of a row with one person.
+// evidence is the field-by-field result of comparing a row with one candidate person.
 type evidence struct {
 	at                                   int32
 	likeness                             float64 // from package match; 0 if below match.MatchThreshold
@@ -269,8 +269,8 @@ func keep(list []evidence, f func(evidence) bool) []evidence {
 	return slices.DeleteFunc(slices.Clone(list), func(e evidence) bool { return !f(e) })
 }
 
-// decide returns the person of a row, and "" if that is certain or Similar if it is likely.
-// Otherwise it returns Ambiguous or NoMatch.
+// decide picks a row's person from the candidates. The Reason is "" for a certain match, Similar for a
+// likely one, and Ambiguous or NoMatch if none was picked.
 func (d *directory) decide(all []evidence) (int32, Reason) {
 	if same := keep(all, func(e evidence) bool { return e.number == agrees && (e.name || e.likeness > 0 && e.born != against) }); len(same) == 1 {
 		if !same[0].name {
@@ -314,7 +314,7 @@ func (d *directory) decide(all []evidence) (int32, Reason) {
 	return 0, Ambiguous
 }
 
-// answered returns the person that an answer names.
+// answered returns the index in d of the person whom the user chose by ID, row or personal number.
 func (r *run) answered(d *directory, answer string) (at int32, ok bool) {
 	if at, ok = d.byNumber[answer]; ok {
 		return at, true
@@ -336,7 +336,7 @@ func (d *directory) candidate(at int32) Candidate {
 	return c
 }
 
-// identify returns the person of a row with the reason for any doubt, and the candidates.
+// identify returns the index in d of a row's person, the reason if that is uncertain, and all candidates.
 func (r *run) identify(d *directory, row *healthRow) (at int32, why Reason, all []evidence) {
 	today, answer := r.book.options.Today, row.who.answer
 	all = d.candidates(row, today)
@@ -359,7 +359,7 @@ func (r *run) identify(d *directory, row *healthRow) (at int32, why Reason, all 
 	return at, why, all
 }
 
-// findListed matches the rows of health lists to persons and returns the persons by line. It
+// findListed matches the rows of health-only sheets to persons and returns the persons by row. It
 // rejects the rows without a sufficiently certain match.
 func (r *run) findListed(ctx context.Context) (map[int]match.Person, error) {
 	found := make(map[int]match.Person)

@@ -14,8 +14,7 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// maxMembers bounds the persons of one HouseholdOpened: they and the household
-// itself are within population.MaxEntities.
+// maxMembers is the most members that fit in one HouseholdOpened entry, beside the household itself.
 const maxMembers = population.MaxEntities - 1
 
 func (r *run) household(ctx context.Context, h Household) error {
@@ -86,10 +85,9 @@ func (r *run) write(ctx context.Context, cmd registrar.Command) (registrar.Answe
 	return r.o.Registrar.Record(ctx, r.o.Actor, cmd)
 }
 
-// opening returns the entries that create a household, preceded in a preview by the entry for
-// its new area. first is the household's position among the IDs that the command mints. A head
-// with exactly one spouse is linked to that spouse; other relatives are linked only if a row
-// names them.
+// opening returns the entries that create a household, preceded in a preview by the entry for its new
+// area. first is the household's position among the command's new IDs. A head with exactly one spouse
+// is linked to that spouse; other relatives are linked only if a row names them.
 func (r *run) opening(h Household) (entries []population.Entry, first int) {
 	e := population.HouseholdOpened{
 		ID: h.id, Type: h.Type, Area: r.areas[h.Area], Number: h.Number, Address: h.Address, Date: r.book.options.Date, Members: slices.Clone(h.Members),
@@ -124,7 +122,7 @@ func spouseOf(members []population.Member) (spouse int) {
 
 func married(m population.Member) bool { return m.Marital == 0 || m.Marital == population.Married }
 
-// taken counts a newly imported household. ids are its members' IDs, and empty in a preview.
+// taken adds a newly imported household to the Result. ids are its members' IDs, and empty in a preview.
 func (r *run) taken(h Household, ids []population.ID, fs []rules.Finding) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -21,7 +21,7 @@ type Named struct {
 	Kin      *columnmap.Kin // nil if the row names no relative
 }
 
-// named returns what a line says about relatives; ok is false if it says nothing.
+// named returns a row's data about relatives and reports whether there is any.
 func (a *assembly) named(x *columnmap.Person) (n Named, ok bool) {
 	n.Line = x.At
 	if x.Member.Relation != population.RelHead && strings.Contains(x.Relation, " ") {
@@ -49,11 +49,11 @@ func (n Named) told() kin.Stated {
 	return t
 }
 
-// maxStops limits the entries that follow HouseholdOpened in its command.
+// maxStops limits the entries about family links that follow HouseholdOpened in the same command.
 const maxStops = 12
 
-// stateKin links the members of e as their lines say, and returns the entries that must follow e.
-// first is the place of the household among the ids that the command mints.
+// stateKin sets the family links that the rows state between e's members, and returns the entries that
+// must follow e. first is the household's position among the command's new IDs.
 func stateKin(e *population.HouseholdOpened, h Household, first int) (stops []population.Entry) {
 	if len(h.Named) == 0 || h.unlinked {
 		return nil
@@ -77,8 +77,8 @@ func stateKin(e *population.HouseholdOpened, h Household, first int) (stops []po
 	return stops[:min(len(stops), maxStops)]
 }
 
-// link records the mothers and spouses that lines name and that are not linked yet: those in other
-// households, and all of a file that is imported again.
+// link records the mothers and spouses that rows name but that are not linked yet, because they live in
+// another household or the file is being imported again.
 func (r *run) link(ctx context.Context) error {
 	type change struct {
 		line    int

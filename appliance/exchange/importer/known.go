@@ -103,7 +103,7 @@ func find(v *register.View, m *population.Member, at, area population.ID) popula
 	return 0
 }
 
-// alike reports whether a person with a matching number also has a matching name or date of birth.
+// alike reports whether p and m, who share a personal or insurance number, agree in name or birth date.
 func alike(p *population.Person, m *population.Member) bool {
 	a, b := population.Key3(p.Name), population.Key3(m.Name)
 	return a == b || p.Born == m.Born && !m.Born.IsZero() || strings.HasPrefix(a, b) || strings.HasPrefix(b, a)

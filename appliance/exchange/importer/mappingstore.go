@@ -27,7 +27,7 @@ type MappingStore struct {
 	mu sync.Mutex
 }
 
-// maxShapes bounds how many mappings are kept.
+// maxShapes is the maximum number of saved column mappings.
 const maxShapes = 200
 
 func (m *MappingStore) name() string { return filepath.Join(m.Dir, inventory.ImportsName) }
@@ -47,7 +47,7 @@ func (m *MappingStore) read() (map[string]columnmap.Mapping, error) {
 	return all, nil
 }
 
-// Load returns the mapping saved for shape and reports whether there is one.
+// Load returns the column mapping saved under shape, a header's hash, and reports whether there is one.
 func (m *MappingStore) Load(shape string) (got columnmap.Mapping, ok bool, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -56,8 +56,8 @@ func (m *MappingStore) Load(shape string) (got columnmap.Mapping, ok bool, err e
 	return got, ok, err
 }
 
-// Analyze is like columnmap.Analyze but starts from the mapping saved for the file's header;
-// now takes precedence over it. remembered reports whether a saved mapping was used.
+// Analyze is like columnmap.Analyze but merges the Mapping now over the one saved for the file's
+// header. remembered reports whether a saved mapping was used.
 func (m *MappingStore) Analyze(t *tablereader.Table, now columnmap.Mapping, o columnmap.Options) (p *columnmap.Plan, remembered bool, err error) {
 	defer limitMemory(t.Rows())()
 	p, err = columnmap.Analyze(t, now, o)
@@ -83,8 +83,8 @@ func (m *MappingStore) Analyze(t *tablereader.Table, now columnmap.Mapping, o co
 	return nil, false, err
 }
 
-// Save stores the mapping for shape. It omits answers that apply to one file only, such as the
-// hamlet and the date.
+// Save stores a column mapping under shape, a header's hash. It omits answers that apply to one file
+// only, such as the hamlet and the date.
 func (m *MappingStore) Save(shape string, what columnmap.Mapping) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()

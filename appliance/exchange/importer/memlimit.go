@@ -6,10 +6,9 @@ import (
 	"sync"
 )
 
-// An import allocates more in a minute than a station does in a year. So that it fits on a PC
-// with 2 GB, it sets a memory limit that keeps heap growth within room. A large file raises the
-// limit, even above the configured one, or garbage collection would take longer than the
-// import.
+// Garbage collector settings for an import. So that it fits on a PC with 2 GB, an import sets a memory
+// limit that allows the heap to grow by room bytes. A large file raises the limit, even above the
+// configured one, or garbage collection would take longer than the import.
 const (
 	room    = 52 << 20 // bytes
 	percent = 40       // GOGC

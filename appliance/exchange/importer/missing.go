@@ -18,7 +18,7 @@ import (
 //	Cần bổ sung: người 2: Ngày sinh “31/02/1970”; người 3: Dân tộc “Mán”
 const noteBegins = "Cần bổ sung: "
 
-// maxNote bounds a note, in bytes.
+// maxNote is the maximum size in bytes of a household's note about dropped values.
 const maxNote = 500
 
 // note returns the note that lists a household's dropped values.

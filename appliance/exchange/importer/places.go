@@ -9,13 +9,13 @@ import (
 	"tramxa/appliance/exchange/columnmap"
 )
 
-// spot is an area as written: its number with its hamlet.
+// spot is an area as the file gives it: an area number and a hamlet name.
 type spot struct {
 	number uint32
 	hamlet string // Key2
 }
 
-// stray is the ratio at which a rare combination of area and hamlet counts as a typo for the usual one.
+// stray is how many times rarer than usual a pair of area number and hamlet must be to count as a typo.
 const stray = 20
 
 // places assigns each household to an area. If area number and hamlet conflict, the majority of

@@ -70,7 +70,7 @@ func (r *run) importedBefore(v *register.View, h *Household) []population.ID {
 	return ids
 }
 
-// markedRow is a line that is left out because it is marked as gone, struck out or hidden.
+// markedRow is a row that is skipped because it is struck out, hidden, or marked as dead or departed.
 type markedRow struct {
 	line  int
 	name  string
@@ -78,8 +78,7 @@ type markedRow struct {
 	house population.HouseholdNumber
 }
 
-// findMarked flags the marked rows whose person is still in the register. An import never
-// removes a person.
+// findMarked flags the skipped rows whose person is still in the register. An import removes no person.
 func (r *run) findMarked(ctx context.Context) error {
 	return r.o.Store.View(ctx, func(v *register.View) error {
 		present := make(map[int]population.ID)
@@ -97,8 +96,8 @@ func (r *run) findMarked(ctx context.Context) error {
 	})
 }
 
-// find returns the resident with the row's name and birth, or 0. A birth that is missing or less
-// exact matches only under the same household number.
+// find returns the resident with the row's name and birth date, or 0. If the dates are not equal but
+// compatible, the household number must match too.
 func (m markedRow) find(v *register.View) (found population.ID) {
 	for _, id := range v.Similar(population.Key2(m.name)) {
 		p := v.Person(id)
@@ -116,7 +115,7 @@ func (m markedRow) find(v *register.View) (found population.ID) {
 	return found
 }
 
-// keeps reports whether an unmarked line has the same person, as after a move between households.
+// keeps reports whether the person of the skipped row m is also in an imported row, as after a move.
 func (b *Book) keeps(m markedRow) bool {
 	return slices.ContainsFunc(b.Households, func(h Household) bool {
 		return slices.ContainsFunc(h.Members, func(x population.Member) bool {
@@ -125,8 +124,7 @@ func (b *Book) keeps(m markedRow) bool {
 	})
 }
 
-// StillInBook returns the rows that are marked as gone although the register still lists their
-// persons as residents.
+// StillInBook returns the rows that were skipped as dead or departed but whose persons are still residents.
 func (r *Result) StillInBook() []Refusal {
 	return slices.DeleteFunc(slices.Clone(r.Refused), func(x Refusal) bool { return x.Reason != StillInBook })
 }

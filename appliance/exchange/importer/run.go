@@ -66,15 +66,15 @@ func (alreadyImportedError) Error() string { return "this file is in the book al
 
 func (alreadyImportedError) Text(lang string) string { return ReasonText(AlreadyIn, lang) }
 
-// reason is stored with every soft finding that an import confirms.
+// reason is the justification that is stored with every soft finding that an import confirms.
 const reason = "import"
 
 // inFlight is the number of households submitted concurrently. It fills one journal group,
 // which takes one fsync.
 const inFlight = journal.MaxGroup
 
-// First command numbers for creating areas, linking relatives and recording health data. A
-// household's command number is its line number.
+// Bases for the idempotency keys of the commands that create areas, link relatives and record health
+// data. A household's command is keyed by its row number.
 const (
 	firstArea = 1 << 40
 	firstLink = 1 << 41
@@ -249,7 +249,7 @@ func inParallel[T any](ctx context.Context, items iter.Seq[T], do func(context.C
 	return context.Cause(ctx)
 }
 
-// markTaken counts a line whose person is new. The caller holds r.mu.
+// markTaken counts a row that added a new person. The caller holds r.mu.
 func (r *run) markTaken(line int, id population.ID) {
 	r.res.Taken++
 	if r.book.followsUp() {
@@ -257,7 +257,7 @@ func (r *run) markTaken(line int, id population.ID) {
 	}
 }
 
-// markChanged counts a line that brings new values to a person in the book, once. The caller holds r.mu.
+// markChanged counts, at most once, a row that updated an existing person. The caller holds r.mu.
 func (r *run) markChanged(line int) {
 	if !r.changed[line] {
 		r.changed[line] = true
@@ -265,7 +265,7 @@ func (r *run) markChanged(line int) {
 	}
 }
 
-// followsUp reports whether steps after the households need the person of each line.
+// followsUp reports whether the file has relatives or health data, which are imported after households.
 func (b *Book) followsUp() bool { return len(b.named)+len(b.health) > 0 }
 
 func (r *run) refuse(lines []int, why Refusal) {

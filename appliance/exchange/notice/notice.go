@@ -65,12 +65,12 @@ func (n Notice) check() error {
 		size := utf8.RuneCountInString(strings.TrimSpace(part.text))
 		odd := func(r rune) bool { return unicode.IsControl(r) && r != '\n' }
 		if size < part.least || utf8.RuneCountInString(part.text) > part.most || !utf8.ValidString(part.text) || strings.ContainsFunc(part.text, odd) {
-			return fmt.Errorf("%w: its %s has %d to %d characters of plain text", ErrFormat, part.name, part.least, part.most)
+			return fmt.Errorf("%w: a notice is accepted only if its %s has %d to %d characters of plain text", ErrFormat, part.name, part.least, part.most)
 		}
 	}
 	if n.Until != "" {
 		if _, err := time.Parse(time.DateOnly, n.Until); err != nil {
-			return fmt.Errorf("%w: the last day must be written like 2027-01-31", ErrFormat)
+			return fmt.Errorf("%w: the expiry date must be written like 2027-01-31", ErrFormat)
 		}
 	}
 	return nil

@@ -26,7 +26,7 @@ const (
 	Unsupported State = "unsupported" // the signature is damaged, or its format or algorithm is unknown
 )
 
-// Limits on the work for one file.
+// Limits on the number and size of the signatures that are verified in one PDF.
 const (
 	maxSignatures = 8
 	maxSignature  = 128 << 10 // bytes, without padding
@@ -83,8 +83,8 @@ func VerifyPDF(file []byte) PDF {
 	return result
 }
 
-// verifyRange verifies the signature in the gap of r. Everything from the start of the file must
-// be signed, and the gap must hold the signature and nothing else.
+// verifyRange verifies the signature stored between the two byte ranges in r, a PDF /ByteRange. The
+// first range must start at offset 0, and the gap must hold only the signature.
 func verifyRange(file []byte, r [4]int) (s PDFSignature, timestamp bool) {
 	if r[0] != 0 || r[1] >= r[2] || r[2]+r[3] > len(file) {
 		return PDFSignature{State: Altered}, false

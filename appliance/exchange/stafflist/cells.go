@@ -23,8 +23,8 @@ func parseDate(s string) (population.Date, bool) {
 	return d, err == nil
 }
 
-// parseAnswer reads a cell of a yes/no column. Offices tick such a column, so in a column
-// that has any answer an empty cell means no.
+// parseAnswer parses a cell of a yes/no column. Users tick only the yes cells, so an empty cell means
+// no if the column has any answer.
 func parseAnswer(s string, answered bool) (population.Tri, bool) {
 	switch strings.TrimSpace(words(s)) {
 	case "x", "co", "c", "1", "v", "dung", "yes", "true":
@@ -73,8 +73,7 @@ func parseNumbers(s string) []uint32 {
 
 var hamletWord = regexp.MustCompile(`^ (thon|lang|buon|ban|ap|khom|xom|to dan pho|tdp|to|khu pho) `)
 
-// findHamlet returns the hamlet with a name, if need be without tones and without a word
-// such as "thôn", provided that only one matches.
+// findHamlet returns the only hamlet that matches name, ignoring diacritics and prefixes if necessary.
 func findHamlet(m *territory.Map, name string) *territory.Hamlet {
 	if h := m.Find(name, territory.Now); h != nil {
 		return h

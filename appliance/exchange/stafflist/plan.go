@@ -168,7 +168,7 @@ func (r *Outcome) locateHamlets(l *List, m *territory.Map) (Reason, string) {
 	return "", ""
 }
 
-// conflict reports an earlier row that gives one of row i's areas from the same day.
+// conflict returns AreaTaken if an earlier row assigns one of row i's areas from the same day.
 func (p *Plan) conflict(i int) (Reason, string) {
 	r := &p.Rows[i]
 	for _, other := range p.Rows[:i] {
@@ -181,7 +181,7 @@ func (p *Plan) conflict(i int) (Reason, string) {
 
 func (r *Outcome) has(id population.ID) bool { return slices.Contains(r.Areas, id) }
 
-// identify decides which rows are one person, and which collaborator of the book she is.
+// identify groups the rows by person and matches each person to an existing or new collaborator.
 func (p *Plan) identify(m *territory.Map, o Options) {
 	var groups [][]*Outcome
 	for i := range p.Rows {
@@ -237,7 +237,7 @@ func (p *Plan) identify(m *territory.Map, o Options) {
 	}
 }
 
-// holder returns the collaborator with the row's name who has or had one of its areas, or 0.
+// holder returns the collaborator who has the row's name and has or had one of the row's areas, or 0.
 func holder(m *territory.Map, r *Outcome) uint32 {
 	for _, id := range r.Areas {
 		for _, a := range slices.Backward(m.Assignments(id)) {
@@ -249,7 +249,7 @@ func holder(m *territory.Map, r *Outcome) uint32 {
 	return 0
 }
 
-// write makes the entries: first the collaborators, then the assignments in date order.
+// write fills p.Entries: first the collaborators, then their area assignments in date order.
 func (p *Plan) write(m *territory.Map, o Options) {
 	var taken []*Outcome
 	for i := range p.Rows {

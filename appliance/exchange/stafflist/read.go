@@ -34,7 +34,7 @@ const (
 	columns
 )
 
-// headings lists phrases, without tones, that identify a column. The first match decides.
+// headings lists the phrases, without diacritics, that identify a column. The first match decides.
 var headings = []struct {
 	column
 	phrases []string
@@ -52,7 +52,7 @@ var headings = []struct {
 	{colGivenName, []string{"ten"}},
 }
 
-// words returns s in lower case without tones and punctuation, with a space around each word.
+// words returns s in lower case without diacritics or punctuation, with a space around each word.
 func words(s string) string {
 	s = strings.Map(func(r rune) rune {
 		if strings.ContainsRune(`.,;:/()?&-`, r) {
@@ -76,7 +76,7 @@ func meaning(heading string) column {
 	return columns
 }
 
-// List holds the rows of a collaborator file, with cells arranged by meaning. It can be encoded
+// List holds the rows of a spreadsheet of collaborators, with its columns identified. It can be encoded
 // as JSON.
 type List struct {
 	Rows   []Row
@@ -92,8 +92,7 @@ type Row struct {
 	Skip  Reason          `json:"x,omitempty"` // why the row is not data
 }
 
-// Read finds the heading row of each sheet in t and returns the rows with their cells arranged
-// by meaning.
+// Read finds the heading row of each sheet in t, identifies the columns and returns the other rows.
 func Read(t *tablereader.Table) (*List, error) {
 	if t.Rows() > MaxRows {
 		return nil, ErrTooLong

@@ -28,7 +28,7 @@ func PersonsFromSlip(s handover.Slip) (list []Person) {
 	return list
 }
 
-// AcceptOptions tells Item.Accept where and when persons arrived.
+// AcceptOptions specifies where and when the persons of an unmatched move arrived.
 type AcceptOptions struct {
 	Household population.ID // if 0, a new household is created in Area
 	Area      population.ID
@@ -36,8 +36,8 @@ type AcceptOptions struct {
 	Relations map[population.ID]population.Code // relation to the head; persons not listed did not arrive
 }
 
-// Accept returns the entries that record the arrival of the persons of a Coming item, or nil if
-// none arrived. The entries use the other commune's IDs, which the registrar replaces if they
+// Accept returns the entries that record the arrival of the persons of an item of kind Coming, or nil
+// if none arrived. The entries use the other commune's IDs, which the registrar replaces if they
 // collide. Persons who do not fit in one command remain in the item.
 func (it Item) Accept(book *register.View, w AcceptOptions) []population.Entry {
 	came := slices.DeleteFunc(slices.Clone(it.Theirs), func(p Person) bool { return w.Relations[p.ID] == 0 })
@@ -74,8 +74,8 @@ func (it Item) arrive(book *register.View, w AcceptOptions, came []Person) (list
 	return append(append(list, taken), after...)
 }
 
-// handover returns the handover ID: that of the printed slip, so that the slip cannot be used
-// again, or else a new ID with handover.HubMint.
+// handover returns the handover ID to record: that of the printed moving slip, so that it cannot be
+// used again, or else a new ID with handover.HubMint.
 func (it Item) handover(book *register.View) population.ID {
 	if it.Slip != 0 && rules.PriorHandover(book, population.HandoverTaken{Handover: it.Slip, FromUnit: it.Unit}, 0) == nil {
 		return it.Slip
@@ -83,8 +83,7 @@ func (it Item) handover(book *register.View) population.ID {
 	return population.NewID(handover.HubMint, crc32.ChecksumIEEE(fmt.Append(nil, it.Number, book.Applied()))>>1|1)
 }
 
-// kin links m to the relatives who are recorded before m. The returned entry links those
-// recorded after m.
+// kin links m to the relatives who precede m in the command. It returns an entry that links the others.
 func (it Item) kin(p Person, m *population.Member, before, after []Person) population.InformationChanged {
 	change := population.InformationChanged{Person: p.ID}
 	link := func(field population.Field, id population.ID, now, later *population.ID) {

@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Kind is the type of an unmatched item.
+// Kind says whether an Item is a departure, an arrival or a possible duplicate, and who recorded it.
 type Kind string
 
 // The kinds of items. Coming and Left are the two communes' views of a departure; Claimed and
@@ -24,7 +24,7 @@ const (
 // Kinds returns all kinds, starting with those that need action from this station.
 func Kinds() []Kind { return []Kind{Coming, Claimed, Doubt, Left, Came} }
 
-// Answers to an item, from the code list notice_answer.
+// The officer's possible answers to an unmatched move or possible duplicate.
 const (
 	LivesHere population.Code = 1 // for Doubt: it is one person, who lives in this commune
 	Denied    population.Code = 2 // the move did not happen, or they are two persons
@@ -63,7 +63,7 @@ type Item struct {
 	arrived map[population.ID]population.ID // set by Remaining: local IDs of the persons removed from Theirs
 }
 
-// Person is a person in another commune's register. Only Coming items fill all fields. Other
+// Person is a person in another commune's register. Only items of kind Coming fill all fields. Other
 // items have name, sex, date of birth, hamlet and the last digits of the personal number.
 type Person struct {
 	Name   string          `json:"name"`
@@ -85,8 +85,7 @@ type Person struct {
 	Since     population.Date `json:"since,omitzero"` // of the method
 }
 
-// Answer returns the entry that records an answer to the item. The entry refers to no person of
-// the other commune.
+// Answer returns the entry that records the officer's answer. It names no person of the other commune.
 func (it Item) Answer(answer population.Code, today population.Date) population.Entry {
 	const doubt, other = 1, 4 // of the code list notice
 	e := population.NoticeAnswered{Notice: it.Number, What: other, Answer: answer, Date: today, Persons: it.Ours, Text: it.Place}
@@ -96,8 +95,8 @@ func (it Item) Answer(answer population.Code, today population.Date) population.
 	return e
 }
 
-// Answered returns the recorded answer to the item with the given number and the sequence
-// number of its entry, or zeros if there is none.
+// RecordedAnswer returns the officer's answer to the unmatched move with the given number, and the
+// sequence number of its entry. It returns zeros if there is no answer.
 func Answered(book *register.View, number uint64) (answer population.Code, seq uint64) {
 	for _, l := range book.Live(population.Ref{Type: population.TypeNotice, ID: population.ID(number)}) {
 		if e, ok := l.Entry.(population.NoticeAnswered); ok {
@@ -133,8 +132,8 @@ func (it Item) Remaining(book *register.View) (Item, bool) {
 	})
 }
 
-// identify returns the id in this book of a person of a Coming item, or 0. It also finds a person
-// without a personal number who got a new id when taken in from the item's commune.
+// identify returns the local ID of p, a person moving here from another commune, or 0. It also finds a
+// person who has no personal number and got a new ID on arrival.
 func (it Item) identify(book *register.View, p Person) population.ID {
 	m := p.member()
 	if id := match.Identify(book, m); id != 0 {

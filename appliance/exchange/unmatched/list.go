@@ -21,8 +21,7 @@ const (
 	file   = "list"
 )
 
-// List stores the unmatched items that a station has received from the hub. It is safe for
-// concurrent use.
+// List stores the unmatched moves that a station has received from the hub. It is safe for concurrent use.
 type List struct {
 	dir string
 	key []byte
@@ -31,8 +30,7 @@ type List struct {
 	kept Message
 }
 
-// Open loads the list from a station's directory and decrypts it with key. If the list cannot
-// be read, Open returns an empty list.
+// Open loads and decrypts a station's list of unmatched moves. An unreadable file yields an empty list.
 func Open(dir string, key []byte) *List {
 	l := &List{dir: filepath.Join(dir, folder), key: key}
 	l.kept, _ = l.read()
@@ -86,7 +84,7 @@ func (l *List) Apply(msg []byte) error {
 	return nil
 }
 
-// Items returns the list, the newest moves first, and whether the hub has more.
+// Items returns the unmatched moves, newest first, and reports whether the hub has more than it sent.
 func (l *List) Items() (items []Item, more bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -12,7 +12,7 @@ import (
 	"tramxa/appliance/lib/bounded"
 )
 
-// Limits of the list and its encoding.
+// Limits on the list of unmatched moves and its encoding.
 const (
 	Pages     = 16
 	MaxItems  = 200
@@ -25,7 +25,7 @@ const head = "S\x01"
 // ErrFormat is wrapped by errors about a malformed Message.
 var ErrFormat = errors.New("invalid unmatched moves message")
 
-// Message is an update from the hub that replaces some pages of a station's list.
+// Message is an update from the hub that replaces some pages of a station's list of unmatched moves.
 type Message struct {
 	Pages map[int][]Item `json:"pages"`          // an item is on page Number % Pages
 	More  bool           `json:"more,omitempty"` // the hub has more items than fit in the list
@@ -62,7 +62,7 @@ func Parse(b []byte) (l Message, err error) {
 	return l, nil
 }
 
-// fits reports whether the item is valid and belongs on page.
+// fits reports whether the item is valid and its number belongs on the given page of the list.
 func (it Item) fits(page int) bool {
 	ours, theirs := len(it.Ours), len(it.Theirs)
 	if it.Number == 0 || it.Number > MaxNumber || int(it.Number%Pages) != page || max(ours, theirs) > handover.MaxPersons {

@@ -54,19 +54,18 @@ type Child struct {
 	Surrogate bool   `json:"surrogate,omitempty"`
 }
 
-// Mark returns a 48-bit hash that identifies the certificate regardless of how the file was
-// packed or signed. The hash is stored in command keys in the journal, so its definition must
-// not change.
+// Mark returns a 48-bit hash that identifies the certificate regardless of how the file was packed or
+// signed. It is stored in idempotency keys in the journal, so its definition must not change.
 func (p Certificate) Mark() uint64 {
 	c := p.Child
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %d", []string{p.Kind, p.Number, p.Date.String(), p.Time, p.Person.Name, p.Person.Born.String(), p.Person.Number, c.Name, c.Sex}, c.Weight))
 	return binary.BigEndian.Uint64(sum[:]) >> 16
 }
 
-// ID returns Mark as 12 hexadecimal digits.
+// ID returns the hash that identifies the certificate (see Mark) as 12 hexadecimal digits.
 func (p Certificate) ID() string { return fmt.Sprintf("%012x", p.Mark()) }
 
-// layout names the fields that differ between the documents.
+// layout holds the XML tag names that one certificate format uses for each field.
 type layout struct{ kind, code, serial, date, name, born, number, social, card, child string }
 
 var layouts = map[string]layout{
@@ -135,7 +134,7 @@ func (f *fields) count(tag string) int {
 	return int(n)
 }
 
-// stamp matches a year, or yyyyMMdd with an optional time. Unknown parts are zero.
+// stamp matches a date written as yyyy, or as yyyyMMdd with an optional time. An unknown month or day is 00.
 var stamp = regexp.MustCompile(`^(\d{4})(?:(\d\d)(\d\d)(?:\d{4}|\d{6})?)?$`)
 
 func (f *fields) date(tag string) population.Date {
@@ -191,7 +190,7 @@ func birthPlace(text string) population.Code {
 	return 0
 }
 
-// short sanitizes untrusted text for display: it keeps the printable characters among the first most.
+// short truncates untrusted text to most characters and removes the unprintable ones.
 func short(text string, most int) string {
 	return strings.Map(func(r rune) rune {
 		if most--; most < 0 || !unicode.IsPrint(r) {

@@ -7,12 +7,12 @@ import (
 	"tramxa/appliance/register"
 )
 
-// deliveryDays is the maximum number of days between two birth dates of one delivery.
+// deliveryDays is the maximum number of days between the birth dates of twins.
 const deliveryDays = 3
 
-// Find searches the register for the person, including those who died or left. sure reports
-// that both a number and the name match. Find returns nil if several persons match equally
-// well.
+// Find searches the register for the person, including those who died or left. sure reports whether
+// both the name and a personal or insurance number match. Find returns nil if several persons match
+// equally well.
 func (n Person) Find(v *register.View) (p *population.Person, sure bool) {
 	var ids []population.ID
 	if n.Number != "" {
@@ -30,13 +30,13 @@ func (n Person) Find(v *register.View) (p *population.Person, sure bool) {
 	return only(v, v.Similar(population.Key2(n.Name)), func(p *population.Person) bool { return near(p.Born, n.Born, 0) && !n.otherNumber(p) }), false
 }
 
-// otherNumber reports whether p has a different personal number. An old CMND number and a new
-// number are not compared.
+// otherNumber reports whether p has a different personal number. Old 9-digit and new 12-digit numbers
+// are not compared.
 func (n Person) otherNumber(p *population.Person) bool {
 	return len(p.Number) == len(n.Number) && p.Number != n.Number
 }
 
-// only returns the single person who fits, preferring current residents, or nil.
+// only returns the single person among ids for whom fits is true, preferring current residents, or nil.
 func only(v *register.View, ids []population.ID, fits func(*population.Person) bool) *population.Person {
 	list := slices.DeleteFunc(persons(v, ids), func(p *population.Person) bool { return !fits(p) })
 	if len(list) > 1 {
@@ -48,8 +48,7 @@ func only(v *register.View, ids []population.ID, fits func(*population.Person) b
 	return list[0]
 }
 
-// persons loads the persons with the given IDs, each once. A merged duplicate is replaced by
-// the record it was merged into.
+// persons loads the persons with the given IDs, each once. A merged duplicate yields the surviving person.
 func persons(v *register.View, ids []population.ID) (list []*population.Person) {
 	for _, id := range ids {
 		p := v.Person(id)
@@ -63,7 +62,7 @@ func persons(v *register.View, ids []population.ID) (list []*population.Person) 
 	return list
 }
 
-// SameName reports whether two names may be spellings of one.
+// SameName reports whether a and b may be two spellings of the same name.
 func SameName(a, b string) bool { return a != "" && population.Key3(a) == population.Key3(b) }
 
 // near reports whether two dates, which may be partial, can be within some days of each other.

@@ -129,7 +129,7 @@ func readXML(b []byte, outer bool) (certs []Certificate, _ error) {
 	return certs, nil
 }
 
-// claimed are the parts of a claim or a bundle that are opened. The others are medical records.
+// claimed lists the attachment types that are parsed in an insurance claim. The others are medical records.
 var claimed = map[string]bool{"XML9": true, "XML09": true, "GIAYBAOTU": true, "GIAYCHUNGSINH": true}
 
 func readClaimed(text string) ([]Certificate, error) {
@@ -206,8 +206,8 @@ func textOf(el *etree.Element, tag string) string {
 	return ""
 }
 
-// Add returns list with more appended and duplicates removed. The newer copy of a certificate
-// is kept unless only the older has an intact signature. With ErrTooLarge, Add returns list
+// Merge returns the certificates of list and more, without duplicates. The newer copy of a certificate
+// is kept unless only the older has an intact signature. With ErrTooLarge, Merge returns list
 // unchanged.
 func Add(list, more []Certificate) ([]Certificate, error) {
 	all, at := []Certificate(nil), make(map[uint64]int)

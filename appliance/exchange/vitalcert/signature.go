@@ -28,7 +28,7 @@ const (
 	Altered   = "altered"   // the file is signed, but no valid signature covers this certificate
 )
 
-// maxSigned bounds the signatures of a document, and the references of each.
+// maxSigned is the maximum number of XML signatures per document, and of references per signature.
 const maxSigned = 4
 
 // Signature is the result of verifying a certificate's XML signature. Signer and Issuer are
@@ -46,7 +46,8 @@ type Signature struct {
 // maxChain bounds the bytes of Signature.Chain before encoding.
 const maxChain = 16 << 10
 
-// CheckSigner sets the Trust of an intact signature and drops its Chain, which is of no further use.
+// CheckSigner checks the signer of an intact signature against roots and stores the result in
+// Signature.Trust. It clears Signature.Chain, which is no longer needed.
 func (p *Certificate) CheckSigner(roots signers.Roots, today population.Date) {
 	s := &p.Signature
 	if s.State == Intact {
@@ -108,7 +109,7 @@ func signaturesOf(doc *etree.Document) (all coverages) {
 	return all
 }
 
-// check verifies one signature; elements are all of the document, the root first.
+// check verifies one XML signature. elements lists all elements of the document, the root first.
 func check(signature *etree.Element, elements []*etree.Element) coverage {
 	info := signature.SelectElement("SignedInfo")
 	s := coverage{Signature: signerOf(signature, info)}
@@ -123,7 +124,7 @@ func check(signature *etree.Element, elements []*etree.Element) coverage {
 	return s
 }
 
-// signerOf finds the certificate whose key has signed SignedInfo.
+// signerOf finds the X.509 certificate whose key signed the XML signature's SignedInfo element.
 func signerOf(signature, info *etree.Element) Signature {
 	found := Signature{State: Unchecked}
 	method, known := methods[algorithm(info.SelectElement("SignatureMethod"))]
@@ -205,7 +206,7 @@ func algorithm(el *etree.Element) string {
 	return el.SelectAttrValue("Algorithm", "")
 }
 
-// detach copies an element with the namespaces that it inherits, and leaves one element out.
+// detach returns a copy of el that has its inherited namespaces and omits the descendant without.
 func detach(el, without *etree.Element) *etree.Element {
 	if without != nil {
 		parent, at := without.Parent(), without.Index()

@@ -31,8 +31,7 @@ func withNewHead(rd *Parser) {
 	rd.before, rd.names = append(rd.before, e), append(rd.names, alias)
 }
 
-// death also marks the spouse as widowed in the same command, because users would not make that
-// change separately.
+// death extends the death form's command to mark the spouse as widowed, which users would otherwise omit.
 func death(rd *Parser) {
 	withNewHead(rd)
 	if rd.target != 0 || rd.sub.Person == nil {
@@ -62,7 +61,7 @@ func householdArrives(rd *Parser) {
 	rd.brought()
 }
 
-// split puts the new head first.
+// split completes the form for splitting a household by listing the new household's head first.
 func split(rd *Parser) {
 	withNewHead(rd)
 	head := rd.get("newhead")
@@ -89,7 +88,8 @@ func split(rd *Parser) {
 	}
 }
 
-// scope returns the Assemble function for a scope correction of kind s.
+// scope returns the Form.Assemble function for a form that corrects who belongs in the register: a
+// person who was missed, is a duplicate, or should not be counted, according to s.
 func scope(s population.Scope) func(*Parser) {
 	names := map[population.Scope]string{population.ScopeMissed: "missed", population.ScopeDuplicate: "double", population.ScopeOut: "out"}
 	return func(rd *Parser) {

@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Choice finds the candidates for a form field that refers to a person, such as a mother or spouse.
+// A PersonPicker finds the candidates for a form field that refers to a person, such as a mother or spouse.
 type Choice struct {
 	Sub    *Subject
 	Form   *Form
@@ -59,13 +59,13 @@ func (c Choice) column() string {
 	return c.Field[strings.LastIndexByte(c.Field, '.')+1:]
 }
 
-// Ranks; lower is more likely. A step exceeds any age difference in years.
+// Weights for ranking candidates; a lower rank is more likely. step exceeds any age difference in years.
 const (
 	step     = 100
 	unlikely = 4 * step // offered only in a search by name
 )
 
-// fits ranks p as a candidate for the field. ok is false if p is impossible.
+// fits ranks p as a candidate for the form field. ok is false if p cannot be chosen.
 func (c Choice) fits(p *population.Person) (rank int, ok bool) {
 	self := c.Sub.Person
 	if c.Form.About == AboutPerson && self != nil && p.ID == self.ID || p.Same != 0 {
@@ -137,7 +137,7 @@ func (c Choice) partner(p *population.Person, rank int) (int, bool) {
 	return rank, true
 }
 
-// coupled maps a member's relation to the head to that of the member's spouse.
+// coupled maps a household member's relation to the head to the relation that the member's spouse has.
 var coupled = map[population.Code]population.Code{
 	population.RelHead: population.RelSpouse, population.RelSpouse: population.RelHead,
 	population.RelInLaw: population.RelChild, population.RelChild: population.RelInLaw, population.RelParent: population.RelParent,

@@ -7,16 +7,15 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ReadDate parses the date typed into the field with the given path. It completes a partial
-// date to the nearest day that is plausible for the field. month is the slip's month, or 0 in a
-// form. The phone's readDate follows the same rules; slipentry/testdata/dates.json has the test
-// cases for both.
+// ParseDate parses the date typed into the field with the given path. It completes a partial date to
+// the nearest day that is plausible for the field. month is the slip's month, or 0 in a form. The
+// phone's readDate follows the same rules; slipentry/testdata/dates.json has the test cases for both.
 //
 //   - A date of birth, other than a newborn's, needs a year. A two-digit year is in the past.
 //   - A due date without a year is the one nearest to the middle of the next nine months.
-//   - An event date without a year is the one nearest to month, but at most a month after both
-//     month and today. The rules then reject a future date, which would otherwise be silently
-//     recorded a year earlier.
+//   - An event date without a year is the one nearest to month, but at most a month after both month
+//     and today. The rules then reject a future date, which would otherwise be silently recorded a year
+//     earlier.
 //   - A day alone is in the slip's month. In a form it is the latest such day up to today.
 func ReadDate(raw, path string, month population.Period, today population.Date) (population.Date, error) {
 	raw = strings.TrimSpace(raw)

@@ -33,7 +33,7 @@ const (
 	TypeResults  Type = "results"   // a test result per disease
 )
 
-// Word is an option of a TypeWord field: its value and the locale key of its label.
+// Option is one choice of a select field (TypeWord): its value and the locale key of its label.
 type Word struct{ Value, Label string }
 
 // Field is one field of a form. Path is the field's JSON path in the entry, so one definition

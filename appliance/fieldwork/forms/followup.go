@@ -2,7 +2,7 @@ package forms
 
 import "tramxa/appliance/population"
 
-// reasonMarriage is the code of a move because of a marriage.
+// reasonMarriage is the code for marriage in the list of reasons for moving.
 const reasonMarriage = "2"
 
 func (s *Subject) lastMarriage(id population.ID) (m population.Marriage, ok bool) {
@@ -24,8 +24,8 @@ func fillDeath(sub *Subject, set func(string, string)) {
 	}
 }
 
-// fillMove selects the person who moves. If the person married into another household, it
-// proposes that household.
+// fillMove prefills the form for a move within the commune with the person and, after a marriage, the
+// spouse's household.
 func fillMove(sub *Subject, set func(string, string)) {
 	fillLeaving(sub, set)
 	if sub.Person == nil || sub.Person.Spouse == 0 {

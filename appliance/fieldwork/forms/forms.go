@@ -183,8 +183,7 @@ func householdFields() []Field {
 	}
 }
 
-// informationColumns returns the fields for changing a person. The relation is not below the
-// "to." prefix.
+// informationColumns returns the fields for editing a person. All paths but "relation" start with "to.".
 func informationColumns() []Field {
 	list := columns("to.")
 	for i := range list {
@@ -215,7 +214,7 @@ func fillLeaving(sub *Subject, set func(string, string)) {
 	}
 }
 
-// fillSplit proposes the area's next household number, and the form's person as the new head.
+// fillSplit prefills the household split form with the next free household number and the new head.
 func fillSplit(sub *Subject, set func(string, string)) {
 	fillHousehold(sub, set)
 	fillLeaving(sub, set)
@@ -253,7 +252,7 @@ func (s *Subject) mayBear(p *population.Person) bool {
 	return p.Born.IsZero() || most >= 15 && least <= 49
 }
 
-// fillBirth proposes the mother and the values derived from her.
+// fillBirth prefills the birth form with the likely mother, father, birth order and relation to the head.
 func fillBirth(sub *Subject, set func(string, string)) {
 	mother := sub.mother()
 	if h := sub.head(); h != nil {
@@ -310,7 +309,7 @@ func Code(c population.Code) string {
 	return strconv.Itoa(int(c))
 }
 
-// fillSame proposes the person into whom the form's person was merged.
+// fillSame prefills the form for undoing a merge with the person into whom the duplicate was merged.
 func fillSame(sub *Subject, set func(string, string)) {
 	if sub.Person != nil && sub.Person.Same != 0 {
 		set("canonical", sub.Person.Same.String())

@@ -25,7 +25,7 @@ func FillFromSlip(s handover.Slip, set func(path, value string)) {
 	set("_rows", strconv.Itoa(len(s.Members)))
 }
 
-// brought adds the data from a moving slip for which the form has no fields: insurance numbers,
+// brought adds the data from a moving slip that the arrival form has no fields for: insurance numbers,
 // family links and current contraceptive methods.
 func (rd *Parser) brought() {
 	text := rd.get(SlipField)
@@ -76,8 +76,7 @@ func (rd *Parser) brought() {
 	}
 }
 
-// kin links m to the slip's relatives who are recorded before m. The returned entry links those
-// recorded after m.
+// kin links m to the relatives who precede m in the command. It returns an entry that links the others.
 func kin(m *population.Member, was population.Facts, before []population.ID, after []population.Entry) population.InformationChanged {
 	change := population.InformationChanged{Person: m.ID}
 	for _, k := range []struct {

@@ -83,11 +83,11 @@ func (s *Subject) asShown() timeline.Book {
 	return timeline.Without(s.V, func(l population.LiveEntry) bool { return l.Seq > s.Base })
 }
 
-// health returns the timeline of the form's person when the form was first shown.
+// health returns the person's contraception and pregnancy history as of when the form was first shown.
 func (s *Subject) health() timeline.Timeline { return timeline.Of(s.asShown(), s.Person.ID) }
 
-// meant returns the actual subject of a health form that was opened for a relative: the wife
-// for contraception and pregnancy, the child for newborn screening.
+// meant returns the person whom a health form concerns if it was opened for a relative: the wife for
+// contraception and pregnancy, the child for newborn screening.
 func (s *Subject) meant(f *Form) *population.Person {
 	p := s.Person
 	if f.Kind.Group() != population.Health || f.What == checkMarriage || f.What == checkOld || f.Slug == "kham-khac" {
@@ -142,8 +142,7 @@ func (f *Form) Fits(p *population.Person, today population.Date) bool {
 	return fertile && (p.Marital == population.Married || most >= 18)
 }
 
-// methodStarted determines, unless the user did, whether a method is new or replaces one of the
-// same kind.
+// methodStarted records whether a contraceptive method is new or a replacement, unless the user chose.
 func methodStarted(rd *Parser) {
 	if rd.get("how") != "" || rd.target != 0 || rd.sub.Person == nil {
 		return
@@ -181,8 +180,7 @@ func fillStopped(sub *Subject, set func(string, string)) {
 	}
 }
 
-// fillPregnant proposes the pregnancy's order: one more than the last recorded order or the
-// number of children.
+// fillPregnant prefills the pregnancy's ordinal number from earlier pregnancies or the number of children.
 func fillPregnant(sub *Subject, set func(string, string)) {
 	fillToday(sub, set)
 	if sub.Person == nil {

@@ -11,8 +11,8 @@ import (
 // households within population.MaxEntities.
 const perEntry = 400
 
-// maxLeaving is the maximum number of persons that one command moves, leaving room for a change
-// of head. The text of fault.too_many quotes it.
+// maxLeaving is the maximum number of persons that one command moves, leaving room for a change of
+// head. The message with the locale key fault.too_many quotes this number.
 const maxLeaving = (population.MaxCommandEntries - 1) * perEntry
 
 var errTooMany = errors.New("too many persons for one command")

@@ -21,13 +21,13 @@ type fault struct {
 	Key  string // locale key of the message
 }
 
-// empty reports whether the fault is a missing value. While the user is still typing (the
-// request has "_form"), such faults do not stop the other checks.
+// empty reports whether the input error is a missing value. While the user is still typing (the request
+// has "_form"), such errors do not stop the other checks.
 func (f fault) empty() bool {
 	return f.Key == "fault.must" || f.Key == "fault.nobody" || f.Key == "fault.relation"
 }
 
-// Parser holds the state and the faults of parsing one form into entries.
+// Parser holds the state and the input errors (Faults) while one form is parsed into entries.
 type Parser struct {
 	form   *Form
 	sub    *Subject
@@ -132,7 +132,7 @@ func (rd *Parser) field(fd Field) {
 	}
 }
 
-// value parses one input and returns nil if it is empty. ok is false if a fault was recorded.
+// value parses one form input and returns nil if it is empty. ok is false if the input is invalid.
 func (rd *Parser) value(fd Field, name string) (v any, ok bool) {
 	raw := rd.get(name)
 	if fd.Type == TypePerson {

@@ -18,8 +18,7 @@ func ResultOptions() []Word {
 // AllResults is the name suffix of the input that sets one result for all diseases.
 const AllResults = "all"
 
-// Diseases returns the diseases that a results field shows: its own, and any others in the
-// entry being amended.
+// Diseases returns the diseases that a test results field shows: its own, and those of an amended entry.
 func Diseases(fd Field, values url.Values) []population.Code {
 	list := slices.Clone(fd.Codes)
 	for name := range values {
@@ -32,7 +31,7 @@ func Diseases(fd Field, values url.Values) []population.Code {
 	return list
 }
 
-// results parses the result for each disease. The result for all diseases is the default.
+// results parses the test result for each disease. The input for all diseases provides the default.
 func (rd *Parser) results(fd Field) {
 	var list []any
 	for _, d := range Diseases(fd, rd.values) {

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// A person who returns keeps the old ID, so that one record holds the whole history.
+// mayReturn reports whether the form's person can return, keeping the old ID and its history.
 
 func (s *Subject) mayReturn() bool { return CanReturn(s.Person) }
 

@@ -9,7 +9,7 @@ import (
 // A review may find whole households that are missing from the register or do not belong in it.
 // Each member is recorded as a scope correction, not as an arrival or departure.
 
-// householdMissed opens an empty household and adds its members as missed persons.
+// householdMissed creates a household that the register had omitted, with a correction for each member.
 func householdMissed(rd *Parser) {
 	opensWith(rd, func(open population.HouseholdOpened, m population.Member) population.Entry {
 		return population.ScopeCorrection{Scope: population.ScopeMissed, Household: population.PlaceholderID(1), Member: m, Date: open.Date}

@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// OutsideField is the input of the marriage form that confirms that the spouse is not in the
-// register, although a registered person has that name.
+// OutsideField names the marriage form's checkbox that confirms that the spouse is not in the register,
+// although a registered person has the same name.
 const OutsideField = "outside"
 
 const (
@@ -82,8 +82,7 @@ func (s *Subject) mayMarry(p *population.Person, on population.Date) bool {
 	return partner == nil || partner.ID == one.ID
 }
 
-// MarriedByName reports whether p's marriage to s.Person is recorded for p alone, with
-// the spouse as a name.
+// MarriedByName reports whether p has a marriage entry that gives s.Person only as a name, not by ID.
 func (s *Subject) MarriedByName(p *population.Person) bool {
 	m, ok := s.lastMarriage(p.ID)
 	return ok && p.Marital == population.Married && m.B == 0 && SimilarNames(m.OtherName, s.Person.Name)
@@ -116,7 +115,7 @@ func (s *Subject) Namesakes(name, date string) []*population.Person {
 	return slices.DeleteFunc(list, s.MarriedByName)
 }
 
-// marriage asks about a spouse who was typed by name but may be in the book.
+// marriage makes the marriage form ask for confirmation if the typed spouse may be a registered person.
 func marriage(rd *Parser) {
 	if rd.target != 0 || rd.sub.Person == nil || rd.tree["b"] != nil || rd.get(OutsideField) != "" {
 		return

@@ -145,7 +145,8 @@ func (s *Subject) head() *population.Person {
 	return nil
 }
 
-// nextOrder proposes the birth order of a mother's next child. It proposes none in doubt, because a wrong proposal is easily saved.
+// nextOrder proposes the birth order of a mother's next child. ok is false if the order is uncertain,
+// because users tend to accept a wrong default.
 func (s *Subject) nextOrder(mother *population.Person) (n int, ok bool) {
 	return timeline.NextBirthOrder(s.V, mother.ID, s.Today)
 }

@@ -58,7 +58,7 @@ func newBook() *Book {
 	}
 }
 
-// add appends entries and folds the entities that they refer to.
+// add appends entries and recomputes the persons, households and areas that they refer to.
 func (b *Book) add(list ...population.LiveEntry) {
 	b.entries = append(b.entries, list...)
 	touched := make(map[population.Ref]bool)
@@ -153,7 +153,7 @@ func (b *Book) Duplicates(id population.ID) []population.ID {
 	return b.persons.where(func(p *population.Person) bool { return id != 0 && p.Same == id })
 }
 
-// WithKin returns p, because Extract has already written the inferred links into the entries.
+// WithKin returns p unchanged, because Extract has already stored the inferred mother and spouse.
 func (b *Book) WithKin(p *population.Person) *population.Person { return p }
 
 func (b *Book) ByNumber(norm string) []population.ID {

@@ -72,7 +72,7 @@ type extractor struct {
 	found  map[uint64]population.Entry
 }
 
-// home selects a household, its members, and those who recently died or left it.
+// home adds a household to the extract, with its members and those who recently died or left it.
 func (c *extractor) home(id population.ID) {
 	c.homes[id] = true
 	for _, m := range c.Members(id) {
@@ -94,7 +94,7 @@ func (c *extractor) home(id population.ID) {
 	}
 }
 
-// take collects the entries about an entity, without the parts about other persons.
+// take collects the entries about a person, household or area, omitting persons outside the extract.
 func (c *extractor) take(ref population.Ref) {
 	for _, l := range c.Live(ref) {
 		if c.found[l.Seq] != nil {
@@ -188,8 +188,8 @@ func WithKin(v *register.View, e population.Entry) population.Entry {
 	return e
 }
 
-// health collects the health entries that rules and forms need: the current method, the numbers
-// of children, and recent entries. Entries of merged duplicates get the person's ID. Test
+// health collects the health entries that rules and forms need: the current contraceptive method, the
+// numbers of children, and recent entries. Entries of merged duplicates get the person's ID. Test
 // results and pregnancy outcomes are omitted.
 func (c *extractor) health(id population.ID) {
 	records := timeline.Records(c, id)

@@ -17,7 +17,7 @@ import (
 // An older phone skips entries that it does not understand.
 const version = 1
 
-// maxEntries bounds a book; an area of 130 households has a few thousand.
+// maxEntries limits the entries of an offline book; an area of 130 households has a few thousand.
 const maxEntries = 200_000
 
 // ErrNewer is returned by Decode for a book in a newer format.

@@ -27,7 +27,7 @@ type Phone struct {
 	drafts int
 }
 
-// Open returns a Phone for an offline book encoded by offlinebook.Extract. formsFile is the
+// Open returns a Validator for an offline book encoded by offlinebook.Extract. formsFile is the phone
 // app's forms.json, which holds the message texts.
 func Open(entries, formsFile []byte) (*Phone, error) {
 	var f struct {
@@ -94,8 +94,8 @@ type message struct {
 	About  []string `json:"about,omitempty"` // the persons it refers to
 }
 
-// Validate checks a JSON-encoded slip and returns JSON with a list of messages for each row,
-// keyed by ref. A valid row has an empty list.
+// Validate checks a JSON-encoded slip and returns JSON with a list of errors and warnings for each row,
+// keyed by the row's Ref. A valid row has an empty list.
 func (p *Phone) Validate(in []byte) ([]byte, error) {
 	a, now, b, err := p.read(in)
 	if err != nil {
@@ -155,8 +155,8 @@ func displayName(p *population.Person) string {
 	return p.Name + " · " + strconv.Itoa(int(p.Born.Year))
 }
 
-// Examine evaluates the rules on the JSON object {today, entry} and returns the raw findings as
-// JSON. The table-driven rule tests use it to check a phone.
+// CheckEntry evaluates the rules on the JSON object {today, entry} and returns the findings as JSON.
+// Tests use it to run the table of rule cases on a phone.
 func (p *Phone) Examine(in []byte) ([]byte, error) {
 	var a struct {
 		Today population.Date `json:"today"`

@@ -12,8 +12,8 @@ import (
 	"tramxa/appliance/lib/aesgcm"
 )
 
-// Code is a pairing code of 16 letters and digits, for users who cannot scan an invitation. It
-// yields the ID, access secret and key of a mailbox that holds the invitation.
+// A PairingCode is 16 letters and digits that a user types if the phone cannot scan an invitation. The
+// ID, access secret and key of the mailbox that holds the invitation are derived from it.
 type Code struct {
 	text string
 
@@ -22,7 +22,7 @@ type Code struct {
 	key    []byte   // encrypts the invitation
 }
 
-// crockford has no letters that look like a digit or another letter.
+// crockford is Crockford's base32 encoding, which avoids easily confused characters.
 var crockford = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ").WithPadding(base32.NoPadding)
 
 const (
@@ -54,7 +54,7 @@ func ParseCode(typed string) (Code, error) {
 		return r
 	}, strings.ToUpper(typed))
 	if b, err := crockford.DecodeString(text); err != nil || len(b) != codeBytes {
-		return Code{}, fmt.Errorf("%w: a code has 16 letters and digits", ErrFormat)
+		return Code{}, fmt.Errorf("%w: a pairing code must have 16 letters and digits", ErrFormat)
 	}
 	return stretch(text)
 }
@@ -83,7 +83,7 @@ func (c Code) String() string {
 	return c.text[:4] + "-" + c.text[4:8] + "-" + c.text[8:12] + "-" + c.text[12:]
 }
 
-// Seal encrypts an invitation for the code's mailbox.
+// Seal encrypts an invitation with the key derived from the pairing code.
 func (c Code) Seal(i Invitation) ([]byte, error) {
 	a, err := aesgcm.New(c.key)
 	if err != nil {

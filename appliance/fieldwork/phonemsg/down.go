@@ -88,7 +88,7 @@ type Visit struct {
 // State is the processing state of a slip or of one of its rows.
 type State string
 
-// The states.
+// The processing states of a slip or row, as reported to a phone.
 const (
 	Received State = "received"
 	Returned State = "returned"

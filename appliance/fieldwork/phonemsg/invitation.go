@@ -30,7 +30,7 @@ const (
 
 var b64 = base64.RawURLEncoding.Strict()
 
-// Invite signs t and returns an invitation for it. A long commune name is truncated.
+// Invite signs the token t and returns an invitation that contains it. A long commune name is truncated.
 func (s *Station) Invite(t Token, health bool, areas []uint16, commune string) (Invitation, error) {
 	if len(areas) > MaxAreas {
 		return Invitation{}, fmt.Errorf("an invitation can have at most %d areas", MaxAreas)

@@ -92,7 +92,7 @@ type Phone struct {
 	Sign [PublicSize]byte
 }
 
-// Marshal encodes p as population.PhonePaired stores it.
+// Marshal encodes p in the format that a population.PhonePaired entry stores.
 func (p Phone) Marshal() []byte {
 	return append(append(append([]byte{1}, p.Box[:]...), p.Seal[:]...), p.Sign[:]...)
 }
@@ -100,7 +100,7 @@ func (p Phone) Marshal() []byte {
 // ParsePhone decodes and validates keys encoded by Marshal.
 func ParsePhone(b []byte) (p Phone, err error) {
 	if len(b) != 1+len(p.Box)+2*PublicSize || b[0] != 1 {
-		return p, fmt.Errorf("%w: phone keys", ErrFormat)
+		return p, fmt.Errorf("%w: the phone's keys have the wrong length or version", ErrFormat)
 	}
 	b = b[1:]
 	b = b[copy(p.Box[:], b):]
@@ -115,7 +115,7 @@ func (p Phone) check() error {
 		_, err = ecdsa.ParseUncompressedPublicKey(elliptic.P256(), p.Sign[:])
 	}
 	if err != nil {
-		return fmt.Errorf("%w: phone keys: %w", ErrFormat, err)
+		return fmt.Errorf("%w: the phone's public key is invalid: %w", ErrFormat, err)
 	}
 	return nil
 }

@@ -68,7 +68,7 @@ func ParseHeader(msg []byte) (h Header, err error) {
 	copy(h.Box[:], msg[1:])
 	h.Down, h.Number = msg[17] == 1, binary.BigEndian.Uint64(msg[18:])
 	if len(msg) > h.maxSize() {
-		return h, fmt.Errorf("%w: message of %d bytes", ErrFormat, len(msg))
+		return h, fmt.Errorf("%w: a message of %d bytes exceeds the size limit", ErrFormat, len(msg))
 	}
 	return h, nil
 }
@@ -92,8 +92,7 @@ func (h Header) bytes() []byte {
 
 func (h Header) info() []byte { return append([]byte("tramxa letter v1\x00"), h.bytes()[1:]...) }
 
-// Seal signs payload with the sender's key sign, encrypts it to the recipient's public key to,
-// and returns the message.
+// Seal signs payload with the private key sign, encrypts it for the public key to, and returns the message.
 func Seal(h Header, to []byte, sign *ecdsa.PrivateKey, payload []byte) ([]byte, error) {
 	point, err := ecdh.P256().NewPublicKey(to)
 	if err != nil {
@@ -156,7 +155,7 @@ func Unseal(msg []byte, key hpke.PrivateKey) (o Opened, err error) {
 	if err != nil {
 		return o, ErrDecrypt
 	}
-	bad := fmt.Errorf("%w: message body", ErrFormat)
+	bad := fmt.Errorf("%w: the decrypted message has a wrong version, length or padding", ErrFormat)
 	if len(text) < openSize || len(text)%padding != 0 || text[0] != version {
 		return o, bad
 	}
@@ -183,7 +182,7 @@ func (o Opened) Verify(key []byte) error {
 	return nil
 }
 
-// pack deflates where that makes it smaller.
+// pack compresses payload with DEFLATE, unless that would not make it smaller.
 func pack(payload []byte) (packing byte, packed []byte, err error) {
 	var b bytes.Buffer
 	w, err := flate.NewWriter(&b, flate.BestCompression)
@@ -210,7 +209,7 @@ func unpack(packing byte, packed []byte) ([]byte, error) {
 		r := flate.NewReader(bytes.NewReader(packed))
 		b, err := io.ReadAll(io.LimitReader(r, MaxPayload+1))
 		if err != nil {
-			return nil, fmt.Errorf("%w: message body: %w", ErrFormat, err)
+			return nil, fmt.Errorf("%w: cannot decompress the message: %w", ErrFormat, err)
 		}
 		if len(b) > MaxPayload {
 			return nil, fmt.Errorf("%w: uncompressed payload too large", ErrFormat)

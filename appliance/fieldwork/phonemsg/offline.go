@@ -29,13 +29,13 @@ func Bundle(msgs ...[]byte) []byte {
 	return b
 }
 
-// Unbundle splits a bundle into messages. A damaged message is returned like the others, so
-// that it does not block them. A bundle without any valid header is an error.
+// SplitMessages is the inverse of JoinMessages. A damaged message is returned like the others, so that
+// it does not block them. It is an error if no message has a valid header.
 func Unbundle(b []byte) (msgs [][]byte, err error) {
 	valid := false
 	for len(b) > 0 {
 		if len(b) < 4 || uint64(binary.BigEndian.Uint32(b)) > uint64(len(b)-4) || len(msgs) == maxCarried {
-			return nil, fmt.Errorf("%w: message bundle; the file may be incomplete", ErrFormat)
+			return nil, fmt.Errorf("%w: cannot split the file into messages; the file may be incomplete", ErrFormat)
 		}
 		n := binary.BigEndian.Uint32(b)
 		_, err = ParseHeader(b[4 : 4+n])
@@ -72,7 +72,7 @@ func ParseText(text []byte) ([][]byte, error) {
 	}
 	b, err := b64.AppendDecode(nil, rest)
 	if err != nil {
-		return nil, fmt.Errorf("%w: message text; the file may be incomplete", ErrFormat)
+		return nil, fmt.Errorf("%w: cannot decode the message text; the file may be incomplete", ErrFormat)
 	}
 	return Unbundle(b)
 }
@@ -100,9 +100,9 @@ func sumOf(b []byte) string {
 	return fmt.Sprintf("%X", sum[:3])
 }
 
-// ParseQR reassembles messages from scanned QR code texts in any order. It uses the bundle of
-// the most recent text and ignores duplicates and unrelated texts. If parts are still missing,
-// it returns their numbers instead of messages.
+// ParseQR reassembles messages from scanned QR code texts in any order. It ignores duplicates and codes
+// from another series than the last one scanned. If codes are still missing, it returns their numbers
+// instead of messages.
 func ParseQR(texts ...string) (msgs [][]byte, missing []int, err error) {
 	var newest string
 	parts := make(map[byte]string)
@@ -177,7 +177,7 @@ func unbase45(s string) (out []byte, err error) {
 			most = 1 << 8
 		}
 		if len(part) == 1 || n >= most {
-			return nil, fmt.Errorf("%w: QR code; scan it again", ErrFormat)
+			return nil, fmt.Errorf("%w: cannot decode the QR code; scan it again", ErrFormat)
 		}
 		if len(part) == 3 {
 			out = append(out, byte(n>>8))

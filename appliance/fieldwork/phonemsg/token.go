@@ -11,8 +11,9 @@ import (
 // ErrFormat is wrapped by errors about malformed input.
 var ErrFormat = errors.New("invalid format")
 
-// Token is a station's signed permission to open one mailbox at the province. The hub admits
-// any bearer and learns no name. A token works only once, because it names its mailbox.
+// Token is a station's signed permission for a phone to create one mailbox at the hub. The hub accepts
+// it from any bearer and learns no user name. A token works only once, because it contains the mailbox
+// ID.
 type Token struct {
 	Station uint32
 	Epoch   uint32 // of the station whose key signed it

@@ -43,7 +43,7 @@ type Up struct {
 	*Asks
 }
 
-// Hello is a phone's first message. It proves the invitation and carries the phone's public keys.
+// Hello is a phone's first message. It carries the invitation's secret and the phone's public keys.
 type Hello struct {
 	Secret Bytes  `json:"secret"` // of the invitation
 	Sign   Bytes  `json:"sign"`   // public key, P-256
@@ -63,8 +63,7 @@ type Slip struct {
 	Have  []SlipVersion     `json:"have,omitempty"` // all slips on the phone
 }
 
-// SlipVersion gives the latest change of a slip on the phone, so that the station can detect
-// lost messages.
+// SlipVersion holds the number of a slip's latest change on the phone, so the station can detect lost messages.
 type SlipVersion struct {
 	Area  population.ID     `json:"area"`
 	Month population.Period `json:"month"`
@@ -92,7 +91,7 @@ type Asks struct {
 	Want string `json:"want"` // WantBook
 }
 
-// WantBook requests a fresh copy of the Book.
+// WantBook is the value of Asks.Want with which a phone requests fresh register data.
 const WantBook = "book"
 
 const (
@@ -105,10 +104,10 @@ var refs = regexp.MustCompile(`^[0-9A-Za-z-]{1,24}$`)
 
 func parseUp(b []byte) (u Up, err error) {
 	if err := json.Unmarshal(b, &u); err != nil {
-		return u, fmt.Errorf("%w: message payload: %w", ErrFormat, err)
+		return u, fmt.Errorf("%w: cannot parse the message payload: %w", ErrFormat, err)
 	}
 	if !u.valid() {
-		return u, fmt.Errorf("%w: message payload of kind %.20q", ErrFormat, u.Kind)
+		return u, fmt.Errorf("%w: the message of kind %.20q has missing or invalid fields", ErrFormat, u.Kind)
 	}
 	return u, nil
 }
@@ -181,7 +180,7 @@ func (s *Station) OpenHello(msg []byte) (Up, Phone, error) {
 	}
 	p := Phone{Box: o.Header.Box}
 	if u.Kind != KindHello || o.Header.Down || copy(p.Seal[:], u.Seal) != len(u.Seal) || copy(p.Sign[:], u.Sign) != len(u.Sign) {
-		return u, p, fmt.Errorf("%w: not a phone's first message", ErrFormat)
+		return u, p, fmt.Errorf("%w: the message is not the hello that pairs a phone", ErrFormat)
 	}
 	secret := s.Secret(p.Box)
 	if subtle.ConstantTimeCompare(secret[:], u.Secret) != 1 {

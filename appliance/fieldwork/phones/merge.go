@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Merge adds the slips and pending rows that only earlier has to current. Both are contents of
-// one phone's file: current was rebuilt from the register, and earlier comes from a backup.
+// Merge merges two versions of one phone's file. It adds to current, which was rebuilt from the
+// register, the slips and pending rows that only earlier, a backup, has.
 func Merge(current, earlier []byte) ([]byte, error) {
 	var now, old Phone
 	if err := errors.Join(json.Unmarshal(current, &now), json.Unmarshal(earlier, &old)); err != nil {

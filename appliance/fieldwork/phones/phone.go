@@ -42,7 +42,7 @@ type Phone struct {
 	Late  []PendingRow `json:"late,omitempty"`
 }
 
-// SentBook describes the last book sent to a phone.
+// SentBook describes the extract of the register that was last sent to a phone.
 type SentBook struct {
 	At    time.Time         `json:"at"`
 	Month population.Period `json:"month"` // the open month at that time
@@ -71,8 +71,7 @@ type Slip struct {
 	Unapplied bool              `json:"unapplied,omitempty"` // the message arrived while the slip was unreadable
 }
 
-// Home returns the key of the slip that holds the row ref. It is s.Key() unless the officer has
-// moved the row.
+// Home returns the key of the slip that holds row ref: s.Key(), unless the officer moved the row.
 func (s Slip) Home(ref string) slip.Key {
 	k := s.Key()
 	for _, m := range s.Moved {
@@ -95,7 +94,7 @@ func (s Slip) Key() slip.Key { return slip.Key{Area: s.Area, Month: s.Month} }
 // Reason identifies why a row from a phone could not be added to its slip.
 type Reason string
 
-// Reasons why a row is pending.
+// Reasons why a row from a phone could not be added to its slip.
 const (
 	SlipClosed  Reason = "closed"  // the slip is already approved
 	RowInBook   Reason = "in_book" // an earlier version of the row is already in the register
@@ -138,7 +137,7 @@ func (p Phone) Slip(k slip.Key) Slip {
 	return Slip{Area: k.Area, Month: k.Month}
 }
 
-// maxSlips bounds how many slips are remembered: five areas for two years.
+// maxSlips limits the slips tracked per phone. It allows for five areas over two years.
 const maxSlips = 120
 
 // SetSlip adds or replaces the state of a slip. Above maxSlips, it drops the oldest month.
@@ -151,12 +150,12 @@ func (p *Phone) SetSlip(s Slip) {
 	}
 }
 
-// SetPending adds a pending row, replacing any with the same ref.
+// SetPending stores a row that awaits the officer's decision, replacing any with the same Ref.
 func (p *Phone) SetPending(l PendingRow) {
 	p.Late = append(p.without(l.Row.Ref), l)
 }
 
-// RemovePending removes and returns the pending row ref. It returns false if there is none.
+// RemovePending removes and returns the PendingRow with the given Ref, and reports whether it existed.
 func (p *Phone) RemovePending(ref string) (PendingRow, bool) {
 	i := slices.IndexFunc(p.Late, func(l PendingRow) bool { return l.Row.Ref == ref })
 	if i < 0 {

@@ -29,7 +29,7 @@ const (
 	maxFile  = 4 << 20
 )
 
-// Errors that callers can test for.
+// Errors returned by Open and Store.
 var (
 	ErrNotFound = errors.New("no such phone")
 	// ErrDamaged reports an unreadable file. The other phones are unaffected.
@@ -86,7 +86,7 @@ func Open(dir string, key []byte) (*Store, error) {
 	return p, errors.Join(damaged...)
 }
 
-// Track records every save and removal in l. It must be called before p is used.
+// SetLedger makes p record in l every file that it saves or removes. Call it before using p.
 func (p *Store) Track(l cryptfile.Ledger) { p.drawer.Track(l) }
 
 // Reload reads a file again after it was restored. name is relative to the station's
@@ -134,7 +134,7 @@ func (p *Store) load(name string, into any, has func() int) error {
 		return err
 	}
 	if has() > version {
-		return fmt.Errorf("%w: phones, version %d", journal.ErrNewer, has())
+		return fmt.Errorf("%w: the phone file has format version %d", journal.ErrNewer, has())
 	}
 	return nil
 }
@@ -222,7 +222,7 @@ func (p *Store) Mailbox() Mailbox {
 	return p.post
 }
 
-// MarkProcessed records that all messages up to number after are processed.
+// MarkProcessed records that the station has processed its mailbox up to message number after.
 func (p *Store) MarkProcessed(after uint64) error {
 	return p.updateMailbox(func(now *Mailbox) { now.After = max(now.After, after) })
 }

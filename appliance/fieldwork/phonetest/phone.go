@@ -66,7 +66,7 @@ func NewWithKeys(i phonemsg.Invitation, open, sign []byte) (*Phone, error) {
 	return p, err
 }
 
-// AccessHash returns the SHA-256 hash of the access secret, which the phone registers with the hub.
+// AccessHash returns the SHA-256 hash of the phone's mailbox secret. The phone registers it with the hub.
 func (p *Phone) AccessHash() [32]byte { return sha256.Sum256(p.Access[:]) }
 
 // Public returns the phone's mailbox ID and public keys.
@@ -103,7 +103,7 @@ func (p *Phone) Hello(device string) ([]byte, error) {
 	return p.Write(phonemsg.Up{Kind: phonemsg.KindHello, Hello: &phonemsg.Hello{Secret: p.Invitation.Secret[:], Sign: k.Sign[:], Seal: k.Seal[:], Device: device}})
 }
 
-// RequestBook returns a message that requests a fresh book.
+// RequestBook returns a message that asks the station for a fresh extract of the register.
 func (p *Phone) RequestBook() ([]byte, error) {
 	return p.Write(phonemsg.Up{Kind: phonemsg.KindRequest, Asks: &phonemsg.Asks{Want: phonemsg.WantBook}})
 }

@@ -22,7 +22,7 @@ type Site struct {
 	URL    string // https://name
 }
 
-// Join opens the phone's mailbox with its invitation.
+// Join creates the phone's mailbox at the hub, using the token in its invitation.
 func (s Site) Join(ctx context.Context, p *Phone) error {
 	access := p.AccessHash()
 	b, err := json.Marshal(map[string]string{"token": b64.EncodeToString(p.Invitation.Token.Marshal()), "access": b64.EncodeToString(access[:])})

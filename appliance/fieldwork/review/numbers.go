@@ -19,9 +19,9 @@ type Assignment struct {
 	Number    population.HouseholdNumber
 }
 
-// Propose numbers homes sequentially from 1, in the given order. Households in fixed get the
-// numbers given there, which the others skip. Households that share a number stay together: 100
-// and 100.1 become 97 and 97.1.
+// ProposeNumbers numbers the households sequentially from 1, in the given order. Those in fixed get the
+// numbers given there, which the others skip. Households that share a number stay together: 100 and
+// 100.1 become 97 and 97.1.
 func Propose(homes []*population.Household, fixed map[population.ID]population.HouseholdNumber) []Assignment {
 	taken := make(map[population.HouseholdNumber]bool)
 	for _, n := range fixed {

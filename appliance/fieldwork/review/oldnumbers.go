@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// OldNumber returns a household's number before the last renewal of the book. It returns zero
-// if the household is newer or kept its number.
+// OldNumber returns a household's number before the last five-yearly renumbering. It returns zero if
+// the household is newer or kept its number.
 func OldNumber(v *register.View, household population.ID) population.HouseholdNumber {
 	var now, old population.HouseholdNumber
 	var last uint64 // operation of the last renewal
@@ -39,8 +39,8 @@ func OldNumber(v *register.View, household population.ID) population.HouseholdNu
 	return old
 }
 
-// OldNumbers is an index of households by the numbers that they had before a renewal. It
-// updates itself incrementally and is safe for concurrent use.
+// OldNumbers is an index of households by the numbers that they had before being renumbered. It updates
+// itself incrementally and is safe for concurrent use.
 type OldNumbers struct {
 	mu    sync.Mutex
 	read  uint64 // the newest record read

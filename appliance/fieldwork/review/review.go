@@ -16,7 +16,7 @@ const (
 	yearly  = "review"
 )
 
-// Review describes one yearly review or five-yearly renewal.
+// Review describes one household-by-household check of the register, either yearly or five-yearly.
 type Review struct {
 	ID     uint64 // of the operation
 	Years  string // the years covered: "2026–2030" or "2026"

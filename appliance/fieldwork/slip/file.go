@@ -50,7 +50,7 @@ func newCrypt(station []byte, name string, salt []byte) (crypt, error) {
 	return crypt{aead}, err
 }
 
-// begin returns the cipher and header line of a new file.
+// begin returns the cipher and header line of a new slip file.
 func begin(station []byte, name string) (crypt, []byte, error) {
 	salt := make([]byte, saltSize)
 	if _, err := rand.Read(salt); err != nil {
@@ -62,7 +62,7 @@ func begin(station []byte, name string) (crypt, []byte, error) {
 
 func place(n int) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
 
-// seal encrypts l as line n of the file, counting from 1.
+// seal encrypts the change l as line n of a slip file, counting from 1.
 func (c crypt) seal(n int, l line) ([]byte, error) {
 	b, err := json.Marshal(l)
 	if err != nil {
@@ -106,7 +106,7 @@ func parseLine(b []byte) (l line, err error) {
 	return l, l.check()
 }
 
-// read decodes a whole file. good is the length of its valid prefix, which excludes a torn last line.
+// read decodes a slip file. good is the length of its valid prefix, which excludes a torn last line.
 func read(station []byte, name string, k Key, b []byte) (s Slip, c crypt, good int, err error) {
 	s.Key = k
 	c, good, torn, err := scan(station, name, b, func(l line, _ []byte) { s = s.with(l) })
@@ -122,7 +122,7 @@ func scan(station []byte, name string, b []byte, fn func(l line, plain []byte)) 
 		return c, 0, false, fmt.Errorf("%w: %s: invalid header", ErrDamaged, name)
 	}
 	if v, err := strconv.Atoi(words[2]); err == nil && v > version {
-		return c, 0, false, fmt.Errorf("%w: slip %s, version %d", journal.ErrNewer, name, v)
+		return c, 0, false, fmt.Errorf("%w: slip file %s has format version %d", journal.ErrNewer, name, v)
 	}
 	salt, err := text.DecodeString(words[3])
 	if err != nil || len(salt) != saltSize || words[2] != strconv.Itoa(version) {

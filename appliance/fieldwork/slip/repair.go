@@ -106,9 +106,9 @@ func notBase64(b byte) bool {
 	return !('a' <= b && b <= 'z' || 'A' <= b && b <= 'Z' || '0' <= b && b <= '9' || strings.IndexByte("+/", b) >= 0)
 }
 
-// Merge fills the placeholders of content from another copy of the same slip, and appends
-// the changes that only the other copy has. It never drops or replaces a readable change:
-// from the first line in which the two differ, the other copy is ignored.
+// Merge repairs content, a decrypted slip file, from another copy: it fills in lost changes and appends
+// those that only the other copy has. It never drops or replaces a readable change: from the first line
+// in which the two differ, the other copy is ignored.
 func Merge(content, other []byte) []byte {
 	lines := splitLines(content)
 	for i, l := range splitLines(other) {
@@ -124,7 +124,7 @@ func Merge(content, other []byte) []byte {
 	return joinLines(lines)
 }
 
-// Lost returns the number of placeholders in content.
+// CountLost returns the number of changes in a decrypted slip file that Salvage could not recover.
 func Lost(content []byte) (n int) {
 	for _, l := range splitLines(content) {
 		if bytes.Equal(l, lostLine) {

@@ -19,10 +19,10 @@ type Key struct {
 // Operation is the name of the register operation that approves a slip.
 const Operation = "slip"
 
-// Source returns the source of the operation that approves the slip: "P0", month and area.
+// Source returns the label, "P0" with month and area, that links the approval operation to this slip.
 func (k Key) Source() string { return "P0 " + k.Month.String() + " " + k.Area.String() }
 
-// ParseSource is the inverse of Source.
+// ParseSource parses a label returned by [Key.Source] and returns the slip's key.
 func ParseSource(source string) (k Key, ok bool) {
 	f := strings.Fields(source)
 	ok = len(f) == 3 && f[0] == "P0" && k.Month.UnmarshalText([]byte(f[1])) == nil && k.Area.UnmarshalText([]byte(f[2])) == nil
@@ -138,7 +138,7 @@ type line struct {
 	At    time.Time `json:"at"`
 }
 
-// lostRef in line.Gone marks a change that was lost. It is longer than any row's Ref.
+// lostRef is the value of line.Gone that marks an unrecoverable change. It is longer than any row's Ref.
 const lostRef = "this change was damaged and no copy has it"
 
 type total struct {
@@ -161,7 +161,7 @@ var states = []State{Draft, HandedIn, Returned, Approving, Approved, Undone}
 
 var errLine = errors.New("invalid slip change")
 
-// check validates a change. It applies to both writing and reading.
+// check validates a change to a slip, both before it is written and after it is read.
 func (l line) check() error {
 	parts := 0
 	if l.Row != nil {

@@ -23,7 +23,7 @@ const Dir = "slips"
 
 const ext = ".txp"
 
-// Errors that callers can test for.
+// Errors returned by the methods of Store.
 var (
 	ErrChanged  = errors.New("another user has changed this row")
 	ErrClosed   = errors.New("the slip is approved or being approved")
@@ -166,9 +166,8 @@ func (s *Store) file(k Key) (*file, error) {
 	return f, nil
 }
 
-// load brings f up to date with its file. It reads the file every time, so that no save is
-// appended to a file that was damaged or repaired since, but decrypts it only when it has
-// changed.
+// load refreshes the cached slip f from disk. It reads the file every time, so that nothing is appended
+// to a file that was damaged or repaired meanwhile, but decrypts it only when it has changed.
 func (s *Store) load(f *file) error {
 	k := f.slip.Key
 	want := s.o.Ledger.Lines(k.Path())
@@ -188,7 +187,7 @@ func (s *Store) load(f *file) error {
 		return err
 	}
 	if slip.Lines < want {
-		return fmt.Errorf("%w: %s has %d of %d changes", ErrDamaged, k.name(), slip.Lines, want)
+		return fmt.Errorf("%w: %s has only %d of the expected %d changes", ErrDamaged, k.name(), slip.Lines, want)
 	}
 	f.slip, f.crypt, f.good, f.sum, f.whole, f.dirty = slip, c, good, crc32.ChecksumIEEE(b[:good]), false, false
 	return nil
@@ -326,8 +325,8 @@ func (s *Store) Put(k Key, by uint32, r Row) (Slip, error) {
 	})
 }
 
-// Remove deletes the row ref. It returns ErrChanged if the row's version is not seen. A missing
-// row is not an error.
+// Remove deletes the row ref. It returns ErrChanged if the row's version differs from the argument
+// seen. A missing row is not an error.
 func (s *Store) Remove(k Key, by uint32, ref string, seen int) (Slip, error) {
 	return s.change(k, by, func(now Slip) (*line, error) {
 		switch old, there := now.Row(ref); {
@@ -352,7 +351,7 @@ func (s *Store) SetTotal(k Key, by uint32, table, count int) (Slip, error) {
 	})
 }
 
-// from lists the states from which SetState can reach each state.
+// from maps each state that SetState can set to the states that may precede it.
 var from = map[State][]State{
 	HandedIn: {Draft, Returned},
 	Returned: {HandedIn, Undone},
@@ -428,8 +427,8 @@ func (s *Store) Undo(k Key, by uint32, undo func(op uint64) error) (Slip, error)
 	})
 }
 
-// Reopen marks the slip Undone if op, an operation that is no longer in the register, wrote any
-// of it. Otherwise it does nothing.
+// Reopen marks the slip Undone if it was approved by op, an operation that is no longer in the
+// register. Otherwise it does nothing.
 func (s *Store) Reopen(k Key, by uint32, op uint64) error {
 	_, err := s.change(k, by, func(now Slip) (*line, error) {
 		if op == 0 || now.Op() != op {

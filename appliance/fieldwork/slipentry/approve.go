@@ -43,7 +43,7 @@ func (d Approver) Validate(ctx context.Context, actor uint32, now slip.Slip, was
 // Operation is the name of the register operation that approves a slip.
 const Operation = slip.Operation
 
-// NoReason is stored for a soft finding that the officer gave no reason for. Pages translate it.
+// NoReason is the placeholder reason for a soft finding that the officer confirmed without giving one.
 const NoReason = "slip"
 
 // ErrAlreadyRecorded means that the register has the slip's entries although the slip, restored

@@ -18,7 +18,7 @@ func (b Book) arrives(number string) bool {
 	})
 }
 
-// arrivals returns the rows of table 4 for a household, given by id or, if new, by number.
+// arrivals returns the slip's arrival rows for a household, given by ID or, if it is new, by number.
 func (b Book) arrivals(home string) (rows []slip.Row) {
 	for _, r := range b.Rows {
 		if t, _ := TableByNumber(r.Table); t.Form == "chuyen-den" && slices.Equal(r.Values[ColHome], []string{home}) {
@@ -38,7 +38,7 @@ func (b Book) born(h *population.Household) (names []string) {
 	return names
 }
 
-// meant returns the actual subject of a health row that names a relative: the wife or the newborn.
+// meant returns the person whom a health row concerns if it names a relative: the wife or the newborn.
 func (b Book) meant(t Table, home, id population.ID) string {
 	form := forms.BySlug()[t.Form]
 	sub, err := forms.LoadSubject(b.V, form, url.Values{"nguoi": {id.String()}}, b.Today)

@@ -9,8 +9,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// archive is the part of a station's register that a phone's book lacks. A phone names
-// households and persons by id, so it does not need it.
+// archive has the register methods that resolve old household and line numbers. A phone's offline book
+// lacks them, but a phone refers to households and persons by ID.
 type archive interface {
 	Lines(household population.ID) []population.ID
 	EntriesOfPeriod(p population.Period, fn func(population.LiveEntry) bool, kinds ...population.Kind) error
@@ -27,9 +27,9 @@ func (b Book) lines(home population.ID) []population.ID {
 	return b.V.Members(home)
 }
 
-// colKeyed marks a row whose line numbers are those of the printed sheet. Earlier releases
-// counted the current members instead, in saved rows and on phones. Resolve drops the mark once
-// every number in the row has become an ID.
+// colKeyed is a hidden column that marks a row as using the line numbers of the printed household
+// sheet. Earlier releases numbered only the current members. Resolve drops the mark once all numbers
+// are IDs.
 const colKeyed = "lines"
 
 // Keyed marks a newly typed row as using the line numbers of the printed household sheet. It
@@ -39,8 +39,8 @@ func Keyed(r slip.Row) slip.Row {
 	return r
 }
 
-// line returns the person on a line of a household's sheet, or 0. In a row that is not
-// Keyed, the number must mean the same person in the earlier numbering.
+// line returns the person with line number n in a household, or 0. For a row from an earlier release,
+// which numbered only the current members, both numberings must give the same person.
 func (s *resolver) line(home population.ID, n int, name string) population.ID {
 	at := func(list []population.ID) population.ID {
 		if n < 1 || n > len(list) {
@@ -64,9 +64,8 @@ func (s *resolver) line(home population.ID, n int, name string) population.ID {
 	return p.ID
 }
 
-// homes returns the households that an id, or a number in the area of k, may mean. If sure
-// is false, another household had the number in the month of k or since, and the officer
-// must choose.
+// homes returns the households that raw, an ID or a household number in k's area, may refer to. sure is
+// false if another household had the number in k's month or since; the officer must then choose.
 func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
 	if id, err := population.ParseID(raw); err == nil {
 		if b.V.Household(id) == nil {
@@ -126,7 +125,7 @@ func numberLost(e population.Entry) population.ID {
 	return 0
 }
 
-// home returns the household that raw means for certain, or 0.
+// home returns the household that the ID or number raw refers to, or 0 if it is unknown or ambiguous.
 func (b Book) home(k slip.Key, raw string) population.ID {
 	if list, sure := b.homes(k, raw); sure {
 		return list[0]
@@ -134,8 +133,8 @@ func (b Book) home(k slip.Key, raw string) population.ID {
 	return 0
 }
 
-// Renumbered reports whether a household number on the slip has changed hands since the slip's
-// month, so that the officer must choose the household.
+// Renumbered reports whether a household number on the slip has been reassigned since the slip's month,
+// so that the officer must choose the household.
 func (b Book) Renumbered(k slip.Key, number string) bool {
 	list, sure := b.homes(k, b.inArea(k, strings.TrimSpace(number)))
 	return len(list) > 0 && !sure

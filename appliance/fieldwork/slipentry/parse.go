@@ -85,8 +85,8 @@ func (r *row) missing(column string) {
 	}
 }
 
-// Answer returns the row with the officer's answer stored in one of the columns ColHome,
-// ColSpouse and ColReturns.
+// ApplyAnswer returns the row with the officer's choice of household, spouse or returning resident
+// stored in column, which is ColHome, ColSpouse or ColReturns.
 func (b Book) Answer(k slip.Key, r slip.Row, column, value string) slip.Row {
 	r.Values = maps.Clone(r.Values)
 	r.Values[column] = []string{value}
@@ -175,7 +175,7 @@ func (r *row) opens(number string) {
 	r.values.Set("members[0].residence", forms.Code(population.ResPresent))
 }
 
-// read fills in the form and parses it.
+// read copies the row's values into the matching form and parses the form into entries.
 func (r *row) read() {
 	out := r.out
 	switch out.table.Form {
@@ -270,8 +270,7 @@ func (r *row) put(c Column, sub *forms.Subject) {
 	}
 }
 
-// mother sets the mother of a newborn. The form may have proposed another woman of the
-// household; the father it derived from her does not apply then.
+// mother sets a newborn's mother in the birth form. If she is not the default, the default father is cleared.
 func (r *row) mother(value string) {
 	if r.values.Get("child.mother") != value {
 		r.values.Del("child.father")
@@ -295,7 +294,7 @@ func (r *row) input(column string) string {
 	return column
 }
 
-// leaving passes the departing persons to the form.
+// leaving copies the list of departing persons from the row to the departure form.
 func (r *row) leaving(value string, sub *forms.Subject) {
 	r.values.Del(colWho)
 	for _, p := range sub.Members {
@@ -314,7 +313,7 @@ func (r *row) leaving(value string, sub *forms.Subject) {
 	}
 }
 
-// change selects the form for the kind of change in table 6.
+// change selects the form for a row of the slip's table of changes, such as a marriage or a new head.
 func (r *row) change() {
 	switch what := r.get(colWhat); what {
 	case "":
@@ -324,7 +323,7 @@ func (r *row) change() {
 	}
 }
 
-// changed passes the new value of table 6 to the form.
+// changed copies the new value from a row of the slip's table of changes to the form.
 func (r *row) changed(sub *forms.Subject) {
 	what, value := r.get(colWhat), r.get(colValue)
 	switch what {

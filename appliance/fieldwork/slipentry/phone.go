@@ -25,28 +25,27 @@ const (
 	colNewer = "phone.newer:" // prefix for the phone's newer values of a row that the office has edited
 )
 
-// PhoneRef returns the slip's Ref for a row from a collaborator's phone. It depends on the user
-// and not on the phone, so it survives a change of phone.
+// PhoneRef returns the slip.Row.Ref under which a row from a collaborator's phone is stored. It depends
+// on the user and not on the phone, so it survives a change of phone.
 func PhoneRef(user uint32, ref string) string {
 	return strconv.FormatUint(uint64(user), 10) + "." + ref
 }
 
-// FromPhone returns the user and the phone's own ref for a row, and reports whether the row
-// came from a phone.
+// FromPhone reports whether a slip row came from a phone, and returns its user and its Ref on that phone.
 func FromPhone(r slip.Row) (user uint32, ref string, ok bool) {
 	who, ref, ok := strings.Cut(r.Ref, ".")
 	n, err := strconv.ParseUint(who, 10, 32)
 	return uint32(n), ref, ok && err == nil
 }
 
-// MarkFromPhone returns r marked as received unchanged from a phone, with change number n.
+// MarkFromPhone returns r marked as received from a phone; n is the phone's counter at the row's last edit.
 func MarkFromPhone(r slip.Row, n uint64) slip.Row {
 	r.Values = UserValues(r)
 	r.Values[ColMark] = []string{strconv.FormatUint(n, 10), sum(r)}
 	return r
 }
 
-// ChangeNumber returns the number of the row's last change on the phone, or 0 if it is unknown.
+// ChangeNumber returns the phone's edit counter at the row's last edit there, or 0 if it is unknown.
 func ChangeNumber(r slip.Row) uint64 {
 	if len(r.Values[ColMark]) == 0 {
 		return 0
@@ -55,7 +54,7 @@ func ChangeNumber(r slip.Row) uint64 {
 	return n
 }
 
-// EditedAtStation reports whether the office has changed a row since it came from the phone.
+// EditedAtStation reports whether a station user has changed a slip row since it came from a phone.
 func EditedAtStation(r slip.Row) bool {
 	return len(r.Values[ColMark]) != 2 || r.Values[ColMark][1] != sum(r)
 }
@@ -82,11 +81,11 @@ func sum(r slip.Row) string {
 	return hex.EncodeToString(h[:6])
 }
 
-// Same reports whether two rows have the same table and user values.
+// EqualRows reports whether two slip rows have the same table and values, ignoring phone metadata.
 func Same(a, b slip.Row) bool { return sum(a) == sum(b) }
 
-// KeepPhoneMark returns now, the office's correction of old, with old's phone mark. The row
-// stays linked to the phone and is no longer marked as returned.
+// KeepPhoneMark returns now, the officer's edit of the row old, with old's phone metadata. The row
+// stays linked to the phone and is no longer marked as returned to the collaborator.
 func KeepPhoneMark(old, now slip.Row) slip.Row {
 	if mark, ok := old.Values[ColMark]; ok {
 		now.Values = maps.Clone(now.Values)
@@ -108,8 +107,7 @@ func Return(r slip.Row, why string) slip.Row {
 	return r
 }
 
-// AddConflict stores newer, the phone's version with change number n, in a row that the office
-// has edited.
+// AddConflict stores newer, the phone's n-th edit, in the row r, which was also edited at the station.
 func AddConflict(r, newer slip.Row, n uint64) slip.Row {
 	mark := []string{strconv.FormatUint(n, 10)}
 	if old := r.Values[ColMark]; len(old) == 2 {
@@ -123,7 +121,7 @@ func AddConflict(r, newer slip.Row, n uint64) slip.Row {
 	return r
 }
 
-// Conflict returns the phone's version stored by AddConflict and reports whether there is one.
+// Conflict returns the phone's conflicting version of a slip row and reports whether there is one.
 func Conflict(r slip.Row) (slip.Row, bool) {
 	newer := slip.Row{Ref: r.Ref, Table: r.Table, Values: make(map[string][]string)}
 	for name, list := range r.Values {
@@ -134,8 +132,7 @@ func Conflict(r slip.Row) (slip.Row, bool) {
 	return newer, len(newer.Values) > 0
 }
 
-// ResolveConflict returns the phone's version of the row if phone is true, and the office's
-// version otherwise.
+// ResolveConflict returns the phone's version of the row if phone is true, and the station's otherwise.
 func ResolveConflict(r slip.Row, phone bool) slip.Row {
 	newer, ok := Conflict(r)
 	switch {

@@ -16,7 +16,7 @@ import (
 // Bình · 1984". Resolve accepts this form.
 func (b Book) OnSheet(home, id population.ID) string { return b.onLine(b.lines(home), id) }
 
-// Members returns OnSheet for each current member of a household, by line.
+// MemberLabels returns the MemberLabel of each current member of a household, ordered by line number.
 func (b Book) Members(home population.ID) (list []string) {
 	lines := b.lines(home)
 	for _, id := range lines {
@@ -96,9 +96,9 @@ func (b Book) Editable(r slip.Row) map[string]string {
 	return out
 }
 
-// Corrected returns typed, an edit of the saved row old. If the household number is as Editable
-// showed it, the row keeps its household even if the number has since been reassigned. An
-// unchanged spouse name keeps the officer's answer about it.
+// ApplyEdit returns typed, an edit of the saved row old, keeping what the user did not change. An
+// unchanged household number keeps its household even if the number has since been reassigned, and an
+// unchanged spouse name keeps the person whom the officer chose for it.
 func (b Book) Corrected(old, typed slip.Row) slip.Row {
 	typed.Values = maps.Clone(typed.Values)
 	shown := b.Editable(old)
@@ -160,8 +160,8 @@ func (b Book) Propose(k slip.Key, typed slip.Row) (home *population.Household, o
 	return home, out
 }
 
-// likely returns the only member of a household to whom a row of this table can apply: by ID,
-// or by name if the birth is on the same slip.
+// likely returns the only household member to whom the row can apply, by ID or, for a child born on the
+// same slip, by name.
 func (r *row) likely(home *population.Household) (who population.ID, name string) {
 	members, form := r.V.Members(home.ID), r.out.form
 	if r.out.table.Health() {

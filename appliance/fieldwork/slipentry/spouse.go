@@ -10,15 +10,14 @@ import (
 	"tramxa/appliance/population"
 )
 
-// ColSpouse is a hidden column that holds the officer's answer about a spouse typed by name: a
-// person's ID, or Outside.
+// ColSpouse is a hidden column with the officer's choice for a spouse given by name: an ID, or Outside.
 const ColSpouse = "spouse"
 
 // Outside is the value of ColSpouse for a spouse who is not in the register.
 const Outside = "-"
 
-// spouses returns the persons that a spouse given by id, by personal number, or by
-// household and line (15/2, or 3-15/2 in area 3) may mean. It returns nothing for a name.
+// spouses returns the persons that raw may refer to: an ID, a personal number, or a household and line
+// number (15/2, or 3-15/2 in area 3). It returns nothing for a name.
 func (s *resolver) spouses(k slip.Key, raw string) (list []population.ID, sure bool) {
 	home, line, both := strings.Cut(raw, "/")
 	if !both {
@@ -44,7 +43,7 @@ func (s *resolver) spouses(k slip.Key, raw string) (list []population.ID, sure b
 	return list, sure
 }
 
-// marry passes the spouse of table 6 to the marriage form.
+// marry copies the spouse from a slip row to the marriage form.
 func (r *row) marry(value string, sub *forms.Subject) {
 	r.values.Set(forms.OutsideField, yes) // spouse asks about namesakes itself
 	p := r.spouse(value, sub)
@@ -67,8 +66,8 @@ func (r *row) marry(value string, sub *forms.Subject) {
 	}
 }
 
-// spouse returns the registered person whom the row names as the spouse. It returns nil for an
-// unregistered person, and after recording a fault or a question.
+// spouse returns the registered person whom the row names as the spouse. It returns nil if the spouse
+// is not registered, or if it adds a Fault because the value is invalid or ambiguous.
 func (r *row) spouse(value string, sub *forms.Subject) *population.Person {
 	answer := r.get(ColSpouse)
 	if id, err := population.ParseID(answer); err == nil && r.V.Person(id) != nil {

@@ -108,7 +108,7 @@ func TableByNumber(no int) (Table, bool) {
 	return Tables()[i], true
 }
 
-// own defines the columns that are not derived from a form field.
+// own defines the slip columns that do not correspond to a form field.
 var own = map[string]Column{
 	ColHome:   {Kind: Home, Label: "f.household_number", Must: true},
 	ColPerson: {Kind: Person, Label: "f.name", Must: true},
@@ -149,7 +149,7 @@ func table(no int, slug string, names ...string) Table {
 	return t
 }
 
-// tests are the columns of a screening: one for all diseases if there are several, then one for each.
+// tests returns the result columns of a health screening: one for all diseases, if several, then one for each.
 func tests(fd forms.Field) (list []Column) {
 	if len(fd.Codes) > 1 {
 		list = append(list, Column{Name: fd.Path + "." + forms.AllResults, Kind: Choice, Label: "p0.results", Words: forms.ResultOptions()})
@@ -182,7 +182,7 @@ func (t Table) Column(name string) (Column, bool) {
 	return t.Columns[i], true
 }
 
-// Slugs of the forms that table 6 can select.
+// URL names of the forms that a row of the slip's table of changes can select.
 const (
 	information = "doi-thong-tin"
 	marriage    = "ket-hon"
@@ -190,8 +190,8 @@ const (
 	newHead     = "doi-chu-ho"
 )
 
-// NewValue returns the column for the new value in table 6, given the kind of change. It
-// returns the zero Column for a divorce or a new head, which need no value.
+// NewValueColumn returns the input column for the new value in the slip's table of changes, given the
+// kind of change. It returns the zero Column for a divorce or a new head, which need no value.
 func NewValue(what string) Column {
 	c := Column{Name: colValue, Label: "p0.value", Must: true}
 	switch what {
@@ -211,14 +211,14 @@ func NewValue(what string) Column {
 	return c
 }
 
-// Slugs of the forms whose tables need special parsing.
+// URL names of the forms whose slip tables need special parsing.
 const (
 	newborns    = "sang-loc-so-sinh"
 	pregnant    = "mang-thai"
 	notPregnant = "het-thai"
 )
 
-// changes returns the kinds of change in table 6, most frequent first.
+// changes returns the kinds of change, such as marriage or name, that a slip can report, most frequent first.
 func changes() []forms.Word {
 	return []forms.Word{{Value: marriage, Label: "form.marriage"}, {Value: divorce, Label: "form.divorce"}, {Value: newHead, Label: "form.head"},
 		{Value: "name", Label: "f.name"}, {Value: "born", Label: "f.born"}, {Value: "number", Label: "f.number"}, {Value: "insurance", Label: "f.insurance"},

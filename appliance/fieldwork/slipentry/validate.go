@@ -18,7 +18,7 @@ import (
 // (contraception) are interleaved by date.
 var order = map[int]int{4: 1, 1: 2, 12: 3, 6: 4, 2: 5, 8: 6, 7: 6, 9: 7, 10: 8, 11: 9, 3: 10, 5: 11}
 
-// inOrder compares two rows by recording order. The head of a new household comes before its members.
+// inOrder orders slip rows as they must be written to the register. A new household's head comes first.
 func inOrder(a, b slip.Row) int {
 	later := func(r slip.Row) int {
 		if slices.Equal(r.Values["member.relation"], []string{forms.Code(population.RelHead)}) {
@@ -63,9 +63,9 @@ func (b Book) ParseAll(now slip.Slip) (map[int]CheckedRow, FindingCache) {
 	return out, FindingCache{head: b.V.Newest(), rows: make(map[string][]rules.Finding)}
 }
 
-// Validate adds the rules' findings to rows and stores them in the cache is. Both rows and is
-// come from ParseAll; was may be the cache of an earlier call. A health row is checked together
-// with the slip's earlier health rows for the same person.
+// Validate adds the rules' findings to rows and stores them in the cache named is; both come from
+// ParseAll. The cache named was may come from an earlier call. A health row is checked together with
+// the slip's earlier health rows for the same person.
 func Validate(now slip.Slip, rows map[int]CheckedRow, is, was FindingCache, check Check) {
 	type said struct {
 		rows    string

@@ -138,9 +138,9 @@ func (r *round) examined(id population.ID) bool {
 	})
 }
 
-// runsOut reports whether a method is due for renewal in the month. A method that lasts less
-// than a year is due at every multiple of its duration; any other is due in every month after
-// it expires.
+// runsOut reports whether a contraceptive method is due for renewal in the month. A method that lasts
+// less than a year is due at every multiple of its duration; any other is due in every month after it
+// expires.
 func (r *round) runsOut(m timeline.Spell) bool {
 	lasts, from := r.limits.RenewalMonths[strconv.Itoa(int(m.Method))], population.PeriodOf(m.From)
 	if from == 0 && m.From.Year != 0 && lasts >= 12 {

@@ -11,7 +11,7 @@ import (
 // ChunkSize is the plaintext size of every chunk of a stream but the last.
 const ChunkSize = 64 << 10
 
-// lastFlag marks the length prefix of the last chunk.
+// lastFlag is the bit that is set in the length prefix of a stream's last chunk.
 const lastFlag = 1 << 31
 
 // A ChunkCipher encrypts or decrypts the chunks of one file, in order. The nonce of a chunk
@@ -122,11 +122,11 @@ func (r *reader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// decryptChunk fills r.plain. It returns io.EOF if that was the last chunk.
+// decryptChunk reads and decrypts the next chunk into r.plain. It returns io.EOF after the last chunk.
 func (r *reader) decryptChunk() error {
 	chunk, last, err := r.readChunk()
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
-		return fmt.Errorf("%w: cut short", r.damaged)
+		return fmt.Errorf("%w: encrypted stream is cut short", r.damaged)
 	} else if err != nil {
 		return err
 	}
@@ -156,7 +156,7 @@ func (r *reader) readChunk() (chunk []byte, last bool, err error) {
 	size := binary.BigEndian.Uint32(r.buf)
 	size, last = size&^lastFlag, size&lastFlag != 0
 	if size > ChunkSize+Overhead || !last && size != ChunkSize+Overhead {
-		return nil, false, fmt.Errorf("%w: chunk %d has %d bytes", r.damaged, r.c.n, size)
+		return nil, false, fmt.Errorf("%w: chunk %d has an invalid length of %d bytes", r.damaged, r.c.n, size)
 	}
 	_, err = io.ReadFull(r.r, r.buf[:size])
 	return r.buf[:size], last, err

@@ -8,17 +8,17 @@ import (
 	"golang.org/x/crypto/argon2"
 )
 
-// A Cost is the cost of Argon2id with one thread.
+// A Cost holds the time and memory parameters of Argon2id, which runs with one thread.
 type Cost struct {
 	Time   uint32 // passes
 	Memory uint32 // KiB
 }
 
-// DefaultCost fits a PC with 1 GB of memory. A recovery code has 100 random bits,
-// so the cost is only a second defence.
+// DefaultCost is the Argon2id cost for recovery codes; it fits a PC with 1 GB of memory. A code has 100
+// random bits, so the cost is only a second defense.
 var DefaultCost = Cost{Time: 3, Memory: 64 << 10}
 
-// Valid reports whether c is within the limits that keep a damaged file from exhausting the machine.
+// Valid reports whether c is within limits, so that a damaged file cannot exhaust CPU or memory.
 func (c Cost) Valid() bool {
 	return c.Time >= 1 && c.Time <= 16 && c.Memory >= 8 && c.Memory <= 256<<10
 }
@@ -31,7 +31,7 @@ type KeyWrap struct {
 	Nonce [nonceSize]byte
 }
 
-// NewKeyWrap reads a salt and then a nonce from rand.
+// NewKeyWrap returns a KeyWrap with the given cost, and a salt and a nonce read from rand in that order.
 func NewKeyWrap(cost Cost, rand io.Reader) (KeyWrap, error) {
 	w := KeyWrap{Cost: cost}
 	_, err := io.ReadFull(rand, w.Salt[:])
@@ -48,7 +48,7 @@ func (w KeyWrap) aead(code string) (cipher.AEAD, error) {
 	return New(argon2.IDKey([]byte(code), w.Salt[:], w.Time, w.Memory, 1, keySize))
 }
 
-// Seal encrypts keys under code and authenticates data with them.
+// Seal encrypts keys with the recovery code, using data as additional authenticated data.
 func (w KeyWrap) Seal(code string, keys, data []byte) ([]byte, error) {
 	aead, err := w.aead(code)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"hash/crc32"
 )
 
-// trailerLen is the length of a trailer: a newline, 32 bits and a newline.
+// trailerLen is the length of a white space checksum: a newline, one character per bit and a newline.
 const trailerLen = 34
 
 // AppendTrailer appends the CRC32C of the JSON text b as a line of white space: a space
@@ -22,7 +22,7 @@ func AppendTrailer(b []byte) []byte {
 	return append(b, '\n')
 }
 
-// CheckJSON returns an error unless b is valid JSON that matches its trailer, if it has one.
+// CheckJSON returns an error unless b is valid JSON that matches its white space checksum, if it has one.
 func CheckJSON(b []byte) error {
 	if !json.Valid(b) {
 		return errors.New("not valid JSON")

@@ -1,7 +1,6 @@
-// Package cryptfile stores encrypted files in a directory. Each file has its own key, derived
-// from the station's key, and writes are atomic and durable. Uploaded lists are stored in a
-// directory that [Dir.Run] clears of files older than a day; signed documents are stored in one
-// that is never cleared.
+// Package cryptfile stores encrypted files in a directory. Each file has its own key, derived from the
+// station's key, and writes are atomic and durable. Uploaded lists are stored in a directory that
+// [Dir.SweepHourly] clears of files older than a day; signed documents are never removed.
 package cryptfile
 
 import (
@@ -53,7 +52,7 @@ type Ledger interface {
 	Remove(name string) error
 }
 
-// Track makes Put and Remove go through l. It must be called before d is used.
+// SetLedger makes Put and Remove record their changes in l. It must be called before d is used.
 func (d *Dir) Track(l Ledger) { d.ledger = l }
 
 func (d *Dir) ledgerName(name string) string { return filepath.Base(d.dir) + "/" + name }

@@ -39,7 +39,7 @@ func From(err error) string {
 	return ""
 }
 
-// Split returns From(err) and the text of err without it. Any other advice stays in the text.
+// Split returns the text of err without its advice, and that advice. Any further advice stays in the text.
 func Split(err error) (text, advice string) {
 	text = err.Error()
 	e, ok := errors.AsType[*hintError](err)

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// A Text is a message in both languages. Its JSON form is stored and served.
+// A Text is a message in Vietnamese and English. Its JSON form is used in stored files and API responses.
 type Text struct {
 	Vi string `json:"vi"`
 	En string `json:"en"`

@@ -48,7 +48,7 @@ const rowSize = 24
 // ErrRow means that a stored Sum cannot be decoded.
 var ErrRow = errors.New("stored row checksum is damaged")
 
-// Row encodes s for storage in its own row, which the sum does not cover. at identifies the
+// Encode encodes s for storage in a row of its own, which the sum does not cover. at identifies the
 // database state that s describes: a journal sequence number or a raft log index.
 func (s Sum) Row(at uint64) []byte {
 	b := binary.BigEndian.AppendUint64(make([]byte, 0, rowSize), at)
@@ -56,7 +56,7 @@ func (s Sum) Row(at uint64) []byte {
 	return binary.BigEndian.AppendUint64(b, s.Hash)
 }
 
-// Parse decodes the output of [Sum.Row]. It returns ErrRow if row is malformed.
+// Parse decodes the output of [Sum.Encode]. It returns ErrRow if row is malformed.
 func Parse(row []byte) (s Sum, at uint64, err error) {
 	if len(row) != rowSize {
 		return Sum{}, 0, ErrRow

@@ -17,7 +17,7 @@ func Unmarshal(data []byte, v any) error {
 		return err
 	}
 	if _, err := d.Token(); err != io.EOF { // Decoder.More would miss an extra closing bracket
-		return errors.New("trailing data")
+		return errors.New("trailing data after the JSON value")
 	}
 	return nil
 }

@@ -36,8 +36,8 @@ const (
 	recBOF        = 0x0809
 )
 
-// record reads the fields of one record and of the CONTINUE records after it.
-// A read past the end sets err and returns zero.
+// A record reads the fields of one XLS (BIFF) record and of the CONTINUE records after it. A read past
+// the end sets err and returns zero.
 type record struct {
 	typ  int
 	data []byte // unread part of the current fragment
@@ -94,7 +94,7 @@ func (r *record) skip(n uint32) {
 	}
 }
 
-// rk reads a number in the 30-bit RK encoding.
+// rk reads a number in RK, the 30-bit number encoding of XLS files.
 func (r *record) rk() float64 {
 	v := r.uint32()
 	n := math.Float64frombits(uint64(v&^3) << 32)
@@ -107,7 +107,7 @@ func (r *record) rk() float64 {
 	return n
 }
 
-// Flags of a string.
+// Flag bits that precede the characters of an XLS string.
 const (
 	wideChars    = 1 << 0 // two bytes per character, not one
 	hasPhonetics = 1 << 2
@@ -133,7 +133,7 @@ func (r *record) chars(n, flags int) []uint16 {
 	return units
 }
 
-// text reads the flags and the n characters of a string without formatting.
+// text reads an unformatted XLS string of n characters, preceded by its flag byte.
 func (r *record) text(n int) string {
 	if n == 0 {
 		return "" // some programs omit the flags

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// appearance is the part of a web element's style that affects its meaning.
+// An appearance says whether the style of an HTML element hides it or strikes it through.
 type appearance struct{ struck, hidden bool }
 
 var (

@@ -98,7 +98,7 @@ func (r *reader) row(s *sheetBuilder) {
 	}
 }
 
-// cell reads one cell and its terminator. ended is true at the end of a line.
+// cell reads one CSV cell and the separator or newline after it. ended is true at the end of a line.
 func (r *reader) cell() (text string, ended bool) {
 	if text, n := r.quoted(); n > 0 {
 		r.line += lineEnds(r.text[:n])

@@ -8,11 +8,10 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Reason identifies the cause of an Error or a Warning. The values are keys of
-// words.json.
+// A Reason is the cause of an Error, a Warning or a skipped row. Its value is a message key in words.json.
 type Reason string
 
-// The reasons for an Error.
+// The reasons why a file cannot be read.
 const (
 	TooLarge        Reason = "too_large"
 	TooManyRows     Reason = "too_many_rows"

@@ -62,7 +62,7 @@ func (v *fontVotes) add(f font, s string) {
 	}
 }
 
-// decode converts s to Unicode if the sheet's cells in font f need it.
+// decode converts s to Unicode if the sheet's cells in font f were found to use that legacy encoding.
 func (v *fontVotes) decode(f font, s string) string {
 	if v[f].unicode || v[f].gain <= 0 {
 		return s

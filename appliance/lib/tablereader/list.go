@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// The reasons for which List skips a row.
+// The reasons for which VisitRecords skips a row.
 const (
 	HeadingRow Reason = "heading_row"
 	TitleRow   Reason = "title_row" // above the headings
@@ -18,10 +18,10 @@ const (
 	NoHeadings Reason = "no_headings"
 )
 
-// maxTitleRows is how far down a sheet List looks for the headings.
+// maxTitleRows is the number of rows at the top of a sheet that are searched for the headings.
 const maxTitleRows = 30
 
-// Layout describes a simple list, whose columns are identified by their headings.
+// A Layout tells VisitRecords how to recognize a sheet's heading row and which field each heading names.
 type Layout struct {
 	// Field returns the field that a heading names, or "".
 	Field func(heading string) string
@@ -31,15 +31,15 @@ type Layout struct {
 	Optional bool
 }
 
-// Columns maps fields to zero-based columns.
+// Columns maps field names to zero-based column indexes.
 type Columns map[string]int
 
-// Has reports whether all fields have a column.
+// Has reports whether each of the named fields has a column.
 func (c Columns) Has(fields ...string) bool {
 	return !slices.ContainsFunc(fields, func(f string) bool { _, ok := c[f]; return !ok })
 }
 
-// Record is a data row of a list.
+// A Record is a spreadsheet data row whose cells can be looked up by field name.
 type Record struct {
 	Row
 	Sheet   string // "" if the file has only one
@@ -54,8 +54,8 @@ func (r Record) Get(field string) Cell {
 	return Cell{}
 }
 
-// Review accounts for the rows and columns of a list. Rows equals Records plus
-// the rows in Skipped.
+// A ListSummary reports which rows and columns VisitRecords read and which it left out. Rows equals
+// Records plus the rows in Skipped.
 type Review struct {
 	Rows     int       `json:"rows"`
 	Records  int       `json:"records"`
@@ -64,7 +64,7 @@ type Review struct {
 	Warnings []Warning `json:"warnings,omitempty"`
 }
 
-// Skipped is a run of rows that List left out for the same reason.
+// SkippedRows describes consecutive rows that VisitRecords left out for the same reason.
 type Skipped struct {
 	Sheet  string `json:"sheet,omitempty"`
 	First  int    `json:"first"` // line
@@ -73,7 +73,7 @@ type Skipped struct {
 	Reason Reason `json:"reason"`
 }
 
-// Unused is a column with values that belongs to no field.
+// An UnusedColumn is a non-empty column whose heading names no known field.
 type Unused struct {
 	Sheet   string `json:"sheet,omitempty"`
 	Column  string `json:"column"`
@@ -82,8 +82,8 @@ type Unused struct {
 
 var totalLabel = regexp.MustCompile(`(?i)^(số lượng|tổng cộng|tổng số|tổng|cộng|total)\s*(:.*)?$`)
 
-// List calls visit for each data row of each sheet. It skips hidden and
-// struck-through rows and reports them, with everything else that it left out.
+// VisitRecords calls visit for each data row of each sheet. It skips titles, headings, totals, and
+// hidden and struck-through rows, and lists them in the result.
 func (t *Table) List(l Layout, visit func(Record)) Review {
 	review := Review{Rows: t.Rows(), Warnings: t.Warnings}
 	for i, s := range t.Sheets {
@@ -152,7 +152,7 @@ func (r *Review) list(s *Sheet, name string, l Layout, visit func(Record)) {
 	}
 }
 
-// struck reports whether the row's own cell of some field is struck through.
+// struck reports whether row has a struck-through cell in one of c's columns, ignoring merged copies.
 func (c Columns) struck(row Row) bool {
 	for _, i := range c {
 		if i < len(row.Cells) && row.Cells[i].Struck && !row.Cells[i].Merged {
@@ -210,7 +210,7 @@ func (r Review) Notes(lang string) []string {
 	return notes
 }
 
-// inSheet qualifies a cell, line or column with its sheet, as a formula does.
+// inSheet prefixes a cell, row or column reference with its sheet name, as in "Sheet1!A2".
 func inSheet(sheet, place string) string {
 	if sheet == "" {
 		return place

@@ -13,7 +13,7 @@ type Merge struct {
 	Left, Right int // columns, from 0
 }
 
-// merge records a merged range. It ignores a range without cells.
+// merge records a range of merged cells. It ignores an empty range.
 func (b *sheetBuilder) merge(m Merge) error {
 	m.Right = min(m.Right, MaxColumns-1)
 	if m.Bottom < m.Top || m.Right < m.Left {
@@ -26,7 +26,7 @@ func (b *sheetBuilder) merge(m Merge) error {
 	return nil
 }
 
-// sortMerges prepares the merges for Rows.
+// sortMerges sorts the sheet's merged ranges by position, as Rows requires.
 func (s *Sheet) sortMerges() {
 	slices.SortFunc(s.merges, func(a, b Merge) int { return cmp.Or(a.Top-b.Top, a.Left-b.Left) })
 }

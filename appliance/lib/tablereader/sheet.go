@@ -34,7 +34,7 @@ const (
 	lengthShift = 5
 )
 
-// chunkSize is the size at which a chunk of packed rows is closed.
+// chunkSize is the size in bytes at which a sheet starts a new buffer for its encoded rows.
 const chunkSize = 256 << 10
 
 // Len returns the number of rows.
@@ -90,7 +90,7 @@ func uvarint(p *string) int {
 	}
 }
 
-// strike records which kinds of run a cell's text has.
+// A strike is a set of flags that say whether a cell has struck-through text, plain text, or both.
 type strike uint8
 
 const (
@@ -118,8 +118,8 @@ type richText struct {
 	strike strike
 }
 
-// add appends a run. It keeps enough of an oversize text for sheetBuilder.set to
-// detect the excess.
+// add appends a piece of text with uniform formatting. It truncates oversize text, but keeps enough for
+// sheetBuilder.set to warn.
 func (r *richText) add(run string, s strike) {
 	if len(r.text) == 0 {
 		run = strings.TrimLeft(run, " \t\r\n")
@@ -140,7 +140,7 @@ func tidy(s string) string {
 	return strings.TrimSpace(norm.NFC.String(s))
 }
 
-// sheetBuilder packs the rows of a sheet and enforces the limits of its file.
+// A sheetBuilder encodes the rows of a sheet compactly and enforces the limits on a file's size.
 type sheetBuilder struct {
 	*Sheet
 	table *Table

@@ -27,7 +27,7 @@ type fontStyle struct {
 
 type cellStyle struct{ font, format int32 }
 
-// numberFormat is the part of a number format that affects a value's meaning.
+// A numberFormat says whether a cell's format shows its number as a date or with leading zeros.
 type numberFormat struct {
 	date        bool
 	leadingZero bool  // a literal 0 precedes the number

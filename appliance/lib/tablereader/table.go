@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/lib/bounded"
 )
 
-// Limits of a file. The messages in words.json repeat them.
+// Size limits of an input file. The messages in words.json repeat them.
 const (
 	MaxFile    = 64 << 20  // bytes of the file
 	MaxRows    = 500_000   // non-empty rows of all sheets
@@ -21,10 +21,10 @@ const (
 	maxLine    = 1 << 24 // largest row number that a file may state
 )
 
-// Kind is the type that the file records for a cell.
+// Kind is a cell's data type as the file records it: text, number, date or formula error.
 type Kind uint8
 
-// The kinds. Text files have only KindText.
+// The data types of a cell. Text files have only KindText.
 const (
 	KindText   Kind = iota
 	KindNumber      // in plain decimal digits
@@ -32,7 +32,7 @@ const (
 	KindError       // a formula that failed
 )
 
-// Cell is one cell. An empty cell is the zero value.
+// A Cell is the text, data type and formatting of one spreadsheet cell. The zero value is an empty cell.
 type Cell struct {
 	Text   string
 	Kind   Kind
@@ -40,7 +40,7 @@ type Cell struct {
 	Struck bool // all of the text is struck through
 }
 
-// Row is a non-empty row.
+// A Row is a non-empty row of a sheet.
 type Row struct {
 	Line   int    // in the text file or sheet, from 1
 	Cells  []Cell // valid until the next row; the strings stay valid
@@ -63,7 +63,7 @@ func (r Row) Struck() bool {
 	return struck > 0 && 2*struck >= filled
 }
 
-// Table is the content of a file.
+// A Table holds the sheets read from one spreadsheet or text file, and the warnings about them.
 type Table struct {
 	Digest   [sha256.Size]byte // of the file's bytes
 	Format   string            // "csv", "xlsx", "xls" or "html"

@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// The reasons for a Warning.
+// The reasons why a cell could not be read exactly.
 const (
 	Truncated    Reason = "truncated"     // text longer than the limit of a cell
 	FarColumn    Reason = "far_column"    // a value beyond MaxColumns

@@ -104,7 +104,7 @@ func (w *workbook) read() error {
 	})
 }
 
-// relation links a part to another.
+// A relation is a reference from one file in an XLSX archive to another.
 type relation struct {
 	id, kind, part string
 }
@@ -120,7 +120,7 @@ func (rels relations) find(kind, fallback string) string {
 	return fallback
 }
 
-// relations reads the relations of a part, or of the archive if of is "".
+// relations reads the references from the XLSX archive member named of, or from the root if of is "".
 func (w *workbook) relations(of string) (relations, error) {
 	dir, base := path.Split(of)
 	var rels relations
@@ -147,8 +147,7 @@ func partName(dir, name string) string {
 	return path.Join(dir, name)
 }
 
-// walk calls visit for each tag of a part, with the result of xmlReader.next.
-// A missing part has no tags.
+// walk calls visit for each XML tag in the named member of the XLSX archive. A missing member has no tags.
 func (w *workbook) walk(part string, visit func(x *xmlReader, name string) error) error {
 	f := w.parts[part]
 	if f == nil {
@@ -174,7 +173,7 @@ func (w *workbook) walk(part string, visit func(x *xmlReader, name string) error
 	}
 }
 
-// budget fails once all parts together have produced maxUnpacked bytes.
+// A budget is a reader that fails once maxUnpacked bytes have been decompressed from the whole workbook.
 type budget struct {
 	w *workbook
 	r io.Reader

@@ -172,7 +172,7 @@ func (w *xlsBook) readStrings(r *record) error {
 	return nil
 }
 
-// richText reads the formatting runs of a string and returns it as a cell.
+// richText reads the formatted spans of an XLS string and returns the string as a cell.
 func (w *xlsBook) richText(r *record, units []uint16, runs int) rawCell {
 	var text richText
 	start, run := 0, inheritedRun

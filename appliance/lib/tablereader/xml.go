@@ -32,8 +32,8 @@ func newXMLReader(r io.Reader) *xmlReader {
 	return x
 }
 
-// token returns the next token. It returns io.EOF only after the root element has
-// ended, so a truncated part is an error.
+// token returns the next XML token. It returns io.EOF only after the root element has ended, so
+// truncated XML is an error.
 func (x *xmlReader) token() (xml.Token, error) {
 	x.in.N = maxToken
 	tok, err := x.d.RawToken()

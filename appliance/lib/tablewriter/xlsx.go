@@ -17,7 +17,7 @@ import (
 //go:embed workbook.xml.tmpl
 var partsText string
 
-// parts has a template for every part of an XLSX file except the worksheets.
+// parts has a template for every file in an XLSX archive except the worksheets.
 var parts = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"text": escape,
@@ -26,7 +26,7 @@ var parts = sync.OnceValue(func() *template.Template {
 	}).Parse(partsText))
 })
 
-// Indexes into cellXfs in the styles template.
+// Cell styles, as indexes into the cellXfs list of the XLSX style sheet.
 const (
 	stylePlain   = 0
 	styleBold    = 1
@@ -39,7 +39,7 @@ const (
 // maxName is the maximum length of a sheet name, in characters.
 const maxName = 31
 
-// workbook describes an XLSX file to the templates.
+// A workbook is the data for the templates that generate an XLSX file's XML.
 type workbook struct {
 	Sheets []sheet
 	// TextFormat gives cells the format "Text", so that an ID typed in later keeps its leading zero.
@@ -81,7 +81,7 @@ func newXLSX(w io.Writer, book workbook) *xlsxWriter {
 	return x
 }
 
-// writePart ends the current part and starts the next with the output of a template.
+// writePart adds the named file to the XLSX archive and writes the output of a template to it.
 func (x *xlsxWriter) writePart(file, templateName string, data any) {
 	var w io.Writer
 	if x.err == nil {

@@ -38,8 +38,8 @@ func Shared(t testing.TB, name string) string {
 	return filepath.Join(dir, filepath.FromSlash(name))
 }
 
-// SharedCSV returns the rows of a public data set, without its header row.
-// It skips the test as [Shared] does.
+// SharedCSV returns the rows of a public data set, without its header row. It skips the test as
+// [SharedDataPath] does.
 func SharedCSV(t testing.TB, name string) [][]string {
 	t.Helper()
 	f, err := os.Open(Shared(t, name))

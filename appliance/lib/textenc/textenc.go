@@ -25,7 +25,7 @@ func UTF8(b []byte) []byte {
 	return out
 }
 
-// Reader is the streaming form of [UTF8]. It returns each line as soon as r delivers it.
+// NewReader returns a reader that converts r as [UTF8] does. It returns each line as soon as it arrives.
 func Reader(r io.Reader) io.Reader { return &reader{in: bufio.NewReader(r)} }
 
 type reader struct {

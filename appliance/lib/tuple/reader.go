@@ -46,7 +46,7 @@ func (r *Reader) Peek() (Type, uint64) {
 	return t, n
 }
 
-// ended reports whether the innermost sequence has no values left.
+// ended reports whether the list or tuple being read has no values left.
 func (r *Reader) ended() bool {
 	if k := len(r.open); k > 0 {
 		return r.open[k-1].left == 0
@@ -139,8 +139,7 @@ func (r *Reader) List(max int) int {
 	return n
 }
 
-// Begin opens a record of at most max values. Reading past its end yields zero
-// values; End closes it.
+// Begin opens a nested tuple of at most max values. Reading past its end yields zeros; End closes it.
 func (r *Reader) Begin(max int) {
 	r.open = append(r.open, openList{left: r.listHead(max), record: true})
 }
@@ -157,7 +156,8 @@ func (r *Reader) listHead(max int) int {
 	return int(n)
 }
 
-// End closes the innermost list or record. Unread values, or a trailing zero in a record, are an error.
+// End closes the innermost list or nested tuple. It records an error if values remain unread or a
+// nested tuple ends with a zero.
 func (r *Reader) End() {
 	k := len(r.open) - 1
 	if k < 0 {

@@ -13,7 +13,7 @@ const (
 	MaxInt   = 1<<60 - 1
 )
 
-// Type is the type of a value.
+// Type is the type of an encoded value: unsigned integer, negative integer, byte string or list.
 type Type uint8
 
 // The types of a value; the numbers are part of the format.
@@ -27,15 +27,15 @@ const (
 // ErrMalformed is wrapped by all errors about input that is not a canonical tuple.
 var ErrMalformed = errors.New("malformed tuple")
 
-// Head reads the head at pos. It returns the type, the number and the position
-// after the head.
+// ParseHeader decodes the varint that starts the value at pos. It returns the value's type, its integer
+// or length, and the position after the varint.
 func Head(b []byte, pos int) (Type, uint64, int, error) {
 	if pos >= len(b) {
 		return 0, 0, pos, fmt.Errorf("%w: value missing at byte %d", ErrMalformed, pos)
 	}
 	v, n := binary.Uvarint(b[pos:])
 	if n <= 0 || n > 9 || (n > 1 && b[pos+n-1] == 0) {
-		return 0, 0, pos, fmt.Errorf("%w: head at byte %d is not a minimal varint", ErrMalformed, pos)
+		return 0, 0, pos, fmt.Errorf("%w: value header at byte %d is not a minimal varint", ErrMalformed, pos)
 	}
 	t, k := Type(v&3), v>>2
 	if k > MaxInt {

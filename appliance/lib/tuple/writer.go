@@ -11,10 +11,10 @@ type Writer struct {
 	open []frame // lists not yet complete, innermost last
 }
 
-// frame counts the values of one sequence.
+// A frame tracks the values written so far to one list or tuple.
 type frame struct {
 	start int // where its values begin
-	want  int // values announced by List; -1 for a record
+	want  int // values announced by List; -1 for a nested tuple
 	n     int // values so far
 	kept  int // number of values up to the last nonzero one
 	keep  int // offset of the end of that value
@@ -115,10 +115,10 @@ func (w *Writer) List(n int) {
 	w.push(n)
 }
 
-// Begin opens a record: a list of the values up to the matching End, without trailing zero values.
+// Begin opens a nested tuple: a list of the values up to the matching End, without trailing zeros.
 func (w *Writer) Begin() { w.push(-1) }
 
-// End closes the record opened last.
+// End closes the nested tuple that Begin opened last.
 func (w *Writer) End() {
 	k := len(w.open) - 1
 	if k < 0 || w.open[k].want >= 0 {

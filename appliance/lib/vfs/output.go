@@ -66,7 +66,7 @@ func (o outputFS) Rename(oldname, newname string) error {
 	return o.FS.Rename(oldname, newname)
 }
 
-// SyncDir accepts directories that cannot be synced: network shares and write-only folders.
+// SyncDir ignores the errors of directories that cannot be synced: network shares and write-only folders.
 func (o outputFS) SyncDir(dir string) error {
 	err := o.FS.SyncDir(dir)
 	if errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) || errors.Is(err, fs.ErrPermission) {

@@ -7,20 +7,20 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Book is the part of a register that the inference reads.
+// Book is the part of a register from which mothers and spouses are inferred.
 type Book interface {
 	Person(population.ID) *population.Person
 	Live(population.Ref) []population.LiveEntry
 }
 
-// A DatedLink is a Link with the day on which it was inferred from the household.
+// A DatedLink is a Link with the date of the household membership from which it was inferred.
 type DatedLink struct {
 	Link
 	Day population.Date
 }
 
-// OfHousehold returns the links inferred from a household, including doubts, oldest first. It
-// omits links that an entry states or rules out.
+// HouseholdLinks returns the mother and spouse links inferred from a household, including uncertain
+// ones, oldest first. It omits links that an entry states or rules out.
 func OfHousehold(b Book, household population.ID) []DatedLink {
 	h := readHousehold(b, household)
 	var found []DatedLink
@@ -107,8 +107,8 @@ func entriesOf(b Book, id population.ID) []population.LiveEntry {
 	return population.InOrder(b.Live(population.Ref{Type: population.TypePerson, ID: id}))
 }
 
-// membersOn returns the members at the end of a day in the order of their lines, and
-// which of them entered on that day.
+// membersOn returns the household's members at the end of a day, by line number, and which of them
+// joined on that day.
 func (h *household) membersOn(day population.Date) (members []population.Member, entered map[population.ID]bool) {
 	entered = make(map[population.ID]bool)
 	var present []population.Person
@@ -134,8 +134,8 @@ func (h *household) membersOn(day population.Date) (members []population.Member,
 	return members, entered
 }
 
-// stateOn returns a person's state at the end of a day, with later corrections of what
-// cannot have changed since.
+// stateOn returns a person's state at the end of a day, plus later corrections of name, sex, birth date
+// and family links.
 func stateOn(now *population.Person, history []population.LiveEntry, day population.Date) population.Person {
 	n := slices.IndexFunc(history, func(l population.LiveEntry) bool { return l.Entry.When().Days() > day.Days() })
 	if n < 0 {
@@ -159,7 +159,7 @@ func stateOn(now *population.Person, history []population.LiveEntry, day populat
 	return then
 }
 
-// settled reports whether an entry states or rules out a link that was inferred on the given day.
+// settled reports whether an entry states or rules out the mother or spouse that l inferred on day.
 func (h *household) settled(l Link, day population.Date) bool {
 	for _, p := range h.persons {
 		if l.Field == population.FieldMother && p.ID == l.Person {

@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// maxWives bounds the enumeration of pairings. A household with more unpaired married
-// women is left to the officer.
+// maxWives limits how many unpaired married women of one household are matched with husbands. The
+// officer must resolve a household with more.
 const maxWives = 6
 
 // couples pairs the married members whose spouse is not stated. It weighs every way to
@@ -52,7 +52,7 @@ func (f *family) couples() (links []Link) {
 	return links
 }
 
-// weighPairings sets f.pairs to the probability of each couple over all pairings.
+// weighPairings sets f.pairs to the probability that each wife and husband are a couple.
 func (f *family) weighPairings(wives, husbands []int, weights [][]float64) {
 	taken := make([]bool, len(f.members))
 	var pair func(k int, weight float64) float64
@@ -82,7 +82,7 @@ func (f *family) weighPairings(wives, husbands []int, weights [][]float64) {
 	}
 }
 
-// sex returns a member's sex. A head or spouse without one has the opposite of the other.
+// sex returns a member's sex. If that of the head or spouse is unknown, it is the partner's opposite.
 func (f *family) sex(i int) population.Sex {
 	m := f.members[i]
 	if m.Sex != population.SexUnknown || m.Relation != population.RelHead && m.Relation != population.RelSpouse {
@@ -149,8 +149,7 @@ func (f *family) coupleOdds(h, w int) float64 {
 	return odds
 }
 
-// follows reports whether the one of two members who married into the family is listed
-// directly after the other.
+// follows reports whether members a and b are on adjacent lines and the first is not a child-in-law.
 func (f *family) follows(a, b int) bool {
 	first, second := min(a, b), max(a, b)
 	return second == first+1 && f.members[first].Relation != population.RelInLaw

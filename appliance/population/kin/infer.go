@@ -6,8 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A Link identifies a person's inferred mother or spouse. If the inference is uncertain, the
-// Link is a doubt and lists the candidates.
+// A Link identifies a person's inferred mother or spouse, or lists the candidates if that is uncertain.
 type Link struct {
 	Person population.ID
 	Field  population.Field // FieldMother or FieldSpouse
@@ -25,9 +24,8 @@ const (
 	maxMembers = 40
 )
 
-// Infer returns the mothers and spouses that can be inferred among the members of one
-// household, including doubts. members must be in line order. A couple yields one link for each
-// partner.
+// Infer returns the mother and spouse links among the members of one household, including uncertain
+// ones. members must be ordered by line number. A couple yields one link for each partner.
 func Infer(members []population.Member) []Link {
 	if len(members) < 2 || len(members) > maxMembers {
 		return nil
@@ -37,7 +35,7 @@ func Infer(members []population.Member) []Link {
 	return append(links, f.mothers()...)
 }
 
-// family is a household under examination. Members are identified by their index.
+// family is a household whose mothers and spouses are being inferred. Members are identified by index.
 type family struct {
 	members []population.Member
 	names   []string // family names; "" if the name has none
@@ -91,8 +89,8 @@ func groupedByCouple(members []population.Member) bool {
 	return mixed && !byAge
 }
 
-// decide turns the probability of each member being the answer into a link or a doubt.
-// It returns false if no member is a likely answer.
+// decide returns the Link to the mother or spouse of member i, given each member's probability of being
+// that relative. It returns false if no member is likely.
 func (f *family) decide(i int, field population.Field, chances []float64) (Link, bool) {
 	var order []int
 	for j, p := range chances {

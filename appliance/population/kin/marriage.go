@@ -14,8 +14,8 @@ type marriage struct {
 	spouse      population.ID // if stated; 0 if the spouse is not in the book
 }
 
-// marriageAt returns the interval that contains the last entry for which past is true. An entry
-// that names the spouse applies to the whole interval, even if it comes later.
+// marriageAt returns the interval of unchanged marital status that contains the last entry for which
+// past is true. An entry that names the spouse applies to the whole interval, even if it comes later.
 func marriageAt(history []population.LiveEntry, past func(population.LiveEntry) bool) marriage {
 	m := marriage{from: math.MinInt32, until: math.MaxInt32}
 	var status population.Code
@@ -47,7 +47,7 @@ func marriageAt(history []population.LiveEntry, past func(population.LiveEntry) 
 	return m
 }
 
-// marriageOf returns the interval that contains p, a present or past state of a person.
+// marriageOf returns the interval of unchanged marital status in which p, a person's state, lies.
 func marriageOf(b Book, p *population.Person) marriage {
 	return marriageAt(entriesOf(b, p.ID), func(l population.LiveEntry) bool { return l.Seq <= p.Last })
 }
@@ -88,7 +88,7 @@ func singleBefore(b Book, p *population.Person, m marriage) bool {
 	return population.FoldPerson(p.ID, before).Marital != population.Married
 }
 
-// An End describes how and when a marriage ended.
+// A MarriageEnd describes how and when a marriage ended.
 type End struct {
 	Status population.Code // Widowed or Divorced
 	Spouse population.ID
@@ -96,8 +96,8 @@ type End struct {
 	Period population.Period // in which the death or divorce counts
 }
 
-// Ended reports whether the death or divorce of the spouse has ended the marriage of p,
-// who is still recorded as married.
+// FindMarriageEnd returns the spouse's death or divorce, if any, that ended the marriage of p, who is
+// still recorded as married.
 func Ended(b Book, p *population.Person) (End, bool) {
 	if p.Marital != population.Married {
 		return End{}, false

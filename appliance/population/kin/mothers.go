@@ -25,8 +25,7 @@ func (f *family) mothers() (links []Link) {
 	return links
 }
 
-// absentMother returns the weight of the hypothesis that member i's mother lives elsewhere, on
-// the scale of motherWeight.
+// absentMother returns the relative likelihood that the mother of member i lives elsewhere.
 func (f *family) absentMother(i int) float64 {
 	switch f.members[i].Relation {
 	case population.RelChild:
@@ -40,7 +39,7 @@ func (f *family) absentMother(i int) float64 {
 	return 0.01
 }
 
-// motherWeight returns the weight of the hypothesis that woman j is member i's mother.
+// motherWeight returns the relative likelihood that woman j is the mother of member i.
 func (f *family) motherWeight(i, j int) float64 {
 	child, woman := f.members[i], f.members[j]
 	age := fertility(yearsOlder(woman, child))
@@ -99,7 +98,7 @@ func everMarried(woman population.Member) float64 {
 	return 1
 }
 
-// motherOfChild weighs the head, or the head's wife, as the mother of the head's child.
+// motherOfChild returns motherWeight for a child of the head, whose mother may be the head or his wife.
 func (f *family) motherOfChild(i, j int, age float64) float64 {
 	woman := f.members[j]
 	if woman.Relation != population.RelHead && woman.Relation != population.RelSpouse {
@@ -135,7 +134,7 @@ func (f *family) motherOfChild(i, j int, age float64) float64 {
 	return age
 }
 
-// childBears reports whether a child or grandchild of the head has a family name.
+// childBears reports whether a child or grandchild of the head has the given family name.
 func (f *family) childBears(name string) bool {
 	for i, m := range f.members {
 		if (m.Relation == population.RelChild || m.Relation == population.RelGrandchild) && name != "" && f.names[i] == name {
@@ -145,8 +144,8 @@ func (f *family) childBears(name string) bool {
 	return false
 }
 
-// motherOfHead weighs a parent as the mother of the head, the head's spouse or a sibling.
-// The relation "bố/mẹ" covers parents-in-law too.
+// motherOfHead returns the relative likelihood that parent j is the mother of member i, who is the
+// head, the head's spouse or a sibling. The relation "bố/mẹ" covers parents-in-law too.
 func (f *family) motherOfHead(i, j int, age float64) float64 {
 	if f.members[i].Relation == population.RelSibling {
 		if s := f.spouse[i]; s >= 0 && f.members[s].Relation == population.RelSibling && f.head >= 0 && f.names[i] != f.names[f.head] {
@@ -179,8 +178,8 @@ func (f *family) motherOfHead(i, j int, age float64) float64 {
 	return f.absentMother(i) * own / (other + 0.003)
 }
 
-// motherOfGrandchild weighs a daughter, daughter-in-law or sister as the mother of a
-// "cháu", which means both grandchild and nephew or niece.
+// motherOfGrandchild returns the relative likelihood that woman j is the mother of member i, who is
+// listed as "cháu" (grandchild, nephew or niece).
 func (f *family) motherOfGrandchild(i, j int, age float64) float64 {
 	woman := f.members[j]
 	weight := age * everMarried(woman) * f.nameLikelihood(i, j)

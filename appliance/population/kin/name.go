@@ -8,9 +8,9 @@ import (
 	"tramxa/appliance/population"
 )
 
-// familyName returns the folded family or clan name, or "" if the name has none. Most
-// names begin with it. After the Y, H' or A of highland names it comes last, and the
-// Jarai clans that begin with Rơ take two words.
+// familyName returns the normalized family or clan name, or "" if the name has none. Most names begin
+// with it. After the Y, H' or A of highland names it comes last, and the Jarai clans that begin with Rơ
+// take two words.
 func familyName(name string) string {
 	words := strings.Fields(population.Key2(name))
 	if len(words) < 2 {
@@ -36,8 +36,8 @@ func familyName(name string) string {
 // nameChance is roughly how often two unrelated people of a commune share a family name.
 const nameChance = 0.15
 
-// inherited returns the likelihood of a child's family name if it is inherited from
-// someone called parent. Either name may be unknown.
+// inherited returns the likelihood of a child's family name, given the family name of the parent who
+// passes it on. Either name may be unknown.
 func inherited(child, parent string) float64 {
 	switch {
 	case child == "" || parent == "":
@@ -63,8 +63,8 @@ func (f *family) matrilineal() bool {
 	return f.head >= 0 && slices.Contains(matrilinealGroups, f.members[f.head].Ethnicity)
 }
 
-// namedAfter returns the sex of the one of head and spouse who has a family name. The result
-// is SexUnknown if both or neither have it.
+// namedAfter returns the sex of whichever of the head and spouse has the given family name, or
+// SexUnknown if both or neither have it.
 func (f *family) namedAfter(name string) (sex population.Sex) {
 	for i, m := range f.members {
 		if (m.Relation == population.RelHead || m.Relation == population.RelSpouse) && name != "" && f.names[i] == name {

@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A Question is an uncertain link, or an unrecorded end of a marriage, that the officer must resolve.
+// A Question is an uncertain mother or spouse, or an unrecorded end of a marriage, for the officer.
 type Question struct {
 	Link     // the uncertain link; Field is FieldMarital if End is set
 	End  End // the end of a marriage that the register still shows
@@ -15,9 +15,9 @@ type Question struct {
 // lastFertileAge is the age above which a woman's children count in no report.
 const lastFertileAge = 49
 
-// Questions returns the open questions of a household with the given current members. It
-// asks about a mother only if one of the candidates is at most 49, and about a couple only
-// from the wife's side.
+// Questions returns the open Questions about a household with the given current members. It includes an
+// uncertain mother only if a candidate is at most 49 years old, and an uncertain couple only for the
+// wife.
 func Questions(b Book, household population.ID, members []*population.Person, today population.Date) (open []Question) {
 	counts := func(id population.ID) bool {
 		p := b.Person(id)

@@ -14,7 +14,7 @@ type Relative struct {
 	Number string
 }
 
-// Stated holds the relatives that a row of an imported list gives for a person.
+// StatedRelatives holds the relatives that a row of an imported list gives for a person.
 type Stated struct {
 	Mother, Father, Spouse Relative
 	Parent                 Relative // from a column for either parent
@@ -64,7 +64,7 @@ func ApplyStated(members []population.Member, stated []Stated, day population.Da
 	return stops
 }
 
-// notBornHere reports whether a relation says that the head's wife is not the mother.
+// notBornHere reports whether a relation describes an adopted child or a child of the husband only.
 func notBornHere(relation string) bool {
 	words := strings.Fields(population.Key2(relation))
 	return slices.Contains(words, "nuoi") || slices.Contains(words, "rieng") && slices.Contains(words, "chong")
@@ -97,8 +97,7 @@ func mayBe(field population.Field, m, other population.Member) bool {
 	return (m.Sex == 0 || m.Sex != other.Sex) && married(m.Marital) && married(other.Marital)
 }
 
-// findMember returns the one member that a relative can be, trying ever looser comparisons
-// of the name, or 0.
+// findMember returns the only member who matches r, trying ever looser name comparisons, or 0.
 func findMember(members []population.Member, r Relative, fits func(population.Member) bool) population.ID {
 	if r == (Relative{}) {
 		return 0
@@ -125,8 +124,8 @@ func findMember(members []population.Member, r Relative, fits func(population.Me
 	return 0
 }
 
-// abbreviates reports whether one folded name is the other with words before the given
-// name left out or cut to their initial.
+// abbreviates reports whether one normalized name is the other with words before the given name omitted
+// or cut to their initial.
 func abbreviates(a, b string) bool {
 	short, long := strings.Fields(a), strings.Fields(b)
 	if len(short) > len(long) || len(short) == len(long) && len(a) > len(b) {
@@ -153,9 +152,9 @@ type Directory interface {
 	Similar(key2 string) []population.ID
 }
 
-// FindMother searches the whole register for the mother that a row names, and returns 0 unless
-// the match is certain. Names repeat within a commune, so a name alone is accepted only in the
-// child's own area.
+// FindMother searches the whole register for the mother named in an imported row, and returns 0 unless
+// the match is certain. Names repeat within a commune, so a name alone is accepted only in the child's
+// own area.
 func FindMother(d Directory, child *population.Person, t Stated) population.ID {
 	return find(d, child, population.FieldMother, t.Mother, func(mother *population.Person) bool {
 		husband := mother.Spouse
@@ -167,7 +166,7 @@ func FindMother(d Directory, child *population.Person, t Stated) population.ID {
 	})
 }
 
-// FindSpouse is like [FindMother] for the husband or wife that a row names.
+// FindSpouse is like [FindMother] for the husband or wife named in an imported row.
 func FindSpouse(d Directory, p *population.Person, t Stated) population.ID {
 	id := find(d, p, population.FieldSpouse, t.Spouse, func(*population.Person) bool { return false })
 	if other := d.Person(id); other == nil || other.Spouse != 0 && other.Spouse != p.ID {

@@ -20,21 +20,21 @@ func (a *area) holder() uint32 {
 	return a.terms[len(a.terms)-1].who
 }
 
-// assignee returns the collaborator of a term. If no entry defines her, only Number is set.
+// assignee returns the collaborator whom t assigns. If no entry defines her, only Number is set.
 func (m *Map) assignee(t term, on population.Date) Collaborator {
 	c := m.Collaborator(t.who, on)
 	c.Number = t.who
 	return c
 }
 
-// assign inserts a dated term. It replaces the undated terms after it, whose day is only the
-// day they were entered.
+// assign assigns the area to a collaborator from a stated date. It removes later assignments that have
+// no stated date, only the day on which they were entered.
 func (a *area) assign(who uint32, at stamp) {
 	a.terms = slices.DeleteFunc(a.terms, func(t term) bool { return t.undated && t.day > at.day })
 	a.terms = slices.Insert(a.terms, indexOn(a.terms, at.day)+1, term{who: who, stamp: at})
 }
 
-// claim appends an undated term, which takes effect even if the clock was wrong.
+// claim appends an assignment without a stated date, which takes effect even if the clock was wrong.
 func (a *area) claim(who uint32, at stamp) {
 	if n := len(a.terms); n > 0 {
 		at.day = max(at.day, a.terms[n-1].day)
@@ -42,7 +42,7 @@ func (a *area) claim(who uint32, at stamp) {
 	a.terms = append(a.terms, term{who, true, at})
 }
 
-// foldTerms applies the entries about assignments in the order in which they were recorded.
+// foldTerms applies the entries that assign areas to collaborators, in journal order.
 func (m *Map) foldTerms() {
 	named := make(map[*area]uint32)           // by the area's newest AreaDefined
 	lists := make(map[uint32][]population.ID) // by each user's newest entry
@@ -117,7 +117,7 @@ type Assignment struct {
 	Seq          uint64
 }
 
-// Assignments lists the history of an area, oldest first.
+// Assignments lists the collaborators that an area has had, oldest first.
 func (m *Map) Assignments(id population.ID) []Assignment {
 	a := m.areas[id]
 	if a == nil {

@@ -20,7 +20,7 @@ type Collaborator struct {
 	Left bool
 }
 
-// Entry returns the entry that stores c with effect from a day.
+// Entry returns the entry that records the collaborator's details, effective from the given day.
 func (c Collaborator) Entry(from population.Date) population.CollaboratorDefined {
 	return population.CollaboratorDefined{Number: c.Number, Name: c.Name, User: c.User, Joined: c.Joined,
 		HealthWorker: c.HealthWorker, FamilyWorker: c.FamilyWorker, Date: from}

@@ -6,15 +6,15 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Figures holds all figures and targets entered for a month, in the order recorded. Unlike
-// population.Month, it retains those with equal hamlet names, which may refer to different
+// Figures holds the manually entered report figures and targets of a month, in the order recorded.
+// Unlike population.Month, it retains those with equal hamlet names, which may refer to different
 // hamlets.
 type Figures struct {
 	Period population.Period
 	Given  []population.GivenFigure
 }
 
-// FoldFigures returns the figures among a month's live entries, which are sorted by sequence.
+// FoldFigures collects the manually entered report figures from a month's live entries, in journal order.
 func FoldFigures(p population.Period, live []population.LiveEntry) Figures {
 	month := Figures{Period: p}
 	for _, l := range live {
@@ -27,7 +27,7 @@ func FoldFigures(p population.Period, live []population.LiveEntry) Figures {
 	return month
 }
 
-// Commune returns the newest figure or target that was typed for the commune itself.
+// CommuneValue returns the newest report figure or target entered for the commune as a whole.
 func (month Figures) Commune(what population.Code, target bool) (n uint64, ok bool) {
 	for _, f := range slices.Backward(month.Given) {
 		if f.What == what && f.Target == target && f.Hamlet == "" {
@@ -49,7 +49,7 @@ func (m *Map) Figure(month Figures, what population.Code, target bool, h *Hamlet
 	return m.sum(own, h, lastDay(month.Period.Last()), lastDay(on))
 }
 
-// Total returns the sum of a month's figure over all hamlets, each counted once.
+// FigureTotal returns the sum of a manually entered report figure over all hamlets, each counted once.
 func (m *Map) Total(month Figures, what population.Code) (n uint64, ok bool) {
 	own, unknown := m.figuresOf(month, what, false)
 	if len(own)+len(unknown) == 0 {
@@ -81,8 +81,8 @@ func (m *Map) sum(own map[*Hamlet]population.GivenFigure, h *Hamlet, end, day in
 	return n, ok
 }
 
-// figuresOf returns the newest value of a figure for each hamlet, and the values that were
-// typed for names that no hamlet has had.
+// figuresOf returns the newest value of a report figure for each hamlet, and the values entered under
+// names that no hamlet has had.
 func (m *Map) figuresOf(month Figures, what population.Code, target bool) (own map[*Hamlet]population.GivenFigure, unknown map[string]uint64) {
 	own, unknown = make(map[*Hamlet]population.GivenFigure), make(map[string]uint64)
 	for _, f := range month.Given {
@@ -98,7 +98,7 @@ func (m *Map) figuresOf(month Figures, what population.Code, target bool) (own m
 	return own, unknown
 }
 
-// hamletOf returns the hamlet that a figure's name referred to when it was entered.
+// hamletOf returns the hamlet that f.Hamlet referred to when the report figure f was entered.
 func (m *Map) hamletOf(f population.GivenFigure, p population.Period) *Hamlet {
 	known := func(n naming) bool { return n.name == f.Hamlet && n.seq < f.Seq }
 	if slices.ContainsFunc(m.hamlets, func(h *Hamlet) bool { return slices.ContainsFunc(h.names, known) }) {

@@ -24,7 +24,7 @@ type naming struct {
 	stamp
 }
 
-// membership puts an area in a hamlet.
+// membership records that an area belongs to a hamlet from a given day.
 type membership struct {
 	hamlet *Hamlet
 	stamp
@@ -138,7 +138,7 @@ func (m *Map) Predecessors(h *Hamlet) []*Hamlet {
 // ChangeKind is the type of a [Change].
 type ChangeKind string
 
-// The kinds of change.
+// The values of ChangeKind.
 const (
 	Renamed ChangeKind = "renamed" // Old is now called New
 	Merged  ChangeKind = "merged"  // Old became part of New
@@ -193,7 +193,7 @@ func (h *Hamlet) nameAt(at stamp) string {
 	return h.names[i].name
 }
 
-// Code returns a key for h that is unique in the register: its last name, followed by its id if
+// HamletKey returns a key for h that is unique in the register: its latest name, followed by its id if
 // h was merged into another hamlet and the name is not unique.
 func (m *Map) Code(h *Hamlet) string {
 	name := h.Name(Now)

@@ -81,7 +81,7 @@ func (m *Map) foldHamlets() {
 	}
 }
 
-// repeats reports whether an AreaDefined only repeats the name that its form showed: the
+// repeats reports whether the AreaDefined entry p leaves the hamlet name unchanged: the name is the
 // area's previous one, or one that a HamletDefined with a later date had already given.
 func (m *Map) repeats(p placement, later []placement) bool {
 	a := p.areas[0]
@@ -111,8 +111,8 @@ func (m *Map) renamePending(a *area, p placement) bool {
 		a.hamlets[len(a.hamlets)-1].compare(n.stamp) < 0 && a.defs[p.def-1].compare(n.stamp) < 0
 }
 
-// named returns the existing hamlet that a placement refers to, or nil. An entry may use a name
-// that a later-recorded entry has since ended with an earlier date.
+// named returns the existing hamlet that p refers to by name, or nil. p may use a former name if the
+// rename was recorded after p but backdated.
 func (m *Map) named(p placement) *Hamlet {
 	for _, h := range m.hamlets {
 		if h.into == nil && h.Name(Now) == p.name {
@@ -132,7 +132,7 @@ func (m *Map) named(p placement) *Hamlet {
 	return nil
 }
 
-// renames reports whether a placement under a new name takes all open areas of h, and no others.
+// renames reports whether p gives a new name to all open areas of h and to no others.
 func (m *Map) renames(h *Hamlet, p placement, later []placement) bool {
 	month := population.PeriodOf(p.date())
 	for _, a := range m.order {
@@ -153,7 +153,7 @@ func (m *Map) renames(h *Hamlet, p placement, later []placement) bool {
 	return true
 }
 
-// move puts the areas of a placement in h, and ends the hamlets that have no open area left.
+// move puts the areas of p in hamlet h, and merges into h the hamlets left without an open area.
 func (m *Map) move(p placement, h *Hamlet) {
 	var sources []*Hamlet
 	for _, a := range p.areas {

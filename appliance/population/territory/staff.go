@@ -31,7 +31,7 @@ type Staff struct {
 	HamletsWithout int // hamlets in which no open area has a collaborator
 }
 
-// Staff counts the collaborators of the areas for which in returns true.
+// CountStaff counts the collaborators of the areas for which in returns true.
 func (m *Map) Staff(from, to population.Date, in func(population.ID) bool) Staff {
 	s := Staff{Complete: true}
 	day := lastDay(to)
@@ -70,7 +70,7 @@ func (m *Map) Staff(from, to population.Date, in func(population.ID) bool) Staff
 	return s
 }
 
-// openedAfter reports whether an area was added after day to a book that had areas by then.
+// openedAfter reports whether area a was added after day, when the register already had other areas.
 func (m *Map) openedAfter(a *area, day int) bool {
 	return a.defs[0].day > day && slices.ContainsFunc(m.order, func(o *area) bool { return o.defs[0].day <= day })
 }

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Now is the day that selects the current state.
+// Now is the zero Date, which selects the current state when passed to a method of Map.
 var Now population.Date
 
 // Entry is a live entry with the day on which it was recorded.
@@ -34,13 +34,13 @@ type area struct {
 	terms   []term       // in date order
 }
 
-// definition is an AreaDefined with the day from which it holds.
+// definition is an AreaDefined entry with the day on which it takes effect.
 type definition struct {
 	population.AreaDefined
 	stamp
 }
 
-// stamp orders changes: by day (since 1970), then by sequence.
+// stamp is the position of a change in history: its day (since 1970), then its sequence number.
 type stamp struct {
 	day int
 	seq uint64
@@ -55,7 +55,7 @@ func (s stamp) date() population.Date {
 	return population.DateOfDays(s.day)
 }
 
-// always is the day of a change without a date.
+// always is the day number of an undated change, which sorts before all others.
 const always = math.MinInt
 
 func firstDay(d population.Date) int {
@@ -81,7 +81,7 @@ func indexOn[T interface{ when() stamp }](changes []T, day int) int {
 	return i
 }
 
-// stateOn returns the last change on or before day, or the first one.
+// stateOn returns the last of changes on or before day, or the first if all are later.
 func stateOn[T interface{ when() stamp }](changes []T, day int) T {
 	return changes[max(indexOn(changes, day), 0)]
 }

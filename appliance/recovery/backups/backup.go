@@ -35,8 +35,8 @@ const copyVersion = 1
 
 const maxBackupFile = store.MaxManifest
 
-// FolderName returns the name of a station's folder in a target. It includes a hash of the key,
-// because a practice station may have the same number as a real one.
+// FolderName returns the name of a station's folder on a backup drive. It includes a hash of the
+// station's public key, because a practice station may have the same number as a real one.
 func FolderName(station journal.Station, key ed25519.PublicKey) string {
 	sum := sha256.Sum256(key)
 	return fmt.Sprintf("station-%d-%x", station, sum[:4])
@@ -112,7 +112,7 @@ func (c Backup) marshal() ([]byte, error) {
 	b, err := store.EncodeJSON(backupFile{Version: copyVersion, Number: c.Number, Fold: c.State.Fold, Rows: c.State.Rows,
 		State: hex.EncodeToString(c.State.Hash[:]), Manifest: c.Manifest})
 	if len(b) > maxBackupFile {
-		return nil, fmt.Errorf("%w: a backup of %d files", vfs.ErrTooLarge, len(c.Manifest.Files))
+		return nil, fmt.Errorf("%w: a backup of %d files exceeds the manifest size limit", vfs.ErrTooLarge, len(c.Manifest.Files))
 	}
 	return b, err
 }
@@ -134,14 +134,14 @@ func parseBackup(b []byte) (Backup, error) {
 	}
 	hash, err := hex.DecodeString(f.State)
 	if err != nil || len(hash) != len(journal.Hash{}) || f.Version != copyVersion || f.Number < 1 || f.Rows < 0 {
-		return bad(errors.New("a field is out of range"))
+		return bad(errors.New("a field of the backup's description is out of range"))
 	}
 	return Backup{Number: f.Number, Manifest: f.Manifest, State: store.State{Fold: f.Fold, Rows: f.Rows, Hash: journal.Hash(hash)}}, f.Manifest.Check()
 }
 
-// checkVersion returns an error that wraps journal.ErrNewer if b is an intact backupFile, or
-// holds a manifest, of a later version. Such a backup is not damaged, and its pool files must
-// be retained.
+// checkVersion returns an error that wraps journal.ErrNewer if b, the JSON file that describes a
+// backup, has a later format version. Such a backup is not damaged, and its data files must be
+// retained.
 func checkVersion(b []byte) error {
 	if err := store.CheckFileVersion(b, copyVersion); err != nil {
 		return err

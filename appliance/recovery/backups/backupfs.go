@@ -17,8 +17,8 @@ import (
 
 var errReadOnly = errors.New("backup is read-only")
 
-// backupFS presents a pooled backup as a read-only folder in the layout of package store, by
-// mapping the manifest's names to pool files.
+// backupFS presents a nightly backup, whose files are stored by hash, as a read-only folder with the
+// file names in its manifest.
 type backupFS struct {
 	fs       vfs.FS
 	folder   string

@@ -60,8 +60,8 @@ func NewRecoveryCode(rand io.Reader) (RecoveryCode, error) {
 	return RecoveryCode{b.String()}, nil
 }
 
-// checkValue returns a group's check value. It detects one wrong character, two swapped
-// characters, and a group in the wrong position.
+// checkValue returns the check value of one five-character group of a recovery code. It detects one
+// wrong character, two swapped characters, and a group in the wrong position.
 func checkValue(group int, vals [groupSize - 1]byte) byte {
 	sum := pow32(group)
 	for i, v := range vals {
@@ -103,7 +103,8 @@ func ParseRecoveryCode(s string) (RecoveryCode, error) {
 	return c, nil
 }
 
-// ValidGroup reports whether group has the right check character for group n (0 to 4) of a code.
+// ValidCodeGroup reports whether the five characters in group are valid as part n (0 to 4) of a
+// recovery code, according to their check character.
 func ValidGroup(n int, group string) bool {
 	if n < 0 || n >= codeGroups || len(group) != groupSize {
 		return false
@@ -119,7 +120,7 @@ func ValidGroup(n int, group string) bool {
 	return checkValue(n, [groupSize - 1]byte(vals[:groupSize-1])) == vals[groupSize-1]
 }
 
-// Groups returns the code's five groups, for printing.
+// Groups returns the recovery code as five groups of five characters, for printing.
 func (c RecoveryCode) Groups() [codeGroups]string {
 	var g [codeGroups]string
 	for i := range g {

@@ -3,7 +3,7 @@ package backups
 // Arithmetic of the field with 32 elements, x^5 + x^2 + 1, for the check
 // characters of a recovery code.
 
-// mul32 multiplies two elements, each 0 to 31.
+// mul32 multiplies two elements of GF(32), each 0 to 31.
 func mul32(a, b byte) byte {
 	var p byte
 	for ; b > 0; b >>= 1 {
@@ -17,7 +17,7 @@ func mul32(a, b byte) byte {
 	return p
 }
 
-// pow32 is the n-th power of the generator x.
+// pow32 returns the n-th power of the generator x of GF(32).
 func pow32(n int) byte {
 	p := byte(1)
 	for range n {

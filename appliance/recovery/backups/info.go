@@ -62,7 +62,7 @@ func (i Info) check() error {
 	case i.Version != infoVersion:
 		return fmt.Errorf("%w: version %d", ErrBadInfo, i.Version)
 	case i.Station == 0 || len(i.Unit) != 5:
-		return fmt.Errorf("%w: invalid station or unit", ErrBadInfo)
+		return fmt.Errorf("%w: invalid station number or unit code", ErrBadInfo)
 	case len(i.Name) > 200 || len(i.Hub) > 16 || len(i.HubPin) > 200 || len(i.Program) > 200 || len(i.Language) > 16:
 		return fmt.Errorf("%w: a field is too long", ErrBadInfo)
 	}

@@ -42,8 +42,8 @@ func filesIn(list []Backup, name string) iter.Seq[[]byte] {
 	}
 }
 
-// withoutLastGood removes from surplus, for each item that is damaged at the station, the
-// newest backup in which that item is intact. all lists the target's backups, oldest first.
+// withoutLastGood returns surplus, the backups to be pruned, without the newest intact backup of each
+// item that is damaged at the station. all lists the target's backups, oldest first.
 func withoutLastGood(surplus, all []Backup, inv *inventory.Inventory) []Backup {
 	ledgers := make(map[int][]byte)
 	for _, c := range all {
@@ -63,7 +63,7 @@ func withoutLastGood(surplus, all []Backup, inv *inventory.Inventory) []Backup {
 	return surplus
 }
 
-// A Repair reports the outcome of RepairItems for one item.
+// A RepairResult reports the outcome of RepairItems for one item.
 type Repair struct {
 	Name    string            `json:"name"`
 	Outcome inventory.Outcome `json:"outcome"`
@@ -103,8 +103,8 @@ func RepairItems(ctx context.Context, s *store.Store, list []Backup) ([]Repair, 
 	return done, nil
 }
 
-// unnoticed returns the items that a backup has but that are missing or shorter at the station.
-// They may have been lost before the station had a ledger. Phones are excluded, because unused
+// unnoticed returns the items that a backup has but that are missing or shorter at the station; they
+// may have been lost before the station had a ledger. It skips the files of phones, because unused
 // invitations are deleted on purpose.
 func unnoticed(inv *inventory.Inventory, list []Backup) (names []string, err error) {
 	wanted := func(k *inventory.Kind) bool {

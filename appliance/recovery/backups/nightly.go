@@ -17,7 +17,7 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// Station is the source of a backup. *store.Store implements it.
+// A Source is the open station that is backed up. *store.Store implements it.
 type Station interface {
 	BackupTo(ctx context.Context, to store.Sink) (store.Manifest, store.State, error)
 	BackupSize() (int64, error)
@@ -60,7 +60,7 @@ const (
 	defaultStartDelay = 10 * time.Minute
 )
 
-// Nightly schedules, verifies and prunes a station's backups. It is safe for concurrent use.
+// A Scheduler makes, verifies and prunes a station's nightly backups. It is safe for concurrent use.
 type Nightly struct {
 	o Options
 
@@ -71,10 +71,10 @@ type Nightly struct {
 	running bool
 }
 
-// New returns a Nightly with the status that the previous process saved.
+// New returns a backup Scheduler with the status that the previous process saved.
 func New(o Options) (*Nightly, error) {
 	if o.Station == nil || o.KeyFile == "" || o.Targets == nil || o.Home == "" {
-		return nil, errors.New("backups need a station, a key file, targets and a home directory")
+		return nil, errors.New("backups need a station, a key file, target folders and a status directory")
 	}
 	if o.Keep == (Policy{}) {
 		o.Keep = DefaultPolicy
@@ -112,7 +112,7 @@ func (n *Nightly) setRunning(b bool) {
 	}
 }
 
-// save stores the status of the targets just visited. Other targets retain their last known status.
+// save writes the status file with the results of the targets just used. Others keep their last status.
 func (n *Nightly) save(now time.Time, looked []TargetStatus) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -69,7 +69,7 @@ type run struct {
 	errs   []error
 }
 
-// visit backs up to one target.
+// visit backs up to the target t and records the result for the status file.
 func (r *run) visit(ctx context.Context, t Target) {
 	st := r.n.lastStatus(t)
 	p, err := r.n.open(t)
@@ -124,7 +124,7 @@ func (r *run) backUpAndVerify(ctx context.Context, p *repository, st *TargetStat
 	return errors.Join(err, r.verifyOldest(ctx, p, st))
 }
 
-// backUp makes the backup, from the station or from this run's first backup.
+// backUp writes a backup to p, from the station or, if another target already has it, from that target.
 func (r *run) backUp(ctx context.Context, p *repository) (Backup, error) {
 	if r.first != nil {
 		return r.n.copyTo(ctx, *r.first, p)
@@ -185,7 +185,7 @@ func (n *Nightly) copyTo(ctx context.Context, c Backup, p *repository) (Backup, 
 	return n.commit(p, c.Manifest, c.State)
 }
 
-// commit writes the station information and keys, and then, last, the backup's own file.
+// commit completes a backup: it writes the station's Info and encrypted keys, and last the manifest.
 func (n *Nightly) commit(p *repository, m store.Manifest, state store.State) (Backup, error) {
 	if n.o.Info != nil {
 		info, g := n.o.Info(), n.o.Station.Genesis()
@@ -226,9 +226,8 @@ func (n *Nightly) copySealed(p *repository, m store.Manifest) error {
 	return p.replace(KeysFileName, b)
 }
 
-// verify verifies a new backup: the run's first by restoring it, the others, which have the
-// same files, by reading them back. If pool files are damaged, it backs up once more and
-// updates c.
+// verify verifies a new backup: by a test restore in the first target, and by reading the same files
+// back in the others. If stored files are damaged, it backs up once more and updates c.
 func (r *run) verify(ctx context.Context, p *repository, c *Backup) (Verification, error) {
 	how, err := r.verifyOnce(ctx, *c)
 	if !errors.Is(err, store.ErrBadBackup) {
@@ -284,10 +283,10 @@ func (n *Nightly) readBack(ctx context.Context, c Backup) error {
 	return err
 }
 
-// olderEvery is how often a target's oldest backup is verified by restoring it.
+// olderEvery is the interval between test restores of a target's oldest backup.
 const olderEvery = 7 * 24 * time.Hour
 
-// verifyOldest restores a target's oldest backup once a week.
+// verifyOldest verifies a target's oldest backup by a test restore, once a week.
 func (r *run) verifyOldest(ctx context.Context, p *repository, st *TargetStatus) error {
 	if since := r.now.Sub(st.Oldest); since >= 0 && since < olderEvery {
 		return nil

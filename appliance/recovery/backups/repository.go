@@ -23,8 +23,8 @@ import (
 // unchanged.
 var ErrNoSpace = errors.New("not enough disk space for the backup")
 
-// repository is a station's folder in a target. It implements store.Sink by storing each file
-// in the pool under its hash, without duplicates.
+// A repository is a station's folder in a backup target. It implements store.Sink by storing each file
+// once, under its hash, in a pool that all backups share.
 type repository struct {
 	fs      vfs.FS
 	folder  string
@@ -83,7 +83,7 @@ func (p *repository) checkSpace(need uint64) error {
 	return nil
 }
 
-// put writes a file of the pool atomically. The content must match want.
+// put atomically writes a file to the repository. Its size and hash must match want.
 func (p *repository) put(to string, in io.Reader, want store.ManifestFile) error {
 	if err := p.fs.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return err
@@ -123,7 +123,7 @@ func (p *repository) replace(name string, b []byte) error {
 	return vfs.WriteFileAtomic(p.fs, at, b, 0o600)
 }
 
-// commit records a backup of pooled files under the next number.
+// commit writes the manifest of a backup whose files are already stored, under the next backup number.
 func (p *repository) commit(m store.Manifest, state store.State) (Backup, error) {
 	list, bad, err := List(p.fs, p.folder)
 	if err != nil {
@@ -148,7 +148,7 @@ func (p *repository) commit(m store.Manifest, state store.State) (Backup, error)
 	return c, vfs.WriteFileAtomic(p.fs, filepath.Join(p.folder, copiesName, copyName(c.Number)), b, 0o600)
 }
 
-// damaged returns the backup's files that are unreadable in the pool or do not match the manifest.
+// damaged returns the backup's files that are unreadable or do not match the manifest.
 func (p *repository) damaged(c Backup) (bad []store.ManifestFile) {
 	for _, f := range c.Manifest.Files {
 		at := poolPath(p.folder, journal.Hash(f.SHA256))
@@ -160,7 +160,7 @@ func (p *repository) damaged(c Backup) (bad []store.ManifestFile) {
 	return bad
 }
 
-// discard moves damaged files out of the pool, so that they are copied again.
+// discard renames damaged files in the repository, so that the next backup copies them again.
 func (p *repository) discard(bad []store.ManifestFile) error {
 	for _, f := range bad {
 		at := poolPath(p.folder, journal.Hash(f.SHA256))
@@ -188,8 +188,8 @@ func (p *repository) prune(gone []Backup) error {
 	return p.collect()
 }
 
-// collect removes the pool files that no backup references. It first sets corrupt backup files
-// aside, since their references are unknown.
+// collect removes the stored files that no backup references. It first sets corrupt manifests aside,
+// since their references are unknown.
 func (p *repository) collect() error {
 	list, bad, err := List(p.fs, p.folder)
 	if err != nil {
@@ -238,7 +238,7 @@ func (p *repository) eachPooled(fn func(dir, name string) error) error {
 	return err
 }
 
-// size returns the pool's size in bytes.
+// size returns the total size in bytes of the files that the repository stores.
 func (p *repository) size() (sum int64) {
 	_ = p.eachPooled(func(dir, name string) error { // unreadable files are not counted
 		n, err := p.fs.Stat(filepath.Join(dir, name))

@@ -6,9 +6,9 @@ import (
 	"tramxa/appliance/clock"
 )
 
-// A Policy specifies backup retention: the newest backup is retained for each of the last Days
-// days, Weeks weeks and Months months that have one. It counts periods with backups, not
-// elapsed time, so a wrong clock or a long shutdown removes nothing.
+// A RetentionPolicy retains the newest backup of each of the last Days days, Weeks weeks and Months
+// months that have one. It counts periods with backups, not elapsed time, so a wrong clock or a long
+// shutdown removes nothing.
 type Policy struct{ Days, Weeks, Months int }
 
 // DefaultPolicy retains 7 daily, 4 weekly and 12 monthly backups.

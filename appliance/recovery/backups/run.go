@@ -50,8 +50,8 @@ type schedule struct {
 	seen  map[string]bool // targets present at the last check
 }
 
-// due reports whether to make a backup now. This process's own attempts take precedence over
-// stored timestamps.
+// due reports whether to make a backup now. It goes by the time since this process last tried or,
+// before the first try, by the age of the newest backup.
 func (s *schedule) due(tick, now time.Time, trusted bool, st Status) bool {
 	night := now.In(clock.Country).Hour() >= nightFrom && now.In(clock.Country).Hour() < nightTo
 	if !s.tried.IsZero() {
@@ -127,7 +127,7 @@ func (n *Nightly) CopyNewest(ctx context.Context, targets []Target) error {
 	return errors.Join(append(r.errs, ctx.Err(), n.save(now, r.looked))...)
 }
 
-// newest returns the newest backup in the target that Status.Best selects.
+// newest returns the newest backup in the target whose verified backup has the most records.
 func (n *Nightly) newest() (*Backup, error) {
 	best, ok := n.Status().Best()
 	if !ok {
@@ -141,7 +141,7 @@ func (n *Nightly) newest() (*Backup, error) {
 	return &list[len(list)-1], nil
 }
 
-// has reports whether the target's newest backup has c's timestamp.
+// has reports whether the newest backup in target t was made at the same time as c.
 func (n *Nightly) has(t Target, c Backup) bool {
 	g := n.o.Station.Genesis()
 	list, _, err := List(n.o.FS, filepath.Join(t.Dir, FolderName(g.Origin.Station, g.Key)))

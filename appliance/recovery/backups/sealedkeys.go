@@ -43,7 +43,7 @@ type KeysInfo struct {
 	Epoch   journal.Epoch
 }
 
-// sealedHead is the part before the ciphertext.
+// sealedHead is the unencrypted header of the encrypted keys file.
 type sealedHead struct {
 	KeysInfo
 	wrap aesgcm.KeyWrap

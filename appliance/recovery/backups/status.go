@@ -132,13 +132,13 @@ func ReadStatus(fsys vfs.FS, name string) (Status, error) {
 func parseStatus(b []byte) (Status, error) {
 	var s Status
 	if len(b) > maxStatus {
-		return s, errors.New("status is too long")
+		return s, errors.New("backup status file is too large")
 	}
 	if err := store.DecodeJSON(b, &s); err != nil {
 		return Status{}, err
 	}
 	if s.Version != statusVersion {
-		return Status{}, fmt.Errorf("status version %d", s.Version)
+		return Status{}, fmt.Errorf("unsupported backup status version %d", s.Version)
 	}
 	return s, nil
 }

@@ -70,23 +70,22 @@ func VerifyByRestore(ctx context.Context, c Backup, o VerifyOptions) (p VerifyRe
 	}
 	switch {
 	case p.Seq != m.Seq:
-		return p, fmt.Errorf("%w: it ends at record %d, the manifest at %d", ErrDiffers, p.Seq, m.Seq)
+		return p, fmt.Errorf("%w: the restored journal ends at record %d, but the manifest says %d", ErrDiffers, p.Seq, m.Seq)
 	case p.State != restored:
-		return p, fmt.Errorf("%w: its checkpoint does not match its journal", ErrDiffers)
+		return p, fmt.Errorf("%w: the backup's checkpoint does not match its journal", ErrDiffers)
 	}
 	p.Compared, err = c.Matches(p.State)
 	return p, err
 }
 
-// Matches compares a restored register with the state recorded in the backup, and returns
-// ErrDiffers if they differ. It returns false and no error if no state was recorded or the data
-// levels differ.
+// Matches compares a restored register's fingerprint with the one recorded in the backup, and returns
+// ErrDiffers if they differ. It returns false and nil if none was recorded or the data levels differ.
 func (c Backup) Matches(restored store.State) (bool, error) {
 	if c.State.Fold != restored.Fold {
 		return false, nil
 	}
 	if c.State != restored {
-		return false, fmt.Errorf("%w: %d rows, %x; the backup recorded %d rows, %x", ErrDiffers, restored.Rows, restored.Hash[:8], c.State.Rows, c.State.Hash[:8])
+		return false, fmt.Errorf("%w: got %d rows with hash %x, but the backup recorded %d rows with hash %x", ErrDiffers, restored.Rows, restored.Hash[:8], c.State.Rows, c.State.Hash[:8])
 	}
 	return true, nil
 }
@@ -107,8 +106,8 @@ func checkRestoreSpace(dir string, size int64) error {
 	return nil
 }
 
-// stateOf opens a station, returns the state of its register and closes it. If items is not
-// nil, it also checks the inventory.
+// stateOf opens a station, returns its register's fingerprint and closes it. If items is not nil, it
+// also checks the inventory.
 func stateOf(ctx context.Context, o store.Options, items *inventory.Problems) (journal.Seq, store.State, error) {
 	s, err := store.Open(ctx, o)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-// Files in the way, and data copied off a disk that cannot be installed, are renamed and never deleted.
+// occupied reports whether dir exists and is not empty.
 
 func occupied(dir string) (bool, error) {
 	names, err := os.ReadDir(dir)
@@ -21,7 +21,7 @@ func occupied(dir string) (bool, error) {
 	return len(names) > 0, err
 }
 
-// setAside renames an existing data directory, and the key file if it holds other keys.
+// setAside renames an existing data directory, and the key file if it belongs to another station.
 func (t Target) setAside(keys store.Keys) (aside []string, err error) {
 	full, err := occupied(t.Dir)
 	if err != nil {
@@ -47,8 +47,8 @@ func (t Target) setAside(keys store.Keys) (aside []string, err error) {
 	return aside, nil
 }
 
-// abort ends an attempt that a retry would not fix, and returns err. Data copied off a disk is
-// retained under a name that Find can find, because the disk may not be readable again.
+// abort cleans up after an installation that a retry would not fix, and returns err. Data copied off a
+// disk is kept where Find can locate it, because the disk may not be readable again.
 func (t Target) abort(f Found, temp string, err error) error {
 	if f.Kind != Station {
 		return errors.Join(err, os.RemoveAll(temp))

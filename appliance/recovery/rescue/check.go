@@ -24,7 +24,7 @@ type CheckResult struct {
 	Err    error // the error that prevented part of the check
 }
 
-// A Lane summarizes one checked journal.
+// A LaneSummary gives the record count and last sequence of one verified journal lane.
 type Lane struct {
 	Lane    journal.Lane
 	Records uint64

@@ -18,7 +18,7 @@ var ErrNoSpace = errors.New("not enough disk space")
 
 const unfinished = ".unfinished"
 
-// ExtractOptions configure Extract.
+// ExtractOptions configure ExtractStation.
 type ExtractOptions struct {
 	To       string // parent of the new folder
 	WithKey  bool   // copy the key file too, so that the drive alone gives access to the data
@@ -28,7 +28,7 @@ type ExtractOptions struct {
 	Log      *Log
 }
 
-// An Extraction describes the copy that Extract made. It is stored there as takeoff.json, version 1.
+// An Extraction describes the copy that ExtractStation made. It is stored there as takeoff.json, version 1.
 type Extraction struct {
 	Version int     `json:"version"`
 	Folder  string  `json:"folder"` // holds station/, takeoff.json and optionally keys/
@@ -39,9 +39,9 @@ type Extraction struct {
 	Bad     []Range `json:"unreadable,omitempty"`
 }
 
-// Extract copies a station off a possibly failing disk, which it does not modify, into a new
+// ExtractStation copies a station off a possibly failing disk, which it does not modify, into a new
 // folder. Unreadable ranges are retried in small blocks at the end; those that still fail are
-// zero-filled and listed. Find can locate the copy, and Move can repair and install it.
+// zero-filled and listed. Find can locate the copy, and MoveStation can repair and install it.
 func Extract(ctx context.Context, f Found, o ExtractOptions) (t Extraction, err error) {
 	o.FS = cmp.Or(o.FS, vfs.OS)
 	if o.Now == nil {

@@ -18,10 +18,10 @@ import (
 	"tramxa/appliance/store"
 )
 
-// Kind distinguishes a station from a backup in a Found.
+// Kind says whether a result of Find is a station's data directory or a backup.
 type Kind string
 
-// The kinds of Found.
+// The kinds of result that Find returns.
 const (
 	Station Kind = "station" // a station's data directory
 	Backup  Kind = "backup"  // a backup of a station
@@ -45,7 +45,7 @@ type Found struct {
 	Err error
 }
 
-// Newer returns f.Err if it wraps journal.ErrNewer, and nil otherwise.
+// NewerVersionErr returns f.Err if a newer program version wrote the station or backup, and otherwise nil.
 func (f Found) Newer() error {
 	if errors.Is(f.Err, journal.ErrNewer) {
 		return f.Err
@@ -53,8 +53,8 @@ func (f Found) Newer() error {
 	return nil
 }
 
-// Unreadable returns the result of Newer if even the genesis cannot be read. No key can be
-// matched then, so a missing key is not the problem to report.
+// NewerGenesisErr returns f.Err if even the genesis is in a newer version's format, and otherwise nil.
+// No key file can be matched then, so a missing key is not the problem to report.
 func (f Found) Unreadable() error {
 	if len(f.Genesis.Key) > 0 {
 		return nil
@@ -155,7 +155,7 @@ func (w *walk) dir(dir string, depth int) {
 	}
 }
 
-// file records the named file if it holds keys.
+// file adds the named file to the search results if it is a plain or encrypted key file.
 func (w *walk) file(dir, base string) {
 	name := filepath.Join(dir, base)
 	switch {
@@ -207,7 +207,7 @@ func (w *walk) collect(dir string, names map[string]bool) bool {
 	return ok
 }
 
-// FromBackup returns the Found for a backup whose location is already known.
+// DescribeBackup describes an already located backup in the form that Find returns.
 func FromBackup(c backups.Backup) Found {
 	f := Found{Kind: Backup, Path: c.Folder, Backup: c, Changed: c.Made(), Bytes: c.Size()}
 	src, dir := c.FS()
@@ -253,7 +253,7 @@ func stationAt(dir string) (f Found, ok bool) {
 	return f, true
 }
 
-// match sets f's key files to the closest matching ones.
+// match sets f's key files to those that belong to its station and have the most similar path.
 func (w *walk) match(f *Found) {
 	closeness := func(name string) int { return commonLen(name, f.Path) }
 	best := -1

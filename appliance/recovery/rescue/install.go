@@ -38,7 +38,7 @@ type Target struct {
 	Log      *Log
 }
 
-// A Result describes a station that Move, Restore or FromHub has installed.
+// A Result describes a station that MoveStation, Restore or RestoreFromHub has installed.
 type Result struct {
 	Dir      string
 	Seq      journal.Seq
@@ -52,13 +52,13 @@ type Result struct {
 	Items    inventory.Problems   // damaged or missing items
 }
 
-// Move installs a station from another disk on this PC. It copies the directory without
-// modifying it, repairs damage from t.Sources, opens the copy once and renames it into place.
-// keys must be the station's. The station number, epoch and accounts are retained, but the hub
-// sees a new copy of the station.
+// MoveStation installs a station from another disk on this PC. It copies the directory without
+// modifying it, repairs damage from t.Sources, opens the copy once and renames it into place. keys must
+// be the station's. The station number, epoch and accounts are retained, but the hub sees a new copy of
+// the station.
 //
-// If a newer version wrote the station, Move returns journal.ErrNewer. The data copied so far
-// is kept next to t.Dir, and the error names the folder.
+// If a newer version wrote the station, MoveStation returns journal.ErrNewer. The data copied so far is
+// kept next to t.Dir, and the error names the folder.
 func Move(ctx context.Context, f Found, keys store.Keys, t Target) (Result, error) {
 	t = t.defaults()
 	if store.InUse(f.Path) {
@@ -144,15 +144,15 @@ func (t Target) defaults() Target {
 	return t
 }
 
-// options returns the store options for the station under construction.
+// options returns the store options for the temporary directory of the station being installed.
 func (t Target) options(dir string) store.Options {
 	return store.Options{Dir: dir, KeyFile: t.KeyFile + unfinished, Reserve: t.Reserve, Ballast: -1, Progress: t.Progress}
 }
 
-// install implements Move, Restore and FromHub. It checks the destination, fills a temporary
-// directory and opens it once. Only then does it set existing files aside and rename the
-// directory into place. It is safe to interrupt and rerun: existing files survive under their
-// old or new name.
+// install implements MoveStation, Restore and RestoreFromHub. It checks the destination, fills a
+// temporary directory and opens it once. Only then does it set existing files aside and rename the
+// directory into place. It is safe to interrupt and rerun: existing files survive under their old or
+// new name.
 func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func(dir string, s *Result) error) (s Result, err error) {
 	g := f.Genesis
 	defer func() {
@@ -164,7 +164,7 @@ func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func
 		return s, err
 	}
 	if len(g.Key) == 0 {
-		return s, hint.Wrap(fmt.Errorf("%w: its genesis cannot be read: %s", store.ErrBadBackup, f.Problem), "choose another backup")
+		return s, hint.Wrap(fmt.Errorf("%w: the station's genesis cannot be read: %s", store.ErrBadBackup, f.Problem), "choose another backup")
 	}
 	if !g.Key.Equal(keys.Signer.Public()) {
 		return s, fmt.Errorf("%w: the keys belong to another station", journal.ErrWrongKey)
@@ -221,9 +221,9 @@ func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func
 	return s, vfs.OS.SyncDir(filepath.Dir(t.Dir))
 }
 
-// compare checks the register against the state recorded in the backup. On a mismatch it
-// rebuilds the register from the verified journal. If that differs too, the recorded state is
-// wrong, which is only reported.
+// compare checks the register against the fingerprint recorded in the backup. On a mismatch it rebuilds
+// the register from the verified journal. If that differs too, the recorded fingerprint is wrong, which
+// is only reported.
 func (t Target) compare(ctx context.Context, f Found, dir string, s *Result) (err error) {
 	if s.Matches, err = f.Backup.Matches(s.State); err == nil {
 		return nil
@@ -259,7 +259,7 @@ func (t Target) checkDestination(keys store.Keys) error {
 	return nil
 }
 
-// foreignKey reports whether t.KeyFile exists and holds anything but keys.
+// foreignKey reports whether t.KeyFile exists and is unreadable or holds keys other than the given ones.
 func (t Target) foreignKey(keys store.Keys) bool {
 	old, err := store.ReadKeys(vfs.OS, t.KeyFile)
 	if errors.Is(err, store.ErrNoKeys) {
@@ -268,8 +268,7 @@ func (t Target) foreignKey(keys store.Keys) bool {
 	return err != nil || !old.Signer.Equal(keys.Signer)
 }
 
-// repair rebuilds the copy's damaged journals, if any, from the sources. It fails if no source
-// has the lost records.
+// repair rebuilds any damaged journal in dir from t.Sources. It fails if none has the lost records.
 func (t Target) repair(ctx context.Context, dir string, keys store.Keys, s *Result) (err error) {
 	if err := repairGenesis(dir, keys.Epoch); err != nil {
 		return err

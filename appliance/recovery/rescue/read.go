@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// A Range is an unreadable part of a file. The copy has zeros in its place.
+// An UnreadableRange is a part of a file that could not be read. The copy has zeros in its place.
 type Range struct {
 	File   string `json:"file"` // relative to the station's directory, with slashes
 	Offset int64  `json:"offset"`
@@ -151,7 +151,7 @@ func read(f vfs.File, p []byte, off int64, times int) bool {
 	return false
 }
 
-// refill reads a hole again in small blocks.
+// refill retries an unreadable range in small blocks and writes those that it can read to the copy.
 func (c *copier) refill(r Range) (err error) {
 	in, err := c.fs.OpenFile(c.src(r.File), os.O_RDONLY, 0)
 	if err != nil {

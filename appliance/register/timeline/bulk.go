@@ -16,7 +16,8 @@ import (
 // pass and do not change any result.
 const bulkAfter = 50
 
-// YoungChildren returns the children of a woman and her duplicates who may have been born in a pregnancy that the book records.
+// YoungChildren returns those children of a woman, or of her merged duplicates, who are young enough
+// that the register may record the pregnancy.
 func (r *Reader) YoungChildren(id population.ID) (list []*population.Person) {
 	for _, c := range childrenOf(r.v, r.youngChildren, Records(r.v, id)) {
 		list = append(list, c.Person)
@@ -24,7 +25,7 @@ func (r *Reader) YoungChildren(id population.ID) (list []*population.Person) {
 	return list
 }
 
-// youngChildren lists the children of one record who were born since maxPregnancy days before the book opened.
+// youngChildren lists a woman's children born at most maxPregnancy days before the opening date, or later.
 func (r *Reader) youngChildren(mother population.ID) []population.ID {
 	if r.asked.children++; r.asked.children == 1 {
 		r.youngSince = r.v.Opening().Date.Days() - maxPregnancy

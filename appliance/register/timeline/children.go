@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// A Count is the number of a woman's living children.
+// A ChildCount is the number of a woman's living children.
 type Count struct {
 	Total           int
 	Sons, Daughters int  // they add up to less than Total if the sex of some children is unknown
@@ -40,7 +40,7 @@ type report struct {
 	current bool
 }
 
-// precedes reports whether an event with the given date and sequence is not included in r.
+// precedes reports whether a birth or death with the given date and sequence number came after r.
 func (r report) precedes(date population.Date, seq uint64) bool {
 	if r.current || overlap(r.date, date) {
 		return seq > r.seq && date.Before(r.date) != population.Yes && date != r.date && !date.IsZero()
@@ -141,12 +141,12 @@ func (f *family) byBirthOrder(b Book) (born int) {
 	return born
 }
 
-// Living counts a woman's living children from all entries in b. Unlike Reader.Children, it
+// LivingChildren counts a woman's living children from all entries in b. Unlike Reader.Children, it
 // cannot establish that a woman is childless.
 func Living(b Book, mother population.ID) Count { return familyOf(b, Records(b, mother), Always).Count }
 
-// ReportedBirths returns the number of a woman's live births, apart from one child, if she reported a number of children or
-// another birth has an order. Otherwise it returns 0.
+// ReportedBirths returns the number of a woman's live births, excluding the child except. It returns 0
+// unless she reported a number of children or another of her births records its birth order.
 func ReportedBirths(b Book, mother, except population.ID) int {
 	f := familyOf(withoutChild{b, except}, Records(b, mother), Always)
 	if !f.reported {
@@ -164,7 +164,6 @@ func (w withoutChild) Children(mother population.ID) []population.ID {
 	return slices.DeleteFunc(w.Book.Children(mother), func(id population.ID) bool { return id == w.child })
 }
 
-// births returns the number of live births.
 func (f *family) births(b Book) int { return max(f.Total+f.dead, f.byBirthOrder(b)) }
 
 // NextBirthOrder returns the order (con thứ mấy) of a child that a woman bears today. Within six months of a delivery

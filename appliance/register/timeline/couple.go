@@ -15,7 +15,7 @@ const (
 	stopSeparated population.Code = 7
 )
 
-// men indexes the few men who use a method of their own.
+// men indexes the few men who use a contraceptive method of their own.
 type men struct {
 	byID       map[population.ID]*history // by canonical id
 	households map[population.ID]bool     // where they have lived
@@ -72,8 +72,9 @@ func aboutVasectomy(e population.Entry) bool {
 	return false
 }
 
-// wifeAt returns the state of a woman in the marriage that an entry on her record is about: the one on the entry's date (dated is true),
-// or, if she was not a wife in this book then, the one at the time of writing.
+// wifeAt returns a woman's state during the marriage that her health entry l concerns. That is her
+// state on the entry's date (dated is true) if she was registered as married then, and otherwise her
+// state when the entry was written.
 func (r *Reader) wifeAt(p *population.Person, l population.LiveEntry) (then *population.Person, dated bool) {
 	if e, ok := l.Entry.(population.ContraceptionStarted); !ok || e.How != HowInUse {
 		if then, _ = r.v.PersonAsOf(p.ID, l.Entry.When(), 0); then != nil && then.Marital == population.Married {
@@ -87,8 +88,9 @@ func (r *Reader) wifeAt(p *population.Person, l population.LiveEntry) (then *pop
 	return p, false
 }
 
-// stillApplies reports whether a vasectomy on a woman's own timeline counts for her on a day: the man is not in the book,
-// and the marriage has not ended. The vasectomy of a man in the book is found through him.
+// stillApplies reports whether a vasectomy recorded for a wife counts for her on a day: her husband is
+// not in the register, and the marriage has not ended. A registered man's vasectomy is on his own
+// timeline.
 func (r *Reader) stillApplies(p *population.Person, s *Spell, per population.Period, day population.Date) bool {
 	e, _ := r.v.Entry(s.Seq)
 	if r.index().owner[s.Seq] != 0 || e == nil {
@@ -128,8 +130,9 @@ func (r *Reader) husbandUses(p *population.Person, per population.Period, day po
 	return nil
 }
 
-// byMaritalPriority returns the states of a person's records in a period, the one that decides the marital status first.
-// The latest statement decides, but a line that was registered as never married, or without a status, loses to any other.
+// byMaritalPriority returns the states of a person and the person's merged duplicates in a period,
+// starting with the one that decides the marital status. The most recently stated status wins, but one
+// registered as never married or unknown loses to any other.
 func (r *Reader) byMaritalPriority(p *population.Person, per population.Period) []*population.Person {
 	states := []*population.Person{p}
 	for _, id := range recordsIn(r.v, p.ID, per)[1:] {
@@ -167,7 +170,8 @@ func (r *Reader) Marital(p *population.Person, per population.Period) population
 	return r.v.MaritalIn(p, per)
 }
 
-// Spouse returns the canonical id of a person's last known spouse, or 0. p is the person's state in the period.
+// Spouse returns the id of a person's last known spouse, following merges, or 0. p is the person's
+// state in the period.
 func (r *Reader) Spouse(p *population.Person, per population.Period) population.ID {
 	for _, state := range r.byMaritalPriority(p, per) {
 		if id := r.v.SpouseOf(state); id != 0 || state.Marital > population.Married {

@@ -9,9 +9,11 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Events calls fn for every start of a method, stop of a method and pregnancy that counts in the periods from to to, until fn returns false.
-// An event is a ContraceptionStarted, ContraceptionStopped or PregnancyNoticed whose Person is canonical and whose Period is set.
-// It need not be in the journal: the sequence of a stop may be that of the pregnancy, birth or method that implies it.
+// EachEvent calls fn for every start or stop of a contraceptive method and every pregnancy that counts
+// in the given range of periods, until fn returns false. An event is a ContraceptionStarted,
+// ContraceptionStopped or PregnancyNoticed with its Period set and its Person resolved through merges.
+// It need not be in the journal: an implied stop has the sequence number of the pregnancy, birth or
+// method that implies it.
 func (r *Reader) Events(from, to population.Period, fn func(population.LiveEntry) bool) error {
 	concerned := make(map[population.ID]bool)
 	note := func(l population.LiveEntry) bool {
@@ -50,22 +52,22 @@ func (r *Reader) Events(from, to population.Period, fn func(population.LiveEntry
 	return r.Err()
 }
 
-// A class groups the events of one kind and method.
+// A class identifies the events that have the same entry kind and contraceptive method.
 type class struct {
 	kind   population.Kind
 	method population.Code
 }
 
-// An event is a candidate for counting.
+// An event is a start or stop of a method, or a pregnancy, that a report may count.
 type event struct {
 	population.LiveEntry
 	class
 	key uint64 // identifies it in the timelines of different periods
 }
 
-// eventsOf returns a person's events that count by the end of last. It rebuilds the timeline for each period that has entries
-// and reports only the events that exceed those of earlier periods. So an entry that is written late
-// changes no earlier period, and cannot make an event count again.
+// eventsOf returns a person's events that count by the end of period last. It rebuilds the timeline for
+// each period that has entries and adds only the events that earlier periods lack. A late entry
+// therefore changes no earlier period and cannot make an event count twice.
 func (r *Reader) eventsOf(h *history, last population.Period) (list []population.LiveEntry) {
 	var periods []population.Period
 	for _, l := range h.entries {
@@ -133,7 +135,8 @@ func (r *Reader) candidates(id population.ID, t Timeline, stays []population.Sta
 // stopSwitched is the code of the list contraception_stop for a change of method.
 const stopSwitched population.Code = 4
 
-// stopOf returns the stop that ends s. The result ok is false if there is none, or if it only corrects what the book knew.
+// stopOf returns the ContraceptionStopped event that ends s. ok is false if s has not ended, or if its
+// end only corrects outdated data.
 func stopOf(s Spell, stays []population.Stay) (stop population.ContraceptionStopped, ok bool) {
 	if s.End == Open || s.End == Replaced || s.Method == Vasectomy && s.End != Stopped {
 		return stop, false
@@ -165,8 +168,8 @@ func stopOf(s Spell, stays []population.Stay) (stop population.ContraceptionStop
 	return stop, true
 }
 
-// livedHere reports whether a date may lie in one of the stays. A person who was registered, or found missing,
-// has lived in the commune before that.
+// livedHere reports whether a person with the given stays may have lived in the commune on date. A
+// person added by initial registration or by a correction also lived there before being added.
 func livedHere(stays []population.Stay, date population.Date) bool {
 	return slices.ContainsFunc(stays, func(s population.Stay) bool {
 		came := s.In == population.CauseArrival || s.In == population.CauseMoved

@@ -19,7 +19,7 @@ type Reader struct {
 	read struct {
 		id      population.ID
 		entries []population.LiveEntry
-	} // the last result of Entries
+	} // the last result of HealthEntries
 
 	// The indexes of bulk.go.
 	asked      struct{ children, marital int }
@@ -36,7 +36,7 @@ func (r *Reader) setErr(err error) { r.err = cmp.Or(r.err, err) }
 // NewReader returns a Reader for v.
 func NewReader(v *register.View) *Reader { return &Reader{v: v} }
 
-// Status is the state of a person on a day. At most one field is not nil.
+// Status holds the contraceptive method or the pregnancy of a person on a day. At most one is not nil.
 type Status struct {
 	Method    *Spell // for a married woman, her own or else her husband's
 	Pregnancy *Pregnancy
@@ -50,7 +50,7 @@ type history struct {
 	Timeline
 }
 
-// history returns the entries of the records of one person. The result is valid until the next call.
+// history returns the health history of a person, given all her ids. It is valid until the next call.
 func (r *Reader) history(records []population.ID) *history {
 	if slices.Equal(r.last.records, records) {
 		return &r.last
@@ -64,7 +64,7 @@ func (r *Reader) history(records []population.ID) *history {
 	return &r.last
 }
 
-// in returns the timeline of the entries that count by the end of per.
+// in returns the timeline built from the entries that count in period per or earlier.
 func (h *history) in(b Book, per population.Period) Timeline {
 	later := func(l population.LiveEntry) bool { return population.EffectivePeriod(l.Entry) > per }
 	n := 0
@@ -101,7 +101,7 @@ func (r *Reader) Timeline(p *population.Person) Timeline {
 	return Of(r.v, p.ID)
 }
 
-// On returns the status of a person at the end of a day, using all entries.
+// StatusOn returns a person's method or pregnancy at the end of a day, using all entries.
 func (r *Reader) On(p *population.Person, day population.Date) Status {
 	// Only a husband's method depends on her state on that day.
 	if p.Sex != population.Male && len(r.index().byID) > 0 {
@@ -112,8 +112,8 @@ func (r *Reader) On(p *population.Person, day population.Date) Status {
 	return r.status(p, Always, day)
 }
 
-// In returns the status of a person at the end of a period, by the entries that count until then.
-// p is the person's state in that period.
+// StatusIn returns a person's method or pregnancy at the end of a period, using the entries that count
+// until then. p is the person's state in that period.
 func (r *Reader) In(p *population.Person, per population.Period) Status {
 	s := r.status(p, per, per.Last())
 	if s == (Status{}) {
@@ -131,12 +131,12 @@ func (r *Reader) In(p *population.Person, per population.Period) Status {
 	return s
 }
 
-// Methods returns a function that looks up the method in use at the end of a day.
+// MethodLookup returns a function that looks up a person's method at the end of the given day.
 func (r *Reader) Methods(day population.Date) func(*population.Person) *Spell {
 	return func(p *population.Person) *Spell { return r.On(p, day).Method }
 }
 
-// PregnantIn reports whether In would return a pregnancy. It is faster for a woman who never was pregnant.
+// PregnantIn reports whether p is pregnant at the end of a period. It is usually faster than StatusIn.
 func (r *Reader) PregnantIn(p *population.Person, per population.Period) bool {
 	ever := slices.ContainsFunc(Records(r.v, p.ID), func(id population.ID) bool {
 		h := r.v.Health(id)

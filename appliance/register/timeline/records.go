@@ -19,10 +19,10 @@ type Book interface {
 // Always is the period that includes every entry.
 const Always = ^population.Period(0)
 
-// maxRecords bounds the records of one person, so that a cycle of links cannot loop forever.
+// maxRecords limits how many merged duplicates of one person are followed, in case the merges form a cycle.
 const maxRecords = 64
 
-// Canonical returns the record that id was merged into, or id if it is not a duplicate.
+// CanonicalID returns the person into whom id was merged, or id itself if it is not a duplicate.
 func Canonical(b Book, id population.ID) population.ID {
 	if index, ok := b.(interface {
 		MergedInto(population.ID) population.ID
@@ -46,10 +46,10 @@ func canonical(b Book, p *population.Person) *population.Person {
 	return p
 }
 
-// Records returns id followed by every record that was merged into it, directly or not.
+// MergedIDs returns id followed by every duplicate that was merged into it, directly or not.
 func Records(b Book, id population.ID) []population.ID { return recordsIn(b, id, Always) }
 
-// recordsIn is like Records, but omits duplicates that the book still counts at the end of per.
+// recordsIn is like MergedIDs, but omits duplicates that were merged after period per.
 func recordsIn(b Book, id population.ID, per population.Period) []population.ID {
 	ids := []population.ID{id}
 	for i := 0; i < len(ids) && len(ids) < maxRecords; i++ {
@@ -106,7 +106,7 @@ func maritalSetBy(e population.Entry) population.Code {
 	return 0
 }
 
-// Without returns a view of b whose Live method omits the entries for which skip returns true.
+// FilterEntries returns a Book like b that omits the live entries for which skip returns true.
 func Without(b Book, skip func(population.LiveEntry) bool) Book { return filtered{b, skip} }
 
 type filtered struct {
@@ -118,14 +118,14 @@ func (f filtered) Live(ref population.Ref) []population.LiveEntry {
 	return slices.DeleteFunc(f.Book.Live(ref), f.skip)
 }
 
-// A child is one of a woman's children, however many records it has.
+// A child is one of a woman's children, together with any duplicates merged into it.
 type child struct {
 	*population.Person                 // the canonical record
 	first              population.Stay // the earliest stay of any record
 	birth              population.Stay // the stay that began with the birth; zero if the child was not born into this book
 }
 
-// childrenOf resolves the records that list returns for each of a woman's records.
+// childrenOf returns the children that list yields for any of a woman's ids, with duplicates merged.
 func childrenOf(b Book, list func(population.ID) []population.ID, records []population.ID) (children []child) {
 	for _, mother := range records {
 		for _, id := range list(mother) {

@@ -9,7 +9,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// sameWedding is how many days apart two records of one marriage or divorce may be dated: one may have the wedding and the other the certificate.
+// sameWedding is how many days apart two entries for one marriage or divorce may be dated: one may have
+// the date of the wedding and the other that of the certificate.
 const sameWedding = 365
 
 // Repeated reports whether the entry l about the person id repeats an earlier one that was
@@ -43,7 +44,7 @@ func Repeated(b *register.View, l population.LiveEntry, id population.ID) bool {
 	})
 }
 
-// same reports whether two entries of one kind, written for different records of one person, describe one event.
+// same reports whether two entries of one kind, written for duplicates of one person, describe one event.
 func same(b Book, first, second population.LiveEntry, records []population.ID) bool {
 	x, y := first.Entry.When(), second.Entry.When()
 	switch e := first.Entry.(type) {

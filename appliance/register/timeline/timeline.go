@@ -30,10 +30,10 @@ const (
 	lateStop     = 365 // from the end of a method until a recorded stop is a new event
 )
 
-// End says how a spell or a pregnancy ended.
+// EndReason says why the use of a contraceptive method, or a pregnancy, ended.
 type End uint8
 
-// The values of End.
+// The values of EndReason.
 const (
 	Open        End = iota // no entry ends it
 	Stopped                // an entry records the stop of the method, or the end of the pregnancy
@@ -43,7 +43,7 @@ const (
 	ByBirth                // of a pregnancy
 )
 
-// A Spell is a time in which one method of contraception was used.
+// A MethodUse is an interval in which one method of contraception was used.
 type Spell struct {
 	Method, How, Place population.Code
 	From               population.Date
@@ -80,10 +80,10 @@ type Timeline struct {
 	Pregnancies []Pregnancy
 }
 
-// Of returns the timeline of a person's own entries. Use a Reader to include a spouse's method.
+// ForPerson returns the timeline of a person's own entries. Use a Reader to include a spouse's method.
 func Of(b Book, id population.ID) Timeline { return Until(b, id, population.Date{}) }
 
-// Until is like Of, but omits entries and births that are certainly after day. The zero day omits nothing.
+// ForPersonUntil is like ForPerson, but omits entries and births certainly after day, unless day is zero.
 func Until(b Book, id population.ID, day population.Date) Timeline {
 	records := Records(b, id)
 	entries := withBirths(live(b, population.TypeHealth, records), childrenOf(b, b.Children, records))
@@ -115,7 +115,7 @@ func (t Timeline) PregnancyOn(day population.Date) *Pregnancy {
 	return nil
 }
 
-// Unstopped returns the spell that has no recorded end, or nil.
+// OpenMethod returns the use of a contraceptive method that has no recorded end, or nil.
 func (t Timeline) Unstopped() *Spell {
 	for i := range t.Spells {
 		if t.Spells[i].End == Open {
@@ -141,7 +141,7 @@ func (t Timeline) last() *Pregnancy {
 	return &t.Pregnancies[len(t.Pregnancies)-1]
 }
 
-// LastSpell returns the latest spell of a method, or nil.
+// LastUse returns the latest interval in which the given contraceptive method was used, or nil.
 func (t Timeline) LastSpell(method population.Code) *Spell {
 	for i := len(t.Spells) - 1; i >= 0; i-- {
 		if t.Spells[i].Method == method {
@@ -151,7 +151,7 @@ func (t Timeline) LastSpell(method population.Code) *Spell {
 	return nil
 }
 
-// birth stands for a child among a woman's entries.
+// birth is a synthetic entry that puts the birth of a child on the mother's timeline.
 type birth struct {
 	population.Birth
 	here bool // the child was born into this book
@@ -255,13 +255,13 @@ func (b *builder) start(e population.ContraceptionStarted) {
 	b.Spells = append(b.Spells, s)
 }
 
-// repeats reports whether e only confirms s, the open spell of the same method.
+// repeats reports whether e only confirms s, an ongoing use of the same contraceptive method.
 func repeats(s *Spell, e population.ContraceptionStarted) bool {
 	return e.How == HowInUse || e.Method == Vasectomy || e.Method == sterilization ||
 		s.From == e.Date && s.How != HowInUse || s.person != e.Person && near(s.From, e.Date, sameEvent)
 }
 
-// arrivedAfter reports whether the person arrived from another commune after a date, and by the current entry.
+// arrivedAfter reports whether the person moved into the commune between date and the entry being applied.
 func (b *builder) arrivedAfter(date population.Date) bool {
 	return slices.ContainsFunc(staysOf(b.book, b.records), func(s population.Stay) bool {
 		return s.In == population.CauseArrival && date.Before(s.From) == population.Yes && s.From.Days() <= b.day
@@ -328,7 +328,7 @@ func (b *builder) notice(e population.PregnancyNoticed) {
 	}
 }
 
-// lapse sets the day on which g is over if nothing ends it.
+// lapse sets the day on which the pregnancy g is assumed to be over if no entry ends it.
 func (g *Pregnancy) lapse() {
 	g.to = g.from + maxPregnancy + 1
 	if !g.Due.IsZero() {

@@ -28,7 +28,7 @@ const (
 	MaxDates = 1000
 )
 
-// ErrInvalid is returned by Check.
+// ErrInvalid is returned by [Calendar.Check] for an inconsistent or oversized calendar.
 var ErrInvalid = errors.New("invalid calendar: a deadline needs a first month and 1 to 60 working days; at most 1,000 dates are allowed, and none may be both a holiday and a working day")
 
 // Set adds a rule and removes those that start in the same month or later.

@@ -26,7 +26,7 @@ const (
 	maxText  = 200
 )
 
-// Circular is a set of dated changes to layouts, code lists and report delivery.
+// Circular is a set of dated changes to report layouts, code lists, and report recipients and deadlines.
 type Circular struct {
 	Version int                      `json:"version"`
 	Name    string                   `json:"name"`              // official name, such as Thông tư 05/2027/TT-BYT
@@ -56,10 +56,10 @@ func Parse(data []byte) (Circular, error) {
 		return Circular{}, fmt.Errorf("%w: format version is %d, want %d", ErrFormat, c.Version, version)
 	}
 	if c.Name == "" || len(c.Name) > maxName {
-		return Circular{}, fmt.Errorf("%w: a name of up to %d bytes is needed", ErrFormat, maxName)
+		return Circular{}, fmt.Errorf("%w: the circular needs a name of at most %d bytes", ErrFormat, maxName)
 	}
 	if len(c.Layouts)+len(c.Codes) == 0 && c.Reports == nil {
-		return Circular{}, fmt.Errorf("%w: it changes nothing", ErrFormat)
+		return Circular{}, fmt.Errorf("%w: the circular changes nothing", ErrFormat)
 	}
 	if c.Reports != nil {
 		if err := c.Reports.check(); err != nil {
@@ -79,7 +79,7 @@ func Parse(data []byte) (Circular, error) {
 
 func checkCodes(items []Code) error {
 	if len(items) == 0 || len(items) > maxItems {
-		return fmt.Errorf("want 1 to %d codes", maxItems)
+		return fmt.Errorf("the list must have 1 to %d codes", maxItems)
 	}
 	seen := make(map[[2]any]bool)
 	for _, it := range items {

@@ -20,7 +20,8 @@ type Reports struct {
 	DueDays   int               `json:"due_days,omitempty"` // working days after the end of the period
 }
 
-// defaultReports follows the requirements of one province in 2026.
+// defaultReports holds the report settings used until a circular changes them. They follow one
+// province's 2026 rules.
 var defaultReports = Reports{Parent: "UBND {unit}", Receivers: []string{"Chi cục Dân số tỉnh", "Ban Dân số xã, phường", "Lưu: VT"}, DueDays: 15}
 
 func (r *Reports) check() error {
@@ -56,7 +57,7 @@ func ReportsOf(v *register.View, month population.Period) Reports {
 	return now
 }
 
-// ParentOffice returns the name of the superior office for a commune such as "xã Ia Grai".
+// ParentOffice returns the supervising office printed in the report heading of a commune such as "xã Ia Grai".
 func (r Reports) ParentOffice(unit string) string {
 	return strings.ReplaceAll(r.Parent, "{unit}", unit)
 }

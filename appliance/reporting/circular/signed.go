@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/lib/hint"
 )
 
-// A signed file is a line with the signature, followed by the signed JSON.
+// A signed circular file consists of a line with the signature, followed by the signed JSON.
 const (
 	header = "tramxa circular 1 "
 	domain = "tramxa circular v1\n"
@@ -34,7 +34,7 @@ func Sign(data []byte, sign func([]byte) []byte) ([]byte, error) {
 	}
 	head := header + base64.StdEncoding.EncodeToString(sign(append([]byte(domain), data...))) + "\n"
 	if len(head)+len(data) > MaxFile {
-		return nil, hint.Wrap(fmt.Errorf("%w: longer than %d bytes", ErrFormat, MaxFile-len(head)), "split its forms between two circulars")
+		return nil, hint.Wrap(fmt.Errorf("%w: the circular is longer than %d bytes", ErrFormat, MaxFile-len(head)), "split its forms between two circulars")
 	}
 	return append([]byte(head), data...), nil
 }
@@ -56,10 +56,10 @@ func split(file []byte) (signature, data []byte, err error) {
 	line, data, ok := bytes.Cut(file, []byte("\n"))
 	text, is := bytes.CutPrefix(line, []byte(header))
 	if !ok || !is || len(file) > MaxFile {
-		return nil, nil, fmt.Errorf("%w: not a signed file, or longer than %d bytes", ErrFormat, MaxFile)
+		return nil, nil, fmt.Errorf("%w: the file is not a signed circular, or is longer than %d bytes", ErrFormat, MaxFile)
 	}
 	if signature, err = base64.StdEncoding.Strict().DecodeString(string(text)); err != nil || len(signature) != ed25519.SignatureSize {
-		return nil, nil, fmt.Errorf("%w: its first line has no signature", ErrFormat)
+		return nil, nil, fmt.Errorf("%w: the file's first line has no signature", ErrFormat)
 	}
 	return signature, data, nil
 }

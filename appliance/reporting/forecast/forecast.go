@@ -31,15 +31,15 @@ type Year struct {
 	Ages       [2]ByAge          `json:"-"`              // men, women
 }
 
-// Forecast is the projection for a place. The first of its Years is the counted starting population.
+// Forecast is the population projection for a commune or province. Years[0] is the actual starting population.
 type Forecast struct {
 	Years  []Year `json:"years"`
 	Months int    `json:"months"` // months of data behind the rates
 	Rates  Rates  `json:"-"`
 }
 
-// Start returns the month from which to project a place. That is the last December, to align
-// with school years, or the last full month if registers were opened since.
+// StartMonth returns the month from which to project p's population. That is the last December, to
+// align with school years, or the last full month if registers were opened since.
 func Start(p indicator.Place) population.Period {
 	last := p.LastFull()
 	december := last - population.Period(last.Month()%12)
@@ -49,8 +49,8 @@ func Start(p indicator.Place) population.Period {
 	return december
 }
 
-// Project projects a place in a region from the end of month start, using only data up to that
-// month. The result has no Years if the register had no person of known age and sex.
+// Project forecasts the population of p, a place in region r, from the end of month start, using only
+// data up to that month. The result has no Years if the register had no person of known age and sex.
 func Project(r *indicator.Region, p indicator.Place, start population.Period) Forecast {
 	f := Forecast{Rates: Estimate(r.Place, start, National())}
 	if p.Code != r.Code {
@@ -111,16 +111,16 @@ func (y *Year) aged(from, to int) int {
 	return int(math.Round(sum(y.Ages[men][from:to+1]) + sum(y.Ages[women][from:to+1])))
 }
 
-// Trial is the result of a backtest. It compares a forecast made from older data, and the naive
-// forecast of no change, with the counted population.
+// BacktestResult compares the actual population with a forecast made from older data and with the naive
+// forecast of no change.
 type Trial struct {
 	Forecast Year `json:"forecast"`
 	Naive    Year `json:"naive"`
 	Counted  Year `json:"counted"`
 }
 
-// Backtest forecasts month end from the data of five years earlier, or fewer years if needed to
-// leave one year of data. ok is false if the register is too new.
+// Backtest forecasts the population in the month end from the data of five years earlier, or fewer
+// years if needed to leave one year of data. ok is false if the register is too new.
 func Backtest(r *indicator.Region, p indicator.Place, end population.Period) (t Trial, ok bool) {
 	years := min(5, (int(end)-int(p.First)+1)/12-1)
 	if years < 1 || p.Sum(end+1-population.Period(12*years), end).HasInitialRegistration() {

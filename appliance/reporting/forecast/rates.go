@@ -56,7 +56,7 @@ const (
 	RateYears = 5
 )
 
-// Estimate returns the rates of a place up to a month, shrunk toward a prior.
+// EstimateRates returns p's demographic rates up to a month, shrunk toward prior where events are few.
 func Estimate(p indicator.Place, until population.Period, prior Rates) Rates {
 	s := p.Sum(until+1-12*RateYears, until)
 	r := Rates{Fertility: shrink(prior.Fertility, s.BirthsByGroup(), float64(s.Events[indicator.Births]), s.Years[population.Female][:])}
@@ -75,9 +75,9 @@ func Estimate(p indicator.Place, until population.Period, prior Rates) Rates {
 	return r
 }
 
-// shrink scales a prior by the ratio of observed to expected events, each with priorEvents
-// added. That is the mean of a Poisson rate under a gamma prior. The total of events sets the
-// level, and the events of each age group set its share.
+// shrink scales the prior rates by the ratio of observed to expected events, each with priorEvents
+// added, which gives the mean of a Poisson rate under a gamma prior. The total number of events sets
+// the overall level, and the events of each age group set that group's share.
 func shrink(prior ByAge, events [indicator.Groups]float64, all float64, years []float64) (rates ByAge) {
 	var expected, factor [indicator.Groups]float64
 	for age, rate := range prior {

@@ -12,7 +12,7 @@ type cohorts struct {
 // exposed returns the population of group i that is at risk of dying or giving birth.
 func (c cohorts) exposed(i int) float64 { return c.persons[i] + c.migration[i]/2 }
 
-// survivors returns the groups one step later. The first group is left 0 for newborns.
+// survivors returns the size of each age group one projection step later. The first, for newborns, is 0.
 func (c cohorts) survivors() []float64 {
 	open := len(c.persons) - 1
 	next := make([]float64, open+1)
@@ -32,12 +32,12 @@ func (c cohorts) births(survivors, fertility []float64) []float64 {
 	return births
 }
 
-// newborns returns the first group one step later.
+// newborns returns the size of the youngest age group one projection step later, given the births.
 func (c cohorts) newborns(born float64) float64 {
 	return max(0, born*c.lived[0]/c.width+c.migration[0]/2)
 }
 
-// step advances both sexes by one step. boys is the share of boys among births.
+// step ages the population of both sexes by one projection step. boys is the share of boys among births.
 func step(women, men cohorts, fertility []float64, boys float64) (nextWomen, nextMen, births []float64) {
 	nextWomen, nextMen = women.survivors(), men.survivors()
 	births = women.births(nextWomen, fertility)

@@ -32,11 +32,11 @@ type Shape struct {
 	Neighbours []string `json:"neighbours,omitempty"`
 }
 
-// Ring is a closed boundary, stored as alternating longitude and latitude in 1/10,000 degree.
+// Ring is a closed polygon boundary, stored as alternating longitude and latitude in 1/10,000 degree.
 // Each point is an offset from the previous one.
 type Ring []int32
 
-// Points returns the ring in degrees.
+// Points returns the boundary's points as longitude and latitude in degrees.
 func (r Ring) Points() (points orb.Ring) {
 	var x, y int32
 	for i := 0; i+1 < len(r); i += 2 {
@@ -60,7 +60,7 @@ func ringOf(points orb.Ring) (r Ring) {
 	return r
 }
 
-// shapesOf simplifies the rings of each commune and returns the shapes, sorted by code.
+// shapesOf simplifies the boundary polygons of each commune and returns the shapes, sorted by commune code.
 func shapesOf(rings map[string][]orb.Ring) []Shape {
 	near := neighbours(rings)
 	for code, list := range rings {

@@ -170,7 +170,7 @@ func (r *reader) readArcs(file *object) error {
 	return nil
 }
 
-// ringsIn reads the rings of a polygon, or of several.
+// ringsIn decodes the boundaries of a GeoJSON or TopoJSON Polygon or MultiPolygon.
 func ringsIn[T any](kind string, raw json.RawMessage) ([]T, error) {
 	polygons := make([][]T, 1)
 	var into any = &polygons
@@ -197,7 +197,7 @@ func (r *reader) rings(f *object) (rings []orb.Ring, err error) {
 	return slices.DeleteFunc(rings, func(r orb.Ring) bool { return len(r) < 4 }), err
 }
 
-// joined builds rings from TopoJSON arcs. A negative index means a reversed arc.
+// joined builds polygon boundaries from TopoJSON arcs. A negative index means a reversed arc.
 func (r *reader) joined(f *object) (rings []orb.Ring, err error) {
 	lists, err := ringsIn[[]int](f.Type, f.Arcs)
 	for _, numbers := range lists {

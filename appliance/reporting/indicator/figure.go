@@ -53,7 +53,7 @@ func rate(n int, of, scale float64) Figure {
 	return f
 }
 
-// balance returns the difference of two rates per thousand.
+// balance returns a net rate per thousand person-years, such as births minus deaths.
 func balance(more, fewer int, years float64) Figure {
 	f := quotient(more-fewer, years, 1000)
 	if f.Known {
@@ -70,8 +70,8 @@ func wilson(n, of int) (low, high float64) {
 	return max(0, (x+z*z/2-half)/(all+z*z)), min(1, (x+z*z/2+half)/(all+z*z))
 }
 
-// share returns a percentage. If n exceeds of, as when checks outnumber the births of the same
-// months, it is treated as a rate.
+// share returns n as a percentage of the total. If n exceeds the total, as when screenings outnumber
+// the births of the same months, the confidence interval is that of a rate.
 func share(n, of int) Figure {
 	if n > of {
 		return rate(n, float64(of), 100)
@@ -84,7 +84,7 @@ func share(n, of int) Figure {
 	return f
 }
 
-// odds returns n per hundred others.
+// odds returns n per hundred of others, as in boys per hundred girls, with a confidence interval.
 func odds(n, others int) Figure {
 	f := quotient(n, float64(others), 100)
 	if f.Known {
@@ -128,8 +128,8 @@ func fertility(s *Sum) Figure {
 	return f
 }
 
-// Rank returns the rank of f among others, highest first, and the number of known figures
-// including f. Equal values share a rank.
+// Rank returns the rank of f among others, highest first, and the number of known values including f's.
+// Equal values share a rank.
 func Rank(f Figure, others []Figure) (place, of int) {
 	if !f.Known {
 		return 0, 0

@@ -9,13 +9,13 @@ type Place struct {
 	Series
 }
 
-// Region is a place and its parts: a province and its communes, or a commune and its hamlets.
+// Region is a province with its communes, or a commune with its hamlets.
 type Region struct {
 	Place
 	Parts []Place
 }
 
-// Find returns the part with the given code, or the region itself for "".
+// Find returns the commune or hamlet with the given code, or the region itself for "".
 func (r *Region) Find(code string) (Place, bool) {
 	for _, p := range r.Parts {
 		if p.Code == code && code != "" {
@@ -28,7 +28,7 @@ func (r *Region) Find(code string) (Place, bool) {
 // LastFull returns the last completed month, or the current month if the register opened in it.
 func (p Place) LastFull() population.Period { return max(population.PeriodOf(p.Today).Prev(), p.First) }
 
-// Sum holds the totals of a place over a range of months.
+// Sum holds the event counts, person-years and final population of a place over a range of months.
 type Sum struct {
 	Flows
 	End    Stock
@@ -36,7 +36,7 @@ type Sum struct {
 	Years  [3][UnknownAge + 1]float64 // person-years by population.Sex and age
 }
 
-// Sum adds up the months from through to, ignoring those after Today.
+// Sum adds up p's totals for the months in [from, to], ignoring those after p.Today.
 func (p Place) Sum(from, to population.Period) *Sum {
 	s := new(Sum)
 	if to = min(to, population.PeriodOf(p.Today)); from > to || len(p.Months) == 0 {
@@ -61,7 +61,7 @@ func (p Place) partOfYear(per population.Period) float64 {
 	return float64(days) / float64((january+12).First().Days()-january.First().Days())
 }
 
-// YearsOf returns the person-years of one sex for the ages from through to.
+// PersonYearsBySex returns the person-years lived by one sex at the ages in [from, to].
 func (s *Sum) YearsOf(sex population.Sex, from, to int) (years float64) {
 	for _, y := range s.Years[sex][from : to+1] {
 		years += y
@@ -69,7 +69,7 @@ func (s *Sum) YearsOf(sex population.Sex, from, to int) (years float64) {
 	return years
 }
 
-// PersonYears returns the person-years of all sexes for the ages from through to.
+// PersonYears returns the person-years lived by all sexes at the ages in [from, to].
 func (s *Sum) PersonYears(from, to int) float64 {
 	return s.YearsOf(population.Male, from, to) + s.YearsOf(population.Female, from, to) + s.YearsOf(population.SexUnknown, from, to)
 }

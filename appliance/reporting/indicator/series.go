@@ -9,13 +9,13 @@ const (
 	Groups     = 18 // the last is 85 and over
 )
 
-// GroupOf returns the group of a known age.
+// AgeGroup returns the index of the five-year age group that contains age.
 func GroupOf(age int) int { return min(age/5, Groups-1) }
 
 // Event is a type of event that is counted by month.
 type Event int
 
-// The events. A person counts once in a calendar year for each of the four checks.
+// The counted events. For each kind of health check, a person counts once per calendar year.
 const (
 	Births Event = iota
 	Boys
@@ -38,16 +38,16 @@ const (
 	events
 )
 
-// Checks lists the events for which a commune has yearly targets.
+// Checks lists the kinds of health check for which a commune has yearly targets.
 var Checks = [...]Event{PrenatalChecked, NewbornChecked, PremaritalChecked, ElderlyChecked}
 
-// Methods is the number of methods of contraception, with 0 for none. 1 to 7 are modern.
+// Methods is the number of contraceptive method codes, including 0 for none. Codes 1 to 7 are modern methods.
 const Methods = 9
 
 // ByGroup counts by population.Sex and age group. Unknown ages are left out.
 type ByGroup [3][Groups]int32
 
-// Flows counts the events of one or more months.
+// Flows counts the births, deaths, moves and other events of one or more months.
 type Flows struct {
 	Events           [events]int32
 	Died, Came, Left ByGroup            // by age at the end of the month
@@ -102,10 +102,10 @@ func (s *Stock) Add(o *Stock) {
 	}
 }
 
-// Of returns the number of persons of one sex with ages from through to.
+// Of returns the number of persons of one sex whose age is in [from, to].
 func (s *Stock) Of(sex population.Sex, from, to int) int { return total(s.Persons[sex][from : to+1]) }
 
-// Aged returns the number of persons with ages from through to.
+// CountByAge returns the number of persons whose age is in [from, to].
 func (s *Stock) Aged(from, to int) int {
 	return s.Of(population.Male, from, to) + s.Of(population.Female, from, to) + s.Of(population.SexUnknown, from, to)
 }
@@ -132,7 +132,7 @@ func (s Series) At(p population.Period) *Month {
 
 func (s Series) end() population.Period { return s.First + population.Period(len(s.Months)) }
 
-// Clip returns the part of s with the months from through to.
+// Clip returns the series restricted to the months in [from, to].
 func (s Series) Clip(from, to population.Period) Series {
 	from, end := max(from, s.First), min(to+1, s.end())
 	if from >= end {

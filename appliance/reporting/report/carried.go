@@ -7,11 +7,11 @@ import (
 	"tramxa/appliance/register"
 )
 
-// CarriedTotals holds the totals that the commune reported before its register opened, by
-// months and by row formula.
+// CarriedTotals holds the totals that a commune reported before its register opened, which reports add
+// in. They are keyed by range of months and then by the formula of the report row.
 type CarriedTotals map[Months]map[string]int
 
-// ReadCarriedTotals returns the carried totals of a register.
+// ReadCarriedTotals returns the totals that the commune reported before its register opened.
 func ReadCarriedTotals(v *register.View) CarriedTotals {
 	all := make(CarriedTotals)
 	for _, l := range v.Live(population.Ref{Type: population.TypeOpening, ID: population.OpeningTotals}) {
@@ -42,7 +42,7 @@ func ReportedBeforeOpening(o register.Opening, m Months) bool {
 	return o.Period != 0 && m.To.Last().Days() <= o.Date.Days()
 }
 
-// sum adds up a row over unrecorded months. A quarter's total replaces those of its months.
+// sum adds up a report row's totals from before the register opened. A quarter's total replaces its months'.
 func (c CarriedTotals) sum(o register.Opening, m Months, formula string) (n int, some, all bool) {
 	all = true
 	for p := m.From; p <= m.To; p++ {
@@ -57,8 +57,8 @@ func (c CarriedTotals) sum(o register.Opening, m Months, formula string) (n int,
 	return n, some, all
 }
 
-// state returns the carried value of a Stock row for month p, preferring that of a quarter that
-// ends with p.
+// state returns the population count reported for month p before the register opened, preferring the
+// value of a quarter that ends with p.
 func (c CarriedTotals) state(p population.Period, formula string) (n int, ok bool) {
 	if q := QuarterOf(p); q.To == p {
 		if n, ok = c[q][formula]; ok {
@@ -69,17 +69,17 @@ func (c CarriedTotals) state(p population.Period, formula string) (n int, ok boo
 	return n, ok
 }
 
-// Measure is the type of quantity that a row holds.
+// Measure says whether a report row counts events, counts the population, or is entered manually.
 type Measure uint8
 
-// The measures.
+// The kinds of quantity that a report row can hold.
 const (
 	Flow   Measure = iota // a count of events in the months
 	Stock                 // a population count at the end of the months
 	Figure                // a figure that the office enters manually
 )
 
-// Measure returns the type of quantity that r holds.
+// Measure returns whether r counts events, counts the population, or is entered manually.
 func (r LayoutRow) Measure() Measure {
 	list, _ := Layout{Rows: []LayoutRow{r}}.formulas() // validated by ParseLayout
 	what, plain := termByName(r.Formula)
@@ -94,9 +94,9 @@ func (r LayoutRow) Measure() Measure {
 	return Flow
 }
 
-// carryIn marks the rows that lack data from before the opening date, and adds the carried
-// totals. The totals cover the whole commune, so narrower scopes stay incomplete and only the
-// main Subset receives them.
+// carryIn marks the rows that lack data from before the register opened, and adds the totals reported
+// for that time. These cover the whole commune, so narrower scopes stay incomplete and only the main
+// Subset gets them.
 func (r *Report) carryIn(v *register.View, l Layout, p Subset) {
 	o := v.Opening()
 	lacking, ok := UnrecordedMonths(o, Months{r.From, r.To})
@@ -129,8 +129,8 @@ func (r *Report) carryIn(v *register.View, l Layout, p Subset) {
 	}
 }
 
-// CarriesAll reports whether m has unrecorded months and carried totals cover all of them in
-// every Flow row.
+// CarriedTotalsComplete reports whether m includes months before the register opened, and the commune's
+// earlier totals were entered for all of them in every row that counts events.
 func CarriesAll(v *register.View, l Layout, m Months) bool {
 	o := v.Opening()
 	lacking, ok := UnrecordedMonths(o, m)

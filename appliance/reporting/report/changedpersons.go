@@ -17,9 +17,8 @@ type ChangedPerson struct {
 	Entries  []register.HistoryEntry // entries of the months that were added or changed after signing
 }
 
-// ChangedPersons returns the persons whose records changed in a way that affects the signed
-// report k, sorted by id. Health entries are sensitive, so they are not attributed to persons;
-// health is their number.
+// ChangedPersons returns the persons whose data changed in a way that affects the signed report k,
+// sorted by id. Changed health entries are sensitive, so only their number is returned, as health.
 func ChangedPersons(v *register.View, k *population.StoredReport) (list []ChangedPerson, health int, err error) {
 	touched, health, err := touchedSince(v, k)
 	if err != nil {
@@ -68,8 +67,7 @@ func (d ChangedPerson) matters() bool {
 	return len(d.Then) > 0 && (len(d.Entries) > 0 || d.Was.Sex != d.Now.Sex || d.Was.Born != d.Now.Born)
 }
 
-// touchedSince returns the persons changed since k was signed, each with the changed entries
-// that count in k's months.
+// touchedSince returns the persons changed since report k was signed, with their changed entries in its months.
 func touchedSince(v *register.View, k *population.StoredReport) (touched map[population.ID][]uint64, health int, err error) {
 	touched = make(map[population.ID][]uint64)
 	seen := make(map[uint64]bool)
@@ -97,7 +95,7 @@ func touchedSince(v *register.View, k *population.StoredReport) (touched map[pop
 	return touched, health, err
 }
 
-// balanceLinesOf returns the balance lines that count a person's history in span s.
+// balanceLinesOf returns the lines of the population balance that count a person in the months s.
 func balanceLinesOf(history []transition, s span) (list []Line) {
 	add := func(what term, counts bool) {
 		if a := what.info(); counts {

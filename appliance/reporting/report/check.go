@@ -6,14 +6,13 @@ import (
 )
 
 // ErrBalance indicates that the numbers of a report are inconsistent, because of tampering or a bug.
-var ErrBalance = errors.New("the balance does not hold")
+var ErrBalance = errors.New("the population balance does not hold")
 
-// Check verifies, using only the numbers in r, that the population balance holds in total, by
-// sex and by age, and that the age groups add up to the balance lines. An error wraps
-// ErrBalance.
+// Check verifies that r's starting population plus increases minus decreases equals its final
+// population, in total, by sex and by age, and that the age groups add up. An error wraps ErrBalance.
 func (r *Report) Check() error {
 	if !r.hasAllLines() {
-		return fmt.Errorf("%w: lines are missing", ErrBalance)
+		return fmt.Errorf("%w: the report lacks a balance line or an age group", ErrBalance)
 	}
 	last := r.Balance[len(r.Balance)-1].Count
 	end := r.Balance[termStart].Count
@@ -27,11 +26,11 @@ func (r *Report) Check() error {
 			out = out.plus(l.Count, 1)
 		}
 		if l.Total != l.Male+l.Female+l.Unknown {
-			return fmt.Errorf("%w: %s by sex", ErrBalance, l.Term)
+			return fmt.Errorf("%w: the counts by sex in line %s do not add up to its total", ErrBalance, l.Term)
 		}
 	}
 	if end != last {
-		return fmt.Errorf("%w: %d expected at the end, %d counted", ErrBalance, end.Total, last.Total)
+		return fmt.Errorf("%w: the final population should be %d but is %d", ErrBalance, end.Total, last.Total)
 	}
 	var sum Age
 	for _, a := range r.Ages {
@@ -43,7 +42,7 @@ func (r *Report) Check() error {
 	}
 	if sum.Start != r.Balance[termStart].Count || sum.In != in || sum.Out != out || sum.Ageing != (Count{}) ||
 		sum.End != last {
-		return fmt.Errorf("%w: ages do not add up", ErrBalance)
+		return fmt.Errorf("%w: the age groups do not add up to the totals", ErrBalance)
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ type personState struct {
 	born    population.Date
 }
 
-// SignedReport returns the latest signed issue of a form for m, or nil if there is none.
+// SignedReport returns the latest signed version of a form for the months m, or nil if there is none.
 func SignedReport(v *register.View, form string, m Months) *population.StoredReport {
 	var last *population.StoredReport
 	for _, k := range v.Month(m.To).Reports {
@@ -27,8 +27,9 @@ func SignedReport(v *register.View, form string, m Months) *population.StoredRep
 	return last
 }
 
-// signedBefore returns the persons changed since the previous report was signed, each with the
-// state that the report counted. If that report is legacy, unchanged persons may differ too.
+// signedBefore returns the persons changed since the previous report was signed, each as that report
+// counted them. legacy reports whether it used the old counting rules, under which unchanged persons
+// may differ too.
 func signedBefore(v *register.View, s span) (was map[population.ID]personState, legacy bool, err error) {
 	m := Months{s.from, s.to}.Step(-1)
 	k := SignedReport(v, m.Form(), m)
@@ -76,8 +77,8 @@ func stateAt(p *population.Person, history []transition, per population.Period) 
 	return personState{locationAtEnd(history, per).present, p.Sex, p.Born}
 }
 
-// atStart counts a person in the starting population as it was signed. Any difference from now
-// is counted as a correction.
+// atStart counts a person in the starting population as the previous signed report did. Any difference
+// from the current register is counted as a correction.
 func (t *tally) atStart(id population.ID, now personState, s span) {
 	was, changed := t.signed[id]
 	delete(t.signed, id)

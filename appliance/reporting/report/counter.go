@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Counter gives exports the months in which reports count stays and events.
+// A Counter tells data exports in which month the reports count an event or a period of residence.
 type Counter struct {
 	histories *historyReader
 	opening   register.Opening
@@ -19,7 +19,7 @@ func NewCounter(v *register.View) (*Counter, error) {
 	return &Counter{histories, v.Opening()}, err
 }
 
-// Stays returns the stays of p as a usual resident, with the months in which they count.
+// Stays returns the periods in which p was a usual resident, with the months in which reports count them.
 func (c *Counter) Stays(p *population.Person) (list []population.Stay) {
 	history := c.histories.history(nil, p)
 	for _, s := range history {

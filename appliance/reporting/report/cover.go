@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Cover describes the place that a report covers and how complete its data is. A commune is
-// complete when all its stations have closed the months, so that no event can be added.
+// Cover describes the place that a report covers and how complete its data is. A commune is complete
+// when all its stations have closed the report's months, so that no event can be added.
 type Cover struct {
 	Place    string          `json:"place"`
 	Borders  population.Date `json:"borders,omitzero"` // the date of the commune boundaries used
@@ -22,13 +22,13 @@ type Cover struct {
 	ChangedSinceSigned bool `json:"changed_since_signed,omitempty"`
 }
 
-// Commune identifies a commune, such as "23764", "Xã Ia Grai".
+// Commune holds a commune's code and name, such as "23764" and "Xã Ia Grai".
 type Commune struct {
 	Code string `json:"code"`
 	Name string `json:"name"`
 }
 
-// CoverOf returns the Cover for a report of one register. place is the station's name.
+// CoverOf returns the place and data completeness of a report of one register. place is the station's name.
 func CoverOf(v *register.View, r *Report, place string) *Cover {
 	c := &Cover{Place: place, Communes: 1, Complete: 1, Missing: []Commune{}}
 	if a := v.Area(r.Scope.Area); a != nil {
@@ -57,8 +57,8 @@ func (c Cover) Names() string {
 // Note is a bilingual footnote in the exported files of a report.
 type Note struct{ Key, Vi, En string }
 
-// Notes returns the report's footnotes: its form, period, place and completeness if it has a
-// Cover, followed by its Caveats.
+// Notes returns the report's footnotes: form, period, place and completeness if r.Cover is set, then
+// its Caveats.
 func (r *Report) Notes() []Note {
 	c := r.Cover
 	if c == nil {

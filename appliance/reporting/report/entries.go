@@ -37,8 +37,8 @@ func forEachEvent(v *register.View, m Months, fn func(population.LiveEntry) bool
 	return v.Err()
 }
 
-// countEntries counts the rows that are based on the entries of the span. Each person counts in
-// his or her own area, and a couple in that of its first counted partner.
+// countEntries fills the report rows that count entries, such as marriages, in the months s. Each
+// person counts in his or her own area, and a couple in that of its first counted partner.
 func (t *tally) countEntries(v *register.View, e areaFilter, s span, histories *historyReader) error {
 	kinds := []population.Kind{population.KindMarriage}
 	for _, f := range t.formulas {
@@ -86,15 +86,14 @@ func isDerived(k population.Kind) bool {
 	return k == population.KindContraceptionStarted || k == population.KindContraceptionStopped || k == population.KindPregnancyNoticed
 }
 
-// repeated reports whether a person's event was already counted for a duplicate record.
-// completesScreening handles health checks.
+// repeated reports whether an event was already counted for a merged duplicate of the person. It
+// ignores health checks, which completesScreening handles.
 func repeated(v *register.View, l population.LiveEntry, id population.ID) bool {
 	k := l.Entry.Kind()
 	return !isDerived(k) && k != population.KindHealthChecked && timeline.Repeated(v, l, id)
 }
 
-// subjectOf returns the canonical record of person id, and the location at which entry l counts
-// for that person.
+// subjectOf returns person id, or the person it was merged into, and the area in which entry l counts.
 func (r *historyReader) subjectOf(l population.LiveEntry, id population.ID) (*population.Person, location) {
 	p := r.v.Person(id)
 	if p == nil {

@@ -2,10 +2,10 @@ package report
 
 import "slices"
 
-// ExtendTo extends r to the months m, so that it can be rolled up when one register replaced
-// another during m. A register that starts late gains its starting population in the
-// "registered" line, and one that ends early loses its final population there. In the roll-up,
-// that line holds the difference between the registers. l must be the layout of r.
+// ExtendTo extends r to the months m, so that it can be summed with others when one register replaced
+// another during m. A register that starts late gains its starting population in the "registered"
+// balance line, and one that ends early loses its final population there. In the sum, that line holds
+// the difference between the registers. l must be the layout of r.
 func (r *Report) ExtendTo(l Layout, m Months) {
 	registered := &r.Balance[termRegistered].Count
 	if r.From > m.From {

@@ -8,7 +8,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// maxCarryMonths is the number of months for which a state figure remains valid.
+// maxCarryMonths is how many months a manually entered standing value, such as a staff count, stays valid.
 const maxCarryMonths = 24
 
 // figureReader reads the figures that the office entered manually for the commune or a hamlet.
@@ -24,8 +24,7 @@ func newFigureReader(v *register.View, sc Scope, end population.Period) *figureR
 	return &figureReader{v, sc.Hamlet == "", sc.hamlet(v.Territory(), end.Last()), end.Last(), make(map[population.Period]territory.Figures)}
 }
 
-// FiguresOf returns the figures and targets entered for a month. A year's targets are stored
-// with December.
+// FiguresOf returns the report values and targets entered manually for a month. Yearly targets are in December.
 func FiguresOf(v *register.View, p population.Period) territory.Figures {
 	return territory.FoldFigures(p, v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(p)}))
 }
@@ -38,8 +37,7 @@ func Target(v *register.View, year territory.Figures, what population.Code, h *t
 	return v.Territory().Figure(year, what, true, h, on)
 }
 
-// figure returns the figure of a month. If the commune has none of its own, it returns the sum
-// of its hamlets.
+// figure returns a month's manually entered value. If the commune has none, it returns the sum of its hamlets.
 func (o *figureReader) figure(p population.Period, what population.Code) (n int, ok bool) {
 	m, read := o.months[p]
 	if !read {
@@ -57,7 +55,7 @@ func (o *figureReader) figure(p population.Period, what population.Code) (n int,
 	return int(sum), ok
 }
 
-// sum adds up the figures of the months from through to. ok reports whether any month has one.
+// sum adds up the manually entered values of the months in [from, to]. ok reports whether there are any.
 func (o *figureReader) sum(from, to population.Period, what population.Code) (n int, ok bool) {
 	for p := from; p <= to; p++ {
 		one, given := o.figure(p, what)
@@ -66,8 +64,7 @@ func (o *figureReader) sum(from, to population.Period, what population.Code) (n 
 	return n, ok
 }
 
-// last returns the latest value of a state figure up to month to, and its month. at is 0 if
-// there is none.
+// last returns the latest manually entered value up to the month to, and its month, or 0 if there is none.
 func (o *figureReader) last(to population.Period, what population.Code) (n int, at population.Period) {
 	for p := to; p > 0 && to-p < maxCarryMonths; p-- {
 		if n, ok := o.figure(p, what); ok {
@@ -77,12 +74,12 @@ func (o *figureReader) last(to population.Period, what population.Code) (n int, 
 	return 0, 0
 }
 
-// figureStatus records whether some of a row's figures were entered and whether any are missing.
+// figureStatus records whether a report row has any manually entered values, and whether any are missing.
 type figureStatus struct{ some, lacking bool }
 
-// figures adds the manual figures of the span to the tally: the sum over the months, or the
-// last value of a state. Only the commune and hamlets have figures. If main is false, it
-// records only their status.
+// figures adds the manually entered values for the months s: their sum or, for a standing value, the
+// latest. Only the commune and hamlets have such values. If main is false, it records only whether they
+// were entered.
 func (t *tally) figures(v *register.View, sc Scope, s span, main bool) {
 	o := newFigureReader(v, sc, s.to)
 	for _, f := range t.formulas {
@@ -113,7 +110,7 @@ func (t *tally) figures(v *register.View, sc Scope, s span, main bool) {
 	}
 }
 
-// lacksQuarter reports whether a quarter of the span lacks a figure that the quarterly form has.
+// lacksQuarter reports whether any quarter in s lacks a manual value that the quarterly form requires.
 func (o *figureReader) lacksQuarter(s span, what population.Code) bool {
 	for q := QuarterOf(s.from); q.From <= s.to; q = q.Step(1) {
 		if _, ok := o.sum(max(q.From, s.from), min(q.To, s.to), what); ok {
@@ -128,8 +125,7 @@ func (o *figureReader) lacksQuarter(s span, what population.Code) bool {
 	return false
 }
 
-// CountsCommunes reports whether the figure's unit is the commune, so that its value is 1 (took
-// part) or 0.
+// CountsCommunes reports whether w counts participating communes, so that one commune's value is 1 or 0.
 func (w ManualFigure) CountsCommunes() bool { return Row{UnitVi: w.Line.UnitVi}.countsCommunes() }
 
 // ManualFigure is a number on a form that the office must enter, because it cannot be computed
@@ -144,8 +140,8 @@ type ManualFigure struct {
 	Rest  int  // sum of the months before the last, unless State is set
 }
 
-// ManualFigures returns the manual figures of the form for m in row order, with the commune's
-// values. If there is no such form, the error wraps ErrLayout.
+// ManualFigures returns the values that the officer must enter in the report for m, in row order, with
+// those entered so far. If m has no form, the error wraps ErrLayout.
 func ManualFigures(v *register.View, m Months) ([]ManualFigure, error) {
 	l, err := layoutFor(v, m.Form(), m.To)
 	if err != nil {

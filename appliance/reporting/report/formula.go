@@ -20,7 +20,7 @@ import (
 // condition is a field of the entry with its allowed codes, or a key of personConditions or
 // entryConditions.
 
-// formula is one parsed summand of a row.
+// formula is one parsed summand of the expression that defines a report row.
 type formula struct {
 	what   term // the term that receives the count
 	source source
@@ -61,7 +61,7 @@ func (c cond) contains(n int) bool {
 	return slices.ContainsFunc(c.numbers, func(r intRange) bool { return r.from <= n && n <= r.to })
 }
 
-// personConditions maps each condition on a person to whether it takes numbers.
+// personConditions maps each formula keyword that tests a person to whether it takes numeric arguments.
 var personConditions = map[string]bool{
 	"women": false, "men": false, "age": true, "married": false, "insured": false,
 	"unmarried":      false, // never married (chưa có chồng); excludes widowed and divorced persons
@@ -73,7 +73,7 @@ var personConditions = map[string]bool{
 	"pregnant":       false,
 }
 
-// entryConditions is like personConditions for conditions on an entry, other than its codes.
+// entryConditions maps each formula keyword that tests an entry to whether it takes numeric arguments.
 var entryConditions = map[string]bool{
 	"once":      false, // a person counts once in the span
 	"tested":    true,  // this entry completes the tests for all listed diseases

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// gap is a bit set of the missing facts that prevent classifying a person for a row. Signed
-// reports store the bits, so they must never be renumbered.
+// gap is a bit set of the missing facts, such as sex or birth date, that leave it unknown whether a
+// person belongs in a report row. Signed reports store the bits, so they must never be renumbered.
 type gap uint16
 
 const (
@@ -22,7 +22,7 @@ const (
 	gapHealth
 )
 
-// gapNames holds the JSON name and the labels of each gap, by bit.
+// gapNames holds the JSON name and the labels of each missing fact, indexed by its bit in a gap.
 var gapNames = [...]struct{ key, vi, en string }{
 	{"sex", "giới tính", "sex"},
 	{"born", "ngày sinh", "date of birth"},
@@ -46,7 +46,7 @@ func (g gap) String() string {
 	return strings.Join(keys, ",")
 }
 
-// parseGap is the inverse of String. It ignores unknown names.
+// parseGap parses a comma-separated list of missing facts, such as "sex,born". It ignores unknown names.
 func parseGap(s string) (g gap) {
 	keys := strings.Split(s, ",")
 	for i, n := range gapNames {

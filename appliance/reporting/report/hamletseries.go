@@ -47,7 +47,7 @@ func HamletSeries(v *register.View, last population.Period) (whole indicator.Ser
 	return whole, hamlets, v.Err()
 }
 
-// groupAreas puts areas that were in the same hamlet in every month into one part.
+// groupAreas groups the areas that were in the same hamlet in every month, so that they share one series.
 func (c *seriesCounter) groupAreas() {
 	m := c.v.Territory()
 	for _, a := range m.Areas(territory.Now) {

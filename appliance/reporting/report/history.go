@@ -2,14 +2,14 @@ package report
 
 import "tramxa/appliance/population"
 
-// location is where a person is counted, if at all. area is 0 for a household without an area.
+// location says whether a person is in the population, and in which area (0 if the household has none).
 type location struct {
 	present bool
 	area    population.ID
 }
 
-// transition is a change of a person's location. A person's history is a slice of transitions
-// sorted by period.
+// transition is a person's entry into the population, exit from it, or move between areas. A person's
+// history is a slice of transitions sorted by period.
 type transition struct {
 	per      population.Period
 	seq      uint64
@@ -26,7 +26,7 @@ type householdInfo struct {
 	head   population.ID
 }
 
-// position is a point in counting order: by period, then by sequence number.
+// position orders entries as reports count them: by period, then by sequence number.
 type position struct {
 	per population.Period
 	seq uint64
@@ -85,7 +85,7 @@ func transitionsOf(buf []transition, p *population.Person, homes map[population.
 	return buf
 }
 
-// sameMove reports whether a single move ended stay a and began stay b.
+// sameMove reports whether a single move within the commune ended residence a and began residence b.
 func sameMove(a, b population.Stay) bool {
 	return a.Out == population.CauseMoved && b.In == population.CauseMoved && a.ToPer == b.FromPer
 }
@@ -101,9 +101,8 @@ func locationAtEnd(history []transition, per population.Period) location {
 	return at
 }
 
-// locate returns the location in which a person's event at the given position counts. That is
-// the person's location at that time, or else the last one before, or else the first. A
-// visitor's event counts nowhere.
+// locate returns the area in which a person's event at the given position counts: the person's area at
+// that time, or else the last one before, or else the first. A visitor's event counts nowhere.
 func locate(history []transition, at position) location {
 	var last location
 	visiting := false

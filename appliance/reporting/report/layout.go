@@ -21,7 +21,7 @@ import (
 var layouts embed.FS
 
 // ErrLayout indicates that a layout is invalid, or that a form has no layout in force.
-var ErrLayout = errors.New("report layout")
+var ErrLayout = errors.New("invalid or missing report layout")
 
 // Names of the built-in forms.
 const (

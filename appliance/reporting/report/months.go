@@ -76,7 +76,7 @@ func (m Months) Form() string {
 	return ""
 }
 
-// Step returns m moved by n times its length. A negative n moves it back.
+// Step returns m moved forward by n times its length, or back if n is negative.
 func (m Months) Step(n int) Months {
 	by := n * (int(m.To-m.From) + 1)
 	return Months{population.Period(int(m.From) + by), population.Period(int(m.To) + by)}

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Cell returns the value for a spreadsheet cell, or "" for a heading or a blank row.
+// Cell returns the row's value as spreadsheet text, or "" for a heading or a row without data.
 func (r Row) Cell() string {
 	if r.Heading || r.Blank {
 		return ""
@@ -22,8 +22,7 @@ func (r Row) Printed() string {
 	return FormatNumber(r.Value)
 }
 
-// MissingFacts describes the facts that are missing for the unclassified persons, in language
-// "vi" or "en".
+// MissingFacts lists, in language "vi" or "en", the facts whose absence kept persons from being counted in r.
 func (r Row) MissingFacts(lang string) string { return parseGap(r.Lacks).text(lang) }
 
 // Remark returns the row's text for the remarks column (Ghi chú).

@@ -13,7 +13,7 @@ import (
 )
 
 // ErrOptions indicates invalid report options.
-var ErrOptions = errors.New("report options")
+var ErrOptions = errors.New("invalid report options")
 
 const maxMonths = 120
 
@@ -44,7 +44,7 @@ func (c Count) plus(o Count, sign int) Count {
 	return Count{c.Total + sign*o.Total, c.Male + sign*o.Male, c.Female + sign*o.Female, c.Unknown + sign*o.Unknown}
 }
 
-// Row is one row of the form.
+// Row is one row of a report, with its labels and computed value.
 type Row struct {
 	ID          string `json:"id,omitempty"` // the same in every layout that counts the same thing; see rowID
 	Code        string `json:"code"`
@@ -64,8 +64,7 @@ type Row struct {
 	Lacks        string `json:"lacks,omitempty"`        // their missing facts, such as "sex,born"; see gapNames
 }
 
-// countsCommunes reports whether the row's unit is the commune. Each commune counts at most
-// once in such a row.
+// countsCommunes reports whether the row counts communes rather than persons; each counts at most once.
 func (r Row) countsCommunes() bool { return r.UnitVi == "xã" }
 
 // Line is one line of the population balance. Sign is +1 for an increase, −1 for a decrease,

@@ -8,8 +8,9 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// historyReader reads persons' histories as reports count them: only as usual residents, and
-// with no event before its date. A history is exact from the end of the month before since.
+// historyReader reads each person's arrivals, moves and departures as reports count them: only for
+// usual residents, and with no event before its date. The result is exact from the start of the month
+// r.since.
 type historyReader struct {
 	v       *register.View
 	homes   map[population.ID]householdInfo
@@ -28,8 +29,8 @@ func newHistoryReader(v *register.View, homes map[population.ID]householdInfo, s
 	}, population.KindInformationChanged)
 }
 
-// history returns the transitions of p, reusing buf if possible. It modifies the periods and
-// causes of p.Stays.
+// history returns p's entries into, moves within and exits from the population, reusing buf if
+// possible. It modifies the periods and causes of p.Stays.
 func (r *historyReader) history(buf []transition, p *population.Person) []transition {
 	clampPeriods(p)
 	r.dropRepeats(p)
@@ -44,8 +45,8 @@ func (r *historyReader) history(buf []transition, p *population.Person) []transi
 	return buf
 }
 
-// dropRepeats changes the cause of a birth, arrival, death or departure that was also recorded
-// for a duplicate of p. The record still enters the balance, as registered, and leaves it, as a
+// dropRepeats prevents double counting of a birth, arrival, death or departure that was also recorded
+// for a duplicate of p. It changes the event's cause to a registration or to the removal of a
 // duplicate.
 func (r *historyReader) dropRepeats(p *population.Person) {
 	if r.v.MergedInto(p.ID) == 0 && len(r.v.Duplicates(p.ID)) == 0 {
@@ -73,8 +74,7 @@ func (r *historyReader) dropRepeats(p *population.Person) {
 	}
 }
 
-// clampPeriods raises the periods of p's stays so that none is before the month of its date or
-// of the person's birth.
+// clampPeriods delays the periods of p.Stays so that none precedes its own date or the person's birth.
 func clampPeriods(p *population.Person) {
 	var least population.Period
 	for i := range p.Stays {
@@ -125,9 +125,9 @@ func residences(id population.ID, live []population.LiveEntry) []residence {
 	return list
 }
 
-// withoutVisits returns history without the time in which the person was a visitor. A visitor
-// who becomes a usual resident enters the balance as missed, and a resident who becomes a
-// visitor leaves it as out of scope.
+// withoutVisits returns history without the time in which the person was a visitor. A visitor who
+// becomes a usual resident counts as a "missed" correction, and the reverse change as an "out of scope"
+// correction.
 func withoutVisits(history []transition, changes []residence) []transition {
 	out := make([]transition, 0, len(history)+len(changes))
 	var at location // location in the register, even for a visitor

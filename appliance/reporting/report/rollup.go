@@ -12,7 +12,7 @@ import (
 // ErrRollUp indicates that reports cannot be added together.
 var ErrRollUp = errors.New("reports cannot be added up")
 
-// Part is one station in a roll-up.
+// StationSummary holds one station's totals in a report that RollUp summed from several stations.
 type Part struct {
 	Station    journal.Station `json:"station"`
 	Unit       string          `json:"unit"`
@@ -51,8 +51,8 @@ func RollUp(list []*Report) (*Report, error) {
 	return &sum, nil
 }
 
-// rollUpRow adds up row i of the reports. A commune with several stations has data if any of
-// them has, and counts once in a row of communes.
+// rollUpRow adds up row i of the reports. A commune with several stations has data if any of them has,
+// and counts once in a row that counts communes.
 func rollUpRow(list []*Report, i int) Row {
 	type commune struct {
 		unit    string
@@ -92,7 +92,7 @@ func (r Row) plus(o Row) Row {
 
 func checkWhole(r *Report) error {
 	if !r.Scope.Whole() || len(r.Parts) > 0 || !r.hasAllLines() {
-		return fmt.Errorf("%w: the report of station %d is partial or already a roll-up", ErrRollUp, r.Station)
+		return fmt.Errorf("%w: the report of station %d is partial or already a sum of stations", ErrRollUp, r.Station)
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func rowID(l Layout, i int, formulas []formula) string {
 	return strings.Join(parts, "+")
 }
 
-// id returns the source of f and its sorted conditions, such as "stock.age_15-49.married.women".
+// id returns a canonical name for f: its source and sorted conditions, as in "stock.age_15-49.married.women".
 func (f formula) id() string {
 	source := "stock"
 	switch f.source {

@@ -8,8 +8,8 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// findLater records the persons who have entries after the span. Stock formulas need their
-// state at the end of the span instead of their current state.
+// findLater records the persons who have entries after the months s. Population counts need these
+// persons as they were at the end of s, not as they are now.
 func (t *tally) findLater(v *register.View, s span) error {
 	if !slices.ContainsFunc(t.formulas, func(f formula) bool { return f.source == ofStock }) {
 		return nil
@@ -29,7 +29,7 @@ func (t *tally) findLater(v *register.View, s span) error {
 	})
 }
 
-// stockRows evaluates the stock formulas for a person who is present at the end of the span.
+// stockRows counts a person who is resident at the end of the months s in the rows that count population.
 func (t *tally) stockRows(v *register.View, brief *population.Person, s span, group uint8) {
 	var then *subject
 	for _, f := range t.formulas {
@@ -54,8 +54,7 @@ func (t *tally) stockRows(v *register.View, brief *population.Person, s span, gr
 	}
 }
 
-// mayMatchSexAndAge reports whether p may meet the conditions on sex and age, which need no
-// further reads.
+// mayMatchSexAndAge is a quick check of whether p may meet the conditions on sex and age in conds.
 func mayMatchSexAndAge(p *population.Person, conds []cond, per population.Period) bool {
 	for _, c := range conds {
 		switch c.word {
@@ -82,8 +81,9 @@ func matchesCodes(codes []population.CodeField, conds []cond) bool {
 
 const elderlyAge = 60
 
-// tooYoung reports whether e is a check of the elderly and p does not reach elderlyAge in its year.
-// The age is not part of the rows' formulas, because carried totals are stored by formula.
+// tooYoung reports whether e is a health check for the elderly and p does not reach elderlyAge in its
+// year. Adding the age to the rows' formulas would orphan the CarriedTotals, which are keyed by
+// formula.
 func tooYoung(e population.Entry, p *population.Person) bool {
 	c, ok := e.(population.HealthChecked)
 	return ok && c.What == checkElderly && p.Born.Year != 0 && c.Date.Year != 0 && int(c.Date.Year)-int(p.Born.Year) < elderlyAge
@@ -127,8 +127,8 @@ func readHealthGaps(v *register.View, end population.Period) (healthGaps, error)
 	return s, err
 }
 
-// affects reports whether the gaps make it unknown whether a person meets conds: she has no
-// health records, and no other condition excludes her.
+// affects reports whether health data that was never entered makes it unknown whether a woman meets
+// conds: she has no health entries, and no other condition excludes her.
 func (s healthGaps) affects(v *register.View, who *subject, conds []cond) bool {
 	lacks := func(c cond) bool {
 		return s.noMethods && (c.word == "using" || c.word == "using_none") || s.noPregnancies && c.word == "pregnant"

@@ -48,10 +48,10 @@ type Subset struct {
 	Main     bool // the subset also gets the manual figures and carried totals
 }
 
-// splitArea is the pseudo-area of the households outside the main subset.
+// splitArea is a pseudo-area for the households that lie outside the register's main commune.
 const splitArea = ^population.ID(0)
 
-// reassign moves households to splitArea: those in p, or all others if p is the main subset.
+// reassign moves the households outside the register's main commune to the pseudo-area splitArea.
 func (p Subset) reassign(homes map[population.ID]householdInfo) {
 	if p.Contains == nil {
 		return

@@ -9,16 +9,16 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-// checkElderly is the health_check code of an older person's periodic check. Each such entry is
-// a separate event, whereas the entries of a screening are steps of one event.
+// checkElderly is the code of the periodic health check for the elderly. Each such entry is a separate
+// event, whereas the entries of a screening are steps of one event.
 const checkElderly = 4
 
 // screeningDays is the maximum number of days between two steps of one screening.
 const screeningDays = 310
 
-// completesScreening reports whether l is the check with which its screening first meets conds.
-// It returns true for entries of other kinds. The result does not depend on the report's
-// months, so months add up to the year.
+// completesScreening reports whether l is the first entry of a multi-step health screening at which the
+// screening meets conds. It returns true for entries of other kinds. The result does not depend on the
+// report's months, so months add up to the year.
 func (t *tally) completesScreening(v *register.View, l population.LiveEntry, conds []cond) bool {
 	e, ok := l.Entry.(population.HealthChecked)
 	if !ok {
@@ -59,7 +59,7 @@ func testedAll(tested map[population.Code]bool, c cond) bool {
 	return true
 }
 
-// sameScreening returns the checks of the same person, type and pregnancy as e, in counting order.
+// sameScreening returns the health checks of the same person, type and pregnancy as e, sorted by period.
 func (t *tally) sameScreening(v *register.View, seq uint64, e population.HealthChecked) (list []population.LiveEntry) {
 	live := t.timelines.Entries(timeline.Canonical(v, e.Person))
 	for _, o := range live {

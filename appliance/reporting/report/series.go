@@ -9,18 +9,18 @@ import (
 	"tramxa/appliance/reporting/indicator"
 )
 
-// seriesYears is the maximum number of years in a series before the current one.
+// seriesYears is the maximum number of past years that a monthly series covers.
 const seriesYears = 20
 
-// Partition assigns each household of a register to a named part. The zero Partition puts all
-// households in the part "".
+// Partition divides a register's households into named groups. The zero Partition has the single group "".
 type Partition struct {
 	Household func(population.ID) string
 	Main      string // the part for persons whose household is unknown
 }
 
-// Series counts the monthly totals of each part of a register in a single pass, from the first
-// month with any person through last. The totals agree with those of [Compute] for each month.
+// Series returns the monthly totals of each group of households in d, from the first month with any
+// person through last. It makes a single pass, and its totals agree with those of [Compute] for each
+// month.
 func Series(v *register.View, last population.Period, d Partition) (map[string]indicator.Series, error) {
 	c := &seriesCounter{v: v, last: last, d: d}
 	if err := c.count(); err != nil {
@@ -67,8 +67,7 @@ func (c *seriesCounter) findFirst() error {
 	return err
 }
 
-// divide assigns each area to a part. With a Partition by household, each household is treated
-// as its own area.
+// divide assigns each area to the series that counts it. With a Partition, each household is its own area.
 func (c *seriesCounter) divide() (err error) {
 	c.homes, err = readHouseholds(c.v)
 	switch {
@@ -96,7 +95,7 @@ func (c *seriesCounter) part(name string) indicator.Series {
 	return s
 }
 
-// month returns the totals of month per for the part that contains location at.
+// month returns the totals of month per in the series that counts the location at.
 func (c *seriesCounter) month(at location, per population.Period) *indicator.Month {
 	if !at.present || per < c.first || per > c.last {
 		return &c.outside
@@ -108,9 +107,8 @@ func (c *seriesCounter) month(at location, per population.Period) *indicator.Mon
 	return &c.part(name).Months[per-c.first]
 }
 
-// persons counts the population and the events of the balance. The population is first recorded
-// as monthly differences and then summed, which takes one update per person per year instead of
-// twelve.
+// persons counts the population and its births, deaths and moves. The population is first recorded as
+// monthly differences and then summed, which takes one update per person per year instead of twelve.
 func (c *seriesCounter) persons() error {
 	var history []transition
 	err := c.v.Persons(func(p *population.Person) bool {

@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/reporting/indicator"
 )
 
-// flow counts a transition into or out of the population.
+// flow counts a person's registration, birth, death, arrival or departure in its month.
 func (c *seriesCounter) flow(p *population.Person, s transition) {
 	m := c.month(cmp.Or(s.to, s.from), s.per)
 	byAge := func(e indicator.Event, groups *indicator.ByGroup) {
@@ -126,12 +126,10 @@ func (c *seriesCounter) entry(t *tally, l population.LiveEntry) {
 	}
 }
 
-// firstCheckTarget is the figure code of the target for indicator.Checks[0]; the others follow
-// consecutively.
+// firstCheckTarget is the code of the yearly target for the first kind of health check; the others follow it.
 const firstCheckTarget = 108
 
-// targets sets each year's targets for health checks, and the checks that count toward them. h
-// is nil for the commune.
+// targets adds to s the yearly health check targets of hamlet h, or of the commune if h is nil.
 func (c *seriesCounter) targets(s indicator.Series, h *territory.Hamlet) {
 	for year := YearOf(c.first); year.From <= c.last && len(s.Months) > 0; year = year.Step(1) {
 		set, part := FiguresOf(c.v, year.To), s.Clip(year.From, year.To)

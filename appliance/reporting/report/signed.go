@@ -33,7 +33,7 @@ const (
 	flagIncomplete
 )
 
-// isLegacy reports whether k was counted with version 1 of the rules.
+// isLegacy reports whether the signed report k was computed with version 1 of the counting rules.
 func isLegacy(k *population.StoredReport) bool {
 	return !slices.ContainsFunc(k.Rows, func(r population.SignedRow) bool { return r.Code == countingRow })
 }
@@ -49,7 +49,7 @@ const (
 // ErrSigned indicates that the stored rows of a signed report are inconsistent.
 var ErrSigned = errors.New("signed report has invalid rows")
 
-// Signature records the issue number, date and signers of a signed report.
+// Signature records the revision number, date and signers of a signed report.
 type Signature struct {
 	Issue   int             `json:"issue"`
 	Record  uint64          `json:"record"` // sequence number of the ReportSigned entry
@@ -183,9 +183,8 @@ func countOf(n []int64) Count {
 	return Count{int(n[0]), int(n[1]), int(n[2]), int(n[3])}
 }
 
-// ChangesSinceSigning returns the sequence numbers of the entries that affect k's months and
-// were amended, annulled, restored or entered late after k was signed. They are in order of
-// change.
+// ChangesSinceSigning returns the sequence numbers of the entries that affect the months of report k
+// and were amended, annulled, restored or entered late after k was signed. They are in order of change.
 func ChangesSinceSigning(v *register.View, k *population.StoredReport) (seqs []uint64, err error) {
 	err = v.ChangesSince(k.AsOf, func(c register.Change) bool {
 		for _, seq := range c.Affected {
@@ -216,8 +215,7 @@ type Difference struct {
 	Now  int
 }
 
-// Outdated reports whether a new issue would differ from a signed report in a row or in the
-// final population.
+// Outdated reports whether now, a recount, differs from the signed report in a row or in the final population.
 func Outdated(signed, now *Report) bool {
 	return len(Differences(signed, now)) > 0 || signed.Line("end") != now.Line("end") ||
 		len(signed.Rows) == len(now.Rows) && !slices.EqualFunc(signed.Rows, now.Rows, func(a, b Row) bool {

@@ -7,9 +7,9 @@ import (
 	"tramxa/appliance/register"
 )
 
-// SinceSigned reports whether a signed report ends within m, and whether the register has since
-// changed in a way that can alter its figures. Only the whole commune is signed, so the report
-// of a hamlet, area or collaborator always reflects the current register.
+// SignedStatus reports whether a signed report ends within m, and whether the register has since
+// changed in a way that can alter its figures. Only the whole commune is signed, so the report of a
+// hamlet, area or collaborator always reflects the current register.
 func SinceSigned(v *register.View, m Months) (signed, changed bool) {
 	for p := m.From; p <= m.To; p++ {
 		for _, issue := range v.Month(p).Reports {
@@ -27,15 +27,14 @@ func SinceSigned(v *register.View, m Months) (signed, changed bool) {
 	return signed, false
 }
 
-// corrected reports whether an entry that counts by the end of k changed after k was signed.
-// An error counts as a change.
+// corrected reports whether an entry that counts in or before the months of report k changed after k
+// was signed. It returns true on error.
 func corrected(v *register.View, k *population.StoredReport) bool {
 	seqs, err := ChangesSinceSigning(v, k)
 	return err != nil || slices.ContainsFunc(seqs, func(seq uint64) bool { return v.Written(seq).Counted() <= k.To })
 }
 
-// recountDiffers reports whether the current register gives different rows or a different
-// balance than k. An error counts as a difference.
+// recountDiffers reports whether recomputing the signed report k changes its numbers. It returns true on error.
 func recountDiffers(v *register.View, k *population.StoredReport) bool {
 	signed, err := FromSigned(v, k)
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"tramxa/appliance/population/territory"
 )
 
-// The codelist.Figure codes of the figures about collaborators.
+// The codelist.Figure codes of the report values that count collaborators.
 const (
 	figureCollaborators  population.Code = 14
 	figureNew            population.Code = 15
@@ -14,10 +14,10 @@ const (
 	figureHamletsWithout population.Code = 18
 )
 
-// assigned computes a figure about collaborators from the area assignments. complete is false
-// if some collaborators could not be classified. ok is false for other figures, if there are no
-// assignments, or if a manual figure takes precedence: one entered for these months, or an
-// older one while the assignments are incomplete.
+// assigned computes a count of collaborators from the area assignments. complete is false if some
+// collaborators could not be classified. ok is false if f counts something else, if there are no
+// assignments, or if a manual value takes precedence: one entered for these months, or an older one
+// while the assignments are incomplete.
 func (o *figureReader) assigned(from, to population.Period, f formula) (n int, complete, ok bool) {
 	if f.figure < figureCollaborators || f.figure > figureHamletsWithout {
 		return 0, false, false

@@ -44,7 +44,7 @@ func (s *subject) all(conds []cond) (yes bool, why gap) {
 	return why == 0, why
 }
 
-// meets is like all for one condition.
+// meets reports whether the person meets c. If that cannot be decided, it returns the missing facts.
 func (s *subject) meets(c cond) (yes bool, why gap) {
 	switch p := s.p; c.word {
 	case "women", "men":

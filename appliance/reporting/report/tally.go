@@ -118,8 +118,7 @@ func newSpan(from, to population.Period) span {
 
 func (s span) contains(p population.Period) bool { return s.from <= p && p <= s.to }
 
-// scanRegister fills t. It visits every person once, and then the entries of the span that the
-// rows need.
+// scanRegister computes a report's counts in t. It visits every person once, then the entries of the months s.
 func scanRegister(v *register.View, sc Scope, e areaFilter, s span, t *tally) error {
 	homes, err := readHouseholds(v)
 	if err == nil {
@@ -169,7 +168,7 @@ func scanRegister(v *register.View, sc Scope, e areaFilter, s span, t *tally) er
 	return t.countEntries(v, e, s, histories)
 }
 
-// person counts one person in the population, its movements and its aging.
+// person adds one person to the starting and final population, the increases and decreases, and the age groups.
 func (t *tally) person(v *register.View, e areaFilter, s span, p *population.Person, history []transition, homes map[population.ID]householdInfo) error {
 	endGroup := ageGroup(p.Born, s.endDay)
 	t.atStart(p.ID, personState{e.contains(locationAtEnd(history, s.from.Prev())), p.Sex, p.Born}, s)

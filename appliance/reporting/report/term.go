@@ -2,11 +2,11 @@ package report
 
 import "tramxa/appliance/population"
 
-// term identifies a quantity that is counted. Values from termsDefined up are the formula rows
-// of a layout.
+// term identifies a quantity that a report counts, such as births. Values from termsDefined up stand
+// for a layout's formula rows.
 type term int
 
-// The terms of the balance come first, in order. Those after termEnd appear only in rows of forms.
+// The built-in quantities. Those up to termEnd are the lines of the population balance, in order.
 const (
 	termStart term = iota
 	termBirths
@@ -39,8 +39,7 @@ const (
 	termsDefined
 )
 
-// balanceTerms is the number of terms of the balance. A report omits the two correction lines
-// if they are zero.
+// balanceTerms is the number of lines of the population balance, including the two optional correction lines.
 const balanceTerms = termEnd + 1
 
 type termInfo struct {
@@ -89,8 +88,8 @@ func termByName(name string) (term, bool) {
 	return 0, false
 }
 
-// termIn returns the balance term for entering the scope with cause c. Entering from another
-// area of the commune is always a move.
+// termIn returns the line of the population balance that counts an increase with cause c. Entering from
+// another area of the commune is always a move.
 func termIn(c population.Cause) term {
 	switch c {
 	case population.CauseBirth:
@@ -105,8 +104,8 @@ func termIn(c population.Cause) term {
 	return termRegistered
 }
 
-// termOutOf returns the balance term for leaving the scope with cause c. A same-person link
-// counts as removing a duplicate.
+// termOutOf returns the line of the population balance that counts a decrease with cause c. Merging two
+// persons counts as removing a duplicate.
 func termOutOf(c population.Cause) term {
 	switch c {
 	case population.CauseDeath:
@@ -121,7 +120,7 @@ func termOutOf(c population.Cause) term {
 	return termOut
 }
 
-// termOf returns the term of row i: a built-in term, or the term that receives the row's formulas.
+// termOf returns the counter that holds the value of row i: a built-in one, or the row's own.
 func (l Layout) termOf(i int) term {
 	if what, ok := termByName(l.Rows[i].Formula); ok {
 		return what

@@ -8,10 +8,10 @@ import (
 // Turnover holds the births, deaths, arrivals and departures of a month, in that order.
 type Turnover [4]int
 
-// TurnoverTerm returns the name of the balance term for index i of a Turnover.
+// EventName returns the name, such as "births", of element i of an EventCounts.
 func TurnoverTerm(i int) string { return (termBirths + term(i)).info().name }
 
-// Turnovers returns the Turnover of every month of a register, counted in one pass.
+// MonthlyEventCounts returns the births, deaths, arrivals and departures of every month of a register.
 func Turnovers(v *register.View) (map[population.Period]Turnover, error) {
 	all := make(map[population.Period]Turnover)
 	histories, err := newHistoryReader(v, nil, 0)
@@ -33,8 +33,7 @@ func Turnovers(v *register.View) (map[population.Period]Turnover, error) {
 	return all, err
 }
 
-// crossing returns the balance term of a transition into or out of the population. ok is false
-// for an internal move.
+// crossing returns the line of the population balance that counts s. ok is false for an internal move.
 func (s transition) crossing() (what term, ok bool) {
 	if s.to.present {
 		return termIn(s.cause), !s.from.present

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// A Fault is the way in which an item is broken.
+// A Fault says whether an item is damaged, missing or incomplete.
 type Fault string
 
 // The kinds of Fault.
@@ -18,7 +18,7 @@ const (
 	Incomplete Fault = "incomplete" // the file can be read, but lacks something that was saved
 )
 
-// A Problem describes a durable item that is damaged, missing or incomplete.
+// A Problem describes an irreplaceable item that is damaged, missing or incomplete.
 type Problem struct {
 	Name  string `json:"name"`
 	Kind  string `json:"kind"`
@@ -65,7 +65,7 @@ func (inv *Inventory) setProblem(k *Kind, name string, f Fault, set bool) {
 	}
 }
 
-// Check reads every item and returns the problems.
+// Check verifies every item and returns those that are damaged, missing or incomplete.
 func (inv *Inventory) Check(ctx context.Context) (Problems, error) {
 	defer inv.scan()()
 	names, err := inv.names()

@@ -24,9 +24,9 @@ var (
 	ErrUnknown = errors.New("not an item of the inventory")
 )
 
-// An Inventory gives access to the managed items in a station's directory. It is safe for
-// concurrent use. A directory must have at most one Inventory that writes; for an open station,
-// use store.Store.Inventory.
+// An Inventory lists, verifies and restores the items in a station's directory. It is safe for
+// concurrent use. A directory must have at most one Inventory that writes; for an open station, use
+// store.Store.Inventory.
 type Inventory struct {
 	fs  vfs.FS
 	dir string
@@ -62,7 +62,7 @@ func (inv *Inventory) path(name string) string {
 	return filepath.Join(inv.dir, filepath.FromSlash(name))
 }
 
-// An Item is one file of a managed kind.
+// An Item describes one file that an Inventory tracks, such as a slip or a signed PDF.
 type Item struct {
 	Name string
 	Kind *Kind
@@ -74,8 +74,8 @@ type Item struct {
 	Missing bool
 }
 
-// List returns the items of the kinds for which keep returns true, sorted by name. It
-// verifies nothing, and reads only the few small files that are rewritten.
+// List returns the items of the kinds for which keep returns true, sorted by name. It verifies nothing,
+// and reads only the few small files that can be overwritten, to compute their Stamp.
 func (inv *Inventory) List(keep func(*Kind) bool) ([]Item, error) {
 	names, err := inv.names()
 	if err != nil {
@@ -98,7 +98,7 @@ func (inv *Inventory) List(keep func(*Kind) bool) ([]Item, error) {
 	return items, nil
 }
 
-// present returns the names of the managed files on the disk.
+// present returns the names of the items that exist on the disk.
 func (inv *Inventory) present() ([]string, error) {
 	var folders, names []string
 	for _, k := range Kinds {
@@ -181,7 +181,7 @@ func (inv *Inventory) load(k *Kind, name string) (file, content []byte, err erro
 		lines = bytes.Count(content, []byte("\n"))
 	}
 	if err == nil && lines < e.lines {
-		err = fmt.Errorf("%d of %d changes are left", lines, e.lines)
+		err = fmt.Errorf("only %d of the %d saved changes are left in the file", lines, e.lines)
 	}
 	if err != nil {
 		inv.setProblem(k, name, Damaged, true)
@@ -229,7 +229,7 @@ func (inv *Inventory) Update(name string, write func() error) error {
 	return nil
 }
 
-// beforeOverwrite keeps the loss of an item visible when the program overwrites it automatically.
+// beforeOverwrite sets a damaged item aside and records its loss, before a save overwrites the file.
 func (inv *Inventory) beforeOverwrite(k *Kind, name string) error {
 	file, _, err := inv.load(k, name)
 	if _, bad := inv.problems[name]; err == nil || !bad {
@@ -241,7 +241,7 @@ func (inv *Inventory) beforeOverwrite(k *Kind, name string) error {
 	return inv.setAside(name, file)
 }
 
-// setAside keeps the bytes of a damaged file. The program never deletes them.
+// setAside saves a copy of a damaged file in damagedDir. The program never deletes these copies.
 func (inv *Inventory) setAside(name string, file []byte) error {
 	if len(file) == 0 {
 		return nil
@@ -303,14 +303,14 @@ func (inv *Inventory) Expect(names ...string) {
 	}
 }
 
-// Lines returns the number of changes that an append-only item is known to have had.
+// ChangeCount returns the number of changes saved to an append-only item, according to the ledger.
 func (inv *Inventory) Lines(name string) int {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
 	return inv.ledger()[name].lines
 }
 
-// Names returns the base names of the items in a folder that were saved, in no order.
+// SavedNames returns the base names of the items that the ledger lists in folder, in no order.
 func (inv *Inventory) Names(folder string) (names []string) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()

@@ -165,7 +165,7 @@ func match(pattern, name string) bool {
 // Managed reports whether an Inventory lists, verifies and restores the items of k.
 func (k *Kind) Managed() bool { return k != nil && k.format != nil }
 
-// Matches reports whether one of k's patterns matches name. A hub node has its own list of kinds.
+// Matches reports whether the file name matches one of k's patterns, even if k is not in Kinds.
 func (k *Kind) Matches(name string) bool {
 	return name != "" && slices.ContainsFunc(k.Patterns, func(p string) bool { return match(p, name) })
 }

@@ -38,14 +38,14 @@ const (
 	abandoned  state = "abandoned"  // the file is gone, and a user has accepted the loss
 )
 
-// An entry is the ledger's record of an item.
+// An entry is the ledger's data about one item: its state, and its digest or number of changes.
 type entry struct {
 	lines  int    // of an append-only item
 	digest string // of the content of an item that is rewritten; "" if unknown
 	state  state
 }
 
-// newEntry returns the entry of an item of which only its existence is known.
+// newEntry returns the ledger entry for an item that is known to exist but has not been read.
 func newEntry(k *Kind) entry {
 	if k.AppendOnly {
 		return entry{lines: 1, state: saved}
@@ -90,7 +90,7 @@ func parseLedger(b []byte) (entries map[string]entry, lines int) {
 	return entries, lines
 }
 
-// ledger returns the entries, which it loads on first use. inv.mu must be held.
+// ledger returns the ledger's entries by item name, loading them on first use. inv.mu must be held.
 func (inv *Inventory) ledger() map[string]entry {
 	if inv.entries == nil {
 		b, err := vfs.ReadFile(inv.fs, inv.path(LedgerName), maxLedger)
@@ -100,8 +100,8 @@ func (inv *Inventory) ledger() map[string]entry {
 	return inv.entries
 }
 
-// record sets the entry of an item. A failure to write the ledger does not fail the save that
-// it records: the next call writes the whole ledger. inv.mu must be held.
+// record sets an item's ledger entry. If the ledger cannot be written, the item's save still succeeds,
+// and the next call writes the whole ledger. inv.mu must be held.
 func (inv *Inventory) record(name string, e entry) {
 	old, known := inv.ledger()[name]
 	if known && old == e {
@@ -153,7 +153,7 @@ func (inv *Inventory) appendLedger(line []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// writeLedger replaces the file with the current entries, durably. inv.mu must be held.
+// writeLedger durably rewrites the ledger file with the current entries. inv.mu must be held.
 func (inv *Inventory) writeLedger() error {
 	if inv.readOnly {
 		return nil

@@ -22,10 +22,10 @@ const (
 	Partial   Outcome = "partial"   // the item can be read, but its latest changes may be lost
 )
 
-// Restore repairs a damaged, missing or incomplete item from the content of a copy. It never
-// rolls back: an intact item is unchanged, except that a slip gains the changes that only the
-// copy has. The damaged file is set aside. After Partial the item remains a problem until a
-// better copy is restored or Accept is called.
+// Restore repairs a damaged, missing or incomplete item from the content of a backup copy. It never
+// rolls back: an intact item is unchanged, except that a slip gains the changes that only the copy has.
+// The damaged file is set aside. After Partial the item remains a problem until a better copy is
+// restored or AcceptLoss is called.
 func (inv *Inventory) Restore(name string, content []byte) (Outcome, error) {
 	return inv.restore(name, slices.Values([][]byte{content}))
 }
@@ -109,8 +109,7 @@ func (inv *Inventory) repair(k *Kind, name string, file, current []byte, readabl
 	return content, whole, err == nil
 }
 
-// Replace sets the content of an item, whatever it was. The caller must know that content is
-// the newer one.
+// Replace overwrites an item with content. The caller must know that content is newer than the item.
 func (inv *Inventory) Replace(name string, content []byte) error {
 	return inv.rewrite(name, func(k *Kind) error {
 		if file, _, bad := inv.load(k, name); bad != nil {
@@ -152,7 +151,7 @@ func (inv *Inventory) Accept(name string) error {
 	})
 }
 
-// rewrite calls fn with the lock held, and then the functions given to OnRestore.
+// rewrite calls fn with inv.mu held and then, if fn wrote the item, the OnRestore callbacks.
 func (inv *Inventory) rewrite(name string, fn func(*Kind) error) error {
 	k, err := managedKind(name)
 	if err != nil {
@@ -171,7 +170,7 @@ func (inv *Inventory) rewrite(name string, fn func(*Kind) error) error {
 	return err
 }
 
-// encode returns the file that holds content, after checking that it can be read back.
+// encode returns the file bytes for an item's content, after checking that they can be decoded again.
 func (inv *Inventory) encode(k *Kind, name string, content []byte) ([]byte, error) {
 	file, err := k.format.encode(inv.key, path.Base(name), content)
 	if err == nil && len(file) > MaxSize {
@@ -186,8 +185,8 @@ func (inv *Inventory) encode(k *Kind, name string, content []byte) ([]byte, erro
 	return file, nil
 }
 
-// store writes an item and its entry. The ledger is set to "incomplete" before an incomplete
-// file is written, and to "saved" only after a complete one is.
+// store writes an item and its ledger entry. The entry is set to "incomplete" before an incomplete file
+// is written, and to "saved" only after a complete one is.
 func (inv *Inventory) store(k *Kind, name string, content []byte, whole bool) error {
 	file, err := inv.encode(k, name, content)
 	if err != nil {

@@ -22,7 +22,7 @@ func newCuts(q Quality, now time.Time) *cuts {
 	return &cuts{Quality: q, began: now.Add(-q.Phase), flows: make(map[flow]*connState)}
 }
 
-// round returns the current cycle and whether the link is down.
+// round returns the number of the current up/down cycle and whether the link is down.
 func (c *cuts) round(now time.Time) (n int64, dark bool) {
 	whole := c.Up + c.Dark
 	since := now.Sub(c.began)
@@ -37,8 +37,8 @@ func (c *cuts) until(now time.Time) time.Duration {
 	return c.began.Add(time.Duration(n)*(c.Up+c.Dark) + c.Up).Sub(now)
 }
 
-// passes reports whether a packet may reach end to (0 or 1). If reset is not nil, it must be
-// delivered to the sender.
+// passes reports whether a packet may reach the link's end to (0 or 1). If reset is not nil, it is a
+// TCP reset that must be delivered to the sender.
 func (c *cuts) passes(now time.Time, p segment, to int) (ok bool, reset []byte) {
 	if c.Up == 0 {
 		return true, nil
@@ -66,8 +66,8 @@ func (c *cuts) passes(now time.Time, p segment, to int) (ok bool, reset []byte) 
 	return true, nil
 }
 
-// cutAll drops all connections and returns the resets for each end. An end that expects another
-// sequence number replies with an ACK, which passes answers with a correct reset.
+// cutAll drops all connections and returns the TCP resets for each end. An end that expects another
+// sequence number replies with an ACK, and [cuts.passes] then sends a correct reset.
 func (c *cuts) cutAll() (resets [2][][]byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

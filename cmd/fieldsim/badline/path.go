@@ -15,7 +15,7 @@ type path struct {
 	free time.Time // when the last queued packet has been sent
 }
 
-// take returns the arrival time of a packet sent now, or false if it is lost.
+// take queues a packet sent now and returns its arrival time, or false if the packet is lost.
 func (p *path) take(now time.Time, size int) (arrives time.Time, ok bool) {
 	if p.Loss > 0 && p.dice.Float64() < p.Loss {
 		return time.Time{}, false

@@ -36,7 +36,7 @@ func (c Count) Plus(d Count) Count {
 	return Count{c.Packets + d.Packets, c.Bytes + d.Bytes, c.Payload + d.Payload}
 }
 
-// Minus returns the traffic since the earlier count before.
+// Minus returns c minus an earlier count.
 func (c Count) Minus(before Count) Count {
 	return Count{c.Packets - before.Packets, c.Bytes - before.Bytes, c.Payload - before.Payload}
 }

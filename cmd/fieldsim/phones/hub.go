@@ -43,8 +43,8 @@ type province struct {
 	roots *x509.CertPool
 }
 
-// start creates a three-node hub under root and waits until every node knows the stations.
-// again is the command that runs a node, without its directory and address arguments.
+// start creates a three-node hub under root and waits until every node has registered the stations. The
+// parameter again is the command line that runs a node, without its directory and address arguments.
 func start(root string, again []string, stations []*station) (p *province, err error) {
 	p = &province{roots: x509.NewCertPool()}
 	defer func() {

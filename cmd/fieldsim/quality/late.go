@@ -7,8 +7,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// late records a month of changes, one in ten of them dated up to six months back in a closed
-// month, and counts those marked as late.
+// late records a month of changes, one in ten of them dated in a closed month up to six months back,
+// and counts how many the station marks as late.
 func (m *measure) late(ctx context.Context) error {
 	start := m.w.commune.Options().Start
 	now := population.PeriodOf(start)

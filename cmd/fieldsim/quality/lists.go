@@ -15,7 +15,7 @@ type listed struct {
 	souls  []int
 }
 
-// list builds another agency's list from the persons that satisfy fit.
+// list builds another agency's list of persons, with typos, from those for whom fit returns true.
 func (w *scenario) list(complete float64, fit func(s *truePerson) bool, as func(s *truePerson) match.Person) listed {
 	var l listed
 	for i := range w.persons {

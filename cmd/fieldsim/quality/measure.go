@@ -106,7 +106,7 @@ func (m *measure) duplicates(ctx context.Context) error {
 	return nil
 }
 
-// imported measures how the import handles text encodings and empty households.
+// imported counts the misencoded names and empty households that the import handled correctly.
 func (m *measure) imported(ctx context.Context) error {
 	empty := Result{Kind: EmptyHousehold, By: "import"}
 	mac, old := Result{Kind: Decomposed, By: "import"}, Result{Kind: OldFont, By: "import"}

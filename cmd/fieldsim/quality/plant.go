@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// write plants the errors in the book. One person may get several.
+// write adds all kinds of deliberate errors to the book. One person may get several.
 func (w *scenario) write() {
 	w.scopes()
 	w.spouses()
@@ -24,7 +24,7 @@ func (w *scenario) write() {
 	w.letters()
 }
 
-// slips plants the errors of the first clerk.
+// slips adds clerical errors, such as a wrong tone mark or a transposed date, to member j of household i.
 func (w *scenario) slips(i, j int) {
 	m, l := &w.commune.Households[i].Members[j], &w.lines[i][j]
 	if moved := toneMoved(m.Name); moved != m.Name && w.chance(0.3) {

@@ -16,7 +16,7 @@ type scribe struct{ *rand.Rand }
 
 func (h scribe) chance(p float64) bool { return h.Float64() < p }
 
-// again returns p as another clerk would record the person years later.
+// again returns p with the differences that another clerk would introduce years later.
 func (h scribe) again(p population.Facts, age int) population.Facts {
 	p.Name = h.name(p.Name)
 	p.Born = h.born(p.Born, age)

@@ -19,7 +19,7 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-// book is a station that has imported the book.
+// A book is a test station into which the register with the planted errors was imported.
 type book struct {
 	*appliance.Station
 	now atomic.Int64

@@ -27,8 +27,7 @@ var changes = []change{
 	{"netpoll.go", "		d += nanotime()\n", "		d = d/quick.factor + nanotime()\n"},
 }
 
-// added is the source of an extra runtime file. It is initialized by the first clock read, in
-// package time.
+// added is the source of a file that Build adds to the Go runtime. The first clock read initializes it.
 const added = `package runtime
 
 import "internal/strconv"
@@ -72,7 +71,7 @@ const (
 	envShown  = "FIELDSIM_CLOCK_SHOWN" // the simulated time at that moment
 )
 
-// Clock is a simulated clock that runs Factor times as fast as real time and read Shown at the
+// A Clock is a simulated clock that runs Factor times as fast as real time. Shown is its reading at the
 // real time True.
 type Clock struct {
 	Factor      int

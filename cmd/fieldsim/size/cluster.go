@@ -171,17 +171,17 @@ func (c *cluster) settled(ctx context.Context) (leader *node, at hub.Status, err
 			}
 		}
 		if leader == nil || least < at.Applied || at.Fold < fold {
-			return errors.New("the nodes have no leader, or are behind it")
+			return errors.New("the hub has no leader, or some nodes lag behind the leader")
 		}
 		return nil
 	})
 	return leader, at, err
 }
 
-// fold is the fold version that the books need. A new hub moves to its newest version immediately.
+// fold is the hub's fold version that the synthetic books need. A new hub starts at its newest version.
 const fold = 2
 
-// retryTimeout limits retry. It is long because a node reads all rows at startup.
+// retryTimeout is how long retry keeps trying. It is long because a node reads all rows at startup.
 const retryTimeout = 20 * time.Minute
 
 func retry(ctx context.Context, try func() error) error {

@@ -23,13 +23,13 @@ type Comparison struct {
 	SQL  feedtest.Counted `json:"sql"`
 }
 
-// feeding is the step in which the hub fills an empty PostgreSQL.
+// feeding holds the state of the benchmark step in which the hub fills an empty PostgreSQL database.
 type feeding struct {
 	*cluster
 	server *feedtest.Server
 }
 
-// feed runs the PostgreSQL steps. It fails unless the generator, the hub and the database agree.
+// feed benchmarks the export to PostgreSQL. It fails unless the generator, hub and database agree.
 func (c *cluster) feed(ctx context.Context) (err error) {
 	f := feeding{cluster: c}
 	if f.server, err = feedtest.Start(ctx); err != nil {
@@ -84,8 +84,8 @@ func (f feeding) pass(ctx context.Context, _ *pgx.Conn, r *Row) error {
 	return f.order(ctx, &r.Fed, "run")
 }
 
-// fill runs the first feed pass. If Kills is set it uses the continuous feed, which resumes
-// after a kill.
+// fill copies the hub's data to the empty database. If Kills is set, it kills the leader that many
+// times and uses the continuous feed, which resumes.
 func (f feeding) fill(ctx context.Context, db *pgx.Conn, r *Row) error {
 	if f.Kills == 0 {
 		return f.pass(ctx, db, r)
@@ -96,12 +96,12 @@ func (f feeding) fill(ctx context.Context, db *pgx.Conn, r *Row) error {
 	}
 	for ; r.Kills < f.Kills; r.Kills++ {
 		if err := f.kill(ctx, db); err != nil {
-			return fmt.Errorf("after %d kills: %w", r.Kills, err)
+			return fmt.Errorf("after killing the leader %d times: %w", r.Kills, err)
 		}
 	}
 	err := retry(ctx, func() error {
 		if err := f.order(ctx, &s, "status"); err != nil || s.State != pgfeed.Running {
-			return errors.Join(err, errors.New("the feed pass does not finish"))
+			return errors.Join(err, errors.New("the export to PostgreSQL did not finish"))
 		}
 		return nil
 	})
@@ -134,7 +134,7 @@ func analyze(ctx context.Context, db *pgx.Conn, _ *Row) error {
 	return err
 }
 
-// count counts the persons by commune, sex and year of birth, as a roll-up would.
+// count runs an SQL count of persons by commune, sex and year of birth, and verifies the total.
 func (f feeding) count(ctx context.Context, db *pgx.Conn, r *Row) error {
 	err := db.QueryRow(ctx, `SELECT sum(n)::bigint FROM (SELECT count(*) n FROM tramxa.resident GROUP BY unit, sex, date_part('year', born)) cells`).Scan(&r.Persons)
 	invented := 0
@@ -144,7 +144,7 @@ func (f feeding) count(ctx context.Context, db *pgx.Conn, r *Row) error {
 		invented += b.Persons
 	}
 	if err == nil && r.Persons != invented {
-		err = fmt.Errorf("the database has %d persons, the books of %d stations have %d", r.Persons, f.Stations, invented)
+		err = fmt.Errorf("the database has %d persons, but the books of the %d stations have %d", r.Persons, f.Stations, invented)
 	}
 	return err
 }
@@ -167,7 +167,7 @@ func (f feeding) indicators(ctx context.Context, db *pgx.Conn, r *Row) error {
 	for _, i := range hub.Indicators {
 		r.Indicators = append(r.Indicators, Comparison{i.Code, i.Value, counted[i.Code]})
 		if !counted[i.Code].Is(i.Figure) {
-			err = errors.Join(err, fmt.Errorf("%s: the hub has %v (%d), SQL %v", i.Code, i.Value, i.Count, counted[i.Code]))
+			err = errors.Join(err, fmt.Errorf("indicator %s: the hub computed %v (count %d), but SQL computed %v", i.Code, i.Value, i.Count, counted[i.Code]))
 		}
 	}
 	return err

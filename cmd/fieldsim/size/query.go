@@ -16,7 +16,7 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-// months returns the completed months of the books, at least January.
+// months returns the range of completed months in the synthetic books, which includes at least January.
 func (o Options) months() report.Months {
 	first, now := population.MonthPeriod(2026, 1), population.PeriodOf(population.DateOf(time.Now().In(clock.Country)))
 	return report.Months{From: first, To: max(first, min(first+population.Period(o.Books.Months), now)-1)}

@@ -72,7 +72,7 @@ func FlagsOf(f *pflag.FlagSet, commands string, names ...string) {
 	}
 }
 
-// Annotation keys.
+// Keys in the annotations of cobra commands and flags.
 const (
 	argFirstKey = "arg-first"
 	commandsKey = "commands"

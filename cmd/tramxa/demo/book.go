@@ -42,7 +42,7 @@ func (d *Demo) importBook(ctx context.Context) error {
 		return err
 	}
 	if res.Taken != res.Lines {
-		return fmt.Errorf("the import took %d of the demo's %d persons", res.Taken, res.Lines)
+		return fmt.Errorf("the import accepted only %d of the demo's %d persons", res.Taken, res.Lines)
 	}
 	fmt.Fprintf(d.out, "imported the book of %s: %d persons in %d households, %d users of contraception\n", d.Month.First(), res.Taken, res.Households, res.Health.Methods)
 	return nil

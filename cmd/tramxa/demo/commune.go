@@ -125,7 +125,7 @@ func (c *Commune) wait(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%d records still wait: %w", c.Node.Status().Waiting, ctx.Err())
+			return fmt.Errorf("%d records have not reached the hub: %w", c.Node.Status().Waiting, ctx.Err())
 		case err := <-c.served:
 			c.served <- nil
 			return fmt.Errorf("the station stopped: %w", err)

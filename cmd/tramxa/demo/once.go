@@ -84,7 +84,7 @@ func (d *Demo) WaitForHub(ctx context.Context) (journal.Seq, error) {
 		}
 		select {
 		case <-ctx.Done():
-			return 0, fmt.Errorf("%d records still wait: %w", st.Waiting, ctx.Err())
+			return 0, fmt.Errorf("%d records have not reached the hub: %w", st.Waiting, ctx.Err())
 		case err := <-d.served:
 			d.served <- err
 			return 0, fmt.Errorf("the station stopped: %w", err)
@@ -119,7 +119,7 @@ func (d *Demo) compare(ctx context.Context, res *Result, list [][]population.Ent
 		return err
 	}
 	if err := here.Check(); err != nil {
-		return fmt.Errorf("the balance does not hold: %w", err)
+		return fmt.Errorf("the report's population counts do not add up: %w", err)
 	}
 	if err := d.verifyMonth(here, list); err != nil {
 		return err

@@ -38,7 +38,7 @@ type Province struct {
 	back     atomic.Int64 // how far the clocks of the hub and the stations are set back
 }
 
-// silentFor is the time since the last contact of the silent stations.
+// silentFor is how long ago the demo's offline ("silent") stations last contacted the hub.
 const silentFor = 20 * 24 * time.Hour
 
 func runProvince(ctx context.Context, o Options, std cliout.Stdio, asJSON bool) (err error) {
@@ -58,8 +58,8 @@ func runProvince(ctx context.Context, o Options, std cliout.Stdio, asJSON bool) 
 	return ignoreCancel(ctx, err)
 }
 
-// Start returns when every node has the records of every station. The silent stations sync first,
-// with all clocks set back, and are then stopped.
+// Start starts the demo and returns when every node has every station's records. The stations that are
+// to appear offline sync first, with all clocks set back, and are then stopped.
 func (d *Province) Start(ctx context.Context) (err error) {
 	o := d.Options
 	today, _ := clock.New(clock.Options{}).Today()
@@ -96,7 +96,7 @@ func (d *Province) configure(ctx context.Context, lead *hubnode.Node) error {
 	return submissions.ChangeCalendar(ctx, lead.Hub, func(c *calendar.Calendar) { c.Set(calendar.Rule{From: d.Data.First, Days: 5}) })
 }
 
-// run runs either the silent stations or the others, a few at a time.
+// run runs the stations that are to appear offline if silent is set, or else the others, a few at a time.
 func (d *Province) run(ctx context.Context, silent bool) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)

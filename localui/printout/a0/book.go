@@ -15,7 +15,7 @@ type Options struct {
 	Since  string // date since which marked rows are new; "" if none are marked
 }
 
-// Book writes one PDF document.
+// Book writes household sheets to one PDF document.
 type Book struct {
 	o      Options
 	doc    *pdf.Document
@@ -72,7 +72,7 @@ func (b *Book) foot(c *pdf.Canvas) {
 	c.Right(pdf.Regular, 8, right, footLine, "Trang "+strconv.Itoa(b.sheets))
 }
 
-// Rows per sheet.
+// Numbers of table rows on one household sheet.
 const (
 	people  = 7
 	births  = 3

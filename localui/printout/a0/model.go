@@ -25,7 +25,7 @@ type Household struct {
 	Changes       []Change
 }
 
-// Person is a row of part I.
+// Person is a row of a household sheet's list of members (part I).
 type Person struct {
 	Line      int    // column 1; 0 means the position in Household.People
 	Number    string // column 2: mã đối tượng
@@ -41,7 +41,7 @@ type Person struct {
 	New       bool // changed since Options.Since
 }
 
-// Wife is a woman whose contraception is tracked in part II. Each needs her own sheet.
+// Wife is a married woman whose contraception is tracked in part II of a household sheet, one per sheet.
 type Wife struct {
 	Name  string
 	Born  string // year
@@ -51,7 +51,7 @@ type Wife struct {
 	Methods [years][12]string
 }
 
-// Birth is a row of the table of births in part III.
+// Birth is a row of a household sheet's table of births (part III).
 type Birth struct {
 	Name     string
 	Born     string
@@ -61,14 +61,14 @@ type Birth struct {
 	New      bool
 }
 
-// Change is a row of the table of other changes in part III.
+// Change is a row of a household sheet's table of other changes (part III).
 type Change struct {
 	Date string
 	What string
 	New  bool
 }
 
-// years is the number of years that a book covers.
+// years is the number of years that a printed A0 book covers.
 const years = 5
 
 // FirstYear returns the first year of the five-year book that covers year. Books start in 2021,

@@ -50,7 +50,7 @@ func (s *sheet) draw(c *pdf.Canvas) {
 	}
 }
 
-// draw draws the location line.
+// draw draws the line with the commune, hamlet, area and collaborator.
 func (p *Place) draw(c *pdf.Canvas) {
 	x := float64(left)
 	for _, f := range []struct {

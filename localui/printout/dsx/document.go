@@ -28,7 +28,7 @@ type Document struct {
 	province bool
 }
 
-// DefaultTitle is the signer's title unless the station sets another.
+// DefaultTitle is the job title printed for a report's signer unless the station sets another.
 const DefaultTitle = "Trưởng trạm y tế"
 
 // ProvinceDocument returns the Document for a report that sums several communes. r.Cover must be set.
@@ -74,7 +74,7 @@ func (p *Document) Write(w io.Writer) error {
 	return doc.Close()
 }
 
-// pages splits the rows into pages. It keeps the signatures with at least two rows.
+// pages splits the report's rows into pages, so that at least two rows share a page with the signatures.
 func (p *Document) pages(lines []line) (pages [][]line) {
 	y, from := p.heading(nil)+headHeight, 0
 	for i, l := range lines {

@@ -35,8 +35,8 @@ func (p *Document) heading(c *pdf.Canvas) float64 {
 	return p.notes(c, y) + 4
 }
 
-// notes draws the report's notes on scope and completeness below y and returns their bottom.
-// The names of 168 communes fit the first page twice.
+// notes draws the report's notes on scope and completeness below y and returns the y at which they end.
+// Long notes are set smaller, so that the names of 168 communes fit on the first page twice.
 func (p *Document) notes(c *pdf.Canvas, y float64) float64 {
 	for _, n := range p.Report.Notes() {
 		if n.Key == "period" { // already in the title
@@ -133,7 +133,7 @@ func (p *Document) signatures(c *pdf.Canvas, y float64) float64 {
 
 const titleLeading = 5.5
 
-// headTitle returns the lines of the head's title; there is at least one.
+// headTitle returns the job title of the office's head, wrapped into one or more lines.
 func (p *Document) headTitle() (lines []string) {
 	if p.province {
 		return []string{"THỦ TRƯỞNG ĐƠN VỊ"}
@@ -147,7 +147,7 @@ func (p *Document) headTitle() (lines []string) {
 	return lines
 }
 
-// headSignature draws the head's title and, below the space to sign in, the name.
+// headSignature draws the job title of the office's head and, below the space to sign in, the name.
 func (p *Document) headSignature(c *pdf.Canvas, y float64) {
 	lines := p.headTitle()
 	for i, line := range lines {

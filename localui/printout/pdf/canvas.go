@@ -141,7 +141,7 @@ func (c *Canvas) Center(f Face, size, x, y float64, text string) {
 	c.Text(f, size, x-f.Width(size, c.composed(text))/2, y, text)
 }
 
-// Put draws a stamp on the canvas.
+// DrawStamp draws the reusable drawing s on the canvas.
 func (c *Canvas) Put(s Stamp) {
 	c.stamps = append(c.stamps, s)
 	c.b = append(c.b, "/S"...)

@@ -28,7 +28,7 @@ type Document struct {
 	compressor *zlib.Writer
 }
 
-// Objects with fixed numbers.
+// Numbers of the PDF objects that every document has.
 const (
 	objCatalog = iota + 1
 	objPages

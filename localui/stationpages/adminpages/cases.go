@@ -129,7 +129,7 @@ func (s *Pages) caseLine(book *register.View, c population.Case) caseLine {
 	return l
 }
 
-// caseNote records a step of a case. If the form has no case number, it opens a new case.
+// caseNote records a step in handling a data request or incident. Without a case number it opens a new case.
 func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	key, err := registrar.ParseKey(r.PostForm.Get("key"))
 	if err != nil {
@@ -189,7 +189,7 @@ func codeIn(r *http.Request, name string) population.Code {
 	return population.Code(n)
 }
 
-// CaseTodos returns the home page's to-do line for open requests and incidents that have a deadline.
+// CaseTodos returns the home page's to-do line for personal data requests and incidents with a deadline.
 func (s *Pages) CaseTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	n, late := 0, false
 	for _, c := range book.Cases() {

@@ -128,8 +128,8 @@ type datedEntry struct {
 	day  population.Date
 }
 
-// findLatest returns the entries with the latest days among the newest records. The result
-// does not depend on the clock, so it stays valid when the clock is corrected.
+// findLatest returns the latest-dated entries among the journal's newest records. The result does not
+// depend on the clock, so it stays valid when the clock is corrected.
 func (s *Pages) findLatest(ctx context.Context) (list []datedEntry, at uint64, err error) {
 	const scanned, kept = 3000, 200
 	err = s.View(ctx, func(book *register.View) error {

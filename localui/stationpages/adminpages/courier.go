@@ -25,7 +25,7 @@ type Courier interface {
 	Import(ctx context.Context, file []byte) (*LateFile, error)
 }
 
-// LateFile is the result of importing a replaced PC's file.
+// LateFile is the result of importing a courier file from a PC that this station has since replaced.
 type LateFile struct {
 	Records int `json:"records"` // records that this journal lacked
 	Left    int `json:"left"`    // commands pending in Pages.Leftovers
@@ -36,7 +36,7 @@ type LateFile struct {
 	NotRecorded int `json:"not_recorded"` // listed in Pages.Leftovers
 }
 
-// lateCounts formats Recorded, Present and NotRecorded for the redirect after an import.
+// lateCounts is the format in which a redirect URL carries the three counts of a LateFile.
 const lateCounts = "%d,%d,%d"
 
 func (s *Pages) courierRoutes() {

@@ -20,7 +20,7 @@ import (
 
 const damagedPath = "/tep-hong"
 
-// maxDamagedLines bounds the page when a whole folder is lost.
+// maxDamagedLines limits how many damaged files the page lists, as when a whole folder is lost.
 const maxDamagedLines = 200
 
 type damagedBody struct {
@@ -83,8 +83,7 @@ func (s *Pages) DamageTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo,
 	return nil, nil
 }
 
-// OrDamaged wraps a slip handler so that slip.ErrDamaged shows the damaged-files page, which
-// has recovery advice.
+// WithDamagedSlipPage wraps h so that slip.ErrDamaged shows the damaged-files page, with recovery advice.
 func (s *Pages) OrDamaged(h localui.Handler) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		err := h(w, r, v)
@@ -205,7 +204,7 @@ func (s *Pages) damagedLine(v *localui.Visit, book *register.View, p inventory.P
 	return l
 }
 
-// documentOf finds the stored document with the given digest in the thirty years up to now.
+// documentOf finds the stored document with the given digest, searching the last thirty years of the book.
 func documentOf(book *register.View, digest string, now population.Period) (population.StoredDocument, bool) {
 	for p := now; p > now-30*12; p-- {
 		for _, d := range book.Month(p).Documents {

@@ -32,8 +32,8 @@ type joinView struct {
 	Restart           bool
 }
 
-// rolesJoin returns the roles that may enter an invitation. A station without a hub sends its
-// whole book to the inviting hub, so in that case only the head may.
+// rolesJoin returns the roles that may enter a hub's invitation. A station without a hub sends its
+// whole book to the inviting hub, so in that case only the station's head may.
 func rolesJoin(st pagekit.Status) []population.Role {
 	if st.Line == pagekit.LineNone {
 		return pagekit.RolesHead
@@ -41,7 +41,8 @@ func rolesJoin(st pagekit.Status) []population.Role {
 	return rolesOperate
 }
 
-// showProvince adds the key backup check to b, and the invitation form if the station needs to enroll.
+// showProvince adds to b whether the hub has a backup of the station's keys, and the invitation form if
+// the station needs to enroll.
 func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
 	p := s.Enrollment
 	if p == nil {

@@ -49,7 +49,7 @@ func (s *Pages) leftRoutes() {
 	})
 }
 
-// leftLine is an entry and the reason why it is not in the book.
+// leftLine is an entry that could not be replayed after a station was replaced, with the reason.
 type leftLine struct {
 	Entry    pagekit.EntryLine
 	Why      string
@@ -57,7 +57,7 @@ type leftLine struct {
 	ImportAt string   // the import page, for an entry of an import
 }
 
-// describeHousehold identifies a household from its entry, because the book may not have it.
+// describeHousehold fills in a household's number and members from its entry, as the book may not have it.
 func (l *leftLine) describeHousehold(w localui.Words, area uint32, h population.HouseholdOpened) {
 	number := h.Number.String()
 	if area != 0 {

@@ -105,7 +105,7 @@ func (s *Pages) filesCard(r *http.Request, v *localui.Visit) (*filesView, error)
 	})
 }
 
-// filesPost applies the user's decision about a lost file or a set-aside version.
+// filesPost applies the user's decision about a replicated file that is lost or has a conflicting version.
 func (s *Pages) filesPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if s.Files == nil {
 		return localui.ErrNotFound

@@ -197,9 +197,9 @@ func (s *a0Source) household(h *population.Household) a0.Household {
 	return out
 }
 
-// lines returns the printed lines of a household and their persons. Lines that ended
-// before this paper book began are left out, and so are annulled ones. The last line is
-// always printed, so that the collaborator continues with the right number.
+// lines returns the member rows to print for a household, and their persons. It omits annulled members
+// and those who left before the first year that the printed book covers. The last row is always
+// printed, so that the collaborator continues with the right line number.
 func (s *a0Source) lines(id population.ID) (lines []a0.Person, people []*population.Person) {
 	begin := population.PeriodOf(population.Date{Year: uint16(s.first), Month: 1})
 	all := s.book.Lines(id)
@@ -233,7 +233,7 @@ func (s *a0Source) inPartTwo(p *population.Person) bool {
 	return p.Sex == population.Female && p.Marital == population.Married && !p.Born.IsZero() && most >= 15 && least < 50
 }
 
-// changes returns the entries of part III in journal order.
+// changes returns the entries for a household sheet's list of changes (part III), in journal order.
 func (s *a0Source) changes(id population.ID, people []*population.Person) []population.LiveEntry {
 	list := s.book.Live(population.Ref{Type: population.TypeHousehold, ID: id})
 	for _, p := range people {

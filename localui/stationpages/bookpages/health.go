@@ -29,7 +29,7 @@ type healthBody struct {
 	CanWrite bool
 }
 
-// coupleView is a couple's section of the grid.
+// coupleView is a couple's section of the family planning table.
 type coupleView struct {
 	localui.PersonLine
 	Year    uint16 // the wife's year of birth
@@ -88,8 +88,8 @@ func (s *Pages) personHealth(w http.ResponseWriter, r *http.Request, v *localui.
 	})
 }
 
-// showHealth checks that the user may view the area, logs the access, and renders the health
-// page of the household or person with ID of.
+// showHealth checks that the user may view the area, logs the access, and renders the health page of a
+// household or person.
 func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit, book *register.View, area, of population.ID, b healthBody, people []*population.Person) error {
 	if !pagekit.MayViewArea(v, area) {
 		return localui.ErrForbidden

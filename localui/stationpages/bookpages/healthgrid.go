@@ -22,10 +22,10 @@ type gridYear struct {
 	Months [12]gridCell
 }
 
-// gridCell is one month of the grid: a method code or a letter. The zero value means unknown.
+// gridCell is one month in a couple's family planning table. The zero value means unknown.
 type gridCell struct{ Code, Class string }
 
-// Cells other than method codes. 0 means no method.
+// Cells of the family planning table for no method, pregnancy, birth and a pregnancy that ended otherwise.
 var (
 	cellNone     = gridCell{"0", "none"}
 	cellPregnant = gridCell{"T", "pregnant"}
@@ -41,7 +41,7 @@ type grid struct {
 	today population.Date
 }
 
-// cell returns the state at the end of a month, in the notation of the paper book.
+// cell returns a person's family planning state at the end of a month, in the notation of the paper book.
 func (g grid) cell(month population.Period) gridCell {
 	day := month.Last()
 	switch now := population.PeriodOf(g.today); {
@@ -70,7 +70,7 @@ func (g grid) cell(month population.Period) gridCell {
 	return gridCell{}
 }
 
-// years returns the rows of the paper book that begins in year first.
+// years returns the family planning table's rows for the five years that start with the given one.
 func (g grid) years(first int) (out []gridYear) {
 	for y := first; y < first+bookYears; y++ {
 		line := gridYear{Year: y}

@@ -33,7 +33,7 @@ type HouseholdBody struct {
 	Health   *healthLinks   // part II; nil if hidden from this user
 }
 
-// sheetRow is one row of part I.
+// sheetRow is one row of a household's list of members (part I).
 type sheetRow struct {
 	localui.PersonLine
 	No                                       int
@@ -53,7 +53,7 @@ func (s *Pages) household(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.showHousehold(w, r, v, pagekit.AccessHousehold)
 }
 
-// householdPaper serves the printable household page, with unmasked numbers.
+// householdPaper serves the printable household page, with unmasked identity numbers.
 func (s *Pages) householdPaper(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.showHousehold(w, r, v, pagekit.AccessPrint)
 }
@@ -133,8 +133,7 @@ func rowOfSheet(w localui.Words, p *population.Person, no int, head population.I
 	return row
 }
 
-// subjectNumber returns column 2 of the sheet: the insurance number, or else the personal
-// number. It is masked unless whole is set.
+// subjectNumber returns p's insurance number, or else identity number. It is masked unless whole is set.
 func subjectNumber(p *population.Person, whole bool) string {
 	n := cmp.Or(p.Insurance, p.Facts.Number)
 	if whole {

@@ -151,8 +151,8 @@ func personHistory(w localui.Words, book *register.View, id population.ID) ([]pa
 	return out, nil
 }
 
-// formLinks returns links to the forms about a person or household: those whose slugs are in
-// often, and the rest.
+// formLinks returns links to the forms about a person or household, split into the frequent ones, whose
+// slugs the caller lists, and the rest.
 func formLinks(w localui.Words, about forms.About, id string, often ...string) (first, rest []localui.Link) {
 	for _, f := range forms.All() {
 		if f.About != about || f.Group == "" || f.Kind.Group() == population.Health { // health forms are listed separately

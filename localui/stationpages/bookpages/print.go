@@ -98,7 +98,7 @@ func (p *printJob) view(w localui.Words) localui.TaskView {
 	return v
 }
 
-// ready returns the result of the job that user by started. An error is returned only once.
+// ready returns the result of the print job if the given user started it. An error is returned only once.
 func (p *printJob) ready(by uint32) printResult {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -293,7 +293,7 @@ func (s *Pages) printedFile(w http.ResponseWriter, r *http.Request, v *localui.V
 	return localui.Redirect(w, r, pagekit.PrintPath)
 }
 
-// sheetsPrinted marks the last step of the go-live checklist as done.
+// sheetsPrinted marks the printing of the A0 sheets as done on a new station's checklist.
 func (s *Pages) sheetsPrinted(ctx context.Context, user uint32) {
 	var live bool
 	err := s.View(ctx, func(book *register.View) error { live = book.LastClosed() != 0; return nil })

@@ -8,8 +8,8 @@ import (
 // countTimeout bounds how long the home page waits for counts over the whole book.
 const countTimeout = 150 * time.Millisecond
 
-// CurrentCounts reports, for each go-live step, whether its cached count is up to date. It must
-// be called before the counts are read.
+// FreshCounts reports, for each step of a new station's checklist, whether its cached count is up to
+// date. It must be called before the counts are read.
 func (s *Pages) CurrentCounts(ctx context.Context) map[string]bool {
 	ctx, cancel := context.WithTimeout(ctx, countTimeout)
 	defer cancel()

@@ -18,7 +18,7 @@ import (
 
 const duplicatesPerPage = 10
 
-// lessSureList is the value of the parameter muc that selects the less sure pairs.
+// lessSureList is the value of the query parameter "muc" that lists the less likely duplicates.
 const lessSureList = "chua-chac"
 
 type duplicatesBody struct {
@@ -37,7 +37,7 @@ type duplicatesBody struct {
 	Refused  string
 }
 
-// duplicateCard shows a pair of records side by side.
+// duplicateCard shows two possibly duplicate persons side by side.
 type duplicateCard struct {
 	A, B    string // ids
 	Key     string // idempotency key of the decision
@@ -51,7 +51,7 @@ type duplicateCard struct {
 	Choices [2]duplicateChoice
 }
 
-// duplicateChoice offers one record of a pair, with its household, as the one to keep.
+// duplicateChoice shows one of two duplicate persons, with its household, as the one to keep in a merge.
 type duplicateChoice struct {
 	ID       string
 	Home     string
@@ -160,8 +160,8 @@ func (s *Pages) duplicateCard(book *register.View, v *localui.Visit, d duplicate
 	return c, err
 }
 
-// choiceOf describes p as the record to keep. es holds the entries that would merge the pair,
-// or nil if p cannot be kept.
+// choiceOf describes p as the person to keep in a merge. es holds the merge's entries, or nil if p
+// cannot be kept.
 func choiceOf(w localui.Words, book *register.View, p *population.Person, es []population.Entry) duplicateChoice {
 	c := duplicateChoice{ID: p.ID.String(), Learns: inheritedValues(w, book, es), Disabled: es == nil}
 	if c.Disabled {
@@ -182,8 +182,8 @@ func choiceOf(w localui.Words, book *register.View, p *population.Person, es []p
 	return c
 }
 
-// inheritedValues describes the values that the kept records would inherit. With several
-// persons, each line starts with the name.
+// inheritedValues describes the values that each person kept in a merge would inherit from the
+// duplicate. With several persons, each line starts with the name.
 func inheritedValues(w localui.Words, book *register.View, es []population.Entry) []string {
 	var out []string
 	for _, e := range es {
@@ -250,7 +250,7 @@ func sideBySide(w localui.Words, book *register.View, a, b *population.Person) [
 	return rows
 }
 
-// duplicatesPost records whether a pair is one person or two.
+// duplicatesPost records whether two possible duplicates are one person or two.
 func (s *Pages) duplicatesPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	f := r.PostForm
 	if err := pagekit.CheckFormUser(v, f); err != nil {
@@ -279,8 +279,7 @@ func (s *Pages) duplicatesPost(w http.ResponseWriter, r *http.Request, v *localu
 	return localui.Redirect(w, r, "/nguoi-trung?"+q.Encode())
 }
 
-// decideDuplicate records a decision about the records a and b, or undoes the decision at
-// sequence number "so".
+// decideDuplicate records whether the two persons in a form are duplicates, or undoes such a decision.
 func (s *Pages) decideDuplicate(ctx context.Context, actor uint32, f url.Values) (registrar.Answer, error) {
 	key, err := registrar.ParseKey(f.Get("key"))
 	if err != nil {
@@ -321,7 +320,7 @@ func (s *Pages) decideDuplicate(ctx context.Context, actor uint32, f url.Values)
 	return registrar.Answer{}, localui.ErrBadInput
 }
 
-// pairsOf parses the pair a, b and the accompanying pairs from the form.
+// pairsOf parses the pairs of possibly duplicate persons that a form decides together.
 func pairsOf(f url.Values) ([]match.Duplicate, error) {
 	var out []match.Duplicate
 	for _, s := range append([]string{f.Get("a") + " " + f.Get("b")}, f["cung"]...) {

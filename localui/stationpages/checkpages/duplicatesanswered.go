@@ -11,8 +11,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// answeredMonths is the number of months for which decisions are listed. Older ones appear only
-// on the person pages.
+// answeredMonths is how long decisions on duplicates are listed. Older ones appear only on the person pages.
 const answeredMonths = 24
 
 type answeredBody struct {
@@ -21,7 +20,7 @@ type answeredBody struct {
 	By       uint32
 }
 
-// answeredLine is a decision about a pair, which the user can undo.
+// answeredLine is a decision on whether two persons are duplicates, which the user can undo.
 type answeredLine struct {
 	Seq   uint64
 	Key   string // idempotency key of the undo command
@@ -31,7 +30,7 @@ type answeredLine struct {
 	At    string
 }
 
-// answeredPage lists the decisions about pairs, newest first.
+// answeredPage lists the decisions on possible duplicates, newest first.
 func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b := answeredBody{CanWrite: pagekit.MayWrite(v.User), By: v.User.Number}
 	err := s.View(r.Context(), func(book *register.View) error {
@@ -66,8 +65,7 @@ func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.
 	return s.Show(w, v, http.StatusOK, "doubles-answered", v.Text("doubles.answered"), b)
 }
 
-// decisionAt returns the decision made by the command that wrote record seq, or nil if there is
-// none or it was undone.
+// decisionAt returns the decision on duplicates that record seq is part of, or nil if none is in force.
 func decisionAt(w localui.Words, book *register.View, seq uint64) *answeredLine {
 	for _, n := range book.ActOf(seq) {
 		if e, live := book.Entry(n); e != nil && live {

@@ -61,14 +61,14 @@ func mayLeave(book *register.View, p *population.Person) bool {
 	return h == nil || h.Head != p.ID || len(book.Members(h.ID)) == 1
 }
 
-// mayStay reports whether keep can be the surviving record of a merge with other. A head cannot
-// be removed from a household, unless both are heads, in which case the households are merged.
+// mayStay reports whether the person keep can survive a merge with the duplicate other. A household's
+// head cannot be removed, unless both are heads, in which case the households are merged.
 func mayStay(book *register.View, keep, other *population.Person) bool {
 	return mayLeave(book, other) || keep.Household() != other.Household() && !mayLeave(book, keep)
 }
 
-// proposeKept returns the record that should survive a merge and the locale key of the reason,
-// or "" if neither is preferable.
+// proposeKept returns which of two duplicates to keep and the locale key of the reason, or "" if
+// neither is preferable.
 func proposeKept(book *register.View, a, b *population.Person) (keep *population.Person, why string) {
 	if canA, canB := mayStay(book, a, b), mayStay(book, b, a); canA != canB {
 		if canA {
@@ -107,8 +107,8 @@ func proposeKept(book *register.View, a, b *population.Person) (keep *population
 	return a, ""
 }
 
-// joinDay returns the date of a merge: the start of the first open month, or the date of the
-// latest entry about either record or its household if that is later. With a later date, a
+// joinDay returns the date for merging two duplicates: the start of the first open month, or the date
+// of the latest entry about either person or their household if that is later. With a later date, a
 // report signed after the merge would still count the person twice.
 func joinDay(book *register.View, today population.Date, a, b *population.Person) population.Date {
 	day := registrar.FirstOpen(book).First()

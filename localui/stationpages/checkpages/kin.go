@@ -34,7 +34,7 @@ type kinBody struct {
 	Refused    string
 }
 
-// kinCard is one question with a button for each answer.
+// kinCard is a question about a person's mother, spouse or marriage, with a button for each answer.
 type kinCard struct {
 	Person   localui.Link
 	Home     localui.Link
@@ -54,7 +54,7 @@ func questionsOf(book *register.View, household population.ID, today population.
 	return kin.Questions(book, household, members, today)
 }
 
-// kinQuestions returns the open questions of the book, by area and household.
+// kinQuestions returns the book's unanswered questions about family links, by area and household.
 func (s *Pages) kinQuestions(book *register.View) (open []kin.Question) {
 	for _, a := range book.Areas() {
 		for _, h := range book.HouseholdsOf(a.ID) {
@@ -205,7 +205,7 @@ func (s *Pages) kinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit
 
 var errKinSettled = errors.New("question is already answered")
 
-// answerKin records the answer "la" to the question "hoi" about the person "ai".
+// answerKin records a form's answer to a question about a person's mother, spouse or marriage.
 func (s *Pages) answerKin(ctx context.Context, actor uint32, f url.Values) (registrar.Answer, error) {
 	key, err := registrar.ParseKey(f.Get("key"))
 	id, idErr := population.ParseID(f.Get("ai"))

@@ -60,8 +60,8 @@ func reviewTitle(w localui.Words, r *review.Review) string {
 	return w.Text("review.yearly", "years", r.Years)
 }
 
-// booksYears returns the years covered by an A0 book started today. From October on, it uses
-// the next year.
+// booksYears returns the five years that an A0 book started today covers. From October, it starts from
+// next year.
 func booksYears(today population.Date) string {
 	year := int(today.Year)
 	if today.Month >= 10 {

@@ -26,8 +26,7 @@ type reviewBar struct {
 	Later string // URL that skips to the next household
 }
 
-// nextUnseen returns the first unreviewed household following after, in book order and wrapping
-// around. It returns nil if there is none.
+// nextUnseen returns the next unreviewed household in book order, wrapping around, or nil if there is none.
 func nextUnseen(homes []*population.Household, seen review.Seen, after population.ID) *population.Household {
 	var first *population.Household
 	passed := after == 0

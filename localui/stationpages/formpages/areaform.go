@@ -60,9 +60,9 @@ func collaboratorOptions(v forms.Book, chosen string) (out []localui.OptionView)
 	return out
 }
 
-// areaEntries returns the entries for a submitted area form. AreaDefined can name only a
-// user, and assigns only if it differs from the area's previous one; another entry covers
-// the other cases.
+// areaEntries returns the entries for a submitted area form. An AreaDefined entry can assign only a
+// collaborator who has a login and differs from the area's previous one; AreasAssigned covers the other
+// cases.
 func (s *Pages) areaEntries(m *territory.Map, e population.AreaDefined) []population.Entry {
 	chosen := m.Collaborator(e.Collaborator, territory.Now)
 	if chosen.Number == 0 && e.Collaborator != 0 {

@@ -14,8 +14,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// seenField is the hidden input that holds the newest record whose changes were shown to the
-// user. The input "base" holds the newest record at the time the form was opened.
+// seenField names the hidden input with the sequence number up to which the user has seen concurrent
+// changes. The input "base" holds the newest sequence number at the time the form was opened.
 const seenField = "seen"
 
 // overwriting serializes the forms that replace values, so that no other such form is
@@ -28,14 +28,14 @@ func overwrites(f *forms.Form, target uint64) bool {
 		population.KindHeadChanged, population.KindAreaDefined}, f.Kind)
 }
 
-// A conflict is a change made while the form was open that saving it would overwrite.
+// A conflict is another user's change that saving an open form would overwrite.
 type conflict struct {
 	input, value string           // the field and its current value, or
 	entry        population.Entry // the current version of an entry that the form replaces entirely
 }
 
-// postedSubject is like subject for a posted form. The subject of an amendment is read
-// as of the record before the amended entry.
+// postedSubject loads the person or household that a posted form is about. For an amendment, it reads
+// the register as it was just before the amended entry.
 func (s *Pages) postedSubject(book *register.View, f *forms.Form, values url.Values, target uint64) (*forms.Subject, error) {
 	if target > 1 {
 		values = maps.Clone(values)

@@ -82,7 +82,7 @@ func previousDate(book *register.View, user uint32, f *forms.Form, who string) p
 	return e.When()
 }
 
-// pickBody is the data of the page that asks for a form's subject.
+// pickBody is the data of the page that asks which person or household a form is about.
 type pickBody struct {
 	Form, Title string
 	Person      bool
@@ -224,7 +224,7 @@ func (s *Pages) submit(w http.ResponseWriter, r *http.Request, v *localui.Visit,
 	return s.redisplay(w, r, v, f, target, status, at)
 }
 
-// attempt parses a form and passes its command to do (Record or Check).
+// attempt parses a form into a command and passes it to the registrar's Record or Check method, given as do.
 func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, target uint64, values url.Values,
 	do func(context.Context, uint32, registrar.Command) (registrar.Answer, error)) (*attempt, error) {
 	at := &attempt{}
@@ -383,9 +383,8 @@ func (s *Pages) checkPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return json.NewEncoder(w).Encode(out)
 }
 
-// logFormAccess writes to the access log if the form shows health data or an unmasked personal
-// or insurance number. If the form is not about a person, the access is logged for the
-// household house.
+// logFormAccess writes to the access log if the form shows health data or an unmasked identity or
+// insurance number. If the form is not about a person, the access is logged for the given household.
 func (s *Pages) logFormAccess(ctx context.Context, v *localui.Visit, f *forms.Form, sub *forms.Subject, values url.Values, house population.ID) error {
 	bare := false
 	for _, fd := range f.Fields {

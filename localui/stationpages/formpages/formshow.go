@@ -42,7 +42,7 @@ type formBody struct {
 	HeadID   string // head of the household
 }
 
-// aboutView describes the subject of a form.
+// aboutView describes the person or household that a form is about.
 type aboutView struct {
 	Household *localui.HouseholdLine
 	Person    *localui.PersonLine
@@ -193,8 +193,8 @@ func (sh *formRenderer) tests(fd forms.Field) (out []testView) {
 	return out
 }
 
-// headMayGo reports whether the form may need a new head: the head may be among those who
-// leave, and another member stays.
+// headMayGo reports whether the form must offer a new head of household: the current head may be among
+// those who leave, and another member stays.
 func (sh *formRenderer) headMayGo() bool {
 	if sh.sub.Household == nil || len(sh.sub.Members) < 2 {
 		return false

@@ -57,8 +57,8 @@ func parseCard(text string) (values map[string]string, ok bool) {
 	return map[string]string{"name": name, "sex": sex, "born": born, "number": number}, true
 }
 
-// cardPrefix returns the prefix of the fields of the person that a form adds: "members[" for
-// a form with a row for each, "" if it adds nobody.
+// cardPrefix returns the name prefix of the form fields that a scanned identity card fills: "members["
+// for a form with a row per person, and "" if the form adds no person.
 func cardPrefix(f *forms.Form) string {
 	for _, field := range f.Fields {
 		switch {
@@ -71,9 +71,9 @@ func cardPrefix(f *forms.Form) string {
 	return ""
 }
 
-// fillFromCards replaces card texts in a posted form by the person's values. A scanner types
-// into whichever field has the focus, so the text may be in any. It reports whether there was
-// such a text, and whether all were read.
+// fillFromCards replaces scanned identity card texts in a posted form with the card's values. A scanner
+// types into whichever field has the focus, so all fields are searched. It reports whether it found
+// such a text, and whether it could parse all of them.
 func fillFromCards(f *forms.Form, values url.Values) (scanned, ok bool) {
 	prefix := cardPrefix(f)
 	if prefix == "" {
@@ -101,8 +101,9 @@ func fillFromCards(f *forms.Form, values url.Values) (scanned, ok bool) {
 	return scanned, ok
 }
 
-// cardTarget returns the prefix of the fields to fill. In a form with rows that is the row
-// whose name was scanned into, or else the first without a name; "" if the form is full.
+// cardTarget returns the name prefix of the fields that a scanned identity card fills. In a form with
+// rows, it picks the row that was scanned into, or else the first without a name. It returns "" if the
+// form is full.
 func cardTarget(prefix, field string, values url.Values) string {
 	if !strings.HasSuffix(prefix, "[") {
 		return prefix

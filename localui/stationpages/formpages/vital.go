@@ -22,8 +22,8 @@ import (
 	"tramxa/localui/vitalforms"
 )
 
-// vitalFile names the encrypted file in Uploads that holds the parsed certificates for a day.
-// The uploaded files are not stored.
+// vitalFile names the encrypted file in Uploads that caches parsed birth and death certificates for a
+// day. The uploaded files are not stored.
 const vitalFile = "certificates-1"
 
 func (s *Pages) acceptsCertificates() bool { return s.Uploads != nil && !s.InPractice }
@@ -132,7 +132,7 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, status, "vital", v.Text("vital.title"), b)
 }
 
-// vitalConfirm records the selected certificates that are still ready.
+// vitalConfirm records the selected birth and death certificates that need no review.
 func (s *Pages) vitalConfirm(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	saved := 0
 	for _, p := range s.storedCertificates() {

@@ -138,8 +138,8 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 	return s.Show(w, v, http.StatusOK, "home", v.Text("home.title"), b)
 }
 
-// fillTasks sets the task lists and the to-do lines. One step at most gets the main button,
-// and none in the practice commune, where the next lesson has it.
+// fillTasks sets the home page's checklists and to-do lines. It highlights at most one step as the
+// next, and none in the practice register, where the next lesson is highlighted.
 func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, current map[string]bool) (err error) {
 	if b.Todo, err = s.todo(v, book); err != nil {
 		return err
@@ -204,7 +204,7 @@ func (s *Pages) recent(book *register.View, v *localui.Visit, n int) []pagekit.E
 	return out
 }
 
-// todo returns the to-do lines of the home page, in order. The sources run on every view, so
+// todo returns the to-do lines of the home page, in order. Their functions run on every page load, so
 // each must return in milliseconds, from cached counts, and must name no person.
 func (s *Pages) todo(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	return pagekit.CollectTodos(v, book,

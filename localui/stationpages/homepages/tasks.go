@@ -38,7 +38,7 @@ func doneIf(done bool) string {
 	return pagekit.StepOpen
 }
 
-// markNext gives the main button to the first open step, and reports whether there is one.
+// markNext highlights the checklist's first required step that is not done, and reports whether there is one.
 func (l *taskList) markNext() bool {
 	i := slices.IndexFunc(l.Steps, func(s taskStep) bool { return s.State == pagekit.StepOpen && !s.Optional })
 	if i >= 0 {
@@ -47,11 +47,11 @@ func (l *taskList) markNext() bool {
 	return i >= 0
 }
 
-// stepsPath is the path at which users mark a step whose state cannot be derived from the book.
+// stepsPath is the URL path for marking a checklist step whose state cannot be derived from the book.
 const stepsPath = "/viec"
 
-// goLive returns the steps before the first signed month. It moves the to-do lines that belong
-// to an open step into that step, and returns the others.
+// goLive returns a new station's checklist, shown until the first month is signed. It moves the to-do
+// lines that belong to an unfinished step into that step, and returns the others.
 func (s *Pages) goLive(w localui.Words, book *register.View, empty bool, todo []pagekit.Todo, current map[string]bool) (*taskList, []pagekit.Todo, error) {
 	health := false
 	if err := book.EachHealth(func(*population.HealthState) bool { health = true; return false }); err != nil {
@@ -121,8 +121,8 @@ func (s *Pages) stepPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return localui.Redirect(w, r, "/")
 }
 
-// monthTasks returns the steps for the next month to sign or, until that month ends, for the
-// signed month that the province has not yet received.
+// monthTasks returns the checklist for the next monthly report to sign or, until that month ends, for
+// the signed report that the province has not yet received.
 func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[string]bool) (*taskList, error) {
 	now, last := s.ThisMonth(), book.LastClosed()
 	month := max(last.Next(), book.Opening().Period)

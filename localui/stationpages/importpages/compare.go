@@ -27,7 +27,7 @@ type comparison struct {
 	others *unlisted // see addedSince
 }
 
-// unlisted indexes the persons in the book who match no line, as of record at.
+// unlisted indexes the persons who are in the book but not in the uploaded list, as of one sequence number.
 type unlisted struct {
 	at      journal.Seq
 	people  map[namedBorn]bool
@@ -46,13 +46,13 @@ type listLine struct {
 	differs []population.Field // fields that differ from the book or that the book lacks
 }
 
-// bookOnly is a person in the book who matches no line.
+// bookOnly is a person who is in the book but not in the uploaded list.
 type bookOnly struct {
 	id   population.ID
 	born population.Date
 }
 
-// compare matches each line with a person, first among current residents and then among former ones.
+// compare matches each line of an uploaded list with a current resident, or else with a former one.
 func (s *Pages) compare(ctx context.Context, v intakeView, progress localui.Progress) (any, error) {
 	c := &comparison{met: make(map[population.ID]bool)}
 	var list []match.Person
@@ -118,7 +118,7 @@ func (c *comparison) span() {
 	c.from, c.to = days[off].First(), days[len(days)-1-off].Last()
 }
 
-// within returns the persons who are only in the book and were born between from and to.
+// within returns the persons in the book who are not in the uploaded list and were born in the given range.
 func (c *comparison) within(from, to population.Date) []population.ID {
 	var out []population.ID
 	for _, o := range c.only {
@@ -129,7 +129,7 @@ func (c *comparison) within(from, to population.Date) []population.ID {
 	return out
 }
 
-// lineState classifies a line by the action that it needs.
+// lineState classifies a line of an uploaded list by how it differs from the book.
 type lineState uint8
 
 const (
@@ -140,8 +140,8 @@ const (
 	lineDone // resolved since the comparison, or dismissed
 )
 
-// state returns a line's state in the current book and the fields that still differ. Entries
-// recorded since the comparison may have resolved the line.
+// state compares a line of the uploaded list with the current book, and returns its state and the
+// fields that still differ. Entries recorded since the upload may have resolved the difference.
 func (c *comparison) state(book *register.View, l *listLine) (lineState, []population.Field) {
 	switch {
 	case l.who == 0 && c.addedSince(book, l):
@@ -169,8 +169,8 @@ func (c *comparison) state(book *register.View, l *listLine) (lineState, []popul
 	return lineSame, nil
 }
 
-// addedSince reports whether the book has an unmatched person with the line's name and birth
-// date, or with its personal number.
+// addedSince reports whether a person with a list line's name and birth date, or identity number, was
+// added to the book after the comparison.
 func (c *comparison) addedSince(book *register.View, l *listLine) bool {
 	o, m := c.unlistedIn(book), l.Member
 	return o.people[namedBorn{population.Key1(m.Name), m.Born}] || m.Number != "" && o.numbers[m.Number]
@@ -217,8 +217,8 @@ func agrees(f population.Field, book, list population.Facts) bool {
 	return true
 }
 
-// home finds a line's household by the mother, the father or the household number. It returns 0
-// if the household is uncertain. parent is the parent who identified it, if any.
+// home finds the household of a listed person by the mother, the father or the household number. It
+// returns 0 if the household is uncertain. parent is the parent who identified it, if any.
 func (l *listLine) home(book *register.View) (home population.ID, parent *population.Person) {
 	for _, name := range []string{l.Kin.Mother.Name, l.Kin.Father.Name} {
 		if p := l.parent(book, name); p != nil {

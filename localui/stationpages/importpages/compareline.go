@@ -15,7 +15,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// lineBody is the data of the page on which the user chooses a line's household.
+// lineBody is the data of the page on which the user chooses the household for a person from an uploaded list.
 type lineBody struct {
 	compareRow
 	At    string
@@ -73,8 +73,7 @@ func (s *Pages) comparedLine(w http.ResponseWriter, r *http.Request, v *localui.
 	return s.Show(w, v, http.StatusOK, "compareline", v.Text("compare.title"), b)
 }
 
-// lineOf returns the current comparison and the index of line no. The comparison is nil if
-// there is no such line.
+// lineOf returns the current comparison and the parsed index of one of its lines, or nil for a bad index.
 func (s *Pages) lineOf(no string) (*comparison, int) {
 	if s.compares == nil {
 		return nil, 0
@@ -87,8 +86,8 @@ func (s *Pages) lineOf(no string) (*comparison, int) {
 	return c, i
 }
 
-// FillForm prefills a form from line no of the compared list. The form's URL holds only the
-// line index, no personal data.
+// FillForm prefills a form from a line of the uploaded list. The form's URL holds only the line's
+// index, not personal data.
 func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 	c, i := s.lineOf(no)
 	if no == "" || c == nil {

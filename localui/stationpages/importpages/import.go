@@ -17,7 +17,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// preview is the result of a trial import.
+// preview is the result of a dry run of an import.
 type preview struct {
 	book   *importer.Book
 	left   map[int]bool // rejected lines
@@ -88,8 +88,8 @@ func (s *Pages) importOptions(v intakeView, stage i18n.Text, progress localui.Pr
 	return o
 }
 
-// readingOptions sets the parsing options for an import: households are required, whether a
-// book exists, and the date that the user gave.
+// readingOptions sets the options for parsing a list to import: that it must name households, whether
+// the book already has data, and the date that the user entered.
 func (s *Pages) readingOptions(ctx context.Context, o *columnmap.Options, said columnmap.Mapping) error {
 	o.House, o.Date = true, answeredDate(said)
 	return s.View(ctx, func(b *register.View) error {
@@ -129,7 +129,7 @@ func (s *Pages) previewImport(ctx context.Context, v intakeView, progress localu
 	})
 }
 
-// outcomeOf converts a result to a form that can be displayed after the file is deleted.
+// outcomeOf converts an import's result to a summary that can be shown after the uploaded file is deleted.
 func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) outcome {
 	o := outcome{Op: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed, Households: res.Households,
 		Aside: skippedRows(p), Unused: unusedOf(p), Health: res.Health}

@@ -183,7 +183,7 @@ func (s *Pages) writeIssues(_ *http.Request, v *localui.Visit, out tablewriter.W
 	return "nhap-so-" + s.Today().String(), nil
 }
 
-// countMissing counts the values that imports left out.
+// countMissing counts the values that imports rejected and that the book still lacks.
 func (s *Pages) countMissing(ctx context.Context) (n int, at uint64, err error) {
 	err = s.View(ctx, func(book *register.View) error {
 		at = uint64(book.Applied())

@@ -10,7 +10,7 @@ import (
 	"tramxa/localui"
 )
 
-// uncertainRow is a row of a health list (part II) that matches no person with certainty.
+// uncertainRow is a row of an uploaded health list that matches no person in the book with certainty.
 type uncertainRow struct {
 	importer.Doubt
 	Sheet  string
@@ -19,7 +19,7 @@ type uncertainRow struct {
 	Listed string // the other facts of the row that identify the person
 }
 
-// uncertainRows describes the rows, the unmatched ones first and the decided ones last.
+// uncertainRows describes a health list's doubtful rows, the unmatched ones first and the decided ones last.
 func uncertainRows(p *columnmap.Plan, list []importer.Doubt) []uncertainRow {
 	out := make([]uncertainRow, 0, len(list))
 	for x := range p.People() {

@@ -62,10 +62,10 @@ const (
 	idleIntake   = 30 * time.Minute // the parsed list is then evicted from memory
 )
 
-// errBusy means that a background task on the list must end first.
+// errBusy means that the uploaded list is still being processed in the background.
 var errBusy = errors.New("a list is being processed")
 
-// snapshot returns the current state, and starts parsing the file if it is not in memory.
+// snapshot returns the upload's current state, and starts parsing the file if no parse is cached.
 func (in *intake) snapshot() intakeView {
 	in.mu.Lock()
 	in.load()
@@ -78,7 +78,7 @@ func (in *intake) snapshot() intakeView {
 	return v
 }
 
-// load reads the persistent state once. The caller must hold in.mu.
+// load reads the upload's stored state once. The caller must hold in.mu.
 func (in *intake) load() {
 	if in.loaded {
 		return
@@ -130,7 +130,7 @@ func (in *intake) correct(said columnmap.Mapping) error {
 	return nil
 }
 
-// change updates the persistent state and discards the parsed list.
+// change applies fn to the upload's stored state and discards the cached parse of the file.
 func (in *intake) change(fn func(k *intakeState)) error {
 	if running, _ := in.task.State(); running {
 		return errBusy
@@ -143,7 +143,7 @@ func (in *intake) change(fn func(k *intakeState)) error {
 	return in.save()
 }
 
-// update updates the persistent state and retains the parsed list.
+// update applies fn to the upload's stored state and retains the cached parse of the file.
 func (in *intake) update(fn func(k *intakeState)) error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -180,7 +180,7 @@ func (in *intake) drop() error {
 	return errors.Join(in.o.Uploads.Remove(in.kind), in.o.Uploads.Remove(in.kind+"-state"))
 }
 
-// read starts parsing the file in the background.
+// read starts parsing the uploaded file in the background.
 func (in *intake) read() {
 	in.work(func(ctx context.Context, progress localui.Progress) error {
 		in.mu.Lock()

@@ -221,7 +221,7 @@ func valueViews(w localui.Words, c columnmap.Column, values []columnmap.Value) [
 	return out
 }
 
-// corrections returns the choices in a submitted form that differ from the plan.
+// corrections returns the column and value mappings in a submitted form that differ from the detected ones.
 func corrections(form map[string][]string, p *columnmap.Plan) columnmap.Mapping {
 	var m columnmap.Mapping
 	for name, values := range form {

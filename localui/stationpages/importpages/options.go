@@ -22,8 +22,7 @@ type ListOptions struct {
 	Import func() importer.Options
 }
 
-// ListMemory analyzes lists using the column mappings saved for earlier ones.
-// *importer.MappingStore implements it.
+// MappingStore analyzes lists using the column mappings saved for earlier ones. Package importer implements it.
 type ListMemory interface {
 	Analyze(t *tablereader.Table, now columnmap.Mapping, o columnmap.Options) (p *columnmap.Plan, remembered bool, err error)
 	Save(shape string, what columnmap.Mapping) error

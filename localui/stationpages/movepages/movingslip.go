@@ -43,7 +43,7 @@ func (s *Pages) MovesBySlip() bool {
 	return s.SignSlip != nil && s.Status().Level >= levelOfSlips
 }
 
-// giveBody is the data of the moving slip that a departing family carries.
+// giveBody is the template data of the moving slip that a departing family carries.
 type giveBody struct {
 	Seq     uint64 // of the departure
 	Number  string // "" until the slip is issued
@@ -69,7 +69,7 @@ func loadDeparture(book *register.View, raw string) (seq uint64, d population.De
 	return seq, d, nil
 }
 
-// slipOf builds the slip with the given number for a departure, from the current book.
+// slipOf builds the moving slip with the given number for a departure, from the current book.
 func (s *Pages) slipOf(book *register.View, d population.Departure, number population.ID) (handover.Slip, error) {
 	st := s.Status()
 	unit, _ := strconv.ParseUint(st.Unit, 10, 32)
@@ -119,7 +119,7 @@ func (s *Pages) givePage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	})
 }
 
-// drawSlip adds the QR code of an issued slip to b, unless the book has changed since.
+// drawSlip adds the QR code of an issued moving slip to b, unless the family's data has changed since.
 func (s *Pages) drawSlip(book *register.View, d population.Departure, given population.HandoverGiven, b *giveBody) error {
 	of, err := s.slipOf(book, d, given.ID)
 	if err != nil {
@@ -137,7 +137,7 @@ func (s *Pages) drawSlip(book *register.View, d population.Departure, given popu
 	return err
 }
 
-// givePost issues the slip: it assigns a number and records the handover.
+// givePost issues a moving slip: it assigns a number and records the handover.
 func (s *Pages) givePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if !s.MovesBySlip() {
 		return localui.ErrNotFound
@@ -161,7 +161,7 @@ func (s *Pages) givePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return localui.Redirect(w, r, pagekit.GiveSlipPath+strconv.FormatUint(seq, 10))
 }
 
-// give records that a slip was issued.
+// give records that a moving slip was issued.
 func (s *Pages) give(ctx context.Context, user uint32, key registrar.Key, d population.Departure) error {
 	e := population.HandoverGiven{Household: d.Household, Persons: d.Persons, Date: d.Date}
 	a, err := s.Registrar.GiveHandover(ctx, user, key, e, func(number population.ID) (digest []byte, err error) {
@@ -182,14 +182,14 @@ func (s *Pages) give(ctx context.Context, user uint32, key registrar.Key, d popu
 	return err
 }
 
-// takeBody is the data of the page that reads an arriving family's slip.
+// takeBody is the data of the page that reads an arriving family's moving slip.
 type takeBody struct {
 	Message string
 	Typed   string        // the lines entered so far
 	There   *localui.Link // the household that already arrived with this slip
 }
 
-// takePost parses a slip and shows the prefilled form for an arriving household.
+// takePost parses a moving slip and shows the prefilled form for the arriving household.
 func (s *Pages) takePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if !s.MovesBySlip() || !s.OffersForm(s.Forms["ho-den"]) {
 		return localui.ErrNotFound
@@ -207,7 +207,7 @@ func (s *Pages) takePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	})
 }
 
-// parseMovingSlip parses a scanned or typed slip, and also returns its text and digest.
+// parseMovingSlip parses a scanned or typed moving slip, and also returns its text and digest.
 func parseMovingSlip(scanned, typed string) (of handover.Slip, text string, digest []byte, err error) {
 	text = strings.TrimSpace(scanned)
 	if typed != "" {
@@ -219,9 +219,8 @@ func parseMovingSlip(scanned, typed string) (of handover.Slip, text string, dige
 	return of, text, handover.Digest(signed), err
 }
 
-// SignerNote returns a note on whether the hub has confirmed the slip with the given text, or
-// "" if text is not a slip. A slip carries its own key, so its signature does not identify the
-// signer.
+// SignerNote returns a note on whether the hub has confirmed a moving slip, or "" if text is not one. A
+// moving slip carries its own public key, so its signature does not identify the signer.
 func (s *Pages) SignerNote(w localui.Words, text string) string {
 	_, signed, err := handover.Parse(text)
 	if err != nil {
@@ -251,7 +250,7 @@ func takeProblem(w localui.Words, err error, typed bool) string {
 	return w.Text("take.unread")
 }
 
-// acceptedHousehold returns a link to the household that already arrived with the slip, or nil.
+// acceptedHousehold returns a link to the household that already arrived with the moving slip, or nil.
 func acceptedHousehold(w localui.Words, book *register.View, slip handover.Slip, digest []byte) *localui.Link {
 	taken := rules.PriorHandover(book, population.HandoverTaken{Handover: slip.ID, FromUnit: slip.Unit, Digest: digest}, 0)
 	if taken == nil {

@@ -53,7 +53,7 @@ type unmatchedCard struct {
 
 type unmatchedPerson struct{ Book, Href, Name, Born, Sex, Number, Hamlet string }
 
-// unmatchedCards returns the items that the book has not resolved, the unanswered first.
+// unmatchedCards returns the unmatched moves that the book has not resolved, the unanswered first.
 func (s *Pages) unmatchedCards(book *register.View) (cards []unmatchedCard, more bool) {
 	if s.Unmatched == nil {
 		return nil, false
@@ -97,7 +97,7 @@ func (s *Pages) UnmatchedTodos(v *localui.Visit, book *register.View) (lines []p
 	return lines, book.Err()
 }
 
-// unmatchedShow renders the items of a kind or, if problem is set, only the affected item.
+// unmatchedShow renders the unmatched moves of one kind or, if problem is set, only the affected move.
 func (s *Pages) unmatchedShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, kind unmatched.Kind, problem *unmatchedProblem) error {
 	if kind != "" && !slices.Contains(unmatched.Kinds(), kind) {
 		return localui.ErrNotFound
@@ -131,7 +131,7 @@ func (s *Pages) unmatchedShow(w http.ResponseWriter, r *http.Request, v *localui
 	return s.Show(w, v, status, "suspense", v.Text("suspense.title"), b)
 }
 
-// confirm sets b.Saved and b.Begun from the command that wrote record of, if it exists.
+// confirm fills in the page's "saved" message from the command that wrote the given record, if it exists.
 func (b *unmatchedBody) confirm(book *register.View, of uint64) {
 	for _, seq := range book.ActOf(of) {
 		e, live := book.Entry(seq)
@@ -144,7 +144,7 @@ func (b *unmatchedBody) confirm(book *register.View, of uint64) {
 	}
 }
 
-// tabs counts the pending persons by kind. If no kind is selected, it selects the first nonempty one.
+// tabs adds a tab with a person count for each kind of unmatched move. The default is the first nonempty tab.
 func (b *unmatchedBody) tabs() {
 	for _, kind := range unmatched.Kinds() {
 		tab := unmatchedTab{Kind: kind}

@@ -19,7 +19,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// unmatchedProblem explains why a submission was not recorded.
+// unmatchedProblem explains why the answer to an unmatched move was not recorded.
 type unmatchedProblem struct {
 	number uint64
 	Texts  []string
@@ -173,8 +173,8 @@ func (s *Pages) unmatchedEntries(w localui.Words, book *register.View, it unmatc
 	return []population.Entry{it.Answer(population.Code(answer), s.Today())}, nil, nil
 }
 
-// unmatchedRecord records a command, or sets the rules' findings in problem. The reason
-// confirms only the findings that the officer was shown.
+// unmatchedRecord records a command, or stores the rules' findings in problem. The officer's reason
+// confirms only the soft findings that the page showed.
 func (s *Pages) unmatchedRecord(r *http.Request, v *localui.Visit, cmd registrar.Command, problem *unmatchedProblem) ([]uint64, error) {
 	for _, rule := range r.PostForm["luat"] {
 		cmd.Confirm = append(cmd.Confirm, population.Confirmation{Rule: rule, Reason: problem.Reason})

@@ -8,7 +8,7 @@ import (
 	"tramxa/localui"
 )
 
-// Sets of roles for Handle. The registrar checks the role again when it records.
+// Sets of user roles that may open a page; see Station.Handle. The registrar checks the role again on writes.
 var (
 	RolesRead      = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleAuditor, population.RoleCollaborator}
 	RolesWholeBook = []population.Role{population.RoleHead, population.RoleOfficer, population.RoleAuditor}

@@ -26,8 +26,8 @@ const cacheTimeout = 5 * time.Second
 // cacheIdleFactor is the pause between refreshes, as a multiple of the last query's duration.
 const cacheIdleFactor = 20
 
-// Get returns the cached value and refreshes it if the book has grown to head. It waits up to five
-// seconds if there is no value yet or newest is set.
+// Get returns the cached value, and starts a refresh if one is due and the value predates sequence
+// number head. It waits up to five seconds if there is no value yet or newest is set.
 func (b *Cache[T]) Get(head uint64, newest bool) (value T, known, refreshing bool) {
 	late, cancel := context.WithTimeout(context.Background(), cacheTimeout)
 	defer cancel()
@@ -52,8 +52,8 @@ func (b *Cache[T]) Peek(head uint64) T {
 	return b.value
 }
 
-// Fresh starts a refresh if one is due, waits for it until ctx is done, and reports whether the book has
-// grown by at most a tenth since the value was computed.
+// WaitFresh starts a refresh if one is due, waits for it until ctx is done, and reports whether the
+// journal has grown by at most a tenth since the cached value was computed.
 func (b *Cache[T]) Fresh(ctx context.Context, head uint64) bool {
 	state := func() (ok bool, running chan struct{}) {
 		b.mu.Lock()

@@ -13,8 +13,8 @@ import (
 // One command can write several entries, such as a death, the new head and the widow's status.
 // The pages show a command once, under its main entry, with the others below.
 
-// commandLine describes the command with the records act under its main entry lead. with lists
-// the other records to show.
+// commandLine returns the history line for a command. act lists the sequence numbers of its entries,
+// lead is that of its main entry, and with lists the others to show.
 func commandLine(w localui.Words, v *register.View, act []uint64, lead uint64, with []uint64, about population.ID) (EntryLine, error) {
 	p, err := v.HistoryEntry(lead)
 	if err != nil {
@@ -73,9 +73,9 @@ func annullable(e population.Entry) bool {
 	return forms.ForEntry(e) != nil && e.Kind() != population.KindAreaDefined
 }
 
-// DescribeCommands returns a line for each command that wrote the entries in past, in order.
-// Each line includes those entries and their consequences: a widow's page shows who died, but a
-// member's page does not show who else arrived.
+// DescribeCommands returns a history line for each command that wrote the given entries, in order. Each
+// line includes those entries and their consequences: a widow's page shows who died, but a member's
+// page does not show who else arrived.
 func DescribeCommands(w localui.Words, v *register.View, past []register.HistoryEntry, about population.ID) ([]EntryLine, error) {
 	own := make(map[uint64]bool, len(past))
 	for _, p := range past {

@@ -25,7 +25,7 @@ type DownloadButton struct {
 	Tap      bool // set in the practice commune
 }
 
-// DownloadButton returns the button that posts the values to /tai-ve/list.
+// DownloadButton returns a button that downloads the named list, posting the given values as hidden fields.
 func (s *Station) DownloadButton(w localui.Words, list string, of url.Values) *DownloadButton {
 	d := &DownloadButton{Action: "/tai-ve/" + list, Tap: s.InPractice}
 	for _, name := range slices.Sorted(maps.Keys(of)) {
@@ -40,7 +40,7 @@ func (s *Station) DownloadButton(w localui.Words, list string, of url.Values) *D
 // ListWriter writes the requested list and returns the file's name without extension.
 type ListWriter func(r *http.Request, v *localui.Visit, out tablewriter.Writer) (name string, err error)
 
-// Download returns a handler that calls SendList. The title is a locale key.
+// DownloadHandler returns a handler that sends a list as a file, using SendList. title is a locale key.
 func (s *Station) Download(list, title string, write ListWriter) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return s.SendList(w, r, v, list, v.Text(title), write)
@@ -103,7 +103,7 @@ func (s *Station) NewPersonWriter(book *register.View, v *localui.Visit, out tab
 	return l
 }
 
-// Add writes p's row. It does nothing if p is nil or Err is set.
+// Add writes p's row to the table file. It does nothing if p is nil or an earlier write failed.
 func (l *PersonWriter) Add(p *population.Person) {
 	if l.Err != nil || p == nil {
 		return

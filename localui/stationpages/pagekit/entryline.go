@@ -41,13 +41,12 @@ type EntryLine struct {
 	Apart    bool        // for a part: annulled while the main entry is not, or vice versa
 }
 
-// programReasons maps the reasons that the program itself stores for soft findings to locale
-// keys. They are in existing journals, so they are translated when shown.
+// programReasons maps the fixed reasons with which tramxa itself confirms soft findings to locale keys.
+// Existing journals contain these strings, so they are translated only when shown.
 var programReasons = map[string]string{"import": "reason.import", "undo": "reason.undo", "renewal": "reason.renewal",
 	"phone": "reason.phone", "demo": "reason.demo", slipentry.NoReason: "reason.slip"}
 
-// DescribeEntry returns the line for e. It leaves out the name of about, the person whose page shows the
-// line.
+// DescribeEntry formats e for display. about is the person whose page shows it; that name is left out.
 func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.Entry, about population.ID) EntryLine {
 	l := EntryLine{Seq: seq, Kind: KindName(w, e), Slug: e.Kind().String(), When: w.Date(e.When()), Note: e.Extra().Note, Text: EntryDetails(w, v, e)}
 	if c := e.Counted(); c != 0 {

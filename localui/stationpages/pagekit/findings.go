@@ -11,9 +11,9 @@ import (
 	"tramxa/localui"
 )
 
-// DescribeFinding returns f with the persons and entries that it concerns and links to the forms that
-// fix it. name is the input that it belongs to, or "" for the whole form; home is the form's household,
-// or 0.
+// DescribeFinding formats a rule's finding with the persons and entries that it concerns and links to
+// the forms that fix it. name is the form field, or "" for the whole form; home is the form's
+// household, or 0.
 func DescribeFinding(w localui.Words, v *register.View, f rules.Finding, name string, home population.ID, today population.Date) Finding {
 	fv := Finding{Hard: f.Hard, Rule: f.Rule, Text: FindingText(f, w.Lang), Name: name, ID: ElementID(name), Ways: fixLinks(w, f, home)}
 	if p := v.Person(f.Who); f.Who != 0 && p != nil {

@@ -10,7 +10,7 @@ import (
 	"tramxa/localui"
 )
 
-// FinalizeState is the condition that must be met before the station writes the newest data level.
+// FinalizeState tells what the station is waiting for before it can finalize an update.
 type FinalizeState string
 
 // Values of FinalizeState.
@@ -30,7 +30,7 @@ var finalizeTexts = map[FinalizeState]string{
 	FinalizeReady:   "finalize.wait_ready",
 }
 
-// Handle is like Site.Handle, but responds to a *registrar.LevelError with the finalize page.
+// Handle is like Site.Handle, but on a *registrar.LevelError it shows the page for finalizing an update.
 func (s *Station) Handle(pattern string, roles []population.Role, h localui.Handler) {
 	s.Site.Handle(pattern, roles, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		err := h(w, r, v)

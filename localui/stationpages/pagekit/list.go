@@ -39,7 +39,7 @@ type Cell struct {
 	Suffix     string // follows the text in layouts without headings
 }
 
-// Filter narrows a List to the rows for which Of returns the chosen value.
+// Filter narrows a List to the rows for which its function Of returns the value that the user chose.
 type Filter struct {
 	Name, Label string // query parameter, and locale key of the label
 	Of          func(i int) string

@@ -36,8 +36,8 @@ type filterView struct {
 	Options     []localui.OptionView
 }
 
-// View returns the page of the list that q selects. Links lead to the path at, with the parameters of
-// and the fragment mark.
+// View returns the page of the list that the query q selects. Its links lead to the given path, with
+// the given extra parameters and URL fragment.
 func (l *List) View(w localui.Words, at string, of, q url.Values, mark string) *ListView {
 	rows := l.pick(q)
 	b := &ListView{People: l.People, Focus: l.Focus, Total: len(rows), At: at + mark}

@@ -20,7 +20,7 @@ func AreaOf(book *register.View, p *population.Person) population.ID {
 	return 0
 }
 
-// HouseholdName returns the name of p's household, or "" if p is no longer in the book.
+// HouseholdName returns the label of p's household, such as "3-12", or "" if p is no longer in the book.
 func HouseholdName(book *register.View, p *population.Person) string {
 	if h := book.Household(p.Household()); h != nil && p.Active() {
 		return localui.HouseholdLabel(book, h)

@@ -48,7 +48,7 @@ func ReportURL(m report.Months, area string) string {
 	return "/thang?" + q.Encode()
 }
 
-// FiguresURL returns the URL of the office's figures for a quarter.
+// FiguresURL returns the URL of the page for entering a quarter's figures that the register cannot count.
 func FiguresURL(quarter report.Months) string { return FiguresPath + "?ky=" + quarter.String() }
 
 // LetterURL returns the URL of the cover letter for m.

@@ -71,7 +71,7 @@ func annulledCells(w localui.Words, book *register.View, id population.ID) []Cel
 	return nil
 }
 
-// SearchResults returns search results as a table, in the order given.
+// SearchResults returns the persons that a search found as a table, in the order given.
 func SearchResults(w localui.Words, lines []localui.PersonLine) *ListView {
 	l := List{Count: len(lines), People: true, Columns: personColumns(), Row: func(i int) []Cell { return personCells(w, lines[i]) }}
 	l.Focus = len(lines) > 0 && lines[0].First

@@ -28,7 +28,7 @@ func CheckFormUser(v *localui.Visit, values url.Values) error {
 	return nil
 }
 
-// KeySeq returns the sequence number of the last record written under key, or 0 if the key is unused.
+// SeqForKey returns the sequence number of the last record written under an idempotency key, or 0 if none.
 func (s *Station) KeySeq(ctx context.Context, key registrar.Key) (seq uint64, err error) {
 	err = s.View(ctx, func(book *register.View) error {
 		if seqs, used := book.LookupKey(key.Device, key.Seq); used && len(seqs) > 0 {
@@ -39,7 +39,7 @@ func (s *Station) KeySeq(ctx context.Context, key registrar.Key) (seq uint64, er
 	return seq, err
 }
 
-// Record records entries under the key of the posted form.
+// Record records entries as one command under the idempotency key of the posted form.
 func (s *Station) Record(r *http.Request, v *localui.Visit, es ...population.Entry) (registrar.Answer, error) {
 	key, err := registrar.ParseKey(r.PostForm.Get("key"))
 	if err != nil {
@@ -58,7 +58,7 @@ func (s *Station) Record(r *http.Request, v *localui.Visit, es ...population.Ent
 	return a, err
 }
 
-// RecordConfirmed records entries under a new key, and confirms all soft findings with reason.
+// RecordConfirmed records entries under a new idempotency key, and confirms all soft findings with reason.
 func (s *Station) RecordConfirmed(ctx context.Context, v *localui.Visit, reason string, entries ...population.Entry) (registrar.Answer, error) {
 	device, seq, err := s.Auth.NextForm(v.Token)
 	if err != nil {

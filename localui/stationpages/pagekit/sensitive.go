@@ -31,7 +31,7 @@ func (l *List) MaskNames() {
 	}
 }
 
-// MaskNames masks the names in the line and its parts, for lists of health entries.
+// MaskNames abbreviates the persons' names in l and its nested lines, for lists of health entries.
 func (l *EntryLine) MaskNames() {
 	for i := range l.People {
 		l.People[i].Label = localui.MaskName(l.People[i].Label)

@@ -12,10 +12,10 @@ import (
 // SignerSetting is the name of the setting that holds the job title of the reports' signer.
 const SignerSetting = "signer_title"
 
-// StepSetting is the prefix of the settings that hold the user's marks on go-live steps.
+// StepSetting is the name prefix of the settings that store the marks on a new station's checklist.
 const StepSetting = "step."
 
-// The states of a step. Each has a label "step.is.STATE".
+// States of a step in a home page checklist. Each has a label with the locale key "step.is.STATE".
 const (
 	StepOpen     = "open"
 	StepDone     = "done"
@@ -23,7 +23,7 @@ const (
 	StepChecking = "checking" // its count is being computed in the background
 )
 
-// StepMarks maps each go-live step that the user can mark to the state that the mark gives it.
+// StepMarks maps each checklist step that the user can mark by hand to its state once marked.
 var StepMarks = map[string]string{"health": StepSkipped, "opening": StepSkipped, "collaborators": StepSkipped,
 	"duplicates": StepSkipped, "visitors": StepSkipped, "sheets": StepDone}
 

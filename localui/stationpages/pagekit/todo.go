@@ -27,7 +27,7 @@ func CollectTodos(v *localui.Visit, book *register.View, sources ...TodoFunc) ([
 	return all, nil
 }
 
-// CountTodo returns a task whose text, with the given locale key, states n. It returns nil if n is 0.
+// CountTodo returns a to-do line with the text for the locale key and the count n, or nil if n is 0.
 func CountTodo(w localui.Words, key string, n int, href string) []Todo {
 	if n == 0 {
 		return nil

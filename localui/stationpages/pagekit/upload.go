@@ -43,7 +43,7 @@ func PackFile(file []byte) string {
 	return base64.RawURLEncoding.EncodeToString(b.Bytes())
 }
 
-// UnpackFile reverses PackFile. It rejects a file larger than circular.MaxFile.
+// DecodeHiddenFile reverses EncodeHiddenFile. It rejects a file larger than circular.MaxFile.
 func UnpackFile(s string) ([]byte, error) {
 	z, err := gzip.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(s)))
 	if err != nil {

@@ -81,12 +81,12 @@ func (w *Station) AddSiblings() []population.ID {
 		Resident("Lê Văn Em", population.RelChild, population.Male, 2001))
 }
 
-// Resident returns a member born in the given year.
+// Resident returns a never-married household member born in the given year.
 func Resident(name string, relation population.Code, sex population.Sex, year int) population.Member {
 	return appliancetest.Member(name, relation, sex, Day(year, 1, 15), population.NeverMarried)
 }
 
-// Member returns a member with the given facts.
+// Member returns a household member with the given name, relation, sex and birth date.
 func Member(name string, rel population.Code, sex population.Sex, born population.Date) population.Member {
 	return appliancetest.Member(name, rel, sex, born, 0)
 }
@@ -122,8 +122,8 @@ func (w *Station) Members(id population.ID) (ids []population.ID) {
 	return ids
 }
 
-// NewOpenedOn returns a station at the newest level with one household registered on a day.
-// The ids are those of the household, a husband, his wife and his mother.
+// NewOpenedOn returns a station at the newest data level with one household registered on date. The ids
+// are those of the household, a husband, his wife and his mother.
 func NewOpenedOn(t *testing.T, date population.Date) (*Station, []population.ID) {
 	t.Helper()
 	w := New(t).WithUsers().Finalize()

@@ -99,7 +99,7 @@ func (b *Browser) PostFile(at, name, text string) Response {
 	return b.send(http.MethodPost, at, form.FormDataContentType(), &body)
 }
 
-// SendList uploads a list and waits until it has been processed.
+// UploadList uploads a list of persons and waits until the station has processed it.
 func (b *Browser) SendList(at, name, text string) Response {
 	b.Station.T.Helper()
 	return b.WaitSettled(b.PostFile(at+"/tep", name, text))
@@ -118,7 +118,7 @@ func (b *Browser) WaitSettled(a Response) Response {
 	return a
 }
 
-// SignReport signs the report of the period ky through the signing page.
+// SignReport signs the report of the given period through the signing page.
 func (b *Browser) SignReport(ky string) Response {
 	b.Station.T.Helper()
 	f := b.Get("/thang/khoa?ky=" + ky).Is(http.StatusOK).Hidden()

@@ -30,7 +30,7 @@ var (
 	checked   = regexp.MustCompile(`<input type="(?:radio|checkbox)"[^>]* name="([^"]+)" value="([^"]*)" checked`)
 )
 
-// FillFrom sets in f the values of the page's text inputs, selects and checked boxes.
+// CopyFieldValues copies the values of the page's text inputs, selects and checked boxes into f.
 func FillFrom(page Response, f url.Values) {
 	for _, m := range textInput.FindAllStringSubmatch(page.Body, -1) {
 		f.Set(m[1], m[2])

@@ -31,7 +31,7 @@ func (k Keyboard) Find(text, path string) {
 	k.At(path, ".acts")
 }
 
-// Form opens a form by its digit and waits until field has the focus.
+// OpenForm presses a form's shortcut digit and waits until the named field has the focus.
 func (k Keyboard) Form(digit, slug, field string) {
 	k.T.Helper()
 	k.Press(digit)
@@ -57,8 +57,8 @@ func (k Keyboard) Code(digit, next string) {
 	k.On(next)
 }
 
-// Picked waits until the focused picker lists name, presses the keys in more, and waits until
-// name is selected.
+// PickSuggestion waits until the focused autocomplete field lists name, presses the given keys, and
+// waits until name is selected.
 func (k Keyboard) Picked(name string, more ...string) {
 	k.T.Helper()
 	k.Until(`document.activeElement.getAttribute("aria-expanded") + document.activeElement.nextElementSibling.textContent`, "true"+name)
@@ -66,7 +66,7 @@ func (k Keyboard) Picked(name string, more ...string) {
 	k.Until(`(document.querySelector("[aria-selected=true]") || {}).textContent || ""`, name)
 }
 
-// OfficerAt starts a station with AddFamily and opens, as the officer, the path that page returns.
+// OpenAsOfficer starts a station with one family and opens the path that page returns in an officer's tab.
 func OfficerAt(t *testing.T, b *browsertest.Browser, page func(ids []population.ID) string) (*Station, []population.ID, *browsertest.Tab) {
 	w := New(t).WithUsers()
 	ids := w.AddFamily()

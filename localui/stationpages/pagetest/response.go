@@ -12,7 +12,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Response is a page after redirects. Its checks fail the test.
+// Response is an HTTP response after redirects. Its assertion methods fail the test on a mismatch.
 type Response struct {
 	T      testing.TB
 	Status int

@@ -123,7 +123,7 @@ func (w *Station) Finalize() *Station {
 	return w
 }
 
-// Day returns a date.
+// Day returns the date with the given year, month and day.
 func Day(y, m, d int) population.Date {
 	return population.Date{Year: uint16(y), Month: uint8(m), Day: uint8(d)}
 }

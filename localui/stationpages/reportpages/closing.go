@@ -53,7 +53,7 @@ func (s *Pages) closePage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.closeShow(w, r, v, http.StatusOK, m, closeBody{})
 }
 
-// closeShow renders the signing page. The caller sets only the user's input and the error in b.
+// closeShow renders the page for signing a report. The caller sets only the user's input and the error in b.
 func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, m report.Months, b closeBody) error {
 	var err error
 	if b.Key, err = s.NewFormKey(v); err != nil {
@@ -133,8 +133,8 @@ func (s *Pages) missingFigureTodos(v *localui.Visit, book *register.View, m repo
 	return nil, err
 }
 
-// issueOf returns the issue number of the next report for m, or 0 if the data level does not
-// allow signed reports.
+// issueOf returns the revision number that the report for m gets when it is next signed, or 0 if the
+// data level does not allow signed reports.
 func (s *Pages) issueOf(book *register.View, m report.Months) int {
 	if s.Status().Level < uint8(population.KindReportSigned.Level()) {
 		return 0

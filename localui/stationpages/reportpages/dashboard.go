@@ -16,7 +16,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// regionCache caches the monthly sums until the book or the date changes.
+// regionCache caches the dashboard's monthly sums until the book or the date changes.
 type regionCache struct {
 	mu     sync.Mutex
 	at     journal.Seq
@@ -67,7 +67,7 @@ func (k *regionCache) of(book *register.View, name string, today population.Date
 	return k.region, nil
 }
 
-// hamletsIn returns a function for dashboard.Data.PartsIn.
+// hamletsIn returns a function that lists the hamlets that exist in a period, for dashboard.Data.PartsIn.
 func hamletsIn(m *territory.Map, region *indicator.Region) func(report.Months, string) ([]indicator.Place, string) {
 	return func(months report.Months, asked string) (parts []indicator.Place, code string) {
 		end := months.To.Last()

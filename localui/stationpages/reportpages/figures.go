@@ -14,8 +14,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// figuresPart holds the manual figures that one report form needs, and their values in the
-// previous period.
+// figuresPart holds the hand-entered figures that one report needs, and their values in the previous period.
 type figuresPart struct {
 	months report.Months
 	wanted []report.ManualFigure
@@ -65,8 +64,8 @@ func missing(parts []figuresPart) (n int) {
 	return n
 }
 
-// FigureTodos returns the home page's to-do line for missing figures of the last quarter, if
-// that quarter has entries.
+// FigureTodos returns the home page's to-do line for the hand-entered figures that the last quarter's
+// report lacks, if that quarter has entries.
 func (s *Pages) FigureTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	if !s.CanRecord(population.KindFiguresGiven) {
 		return nil, nil
@@ -128,8 +127,8 @@ type figuresTable struct {
 	Rows          []figureRow
 }
 
-// figureRow is one figure. Was is its stored value when the form was opened; only changed
-// values are recorded.
+// figureRow is the input row of a hand-entered report figure. Was is its stored value when the form was
+// opened; only changed values are recorded.
 type figureRow struct {
 	Row, Label, Code string
 	State            bool
@@ -211,8 +210,8 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.Show(w, v, status, "figures", v.Text("figures.title")+" · "+b.Name, b)
 }
 
-// figureOf returns a figure's row. A state figure that was not entered for these months
-// defaults to its last value.
+// figureOf returns the input row of a hand-entered report figure. A figure that describes a state
+// rather than counting events defaults to its last value.
 func figureOf(w localui.Words, f report.ManualFigure, before *report.ManualFigure) figureRow {
 	row := figureRow{Row: f.Line.Code, Label: w.Code("figure", f.What), Code: strconv.Itoa(int(f.What)), State: f.State}
 	if row.Label == "" { // a figure introduced by a new form

@@ -18,7 +18,7 @@ import (
 
 const maxTyped = 1_000_000_000_000
 
-// figuresPost records all changed figures in one entry.
+// figuresPost records all changed hand-entered report figures in one entry.
 func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if err := pagekit.CheckFormUser(v, r.PostForm); err != nil {
 		return err

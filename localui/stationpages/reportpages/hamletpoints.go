@@ -58,7 +58,7 @@ func (s *Pages) points() (points map[string]orb.Point) {
 
 func pointKey(h *territory.Hamlet) string { return "#" + territorypages.HamletKey(h) }
 
-// pointOf returns a hamlet's point, else that of a hamlet merged into it, else the zero Point.
+// pointOf returns a hamlet's coordinates, else those of a hamlet merged into it, else the zero Point.
 func pointOf(m *territory.Map, points map[string]orb.Point, h *territory.Hamlet) orb.Point {
 	for _, key := range append([]string{pointKey(h)}, m.OwnNames(h)...) {
 		if p, ok := points[key]; ok {
@@ -130,7 +130,7 @@ func (s *Pages) pointsPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return localui.Redirect(w, r, dashboard.MapPath)
 }
 
-// pointsMu serializes writes of the points file, as package cryptfile requires.
+// pointsMu serializes writes of the file of hamlet coordinates, as package cryptfile requires.
 var pointsMu sync.Mutex
 
 func (s *Pages) savePoints(points map[string]orb.Point) error {

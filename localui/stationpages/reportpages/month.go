@@ -132,7 +132,7 @@ func ofHealth(rep *report.Report, code string) bool {
 	return slices.ContainsFunc(rep.Rows, func(row report.Row) bool { return row.Code == code && reports.IsHealthRow(row) })
 }
 
-// open lists the persons counted in the row b.Code.
+// open adds to b the list of persons counted in the report row with the code b.Code.
 func (b *monthBody) open(book *register.View, w localui.Words, rep *report.Report, o report.Options, today population.Date, q url.Values) error {
 	ids, err := report.People(book, o, b.Code)
 	if err != nil {

@@ -58,7 +58,7 @@ func (s *Pages) openingShow(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.Show(w, v, status, "opening", v.Text("opening.title"), b)
 }
 
-// openingYears bounds how far back an opening date may be: the A0 book is renewed every five years.
+// openingYears limits how far back the register's start date may be: the A0 book is renewed every five years.
 const openingYears = 5
 
 func (s *Pages) openingPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -86,9 +86,8 @@ func (s *Pages) openingPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.openingShow(w, r, v, http.StatusUnprocessableEntity, b)
 }
 
-// OpeningTodos returns the home page's to-do lines for an interrupted correction of the opening
-// date and, until the year's report is signed, for missing totals of the months before the
-// opening.
+// OpeningTodos returns the home page's to-do lines for an interrupted correction of the register's
+// start date and, until the year's report is signed, for missing totals of the months before that date.
 func (s *Pages) OpeningTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	o := book.Opening()
 	if o.Moving {
@@ -101,7 +100,7 @@ func (s *Pages) OpeningTodos(v *localui.Visit, book *register.View) ([]pagekit.T
 	return s.missingTotalTodos(v, book, year)
 }
 
-// missingTotalTodos returns a to-do line if the report for m would lack events from before the opening.
+// missingTotalTodos returns a to-do line if the report for m would lack events from before the register began.
 func (s *Pages) missingTotalTodos(v *localui.Visit, book *register.View, m report.Months) ([]pagekit.Todo, error) {
 	o := book.Opening()
 	if _, lacks := report.UnrecordedMonths(o, m); !lacks || m.From.Year() != o.Period.Year() {
@@ -114,7 +113,7 @@ func (s *Pages) missingTotalTodos(v *localui.Visit, book *register.View, m repor
 	return []pagekit.Todo{{Text: v.Text("totals.todo", "date", o.Date.Vi(), "period", reports.MonthsName(v.Words, m)), Href: pagekit.TotalsPath}}, err
 }
 
-// openingBlocker returns the reason why the book's opening prevents signing m, or nil.
+// openingBlocker returns the reason why the register's start date prevents signing the report for m, or nil.
 func openingBlocker(w localui.Words, o register.Opening, m report.Months) []pagekit.Todo {
 	switch {
 	case o.Period == 0:

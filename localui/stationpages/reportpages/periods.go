@@ -51,7 +51,7 @@ func periodsOffered(w localui.Words, m report.Months, now population.Period) (gr
 	return groups
 }
 
-// scopeName returns the URL value of a scope.
+// scopeName returns the query parameter value that selects a report's hamlet or area.
 func scopeName(s report.Scope) string {
 	if s.Hamlet != "" {
 		return pagekit.HamletScope + s.Hamlet
@@ -72,7 +72,7 @@ func scopesOffered(w localui.Words, book *register.View, o report.Options) []loc
 	return out
 }
 
-// otherForm returns the requested form if it is not the period's default, and otherwise "".
+// otherForm returns the requested report layout, or "" if it is the default for the period.
 func otherForm(o report.Options) string {
 	if o.Layout == (report.Months{From: o.From, To: o.To}).Form() {
 		return ""

@@ -14,8 +14,8 @@ type signatureLabel struct {
 	Text  string
 }
 
-// signatureLabels verifies a PDF that was signed between two dates. The result is not stored,
-// so roots that the province imports or removes later apply to old files too.
+// signatureLabels verifies the signatures of a PDF that was signed between two dates. The result is not
+// stored, so root certificates that the province imports or removes later apply to old files too.
 func signatureLabels(w localui.Words, roots signers.Roots, file []byte, from, to population.Date) (labels []signatureLabel) {
 	pdf := signers.VerifyPDF(file)
 	for _, sig := range pdf.Signatures {

@@ -29,8 +29,8 @@ type signedView struct {
 
 const maxChanges = 100
 
-// signedView returns nil for an unsigned report. For a signed one, it also adds to b the
-// current numbers that differ.
+// signedView returns the signing details of a report, or nil if it is unsigned. It also adds to b the
+// numbers that have changed since signing.
 func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.Visit, rep *report.Report, b *reports.View) (*signedView, error) {
 	if rep.Signed == nil {
 		return nil, nil

@@ -140,7 +140,7 @@ func (s *Pages) documentFault(book *register.View, k *population.StoredReport, f
 	return "", nil
 }
 
-// recordDocument records the entry. If the rules reject it, fault is "khac".
+// recordDocument records the entry for an uploaded PDF. If the rules reject it, fault is "khac" (other error).
 func (s *Pages) recordDocument(r *http.Request, v *localui.Visit, key registrar.Key, e population.DocumentKept) (fault string, err error) {
 	a, err := s.Registrar.Record(r.Context(), v.User.Number, registrar.Command{Key: key, Entries: []population.Entry{population.Tidy(e)}})
 	switch {

@@ -22,8 +22,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// totalsGrid holds the rows and periods for which totals from before the opening can be
-// entered, and their stored values.
+// totalsGrid is the input table of report totals from before the register began: rows, periods, stored values.
 type totalsGrid struct {
 	opening register.Opening
 	rows    []reports.TotalRow
@@ -73,14 +72,14 @@ func readTotalsGrid(book *register.View) (*totalsGrid, error) {
 	return g, nil
 }
 
-// digest hashes the stored values, to detect a concurrent save by another user.
+// digest hashes the stored totals, to detect a concurrent save by another user.
 func (g *totalsGrid) digest() string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, g.stored))) // fmt sorts a map's keys
 }
 
 func totalField(at reports.TotalCell) string { return "so." + at.Months.String() + "." + at.Key }
 
-// totalsInput holds the entered or uploaded values and their errors.
+// totalsInput holds the entered or uploaded report totals and their errors.
 type totalsInput struct {
 	values map[reports.TotalCell]string
 	faults map[reports.TotalCell]string
@@ -169,7 +168,7 @@ func (s *Pages) totalsShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, status, "totals", v.Text("totals.title"), b)
 }
 
-// parse returns all values as they would be after the save, and sets in.faults.
+// parse returns all totals as they would be after saving the input, and stores input errors in in.faults.
 func (g *totalsGrid) parse(w localui.Words, in *totalsInput) map[reports.TotalCell]int {
 	values := maps.Clone(g.stored)
 	in.faults = make(map[reports.TotalCell]string)
@@ -209,7 +208,7 @@ func (g *totalsGrid) parse(w localui.Words, in *totalsInput) map[reports.TotalCe
 	return values
 }
 
-// entries returns the entries that change the stored values to values.
+// entries returns the entries that change the stored totals to the given values.
 func (g *totalsGrid) entries(values map[reports.TotalCell]int) (list []population.Entry) {
 	for _, m := range g.periods {
 		totals, figures, changed := population.TotalsCarried{From: m.From, To: m.To}, population.FiguresGiven{Period: m.To}, false
@@ -282,10 +281,10 @@ var skipTexts = map[reports.SkipReason]string{
 	reports.SkipRepeated: "totals.skip.repeated",
 }
 
-// maxSkipped bounds the unused lines that the page lists.
+// maxSkipped limits how many skipped lines of an uploaded spreadsheet the page lists.
 const maxSkipped = 40
 
-// totalsFilePost fills the page from a file. Nothing is recorded until the user saves.
+// totalsFilePost fills the table of totals from a spreadsheet. Nothing is recorded until the user saves.
 func (s *Pages) totalsFilePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	g, err := s.totalsGrid(r)
 	if err != nil {

@@ -36,7 +36,7 @@ type meetingSheet struct {
 	Doubles  []string
 }
 
-// meetingLine is a question about a person, or a recorded entry.
+// meetingLine is a line on the handout for the collaborators' monthly meeting: a question or a recorded entry.
 type meetingLine struct {
 	Home string
 	Who  string

@@ -196,7 +196,7 @@ func (s *Pages) phoneCodesPage(w http.ResponseWriter, r *http.Request, v *localu
 	return s.Show(w, v, http.StatusOK, "phonecodes", v.Text("phone.codes_out"), b)
 }
 
-// phoneLate describes a row that arrived too late for its slip.
+// phoneLate describes a phone's row that arrived too late for its slip.
 func (s *Pages) phoneLate(w localui.Words, book *register.View, one phones.Phone, l phones.PendingRow) phoneLate {
 	out := phoneLate{Post: phoneHref(one), Ref: l.Row.Ref, Why: w.Text("phone.why."+string(l.Why), "month", w.Period(l.Month)), Movable: phonesync.Movable(l), Slip: w.Period(l.Month)}
 	if u := book.User(one.User); u != nil {

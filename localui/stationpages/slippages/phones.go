@@ -253,7 +253,7 @@ func (s *Pages) phoneOf(r *http.Request) (one phones.Phone, err error) {
 	return one, nil
 }
 
-// phonePost closes a phone, withdraws an invitation, or moves or drops a late row.
+// phonePost revokes a phone, withdraws an invitation, or moves or drops a slip row that arrived too late.
 func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	one, err := s.phoneOf(r)
 	if err != nil {

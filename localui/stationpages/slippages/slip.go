@@ -42,7 +42,7 @@ type slipSessions struct {
 	found   map[slip.Key]slipentry.FindingCache
 }
 
-// validate parses the rows that are not in the book yet and checks them against the rules.
+// validate parses a slip's rows that are not in the book yet and checks them against the rules.
 func (p *slipSessions) validate(ctx context.Context, user uint32, now slip.Slip) (map[int]slipentry.CheckedRow, error) {
 	p.mu.Lock()
 	was := p.found[now.Key]

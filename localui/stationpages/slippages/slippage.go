@@ -199,8 +199,7 @@ func (b *slipBody) steps(w localui.Words, book *register.View, now slip.Slip) {
 	}
 }
 
-// slipHome responds with the members of the entered household and the proposed values, as JSON
-// for the script.
+// slipHome responds with JSON for the slip page: the entered household's members and suggested values.
 func (s *Pages) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	k, err := s.slipKey(r)
 	if err != nil {

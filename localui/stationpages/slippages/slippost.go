@@ -102,8 +102,8 @@ func slipProblem(err error) (key string, status int) {
 	return "slip.not_saved", http.StatusServiceUnavailable
 }
 
-// slipRow saves a row. A row that has only a household is returned with proposed values
-// instead, so that proposals work without script.
+// slipRow saves a row of a slip. A row that names only a household is instead returned with suggested
+// values, so that suggestions work without JavaScript.
 func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *http.Request, table int) (*rowInput, error) {
 	t, ok := slipentry.TableByNumber(table)
 	if !ok || !s.OffersForm(s.Forms[t.Form]) {
@@ -171,7 +171,7 @@ func (s *Pages) slipDecide(k slip.Key, user uint32, r *http.Request, change func
 	return err
 }
 
-// slipAnswer stores the officer's answer to a question about a row.
+// slipAnswer stores the officer's answer to a question about a slip row.
 func (s *Pages) slipAnswer(k slip.Key, user uint32, r *http.Request) error {
 	now, err := s.Slips.Get(k)
 	if err != nil {

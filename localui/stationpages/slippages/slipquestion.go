@@ -13,7 +13,7 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// answers returns the buttons that answer a question about a row.
+// answers returns the buttons with which the officer picks the person or household that a slip row means.
 func (sv slipView) answers(r slip.Row, f slipentry.Fault) (buttons []pagekit.AnswerButton) {
 	for _, id := range f.Choices {
 		b := pagekit.AnswerButton{Name: f.Asks, Value: id.String()}
@@ -81,7 +81,7 @@ func (sv slipView) candidate(id population.ID) string {
 	return sv.Text("slip.candidate", "name", p.Name, "born", p.Born.Vi(), "home", pagekit.HouseholdName(sv.view, p))
 }
 
-// household describes a candidate household for a row, and the person whom the row would then refer to.
+// household describes a household that a slip row may mean, and the person whom the row would then refer to.
 func (sv slipView) household(r slip.Row, id population.ID) string {
 	h := sv.view.Household(id)
 	head := sv.view.Person(h.Head)

@@ -78,8 +78,8 @@ func (sv slipView) label(c slipentry.Column) string {
 	return sv.Text(c.Label)
 }
 
-// options returns a column's choices, each labeled with the number that selects it. Fixed words
-// are numbered from 1, and code list items follow.
+// options returns a slip column's choices, each labeled with the number that selects it. The column's
+// own choices are numbered from 1, and code list items follow.
 func (sv slipView) options(c slipentry.Column) (out []localui.OptionView) {
 	add := func(n int, value, label string) {
 		out = append(out, localui.OptionView{Value: value, Label: strconv.Itoa(n) + " " + label})

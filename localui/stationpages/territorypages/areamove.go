@@ -16,10 +16,10 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// newArea is the value of the target field that opens an area.
+// newArea is the form value that moves households to a newly created area.
 const newArea = "moi"
 
-// areaMoveBody is the page that splits and merges areas by moving households.
+// areaMoveBody is the data of the page that splits and merges areas by moving households.
 type areaMoveBody struct {
 	Form       *changeForm
 	ID, Name   string

@@ -46,7 +46,7 @@ func (f *changeForm) status() int {
 	return http.StatusOK
 }
 
-// day returns the form's date, or sets Error.
+// day parses the form's date. If the date is invalid, day sets f.Error.
 func (f *changeForm) day(w localui.Words, today population.Date) population.Date {
 	d, err := population.ParseViDateNear(strings.TrimSpace(f.Date), today)
 	if err != nil || !d.Exact() {
@@ -100,8 +100,8 @@ func (f *changeForm) note(v *localui.Visit, a registrar.Answer, err error) error
 	return err
 }
 
-// submit records the entries that build returns as one command under the form's key.
-// build sets f.Error to refuse. A form that was recorded before is not recorded again.
+// submit records the entries that build returns as one command under the form's idempotency key, so a
+// resubmitted form is not recorded again. build sets f.Error to reject the form.
 func (s *Pages) submit(r *http.Request, v *localui.Visit, f *changeForm, build func(*register.View) ([]population.Entry, error)) error {
 	key, err := registrar.ParseKey(f.Values.Get("key"))
 	if err != nil {

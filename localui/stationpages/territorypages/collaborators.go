@@ -93,7 +93,7 @@ func answerOptions(w localui.Words, on population.Tri) []localui.OptionView {
 	}
 }
 
-// requestedCollaborator returns the collaborator that the path names, or the zero value for "moi".
+// requestedCollaborator returns the collaborator named in the URL path, or the zero value for a new one.
 func requestedCollaborator(r *http.Request, m *territory.Map) (territory.Collaborator, error) {
 	if r.PathValue("so") == "moi" {
 		return territory.Collaborator{}, nil

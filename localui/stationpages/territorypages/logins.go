@@ -64,8 +64,8 @@ func (s *Pages) UserEntries(book *register.View, e population.UserChanged) []pop
 	return entries
 }
 
-// RecordFrom is like Record for entries that build derives from the book. It holds the
-// territory lock from building to recording.
+// RecordFrom is like Record for entries that build derives from the book. It blocks other changes to
+// hamlets and areas until the entries are recorded.
 func (s *Pages) RecordFrom(r *http.Request, v *localui.Visit, build func(*register.View) []population.Entry) (registrar.Answer, error) {
 	s.territoryMu.Lock()
 	defer s.territoryMu.Unlock()

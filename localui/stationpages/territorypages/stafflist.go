@@ -52,7 +52,7 @@ var staffReasons = map[stafflist.Reason]string{
 	stafflist.WhichPerson:  "stafflist.which_person",
 }
 
-// staffListPost previews an uploaded list. The preview posts the list back, and "ghi" records it.
+// staffListPost previews an uploaded list of collaborators, and records it once the user confirms.
 func (s *Pages) staffListPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	if err := s.RequireLevel(population.KindAreasAssigned); err != nil {
 		return err
@@ -132,7 +132,7 @@ func (b *staffListBody) upload(r *http.Request, v *localui.Visit) (*stafflist.Li
 	return nil, v.Text("stafflist.no_file")
 }
 
-// plan compares the list with the book and fills in the rows.
+// plan compares the uploaded list of collaborators with the book and fills in the preview's rows.
 func (b *staffListBody) plan(w localui.Words, book *register.View, list *stafflist.List, today population.Date) *stafflist.Plan {
 	m, f := book.Territory(), b.Form
 	areas := m.Areas(territory.Now)

@@ -22,8 +22,8 @@ func (in *Intake) FileDigest(s journal.Station) (digest uint32, ok bool, err err
 	return digest, true, nil
 }
 
-// FileRequest implements link.Files for measuring a connection. It confirms puts that fit
-// in one request and discards their data.
+// FileRequest implements link.Files for traffic measurements. It confirms file writes that fit in one
+// request and discards their data.
 func (in *Intake) FileRequest(_ context.Context, h link.Hello, q stationfiles.Request) (a stationfiles.Reply, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

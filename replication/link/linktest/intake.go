@@ -16,7 +16,7 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// Intake is a link.Intake in memory. The zero value is ready.
+// Intake is an in-memory link.Intake. The zero value is ready to use.
 type Intake struct {
 	// Fault, if not nil, is called after each batch is processed. Submit returns its error in
 	// place of the result. Set it before the first link opens.
@@ -80,8 +80,8 @@ func (in *Intake) Register(r identity.Registration) error {
 	return nil
 }
 
-// Known implements identity.Known. It accepts the key of any registered epoch, so that a fenced
-// station learns its status.
+// IsStationKey implements identity.KeyChecker. It accepts the key of any registered epoch, so that a
+// fenced station learns its status.
 func (in *Intake) Known(s journal.Station, key ed25519.PublicKey) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -222,7 +222,7 @@ func (in *Intake) decide(b []byte) link.Result {
 	return v
 }
 
-// take applies the acceptance table to a verified batch.
+// take decides whether a verified batch is accepted, is a duplicate, leaves a gap or forks the history.
 func (l *lane) take(b *batch.Batch, secret journal.Secret) link.Result {
 	m := l.mark()
 	v := link.Result{Seq: m.Seq, Hash: m.Hash}

@@ -26,7 +26,7 @@ type Releases struct {
 	reports   []link.Report
 }
 
-// Publish offers a release whose parts have these contents, all for one system.
+// Publish offers a release whose files have the given contents, all for one platform.
 func (r *Releases) Publish(sequence uint64, system string, parts ...[]byte) *link.Offer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -41,7 +41,7 @@ func (r *Releases) Publish(sequence uint64, system string, parts ...[]byte) *lin
 	return o
 }
 
-// Corrupt replaces the content served for the part with hash h.
+// Corrupt replaces the content served for the release file with hash h.
 func (r *Releases) Corrupt(h link.Hash, content []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -55,7 +55,7 @@ func (r *Releases) Queries() []link.UpdateQuery {
 	return append([]link.UpdateQuery(nil), r.asked...)
 }
 
-// Reports returns the reports received so far.
+// Reports returns the update reports received so far.
 func (r *Releases) Reports() []link.Report {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -83,7 +83,7 @@ func (r *Releases) Offer(_ context.Context, _ link.Peer, a link.UpdateQuery) (*l
 	return r.offer, nil
 }
 
-// Part opens a part.
+// OpenReleasePart opens a file of the published release.
 func (r *Releases) Part(_ context.Context, _ link.Peer, h link.Hash) (io.ReadSeekCloser, error) {
 	if err := r.fault(); err != nil {
 		return nil, err
@@ -119,10 +119,10 @@ func (r *Releases) Circular(_ context.Context, _ link.Peer, have []link.Hash) ([
 	return nil, nil
 }
 
-// SignerRootsFor returns an empty list.
+// SignerRootsFor returns an empty list of root certificates.
 func (r *Releases) SignerRootsFor(context.Context, link.Peer) ([]byte, error) { return nil, r.fault() }
 
-// SubmitReport records a report.
+// SubmitReport records a station's update report.
 func (r *Releases) SubmitReport(_ context.Context, _ link.Peer, rep link.Report) error {
 	if err := r.fault(); err != nil {
 		return err

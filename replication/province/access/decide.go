@@ -30,8 +30,9 @@ var (
 
 var shelves = map[Kind]docstore.Collection[map[string]json.RawMessage]{Token: hub.TokenCollection, OpenData: hub.OpenDataCollection}
 
-// Confirm re-enables suspended items or, for a kind that is not suspended, marks the kind as
-// reviewed. Invalid input returns an *i18n.Error and changes nothing.
+// Confirm re-enables accounts, tokens or open data that a restore suspended or, for a kind that is
+// never suspended, marks the kind as reviewed. Invalid input returns an *i18n.Error and changes
+// nothing.
 func (o *Service) Confirm(ctx context.Context, by staff.Actor, kind Kind, keys []string) error {
 	switch {
 	case kind == Invitation:

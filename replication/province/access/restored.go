@@ -30,8 +30,8 @@ func (o *Service) AuditRestore(ctx context.Context) error {
 	})
 }
 
-// ClosePhones closes the mailboxes that a restore has reopened. A station closes a mailbox only
-// once, but it resends the record that closed the phone.
+// RecloseMailboxes closes the mailboxes of unpaired phones that a restore of the hub has reopened. A
+// station asks to close a mailbox only once, but it resends the record that unpaired the phone.
 func (o *Service) ClosePhones(ctx context.Context) error {
 	h := o.Agency.Hub
 	reopened := make(map[link.BoxID]link.Peer)
@@ -60,7 +60,8 @@ func (o *Service) ClosePhones(ctx context.Context) error {
 	return err
 }
 
-// findReopened also finds mailboxes that the hub does not know: their invitation could open them.
+// findReopened adds to reopened the mailboxes of a station's unpaired phones that are open, or unknown
+// to the hub, in which case an old pairing invitation could open them.
 func findReopened(v *fsm.View, s fsm.StationRow, reopened map[link.BoxID]link.Peer) error {
 	epoch, _, err := v.Epoch(s.Station, s.Epoch)
 	if err != nil {

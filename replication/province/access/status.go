@@ -21,11 +21,11 @@ import (
 	"tramxa/replication/province/stations"
 )
 
-// Kind is a kind of access.
+// A Kind is a category of credentials or data recipients that must be checked after a restore.
 type Kind string
 
-// Kinds that a restore suspends. Their items are confirmed or revoked one by one. Invitations
-// are renewed instead of confirmed, and the feed has its own commands.
+// The kinds of access that a restore suspends, to be confirmed or revoked one by one. Invitations are
+// renewed instead of confirmed, and the PostgreSQL feed has its own commands.
 const (
 	Account    Kind = "account"
 	Token      Kind = "token"
@@ -34,7 +34,7 @@ const (
 	Feed       Kind = "feed"
 )
 
-// Kinds that keep working after a restore. Each is reviewed as a whole.
+// The kinds of access that keep working after a restore. An operator reviews each kind as a whole.
 const (
 	Stations Kind = "stations"
 	Phones   Kind = "phones"
@@ -48,10 +48,10 @@ var (
 	reviewedKinds  = []Kind{Stations, Phones, DHIS2, Alerts, Signers}
 )
 
-// Suspended reports whether a restore suspends the kind.
+// Suspended reports whether a restore of the hub suspends this kind of access.
 func (k Kind) Suspended() bool { return !slices.Contains(reviewedKinds, k) }
 
-// Item is one account, token, station and so on.
+// An Item is one account, token, station or the like that awaits confirmation or review after a restore.
 type Item struct {
 	Key   string `json:"key"`
 	Name  string `json:"name,omitempty"`
@@ -81,7 +81,7 @@ type Service struct {
 	Feed     pgfeed.Feed
 }
 
-// Status returns the status according to this node, or nil if the hub was never restored.
+// Status returns what awaits confirmation after the latest restore, or nil if the hub was never restored.
 func (o *Service) Status() (*Status, error) {
 	d, err := hub.Restores.Read(o.Agency.Hub, hub.RestoreKey)
 	if err != nil || !d.Found() {
@@ -171,7 +171,7 @@ func (o *Service) accounts() (items []Item, err error) {
 	return items, err
 }
 
-// stations lists the stations that may send, or those of them that have phones.
+// stations lists the stations that are not fenced, or only those of them that have paired phones.
 func (o *Service) stations(withPhones bool) (items []Item, err error) {
 	phones := make(map[journal.Station]int)
 	if withPhones {

@@ -29,7 +29,7 @@ const (
 	shareTimeout = 10 * time.Second
 )
 
-// A challenge and the account key determine the response to a validation.
+// A challenge is a pending ACME challenge. With the account key it determines the response to the CA.
 type challenge struct {
 	Name  string `json:"name"`
 	Token string `json:"token"`
@@ -37,8 +37,8 @@ type challenge struct {
 
 var errNoChallenge = errors.New("no such ACME challenge is pending")
 
-// share stores the challenges and waits until each reachable node has them, since the CA may
-// ask any node. A node that stays behind does not block the order.
+// share stores the ACME challenges and waits until each reachable node has them, since the CA may ask
+// any node. It stops waiting for a lagging node after a timeout.
 func (m *Manager) share(ctx context.Context, list []challenge) error {
 	if len(list) == 0 {
 		return nil

@@ -123,7 +123,7 @@ func (m *Manager) attempt(ctx context.Context, s state) error {
 	return docstore.Write(ctx, m.hub, failures.Set(failureKey, f), challenges.Set(challengesKey, nil))
 }
 
-// The states in a Status.
+// The values of Status.State.
 const (
 	Off      = "off"
 	Ordering = "ordering" // the first attempt for the current settings has not ended
@@ -164,7 +164,7 @@ func (m *Manager) Status() Status {
 	return s
 }
 
-// Wait blocks until the current attempt ends or times out, and returns the status.
+// Wait blocks until the current attempt to get a certificate ends or times out, and returns the status.
 func (m *Manager) Wait(ctx context.Context) Status {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout+time.Minute)
 	defer cancel()

@@ -59,7 +59,7 @@ func (m *Manager) register(ctx context.Context, s Settings) (*acme.Client, error
 		return []docstore.Edit{accountKeys.Put(d)}, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("account key: %w", err)
+		return nil, fmt.Errorf("load the ACME account key: %w", err)
 	}
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, DisableKeepAlives: true, TLSClientConfig: new(tls.Config)}
 	if s.Roots != "" {
@@ -102,7 +102,7 @@ func newKey() (*ecdsa.PrivateKey, []byte, error) {
 	return key, der, err
 }
 
-// authorize proves control of the order's names with challenges of one kind.
+// authorize proves control of the ACME order's DNS names with challenges of one kind.
 func (m *Manager) authorize(ctx context.Context, client *acme.Client, order *acme.Order, kind string) error {
 	var pending []*acme.Challenge
 	var shared []challenge
@@ -116,7 +116,7 @@ func (m *Manager) authorize(ctx context.Context, client *acme.Client, order *acm
 		}
 		i := slices.IndexFunc(authz.Challenges, func(c *acme.Challenge) bool { return c.Type == kind })
 		if i < 0 {
-			return errors.New("not offered by the CA")
+			return errors.New("the CA does not offer this challenge type")
 		}
 		pending = append(pending, authz.Challenges[i])
 		shared = append(shared, challenge{authz.Identifier.Value, authz.Challenges[i].Token})

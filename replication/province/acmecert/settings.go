@@ -52,7 +52,7 @@ func (s Settings) normalize() (Settings, error) {
 		return s, fmt.Errorf("%w: the directory must be the https URL that the CA publishes", ErrInvalid)
 	}
 	if len(s.Names) == 0 || len(s.Names) > maxNames {
-		return s, fmt.Errorf("%w: give 1 to %d names", ErrInvalid, maxNames)
+		return s, fmt.Errorf("%w: give 1 to %d DNS names", ErrInvalid, maxNames)
 	}
 	var names []string
 	for _, typed := range s.Names {
@@ -105,7 +105,7 @@ func (m *Manager) Stop(ctx context.Context, who string) error {
 	return m.change(ctx, who, "acme.stop", func(st state) (docstore.Edit, error) { return requests.Remove(st.request), nil })
 }
 
-// change makes an edit together with its audit entry.
+// change commits the settings edit that decide returns together with an audit log entry.
 func (m *Manager) change(ctx context.Context, who, what string, decide func(state) (docstore.Edit, error)) error {
 	m.hub.CatchUp(ctx)
 	err := docstore.Change(ctx, m.hub, func(v *fsm.View) ([]docstore.Edit, error) {

@@ -9,7 +9,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// The documents share one collection and differ by key.
+// All ACME state is stored in one document collection, under different keys.
 const (
 	requests     docstore.Collection[request]     = "acme"
 	accountKeys  docstore.Collection[[]byte]      = "acme" // SEC 1, DER

@@ -16,7 +16,7 @@ import (
 // Commune is the code and name of a commune.
 type Commune = report.Commune
 
-// Communes returns the current communes that g covers, ordered by code.
+// Communes returns the current communes that the grant g covers, ordered by code.
 func (o Service) Communes(g Grant) ([]Commune, error) {
 	land, err := o.Map(o.Today())
 	if err != nil {
@@ -43,7 +43,7 @@ func Indicators() []indicator.Indicator {
 // Figures maps indicator codes to their values.
 type Figures map[string]indicator.Figure
 
-// FiguresOf computes each of [Indicators] from s.
+// FiguresOf computes every indicator available to agencies from the totals s.
 func FiguresOf(s *indicator.Sum) Figures {
 	all := make(Figures)
 	for _, i := range Indicators() {
@@ -60,7 +60,7 @@ type Ages struct {
 	Unknown []int32 `json:"unknown_sex"`
 }
 
-// AgesOf returns the age distribution of s.
+// AgesOf returns the age distribution in the totals s.
 func AgesOf(s *indicator.Sum) Ages {
 	p := s.End.Persons
 	return Ages{p[population.Male][:], p[population.Female][:], p[population.SexUnknown][:]}
@@ -88,8 +88,8 @@ type Counted[T any] struct {
 	Values   T    `json:"values"`
 }
 
-// Count runs a query, computing each result with of, which is FiguresOf or AgesOf. It returns
-// ErrScope for a commune outside the grant.
+// Count returns one page of results per commune, each computed by the function of (FiguresOf or
+// AgesOf). It returns ErrScope for a commune outside the grant.
 func Count[T Figures | Ages](ctx context.Context, o Service, g Grant, q Query, of func(*indicator.Sum) T) (c Counts[T], err error) {
 	m, err := o.Months(q.Period)
 	if err != nil {

@@ -65,7 +65,7 @@ func (g Grant) normalize(today population.Date) Grant {
 	return g
 }
 
-// check validates the grant as of land.Day.
+// check validates the grant against the communes and the date of the map land.
 func (g Grant) check(land *borders.Map) error {
 	last := land.Day.AddDays(countsDays)
 	if g.Persons {
@@ -101,7 +101,7 @@ func (g Grant) check(land *borders.Map) error {
 	return nil
 }
 
-// ListNames returns the names of all lists that can be granted.
+// ListNames returns the names of all lists of persons that an agency can be granted.
 func ListNames() (names []string) {
 	for _, l := range agencylist.Lists() {
 		names = append(names, l.Name)

@@ -19,7 +19,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// ListCount is the number of persons on a list in one commune.
+// A ListCount is the number of persons in one commune who are on a list for agencies.
 type ListCount struct {
 	List     string          `json:"list"`
 	Commune  Commune         `json:"commune"`
@@ -29,7 +29,7 @@ type ListCount struct {
 	Unsure   int             `json:"unsure" doc:"Có thể thuộc danh sách, sổ còn thiếu thông tin / may belong too, but the book lacks a fact"`
 }
 
-// ListPage is one page of a list's rows, in register order.
+// A ListPage is one page of a list of persons for an agency, in register order.
 type ListPage struct {
 	ListCount
 	Columns []string        `json:"columns"`
@@ -100,8 +100,8 @@ func (o Service) ReadList(t Token, name, commune, after string, limit int) (p Li
 	return p, err
 }
 
-// cursor encodes the count and hash of the members already returned. It stays valid while the
-// list starts with exactly those members.
+// cursor returns a paging token: the count and hash of the persons already returned. It stays valid
+// while the list starts with exactly those persons.
 func cursor(done []member) string {
 	sum := sha256.New()
 	for _, m := range done {

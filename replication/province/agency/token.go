@@ -22,7 +22,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// Token is a grant that was issued. It does not hold the secret.
+// A Token is an issued API token with the access that it grants. It does not hold the secret.
 type Token struct {
 	ID string `json:"id"`
 	Grant
@@ -94,7 +94,7 @@ type Issued struct {
 	Secret string `json:"token"`
 }
 
-// Issue creates a token and its audit log entry. It returns an *i18n.Error for an invalid grant.
+// Issue creates an API token and its audit log entry. It returns an *i18n.Error for an invalid grant.
 func (o Service) Issue(ctx context.Context, by, id string, g Grant) (Issued, error) {
 	land, err := o.Map(o.Today())
 	if err != nil {

@@ -30,7 +30,7 @@ func whole(code string) Assignment {
 	return Assignment{Commune: code, Communes: []string{code}, Main: code, Stamp: code}
 }
 
-// bookUnits holds the unit codes recorded in a station's own register.
+// bookUnits holds the commune codes that a station's own register records for areas and households.
 type bookUnits struct {
 	areas map[population.ID]string
 	homes map[population.ID]population.Upkeep
@@ -55,15 +55,15 @@ type (
 	}
 )
 
-// step moves households from one commune to another.
+// A step is one dated transfer of households from one commune to another.
 type step struct {
 	day      population.Date
 	from, to string // from may be unknown
 	listed   bool   // the step lists the household; otherwise it applies to all households in from
 }
 
-// follow returns the commune on day of a household that starts in the commune code. steps must
-// be in date order.
+// follow returns the commune that a household belongs to on day, given its first commune (code) and the
+// transfers in date order.
 func follow(code string, steps []step, day population.Date) string {
 	if i := slices.IndexFunc(steps, func(s step) bool { return s.listed }); i >= 0 {
 		if s := steps[i]; s.from != "" && follow(code, steps[:i], s.day) != s.from {
@@ -78,7 +78,7 @@ func follow(code string, steps []step, day population.Date) string {
 	return code
 }
 
-// route holds all changes that can move the households of one register.
+// A route holds all border changes that can move the households of one register.
 type route struct {
 	bookUnits
 	unit    string
@@ -125,7 +125,7 @@ func (c route) isUniform() bool {
 	return len(c.lists)+len(c.homes) == 0
 }
 
-// key returns a cache key that is equal for all days between two changes.
+// key returns a cache key that is equal for all days between two border changes.
 func (c route) key(changes []Change, day population.Date) shareKey {
 	k := shareKey{done: doneBy(changes, day)}
 	for _, ch := range slices.Concat(changes, c.lists) {
@@ -149,7 +149,8 @@ func (c route) initialCommune(area population.ID) string {
 	return c.unit
 }
 
-// stepsOf returns the steps that may move h, in date order, with lists before mergers on the same day.
+// stepsOf returns the transfers that may move the household h, in date order. On the same day, those
+// that name the household or its area precede mergers.
 func (c route) stepsOf(h *population.Household) []step {
 	var own []step
 	for _, ch := range c.lists {

@@ -50,7 +50,7 @@ const (
 	counterKey = "last"
 )
 
-// Changes lists all changes in the order in which they take effect.
+// Changes lists all border changes in the order in which they take effect.
 func Changes(v *fsm.View) ([]Change, error) {
 	docs, err := changeDocs.List(v, docstore.Range{})
 	list := make([]Change, len(docs))
@@ -66,7 +66,7 @@ func Changes(v *fsm.View) ([]Change, error) {
 	return list, err
 }
 
-// doneBy returns the number of changes in effect on a day.
+// doneBy returns how many of the border changes have taken effect by day.
 func doneBy(changes []Change, day population.Date) (n int) {
 	for n < len(changes) && changes[n].Day.Days() <= day.Days() {
 		n++
@@ -84,8 +84,8 @@ func (c Change) leaves(code string) bool {
 	return slices.ContainsFunc(c.From, func(u Unit) bool { return u.Code == code })
 }
 
-// Apply validates a request and stores the resulting change. It is idempotent. An invalid
-// request returns an *Error.
+// Apply validates and stores the requested border change. It is idempotent. An invalid request returns
+// an *Error.
 func Apply(ctx context.Context, h *hub.Hub, o Request) (c Change, err error) {
 	err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		if c, err = Plan(h, v, o); err != nil || c.Number != 0 {
@@ -99,7 +99,7 @@ func Apply(ctx context.Context, h *hub.Hub, o Request) (c Change, err error) {
 	return c, err
 }
 
-// Remove deletes a change, unless a later change depends on the commune that it created.
+// Remove deletes a border change, unless a later one depends on the commune that it created.
 func Remove(ctx context.Context, h *hub.Hub, id string) error {
 	return docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
 		d, err := changeDocs.Get(v, id)

@@ -61,7 +61,7 @@ func (c *Change) readList(v *fsm.View, o Request, before *Map) error {
 	return book.Err()
 }
 
-// addItem adds one item to the change's list and returns its open households.
+// addItem adds a hamlet, area or household to those that c moves, and returns the open households in it.
 func (c *Change) addItem(book *register.View, areas []*population.Area, item string) (homes []population.ID, ok bool) {
 	if area, n, is := register.ParseHouseholdQuery(item); is && area != 0 {
 		id := book.HouseholdAt(book.AreaByNumber(area), n)
@@ -99,7 +99,7 @@ func (c *Change) addItem(book *register.View, areas []*population.Area, item str
 	return homes, ok
 }
 
-// overlaps reports whether o's list includes an area or household that c lists.
+// overlaps reports whether the border change o moves an area or household that c also lists.
 func (c Change) overlaps(book *register.View, o Change) bool {
 	return slices.ContainsFunc(c.Areas, func(id population.ID) bool { return slices.Contains(o.Areas, id) }) ||
 		slices.ContainsFunc(c.Households, func(id population.ID) bool {

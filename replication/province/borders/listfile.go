@@ -12,32 +12,32 @@ import (
 	"tramxa/appliance/population"
 )
 
-// List is the part of a commune that a change moves.
+// A List names the hamlets, areas and households that a border change moves to another commune.
 type List struct {
 	// Items are hamlets ("Thôn An"), areas ("3") and households ("3-12", "Thôn An: 12").
 	Items  []string
 	Review tablereader.Review
 }
 
-// String returns the list in the format of Request.List.
+// String returns the hamlets, areas and households one per line, as Request.List expects.
 func (l List) String() string { return strings.Join(l.Items, "\n") }
 
-// The fields of a list with headings.
+// The columns that a spreadsheet of transferred households may have.
 const (
 	hamletField    = "hamlet"
 	areaField      = "area"
 	householdField = "household"
 )
 
-// listHeadings holds the headings of each field as population.Key2 writes them.
-// "Số hộ" is absent because it may be a household's number or a count.
+// listHeadings holds the accepted headings of each column, in lower case without diacritics. "Số hộ" is
+// absent because it may mean a household's number or a count.
 var listHeadings = map[string][]string{
 	hamletField:    {"thon", "ten thon", "thon to", "thon ban", "thon ap", "thon xom", "thon lang", "thon to dan pho", "to dan pho", "ap", "khu pho", "hamlet"},
 	areaField:      {"dia ban", "dia ban so", "so dia ban", "ma dia ban", "dia ban dan so", "db", "area"},
 	householdField: {"ho so", "ma ho", "ma so ho", "so thu tu ho", "stt ho", "ho", "household"},
 }
 
-// harmlessHeadings name the columns that cannot narrow an area to some households.
+// harmlessHeadings name columns, such as row numbers, that may be ignored in a list of whole areas.
 var harmlessHeadings = []string{"stt", "tt", "so tt", "so thu tu", "ghi chu", "note"}
 
 func headingKey(s string) string { return population.Key2(strings.ReplaceAll(s, "/", " ")) }
@@ -55,9 +55,9 @@ var listLayout = tablereader.Layout{
 	Optional: true,
 }
 
-// ReadList reads a list from a file or from typed text. The list has either one item per line,
-// or headed columns for hamlet, area and household number. ReadList rejects a list that could
-// mean either households or whole areas. An error caused by the content is an *Error or a
+// ReadList reads the hamlets, areas and households that a border change moves, from a file or typed
+// text. The input has one item per line, or headed columns for hamlet, area and household number. Input
+// that could mean either households or whole areas is rejected. Invalid input returns an *Error or a
 // *tablereader.Error.
 func ReadList(r io.Reader) (List, error) {
 	t, err := tablereader.Read(r)
@@ -135,9 +135,9 @@ func (p *listParser) add(r tablereader.Record) {
 	}
 }
 
-// addItems adds a row of a list without headings. A number next to another cell
-// may be an area or a household, so the row is refused, except for a list that is
-// a single line of three or more different numbers.
+// addItems adds a row of a list without headings. A number next to another cell may be an area or a
+// household, so the row is refused, unless the list is a single line of three or more different
+// numbers.
 func (p *listParser) addItems(r tablereader.Record) {
 	var items []string
 	numbers := make(map[string]bool)

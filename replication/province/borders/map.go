@@ -54,8 +54,7 @@ type Map struct {
 	shares map[journal.Station]Assignment
 }
 
-// Of returns the assignment of a station's households to communes. It also works for a station
-// that was replaced.
+// Of maps a station's households to communes. It also works for a station that was replaced.
 func (m *Map) Of(s journal.Station) Assignment { return m.shares[s] }
 
 // Commune finds a commune by its code.
@@ -67,8 +66,8 @@ func (m *Map) Commune(code string) (Commune, bool) {
 	return m.Communes[i], true
 }
 
-// MapOn returns the map of a day. It reads households only from registers that span several
-// communes, and caches the result.
+// MapOn returns the province's communes and their stations on a day. It reads households only from
+// registers that span several communes, and caches the result.
 func MapOn(h *hub.Hub, v *fsm.View, day population.Date) (*Map, error) {
 	l, err := readUnitHistory(v)
 	if err != nil {
@@ -179,7 +178,7 @@ func (l unitHistory) unitsOn(day population.Date, province string) map[string]Un
 	return units
 }
 
-// nameOf returns the best available name for a commune that has households but is missing from unitsOn.
+// nameOf returns the best available name for a commune that has households but is not in the unit list.
 func (l unitHistory) nameOf(code string, s fsm.StationRow) Unit {
 	if rows := l.table[code]; len(rows) > 0 {
 		return Unit{code, rows[0].Kind, rows[0].Name}

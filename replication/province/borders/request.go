@@ -26,7 +26,7 @@ type Request struct {
 	By      string          `json:"by,omitempty"`
 }
 
-// Error describes an invalid request. Pages use Key to select a translated message.
+// An Error describes an invalid border change. Pages use Key to select a translated message.
 type Error struct{ Key, What string }
 
 var errorTexts = map[string]string{
@@ -93,8 +93,7 @@ func parseUnit(s string) (Unit, error) {
 	return Unit{}, &Error{"unit", s}
 }
 
-// resolveUnit parses a commune. If s has no name, it takes the name from the first map that has
-// the code.
+// resolveUnit parses a commune's code and name. A missing name comes from the first map that has the code.
 func resolveUnit(s string, by ...*Map) (Unit, error) {
 	u, err := parseUnit(s)
 	if err != nil || u.Name != "" {
@@ -200,8 +199,8 @@ func (c Change) checkConflicts(v *fsm.View, all []Change) error {
 	return nil
 }
 
-// ends returns the code of a commune that c dissolves but o still uses, or "". On its last day
-// a commune may transfer households to several others.
+// ends returns the code of a commune that the change c dissolves but the change o still uses, or "". On
+// its last day a commune may transfer households to several others.
 func (c Change) ends(o Change) string {
 	if c.Kind != Merge || o.Day.Days() < c.Day.Days() {
 		return ""

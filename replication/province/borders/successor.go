@@ -21,8 +21,8 @@ func (l unitHistory) withPredecessors(s journal.Station) []journal.Station {
 	return line
 }
 
-// translateList converts the ids in c's list to those of a successor station's register,
-// matching areas and households by number.
+// translateList converts the ids of the areas and households that c moves to those in the register of a
+// replacement station, matching them by number.
 func (c *Change) translateList(v *fsm.View, book *register.View) error {
 	if c.Station == book.Station() {
 		return nil

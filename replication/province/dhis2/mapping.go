@@ -17,7 +17,7 @@ import (
 // MaxFile is the maximum size of a mapping file in bytes.
 const MaxFile = 1 << 20
 
-// Kinds of lines.
+// The kinds of lines in a Mapping.
 const (
 	kindScheme = "scheme"  // the id scheme of units or rows: uid or code
 	kindUnit   = "unit"    // a commune's organisation unit
@@ -53,7 +53,8 @@ func (m Mapping) find(kind, key string) Line {
 	return Line{}
 }
 
-// scheme returns UID or CODE. Data sets and option combinations use the scheme of rows.
+// scheme returns how DHIS2 objects of a kind are identified: "UID" or "CODE". Data sets and option
+// combinations are identified like report rows.
 func (m Mapping) scheme(kind string) string {
 	if kind == kindSet {
 		kind = kindRow
@@ -61,7 +62,7 @@ func (m Mapping) scheme(kind string) string {
 	return strings.ToUpper(cmp.Or(m.find(kindScheme, kind).ID, "uid"))
 }
 
-// Filled returns the numbers of communes and rows that have an id.
+// Filled returns how many communes and how many report rows have a DHIS2 id.
 func (m Mapping) Filled() (units, rows int) {
 	n := make(map[string]int)
 	for _, l := range m {
@@ -89,8 +90,7 @@ func (m Mapping) Write(w io.Writer, format string) error {
 	return out.Close()
 }
 
-// parse reads the lines that have an id from a mapping file that a user filled in. Each line
-// must be in offered.
+// parse reads the lines with a DHIS2 id from a user's mapping file. Each must be a line of offered.
 func parse(file []byte, offered Mapping) (Mapping, error) {
 	if len(file) > MaxFile {
 		return nil, ErrTooLarge
@@ -126,7 +126,7 @@ func parse(file []byte, offered Mapping) (Mapping, error) {
 	return m, nil
 }
 
-// ErrTooLarge reports a file larger than MaxFile.
+// ErrTooLarge means that a mapping file exceeds MaxFileSize.
 var ErrTooLarge = i18n.Errorf("Tệp quá lớn: bảng mã tối đa %d MB.", "the file is too large: a mapping has at most %d MB", MaxFile>>20)
 
 var errNoMapping = i18n.Errorf("Tệp này không phải bảng mã. Hãy tải bảng mã về, điền cột dhis2_id và giữ nguyên dòng đầu.",
@@ -140,7 +140,7 @@ func lineOf(cells []string) Line {
 	return l
 }
 
-// check validates line i, including conflicts with earlier lines.
+// check validates line i of the mapping, including conflicts with earlier lines.
 func (m Mapping) check(i int, offered Mapping) *i18n.Error {
 	l := m[i]
 	fits := func(form *regexp.Regexp) bool {
@@ -168,7 +168,7 @@ func (m Mapping) check(i int, offered Mapping) *i18n.Error {
 	return nil
 }
 
-// overwrites reports whether two lines would send values to the same place.
+// overwrites reports whether two mapping lines would write to the same DHIS2 value.
 func (l Line) overwrites(o Line) bool {
 	layout, _, _ := strings.Cut(l.Key, " ")
 	return l.Kind == o.Kind && l.ID == o.ID && l.Combo == o.Combo && (l.Kind == kindUnit || strings.HasPrefix(o.Key, layout+" "))

@@ -91,7 +91,7 @@ func layouts(h *hub.Hub, v *fsm.View) (list []report.Layout, err error) {
 	return list, cmp.Or(err1, err2)
 }
 
-// Import replaces the stored mapping with a filled-in [Table]. Any invalid line rejects the whole file.
+// ImportMapping replaces the stored DHIS2 ids with those in file. Any invalid line rejects the whole file.
 func Import(ctx context.Context, o agency.Service, by string, file []byte) (Mapping, error) {
 	offered, err := Table(o)
 	if err != nil {
@@ -140,9 +140,9 @@ func Address(h docstore.Hub) (string, error) {
 	return d.Value, err
 }
 
-// Push writes an audit log entry and then sends the result of BuildExport to s. An empty
-// s.Address means the previous one. Push is idempotent. Values that DHIS2 rejects are reported
-// in the Outcome, not as an error.
+// Push writes an audit log entry and sends a period's reports to the DHIS2 server s. An empty s.Address
+// means the previous one. Push is idempotent. Values that DHIS2 rejects are reported in the Outcome,
+// not as an error.
 func Push(ctx context.Context, o agency.Service, by, period string, s Server, dryRun bool) (Export, error) {
 	before, err1 := Address(o.Hub)
 	s.Address = cmp.Or(s.Address, before)

@@ -98,7 +98,7 @@ type UnreachableError struct{ Err *i18n.Error }
 func (u UnreachableError) Error() string { return u.Err.Error() }
 func (u UnreachableError) Unwrap() error { return u.Err }
 
-// summary is an ImportSummary. Since version 2.38 it comes as the Response of a message.
+// summary is DHIS2's ImportSummary. Since DHIS2 2.38 it is nested in the field Response.
 type summary struct {
 	Status, Description, Message string
 	ImportCount                  *struct{ Imported, Updated, Ignored, Deleted int }

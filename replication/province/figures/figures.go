@@ -40,7 +40,7 @@ func Province(ctx context.Context, h *hub.Hub, today, day population.Date) (r *i
 	return r, err
 }
 
-// Snapshot holds the province's totals together with its map outlines and reporting coverage.
+// A Snapshot holds the province's totals, its map outlines, and which communes have reported.
 type Snapshot struct {
 	*indicator.Region
 	Shapes []geo.Shape

@@ -14,7 +14,7 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// outlines stores maps, each keyed by a date on which its borders were valid.
+// outlines is the collection of commune outlines, each set keyed by a date on which it was valid.
 const outlines docstore.Collection[[]geo.Shape] = "outlines"
 
 // ImportResult is the result of ImportOutlines.
@@ -60,7 +60,7 @@ func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day populat
 	return done, docstore.Write(ctx, h, append(edits, outlines.Set(day.String(), shapes))...)
 }
 
-// storedMap is a map with the codes of the communes whose borders differ on the requested day.
+// A storedMap is a stored set of outlines, with the communes whose borders differ on the requested day.
 type storedMap struct {
 	docstore.Doc[[]geo.Shape]
 	changed []string

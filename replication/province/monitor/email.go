@@ -92,7 +92,7 @@ func (e *Email) addresses() (from *mail.Address, to []*mail.Address, err error) 
 	return to[0], to[1:], nil
 }
 
-// compose encodes a message. Headers hold only parsed addresses and MIME-encoded text.
+// compose encodes an alert email. Headers hold only parsed addresses and MIME-encoded text.
 func compose(from *mail.Address, to []*mail.Address, m message) []byte {
 	var recipients []string
 	for _, a := range to {
@@ -114,7 +114,7 @@ func domain(a *mail.Address) string { return a.Address[strings.LastIndex(a.Addre
 func (e *Email) send(ctx context.Context, m message) error {
 	rejected, err := e.submit(ctx, m)
 	if err != nil && ctx.Err() != nil {
-		err = errors.New("the server did not answer in time")
+		err = errors.New("the SMTP server did not answer in time")
 	}
 	switch {
 	case err != nil:
@@ -125,7 +125,7 @@ func (e *Email) send(ctx context.Context, m message) error {
 	return nil
 }
 
-// redact makes a server's reply safe to print.
+// redact removes the password and control characters from an SMTP server's reply.
 func (e *Email) redact(reply string) string {
 	if e.Password != "" {
 		reply = strings.ReplaceAll(reply, e.Password, "***")
@@ -222,7 +222,7 @@ func (a *loginAuth) Next(_ []byte, more bool) ([]byte, error) {
 		return nil, nil
 	}
 	if len(*a) == 0 {
-		return nil, errors.New("unexpected challenge")
+		return nil, errors.New("the SMTP server sent an unexpected login challenge")
 	}
 	reply := (*a)[0]
 	*a = (*a)[1:]

@@ -20,7 +20,7 @@ const (
 	Resolved Status = "resolved" // in messages
 )
 
-// An Alert is a rule that is violated by one series.
+// An Alert is the violation of a Rule by one time series of a metric.
 type Alert struct {
 	Name     string            `json:"name"`
 	Status   Status            `json:"status"`
@@ -55,7 +55,7 @@ func (r *Rule) alert(key seriesKey, status Status) Alert {
 	return a
 }
 
-// An evaluation is the result of one rule for one snapshot.
+// An evaluation is the result of applying one alert rule to one snapshot of the hub's health.
 type evaluation struct {
 	rule     *Rule
 	snapshot Snapshot
@@ -94,7 +94,7 @@ func evaluate(r *Rule, s Snapshot, all samples, before map[seriesKey]Alert) eval
 	return e
 }
 
-// known reports whether the snapshot decides the state of a series.
+// known reports whether the snapshot has a value for the time series or shows that it no longer exists.
 func (e evaluation) known(key seriesKey) bool {
 	return e.sampled[key] || e.snapshot.gone(e.rule.Metric, key.labels(e.rule.Metric))
 }

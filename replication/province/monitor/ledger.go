@@ -16,7 +16,7 @@ type record struct {
 	Sent    map[string]sent `json:"sent"` // by rule name
 }
 
-// A stamp orders concurrent writes without relying on synchronized clocks.
+// A stamp is a logical timestamp that orders nodes' concurrent updates to the record of sent alerts.
 type stamp struct {
 	Version uint64    `json:"version"`
 	Node    string    `json:"node"`
@@ -27,11 +27,11 @@ func (s stamp) newer(than stamp) bool {
 	return cmp.Or(cmp.Compare(s.Version, than.Version), cmp.Compare(s.Node, than.Node)) > 0
 }
 
-// elapsed reports whether d has passed. A stamp far in the future comes from a wrong clock and
-// must not delay a message.
+// elapsed reports whether d has passed since s. A time far in the future comes from a wrong clock and
+// must not delay an alert.
 func (s stamp) elapsed(now time.Time, d time.Duration) bool { return now.Sub(s.Time).Abs() >= d }
 
-// An attempt is the outcome of the last delivery.
+// An attempt is the outcome of the last try to send alerts to a receiver.
 type attempt struct {
 	stamp
 	Failures int    `json:"failures,omitempty"` // consecutive
@@ -51,8 +51,8 @@ type sent struct {
 	Keys []seriesKey `json:"keys,omitempty"`
 }
 
-// maxKeys bounds the series of one rule, so that the ledger fits a node's 64 KiB answer.
-// Further series are sent when earlier ones resolve.
+// maxKeys limits the firing time series recorded per rule, so that the record of sent alerts fits in a
+// node's 64 KiB status response. Further series are sent when earlier ones resolve.
 const maxKeys = 500
 
 func decodeLedger(b []byte) (ledger, error) {

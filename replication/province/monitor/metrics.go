@@ -73,7 +73,7 @@ type Sample struct {
 	detail string // Vietnamese, appended to the alert's summary
 }
 
-// A Snapshot is the hub as one node sees it.
+// A Snapshot is the health of the hub's nodes and stations as one node sees it.
 type Snapshot struct {
 	Time        time.Time
 	Servers     servers.List
@@ -89,10 +89,10 @@ func (s Snapshot) hasQuorum() bool {
 	return s.Servers.Spare() >= 0 && slices.ContainsFunc(s.Servers, func(v servers.Server) bool { return v.Leader })
 }
 
-// reports reports whether a node has described itself completely.
+// reports reports whether a node has sent its complete health information.
 func reports(v servers.Server) bool { return v.Machine != nil && !v.Machine.Starting }
 
-// gone reports whether the absence of a sample means that its subject no longer exists.
+// gone reports whether a missing sample means that its node, folder or station no longer exists.
 // Otherwise the value is merely unknown, and its alert keeps its state.
 func (s Snapshot) gone(m *Metric, labels []string) bool {
 	switch {
@@ -109,7 +109,7 @@ func (s Snapshot) gone(m *Metric, labels []string) bool {
 
 type samples []Sample
 
-// add appends a sample and returns it, valid until the next call.
+// add appends a sample and returns a pointer to it that is valid until the next call.
 func (all *samples) add(m *Metric, value float64, labels ...string) *Sample {
 	for i, l := range labels {
 		labels[i] = oneLine(l)

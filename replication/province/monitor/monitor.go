@@ -47,7 +47,7 @@ type Monitor struct {
 	evaluations []evaluation // one for each of Rules
 }
 
-// New returns a monitor with the ledger of the node's previous run.
+// New returns a Monitor that remembers which alerts were sent before the node restarted.
 func New(o Options) *Monitor {
 	m := &Monitor{o: o, evaluations: make([]evaluation, len(Rules))}
 	b, err := vfs.ReadFile(vfs.OS, o.File, 1<<20)
@@ -60,7 +60,7 @@ func New(o Options) *Monitor {
 	return m
 }
 
-// Run evaluates and sends until ctx is done.
+// Run evaluates the rules and sends alerts until ctx is done.
 func (m *Monitor) Run(ctx context.Context) {
 	for ctxtime.Sleep(ctx, interval) {
 		m.step(ctx)
@@ -86,7 +86,7 @@ func (m *Monitor) step(ctx context.Context) {
 	}
 }
 
-// update reloads the receivers, merges the peers' ledgers and evaluates the rules.
+// update reloads the receivers, merges the other nodes' records of sent alerts and evaluates the rules.
 func (m *Monitor) update(s Snapshot, peers map[string]ledger) []Receiver {
 	receivers, err := Receivers(m.o.Hub)
 	m.mu.Lock()
@@ -120,16 +120,16 @@ func (m *Monitor) failing() map[string]bool {
 	return failing
 }
 
-// senders returns the reachable nodes that know a receiver, the longest running first.
-// In that order a node that returns does not compete with the current sender.
+// senders returns the reachable nodes that can alert a receiver, the longest running first, so that a
+// restarted node does not compete with the current sender.
 func senders(all servers.List, peers map[string]ledger, id string) servers.List {
 	all = slices.DeleteFunc(slices.Clone(all), func(v servers.Server) bool { return !v.Here && peers[v.ID][id] == nil })
 	slices.SortFunc(all, func(a, b servers.Server) int { return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.ID, b.ID)) })
 	return all
 }
 
-// deliver sends what is due, if it is this node's turn. Each failure passes the turn on.
-// A node that is not a member sends nothing.
+// deliver sends a receiver the alerts that are due, if this node is the current sender. After each
+// failure the next node becomes the sender. A node that is not a cluster member sends nothing.
 func (m *Monitor) deliver(ctx context.Context, to Receiver, senders servers.List, now time.Time) {
 	m.mu.Lock()
 	r := m.ledger[to.ID]
@@ -158,7 +158,7 @@ func (m *Monitor) deliver(ctx context.Context, to Receiver, senders servers.List
 	m.o.Log.Info("alerts sent", "channel", to.Channel(), "alerts", len(alerts))
 }
 
-// publish gives a changed ledger to the peers and writes it to disk.
+// publish shares the record of sent alerts with the other nodes and saves it, if it has changed.
 func (m *Monitor) publish() {
 	m.mu.Lock()
 	b, err := json.Marshal(m.ledger)
@@ -177,7 +177,7 @@ func (m *Monitor) publish() {
 	}
 }
 
-// Samples returns what this node exports to Prometheus.
+// Samples returns the metric values that this node exports to Prometheus.
 func (m *Monitor) Samples() []Sample {
 	s := m.o.Snapshot()
 	m.mu.Lock()
@@ -208,7 +208,7 @@ type Delivery struct {
 	Error   string    `json:"error,omitempty"`
 }
 
-// Deliveries returns the state of each receiver.
+// Deliveries returns the outcome of the last attempt to alert each receiver.
 func (m *Monitor) Deliveries() ([]Delivery, error) {
 	receivers, err := Receivers(m.o.Hub)
 	m.mu.Lock()

@@ -17,7 +17,7 @@ const (
 )
 
 // ErrInvalid wraps errors in a receiver's settings.
-var ErrInvalid = errors.New("invalid receiver")
+var ErrInvalid = errors.New("invalid alert receiver")
 
 // A Receiver is a destination for alerts. Exactly one of Email and Webhook is set.
 type Receiver struct {
@@ -26,7 +26,7 @@ type Receiver struct {
 	Webhook Webhook `json:"webhook,omitempty"`
 }
 
-// receivers is keyed by channel. Every node can read it without a quorum.
+// receivers is the collection of alert receivers, keyed by channel. It is readable without a quorum.
 const receivers docstore.Collection[Receiver] = "alert-receivers"
 
 // Channel returns EmailChannel or WebhookChannel.

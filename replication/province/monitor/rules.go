@@ -145,7 +145,7 @@ func PrometheusRules() string {
 	return b.String()
 }
 
-// unreachable is the one alert that the hub cannot send itself.
+// unreachable is the rule for Prometheus reaching no node, the one alert that the hub cannot send itself.
 var unreachable = Rule{
 	Name: "TramxaUnreachable", Critical: true, Metric: quorum, For: 3 * time.Minute,
 	Summary: i18n.Text{Vi: "Prometheus không đọc được máy chủ tramxa nào.", En: "Prometheus reaches no tramxa node."},

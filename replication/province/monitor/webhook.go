@@ -54,7 +54,7 @@ func (w Webhook) send(ctx context.Context, m message) error {
 	return nil
 }
 
-// redact replaces the URL that net/http puts in its errors.
+// redact replaces the secret webhook URL in an error from net/http with its scheme and host.
 func (w Webhook) redact(err error) error {
 	for {
 		u, ok := errors.AsType[*url.Error](err)

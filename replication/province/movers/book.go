@@ -15,7 +15,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// day counts from 1970. Events before that, and without a date, are on day 0.
+// A day is a date as days since 1970. Earlier and unknown dates are day 0.
 type day uint16
 
 const stillHere day = math.MaxUint16
@@ -29,7 +29,7 @@ func dayOf(d population.Date) day {
 
 func (d day) apart(o day) int { return int(max(d, o) - min(d, o)) }
 
-// line is the in-memory summary of a person: 24 bytes and no name.
+// A line is the in-memory summary of a person for matching. It takes 24 bytes and holds no name.
 type line struct {
 	id      population.ID
 	keys    [3]uint32 // match.Fingerprints.Narrow
@@ -38,7 +38,7 @@ type line struct {
 	marks   uint8
 }
 
-// The flags in line.marks.
+// The flags in line.marks, which say whether a person was born into or died in the register.
 const (
 	born = 1 << iota // entered the register by birth
 	died             // left the register by death
@@ -92,8 +92,8 @@ func (b *book) answer(r *register.View, number uint64) population.Code {
 	return a
 }
 
-// read updates the book from the register. It returns the lines and legs that it reread, and
-// the ids of the changed persons, which is nil after a full read.
+// read updates the summary b from the register. It returns the summaries of the persons that it reread,
+// and the ids of the changed persons, which are nil after a full read.
 func (b *book) read(ctx context.Context, r *register.View) (fresh *book, changed map[population.ID]bool, err error) {
 	fresh = &book{station: b.station}
 	if r.Applied() <= b.mark.Seq || r.Applied() > 2*b.mark.Seq {
@@ -154,7 +154,7 @@ func relatives(r *register.View, id population.ID) []population.ID {
 	return slices.Concat([]population.ID{p.Spouse}, r.Children(id), r.Children(p.Spouse), r.Members(p.Household()))
 }
 
-// add appends the line and the legs of a person.
+// add appends the summary of a person and of the person's departures and arrivals.
 func (b *book) add(r *register.View, p *population.Person) {
 	if p == nil || !p.Exists() {
 		return
@@ -189,7 +189,8 @@ func (b *book) add(r *register.View, p *population.Person) {
 	b.lines = append(b.lines, l)
 }
 
-// allKeys returns the match keys of a line, plus one for its id, which a handover preserves.
+// allKeys returns the hashes by which a person's possible matches are found, including one of the id,
+// which a handover preserves.
 func (l *line) allKeys() [4]uint32 {
 	return [4]uint32{l.keys[0], l.keys[1], l.keys[2], uint32(uint64(l.id) * 0x9E3779B97F4A7C15 >> 32)}
 }

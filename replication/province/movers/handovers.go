@@ -37,9 +37,9 @@ type Handover struct {
 	seq       uint64 // of the issuing entry
 }
 
-// Handovers matches issued slips with accepted slips by number and digest. Pending slips come
-// first, and each group is sorted oldest first. Unlike a [Matcher], it compares no persons and
-// also reads stations that have a successor.
+// Handovers matches issued moving slips with accepted ones by number and digest. Slips not yet accepted
+// come first, and each group is sorted oldest first. Unlike a [Matcher], it compares no persons and
+// also reads stations that were replaced.
 func Handovers(h *hub.Hub) ([]Handover, error) {
 	slips := slipTable{}
 	var arrivals []acceptance
@@ -90,11 +90,12 @@ type acceptance struct {
 	population.HandoverTaken
 }
 
-// slipTable holds the slips of each number. Stations of other provinces may use the same numbers.
+// A slipTable indexes moving slips by number. Stations of other provinces may use the same numbers.
 type slipTable map[population.ID][]*Handover
 
-// find returns the slip that e accepted, and adds it if no station of this hub issued it. A slip
-// with another digest is the same one, altered, only if it names the commune that issued it.
+// find returns the moving slip that the entry e accepted, and adds it if no station of this hub issued
+// it. A slip with the same number but another digest counts as an altered copy only if it names the
+// issuing commune.
 func (t slipTable) find(e population.HandoverTaken) *Handover {
 	same := t[e.Handover]
 	i := slices.IndexFunc(same, func(m *Handover) bool { return len(e.Digest) > 0 && bytes.Equal(m.digest, e.Digest) })

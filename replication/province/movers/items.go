@@ -14,14 +14,14 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// itemCases holds the cases that form one item in a station's list.
+// itemCases holds the unmatched moves or duplicates that a station is asked about in one question.
 type itemCases struct {
 	kind        unmatched.Kind
 	here, there Side
 	cases       []*Case
 }
 
-// itemsByStation returns the items for each station, newest first.
+// itemsByStation returns the questions about moves and duplicates for each station, newest first.
 func (r *Result) itemsByStation() map[journal.Station][]*itemCases {
 	type key struct {
 		station journal.Station
@@ -56,8 +56,8 @@ func (r *Result) itemsByStation() map[journal.Station][]*itemCases {
 	return all
 }
 
-// message builds a station's complete list. Each kind gets an equal share of the item limit,
-// and answered items are dropped first.
+// message builds the complete list of a station's questions about moves. Each kind of question gets an
+// equal share of the size limit, and answered questions are dropped first.
 func (r *Result) message(regs registers, matters []*itemCases) (unmatched.Message, error) {
 	l, count := unmatched.Message{Pages: make(map[int][]unmatched.Item)}, make(map[unmatched.Kind]int)
 	for page := range unmatched.Pages {
@@ -106,7 +106,7 @@ func (r *Result) item(regs registers, m *itemCases) (unmatched.Item, error) {
 	return it, nil
 }
 
-// handOver adds the data that a handover document would carry.
+// handOver adds the departed persons' details to a question, as a moving slip would carry them.
 func handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item, error) {
 	book, seq := regs.of(cases[0].From.Station), cases[0].seq
 	e, _ := book.Entry(seq)
@@ -145,16 +145,16 @@ func (r registers) summary(x PersonRef) (g unmatched.Person) {
 	return g
 }
 
-// NamedCase is a case with the person's details from each side. Identification numbers are
-// truncated to their last digits.
+// A DetailedCase is a move or suspected duplicate with the person's details from both communes.
+// Identification numbers are truncated to their last digits.
 type NamedCase struct {
 	Case
 	AtFrom unmatched.Person `json:"at_from,omitzero"`
 	AtTo   unmatched.Person `json:"at_to,omitzero"`
 }
 
-// Identify looks up the persons of the cases. It first passes their ids to record in chunks,
-// for the audit log, and returns no details unless every call succeeds.
+// LookUpPersons adds the persons' details to moves or duplicates. It first calls record with chunks of
+// their ids, for the audit log, and returns no details unless every call succeeds.
 func (l *Matcher) Identify(cases []Case, record func(ids string) error) ([]NamedCase, error) {
 	var ids []string
 	for _, c := range cases {
@@ -175,5 +175,5 @@ func (l *Matcher) Identify(cases []Case, record func(ids string) error) ([]Named
 	})
 }
 
-// idsAtOnce keeps an audit log entry below 4 KiB.
+// idsAtOnce limits the person ids in one audit log entry, so that it stays below 4 KiB.
 const idsAtOnce = 120

@@ -42,17 +42,16 @@ func New(h *hub.Hub, now func() time.Time) *Matcher {
 	return &Matcher{hub: h, now: now, books: make(map[journal.Station]*book), pairs: make(map[pair]match.Weight), posted: make(map[journal.Station]posted)}
 }
 
-// Result returns the result of the last pass without blocking, or nil before the first pass ends.
+// Result returns the latest matching result without blocking, or nil if none has been computed yet.
 func (l *Matcher) Result() *Result { return l.result.Load() }
 
-// Between passes, Run pauses for ten times the duration of the last one, within these bounds.
+// Between matching passes, Run pauses for ten times the duration of the last one, within these bounds.
 const (
 	shortestRest = 2 * time.Second
 	longestRest  = time.Minute
 )
 
-// Run updates the result periodically until ctx is canceled. On the leader it also notifies the
-// stations.
+// Run matches moves periodically until ctx is canceled. On the leader it also notifies the stations.
 func (l *Matcher) Run(ctx context.Context, log *slog.Logger) {
 	var seen uint64
 	var last time.Time
@@ -74,7 +73,7 @@ func (l *Matcher) Run(ctx context.Context, log *slog.Logger) {
 	}
 }
 
-// Update processes new records and returns the current result.
+// Update matches the moves in new records and returns the current result.
 func (l *Matcher) Update(ctx context.Context) (*Result, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -112,7 +111,7 @@ func (l *Matcher) update(ctx context.Context, v *fsm.View) error {
 	return nil
 }
 
-// readBooks updates the books of the counted stations. After an error, the register is reread in full.
+// readBooks updates the in-memory summaries of all current registers. One that fails is reread in full.
 func (l *Matcher) readBooks(ctx context.Context, v *fsm.View) error {
 	rows, err := hub.Books(v)
 	fold, failed := v.Fold()

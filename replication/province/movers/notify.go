@@ -17,7 +17,7 @@ import (
 	"tramxa/replication/hub"
 )
 
-// sent stores the sentState of each station by number. It holds no personal data.
+// sent is the collection that records what was last sent to each station. It holds no personal data.
 const sent docstore.Collection[sentState] = "movers-sent"
 
 type sentState struct {
@@ -39,7 +39,7 @@ type recipient struct {
 	Program string `json:"program,omitempty"`
 }
 
-// posted is a state in which a station needs no message.
+// posted identifies the questions and installation for which a station was last found up to date.
 type posted struct {
 	matters uint64 // hash of the items
 	to      recipient
@@ -54,15 +54,15 @@ const (
 	wholeAfter     = 4 * week // after this, resend all pages to repair a lost list
 )
 
-// draft is a message with the state to store after sending it.
+// A draft is an unsent message to a station, with the delivery state to store after sending it.
 type draft struct {
 	to     journal.Station
 	letter []byte
 	note   docstore.Doc[sentState]
 }
 
-// NotifyStations sends each station the changed pages of its list and returns the number of
-// messages sent. It does nothing on a hub without a document store.
+// NotifyStations sends each station the changes to its list of unmatched moves and duplicates, and
+// returns the number of messages sent. It does nothing on a hub without a document store.
 func (l *Matcher) NotifyStations(ctx context.Context) (letters int, err error) {
 	if !l.hub.HasDocuments() {
 		return 0, nil
@@ -150,7 +150,8 @@ func (l *Matcher) draft(v *fsm.View, station journal.Station, program string, ma
 	return d, err
 }
 
-// sum hashes the items and the watermarks of their registers, so it changes whenever the message might.
+// sum hashes a station's questions and the other communes' watermarks, so it changes whenever the
+// message to the station might.
 func (l *Matcher) sum(matters []*itemCases) uint64 {
 	h := fnv.New64a()
 	fmt.Fprint(h, l.Result().Map.Stamp)
@@ -165,7 +166,7 @@ func (l *Matcher) sum(matters []*itemCases) uint64 {
 	return h.Sum64()
 }
 
-// next returns the state after sending a complete message now, without the page hashes.
+// next returns a station's delivery state after it is sent all its questions now, except the page hashes.
 func (t sentState) next(v *fsm.View, station journal.Station, program string, now int64) (sentState, error) {
 	s, _, err1 := v.Station(station)
 	box, _, err2 := v.Box(fsm.StationBox(station))

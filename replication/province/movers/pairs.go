@@ -22,7 +22,7 @@ func (l PersonRef) compare(o PersonRef) int {
 	return cmp.Or(cmp.Compare(l.Station, o.Station), cmp.Compare(l.Person, o.Person))
 }
 
-// pair is two persons in different registers, the lower station first.
+// A pair is two persons of different stations, ordered by station number.
 type pair [2]PersonRef
 
 func pairOf(a, b PersonRef) pair {
@@ -32,7 +32,7 @@ func pairOf(a, b PersonRef) pair {
 	return pair{a, b}
 }
 
-// registers caches the register views of one hub view.
+// registers caches each station's register view within one snapshot of the hub's state.
 type registers struct {
 	view *fsm.View
 	open map[journal.Station]*register.View
@@ -56,11 +56,11 @@ func (r registers) err() (err error) {
 	return err
 }
 
-// maxPerKey bounds the persons compared for one key, so that a placeholder number entered for
-// everybody does not cause quadratic work.
+// maxPerKey limits the persons compared for one match hash, so that a placeholder identification number
+// entered for everybody does not cause quadratic work.
 const maxPerKey = 32
 
-// sieve is a key index with a bitmap filter that rejects most missing keys quickly.
+// A sieve indexes persons by match hash, with a bitmap that rejects most absent hashes quickly.
 type sieve struct {
 	bits   [1 << 15]uint64
 	places map[uint32][]int
@@ -78,11 +78,11 @@ func (s *sieve) put(key uint32, place int) {
 
 func (s *sieve) has(key uint32) bool { return s.bits[key>>17]&(1<<(key&63)) != 0 }
 
-// nearDays is how far apart a departure and an arrival may be to be compared by wide keys.
+// nearDays is the longest gap at which a departure and an arrival are compared on loose criteria.
 const nearDays = 92
 
-// candidates returns the persons in other registers who share a key with those in fresh. It
-// scans all lines, because an index would use too much memory.
+// candidates pairs the persons in fresh with those in other registers who share a match hash. It scans
+// all persons, because an index would use too much memory.
 func (l *Matcher) candidates(fresh *book) map[pair]bool {
 	found, lines, legs := make(map[pair]bool), newSieve(), newSieve()
 	for i := range fresh.lines {
@@ -137,13 +137,13 @@ func (s *sieve) siftLegs(fresh, others []leg, add func(a, b population.ID)) {
 	}
 }
 
-// forget drops the pairs of a station's changed persons, or of all its persons if changed is nil.
+// forget drops the possible matches of a station's changed persons, or of all if changed is nil.
 func (l *Matcher) forget(s journal.Station, changed map[population.ID]bool) {
 	is := func(x PersonRef) bool { return x.Station == s && (changed == nil || changed[x.Person]) }
 	maps.DeleteFunc(l.pairs, func(p pair, _ match.Weight) bool { return is(p[0]) || is(p[1]) })
 }
 
-// weigh stores the candidates that could match under the most favorable prior.
+// weigh compares the candidate pairs and stores those that could be one person, given the best prior odds.
 func (l *Matcher) weigh(ctx context.Context, r registers, candidates map[pair]bool) error {
 	for p := range candidates {
 		if err := ctx.Err(); err != nil {

@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// place is the origin or destination stated in an entry.
+// A place is the origin or destination stated in an arrival or departure entry.
 type place struct {
 	unit uint32
 	text string
@@ -86,11 +86,11 @@ func (g *gazetteer) commune(h unique.Handle[place]) string {
 // part is one component of an address: a name and its kind of unit.
 type part struct{ kind, name string }
 
-// kindWords are the prefixes that start an address component, longer ones first.
+// kindWords are the words for kinds of units, such as "xa", that start an address component, longest first.
 var kindWords = []part{{"xa", "thi tran"}, {"xa", "dac khu"}, {"huyen", "thi xa"}, {"huyen", "thanh pho"}, {"xa", "xa"}, {"xa", "phuong"},
 	{"xa", "x"}, {"xa", "p"}, {"xa", "tt"}, {"huyen", "huyen"}, {"huyen", "tp"}, {"tinh", "tinh"}}
 
-// parts divides an address at commas, dashes and the words of kinds.
+// parts splits an address at commas, dashes and words such as "xã" or "tỉnh".
 func (g *gazetteer) parts(text string) (list []part) {
 	for piece := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(",;-–/()", r) }) {
 		words, kind, open := strings.Fields(population.Key2(piece)), "", false
@@ -111,7 +111,7 @@ func (g *gazetteer) parts(text string) (list []part) {
 	return list
 }
 
-// known returns how many of the first words are the name of a commune or a province.
+// known returns how many leading words form the name of a commune or a province, or 0.
 func (g *gazetteer) known(words []string) int {
 	for n := min(len(words), 6); n > 0; n-- {
 		name := strings.Join(words[:n], " ")
@@ -122,8 +122,8 @@ func (g *gazetteer) known(words []string) int {
 	return 0
 }
 
-// parse finds the one commune that an address names. Many communes share their names, so an
-// address that goes on to another province, or to something unknown, names none.
+// parse returns the code of the commune that an address names. Many communes share a name, so it
+// returns "" if the address ends in another province or an unknown place.
 func (g *gazetteer) parse(text string) string {
 	parts := g.parts(text)
 	at := slices.IndexFunc(parts, func(p part) bool { return p.kind == "xa" })
@@ -150,8 +150,8 @@ func (g *gazetteer) parse(text string) string {
 	return units[0].Code
 }
 
-// here reports whether the end of an address lies in this province: its name, or an old district
-// that a commune is named after.
+// here reports whether the last component of an address names this province, or a former district that
+// shares its name with one of the province's communes.
 func (g *gazetteer) here(end part) bool {
 	if own, province := g.provinces[end.name]; province {
 		return own

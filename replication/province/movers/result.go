@@ -43,7 +43,7 @@ type Balance struct {
 	ByEvents int `json:"by_events"`
 }
 
-// Kind is the type of a Case.
+// A Kind says whether a Case is a matched move, an unmatched departure or arrival, or a duplicate.
 type Kind string
 
 // The values of Kind.
@@ -54,7 +54,7 @@ const (
 	Duplicate Kind = "double"
 )
 
-// Evidence is the basis on which two records were matched to one person.
+// Evidence is the basis on which persons in two registers were matched.
 type Evidence string
 
 // The values of Evidence, strongest first.
@@ -64,7 +64,7 @@ const (
 	BySimilarity Evidence = "likeness"
 )
 
-// Side is one commune of a case. Its PersonRef is zero if the commune has no record of the person.
+// A Side is one of the two communes in a move or duplicate. PersonRef is zero if it lacks the person.
 type Side struct {
 	Commune string `json:"commune"`
 	PersonRef
@@ -95,8 +95,8 @@ func newestFirst(a, b Case) int {
 // Lists returns the list names that [Result.List] accepts.
 func Lists() []string { return []string{"waiting", "doubts", "moved"} }
 
-// List returns the cases in the named list that involve a commune, or all of them if commune is
-// "". ok is false for an unknown name.
+// List returns the moves or duplicates in the named list ("waiting", "doubts" or "moved") that involve
+// a commune, or all of them if commune is "". ok is false for an unknown name.
 func (r *Result) List(name, commune string) (list []Case, ok bool) {
 	cases, ok := map[string][]Case{"waiting": r.Waiting, "doubts": r.Doubts, "moved": r.Moved}[name]
 	if commune == "" {
@@ -113,7 +113,7 @@ func (r *Result) List(name, commune string) (list []Case, ok bool) {
 // Sending returns the number of communes that have sent a register.
 func (r *Result) Sending() int { return len(r.Map.Communes) - len(r.Missing) }
 
-// Tally counts the cases that a commune has not answered.
+// An UnansweredCount counts the questions about moves and duplicates that a commune has not answered.
 type Tally struct {
 	Commune, Name           string
 	Coming, Claimed, Doubts int
@@ -121,7 +121,7 @@ type Tally struct {
 
 func (t Tally) all() int { return t.Coming + t.Claimed + t.Doubts }
 
-// Tallies returns the communes with unanswered cases, in descending order of their number.
+// UnansweredCounts returns the communes with unanswered questions, those with the most first.
 func (r *Result) Tallies() (list []Tally) {
 	open := map[Kind]map[string]int{Departure: {}, Arrival: {}, Duplicate: {}}
 	for _, c := range slices.Concat(r.Waiting, r.Doubts) {
@@ -154,7 +154,7 @@ type Flow struct {
 	Persons int    `json:"persons"`
 }
 
-// Flows returns the nonzero flows of a year, or of all years if year is 0, largest first.
+// Flows returns the number of movers between communes in a year, or in all years if it is 0, largest first.
 func (r *Result) Flows(year int) []Flow {
 	sums := make(map[route]int)
 	for k, n := range r.flows {

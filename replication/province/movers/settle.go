@@ -31,7 +31,7 @@ const (
 	maxMoveDays = 366
 )
 
-// settlement computes a Result from a Matcher's books and pairs.
+// A settlement computes a Result from a Matcher's register summaries and possible matches.
 type settlement struct {
 	*Matcher
 	*Result
@@ -93,12 +93,12 @@ func (b *Balance) count(lines []line) {
 func (s *settlement) line(x PersonRef) line  { return s.books[x.Station].line(x.Person) }
 func (s *settlement) legs(x PersonRef) []leg { return s.books[x.Station].legsOf(x.Person) }
 
-// names reports whether the place of g is a commune of x's station.
+// names reports whether the departure or arrival g names a commune of the person x's station.
 func (s *settlement) names(g *leg, x PersonRef) bool {
 	return slices.Contains(s.Map.Of(x.Station).Communes, s.places.commune(g.place))
 }
 
-// end returns the Side for x, with the commune of its household.
+// end returns the person x with the commune of x's household, as one side of a move.
 func (s *settlement) end(x PersonRef) Side {
 	share := s.Map.Of(x.Station)
 	if share.Commune != "" {
@@ -142,8 +142,8 @@ type moveCandidate struct {
 	named    bool // one of the two names the other's commune
 }
 
-// pairLegs pairs each leg at most once. A frequent mover matches in many registers, so the
-// named places and the dates take priority over the score.
+// pairLegs pairs departures with arrivals, each at most once. A frequent mover matches in many
+// registers, so the named places and the dates take priority over similarity.
 func (s *settlement) pairLegs() {
 	var ways []moveCandidate
 	for p := range s.pairs {
@@ -173,7 +173,7 @@ func (s *settlement) pairLegs() {
 
 func (g *leg) date() population.Date { return population.DateOfDays(int(g.day)) }
 
-// ways appends the candidate moves from one record to the other.
+// ways appends each departure of the person from and arrival of the person to that could be one move.
 func (s *settlement) ways(list []moveCandidate, from, to PersonRef) []moveCandidate {
 	outs, ins := s.legs(from), s.legs(to)
 	for i := range outs {
@@ -195,7 +195,7 @@ func (s *settlement) ways(list []moveCandidate, from, to PersonRef) []moveCandid
 	return list
 }
 
-// link indexes the candidate matches of persons with unpaired legs.
+// link indexes the possible matches of persons who have an unpaired departure or arrival.
 func (s *settlement) link() {
 	for p := range s.pairs {
 		for side, x := range p {
@@ -230,14 +230,14 @@ func (s *settlement) findDuplicates() {
 	}
 }
 
-// numberOf derives an item's number from its subject. It must not change, because answers in
-// journals refer to these numbers.
+// numberOf derives the number of a question to a station from its subject. The derivation must not
+// change, because answers in journals refer to these numbers.
 func numberOf(kind Kind, a, b uint64, where string) uint64 {
 	sum := sha256.Sum256(fmt.Appendf(nil, "tramxa movers v1 %s %d %d %s", kind, a, b, where))
 	return max(binary.BigEndian.Uint64(sum[:])&unmatched.MaxNumber, 1)
 }
 
-// answerOf returns the answer of one side, or 0 until each of its open stations has answered.
+// answerOf returns a commune's answer to a question, or 0 until all its unfenced stations have answered.
 func (s *settlement) answerOf(e, other Side, number uint64) (answer population.Code) {
 	for _, station := range s.stations(e) {
 		b := s.books[station]

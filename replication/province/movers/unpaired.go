@@ -7,8 +7,7 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// stations returns the stations to notify for one side of a case: the one that has the person,
-// or else all of the commune's.
+// stations returns the station that has the person on side e or, if none does, all of that commune's.
 func (r *Result) stations(e Side) []journal.Station {
 	if e.Station != 0 {
 		return []journal.Station{e.Station}
@@ -94,8 +93,8 @@ func (s *settlement) arrival(c *Case, g *leg) {
 	}
 }
 
-// findElsewhere returns the best certain match for x in another register among those that ok
-// accepts, or the zero PersonRef.
+// findElsewhere returns the best certain match for the person x in another register, among the persons
+// for which ok returns true, or the zero PersonRef.
 func (s *settlement) findElsewhere(x PersonRef, g *leg, ok func(PersonRef) bool) (best PersonRef, proof Evidence) {
 	most := matchThreshold
 	for _, y := range s.linked[x] {

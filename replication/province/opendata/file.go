@@ -8,14 +8,14 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 )
 
-// The axes of the tables, each with its total first.
+// The labels along each axis of the published tables, the total first.
 var (
 	sexes = []string{"all", "male", "female", "unknown"}
 	flows = []string{"", "births", "deaths", "arrivals", "departures"}
 	ages  = ageLabels()
 )
 
-// Age groups have five years. The last two are those of 80 and more, and of unknown age.
+// ageGroups counts the age groups: 16 of five years, one for 80 and over, and one for unknown age.
 const ageGroups = 18
 
 func ageLabels() []string {
@@ -26,7 +26,7 @@ func ageLabels() []string {
 	return append(list, "Y80+", "unknown")
 }
 
-// unit is a commune or the province.
+// A unit is the commune or province that a row of the CSV file describes.
 type unit struct {
 	code, name string
 	complete   bool
@@ -40,7 +40,7 @@ type commune struct {
 	households, married, divorced int
 }
 
-// measure is a table with labels for its last axis.
+// A measure is a table of one statistic, such as population, with the CSV labels for its last axis.
 type measure struct {
 	*cube
 	label func(int) (measure, age string)
@@ -73,7 +73,7 @@ func measures(list []commune) []measure {
 	return all
 }
 
-// file is a year's CSV.
+// A file is one year's open data as CSV, with the number of its cells and of the suppressed ones.
 type file struct {
 	csv           []byte
 	cells, hidden int

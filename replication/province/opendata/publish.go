@@ -21,7 +21,7 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// Edition describes the file of a year.
+// An Edition describes the open data file of one year.
 type Edition struct {
 	Year     int             `json:"year"`
 	Counted  population.Date `json:"counted"`
@@ -43,7 +43,7 @@ const (
 // ErrUnpublished means that the year has not been published.
 var ErrUnpublished = i18n.Errorf("Năm này chưa công bố.", "this year is not published")
 
-// Draft builds the file of a past year, within the borders of its last day, without publishing it.
+// Preview builds the open data file of a past year, within the borders of its last day, without publishing.
 func Draft(ctx context.Context, o agency.Service, year int) (Edition, []byte, error) {
 	if last := int(o.Today().Year) - 1; year < 2000 || year > last {
 		return Edition{}, nil, i18n.Errorf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
@@ -88,8 +88,8 @@ func communeOf(l submissions.Line) commune {
 	return c
 }
 
-// Publish builds and publishes the file of a year. It fails if the year is already published
-// or, unless incomplete is set, if a commune has not closed it.
+// Publish builds and publishes a year's open data file. It fails if the year is already published or,
+// unless incomplete is set, if a commune has not closed all its months.
 func Publish(ctx context.Context, o agency.Service, by string, year int, incomplete bool) (Edition, error) {
 	e, csv, err := Draft(ctx, o, year)
 	if err != nil {
@@ -137,7 +137,7 @@ func Withdraw(ctx context.Context, o agency.Service, by string, year int) error 
 // Editions lists the published years, the newest first.
 func Editions(h docstore.Hub) ([]Edition, error) { return listEditions(h, false) }
 
-// Suspended lists the years that are hidden since a restore of the hub.
+// SuspendedEditions lists the published years that are hidden because the hub was restored from a backup.
 func Suspended(h docstore.Hub) ([]Edition, error) { return listEditions(h, true) }
 
 func listEditions(h docstore.Hub, suspended bool) ([]Edition, error) {

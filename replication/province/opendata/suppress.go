@@ -2,11 +2,11 @@ package opendata
 
 import "math"
 
-// MinCount is the smallest nonzero count that is published. The published cells leave at least
-// this many possible values for each smaller count.
+// MinCount is the smallest nonzero count that is published. For each smaller count, the published cells
+// leave a reader at least this many possible values.
 const MinCount = 5
 
-// coord is the position of a cell in a cube. Index 0 of an axis is its total.
+// A coord is the position of a cell in a three-dimensional table. Index 0 of an axis is its total.
 type coord [3]int
 
 // cube is a table of counts with all its totals. An axis of size 1 has only its total.
@@ -37,13 +37,13 @@ func (c *cube) cells(yield func(coord) bool) {
 	}
 }
 
-// add counts n in an inner cell and in its totals.
+// add adds n to the cell p and to all totals that include it.
 func (c *cube) add(p coord, n int) {
 	c.corners(p, coord{}, func(i, _ int) { c.counts[i] += n })
 }
 
-// corners visits the corners of the box between p and q. Adding sign*n to every corner, for any
-// n, preserves all sums. The sign of p is 1.
+// corners visits the cells at the corners of the box that the cells p and q span. Adding sign*n to
+// each, for any n, keeps the table's totals consistent. The sign of p is 1.
 func (c *cube) corners(p, q coord, visit func(index, sign int)) {
 next:
 	for across := range 1 << len(p) {
@@ -67,7 +67,8 @@ next:
 	}
 }
 
-// suppress hides every small cell and, for each, the cheapest box that leaves its value ambiguous.
+// suppress hides every count below MinCount and, for each, the least informative set of other cells
+// that keeps it from being derived from the totals.
 func (c *cube) suppress() {
 	var small []coord
 	for p := range c.cells {
@@ -88,7 +89,7 @@ func (c *cube) suppress() {
 	}
 }
 
-// The costs of suppressing a corner, added to its count. Totals may be known from other sources
+// The costs of hiding an additional cell, added to its count. Totals may be known from other sources
 // and zeros are easy to guess, so they cost the most.
 const (
 	costOfCell  = 1 << 10
@@ -96,8 +97,8 @@ const (
 	costOfZero  = 1 << 40
 )
 
-// cost returns the information lost by hiding the box between p and q. ok reports whether the
-// box leaves p enough possible values with no corner negative.
+// cost returns the information lost by hiding the corners of the box that the cells p and q span. ok
+// reports whether a reader is then left with at least MinCount possible values for p.
 func (c *cube) cost(p, q coord) (cost int, ok bool) {
 	for axis := range p {
 		switch {

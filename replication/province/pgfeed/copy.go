@@ -13,7 +13,7 @@ import (
 // table is a table of schema.sql and the columns that the feed writes.
 type table struct{ name, columns string }
 
-// key is the column by which changed rows are found.
+// key returns the table's first column, by which changed rows are found.
 func (t table) key() string {
 	first, _, _ := strings.Cut(t.columns, ",")
 	return first
@@ -38,7 +38,7 @@ func (s *copyData) keys() string {
 	return "{" + strings.Join(list, ",") + "}"
 }
 
-// add counts a row, and encodes it if its key is to be replaced.
+// add counts a row, and encodes it if it is among the rows to be replaced.
 func (s *copyData) add(key uint64, values ...any) {
 	if s.all++; s.only != nil && !s.only[key] {
 		return

@@ -28,7 +28,7 @@ const (
 	stepTimeout = 20 * time.Minute
 )
 
-// ErrClaimed means that another hub, or a newer release, feeds the province in that database.
+// ErrClaimed means that another hub, or a newer release, already writes this province to the database.
 var ErrClaimed = errors.New("the province is already claimed in the database")
 
 func schemaOf(province int) string { return fmt.Sprintf("tramxa_%02d", province) }
@@ -59,8 +59,8 @@ type database struct {
 	cursors  map[journal.Station]cursor
 }
 
-// open connects, waits for the province's lock and reads the cursors. If claim is set, it
-// creates a missing province for this hub.
+// open connects to PostgreSQL, waits for the province's lock and reads how far each station is synced.
+// If claim is set, it creates the province's tables if needed and records this hub as their writer.
 func open(ctx context.Context, t Target, hub string, claim bool) (_ *database, err error) {
 	config, err := t.config()
 	if err != nil {
@@ -109,7 +109,7 @@ func (db *database) prepare(ctx context.Context, hub string, claim bool) error {
 	return db.checkOwner(ctx, hub, claim)
 }
 
-// checkOwner verifies that no other hub or format has claimed the province.
+// checkOwner verifies that the province's tables were not written by another hub or in another format.
 func (db *database) checkOwner(ctx context.Context, hub string, claim bool) error {
 	rows, err := db.query(ctx, 2, "SELECT format, hub FROM source")
 	switch {
@@ -117,7 +117,7 @@ func (db *database) checkOwner(ctx context.Context, hub string, claim bool) erro
 	case len(rows) == 0:
 		_, err = db.query(ctx, 0, "INSERT INTO source (province, format, hub) VALUES ($1, $2, $3)", db.province, format, hub)
 	case rows[0][0] != strconv.Itoa(format):
-		return hint.Wrap(fmt.Errorf("%w: it has format %s and this program writes %d", ErrClaimed, rows[0][0], format), "update tramxa")
+		return hint.Wrap(fmt.Errorf("%w: the tables have format %s, but this program writes %d", ErrClaimed, rows[0][0], format), "update tramxa")
 	case rows[0][1] != hub:
 		return hint.Wrap(fmt.Errorf("%w: the hub %s feeds province %d",
 			ErrClaimed, rows[0][1], db.province), fmt.Sprintf("check the code, or, if this hub takes its place, run DELETE FROM %s.source there", schemaOf(db.province)))
@@ -131,7 +131,7 @@ func (db *database) readCursors(ctx context.Context) error {
 		var station uint32
 		c := cursor{chain: row[3], tallied: row[4]}
 		if _, err := fmt.Sscan(strings.Join(row[:3], " "), &station, &c.seq, &c.fold); err != nil {
-			return fmt.Errorf("read cursor: %w", err)
+			return fmt.Errorf("read a station's sync position: %w", err)
 		}
 		db.cursors[journal.Station(station)] = c
 	}
@@ -140,7 +140,7 @@ func (db *database) readCursors(ctx context.Context) error {
 
 var errCounts = errors.New("row counts differ between the database and the hub")
 
-// apply writes an update and advances the cursor in one transaction.
+// apply writes a station's changed rows and its new sync position in one transaction.
 func (db *database) apply(ctx context.Context, p *update) error {
 	return db.transact(ctx, func(ctx context.Context) error {
 		if err := db.advanceCursor(ctx, p); err != nil {
@@ -154,21 +154,21 @@ func (db *database) apply(ctx context.Context, p *update) error {
 		counts, err := db.count(ctx, p)
 		for _, c := range counts {
 			if c.Hub != c.Database {
-				return fmt.Errorf("%w: %d for %d of %s", errCounts, c.Database, c.Hub, c.Of)
+				return fmt.Errorf("%w: the database counts %d and the hub %d for %s", errCounts, c.Database, c.Hub, c.Of)
 			}
 		}
 		return err
 	})
 }
 
-// advanceCursor sets the cursor, provided that it has not changed since it was read.
+// advanceCursor stores a station's new sync position, unless it has changed since it was read.
 func (db *database) advanceCursor(ctx context.Context, p *update) error {
 	was := db.cursors[p.station]
 	moved, err := db.query(ctx, 1, `INSERT INTO cursor AS c (province, station, seq, chain, fold, tallied) VALUES ($1, $2, $3, $4, $5, $6)
 		ON CONFLICT (province, station) DO UPDATE SET seq = $3, chain = $4, fold = $5, tallied = $6 WHERE c.seq = $7 AND c.chain = $8 RETURNING 1`,
 		db.province, int(p.station), p.to.seq, p.to.chain, p.to.fold, p.to.tallied, was.seq, was.chain)
 	if err == nil && len(moved) != 1 {
-		err = errors.New("the cursor was changed concurrently")
+		err = errors.New("the station's sync position was changed concurrently")
 	}
 	return err
 }

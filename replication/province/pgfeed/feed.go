@@ -33,7 +33,7 @@ type SyncResult struct {
 	Rows     int64 `json:"rows"`    // written
 }
 
-// pass is one run over all stations.
+// A pass is one sync or check of all stations against the database.
 type pass struct {
 	Feed
 	db    *database
@@ -41,9 +41,9 @@ type pass struct {
 	month population.Period // last complete month; live tallies would reveal data about each new person
 }
 
-// begin takes the province's lock and then catches up with the leader. So this node has all
-// records that an earlier pass saw, and an unknown cursor belongs to a history that the hub has
-// lost.
+// begin starts a sync: it takes the province's lock and then catches up with the raft leader. So this
+// node has all records that an earlier sync saw, and an unknown sync position must come from records
+// that the hub has lost.
 func (f Feed) begin(ctx context.Context, t Target, claim bool) (*pass, error) {
 	db, err := open(ctx, t, f.Pin.String(), claim)
 	if err != nil {
@@ -63,9 +63,8 @@ func (f Feed) begin(ctx context.Context, t Target, claim bool) (*pass, error) {
 	return p, nil
 }
 
-// Sync brings the database up to at least the hub's state at the time of the call. If rebuild
-// is set, it rewrites every station. After an error, each station's rows are still consistent
-// with its cursor.
+// Sync brings the database up to at least the hub's state at the time of the call. If rebuild is set,
+// it rewrites every station. After an error, each station's rows still match its stored sync position.
 func (f Feed) Sync(ctx context.Context, t Target, rebuild bool) (SyncResult, error) {
 	p, err := f.begin(ctx, t, true)
 	if err != nil {
@@ -116,8 +115,9 @@ func (p *pass) station(ctx context.Context, s journal.Station, rebuild bool, fed
 	return nil
 }
 
-// place returns the hub's cursor for a station and the sequence number up to which the database
-// agrees with it. common is 0 if the database's cursor has another history or fold version.
+// place returns the sync position that a station should reach, and the sequence up to which the
+// database already agrees with the hub. common is 0 if the stored position has another chain hash or
+// data level.
 func (p *pass) place(v *fsm.View, s journal.Station) (to cursor, common uint64, err error) {
 	row, _, err1 := v.Station(s)
 	fold, err2 := v.Fold()
@@ -133,7 +133,7 @@ func (p *pass) place(v *fsm.View, s journal.Station) (to cursor, common uint64, 
 	return to, common, err
 }
 
-// Count compares one count between the hub and the database.
+// A CountComparison holds one row count or total as the hub and as the database have it.
 type Count struct {
 	Of       string `json:"of"` // a table name, "present" (current residents) or "tallied" (sum of the tallies)
 	Hub      int64  `json:"hub"`

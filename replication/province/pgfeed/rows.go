@@ -50,7 +50,7 @@ var checks = map[indicator.Event]string{
 	indicator.NewbornComplete: "newborn_complete", indicator.PremaritalChecked: "premarital_checked", indicator.ElderlyChecked: "elderly_checked",
 }
 
-// update holds the rows that bring one station to a cursor.
+// An update holds the rows that bring one station's tables to a new sync position.
 type update struct {
 	station journal.Station
 	to      cursor
@@ -63,8 +63,8 @@ type update struct {
 	counted *report.Counter
 }
 
-// buildUpdate counts all rows of a register and encodes those that changed since the record
-// after, or all if after is 0.
+// buildUpdate counts all rows of a register and encodes those that changed after the given sequence, or
+// all if it is 0.
 func buildUpdate(book *register.View, province int, after uint64, month population.Period) (*update, error) {
 	p := &update{station: book.Station(), whole: after == 0, month: month, groups: make(map[population.Code]int32)}
 	for i, t := range ofBook {
@@ -85,8 +85,8 @@ func buildUpdate(book *register.View, province int, after uint64, month populati
 	return p, errors.Join(book.Households(p.household), book.Persons(p.person), book.EntriesAfter(0, p.event), p.tally(book), book.Err())
 }
 
-// narrow restricts the update to the changed rows. Health entries refer to another entity type
-// than the person, so the rewritten keys do not reveal their subjects.
+// narrow restricts the update to the changed rows. Health entries do not mark a person as changed, so
+// the set of rewritten rows does not reveal who has such entries.
 func (p *update) narrow(book *register.View, after uint64) error {
 	ids := map[population.EntityType]map[uint64]bool{population.TypeArea: {}, population.TypeHousehold: {}, population.TypePerson: {}}
 	seqs := make(map[uint64]bool)
@@ -157,7 +157,7 @@ func (p *update) event(l population.LiveEntry) bool {
 	return true
 }
 
-// tally adds the aggregate counts of sensitive data. It must run after all persons have been visited.
+// tally adds aggregate counts of ethnicity and health data. It must run after all persons were visited.
 func (p *update) tally(book *register.View) error {
 	add := func(month population.Period, what string, code int, n int32) {
 		if n != 0 {
@@ -182,7 +182,7 @@ func (p *update) tally(book *register.View) error {
 	return err
 }
 
-// stationList holds the current and former counted stations and the province's units.
+// A stationList holds the rows of the station and unit tables, including replaced stations.
 type stationList struct {
 	numbers         []journal.Station
 	stations, units *copyData

@@ -80,7 +80,7 @@ func (f Feed) Status() (Status, error) {
 	return Status{State: Off}, err
 }
 
-// ResolveTarget fills the empty fields of t from the periodic feed's target and validates the result.
+// ResolveTarget fills the empty fields of t from the periodic sync's configuration and validates t.
 func (f Feed) ResolveTarget(t Target) (Target, error) {
 	d, _, err := f.readSchedule()
 	t.URL = cmp.Or(t.URL, d.Value.URL)
@@ -95,7 +95,7 @@ func (f Feed) entry(who, what string, t Target) staff.Entry {
 // ErrPaused means that the feed to the target is paused because the hub was restored from a backup.
 var ErrPaused = errors.New("this hub was restored from a backup, and a sync would roll the database back to it")
 
-// SyncOnce writes an audit log entry for the user who and then runs one sync.
+// SyncOnce runs one sync after recording in the audit log that the given user requested it.
 func (f Feed) SyncOnce(ctx context.Context, who string, t Target, rebuild bool) (SyncResult, error) {
 	if err := t.Validate(); err != nil {
 		return SyncResult{}, err
@@ -109,8 +109,8 @@ func (f Feed) SyncOnce(ctx context.Context, who string, t Target, rebuild bool) 
 	return f.Sync(ctx, t, rebuild)
 }
 
-// Start enables the periodic feed: the leader syncs now, and again every seconds after each
-// sync. Start fails if this node cannot reach the database.
+// Start enables the periodic sync: the leader syncs now, and again after each pause of the given number
+// of seconds. Start fails if this node cannot reach the database.
 func (f Feed) Start(ctx context.Context, who string, t Target, every int) error {
 	db, err := open(ctx, t, f.Pin.String(), true)
 	if err != nil {

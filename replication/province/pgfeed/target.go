@@ -18,7 +18,7 @@ import (
 // ErrTarget is wrapped by errors about an invalid Target.
 var ErrTarget = errors.New("invalid feed target")
 
-// Target identifies a database and the province to feed in it.
+// A Target identifies a PostgreSQL database and the province whose data is written to it.
 type Target struct {
 	// URL is postgres://user:password@host/database?sslmode=verify-full, or
 	// postgres://user@/database?host=/folder/of/the/socket.

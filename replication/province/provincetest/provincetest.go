@@ -97,14 +97,14 @@ func (w *Fixture) openHub() {
 	}
 }
 
-// Now returns the simulated time of the hub and stations. Only SetDay and Play change it.
+// Now returns the simulated time of the hub and stations. Only SetDay and RunUntil change it.
 func (w *Fixture) Now() time.Time { return time.Unix(w.now.Load(), 0) }
 
 // SetDay sets the clock to nine in the morning of a day in Vietnam.
 func (w *Fixture) SetDay(d population.Date) { w.now.Store(int64(d.Days())*86400 + 2*3600) }
 
-// Play makes each station in turn write and send its acts up to the given day. All but the
-// silent stations then send a hello, and the clock stays on that day.
+// RunUntil makes each station write and send its synthetic entries up to the given day. All but those
+// that simulate being offline then contact the hub, and the clock stays on that day.
 func (w *Fixture) Play(until population.Date) {
 	w.t.Helper()
 	for i, p := range w.Places {

@@ -35,9 +35,9 @@ func (w *Watcher) Job() Job {
 	return w.job
 }
 
-// StartChange starts a membership change in the background; Run must be running. The returned
-// channel is closed when it ends, and Job then has the result. StartChange returns
-// ErrInProgress if a change is already running.
+// StartChange starts a membership change in the background; Run must be running. The returned channel
+// is closed when it ends, and LastMembershipJob then has the result. It returns ErrInProgress if a
+// change is already running.
 func (w *Watcher) StartChange(c hub.Change) (<-chan struct{}, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -64,8 +64,8 @@ func (w *Watcher) runChange(ctx context.Context, o changeRequest) {
 	close(o.done)
 }
 
-// untilLost returns once the new node has been down for a minute, so that the operator can
-// remove it again.
+// untilLost returns once the node being added has been down for a minute. The caller then cancels the
+// membership change, so that the operator can remove the node.
 func (w *Watcher) untilLost(ctx context.Context, id string) {
 	for ctxtime.Sleep(ctx, pollInterval) {
 		for _, s := range w.Last() {

@@ -102,7 +102,7 @@ func (w *Watcher) describe() {
 	}
 }
 
-// mergeStatus combines the latest responses with the previous list.
+// mergeStatus builds the list of node statuses from the latest poll responses and the previous list.
 func mergeStatus(here string, members []hub.MemberStatus, before List, now time.Time) List {
 	var foremost uint64
 	var told List

@@ -34,7 +34,8 @@ func (a Account) NeedsEnrollment() bool { return a.MustFactor && a.Factor == "" 
 
 func (a Account) operates() bool { return a.Role == Operator && !a.Disabled }
 
-// roster lists the hub's nodes at the time its first account entered the document store.
+// A roster lists the nodes whose own accounts may be migrated to the document store: those that the hub
+// had when the first account was stored there.
 type roster struct {
 	Nodes []string `json:"nodes"`
 }
@@ -69,7 +70,7 @@ func plainLogin(login string) bool {
 	return login != "" && len(login) <= 40 && strings.Trim(login, "abcdefghijklmnopqrstuvwxyz0123456789.-") == ""
 }
 
-// check validates the profile except for its login, which is unrestricted in old local accounts.
+// check validates the profile except for its login, which was unrestricted in old per-node accounts.
 func (p Profile) check() error {
 	switch {
 	case p.Name == "" || !utf8.ValidString(p.Name) || utf8.RuneCountInString(p.Name) > 100:

@@ -14,10 +14,10 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// Console is the Entry.Who of a command run on a server's command line. It is not a valid login.
+// Console is the audit log's user name for a command run on a server's command line. It is not a valid login.
 const Console = "(console)"
 
-// Unknown is the Entry.Who of a client with an unknown login or token.
+// Unknown is the audit log's user name for a client with an unknown login or token.
 const Unknown = "(unknown)"
 
 // Entry is an entry in the audit log. It identifies persons only by id.
@@ -55,8 +55,8 @@ func Record(ctx context.Context, h docstore.Hub, e Entry) error {
 // with the change it describes. Writing the same edit twice stores one entry.
 func (e Entry) Edit() docstore.Edit { return e.EditAs(rand.Text()[:10]) }
 
-// EditAs is like Edit but takes the entry's id, so that an entry with the same time and id is
-// stored only once, even across restarts.
+// EditWithID is like Edit but takes the audit log entry's id, so that an entry with the same time and
+// id is stored only once, even across restarts.
 func (e Entry) EditAs(id string) docstore.Edit {
 	if e.At.IsZero() {
 		e.At = time.Now()
@@ -84,7 +84,7 @@ type Query struct {
 	Who         string
 	Text        string // substring of What, About or Why
 	Persons     bool   // only accesses to personal data
-	Before      string // only entries older than this key from Walk
+	Before      string // only entries older than this key from WalkAuditLog
 
 	Translate func(what string) string // returns the display text of a What, which Text also searches; may be nil
 }
@@ -98,11 +98,11 @@ func (q Query) matches(e Entry) bool {
 	return (q.Who == "" || strings.EqualFold(q.Who, e.Who)) && (!q.Persons || e.Person) && slices.ContainsFunc(texts, has)
 }
 
-// walkStep is how many entries are read in one view.
+// walkStep is how many audit log entries are read in one database transaction.
 const walkStep = 200
 
-// Walk calls yield with the key and value of each entry that matches q, newest first, until
-// yield returns false. It holds no view during the calls, so yield may be slow.
+// WalkAuditLog calls yield with the key and value of each entry that matches q, newest first, until
+// yield returns false. It holds no transaction during the calls, so yield may be slow.
 func Walk(ctx context.Context, h docstore.Hub, q Query, yield func(key string, e Entry) bool) error {
 	before := q.Before
 	if until := q.Until.UTC().Format(keyTime); !q.Until.IsZero() && (before == "" || until < before) {

@@ -18,8 +18,8 @@ type Actor struct {
 	Why   string
 }
 
-// Add creates an account. On a hub without a document store it can create only local operators
-// without a second factor.
+// Add creates an account. On a hub without a document store it can create only operators without a
+// second factor, who exist only on this node.
 func (o *Service) Add(ctx context.Context, by Actor, p Profile, password string) error {
 	p.Login = auth.NormalizeLogin(p.Login)
 	p.Name = cmp.Or(oneLine(p.Name), p.Login)
@@ -100,7 +100,7 @@ func (o *Service) SetPassword(ctx context.Context, by Actor, login, password str
 	return o.renew(ctx, by, login, password, false)
 }
 
-// Reset is like SetPassword but also removes the second factor.
+// ResetCredentials sets another user's password, removes the second factor and ends the user's sessions.
 func (o *Service) Reset(ctx context.Context, by Actor, login, password string) error {
 	return o.renew(ctx, by, login, password, true)
 }
@@ -131,8 +131,8 @@ func (o *Service) renew(ctx context.Context, by Actor, login, password string, f
 	})
 }
 
-// decision modifies an account and returns the action name for the audit log, or "" if it only
-// confirms the account.
+// A decision is a function that modifies an account and returns the action name for the audit log, or
+// "" if it only ends the account's suspension.
 type decision func(*Account) (what string, err error)
 
 func (o *Service) change(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {

@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// roster returns the stored roster, or else a new one with the current nodes.
+// roster returns the nodes whose own accounts may be migrated: the stored list, or else the current nodes.
 func (o *Service) roster(v *fsm.View) (docstore.Doc[roster], error) {
 	r, err := rosters.Get(v, rosterKey)
 	if !r.Found() {
@@ -22,7 +22,7 @@ func (o *Service) roster(v *fsm.View) (docstore.Doc[roster], error) {
 	return r, err
 }
 
-// read returns an account as it will be after this node's local account own is migrated.
+// read returns an account as it will be after own, its copy in this node's account file, is migrated.
 func (o *Service) read(v *fsm.View, login string, own auth.Account) (docstore.Doc[Account], error) {
 	d, err := accounts.Get(v, login)
 	if err != nil || own.Login == "" {
@@ -35,8 +35,8 @@ func (o *Service) read(v *fsm.View, login string, own auth.Account) (docstore.Do
 	return d, err
 }
 
-// merge adds the local account own to the shared account a. It ignores own if a was created or
-// changed in the document store.
+// merge adds the password of own, an account from this node's file, to the replicated account a. It
+// ignores own if a was created or changed in the document store.
 func (o *Service) merge(a Account, own auth.Account) Account {
 	if own.Login == "" || a.Stamp != 0 {
 		return a
@@ -57,7 +57,7 @@ func (o *Service) merge(a Account, own auth.Account) Account {
 	return a
 }
 
-// migrateLocal moves the node's local accounts to the document store. It can safely be interrupted.
+// migrateLocal moves the accounts in this node's file to the document store. It can safely be interrupted.
 func (o *Service) migrateLocal(ctx context.Context) error {
 	o.moving.Lock()
 	defer o.moving.Unlock()
@@ -84,7 +84,7 @@ func (o *Service) move(v *fsm.View, own auth.Account) ([]docstore.Edit, error) {
 	return []docstore.Edit{rosters.Put(r), accounts.Put(d), line.Edit()}, err
 }
 
-// setLocal sets the password of a local account, creating the account if needed.
+// setLocal sets the password of an account in this node's file, creating the account if needed.
 func (o *Service) setLocal(ctx context.Context, p Profile, password string) error {
 	o.moving.Lock()
 	defer o.moving.Unlock()

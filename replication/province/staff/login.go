@@ -10,7 +10,7 @@ import (
 	"tramxa/replication/docstore"
 )
 
-// numberOf is the user number of a login's sessions.
+// numberOf derives from a login the user number under which package auth tracks its sessions.
 func numberOf(login string) uint32 { return crc32.ChecksumIEEE([]byte(login)) | 1<<31 }
 
 // Login verifies the password and, if the account has a second factor, the code. It returns a

@@ -18,15 +18,15 @@ type refusalKind struct{ who, what, about, from string }
 
 type refusalCount struct{ written, skipped int }
 
-// refusals are the counts of the current window.
+// refusals counts the denied requests in the current rate-limit window.
 type refusals struct {
 	since  time.Time
 	counts map[refusalKind]refusalCount
 }
 
-// LogDenied queues an audit log entry for a denied request. It does not block, so the response
-// time reveals nothing. Who, What and About must not contain client input; only From may have
-// unbounded values.
+// LogDenied queues an audit log entry for a denied request. It does not block, so the response time
+// reveals nothing. The fields Who, What and About must not contain client input; only From may vary
+// without limit.
 func (o *Service) LogDenied(e Entry) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -46,7 +46,7 @@ func (o *Service) LogDenied(e Entry) {
 	counts[kind] = c
 }
 
-// rotateRefusals starts a new window if the current one is over. The caller holds mu.
+// rotateRefusals starts a new rate-limit window if the current one is over. The caller holds mu.
 func (o *Service) rotateRefusals(now time.Time) {
 	if o.refusals.counts == nil || now.Sub(o.refusals.since).Abs() >= refusalWindow {
 		o.summarizeRefusals(now)
@@ -54,7 +54,7 @@ func (o *Service) rotateRefusals(now time.Time) {
 	}
 }
 
-// summarizeRefusals queues the counts of the refusals that have no entry. The caller holds mu.
+// summarizeRefusals queues audit log entries that count the denials not logged singly. The caller holds mu.
 func (o *Service) summarizeRefusals(now time.Time) {
 	for kind, c := range o.refusals.counts {
 		if c.skipped > 0 {

@@ -32,7 +32,7 @@ type Service struct {
 	refusals refusals
 }
 
-// New returns the Service of a node. If h is nil, it uses only local accounts.
+// New returns the Service of a node. If h is nil, it uses only the accounts in this node's file.
 func New(h *hub.Hub, a *auth.Auth, now func() time.Time) *Service {
 	o := &Service{hub: h, auth: a, now: now, steps: make(map[string]int64)}
 	if h != nil {
@@ -122,7 +122,7 @@ func (o *Service) later(edit docstore.Edit) {
 	o.queue(edit)
 }
 
-// queue buffers an entry for Maintain. The caller holds mu.
+// queue buffers an audit log entry until Maintain can write it. The caller holds mu.
 func (o *Service) queue(edit docstore.Edit) {
 	if len(o.waiting) < maxWaiting {
 		o.waiting = append(o.waiting, edit)

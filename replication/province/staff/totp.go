@@ -24,7 +24,7 @@ const (
 )
 
 // ErrCodeUsed means that a valid TOTP code has already been used. It wraps auth.ErrBadCredentials.
-var ErrCodeUsed = fmt.Errorf("%w: the code was used before", auth.ErrBadCredentials)
+var ErrCodeUsed = fmt.Errorf("%w: the one-time code was used before", auth.ErrBadCredentials)
 
 // NewKey returns a random TOTP key in base32.
 func NewKey() string {
@@ -33,7 +33,7 @@ func NewKey() string {
 	return base32.StdEncoding.EncodeToString(key)
 }
 
-// IsKey reports whether key has the format that NewKey produces.
+// IsTOTPKey reports whether key has the format that NewTOTPKey produces.
 func IsKey(key string) bool {
 	b, err := base32.StdEncoding.DecodeString(key)
 	return err == nil && len(b) == keySize && base32.StdEncoding.EncodeToString(b) == key
@@ -44,7 +44,7 @@ func KeyURL(login, key string) string {
 	return "otpauth://totp/tramxa:" + url.PathEscape(login) + "?secret=" + key + "&issuer=tramxa"
 }
 
-// stepOf returns the time step that a code belongs to. The phone's clock may be a step off.
+// stepOf returns the 30-second step for which a TOTP code is valid. The phone's clock may be a step off.
 func stepOf(key, code string, now time.Time) (int64, bool) {
 	code = strings.Join(strings.Fields(code), "")
 	at := now.Unix() / stepSeconds
@@ -56,8 +56,8 @@ func stepOf(key, code string, now time.Time) (int64, bool) {
 	return 0, false
 }
 
-// stepOf checks a code against the hub's time and against the system clock. They differ
-// while the node doubts its clock, and the operator must be able to log in whichever is right.
+// stepOf checks a TOTP code against the hub's time and against the system clock. They differ while the
+// node distrusts its clock, and the operator must be able to log in whichever is right.
 func (o *Service) stepOf(key, code string) (int64, bool) {
 	if step, ok := stepOf(key, code, o.now()); ok {
 		return step, true
@@ -65,9 +65,9 @@ func (o *Service) stepOf(key, code string) (int64, bool) {
 	return stepOf(key, code, time.Now())
 }
 
-// Enroll sets the actor's own TOTP key after verifying the password and a code. It ends the
-// actor's sessions and returns a new session token. Only Reset removes a key, and the user must
-// then enroll again.
+// EnrollTOTP sets the actor's own TOTP key after verifying the password and a code. It ends the actor's
+// sessions and returns a new session token. Only ResetCredentials removes a key, and the user must then
+// enroll again.
 func (o *Service) Enroll(ctx context.Context, by Actor, password, key, code string) (token string, err error) {
 	step, ok := o.stepOf(key, code)
 	if !ok || !IsKey(key) {

@@ -89,7 +89,7 @@ func (i invitation) usable(now time.Time) error {
 	return nil
 }
 
-// join binds the invitation to one genesis and then registers the station. If two PCs race,
+// join marks the invitation as used by one journal and then registers the station. If two PCs race,
 // only one completes the first step, and it may retry both after a disconnect.
 func (o *Service) join(ctx context.Context, i invitation, load []byte) error {
 	r, err := identity.ParseRegistration(load)

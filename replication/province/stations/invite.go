@@ -186,8 +186,8 @@ func (o *Service) waiting(keep func(invitation) bool) ([]PendingInvitation, erro
 	return list, err
 }
 
-// Withdraw invalidates an invitation. Its station number is not reused. If the station has
-// joined as a pending successor, it counts independently from now on.
+// WithdrawInvitation invalidates an invitation. Its station number is not reused. If the station has
+// joined to replace another but has not yet done so, it is counted as a separate station from now on.
 func (o *Service) Withdraw(ctx context.Context, s journal.Station) error {
 	o.Hub.CatchUp(ctx)
 	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {

@@ -7,14 +7,14 @@ import (
 	"tramxa/replication/fsm"
 )
 
-// mintsFold is the fold version from which every node accepts an invitation's national mint.
-// A station that is invited earlier gets one when it first connects.
+// mintsFold is the data level from which an invitation can carry a nationally unique mint. A station
+// that is invited earlier gets such a mint when it first connects.
 const mintsFold = 5
 
 // mint returns the mint of a station that is created with the invitation.
 func (i invitation) mint() uint32 { return cmp.Or(i.Mint, uint32(i.Station)) }
 
-// mintFor returns the national mint for an invitation to a commune, or 0.
+// mintFor returns a nationally unique mint for an invitation to a commune, or 0 if the hub cannot grant one.
 func (o *Service) mintFor(v *fsm.View, unit string) (uint32, error) {
 	if fold, err := v.Fold(); err != nil || fold < mintsFold {
 		return 0, err
@@ -22,8 +22,9 @@ func (o *Service) mintFor(v *fsm.View, unit string) (uint32, error) {
 	return o.Hub.FreeMint(v, unit)
 }
 
-// CreatedByInvitation reports whether a station took a local mint from an invitation, as
-// opposed to one that existed before it was invited. See hub.Options.Invited.
+// CreatedByInvitation reports whether a station was created from an invitation that gave it a mint
+// unique only within the province. It is false for a station older than its invitation. See
+// hub.Options.Invited.
 func CreatedByInvitation(v *fsm.View, s fsm.StationRow) (bool, error) {
 	doc, err1 := invitations.Get(v, keyOf(s.Station))
 	epoch, _, err2 := v.Epoch(s.Station, s.Epoch)

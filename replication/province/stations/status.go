@@ -14,7 +14,7 @@ import (
 // SilentAfter is the time without contact after which a station counts as silent.
 const SilentAfter = 7 * 24 * time.Hour
 
-// otherFor is how long a rejected PC is reported.
+// otherFor is how long a station's status shows that another PC tried to connect as that station.
 const otherFor = 48 * time.Hour
 
 // State is the most important condition of a station, as shown to operators.

@@ -29,8 +29,8 @@ var (
 		"the first month must be between the old station's first month and the current month")
 )
 
-// ErrLoss means that a succession would drop persons or events from the counts. It is wrapped
-// together with an *i18n.Error that has the numbers.
+// ErrLoss means that replacing a station would drop persons or events from the province's counts. It is
+// wrapped together with an *i18n.Error that has the numbers.
 var ErrLoss = errors.New("use --anyway to proceed")
 
 // Replace unbinds a station from its PC, so that the next PC with the station's keys or
@@ -43,7 +43,7 @@ func (o *Service) Replace(ctx context.Context, s journal.Station) error {
 	return o.Hub.Unbind(ctx, s, row.Epoch)
 }
 
-// Readmit lets the replaced PCs of a station bind again, after a Replace made by mistake.
+// ReadmitPCs lets a station's earlier PCs connect again, after UnbindPC was called by mistake.
 func (o *Service) Readmit(ctx context.Context, s journal.Station) error {
 	row, err := o.row(ctx, s)
 	if err != nil || row.Fenced {
@@ -52,8 +52,7 @@ func (o *Service) Readmit(ctx context.Context, s journal.Station) error {
 	return o.Hub.Readmit(ctx, s)
 }
 
-// Close permanently stops all exchange with a station. Its register still counts until it has a
-// successor.
+// Close permanently stops all exchange with a station. Its register counts until another station replaces it.
 func (o *Service) Close(ctx context.Context, s journal.Station) error {
 	row, err := o.row(ctx, s)
 	if err != nil {
@@ -108,7 +107,7 @@ func (o *Service) SetSuccessor(ctx context.Context, s hub.Succession, force bool
 	return o.Close(ctx, s.Old)
 }
 
-// checkBooks refuses a succession by which persons or events would vanish from the counts.
+// checkBooks refuses to replace a station if persons or events would vanish from the province's counts.
 func (o *Service) checkBooks(v *fsm.View, s hub.Succession, force bool) error {
 	all, err1 := hub.Successions.Get(v, hub.SuccessionsKey)
 	old, err2 := report.Compute(v.Register(s.Old), report.Options{From: s.From, To: o.Month()})
@@ -136,9 +135,9 @@ func (o *Service) checkBooks(v *fsm.View, s hub.Succession, force bool) error {
 			"wait for the whole book and a later month", had, has, events, s.From)), ErrLoss)
 }
 
-// succession returns the edit that adds a succession or changes its month. Effective
-// successions form chains without branches or cycles; several pending successors may name the
-// same station.
+// succession returns the edit that records that one station replaces another, or changes the month of
+// that. Completed replacements form chains without branches or cycles; several pending ones may name
+// the same old station.
 func succession(v *fsm.View, s hub.Succession) (docstore.Edit, error) {
 	doc, err := hub.Successions.Get(v, hub.SuccessionsKey)
 	doc.Value = slices.DeleteFunc(doc.Value, func(x hub.Succession) bool { return x.Old == s.Old && x.New == s.New })

@@ -15,7 +15,7 @@ import (
 	"tramxa/replication/province/borders"
 )
 
-// State is the submission state of a month.
+// A State says whether a month's report is open, closed or signed.
 type State string
 
 // The values of State.
@@ -25,7 +25,7 @@ const (
 	Signed State = "signed"
 )
 
-// Board shows the submission state of every commune for one month.
+// A Board shows, for one month, which communes have closed and signed their reports.
 type Board struct {
 	Deadline
 	Today population.Date `json:"today"`
@@ -69,7 +69,7 @@ func (r Row) HasProblems() bool {
 	return slices.ContainsFunc(r.Reasons, func(why Reason) bool { return why != NoStation && why != NotStarted })
 }
 
-// rank orders the rows so that those where a phone call can help come first.
+// rank returns the row's sort key, which puts first the communes where a phone call can help.
 func (r Row) rank() int {
 	running := len(r.Stations) > 0
 	return slices.Index([]bool{r.HasProblems() && r.State != Signed, running && r.State == Open, r.State == Closed, r.HasProblems(), r.Odd(), !running, true}, true)
@@ -87,7 +87,7 @@ type boardReader struct {
 	heard    map[journal.Station]hub.Health
 }
 
-// ReadBoard returns the board of a month in the borders of its last day.
+// ReadBoard returns every commune's report status for a month, using the borders of the month's last day.
 func ReadBoard(ctx context.Context, h *hub.Hub, month population.Period, now time.Time) (*Board, error) {
 	calendar, err := ReadCalendar(h)
 	if err != nil {
@@ -146,8 +146,7 @@ func (r boardReader) row(c borders.Commune, books []source) (Row, error) {
 	return row, nil
 }
 
-// station returns the state of one station. It omits the reasons if the station is not current,
-// that is, has a successor.
+// station returns the report status of one station. It omits reasons for delay if the station was replaced.
 func (r boardReader) station(k source, current bool) (Station, error) {
 	s := Station{Station: k.Station, Name: k.Name, State: Open, Closed: k.closed, Reasons: []Reason{}}
 	facts, err1 := factsOf(r.h, r.v, k)

@@ -15,9 +15,9 @@ import (
 )
 
 // ErrCommune means that the commune does not exist within the requested borders.
-var ErrCommune = errors.New("no such commune in these borders")
+var ErrCommune = errors.New("the commune does not exist on the requested date")
 
-// monthRange holds the first and the last closed month of a register.
+// A monthRange holds a register's first month and its last closed month.
 type monthRange struct {
 	peopled       bool
 	first, closed population.Period
@@ -89,8 +89,8 @@ func sourcesOf(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months) (map
 	return of, nil
 }
 
-// complete reports whether the registers cover all months and have closed them. If one covers
-// the first month, others may start when their station joined.
+// complete reports whether a commune's registers cover all requested months and have closed them. If
+// one covers the first month, others may start when their station joined.
 func complete(books []source) bool {
 	return slices.ContainsFunc(books, func(k source) bool { return k.begun(k.months.From) }) &&
 		!slices.ContainsFunc(books, func(k source) bool { return !k.begun(max(k.months.From, k.joined)) || k.closed < k.months.To })

@@ -30,7 +30,7 @@ type Sum struct {
 	Lines          []Line `json:"-"` // by code
 }
 
-// Line is one commune in a Sum.
+// A Line is one commune's share of an aggregated report.
 type Line struct {
 	borders.Commune
 	Complete bool
@@ -41,7 +41,7 @@ type Line struct {
 // SenderName is the name of the provincial office shown on reminders and aggregate reports.
 const SenderName = "Chi cục Dân số"
 
-// WriteXLSX writes the form with a column for each commune.
+// WriteXLSX writes the aggregated report as a spreadsheet with a column for each commune.
 func (s *Sum) WriteXLSX(w io.Writer) error {
 	var beside []report.Column
 	for _, l := range s.Lines {
@@ -80,7 +80,7 @@ type aggregator struct {
 
 func prepare(h *hub.Hub, v *fsm.View, a Query) (c *aggregator, err error) {
 	if m := a.Months; m.From == 0 || !m.To.Valid() || m.To < m.From {
-		return nil, fmt.Errorf("%w: months are needed", report.ErrOptions)
+		return nil, fmt.Errorf("%w: a valid range of months is required", report.ErrOptions)
 	}
 	c = &aggregator{h: h, months: a.Months}
 	if c.land, err = borders.MapOn(h, v, cmp.Or(a.Borders, a.Months.To.Last())); err != nil {
@@ -107,7 +107,8 @@ type carriedKey struct {
 	months report.Months
 }
 
-// carryIn extends the month range of the registers whose carried totals complete the form.
+// carryIn treats a register that began during the period as covering all of it, if totals carried over
+// from earlier reports supply the missing months.
 func (c *aggregator) carryIn(v *fsm.View) error {
 	if c.layout.Form == report.Overview { // its readers use the balance, which has no carried totals
 		return nil
@@ -209,7 +210,7 @@ type partKey struct {
 	all, own            report.Months
 }
 
-// part returns one register's contribution to one commune.
+// part returns the report for the households of one register that belong to one commune.
 func (c *aggregator) part(v *fsm.View, k source, code string) (*report.Report, error) {
 	share := c.land.Of(k.Station)
 	key := partKey{c.layout.ID, code, share.Stamp, c.months, k.months}

@@ -11,7 +11,7 @@ import (
 	"tramxa/replication/hub"
 )
 
-// words stores the last change of health of each station that has ever reported a problem.
+// words is the collection that holds the latest health of each station that has ever reported a problem.
 const words docstore.Collection[hub.Health] = "word"
 
 const (
@@ -28,7 +28,7 @@ func StationHealth(v *fsm.View, s journal.Station) (hub.Health, error) {
 	return d.Value, err
 }
 
-// newer merges the stored health with the health that this node received, preferring the later one.
+// newer merges a station's stored health with the health that it last reported, preferring the later one.
 func newer(kept, heard hub.Health, now time.Time) hub.Health {
 	if inFuture(kept.At, now) && !heard.At.IsZero() {
 		kept = hub.Health{}

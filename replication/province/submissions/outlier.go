@@ -22,8 +22,8 @@ const (
 	outlierThreshold = 3.5
 )
 
-// minDispersion is the minimum ratio of variance to mean for each term. It is higher for moves,
-// because families move together.
+// minDispersion is the minimum ratio of variance to mean for births, deaths, arrivals and departures.
+// It is higher for moves, because families move together.
 var minDispersion = [len(report.Turnover{})]float64{1, 1, 3, 3}
 
 // findOutliers compares a month with the earlier closed ones. The history starts at the first

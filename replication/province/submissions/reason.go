@@ -7,8 +7,8 @@ import (
 	"tramxa/replication/link"
 )
 
-// Reason is a problem that may delay a station's report. An open month without one only awaits
-// the commune's staff.
+// A Reason is a problem that may delay a station's report. A station without one is only waiting for
+// its staff to close the month.
 type Reason string
 
 // The values of Reason.

@@ -69,7 +69,7 @@ func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.T
 	return done, nil
 }
 
-// ToRemind returns the number of Remindable stations.
+// NumRemindable returns how many stations may be sent a reminder today.
 func (b *Board) ToRemind() int {
 	list, _ := b.toRemind(nil) // cannot fail without codes
 	return len(list)

@@ -43,7 +43,7 @@ func Run(ctx context.Context, h *hub.Hub, now func() time.Time, log *slog.Logger
 	jobs.Wait()
 }
 
-// precomputer fills the cache for the common periods. It skips stations that are still sending.
+// A precomputer caches the reports of frequently requested periods. It skips stations that are still sending.
 type precomputer struct {
 	h     *hub.Hub
 	marks map[journal.Station]journal.Seq // watermarks at the previous step
@@ -93,8 +93,8 @@ func (a *precomputer) step(ctx context.Context, month population.Period) error {
 	})
 }
 
-// count caches the months m for the registers whose watermarks equal marks and, if board is
-// set, their board data.
+// count caches the reports for the months m of the registers whose watermarks still equal marks. If
+// board is set, it also caches their signing status and outliers.
 func (a *precomputer) count(ctx context.Context, v *fsm.View, m report.Months, marks map[journal.Station]journal.Seq, board bool) error {
 	c, err := prepare(a.h, v, Query{Months: m})
 	if err != nil {

@@ -23,7 +23,7 @@ type Comparison struct {
 	Differs int               `json:"differs"`
 }
 
-// Pair holds the signed and the recounted value of a form row or of a balance line ("balance.end").
+// A ComparedLine holds the signed and the recounted value of a report row or population balance line.
 type Pair struct {
 	Code    string `json:"code"`
 	Vi      string `json:"vi"`
@@ -32,7 +32,7 @@ type Pair struct {
 	Counted int    `json:"counted"`
 }
 
-// OfBalance reports whether p is a balance line rather than a form row.
+// OfBalance reports whether p is a line of the population balance rather than a row of the form.
 func (p Pair) OfBalance() bool { return strings.HasPrefix(p.Code, "balance.") }
 
 // ErrUnsigned means that the station has signed no report for the requested months.
@@ -99,8 +99,9 @@ func compare(book *register.View, k *population.StoredReport) (Comparison, error
 	return c, nil
 }
 
-// settled returns a balance line with corrections to earlier months included in the start.
-// Signing those months again moves the corrections there, which must not count as a difference.
+// settled returns a line of the population balance, with corrections to earlier months counted in the
+// starting population. Signing those months again moves them there, which must not count as a
+// difference.
 func settled(r *report.Report, term string) int {
 	switch term {
 	case "start":
@@ -111,7 +112,7 @@ func settled(r *report.Report, term string) int {
 	return r.Line(term).Total
 }
 
-// facts holds a register's board data for one month.
+// facts holds a register's signing status, recount differences and outliers for one month.
 type facts struct {
 	signed  bool
 	on      population.Date // of the first issue

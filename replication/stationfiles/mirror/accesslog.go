@@ -40,7 +40,7 @@ type logStore struct {
 	months  map[string]logMonth
 }
 
-// logMonth locates the records of a month. Other months' records may lie between them.
+// A logMonth locates one month's records in the access log. Other months' records may lie between them.
 type logMonth struct {
 	first, last journal.Seq
 	count       int64
@@ -49,7 +49,7 @@ type logMonth struct {
 
 func monthName(at int64) string { return logPrefix + time.Unix(at, 0).UTC().Format("2006-01") }
 
-// index adds new records to s.months. The caller holds s.mu.
+// index assigns the access log's new records to their months. The caller holds s.mu.
 func (s *logStore) index(ctx context.Context) error {
 	if head, _ := s.log.Head(); head <= s.indexed {
 		return nil
@@ -73,7 +73,7 @@ func (s *logStore) index(ctx context.Context) error {
 	})
 }
 
-// list returns the months in order. After an error it returns those that precede the damage.
+// list returns one File per month of the access log, in order; after an error, those before the damage.
 func (s *logStore) list(ctx context.Context) (files []File, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -127,7 +127,7 @@ func (s *logStore) modified(name string) time.Time {
 	return time.Time{}
 }
 
-// add appends the records of content that the log lacks and returns their number.
+// add appends to the access log the records in content that it lacks, and returns their number.
 func (s *logStore) add(ctx context.Context, name string, content []byte) (int, error) {
 	local, err := s.read(ctx, name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

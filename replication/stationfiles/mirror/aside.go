@@ -14,13 +14,13 @@ import (
 // asidePrefix, a hash of its content, a slash and the original name.
 const asidePrefix = "aside/"
 
-// asideOf returns the original name of a set-aside version.
+// asideOf returns the original file name of a version that lost a conflict.
 func asideOf(key string) string {
 	_, name, _ := strings.Cut(strings.TrimPrefix(key, asidePrefix), "/")
 	return name
 }
 
-// setAside stores content at the hub. It returns nil only after the hub has confirmed it.
+// setAside saves at the hub a file version that lost a conflict. It returns nil only once the hub confirms.
 func (r *round) setAside(ctx context.Context, name string, content []byte) error {
 	if len(content) == 0 {
 		return nil
@@ -42,8 +42,9 @@ func (r *round) setAside(ctx context.Context, name string, content []byte) error
 	return nil
 }
 
-// Resolve removes the item with the given key from Status. If use is set, the item must be
-// a set-aside version, and the next exchange swaps it with the one in use. The hub keeps both.
+// ResolveConflict dismisses the lost or conflicting file with the given Item.Key. If use is set, the
+// key must name a version that lost a conflict, and the next exchange swaps it with the one in use. The
+// hub keeps both.
 func (m *Mirror) Resolve(key string, use bool) error {
 	id := m.keys.id(key)
 	if r := m.record(id); r.name == "" || use && !r.isAside() {

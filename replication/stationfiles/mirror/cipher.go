@@ -36,7 +36,7 @@ const (
 //go:embed dictionary1.txt
 var dictionary1 []byte
 
-var errCorrupt = errors.New("the hub's copy fails verification")
+var errCorrupt = errors.New("the hub's copy of the file fails verification")
 
 // keys encrypt the files of one station.
 type keys struct {
@@ -53,7 +53,7 @@ func newKeys(dataKey []byte) (keys, error) {
 	return keys{aead, k[32:]}, err
 }
 
-// sum returns the keyed hash of parts. All but the last must have a fixed length for a purpose.
+// sum returns an HMAC of purpose and parts. For one purpose, all parts but the last must have fixed lengths.
 func (k keys) sum(purpose byte, parts ...[]byte) []byte {
 	h := hmac.New(sha256.New, k.mac)
 	h.Write([]byte{purpose})
@@ -73,7 +73,7 @@ func dictionary(earlier []byte) []byte {
 	return slices.Concat(dictionary1, earlier[max(0, len(earlier)-dictionaryTail):])
 }
 
-// encode returns the segment for content[from:]. With from 0 it is a first segment.
+// encode compresses and encrypts content[from:] as one chunk. If from is 0, the chunk includes the name.
 func (k keys) encode(name string, content []byte, from int) []byte {
 	text := slices.Concat([]byte(name), []byte{0}, content)
 	if from > 0 {
@@ -89,7 +89,7 @@ func (k keys) encode(name string, content []byte, from int) []byte {
 	return k.aead.Seal(append(b, nonce...), nonce, plain.Bytes(), id[:])
 }
 
-// decode decrypts the stored bytes of e and verifies them against its ID and tag.
+// decode decrypts the hub's copy of a file and verifies it against the ID and tag in e.
 func (k keys) decode(e stationfiles.Entry, stored []byte) (name string, content []byte, err error) {
 	var text []byte
 	for len(stored) > 0 {

@@ -8,9 +8,9 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// Export passes to put the encoded requests for a courier file: every change that the hub has
-// not confirmed, small files first, and then a request for the hub's list. Changes beyond limit
-// bytes are left for a later file.
+// ExportForCourier passes to put the encoded requests for a courier file: every file change that the
+// hub has not confirmed, small files first, and then a request for the hub's file list. Changes beyond
+// limit bytes are left for a later courier file.
 func (m *Mirror) Export(ctx context.Context, limit int, put func([]byte) error) error {
 	m.running.Lock()
 	defer m.running.Unlock()

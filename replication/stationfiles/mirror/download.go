@@ -10,7 +10,7 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// A download holds the first stored bytes of a file.
+// A download holds the encrypted bytes of a file that have been received from the hub so far.
 type download struct {
 	stationfiles.Entry
 	stored []byte
@@ -75,8 +75,8 @@ func (r *round) fetchMissing(ctx context.Context, files []localFile) error {
 	return nil
 }
 
-// download returns the hub's copy of a file. It caches those of next that fit in the
-// same reply. After a failed request, the next call for the file resumes.
+// download returns the hub's copy of a file, and prefetches the files in next that fit in the same
+// reply. After a failed request, the next call for the file resumes.
 func (r *round) download(ctx context.Context, id stationfiles.ID, next []stationfiles.ID) (hubCopy, error) {
 	d, ok := r.cache[id]
 	delete(r.cache, id)

@@ -12,8 +12,7 @@ import (
 	"tramxa/appliance/store/inventory"
 )
 
-// InventoryStore returns the Store of the replicated items in inv, the inventory of the
-// station in dir.
+// InventoryStore returns a Store of the files that inv, the inventory of the station in dir, replicates.
 func InventoryStore(inv *inventory.Inventory, dir string) Store { return inventoryStore{inv, dir} }
 
 type inventoryStore struct {

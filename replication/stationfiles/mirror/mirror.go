@@ -73,7 +73,7 @@ const (
 	scanAge = time.Minute
 	// logDelay is how much longer than a file the access log waits on an unmetered connection.
 	logDelay = 15 * time.Minute
-	// minInterval separates the exchanges that Due asks for.
+	// minInterval is the least time between the exchanges that NextExchange schedules.
 	minInterval = 5 * time.Second
 )
 
@@ -94,7 +94,7 @@ type Mirror struct {
 	scanned           time.Time       // when files was listed
 	outdated          <-chan struct{} // closed when files is out of date
 	woken             chan struct{}   // closed and replaced by wake
-	watch, watchWoken <-chan struct{} // one is closed when the last result of Due is out of date
+	watch, watchWoken <-chan struct{} // one is closed when the last result of NextExchange is out of date
 	unsent            int             // as last counted by Status
 	refused           bool            // the last welcome offered no storage for files
 	hubDigest         uint32          // of the last welcome
@@ -106,7 +106,7 @@ type Mirror struct {
 	exchanged         time.Time
 }
 
-// A hold records why a file was not transferred.
+// A hold records why a file was not transferred, and when, so that retries can be delayed.
 type hold struct {
 	state State
 	stamp string // of the local file; empty if it is missing
@@ -152,7 +152,7 @@ func (m *Mirror) wake() {
 	m.woken = make(chan struct{})
 }
 
-// Wait returns when the last result of Due may be out of date, or ctx is done.
+// Wait blocks until the last result of NextExchange may be out of date, or ctx is done.
 func (m *Mirror) Wait(ctx context.Context) {
 	m.mu.Lock()
 	watch, woken := m.watch, m.watchWoken
@@ -164,8 +164,8 @@ func (m *Mirror) Wait(ctx context.Context) {
 	}
 }
 
-// Flush makes an exchange due now. The returned channel is closed when that exchange is
-// complete, or the hub has said that it stores no files.
+// Flush requests an immediate exchange of files with the hub. The returned channel is closed when that
+// exchange is complete, or the hub reports that it does not support storing files.
 func (m *Mirror) Flush() <-chan struct{} {
 	done := make(chan struct{})
 	m.mu.Lock()
@@ -175,8 +175,8 @@ func (m *Mirror) Flush() <-chan struct{} {
 	return done
 }
 
-// Welcomed records the digest of the station's files from the hub's welcome. ok is false if the
-// hub stores no files.
+// SetHubDigest records the checksum of the station's files that the hub sent in its welcome. ok is
+// false if the hub does not support storing files.
 func (m *Mirror) Welcomed(digest uint32, ok bool) {
 	m.mu.Lock()
 	expected := m.digest()
@@ -217,7 +217,7 @@ func (m *Mirror) Due(ctx context.Context) time.Time {
 	return due
 }
 
-// noteChanges updates m.since and m.logSince.
+// noteChanges records since when changes to the files and to the access log have been waiting to be sent.
 func (m *Mirror) noteChanges(ctx context.Context) {
 	st, err := m.Status(ctx, true)
 	if err != nil {
@@ -263,9 +263,9 @@ func (m *Mirror) noteChanges(ctx context.Context) {
 	note(&m.logSince, log)
 }
 
-// Exchange sends and fetches files over an open connection. On a metered connection it does so
-// only when they are due, because each exchange costs a round trip. more is true if it stopped
-// early because yield returned true. It returns only errors from call.
+// Exchange sends and fetches files over an open connection. On a metered connection it does so only
+// when they are due, because each exchange costs a round trip. more is true if it stopped early because
+// yield returned true. It returns only the errors of failed requests.
 func (m *Mirror) Exchange(ctx context.Context, call Caller, yield func() bool) (more bool, err error) {
 	m.running.Lock()
 	defer m.running.Unlock()
@@ -306,9 +306,9 @@ func (m *Mirror) Exchange(ctx context.Context, call Caller, yield func() bool) (
 	return false, nil
 }
 
-// Fetch restores every file that is missing, damaged or older than the hub's copy, whatever its
-// size, and returns their names. It sends nothing. Status then lists the files that could not
-// be restored.
+// Restore downloads every file that is missing, damaged or older than the hub's copy, whatever its
+// size, and returns their names. It sends nothing. Status then lists the files that could not be
+// restored.
 func (m *Mirror) Fetch(ctx context.Context, call Caller) (names []string, err error) {
 	m.running.Lock()
 	defer m.running.Unlock()

@@ -13,7 +13,7 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// A round is one exchange with the hub.
+// A round is one exchange of files with the hub.
 type round struct {
 	*Mirror
 	call         Caller                           // nil for a courier
@@ -28,9 +28,9 @@ type round struct {
 	written []string
 }
 
-var errYield = errors.New("exchange interrupted for records")
+var errYield = errors.New("file exchange interrupted to send journal records")
 
-// A callError is a failed request. Unlike an error about one file, it ends the round.
+// A callError is a failed request to the hub. Unlike an error about one file, it ends the exchange.
 type callError struct{ error }
 
 func (e callError) Unwrap() error { return e.error }
@@ -52,7 +52,8 @@ func (r *round) pause() error {
 	return nil
 }
 
-// maxPasses bounds a round. A second pass verifies fetched files and retries refused puts.
+// maxPasses limits the passes over all files in one exchange. A second pass verifies fetched files and
+// retries refused uploads.
 const maxPasses = 4
 
 func (r *round) run(ctx context.Context) error {
@@ -112,8 +113,8 @@ func (r *round) pass(ctx context.Context) error {
 	return r.flush(ctx)
 }
 
-// refresh updates the records if they disagree with the hub. A lost reply is the usual
-// cause, so it asks about unconfirmed versions before it lists all files.
+// refresh updates the station's knowledge of the hub's files if the hub's checksum disagrees. A lost
+// reply is the usual cause, so it asks about unconfirmed uploads before it lists all files.
 func (r *round) refresh(ctx context.Context) error {
 	r.mu.Lock()
 	stale := r.stale
@@ -190,7 +191,8 @@ func (r *round) reconcile(ctx context.Context, f localFile) error {
 	return r.merge(ctx, f, content)
 }
 
-// merge handles a file whose copy at the hub may hold changes that content lacks.
+// merge downloads the hub's copy of a file, which may have changes that the local content lacks, and
+// merges the two or resolves their conflict.
 func (r *round) merge(ctx context.Context, f localFile, content []byte) error {
 	theirs, err := r.download(ctx, f.id, nil)
 	if err != nil {
@@ -234,13 +236,13 @@ func (r *round) merge(ctx context.Context, f localFile, content []byte) error {
 	return r.supersede(ctx, f, content, theirs)
 }
 
-// supersede sends content in place of the hub's copy.
+// supersede uploads the local content of a file to replace the hub's copy.
 func (r *round) supersede(ctx context.Context, f localFile, content []byte, theirs hubCopy) error {
 	r.rebase(theirs)
 	return r.send(ctx, f, content, false)
 }
 
-// damaged repairs a file from the hub's copy, which the file never replaces.
+// damaged repairs a damaged local file from the hub's copy. A damaged file is never uploaded.
 func (r *round) damaged(ctx context.Context, f localFile, cause error) error {
 	hub := r.update(f.id, func(rec *record) { rec.name, rec.base = f.Name, version{} }).hub
 	if r.call == nil || hub.Version == 0 || r.metered && hub.Size > largeSize || IsAccessLog(f.Name) || slices.Contains(r.written, f.Name) {
@@ -255,13 +257,13 @@ func (r *round) damaged(ctx context.Context, f localFile, cause error) error {
 	return r.wrote(theirs, r.o.Store.Repair(f.Name, theirs.content))
 }
 
-// rebase makes the hub's copy the base of its file.
+// rebase records the hub's copy of a file as the last version that station and hub have in common.
 func (r *round) rebase(c hubCopy) {
 	r.update(c.ID, func(rec *record) { rec.base = version{number: c.Version, tag: c.Tag, length: len(c.content)} })
 }
 
-// replace writes content, which includes the hub's copy, over a file that held old. It
-// does nothing if a user has changed the file meanwhile.
+// replace overwrites a local file with content, which includes the hub's changes. It does nothing if
+// the file no longer equals old, because a user has changed it meanwhile.
 func (r *round) replace(ctx context.Context, theirs hubCopy, old, content []byte) error {
 	if now, err := r.read(ctx, theirs.name); err != nil || !bytes.Equal(now, old) {
 		return err
@@ -272,7 +274,7 @@ func (r *round) replace(ctx context.Context, theirs hubCopy, old, content []byte
 // wrote records the result of writing a file from the hub's copy. The next pass verifies it.
 func (r *round) wrote(c hubCopy, err error) error {
 	if err != nil {
-		return fmt.Errorf("write the hub's copy: %w", err)
+		return fmt.Errorf("save the file fetched from the hub: %w", err)
 	}
 	r.rebase(c)
 	r.release(c.ID)

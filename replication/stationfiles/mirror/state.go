@@ -16,7 +16,7 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// A version is content that the station has sent or fetched. The zero value is none.
+// A version identifies file content that the station has sent or fetched. The zero value means none.
 type version struct {
 	number uint32
 	tag    stationfiles.Tag
@@ -24,7 +24,7 @@ type version struct {
 	stamp  string // of the local file when it had this content; empty if not verified yet
 }
 
-// A record is what the station knows about one file.
+// A record is the replication state of one file. It is not a journal record.
 type record struct {
 	name      string             // empty until the file is seen locally or fetched
 	hub       stationfiles.Entry // as last reported by the hub
@@ -34,7 +34,7 @@ type record struct {
 	dismissed bool      // a user has seen that it is lost or set aside
 }
 
-// inSync reports whether the hub holds the base.
+// inSync reports whether the hub still holds the last version that it had in common with the station.
 func (r record) inSync() bool { return r.hub.Exists() && r.hub.Tag == r.base.tag }
 
 // stored reports whether the hub holds the current content of f.
@@ -42,14 +42,14 @@ func (r record) stored(f File) bool { return r.inSync() && r.base.stamp == f.Sta
 
 func (r record) isAside() bool { return strings.HasPrefix(r.name, asidePrefix) }
 
-// fetchable reports whether the hub holds content that belongs on the station's disk, or
-// a file whose name is not known yet.
+// fetchable reports whether the hub's copy should be downloaded if the file is missing locally: it is
+// neither a deletion nor a conflict's loser, or its name is not known yet.
 func (r record) fetchable() bool {
 	deleted := r.inSync() && r.base.length == 0
 	return r.hub.Exists() && (r.name == "" || r.hub.Version > 0 && !r.isAside() && !deleted)
 }
 
-// learn records the hub's entry, which may confirm a version that was sent.
+// learn records which version of the file the hub has, which may confirm an upload.
 func (r *record) learn(e stationfiles.Entry) {
 	r.hub = e
 	if i := slices.IndexFunc(r.sent, func(v version) bool { return v.tag == e.Tag }); i >= 0 && e.Exists() {
@@ -61,8 +61,8 @@ func (r *record) learn(e stationfiles.Entry) {
 // StateName is the name of the state file in a station's directory.
 const StateName = "mirror.state"
 
-// The state file, version 1, is stateMagic, the records, and their CRC-32. A record is a
-// big-endian u16 length and a tuple.
+// The state file, version 1, is stateMagic, each file's replication state, and a CRC-32. Each state is
+// a big-endian u16 length and a tuple.
 const (
 	stateMagic = "TXM\x01"
 	maxState   = 256 << 20
@@ -143,7 +143,7 @@ func (m *Mirror) load() {
 	}
 }
 
-// save writes the state file if a record has changed. The caller holds m.running.
+// save writes the state file if any file's replication state has changed. The caller holds m.running.
 func (m *Mirror) save() {
 	m.mu.Lock()
 	if !m.unsaved {
@@ -173,7 +173,7 @@ func (m *Mirror) update(id stationfiles.ID, change func(*record)) record {
 	return r
 }
 
-// learnAll replaces what is known about the hub with its complete list.
+// learnAll replaces the station's knowledge of the hub's files with the hub's complete file list.
 func (m *Mirror) learnAll(list []stationfiles.Entry) {
 	entries := make(map[stationfiles.ID]stationfiles.Entry, len(list))
 	for _, e := range list {
@@ -195,7 +195,7 @@ func (m *Mirror) learnAll(list []stationfiles.Entry) {
 	clear(m.holds)
 }
 
-// digest returns the digest that the hub should report. The caller holds m.mu.
+// digest returns the checksum of the station's files that the hub should report. The caller holds m.mu.
 func (m *Mirror) digest() (d uint32) {
 	for _, r := range m.records {
 		d ^= r.hub.Digest()

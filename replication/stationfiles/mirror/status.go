@@ -12,7 +12,7 @@ import (
 // A State is the reason that a file needs attention.
 type State string
 
-// The states.
+// The values of State.
 const (
 	Waiting State = "waiting" // changed since the hub received it
 	Large   State = "large"   // waits for an unmetered connection or a courier
@@ -23,7 +23,7 @@ const (
 	Aside   State = "aside"   // lost a conflict and is stored at the hub; see Mirror.Resolve
 )
 
-// An Item is a file that needs attention.
+// An Item is a file that is not in sync with the hub, with the reason.
 type Item struct {
 	Name  string `json:"name"` // empty if the hub's copy has not been read
 	State State  `json:"state"`
@@ -57,8 +57,9 @@ func (s Status) Unsent() (n int) {
 // manyFiles is the number of files above which listing them would slow a page down.
 const manyFiles = 1000
 
-// Unsent returns Status.Unsent, cheaply enough for every page. A station with many files
-// gets the last count, or 1 if that is 0 and a file has been saved since.
+// Unsent returns the number of files that the hub has not confirmed, cheaply enough for every page
+// view. For a station with many files it returns the last count, or 1 if that is 0 and a file has been
+// saved since.
 func (m *Mirror) Unsent(ctx context.Context) (int, error) {
 	m.mu.Lock()
 	n, cached := m.unsent, len(m.files) > manyFiles && time.Since(m.scanned) <= scanAge && !m.stale
@@ -128,8 +129,8 @@ func (m *Mirror) withIDs(list []File) []localFile {
 	return files
 }
 
-// Status compares the local files with what the hub has confirmed. It reads no file, so it
-// finds only the damage that an exchange has met. The access log is included if withLog is set.
+// Status compares the local files with what the hub has confirmed. It reads no file contents, so it
+// reports only damage that an exchange has found. The access log is included if withLog is set.
 func (m *Mirror) Status(ctx context.Context, withLog bool) (Status, error) {
 	files, err := m.scan(ctx, withLog)
 	if err != nil {
@@ -184,8 +185,8 @@ func (m *Mirror) Status(ctx context.Context, withLog bool) (Status, error) {
 	return st, nil
 }
 
-// held returns why the file with this stamp was not transferred, and whether it is too
-// early to retry. The caller holds m.mu.
+// held returns why the file's current content was not transferred, and whether it is too early to
+// retry. The caller holds m.mu.
 func (m *Mirror) held(id stationfiles.ID, s string, metered bool) (state State, active bool) {
 	h, ok := m.holds[id]
 	if !ok || h.stamp != s || h.state == Large && !metered {

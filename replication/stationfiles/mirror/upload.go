@@ -8,11 +8,11 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-// maxAppends is how many segments an unmetered station appends to a file before it sends
-// the whole file again, which compresses better.
+// maxAppends is how often a station on an unmetered connection appends to the hub's copy of a file
+// before it sends the whole file again, which compresses better.
 const maxAppends = 8
 
-// An upload is a put with the version that it stores.
+// An upload is a request to store a file at the hub, with the version that it stores.
 type upload struct {
 	stationfiles.Put
 	version version
@@ -21,8 +21,8 @@ type upload struct {
 	durable bool
 }
 
-// send uploads content as the next version of f. If canAppend is set, the hub holds the
-// base and content extends it.
+// send uploads content as the next version of f. If canAppend is set, content extends the hub's copy,
+// so the new bytes may suffice.
 func (r *round) send(ctx context.Context, f localFile, content []byte, canAppend bool) error {
 	if r.repair {
 		return nil
@@ -124,7 +124,7 @@ func (r *round) flush(ctx context.Context) error {
 	return err
 }
 
-// put sends one request. A courier's request has no results.
+// put sends uploads in one request. If that goes into a courier file, there are no results.
 func (r *round) put(ctx context.Context, puts ...stationfiles.Put) ([]stationfiles.Result, error) {
 	q := stationfiles.Request{Op: stationfiles.OpPut, Puts: puts}
 	if r.call == nil {
@@ -140,7 +140,7 @@ func (r *round) put(ctx context.Context, puts ...stationfiles.Put) ([]stationfil
 	return a.Results, err
 }
 
-// sendParts sends u over several requests, from where the hub has it.
+// sendParts sends a large upload in several requests, resuming after the bytes that the hub already has.
 func (r *round) sendParts(ctx context.Context, u upload) error {
 	sum := sha256.Sum256(u.Data)
 	part := u.Put

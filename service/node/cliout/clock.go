@@ -49,8 +49,8 @@ func ShowClock(w io.Writer, c Clock) error {
 	return err
 }
 
-// ConfirmClock calls confirm with the time given by a POST request: its parameter "set", in
-// Vietnam's zone, or else system. It ignores other methods.
+// ConfirmClock calls confirm with the time in the request's "set" parameter, read in Vietnam's time
+// zone, or with the system time if the parameter is empty. It does nothing unless r is a POST request.
 func ConfirmClock(r *http.Request, system time.Time, confirm func(time.Time) error) (err error) {
 	if r.Method != http.MethodPost {
 		return nil

@@ -15,8 +15,7 @@ type ProgressPrinter struct {
 	from time.Time
 }
 
-// Show prints the progress of a stage, unless the previous line or the first call was less than
-// a second ago.
+// Show prints the progress of a stage, at most once per second and not during the first second.
 func (p *ProgressPrinter) Show(stage string, done, total int64) {
 	now := time.Now()
 	if p.from.IsZero() {

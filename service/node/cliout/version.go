@@ -26,7 +26,7 @@ type VersionInfo struct {
 	System   string `json:"system"`
 }
 
-// ReadVersion returns the version information without Build, which requires reading the executable.
+// ReadVersion returns the binary's version. It omits the Build field, which needs the executable's hash.
 func ReadVersion() VersionInfo {
 	v := VersionInfo{Version: Version, Commit: Commit, Release: update.Sequence(), Go: runtime.Version(), System: update.System()}
 	info, ok := debug.ReadBuildInfo()

@@ -100,7 +100,7 @@ func Read(dir string) (File, error) {
 		return File{}, fmt.Errorf("%s: %w", name, err)
 	}
 	if (c.Station == nil) == (c.Hub == nil) {
-		return File{}, fmt.Errorf("%s must have a [station] or a [hub] part, and only one", name)
+		return File{}, fmt.Errorf("%s must have either a [station] or a [hub] part, and only one", name)
 	}
 	return c, c.ApplyEnv(os.Getenv)
 }
@@ -130,7 +130,7 @@ func (c *File) ApplyEnv(getenv func(string) string) error {
 			s.Metered = metered
 		}
 		if d, err := time.ParseDuration(s.Gather); s.Gather != "" && (err != nil || d < 0) {
-			return cliout.Usagef("gather is a duration like 45s or 2h, not %q", s.Gather)
+			return cliout.Usagef("the gather setting must be a duration such as 45s or 2h, not %q", s.Gather)
 		}
 	}
 	if h := c.Hub; h != nil {
@@ -206,7 +206,7 @@ func ReadHub(dir string) (Hub, error) {
 	return *c.Hub, nil
 }
 
-// Place returns the station's name as shown on its pages.
+// Place returns the station's display name: the configured name, or a default made from unit.
 func (c Station) Place(unit string) string {
 	return cmp.Or(c.Name, "Trạm y tế "+unit)
 }

@@ -7,9 +7,9 @@ import (
 	"tramxa/service/update"
 )
 
-// MaxLevel returns the highest data level at which the station or hub data in dir may be
-// written, so that any version this machine can roll back to can still read them. Data levels
-// and the levels of package register use the same numbers.
+// MaxDataLevel returns the highest data level at which the station or hub in dir may write, so that
+// every version that this machine can roll back to can still read the data. Package register uses the
+// same level numbers.
 func MaxLevel(dir string) uint8 {
 	return uint8(min(update.Level(installdir.Base(filepath.Dir(dir)).App()), 255))
 }

@@ -25,7 +25,7 @@ func (c Hub) CheckMetrics() error {
 	}
 	for _, addr := range others {
 		if other, _ := portOf(addr); other == port && port != 0 {
-			return cliout.Usagef("the metrics need a port of their own, but %s and %s have the same", c.Metrics, addr)
+			return cliout.Usagef("the metrics need a port of their own, but %s and %s use the same port", c.Metrics, addr)
 		}
 	}
 	return nil

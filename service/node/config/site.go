@@ -39,8 +39,7 @@ func (s Site) Hosts() []string {
 	return hosts
 }
 
-// Addresses returns a URL for each of the site's names. A name without a port gets the port of
-// the listen address at.
+// Addresses returns a URL for each of the site's names. The default port is that of the listen address.
 func (s Site) Addresses(at string) []string {
 	_, port, _ := net.SplitHostPort(at) // "" means the default port
 	all := make([]string, len(s.Names))
@@ -87,7 +86,7 @@ func (s Site) Check(name string) error {
 		return nil
 	}
 	if (s.Cert == "") != (s.Key == "") {
-		return cliout.Usagef("--%s-cert and --%[1]s-key go together", name)
+		return cliout.Usagef("the flags --%s-cert and --%[1]s-key go together: give both or neither", name)
 	}
 	if s.Cert != "" && (!filepath.IsAbs(s.Cert) || !filepath.IsAbs(s.Key)) {
 		return cliout.Usagef("--%s-cert and --%[1]s-key must be absolute paths", name)

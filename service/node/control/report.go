@@ -22,7 +22,7 @@ func ReportOptions(q interface{ Get(string) string }) (report.Options, error) {
 	period := q.Get("period")
 	m, err := report.ParseMonths(period)
 	if err != nil {
-		return o, cliout.Usagef("--period is a month such as 2026-03, a quarter such as 2026-Q1, a year such as 2026, or a span such as 2026-01..2026-05")
+		return o, cliout.Usagef("--period must be a month such as 2026-03, a quarter such as 2026-Q1, a year such as 2026, or a span such as 2026-01..2026-05")
 	}
 	o.From, o.To, o.Layout = m.From, m.To, q.Get("form")
 	if o.Layout == "" && !strings.Contains(period, "..") {
@@ -33,14 +33,14 @@ func ReportOptions(q interface{ Get(string) string }) (report.Options, error) {
 	}
 	if a := q.Get("area"); a != "" {
 		if o.Scope.Area, err = population.ParseID(a); err != nil {
-			return o, cliout.Usagef("--area is the id of an area: %v", err)
+			return o, cliout.Usagef("--area must be the id of an area: %v", err)
 		}
 	}
 	o.Scope.Hamlet = q.Get("hamlet")
 	if c := q.Get("collaborator"); c != "" {
 		n, err := strconv.ParseUint(c, 10, 32)
 		if err != nil {
-			return o, cliout.Usagef("--collaborator is a user number")
+			return o, cliout.Usagef("--collaborator must be a user number")
 		}
 		o.Scope.Collaborator = uint32(n)
 	}
@@ -59,5 +59,5 @@ func WriteReport(w http.ResponseWriter, rep *report.Report, format string) error
 	case "", "text":
 		return rep.WriteText(w)
 	}
-	return cliout.Usagef("--format is text, json, csv, xlsx or pdf, not %q", format)
+	return cliout.Usagef("--format must be text, json, csv, xlsx or pdf, not %q", format)
 }

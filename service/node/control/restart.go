@@ -9,14 +9,15 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// WithRestart adds the restart request of 'tramxa update' to h. The request sends on again
-// without blocking. It fails if report is nil, because no launcher would restart the process.
+// WithRestart returns h extended with the restart endpoint that 'tramxa update' calls. The endpoint
+// signals the channel again without blocking. It fails if report is nil, because no launcher would
+// restart the process.
 func WithRestart(report *service.Reporter, h http.Handler, again chan<- struct{}) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/", h)
 	mux.HandleFunc("POST /v1/restart", func(w http.ResponseWriter, r *http.Request) {
 		if report == nil {
-			WriteProblem(w, hint.New("this was started by hand", "stop it and start it again yourself"))
+			WriteProblem(w, hint.New("this process was started by hand and cannot restart itself", "stop it and start it again yourself"))
 			return
 		}
 		if cliout.WriteJSON(w, map[string]bool{"restarting": true}) != nil {

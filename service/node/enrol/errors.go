@@ -1,7 +1,6 @@
-// Package enrol sets up a PC as a station through the hub's enrollment endpoint: a new station
-// from an invitation, or a lost one from its recovery sheet. The setup pages and the commands
-// both use it. [Explain] converts errors that a user can fix to an *i18n.Error with
-// instructions.
+// Package enrol sets up a PC as a station through the hub's enrollment endpoint: a new station from an
+// invitation, or a lost one from its recovery sheet. The setup pages and the commands both use it.
+// [ExplainError] converts errors that a user can fix to an *i18n.Error with instructions.
 package enrol
 
 import (

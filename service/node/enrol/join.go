@@ -29,7 +29,7 @@ func Parse(text, addresses string) (enrolment.Invitation, error) {
 	return i, cmp.Or(err1, err2)
 }
 
-// Accept looks up the invitation's station at the hub and stores the invitation in dir for Redeem.
+// AcceptInvitation looks up the invited station at the hub and stores the invitation in dir for later use.
 func Accept(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.StationInfo, error) {
 	p, err := i.Lookup(ctx)
 	if err != nil {

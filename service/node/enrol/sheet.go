@@ -24,10 +24,9 @@ type RecoverySheet struct {
 	Addresses string // of the hub
 }
 
-// Restore rebuilds the sheet's station at t from the keys and records stored on the hub. c is
-// the station's configuration; Restore fills in the key file, name and hub. t.Finish may add
-// files. After an interruption, Restore can be called again without a new approval by the hub's
-// operator.
+// Restore rebuilds the station that the recovery sheet names, at t, from the keys and records on the
+// hub. It completes the configuration c with the key file, name and hub; t.Finish may add files. After
+// an interruption, Restore can be called again without a new approval by the hub's operator.
 func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.Target, log *slog.Logger) (none rescue.Result, err error) {
 	code, err1 := backups.ParseRecoveryCode(s.Code)
 	hub, err2 := enrolment.ParseAddresses(s.Addresses)
@@ -62,8 +61,8 @@ func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.T
 	return settled, os.Remove(t.Dir + ".install")
 }
 
-// finish returns a function that also stores the encrypted keys in the station's directory, so
-// that the same sheet opens its backups.
+// finish returns a function that calls first, stores the encrypted keys in the station's directory, and
+// calls furnish. The keys let the same recovery sheet decrypt the station's backups.
 func finish(first func(string) error, sealed []byte, furnish func(string) error) func(dir string) error {
 	return func(dir string) error {
 		if first != nil {

@@ -135,7 +135,8 @@ type limitConn struct {
 	progress atomic.Int64 // the time up to which the connection has kept minRate
 }
 
-// advance credits n transferred bytes, so that a trickle does not count as progress.
+// advance moves the connection's progress time forward by the time that n bytes take at minRate, so
+// that a very slow transfer counts as stalled.
 func (g *limitConn) advance(n int) {
 	if n > 0 {
 		g.progress.Store(min(g.listener.now(), g.progress.Load()+int64(n)*int64(time.Second/minRate)))

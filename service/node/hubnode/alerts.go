@@ -46,7 +46,7 @@ func (n *Node) openAlerts(w *components) {
 	}))
 }
 
-// snapshot collects the existing health checks for the monitor.
+// snapshot collects the health of the nodes, stations, PostgreSQL feed and ACME for the alert monitor.
 func (n *Node) snapshot() monitor.Snapshot {
 	stations, err1 := n.Office().Statuses()
 	fed, err2 := pgfeed.Feed{Hub: n.Hub}.Status()
@@ -65,7 +65,7 @@ func (n *Node) listAlerts(*http.Request) (any, error) {
 func (n *Node) setReceiver(r *http.Request) (any, error) {
 	var receiver monitor.Receiver
 	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&receiver); err != nil {
-		return nil, cliout.Usagef("the settings are too long")
+		return nil, cliout.Usagef("the alert settings are too long or not valid JSON")
 	}
 	err := monitor.SetReceiver(r.Context(), n.Hub, staff.Console, receiver)
 	if errors.Is(err, monitor.ErrInvalid) {

@@ -54,7 +54,7 @@ func auditID(entry []byte) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// writeQueuedAudit writes the restore and the queued entries to the audit log.
+// writeQueuedAudit writes this node's queued entries, and any restore of the hub, to the audit log.
 func (n *Node) writeQueuedAudit(ctx context.Context) error {
 	if _, led := n.Leader(); !led || n.Allowed() < fsm.DocumentsFold {
 		return nil
@@ -110,7 +110,7 @@ func (n *Node) refused(e staff.Entry) {
 	}
 }
 
-// audit records a backup or its failure.
+// audit queues an audit log entry for a backup or a failed backup.
 func (h *backupRunner) audit(place string, c *hubbackup.Backup, failure error) {
 	e := staff.Entry{At: time.Now(), Who: staff.Console, What: "hub.backup.failed", About: place, From: h.Config.ID}
 	if c != nil {
@@ -124,7 +124,7 @@ func (h *backupRunner) audit(place string, c *hubbackup.Backup, failure error) {
 	}
 }
 
-// auditedLink records the stations and PCs that the link refuses.
+// auditedLink wraps the hub to write an audit log entry when a station or installation is rejected.
 type auditedLink struct {
 	*hub.Hub
 	refused func(staff.Entry)

@@ -121,7 +121,7 @@ func (h *backupRunner) track(place string, do func() (*hubbackup.Backup, error))
 
 func (h *backupRunner) create(ctx context.Context, place string) (*hubbackup.Backup, error) {
 	if why := h.StateProblem(); why != "" { // this also keeps older backups from being pruned
-		return nil, hint.Wrap(fmt.Errorf("cannot back up a state that is not to be relied on: %s", why),
+		return nil, hint.Wrap(fmt.Errorf("cannot back up this node because its state is unreliable: %s", why),
 			"earlier backups are kept; back up another node, and restart this one")
 	}
 	k, err := hubbackup.LoadKeys(filepath.Join(h.dir, hubbackup.KeyName))
@@ -211,7 +211,7 @@ func (h *backupRunner) StartOffset() (after time.Duration) {
 	return after
 }
 
-// NextBackupTime returns the time of the next nightly backup for a node with the start offset turn.
+// NextBackupTime returns the time of the next nightly backup, delayed by the node's offset turn.
 func NextBackupTime(now time.Time, turn time.Duration) time.Time {
 	next := time.Date(now.Year(), now.Month(), now.Day(), backupHour, int(turn/time.Minute), 0, 0, now.Location())
 	if !next.After(now) {

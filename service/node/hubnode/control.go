@@ -124,7 +124,7 @@ func serveEpochAction(w http.ResponseWriter, r *http.Request, what string, do ep
 	station, err1 := strconv.ParseUint(r.URL.Query().Get("station"), 10, 32)
 	epoch, err2 := strconv.ParseUint(r.URL.Query().Get("epoch"), 10, 32)
 	if err := errors.Join(err1, err2); err != nil {
-		return cliout.Usagef("station and epoch are numbers")
+		return cliout.Usagef("the station and the epoch must be numbers")
 	}
 	if err := do(r.Context(), journal.Station(station), journal.Epoch(epoch)); err != nil {
 		return err

@@ -52,13 +52,13 @@ func (n *Node) openFigures(w *components) {
 func (n *Node) bordersParam(r *http.Request) (population.Date, error) {
 	day, err := borders.ParseDay(cmp.Or(r.URL.Query().Get("borders"), n.today().String()))
 	if err != nil {
-		return day, cliout.Usagef("--borders is a day, such as 2025-06-30")
+		return day, cliout.Usagef("--borders must be a date such as 2025-06-30")
 	}
 	return day, nil
 }
 
-// withPlace returns a handler that calls say with the commune named in the request, or with the
-// province if none is named.
+// withPlace returns a handler that looks up the commune named in the request, or the whole province if
+// none is named, and passes it to the callback.
 func (n *Node) withPlace(say func(http.ResponseWriter, *http.Request, figures.Snapshot, indicator.Place) error) control.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		day, err := n.bordersParam(r)
@@ -79,7 +79,7 @@ func serveFigures(w http.ResponseWriter, r *http.Request, land figures.Snapshot,
 	usual := report.Months{From: land.LastFull() - 11, To: land.LastFull()}
 	m, err := report.ParseMonths(cmp.Or(r.FormValue("period"), usual.String()))
 	if err != nil {
-		return cliout.Usagef("--period is 2026-03, 2026-Q1, 2026 or 2026-01..2026-05")
+		return cliout.Usagef("--period must have the form 2026-03, 2026-Q1, 2026 or 2026-01..2026-05")
 	}
 	a, sum := FiguresResponse{Period: m.String()}, place.Sum(m.From, m.To)
 	if a.Cover, err = land.Cover(m, place.Code); err != nil {

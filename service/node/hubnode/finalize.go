@@ -61,7 +61,7 @@ func (n *Node) handleFinalize(r *http.Request) (_ any, err error) {
 	return a, err
 }
 
-// finalize finalizes the hub and returns the backup that it took in the folder to.
+// finalize backs up the hub to the given folder, raises its data level, and returns the backup's path.
 func (n *Node) finalize(ctx context.Context, to string) (backup string, err error) {
 	err = n.Finalize(ctx, func(ctx context.Context) error {
 		if _, err := os.Stat(filepath.Join(n.Backups.dir, hubbackup.KeyName)); errors.Is(err, os.ErrNotExist) {
@@ -81,8 +81,8 @@ func (n *Node) finalize(ctx context.Context, to string) (backup string, err erro
 	return backup, err
 }
 
-// finalizeFolder is the default folder of the backup, on the backup disk if one is
-// mounted. Nightly backups do not prune it.
+// finalizeFolder returns the default folder for the backup taken before finalizing, on the backup disk
+// if one is mounted. Nightly backups do not prune it.
 func (n *Node) finalizeFolder() string {
 	parent := filepath.Join(n.Backups.dir, "backups")
 	for _, place := range n.Config.Backup {
@@ -95,9 +95,9 @@ func (n *Node) finalizeFolder() string {
 	return filepath.Join(parent, fmt.Sprintf("before-level-%d", l.Newest))
 }
 
-// watchLevels closes the stations' connections when the hub's data level or finalize request
-// changes, because stations learn both only from the welcome message. It also disables rollback
-// on a node that joined or restored a hub with a higher level than its update slots record.
+// watchLevels closes the stations' connections when the hub's data level or finalize request changes,
+// because stations learn both only from the welcome message. It also disables rollback if this node
+// joined or restored a hub whose data level is above the one recorded in the node's update slots.
 func (n *Node) watchLevels(ctx context.Context, links *link.Hub) {
 	for ctxtime.Sleep(ctx, time.Second) {
 		l, err := n.Levels()

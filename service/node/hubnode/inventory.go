@@ -27,8 +27,8 @@ const (
 	replaceNode = "make a node under a new name and run 'tramxa hub member replace OLD NEW=RAFT,LINK'"
 )
 
-// RowKinds lists what the replicated state holds. The patterns match the kinds of
-// fsm.View.Rows. Every row is on all nodes and in every backup.
+// RowKinds lists the kinds of row in the hub's replicated state. Their patterns match the names that
+// fsm.View.Rows reports. Every row is on all nodes and in every backup.
 var RowKinds = []*inventory.Kind{
 	rows("hub-identity", durable, "table/v"),
 	rows("station", durable, "table/s", "table/k"),
@@ -68,8 +68,8 @@ func rows(id string, class inventory.Class, patterns ...string) *inventory.Kind 
 	return &inventory.Kind{ID: id, Class: class, Patterns: patterns, Backup: true, Replicated: true}
 }
 
-// FileKinds lists the files in a node's directory. Replicated means that a new node gets the
-// content from the others. Code that stores a new file or row adds a kind; a test fails otherwise.
+// FileKinds lists the kinds of file in a node's directory. A kind is Replicated if a new node gets the
+// content from the others. A test fails if the node stores a file or row of an unlisted kind.
 var FileKinds = []*inventory.Kind{
 	{ID: "temporary", Class: derived, Patterns: []string{control.FileName, backupWorkDir + "/", "data/ballast", "data/disk.try", "data/releases/incoming-*", "data/releases/*.part"}},
 
@@ -167,9 +167,9 @@ func readAccounts(dir string) ([]byte, error) {
 	return b, nil
 }
 
-// usableAccounts is readAccounts, but sets a damaged file aside if the accounts are in the
-// replicated state. Otherwise the damage is an error: without the file, anybody at the server
-// could make the first operator.
+// usableAccounts is like readAccounts, but renames a damaged accounts file if the accounts are also in
+// the replicated state. Otherwise the damage is an error: without the file, anybody at the server could
+// create the first operator.
 func usableAccounts(dir string, state hubbackup.Source) ([]byte, error) {
 	b, err := readAccounts(dir)
 	if !errors.Is(err, errAccountsDamaged) {

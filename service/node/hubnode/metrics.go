@@ -136,7 +136,7 @@ func (s *metricsServer) close() {
 	s.server, s.status = nil, MetricsResponse{}
 }
 
-// move serves addr from now on and stores it in the configuration. "" turns the metrics off.
+// move serves the metrics on addr and stores addr in the configuration. An empty addr turns them off.
 func (s *metricsServer) move(addr string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

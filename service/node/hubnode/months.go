@@ -52,7 +52,7 @@ func monthsError(err error) error {
 func (n *Node) monthFlag(r *http.Request, name string) (population.Period, error) {
 	p, err := population.ParsePeriod(cmp.Or(r.URL.Query().Get(name), submissions.DueMonth(n.Hub.Now()).String()))
 	if err != nil || p == 0 {
-		return 0, cliout.Usagef("--%s is a month such as 2026-03", name)
+		return 0, cliout.Usagef("--%s must be a month such as 2026-03", name)
 	}
 	return p, nil
 }
@@ -78,7 +78,7 @@ func (n *Node) signed(r *http.Request) (any, error) {
 	station, err1 := strconv.ParseUint(q.Get("station"), 10, 24)
 	m, err2 := report.ParseMonths(cmp.Or(q.Get("period"), submissions.DueMonth(n.Hub.Now()).String()))
 	if err1 != nil || err2 != nil {
-		return nil, cliout.Usagef("--station is a number, --period a month, quarter or year such as 2026-Q1")
+		return nil, cliout.Usagef("--station must be a number, and --period a month, quarter or year such as 2026-Q1")
 	}
 	return submissions.Compare(n.Hub, journal.Station(station), m)
 }
@@ -148,7 +148,7 @@ func (n *Node) listBorders(r *http.Request) (any, error) {
 func (n *Node) previewBorder(r *http.Request) (any, error) {
 	var o borders.Request
 	if err := json.NewDecoder(r.Body).Decode(&o); err != nil {
-		return nil, cliout.Usagef("not a change of borders: %v", err)
+		return nil, cliout.Usagef("invalid request to change commune borders: %v", err)
 	}
 	c := new(borders.Change)
 	return c, n.View(func(v *fsm.View) (err error) {
@@ -160,7 +160,7 @@ func (n *Node) previewBorder(r *http.Request) (any, error) {
 func (n *Node) enterBorder(r *http.Request) (any, error) {
 	o := borders.Request{By: staff.Console}
 	if err := json.NewDecoder(r.Body).Decode(&o); err != nil {
-		return nil, cliout.Usagef("not a change of borders: %v", err)
+		return nil, cliout.Usagef("invalid request to change commune borders: %v", err)
 	}
 	c, err := borders.Apply(r.Context(), n.Hub, o)
 	if err != nil {

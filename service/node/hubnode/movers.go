@@ -19,7 +19,7 @@ func (n *Node) openMovers(w *components) {
 	w.handle("GET /v1/movers", n.serveMovers)
 }
 
-// Movers returns the node's ledger of moves and duplicates between communes.
+// Movers returns the node's matcher of moves and duplicate persons between communes.
 func (n *Node) Movers() *movers.Matcher { return n.components.pages.Movers.Ledger }
 
 // MoversResponse is the output of 'hub movers'. Balance always covers the whole province.

@@ -24,7 +24,7 @@ func notify(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	}
 	var o NoticeRequest
 	if err := json.Unmarshal(b, &o); err != nil {
-		return cliout.Usagef("not a notice: %v", err)
+		return cliout.Usagef("invalid notice: %v", err)
 	}
 	letter, err := o.Marshal()
 	if err != nil {

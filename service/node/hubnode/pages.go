@@ -174,7 +174,7 @@ func (p *Pages) Close() {
 	p.local.Close()
 }
 
-// Board implements hubpages.Board on a node.
+// Board gives the province's pages a node's stations, reports and status. It implements hubpages.Board.
 type Board struct{ N *Node }
 
 func (b Board) Stations(context.Context) ([]hub.StationStatus, error) { return b.N.Stations() }

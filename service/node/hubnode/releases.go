@@ -38,7 +38,7 @@ func setRing(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	sequence, err := strconv.ParseUint(q.Get("release"), 10, 60)
 	if err != nil {
-		return hint.Wrap(cliout.Usagef("a release is a number"), "'tramxa hub release list' shows them")
+		return hint.Wrap(cliout.Usagef("the release must be given by its number"), "'tramxa hub release list' shows them")
 	}
 	word := q.Get("ring")
 	switch word {
@@ -49,7 +49,7 @@ func setRing(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	case "1", "2", "3":
 		err = h.SetRing(r.Context(), sequence, fsm.Ring(word[0]-'0'), q.Get("by"), "")
 	default:
-		return cliout.Usagef("a ring is 1, 2, 3 or stop")
+		return cliout.Usagef("the ring must be 1, 2 or 3, or stop to halt the rollout")
 	}
 	if err != nil {
 		return err
@@ -102,7 +102,7 @@ func BundleVerifier(trust update.Trust) hub.Verifier {
 	}
 }
 
-// ReleaseAdapter implements hubpages.Releases on a node.
+// ReleaseAdapter lets the pages list releases and set their rings. It implements hubpages.Releases.
 type ReleaseAdapter struct{ N *Node }
 
 func (s ReleaseAdapter) List(context.Context) ([]hub.ReleaseStatus, error) { return s.N.Releases() }

@@ -63,7 +63,7 @@ func (n *Node) sumOf(r *http.Request, o report.Options) (_ *submissions.Sum, err
 func (n *Node) stationReport(q url.Values, o report.Options) (rep *report.Report, _ error) {
 	station, err := strconv.ParseUint(q.Get("station"), 10, 32)
 	if err != nil || q.Has("commune") || q.Has("borders") {
-		return nil, cliout.Usagef("--station is a number, and goes without --commune and --borders")
+		return nil, cliout.Usagef("--station must be a number, and cannot be combined with --commune or --borders")
 	}
 	err = n.Register(journal.Station(station), func(book *register.View) error {
 		if rep, err = report.Read(book, o); err == nil && (q.Get("format") == "pdf" || q.Get("format") == "xlsx") {

@@ -12,7 +12,7 @@ import (
 	"tramxa/service/node/control"
 )
 
-// openSigners serves 'hub signers'. Each request returns the resulting list.
+// openSigners adds the 'hub signers' handlers, each of which returns the resulting list of signers.
 func (n *Node) openSigners(w *components) {
 	w.handle("GET /v1/signers", control.JSON(n.listSigners))
 	w.handle("POST /v1/signers", control.JSON(n.addSigners))

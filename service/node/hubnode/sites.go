@@ -42,8 +42,8 @@ type site struct {
 	acme   *acmecert.Manager      // nil if the node is stopped
 }
 
-// sitesOf prepares the sites configured in c. Errors are stored in each site instead of
-// returned, so that the node still serves stations.
+// sitesOf prepares the HTTPS sites configured in c. It stores any error in the affected site, so that
+// the node still serves stations.
 func sitesOf(dir string, c config.Hub, acme *acmecert.Manager, log cliout.Logger) (all []*site) {
 	if c.Office != nil {
 		all = append(all, newSite(dir, office, *c.Office, acme, log))

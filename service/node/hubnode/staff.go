@@ -131,7 +131,7 @@ func (n *Node) listAudit(r *http.Request) (any, error) {
 	}
 	limit, err := strconv.Atoi(f.Get("limit"))
 	if err != nil || limit < 1 || limit > maxAuditEntries {
-		return nil, cliout.Usagef("--limit is 1 to %d", maxAuditEntries)
+		return nil, cliout.Usagef("--limit must be between 1 and %d", maxAuditEntries)
 	}
 	n.flushAudit(r.Context())
 	list := []staff.Entry{}

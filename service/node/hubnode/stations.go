@@ -25,7 +25,7 @@ func officeOf(h *hub.Hub, pin identity.Pin) *stations.Service {
 	return &stations.Service{Hub: h, Pin: pin, Now: h.Now}
 }
 
-// Office returns the service that invites, replaces and closes stations.
+// StationService returns the service that invites, replaces and closes stations.
 func (n *Node) Office() *stations.Service { return officeOf(n.Hub, n.Backups.pin) }
 
 func (n *Node) openStations(w *components) {
@@ -37,7 +37,7 @@ func (n *Node) openStations(w *components) {
 	w.handle("GET /v1/stations/unknown", control.JSON(func(*http.Request) (any, error) { return n.UnknownStations() }))
 }
 
-// ShowUnknown prints the stations that contact the node and are not registered.
+// ShowUnknownStations prints the stations that contact the node and are not registered.
 func ShowUnknown(w io.Writer, list []hub.UnknownStation) error {
 	for _, s := range list {
 		do := fmt.Sprintf("confirm by phone, then run 'tramxa hub invite --station %d --unit CODE' or 'tramxa hub stations add FILE'", s.Station)

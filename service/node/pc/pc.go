@@ -73,7 +73,8 @@ func (p *PC) Moved() bool {
 	return machine.Compare(p.Watch.History().Print, machine.FingerprintOf(p.Facts)) == machine.Different
 }
 
-// RecordStart records the start of the process, once. floor is a time that is known to have passed.
+// RecordStart adds the process start to the machine's history, once. floor is a lower bound for the
+// current time.
 func (p *PC) RecordStart(floor time.Time) {
 	if p.started {
 		return

@@ -63,7 +63,7 @@ func (m *Menu) repair(ctx context.Context) error {
 	return errors.Join(err, chownLike(filepath.Dir(f.Path), f.Path))
 }
 
-// Filter returns the entries of list that are of the kind what.
+// FilterByKind returns the stations or backups in list that are of the given kind.
 func Filter(list []rescue.Found, what rescue.Kind) (out []rescue.Found) {
 	for _, f := range list {
 		if f.Kind == what {
@@ -73,8 +73,8 @@ func Filter(list []rescue.Found, what rescue.Kind) (out []rescue.Found) {
 	return out
 }
 
-// keyOnDisk returns a file that holds the keys: the one found near the station, or a temporary
-// file that forget removes.
+// keyOnDisk returns the path of f's key file. If f has none, it writes keys to a temporary file, which
+// the returned function removes.
 func keyOnDisk(f rescue.Found, keys store.Keys) (file string, forget func(), err error) {
 	if f.KeyFile != "" {
 		return f.KeyFile, func() {}, nil
@@ -209,8 +209,7 @@ func (m *Menu) moveStation(ctx context.Context) error {
 	return m.finishInstall(err)
 }
 
-// target shows where the station will be installed on this PC and asks the user to type word to
-// confirm.
+// target prints where the station will be installed on this PC, and has the user confirm by typing word.
 func (m *Menu) target(station journal.Station, word string) (rescue.Target, error) {
 	t := rescue.Target{Dir: m.Base.Station(), KeyFile: m.Base.StationKey(), SetAside: true, Log: m.Log}
 	if store.InUse(t.Dir) {
@@ -335,9 +334,9 @@ func (m *Menu) restoreStation(ctx context.Context) error {
 	return m.finishInstall(nil)
 }
 
-// CheckVersion rejects a station or backup that a newer version wrote. If f is an older backup
-// next to such a backup, the user must confirm using it. If copy is false, f only has to
-// identify the station, so any readable genesis is accepted.
+// CheckVersion rejects a station or backup that a newer version of tramxa wrote. If f is an older
+// backup in the same folder as such a backup, the user must confirm using it. If copy is false, f only
+// has to identify the station, so any readable genesis is accepted.
 func (m *Menu) CheckVersion(f rescue.Found, copy bool) (rescue.Found, error) {
 	err := f.Newer()
 	if err == nil || !copy && len(f.Genesis.Key) > 0 {

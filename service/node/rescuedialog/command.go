@@ -154,13 +154,13 @@ func (c *Command) check(ctx context.Context, f rescue.Found) error {
 	}
 	switch {
 	case r.NoKey:
-		return hint.New("there is no key file", "give --key FILE")
+		return hint.New("the station's key file was not found", "give --key FILE")
 	case r.Err != nil:
 		return restoresource.ExplainNewerBackup(r.Err, f.Backup)
 	case len(r.Items) > 0 && len(r.Damage) == 0:
 		return hint.Wrap(r.Items, "nothing was changed; the journal is intact, and 'tramxa doctor --heal --from BACKUP' repairs these files in a station")
 	case !r.Intact:
-		return hint.New("it is damaged", "nothing was changed; 'tramxa rescue move' with --from BACKUP makes an intact station elsewhere")
+		return hint.New("the station or backup failed verification: it is damaged", "nothing was changed; 'tramxa rescue move' with --from BACKUP makes an intact station elsewhere")
 	}
 	return nil
 }
@@ -221,8 +221,8 @@ func (c *Command) move(ctx context.Context, f rescue.Found) error {
 	return c.printResult(map[string]any{"sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside, "unreadable": s.Bad})
 }
 
-// keysOf returns a station's keys from the named file, the recovery code, or a key file found
-// near it. It fails if f is unreadable.
+// keysOf returns the keys of the station or backup f from the --key file, the recovery code, or a key
+// file found near f. It fails if f is unreadable.
 func (c *Command) keysOf(f rescue.Found) (store.Keys, error) {
 	if err := f.Unreadable(); err != nil {
 		return store.Keys{}, restoresource.ExplainNewerBackup(err, f.Backup)

@@ -214,7 +214,7 @@ func (m *Menu) choose(list []rescue.Found) (rescue.Found, error) {
 	return list[n-1], nil
 }
 
-// askKeys returns the keys of f, from a nearby key file or by asking for the recovery code.
+// askKeys returns the keys of a station or backup from a nearby key file, or prompts for the recovery code.
 func (m *Menu) askKeys(f rescue.Found) (store.Keys, error) {
 	if f.KeyFile != "" {
 		return store.ReadKeys(vfs.OS, f.KeyFile)

@@ -51,7 +51,7 @@ func Find(from string, number int) (rescue.Found, error) {
 	if err != nil {
 		return rescue.Found{}, ExplainNewer(err)
 	}
-	return rescue.Found{}, fmt.Errorf("there is no copy %d in %s; there are %d to %d", number, from, list[0].Number, list[len(list)-1].Number)
+	return rescue.Found{}, fmt.Errorf("there is no backup %d in %s; the backups are numbered %d to %d", number, from, list[0].Number, list[len(list)-1].Number)
 }
 
 // checkSingleStation returns an error if a folder holds backups of more than one station,
@@ -73,7 +73,7 @@ func checkSingleStation(place string) error {
 	if len(folders) < 2 {
 		return nil
 	}
-	return hint.Wrap(fmt.Errorf("%s holds copies of more than one station", place), "name the folder of one: "+strings.Join(folders, ", "))
+	return hint.Wrap(fmt.Errorf("%s holds backups of more than one station", place), "name the folder of one: "+strings.Join(folders, ", "))
 }
 
 // KeySource specifies where the keys of a backup come from.
@@ -84,14 +84,13 @@ type KeySource struct {
 	In   io.Reader
 }
 
-// Open returns the keys for f: from the recovery code, from File, or from the key file of the
-// station in Dir.
+// Open returns the keys of backup f, using the recovery code, k.File, or the key file of the station in k.Dir.
 func (k KeySource) Open(f rescue.Found) (store.Keys, error) {
 	switch {
 	case k.Code:
 		s := bufio.NewScanner(io.LimitReader(k.In, 4<<10))
 		if !s.Scan() {
-			return store.Keys{}, cliout.Usagef("the recovery code is read from the standard input")
+			return store.Keys{}, cliout.Usagef("expected the recovery code on standard input")
 		}
 		return OpenWithCode(f, s.Text())
 	case k.File == "":

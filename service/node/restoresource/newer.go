@@ -22,7 +22,7 @@ func ExplainNewer(err error) error {
 		"nothing was changed; use a USB drive, package or update that is newer than this version (%s)", cliout.Version, cliout.Version))
 }
 
-// ExplainNewerBackup is like ExplainNewer, but the hint names the version that wrote the backup c.
+// ExplainNewerBackup is like ExplainNewerVersion, but the hint names the version that wrote backup c.
 func ExplainNewerBackup(err error, c backups.Backup) error {
 	if !errors.Is(err, journal.ErrNewer) {
 		return err

@@ -2,5 +2,5 @@ package restoresource
 
 import "os"
 
-// isMine returns true, because on Windows each user has a private temporary folder.
+// isMine reports whether the user owns a temporary folder. On Windows, that is always so.
 func isMine(os.FileInfo) bool { return true }

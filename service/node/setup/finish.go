@@ -48,8 +48,8 @@ func (f *Wizard) Finish(ctx context.Context, a setuppages.Answers) error {
 	return removeSetupFiles(f.Process)
 }
 
-// removeSetupFiles removes the setup's temporary files. The secret goes last, because
-// CompleteInterrupted retries while it exists.
+// removeSetupFiles removes the setup's temporary files. The [Secret] file is removed last, because
+// CompleteInterrupted retries while that file exists.
 func removeSetupFiles(r *station.Process) error {
 	return errors.Join(removeIfExists(r.Base.Setup()), removeIfExists(ImportedKeyFile(r)), removeIfExists(secretFile(r)))
 }

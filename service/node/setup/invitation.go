@@ -54,7 +54,7 @@ func (f *Wizard) checkInvitation(ctx context.Context, a setuppages.Answers) erro
 	}
 }
 
-// redeem uses the invitation as soon as the station exists, before another PC can.
+// redeem registers the new station with the hub at once, before another PC can use the invitation.
 func (f *Wizard) redeem(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, enrollTimeout)
 	defer cancel()

@@ -83,8 +83,8 @@ func newerChoice(o rescue.Found, c setuppages.BackupChoice) setuppages.BackupCho
 	return c
 }
 
-// keysOf returns the matching keys from the same drive or from the imported key file. It
-// returns nil if the recovery code is needed.
+// keysOf returns the keys of the station or backup o, from the same drive or from the imported key
+// file. It returns nil if the recovery code is needed.
 func (f *Wizard) keysOf(o rescue.Found) *store.Keys {
 	for _, name := range []string{o.KeyFile, ImportedKeyFile(f.Process)} {
 		if name == "" {
@@ -112,8 +112,8 @@ func (f *Wizard) RestoreByID(ctx context.Context, id, typed string, say localui.
 	return i18n.NewError("Bản đó không còn ở đây. Cắm lại USB và thử lần nữa.", "That backup is not there any more. Plug the USB drive in again and try once more.")
 }
 
-// Restore restores the backup o, or moves the station o here from another disk. typed is the
-// recovery code, which is needed if no key file matches.
+// Restore restores o if it is a backup, or moves it to this PC if it is a station on another disk. The
+// recovery code, typed, is needed if no key file matches.
 func (f *Wizard) Restore(ctx context.Context, o rescue.Found, typed string, say localui.Progress) error {
 	if err := o.Newer(); err != nil { // also for an older backup, which lacks the newer records
 		return restoresource.LocalizeNewerBackup(err, o.Backup)
@@ -157,8 +157,8 @@ func (f *Wizard) Restore(ctx context.Context, o rescue.Found, typed string, say 
 	return setuppages.ErrRegisterMismatch
 }
 
-// finishRestore returns a function that writes a restored station's files. It keeps the setup's
-// LAN certificate, whose fingerprint is shown on the last page and on the wall sheet.
+// finishRestore returns a function that writes a restored station's files. It keeps the setup's LAN
+// certificate, whose fingerprint is on the last setup page and on the printed notice for the wall.
 func (f *Wizard) finishRestore(c config.Station, keys store.Keys) func(dir string) error {
 	furnish := config.StationFilesWriter(c, keys, nil)
 	return func(dir string) error {

@@ -41,8 +41,8 @@ func (m *phoneMail) compareApp(ctx context.Context) error {
 	return nil
 }
 
-// recordAppCheck stores the result of a comparison. An unreachable site leaves the previous
-// result unchanged.
+// recordAppCheck stores whether the hub's phone app matches the release. If the hub's site was
+// unreachable, the previous result remains.
 func (m *phoneMail) recordAppCheck(err error) {
 	var altered *phonesite.AlteredError
 	switch {

@@ -23,7 +23,7 @@ const (
 	calendarPoll = 30 * time.Minute
 )
 
-// calendarFile is the format of calendarName.
+// calendarFile is the format of the file in which a station stores the province's calendar.
 type calendarFile struct {
 	Version  int               `json:"version"`
 	Of       string            `json:"of"`    // link.CalendarVersion of the hub's document
@@ -40,7 +40,7 @@ type calendarCache struct {
 	file calendarFile
 }
 
-// calendars returns the cache, loaded. A damaged file counts as none, and is fetched again.
+// calendars returns the calendar cache, loading it on first use. A damaged file is fetched again.
 func (n *Node) calendars() *calendarCache {
 	c := &n.calendarCache
 	c.once.Do(func() {
@@ -63,7 +63,7 @@ func (c *calendarCache) get() calendarFile {
 // provinceCalendar returns the province's deadlines and holidays as last received.
 func (n *Node) provinceCalendar() calendar.Calendar { return n.calendars().get().Calendar }
 
-// storeCalendar stores the calendar that the hub had at asOf, unless a later one is stored: a
+// storeCalendar stores the calendar that the hub had at time asOf, unless a later calendar is stored: a
 // courier file can be weeks old. A zero asOf means now.
 func (n *Node) storeCalendar(doc []byte, asOf time.Time) error {
 	now := n.now()
@@ -74,11 +74,11 @@ func (n *Node) storeCalendar(doc []byte, asOf time.Time) error {
 	f := calendarFile{Version: calendarVersion, Of: link.CalendarVersion(doc), AsOf: asOf.UTC()}
 	if len(doc) > 0 {
 		if err := json.Unmarshal(doc, &f.Calendar); err != nil {
-			return fmt.Errorf("the province's calendar: %w", err)
+			return fmt.Errorf("decode the province's calendar: %w", err)
 		}
 	}
 	if err := f.Calendar.Check(); err != nil {
-		return fmt.Errorf("the province's calendar: %w", err)
+		return fmt.Errorf("validate the province's calendar: %w", err)
 	}
 	c := n.calendars()
 	c.mu.Lock()
@@ -96,7 +96,7 @@ func (n *Node) storeCalendar(doc []byte, asOf time.Time) error {
 	return err
 }
 
-// noteCalendar wakes watchCalendar if a welcome names another calendar than the stored one.
+// noteCalendar wakes watchCalendar if the hub's welcome announces a different version of the calendar.
 func (n *Node) noteCalendar(w link.Welcome) {
 	if c := n.calendars(); w.Calendar() != "" && w.Calendar() != c.get().Of {
 		select {
@@ -106,7 +106,7 @@ func (n *Node) noteCalendar(w link.Welcome) {
 	}
 }
 
-// fetchCalendar asks the hub for a changed calendar. A failure is logged; the next welcome retries.
+// fetchCalendar downloads the hub's calendar if it has changed. Errors are logged; the next welcome retries.
 func (n *Node) fetchCalendar(ctx context.Context) {
 	dialer, err := n.dialer()
 	if err == nil {
@@ -122,8 +122,8 @@ func (n *Node) fetchCalendar(ctx context.Context) {
 	}
 }
 
-// syncCalendar is fetchCalendar for 'station sync'. A metered station asks only after a
-// welcome has named another version.
+// syncCalendar fetches the calendar for 'station sync'. A metered station does so only if the hub has
+// announced another version.
 func (n *Node) syncCalendar(ctx context.Context) {
 	if n.Metered() {
 		select {

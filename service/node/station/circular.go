@@ -33,7 +33,7 @@ func (c circulars) Preview(ctx context.Context, file []byte) (change *adopt.Chan
 	return change, err
 }
 
-// Adopt puts a signed circular in force. It is idempotent for a given key.
+// Adopt records a signed circular in the journal, which puts it in force. key is the idempotency key.
 func (c circulars) Adopt(ctx context.Context, actor uint32, key registrar.Key, file []byte) (*adopt.Change, error) {
 	change, err := c.Preview(ctx, file)
 	if err != nil {

@@ -73,7 +73,7 @@ func (c circulars) fetch(ctx context.Context) error {
 		}
 		of, err := circular.Open(file, ed25519.PublicKey(pin[:]))
 		if err != nil {
-			return fmt.Errorf("a circular of the province: %w", err)
+			return fmt.Errorf("verify a circular from the hub: %w", err)
 		}
 		if err := c.save(of.Name, file); err != nil {
 			return err

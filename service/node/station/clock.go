@@ -20,8 +20,8 @@ func (n *Node) handleClock(w http.ResponseWriter, r *http.Request) error {
 	return cliout.WriteJSON(w, cliout.ClockOf(n.Clock().Status()))
 }
 
-// refreshTime reopens an open link if the clock is doubted or differs from the hub's, and
-// waits for the new welcome: only a welcome brings the hub's time.
+// refreshTime reconnects to the hub if the station's clock is untrusted or differs from the hub's. It
+// waits for the welcome, the only message that carries the hub's time.
 func (n *Node) refreshTime(ctx context.Context) {
 	old := n.Spoke.Load()
 	if c := n.Clock().Status(); old == nil || !old.Status().Connected || c.Doubt == "" && c.Hub.IsZero() {

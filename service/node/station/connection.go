@@ -108,7 +108,7 @@ func (l *connection) reconnect() {
 	}
 }
 
-// setMetered is SetMetered for the pages.
+// setMetered is like SetMetered, but returns a bilingual error if TRAMXA_METERED overrides the setting.
 func (n *Node) setMetered(metered bool) error {
 	if os.Getenv("TRAMXA_METERED") != "" {
 		return i18n.NewError("Kỹ thuật viên đã đặt sẵn điều này cho máy (TRAMXA_METERED). Hãy hỏi kỹ thuật viên.",

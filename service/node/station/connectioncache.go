@@ -25,7 +25,7 @@ const (
 	maxLineFile = 256 << 10
 )
 
-// connectionCache is the content of lineFile.
+// connectionCache holds the last contact with the hub, its leader, poll results and the TLS sessions.
 type connectionCache struct {
 	Version  int                   `json:"version"`
 	At       time.Time             `json:"at"`
@@ -39,7 +39,7 @@ func (n *Node) connectionFiles() (*cryptfile.Dir, error) {
 	return cryptfile.Open(filepath.Join(n.Dir, lineDir), key[:], nil)
 }
 
-// loadConnectionCache loads lineFile. It ignores an unreadable file.
+// loadConnectionCache loads the connection cache from disk. It ignores an unreadable file.
 func (n *Node) loadConnectionCache() {
 	m, err := n.readConnectionCache()
 	if err != nil {
@@ -81,7 +81,7 @@ func (n *Node) readConnectionFile(name string) ([]byte, error) {
 	return bounded.ReadAll(f, maxLineFile, fmt.Errorf("%s exceeds %d bytes", name, maxLineFile))
 }
 
-// writeConnectionFile encrypts data and stores it in lineDir.
+// writeConnectionFile encrypts data and stores it in the folder for connection state.
 func (n *Node) writeConnectionFile(name string, data []byte) error {
 	d, err := n.connectionFiles()
 	if err != nil {
@@ -98,7 +98,7 @@ func (n *Node) contacted(c spoke.Contact) {
 	n.saveConnectionCache()
 }
 
-// saveConnectionCache writes lineFile. A failure is harmless and only logged.
+// saveConnectionCache writes the connection cache to disk. A failure is harmless and only logged.
 func (n *Node) saveConnectionCache() {
 	sessions, err := n.conn.sessions.Marshal()
 	if err != nil {
@@ -119,7 +119,7 @@ func (n *Node) saveConnectionCache() {
 	}
 }
 
-// clearConnectionCache removes lineFile, so that a station that was moved to another machine
+// clearConnectionCache removes the cache file, so that a station that was moved to another machine
 // contacts the hub immediately.
 func (n *Node) clearConnectionCache() error {
 	d, err := n.connectionFiles()

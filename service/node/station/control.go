@@ -275,7 +275,7 @@ func (n *Node) actor(ctx context.Context, login string) (uint32, error) {
 				continue
 			}
 			if number != 0 {
-				return hint.Wrap(cliout.Usagef("several users may write"), "choose one with --as LOGIN")
+				return hint.Wrap(cliout.Usagef("several users may write to the register, so one must be named"), "choose one with --as LOGIN")
 			}
 			number = u.Number
 		}
@@ -358,7 +358,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 			moved, since = st.Acked.Seq, time.Now()
 		}
 		if st.Waiting > 0 && time.Since(since) > syncTimeout {
-			return cliout.Unreachable(fmt.Errorf("%d records still wait, and none moved for %s: %w", st.Waiting, syncTimeout, lineProblem(line.LastError)), "nothing is lost; they are sent when the connection is back")
+			return cliout.Unreachable(fmt.Errorf("%d records have not reached the hub, and none was sent for %s: %w", st.Waiting, syncTimeout, lineProblem(line.LastError)), "nothing is lost; they are sent when the connection is back")
 		}
 		if !ctxtime.Sleep(r.Context(), 50*time.Millisecond) {
 			return r.Context().Err()

@@ -66,9 +66,9 @@ func (c carrier) Import(ctx context.Context, file []byte) (*adminpages.LateFile,
 	return nil, err
 }
 
-// importLate replays the records of a replaced PC's file that the register lacks. Entries that
-// the rules reject are listed for the user, as after a rejoin. Importing a file again replays
-// it again, so the result describes the current register.
+// importLate reads a replaced PC's courier file and replays the records that the register lacks.
+// Entries that the rules reject are listed for the user, as after a rejoin. Importing a file again
+// replays it again, so the result describes the current register.
 func (c carrier) importLate(ctx context.Context, s *spoke.Courier, file []byte) (*adminpages.LateFile, error) {
 	n := c.n
 	n.conn.late.Lock()
@@ -97,7 +97,7 @@ func (c carrier) importLate(ctx context.Context, s *spoke.Courier, file []byte) 
 	}
 	res, ok := results[folder]
 	if !ok {
-		return nil, hint.New("the file was not replayed", "import it again")
+		return nil, hint.New("the courier file's records were not replayed", "import it again")
 	}
 	return &adminpages.LateFile{Records: len(records), Left: len(left.List()), Recorded: res.recorded, Present: res.present, NotRecorded: len(res.left)}, nil
 }
@@ -118,7 +118,7 @@ func (c carrier) branchFolder(records []journal.Record) (string, error) {
 			return filepath.Base(b.Folder), nil
 		}
 	}
-	return "", hint.New("the file's records were not stored", "import it again")
+	return "", hint.New("the courier file's records were not stored", "import it again")
 }
 
 // CourierImportResponse is the output of 'courier import' at a station.

@@ -12,7 +12,7 @@ import (
 	"tramxa/service/node/config"
 )
 
-// deliveryFile holds the spoke.State, in the encrypted folder lineDir.
+// deliveryFile is the name of the encrypted file that holds the spoke.State.
 const deliveryFile = "delivery"
 
 var errForgotten = errors.New("tỉnh không còn dữ liệu của trạm này / the hub no longer knows this station; it may have been restored from an older backup")
@@ -24,7 +24,7 @@ func (n *Node) rejoinHint() string {
 		"or 'tramxa hub stations add' with this station's %s; then send again", g.Origin.Station, g.Unit, config.RegistrationFile)
 }
 
-// delivery returns the delivery state that the connection and courier files share.
+// delivery returns the spoke's persistent state, which network sync and courier files share.
 func (n *Node) delivery() *spoke.State {
 	s := &n.conn.state
 	n.conn.loadState.Do(func() {
@@ -54,8 +54,9 @@ func (n *Node) hubRefuses() bool {
 	return sp != nil && sp.Status().Refused()
 }
 
-// hubLost makes the station upload its encrypted keys again. The hub's incarnation does not
-// always reveal that they are gone, because two restores of one backup have the same one.
+// hubLost makes the station upload its encrypted keys again after the hub has lost data. The hub's
+// incarnation (restore ID) does not always reveal the loss, because two restores of one backup share
+// it.
 func (n *Node) hubLost() {
 	if err := os.Remove(filepath.Join(n.Dir, depositFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		n.log.Warn("the encrypted keys may be missing at the hub", "error", err)

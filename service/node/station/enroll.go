@@ -28,8 +28,8 @@ import (
 )
 
 // A station uses the hub's enrollment endpoint to redeem a pending invitation and to upload its
-// encrypted keys. It uploads them once per recovery code and hub incarnation, so an ordinary
-// sync has no extra traffic.
+// encrypted keys. It uploads them once per recovery code and hub incarnation (an ID that changes when
+// the hub is restored), so an ordinary sync has no extra traffic.
 
 const (
 	// depositFile holds the SHA-256 of the encrypted keys that the hub accepted, followed by
@@ -47,7 +47,7 @@ type enrollState struct {
 	failed *[8]byte   // the value of hub when the last upload failed
 }
 
-// welcomed records the hub's incarnation from a welcome message.
+// welcomed stores the hub's incarnation, an ID that changes when the hub is restored, from a welcome.
 func (e *enrollState) welcomed(w link.Welcome) {
 	if w.Level() >= fsm.DocumentsFold {
 		e.hub.Store(&w.Incarnation)
@@ -89,7 +89,8 @@ func (n *Node) redeem(ctx context.Context) {
 	}
 }
 
-// sealedKeys reads the encrypted keys. at is the incarnation of the hub that has them, or nil.
+// sealedKeys reads the station's encrypted keys. at is the incarnation (restore ID) of the hub to which
+// they were uploaded, or nil.
 func (n *Node) sealedKeys() (sealed, at []byte) {
 	sealed, _ = config.ReadIfExists(filepath.Join(n.Dir, backups.KeysFileName), backups.KeysFileSize)
 	if _, err := backups.ParseKeysInfo(sealed); err != nil { // treat as missing: the pages ask for a new code
@@ -129,7 +130,7 @@ func (n *Node) deposit(ctx context.Context) {
 	}
 }
 
-// depositNow is deposit for a command, which may have had nothing to send and so received no welcome.
+// depositNow uploads the encrypted keys for a command, even if the hub has sent no welcome yet.
 func (n *Node) depositNow(ctx context.Context) {
 	if sealed, at := n.sealedKeys(); sealed != nil && at == nil && n.enrollment.hub.Load() == nil && n.Store().Level() >= fsm.DocumentsFold {
 		n.enrollment.hub.CompareAndSwap(nil, new([8]byte)) // the next welcome names the incarnation
@@ -139,7 +140,7 @@ func (n *Node) depositNow(ctx context.Context) {
 	n.deposit(ctx)
 }
 
-// province implements adminpages.Enrollment.
+// province lets the admin pages enroll the station with a hub. It implements adminpages.Enrollment.
 type province struct{ *Node }
 
 func (n province) Keys() string {

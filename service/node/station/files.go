@@ -22,14 +22,14 @@ import (
 	"tramxa/service/node/config"
 )
 
-// lazyMirror holds a station's mirror, which most commands do not need.
+// lazyMirror holds the uploader of a station's files. It opens on first use; most commands do not need it.
 type lazyMirror struct {
 	once sync.Once
 	m    *mirror.Mirror
 	err  error
 }
 
-// mirror returns the replication of the station's files and access log.
+// mirror returns the Mirror that uploads the station's files and access log to the hub.
 func (n *Node) mirror() (*mirror.Mirror, error) {
 	l := &n.conn.files
 	l.once.Do(func() {
@@ -67,7 +67,7 @@ func (n *Node) hubLacksFiles() bool {
 	return hub.Level > 0 && hub.Level < fsm.FilesFold
 }
 
-// fileStatus returns what the hub has of the station's files.
+// fileStatus reports which of the station's files the hub has stored.
 func (n *Node) fileStatus(ctx context.Context, withLog bool) (adminpages.FileStatus, error) {
 	m, err := n.mirror()
 	if err != nil {
@@ -103,7 +103,7 @@ func (n *Node) fileSummary() *adminpages.FileStatus {
 	return &st
 }
 
-// stationFiles implements adminpages.Files.
+// stationFiles gives the admin pages the upload status of the station's files (adminpages.Files).
 type stationFiles struct{ n *Node }
 
 func (f stationFiles) Status(ctx context.Context) (adminpages.FileStatus, error) {
@@ -118,7 +118,7 @@ func (f stationFiles) Resolve(key string, use bool) error {
 	return m.Resolve(key, use)
 }
 
-// flushFiles makes the files due now. The channel is closed after their exchange.
+// flushFiles starts uploading pending files to the hub. The returned channel is closed afterwards.
 func (n *Node) flushFiles() <-chan struct{} {
 	m, err := n.mirror()
 	if err != nil {
@@ -127,8 +127,8 @@ func (n *Node) flushFiles() <-chan struct{} {
 	return m.Flush()
 }
 
-// awaitFiles waits for the exchange that flushFiles asked for, and for another if files
-// have changed since. It returns the number of files that the hub still lacks.
+// awaitFiles waits for the upload that flushFiles started, and for one more if files have changed
+// since. It returns the number of files that the hub still lacks.
 func (n *Node) awaitFiles(ctx context.Context, sp *spoke.Spoke, flushed <-chan struct{}) (int, error) {
 	sendable := func() bool {
 		st, err := n.fileStatus(ctx, false)
@@ -156,7 +156,7 @@ func (n *Node) awaitFiles(ctx context.Context, sp *spoke.Spoke, flushed <-chan s
 		case line.Stage == spoke.StageStopped:
 			return 0, &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}
 		case time.Since(connected) > syncTimeout:
-			return 0, cliout.Unreachable(fmt.Errorf("%d files still wait: %w", n.filesWaiting(), lineProblem(line.LastError)),
+			return 0, cliout.Unreachable(fmt.Errorf("%d files have not reached the hub: %w", n.filesWaiting(), lineProblem(line.LastError)),
 				"nothing is lost; they are sent when the connection is back")
 		}
 	}
@@ -188,8 +188,7 @@ func (n *Node) fetchFiles(ctx context.Context) (names []string, err error) {
 	return slices.Compact(names), err
 }
 
-// repairFromHub restores from the hub the items that no backup has repaired, and returns
-// done with their outcomes.
+// repairFromHub downloads the damaged files that no backup could repair, and adds the results to done.
 func (n *Node) repairFromHub(ctx context.Context, done []backups.Repair) []backups.Repair {
 	inv := n.Store().Inventory()
 	if len(n.Config.Hub) == 0 || !slices.ContainsFunc(inv.Problems(), func(p inventory.Problem) bool { return inventory.KindOf(p.Name).Replicated }) {

@@ -48,8 +48,8 @@ type FinalizeResponse struct {
 	Backup string `json:"backup,omitempty"` // folder of the verified backup; "" if the level was in force before
 }
 
-// finalizeTarget returns the level that finalizing would reach: this version's newest, but not
-// above the hub's. It is 0 until the hub's level is known.
+// finalizeTarget returns the data level that finalizing would reach: the highest that this version
+// supports, but not above the hub's. It is 0 until the hub's level is known.
 func (n *Node) finalizeTarget() uint8 {
 	if len(n.Config.Hub) == 0 {
 		return register.MaxLevel()
@@ -76,8 +76,8 @@ func (n *Node) finalizeState() pagekit.FinalizeState {
 	return pagekit.FinalizeReady // finalize reports unreadable slots
 }
 
-// finalize raises the station's data level as far as its hub allows. The backup goes to the
-// folder to; "" means a folder next to the nightly backups, which they do not prune.
+// finalize backs up the station to the given folder and raises its data level as far as the hub allows.
+// The default folder is next to the nightly backups and is not pruned.
 func (n *Node) finalize(ctx context.Context, to string) (a FinalizeResponse, err error) {
 	n.finalizing.Lock()
 	defer n.finalizing.Unlock()
@@ -125,10 +125,9 @@ func (n *Node) finalize(ctx context.Context, to string) (a FinalizeResponse, err
 	return a, nil
 }
 
-// raiseLevel backs up the station to backup.Home and verifies the backup, gives up
-// rollback, and raises the level, in that order. Each step is durable before the next
-// begins, so the launcher never starts a program that cannot read the journal. slots may
-// be nil.
+// raiseLevel takes and verifies a backup in backup.Home, disables rollback, and raises the data level,
+// in that order. Each step is durable before the next begins, so the launcher never starts a program
+// that cannot read the journal. slots may be nil.
 func raiseLevel(ctx context.Context, s *store.Store, slots *update.Store, level uint8, backup backups.Options) error {
 	if slots != nil {
 		if err := slots.CanFinalize(int(level)); err != nil {
@@ -193,9 +192,9 @@ func (n *Node) askHub(ctx context.Context) {
 	}
 }
 
-// followHub finalizes the station when its hub requests that. It also disables rollback if the
-// data are above the level that the slots record, as after a restore. It returns when ctx is
-// done or nothing is left to do.
+// followHub finalizes the station when the hub requests it. It also disables rollback if the data level
+// is above the one recorded in the update slots, as after a restore. It returns when ctx is done or
+// nothing is left to do.
 func (n *Node) followHub(ctx context.Context) error {
 	for wait := orderInterval; ctxtime.Sleep(ctx, wait); {
 		wait = orderInterval
@@ -221,8 +220,8 @@ func (n *Node) followHub(ctx context.Context) error {
 	return nil
 }
 
-// recordLevel makes the slots record a level that the data already have. It fails during a
-// trial.
+// recordLevel stores the station's data level in the update slots, to prevent a rollback to a version
+// that cannot read the data. It fails during a trial.
 func (n *Node) recordLevel(level uint8) error {
 	if level <= config.MaxLevel(n.Dir) {
 		return nil

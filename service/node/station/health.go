@@ -24,8 +24,8 @@ func (n *Node) health(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// trial returns the probe for an unconfirmed version. The probe writes the version to the
-// access lane and reads it back once; later calls only read.
+// trial returns the health check for a version on trial. The check writes the version to the access log
+// and reads it back once; later calls only read.
 func (n *Node) trial() func(context.Context) error {
 	var written atomic.Bool
 	return func(ctx context.Context) error {

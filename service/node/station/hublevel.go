@@ -8,9 +8,9 @@ import (
 	"tramxa/appliance/lib/cryptfile"
 )
 
-// hubLevelFile holds a hubLevel as JSON, in the encrypted folder lineDir. It lets a station
-// be finalized after a restart, or days after a courier's visit. The next welcome replaces
-// a lost or damaged file.
+// hubLevelFile is the encrypted JSON file that stores the hub's data levels. It lets a station be
+// finalized after a restart, or days after a courier's visit. The next welcome replaces a lost or
+// damaged file.
 const hubLevelFile = "level"
 
 // hubLevel holds the data levels from the hub's last welcome message.

@@ -189,7 +189,7 @@ func questionLines(list []columnmap.Question, lang string) []questionLine {
 	return out
 }
 
-// valueTexts returns the most frequent unrecognized values.
+// valueTexts returns the first 20 values in list as they are written in the imported file.
 func valueTexts(list []columnmap.Value) []string {
 	const most = 20
 	var out []string
@@ -221,7 +221,7 @@ func (n *Node) handleUndo(w http.ResponseWriter, r *http.Request) error {
 	began, q := time.Now(), r.URL.Query()
 	op, err := strconv.ParseUint(q.Get("op"), 10, 64)
 	if err != nil || op == 0 {
-		return cliout.Usagef("an operation is a number, as the import printed it")
+		return cliout.Usagef("the operation must be the number that the import printed")
 	}
 	actor, err := n.actor(r.Context(), q.Get("as"))
 	if err != nil {

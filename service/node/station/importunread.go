@@ -11,7 +11,7 @@ import (
 	"tramxa/appliance/exchange/importer"
 )
 
-// unread describes the parts of a file that were not imported as persons or their values.
+// unread describes the sheets, rows and columns of a file that the import skipped.
 type unread struct {
 	Aside    []asideLine    `json:"aside,omitempty"`    // rows that are not persons, and skipped sheets
 	Unused   []columnLine   `json:"unused,omitempty"`   // columns that have values and are not read
@@ -45,7 +45,7 @@ func unreadOf(p *columnmap.Plan, lang string) unread {
 	return u
 }
 
-// show prints what is not read. A preview has printed all columns already.
+// show prints what the import skipped. It omits the columns in a preview, which has printed them already.
 func (u unread) show(w io.Writer, in Language, preview bool) {
 	for i := 0; i < len(u.Unused) && !preview; i++ {
 		c := u.Unused[i]
@@ -93,7 +93,7 @@ func joinFirst(list []string) string {
 	return strings.Join(list, ", ")
 }
 
-// doubtLine is a row of a list of mục II whose person is not certain.
+// doubtLine is an imported row of health data (mục II) that could not be matched to exactly one person.
 type doubtLine struct {
 	refusalLine
 	Question   string          `json:"question"` // answer it with the ref of a candidate, or skip

@@ -10,10 +10,10 @@ import (
 	"tramxa/service/node/control"
 )
 
-// TaskTimeout is how long a task, from its start, can delay a restart, and how long a restart
-// waits in total. A full import takes ten minutes on the oldest PC, so a task that has run for
-// two hours is hung, and the pending version may fix it. An interrupted import keeps what it
-// saved and resumes when repeated.
+// TaskTimeout limits how long a long-running task can delay a restart, counted from the task's start,
+// and how long a restart waits in total. A full import takes ten minutes on the oldest PC, so a task
+// that has run for two hours is hung, and the pending update may fix it. An interrupted import keeps
+// what it saved and resumes when repeated.
 const TaskTimeout = 2 * time.Hour
 
 // LongTasks tracks the tasks that a restart for an update waits for: imports, undos, backups
@@ -95,7 +95,7 @@ func (l *LongTasks) restartIfDue() {
 	}
 }
 
-// due returns the restart to call now, or nil. l.mu must be held.
+// due returns the pending restart function if no task delays it any longer, or nil. l.mu must be held.
 func (l *LongTasks) due() (restart func(left []string), left []string) {
 	if l.restart == nil {
 		return nil, nil
@@ -115,7 +115,7 @@ func (l *LongTasks) due() (restart func(left []string), left []string) {
 	return restart, l.names(func(*longTask) bool { return true })
 }
 
-// names returns the sorted names of the running tasks that meant selects. l.mu must be held.
+// names returns the sorted names of the running tasks that pass the filter. l.mu must be held.
 func (l *LongTasks) names(meant func(*longTask) bool) (list []string) {
 	for w := range l.running {
 		if w.name != "" && meant(w) {

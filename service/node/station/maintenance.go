@@ -59,9 +59,9 @@ func NewMaintenance(r *Process, n *Node) (*Maintenance, error) {
 	return c, nil
 }
 
-// recordMachine records the start on this machine. A station that was moved from another
-// machine first gets a new ID prefix and installation ID, so that the hub can detect a clone.
-// If that fails, nothing is recorded and the next start retries.
+// recordMachine adds this start to the machine's history. A station that was moved from another machine
+// first gets a new mint and installation ID, so that the hub can detect a clone. If that fails, nothing
+// is recorded and the next start retries.
 func (c *Maintenance) recordMachine() {
 	if c.pc.Moved() {
 		c.n.log.Warn("this station last ran on another machine; the province must decide which of the two continues")

@@ -11,7 +11,7 @@ import (
 	"tramxa/service/node/config"
 )
 
-// askForMint makes the spoke ask the hub for a mint while this copy has no granted one, or
+// askForMint configures the spoke to request a mint from the hub while this installation has none, or
 // only a local one. o.Install must be set before the spoke runs.
 func (n *Node) askForMint(o *spoke.Options) {
 	o.MintRequest = func() (name [16]byte, waits bool) {

@@ -7,7 +7,7 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// Things that a station polls the hub for.
+// Topics for which a station polls the hub.
 const (
 	askCirculars = "circulars"
 	askReleases  = "releases"
@@ -34,13 +34,13 @@ type news struct {
 	tried   map[string]time.Time  // the last attempt, by this process's clock
 }
 
-// pollResult records that the station was up to date with the hub's version Word at the time At.
+// pollResult records a completed poll: the version that the hub had announced (Word), and the time.
 type pollResult struct {
 	Word string    `json:"word,omitempty"`
 	At   time.Time `json:"at"`
 }
 
-// heard records the version announced in a welcome.
+// heard records the version of the circulars and releases that the hub announced in a welcome.
 func (s *news) heard(word string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -53,7 +53,7 @@ func (s *news) last() spoke.Contact {
 	return s.contact
 }
 
-// due reports whether to poll the hub for what now. A true result counts as an attempt.
+// due reports whether to poll the hub for a topic now. A true result counts as an attempt.
 func (s *news) due(what string, metered bool, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -85,7 +85,7 @@ func (s *news) due(what string, metered bool, now time.Time) bool {
 	return true
 }
 
-// current reports whether the hub has announced no change since the last completed poll for what.
+// current reports whether the hub has announced no change since the last completed poll for a topic.
 func (s *news) current(what string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -93,7 +93,7 @@ func (s *news) current(what string) bool {
 	return answered && a.Word == s.version
 }
 
-// settled records that the station is up to date for what.
+// settled records that a poll of the hub for a topic has completed.
 func (s *news) settled(what string, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

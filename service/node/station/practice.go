@@ -96,7 +96,7 @@ func (b *practiceBook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	b.pages.ServeHTTP(w, r)
 }
 
-// live serves a page's websocket, which does not count as use of the commune.
+// live serves a practice page's websocket, which does not reset the practice commune's idle timer.
 func (b *practiceBook) live(w http.ResponseWriter, r *http.Request) {
 	if b.Node == nil {
 		http.Error(w, "closed", http.StatusServiceUnavailable)
@@ -142,9 +142,8 @@ func (p *Practice) Book(ctx context.Context) (*practiceBook, error) {
 
 var errPracticeStopped = errors.New("the station is stopping")
 
-// newest returns the directory of the newest complete commune, or of one to create. It removes
-// the leftovers of resets and power cuts, except for communes that are being closed. p.mu must
-// be held.
+// newest returns the directory of the newest complete practice commune, or of one to create. It removes
+// directories left by resets and power cuts, except those that are being closed. p.mu must be held.
 func (p *Practice) newest() (string, error) {
 	names, err := os.ReadDir(p.Dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -168,7 +167,7 @@ func (p *Practice) newest() (string, error) {
 	return filepath.Join(p.Dir, strconv.Itoa(max(best, 1))), nil
 }
 
-// start opens the commune in dir, creating it if necessary.
+// start opens the practice commune in dir, creating it if necessary.
 func (p *Practice) start(ctx context.Context, dir string) (*practiceBook, error) {
 	data := filepath.Join(dir, "station")
 	_, err := os.Stat(filepath.Join(dir, PracticeReady))
@@ -269,7 +268,7 @@ func (b *practiceBook) enter(ctx context.Context, u population.User) (string, er
 	return token, err
 }
 
-// user looks up a login. areas holds an area that a new collaborator may be given.
+// user looks up a login in the practice commune. areas holds an area to assign to a new collaborator.
 func (b *practiceBook) user(ctx context.Context, login string) (number uint32, role population.Role, areas []population.ID) {
 	_ = b.Node.View(ctx, func(v *register.View) error { // the next write reports any error
 		number = v.UserByLogin(login)

@@ -20,7 +20,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// headCode returns the journal's head code at seq, which is printed in the footer of sheets.
+// headCode returns the short code of the journal's hash chain at record seq, for the footer of printouts.
 func (n *Node) headCode(seq uint64) (string, error) {
 	return n.Store().Journal(journal.LaneRegister).HeadCodeAt(journal.Seq(seq))
 }
@@ -80,7 +80,7 @@ func a0Options(v *register.View, q url.Values) (o bookpages.A0Options, err error
 	if s := q.Get("collaborator"); s != "" {
 		n, err := strconv.ParseUint(s, 10, 32)
 		if err != nil || n == 0 {
-			return o, cliout.Usagef("--collaborator is the number of a user")
+			return o, cliout.Usagef("--collaborator must be a user number")
 		}
 		o.Scope.Collaborator = uint32(n)
 	}
@@ -91,7 +91,7 @@ func a0Options(v *register.View, q url.Values) (o bookpages.A0Options, err error
 	}
 	if s := q.Get("since"); s != "" {
 		if o.Since, err = population.ParseDate(s); err != nil {
-			return o, cliout.Usagef("--changed-since is a day such as 2026-03-31")
+			return o, cliout.Usagef("--changed-since must be a date such as 2026-03-31")
 		}
 	}
 	blank, err := strconv.ParseUint(q.Get("blank"), 10, 16)
@@ -166,7 +166,7 @@ type A0Line struct {
 	Problem json.RawMessage `json:"problem,omitempty"`
 }
 
-// HeadCodeResponse reports whether a printed head code matches the journal, and at which record.
+// HeadCodeResponse reports whether the code in a printout's footer matches the journal, and at which record.
 type HeadCodeResponse struct {
 	Known  bool      `json:"known"`
 	Record uint64    `json:"record"`

@@ -22,8 +22,7 @@ import (
 // operator approves the replacement, the hub reports this. The station fetches those records in
 // the background, closes briefly to rejoin the hub's history, and reopens.
 
-// behindError makes the station close and rejoin, because the hub has records of it that are
-// missing here.
+// A behindError reports that the hub has records that the station lacks. The station closes and rejoins.
 type behindError struct {
 	config config.Station
 	place  string
@@ -121,8 +120,8 @@ func (n *Node) fetchMissing(ctx context.Context) (store.Source, error) {
 	return kept, nil
 }
 
-// rejoin moves the closed station onto the hub's history while serving a placeholder page. A
-// failure changes nothing: the station reopens as it was and retries later.
+// rejoin applies the hub's records to the closed station while serving a placeholder page. A failure
+// changes nothing: the station reopens as it was and retries later.
 func (r *Process) rejoin(ctx context.Context, b *behindError) (*httpserver.StationServer, error) {
 	d, err := httpserver.Open(b.config, r.Dir, b.place, r.Log, io.Discard)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-// importOperation is the OperationBegun.What of an import.
+// importOperation is the value of OperationBegun.What that marks an operation as an import.
 const importOperation = "import"
 
 // branchImports tracks the imports of a branch. Their entries are not replayed, because only
@@ -22,7 +22,7 @@ func newBranchImports(from uint64) *branchImports {
 	return &branchImports{from: from, files: map[uint64]string{}, areas: map[population.ID]uint32{}}
 }
 
-// file reports whether op is an import, and returns the name of its file.
+// file reports whether operation op is an import, and returns the name of the imported file.
 func (b *branchImports) file(v *register.View, op uint64) (name string, ok bool) {
 	if op != 0 && op < b.from { // the import began before the branch
 		if o := v.Operation(op); o != nil && o.What == importOperation {

@@ -21,7 +21,7 @@ func (n *Node) handleReport(w http.ResponseWriter, r *http.Request) error {
 	}
 	asPDF := q.Get("format") == "pdf"
 	if asPDF && !o.Scope.Whole() {
-		return cliout.Usagef("--format pdf is for the whole commune")
+		return cliout.Usagef("--format pdf is available only for the whole commune")
 	}
 	var rep *report.Report
 	var paper bytes.Buffer

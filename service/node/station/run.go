@@ -61,7 +61,7 @@ func (r *Process) InspectMachine(ctx context.Context) (err error) {
 	return err
 }
 
-// Tune sizes the store's caches for the machine and forwards opening progress to the launcher.
+// Tune sets the cache sizes in o to suit the machine, and reports startup progress to the launcher.
 func (r *Process) Tune(o *appliance.Options) {
 	p := r.PC.Profile
 	o.View = store.ViewOptions{BlockCache: p.BlockCache, IndexCache: p.IndexCache, MemTable: p.MemTable}
@@ -71,7 +71,7 @@ func (r *Process) Tune(o *appliance.Options) {
 	}
 }
 
-// Run serves the station until ctx is done. d is nil, or the listeners that the setup left open.
+// Run serves the station until ctx is done. If d is not nil, Run reuses its listeners from the setup.
 func (r *Process) Run(ctx context.Context, d *httpserver.StationServer) error {
 	for {
 		err := r.openAndServe(ctx, d)
@@ -113,7 +113,7 @@ func (r *Process) openAndServe(ctx context.Context, d *httpserver.StationServer)
 	return Serve(ctx, n, d, r.Out)
 }
 
-// openTimeout limits keepAlive. An open that takes longer is considered hung.
+// openTimeout is how long a station may take to open before the launcher considers it hung.
 const openTimeout = 10 * time.Minute
 
 // keepAlive sends health reports to the launcher until opened is called. The launcher expects
@@ -169,8 +169,8 @@ var fullPage = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		"The disk of the station's PC is full, so the book cannot be opened. Nothing is lost. Remove files that are not the station's (films, pictures, downloads); the book opens automatically once there is space.", http.StatusServiceUnavailable)
 })
 
-// Serve runs all parts of a station until ctx is done or one fails. It closes d; the caller
-// must close n.
+// Serve runs a station's pages, sync and background jobs until ctx is done or one of them fails. It
+// closes d; the caller must close n.
 func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Writer) error {
 	defer d.Close()
 	ctx, stop := context.WithCancelCause(ctx)

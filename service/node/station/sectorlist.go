@@ -71,7 +71,7 @@ func parseListQuery(q url.Values) (list agencylist.List, day population.Date, er
 		for _, l := range agencylist.Lists() {
 			names = append(names, l.Name)
 		}
-		return list, day, cliout.Usagef("the lists are: %s", strings.Join(names, ", "))
+		return list, day, cliout.Usagef("unknown list; the lists are: %s", strings.Join(names, ", "))
 	}
 	if day, err = population.ParseDate(q.Get("date")); err != nil || !day.Exact() {
 		return list, day, cliout.Usagef("--date is a day such as 2026-12-31")

@@ -82,8 +82,7 @@ func (s schedule) pollAt(last time.Time) time.Time {
 	return end
 }
 
-// evening returns the first end of a working day after the given time. known is false while the
-// clock is not trusted.
+// evening returns the end of the next working day after the given time, or false if the clock is untrusted.
 func (s schedule) evening(after time.Time) (end time.Time, known bool) {
 	if _, trusted := s.clock.Now(); !trusted {
 		return time.Time{}, false

@@ -34,7 +34,7 @@ func (n *Node) Populate(ctx context.Context, c *synthetic.Commune, show *cliout.
 }
 
 // ErrRefused is wrapped by RecordConfirmed when the rules reject the entries.
-var ErrRefused = errors.New("the rules reject")
+var ErrRefused = errors.New("the validation rules rejected the entries")
 
 // RecordConfirmed records entries as the head of the station and confirms all soft findings. It
 // is meant for generated entries.

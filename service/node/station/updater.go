@@ -79,7 +79,7 @@ func (u *Updater) Run(ctx context.Context) error {
 	}
 }
 
-// round looks for a release and installs the hub's offer if it is night, the release is
+// round checks for a release and installs the one that the hub offers if it is night, the release is
 // overdue, or a user asked. A release on a USB drive is installed only by Apply.
 func (u *Updater) round(ctx context.Context, byHand bool) error {
 	if err := u.findRelease(ctx, byHand); err != nil {
@@ -94,7 +94,7 @@ func (u *Updater) round(ctx context.Context, byHand bool) error {
 	return u.install(ctx, o, byHand)
 }
 
-// night is IsNight for the current time. It always returns true if the clock is not trusted.
+// night reports whether the nightly update window is open. It returns true if the clock is not trusted.
 func (u *Updater) night(after time.Duration) bool {
 	now, trusted := u.n.Clock().Time()
 	return !trusted || IsNight(now, after)
@@ -109,7 +109,7 @@ func (u *Updater) overdue(r update.Release) bool {
 
 const maxNightWait = 7 * 24 * time.Hour
 
-// IsNight reports whether now is between 22:00 plus after and 05:00 in Vietnam.
+// InUpdateWindow reports whether now is between 22:00, plus the given delay, and 05:00 in Vietnam.
 func IsNight(now time.Time, after time.Duration) bool {
 	const long = (nightEnds + 24 - nightBegins) * time.Hour
 	now = now.In(clock.Country)
@@ -200,7 +200,7 @@ func (u *Updater) queryHub(ctx context.Context) (*Offer, error) {
 	}
 	r, err := trust.Verify(offer.Manifest, offer.Signatures)
 	if err != nil {
-		return nil, fmt.Errorf("the province's offer: %w", err)
+		return nil, fmt.Errorf("verify the release that the hub offers: %w", err)
 	}
 	if _, err := u.store.Check(r, update.Choice{}); err != nil {
 		if no := update.AsRefusal(err); no != nil && no.Reason != update.ReasonFailed { // a rollback is reported separately

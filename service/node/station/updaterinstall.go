@@ -86,7 +86,7 @@ func (u *Updater) fetchAll(ctx context.Context, client *spoke.Updates, parts []u
 	return nil
 }
 
-// fetch downloads one part, resuming an earlier attempt.
+// fetch downloads one file of a release from the hub, resuming an earlier attempt.
 func (u *Updater) fetch(ctx context.Context, client *spoke.Updates, p update.Part) error {
 	in, err := u.store.Incoming(p)
 	if err != nil {

@@ -42,9 +42,8 @@ func (u *Updater) status() adminpages.UpdateStatus {
 	return out
 }
 
-// check, Apply and rollBack implement the buttons of the update page.
-//
-// check ignores a connection failure if a USB drive has a new version.
+// check looks for a new release for the update page. It ignores a connection failure if a USB drive has
+// a new version.
 func (u *Updater) check(ctx context.Context) error {
 	err := u.findRelease(ctx, true)
 	u.mu.Lock()

@@ -13,8 +13,8 @@ import (
 // partitions as the binary has two slots. A privileged systemd unit writes them; the station
 // only downloads the parts and confirms the new root.
 
-// rootTrial is how long the station must serve before the new root is confirmed, the same as
-// the trial of a binary.
+// rootTrial is how long the station must serve before an updated root file system is confirmed. The
+// trial of a binary is equally long.
 const rootTrial = 3 * time.Minute
 
 // onImage reports whether this machine runs tramxa's image.
@@ -23,7 +23,7 @@ func onImage() bool {
 	return err == nil
 }
 
-// confirmRoot confirms the running root once the station has served for rootTrial and is
+// confirmRoot confirms an updated root file system once the station has served for rootTrial and is
 // healthy. It retries on failure.
 func (u *Updater) confirmRoot(ctx context.Context) {
 	if !onImage() {

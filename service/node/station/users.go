@@ -72,7 +72,7 @@ func (n *Node) handleAddUser(w http.ResponseWriter, r *http.Request) error {
 	}
 	role, ok := roleNames[req.Role]
 	if !ok {
-		return cliout.Usagef("--role is head, officer, collaborator, technician or auditor")
+		return cliout.Usagef("--role must be head, officer, collaborator, technician or auditor")
 	}
 	if req.Name == "" {
 		return cliout.Usagef("--name says who the user is, as on paper")

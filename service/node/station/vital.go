@@ -15,8 +15,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// VitalRequest is the request body of 'station certificates': the parsed certificates and those
-// to confirm.
+// CertificatesRequest holds the birth and death certificates to read, and the IDs of those to confirm.
 type VitalRequest struct {
 	Papers           []vitalcert.Certificate
 	Confirm          []string // certificate IDs

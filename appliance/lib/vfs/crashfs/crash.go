@@ -7,9 +7,8 @@ import (
 	"slices"
 )
 
-// Crash simulates a power failure, either now or at the call chosen by CutAt, and uses rng to
-// pick one of the possible disk states. It invalidates all open files and clears all faults
-// except the quota.
+// Crash simulates a power failure, now or at the call chosen by CutPowerAt, and uses rng to pick one of
+// the possible disk states. It invalidates all open files and clears all faults except the quota.
 func (f *FS) Crash(rng *rand.Rand) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -2,10 +2,10 @@ package crashfs
 
 import "slices"
 
-// Op is a kind of call that changes the disk. Only these are counted.
+// An Op is a kind of call that modifies the disk, such as a write, sync or rename.
 type Op uint8
 
-// The counted calls.
+// The modifying calls, at which faults can be injected.
 const (
 	OpCreate Op = iota // OpenFile of a new file
 	OpWrite
@@ -28,8 +28,8 @@ type faults struct {
 	err    error
 }
 
-// hit counts a call and returns the error that it must fail with, if any. skip means that the
-// call has no effect. If the power fails during a call, Crash decides its effect.
+// hit counts a modifying call and returns the error injected for it, if any. skip means that the call
+// has no effect. If the power fails during a call, Crash decides its effect.
 func (f *faults) hit(op Op) (skip bool, err error) {
 	if f.off {
 		return true, ErrPower
@@ -47,23 +47,23 @@ func (f *faults) hit(op Op) (skip bool, err error) {
 	return false, nil
 }
 
-// FailAt makes the n-th call from now (1 is the next) return err, once. If ops are given, only
-// those calls count. An n of 0 cancels the fault.
+// FailAt makes the n-th modifying call from now (1 is the next) return err, once. If ops are given,
+// only those calls count. An n of 0 cancels the fault.
 func (f *FS) FailAt(n int, err error, ops ...Op) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.fault.failIn, f.fault.err, f.fault.failOf = n, err, ops
 }
 
-// CutAt schedules a power failure during the n-th counted call from now. That call and all
-// later ones return ErrPower until Crash is called.
+// CutPowerAt schedules a power failure during the n-th write, sync, rename or other modifying call from
+// now. That call and all later ones return ErrPower until Crash is called.
 func (f *FS) CutAt(n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.fault.cutAt = f.fault.calls + n
 }
 
-// Calls returns the number of counted calls so far.
+// ModifyingCalls returns the number of writes, syncs, renames and other modifying calls so far.
 func (f *FS) Calls() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -16,7 +16,7 @@ type file struct {
 	closed     bool
 }
 
-// ready must be called with the lock held.
+// ready returns an error if the file is closed or stale or the power is off. FS.mu must be held.
 func (h *file) ready(op string) error {
 	switch {
 	case h.closed:

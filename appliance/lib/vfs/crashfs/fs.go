@@ -28,7 +28,7 @@ type Options struct {
 	Quota int64  // bytes; 0 no limit
 }
 
-// FS is the file system. Its methods may be called from any goroutine.
+// An FS is an in-memory file system that simulates power failures. It is safe for concurrent use.
 type FS struct {
 	mu         sync.Mutex
 	rng        *rand.Rand
@@ -153,7 +153,6 @@ func (f *FS) Rename(oldname, newname string) error {
 	return nil
 }
 
-// renameDir moves a directory in one step.
 func (f *FS) renameDir(oldname, newname string) error {
 	if _, there := f.names[newname]; there || f.dirs[newname] || !f.dirs[path.Dir(newname)] {
 		return pathError("rename", newname, fs.ErrExist)
@@ -278,7 +277,7 @@ func (f *FS) SyncDir(dir string) error {
 	return nil
 }
 
-// settle makes a change durable.
+// settle makes a pending creation, rename or removal durable.
 func (f *FS) settle(c dirChange) {
 	if c.node == nil && c.from != "" && c.to != "" {
 		move(f.onDisk, c.from, c.to)

@@ -22,7 +22,7 @@ func (m *image) clone() *image {
 	return c
 }
 
-// readAt fills p from off, as zero beyond the end.
+// readAt fills p from offset off. Bytes beyond the end of the file read as zero.
 func (m *image) readAt(p []byte, off int64) {
 	for len(p) > 0 {
 		n, at := off/pageLen, off%pageLen

@@ -35,7 +35,7 @@ type Change struct {
 	entry   population.LayoutAdopted
 }
 
-// Form describes a form that the circular changes.
+// FormChange describes how a circular changes one report form.
 type Form struct {
 	Form    string            `json:"form"`
 	Layout  string            `json:"layout"`
@@ -45,7 +45,7 @@ type Form struct {
 	Dropped []string          `json:"dropped,omitempty"`
 }
 
-// Code describes a code that is added, renamed or expired.
+// CodeChange describes an item of a code list that a circular adds, renames or expires.
 type Code struct {
 	List    codelist.List   `json:"list"`
 	Code    population.Code `json:"code"`
@@ -155,7 +155,7 @@ type key struct {
 	code population.Code
 }
 
-// count adds to codes the number of active persons who have each code.
+// count adds to each value in codes the number of current residents who have that code.
 func count(v *register.View, codes map[key]int) error {
 	add := func(l codelist.List, code population.Code) {
 		if _, ends := codes[key{l, code}]; ends {

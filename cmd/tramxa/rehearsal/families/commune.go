@@ -102,8 +102,8 @@ type Commune struct {
 	serial  int
 }
 
-// New returns a commune of about the given size on January 1. Its register opens on the first
-// day of the month opening.
+// New returns a commune of about the given number of persons, as of January 1 of year. Its register
+// starts on the first day of the opening month.
 func New(seed uint64, persons, areas, year int, opening time.Month) *Commune {
 	c := &Commune{r: rand.New(rand.NewPCG(seed, 16)), year: year, opening: opening, figures: make(map[time.Month]map[int]int)}
 	for n := range areas {
@@ -194,7 +194,7 @@ func (p *Person) living() (sons, daughters int) {
 	return sons, daughters
 }
 
-// using returns the method of a woman and her husband.
+// using returns the contraceptive method that a woman or her husband uses.
 func (p *Person) using() int {
 	if p.method == None && p.pregnancy == nil && p.Marital == Married && p.Spouse.method == Vasectomy {
 		return Vasectomy

@@ -81,7 +81,7 @@ func (c *Commune) PlantDuplicates(share float64) (planted []Duplicate) {
 	return planted
 }
 
-// miswrite changes the name or the birthday of a copy, or both, or neither.
+// miswrite randomly corrupts a duplicate's name and birth date, and returns the kinds of error made.
 func (c *Commune) miswrite(p *Person) (kinds []string) {
 	if c.chance(0.45) {
 		kind := pick(c, "no marks", "telex", "middle name", "tone", "letter")

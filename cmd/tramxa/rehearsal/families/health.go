@@ -37,7 +37,8 @@ func (c *Commune) deliver(mother *Person, day time.Time) {
 	}
 }
 
-// screen writes a screening for the diseases first to basic, or first to all.
+// screen adds a slip row for a health screening. The basic screening covers the disease codes from
+// first to basic, and the full one those from first to all.
 func (c *Commune) screen(p *Person, table int, tag string, first, basic, all int) {
 	_, day := c.day()
 	row := c.write(table, p.Home, p, "date", day)

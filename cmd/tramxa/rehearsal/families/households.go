@@ -35,7 +35,7 @@ func wed(a, b *Person, day time.Time) {
 	a.Spouse, b.Spouse, a.Marital, b.Marital, a.wed, b.wed = b, a, Married, Married, day, day
 }
 
-// couple marries p to a new spouse some time ago and gives them the children of those years.
+// couple gives p a new spouse, a wedding date in the past, and the children born since.
 func (c *Commune) couple(a *Area, p *Person) (husband, wife *Person) {
 	husband, wife = p, c.spouseFor(a, p)
 	if !p.Male {

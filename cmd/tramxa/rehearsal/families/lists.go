@@ -13,11 +13,11 @@ func cross(is bool) string {
 
 func yes(is bool) string { return map[bool]string{true: "Có", false: "Không"}[is] }
 
-// Book returns the commune's list of persons as an office keeps it: a title, the household
-// number on the head's line only, crosses for the sex, and a total after each area. It has
-// no ids and names no mother or spouse.
+// PersonList returns the commune's list of persons as an office keeps it: a title, the household number
+// on the head's line only, crosses for the sex, and a total after each area. It has no ids and names no
+// mother or spouse.
 //
-// Each person of twice also has a line in the household given for it.
+// The map twice adds duplicates: each person in it is also listed in the household that is its key.
 func (c *Commune) Book(twice map[*Household]*Person) [][]string {
 	rows := [][]string{
 		{"DANH SÁCH NHÂN KHẨU XÃ IA GRAI"}, {},
@@ -57,7 +57,7 @@ func (c *Commune) Book(twice map[*Household]*Person) [][]string {
 	return rows
 }
 
-// relationNow returns the relation of a member who is not the head.
+// relationNow returns a household member's current relation to the head.
 func (c *Commune) relationNow(p *Person) string {
 	h := p.Home
 	if m := p.Mother; p.Born.Year() == c.year && (m == h.Head || m.Relation == "Vợ" || m.Relation == "Chủ hộ") {

@@ -23,7 +23,7 @@ const (
 	WrongSex   = -2 // Who's birth was keyed with the wrong sex
 )
 
-// An event is what the tally counts. Tags name the rows that it belongs to.
+// An event is an occurrence, such as a birth, that Tally counts. Its tags select the report lines.
 type event struct {
 	month time.Month // in which it is reported
 	who   *Person
@@ -229,7 +229,7 @@ func (c *Commune) leave(p *Person) {
 	}
 }
 
-// officeWork draws the figures that only the office knows, by the codes of its page.
+// officeWork generates the month's figures that the officer enters by hand, keyed by their field codes.
 func (c *Commune) officeWork() {
 	f := make(map[int]int)
 	for _, code := range []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 12, 13, 19, 20, 21, 22, 23, 24, 25} {

@@ -8,7 +8,7 @@ import (
 
 const jarai = "Gia Rai"
 
-// Repeated words are drawn more often.
+// Words for generating names. A word that is listed several times is chosen more often.
 var (
 	surnames = strings.Fields(`Nguyễn Nguyễn Nguyễn Nguyễn Nguyễn Nguyễn Nguyễn Nguyễn Nguyễn Nguyễn Nguyễn Trần Trần Trần Lê Lê Lê Phạm Phạm
 		Hoàng Huỳnh Phan Vũ Võ Đặng Bùi Đỗ Hồ Ngô Dương Lý Trương Đinh Tòng Mai`)
@@ -40,7 +40,7 @@ func (c *Commune) familyName(a *Area) string {
 	return pick(c, surnames...)
 }
 
-// person returns someone who lives nowhere yet.
+// person returns a new person who belongs to no household yet.
 func (c *Commune) person(a *Area, family string, male bool, born time.Time) *Person {
 	p := &Person{Male: male, Born: born, Marital: Single, family: family}
 	switch {
@@ -69,7 +69,7 @@ func (c *Commune) person(a *Area, family string, male bool, born time.Time) *Per
 	return p
 }
 
-// adult returns someone of the given age from an unrelated family.
+// adult returns a new person of the given age from an unrelated family.
 func (c *Commune) adult(a *Area, male bool, age int) *Person {
 	return c.person(a, c.familyName(a), male, c.today().AddDate(-age, 0, -c.r.IntN(364)))
 }

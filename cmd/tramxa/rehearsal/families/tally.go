@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// lines maps each numbered line of the three forms to what it counts: a key of stock or office,
-// or else an event tag.
+// lines maps each numbered line of the three DSX reports to what it counts: a population count, a
+// figure entered by hand, or an event tag.
 var lines = map[string]string{
 	"01-DSX": `1 birth; 1.1 boy; 1.2 girl; 1.3 birth order 2; 1.4 birth order 3; 1.5 young mother; 2 expecting;
 		3 start 1; 3.1 replace 1; 4 stop 1; 5 start 2; 6 start 3; 7 start 7; 7.1 replace 7; 8 stop 7`,
@@ -32,8 +32,8 @@ var lines = map[string]string{
 		42 budget; 42.1 sum 21; 42.2 sum 22; 42.3 sum 23; 43 sum 24`,
 }
 
-// Tally returns the numbered lines of a form for the months from through to. Population counts
-// are those of the last simulated day.
+// Tally returns the expected value of each numbered line of a report for a range of months, inclusive.
+// Population counts are those of the last simulated day.
 func (c *Commune) Tally(form string, from, to time.Month) map[string]int {
 	counts := c.stock()
 	c.office(counts, from, to)
@@ -118,7 +118,7 @@ func (c *Commune) office(n map[string]int, from, to time.Month) {
 	n["budget"] = n["sum 21"] + n["sum 22"] + n["sum 23"]
 }
 
-// Figures returns the office's own figures for some months, by the codes of its page.
+// ManualFigures returns the figures that the officer enters by hand for a range of months, by field code.
 func (c *Commune) Figures(from, to time.Month) map[int]int {
 	n, figures := make(map[string]int), make(map[int]int)
 	c.office(n, from, to)

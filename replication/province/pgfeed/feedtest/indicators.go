@@ -15,7 +15,7 @@ import (
 //go:embed indicators.sql
 var indicatorsSQL string
 
-// Counted is an indicator computed by SQL.
+// Counted is the value of a population indicator as computed in SQL.
 type Counted struct {
 	Count int      `json:"count"` // the numerator
 	Value *float64 `json:"value"` // nil: the denominator is 0
@@ -28,7 +28,7 @@ func (c Counted) String() string {
 	return fmt.Sprintf("%v (%d)", *c.Value, c.Count)
 }
 
-// Is reports whether f has the same numerator, and the same value to nine digits.
+// Is reports whether the hub's figure f has the same numerator as c, and the same value to nine digits.
 func (c Counted) Is(f indicator.Figure) bool {
 	return c.Count == f.Count && f.Known == (c.Value != nil) && (!f.Known || math.Abs(*c.Value-f.Value) <= 1e-9*math.Abs(f.Value))
 }
