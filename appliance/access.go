@@ -71,7 +71,7 @@ func (s *Station) LogAccess(ctx context.Context, actor uint32, l AccessEvent) er
 		return err
 	}
 	now, trusted := s.clock.Time()
-	return s.store.Access(ctx, journal.Draft{
+	return s.store.AppendAccess(ctx, journal.Draft{
 		Envelope: journal.Envelope{Class: journal.ClassOrdinary, Trusted: trusted, At: now.Unix(), Kind: KindAccess, Version: accessVersion, Actor: actor},
 		Body:     body,
 	})

@@ -92,7 +92,7 @@ func trustedStamps(ctx context.Context, s *store.Store, after journal.Seq) (stam
 	head, _ := j.Head()
 	err = j.Read(ctx, max(head, newest)-newest+1, func(r journal.Record) error {
 		if e, err := r.Envelope(); err == nil && e.Trusted && r.Seq > after {
-			stamps = append(stamps, clock.Stamp(e.At, e.Offset))
+			stamps = append(stamps, clock.RecordTime(e.At, e.Offset))
 		}
 		return nil
 	})

@@ -47,7 +47,7 @@ func (s *Station) SelfTest(ctx context.Context, version string) error {
 	w.String(version)
 	body := w.Tuple()
 	now, trusted := s.clock.Time()
-	err := s.store.Access(ctx, journal.Draft{
+	err := s.store.AppendAccess(ctx, journal.Draft{
 		Envelope: journal.Envelope{Class: journal.ClassOrdinary, Trusted: trusted, At: now.Unix(), Kind: KindProgram, Version: programVersion},
 		Body:     body,
 	})

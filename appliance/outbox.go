@@ -55,7 +55,7 @@ func (o Outbox) SetAckedByCourier(ctx context.Context, seq journal.Seq, hash jou
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	o.s.clock.Observe(hubTime)
+	o.s.clock.ObservePastHubTime(hubTime)
 	if now, _ := o.s.clock.Time(); hubTime.Before(clock.Earliest) || hubTime.After(now) {
 		hubTime = now
 	}

@@ -42,7 +42,7 @@ func open(t *testing.T, o appliance.Options) *appliance.Station {
 func at(when time.Time) func() time.Time { return func() time.Time { return when } }
 
 // firstUser records a station's first user.
-func firstUser(t *testing.T, s *appliance.Station, actor uint32) registrar.Answer {
+func firstUser(t *testing.T, s *appliance.Station, actor uint32) registrar.Result {
 	t.Helper()
 	a, err := s.Registrar().Record(context.Background(), actor, registrar.Command{
 		Key: registrar.Key{Device: 1, Seq: 1},

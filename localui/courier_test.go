@@ -71,11 +71,11 @@ func TestLateFileCounts(t *testing.T) {
 		o.Courier = lateCourier{stationCourier{w}, results}
 	}).WithUsers().Login("nam")
 	page := b.Upload("/mang-di/tra-loi", []byte("x")).Is(http.StatusOK).
-		Has("⚠ Đã đọc tệp của máy cũ. Vừa ghi lại: 2 việc. Sổ đã có sẵn: 1 việc. Chưa ghi được: 4 việc.", `href="/ghi-lai"`)
+		MustContain("⚠ Đã đọc tệp của máy cũ. Vừa ghi lại: 2 việc. Sổ đã có sẵn: 1 việc. Chưa ghi được: 4 việc.", `href="/ghi-lai"`)
 	if strings.Contains(page.Body, "note good") {
 		t.Error("the page reports success although entries were not recorded")
 	}
-	b.Upload("/mang-di/tra-loi", []byte("x")).Is(http.StatusOK).Has("✓ Đã đọc tệp của máy cũ. Vừa ghi lại: 0 việc. Sổ đã có sẵn: 7 việc. Chưa ghi được: 0 việc.")
+	b.Upload("/mang-di/tra-loi", []byte("x")).Is(http.StatusOK).MustContain("✓ Đã đọc tệp của máy cũ. Vừa ghi lại: 0 việc. Sổ đã có sẵn: 7 việc. Chưa ghi được: 0 việc.")
 }
 
 // hubCourier implements courier files for the hub's pages, on the current leader.
@@ -108,14 +108,14 @@ func TestCourierFileRoundTrip(t *testing.T) {
 	far.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.RegisterStation(ctx, known, "Ia Grai") })
 
 	officer := w.Login("nam")
-	officer.Get("/trang-thai").Is(http.StatusOK).Has("Không có mạng?")
-	page := officer.Get("/mang-di").Is(http.StatusOK).Has("bản ghi tỉnh chưa có")
-	file := officer.Post("/mang-di", page.Hidden()).Is(http.StatusOK)
+	officer.Get("/trang-thai").Is(http.StatusOK).MustContain("Không có mạng?")
+	page := officer.Get("/mang-di").Is(http.StatusOK).MustContain("bản ghi tỉnh chưa có")
+	file := officer.Post("/mang-di", page.HiddenFields()).Is(http.StatusOK)
 	if got := file.Header.Get("Content-Disposition"); got != `attachment; filename="tram-7-gui-tinh.tramxa-thu"` {
 		t.Errorf("the file is called %s", got)
 	}
-	officer.Upload("/mang-di/tra-loi", []byte(file.Body)).Is(http.StatusUnprocessableEntity).Has("Đây là tệp gửi đi")
-	officer.Upload("/mang-di/tra-loi", []byte("một bức ảnh")).Is(http.StatusUnprocessableEntity).Has("không phải của tramxa")
+	officer.Upload("/mang-di/tra-loi", []byte(file.Body)).Is(http.StatusUnprocessableEntity).MustContain("Đây là tệp gửi đi")
+	officer.Upload("/mang-di/tra-loi", []byte("một bức ảnh")).Is(http.StatusUnprocessableEntity).MustContain("không phải của tramxa")
 
 	pages, err := hubpages.New(hubpages.Options{Board: &board{w}, Courier: hubCourier{far}, Auth: w.Auth, Place: "Tỉnh Gia Lai", Now: func() time.Time { return pagetest.Start }})
 	if err != nil {
@@ -124,8 +124,8 @@ func TestCourierFileRoundTrip(t *testing.T) {
 	srv := httptest.NewServer(pages)
 	defer srv.Close()
 	operator := (&pagetest.Station{Station: w.Station, Auth: w.Auth, Now: w.Now, Server: srv}).Login("nam")
-	operator.Upload("/mang-den", []byte(file.Body[:len(file.Body)/2])).Is(http.StatusUnprocessableEntity).Has("Không nhận được tệp này")
-	done := operator.Upload("/mang-den", []byte(file.Body)).Is(http.StatusOK).Has("Trạm 7: tỉnh đã có", "Tải tệp trả lời")
+	operator.Upload("/mang-den", []byte(file.Body[:len(file.Body)/2])).Is(http.StatusUnprocessableEntity).MustContain("Không nhận được tệp này")
+	done := operator.Upload("/mang-den", []byte(file.Body)).Is(http.StatusOK).MustContain("Trạm 7: tỉnh đã có", "Tải tệp trả lời")
 	m := regexp.MustCompile(`data:application/octet-stream;base64,([^"]+)`).FindStringSubmatch(done.Body)
 	if m == nil {
 		t.Fatal("the page has no answer to download")
@@ -134,5 +134,5 @@ func TestCourierFileRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	officer.Upload("/mang-di/tra-loi", back).Is(http.StatusOK).Has("Tỉnh đã có", "Tỉnh đã có đủ")
+	officer.Upload("/mang-di/tra-loi", back).Is(http.StatusOK).MustContain("Tỉnh đã có", "Tỉnh đã có đủ")
 }

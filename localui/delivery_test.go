@@ -28,7 +28,7 @@ func TestForgottenAndReplacedStationsShowHints(t *testing.T) {
 	for _, line := range []string{pagekit.LineStopped, pagekit.LineNone} {
 		state.Store([2]string{line, pagekit.StoppedForgotten})
 		for _, path := range []string{"/trang-thai", "/mang-di"} {
-			page := b.Get(path).Is(http.StatusOK).Has("Cần xử lý", "Sổ tại trạm vẫn còn đủ", "giấy mời cho đúng trạm số 7", "registration.json")
+			page := b.Get(path).Is(http.StatusOK).MustContain("Cần xử lý", "Sổ tại trạm vẫn còn đủ", "giấy mời cho đúng trạm số 7", "registration.json")
 			if strings.Contains(page.Body, "chưa gửi lần nào") {
 				t.Errorf("%s says that the station never sent", path)
 			}
@@ -36,5 +36,5 @@ func TestForgottenAndReplacedStationsShowHints(t *testing.T) {
 		}
 	}
 	state.Store([2]string{pagekit.LineStopped, pagekit.StoppedReplaced})
-	pagetest.CheckPage(t, b.Get("/trang-thai").Is(http.StatusOK).Has("Cần xử lý", "Đừng ghi sổ ở đây nữa", "máy khác đã thay máy này"), "vi")
+	pagetest.CheckPage(t, b.Get("/trang-thai").Is(http.StatusOK).MustContain("Cần xử lý", "Đừng ghi sổ ở đây nữa", "máy khác đã thay máy này"), "vi")
 }

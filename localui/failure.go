@@ -10,9 +10,9 @@ import (
 	"tramxa/appliance/lib/i18n"
 )
 
-// Failure returns a localized message for err. An i18n.Error is shown as is; other errors are
+// ErrorMessage returns a localized message for err. An i18n.Error is shown as is; other errors are
 // reduced to their class, because their text is English. The caller logs err.
-func (w Words) Failure(err error) string {
+func (w Localizer) ErrorMessage(err error) string {
 	if refusal, ok := errors.AsType[*i18n.Error](err); ok {
 		return refusal.In(w.Lang)
 	}
@@ -32,9 +32,9 @@ func (w Words) Failure(err error) string {
 
 // DetailedErrorMessage is ErrorMessage followed by the error's own text. It is for technicians' pages,
 // such as the setup, where there is no log to read yet.
-func (w Words) FailureDetail(err error) string {
+func (w Localizer) DetailedErrorMessage(err error) string {
 	if errors.As(err, new(*i18n.Error)) {
-		return w.Failure(err)
+		return w.ErrorMessage(err)
 	}
-	return w.Failure(err) + " " + w.Text("failure.detail", "error", err.Error())
+	return w.ErrorMessage(err) + " " + w.Text("failure.detail", "error", err.Error())
 }

@@ -14,10 +14,10 @@ import (
 // twenty has about 6 kB.
 const MaxBody = 64 << 10
 
-// Guard wraps next with the checks common to all pages. It rejects unknown Host names (against
+// WithRequestChecks wraps next with the checks common to all pages. It rejects unknown Host names (against
 // DNS rebinding), cross-origin writes, and plain HTTP from other machines. It also limits the
 // body size and sets the security headers.
-func Guard(hosts []string, next http.Handler) http.Handler {
+func WithRequestChecks(hosts []string, next http.Handler) http.Handler {
 	protection := http.NewCrossOriginProtection()
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "phiếu gửi từ trang khác, không được nhận / cross-origin request refused", http.StatusForbidden)

@@ -80,10 +80,10 @@ func TestBodiesAreBounded(t *testing.T) {
 	ids := w.AddFamily()
 	b := w.Login("nam")
 	f := url.Values{"ho": {ids[0].String()}, "note": {strings.Repeat("a", 70<<10)}}
-	head := w.Head()
-	b.Post("/ghi/sinh", f).Is(http.StatusRequestEntityTooLarge).Has("quá lớn")
+	head := w.LastSeq()
+	b.Post("/ghi/sinh", f).Is(http.StatusRequestEntityTooLarge).MustContain("quá lớn")
 	w.NewBrowser().Post("/dang-nhap", f).Is(http.StatusRequestEntityTooLarge)
-	if w.Head() != head {
+	if w.LastSeq() != head {
 		t.Fatal("recorded")
 	}
 }
@@ -154,7 +154,7 @@ func TestFirstPageIsSmall(t *testing.T) {
 }
 
 func TestHelpPageHasNothingElse(t *testing.T) {
-	h, err := localui.NewHelp(localui.HelpOptions{Place: "Xã Ia Grai", Addresses: []string{"https://192.168.1.10:8443"}, Fingerprint: "AB12 CD34", Hosts: []string{"192.168.1.10"}})
+	h, err := localui.NewHelpHandler(localui.HelpOptions{Place: "Xã Ia Grai", Addresses: []string{"https://192.168.1.10:8443"}, Fingerprint: "AB12 CD34", Hosts: []string{"192.168.1.10"}})
 	if err != nil {
 		t.Fatal(err)
 	}

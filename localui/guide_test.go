@@ -12,15 +12,15 @@ import (
 func TestGuide(t *testing.T) {
 	w := pagetest.New(t)
 	visitor := w.NewBrowser()
-	visitor.Get(guide.Prefix).Is(http.StatusOK).Has("<h1>Dành cho viên chức dân số xã</h1>") // before the first account exists
+	visitor.Get(guide.Prefix).Is(http.StatusOK).MustContain("<h1>Dành cho viên chức dân số xã</h1>") // before the first account exists
 
 	w.WithUsers()
-	visitor.Get("/dang-nhap").Has(`href="/tro-giup/vien-chuc"`)
-	page := visitor.Get("/tro-giup/vien-chuc/su-co").Is(http.StatusOK).Has(`<h2 id="quên-mật-khẩu">`)
+	visitor.Get("/dang-nhap").MustContain(`href="/tro-giup/vien-chuc"`)
+	page := visitor.Get("/tro-giup/vien-chuc/su-co").Is(http.StatusOK).MustContain(`<h2 id="quên-mật-khẩu">`)
 	if csp := page.Header.Get("Content-Security-Policy"); !strings.Contains(csp, "default-src 'self'") || strings.Contains(page.Body, "<script") {
 		t.Errorf("the guide has a script or the wrong CSP: %q", csp)
 	}
-	visitor.Get("/tro-giup/../dia-ban").Has(`name="_password"`)
+	visitor.Get("/tro-giup/../dia-ban").MustContain(`name="_password"`)
 
-	w.Login("nam").Get("/bien-dong").Has(`href="` + guide.URL("/bien-dong") + `"`)
+	w.Login("nam").Get("/bien-dong").MustContain(`href="` + guide.URL("/bien-dong") + `"`)
 }

@@ -20,9 +20,9 @@ type HelpOptions struct {
 	Log *slog.Logger
 }
 
-// NewHelp returns the handler for the LAN's plain HTTP port. Its page shows the station's HTTPS
+// NewHelpHandler returns the handler for the LAN's plain HTTP port. Its page shows the station's HTTPS
 // addresses and certificate fingerprint.
-func NewHelp(o HelpOptions) (http.Handler, error) {
+func NewHelpHandler(o HelpOptions) (http.Handler, error) {
 	if o.Now == nil && (len(o.Addresses) == 0 || o.Fingerprint == "") {
 		return nil, errors.New("localui: HelpOptions needs either Now, or both Addresses and Fingerprint")
 	}
@@ -38,7 +38,7 @@ func NewHelp(o HelpOptions) (http.Handler, error) {
 		return nil, err
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
-		if len(o.Hosts) > 0 && !allowedHost(Lower(o.Hosts), q.Host) {
+		if len(o.Hosts) > 0 && !allowedHost(LowerAll(o.Hosts), q.Host) {
 			setHeaders(w.Header())
 			http.Error(w, "địa chỉ này không phải của trạm / this address is not the station's", http.StatusMisdirectedRequest)
 			return
@@ -93,8 +93,8 @@ func (l PublicPage) Handler() (http.Handler, error) {
 	}), nil
 }
 
-// Lower returns a copy of list in lower case.
-func Lower(list []string) []string {
+// LowerAll returns a copy of list in lower case.
+func LowerAll(list []string) []string {
 	out := make([]string, len(list))
 	for i, s := range list {
 		out[i] = strings.ToLower(s)

@@ -25,12 +25,12 @@ func TestHubPages(t *testing.T) {
 	}
 	w.Server.Config.Handler = hub
 	b := w.Login("huong")
-	page := b.Get("/").Is(http.StatusOK).Has("Xã Ia O", "Đang chờ", "Im trên 7 ngày", "Bị chặn", "Chưa liên lạc", "2 cách ly", "Máy khác xin thay", "hub stations replace 14 1")
+	page := b.Get("/").Is(http.StatusOK).MustContain("Xã Ia O", "Đang chờ", "Im trên 7 ngày", "Bị chặn", "Chưa liên lạc", "2 cách ly", "Máy khác xin thay", "hub stations replace 14 1")
 	pagetest.CheckPage(t, page, "vi")
 	if page = b.Get("/?xem=fenced"); strings.Contains(page.Body, "Xã Ia O") {
 		t.Error("the filter shows others")
 	}
-	page = b.Get("/tong-hop?ky=2027-01").Is(http.StatusOK).Has("Dân số cuối kỳ", "Theo trạm", "Xã Ia Grai")
+	page = b.Get("/tong-hop?ky=2027-01").Is(http.StatusOK).MustContain("Dân số cuối kỳ", "Theo trạm", "Xã Ia Grai")
 	pagetest.CheckPage(t, page, "vi")
 	if strings.Contains(page.Body, "Nguyễn Văn An") {
 		t.Error("a person stands on the hub's page")
@@ -38,8 +38,8 @@ func TestHubPages(t *testing.T) {
 	b.Get("/tong-hop?ky=2027-01&tram=7").Is(http.StatusOK)
 	b.Get("/tong-hop?tram=99").Is(http.StatusNotFound)
 	b.Get("/tong-hop.csv?ky=2027-01").Is(http.StatusOK)
-	pagetest.CheckPage(t, b.Get("/trang-thai?lang=en").Is(http.StatusOK).Has("Leader", "n3"), "en")
-	b.Post("/nguoi-dung", url.Values{"login": {"van.hanh"}, "password": {pagetest.Password}}).Is(http.StatusOK).Has("van.hanh")
+	pagetest.CheckPage(t, b.Get("/trang-thai?lang=en").Is(http.StatusOK).MustContain("Leader", "n3"), "en")
+	b.Post("/nguoi-dung", url.Values{"login": {"van.hanh"}, "password": {pagetest.Password}}).Is(http.StatusOK).MustContain("van.hanh")
 	b.Post("/nguoi-dung", url.Values{"login": {"Có Dấu"}, "password": {pagetest.Password}}).Is(http.StatusUnprocessableEntity)
 	w.NewBrowser().Post("/dang-nhap", url.Values{"_login": {"van.hanh"}, "_password": {pagetest.Password}}).Is(http.StatusOK)
 }
@@ -52,7 +52,7 @@ func TestHubShowsHealthCountsWithoutNames(t *testing.T) {
 	w.MustRecord(1, population.UserCreated{Login: "truongtram", Name: "Hồ Thị Lệ", Role: population.RoleHead})
 	w.AddAccount("truongtram")
 	pages, token := hubPages(w)
-	srv := httptest.NewServer(pagetest.LoggedIn(pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(pages, token, nil))
 	defer srv.Close()
 	get := func(path string) (int, string) {
 		res, err := http.Get(srv.URL + path)
@@ -85,7 +85,7 @@ func TestStationAndHubCookiesDoNotCollide(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := a.Add(context.Background(), 1, "tinh", pagetest.Password); err != nil {
+	if err := a.AddAccount(context.Background(), 1, "tinh", pagetest.Password); err != nil {
 		t.Fatal(err)
 	}
 	pages, err := hubpages.New(hubpages.Options{Board: &board{w}, Auth: a})

@@ -36,7 +36,7 @@ func hubPages(w *pagetest.Station) (http.Handler, string) {
 type board struct{ w *pagetest.Station }
 
 func (b *board) Stations(context.Context) ([]hub.StationStatus, error) {
-	head := journal.Seq(b.w.Head())
+	head := journal.Seq(b.w.LastSeq())
 	ago := func(d time.Duration) time.Time { return pagetest.Start.Add(-d) }
 	return []hub.StationStatus{
 		{Station: 7, Epoch: 1, Unit: "23764", UnitName: "Xã Ia Grai", LastContact: ago(4 * time.Minute), Watermark: head, Batches: 31,

@@ -52,7 +52,7 @@ func openLANCert(dir string, names []string, log *slog.Logger, own func() []net.
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	c := &LANCert{file: filepath.Join(dir, "lan.pem"), names: Lower(names), log: log, own: own, now: now}
+	c := &LANCert{file: filepath.Join(dir, "lan.pem"), names: LowerAll(names), log: log, own: own, now: now}
 	cert, err := readPair(c.file)
 	switch {
 	case err == nil:

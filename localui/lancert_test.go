@@ -135,7 +135,7 @@ func TestLANCertificateServesOverTLS(t *testing.T) {
 // TestGuardAcceptsOwnAddress checks that the local address and host name need no configuration,
 // and that other hosts are rejected.
 func TestGuardAcceptsOwnAddress(t *testing.T) {
-	h := Guard(nil, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	h := WithRequestChecks(nil, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	name, err := os.Hostname()
 	if err != nil {
 		t.Fatal(err)

@@ -26,13 +26,13 @@ type PersonLine struct {
 }
 
 // PersonLine formats p for a list.
-func (w Words) PersonLine(p *population.Person, today population.Date) PersonLine {
+func (w Localizer) PersonLine(p *population.Person, today population.Date) PersonLine {
 	return PersonLine{ID: p.ID.String(), Href: "/nguoi/" + p.ID.String(), Name: p.Name, Sex: w.Sex(p.Sex), Born: w.Date(p.Born),
 		Age: w.age(p, today), Relation: w.Code("relation", p.Relation), Number: Mask(p.Number), State: w.state(p)}
 }
 
 // state returns the localized reason why p is no longer in the register, or "" if p still is.
-func (w Words) state(p *population.Person) string {
+func (w Localizer) state(p *population.Person) string {
 	switch {
 	case p.Dead:
 		return w.Text("state.dead")
@@ -51,7 +51,7 @@ func (w Words) state(p *population.Person) string {
 }
 
 // age is the age in years today, or at death.
-func (w Words) age(p *population.Person, today population.Date) string {
+func (w Localizer) age(p *population.Person, today population.Date) string {
 	if p.Born.IsZero() {
 		return ""
 	}
@@ -72,7 +72,7 @@ func (w Words) age(p *population.Person, today population.Date) string {
 }
 
 // ShortPerson returns p's name, year of birth and relation to the head of the household.
-func (w Words) ShortPerson(p *population.Person) string {
+func (w Localizer) ShortPerson(p *population.Person) string {
 	s := p.Name
 	if p.Born.Year != 0 {
 		s += " · " + strconv.Itoa(int(p.Born.Year))
@@ -84,7 +84,7 @@ func (w Words) ShortPerson(p *population.Person) string {
 }
 
 // AreaName returns an area's display name: its number and hamlet.
-func (w Words) AreaName(a *population.Area) string {
+func (w Localizer) AreaName(a *population.Area) string {
 	if a.Number == 0 && a.Hamlet != "" { // imported from a list that names only hamlets
 		return a.Hamlet
 	}
@@ -107,7 +107,7 @@ type HouseholdLine struct {
 }
 
 // HouseholdLine formats h for a list.
-func (w Words) HouseholdLine(v rules.View, h *population.Household) HouseholdLine {
+func (w Localizer) HouseholdLine(v rules.View, h *population.Household) HouseholdLine {
 	l := HouseholdLine{ID: h.ID.String(), Href: "/ho/" + h.ID.String(), Number: h.Number.String(), Address: h.Address, Closed: h.Closed}
 	if a := v.Area(h.Area); a != nil {
 		l.Area = w.AreaName(a)
@@ -126,8 +126,8 @@ func HouseholdLabel(v rules.View, h *population.Household) string {
 	return h.Number.String()
 }
 
-// InHousehold is like PersonLine but also fills in the person's household.
-func (w Words) InHousehold(v *register.View, p *population.Person, today population.Date) PersonLine {
+// PersonLineWithHousehold is like PersonLine but also fills in the person's household.
+func (w Localizer) PersonLineWithHousehold(v *register.View, p *population.Person, today population.Date) PersonLine {
 	l := w.PersonLine(p, today)
 	if h := v.Household(p.Household()); h != nil && p.Active() {
 		l.Home, l.HomeHref = HouseholdLabel(v, h), "/ho/"+h.ID.String()

@@ -34,7 +34,7 @@ func (s *Site) CookieName(r *http.Request) string { return CookieName(r, s.InPra
 
 // SetSessionCookie sets the session cookie of the real register or, if practice is set, of the
 // synthetic one used for training. An empty token deletes the cookie.
-func SetSession(w http.ResponseWriter, r *http.Request, practice bool, token string) {
+func SetSessionCookie(w http.ResponseWriter, r *http.Request, practice bool, token string) {
 	c := &http.Cookie{Name: CookieName(r, practice), Value: token, Path: "/", HttpOnly: true, Secure: r.TLS != nil, SameSite: http.SameSiteStrictMode}
 	if token == "" {
 		c.MaxAge = -1
@@ -58,8 +58,8 @@ func (s *Site) session(r *http.Request) (string, auth.Session, error) {
 // firstLogin names a short-lived cookie that passes the first user's login from the setup to the login page.
 const firstLogin = "tramxa-truong-tram"
 
-// SetFirstLogin sets a cookie that prefills the login page with login.
-func SetFirstLogin(w http.ResponseWriter, r *http.Request, login string) {
+// SetLoginPrefill sets a cookie that prefills the login page with login.
+func SetLoginPrefill(w http.ResponseWriter, r *http.Request, login string) {
 	http.SetCookie(w, &http.Cookie{Name: firstLogin, Value: login, Path: "/dang-nhap", MaxAge: 600, HttpOnly: true, Secure: r.TLS != nil, SameSite: http.SameSiteStrictMode})
 }
 
@@ -100,7 +100,7 @@ func (s *Site) tryLogin(w http.ResponseWriter, r *http.Request) (token string, s
 	if err != nil {
 		return "", auth.Session{}, err
 	}
-	SetSession(w, r, s.InPractice, token)
+	SetSessionCookie(w, r, s.InPractice, token)
 	forgetFirstLogin(w, r)
 	return token, sess, nil
 }
@@ -123,10 +123,10 @@ type HiddenField struct{ Name, Value string }
 func (s *Site) loginPage(w http.ResponseWriter, r *http.Request) {
 	lang := Language(w, r)
 	if _, _, err := s.session(r); err == nil {
-		http.Redirect(w, r, LocalPath(r.URL.Query().Get("next")), http.StatusSeeOther)
+		http.Redirect(w, r, SafeRedirectPath(r.URL.Query().Get("next")), http.StatusSeeOther)
 		return
 	}
-	body := loginBody{Hub: s.Accounts != nil, Action: "/dang-nhap", Login: knownLogin(r), Next: LocalPath(r.URL.Query().Get("next"))}
+	body := loginBody{Hub: s.Accounts != nil, Action: "/dang-nhap", Login: knownLogin(r), Next: SafeRedirectPath(r.URL.Query().Get("next"))}
 	if err := s.Write(w, http.StatusOK, "login", s.anonymousPage(r, lang, s.Locales[lang].Text("login.title"), body)); err != nil {
 		s.writeError(w, r, nil, lang, err)
 	}
@@ -144,15 +144,15 @@ func (s *Site) loginPost(w http.ResponseWriter, r *http.Request) {
 		}
 		return
 	}
-	http.Redirect(w, r, LocalPath(r.PostForm.Get("next")), http.StatusSeeOther)
+	http.Redirect(w, r, SafeRedirectPath(r.PostForm.Get("next")), http.StatusSeeOther)
 }
 
 // writeLoginPage writes the login page after a failed login or a post without a session. kept
 // holds the posted fields.
 func (s *Site) writeLoginPage(w http.ResponseWriter, r *http.Request, lang string, cause error, kept url.Values) error {
-	l := Words{s.Locales[lang], lang}
+	l := Localizer{s.Locales[lang], lang}
 	status := http.StatusUnauthorized
-	body := loginBody{Hub: s.Accounts != nil, Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: LocalPath(r.PostForm.Get("next"))}
+	body := loginBody{Hub: s.Accounts != nil, Action: "/dang-nhap", Login: r.PostForm.Get("_login"), Next: SafeRedirectPath(r.PostForm.Get("next"))}
 	if kept != nil && isReplayable(r.URL.Path) {
 		body.Action, body.Ended, body.Next = r.URL.RequestURI(), true, ""
 		body.Kept = hiddenFields(kept)
@@ -196,7 +196,7 @@ func (s *Site) logout(w http.ResponseWriter, r *http.Request) {
 	if c, err := r.Cookie(s.CookieName(r)); err == nil {
 		s.Auth.Logout(c.Value)
 	}
-	SetSession(w, r, s.InPractice, "")
+	SetSessionCookie(w, r, s.InPractice, "")
 	if s.InPractice { // log out of the real register too
 		http.Redirect(w, r, "/dang-xuat", http.StatusTemporaryRedirect)
 		return
@@ -204,8 +204,8 @@ func (s *Site) logout(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, "/dang-nhap", http.StatusSeeOther)
 }
 
-// LocalPath returns next if it is a safe redirect target within this site, and "/" otherwise.
-func LocalPath(next string) string {
+// SafeRedirectPath returns next if it is a safe redirect target within this site, and "/" otherwise.
+func SafeRedirectPath(next string) string {
 	u, err := url.Parse(next)
 	if err != nil || u.Scheme != "" || u.Host != "" || !strings.HasPrefix(u.Path, "/") || strings.HasPrefix(next, "//") ||
 		strings.Contains(next, `\`) || strings.HasPrefix(u.Path, "/dang-") {
@@ -261,7 +261,7 @@ func (s *Site) firstPost(w http.ResponseWriter, r *http.Request) {
 	}
 	f := r.PostForm
 	body := firstBody{FirstAccount: FirstAccount{strings.TrimSpace(f.Get("name")), strings.ToLower(strings.TrimSpace(f.Get("login"))), f.Get("password")}}
-	switch fault := (Words{l, lang}).PasswordError(body.Password, body.Login, body.Name); {
+	switch fault := (Localizer{l, lang}).PasswordError(body.Password, body.Login, body.Name); {
 	case !s.mayCreateFirstAccount(r):
 		body.Error = l.Text(s.key("first.code_wrong"))
 	case body.Name == "" || body.Login == "":
@@ -275,7 +275,7 @@ func (s *Site) firstPost(w http.ResponseWriter, r *http.Request) {
 		var said *UserError
 		switch err := s.createFirstAccountOnce(r.Context(), body.FirstAccount); {
 		case errors.As(err, &said):
-			body.Error = said.In(Words{l, lang})
+			body.Error = said.In(Localizer{l, lang})
 		case err != nil:
 			s.writeError(w, r, nil, lang, err)
 			return
@@ -315,6 +315,6 @@ func (s *Site) mayCreateFirstAccount(r *http.Request) bool {
 }
 
 // UserError is an error with a localized message for the user.
-type UserError struct{ In func(Words) string }
+type UserError struct{ In func(Localizer) string }
 
 func (*UserError) Error() string { return "refused" }

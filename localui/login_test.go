@@ -14,9 +14,9 @@ import (
 func TestFirstAccountIsCreatedOnce(t *testing.T) {
 	w := pagetest.New(t)
 	b := w.NewBrowser()
-	b.Get("/").Is(http.StatusOK).Has(`action="/bat-dau"`)
+	b.Get("/").Is(http.StatusOK).MustContain(`action="/bat-dau"`)
 	form := url.Values{"name": {"Nguyễn Thị Hương"}, "login": {"huong"}, "password": {pagetest.Password}, "again": {"khac"}}
-	b.Post("/bat-dau", form).Is(http.StatusUnprocessableEntity).Has("Hai lần nhập mật khẩu khác nhau")
+	b.Post("/bat-dau", form).Is(http.StatusUnprocessableEntity).MustContain("Hai lần nhập mật khẩu khác nhau")
 	form.Set("again", pagetest.Password)
 	if res := b.Post("/bat-dau", form).Is(http.StatusOK); res.Path != "/" {
 		t.Fatalf("came to %s", res.Path)
@@ -42,7 +42,7 @@ func TestPrefilledLoginIsClearedAfterUse(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.Client.Jar.SetCookies(door, []*http.Cookie{{Name: "tramxa-truong-tram", Value: "nam", Path: "/dang-nhap", MaxAge: 600}})
-	b.Get("/dang-nhap").Is(http.StatusOK).Has(`value="nam"`)
+	b.Get("/dang-nhap").Is(http.StatusOK).MustContain(`value="nam"`)
 	b.Post("/dang-nhap", url.Values{"_login": {"nam"}, "_password": {"nhầm rồi"}}).Is(http.StatusUnauthorized)
 	kept := func() (login string) {
 		for _, c := range b.Client.Jar.Cookies(door) {
@@ -89,9 +89,9 @@ func TestFirstAccountPressedTwice(t *testing.T) {
 func TestFirstPageOfRestoredStation(t *testing.T) {
 	w := pagetest.New(t)
 	b := w.NewBrowser()
-	b.Get("/").Has("Chưa có ai dùng trạm này", "Tạo tài khoản")
+	b.Get("/").MustContain("Chưa có ai dùng trạm này", "Tạo tài khoản")
 	w.MustRecord(0, population.UserCreated{Login: "huong", Name: "Nguyễn Thị Hương", Role: population.RoleHead})
-	b.Get("/").Has("vừa khôi phục", "tên đăng nhập cũ", "Đặt mật khẩu")
+	b.Get("/").MustContain("vừa khôi phục", "tên đăng nhập cũ", "Đặt mật khẩu")
 	form := url.Values{"name": {"Hương"}, "login": {"huong"}, "password": {pagetest.Password}, "again": {pagetest.Password}}
 	if res := b.Post("/bat-dau", form).Is(http.StatusOK); res.Path != "/" {
 		t.Fatalf("redirected to %s, want /", res.Path)

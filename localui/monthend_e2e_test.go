@@ -28,7 +28,7 @@ func TestMonthEndClickBudget(t *testing.T) {
 		t.Fatal(err)
 	}
 	printed := make(chan string, 8) // what went to the printer
-	pages := pagetest.LoggedIn(w.Pages, token, nil)
+	pages := pagetest.WithSession(w.Pages, token, nil)
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		pages.ServeHTTP(rw, r)
 		if strings.HasPrefix(rw.Header().Get("Content-Type"), "application/pdf") {
@@ -56,7 +56,7 @@ func TestMonthEndClickBudget(t *testing.T) {
 	if at := <-printed; at != "/thang.pdf" {
 		t.Errorf("%s was printed, not the report", at)
 	}
-	sum := h.Total()
+	sum := h.TotalInput()
 	t.Logf("%d clicks, %d keys, %v of scripted work", sum.Clicks, sum.Keys+sum.Typed, time.Since(began).Round(100*time.Millisecond))
 	if sum.Clicks > mostClicks || sum.Keys+sum.Typed > mostKeys {
 		t.Errorf("%+v", sum)

@@ -19,9 +19,9 @@ var files embed.FS
 // registered holds the templates and texts of this package and of those that called RegisterTemplates.
 var registered = []fs.FS{files}
 
-// Register adds a package's templates (templates/*.html) and texts (locale/vi.json, locale/en.json).
+// RegisterTemplates adds a package's templates (templates/*.html) and texts (locale/vi.json, locale/en.json).
 // Call it from an init function. Template names and text keys are global and must be unique.
-func Register(fsys fs.FS) { registered = append(registered, fsys) }
+func RegisterTemplates(fsys fs.FS) { registered = append(registered, fsys) }
 
 // eachFile calls fn with the base name and content of every registered file that matches pattern.
 func eachFile(pattern string, fn func(name string, data []byte) error) error {

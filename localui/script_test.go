@@ -31,7 +31,7 @@ func TestScriptInABrowser(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	h := b.Open(srv.URL + "/ghi/sinh?ho=" + ids[0].String())
 	h.Until(`document.readyState + " " + (document.querySelector("#form") ? "form" : "")`, "complete form")
@@ -65,7 +65,7 @@ func TestScriptInABrowser(t *testing.T) {
 	h.Until(`document.querySelector("[name='members[2].name']").value`, "Lê Thị Ba")
 	h.Until(`document.querySelector("[name=key]").value`, key)
 	head := w.MustRecord(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldEducation}, To: population.Facts{Education: 3}, Date: pagetest.Day(2027, 3, 1)}).Seqs[0]
-	h.Until(`document.querySelector("#pill").textContent`, "Chờ gửi "+pagetest.Num(head))
+	h.Until(`document.querySelector("#pill").textContent`, "Chờ gửi "+pagetest.FormatSeq(head))
 	h.Go(srv.URL + "/tim")
 	h.Until(`document.readyState + (document.querySelector("#hits") ? " hits" : "")`, "complete hits")
 	type1("q", "binh")
@@ -109,7 +109,7 @@ func heldKeyInABrowser(t *testing.T, b *browsertest.Browser) {
 	h.WaitFocus("button")
 	h.Eval(`addEventListener("submit", () => { document.title = "sent"; })`) // it comes before the key's answer
 	for range 5 {
-		h.Hold("Enter")
+		h.RepeatKey("Enter")
 	}
 	if h.Eval(`document.title`) == "sent" {
 		t.Error("a key held down sends the form")
@@ -134,7 +134,7 @@ func filledInABrowser(t *testing.T, b *browsertest.Browser) {
 // leftOutInABrowser checks that a key leads from the error summary to the missing field, and
 // that a digit selects an option there.
 func leftOutInABrowser(t *testing.T, b *browsertest.Browser) {
-	_, _, h := pagetest.OfficerAt(t, b, func(ids []population.ID) string { return "/ghi/sinh?ho=" + ids[0].String() })
+	_, _, h := pagetest.OpenAsOfficer(t, b, func(ids []population.ID) string { return "/ghi/sinh?ho=" + ids[0].String() })
 	h.WaitPage("/ghi/sinh", "#form")
 	h.WaitFocus("[name='child.name']")
 	h.Write("Nguyễn Ngọc Mai") // a boy or a girl
@@ -164,7 +164,7 @@ func leftOutInABrowser(t *testing.T, b *browsertest.Browser) {
 // deadHeadInABrowser checks that the page suggests a successor for a dead head, and that the
 // death can be annulled by keyboard.
 func deadHeadInABrowser(t *testing.T, b *browsertest.Browser) {
-	w, ids, h := pagetest.OfficerAt(t, b, func(ids []population.ID) string { return "/ghi/chet?nguoi=" + ids[1].String() })
+	w, ids, h := pagetest.OpenAsOfficer(t, b, func(ids []population.ID) string { return "/ghi/chet?nguoi=" + ids[1].String() })
 	h.WaitPage("/ghi/chet", "#form")
 	h.WaitFocus("[name=date]")
 	h.Until(`(e => e.offsetParent ? e.selectedOptions[0].text : "not seen")(document.querySelector("[name='hc.head']"))`, "Trần Thị Bình")

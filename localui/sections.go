@@ -31,7 +31,7 @@ type rowView struct{ Label, Value, State, Sign, Hint string }
 var RowSigns = map[string]string{"good": "✓", "warn": "⚠", "bad": "✕"}
 
 // Sections translates the sections of a status report. bad reports whether any row is rated "bad".
-func (w Words) Sections(list []Section) (out []SectionView, bad bool) {
+func (w Localizer) Sections(list []Section) (out []SectionView, bad bool) {
 	for _, s := range list {
 		sv := SectionView{Title: s.Title.In(w.Lang)}
 		for _, r := range s.Rows {

@@ -158,7 +158,7 @@ func TestSetupCompletes(t *testing.T) {
 	if page := f.Get("/").Is(http.StatusOK); page.Path != "/cai-dat/ngon-ngu" {
 		t.Fatalf("begins at %s", page.Path)
 	}
-	f.through("du-lieu").Has("Trạm đã sẵn sàng", "huong", "https://192.168.1.10:8443", "9F2C 11AB", "<svg")
+	f.through("du-lieu").MustContain("Trạm đã sẵn sàng", "huong", "https://192.168.1.10:8443", "9F2C 11AB", "<svg")
 	if len(f.made) != 1 {
 		t.Fatalf("made %d stations", len(f.made))
 	}
@@ -193,12 +193,12 @@ func TestSetupIsResumed(t *testing.T) {
 			t.Fatalf("after %s and a restart: %s, not %s", s.slug, page.Path, want)
 		}
 		if want == "/cai-dat/truong-tram" && s.slug != "noi-tinh" {
-			page.Has("Nguyễn Thị Hương", `value="huong"`, "nhập lại mật khẩu")
+			page.MustContain("Nguyễn Thị Hương", `value="huong"`, "nhập lại mật khẩu")
 			page = f.Post(want, url.Values{"name": {"Nguyễn Thị Hương"}, "login": {"huong"}, "password": {"con mèo ăn khế"}, "again": {"con mèo ăn khế"}}).Is(http.StatusOK)
 		}
 		if s.slug == "phieu" {
 			// The proof holds: the page is only passed through.
-			page.Has("Đã đối chiếu phiếu")
+			page.MustContain("Đã đối chiếu phiếu")
 			f.Post("/cai-dat/phieu", url.Values{}).Is(http.StatusOK)
 		}
 	}
@@ -256,14 +256,14 @@ func TestSetupFinishesOnce(t *testing.T) {
 	f := newFirstStart(t, nil)
 	f.through("phieu")
 	f.fail = i18n.NewError("Đĩa đầy. Xóa bớt tệp.", "The disk is full. Delete files.")
-	f.Post("/cai-dat/du-lieu", url.Values{"data": {"import"}}).Is(http.StatusUnprocessableEntity).Has("Đĩa đầy. Xóa bớt tệp.", "trừ mật khẩu")
+	f.Post("/cai-dat/du-lieu", url.Values{"data": {"import"}}).Is(http.StatusUnprocessableEntity).MustContain("Đĩa đầy. Xóa bớt tệp.", "trừ mật khẩu")
 	f.fail = errors.New("input/output error")
 	if page := f.Get("/"); page.Path != "/cai-dat/truong-tram" {
 		t.Fatalf("after a failure: %s", page.Path)
 	}
 	f.Post("/cai-dat/truong-tram", goodAnswers()[5].form).Is(http.StatusOK)
 	f.Post("/cai-dat/phieu", nil).Is(http.StatusOK)
-	f.Post("/cai-dat/du-lieu", url.Values{"data": {"import"}}).Is(http.StatusUnprocessableEntity).Has("input/output error")
+	f.Post("/cai-dat/du-lieu", url.Values{"data": {"import"}}).Is(http.StatusUnprocessableEntity).MustContain("input/output error")
 	f.fail = nil
 	f.Post("/cai-dat/truong-tram", goodAnswers()[5].form).Is(http.StatusOK)
 	f.Post("/cai-dat/phieu", nil).Is(http.StatusOK)
@@ -284,11 +284,11 @@ func TestSetupFinishesOnce(t *testing.T) {
 	if len(f.made) != 1 || f.made[0].Data != setuppages.DataImport {
 		t.Fatalf("made %+v", f.made)
 	}
-	f.Get("/cai-dat/don-vi").Has("Trạm đã sẵn sàng")
-	f.Post("/cai-dat/mo", nil).Is(http.StatusOK).Has("Đang mở trạm")
+	f.Get("/cai-dat/don-vi").MustContain("Trạm đã sẵn sàng")
+	f.Post("/cai-dat/mo", nil).Is(http.StatusOK).MustContain("Đang mở trạm")
 	f.Post("/cai-dat/mo", nil).Is(http.StatusOK)
 	for _, at := range []string{"/", "/nhap"} { // who chose to import is led there
-		if page := f.Get(at).Is(http.StatusOK).Has("Đang mở trạm"); page.Header.Get("Refresh") != "2; url=/nhap" {
+		if page := f.Get(at).Is(http.StatusOK).MustContain("Đang mở trạm"); page.Header.Get("Refresh") != "2; url=/nhap" {
 			t.Errorf("%s: Refresh %q", at, page.Header.Get("Refresh"))
 		}
 	}
@@ -359,11 +359,11 @@ func TestLoginIsFilledInAfterTheSetup(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.Client.Jar.SetCookies(to, f.Client.Jar.Cookies(at))
-	page := b.Get("/dang-nhap").Is(http.StatusOK).Has(`name="_login" type="text" value="huong"`)
-	if !strings.Contains(page.Focus(), "_password") {
-		t.Errorf("the focus is in %s", page.Focus())
+	page := b.Get("/dang-nhap").Is(http.StatusOK).MustContain(`name="_login" type="text" value="huong"`)
+	if !strings.Contains(page.FocusedTag(), "_password") {
+		t.Errorf("the focus is in %s", page.FocusedTag())
 	}
-	if page := w.NewBrowser().Get("/dang-nhap"); !strings.Contains(page.Focus(), "_login") || strings.Contains(page.Body, "huong") {
-		t.Errorf("another browser: the focus is in %s", page.Focus())
+	if page := w.NewBrowser().Get("/dang-nhap"); !strings.Contains(page.FocusedTag(), "_login") || strings.Contains(page.Body, "huong") {
+		t.Errorf("another browser: the focus is in %s", page.FocusedTag())
 	}
 }

@@ -29,7 +29,7 @@ func TestSetupToFirstBirthByKeyboard(t *testing.T) {
 		o.Finish = func(ctx context.Context, a setuppages.Answers) error {
 			w = pagetest.New(t)
 			w.MustRecord(0, population.UserCreated{Login: a.HeadLogin, Name: a.HeadName, Role: population.RoleHead})
-			return w.Auth.Add(ctx, 1, a.HeadLogin, a.HeadPassword)
+			return w.Auth.AddAccount(ctx, 1, a.HeadLogin, a.HeadPassword)
 		}
 		o.Opened = func() { serving.Store(&w.Pages) }
 	})
@@ -44,8 +44,8 @@ func TestSetupToFirstBirthByKeyboard(t *testing.T) {
 		},
 		Born: "5/3/2027", Shots: os.Getenv("TRAMXA_SHOTS"),
 	})
-	h.Log()
-	if sum := h.Total(); sum.Keys+sum.Clicks > browsertest.MaxInputs {
+	h.LogSteps()
+	if sum := h.TotalInput(); sum.Keys+sum.Clicks > browsertest.MaxInputs {
 		t.Errorf("%d clicks and keys, at most %d are wanted", sum.Keys+sum.Clicks, browsertest.MaxInputs)
 	}
 	births := 0

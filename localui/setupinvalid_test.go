@@ -61,7 +61,7 @@ func TestSetupRejectsInvalidInput(t *testing.T) {
 			f.restart()
 			f.through(c.after)
 		}
-		page := f.Post("/cai-dat/"+c.slug, c.form).Is(http.StatusUnprocessableEntity).Has(c.want, `role="alert"`)
+		page := f.Post("/cai-dat/"+c.slug, c.form).Is(http.StatusUnprocessableEntity).MustContain(c.want, `role="alert"`)
 		pagetest.CheckPage(t, page, "vi")
 	}
 	if len(f.made) != 0 {

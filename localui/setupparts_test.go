@@ -50,7 +50,7 @@ func TestClockIsConfirmedOrCorrected(t *testing.T) {
 			})
 			f.now = c.pc
 			f.through("don-vi")
-			form := f.Get("/cai-dat/dong-ho").Is(http.StatusOK).Hidden()
+			form := f.Get("/cai-dat/dong-ho").Is(http.StatusOK).HiddenFields()
 			if form.Get("shown") == "" {
 				t.Fatal("the page says not what it shows")
 			}
@@ -68,7 +68,7 @@ func TestClockIsConfirmedOrCorrected(t *testing.T) {
 				if page.Path != "/cai-dat/dong-ho" {
 					t.Fatal("nothing is said of the battery")
 				}
-				form = page.Has("pin CMOS").Hidden()
+				form = page.MustContain("pin CMOS").HiddenFields()
 				_, as, _ = strings.Cut(form.Get("shown"), " ")
 				date, hour, _ = strings.Cut(as, " ")
 				form.Set("date", date)
@@ -106,7 +106,7 @@ func TestSetupAsksAgainAfterClockReset(t *testing.T) {
 	if page := f.Get("/"); page.Path != "/cai-dat/dong-ho" {
 		t.Fatalf("at %s", page.Path)
 	}
-	f.Post("/cai-dat/dong-ho", goodAnswers()[2].form).Is(http.StatusOK).Has("pin CMOS")
+	f.Post("/cai-dat/dong-ho", goodAnswers()[2].form).Is(http.StatusOK).MustContain("pin CMOS")
 	if page := f.Get("/"); page.Path != "/cai-dat/noi-tinh" {
 		t.Fatalf("at %s", page.Path)
 	}
@@ -134,14 +134,14 @@ func TestDiskTestRunsInBackground(t *testing.T) {
 		}
 	})
 	f.through("dong-ho")
-	f.Get("/cai-dat/may").Is(http.StatusOK).Has("41.200 giờ", "Thay đĩa", "Có chỗ xấu", "Thử đĩa")
+	f.Get("/cai-dat/may").Is(http.StatusOK).MustContain("41.200 giờ", "Thay đĩa", "Có chỗ xấu", "Thử đĩa")
 	f.Post("/cai-dat/may/thu", nil).Is(http.StatusOK)
 	f.Post("/cai-dat/may/thu", nil).Is(http.StatusOK)
 	page := f.until("/cai-dat/may", "30%")
 	if page.Header.Get("Refresh") != "2; url=/cai-dat/may" || begun != 1 {
 		t.Fatalf("Refresh %q, begun %d times", page.Header.Get("Refresh"), begun)
 	}
-	page.Has("Ghi thử")
+	page.MustContain("Ghi thử")
 	if page := f.Post("/cai-dat/may", nil).Is(http.StatusOK); page.Path != "/cai-dat/noi-tinh" {
 		t.Fatal("the test holds the setup up")
 	}
@@ -166,7 +166,7 @@ func (f *firstStart) until(path, want string) pagetest.Response {
 			return page
 		}
 	}
-	return page.Has(want)
+	return page.MustContain(want)
 }
 
 // TestSetupImportsSeedAndKeyFiles checks that a seed file prefills fields, a key file goes to
@@ -195,14 +195,14 @@ func TestSetupImportsSeedAndKeyFiles(t *testing.T) {
 	})
 	f.through("noi-tinh")
 	f.Get("/cai-dat/noi-tinh")
-	f.upload("").Is(http.StatusUnprocessableEntity).Has("Không phải tệp của tỉnh")
-	f.upload("other").Is(http.StatusUnprocessableEntity).Has("của đơn vị 23767")
+	f.upload("").Is(http.StatusUnprocessableEntity).MustContain("Không phải tệp của tỉnh")
+	f.upload("other").Is(http.StatusUnprocessableEntity).MustContain("của đơn vị 23767")
 	f.upload(strings.Repeat("x", 70<<10)).Is(http.StatusRequestEntityTooLarge)
-	f.upload("key").Is(http.StatusOK).Has("Đã nhận khóa của một trạm đã có", `value="135"`, "hub2.tinh.example:8470")
-	f.Get("/cai-dat/noi-tinh").Has("USB KINGSTON: seed.toml")
-	f.Post("/cai-dat/noi-tinh/usb", url.Values{"id": {"../etc/passwd"}}).Is(http.StatusUnprocessableEntity).Has("Không còn thấy tệp đó")
-	f.Post("/cai-dat/noi-tinh/usb", url.Values{"id": {"sdb1/seed.toml"}}).Is(http.StatusOK).Has("Đã đọc tệp", `value="136"`, "hub3.example:8470")
-	f.Get("/cai-dat/noi-tinh").Has("hub-fe…543210")
+	f.upload("key").Is(http.StatusOK).MustContain("Đã nhận khóa của một trạm đã có", `value="135"`, "hub2.tinh.example:8470")
+	f.Get("/cai-dat/noi-tinh").MustContain("USB KINGSTON: seed.toml")
+	f.Post("/cai-dat/noi-tinh/usb", url.Values{"id": {"../etc/passwd"}}).Is(http.StatusUnprocessableEntity).MustContain("Không còn thấy tệp đó")
+	f.Post("/cai-dat/noi-tinh/usb", url.Values{"id": {"sdb1/seed.toml"}}).Is(http.StatusOK).MustContain("Đã đọc tệp", `value="136"`, "hub3.example:8470")
+	f.Get("/cai-dat/noi-tinh").MustContain("hub-fe…543210")
 	f.Post("/cai-dat/noi-tinh/tep", nil).Is(http.StatusBadRequest)
 	if len(took) != 4 {
 		t.Fatalf("took %d files", len(took))
@@ -245,10 +245,10 @@ func TestRestoreInsteadOfANewStation(t *testing.T) {
 			return <-release
 		}
 	})
-	f.Get("/cai-dat/ngon-ngu").Has("/cai-dat/khoi-phuc")
-	f.Get("/cai-dat/khoi-phuc").Is(http.StatusOK).Has("Xã Ia Grai, 19/03/2027", "USB, 12 MB")
-	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"b"}}).Is(http.StatusUnprocessableEntity).Has("Chọn một bản sao lưu")
-	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}}).Is(http.StatusUnprocessableEntity).Has("cần mã khôi phục")
+	f.Get("/cai-dat/ngon-ngu").MustContain("/cai-dat/khoi-phuc")
+	f.Get("/cai-dat/khoi-phuc").Is(http.StatusOK).MustContain("Xã Ia Grai, 19/03/2027", "USB, 12 MB")
+	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"b"}}).Is(http.StatusUnprocessableEntity).MustContain("Chọn một bản sao lưu")
+	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}}).Is(http.StatusUnprocessableEntity).MustContain("cần mã khôi phục")
 	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"a"}, "code": {"AAAAA"}}).Is(http.StatusOK)
 	f.until("/cai-dat/khoi-phuc", "Dựng lại sổ")
 	release <- i18n.NewError("Mã không mở được bản sao. Gõ lại từ phiếu.", "The code does not open it.")
@@ -259,7 +259,7 @@ func TestRestoreInsteadOfANewStation(t *testing.T) {
 	if got != "a "+recoveryCode || len(f.made) != 0 {
 		t.Fatalf("%q, made %d", got, len(f.made))
 	}
-	if page := f.Get("/cai-dat/don-vi").Has("Trạm đã sẵn sàng"); strings.Contains(page.Body, "báo tỉnh trước") {
+	if page := f.Get("/cai-dat/don-vi").MustContain("Trạm đã sẵn sàng"); strings.Contains(page.Body, "báo tỉnh trước") {
 		t.Error("a restore that agrees is warned of")
 	}
 }
@@ -277,5 +277,5 @@ func TestSetupWarnsOfRestoreMismatch(t *testing.T) {
 	f.Get("/cai-dat/ngon-ngu")
 	f.Post("/cai-dat/khoi-phuc", url.Values{"id": {"a#1"}}).Is(http.StatusOK)
 	f.until("/cai-dat/khoi-phuc", "Đã khôi phục xong")
-	f.Get("/cai-dat/xong").Has("Trạm đã sẵn sàng", "Chú ý: nhật ký nguyên vẹn", "báo tỉnh")
+	f.Get("/cai-dat/xong").MustContain("Trạm đã sẵn sàng", "Chú ý: nhật ký nguyên vẹn", "báo tỉnh")
 }

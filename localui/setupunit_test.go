@@ -44,8 +44,8 @@ func TestUnitSearch(t *testing.T) {
 			t.Errorf("%q %s: %s should not be there", c.q, c.tinh, c.not)
 		}
 	}
-	f.Get("/cai-dat/don-vi?ma=23767").Is(http.StatusOK).Has("Xã Ia O", "Trạm y tế xã Ia O")
-	f.Get("/cai-dat/don-vi?q=khong+co").Has("Không có đơn vị nào")
+	f.Get("/cai-dat/don-vi?ma=23767").Is(http.StatusOK).MustContain("Xã Ia O", "Trạm y tế xã Ia O")
+	f.Get("/cai-dat/don-vi?q=khong+co").MustContain("Không có đơn vị nào")
 }
 
 // TestUnitNotInTheList enters code and name by hand, with and without a unit list.
@@ -53,9 +53,9 @@ func TestUnitNotInTheList(t *testing.T) {
 	for name, tune := range map[string]func(*setuppages.Options){"list": nil, "no list": func(o *setuppages.Options) { o.Units = nil }} {
 		f := newFirstStart(t, tune)
 		f.through("ngon-ngu")
-		f.Get("/cai-dat/don-vi?tay=1").Is(http.StatusOK).Has(`name="unit_name"`)
+		f.Get("/cai-dat/don-vi?tay=1").Is(http.StatusOK).MustContain(`name="unit_name"`)
 		f.Post("/cai-dat/don-vi", url.Values{"unit": {"99123"}, "unit_name": {"  Xã   Mới "}, "place": {""}}).Is(http.StatusOK)
-		if page := f.Get("/cai-dat/don-vi").Has(`value="Xã Mới"`, `value="99123"`); !strings.Contains(page.Body, "Trạm y tế xã Mới") {
+		if page := f.Get("/cai-dat/don-vi").MustContain(`value="Xã Mới"`, `value="99123"`); !strings.Contains(page.Body, "Trạm y tế xã Mới") {
 			t.Errorf("%s: %s", name, page.Text())
 		}
 	}
@@ -70,11 +70,11 @@ func TestPrefilledSetupNeedsOnlyConfirmation(t *testing.T) {
 		t.Fatal("not in the seed's language")
 	}
 	f.Post("/cai-dat/ngon-ngu", url.Values{"language": {"en"}})
-	f.Get("/cai-dat/don-vi").Has(`name="unit" value="23764"`, `value="Trạm Ia Grai"`)
+	f.Get("/cai-dat/don-vi").MustContain(`name="unit" value="23764"`, `value="Trạm Ia Grai"`)
 	f.Post("/cai-dat/don-vi", url.Values{"unit": {"23764"}, "place": {"Trạm Ia Grai"}})
 	f.Post("/cai-dat/dong-ho", goodAnswers()[2].form)
 	f.Post("/cai-dat/may", nil)
-	f.Get("/cai-dat/noi-tinh").Has(`value="135"`, `value="7"`, `value="hub1.example:8470"`, `value="hub-0123456789abcdef"`, "hub-01…abcdef")
+	f.Get("/cai-dat/noi-tinh").MustContain(`value="135"`, `value="7"`, `value="hub1.example:8470"`, `value="hub-0123456789abcdef"`, "hub-01…abcdef")
 	page := f.Post("/cai-dat/noi-tinh", url.Values{"station": {"135"}, "mint": {"7"}, "hub": {"hub1.example:8470"}, "pin": {"hub-0123456789abcdef"}})
 	if page.Path != "/cai-dat/truong-tram" {
 		t.Fatal(page.Path)
@@ -99,9 +99,9 @@ func TestUnitNameFromSeed(t *testing.T) {
 			o.Prefill = setuppages.Prefill{Unit: "23764", Place: place}
 		})
 		f.through("ngon-ngu")
-		page := f.Get("/cai-dat/don-vi").Is(http.StatusOK).Has(`name="unit_name" type="text" value="` + html.EscapeString(c.name) + `"`)
-		if !strings.Contains(page.Focus(), c.focus) {
-			t.Errorf("%q: the focus is in %s", place, page.Focus())
+		page := f.Get("/cai-dat/don-vi").Is(http.StatusOK).MustContain(`name="unit_name" type="text" value="` + html.EscapeString(c.name) + `"`)
+		if !strings.Contains(page.FocusedTag(), c.focus) {
+			t.Errorf("%q: the focus is in %s", place, page.FocusedTag())
 		}
 	}
 }

@@ -46,13 +46,13 @@ func TestScreenshots(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, badBirth(w, home.Head, home.ID)))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, badBirth(w, home.Head, home.ID)))
 	defer srv.Close()
-	waiting := w.Updating("waiting")
-	waitingSrv := httptest.NewServer(pagetest.LoggedIn(waiting, token, nil))
+	waiting := w.PagesDuringUpdate("waiting")
+	waitingSrv := httptest.NewServer(pagetest.WithSession(waiting, token, nil))
 	defer waitingSrv.Close()
 	hub, hubToken := hubPages(w)
-	hubSrv := httptest.NewServer(pagetest.LoggedIn(hub, hubToken, nil))
+	hubSrv := httptest.NewServer(pagetest.WithSession(hub, hubToken, nil))
 	defer hubSrv.Close()
 	if err := review.Begin(context.Background(), w.App.Registrar(), 1, review.Review{Years: "2026–2030", Renews: true}); err != nil {
 		t.Fatal(err)
@@ -119,7 +119,7 @@ func TestScreenshots(t *testing.T) {
 			h.Go(shot.url)
 			h.WaitLoaded()
 			h.Screenshot(filepath.Join(dir, fmt.Sprintf("%s-%d.png", shot.name, size[0])))
-			for _, line := range h.Console() {
+			for _, line := range h.ConsoleMessages() {
 				t.Errorf("%s: %s", shot.name, line)
 			}
 		}
@@ -148,7 +148,7 @@ func commune(w *pagetest.Station, persons int) *population.Household {
 			w.T.Fatalf("%v %s %v", err, a.Status, a.Findings)
 		}
 	}
-	for i, e := range c.Setup() {
+	for i, e := range c.SetupEntries() {
 		actor := uint32(1)
 		if i == 0 {
 			actor = 0
@@ -165,13 +165,13 @@ func commune(w *pagetest.Station, persons int) *population.Household {
 	if len(batch) > 0 {
 		write(1, batch)
 	}
-	for list := range slices.Chunk(c.Methods(), registrar.MaxEntries) {
+	for list := range slices.Chunk(c.ContraceptionEntries(), registrar.MaxEntries) {
 		write(2, list)
 	}
 	for p := population.PeriodOf(pagetest.Day(2027, 1, 1)); p <= population.PeriodOf(pagetest.Day(2027, 3, 1)); p = p.Next() {
 		var act []population.Entry
 		last := -1
-		for _, ev := range slices.Concat(c.Month(p), []synthetic.Event{{Command: -2}}, c.Health(p), []synthetic.Event{{Command: -3}}) {
+		for _, ev := range slices.Concat(c.GenerateMonth(p), []synthetic.Event{{Command: -2}}, c.HealthEvents(p), []synthetic.Event{{Command: -3}}) {
 			if ev.Command != last && act != nil {
 				// What would be after the station's today is left out.
 				a, err := w.App.Registrar().Record(context.Background(), 2, registrar.Command{Entries: act, ConfirmAll: "đã hỏi lại"})
@@ -231,7 +231,7 @@ func movedAway(w *pagetest.Station) (at string) {
 	leave := population.Departure{Household: gone.ID, Persons: w.Members(gone.ID), Whole: true, Date: pagetest.Day(2027, 3, 10), To: "Phường Diên Hồng"}
 	at = "/giay-chuyen-di/" + strconv.FormatUint(w.MustRecord(1, leave).Seqs[0], 10)
 	b := w.Login("truongtram")
-	b.Post(at, b.Get(at).Hidden()).Is(http.StatusOK).Has("Giấy số")
+	b.Post(at, b.Get(at).HiddenFields()).Is(http.StatusOK).MustContain("Giấy số")
 	return at
 }
 

@@ -3,7 +3,7 @@ package localui
 import "tramxa/appliance/match"
 
 // MatchReasons returns the localized reasons for and against two persons being duplicates.
-func (w Words) Reasons(list []match.Reason) (pro, against []string) {
+func (w Localizer) MatchReasons(list []match.Reason) (pro, against []string) {
 	for _, why := range list {
 		if why.Against() {
 			against = append(against, why.Text(w.Lang))
@@ -15,7 +15,7 @@ func (w Words) Reasons(list []match.Reason) (pro, against []string) {
 }
 
 // MaskSuffix is like Mask, but also accepts a number of which only the last digits are known.
-func MaskEnd(s string) string {
+func MaskSuffix(s string) string {
 	if s == "" {
 		return ""
 	}

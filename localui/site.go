@@ -61,7 +61,7 @@ func (s *Site) hasNoAccounts() bool {
 	if s.Accounts != nil {
 		return s.Accounts.Empty()
 	}
-	return s.Auth.Empty()
+	return s.Auth.HasNoAccounts()
 }
 
 // key returns "hub."+key if the site is a hub's and that locale key exists, and otherwise key.
@@ -83,7 +83,7 @@ type Frame struct {
 
 // Visit holds the user, session and language of one authenticated HTTP request.
 type Visit struct {
-	Words
+	Localizer
 	r       *http.Request
 	Token   string
 	Session auth.Session
@@ -131,7 +131,7 @@ func (s *Site) ServeGuide() {
 // Handler returns the site's handler, wrapped in WithRequestChecks. Until an account exists it
 // redirects to the first-account page.
 func (s *Site) Handler() http.Handler {
-	return Guard(s.hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return WithRequestChecks(s.hosts, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !openWithoutAccount(r.URL.Path) && s.hasNoAccounts() {
 			http.Redirect(w, r, "/bat-dau", http.StatusSeeOther)
 			return
@@ -207,10 +207,10 @@ func composeForm(form url.Values) {
 // its fields.
 func (s *Site) authenticate(w http.ResponseWriter, r *http.Request, lang string) (*Visit, error) {
 	l := s.Locales[lang]
-	v := &Visit{Words: Words{l, lang}, r: r}
+	v := &Visit{Localizer: Localizer{l, lang}, r: r}
 	token, sess, err := s.session(r)
 	if err != nil && s.InPractice { // the practice commune has no login page
-		SetSession(w, r, true, "")
+		SetSessionCookie(w, r, true, "")
 		http.Redirect(w, r, "/", http.StatusSeeOther)
 		return nil, nil
 	}
@@ -302,7 +302,7 @@ func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang
 		s.Log.Error("localui: page failed", "method", r.Method, "page", r.Pattern, "error", err)
 	}
 	l := s.Locales[lang]
-	body := ProblemBody{Title: l.Text(s.key("problem." + key)), Hint: l.Text(s.key("problem." + key + ".hint"))}
+	body := ErrorPageData{Title: l.Text(s.key("problem." + key)), Hint: l.Text(s.key("problem." + key + ".hint"))}
 	p := s.anonymousPage(r, lang, body.Title, body)
 	if v != nil {
 		p = s.Page(v, body.Title, body)
@@ -312,8 +312,8 @@ func (s *Site) writeError(w http.ResponseWriter, r *http.Request, v *Visit, lang
 	}
 }
 
-// ProblemBody is the data of an error page.
-type ProblemBody struct{ Title, Hint string }
+// ErrorPageData is the data of an error page.
+type ErrorPageData struct{ Title, Hint string }
 
 // ErrOtherUser means that a form opened by one user was posted by another.
 var ErrOtherUser = errors.New("the form was opened by another user")

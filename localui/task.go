@@ -66,7 +66,7 @@ func (t *Task) State() (running bool, err error) {
 }
 
 // View returns the task's progress in the language of w.
-func (t *Task) View(w Words) TaskView {
+func (t *Task) View(w Localizer) TaskView {
 	t.Mu.Lock()
 	defer t.Mu.Unlock()
 	v := TaskView{Running: t.running, Ended: t.ended, Stage: t.stage.In(w.Lang), Percent: -1, Left: -1}
@@ -80,7 +80,7 @@ func (t *Task) View(w Words) TaskView {
 		v.Left = v.Seconds * (100 - v.Percent) / v.Percent
 	}
 	if t.err != nil {
-		v.Failed = w.FailureDetail(t.err)
+		v.Failed = w.DetailedErrorMessage(t.err)
 	}
 	return v
 }

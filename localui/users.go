@@ -23,9 +23,9 @@ type UserLine struct {
 
 // PasswordError returns the localized reason why a new password is rejected, or "". known holds
 // the user's login and name.
-func (w Words) PasswordError(password string, known ...string) string {
+func (w Localizer) PasswordError(password string, known ...string) string {
 	switch err := auth.CheckNewPassword(password, known...); {
-	case errors.Is(err, auth.ErrCommon):
+	case errors.Is(err, auth.ErrCommonPassword):
 		return w.Text("password.common")
 	case err != nil:
 		return w.Text("first.weak", "min", auth.MinPassword)

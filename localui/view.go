@@ -17,8 +17,8 @@ type Pill struct {
 	Text  string `json:"text"`
 }
 
-// Check is the result of one status check, as symbol, text and color.
-type Check struct {
+// CheckResult is the result of one status check, as symbol, text and color.
+type CheckResult struct {
 	Label string
 	Class string // good, warn, bad
 	Sign  string

@@ -12,7 +12,7 @@ import (
 )
 
 func (l Locale) funcs(lang string) template.FuncMap {
-	w := Words{l, lang}
+	w := Localizer{l, lang}
 	return template.FuncMap{
 		"t": l.Text, "num": w.Num, "date": w.Date, "code": w.Code, "period": w.Period,
 		"sex": w.Sex, "clock": w.Clock, "mask": Mask, "signed": w.signed,
@@ -20,13 +20,13 @@ func (l Locale) funcs(lang string) template.FuncMap {
 }
 
 // Localizer translates messages and formats numbers, dates and codes in one language.
-type Words struct {
+type Localizer struct {
 	Locale
 	Lang string
 }
 
 // Num formats an integer with the language's thousands separator: 1.042 or 1,042.
-func (w Words) Num(v any) string {
+func (w Localizer) Num(v any) string {
 	var n int64
 	switch v := v.(type) {
 	case int:
@@ -52,7 +52,7 @@ func (w Words) Num(v any) string {
 	return head
 }
 
-func (w Words) signed(sign, n int) string {
+func (w Localizer) signed(sign, n int) string {
 	switch {
 	case n == 0:
 		return "0"
@@ -65,7 +65,7 @@ func (w Words) signed(sign, n int) string {
 }
 
 // Date formats a date in Vietnamese order in every language, or returns a dash if it is zero.
-func (w Words) Date(d population.Date) string {
+func (w Localizer) Date(d population.Date) string {
 	if d.IsZero() {
 		return "–"
 	}
@@ -73,7 +73,7 @@ func (w Words) Date(d population.Date) string {
 }
 
 // Period formats a month as MM/YYYY.
-func (w Words) Period(p population.Period) string {
+func (w Localizer) Period(p population.Period) string {
 	s := p.String()
 	if len(s) != 7 {
 		return s
@@ -82,12 +82,12 @@ func (w Words) Period(p population.Period) string {
 }
 
 // Code returns the label of a code in a code list, or "".
-func (w Words) Code(list string, c population.Code) string {
+func (w Localizer) Code(list string, c population.Code) string {
 	return codelist.Label(codelist.List(list), c, w.Lang)
 }
 
 // Sex returns the label of s, or "" if it is unknown.
-func (w Words) Sex(s population.Sex) string {
+func (w Localizer) Sex(s population.Sex) string {
 	switch s {
 	case population.Male:
 		return w.Text("sex.male")
@@ -98,7 +98,7 @@ func (w Words) Sex(s population.Sex) string {
 }
 
 // Clock formats the time at in Vietnam's time zone. It omits the date if at and now are on the same day.
-func (w Words) Clock(at, now time.Time) string {
+func (w Localizer) Clock(at, now time.Time) string {
 	if at.IsZero() {
 		return w.Text("never")
 	}
@@ -133,7 +133,7 @@ func Mask(s string) string {
 }
 
 // Bytes formats a size in KB, MB or GB.
-func (w Words) Bytes(n int64) string {
+func (w Localizer) Bytes(n int64) string {
 	switch {
 	case n >= 10<<30:
 		return w.Num(n>>30) + " GB"

@@ -11,7 +11,7 @@ func TestNumberFormatting(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	vi, en := localui.Words{Locale: all["vi"], Lang: "vi"}, localui.Words{Locale: all["en"], Lang: "en"}
+	vi, en := localui.Localizer{Locale: all["vi"], Lang: "vi"}, localui.Localizer{Locale: all["en"], Lang: "en"}
 	for n, want := range map[int]string{0: "0", 12: "12", 999: "999", 1042: "1.042", 1234567: "1.234.567", -5: "−5", -12345: "−12.345"} {
 		if got := vi.Num(n); got != want {
 			t.Errorf("%d: %s, want %s", n, got, want)
@@ -33,7 +33,7 @@ func TestNumberFormatting(t *testing.T) {
 func TestLocalPath(t *testing.T) {
 	for next, want := range map[string]string{"/ho/12-1-A": "/ho/12-1-A", "/tim?q=a": "/tim?q=a", "": "/", "https://evil.example/": "/", "//evil.example": "/",
 		`/\evil.example`: "/", "/dang-xuat": "/", "javascript:alert(1)": "/", "ho": "/"} {
-		if got := localui.LocalPath(next); got != want {
+		if got := localui.SafeRedirectPath(next); got != want {
 			t.Errorf("%q: %q, want %q", next, got, want)
 		}
 	}

@@ -162,7 +162,7 @@ func newTrialPC(t *testing.T) *trialPC {
 	released := time.Date(2026, 11, 22, 9, 0, 0, 0, time.UTC)
 	_, err = update.BuildBundle(t.Context(), update.Draft{Channel: update.DefaultChannel, Sequence: 2, Version: "v2",
 		Released: released, Expires: released.AddDate(1, 0, 0), Formats: update.ThisFormats,
-		Files: []update.DraftFile{{System: update.System(), Kind: update.KindProgram, Path: bad}}}, dir, bundle, chain, keys...)
+		Files: []update.DraftFile{{System: update.CurrentPlatform(), Kind: update.KindProgram, Path: bad}}}, dir, bundle, chain, keys...)
 	noError(t, err)
 	b, closer, err := update.OpenBundleFile(bundle, p.trust)
 	noError(t, err)
@@ -179,13 +179,13 @@ func (p *trialPC) store(t *testing.T) *update.Store {
 	noError(t, disk.MkdirAll(filepath.Dir(program), 0o755))
 	noError(t, vfs.WriteFileAtomic(disk, program, p.good, 0o755))
 	s, err := update.Open(update.Options{Dir: "/base/app", Trust: &p.trust, FS: disk,
-		Machine: &update.Machine{System: update.System(), RAM: 2 << 30},
-		Self: update.Build{Version: "v1", Sequence: 1, System: update.System(), SHA256: sha256.Sum256(p.good), Size: int64(len(p.good)),
+		Machine: &update.Machine{System: update.CurrentPlatform(), RAM: 2 << 30},
+		Self: update.Build{Version: "v1", Sequence: 1, System: update.CurrentPlatform(), SHA256: sha256.Sum256(p.good), Size: int64(len(p.good)),
 			Formats: update.ThisFormats, Path: program}})
 	noError(t, err)
 	_, err = s.Next(t.Context()) // the launcher's first start makes the state
 	noError(t, err)
-	noError(t, s.StageBundle(t.Context(), p.bundle, update.Choice{}))
+	noError(t, s.StageBundle(t.Context(), p.bundle, update.InstallOptions{}))
 	return s
 }
 

@@ -156,7 +156,7 @@ func (a *Auth) save(f file) error {
 	if err != nil {
 		return err
 	}
-	if err := vfs.WriteFileAtomic(a.fs, a.name, crcjson.AppendTrailer(b), 0o600); err != nil {
+	if err := vfs.WriteFileAtomic(a.fs, a.name, crcjson.AppendWhitespaceChecksum(b), 0o600); err != nil {
 		return fmt.Errorf("write accounts: %w", err)
 	}
 	a.file = f
@@ -172,15 +172,15 @@ func (f file) find(login string) int {
 	return slices.IndexFunc(f.Accounts, func(acc Account) bool { return acc.Login == login })
 }
 
-// Empty reports whether there are no accounts. Only then may an account be created without logging in.
-func (a *Auth) Empty() bool {
+// HasNoAccounts reports whether there are no accounts. Only then may an account be created without logging in.
+func (a *Auth) HasNoAccounts() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return len(a.file.Accounts) == 0
 }
 
-// Add creates an account for a user who is recorded in the register.
-func (a *Auth) Add(ctx context.Context, user uint32, login, password string) error {
+// AddAccount creates an account for a user who is recorded in the register.
+func (a *Auth) AddAccount(ctx context.Context, user uint32, login, password string) error {
 	login = NormalizeLogin(login)
 	if user == 0 || login == "" || len(login) > 64 {
 		return errors.New("login must have 1 to 64 characters")
@@ -207,13 +207,13 @@ func (a *Auth) ChangePassword(ctx context.Context, login, old, password, from st
 		return err
 	}
 	a.Logout(token)
-	return a.Set(ctx, s.User, login, password)
+	return a.SetPassword(ctx, s.User, login, password)
 }
 
 // SetPassword sets a user's password, creating the account if necessary, and ends the login's sessions.
 // If the login belongs to another user number, as can happen after a restore, it is reassigned to user.
-func (a *Auth) Set(ctx context.Context, user uint32, login, password string) error {
-	err := a.Add(ctx, user, login, password)
+func (a *Auth) SetPassword(ctx context.Context, user uint32, login, password string) error {
+	err := a.AddAccount(ctx, user, login, password)
 	if !errors.Is(err, ErrLoginExists) {
 		return err
 	}

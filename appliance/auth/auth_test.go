@@ -37,10 +37,10 @@ func (w *fixture) open(t *testing.T) {
 func TestAccountsSurviveRestart(t *testing.T) {
 	w := newFixture(t)
 	ctx := context.Background()
-	if !w.Empty() {
+	if !w.HasNoAccounts() {
 		t.Fatal("a new station has an account")
 	}
-	if err := w.Add(ctx, 1, " Lan.H ", "mật khẩu dài"); err != nil {
+	if err := w.AddAccount(ctx, 1, " Lan.H ", "mật khẩu dài"); err != nil {
 		t.Fatal(err)
 	}
 	w.open(t)
@@ -65,16 +65,16 @@ func TestAccountsSurviveRestart(t *testing.T) {
 func TestRejectsBadLengthDuplicateAndUnknownLogin(t *testing.T) {
 	w := newFixture(t)
 	ctx := context.Background()
-	if err := w.Add(ctx, 1, "lan", "1234567"); !errors.Is(err, ErrPasswordLength) {
+	if err := w.AddAccount(ctx, 1, "lan", "1234567"); !errors.Is(err, ErrPasswordLength) {
 		t.Fatalf("seven characters: %v", err)
 	}
-	if err := w.Add(ctx, 1, "lan", strings.Repeat("a", 129)); !errors.Is(err, ErrPasswordLength) {
+	if err := w.AddAccount(ctx, 1, "lan", strings.Repeat("a", 129)); !errors.Is(err, ErrPasswordLength) {
 		t.Fatalf("129 characters: %v", err)
 	}
-	if err := w.Add(ctx, 1, "lan", "12345678"); err != nil {
+	if err := w.AddAccount(ctx, 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.Add(ctx, 2, "LAN", "12345678"); !errors.Is(err, ErrLoginExists) {
+	if err := w.AddAccount(ctx, 2, "LAN", "12345678"); !errors.Is(err, ErrLoginExists) {
 		t.Fatalf("doubled login: %v", err)
 	}
 	if _, _, err := w.Login(ctx, "nobody", "12345678", "x"); !errors.Is(err, ErrBadCredentials) {
@@ -85,7 +85,7 @@ func TestRejectsBadLengthDuplicateAndUnknownLogin(t *testing.T) {
 func TestLockoutBacksOffPerAddress(t *testing.T) {
 	w := newFixture(t)
 	ctx := context.Background()
-	if err := w.Add(ctx, 1, "lan", "12345678"); err != nil {
+	if err := w.AddAccount(ctx, 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
 	}
 	for range FreeAttempts {
@@ -116,7 +116,7 @@ func TestLockoutBacksOffPerAddress(t *testing.T) {
 func TestSessionsEnd(t *testing.T) {
 	w := newFixture(t)
 	ctx := context.Background()
-	if err := w.Add(ctx, 1, "lan", "12345678"); err != nil {
+	if err := w.AddAccount(ctx, 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
 	}
 	login := func() string {
@@ -145,7 +145,7 @@ func TestSessionsEnd(t *testing.T) {
 	if _, err := w.Session(out); !errors.Is(err, ErrSessionEnded) {
 		t.Fatalf("logged out session lives: %v", err)
 	}
-	if err := w.Set(ctx, 1, "lan", "87654321"); err != nil {
+	if err := w.SetPassword(ctx, 1, "lan", "87654321"); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := w.Session(other); !errors.Is(err, ErrSessionEnded) {
@@ -161,7 +161,7 @@ func TestSessionsEnd(t *testing.T) {
 func TestFormsOfASessionNeverShareAKey(t *testing.T) {
 	w := newFixture(t)
 	ctx := context.Background()
-	if err := w.Add(ctx, 1, "lan", "12345678"); err != nil {
+	if err := w.AddAccount(ctx, 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
 	}
 	seen := make(map[[2]uint64]bool)
@@ -171,7 +171,7 @@ func TestFormsOfASessionNeverShareAKey(t *testing.T) {
 			t.Fatal(err)
 		}
 		for range 3 {
-			d, s, err := w.NextForm(token)
+			d, s, err := w.NextCommandKey(token)
 			if err != nil || seen[[2]uint64{uint64(d), s}] {
 				t.Fatalf("key %d:%d given twice or refused: %v", d, s, err)
 			}
@@ -182,7 +182,7 @@ func TestFormsOfASessionNeverShareAKey(t *testing.T) {
 
 func TestDamagedFileIsRefusedNotReplaced(t *testing.T) {
 	w := newFixture(t)
-	if err := w.Add(context.Background(), 1, "lan", "12345678"); err != nil {
+	if err := w.AddAccount(context.Background(), 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
 	}
 	good, err := os.ReadFile(w.file)

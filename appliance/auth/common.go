@@ -15,7 +15,7 @@ import (
 )
 
 // ErrCommonPassword is returned for a password that is too common or easy to guess.
-var ErrCommon = errors.New("this password is too common or too easy to guess; use three or four unrelated words, and not your name")
+var ErrCommonPassword = errors.New("this password is too common or too easy to guess; use three or four unrelated words, and not your name")
 
 // The embedded lists of common passwords; common/README.md gives their sources.
 var (
@@ -45,7 +45,7 @@ const maxGuessedDigits = 12
 // known lists the user's login and name, and other words that colleagues could guess. Login does not
 // call it, so existing passwords keep working.
 func CheckNewPassword(password string, known ...string) error {
-	if err := CheckPassword(password); err != nil {
+	if err := CheckPasswordLength(password); err != nil {
 		return err
 	}
 	var words []string
@@ -53,7 +53,7 @@ func CheckNewPassword(password string, known ...string) error {
 		words = append(words, strings.FieldsFunc(fold(text), func(r rune) bool { return !unicode.IsLetter(r) })...)
 	}
 	if guessable(fold(password), words) {
-		return ErrCommon
+		return ErrCommonPassword
 	}
 	return nil
 }

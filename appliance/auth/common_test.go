@@ -10,7 +10,7 @@ func TestCheckNewPassword(t *testing.T) {
 	known := []string{"huong", "Trương Thị Lan", "Trạm y tế xã Ia Grai"}
 	for want, passwords := range map[error][]string{
 		ErrPasswordLength: {"", "ngắn", "1234567"},
-		ErrCommon: {
+		ErrCommonPassword: {
 			"password", "Password1", "P@ssw0rd", "P@ssw0rd123!", "iloveyou", "football", "trustno1", "sunshine2027", "admin123", "Admin@123", "passwordpassword",
 			"matkhau123", "MatKhau123", "Mật khẩu 123", "mật khẩu", "123matkhau", "anhyeuem", "Anh yêu em 1990", "Đăng nhập 1", "vietnam@2026", "tramyte123",
 			"12345678", "87654321", "1234567890", "11111111", "abcdefgh", "12341234", "abcabcab", "aaaa1111", "abcd1234", "Abc@12345", "123456aA@", "a1234567", "qwertyuiop",
@@ -33,7 +33,7 @@ func TestCheckNewPassword(t *testing.T) {
 func FuzzCheckNewPassword(f *testing.F) {
 	f.Add("Mật khẩu 123", "Trần Thị Lan")
 	f.Fuzz(func(t *testing.T, password, name string) {
-		if CheckNewPassword(password, name) == nil && CheckPassword(password) != nil {
+		if CheckNewPassword(password, name) == nil && CheckPasswordLength(password) != nil {
 			t.Errorf("%q is accepted despite its length", password)
 		}
 	})

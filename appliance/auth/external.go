@@ -43,7 +43,7 @@ func (a *Auth) Account(login string) (Account, bool) {
 }
 
 // RemoveAccount deletes an account that has moved to another store. Its sessions remain valid.
-func (a *Auth) Remove(login string) error {
+func (a *Auth) RemoveAccount(login string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	f := a.file
@@ -75,11 +75,11 @@ func SuspendAll(contents []byte) ([]byte, error) {
 		f.Accounts[i].Suspended = true
 	}
 	b, err := json.MarshalIndent(f, "", " ")
-	return crcjson.AppendTrailer(b), err
+	return crcjson.AppendWhitespaceChecksum(b), err
 }
 
-// Verify returns an error if the contents of an accounts file are damaged.
-func Verify(contents []byte) error {
+// VerifyAccountsFile returns an error if the contents of an accounts file are damaged.
+func VerifyAccountsFile(contents []byte) error {
 	_, err := parse(contents)
 	return cmp.Or(err, crcjson.CheckJSON(contents))
 }

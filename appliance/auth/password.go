@@ -71,7 +71,7 @@ func (s Secret) valid() bool {
 
 // CheckPasswordLength returns ErrPasswordLength if password is too short or too long. Use
 // CheckNewPassword when a user chooses a password.
-func CheckPassword(password string) error {
+func CheckPasswordLength(password string) error {
 	if n := utf8.RuneCountInString(norm.NFC.String(password)); n < MinPassword || n > MaxPassword {
 		return ErrPasswordLength
 	}
@@ -79,7 +79,7 @@ func CheckPassword(password string) error {
 }
 
 func (h hasher) newSecret(ctx context.Context, password string, c cost) (Secret, error) {
-	if err := CheckPassword(password); err != nil {
+	if err := CheckPasswordLength(password); err != nil {
 		return Secret{}, err
 	}
 	salt := make([]byte, 16)

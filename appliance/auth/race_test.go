@@ -15,7 +15,7 @@ import (
 func TestConcurrentGuessesAreCounted(t *testing.T) {
 	w := newFixture(t)
 	ctx := context.Background()
-	if err := w.Add(ctx, 1, "lan", "12345678"); err != nil {
+	if err := w.AddAccount(ctx, 1, "lan", "12345678"); err != nil {
 		t.Fatal(err)
 	}
 	var tried atomic.Int32

@@ -156,9 +156,9 @@ func (a *Auth) Session(token string) (Session, error) {
 	return *s, nil
 }
 
-// Alive reports whether token's session is still valid. It does not reset the idle timeout, so
+// SessionValid reports whether token's session is still valid. It does not reset the idle timeout, so
 // that a page's background requests do not keep a session open.
-func (a *Auth) Alive(token string) bool {
+func (a *Auth) SessionValid(token string) bool {
 	k, ok := keyOf(token)
 	if !ok {
 		return false
@@ -175,7 +175,7 @@ func (s *Session) expired(now time.Time) bool {
 
 // NextCommandKey allocates a session's next idempotency key. Each web form gets its own key, so that a
 // form submitted twice is recorded once.
-func (a *Auth) NextForm(token string) (device uint32, seq uint64, err error) {
+func (a *Auth) NextCommandKey(token string) (device uint32, seq uint64, err error) {
 	k, ok := keyOf(token)
 	if !ok {
 		return 0, 0, ErrSessionEnded

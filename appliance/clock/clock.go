@@ -101,7 +101,7 @@ func later(a, b time.Time) time.Time {
 }
 
 // WithinTolerance reports whether the times a and b differ by at most Tolerance.
-func Agree(a, b time.Time) bool { return a.Round(0).Sub(b).Abs() <= Tolerance }
+func WithinTolerance(a, b time.Time) bool { return a.Round(0).Sub(b).Abs() <= Tolerance }
 
 // update reads the system clock and detects jumps by comparing it with the monotonic clock.
 func (c *Clock) update() {
@@ -185,7 +185,7 @@ func (c *Clock) SyncToHub(t time.Time) bool {
 		return false
 	}
 	c.set(t)
-	if Agree(t, c.wall) {
+	if WithinTolerance(t, c.wall) {
 		c.verified, c.synced = c.floor, true
 	}
 	return true
@@ -196,7 +196,7 @@ func (c *Clock) follows(t time.Time) bool {
 	switch {
 	case t.Before(Earliest):
 		return false
-	case Agree(t, c.wall), c.doubt == "" && Agree(t, c.floor):
+	case WithinTolerance(t, c.wall), c.doubt == "" && WithinTolerance(t, c.floor):
 		return true
 	case c.synced, t.Before(c.verified.Add(-Tolerance)):
 		return false
@@ -211,7 +211,7 @@ func (c *Clock) follows(t time.Time) bool {
 // ObservePastHubTime passes the Clock a hub timestamp t that is hours or weeks old, from a courier
 // file. It restores trust if the system clock is shortly after t, and advances Floor to t if Floor is
 // shortly before t. It ignores any other t, because the hub's clock may be wrong.
-func (c *Clock) Observe(t time.Time) {
+func (c *Clock) ObservePastHubTime(t time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.update()
@@ -319,4 +319,4 @@ func (c *Clock) Read() Reading {
 }
 
 // RecordTime returns a record's corrected time in Vietnam's zone, given Reading.At and Reading.Offset.
-func Stamp(at int64, offset int32) time.Time { return time.Unix(at+int64(offset), 0).In(Country) }
+func RecordTime(at int64, offset int32) time.Time { return time.Unix(at+int64(offset), 0).In(Country) }

@@ -39,7 +39,7 @@ func TestTrustedUpToTenYearsAfterFloor(t *testing.T) {
 		if day, trusted := k.Today(); day != c.today || trusted != c.trust {
 			t.Errorf("at %s: Today %v, trusted %v; want %v, %v", c.wall, day, trusted, c.today, c.trust)
 		}
-		if r := k.Read(); r.At != wall.Unix() || population.DateOf(clock.Stamp(r.At, r.Offset)) != c.today || r.Trusted != c.trust {
+		if r := k.Read(); r.At != wall.Unix() || population.DateOf(clock.RecordTime(r.At, r.Offset)) != c.today || r.Trusted != c.trust {
 			t.Errorf("at %s: reading %+v", c.wall, r)
 		}
 	}
@@ -134,7 +134,7 @@ func TestJumpIsDistrustedUntilCorrected(t *testing.T) {
 				if skew != 0 {
 					p.want(t, c.doubt, c.wrongBy)
 				}
-				if r := p.Read(); skew != 0 && (r.Trusted || clock.Stamp(r.At, r.Offset).Sub(p.now) != c.wrongBy) {
+				if r := p.Read(); skew != 0 && (r.Trusted || clock.RecordTime(r.At, r.Offset).Sub(p.now) != c.wrongBy) {
 					t.Errorf("skew %v: reading %+v", skew, r)
 				}
 			}
@@ -149,7 +149,7 @@ func TestLongDowntime(t *testing.T) {
 	p.want(t, "", 0)
 	for name, end := range map[string]func(){
 		"hub":     func() { p.SyncToHub(p.now) },
-		"courier": func() { p.Observe(p.now.Add(-3 * day)) },
+		"courier": func() { p.ObservePastHubTime(p.now.Add(-3 * day)) },
 		"user":    func() { _ = p.Confirm(p.now) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -180,7 +180,7 @@ func TestWrongHubTimeIsIgnored(t *testing.T) {
 		p := newPC()
 		p.restart(time.Hour, 0)
 		p.SyncToHub(p.now.Add(skew))
-		p.Observe(p.now.Add(skew))
+		p.ObservePastHubTime(p.now.Add(skew))
 		p.want(t, "", 0)
 		if got := p.Status().Hub.Sub(p.now); got != skew {
 			t.Errorf("the hub is shown as wrong by %v, want %v", got, skew)

@@ -15,7 +15,7 @@ import (
 // shared opens a public data file from outside the repository, or skips the test.
 func shared(t *testing.T, name string) *os.File {
 	t.Helper()
-	f, err := os.Open(testfiles.Shared(t, name))
+	f, err := os.Open(testfiles.SharedDataPath(t, name))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,11 +26,11 @@ type Unit struct {
 // concurrent use.
 type Units struct {
 	rows   []Unit // by code, then from
-	review grid.Review
+	review grid.ListSummary
 }
 
 // Review reports the rows and columns of the file that ReadUnits did not use.
-func (u *Units) Review() grid.Review { return u.review }
+func (u *Units) Review() grid.ListSummary { return u.review }
 
 // Len returns the number of units in the list.
 func (u *Units) Len() int { return len(u.rows) }

@@ -86,13 +86,13 @@ func ReadUnits(r io.Reader) (*Units, []LineError, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", ErrUnitFile, err)
 	}
-	if t.Rows() > maxUnitRows {
+	if t.RowCount() > maxUnitRows {
 		return nil, nil, fmt.Errorf("%w: the file has more than %d rows", ErrUnitFile, maxUnitRows)
 	}
 	u := &Units{}
 	seen := make(map[string][]int)
 	var bad []LineError
-	u.review = t.List(unitLayout, func(rec grid.Record) {
+	u.review = t.VisitRecords(unitLayout, func(rec grid.Record) {
 		unit, err := parseUnit(rec)
 		if err == nil {
 			err = u.add(unit, seen)
@@ -101,7 +101,7 @@ func ReadUnits(r io.Reader) (*Units, []LineError, error) {
 			bad = append(bad, LineError{Sheet: rec.Sheet, Line: rec.Line, Err: err})
 		}
 	})
-	if !slices.ContainsFunc(u.review.Skipped, func(s grid.Skipped) bool { return s.Reason != grid.NoHeadings }) {
+	if !slices.ContainsFunc(u.review.Skipped, func(s grid.SkippedRows) bool { return s.Reason != grid.NoHeadings }) {
 		return nil, nil, fmt.Errorf("%w: the file needs the headings commune_code (or Mã), name (or Tên) and province_code (or Mã TP, Tỉnh)", ErrUnitFile)
 	}
 	u.sort()

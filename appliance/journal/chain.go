@@ -13,10 +13,10 @@ const (
 	baseDomain = "tramxa chain base v1"
 )
 
-// Salt returns the salt of the body at (lane, seq): the first 16 bytes of HMAC-SHA256(secret,
+// BodySalt returns the salt of the body at (lane, seq): the first 16 bytes of HMAC-SHA256(secret,
 // "tramxa salt v1" ‖ lane ‖ be64 seq). The salt prevents guessing a short, withheld body from
 // its hash.
-func Salt(secret Secret, lane Lane, seq Seq) [16]byte {
+func BodySalt(secret Secret, lane Lane, seq Seq) [16]byte {
 	m := make([]byte, 0, len(saltDomain)+9)
 	m = append(m, saltDomain...)
 	m = append(m, byte(lane))
@@ -40,7 +40,7 @@ func BodyHash(salt [16]byte, body []byte) Hash {
 
 // NextChainHash returns the chain hash after record seq, whose body has the given BodyHash:
 // SHA-256(prev ‖ be64 seq ‖ uvarint len(head) ‖ head ‖ body).
-func Next(prev Hash, seq Seq, head []byte, body Hash) Hash {
+func NextChainHash(prev Hash, seq Seq, head []byte, body Hash) Hash {
 	m := make([]byte, 0, 32+8+2+MaxHead+32)
 	m = append(m, prev[:]...)
 	m = binary.BigEndian.AppendUint64(m, uint64(seq))
@@ -50,9 +50,9 @@ func Next(prev Hash, seq Seq, head []byte, body Hash) Hash {
 	return sha256.Sum256(m)
 }
 
-// Base returns the chain hash of a lane before its first record: SHA-256("tramxa chain base v1"
+// InitialChainHash returns the chain hash of a lane before its first record: SHA-256("tramxa chain base v1"
 // ‖ be32 station ‖ be32 epoch ‖ lane ‖ SHA-256(the encoded, signed genesis)).
-func Base(g Genesis, lane Lane) Hash {
+func InitialChainHash(g Genesis, lane Lane) Hash {
 	sum := sha256.Sum256(g.Marshal())
 	m := make([]byte, 0, len(baseDomain)+9+32)
 	m = append(m, baseDomain...)
@@ -74,12 +74,12 @@ type Chain struct {
 
 // Add adds the next record to the chain and returns the new hash.
 func (c *Chain) Add(head, body []byte) Hash {
-	return c.AddHashed(head, BodyHash(Salt(c.Secret, c.Lane, c.Seq+1), body))
+	return c.AddHashed(head, BodyHash(BodySalt(c.Secret, c.Lane, c.Seq+1), body))
 }
 
 // AddHashed is like Add for a record of which only the head and the BodyHash are known.
 func (c *Chain) AddHashed(head []byte, body Hash) Hash {
 	c.Seq++
-	c.Hash = Next(c.Hash, c.Seq, head, body)
+	c.Hash = NextChainHash(c.Hash, c.Seq, head, body)
 	return c.Hash
 }

@@ -60,7 +60,7 @@ func (l *crashRun) live() error {
 	case 2:
 		l.disk.FailAt(1+l.rng.IntN(30), syscall.EIO)
 	default:
-		l.disk.CutAt(1 + l.rng.IntN(40))
+		l.disk.CutPowerAt(1 + l.rng.IntN(40))
 	}
 	if err := l.run(); err != nil {
 		return err
@@ -125,11 +125,11 @@ func TestSyncErrorStopsJournal(t *testing.T) {
 			t.Fatalf("first: %v", err)
 		}
 		disk.FailAt(0, nil)
-		calls := disk.Calls()
+		calls := disk.ModifyingCalls()
 		if _, err := j.Append(drafts(head, 1)); !errors.Is(err, journal.ErrStopped) {
 			t.Fatalf("again: %v", err)
 		}
-		if err := j.Close(); err != nil || disk.Calls() != calls {
+		if err := j.Close(); err != nil || disk.ModifyingCalls() != calls {
 			t.Fatalf("a stopped journal touched the disk: %v", err)
 		}
 		if h, s := j.Head(); h != head || s != hash {

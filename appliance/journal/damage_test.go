@@ -249,13 +249,13 @@ func TestDamageLeavesTheFilesAlone(t *testing.T) {
 	if err := disk.FlipBit(last, offs[len(offs)-2]+30, 3); err != nil {
 		t.Fatal(err)
 	}
-	calls := disk.Calls()
+	calls := disk.ModifyingCalls()
 	_, r, err := journal.Open(context.Background(), on(o, disk))
 	damageIn(t, err)
 	if text := err.Error(); !strings.Contains(text, path.Base(last)) || !strings.Contains(text, "restore the range") {
 		t.Errorf("the message names neither place nor way out: %s", text)
 	}
-	if r.Damage == nil || disk.Calls() != calls {
+	if r.Damage == nil || disk.ModifyingCalls() != calls {
 		t.Fatalf("Open changed the disk: %+v", r)
 	}
 }
@@ -390,7 +390,7 @@ func TestFlipsAndCutsTogether(t *testing.T) {
 		create(t, o)
 		disk.SetQuota(0)
 		j, _ := open(t, o)
-		disk.CutAt(4 + rng.IntN(60))
+		disk.CutPowerAt(4 + rng.IntN(60))
 		answered := journal.Seq(0)
 		for {
 			if _, err := j.Append(drafts(answered, 2)); err != nil {
@@ -399,7 +399,7 @@ func TestFlipsAndCutsTogether(t *testing.T) {
 			answered += 2
 		}
 		disk.Crash(rng)
-		disk.Flip(rng, dir)
+		disk.FlipRandomBit(rng, dir)
 		j, r, err := journal.Open(context.Background(), o)
 		if err != nil {
 			continue // refused: that it names the place is shown above

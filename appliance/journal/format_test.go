@@ -81,7 +81,7 @@ func TestChainMatchesSpecification(t *testing.T) {
 	g, secret := genesis(), journal.Secret{1, 1, 2, 3, 5}
 	sum := sha256.Sum256(g.Marshal())
 	want := sha256.Sum256(append([]byte("tramxa chain base v1\x00\x00\x00\x0c\x00\x00\x00\x03\x01"), sum[:]...))
-	chain := journal.Chain{Secret: secret, Lane: journal.LaneAccess, Hash: journal.Base(g, journal.LaneAccess)}
+	chain := journal.Chain{Secret: secret, Lane: journal.LaneAccess, Hash: journal.InitialChainHash(g, journal.LaneAccess)}
 	if chain.Hash != want {
 		t.Fatal("base")
 	}

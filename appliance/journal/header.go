@@ -103,7 +103,7 @@ func newFrameCipher(h header, key Key) (*frameCipher, error) {
 	if h.keyID != key.ID || subtle.ConstantTimeCompare(check[:], h.check[:]) != 1 {
 		return nil, fmt.Errorf("%w: segment %s needs key %d", ErrWrongKey, segmentName(h.number), h.keyID)
 	}
-	aead, err := aesgcm.Derive(key.Bytes[:], h.salt[:], keyInfo)
+	aead, err := aesgcm.NewDerived(key.Bytes[:], h.salt[:], keyInfo)
 	if err != nil {
 		return nil, err
 	}

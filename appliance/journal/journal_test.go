@@ -48,7 +48,7 @@ func TestHashAtEverySequence(t *testing.T) {
 	j, _ = open(t, o)
 	fill(t, j, 100)
 	head, _ := j.Head()
-	chain := journal.Chain{Secret: o.Secret, Hash: journal.Base(o.Genesis, 0)}
+	chain := journal.Chain{Secret: o.Secret, Hash: journal.InitialChainHash(o.Genesis, 0)}
 	for seq := journal.Seq(0); seq <= head; seq++ {
 		if got, err := j.HashAt(seq); err != nil || got != chain.Hash {
 			t.Fatalf("hash at %d: %x, %v, want %x", seq, got, err, chain.Hash)
@@ -267,7 +267,7 @@ func TestGroupsOverTheLimitsAreRefusedAndNothingIsWritten(t *testing.T) {
 	o := options(disk, dir)
 	create(t, o)
 	j, _ := open(t, o)
-	calls := disk.Calls()
+	calls := disk.ModifyingCalls()
 	big := journal.Draft{Body: make([]byte, journal.MaxBody)}
 	for name, group := range map[string][]journal.Draft{
 		"none":       {},
@@ -279,7 +279,7 @@ func TestGroupsOverTheLimitsAreRefusedAndNothingIsWritten(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if disk.Calls() != calls {
+	if disk.ModifyingCalls() != calls {
 		t.Error("a refused group touched the disk")
 	}
 	if first, err := j.Append([]journal.Draft{big}); first != 1 || err != nil {
@@ -294,12 +294,12 @@ func TestOneGroupIsOneWriteAndOneSync(t *testing.T) {
 	j, _ := open(t, o)
 	fill(t, j, 1) // makes the segment
 	for _, n := range []int{1, 8, 64} {
-		calls := disk.Calls()
+		calls := disk.ModifyingCalls()
 		head, _ := j.Head()
 		if _, err := j.Append(drafts(head, n)); err != nil {
 			t.Fatal(err)
 		}
-		if got := disk.Calls() - calls; got != 2 {
+		if got := disk.ModifyingCalls() - calls; got != 2 {
 			t.Errorf("a group of %d cost %d calls, want 2", n, got)
 		}
 	}
@@ -338,7 +338,7 @@ func TestOriginAndGenesis(t *testing.T) {
 	if got := j.Origin(); got != (journal.Origin{Station: 12, Epoch: 3, Lane: journal.LaneAccess, Mint: 4711}) {
 		t.Errorf("origin %+v", got)
 	}
-	if seq, hash := j.Head(); seq != 0 || hash != journal.Base(want, journal.LaneAccess) {
+	if seq, hash := j.Head(); seq != 0 || hash != journal.InitialChainHash(want, journal.LaneAccess) {
 		t.Errorf("head of an empty journal: %d", seq)
 	}
 	fill(t, j, 3)

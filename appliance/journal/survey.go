@@ -25,7 +25,7 @@ type survey struct {
 }
 
 func newSurvey(o Options, g Genesis, full bool) (*survey, error) {
-	s := &survey{o: o, genesis: g, full: full, next: 1, hash: Base(g, o.Lane), known: true}
+	s := &survey{o: o, genesis: g, full: full, next: 1, hash: InitialChainHash(g, o.Lane), known: true}
 	names, err := o.FS.ReadDir(o.Dir)
 	if err != nil {
 		return nil, err

@@ -186,9 +186,9 @@ func (b *book) misspell(name string) (string, string) {
 	i := b.IntN(len(words))
 	switch kind := b.IntN(6); {
 	case kind == 0:
-		return population.Key2(name), "marks"
+		return population.PlainNameKey(name), "marks"
 	case kind == 1:
-		words[i] = population.Key2(words[i])
+		words[i] = population.PlainNameKey(words[i])
 		return strings.Join(words, " "), "marks"
 	case kind == 2:
 		words[i] = keystrokes(words[i], b.chance(0.7))

@@ -3,7 +3,7 @@ package match
 import "tramxa/appliance/population"
 
 // RowMatch is the result of matching one row of an external list.
-type Line struct {
+type RowMatch struct {
 	Person     int // position of the matching person in the index; -1 if there is none
 	Similarity float64
 	Reasons    []Reason
@@ -11,11 +11,11 @@ type Line struct {
 	Missing    []population.Field // fields that only the list has
 }
 
-// Compare returns the matching person of the index for each row of an external list. A person
+// MatchRows returns the matching person of the index for each row of an external list. A person
 // matches at most one row; the likeliest pairs are assigned first. Persons who match no row are
 // not reported.
-func (x *Index) Compare(list []Person) []Line {
-	out := make([]Line, len(list))
+func (x *Index) MatchRows(list []Person) []RowMatch {
+	out := make([]RowMatch, len(list))
 	for i := range out {
 		out[i].Person = -1
 	}

@@ -16,7 +16,7 @@ type Duplicate struct {
 }
 
 // BelowThreshold reports whether the pair's similarity is below [DuplicateThreshold].
-func (d Duplicate) LessSure() bool { return d.Similarity < DuplicateThreshold }
+func (d Duplicate) BelowThreshold() bool { return d.Similarity < DuplicateThreshold }
 
 // Viewer provides read access to a register. A station implements it.
 type Viewer interface {
@@ -26,7 +26,7 @@ type Viewer interface {
 // Duplicates is like [AllDuplicates] but omits pairs with a similarity below [DuplicateThreshold].
 func Duplicates(ctx context.Context, book Viewer) (list []Duplicate, at uint64, err error) {
 	list, at, err = AllDuplicates(ctx, book)
-	return slices.DeleteFunc(list, Duplicate.LessSure), at, err
+	return slices.DeleteFunc(list, Duplicate.BelowThreshold), at, err
 }
 
 // AllDuplicates searches the whole register for duplicate persons and returns them likeliest first,
@@ -51,7 +51,7 @@ func AllDuplicates(ctx context.Context, book Viewer) (list []Duplicate, at uint6
 }
 
 // UnresolvedDuplicates returns the pairs whose persons are both active and not marked as distinct.
-func Unresolved(v *register.View, list []Duplicate) []Duplicate {
+func UnresolvedDuplicates(v *register.View, list []Duplicate) []Duplicate {
 	var out []Duplicate
 	for _, d := range list {
 		a, b := v.Person(d.A), v.Person(d.B)
@@ -69,7 +69,7 @@ func MarkedDistinct(v *register.View, a, b population.ID) uint64 {
 	if p := v.Person(b); p == nil || len(p.Stays) > 0 && p.Last == p.Stays[0].FromSeq {
 		return 0 // b has no entry besides its registration
 	}
-	live := v.Live(population.Ref{Type: population.TypePerson, ID: b})
+	live := v.LiveEntries(population.Ref{Type: population.TypePerson, ID: b})
 	for _, l := range live {
 		s, ok := l.Entry.(population.SamePerson)
 		if !ok || min(s.Canonical, s.Other) != min(a, b) || max(s.Canonical, s.Other) != max(a, b) {
@@ -77,7 +77,7 @@ func MarkedDistinct(v *register.View, a, b population.ID) uint64 {
 		}
 		for _, m := range live {
 			u, ok := m.Entry.(population.SamePersonUndone)
-			if ok && u.Canonical == s.Canonical && u.Other == s.Other && m.Seq > l.Seq && slices.Contains(v.ActOf(l.Seq), m.Seq) {
+			if ok && u.Canonical == s.Canonical && u.Other == s.Other && m.Seq > l.Seq && slices.Contains(v.CommandSeqs(l.Seq), m.Seq) {
 				return l.Seq
 			}
 		}

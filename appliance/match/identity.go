@@ -3,24 +3,24 @@ package match
 import "tramxa/appliance/population"
 
 // PersonLookup finds the persons of a register by ID or by personal number.
-type Persons interface {
+type PersonLookup interface {
 	Person(id population.ID) *population.Person
-	ByNumber(norm string) []population.ID
+	ByPersonalNumber(norm string) []population.ID
 }
 
-// Identify returns the local ID of a person who arrives from another commune, or 0 if the
+// FindLocalID returns the local ID of a person who arrives from another commune, or 0 if the
 // person is new. Stations in two provinces may have issued the same ID, so m.ID is accepted
 // only if the personal data agree. A person who was given a different local ID is found by
 // personal number and name.
-func Identify(book Persons, m population.Member) population.ID {
-	if p := book.Person(m.ID); p != nil && Agree(p.Facts, m.Facts) {
+func FindLocalID(book PersonLookup, m population.Member) population.ID {
+	if p := book.Person(m.ID); p != nil && IsSamePerson(p.Facts, m.Facts) {
 		return m.ID
 	}
 	if m.Number == "" {
 		return 0
 	}
-	for _, id := range book.ByNumber(m.Number) {
-		if p := book.Person(id); p != nil && p.Exists() && p.Same == 0 && population.Key2(p.Name) == population.Key2(m.Name) {
+	for _, id := range book.ByPersonalNumber(m.Number) {
+		if p := book.Person(id); p != nil && p.Exists() && p.Same == 0 && population.PlainNameKey(p.Name) == population.PlainNameKey(m.Name) {
 			return id
 		}
 	}
@@ -31,8 +31,8 @@ func Identify(book Persons, m population.Member) population.ID {
 // person. If the personal numbers are equal, the name or date of birth must be equal too. Otherwise the
 // name must be equal and no other field may conflict. When in doubt it returns false, because
 // duplicates can be merged later.
-func Agree(a, b population.Facts) bool {
-	name := population.Key2(a.Name) == population.Key2(b.Name)
+func IsSamePerson(a, b population.Facts) bool {
+	name := population.PlainNameKey(a.Name) == population.PlainNameKey(b.Name)
 	switch {
 	case a.Number != "" && a.Number == b.Number:
 		return name || a.Born.Exact() && a.Born == b.Born

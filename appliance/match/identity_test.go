@@ -28,7 +28,7 @@ func TestAgree(t *testing.T) {
 		{facts("Võ Thị Nga", year, mai.Number), false},
 		{population.Facts{Name: mai.Name, Sex: population.Male, Born: born}, false},
 	} {
-		if match.Agree(mai, c.other) != c.want || match.Agree(c.other, mai) != c.want {
+		if match.IsSamePerson(mai, c.other) != c.want || match.IsSamePerson(c.other, mai) != c.want {
 			t.Errorf("%+v: want %t", c.other, c.want)
 		}
 	}

@@ -118,7 +118,7 @@ func TestCompareReportsDifferences(t *testing.T) {
 		{Name: "Nguyễn Văn Tài", Sex: man, Born: born("1981-05-02"), Number: "064081999999"},
 		{Name: "Đinh Văn Lực", Sex: man, Born: born("1945-07-12"), Number: "064045000002"},
 	}
-	lines := match.NewIndex(book).Compare(list)
+	lines := match.NewIndex(book).MatchRows(list)
 	if lines[0].Person != 0 || !slices.Equal(lines[0].Differs, []population.Field{population.FieldBorn}) {
 		t.Errorf("day and month exchanged: %+v", lines[0])
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // foldName returns the normalized words of a name and their order-independent hash. It applies
-// population.Key3, removes stray Telex and VNI keystrokes, and moves a clan name to the front. It
+// population.LooseNameKey, removes stray Telex and VNI keystrokes, and moves a clan name to the front. It
 // returns nil, 0 for a placeholder such as "no name yet".
 func foldName(name string) ([]word, uint64) {
 	texts := foldWords(name)
@@ -31,7 +31,7 @@ func foldName(name string) ([]word, uint64) {
 }
 
 func foldWords(name string) []string {
-	fields := strings.Fields(population.Key3(name))
+	fields := strings.Fields(population.LooseNameKey(name))
 	out := fields[:0]
 	for _, f := range fields {
 		f = stripKeystrokes(f)
@@ -96,7 +96,7 @@ func stripKeystrokes(w string) string {
 func marksOf(name string) (marks uint16) {
 	name = strings.TrimSpace(name)
 	given := name[strings.LastIndexByte(name, ' ')+1:]
-	if k := population.Key2(given); stripKeystrokes(k) != k || !strings.ContainsFunc(name, func(r rune) bool { return r >= 0x80 }) {
+	if k := population.PlainNameKey(given); stripKeystrokes(k) != k || !strings.ContainsFunc(name, func(r rune) bool { return r >= 0x80 }) {
 		return 0
 	}
 	for _, r := range norm.NFD.String(given) {

@@ -9,7 +9,7 @@ import (
 // record is a Person normalized for comparison.
 type record struct {
 	words        []word // from foldName
-	key1         uint64 // hash of population.Key1
+	key1         uint64 // hash of population.StrictNameKey
 	key3         uint64 // hash of the words in any order; 0 for an unnamed person
 	nameBits     float64
 	sex          population.Sex
@@ -27,7 +27,7 @@ type record struct {
 
 	relation population.Code
 	traits   [3]population.Code // ethnicity, education, marital status
-	plain    string             // population.Key2 of the name
+	plain    string             // population.PlainNameKey of the name
 	marks    uint16             // diacritics of the last word; see marksOf
 	hint     *hint              // what a placeholder name says, if anything
 }
@@ -61,9 +61,9 @@ func newRecord(p *Person) record {
 		number: cleanNumber(p.Number), insurance: cleanInsurance(p.Insurance)}
 	r.words, r.key3 = foldName(p.Name)
 	r.relation, r.traits = p.Relation, [...]population.Code{p.Ethnicity, p.Education, p.Marital}
-	r.plain, r.marks = population.Key2(p.Name), marksOf(p.Name)
-	r.key1 = hashText(population.Key1(p.Name))
-	if m, ok := population.DecodeNumber(r.number); ok && m.Year <= population.MaxYear {
+	r.plain, r.marks = population.PlainNameKey(p.Name), marksOf(p.Name)
+	r.key1 = hashText(population.StrictNameKey(p.Name))
+	if m, ok := population.DecodePersonalNumber(r.number); ok && m.Year <= population.MaxYear {
 		r.numberAgrees = m.Sex == r.sex && m.Year == int(r.born.Year)
 		if r.born.IsZero() {
 			r.born.Year = uint16(m.Year)
@@ -75,9 +75,9 @@ func newRecord(p *Person) record {
 // cleanNumber returns the digits of a personal number and restores the leading zeros that a
 // spreadsheet dropped. It returns "" if s is not a personal number.
 func cleanNumber(s string) string {
-	n, ok := population.NormNumber(s)
+	n, ok := population.NormalizePersonalNumber(s)
 	if !ok && (len(n) == 10 || len(n) == 11) {
-		n, ok = population.NormNumber(strings.Repeat("0", 12-len(n)) + n)
+		n, ok = population.NormalizePersonalNumber(strings.Repeat("0", 12-len(n)) + n)
 	}
 	if !ok || isFiller(n) {
 		return ""
@@ -86,7 +86,7 @@ func cleanNumber(s string) string {
 }
 
 func cleanInsurance(s string) string {
-	n, _ := population.NormInsurance(s)
+	n, _ := population.NormalizeInsurance(s)
 	if n = population.InsuranceCore(n); isFiller(n) {
 		return ""
 	}

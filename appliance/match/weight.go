@@ -7,14 +7,14 @@ import (
 
 // PairEvidence is the evidence that two persons of different registers are the same. It depends only on
 // the two persons: every name is treated as common.
-type Weight struct {
+type PairEvidence struct {
 	Reasons []Reason
 
 	stranger, family float32 // bits
 }
 
 // WeighPair returns the evidence that a and b are one person. Relatives are compared by name.
-func Weigh(a, b Person) Weight {
+func WeighPair(a, b Person) PairEvidence {
 	x := Index{freq: &frequencies{}}
 	a.Household, a.Area = 0, 0
 	first, second := x.externalRecord(&a), x.externalRecord(&b)
@@ -25,14 +25,14 @@ func Weigh(a, b Person) Weight {
 	if _, why := weighName(&m, &n); why == NameDiffers {
 		v.bits, v.reasons = v.bits-3, append(v.reasons, MotherDiffers)
 	}
-	return Weight{v.reasons, float32(v.bits), float32(v.family)}
+	return PairEvidence{v.reasons, float32(v.bits), float32(v.family)}
 }
 
 // Has reports whether r is among w.Reasons.
-func (w Weight) Has(r Reason) bool { return slices.Contains(w.Reasons, r) }
+func (w PairEvidence) Has(r Reason) bool { return slices.Contains(w.Reasons, r) }
 
 // Similarity returns the probability of a match, assuming that one in the given number of pairs matches.
-func (w Weight) Similarity(pairs float64) float64 {
+func (w PairEvidence) Similarity(pairs float64) float64 {
 	bits := float64(w.stranger) - math.Log2(pairs)
 	if w.Has(MotherSame) || w.Has(FatherSame) {
 		bits = min(bits, float64(w.family)+joinedPrior)

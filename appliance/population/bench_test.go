@@ -72,7 +72,7 @@ func BenchmarkUnmarshalHouseholdOfFive(b *testing.B) {
 
 func BenchmarkNames(b *testing.B) {
 	for name, f := range map[string]func(string) string{
-		"clean": func(s string) string { c, _ := CleanName(s); return c }, "key1": Key1, "key2": Key2, "key3": Key3,
+		"clean": func(s string) string { c, _ := CleanName(s); return c }, "key1": StrictNameKey, "key2": PlainNameKey, "key3": LooseNameKey,
 	} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()

@@ -60,7 +60,7 @@ func TestUnknownRoundTrip(t *testing.T) {
 		if err != nil || kind != u.Of || version != u.Version || !bytes.Equal(again, body) {
 			t.Errorf("came out as %d, %d, %q, %v", kind, version, again, err)
 		}
-		if len(e.Refs()) != 0 || e.Counted() != 0 || !e.When().IsZero() || e.Extra().Note != "" {
+		if len(e.Refs()) != 0 || e.Counted() != 0 || !e.When().IsZero() || e.CommonFields().Note != "" {
 			t.Error("an unknown entry says something")
 		}
 	}
@@ -137,7 +137,7 @@ func TestEncodeRejectsInvalid(t *testing.T) {
 		{"confirmed", HealthChecked{Common: Common{Confirmed: []Confirmation{{"K01", "secret"}}}}},
 		{"confirmed", HealthChecked{Common: Common{Confirmed: []Confirmation{{Rule: "secret"}}}}},
 		{"note", Amendment{Common: Common{Note: "secret"}, Target: 1, By: PregnancyNoticed{}}},
-		{"results[0].found", HealthChecked{Results: []Result{{1, 6}}}},
+		{"results[0].found", HealthChecked{Results: []ScreeningResult{{1, 6}}}},
 		{"rows[0].values[1]", ReportSigned{Rows: []SignedRow{{"1", []int64{0, -maxFigure - 1}}}}},
 		{"file", LayoutAdopted{File: make([]byte, maxFile+1)}},
 	}
@@ -160,8 +160,8 @@ func TestEncodeRejectsInvalid(t *testing.T) {
 	}
 }
 
-func make500() []Placed {
-	ps := make([]Placed, MaxEntities-1)
+func make500() []MemberRelation {
+	ps := make([]MemberRelation, MaxEntities-1)
 	for i := range ps {
 		ps[i].Person = own(uint32(i + 1))
 	}

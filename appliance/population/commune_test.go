@@ -28,7 +28,7 @@ func TestCommuneRoundTrips(t *testing.T) {
 	}
 	opening := len(entries)
 	for p := first; p < first+3; p++ {
-		for _, event := range c.Month(p) {
+		for _, event := range c.GenerateMonth(p) {
 			entries = append(entries, event.Entry)
 		}
 	}

@@ -16,14 +16,14 @@ const (
 	MaxYear = 2199
 )
 
-// Tri is a three-valued boolean: Yes, No or Maybe (unknown).
-type Tri int8
+// TriState is a three-valued boolean: Yes, No or Maybe (unknown).
+type TriState int8
 
 // The values of a TriState. The zero value is Maybe.
 const (
-	No    Tri = -1
-	Maybe Tri = 0
-	Yes   Tri = 1
+	No    TriState = -1
+	Maybe TriState = 0
+	Yes   TriState = 1
 )
 
 // NewDate returns the given date. ok is false if the day does not exist or the year is out of range.
@@ -90,7 +90,7 @@ func (d Date) Last() Date {
 
 // Before reports whether d is earlier than o. It returns Maybe if the result depends on unknown
 // parts of the dates.
-func (d Date) Before(o Date) Tri {
+func (d Date) Before(o Date) TriState {
 	switch {
 	case d.Last().less(o.First()):
 		return Yes
@@ -101,7 +101,7 @@ func (d Date) Before(o Date) Tri {
 }
 
 // After reports whether d is later than o, like [Date.Before].
-func (d Date) After(o Date) Tri { return o.Before(d) }
+func (d Date) After(o Date) TriState { return o.Before(d) }
 
 func (d Date) less(o Date) bool {
 	if d.Year != o.Year {

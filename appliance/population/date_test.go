@@ -99,7 +99,7 @@ func TestViDates(t *testing.T) {
 func TestDatesCompare(t *testing.T) {
 	tests := []struct {
 		a, b string
-		want Tri
+		want TriState
 	}{
 		{"2026-03-05", "2026-03-06", Yes}, {"2026-03-05", "2026-03-05", No}, {"2026-03-06", "2026-03-05", No},
 		{"2026-03", "2026-04-01", Yes}, {"2026-03", "2026-03-31", Maybe}, {"2026-03", "2026-03-01", No},

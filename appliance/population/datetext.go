@@ -85,7 +85,7 @@ func ParseViDateNear(s string, today Date) (Date, error) { return parseVi(s, tod
 
 func parseVi(s string, today Date) (Date, error) {
 	s = strings.TrimSpace(s)
-	switch Key2(s) {
+	switch PlainNameKey(s) {
 	case "", "khong ro", "khong nho", "ko ro", "ko nho", "k ro", "k nho", "kr":
 		if strings.ContainsAny(s, "0123456789") {
 			return Date{}, ErrViDate

@@ -30,8 +30,8 @@ type Entry interface {
 	// counted. The registrar sets it, never the user: a late event keeps its true date and
 	// counts in the first month that is still open.
 	Counted() Period
-	// Extra returns the entry's Common fields.
-	Extra() Common
+	// CommonFields returns the entry's Common fields.
+	CommonFields() Common
 }
 
 // MaxEntities is the maximum number of persons, households and other entities that one entry can change.
@@ -115,7 +115,7 @@ type MoveInside struct {
 	Common
 	From    ID
 	Into    ID
-	Persons []Placed
+	Persons []MemberRelation
 	Date    Date
 	Period  Period
 }
@@ -190,7 +190,7 @@ type HeadChanged struct {
 	Common
 	Household ID
 	Head      ID
-	Relations []Placed // every other member whose relation changes
+	Relations []MemberRelation // every other member whose relation changes
 	Date      Date
 	Period    Period
 }
@@ -204,7 +204,7 @@ type HouseholdSplit struct {
 	Area    ID
 	Number  HouseholdNumber
 	Address string
-	Persons []Placed // the new head first
+	Persons []MemberRelation // the new head first
 	Date    Date
 	Period  Period
 }
@@ -214,26 +214,26 @@ type HouseholdJoined struct {
 	Common
 	From    ID
 	Into    ID
-	Persons []Placed
+	Persons []MemberRelation
 	Date    Date
 	Period  Period
 }
 
 // ScopeErrorKind says whether a ScopeCorrection concerns a missed, duplicate or wrongly included person.
-type Scope uint8
+type ScopeErrorKind uint8
 
 // The values of ScopeErrorKind. The numbers are stored in the journal.
 const (
-	ScopeMissed    Scope = 1 // a person living here was not in the book (+1)
-	ScopeDuplicate Scope = 2 // the person is registered twice (−1)
-	ScopeOut       Scope = 3 // the person does not belong in this register (−1)
+	ScopeMissed    ScopeErrorKind = 1 // a person living here was not in the book (+1)
+	ScopeDuplicate ScopeErrorKind = 2 // the person is registered twice (−1)
+	ScopeOut       ScopeErrorKind = 3 // the person does not belong in this register (−1)
 )
 
 // ScopeCorrection adds or removes a person because a review found a registration error. It is a
 // separate kind so that the population balance can account for the change.
 type ScopeCorrection struct {
 	Common
-	Scope     Scope
+	Scope     ScopeErrorKind
 	Person    ID     // ScopeDuplicate, ScopeOut: the person removed
 	Canonical ID     // ScopeDuplicate: the record that remains
 	Household ID     // ScopeMissed: the household joined; otherwise the household left, if given

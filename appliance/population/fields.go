@@ -39,7 +39,7 @@ func MapIDs(e Entry, fn func(ID) ID) Entry { return visit(idMapper{fn: fn}, e) }
 
 // WithCommonAndPeriod returns e with its Common fields set to c and, if its kind counts in reports, its
 // period set to p. In a health entry, confirmations keep only their rule ids.
-func Stamp(e Entry, c Common, p Period) Entry {
+func WithCommonAndPeriod(e Entry, c Common, p Period) Entry {
 	if _, unknown := e.(Unknown); e == nil || unknown {
 		return e
 	}
@@ -55,7 +55,7 @@ func Stamp(e Entry, c Common, p Period) Entry {
 
 // Redact returns e without personal numbers, insurance numbers and free text such as notes,
 // addresses and destinations. It keeps the names of persons.
-func Redact(e Entry) Entry { return Stamp(visit(redactor{}, e), Common{}, e.Counted()) }
+func Redact(e Entry) Entry { return WithCommonAndPeriod(visit(redactor{}, e), Common{}, e.Counted()) }
 
 // CodeField is a field of an entry that holds a value from a code list.
 type CodeField struct {
@@ -64,8 +64,8 @@ type CodeField struct {
 	Code Code
 }
 
-// Codes returns the code fields of e, including those that are zero.
-func Codes(e Entry) []CodeField {
+// CodeFields returns the code fields of e, including those that are zero.
+func CodeFields(e Entry) []CodeField {
 	c := &codeCollector{}
 	visit(c, e)
 	return c.found
@@ -77,8 +77,8 @@ type LongField struct {
 	Max  int // in bytes
 }
 
-// TooLong returns the text fields of e that are too long to encode.
-func TooLong(e Entry) []LongField {
+// OverlongFields returns the text fields of e that are too long to encode.
+func OverlongFields(e Entry) []LongField {
 	m := &lengthChecker{}
 	visit(m, e)
 	return m.found

@@ -4,15 +4,15 @@ package population
 // live health entries. HealthChecked entries are not folded; callers read them individually.
 type HealthState struct {
 	ID          ID
-	Methods     []MethodSpell // oldest first; at most the last is open
-	Pregnancies []Pregnancy   // oldest first; at most the last is open
-	Children    uint8         // number of children as last reported; 0 if none or not reported
-	Last        uint64        // sequence of the newest entry folded
+	Methods     []MethodUse // oldest first; at most the last is open
+	Pregnancies []Pregnancy // oldest first; at most the last is open
+	Children    uint8       // number of children as last reported; 0 if none or not reported
+	Last        uint64      // sequence of the newest entry folded
 }
 
 // MethodUse is an interval in which a person used one method of contraception. It has both dates, for
 // the person's history, and periods, for reports.
-type MethodSpell struct {
+type MethodUse struct {
 	Method, How, Place Code
 	From               Date
 	FromPer            Period
@@ -70,7 +70,7 @@ func FoldHealth(id ID, live []LiveEntry) HealthState {
 func (h *HealthState) HasHistory() bool { return len(h.Methods)+len(h.Pregnancies) > 0 }
 
 // Method returns the contraceptive method in use, or nil.
-func (h *HealthState) Method() *MethodSpell {
+func (h *HealthState) Method() *MethodUse {
 	if n := len(h.Methods); n > 0 && h.Methods[n-1].ToSeq == 0 {
 		return &h.Methods[n-1]
 	}
@@ -87,7 +87,7 @@ func (h *HealthState) Pregnancy() *Pregnancy {
 }
 
 func (h *HealthState) start(l LiveEntry, e ContraceptionStarted) {
-	s := MethodSpell{Method: e.Method, How: e.How, Place: e.Place, From: e.Date, FromPer: periodOf(e), FromSeq: l.Seq}
+	s := MethodUse{Method: e.Method, How: e.How, Place: e.Place, From: e.Date, FromPer: periodOf(e), FromSeq: l.Seq}
 	if m := h.Method(); m != nil {
 		m.stop(l, 0)
 	}
@@ -100,7 +100,7 @@ func (h *HealthState) start(l LiveEntry, e ContraceptionStarted) {
 	}
 }
 
-func (m *MethodSpell) stop(l LiveEntry, reason Code) {
+func (m *MethodUse) stop(l LiveEntry, reason Code) {
 	m.To, m.ToPer, m.ToSeq, m.Reason = l.Entry.When(), max(periodOf(l.Entry), m.FromPer), l.Seq, reason
 }
 

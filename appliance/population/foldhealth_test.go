@@ -58,7 +58,7 @@ func TestFoldHealth(t *testing.T) {
 
 // UnitOn returns the unit that a reassigned household belonged to on each day.
 func TestUnitOn(t *testing.T) {
-	u := FoldUpkeep(own(100), []LiveEntry{
+	u := FoldHouseholdAdmin(own(100), []LiveEntry{
 		{9, UnitChanged{Households: []ID{own(100)}, FromUnit: 2, Unit: 3, Date: day(2026, 4, 30)}},
 		{5, UnitChanged{Households: []ID{own(100)}, FromUnit: 1, Unit: 2, Date: day(2025, 7, 1)}},
 	})

@@ -104,7 +104,7 @@ func (h *Household) addMember(person ID, relation Code) {
 	}
 }
 
-func (h *Household) removeMembers(persons []Placed) {
+func (h *Household) removeMembers(persons []MemberRelation) {
 	for i := range persons {
 		if persons[i].Person == h.Head {
 			h.Head = 0
@@ -112,7 +112,7 @@ func (h *Household) removeMembers(persons []Placed) {
 	}
 }
 
-func (h *Household) exchange(from, into ID, persons []Placed) {
+func (h *Household) exchange(from, into ID, persons []MemberRelation) {
 	if from == h.ID && into != h.ID {
 		h.removeMembers(persons)
 	}

@@ -76,8 +76,8 @@ func FoldPhone(number uint32, live []LiveEntry) Phone {
 	return p
 }
 
-// Case is a data subject's request or an incident, logged as the law on personal data requires.
-type Case struct {
+// PrivacyCase is a data subject's request or an incident, logged as the law on personal data requires.
+type PrivacyCase struct {
 	Number uint32
 	What   Code
 	Person ID          // the requester, or 0
@@ -86,8 +86,8 @@ type Case struct {
 }
 
 // FoldPrivacyCase computes the state of a data subject's request or an incident from its live entries.
-func FoldCase(number uint32, live []LiveEntry) Case {
-	c := Case{Number: number}
+func FoldPrivacyCase(number uint32, live []LiveEntry) PrivacyCase {
+	c := PrivacyCase{Number: number}
 	for _, l := range inOrder(live) {
 		if e, ok := l.Entry.(CaseNoted); ok {
 			c.Steps = append(c.Steps, l)

@@ -118,7 +118,7 @@ func (p *personFold) correct(l LiveEntry, e ScopeCorrection) {
 }
 
 // enter adds the person to a household, unless the person is already in one, dead or a duplicate.
-func (p *personFold) enter(l LiveEntry, place int, cause Cause, household ID, m *Member) {
+func (p *personFold) enter(l LiveEntry, place int, cause StayCause, household ID, m *Member) {
 	if m.ID != p.ID || household == 0 || p.Dead || p.Same != 0 || p.Active() {
 		return
 	}
@@ -126,7 +126,7 @@ func (p *personFold) enter(l LiveEntry, place int, cause Cause, household ID, m 
 	p.open(l, place, cause, household, m.Relation)
 }
 
-func (p *personFold) open(l LiveEntry, place int, cause Cause, household ID, relation Code) {
+func (p *personFold) open(l LiveEntry, place int, cause StayCause, household ID, relation Code) {
 	s := Stay{Household: household, In: cause, From: l.Entry.When(), FromPer: periodOf(l.Entry), FromSeq: l.Seq}
 	if n := len(p.Stays); n > 0 {
 		s.FromPer = max(s.FromPer, p.Stays[n-1].ToPer)
@@ -139,7 +139,7 @@ func (p *personFold) open(l LiveEntry, place int, cause Cause, household ID, rel
 // placeBits is the number of low bits of Person.Order that hold the position within the entry.
 const placeBits = 10
 
-func (p *personFold) leave(l LiveEntry, cause Cause) {
+func (p *personFold) leave(l LiveEntry, cause StayCause) {
 	if !p.Active() {
 		return
 	}
@@ -148,7 +148,7 @@ func (p *personFold) leave(l LiveEntry, cause Cause) {
 }
 
 // move moves the person to another household. A move to the current household changes only the relation.
-func (p *personFold) move(l LiveEntry, into ID, persons []Placed) {
+func (p *personFold) move(l LiveEntry, into ID, persons []MemberRelation) {
 	for i := range persons {
 		if persons[i].Person != p.ID || !p.Active() || into == 0 {
 			continue

@@ -1,7 +1,7 @@
 package population
 
 // HouseholdAdmin holds a household's verification visits and the administrative units it has been in.
-type Upkeep struct {
+type HouseholdAdmin struct {
 	ID     ID
 	Visits []Visit    // oldest first
 	Units  []UnitStay // oldest first; empty if always the unit of its area
@@ -24,8 +24,8 @@ type UnitStay struct {
 
 // FoldHouseholdAdmin computes a household's visits and administrative units from the live entries that
 // refer to it, given in any order. It has no side effects and never fails.
-func FoldUpkeep(id ID, live []LiveEntry) Upkeep {
-	u := Upkeep{ID: id}
+func FoldHouseholdAdmin(id ID, live []LiveEntry) HouseholdAdmin {
+	u := HouseholdAdmin{ID: id}
 	for _, l := range inOrder(live) {
 		switch e := l.Entry.(type) {
 		case HouseholdVerified:
@@ -41,7 +41,7 @@ func FoldUpkeep(id ID, live []LiveEntry) Upkeep {
 }
 
 // UnitOn returns the household's administrative unit on a day, or 0 if that is the unit of its area.
-func (u *Upkeep) UnitOn(day Date) (unit uint32) {
+func (u *HouseholdAdmin) UnitOn(day Date) (unit uint32) {
 	for _, s := range u.Units {
 		if s.From.IsZero() || s.From.First().Days() <= day.Last().Days() {
 			unit = s.Unit

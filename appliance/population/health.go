@@ -121,29 +121,29 @@ type HealthChecked struct {
 	Person   ID
 	Date     Date
 	What     Code
-	Results  []Result
+	Results  []ScreeningResult
 	FollowUp bool // cần quản lý, theo dõi tại cộng đồng
 	Place    Code
 	Period   Period
 }
 
-// Result is the result of screening for one disease.
-type Result struct {
+// ScreeningResult is the result of screening for one disease.
+type ScreeningResult struct {
 	Disease Code
-	Found   Found
+	Found   TestOutcome
 }
 
 // TestOutcome is the outcome of a screening test for one disease.
-type Found uint8
+type TestOutcome uint8
 
 // The values of TestOutcome. The numbers are stored in the journal. They are deliberately not a code
 // list, because a list could be extended to record anything.
 const (
-	FoundNotDone   Found = 1 // không làm
-	FoundNormal    Found = 2 // bình thường, nguy cơ thấp
-	FoundSuspected Found = 3 // nghi ngờ, nguy cơ cao
-	FoundConfirmed Found = 4 // xác định mắc bệnh
-	FoundAwaited   Found = 5 // đã làm, chưa có kết quả
+	FoundNotDone   TestOutcome = 1 // không làm
+	FoundNormal    TestOutcome = 2 // bình thường, nguy cơ thấp
+	FoundSuspected TestOutcome = 3 // nghi ngờ, nguy cơ cao
+	FoundConfirmed TestOutcome = 4 // xác định mắc bệnh
+	FoundAwaited   TestOutcome = 5 // đã làm, chưa có kết quả
 )
 
 var foundWords = []string{"", "not_done", "normal", "suspected", "confirmed", "awaited"}
@@ -159,7 +159,7 @@ func (e *HealthChecked) visit(v visitor) {
 		v.item(i)
 		v.object("")
 		e.Results[i].Disease = v.code("disease", "disease", e.Results[i].Disease)
-		e.Results[i].Found = Found(v.word("found", uint8(e.Results[i].Found), foundWords))
+		e.Results[i].Found = TestOutcome(v.word("found", uint8(e.Results[i].Found), foundWords))
 		v.end()
 	}
 	v.end()
@@ -207,7 +207,7 @@ func freeTextField(e Entry) string {
 	if GroupOf(by) != Health {
 		return ""
 	}
-	c := e.Extra()
+	c := e.CommonFields()
 	if c.Note != "" {
 		return "note"
 	}

@@ -4,6 +4,6 @@ package population
 // date. The date can be later because older releases left an amended entry in its closed month.
 func EffectivePeriod(e Entry) Period { return max(periodOf(e), PeriodOf(e.When())) }
 
-// InOrder returns the live entries of one entity in the order in which the Fold functions apply
+// InFoldOrder returns the live entries of one entity in the order in which the Fold functions apply
 // them. It does not modify live, which may be in any order.
-func InOrder(live []LiveEntry) []LiveEntry { return inOrder(live) }
+func InFoldOrder(live []LiveEntry) []LiveEntry { return inOrder(live) }

@@ -33,7 +33,7 @@ func TestJSONRoundTrip(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", b, err)
 		}
-		if want := Tidy(e); !reflect.DeepEqual(want, back) {
+		if want := Normalize(e); !reflect.DeepEqual(want, back) {
 			t.Fatalf("%s:\n%#v came back as\n%#v", b, want, back)
 		}
 	}
@@ -134,7 +134,7 @@ func TestTidy(t *testing.T) {
 		}},
 		MotherName: "không tên 1",
 	}
-	got := Tidy(typed).(Birth)
+	got := Normalize(typed).(Birth)
 	if got.Child.Name != "Nguyễn Văn An" || got.Child.Number != "064226000017" || got.Child.Insurance != "HN2640123456789" {
 		t.Errorf("got %#v", got.Child.Facts)
 	}
@@ -143,18 +143,18 @@ func TestTidy(t *testing.T) {
 	}
 	change := InformationChanged{Changed: []Field{FieldSex, FieldName, FieldSex}, To: Facts{Name: "A", Sex: Male, Number: "1"}, Relation: 4}
 	want := InformationChanged{Changed: []Field{FieldName, FieldSex}, To: Facts{Name: "A", Sex: Male}}
-	if got := Tidy(change); !reflect.DeepEqual(got, want) {
+	if got := Normalize(change); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %#v", got)
 	}
 	if change.Changed[0] != FieldSex {
 		t.Error("Tidy changed its argument")
 	}
-	by := Tidy(Amendment{Target: 3, By: Death{Common: Common{Note: " x "}}}).(Amendment)
-	if by.By.Extra().Note != "x" {
+	by := Normalize(Amendment{Target: 3, By: Death{Common: Common{Note: " x "}}}).(Amendment)
+	if by.By.CommonFields().Note != "x" {
 		t.Errorf("got %#v", by)
 	}
 	for _, e := range samples() {
-		if once := Tidy(e); !reflect.DeepEqual(once, Tidy(once)) {
+		if once := Normalize(e); !reflect.DeepEqual(once, Normalize(once)) {
 			t.Errorf("%#v: not idempotent", e)
 		}
 	}

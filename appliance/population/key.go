@@ -13,10 +13,10 @@ import (
 // Names of persons and places are compared exactly, then by StrictNameKey, PlainNameKey and
 // LooseNameKey. Keys are never displayed. The words of a key are separated by single spaces.
 
-// Key1 returns the strictest comparison key of a name. It ignores Unicode normalization, case,
+// StrictNameKey returns the strictest comparison key of a name. It ignores Unicode normalization, case,
 // the position of the tone mark (hòa, hoà), the variants of apostrophes and hyphens, Ð written
 // for Đ, and extra spaces. It preserves tones and letters.
-func Key1(s string) string {
+func StrictNameKey(s string) string {
 	b := make([]byte, 0, len(s)+8)
 	tones := make([]rune, 0, 2) // tones of the current word, moved to its end
 	var base rune
@@ -63,11 +63,11 @@ func isTone(r rune) bool {
 
 func isVowel(r rune) bool { return strings.ContainsRune("aeiouy", r) }
 
-// Key2 returns a search key: the name without diacritics, in lower-case letters a–z, digits and
+// PlainNameKey returns a search key: the name without diacritics, in lower-case letters a–z, digits and
 // single spaces ("nguyen van an"). Apostrophes are dropped, and hyphens and dots separate
 // words. Letters without an a–z form are kept. Equal keys suggest, but do not prove, that two
 // names are the same.
-func Key2(s string) string {
+func PlainNameKey(s string) string {
 	var room [64]byte
 	b := room[:0]
 	for _, r := range s {
@@ -151,16 +151,16 @@ func appendPlain(b []byte, r rune) []byte {
 	return b
 }
 
-// Key3 returns the loosest comparison key, used to find duplicates. It is like [Key2], but also
+// LooseNameKey returns the loosest comparison key, used to find duplicates. It is like [PlainNameKey], but also
 // treats i and y as one letter, drops the gender prefixes of highland names (H', Y), and
 // normalizes the clan prefix in Rơ Lan, Rah Lan and R'Lan. Equal keys only suggest that two
 // names are the same.
-func Key3(s string) string {
+func LooseNameKey(s string) string {
 	words := strings.Fields(strings.Map(separatorToSpace, norm.NFC.String(s)))
 	b := make([]byte, 0, len(s))
 	join := false
 	for i, w := range words {
-		k := Key2(w)
+		k := PlainNameKey(w)
 		last := i == len(words)-1
 		if k == "" || !last && (k == "h" || strings.EqualFold(w, "y") || strings.EqualFold(w, "y'")) {
 			continue

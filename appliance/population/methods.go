@@ -1,10 +1,10 @@
 package population
 
-// Extra returns the note and confirmations that every entry has.
-func (c Common) Extra() Common { return c }
+// CommonFields returns the note and confirmations that every entry has.
+func (c Common) CommonFields() Common { return c }
 
-// Extra returns the zero Common, because the body of an Unknown is not decoded.
-func (Unknown) Extra() Common { return Common{} }
+// CommonFields returns the zero Common, because the body of an Unknown is not decoded.
+func (Unknown) CommonFields() Common { return Common{} }
 
 // Kind returns the entry's kind.
 

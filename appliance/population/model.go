@@ -83,7 +83,7 @@ type Member struct {
 }
 
 // MemberRelation pairs a registered person with a new relation to the head of a household.
-type Placed struct {
+type MemberRelation struct {
 	Person   ID
 	Relation Code
 }

@@ -44,7 +44,7 @@ func TestCleanName(t *testing.T) {
 
 // Each pair of names is equal under the given key and all looser ones, and differs under stricter ones.
 func TestKeys(t *testing.T) {
-	keys := []func(string) string{norm.NFC.String, Key1, Key2, Key3}
+	keys := []func(string) string{norm.NFC.String, StrictNameKey, PlainNameKey, LooseNameKey}
 	tests := []struct {
 		a, b string
 		from int // the first key under which they are equal; 4 for none
@@ -70,15 +70,15 @@ func TestKeys(t *testing.T) {
 		}
 	}
 	for name, want := range map[string]string{"Nguyễn Văn An": "nguyen van an", "Nay H'Lan": "nay hlan", " . ": "", "李 An": "李 an", "": ""} {
-		if got := Key2(name); got != want {
+		if got := PlainNameKey(name); got != want {
 			t.Errorf("Key2(%q) = %q, want %q", name, got, want)
 		}
 	}
-	if a, b := Key3("Rô Lan"), Key3("Rơ Lan"); a == b {
+	if a, b := LooseNameKey("Rô Lan"), LooseNameKey("Rơ Lan"); a == b {
 		t.Errorf("Rô is a name, not the prefix Rơ: %q, %q", a, b)
 	}
-	if Key3("Y") != "i" || Key3("H") != "h" || Key3("Rơ") != "ro" {
-		t.Errorf("names of one word: %q, %q, %q", Key3("Y"), Key3("H"), Key3("Rơ"))
+	if LooseNameKey("Y") != "i" || LooseNameKey("H") != "h" || LooseNameKey("Rơ") != "ro" {
+		t.Errorf("names of one word: %q, %q, %q", LooseNameKey("Y"), LooseNameKey("H"), LooseNameKey("Rơ"))
 	}
 }
 
@@ -98,7 +98,7 @@ func TestKeysJoinRealNames(t *testing.T) {
 	raw := func(s string) string { return s }
 	lower := func(s string) string { return strings.ToLower(norm.NFC.String(s)) }
 	apostrophe := func(s string) string { // K1, but for the apostrophes
-		return strings.ReplaceAll(Key1(strings.ReplaceAll(s, "’", "\x01")), "\x01", "’")
+		return strings.ReplaceAll(StrictNameKey(strings.ReplaceAll(s, "’", "\x01")), "\x01", "’")
 	}
 	for _, test := range []struct {
 		name string
@@ -106,7 +106,7 @@ func TestKeysJoinRealNames(t *testing.T) {
 		want int
 	}{
 		{"raw", raw, 2681}, {"NFC", norm.NFC.String, 2789}, {"and letter case", lower, 2915},
-		{"and tone style", apostrophe, 3314}, {"K1", Key1, 3321}, {"K2", Key2, 3321}, {"K3", Key3, 3321},
+		{"and tone style", apostrophe, 3314}, {"K1", StrictNameKey, 3321}, {"K2", PlainNameKey, 3321}, {"K3", LooseNameKey, 3321},
 	} {
 		have := map[string]int{}
 		for _, row := range units {
@@ -135,12 +135,12 @@ func TestKeysJoinRealNames(t *testing.T) {
 func TestKey2OfEveryLetter(t *testing.T) {
 	for r := range testsize.Pick[rune](0x2100, 0x30000) {
 		for _, s := range []string{string(r), "Nguyễn " + string(r) + "\u0301 Ưng" + string(r)} {
-			if got, want := Key2(s), decomposedKey2(s); got != want {
+			if got, want := PlainNameKey(s), decomposedKey2(s); got != want {
 				t.Fatalf("Key2(%q) = %q, want %q", s, got, want)
 			}
 		}
 	}
-	if got, want := Key2("a\xff\xfeb"), decomposedKey2("a\xff\xfeb"); got != want {
+	if got, want := PlainNameKey("a\xff\xfeb"), decomposedKey2("a\xff\xfeb"); got != want {
 		t.Errorf("bytes that are no text: %q, want %q", got, want)
 	}
 }

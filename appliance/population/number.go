@@ -2,10 +2,10 @@ package population
 
 import "strings"
 
-// NormNumber removes spaces, dots, hyphens and apostrophes from a personal number. ok reports
+// NormalizePersonalNumber removes spaces, dots, hyphens and apostrophes from a personal number. ok reports
 // whether the result is a số định danh (12 digits) or a CMND (9 digits). If not, norm is s with
 // surrounding spaces trimmed.
-func NormNumber(s string) (norm string, ok bool) {
+func NormalizePersonalNumber(s string) (norm string, ok bool) {
 	norm = stripSeparators(s)
 	if (len(norm) == 12 || len(norm) == 9) && allDigits(norm) {
 		return norm, true
@@ -20,9 +20,9 @@ type NumberInfo struct {
 	Year  int // of birth
 }
 
-// DecodeNumber decodes a normalized personal number. ok is false unless it has 12 digits; a
+// DecodePersonalNumber decodes a normalized personal number. ok is false unless it has 12 digits; a
 // CMND encodes no details.
-func DecodeNumber(norm string) (m NumberInfo, ok bool) {
+func DecodePersonalNumber(norm string) (m NumberInfo, ok bool) {
 	if len(norm) != 12 || !allDigits(norm) {
 		return NumberInfo{}, false
 	}
@@ -45,10 +45,10 @@ func numberDigits(sex Sex, born Date) (three int, ok bool) {
 	return (year/100-19)*200 + int(sex-Male)*100 + year%100, true
 }
 
-// NormInsurance normalizes a health insurance number (BHYT) to capital letters and digits. ok
+// NormalizeInsurance normalizes a health insurance number (BHYT) to capital letters and digits. ok
 // reports whether the result has a valid form: ten digits, twelve digits, or 15 characters (two
 // letters, rate, province, ten digits). If not, norm is s with surrounding spaces trimmed.
-func NormInsurance(s string) (norm string, ok bool) {
+func NormalizeInsurance(s string) (norm string, ok bool) {
 	norm = strings.ToUpper(stripSeparators(s))
 	if InsuranceCore(norm) != "" {
 		return norm, true

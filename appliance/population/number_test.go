@@ -7,12 +7,12 @@ func TestNormNumber(t *testing.T) {
 		"064185012345": "064185012345", " 064 185 012 345 ": "064185012345", "'064185012345": "064185012345",
 		"064.185.012-345": "064185012345", "231045678": "231045678", "231 045 678": "231045678",
 	} {
-		if got, ok := NormNumber(typed); !ok || got != want {
+		if got, ok := NormalizePersonalNumber(typed); !ok || got != want {
 			t.Errorf("%q: %q, %v", typed, got, ok)
 		}
 	}
 	for typed, want := range map[string]string{"": "", "64185012345": "64185012345", " 0641850l2345 ": "0641850l2345", "12 34": "12 34", "٠٦٤١٨٥٠١٢٣٤٥": "٠٦٤١٨٥٠١٢٣٤٥"} {
-		if got, ok := NormNumber(typed); ok || got != want {
+		if got, ok := NormalizePersonalNumber(typed); ok || got != want {
 			t.Errorf("%q: %q, %v", typed, got, ok)
 		}
 	}
@@ -23,7 +23,7 @@ func TestNumberFacts(t *testing.T) {
 		"064185012345": {64, Female, 1985}, "034080000001": {34, Male, 1980}, "001226000001": {1, Male, 2026},
 		"079326000001": {79, Female, 2026}, "100499000001": {100, Male, 2199}, "075500000001": {75, Female, 2100},
 	} {
-		got, ok := DecodeNumber(n)
+		got, ok := DecodePersonalNumber(n)
 		if !ok || got != want {
 			t.Errorf("%s: %+v, %v", n, got, ok)
 		}
@@ -33,7 +33,7 @@ func TestNumberFacts(t *testing.T) {
 		}
 	}
 	for _, n := range []string{"", "231045678", "06418501234", "06418501234a"} {
-		if m, ok := DecodeNumber(n); ok {
+		if m, ok := DecodePersonalNumber(n); ok {
 			t.Errorf("%s: %+v", n, m)
 		}
 	}
@@ -44,13 +44,13 @@ func TestInsurance(t *testing.T) {
 		"HT4790123456789": {"HT4790123456789", "0123456789"}, "ht 4 79 0123456789": {"HT4790123456789", "0123456789"},
 		"0123456789": {"0123456789", "0123456789"}, "064185012345": {"064185012345", "064185012345"},
 	} {
-		got, ok := NormInsurance(typed)
+		got, ok := NormalizeInsurance(typed)
 		if !ok || got != want[0] || InsuranceCore(got) != want[1] {
 			t.Errorf("%q: %q, %v, core %q", typed, got, ok, InsuranceCore(got))
 		}
 	}
 	for _, typed := range []string{"", "HT6790123456789", "H14790123456789", "HT479012345678", "01234567890", "abc"} {
-		if got, ok := NormInsurance(typed); ok || got != typed || InsuranceCore(typed) != "" {
+		if got, ok := NormalizeInsurance(typed); ok || got != typed || InsuranceCore(typed) != "" {
 			t.Errorf("%q: %q, %v, core %q", typed, got, ok, InsuranceCore(typed))
 		}
 	}

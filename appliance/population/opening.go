@@ -36,12 +36,12 @@ func (BookOpened) Refs() []Ref     { return refs(nil).add(TypeOpening, OpeningDa
 type TotalsCarried struct {
 	Common
 	From, To Period
-	Totals   []Total
+	Totals   []RowTotal
 }
 
-// Total is the value of one report row. Rows are identified by their formula, which is the
+// RowTotal is the value of one report row. Rows are identified by their formula, which is the
 // same in the monthly, quarterly and yearly form.
-type Total struct {
+type RowTotal struct {
 	Formula string
 	Value   uint64
 }

@@ -38,9 +38,9 @@ func (c crowd) member() Member {
 	return Member{c.person(), Code(c.IntN(9)), Facts{Name: "An", Marital: Code(c.IntN(4))}}
 }
 
-func (c crowd) placed() (ps []Placed) {
+func (c crowd) placed() (ps []MemberRelation) {
 	for range c.IntN(3) {
-		ps = append(ps, Placed{c.person(), Code(c.IntN(9))})
+		ps = append(ps, MemberRelation{c.person(), Code(c.IntN(9))})
 	}
 	return ps
 }
@@ -71,7 +71,7 @@ func (c crowd) entry() Entry {
 	case 13:
 		return HouseholdChanged{Household: c.household(), Area: c.household(), Date: d, Period: p}
 	case 14:
-		return ScopeCorrection{Scope: Scope(c.IntN(4)), Person: c.person(), Canonical: c.person(), Household: c.household(), Member: c.member(), Date: d, Period: p}
+		return ScopeCorrection{Scope: ScopeErrorKind(c.IntN(4)), Person: c.person(), Canonical: c.person(), Household: c.household(), Member: c.member(), Date: d, Period: p}
 	case 15:
 		return HeadChanged{Household: c.household(), Head: c.person(), Relations: c.placed(), Date: d, Period: p}
 	case 16:

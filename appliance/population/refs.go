@@ -16,7 +16,7 @@ func (rs refs) add(t EntityType, id ID) refs {
 func (rs refs) household(id ID) refs { return rs.add(TypeHousehold, id) }
 func (rs refs) person(id ID) refs    { return rs.add(TypePerson, id) }
 
-func (rs refs) placed(ps []Placed) refs {
+func (rs refs) placed(ps []MemberRelation) refs {
 	for i := range ps {
 		rs = rs.person(ps[i].Person)
 	}

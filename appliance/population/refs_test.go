@@ -25,7 +25,7 @@ func TestRefs(t *testing.T) {
 			}
 		}
 	}
-	e := MoveInside{From: own(1), Into: own(2), Persons: []Placed{{own(5), 1}, {own(5), 2}, {}}}
+	e := MoveInside{From: own(1), Into: own(2), Persons: []MemberRelation{{own(5), 1}, {own(5), 2}, {}}}
 	if want := []Ref{{TypeHousehold, own(1)}, {TypeHousehold, own(2)}, {TypePerson, own(5)}}; !reflect.DeepEqual(e.Refs(), want) {
 		t.Errorf("%v", e.Refs())
 	}
@@ -38,9 +38,9 @@ func TestKinds(t *testing.T) {
 		if int(k) != i+1 || !ok || back != k || kinds[k].blank.Kind() != k {
 			t.Errorf("kind %d is %q, %v", k, k, back)
 		}
-		if sensitive := k.Group() == Health || k == KindCaseNoted; sensitive != (ClassOf(kinds[k].blank) == 1) ||
-			sensitive != (ClassOf(Amendment{By: kinds[k].blank}) == 1) {
-			t.Errorf("%s: class %d", k, ClassOf(kinds[k].blank))
+		if sensitive := k.Group() == Health || k == KindCaseNoted; sensitive != (SensitivityClass(kinds[k].blank) == 1) ||
+			sensitive != (SensitivityClass(Amendment{By: kinds[k].blank}) == 1) {
+			t.Errorf("%s: class %d", k, SensitivityClass(kinds[k].blank))
 		}
 	}
 	if k, ok := ParseKind("unknown"); ok || Kind(0).Known() || Kind(len(kinds)).Known() || Kind(4000).String() != "unknown" {

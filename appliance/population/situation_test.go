@@ -32,7 +32,7 @@ type sentence struct {
 	n       int
 	date    Date
 	dated   bool
-	placed  []Placed // persons after the date
+	placed  []MemberRelation // persons after the date
 	period  Period
 	options map[string]string
 }
@@ -64,7 +64,7 @@ func (p *sentence) take(w string) (err error) {
 			return nil
 		}
 		rel, err := strconv.ParseUint("0"+relation, 10, 8)
-		p.placed = append(p.placed, Placed{own(uint32(id)), Code(rel)})
+		p.placed = append(p.placed, MemberRelation{own(uint32(id)), Code(rel)})
 		return err
 	}
 	return err

@@ -8,32 +8,32 @@ type LiveEntry struct {
 }
 
 // StayCause is the reason why a person joined or left a household; see [Stay].
-type Cause uint8
+type StayCause uint8
 
 // The values of StayCause. The numbers are stored in the view's rows.
 const (
-	CauseNone       Cause = 0
-	CauseRegistered Cause = 1 // first registration
-	CauseBirth      Cause = 2
-	CauseArrival    Cause = 3
-	CauseMissed     Cause = 4 // added by ScopeMissed
-	CauseMoved      Cause = 5 // inside the commune, in or out
-	CauseDeath      Cause = 6
-	CauseDeparture  Cause = 7
-	CauseDuplicate  Cause = 8  // removed by ScopeDuplicate
-	CauseOut        Cause = 9  // removed by ScopeOut
-	CauseSame       Cause = 10 // same-person link: this id is no longer counted
+	CauseNone       StayCause = 0
+	CauseRegistered StayCause = 1 // first registration
+	CauseBirth      StayCause = 2
+	CauseArrival    StayCause = 3
+	CauseMissed     StayCause = 4 // added by ScopeMissed
+	CauseMoved      StayCause = 5 // inside the commune, in or out
+	CauseDeath      StayCause = 6
+	CauseDeparture  StayCause = 7
+	CauseDuplicate  StayCause = 8  // removed by ScopeDuplicate
+	CauseOut        StayCause = 9  // removed by ScopeOut
+	CauseSame       StayCause = 10 // same-person link: this id is no longer counted
 )
 
 // Stay is an interval in which a person belonged to one household. It has both dates, for the person's
 // history, and periods, for population counts.
 type Stay struct {
 	Household ID
-	In        Cause
+	In        StayCause
 	From      Date
 	FromPer   Period
 	FromSeq   uint64
-	Out       Cause // CauseNone while the stay is open
+	Out       StayCause // CauseNone while the stay is open
 	To        Date
 	ToPer     Period
 	ToSeq     uint64

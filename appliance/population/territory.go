@@ -34,11 +34,11 @@ type CollaboratorDefined struct {
 	Common
 	Number       uint32 // a user number, or FirstCollaborator and above
 	Name         string
-	User         uint32 // her login; 0 if she works on paper only
-	Joined       Date   // when she became a collaborator; zero if unknown
-	HealthWorker Tri    // she is also the hamlet's health worker (nhân viên y tế thôn, bản)
-	FamilyWorker Tri    // she is a collaborator for population, family and children
-	Date         Date   // the date from which HealthWorker and FamilyWorker apply
+	User         uint32   // her login; 0 if she works on paper only
+	Joined       Date     // when she became a collaborator; zero if unknown
+	HealthWorker TriState // she is also the hamlet's health worker (nhân viên y tế thôn, bản)
+	FamilyWorker TriState // she is a collaborator for population, family and children
+	Date         Date     // the date from which HealthWorker and FamilyWorker apply
 }
 
 func (e *CollaboratorDefined) visit(v visitor) {
@@ -54,7 +54,7 @@ func (e *CollaboratorDefined) visit(v visitor) {
 
 var triWords = []string{"", "yes", "no"}
 
-func visitTri(v visitor, name string, t Tri) Tri {
+func visitTri(v visitor, name string, t TriState) TriState {
 	n := uint8(t)
 	if t == No {
 		n = 2
@@ -62,7 +62,7 @@ func visitTri(v visitor, name string, t Tri) Tri {
 	if n = v.word(name, n, triWords); n == 2 {
 		return No
 	}
-	return Tri(n)
+	return TriState(n)
 }
 
 func (CollaboratorDefined) Kind() Kind      { return KindCollaboratorDefined }

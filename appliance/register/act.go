@@ -5,7 +5,7 @@ import "tramxa/appliance/population"
 // CommandSeqs returns the sequence numbers of all entries written by the same command as entry seq (an
 // act), in order. An entry without an idempotency key forms an act by itself. The result is nil if seq
 // has not been applied.
-func (v *View) ActOf(seq uint64) []uint64 {
+func (v *View) CommandSeqs(seq uint64) []uint64 {
 	m, ok := v.Meta(seq)
 	if !ok {
 		return nil

@@ -17,7 +17,7 @@ type Outcome struct {
 	Repeat      bool             // the record had already been applied
 	Quarantined bool             // stored but not folded, because it is invalid
 	Pending     bool             // stored but not folded, because it is above the active data level
-	Reason      Reason           // why it is quarantined or pending
+	Reason      SkipReason       // why it is quarantined or pending
 	Kind        population.Kind  // from the envelope
 	Touched     []population.Ref // the affected entities
 }
@@ -38,7 +38,7 @@ func (t *Tx) Apply(mint population.Mint, rec journal.Record) (Outcome, error) {
 	case seq != applied+1:
 		return Outcome{}, fmt.Errorf("%w: %d after %d", ErrGap, seq, applied)
 	}
-	m := record{Meta: Meta{Seq: seq, Mint: mint}, body: rec.Body}
+	m := record{RecordMeta: RecordMeta{Seq: seq, Mint: mint}, body: rec.Body}
 	if m.Envelope, err = journal.ParseEnvelope(rec.Head); err != nil {
 		m.Outside = BadEnvelope
 	}
@@ -84,7 +84,7 @@ func (b *book) foldRecord(m record) (Outcome, error) {
 		m.Outside = step.reason
 		return b.storeUnfolded(m)
 	}
-	if err := errors.Join(b.storeRecord(m), b.index(m.Meta)); err != nil {
+	if err := errors.Join(b.storeRecord(m), b.index(m.RecordMeta)); err != nil {
 		return Outcome{}, err
 	}
 	refs, err := b.applyEntry(seq, e, step)
@@ -95,13 +95,13 @@ func (b *book) foldRecord(m record) (Outcome, error) {
 // because the command was acknowledged.
 func (b *book) storeUnfolded(m record) (Outcome, error) {
 	b.set(b.num(tabOutside, m.Seq), []byte{byte(m.Outside)})
-	err := errors.Join(b.storeRecord(m), b.index(m.Meta))
+	err := errors.Join(b.storeRecord(m), b.index(m.RecordMeta))
 	return Outcome{Kind: population.Kind(m.Envelope.Kind), Reason: m.Outside}, err
 }
 
 // index adds a record to the operation and idempotency key indexes, which annulments and
 // amendments never change.
-func (b *book) index(m Meta) error {
+func (b *book) index(m RecordMeta) error {
 	if op := uint64(m.Envelope.Op); op != 0 {
 		b.set(b.series(op, m.Seq), nil)
 	}

@@ -24,7 +24,7 @@ func TestApplyNeverFailsOnContent(t *testing.T) {
 	cases := []struct {
 		name string
 		rec  journal.Record
-		want register.Reason
+		want register.SkipReason
 	}{
 		{"no envelope", journal.Record{Body: good.Body}, register.BadEnvelope},
 		{"newer envelope", journal.Record{Head: []byte{0xF0}, Body: good.Body}, register.BadEnvelope},
@@ -46,7 +46,7 @@ func TestApplyNeverFailsOnContent(t *testing.T) {
 	}
 	s.enter(population.Death{Person: id(12), Date: day("2026-02-01"), Period: month("2026-02")})
 	s.view(func(v *register.View) {
-		if q, p := v.Quarantined(); q != 8 || p != 2 {
+		if q, p := v.CountUnfolded(); q != 8 || p != 2 {
 			t.Errorf("%d in quarantine, %d pending; want 8 and 2", q, p)
 		}
 		if v.Person(id(11)).Dead || !v.Person(id(12)).Dead {

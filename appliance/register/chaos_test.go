@@ -63,10 +63,10 @@ func (c *chaos) member() population.Member {
 	return m
 }
 
-func (c *chaos) placed() []population.Placed {
-	var list []population.Placed
+func (c *chaos) placed() []population.MemberRelation {
+	var list []population.MemberRelation
 	for range 1 + c.rnd.IntN(3) {
-		list = append(list, population.Placed{Person: c.person(), Relation: population.Code(c.rnd.IntN(9))})
+		list = append(list, population.MemberRelation{Person: c.person(), Relation: population.Code(c.rnd.IntN(9))})
 	}
 	return list
 }
@@ -115,7 +115,7 @@ func (c *chaos) plain(kind int) population.Entry {
 	case 15:
 		return population.HouseholdJoined{From: c.household(), Into: c.household(), Persons: c.placed(), Date: c.date(), Period: c.period()}
 	case 16:
-		return population.ScopeCorrection{Scope: population.Scope(1 + c.rnd.IntN(3)), Person: c.person(), Canonical: c.person(), Household: c.household(), Member: c.member(), Date: c.date(), Period: c.period()}
+		return population.ScopeCorrection{Scope: population.ScopeErrorKind(1 + c.rnd.IntN(3)), Person: c.person(), Canonical: c.person(), Household: c.household(), Member: c.member(), Date: c.date(), Period: c.period()}
 	case 17:
 		return population.SamePerson{Canonical: c.person(), Other: c.person(), Date: c.date(), Period: c.period()}
 	case 18:

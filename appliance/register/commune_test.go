@@ -31,7 +31,7 @@ func book(t testing.TB, c *synthetic.Commune, months int) []journal.Record {
 		write(e)
 	}
 	for p := month("2026-01"); p < month("2026-01")+population.Period(months); p++ {
-		for _, e := range c.Month(p) {
+		for _, e := range c.GenerateMonth(p) {
 			write(e.Entry)
 		}
 	}
@@ -41,7 +41,7 @@ func book(t testing.TB, c *synthetic.Commune, months int) []journal.Record {
 // A synthetic year must give the same rows however its records are grouped, and the states must
 // match the generator's.
 func TestFoldSyntheticYear(t *testing.T) {
-	c := synthetic.New(synthetic.Options{Seed: 4, Persons: 800, Mint: mint, Errors: synthetic.PublishedRates()})
+	c := synthetic.New(synthetic.Options{Seed: 4, Persons: 800, Mint: mint, Errors: synthetic.TypicalErrorRates()})
 	whole, groups := newTestJournal(t), newTestJournal(t)
 	whole.records = book(t, c, 12)
 	for i, o := range whole.apply() {
@@ -60,7 +60,7 @@ func TestFoldSyntheticYear(t *testing.T) {
 	}
 	whole.view(func(v *register.View) {
 		want := make(map[population.ID]synthetic.Resident)
-		for l := range c.People() {
+		for l := range c.Residents() {
 			want[l.ID] = l
 		}
 		err := v.Persons(func(p *population.Person) bool {
@@ -82,7 +82,7 @@ func TestFoldSyntheticYear(t *testing.T) {
 			t.Fatalf("%d persons are missing", len(want))
 		}
 	})
-	t.Logf("%d records, %d persons at the end", len(whole.records), c.Persons())
+	t.Logf("%d records, %d persons at the end", len(whole.records), c.PersonCount())
 }
 
 // load applies records in transactions of bounded size.
@@ -127,7 +127,7 @@ func BenchmarkView(b *testing.B) {
 		var rows, bytes int
 		for range b.N {
 			rows, bytes = 0, 0
-			err := register.Rows(txn, station, func(key, val []byte) error {
+			err := register.EachRow(txn, station, func(key, val []byte) error {
 				rows++
 				bytes += len(key) + len(val)
 				return nil

@@ -35,7 +35,7 @@ func FuzzRows(f *testing.F) {
 	f.Add(encodeArea(&population.Area{Hamlet: "Làng Ring"}))
 	f.Add(encodeUser(&population.User{Login: "lan", Areas: []population.ID{h.Area}}))
 	f.Add(encodeOperation(&population.Operation{What: "import", Digest: []byte{1}}))
-	f.Add(encodeHealth(&population.HealthState{Methods: []population.MethodSpell{{Method: 1, FromSeq: 4, ToSeq: 9}}, Pregnancies: []population.Pregnancy{{FromSeq: 5}}}))
+	f.Add(encodeHealth(&population.HealthState{Methods: []population.MethodUse{{Method: 1, FromSeq: 4, ToSeq: 9}}, Pregnancies: []population.Pregnancy{{FromSeq: 5}}}))
 	f.Add(appendList([]uint64{1, 5, 9}))
 	f.Add([]byte{0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x7F})
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -37,8 +37,8 @@ const maxCatchUp = 2000
 
 // UseDuplicateCache makes v use and update c. It must be called before any record is applied through
 // v's transaction.
-func (v *View) ShareDuplicates(c *DuplicateCache) {
-	v.book.duplicates = duplicates{shared: c, committed: v.Newest()}
+func (v *View) UseDuplicateCache(c *DuplicateCache) {
+	v.book.duplicates = duplicates{shared: c, committed: v.NewestSeq()}
 }
 
 // Duplicates returns the ids of the duplicates that were merged directly into a person, by a SamePerson
@@ -58,7 +58,7 @@ func (v *View) links() *duplicateIndex {
 }
 
 func (v *View) refreshDuplicates() {
-	d, newest := &v.book.duplicates, v.Newest()
+	d, newest := &v.book.duplicates, v.NewestSeq()
 	if c := d.shared; c != nil && d.index == nil {
 		c.mu.Lock()
 		d.seq, d.index = c.seq, c.index

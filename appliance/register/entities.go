@@ -24,11 +24,11 @@ func (v *View) EachHealth(fn func(*population.HealthState) bool) error {
 	return walk(v, tabHealth, parseHealth, fn)
 }
 
-// MethodUsers returns the sorted ids of the persons who ever started one of the given
+// ContraceptionUsers returns the sorted ids of the persons who ever started one of the given
 // contraceptive methods.
-func (v *View) MethodUsers(methods ...population.Code) (ids []population.ID) {
+func (v *View) ContraceptionUsers(methods ...population.Code) (ids []population.ID) {
 	v.setErr(v.EachHealth(func(h *population.HealthState) bool {
-		if slices.ContainsFunc(h.Methods, func(m population.MethodSpell) bool { return slices.Contains(methods, m.Method) }) {
+		if slices.ContainsFunc(h.Methods, func(m population.MethodUse) bool { return slices.Contains(methods, m.Method) }) {
 			ids = append(ids, h.ID)
 		}
 		return true
@@ -37,19 +37,19 @@ func (v *View) MethodUsers(methods ...population.Code) (ids []population.ID) {
 }
 
 // HouseholdAdmin returns a household's verification visits and the administrative units it has been in.
-func (v *View) Upkeep(household population.ID) population.Upkeep {
-	return population.FoldUpkeep(household, v.Live(population.Ref{Type: population.TypeUpkeep, ID: household}))
+func (v *View) HouseholdAdmin(household population.ID) population.HouseholdAdmin {
+	return population.FoldHouseholdAdmin(household, v.LiveEntries(population.Ref{Type: population.TypeUpkeep, ID: household}))
 }
 
 // Month returns the manually entered figures, signed reports and documents of a month.
 func (v *View) Month(p population.Period) population.Month {
-	return population.FoldMonth(p, v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(p)}))
+	return population.FoldMonth(p, v.LiveEntries(population.Ref{Type: population.TypeMonth, ID: population.ID(p)}))
 }
 
 // Phones returns all phones ever paired, including closed ones, ordered by number.
 func (v *View) Phones() (list []population.Phone) {
 	for _, id := range v.entities(population.TypePhone) {
-		if live := v.Live(population.Ref{Type: population.TypePhone, ID: id}); len(live) > 0 {
+		if live := v.LiveEntries(population.Ref{Type: population.TypePhone, ID: id}); len(live) > 0 {
 			list = append(list, population.FoldPhone(uint32(id), live))
 		}
 	}
@@ -57,10 +57,10 @@ func (v *View) Phones() (list []population.Phone) {
 }
 
 // PrivacyCases returns the data subjects' requests and the personal data incidents, ordered by number.
-func (v *View) Cases() (list []population.Case) {
+func (v *View) PrivacyCases() (list []population.PrivacyCase) {
 	for _, id := range v.entities(population.TypeCase) {
-		if live := v.Live(population.Ref{Type: population.TypeCase, ID: id}); len(live) > 0 {
-			list = append(list, population.FoldCase(uint32(id), live))
+		if live := v.LiveEntries(population.Ref{Type: population.TypeCase, ID: id}); len(live) > 0 {
+			list = append(list, population.FoldPrivacyCase(uint32(id), live))
 		}
 	}
 	return list
@@ -69,7 +69,7 @@ func (v *View) Cases() (list []population.Case) {
 // Handovers returns the live entries about outgoing and incoming handovers.
 func (v *View) Handovers() (list []population.LiveEntry) {
 	for _, id := range v.entities(population.TypeHandover) {
-		list = append(list, v.Live(population.Ref{Type: population.TypeHandover, ID: id})...)
+		list = append(list, v.LiveEntries(population.Ref{Type: population.TypeHandover, ID: id})...)
 	}
 	return list
 }
@@ -85,9 +85,9 @@ func (v *View) LastHandoverGiven(persons []population.ID) (seq uint64, given pop
 	return seq, given
 }
 
-// Layouts returns the entries that adopted a circular's data file, in order of adoption.
-func (v *View) Layouts() []population.LiveEntry {
-	return v.Live(population.Ref{Type: population.TypeLayouts, ID: 1})
+// AdoptedCirculars returns the entries that adopted a circular's data file, in order of adoption.
+func (v *View) AdoptedCirculars() []population.LiveEntry {
+	return v.LiveEntries(population.Ref{Type: population.TypeLayouts, ID: 1})
 }
 
 // entities returns the ids of type t that any entry, live or annulled, refers to.

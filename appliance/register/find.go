@@ -31,10 +31,10 @@ func (v *View) find(t parsedQuery) (found []candidate, cut bool, err error) {
 		}
 	}
 	if t.number != "" {
-		if n, ok := population.NormNumber(t.number); ok {
-			add(RankNumber, v.ByNumber(n)...)
+		if n, ok := population.NormalizePersonalNumber(t.number); ok {
+			add(RankNumber, v.ByPersonalNumber(n)...)
 		}
-		if n, ok := population.NormInsurance(t.number); ok {
+		if n, ok := population.NormalizeInsurance(t.number); ok {
 			add(RankNumber, v.ByInsurance(population.InsuranceCore(n))...)
 		}
 	}
@@ -62,7 +62,7 @@ func (v *View) find(t parsedQuery) (found []candidate, cut bool, err error) {
 		}
 		if t.born.Year == 0 {
 			whole = true
-			add(RankFolded, v.Similar(strings.Join(t.words, " "))...)
+			add(RankFolded, v.PersonsByName(strings.Join(t.words, " "))...)
 			whole = false
 		}
 		add(RankFolded, ids...)

@@ -21,7 +21,7 @@ func TestRowsOfFoldVersion1(t *testing.T) {
 		population.UserCreated{Number: 3, Login: "lan", Name: "Nguyễn Thị Lan", Role: population.RoleCollaborator, Areas: []population.ID{id(1)}},
 		population.OperationBegun{What: "import", Source: "so-a0.csv", Digest: make([]byte, 32), Rows: 2},
 		population.Birth{Household: id(10), Child: numbered(member(14, population.RelChild, "Gái", population.Female, "2026-02-10"), "064326000123", "TE1646412345678"), Order: 2, Period: month("2026-02")},
-		population.MoveInside{From: id(30), Into: id(10), Persons: []population.Placed{{Person: id(32), Relation: population.RelOther}}, Date: day("2026-02-03"), Period: month("2026-02")},
+		population.MoveInside{From: id(30), Into: id(10), Persons: []population.MemberRelation{{Person: id(32), Relation: population.RelOther}}, Date: day("2026-02-03"), Period: month("2026-02")},
 		population.Death{Person: id(31), Date: day("2026-02-11"), Period: month("2026-02")},
 		population.Amendment{Target: 10, By: population.Death{Person: id(31), Date: day("2026-02-12"), Period: month("2026-02")}},
 		population.Annulment{First: 9, Last: 9},

@@ -9,11 +9,11 @@ import (
 	"tramxa/appliance/journal"
 )
 
-// Rows calls fn for each flushed row of a station in key order; these rows make up a
+// EachRow calls fn for each flushed row of a station in key order; these rows make up a
 // checkpoint. key and val are valid until fn returns. Rows stops at the first error from fn and
 // returns it.
-func Rows(txn *badger.Txn, station journal.Station, fn func(key, val []byte) error) error {
-	it := txn.NewIterator(badger.IteratorOptions{Prefix: Prefix(station)})
+func EachRow(txn *badger.Txn, station journal.Station, fn func(key, val []byte) error) error {
+	it := txn.NewIterator(badger.IteratorOptions{Prefix: KeyPrefix(station)})
 	defer it.Close()
 	for it.Rewind(); it.Valid(); it.Next() {
 		item := it.Item()
@@ -28,7 +28,7 @@ func Rows(txn *badger.Txn, station journal.Station, fn func(key, val []byte) err
 // records have the same hash. It is the SHA-256 of the data level followed by every key and
 // value in key order, each prefixed with its length (8 bytes, big endian).
 func Hash(txn *badger.Txn, station journal.Station) (h journal.Hash, rows int, err error) {
-	return HashOf(func(row func(key, val []byte) error) error { return Rows(txn, station, row) })
+	return HashOf(func(row func(key, val []byte) error) error { return EachRow(txn, station, row) })
 }
 
 // HashOf is like [Hash] but hashes the rows that the iterator visit yields.

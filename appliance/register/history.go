@@ -11,7 +11,7 @@ import (
 type HistoryEntry struct {
 	population.LiveEntry                  // with its amendment applied
 	First                population.Entry // as originally written
-	Meta                 Meta
+	Meta                 RecordMeta
 	AmendedBy            uint64 // the effective amendment, or 0
 	AnnulledBy           uint64 // the effective annulment, or 0 if the entry is live
 }
@@ -55,7 +55,7 @@ func (v *View) HistoryEntry(seq uint64) (HistoryEntry, error) {
 		return HistoryEntry{}, ErrRow
 	}
 	return HistoryEntry{
-		LiveEntry: population.LiveEntry{Seq: seq, Entry: s.entry}, First: first, Meta: rec.Meta,
+		LiveEntry: population.LiveEntry{Seq: seq, Entry: s.entry}, First: first, Meta: rec.RecordMeta,
 		AmendedBy: s.amendedBy, AnnulledBy: s.annulledBy,
 	}, nil
 }
@@ -72,9 +72,9 @@ func (v *View) PersonAsOf(id population.ID, on population.Date, known uint64) (*
 	return foldPerson(id, live), nil
 }
 
-// PersonIn returns the state of a person after the entries that count in period p or earlier,
+// PersonInPeriod returns the state of a person after the entries that count in period p or earlier,
 // or nil if the person was not yet registered.
-func (v *View) PersonIn(id population.ID, p population.Period) *population.Person {
+func (v *View) PersonInPeriod(id population.ID, p population.Period) *population.Person {
 	live, err := v.book.liveEntries(population.Ref{Type: population.TypePerson, ID: id}, latest)
 	v.setErr(err)
 	return foldPerson(id, slices.DeleteFunc(live, func(l population.LiveEntry) bool { return population.EffectivePeriod(l.Entry) > p }))
@@ -98,8 +98,8 @@ func (v *View) asOf(ref population.Ref, on population.Date, known uint64) ([]pop
 	return population.EntriesUntil(live, on), nil
 }
 
-// Used reports whether any entry, even an annulled one, refers to id.
-func (v *View) Used(id population.ID) (bool, error) {
+// IsIDUsed reports whether any entry, even an annulled one, refers to id.
+func (v *View) IsIDUsed(id population.ID) (bool, error) {
 	for _, t := range []population.EntityType{population.TypePerson, population.TypeHousehold, population.TypeArea, population.TypeHandover} {
 		if past, err := v.History(population.Ref{Type: t, ID: id}); err != nil || len(past) > 0 {
 			return true, err

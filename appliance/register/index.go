@@ -23,23 +23,23 @@ func indexOf(p *population.Person) personIndex {
 		return personIndex{}
 	}
 	x := personIndex{
-		words: nameWords(p.Name), name: population.Key2(p.Name), born: p.Born,
+		words: nameWords(p.Name), name: population.PlainNameKey(p.Name), born: p.Born,
 		mother: p.Mother, household: p.Household(), order: p.Order,
 	}
-	if n, ok := population.NormInsurance(p.Insurance); ok {
+	if n, ok := population.NormalizeInsurance(p.Insurance); ok {
 		x.insurance = population.InsuranceCore(n)
 	}
-	if n, ok := population.NormNumber(p.Number); ok {
+	if n, ok := population.NormalizePersonalNumber(p.Number); ok {
 		x.number = n
 	}
 	return x
 }
 
-// nameWords returns the distinct index words of a name: without tones (population.Key2), and
-// with highland spelling variants merged (population.Key3).
+// nameWords returns the distinct index words of a name: without tones (population.PlainNameKey), and
+// with highland spelling variants merged (population.LooseNameKey).
 func nameWords(name string) []string {
-	words := strings.Fields(population.Key2(name))
-	for _, w := range strings.Fields(population.Key3(name)) {
+	words := strings.Fields(population.PlainNameKey(name))
+	for _, w := range strings.Fields(population.LooseNameKey(name)) {
 		if !slices.Contains(words, w) {
 			words = append(words, w)
 		}

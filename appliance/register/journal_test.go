@@ -102,7 +102,7 @@ func (s *testJournal) update(fn func(*register.Tx)) {
 	txn := s.db.NewTransactionAt(^uint64(0)>>1, true)
 	defer txn.Discard()
 	tx := register.Begin(txn, station)
-	tx.TrackSum(&s.sum)
+	tx.TrackChecksum(&s.sum)
 	if s.level > 0 {
 		tx.SetLevel(s.level)
 	}
@@ -138,7 +138,7 @@ func (s *testJournal) dump() string {
 func dump(t testing.TB, txn *badger.Txn) string {
 	t.Helper()
 	var b bytes.Buffer
-	err := register.Rows(txn, station, func(key, val []byte) error {
+	err := register.EachRow(txn, station, func(key, val []byte) error {
 		fmt.Fprintf(&b, "%c %x = %x\n", key[4], key[5:], val)
 		return nil
 	})

@@ -63,7 +63,7 @@ var tables = [...]table{
 }
 
 // KeyPrefix returns the common prefix of a station's keys in the view.
-func Prefix(station journal.Station) []byte {
+func KeyPrefix(station journal.Station) []byte {
 	return binary.BigEndian.AppendUint32(nil, uint32(station))
 }
 

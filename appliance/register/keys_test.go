@@ -22,7 +22,7 @@ func TestNoTwoTablesShareAByte(t *testing.T) {
 			}
 		}
 	}
-	if bytes.HasPrefix(k.of(tabApplied, 0), Prefix(8)) || !bytes.HasPrefix(k.of(tabApplied, 0), Prefix(7)) {
+	if bytes.HasPrefix(k.of(tabApplied, 0), KeyPrefix(8)) || !bytes.HasPrefix(k.of(tabApplied, 0), KeyPrefix(7)) {
 		t.Error("rows of one station stand among those of another")
 	}
 }

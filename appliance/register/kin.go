@@ -57,11 +57,11 @@ func (v *View) SpouseOf(p *population.Person) population.ID {
 	return kin.Spouse(v, p).Other
 }
 
-// MaritalIn returns the marital status of p, which is a person's state in the given period. A
+// MaritalStatusIn returns the marital status of p, which is a person's state in the given period. A
 // person recorded as married is widowed or divorced from the period in which the spouse's death
 // or divorce counts.
-func (v *View) MaritalIn(p *population.Person, period population.Period) population.Code {
-	if end, ok := kin.Ended(v, p); ok && end.Period <= period {
+func (v *View) MaritalStatusIn(p *population.Person, period population.Period) population.Code {
+	if end, ok := kin.FindMarriageEnd(v, p); ok && end.Period <= period {
 		return end.Status
 	}
 	return p.Marital

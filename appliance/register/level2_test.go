@@ -32,7 +32,7 @@ var plainOfLevel2 = []func(*chaos) population.Entry{
 		return population.PregnancyEnded{Person: c.person(), Date: c.date(), Outcome: c.code(5), Period: c.period()}
 	},
 	func(c *chaos) population.Entry {
-		return population.HealthChecked{Person: c.person(), Date: c.date(), What: c.code(5), Results: []population.Result{{Disease: 1, Found: population.FoundNormal}}, Period: c.period()}
+		return population.HealthChecked{Person: c.person(), Date: c.date(), What: c.code(5), Results: []population.ScreeningResult{{Disease: 1, Found: population.FoundNormal}}, Period: c.period()}
 	},
 	func(c *chaos) population.Entry {
 		return population.HouseholdVerified{Household: c.household(), Round: 1 + c.rnd.Uint64N(c.last+1), Date: c.date(), Found: c.code(4)}
@@ -110,8 +110,8 @@ func TestLevel2IsTheFoldOfLiveEntries(t *testing.T) {
 				}
 			}
 			for n := range uint32(5) {
-				want := population.FoldUpkeep(id(101+n), m.located(population.Ref{Type: population.TypeUpkeep, ID: id(101 + n)}))
-				if got := v.Upkeep(id(101 + n)); !reflect.DeepEqual(got, want) {
+				want := population.FoldHouseholdAdmin(id(101+n), m.located(population.Ref{Type: population.TypeUpkeep, ID: id(101 + n)}))
+				if got := v.HouseholdAdmin(id(101 + n)); !reflect.DeepEqual(got, want) {
 					t.Fatalf("seed %d: upkeep of %v\n got %+v\nwant %+v", seed, id(101+n), got, want)
 				}
 			}

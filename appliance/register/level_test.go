@@ -126,7 +126,7 @@ func (s *testJournal) raise(level uint8, rnd *rand.Rand) {
 	for left := true; left; {
 		s.update(func(tx *register.Tx) {
 			var err error
-			if left, err = tx.Unfold(1 + rnd.IntN(300)); err != nil {
+			if left, err = tx.DeleteDerivedRows(1 + rnd.IntN(300)); err != nil {
 				s.t.Fatal(err)
 			}
 		})
@@ -135,7 +135,7 @@ func (s *testJournal) raise(level uint8, rnd *rand.Rand) {
 		s.update(func(tx *register.Tx) {
 			for range 1 + rnd.IntN(40) {
 				var err error
-				if _, more, err = tx.Refold(); err != nil {
+				if _, more, err = tx.RefoldNext(); err != nil {
 					s.t.Fatal(err)
 				}
 			}
@@ -159,7 +159,7 @@ func TestRefoldKeepsQuarantinedRecords(t *testing.T) {
 	s.enter(population.Death{Person: id(12), Date: day("2026-02-01"), Period: month("2026-02")})
 	want, sum := s.dump(), s.sum
 	s.update(func(tx *register.Tx) {
-		if left, err := tx.Unfold(1 << 20); left || err != nil {
+		if left, err := tx.DeleteDerivedRows(1 << 20); left || err != nil {
 			t.Fatal(left, err)
 		}
 	})
@@ -169,7 +169,7 @@ func TestRefoldKeepsQuarantinedRecords(t *testing.T) {
 	s.update(func(tx *register.Tx) {
 		for more := true; more; {
 			var err error
-			if _, more, err = tx.Refold(); err != nil {
+			if _, more, err = tx.RefoldNext(); err != nil {
 				t.Fatal(err)
 			}
 		}

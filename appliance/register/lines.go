@@ -7,7 +7,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Lines returns the persons on a household's A0 sheet. Line n is at index n-1, and a line
+// SheetLines returns the persons on a household's A0 sheet. Line n is at index n-1, and a line
 // whose entry was annulled holds 0. The printed sheet, the pages, the slip and the phone
 // all take their numbers from here.
 //
@@ -15,7 +15,7 @@ import (
 // A number never changes and is never given to another person: it survives death,
 // departure, return, amendment and annulment. An annulled line is reused only when the
 // same name is written again, as happens when a slip is undone and approved again.
-func (v *View) Lines(household population.ID) []population.ID {
+func (v *View) SheetLines(household population.ID) []population.ID {
 	added, err := v.entrants(household)
 	if v.setErr(err); err != nil {
 		return nil
@@ -29,7 +29,7 @@ func (v *View) Lines(household population.ID) []population.ID {
 		}
 		seen[e.id] = true
 		i := slices.IndexFunc(void, func(o entrant) bool {
-			return o.annulled != 0 && o.annulled < e.seq && e.name != "" && population.Key2(o.name) == population.Key2(e.name)
+			return o.annulled != 0 && o.annulled < e.seq && e.name != "" && population.PlainNameKey(o.name) == population.PlainNameKey(e.name)
 		})
 		if i >= 0 {
 			e.line = void[i].line
@@ -74,7 +74,7 @@ func (v *View) entrants(household population.ID) ([]entrant, error) {
 			return nil, err
 		}
 		for _, seq := range links.amends {
-			if a, ok := v.Written(seq).(population.Amendment); ok {
+			if a, ok := v.OriginalEntry(seq).(population.Amendment); ok {
 				add(seq, a.By)
 			}
 		}
@@ -86,7 +86,7 @@ func (v *View) entrants(household population.ID) ([]entrant, error) {
 // putInto returns the persons whom e puts into a household.
 func putInto(household population.ID, e population.Entry) (members []population.Member) {
 	var into population.ID
-	var moved []population.Placed
+	var moved []population.MemberRelation
 	switch e := e.(type) {
 	case population.HouseholdOpened:
 		into, members = e.ID, e.Members

@@ -15,7 +15,7 @@ type Opening struct {
 }
 
 // IsAfter reports whether the register's opening day is certainly after d.
-func (o Opening) Precedes(d population.Date) bool {
+func (o Opening) IsAfter(d population.Date) bool {
 	return o.Period != 0 && d.Year != 0 && d.Last().Days() < o.Date.Days()
 }
 
@@ -35,7 +35,7 @@ func (v *View) Opening() Opening {
 	if period == 0 {
 		return Opening{}
 	}
-	if live := v.Live(population.Ref{Type: population.TypeOpening, ID: population.OpeningDate}); len(live) > 0 {
+	if live := v.LiveEntries(population.Ref{Type: population.TypeOpening, ID: population.OpeningDate}); len(live) > 0 {
 		last := live[len(live)-1]
 		if e, ok := last.Entry.(population.BookOpened); ok && e.Date.Exact() && (seq < last.Seq || !e.Done) {
 			return Opening{e.Date, population.PeriodOf(e.Date), !e.Done}

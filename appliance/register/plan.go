@@ -17,7 +17,7 @@ const (
 
 // step is the planned effect of an entry, computed before any row is written.
 type step struct {
-	reason  Reason
+	reason  SkipReason
 	bases   []uint64 // entries that are amended, annulled or restored; empty for an ordinary entry
 	targets []uint64 // direct targets of an annulment
 	depth   uint64   // of an annulment

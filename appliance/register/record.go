@@ -8,35 +8,35 @@ import (
 )
 
 // RecordMeta is the stored metadata of a journal record.
-type Meta struct {
+type RecordMeta struct {
 	Seq      uint64
 	Mint     population.Mint // id prefix for the serial numbers in the body
 	Envelope journal.Envelope
-	Outside  Reason // why it was not folded; Folded for ordinary entries
+	Outside  SkipReason // why it was not folded; Folded for ordinary entries
 }
 
 // SkipReason says why a record was stored but not folded. The numeric values are stored in rows.
-type Reason uint8
+type SkipReason uint8
 
 // The values of SkipReason.
 const (
-	Folded         Reason = 0
-	BadEnvelope    Reason = 1 // the envelope cannot be read
-	BadBody        Reason = 2 // the body is not a canonical body of its kind
-	BadTarget      Reason = 3 // an amendment whose target is missing, of another kind, or itself an amendment or annulment
-	BadRange       Reason = 4 // an annulment whose range is empty, too long or not in the past
-	TooMany        Reason = 5 // affects too many entities or nests annulments too deeply
-	UnknownKind    Reason = 6 // pending: the kind or version is above the active data level
-	reasonsDefined        = 7
+	Folded         SkipReason = 0
+	BadEnvelope    SkipReason = 1 // the envelope cannot be read
+	BadBody        SkipReason = 2 // the body is not a canonical body of its kind
+	BadTarget      SkipReason = 3 // an amendment whose target is missing, of another kind, or itself an amendment or annulment
+	BadRange       SkipReason = 4 // an annulment whose range is empty, too long or not in the past
+	TooMany        SkipReason = 5 // affects too many entities or nests annulments too deeply
+	UnknownKind    SkipReason = 6 // pending: the kind or version is above the active data level
+	reasonsDefined            = 7
 )
 
 // Pending reports whether the record was skipped only because it needs a higher data level.
-func (r Reason) Pending() bool { return r == UnknownKind }
+func (r SkipReason) Pending() bool { return r == UnknownKind }
 
 // Quarantined reports whether the record is invalid at every data level.
-func (r Reason) Quarantined() bool { return r != Folded && r != UnknownKind }
+func (r SkipReason) Quarantined() bool { return r != Folded && r != UnknownKind }
 
-func (r Reason) String() string {
+func (r SkipReason) String() string {
 	words := [reasonsDefined]string{
 		"folded", "envelope cannot be read", "body cannot be read", "amends nothing that can be amended",
 		"annuls nothing that can be annulled", "concerns too many entities", "written by a newer program",
@@ -49,7 +49,7 @@ func (r Reason) String() string {
 
 // record is a journal record as the view stores it: its metadata and encoded entry.
 type record struct {
-	Meta
+	RecordMeta
 	body []byte
 }
 
@@ -78,7 +78,7 @@ func (m record) encode() []byte {
 func parseRecord(seq uint64, b []byte) (record, error) {
 	r := reader{b: b}
 	flags := r.byte()
-	m := record{Meta: Meta{Seq: seq, Outside: Reason(r.byte())}}
+	m := record{RecordMeta: RecordMeta{Seq: seq, Outside: SkipReason(r.byte())}}
 	m.Envelope = journal.Envelope{
 		Class: journal.Class(flags & 3), Trusted: flags&4 != 0,
 		Kind: uint16(r.uint()), Version: r.byte(),

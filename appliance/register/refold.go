@@ -15,7 +15,7 @@ import (
 // NeedsRefold reports whether raising the data level requires the register to be rebuilt: whether a
 // skipped record is an amendment or has a level in the range (was, is].
 func (v *View) NeedsRefold(was, is uint8) (waits bool, err error) {
-	err = v.EachUnfolded(func(seq uint64, _ Reason) bool {
+	err = v.EachUnfolded(func(seq uint64, _ SkipReason) bool {
 		m, _ := v.Meta(seq)
 		kind := population.Kind(m.Envelope.Kind)
 		l := LevelOf(kind, m.Envelope.Version)
@@ -30,7 +30,7 @@ func (v *View) NeedsRefold(was, is uint8) (waits bool, err error) {
 
 // DeleteDerivedRows deletes at most the given number of state and index rows, keeping the stored
 // records. left reports whether more remain.
-func (t *Tx) Unfold(most int) (left bool, err error) {
+func (t *Tx) DeleteDerivedRows(most int) (left bool, err error) {
 	b := t.book
 	b.refolding = true
 	for _, tab := range tables {
@@ -51,9 +51,9 @@ func (t *Tx) Unfold(most int) (left bool, err error) {
 	return false, nil
 }
 
-// Refold folds the next stored record at the active data level. ok is false when no record
+// RefoldNext folds the next stored record at the active data level. ok is false when no record
 // remains and the rebuild is complete.
-func (t *Tx) Refold() (out Outcome, ok bool, err error) {
+func (t *Tx) RefoldNext() (out Outcome, ok bool, err error) {
 	b := t.book
 	b.refolding = true
 	applied, _, err := b.applied()

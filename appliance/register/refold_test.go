@@ -197,13 +197,13 @@ func TestStatesAreTheFoldOfLiveEntries(t *testing.T) {
 // checkFound checks that every index finds the person.
 func checkFound(t *testing.T, v *register.View, p *population.Person) {
 	t.Helper()
-	if !slices.Contains(v.Similar(population.Key2(p.Name)), p.ID) {
+	if !slices.Contains(v.PersonsByName(population.PlainNameKey(p.Name)), p.ID) {
 		t.Fatalf("%v not found by name", p.ID)
 	}
-	if p.Born.Year != 0 && !slices.Contains(v.Born(p.Born), p.ID) {
+	if p.Born.Year != 0 && !slices.Contains(v.PersonsByBirthDate(p.Born), p.ID) {
 		t.Fatalf("%v not found by birth date", p.ID)
 	}
-	if n, ok := population.NormNumber(p.Number); ok != slices.Contains(v.ByNumber(n), p.ID) {
+	if n, ok := population.NormalizePersonalNumber(p.Number); ok != slices.Contains(v.ByPersonalNumber(n), p.ID) {
 		t.Fatalf("%v by number: %v", p.ID, ok)
 	}
 	if p.Mother != 0 && !slices.Contains(v.Children(p.Mother), p.ID) {

@@ -19,8 +19,8 @@ func (t *Tx) Buffered() (rows, bytes int) { return len(t.book.overlay), t.book.b
 // StaleEntities returns the number of entities whose state has yet to be recomputed.
 func (t *Tx) StaleEntities() int { return len(t.book.touched.list) }
 
-// Fold recomputes up to n stale entities, in order of type and id.
-func (t *Tx) Fold(n int) error {
+// FoldStale recomputes up to n stale entities, in order of type and id.
+func (t *Tx) FoldStale(n int) error {
 	b := t.book
 	late := b.lazyFold
 	b.lazyFold = nil

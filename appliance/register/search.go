@@ -130,8 +130,8 @@ func rankHits(hits []Hit) []Hit {
 	}
 	list := make([]keyed, len(hits))
 	for i, h := range hits {
-		k := keyed{hit: h, given: population.Key2(population.GivenName(h.Person.Name)),
-			all: population.Key2(h.Person.Name), full: population.Key1(h.Person.Name)}
+		k := keyed{hit: h, given: population.PlainNameKey(population.GivenName(h.Person.Name)),
+			all: population.PlainNameKey(h.Person.Name), full: population.StrictNameKey(h.Person.Name)}
 		if !h.Person.Active() {
 			k.out = 1
 		}

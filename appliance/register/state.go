@@ -55,7 +55,7 @@ func parseBrief(p *population.Person, b []byte) reader {
 	for range n {
 		s := population.Stay{Household: r.id(own)}
 		causes := r.byte()
-		s.In, s.Out = population.Cause(causes>>4), population.Cause(causes&15)
+		s.In, s.Out = population.StayCause(causes>>4), population.StayCause(causes&15)
 		s.From, s.FromPer, s.FromSeq = r.date(), population.Period(r.uint()), r.uint()
 		if s.Out != population.CauseNone {
 			s.To, s.ToPer, s.ToSeq = r.date(), population.Period(r.uint()), r.uint()
@@ -224,7 +224,7 @@ func parseHealth(id population.ID, b []byte) (*population.HealthState, error) {
 	r := reader{b: b}
 	h := &population.HealthState{ID: id}
 	for range r.count() {
-		m := population.MethodSpell{Method: population.Code(r.byte()), How: population.Code(r.byte()), Place: population.Code(r.byte())}
+		m := population.MethodUse{Method: population.Code(r.byte()), How: population.Code(r.byte()), Place: population.Code(r.byte())}
 		m.From, m.FromPer, m.FromSeq = r.date(), population.Period(r.uint()), r.uint()
 		if m.ToSeq = r.uint(); m.ToSeq != 0 {
 			m.To, m.ToPer, m.Reason = r.date(), population.Period(r.uint()), population.Code(r.byte())

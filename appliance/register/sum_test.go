@@ -17,7 +17,7 @@ func TestTrackedSumMatchesFullScan(t *testing.T) {
 		for left := s.records; len(left) > 0; {
 			n := min(1+rnd.IntN(40), len(left))
 			s.update(func(tx *register.Tx) {
-				tx.TrackSum(&kept)
+				tx.TrackChecksum(&kept)
 				for _, rec := range left[:n] {
 					if rnd.IntN(4) == 0 {
 						tryAndTakeBack(t, tx, rnd)
@@ -30,7 +30,7 @@ func TestTrackedSumMatchesFullScan(t *testing.T) {
 			left = left[n:]
 			var all rowsum.Sum
 			txn := s.db.NewTransactionAt(^uint64(0)>>1, false)
-			if err := register.Rows(txn, station, func(key, val []byte) error { all.Add(key, val); return nil }); err != nil {
+			if err := register.EachRow(txn, station, func(key, val []byte) error { all.Add(key, val); return nil }); err != nil {
 				t.Fatal(err)
 			}
 			txn.Discard()

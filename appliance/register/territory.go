@@ -22,7 +22,7 @@ func (v *View) Territory() *territory.Map {
 	}
 	var entries []territory.Entry
 	for _, ref := range refs {
-		for _, l := range v.Live(ref) {
+		for _, l := range v.LiveEntries(ref) {
 			e := territory.Entry{LiveEntry: l}
 			if ref.Type == population.TypeUser {
 				e.Recorded = population.DateOf(v.recordedAt(l.Seq))
@@ -39,11 +39,11 @@ func (v *View) Territory() *territory.Map {
 // later records at doubling distances.
 func (v *View) recordedAt(seq uint64) time.Time {
 	m, _ := v.Meta(seq)
-	at, head := clock.Stamp(m.Envelope.At, m.Envelope.Offset), uint64(v.Applied())
+	at, head := clock.RecordTime(m.Envelope.At, m.Envelope.Offset), uint64(v.Applied())
 	for step, next := uint64(1), seq; next < head; step *= 2 {
 		next = min(seq+step, head)
 		m, ok := v.Meta(next)
-		t := clock.Stamp(m.Envelope.At, m.Envelope.Offset)
+		t := clock.RecordTime(m.Envelope.At, m.Envelope.Offset)
 		if ok && (m.Envelope.Trusted || m.Envelope.Offset != 0) && t.After(clock.Earliest) && at.Sub(t) > clock.MaxGap {
 			return t
 		}
@@ -64,10 +64,10 @@ func (v *View) currentHamlet(a *population.Area) {
 }
 
 // UnitChanges returns the visits and units of each household that was moved to another administrative unit.
-func (v *View) UnitChanges() map[population.ID]population.Upkeep {
-	changed := make(map[population.ID]population.Upkeep)
+func (v *View) UnitChanges() map[population.ID]population.HouseholdAdmin {
+	changed := make(map[population.ID]population.HouseholdAdmin)
 	for _, id := range v.entities(population.TypeUpkeep) {
-		if u := v.Upkeep(id); len(u.Units) > 0 {
+		if u := v.HouseholdAdmin(id); len(u.Units) > 0 {
 			changed[id] = u
 		}
 	}

@@ -9,8 +9,8 @@ import (
 
 type parsedQuery struct {
 	raw     string   // the words of the name as typed
-	words   []string // normalized by population.Key2
-	variant []string // normalized by population.Key3
+	words   []string // normalized by population.PlainNameKey
+	variant []string // normalized by population.LooseNameKey
 	born    population.Date
 	number  string
 	area    uint32
@@ -39,8 +39,8 @@ func parseText(s string) parsedQuery {
 		}
 	}
 	t.raw = strings.Join(name, " ")
-	t.words = bounded(strings.Fields(population.Key2(t.raw)))
-	t.variant = bounded(strings.Fields(population.Key3(t.raw)))
+	t.words = bounded(strings.Fields(population.PlainNameKey(t.raw)))
+	t.variant = bounded(strings.Fields(population.LooseNameKey(t.raw)))
 	return t
 }
 
@@ -48,17 +48,17 @@ func parseText(s string) parsedQuery {
 // số 1-3", or 0 for other text. "ho" without tones is also a family name, so a year after it is
 // a year of birth.
 func householdPrefixLen(fields []string) int {
-	if len(fields) < 2 || population.Key2(fields[0]) != "ho" {
+	if len(fields) < 2 || population.PlainNameKey(fields[0]) != "ho" {
 		return 0
 	}
 	n := 1
-	if len(fields) > 2 && population.Key2(fields[1]) == "so" {
+	if len(fields) > 2 && population.PlainNameKey(fields[1]) == "so" {
 		n = 2
 	}
 	if len(fields) != n+1 {
 		return 0
 	}
-	if _, sheet, ok := parseSheet(fields[n]); !ok || sheet.Number >= firstYear && n == 1 && population.Key1(fields[0]) != "hộ" {
+	if _, sheet, ok := parseSheet(fields[n]); !ok || sheet.Number >= firstYear && n == 1 && population.StrictNameKey(fields[0]) != "hộ" {
 		return 0
 	}
 	return n
@@ -73,10 +73,10 @@ func bounded(words []string) []string { return words[:min(len(words), maxWords)]
 
 // isLongNumber reports whether s can be a personal or insurance number.
 func isLongNumber(s string) bool {
-	if n, ok := population.NormNumber(s); ok && n != "" {
+	if n, ok := population.NormalizePersonalNumber(s); ok && n != "" {
 		return true
 	}
-	_, ok := population.NormInsurance(s)
+	_, ok := population.NormalizeInsurance(s)
 	return ok
 }
 
@@ -152,16 +152,16 @@ func (t parsedQuery) matches(h *Hit) bool {
 		}
 		return true
 	}
-	key1 := population.Key1(h.Person.Name)
-	query := population.Key1(t.raw)
+	key1 := population.StrictNameKey(h.Person.Name)
+	query := population.StrictNameKey(t.raw)
 	switch {
 	case key1 == query:
 		h.Rank = RankExact
 	case hasPrefixes(strings.Fields(key1), strings.Fields(query)):
 		h.Rank = RankTones
-	case hasPrefixes(strings.Fields(population.Key2(h.Person.Name)), t.words):
+	case hasPrefixes(strings.Fields(population.PlainNameKey(h.Person.Name)), t.words):
 		h.Rank = RankFolded
-	case hasPrefixes(strings.Fields(population.Key3(h.Person.Name)), t.variant), hasPrefixes(nameWords(h.Person.Name), t.words):
+	case hasPrefixes(strings.Fields(population.LooseNameKey(h.Person.Name)), t.variant), hasPrefixes(nameWords(h.Person.Name), t.words):
 		h.Rank = RankVariant
 	default:
 		return false

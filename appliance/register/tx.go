@@ -80,7 +80,7 @@ func (t *Tx) Release() error { return t.book.release() }
 
 // TrackChecksum makes each later Flush update the checksum sum with the rows that it writes. After a
 // failed Flush, sum is invalid.
-func (t *Tx) TrackSum(sum *rowsum.Sum) { t.book.sum = sum }
+func (t *Tx) TrackChecksum(sum *rowsum.Sum) { t.book.sum = sum }
 
 // Size returns the number of rows, and the bytes of keys and values, that Flush would write
 // now. They must stay below badger.DB.MaxBatchCount and MaxBatchSize. A single record always

@@ -50,7 +50,7 @@ func (v *View) Applied() journal.Seq {
 }
 
 // NewestSeq returns the sequence number of the last applied record as a plain uint64.
-func (v *View) Newest() uint64 { return uint64(v.Applied()) }
+func (v *View) NewestSeq() uint64 { return uint64(v.Applied()) }
 
 // Level returns the data level of the rows. Any program that supports this level can read them;
 // records above it are pending.
@@ -115,9 +115,9 @@ func (v *View) Members(household population.ID) []population.ID {
 	return ids
 }
 
-// ByNumber returns the current and former residents with the given identification number, as
-// normalized by population.NormNumber.
-func (v *View) ByNumber(norm string) []population.ID {
+// ByPersonalNumber returns the current and former residents with the given identification number, as
+// normalized by population.NormalizePersonalNumber.
+func (v *View) ByPersonalNumber(norm string) []population.ID {
 	return v.ids(v.book.text(tabNumber, norm))
 }
 
@@ -127,14 +127,14 @@ func (v *View) ByInsurance(core string) []population.ID {
 	return v.ids(v.book.text(tabInsurance, core))
 }
 
-// Similar returns the persons whose name, normalized by population.Key2, equals key2.
-func (v *View) Similar(key2 string) []population.ID {
+// PersonsByName returns the persons whose name, normalized by population.PlainNameKey, equals key2.
+func (v *View) PersonsByName(key2 string) []population.ID {
 	return v.ids(v.book.text(tabName, key2))
 }
 
-// Born returns the persons whose recorded birth date equals d. A partial date matches only the
+// PersonsByBirthDate returns the persons whose recorded birth date equals d. A partial date matches only the
 // same partial date.
-func (v *View) Born(d population.Date) []population.ID {
+func (v *View) PersonsByBirthDate(d population.Date) []population.ID {
 	return v.ids(v.book.born(d))
 }
 
@@ -184,19 +184,19 @@ func (v *View) Entry(seq uint64) (e population.Entry, live bool) {
 	return s.entry, s.live()
 }
 
-// Live returns the live entries about an entity, as amended, in journal order. The entity's
+// LiveEntries returns the live entries about an entity, as amended, in journal order. The entity's
 // state is computed from them.
-func (v *View) Live(ref population.Ref) []population.LiveEntry {
+func (v *View) LiveEntries(ref population.Ref) []population.LiveEntry {
 	list, err := v.book.liveEntries(ref, latest)
 	v.setErr(err)
 	return list
 }
 
 // Meta returns the metadata of record seq. ok is false if it has not been applied.
-func (v *View) Meta(seq uint64) (m Meta, ok bool) {
+func (v *View) Meta(seq uint64) (m RecordMeta, ok bool) {
 	rec, ok, err := v.book.record(seq)
 	v.setErr(err)
-	return rec.Meta, ok
+	return rec.RecordMeta, ok
 }
 
 // LookupKey returns the sequence numbers of the entries written by the command with the given
@@ -222,8 +222,8 @@ func (v *View) LastClosed() population.Period {
 func (v *View) PeriodClosed(p population.Period) bool { return p != 0 && p <= v.LastClosed() }
 
 // CountUnfolded returns how many records were not folded because they are invalid or pending.
-func (v *View) Quarantined() (quarantined, pending int) {
-	err := v.EachUnfolded(func(_ uint64, why Reason) bool {
+func (v *View) CountUnfolded() (quarantined, pending int) {
+	err := v.EachUnfolded(func(_ uint64, why SkipReason) bool {
 		if why.Pending() {
 			pending++
 		} else {
@@ -237,12 +237,12 @@ func (v *View) Quarantined() (quarantined, pending int) {
 
 // EachUnfolded calls fn for each quarantined or pending record in journal order, until fn
 // returns false.
-func (v *View) EachUnfolded(fn func(seq uint64, why Reason) bool) error {
+func (v *View) EachUnfolded(fn func(seq uint64, why SkipReason) bool) error {
 	return v.book.scan(v.book.of(tabOutside, 0), true, func(r row) (bool, error) {
 		if len(r.key) != 13 || len(r.val) != 1 {
 			return false, ErrRow
 		}
-		return fn(binary.BigEndian.Uint64(r.key[5:]), Reason(r.val[0])), nil
+		return fn(binary.BigEndian.Uint64(r.key[5:]), SkipReason(r.val[0])), nil
 	})
 }
 
@@ -253,20 +253,20 @@ func (v *View) LiveAsOf(ref population.Ref, known uint64) []population.LiveEntry
 	return live
 }
 
-// Written returns entry seq as originally written, ignoring amendments and annulments. It
+// OriginalEntry returns entry seq as originally written, ignoring amendments and annulments. It
 // returns nil if the record is missing or quarantined.
-func (v *View) Written(seq uint64) population.Entry {
+func (v *View) OriginalEntry(seq uint64) population.Entry {
 	e, err := v.book.written(seq)
 	v.setErr(err)
 	return e
 }
 
-// Undone reports whether an operation is currently undone, that is, undone and not redone. In
+// IsOperationUndone reports whether an operation is currently undone, that is, undone and not redone. In
 // contrast, population.Operation.Undone stays true after a redo.
-func (v *View) Undone(op uint64) bool {
+func (v *View) IsOperationUndone(op uint64) bool {
 	for _, o := range v.Operations() {
-		b, ok := v.Written(o.ID).(population.OperationBegun)
-		if ok && b.Undoes == op && o.ID > op && !v.Undone(o.ID) {
+		b, ok := v.OriginalEntry(o.ID).(population.OperationBegun)
+		if ok && b.Undoes == op && o.ID > op && !v.IsOperationUndone(o.ID) {
 			return true
 		}
 	}

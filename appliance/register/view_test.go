@@ -22,7 +22,7 @@ func TestHouseholdKeepsTheOrderOfTheSheet(t *testing.T) {
 	s := newTestJournal(t)
 	s.enter(village()...)
 	s.enter(
-		population.MoveInside{From: id(30), Into: id(10), Persons: []population.Placed{{Person: id(32), Relation: population.RelOther}}, Date: day("2026-02-03"), Period: month("2026-02")},
+		population.MoveInside{From: id(30), Into: id(10), Persons: []population.MemberRelation{{Person: id(32), Relation: population.RelOther}}, Date: day("2026-02-03"), Period: month("2026-02")},
 		population.Birth{Household: id(10), Child: member(14, population.RelChild, "Gái", population.Female, "2026-02-10"), Order: 2, Period: month("2026-02")},
 		population.Departure{Persons: []population.ID{id(12)}, Household: id(10), Date: day("2026-02-20"), Period: month("2026-02")},
 	)

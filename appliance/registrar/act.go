@@ -14,17 +14,17 @@ import (
 // restores its targets. reason is stored as the note and confirms every soft finding. If a
 // later entry depends on the annulled ones, the command is refused with a finding that
 // identifies it.
-func (r *Registrar) AnnulAct(ctx context.Context, actor uint32, key Key, seq uint64, reason string) (Answer, error) {
+func (r *Registrar) AnnulAct(ctx context.Context, actor uint32, key Key, seq uint64, reason string) (Result, error) {
 	var es []population.Entry
 	err := r.store.View(ctx, func(v *register.View) error {
 		es = annulments(v, seq, reason)
 		return v.Err()
 	})
 	if err != nil {
-		return Answer{}, err
+		return Result{}, err
 	}
 	if len(es) == 0 {
-		return Answer{}, fmt.Errorf("%w: there is no entry %d", ErrBadCommand, seq)
+		return Result{}, fmt.Errorf("%w: there is no entry %d", ErrBadCommand, seq)
 	}
 	return r.Record(ctx, actor, Command{Key: key, Entries: es, ConfirmAll: reason})
 }
@@ -34,9 +34,9 @@ func (r *Registrar) AnnulAct(ctx context.Context, actor uint32, key Key, seq uin
 func annulments(v *register.View, seq uint64, reason string) []population.Entry {
 	var out []population.Entry
 	add := func(first, last uint64) {
-		out = append(out, population.Tidy(population.Annulment{Common: population.Common{Note: reason}, First: first, Last: last}))
+		out = append(out, population.Normalize(population.Annulment{Common: population.Common{Note: reason}, First: first, Last: last}))
 	}
-	act := v.ActOf(seq)
+	act := v.CommandSeqs(seq)
 	if len(act) == 0 {
 		return nil
 	}
@@ -44,7 +44,7 @@ func annulments(v *register.View, seq uint64, reason string) []population.Entry 
 	last := act[len(act)-1]
 	for i := len(act) - 1; i >= 0; i-- {
 		refs := []population.Ref(nil)
-		if e := v.Written(act[i]); e != nil {
+		if e := v.OriginalEntry(act[i]); e != nil {
 			refs = e.Refs()
 		}
 		more := 0
@@ -78,7 +78,7 @@ func dependentAmendments(v *register.View, a population.Amendment) []population.
 	if old == nil || !live || a.By == nil || a.By.When() == old.When() {
 		return nil
 	}
-	act := v.ActOf(a.Target)
+	act := v.CommandSeqs(a.Target)
 	if lead, _ := v.MainEntry(act); lead != a.Target {
 		return nil
 	}

@@ -13,7 +13,7 @@ import (
 // widowed returns the entries that the death form writes: the new head, the death and the widowhood.
 func widowed(house, man, wife, child population.ID, on population.Date) []population.Entry {
 	return []population.Entry{
-		population.HeadChanged{Household: house, Head: wife, Date: on, Relations: []population.Placed{{Person: child, Relation: population.RelChild}}},
+		population.HeadChanged{Household: house, Head: wife, Date: on, Relations: []population.MemberRelation{{Person: child, Relation: population.RelChild}}},
 		population.Death{Person: man, Date: on},
 		population.InformationChanged{Person: wife, Changed: []population.Field{population.FieldMarital}, To: population.Facts{Marital: population.Widowed}, Date: on},
 	}
@@ -50,7 +50,7 @@ func TestAnnulActAnnulsAllEntries(t *testing.T) {
 	}
 	s.View(func(v *register.View) {
 		for _, seq := range a.Seqs {
-			act := v.ActOf(seq)
+			act := v.CommandSeqs(seq)
 			if lead, e := v.MainEntry(act); len(act) != 3 || lead != a.Seqs[1] || e.Kind() != population.KindDeath {
 				t.Errorf("entry %d: act %v led by %d", seq, act, lead)
 			}

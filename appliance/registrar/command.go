@@ -73,8 +73,8 @@ type Command struct {
 	original *journal.Envelope // envelope of a replayed command (see Replayer); nil for a new one
 }
 
-// NewID returns a placeholder for the n-th id (starting at 1) that the command mints.
-func NewID(n int) population.ID { return population.PlaceholderID(n) }
+// PlaceholderID returns a placeholder for the n-th id (starting at 1) that the command mints.
+func PlaceholderID(n int) population.ID { return population.PlaceholderID(n) }
 
 // Status is the outcome of a command.
 type Status string
@@ -88,7 +88,7 @@ const (
 )
 
 // Result is the outcome of a command, with its findings and the sequence numbers and ids that it received.
-type Answer struct {
+type Result struct {
 	Status   Status          `json:"status"`
 	Seqs     []uint64        `json:"seqs,omitempty"`     // sequence numbers of the recorded entries
 	IDs      []population.ID `json:"ids,omitempty"`      // the minted ids, in order

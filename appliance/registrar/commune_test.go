@@ -15,11 +15,11 @@ import (
 // A synthetic commune without planted errors must cause no findings, and the register must
 // match the generator's state.
 func TestSyntheticHalfYearHasNoFindings(t *testing.T) {
-	for _, f := range []synthetic.Flavour{synthetic.GiaLai, synthetic.DongNai} {
+	for _, f := range []synthetic.Region{synthetic.GiaLai, synthetic.DongNai} {
 		s := newStation(t)
 		s.now = time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC)
 		c := synthetic.New(synthetic.Options{Seed: int64(f) + 1, Persons: 1200, Flavour: f, Mint: mint, Start: day(2026, 3, 1)})
-		for i, e := range c.Setup() {
+		for i, e := range c.SetupEntries() {
 			actor := uint32(1)
 			if i == 0 {
 				actor = 0
@@ -31,7 +31,7 @@ func TestSyntheticHalfYearHasNoFindings(t *testing.T) {
 		}
 		events := 0
 		for p := population.MonthPeriod(2026, 3); p <= population.MonthPeriod(2026, 8); p++ {
-			list := c.Month(p)
+			list := c.GenerateMonth(p)
 			for len(list) > 0 {
 				n := 1
 				for n < len(list) && list[n].Command == list[0].Command {
@@ -49,7 +49,7 @@ func TestSyntheticHalfYearHasNoFindings(t *testing.T) {
 		}
 		lines := 0
 		s.View(func(v *register.View) {
-			for l := range c.People() {
+			for l := range c.Residents() {
 				lines++
 				p := v.Person(l.ID)
 				if p == nil || p.Household() != l.Household || p.Relation != l.Relation || p.Facts != l.Facts {

@@ -11,7 +11,7 @@
 // confirm. A rejected command writes nothing and uses no ids.
 //
 // A bulk change, such as an import, is an operation: a series of commands. See
-// [Registrar.Begin], [Registrar.End] and [Registrar.Undo].
+// [Registrar.BeginOperation], [Registrar.EndOperation] and [Registrar.UndoOperation].
 //
 // The registrar never modifies or deletes a record, never writes one that the register cannot
 // fold, and never logs personal data.

@@ -46,7 +46,7 @@ func foreignMembers(es []population.Entry) (list []population.Member) {
 
 // isOwnID reports whether id has the station's original or current id prefix.
 func (t *attempt) isOwnID(id population.ID) bool {
-	return id.Mint() == t.tx.Mint() || id.Mint() == t.tx.NextID().Mint()
+	return id.Mint() == t.tx.GenesisMint() || id.Mint() == t.tx.NextID().Mint()
 }
 
 // mapForeignIDs maps each arriving person's id to a local one: the existing id of the same
@@ -61,8 +61,8 @@ func (t *attempt) mapForeignIDs() (map[population.ID]population.ID, error) {
 	}
 	book, ids := t.tx.View(), map[population.ID]population.ID{}
 	for _, m := range foreignMembers(t.cmd.Entries) {
-		here := match.Identify(book, m)
-		used, err := book.Used(m.ID)
+		here := match.FindLocalID(book, m)
+		used, err := book.IsIDUsed(m.ID)
 		if err != nil {
 			return nil, err
 		}
@@ -79,8 +79,8 @@ func (t *attempt) mapForeignIDs() (map[population.ID]population.ID, error) {
 func annulledPerson(book *register.View, m population.Member) bool {
 	past, err := book.History(population.Ref{Type: population.TypePerson, ID: m.ID})
 	return err == nil && book.Person(m.ID) == nil && slices.ContainsFunc(past, func(p register.HistoryEntry) bool {
-		was := arriving(book.Written(p.Seq))
-		return was.ID == m.ID && match.Agree(was.Facts, m.Facts)
+		was := arriving(book.OriginalEntry(p.Seq))
+		return was.ID == m.ID && match.IsSamePerson(was.Facts, m.Facts)
 	})
 }
 

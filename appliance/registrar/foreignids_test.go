@@ -71,7 +71,7 @@ func TestForeignIDs(t *testing.T) {
 			if h := v.Health(woman.ID); h == nil || len(h.Methods) != 1 || h.Methods[0].Method != 5 {
 				t.Errorf("%s: her method is %+v", c.what, h)
 			}
-			if taken := v.Live(population.Ref{Type: population.TypeHandover, ID: own(4)}); len(taken) != i+1 {
+			if taken := v.LiveEntries(population.Ref{Type: population.TypeHandover, ID: own(4)}); len(taken) != i+1 {
 				t.Errorf("%s: %d slips have the number", c.what, len(taken))
 			}
 			if rest, open := item.Remaining(v); open {

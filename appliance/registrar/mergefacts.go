@@ -29,7 +29,7 @@ func mergedFacts(v *register.View, keep, other *population.Person, day populatio
 	}
 	to := other.Facts
 	to.Mother, to.Father, to.Spouse = canonicalID(v, to.Mother), canonicalID(v, to.Father), canonicalID(v, to.Spouse)
-	return population.Tidy(population.InformationChanged{Person: keep.ID, Changed: fields, To: to, Date: day}).(population.InformationChanged), true
+	return population.Normalize(population.InformationChanged{Person: keep.ID, Changed: fields, To: to, Date: day}).(population.InformationChanged), true
 }
 
 // betterFields returns the fields in which the duplicate other has more information than the person keep.
@@ -149,7 +149,7 @@ func relinkFamily(v *register.View, keep, other *population.Person, day populati
 			}
 		}
 		if len(e.Changed) > 0 {
-			out = append(out, population.Tidy(e))
+			out = append(out, population.Normalize(e))
 		}
 	}
 	return out
@@ -159,7 +159,7 @@ func relinkFamily(v *register.View, keep, other *population.Person, day populati
 func unmergeEntries(v *register.View, es []population.Entry) []population.Entry {
 	var out []population.Entry
 	takeBack := func(seq uint64, link population.SamePerson) {
-		for _, n := range v.ActOf(seq) {
+		for _, n := range v.CommandSeqs(seq) {
 			if c, live := v.Entry(n); live && n > seq && isMergeEntry(c, link.Canonical) {
 				out = append(out, population.Annulment{First: n, Last: n})
 			}
@@ -169,7 +169,7 @@ func unmergeEntries(v *register.View, es []population.Entry) []population.Entry 
 		switch e := e.(type) {
 		case population.SamePersonUndone:
 			a, b := e.Canonical, e.Other
-			for _, l := range v.Live(population.Ref{Type: population.TypePerson, ID: b}) {
+			for _, l := range v.LiveEntries(population.Ref{Type: population.TypePerson, ID: b}) {
 				if link, ok := l.Entry.(population.SamePerson); ok && min(link.Canonical, link.Other) == min(a, b) && max(link.Canonical, link.Other) == max(a, b) {
 					takeBack(l.Seq, link)
 				}

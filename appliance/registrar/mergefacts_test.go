@@ -33,15 +33,15 @@ func TestMergeCopiesMissingFacts(t *testing.T) {
 
 	all := append(append([]population.ID{vague, child}, f.IDs...), second...)
 	before := s.state(all...)
-	for i, back := range []func(key registrar.Key, seq uint64) (registrar.Answer, error){
-		func(key registrar.Key, _ uint64) (registrar.Answer, error) {
+	for i, back := range []func(key registrar.Key, seq uint64) (registrar.Result, error){
+		func(key registrar.Key, _ uint64) (registrar.Result, error) {
 			return s.Unmerge(ctx, 2, key, vague, known, "")
 		},
-		func(key registrar.Key, seq uint64) (registrar.Answer, error) {
+		func(key registrar.Key, seq uint64) (registrar.Result, error) {
 			return s.AnnulAct(ctx, 2, key, seq, "nhầm")
 		},
 	} {
-		var a registrar.Answer
+		var a registrar.Result
 		var err error
 		for range 2 { // sent twice, it is one command
 			if a, err = s.Merge(ctx, 2, registrar.Key{Device: 3, Seq: uint64(2*i + 1)}, vague, known, ""); err != nil || a.Status != registrar.StatusRecorded {
@@ -95,9 +95,9 @@ func TestMergeKeepsContraception(t *testing.T) {
 		}
 	}
 	s.View(func(v *register.View) {
-		h := timeline.Of(v, stays)
+		h := timeline.ForPerson(v, stays)
 		if len(h.Spells) != 1 || h.MethodOn(day(2026, 2, 1)) == nil || h.Spells[0].From != day(2026, 1, 5) ||
-			h.Unended() == nil || h.Unended().Due != day(2026, 10, 1) {
+			h.OpenPregnancy() == nil || h.OpenPregnancy().Due != day(2026, 10, 1) {
 			t.Errorf("the record that stays has %+v", h)
 		}
 	})
@@ -105,7 +105,7 @@ func TestMergeKeepsContraception(t *testing.T) {
 		t.Fatalf("%+v %v", a, err)
 	}
 	s.View(func(v *register.View) {
-		if h := timeline.Of(v, stays); len(h.Spells) > 0 || h.Unended() != nil {
+		if h := timeline.ForPerson(v, stays); len(h.Spells) > 0 || h.OpenPregnancy() != nil {
 			t.Errorf("parted, it still has %+v", h)
 		}
 		if h := v.Health(goes); h == nil || h.Method() == nil || h.Pregnancy() == nil {

@@ -29,7 +29,7 @@ const openingNote = "sửa ngày mở sổ"
 // amended. It amends the initial registration and every entry that now counts in another month, so that
 // readers need not know about corrections. If it is interrupted, register.Opening.Moving is set until
 // it is called again.
-func (r *Registrar) CorrectOpening(ctx context.Context, actor uint32, date population.Date) (moved int, err error) {
+func (r *Registrar) CorrectOpeningDate(ctx context.Context, actor uint32, date population.Date) (moved int, err error) {
 	if today, trusted := r.clock.Today(); !date.Valid() || !date.Exact() || trusted && date.Days() > today.Days() {
 		return 0, ErrOpeningDate
 	}
@@ -91,10 +91,10 @@ func (r *Registrar) moveEntries(tx *store.Tx, actor uint32, seqs []uint64) error
 		if a.By == nil {
 			continue
 		}
-		if population.ClassOf(a) == 0 { // sensitive entries have no notes
+		if population.SensitivityClass(a) == 0 { // sensitive entries have no notes
 			a.Note = openingNote
 		}
-		kind, version, body, err := population.EncodeBody(tx.Mint(), a)
+		kind, version, body, err := population.EncodeBody(tx.GenesisMint(), a)
 		if err != nil {
 			return fmt.Errorf("entry %d: %w", seq, err)
 		}
@@ -114,7 +114,7 @@ type correction struct {
 
 func correctionOf(v *register.View) correction {
 	c := correction{Opening: v.Opening()}
-	for _, l := range v.Live(population.Ref{Type: population.TypeOpening, ID: population.OpeningDate}) {
+	for _, l := range v.LiveEntries(population.Ref{Type: population.TypeOpening, ID: population.OpeningDate}) {
 		if e, ok := l.Entry.(population.BookOpened); ok {
 			c.former, c.latest = append(c.former, e.Was), max(c.latest, population.PeriodOf(e.Was))
 		}
@@ -138,7 +138,7 @@ func (c correction) apply(v *register.View, l population.LiveEntry) population.E
 	if period = max(period, c.Period); period == l.Entry.Counted() && e.When() == l.Entry.When() {
 		return nil
 	}
-	return population.Stamp(e, e.Extra(), period)
+	return population.WithCommonAndPeriod(e, e.CommonFields(), period)
 }
 
 // redate sets the date of l to the register's opening date if l is an initial registration or a fact of

@@ -13,21 +13,21 @@ import (
 // seriesDevices is the first device number reserved for operations. Real devices are numbered from 1.
 const seriesDevices = 1 << 31
 
-// SeriesKey returns the idempotency key of the n-th command (starting at 1) of an operation. An
+// OperationKey returns the idempotency key of the n-th command (starting at 1) of an operation. An
 // interrupted operation resumes by resending all of its commands.
-func SeriesKey(op journal.Seq, n uint64) Key {
+func OperationKey(op journal.Seq, n uint64) Key {
 	return Key{Device: seriesDevices | uint32(op), Seq: n}
 }
 
-// Begin durably starts an operation and returns its id, which each of its commands must carry
+// BeginOperation durably starts an operation and returns its id, which each of its commands must carry
 // in Command.Op.
-func (r *Registrar) Begin(ctx context.Context, actor uint32, e population.OperationBegun) (journal.Seq, error) {
+func (r *Registrar) BeginOperation(ctx context.Context, actor uint32, e population.OperationBegun) (journal.Seq, error) {
 	got, err := r.writeSystemEntry(ctx, actor, func(*store.Tx) (population.Entry, error) { return e, nil }, 0)
 	return got.First, err
 }
 
-// End marks an operation as finished. It does nothing if the operation has already ended.
-func (r *Registrar) End(ctx context.Context, actor uint32, e population.OperationEnded) error {
+// EndOperation marks an operation as finished. It does nothing if the operation has already ended.
+func (r *Registrar) EndOperation(ctx context.Context, actor uint32, e population.OperationEnded) error {
 	_, err := r.writeSystemEntry(ctx, actor, func(tx *store.Tx) (population.Entry, error) {
 		o := tx.View().Operation(e.Operation)
 		switch {
@@ -43,7 +43,7 @@ func (r *Registrar) End(ctx context.Context, actor uint32, e population.Operatio
 
 // writeSystemEntry writes a bookkeeping entry on behalf of actor. It checks the user's role but
 // runs no rules.
-func (r *Registrar) writeSystemEntry(ctx context.Context, actor uint32, make func(*store.Tx) (population.Entry, error), op journal.Seq) (store.Committed, error) {
+func (r *Registrar) writeSystemEntry(ctx context.Context, actor uint32, make func(*store.Tx) (population.Entry, error), op journal.Seq) (store.CommittedRange, error) {
 	return r.store.Update(ctx, func(tx *store.Tx) error {
 		e, err := make(tx)
 		if err != nil || e == nil {
@@ -53,7 +53,7 @@ func (r *Registrar) writeSystemEntry(ctx context.Context, actor uint32, make fun
 		if err := authorize(tx.View(), actor, t.cmd); err != nil {
 			return err
 		}
-		kind, version, body, err := population.EncodeBody(tx.Mint(), e)
+		kind, version, body, err := population.EncodeBody(tx.GenesisMint(), e)
 		if err != nil {
 			return fmt.Errorf("%w: %w", ErrBadCommand, err)
 		}

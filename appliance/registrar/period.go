@@ -19,11 +19,11 @@ func PeriodOf(v *register.View, e population.Entry, today population.Date) popul
 			p = now
 		}
 	}
-	return max(p, FirstOpen(v))
+	return max(p, FirstOpenPeriod(v))
 }
 
-// FirstOpen returns the earliest period that is neither closed nor before the register's opening date.
-func FirstOpen(v *register.View) population.Period {
+// FirstOpenPeriod returns the earliest period that is neither closed nor before the register's opening date.
+func FirstOpenPeriod(v *register.View) population.Period {
 	first := v.Opening().Period
 	if last := v.LastClosed(); last != 0 {
 		return max(first, last.Next())

@@ -105,14 +105,14 @@ func TestUnrecordedCommandsWriteNothing(t *testing.T) {
 	if ans.Status != registrar.StatusAsk || len(ans.Findings) != 1 || ans.Findings[0].Rule != "B10" {
 		t.Fatalf("got %+v", ans)
 	}
-	if ans, err := s.Check(context.Background(), 2, cmd); err != nil || ans.Status != registrar.StatusAsk {
+	if ans, err := s.DryRun(context.Background(), 2, cmd); err != nil || ans.Status != registrar.StatusAsk {
 		t.Fatalf("check: %+v %v", ans, err)
 	}
 	if head, h := s.store.Head(); head != before || h != hash {
 		t.Fatal("the journal has grown")
 	}
 	cmd.Confirm = []population.Confirmation{{Rule: "B10", Reason: "weighed twice"}, {Rule: "D04", Reason: "not asked"}}
-	ans, err := s.Check(context.Background(), 2, cmd)
+	ans, err := s.DryRun(context.Background(), 2, cmd)
 	if err != nil || ans.Status != registrar.StatusPassed {
 		t.Fatalf("check: %+v %v", ans, err)
 	}
@@ -125,7 +125,7 @@ func TestUnrecordedCommandsWriteNothing(t *testing.T) {
 	}
 	s.View(func(v *register.View) {
 		e, _ := v.Entry(ans.Seqs[0])
-		if got := e.Extra().Confirmed; len(got) != 1 || got[0].Rule != "B10" || got[0].Reason != "weighed twice" {
+		if got := e.CommonFields().Confirmed; len(got) != 1 || got[0].Rule != "B10" || got[0].Reason != "weighed twice" {
 			t.Errorf("kept %v", got)
 		}
 	})
@@ -171,7 +171,7 @@ func TestCommandIsAtomic(t *testing.T) {
 	s := newStation(t).withOfficer()
 	f := s.MustRecord(2, family(population.NewID(mint, 1), 1))
 	house, man, wife, child := f.IDs[0], f.IDs[1], f.IDs[2], f.IDs[3]
-	head := population.HeadChanged{Household: house, Head: wife, Date: day(2026, 3, 1), Relations: []population.Placed{
+	head := population.HeadChanged{Household: house, Head: wife, Date: day(2026, 3, 1), Relations: []population.MemberRelation{
 		{Person: man, Relation: population.RelSpouse}, {Person: child, Relation: population.RelChild},
 	}}
 	death := population.Death{Person: man, Date: day(2026, 3, 1)}
@@ -190,7 +190,7 @@ func TestCommandIsAtomic(t *testing.T) {
 	open.Members = nil
 	cmd := []population.Entry{open}
 	for _, m := range members {
-		cmd = append(cmd, population.Arrival{Household: registrar.NewID(1), Member: m, Date: day(2026, 3, 2), From: "Đồng Nai"})
+		cmd = append(cmd, population.Arrival{Household: registrar.PlaceholderID(1), Member: m, Date: day(2026, 3, 2), From: "Đồng Nai"})
 	}
 	b := s.MustRecord(2, cmd...)
 	if p := s.person(b.IDs[1]); p == nil || p.Household() != b.IDs[0] || p.Stays[0].In != population.CauseArrival {
@@ -207,7 +207,7 @@ func TestCallerCannotChooseIDs(t *testing.T) {
 	}
 	h.ID = population.NewID(mint, 2) // the next
 	s.MustRecord(2, h)
-	if _, err := s.Record(context.Background(), 2, registrar.Command{Entries: []population.Entry{population.Death{Person: registrar.NewID(3), Date: day(2026, 3, 1)}}}); !errors.Is(err, registrar.ErrBadCommand) {
+	if _, err := s.Record(context.Background(), 2, registrar.Command{Entries: []population.Entry{population.Death{Person: registrar.PlaceholderID(3), Date: day(2026, 3, 1)}}}); !errors.Is(err, registrar.ErrBadCommand) {
 		t.Errorf("a stand-in for nothing: %v", err)
 	}
 	op := population.OperationBegun{What: "import"}
@@ -219,20 +219,20 @@ func TestCallerCannotChooseIDs(t *testing.T) {
 func TestUndoAndRedo(t *testing.T) {
 	s := newStation(t).withOfficer()
 	ctx := context.Background()
-	op, err := s.Begin(ctx, 2, population.OperationBegun{What: "import", Source: "a.csv", Rows: 9})
+	op, err := s.BeginOperation(ctx, 2, population.OperationBegun{What: "import", Source: "a.csv", Rows: 9})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var ids []population.ID
 	for i := range uint32(3) {
-		a := s.Submit(2, registrar.Command{Key: registrar.SeriesKey(op, uint64(i+1)), Op: op, Entries: []population.Entry{family(population.NewID(mint, 1), i+1)}})
+		a := s.Submit(2, registrar.Command{Key: registrar.OperationKey(op, uint64(i+1)), Op: op, Entries: []population.Entry{family(population.NewID(mint, 1), i+1)}})
 		ids = append(ids, a.IDs[0])
 		s.MustRecord(2, family(population.NewID(mint, 1), i+100)) // an interleaved command outside the operation
 	}
-	if _, err := s.Undo(ctx, 2, op, nil); !errors.Is(err, registrar.ErrBadCommand) {
+	if _, err := s.UndoOperation(ctx, 2, op, nil); !errors.Is(err, registrar.ErrBadCommand) {
 		t.Fatalf("undone before its end: %v", err)
 	}
-	if err := s.End(ctx, 2, population.OperationEnded{Operation: uint64(op), Taken: 9}); err != nil {
+	if err := s.EndOperation(ctx, 2, population.OperationEnded{Operation: uint64(op), Taken: 9}); err != nil {
 		t.Fatal(err)
 	}
 	members := func() (n int) {
@@ -247,17 +247,17 @@ func TestUndoAndRedo(t *testing.T) {
 		s.View(func(v *register.View) { n = len(v.HouseholdsOf(population.NewID(mint, 1))) })
 		return n
 	}
-	u, err := s.Undo(ctx, 2, op, nil)
+	u, err := s.UndoOperation(ctx, 2, op, nil)
 	if err != nil || len(u.Findings) > 0 || u.Entries != 3 {
 		t.Fatalf("%+v %v", u, err)
 	}
 	if members() != 0 || other() != 3 {
 		t.Fatalf("%d members, %d households are left", members(), other())
 	}
-	if _, err := s.Undo(ctx, 2, op, nil); !errors.Is(err, registrar.ErrBadCommand) {
+	if _, err := s.UndoOperation(ctx, 2, op, nil); !errors.Is(err, registrar.ErrBadCommand) {
 		t.Errorf("undone twice: %v", err)
 	}
-	r, err := s.Undo(ctx, 2, u.Op, nil)
+	r, err := s.UndoOperation(ctx, 2, u.Op, nil)
 	if err != nil || len(r.Findings) > 0 || members() != 9 || other() != 6 {
 		t.Fatalf("redone: %+v %v, %d members", r, err, members())
 	}
@@ -266,17 +266,17 @@ func TestUndoAndRedo(t *testing.T) {
 func TestUndoIsRefusedWithDependentEntries(t *testing.T) {
 	s := newStation(t).withOfficer()
 	ctx := context.Background()
-	op, err := s.Begin(ctx, 2, population.OperationBegun{What: "import"})
+	op, err := s.BeginOperation(ctx, 2, population.OperationBegun{What: "import"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	a := s.Submit(2, registrar.Command{Op: op, Entries: []population.Entry{family(population.NewID(mint, 1), 1)}})
-	if err := s.End(ctx, 2, population.OperationEnded{Operation: uint64(op)}); err != nil {
+	if err := s.EndOperation(ctx, 2, population.OperationEnded{Operation: uint64(op)}); err != nil {
 		t.Fatal(err)
 	}
 	s.MustRecord(2, population.Death{Person: a.IDs[3], Date: day(2026, 3, 1)})
 	head, _ := s.store.Head()
-	u, err := s.Undo(ctx, 2, op, nil)
+	u, err := s.UndoOperation(ctx, 2, op, nil)
 	if err != nil || !rules.AnyHard(u.Findings) || u.Op != 0 {
 		t.Fatalf("%+v %v", u, err)
 	}
@@ -287,7 +287,7 @@ func TestUndoIsRefusedWithDependentEntries(t *testing.T) {
 
 func TestUndoResumesAfterInterruption(t *testing.T) {
 	s := newStation(t).withOfficer()
-	op, err := s.Begin(context.Background(), 2, population.OperationBegun{What: "import"})
+	op, err := s.BeginOperation(context.Background(), 2, population.OperationBegun{What: "import"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -298,13 +298,13 @@ func TestUndoResumesAfterInterruption(t *testing.T) {
 		s.MustRecord(2, family(population.NewID(mint, 1), i+20)) // breaks the series into six runs
 	}
 	s.MustRecord(2, family(area, 99)) // somebody else's, in the area of the import
-	if err := s.End(context.Background(), 2, population.OperationEnded{Operation: uint64(op)}); err != nil {
+	if err := s.EndOperation(context.Background(), 2, population.OperationEnded{Operation: uint64(op)}); err != nil {
 		t.Fatal(err)
 	}
 	stopped := 0
 	for {
 		ctx, cancel := context.WithCancel(context.Background())
-		u, err := s.Undo(ctx, 2, op, func(done, total int) {
+		u, err := s.UndoOperation(ctx, 2, op, func(done, total int) {
 			if stopped < 3 && done == total/2+2+stopped {
 				cancel()
 			}
@@ -386,7 +386,7 @@ func TestHandoverPreservesPersonIDs(t *testing.T) {
 	far := func(n uint32) population.ID { return population.NewID(mint+1, n) }
 	on := day(2026, 3, 2)
 	person := func(id population.ID, relation population.Code, facts population.Facts) population.Entry {
-		return population.Arrival{Household: registrar.NewID(1), Member: population.Member{ID: id, Relation: relation, Facts: facts}, Date: on}
+		return population.Arrival{Household: registrar.PlaceholderID(1), Member: population.Member{ID: id, Relation: relation, Facts: facts}, Date: on}
 	}
 	wife := population.Facts{Name: "Nguyễn Thị Thử", Sex: population.Female, Born: day(1990, 1, 1), Marital: population.Married, Residence: 1, Ethnicity: 1, Spouse: far(10)}
 	man := population.Facts{Name: "Trần Văn Mẫu", Sex: population.Male, Born: day(1988, 1, 1), Marital: population.Married, Residence: 1, Ethnicity: 1}
@@ -394,7 +394,7 @@ func TestHandoverPreservesPersonIDs(t *testing.T) {
 	home := population.HouseholdOpened{Area: population.NewID(mint, 1), Number: population.HouseholdNumber{Number: 9}, Type: population.KindFamily, Date: on}
 	cmd := registrar.Command{Key: registrar.Key{Device: 3, Seq: 1}, ConfirmAll: "theo phiếu", Entries: []population.Entry{
 		home, person(far(10), population.RelHead, man), person(far(11), population.RelSpouse, wife), person(far(12), population.RelChild, child),
-		population.HandoverTaken{Handover: far(40), Household: registrar.NewID(1), Persons: []population.ID{far(10), far(11), far(12)}, Date: on},
+		population.HandoverTaken{Handover: far(40), Household: registrar.PlaceholderID(1), Persons: []population.ID{far(10), far(11), far(12)}, Date: on},
 		population.InformationChanged{Person: far(10), Changed: []population.Field{population.FieldSpouse}, To: population.Facts{Spouse: far(11)}, Date: on},
 		population.ContraceptionStarted{Person: far(11), Method: 1, How: 3, Date: day(2020, 1, 1)},
 	}}

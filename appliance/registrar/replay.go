@@ -46,7 +46,7 @@ func (r *Registrar) NewReplayer(common journal.Seq) *Replayer {
 
 // Record replays the entries of one command. If the status is not StatusRecorded, or the error
 // is ErrBadCommand or ErrForbidden, a user must handle the command.
-func (a *Replayer) Record(ctx context.Context, old []OrphanedEntry) (Answer, error) {
+func (a *Replayer) Record(ctx context.Context, old []OrphanedEntry) (Result, error) {
 	answer, err := a.record(ctx, old)
 	if err == nil && answer.Status == StatusRecorded {
 		return answer, nil
@@ -54,20 +54,20 @@ func (a *Replayer) Record(ctx context.Context, old []OrphanedEntry) (Answer, err
 	return answer, cmp.Or(a.markSkipped(ctx, old), err)
 }
 
-func (a *Replayer) record(ctx context.Context, old []OrphanedEntry) (Answer, error) {
+func (a *Replayer) record(ctx context.Context, old []OrphanedEntry) (Result, error) {
 	env := old[0].Envelope
 	key := Key{Device: env.Device, Seq: env.DeviceSeq}
 	if key == (Key{}) || env.Op != 0 {
-		return Answer{}, ErrManualReplay
+		return Result{}, ErrManualReplay
 	}
 	cmd := Command{Key: key, original: &env}
 	for _, o := range old {
 		e, err := a.translate(o.Entry, len(old))
 		if err != nil {
-			return Answer{}, err
+			return Result{}, err
 		}
 		cmd.Entries = append(cmd.Entries, e)
-		for _, c := range e.Extra().Confirmed {
+		for _, c := range e.CommonFields().Confirmed {
 			if !strings.HasPrefix(c.Rule, duplicateRulePrefix) && len(cmd.Confirm) < MaxConfirm {
 				cmd.Confirm = append(cmd.Confirm, c)
 			}
@@ -82,10 +82,10 @@ func (a *Replayer) record(ctx context.Context, old []OrphanedEntry) (Answer, err
 		return nil
 	})
 	if err != nil {
-		return Answer{}, err
+		return Result{}, err
 	}
 	if len(had) > 0 {
-		return Answer{Status: StatusRecorded, Seqs: had, Repeat: true}, a.addMappings(ctx, old, had)
+		return Result{Status: StatusRecorded, Seqs: had, Repeat: true}, a.addMappings(ctx, old, had)
 	}
 	answer, err := a.r.execute(ctx, env.Actor, cmd, false)
 	if err == nil && answer.Status == StatusRecorded {
@@ -103,7 +103,7 @@ func sameCommand(v *register.View, es []population.Entry, seqs []uint64) bool {
 	}
 	ids := map[population.ID]population.ID{}
 	for i, e := range es {
-		there := v.Written(seqs[i])
+		there := v.OriginalEntry(seqs[i])
 		if there == nil {
 			return false
 		}
@@ -112,8 +112,8 @@ func sameCommand(v *register.View, es []population.Entry, seqs []uint64) bool {
 			ids[was[j]] = is[j]
 		}
 		e = population.MapIDs(e, func(id population.ID) population.ID { return cmp.Or(ids[id], id) })
-		mine, err1 := population.MarshalEntry(population.Stamp(e, there.Extra(), there.Counted()))
-		theirs, err2 := population.MarshalEntry(population.Stamp(there, there.Extra(), there.Counted()))
+		mine, err1 := population.MarshalEntry(population.WithCommonAndPeriod(e, there.CommonFields(), there.Counted()))
+		theirs, err2 := population.MarshalEntry(population.WithCommonAndPeriod(there, there.CommonFields(), there.Counted()))
 		if err1 != nil || err2 != nil || !bytes.Equal(mine, theirs) {
 			return false
 		}
@@ -139,7 +139,7 @@ func (a *Replayer) markSkipped(ctx context.Context, old []OrphanedEntry) error {
 				if !n.New || n.ID == 0 {
 					continue
 				}
-				a.skipped[n.ID] = !slices.ContainsFunc(v.Live(n.Ref), func(l population.LiveEntry) bool { return l.Seq <= a.common })
+				a.skipped[n.ID] = !slices.ContainsFunc(v.LiveEntries(n.Ref), func(l population.LiveEntry) bool { return l.Seq <= a.common })
 			}
 		}
 		return nil
@@ -222,7 +222,7 @@ func (a *Replayer) addMappings(ctx context.Context, old []OrphanedEntry, seqs []
 	return a.r.store.View(ctx, func(v *register.View) error {
 		for i, o := range old[:min(len(old), len(seqs))] {
 			a.seqs[o.Seq] = seqs[i]
-			was, is := newIDs(o.Entry), newIDs(v.Written(seqs[i]))
+			was, is := newIDs(o.Entry), newIDs(v.OriginalEntry(seqs[i]))
 			for j := range min(len(was), len(is)) {
 				if was[j] != is[j] {
 					a.ids[was[j]] = is[j]
@@ -251,7 +251,7 @@ func (m *minter) keepID(id population.ID) population.ID {
 func (c Command) unusedIn(tx *store.Tx) func(population.ID) bool {
 	switch {
 	case c.original != nil:
-		return tx.Unused
+		return tx.IDAvailable
 	case c.Reserved:
 		return func(id population.ID) bool {
 			v := tx.View()

@@ -69,7 +69,7 @@ func TestReplay(t *testing.T) {
 	s.MustRecord(2, population.Death{Person: home.IDs[1], Date: day(2026, 3, 2)}, population.HeadChanged{Household: home.IDs[0], Head: home.IDs[2], Date: day(2026, 3, 2)})
 
 	n := uint64(0)
-	keyed := func(es ...population.Entry) registrar.Answer {
+	keyed := func(es ...population.Entry) registrar.Result {
 		t.Helper()
 		n++
 		a := c.Submit(2, registrar.Command{Key: registrar.Key{Device: 77, Seq: n}, Entries: es, ConfirmAll: "asked"})
@@ -171,7 +171,7 @@ func TestReplaySkipsCollidingKeysAndUsers(t *testing.T) {
 		t.Fatal(err)
 	}
 	c = openStation(t, c.Options)
-	keyed := func(at *station, actor uint32, n uint64, e population.Entry) registrar.Answer {
+	keyed := func(at *station, actor uint32, n uint64, e population.Entry) registrar.Result {
 		t.Helper()
 		a := at.Submit(actor, registrar.Command{Key: registrar.Key{Device: 77, Seq: n}, Entries: []population.Entry{e}, ConfirmAll: "asked"})
 		if a.Status != registrar.StatusRecorded {

@@ -26,7 +26,7 @@ type UndoResult struct {
 //
 // Nothing is written if a later entry depends on the operation or a closed period counts it. progress
 // may be nil.
-func (r *Registrar) Undo(ctx context.Context, actor uint32, op journal.Seq, progress func(done, total int)) (UndoResult, error) {
+func (r *Registrar) UndoOperation(ctx context.Context, actor uint32, op journal.Seq, progress func(done, total int)) (UndoResult, error) {
 	if progress == nil {
 		progress = func(int, int) {}
 	}
@@ -57,7 +57,7 @@ func (r *Registrar) Undo(ctx context.Context, actor uint32, op journal.Seq, prog
 		if fs, err := r.checkUndo(ctx, actor, op, ranges, progress); err != nil || rules.AnyHard(fs) {
 			return UndoResult{Findings: fs}, err
 		}
-		under, err = r.Begin(ctx, actor, population.OperationBegun{What: "undo", Source: o.Source, Undoes: uint64(op), Rows: uint32(len(ranges))})
+		under, err = r.BeginOperation(ctx, actor, population.OperationBegun{What: "undo", Source: o.Source, Undoes: uint64(op), Rows: uint32(len(ranges))})
 		if err != nil {
 			return UndoResult{}, err
 		}
@@ -91,8 +91,8 @@ func (r *Registrar) checkHealth(ctx context.Context, op journal.Seq) error {
 		err := v.OperationSeqs(uint64(op), func(seq uint64) bool {
 			if e, live := v.Entry(seq); live {
 				remains = slices.ContainsFunc(newIDs(e), func(id population.ID) bool {
-					return slices.ContainsFunc(v.Live(population.Ref{Type: population.TypeHealth, ID: id}), foreign) ||
-						slices.ContainsFunc(v.Live(population.Ref{Type: population.TypeChildren, ID: id}), foreign)
+					return slices.ContainsFunc(v.LiveEntries(population.Ref{Type: population.TypeHealth, ID: id}), foreign) ||
+						slices.ContainsFunc(v.LiveEntries(population.Ref{Type: population.TypeChildren, ID: id}), foreign)
 				})
 			}
 			return !remains
@@ -125,7 +125,7 @@ func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) 
 			cur, entities = span{}, 0
 		}
 		err := v.OperationSeqs(uint64(op), func(seq uint64) bool {
-			e := v.Written(seq)
+			e := v.OriginalEntry(seq)
 			n := weight(e)
 			if n == 0 { // the OperationEnded, or another entry that cannot be annulled
 				flush()
@@ -172,7 +172,7 @@ func (r *Registrar) checkUndo(ctx context.Context, actor uint32, op journal.Seq,
 		if s.isArea {
 			continue
 		}
-		a, err := r.Check(ctx, actor, s.command())
+		a, err := r.DryRun(ctx, actor, s.command())
 		if err != nil {
 			return nil, err
 		}
@@ -197,7 +197,7 @@ func (r *Registrar) checkUndoEntry(ctx context.Context, actor uint32, op journal
 	for tried := 0; ; tried = len(seqs) {
 		err := r.store.View(ctx, func(v *register.View) error {
 			var ids []population.ID
-			for _, ref := range v.Written(seq).Refs() {
+			for _, ref := range v.OriginalEntry(seq).Refs() {
 				ids = append(ids, ref.ID)
 				ids = append(ids, v.Children(ref.ID)...)
 				if p := v.Person(ref.ID); p != nil && p.Spouse != 0 {
@@ -209,7 +209,7 @@ func (r *Registrar) checkUndoEntry(ctx context.Context, actor uint32, op journal
 			}
 			for _, id := range ids {
 				for _, t := range []population.EntityType{population.TypePerson, population.TypeHousehold, population.TypeHealth, population.TypeChildren} {
-					for _, l := range v.Live(population.Ref{Type: t, ID: id}) {
+					for _, l := range v.LiveEntries(population.Ref{Type: t, ID: id}) {
 						if m, _ := v.Meta(l.Seq); l.Seq > seq && m.Envelope.Op == op && !slices.Contains(seqs, l.Seq) {
 							seqs = append(seqs, l.Seq)
 						}
@@ -229,7 +229,7 @@ func (r *Registrar) checkUndoEntry(ctx context.Context, actor uint32, op journal
 		for _, s := range slices.Backward(seqs) {
 			cmd.Entries = append(cmd.Entries, population.Annulment{First: s, Last: s})
 		}
-		a, err := r.Check(ctx, actor, cmd)
+		a, err := r.DryRun(ctx, actor, cmd)
 		if found = a.Findings; err != nil || !rules.AnyHard(found) || alreadyAnnulled(found) {
 			return nil, err
 		}
@@ -250,7 +250,7 @@ func (r *Registrar) annul(ctx context.Context, actor uint32, under journal.Seq, 
 	for i, s := range ranges {
 		progress(len(ranges)+i, 2*len(ranges))
 		cmd := s.command()
-		cmd.Op, cmd.Key = under, SeriesKey(under, s.first)
+		cmd.Op, cmd.Key = under, OperationKey(under, s.first)
 		a, err := r.Record(ctx, actor, cmd)
 		if err != nil {
 			return out, err
@@ -267,7 +267,7 @@ func (r *Registrar) annul(ctx context.Context, actor uint32, under journal.Seq, 
 		}
 	}
 	progress(2*len(ranges), 2*len(ranges))
-	return out, r.End(ctx, actor, population.OperationEnded{
+	return out, r.EndOperation(ctx, actor, population.OperationEnded{
 		Operation: uint64(under), Taken: uint32(out.Entries), Refused: uint32(refused), Broken: refused > 0,
 	})
 }
@@ -280,7 +280,7 @@ func (r *Registrar) openUndo(ctx context.Context, op journal.Seq) (journal.Seq, 
 			if o.What != "undo" || o.Ended {
 				continue
 			}
-			if b, ok := v.Written(o.ID).(population.OperationBegun); ok && b.Undoes == uint64(op) {
+			if b, ok := v.OriginalEntry(o.ID).(population.OperationBegun); ok && b.Undoes == uint64(op) {
 				under = journal.Seq(o.ID)
 			}
 		}
@@ -291,7 +291,7 @@ func (r *Registrar) openUndo(ctx context.Context, op journal.Seq) (journal.Seq, 
 
 func (r *Registrar) undone(ctx context.Context, op journal.Seq) (yes bool, err error) {
 	err = r.store.View(ctx, func(v *register.View) error {
-		yes = v.Undone(uint64(op))
+		yes = v.IsOperationUndone(uint64(op))
 		return v.Err()
 	})
 	return yes, err

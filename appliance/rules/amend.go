@@ -21,7 +21,7 @@ import (
 
 // amendment checks the target of an amendment and makes its replacement the entry to validate. It
 // returns false if validation cannot continue.
-func (x *Examination) amendment(a population.Amendment) bool {
+func (x *Validation) amendment(a population.Amendment) bool {
 	old, live := x.v.Entry(a.Target)
 	switch {
 	case old == nil || !live:
@@ -52,7 +52,7 @@ func (x *Examination) amendment(a population.Amendment) bool {
 }
 
 // annulment checks the targets of an annulment. It returns false if validation cannot continue.
-func (x *Examination) annulment(a population.Annulment) bool {
+func (x *Validation) annulment(a population.Annulment) bool {
 	if a.First == 0 || a.Last < a.First || a.Last-a.First >= population.MaxEntities {
 		x.add("A01", "first", args("seq", utoa(a.First)))
 		return false
@@ -84,7 +84,7 @@ func (x *Examination) annulment(a population.Annulment) bool {
 }
 
 // target checks that one entry may be annulled, or restored if it is an annulment.
-func (x *Examination) target(e population.Entry) bool {
+func (x *Validation) target(e population.Entry) bool {
 	if back, ok := e.(population.Annulment); ok {
 		for seq := back.First; seq <= back.Last; seq++ {
 			t, live := x.v.Entry(seq)
@@ -111,7 +111,7 @@ func (x *Examination) target(e population.Entry) bool {
 
 // mayAnnul reports whether an entry that counts in month p may be annulled or restored. It adds
 // a finding if p is closed.
-func (x *Examination) mayAnnul(p population.Period) bool {
+func (x *Validation) mayAnnul(p population.Period) bool {
 	if p == 0 || !x.v.PeriodClosed(p) {
 		return true
 	}
@@ -123,9 +123,9 @@ func (x *Examination) mayAnnul(p population.Period) bool {
 	return true
 }
 
-func (x *Examination) lastIsSigned() bool {
+func (x *Validation) lastIsSigned() bool {
 	last := x.v.LastClosed()
-	return slices.ContainsFunc(x.v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(last)}), func(l population.LiveEntry) bool {
+	return slices.ContainsFunc(x.v.LiveEntries(population.Ref{Type: population.TypeMonth, ID: population.ID(last)}), func(l population.LiveEntry) bool {
 		r, ok := l.Entry.(population.ReportSigned)
 		return ok && r.From == last && r.To == last
 	})

@@ -6,7 +6,7 @@ import (
 
 // ruleAreaNumberFree (E01, G01) checks that an area has a commune, a hamlet and a number that
 // is unique in the station.
-func ruleAreaNumberFree(x *Examination) {
+func ruleAreaNumberFree(x *Validation) {
 	a, ok := x.e.(population.AreaDefined)
 	if !ok {
 		return
@@ -29,7 +29,7 @@ func ruleAreaNumberFree(x *Examination) {
 }
 
 // ruleAreaOpen (G02) checks that an area's collaborator is a user.
-func ruleAreaOpen(x *Examination) {
+func ruleAreaOpen(x *Validation) {
 	a, ok := x.e.(population.AreaDefined)
 	if ok && a.Collaborator != 0 && x.v.User(a.Collaborator) == nil {
 		x.add("G02", "collaborator", nil)
@@ -37,7 +37,7 @@ func ruleAreaOpen(x *Examination) {
 }
 
 // rulePeriodClosing (C01, C02) checks that months are closed in order, and only after they end.
-func rulePeriodClosing(x *Examination) {
+func rulePeriodClosing(x *Validation) {
 	c, ok := x.e.(population.PeriodClosed)
 	if !ok {
 		return
@@ -54,7 +54,7 @@ func rulePeriodClosing(x *Examination) {
 
 // ruleClockTrusted (C03) requires a trusted clock to close a month or sign a report, because
 // neither can be undone.
-func ruleClockTrusted(x *Examination) {
+func ruleClockTrusted(x *Validation) {
 	switch x.e.(type) {
 	case population.PeriodClosed, population.ReportSigned:
 		if !x.trusted {
@@ -64,7 +64,7 @@ func ruleClockTrusted(x *Examination) {
 }
 
 // areaViolations (A04) checks that an area with open households is open.
-func (x *Examination) areaViolations(id population.ID) []violation {
+func (x *Validation) areaViolations(id population.ID) []violation {
 	if a := x.v.Area(id); a != nil && !a.Closed {
 		return nil
 	}

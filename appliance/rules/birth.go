@@ -5,7 +5,7 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-func (x *Examination) birth() (b population.Birth, mother *population.Person, ok bool) {
+func (x *Validation) birth() (b population.Birth, mother *population.Person, ok bool) {
 	b, ok = x.e.(population.Birth)
 	if ok && b.Child.Mother != 0 {
 		mother = x.v.Person(b.Child.Mother)
@@ -14,7 +14,7 @@ func (x *Examination) birth() (b population.Birth, mother *population.Person, ok
 }
 
 // ruleMotherFemale (B01) checks that the mother is not male.
-func ruleMotherFemale(x *Examination) {
+func ruleMotherFemale(x *Validation) {
 	if _, m, ok := x.birth(); ok && m != nil && m.Sex == population.Male {
 		x.add("B01", "child.mother", nil)
 	}
@@ -23,7 +23,7 @@ func ruleMotherFemale(x *Examination) {
 // ruleMotherInBook (B02, B14) checks that the mother was in the register on the day of birth,
 // because only births to resident mothers are counted. She may have died or left since. If she
 // was first registered after the birth, her presence is unknown and the finding is soft.
-func ruleMotherInBook(x *Examination) {
+func ruleMotherInBook(x *Validation) {
 	b, m, ok := x.birth()
 	if !ok || m == nil || b.Child.Born.IsZero() || len(m.Stays) == 0 {
 		return
@@ -42,7 +42,7 @@ func ruleMotherInBook(x *Examination) {
 
 // ruleMotherAge (B03, B13) checks that the mother's age is plausible and that she is not
 // younger than her child.
-func ruleMotherAge(x *Examination) {
+func ruleMotherAge(x *Validation) {
 	b, m, ok := x.birth()
 	if !ok || m == nil {
 		return
@@ -61,7 +61,7 @@ func ruleMotherAge(x *Examination) {
 
 // ruleBirthGap (B04) checks that deliveries are at least 180 days apart, or within three days
 // for twins.
-func ruleBirthGap(x *Examination) {
+func ruleBirthGap(x *Validation) {
 	b, m, ok := x.birth()
 	if !ok || m == nil || !b.Child.Born.Exact() {
 		return
@@ -86,7 +86,7 @@ func ruleBirthGap(x *Examination) {
 // third child. Imported books seldom name mothers, so children of the household without a
 // mother may be hers. The rule therefore reports an order only if it is too low for her certain
 // children, or too high although the register has another birth of hers.
-func ruleBirthOrder(x *Examination) {
+func ruleBirthOrder(x *Validation) {
 	b, m, ok := x.birth()
 	if !ok || m == nil || b.Order == 0 {
 		return
@@ -105,7 +105,7 @@ func ruleBirthOrder(x *Examination) {
 
 // hasRecordedBirth reports whether the register has another Birth entry for the mother.
 // Imported children do not count, because their siblings may have died or live elsewhere.
-func (x *Examination) hasRecordedBirth(mother, child population.ID) bool {
+func (x *Validation) hasRecordedBirth(mother, child population.ID) bool {
 	for _, id := range x.v.Children(mother) {
 		if c := x.v.Person(id); id != child && c != nil && c.Stays[0].In == population.CauseBirth {
 			return true
@@ -115,7 +115,7 @@ func (x *Examination) hasRecordedBirth(mother, child population.ID) bool {
 }
 
 // births counts the mother's other children: those of earlier deliveries, and the child's twins.
-func (x *Examination) births(mother population.ID, child population.Member) (before, twins int) {
+func (x *Validation) births(mother population.ID, child population.Member) (before, twins int) {
 	for _, c := range timeline.Children(x.v, mother) {
 		if c.ID == child.ID || surelyBefore(child.Born, c.Born) {
 			continue
@@ -132,7 +132,7 @@ func (x *Examination) births(mother population.ID, child population.Member) (bef
 // motherless counts the members of mother m's household who have no recorded mother and could be her
 // children by age. The result perhaps counts all of them; own counts those listed as children of her
 // and her spouse, with neither parent recorded.
-func (x *Examination) motherless(m *population.Person, child population.Member) (own, perhaps int) {
+func (x *Validation) motherless(m *population.Person, child population.Member) (own, perhaps int) {
 	couple := m.Relation == population.RelHead || m.Relation == population.RelSpouse
 	for _, id := range x.v.Members(m.Household()) {
 		c := x.v.WithKin(x.v.Person(id))
@@ -156,14 +156,14 @@ func (x *Examination) motherless(m *population.Person, child population.Member) 
 }
 
 // ruleMotherGiven (B12) checks that a birth identifies the mother, by id or by name.
-func ruleMotherGiven(x *Examination) {
+func ruleMotherGiven(x *Validation) {
 	if b, _, ok := x.birth(); ok && b.Child.Mother == 0 && b.MotherName == "" {
 		x.add("B12", "child.mother", nil)
 	}
 }
 
 // ruleMotherHousehold (B11) checks that a newborn joins the mother's household.
-func ruleMotherHousehold(x *Examination) {
+func ruleMotherHousehold(x *Validation) {
 	if b, m, ok := x.birth(); ok && m != nil && m.Household() != 0 && m.Household() != b.Household {
 		x.add("B11", "household", nil, m.Household())
 	}
@@ -171,7 +171,7 @@ func ruleMotherHousehold(x *Examination) {
 
 // ruleFather (B06, B07, B08, B13) checks the father's sex and age, and that he died no more
 // than 300 days before the birth.
-func ruleFather(x *Examination) {
+func ruleFather(x *Validation) {
 	b, _, ok := x.birth()
 	if !ok || b.Child.Father == 0 {
 		return
@@ -196,7 +196,7 @@ func ruleFather(x *Examination) {
 }
 
 // ruleBirthWeight (B09, B10) checks that the birth weight, in grams, is plausible.
-func ruleBirthWeight(x *Examination) {
+func ruleBirthWeight(x *Validation) {
 	b, ok := x.e.(population.Birth)
 	if !ok || b.Weight == 0 {
 		return

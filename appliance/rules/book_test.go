@@ -44,10 +44,10 @@ func newBook(t *testing.T, db *badger.DB) *book {
 }
 
 // write folds an entry and returns its findings. It rolls back unless keep returns true.
-func (b *book) write(now rules.Now, e population.Entry, keep func([]rules.Finding) bool) []rules.Finding {
+func (b *book) write(now rules.StationDate, e population.Entry, keep func([]rules.Finding) bool) []rules.Finding {
 	b.t.Helper()
 	v := b.tx.View()
-	x := rules.Examine(v, now, e)
+	x := rules.Validate(v, now, e)
 	if x.Stopped() {
 		return x.Findings()
 	}
@@ -67,7 +67,7 @@ func (b *book) write(now rules.Now, e population.Entry, keep func([]rules.Findin
 	if out.Quarantined {
 		b.t.Fatalf("the register does not take it: %v", out.Reason)
 	}
-	fs := x.After(v, uint64(b.seq+1))
+	fs := x.Finish(v, uint64(b.seq+1))
 	if err := v.Err(); err != nil {
 		b.t.Fatal(err)
 	}

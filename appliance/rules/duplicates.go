@@ -15,7 +15,7 @@ import (
 //
 // A name alone, or with the year of birth, is too weak; package match searches the whole register for
 // such pairs.
-func ruleDuplicates(x *Examination, p *population.Person) []violation {
+func ruleDuplicates(x *Validation, p *population.Person) []violation {
 	var out []violation
 	if p.Mother != 0 {
 		out = x.sameMother(p)
@@ -39,7 +39,7 @@ func ruleDuplicates(x *Examination, p *population.Person) []violation {
 }
 
 // sameMother returns a violation for each other child of p's mother who may be a duplicate of p.
-func (x *Examination) sameMother(p *population.Person) []violation {
+func (x *Validation) sameMother(p *population.Person) []violation {
 	var out []violation
 	children := x.v.Children(p.Mother)
 	if !unnamed(p.Name) {
@@ -66,12 +66,12 @@ func mayBeSameDay(a, b population.Date) bool {
 
 // sameNameAndBirthday returns the persons with p's date of birth and name, ignoring diacritics. It
 // intersects two indexes, so its cost hardly depends on the size of the register.
-func (x *Examination) sameNameAndBirthday(p *population.Person) []population.ID {
-	born := x.v.Born(p.Born)
+func (x *Validation) sameNameAndBirthday(p *population.Person) []population.ID {
+	born := x.v.PersonsByBirthDate(p.Born)
 	if len(born) == 0 || len(born) == 1 && born[0] == p.ID {
 		return nil
 	}
-	named := x.v.Similar(population.Key2(p.Name))
+	named := x.v.PersonsByName(population.PlainNameKey(p.Name))
 	return slices.DeleteFunc(born, func(id population.ID) bool {
 		_, found := slices.BinarySearch(named, id)
 		return !found
@@ -79,14 +79,14 @@ func (x *Examination) sameNameAndBirthday(p *population.Person) []population.ID 
 }
 
 // namesakes returns the other active persons among ids who have p's name, ignoring diacritics.
-func (x *Examination) namesakes(p *population.Person, ids []population.ID) []*population.Person {
-	key := population.Key2(p.Name)
+func (x *Validation) namesakes(p *population.Person, ids []population.ID) []*population.Person {
+	key := population.PlainNameKey(p.Name)
 	var out []*population.Person
 	for _, id := range ids {
 		if id == p.ID {
 			continue
 		}
-		if q := x.v.Person(id); q != nil && q.Active() && q.Same == 0 && (q.Name == p.Name || population.Key2(q.Name) == key) {
+		if q := x.v.Person(id); q != nil && q.Active() && q.Same == 0 && (q.Name == p.Name || population.PlainNameKey(q.Name) == key) {
 			out = append(out, q)
 		}
 	}
@@ -102,7 +102,7 @@ func duplicateViolation(rule string, p *population.Person, other population.ID) 
 // unnamed reports whether name is a placeholder for a newborn. Comparing such names would make
 // all twins duplicates.
 func unnamed(name string) bool {
-	switch population.Key2(name) {
+	switch population.PlainNameKey(name) {
 	case "trai", "gai":
 		return true
 	}

@@ -91,7 +91,7 @@ func settingsOf(e population.Entry) []setting {
 }
 
 // holds reports whether the field that s sets now has that value in the register.
-func (x *Examination) holds(s setting) bool {
+func (x *Validation) holds(s setting) bool {
 	var now map[string]any
 	switch id := s.of.ID; s.of.Type {
 	case population.TypePerson:
@@ -120,7 +120,7 @@ func (x *Examination) holds(s setting) bool {
 
 // assigned reports whether an area is now assigned to collaborator or user n. An AreaDefined
 // without a collaborator does not conflict with an assignment made by another kind of entry.
-func (x *Examination) assigned(area population.ID, n uint32) bool {
+func (x *Validation) assigned(area population.ID, n uint32) bool {
 	m := x.territory()
 	if m == nil || x.v.Area(area) == nil {
 		return true
@@ -134,7 +134,7 @@ func (x *Examination) assigned(area population.ID, n uint32) bool {
 
 // ruleTakesEffect (Y01, Y02, Y03) warns of a change that has no effect on the current state, usually
 // because an entry with a later date overrides it. For an amendment it checks only the amended values.
-func ruleTakesEffect(x *Examination) {
+func ruleTakesEffect(x *Validation) {
 	switch e := x.e.(type) {
 	case population.UserChanged:
 		u := x.v.User(e.Number)
@@ -177,13 +177,13 @@ func ruleTakesEffect(x *Examination) {
 
 // overriding returns the last entry after the examined one, in fold order, that sets the
 // same field. For a person it may also be an event that implies the field, such as a marriage.
-func (x *Examination) overriding(s setting) (by population.LiveEntry) {
-	live := x.v.Live(s.of)
+func (x *Validation) overriding(s setting) (by population.LiveEntry) {
+	live := x.v.LiveEntries(s.of)
 	if s.of.Type == population.TypeArea {
-		live = slices.Concat(live, x.v.Live(population.TerritoryRef))
+		live = slices.Concat(live, x.v.LiveEntries(population.TerritoryRef))
 	}
 	after := false
-	for _, l := range population.InOrder(live) {
+	for _, l := range population.InFoldOrder(live) {
 		if after && (implies(l.Entry, s.field) || slices.ContainsFunc(settingsOf(l.Entry), func(o setting) bool { return o.slot == s.slot && o.value != s.value })) {
 			by = l
 		}

@@ -29,8 +29,8 @@ func (f Finding) In(i, n int) Finding {
 	return f
 }
 
-// ViDates returns f with the dates in its Args in Vietnamese format.
-func ViDates(f Finding) Finding {
+// WithVietnameseDates returns f with the dates in its Args in Vietnamese format.
+func WithVietnameseDates(f Finding) Finding {
 	args := make(map[string]string, len(f.Args))
 	for k, v := range f.Args {
 		if d, err := population.ParseDate(v); err == nil && len(v) >= 7 {

@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/rules"
 )
 
-var today = rules.Now{Day: population.Date{Year: 2026, Month: 3, Day: 20}, Trusted: true}
+var today = rules.StationDate{Day: population.Date{Year: 2026, Month: 3, Day: 20}, Trusted: true}
 
 func never([]rules.Finding) bool { return false }
 
@@ -21,7 +21,7 @@ func TestGuards(t *testing.T) {
 	if len(fs) != 1 || show(fs[0]) != "G06 hard" {
 		t.Errorf("an unknown kind: %v", fs)
 	}
-	fs = rules.Examine(b.tx.View(), today, population.Amendment{Target: 1}).Findings()
+	fs = rules.Validate(b.tx.View(), today, population.Amendment{Target: 1}).Findings()
 	if len(fs) != 1 || show(fs[0]) != "A01 hard target" {
 		t.Errorf("an amendment of nothing by nothing: %v", fs)
 	}
@@ -62,7 +62,7 @@ var argument = regexp.MustCompile(`\{[a-z]+\}`)
 // Every rule has both messages, with the same arguments, in lower case and without a final
 // period, because they are shown next to fields.
 func TestTexts(t *testing.T) {
-	p := rules.PackOn(today.Day)
+	p := rules.RuleSetOn(today.Day)
 	for _, r := range p.Rules {
 		vi, en := argument.FindAllString(r.Vi, -1), argument.FindAllString(r.En, -1)
 		if fmt.Sprint(vi) != fmt.Sprint(en) {
@@ -78,13 +78,13 @@ func TestTexts(t *testing.T) {
 		}
 	}
 	f := rules.Finding{Rule: "L05", Args: map[string]string{"kind": "death", "date": "2026-03-01", "seq": "17"}}
-	if got := rules.Text(f, "vi"); !strings.Contains(got, "chết ngày 2026-03-01 (bản ghi 17)") {
+	if got := rules.FindingText(f, "vi"); !strings.Contains(got, "chết ngày 2026-03-01 (bản ghi 17)") {
 		t.Errorf("got %q", got)
 	}
-	if got := rules.Text(f, "en"); !strings.Contains(got, "death of 2026-03-01 (entry 17)") {
+	if got := rules.FindingText(f, "en"); !strings.Contains(got, "death of 2026-03-01 (entry 17)") {
 		t.Errorf("got %q", got)
 	}
-	if got := rules.Text(rules.Finding{Rule: "Z99"}, "vi"); got != "Z99" {
+	if got := rules.FindingText(rules.Finding{Rule: "Z99"}, "vi"); got != "Z99" {
 		t.Errorf("got %q", got)
 	}
 }
@@ -92,11 +92,11 @@ func TestTexts(t *testing.T) {
 // A station whose clock was reset to 1970 still has rules.
 func TestPackOnAnyDay(t *testing.T) {
 	for _, y := range []uint16{1970, 2026, 2080} {
-		if p := rules.PackOn(population.Date{Year: y, Month: 1, Day: 1}); p == nil || len(p.Rules) == 0 {
+		if p := rules.RuleSetOn(population.Date{Year: y, Month: 1, Day: 1}); p == nil || len(p.Rules) == 0 {
 			t.Errorf("no rules in %d", y)
 		}
 	}
-	if r, ok := rules.PackOn(today.Day).Rule("B03"); !ok || r.Level != rules.LevelSoft {
+	if r, ok := rules.RuleSetOn(today.Day).Rule("B03"); !ok || r.Level != rules.LevelSoft {
 		t.Errorf("got %+v", r)
 	}
 }

@@ -28,7 +28,7 @@ type HealthLimits struct {
 }
 
 // healthSubject returns the person and date of the entry, if it is a health entry.
-func (x *Examination) healthSubject() (p *population.Person, day population.Date, ok bool) {
+func (x *Validation) healthSubject() (p *population.Person, day population.Date, ok bool) {
 	if population.GroupOf(x.e) != population.Health {
 		return nil, day, false
 	}
@@ -40,17 +40,17 @@ func (x *Examination) healthSubject() (p *population.Person, day population.Date
 
 // healthOn returns a person's contraception and pregnancies up to day (zero: no limit), omitting the
 // entry being validated.
-func (x *Examination) healthOn(id population.ID, day population.Date) timeline.Timeline {
-	return timeline.Until(timeline.Without(x.v, func(l population.LiveEntry) bool { return l.Seq == x.seq }), id, day)
+func (x *Validation) healthOn(id population.ID, day population.Date) timeline.Timeline {
+	return timeline.ForPersonUntil(timeline.FilterEntries(x.v, func(l population.LiveEntry) bool { return l.Seq == x.seq }), id, day)
 }
 
 // healthOf returns the entries about the health of a person and the person's duplicates.
-func (x *Examination) healthOf(id population.ID) []population.LiveEntry {
-	return timeline.Live(x.v, population.TypeHealth, id)
+func (x *Validation) healthOf(id population.ID) []population.LiveEntry {
+	return timeline.LiveEntries(x.v, population.TypeHealth, id)
 }
 
 // daysBetween returns the minimum number of days between two partial dates, or 0 if either is unknown.
-func (x *Examination) daysBetween(from, to population.Date) int {
+func (x *Validation) daysBetween(from, to population.Date) int {
 	if from.IsZero() || to.IsZero() {
 		return 0
 	}
@@ -59,7 +59,7 @@ func (x *Examination) daysBetween(from, to population.Date) int {
 
 // ruleHealthPresent (L02, L03, L06, D02) checks that a health entry is not dated before the
 // person's birth, or after death or departure. A date before arrival is allowed.
-func ruleHealthPresent(x *Examination) {
+func ruleHealthPresent(x *Validation) {
 	p, day, ok := x.healthSubject()
 	if !ok {
 		return
@@ -79,7 +79,7 @@ func ruleHealthPresent(x *Examination) {
 
 // healthAfter (L02, L03) returns a violation for each health entry dated after the person's
 // death or departure.
-func (x *Examination) healthAfter(p *population.Person) (out []violation) {
+func (x *Validation) healthAfter(p *population.Person) (out []violation) {
 	n := len(p.Stays)
 	if p.Active() || p.Same != 0 || n == 0 {
 		return nil
@@ -88,7 +88,7 @@ func (x *Examination) healthAfter(p *population.Person) (out []violation) {
 	if p.Dead {
 		rule, end = "L02", p.Died
 	}
-	for _, l := range append(x.healthOf(p.ID), x.v.Live(population.Ref{Type: population.TypeChildren, ID: p.ID})...) {
+	for _, l := range append(x.healthOf(p.ID), x.v.LiveEntries(population.Ref{Type: population.TypeChildren, ID: p.ID})...) {
 		if w := l.Entry.When(); surelyBefore(end, w) {
 			out = append(out, violation{violationKey: violationKey{rule: rule, id: p.ID, seq: l.Seq}, args: args("date", w.String())})
 		}
@@ -98,7 +98,7 @@ func (x *Examination) healthAfter(p *population.Person) (out []violation) {
 
 // ruleMethodStarted (K01–K04, K07, K08) checks a new method of contraception against the
 // person's sex, age, pregnancy and current method.
-func ruleMethodStarted(x *Examination) {
+func ruleMethodStarted(x *Validation) {
 	e, ok := x.e.(population.ContraceptionStarted)
 	p, day, found := x.healthSubject()
 	if !ok || !found {
@@ -114,7 +114,7 @@ func ruleMethodStarted(x *Examination) {
 	if g := h.PregnancyOn(day); g != nil && e.How != lim.Before {
 		x.add("K04", "date", args("date", g.From.String()))
 	}
-	m := h.Unstopped()
+	m := h.OpenMethod()
 	if m == nil || m.Method == timeline.Vasectomy && (e.Method == m.Method && e.How == lim.Before ||
 		p.Sex != population.Male && timeline.MarriageChanged(x.v, p.ID, m.From, day)) {
 		return
@@ -134,7 +134,7 @@ func ruleMethodStarted(x *Examination) {
 
 // stoppedAfter returns the month in which method m was stopped, if that is after the month of
 // day, and otherwise 0. No month may end with two methods in use.
-func (x *Examination) stoppedAfter(id population.ID, m *timeline.Spell, day population.Date) population.Period {
+func (x *Validation) stoppedAfter(id population.ID, m *timeline.MethodUse, day population.Date) population.Period {
 	for _, s := range x.healthOn(id, population.Date{}).Spells {
 		if s.Seq == m.Seq && s.End == timeline.Stopped && population.PeriodOf(s.To) > population.PeriodOf(day) && population.PeriodOf(day) != 0 {
 			return population.PeriodOf(s.To)
@@ -145,14 +145,14 @@ func (x *Examination) stoppedAfter(id population.ID, m *timeline.Spell, day popu
 
 // ruleMethodStopped (K05, K06) checks that the stopped method was in use. When a method is
 // changed, the new one may be entered first.
-func ruleMethodStopped(x *Examination) {
+func ruleMethodStopped(x *Validation) {
 	e, ok := x.e.(population.ContraceptionStopped)
 	p, day, found := x.healthSubject()
 	if !ok || !found || e.Method == 0 {
 		return
 	}
 	h := x.healthOn(p.ID, day)
-	m, last := h.Unstopped(), h.LastSpell(e.Method)
+	m, last := h.OpenMethod(), h.LastUse(e.Method)
 	switch {
 	case m != nil && m.Method == e.Method:
 	case last != nil && (last.To == day || m == nil && last.End == timeline.ByPregnancy):
@@ -165,7 +165,7 @@ func ruleMethodStopped(x *Examination) {
 
 // rulePregnancy (T01–T06) checks the woman's sex and age, the dates of a pregnancy, and that it
 // is not entered twice.
-func rulePregnancy(x *Examination) {
+func rulePregnancy(x *Validation) {
 	p, day, ok := x.healthSubject()
 	if !ok {
 		return
@@ -180,7 +180,7 @@ func rulePregnancy(x *Examination) {
 			x.add("T05", "due", nil)
 		}
 	case population.PregnancyEnded:
-		if g := x.healthOn(p.ID, day).Unended(); g != nil && x.daysBetween(g.From, day) > lim.Health.PregnancyDays {
+		if g := x.healthOn(p.ID, day).OpenPregnancy(); g != nil && x.daysBetween(g.From, day) > lim.Health.PregnancyDays {
 			x.add("T04", "date", args("date", g.From.String(), "days", itoa(lim.Health.PregnancyDays)))
 		}
 		if again := x.endedNear(p.ID, day); !again.IsZero() {
@@ -203,7 +203,7 @@ func rulePregnancy(x *Examination) {
 
 // endedNear returns the date of another PregnancyEnded entry close enough to day to be a
 // duplicate, or the zero Date.
-func (x *Examination) endedNear(id population.ID, day population.Date) population.Date {
+func (x *Validation) endedNear(id population.ID, day population.Date) population.Date {
 	for _, l := range x.healthOf(id) {
 		other, ok := l.Entry.(population.PregnancyEnded)
 		if ok && l.Seq != x.seq && x.near(day, other.Date) {
@@ -214,15 +214,15 @@ func (x *Examination) endedNear(id population.ID, day population.Date) populatio
 }
 
 // near reports whether two exact dates are close enough for their entries to be duplicates.
-func (x *Examination) near(a, b population.Date) bool {
+func (x *Validation) near(a, b population.Date) bool {
 	return a.Exact() && b.Exact() && max(a.Days()-b.Days(), b.Days()-a.Days()) <= x.pack.Limits.Health.RepeatDays
 }
 
 // OverduePregnancy returns the pregnancy that must have ended by day but has no recorded birth
 // or other end, or nil.
 func OverduePregnancy(t timeline.Timeline, day population.Date) *timeline.Pregnancy {
-	x := &Examination{pack: PackOn(day)}
-	lim, g := x.pack.Limits.Health, t.Unended()
+	x := &Validation{pack: RuleSetOn(day)}
+	lim, g := x.pack.Limits.Health, t.OpenPregnancy()
 	if g != nil && (x.daysBetween(g.Due, day) > lim.OverdueDays || x.daysBetween(g.From, day) > lim.PregnancyDays) {
 		return g
 	}
@@ -231,7 +231,7 @@ func OverduePregnancy(t timeline.Timeline, day population.Date) *timeline.Pregna
 
 // samePregnancy reports whether a pregnancy noticed on day is already recorded, and returns the
 // date on which that one was noticed.
-func (x *Examination) samePregnancy(id population.ID, day population.Date) (population.Date, bool) {
+func (x *Validation) samePregnancy(id population.ID, day population.Date) (population.Date, bool) {
 	if g := x.healthOn(id, day).PregnancyOn(day); g != nil {
 		return g.From, true
 	}
@@ -248,7 +248,7 @@ func (x *Examination) samePregnancy(id population.ID, day population.Date) (popu
 
 // ruleChecked (S01–S05) checks that a health check suits the person's age or pregnancy, and
 // that no check or disease is entered twice.
-func ruleChecked(x *Examination) {
+func ruleChecked(x *Validation) {
 	e, ok := x.e.(population.HealthChecked)
 	p, day, found := x.healthSubject()
 	if !ok || !found {

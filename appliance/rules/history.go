@@ -61,7 +61,7 @@ func historyViolations(id population.ID, live []population.LiveEntry) []violatio
 			}
 		}
 	}
-	for _, l := range population.InOrder(live) {
+	for _, l := range population.InFoldOrder(live) {
 		w.seq, w.when = l.Seq, l.Entry.When()
 		w.step(l.Entry)
 	}
@@ -150,7 +150,7 @@ func (w *walker) leave(h population.ID, to status) {
 	}
 }
 
-func (w *walker) transfer(from, into population.ID, placed []population.Placed) {
+func (w *walker) transfer(from, into population.ID, placed []population.MemberRelation) {
 	for _, p := range placed {
 		if p.Person == w.id {
 			if w.present(from) {

@@ -170,11 +170,11 @@ func code(s string) population.Code {
 }
 
 // placed reads "An head; Binh spouse".
-func (n *names) placed(items []string) []population.Placed {
-	var out []population.Placed
+func (n *names) placed(items []string) []population.MemberRelation {
+	var out []population.MemberRelation
 	for _, it := range items {
 		w := strings.Fields(it)
-		out = append(out, population.Placed{Person: n.id(w[0]), Relation: relations[w[1]]})
+		out = append(out, population.MemberRelation{Person: n.id(w[0]), Relation: relations[w[1]]})
 	}
 	return out
 }

@@ -13,7 +13,7 @@ func couple(e population.Entry) (a, b population.ID, ok bool) {
 }
 
 // ruleSpousesDiffer (M04) checks that a marriage or divorce names two different persons.
-func ruleSpousesDiffer(x *Examination) {
+func ruleSpousesDiffer(x *Validation) {
 	if a, b, ok := couple(x.e); ok && a == b && a != 0 {
 		x.add("M04", "b", nil)
 	}
@@ -23,7 +23,7 @@ func ruleSpousesDiffer(x *Examination) {
 // different sex and of legal age: 20 for men and 18 for women (Luật Hôn nhân và gia đình 2014).
 // The findings are soft, because the register must record what happened, including under-age
 // marriage (tảo hôn).
-func ruleMarriage(x *Examination) {
+func ruleMarriage(x *Validation) {
 	m, ok := x.e.(population.Marriage)
 	if !ok {
 		return
@@ -55,7 +55,7 @@ func ruleMarriage(x *Examination) {
 }
 
 // ruleDivorce (M05) checks that each partner was married or separated, if the status is known.
-func ruleDivorce(x *Examination) {
+func ruleDivorce(x *Validation) {
 	d, ok := x.e.(population.Divorce)
 	if !ok {
 		return
@@ -71,9 +71,9 @@ func ruleDivorce(x *Examination) {
 }
 
 // maritalBefore returns the person's marital status just before the examined entry, in fold order.
-func (x *Examination) maritalBefore(id population.ID) population.Code {
+func (x *Validation) maritalBefore(id population.ID) population.Code {
 	var c population.Code
-	for _, l := range population.InOrder(x.v.Live(population.Ref{Type: population.TypePerson, ID: id})) {
+	for _, l := range population.InFoldOrder(x.v.LiveEntries(population.Ref{Type: population.TypePerson, ID: id})) {
 		if l.Seq == x.seq {
 			break
 		}

@@ -7,7 +7,7 @@ import (
 
 // ruleNumberFormats (N01, N03) checks the formats of personal and insurance numbers. Both are
 // optional, because a newborn has none.
-func ruleNumberFormats(x *Examination) {
+func ruleNumberFormats(x *Validation) {
 	for _, m := range membersOf(x.e) {
 		x.numbers(m.path+".", m.Facts)
 	}
@@ -16,30 +16,30 @@ func ruleNumberFormats(x *Examination) {
 	}
 }
 
-func (x *Examination) numbers(path string, f population.Facts) {
+func (x *Validation) numbers(path string, f population.Facts) {
 	if f.Number != "" {
-		if norm, ok := population.NormNumber(f.Number); !ok || norm != f.Number {
+		if norm, ok := population.NormalizePersonalNumber(f.Number); !ok || norm != f.Number {
 			x.add("N01", path+"number", nil)
 		}
 	}
 	if f.Insurance != "" {
-		if norm, ok := population.NormInsurance(f.Insurance); !ok || norm != f.Insurance {
+		if norm, ok := population.NormalizeInsurance(f.Insurance); !ok || norm != f.Insurance {
 			x.add("N03", path+"insurance", nil)
 		}
 	}
 }
 
 // ruleNumberUnique (N02, N05) checks that no two persons share a personal number.
-func ruleNumberUnique(x *Examination, p *population.Person) []violation {
+func ruleNumberUnique(x *Validation, p *population.Person) []violation {
 	if p.Number == "" {
 		return nil
 	}
-	return x.unique(p, x.v.ByNumber(p.Number), "number", p.Number, "N02")
+	return x.unique(p, x.v.ByPersonalNumber(p.Number), "number", p.Number, "N02")
 }
 
 // ruleInsuranceUnique (N04, N05) checks that no two persons share an insurance number. The
 // 15-character and 10-digit forms of a number are equal.
-func ruleInsuranceUnique(x *Examination, p *population.Person) []violation {
+func ruleInsuranceUnique(x *Validation, p *population.Person) []violation {
 	if p.Insurance == "" {
 		return nil
 	}
@@ -47,7 +47,7 @@ func ruleInsuranceUnique(x *Examination, p *population.Person) []violation {
 	return x.unique(p, x.v.ByInsurance(core), "insurance", core, "N04")
 }
 
-func (x *Examination) unique(p *population.Person, ids []population.ID, field, value, rule string) []violation {
+func (x *Validation) unique(p *population.Person, ids []population.ID, field, value, rule string) []violation {
 	var out []violation
 	for _, id := range ids {
 		if id == p.ID {
@@ -68,8 +68,8 @@ func (x *Examination) unique(p *population.Person, ids []population.ID, field, v
 // ruleNumberAgrees (N06, N07, N08) checks the sex, year of birth and province encoded in a
 // personal number. The findings are soft, because the officer cannot change a wrongly issued
 // card (NĐ 137/2015, Luật Căn cước 26/2023 Điều 12).
-func ruleNumberAgrees(_ *Examination, p *population.Person) []violation {
-	m, ok := population.DecodeNumber(p.Number)
+func ruleNumberAgrees(_ *Validation, p *population.Person) []violation {
+	m, ok := population.DecodePersonalNumber(p.Number)
 	if !ok {
 		return nil
 	}

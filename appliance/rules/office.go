@@ -9,20 +9,20 @@ import (
 // officeRules check entries of the group population.Office.
 var officeRules = []rule{ruleVerified, ruleUnitChanged, ruleFigures, ruleSigned, ruleAdopted, rulePhone, ruleHandoverOnce, ruleNotice, ruleCase}
 
-func ruleOffice(x *Examination) {
+func ruleOffice(x *Validation) {
 	for _, r := range officeRules {
 		r(x)
 	}
 }
 
-func (x *Examination) need(given bool, field string) {
+func (x *Validation) need(given bool, field string) {
 	if !given {
 		x.add("G01", field, nil)
 	}
 }
 
 // ruleVerified (V01) checks that a household visit belongs to a review.
-func ruleVerified(x *Examination) {
+func ruleVerified(x *Validation) {
 	e, ok := x.e.(population.HouseholdVerified)
 	if !ok {
 		return
@@ -34,7 +34,7 @@ func ruleVerified(x *Examination) {
 	}
 }
 
-func ruleUnitChanged(x *Examination) {
+func ruleUnitChanged(x *Validation) {
 	e, ok := x.e.(population.UnitChanged)
 	if !ok {
 		return
@@ -47,7 +47,7 @@ func ruleUnitChanged(x *Examination) {
 
 // ruleFigures (V02, A06) checks that no report figure occurs twice in an entry. It also warns before a
 // figure of a closed month is changed, because it may have been reported.
-func ruleFigures(x *Examination) {
+func ruleFigures(x *Validation) {
 	e, ok := x.e.(population.FiguresGiven)
 	if !ok {
 		return
@@ -69,8 +69,8 @@ func ruleFigures(x *Examination) {
 }
 
 // replaces reports whether e changes a report figure that was entered before.
-func (x *Examination) replaces(e population.FiguresGiven) bool {
-	m := population.FoldMonth(e.Period, x.v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(e.Period)}))
+func (x *Validation) replaces(e population.FiguresGiven) bool {
+	m := population.FoldMonth(e.Period, x.v.LiveEntries(population.Ref{Type: population.TypeMonth, ID: population.ID(e.Period)}))
 	return slices.ContainsFunc(m.Figures, func(old population.GivenFigure) bool {
 		return !old.Target && old.Hamlet == e.Hamlet && slices.ContainsFunc(e.Figures, func(f population.Figure) bool { return f.What == old.What && f.Value != old.Value })
 	})
@@ -78,7 +78,7 @@ func (x *Examination) replaces(e population.FiguresGiven) bool {
 
 // ruleSigned (V03, V04) checks that a report is signed after its months have ended, and with
 // the next issue number.
-func ruleSigned(x *Examination) {
+func ruleSigned(x *Validation) {
 	e, ok := x.e.(population.ReportSigned)
 	if !ok {
 		return
@@ -92,7 +92,7 @@ func ruleSigned(x *Examination) {
 		return
 	}
 	next := 1
-	m := population.FoldMonth(e.To, x.v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(e.To)}))
+	m := population.FoldMonth(e.To, x.v.LiveEntries(population.Ref{Type: population.TypeMonth, ID: population.ID(e.To)}))
 	for _, r := range m.Reports {
 		if r.Form == e.Form && r.From == e.From {
 			next = max(next, int(r.Issue)+1)
@@ -103,7 +103,7 @@ func ruleSigned(x *Examination) {
 	}
 }
 
-func ruleAdopted(x *Examination) {
+func ruleAdopted(x *Validation) {
 	switch e := x.e.(type) {
 	case population.LayoutAdopted:
 		x.need(e.Name != "", "name")
@@ -118,9 +118,9 @@ func ruleAdopted(x *Examination) {
 
 // rulePhone (V05, V06) checks that a phone is paired for an enabled collaborator and gets an
 // unused number.
-func rulePhone(x *Examination) {
+func rulePhone(x *Validation) {
 	state := func(number uint32) (open, known bool) {
-		live := x.v.Live(population.Ref{Type: population.TypePhone, ID: population.ID(number)})
+		live := x.v.LiveEntries(population.Ref{Type: population.TypePhone, ID: population.ID(number)})
 		return len(live) > 0 && !population.FoldPhone(number, live).Closed, len(live) > 0
 	}
 	switch e := x.e.(type) {
@@ -141,7 +141,7 @@ func rulePhone(x *Examination) {
 }
 
 // ruleHandoverOnce (V07) checks that a handover slip is accepted only once.
-func ruleHandoverOnce(x *Examination) {
+func ruleHandoverOnce(x *Validation) {
 	e, ok := x.e.(population.HandoverTaken)
 	if !ok {
 		return
@@ -156,7 +156,7 @@ func ruleHandoverOnce(x *Examination) {
 // nil. Stations of two provinces may issue the same slip id, so the digests must match too, or
 // the communes if an entry has no digest.
 func PriorHandover(v View, e population.HandoverTaken, seq uint64) *population.HandoverTaken {
-	for _, l := range v.Live(population.Ref{Type: population.TypeHandover, ID: e.Handover}) {
+	for _, l := range v.LiveEntries(population.Ref{Type: population.TypeHandover, ID: e.Handover}) {
 		was, ok := l.Entry.(population.HandoverTaken)
 		if !ok || l.Seq == seq {
 			continue
@@ -173,7 +173,7 @@ func PriorHandover(v View, e population.HandoverTaken, seq uint64) *population.H
 }
 
 // ruleNotice (V08) checks that a notice from the province is answered only once.
-func ruleNotice(x *Examination) {
+func ruleNotice(x *Validation) {
 	e, ok := x.e.(population.NoticeAnswered)
 	if !ok {
 		return
@@ -183,8 +183,8 @@ func ruleNotice(x *Examination) {
 	x.once(population.Ref{Type: population.TypeNotice, ID: population.ID(e.Notice)}, "V08", "notice")
 }
 
-func (x *Examination) once(ref population.Ref, rule, field string) {
-	for _, l := range x.v.Live(ref) {
+func (x *Validation) once(ref population.Ref, rule, field string) {
+	for _, l := range x.v.LiveEntries(ref) {
 		if l.Entry.Kind() == x.e.Kind() && l.Seq != x.seq {
 			x.add(rule, field, nil)
 			return
@@ -192,7 +192,7 @@ func (x *Examination) once(ref population.Ref, rule, field string) {
 	}
 }
 
-func ruleCase(x *Examination) {
+func ruleCase(x *Validation) {
 	e, ok := x.e.(population.CaseNoted)
 	if !ok {
 		return

@@ -43,7 +43,7 @@ func readCheck(n *names, l line) (population.Entry, error) {
 	d, err := date(l.words[3])
 	e := population.HealthChecked{Person: n.id(l.words[1]), What: code(l.words[2]), Date: d, Period: population.PeriodOf(d)}
 	for _, it := range l.items {
-		e.Results = append(e.Results, population.Result{Disease: code(it), Found: population.FoundNormal})
+		e.Results = append(e.Results, population.ScreeningResult{Disease: code(it), Found: population.FoundNormal})
 	}
 	return e, err
 }

@@ -27,7 +27,7 @@ func TestTablesOnAPhone(t *testing.T) {
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL)
 	h.Until(`import("/judge.js").then((m) => { globalThis.rules = new m.Rules(); return "there"; })`, "there")
 	asked, all := 0, 0
-	runTables(t, func(b *book, now rules.Now, e population.Entry, s step) {
+	runTables(t, func(b *book, now rules.StationDate, e population.Entry, s step) {
 		if all++; !reachesAPhone(e) {
 			return
 		}
@@ -65,7 +65,7 @@ func reachesAPhone(e population.Entry) bool {
 }
 
 // onPhone loads the register's live entries into a phone and examines e there.
-func (b *book) onPhone(h *browsertest.Tab, now rules.Now, e population.Entry) (found []rules.Finding) {
+func (b *book) onPhone(h *browsertest.Tab, now rules.StationDate, e population.Entry) (found []rules.Finding) {
 	b.t.Helper()
 	var list []population.LiveEntry
 	for seq := uint64(1); seq <= uint64(b.seq); seq++ {

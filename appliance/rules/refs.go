@@ -4,7 +4,7 @@ import "tramxa/appliance/population"
 
 // ruleKindAllowed (G06) rejects entries of unknown kinds, which cannot be validated. Such
 // entries are still stored if they come from another journal.
-func ruleKindAllowed(x *Examination) {
+func ruleKindAllowed(x *Validation) {
 	if _, ok := x.e.(population.Unknown); ok {
 		x.add("G06", "", nil)
 	}
@@ -16,7 +16,7 @@ func ruleKindAllowed(x *Examination) {
 
 // ruleRefsExist (G01, G02) checks that required fields are set and that the entities an entry
 // refers to exist.
-func ruleRefsExist(x *Examination) {
+func ruleRefsExist(x *Validation) {
 	for _, r := range householdsNamed(x.e) {
 		x.household(r)
 	}
@@ -67,18 +67,18 @@ func ruleRefsExist(x *Examination) {
 	}
 }
 
-func (x *Examination) missed() bool {
+func (x *Validation) missed() bool {
 	s, ok := x.e.(population.ScopeCorrection)
 	return ok && s.Scope == population.ScopeMissed
 }
 
-func (x *Examination) some(n int, field string) {
+func (x *Validation) some(n int, field string) {
 	if n == 0 {
 		x.add("G01", field, nil)
 	}
 }
 
-func (x *Examination) household(r named) {
+func (x *Validation) household(r named) {
 	switch {
 	case r.id == 0:
 		x.add("G01", r.path, nil)
@@ -88,7 +88,7 @@ func (x *Examination) household(r named) {
 }
 
 // area (G01, G02, E02) checks that a household's area exists and is open.
-func (x *Examination) area(id population.ID, needed bool) {
+func (x *Validation) area(id population.ID, needed bool) {
 	if id == 0 {
 		if needed {
 			x.add("G01", "area", nil)
@@ -103,13 +103,13 @@ func (x *Examination) area(id population.ID, needed bool) {
 	}
 }
 
-func (x *Examination) kindOfHousehold(k population.HouseholdKind, needed bool) {
+func (x *Validation) kindOfHousehold(k population.HouseholdKind, needed bool) {
 	if k > population.KindCollective || needed && k == 0 {
 		x.add("G01", "type", nil)
 	}
 }
 
-func (x *Examination) person(r named, optional bool) {
+func (x *Validation) person(r named, optional bool) {
 	switch {
 	case r.id == 0:
 		if !optional {
@@ -122,7 +122,7 @@ func (x *Examination) person(r named, optional bool) {
 }
 
 // kin checks that mother, father and spouse are in the register or are added by the same entry.
-func (x *Examination) kin(path string, f population.Facts, e population.Entry) {
+func (x *Validation) kin(path string, f population.Facts, e population.Entry) {
 	for _, r := range [3]named{{f.Mother, "mother"}, {f.Father, "father"}, {f.Spouse, "spouse"}} {
 		if r.id != 0 && x.v.Person(r.id) == nil && !brings(e, r.id) {
 			x.add("G02", path+r.path, nil)
@@ -136,7 +136,7 @@ func brings(e population.Entry, id population.ID) bool {
 }
 
 // ruleNoPersonTwice (G04) checks that an entry lists each person only once.
-func ruleNoPersonTwice(x *Examination) {
+func ruleNoPersonTwice(x *Validation) {
 	seen := make(map[population.ID]bool)
 	twice := func(id population.ID, field string) {
 		if id != 0 && seen[id] {
@@ -156,10 +156,10 @@ func ruleNoPersonTwice(x *Examination) {
 }
 
 // ruleTextsShort (G05) checks that no text exceeds its maximum length.
-func ruleTextsShort(x *Examination) {
-	long := population.TooLong(x.e)
+func ruleTextsShort(x *Validation) {
+	long := population.OverlongFields(x.e)
 	if x.amends() {
-		long = append(long, population.TooLong(x.given)...)
+		long = append(long, population.OverlongFields(x.given)...)
 	}
 	for _, t := range long {
 		x.add("G05", t.Path, args("max", itoa(t.Max)))

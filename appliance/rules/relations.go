@@ -13,7 +13,7 @@ func spouses(h *population.Household, members []*population.Person) []*populatio
 }
 
 // ruleSpouseAge (R01) checks that the head's spouse is at least 15.
-func ruleSpouseAge(x *Examination, h *population.Household, members []*population.Person) []violation {
+func ruleSpouseAge(x *Validation, h *population.Household, members []*population.Person) []violation {
 	var out []violation
 	for _, p := range spouses(h, members) {
 		if _, most, ok := ages(p.Born, x.today); ok && most < x.pack.Limits.MinSpouseAge {
@@ -24,7 +24,7 @@ func ruleSpouseAge(x *Examination, h *population.Household, members []*populatio
 }
 
 // ruleSpouseSex (R02) reports a head and spouse of the same sex, which is usually a typing error.
-func ruleSpouseSex(_ *Examination, h *population.Household, members []*population.Person) []violation {
+func ruleSpouseSex(_ *Validation, h *population.Household, members []*population.Person) []violation {
 	head := headOf(h, members)
 	if head == nil || head.Sex == population.SexUnknown {
 		return nil
@@ -39,7 +39,7 @@ func ruleSpouseSex(_ *Examination, h *population.Household, members []*populatio
 }
 
 // ruleSpouseOne (R03) reports a head with more than one spouse.
-func ruleSpouseOne(_ *Examination, h *population.Household, members []*population.Person) []violation {
+func ruleSpouseOne(_ *Validation, h *population.Household, members []*population.Person) []violation {
 	var out []violation
 	for i, p := range spouses(h, members) {
 		if i > 0 {
@@ -50,7 +50,7 @@ func ruleSpouseOne(_ *Examination, h *population.Household, members []*populatio
 }
 
 // ruleSpouseGap (R04) reports a large age gap between head and spouse.
-func ruleSpouseGap(x *Examination, h *population.Household, members []*population.Person) []violation {
+func ruleSpouseGap(x *Validation, h *population.Household, members []*population.Person) []violation {
 	head := headOf(h, members)
 	if head == nil {
 		return nil
@@ -81,7 +81,7 @@ func yearsApart(a, b population.Date) (int, bool) {
 
 // ruleSpouseMarried (R05, R08) checks that head and spouse are both recorded as married. It
 // does not apply to Divorce entries.
-func ruleSpouseMarried(x *Examination, h *population.Household, members []*population.Person) []violation {
+func ruleSpouseMarried(x *Validation, h *population.Household, members []*population.Person) []violation {
 	if _, ok := x.e.(population.Divorce); ok {
 		return nil
 	}
@@ -100,7 +100,7 @@ func ruleSpouseMarried(x *Examination, h *population.Household, members []*popul
 
 // ruleChildYounger (R06) checks that the head's own child is at least eight years younger.
 // Adopted children and in-laws have another code and are not checked.
-func ruleChildYounger(x *Examination, h *population.Household, members []*population.Person) []violation {
+func ruleChildYounger(x *Validation, h *population.Household, members []*population.Person) []violation {
 	head := headOf(h, members)
 	if head == nil {
 		return nil
@@ -119,7 +119,7 @@ func ruleChildYounger(x *Examination, h *population.Household, members []*popula
 
 // ruleParentOlder (R07) reports a parent younger than the head. The finding is soft, because a
 // stepmother is also listed as mother.
-func ruleParentOlder(_ *Examination, h *population.Household, members []*population.Person) []violation {
+func ruleParentOlder(_ *Validation, h *population.Household, members []*population.Person) []violation {
 	head := headOf(h, members)
 	if head == nil {
 		return nil

@@ -11,7 +11,7 @@ const maxReturned = 3
 // ruleReturned (X09) reports a new person who may be a former resident. A person should have
 // one record, which an arrival under the old id continues. Active persons are covered by X01,
 // and equal personal numbers by N05.
-func ruleReturned(x *Examination) {
+func ruleReturned(x *Validation) {
 	if x.amends() {
 		return
 	}
@@ -47,10 +47,10 @@ func FindDeparted(v View, f population.Facts) []population.ID {
 		}
 	}
 	if f.Number != "" {
-		add(v.ByNumber(f.Number), func(*population.Person) bool { return true })
+		add(v.ByPersonalNumber(f.Number), func(*population.Person) bool { return true })
 	}
 	if f.Name != "" && !f.Born.IsZero() && !unnamed(f.Name) {
-		named := v.Similar(population.Key2(f.Name))
+		named := v.PersonsByName(population.PlainNameKey(f.Name))
 		alike := func(p *population.Person) bool {
 			return (f.Sex == 0 || p.Sex == 0 || f.Sex == p.Sex) && (f.Number == "" || p.Number == "" || f.Number == p.Number)
 		}

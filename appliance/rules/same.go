@@ -4,7 +4,7 @@ import "tramxa/appliance/population"
 
 // ruleSamePerson (X03, X04) checks that a merge joins two different persons, neither already a
 // duplicate, and that an unmerge refers to an existing merge.
-func ruleSamePerson(x *Examination) {
+func ruleSamePerson(x *Validation) {
 	switch e := x.e.(type) {
 	case population.SamePerson:
 		if e.Canonical == e.Other {
@@ -25,7 +25,7 @@ func ruleSamePerson(x *Examination) {
 
 // ruleBothLive (X08) reports a merge of a dead person with a living one. Either the death was recorded
 // for the wrong person, or it is missing from the duplicate.
-func ruleBothLive(x *Examination) {
+func ruleBothLive(x *Validation) {
 	e, ok := x.e.(population.SamePerson)
 	if !ok {
 		return
@@ -42,7 +42,7 @@ func ruleBothLive(x *Examination) {
 
 // linkCycle (X04) reports a cycle of merged duplicates, which would leave no person to count. Annulling
 // a SamePersonUndone can create one.
-func (x *Examination) linkCycle(p *population.Person) []violation {
+func (x *Validation) linkCycle(p *population.Person) []violation {
 	at := p
 	for range population.MaxEntities {
 		if at = x.v.Person(at.Same); at == nil || at.Same == 0 {
@@ -56,7 +56,7 @@ func (x *Examination) linkCycle(p *population.Person) []violation {
 }
 
 // ruleCanonicalStays (X05) checks that when a duplicate is removed, the person who remains is active.
-func ruleCanonicalStays(x *Examination) {
+func ruleCanonicalStays(x *Validation) {
 	e, ok := x.e.(population.ScopeCorrection)
 	if !ok || e.Scope != population.ScopeDuplicate {
 		return

@@ -6,7 +6,7 @@ import (
 	"tramxa/appliance/population"
 )
 
-func (x *Examination) violations() []violation {
+func (x *Validation) violations() []violation {
 	var out []violation
 	for _, id := range x.persons {
 		out = append(out, x.personViolations(id)...)
@@ -20,7 +20,7 @@ func (x *Examination) violations() []violation {
 	return out
 }
 
-func (x *Examination) personViolations(id population.ID) []violation {
+func (x *Validation) personViolations(id population.ID) []violation {
 	if slices.Contains(x.missing, id) {
 		return nil // already reported as G02
 	}
@@ -28,7 +28,7 @@ func (x *Examination) personViolations(id population.ID) []violation {
 	if p == nil && !x.past && !x.after {
 		return nil // the examined entry creates the person
 	}
-	live := x.v.Live(population.Ref{Type: population.TypePerson, ID: id})
+	live := x.v.LiveEntries(population.Ref{Type: population.TypePerson, ID: id})
 	out := historyViolations(id, live)
 	if p != nil {
 		out = append(out, bornBefore(p, live)...)
@@ -50,21 +50,21 @@ func (x *Examination) personViolations(id population.ID) []violation {
 }
 
 // A personRule checks the state of an active person.
-type personRule func(x *Examination, p *population.Person) []violation
+type personRule func(x *Validation, p *population.Person) []violation
 
 var personRules = []personRule{
 	ruleAge, ruleSexGiven, ruleNameOfSex, ruleSchooling, ruleEverMarriedUnderAge,
 	ruleNumberUnique, ruleInsuranceUnique, ruleNumberAgrees, ruleDuplicates,
 }
 
-type householdRule func(x *Examination, h *population.Household, members []*population.Person) []violation
+type householdRule func(x *Validation, h *population.Household, members []*population.Person) []violation
 
 var householdRules = []householdRule{
 	ruleOneHead, ruleHeadAge, ruleSpouseAge, ruleSpouseSex, ruleSpouseOne, ruleSpouseGap, ruleSpouseMarried,
 	ruleChildYounger, ruleParentOlder,
 }
 
-func (x *Examination) householdViolations(id population.ID) []violation {
+func (x *Validation) householdViolations(id population.ID) []violation {
 	h := x.v.Household(id)
 	if h == nil && !x.past && !x.after {
 		return nil
@@ -97,7 +97,7 @@ func (x *Examination) householdViolations(id population.ID) []violation {
 
 // removedPersonViolations (A04) checks that a person whom no live entry registers is not
 // referenced as a mother.
-func (x *Examination) removedPersonViolations(id population.ID) []violation {
+func (x *Validation) removedPersonViolations(id population.ID) []violation {
 	if len(x.v.Children(id)) == 0 {
 		return nil
 	}
@@ -121,7 +121,7 @@ func bornBefore(p *population.Person, live []population.LiveEntry) []violation {
 
 // report turns a new violation into a finding on the field that caused it. A violation that
 // occurs at another entry is reported as a conflict with that entry (L05), whatever its rule.
-func (x *Examination) report(t violation) {
+func (x *Validation) report(t violation) {
 	if t.seq != 0 && (t.seq != x.seq || x.isAnnulment()) {
 		x.contradiction(t)
 		return
@@ -140,7 +140,7 @@ func (x *Examination) report(t violation) {
 
 // who returns the value for Finding.Who: id, or 0 for a household or a person that the entry
 // itself adds.
-func (x *Examination) who(id population.ID) population.ID {
+func (x *Validation) who(id population.ID) population.ID {
 	for _, m := range membersOf(x.e) {
 		if m.ID == id {
 			return 0
@@ -156,14 +156,14 @@ const maxConflicts = 8
 
 // laterEntries returns the entries about a person or household that were written after those
 // being annulled and may depend on them, newest first.
-func (x *Examination) laterEntries(id population.ID) []uint64 {
+func (x *Validation) laterEntries(id population.ID) []uint64 {
 	a, ok := x.given.(population.Annulment)
 	if !ok {
 		return nil
 	}
 	var out []uint64
 	about := func(t population.EntityType, id population.ID) {
-		for _, l := range x.v.Live(population.Ref{Type: t, ID: id}) {
+		for _, l := range x.v.LiveEntries(population.Ref{Type: t, ID: id}) {
 			if l.Seq > a.Last {
 				out = append(out, l.Seq)
 			}
@@ -178,12 +178,12 @@ func (x *Examination) laterEntries(id population.ID) []uint64 {
 	return out[:min(len(out), maxConflicts)]
 }
 
-func (x *Examination) isAnnulment() bool {
+func (x *Validation) isAnnulment() bool {
 	_, ok := x.given.(population.Annulment)
 	return ok
 }
 
-func (x *Examination) contradiction(t violation) {
+func (x *Validation) contradiction(t violation) {
 	a := args("seq", utoa(t.seq), "kind", "", "date", "")
 	if e, _ := x.v.Entry(t.seq); e != nil {
 		a["kind"], a["date"] = e.Kind().String(), e.When().String()

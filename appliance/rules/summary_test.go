@@ -9,9 +9,9 @@ import (
 )
 
 func TestSummaryHasNoPlaceholders(t *testing.T) {
-	for _, r := range rules.PackOn(population.Date{Year: 2026, Month: 6, Day: 1}).Rules {
+	for _, r := range rules.RuleSetOn(population.Date{Year: 2026, Month: 6, Day: 1}).Rules {
 		for _, lang := range []string{"vi", "en"} {
-			if s := rules.Summary(r.ID, lang); s == "" || s == r.ID || strings.Contains(s, "{") {
+			if s := rules.RuleSummary(r.ID, lang); s == "" || s == r.ID || strings.Contains(s, "{") {
 				t.Errorf("%s in %s: %q", r.ID, lang, s)
 			}
 		}

@@ -17,14 +17,14 @@ import (
 // TestTables runs the scenarios of testdata/*.txt against a real register.
 func TestTables(t *testing.T) {
 	met := make(map[string]bool)
-	runTables(t, func(b *book, now rules.Now, e population.Entry, s step) {
+	runTables(t, func(b *book, now rules.StationDate, e population.Entry, s step) {
 		var got []string
 		for _, f := range b.write(now, e, func([]rules.Finding) bool { return false }) {
 			got, met[f.Rule] = append(got, show(f)), true
 		}
 		compare(b.t, s, got)
 	})
-	for _, r := range rules.PackOn(population.Date{Year: 2026, Month: 6, Day: 1}).Rules {
+	for _, r := range rules.RuleSetOn(population.Date{Year: 2026, Month: 6, Day: 1}).Rules {
 		if !met[r.ID] && !unreachable[r.ID] {
 			t.Errorf("no table expects rule %s", r.ID)
 		}
@@ -32,7 +32,7 @@ func TestTables(t *testing.T) {
 }
 
 // question is called for each "?" line, with the register as the earlier lines left it.
-type question func(b *book, now rules.Now, e population.Entry, s step)
+type question func(b *book, now rules.StationDate, e population.Entry, s step)
 
 func runTables(t *testing.T, ask question) {
 	files, err := filepath.Glob("testdata/*.txt")
@@ -93,7 +93,7 @@ func cases(text string) []situation {
 func (c situation) run(t *testing.T, db *badger.DB, ask question) {
 	b := newBook(t, db)
 	n := &names{ids: make(map[string]population.ID), labels: make(map[string]uint64)}
-	now := rules.Now{Day: population.Date{Year: 2026, Month: 3, Day: 20}, Trusted: true}
+	now := rules.StationDate{Day: population.Date{Year: 2026, Month: 3, Day: 20}, Trusted: true}
 	for _, s := range c.steps {
 		if day, ok := strings.CutPrefix(s.text, "today "); ok {
 			w := strings.Fields(day)
@@ -105,7 +105,7 @@ func (c situation) run(t *testing.T, db *badger.DB, ask question) {
 	}
 }
 
-func (c situation) step(t *testing.T, b *book, n *names, now rules.Now, s step, ask question) {
+func (c situation) step(t *testing.T, b *book, n *names, now rules.StationDate, s step, ask question) {
 	t.Helper()
 	mode, text := byte(' '), s.text
 	if text[0] == '?' || text[0] == '!' {

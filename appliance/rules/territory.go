@@ -8,7 +8,7 @@ import (
 )
 
 // territory returns the register's hamlets and assignments, or nil on a phone, which has none.
-func (x *Examination) territory() *territory.Map {
+func (x *Validation) territory() *territory.Map {
 	if v, ok := x.v.(interface{ Territory() *territory.Map }); ok {
 		return v.Territory()
 	}
@@ -17,7 +17,7 @@ func (x *Examination) territory() *territory.Map {
 
 // ruleTerritory (G01, G02, U02, A06) checks the entries about hamlets and collaborators, and
 // warns if one changes a closed month.
-func ruleTerritory(x *Examination) {
+func ruleTerritory(x *Validation) {
 	switch e := x.e.(type) {
 	case population.HamletDefined:
 		x.need(e.Name != "", "name")
@@ -37,7 +37,7 @@ func ruleTerritory(x *Examination) {
 	}
 }
 
-func (x *Examination) datedAreas(ids []population.ID) {
+func (x *Validation) datedAreas(ids []population.ID) {
 	x.need(!x.e.When().IsZero(), "date")
 	x.some(len(ids), "areas")
 	for i, id := range ids {
@@ -48,13 +48,13 @@ func (x *Examination) datedAreas(ids []population.ID) {
 	x.askIfClosed()
 }
 
-func (x *Examination) askIfClosed() {
+func (x *Validation) askIfClosed() {
 	if p := population.PeriodOf(x.e.When().First()); x.v.PeriodClosed(p) {
 		x.add("A06", "date", args("period", p.String()))
 	}
 }
 
-func (x *Examination) collaborator(e population.CollaboratorDefined) {
+func (x *Validation) collaborator(e population.CollaboratorDefined) {
 	x.need(e.Name != "", "name")
 	if surelyBefore(x.today, e.Joined) {
 		x.addFuture("D01", "joined", args("date", e.Joined.String(), "today", x.today.String()))

@@ -10,7 +10,7 @@ const (
 
 // ruleUser (U01–U04) checks that users are numbered consecutively from 1, logins are unique, an
 // enabled head of station remains, and only collaborators have areas.
-func ruleUser(x *Examination) {
+func ruleUser(x *Validation) {
 	switch e := x.e.(type) {
 	case population.UserCreated:
 		x.newUser(e)
@@ -27,7 +27,7 @@ func ruleUser(x *Examination) {
 	}
 }
 
-func (x *Examination) newUser(e population.UserCreated) {
+func (x *Validation) newUser(e population.UserCreated) {
 	if !validLogin(e.Login) {
 		x.add("U02", "login", nil)
 	}
@@ -49,7 +49,7 @@ func (x *Examination) newUser(e population.UserCreated) {
 	}
 }
 
-func (x *Examination) role(r population.Role, areas []population.ID) {
+func (x *Validation) role(r population.Role, areas []population.ID) {
 	if r < population.RoleCollaborator || r > population.RoleAuditor {
 		x.add("G01", "role", nil)
 	}
@@ -64,7 +64,7 @@ func (x *Examination) role(r population.Role, areas []population.ID) {
 }
 
 // otherHead reports whether a user other than n is an enabled head of station.
-func (x *Examination) otherHead(n uint32) bool {
+func (x *Validation) otherHead(n uint32) bool {
 	for i := uint32(1); i <= maxUsers; i++ {
 		u := x.v.User(i)
 		if u == nil {

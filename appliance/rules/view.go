@@ -19,16 +19,16 @@ type View interface {
 	Duplicates(id population.ID) []population.ID
 	// WithKin returns p with the inferred mother and spouse filled in.
 	WithKin(p *population.Person) *population.Person
-	// ByNumber returns the active and former persons with a personal number, normalized by
-	// population.NormNumber.
-	ByNumber(norm string) []population.ID
+	// ByPersonalNumber returns the active and former persons with a personal number, normalized by
+	// population.NormalizePersonalNumber.
+	ByPersonalNumber(norm string) []population.ID
 	// ByInsurance returns the active and former persons with an insurance number, reduced by
 	// population.InsuranceCore.
 	ByInsurance(core string) []population.ID
-	// Born returns the active and former persons with a date of birth.
-	Born(day population.Date) []population.ID
-	// Similar returns the active and former persons whose name has the given population.Key2.
-	Similar(key2 string) []population.ID
+	// PersonsByBirthDate returns the active and former persons with a date of birth.
+	PersonsByBirthDate(day population.Date) []population.ID
+	// PersonsByName returns the active and former persons whose name has the given population.PlainNameKey.
+	PersonsByName(key2 string) []population.ID
 	// HouseholdAt returns the open household with number n in an area.
 	HouseholdAt(area population.ID, n population.HouseholdNumber) population.ID
 	// HouseholdsOf returns the open households of an area.
@@ -37,8 +37,8 @@ type View interface {
 	// Entry returns the entry at seq with amendments applied, and reports whether it is live
 	// (not annulled). It returns nil if seq is not in the journal.
 	Entry(seq uint64) (e population.Entry, live bool)
-	// Live returns the live entries that refer to an entity, with amendments applied, in any order.
-	Live(ref population.Ref) []population.LiveEntry
+	// LiveEntries returns the live entries that refer to an entity, with amendments applied, in any order.
+	LiveEntries(ref population.Ref) []population.LiveEntry
 	PeriodClosed(p population.Period) bool
 	LastClosed() population.Period
 }

@@ -390,7 +390,7 @@ func restore(ctx context.Context, src vfs.FS, from string, o Options, lenient bo
 // restored station. The loss is then reported, and a slip's readable changes are preserved.
 func restoreDamaged(src vfs.FS, from string, o Options, keys Keys, names []string) error {
 	inv := inventory.New(o.FS, o.Dir, keys.Data.Bytes[:])
-	inv.Expect(names...)
+	inv.MarkSaved(names...)
 	for _, name := range names {
 		file, err := vfs.ReadFile(src, filepath.Join(from, filepath.FromSlash(name)), inventory.MaxSize)
 		if err != nil || inv.Verify(name, file) == nil { // a truncated slip would appear intact

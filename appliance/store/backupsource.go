@@ -31,11 +31,11 @@ func OpenBackupFrom(src vfs.FS, dir string, o Options) (*BackupSource, error) {
 	if err != nil {
 		return nil, err
 	}
-	return OpenBackupWith(src, dir, keys)
+	return OpenBackupWithKeys(src, dir, keys)
 }
 
-// OpenBackupWith is like OpenBackupFrom but takes the keys directly.
-func OpenBackupWith(src vfs.FS, dir string, keys Keys) (*BackupSource, error) {
+// OpenBackupWithKeys is like OpenBackupFrom but takes the keys directly.
+func OpenBackupWithKeys(src vfs.FS, dir string, keys Keys) (*BackupSource, error) {
 	src = cmp.Or(src, vfs.OS)
 	m, err := ReadManifest(src, dir)
 	if err == nil && (m.Station != keys.Station || m.Epoch != keys.Epoch) {
@@ -61,7 +61,7 @@ func (b *BackupSource) Records(ctx context.Context, s journal.Range, fn func(jou
 		}
 		b.good[s.Lane] = true
 	}
-	chain := journal.Chain{Secret: b.keys.Secret, Lane: s.Lane, Hash: journal.Base(jo.Genesis, s.Lane)}
+	chain := journal.Chain{Secret: b.keys.Secret, Lane: s.Lane, Hash: journal.InitialChainHash(jo.Genesis, s.Lane)}
 	err = journal.Salvage(ctx, jo, func(r journal.Record) error {
 		if chain.Seq+1 == s.From && chain.Hash != s.Pre {
 			return fmt.Errorf("%w: the backup differs at or before record %d", journal.ErrForked, chain.Seq)

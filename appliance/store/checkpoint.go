@@ -285,7 +285,7 @@ func (l *loader) flush() error {
 
 func (l *loader) finish() error {
 	if l.err == nil {
-		l.err = l.put(sumKey, l.sum.Row(uint64(l.seq)))
+		l.err = l.put(sumKey, l.sum.Encode(uint64(l.seq)))
 	}
 	if l.err == nil {
 		l.err = l.flush()

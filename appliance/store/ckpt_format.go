@@ -114,7 +114,7 @@ func (h ckptHead) chunks(key journal.Key) (*aesgcm.ChunkCipher, error) {
 	if h.keyID != key.ID {
 		return nil, fmt.Errorf("%w: checkpoint needs key %d", journal.ErrWrongKey, h.keyID)
 	}
-	aead, err := aesgcm.Derive(key.Bytes[:], h.salt[:], ckptKeyInfo)
+	aead, err := aesgcm.NewDerived(key.Bytes[:], h.salt[:], ckptKeyInfo)
 	sum := sha256.Sum256(h.marshal())
 	return &aesgcm.ChunkCipher{AEAD: aead, Data: sum[:], Prefixed: true}, err
 }

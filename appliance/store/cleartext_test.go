@@ -29,7 +29,7 @@ func recordHer(t *testing.T, s *store.Store, n uint64) {
 		house := tx.View().HouseholdAt(tx.View().AreaByNumber(1), population.HouseholdNumber{Number: uint32(n/8) + 1})
 		m := member(tx.NextID(), population.RelOther, herName, population.Female, 1988)
 		m.Facts.Number, m.Facts.Insurance = herNumber, herCard
-		d, err := draft(tx.Mint(), population.PersonRegistered{
+		d, err := draft(tx.GenesisMint(), population.PersonRegistered{
 			Household: house, Date: population.Date{Year: 2027, Month: 1, Day: 4}, Period: population.MonthPeriod(2027, 1), Member: m,
 		}, 1, n)
 		if err == nil {

@@ -116,7 +116,7 @@ func ViewAsBefore(o Options) error {
 	}
 	txn := before.NewTransactionAt(stamp(now.seq()), true)
 	from, _, done := now.read()
-	err = register.Rows(from, keys.Station, func(k, v []byte) error { return txn.Set(bytes.Clone(k), bytes.Clone(v)) })
+	err = register.EachRow(from, keys.Station, func(k, v []byte) error { return txn.Set(bytes.Clone(k), bytes.Clone(v)) })
 	done()
 	err = errors.Join(err, txn.CommitAt(stamp(now.seq()), nil), before.Close(), now.close(), os.RemoveAll(o.ViewDir), os.Rename(dir, o.ViewDir))
 	if err != nil {
@@ -138,7 +138,7 @@ func (s *Store) Dry(fn func(*Tx) error, summed bool) error {
 		g := s.newGroup()
 		defer g.txn.Discard()
 		if !summed {
-			g.reg.TrackSum(nil)
+			g.reg.TrackChecksum(nil)
 		}
 		return errors.Join(fn(&Tx{g: g}), g.reg.Flush())
 	})

@@ -65,7 +65,7 @@ func TestWritesResumeAfterFullDisk(t *testing.T) {
 	if !strings.Contains(err.Error(), "hint: ") || !s.Status().Full {
 		t.Errorf("message %q, status %+v", err, s.Status())
 	}
-	wantError(t, s.Access(context.Background(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}}), store.ErrFull)
+	wantError(t, s.AppendAccess(context.Background(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}}), store.ErrFull)
 	if n, err := missing(s, 1, 5); n != 0 || err != nil {
 		t.Errorf("reading on a full disk: %d missing, %v", n, err)
 	}

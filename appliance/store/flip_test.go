@@ -26,7 +26,7 @@ func template(t *testing.T) (root string, hash [32]byte) {
 	for life := range uint64(4) {
 		s := open(t, o)
 		mustSave(t, s, 1, life*flipCommands/4+1, (life+1)*flipCommands/4)
-		if err := s.Access(context.Background(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}, Body: []byte("x")}); err != nil {
+		if err := s.AppendAccess(context.Background(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}, Body: []byte("x")}); err != nil {
 			t.Fatal(err)
 		}
 		head, chain := s.Head()

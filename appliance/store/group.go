@@ -13,8 +13,8 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Committed is the range of records that a command added. It is zero if the command added none.
-type Committed struct{ First, Last journal.Seq }
+// CommittedRange is the range of records that a command added. It is zero if the command added none.
+type CommittedRange struct{ First, Last journal.Seq }
 
 // request is a command queued for the writer.
 type request struct {
@@ -23,7 +23,7 @@ type request struct {
 	done  chan struct{}
 
 	// Written by the writer before done is closed.
-	got      Committed
+	got      CommittedRange
 	err      error
 	panicked any
 }
@@ -36,19 +36,19 @@ type request struct {
 // Update returns ErrFull if the disk is nearly full, and ErrClosed after Close. After
 // journal.ErrStopped, a disk failure, the records may or may not be present after a restart.
 // ctx cancels only the wait in the queue; once fn has been called, Update waits for the result.
-func (s *Store) Update(ctx context.Context, fn func(*Tx) error) (Committed, error) {
+func (s *Store) Update(ctx context.Context, fn func(*Tx) error) (CommittedRange, error) {
 	r := &request{fn: fn, done: make(chan struct{})}
 	select {
 	case <-s.lifetime.Done():
-		return Committed{}, ErrClosed
+		return CommittedRange{}, ErrClosed
 	default:
 	}
 	select {
 	case s.requests <- r:
 	case <-ctx.Done():
-		return Committed{}, ctx.Err()
+		return CommittedRange{}, ctx.Err()
 	case <-s.lifetime.Done():
-		return Committed{}, ErrClosed
+		return CommittedRange{}, ErrClosed
 	}
 	why := ErrClosed
 	select {
@@ -58,7 +58,7 @@ func (s *Store) Update(ctx context.Context, fn func(*Tx) error) (Committed, erro
 	case <-s.ended:
 	}
 	if r.taken.CompareAndSwap(false, true) {
-		return Committed{}, why
+		return CommittedRange{}, why
 	}
 	<-r.done
 	if r.panicked != nil {
@@ -84,8 +84,8 @@ func (s *Store) newGroup() *group {
 	head, _ := s.lanes[journal.LaneRegister].Head()
 	g := &group{s: s, txn: s.view.write(), sum: s.view.sum, next: head + 1}
 	g.reg = register.Begin(g.txn, s.origin.Station)
-	g.reg.TrackSum(&g.sum)
-	g.reg.View().ShareDuplicates(&s.duplicates)
+	g.reg.TrackChecksum(&g.sum)
+	g.reg.View().UseDuplicateCache(&s.duplicates)
 	return g
 }
 
@@ -111,7 +111,7 @@ func (s *Store) serve(reqs []*request) {
 
 func failAll(reqs []*request, err error) {
 	for _, r := range reqs {
-		r.got, r.err, r.panicked = Committed{}, err, nil
+		r.got, r.err, r.panicked = CommittedRange{}, err, nil
 		close(r.done)
 	}
 }
@@ -148,7 +148,7 @@ func (g *group) flush() (err error) {
 func (g *group) complete(reqs []*request, err error) {
 	for i, r := range reqs {
 		if err != nil && g.taken > 0 && i >= g.since {
-			r.got, r.err, r.panicked = Committed{}, err, nil
+			r.got, r.err, r.panicked = CommittedRange{}, err, nil
 		}
 		close(r.done)
 	}
@@ -161,7 +161,7 @@ func (g *group) run(reqs []*request) (int, error) {
 		tx := &Tx{g: g}
 		kept, size, next := len(g.drafts), g.size, g.next
 		g.reg.Savepoint()
-		r.got, r.panicked = Committed{}, nil
+		r.got, r.panicked = CommittedRange{}, nil
 		r.err = r.call(tx)
 		if err := errors.Join(tx.bad, g.reg.Err()); err != nil {
 			return 0, err
@@ -174,7 +174,7 @@ func (g *group) run(reqs []*request) (int, error) {
 			if err := g.reg.Release(); err != nil {
 				return 0, err
 			}
-			if r.got = (Committed{tx.first, tx.last}); g.taken == 0 {
+			if r.got = (CommittedRange{tx.first, tx.last}); g.taken == 0 {
 				g.since = i
 			}
 			g.taken++

@@ -74,11 +74,11 @@ func draft(mint population.Mint, e population.Entry, dev uint32, devSeq uint64) 
 // content adds the one or two synthetic entries of a device's command n. They depend only on n
 // and the register, so a retry after a power cut adds the same.
 func content(tx *store.Tx, dev uint32, n uint64) error {
-	if _, seen := tx.Repeat(dev, n); seen {
+	if _, seen := tx.LookupCommand(dev, n); seen {
 		return nil
 	}
 	add := func(e population.Entry) error {
-		d, err := draft(tx.Mint(), e, dev, n)
+		d, err := draft(tx.GenesisMint(), e, dev, n)
 		if err != nil {
 			return err
 		}
@@ -130,7 +130,7 @@ func member(id population.ID, rel population.Code, name string, sex population.S
 }
 
 // save records command n of a device.
-func save(s *store.Store, dev uint32, n uint64) (store.Committed, error) {
+func save(s *store.Store, dev uint32, n uint64) (store.CommittedRange, error) {
 	return s.Update(context.Background(), func(tx *store.Tx) error { return content(tx, dev, n) })
 }
 

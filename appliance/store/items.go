@@ -43,14 +43,14 @@ func (s *Store) expectItems(ctx context.Context) error {
 			}
 		}
 		for _, op := range v.Operations() {
-			if name, ok := inventory.ItemOf(op.What, op.Source); ok && op.Taken > 0 {
+			if name, ok := inventory.OperationSource(op.What, op.Source); ok && op.Taken > 0 {
 				names = append(names, name)
 			}
 		}
 		return v.Err()
 	})
 	if err == nil {
-		s.inventory.Expect(names...)
+		s.inventory.MarkSaved(names...)
 	}
 	return err
 }

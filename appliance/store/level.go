@@ -121,7 +121,7 @@ func (v *view) hasFoldablePending(station journal.Station) (waits bool) {
 	txn, _, done := v.read()
 	defer done()
 	reg := register.NewView(txn, station)
-	err := reg.EachUnfolded(func(seq uint64, why register.Reason) bool {
+	err := reg.EachUnfolded(func(seq uint64, why register.SkipReason) bool {
 		if m, ok := reg.Meta(seq); ok && why.Pending() {
 			waits = register.LevelOf(population.Kind(m.Envelope.Kind), m.Envelope.Version) <= register.MaxLevel()
 		}

@@ -89,7 +89,7 @@ func TestOpenFoldsPendingRecords(t *testing.T) {
 			t.Errorf("the old rows are believed: %+v", found)
 		}
 		err := s.View(context.Background(), func(v *register.View) error {
-			if quarantined, pending := v.Quarantined(); quarantined+pending > 0 || v.Level() != 2 {
+			if quarantined, pending := v.CountUnfolded(); quarantined+pending > 0 || v.Level() != 2 {
 				t.Errorf("%d quarantined, %d pending, level %d", quarantined, pending, v.Level())
 			}
 			return v.Err()

@@ -145,7 +145,7 @@ const minNationalMint population.Mint = 1_000_000
 
 // NeedsNationwideMint reports whether the station's mint is unique only within its province, and the
 // hub has neither replaced nor confirmed it.
-func (s *Store) WantsNationalMint() bool {
+func (s *Store) NeedsNationwideMint() bool {
 	s.mintMu.Lock()
 	defer s.mintMu.Unlock()
 	return s.wantsNationalMint()

@@ -175,15 +175,15 @@ func TestMintSurvivesPowerCut(t *testing.T) {
 		return co, errors.Join(s.SetGrantedMint(c, granted), s.Close())
 	}
 	whole := disk.Clone()
-	before := whole.Calls()
+	before := whole.ModifyingCalls()
 	if _, err := attempt(whole); err != nil {
 		t.Fatal(err)
 	}
-	calls, rng := whole.Calls()-before, rand.New(rand.NewPCG(3, 4))
+	calls, rng := whole.ModifyingCalls()-before, rand.New(rand.NewPCG(3, 4))
 	stations := 0
 	for cut := 1; cut <= calls; cut += 1 + rng.IntN(3) {
 		copied := disk.Clone()
-		copied.CutAt(cut)
+		copied.CutPowerAt(cut)
 		co, _ := attempt(copied)
 		copied.Crash(rng)
 		co.ViewDir = filepath.Join(quickDir(t), "view")
@@ -216,8 +216,8 @@ func TestChangeMint(t *testing.T) {
 		var got population.Mint
 		err := s.ChangeMint(c, answer)
 		_, err2 := s.Update(t.Context(), func(tx *store.Tx) error { got = tx.NextID().Mint(); return nil })
-		if err != nil || err2 != nil || got != want || s.WantsNationalMint() != wants {
-			t.Fatalf("after the answer %d: mint %d, want %d; asks again: %t; %v, %v", answer, got, want, s.WantsNationalMint(), err, err2)
+		if err != nil || err2 != nil || got != want || s.NeedsNationwideMint() != wants {
+			t.Fatalf("after the answer %d: mint %d, want %d; asks again: %t; %v, %v", answer, got, want, s.NeedsNationwideMint(), err, err2)
 		}
 	}
 	s := open(t, p.restored)

@@ -30,7 +30,7 @@ func (s *Store) rejectPending() error {
 	txn, _, done := s.view.read()
 	defer done()
 	var first uint64
-	err := register.NewView(txn, s.origin.Station).EachUnfolded(func(seq uint64, why register.Reason) bool {
+	err := register.NewView(txn, s.origin.Station).EachUnfolded(func(seq uint64, why register.SkipReason) bool {
 		if why.Pending() {
 			first = seq
 		}

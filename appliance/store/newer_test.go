@@ -54,7 +54,7 @@ func later(t *testing.T, unknown bool) (o store.Options, backup string, hash jou
 	mustSave(t, s, 1, 1, 20)
 	if unknown {
 		_, err := s.Update(context.Background(), func(tx *store.Tx) error {
-			d, err := draft(tx.Mint(), population.Unknown{Of: population.KindBirth, Version: population.Version + 1, Body: []byte("later")}, 1, 21)
+			d, err := draft(tx.GenesisMint(), population.Unknown{Of: population.KindBirth, Version: population.Version + 1, Body: []byte("later")}, 1, 21)
 			if err != nil {
 				return err
 			}

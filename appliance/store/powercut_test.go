@@ -97,13 +97,13 @@ func (l *crashRun) live() error {
 	case 1:
 		l.disk.FailAt(1+l.rng.IntN(20), syscall.EIO, crashfs.OpSync)
 	default:
-		l.disk.CutAt(1 + l.rng.IntN(60))
+		l.disk.CutPowerAt(1 + l.rng.IntN(60))
 	}
 	if err := l.run(); err != nil {
 		return err
 	}
 	l.disk.FailAt(0, nil)
-	l.disk.CutAt(0) // what did not come in this life must not in the next
+	l.disk.CutPowerAt(0) // what did not come in this life must not in the next
 	if _, err := l.disk.ReadDir(l.o.Dir); err != nil || l.rng.IntN(3) > 0 {
 		l.disk.Crash(l.rng)
 		l.cuts++
@@ -151,7 +151,7 @@ func (l *crashRun) side(s *store.Store) error {
 		head, hash := s.Head()
 		return s.SetAcked(store.Cursor{Seq: head, Hash: hash, At: epochStart})
 	}
-	return s.Access(context.Background(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}, Body: []byte("x")})
+	return s.AppendAccess(context.Background(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}, Body: []byte("x")})
 }
 
 // check checks the station's state after a start.

@@ -54,10 +54,10 @@ func dropCheckpoints(o Options) error {
 	return errors.Join(err, o.FS.SyncDir(folder))
 }
 
-// InitFrom creates empty journals for an existing epoch from its genesis, so that Rejoin can
+// InitFromGenesis creates empty journals for an existing epoch from its genesis, so that Rejoin can
 // fetch the records of a station whose disk is lost. The key file must exist and match.
-// InitFrom returns fs.ErrExist if the directory is not empty.
-func InitFrom(o Options, g journal.Genesis) error {
+// InitFromGenesis returns fs.ErrExist if the directory is not empty.
+func InitFromGenesis(o Options, g journal.Genesis) error {
 	o, err := o.defaults()
 	if err != nil {
 		return err
@@ -86,9 +86,9 @@ func InitFrom(o Options, g journal.Genesis) error {
 	return nil
 }
 
-// Genesis reads the genesis of a station's directory or of a backup, from either lane. A nil
+// ReadGenesis reads the genesis of a station's directory or of a backup, from either lane. A nil
 // fsys means vfs.OS.
-func Genesis(fsys vfs.FS, dir string, epoch journal.Epoch) (journal.Genesis, error) {
+func ReadGenesis(fsys vfs.FS, dir string, epoch journal.Epoch) (journal.Genesis, error) {
 	g, err := journal.ReadGenesis(fsys, laneDir(dir, epoch, journal.LaneRegister))
 	if err == nil {
 		return g, nil

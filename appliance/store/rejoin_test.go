@@ -186,14 +186,14 @@ func TestRejoinSurvivesPowerCut(t *testing.T) {
 		return co, err
 	}
 	whole := disk.Clone()
-	before := whole.Calls()
+	before := whole.ModifyingCalls()
 	if co, err := attempt(whole); err != nil || len(branches(t, co)) != 5 {
 		t.Fatal(err)
 	}
-	calls, cut := whole.Calls()-before, 0
+	calls, cut := whole.ModifyingCalls()-before, 0
 	for i := range cuts {
 		copied := disk.Clone()
-		copied.CutAt(rng.IntN(calls) + 1)
+		copied.CutPowerAt(rng.IntN(calls) + 1)
 		_, err := attempt(copied)
 		copied.Crash(rng)
 		if err != nil {

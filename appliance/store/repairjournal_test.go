@@ -26,7 +26,7 @@ func backedUp(t *testing.T) (o store.Options, partly, whole string, head journal
 	for life := range uint64(3) {
 		s := open(t, o)
 		mustSave(t, s, 1, life*40+1, life*40+40)
-		if err := s.Access(context.Background(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}, Body: []byte("x")}); err != nil {
+		if err := s.AppendAccess(context.Background(), journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1}, Body: []byte("x")}); err != nil {
 			t.Fatal(err)
 		}
 		for at, to := range map[uint64]string{1: partly, 2: whole} {
@@ -289,7 +289,7 @@ func TestRepairSurvivesPowerCut(t *testing.T) {
 		co := o
 		co.FS, co.ViewDir = copied, filepath.Join(quickDir(t), "view")
 		source := backupSource(t, "backup", co)
-		copied.CutAt(rng.IntN(calls) + 1)
+		copied.CutPowerAt(rng.IntN(calls) + 1)
 		_, err := repairJournal(co, source)
 		copied.Crash(rng)
 		if err != nil {
@@ -319,11 +319,11 @@ func callsOf(t *testing.T, disk *crashfs.FS, o store.Options) int {
 	t.Helper()
 	o.FS, o.ViewDir = disk, filepath.Join(quickDir(t), "view")
 	source := backupSource(t, "backup", o)
-	before := disk.Calls()
+	before := disk.ModifyingCalls()
 	if _, err := repairJournal(o, source); err != nil {
 		t.Fatal(err)
 	}
-	return disk.Calls() - before
+	return disk.ModifyingCalls() - before
 }
 
 // TestRepairRandomDamage corrupts, truncates or deletes journal files at random. A complete

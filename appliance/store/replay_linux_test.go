@@ -58,7 +58,7 @@ func fillBook(t testing.TB, s *store.Store, records int) {
 	for n := record(t, s, c); n < records; n += 32 {
 		_, err := s.Update(t.Context(), func(tx *store.Tx) error {
 			for i := range 32 {
-				d, err := draft(tx.Mint(), population.InformationChanged{Person: persons[rnd.IntN(len(persons))], Changed: []population.Field{population.FieldEducation},
+				d, err := draft(tx.GenesisMint(), population.InformationChanged{Person: persons[rnd.IntN(len(persons))], Changed: []population.Field{population.FieldEducation},
 					To: population.Facts{Education: population.Code(1 + rnd.IntN(7))}, Date: population.Date{Year: 2027, Month: 3, Day: 1}, Period: population.MonthPeriod(2027, 3)}, 3, uint64(n+i+1))
 				if err != nil {
 					return err

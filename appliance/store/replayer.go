@@ -36,7 +36,7 @@ func newReplayer(v *view, origin journal.Origin) *replayer {
 	f := &replayer{v: v, origin: origin, sum: v.sum, last: v.seq(), at: stamp(v.seq())}
 	f.txn = v.db.NewTransactionAt(f.at, false)
 	f.reg = register.Begin(f.txn, origin.Station)
-	f.reg.TrackSum(&f.sum)
+	f.reg.TrackChecksum(&f.sum)
 	return f
 }
 
@@ -55,7 +55,7 @@ func (f *replayer) fold(rec journal.Record) error {
 
 func (f *replayer) foldPending() error {
 	for f.reg.StaleEntities() > 0 {
-		if err := f.reg.Fold(foldAtOnce); err != nil {
+		if err := f.reg.FoldStale(foldAtOnce); err != nil {
 			return err
 		}
 		if err := f.flushIfFull(); err != nil {

@@ -27,7 +27,7 @@ func crowd(s *store.Store, n uint64) error {
 		}
 		house := tx.View().HouseholdAt(tx.View().AreaByNumber(1), population.HouseholdNumber{Number: uint32(n/8) + 1})
 		for i := range uint64(crowdSize) {
-			d, err := draft(tx.Mint(), population.PersonRegistered{
+			d, err := draft(tx.GenesisMint(), population.PersonRegistered{
 				Household: house, Date: population.Date{Year: 2027, Month: 1, Day: 4}, Period: population.MonthPeriod(2027, 1),
 				Member: member(tx.NextID(), population.RelOther, "Nguyễn "+cachedRange(n)+" "+cachedRange(i), population.Male, uint16(1950+i)),
 			}, 1, n)

@@ -29,7 +29,7 @@ func TestACommuneStartsQuickly(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 1, Persons: persons, Mint: 12})
 	step := stopwatch(t)
 	total := record(t, s, c)
-	step("%d persons recorded in %d entries, %d rows", c.Persons(), total, s.Status().Rows)
+	step("%d persons recorded in %d entries, %d rows", c.PersonCount(), total, s.Status().Rows)
 	if err := s.Checkpoint(context.Background()); err != nil {
 		t.Fatal(err)
 	}

@@ -56,7 +56,7 @@ func record(t testing.TB, s *store.Store, c *synthetic.Commune) int {
 			seq = uint64(at)
 			for _, e := range entries[at:min(at+16, len(entries))] {
 				seq++
-				d, err := draft(tx.Mint(), e, 2, seq)
+				d, err := draft(tx.GenesisMint(), e, 2, seq)
 				if err != nil {
 					return err
 				}
@@ -71,7 +71,7 @@ func record(t testing.TB, s *store.Store, c *synthetic.Commune) int {
 		}
 	}
 	err := s.View(context.Background(), func(v *register.View) error {
-		quarantined, pending := v.Quarantined()
+		quarantined, pending := v.CountUnfolded()
 		if quarantined+pending > 0 {
 			t.Errorf("%d entries quarantined, %d pending", quarantined, pending)
 		}

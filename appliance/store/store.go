@@ -257,7 +257,7 @@ func (s *Store) View(ctx context.Context, fn func(*register.View) error) error {
 	txn, _, done := v.read()
 	defer done()
 	view := register.NewView(txn, s.origin.Station)
-	view.ShareDuplicates(&s.duplicates)
+	view.UseDuplicateCache(&s.duplicates)
 	returned := false
 	defer func() {
 		if !returned { // fn panicked, possibly in badger on a corrupt block
@@ -292,9 +292,9 @@ func (s *Store) whyNoView() error {
 	}
 }
 
-// Access appends one record to the access log (lane 1); it is durable when nil
+// AppendAccess appends one record to the access log (lane 1); it is durable when nil
 // is returned.
-func (s *Store) Access(ctx context.Context, d journal.Draft) error {
+func (s *Store) AppendAccess(ctx context.Context, d journal.Draft) error {
 	s.access.Lock()
 	defer s.access.Unlock()
 	if err := ctx.Err(); err != nil {

@@ -43,14 +43,14 @@ func TestARefusedCommandLeavesNoTrace(t *testing.T) {
 		if err := content(tx, 1, 6); err != nil {
 			return err
 		}
-		if _, ok := tx.Repeat(1, 6); !ok {
+		if _, ok := tx.LookupCommand(1, 6); !ok {
 			t.Error("a command does not see its own entry")
 		}
 		return refused
 	})
 	wantError(t, err, refused)
 	got, err := s.Update(context.Background(), func(*store.Tx) error { return nil })
-	if err != nil || got != (store.Committed{}) {
+	if err != nil || got != (store.CommittedRange{}) {
 		t.Errorf("a command that adds nothing: %+v, %v", got, err)
 	}
 	if head, _ := s.Head(); head != before {
@@ -220,7 +220,7 @@ func TestAccessLogIsALaneOfItsOwn(t *testing.T) {
 	mustSave(t, s, 1, 1, 2)
 	d := journal.Draft{Envelope: journal.Envelope{Kind: 1000, Version: 1, Actor: 3}, Body: []byte("x")}
 	for range 3 {
-		if err := s.Access(context.Background(), d); err != nil {
+		if err := s.AppendAccess(context.Background(), d); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -68,7 +68,7 @@ func (tx *Tx) View() *register.View { return tx.g.reg.View() }
 
 // GenesisMint returns the mint of the genesis, relative to which record bodies encode ids. New ids may
 // have a different mint.
-func (tx *Tx) Mint() population.Mint { return population.Mint(tx.g.s.origin.Mint) }
+func (tx *Tx) GenesisMint() population.Mint { return population.Mint(tx.g.s.origin.Mint) }
 
 // NextID returns the next unused id under the station's mint, or 0 if none is left.
 func (tx *Tx) NextID() population.ID {
@@ -83,16 +83,16 @@ func (tx *Tx) NextID() population.ID {
 // IDAvailable reports whether an id that another copy of the station allocated can be used here,
 // because it is above every id of that mint in the register. It is always false for the genesis' mint,
 // which several copies may have used.
-func (tx *Tx) Unused(id population.ID) bool {
+func (tx *Tx) IDAvailable(id population.ID) bool {
 	next := tx.g.reg.NextSerial(id.Mint())
-	return id.Valid() && id.Mint() != tx.Mint() && next != 0 && id.Serial() >= next
+	return id.Valid() && id.Mint() != tx.GenesisMint() && next != 0 && id.Serial() >= next
 }
 
-// Repeat returns the sequences of the records of an earlier command with the same idempotency
+// LookupCommand returns the sequences of the records of an earlier command with the same idempotency
 // key, if there was one.
-func (tx *Tx) Repeat(device uint32, seq uint64) ([]uint64, bool) {
+func (tx *Tx) LookupCommand(device uint32, seq uint64) ([]uint64, bool) {
 	return tx.g.reg.LookupKey(device, seq)
 }
 
-// Next returns the sequence that the next Add will assign.
-func (tx *Tx) Next() journal.Seq { return tx.g.next }
+// NextSeq returns the sequence that the next Add will assign.
+func (tx *Tx) NextSeq() journal.Seq { return tx.g.next }

@@ -133,7 +133,7 @@ func (v *view) write() *badger.Txn { return v.db.NewTransactionAt(stamp(v.seq())
 // commit makes txn visible as the rows at sequence last, with checksum sum, and lets badger
 // discard versions that no reader needs.
 func (v *view) commit(txn *badger.Txn, last journal.Seq, sum rowsum.Sum) error {
-	err := txn.Set(sumKey, sum.Row(uint64(last)))
+	err := txn.Set(sumKey, sum.Encode(uint64(last)))
 	if err == nil {
 		err = txn.CommitAt(stamp(last), nil)
 	}

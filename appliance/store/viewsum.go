@@ -67,7 +67,7 @@ func (v *view) rows(txn *badger.Txn, seq journal.Seq, station journal.Station, f
 		return err
 	}
 	var got rowsum.Sum
-	err = register.Rows(txn, station, func(key, val []byte) error {
+	err = register.EachRow(txn, station, func(key, val []byte) error {
 		got.Add(key, val)
 		return fn(key, val)
 	})

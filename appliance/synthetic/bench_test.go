@@ -20,7 +20,7 @@ func BenchmarkNew(b *testing.B) {
 
 func BenchmarkNewWithErrors(b *testing.B) {
 	for b.Loop() {
-		synthetic.New(synthetic.Options{Seed: 1, Persons: 50_000, Errors: synthetic.PublishedRates()})
+		synthetic.New(synthetic.Options{Seed: 1, Persons: 50_000, Errors: synthetic.TypicalErrorRates()})
 	}
 }
 
@@ -35,7 +35,7 @@ func BenchmarkMonth(b *testing.B) {
 			p = population.PeriodOf(c.Options().Start)
 			b.StartTimer()
 		}
-		n += len(c.Month(p))
+		n += len(c.GenerateMonth(p))
 		p = p.Next()
 	}
 	b.ReportMetric(float64(n)/float64(b.N), "entries/op")

@@ -9,12 +9,12 @@ import (
 )
 
 // Commune is a synthetic commune. The exported slices hold its register on the start date, and
-// [Commune.Month] generates later entries. A Commune is not safe for concurrent use.
+// [Commune.GenerateMonth] generates later entries. A Commune is not safe for concurrent use.
 type Commune struct {
 	Areas      []population.AreaDefined     // with their collaborators; see SetupEntries
 	Users      []population.UserCreated     // 1 is the head of the station, 2 the officer, then one collaborator per area
 	Households []population.HouseholdOpened // ids follow those of the areas: each household, then its members
-	Planted    []Planted                    // the errors injected by Options.Errors, in register order
+	Planted    []InjectedError              // the errors injected by Options.Errors, in register order
 	Broken     []BrokenRow                  // the invalid rows of the last WriteCSV
 
 	opt    Options
@@ -72,7 +72,7 @@ func draft(o Options, numbers map[uint64]struct{}) *Commune {
 func (c *Commune) Options() Options { return c.opt }
 
 // PersonCount returns the current number of persons in the register, including injected duplicates.
-func (c *Commune) Persons() int { return len(c.active) }
+func (c *Commune) PersonCount() int { return len(c.active) }
 
 // Resident is the state that the register should have for a person.
 type Resident struct {
@@ -82,9 +82,9 @@ type Resident struct {
 	Facts     population.Facts
 }
 
-// People yields the current residents in order of id. They come from the generator's own model,
+// Residents yields the current residents in order of id. They come from the generator's own model,
 // for comparison with the fold of its entries.
-func (c *Commune) People() iter.Seq[Resident] {
+func (c *Commune) Residents() iter.Seq[Resident] {
 	list := slices.Clone(c.active)
 	slices.SortFunc(list, func(a, b *person) int { return cmp.Compare(a.id, b.id) })
 	return func(yield func(Resident) bool) {

@@ -9,14 +9,14 @@ import (
 	"tramxa/appliance/synthetic"
 )
 
-func flavours() map[string]synthetic.Flavour {
-	return map[string]synthetic.Flavour{"Gia Lai": synthetic.GiaLai, "Thái Bình": synthetic.ThaiBinh, "Đồng Nai": synthetic.DongNai}
+func flavours() map[string]synthetic.Region {
+	return map[string]synthetic.Region{"Gia Lai": synthetic.GiaLai, "Thái Bình": synthetic.ThaiBinh, "Đồng Nai": synthetic.DongNai}
 }
 
 // Serials are one series over areas, households and persons in the order of
 // emission, so that a register minting the next serial gets the same ids.
 func TestIDsAreMintedInTheOrderOfEmission(t *testing.T) {
-	c := synthetic.New(synthetic.Options{Seed: 3, Persons: 3000, Mint: 7, Errors: synthetic.PublishedRates()})
+	c := synthetic.New(synthetic.Options{Seed: 3, Persons: 3000, Mint: 7, Errors: synthetic.TypicalErrorRates()})
 	next := uint32(0)
 	want := func(id population.ID) {
 		t.Helper()
@@ -35,7 +35,7 @@ func TestIDsAreMintedInTheOrderOfEmission(t *testing.T) {
 		}
 	}
 	for p, n := population.PeriodOf(c.Options().Start), 0; n < 24; p, n = p.Next(), n+1 {
-		for _, e := range c.Month(p) {
+		for _, e := range c.GenerateMonth(p) {
 			for _, id := range created(e.Entry) {
 				want(id)
 			}
@@ -97,8 +97,8 @@ func TestTheBookIsPlausible(t *testing.T) {
 					numbers[m.Number] = true
 				}
 			}
-			if count != 12_000 || c.Persons() != count {
-				t.Errorf("%d persons, %d counted, want 12000", count, c.Persons())
+			if count != 12_000 || c.PersonCount() != count {
+				t.Errorf("%d persons, %d counted, want 12000", count, c.PersonCount())
 			}
 			if part := float64(without) / float64(count); part < 0.07 || part > 0.22 {
 				t.Errorf("%.3f without a number, want about 0.15", part)
@@ -115,10 +115,10 @@ func checkMember(t *testing.T, h population.HouseholdOpened, m population.Member
 	if start.Before(m.Born) == population.Yes {
 		t.Errorf("born on %v, after the start", m.Born)
 	}
-	if f, ok := population.DecodeNumber(m.Number); m.Number != "" && (!ok || f.Sex != m.Sex || f.Year != int(m.Born.Year)) {
+	if f, ok := population.DecodePersonalNumber(m.Number); m.Number != "" && (!ok || f.Sex != m.Sex || f.Year != int(m.Born.Year)) {
 		t.Errorf("number does not fit sex and year")
 	}
-	if _, ok := population.NormInsurance(m.Insurance); m.Insurance != "" && !ok {
+	if _, ok := population.NormalizeInsurance(m.Insurance); m.Insurance != "" && !ok {
 		t.Errorf("insurance %q has no known form", m.Insurance)
 	}
 	for _, link := range []struct {
@@ -148,7 +148,7 @@ func checkMember(t *testing.T, h population.HouseholdOpened, m population.Member
 // the head's; sons-in-law live with the wife's parents.
 func TestJraiHouseholdsAreMatrilocal(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 5, Persons: 20_000})
-	clan := func(name string) string { return population.Key2(name)[:3] }
+	clan := func(name string) string { return population.PlainNameKey(name)[:3] }
 	sons, daughters, same, other := 0, 0, 0, 0
 	for _, h := range c.Households {
 		in := make(map[population.ID]population.Member)
@@ -227,7 +227,7 @@ func checkMarried(t *testing.T, c *synthetic.Commune) {
 	t.Helper()
 	var n [6]float64
 	all := 0.0
-	for l := range c.People() {
+	for l := range c.Residents() {
 		if least, _ := l.Facts.Born.AgeOn(c.Options().Start); least >= 15 {
 			n[l.Facts.Marital]++
 			all++
@@ -244,23 +244,23 @@ func TestTinyCommunes(t *testing.T) {
 	for _, n := range []int{1, 50, 120, 400} {
 		for f := range flavours() {
 			c := synthetic.New(synthetic.Options{Seed: int64(n), Persons: n, Flavour: flavours()[f]})
-			if c.Persons() != max(n, 50) || len(c.Areas) == 0 {
-				t.Errorf("%d persons asked, %d made in %d areas", n, c.Persons(), len(c.Areas))
+			if c.PersonCount() != max(n, 50) || len(c.Areas) == 0 {
+				t.Errorf("%d persons asked, %d made in %d areas", n, c.PersonCount(), len(c.Areas))
 			}
-			c.Month(population.PeriodOf(c.Options().Start))
+			c.GenerateMonth(population.PeriodOf(c.Options().Start))
 		}
 	}
 }
 
 func TestSameSeedSameCommune(t *testing.T) {
 	make2 := func(seed int64) [][]byte {
-		c := synthetic.New(synthetic.Options{Seed: seed, Persons: 2000, Errors: synthetic.PublishedRates()})
+		c := synthetic.New(synthetic.Options{Seed: seed, Persons: 2000, Errors: synthetic.TypicalErrorRates()})
 		var out [][]byte
 		for _, h := range c.Households {
 			out = append(out, encode(t, h))
 		}
 		for i, p := 0, population.PeriodOf(c.Options().Start); i < 6; i, p = i+1, p.Next() {
-			for _, e := range c.Month(p) {
+			for _, e := range c.GenerateMonth(p) {
 				out = append(out, encode(t, e.Entry))
 			}
 		}

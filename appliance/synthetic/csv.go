@@ -18,31 +18,31 @@ type CSVOptions struct {
 }
 
 // RowDefect describes why a generated CSV row is invalid.
-type Reason string
+type RowDefect string
 
 // The values of RowDefect. Each invalid row has exactly one.
 const (
-	ReasonDate            Reason = "impossible date"
-	ReasonFuture          Reason = "born in the future"
-	ReasonSex             Reason = "unknown word for the sex"
-	ReasonNumber          Reason = "number of eleven digits"
-	ReasonDuplicateNumber Reason = "number of somebody else"
-	ReasonNoName          Reason = "no name"
-	ReasonNoHead          Reason = "household without a head"
-	ReasonRelation        Reason = "unknown word for the relation"
-	ReasonEthnicity       Reason = "unknown word for the ethnic group"
-	ReasonArea            Reason = "unknown area"
+	ReasonDate            RowDefect = "impossible date"
+	ReasonFuture          RowDefect = "born in the future"
+	ReasonSex             RowDefect = "unknown word for the sex"
+	ReasonNumber          RowDefect = "number of eleven digits"
+	ReasonDuplicateNumber RowDefect = "number of somebody else"
+	ReasonNoName          RowDefect = "no name"
+	ReasonNoHead          RowDefect = "household without a head"
+	ReasonRelation        RowDefect = "unknown word for the relation"
+	ReasonEthnicity       RowDefect = "unknown word for the ethnic group"
+	ReasonArea            RowDefect = "unknown area"
 )
 
-func reasons() []Reason {
-	return []Reason{ReasonDate, ReasonFuture, ReasonSex, ReasonNumber, ReasonDuplicateNumber, ReasonNoName, ReasonNoHead,
+func reasons() []RowDefect {
+	return []RowDefect{ReasonDate, ReasonFuture, ReasonSex, ReasonNumber, ReasonDuplicateNumber, ReasonNoName, ReasonNoHead,
 		ReasonRelation, ReasonEthnicity, ReasonArea}
 }
 
 // BrokenRow is a deliberately invalid row of WriteCSV, which an importer must reject.
 type BrokenRow struct {
 	Row    int // from 1, excluding the header
-	Reason Reason
+	Reason RowDefect
 }
 
 // CSVHeader returns the header of WriteCSV: the columns that locate the household, and those of
@@ -160,7 +160,7 @@ func relationWord(m population.Member) string {
 }
 
 // brokenLine returns the row of a new one-person household with defect r.
-func (c *Commune) brokenLine(d rng, r Reason, a population.AreaDefined, h population.HouseholdOpened, number uint32, taken string) []string {
+func (c *Commune) brokenLine(d rng, r RowDefect, a population.AreaDefined, h population.HouseholdOpened, number uint32, taken string) []string {
 	p := &person{born: c.start - 8000 - d.IntN(12000)}
 	p.Sex = population.Male + population.Sex(d.IntN(2))
 	p.Ethnicity, p.Marital, p.Education, p.Residence = kinh, population.NeverMarried, 3, population.ResPresent

@@ -28,8 +28,8 @@ func TestCSVRoundTrip(t *testing.T) {
 	if broken < 50 || broken > 140 {
 		t.Errorf("%d broken lines of %d, want about 3 %%", broken, rows)
 	}
-	bad := make(map[int]synthetic.Reason)
-	reasons := make(map[synthetic.Reason]int)
+	bad := make(map[int]synthetic.RowDefect)
+	reasons := make(map[synthetic.RowDefect]int)
 	for _, x := range c.Broken {
 		bad[x.Row] = x.Reason
 		reasons[x.Reason]++

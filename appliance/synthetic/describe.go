@@ -65,7 +65,7 @@ func (c *Commune) giveName(d rng, p *person, h *house) {
 // newborn names a child "Trai" or "Gái", unless another born that day has the name.
 func (c *Commune) newborn(p *person) bool {
 	p.Name = [2]string{"Trai", "Gái"}[sexIndex(p.Sex)]
-	if p.key = population.Key2(p.Name); !c.fresh(p) {
+	if p.key = population.PlainNameKey(p.Name); !c.fresh(p) {
 		return false
 	}
 	c.unnamed = append(c.unnamed, p)
@@ -76,7 +76,7 @@ func (c *Commune) nameAmong(d rng, p *person, others []*person) {
 	year := population.DateOfDays(p.born).Year
 	for try := 0; ; try++ {
 		p.Name = c.names.name(d, p.Ethnicity, p.Sex, p.clan, int(year))
-		p.key = population.Key2(p.Name)
+		p.key = population.PlainNameKey(p.Name)
 		sibling := slices.ContainsFunc(others, func(o *person) bool {
 			return o != p && o.key == p.key && (o.mother == p.mother || o.father == p.father)
 		})
@@ -107,7 +107,7 @@ func (c *Commune) fresh(p *person) bool {
 // education draws the highest schooling: by age for children, else in the
 // shares of the 2018 survey, less for the old and for
 // highland groups.
-func education(d rng, p *person, age int, f Flavour) population.Code {
+func education(d rng, p *person, age int, f Region) population.Code {
 	switch {
 	case age < 7:
 		return 1

@@ -1,7 +1,7 @@
 // Package synthetic generates fictional communes for tests, the demo and the field simulator. A
 // [Commune] has a register of households on a start date and generates the entries of each
-// following month. Health entries (data level 2) are generated on request by [Commune.Methods]
-// and [Commune.Health]. A [Province] has several communes with years of entries, persons who
+// following month. Health entries (data level 2) are generated on request by [Commune.ContraceptionEntries]
+// and [Commune.HealthEvents]. A [Province] has several communes with years of entries, persons who
 // move between them or are registered twice, and the ground truth about those persons.
 //
 // Ages, sexes, households, names, ethnic mix, numbers and event rates follow published figures,
@@ -9,7 +9,7 @@
 // give the sources. No person is real: names are drawn word by word from frequency tables.
 //
 // A commune is a pure function of its [Options]: the same seed gives the same bytes on every
-// machine. The generator tracks its own state ([Commune.People]) independently of the product's
+// machine. The generator tracks its own state ([Commune.Residents]) independently of the product's
 // fold, so tests can compare the two.
 //
 // The output is meant to pass package rules, except for the errors listed in Commune.Planted

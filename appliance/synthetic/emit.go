@@ -32,10 +32,10 @@ func (c *Commune) emit() {
 	c.namePlanted()
 }
 
-// Setup returns the entries that add Areas and Users to an empty register, ordered so that
+// SetupEntries returns the entries that add Areas and Users to an empty register, ordered so that
 // nothing is referenced before it exists: the head and officer, the areas without
 // collaborators, the collaborators, and then the areas with collaborators.
-func (c *Commune) Setup() []population.Entry {
+func (c *Commune) SetupEntries() []population.Entry {
 	var out []population.Entry
 	for _, u := range c.Users[:2] {
 		out = append(out, u)

@@ -13,13 +13,13 @@ func (c *Commune) moveParty(party []*person, head *person, into *house, day int)
 	if head != nil {
 		c.changeHead(from, head, day)
 	}
-	var placed []population.Placed
+	var placed []population.MemberRelation
 	from.members = slices.DeleteFunc(from.members, func(m *person) bool { return slices.Contains(party, m) })
 	for _, p := range party {
 		p.house = into
 		p.rel = relation(into.head, p)
 		into.members = append(into.members, p)
-		placed = append(placed, population.Placed{Person: p.id, Relation: p.rel})
+		placed = append(placed, population.MemberRelation{Person: p.id, Relation: p.rel})
 	}
 	date := population.DateOfDays(day)
 	if len(from.members) == 0 {
@@ -97,7 +97,7 @@ func (c *Commune) splitOff(from *house, party []*person, day int) {
 		Date: population.DateOfDays(day), Period: c.period(),
 	}
 	for _, m := range h.members {
-		e.Persons = append(e.Persons, population.Placed{Person: m.id, Relation: m.rel})
+		e.Persons = append(e.Persons, population.MemberRelation{Person: m.id, Relation: m.rel})
 	}
 	c.put(e)
 }

@@ -86,7 +86,7 @@ func (c *Commune) mains(d rng, mix []share, n int) []population.Code {
 
 // hamletName returns a fictional name: a number for Kinh hamlets of the south and highlands, a
 // traditional word in the delta, and syllables for a làng.
-func hamletName(f Flavour, g population.Code, i int) string {
+func hamletName(f Region, g population.Code, i int) string {
 	delta := []string{"Đông", "Đoài", "Thượng", "Hạ", "Trung", "Nội", "Ngoại", "Cầu", "Đình", "Bến", "Chùa", "Mới", "Trại", "Vàng", "Lẻ"}
 	lang := []string{"Ia Mơn", "Brông", "Kép Ping", "Ơi Yố", "Pleih", "Bông Krái", "Ngo Rông", "Klăh Tơ", "Dơ Nâu", "Hơ Lang", "Tơ Ver", "Krêl Óp", "Bi Dông"}
 	again := func(s string, round int) string {

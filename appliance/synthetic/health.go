@@ -40,9 +40,9 @@ const (
 	oldChecked  = 0.7 // of people of 60 and more, each year
 )
 
-// Methods returns entries for the contraception in use on the start date, as in section II of
+// ContraceptionEntries returns entries for the contraception in use on the start date, as in section II of
 // the paper book. They need data level 2 and must be written after Households.
-func (c *Commune) Methods() []population.Entry {
+func (c *Commune) ContraceptionEntries() []population.Entry {
 	d := newRNG(c.opt.Seed, 5)
 	var out []population.Entry
 	for _, p := range slices.Clone(c.active) {
@@ -79,7 +79,7 @@ func drawMethod(d rng) population.Code {
 // HealthEvents generates the health entries (data level 2) of month p, which must be the month last
 // passed to [Commune.GenerateMonth]. After the first call, births go to pregnant women whenever
 // possible.
-func (c *Commune) Health(p population.Period) []Event {
+func (c *Commune) HealthEvents(p population.Period) []Event {
 	if p != c.last {
 		return nil
 	}
@@ -159,7 +159,7 @@ func (c *Commune) follow(d rng, p *person, first int) {
 func (c *Commune) check(d rng, p *person, day int, what, from, to population.Code) {
 	e := population.HealthChecked{Person: p.id, Date: population.DateOfDays(day), What: what, Place: population.Code(1 + d.IntN(2)), Period: c.period()}
 	for n := from; from != 0 && n <= to; n++ {
-		r := population.Result{Disease: n, Found: population.FoundNormal}
+		r := population.ScreeningResult{Disease: n, Found: population.FoundNormal}
 		if d.chance(0.02) {
 			r.Found, e.FollowUp = population.FoundSuspected, true
 		}

@@ -14,7 +14,7 @@ type person struct {
 	id                     population.ID // 0: not in the book
 	born                   int           // true day of birth, days since 1970
 	clan                   string
-	key                    string // population.Key2 of the name
+	key                    string // population.PlainNameKey of the name
 	mother, father, spouse *person
 	house                  *house // nil: not in the book now
 	rel                    population.Code
@@ -24,8 +24,8 @@ type person struct {
 	pos                    int // place in Commune.active
 	extra                  bool
 	care                   care
-	card                   string   // a mover's true personal number, which this register may lack
-	been                   []*Place // the communes that a mover has left
+	card                   string             // a mover's true personal number, which this register may lack
+	been                   []*ProvinceCommune // the communes that a mover has left
 }
 
 type house struct {

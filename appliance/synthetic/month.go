@@ -14,11 +14,11 @@ type Event struct {
 	Entry   population.Entry
 }
 
-// Month generates the events of month p at the published rates, in the order in which the
+// GenerateMonth generates the events of month p at the published rates, in the order in which the
 // station learns of them. Call it with ascending months; it returns nil for a month before the
 // start or one already generated. Every entry counts in p even if it happened earlier, as if
 // the previous months were closed.
-func (c *Commune) Month(p population.Period) []Event {
+func (c *Commune) GenerateMonth(p population.Period) []Event {
 	if p <= c.last || !p.Valid() {
 		return nil
 	}
@@ -177,7 +177,7 @@ func (c *Commune) changeHead(h *house, head *person, day int) {
 			rel = population.RelOther
 		}
 		if m != head && rel != m.rel {
-			e.Relations = append(e.Relations, population.Placed{Person: m.id, Relation: rel})
+			e.Relations = append(e.Relations, population.MemberRelation{Person: m.id, Relation: rel})
 		}
 		m.rel = rel
 	}

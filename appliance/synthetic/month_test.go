@@ -32,7 +32,7 @@ func replay(t testing.TB, o synthetic.Options, months int) (*synthetic.Commune, 
 	}
 	var all []synthetic.Event
 	for i, p := 0, population.PeriodOf(c.Options().Start); i < months; i, p = i+1, p.Next() {
-		for _, e := range c.Month(p) {
+		for _, e := range c.GenerateMonth(p) {
 			b.add(e.Entry)
 			all = append(all, e)
 		}
@@ -44,14 +44,14 @@ func replay(t testing.TB, o synthetic.Options, months int) (*synthetic.Commune, 
 func TestFoldAgreesWithTheGenerator(t *testing.T) {
 	for name, o := range map[string]synthetic.Options{
 		"clean":      {Seed: 21, Persons: 4000},
-		"errors":     {Seed: 22, Persons: 4000, Errors: synthetic.PublishedRates()},
+		"errors":     {Seed: 22, Persons: 4000, Errors: synthetic.TypicalErrorRates()},
 		"industrial": {Seed: 23, Persons: 4000, Flavour: synthetic.DongNai, Errors: synthetic.ErrorRates{Late: 0.6}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, b, _ := replay(t, o, 36)
 			believed := make(map[population.ID]synthetic.Resident)
 			heads := make(map[population.ID]population.ID)
-			for l := range c.People() {
+			for l := range c.Residents() {
 				believed[l.ID] = l
 				if l.Relation == population.RelHead {
 					if heads[l.Household] != 0 {
@@ -83,8 +83,8 @@ func TestFoldAgreesWithTheGenerator(t *testing.T) {
 					}
 				}
 			}
-			if active != c.Persons() || active < 3000 {
-				t.Errorf("%d in the fold, %d believed", active, c.Persons())
+			if active != c.PersonCount() || active < 3000 {
+				t.Errorf("%d in the fold, %d believed", active, c.PersonCount())
 			}
 		})
 	}
@@ -92,17 +92,17 @@ func TestFoldAgreesWithTheGenerator(t *testing.T) {
 
 // P(end) = P(start) + births − deaths + in − out + scope corrections.
 func TestMonthsBalance(t *testing.T) {
-	c := synthetic.New(synthetic.Options{Seed: 31, Persons: 8000, Errors: synthetic.PublishedRates()})
+	c := synthetic.New(synthetic.Options{Seed: 31, Persons: 8000, Errors: synthetic.TypicalErrorRates()})
 	for i, p := 0, population.PeriodOf(c.Options().Start); i < 12; i, p = i+1, p.Next() {
-		before, change := c.Persons(), 0
-		for _, e := range c.Month(p) {
+		before, change := c.PersonCount(), 0
+		for _, e := range c.GenerateMonth(p) {
 			if e.Entry.Counted() != p {
 				t.Errorf("%v counts in %v, want %v", e.Entry.Kind(), e.Entry.Counted(), p)
 			}
 			change += delta(e.Entry)
 		}
-		if c.Persons() != before+change {
-			t.Errorf("%v: %d persons, want %d", p, c.Persons(), before+change)
+		if c.PersonCount() != before+change {
+			t.Errorf("%v: %d persons, want %d", p, c.PersonCount(), before+change)
 		}
 	}
 }
@@ -155,7 +155,7 @@ func TestEventsComeInOrderAndSomeLate(t *testing.T) {
 
 // A command has at most sixteen entries.
 func TestCommandsFitEntryLimit(t *testing.T) {
-	_, _, events := replay(t, synthetic.Options{Seed: 51, Persons: 20_000, Errors: synthetic.PublishedRates()}, 12)
+	_, _, events := replay(t, synthetic.Options{Seed: 51, Persons: 20_000, Errors: synthetic.TypicalErrorRates()}, 12)
 	n := 0
 	for i, e := range events {
 		if i > 0 && e.Command != events[i-1].Command || i > 0 && e.Entry.Counted() != events[i-1].Entry.Counted() {
@@ -227,7 +227,7 @@ func TestWritingTheSpreadsheetChangesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i, p := 0, population.PeriodOf(plain.Options().Start); i < 6; i, p = i+1, p.Next() {
-		a, b := plain.Month(p), written.Month(p)
+		a, b := plain.GenerateMonth(p), written.GenerateMonth(p)
 		if !slices.EqualFunc(a, b, func(x, y synthetic.Event) bool {
 			return slices.Equal(encode(t, x.Entry), encode(t, y.Entry))
 		}) {
@@ -239,13 +239,13 @@ func TestWritingTheSpreadsheetChangesNothing(t *testing.T) {
 func TestMonthsAreDrawnOnce(t *testing.T) {
 	c := synthetic.New(synthetic.Options{Seed: 71, Persons: 3000})
 	p := population.PeriodOf(c.Options().Start)
-	if got := c.Month(p - 1); got != nil {
+	if got := c.GenerateMonth(p - 1); got != nil {
 		t.Error("entries before the start")
 	}
-	if got := c.Month(p); len(got) == 0 {
+	if got := c.GenerateMonth(p); len(got) == 0 {
 		t.Error("no entries in the first month")
 	}
-	if got := c.Month(p); got != nil {
+	if got := c.GenerateMonth(p); got != nil {
 		t.Error("a month drawn twice")
 	}
 }
@@ -254,10 +254,10 @@ func TestMonthsAreDrawnOnce(t *testing.T) {
 func TestHealthRates(t *testing.T) {
 	const persons, years = 20_000, 3
 	c := synthetic.New(synthetic.Options{Seed: 62, Persons: persons})
-	n := map[string]float64{"in use": float64(len(c.Methods())) * years}
+	n := map[string]float64{"in use": float64(len(c.ContraceptionEntries())) * years}
 	expecting := make(map[population.ID]bool)
 	for i, p := 0, population.PeriodOf(c.Options().Start); i < 12*years; i, p = i+1, p.Next() {
-		for _, e := range append(c.Month(p), c.Health(p)...) {
+		for _, e := range append(c.GenerateMonth(p), c.HealthEvents(p)...) {
 			switch e := e.Entry.(type) {
 			case population.Birth:
 				n["births"]++

@@ -21,7 +21,7 @@ type namebook struct {
 	given    map[population.Code][2]*weighted // men, women of groups with names of their own
 }
 
-func newNamebook(f Flavour) *namebook {
+func newNamebook(f Region) *namebook {
 	p := func(s string) *weighted { w := parseWeighted(s); return &w }
 	kinhNames := surnamesSouth
 	if f == ThaiBinh {
@@ -129,7 +129,7 @@ func between01(x float64) float64 { return min(max(x, 0), 1) }
 func sexIndex(s population.Sex) int { return int(s) - int(population.Male) }
 
 // otherStyle moves the tone to the other vowel in words that end in oa, oe or uy (Hòa, Hoà),
-// and reports whether the name has such a word. Both spellings have the same population.Key1.
+// and reports whether the name has such a word. Both spellings have the same population.StrictNameKey.
 func otherStyle(name string) (string, bool) {
 	words := strings.Fields(norm.NFD.String(name))
 	changed := false

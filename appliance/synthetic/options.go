@@ -7,13 +7,13 @@ import (
 )
 
 // Region selects the province whose demographics a synthetic commune follows.
-type Flavour uint8
+type Region uint8
 
 // The values of Region.
 const (
-	GiaLai   Flavour = 0 // highlands: young; Kinh, Jrai and Ba Na villages
-	ThaiBinh Flavour = 1 // Red River delta: Kinh, old, few arrivals
-	DongNai  Flavour = 2 // industrial south-east: many arrivals, surnames of the south
+	GiaLai   Region = 0 // highlands: young; Kinh, Jrai and Ba Na villages
+	ThaiBinh Region = 1 // Red River delta: Kinh, old, few arrivals
+	DongNai  Region = 2 // industrial south-east: many arrivals, surnames of the south
 )
 
 // Options configures a synthetic commune. The zero value is a highland commune of 10,000
@@ -21,7 +21,7 @@ const (
 type Options struct {
 	Seed    int64
 	Persons int // population on Start; default 10,000, minimum 50
-	Flavour Flavour
+	Flavour Region
 	Start   population.Date // day of first registration; default 2026-01-01
 	Mint    population.Mint // default 1
 	Unit    uint32          // commune code; by default one in the province of the region
@@ -48,8 +48,8 @@ type ErrorRates struct {
 	Late float64
 }
 
-// PublishedRates returns the error rates typically found by reviews of real registers.
-func PublishedRates() ErrorRates {
+// TypicalErrorRates returns the error rates typically found by reviews of real registers.
+func TypicalErrorRates() ErrorRates {
 	return ErrorRates{Duplicate: 0.035, Missed: 0.03, OutOfScope: 0.03, DuplicateHousehold: 0.05, Transposed: 0.005,
 		ToneVariant: 0.05, ToneStyle: 0.3, SpouseSwapped: 0.002, EarlyMarriage: 0.1, NFD: 0.01}
 }

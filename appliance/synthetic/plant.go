@@ -22,7 +22,7 @@ const (
 )
 
 // InjectedError describes one error deliberately put into the register, and the correct values.
-type Planted struct {
+type InjectedError struct {
 	Fault                     Fault
 	Person, Other             population.ID
 	Household, OtherHousehold population.ID
@@ -31,14 +31,14 @@ type Planted struct {
 
 // scopeFind is an injected registration error that a generated ScopeCorrection may later fix.
 type scopeFind struct {
-	scope        population.Scope
+	scope        population.ScopeErrorKind
 	person, same *person
 	house        *house
 }
 
 // planting is an InjectedError whose persons and households have no ids yet.
 type planting struct {
-	Planted
+	InjectedError
 	person, other *person
 	house, same   *house
 }
@@ -88,7 +88,7 @@ func (p *planter) some(n float64, ok func(*person) bool, do func(*person)) {
 func (p *planter) part(rate float64) float64 { return rate * float64(len(p.all)) }
 
 func (p *planter) add(f Fault, x *person, truth population.Facts) {
-	p.list = append(p.list, planting{Planted: Planted{Fault: f, Truth: truth}, person: x})
+	p.list = append(p.list, planting{InjectedError: InjectedError{Fault: f, Truth: truth}, person: x})
 }
 
 func (p *planter) spellings(e ErrorRates) {
@@ -127,7 +127,7 @@ func (p *planter) dates(e ErrorRates) {
 		s := x.spouse
 		x.Born.Year, s.Born.Year = s.Born.Year, x.Born.Year
 		p.touched[s] = true
-		p.list = append(p.list, planting{Planted: Planted{Fault: FaultSpouseSwapped}, person: x, other: s})
+		p.list = append(p.list, planting{InjectedError: InjectedError{Fault: FaultSpouseSwapped}, person: x, other: s})
 	})
 }
 
@@ -139,7 +139,7 @@ func (p *planter) scopes(e ErrorRates) {
 		return x.house.head != x && len(x.house.members) > 1 && x.house.kind == population.KindFamily
 	}
 	p.some(p.part(e.Missed), plain, func(x *person) {
-		p.list = append(p.list, planting{Planted: Planted{Fault: FaultMissed, Truth: x.Facts}, house: x.house})
+		p.list = append(p.list, planting{InjectedError: InjectedError{Fault: FaultMissed, Truth: x.Facts}, house: x.house})
 		c.pending = append(c.pending, scopeFind{scope: population.ScopeMissed, person: x, house: x.house})
 		x.house.members = slices.DeleteFunc(x.house.members, func(m *person) bool { return m == x })
 		x.house = nil
@@ -167,7 +167,7 @@ func (p *planter) duplicates(rate float64) {
 		}
 		q.house.members = append(q.house.members, q)
 		p.touched[q] = true
-		p.list = append(p.list, planting{Planted: Planted{Fault: FaultDuplicate}, person: q, other: x})
+		p.list = append(p.list, planting{InjectedError: InjectedError{Fault: FaultDuplicate}, person: q, other: x})
 		c.pending = append(c.pending, scopeFind{scope: population.ScopeDuplicate, person: q, same: x})
 	})
 }
@@ -214,7 +214,7 @@ func (p *planter) houses(rate float64) {
 			continue
 		}
 		left--
-		p.list = append(p.list, planting{Planted: Planted{Fault: FaultDuplicateHousehold}, house: c.houseAgain(p.d, h), same: h})
+		p.list = append(p.list, planting{InjectedError: InjectedError{Fault: FaultDuplicateHousehold}, house: c.houseAgain(p.d, h), same: h})
 	}
 }
 
@@ -255,7 +255,7 @@ func (c *Commune) namePlanted() {
 		if p.same != nil {
 			p.OtherHousehold = p.same.id
 		}
-		c.Planted = append(c.Planted, p.Planted)
+		c.Planted = append(c.Planted, p.InjectedError)
 	}
 	c.planted = nil
 }

@@ -11,7 +11,7 @@ import (
 // Planted errors are listed, occur at about the requested rates, and match their descriptions.
 func TestPlantedErrorsAreThere(t *testing.T) {
 	const persons = 8000
-	rates := synthetic.PublishedRates()
+	rates := synthetic.TypicalErrorRates()
 	c := synthetic.New(synthetic.Options{Seed: 101, Persons: persons, Errors: rates})
 	lines := make(map[population.ID]population.Member)
 	homes := make(map[population.ID]population.HouseholdOpened)
@@ -28,7 +28,7 @@ func TestPlantedErrorsAreThere(t *testing.T) {
 		ok := true
 		switch p.Fault {
 		case synthetic.FaultDuplicate:
-			ok = p.Person != p.Other && m.ID != 0 && o.ID != 0 && population.Key2(m.Name) == population.Key2(o.Name) && m.Born == o.Born &&
+			ok = p.Person != p.Other && m.ID != 0 && o.ID != 0 && population.PlainNameKey(m.Name) == population.PlainNameKey(o.Name) && m.Born == o.Born &&
 				(m.Number == "" || m.Number != o.Number) && (m.Insurance == "" || m.Insurance != o.Insurance)
 		case synthetic.FaultMissed:
 			ok = p.Person == 0 && p.Truth.Name != "" && len(homes[p.Household].Members) > 0
@@ -39,9 +39,9 @@ func TestPlantedErrorsAreThere(t *testing.T) {
 		case synthetic.FaultTransposed:
 			ok = m.Born.Day == p.Truth.Born.Month && m.Born.Month == p.Truth.Born.Day && m.Born != p.Truth.Born && m.Born.Valid()
 		case synthetic.FaultToneVariant:
-			ok = population.Key1(m.Name) != population.Key1(p.Truth.Name) && population.Key2(m.Name) == population.Key2(p.Truth.Name)
+			ok = population.StrictNameKey(m.Name) != population.StrictNameKey(p.Truth.Name) && population.PlainNameKey(m.Name) == population.PlainNameKey(p.Truth.Name)
 		case synthetic.FaultToneStyle:
-			ok = m.Name != p.Truth.Name && population.Key1(m.Name) == population.Key1(p.Truth.Name)
+			ok = m.Name != p.Truth.Name && population.StrictNameKey(m.Name) == population.StrictNameKey(p.Truth.Name)
 		case synthetic.FaultSpouseSwapped:
 			ok = m.Spouse == p.Other && o.Spouse == p.Person
 		}
@@ -80,7 +80,7 @@ func TestNoErrorsByDefault(t *testing.T) {
 	seen := make(map[key]bool)
 	for _, h := range c.Households {
 		for _, m := range h.Members {
-			k := key{population.Key2(m.Name), m.Born, m.Sex}
+			k := key{population.PlainNameKey(m.Name), m.Born, m.Sex}
 			if seen[k] {
 				t.Errorf("two persons of one name, birth and sex in a clean book")
 			}
@@ -91,7 +91,7 @@ func TestNoErrorsByDefault(t *testing.T) {
 
 // Later reviews find each planted error once.
 func TestReviewsFindPlantedErrors(t *testing.T) {
-	c, _, events := replay(t, synthetic.Options{Seed: 103, Persons: 4000, Errors: synthetic.PublishedRates()}, 24)
+	c, _, events := replay(t, synthetic.Options{Seed: 103, Persons: 4000, Errors: synthetic.TypicalErrorRates()}, 24)
 	planted := make(map[population.ID]synthetic.Fault)
 	missed := 0
 	for _, p := range c.Planted {
@@ -100,19 +100,19 @@ func TestReviewsFindPlantedErrors(t *testing.T) {
 			missed++
 		}
 	}
-	found := make(map[population.Scope]int)
+	found := make(map[population.ScopeErrorKind]int)
 	for _, e := range events {
 		s, ok := e.Entry.(population.ScopeCorrection)
 		if !ok {
 			continue
 		}
 		found[s.Scope]++
-		want := map[population.Scope]synthetic.Fault{population.ScopeDuplicate: synthetic.FaultDuplicate, population.ScopeOut: synthetic.FaultOutOfScope}[s.Scope]
+		want := map[population.ScopeErrorKind]synthetic.Fault{population.ScopeDuplicate: synthetic.FaultDuplicate, population.ScopeOut: synthetic.FaultOutOfScope}[s.Scope]
 		if s.Scope != population.ScopeMissed && planted[s.Person] != want {
 			t.Errorf("a review takes off %v, planted as %q", s.Person, planted[s.Person])
 		}
 	}
-	for _, s := range []population.Scope{population.ScopeMissed, population.ScopeDuplicate, population.ScopeOut} {
+	for _, s := range []population.ScopeErrorKind{population.ScopeMissed, population.ScopeDuplicate, population.ScopeOut} {
 		if found[s] == 0 {
 			t.Errorf("no finding of scope %d in two years", s)
 		}

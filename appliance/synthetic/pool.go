@@ -70,7 +70,7 @@ func widowed(wifeAge int) float64 {
 // everMarried returns the share of women of an age who have married. The mean age at marriage
 // is 25.2 nationally and lower in highland groups, with a standard deviation of 4.5; 96%
 // eventually marry.
-func everMarried(g population.Code, f Flavour, age int) float64 {
+func everMarried(g population.Code, f Region, age int) float64 {
 	mean := 23.8
 	switch {
 	case highland(g):

@@ -36,29 +36,29 @@ const (
 type Province struct {
 	First, Last population.Period // months with events; the books open on the first day of First
 	Today       population.Date
-	Places      []*Place
-	Truth       []Case
+	Places      []*ProvinceCommune
+	Truth       []GroundTruth
 }
 
-// Conduct is how promptly a station closes and signs its months.
-type Conduct string
+// Punctuality is how promptly a station closes and signs its months.
+type Punctuality string
 
 // The values of Punctuality. In every twelve communes, the 4th and 11th are Late, the 5th is Silent and
 // the 6th Unsigned.
 const (
-	OnTime   Conduct = "on_time"  // closes and signs by the 3rd of the next month
-	Late     Conduct = "late"     // closes and signs after the 20th, and has not closed the last month
-	Unsigned Conduct = "unsigned" // has closed the last month without signing it
-	Silent   Conduct = "silent"   // has no entries for the last two months
+	OnTime   Punctuality = "on_time"  // closes and signs by the 3rd of the next month
+	Late     Punctuality = "late"     // closes and signs after the 20th, and has not closed the last month
+	Unsigned Punctuality = "unsigned" // has closed the last month without signing it
+	Silent   Punctuality = "silent"   // has no entries for the last two months
 )
 
 // ProvinceCommune is a commune of a synthetic province, with its one station.
-type Place struct {
+type ProvinceCommune struct {
 	Station  uint32 // from 1; also the station's mint
 	Unit     uint32 // 99001, 99002 …
 	Kind     string // "xa" or "phuong"
 	Name     string // without the kind
-	Conduct  Conduct
+	Conduct  Punctuality
 	Hamlets  []string
 	Commands []Command // all commands of the station, in order
 	Persons  int       // population after the last command
@@ -69,10 +69,10 @@ type Place struct {
 }
 
 // Code returns the commune's five-digit code.
-func (p *Place) Code() string { return fmt.Sprintf("%05d", p.Unit) }
+func (p *ProvinceCommune) Code() string { return fmt.Sprintf("%05d", p.Unit) }
 
 // Title returns the commune's name with its kind, such as "Xã Suối Mơ".
-func (p *Place) Title() string {
+func (p *ProvinceCommune) Title() string {
 	if p.Kind == "phuong" {
 		return "Phường " + p.Name
 	}
@@ -80,7 +80,7 @@ func (p *Place) Title() string {
 }
 
 // Command is one command of a station. It either has Entries or signs a month's report; see
-// [Command.Signed].
+// [Command.SignReport].
 type Command struct {
 	Day     population.Date // the day it is recorded; never decreases
 	Entries []population.Entry
@@ -112,7 +112,7 @@ func NewProvince(o ProvinceOptions) *Province {
 	}
 	m.resolveCases()
 	for _, p := range m.Places {
-		p.Persons, p.c, p.coming = p.c.Persons(), nil, nil
+		p.Persons, p.c, p.coming = p.c.PersonCount(), nil, nil
 	}
 	return m.Province
 }
@@ -126,12 +126,12 @@ func (m *maker) createCommunes() {
 	}
 	numbers := make(map[uint64]struct{})
 	for i, weight := range weights {
-		p := &Place{Station: uint32(i + 1), Unit: uint32(99001 + i), Kind: "xa", Name: placeName(i), Conduct: OnTime, until: m.Last}
-		flavour := [...]Flavour{GiaLai, DongNai, GiaLai, ThaiBinh, GiaLai, ThaiBinh}[i%6]
+		p := &ProvinceCommune{Station: uint32(i + 1), Unit: uint32(99001 + i), Kind: "xa", Name: placeName(i), Conduct: OnTime, until: m.Last}
+		flavour := [...]Region{GiaLai, DongNai, GiaLai, ThaiBinh, GiaLai, ThaiBinh}[i%6]
 		if flavour == DongNai {
 			p.Kind = "phuong"
 		}
-		if c, odd := map[int]Conduct{3: Late, 4: Silent, 5: Unsigned, 10: Late}[i%12]; odd && !m.o.Punctual {
+		if c, odd := map[int]Punctuality{3: Late, 4: Silent, 5: Unsigned, 10: Late}[i%12]; odd && !m.o.Punctual {
 			p.Conduct = c
 		}
 		if p.Conduct == Silent {
@@ -162,7 +162,7 @@ func placeName(i int) string {
 	return first[i%len(first)] + " " + second[i%len(second)]
 }
 
-func (p *Place) write(a Command) {
+func (p *ProvinceCommune) write(a Command) {
 	if n := len(p.Commands); n > 0 && a.Day.Days() < p.Commands[n-1].Day.Days() {
 		a.Day = p.Commands[n-1].Day
 	}
@@ -170,17 +170,17 @@ func (p *Place) write(a Command) {
 }
 
 // open generates the commands that set up the commune's register on its first day.
-func (p *Place) open() {
+func (p *ProvinceCommune) open() {
 	c := p.c
 	c.emit()
-	for _, e := range c.Setup() {
+	for _, e := range c.SetupEntries() {
 		p.write(Command{Day: c.opt.Start, Entries: []population.Entry{e}})
 	}
 	var all []population.Entry
 	for _, h := range c.Households {
 		all = append(all, h)
 	}
-	for some := range slices.Chunk(append(all, c.Methods()...), population.MaxCommandEntries) {
+	for some := range slices.Chunk(append(all, c.ContraceptionEntries()...), population.MaxCommandEntries) {
 		p.write(Command{Day: c.opt.Start, Entries: some})
 	}
 	for _, a := range c.Areas {
@@ -189,7 +189,7 @@ func (p *Place) open() {
 	p.Hamlets = slices.Compact(p.Hamlets)
 }
 
-func (p *Place) writeEvents(events []Event) {
+func (p *ProvinceCommune) writeEvents(events []Event) {
 	for i, ev := range events {
 		if i == 0 || ev.Command != events[i-1].Command {
 			p.write(Command{Day: ev.Day})
@@ -201,30 +201,30 @@ func (p *Place) writeEvents(events []Event) {
 
 // month generates a month in all communes, with all departures before any arrival.
 func (m *maker) month(month population.Period) {
-	awake := slices.DeleteFunc(slices.Clone(m.Places), func(p *Place) bool { return month > p.until })
+	awake := slices.DeleteFunc(slices.Clone(m.Places), func(p *ProvinceCommune) bool { return month > p.until })
 	for _, p := range awake {
 		if month == m.First || month.Month() == 1 {
 			p.setTargets(month)
 		}
-		p.writeEvents(p.c.Month(month))
+		p.writeEvents(p.c.GenerateMonth(month))
 	}
 	for _, p := range awake {
 		p.writeEvents(m.arrivals(p, month))
-		p.writeEvents(p.c.Health(month))
+		p.writeEvents(p.c.HealthEvents(month))
 		m.closeMonth(p, month)
 	}
 }
 
-func (p *Place) setTargets(month population.Period) {
+func (p *ProvinceCommune) setTargets(month population.Period) {
 	e := population.FiguresGiven{Period: population.MonthPeriod(month.Year(), 12), Target: true}
 	births := p.c.rates.births
 	for i, perThousand := range []float64{125, 14, 1, 0.4, 0.7, 6, 5, 0.8 * births, 0.55 * births, 6, 65} {
-		e.Figures = append(e.Figures, population.Figure{What: population.Code(101 + i), Value: uint64(perThousand*float64(p.c.Persons())/1000) + 1})
+		e.Figures = append(e.Figures, population.Figure{What: population.Code(101 + i), Value: uint64(perThousand*float64(p.c.PersonCount())/1000) + 1})
 	}
 	p.write(Command{Day: month.First(), Entries: []population.Entry{e}})
 }
 
-func (m *maker) closeMonth(p *Place, month population.Period) {
+func (m *maker) closeMonth(p *ProvinceCommune, month population.Period) {
 	after := m.d.between(1, 3)
 	if p.Conduct == Late {
 		if month == m.Last {

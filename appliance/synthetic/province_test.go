@@ -23,7 +23,7 @@ func TestProvincePassesRules(t *testing.T) {
 			}
 		}
 	}
-	kinds := make(map[synthetic.CaseKind]int)
+	kinds := make(map[synthetic.TruthKind]int)
 	for _, c := range p.Truth {
 		kinds[c.Kind]++
 	}

@@ -10,8 +10,8 @@ import (
 
 // party is a group of persons moving to another commune.
 type party struct {
-	kind   CaseKind
-	from   *Place
+	kind   TruthKind
+	from   *ProvinceCommune
 	people []*person // as recorded in the old register
 	reason population.Code
 	day    int
@@ -22,7 +22,7 @@ type party struct {
 // largestParty is the most persons whose arrival, handover and contraception entries fit in one command.
 const largestParty = 8
 
-func (m *maker) neighbour(of *Place) *Place {
+func (m *maker) neighbour(of *ProvinceCommune) *ProvinceCommune {
 	n := len(m.Places)
 	step := 1 + int(m.d.ExpFloat64()*2)%(n-1)
 	if m.d.chance(0.5) {
@@ -32,7 +32,7 @@ func (m *maker) neighbour(of *Place) *Place {
 }
 
 // named returns a commune as a clerk might enter it: with its code, or by name only.
-func (m *maker) named(p *Place) (uint32, string) {
+func (m *maker) named(p *ProvinceCommune) (uint32, string) {
 	switch m.d.IntN(4) {
 	case 0:
 		return 0, p.Title() + ", " + ProvinceName
@@ -43,7 +43,7 @@ func (m *maker) named(p *Place) (uint32, string) {
 }
 
 // destination draws the commune to which people move, or nil if they leave the province.
-func (m *maker) destination(from *Place, people []*person) *Place {
+func (m *maker) destination(from *ProvinceCommune, people []*person) *ProvinceCommune {
 	if len(m.Places) < 2 || len(people) > largestParty || m.d.chance(0.4) {
 		return nil
 	}
@@ -55,11 +55,11 @@ func (m *maker) destination(from *Place, people []*person) *Place {
 }
 
 // depart writes a departure and schedules the arrival, if any.
-func (m *maker) depart(from *Place, e population.Departure, people []*person) {
+func (m *maker) depart(from *ProvinceCommune, e population.Departure, people []*person) {
 	c, to, kind := from.c, m.destination(from, people), OutOfProvince
 	if to != nil {
 		e.ToUnit, e.To = m.named(to)
-		kind = [...]CaseKind{MoverSlip, MoverSlip, MoverNumber, MoverNumber, MoverNumber, MoverNoNumber, MoverMistyped, MoverMistyped}[m.d.IntN(8)]
+		kind = [...]TruthKind{MoverSlip, MoverSlip, MoverNumber, MoverNumber, MoverNumber, MoverNoNumber, MoverMistyped, MoverMistyped}[m.d.IntN(8)]
 		if c.last > to.until || !m.o.Clean && (m.d.chance(0.06) || c.last+2 > m.Last && m.d.chance(0.5)) {
 			kind = DepartureOnly
 		} else if m.d.chance(0.1) {
@@ -87,7 +87,7 @@ func (m *maker) depart(from *Place, e population.Departure, people []*person) {
 
 // arrivals generates the arrivals from other communes of the province, recorded at the end of
 // the month.
-func (m *maker) arrivals(to *Place, month population.Period) []Event {
+func (m *maker) arrivals(to *ProvinceCommune, month population.Period) []Event {
 	c := to.c
 	c.out, c.today = nil, month.Last().Days()
 	for _, g := range to.coming {
@@ -99,7 +99,7 @@ func (m *maker) arrivals(to *Place, month population.Period) []Event {
 	if m.o.Clean || len(m.Places) < 2 {
 		return c.out
 	}
-	for range m.d.poisson(float64(c.Persons()) / 1000 * 0.4 / 12) {
+	for range m.d.poisson(float64(c.PersonCount()) / 1000 * 0.4 / 12) {
 		from := m.neighbour(to)
 		if p := from.c.find(m.d, func(p *person) bool {
 			return p.age(c.today) >= 19 && p.age(c.today) < 40 && p.been == nil && p.since < c.today-28
@@ -111,7 +111,7 @@ func (m *maker) arrivals(to *Place, month population.Period) []Event {
 }
 
 // arrive registers a group of persons from another commune in a new household.
-func (m *maker) arrive(to *Place, g party) {
+func (m *maker) arrive(to *ProvinceCommune, g party) {
 	c, day := to.c, min(g.day, to.c.today)
 	a, date := c.areas[m.d.IntN(len(c.areas))], population.DateOfDays(day)
 	c.begin()
@@ -143,7 +143,7 @@ func (m *maker) arrive(to *Place, g party) {
 
 // retype applies to p the omissions and typos of the clerk who registers the arrival, and returns the
 // resulting TruthKind.
-func (m *maker) retype(c *Commune, p *person, kind CaseKind) CaseKind {
+func (m *maker) retype(c *Commune, p *person, kind TruthKind) TruthKind {
 	if kind == MoverSlip {
 		return kind
 	}

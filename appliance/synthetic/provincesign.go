@@ -10,7 +10,7 @@ import (
 
 // SignReport computes and signs the report of month a.Sign and returns its entries. book must reflect
 // all earlier commands. There are no entries for a month before the oldest report layout.
-func (a Command) Signed(book *register.View) ([]population.Entry, error) {
+func (a Command) SignReport(book *register.View) ([]population.Entry, error) {
 	r, err := report.Compute(book, report.Options{From: a.Sign})
 	if errors.Is(err, report.ErrLayout) {
 		return nil, nil

@@ -8,50 +8,50 @@ import (
 )
 
 // TruthKind says which kind of move, duplicate or namesake a [GroundTruth] describes.
-type CaseKind string
+type TruthKind string
 
 // The values of TruthKind. A is the commune that the person left or was first registered in, and B is
 // the other commune.
 const (
-	MoverSlip     CaseKind = "mover_slip"      // moved with a handover slip and kept the id
-	MoverNumber   CaseKind = "mover_number"    // re-entered with the same personal number
-	MoverNoNumber CaseKind = "mover_no_number" // re-entered without any number
-	MoverMistyped CaseKind = "mover_mistyped"  // re-entered with an error in the name, date of birth or number
-	DepartureOnly CaseKind = "departure_only"  // the departure names B, which recorded no arrival; B.Person is 0
-	ArrivalOnly   CaseKind = "arrival_only"    // the arrival names A, which recorded no departure
-	OutOfProvince CaseKind = "out_of_province" // there is no B
+	MoverSlip     TruthKind = "mover_slip"      // moved with a handover slip and kept the id
+	MoverNumber   TruthKind = "mover_number"    // re-entered with the same personal number
+	MoverNoNumber TruthKind = "mover_no_number" // re-entered without any number
+	MoverMistyped TruthKind = "mover_mistyped"  // re-entered with an error in the name, date of birth or number
+	DepartureOnly TruthKind = "departure_only"  // the departure names B, which recorded no arrival; B.Person is 0
+	ArrivalOnly   TruthKind = "arrival_only"    // the arrival names A, which recorded no departure
+	OutOfProvince TruthKind = "out_of_province" // there is no B
 
-	DuplicateNumber   CaseKind = "double_number"    // in both registers with the same number
-	DuplicateNoNumber CaseKind = "double_no_number" // B has only the name and date of birth
-	DuplicateMistyped CaseKind = "double_mistyped"  // B has a wrong tone and a wrong digit
-	DuplicateFamily   CaseKind = "double_family"    // B has the whole household, without numbers
+	DuplicateNumber   TruthKind = "double_number"    // in both registers with the same number
+	DuplicateNoNumber TruthKind = "double_no_number" // B has only the name and date of birth
+	DuplicateMistyped TruthKind = "double_mistyped"  // B has a wrong tone and a wrong digit
+	DuplicateFamily   TruthKind = "double_family"    // B has the whole household, without numbers
 
-	Namesake      CaseKind = "namesake"       // two persons with the same name, sex and date of birth, and different numbers
-	NamesakeChild CaseKind = "namesake_child" // like Namesake, but without numbers and with different mothers
+	Namesake      TruthKind = "namesake"       // two persons with the same name, sex and date of birth, and different numbers
+	NamesakeChild TruthKind = "namesake_child" // like Namesake, but without numbers and with different mothers
 )
 
 // PersonRef identifies a person in one station's register.
-type RecordRef struct {
+type PersonRef struct {
 	Station uint32
 	Person  population.ID
 }
 
-// Case is the ground truth about a mover, a duplicate or a pair of namesakes across two communes.
-type Case struct {
-	Kind CaseKind
-	A, B RecordRef
+// GroundTruth is the ground truth about a mover, a duplicate or a pair of namesakes across two communes.
+type GroundTruth struct {
+	Kind TruthKind
+	A, B PersonRef
 	Over bool // both records were active at once, and one has since left
 }
 
 // pendingCase is a GroundTruth whose persons have no ids yet.
 type pendingCase struct {
-	kind     CaseKind
-	from, to *Place
+	kind     TruthKind
+	from, to *ProvinceCommune
 	a, b     *person
 }
 
 func (m *maker) resolveCases() {
-	side := func(at *Place, p *person) (s RecordRef) {
+	side := func(at *ProvinceCommune, p *person) (s PersonRef) {
 		if at != nil {
 			s.Station = at.Station
 		}
@@ -62,7 +62,7 @@ func (m *maker) resolveCases() {
 	}
 	for _, t := range m.cases {
 		both := t.b != nil && t.b.extra
-		m.Truth = append(m.Truth, Case{t.kind, side(t.from, t.a), side(t.to, t.b), both && (t.a.house == nil || t.b.house == nil)})
+		m.Truth = append(m.Truth, GroundTruth{t.kind, side(t.from, t.a), side(t.to, t.b), both && (t.a.house == nil || t.b.house == nil)})
 	}
 }
 
@@ -71,7 +71,7 @@ func (m *maker) resolveCases() {
 func (m *maker) plantDuplicates() {
 	for _, from := range m.Places {
 		for i := range max(from.c.opt.Persons/1500, 1) {
-			for _, kind := range []CaseKind{DuplicateNumber, DuplicateNoNumber, DuplicateMistyped, Namesake} {
+			for _, kind := range []TruthKind{DuplicateNumber, DuplicateNoNumber, DuplicateMistyped, Namesake} {
 				m.plantDuplicate(kind, from, m.neighbour(from))
 			}
 			m.plantChildren(from, m.neighbour(from))
@@ -83,7 +83,7 @@ func (m *maker) plantDuplicates() {
 }
 
 // drawPerson picks a random person who satisfies ok from a commune under construction, or returns nil.
-func (m *maker) drawPerson(at *Place, ok func(*person) bool) *person {
+func (m *maker) drawPerson(at *ProvinceCommune, ok func(*person) bool) *person {
 	h := at.c.findHouse(m.d, func(h *house) bool {
 		return !slices.ContainsFunc(h.members, isExtra) && slices.ContainsFunc(h.members, ok)
 	})
@@ -99,12 +99,12 @@ func (m *maker) drawPerson(at *Place, ok func(*person) bool) *person {
 
 func isExtra(p *person) bool { return p.extra }
 
-func (m *maker) twice(kind CaseKind, from, to *Place, a, b *person) {
+func (m *maker) twice(kind TruthKind, from, to *ProvinceCommune, a, b *person) {
 	a.extra, b.extra = true, true
 	m.cases = append(m.cases, pendingCase{kind, from, to, a, b})
 }
 
-func (m *maker) plantDuplicate(kind CaseKind, from, to *Place) {
+func (m *maker) plantDuplicate(kind TruthKind, from, to *ProvinceCommune) {
 	a := m.drawPerson(from, func(p *person) bool { return p.Number != "" && p.Born.Exact() && p.age(from.c.start) > 1 })
 	host := m.drawPerson(to, func(*person) bool { return true })
 	if a == nil || host == nil {
@@ -125,7 +125,7 @@ func (m *maker) plantDuplicate(kind CaseKind, from, to *Place) {
 }
 
 // plantChildren gives a child the name and birthday of a child of the same age in another commune.
-func (m *maker) plantChildren(from, to *Place) {
+func (m *maker) plantChildren(from, to *ProvinceCommune) {
 	child := func(p *person) bool {
 		age := p.age(from.c.start)
 		return p.Number == "" && p.mother != nil && age > 1 && age < 14
@@ -140,7 +140,7 @@ func (m *maker) plantChildren(from, to *Place) {
 	}
 }
 
-func (m *maker) plantFamily(from, to *Place) {
+func (m *maker) plantFamily(from, to *ProvinceCommune) {
 	one := m.drawPerson(from, func(p *person) bool { return len(p.house.members) >= 3 && len(p.house.members) <= 5 })
 	if one == nil {
 		return

@@ -18,7 +18,7 @@ func TestCommunePassesRulesLong(t *testing.T) {
 	}
 	for seed := range int64(12) {
 		for name, f := range flavours() {
-			for _, e := range []synthetic.ErrorRates{{}, synthetic.PublishedRates()} {
+			for _, e := range []synthetic.ErrorRates{{}, synthetic.TypicalErrorRates()} {
 				t.Run(fmt.Sprintf("%s %d %v", name, seed, e != synthetic.ErrorRates{}), func(t *testing.T) { // a subtest, so that its register is closed when it ends
 					t.Parallel()
 					newClerk(t).keep(synthetic.Options{Seed: seed, Persons: 3000, Flavour: f, Errors: e}, 120)

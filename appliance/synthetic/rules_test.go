@@ -61,7 +61,7 @@ func (c *clerk) commit() {
 func (c *clerk) write(day population.Date, e population.Entry) []rules.Finding {
 	c.t.Helper()
 	c.seq++
-	x := rules.Examine(c.tx.View(), rules.Now{Day: day, Trusted: true}, e)
+	x := rules.Validate(c.tx.View(), rules.StationDate{Day: day, Trusted: true}, e)
 	kind, version, body, err := population.EncodeBody(1, e)
 	if err != nil {
 		c.t.Fatalf("%v: %v", e.Kind(), err)
@@ -71,7 +71,7 @@ func (c *clerk) write(day population.Date, e population.Entry) []rules.Finding {
 	if err != nil || out.Reason != register.Folded {
 		c.t.Fatalf("%v: %v, %v", e.Kind(), out.Reason, err)
 	}
-	fs := x.After(c.tx.View(), c.seq)
+	fs := x.Finish(c.tx.View(), c.seq)
 	if err := c.tx.Err(); err != nil {
 		c.t.Fatal(err)
 	}
@@ -102,7 +102,7 @@ func (c *clerk) keep(o synthetic.Options, months int) *synthetic.Commune {
 			}
 		}
 	}
-	for _, e := range com.Setup() {
+	for _, e := range com.SetupEntries() {
 		report(start, e)
 	}
 	for _, h := range com.Households {
@@ -110,14 +110,14 @@ func (c *clerk) keep(o synthetic.Options, months int) *synthetic.Commune {
 	}
 	level2 := len(register.Kinds()) > int(population.KindPeriodClosed)
 	if level2 {
-		for _, e := range com.Methods() {
+		for _, e := range com.ContraceptionEntries() {
 			report(start, e)
 		}
 	}
 	for i, p := 0, population.PeriodOf(start); i < months; i, p = i+1, p.Next() {
-		month := com.Month(p)
+		month := com.GenerateMonth(p)
 		if level2 {
-			month = append(month, com.Health(p)...)
+			month = append(month, com.HealthEvents(p)...)
 		}
 		for _, e := range month {
 			report(e.Day, e.Entry)
@@ -153,7 +153,7 @@ func TestCommunePassesRules(t *testing.T) {
 	})
 	t.Run("errors", func(t *testing.T) {
 		c := newClerk(t)
-		c.keep(synthetic.Options{Seed: 82, Persons: 1500, Errors: synthetic.PublishedRates()}, 18)
+		c.keep(synthetic.Options{Seed: 82, Persons: 1500, Errors: synthetic.TypicalErrorRates()}, 18)
 		t.Log(c.seen)
 		for _, rule := range []string{"N07 hard=false", "X01 hard=false"} {
 			if c.seen[rule] == 0 {

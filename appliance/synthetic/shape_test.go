@@ -19,7 +19,7 @@ func TestAgesAndSexesFollowTheProjection(t *testing.T) {
 		c := synthetic.New(synthetic.Options{Seed: 7, Persons: 20_000, Flavour: f})
 		var got, want [17][2]float64
 		sum := 0.0
-		for l := range c.People() {
+		for l := range c.Residents() {
 			least, most := l.Facts.Born.AgeOn(c.Options().Start)
 			got[min((least+most)/10, 16)][l.Facts.Sex-population.Male]++
 		}
@@ -56,7 +56,7 @@ func TestSurnamesFollowTheList(t *testing.T) {
 	rows := testfiles.SharedCSV(t, "surnames_uit.csv")
 	c := synthetic.New(synthetic.Options{Seed: 8, Persons: 20_000, Flavour: synthetic.DongNai})
 	got, all := make(map[string]float64), 0.0
-	for l := range c.People() {
+	for l := range c.Residents() {
 		if l.Facts.Ethnicity == 1 {
 			got[strings.Fields(l.Facts.Name)[0]]++
 			all++

@@ -7,7 +7,7 @@ import "tramxa/appliance/population"
 // 2019, old borders.
 type pyramid [17][2]int // men, women
 
-func pyramidOf(f Flavour) pyramid {
+func pyramidOf(f Region) pyramid {
 	switch f {
 	case ThaiBinh:
 		return pyramid{
@@ -48,7 +48,7 @@ type rates struct {
 	using                                                     int     // users of a method in 100 couples
 }
 
-func ratesOf(f Flavour) rates {
+func ratesOf(f Region) rates {
 	r := rates{births: 18.9, deaths: 6.6, marriages: 12, divorces: 0.7, arrivals: 11, departures: 13,
 		moves: 4, changes: 12, splits: 1.5, joins: 0.6, houses: 1.2, srb: 1130, screened: screened, using: using}
 	switch f {
@@ -68,7 +68,7 @@ type share struct {
 
 // mixOf returns the shares of a region's largest ethnic groups (census of 1 April 2019). Đồng Nai
 // includes the Xtiêng of the former Bình Phước.
-func mixOf(f Flavour) []share {
+func mixOf(f Region) []share {
 	switch f {
 	case ThaiBinh:
 		return []share{{kinh, 9981}, {tay, 7}, {thai, 6}, {muong, 6}}
@@ -113,7 +113,7 @@ func highland(g population.Code) bool {
 
 // householdMean returns the target household size in hundredths of a person. It is 3.5
 // nationally, about 4.1 in Gia Lai, and lower in the aging delta.
-func householdMean(f Flavour, g population.Code) int {
+func householdMean(f Region, g population.Code) int {
 	switch {
 	case highland(g):
 		return 455

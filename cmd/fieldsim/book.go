@@ -24,7 +24,7 @@ func bookCommand(stdout io.Writer) *cobra.Command {
 	return cli.Run(cmd, func(_ context.Context, _ []string) error {
 		o := synthetic.Options{Seed: *seed, Persons: *persons, Unit: uint32(*unit)}
 		if *errors {
-			o.Errors = synthetic.PublishedRates()
+			o.Errors = synthetic.TypicalErrorRates()
 		}
 		c := synthetic.New(o)
 		write := func(w io.Writer) error {

@@ -16,8 +16,8 @@ type sender struct {
 	box   *outbox
 	hub   string
 	dial  *link.Dialer
-	pace  spoke.Schedule // zero sends records without delay
-	files spoke.Files    // may be nil
+	pace  spoke.Schedule       // zero sends records without delay
+	files spoke.FileReplicator // may be nil
 	sp    *spoke.Spoke
 	stop  func()
 }
@@ -52,7 +52,7 @@ func (s *sender) primeSession(ctx context.Context) error {
 	conn, err := s.dial.Dial(ctx, s.hub, link.Hello{
 		ProtocolMin: link.ProtocolMin, ProtocolMax: link.ProtocolMax, Station: origin.Station, Epoch: origin.Epoch,
 		Install: [16]byte{1}, Boot: [8]byte{1}, Metered: true, Clock: time.Now().Unix(), App: "1.0.0",
-		Heads: []link.Head{{Lane: journal.LaneRegister, Seq: seq, Hash: link.Prefix(hash)}},
+		Heads: []link.Head{{Lane: journal.LaneRegister, Seq: seq, Hash: link.HashPrefixOf(hash)}},
 	})
 	if err == nil {
 		conn.Close()

@@ -91,7 +91,7 @@ func oneDay(t *testing.T, saved func(int) time.Time) []workload {
 		t.Fatal(err)
 	}
 	day := workload{name: "b"}
-	for i, e := range c.Month(population.PeriodOf(c.Options().Start))[:10] {
+	for i, e := range c.GenerateMonth(population.PeriodOf(c.Options().Start))[:10] {
 		m.at = saved(i)
 		if err := m.add(&day, e.Entry); err != nil {
 			t.Fatal(err)

@@ -105,7 +105,7 @@ func (c *deployment) initDirs(ctx context.Context, seed int64, persons int) erro
 		return err
 	}
 	for p := population.PeriodOf(first); p < population.PeriodOf(population.DateOf(time.Now())); p = p.Next() {
-		c.acts = append(c.acts, acts(commune.Month(p))...)
+		c.acts = append(c.acts, acts(commune.GenerateMonth(p))...)
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ func dictionaryCommand() *cobra.Command {
 		}
 		var all workload
 		for seed := range int64(dictionaryCommunes) {
-			w, err := sample(1_000+seed, synthetic.Flavour(seed%3))
+			w, err := sample(1_000+seed, synthetic.Region(seed%3))
 			if err != nil {
 				return err
 			}
@@ -45,8 +45,8 @@ const (
 )
 
 // sample returns a few records of each kind that a station commonly writes.
-func sample(seed int64, flavour synthetic.Flavour) (workload, error) {
-	c := synthetic.New(synthetic.Options{Seed: seed, Persons: 4000, Flavour: flavour, Mint: 1, Errors: synthetic.PublishedRates()})
+func sample(seed int64, flavour synthetic.Region) (workload, error) {
+	c := synthetic.New(synthetic.Options{Seed: seed, Persons: 4000, Flavour: flavour, Mint: 1, Errors: synthetic.TypicalErrorRates()})
 	m := &recordBuilder{mint: c.Options().Mint, at: time.Date(2026, 1, 5+int(seed%20), 8, 0, 0, 0, time.UTC)}
 	var w workload
 	for _, a := range c.Areas[:2] {

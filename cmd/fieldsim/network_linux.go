@@ -25,11 +25,11 @@ func (s shaped) dial(ctx context.Context, network, addr string) (net.Conn, error
 	return s.Station.Dial(ctx, network, addr)
 }
 
-func (s shaped) count() badline.Count { return s.Count() }
+func (s shaped) count() badline.Count { return s.Traffic() }
 func (s shaped) close()               { s.Close() }
 
 func (s shaped) quiet() {
-	for before := (badline.Count{}); before != s.Count(); time.Sleep(time.Second) {
-		before = s.Count()
+	for before := (badline.Count{}); before != s.Traffic(); time.Sleep(time.Second) {
+		before = s.Traffic()
 	}
 }

@@ -40,7 +40,7 @@ func newOffice(t *testing.T, metered bool) *office {
 	var err error
 	o.slips, err = slip.Open(slip.Options{Dir: dir, Key: key, Ledger: inv})
 	o.check(err)
-	o.mirror, err = mirror.New(mirror.Options{Key: key, Store: mirror.InventoryStore(inv, dir), AccessLog: o, StateFile: filepath.Join(dir, mirror.StateName),
+	o.mirror, err = mirror.New(mirror.Options{Key: key, Store: mirror.InventoryStore(inv, dir), AccessLog: o, StateFile: filepath.Join(dir, mirror.StateFileName),
 		Metered: func() bool { return metered }, SendAt: station.FileSchedule(61, metered, clock.New(clock.Options{})), Now: time.Now})
 	o.check(err)
 	return o

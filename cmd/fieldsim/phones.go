@@ -47,6 +47,6 @@ func phonesNodeCommand(stdout io.Writer) *cobra.Command {
 	cmd, _ := cli.New(nodeCommand+" DIR SITE", "Run a hub node for 'fieldsim phones'")
 	cmd.Hidden = true
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
-		return phones.Node(ctx, args[0], args[1], os.Stdin, stdout)
+		return phones.RunNode(ctx, args[0], args[1], os.Stdin, stdout)
 	})
 }

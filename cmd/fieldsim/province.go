@@ -53,7 +53,7 @@ func newProvince(works []workload) (*province, error) {
 	if p.reg, err = identity.NewRegistration(g, p.secret); err != nil {
 		return nil, err
 	}
-	return p, p.write(journal.Base(g, journal.LaneRegister))
+	return p, p.write(journal.InitialChainHash(g, journal.LaneRegister))
 }
 
 // write builds the journal and its batches from the workloads.
@@ -68,7 +68,7 @@ func (p *province) write(base journal.Hash) error {
 	}
 	for done := 0; done < len(p.records); {
 		src := batch.Source{Origin: origin, Secret: p.secret, PreHash: p.hashes[done], Records: p.records[done:p.workEnd(done)]}
-		b, n, err := batch.Cut(src, p.key, batch.Limits{})
+		b, n, err := batch.EncodePrefix(src, p.key, batch.Limits{})
 		if err != nil {
 			return err
 		}
@@ -95,14 +95,14 @@ func (p *province) openHub(r network, has journal.Seq) (addr string, stop func()
 		return "", nil, err
 	}
 	for _, b := range p.batches {
-		if h, err := batch.Peek(b); err != nil || h.Last > has {
+		if h, err := batch.PeekHeader(b); err != nil || h.Last > has {
 			break
 		}
 		if v, err := intake.Submit(context.Background(), b); err != nil || v.Kind != link.ResultAccepted {
 			return "", nil, &verdictError{v}
 		}
 	}
-	hub, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(p.node, intake.Known), Intake: intake})
+	hub, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(p.node, intake.IsStationKey), Intake: intake})
 	if err != nil {
 		return "", nil, err
 	}

@@ -134,7 +134,7 @@ func linksOf(name string) ([]condition, error) {
 	case "2g":
 		return []condition{{name, badline.TwoG}}, nil
 	case "cut":
-		return []condition{{name, badline.TwoG.Cut(false)}, {name, badline.TwoG.Cut(true)}}, nil
+		return []condition{{name, badline.TwoG.WithOutages(false)}, {name, badline.TwoG.WithOutages(true)}}, nil
 	}
 	return nil, fmt.Errorf("unknown link %q", name)
 }

@@ -77,7 +77,7 @@ func BenchmarkBatch(b *testing.B) {
 	}
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	for _, w := range works {
-		enc, n, err := batch.Cut(batch.Source{Origin: origin, Records: w.records}, key, batch.Limits{})
+		enc, n, err := batch.EncodePrefix(batch.Source{Origin: origin, Records: w.records}, key, batch.Limits{})
 		if err != nil {
 			b.Fatal(err)
 		}

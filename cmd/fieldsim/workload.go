@@ -61,7 +61,7 @@ func (m *recordBuilder) firstSync(c *synthetic.Commune) (workload, error) {
 			return w, err
 		}
 	}
-	begun := population.OperationBegun{What: "import", Source: "so-A0.csv", Digest: make([]byte, 32), Rows: uint32(c.Persons())}
+	begun := population.OperationBegun{What: "import", Source: "so-A0.csv", Digest: make([]byte, 32), Rows: uint32(c.PersonCount())}
 	if err := m.add(&w, begun); err != nil {
 		return w, err
 	}
@@ -84,7 +84,7 @@ func (m *recordBuilder) changes(name string, c *synthetic.Commune, period *popul
 	w := workload{name: name}
 	for len(w.records) < n {
 		if len(*left) == 0 {
-			*left = c.Month(*period)
+			*left = c.GenerateMonth(*period)
 			*period = period.Next()
 			continue
 		}
@@ -103,8 +103,8 @@ func (m *recordBuilder) changes(name string, c *synthetic.Commune, period *popul
 
 // newWorkloads returns the workloads of one synthetic commune: a is the first sync, b a day of
 // 10 changes, and c a month of 300.
-func newWorkloads(seed int64, flavour synthetic.Flavour, persons int) (all []workload, err error) {
-	c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Flavour: flavour, Errors: synthetic.PublishedRates()})
+func newWorkloads(seed int64, flavour synthetic.Region, persons int) (all []workload, err error) {
+	c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Flavour: flavour, Errors: synthetic.TypicalErrorRates()})
 	m := &recordBuilder{mint: c.Options().Mint, at: time.Date(2026, 1, 5, 8, 0, 0, 0, time.UTC)}
 	a, err := m.firstSync(c)
 	if err != nil {

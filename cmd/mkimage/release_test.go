@@ -87,7 +87,7 @@ var theKeys = sync.OnceValues(func() (string, error) {
 })
 
 func TestMain(m *testing.M) {
-	sealKey = (*update.PrivateKey).SealCheaply
+	sealKey = (*update.PrivateKey).SealForTest
 	code := m.Run()
 	if keysMade != "" {
 		_ = os.RemoveAll(keysMade)

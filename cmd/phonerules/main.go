@@ -19,7 +19,7 @@ import (
 )
 
 func main() {
-	var phone *phonecheck.Phone
+	var phone *phonecheck.Validator
 	answer := func(what string, args []js.Value) (out []byte, err error) {
 		switch {
 		case what == "load" && len(args) == 2:
@@ -30,7 +30,7 @@ func main() {
 		case what == "judge" && len(args) == 1:
 			return phone.Validate([]byte(args[0].String()))
 		case what == "examine" && len(args) == 1:
-			return phone.Examine([]byte(args[0].String()))
+			return phone.CheckEntry([]byte(args[0].String()))
 		}
 		return nil, errors.New("unknown operation or wrong number of arguments: " + what)
 	}

@@ -16,7 +16,7 @@ import (
 // runActive replaces this process with the binary that the service runs, if this binary came from the
 // installation package and has since been updated. It returns only if this binary must run the command.
 func runActive(args []string, stderr io.Writer) {
-	if _, supervised := os.LookupEnv(update.EnvLevel); supervised || !update.Released() || staysWithLauncher(args) {
+	if _, supervised := os.LookupEnv(update.EnvLevel); supervised || !update.IsReleaseBuild() || staysWithLauncher(args) {
 		return
 	}
 	self, err := os.Executable()
@@ -31,7 +31,7 @@ func runActive(args []string, stderr io.Writer) {
 		} else if noCache != nil {
 			continue
 		}
-		program, err := update.Active(base.App(), self, cache)
+		program, err := update.NewerBinary(base.App(), self, cache)
 		if program != "" {
 			err = execProgram(program, args)
 		}

@@ -38,12 +38,12 @@ func backupCommand(std cliout.Stdio) *cobra.Command {
 	code := f.Bool("code", false, "read the recovery code from standard input and decrypt the keys in the backup with it")
 	number := f.Int("copy", 0, "number of the backup (default: the newest)")
 	asJSON := jsonFlag(f)
-	cli.FlagsOf(f, "verify", "key", "code", "copy")
-	cli.Sub(cmd, "verify FROM", "Verify a backup by restoring it to a temporary folder",
+	cli.LimitFlagsTo(f, "verify", "key", "code", "copy")
+	cli.AddSubcommand(cmd, "verify FROM", "Verify a backup by restoring it to a temporary folder",
 		"/media/usb/backup --dir station", func(ctx context.Context, args []string) error {
 			return verifyBackup(ctx, args[0], *number, restoresource.KeySource{File: *key, Code: *code, Dir: *dir, In: std.In}, *asJSON, std)
 		})
-	cli.Sub(cmd, "code", "Create a new recovery code for the station's keys and print it once",
+	cli.AddSubcommand(cmd, "code", "Create a new recovery code for the station's keys and print it once",
 		"--dir station", func(_ context.Context, _ []string) error {
 			return runNewCode(*dir, *asJSON, std)
 		})
@@ -124,7 +124,7 @@ func runNewCode(dir string, asJSON bool, std cliout.Stdio) error {
 
 // verifyBackup verifies a backup by restoring it to a temporary folder.
 func verifyBackup(ctx context.Context, from string, number int, want restoresource.KeySource, asJSON bool, std cliout.Stdio) error {
-	found, err := restoresource.Find(from, number)
+	found, err := restoresource.FindBackup(from, number)
 	if err != nil {
 		return err
 	}

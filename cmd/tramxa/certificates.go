@@ -26,7 +26,7 @@ func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("certificates FILE...", "Compare birth and death certificates (XML, ZIP) with the register and record them",
 		"gbt.xml --confirm ready --dir station")
 	dir := dirFlag(f, "station")
-	var q station.VitalRequest
+	var q station.CertificatesRequest
 	confirm := f.String("confirm", "", "certificates to record: ready for all that are ready, or comma-separated IDs (default: none)")
 	f.StringVar(&q.Reason, "reason", "", "with IDs: why the certificates that need review are correct")
 	f.StringVar(&q.As, "as", "", "login of the user who confirms (default: the only user who may write)")
@@ -40,7 +40,7 @@ func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 		if locales[q.Lang] == nil || q.Reason != "" && (*confirm == "" || *confirm == vitalforms.Ready) {
 			return cliout.Usagef("station certificates takes XML or ZIP files; --lang must be vi or en; --reason requires --confirm ID")
 		}
-		words := localui.Words{Locale: locales[q.Lang], Lang: q.Lang}
+		words := localui.Localizer{Locale: locales[q.Lang], Lang: q.Lang}
 		var err1, err2 error
 		q.Papers, err1 = readCertificates(words, args)
 		q.Confirm, err2 = chosenCertificates(q.Papers, *confirm)
@@ -66,7 +66,7 @@ func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func readCertificates(w localui.Words, files []string) (papers []vitalcert.Certificate, _ error) {
+func readCertificates(w localui.Localizer, files []string) (papers []vitalcert.Certificate, _ error) {
 	for _, name := range files {
 		f, err := os.Open(name)
 		if err != nil {
@@ -74,7 +74,7 @@ func readCertificates(w localui.Words, files []string) (papers []vitalcert.Certi
 		}
 		more, err := vitalcert.Read(f)
 		if err = cmp.Or(err, f.Close()); err == nil {
-			papers, err = vitalcert.Add(papers, more)
+			papers, err = vitalcert.Merge(papers, more)
 		}
 		if err != nil {
 			return nil, errors.New(vitalforms.FileErrorText(w, name, err))
@@ -99,7 +99,7 @@ func chosenCertificates(papers []vitalcert.Certificate, confirm string) (all []s
 	return chosen, nil
 }
 
-func showCertificates(out io.Writer, w localui.Words, acts []vitalforms.Proposal) error {
+func showCertificates(out io.Writer, w localui.Localizer, acts []vitalforms.Proposal) error {
 	for _, a := range acts {
 		p, who := a.Paper, a.Paper.Person.Name
 		if p.Kind == vitalcert.Birth {

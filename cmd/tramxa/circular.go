@@ -29,13 +29,13 @@ func hubCircularCommand(std cliout.Stdio) *cobra.Command {
 	ca := f.String("ca", "", "file with the key of the hub's certificate authority")
 	out := f.String("out", "", "signed file to create, such as tt-05-2027"+circular.Extension)
 	by := byFlag(f)
-	cli.FlagsOf(f, "sign", "ca", "out")
-	cli.FlagsOf(f, "publish", "by", "dir")
-	cli.Sub(cmd, "sign FILE", "Sign a circular, given as JSON, so that stations can adopt it",
+	cli.LimitFlagsTo(f, "sign", "ca", "out")
+	cli.LimitFlagsTo(f, "publish", "by", "dir")
+	cli.AddSubcommand(cmd, "sign FILE", "Sign a circular, given as JSON, so that stations can adopt it",
 		"tt.json --ca ca.key --out tt.tramxa-tt", func(_ context.Context, args []string) error {
 			return signCircular(args[0], *ca, *out, *c.asJSON, std)
 		})
-	cli.Sub(cmd, "publish FILE", "Publish a signed circular; each station fetches it within hours",
+	cli.AddSubcommand(cmd, "publish FILE", "Publish a signed circular; each station fetches it within hours",
 		"tt.tramxa-tt --dir hub", func(ctx context.Context, args []string) error {
 			return c.postFile(ctx, "/v1/circulars", url.Values{"by": {by()}}, args[0])
 		})

@@ -40,7 +40,7 @@ func onPC(t *testing.T, base installdir.Base, serial string, done func(n *statio
 	}
 	ctx, stop := context.WithTimeout(t.Context(), testTimeout)
 	talking := make(chan struct{})
-	go func() { defer close(talking); _ = n.Exchange(ctx) }()
+	go func() { defer close(talking); _ = n.RunSync(ctx) }()
 	for !done(n) && ctx.Err() == nil {
 		time.Sleep(10 * time.Millisecond)
 	}
@@ -71,7 +71,7 @@ func TestClonedDiskIsDetected(t *testing.T) {
 	if err := hub.RegisterStation(t.Context(), reg, "Trạm Ia Grai"); err != nil {
 		t.Fatal(err)
 	}
-	head := population.Tidy(population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead})
+	head := population.Normalize(population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead})
 	onPC(t, base, "A1", func(n *station.Node) bool {
 		if n.Status().Head == 0 {
 			if err := n.RecordConfirmed(t.Context(), head); err != nil {
@@ -100,7 +100,7 @@ func TestClonedDiskIsDetected(t *testing.T) {
 	if err1 != nil || err2 != nil || bytes.Equal(a, b) {
 		t.Errorf("both copies have one installation number, %v %v", err1, err2)
 	}
-	area := population.Tidy(population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn Một", Date: population.Date{Year: 2026, Month: 1, Day: 1}})
+	area := population.Normalize(population.AreaDefined{Number: 1, Unit: 23764, Hamlet: "Thôn Một", Date: population.Date{Year: 2026, Month: 1, Day: 1}})
 	written := false
 	if onPC(t, base, "A1", func(n *station.Node) bool {
 		if !written {

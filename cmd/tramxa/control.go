@@ -49,7 +49,7 @@ func hubOpener(dir string) control.Opener {
 		if _, err := config.ReadHub(dir); err != nil {
 			return nil, nil, err
 		}
-		return nil, nil, cliout.Unreachable(fmt.Errorf("no hub node runs in %s", dir), "start it with 'tramxa hub run --dir "+dir+"'")
+		return nil, nil, cliout.UnreachableError(fmt.Errorf("no hub node runs in %s", dir), "start it with 'tramxa hub run --dir "+dir+"'")
 	}
 }
 

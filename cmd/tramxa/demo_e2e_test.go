@@ -142,7 +142,7 @@ func TestDemoToleratesConcurrentEdits(t *testing.T) {
 		}
 	}()
 	ended := make(chan error, 1)
-	go func() { ended <- d.Play(ctx) }()
+	go func() { ended <- d.PlayMonth(ctx) }()
 	for !strings.Contains(says.String(), "the month is over") {
 		select {
 		case err := <-ended:

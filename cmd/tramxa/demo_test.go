@@ -48,7 +48,7 @@ func seedWhere(t *testing.T, persons int, wanted func([][]population.Entry) bool
 	this := population.MonthPeriod(now.Year(), int(now.Month()))
 	happens := func(p population.Period) bool {
 		c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Start: p.First(), Mint: demo.StationNumber, Unit: 23764})
-		return wanted(demo.Commands(c.Month(p)))
+		return wanted(demo.GroupByCommand(c.GenerateMonth(p)))
 	}
 	for seed = 1; !happens(this-1) || !happens(this); seed++ {
 		if seed == 100 {

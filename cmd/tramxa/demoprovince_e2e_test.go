@@ -100,7 +100,7 @@ func (p *provinceVisit) listed(list string, id population.ID, n int) {
 		var a hubnode.MoversResponse
 		run(p.t.Context(), []string{"hub", "movers", "--dir", filepath.Join(p.Options.Dir, "hub", "n1"), "--list", list, "--json"}, cliout.Stdio{Out: &out, Err: &out})
 		err := json.Unmarshal(out.Bytes(), &a)
-		if err == nil && a.Cases != nil && len(slices.DeleteFunc(a.Cases, func(c movers.NamedCase) bool { return c.From.Person != id })) == n {
+		if err == nil && a.Cases != nil && len(slices.DeleteFunc(a.Cases, func(c movers.DetailedCase) bool { return c.From.Person != id })) == n {
 			return
 		}
 		if time.Now().After(end) {
@@ -119,9 +119,9 @@ func TestFamilyHandover(t *testing.T) {
 		return population.Member{Relation: relation, Facts: f}
 	}
 	ids := p.write(0, population.HouseholdOpened{Type: population.KindFamily, Area: area, Number: population.HouseholdNumber{Number: 900}, Date: before, Members: []population.Member{
-		member(population.RelHead, "Lò Văn Thử", population.Male, 33, population.Facts{Marital: population.Married, Spouse: registrar.NewID(3)}),
-		member(population.RelSpouse, "Vi Thị Nghiệm", population.Female, 30, population.Facts{Marital: population.Married, Spouse: registrar.NewID(2), Insurance: "6421000111", Education: 4}),
-		member(population.RelChild, "Lò Thị Mẫu", population.Female, 5, population.Facts{Father: registrar.NewID(2), Mother: registrar.NewID(3)})}})
+		member(population.RelHead, "Lò Văn Thử", population.Male, 33, population.Facts{Marital: population.Married, Spouse: registrar.PlaceholderID(3)}),
+		member(population.RelSpouse, "Vi Thị Nghiệm", population.Female, 30, population.Facts{Marital: population.Married, Spouse: registrar.PlaceholderID(2), Insurance: "6421000111", Education: 4}),
+		member(population.RelChild, "Lò Thị Mẫu", population.Female, 5, population.Facts{Father: registrar.PlaceholderID(2), Mother: registrar.PlaceholderID(3)})}})
 	family, wife := ids[1:], ids[2]
 	p.write(0, population.PregnancyEnded{Person: wife, Date: before.AddDays(1), Outcome: 2})
 	p.write(0, population.ContraceptionStarted{Person: wife, Date: before.AddDays(9), Method: 1, How: 1})
@@ -146,7 +146,7 @@ func TestFamilyHandover(t *testing.T) {
 					t.Fatalf("%+v arrived as %+v", was, is)
 				}
 			}
-			health := v.Live(population.Ref{Type: population.TypeHealth, ID: wife})
+			health := v.LiveEntries(population.Ref{Type: population.TypeHealth, ID: wife})
 			if m := v.Health(wife).Method(); len(health) != 1 || m.Method != 1 || m.From != before.AddDays(9) {
 				t.Errorf("the new commune knows %+v", health)
 			}
@@ -180,7 +180,7 @@ func TestFamilyHandover(t *testing.T) {
 	p.listed("doubts", wife, 0)
 
 	var lookers []string
-	p.check(staff.Walk(t.Context(), p.Nodes[0].Hub, staff.Query{Text: second.String(), Persons: true}, func(_ string, e staff.Entry) bool {
+	p.check(staff.WalkAuditLog(t.Context(), p.Nodes[0].Hub, staff.Query{Text: second.String(), Persons: true}, func(_ string, e staff.Entry) bool {
 		lookers = append(lookers, e.Who)
 		return true
 	}))

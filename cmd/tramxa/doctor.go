@@ -83,7 +83,7 @@ func findStation(ctx context.Context, dir string, base installdir.Base, std clio
 	if _, err := os.Stat(filepath.Join(dir, config.FileName)); err == nil {
 		return dir, nil
 	}
-	roots := rescuedialog.FixedRoots(base)
+	roots := rescuedialog.DefaultSearchDirs(base)
 	for _, v := range rescuedialog.RemovableVolumes(ctx) {
 		roots = append(roots, v.Dir)
 	}
@@ -91,7 +91,7 @@ func findStation(ctx context.Context, dir string, base installdir.Base, std clio
 	if err != nil {
 		return "", err
 	}
-	list = rescuedialog.Filter(list, rescue.Station)
+	list = rescuedialog.FilterByKind(list, rescue.Station)
 	if len(list) == 0 {
 		return "", hint.New("no station found on this machine", "connect its disk or USB drive, or give --dir; 'tramxa rescue' searches all disks")
 	}

@@ -57,7 +57,7 @@ type duplicatesTable struct {
 func (t *duplicatesTable) Write(b []byte) (int, error) {
 	var err error
 	t.lines.Add(b, func(line []byte) {
-		var d station.DuplicateLine
+		var d station.DuplicatePair
 		if json.Unmarshal(line, &d) != nil || err != nil {
 			return
 		}

@@ -83,7 +83,7 @@ func TestStopDuringBackup(t *testing.T) {
 	if !held.read.Load() || st.Running {
 		t.Errorf("stopped while a copy is being made: %+v", st)
 	}
-	if best, ok := st.Best(); ok {
+	if best, ok := st.MostCompleteTarget(); ok {
 		t.Errorf("the stop waited until the copy was made: %+v", best)
 	}
 	if err := n.Close(); err != nil {

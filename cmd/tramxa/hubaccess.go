@@ -18,15 +18,15 @@ func hubAccessCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("access", "Review accounts, tokens and other access after a restore")
 	c := newHubCall(f, std)
 	why := f.String("why", "", "reason to record in the audit log")
-	cli.FlagsOf(f, "confirm revoke", "why")
-	cli.Default(cli.Sub(cmd, "list", "List what is suspended or needs review", "--dir hub", func(ctx context.Context, _ []string) error {
+	cli.LimitFlagsTo(f, "confirm revoke", "why")
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List what is suspended or needs review", "--dir hub", func(ctx context.Context, _ []string) error {
 		return callAndPrint(ctx, c, "access/list", nil, showAccess)
 	}))
-	cli.Sub(cmd, "confirm KIND [KEY...]", "Reactivate suspended access, or record a review",
+	cli.AddSubcommand(cmd, "confirm KIND [KEY...]", "Reactivate suspended access, or record a review",
 		"account lan --dir hub", func(ctx context.Context, args []string) error {
 			return callAndPrint(ctx, c, "access/confirm", hubnode.AccessRequest{Kind: access.Kind(args[0]), Keys: args[1:], Why: *why}, showAccess)
 		}).Long = "KIND is account, token or opendata, with keys; or stations, phones, dhis2, alerts or signers, to record their review."
-	cli.Sub(cmd, "revoke KIND [KEY...]", "Revoke a suspended account, token, opendata year or invitation",
+	cli.AddSubcommand(cmd, "revoke KIND [KEY...]", "Revoke a suspended account, token, opendata year or invitation",
 		"account lan --dir hub", func(ctx context.Context, args []string) error {
 			return callAndPrint(ctx, c, "access/revoke", hubnode.AccessRequest{Kind: access.Kind(args[0]), Keys: args[1:], Why: *why}, showAccess)
 		})

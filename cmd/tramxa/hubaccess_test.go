@@ -208,7 +208,7 @@ func withPhone(n *testNode) func(*testNode) {
 	key, err := ecdh.P256().GenerateKey(rand.Reader)
 	noError(t, err)
 	public := [phonemsg.PublicSize]byte(key.PublicKey().Bytes())
-	phone := phonemsg.Phone{Box: phonemsg.BoxID{7}, Seal: public, Sign: public}
+	phone := phonemsg.Phone{Box: phonemsg.MailboxID{7}, Seal: public, Sign: public}
 	noError(t, n.RegisterStation(t.Context(), s.Registration(), "Ia Grai"))
 	noError(t, n.OpenBox(t.Context(), link.Peer{Station: 1, Key: s.Registration().PublicKey}, link.Box{ID: link.BoxID(phone.Box), Access: [32]byte{7}}))
 	return func(m *testNode) {
@@ -260,7 +260,7 @@ func TestRestoreSuspendsANodesOwnAccounts(t *testing.T) {
 	startNodes(t, n).shut()
 	a, err := auth.Open(auth.Options{File: filepath.Join(n.dir, config.AccountsFile), Cheap: true})
 	noError(t, err)
-	noError(t, a.Add(t.Context(), 1, "lan", "matkhau123"))
+	noError(t, a.AddAccount(t.Context(), 1, "lan", "matkhau123"))
 
 	m := n.restoreAs("m1", func() {})
 	m.loginFails("lan", "matkhau123", http.StatusForbidden, "tạm ngưng")

@@ -27,7 +27,7 @@ func hubACMECommand(std cliout.Stdio) *cobra.Command {
 	roots := f.String("roots", "", "PEM file with the root certificates of a private CA's directory")
 	agreed := f.Bool("agree-tos", false, "accept the CA's terms of service")
 	asJSON := jsonFlag(f)
-	cli.FlagsOf(f, "start", "directory", "email", "name", "roots", "agree-tos")
+	cli.LimitFlagsTo(f, "start", "directory", "email", "name", "roots", "agree-tos")
 	withoutFlags := func(name string) cli.Action {
 		return func(ctx context.Context, _ []string) error {
 			if err := onlyFlags(f, name); err != nil {
@@ -36,8 +36,8 @@ func hubACMECommand(std cliout.Stdio) *cobra.Command {
 			return postToHub(ctx, *dir, "/v1/acme/"+name, nil, s, *asJSON, std.Out, showACME)
 		}
 	}
-	cli.Default(cli.Sub(cmd, "status", "Show the certificate; exit with 1 after a failed attempt", "--dir hub", withoutFlags("status")))
-	cli.Sub(cmd, "start", "Obtain a certificate and keep renewing it",
+	cli.SetDefault(cli.AddSubcommand(cmd, "status", "Show the certificate; exit with 1 after a failed attempt", "--dir hub", withoutFlags("status")))
+	cli.AddSubcommand(cmd, "start", "Obtain a certificate and keep renewing it",
 		"--directory https://ca.example/acme/directory --agree-tos --dir hub", func(ctx context.Context, _ []string) error {
 			if s.Directory == "" || !*agreed {
 				return cliout.Usagef("name the CA with --directory URL, read its terms of service and accept them with --agree-tos")
@@ -47,8 +47,8 @@ func hubACMECommand(std cliout.Stdio) *cobra.Command {
 			}
 			return postToHub(ctx, *dir, "/v1/acme/start", nil, s, *asJSON, std.Out, showACME)
 		})
-	cli.Sub(cmd, "renew", "Order a new certificate now", "--dir hub", withoutFlags("renew"))
-	cli.Sub(cmd, "stop", "Stop renewing the certificate", "--dir hub", withoutFlags("stop"))
+	cli.AddSubcommand(cmd, "renew", "Order a new certificate now", "--dir hub", withoutFlags("renew"))
+	cli.AddSubcommand(cmd, "stop", "Stop renewing the certificate", "--dir hub", withoutFlags("stop"))
 	return cmd
 }
 

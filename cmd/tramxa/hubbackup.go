@@ -38,17 +38,17 @@ func hubBackupCommand(std cliout.Stdio) *cobra.Command {
 	ca := f.String("ca", "", "key file of the hub's certificate authority, to include in backups, encrypted; otherwise keep it safe yourself")
 	want := hubKeyFlags(f, std)
 	asJSON := jsonFlag(f)
-	cli.FlagsOf(f, "backup", "to")
-	cli.FlagsOf(f, "code", "ca")
-	cli.FlagsOf(f, "verify", "copy", "key", "code")
+	cli.LimitFlagsTo(f, "backup", "to")
+	cli.LimitFlagsTo(f, "code", "ca")
+	cli.LimitFlagsTo(f, "verify", "copy", "key", "code")
 	errUsage := cliout.Usagef("hub backup takes --to PLACE, 'verify FROM', or 'code'")
-	cli.Sub(cmd, "verify FROM", "Verify a backup again", "/mnt/backup --dir hub", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "verify FROM", "Verify a backup again", "/mnt/backup --dir hub", func(ctx context.Context, args []string) error {
 		if want.dir = *dir; *to != "" || *ca != "" {
 			return errUsage
 		}
 		return verifyHubBackup(ctx, args[0], *want, *asJSON, std)
 	})
-	cli.Sub(cmd, "code", "Create the recovery code for backups and print it once",
+	cli.AddSubcommand(cmd, "code", "Create the recovery code for backups and print it once",
 		"--ca ca.key --dir hub", func(_ context.Context, _ []string) error {
 			if *to != "" {
 				return errUsage

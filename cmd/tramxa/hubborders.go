@@ -28,8 +28,8 @@ func hubBordersCommand(std cliout.Stdio) *cobra.Command {
 	f.Func("station", "`number` of the station whose households are listed, if the commune has several", station.Set)
 	listFile := f.String("list", "", "text or Excel file: a hamlet, an area (3) or a household (3-12) on each line, or columns Địa bàn and Hộ số")
 	preview := f.Bool("preview", false, "show the change and write nothing")
-	cli.FlagsOf(f, "merge split rename", "to", "source", "station", "list", "preview")
-	cli.Default(cli.Sub(cmd, "list", "List the communes on a day, and all changes",
+	cli.LimitFlagsTo(f, "merge split rename", "to", "source", "station", "list", "preview")
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the communes on a day, and all changes",
 		"--on 2026-07-01 --dir hub", func(ctx context.Context, _ []string) error {
 			return queryHub(ctx, c, http.MethodGet, "/v1/borders", showBorders)
 		}))
@@ -44,10 +44,10 @@ func hubBordersCommand(std cliout.Stdio) *cobra.Command {
 			return changeBorders(ctx, c.hubCall, o, *listFile, *preview)
 		}
 	}
-	cli.Sub(cmd, "merge CODE...", "Merge communes", "23764 23767 --to 23764 --on 2026-07-01 --dir hub", change("merge"))
-	cli.Sub(cmd, "split CODE...", "Move the listed households to another commune", "23764 --list ho.xlsx --to 23767 --on 2026-07-01 --dir hub", change("split"))
-	cli.Sub(cmd, "rename CODE...", "Change the name or kind of a commune", "23764 --to '23764 Phường Ia Grai' --on 2026-07-01 --dir hub", change("rename"))
-	cli.Sub(cmd, "remove ID", "Undo a change; 'list' shows its ID", "ID --dir hub", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "merge CODE...", "Merge communes", "23764 23767 --to 23764 --on 2026-07-01 --dir hub", change("merge"))
+	cli.AddSubcommand(cmd, "split CODE...", "Move the listed households to another commune", "23764 --list ho.xlsx --to 23767 --on 2026-07-01 --dir hub", change("split"))
+	cli.AddSubcommand(cmd, "rename CODE...", "Change the name or kind of a commune", "23764 --to '23764 Phường Ia Grai' --on 2026-07-01 --dir hub", change("rename"))
+	cli.AddSubcommand(cmd, "remove ID", "Undo a change; 'list' shows its ID", "ID --dir hub", func(ctx context.Context, args []string) error {
 		if *preview {
 			return cliout.Usagef("--preview applies only to merge, split and rename")
 		}
@@ -93,8 +93,8 @@ func readBorderList(name string) (borders.List, error) {
 // borderResult is the output of merge, split and rename.
 type borderResult struct {
 	borders.Change
-	Preview bool                `json:"preview,omitempty"`
-	Review  *tablereader.Review `json:"review,omitempty"` // of the list
+	Preview bool                     `json:"preview,omitempty"`
+	Review  *tablereader.ListSummary `json:"review,omitempty"` // of the list
 }
 
 func (r borderResult) show(w io.Writer) {

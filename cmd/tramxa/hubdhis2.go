@@ -18,24 +18,24 @@ import (
 func hubDHIS2Command(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("dhis2", "Export the communes' reports to DHIS2")
 	c := newHubCall(f, std)
-	var p hubnode.PushRequest
+	var p hubnode.DHIS2PushRequest
 	f.StringVar(&p.Period, "period", "", "2026-03, 2026-Q1 or 2026 (default: last month)")
 	f.StringVar(&p.Address, "to", "", "HTTPS address of DHIS2 (default: the one used last)")
 	f.BoolVar(&p.DryRun, "dry-run", false, "let DHIS2 validate the values without saving them")
-	cli.FlagsOf(f, "file push", "period")
-	cli.FlagsOf(f, "push", "to", "dry-run")
-	cli.Sub(cmd, "mapping", "Print the table of communes and report rows as CSV",
+	cli.LimitFlagsTo(f, "file push", "period")
+	cli.LimitFlagsTo(f, "push", "to", "dry-run")
+	cli.AddSubcommand(cmd, "mapping", "Print the table of communes and report rows as CSV",
 		"--dir hub > mapping.csv", func(ctx context.Context, _ []string) error {
 			return callAndPrint(ctx, c, "dhis2/mapping", nil, func(w io.Writer, m dhis2.Mapping) error { return m.Write(w, "csv") })
 		})
-	cli.Sub(cmd, "import FILE", "Import that table, filled in with DHIS2 IDs",
+	cli.AddSubcommand(cmd, "import FILE", "Import that table, filled in with DHIS2 IDs",
 		"mapping.csv --dir hub", func(ctx context.Context, args []string) error {
 			return importMapping(ctx, c, args[0])
 		})
-	cli.Sub(cmd, "file", "Print a period's dataValueSets", "--period 2026-03 --dir hub", func(ctx context.Context, _ []string) error {
+	cli.AddSubcommand(cmd, "file", "Print a period's dataValueSets", "--period 2026-03 --dir hub", func(ctx context.Context, _ []string) error {
 		return writeValueSet(ctx, c, p.Period, std)
 	})
-	cli.Sub(cmd, "push", "Send a period's dataValueSets; reads a token or user:password from standard input",
+	cli.AddSubcommand(cmd, "push", "Send a period's dataValueSets; reads a token or user:password from standard input",
 		"--to https://dhis2.example --dir hub < token.txt", func(ctx context.Context, _ []string) error {
 			return pushValueSet(ctx, c, p, std)
 		})
@@ -48,7 +48,7 @@ func importMapping(ctx context.Context, c hubCall, name string) error {
 		return err
 	}
 	defer f.Close()
-	file, err := io.ReadAll(io.LimitReader(f, dhis2.MaxFile+1))
+	file, err := io.ReadAll(io.LimitReader(f, dhis2.MaxFileSize+1))
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func writeValueSet(ctx context.Context, c hubCall, period string, std cliout.Std
 	return cliout.WriteJSON(std.Out, set.File)
 }
 
-func pushValueSet(ctx context.Context, c hubCall, p hubnode.PushRequest, std cliout.Stdio) (err error) {
+func pushValueSet(ctx context.Context, c hubCall, p hubnode.DHIS2PushRequest, std cliout.Stdio) (err error) {
 	if !*c.asJSON {
 		fmt.Fprintln(std.Err, "mã truy cập DHIS2 / token or user:password:")
 	}

@@ -27,15 +27,15 @@ func hubFeedCommand(std cliout.Stdio) *cobra.Command {
 	f.BoolVar(&c.Rebuild, "anew", false, "rewrite all rows")
 	f.BoolVar(&c.asJSON, "json", false, jsonUsage)
 	every := f.Duration("every", 15*time.Minute, "interval between passes")
-	cli.FlagsOf(f, "start", "every")
-	cli.FlagsOf(f, "run", "anew")
+	cli.LimitFlagsTo(f, "start", "every")
+	cli.LimitFlagsTo(f, "run", "anew")
 	cmd.PersistentPreRunE = func(*cobra.Command, []string) error { return c.read(*province, *every, std.In) }
-	cli.Default(cli.Sub(cmd, "status", "Show the state; exit with 1 if failing, or held after a restore", "--dir hub", feedAction(&c, "status", showFeed)))
-	cli.Sub(cmd, "start", "Start the feed", "--to - --province 52 --dir hub < url.txt", feedAction(&c, "start", showFeed))
-	cli.Sub(cmd, "stop", "Stop the feed", "--dir hub", feedAction(&c, "stop", showFeed))
-	cli.Sub(cmd, "run", "Run one pass now", "--dir hub", feedAction(&c, "run", showFeedPass))
-	cli.Sub(cmd, "check", "Compare the counts of hub and database; exit with 1 if they differ", "--dir hub", feedAction(&c, "check", showFeedCounts))
-	cli.Sub(cmd, "schema", "Print the SQL that creates the tables", "--province 52", func(context.Context, []string) error { return c.schema() })
+	cli.SetDefault(cli.AddSubcommand(cmd, "status", "Show the state; exit with 1 if failing, or held after a restore", "--dir hub", feedAction(&c, "status", showFeed)))
+	cli.AddSubcommand(cmd, "start", "Start the feed", "--to - --province 52 --dir hub < url.txt", feedAction(&c, "start", showFeed))
+	cli.AddSubcommand(cmd, "stop", "Stop the feed", "--dir hub", feedAction(&c, "stop", showFeed))
+	cli.AddSubcommand(cmd, "run", "Run one pass now", "--dir hub", feedAction(&c, "run", showFeedPass))
+	cli.AddSubcommand(cmd, "check", "Compare the counts of hub and database; exit with 1 if they differ", "--dir hub", feedAction(&c, "check", showFeedCounts))
+	cli.AddSubcommand(cmd, "schema", "Print the SQL that creates the tables", "--province 52", func(context.Context, []string) error { return c.schema() })
 	return cmd
 }
 

@@ -57,7 +57,7 @@ func showFigures(w io.Writer, a hubnode.FiguresResponse) error {
 		if i.Known {
 			value = fmt.Sprintf("%.*f %s", i.Decimals, i.Value, i.Unit.Vi)
 		}
-		if i.Wide() {
+		if i.HasWideInterval() {
 			interval = fmt.Sprintf("%.*f … %.*f", i.Decimals, i.Low, i.Decimals, i.High)
 		}
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", i.Name.Vi, value, interval, i.Name.En)

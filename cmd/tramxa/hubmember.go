@@ -18,18 +18,18 @@ import (
 func hubMemberCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("member", "Add, remove and replace the hub's nodes")
 	c := newHubCall(f, std)
-	cli.Default(cli.Sub(cmd, "list", "List the nodes and their state", "--dir hub", func(ctx context.Context, _ []string) error {
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the nodes and their state", "--dir hub", func(ctx context.Context, _ []string) error {
 		return getFromHub(ctx, c, "/v1/members", showMembers)
 	}))
-	cli.Sub(cmd, "add ID=RAFT,LINK", "Add a running node with an empty disk; it receives the state, then votes",
+	cli.AddSubcommand(cmd, "add ID=RAFT,LINK", "Add a running node with an empty disk; it receives the state, then votes",
 		"n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub", func(ctx context.Context, args []string) error {
 			return addMember(ctx, c, args[0], url.Values{})
 		})
-	cli.Sub(cmd, "remove ID", "Remove a node permanently; refused if the rest would have no majority",
+	cli.AddSubcommand(cmd, "remove ID", "Remove a node permanently; refused if the rest would have no majority",
 		"n3 --dir hub", func(ctx context.Context, args []string) error {
 			return postQuery(ctx, c, "/v1/members", url.Values{"remove": args}, showMemberDone)
 		})
-	cli.Sub(cmd, "replace OLD ID=RAFT,LINK", "Replace a node whose disk is lost",
+	cli.AddSubcommand(cmd, "replace OLD ID=RAFT,LINK", "Replace a node whose disk is lost",
 		"n3 n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub", func(ctx context.Context, args []string) error {
 			return addMember(ctx, c, args[1], url.Values{"remove": {args[0]}})
 		})

@@ -54,17 +54,17 @@ func hubAlertsCommand(std cliout.Stdio) *cobra.Command {
 	to := f.String("to", "", "comma-separated recipients")
 	f.StringVar(&email.User, "user", "", "login at the mail server; the password is read from standard input")
 	f.StringVar(&email.TLS, "tls", "", "starttls, tls or none (default: tls on port 465, none on loopback, otherwise starttls)")
-	cli.FlagsOf(f, "email", "smtp", "from", "to", "user", "tls")
+	cli.LimitFlagsTo(f, "email", "smtp", "from", "to", "user", "tls")
 	cmd.PersistentPreRunE = func(sub *cobra.Command, _ []string) error {
 		if sub.Name() == monitor.EmailChannel {
 			return nil
 		}
 		return onlyFlags(f, "this command")
 	}
-	cli.Default(cli.Sub(cmd, "list", "List alerts and receivers", "--dir hub", func(ctx context.Context, _ []string) error {
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List alerts and receivers", "--dir hub", func(ctx context.Context, _ []string) error {
 		return getFromHub(ctx, c, "/v1/alerts", showAlerts)
 	}))
-	cli.Sub(cmd, "email", "Send alerts by email",
+	cli.AddSubcommand(cmd, "email", "Send alerts by email",
 		"--smtp mail.example:587 --from hub@example.org --to it@example.org --dir hub", func(ctx context.Context, _ []string) error {
 			if email.To = splitList(*to); email.User != "" {
 				var err error
@@ -74,7 +74,7 @@ func hubAlertsCommand(std cliout.Stdio) *cobra.Command {
 			}
 			return postToHub(ctx, *c.dir, "/v1/alerts/receiver", nil, monitor.Receiver{Email: &email}, *c.asJSON, std.Out, showReceivers)
 		})
-	cli.Sub(cmd, "webhook URL", "Post alerts as JSON to URL; - reads the URL from standard input",
+	cli.AddSubcommand(cmd, "webhook URL", "Post alerts as JSON to URL; - reads the URL from standard input",
 		"- --dir hub < url.txt", func(ctx context.Context, args []string) error {
 			if args[0] == "-" {
 				line, _ := readSecret(std.In) // the node rejects an empty URL
@@ -82,17 +82,17 @@ func hubAlertsCommand(std cliout.Stdio) *cobra.Command {
 			}
 			return postToHub(ctx, *c.dir, "/v1/alerts/receiver", nil, monitor.Receiver{Webhook: monitor.Webhook(args[0])}, *c.asJSON, std.Out, showReceivers)
 		})
-	cli.Sub(cmd, "off email|webhook", "Remove a receiver", "webhook --dir hub", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "off email|webhook", "Remove a receiver", "webhook --dir hub", func(ctx context.Context, args []string) error {
 		if args[0] != monitor.EmailChannel && args[0] != monitor.WebhookChannel {
 			return cliout.Usagef("hub alerts off takes email or webhook")
 		}
 		return postToHub(ctx, *c.dir, "/v1/alerts/off", url.Values{"channel": args}, nil, *c.asJSON, std.Out, showReceivers)
 	})
-	cli.Sub(cmd, "test", "Send a test alert from this node; exit with 1 if that fails",
+	cli.AddSubcommand(cmd, "test", "Send a test alert from this node; exit with 1 if that fails",
 		"--dir hub", func(ctx context.Context, _ []string) error {
 			return postToHub(ctx, *c.dir, "/v1/alerts/test", nil, nil, *c.asJSON, std.Out, showAlertTest)
 		})
-	cli.Sub(cmd, "rules", "Print the Prometheus alerting rules", "> tramxa.rules.yml", func(_ context.Context, _ []string) error {
+	cli.AddSubcommand(cmd, "rules", "Print the Prometheus alerting rules", "> tramxa.rules.yml", func(_ context.Context, _ []string) error {
 		return showRules(std.Out, *c.asJSON)
 	})
 	return cmd

@@ -41,7 +41,7 @@ type publicNode struct {
 // startPublicHub starts three nodes. They serve a manually installed certificate.
 func startPublicHub(t *testing.T) (nodes []*publicNode) {
 	dir, free := t.TempDir(), func() string { return replicationtest.FreeAddress(t) }
-	cert, key := browsertest.Certify(t, 90, publicName)
+	cert, key := browsertest.IssueCertificate(t, 90, publicName)
 	noError(t, os.WriteFile(filepath.Join(dir, "site.pem"), append(cert, key...), 0o600))
 	var peers []string
 	for _, id := range []string{"n1", "n2", "n3"} {
@@ -227,7 +227,7 @@ func TestMonitoringOfARealHub(t *testing.T) {
 	n.want(cliout.ExitFailed, "hub", "alerts", "test")
 	said := n.want(cliout.ExitOK, "hub", "alerts", "webhook", webhook.URL+"/secret")
 	checkMetrics(t, n)
-	public := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{ServerName: publicName, RootCAs: browsertest.Roots(t)}}}
+	public := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{ServerName: publicName, RootCAs: browsertest.RootCertPool(t)}}}
 	for _, address := range []string{"https://" + n.https, "http://" + n.page} {
 		if _, body := fetchText(public, address+"/metrics"); strings.Contains(body, "tramxa_hub") {
 			t.Errorf("%s serves the metrics", address)

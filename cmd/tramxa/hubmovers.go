@@ -32,8 +32,8 @@ func hubMoversCommand(std cliout.Stdio) *cobra.Command {
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		switch {
-		case *list != "" && !slices.Contains(movers.Lists(), *list):
-			return cliout.Usagef("--list must be one of %s", strings.Join(movers.Lists(), ", "))
+		case *list != "" && !slices.Contains(movers.ListNames(), *list):
+			return cliout.Usagef("--list must be one of %s", strings.Join(movers.ListNames(), ", "))
 		case *year != 0 && (*list != "" || *year < population.MinYear || *year > population.MaxYear):
 			return cliout.Usagef("--year must be a year such as 2026, and cannot be combined with --list")
 		}

@@ -54,7 +54,7 @@ func (s *hubSite) command(words ...string) string {
 
 // newHubSite creates a node with extra flags and starts it.
 func newHubSite(t *testing.T, flags ...string) *hubSite {
-	s := &hubSite{t: t, dir: t.TempDir(), roots: browsertest.Roots(t)}
+	s := &hubSite{t: t, dir: t.TempDir(), roots: browsertest.RootCertPool(t)}
 	if err := identity.SaveKey(filepath.Join(s.dir, "ca.key"), browsertest.HubKey()); err != nil {
 		t.Fatal(err)
 	}
@@ -183,7 +183,7 @@ func (s *hubSite) inABrowser(home string) {
 				}
 			}
 		}
-		if lines := h.Console(); len(lines) > 0 {
+		if lines := h.ConsoleMessages(); len(lines) > 0 {
 			t.Errorf("the browser complains: %v", lines)
 		}
 	})
@@ -195,7 +195,7 @@ func (s *hubSite) withOwnCertificate(c *http.Client, home, plain string) {
 	cert, key := filepath.Join(s.dir, "fullchain.pem"), filepath.Join(s.dir, "privkey.pem")
 	put := func(days int) {
 		s.t.Helper()
-		certPEM, keyPEM := browsertest.Certify(s.t, days, "tinh.example")
+		certPEM, keyPEM := browsertest.IssueCertificate(s.t, days, "tinh.example")
 		for name, b := range map[string][]byte{cert: certPEM, key: keyPEM} {
 			if err := os.WriteFile(name, b, 0o600); err != nil {
 				s.t.Fatal(err)
@@ -236,7 +236,7 @@ func (s *hubSite) withOwnCertificate(c *http.Client, home, plain string) {
 func phoneFlags(t *testing.T, at, name string) []string {
 	t.Helper()
 	dir := t.TempDir()
-	cert, key := browsertest.Certify(t, 90, "dan.example")
+	cert, key := browsertest.IssueCertificate(t, 90, "dan.example")
 	for name, b := range map[string][]byte{"cert.pem": cert, "key.pem": key} {
 		if err := os.WriteFile(filepath.Join(dir, name), b, 0o600); err != nil {
 			t.Fatal(err)
@@ -287,15 +287,15 @@ func TestStationsReceivePhoneSiteURL(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer pages.Close()
-	if site := p.node.Site(); site != "" {
+	if site := p.node.PhoneSite(); site != "" {
 		t.Errorf("%s before there is one", site)
 	}
 	p.answers(call{command: "hub pages", dir: "tinh", args: phoneFlags(t, p.port(), "dan.example:443")})
-	if site := p.node.Site(); site != "https://dan.example" {
+	if site := p.node.PhoneSite(); site != "https://dan.example" {
 		t.Errorf("stations hear %q", site)
 	}
 	p.answers(call{command: "hub pages", dir: "tinh", args: []string{"--phones", "none"}})
-	if site := p.node.Site(); site != "" {
+	if site := p.node.PhoneSite(); site != "" {
 		t.Errorf("%s after it was taken away", site)
 	}
 }

@@ -22,20 +22,20 @@ func hubReleaseCommand(std cliout.Stdio) *cobra.Command {
 	by := byFlag(f)
 	reason := f.String("reason", "", "reason for stopping a release")
 	insist := f.Bool("insist", false, "publish even if a hub node is unreachable")
-	cli.FlagsOf(f, "publish", "insist")
-	cli.FlagsOf(f, "ring", "reason")
-	cli.FlagsOf(f, "publish ring resume", "by")
-	cli.Default(cli.Sub(cmd, "list", "List the releases and their progress", "--dir hub", func(ctx context.Context, _ []string) error {
+	cli.LimitFlagsTo(f, "publish", "insist")
+	cli.LimitFlagsTo(f, "ring", "reason")
+	cli.LimitFlagsTo(f, "publish ring resume", "by")
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the releases and their progress", "--dir hub", func(ctx context.Context, _ []string) error {
 		return getFromHub(ctx, c, "/v1/releases", showReleases)
 	}))
-	cli.Sub(cmd, "publish BUNDLE", "Upload a release bundle to the hub", "BUNDLE --dir hub", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "publish BUNDLE", "Upload a release bundle to the hub", "BUNDLE --dir hub", func(ctx context.Context, args []string) error {
 		return c.postFile(ctx, "/v1/releases", url.Values{"by": {by()}, "reason": {*reason}, "insist": {strconv.FormatBool(*insist)}}, args[0])
 	})
-	cli.Sub(cmd, "ring NUMBER 1|2|3|stop", "Offer a release to 1% (1), 10% (2) or all (3) of the stations, or stop it",
+	cli.AddSubcommand(cmd, "ring NUMBER 1|2|3|stop", "Offer a release to 1% (1), 10% (2) or all (3) of the stations, or stop it",
 		"12 2 --dir hub", func(ctx context.Context, args []string) error {
 			return c.post(ctx, "/v1/releases/ring", url.Values{"by": {by()}, "reason": {*reason}, "release": {args[0]}, "ring": {args[1]}})
 		})
-	cli.Sub(cmd, "resume NUMBER", "Resume a stopped release", "12 --dir hub", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "resume NUMBER", "Resume a stopped release", "12 --dir hub", func(ctx context.Context, args []string) error {
 		return c.post(ctx, "/v1/releases/ring", url.Values{"by": {by()}, "reason": {*reason}, "release": args, "ring": {"resume"}})
 	})
 	return cmd
@@ -45,7 +45,7 @@ func showReleases(w io.Writer, list []hub.ReleaseStatus) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "release\tversion\tring\tconfirmed\tunder way\trefused\twent back\tparts here\tstate")
 	for _, r := range list {
-		var all fsm.Tally
+		var all fsm.RingTally
 		for _, one := range r.Rings {
 			all.Stations += one.Stations
 			all.Confirmed += one.Confirmed

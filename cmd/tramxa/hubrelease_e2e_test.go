@@ -64,7 +64,7 @@ func TestHubReleaseCommands(t *testing.T) {
 	if have, err := station.Fetch(t.Context(), offer.Parts[0], f, 0); err != nil || have != r.Parts()[0].Size {
 		t.Fatal(have, err)
 	}
-	if err := station.Report(t.Context(), link.Report{Sequence: 9, Stage: update.OutcomeRolledBack, Running: 8, Version: "1.8.2", Reason: "trang không trả lời"}); err != nil {
+	if err := station.Report(t.Context(), link.UpdateReport{Sequence: 9, Stage: update.OutcomeRolledBack, Running: 8, Version: "1.8.2", Reason: "trang không trả lời"}); err != nil {
 		t.Fatal(err)
 	}
 	if got := typed(t, cliout.ExitOK, "hub", "release", "list", "--dir", dir); !strings.Contains(got, "stopped: ring 1: 1 of 1") || !strings.Contains(got, "trang không trả lời") {

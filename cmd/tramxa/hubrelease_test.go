@@ -68,7 +68,7 @@ func signedRelease(t *testing.T, sequence uint64) (bundle string, trust update.T
 }
 
 // loneHub starts a one-node hub with a control port and one registered station.
-func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, client *spoke.Updates) {
+func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, client *spoke.UpdateClient) {
 	t.Helper()
 	dir = t.TempDir()
 	listen := func() net.Listener {
@@ -123,7 +123,7 @@ func loneHub(t *testing.T, trust update.Trust) (dir string, n *hubnode.Node, cli
 	if err != nil {
 		t.Fatal(err)
 	}
-	return dir, n, &spoke.Updates{Dialer: &link.Dialer{TLS: conf}, Addresses: []string{c.Link}, MinBackoff: 10 * time.Millisecond, MaxBackoff: 100 * time.Millisecond}
+	return dir, n, &spoke.UpdateClient{Dialer: &link.Dialer{TLS: conf}, Addresses: []string{c.Link}, MinBackoff: 10 * time.Millisecond, MaxBackoff: 100 * time.Millisecond}
 }
 
 // typed runs a command, checks its exit code and returns its output.
@@ -139,7 +139,7 @@ func typed(t *testing.T, want int, words ...string) string {
 // TestDevelopmentHubPublishesNothing checks that a build without release keys rejects bundles.
 func TestDevelopmentHubPublishesNothing(t *testing.T) {
 	t.Parallel()
-	if update.Released() {
+	if update.IsReleaseBuild() {
 		t.Skip("skipped: this build has release keys")
 	}
 	bundle, _ := signedRelease(t, 9)

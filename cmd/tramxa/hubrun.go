@@ -52,7 +52,7 @@ func hubRunCommand(std cliout.Stdio) *cobra.Command {
 			default:
 				return err
 			}
-			waited := life.Opening(ctx)
+			waited := life.ReportStartup(ctx)
 			select {
 			case <-ctx.Done():
 				waited()
@@ -78,14 +78,14 @@ func runNode(ctx context.Context, dir string, life hubnode.Supervision, out io.W
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	opened := life.Opening(ctx)
+	opened := life.ReportStartup(ctx)
 	n, err := hubnode.Open(ctx, dir, c, hubnode.Tuning{}, log)
 	opened()
 	if err != nil {
 		return explainLost(c.ID, err)
 	}
 	defer n.Shutdown()
-	n.Volume = hubnode.VolumeOf(dir)
+	n.Volume = hubnode.DetectEncryption(dir)
 	again := make(chan struct{}, 1)
 	stopControl, err := control.Serve(dir, control.WithRestart(life.Report, hubnode.Handler(n), again))
 	if err != nil {
@@ -152,7 +152,7 @@ func showHubStatus(w io.Writer, s hubnode.StatusResponse) error {
 		_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
 		err = errors.Join(err, err2)
 	}
-	return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknown(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowBackups(w, s.Copies, time.Now()), hubnode.ShowSites(w, s.Sites),
+	return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknownStations(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowBackups(w, s.Copies, time.Now()), hubnode.ShowSites(w, s.Sites),
 		hubnode.ShowMonitoring(w, s.Monitoring))
 }
 
@@ -160,33 +160,33 @@ func hubStationsCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("stations", "List, register, fence and replace stations")
 	c := newHubCall(f, std)
 	name := f.String("name", "", "name of the station on the board")
-	cli.FlagsOf(f, "add", "name")
-	cli.Default(cli.Sub(cmd, "list", "List the stations, including unregistered ones that tried to connect",
+	cli.LimitFlagsTo(f, "add", "name")
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the stations, including unregistered ones that tried to connect",
 		"--dir hub", func(ctx context.Context, _ []string) error {
 			if err := getFromHub(ctx, c, "/v1/stations", showStations); err != nil || *c.asJSON {
 				return err
 			}
-			return getFromHub(ctx, c, "/v1/stations/unknown", hubnode.ShowUnknown)
+			return getFromHub(ctx, c, "/v1/stations/unknown", hubnode.ShowUnknownStations)
 		}))
-	cli.Sub(cmd, "new", "Allocate a station number, an epoch and a nationally unique mint number",
+	cli.AddSubcommand(cmd, "new", "Allocate a station number, an epoch and a nationally unique mint number",
 		"--dir hub", func(ctx context.Context, _ []string) error {
 			return postQuery(ctx, c, "/v1/numbers", nil, showGranted)
 		})
-	cli.Sub(cmd, "add FILE", "Register a station from its registration file",
+	cli.AddSubcommand(cmd, "add FILE", "Register a station from its registration file",
 		"registration.json --dir hub", func(ctx context.Context, args []string) error {
 			return c.postFile(ctx, "/v1/stations", url.Values{"name": {*name}}, args[0])
 		})
-	cli.Sub(cmd, "fence STATION EPOCH", "Stop accepting records from a station", "7 1 --dir hub", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "fence STATION EPOCH", "Stop accepting records from a station", "7 1 --dir hub", func(ctx context.Context, args []string) error {
 		return c.post(ctx, "/v1/fence", url.Values{"station": {args[0]}, "epoch": {args[1]}})
 	})
-	cli.Sub(cmd, "replace STATION EPOCH", "Let a new disk take a station's place",
+	cli.AddSubcommand(cmd, "replace STATION EPOCH", "Let a new disk take a station's place",
 		"7 1 --dir hub", func(ctx context.Context, args []string) error {
 			return c.post(ctx, "/v1/replace", url.Values{"station": {args[0]}, "epoch": {args[1]}})
 		})
 	return cmd
 }
 
-func showGranted(out io.Writer, g hub.Granted) error {
+func showGranted(out io.Writer, g hub.StationGrant) error {
 	_, err := fmt.Fprintf(out, "station %d, epoch %d, mint number %d: kept for a new station\nhint: type them in its setup, or 'tramxa station init --station %d --mint %d …'; then 'hub stations add' its registration\n",
 		g.Station, g.Epoch, g.Mint, g.Station, g.Mint)
 	return err

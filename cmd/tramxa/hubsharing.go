@@ -36,11 +36,11 @@ func hubTokenCommand(std cliout.Stdio) *cobra.Command {
 	f.BoolVar(&g.Persons, "persons", false, "also give access to the persons on its lists")
 	f.StringVar(&g.Ground, "ground", "", "legal ground for --persons")
 	f.BoolVar(&g.Ethnicity, "ethnicity", false, "include the ethnic group, where the list has it")
-	cli.FlagsOf(f, "issue", "agency", "purpose", "until", "commune", "list", "list-day", "persons", "ground", "ethnicity")
-	cli.Default(cli.Sub(cmd, "list", "List all tokens and their use", "--dir hub", func(ctx context.Context, _ []string) error {
+	cli.LimitFlagsTo(f, "issue", "agency", "purpose", "until", "commune", "list", "list-day", "persons", "ground", "ethnicity")
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List all tokens and their use", "--dir hub", func(ctx context.Context, _ []string) error {
 		return callAndPrint(ctx, c, "token/list", nil, showTokens)
 	}))
-	cli.Sub(cmd, "issue", "Create a token and print it once",
+	cli.AddSubcommand(cmd, "issue", "Create a token and print it once",
 		"--agency 'Sở Nội vụ' --purpose 'Bầu cử' --list voters --dir hub", func(ctx context.Context, _ []string) error {
 			return callAndPrint(ctx, c, "token/issue", g, func(w io.Writer, t agency.Issued) error {
 				fmt.Fprintf(std.Err, "token %s holds until %s; it is shown this once\n", t.ID, t.Until)
@@ -48,10 +48,10 @@ func hubTokenCommand(std cliout.Stdio) *cobra.Command {
 				return err
 			})
 		})
-	cli.Sub(cmd, "revoke ID", "Revoke a token on all nodes", "ID --dir hub", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "revoke ID", "Revoke a token on all nodes", "ID --dir hub", func(ctx context.Context, args []string) error {
 		return callAndPrint(ctx, c, "token/revoke", args[0], func(w io.Writer, t agency.Token) error { return showTokens(w, []agency.Token{t}) })
 	})
-	cli.Sub(cmd, "confirm ID", "Reactivate a token that a restore suspended", "ID --dir hub", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "confirm ID", "Reactivate a token that a restore suspended", "ID --dir hub", func(ctx context.Context, args []string) error {
 		return callAndPrint(ctx, c, "access/confirm", hubnode.AccessRequest{Kind: access.Token, Keys: args}, showAccess)
 	})
 	return cmd
@@ -70,22 +70,22 @@ func showTokens(w io.Writer, list []agency.Token) error {
 func hubOpenDataCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("opendata", "Publish yearly open data as CSV, with small cells suppressed")
 	c := newHubCall(f, std)
-	var y hubnode.YearRequest
+	var y hubnode.OpenDataRequest
 	f.BoolVar(&y.Incomplete, "incomplete", false, "publish even if some communes have not closed the whole year")
-	cli.FlagsOf(f, "publish", "incomplete")
-	cli.Default(cli.Sub(cmd, "list", "List the published years", "--dir hub", func(ctx context.Context, _ []string) error {
+	cli.LimitFlagsTo(f, "publish", "incomplete")
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the published years", "--dir hub", func(ctx context.Context, _ []string) error {
 		return callAndPrint(ctx, c, "opendata/list", nil, showEditions)
 	}))
-	cli.Sub(cmd, "draft YEAR", "Print a year's CSV without publishing it", "2026 --dir hub", yearAction(c, "draft", &y, func(w io.Writer, d hubnode.YearDraft) error {
+	cli.AddSubcommand(cmd, "draft YEAR", "Print a year's CSV without publishing it", "2026 --dir hub", yearAction(c, "draft", &y, func(w io.Writer, d hubnode.OpenDataDraft) error {
 		_, err := io.WriteString(w, d.CSV)
 		return err
 	}))
-	cli.Sub(cmd, "publish YEAR", "Publish a year", "2026 --dir hub", yearAction(c, "publish", &y, showEditions))
-	cli.Sub(cmd, "withdraw YEAR", "Withdraw a published year", "2026 --dir hub", yearAction(c, "withdraw", &y, showEditions))
+	cli.AddSubcommand(cmd, "publish YEAR", "Publish a year", "2026 --dir hub", yearAction(c, "publish", &y, showEditions))
+	cli.AddSubcommand(cmd, "withdraw YEAR", "Withdraw a published year", "2026 --dir hub", yearAction(c, "withdraw", &y, showEditions))
 	return cmd
 }
 
-func yearAction[T any](c hubCall, name string, y *hubnode.YearRequest, show func(io.Writer, T) error) cli.Action {
+func yearAction[T any](c hubCall, name string, y *hubnode.OpenDataRequest, show func(io.Writer, T) error) cli.Action {
 	return func(ctx context.Context, args []string) error {
 		if y.Year, _ = strconv.Atoi(args[0]); y.Year == 0 {
 			return cliout.Usagef("hub opendata %s takes a year such as 2026", name)

@@ -17,10 +17,10 @@ import (
 func hubSignersCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("signers", "Manage the certificate authorities that stations trust for signed PDF and XML files")
 	c := newQueryCall(f, std)
-	cli.Default(cli.Sub(cmd, "list", "List the authorities", "--dir hub", func(ctx context.Context, _ []string) error {
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the authorities", "--dir hub", func(ctx context.Context, _ []string) error {
 		return queryHub(ctx, c, http.MethodGet, "/v1/signers", showSigners)
 	}))
-	cli.Sub(cmd, "import FILE", "Import authorities from a PEM, DER or PKCS #7 file",
+	cli.AddSubcommand(cmd, "import FILE", "Import authorities from a PEM, DER or PKCS #7 file",
 		"roots.pem --dir hub", func(ctx context.Context, args []string) error {
 			file, err := os.Open(args[0])
 			if err != nil {
@@ -30,7 +30,7 @@ func hubSignersCommand(std cliout.Stdio) *cobra.Command {
 			c.body = io.LimitReader(file, signers.MaxRoots+1)
 			return queryHub(ctx, c, http.MethodPost, "/v1/signers", showSigners)
 		})
-	cli.Sub(cmd, "remove FINGERPRINT", "Remove an authority", "e5:98:e8:dd --dir hub", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "remove FINGERPRINT", "Remove an authority", "e5:98:e8:dd --dir hub", func(ctx context.Context, args []string) error {
 		c.query.Set("fingerprint", args[0])
 		return queryHub(ctx, c, http.MethodDelete, "/v1/signers", showSigners)
 	})

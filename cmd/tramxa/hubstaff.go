@@ -28,8 +28,8 @@ func hubOperatorCommand(std cliout.Stdio) *cobra.Command {
 	f.StringVar((*string)(&q.Role), "role", string(staff.Operator), "operator, analyst, auditor or agency")
 	f.BoolVar(&q.MustFactor, "factor", true, "require the user to set up a second factor at the first login")
 	f.StringVar(&q.Why, "why", "", "reason to record in the audit log")
-	cli.FlagsOf(f, "add", "name", "role", "factor")
-	cli.Default(cli.Sub(cmd, "list", "List the accounts", "--dir hub", func(ctx context.Context, _ []string) error {
+	cli.LimitFlagsTo(f, "add", "name", "role", "factor")
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the accounts", "--dir hub", func(ctx context.Context, _ []string) error {
 		return getFromHub(ctx, c, "/v1/operators", showOperators)
 	}))
 	change := func(do string) cli.Action {
@@ -40,13 +40,13 @@ func hubOperatorCommand(std cliout.Stdio) *cobra.Command {
 			return withHub(ctx, *c.dir, func(node *control.Client) error { return sendOperator(ctx, node, q, *c.asJSON, std) })
 		}
 	}
-	cli.Sub(cmd, "add LOGIN", "Create an account on all nodes; reads the password from standard input", "lan --name 'Trần Thị Lan' --dir hub", change("add"))
-	cli.Sub(cmd, "reset LOGIN", "Set a new password, read from standard input, and remove the second factor", "lan --dir hub", change("reset")).
+	cli.AddSubcommand(cmd, "add LOGIN", "Create an account on all nodes; reads the password from standard input", "lan --name 'Trần Thị Lan' --dir hub", change("add"))
+	cli.AddSubcommand(cmd, "reset LOGIN", "Set a new password, read from standard input, and remove the second factor", "lan --dir hub", change("reset")).
 		Long = "This is how the only operator regains access."
-	cli.Sub(cmd, "role LOGIN ROLE", "Set the role: operator, analyst, auditor or agency", "lan analyst --dir hub", change("role"))
-	cli.Sub(cmd, "disable LOGIN", "Disable an account and end its sessions; refused for the last operator", "lan --dir hub", change("disable"))
-	cli.Sub(cmd, "enable LOGIN", "Enable a disabled account", "lan --dir hub", change("enable"))
-	cli.Sub(cmd, "confirm LOGIN", "Reactivate an account that a restore suspended", "lan --dir hub", change("confirm"))
+	cli.AddSubcommand(cmd, "role LOGIN ROLE", "Set the role: operator, analyst, auditor or agency", "lan analyst --dir hub", change("role"))
+	cli.AddSubcommand(cmd, "disable LOGIN", "Disable an account and end its sessions; refused for the last operator", "lan --dir hub", change("disable"))
+	cli.AddSubcommand(cmd, "enable LOGIN", "Enable a disabled account", "lan --dir hub", change("enable"))
+	cli.AddSubcommand(cmd, "confirm LOGIN", "Reactivate an account that a restore suspended", "lan --dir hub", change("confirm"))
 	return cmd
 }
 
@@ -59,7 +59,7 @@ func sendOperator(ctx context.Context, c *control.Client, q hubnode.OperatorRequ
 			return err
 		}
 	}
-	var list []hubnode.OperatorLine
+	var list []hubnode.OperatorInfo
 	if err := c.Post(ctx, "/v1/operators", q, &list); err != nil {
 		return err
 	}
@@ -69,7 +69,7 @@ func sendOperator(ctx context.Context, c *control.Client, q hubnode.OperatorRequ
 	return showOperators(std.Out, list)
 }
 
-func showOperators(w io.Writer, list []hubnode.OperatorLine) error {
+func showOperators(w io.Writer, list []hubnode.OperatorInfo) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "login\tname\trole\tstate")
 	for _, l := range list {

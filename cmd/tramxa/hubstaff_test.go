@@ -101,7 +101,7 @@ func (c *chapterRun) staffInABrowser(t *testing.T) {
 	h.Write(c.binh.code())
 	h.Press("Enter")
 	h.WaitPage("/tai-khoan", ".factor .tag.good")
-	for _, line := range h.Console() {
+	for _, line := range h.ConsoleMessages() {
 		// Status 422 is the reply to the wrong code in scannedKey.
 		if !strings.Contains(line, `"source":"recommendation"`) && !strings.Contains(line, "status of 422") {
 			t.Errorf("the browser complains: %s", line)

@@ -107,7 +107,7 @@ func fillTables(n *testNode, root string) {
 	t, ctx := n.t, n.t.Context()
 	s := replicationtest.NewStation(1, 1)
 	peer := link.Peer{Station: 1, Key: s.Registration().PublicKey}
-	noError(t, s.Grow(20))
+	noError(t, s.AppendSynthetic(20))
 	noError(t, n.RegisterStation(ctx, s.Registration(), "Ia Grai"))
 	batch, _, err := s.Batch(journal.LaneRegister, 1, 100)
 	noError(t, err)
@@ -126,7 +126,7 @@ func fillTables(n *testNode, root string) {
 	bundle.Add("linux/amd64", []byte(stateRelease), [32]byte{})
 	_, err = n.PublishFrom(ctx, bytes.NewReader(bundle.Bytes()), "lan", false)
 	noError(t, err)
-	noError(t, n.SubmitReport(ctx, peer, link.Report{Sequence: 4, Stage: "confirmed", Running: 4}))
+	noError(t, n.SubmitReport(ctx, peer, link.UpdateReport{Sequence: 4, Stage: "confirmed", Running: 4}))
 	_, _, err = n.CompareStates(ctx)
 	noError(t, err)
 

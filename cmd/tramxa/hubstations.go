@@ -22,11 +22,11 @@ func hubInviteCommand(std cliout.Stdio) *cobra.Command {
 	name := f.String("name", "", "name of the station on the pages")
 	number := f.String("station", "", "number of a station that was invited or set up before (default: a new station)")
 	succeeds := f.String("succeeds", "", "number of the station that the new one will replace")
-	cli.FlagsOf(f, "invite", "unit", "name", "station", "succeeds")
-	cli.Sub(cmd, "list", "List the unused invitations", "--dir hub", func(ctx context.Context, _ []string) error {
+	cli.LimitFlagsTo(f, "invite", "unit", "name", "station", "succeeds")
+	cli.AddSubcommand(cmd, "list", "List the unused invitations", "--dir hub", func(ctx context.Context, _ []string) error {
 		return getFromHub(ctx, c, "/v1/invitations", showInvited)
 	})
-	cli.Sub(cmd, "withdraw STATION", "Withdraw a station's invitation", "7 --dir hub", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "withdraw STATION", "Withdraw a station's invitation", "7 --dir hub", func(ctx context.Context, args []string) error {
 		return postQuery(ctx, c, "/v1/invitations/withdraw", url.Values{"station": args}, showInvited)
 	})
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
@@ -58,17 +58,17 @@ func hubStationCommand(std cliout.Stdio) *cobra.Command {
 	c := newHubCall(f, std)
 	anyway := f.Bool("anyway", false, "proceed even if persons or events drop out of the counts")
 	from := f.String("from", "", "first month in which the new station counts (default: this month)")
-	cli.FlagsOf(f, "succeed", "anyway", "from")
-	cli.ArgFirst(cmd)
+	cli.LimitFlagsTo(f, "succeed", "anyway", "from")
+	cli.AllowArgFirst(cmd)
 	change := func(do string) cli.Action {
 		return func(ctx context.Context, args []string) error {
 			return postQuery(ctx, c, "/v1/station", url.Values{"station": args, "do": {do}}, showStation)
 		}
 	}
-	cli.Sub(cmd, "replace N", "Admit a new PC in place of the station's current one", "7 --dir hub", change("replace"))
-	cli.Sub(cmd, "readmit N", "Admit a replaced PC again", "7 --dir hub", change("readmit"))
-	cli.Sub(cmd, "close N", "Close a station permanently", "7 --dir hub", change("close"))
-	cli.Sub(cmd, "succeed N NEW", "Count station NEW in place of station N",
+	cli.AddSubcommand(cmd, "replace N", "Admit a new PC in place of the station's current one", "7 --dir hub", change("replace"))
+	cli.AddSubcommand(cmd, "readmit N", "Admit a replaced PC again", "7 --dir hub", change("readmit"))
+	cli.AddSubcommand(cmd, "close N", "Close a station permanently", "7 --dir hub", change("close"))
+	cli.AddSubcommand(cmd, "succeed N NEW", "Count station NEW in place of station N",
 		"7 8 --from 2026-03 --dir hub", func(ctx context.Context, args []string) error {
 			q := url.Values{"station": {args[0]}, "do": {"succeed"}, "by": {args[1]}, "from": {*from}, "anyway": {fmt.Sprint(*anyway)}}
 			return postQuery(ctx, c, "/v1/station", q, showStation)

@@ -23,11 +23,11 @@ func hubUnitsCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("units", "Manage the dated list of communes")
 	c := newHubCall(f, std)
 	preview := f.Bool("preview", false, "list the units, skipped rows and unused columns, and write nothing")
-	cli.FlagsOf(f, "import", "preview")
-	cli.Default(cli.Sub(cmd, "list", "List the communes", "--dir hub", func(ctx context.Context, _ []string) error {
+	cli.LimitFlagsTo(f, "import", "preview")
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the communes", "--dir hub", func(ctx context.Context, _ []string) error {
 		return getFromHub(ctx, c, "/v1/units", showUnits)
 	}))
-	cli.Sub(cmd, "import FILE", "Import communes from an Excel or CSV file",
+	cli.AddSubcommand(cmd, "import FILE", "Import communes from an Excel or CSV file",
 		"units.xlsx --dir hub", func(ctx context.Context, args []string) error {
 			return importUnits(ctx, args[0], *c.dir, *preview, *c.asJSON, std)
 		})
@@ -72,10 +72,10 @@ func importUnits(ctx context.Context, name, dir string, preview, asJSON bool, st
 }
 
 type unitImport struct {
-	Taken   int                `json:"taken"`
-	Valid   int                `json:"valid"`
-	Invalid []string           `json:"invalid,omitempty"`
-	Review  tablereader.Review `json:"review"`
+	Taken   int                     `json:"taken"`
+	Valid   int                     `json:"valid"`
+	Invalid []string                `json:"invalid,omitempty"`
+	Review  tablereader.ListSummary `json:"review"`
 }
 
 func readUnitFile(name string, stdin io.Reader) (*codelist.Units, unitImport, error) {

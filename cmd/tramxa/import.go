@@ -45,7 +45,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 		keyValue(func(written, meant string) { overrides.SetValue("", written, meant) }))
 	f.Func("hamlet", "`name` of the hamlet, if the file lacks it", func(s string) error { overrides.SetAnswer("hamlet", s); return nil })
 	f.Func("area", "`number` of the area (địa bàn), if the file lacks it", func(s string) error { overrides.SetAnswer("area", s); return nil })
-	cli.FlagsOf(f, "import", "map", "preview", "known-areas", "date", "column", "answer", "value", "hamlet", "area")
+	cli.LimitFlagsTo(f, "import", "map", "preview", "known-areas", "date", "column", "answer", "value", "hamlet", "area")
 	cmd.Args = func(_ *cobra.Command, args []string) error {
 		if len(args) != 1 {
 			return cliout.Usagef("station import takes an Excel or CSV file, or: undo OPERATION")
@@ -58,7 +58,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 			show.in = station.Language(*lang)
 		}
 	}
-	cli.Sub(cmd, "undo OPERATION", "Undo a whole import", "2 --dir station", func(ctx context.Context, args []string) error {
+	cli.AddSubcommand(cmd, "undo OPERATION", "Undo a whole import", "2 --dir station", func(ctx context.Context, args []string) error {
 		return withStation(ctx, *dir, std, func(c *control.Client) error {
 			return show.finish(c.Call(ctx, http.MethodPost, "/v1/undo", url.Values{"as": {*as}, "op": args, "lang": {*lang}}, nil, show))
 		})
@@ -138,7 +138,7 @@ func (s *importOutput) Write(b []byte) (int, error) {
 		}
 		station.ShowColumns(s.out, s.last.Columns, s.in)
 		station.ShowQuestions(s.out, s.last.Questions, s.in)
-		station.ShowRefusals(s.out, s.last.Refusals, s.in)
+		station.ShowRejectedRows(s.out, s.last.Refusals, s.in)
 	})
 	return len(b), nil
 }

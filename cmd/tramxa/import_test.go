@@ -125,7 +125,7 @@ func (f writerFunc) Write(b []byte) (int, error) { f(b); return len(b), nil }
 type stock map[string]int
 
 // dropsRow reports whether an error makes the import skip the whole row, not just one value.
-func dropsRow(r synthetic.Reason) bool {
+func dropsRow(r synthetic.RowDefect) bool {
 	return r == synthetic.ReasonNoName || r == synthetic.ReasonNoHead || r == synthetic.ReasonRelation
 }
 
@@ -137,7 +137,7 @@ func countLines(t *testing.T, book []byte, broken []synthetic.BrokenRow) stock {
 	if err != nil {
 		t.Fatal(err)
 	}
-	bad := make(map[int]synthetic.Reason)
+	bad := make(map[int]synthetic.RowDefect)
 	for _, b := range broken {
 		bad[b.Row] = b.Reason
 	}

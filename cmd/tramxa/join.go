@@ -46,7 +46,7 @@ func newEnrollFlags(f *pflag.FlagSet, std cliout.Stdio) *enrollFlags {
 }
 
 func readLine(std cliout.Stdio) string {
-	s := bufio.NewScanner(textenc.Reader(io.LimitReader(std.In, 8<<10)))
+	s := bufio.NewScanner(textenc.NewReader(io.LimitReader(std.In, 8<<10)))
 	s.Scan()
 	return s.Text()
 }
@@ -71,7 +71,7 @@ If CODE is -, it is read from standard input.`
 		j, err := join(ctx, text)
 		switch {
 		case err != nil:
-			return enrol.Explain(err)
+			return enrol.ExplainError(err)
 		case g.asJSON:
 			return cliout.WriteJSON(std.Out, j)
 		case j.Registered:
@@ -90,11 +90,11 @@ If CODE is -, it is read from standard input.`
 }
 
 func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.JoinResponse, err error) {
-	i, err := enrol.Parse(text, f.hub)
+	i, err := enrol.ParseInvitation(text, f.hub)
 	if err != nil {
 		return j, err
 	}
-	p, err := enrol.Accept(ctx, *f.dir, i)
+	p, err := enrol.AcceptInvitation(ctx, *f.dir, i)
 	if err != nil {
 		return j, err
 	}
@@ -104,7 +104,7 @@ func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.JoinR
 		return j, err
 	}
 	j = station.JoinResponse{Station: p.Station, Unit: p.Unit, Dir: *f.dir}
-	if j.Registered, err = enrol.Redeem(ctx, *f.dir); err != nil && !enrol.IsTemporary(err) {
+	if j.Registered, err = enrol.RedeemInvitation(ctx, *f.dir); err != nil && !enrol.IsTemporary(err) {
 		return j, err
 	}
 	code, err := newCode(*f.dir) // last, so that an earlier failure cannot leave keys under an unseen code
@@ -139,7 +139,7 @@ func stationReturnCommand(std cliout.Stdio) *cobra.Command {
 		t := rescue.Target{Dir: dir, KeyFile: key, SetAside: *aside, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})}
 		s, err := sheet.Restore(ctx, g.config, t, cliout.NewLogger(std.Err, slog.LevelWarn).For("fetch", dir))
 		if err != nil {
-			return enrol.Explain(err)
+			return enrol.ExplainError(err)
 		}
 		files := station.FetchFiles(ctx, dir, cliout.NewLogger(std.Err, slog.LevelWarn))
 		if g.asJSON {

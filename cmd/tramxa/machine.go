@@ -68,7 +68,7 @@ func machineDisksCommand(std cliout.Stdio) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		volumes, err := machine.Removable(ctx)
+		volumes, err := machine.RemovableVolumes(ctx)
 		if err != nil {
 			return err
 		}
@@ -76,7 +76,7 @@ func machineDisksCommand(std cliout.Stdio) *cobra.Command {
 			return cliout.WriteJSON(std.Out, map[string]any{"disks": disks, "removable": volumes})
 		}
 		size := func(n uint64) string {
-			return machine.Localize(*m.lang, "sheet.measure", map[string]string{"value": machine.Bytes(n)})
+			return machine.Localize(*m.lang, "sheet.measure", map[string]string{"value": machine.FormatSize(n)})
 		}
 		for _, d := range disks {
 			system := ""
@@ -106,8 +106,8 @@ func machineDiskTestCommand(std cliout.Stdio) *cobra.Command {
 		if *length < time.Second || *length > time.Hour {
 			return cliout.Usagef("--for is between 1s and 1h")
 		}
-		o := machine.TestOptions{Facts: machine.Inspect(ctx, *m.dir), Duration: *length, Witness: *witness, Seen: *seen}
-		result, found, err := machine.DiskTestAfter(*m.dir, o)
+		o := machine.DiskTestOptions{Facts: machine.Inspect(ctx, *m.dir), Duration: *length, Witness: *witness, Seen: *seen}
+		result, found, err := machine.EvaluateInterruptedDiskTest(*m.dir, o)
 		if err != nil {
 			return err
 		}
@@ -125,9 +125,9 @@ func machineDiskTestCommand(std cliout.Stdio) *cobra.Command {
 }
 
 // showDiskTest returns a function that prints progress, including the number to pass as --seen.
-func showDiskTest(w io.Writer) func(machine.TestProgress) {
+func showDiskTest(w io.Writer) func(machine.DiskTestProgress) {
 	var last time.Time
-	return func(p machine.TestProgress) {
+	return func(p machine.DiskTestProgress) {
 		if time.Since(last) < time.Second && p.Stage != machine.TestDone {
 			return
 		}
@@ -178,11 +178,11 @@ func machineSheetCommand(std cliout.Stdio) *cobra.Command {
 // It does not change the history.
 func machineSheet(ctx context.Context, base string) (machine.Sheet, error) {
 	facts := machine.Inspect(ctx, base)
-	history, err := machine.ReadHistory(vfs.OS, filepath.Join(base, machine.WatchFile))
+	history, err := machine.ReadHistory(vfs.OS, filepath.Join(base, machine.HistoryFileName))
 	if err != nil {
 		return machine.Sheet{}, hint.Wrap(err, "nothing of the station is in it; the station sets it aside at its next start")
 	}
 	left, _ := machine.LoadSmart(vfs.OS, machine.SmartPath) // a damaged file counts as no result
-	s := machine.BetterSmart(machine.QuerySmart(ctx, facts.Disk.Device), left)
+	s := machine.MoreInformativeSmart(machine.QuerySmart(ctx, facts.Disk.Device), left)
 	return machine.NewSheet(facts, machine.NewProfile(facts), history.Tested, s, history.Warnings()), nil
 }

@@ -45,23 +45,25 @@ func TestMeteredSessionSurvivesRestart(t *testing.T) {
 		defer n.Close()
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error, 1)
-		go func() { done <- n.Exchange(ctx) }()
+		go func() { done <- n.RunSync(ctx) }()
 		waitUntil(t, "the line", func() bool { return n.Spoke.Load() != nil })
 		live(n)
 		stop()
 		if err := <-done; err != nil {
 			t.Error(err)
 		}
-		return n.Wire.In() + n.Wire.Out()
+		return n.Wire.BytesReceived() + n.Wire.BytesSent()
 	}
 	looked := func(n *station.Node) {
 		sp := n.Spoke.Load()
-		before := n.Wire.In()
+		before := n.Wire.BytesReceived()
 		sp.SyncNow()
-		waitUntil(t, "a look", func() bool { return n.Wire.In() > before && !sp.Status().Connected && sp.Status().Stage == "idle" })
+		waitUntil(t, "a look", func() bool {
+			return n.Wire.BytesReceived() > before && !sp.Status().Connected && sp.Status().Stage == "idle"
+		})
 	}
 	fresh := life(func(n *station.Node) {
-		if err := n.RecordConfirmed(t.Context(), population.Tidy(population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead})); err != nil {
+		if err := n.RecordConfirmed(t.Context(), population.Normalize(population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead})); err != nil {
 			t.Fatal(err)
 		}
 		waitUntil(t, "the first contact", func() bool { return delivered(n) && !n.Spoke.Load().Status().Connected })
@@ -80,7 +82,7 @@ func TestMeteredSessionSurvivesRestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	again := life(func(n *station.Node) {
-		waitUntil(t, "a contact", func() bool { return n.Wire.In() > 0 && n.Spoke.Load().Status().Stage == "idle" })
+		waitUntil(t, "a contact", func() bool { return n.Wire.BytesReceived() > 0 && n.Spoke.Load().Status().Stage == "idle" })
 	})
 	if t.Logf("first contact %d bytes, resumed %d, after damage %d", fresh, resumed, again); resumed > 1500 || again < resumed+400 {
 		t.Error("a session was not resumed, or a damaged one was")

@@ -19,7 +19,7 @@ func waitForFoldVersion(t *testing.T, n *hubnode.Node) {
 	t.Helper()
 	for end := time.Now().Add(testTimeout); ; time.Sleep(10 * time.Millisecond) {
 		var fold uint32
-		if err := n.View(func(v *fsm.View) (err error) { fold, err = v.Fold(); return err }); err != nil {
+		if err := n.View(func(v *fsm.View) (err error) { fold, err = v.FoldVersion(); return err }); err != nil {
 			t.Fatal(err)
 		}
 		if fold >= 3 {
@@ -36,7 +36,7 @@ func TestHubAllocatesStationNumbers(t *testing.T) {
 	t.Parallel()
 	dir, n, _ := loneHub(t, update.Trust{})
 	waitForFoldVersion(t, n)
-	var first hub.Granted
+	var first hub.StationGrant
 	if err := json.Unmarshal([]byte(typed(t, cliout.ExitOK, "hub", "stations", "new", "--json", "--dir", dir)), &first); err != nil {
 		t.Fatal(err)
 	}

@@ -30,7 +30,7 @@ func TestPageReportsUSBBridgeWithoutSMART(t *testing.T) {
 	page := func() string {
 		p.Smart, p.SmartTime = machine.Smart{}, time.Time{}
 		var b strings.Builder
-		for _, s := range p.Sections(t.Context()) {
+		for _, s := range p.HealthSections(t.Context()) {
 			for _, r := range s.Rows {
 				b.WriteString(r.Label.Vi + ": " + r.Value.Vi + "\n")
 			}

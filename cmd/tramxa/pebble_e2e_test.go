@@ -34,7 +34,7 @@ type pebble struct {
 func startPebble(t *testing.T, lifetimeSeconds int) *pebble {
 	dir, api, management := t.TempDir(), replicationtest.FreeAddress(t), replicationtest.FreeAddress(t)
 	p := &pebble{directory: "https://" + api + "/dir", httpsRoots: filepath.Join(dir, "cert.pem"), issuer: x509.NewCertPool(), port443: newRouter(t), port80: newRouter(t)}
-	cert, key := browsertest.Certify(t, 1, "127.0.0.1")
+	cert, key := browsertest.IssueCertificate(t, 1, "127.0.0.1")
 	config, err := json.Marshal(map[string]any{"pebble": map[string]any{
 		"listenAddress": api, "managementListenAddress": management, "certificate": "cert.pem", "privateKey": "key.pem",
 		"tlsPort": p.port443.port(), "httpPort": p.port80.port(), "certificateValidityPeriod": lifetimeSeconds,
@@ -54,7 +54,7 @@ func startPebble(t *testing.T, lifetimeSeconds int) *pebble {
 			t.Logf("pebble:\n%s", log.String())
 		}
 	})
-	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: browsertest.Roots(t)}, DisableKeepAlives: true}}
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: browsertest.RootCertPool(t)}, DisableKeepAlives: true}}
 	waitUntil(t, "Pebble listens", func() bool {
 		status, _ := fetchText(client, p.directory)
 		_, root := fetchText(client, "https://"+management+"/roots/0")

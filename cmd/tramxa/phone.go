@@ -23,14 +23,14 @@ func stationPhoneCommand(std cliout.Stdio) *cobra.Command {
 	as := f.String("as", "", "login of the officer who does this")
 	health := f.Bool("health", false, "also send the health tables to the phone")
 	asJSON := jsonFlag(f)
-	cli.FlagsOf(f, "invite", "health")
-	cli.FlagsOf(f, "invite close", "as")
-	cli.Default(cli.Sub(cmd, "list", "List the phones", "--dir station", func(ctx context.Context, _ []string) error {
+	cli.LimitFlagsTo(f, "invite", "health")
+	cli.LimitFlagsTo(f, "invite close", "as")
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the phones", "--dir station", func(ctx context.Context, _ []string) error {
 		return withStation(ctx, *dir, std, func(c *control.Client) error {
 			return printOrJSON(ctx, c, "/v1/phones", *asJSON, std.Out, showPhones)
 		})
 	}))
-	cli.Sub(cmd, "invite LOGIN", "Create an invitation, valid for one phone and seven days",
+	cli.AddSubcommand(cmd, "invite LOGIN", "Create an invitation, valid for one phone and seven days",
 		"hoa --dir station", func(ctx context.Context, args []string) error {
 			q := url.Values{"as": {*as}, "user": args}
 			if *health {
@@ -40,13 +40,13 @@ func stationPhoneCommand(std cliout.Stdio) *cobra.Command {
 				return c.Call(ctx, http.MethodPost, "/v1/phones", q, nil, std.Out)
 			})
 		})
-	cli.Sub(cmd, "close ID", "Revoke a phone's access, for example when it is lost",
+	cli.AddSubcommand(cmd, "close ID", "Revoke a phone's access, for example when it is lost",
 		"ID --dir station", func(ctx context.Context, args []string) error {
 			return withStation(ctx, *dir, std, func(c *control.Client) error {
 				return c.Call(ctx, http.MethodPost, "/v1/phones/close", url.Values{"as": {*as}, "id": args}, nil, std.Out)
 			})
 		})
-	cli.Sub(cmd, "take FILE", "Import the slips that a phone saved to a file",
+	cli.AddSubcommand(cmd, "take FILE", "Import the slips that a phone saved to a file",
 		"FILE --dir station", func(ctx context.Context, args []string) error {
 			return withStation(ctx, *dir, std, func(c *control.Client) error {
 				file, err := os.Open(args[0])
@@ -60,7 +60,7 @@ func stationPhoneCommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-func showPhones(w io.Writer, list []station.PhoneLine) error {
+func showPhones(w io.Writer, list []station.PhoneInfo) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "id\tcollaborator\tphone\tstate\tlast letter\trows that came late")
 	for _, p := range list {

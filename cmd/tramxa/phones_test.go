@@ -96,7 +96,7 @@ func TestPhoneSyncThroughHub(t *testing.T) {
 	if n, err := site.Fetch(t.Context(), phone); err != nil || n != 1 || phone.Status(s.Area, s.Month) == nil || phone.Status(s.Area, s.Month).Last != 1 {
 		t.Fatalf("%d letters, %+v, %v", n, phone.Statuses, err)
 	}
-	var list []station.PhoneLine
+	var list []station.PhoneInfo
 	if p.tell(&list, "", "station", "phone", "list"); len(list) != 1 || list[0].Device != "Nokia" || list[0].State != "in use" {
 		t.Fatalf("%+v", list)
 	}

@@ -76,10 +76,10 @@ func TestPracticeLeavesRegisterUnchanged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.RecordConfirmed(ctx, population.Tidy(population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead})); err != nil {
+	if err := n.RecordConfirmed(ctx, population.Normalize(population.UserCreated{Number: 1, Login: "lan", Name: "Trần Thị Lan", Role: population.RoleHead})); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.Auth.Add(ctx, 1, "lan", "gạo trắng nước trong"); err != nil {
+	if err := n.Auth.AddAccount(ctx, 1, "lan", "gạo trắng nước trong"); err != nil {
 		t.Fatal(err)
 	}
 	n.PracticeCommune = &station.Practice{Dir: filepath.Join(dir, config.PracticeDir), Unit: "23764", Log: cliout.NewLogger(nil, 0)}
@@ -114,7 +114,7 @@ func TestPracticeLeavesRegisterUnchanged(t *testing.T) {
 	if !homes.MatchString(page) {
 		t.Errorf("nobody lives there:\n%s", page)
 	}
-	if err := n.PracticeCommune.Current.Node.RecordConfirmed(ctx, population.Tidy(population.AreaDefined{Number: 99, Unit: 23764, Hamlet: "Thôn Mới", Date: population.Date{Year: 2026, Month: 1, Day: 1}})); err != nil {
+	if err := n.PracticeCommune.Current.Node.RecordConfirmed(ctx, population.Normalize(population.AreaDefined{Number: 99, Unit: 23764, Hamlet: "Thôn Mới", Date: population.Date{Year: 2026, Month: 1, Day: 1}})); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(c.get("/dia-ban"), "Thôn Mới") {

@@ -35,8 +35,8 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 	f.StringVar(&p.since, "changed-since", "", "only sheets that changed since this day, with the changes marked")
 	f.UintVar(&p.blank, "blank", 0, "print this many blank sheets instead")
 	f.BoolVar(&p.asJSON, "json", false, jsonUsage)
-	cli.FlagsOf(f, "a0", "out", "hamlet", "area", "collaborator", "household", "changed-since", "blank")
-	cli.Sub(cmd, "a0", "Write the sheets of the commune, or a part of it, to a PDF",
+	cli.LimitFlagsTo(f, "a0", "out", "hamlet", "area", "collaborator", "household", "changed-since", "blank")
+	cli.AddSubcommand(cmd, "a0", "Write the sheets of the commune, or a part of it, to a PDF",
 		"--out so.pdf --household 3-100 --dir station", func(ctx context.Context, _ []string) error {
 			if f.Changed("blank") && (p.blank == 0 || p.blank > station.MaxBlank) {
 				return cliout.Usagef("--blank must be a number of sheets from 1 to %d", station.MaxBlank)
@@ -46,7 +46,7 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 			}
 			return withStation(ctx, *dir, std, func(c *control.Client) error { return p.run(ctx, c) })
 		})
-	cli.Sub(cmd, "check CODE", "Verify by the code in its footer that a sheet is from this register",
+	cli.AddSubcommand(cmd, "check CODE", "Verify by the code in its footer that a sheet is from this register",
 		"3-1A2B3C4D --dir station", func(ctx context.Context, args []string) error {
 			return withStation(ctx, *dir, std, func(c *control.Client) error { return checkSheet(ctx, c, args[0], p.asJSON, std.Out) })
 		})

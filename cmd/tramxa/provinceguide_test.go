@@ -72,7 +72,7 @@ func (c *chapterRun) waitForLeader() (leader, follower *chapterPC) {
 		for _, p := range c.living() {
 			var s hubnode.StatusResponse
 			p.ask("hub status", "", &s)
-			if working, voters := s.Servers.Working(); working != len(c.living()) || voters != len(c.servers) || s.Leader == "" || s.Fold < 4 {
+			if working, voters := s.Servers.CountVoters(); working != len(c.living()) || voters != len(c.servers) || s.Leader == "" || s.Fold < 4 {
 				return false
 			}
 			if s.State == "leader" {
@@ -272,7 +272,7 @@ func (c *chapterRun) otherWork() {
 	c.lan.enrol(p)
 	c.find(`(?s)operator.reset +mất điện thoại +lan.*binh .*remove n5.*replace n3 n4`, p.do("hub audit"))
 
-	cert, key := browsertest.Certify(c.t, 90, "danso.example")
+	cert, key := browsertest.IssueCertificate(c.t, 90, "danso.example")
 	c.check(os.WriteFile(filepath.Join(c.root, "danso.crt"), cert, 0o600))
 	c.check(os.WriteFile(filepath.Join(c.root, "danso.key"), key, 0o600))
 	c.find("pages of the phones", p.enter(strings.Replace(c.line("hub pages --phones"), "tinh.gov.vn", "example", 1)))

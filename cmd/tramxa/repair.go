@@ -70,7 +70,7 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 	o := store.RepairOptions{Options: m.c, AcceptEnd: acceptEnd}
 	var list []backups.Backup
 	if from != "" {
-		found, err := restoresource.Find(from, 0)
+		found, err := restoresource.FindBackup(from, 0)
 		if err != nil {
 			return err
 		}
@@ -93,7 +93,7 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 	}
 	healed, err := store.RepairJournal(ctx, o)
 	if err != nil {
-		return restoresource.ExplainRepair(err)
+		return restoresource.ExplainRepairError(err)
 	}
 	if len(healed) == 0 && !asJSON {
 		fmt.Fprintln(std.Out, "no journal is damaged")
@@ -121,9 +121,9 @@ func runHeal(ctx context.Context, dir, from string, acceptEnd, acceptLoss, asJSO
 
 // itemRepairs lists the stored files that --heal repaired, accepted as lost, or left damaged.
 type itemRepairs struct {
-	Repaired []backups.Repair   `json:"repaired_items,omitempty"`
-	Accepted inventory.Problems `json:"accepted_losses,omitempty"`
-	Left     inventory.Problems `json:"damaged_items,omitempty"`
+	Repaired []backups.RepairResult `json:"repaired_items,omitempty"`
+	Accepted inventory.Problems     `json:"accepted_losses,omitempty"`
+	Left     inventory.Problems     `json:"damaged_items,omitempty"`
 }
 
 func (m *stoppedStation) repairItems(ctx context.Context, list []backups.Backup, acceptLoss bool) (r itemRepairs, err error) {
@@ -140,7 +140,7 @@ func (m *stoppedStation) repairItems(ctx context.Context, list []backups.Backup,
 		r.Accepted = inv.Problems()
 	}
 	for _, p := range r.Accepted {
-		err = errors.Join(err, inv.Accept(p.Name))
+		err = errors.Join(err, inv.AcceptLoss(p.Name))
 	}
 	r.Left = inv.Problems()
 	return r, err
@@ -173,12 +173,12 @@ func runRejoin(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) e
 	if h == nil {
 		return hint.Wrap(cliout.Usagef("this station has no hub"), "put hub and hub_pin into "+config.FileName+" of its directory")
 	}
-	if err := station.BeforeRejoin(m.c); err != nil {
+	if err := station.PrepareRejoin(m.c); err != nil {
 		return err
 	}
 	done, err := store.Rejoin(ctx, store.RejoinOptions{Options: m.c, Hub: h})
 	if err != nil {
-		return restoresource.ExplainRepair(err)
+		return restoresource.ExplainRepairError(err)
 	}
 	var taken, branched uint64
 	for _, l := range done {

@@ -32,8 +32,8 @@ func rescueCommand(std cliout.Stdio) *cobra.Command {
 	f.StringVar(&c.KeyTo, "key-to", "", "where to put the key file (default: next to --dir)")
 	to := f.String("to", "", "folder for saved data and the log, instead of a USB drive")
 	f.BoolVar(&c.WithKey, "with-key", false, "also copy the key file; anyone with the copy can then read the register")
-	cli.FlagsOf(f, "move", "dir", "set-aside", "from", "key-to")
-	cli.FlagsOf(f, "takeoff", "with-key")
+	cli.LimitFlagsTo(f, "move", "dir", "set-aside", "from", "key-to")
+	cli.LimitFlagsTo(f, "takeoff", "with-key")
 	cmd.PersistentPreRunE = func(*cobra.Command, []string) error {
 		if c.Lang != "vi" && c.Lang != "en" {
 			return cliout.Usagef("--lang is vi or en")
@@ -54,10 +54,10 @@ func rescueCommand(std cliout.Stdio) *cobra.Command {
 	step := func(name string) cli.Action {
 		return func(ctx context.Context, args []string) error { return c.Run(ctx, name, args) }
 	}
-	cli.Sub(cmd, "find", "List the stations and backups on all disks", "--roots /mnt/old", step("find"))
-	cli.Sub(cmd, "check PATH", "Verify a station or backup", "/mnt/old/station", step("check"))
-	cli.Sub(cmd, "takeoff PATH TO", "Copy a station or backup to another disk", "/mnt/old/station /media/usb", step("takeoff"))
-	cli.Sub(cmd, "rebuild PATH", "Rebuild a station's register from its journal", "/mnt/old/station", step("rebuild"))
-	cli.Sub(cmd, "move PATH", "Set up a station on this PC from a station or backup", "/mnt/old/station --dir station", step("move"))
+	cli.AddSubcommand(cmd, "find", "List the stations and backups on all disks", "--roots /mnt/old", step("find"))
+	cli.AddSubcommand(cmd, "check PATH", "Verify a station or backup", "/mnt/old/station", step("check"))
+	cli.AddSubcommand(cmd, "takeoff PATH TO", "Copy a station or backup to another disk", "/mnt/old/station /media/usb", step("takeoff"))
+	cli.AddSubcommand(cmd, "rebuild PATH", "Rebuild a station's register from its journal", "/mnt/old/station", step("rebuild"))
+	cli.AddSubcommand(cmd, "move PATH", "Set up a station on this PC from a station or backup", "/mnt/old/station --dir station", step("move"))
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error { return c.Menu(ctx) })
 }

@@ -112,7 +112,7 @@ func (r *restoreOptions) run(ctx context.Context, std cliout.Stdio) (s rescue.Re
 	t := rescue.Target{Dir: r.dir, KeyFile: r.keys.File, SetAside: r.aside, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: std.Err})}
 	if r.fromHub {
 		s, err = r.restoreFromHub(ctx, src, c, keys, t, std)
-		return s, 0, restoresource.ExplainRepair(err)
+		return s, 0, restoresource.ExplainRepairError(err)
 	}
 	t.Finish = config.StationFilesWriter(c, keys, nil)
 	s, err = rescue.Restore(ctx, src.found, keys, t)
@@ -135,7 +135,7 @@ func (r *restoreOptions) source() (restoreSource, error) {
 		g, err := journal.ParseGenesis(reg.Genesis)
 		return restoreSource{g: g}, err
 	}
-	found, err := restoresource.Find(r.from, r.copy)
+	found, err := restoresource.FindBackup(r.from, r.copy)
 	if err != nil {
 		return restoreSource{}, err
 	}
@@ -158,7 +158,7 @@ func (r *restoreOptions) restoreFromHub(ctx context.Context, src restoreSource, 
 	if len(c.Hub) == 0 {
 		return rescue.Result{}, cliout.Usagef("the backup does not name a hub; give --hub and --hub-pin")
 	}
-	return restoresource.FromHub(ctx, src.g, c, keys, t, cliout.NewLogger(std.Err, 0).For("fetch", t.Dir))
+	return restoresource.RestoreFromHub(ctx, src.g, c, keys, t, cliout.NewLogger(std.Err, 0).For("fetch", t.Dir))
 }
 
 // compared returns the text to append to the output if the restored register matches the original.

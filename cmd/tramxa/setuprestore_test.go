@@ -138,13 +138,13 @@ func TestRescueDialogConfirmsOlderBackup(t *testing.T) {
 	if !errors.Is(err, rescuedialog.ErrBack) || !strings.Contains(shown, "cần USB mới hơn") || !strings.Contains(shown, "chỉ tới bản ghi 13") {
 		t.Errorf("%v\n%s", err, shown)
 	}
-	if _, f, err := ask("ban cu"); err != nil || f.Newer() != nil || f.Backup.Number != 1 {
+	if _, f, err := ask("ban cu"); err != nil || f.NewerVersionErr() != nil || f.Backup.Number != 1 {
 		t.Errorf("knowingly: %+v, %v", f, err)
 	}
 	if err := os.Remove(filepath.Join(folder, "copies", "000001.json")); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := ask("ban cu"); !errors.Is(err, journal.ErrNewer) || !strings.Contains(hint.From(err), "USB") {
-		t.Errorf("newer ones alone: %v; hint: %s", err, hint.From(err))
+	if _, _, err := ask("ban cu"); !errors.Is(err, journal.ErrNewer) || !strings.Contains(hint.Advice(err), "USB") {
+		t.Errorf("newer ones alone: %v; hint: %s", err, hint.Advice(err))
 	}
 }

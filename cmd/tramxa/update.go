@@ -49,7 +49,7 @@ type updateCall struct {
 	std    cliout.Stdio
 	slots  *update.Store
 
-	bundles *update.Collection // set if the command has --from
+	bundles *update.BundleFiles // set if the command has --from
 }
 
 func newUpdateCall(f *pflag.FlagSet, std cliout.Stdio) *updateCall {
@@ -70,7 +70,7 @@ func (c *updateCall) open(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		c.bundles = update.Collect(searchPaths...)
+		c.bundles = update.OpenBundleFiles(searchPaths...)
 	}
 	base := installdir.Base(*c.base)
 	if _, err := os.Stat(*c.base); err != nil {
@@ -84,7 +84,7 @@ func (c *updateCall) open(ctx context.Context) error {
 		return err
 	}
 	if _, err = c.slots.State(); errors.Is(err, update.ErrNoState) {
-		self, err := update.Self(cliout.Version)
+		self, err := update.CurrentBuild(cliout.Version)
 		if err != nil {
 			return err
 		}
@@ -98,7 +98,7 @@ func (c *updateCall) searchPaths(ctx context.Context) ([]string, error) {
 	if *c.from != "" {
 		return []string{*c.from}, nil
 	}
-	volumes, err := machine.Removable(ctx)
+	volumes, err := machine.RemovableVolumes(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -128,11 +128,11 @@ func updateCheckCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		defer c.bundles.Close()
-		found, err := c.slots.FindIn(c.bundles)
+		found, err := c.slots.VerifyBundles(c.bundles)
 		if err != nil {
 			return explainUpdate(err)
 		}
-		best, _, noBest := c.slots.Best(found, update.Choice{Manual: true})
+		best, _, noBest := c.slots.NewestInstallable(found, update.InstallOptions{Manual: true})
 		var list []foundBundle
 		for _, f := range found {
 			list = append(list, c.evaluate(f))
@@ -158,12 +158,12 @@ func updateCheckCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func (c *updateCall) evaluate(f update.Found) foundBundle {
+func (c *updateCall) evaluate(f update.FoundBundle) foundBundle {
 	b := foundBundle{Path: f.Path}
 	err := f.Err
 	if err == nil {
 		b.Version, b.Sequence = f.Release.Version, f.Release.Sequence
-		b.Warnings, err = c.slots.Check(f.Release, update.Choice{Manual: true})
+		b.Warnings, err = c.slots.Check(f.Release, update.InstallOptions{Manual: true})
 	}
 	b.Usable = err == nil
 	if no := update.AsRefusal(err); no != nil {
@@ -265,12 +265,12 @@ func updateApplyCommand(std cliout.Stdio) *cobra.Command {
 		if err := c.checkNoRestartPending(ctx); err != nil {
 			return err
 		}
-		found, err := c.slots.FindIn(c.bundles)
+		found, err := c.slots.VerifyBundles(c.bundles)
 		if err != nil {
 			return explainUpdate(err)
 		}
-		choice := update.Choice{Manual: true, Again: *again}
-		best, warnings, err := c.slots.Best(found, choice)
+		choice := update.InstallOptions{Manual: true, Again: *again}
+		best, warnings, err := c.slots.NewestInstallable(found, choice)
 		root, rootErr := c.applyRoot(ctx, found)
 		if err != nil && (root.IsZero() || rootErr != nil) {
 			return explainUpdate(errors.Join(err, rootErr))

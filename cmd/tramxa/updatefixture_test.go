@@ -77,7 +77,7 @@ func (r *releases) bundle(t *testing.T, sequence uint64, program string, older .
 	now := time.Now()
 	d := update.Draft{Channel: update.DefaultChannel, Sequence: sequence, Version: fmt.Sprintf("%d.0.0", sequence), Commit: strings.Repeat("b", 40),
 		Released: now, Expires: now.AddDate(2, 0, 0), Formats: update.ThisFormats,
-		Files: []update.DraftFile{{System: update.System(), Kind: update.KindProgram, Path: program, Older: older}}}
+		Files: []update.DraftFile{{System: update.CurrentPlatform(), Kind: update.KindProgram, Path: program, Older: older}}}
 	name := filepath.Join(r.dir, fmt.Sprintf("%d-%s%s", sequence, filepath.Base(program), update.BundleExt))
 	p, err := update.BuildBundle(t.Context(), d, t.TempDir(), name, r.chain, r.keys[0], r.keys[2])
 	noError(t, err)

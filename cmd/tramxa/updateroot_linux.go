@@ -26,7 +26,7 @@ import (
 
 // applyRoot stages the newest operating system image in the bundles, which a systemd unit then writes
 // to disk. It returns an empty message if there is nothing to do.
-func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (i18n.Text, error) {
+func (c *updateCall) applyRoot(ctx context.Context, found []update.FoundBundle) (i18n.Text, error) {
 	if _, err := guest.ReadState(); err != nil {
 		return i18n.Text{}, nil // not running from the image
 	}
@@ -34,10 +34,10 @@ func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (i18n.
 		if f.Err != nil {
 			continue
 		}
-		if _, ok := f.Release.File(station.ImageSystem(), update.KindRoot); !ok {
+		if _, ok := f.Release.File(station.ImagePlatform(), update.KindRoot); !ok {
 			continue
 		}
-		if err := c.slots.StageRoot(ctx, f.Bundle, station.ImageSystem()); err != nil {
+		if err := c.slots.StageRoot(ctx, f.Bundle, station.ImagePlatform()); err != nil {
 			return i18n.Text{}, err
 		}
 		return i18n.Text{
@@ -49,27 +49,27 @@ func (c *updateCall) applyRoot(ctx context.Context, found []update.Found) (i18n.
 }
 
 // rootMachine describes this machine, which must run the bootable image. The caller closes the Closer.
-func rootMachine(base string) (update.RootMachine, io.Closer, error) {
+func rootMachine(base string) (update.RootInstaller, io.Closer, error) {
 	st, err := guest.ReadState()
 	if err != nil {
-		return update.RootMachine{}, nil, hint.Wrap(err, "tramxa updates the operating system only on machines that boot its image")
+		return update.RootInstaller{}, nil, hint.Wrap(err, "tramxa updates the operating system only on machines that boot its image")
 	}
 	if len(st.Slot) != 1 || len(st.Parts) <= disk.RootB {
-		return update.RootMachine{}, nil, fmt.Errorf("unexpected disk layout: the boot slot is %q and there are %d partitions", st.Slot, len(st.Parts))
+		return update.RootInstaller{}, nil, fmt.Errorf("unexpected disk layout: the boot slot is %q and there are %d partitions", st.Slot, len(st.Parts))
 	}
 	// The station's user owns the directory, so symbolic links must not escape it.
 	dir := filepath.Join(installdir.Base(base).App(), "root")
 	inside, err := update.OpenConfined(base)
 	if err != nil {
-		return update.RootMachine{}, nil, err
+		return update.RootInstaller{}, nil, err
 	}
-	return update.RootMachine{Dir: dir, DirFS: inside, Boot: guest.BootDir, System: station.ImageSystem(), Running: grubenv.Slot(st.Slot[0]),
+	return update.RootInstaller{Dir: dir, DirFS: inside, Boot: guest.BootDir, System: station.ImagePlatform(), Running: grubenv.Slot(st.Slot[0]),
 		Devices: map[grubenv.Slot]string{grubenv.A: st.Parts[disk.RootA], grubenv.B: st.Parts[disk.RootB]}}, inside, nil
 }
 
 // writableRootMachine is like rootMachine, but also mounts the boot partition writable until the
 // returned function is called.
-func writableRootMachine(base string) (update.RootMachine, func() error, error) {
+func writableRootMachine(base string) (update.RootInstaller, func() error, error) {
 	m, inside, err := rootMachine(base)
 	if err != nil {
 		return m, nil, err

@@ -13,7 +13,7 @@ import (
 
 var errNoImage = errors.New("this machine does not run from a tramxa image")
 
-func (c *updateCall) applyRoot(context.Context, []update.Found) (i18n.Text, error) {
+func (c *updateCall) applyRoot(context.Context, []update.FoundBundle) (i18n.Text, error) {
 	return i18n.Text{}, nil
 }
 

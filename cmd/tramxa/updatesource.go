@@ -16,7 +16,7 @@ import (
 // programSource returns the provider of the binaries that the launcher starts: the update slots under
 // base or, if they cannot be opened, as on a read-only disk, the launcher's own binary.
 func programSource(base installdir.Base) (service.Source, error) {
-	self, err := update.Self(cliout.Version)
+	self, err := update.CurrentBuild(cliout.Version)
 	if err != nil {
 		return nil, err
 	}

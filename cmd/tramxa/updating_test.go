@@ -24,7 +24,7 @@ func TestUpdatesRunAtNight(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := station.IsNight(at, c.after); got != c.night {
+		if got := station.InUpdateWindow(at, c.after); got != c.night {
 			t.Errorf("%s, after %s: night %v", c.at, c.after, got)
 		}
 	}
@@ -36,7 +36,7 @@ func TestApplyDuringAutomaticUpdateCheck(t *testing.T) {
 	t.Parallel()
 	n, _, _ := waitingStation(t)
 	u := station.NewUpdater(n, nil)
-	u.Stage, u.Offer = "checking", &station.Offer{}
+	u.Stage, u.Offer = "checking", &station.AvailableRelease{}
 	if err := u.Apply(t.Context()); err != nil || len(u.Requested) != 1 {
 		t.Errorf("from the province: %v, %d wanted", err, len(u.Requested))
 	}

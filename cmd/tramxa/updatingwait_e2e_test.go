@@ -37,13 +37,13 @@ func TestRestartWaitsForImportAndUndo(t *testing.T) {
 	held := func(why, work string) {
 		t.Helper()
 		ask(why, station.RestartResponse{WaitsFor: []string{work}})
-		if len(*restarts) > 0 || !n.Tasks.Waiting() {
+		if len(*restarts) > 0 || !n.Tasks.RestartPending() {
 			t.Errorf("%s: restarted while %s runs: %q", why, work, *restarts)
 		}
 	}
 	came := func(why string) {
 		t.Helper()
-		if !slices.Equal(*restarts, []string{why}) || n.Tasks.Waiting() {
+		if !slices.Equal(*restarts, []string{why}) || n.Tasks.RestartPending() {
 			t.Errorf("restarts after the end: %q, not %q", *restarts, why)
 		}
 		*restarts, n.Tasks = nil, station.LongTasks{} // as the station has them that starts then
@@ -106,7 +106,7 @@ func TestRestartWaitsForImportAndUndo(t *testing.T) {
 	undo(undo(in.Outcome.Operation, "while it is undone"), "while it is redone")
 
 	ask("when nothing runs", station.RestartResponse{Restarting: true})
-	if err := c.Call(t.Context(), http.MethodPost, "/v1/import", nil, bytes.NewReader(nil), io.Discard); err == nil || hint.From(err) == "" {
+	if err := c.Call(t.Context(), http.MethodPost, "/v1/import", nil, bytes.NewReader(nil), io.Discard); err == nil || hint.Advice(err) == "" {
 		t.Errorf("an import began while the station starts again: %v", err)
 	}
 	came("when nothing runs")

@@ -120,25 +120,25 @@ func TestRestartWaitsOnlyUntilTimeout(t *testing.T) {
 			return end
 		}
 		hangs := begin("import")
-		if waits := l.WhenIdle(restart); !slices.Equal(waits, []string{"import"}) {
+		if waits := l.RestartWhenIdle(restart); !slices.Equal(waits, []string{"import"}) {
 			t.Errorf("waits for %q", waits)
 		}
 		time.Sleep(station.TaskTimeout - time.Nanosecond)
 		begin("backup")() // a short one in between lets the restart not come earlier
 		synctest.Wait()
-		if len(calls) > 0 || !l.Waiting() {
+		if len(calls) > 0 || !l.RestartPending() {
 			t.Fatalf("too early: %q", calls)
 		}
 		time.Sleep(time.Nanosecond)
 		synctest.Wait()
-		if !reflect.DeepEqual(calls, [][]string{{"import"}}) || l.Waiting() {
+		if !reflect.DeepEqual(calls, [][]string{{"import"}}) || l.RestartPending() {
 			t.Fatalf("when the import has run for %v: %q", station.TaskTimeout, calls)
 		}
-		if _, err := l.Begin("undo"); err == nil || hint.From(err) == "" {
+		if _, err := l.Begin("undo"); err == nil || hint.Advice(err) == "" {
 			t.Errorf("a work began while the station starts again: %v", err)
 		}
 		hangs()
-		if waits := l.WhenIdle(restart); len(waits) > 0 || len(calls) != 1 {
+		if waits := l.RestartWhenIdle(restart); len(waits) > 0 || len(calls) != 1 {
 			t.Errorf("waits for %q, called %q", waits, calls)
 		}
 
@@ -147,7 +147,7 @@ func TestRestartWaitsOnlyUntilTimeout(t *testing.T) {
 		hangs = begin("import")
 		time.Sleep(station.TaskTimeout / 2)
 		younger := begin("undo")
-		if waits := l.WhenIdle(restart); !slices.Equal(waits, []string{"import", "undo"}) {
+		if waits := l.RestartWhenIdle(restart); !slices.Equal(waits, []string{"import", "undo"}) {
 			t.Errorf("waits for %q", waits)
 		}
 		time.Sleep(station.TaskTimeout * 3 / 4)
@@ -164,13 +164,13 @@ func TestRestartWaitsOnlyUntilTimeout(t *testing.T) {
 		// works that begin one after the other put it off no longer than one does
 		l, calls = station.LongTasks{}, nil
 		hangs = begin("import")
-		if waits := l.WhenIdle(restart); !slices.Equal(waits, []string{"import"}) {
+		if waits := l.RestartWhenIdle(restart); !slices.Equal(waits, []string{"import"}) {
 			t.Errorf("waits for %q", waits)
 		}
 		time.Sleep(station.TaskTimeout / 2)
 		younger = begin("undo")
 		hangs()
-		l.WhenIdle(restart) // asked again
+		l.RestartWhenIdle(restart) // asked again
 		time.Sleep(station.TaskTimeout / 2)
 		synctest.Wait()
 		if !reflect.DeepEqual(calls, [][]string{{"undo"}}) {
@@ -183,7 +183,7 @@ func TestRestartWaitsOnlyUntilTimeout(t *testing.T) {
 		hangs = begin("import")
 		time.Sleep(station.TaskTimeout)
 		answer := begin("")
-		if waits := l.WhenIdle(restart); len(waits) > 0 || len(calls) > 0 {
+		if waits := l.RestartWhenIdle(restart); len(waits) > 0 || len(calls) > 0 {
 			t.Errorf("waits for %q, called %q", waits, calls)
 		}
 		answer()
@@ -194,7 +194,7 @@ func TestRestartWaitsOnlyUntilTimeout(t *testing.T) {
 
 		// and nothing is waited for where nothing runs
 		l, calls = station.LongTasks{}, nil
-		if waits := l.WhenIdle(restart); len(waits) > 0 || len(calls) != 1 || len(calls[0]) > 0 {
+		if waits := l.RestartWhenIdle(restart); len(waits) > 0 || len(calls) != 1 || len(calls[0]) > 0 {
 			t.Errorf("waits for %q, called %q", waits, calls)
 		}
 	})

@@ -25,8 +25,8 @@ func stationUserCommand(std cliout.Stdio) *cobra.Command {
 	role := f.String("role", "officer", "head, officer, collaborator, technician or auditor")
 	as := f.String("as", "", "login of the head under whose name the user is added (default: the first active head)")
 	asJSON := jsonFlag(f)
-	cli.FlagsOf(f, "add", "name", "role", "as")
-	cli.Default(cli.Sub(cmd, "list", "List the users", "--dir station", func(ctx context.Context, _ []string) error {
+	cli.LimitFlagsTo(f, "add", "name", "role", "as")
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the users", "--dir station", func(ctx context.Context, _ []string) error {
 		return withStation(ctx, *dir, std, func(c *control.Client) error {
 			return printOrJSON(ctx, c, "/v1/users", *asJSON, std.Out, showUsers)
 		})
@@ -46,12 +46,12 @@ func stationUserCommand(std cliout.Stdio) *cobra.Command {
 			})
 		}
 	}
-	cli.Sub(cmd, "add LOGIN", "Add a user; reads the password from standard input", "lan --name 'Trần Thị Lan' --role head --dir station < password.txt", send("/v1/users"))
-	cli.Sub(cmd, "reset LOGIN", "Set a new password, read from standard input", "lan --dir station", send("/v1/password"))
+	cli.AddSubcommand(cmd, "add LOGIN", "Add a user; reads the password from standard input", "lan --name 'Trần Thị Lan' --role head --dir station < password.txt", send("/v1/users"))
+	cli.AddSubcommand(cmd, "reset LOGIN", "Set a new password, read from standard input", "lan --dir station", send("/v1/password"))
 	return cmd
 }
 
-func showUsers(w io.Writer, list []station.UserLine) error {
+func showUsers(w io.Writer, list []station.UserInfo) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "number\tlogin\trole\tstate")
 	for _, u := range list {

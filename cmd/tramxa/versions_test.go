@@ -111,7 +111,7 @@ func newVersionsOf(t *testing.T, next string) *versions {
 	v.login = c.Users[0].Login
 	noError(t, n.Populate(t.Context(), c, &cliout.ProgressPrinter{W: new(bytes.Buffer)}))
 	for p := population.MonthPeriod(2026, 1); p < population.MonthPeriod(2026, 4); p++ {
-		for _, act := range demo.Commands(c.Month(p)) {
+		for _, act := range demo.GroupByCommand(c.GenerateMonth(p)) {
 			noError(t, n.RecordConfirmed(t.Context(), act...))
 		}
 	}

@@ -47,8 +47,8 @@ func TestStopwatchFromUSB(t *testing.T) {
 		Born: now.Format("02/01/2006"), Shots: os.Getenv("TRAMXA_SHOTS"),
 	})
 	t.Logf("the setup asks %.0f s after the power came; from there to the first birth %.0f s with a machine's fingers", up.Seconds(), (v.Age() - up).Seconds())
-	h.Log()
-	if sum := h.Total(); sum.Keys+sum.Clicks > browsertest.MaxInputs {
+	h.LogSteps()
+	if sum := h.TotalInput(); sum.Keys+sum.Clicks > browsertest.MaxInputs {
 		t.Errorf("%d clicks and keys, at most %d are wanted", sum.Keys+sum.Clicks, browsertest.MaxInputs)
 	}
 	if n := birthsOf(t, v, now.Format("2006-01")); n != 1 {

@@ -26,7 +26,7 @@ const Chromium = "/usr/bin/chromium"
 type Options struct {
 	Timeout      time.Duration // limit for each wait; 0 means 2 minutes
 	Flags        []string      // additional command-line flags
-	Profile      string        // a directory from [Profile], to share data between browsers; "" for a new one
+	Profile      string        // a directory from [NewProfileDir], to share data between browsers; "" for a new one
 	TrustHubRoot bool          // trust the root certificate for [HubKey] and resolve *.example to loopback
 }
 
@@ -48,7 +48,7 @@ func Start(t testing.TB, o Options) *Browser {
 	o.Timeout = cmp.Or(o.Timeout, 2*time.Minute)
 	profile := o.Profile
 	if profile == "" {
-		profile = Profile(t)
+		profile = NewProfileDir(t)
 	}
 	// chromedp's default options disable the popup blocker and background throttling,
 	// which users' browsers have. It adds --no-sandbox when running as root.
@@ -110,10 +110,10 @@ func (b *Browser) ForSubtest(sub testing.TB) *Browser {
 
 const shutdownTimeout = 10 * time.Second
 
-// Profile creates a browser profile directory that is removed when the test ends. It
+// NewProfileDir creates a browser profile directory that is removed when the test ends. It
 // does not use t.TempDir, because child processes may still write to the directory just
 // after the browser exits.
-func Profile(t testing.TB) string {
+func NewProfileDir(t testing.TB) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "tramxa-browser")
 	if err != nil {

@@ -30,12 +30,12 @@ user_pref("network.trr.mode", 5);
 user_pref("network.manage-offline-status", false);
 `
 
-// Firefox starts Debian's firefox-esr with a viewport of the given size, and drives it by
+// StartFirefox starts Debian's firefox-esr with a viewport of the given size, and drives it by
 // WebDriver BiDi. It skips the test if the browser is not installed.
-func Firefox(t testing.TB, width, height int) *Remote {
+func StartFirefox(t testing.TB, width, height int) *Remote {
 	t.Helper()
 	requireProgram(t, "firefox-esr")
-	profile, b := Profile(t), &bidi{}
+	profile, b := NewProfileDir(t), &bidi{}
 	r := &Remote{t: t, p: b}
 	r.check(os.WriteFile(filepath.Join(profile, "user.js"), fmt.Appendf(nil, firefoxPrefs, deadProxy(t).Port), 0o600))
 	cmd := exec.Command("firefox-esr", "--headless", "--no-remote", "--profile", profile, "--remote-debugging-port", "0", "about:blank")

@@ -113,10 +113,10 @@ func (h *Tab) AddInitScript(script string) {
 	call(h, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: script})
 }
 
-// Console returns, as JSON, the console messages, uncaught exceptions and browser log
+// ConsoleMessages returns, as JSON, the console messages, uncaught exceptions and browser log
 // entries since the last call. It omits the entry for an HTTP error status of the
 // current page.
-func (h *Tab) Console() (lines []string) {
+func (h *Tab) ConsoleMessages() (lines []string) {
 	h.t.Helper()
 	here := h.Eval(`location.href`) // earlier events arrive before this response
 	h.mu.Lock()
@@ -146,7 +146,7 @@ func (h *Tab) recordConsole(event any) {
 }
 
 // BeginStep starts a new [Step], which counts all further key presses and clicks.
-func (h *Tab) Step(what string) { h.steps = append(h.steps, Step{What: what}) }
+func (h *Tab) BeginStep(what string) { h.steps = append(h.steps, Step{What: what}) }
 
 // AddManualStep records input that a test cannot send, such as keys in the boot menu, a
 // certificate warning or the print dialog.
@@ -156,7 +156,7 @@ func (h *Tab) AddManualStep(what, how string, keys, clicks int) {
 
 func (h *Tab) record(how string, keys, clicks, typed int) {
 	if len(h.steps) == 0 {
-		h.Step("")
+		h.BeginStep("")
 	}
 	s := &h.steps[len(h.steps)-1]
 	s.How = strings.TrimSpace(s.How + " " + how)
@@ -192,8 +192,8 @@ func (h *Tab) Press(names ...string) {
 	}
 }
 
-// Hold sends one auto-repeat event for a key that is held down. The event is not counted.
-func (h *Tab) Hold(name string) {
+// RepeatKey sends one auto-repeat event for a key that is held down. The event is not counted.
+func (h *Tab) RepeatKey(name string) {
 	h.t.Helper()
 	p := h.key(name)
 	p.AutoRepeat = new(true)
@@ -258,7 +258,7 @@ func (h *Tab) ClickOn(element string) {
 			break
 		}
 		if last = where; time.Now().After(end) {
-			h.t.Fatalf("timed out waiting to click %s; page: %s", element, h.Page())
+			h.t.Fatalf("timed out waiting to click %s; page: %s", element, h.DescribePage())
 		}
 	}
 	run(h, chromedp.MouseClickXY(at.X, at.Y))
@@ -313,7 +313,7 @@ func (h *Tab) Until(expression, want string) {
 			return
 		}
 	}
-	h.t.Fatalf("%s = %q, want %q; page: %s", expression, got, want, h.Page())
+	h.t.Fatalf("%s = %q, want %q; page: %s", expression, got, want, h.DescribePage())
 }
 
 // WaitPage waits until the page at path has loaded and has an element that matches selector.
@@ -329,8 +329,8 @@ func (h *Tab) WaitFocus(selector string) {
 	h.Until(`document.readyState !== "loading" && document.activeElement && document.activeElement.matches(`+quote(selector)+`) ? "yes" : (document.activeElement || {}).outerHTML || "none"`, "yes")
 }
 
-// Page returns the tab's URL and up to 1,500 characters of its text.
-func (h *Tab) Page() string {
+// DescribePage returns the tab's URL and up to 1,500 characters of its text.
+func (h *Tab) DescribePage() string {
 	h.t.Helper()
 	return h.Eval(`location.href + ": " + (document.body ? document.body.innerText : "").replace(/\s+/g, " ").slice(0, 1500)`)
 }
@@ -372,20 +372,20 @@ func (h *Tab) capture() []byte {
 }
 
 // TotalInput returns the key presses, clicks and typed text of all steps, added up.
-func (h *Tab) Total() (s Step) {
+func (h *Tab) TotalInput() (s Step) {
 	for _, l := range h.steps {
 		s.Keys, s.Clicks, s.Typed = s.Keys+l.Keys, s.Clicks+l.Clicks, s.Typed+l.Typed
 	}
 	return s
 }
 
-// Log writes the recorded steps to the test log as a table.
-func (h *Tab) Log() {
+// LogSteps writes the recorded steps to the test log as a table.
+func (h *Tab) LogSteps() {
 	h.t.Helper()
 	h.t.Logf("%-36s %4s %6s  %s", "step", "keys", "clicks", "input")
 	for _, l := range h.steps {
 		h.t.Logf("%-36s %4d %6d  %s", l.What, l.Keys, l.Clicks, l.How)
 	}
-	sum := h.Total()
+	sum := h.TotalInput()
 	h.t.Logf("%-36s %4d %6d  %d in total, and %d characters typed", "all", sum.Keys, sum.Clicks, sum.Keys+sum.Clicks, sum.Typed)
 }

@@ -77,8 +77,8 @@ func authority(t testing.TB) (*ecdsa.PrivateKey, *x509.Certificate) {
 	return key, root
 }
 
-// Roots returns a pool with the test root certificate, for Go clients.
-func Roots(t testing.TB) *x509.CertPool {
+// RootCertPool returns a pool with the test root certificate, for Go clients.
+func RootCertPool(t testing.TB) *x509.CertPool {
 	t.Helper()
 	_, root := authority(t)
 	pool := x509.NewCertPool()
@@ -86,9 +86,9 @@ func Roots(t testing.TB) *x509.CertPool {
 	return pool
 }
 
-// Certify returns a PEM certificate chain and key that the test browser trusts. hosts
+// IssueCertificate returns a PEM certificate chain and key that the test browser trusts. hosts
 // must be within [TrustedHosts].
-func Certify(t testing.TB, days int, hosts ...string) (cert, key []byte) {
+func IssueCertificate(t testing.TB, days int, hosts ...string) (cert, key []byte) {
 	t.Helper()
 	ca, root := authority(t)
 	own, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

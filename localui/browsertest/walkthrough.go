@@ -57,7 +57,7 @@ func (h *Tab) expectPage(w *Walkthrough, path, there, focus string) {
 func (h *Tab) setUp(w *Walkthrough) {
 	h.t.Helper()
 	if w.Code != "" {
-		h.Step("Mã trên màn hình trạm")
+		h.BeginStep("Mã trên màn hình trạm")
 		h.expectPage(w, "/", "form", "[name=code]")
 		h.WriteSecret(w.Code)
 		h.Press("Enter")
@@ -69,11 +69,11 @@ func (h *Tab) setUp(w *Walkthrough) {
 		{"Đĩa và máy", "/cai-dat/may", "button"},
 		{"Nối với tỉnh", "/cai-dat/noi-tinh", "[name=station]"},
 	} {
-		h.Step(fmt.Sprint(i+1, " ", p.what))
+		h.BeginStep(fmt.Sprint(i+1, " ", p.what))
 		h.expectPage(w, p.path, "form", p.focus)
 		h.Press("Enter")
 	}
-	h.Step("6 Trưởng trạm")
+	h.BeginStep("6 Trưởng trạm")
 	h.expectPage(w, "/cai-dat/truong-tram", "form", "[name=name]")
 	h.Write(Head)
 	h.Press("Tab")
@@ -85,13 +85,13 @@ func (h *Tab) setUp(w *Walkthrough) {
 	h.WriteSecret(Password)
 	h.Press("Enter")
 	h.confirmRecoverySheet(w)
-	h.Step("8 Dữ liệu")
+	h.BeginStep("8 Dữ liệu")
 	h.expectPage(w, "/cai-dat/du-lieu", "form", "[name=data]")
 	h.Press("Enter")
-	h.Step("9 Xong")
+	h.BeginStep("9 Xong")
 	h.expectPage(w, "/cai-dat/xong", "form", "button")
 	h.Press("Enter")
-	h.Step("Đăng nhập")
+	h.BeginStep("Đăng nhập")
 	h.expectPage(w, "/dang-nhap", "form", "[name=_password]")
 	h.WriteSecret(Password)
 	h.Press("Enter")
@@ -100,7 +100,7 @@ func (h *Tab) setUp(w *Walkthrough) {
 // confirmRecoverySheet opens the recovery sheet and types the two requested parts of the recovery code.
 func (h *Tab) confirmRecoverySheet(w *Walkthrough) {
 	h.t.Helper()
-	h.Step("7 Phiếu khôi phục: mở")
+	h.BeginStep("7 Phiếu khôi phục: mở")
 	h.expectPage(w, "/cai-dat/phieu", "form", "a.btn")
 	var asked [2]int
 	for i := range asked {
@@ -115,7 +115,7 @@ func (h *Tab) confirmRecoverySheet(w *Walkthrough) {
 	h.Press("Enter")
 	// A headless browser has no PDF viewer and no print dialog.
 	h.AddManualStep("7 Phiếu khôi phục: in", "Ctrl+P Enter Ctrl+W", 3, 0)
-	h.Step("7 Phiếu khôi phục: đối chiếu")
+	h.BeginStep("7 Phiếu khôi phục: đối chiếu")
 	h.WaitFocus("[name=group1]")
 	h.WriteSecret(groups[0])
 	h.WaitFocus("[name=group2]")
@@ -125,7 +125,7 @@ func (h *Tab) confirmRecoverySheet(w *Walkthrough) {
 
 func (h *Tab) recordFirstBirth(w *Walkthrough) {
 	h.t.Helper()
-	h.Step("Địa bàn đầu tiên")
+	h.BeginStep("Địa bàn đầu tiên")
 	h.expectPage(w, "/", "a[href='/ghi/dia-ban']", ".main-act")
 	if h.Eval(`document.activeElement.getAttribute("href")`) == "/nhap" { // this commune has no file to import
 		h.Press("Tab")
@@ -136,7 +136,7 @@ func (h *Tab) recordFirstBirth(w *Walkthrough) {
 	h.Write("Thôn 1")
 	h.Press("Ctrl+Enter")
 	h.waitSaved(w)
-	h.Step("Hộ đầu tiên")
+	h.BeginStep("Hộ đầu tiên")
 	h.Press("Enter")
 	h.expectPage(w, "/ghi/mo-ho", "#form", "[name='members[0].name']")
 	h.Write(Mother)
@@ -151,7 +151,7 @@ func (h *Tab) recordFirstBirth(w *Walkthrough) {
 	h.Until(`document.querySelector("[name='members[0].marital']").value`, "2")
 	h.Press("Ctrl+Enter")
 	h.waitSaved(w)
-	h.Step("Sinh")
+	h.BeginStep("Sinh")
 	h.Press("1")
 	h.expectPage(w, "/ghi/sinh", "#form", "[name='child.name']")
 	h.Write(Child)
@@ -176,5 +176,5 @@ func (h *Tab) waitSaved(w *Walkthrough) {
 			h.t.Fatalf("refused: %s", text)
 		}
 	}
-	h.t.Fatalf("not saved: %s", h.Page())
+	h.t.Fatalf("not saved: %s", h.DescribePage())
 }

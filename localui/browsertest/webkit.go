@@ -18,14 +18,14 @@ import (
 	"time"
 )
 
-// WebKit starts Debian's WebKitGTK on a virtual screen, with a window of about the given
+// StartWebKit starts Debian's WebKitGTK on a virtual screen, with a window of about the given
 // size, and drives it by WebDriver. It accepts any certificate. It skips the test if webkit2gtk-driver or xvfb is not
 // installed.
-func WebKit(t testing.TB, width, height int) *Remote {
+func StartWebKit(t testing.TB, width, height int) *Remote {
 	t.Helper()
 	requireProgram(t, "WebKitWebDriver")
 	requireProgram(t, "Xvfb")
-	home, d := Profile(t), &webDriver{client: &http.Client{Timeout: remoteTimeout, Transport: &http.Transport{}}}
+	home, d := NewProfileDir(t), &webDriver{client: &http.Client{Timeout: remoteTimeout, Transport: &http.Transport{}}}
 	r := &Remote{t: t, p: d}
 	browsers, _ := filepath.Glob("/usr/lib/*/webkit*gtk-*/MiniBrowser") // the pattern is valid
 	if len(browsers) == 0 {

@@ -33,12 +33,12 @@ func TestEdgeValuesStayInBounds(t *testing.T) {
 	for _, values := range [][]float64{{0, 0}, {7, 7}, {-3.5, 2}, {-2, -1}, {3_600_000, 3_600_001}, {.001, .002}} {
 		checkBounds(t, Lines{Title: "lines", Times: []string{"a", "b", "c"}, Lines: []Line{{Values: []float64{values[0], math.NaN(), values[1]}}}}.Drawing(plain))
 		checkBounds(t, Bars("bars", "", 0, []Bar{{Value: values[0]}, {Value: values[1]}}))
-		checkBounds(t, Map{Title: "points", Classes: ClassesOf(values, 1), Areas: []Area{{Value: values[0], Point: orb.Point{108, 14}}, {Value: values[1]}}}.Drawing(plain))
+		checkBounds(t, Map{Title: "points", Classes: NewColorScale(values, 1), Areas: []Area{{Value: values[0], Point: orb.Point{108, 14}}, {Value: values[1]}}}.Drawing(plain))
 	}
 }
 
 func TestClassesUseRoundedValues(t *testing.T) {
-	c := ClassesOf([]float64{0, 0, 0, .04, 1, 2, 3, math.NaN()}, 1)
+	c := NewColorScale([]float64{0, 0, 0, .04, 1, 2, 3, math.NaN()}, 1)
 	if c.paint(0) != c.paint(.04) || c.paint(0) == c.paint(1) || c.paint(3).Fill != shades[4] || c.paint(math.NaN()).Fill != noValue {
 		t.Errorf("classes %v", c.ranges)
 	}
@@ -46,7 +46,7 @@ func TestClassesUseRoundedValues(t *testing.T) {
 
 func TestMapFitsMainlandAndInsetsIslands(t *testing.T) {
 	for province, island := range map[string]string{"48": "20333", "56": "22736", "52": ""} {
-		file, err := os.ReadFile(testfiles.Shared(t, "map/"+province+".topojson"))
+		file, err := os.ReadFile(testfiles.SharedDataPath(t, "map/"+province+".topojson"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -54,7 +54,7 @@ func TestMapFitsMainlandAndInsetsIslands(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m := Map{Title: province, Classes: ClassesOf([]float64{0, 1, 2, 3, 4}, 0)}
+		m := Map{Title: province, Classes: NewColorScale([]float64{0, 1, 2, 3, 4}, 0)}
 		for i, s := range shapes {
 			a := Area{Code: s.Code, Tip: s.Code, Value: float64(i % 5)}
 			for _, r := range s.Rings {

@@ -13,14 +13,14 @@ var shades = []pdf.Colour{0xF4F9D0, 0xC7E9B4, 0x86CFBD, 0x4FB0CB, 0x3C86C6}
 const noValue pdf.Colour = 0xD9D9D9
 
 // ColorScale assigns a shade to each range of values on a map. Maps that are compared should share one.
-type Classes struct {
+type ColorScale struct {
 	ranges   [][2]float64 // minimum and maximum of each class
 	decimals int
 }
 
 // NewColorScale splits values into at most five quantile ranges, each with its own shade. It ignores NaN.
-func ClassesOf(values []float64, decimals int) Classes {
-	c := Classes{decimals: decimals}
+func NewColorScale(values []float64, decimals int) ColorScale {
+	c := ColorScale{decimals: decimals}
 	values = slices.DeleteFunc(slices.Sorted(slices.Values(values)), math.IsNaN)
 	for i, v := range values {
 		v, n := c.round(v), len(c.ranges)
@@ -34,11 +34,11 @@ func ClassesOf(values []float64, decimals int) Classes {
 }
 
 // round rounds v to the displayed precision, so that values that look equal get the same shade.
-func (c Classes) round(v float64) float64 {
+func (c ColorScale) round(v float64) float64 {
 	return math.Round(v*math.Pow10(c.decimals)) / math.Pow10(c.decimals)
 }
 
-func (c Classes) paint(v float64) pdf.Paint {
+func (c ColorScale) paint(v float64) pdf.Paint {
 	p := pdf.Paint{Fill: noValue, Stroke: Grey, Width: .4}
 	if i := slices.IndexFunc(c.ranges, func(r [2]float64) bool { return c.round(v) <= r[1] }); i >= 0 {
 		p.Fill = shades[i*(len(shades)-1)/max(len(c.ranges)-1, 1)]
@@ -46,7 +46,7 @@ func (c Classes) paint(v float64) pdf.Paint {
 	return p
 }
 
-func (c Classes) keys(number NumberFormatter) (keys []key) {
+func (c ColorScale) keys(number NumberFormatter) (keys []key) {
 	for _, r := range c.ranges {
 		name := number(r[0], c.decimals)
 		if r[1] > r[0] {

@@ -27,7 +27,7 @@ type Area struct {
 type Map struct {
 	Title   string
 	Areas   []Area
-	Classes Classes
+	Classes ColorScale
 	None    string // legend text for areas without a value
 }
 

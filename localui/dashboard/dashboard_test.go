@@ -56,7 +56,7 @@ func must[T any](value T, err error) T {
 
 func newFixture(t *testing.T, w *provincetest.Fixture) fixture {
 	a := must(auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts")}))
-	must(0, a.Add(t.Context(), 1, "lan", password))
+	must(0, a.AddAccount(t.Context(), 1, "lan", password))
 	server := httptest.NewServer(must(hubpages.New(hubpages.Options{Board: stubBoard{}, Hub: w.Hub, Auth: a, Now: w.Now, Place: synthetic.ProvinceName})))
 	t.Cleanup(server.Close)
 	o := fixture{w, &http.Client{Jar: must(cookiejar.New(nil))}, server.URL}
@@ -115,7 +115,7 @@ func TestPagesWithAndWithoutData(t *testing.T) {
 	for _, page := range pages {
 		o.get(t, page, "chưa có ai")
 	}
-	o.Play(o.Today)
+	o.RunUntil(o.Today)
 	t.Run("outlines", o.outlines)
 	t.Run("figures", o.figures)
 	t.Run("nonsense", o.nonsense)

@@ -90,7 +90,7 @@ type body struct {
 
 func (o Options) serve(build func(*view) *document) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, visit *localui.Visit) error {
-		v := &view{Words: visit.Words, path: r.URL.Path, query: r.URL.Query(), hamlets: o.Hamlets}
+		v := &view{Localizer: visit.Localizer, path: r.URL.Path, query: r.URL.Query(), hamlets: o.Hamlets}
 		v.external = o.IsExternal != nil && o.IsExternal(visit)
 		v.readBorders()
 		var d *document
@@ -127,7 +127,7 @@ func (v *view) send(w http.ResponseWriter, d *document, format string) error {
 	if format != "pdf" {
 		kind = tablewriter.ContentType(format)
 	}
-	name := fmt.Sprintf("%s_%s_%s.%s", path.Base(v.path), strings.ReplaceAll(population.Key2(v.place.Name), " ", "-"), v.months, format)
+	name := fmt.Sprintf("%s_%s_%s.%s", path.Base(v.path), strings.ReplaceAll(population.PlainNameKey(v.place.Name), " ", "-"), v.months, format)
 	w.Header().Set("Content-Type", kind)
 	w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
 	_, _ = file.WriteTo(w) // fails only if the client has disconnected
@@ -147,12 +147,12 @@ func (d *document) write(w io.Writer, format string) error {
 // WriteYearbook writes the statistical yearbook, in Vietnamese, of the commune or hamlet with the given
 // code, or of the whole region if code is "". The format is "pdf" or "xlsx". An empty year means the
 // last complete year. The error is localui.ErrBadInput if the year or code has no data.
-func Yearbook(w io.Writer, land Data, code, year, format string) error {
+func WriteYearbook(w io.Writer, land Data, code, year, format string) error {
 	r, err := localui.SharedRenderer()
 	if err != nil {
 		return err
 	}
-	v := &view{Words: localui.Words{Locale: r.Locales["vi"], Lang: "vi"}, path: YearbookPath, query: url.Values{"noi": {code}, "ky": {year}}}
+	v := &view{Localizer: localui.Localizer{Locale: r.Locales["vi"], Lang: "vi"}, path: YearbookPath, query: url.Values{"noi": {code}, "ky": {year}}}
 	d, err := v.build(land, (*view).yearbook)
 	if err != nil {
 		return err

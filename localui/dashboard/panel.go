@@ -90,7 +90,7 @@ func (v *view) detailed(i indicator.Indicator, f indicator.Figure) []cell {
 	if f.Of > 0 {
 		row[1].Text = v.Num(f.Count) + " / " + v.number(f.Of, 0)
 	}
-	if f.Wide() {
+	if f.HasWideInterval() {
 		row[2].Text = v.number(f.Low, i.Decimals) + " … " + v.number(f.High, i.Decimals)
 	}
 	return row

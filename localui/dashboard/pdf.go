@@ -100,7 +100,7 @@ func (d *document) writePDF(w io.Writer) error {
 			stack(blocks...).draw(c, margin, margin)
 			if n > 0 {
 				c.Text(pdf.Regular, 8, margin, pageHeight-11, title)
-				c.Right(pdf.Regular, 9, pageWidth-margin, pageHeight-11, strconv.Itoa(n+1))
+				c.TextRight(pdf.Regular, 9, pageWidth-margin, pageHeight-11, strconv.Itoa(n+1))
 			}
 		})
 	}

@@ -112,7 +112,7 @@ func (v *view) maps(i indicator.Indicator, periods ...report.Months) (panels []p
 		maps = append(maps, m)
 	}
 	for _, m := range maps {
-		m.Classes = chart.ClassesOf(values, i.Decimals)
+		m.Classes = chart.NewColorScale(values, i.Decimals)
 		p := panel{Title: m.Title, Drawing: m.Drawing(v.number)}
 		if slices.ContainsFunc(m.Areas, func(a chart.Area) bool { return a.Rings == nil && a.Point[0] == 0 }) {
 			p.Note = v.either("atlas.no_outline", "atlas.no_point")

@@ -36,7 +36,7 @@ func agesOf[N int32 | float64](end population.Period, men, women []N) chart.Ages
 	for sex, persons := range [][]N{men, women} {
 		a.Sexes[sex] = make([]float64, indicator.Groups)
 		for age, n := range persons[:indicator.OldestAge+1] {
-			a.Sexes[sex][indicator.GroupOf(age)] += float64(n)
+			a.Sexes[sex][indicator.AgeGroup(age)] += float64(n)
 		}
 	}
 	return a

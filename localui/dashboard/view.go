@@ -16,7 +16,7 @@ import (
 // view holds the parameters and language of one request. An invalid parameter is reported in
 // problems and replaced by its default.
 type view struct {
-	localui.Words
+	localui.Localizer
 	path     string
 	query    url.Values
 	hamlets  bool
@@ -106,7 +106,7 @@ func (v *view) readPeriods() {
 	case YearbookPath:
 		v.months = report.YearOf(v.end())
 	case ForecastPath:
-		start := forecast.Start(v.place)
+		start := forecast.StartMonth(v.place)
 		v.months = report.Months{From: start, To: start}
 	}
 }
@@ -125,7 +125,7 @@ func (v *view) named(p indicator.Place) indicator.Place {
 
 // defaultMonths returns the last twelve complete months or, for a yearbook, the last complete year.
 func (v *view) defaultMonths() report.Months {
-	last := v.land.LastFull()
+	last := v.land.LastFullMonth()
 	if v.path == YearbookPath {
 		return report.YearOf(max(last-11, v.land.First))
 	}

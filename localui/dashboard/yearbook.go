@@ -25,7 +25,7 @@ func (v *view) yearbook() *document {
 		v.chapter("atlas.chapter_health", []string{"any_method", "modern_method", "prenatal_screening", "newborn_screening", "premarital_check", "elderly_check"},
 			v.health()...),
 	)
-	if f := forecast.Project(v.land.Region, v.place, min(v.end(), forecast.Start(v.place))); f.Years != nil {
+	if f := forecast.Project(v.land.Region, v.place, min(v.end(), forecast.StartMonth(v.place))); f.Years != nil {
 		d.Panels = append(d.Panels, panel{Title: v.Text("atlas.chapter_forecast"), Sentences: v.outlook(f)}, v.fan(f), v.seriesPanel(f, firstGrade), v.years(f))
 	}
 	d.Panels = append(d.Panels, v.indicators())

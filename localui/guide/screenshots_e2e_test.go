@@ -265,7 +265,7 @@ func (o *officer) poll(path, selector string) {
 			return
 		}
 	}
-	o.t.Fatalf("no %s in %s", selector, o.Page())
+	o.t.Fatalf("no %s in %s", selector, o.DescribePage())
 }
 
 // wait waits until the page is loaded and has the element.

@@ -31,15 +31,15 @@ func (h *hubPages) ownAccountShow(w http.ResponseWriter, r *http.Request, v *loc
 	if err != nil {
 		return err
 	}
-	b := accountBody{Profile: a.Profile, Shared: h.o.Staff.Office.Shared(), Error: fault, Done: r.URL.Query().Has("xong"), Min: auth.MinPassword}
+	b := accountBody{Profile: a.Profile, Shared: h.o.Staff.Office.HasDocumentStore(), Error: fault, Done: r.URL.Query().Has("xong"), Min: auth.MinPassword}
 	if a.Factor == "" {
-		if b.Key = r.PostForm.Get("key"); !staff.IsKey(b.Key) { // reuse the key after a typo: the phone already has it
-			b.Key = staff.NewKey()
+		if b.Key = r.PostForm.Get("key"); !staff.IsTOTPKey(b.Key) { // reuse the key after a typo: the phone already has it
+			b.Key = staff.NewTOTPKey()
 		}
 		for group := range slices.Chunk([]byte(b.Key), 4) {
 			b.Groups = append(b.Groups, string(group))
 		}
-		if b.QR, err = printout.QRSVG(staff.KeyURL(a.Login, b.Key)); err != nil {
+		if b.QR, err = printout.QRSVG(staff.TOTPKeyURL(a.Login, b.Key)); err != nil {
 			return err
 		}
 	}
@@ -51,17 +51,17 @@ func (h *hubPages) ownAccountPost(w http.ResponseWriter, r *http.Request, v *loc
 	var token string
 	switch f, office := r.PostForm, h.o.Staff.Office; {
 	case f.Has("key"):
-		token, err = office.Enroll(r.Context(), actorOf(r, v), f.Get("old"), f.Get("key"), f.Get("code"))
+		token, err = office.EnrollTOTP(r.Context(), actorOf(r, v), f.Get("old"), f.Get("key"), f.Get("code"))
 	case f.Get("password") != f.Get("again"):
 		return h.ownAccountShow(w, r, v, v.Text("first.differ"))
 	default:
 		token, err = office.ChangeOwnPassword(r.Context(), actorOf(r, v), f.Get("old"), f.Get("password"))
 	}
-	if fault := accountFault(v.Words, err); fault != "" {
+	if fault := accountFault(v.Localizer, err); fault != "" {
 		return h.ownAccountShow(w, r, v, fault)
 	}
 	if err == nil {
-		localui.SetSession(w, r, false, token)
+		localui.SetSessionCookie(w, r, false, token)
 		http.Redirect(w, r, accountPath+"?xong=1", http.StatusSeeOther)
 	}
 	return err

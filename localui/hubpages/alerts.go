@@ -10,23 +10,23 @@ import (
 
 type alertsCard struct {
 	Groups    []alertGroup
-	Receivers []localui.Check
+	Receivers []localui.CheckResult
 }
 
 // alertGroup holds the alerts of one monitoring rule, which share one recommended action.
 type alertGroup struct {
 	Name, Class, Action string
-	Lines               []localui.Check
+	Lines               []localui.CheckResult
 }
 
-func cardOfAlerts(w localui.Words, m *monitor.Monitor, now time.Time) *alertsCard {
+func cardOfAlerts(w localui.Localizer, m *monitor.Monitor, now time.Time) *alertsCard {
 	c := new(alertsCard)
 	for _, a := range m.Alerts() {
 		if len(c.Groups) == 0 || c.Groups[len(c.Groups)-1].Name != a.Name {
 			c.Groups = append(c.Groups, alertGroup{Name: a.Name, Class: "warn", Action: a.Action.In(w.Lang)})
 		}
 		g := &c.Groups[len(c.Groups)-1]
-		line := localui.Check{Sign: "●", Text: a.Summary.In(w.Lang), Label: w.Text("alerts.pending", "at", w.Clock(a.Since, now))}
+		line := localui.CheckResult{Sign: "●", Text: a.Summary.In(w.Lang), Label: w.Text("alerts.pending", "at", w.Clock(a.Since, now))}
 		if a.Status == monitor.Firing {
 			g.Class, line.Sign, line.Label = "bad", "⚠", w.Text("alerts.firing", "at", w.Clock(a.Since, now))
 		}
@@ -34,10 +34,10 @@ func cardOfAlerts(w localui.Words, m *monitor.Monitor, now time.Time) *alertsCar
 	}
 	deliveries, err := m.Deliveries()
 	if err != nil { // the page is needed most when the state is unreadable
-		c.Receivers = append(c.Receivers, localui.Check{Class: "bad", Text: w.Text("alerts.unreadable")})
+		c.Receivers = append(c.Receivers, localui.CheckResult{Class: "bad", Text: w.Text("alerts.unreadable")})
 	}
 	for _, d := range deliveries {
-		line := localui.Check{Text: w.Text("alerts.receiver", "channel", d.Channel, "to", d.To)}
+		line := localui.CheckResult{Text: w.Text("alerts.receiver", "channel", d.Channel, "to", d.To)}
 		if d.Error != "" {
 			line.Class = "bad"
 			line.Text += " " + w.Text("alerts.failed", "node", d.Node, "at", w.Clock(d.Time, now), "error", d.Error)
@@ -50,7 +50,7 @@ func cardOfAlerts(w localui.Words, m *monitor.Monitor, now time.Time) *alertsCar
 }
 
 // alertsPill turns a green status indicator red while an alert is firing.
-func alertsPill(w localui.Words, m *monitor.Monitor, pill localui.Pill) localui.Pill {
+func alertsPill(w localui.Localizer, m *monitor.Monitor, pill localui.Pill) localui.Pill {
 	if pill.Class == "good" && slices.ContainsFunc(m.Alerts(), func(a monitor.Alert) bool { return a.Status == monitor.Firing }) {
 		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}
 	}

@@ -31,7 +31,7 @@ type auditLine struct {
 	When, Act string
 }
 
-func auditLineOf(w localui.Words, e staff.Entry) auditLine {
+func auditLineOf(w localui.Localizer, e staff.Entry) auditLine {
 	if e.Who == staff.Console {
 		e.Who = w.Text("trail.console")
 	}
@@ -55,7 +55,7 @@ func auditQuery(v *localui.Visit, f url.Values) (staff.Query, error) {
 }
 
 func (h *hubPages) auditPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b := auditBody{Form: r.URL.Query(), Shared: h.o.Staff.Office.Shared()}
+	b := auditBody{Form: r.URL.Query(), Shared: h.o.Staff.Office.HasDocumentStore()}
 	q, err := auditQuery(v, b.Form)
 	if err != nil {
 		b.Error = v.Text("trail.days")
@@ -63,7 +63,7 @@ func (h *hubPages) auditPage(w http.ResponseWriter, r *http.Request, v *localui.
 	}
 	b.Form.Del("truoc")
 	b.File = auditPath + ".csv?" + b.Form.Encode()
-	err = staff.Walk(r.Context(), h.o.Hub, q, func(key string, e staff.Entry) bool {
+	err = staff.WalkAuditLog(r.Context(), h.o.Hub, q, func(key string, e staff.Entry) bool {
 		if len(b.Lines) == auditPageLines {
 			b.Older = auditPath + "?" + b.Form.Encode()
 			return false
@@ -72,7 +72,7 @@ func (h *hubPages) auditPage(w http.ResponseWriter, r *http.Request, v *localui.
 			e.About = string(about[:auditAboutRunes]) + "…"
 		}
 		b.Form.Set("truoc", key)
-		b.Lines = append(b.Lines, auditLineOf(v.Words, e))
+		b.Lines = append(b.Lines, auditLineOf(v.Localizer, e))
 		return true
 	})
 	if err != nil {
@@ -93,8 +93,8 @@ func (h *hubPages) auditFile(w http.ResponseWriter, r *http.Request, v *localui.
 		return err
 	}
 	err = out.Row(v.Text("trail.when"), v.Text("trail.who"), v.Text("trail.from"), v.Text("trail.what"), v.Text("trail.person"), v.Text("trail.about"), v.Text("trail.why"))
-	walked := staff.Walk(r.Context(), h.o.Hub, q, func(_ string, e staff.Entry) bool {
-		l, mark := auditLineOf(v.Words, e), ""
+	walked := staff.WalkAuditLog(r.Context(), h.o.Hub, q, func(_ string, e staff.Entry) bool {
+		l, mark := auditLineOf(v.Localizer, e), ""
 		if l.Person {
 			mark = "x"
 		}

@@ -18,7 +18,7 @@ const (
 // boardBody is the template data of the station list.
 type boardBody struct {
 	Lines   []boardLine
-	Counts  []localui.Check // number of stations in each state
+	Counts  []localui.CheckResult // number of stations in each state
 	Filter  string
 	Total   int
 	Records uint64
@@ -32,9 +32,9 @@ type boardLine struct {
 	Title              string
 	Contact            string
 	Ago                string
-	localui.Check
-	Share int           // percentage of its records that the hub has
-	State localui.Check // update state; Text is empty if there is none
+	localui.CheckResult
+	Share int                 // percentage of its records that the hub has
+	State localui.CheckResult // update state; Text is empty if there is none
 }
 
 func (h *hubPages) board(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -46,7 +46,7 @@ func (h *hubPages) board(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	b := boardBody{Filter: r.URL.Query().Get("xem"), Total: len(list)}
 	counts := make(map[string]int)
 	for _, s := range list {
-		l := lineOfBoard(v.Words, s, now)
+		l := lineOfBoard(v.Localizer, s, now)
 		counts[l.Label]++
 		b.Records += l.Watermark
 		b.Waiting += l.Waiting
@@ -57,14 +57,14 @@ func (h *hubPages) board(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	for _, key := range []string{"fenced", "other", "quarantined", "lost", "never", "late", "waiting", "good"} {
 		if n := counts[key]; n > 0 {
 			c := stationState(key)
-			c.Text = stationLabel(v.Words, key) + " " + v.Num(n)
+			c.Text = stationLabel(v.Localizer, key) + " " + v.Num(n)
 			b.Counts = append(b.Counts, c)
 		}
 	}
 	return h.Show(w, v, http.StatusOK, "board", v.Text("board.title"), b)
 }
 
-func lineOfBoard(w localui.Words, s hub.StationStatus, now time.Time) boardLine {
+func lineOfBoard(w localui.Localizer, s hub.StationStatus, now time.Time) boardLine {
 	key := "good"
 	age := now.Sub(s.LastContact)
 	switch {
@@ -84,7 +84,7 @@ func lineOfBoard(w localui.Words, s hub.StationStatus, now time.Time) boardLine 
 		key = "waiting"
 	}
 	l := boardLine{StationStatus: s, Watermark: uint64(s.Watermark), Waiting: uint64(s.Waiting),
-		Title: cmp.Or(s.Name, s.UnitName, w.Text("board.station", "n", s.Station)), Contact: w.Clock(s.LastContact, now), Ago: ago(w, s.LastContact, now), Check: stationState(key)}
+		Title: cmp.Or(s.Name, s.UnitName, w.Text("board.station", "n", s.Station)), Contact: w.Clock(s.LastContact, now), Ago: ago(w, s.LastContact, now), CheckResult: stationState(key)}
 	if s.LastContact.IsZero() {
 		l.Contact = ""
 	}
@@ -97,7 +97,7 @@ func lineOfBoard(w localui.Words, s hub.StationStatus, now time.Time) boardLine 
 }
 
 // stationLabel returns the label of a station's sync state, which says nothing about its monthly reports.
-func stationLabel(w localui.Words, key string) string {
+func stationLabel(w localui.Localizer, key string) string {
 	if key == "good" {
 		key = "received"
 	}
@@ -105,21 +105,21 @@ func stationLabel(w localui.Words, key string) string {
 }
 
 // stationState returns the icon and color of a state. Lack of contact is not shown as an error.
-func stationState(key string) localui.Check {
+func stationState(key string) localui.CheckResult {
 	switch key {
 	case "good":
-		return localui.Check{Label: key, Class: "good", Sign: "✓"}
+		return localui.CheckResult{Label: key, Class: "good", Sign: "✓"}
 	case "waiting":
-		return localui.Check{Label: key, Class: "info", Sign: "●"}
+		return localui.CheckResult{Label: key, Class: "info", Sign: "●"}
 	case "never", "late":
-		return localui.Check{Label: key, Class: "off", Sign: "⌁"}
+		return localui.CheckResult{Label: key, Class: "off", Sign: "⌁"}
 	case "lost":
-		return localui.Check{Label: key, Class: "warn", Sign: "⌁"}
+		return localui.CheckResult{Label: key, Class: "warn", Sign: "⌁"}
 	}
-	return localui.Check{Label: key, Class: "bad", Sign: "⚠"}
+	return localui.CheckResult{Label: key, Class: "bad", Sign: "⚠"}
 }
 
-func ago(w localui.Words, at, now time.Time) string {
+func ago(w localui.Localizer, at, now time.Time) string {
 	if at.IsZero() {
 		return w.Text("never")
 	}

@@ -21,9 +21,9 @@ import (
 type borderBody struct {
 	Order     borders.Request
 	Station   string
-	Plan      *borders.Change     // preview of the order, awaiting confirmation
-	Review    *tablereader.Review // result of reading the household list
-	Notes     []string            // Review in the user's language
+	Plan      *borders.Change          // preview of the order, awaiting confirmation
+	Review    *tablereader.ListSummary // result of reading the household list
+	Notes     []string                 // Review in the user's language
 	Changes   []borders.Change
 	Map       *borders.Map
 	Error     string
@@ -37,7 +37,7 @@ func (h *hubPages) borderPage(w http.ResponseWriter, r *http.Request, v *localui
 func (h *hubPages) borderShow(w http.ResponseWriter, v *localui.Visit, status int, b borderBody) error {
 	err := h.o.Hub.View(func(view *fsm.View) (err error) {
 		if b.Changes, err = borders.Changes(view); err == nil {
-			b.Map, err = borders.MapOn(h.o.Hub, view, submissions.DayOf(h.o.Now()))
+			b.Map, err = borders.MapOn(h.o.Hub, view, submissions.VietnamDate(h.o.Now()))
 		}
 		return err
 	})

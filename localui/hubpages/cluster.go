@@ -13,7 +13,7 @@ import (
 	"tramxa/replication/province/servers"
 )
 
-func hubPill(w localui.Words, s Status) localui.Pill {
+func hubPill(w localui.Localizer, s Status) localui.Pill {
 	switch {
 	case len(s.Problems) > 0 || s.State == "stopped" || slices.ContainsFunc(s.Sites, func(site Site) bool { return len(site.Faults) > 0 }):
 		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("pill.act")}
@@ -24,9 +24,9 @@ func hubPill(w localui.Words, s Status) localui.Pill {
 }
 
 // serversPill returns a warning badge if the cluster has a problem, and otherwise the node's badge, own.
-func serversPill(w localui.Words, all servers.List, own localui.Pill) localui.Pill {
-	switch working, voters := all.Working(); {
-	case voters > 0 && all.Spare() < 0:
+func serversPill(w localui.Localizer, all servers.List, own localui.Pill) localui.Pill {
+	switch working, voters := all.CountVoters(); {
+	case voters > 0 && all.FailureTolerance() < 0:
 		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("servers.pill.stands")}
 	case working < voters:
 		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("servers.pill.some", "n", working, "of", voters)}
@@ -41,7 +41,7 @@ type clusterBody struct {
 	Status
 	Trust  string // path of the hub CA's page; "" if there is none
 	Asked  string
-	Notes  []localui.Check
+	Notes  []localui.CheckResult
 	Cards  []serverCard
 	Alerts *alertsCard
 	Manage bool
@@ -60,49 +60,49 @@ func (h *hubPages) cluster(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		b.Trust = TrustPath
 	}
 	if watch := h.o.Staff.Servers; watch != nil {
-		job, all := watch.Job(), watch.Poll(r.Context())
-		b.Notes = append(b.Notes, serversSummary(v.Words, all, b.Leader != ""))
+		job, all := watch.LastMembershipJob(), watch.Poll(r.Context())
+		b.Notes = append(b.Notes, serversSummary(v.Localizer, all, b.Leader != ""))
 		for _, s := range all {
-			b.Cards = append(b.Cards, cardOfServer(v.Words, s, now))
+			b.Cards = append(b.Cards, cardOfServer(v.Localizer, s, now))
 		}
 		if b.Busy = job.Running(); b.Busy {
 			w.Header().Set("Refresh", "5")
 		}
 		if b.Busy || now.Sub(job.Ended) < jobShown {
-			b.Notes = append(b.Notes, jobNote(v.Words, job, now))
+			b.Notes = append(b.Notes, jobNote(v.Localizer, job, now))
 		}
 	}
 	if m := h.o.Monitor; m != nil {
-		b.Alerts = cardOfAlerts(v.Words, m, now)
+		b.Alerts = cardOfAlerts(v.Localizer, m, now)
 	}
 	if b.Finalize = h.o.Staff.Finalize != nil && !v.Session.Narrow; b.Finalize {
 		if l, err := h.o.Hub.Levels(); err == nil && !l.Final() {
-			b.Notes = append(b.Notes, localui.Check{Class: "warn", Sign: "⚠", Text: v.Text("finalize.hub.wait", "level", l.InForce, "newest", l.Newest)})
+			b.Notes = append(b.Notes, localui.CheckResult{Class: "warn", Sign: "⚠", Text: v.Text("finalize.hub.wait", "level", l.InForce, "newest", l.Newest)})
 		}
 	}
 	if v.Session.Narrow {
-		b.Notes = append(b.Notes, localui.Check{Class: "warn", Text: v.Text("hindrance.narrow.hint")})
+		b.Notes = append(b.Notes, localui.CheckResult{Class: "warn", Text: v.Text("hindrance.narrow.hint")})
 	}
 	return h.Show(w, v, http.StatusOK, "cluster", v.Text("cluster.title"), b)
 }
 
 // serversSummary returns a sentence on whether the hub accepts records and how many more node
 // failures it tolerates.
-func serversSummary(w localui.Words, all servers.List, led bool) localui.Check {
-	working, voters := all.Working()
-	say := func(class, sign, key string) localui.Check {
-		return localui.Check{Class: class, Sign: sign, Text: w.Text(key, "n", working, "of", voters, "spare", all.Spare(), "ids", strings.Join(all.Failing(), ", "))}
+func serversSummary(w localui.Localizer, all servers.List, led bool) localui.CheckResult {
+	working, voters := all.CountVoters()
+	say := func(class, sign, key string) localui.CheckResult {
+		return localui.CheckResult{Class: class, Sign: sign, Text: w.Text(key, "n", working, "of", voters, "spare", all.FailureTolerance(), "ids", strings.Join(all.Failing(), ", "))}
 	}
 	switch {
 	case !slices.ContainsFunc(all, func(s servers.Server) bool { return s.Here }):
 		return say("warn", "⚠", "servers.out")
-	case all.Spare() < 0:
+	case all.FailureTolerance() < 0:
 		return say("bad", "⚠", "servers.stands")
 	case !led:
 		return say("warn", "●", "servers.elects")
-	case all.Spare() == 0 && working < voters:
+	case all.FailureTolerance() == 0 && working < voters:
 		return say("bad", "⚠", "servers.weak")
-	case all.Spare() == 0:
+	case all.FailureTolerance() == 0:
 		return say("warn", "⚠", "servers.few")
 	case working < voters:
 		return say("warn", "⚠", "servers.good")
@@ -110,42 +110,42 @@ func serversSummary(w localui.Words, all servers.List, led bool) localui.Check {
 	return say("good", "✓", "servers.good")
 }
 
-func jobNote(w localui.Words, job servers.Job, now time.Time) localui.Check {
+func jobNote(w localui.Localizer, job servers.MembershipJob, now time.Time) localui.CheckResult {
 	what := describeChange(w, job.Change, job.Add.ID == "") + " (" + w.Clock(job.Began, now) + "): "
 	switch {
 	case job.Running():
-		return localui.Check{Sign: "↻", Text: what + w.Text("member.running")}
+		return localui.CheckResult{Sign: "↻", Text: what + w.Text("member.running")}
 	case job.Err != nil:
-		return localui.Check{Class: "bad", Sign: "✕", Text: what + w.Text("member.no."+string(hub.ReasonOf(job.Err)))}
+		return localui.CheckResult{Class: "bad", Sign: "✕", Text: what + w.Text("member.no."+string(hub.ChangeFailureOf(job.Err)))}
 	}
-	return localui.Check{Class: "good", Sign: "✓", Text: what + w.Text("member.done")}
+	return localui.CheckResult{Class: "good", Sign: "✓", Text: what + w.Text("member.done")}
 }
 
 type serverCard struct {
 	servers.Server
-	Head    localui.Check
+	Head    localui.CheckResult
 	Facts   []serverFact
 	Details []string // for a technician
 }
 
 type serverFact struct {
 	Label string
-	Lines []localui.Check
+	Lines []localui.CheckResult
 }
 
 func (c *serverCard) addFact(label, text string, bad bool) {
 	if len(c.Facts) == 0 || c.Facts[len(c.Facts)-1].Label != label {
 		c.Facts = append(c.Facts, serverFact{Label: label})
 	}
-	fact, line := &c.Facts[len(c.Facts)-1], localui.Check{Text: text}
+	fact, line := &c.Facts[len(c.Facts)-1], localui.CheckResult{Text: text}
 	if bad {
 		line.Class = "warn"
 	}
 	fact.Lines = append(fact.Lines, line)
 }
 
-func cardOfServer(w localui.Words, s servers.Server, now time.Time) serverCard {
-	c := serverCard{Server: s, Head: localui.Check{Class: "bad", Sign: "✕", Text: w.Text("servers.is." + string(s.State))}}
+func cardOfServer(w localui.Localizer, s servers.Server, now time.Time) serverCard {
+	c := serverCard{Server: s, Head: localui.CheckResult{Class: "bad", Sign: "✕", Text: w.Text("servers.is." + string(s.State))}}
 	since, when := w.Text("servers.up_since"), w.Clock(s.Since, now)+" ("+ago(w, s.Since, now)+")"
 	switch s.State {
 	case servers.Up:
@@ -178,7 +178,7 @@ func cardOfServer(w localui.Words, s servers.Server, now time.Time) serverCard {
 	return c
 }
 
-func (c *serverCard) machine(w localui.Words, m servers.Machine, now time.Time) {
+func (c *serverCard) machine(w localui.Localizer, m servers.Machine, now time.Time) {
 	c.addFact(w.Text("servers.disk"), w.Text("servers.free", "size", w.Bytes(int64(m.Free))), m.LowDisk())
 	if m.Volume == "clear" {
 		c.addFact(w.Text("servers.disk"), w.Text("servers.clear"), true)

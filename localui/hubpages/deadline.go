@@ -59,7 +59,7 @@ func (h *hubPages) deadlineSet(w http.ResponseWriter, r *http.Request, v *localu
 	err := cmp.Or(err1, err2)
 	if err == nil {
 		err = submissions.ChangeCalendar(r.Context(), h.o.Hub, func(c *calendar.Calendar) {
-			c.Set(calendar.Rule{From: reports.ParseMonth(b.From), Days: days})
+			c.AddRule(calendar.Rule{From: reports.ParseMonth(b.From), Days: days})
 			c.Holidays, c.Workdays = holidays, workdays
 		})
 	}

@@ -20,7 +20,7 @@ func (h *hubPages) addFigures() {
 		return
 	}
 	read := func(ctx context.Context, day population.Date, show func(dashboard.Data) error) error {
-		return figures.Read(ctx, h.o.Hub, submissions.DayOf(h.o.Now()), day, func(l figures.Snapshot) error {
+		return figures.Read(ctx, h.o.Hub, submissions.VietnamDate(h.o.Now()), day, func(l figures.Snapshot) error {
 			return show(dashboard.Data{Region: l.Region, Shapes: l.Shapes, Coverage: l.Cover})
 		})
 	}
@@ -41,7 +41,7 @@ type outlinesBody struct {
 }
 
 func (h *hubPages) outlines(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b := outlinesBody{Day: submissions.DayOf(h.o.Now()).Vi()}
+	b := outlinesBody{Day: submissions.VietnamDate(h.o.Now()).Vi()}
 	if r.Method == http.MethodPost {
 		if err := h.importOutlines(r, v, &b); err != nil {
 			return err

@@ -39,7 +39,7 @@ func (h *hubPages) finalizeShow(w http.ResponseWriter, r *http.Request, v *local
 		return err
 	}
 	if !b.Final() {
-		for _, blocker := range h.o.Hub.Blockers(r.Context()) {
+		for _, blocker := range h.o.Hub.FinalizeBlockers(r.Context()) {
 			b.Blockers = append(b.Blockers, v.Text(blockerTexts[blocker.Reason], "id", blocker.Node))
 		}
 	}

@@ -94,7 +94,7 @@ func (h *hubPages) memberShow(w http.ResponseWriter, v *localui.Visit, f url.Val
 	old := slices.IndexFunc(members, func(p hub.Peer) bool { return p.ID == c.Remove })
 	switch {
 	case f.Has("ten") && fault == "":
-		b.Command = initCommand(c, members, h.o.Staff.Servers.Last())
+		b.Command = initCommand(c, members, h.o.Staff.Servers.LastPoll())
 	case f.Has("ten"):
 		refused = fault
 	case old >= 0: // default to the old address, which the stations know
@@ -108,10 +108,10 @@ func (h *hubPages) memberShow(w http.ResponseWriter, v *localui.Visit, f url.Val
 	if refused != "" {
 		b.Error = v.Text(refused)
 	}
-	return h.Show(w, v, localui.FormStatus(b.Error), "member", describeChange(v.Words, c, b.Removing), b)
+	return h.Show(w, v, localui.FormStatus(b.Error), "member", describeChange(v.Localizer, c, b.Removing), b)
 }
 
-func describeChange(w localui.Words, c hub.Change, removing bool) string {
+func describeChange(w localui.Localizer, c hub.Change, removing bool) string {
 	switch {
 	case removing:
 		return w.Text("member.remove", "id", c.Remove)
@@ -134,7 +134,7 @@ func (h *hubPages) memberPost(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	select {
 	case <-done:
-		if why := hub.ReasonOf(h.o.Staff.Servers.Job().Err); why != "" {
+		if why := hub.ChangeFailureOf(h.o.Staff.Servers.LastMembershipJob().Err); why != "" {
 			return h.memberShow(w, v, r.PostForm, "member.no."+string(why))
 		}
 	case <-time.After(memberWait):

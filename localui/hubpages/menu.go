@@ -25,9 +25,9 @@ func (h *hubPages) addToMenu(href, key string, r right) {
 }
 
 func (h *hubPages) frameOf(v *localui.Visit) localui.Frame {
-	f := localui.Frame{Pill: hubPill(v.Words, h.o.Board.Status())}
+	f := localui.Frame{Pill: hubPill(v.Localizer, h.o.Board.Status())}
 	if h.o.Monitor != nil && !h.Practice {
-		f.Pill = alertsPill(v.Words, h.o.Monitor, f.Pill)
+		f.Pill = alertsPill(v.Localizer, h.o.Monitor, f.Pill)
 	}
 	for _, e := range h.menu {
 		if h.may(v, e.right) {

@@ -36,8 +36,8 @@ type dueLine struct {
 	submissions.Station
 	Code, Title string
 	Sub, Remind bool
-	Tag         localui.Check
-	Why         []localui.Check // Label holds the advice
+	Tag         localui.CheckResult
+	Why         []localui.CheckResult // Label holds the advice
 	Notes       []string
 	Ago         string
 }
@@ -80,17 +80,17 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	b.Sent, _ = strconv.Atoi(q.Get("nhac"))
 	b.Refused, _ = strconv.Atoi(q.Get("loi"))
-	for _, row := range b.filter(v.Words) {
+	for _, row := range b.filter(v.Localizer) {
 		b.Lines = append(b.Lines, h.dueLines(v, b.Board, row)...)
 	}
 	if h.may(v, manage) {
-		b.Remind = b.ToRemind()
+		b.Remind = b.NumRemindable()
 	}
 	return h.Show(w, v, http.StatusOK, "due", v.Text("due.title", "period", v.Period(month)), b)
 }
 
 // filter counts the table rows for each filter button and returns the rows that match the request.
-func (b *dueBody) filter(w localui.Words) []submissions.Row {
+func (b *dueBody) filter(w localui.Localizer) []submissions.Row {
 	shown := slices.Clone(b.Rows)
 	for _, f := range dueFilters {
 		rows := slices.DeleteFunc(slices.Clone(b.Rows), func(r submissions.Row) bool { return !f.has(r) })
@@ -106,29 +106,29 @@ func (b *dueBody) filter(w localui.Words) []submissions.Row {
 		for _, s := range r.Stations {
 			text += " " + s.Name + " " + w.Text("board.station", "n", uint32(s.Station))
 		}
-		return !strings.Contains(population.Key2(text), population.Key2(b.Query))
+		return !strings.Contains(population.PlainNameKey(text), population.PlainNameKey(b.Query))
 	})
 }
 
 func (h *hubPages) dueLines(v *localui.Visit, b *submissions.Board, row submissions.Row) []dueLine {
 	var lines []dueLine
 	if len(row.Stations) != 1 {
-		lines = []dueLine{{Tag: monthTag(v.Words, row.State, row.Late)}}
+		lines = []dueLine{{Tag: monthTag(v.Localizer, row.State, row.Late)}}
 	}
 	if len(row.Stations) == 0 {
-		lines[0].Why = reasonTags(v.Words, row.Reasons)
+		lines[0].Why = reasonTags(v.Localizer, row.Reasons)
 	}
 	for _, s := range row.Stations {
 		lines = append(lines, dueLine{Station: s, Sub: len(lines) > 0, Title: cmp.Or(s.Name, v.Text("board.station", "n", uint32(s.Station))),
-			Tag: monthTag(v.Words, s.State, s.Late), Why: reasonTags(v.Words, s.Reasons), Notes: dueNotes(v.Words, b, s), Ago: ago(v.Words, s.Contact, h.o.Now())})
+			Tag: monthTag(v.Localizer, s.State, s.Late), Why: reasonTags(v.Localizer, s.Reasons), Notes: dueNotes(v.Localizer, b, s), Ago: ago(v.Localizer, s.Contact, h.o.Now())})
 	}
 	lines[0].Code, lines[0].Title = row.Code, row.Title()
 	lines[0].Remind = h.may(v, manage) && slices.ContainsFunc(row.Stations, b.Remindable)
 	return lines
 }
 
-func monthTag(w localui.Words, s submissions.State, late bool) localui.Check {
-	c := localui.Check{Class: "info", Sign: "●", Text: w.Text("state.station.month." + string(s))}
+func monthTag(w localui.Localizer, s submissions.State, late bool) localui.CheckResult {
+	c := localui.CheckResult{Class: "info", Sign: "●", Text: w.Text("state.station.month." + string(s))}
 	switch {
 	case s == submissions.Signed:
 		c.Class, c.Sign = "good", "✓"
@@ -138,9 +138,9 @@ func monthTag(w localui.Words, s submissions.State, late bool) localui.Check {
 	return c
 }
 
-func reasonTags(w localui.Words, list []submissions.Reason) (tags []localui.Check) {
+func reasonTags(w localui.Localizer, list []submissions.Reason) (tags []localui.CheckResult) {
 	for _, why := range list {
-		c := localui.Check{Class: "warn", Text: w.Text("state.station.why." + string(why)), Label: w.Text("state.station.do." + string(why))}
+		c := localui.CheckResult{Class: "warn", Text: w.Text("state.station.why." + string(why)), Label: w.Text("state.station.do." + string(why))}
 		switch why {
 		case submissions.Stopped, submissions.OtherMachine, submissions.Disk:
 			c.Class = "bad"
@@ -152,7 +152,7 @@ func reasonTags(w localui.Words, list []submissions.Reason) (tags []localui.Chec
 	return tags
 }
 
-func dueNotes(w localui.Words, b *submissions.Board, s submissions.Station) (notes []string) {
+func dueNotes(w localui.Localizer, b *submissions.Board, s submissions.Station) (notes []string) {
 	if s.Late && len(s.Reasons) == 0 {
 		notes = append(notes, w.Text("due.people"))
 	}
@@ -163,7 +163,7 @@ func dueNotes(w localui.Words, b *submissions.Board, s submissions.Station) (not
 		notes = append(notes, "⚠ "+w.Text("state.station.odd."+o.Term, "n", w.Num(o.Count))+w.Text("due.usual", "n", w.Num(int(math.Round(o.Usual))), "months", o.Months))
 	}
 	if !s.Reminded.IsZero() && s.State != submissions.Signed {
-		notes = append(notes, w.Text("due.reminded", "date", w.Date(submissions.DayOf(s.Reminded))))
+		notes = append(notes, w.Text("due.reminded", "date", w.Date(submissions.VietnamDate(s.Reminded))))
 	}
 	return notes
 }

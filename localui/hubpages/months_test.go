@@ -49,7 +49,7 @@ func newMonthOfficer(t *testing.T) *monthOfficer {
 	o := &monthOfficer{Fixture: provincetest.New(t, synthetic.ProvinceOptions{Communes: 8, Persons: 250, Months: 20, Signed: 1}), t: t}
 	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts.json"), Now: o.Now, Cheap: true})
 	o.must(err)
-	o.must(a.Add(t.Context(), 1, "lan", monthPassword))
+	o.must(a.AddAccount(t.Context(), 1, "lan", monthPassword))
 	pages, err := hubpages.New(hubpages.Options{Board: leadingNode{}, Hub: o.Hub, Auth: a, Now: o.Now, Place: "Máy chủ tỉnh"})
 	o.must(err)
 	server := httptest.NewServer(pages)
@@ -127,7 +127,7 @@ func (o *monthOfficer) chasesTheLate() {
 	o.open("/han-nop", url.Values{"ngay": {"năm"}, "tu": {"6/2026"}}, 422, `value="năm"`)
 	o.open("/han-nop", url.Values{"ngay": {"5"}, "tu": {"6/2026"}, "nghi": {"1/7/2026-2/7/2026"}}, 200, "Đã lưu", "09/07/2026")
 	o.open("/?loc=late", nil, 200, "xa=99004", "xa=99005", "xa=99006", "!xa=99001")
-	o.open("/?q="+url.QueryEscape(population.Key2(o.Places[1].Name)), nil, 200, "xa=99002", "!xa=99004")
+	o.open("/?q="+url.QueryEscape(population.PlainNameKey(o.Places[1].Name)), nil, 200, "xa=99002", "!xa=99004")
 	o.open("/nhac", url.Values{"xa": {"99004"}}, 200, "cho 1 trạm", "Đã nhắc ngày 10/07/2026", "Nhắc 2 trạm")
 	for path, status := range map[string]int{"/?ky=x": 404, "/?ky=1800-01": 200, "/?ky=2199-12": 200, "/da-ky/4": 404, "/da-ky/77": 404,
 		"/tong-hop?ky=1800": 404, "/tong-hop?ky=2199": 200, "/tong-hop?tu=5/2026&den=1/2026": 404, "/tong-hop.pdf?xa=1": 404, "/tong-hop?diagioi=x": 404, "/tong-hop?mau=x": 404} {
@@ -153,7 +153,7 @@ func (o *monthOfficer) looksAtDifferences() {
 	o.open("/da-ky/1", nil, 200, "≠", "!"+who[0].ID.String())
 	o.open("/da-ky/1/nguoi", nil, 200, who[0].ID.String(), "Dân số đầu kỳ, Chết")
 	looks := 0
-	o.must(staff.Walk(o.t.Context(), o.Hub, staff.Query{Who: "lan", Persons: true, Text: who[0].ID.String()}, func(string, staff.Entry) bool { looks++; return true }))
+	o.must(staff.WalkAuditLog(o.t.Context(), o.Hub, staff.Query{Who: "lan", Persons: true, Text: who[0].ID.String()}, func(string, staff.Entry) bool { looks++; return true }))
 	if looks != 1 {
 		o.t.Errorf("%d looks are recorded", looks)
 	}

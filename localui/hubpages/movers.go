@@ -12,8 +12,8 @@ import (
 	"tramxa/replication/province/movers"
 )
 
-// Movers holds the options of the pages about persons who move between communes.
-type Movers struct {
+// MoversOptions holds the options of the pages about persons who move between communes.
+type MoversOptions struct {
 	Ledger *movers.Matcher // if nil, only household handovers are shown
 }
 
@@ -59,12 +59,12 @@ type moversBody struct {
 	Names     bool // the user may open the lists of persons
 	NoLetters bool
 	Proofs    map[string]int
-	Lines     []movers.Tally
+	Lines     []movers.UnansweredCount
 	Ways      moveMatrix
 }
 
 func (h *hubPages) moversPage(w http.ResponseWriter, _ *http.Request, v *localui.Visit, a moversQuery) error {
-	b := moversBody{moversQuery: a, Names: h.may(v, seePersons), NoLetters: !h.o.Hub.HasDocuments(), Proofs: make(map[string]int), Lines: a.Tallies(), Ways: a.matrix(v.Words, false)}
+	b := moversBody{moversQuery: a, Names: h.may(v, seePersons), NoLetters: !h.o.Hub.HasDocuments(), Proofs: make(map[string]int), Lines: a.UnansweredCounts(), Ways: a.matrix(v.Localizer, false)}
 	for i := range a.Moved {
 		b.Proofs[string(a.Moved[i].By)]++
 	}
@@ -110,23 +110,23 @@ func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui
 		return r.URL.Path + "?" + url.Values{"xa": {a.Commune}, "trang": {strconv.Itoa(n)}}.Encode()
 	}
 	b.Prev, b.Next = href(page-1), href(page+1)
-	named, err := h.o.Movers.Ledger.Identify(cases[page*moversOnPage:min((page+1)*moversOnPage, len(cases))],
+	named, err := h.o.Movers.Ledger.LookUpPersons(cases[page*moversOnPage:min((page+1)*moversOnPage, len(cases))],
 		func(ids string) error { return h.record(r, v, "movers."+b.List, ids) })
 	if err != nil {
 		return err
 	}
 	for _, n := range named {
-		b.Rows = append(b.Rows, a.row(v.Words, n))
+		b.Rows = append(b.Rows, a.row(v.Localizer, n))
 	}
 	return h.Show(w, v, http.StatusOK, "movers-list", v.Text("movers.list_"+b.List), b)
 }
 
-func (a moversQuery) row(w localui.Words, n movers.NamedCase) moverRow {
+func (a moversQuery) row(w localui.Localizer, n movers.DetailedCase) moverRow {
 	end := func(e movers.Side, p unmatched.Person) moverEnd {
 		said := map[population.Code]string{unmatched.LivesHere: w.Text("movers.said_here"), unmatched.Denied: w.Text("movers.said_no")}
-		return moverEnd{a.Title(e.Commune), p.Name, w.Date(p.Born), localui.MaskEnd(p.Number), said[e.Said]}
+		return moverEnd{a.Title(e.Commune), p.Name, w.Date(p.Born), localui.MaskSuffix(p.Number), said[e.Said]}
 	}
 	row := moverRow{Kind: n.Kind, By: n.By, Date: w.Date(n.Date), Ends: [2]moverEnd{end(n.From, n.AtFrom), end(n.To, n.AtTo)}}
-	row.For, row.Against = w.Reasons(n.Reasons)
+	row.For, row.Against = w.MatchReasons(n.Reasons)
 	return row
 }

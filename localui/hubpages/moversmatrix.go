@@ -46,7 +46,7 @@ func (a moversQuery) busiest() (codes []string) {
 }
 
 // matrix builds the origin-destination table, with every commune or with as many as fit on a page.
-func (a moversQuery) matrix(w localui.Words, every bool) (t moveMatrix) {
+func (a moversQuery) matrix(w localui.Localizer, every bool) (t moveMatrix) {
 	codes := a.busiest()
 	if t.Cut = !every && len(codes) > maxMatrixCommunes; t.Cut {
 		codes = codes[:maxMatrixCommunes-1]
@@ -90,7 +90,7 @@ func (a moversQuery) matrix(w localui.Words, every bool) (t moveMatrix) {
 
 func (h *hubPages) matrixFile(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversQuery) error {
 	var b bytes.Buffer
-	format, t, period, name := r.PathValue("format"), a.matrix(v.Words, true), v.Text("movers.all_years"), "moi-nam"
+	format, t, period, name := r.PathValue("format"), a.matrix(v.Localizer, true), v.Text("movers.all_years"), "moi-nam"
 	if a.Year != 0 {
 		period, name = strconv.Itoa(a.Year), strconv.Itoa(a.Year)
 	}

@@ -15,7 +15,7 @@ type moveLine struct {
 	movers.Handover
 	FromName, ToName string
 	GivenOn, TakenOn string
-	localui.Check
+	localui.CheckResult
 }
 
 // moves shows the households that left with a moving slip and where they arrived.
@@ -33,23 +33,23 @@ func (h *hubPages) moves(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return cmp.Or(names[station], v.Text("board.station", "n", uint32(station)))
 	}
 	for _, s := range stations {
-		names[s.Station] = lineOfBoard(v.Words, s, h.o.Now()).Title
+		names[s.Station] = lineOfBoard(v.Localizer, s, h.o.Now()).Title
 	}
 	lines := make([]moveLine, len(list))
 	for i, m := range list {
 		l := moveLine{Handover: m, FromName: name(m.From), ToName: name(m.To), GivenOn: v.Date(m.Given), TakenOn: v.Date(m.Taken),
-			Check: localui.Check{Class: "good", Sign: "✓", Text: v.Text("moves.arrived")}}
+			CheckResult: localui.CheckResult{Class: "good", Sign: "✓", Text: v.Text("moves.arrived")}}
 		switch {
 		case m.Altered:
-			l.Check = localui.Check{Class: "bad", Sign: "⚠", Text: v.Text("moves.altered")}
+			l.CheckResult = localui.CheckResult{Class: "bad", Sign: "⚠", Text: v.Text("moves.altered")}
 		case m.Also != 0:
-			l.Check = localui.Check{Class: "bad", Sign: "⚠", Text: v.Text("moves.twice", "name", name(m.Also))}
+			l.CheckResult = localui.CheckResult{Class: "bad", Sign: "⚠", Text: v.Text("moves.twice", "name", name(m.Also))}
 		case m.To == 0:
-			l.Check = localui.Check{Class: "info", Sign: "●", Text: v.Text("moves.waiting")}
+			l.CheckResult = localui.CheckResult{Class: "info", Sign: "●", Text: v.Text("moves.waiting")}
 		case m.From == 0:
 			l.Text = v.Text("moves.from_far")
 		case m.Arrived < m.Persons:
-			l.Check = localui.Check{Class: "warn", Sign: "⚠", Text: v.Text("moves.fewer", "n", strconv.Itoa(m.Persons-m.Arrived))}
+			l.CheckResult = localui.CheckResult{Class: "warn", Sign: "⚠", Text: v.Text("moves.fewer", "n", strconv.Itoa(m.Persons-m.Arrived))}
 		}
 		lines[i] = l
 	}

@@ -39,7 +39,7 @@ func (h *hubPages) operatorsShow(w http.ResponseWriter, r *http.Request, v *loca
 	if err != nil {
 		return err
 	}
-	b := operatorsBody{New: staff.Profile{Role: staff.Analyst, MustFactor: true}, Roles: staff.Roles, Shared: h.o.Staff.Office.Shared(),
+	b := operatorsBody{New: staff.Profile{Role: staff.Analyst, MustFactor: true}, Roles: staff.Roles, Shared: h.o.Staff.Office.HasDocumentStore(),
 		Error: fault, Why: r.PostForm.Get("why"), Done: r.URL.Query().Has("xong"), Min: auth.MinPassword}
 	typed, adding := parseProfile(r.PostForm), r.URL.Path == operatorsPath
 	if fault != "" && adding {
@@ -91,19 +91,19 @@ func (h *hubPages) operatorReset(w http.ResponseWriter, r *http.Request, v *loca
 		}
 		token, err := h.o.Staff.Office.ChangeOwnPassword(r.Context(), actorOf(r, v), f.Get("old"), f.Get("password"))
 		if err == nil {
-			localui.SetSession(w, r, false, token)
+			localui.SetSessionCookie(w, r, false, token)
 		}
 		return h.operatorDone(w, r, v, err)
 	}
 	reset := h.o.Staff.Office.SetPassword
 	if r.PostForm.Has("phone") {
-		reset = h.o.Staff.Office.Reset
+		reset = h.o.Staff.Office.ResetCredentials
 	}
 	return h.operatorDone(w, r, v, reset(r.Context(), actorOf(r, v), r.PostForm.Get("login"), r.PostForm.Get("password")))
 }
 
 func (h *hubPages) operatorDone(w http.ResponseWriter, r *http.Request, v *localui.Visit, err error) error {
-	if fault := accountFault(v.Words, err); fault != "" {
+	if fault := accountFault(v.Localizer, err); fault != "" {
 		return h.operatorsShow(w, r, v, fault)
 	}
 	if err == nil {

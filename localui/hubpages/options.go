@@ -21,7 +21,7 @@ type Options struct {
 	Auth      *auth.Auth // required: the operators' accounts
 	Place     string     // e.g. "Tỉnh Gia Lai"
 	Hosts     []string
-	Trust     *Trust // nil if the office site has a publicly trusted certificate
+	Trust     *TrustPage // nil if the office site has a publicly trusted certificate
 	SetupCode string
 	Practice  bool
 	Now       func() time.Time // defaults to time.Now
@@ -29,10 +29,10 @@ type Options struct {
 
 	Hub      *hub.Hub         // nil disables the pages that use the replicated state
 	Monitor  *monitor.Monitor // if nil, the servers page lists no alerts
-	Staff    Staff
-	Movers   Movers
-	Stations Stations
-	Sharing  Sharing
+	Staff    StaffOptions
+	Movers   MoversOptions
+	Stations StationsOptions
+	Sharing  SharingOptions
 }
 
 // A Board provides the stations, reports and node status that the pages show. Package hubnode

@@ -34,7 +34,7 @@ type releasesBody struct {
 
 type releaseView struct {
 	hub.ReleaseStatus
-	localui.Check
+	localui.CheckResult
 	When  string
 	Why   string
 	Size  string
@@ -44,7 +44,7 @@ type releaseView struct {
 }
 
 type ringView struct {
-	fsm.Tally
+	fsm.RingTally
 	Number int
 	On     bool // the release is offered to this ring
 }
@@ -59,32 +59,32 @@ func (h *hubPages) releasesShow(w http.ResponseWriter, r *http.Request, v *local
 		return err
 	}
 	for _, l := range list {
-		b.List = append(b.List, release(v.Words, l, h.o.Now()))
+		b.List = append(b.List, release(v.Localizer, l, h.o.Now()))
 	}
 	return h.Show(w, v, status, "releases", v.Text("release.title"), b)
 }
 
-func release(w localui.Words, l hub.ReleaseStatus, now time.Time) releaseView {
+func release(w localui.Localizer, l hub.ReleaseStatus, now time.Time) releaseView {
 	view := releaseView{ReleaseStatus: l, When: w.Clock(l.Published, now), Size: w.Bytes(l.Bytes)}
 	switch {
 	case l.Stopped:
-		view.Check = localui.Check{Class: "bad", Sign: "■", Text: w.Text("release.stopped")}
+		view.CheckResult = localui.CheckResult{Class: "bad", Sign: "■", Text: w.Text("release.stopped")}
 		view.Why, view.Again = stopReason(w, l.Stop), true
 	case l.Retired:
-		view.Check = localui.Check{Class: "off", Sign: "–", Text: w.Text("release.retired")}
+		view.CheckResult = localui.CheckResult{Class: "off", Sign: "–", Text: w.Text("release.retired")}
 	case l.Ring >= 3:
-		view.Check = localui.Check{Class: "good", Sign: "✓", Text: w.Text("release.all")}
+		view.CheckResult = localui.CheckResult{Class: "good", Sign: "✓", Text: w.Text("release.all")}
 	default:
-		view.Check = localui.Check{Class: "info", Sign: "●", Text: w.Text("release.out", "n", l.Ring)}
+		view.CheckResult = localui.CheckResult{Class: "info", Sign: "●", Text: w.Text("release.out", "n", l.Ring)}
 		view.Next = int(l.Ring) + 1
 	}
 	for i, ring := range l.Rings {
-		view.Rows = append(view.Rows, ringView{Tally: ring, Number: i + 1, On: !l.Stopped && i < int(l.Ring)})
+		view.Rows = append(view.Rows, ringView{RingTally: ring, Number: i + 1, On: !l.Stopped && i < int(l.Ring)})
 	}
 	return view
 }
 
-func stopReason(w localui.Words, s fsm.Stop) string {
+func stopReason(w localui.Localizer, s fsm.ReleaseStop) string {
 	text := w.Text("release.stop_reports", "ring", s.Ring, "bad", w.Num(s.Bad), "tried", w.Num(s.Tried), "station", s.Station)
 	if s.By != "" {
 		text = w.Text("release.stop_by", "by", s.By)
@@ -106,7 +106,7 @@ func (h *hubPages) releaseSet(w http.ResponseWriter, r *http.Request, v *localui
 	if err == nil {
 		return localui.Redirect(w, r, "/phat-hanh?xong=1")
 	}
-	said := v.Text("release.failed", "why", v.FailureDetail(err))
+	said := v.Text("release.failed", "why", v.DetailedErrorMessage(err))
 	if errors.Is(err, ErrNotLeader) {
 		said = v.Text("release.no_leader")
 		if leader := h.o.Board.Status().Leader; leader != "" {
@@ -117,11 +117,11 @@ func (h *hubPages) releaseSet(w http.ResponseWriter, r *http.Request, v *localui
 }
 
 // updateState formats a station's update report. The Text is empty if there is nothing to show.
-func updateState(w localui.Words, u *hub.UpdateStatus) (c localui.Check) {
+func updateState(w localui.Localizer, u *hub.UpdateStatus) (c localui.CheckResult) {
 	if u == nil {
 		return c
 	}
-	states := map[string]localui.Check{
+	states := map[string]localui.CheckResult{
 		"staged":      {Label: "state.update.staged", Class: "info", Sign: "↓"},
 		"trying":      {Label: "state.update.trying", Class: "info", Sign: "●"},
 		"confirmed":   {Label: "state.update.confirmed", Class: "good", Sign: "✓"},

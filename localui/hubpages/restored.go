@@ -57,7 +57,7 @@ func (h *hubPages) restoredPost(w http.ResponseWriter, r *http.Request, v *local
 	if fault, ok := errors.AsType[*i18n.Error](err); ok {
 		return h.restoredShow(w, r, v, fault.In(v.Lang))
 	}
-	if fault := accountFault(v.Words, err); fault != "" {
+	if fault := accountFault(v.Localizer, err); fault != "" {
 		return h.restoredShow(w, r, v, fault)
 	}
 	if err == nil {

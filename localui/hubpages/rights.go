@@ -63,7 +63,7 @@ func (h *hubPages) handle(pattern string, need right, page localui.Handler) {
 		}
 		if status, key := hubErrorText(err); key != "" {
 			w.Header().Del("Content-Disposition")
-			return h.Show(w, v, status, "problem", v.Text(key), localui.ProblemBody{Title: v.Text(key), Hint: v.Text(key + ".hint")})
+			return h.Show(w, v, status, "problem", v.Text(key), localui.ErrorPageData{Title: v.Text(key), Hint: v.Text(key + ".hint")})
 		}
 		return err
 	})

@@ -76,7 +76,7 @@ func (h *hubPages) rollUp(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	b.Prev, b.Next, b.CSV = at("/tong-hop", o.From.Prev()), at("/tong-hop", o.From.Next()), at("/tong-hop.csv", o.From)
 	names := make(map[journal.Station]string)
 	for _, s := range list {
-		names[s.Station] = lineOfBoard(v.Words, s, h.o.Now()).Title
+		names[s.Station] = lineOfBoard(v.Localizer, s, h.o.Now()).Title
 		n := strconv.FormatUint(uint64(s.Station), 10)
 		b.Places = append(b.Places, localui.OptionView{Value: n, Label: names[s.Station], On: n == b.Station})
 	}
@@ -85,7 +85,7 @@ func (h *hubPages) rollUp(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		b.Fill(v.Words, rep, "")
+		b.Fill(v.Localizer, rep, "")
 		if station != 0 {
 			b.Scope = names[journal.Station(station)]
 		}

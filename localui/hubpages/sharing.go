@@ -10,9 +10,9 @@ import (
 	"tramxa/replication/province/agency"
 )
 
-// Sharing holds the options of the token, open data and DHIS2 pages. The pages are disabled if
+// SharingOptions holds the options of the token, open data and DHIS2 pages. The pages are disabled if
 // Office.Hub is nil.
-type Sharing struct {
+type SharingOptions struct {
 	Office agency.Service
 	Public func() string // the address of the phones' site, or ""
 }

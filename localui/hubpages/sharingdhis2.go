@@ -30,9 +30,9 @@ func (h *hubPages) dhis2Page(w http.ResponseWriter, r *http.Request, v *localui.
 
 func (h *hubPages) dhis2Show(w http.ResponseWriter, r *http.Request, v *localui.Visit, e dhis2.Export, wrong error) error {
 	o := h.o.Sharing.Office
-	m, err1 := dhis2.Table(o)
-	address, err2 := dhis2.Address(o.Hub)
-	b := dhis2Body{Export: e, Periods: sharesite.Periods(v.Words, o.Today()), Address: cmp.Or(r.PostForm.Get("address"), address)}
+	m, err1 := dhis2.EditableMapping(o)
+	address, err2 := dhis2.LastAddress(o.Hub)
+	b := dhis2Body{Export: e, Periods: sharesite.Periods(v.Localizer, o.Today()), Address: cmp.Or(r.PostForm.Get("address"), address)}
 	b.Units, b.Rows = m.Filled()
 	for i, p := range b.Periods {
 		b.Periods[i].On = p.Value == r.Form.Get("ky")
@@ -57,7 +57,7 @@ func (h *hubPages) dhis2Push(w http.ResponseWriter, r *http.Request, v *localui.
 }
 
 func (h *hubPages) dhis2Mapping(w http.ResponseWriter, _ *http.Request, _ *localui.Visit) error {
-	m, err := dhis2.Table(h.o.Sharing.Office)
+	m, err := dhis2.EditableMapping(h.o.Sharing.Office)
 	if err != nil {
 		return err
 	}
@@ -66,12 +66,12 @@ func (h *hubPages) dhis2Mapping(w http.ResponseWriter, _ *http.Request, _ *local
 }
 
 func (h *hubPages) dhis2Import(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if r.ContentLength > dhis2.MaxFile+localui.MaxBody {
+	if r.ContentLength > dhis2.MaxFileSize+localui.MaxBody {
 		return h.dhis2Show(w, r, v, dhis2.Export{}, dhis2.ErrTooLarge)
 	}
 	file, err := uploadedFile(r)
 	if err == nil {
-		_, err = dhis2.Import(r.Context(), h.o.Sharing.Office, actorOf(r, v).Login, file)
+		_, err = dhis2.ImportMapping(r.Context(), h.o.Sharing.Office, actorOf(r, v).Login, file)
 	}
 	if err != nil {
 		return h.dhis2Show(w, r, v, dhis2.Export{}, err)

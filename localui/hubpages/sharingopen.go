@@ -38,7 +38,7 @@ func (h *hubPages) openDataPost(w http.ResponseWriter, r *http.Request, v *local
 		err = opendata.Withdraw(r.Context(), o, by, year)
 	default:
 		var csv []byte
-		if _, csv, err = opendata.Draft(r.Context(), o, year); err == nil {
+		if _, csv, err = opendata.Preview(r.Context(), o, year); err == nil {
 			localui.SetAttachment(w, tablewriter.ContentType("csv"), "xem-truoc-dan-so-"+strconv.Itoa(year)+".csv")
 			_, err = w.Write(csv)
 			return err

@@ -37,7 +37,7 @@ func (h *hubPages) tokensShow(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	var lines []tokenLine
 	for _, t := range list {
-		l := tokenLine{Token: t, LastDay: submissions.DayOf(t.Used)}
+		l := tokenLine{Token: t, LastDay: submissions.VietnamDate(t.Used)}
 		for _, code := range t.Communes {
 			c, _ := land.Commune(code)
 			l.Places = append(l.Places, cmp.Or(c.Name, code))
@@ -66,7 +66,7 @@ func (h *hubPages) tokenForm(w http.ResponseWriter, r *http.Request, v *localui.
 
 func (h *hubPages) tokenFormShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, wrong error) error {
 	communes, err := h.o.Sharing.Office.Communes(agency.Grant{})
-	b := tokenFormBody{ID: agency.NewID(), Typed: r.PostForm}
+	b := tokenFormBody{ID: agency.NewTokenID(), Typed: r.PostForm}
 	for _, c := range communes {
 		b.Communes = append(b.Communes, localui.OptionView{Value: c.Code, Label: c.Name, On: slices.Contains(b.Typed["commune"], c.Code)})
 	}
@@ -76,7 +76,7 @@ func (h *hubPages) tokenFormShow(w http.ResponseWriter, r *http.Request, v *loca
 	return h.showSharing(w, r, v, "sharing-grant", "token.new", b, cmp.Or(err, wrong))
 }
 
-func grantOf(f url.Values, words localui.Words) (g agency.Grant, wrong error) {
+func grantOf(f url.Values, words localui.Localizer) (g agency.Grant, wrong error) {
 	day := func(field string) population.Date {
 		typed := strings.TrimSpace(f.Get(field))
 		d, err := population.ParseViDate(typed)
@@ -104,7 +104,7 @@ type appLink struct {
 
 func (h *hubPages) tokenIssue(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	var b issuedTokenBody
-	g, err := grantOf(r.PostForm, v.Words)
+	g, err := grantOf(r.PostForm, v.Localizer)
 	if err == nil {
 		b.Issued, err = h.o.Sharing.Office.Issue(r.Context(), actorOf(r, v).Login, r.PostForm.Get("id"), g)
 	}

@@ -49,7 +49,7 @@ func (h *hubPages) signedOf(r *http.Request, v *localui.Visit) (b signedBody, er
 	list, unread := h.o.Hub.Stations()
 	for _, s := range list {
 		if s.Station == b.Station {
-			b.Title = cmp.Or(s.Name, s.UnitName, v.Text("board.station", "n", n)) + " · " + reports.MonthsName(v.Words, b.Months)
+			b.Title = cmp.Or(s.Name, s.UnitName, v.Text("board.station", "n", n)) + " · " + reports.PeriodName(v.Localizer, b.Months)
 		}
 	}
 	return b, cmp.Or(err, unread)
@@ -75,7 +75,7 @@ func (h *hubPages) signedPersons(w http.ResponseWriter, r *http.Request, v *loca
 	b.Opened, b.Health, b.More = true, health, max(0, len(list)-differingShown)
 	about := fmt.Sprintf("%d %s:", b.Station, b.Months)
 	for _, d := range list[:len(list)-b.More] {
-		l := lineOfDiffering(v.Words, d)
+		l := lineOfDiffering(v.Localizer, d)
 		b.Persons, about = append(b.Persons, l), about+" "+l.ID
 	}
 	if err := h.record(r, v, "signed.persons", about); err != nil {
@@ -84,7 +84,7 @@ func (h *hubPages) signedPersons(w http.ResponseWriter, r *http.Request, v *loca
 	return h.Show(w, v, http.StatusOK, "beside", b.Title, b)
 }
 
-func lineOfDiffering(w localui.Words, d report.ChangedPerson) differingLine {
+func lineOfDiffering(w localui.Localizer, d report.ChangedPerson) differingLine {
 	p := cmp.Or(d.Now, d.Was)
 	l := differingLine{Name: p.Name, ID: p.ID.String(), Then: countedAs(w, d.Was, d.Then), Today: countedAs(w, d.Now, d.Today)}
 	for _, e := range d.Entries {
@@ -99,7 +99,7 @@ func lineOfDiffering(w localui.Words, d report.ChangedPerson) differingLine {
 	return l
 }
 
-func countedAs(w localui.Words, p *population.Person, lines []report.Line) string {
+func countedAs(w localui.Localizer, p *population.Person, lines []report.Line) string {
 	if len(lines) == 0 {
 		return w.Text("beside.nowhere")
 	}

@@ -49,7 +49,7 @@ func (h *hubPages) signersImport(w http.ResponseWriter, r *http.Request, v *loca
 		err = h.o.Hub.AddSignerRoots(r.Context(), roots)
 	}
 	for i := 0; i < len(roots) && err == nil; i++ {
-		err = h.record(r, v, "signers.add", signers.Label(roots[i]))
+		err = h.record(r, v, "signers.add", signers.AuditLabel(roots[i]))
 	}
 	return h.signersResult(w, r, v, err)
 }
@@ -57,7 +57,7 @@ func (h *hubPages) signersImport(w http.ResponseWriter, r *http.Request, v *loca
 func (h *hubPages) signersRemove(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	removed, err := h.o.Hub.RemoveSignerRoot(r.Context(), r.PostForm.Get("dau"))
 	if err == nil {
-		err = h.record(r, v, "signers.remove", signers.Label(removed))
+		err = h.record(r, v, "signers.remove", signers.AuditLabel(removed))
 	}
 	return h.signersResult(w, r, v, err)
 }

@@ -13,8 +13,8 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-// Staff holds the options of the account, audit log and server pages.
-type Staff struct {
+// StaffOptions holds the options of the account, audit log and server pages.
+type StaffOptions struct {
 	Office  *staff.Service   // if nil, built from Options.Hub and Options.Auth, without background work
 	Servers *servers.Watcher // if nil, the servers page shows only this node
 	Access  *access.Service  // nil disables the page that confirms access after a restore
@@ -73,7 +73,7 @@ func (k officeAccounts) User(s auth.Session) (population.User, error) {
 func (h *hubPages) createFirstOperator(ctx context.Context, f localui.FirstAccount) error {
 	err := h.o.Staff.Office.CreateFirstOperator(ctx, f.Login, f.Name, f.Password)
 	if errors.As(err, new(staff.RequestError)) {
-		return &localui.UserError{In: func(w localui.Words) string { return accountFault(w, err) }}
+		return &localui.UserError{In: func(w localui.Localizer) string { return accountFault(w, err) }}
 	}
 	return err
 }
@@ -100,7 +100,7 @@ func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 	case !h.may(v, seeWork):
 		f.Pill = localui.Pill{}
 	case h.o.Staff.Servers != nil:
-		f.Pill = serversPill(v.Words, h.o.Staff.Servers.Last(), f.Pill)
+		f.Pill = serversPill(v.Localizer, h.o.Staff.Servers.LastPoll(), f.Pill)
 	}
 	return f
 }
@@ -108,7 +108,7 @@ func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 // lacksFactor reports whether the user should be reminded to set up a second factor.
 func (h *hubPages) lacksFactor(v *localui.Visit) bool {
 	a, err := h.o.Staff.Office.SessionAccount(v.Session)
-	return err == nil && a.Factor == "" && !h.Practice && h.o.Staff.Office.Shared()
+	return err == nil && a.Factor == "" && !h.Practice && h.o.Staff.Office.HasDocumentStore()
 }
 
 // actorOf returns the user for a change that writes its own audit entry, and marks the request as audited.
@@ -118,7 +118,7 @@ func actorOf(r *http.Request, v *localui.Visit) staff.Actor {
 }
 
 // accountFault returns a localized explanation of a rejected account change, or "" for other errors.
-func accountFault(w localui.Words, err error) string {
+func accountFault(w localui.Localizer, err error) string {
 	var refusal staff.RequestError
 	var locked *auth.LockedError
 	switch {
@@ -128,7 +128,7 @@ func accountFault(w localui.Words, err error) string {
 		return w.Text("login.locked", "minutes", int(locked.Wait.Minutes())+1)
 	case errors.Is(err, auth.ErrPasswordLength):
 		return w.Text("staff.no.weak", "min", auth.MinPassword, "max", auth.MaxPassword)
-	case errors.Is(err, auth.ErrCommon):
+	case errors.Is(err, auth.ErrCommonPassword):
 		return w.Text("password.common")
 	case errors.Is(err, auth.ErrBadCredentials):
 		return w.Text("staff.no.password")

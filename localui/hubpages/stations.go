@@ -20,8 +20,8 @@ import (
 	"tramxa/replication/province/stations"
 )
 
-// Stations holds the options of the station and invitation pages.
-type Stations struct {
+// StationsOptions holds the options of the station and invitation pages.
+type StationsOptions struct {
 	Office *stations.Service // nil disables these pages
 }
 
@@ -81,7 +81,7 @@ func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *local
 	text, status, err := stationFault(v, failed)
 	b := invitingBody{Unit: r.Form.Get("unit"), Name: r.Form.Get("name"), Station: r.Form.Get("station"), Error: text, Manages: h.may(v, manage)}
 	list, err1 := h.o.Stations.Office.Statuses()
-	waiting, err2 := h.o.Stations.Office.Pending()
+	waiting, err2 := h.o.Stations.Office.PendingInvitations()
 	err3 := h.o.Hub.View(func(state *fsm.View) error {
 		return state.Units(func(u fsm.UnitRow) error {
 			if u.To == "" {
@@ -95,10 +95,10 @@ func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *local
 		return err
 	}
 	for _, u := range unknown {
-		b.Unknown = append(b.Unknown, unknownView{u, ago(v.Words, u.Last, h.o.Now())})
+		b.Unknown = append(b.Unknown, unknownView{u, ago(v.Localizer, u.Last, h.o.Now())})
 	}
 	for _, s := range list {
-		b.Lines = append(b.Lines, h.viewOfStanding(v.Words, s))
+		b.Lines = append(b.Lines, h.viewOfStanding(v.Localizer, s))
 	}
 	slices.SortStableFunc(b.Lines, func(a, b standingView) int { return cmp.Compare(a.rank, b.rank) })
 	for _, i := range waiting {
@@ -143,7 +143,7 @@ func (h *hubPages) invitePost(w http.ResponseWriter, r *http.Request, v *localui
 func (h *hubPages) withdrawPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	s, err := parseStation(r.PostForm.Get("station"))
 	if err == nil {
-		err = h.o.Stations.Office.Withdraw(r.Context(), s)
+		err = h.o.Stations.Office.WithdrawInvitation(r.Context(), s)
 	}
 	if err == nil {
 		err = h.record(r, v, "station.withdraw", fmt.Sprint(s))

@@ -44,22 +44,22 @@ func rankOfStanding(s stations.Status) int {
 }
 
 // StationAdvice returns localized advice on the action that a station's state requires.
-func StationAdvice(w localui.Words, s stations.Status) string {
+func StationAdvice(w localui.Localizer, s stations.Status) string {
 	return w.Text(stateStyles[rankOfStanding(s)].advice, "old", s.Predecessor.Old, "new", s.Successor.New, "month", s.Successor.From.Vi(), "n", s.Quarantined)
 }
 
 type standingView struct {
 	stations.Status
-	localui.Check
+	localui.CheckResult
 	Title, Contact, Keys string
 	rank                 int
 }
 
-func (h *hubPages) viewOfStanding(w localui.Words, s stations.Status) standingView {
+func (h *hubPages) viewOfStanding(w localui.Localizer, s stations.Status) standingView {
 	view := standingView{Status: s, rank: rankOfStanding(s), Title: cmp.Or(s.Name, s.UnitName, w.Text("tram.number", "n", s.Station)),
 		Contact: ago(w, s.LastContact, h.o.Now())}
 	words := stateStyles[view.rank]
-	view.Check = localui.Check{Class: words.class, Sign: words.sign, Label: w.Text(words.name), Text: StationAdvice(w, s)}
+	view.CheckResult = localui.CheckResult{Class: words.class, Sign: words.sign, Label: w.Text(words.name), Text: StationAdvice(w, s)}
 	if !s.KeysAt.IsZero() {
 		view.Keys = w.Clock(s.KeysAt, h.o.Now())
 	}
@@ -93,28 +93,28 @@ func (h *hubPages) standingShow(w http.ResponseWriter, r *http.Request, v *local
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
-	b := standingBody{standingView: h.viewOfStanding(v.Words, s), Error: text, Tried: r.PostForm.Get("do"), Done: r.Form.Has("xong"), Manages: h.may(v, manage)}
+	b := standingBody{standingView: h.viewOfStanding(v.Localizer, s), Error: text, Tried: r.PostForm.Get("do"), Done: r.Form.Has("xong"), Manages: h.may(v, manage)}
 	b.Loses = errors.Is(failed, stations.ErrLoss)
-	b.Persons, err1 = h.o.Stations.Office.Persons(s.Station)
-	b.Heirs, err2 = h.successorOptions(v.Words, s, cmp.Or(r.PostForm.Get("by"), fmt.Sprint(s.Successor.New)))
+	b.Persons, err1 = h.o.Stations.Office.Population(s.Station)
+	b.Heirs, err2 = h.successorOptions(v.Localizer, s, cmp.Or(r.PostForm.Get("by"), fmt.Sprint(s.Successor.New)))
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
 	from := cmp.Or(r.PostForm.Get("from"), s.Successor.From.String())
-	for p := h.o.Stations.Office.Month(); len(b.Months) < 12; p = p.Prev() {
+	for p := h.o.Stations.Office.CurrentMonth(); len(b.Months) < 12; p = p.Prev() {
 		b.Months = append(b.Months, localui.OptionView{Value: p.String(), Label: v.Period(p), On: p.String() == from})
 	}
 	return h.Show(w, v, status, "standing", b.Title, b)
 }
 
 // successorOptions lists the commune's other open stations, each with its number of persons.
-func (h *hubPages) successorOptions(w localui.Words, s stations.Status, chosen string) (heirs []localui.OptionView, _ error) {
+func (h *hubPages) successorOptions(w localui.Localizer, s stations.Status, chosen string) (heirs []localui.OptionView, _ error) {
 	all, err := h.o.Stations.Office.Statuses()
 	for _, x := range all {
 		if x.Unit != s.Unit || x.Station == s.Station || x.Fenced {
 			continue
 		}
-		persons, wrong := h.o.Stations.Office.Persons(x.Station)
+		persons, wrong := h.o.Stations.Office.Population(x.Station)
 		err = cmp.Or(err, wrong)
 		n := fmt.Sprint(x.Station)
 		heirs = append(heirs, localui.OptionView{Value: n, Label: w.Text("tram.heir", "n", n, "persons", w.Num(persons)), On: n == chosen})
@@ -140,7 +140,7 @@ func (h *hubPages) applyStationAction(r *http.Request, v *localui.Visit, s stati
 	office, do, about := h.o.Stations.Office, r.PostForm.Get("do"), fmt.Sprint(s.Station)
 	switch do {
 	case "replace":
-		err = office.Replace(r.Context(), s.Station)
+		err = office.UnbindPC(r.Context(), s.Station)
 	case "close":
 		err = office.Close(r.Context(), s.Station)
 	case "succeed":
@@ -173,7 +173,7 @@ func (h *hubPages) bookForSuccessor(w http.ResponseWriter, r *http.Request, v *l
 		return err
 	}
 	err = h.o.Hub.Register(s.Station, func(book *register.View) error {
-		_, err := export.Register(book, table)
+		_, err := export.WriteRegister(book, table)
 		return cmp.Or(err, table.Close())
 	})
 	if err != nil {

@@ -71,7 +71,7 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	switch fault, wrongDay := errors.AsType[*borders.Error](err); {
 	case err == nil:
 		b.Sum, status = sum, http.StatusOK
-		b.Fill(v.Words, sum.Report, "")
+		b.Fill(v.Localizer, sum.Report, "")
 	case errors.Is(err, report.ErrLayout):
 		b.Error = v.Text("months.no_form")
 	case errors.Is(err, report.ErrOptions):
@@ -83,16 +83,16 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	default:
 		return err
 	}
-	b.Ky, b.Period = a.Months.String(), reports.MonthsName(v.Words, a.Months)
+	b.Ky, b.Period = a.Months.String(), reports.PeriodName(v.Localizer, a.Months)
 	b.Prev, b.Next = b.At("/tong-hop", "ky", a.Months.Step(-1).String()), b.At("/tong-hop", "ky", a.Months.Step(1).String())
-	b.Periods = periodsOffered(v.Words, a.Months, submissions.DueMonth(h.o.Now()).Next())
-	if err := h.o.Hub.View(func(view *fsm.View) error { return h.placesOffered(view, v.Words, a, &b) }); err != nil {
+	b.Periods = periodsOffered(v.Localizer, a.Months, submissions.DueMonth(h.o.Now()).Next())
+	if err := h.o.Hub.View(func(view *fsm.View) error { return h.placesOffered(view, v.Localizer, a, &b) }); err != nil {
 		return err
 	}
 	return h.Show(w, v, status, "sum", v.Text("sum.title", "period", b.Period), b)
 }
 
-func periodsOffered(w localui.Words, asked report.Months, now population.Period) (out []localui.OptionView) {
+func periodsOffered(w localui.Localizer, asked report.Months, now population.Period) (out []localui.OptionView) {
 	var list []report.Months
 	for i, newest := range []report.Months{{From: now, To: now}, report.QuarterOf(now), report.YearOf(now)} {
 		for back := range [...]int{13, 5, 4}[i] {
@@ -103,19 +103,21 @@ func periodsOffered(w localui.Words, asked report.Months, now population.Period)
 		list = slices.Insert(list, 0, asked)
 	}
 	for _, m := range list {
-		out = append(out, localui.OptionView{Value: m.String(), Label: reports.MonthsName(w, m), On: m == asked})
+		out = append(out, localui.OptionView{Value: m.String(), Label: reports.PeriodName(w, m), On: m == asked})
 	}
 	return out
 }
 
 // placesOffered fills in b's options: the communes, and the days before and after each change of borders.
-func (h *hubPages) placesOffered(view *fsm.View, w localui.Words, a submissions.Query, b *sumBody) error {
+func (h *hubPages) placesOffered(view *fsm.View, w localui.Localizer, a submissions.Query, b *sumBody) error {
 	land, err1 := borders.MapOn(h.o.Hub, view, cmp.Or(a.Borders, a.Months.To.Last()))
 	changes, err2 := borders.Changes(view)
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
-	byName := func(a, b borders.Commune) int { return cmp.Compare(population.Key2(a.Name), population.Key2(b.Name)) }
+	byName := func(a, b borders.Commune) int {
+		return cmp.Compare(population.PlainNameKey(a.Name), population.PlainNameKey(b.Name))
+	}
 	for _, c := range slices.SortedFunc(slices.Values(land.Communes), byName) {
 		b.Places = append(b.Places, localui.OptionView{Value: c.Code, Label: c.Title(), On: slices.Contains(a.Communes, c.Code)})
 	}

@@ -10,9 +10,9 @@ import (
 	"tramxa/localui"
 )
 
-// Trust configures the page from which a device installs the hub's CA certificate, so that its
+// TrustPage configures the page from which a device installs the hub's CA certificate, so that its
 // browser trusts the hub's pages.
-type Trust struct {
+type TrustPage struct {
 	Root      []byte // the certificate to install
 	Place     string
 	Addresses []string // URLs of the hub's pages
@@ -33,7 +33,7 @@ type trustBody struct {
 }
 
 // Handler returns a handler for the page and the certificate file. It may be served over plain HTTP.
-func (t Trust) Handler() (http.Handler, error) {
+func (t TrustPage) Handler() (http.Handler, error) {
 	body := func() any {
 		return trustBody{rootFile, WindowsThumbprint(t.Root), localui.Fingerprint(t.Root), t.Addresses}
 	}

@@ -96,7 +96,7 @@ func (h finger) choose(label, word string) {
 // calm fails the test if the browser logged a script or policy error.
 func (h *thumb) calm() {
 	h.t.Helper()
-	for _, line := range h.Console() {
+	for _, line := range h.ConsoleMessages() {
 		if !strings.Contains(line, `"level":"info"`) {
 			h.t.Errorf("the browser complains: %s", line)
 		}

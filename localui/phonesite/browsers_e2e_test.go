@@ -20,8 +20,8 @@ func TestInEachBrowser(t *testing.T) {
 	}
 	for name, open := range map[string]func(*testing.T) tab{
 		"chromium": func(t *testing.T) tab { return newThumb(t, start(t, "")).Tab },
-		"firefox":  func(t *testing.T) tab { return remote(t, browsertest.Firefox(t, 360, 740)) },
-		"webkit":   func(t *testing.T) tab { return remote(t, browsertest.WebKit(t, 360, 740)) },
+		"firefox":  func(t *testing.T) tab { return remote(t, browsertest.StartFirefox(t, 360, 740)) },
+		"webkit":   func(t *testing.T) tab { return remote(t, browsertest.StartWebKit(t, 360, 740)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("TZ", "Asia/Ho_Chi_Minh")

@@ -90,7 +90,7 @@ func (w *fixture) byCodes(h *thumb) {
 // TestWithoutTheHub pairs by code and then uses only files and QR codes. The station must get
 // every saved row, although the phone's storage fills up and the PIN is forgotten.
 func TestWithoutTheHub(t *testing.T) {
-	w, files, profile := newFixture(t), t.TempDir(), browsertest.Profile(t)
+	w, files, profile := newFixture(t), t.TempDir(), browsertest.NewProfileDir(t)
 	i := w.invite()
 	w.exchange() // publishes the invitation under its code
 	b := start(t, profile)

@@ -16,10 +16,10 @@ import (
 // ErrOtherRelease means that the site serves another release of the app, which Compare cannot check.
 var ErrOtherRelease = errors.New("the site serves the app of another release")
 
-// AlteredError reports a served file that differs from the one embedded in this binary.
-type AlteredError struct{ File string }
+// AlteredFileError reports a served file that differs from the one embedded in this binary.
+type AlteredFileError struct{ File string }
 
-func (e *AlteredError) Error() string { return "the site serves a modified " + e.File }
+func (e *AlteredFileError) Error() string { return "the site serves a modified " + e.File }
 
 // Compare downloads the app from address and returns nil if its files equal those of s. It
 // detects a tampered app, which could leak whatever collaborators enter.
@@ -48,7 +48,7 @@ func (s *Site) Compare(ctx context.Context, client *http.Client, address string)
 			return err
 		}
 		if !bytes.Equal(got, want) {
-			return &AlteredError{name}
+			return &AlteredFileError{name}
 		}
 	}
 	return nil

@@ -38,7 +38,7 @@ func TestCompareDetectsAlteredApp(t *testing.T) {
 		t.Error("an idle day has no room for that")
 	}
 	for _, altered = range []string{"/letter.js", "/rules_exec.js", "/sw.js", "/"} {
-		var found *phonesite.AlteredError
+		var found *phonesite.AlteredFileError
 		if err := site.Compare(t.Context(), srv.Client(), srv.URL); !errors.As(err, &found) || found.File != altered {
 			t.Errorf("another %s: %v", altered, err)
 		}

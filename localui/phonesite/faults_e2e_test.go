@@ -264,7 +264,7 @@ func TestStorageOfTheReleasedAppOpens(t *testing.T) {
 	w := newFixture(t)
 	w.noRules.Store(true)
 	w.serve(released)
-	profile := browsertest.Profile(t)
+	profile := browsertest.NewProfileDir(t)
 	h := newThumb(t, start(t, profile))
 	h.pair(w, w.invite())
 	h.installed()

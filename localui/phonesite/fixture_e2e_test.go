@@ -61,22 +61,22 @@ const officer = 2
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	p := newProvince(t)
-	return (&fixture{t: t, hub: p.Follower().Hub(), mail: linked{p.Mail(p.Stations[0])}, keys: p.keys, number: uint32(p.Stations[0].Origin.Station)}).begin()
+	return (&fixture{t: t, hub: p.Follower().Hub(), mail: linked{p.MailClient(p.Stations[0])}, keys: p.keys, number: uint32(p.Stations[0].Origin.Station)}).begin()
 }
 
 // linked is the station's connection to the hub's mailboxes.
-type linked struct{ *spoke.Mail }
+type linked struct{ *spoke.MailClient }
 
-func (l linked) Open(ctx context.Context, id phonemsg.BoxID, access [32]byte, until time.Time) error {
-	return l.Mail.OpenBox(ctx, link.Box{ID: link.BoxID(id), Access: access, Until: until})
+func (l linked) Open(ctx context.Context, id phonemsg.MailboxID, access [32]byte, until time.Time) error {
+	return l.MailClient.OpenBox(ctx, link.Box{ID: link.BoxID(id), Access: access, Until: until})
 }
 
-func (l linked) Shut(ctx context.Context, id phonemsg.BoxID) error {
-	return l.Mail.CloseBox(ctx, link.BoxID(id))
+func (l linked) Shut(ctx context.Context, id phonemsg.MailboxID) error {
+	return l.MailClient.CloseBox(ctx, link.BoxID(id))
 }
 
-func (l linked) Put(ctx context.Context, to phonemsg.BoxID, number uint64, sealed []byte) error {
-	err := l.Mail.Put(ctx, link.BoxID(to), number, sealed)
+func (l linked) Put(ctx context.Context, to phonemsg.MailboxID, number uint64, sealed []byte) error {
+	err := l.MailClient.Put(ctx, link.BoxID(to), number, sealed)
 	if errors.Is(err, link.ErrNoBox) {
 		return phonesync.ErrNoBox // the phone was not there yet
 	}
@@ -84,7 +84,7 @@ func (l linked) Put(ctx context.Context, to phonemsg.BoxID, number uint64, seale
 }
 
 func (l linked) Take(ctx context.Context, after uint64, fn func(uint64, []byte) error) error {
-	return l.Mail.Receive(ctx, after, func(one link.MailMessage) error { return fn(one.Number, one.Ciphertext) })
+	return l.MailClient.Receive(ctx, after, func(one link.MailMessage) error { return fn(one.Number, one.Ciphertext) })
 }
 
 func (w *fixture) begin() *fixture {
@@ -106,7 +106,7 @@ func (w *fixture) open() {
 	start := population.Date{Year: uint16(now.Year() - 1), Month: 1, Day: 1}
 	c := synthetic.New(synthetic.Options{Seed: 4, Persons: 500, Mint: 12, Start: start, Unit: 23764})
 	record := func(actor uint32, es ...population.Entry) { s.MustConfirm(actor, "đã hỏi", es...) }
-	for i, e := range c.Setup() {
+	for i, e := range c.SetupEntries() {
 		record(uint32(min(i, 1)), e)
 	}
 	all := make([]population.Entry, len(c.Households))
@@ -116,7 +116,7 @@ func (w *fixture) open() {
 	for list := range slices.Chunk(all, registrar.MaxEntries) {
 		record(1, list...)
 	}
-	for list := range slices.Chunk(c.Methods(), registrar.MaxEntries) {
+	for list := range slices.Chunk(c.ContraceptionEntries(), registrar.MaxEntries) {
 		record(officer, list...)
 	}
 	w.user, w.area, w.dir, w.station = c.Areas[0].Collaborator, population.NewID(12, 1), s.Options.Dir, s.App
@@ -141,7 +141,7 @@ func (w *fixture) restart() {
 	}
 	w.desk = slipentry.Approver{View: s.View, Registrar: s.Registrar(), Slips: slips, Today: func() population.Date { return s.Status().Today }}
 	w.post, err = phonesync.New(phonesync.Options{Approver: w.desk, Phones: known, Keys: w.keys, Station: w.number, Epoch: 1, Commune: "Xã Ia Grai", Now: time.Now,
-		Words: localui.Words{Locale: locales["vi"], Lang: "vi"}, Health: func() bool { return true },
+		Words: localui.Localizer{Locale: locales["vi"], Lang: "vi"}, Health: func() bool { return true },
 		Entries: func(v *register.View, areas []population.ID, health bool) ([]byte, error) {
 			return offlinebook.Extract(v, offlinebook.Options{IDs: areas, Health: health, Today: w.desk.Today()})
 		}})

@@ -93,7 +93,7 @@ func (f *formsFile) column(t *testing.T, of slipentry.Table, c slipentry.Column)
 		out.By = make(map[string]formColumn)
 		what, _ := of.Column("what")
 		for _, w := range what.Words {
-			v := slipentry.NewValue(w.Value)
+			v := slipentry.NewValueColumn(w.Value)
 			if v.Kind == "" {
 				continue
 			}
@@ -111,7 +111,7 @@ func (f *formsFile) choose(t *testing.T, c slipentry.Column) string {
 	}
 	if c.List != "" {
 		for _, it := range codelist.Items(c.List, population.Date{}) { // those without an end
-			list = append(list, [2]string{forms.Code(it.Code), it.Vi})
+			list = append(list, [2]string{forms.FormatCode(it.Code), it.Vi})
 		}
 	}
 	if list == nil {

@@ -41,9 +41,9 @@ const (
 // Mailboxes is the hub's store of messages between phones and stations. Errors other than those
 // of package link are treated as temporary.
 type Mailboxes interface {
-	Join(ctx context.Context, token []byte, access [32]byte) (fresh bool, err error)
-	Send(ctx context.Context, k link.BoxKey, number uint64, sealed []byte) (fresh bool, err error)
-	Messages(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.MailMessage, error)
+	JoinPhone(ctx context.Context, token []byte, access [32]byte) (fresh bool, err error)
+	SendFromPhone(ctx context.Context, k link.BoxKey, number uint64, sealed []byte) (fresh bool, err error)
+	PhoneMessages(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.MailMessage, error)
 }
 
 // Options configures New.
@@ -199,7 +199,7 @@ func (h *handler) join(w http.ResponseWriter, r *http.Request) error {
 		return errMalformed
 	}
 	return h.call(func() error {
-		fresh, err := h.o.Mailboxes.Join(r.Context(), token, [32]byte(access))
+		fresh, err := h.o.Mailboxes.JoinPhone(r.Context(), token, [32]byte(access))
 		if err != nil {
 			h.failures.take(from)
 			return err
@@ -226,7 +226,7 @@ func (h *handler) postMessage(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		return h.call(func() error {
-			fresh, err := h.o.Mailboxes.Send(r.Context(), k, number, b)
+			fresh, err := h.o.Mailboxes.SendFromPhone(r.Context(), k, number, b)
 			if err == nil {
 				created(w, fresh)
 			}
@@ -243,7 +243,7 @@ func (h *handler) getMessages(w http.ResponseWriter, r *http.Request) error {
 	return h.withMailbox(r, func(k link.BoxKey) error {
 		var list []link.MailMessage
 		err := h.call(func() (err error) {
-			list, err = h.o.Mailboxes.Messages(r.Context(), k, after, maxResponse)
+			list, err = h.o.Mailboxes.PhoneMessages(r.Context(), k, after, maxResponse)
 			return err
 		})
 		if err != nil {

@@ -59,7 +59,7 @@ func b64(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
 // token invites phone n.
 func (p *province) token(n byte, good time.Duration) []byte {
 	o := p.Stations[0].Origin
-	return p.keys.Sign(phonemsg.Token{Station: uint32(o.Station), Epoch: uint32(o.Epoch), Box: phonemsg.BoxID{1, n}, Until: phonemsg.Day(time.Now().Add(good))}).Marshal()
+	return p.keys.SignToken(phonemsg.Token{Station: uint32(o.Station), Epoch: uint32(o.Epoch), Box: phonemsg.MailboxID{1, n}, Until: phonemsg.UnixDay(time.Now().Add(good))}).Marshal()
 }
 
 func (p *province) ask(method, path string, body []byte, head ...string) *http.Response {
@@ -135,7 +135,7 @@ func TestMailboxAPI(t *testing.T) {
 	}
 
 	p.is(p.letters(1, 7, 0), http.StatusNoContent)
-	mail, box := p.Mail(p.Stations[0]), link.BoxID{1, 1}
+	mail, box := p.MailClient(p.Stations[0]), link.BoxID{1, 1}
 	big := bytes.Repeat([]byte{5}, 200<<10)
 	for n := range 3 {
 		if err := mail.Put(t.Context(), box, uint64(n+1), big); err != nil {

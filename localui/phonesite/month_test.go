@@ -189,7 +189,7 @@ func TestAMonthOnThePhone(t *testing.T) {
 // offline installs the app and enters a month offline. It returns the phone and the bytes used
 // to install.
 func (w *fixture) offline(list []entry) (h *thumb, installed int64) {
-	profile := browsertest.Profile(w.t)
+	profile := browsertest.NewProfileDir(w.t)
 	h = newThumb(w.t, start(w.t, profile))
 	h.pair(w, w.invite())
 	h.hasRules()
@@ -253,7 +253,7 @@ func (w *fixture) appraise(h *thumb, rows int, carry func(*fixture, *thumb)) {
 		w.t.Fatalf("the slip is %s, with %d rows", now.State(), len(now.Rows))
 	}
 	w.readable(now)
-	if _, err := w.desk.Slips.Put(now.Key, officer, slipentry.Return(now.Rows[0], "Bé trai hay bé gái?")); err != nil {
+	if _, err := w.desk.Slips.Put(now.Key, officer, slipentry.MarkReturned(now.Rows[0], "Bé trai hay bé gái?")); err != nil {
 		w.t.Fatal(err)
 	}
 	w.approve(now.Key)

@@ -15,7 +15,7 @@ import (
 // noBoxes is a hub without mailboxes.
 type noBoxes struct{ Mailboxes }
 
-func (noBoxes) Messages(context.Context, link.BoxKey, uint64, int) ([]link.MailMessage, error) {
+func (noBoxes) PhoneMessages(context.Context, link.BoxKey, uint64, int) ([]link.MailMessage, error) {
 	return nil, link.ErrNoBox
 }
 

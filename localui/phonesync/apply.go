@@ -32,7 +32,7 @@ const (
 // Result describes the effects of one message from a phone.
 type Result struct {
 	Outcome   Outcome
-	Box       phonemsg.BoxID
+	Box       phonemsg.MailboxID
 	User      uint32 // the phone's owner
 	Slip      slip.Key
 	New       int  // rows added or corrected
@@ -124,7 +124,7 @@ func (p *Syncer) Apply(ctx context.Context, sealed []byte) (Result, error) {
 	return t, err
 }
 
-func (p *Syncer) noteContact(f *phones.Phone, u phonemsg.Up, number uint64) {
+func (p *Syncer) noteContact(f *phones.Phone, u phonemsg.FromPhone, number uint64) {
 	f.Heard, f.Got = p.o.Now().UTC().Truncate(time.Second), max(f.Got, u.Got)
 	if number > f.Up {
 		f.Up, f.App = number, u.App
@@ -141,7 +141,7 @@ func (p *Syncer) applyHello(ctx context.Context, t Result, phone phones.Phone, s
 	// The station does not know when the hub admitted the phone. Allow a month after expiry,
 	// because the message may have waited for a connection.
 	const grace = 31
-	if phonemsg.Day(p.o.Now()) > phone.Until+grace || phone.InvitedAfter(p.o.Now()) {
+	if phonemsg.UnixDay(p.o.Now()) > phone.Until+grace || phone.InvitedInFuture(p.o.Now()) {
 		t.Outcome = Expired
 		return t, nil
 	}
@@ -163,7 +163,7 @@ func (p *Syncer) applyHello(ctx context.Context, t Result, phone phones.Phone, s
 }
 
 // paired returns the register's data on the phone with the given mailbox; Number is 0 if it is not paired.
-func (p *Syncer) paired(ctx context.Context, id phonemsg.BoxID) (found population.Phone, keys phonemsg.Phone, err error) {
+func (p *Syncer) paired(ctx context.Context, id phonemsg.MailboxID) (found population.Phone, keys phonemsg.Phone, err error) {
 	err = p.view(ctx, func(v *register.View) error {
 		for _, f := range v.Phones() {
 			if k, err := phonemsg.ParsePhone(f.Keys); err == nil && k.Box == id {
@@ -176,7 +176,7 @@ func (p *Syncer) paired(ctx context.Context, id phonemsg.BoxID) (found populatio
 }
 
 // recreatePhone rebuilds the station's missing state file for a paired phone from the register.
-func (p *Syncer) recreatePhone(ctx context.Context, id phonemsg.BoxID) (phone phones.Phone, ok bool, err error) {
+func (p *Syncer) recreatePhone(ctx context.Context, id phonemsg.MailboxID) (phone phones.Phone, ok bool, err error) {
 	f, _, err := p.paired(ctx, id)
 	if err != nil || f.Number == 0 {
 		return phone, false, err

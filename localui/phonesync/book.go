@@ -29,7 +29,7 @@ func (p *Syncer) extractBook(ctx context.Context, phone phones.Phone) (*phonemsg
 		}
 		var ids []population.ID
 		timelines := timeline.NewReader(v)
-		for _, a := range Areas(v, phone.User) {
+		for _, a := range AssignedAreas(v, phone.User) {
 			ids = append(ids, a.ID)
 			area := phonemsg.Area{ID: a.ID, Number: a.Number, Name: p.o.Words.AreaName(a), Households: []phonemsg.Household{}}
 			for _, h := range v.HouseholdsOf(a.ID) {
@@ -56,7 +56,7 @@ func (p *Syncer) extractBook(ctx context.Context, phone phones.Phone) (*phonemsg
 
 func household(v *register.View, timelines *timeline.Reader, h *population.Household, health bool, today population.Date) phonemsg.Household {
 	out := phonemsg.Household{ID: h.ID, No: h.Number.String(), Address: h.Address, Kind: population.Code(h.Type), Head: h.Head, Members: []phonemsg.Member{}}
-	for i, id := range v.Lines(h.ID) {
+	for i, id := range v.SheetLines(h.ID) {
 		p := v.WithKin(v.Person(id))
 		if p == nil || p.Household() != h.ID {
 			continue
@@ -64,7 +64,7 @@ func household(v *register.View, timelines *timeline.Reader, h *population.House
 		m := phonemsg.Member{ID: id, Order: i + 1, Name: p.Name, Sex: p.Sex, Born: p.Born.Vi(), Relation: p.Relation, Marital: p.Marital, Ethnicity: p.Ethnicity,
 			Education: p.Education, Number: localui.Mask(p.Number), Mother: p.Mother, Father: p.Father, Spouse: p.Spouse}
 		if health {
-			status := timelines.On(p, today)
+			status := timelines.StatusOn(p, today)
 			if status.Method != nil {
 				m.Method = status.Method.Method
 			}
@@ -79,7 +79,7 @@ func household(v *register.View, timelines *timeline.Reader, h *population.House
 }
 
 func (p *Syncer) visit(month population.Period, ask visits.Question) phonemsg.Visit {
-	out := phonemsg.Visit{Household: ask.Household.ID, Person: ask.Person.ID, Why: Question(p.o.Words, month, ask)}
+	out := phonemsg.Visit{Household: ask.Household.ID, Person: ask.Person.ID, Why: QuestionText(p.o.Words, month, ask)}
 	if ask.Topic == visits.Unchecked {
 		out.Why = p.o.Words.Text("phone.unchecked")
 	}
@@ -91,7 +91,7 @@ func (p *Syncer) visit(month population.Period, ask visits.Question) phonemsg.Vi
 
 // Outgoing is a message to a phone, before encryption.
 type Outgoing struct {
-	phonemsg.Down
+	phonemsg.ToPhone
 	sum, told, areas string
 }
 
@@ -119,11 +119,11 @@ func (p *Syncer) pending(ctx context.Context, phone phones.Phone) (*Outgoing, er
 	if err != nil {
 		return nil, err
 	}
-	out := &Outgoing{Down: fates, told: sumOf(fates.Slips) + p.o.CopyID}
+	out := &Outgoing{ToPhone: fates, told: sumOf(fates.Slips) + p.o.CopyID}
 	var reassigned bool // sent at once, even on a metered connection
 	err = p.view(ctx, func(v *register.View) error {
 		var ids []population.ID
-		for _, a := range Areas(v, phone.User) {
+		for _, a := range AssignedAreas(v, phone.User) {
 			ids = append(ids, a.ID)
 		}
 		out.areas = sumOf(ids)
@@ -160,7 +160,7 @@ func (p *Syncer) pending(ctx context.Context, phone phones.Phone) (*Outgoing, er
 
 // markBookCurrent records that the phone's register extract is up to date, so that it is not rebuilt
 // until the next interval.
-func (p *Syncer) markBookCurrent(id phonemsg.BoxID, areas string) error {
+func (p *Syncer) markBookCurrent(id phonemsg.MailboxID, areas string) error {
 	_, err := p.o.Phones.Update(id, func(f *phones.Phone) error {
 		f.Book.At, f.Book.Areas = p.o.Now().UTC().Truncate(time.Second), areas
 		return nil
@@ -194,7 +194,7 @@ func (p *Syncer) seal(ctx context.Context, phone phones.Phone, out *Outgoing, ab
 	}
 	number = max(phone.Down+1, above+1, uint64(max(p.o.Now().Unix(), 0)))
 	for {
-		sealed, err = p.o.Keys.Seal(keys, number, out.Down, phone.Got == 0)
+		sealed, err = p.o.Keys.Seal(keys, number, out.ToPhone, phone.Got == 0)
 		if err == nil || out.Book == nil || !shrink(out.Book) {
 			break
 		}
@@ -218,7 +218,7 @@ func shrink(b *phonemsg.Book) bool {
 	return true
 }
 
-func (p *Syncer) markSent(id phonemsg.BoxID, out *Outgoing, number uint64) error {
+func (p *Syncer) markSent(id phonemsg.MailboxID, out *Outgoing, number uint64) error {
 	_, err := p.o.Phones.Update(id, func(f *phones.Phone) error {
 		f.Down, f.Told = max(f.Down, number), out.told
 		if out.Book != nil {

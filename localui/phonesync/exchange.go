@@ -12,16 +12,16 @@ import (
 	"tramxa/appliance/fieldwork/phones"
 )
 
-// Mail is a client of the hub's mailboxes. The station implements it with spoke.Mail.
+// Mail is a client of the hub's mailboxes. The station implements it with spoke.MailClient.
 type Mail interface {
 	// Open creates a mailbox that expires at until. Reading it needs the secret whose SHA-256
 	// is secretSum.
-	Open(ctx context.Context, id phonemsg.BoxID, secretSum [32]byte, until time.Time) error
+	Open(ctx context.Context, id phonemsg.MailboxID, secretSum [32]byte, until time.Time) error
 	// Shut permanently closes a phone's mailbox and invitation.
-	Shut(ctx context.Context, id phonemsg.BoxID) error
+	Shut(ctx context.Context, id phonemsg.MailboxID) error
 	// Put adds a message to one of the station's phone mailboxes. It returns a *NumberError if
 	// number was already used.
-	Put(ctx context.Context, to phonemsg.BoxID, number uint64, sealed []byte) error
+	Put(ctx context.Context, to phonemsg.MailboxID, number uint64, sealed []byte) error
 	// Take calls fn, in order, for each message in the station's inbox with a number above
 	// after. fn must not return before the message is durable.
 	Take(ctx context.Context, after uint64, fn func(number uint64, sealed []byte) error) error
@@ -72,7 +72,7 @@ func (p *Syncer) Exchange(ctx context.Context, m Mail) (x ExchangeResult, err er
 func (p *Syncer) Deliver(ctx context.Context, m Mail) (put int, err error) {
 	p.exchangeMu.Lock()
 	defer p.exchangeMu.Unlock()
-	errs := []error{p.CloseRetired(ctx)}
+	errs := []error{p.RevokeFormerCollaborators(ctx)}
 	for _, phone := range p.o.Phones.List() {
 		did, err := false, p.syncMailbox(ctx, m, phone)
 		if err == nil {
@@ -95,7 +95,7 @@ var errPrepare = errors.New("cannot prepare the message for a phone")
 func (p *Syncer) Receive(ctx context.Context, sealed []byte) (Result, error) {
 	t, err := p.Apply(ctx, sealed)
 	if err == nil && t.Rejected() {
-		err = p.o.Phones.AddRejected(phones.Rejected{At: p.o.Now().UTC().Truncate(time.Second), Why: string(t.Outcome), From: fmt.Sprintf("%x", t.Box[:4])})
+		err = p.o.Phones.AddRejected(phones.RejectedMessage{At: p.o.Now().UTC().Truncate(time.Second), Why: string(t.Outcome), From: fmt.Sprintf("%x", t.Box[:4])})
 	}
 	return t, err
 }
@@ -110,7 +110,7 @@ func (p *Syncer) syncMailbox(ctx context.Context, m Mail, phone phones.Phone) er
 		}
 		_, err := p.o.Phones.Update(id, func(f *phones.Phone) error { f.Shut = true; return nil })
 		return err
-	case phone.Number != 0 || phone.Closed || phone.Waits || phonemsg.Day(p.o.Now()) > phone.Until || phone.InvitedAfter(p.o.Now()):
+	case phone.Number != 0 || phone.Closed || phone.Waits || phonemsg.UnixDay(p.o.Now()) > phone.Until || phone.InvitedInFuture(p.o.Now()):
 		return nil
 	}
 	i, err := p.Invitation(ctx, id)
@@ -166,16 +166,16 @@ func (p *Syncer) deliver(ctx context.Context, m Mail, phone phones.Phone) (put b
 // ExportBook returns a message with a phone's register extract and slip statuses, for transfer as a
 // file. The data is not marked as sent, so the mailbox still gets it. The error is phones.ErrNotFound
 // unless the phone is paired and not revoked.
-func (p *Syncer) ExportBook(ctx context.Context, id phonemsg.BoxID) ([]byte, error) {
+func (p *Syncer) ExportBook(ctx context.Context, id phonemsg.MailboxID) ([]byte, error) {
 	return p.export(ctx, id, true)
 }
 
 // ExportStatus is like ExportBook without the register, so that the message fits in QR codes.
-func (p *Syncer) ExportStatus(ctx context.Context, id phonemsg.BoxID) ([]byte, error) {
+func (p *Syncer) ExportStatus(ctx context.Context, id phonemsg.MailboxID) ([]byte, error) {
 	return p.export(ctx, id, false)
 }
 
-func (p *Syncer) export(ctx context.Context, id phonemsg.BoxID, book bool) ([]byte, error) {
+func (p *Syncer) export(ctx context.Context, id phonemsg.MailboxID, book bool) ([]byte, error) {
 	phone, ok := p.o.Phones.Get(id)
 	if !ok || phone.Number == 0 || phone.Closed {
 		return nil, phones.ErrNotFound
@@ -187,7 +187,7 @@ func (p *Syncer) export(ctx context.Context, id phonemsg.BoxID, book bool) ([]by
 	if err != nil {
 		return nil, err
 	}
-	out := &Outgoing{Down: fates}
+	out := &Outgoing{ToPhone: fates}
 	if book {
 		out.Kind = phonemsg.KindBook
 		if out.Book, err = p.extractBook(ctx, phone); err != nil {

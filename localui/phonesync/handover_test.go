@@ -13,10 +13,10 @@ import (
 // directMail delivers each message to its phone immediately.
 type directMail struct {
 	phonesync.Mail
-	phones map[phonemsg.BoxID]*phonetest.Phone
+	phones map[phonemsg.MailboxID]*phonetest.Phone
 }
 
-func (m directMail) Put(_ context.Context, to phonemsg.BoxID, _ uint64, sealed []byte) error {
+func (m directMail) Put(_ context.Context, to phonemsg.MailboxID, _ uint64, sealed []byte) error {
 	return m.phones[to].Read(sealed)
 }
 
@@ -24,7 +24,7 @@ func TestPhonesFollowAreaHandoverAtOnce(t *testing.T) {
 	o := newOffice(t)
 	o.MustRecord(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)})
 	old, successor := o.phone(blin, true), o.phone(hnhan, true)
-	mail := directMail{phones: map[phonemsg.BoxID]*phonetest.Phone{old.Invitation.Token.Box: old, successor.Invitation.Token.Box: successor}}
+	mail := directMail{phones: map[phonemsg.MailboxID]*phonetest.Phone{old.Invitation.Token.Box: old, successor.Invitation.Token.Box: successor}}
 	deliver := func() int {
 		n, err := o.post.Deliver(t.Context(), mail)
 		if err != nil {

@@ -33,7 +33,7 @@ func (p *Syncer) Invite(ctx context.Context, by, user uint32, health bool) (phon
 	var seq uint64
 	err = p.view(ctx, func(v *register.View) error {
 		seq = userSeq(v, user)
-		if len(Areas(v, user)) == 0 {
+		if len(AssignedAreas(v, user)) == 0 {
 			return ErrNoAreas
 		}
 		return nil
@@ -50,30 +50,30 @@ func (p *Syncer) Invite(ctx context.Context, by, user uint32, health bool) (phon
 	if waiting >= maxWaiting {
 		return phones.Phone{}, ErrTooManyInvitations
 	}
-	box := make([]byte, len(phonemsg.BoxID{}))
+	box := make([]byte, len(phonemsg.MailboxID{}))
 	rand.Read(box)
 	code, err := phonemsg.NewCode()
 	if err != nil {
 		return phones.Phone{}, err
 	}
 	now := p.o.Now().UTC().Truncate(time.Second)
-	phone := phones.Phone{Box: box, User: user, Health: health && p.o.Health(), By: by, Invited: now, Until: phonemsg.Day(now) + InvitationDays, Code: code.String(), UserSeq: seq}
+	phone := phones.Phone{Box: box, User: user, Health: health && p.o.Health(), By: by, Invited: now, Until: phonemsg.UnixDay(now) + InvitationDays, Code: code.String(), UserSeq: seq}
 	return phone, p.o.Phones.Add(phone)
 }
 
 // Invitation is the data that a phone needs to pair, and the short code under which it can be fetched.
 type Invitation struct {
 	phonemsg.Invitation
-	Code phonemsg.Code
+	Code phonemsg.PairingCode
 }
 
 // Invitation returns a phone's invitation, or ErrInvitationExpired if it is used, withdrawn or expired.
-func (p *Syncer) Invitation(ctx context.Context, id phonemsg.BoxID) (i Invitation, err error) {
+func (p *Syncer) Invitation(ctx context.Context, id phonemsg.MailboxID) (i Invitation, err error) {
 	phone, ok := p.o.Phones.Get(id)
 	switch {
 	case !ok:
 		return i, phones.ErrNotFound
-	case phone.Number != 0 || phone.Closed || phonemsg.Day(p.o.Now()) > phone.Until || phone.InvitedAfter(p.o.Now()):
+	case phone.Number != 0 || phone.Closed || phonemsg.UnixDay(p.o.Now()) > phone.Until || phone.InvitedInFuture(p.o.Now()):
 		return i, ErrInvitationExpired
 	}
 	if i.Code, err = phonemsg.ParseCode(phone.Code); err != nil {
@@ -81,7 +81,7 @@ func (p *Syncer) Invitation(ctx context.Context, id phonemsg.BoxID) (i Invitatio
 	}
 	var areas []uint16
 	err = p.view(ctx, func(v *register.View) error {
-		for _, a := range Areas(v, phone.User) {
+		for _, a := range AssignedAreas(v, phone.User) {
 			if a.Number <= 0xffff && len(areas) < phonemsg.MaxAreas {
 				areas = append(areas, uint16(a.Number))
 			}
@@ -98,7 +98,7 @@ func (p *Syncer) Invitation(ctx context.Context, id phonemsg.BoxID) (i Invitatio
 
 // RevokePhone ends a phone's pairing and withdraws its invitation. The phone gets no more messages, and
 // slip rows that still arrive from it are held for the officer to decide. RevokePhone is idempotent.
-func (p *Syncer) Close(ctx context.Context, by uint32, id phonemsg.BoxID, reason population.Code) error {
+func (p *Syncer) RevokePhone(ctx context.Context, by uint32, id phonemsg.MailboxID, reason population.Code) error {
 	p.closeMu.Lock()
 	defer p.closeMu.Unlock()
 	phone, ok := p.o.Phones.Get(id)
@@ -120,7 +120,7 @@ func (p *Syncer) Close(ctx context.Context, by uint32, id phonemsg.BoxID, reason
 }
 
 func (p *Syncer) record(ctx context.Context, by uint32, e population.Entry) error {
-	a, err := p.o.Registrar.Record(ctx, by, registrar.Command{Entries: []population.Entry{population.Tidy(e)}, ConfirmAll: "phone"})
+	a, err := p.o.Registrar.Record(ctx, by, registrar.Command{Entries: []population.Entry{population.Normalize(e)}, ConfirmAll: "phone"})
 	if err == nil && a.Status != registrar.StatusRecorded {
 		err = fmt.Errorf("%w: %s: %+v", errRefused, e.Kind(), a.Findings)
 	}

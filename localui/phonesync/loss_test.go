@@ -192,7 +192,7 @@ func TestRetiringAUserClosesHerPhones(t *testing.T) {
 			if _, err := o.post.ExportBook(t.Context(), o.file(p).ID()); !errors.Is(err, phones.ErrNotFound) {
 				t.Errorf("the phone gets the book: %v", err)
 			}
-			o.check(o.post.CloseRetired(t.Context()))
+			o.check(o.post.RevokeFormerCollaborators(t.Context()))
 			if !o.file(p).Closed || !o.file(invited).Closed {
 				t.Errorf("closed: phone %v, invitation %v", o.file(p).Closed, o.file(invited).Closed)
 			}
@@ -200,7 +200,7 @@ func TestRetiringAUserClosesHerPhones(t *testing.T) {
 			if got := o.take(p.Send(s)); got.Outcome != phonesync.Closed || got.Pending != 1 || len(o.names()) != 0 {
 				t.Fatalf("%+v, and the slip has %q", got, o.names())
 			}
-			_, err := o.post.Move(t.Context(), o.file(p).ID(), "a")
+			_, err := o.post.MovePendingRow(t.Context(), o.file(p).ID(), "a")
 			if err != nil || len(o.names()) != 1 {
 				t.Errorf("the slip has %q: %v", o.names(), err)
 			}
@@ -212,7 +212,7 @@ func TestAPhoneLosesAMovedHouseholdAtOnce(t *testing.T) {
 	o := newOffice(t)
 	other := o.MustRecord(officer, population.AreaDefined{Number: 2, Unit: 23764, Hamlet: "Thôn 2", Collaborator: hnhan, Date: day(2025, 1, 1)}).IDs[0]
 	p := o.phone(blin, true)
-	mail := directMail{phones: map[phonemsg.BoxID]*phonetest.Phone{p.Invitation.Token.Box: p}}
+	mail := directMail{phones: map[phonemsg.MailboxID]*phonetest.Phone{p.Invitation.Token.Box: p}}
 	_, err := o.post.Deliver(t.Context(), mail)
 	o.check(err)
 	o.MustRecord(officer, population.HouseholdChanged{Household: o.home, Area: other, Date: day(2026, 12, 20)})

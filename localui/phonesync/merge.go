@@ -32,7 +32,7 @@ type slipMerge struct {
 }
 
 // fill merges the rows of a phone's message into the station's copy of the slip.
-func (p *Syncer) fill(ctx context.Context, t Result, phone phones.Phone, u phonemsg.Up, number uint64) (Result, error) {
+func (p *Syncer) fill(ctx context.Context, t Result, phone phones.Phone, u phonemsg.FromPhone, number uint64) (Result, error) {
 	k := slip.Key{Area: u.Area, Month: u.Month}
 	t.Slip, t.Outcome = k, Applied
 	was := phone.Slip(k)
@@ -93,7 +93,7 @@ func (p *Syncer) fill(ctx context.Context, t Result, phone phones.Phone, u phone
 }
 
 // notePlaced records which of a message's rows are in the station's slip, for lossOf.
-func (f *slipMerge) notePlaced(u phonemsg.Up) {
+func (f *slipMerge) notePlaced(u phonemsg.FromPhone) {
 	own, err := f.o.Slips.Get(f.was.Key())
 	if f.now.Unapplied = f.now.Unapplied || err != nil; err == nil {
 		f.now.Lines, f.now.Lost = own.Lines, own.Lost
@@ -138,7 +138,7 @@ func (f *slipMerge) checkOpen(k slip.Key) error {
 			f.why = phones.TooSoon
 		case k.Month < this-monthsBack:
 			f.why = phones.TooOld
-		case !slices.ContainsFunc(Areas(v, f.one.User), func(a *population.Area) bool { return a.ID == k.Area }):
+		case !slices.ContainsFunc(AssignedAreas(v, f.one.User), func(a *population.Area) bool { return a.ID == k.Area }):
 			f.why = phones.NotAssigned
 		}
 		return nil
@@ -198,7 +198,7 @@ func (f *slipMerge) row(k slip.Key, r phonemsg.Row) error {
 	if err != nil {
 		return err
 	}
-	same, count := there && slipentry.Same(old, next), &f.t.New
+	same, count := there && slipentry.EqualRows(old, next), &f.t.New
 	switch {
 	case now.Taken[ref] && same:
 		return nil
@@ -263,7 +263,7 @@ func (f *slipMerge) deleteRow(k slip.Key, g phonemsg.DeletedRow) error {
 		return nil
 	}
 	if slipentry.EditedAtStation(old) {
-		_, err = f.o.Slips.Put(at, f.one.User, slipentry.Return(old, slipentry.RemovedOnPhone)) // the office edited the row, so the officer decides
+		_, err = f.o.Slips.Put(at, f.one.User, slipentry.MarkReturned(old, slipentry.RemovedOnPhone)) // the office edited the row, so the officer decides
 		if err == nil {
 			f.t.Conflicts++
 		}
@@ -285,7 +285,7 @@ func (f *slipMerge) release(ref string) error {
 
 // handIn submits the slip for approval if the phone has marked it done. A slip that the officer sent
 // back is resubmitted only once it changes, because the phone may not know yet that it was sent back.
-func (f *slipMerge) handIn(k slip.Key, u phonemsg.Up) error {
+func (f *slipMerge) handIn(k slip.Key, u phonemsg.FromPhone) error {
 	if !u.Done || f.why != "" {
 		return nil
 	}

@@ -18,7 +18,7 @@ import (
 var ErrNotPending = errors.New("the slip row no longer awaits the officer's decision")
 
 // CanMoveRow reports whether a row that its own slip did not accept can go into the current month's slip.
-func Movable(l phones.PendingRow) bool {
+func CanMoveRow(l phones.PendingRow) bool {
 	return slices.Contains([]phones.Reason{phones.SlipClosed, phones.TooOld, phones.TooSoon, phones.NotAssigned, phones.Damaged, phones.ClosedNew}, l.Why)
 }
 
@@ -32,7 +32,7 @@ func (p *Syncer) ResolveRow(v *register.View, l phones.PendingRow) slip.Row {
 }
 
 // MovePendingRow moves a row that its own slip did not accept to the current month's slip. It is idempotent.
-func (p *Syncer) Move(ctx context.Context, id phonemsg.BoxID, ref string) (slip.Key, error) {
+func (p *Syncer) MovePendingRow(ctx context.Context, id phonemsg.MailboxID, ref string) (slip.Key, error) {
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()
 	phone, l, err := p.findPending(id, ref)
@@ -40,7 +40,7 @@ func (p *Syncer) Move(ctx context.Context, id phonemsg.BoxID, ref string) (slip.
 		return slip.Key{}, err
 	}
 	to := slip.Key{Area: l.Area, Month: population.PeriodOf(p.o.Today())}
-	if !Movable(l) {
+	if !CanMoveRow(l) {
 		return to, ErrNotPending
 	}
 	var row slip.Row
@@ -78,7 +78,7 @@ func (p *Syncer) Move(ctx context.Context, id phonemsg.BoxID, ref string) (slip.
 }
 
 // DropPendingRow discards a phone's row that its slip did not accept.
-func (p *Syncer) Drop(id phonemsg.BoxID, ref string) error {
+func (p *Syncer) DropPendingRow(id phonemsg.MailboxID, ref string) error {
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()
 	_, err := p.o.Phones.Update(id, func(f *phones.Phone) error {
@@ -98,7 +98,7 @@ func (p *Syncer) Drop(id phonemsg.BoxID, ref string) error {
 	return err
 }
 
-func (p *Syncer) findPending(id phonemsg.BoxID, ref string) (phones.Phone, phones.PendingRow, error) {
+func (p *Syncer) findPending(id phonemsg.MailboxID, ref string) (phones.Phone, phones.PendingRow, error) {
 	phone, ok := p.o.Phones.Get(id)
 	if !ok {
 		return phone, phones.PendingRow{}, phones.ErrNotFound

@@ -9,7 +9,7 @@ import (
 )
 
 // QuestionText returns the localized question for a collaborator to ask on a house visit in month.
-func Question(w localui.Words, month population.Period, a visits.Question) string {
+func QuestionText(w localui.Localizer, month population.Period, a visits.Question) string {
 	switch a.Topic {
 	case visits.Unnamed:
 		return w.Text("round.unnamed", "date", a.Person.Born.Vi())

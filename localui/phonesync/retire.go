@@ -15,10 +15,10 @@ const reasonRetired population.Code = 3
 
 // RevokeFormerCollaborators revokes the phones and invitations of users who were disabled or given
 // another role, even if that change has since been reverted. The next exchange notifies the hub.
-func (p *Syncer) CloseRetired(ctx context.Context) error {
+func (p *Syncer) RevokeFormerCollaborators(ctx context.Context) error {
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()
-	var boxes []phonemsg.BoxID // of phones in the register that are to be revoked, and of revoked ones
+	var boxes []phonemsg.MailboxID // of phones in the register that are to be revoked, and of revoked ones
 	err := p.view(ctx, func(v *register.View) error {
 		for _, f := range v.Phones() {
 			keys, err := phonemsg.ParsePhone(f.Keys)
@@ -43,12 +43,12 @@ func (p *Syncer) CloseRetired(ctx context.Context) error {
 }
 
 // closeRegistered revokes a phone that the register lists, but whose state file is missing or outdated.
-func (p *Syncer) closeRegistered(ctx context.Context, id phonemsg.BoxID) error {
+func (p *Syncer) closeRegistered(ctx context.Context, id phonemsg.MailboxID) error {
 	if _, ok := p.o.Phones.Get(id); !ok {
 		_, _, err := p.recreatePhone(ctx, id) // closeIfRetired finds the new file
 		return err
 	}
-	return p.Close(ctx, 0, id, reasonRetired) // records nothing: the register has it revoked
+	return p.RevokePhone(ctx, 0, id, reasonRetired) // records nothing: the register has it revoked
 }
 
 // closeIfRetired revokes a phone if its user is no longer a collaborator, and reports whether it is revoked.
@@ -72,7 +72,7 @@ func (p *Syncer) closeIfRetired(ctx context.Context, phone phones.Phone) (closed
 	case err != nil:
 		return false, err
 	case closed:
-		return true, p.Close(ctx, by, phone.ID(), reasonRetired)
+		return true, p.RevokePhone(ctx, by, phone.ID(), reasonRetired)
 	case phone.UserSeq == 0: // a file of an earlier release
 		_, err = p.o.Phones.Update(phone.ID(), func(f *phones.Phone) error { f.UserSeq = newest; return nil })
 	}
@@ -84,7 +84,7 @@ func collaborates(u *population.User) bool {
 }
 
 func userEntries(v *register.View, user uint32) []population.LiveEntry {
-	return v.Live(population.Ref{Type: population.TypeUser, ID: population.ID(user)})
+	return v.LiveEntries(population.Ref{Type: population.TypeUser, ID: population.ID(user)})
 }
 
 func userSeq(v *register.View, user uint32) (seq uint64) {

@@ -19,12 +19,12 @@ const statusRetention = 90 * 24 * time.Hour
 
 // slipStatuses returns a message with the status of a collaborator's slips, from any of that
 // user's phones. It covers the last monthsBack months and all recently received slips.
-func (p *Syncer) slipStatuses(ctx context.Context, phone phones.Phone) (phonemsg.Down, error) {
+func (p *Syncer) slipStatuses(ctx context.Context, phone phones.Phone) (phonemsg.ToPhone, error) {
 	this := population.PeriodOf(p.o.Today())
-	out := phonemsg.Down{Kind: phonemsg.KindSlips, From: this - monthsBack}
+	out := phonemsg.ToPhone{Kind: phonemsg.KindSlips, From: this - monthsBack}
 	var keys []slip.Key
 	err := p.view(ctx, func(v *register.View) error {
-		for _, a := range Areas(v, phone.User) {
+		for _, a := range AssignedAreas(v, phone.User) {
 			for month := out.From; month <= this; month++ {
 				keys = append(keys, slip.Key{Area: a.ID, Month: month})
 			}

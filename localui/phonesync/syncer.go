@@ -21,12 +21,12 @@ type Options struct {
 	Keys    *phonemsg.Station
 	Station uint32
 	Epoch   uint32
-	CopyID  string           // identifies this copy of the station; a change makes it resend all slip statuses
-	Commune string           // the commune's name, shown on the phone
-	Now     func() time.Time // the station's clock
-	Words   localui.Words    // in the collaborators' language
-	Health  func() bool      // whether health tables are enabled; nil means no
-	Metered func() bool      // whether the connection is metered, which limits register updates to one a month; nil means no
+	CopyID  string            // identifies this copy of the station; a change makes it resend all slip statuses
+	Commune string            // the commune's name, shown on the phone
+	Now     func() time.Time  // the station's clock
+	Words   localui.Localizer // in the collaborators' language
+	Health  func() bool       // whether health tables are enabled; nil means no
+	Metered func() bool       // whether the connection is metered, which limits register updates to one a month; nil means no
 	// LogAccess, if not nil, is called before an area's register is sent to a phone, to write
 	// the access log.
 	LogAccess func(ctx context.Context, user uint32, area population.ID) error
@@ -73,8 +73,8 @@ func (p *Syncer) view(ctx context.Context, fn func(v *register.View) error) erro
 	})
 }
 
-// Areas lists the open areas that are assigned to a user, by number.
-func Areas(v *register.View, user uint32) (list []*population.Area) {
+// AssignedAreas lists the open areas that are assigned to a user, by number.
+func AssignedAreas(v *register.View, user uint32) (list []*population.Area) {
 	for _, id := range v.Territory().AreasOf(user) {
 		if a := v.Area(id); a != nil && !a.Closed {
 			list = append(list, a)

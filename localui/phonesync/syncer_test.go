@@ -84,7 +84,7 @@ func (o *office) open() {
 	}
 	o.desk = slipentry.Approver{View: o.App.View, Registrar: o.App.Registrar(), Slips: slips, Today: func() population.Date { return o.App.Status().Today }}
 	o.post, err = phonesync.New(phonesync.Options{Approver: o.desk, Phones: o.phones, Keys: seal, Station: 7, Epoch: 1, Commune: "Xã Ia Grai", Now: clock,
-		Words: localui.Words{Locale: locales["vi"], Lang: "vi"}, Health: func() bool { return true }})
+		Words: localui.Localizer{Locale: locales["vi"], Lang: "vi"}, Health: func() bool { return true }})
 	if err != nil {
 		o.T.Fatal(err)
 	}
@@ -219,7 +219,7 @@ func TestAMonthOnThePhone(t *testing.T) {
 		t.Fatalf("%+v, %s", got, o.now1().State())
 	}
 	r := o.row("chet")
-	o.put(slipentry.Return(r, "Ngày 7 hay ngày 17?"))
+	o.put(slipentry.MarkReturned(r, "Ngày 7 hay ngày 17?"))
 	if now := o.approve(); now.State() != slip.HandedIn || !now.Taken[slipentry.PhoneRef(blin, "sinh")] || len(now.Taken) != 1 {
 		t.Fatalf("%s, %v", now.State(), now.Taken)
 	}
@@ -374,7 +374,7 @@ func TestForeignMessagesAreRejected(t *testing.T) {
 	if got := o.take([]byte("hello"), nil); got.Outcome != phonesync.Invalid {
 		t.Errorf("%+v", got)
 	}
-	if err := o.post.Close(context.Background(), officer, p.Invitation.Token.Box, 1); err != nil {
+	if err := o.post.RevokePhone(context.Background(), officer, p.Invitation.Token.Box, 1); err != nil {
 		t.Fatal(err)
 	}
 	if got := o.take(late, nil); got.Outcome != phonesync.Closed || len(o.now1().Rows) != 0 {
@@ -401,7 +401,7 @@ func TestNewPhoneContinuesSlip(t *testing.T) {
 	s := p.Slip(o.area, o.slip.Month)
 	p.Put(s, "a", 6, values("ho", "12", "nguoi", "1", "what", "name", "value", "Nguyễn Văn Ân", "date", "10"))
 	o.take(p.Send(s))
-	if err := o.post.Close(context.Background(), officer, p.Invitation.Token.Box, 1); err != nil {
+	if err := o.post.RevokePhone(context.Background(), officer, p.Invitation.Token.Box, 1); err != nil {
 		t.Fatal(err)
 	}
 	next := o.phone(blin, false)
@@ -429,7 +429,7 @@ func TestRowsForOtherAreasAreHeld(t *testing.T) {
 	if got, now := o.take(p.Send(s)), o.now1(); got.Pending != 1 || len(now.Rows) != 0 || now.State() != slip.Draft {
 		t.Fatalf("%+v, and the slip is %+v", got, now)
 	}
-	if _, err := o.post.Move(t.Context(), p.Invitation.Token.Box, "a"); err != nil || len(o.now1().Rows) != 1 {
+	if _, err := o.post.MovePendingRow(t.Context(), p.Invitation.Token.Box, "a"); err != nil || len(o.now1().Rows) != 1 {
 		t.Errorf("the officer cannot take the row: %v", err)
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"tramxa/localui"
 )
 
-// MonthsName returns the localized name of a reporting period.
-func MonthsName(w localui.Words, m report.Months) string {
+// PeriodName returns the localized name of a reporting period.
+func PeriodName(w localui.Localizer, m report.Months) string {
 	year := strconv.Itoa(m.From.Year())
 	switch m.Form() {
 	case report.Form01DSX:

@@ -25,7 +25,7 @@ func (r TotalRow) Key() string { return cmp.Or(r.Quarterly, "t"+r.Monthly) }
 // AppliesTo reports whether a total can be entered for this row and the month or quarter m. A month
 // accepts every row that counts events, because the quarterly report needs events that the monthly one
 // lacks.
-func (r TotalRow) Fits(m report.Months) bool {
+func (r TotalRow) AppliesTo(m report.Months) bool {
 	if m.From != m.To {
 		return r.Quarterly != ""
 	}
@@ -153,7 +153,7 @@ var (
 // period returns the period that a heading names: "Tháng 1", "T01", "Quý II năm 2026",
 // "01/2026", "2026-Q2", or a date cell of a month's first day. ok is false if it is not wanted.
 func (f TotalsFile) period(text string) (m report.Months, ok bool) {
-	g := periodHeading.FindStringSubmatch(population.Key2(strings.NewReplacer("/", " ", "(", " ", ")", " ").Replace(text)))
+	g := periodHeading.FindStringSubmatch(population.PlainNameKey(strings.NewReplacer("/", " ", "(", " ", ")", " ").Replace(text)))
 	if g == nil || len(f.Periods) == 0 {
 		return m, false
 	}
@@ -181,7 +181,7 @@ func (s *totalsSheet) readTitle(text string) {
 func (s *totalsSheet) readHeader(line int, cells []string) bool {
 	keys := make([]string, len(cells))
 	for i, c := range cells {
-		keys[i] = population.Key2(c)
+		keys[i] = population.PlainNameKey(c)
 	}
 	find := func(names ...string) int {
 		return slices.IndexFunc(keys, func(k string) bool { return slices.Contains(names, k) })
@@ -250,7 +250,7 @@ var rowNameFiller = regexp.MustCompile(`^(trong do |trong tong so )?(tong )?(so 
 
 // shortName reduces a row name to its distinctive words: "Tổng số trẻ em sinh ra trong quý" to "tre sinh ra".
 func shortName(name string) string {
-	name = population.Key2(strings.NewReplacer(":", " ", "(", " ", ")", " ", ",", " ", "+", " ").Replace(name))
+	name = population.PlainNameKey(strings.NewReplacer(":", " ", "(", " ", ")", " ", ",", " ", "+", " ").Replace(name))
 	return strings.ReplaceAll(rowNameFiller.ReplaceAllString(name, ""), "tre em", "tre")
 }
 
@@ -304,7 +304,7 @@ func (s *totalsSheet) readValues(values map[TotalCell]string) {
 			}
 			at := TotalCell{c.months, row.Key()}
 			switch was, repeated := values[at]; {
-			case !row.Fits(c.months):
+			case !row.AppliesTo(c.months):
 				s.skip(l.number, text, SkipCell)
 			case repeated && was != value:
 				s.skip(l.number, text, SkipRepeated)

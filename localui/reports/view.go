@@ -18,7 +18,7 @@ type View struct {
 	Title       string
 	Provisional bool
 	Rows        []monthRow
-	Balance     []Term
+	Balance     []BalanceLine
 	Hamlets     []report.Hamlet
 	Ages        []ageRow
 	Households  int
@@ -51,7 +51,7 @@ type ageRow struct {
 }
 
 // BalanceLine is a line of the balance that leads from a period's opening to its closing population.
-type Term struct {
+type BalanceLine struct {
 	Label string
 	Sign  int
 	N     int
@@ -75,7 +75,7 @@ func IsHealthRow(r report.Row) bool {
 
 // Fill fills the view from a report. href is the page's own URL, or "" if the numbers should
 // not link to lists of persons.
-func (b *View) Fill(w localui.Words, rep *report.Report, href string) {
+func (b *View) Fill(w localui.Localizer, rep *report.Report, href string) {
 	b.Opens = href != ""
 	b.Title, b.Provisional = rep.TitleVi, rep.Provisional
 	if w.Lang == "en" {
@@ -103,7 +103,7 @@ func (b *View) Fill(w localui.Words, rep *report.Report, href string) {
 		}
 		b.Rows = append(b.Rows, m)
 	}
-	b.Balance = Terms(w, rep, href)
+	b.Balance = BalanceLines(w, rep, href)
 	most := 1
 	for _, a := range rep.Ages {
 		most = max(most, a.End.Male, a.End.Female)
@@ -140,14 +140,14 @@ func (b *View) Today(changed []report.Difference) {
 
 // BalanceLines returns the lines that lead from a report's opening to its closing population. It omits
 // zero lines, except for the totals, births, deaths, arrivals and departures.
-func Terms(w localui.Words, rep *report.Report, href string) []Term {
+func BalanceLines(w localui.Localizer, rep *report.Report, href string) []BalanceLine {
 	always := map[string]bool{"start": true, "end": true, "births": true, "deaths": true, "arrivals": true, "departures": true}
-	var out []Term
+	var out []BalanceLine
 	for _, l := range rep.Balance {
 		if l.Total == 0 && !always[l.Term] {
 			continue
 		}
-		t := Term{Label: l.Vi, Sign: l.Sign, N: l.Total, Total: l.Sign == 0, Count: l.Count}
+		t := BalanceLine{Label: l.Vi, Sign: l.Sign, N: l.Total, Total: l.Sign == 0, Count: l.Count}
 		t.Blank = l.Term == "start" && l.Total == 0 && rep.Line("registered").Total > 0
 		if w.Lang == "en" {
 			t.Label = l.En
@@ -161,7 +161,7 @@ func Terms(w localui.Words, rep *report.Report, href string) []Term {
 }
 
 // RowName returns a row's name in the page's language.
-func RowName(w localui.Words, r report.Row) string {
+func RowName(w localui.Localizer, r report.Row) string {
 	if w.Lang == "en" {
 		return r.En
 	}

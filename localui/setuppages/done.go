@@ -57,7 +57,7 @@ func postData(s *setup, v *setupVisit) error {
 		v.redirect(slug)
 		return errShown
 	}
-	if s.restore.View(v.Words).Running {
+	if s.restore.View(v.Localizer).Running {
 		v.redirect("khoi-phuc")
 		return errShown
 	}
@@ -65,7 +65,7 @@ func postData(s *setup, v *setupVisit) error {
 	s.password = ""
 	if err != nil {
 		s.o.Log.Error("setup: cannot create the station", "error", err)
-		v.fieldErrorText("data", v.FailureDetail(err)+" "+v.Text("setup.data.again"))
+		v.fieldErrorText("data", v.DetailedErrorMessage(err)+" "+v.Text("setup.data.again"))
 		return nil
 	}
 	s.end(openAfter)
@@ -165,7 +165,7 @@ func (s *setup) openPost(v *setupVisit) error {
 	}
 	s.left = true
 	if s.state.Login != "" {
-		localui.SetFirstLogin(v.w, v.r, s.state.Login)
+		localui.SetLoginPrefill(v.w, v.r, s.state.Login)
 	}
 	s.openOnce()
 	return s.opening(v)

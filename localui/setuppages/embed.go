@@ -9,4 +9,4 @@ import (
 //go:embed templates/*.html locale
 var pageFiles embed.FS
 
-func init() { localui.Register(pageFiles) }
+func init() { localui.RegisterTemplates(pageFiles) }

@@ -69,7 +69,7 @@ func (s *setup) invitationPost(v *setupVisit) error {
 	}
 	p, err := s.o.LookupInvitation(v.r.Context(), text, v.sent("hub"))
 	if err != nil {
-		v.fieldErrorText("code", v.FailureDetail(err))
+		v.fieldErrorText("code", v.DetailedErrorMessage(err))
 		return s.invitationPage(v)
 	}
 	st := &s.state
@@ -91,7 +91,7 @@ func (s *setup) invitationPost(v *setupVisit) error {
 func (s *setup) returnPage(v *setupVisit) error {
 	was, k := s.sheet, s.state.Known
 	b := enrollmentView{Station: v.fieldValue("station", cmp.Or(number(was.Station), number(k.Station))), Code: v.fieldValue("code", was.Code),
-		Hub: v.fieldValue("hub", cmp.Or(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || v.sent("metered") != "", Test: s.restore.View(v.Words)}
+		Hub: v.fieldValue("hub", cmp.Or(was.Hub, strings.Join(k.Hub, ", "))), Metered: was.Metered || v.sent("metered") != "", Test: s.restore.View(v.Localizer)}
 	if b.Test.Running {
 		v.w.Header().Set("Refresh", "2; url=/cai-dat/tu-tinh")
 	}

@@ -40,7 +40,7 @@ func postHead(s *setup, v *setupVisit) error {
 		password = s.password // keep the password entered earlier
 	case password == "":
 		v.fieldError("password", "setup.head.password_missing")
-	case auth.CheckPassword(password) != nil:
+	case auth.CheckPasswordLength(password) != nil:
 		v.fieldError("password", "setup.head.password_short", "min", auth.MinPassword, "max", auth.MaxPassword)
 	case auth.CheckNewPassword(password, login, name, s.state.Place, s.state.UnitName) != nil:
 		v.fieldError("password", "setup.head.password_easy")
@@ -60,7 +60,7 @@ func loginOf(name string) string {
 			return r
 		}
 		return -1
-	}, population.Key2(population.GivenName(name)))
+	}, population.PlainNameKey(population.GivenName(name)))
 	if len(login) > 32 {
 		return login[:32]
 	}

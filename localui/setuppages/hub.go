@@ -182,7 +182,7 @@ func (s *setup) usbPost(v *setupVisit) error {
 func (s *setup) applyFile(v *setupVisit, t ImportedFile, err error) error {
 	switch {
 	case err != nil:
-		v.fieldErrorText("file", v.FailureDetail(err))
+		v.fieldErrorText("file", v.DetailedErrorMessage(err))
 	case t.Prefill.Unit != "" && s.state.Unit != "" && t.Prefill.Unit != s.state.Unit:
 		v.fieldError("file", "setup.hub.other_unit", "unit", t.Prefill.Unit, "chosen", s.state.Unit)
 	}

@@ -20,7 +20,7 @@ func (s *setup) machine() []localui.Section {
 }
 
 func viewMachine(s *setup, v *setupVisit) (any, error) {
-	b := machineView{CanTest: s.o.DiskTest != nil, Test: s.test.View(v.Words)}
+	b := machineView{CanTest: s.o.DiskTest != nil, Test: s.test.View(v.Localizer)}
 	b.Sections, b.Bad = v.Sections(s.machine())
 	if b.Test.Running {
 		v.w.Header().Set("Refresh", "2; url=/cai-dat/may")

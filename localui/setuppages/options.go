@@ -74,7 +74,7 @@ type Options struct {
 	Opened func()
 
 	SetupCode string   // code for access from other machines over TLS; "" allows only loopback
-	Hosts     []string // additional Host names; see localui.Guard
+	Hosts     []string // additional Host names; see localui.WithRequestChecks
 	Version   string   // of the program
 	Log       *slog.Logger
 }

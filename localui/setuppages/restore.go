@@ -31,14 +31,14 @@ func (s *setup) restorePage(v *setupVisit) error {
 		v.redirect("xong")
 		return nil
 	}
-	b := restoreView{Can: s.o.Restore != nil && s.o.Backups != nil, Code: v.fieldValue("code", ""), ID: v.fieldValue("id", ""), Test: s.restore.View(v.Words)}
+	b := restoreView{Can: s.o.Restore != nil && s.o.Backups != nil, Code: v.fieldValue("code", ""), ID: v.fieldValue("id", ""), Test: s.restore.View(v.Localizer)}
 	if b.Test.Running {
 		v.w.Header().Set("Refresh", "2; url=/cai-dat/khoi-phuc")
 	}
 	if b.Can && !b.Test.Running {
 		list, err := s.o.Backups(v.r.Context())
 		if err != nil {
-			b.Failed = v.FailureDetail(err)
+			b.Failed = v.DetailedErrorMessage(err)
 		}
 		for i, c := range list {
 			b.List = append(b.List, restoreLine{c.ID, c.Label.In(v.Lang), c.Detail.In(v.Lang), c.ID == b.ID || b.ID == "" && i == 0})

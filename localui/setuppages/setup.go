@@ -39,7 +39,7 @@ type setup struct {
 
 // setupVisit is one request for a page of the setup.
 type setupVisit struct {
-	localui.Words
+	localui.Localizer
 	w          http.ResponseWriter
 	r          *http.Request
 	faults     map[string]string // error message by field
@@ -106,7 +106,7 @@ func New(o Options) (http.Handler, error) {
 		return nil, err
 	}
 	s.routes()
-	return localui.Guard(localui.Lower(o.Hosts), http.HandlerFunc(s.serve)), nil
+	return localui.WithRequestChecks(localui.LowerAll(o.Hosts), http.HandlerFunc(s.serve)), nil
 }
 
 // load reads the saved state. It discards an invalid one, so that the setup can always proceed.
@@ -162,7 +162,7 @@ func (s *setup) handle(pattern string, h func(v *setupVisit) error) {
 		err := parseSetupForm(r) // before locking, so that a slow client blocks no others
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		v := &setupVisit{w: w, r: r, Words: s.wordsFor(w, r)}
+		v := &setupVisit{w: w, r: r, Localizer: s.wordsFor(w, r)}
 		if err == nil {
 			err = h(v)
 		}
@@ -187,12 +187,12 @@ func parseSetupForm(r *http.Request) error {
 }
 
 // wordsFor returns the localizer for the language chosen in the browser, or else in the setup.
-func (s *setup) wordsFor(w http.ResponseWriter, r *http.Request) localui.Words {
+func (s *setup) wordsFor(w http.ResponseWriter, r *http.Request) localui.Localizer {
 	lang := localui.Language(w, r)
 	if _, err := r.Cookie(localui.LangCookie); err != nil && localui.SupportedLanguage(r.URL.Query().Get("lang")) == "" {
 		lang = cmp.Or(s.state.Language, s.state.Known.Language, lang)
 	}
-	return localui.Words{Locale: s.Locales[lang], Lang: lang}
+	return localui.Localizer{Locale: s.Locales[lang], Lang: lang}
 }
 
 // serve admits loopback and authorized clients and asks all others for the setup code.
@@ -203,7 +203,7 @@ func (s *setup) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.mu.Lock()
-	v := &setupVisit{w: w, r: r, Words: s.wordsFor(w, r)}
+	v := &setupVisit{w: w, r: r, Localizer: s.wordsFor(w, r)}
 	s.mu.Unlock()
 	if err := s.codePage(v); err != nil {
 		s.writeError(v, err)
@@ -278,7 +278,7 @@ func (s *setup) writeError(v *setupVisit, err error) {
 	default:
 		s.o.Log.Error("setup: page failed", "method", v.r.Method, "page", v.r.Pattern, "error", err)
 	}
-	body := localui.ProblemBody{Title: v.Text(title), Hint: v.Text(hint)}
+	body := localui.ErrorPageData{Title: v.Text(title), Hint: v.Text(hint)}
 	if err := s.Write(v.w, status, "problem", s.page(v, body.Title, body)); err != nil {
 		http.Error(v.w, body.Title, status)
 	}

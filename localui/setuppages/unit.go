@@ -131,7 +131,7 @@ func postUnit(s *setup, v *setupVisit) error {
 // province, ignoring diacritics. If province is set it searches only that province, and an
 // empty query matches all its units.
 func findUnits(list *codelist.Units, query, province string) (found []unitLine, more bool) {
-	asked := strings.Fields(population.Key2(query))
+	asked := strings.Fields(population.PlainNameKey(query))
 	whole := strings.Join(asked, " ")
 	type hit struct {
 		unitLine
@@ -143,7 +143,7 @@ func findUnits(list *codelist.Units, query, province string) (found []unitLine, 
 			continue
 		}
 		line := lineOfUnit(u)
-		name := population.Key2(u.Name)
+		name := population.PlainNameKey(u.Name)
 		switch {
 		case whole == u.Code || whole == name && province != "":
 			hits = append(hits, hit{line, 0})
@@ -151,12 +151,12 @@ func findUnits(list *codelist.Units, query, province string) (found []unitLine, 
 			hits = append(hits, hit{line, 1})
 		case localui.IsDigits(whole) && strings.HasPrefix(u.Code, whole), allArePrefixes(asked, strings.Fields(name)):
 			hits = append(hits, hit{line, 2})
-		case allArePrefixes(asked, strings.Fields(population.Key2(line.Name+" "+u.Province))):
+		case allArePrefixes(asked, strings.Fields(population.PlainNameKey(line.Name+" "+u.Province))):
 			hits = append(hits, hit{line, 3})
 		}
 	}
 	slices.SortStableFunc(hits, func(a, b hit) int {
-		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(a.Province, b.Province), cmp.Compare(population.Key2(a.Name), population.Key2(b.Name)))
+		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(a.Province, b.Province), cmp.Compare(population.PlainNameKey(a.Name), population.PlainNameKey(b.Name)))
 	})
 	if len(hits) > 1 && hits[0].rank == 0 && hits[1].rank > 0 {
 		hits = hits[:1]

@@ -86,7 +86,7 @@ type rows [][]string
 func (r *rows) Row(cells ...string) error { *r = append(*r, cells); return nil }
 
 // atStation returns a list as the first station computes it.
-func (w *fixture) atStation(t *testing.T, name string, day population.Date) (table rows, found agencylist.Found) {
+func (w *fixture) atStation(t *testing.T, name string, day population.Date) (table rows, found agencylist.Selection) {
 	list, _ := agencylist.Lookup(name)
 	must(t, w.Hub.Register(1, func(v *register.View) (err error) {
 		found, err = list.Write(v, day, &table)

@@ -39,9 +39,9 @@ func (w *fixture) serve(t *testing.T) (office, public *httptest.Server) {
 	t.Cleanup(public.Close)
 	a, err := auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts")})
 	must(t, err)
-	must(t, a.Add(t.Context(), 1, "lan", browsertest.Password))
-	pages, err := hubpages.New(hubpages.Options{Board: stubBoard{}, Auth: a, Hub: w.Hub, Now: w.Now, Place: "Tỉnh Thử", Staff: hubpages.Staff{Office: staff.New(w.Hub, a, w.Now)},
-		Sharing: hubpages.Sharing{Office: w.office, Public: func() string { return public.URL }}})
+	must(t, a.AddAccount(t.Context(), 1, "lan", browsertest.Password))
+	pages, err := hubpages.New(hubpages.Options{Board: stubBoard{}, Auth: a, Hub: w.Hub, Now: w.Now, Place: "Tỉnh Thử", Staff: hubpages.StaffOptions{Office: staff.New(w.Hub, a, w.Now)},
+		Sharing: hubpages.SharingOptions{Office: w.office, Public: func() string { return public.URL }}})
 	must(t, err)
 	office = httptest.NewServer(pages)
 	t.Cleanup(office.Close)
@@ -84,7 +84,7 @@ func (h tab) checkLayout(name string) {
 		}
 	}
 	h.CheckAccessibility(name)
-	for _, line := range h.Console() {
+	for _, line := range h.ConsoleMessages() {
 		if !expected.MatchString(line) {
 			h.t.Errorf("%s: %s", name, line)
 		}

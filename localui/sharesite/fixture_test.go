@@ -41,7 +41,7 @@ func must(t *testing.T, err error) {
 func (w *fixture) issue(t *testing.T, g agency.Grant) agency.Issued {
 	t.Helper()
 	g.Agency, g.Purpose, g.Ground = "Sở Nội vụ", "Lập danh sách cử tri", "Công văn 12/SNV"
-	token, err := w.office.Issue(t.Context(), "lan", agency.NewID(), g)
+	token, err := w.office.Issue(t.Context(), "lan", agency.NewTokenID(), g)
 	must(t, err)
 	return token
 }
@@ -71,7 +71,7 @@ func ask[T any](t *testing.T, w *fixture, path string, token agency.Issued) (v T
 
 // trail returns a token's audit entries, newest first.
 func (w *fixture) trail(t *testing.T, token agency.Issued, text string) (list []staff.Entry) {
-	must(t, staff.Walk(t.Context(), w.Hub, staff.Query{Who: token.Who(), Text: text}, func(_ string, e staff.Entry) bool {
+	must(t, staff.WalkAuditLog(t.Context(), w.Hub, staff.Query{Who: token.Who(), Text: text}, func(_ string, e staff.Entry) bool {
 		list = append(list, e)
 		return true
 	}))

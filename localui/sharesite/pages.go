@@ -52,7 +52,7 @@ func (s *site) addPages() {
 	s.handle(OpenDataPath, s.openData)
 	s.handle(OpenDataPath+"/{file}", s.openFile)
 	for _, a := range Apps() {
-		s.handle(a.Path+"{$}", func(w http.ResponseWriter, _ *http.Request, words localui.Words) error {
+		s.handle(a.Path+"{$}", func(w http.ResponseWriter, _ *http.Request, words localui.Localizer) error {
 			return s.show(w, "agency-app", page{Lang: words.Lang, Title: a.Title.In(words.Lang), App: a, Periods: Periods(words, s.office.Today())})
 		})
 		s.handle(a.Path+"manifest.webmanifest", a.manifest)
@@ -60,10 +60,10 @@ func (s *site) addPages() {
 	}
 }
 
-func (s *site) handle(path string, serve func(http.ResponseWriter, *http.Request, localui.Words) error) {
+func (s *site) handle(path string, serve func(http.ResponseWriter, *http.Request, localui.Localizer) error) {
 	s.mux.HandleFunc("GET "+path, func(w http.ResponseWriter, r *http.Request) {
 		lang := localui.Language(w, r)
-		words := localui.Words{Locale: s.pages.Locales[lang], Lang: lang}
+		words := localui.Localizer{Locale: s.pages.Locales[lang], Lang: lang}
 		if err := serve(w, r, words); errors.Is(err, opendata.ErrUnpublished) {
 			http.Error(w, words.Text("agency.unpublished"), http.StatusNotFound)
 		} else if err != nil {
@@ -78,7 +78,7 @@ func (s *site) show(w http.ResponseWriter, name string, p page) error {
 }
 
 // Periods returns options for the recently ended months, quarters and years, starting with last month.
-func Periods(words localui.Words, today population.Date) (list []localui.OptionView) {
+func Periods(words localui.Localizer, today population.Date) (list []localui.OptionView) {
 	now := population.PeriodOf(today)
 	for p := now - 1; p >= now-15; p-- {
 		list = append(list, localui.OptionView{Value: p.String(), Label: words.Text("agency.month", "n", p.Month(), "year", p.Year())})
@@ -93,7 +93,7 @@ func Periods(words localui.Words, today population.Date) (list []localui.OptionV
 	return list
 }
 
-func (a App) manifest(w http.ResponseWriter, _ *http.Request, _ localui.Words) error {
+func (a App) manifest(w http.ResponseWriter, _ *http.Request, _ localui.Localizer) error {
 	var icons []map[string]string
 	for _, size := range []string{"192", "512"} {
 		icons = append(icons, map[string]string{"src": Path + "icon-" + size + ".png", "sizes": size + "x" + size, "type": "image/png", "purpose": "any maskable"})
@@ -103,7 +103,7 @@ func (a App) manifest(w http.ResponseWriter, _ *http.Request, _ localui.Words) e
 		"display": "standalone", "background_color": "#f5f4ef", "theme_color": "#0b5f53", "icons": icons})
 }
 
-func (s *site) index(w http.ResponseWriter, _ *http.Request, words localui.Words) error {
+func (s *site) index(w http.ResponseWriter, _ *http.Request, words localui.Localizer) error {
 	editions, err := opendata.Editions(s.office.Hub)
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ func (s *site) index(w http.ResponseWriter, _ *http.Request, words localui.Words
 	return s.show(w, "agency-first", page{Lang: words.Lang, Title: words.Text("agency.title"), Apps: Apps(), Operations: s.operations, Editions: editions})
 }
 
-func (s *site) openData(w http.ResponseWriter, _ *http.Request, words localui.Words) error {
+func (s *site) openData(w http.ResponseWriter, _ *http.Request, words localui.Localizer) error {
 	editions, err := opendata.Editions(s.office.Hub)
 	if err != nil {
 		return err
@@ -122,9 +122,9 @@ func (s *site) openData(w http.ResponseWriter, _ *http.Request, words localui.Wo
 	return s.show(w, "agency-open", page{Lang: words.Lang, Title: words.Text("open.title"), Editions: editions})
 }
 
-func (s *site) openFile(w http.ResponseWriter, r *http.Request, _ localui.Words) error {
+func (s *site) openFile(w http.ResponseWriter, r *http.Request, _ localui.Localizer) error {
 	year, _ := strconv.Atoi(strings.TrimSuffix(r.PathValue("file"), ".csv"))
-	packed, err := opendata.Gzipped(s.office.Hub, year)
+	packed, err := opendata.GzippedCSV(s.office.Hub, year)
 	if err != nil {
 		return err
 	}

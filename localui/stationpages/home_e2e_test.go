@@ -28,10 +28,10 @@ func BenchmarkHome(b *testing.B) {
 		fmt.Fprintf(&file, "Thôn %d;%d;%s %s %s;%s;%d/%d/%d\n", 1+i/540, 1+i%540/4, family[random.IntN(len(family))],
 			given[random.IntN(len(given))], given[random.IntN(len(given))], member, 1+random.IntN(28), 1+random.IntN(12), year)
 	}
-	user.SendList("/nhap", "sổ.csv", file.String()).Is(http.StatusOK)
-	user.WaitSettled(user.Post("/nhap/vao", nil)).Has("Đã nhập vào sổ")
+	user.UploadList("/nhap", "sổ.csv", file.String()).Is(http.StatusOK)
+	user.WaitForTask(user.Post("/nhap/vao", nil)).MustContain("Đã nhập vào sổ")
 	user.Get("/nguoi-trung?moi=1")
-	user.Get("/").Has("buoc-sheets")
+	user.Get("/").MustContain("buoc-sheets")
 	b.Run("unchanged", func(b *testing.B) {
 		for b.Loop() {
 			user.Get("/").Is(http.StatusOK)

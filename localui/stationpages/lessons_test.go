@@ -22,7 +22,7 @@ func TestLessonsOfTheFirstMonth(t *testing.T) {
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Practice, o.PracticeOf = true, stubPractice{} }).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
-	b.Get("/").Is(http.StatusOK).Has("đã làm 0 trong 9 việc", "<b>Ghi một trẻ mới sinh</b>", `href="/ghi/sinh">Làm việc này`)
+	b.Get("/").Is(http.StatusOK).MustContain("đã làm 0 trong 9 việc", "<b>Ghi một trẻ mới sinh</b>", `href="/ghi/sinh">Làm việc này`)
 	written := func(n uint64, e population.Entry) uint64 {
 		t.Helper()
 		a, err := w.App.Registrar().Record(context.Background(), 2, registrar.Command{Key: registrar.Key{Device: 900, Seq: n}, Entries: []population.Entry{e}, ConfirmAll: "thử"})
@@ -33,14 +33,14 @@ func TestLessonsOfTheFirstMonth(t *testing.T) {
 	}
 	seq := written(1, population.Birth{Household: ids[0], Order: 2, Child: population.Member{Relation: 3,
 		Facts: population.Facts{Name: "Trai", Sex: population.Male, Born: pagetest.Day(2027, 3, 4), Ethnicity: 1, Residence: 1, Mother: ids[2], Father: ids[1]}}})
-	b.Get("/").Is(http.StatusOK).Has("đã làm 1 trong 9 việc", "✓ Ghi một trẻ mới sinh", "<b>Ghi một người chuyển đến</b>")
-	b.Get("/bien-dong").Is(http.StatusOK).Has(fmt.Sprintf(`href="/dinh-chinh/%d"`, seq), fmt.Sprintf(`href="/huy/%d"`, seq)) // where the lessons send her
+	b.Get("/").Is(http.StatusOK).MustContain("đã làm 1 trong 9 việc", "✓ Ghi một trẻ mới sinh", "<b>Ghi một người chuyển đến</b>")
+	b.Get("/bien-dong").Is(http.StatusOK).MustContain(fmt.Sprintf(`href="/dinh-chinh/%d"`, seq), fmt.Sprintf(`href="/huy/%d"`, seq)) // where the lessons send her
 	if page := w.Login("kiem").Get("/bien-dong").Is(http.StatusOK); strings.Contains(page.Body, "/huy/") {
 		t.Error("an auditor is offered to annul")
 	}
 	written(2, population.Annulment{First: seq, Last: seq})
 	written(3, population.PeriodClosed{Period: population.MonthPeriod(2027, 2)})
-	b.Get("/").Is(http.StatusOK).Has("đã làm 3 trong 9 việc", "✓ Chốt tháng trước")
+	b.Get("/").Is(http.StatusOK).MustContain("đã làm 3 trong 9 việc", "✓ Chốt tháng trước")
 	if page := pagetest.New(t).WithUsers().Login("nam").Get("/"); strings.Contains(page.Body, "Tháng đầu tiên") {
 		t.Error("the real book teaches")
 	}

@@ -37,7 +37,7 @@ func TestListSortFilterAndPaging(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, l := localui.Words{Locale: all["vi"], Lang: "vi"}, numbered(27_000)
+	w, l := localui.Localizer{Locale: all["vi"], Lang: "vi"}, numbered(27_000)
 	of := url.Values{"ky": {"2027-01"}}
 	first := l.View(w, "/x", of, url.Values{"xep": {"-ho"}, "thon": {"Làng Dút"}, "other": {"1"}}, "#ds")
 	if len(first.Rows) != pagekit.RowsPerPage || first.Total != 13_500 || first.Span != "1–300 trong 13.500" || first.Prev != "" {
@@ -83,7 +83,7 @@ func TestTheFileHasTheRowsOfAllPages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := numbered(2000).Write(localui.Words{Locale: all["vi"], Lang: "vi"}, url.Values{"thon": {"Làng Kép"}, "xep": {"-ho"}}, out); err != nil {
+	if err := numbered(2000).Write(localui.Localizer{Locale: all["vi"], Lang: "vi"}, url.Values{"thon": {"Làng Kép"}, "xep": {"-ho"}}, out); err != nil {
 		t.Fatal(err)
 	}
 	if err := out.Close(); err != nil {

@@ -57,18 +57,18 @@ func (s *station) createFirstAccount(ctx context.Context, f localui.FirstAccount
 		return err
 	}
 	if known && number == 0 {
-		return &localui.UserError{In: func(w localui.Words) string { return w.Text("first.known") }}
+		return &localui.UserError{In: func(w localui.Localizer) string { return w.Text("first.known") }}
 	}
 	if number == 0 {
 		a, err := s.o.Registrar.Record(ctx, 0, registrar.Command{Entries: []population.Entry{
-			population.Tidy(population.UserCreated{Number: 1, Login: f.Login, Name: f.Name, Role: population.RoleHead})}})
+			population.Normalize(population.UserCreated{Number: 1, Login: f.Login, Name: f.Name, Role: population.RoleHead})}})
 		if err != nil {
 			return err
 		}
 		if a.Status != registrar.StatusRecorded {
-			return &localui.UserError{In: func(w localui.Words) string { return pagekit.FindingsText(a.Findings, w.Lang) }}
+			return &localui.UserError{In: func(w localui.Localizer) string { return pagekit.FindingsText(a.Findings, w.Lang) }}
 		}
 		number = 1
 	}
-	return s.Auth.Add(ctx, number, f.Login, f.Password)
+	return s.Auth.AddAccount(ctx, number, f.Login, f.Password)
 }

@@ -13,7 +13,7 @@ import (
 // frameOf returns the menu and the sync status for a user. A group links to its first page;
 // the layout lists the pages of the current group, and /them lists all.
 func (s *station) frameOf(v *localui.Visit) localui.Frame {
-	f := localui.Frame{Pill: adminpages.Pill(v.Words, s.o.Status()), Live: s.o.Changed != nil, Alert: s.admin.ClockAlert(v)}
+	f := localui.Frame{Pill: adminpages.SyncBadge(v.Localizer, s.o.Status()), Live: s.o.Changed != nil, Alert: s.admin.ClockAlert(v)}
 	group := func(key string, tab bool, pages ...localui.MenuItem) {
 		pages = slices.DeleteFunc(pages, func(p localui.MenuItem) bool { return p.Href == "" })
 		if len(pages) == 0 {

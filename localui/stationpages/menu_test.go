@@ -37,7 +37,7 @@ func TestMenu(t *testing.T) {
 				if !regexp.MustCompile(`href="` + href + `"[^>]* aria-current="page"`).MatchString(menuBlock.FindString(page.Body)) {
 					t.Errorf("%s: %s is not marked in the menu", login, href)
 				}
-				all.Has(`href="` + href + `"`)
+				all.MustContain(`href="` + href + `"`)
 				queue = append(queue, menuLinks(page)...)
 			}
 		}
@@ -50,6 +50,6 @@ func TestMenu(t *testing.T) {
 				t.Errorf("the menu does not lead to %s", href)
 			}
 		}
-		b.Get("/ho/" + ids[0].String()).Has(`href="/dia-ban" aria-current="page"`)
+		b.Get("/ho/" + ids[0].String()).MustContain(`href="/dia-ban" aria-current="page"`)
 	}
 }

@@ -13,7 +13,7 @@ import (
 // A notice from the province stays on the home page until a user with write access marks it as read.
 func TestNoticeIsShownUntilRead(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithNotice).WithUsers()
-	page := w.Login("kiem").Get("/").Is(http.StatusOK).Has("Tập huấn &lt;mới&gt;", "<p>Mang theo sổ.</p>", "Chi cục Dân số")
+	page := w.Login("kiem").Get("/").Is(http.StatusOK).MustContain("Tập huấn &lt;mới&gt;", "<p>Mang theo sổ.</p>", "Chi cục Dân số")
 	if strings.Contains(page.Body, `action="/thong-bao"`) {
 		t.Error("who only looks can take it off the page")
 	}

@@ -76,7 +76,7 @@ type Options struct {
 	Unmatched *unmatched.List // unmatched moves and duplicates between communes; nil without a hub
 	// Courier exchanges records and receipts with the hub as files. It may be nil.
 	Courier adminpages.Courier
-	Files   adminpages.Files // nil if no files are replicated
+	Files   adminpages.FileReplication // nil if no files are replicated
 	// Circulars adopts forms and code lists signed by the province. It is nil without a hub.
 	Circulars reportpages.Circulars
 	Clock     *adminpages.Clock        // if nil, the pages cannot confirm the time

@@ -29,7 +29,7 @@ func WithPractice(book http.Handler, practice func() http.Handler) http.Handler 
 				h.ServeHTTP(w, r)
 				return
 			}
-			localui.SetSession(w, r, true, "")
+			localui.SetSessionCookie(w, r, true, "")
 			if r.Method != http.MethodGet && r.URL.Path != "/dang-xuat" { // do not apply a practice request to the real book
 				http.Redirect(w, r, "/", http.StatusSeeOther)
 				return
@@ -44,7 +44,7 @@ func (s *station) enterPractice(w http.ResponseWriter, r *http.Request, v *local
 	if err != nil {
 		return err
 	}
-	localui.SetSession(w, r, true, token)
+	localui.SetSessionCookie(w, r, true, token)
 	return localui.Redirect(w, r, "/")
 }
 
@@ -60,7 +60,7 @@ func (s *station) leavePractice(w http.ResponseWriter, r *http.Request) {
 	if c, err := r.Cookie(s.CookieName(r)); err == nil {
 		s.Auth.Logout(c.Value)
 	}
-	localui.SetSession(w, r, true, "")
+	localui.SetSessionCookie(w, r, true, "")
 	http.Redirect(w, r, "/", http.StatusSeeOther)
 }
 

@@ -39,7 +39,7 @@ import (
 //go:embed locale
 var files embed.FS
 
-func init() { localui.Register(files) }
+func init() { localui.RegisterTemplates(files) }
 
 // station serves the parts of the station's site that belong to no page package, such as login and menu.
 type station struct {
@@ -83,7 +83,7 @@ func New(o Options) (http.Handler, error) {
 		admin.PhonePost = o.Phones.Post
 	}
 	// These two callbacks avoid import cycles.
-	kit.LevelErrorPage, moves.ShowArrivalForm = admin.BlockedPage, entry.ArrivalForm
+	kit.LevelErrorPage, moves.ShowArrivalForm = admin.ShowFinalizeRequired, entry.ShowArrivalForm
 	for _, pages := range []interface{ Routes() }{book, imports, territory, moves, checks, entry, admin, slips, reports, home} {
 		pages.Routes()
 	}

@@ -41,7 +41,7 @@ func TestStepsToGoLive(t *testing.T) {
 	b := w.Login("nam")
 	hasSteps(b, "import=open next", "health=open", "duplicates=open", "visitors=open", "sheets=open", "slips=")
 	ids := w.AddFamily()
-	hasSteps(b, "import=done", "health=open next", "opening=done", "collaborators=open", "slips=open").Has("Ngày mở sổ: 01/01/2027")
+	hasSteps(b, "import=done", "health=open next", "opening=done", "collaborators=open", "slips=open").MustContain("Ngày mở sổ: 01/01/2027")
 
 	b.Post("/viec", url.Values{"buoc": {"import"}}).Is(http.StatusBadRequest)
 	w.Login("kiem").Post("/viec", url.Values{"buoc": {"health"}}).Is(http.StatusForbidden)
@@ -62,7 +62,7 @@ func TestStepsToGoLive(t *testing.T) {
 
 func TestTotalsAreAStepOfABookOpenedMidYear(t *testing.T) {
 	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2027, 2, 1))
-	page := hasSteps(w.Login("nam"), "households=done", "opening=open next").Has(`class="btn main-act" href="/so-lieu-truoc"`)
+	page := hasSteps(w.Login("nam"), "households=done", "opening=open next").MustContain(`class="btn main-act" href="/so-lieu-truoc"`)
 	if _, todo, _ := strings.Cut(page.Body, "Việc cần làm"); strings.Contains(todo, "/so-lieu-truoc") {
 		t.Error("the step is repeated among the other tasks")
 	}
@@ -76,15 +76,15 @@ func TestStepsOfAMonth(t *testing.T) {
 	w.AddFamily()
 	b := w.Login("nam")
 	b.SignReport("2027-01").Is(http.StatusOK)
-	hasSteps(b, "slips=open next", "checks=open", "sign=open", "send=open").Has("Tháng 02/2027 chưa chốt", "Báo cáo tháng 01/2027 chưa tới tỉnh")
+	hasSteps(b, "slips=open next", "checks=open", "sign=open", "send=open").MustContain("Tháng 02/2027 chưa chốt", "Báo cáo tháng 01/2027 chưa tới tỉnh")
 	b.Post(w.SlipURL(), pagetest.SlipRow("3", "a", "ho", "12", "nguoi", "3", "date", "6")).Is(http.StatusOK)
-	hasSteps(b, "slips=open next").Has("phiếu của 0 trong 1 địa bàn")
+	hasSteps(b, "slips=open next").MustContain("phiếu của 0 trong 1 địa bàn")
 	b.ApproveSlip(w.SlipURL())
-	hasSteps(b, "slips=done", "sign=open next").Has(`class="btn main-act" href="/thang/khoa?ky=2027-02"`)
+	hasSteps(b, "slips=done", "sign=open next").MustContain(`class="btn main-act" href="/thang/khoa?ky=2027-02"`)
 	b.SignReport("2027-02").Is(http.StatusOK)
 	hasSteps(b, "slips=done", "checks=done", "sign=done", "send=open next")
-	acked.Store(w.Head())
-	hasSteps(b, "slips=open next", "sign=open").Has("Tỉnh đã nhận báo cáo tháng 02/2027", "Ký được từ ngày 01/04/2027")
+	acked.Store(w.LastSeq())
+	hasSteps(b, "slips=open next", "sign=open").MustContain("Tỉnh đã nhận báo cáo tháng 02/2027", "Ký được từ ngày 01/04/2027")
 	w.ClockOffset.Store(int64(20 * 24 * time.Hour))
-	hasSteps(b, "slips=open next").Has("Tháng 03/2027 chưa chốt")
+	hasSteps(b, "slips=open next").MustContain("Tháng 03/2027 chưa chốt")
 }

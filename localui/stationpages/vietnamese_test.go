@@ -37,10 +37,10 @@ func TestPagesHaveNoEnglish(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips, pagetest.WithPhones).WithUsers().Finalize()
 	ids := w.AddFamily()
 	b := w.Login("huong")
-	b.SendList("/nhap", "sổ.csv", pagetest.BookCSV+"Làng Kép;2;Nguyễn Thị Xa;Vợ;Nữ;2015;Kinh\n").Is(http.StatusOK)
-	done := b.WaitSettled(b.Post("/nhap/vao", nil)).Has("Đã nhập vào sổ")
-	back := b.WaitSettled(b.Post("/nhap/lay-lai", url.Values{"op": {done.Hidden().Get("op")}}))
-	b.WaitSettled(b.Post("/nhap/lay-lai", url.Values{"op": {back.Hidden().Get("op")}}))
+	b.UploadList("/nhap", "sổ.csv", pagetest.BookCSV+"Làng Kép;2;Nguyễn Thị Xa;Vợ;Nữ;2015;Kinh\n").Is(http.StatusOK)
+	done := b.WaitForTask(b.Post("/nhap/vao", nil)).MustContain("Đã nhập vào sổ")
+	back := b.WaitForTask(b.Post("/nhap/lay-lai", url.Values{"op": {done.HiddenFields().Get("op")}}))
+	b.WaitForTask(b.Post("/nhap/lay-lai", url.Values{"op": {back.HiddenFields().Get("op")}}))
 	b.Post(w.SlipURL(), pagetest.SlipRow("3", "a", "ho", "12", "nguoi", "3", "date", "6")).Is(http.StatusOK)
 	b.ApproveSlip(w.SlipURL())
 	b.Post("/viec", url.Values{"buoc": {"health"}}).Is(http.StatusOK)
@@ -53,11 +53,11 @@ func TestPagesHaveNoEnglish(t *testing.T) {
 			t.Fatal(a, err)
 		}
 	}
-	b.Get("/ho/" + ids[0].String()).Has("giữ nguyên theo tệp đã nhập")
+	b.Get("/ho/" + ids[0].String()).MustContain("giữ nguyên theo tệp đã nhập")
 
 	queue := []string{"/", "/them", "/khong-co", "/nhap/bo-sung", "/thang?ky=2027-Q1", "/thang/khoa?ky=2027-02", "/ho/" + ids[0].String()}
-	for seq := range w.Head() {
-		queue = append(queue, "/da-luu/"+pagetest.Num(seq+1))
+	for seq := range w.LastSeq() {
+		queue = append(queue, "/da-luu/"+pagetest.FormatSeq(seq+1))
 	}
 	seen, reported := make(map[string]bool), make(map[string]bool)
 	for ; len(queue) > 0; queue = queue[1:] {
@@ -92,15 +92,15 @@ func TestFailure(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	vi := localui.Words{Locale: locales["vi"], Lang: "vi"}
+	vi := localui.Localizer{Locale: locales["vi"], Lang: "vi"}
 	for want, err := range map[string]error{
 		"Không thấy tệp": fmt.Errorf("open backup: %w", fs.ErrNotExist),
 		"Chưa làm được":  errors.New("backup has a short header"),
 	} {
-		if got := vi.Failure(err); !strings.HasPrefix(got, want) || strings.Contains(got, "backup") {
+		if got := vi.ErrorMessage(err); !strings.HasPrefix(got, want) || strings.Contains(got, "backup") {
 			t.Errorf("Failure(%v) = %q", err, got)
 		}
-		if got := vi.FailureDetail(err); !strings.Contains(got, err.Error()) {
+		if got := vi.DetailedErrorMessage(err); !strings.Contains(got, err.Error()) {
 			t.Errorf("FailureDetail(%v) = %q", err, got)
 		}
 	}

@@ -22,7 +22,7 @@ func (c Clerk) fill(v *register.View, a *Proposal, who *population.Person) {
 	if p.Number != "" {
 		note += " số " + p.Number
 	}
-	a.Form, a.Values = forms.BySlug()[slug], url.Values{"nguoi": {who.ID.String()}, "key": {a.command.Key.String()}, "note": {note}, "place": {forms.Code(p.Place)}}
+	a.Form, a.Values = forms.BySlug()[slug], url.Values{"nguoi": {who.ID.String()}, "key": {a.command.Key.String()}, "note": {note}, "place": {forms.FormatCode(p.Place)}}
 	if sub, err := forms.LoadSubject(v, a.Form, a.Values, c.Today); err == nil {
 		if a.Form.Fill(sub, a.Values.Set); p.Kind == vitalcert.Birth {
 			fillBirth(a.Values, p, sub, who)
@@ -58,7 +58,7 @@ func fillBirth(values url.Values, p vitalcert.Certificate, sub *forms.Subject, m
 }
 
 // SignatureText returns a localized description of a certificate's signature status.
-func SignatureText(w localui.Words, s vitalcert.Signature) string {
+func SignatureText(w localui.Localizer, s vitalcert.Signature) string {
 	key := map[string]string{vitalcert.Intact: "vital.intact", vitalcert.Unsigned: "vital.unsigned", vitalcert.Unchecked: "vital.unchecked", vitalcert.Altered: "vital.changed"}[s.State]
 	text := w.Text(key, "print", s.Fingerprint[:min(len(s.Fingerprint), 16)], "signer", s.Signer, "issuer", s.Issuer)
 	if s.Trust != "" {
@@ -68,7 +68,7 @@ func SignatureText(w localui.Words, s vitalcert.Signature) string {
 }
 
 // FileErrorText returns a localized message for an error from vitalcert.Read.
-func FileErrorText(w localui.Words, name string, err error) string {
+func FileErrorText(w localui.Localizer, name string, err error) string {
 	if inner, ok := errors.AsType[vitalcert.FileError](err); ok {
 		name += " › " + inner.Name
 	}

@@ -26,7 +26,7 @@ import (
 func TestUploadPage(t *testing.T) {
 	b := open(t)
 	accounts := must(auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts")}))
-	must(0, accounts.Add(t.Context(), 1, "lan", "gao trang nuoc trong"))
+	must(0, accounts.AddAccount(t.Context(), 1, "lan", "gao trang nuoc trong"))
 	site := httptest.NewServer(must(stationpages.New(stationpages.Options{Book: b.station, Registrar: b.station.Registrar(), Auth: accounts,
 		Status: func() pagekit.Status { return pagekit.Status{Today: b.Today} },
 		Lists:  &importpages.ListOptions{Uploads: must(cryptfile.Open(t.TempDir(), make([]byte, 32), nil))}})))

@@ -49,13 +49,13 @@ func (a Proposal) Open() bool { return a.State == Ready || a.State == NeedsRevie
 
 // Registrar is the subset of *registrar.Registrar that Clerk uses.
 type Registrar interface {
-	Check(context.Context, uint32, registrar.Command) (registrar.Answer, error)
-	Record(context.Context, uint32, registrar.Command) (registrar.Answer, error)
+	DryRun(context.Context, uint32, registrar.Command) (registrar.Result, error)
+	Record(context.Context, uint32, registrar.Command) (registrar.Result, error)
 }
 
 // Clerk checks and records certificates on behalf of a user. All fields except Roots are required.
 type Clerk struct {
-	localui.Words
+	localui.Localizer
 	View      func(context.Context, func(*register.View) error) error
 	Registrar Registrar
 	User      uint32
@@ -72,10 +72,10 @@ func (c Clerk) Preview(ctx context.Context, p vitalcert.Certificate) (a Proposal
 	if err != nil || a.command.Entries == nil {
 		return a, err
 	}
-	answer, err := c.Registrar.Check(ctx, c.User, a.command)
+	answer, err := c.Registrar.DryRun(ctx, c.User, a.command)
 	if answer.Status != registrar.StatusPassed {
 		for _, f := range answer.Findings {
-			a.doubt(rules.Text(rules.ViDates(f), c.Lang))
+			a.doubt(rules.FindingText(rules.WithVietnameseDates(f), c.Lang))
 		}
 	}
 	return a, err

@@ -42,7 +42,7 @@ type book struct {
 
 func open(t *testing.T) book {
 	s := appliancetest.New(t, appliancetest.Options{Number: 1, Mint: 1, Now: time.Now}).App
-	b := book{vitalforms.Clerk{Words: localui.Words{Locale: must(localui.LoadLocales())["en"], Lang: "en"}, View: s.View, Registrar: s.Registrar(), Today: s.Status().Today}, t, s}
+	b := book{vitalforms.Clerk{Localizer: localui.Localizer{Locale: must(localui.LoadLocales())["en"], Lang: "en"}, View: s.View, Registrar: s.Registrar(), Today: s.Status().Today}, t, s}
 	b.write(`{"kind":"user_created","number":1,"login":"lan","name":"Trần Thị Lan","role":"head"}`)
 	b.User = 1
 	b.write(`{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","date":"2026-03-01"}`)
@@ -79,10 +79,10 @@ func TestCertificateIsRecordedOnce(t *testing.T) {
 	a := b.confirm(sample("birth"), "again", vitalforms.AlreadyRecorded, "")
 	b.confirm(sample("claim"), "again", vitalforms.AlreadyRecorded, "") // the same child on another certificate
 	must(0, b.View(t.Context(), func(v *register.View) error {
-		e := v.Written(a.Seq).(population.Birth)
-		if v.Newest() != 4 || e.Child.Name != "Siu Ánh" || e.Child.Born != day || e.Weight != 3100 || e.Order != 1 || e.Place != 4 ||
+		e := v.OriginalEntry(a.Seq).(population.Birth)
+		if v.NewestSeq() != 4 || e.Child.Name != "Siu Ánh" || e.Child.Born != day || e.Weight != 3100 || e.Order != 1 || e.Place != 4 ||
 			v.Person(e.Child.Mother).Number != "064198000001" || v.Person(e.Child.Father).Name != "Puih Thưn" {
-			t.Errorf("%d entries, the birth is %+v", v.Newest(), e)
+			t.Errorf("%d entries, the birth is %+v", v.NewestSeq(), e)
 		}
 		return nil
 	}))

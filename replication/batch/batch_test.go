@@ -86,7 +86,7 @@ func TestEveryFlippedBitIsRefused(t *testing.T) {
 		enc := mustEncode(t, source(records(1, n, 5)))
 		for bit := range len(enc) * 8 {
 			enc[bit/8] ^= 1 << (bit % 8)
-			if _, err := Inspect(enc, pub); err == nil {
+			if _, err := VerifyHeader(enc, pub); err == nil {
 				t.Fatalf("bit %d of %d flipped and the batch is still good", bit, len(enc)*8)
 			}
 			enc[bit/8] ^= 1 << (bit % 8)
@@ -160,7 +160,7 @@ func TestCutRespectsLimits(t *testing.T) {
 		for len(left) > 0 {
 			src := source(left)
 			src.PreHash = pre
-			enc, n, err := Cut(src, testSigner, tc.limits)
+			enc, n, err := EncodePrefix(src, testSigner, tc.limits)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -31,7 +31,7 @@ func Decode(b []byte) (*Batch, error) {
 
 // VerifyHeader returns the header of the encoded batch b and verifies its signature, without decoding
 // or checking the records. It is much cheaper than Decode.
-func Inspect(b []byte, pub ed25519.PublicKey) (Header, error) {
+func VerifyHeader(b []byte, pub ed25519.PublicKey) (Header, error) {
 	h, _, err := split(b)
 	if err != nil {
 		return Header{}, err

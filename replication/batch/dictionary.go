@@ -36,8 +36,8 @@ func dictionary(id uint32) ([]journal.Record, error) {
 // first use, never modified, and cloned for each batch, which is ten times faster than training.
 var trained = sync.OnceValues(func() (*model, error) { return train(newestDictionary) })
 
-// Prepare trains the compression model now, so that the first batch does not wait for it.
-func Prepare() { _, _ = trained() } // the first batch gets the error
+// TrainModel trains the compression model now, so that the first batch does not wait for it.
+func TrainModel() { _, _ = trained() } // the first batch gets the error
 
 func train(id uint32) (*model, error) {
 	recs, err := dictionary(id)

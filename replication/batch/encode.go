@@ -48,12 +48,12 @@ func assemble(h Header, packed, signature []byte) []byte {
 	return append(b, signature...)
 }
 
-// Cut encodes as many leading records of src as fit within l, and returns the batch and their
+// EncodePrefix encodes as many leading records of src as fit within l, and returns the batch and their
 // number. It fails only if the first record fits in no batch or src is invalid.
-func Cut(src Source, signer ed25519.PrivateKey, l Limits) (b []byte, taken int, err error) {
+func EncodePrefix(src Source, signer ed25519.PrivateKey, l Limits) (b []byte, taken int, err error) {
 	l = l.orDefault()
 	all := src.Records
-	for n := l.Fits(all); ; n = (n + 1) / 2 {
+	for n := l.CountFitting(all); ; n = (n + 1) / 2 {
 		src.Records = all[:n]
 		b, err = Encode(src, signer)
 		if err == nil && (len(b) <= l.Packed || n == 1) {

@@ -177,7 +177,7 @@ func TestEncoderRespectsCompressionRatio(t *testing.T) {
 		recs = append(recs, journal.Record{Seq: journal.Seq(i + 1), Head: env.Append(nil), Body: make([]byte, journal.MaxBody)})
 	}
 	for left := recs; len(left) > 0; {
-		enc, n, err := Cut(source(left), testSigner, Limits{})
+		enc, n, err := EncodePrefix(source(left), testSigner, Limits{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -241,7 +241,7 @@ func FuzzDecode(f *testing.F) {
 			b = bytes.Clone(b)
 			fixChecksum(b)
 			// What is large only costs time here; its bounds have tests of their own.
-			if h, err := Peek(b); err == nil && h.Raw <= 4096 {
+			if h, err := PeekHeader(b); err == nil && h.Raw <= 4096 {
 				check(b)
 			}
 		}

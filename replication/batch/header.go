@@ -63,9 +63,9 @@ func (h Header) append(b []byte) []byte {
 	return append(b, h.PostHash[:]...)
 }
 
-// Peek returns the header of a batch after checking its size limits and checksum. It does not
+// PeekHeader returns the header of a batch after checking its size limits and checksum. It does not
 // decode the records or verify the signature.
-func Peek(b []byte) (Header, error) {
+func PeekHeader(b []byte) (Header, error) {
 	h, _, err := split(b)
 	return h, err
 }

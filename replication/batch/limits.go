@@ -42,9 +42,9 @@ func within(n, bound int) int {
 	return n
 }
 
-// Fits returns how many leading records of recs are within l.Raw and l.Records. It returns at
+// CountFitting returns how many leading records of recs are within l.Raw and l.Records. It returns at
 // least 1 unless recs is empty.
-func (l Limits) Fits(recs []journal.Record) int {
+func (l Limits) CountFitting(recs []journal.Record) int {
 	l = l.orDefault()
 	raw := 0
 	for i, r := range recs {

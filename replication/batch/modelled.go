@@ -125,7 +125,7 @@ func (t *transcoder) item(list uint32, i uint64, depth int) {
 	var n uint64
 	if t.c.enc {
 		var err error
-		if kind, n, t.pos, err = tuple.Head(t.in, t.pos); err != nil {
+		if kind, n, t.pos, err = tuple.ParseHeader(t.in, t.pos); err != nil {
 			panic("batch: internal error: " + err.Error())
 		}
 	}

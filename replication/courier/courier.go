@@ -108,7 +108,7 @@ func NewWriter(to io.Writer, h Header, secret journal.Secret) (*Writer, error) {
 // newCipher returns the cipher for a courier file's chunks. The nonce has no last-chunk flag, because a
 // chunk of kind 0 ends the file.
 func newCipher(head []byte, secret journal.Secret) (*aesgcm.ChunkCipher, error) {
-	aead, err := aesgcm.Derive(secret[:], head[headSize-saltSize:], "tramxa courier v1"+string(head[len(magic)+1]))
+	aead, err := aesgcm.NewDerived(secret[:], head[headSize-saltSize:], "tramxa courier v1"+string(head[len(magic)+1]))
 	return &aesgcm.ChunkCipher{AEAD: aead, Data: head, CounterOffset: 4}, err
 }
 

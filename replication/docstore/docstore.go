@@ -101,14 +101,14 @@ func (s Collection[T]) List(v *fsm.View, r Range) (list []Doc[T], err error) {
 
 // Edit is a change to one document, to be passed to Write.
 type Edit struct {
-	edit fsm.Edit
+	edit fsm.DocumentEdit
 	err  error
 }
 
 // Put returns an Edit that writes d if the stored document still has d.Version.
 func (s Collection[T]) Put(d Doc[T]) Edit {
 	body, err := json.Marshal(d.Value)
-	return Edit{fsm.Edit{Name: s.name(d.Key), IfVersion: d.Version, Body: body}, err}
+	return Edit{fsm.DocumentEdit{Name: s.name(d.Key), IfVersion: d.Version, Body: body}, err}
 }
 
 // Set returns an Edit that writes a document unconditionally.
@@ -120,7 +120,7 @@ func (s Collection[T]) Set(key string, value T) Edit {
 
 // Remove returns an Edit that deletes d if the stored document still has d.Version.
 func (s Collection[T]) Remove(d Doc[T]) Edit {
-	return Edit{edit: fsm.Edit{Name: s.name(d.Key), IfVersion: d.Version}}
+	return Edit{edit: fsm.DocumentEdit{Name: s.name(d.Key), IfVersion: d.Version}}
 }
 
 // Write applies all edits atomically. There may be at most fsm.MaxEdits, with fsm.MaxDocument

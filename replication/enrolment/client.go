@@ -30,7 +30,7 @@ func (i Invitation) Join(ctx context.Context, r identity.Registration) (StationI
 
 func (i Invitation) request(ctx context.Context, e Op, payload []byte) (StationInfo, error) {
 	pc := Client{Hub: i.Hub, Pin: i.Pin, Station: i.Station}
-	return pc.request(ctx, e, payload, func(pin identity.Pin, _ []byte) ([]byte, error) { return i.Key(pin) })
+	return pc.request(ctx, e, payload, func(pin identity.Pin, _ []byte) ([]byte, error) { return i.SharedSecret(pin) })
 }
 
 // Client makes enrollment requests for an existing station.
@@ -113,7 +113,7 @@ func (pc Client) requestNode(ctx context.Context, addr string, e Op, payload []b
 // verifyHub checks that the hub knows the shared secret and returns the client's proof of knowing it.
 func (pc Client) verifyHub(c *tls.Conn, greeting message, secret secretFunc) ([]byte, error) {
 	pin, err := identity.ParsePin(greeting.Pin)
-	if err != nil || pc.Pin != "" && pc.Pin != greeting.Pin || !pin.SignedPeer(c.ConnectionState()) {
+	if err != nil || pc.Pin != "" && pc.Pin != greeting.Pin || !pin.HasSignedPeer(c.ConnectionState()) {
 		return nil, ErrProof
 	}
 	key, err := secret(pin, greeting.Payload)

@@ -33,7 +33,7 @@ func TestParseInvitationNormalizesInput(t *testing.T) {
 // TestFormatGolden checks the formats that other versions rely on. The key was computed with
 // Python's hashlib.pbkdf2_hmac.
 func TestFormatGolden(t *testing.T) {
-	key, err := Invitation{Station: 7, secret: "K3QD9XMAT2WF"}.Key(identity.Pin{})
+	key, err := Invitation{Station: 7, secret: "K3QD9XMAT2WF"}.SharedSecret(identity.Pin{})
 	if err != nil || hex.EncodeToString(key) != "853747323d687056afbeee110dfce88f521cdf9b5a1877675547311f92ade420" {
 		t.Errorf("key %x, %v", key, err)
 	}
@@ -67,7 +67,7 @@ func TestRequestNeedsBothProofs(t *testing.T) {
 	node := must(must(identity.CreateCA(filepath.Join(t.TempDir(), "ca"))).CreateNode(t.TempDir(), "n1", time.Now()))
 	i := NewInvitation(7, nil, node.Pin)
 	var done atomic.Int32
-	a := Admission{Secret: must(i.Key(node.Pin)), Do: func([]byte) (StationInfo, error) { done.Add(1); return StationInfo{}, nil }}
+	a := Admission{Secret: must(i.SharedSecret(node.Pin)), Do: func([]byte) (StationInfo, error) { done.Add(1); return StationInfo{}, nil }}
 	hub := listen(t, node, func(c *tls.Conn) {
 		_ = Serve(t.Context(), c, node.Pin, func(context.Context, Hello) (Admission, error) { return a, nil })
 	})

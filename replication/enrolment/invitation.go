@@ -63,7 +63,7 @@ func (i Invitation) Text() string {
 }
 
 // SharedSecret derives the enrollment secret from the invitation code. The hub stores it, not the code.
-func (i Invitation) Key(pin identity.Pin) ([]byte, error) {
+func (i Invitation) SharedSecret(pin identity.Pin) ([]byte, error) {
 	return pbkdf2.Key(sha256.New, i.secret, fmt.Appendf(nil, "tramxa invitation v1 %d %s", i.Station, pin), pbkdf2Iterations, 32)
 }
 

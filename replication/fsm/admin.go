@@ -51,7 +51,7 @@ func (w *writeTxn) register(c RegisterStation) (Result, error) {
 	}
 	st = StationRow{Station: o.Station, Epoch: o.Epoch, Mint: o.Mint, Unit: g.Unit, Name: c.Name, Contact: st.Contact}
 	for lane := range st.Lane {
-		st.Lane[lane].Hash = journal.Base(g, journal.Lane(lane))
+		st.Lane[lane].Hash = journal.InitialChainHash(g, journal.Lane(lane))
 	}
 	e := EpochRow{Mint: o.Mint, Key: g.Key, Secret: c.Secret, Genesis: c.Genesis, At: c.At}
 	return done(errors.Join(
@@ -117,7 +117,7 @@ func (w *writeTxn) noteContact(st *StationRow, at int64) error {
 		st.Contact = max(st.Contact, at)
 		return nil
 	}
-	fold, err := w.Fold()
+	fold, err := w.FoldVersion()
 	if fold >= 5 {
 		st.Contact = at
 	}

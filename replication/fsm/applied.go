@@ -12,7 +12,7 @@ import (
 )
 
 // AppliedPosition identifies the last raft command that the state machine has applied.
-type Applied struct {
+type AppliedPosition struct {
 	Index, Term uint64
 	at          uint64 // badger timestamp of the transaction that completed it
 
@@ -25,7 +25,7 @@ type Applied struct {
 // Readers use the timestamp in the applied row, so they never see a partial command.
 const partBits = 12
 
-func (a Applied) encode() []byte {
+func (a AppliedPosition) encode() []byte {
 	var w tuple.Writer
 	w.Uint(a.Index)
 	w.Uint(a.Term)
@@ -33,9 +33,9 @@ func (a Applied) encode() []byte {
 	return w.Tuple()
 }
 
-func decodeApplied(b []byte) (Applied, error) {
+func decodeApplied(b []byte) (AppliedPosition, error) {
 	r := tuple.NewReader(b)
-	a := Applied{Index: r.Uint(tuple.MaxInt >> partBits), Term: r.Uint(tuple.MaxInt), at: r.Uint(tuple.MaxInt)}
+	a := AppliedPosition{Index: r.Uint(tuple.MaxInt >> partBits), Term: r.Uint(tuple.MaxInt), at: r.Uint(tuple.MaxInt)}
 	return a, r.Close()
 }
 
@@ -69,7 +69,7 @@ func decodeProgress(b []byte) (progress, error) {
 // survive. So each transaction writes its number, its timestamp and the previous timestamp to the
 // history, in which a lost one leaves an old number. The history has more entries than a write-ahead
 // file has transactions of ordinary size.
-const ledgerSlots = 1 << 16
+const txnHistorySize = 1 << 16
 
 type ledgerEntry struct{ number, at, before uint64 }
 
@@ -85,11 +85,11 @@ func decodeLedger(b []byte) (ledgerEntry, error) {
 	return ledgerEntry{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:]), binary.BigEndian.Uint64(b[16:])}, nil
 }
 
-func (l ledgerEntry) key() []byte { return ledgerKey(uint16(l.number % ledgerSlots)) }
+func (l ledgerEntry) key() []byte { return ledgerKey(uint16(l.number % txnHistorySize)) }
 
 // readTxnHistory returns the newest entry of the transaction history after checking that no earlier one
 // is missing. It returns the zero entry for an empty database.
-func readLedger(txn *badger.Txn) (ledgerEntry, error) {
+func readTxnHistory(txn *badger.Txn) (ledgerEntry, error) {
 	slots := map[uint64]ledgerEntry{}
 	var newest ledgerEntry
 	v := View{txn: txn}
@@ -104,7 +104,7 @@ func readLedger(txn *badger.Txn) (ledgerEntry, error) {
 	if err != nil {
 		return newest, err
 	}
-	for l := newest; l.number > 1 && newest.number-l.number < ledgerSlots-1; {
+	for l := newest; l.number > 1 && newest.number-l.number < txnHistorySize-1; {
 		prev, ok := slots[l.number-1]
 		if !ok || prev.at != l.before {
 			return newest, fmt.Errorf("%w: transaction %d of %d is missing", ErrDamaged, l.number-1, newest.number)

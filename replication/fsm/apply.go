@@ -68,7 +68,7 @@ func groupLen(logs []*raft.Log) int {
 func weight(l *raft.Log) int {
 	c, _ := DecodeCommand(l.Data) // a decoding error is reported when the entry is applied
 	if take, ok := c.(SubmitBatch); ok {
-		if h, err := batch.Peek(take.Batch); err == nil {
+		if h, err := batch.PeekHeader(take.Batch); err == nil {
 			return max(len(l.Data), 4*h.Raw)
 		}
 	}
@@ -109,7 +109,7 @@ func (f *FSM) applyGroup(logs []*raft.Log, out []any) (int, error) {
 		out[i] = v
 	}
 	last := logs[len(logs)-1]
-	err := w.complete(Applied{Index: last.Index, Term: last.Term})
+	err := w.complete(AppliedPosition{Index: last.Index, Term: last.Term})
 	if tooBig(err) {
 		return f.split(logs, out, len(logs)-1)
 	}
@@ -178,7 +178,7 @@ func (f *FSM) applyPart(l *raft.Log) (v Result, finished bool, err error) {
 	case err != nil:
 		return v, false, err
 	}
-	if err = w.complete(Applied{Index: l.Index, Term: l.Term}); err != nil {
+	if err = w.complete(AppliedPosition{Index: l.Index, Term: l.Term}); err != nil {
 		return v, false, err
 	}
 	f.afterCommit(l)
@@ -219,7 +219,7 @@ func (w *writeTxn) applyEntry(l *raft.Log) (Result, error) {
 		return w.fence(c)
 	case AddUnits:
 		return w.addUnits(c)
-	case RaiseFold:
+	case RaiseFoldVersion:
 		return w.raise(c)
 	case MarkState:
 		return Result{Outcome: Done}, nil
@@ -268,12 +268,12 @@ func (w *writeTxn) submitBatch(c SubmitBatch) (Result, error) {
 	}
 	b, st := o.batch, o.station
 	if b.Origin.Lane == journal.LaneRegister {
-		level, err := w.Fold()
+		level, err := w.FoldVersion()
 		if err != nil {
 			return Result{}, err
 		}
 		tx := register.Begin(w.txn, st.Station)
-		tx.TrackSum(&w.rows)
+		tx.TrackChecksum(&w.rows)
 		tx.SetLevel(uint8(level))
 		n, err := w.fold(tx, o)
 		if err != nil {

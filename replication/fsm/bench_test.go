@@ -26,7 +26,7 @@ func BenchmarkApplyBatch(b *testing.B) {
 				head, _ := s.Head(0)
 				first := journal.Seq(records + 1)
 				if first > head {
-					if err := s.Grow(n); err != nil {
+					if err := s.AppendSynthetic(n); err != nil {
 						b.Fatal(err)
 					}
 				}
@@ -59,7 +59,7 @@ func BenchmarkRowSumOverhead(b *testing.B) {
 	}
 	var took [3]time.Duration
 	for n := 0; b.Loop(); n++ {
-		if err := s.Grow(records); err != nil {
+		if err := s.AppendSynthetic(records); err != nil {
 			b.Fatal(err)
 		}
 		batch := cut(b, s, journal.LaneRegister, first, records)
@@ -93,7 +93,7 @@ func BenchmarkRaise(b *testing.B) {
 	defer register.SetLevelsForTest(2, laterAt(2))()
 	s := replicationtest.NewStation(7, 1)
 	c := synthetic.New(synthetic.Options{Seed: 5, Persons: 27_000, Mint: population.Mint(s.Origin.Mint), Unit: 23764})
-	entries := c.Setup()
+	entries := c.SetupEntries()
 	for _, h := range c.Households {
 		entries = append(entries, h)
 	}
@@ -118,7 +118,7 @@ func BenchmarkRaise(b *testing.B) {
 		}
 		before := m.Transactions()
 		b.StartTimer()
-		if v := m.do(fsm.RaiseFold{To: 2}); v.Outcome != fsm.Done {
+		if v := m.do(fsm.RaiseFoldVersion{To: 2}); v.Outcome != fsm.Done {
 			b.Fatal(v)
 		}
 		b.ReportMetric(float64(m.Transactions()-before), "transactions")

@@ -110,7 +110,7 @@ type AddUnits struct {
 }
 
 // RaiseFoldVersion is the command that raises the hub's fold version by one, to the value of To.
-type RaiseFold struct{ To uint32 }
+type RaiseFoldVersion struct{ To uint32 }
 
 // MarkState is the command that makes every node hash its replicated state at that point of the log.
 type MarkState struct{ At int64 }
@@ -147,16 +147,16 @@ type UnbindInstall struct {
 	Epoch   journal.Epoch
 }
 
-func (SubmitBatch) kind() commandKind     { return kindSubmit }
-func (RegisterStation) kind() commandKind { return kindRegister }
-func (FenceStation) kind() commandKind    { return kindFence }
-func (AddUnits) kind() commandKind        { return kindUnits }
-func (RaiseFold) kind() commandKind       { return kindRaise }
-func (MarkState) kind() commandKind       { return kindMark }
-func (StateHash) kind() commandKind       { return kindState }
-func (Contact) kind() commandKind         { return kindContact }
-func (InitCluster) kind() commandKind     { return kindInit }
-func (UnbindInstall) kind() commandKind   { return kindUnbind }
+func (SubmitBatch) kind() commandKind      { return kindSubmit }
+func (RegisterStation) kind() commandKind  { return kindRegister }
+func (FenceStation) kind() commandKind     { return kindFence }
+func (AddUnits) kind() commandKind         { return kindUnits }
+func (RaiseFoldVersion) kind() commandKind { return kindRaise }
+func (MarkState) kind() commandKind        { return kindMark }
+func (StateHash) kind() commandKind        { return kindState }
+func (Contact) kind() commandKind          { return kindContact }
+func (InitCluster) kind() commandKind      { return kindInit }
+func (UnbindInstall) kind() commandKind    { return kindUnbind }
 
 func (c SubmitBatch) body(*tuple.Writer) {} // see EncodeCommand
 
@@ -181,7 +181,7 @@ func (c AddUnits) body(w *tuple.Writer) {
 	}
 }
 
-func (c RaiseFold) body(w *tuple.Writer) { w.Uint(uint64(c.To)) }
+func (c RaiseFoldVersion) body(w *tuple.Writer) { w.Uint(uint64(c.To)) }
 
 func (c MarkState) body(w *tuple.Writer) { w.Int(c.At) }
 
@@ -277,7 +277,7 @@ func decodeTuple(kind commandKind, b []byte) (Command, error) {
 		r.End()
 		c = u
 	case kindRaise:
-		c = RaiseFold{To: uint32(r.Uint(math.MaxUint32))}
+		c = RaiseFoldVersion{To: uint32(r.Uint(math.MaxUint32))}
 	case kindMark:
 		c = MarkState{At: readSecond(r)}
 	case kindState:

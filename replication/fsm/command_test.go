@@ -25,7 +25,7 @@ func samples() map[string]fsm.Command {
 		"register": fsm.RegisterStation{At: 5, Name: "Trạm mẫu", Secret: s.Secret, Genesis: s.Genesis.Marshal()},
 		"fence":    fsm.FenceStation{At: 6, Station: 7, Epoch: 2},
 		"units":    fsm.AddUnits{At: 7, Rows: []fsm.UnitRow{{Code: "23764", Kind: "xa", Name: "Xã Mẫu", Province: "52", From: "2025-07-01"}}},
-		"raise":    fsm.RaiseFold{To: 2},
+		"raise":    fsm.RaiseFoldVersion{To: 2},
 		"mark":     fsm.MarkState{At: 8},
 		"state":    fsm.StateHash{Index: 9, Hash: [32]byte{1, 2, 3}},
 		"contact":  fsm.Contact{At: 10, Station: 7, Epoch: 2, Install: [16]byte{4}},
@@ -40,12 +40,12 @@ func samples() map[string]fsm.Command {
 		"openbox":  fsm.OpenBox{At: 17, Box: fsm.BoxID{1, 2}, Station: 7, Epoch: 2, Access: [32]byte{3}, Until: 18},
 		"shutbox":  fsm.CloseBox{At: 19, Box: fsm.BoxID{1, 2}, Station: 7},
 		"letter":   fsm.PutMessage{At: 20, To: fsm.StationBox(7), From: fsm.BoxID{1, 2}, Sent: 4, Ciphertext: []byte("sealed")},
-		"read":     fsm.MarkRead{At: 21, Reads: []fsm.Read{{Box: fsm.BoxID{1, 2}, After: 4}, {Box: fsm.StationBox(7), After: 22}}},
+		"read":     fsm.MarkRead{At: 21, Reads: []fsm.ReadAck{{Box: fsm.BoxID{1, 2}, After: 4}, {Box: fsm.StationBox(7), After: 22}}},
 		"sweep":    fsm.SweepMail{At: 23},
 		"grant":    fsm.GrantMint{At: 24, Station: 7, Epoch: 2, Mint: 100_007, Copy: [16]byte{6}},
 		"files": fsm.PutFiles{Station: 7, Epoch: 2, Install: [16]byte{4}, Puts: []stationfiles.Put{
 			{ID: stationfiles.ID{1}, Version: 2, Tag: stationfiles.Tag{3}, Bases: []stationfiles.Tag{{4}}, Data: []byte("ciphertext"), Append: true}}},
-		"desk": fsm.EditDocuments{Version: 25, Edits: []fsm.Edit{{Name: "a/b", IfVersion: 3, Body: []byte("{}")}, {Name: "a/c", Unconditional: true, Body: []byte("1")}}},
+		"desk": fsm.EditDocuments{Version: 25, Edits: []fsm.DocumentEdit{{Name: "a/b", IfVersion: 3, Body: []byte("{}")}, {Name: "a/c", Unconditional: true, Body: []byte("1")}}},
 	}
 }
 
@@ -179,7 +179,7 @@ func TestAdminCommandsMayBeRepeated(t *testing.T) {
 	m := open(t, t.TempDir())
 	s := replicationtest.NewStation(7, 1)
 	for _, c := range []fsm.Command{registerCommand(s), fsm.AddUnits{Rows: []fsm.UnitRow{{Code: "1", Name: "Xã Mẫu"}}},
-		fsm.Contact{Station: 7, Epoch: 1, Install: [16]byte{1}}, fsm.InitCluster{Incarnation: [8]byte{9}}, fsm.RaiseFold{To: 1},
+		fsm.Contact{Station: 7, Epoch: 1, Install: [16]byte{1}}, fsm.InitCluster{Incarnation: [8]byte{9}}, fsm.RaiseFoldVersion{To: 1},
 		fsm.FenceStation{At: 3, Station: 7, Epoch: 1}} {
 		first := m.do(c)
 		h := m.hash()
@@ -219,7 +219,7 @@ func TestConflictingCommandsAreRefused(t *testing.T) {
 		{fsm.Contact{Station: 7, Epoch: 1, Install: [16]byte{2}}, fsm.Fenced, "another installation"},
 		{fsm.Contact{Station: 7, Epoch: 3}, fsm.Unregistered, "not registered"},
 		{fsm.AddUnits{Rows: []fsm.UnitRow{{Code: "1"}}}, fsm.Refused, "needs a code and a name"},
-		{fsm.RaiseFold{To: 9}, fsm.Refused, "does not follow"},
+		{fsm.RaiseFoldVersion{To: 9}, fsm.Refused, "does not follow"},
 	} {
 		if v := m.do(tc.c); v.Outcome != tc.want || !strings.Contains(v.Reason, tc.reason) {
 			t.Errorf("%+v: %+v", tc.c, v)

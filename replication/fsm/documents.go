@@ -28,11 +28,11 @@ const (
 // Version.
 type EditDocuments struct {
 	Version uint64 // new version of the documents: random and positive
-	Edits   []Edit
+	Edits   []DocumentEdit
 }
 
 // A DocumentEdit writes or removes one document in the document store.
-type Edit struct {
+type DocumentEdit struct {
 	Name          string
 	IfVersion     uint64 // the expected version; 0: the document must not exist
 	Unconditional bool   // ignore IfVersion
@@ -65,7 +65,7 @@ func readEditDocuments(r *tuple.Reader) EditDocuments {
 	c := EditDocuments{Version: r.Uint(tuple.MaxInt)}
 	for range r.List(MaxEdits) {
 		r.Begin(4)
-		c.Edits = append(c.Edits, Edit{Name: r.String(MaxDocumentName), IfVersion: r.Uint(tuple.MaxInt), Unconditional: r.Bool(), Body: clone(r.Bytes(MaxDocument))})
+		c.Edits = append(c.Edits, DocumentEdit{Name: r.String(MaxDocumentName), IfVersion: r.Uint(tuple.MaxInt), Unconditional: r.Bool(), Body: clone(r.Bytes(MaxDocument))})
 		r.End()
 	}
 	r.End()
@@ -97,7 +97,7 @@ func (w *writeTxn) editDocuments(c EditDocuments) (Result, error) {
 	return done(nil)
 }
 
-func (w *writeTxn) edit(e Edit, version uint64) error {
+func (w *writeTxn) edit(e DocumentEdit, version uint64) error {
 	if len(e.Body) == 0 {
 		return w.drop(documentKey(e.Name))
 	}

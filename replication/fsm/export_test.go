@@ -43,7 +43,7 @@ func (f *FSM) Dry(b []byte, summed bool) error {
 	}
 	tx := register.Begin(w.txn, o.station.Station)
 	if summed {
-		tx.TrackSum(&w.rows)
+		tx.TrackChecksum(&w.rows)
 	}
 	_, err = w.fold(tx, o)
 	return err

@@ -60,7 +60,7 @@ type FSM struct {
 
 	mu      sync.RWMutex // guards what follows
 	db      *database
-	applied Applied
+	applied AppliedPosition
 	stopped error
 	closed  bool
 
@@ -129,7 +129,7 @@ func Open(o Options) (*FSM, error) {
 // Continuing would diverge from the nodes that do.
 func (f *FSM) checkFoldVersion() error {
 	return f.View(func(v *View) error {
-		fold, err := v.Fold()
+		fold, err := v.FoldVersion()
 		if err == nil && fold > uint32(register.MaxLevel()) {
 			err = hint.Wrap(fmt.Errorf("%w: this node's state has fold version %d, but this binary supports only up to %d", ErrNewer, fold, register.MaxLevel()),
 				"start the newer version of tramxa that ran before")
@@ -164,7 +164,7 @@ func (f *FSM) partRows() int64 {
 	return f.db.MaxBatchCount() / 2
 }
 
-func (f *FSM) use(db *database, a Applied, t tip) {
+func (f *FSM) use(db *database, a AppliedPosition, t tip) {
 	f.mu.Lock()
 	old := f.db
 	f.db, f.applied, f.tip = db, a, t
@@ -179,7 +179,7 @@ func (f *FSM) use(db *database, a Applied, t tip) {
 func (f *FSM) Damage() error { return f.damage }
 
 // Applied returns the position of the last raft command that the state machine has applied.
-func (f *FSM) Applied() Applied {
+func (f *FSM) Applied() AppliedPosition {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	return f.applied

@@ -92,7 +92,7 @@ func cut(t testing.TB, s *replicationtest.Station, l journal.Lane, first journal
 func grown(t testing.TB, number journal.Station, n int) *replicationtest.Station {
 	t.Helper()
 	s := replicationtest.NewStation(number, 1)
-	if err := s.Grow(n); err != nil {
+	if err := s.AppendSynthetic(n); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -147,7 +147,7 @@ func TestAcceptanceTable(t *testing.T) {
 	before := m.hash()
 
 	clone := grown(t, 7, 20).Clone(99) // shares records 1–20
-	if err := clone.Grow(40); err != nil {
+	if err := clone.AppendSynthetic(40); err != nil {
 		t.Fatal(err)
 	}
 	end(m.do(fsm.SubmitBatch{Batch: cut(t, clone, 0, 21, 5)}), fsm.Fork, 30, 31)  // below the watermark

@@ -87,11 +87,11 @@ type PutMessage struct {
 // MarkRead acknowledges messages in several mailboxes.
 type MarkRead struct {
 	At    int64
-	Reads []Read
+	Reads []ReadAck
 }
 
 // A ReadAck confirms that the reader of mailbox Box has durably stored the messages up to number After.
-type Read struct {
+type ReadAck struct {
 	Box   BoxID
 	After uint64
 }
@@ -160,7 +160,7 @@ func readMail(kind commandKind, r *tuple.Reader) Command {
 			if n := r.List(2); n != 2 {
 				r.Fail(fmt.Errorf("%w: a read acknowledgment has %d fields instead of 2", tuple.ErrMalformed, n))
 			}
-			c.Reads = append(c.Reads, Read{Box: readBox(r), After: r.Uint(tuple.MaxInt)})
+			c.Reads = append(c.Reads, ReadAck{Box: readBox(r), After: r.Uint(tuple.MaxInt)})
 			r.End()
 		}
 		r.End()

@@ -163,7 +163,7 @@ func TestMailQuotaIsPerSender(t *testing.T) {
 		t.Error("a letter without room left a trace")
 	}
 	want(t, p.put(st7, phone(2), 1, big), fsm.Done)
-	p.do(fsm.MarkRead{At: p.at, Reads: []fsm.Read{{Box: st7, After: uint64(last.Seq) - 1}}})
+	p.do(fsm.MarkRead{At: p.at, Reads: []fsm.ReadAck{{Box: st7, After: uint64(last.Seq) - 1}}})
 	for range 7 {
 		want(t, p.put(st7, phone(1), sent, big), fsm.Done)
 		sent++
@@ -171,7 +171,7 @@ func TestMailQuotaIsPerSender(t *testing.T) {
 	want(t, p.put(st7, phone(1), sent, big), fsm.MailFull)
 	for n := range uint64(100) {
 		want(t, p.put(st7, phone(2), 2+n, "x"), fsm.Done)
-		p.do(fsm.MarkRead{At: p.at, Reads: []fsm.Read{{Box: st7, After: 1 << 50}}})
+		p.do(fsm.MarkRead{At: p.at, Reads: []fsm.ReadAck{{Box: st7, After: 1 << 50}}})
 	}
 	if b := p.box(st7); b.Letters != 8+100 {
 		t.Errorf("%d letters lie there", b.Letters)
@@ -189,7 +189,7 @@ func TestMessagesExpire(t *testing.T) {
 		numbers = append(numbers, uint64(want(t, p.put(st7, phone(1), n+1, "a letter"), fsm.Done).Seq))
 		p.at += day
 	}
-	read := func(n int) { p.do(fsm.MarkRead{At: p.at, Reads: []fsm.Read{{Box: st7, After: numbers[n]}}}) }
+	read := func(n int) { p.do(fsm.MarkRead{At: p.at, Reads: []fsm.ReadAck{{Box: st7, After: numbers[n]}}}) }
 	left := func(n uint64) {
 		t.Helper()
 		p.sweep()
@@ -296,7 +296,7 @@ func TestMailIsDeterministic(t *testing.T) {
 			}
 		case 2, 3:
 			b := p.box([]fsm.BoxID{st7, phone(n)}[rng.IntN(2)])
-			p.do(fsm.MarkRead{At: p.at - rng.Int64N(day), Reads: []fsm.Read{{Box: b.ID, After: b.Last - min(b.Last, rng.Uint64N(3))}}})
+			p.do(fsm.MarkRead{At: p.at - rng.Int64N(day), Reads: []fsm.ReadAck{{Box: b.ID, After: b.Last - min(b.Last, rng.Uint64N(3))}}})
 		case 4:
 			p.do(fsm.SweepMail{At: p.at})
 		case 5:
@@ -336,7 +336,7 @@ func TestSnapshotWithMail(t *testing.T) {
 		p.open(1)
 		p.put(fsm.StationBox(7), phone(1), 3, strings.Repeat("0123456789", 500))
 		p.put(phone(1), fsm.StationBox(7), 1, "book")
-		p.do(fsm.MarkRead{At: p.at, Reads: []fsm.Read{{Box: phone(1), After: 1}}})
+		p.do(fsm.MarkRead{At: p.at, Reads: []fsm.ReadAck{{Box: phone(1), After: 1}}})
 		p.do(fsm.CloseBox{At: p.at, Box: phone(2), Station: 7})
 		if err := os.WriteFile(file, p.snapshot(), 0o644); err != nil {
 			t.Fatal(err)

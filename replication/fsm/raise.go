@@ -20,7 +20,7 @@ const (
 // raise advances to the next fold version and folds the records that were pending for it. A
 // node that does not support the version stops, because it would fold later records differently
 // from the others.
-func (w *writeTxn) raise(c RaiseFold) (Result, error) {
+func (w *writeTxn) raise(c RaiseFoldVersion) (Result, error) {
 	m, err := w.meta()
 	switch {
 	case err != nil:
@@ -85,17 +85,17 @@ func (w *writeTxn) refoldPending(was, is uint8) error {
 // refoldPart refolds as much of a register as fits in one transaction.
 func (w *writeTxn) refoldPart(p *progress, level uint8) error {
 	tx := register.Begin(w.txn, p.Station)
-	tx.TrackSum(&w.rows)
+	tx.TrackChecksum(&w.rows)
 	tx.SetLevel(level)
 	if p.Phase == phaseUnfold {
-		left, err := tx.Unfold(int(w.f.partRows() / 4))
+		left, err := tx.DeleteDerivedRows(int(w.f.partRows() / 4))
 		if !left {
 			p.Phase = phaseFold
 		}
 		return errors.Join(err, tx.Flush())
 	}
 	for !w.full(tx) {
-		out, ok, err := tx.Refold()
+		out, ok, err := tx.RefoldNext()
 		if err != nil {
 			return err
 		}

@@ -47,7 +47,7 @@ func (m *machine) outside(n journal.Station) (quarantined, pending int) {
 	m.t.Helper()
 	err := m.View(func(v *fsm.View) error {
 		r := v.Register(n)
-		quarantined, pending = r.Quarantined()
+		quarantined, pending = r.CountUnfolded()
 		return r.Err()
 	})
 	if err != nil {
@@ -60,7 +60,7 @@ func (m *machine) outside(n journal.Station) (quarantined, pending int) {
 // two stations, and the other first.
 func raising(t *testing.T, rnd *rand.Rand) (middle, first []*raft.Log) {
 	t.Helper()
-	up, still := fsm.RaiseFold{To: 2}, fsm.MarkState{At: 1}
+	up, still := fsm.RaiseFoldVersion{To: 2}, fsm.MarkState{At: 1}
 	commands := []fsm.Command{still}
 	a, b, c := grown(t, 7, 150), grown(t, 9, 60), grown(t, 11, 1)
 	for _, s := range []*replicationtest.Station{a, b, c} {
@@ -141,7 +141,7 @@ func isRaise(t *testing.T, l *raft.Log) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, raise := c.(fsm.RaiseFold)
+	_, raise := c.(fsm.RaiseFoldVersion)
 	return raise
 }
 
@@ -149,11 +149,11 @@ func TestUnsupportedFoldVersionStopsNode(t *testing.T) {
 	m := open(t, t.TempDir())
 	newest := uint32(register.MaxLevel())
 	for to := uint32(2); to <= newest; to++ {
-		if err, bad := m.Apply(m.entry(fsm.RaiseFold{To: to})).(error); bad {
+		if err, bad := m.Apply(m.entry(fsm.RaiseFoldVersion{To: to})).(error); bad {
 			t.Fatal(err)
 		}
 	}
-	if err, bad := m.Apply(m.entry(fsm.RaiseFold{To: newest + 1})).(error); !bad || !errors.Is(err, fsm.ErrStopped) || !errors.Is(err, fsm.ErrNewer) {
+	if err, bad := m.Apply(m.entry(fsm.RaiseFoldVersion{To: newest + 1})).(error); !bad || !errors.Is(err, fsm.ErrStopped) || !errors.Is(err, fsm.ErrNewer) {
 		t.Fatalf("%v", err)
 	}
 }
@@ -161,7 +161,7 @@ func TestUnsupportedFoldVersionStopsNode(t *testing.T) {
 func TestOlderVersionRefusesNewerState(t *testing.T) {
 	dir := t.TempDir()
 	m := open(t, dir)
-	if err, bad := m.Apply(m.entry(fsm.RaiseFold{To: 2})).(error); bad {
+	if err, bad := m.Apply(m.entry(fsm.RaiseFoldVersion{To: 2})).(error); bad {
 		t.Fatal(err)
 	}
 	if err := m.Close(); err != nil {
@@ -174,7 +174,7 @@ func TestOlderVersionRefusesNewerState(t *testing.T) {
 		t.Fatalf("opened: %v, %v", f, err)
 	}
 	err = open(t, dir).View(func(v *fsm.View) error {
-		if fold, err := v.Fold(); fold != 2 || err != nil {
+		if fold, err := v.FoldVersion(); fold != 2 || err != nil {
 			t.Errorf("afterwards the state has fold version %d, %v", fold, err)
 		}
 		return nil

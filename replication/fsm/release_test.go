@@ -84,7 +84,7 @@ func (m *machine) rings(sequence uint64, n int) (rings [4][]journal.Station) {
 func (m *machine) offered(s journal.Station, running uint64) (list []uint64) {
 	m.t.Helper()
 	err := m.View(func(v *fsm.View) error {
-		return v.Offers(s, running, func(r fsm.ReleaseRow) (bool, error) { list = append(list, r.Sequence); return false, nil })
+		return v.OfferedReleases(s, running, func(r fsm.ReleaseRow) (bool, error) { list = append(list, r.Sequence); return false, nil })
 	})
 	if err != nil {
 		m.t.Fatal(err)
@@ -190,7 +190,7 @@ func TestUnhealthyRingStopsTheRelease(t *testing.T) {
 	}
 	m.is(fsm.SetRing{Sequence: 9, Ring: fsm.RingTen}, fsm.Refused, "only an operator")
 	m.is(fsm.SetRing{Sequence: 9, Ring: fsm.RingTen, By: "lan"}, fsm.Done, "")
-	if r = m.release(9); r.Stopped || r.Stop != (fsm.Stop{}) || r.Ring != fsm.RingTen {
+	if r = m.release(9); r.Stopped || r.Stop != (fsm.ReleaseStop{}) || r.Ring != fsm.RingTen {
 		t.Fatalf("%+v", r)
 	}
 	// Ring 2: of eighteen, one may fail, a second is more than a tenth.
@@ -350,8 +350,8 @@ func TestSnapshotWithReleases(t *testing.T) {
 	err = m.View(func(v *fsm.View) error {
 		r, ok, err := v.Release(9)
 		man, _, err2 := v.Manifest(9)
-		parts, err3 := v.Parts(9)
-		u, known, err4 := v.Update(2)
+		parts, err3 := v.ReleaseParts(9)
+		u, known, err4 := v.LatestUpdateReport(2)
 		want := samples()["publish"].(fsm.PublishRelease)
 		for _, e := range []error{err, err2, err3, err4} {
 			if e != nil {
@@ -378,25 +378,25 @@ func TestTallyAndHealth(t *testing.T) {
 	m.is(said(rings[2][1], 9, fsm.StageRefused), fsm.Done, "")
 	err := m.View(func(v *fsm.View) error {
 		r := m.release(9)
-		tally, err := v.Tally(r)
+		tally, err := v.RingTallies(r)
 		if err != nil {
 			return err
 		}
-		if want := [4]fsm.Tally{1: {Stations: 1, Confirmed: 1}, 2: {Stations: 3, Underway: 1, Refused: 1}, 3: {Stations: 36}}; tally != want {
+		if want := [4]fsm.RingTally{1: {Stations: 1, Confirmed: 1}, 2: {Stations: 3, Underway: 1, Refused: 1}, 3: {Stations: 36}}; tally != want {
 			t.Errorf("%+v", tally)
 		}
 		for _, tc := range []struct {
 			ring             fsm.Ring
 			heard, confirmed int64
-			want             fsm.Health
+			want             fsm.RolloutHealth
 		}{
-			{fsm.RingOne, 900, 2000, fsm.Health{Members: 1, Confirmed: 1}},
-			{fsm.RingOne, 900, 1999, fsm.Health{Members: 1}},
-			{fsm.RingOne, 901, 1999, fsm.Health{}},
-			{fsm.RingTen, 900, 2000, fsm.Health{Members: 3, Confirmed: 1}}, // without the one that refused
+			{fsm.RingOne, 900, 2000, fsm.RolloutHealth{Members: 1, Confirmed: 1}},
+			{fsm.RingOne, 900, 1999, fsm.RolloutHealth{Members: 1}},
+			{fsm.RingOne, 901, 1999, fsm.RolloutHealth{}},
+			{fsm.RingTen, 900, 2000, fsm.RolloutHealth{Members: 3, Confirmed: 1}}, // without the one that refused
 		} {
 			r.Ring = tc.ring
-			if h, err := v.Health(r, tc.heard, tc.confirmed); err != nil || h != tc.want {
+			if h, err := v.RolloutHealth(r, tc.heard, tc.confirmed); err != nil || h != tc.want {
 				t.Errorf("%+v: %+v, %v", tc, h, err)
 			}
 		}

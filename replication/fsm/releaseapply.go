@@ -88,7 +88,7 @@ func (w *writeTxn) setRing(c SetRing) (Result, error) {
 	case c.Ring == RingStop && r.Stopped, c.Ring == r.Ring && !r.Stopped:
 		return done(nil)
 	case c.Ring == RingStop:
-		r.Stopped, r.Stop = true, Stop{By: c.By, Text: c.Reason}
+		r.Stopped, r.Stop = true, ReleaseStop{By: c.By, Text: c.Reason}
 	case c.By == "" && r.Stopped:
 		return refuse("release %d is stopped; only an operator can resume it", c.Sequence)
 	case c.By == "" && c.Ring != r.Ring+1:
@@ -97,7 +97,7 @@ func (w *writeTxn) setRing(c SetRing) (Result, error) {
 		if r.Stopped {
 			r.Resumed = w.index
 		}
-		r.Ring, r.Since, r.Stopped, r.Stop = c.Ring, c.At, false, Stop{}
+		r.Ring, r.Since, r.Stopped, r.Stop = c.Ring, c.At, false, ReleaseStop{}
 	}
 	return done(w.set(releaseKey(tableRelease, c.Sequence), r.encode()))
 }
@@ -114,7 +114,7 @@ func (w *writeTxn) applyReport(c UpdateReport) (Result, error) {
 	if err := c.Check(); err != nil {
 		return refuse("%v", err)
 	}
-	known, ok, err := w.Update(c.Station)
+	known, ok, err := w.LatestUpdateReport(c.Station)
 	if err != nil || ok && c.Repeats(known) {
 		return done(err)
 	}
@@ -141,7 +141,7 @@ func (w *writeTxn) stopIfUnhealthy(c UpdateReport) error {
 	}
 	ring := r.RingOf(c.Station)
 	bad, settled := 0, 0
-	err = w.Outcomes(c.Sequence, func(o OutcomeRow) error {
+	err = w.ReleaseOutcomes(c.Sequence, func(o OutcomeRow) error {
 		if r.RingOf(o.Station) != ring || !o.Stage.settled() {
 			return nil
 		}
@@ -157,7 +157,7 @@ func (w *writeTxn) stopIfUnhealthy(c UpdateReport) error {
 		return err
 	}
 	r.Stopped = true
-	r.Stop = Stop{Ring: ring, Bad: uint64(bad), Tried: uint64(settled), Station: c.Station, Text: c.Reason}
+	r.Stop = ReleaseStop{Ring: ring, Bad: uint64(bad), Tried: uint64(settled), Station: c.Station, Text: c.Reason}
 	return w.set(releaseKey(tableRelease, c.Sequence), r.encode())
 }
 
@@ -172,7 +172,7 @@ func unhealthy(ring Ring, bad, settled int) bool {
 }
 
 // A RingTally counts the stations of one ring by their progress in installing a release.
-type Tally struct {
+type RingTally struct {
 	Stations  int // in the ring
 	Confirmed int
 	Bad       int // rolled back or failed
@@ -180,10 +180,10 @@ type Tally struct {
 	Underway  int // staged or trying
 }
 
-// Tally counts the stations in each ring of a release by their progress. Element 0 is unused.
-func (v *View) Tally(r ReleaseRow) (t [RingAll + 1]Tally, err error) {
+// RingTallies counts the stations in each ring of a release by their progress. Element 0 is unused.
+func (v *View) RingTallies(r ReleaseRow) (t [RingAll + 1]RingTally, err error) {
 	stages := map[journal.Station]Stage{}
-	err = v.Outcomes(r.Sequence, func(o OutcomeRow) error { stages[o.Station] = o.Stage; return nil })
+	err = v.ReleaseOutcomes(r.Sequence, func(o OutcomeRow) error { stages[o.Station] = o.Stage; return nil })
 	if err != nil {
 		return t, err
 	}
@@ -208,8 +208,8 @@ func (v *View) Tally(r ReleaseRow) (t [RingAll + 1]Tally, err error) {
 	return t, err
 }
 
-// Health holds the counts that decide whether a release advances to the next ring.
-type Health struct {
+// RolloutHealth holds the counts that decide whether a release advances to the next ring.
+type RolloutHealth struct {
 	Members   int // stations that must confirm the release
 	Confirmed int // members that confirmed it long enough ago
 }
@@ -218,9 +218,9 @@ type Health struct {
 // it confirmed r by the Unix time confirmed. Other stations count only if they contacted the hub at or
 // after the time heard. Stations that refused r, or failed before r was resumed, are excluded. The
 // result depends on a clock, so only the leader may act on it.
-func (v *View) Health(r ReleaseRow, heard, confirmed int64) (h Health, err error) {
+func (v *View) RolloutHealth(r ReleaseRow, heard, confirmed int64) (h RolloutHealth, err error) {
 	stages := map[journal.Station]OutcomeRow{}
-	err = v.Outcomes(r.Sequence, func(o OutcomeRow) error { stages[o.Station] = o; return nil })
+	err = v.ReleaseOutcomes(r.Sequence, func(o OutcomeRow) error { stages[o.Station] = o; return nil })
 	if err != nil {
 		return h, err
 	}

@@ -17,15 +17,15 @@ type ReleaseRow struct {
 	Ring     Ring   // offered to this ring and the earlier ones
 	Since    int64  // in this ring, by the leader's clock
 	Stopped  bool
-	Stop     Stop   // why, when it is stopped
-	Resumed  uint64 // raft index at which an operator resumed it; earlier failures are ignored
+	Stop     ReleaseStop // why, when it is stopped
+	Resumed  uint64      // raft index at which an operator resumed it; earlier failures are ignored
 	// Cut holds the highest scores in rings 1 and 2. They are fixed at publication, so that a
 	// station never changes its ring.
 	Cut [2]uint64
 }
 
-// Stop records why a release was stopped: by an operator or by failure reports.
-type Stop struct {
+// ReleaseStop records why a release was stopped: by an operator or by failure reports.
+type ReleaseStop struct {
 	By string // the operator; "" if reports from Ring stopped it
 	// Of the Tried stations in Ring that finished trying the release, Bad failed. Station was
 	// the last to fail.
@@ -35,7 +35,7 @@ type Stop struct {
 	Text       string // the reason given by the operator or the station
 }
 
-func (s Stop) String() string {
+func (s ReleaseStop) String() string {
 	text := "stopped by " + s.By
 	if s.By == "" {
 		text = fmt.Sprintf("ring %d: %d of %d stations that tried it rolled back or failed, the last was station %d", s.Ring, s.Bad, s.Tried, s.Station)
@@ -46,7 +46,7 @@ func (s Stop) String() string {
 	return text
 }
 
-func (s Stop) write(w *tuple.Writer) {
+func (s ReleaseStop) write(w *tuple.Writer) {
 	w.Begin()
 	w.String(s.By)
 	w.Uint(uint64(s.Ring))
@@ -57,9 +57,9 @@ func (s Stop) write(w *tuple.Writer) {
 	w.End()
 }
 
-func readStop(r *tuple.Reader) Stop {
+func readStop(r *tuple.Reader) ReleaseStop {
 	r.Begin(6)
-	s := Stop{By: r.String(maxLogin), Ring: Ring(r.Uint(uint64(RingAll))), Bad: r.Uint(tuple.MaxInt), Tried: r.Uint(tuple.MaxInt),
+	s := ReleaseStop{By: r.String(maxLogin), Ring: Ring(r.Uint(uint64(RingAll))), Bad: r.Uint(tuple.MaxInt), Tried: r.Uint(tuple.MaxInt),
 		Station: readStation(r), Text: r.String(MaxReason)}
 	r.End()
 	return s

@@ -28,23 +28,23 @@ func (v *View) Manifest(sequence uint64) (Manifest, bool, error) {
 }
 
 // ReleaseParts returns the descriptions of a release's files.
-func (v *View) Parts(sequence uint64) ([]ReleasePart, error) {
+func (v *View) ReleaseParts(sequence uint64) ([]ReleasePart, error) {
 	parts, _, err := row(v, releaseKey(tableParts, sequence), decodeParts)
 	return parts, err
 }
 
-// Update returns a station's latest update report.
-func (v *View) Update(s journal.Station) (UpdateRow, bool, error) {
+// LatestUpdateReport returns a station's latest update report.
+func (v *View) LatestUpdateReport(s journal.Station) (UpdateRow, bool, error) {
 	return row(v, updateKey(s), func(b []byte) (UpdateRow, error) { return decodeUpdate(s, b) })
 }
 
 // ReleaseOutcome returns a station's progress in installing a release.
-func (v *View) Outcome(sequence uint64, s journal.Station) (OutcomeRow, bool, error) {
+func (v *View) ReleaseOutcome(sequence uint64, s journal.Station) (OutcomeRow, bool, error) {
 	return row(v, outcomeKey(sequence, s), func(b []byte) (OutcomeRow, error) { return decodeOutcome(s, b) })
 }
 
-// Outcomes calls fn for every station that has reported on a release.
-func (v *View) Outcomes(sequence uint64, fn func(OutcomeRow) error) error {
+// ReleaseOutcomes calls fn for every station that has reported on a release.
+func (v *View) ReleaseOutcomes(sequence uint64, fn func(OutcomeRow) error) error {
 	return scan(v, releaseKey(tableOutcome, sequence), 4, fn, func(id, value []byte) (OutcomeRow, error) {
 		return decodeOutcome(journal.Station(binary.BigEndian.Uint32(id)), value)
 	})
@@ -56,7 +56,7 @@ const maxSequence = uint64(math.MaxUint64)
 // OfferedReleases calls fn, newest first and until fn returns true, for each release newer than number
 // running that station s may install: one that has reached s's ring, can be installed directly, and has
 // not failed on s since it was last resumed.
-func (v *View) Offers(s journal.Station, running uint64, fn func(ReleaseRow) (enough bool, err error)) error {
+func (v *View) OfferedReleases(s journal.Station, running uint64, fn func(ReleaseRow) (enough bool, err error)) error {
 	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: stateKey(tableRelease), Reverse: true, PrefetchValues: true, PrefetchSize: 8})
 	defer it.Close()
 	prefix := stateKey(tableRelease)
@@ -76,7 +76,7 @@ func (v *View) Offers(s journal.Station, running uint64, fn func(ReleaseRow) (en
 		if !r.Open(s) || running < r.MinFrom {
 			continue
 		}
-		o, tried, err := v.Outcome(sequence, s)
+		o, tried, err := v.ReleaseOutcome(sequence, s)
 		if err != nil {
 			return err
 		}

@@ -19,7 +19,7 @@ import (
 // register must equal the station's, even if the node stops between them.
 func TestLargestBatch(t *testing.T) {
 	s := replicationtest.NewStation(7, 1)
-	if err := s.Grow(1); err != nil {
+	if err := s.AppendSynthetic(1); err != nil {
 		t.Fatal(err)
 	}
 	area := population.NewID(population.Mint(s.Origin.Mint), 1)

@@ -126,14 +126,14 @@ func fillDatabase(db *badger.DB, from io.Reader) error {
 		return put(key, value)
 	})
 	if err == nil {
-		a := Applied{Index: head.Index, Term: head.Term, at: at}
+		a := AppliedPosition{Index: head.Index, Term: head.Term, at: at}
 		l := ledgerEntry{number: 1, at: at}
 		err = put(nodeKey(nodeApplied), a.encode())
 		if err == nil {
 			err = put(l.key(), l.encode())
 		}
 		if err == nil {
-			err = put(nodeKey(nodeRows), rows.Row(at))
+			err = put(nodeKey(nodeRows), rows.Encode(at))
 		}
 	}
 	if err == nil {

@@ -25,7 +25,7 @@ type DocumentChanges struct {
 // RewriteSnapshot copies a snapshot stream, replacing the hub's random ID (incarnation) and changing
 // its documents. The output is valid only if the error is nil. Invalid input causes ErrSnapshot or
 // ErrNewer.
-func Rewrite(from io.Reader, to io.Writer, incarnation [8]byte, changes DocumentChanges) (r RewriteResult, err error) {
+func RewriteSnapshot(from io.Reader, to io.Writer, incarnation [8]byte, changes DocumentChanges) (r RewriteResult, err error) {
 	head, from, err := PeekHeader(from)
 	if err != nil {
 		return r, err

@@ -41,7 +41,7 @@ func TestRewriteChangesOnlyIncarnation(t *testing.T) {
 			m.take(s, 1, 20)
 			from, was := streamOf(t, m)
 			var to bytes.Buffer
-			r, err := fsm.Rewrite(bytes.NewReader(from), &to, [8]byte{7}, fsm.DocumentChanges{})
+			r, err := fsm.RewriteSnapshot(bytes.NewReader(from), &to, [8]byte{7}, fsm.DocumentChanges{})
 			if err != nil || r.OldHash != was || r.Header.Index != m.Applied().Index {
 				t.Fatalf("%+v, %v", r, err)
 			}
@@ -72,7 +72,7 @@ func TestRewriteChangesOnlyIncarnation(t *testing.T) {
 			// Back to what it was, and it is what it was.
 			if founded {
 				var back bytes.Buffer
-				if r, err := fsm.Rewrite(&to, &back, [8]byte{1, 1}, fsm.DocumentChanges{}); err != nil || r.NewHash != was || !bytes.Equal(back.Bytes(), from) {
+				if r, err := fsm.RewriteSnapshot(&to, &back, [8]byte{1, 1}, fsm.DocumentChanges{}); err != nil || r.NewHash != was || !bytes.Equal(back.Bytes(), from) {
 					t.Errorf("not the stream it was: %x, %v", r.NewHash, err)
 				}
 			}
@@ -87,10 +87,10 @@ func TestRewriteRejectsDamage(t *testing.T) {
 	for at := range from {
 		b := bytes.Clone(from)
 		b[at] ^= 1
-		if _, err := fsm.Rewrite(bytes.NewReader(b), io.Discard, [8]byte{7}, fsm.DocumentChanges{}); err == nil {
+		if _, err := fsm.RewriteSnapshot(bytes.NewReader(b), io.Discard, [8]byte{7}, fsm.DocumentChanges{}); err == nil {
 			t.Errorf("byte %d", at)
 		}
-		if _, err := fsm.Rewrite(bytes.NewReader(from[:at]), io.Discard, [8]byte{7}, fsm.DocumentChanges{}); !errors.Is(err, fsm.ErrSnapshot) {
+		if _, err := fsm.RewriteSnapshot(bytes.NewReader(from[:at]), io.Discard, [8]byte{7}, fsm.DocumentChanges{}); !errors.Is(err, fsm.ErrSnapshot) {
 			t.Errorf("cut at %d: %v", at, err)
 		}
 	}

@@ -100,7 +100,7 @@ func (s snapshot) Persist(sink raft.SnapshotSink) error {
 // WriteSnapshot writes the state as a snapshot stream, the format that raft sends to lagging
 // nodes and that backups contain. It returns ErrDamaged if rows are missing.
 func (v *View) WriteSnapshot(to io.Writer) error {
-	fold, err := v.Fold()
+	fold, err := v.FoldVersion()
 	if err != nil {
 		return err
 	}

@@ -50,7 +50,7 @@ func (w *writeTxn) drop(key []byte) error {
 }
 
 // complete commits the transaction and records a as applied.
-func (w *writeTxn) complete(a Applied) error {
+func (w *writeTxn) complete(a AppliedPosition) error {
 	w.ts = max(w.ts+1, a.Index<<partBits)
 	a.at, a.rows = w.ts, w.rows
 	if err := w.set(nodeKey(nodeApplied), a.encode()); err != nil {
@@ -82,7 +82,7 @@ func (w *writeTxn) write() error {
 	if err := w.set(next.key(), next.encode()); err != nil {
 		return err
 	}
-	if err := w.set(nodeKey(nodeRows), w.rows.Row(w.ts)); err != nil {
+	if err := w.set(nodeKey(nodeRows), w.rows.Encode(w.ts)); err != nil {
 		return err
 	}
 	if err := w.txn.CommitAt(w.ts, nil); err != nil {

@@ -35,14 +35,14 @@ func (v *View) validate(raw, cache []byte) (validatedBatch, error) {
 	no := func(o Outcome, reason string) (validatedBatch, error) {
 		return validatedBatch{result: Result{Outcome: o, Reason: reason}}, nil
 	}
-	fold, err := v.Fold()
+	fold, err := v.FoldVersion()
 	if err != nil {
 		return validatedBatch{}, err
 	}
 	if len(raw) > 3 && string(raw[:3]) == "TXB" && raw[3] > batchVersions(fold) {
 		return no(Unsupported, "the hub must be updated before it can accept this batch")
 	}
-	h, err := batch.Peek(raw)
+	h, err := batch.PeekHeader(raw)
 	if err != nil {
 		return no(outcomeOfDecodeError(err), "batch is malformed or exceeds its limits")
 	}

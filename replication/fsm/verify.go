@@ -67,11 +67,11 @@ func compareSums(got, want rowsum.Sum) error {
 
 // loadPosition reads a database's last applied command and last transaction, and verifies that no
 // transaction or row is missing.
-func loadPosition(db *database) (a Applied, t tip, err error) {
+func loadPosition(db *database) (a AppliedPosition, t tip, err error) {
 	defer recoverDamage(&err)
 	txn := db.NewTransactionAt(math.MaxUint64, false)
 	defer txn.Discard()
-	if t.ledger, err = readLedger(txn); err != nil {
+	if t.ledger, err = readTxnHistory(txn); err != nil {
 		return a, t, err
 	}
 	v := &View{txn: txn}

@@ -18,12 +18,12 @@ import (
 // that received it, and is not safe for concurrent use.
 type View struct {
 	txn        *badger.Txn
-	at         Applied
+	at         AppliedPosition
 	batchCache *batchCache
 }
 
 // Applied returns the position of the last raft command that the view reflects.
-func (v *View) Applied() Applied { return v.at }
+func (v *View) Applied() AppliedPosition { return v.at }
 
 func (v *View) get(key []byte) ([]byte, bool, error) {
 	item, err := v.txn.Get(key)
@@ -50,8 +50,8 @@ func row[T any](v *View, key []byte, decode func([]byte) (T, error)) (T, bool, e
 	return t, true, nil
 }
 
-// Fold returns the current fold version.
-func (v *View) Fold() (uint32, error) {
+// FoldVersion returns the current fold version.
+func (v *View) FoldVersion() (uint32, error) {
 	m, err := v.meta()
 	return m.Fold, err
 }
@@ -128,8 +128,8 @@ func (v *View) Batches(s journal.Station, e journal.Epoch, l journal.Lane, from 
 	return nil
 }
 
-// Archived returns a copy of the archived batch that contains record at, or nil if there is none.
-func (v *View) Archived(s journal.Station, e journal.Epoch, l journal.Lane, at journal.Seq) ([]byte, error) {
+// ArchivedBatch returns a copy of the archived batch that contains record at, or nil if there is none.
+func (v *View) ArchivedBatch(s journal.Station, e journal.Epoch, l journal.Lane, at journal.Seq) ([]byte, error) {
 	first, end, err := v.findBatch(s, e, l, at)
 	if err != nil || first == 0 || at > end.Last {
 		return nil, err
@@ -215,7 +215,7 @@ func (v *View) HashAt(s journal.Station, e journal.Epoch, l journal.Lane, at jou
 		if err != nil {
 			return journal.Hash{}, err
 		}
-		return journal.Base(g, l), nil
+		return journal.InitialChainHash(g, l), nil
 	}
 	first, end, err := v.findBatch(s, e, l, at)
 	if err != nil {

@@ -63,7 +63,7 @@ func TestDamagedNodeGetsItsStateFromAnother(t *testing.T) {
 		o.BlockCache = 32 << 10 // so that rows are read from the disk
 		o.SnapshotEvery, o.TrailingLogs = 50, 10
 	}})
-	stop := w.Load()
+	stop := w.StartLoad()
 	rng := rand.New(rand.NewPCG(11, 11))
 	found := map[string]int{}
 	for i := range rounds {
@@ -115,7 +115,7 @@ func TestLostStateIsFetchedFromPeer(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 12, Tune: func(o *hub.Options) { o.TrailingLogs = 1 }})
 	s := w.Stations[0]
-	if err := s.Grow(60); err != nil {
+	if err := s.AppendSynthetic(60); err != nil {
 		t.Fatal(err)
 	}
 	for first := journal.Seq(1); first < 60; first += 10 {

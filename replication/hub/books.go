@@ -31,8 +31,8 @@ type Book struct {
 	From, To population.Period
 }
 
-// Counts reports whether the book is included in the figures for month.
-func (b Book) Counts(month population.Period) bool {
+// IncludedIn reports whether the book is included in the figures for month.
+func (b Book) IncludedIn(month population.Period) bool {
 	return b.From <= month && (b.To == 0 || month <= b.To)
 }
 
@@ -77,7 +77,7 @@ func Books(v *fsm.View) ([]fsm.StationRow, error) {
 
 // BooksIn returns the stations whose registers are included in the figures for month.
 func BooksIn(v *fsm.View, month population.Period) ([]fsm.StationRow, error) {
-	return books(v, func(b Book) bool { return b.Counts(month) })
+	return books(v, func(b Book) bool { return b.IncludedIn(month) })
 }
 
 func books(v *fsm.View, counts func(Book) bool) (list []fsm.StationRow, err error) {

@@ -33,9 +33,9 @@ type bookState struct {
 // CachedResult calls the function count on a station's register in v and caches the result in memory
 // until the register changes or the entry is evicted. key must be comparable and cover all other inputs
 // of count. The result is shared and must not be modified.
-func Cached[T any](h *Hub, v *fsm.View, s fsm.StationRow, key any, count func(*register.View) (T, error)) (value T, err error) {
+func CachedResult[T any](h *Hub, v *fsm.View, s fsm.StationRow, key any, count func(*register.View) (T, error)) (value T, err error) {
 	of := bookState{hash: s.Lane[journal.LaneRegister].Hash}
-	if of.fold, err = v.Fold(); err != nil {
+	if of.fold, err = v.FoldVersion(); err != nil {
 		return value, err
 	}
 	sh := h.cacheOf(s.Station)

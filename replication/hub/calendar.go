@@ -14,7 +14,7 @@ const (
 	CalendarKey        = "province"
 )
 
-var _ link.Calendars = (*Hub)(nil)
+var _ link.CalendarSource = (*Hub)(nil)
 
 func calendarIn(v *fsm.View) ([]byte, error) {
 	d, err := v.Document(CalendarCollection + "/" + CalendarKey)

@@ -30,28 +30,28 @@ func (c Change) String() string {
 }
 
 // ChangeFailure is a code for why a membership change failed, so that callers can translate the error.
-type Reason string
+type ChangeFailure string
 
 // Reasons why a membership change can fail.
 const (
-	ReasonAddress     Reason = "address"     // the new node lacks a name, or an address is not host:port
-	ReasonNameUsed    Reason = "name_used"   // a node had this name before
-	ReasonTaken       Reason = "taken"       // a member has this name or address
-	ReasonNoMember    Reason = "no_member"   // the node is not in the hub
-	ReasonOldVersion  Reason = "old_program" // a member must be updated first
-	ReasonUnreachable Reason = "silent"      // the new node does not respond
-	ReasonNotEmpty    Reason = "not_empty"   // the new node has a state
-	ReasonLast        Reason = "last"        // no other node can lead
-	ReasonMajority    Reason = "majority"    // ErrMajority
-	ReasonNoLeader    Reason = "no_leader"   // ErrNotLeader
-	ReasonUnknown     Reason = "unknown"     // ErrUnknownOutcome
+	ReasonAddress     ChangeFailure = "address"     // the new node lacks a name, or an address is not host:port
+	ReasonNameUsed    ChangeFailure = "name_used"   // a node had this name before
+	ReasonTaken       ChangeFailure = "taken"       // a member has this name or address
+	ReasonNoMember    ChangeFailure = "no_member"   // the node is not in the hub
+	ReasonOldVersion  ChangeFailure = "old_program" // a member must be updated first
+	ReasonUnreachable ChangeFailure = "silent"      // the new node does not respond
+	ReasonNotEmpty    ChangeFailure = "not_empty"   // the new node has a state
+	ReasonLast        ChangeFailure = "last"        // no other node can lead
+	ReasonMajority    ChangeFailure = "majority"    // ErrMajority
+	ReasonNoLeader    ChangeFailure = "no_leader"   // ErrNotLeader
+	ReasonUnknown     ChangeFailure = "unknown"     // ErrUnknownOutcome
 )
 
 // changeError is a failed membership change. It is also the leader's response to rpcChange, in
 // which an empty Why means success.
 type changeError struct {
-	Why  Reason `json:"why,omitempty"`
-	Text string `json:"text,omitempty"`
+	Why  ChangeFailure `json:"why,omitempty"`
+	Text string        `json:"text,omitempty"`
 }
 
 func (e changeError) Error() string { return e.Text }
@@ -68,12 +68,12 @@ func (e changeError) Unwrap() error {
 	return ErrRefused
 }
 
-func refuseChange(why Reason, format string, args ...any) error {
+func refuseChange(why ChangeFailure, format string, args ...any) error {
 	return changeError{why, ErrRefused.Error() + ": " + fmt.Errorf(format, args...).Error()}
 }
 
 // ChangeFailureOf returns the code for an error from ChangeMembers, or "" for nil.
-func ReasonOf(err error) Reason {
+func ChangeFailureOf(err error) ChangeFailure {
 	var e changeError
 	switch {
 	case err == nil:
@@ -88,7 +88,7 @@ func ReasonOf(err error) Reason {
 	return ReasonUnknown
 }
 
-func changeResponse(err error) changeError { return changeError{ReasonOf(err), errorText(err)} }
+func changeResponse(err error) changeError { return changeError{ChangeFailureOf(err), errorText(err)} }
 
 // Check returns an error if c names no node or the new node has an invalid name or address.
 func (c Change) Check() error {

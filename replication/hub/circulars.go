@@ -26,7 +26,7 @@ func (h *Hub) PublishCircular(ctx context.Context, file []byte, by string) (circ
 	}
 	var fold uint32
 	err = h.fsm.View(func(v *fsm.View) (err error) {
-		fold, err = v.Fold()
+		fold, err = v.FoldVersion()
 		return err
 	})
 	if err == nil && fold < 2 {

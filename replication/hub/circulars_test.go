@@ -50,7 +50,7 @@ func TestCircularsReachStations(t *testing.T) {
 		}
 		for _, n := range w.Nodes {
 			for end := time.Now().Add(replicationtest.Timeout); ; time.Sleep(20 * time.Millisecond) {
-				got, err := w.Updates(w.Stations[0], n).Circular(t.Context(), nil)
+				got, err := w.UpdateClient(w.Stations[0], n).Circular(t.Context(), nil)
 				if err == nil && string(got) == string(file) {
 					break
 				}

@@ -19,13 +19,13 @@ func (h *Hub) clockProblem() (problem string) {
 }
 
 // clockSettled reports whether the time is certain enough to delete data or widen a rollout.
-func (h *Hub) clockSettled() bool { return h.o.Keeper == nil || h.o.Keeper.Settled() }
+func (h *Hub) clockSettled() bool { return h.o.Keeper == nil || h.o.Keeper.SafeToExpire() }
 
 func (h *Hub) setWelcomeTime(w *link.Welcome, hello link.Hello) {
 	if h.o.Keeper == nil {
 		return
 	}
-	t, usable := h.o.Keeper.TimeFor(hello)
+	t, usable := h.o.Keeper.TimeForStation(hello)
 	if w.HubTime = t.Unix(); !usable {
 		w.Capabilities = append(w.Capabilities, link.CapNoTime)
 	}
@@ -46,7 +46,7 @@ func (h *Hub) CompareClocks(ctx context.Context) {
 	for _, n := range answers {
 		samples = append(samples, n.Clock)
 	}
-	h.o.Keeper.Compare(samples, len(others)+1)
+	h.o.Keeper.SyncWithPeers(samples, len(others)+1)
 }
 
 // inFuture reports whether a stored Unix time can only come from a clock that was ahead.

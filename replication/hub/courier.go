@@ -92,7 +92,7 @@ func (h *Hub) ImportCourier(ctx context.Context, file []byte, answer io.Writer) 
 	if err != nil {
 		return c, err
 	}
-	c.Records = w.Mark(journal.LaneRegister).Seq
+	c.Records = w.Watermark(journal.LaneRegister).Seq
 	if w.Status != link.StatusWelcome {
 		c.Refused = w.Status.String()
 		err = h.fsm.View(func(v *fsm.View) error { // a refusal carries no watermark

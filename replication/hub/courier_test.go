@@ -46,7 +46,7 @@ func TestCourierRoundTrip(t *testing.T) {
 		}
 		return b.Bytes()
 	}
-	if err := s.Grow(300); err != nil {
+	if err := s.AppendSynthetic(300); err != nil {
 		t.Fatal(err)
 	}
 	first := write(300)
@@ -54,7 +54,7 @@ func TestCourierRoundTrip(t *testing.T) {
 	if refused != nil || c.Records != 300 || c.New == 0 {
 		t.Fatalf("%+v, %v", c, refused)
 	}
-	if err := s.Grow(50); err != nil { // while the stick was on its way
+	if err := s.AppendSynthetic(50); err != nil { // while the stick was on its way
 		t.Fatal(err)
 	}
 	if _, err := carrier.Read(t.Context(), answer); err != nil || box.Acked() != 300 {

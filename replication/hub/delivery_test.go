@@ -40,7 +40,7 @@ func (p *pc) carrier() *spoke.Courier {
 // export adds n records and returns a courier file.
 func (p *pc) export(n int) []byte {
 	var b bytes.Buffer
-	err := p.s.Grow(n)
+	err := p.s.AppendSynthetic(n)
 	if err == nil {
 		_, err = p.carrier().Write(context.Background(), &b)
 	}
@@ -141,7 +141,7 @@ func testShuffledFiles(t *testing.T, p *pc, rng *rand.Rand) {
 	}
 	p.w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		for next := journal.Seq(1); next <= p.head(); {
-			raw, err := h.Archived(ctx, p.s.Origin.Station, link.BatchRef{Epoch: 1, Seq: next})
+			raw, err := h.ArchivedBatch(ctx, p.s.Origin.Station, link.BatchRef{Epoch: 1, Seq: next})
 			if err != nil {
 				return err
 			}
@@ -159,7 +159,7 @@ func testShuffledFiles(t *testing.T, p *pc, rng *rand.Rand) {
 }
 
 func replacePC(p *pc) {
-	p.w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.Unbind(ctx, p.s.Origin.Station, 1) })
+	p.w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.UnbindInstall(ctx, p.s.Origin.Station, 1) })
 }
 
 // testLateFile replaces a PC whose last file is still on its way.
@@ -197,7 +197,7 @@ func testLateFile(t *testing.T, old *pc, lateFirst bool) {
 	}
 	replacePC(next)
 	deliverLate()
-	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.Readmit(ctx, old.s.Origin.Station) })
+	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.ReadmitInstalls(ctx, old.s.Origin.Station) })
 	if c, _, err := carry(w, next.export(1)); err != nil || c.Refused != "" {
 		t.Errorf("after Readmit: %+v, %v", c, err)
 	}

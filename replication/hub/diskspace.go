@@ -7,13 +7,13 @@ const openSpace = 320 << 20
 // the ballast file if necessary. It returns diskspace.ErrFull if that is not enough.
 func (h *Hub) ensureSpace() error {
 	need := min(openSpace, h.o.Reserve)
-	if h.disk.Need(need) == nil {
+	if h.disk.CheckFree(need) == nil {
 		return nil
 	}
 	if err := h.disk.RemoveBallast(); err != nil {
 		return err
 	}
-	return h.disk.Need(need)
+	return h.disk.CheckFree(need)
 }
 
 // DiskSpace returns the free bytes on the node's disk, and the reserve below which the node

@@ -31,10 +31,10 @@ func (h *Hub) campaignIfAlone() error {
 	return h.campaign()
 }
 
-// ElectFirst waits until all nodes accept raft connections and then has the first
+// StartFirstElection waits until all nodes accept raft connections and then has the first
 // start an election, without waiting for its result. It saves the initial election
 // timeout where all nodes of a new hub run in one process.
-func ElectFirst(ctx context.Context, nodes ...*Hub) error {
+func StartFirstElection(ctx context.Context, nodes ...*Hub) error {
 	for _, h := range nodes {
 		for !h.stream.admits.Load() {
 			if !ctxtime.Sleep(ctx, 5*time.Millisecond) {

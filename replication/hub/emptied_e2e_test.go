@@ -51,7 +51,7 @@ func TestEmptiedDiskDoesNotVote(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 3})
 	s := w.Stations[0]
-	if err := s.Grow(60); err != nil {
+	if err := s.AppendSynthetic(60); err != nil {
 		t.Fatal(err)
 	}
 	acknowledge(w, s, 1, 20)
@@ -79,7 +79,7 @@ func TestLostNodeIsReplaced(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 5})
 	s := w.Stations[0]
-	if err := s.Grow(80); err != nil {
+	if err := s.AppendSynthetic(80); err != nil {
 		t.Fatal(err)
 	}
 	acknowledge(w, s, 1, 20)

@@ -35,7 +35,7 @@ func refused(s hub.Status) bool { return strings.Contains(s.Waits, "member repla
 func TestTwoEmptiedDisksDoNotBootstrap(t *testing.T) {
 	t.Parallel()
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 4})
-	if err := w.Stations[0].Grow(20); err != nil {
+	if err := w.Stations[0].AppendSynthetic(20); err != nil {
 		t.Fatal(err)
 	}
 	acknowledge(w, w.Stations[0], 1, 20)

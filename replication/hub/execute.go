@@ -97,7 +97,7 @@ func (h *Hub) executeOnce(ctx context.Context, c fsm.Command) error {
 func (h *Hub) HasDocuments() bool {
 	var fold uint32
 	err := h.fsm.View(func(v *fsm.View) (err error) {
-		fold, err = v.Fold()
+		fold, err = v.FoldVersion()
 		return err
 	})
 	return err == nil && fold >= fsm.DocumentsFold
@@ -108,7 +108,7 @@ func (h *Hub) awaitDocuments(ctx context.Context) error {
 	for end := time.Now().Add(applyWait); !h.HasDocuments(); time.Sleep(retryInterval) {
 		_, led := h.Leader()
 		switch {
-		case h.Allowed() < fsm.DocumentsFold:
+		case h.AllowedLevel() < fsm.DocumentsFold:
 			return ErrOldNodes
 		case !led || ctx.Err() != nil:
 			return ErrNotLeader

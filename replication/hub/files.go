@@ -17,7 +17,7 @@ var _ link.Files = (*Hub)(nil)
 // finalized to a level that stores files.
 func (h *Hub) FileDigest(s journal.Station) (digest uint32, ok bool, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
-		fold, err := v.Fold()
+		fold, err := v.FoldVersion()
 		if err != nil || fold < fsm.FilesFold {
 			return err
 		}
@@ -35,7 +35,7 @@ func (h *Hub) FileRequest(ctx context.Context, hello link.Hello, q stationfiles.
 		return a, ErrNotLeader
 	}
 	err = h.fsm.View(func(v *fsm.View) error {
-		fold, err := v.Fold()
+		fold, err := v.FoldVersion()
 		if err != nil {
 			return err
 		}

@@ -49,7 +49,7 @@ func (h *Hub) Levels() (l Levels, err error) {
 }
 
 func levelsIn(v *fsm.View) (Levels, error) {
-	fold, err := v.Fold()
+	fold, err := v.FoldVersion()
 	if err != nil {
 		return Levels{}, err
 	}
@@ -64,11 +64,11 @@ const (
 	BlockTrial = "trial" // it is trying or switching to another version
 )
 
-// Blocker is a node that keeps the hub from being finalized.
-type Blocker struct{ Node, Reason string }
+// FinalizeBlocker is a node that keeps the hub from being finalized.
+type FinalizeBlocker struct{ Node, Reason string }
 
 // BlockedError lists the nodes that keep the hub from being finalized. It wraps ErrRefused.
-type BlockedError []Blocker
+type BlockedError []FinalizeBlocker
 
 func (e BlockedError) Unwrap() error { return ErrRefused }
 
@@ -85,28 +85,28 @@ func (e BlockedError) Error() string {
 	return "the hub cannot be finalized yet: " + strings.Join(lines, "; ")
 }
 
-// Blockers queries every node and returns those that cannot be finalized to this binary's
+// FinalizeBlockers queries every node and returns those that cannot be finalized to this binary's
 // highest level.
-func (h *Hub) Blockers(ctx context.Context) (list []Blocker) {
+func (h *Hub) FinalizeBlockers(ctx context.Context) (list []FinalizeBlocker) {
 	answers, silent := h.queryNodes(ctx, h.others())
 	answers[h.o.Node.ID] = h.nodeInfoFor(h.o.Node.ID)
 	for id, err := range silent {
 		if errors.Is(err, errOldNode) {
-			list = append(list, Blocker{id, BlockOld})
+			list = append(list, FinalizeBlocker{id, BlockOld})
 		} else {
-			list = append(list, Blocker{id, BlockDown})
+			list = append(list, FinalizeBlocker{id, BlockDown})
 		}
 	}
 	for id, n := range answers {
 		switch {
 		case n.Level >= register.MaxLevel():
 		case n.Newest < register.MaxLevel():
-			list = append(list, Blocker{id, BlockOld})
+			list = append(list, FinalizeBlocker{id, BlockOld})
 		case n.Trial:
-			list = append(list, Blocker{id, BlockTrial})
+			list = append(list, FinalizeBlocker{id, BlockTrial})
 		}
 	}
-	slices.SortFunc(list, func(a, b Blocker) int { return strings.Compare(a.Node, b.Node) })
+	slices.SortFunc(list, func(a, b FinalizeBlocker) int { return strings.Compare(a.Node, b.Node) })
 	return list
 }
 
@@ -120,7 +120,7 @@ func (h *Hub) Finalize(ctx context.Context, backup func(context.Context) error) 
 		return err
 	}
 	check := func(ctx context.Context) error {
-		if list := h.Blockers(ctx); list != nil {
+		if list := h.FinalizeBlockers(ctx); list != nil {
 			return BlockedError(list)
 		}
 		return nil
@@ -152,7 +152,7 @@ func (h *Hub) Finalize(ctx context.Context, backup func(context.Context) error) 
 
 // allAllow reports whether every node already permits raising the fold version to level.
 func (h *Hub) allAllow(ctx context.Context, level uint8) bool {
-	if h.Allowed() < level {
+	if h.AllowedLevel() < level {
 		return false
 	}
 	others := h.others()
@@ -166,7 +166,7 @@ func (h *Hub) allowAll(ctx context.Context, level uint8) error {
 			return fmt.Errorf("finalize node %s: %w", p.ID, err)
 		}
 	}
-	return h.Allow(level)
+	return h.AllowLevel(level)
 }
 
 func (h *Hub) askToAllow(ctx context.Context, p Peer, level uint8) error {
@@ -193,18 +193,18 @@ func (h *Hub) serveFinalize(c net.Conn) error {
 	if err := readFrame(c, &level); err != nil {
 		return err
 	}
-	return writeFrame(c, errorText(h.Allow(level)))
+	return writeFrame(c, errorText(h.AllowLevel(level)))
 }
 
 // AllowLevel durably gives up this node's rollback to versions that lack the given data level, and lets
 // the leader raise the fold version that far.
-func (h *Hub) Allow(level uint8) error {
+func (h *Hub) AllowLevel(level uint8) error {
 	if level > register.MaxLevel() {
 		return fmt.Errorf("%w: this version supports levels up to %d, not %d", ErrRefused, register.MaxLevel(), level)
 	}
 	h.allowing.Lock()
 	defer h.allowing.Unlock()
-	if level > h.Allowed() {
+	if level > h.AllowedLevel() {
 		if h.o.Slots != nil {
 			if err := h.o.Slots.Finalize(int(level)); err != nil {
 				return err
@@ -222,11 +222,11 @@ func (h *Hub) Allow(level uint8) error {
 
 // AllowedLevel returns the highest fold version that this node permits: Options.Level, unless
 // AllowLevel has raised it.
-func (h *Hub) Allowed() uint8 { return max(h.o.Level, uint8(h.allowed.Load())) }
+func (h *Hub) AllowedLevel() uint8 { return max(h.o.Level, uint8(h.allowed.Load())) }
 
 // onTrial reports whether this node cannot be finalized now because an update is on trial or in progress.
 func (h *Hub) onTrial() bool {
-	return h.Allowed() < register.MaxLevel() && h.o.Slots != nil && h.o.Slots.CanFinalize(int(register.MaxLevel())) != nil
+	return h.AllowedLevel() < register.MaxLevel() && h.o.Slots != nil && h.o.Slots.CanFinalize(int(register.MaxLevel())) != nil
 }
 
 // FinalizeStations instructs all stations to finalize to the hub's level. The instruction

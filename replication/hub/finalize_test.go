@@ -41,7 +41,7 @@ func TestFinalize(t *testing.T) {
 	all := make([]slots, len(w.Nodes))
 	restart := func(i int) {
 		w.Kill(w.Nodes[i])
-		w.Nodes[i].Change(func(o *hub.Options) { o.Slots, o.Level = &all[i], uint8(max(1, all[i].level.Load())) })
+		w.Nodes[i].SetOptions(func(o *hub.Options) { o.Slots, o.Level = &all[i], uint8(max(1, all[i].level.Load())) })
 		w.Start(w.Nodes[i])
 	}
 	restart(0)
@@ -74,7 +74,7 @@ func TestFinalize(t *testing.T) {
 	unchanged("blocked")
 
 	all[1].trial.Store(false)
-	w.Nodes[2].Change(func(o *hub.Options) { o.Slots = &all[2] })
+	w.Nodes[2].SetOptions(func(o *hub.Options) { o.Slots = &all[2] })
 	w.Start(w.Nodes[2])
 	full := errors.New("disk full")
 	if err := w.Nodes[0].Hub().Finalize(ctx, func(context.Context) error { return full }); !errors.Is(err, full) {

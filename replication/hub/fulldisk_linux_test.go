@@ -69,7 +69,7 @@ func TestFullDisk(t *testing.T) {
 	}
 	h := open()
 	s := replicationtest.NewStation(1, 7)
-	if err := errors.Join(s.Grow(200), h.RegisterStation(ctx, s.Registration(), "")); err != nil {
+	if err := errors.Join(s.AppendSynthetic(200), h.RegisterStation(ctx, s.Registration(), "")); err != nil {
 		t.Fatal(err)
 	}
 	take := func(first journal.Seq) link.ResultKind {

@@ -55,7 +55,7 @@ func (h *Hub) noteHealth(hello link.Hello, welcome link.Welcome) {
 	if c.other == hello.Install { // that installation has been admitted since
 		c.otherAt = time.Time{}
 	}
-	if mark := welcome.Mark(journal.LaneRegister).Seq; w.Head > mark {
+	if mark := welcome.Watermark(journal.LaneRegister).Seq; w.Head > mark {
 		if w.Mark, w.Since = mark, c.health.Since; c.health.Mark != mark || w.Since.IsZero() {
 			w.Since = w.At
 		}

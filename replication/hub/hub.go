@@ -179,7 +179,7 @@ func (h *Hub) openDisk(log hclog.Logger) (err error) {
 		return err
 	}
 	h.logs.verify = true
-	h.logs.checkSpace = func() error { return h.disk.Need(o.Reserve / 2) }
+	h.logs.checkSpace = func() error { return h.disk.CheckFree(o.Reserve / 2) }
 	if h.snaps, err = raft.NewFileSnapshotStoreWithLogger(o.Dir, 2, log.Named("snapshot")); err != nil {
 		return fmt.Errorf("snapshots: %w", err)
 	}

@@ -20,7 +20,7 @@ func TestAckedMeansCommitted(t *testing.T) {
 	// With this seed the first four faults cover every kind: leader killed, some node
 	// partitioned, leader partitioned, all killed.
 	w := replicationtest.New(t, replicationtest.Options{Stations: 4, Seed: 22})
-	stop := w.Load()
+	stop := w.StartLoad()
 	w.WaitProgress(replicationtest.Timeout)
 	for i := range rounds {
 		before, _ := w.Oracle.Acknowledged()

@@ -25,7 +25,7 @@ var (
 
 // IsStationKey implements identity.KeyChecker. It accepts the key of the station's current epoch, and
 // those of earlier epochs so that their users learn that they are fenced. It does not block.
-func (h *Hub) Known(station journal.Station, key ed25519.PublicKey) bool {
+func (h *Hub) IsStationKey(station journal.Station, key ed25519.PublicKey) bool {
 	known := false
 	err := h.fsm.View(func(v *fsm.View) error {
 		st, ok, err := v.Station(station)
@@ -123,7 +123,7 @@ func (h *Hub) fillWelcome(w *link.Welcome, hello link.Hello) (due bool, err erro
 			return nil
 		}
 		for lane, m := range st.Lane {
-			w.Marks = append(w.Marks, link.Mark{Lane: journal.Lane(lane), Seq: m.Seq, Hash: m.Hash})
+			w.Marks = append(w.Marks, link.Watermark{Lane: journal.Lane(lane), Seq: m.Seq, Hash: m.Hash})
 		}
 		due = st.Install == none && hello.Install != none || h.now()-st.Contact >= int64(h.o.ContactEvery/time.Second) || h.inFuture(st.Contact)
 		levels, err := levelsIn(v)
@@ -163,7 +163,7 @@ func compareHeads(v *fsm.View, st fsm.StationRow, heads []link.Head) (link.Statu
 		if err != nil {
 			return 0, err
 		}
-		if link.Prefix(hash) != head.Hash {
+		if link.HashPrefixOf(hash) != head.Hash {
 			return link.StatusForked, nil
 		}
 		if head.Seq < st.Lane[head.Lane].Seq {
@@ -174,9 +174,9 @@ func compareHeads(v *fsm.View, st fsm.StationRow, heads []link.Head) (link.Statu
 }
 
 // ArchivedBatch implements link.Archive. Any node can serve it, because applied batches never change.
-func (h *Hub) Archived(_ context.Context, s journal.Station, p link.BatchRef) (b []byte, err error) {
+func (h *Hub) ArchivedBatch(_ context.Context, s journal.Station, p link.BatchRef) (b []byte, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
-		b, err = v.Archived(s, p.Epoch, p.Lane, p.Seq)
+		b, err = v.ArchivedBatch(s, p.Epoch, p.Lane, p.Seq)
 		return err
 	})
 	return b, err

@@ -19,7 +19,7 @@ func TestLaggingNodeInstallsSnapshot(t *testing.T) {
 	away := w.Follower()
 	w.Kill(away)
 	for _, s := range w.Stations {
-		if err := s.Grow(200); err != nil {
+		if err := s.AppendSynthetic(200); err != nil {
 			t.Fatal(err)
 		}
 		send(t, w, s)

@@ -27,7 +27,7 @@ func world(t *testing.T, stations int) *replicationtest.Cluster {
 func helloOf(s *replicationtest.Station, install byte) link.Hello {
 	seq, hash := s.Head(0)
 	return link.Hello{ProtocolMin: 1, ProtocolMax: 1, Station: s.Origin.Station, Epoch: 1, Install: [16]byte{install},
-		Heads: []link.Head{{Seq: seq, Hash: link.Prefix(hash)}}, PeerKey: s.Registration().PublicKey}
+		Heads: []link.Head{{Seq: seq, Hash: link.HashPrefixOf(hash)}}, PeerKey: s.Registration().PublicKey}
 }
 
 // send submits all of a station's records.
@@ -56,15 +56,15 @@ func TestHelloRejectsInvalidStations(t *testing.T) {
 	t.Parallel()
 	w := world(t, 1)
 	s := w.Stations[0]
-	if err := s.Grow(20); err != nil {
+	if err := s.AppendSynthetic(20); err != nil {
 		t.Fatal(err)
 	}
 	clone := s.Clone(9)
 	old := s.Clone(9)
-	if err := s.Grow(30); err != nil {
+	if err := s.AppendSynthetic(30); err != nil {
 		t.Fatal(err)
 	}
-	if err := clone.Grow(10); err != nil {
+	if err := clone.AppendSynthetic(10); err != nil {
 		t.Fatal(err)
 	}
 	send(t, w, s)
@@ -96,7 +96,7 @@ func TestHelloRejectsInvalidStations(t *testing.T) {
 			if err == nil && got.Status != tc.want {
 				t.Errorf("%s: %v in place of %v", tc.name, got.Status, tc.want)
 			}
-			if m := got.Mark(0); err == nil && tc.want == link.StatusWelcome && (m.Seq != 50 || m.Hash != s.HashAt(0, 50) || got.Incarnation == [8]byte{}) {
+			if m := got.Watermark(0); err == nil && tc.want == link.StatusWelcome && (m.Seq != 50 || m.Hash != s.HashAt(0, 50) || got.Incarnation == [8]byte{}) {
 				t.Errorf("%s: welcome %+v", tc.name, got)
 			}
 			return err
@@ -104,7 +104,7 @@ func TestHelloRejectsInvalidStations(t *testing.T) {
 	}
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.Fence(ctx, s.Origin.Station, 1) })
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
-		if !h.Known(s.Origin.Station, s.Registration().PublicKey) {
+		if !h.IsStationKey(s.Origin.Station, s.Registration().PublicKey) {
 			t.Error("a fenced station must still get through to hear that it is fenced")
 		}
 		got, err := h.Hello(ctx, helloOf(s, 1))
@@ -123,7 +123,7 @@ func TestFollowersRedirectToLeader(t *testing.T) {
 	t.Parallel()
 	w := world(t, 1)
 	s := w.Stations[0]
-	if err := s.Grow(5); err != nil {
+	if err := s.AppendSynthetic(5); err != nil {
 		t.Fatal(err)
 	}
 	b, _, err := s.Batch(0, 1, 5)
@@ -158,7 +158,7 @@ func TestHubReportMatchesStation(t *testing.T) {
 	w := world(t, 2)
 	o := report.Options{From: population.MonthPeriod(2026, 3)}
 	for _, s := range w.Stations {
-		if err := s.Grow(150); err != nil {
+		if err := s.AppendSynthetic(150); err != nil {
 			t.Fatal(err)
 		}
 		send(t, w, s)
@@ -213,7 +213,7 @@ func TestStationList(t *testing.T) {
 	t.Parallel()
 	w := world(t, 2)
 	s := w.Stations[0]
-	if err := s.Grow(30); err != nil {
+	if err := s.AppendSynthetic(30); err != nil {
 		t.Fatal(err)
 	}
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
@@ -232,7 +232,7 @@ func TestStationList(t *testing.T) {
 		return err
 	})
 	send(t, w, s)
-	if err := s.Grow(7); err != nil {
+	if err := s.AppendSynthetic(7); err != nil {
 		t.Fatal(err)
 	}
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {

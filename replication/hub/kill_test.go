@@ -128,7 +128,7 @@ func child(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	next := st.Lane[0].Seq + 1
-	if err := s.Grow(int(next) - 1); err != nil {
+	if err := s.AppendSynthetic(int(next) - 1); err != nil {
 		t.Fatal(err)
 	}
 	if st.Lane[0].Hash != s.HashAt(0, next-1) {
@@ -136,7 +136,7 @@ func child(t *testing.T, dir string) {
 	}
 	fmt.Printf("stands at %d\n", next-1)
 	for {
-		if err := s.Grow(10); err != nil {
+		if err := s.AppendSynthetic(10); err != nil {
 			t.Fatal(err)
 		}
 		b, last, err := s.Batch(journal.LaneRegister, next, 10)

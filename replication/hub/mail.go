@@ -16,10 +16,10 @@ import (
 // mailPageBytes bounds the messages that ReadMessages returns in one call.
 const mailPageBytes = 1 << 20
 
-// Join opens the mailbox named in a phone's invitation. access is the SHA-256 of the phone's
+// JoinPhone opens the mailbox named in a phone's invitation. access is the SHA-256 of the phone's
 // secret. fresh is false if the phone had already joined, in which case the invitation may have
 // expired.
-func (h *Hub) Join(ctx context.Context, token []byte, access [32]byte) (fresh bool, err error) {
+func (h *Hub) JoinPhone(ctx context.Context, token []byte, access [32]byte) (fresh bool, err error) {
 	t, err := phonemsg.ParseToken(token)
 	if err != nil {
 		return false, link.ErrInvitation
@@ -35,7 +35,7 @@ func (h *Hub) Join(ctx context.Context, token []byte, access [32]byte) (fresh bo
 		return false, nil
 	case b.Opened != 0:
 		return false, link.ErrInvitationUsed
-	case !good || phonemsg.Day(h.o.Now()) > t.Until:
+	case !good || phonemsg.UnixDay(h.o.Now()) > t.Until:
 		return false, link.ErrInvitation
 	}
 	v, index, err := h.forward(ctx, c)
@@ -72,7 +72,7 @@ func (h *Hub) checkInvitation(ctx context.Context, t phonemsg.Token) (b fsm.BoxR
 }
 
 func checkMailEnabled(v *fsm.View) error {
-	fold, err := v.Fold()
+	fold, err := v.FoldVersion()
 	if err == nil && fold < mailFold {
 		err = link.ErrNoMail
 	}
@@ -107,8 +107,8 @@ func (h *Hub) box(ctx context.Context, k link.BoxKey) (b fsm.BoxRow, err error) 
 	return b, nil
 }
 
-// Send adds a phone's message to its station's mailbox. fresh is false for a duplicate.
-func (h *Hub) Send(ctx context.Context, k link.BoxKey, number uint64, sealed []byte) (fresh bool, err error) {
+// SendFromPhone adds a phone's message to its station's mailbox. fresh is false for a duplicate.
+func (h *Hub) SendFromPhone(ctx context.Context, k link.BoxKey, number uint64, sealed []byte) (fresh bool, err error) {
 	b, err := h.box(ctx, k)
 	if err != nil {
 		return false, err
@@ -120,9 +120,9 @@ func (h *Hub) Send(ctx context.Context, k link.BoxKey, number uint64, sealed []b
 	return v.Outcome == fsm.Done, mailError(v)
 }
 
-// Messages acknowledges the messages up to after in a phone's mailbox and returns the following
+// PhoneMessages acknowledges the messages up to after in a phone's mailbox and returns the following
 // ones, up to a total of max bytes. It returns at least one if there is any.
-func (h *Hub) Messages(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.MailMessage, error) {
+func (h *Hub) PhoneMessages(ctx context.Context, k link.BoxKey, after uint64, max int) ([]link.MailMessage, error) {
 	b, err := h.box(ctx, k)
 	if err != nil {
 		return nil, err
@@ -173,8 +173,8 @@ type MailStatus struct {
 	Bytes   uint64 `json:"bytes"`
 }
 
-// Mail counts the open phone mailboxes and the stored messages.
-func (h *Hub) Mail() (s MailStatus, err error) {
+// MailStatus counts the open phone mailboxes and the stored messages.
+func (h *Hub) MailStatus() (s MailStatus, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
 		return v.Boxes(func(b fsm.BoxRow) error {
 			if _, own := b.ID.Owner(); !own && b.Closed == 0 && b.Until == 0 {

@@ -20,7 +20,7 @@ import (
 func lettersAt(t *testing.T, n *replicationtest.Node, k link.BoxKey, after uint64) (list []string, err error) {
 	t.Helper()
 	err = onNode(t, n, func(ctx context.Context, h *hub.Hub) error {
-		all, err := h.Messages(ctx, k, after, 1<<20)
+		all, err := h.PhoneMessages(ctx, k, after, 1<<20)
 		list = nil
 		for _, l := range all {
 			list = append(list, fmt.Sprintf("%d %s", l.Number, l.Ciphertext))
@@ -99,18 +99,18 @@ func TestMailThroughAnyNode(t *testing.T) {
 	for _, n := range w.Nodes {
 		var got []string
 		last := uint64(0)
-		err := w.Mail(s, n).Receive(t.Context(), 0, func(l link.MailMessage) error {
+		err := w.MailClient(s, n).Receive(t.Context(), 0, func(l link.MailMessage) error {
 			got, last = append(got, string(l.Ciphertext)), l.Number
 			return nil
 		})
 		if err != nil || !slices.Equal(got, want) || len(want) != 12 {
 			t.Errorf("%v\ngot  %q\nwant %q", err, got, want)
 		}
-		if err := w.Mail(s, n).Receive(t.Context(), last, func(l link.MailMessage) error { return errors.New("one more") }); err != nil {
+		if err := w.MailClient(s, n).Receive(t.Context(), last, func(l link.MailMessage) error { return errors.New("one more") }); err != nil {
 			t.Error(err)
 		}
 	}
-	mine, theirs := w.Mail(s), w.Mail(other)
+	mine, theirs := w.MailClient(s), w.MailClient(other)
 	if err := mine.Put(t.Context(), key.Box, 5, []byte("book")); err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +133,7 @@ func TestMailThroughAnyNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.WaitConverged(replicationtest.Timeout)
-	if s, err := w.Nodes[0].Hub().Mail(); err != nil || s.Phones != 0 || s.Letters < 13 || s.Letters > 14 { // a sweep may have emptied the closed box
+	if s, err := w.Nodes[0].Hub().MailStatus(); err != nil || s.Phones != 0 || s.Letters < 13 || s.Letters > 14 { // a sweep may have emptied the closed box
 		t.Errorf("%+v, %v", s, err)
 	}
 	for _, n := range w.Nodes {
@@ -154,7 +154,7 @@ func TestReadMarksAreReplicated(t *testing.T) {
 	if _, err := joinAt(t, w.Nodes[0], invite(t, s, 1, time.Now().Add(time.Hour)), access); err != nil {
 		t.Fatal(err)
 	}
-	mail := w.Mail(s)
+	mail := w.MailClient(s)
 	for n := range uint64(3) {
 		if err := mail.Put(t.Context(), key.Box, n+1, []byte("letter")); err != nil {
 			t.Fatal(err)
@@ -185,7 +185,7 @@ func TestMailNotificationAfterLeaderChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	var newest atomic.Uint64
-	dialer := w.Mail(s).Dialer
+	dialer := w.MailClient(s).Dialer
 	dialer.OnMail = newest.Store
 	conn, first := linkToLeader(w, dialer, s)
 	defer conn.Close()

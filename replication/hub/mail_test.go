@@ -20,7 +20,7 @@ func invite(t *testing.T, s *replicationtest.Station, n byte, until time.Time) [
 	if err != nil {
 		t.Fatal(err)
 	}
-	return keys.Sign(phonemsg.Token{Station: uint32(s.Origin.Station), Epoch: uint32(s.Origin.Epoch), Box: phonemsg.BoxID{1, n}, Until: phonemsg.Day(until)}).Marshal()
+	return keys.SignToken(phonemsg.Token{Station: uint32(s.Origin.Station), Epoch: uint32(s.Origin.Epoch), Box: phonemsg.MailboxID{1, n}, Until: phonemsg.UnixDay(until)}).Marshal()
 }
 
 func phoneKey(n byte) (k link.BoxKey, access [32]byte) {
@@ -45,7 +45,7 @@ func onNode(t *testing.T, n *replicationtest.Node, fn func(ctx context.Context, 
 func joinAt(t *testing.T, n *replicationtest.Node, token []byte, access [32]byte) (fresh bool, err error) {
 	t.Helper()
 	err = onNode(t, n, func(ctx context.Context, h *hub.Hub) (err error) {
-		fresh, err = h.Join(ctx, token, access)
+		fresh, err = h.JoinPhone(ctx, token, access)
 		return err
 	})
 	return fresh, err
@@ -54,7 +54,7 @@ func joinAt(t *testing.T, n *replicationtest.Node, token []byte, access [32]byte
 func sendAt(t *testing.T, n *replicationtest.Node, k link.BoxKey, number uint64, sealed string) (fresh bool, err error) {
 	t.Helper()
 	err = onNode(t, n, func(ctx context.Context, h *hub.Hub) (err error) {
-		fresh, err = h.Send(ctx, k, number, []byte(sealed))
+		fresh, err = h.SendFromPhone(ctx, k, number, []byte(sealed))
 		return err
 	})
 	return fresh, err
@@ -73,7 +73,7 @@ func TestStationIsNotifiedOfMail(t *testing.T) {
 		t.Fatal(err)
 	}
 	heard := make(chan uint64, 10)
-	dialer := w.Mail(s).Dialer
+	dialer := w.MailClient(s).Dialer
 	dialer.OnMail = func(newest uint64) { heard <- newest }
 	conn, _ := linkToLeader(w, dialer, s)
 	defer conn.Close()
@@ -100,7 +100,7 @@ func TestStationIsNotifiedOfMail(t *testing.T) {
 
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		welcome, err := h.Hello(ctx, helloOf(s, 1)) // a station from before there was mail
-		if _, ok := welcome.Mail(); ok {
+		if _, ok := welcome.NewestMessage(); ok {
 			t.Error("it is told of mail")
 		}
 		return err
@@ -113,7 +113,7 @@ func linkToLeader(w *replicationtest.Cluster, d *link.Dialer, s *replicationtest
 		if at = w.Leader(); at == nil {
 			return hub.ErrNotLeader
 		}
-		conn, err = d.Dial(ctx, at.Link(), helloOf(s, 1))
+		conn, err = d.Dial(ctx, at.LinkAddress(), helloOf(s, 1))
 		return err
 	})
 	return conn, at

@@ -39,7 +39,7 @@ func TestHubStoresNoMailPlaintext(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	token := keys.Sign(phonemsg.Token{Station: uint32(s.Origin.Station), Epoch: 1, Box: phonemsg.BoxID{1, 1}, Until: phonemsg.Day(time.Now()) + 7})
+	token := keys.SignToken(phonemsg.Token{Station: uint32(s.Origin.Station), Epoch: 1, Box: phonemsg.MailboxID{1, 1}, Until: phonemsg.UnixDay(time.Now()) + 7})
 	invitation, err := keys.Invite(token, true, []uint16{3}, "Xã Ia Grai")
 	if err != nil {
 		t.Fatal(err)
@@ -79,7 +79,7 @@ func TestHubStoresNoMailPlaintext(t *testing.T) {
 		sealed = append(sealed, b)
 	}
 	book := bytes.Repeat([]byte{0xAB, 0xCD}, 10_000) // as good as sealed
-	if err := w.Mail(s).Put(t.Context(), link.BoxID(token.Box), 1, book); err != nil {
+	if err := w.MailClient(s).Put(t.Context(), link.BoxID(token.Box), 1, book); err != nil {
 		t.Fatal(err)
 	}
 	sealed = append(sealed, book)

@@ -80,14 +80,14 @@ func (p *mailState) read(box fsm.BoxID, after uint64) {
 }
 
 // marks dequeues and returns up to fsm.MaxReads pending read acknowledgments.
-func (p *mailState) marks() (list []fsm.Read) {
+func (p *mailState) marks() (list []fsm.ReadAck) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for box, after := range p.reads {
 		if len(list) == fsm.MaxReads {
 			break
 		}
-		list = append(list, fsm.Read{Box: box, After: after})
+		list = append(list, fsm.ReadAck{Box: box, After: after})
 		delete(p.reads, box)
 	}
 	return list

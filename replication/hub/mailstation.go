@@ -80,7 +80,7 @@ func (h *Hub) ReadMessages(ctx context.Context, p link.Peer, after uint64, first
 
 // NewestMessage returns the number of the newest message in a station's mailbox, or 0 if there is none
 // or the state cannot be read.
-func (h *Hub) Newest(s journal.Station) (number uint64) {
+func (h *Hub) NewestMessage(s journal.Station) (number uint64) {
 	_ = h.fsm.View(func(v *fsm.View) error { // the caller polls again
 		b, _, err := v.Box(fsm.StationBox(s))
 		number = b.Last
@@ -90,7 +90,7 @@ func (h *Hub) Newest(s journal.Station) (number uint64) {
 }
 
 // PhoneSite returns the address of the phone app's site, or "" if there is none.
-func (h *Hub) Site() string {
+func (h *Hub) PhoneSite() string {
 	if h.o.Site == nil {
 		return ""
 	}
@@ -98,7 +98,7 @@ func (h *Hub) Site() string {
 }
 
 // WatchMail registers a callback for each message to a station that this node commits as leader.
-func (h *Hub) Watch(tell func(s journal.Station, number uint64)) {
+func (h *Hub) WatchMail(tell func(s journal.Station, number uint64)) {
 	h.mail.mu.Lock()
 	defer h.mail.mu.Unlock()
 	h.mail.watchers = append(h.mail.watchers, tell)

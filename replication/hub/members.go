@@ -72,9 +72,9 @@ func (m *members) at(address string) (Peer, bool) {
 // Peers returns the nodes of the hub as this node knows them.
 func (h *Hub) Peers() []Peer { return h.members.all() }
 
-// Describe sets the information about this machine that other nodes see in MemberStatus.About.
+// SetMachineInfo sets the information about this machine that other nodes see in MemberStatus.About.
 // It must be valid JSON of at most a few kB.
-func (h *Hub) Describe(about json.RawMessage) { h.members.about.Store(&about) }
+func (h *Hub) SetMachineInfo(about json.RawMessage) { h.members.about.Store(&about) }
 
 func (h *Hub) others() []Peer {
 	return slices.DeleteFunc(h.members.all(), func(p Peer) bool { return p.ID == h.o.Node.ID })

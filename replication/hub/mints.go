@@ -53,7 +53,7 @@ func (h *Hub) grantMint(ctx context.Context, w *link.Welcome, hello link.Hello) 
 // some node runs an older version.
 func (h *Hub) mintFor(hello link.Hello, name [16]byte) (mint uint32, grant fsm.GrantMint, err error) {
 	err = h.fsm.View(func(v *fsm.View) error {
-		fold, err := v.Fold()
+		fold, err := v.FoldVersion()
 		if err != nil || fold < foldMints {
 			return err
 		}
@@ -61,7 +61,7 @@ func (h *Hub) mintFor(hello link.Hello, name [16]byte) (mint uint32, grant fsm.G
 		if err != nil {
 			return err
 		}
-		if name == link.FirstCopy(hello.Install) {
+		if name == link.FirstCopyID(hello.Install) {
 			if invited, err := h.mintFromInvitation(v, row); err != nil || !invited {
 				mint = row.Mint // scripts rely on the mint that they gave to "station init"
 				return err
@@ -133,7 +133,7 @@ func mintUsed(v *fsm.View, mint uint32) (used bool, err error) {
 	}
 	err = v.Stations(func(s fsm.StationRow) (err error) {
 		if !used {
-			used, err = v.Register(s.Station).Used(population.NewID(population.Mint(mint), 1))
+			used, err = v.Register(s.Station).IsIDUsed(population.NewID(population.Mint(mint), 1))
 		}
 		return err
 	})
@@ -171,8 +171,8 @@ func provinceOf(v *fsm.View, unit string) (uint32, error) {
 	return 0, err
 }
 
-// Granted holds the numbers reserved for a new station.
-type Granted struct {
+// StationGrant holds the numbers reserved for a new station.
+type StationGrant struct {
 	Station journal.Station `json:"station"`
 	Epoch   journal.Epoch   `json:"epoch"`
 	Mint    uint32          `json:"mint"`
@@ -180,22 +180,22 @@ type Granted struct {
 
 // GrantStation reserves the next free station number, with epoch 1 and a mint. It returns
 // ErrRefused if a node's version does not support that.
-func (h *Hub) GrantStation(ctx context.Context) (Granted, error) {
+func (h *Hub) GrantStation(ctx context.Context) (StationGrant, error) {
 	if !h.IsLeader() {
-		return Granted{}, ErrNotLeader
+		return StationGrant{}, ErrNotLeader
 	}
 	var free, mint uint32
 	err := h.fsm.View(func(v *fsm.View) error {
-		fold, err := v.Fold()
+		fold, err := v.FoldVersion()
 		if err == nil && fold < foldMints {
 			err = hint.Wrap(fmt.Errorf("%w: a node of the hub runs an older program", ErrRefused), "update all of them first")
 		}
-		for n := uint32(h.FirstNumber()); err == nil && free == 0; n++ {
+		for n := uint32(h.FirstStationNumber()); err == nil && free == 0; n++ {
 			var known, taken bool
 			if _, known, err = v.Station(journal.Station(n)); err == nil {
 				taken, err = v.MintTaken(n)
 			}
-			if !known && !taken && !h.Claimed(journal.Station(n)) {
+			if !known && !taken && !h.IsNumberClaimed(journal.Station(n)) {
 				free = n
 			}
 		}
@@ -205,12 +205,12 @@ func (h *Hub) GrantStation(ctx context.Context) (Granted, error) {
 		return err
 	})
 	if err != nil {
-		return Granted{}, err
+		return StationGrant{}, err
 	}
-	g := Granted{Station: journal.Station(free), Epoch: 1, Mint: mint}
+	g := StationGrant{Station: journal.Station(free), Epoch: 1, Mint: mint}
 	// The local mint reserves the station number, and is what "station init" takes without --mint.
 	if err := h.proposeAdmin(ctx, fsm.GrantMint{At: h.now(), Station: g.Station, Epoch: g.Epoch, Mint: free}); err != nil {
-		return Granted{}, err
+		return StationGrant{}, err
 	}
 	return g, h.proposeAdmin(ctx, fsm.GrantMint{At: h.now(), Station: g.Station, Epoch: g.Epoch, Mint: g.Mint})
 }

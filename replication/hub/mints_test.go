@@ -22,7 +22,7 @@ func TestCopiesGetMintNumbers(t *testing.T) {
 	w := replicationtest.New(t, replicationtest.Options{Stations: 2, Seed: 5, Tune: func(o *hub.Options) { o.RolloutEvery, o.Level = every, 2 }})
 	for _, n := range w.Nodes[:2] {
 		w.Kill(n)
-		n.Change(func(o *hub.Options) { o.Level = 3 })
+		n.SetOptions(func(o *hub.Options) { o.Level = 3 })
 		w.Start(n)
 	}
 	ask := func(s *replicationtest.Station, name byte, level uint8) (mint uint32) {
@@ -57,7 +57,7 @@ func TestCopiesGetMintNumbers(t *testing.T) {
 
 	last := w.Nodes[2]
 	w.Kill(last)
-	last.Change(func(o *hub.Options) { o.Level = 3 })
+	last.SetOptions(func(o *hub.Options) { o.Level = 3 })
 	w.Start(last)
 	first, second, others := ask(a, 1, 3), ask(a, 2, 3), ask(b, 1, 3)
 	if first == 0 || second == 0 || others == 0 || first == second || first == others || second == others {
@@ -68,7 +68,7 @@ func TestCopiesGetMintNumbers(t *testing.T) {
 		t.Errorf("%d in place of %d after a change of leader", again, first)
 	}
 	w.Start(w.Nodes[0])
-	seen := map[hub.Granted]bool{}
+	seen := map[hub.StationGrant]bool{}
 	for range 3 {
 		w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 			g, err := h.GrantStation(ctx)

@@ -40,7 +40,7 @@ func TestMintsAreNational(t *testing.T) {
 			t.Errorf("%s: mint %d, want %d", what, got, want)
 		}
 	}
-	want("a station that was not invited", ask(link.FirstCopy(helloOf(s, 1).Install)), s.Origin.Mint)
+	want("a station that was not invited", ask(link.FirstCopyID(helloOf(s, 1).Install)), s.Origin.Mint)
 	want("a copy", ask(named(1, 7)), base+7)
 	want("the same copy", ask(named(1, 7)), base+7)
 	want("another copy", ask(named(2, 7)), base+8)

@@ -32,5 +32,5 @@ func newsCapability(v *fsm.View, s journal.Station) (string, error) {
 		}
 		return nil
 	})
-	return link.NewsCapability(crc32.ChecksumIEEE(what)), err
+	return link.DownloadsCapability(crc32.ChecksumIEEE(what)), err
 }

@@ -15,10 +15,10 @@ import (
 // notifyTries bounds the attempts to send a message after an unknown outcome or a number conflict.
 const notifyTries = 5
 
-// Notify encrypts a message for each station in to and adds it to that station's mailbox. If to
+// NotifyStations encrypts a message for each station in to and adds it to that station's mailbox. If to
 // is empty, it sends to all unfenced stations. It returns the stations that got the message,
 // even after an error; the caller should retry the rest. It works on any node.
-func (h *Hub) Notify(ctx context.Context, letter []byte, to ...journal.Station) (done []journal.Station, err error) {
+func (h *Hub) NotifyStations(ctx context.Context, letter []byte, to ...journal.Station) (done []journal.Station, err error) {
 	if h.IsLeader() {
 		if err := h.raise(ctx); err != nil { // a new hub may not have raised its fold version yet
 			return nil, err

@@ -79,7 +79,7 @@ type Options struct {
 
 	// OpenBundle verifies bundles for Publish. If nil, this node cannot publish releases, but
 	// still stores and serves them.
-	OpenBundle     Verifier
+	OpenBundle     BundleVerifier
 	PartsReserve   uint64        // bytes of the disk that parts of releases leave free; 0: 1 GiB
 	PartsSyncEvery time.Duration // how often missing parts are requested; 0: 15 s
 	RolloutEvery   time.Duration // how often the leader checks whether a release can advance; 0: 1 min
@@ -90,7 +90,7 @@ type Options struct {
 	// the network.
 	Dial   func(ctx context.Context, addr string) (net.Conn, error)
 	Now    func() time.Time // nil: Keeper.Now, or time.Now; timestamps commands but never orders them
-	Keeper *hubclock.Keeper // nil: Now is always trusted
+	Keeper *hubclock.Clock  // nil: Now is always trusted
 	Log    *slog.Logger     // nil: discarded
 
 	brake func() // lets tests slow down the state machine

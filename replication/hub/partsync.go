@@ -25,7 +25,7 @@ func requiredParts(v *fsm.View) (map[hash]int64, error) {
 		if r.Ring == fsm.RingAll && !r.Stopped {
 			everywhere++
 		}
-		list, err := v.Parts(r.Sequence)
+		list, err := v.ReleaseParts(r.Sequence)
 		if err != nil {
 			return nil, err
 		}

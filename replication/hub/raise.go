@@ -12,14 +12,14 @@ import (
 func (h *Hub) raise(ctx context.Context) error {
 	var fold uint32
 	err := h.fsm.View(func(v *fsm.View) (err error) {
-		fold, err = v.Fold()
+		fold, err = v.FoldVersion()
 		return err
 	})
-	if err != nil || uint32(h.Allowed()) <= fold {
+	if err != nil || uint32(h.AllowedLevel()) <= fold {
 		return err
 	}
 	answers, _ := h.queryNodes(ctx, h.others())
-	for ; fold < uint32(h.Allowed()); fold++ {
+	for ; fold < uint32(h.AllowedLevel()); fold++ {
 		for _, p := range h.others() {
 			if n, ok := answers[p.ID]; !ok || uint32(n.Level) <= fold {
 				h.o.Log.Debug("fold version waits for a node", "version", fold+1, "node", p.ID)
@@ -27,7 +27,7 @@ func (h *Hub) raise(ctx context.Context) error {
 			}
 		}
 		h.o.Log.Info("fold version is raised", "version", fold+1)
-		if err := h.proposeAdmin(ctx, fsm.RaiseFold{To: fold + 1}); err != nil {
+		if err := h.proposeAdmin(ctx, fsm.RaiseFoldVersion{To: fold + 1}); err != nil {
 			return err
 		}
 	}

@@ -27,11 +27,11 @@ func TestFoldVersionRisesWhenAllNodesSupportIt(t *testing.T) {
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 4, Tune: func(o *hub.Options) { o.RolloutEvery, o.Level = every, 1 }})
 	for _, n := range w.Nodes[:2] {
 		w.Kill(n)
-		n.Change(func(o *hub.Options) { o.Level = 2 })
+		n.SetOptions(func(o *hub.Options) { o.Level = 2 })
 		w.Start(n)
 	}
 	s := w.Stations[0]
-	if err := s.Grow(80); err != nil {
+	if err := s.AppendSynthetic(80); err != nil {
 		t.Fatal(err)
 	}
 	send(t, w, s)
@@ -45,7 +45,7 @@ func TestFoldVersionRisesWhenAllNodesSupportIt(t *testing.T) {
 			return h.View(func(v *fsm.View) error {
 				births := 0
 				r := v.Register(s.Origin.Station)
-				err := r.EachUnfolded(func(seq uint64, why register.Reason) bool {
+				err := r.EachUnfolded(func(seq uint64, why register.SkipReason) bool {
 					if m, _ := r.Meta(seq); m.Envelope.Kind == uint16(population.KindBirth) && why.Pending() {
 						births++
 					}
@@ -66,7 +66,7 @@ func TestFoldVersionRisesWhenAllNodesSupportIt(t *testing.T) {
 	w.Kill(last)
 	time.Sleep(10 * every)
 	stands(1, true)
-	last.Change(func(o *hub.Options) { o.Level = 2 })
+	last.SetOptions(func(o *hub.Options) { o.Level = 2 })
 	w.Start(last)
 	stands(2, false)
 	w.WaitConverged(replicationtest.Timeout)

@@ -62,7 +62,7 @@ func TestReleaseRollout(t *testing.T) {
 		t.Fatalf("%d stations in ring 1, %d in ring 3", len(first), len(rest))
 	}
 	for _, n := range w.Nodes {
-		u := w.Updates(first[0], n)
+		u := w.UpdateClient(first[0], n)
 		a := asking()
 		a.From = []link.Hash{from}
 		offer, err := u.Check(t.Context(), a)
@@ -74,21 +74,21 @@ func TestReleaseRollout(t *testing.T) {
 				t.Fatalf("%s part %d: %d bytes, %v", n.ID, i, len(got), err)
 			}
 		}
-		if other, err := w.Updates(rest[0], n).Check(t.Context(), a); err != nil || other != nil {
+		if other, err := w.UpdateClient(rest[0], n).Check(t.Context(), a); err != nil || other != nil {
 			t.Fatalf("%s offers a station of ring 3: %+v, %v", n.ID, other, err)
 		}
-		if _, err := fetch(t, w.Updates(rest[0], n), offer.Parts[1]); !errors.Is(err, link.ErrNoPart) {
+		if _, err := fetch(t, w.UpdateClient(rest[0], n), offer.Parts[1]); !errors.Is(err, link.ErrNoPart) {
 			t.Fatalf("%s gives a part to a station of ring 3: %v", n.ID, err)
 		}
 	}
-	bad := link.Report{Sequence: 5, Stage: "rolled_back", Running: 1, Version: "1.0.0", Reason: "trang không trả lời"}
-	for _, stage := range []link.Report{{Sequence: 5, Stage: "staged"}, {Sequence: 5, Stage: "trying"}, bad, bad} {
-		if err := tell(t, w.Updates(first[0], w.Follower()), stage); err != nil {
+	bad := link.UpdateReport{Sequence: 5, Stage: "rolled_back", Running: 1, Version: "1.0.0", Reason: "trang không trả lời"}
+	for _, stage := range []link.UpdateReport{{Sequence: 5, Stage: "staged"}, {Sequence: 5, Stage: "trying"}, bad, bad} {
+		if err := tell(t, w.UpdateClient(first[0], w.Follower()), stage); err != nil {
 			t.Fatalf("%+v: %v", stage, err)
 		}
 	}
 	everywhere(t, w, 5, "stop", func(r hub.ReleaseStatus) bool {
-		return r.Stopped && r.Rings[0] == fsm.Tally{Stations: 1, Bad: 1} && r.Stop.Text == bad.Reason
+		return r.Stopped && r.Rings[0] == fsm.RingTally{Stations: 1, Bad: 1} && r.Stop.Text == bad.Reason
 	})
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error {
 		board, err := h.Stations()
@@ -134,7 +134,7 @@ func TestLeaderAdvancesRing(t *testing.T) {
 	}
 	everywhere(t, w, 5, "ring 1", ringIs(fsm.RingOne))
 	confirmed := time.Now()
-	if err := tell(t, w.Updates(first[0]), link.Report{Sequence: 5, Stage: "confirmed", Running: 5}); err != nil {
+	if err := tell(t, w.UpdateClient(first[0]), link.UpdateReport{Sequence: 5, Stage: "confirmed", Running: 5}); err != nil {
 		t.Fatal(err)
 	}
 	everywhere(t, w, 5, "ring 3", ringIs(fsm.RingAll)) // with three stations nobody is in ring 2

@@ -80,7 +80,7 @@ func everywhere(t *testing.T, w *replicationtest.Cluster, sequence uint64, what 
 }
 
 // tell sends a report, retrying while there is no leader.
-func tell(t *testing.T, u *spoke.Updates, r link.Report) error {
+func tell(t *testing.T, u *spoke.UpdateClient, r link.UpdateReport) error {
 	t.Helper()
 	for end := time.Now().Add(replicationtest.Timeout); ; time.Sleep(50 * time.Millisecond) {
 		err := u.Report(t.Context(), r)
@@ -101,7 +101,7 @@ func setRing(t *testing.T, w *replicationtest.Cluster, sequence uint64, ring fsm
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.SetRing(ctx, sequence, ring, "lan", "") })
 }
 
-func fetch(t *testing.T, u *spoke.Updates, p link.OfferedPart) ([]byte, error) {
+func fetch(t *testing.T, u *spoke.UpdateClient, p link.OfferedPart) ([]byte, error) {
 	t.Helper()
 	f, err := os.Create(filepath.Join(t.TempDir(), "part"))
 	if err != nil {
@@ -142,11 +142,11 @@ func TestAlteredPartsAreReplaced(t *testing.T) {
 		other = w.Nodes[1]
 	}
 	rotten := rot(other) // read and verified before: the node does not know
-	offer, err := w.Updates(w.Stations[0], other).Check(t.Context(), asking())
+	offer, err := w.UpdateClient(w.Stations[0], other).Check(t.Context(), asking())
 	if err != nil || offer == nil {
 		t.Fatal(offer, err)
 	}
-	if _, err := fetch(t, w.Updates(w.Stations[0], other), offer.Parts[0]); !errors.Is(err, spoke.ErrPartMismatch) {
+	if _, err := fetch(t, w.UpdateClient(w.Stations[0], other), offer.Parts[0]); !errors.Is(err, spoke.ErrPartMismatch) {
 		t.Errorf("an altered part: %v", err)
 	}
 	w.Heal()
@@ -184,14 +184,14 @@ func TestFirstReleaseNeedsEveryNode(t *testing.T) {
 	if err := try(false); !errors.Is(err, hub.ErrOldPeer) {
 		t.Fatal(err)
 	}
-	rep := link.Report{Sequence: 4, Stage: "confirmed", Running: 4}
-	if err := w.Updates(w.Stations[0]).Report(t.Context(), rep); !errors.Is(err, link.ErrUnavailable) {
+	rep := link.UpdateReport{Sequence: 4, Stage: "confirmed", Running: 4}
+	if err := w.UpdateClient(w.Stations[0]).Report(t.Context(), rep); !errors.Is(err, link.ErrUnavailable) {
 		t.Fatalf("a report before every node is known: %v", err)
 	}
 	if err := try(true); err != nil {
 		t.Fatal(err)
 	}
-	if err := tell(t, w.Updates(w.Stations[0]), rep); err != nil {
+	if err := tell(t, w.UpdateClient(w.Stations[0]), rep); err != nil {
 		t.Fatal(err)
 	}
 	w.Heal()
@@ -289,7 +289,7 @@ func TestFencedStationGetsNoUpdates(t *testing.T) {
 	setRing(t, w, 5, fsm.RingAll)
 	everywhere(t, w, 5, "parts in ring 3", func(r hub.ReleaseStatus) bool { return complete(r) && r.Ring == fsm.RingAll })
 	s := w.Stations[0]
-	offer, err := w.Updates(s).Check(t.Context(), asking())
+	offer, err := w.UpdateClient(s).Check(t.Context(), asking())
 	if err != nil || offer == nil {
 		t.Fatal(offer, err)
 	}
@@ -307,21 +307,21 @@ func TestFencedStationGetsNoUpdates(t *testing.T) {
 				t.Fatalf("%s does not know of the fence", n.ID)
 			}
 		}
-		if _, err := w.Updates(s, n).Check(t.Context(), asking()); !errors.Is(err, link.ErrFenced) {
+		if _, err := w.UpdateClient(s, n).Check(t.Context(), asking()); !errors.Is(err, link.ErrFenced) {
 			t.Errorf("check at %s: %v", n.ID, err)
 		}
-		if _, err := fetch(t, w.Updates(s, n), offer.Parts[0]); !errors.Is(err, link.ErrFenced) {
+		if _, err := fetch(t, w.UpdateClient(s, n), offer.Parts[0]); !errors.Is(err, link.ErrFenced) {
 			t.Errorf("fetch at %s: %v", n.ID, err)
 		}
 	}
-	if err := tell(t, w.Updates(s), link.Report{Sequence: 5, Stage: "failed"}); !errors.Is(err, link.ErrFenced) {
+	if err := tell(t, w.UpdateClient(s), link.UpdateReport{Sequence: 5, Stage: "failed"}); !errors.Is(err, link.ErrFenced) {
 		t.Errorf("report: %v", err)
 	}
 	stranger := replicationtest.NewStation(9, 9)
-	if _, err := w.Updates(stranger).Check(t.Context(), asking()); !errors.Is(err, link.ErrKeyRejected) {
+	if _, err := w.UpdateClient(stranger).Check(t.Context(), asking()); !errors.Is(err, link.ErrKeyRejected) {
 		t.Errorf("a stranger: %v", err)
 	}
-	if r, err := w.Updates(w.Stations[1]).Check(t.Context(), asking()); err != nil || r == nil {
+	if r, err := w.UpdateClient(w.Stations[1]).Check(t.Context(), asking()); err != nil || r == nil {
 		t.Errorf("the other station: %+v, %v", r, err)
 	}
 }

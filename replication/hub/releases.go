@@ -39,8 +39,8 @@ type BundlePart struct {
 	Open func() (io.ReadCloser, error)
 }
 
-// Verifier opens a bundle and verifies its signatures.
-type Verifier func(r io.ReaderAt, size int64) (*Bundle, error)
+// BundleVerifier opens a bundle and verifies its signatures.
+type BundleVerifier func(r io.ReaderAt, size int64) (*Bundle, error)
 
 // Publish stores a bundle's files on this node and commits its manifest, which starts the release in
 // ring 1. The other nodes then fetch the files. Publish is idempotent. With force, it proceeds even if
@@ -153,8 +153,8 @@ func (h *Hub) SetRing(ctx context.Context, sequence uint64, ring fsm.Ring, by, r
 	return h.proposeAdmin(ctx, fsm.SetRing{At: h.now(), Sequence: sequence, Ring: ring, By: or(by, "operator"), Reason: reason})
 }
 
-// Resume resumes a stopped release in its current ring. Earlier failures no longer count.
-func (h *Hub) Resume(ctx context.Context, sequence uint64, by string) error {
+// ResumeRelease resumes a stopped release in its current ring. Earlier failures no longer count.
+func (h *Hub) ResumeRelease(ctx context.Context, sequence uint64, by string) error {
 	var ring fsm.Ring
 	err := h.fsm.View(func(v *fsm.View) error {
 		r, ok, err := v.Release(sequence)
@@ -173,15 +173,15 @@ func (h *Hub) Resume(ctx context.Context, sequence uint64, by string) error {
 // downloadSpread is the period at the start of the night over which stations' release downloads are spread.
 const downloadSpread = 5 * time.Hour
 
-// Offer implements link.Releases. It returns the newest release that the station may install.
-func (h *Hub) Offer(_ context.Context, p link.Peer, a link.UpdateQuery) (offer *link.Offer, err error) {
+// OfferRelease implements link.Releases. It returns the newest release that the station may install.
+func (h *Hub) OfferRelease(_ context.Context, p link.Peer, a link.UpdateQuery) (offer *link.Offer, err error) {
 	h.noteVersion(p.Station, a.App)
 	err = h.fsm.View(func(v *fsm.View) error {
 		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
-		return v.Offers(p.Station, a.Sequence, func(r fsm.ReleaseRow) (bool, error) {
-			list, err := v.Parts(r.Sequence)
+		return v.OfferedReleases(p.Station, a.Sequence, func(r fsm.ReleaseRow) (bool, error) {
+			list, err := v.ReleaseParts(r.Sequence)
 			if err != nil {
 				return false, err
 			}
@@ -246,7 +246,7 @@ func (h *Hub) stationError(err error) error {
 }
 
 // OpenReleasePart implements link.Releases. It opens a file of a release that is offered to the station.
-func (h *Hub) Part(_ context.Context, p link.Peer, x link.Hash) (io.ReadSeekCloser, error) {
+func (h *Hub) OpenReleasePart(_ context.Context, p link.Peer, x link.Hash) (io.ReadSeekCloser, error) {
 	may := false
 	err := h.fsm.View(func(v *fsm.View) error {
 		if _, err := activeStation(v, p); err != nil {
@@ -280,7 +280,7 @@ func partOffered(v *fsm.View, s journal.Station, x link.Hash) (may bool, err err
 		if may || !r.Open(s) {
 			return nil
 		}
-		list, err := v.Parts(r.Sequence)
+		list, err := v.ReleaseParts(r.Sequence)
 		may = slices.ContainsFunc(list, func(p fsm.ReleasePart) bool { return p.Hash == x })
 		return err
 	})
@@ -289,7 +289,7 @@ func partOffered(v *fsm.View, s journal.Station, x link.Hash) (may bool, err err
 
 // SubmitReport implements link.Releases. It commits a station's report unless it repeats the
 // previous one.
-func (h *Hub) SubmitReport(ctx context.Context, p link.Peer, r link.Report) error {
+func (h *Hub) SubmitReport(ctx context.Context, p link.Peer, r link.UpdateReport) error {
 	stage, ok := fsm.ParseStage(r.Stage)
 	if !ok {
 		return fmt.Errorf("%w: outcome %.20q", link.ErrProtocol, r.Stage)
@@ -308,7 +308,7 @@ func (h *Hub) SubmitReport(ctx context.Context, p link.Peer, r link.Report) erro
 			return err
 		}
 		c.Epoch = st.Epoch
-		u, ok, err := v.Update(p.Station)
+		u, ok, err := v.LatestUpdateReport(p.Station)
 		known = ok && c.Repeats(u)
 		return err
 	})

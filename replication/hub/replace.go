@@ -36,7 +36,7 @@ func (r replacement) has(install [16]byte) bool {
 // is never accepted again. The caller must make sure that the old PC is off.
 //
 // A hub without the document store cannot remember the old installation, and only its leader can unbind.
-func (h *Hub) Unbind(ctx context.Context, station journal.Station, epoch journal.Epoch) error {
+func (h *Hub) UnbindInstall(ctx context.Context, station journal.Station, epoch journal.Epoch) error {
 	release := fsm.UnbindInstall{At: h.now(), Station: station, Epoch: epoch}
 	if !h.HasDocuments() {
 		return h.proposeAdmin(ctx, release)
@@ -64,7 +64,7 @@ func (h *Hub) Unbind(ctx context.Context, station journal.Station, epoch journal
 
 // ReadmitInstalls clears the list of a station's replaced installations. It undoes an UnbindInstall
 // made by mistake, and does not affect the station's current installation.
-func (h *Hub) Readmit(ctx context.Context, station journal.Station) error {
+func (h *Hub) ReadmitInstalls(ctx context.Context, station journal.Station) error {
 	return docstore.Write(ctx, h, replacements.Set(strconv.FormatUint(uint64(station), 10), replacement{}))
 }
 

@@ -52,7 +52,7 @@ func (h *Hub) advance(ctx context.Context) error {
 		if err != nil || newest.Sequence == 0 || newest.Ring >= fsm.RingAll {
 			return err
 		}
-		health, err := v.Health(newest, now.Add(-h.o.ActiveWithin).Unix(), now.Add(-h.o.SoakTime).Unix())
+		health, err := v.RolloutHealth(newest, now.Add(-h.o.ActiveWithin).Unix(), now.Add(-h.o.SoakTime).Unix())
 		if err == nil && health.Members > 0 && health.Confirmed == health.Members {
 			next = newest
 		}
@@ -67,22 +67,22 @@ func (h *Hub) advance(ctx context.Context) error {
 
 // ReleaseStatus is the rollout status of a release according to this node.
 type ReleaseStatus struct {
-	Sequence  uint64       `json:"sequence"`
-	Version   string       `json:"version"`
-	MinFrom   uint64       `json:"min_from,omitempty"`
-	Published time.Time    `json:"published"`
-	By        string       `json:"by,omitempty"`
-	Ring      fsm.Ring     `json:"ring"`
-	Since     time.Time    `json:"since"`
-	Stopped   bool         `json:"stopped"`
-	Why       string       `json:"why,omitempty"`
-	Stop      fsm.Stop     `json:"-"`
-	Rings     [3]fsm.Tally `json:"rings"`
-	Parts     int          `json:"parts"`
-	Held      int          `json:"held"`              // parts present on this node
-	Trouble   string       `json:"trouble,omitempty"` // the error that keeps parts from being fetched
-	Bytes     int64        `json:"bytes"`             // of all parts
-	Retired   bool         `json:"retired"`           // superseded everywhere; its parts are deleted
+	Sequence  uint64           `json:"sequence"`
+	Version   string           `json:"version"`
+	MinFrom   uint64           `json:"min_from,omitempty"`
+	Published time.Time        `json:"published"`
+	By        string           `json:"by,omitempty"`
+	Ring      fsm.Ring         `json:"ring"`
+	Since     time.Time        `json:"since"`
+	Stopped   bool             `json:"stopped"`
+	Why       string           `json:"why,omitempty"`
+	Stop      fsm.ReleaseStop  `json:"-"`
+	Rings     [3]fsm.RingTally `json:"rings"`
+	Parts     int              `json:"parts"`
+	Held      int              `json:"held"`              // parts present on this node
+	Trouble   string           `json:"trouble,omitempty"` // the error that keeps parts from being fetched
+	Bytes     int64            `json:"bytes"`             // of all parts
+	Retired   bool             `json:"retired"`           // superseded everywhere; its parts are deleted
 }
 
 // Releases returns all releases, newest first.
@@ -108,12 +108,12 @@ func (h *Hub) releaseStatus(v *fsm.View, r fsm.ReleaseRow, want map[hash]int64) 
 	if r.Stopped {
 		s.Why = r.Stop.String()
 	}
-	tally, err := v.Tally(r)
+	tally, err := v.RingTallies(r)
 	if err != nil {
 		return s, err
 	}
 	copy(s.Rings[:], tally[fsm.RingOne:])
-	list, err := v.Parts(r.Sequence)
+	list, err := v.ReleaseParts(r.Sequence)
 	for _, p := range list {
 		s.Parts++
 		s.Bytes += p.Size

@@ -98,7 +98,7 @@ func (h *Hub) handleRPC(c net.Conn) error {
 }
 
 func (h *Hub) nodeInfoFor(id string) nodeInfo {
-	n := nodeInfo{ID: h.o.Node.ID, Heard: h.seen.knows(id), Begun: h.hasHistory(), Waits: h.WaitReason(), Applied: h.fsm.Applied().Index, Level: h.Allowed(),
+	n := nodeInfo{ID: h.o.Node.ID, Heard: h.seen.knows(id), Begun: h.hasHistory(), Waits: h.WaitReason(), Applied: h.fsm.Applied().Index, Level: h.AllowedLevel(),
 		Newest: register.MaxLevel(), Trial: h.onTrial(), Lineage: h.stream.getLineage(), Members: h.members.all(), Voters: []string{}, Clock: h.clockSample()}
 	if about := h.members.about.Load(); about != nil {
 		n.About = *about
@@ -212,7 +212,7 @@ func (h *Hub) queryNodes(ctx context.Context, of []Peer) (answers map[string]nod
 
 func idOf(c net.Conn) (string, error) {
 	if in, ok := c.(*inbound); ok {
-		return identity.NodeOf(in.ConnectionState())
+		return identity.PeerNodeID(in.ConnectionState())
 	}
 	return "", errors.New("connection has no certificate")
 }

@@ -88,7 +88,7 @@ func seedSnapshot(o SeedOptions, from io.Reader) (r fsm.RewriteResult, err error
 	if err != nil {
 		return r, err
 	}
-	if r, err = fsm.Rewrite(from, sink, o.Lineage, changes); err != nil {
+	if r, err = fsm.RewriteSnapshot(from, sink, o.Lineage, changes); err != nil {
 		return r, errors.Join(err, sink.Cancel())
 	}
 	return r, sink.Close()

@@ -93,7 +93,7 @@ func (h *Hub) Stations() ([]StationStatus, error) {
 				return err
 			}
 			l := h.stationStatus(s, u.Name)
-			up, ok, err := v.Update(s.Station)
+			up, ok, err := v.LatestUpdateReport(s.Station)
 			if ok {
 				l.Version = or(l.Version, up.Version)
 				l.Update = &UpdateStatus{Sequence: up.Sequence, Outcome: up.Stage.String(), Running: up.Running, Reason: up.Reason, At: time.Unix(up.At, 0).UTC()}
@@ -159,7 +159,7 @@ func (h *Hub) Status() Status {
 	s.LogFirst, _ = h.logs.FirstIndex() // 0 if the log is closed, which Error reports
 	s.LogLast, _ = h.logs.LastIndex()
 	err := h.fsm.View(func(v *fsm.View) (err error) {
-		if s.Fold, err = v.Fold(); err != nil {
+		if s.Fold, err = v.FoldVersion(); err != nil {
 			return err
 		}
 		return v.Stations(func(fsm.StationRow) error { s.Stations++; return nil })

@@ -102,7 +102,7 @@ func (s *stream) admit(c *inbound) {
 		_ = c.Close() // timed out, or not a node of this hub
 		return
 	}
-	id, err := identity.NodeOf(c.ConnectionState())
+	id, err := identity.PeerNodeID(c.ConnectionState())
 	_, member := s.members.peer(id)
 	switch {
 	case err != nil || !s.open.Load():
@@ -225,7 +225,7 @@ func (s *stream) handshake(ctx context.Context, c *tls.Conn, p Peer, purpose []b
 	if err := c.HandshakeContext(ctx); err != nil {
 		return err
 	}
-	id, err := identity.NodeOf(c.ConnectionState())
+	id, err := identity.PeerNodeID(c.ConnectionState())
 	if err != nil {
 		return err
 	}

@@ -31,7 +31,7 @@ func TestSlowFollowersThrottleLeader(t *testing.T) {
 	}})
 	defer only.Store(nil)
 	s := w.Stations[0]
-	if err := s.Grow(100); err != nil {
+	if err := s.AppendSynthetic(100); err != nil {
 		t.Fatal(err)
 	}
 	var acked journal.Seq

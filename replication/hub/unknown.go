@@ -39,7 +39,7 @@ type UnknownStation struct {
 type unknownStations struct {
 	mu    sync.Mutex
 	list  []UnknownStation // least recently heard first
-	first journal.Station  // see Hub.FirstNumber; 0 until drawn
+	first journal.Station  // see Hub.FirstStationNumber; 0 until drawn
 }
 
 // noteUnknown records a contact from an unregistered station. key is nil for a courier file.
@@ -86,7 +86,7 @@ func (h *Hub) UnknownStations() (list []UnknownStation, err error) {
 
 // IsNumberClaimed reports whether an unregistered station has contacted this node under the given
 // station number. Such a number is not given to a new station.
-func (h *Hub) Claimed(station journal.Station) bool {
+func (h *Hub) IsNumberClaimed(station journal.Station) bool {
 	h.unknown.mu.Lock()
 	defer h.unknown.mu.Unlock()
 	return slices.ContainsFunc(h.unknown.list, func(x UnknownStation) bool { return x.Station == station })
@@ -96,7 +96,7 @@ func (h *Hub) Claimed(station journal.Station) bool {
 func (h *Hub) Restored() bool { return h.stream.getLineage() != Lineage{} }
 
 // FirstStationNumber returns the number at which the search for a free station number starts.
-func (h *Hub) FirstNumber() journal.Station {
+func (h *Hub) FirstStationNumber() journal.Station {
 	if !h.Restored() {
 		return 1
 	}

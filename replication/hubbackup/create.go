@@ -138,7 +138,7 @@ func (o CreateOptions) manifest(ctx context.Context, h Header, v *fsm.View) (m M
 	if at.Index == 0 {
 		return m, hint.New("this node has no state yet", "is the hub running, and does this node reach the others?")
 	}
-	fold, err1 := v.Fold()
+	fold, err1 := v.FoldVersion()
 	incarnation, err2 := v.Incarnation()
 	state, err3 := v.HashWithCheck(ctx.Err)
 	m = Manifest{Version: version, Made: h.Made.Format(time.RFC3339), Node: o.Node, Pin: h.Pin.String(), Peers: o.Peers, Program: o.Program,

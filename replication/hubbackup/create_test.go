@@ -174,15 +174,15 @@ func TestPowerCutKeepsEarlierBackups(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{Seed: 1})
 	o.FS = disk
 	take(t, o)
-	before := disk.Calls()
+	before := disk.ModifyingCalls()
 	take(t, o)
-	calls := disk.Calls() - before
+	calls := disk.ModifyingCalls() - before
 	cuts := 0
 	for at := 1; at <= calls; at++ {
 		disk := crashfs.New(crashfs.Options{Seed: uint64(at)})
 		o.FS = disk
 		take(t, o)
-		disk.CutAt(at)
+		disk.CutPowerAt(at)
 		if _, err := hubbackup.Create(t.Context(), o); err == nil {
 			t.Fatalf("cut %d of %d did not happen", at, calls)
 		}

@@ -51,7 +51,7 @@ func state(t testing.TB, records int) (*fsm.FSM, *replicationtest.Station) {
 	}
 	t.Cleanup(func() { _ = f.Close() })
 	s := replicationtest.NewStation(1, 7)
-	if err := s.Grow(records); err != nil {
+	if err := s.AppendSynthetic(records); err != nil {
 		t.Fatal(err)
 	}
 	commands := []fsm.Command{fsm.InitCluster{At: 1, Incarnation: [8]byte{1, 2, 3}},

@@ -174,7 +174,7 @@ func (k Keys) id() [8]byte {
 // chunks returns the cipher for the backup with this header.
 func (k Keys) chunks(head []byte, salt [32]byte) (*aesgcm.ChunkCipher, error) {
 	sum := sha256.Sum256(head)
-	aead, err := aesgcm.Derive(k.data[:], salt[:], "tramxa hub copy v1"+string(sum[:]))
+	aead, err := aesgcm.NewDerived(k.data[:], salt[:], "tramxa hub copy v1"+string(sum[:]))
 	return &aesgcm.ChunkCipher{AEAD: aead, CounterOffset: 3}, err
 }
 

@@ -104,7 +104,7 @@ func makeState(t *testing.T, dir string, stations, records int) {
 	do(fsm.InitCluster{At: 1, Incarnation: [8]byte{1, 2, 3}})
 	for n := range stations {
 		s := replicationtest.NewStation(journal.Station(n+1), 7)
-		if err := s.Grow(records); err != nil {
+		if err := s.AppendSynthetic(records); err != nil {
 			t.Fatal(err)
 		}
 		do(fsm.RegisterStation{At: 5, Name: "Trạm mẫu", Secret: s.Secret, Genesis: s.Genesis.Marshal()})

@@ -21,7 +21,7 @@ import (
 // records and the same registers as the stations.
 func TestStationsResendToRestoredHub(t *testing.T) {
 	w := replicationtest.New(t, replicationtest.Options{Stations: 3, Seed: 5, Links: true})
-	stop := w.LinkLoad()
+	stop := w.StartLinkLoad()
 	acknowledged := func(n journal.Seq) (acked journal.Seq) {
 		t.Helper()
 		for _, acked = w.Oracle.Acknowledged(); acked < n; _, acked = w.Oracle.Acknowledged() {
@@ -124,7 +124,7 @@ func TestNodeOfAnotherLineageIsRejected(t *testing.T) {
 
 func stayOut(t *testing.T, wrong func(old *hubbackup.Backup, dir string, peers []hub.Peer) error) {
 	w := replicationtest.New(t, replicationtest.Options{Stations: 1, Seed: 6})
-	stop := w.Load()
+	stop := w.StartLoad()
 	w.WaitProgress(replicationtest.Timeout)
 	k := keysOf(t, w)
 	o := hubbackup.CreateOptions{Hub: leading(w), Keys: k, Dest: t.TempDir(), WorkDir: t.TempDir(), Node: "node-1", Program: "test", Reserve: 1}

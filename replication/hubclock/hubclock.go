@@ -33,7 +33,7 @@ type file struct {
 }
 
 // A Clock provides the time of one hub node. It is safe for concurrent use.
-type Keeper struct {
+type Clock struct {
 	clock  *clock.Clock
 	name   string
 	uptime func() time.Duration
@@ -47,8 +47,8 @@ type Keeper struct {
 }
 
 // Open returns the Clock of the node in dir. Tests set o.Now and o.Uptime.
-func Open(dir string, o clock.Options) *Keeper {
-	k := &Keeper{name: filepath.Join(dir, File)}
+func Open(dir string, o clock.Options) *Clock {
+	k := &Clock{name: filepath.Join(dir, File)}
 	var f file
 	if b, err := vfs.ReadFile(vfs.OS, k.name, 4096); err == nil && crcjson.Decode(b, &f) == nil && f.Version == fileVersion {
 		o.State = f.State
@@ -63,7 +63,7 @@ func Open(dir string, o clock.Options) *Keeper {
 }
 
 // Save writes the last good time and the rest of the clock's state to the node's directory.
-func (k *Keeper) Save() error {
+func (k *Clock) Save() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	b, err := crcjson.Encode(file{fileVersion, k.clock.State()})
@@ -75,10 +75,10 @@ func (k *Keeper) Save() error {
 
 // Now returns the node's time. While the system clock is distrusted, that is the last good time
 // plus the uptime since.
-func (k *Keeper) Now() time.Time { return k.clock.Floor().Local() }
+func (k *Clock) Now() time.Time { return k.clock.Floor().Local() }
 
 // read returns the clock's status. If the system clock has jumped, it discards earlier confirmations.
-func (k *Keeper) read() clock.Status {
+func (k *Clock) read() clock.Status {
 	s := k.clock.Status()
 	if boot := s.Wall.Round(0).Add(-k.uptime()); boot.Sub(k.boot).Abs() > time.Minute {
 		k.boot = boot
@@ -87,14 +87,14 @@ func (k *Keeper) read() clock.Status {
 	return s
 }
 
-func (k *Keeper) reset() {
+func (k *Clock) reset() {
 	k.since, k.confirmed = k.uptime(), false
 	k.agreed, k.dissent = map[journal.Station]bool{}, map[journal.Station]time.Duration{}
 }
 
 // votes returns how many stations and operators have confirmed the node's time, and the size and skew
 // of the largest group of stations that agree on another time.
-func (k *Keeper) votes() (pro, contra int, skew time.Duration) {
+func (k *Clock) votes() (pro, contra int, skew time.Duration) {
 	if pro = len(k.agreed); k.confirmed {
 		pro++
 	}
@@ -115,7 +115,7 @@ func (k *Keeper) votes() (pro, contra int, skew time.Duration) {
 // TimeForStation notes whether a station's clock agrees with the node's, and returns the time to send
 // in the welcome. If usable is false, the station must ignore t. Older stations cannot, so t is then
 // the time that harms them least.
-func (k *Keeper) TimeFor(hello link.Hello) (t time.Time, usable bool) {
+func (k *Clock) TimeForStation(hello link.Hello) (t time.Time, usable bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	s, theirs := k.read(), time.Unix(hello.Clock, 0)
@@ -124,7 +124,7 @@ func (k *Keeper) TimeFor(hello link.Hello) (t time.Time, usable bool) {
 	if s.Doubt != "" {
 		ours = s.Wall
 	}
-	agrees, skew := live && clock.Agree(theirs, ours), theirs.Sub(ours)
+	agrees, skew := live && clock.WithinTolerance(theirs, ours), theirs.Sub(ours)
 	healthy := live && hello.ClockTrusted
 	delete(k.dissent, hello.Station)
 	if agrees {
@@ -157,7 +157,7 @@ type Sample struct {
 }
 
 // Sample returns this node's time and whether it is trusted, for the other nodes.
-func (k *Keeper) Sample() Sample {
+func (k *Clock) Sample() Sample {
 	s := k.clock.Status()
 	return Sample{s.Floor.Unix(), s.Doubt == ""}
 }
@@ -165,22 +165,22 @@ func (k *Keeper) Sample() Sample {
 // SyncWithPeers adopts the time of the other nodes if a majority of all members agrees on it. A node
 // that distrusts its clock also adopts a single node's time if that is near its system clock or last
 // good time.
-func (k *Keeper) Compare(others []Sample, members int) {
+func (k *Clock) SyncWithPeers(others []Sample, members int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	s := k.read()
 	for _, a := range others {
 		t, n := time.Unix(a.Unix, 0), 0
-		if !a.Trusted || s.Doubt == "" && clock.Agree(t, s.Floor) {
+		if !a.Trusted || s.Doubt == "" && clock.WithinTolerance(t, s.Floor) {
 			continue
 		}
 		for _, b := range others {
-			if b.Trusted && clock.Agree(t, time.Unix(b.Unix, 0)) {
+			if b.Trusted && clock.WithinTolerance(t, time.Unix(b.Unix, 0)) {
 				n++
 			}
 		}
 		gap := t.Sub(s.Floor)
-		supported := s.Doubt != "" && (clock.Agree(t, s.Wall) || gap > -clock.Tolerance && gap < maxGap)
+		supported := s.Doubt != "" && (clock.WithinTolerance(t, s.Wall) || gap > -clock.Tolerance && gap < maxGap)
 		if (2*n > members || supported) && k.clock.Confirm(t) == nil {
 			k.reset()
 			return
@@ -189,7 +189,7 @@ func (k *Keeper) Compare(others []Sample, members int) {
 }
 
 // Confirm sets the node's time to t, which the operator has stated, and saves it.
-func (k *Keeper) Confirm(t time.Time) error {
+func (k *Clock) Confirm(t time.Time) error {
 	k.mu.Lock()
 	err := k.clock.Confirm(t)
 	if k.read(); err == nil {
@@ -204,7 +204,7 @@ func (k *Keeper) Confirm(t time.Time) error {
 }
 
 // SafeToExpire reports whether the node's time is certain enough to delete expired data.
-func (k *Keeper) Settled() bool {
+func (k *Clock) SafeToExpire() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	s := k.read()
@@ -214,7 +214,7 @@ func (k *Keeper) Settled() bool {
 
 // Status returns the state of the node's clock and, if it has a problem, instructions for the
 // operator in Vietnamese and English.
-func (k *Keeper) Status() (s clock.Status, problem string) {
+func (k *Clock) Status() (s clock.Status, problem string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	s = k.read()
@@ -229,7 +229,7 @@ func (k *Keeper) Status() (s clock.Status, problem string) {
 	case contra > pro:
 		vi = fmt.Sprintf("nhưng %d trạm cho là %s", contra, format(s.Time.Add(skew)))
 		en = fmt.Sprintf("but the clocks of %d station(s) show %s", contra, format(s.Time.Add(skew)))
-	case !clock.Agree(s.Wall, s.Time):
+	case !clock.WithinTolerance(s.Wall, s.Time):
 		vi = fmt.Sprintf("bị sai; máy chủ dùng %s", format(s.Time))
 		en = fmt.Sprintf("which is wrong; the node uses %s", format(s.Time))
 	default:

@@ -14,7 +14,7 @@ const day = 24 * time.Hour
 
 // node is a hub node whose system clock is wrong by skew. The true time is now.
 type node struct {
-	*hubclock.Keeper
+	*hubclock.Clock
 	t    *testing.T
 	dir  string
 	now  time.Time
@@ -28,28 +28,28 @@ func newNode(t *testing.T, skew time.Duration) *node {
 }
 
 func (n *node) restart(down, skew time.Duration) {
-	if n.Keeper != nil {
+	if n.Clock != nil {
 		if err := n.Save(); err != nil {
 			n.t.Fatal(err)
 		}
 	}
 	n.now, n.skew = n.now.Add(down), skew
 	boot := n.now
-	n.Keeper = hubclock.Open(n.dir, clock.Options{Now: func() time.Time { return n.now.Add(n.skew) },
+	n.Clock = hubclock.Open(n.dir, clock.Options{Now: func() time.Time { return n.now.Add(n.skew) },
 		Uptime: func() time.Duration { return n.now.Sub(boot) }})
 }
 
 // hello returns the error of the time sent to a station whose own clock is wrong by skew.
 func (n *node) hello(s journal.Station, skew time.Duration) (time.Duration, bool) {
-	t, usable := n.TimeFor(link.Hello{Station: s, Clock: n.now.Add(skew).Unix(), ClockTrusted: true, Heads: []link.Head{{}}})
+	t, usable := n.TimeForStation(link.Hello{Station: s, Clock: n.now.Add(skew).Unix(), ClockTrusted: true, Heads: []link.Head{{}}})
 	return t.Sub(n.now), usable
 }
 
 func (n *node) want(wrongBy time.Duration, settled, problem bool) {
 	n.t.Helper()
 	_, text := n.Status()
-	if got := n.Now().Sub(n.now); got != wrongBy || n.Settled() != settled || (text != "") != problem {
-		n.t.Errorf("wrong by %v, settled %v, problem %q; want %v, %v, %v", got, n.Settled(), text, wrongBy, settled, problem)
+	if got := n.Now().Sub(n.now); got != wrongBy || n.SafeToExpire() != settled || (text != "") != problem {
+		n.t.Errorf("wrong by %v, settled %v, problem %q; want %v, %v, %v", got, n.SafeToExpire(), text, wrongBy, settled, problem)
 	}
 }
 
@@ -107,9 +107,9 @@ func TestTheOperatorConfirmsAfterALongStop(t *testing.T) {
 
 func TestOneWrongNodeFollowsTheOthers(t *testing.T) {
 	good, bad := newNode(t, 0), newNode(t, 3*day)
-	good.Compare([]hubclock.Sample{good.Sample(), bad.Sample()}, 3)
+	good.SyncWithPeers([]hubclock.Sample{good.Sample(), bad.Sample()}, 3)
 	good.want(0, false, false)
-	bad.Compare([]hubclock.Sample{good.Sample(), good.Sample()}, 3)
+	bad.SyncWithPeers([]hubclock.Sample{good.Sample(), good.Sample()}, 3)
 	bad.hello(1, 0)
 	bad.want(0, true, true)
 	bad.skew = 0

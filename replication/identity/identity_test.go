@@ -95,7 +95,7 @@ func TestMutualAuthenticationOnResume(t *testing.T) {
 		if cs.DidResume != want || cs.Version != tls.VersionTLS13 || cs.CurveID != tls.X25519 {
 			t.Fatalf("connection %d: resumed %v, version %x, curve %v", i, cs.DidResume, cs.Version, cs.CurveID)
 		}
-		if id, err := NodeOf(cs); err != nil || id != "a" {
+		if id, err := PeerNodeID(cs); err != nil || id != "a" {
 			t.Fatalf("node %q, %v", id, err)
 		}
 	}
@@ -128,7 +128,7 @@ func TestUnknownPeersAreRejected(t *testing.T) {
 		t.Fatalf("the key under another number: %v", err)
 	}
 	// A station posing as a hub: its leaf is not signed by the authority.
-	leaf, err := StationLeaf(7, seedKey(7))
+	leaf, err := StationCertificate(7, seedKey(7))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -239,7 +239,7 @@ func TestEveryNodeHasTheSamePageKey(t *testing.T) {
 }
 
 func TestLeavesStaySmall(t *testing.T) {
-	leaf, err := StationLeaf(4_000_000_000, seedKey(7))
+	leaf, err := StationCertificate(4_000_000_000, seedKey(7))
 	if err != nil {
 		t.Fatal(err)
 	}

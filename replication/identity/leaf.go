@@ -24,10 +24,10 @@ const certLifetime = 20 * 365 * 24 * time.Hour
 // nodePrefix starts the common name in a hub node's certificate. A station's common name is its number.
 const nodePrefix = "hub/"
 
-// StationLeaf returns a station's self-signed client certificate; the hub checks the key
+// StationCertificate returns a station's self-signed client certificate; the hub checks the key
 // against its state. The dates are fixed and not checked, because a station's clock may be
 // wrong.
-func StationLeaf(station journal.Station, key ed25519.PrivateKey) (tls.Certificate, error) {
+func StationCertificate(station journal.Station, key ed25519.PrivateKey) (tls.Certificate, error) {
 	if station == 0 {
 		return tls.Certificate{}, fmt.Errorf("%w: station numbers start at 1", ErrFormat)
 	}

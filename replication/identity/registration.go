@@ -71,13 +71,13 @@ func (r Registration) Check() error {
 	return nil
 }
 
-// Base returns the initial chain hash of a lane of the epoch.
-func (r Registration) Base(lane journal.Lane) (journal.Hash, error) {
+// InitialHash returns the initial chain hash of a lane of the epoch.
+func (r Registration) InitialHash(lane journal.Lane) (journal.Hash, error) {
 	g, err := journal.ParseGenesis(r.Genesis)
 	if err != nil {
 		return journal.Hash{}, err
 	}
-	return journal.Base(g, lane), nil
+	return journal.InitialChainHash(g, lane), nil
 }
 
 // Marshal encodes the registration as one line of JSON.

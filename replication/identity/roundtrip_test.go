@@ -116,7 +116,7 @@ func TestStationLeafRoundTrip(t *testing.T) {
 	}{
 		{1, seedKey(7), true}, {1<<32 - 1, seedKey(8), true}, {0, seedKey(7), false}, {7, nil, false}, {7, seedKey(7)[:40], false}, {7, broken, false},
 	} {
-		leaf, err := StationLeaf(c.station, c.key)
+		leaf, err := StationCertificate(c.station, c.key)
 		if (err == nil) != c.ok {
 			t.Errorf("station %d: %v", c.station, err)
 		}

@@ -7,11 +7,11 @@ import (
 	"sync"
 )
 
-// Sessions is a TLS session cache that can be saved across restarts. Resumption saves about 800
+// SessionCache is a TLS session cache that can be saved across restarts. Resumption saves about 800
 // bytes per connection. A saved session lets its holder connect once as the station, so it must
 // be stored encrypted. A lost, used or expired session only costs a full handshake. The zero
 // value is ready to use and safe for concurrent use.
-type Sessions struct {
+type SessionCache struct {
 	mu   sync.Mutex
 	byID map[string]*tls.ClientSessionState
 	last []string // nodes, the newest last
@@ -20,14 +20,14 @@ type Sessions struct {
 // maxSessions limits the cached TLS sessions, one per node. No hub has that many nodes.
 const maxSessions = 9
 
-func (s *Sessions) Get(node string) (*tls.ClientSessionState, bool) {
+func (s *SessionCache) Get(node string) (*tls.ClientSessionState, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	cs := s.byID[node]
 	return cs, cs != nil
 }
 
-func (s *Sessions) Put(node string, cs *tls.ClientSessionState) {
+func (s *SessionCache) Put(node string, cs *tls.ClientSessionState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.drop(node)
@@ -44,7 +44,7 @@ func (s *Sessions) Put(node string, cs *tls.ClientSessionState) {
 }
 
 // drop removes a node's session. The caller holds s.mu.
-func (s *Sessions) drop(node string) {
+func (s *SessionCache) drop(node string) {
 	delete(s.byID, node)
 	for i, n := range s.last {
 		if n == node {
@@ -61,7 +61,7 @@ type savedSession struct {
 }
 
 // Marshal encodes the sessions for Load. The result contains secrets.
-func (s *Sessions) Marshal() ([]byte, error) {
+func (s *SessionCache) Marshal() ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	list := []savedSession{}
@@ -80,7 +80,7 @@ func (s *Sessions) Marshal() ([]byte, error) {
 }
 
 // Load adds the sessions encoded by Marshal. After ErrFormat, the cache is unchanged.
-func (s *Sessions) Load(b []byte) error {
+func (s *SessionCache) Load(b []byte) error {
 	var list []savedSession
 	if err := json.Unmarshal(b, &list); err != nil || len(list) > maxSessions {
 		return fmt.Errorf("%w: sessions", ErrFormat)
@@ -101,4 +101,4 @@ func (s *Sessions) Load(b []byte) error {
 	return nil
 }
 
-var _ tls.ClientSessionCache = (*Sessions)(nil)
+var _ tls.ClientSessionCache = (*SessionCache)(nil)

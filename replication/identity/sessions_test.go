@@ -14,9 +14,9 @@ import (
 func TestSessionsSurviveRestart(t *testing.T) {
 	_, node := newNode(t)
 	server := ServerTLS(node, func(journal.Station, ed25519.PublicKey) bool { return true })
-	program := func(kept []byte, want bool) *Sessions {
+	program := func(kept []byte, want bool) *SessionCache {
 		t.Helper()
-		s := new(Sessions)
+		s := new(SessionCache)
 		if kept != nil {
 			if err := s.Load(kept); err != nil {
 				t.Fatal(err)
@@ -41,11 +41,11 @@ func TestSessionsSurviveRestart(t *testing.T) {
 	program(kept, false)
 
 	for _, bad := range []string{"", "{}", `[{"node":"a"}]`, string(kept[:len(kept)-2]), `[{"node":"a","ticket":"AAAA","state":"AAAA"}]`} {
-		if s := new(Sessions); !errors.Is(s.Load([]byte(bad)), ErrFormat) || len(s.last) != 0 {
+		if s := new(SessionCache); !errors.Is(s.Load([]byte(bad)), ErrFormat) || len(s.last) != 0 {
 			t.Errorf("%.40q was taken in", bad)
 		}
 	}
-	s := new(Sessions)
+	s := new(SessionCache)
 	for i := range 2 * maxSessions {
 		s.Put(string(rune('a'+i)), new(tls.ClientSessionState))
 		s.Put("a", nil)

@@ -15,13 +15,13 @@ var (
 	ErrUnknownStation = errors.New("station is not known to this hub by this key")
 )
 
-// Known reports whether key is a registered key of station. It is called in every handshake,
+// KeyChecker reports whether key is a registered key of station. It is called in every handshake,
 // including resumed ones, and must not block.
-type Known func(station journal.Station, key ed25519.PublicKey) bool
+type KeyChecker func(station journal.Station, key ed25519.PublicKey) bool
 
 // ServerTLS returns a hub node's TLS configuration for links. Session state is held in this
 // process, so that tickets are small.
-func ServerTLS(node *Node, known Known) *tls.Config {
+func ServerTLS(node *Node, known KeyChecker) *tls.Config {
 	sessions := newTickets(maxTickets)
 	return &tls.Config{
 		MinVersion:    tls.VersionTLS13,
@@ -30,7 +30,7 @@ func ServerTLS(node *Node, known Known) *tls.Config {
 		WrapSession:   sessions.wrap,
 		UnwrapSession: sessions.unwrap,
 		VerifyConnection: func(cs tls.ConnectionState) error {
-			station, key, err := Peer(cs)
+			station, key, err := PeerStation(cs)
 			if err != nil {
 				return err
 			}
@@ -42,8 +42,8 @@ func ServerTLS(node *Node, known Known) *tls.Config {
 	}
 }
 
-// Peer returns the number and key of the station at the other end of an established connection.
-func Peer(cs tls.ConnectionState) (journal.Station, ed25519.PublicKey, error) {
+// PeerStation returns the number and key of the station at the other end of an established connection.
+func PeerStation(cs tls.ConnectionState) (journal.Station, ed25519.PublicKey, error) {
 	if len(cs.PeerCertificates) != 1 {
 		return 0, nil, fmt.Errorf("%w: the peer must present exactly one certificate", ErrFormat)
 	}
@@ -59,13 +59,13 @@ type ClientOptions struct {
 	// Metered omits the post-quantum key share, which saves 2.5 kB per connection. Recorded
 	// traffic could then be decrypted by a future quantum computer.
 	Metered  bool
-	Sessions *Sessions // nil: a cache private to the returned configuration
+	Sessions *SessionCache // nil: a cache private to the returned configuration
 }
 
 // ClientTLS returns a station's TLS configuration for links. It authenticates the server by the
 // pinned CA, and neither sends nor checks a host name.
 func ClientTLS(o ClientOptions) (*tls.Config, error) {
-	leaf, err := StationLeaf(o.Station, o.Key)
+	leaf, err := StationCertificate(o.Station, o.Key)
 	if err != nil {
 		return nil, err
 	}
@@ -120,18 +120,18 @@ func (p Pin) verify(cs tls.ConnectionState, clock Clock) (string, error) {
 	return id, clock.check(leaf)
 }
 
-// NodeOf returns the ID of the node at the other end of an established connection made with
+// PeerNodeID returns the ID of the node at the other end of an established connection made with
 // PeerTLS or ClientTLS.
-func NodeOf(cs tls.ConnectionState) (string, error) {
+func PeerNodeID(cs tls.ConnectionState) (string, error) {
 	if len(cs.PeerCertificates) == 1 {
 		return nodeOf(cs.PeerCertificates[0])
 	}
 	return "", fmt.Errorf("%w: the peer must present exactly one certificate", ErrFormat)
 }
 
-// SignedPeer reports whether the CA has signed the peer's node certificate. It ignores the
+// HasSignedPeer reports whether the CA has signed the peer's node certificate. It ignores the
 // dates, because an enrolling PC has no trusted clock yet.
-func (p Pin) SignedPeer(cs tls.ConnectionState) bool {
+func (p Pin) HasSignedPeer(cs tls.ConnectionState) bool {
 	if len(cs.PeerCertificates) != 1 {
 		return false
 	}

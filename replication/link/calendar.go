@@ -27,7 +27,7 @@ const (
 )
 
 // CalendarSource is an optional interface of a Releases that also serves the province's calendar.
-type Calendars interface {
+type CalendarSource interface {
 	// Calendar returns the calendar, or nil if the province has set none.
 	Calendar(context.Context, Peer) ([]byte, error)
 }
@@ -48,8 +48,8 @@ func CalendarCapabilities(calendar []byte) []string {
 	return []string{capCalendar + CalendarVersion(calendar)}
 }
 
-// Calendar returns the version of the hub's calendar, or "" if the welcome names none.
-func (w Welcome) Calendar() string { return w.value(capCalendar) }
+// CalendarVersion returns the version of the hub's calendar, or "" if the welcome names none.
+func (w Welcome) CalendarVersion() string { return w.value(capCalendar) }
 
 // PackCalendar compresses a calendar with DEFLATE.
 func PackCalendar(calendar []byte) []byte {
@@ -66,7 +66,7 @@ func UnpackCalendar(r io.Reader) ([]byte, error) {
 }
 
 func (h *Hub) calendar(w http.ResponseWriter, r *http.Request, p Peer) error {
-	c, ok := h.o.Releases.(Calendars)
+	c, ok := h.o.Releases.(CalendarSource)
 	if !ok {
 		return ErrNoPart
 	}

@@ -25,8 +25,8 @@ const (
 	minWindow = 8 << 10
 )
 
-// Outgoing is a batch to be sent.
-type Outgoing struct {
+// OutgoingBatch is a batch to be sent.
+type OutgoingBatch struct {
 	Lane     journal.Lane
 	Last     journal.Seq
 	PostHash journal.Hash
@@ -34,23 +34,23 @@ type Outgoing struct {
 	id       [16]byte
 }
 
-// NewOutgoing prepares an encoded batch for sending.
-func NewOutgoing(b []byte) (Outgoing, error) {
-	h, err := batch.Peek(b)
+// NewOutgoingBatch prepares an encoded batch for sending.
+func NewOutgoingBatch(b []byte) (OutgoingBatch, error) {
+	h, err := batch.PeekHeader(b)
 	if err != nil {
-		return Outgoing{}, err
+		return OutgoingBatch{}, err
 	}
-	return Outgoing{Lane: h.Origin.Lane, Last: h.Last, PostHash: h.PostHash, Batch: b, id: batch.ID(b)}, nil
+	return OutgoingBatch{Lane: h.Origin.Lane, Last: h.Last, PostHash: h.PostHash, Batch: b, id: batch.ID(b)}, nil
 }
 
 // Client is the state machine for the station's end of one link. It sends one batch at a time.
 // It is not safe for concurrent use.
 type Client struct {
-	have      *Partial
+	have      *PartialBatch
 	limit     int // largest window, from the welcome
 	minWindow int
 	window    int
-	out       *Outgoing
+	out       *OutgoingBatch
 	sent      int // bytes of out that were sent or that the hub already has
 	acked     int // bytes of out that the hub acknowledged
 	marks     []mark
@@ -79,7 +79,7 @@ func NewClient(w Welcome) *Client {
 // was opened; it only affects the window size.
 type ClientEvent struct {
 	At      time.Duration
-	Offer   *Outgoing
+	Offer   *OutgoingBatch
 	Message []byte
 }
 
@@ -112,7 +112,7 @@ func (c *Client) Step(ev ClientEvent) []ClientEffect {
 
 func failed(err error) []ClientEffect { return []ClientEffect{{Err: err}} }
 
-func (c *Client) offer(o *Outgoing, at time.Duration) []ClientEffect {
+func (c *Client) offer(o *OutgoingBatch, at time.Duration) []ClientEffect {
 	if c.out != nil {
 		return failed(errors.New("link: internal error: a batch is already in flight"))
 	}
@@ -174,7 +174,7 @@ func (c *Client) handleHave(have int, at time.Duration) []ClientEffect {
 func (c *Client) handleResult(m Message) []ClientEffect {
 	v := m.Result
 	if m.ShortHash {
-		if v.Seq != c.out.Last || Prefix(v.Hash) != Prefix(c.out.PostHash) {
+		if v.Seq != c.out.Last || HashPrefixOf(v.Hash) != HashPrefixOf(c.out.PostHash) {
 			return failed(fmt.Errorf("%w: acknowledgment does not match the batch", ErrProtocol))
 		}
 		v.Hash = c.out.PostHash

@@ -93,7 +93,7 @@ func (c *Conn) Done() <-chan struct{} { return c.done }
 
 // Send sends one batch and returns the hub's result. After an error the outcome is unknown and
 // the link is closed; the caller must send the same batch again over a new link.
-func (c *Conn) Send(ctx context.Context, o Outgoing) (Result, error) {
+func (c *Conn) Send(ctx context.Context, o OutgoingBatch) (Result, error) {
 	v, err := c.send(ctx, o)
 	if err != nil {
 		c.ws.Close()
@@ -101,7 +101,7 @@ func (c *Conn) Send(ctx context.Context, o Outgoing) (Result, error) {
 	return v, err
 }
 
-func (c *Conn) send(ctx context.Context, o Outgoing) (Result, error) {
+func (c *Conn) send(ctx context.Context, o OutgoingBatch) (Result, error) {
 	asked := time.Now()
 	stalled := time.NewTimer(c.responseTimeout())
 	defer stalled.Stop()

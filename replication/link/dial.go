@@ -126,7 +126,7 @@ func (d *Dialer) Dial(ctx context.Context, addr string, h Hello) (*Conn, error) 
 	}
 	reading = reading && slices.Contains(w.Capabilities, CapFetch)
 	if herr == nil && err == nil && (w.Status == StatusWelcome || reading) {
-		if newest, ok := w.Mail(); ok && d.OnMail != nil {
+		if newest, ok := w.NewestMessage(); ok && d.OnMail != nil {
 			d.OnMail(newest)
 		}
 		if d.OnWelcome != nil && !reading {

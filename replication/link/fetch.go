@@ -21,9 +21,9 @@ var ErrNoFetch = hint.New("the hub's version does not support downloading record
 
 // Archive provides the batches that stations download. It must be safe for concurrent use.
 type Archive interface {
-	// Archived returns the station's batch that p identifies, as the hub received it, or nil if
+	// ArchivedBatch returns the station's batch that p identifies, as the hub received it, or nil if
 	// there is none.
-	Archived(ctx context.Context, s journal.Station, p BatchRef) ([]byte, error)
+	ArchivedBatch(ctx context.Context, s journal.Station, p BatchRef) ([]byte, error)
 }
 
 // BatchRef identifies the batch that contains record Seq of an epoch and lane.
@@ -200,7 +200,7 @@ func (c *Conn) Fetch(ctx context.Context, p BatchRef, got []byte) ([]byte, error
 	}
 	b, err := c.fetch(ctx, p, got)
 	if err == nil && len(b) > 0 {
-		_, err = batch.Peek(b)
+		_, err = batch.PeekHeader(b)
 	}
 	if err != nil {
 		c.ws.Close()

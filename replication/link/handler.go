@@ -59,7 +59,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	kept := h.partials.get(hello.Station, time.Now())
 	if kept.Size > 0 {
-		welcome.Have = &Partial{ID: kept.ID, Offset: uint32(len(kept.Data))}
+		welcome.Have = &PartialBatch{ID: kept.ID, Offset: uint32(len(kept.Data))}
 	}
 	ws, err := h.upgrader.Upgrade(w, r, http.Header{welcomeHeader: {header(welcome.Marshal())}})
 	if err != nil {
@@ -72,7 +72,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	session.level, session.ordered = welcome.Level(), welcome.FinalizeLevel()
 	h.sessions.attach(session, ws)
 	l := &hubLink{hub: h, hello: hello, session: session}
-	l.notified, _ = welcome.Mail()
+	l.notified, _ = welcome.NewestMessage()
 	step := NewServer(hello.Station, kept)
 	err = l.run(r.Context(), l.withFiles(r.Context(), false, func(b []byte) error {
 		return l.runEffects(r.Context(), step, step.Step(ServerEvent{Message: b}))
@@ -91,7 +91,7 @@ func (h *Hub) hello(r *http.Request) (Hello, error) {
 	if r.URL.Path != path || r.TLS == nil {
 		return Hello{}, errors.New("not a link request")
 	}
-	station, key, err := identity.Peer(*r.TLS)
+	station, key, err := identity.PeerStation(*r.TLS)
 	if err != nil {
 		return Hello{}, err
 	}
@@ -260,7 +260,7 @@ func (l *hubLink) notifyMail() {
 			return
 		case number = <-l.session.mail:
 		case <-look.C:
-			number = l.hub.o.Mailboxes.Newest(l.hello.Station)
+			number = l.hub.o.Mailboxes.NewestMessage(l.hello.Station)
 		}
 		if number <= l.notified {
 			continue

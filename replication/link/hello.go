@@ -31,7 +31,7 @@ const (
 type HashPrefix [8]byte
 
 // HashPrefixOf returns the first 8 bytes of the chain hash h.
-func Prefix(h journal.Hash) HashPrefix { return HashPrefix(h[:8]) }
+func HashPrefixOf(h journal.Hash) HashPrefix { return HashPrefix(h[:8]) }
 
 // Head identifies the last record in one lane of a station's journal.
 type Head struct {
@@ -59,15 +59,15 @@ type Hello struct {
 	PeerKey ed25519.PublicKey
 }
 
-// Mark is the hub's watermark for one lane: the last record that it has committed.
-type Mark struct {
+// Watermark is the hub's watermark for one lane: the last record that it has committed.
+type Watermark struct {
 	Lane journal.Lane
 	Seq  journal.Seq // last committed; 0 none
 	Hash journal.Hash
 }
 
-// Partial reports that the hub has the first Offset bytes of a batch.
-type Partial struct {
+// PartialBatch reports that the hub has the first Offset bytes of a batch.
+type PartialBatch struct {
 	ID     [16]byte // batch.ID
 	Offset uint32
 }
@@ -82,19 +82,19 @@ type Welcome struct {
 	Window       uint32  // limit on unacknowledged bytes
 	RetryAfter   time.Duration
 	Leader       string
-	Marks        []Mark   // ascending by lane; a lane left out is at 0
-	Have         *Partial // set by the server
+	Marks        []Watermark   // ascending by lane; a lane left out is at 0
+	Have         *PartialBatch // set by the server
 	Capabilities []string
 }
 
-// Mark returns the hub's watermark for lane.
-func (w Welcome) Mark(lane journal.Lane) Mark {
+// Watermark returns the hub's watermark for lane.
+func (w Welcome) Watermark(lane journal.Lane) Watermark {
 	for _, m := range w.Marks {
 		if m.Lane == lane {
 			return m
 		}
 	}
-	return Mark{Lane: lane}
+	return Watermark{Lane: lane}
 }
 
 const (
@@ -193,7 +193,7 @@ func ParseWelcome(b []byte) (Welcome, error) {
 	w.Leader = r.str(maxAddress)
 	lane := -1
 	for range r.uvarint(maxLanes) {
-		m := Mark{Lane: journal.Lane(r.u8()), Seq: journal.Seq(r.uvarint(1<<63 - 1))}
+		m := Watermark{Lane: journal.Lane(r.u8()), Seq: journal.Seq(r.uvarint(1<<63 - 1))}
 		copy(m.Hash[:], r.take(len(m.Hash)))
 		r.must(int(m.Lane) > lane)
 		lane = int(m.Lane)
@@ -202,7 +202,7 @@ func ParseWelcome(b []byte) (Welcome, error) {
 	switch have := r.u8(); have {
 	case 0:
 	case 1:
-		w.Have = new(Partial)
+		w.Have = new(PartialBatch)
 		copy(w.Have.ID[:], r.take(len(w.Have.ID)))
 		w.Have.Offset = uint32(r.uvarint(maxBatch))
 	default:

@@ -55,12 +55,12 @@ func (w Welcome) level(prefix string) uint8 {
 // download.
 const capNews = "news-"
 
-// NewsCapability returns the welcome capability that carries a checksum of the downloads
+// DownloadsCapability returns the welcome capability that carries a checksum of the downloads
 // available to a station.
-func NewsCapability(word uint32) string { return capNews + strconv.FormatUint(uint64(word), 36) }
+func DownloadsCapability(word uint32) string { return capNews + strconv.FormatUint(uint64(word), 36) }
 
-// News returns the checksum of the downloads available to the station, or "" if the welcome has none.
-func (w Welcome) News() string { return w.value(capNews) }
+// DownloadsChecksum returns the checksum of the downloads available to the station, or "" if the welcome has none.
+func (w Welcome) DownloadsChecksum() string { return w.value(capNews) }
 
 func (w Welcome) value(prefix string) string {
 	for _, name := range w.Capabilities {

@@ -49,9 +49,9 @@ const CapMail = "mail"
 // MailCapability returns the welcome capability that announces the newest message number.
 func MailCapability(newest uint64) string { return CapMail + "-" + strconv.FormatUint(newest, 10) }
 
-// Mail returns the number of the newest message in the station's mailbox. ok is false if the
+// NewestMessage returns the number of the newest message in the station's mailbox. ok is false if the
 // hub has no mailboxes.
-func (w Welcome) Mail() (newest uint64, ok bool) {
+func (w Welcome) NewestMessage() (newest uint64, ok bool) {
 	for _, name := range w.Capabilities {
 		if digits, is := strings.CutPrefix(name, CapMail+"-"); is {
 			if n, err := strconv.ParseUint(digits, 10, 63); err == nil {
@@ -103,14 +103,14 @@ type Mailboxes interface {
 	// mailbox, or nil if there are none. first marks the first call for a request, which also
 	// acknowledges the messages up to after.
 	ReadMessages(ctx context.Context, p Peer, after uint64, first bool) ([]MailMessage, error)
-	// Newest returns the number of the newest message in a station's mailbox according to this
+	// NewestMessage returns the number of the newest message in a station's mailbox according to this
 	// node, or 0.
-	Newest(s journal.Station) uint64
-	// Site returns the address of the phone site, or "" if there is none.
-	Site() string
-	// Watch registers tell to be called for each message to a station that this node commits.
+	NewestMessage(s journal.Station) uint64
+	// PhoneSite returns the address of the phone site, or "" if there is none.
+	PhoneSite() string
+	// WatchMail registers tell to be called for each message to a station that this node commits.
 	// Calls may be out of order.
-	Watch(tell func(s journal.Station, number uint64))
+	WatchMail(tell func(s journal.Station, number uint64))
 }
 
 // Errors returned by Mailboxes.

@@ -28,8 +28,8 @@ func sampleHello() Hello {
 func sampleWelcome() Welcome {
 	return Welcome{
 		Status: StatusWelcome, Protocol: 1, Epoch: 2, Incarnation: [8]byte{5}, HubTime: 1_772_000_001, Window: 65536,
-		RetryAfter: time.Second, Leader: "10.0.0.2:7443", Marks: []Mark{{Lane: 0, Seq: 290, Hash: journal.Hash{7}}},
-		Have: &Partial{ID: [16]byte{4}, Offset: 4096}, Capabilities: []string{"y"},
+		RetryAfter: time.Second, Leader: "10.0.0.2:7443", Marks: []Watermark{{Lane: 0, Seq: 290, Hash: journal.Hash{7}}},
+		Have: &PartialBatch{ID: [16]byte{4}, Offset: 4096}, Capabilities: []string{"y"},
 	}
 }
 

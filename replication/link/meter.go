@@ -25,11 +25,11 @@ func (m *Meter) Dial(next func(ctx context.Context, network, addr string) (net.C
 	}
 }
 
-// In returns the bytes received.
-func (m *Meter) In() int64 { return m.in.Load() }
+// BytesReceived returns the bytes received.
+func (m *Meter) BytesReceived() int64 { return m.in.Load() }
 
-// Out returns the bytes sent.
-func (m *Meter) Out() int64 { return m.out.Load() }
+// BytesSent returns the bytes sent.
+func (m *Meter) BytesSent() int64 { return m.out.Load() }
 
 type metered struct {
 	net.Conn

@@ -18,7 +18,7 @@ func MintRequestCapability(name [16]byte) string {
 
 // FirstCopyID returns the ID under which a station's original installation requests a nationally unique
 // mint in place of a local one. The hub grants such a mint, or repeats the station's own.
-func FirstCopy(install [16]byte) [16]byte {
+func FirstCopyID(install [16]byte) [16]byte {
 	sum := sha256.Sum256(append([]byte("tramxa first copy v1\x00"), install[:]...))
 	return [16]byte(sum[:16])
 }

@@ -69,7 +69,7 @@ func NewHub(o HubOptions) (*Hub, error) {
 		},
 	}
 	if o.Mailboxes != nil {
-		o.Mailboxes.Watch(h.sessions.notifyMail)
+		o.Mailboxes.WatchMail(h.sessions.notifyMail)
 	}
 	return h, nil
 }

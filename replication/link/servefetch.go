@@ -43,7 +43,7 @@ func (l *hubLink) runFetchEffects(ctx context.Context, step *FetchServer, effect
 		case e.Err != nil:
 			return e.Err
 		case e.Lookup != nil:
-			b, err := l.hub.o.Archive.Archived(ctx, l.hello.Station, *e.Lookup)
+			b, err := l.hub.o.Archive.ArchivedBatch(ctx, l.hello.Station, *e.Lookup)
 			if err != nil {
 				return err
 			}

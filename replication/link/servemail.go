@@ -20,7 +20,7 @@ func (h *Hub) serveMail(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "mail is not supported", http.StatusNotImplemented)
 		return
 	}
-	station, key, err := identity.Peer(*r.TLS)
+	station, key, err := identity.PeerStation(*r.TLS)
 	if err != nil {
 		http.Error(w, "not a station", http.StatusForbidden)
 		return
@@ -175,7 +175,7 @@ func (b Box) MarshalJSON() ([]byte, error) {
 }
 
 func (h *Hub) site(w http.ResponseWriter) {
-	site := h.o.Mailboxes.Site()
+	site := h.o.Mailboxes.PhoneSite()
 	if site == "" {
 		w.WriteHeader(http.StatusNoContent)
 		return

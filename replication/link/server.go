@@ -114,7 +114,7 @@ func (s *Server) have() ServerEffect {
 // complete submits a fully received batch if it has the announced ID and belongs to the station.
 func (s *Server) complete() []ServerEffect {
 	kept := s.buf
-	head, err := batch.Peek(kept.Data)
+	head, err := batch.PeekHeader(kept.Data)
 	switch {
 	case batch.ID(kept.Data) != kept.ID:
 		err = fmt.Errorf("%w: the batch does not have the ID that the station announced", ErrProtocol)

@@ -74,7 +74,7 @@ func (h *Hub) serveUpdates(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "updates are not supported", http.StatusNotFound)
 		return
 	}
-	station, key, err := identity.Peer(*r.TLS)
+	station, key, err := identity.PeerStation(*r.TLS)
 	if err != nil {
 		http.Error(w, "not a station", http.StatusForbidden)
 		return
@@ -144,7 +144,7 @@ func (h *Hub) offer(w http.ResponseWriter, r *http.Request, p Peer) error {
 	if err != nil {
 		return err
 	}
-	o, err := h.o.Releases.Offer(r.Context(), p, a)
+	o, err := h.o.Releases.OfferRelease(r.Context(), p, a)
 	if err != nil {
 		return err
 	}
@@ -187,7 +187,7 @@ func (h *Hub) part(w http.ResponseWriter, r *http.Request, p Peer, name string) 
 	if err != nil || hash == (Hash{}) {
 		return fmt.Errorf("%w: the hash of the requested release file is invalid", ErrProtocol)
 	}
-	file, err := h.o.Releases.Part(r.Context(), p, hash)
+	file, err := h.o.Releases.OpenReleasePart(r.Context(), p, hash)
 	if err != nil {
 		return err
 	}
@@ -230,7 +230,7 @@ func (h *Hub) report(w http.ResponseWriter, r *http.Request, p Peer) error {
 	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(requestTimeout)); err != nil {
 		return err
 	}
-	rep, err := ParseReport(r.Body)
+	rep, err := ParseUpdateReport(r.Body)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // testBatch returns an incompressible batch of about size bytes.
-func testBatch(t *testing.T, station journal.Station, size int) Outgoing {
+func testBatch(t *testing.T, station journal.Station, size int) OutgoingBatch {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(uint64(size), 1))
 	var recs []journal.Record
@@ -29,7 +29,7 @@ func testBatch(t *testing.T, station journal.Station, size int) Outgoing {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o, err := NewOutgoing(b)
+	o, err := NewOutgoingBatch(b)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ type stepPipe struct {
 	now     time.Duration
 }
 
-func (l *stepPipe) run(o Outgoing, verdict Result) (got *Result) {
+func (l *stepPipe) run(o OutgoingBatch, verdict Result) (got *Result) {
 	l.t.Helper()
 	up := l.client.Step(ClientEvent{Offer: &o})
 	for len(up) > 0 {
@@ -105,7 +105,7 @@ func (l *stepPipe) up(b []byte, verdict Result) (down [][]byte) {
 	return down
 }
 
-func accepted(o Outgoing) Result {
+func accepted(o OutgoingBatch) Result {
 	return Result{Kind: ResultAccepted, Seq: o.Last, Hash: o.PostHash}
 }
 
@@ -143,7 +143,7 @@ func TestSendResumesAtOffset(t *testing.T) {
 		}
 		w := Welcome{}
 		if first.kept.Size > 0 {
-			w.Have = &Partial{ID: first.kept.ID, Offset: uint32(len(first.kept.Data))}
+			w.Have = &PartialBatch{ID: first.kept.ID, Offset: uint32(len(first.kept.Data))}
 		}
 		second := &stepPipe{t: t, client: NewClient(w), server: NewServer(7, first.kept), cut: -1, rtt: time.Second}
 		if v := second.run(o, accepted(o)); v.Hash != o.PostHash {
@@ -161,7 +161,7 @@ func TestRetryAfterUnknownOutcomeSendsNoData(t *testing.T) {
 	if v := l.run(o, Result{Kind: ResultUnknown}); v.Kind != ResultUnknown {
 		t.Fatalf("%+v", v)
 	}
-	w := Welcome{Have: &Partial{ID: l.kept.ID, Offset: uint32(len(l.kept.Data))}}
+	w := Welcome{Have: &PartialBatch{ID: l.kept.ID, Offset: uint32(len(l.kept.Data))}}
 	again := &stepPipe{t: t, client: NewClient(w), server: NewServer(7, l.kept), cut: -1}
 	if v := again.run(o, accepted(o)); v.Kind != ResultAccepted || again.carried != 0 {
 		t.Fatalf("%+v after %d bytes", v, again.carried)

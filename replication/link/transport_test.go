@@ -53,7 +53,7 @@ func newHub(t *testing.T, wrap func(link.Intake) link.Intake) *hub {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := &hub{node: node, intake: new(linktest.Intake), releases: new(linktest.Releases), base: journal.Base(g, 0)}
+	h := &hub{node: node, intake: new(linktest.Intake), releases: new(linktest.Releases), base: journal.InitialChainHash(g, 0)}
 	if err := h.intake.Register(reg); err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func newHub(t *testing.T, wrap func(link.Intake) link.Intake) *hub {
 	if wrap != nil {
 		intake = wrap(intake)
 	}
-	end, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.intake.Known), Intake: intake, Archive: h.intake, Releases: h.releases})
+	end, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.intake.IsStationKey), Intake: intake, Archive: h.intake, Releases: h.releases})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +143,7 @@ func TestPlainHTTPRequestsAreRejected(t *testing.T) {
 }
 
 // chain makes n batches of one record each.
-func chain(t *testing.T, h *hub, n int) (all []link.Outgoing) {
+func chain(t *testing.T, h *hub, n int) (all []link.OutgoingBatch) {
 	t.Helper()
 	pre := h.base
 	for i := range n {
@@ -154,7 +154,7 @@ func chain(t *testing.T, h *hub, n int) (all []link.Outgoing) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o, err := link.NewOutgoing(b)
+		o, err := link.NewOutgoingBatch(b)
 		if err != nil {
 			t.Fatal(err)
 		}

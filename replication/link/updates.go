@@ -115,10 +115,10 @@ type OfferedPart struct {
 	From   Hash   `json:"from,omitzero"` // if set, the part is a patch against this file
 }
 
-// Report is a station's progress in installing a release. Stage is one of staged, trying,
+// UpdateReport is a station's progress in installing a release. Stage is one of staged, trying,
 // confirmed, rolled_back, refused and failed. Version and Reason are plain text of at most 64
 // and 500 bytes, without personal data.
-type Report struct {
+type UpdateReport struct {
 	Sequence uint64 `json:"sequence"`
 	Stage    string `json:"outcome"`
 	Running  uint64 `json:"running,omitempty"` // release that runs now
@@ -126,9 +126,9 @@ type Report struct {
 	Reason   string `json:"reason,omitempty"`
 }
 
-// ParseReport reads exactly one report and rejects unknown fields.
-func ParseReport(r io.Reader) (Report, error) {
-	var rep Report
+// ParseUpdateReport reads exactly one report and rejects unknown fields.
+func ParseUpdateReport(r io.Reader) (UpdateReport, error) {
+	var rep UpdateReport
 	return rep, strictJSON(r, maxReport, &rep)
 }
 
@@ -167,12 +167,12 @@ func strictJSON(r io.Reader, max int64, into any) error {
 // Releases handles stations' update requests. It must be safe for concurrent use. Its methods
 // return the errors below.
 type Releases interface {
-	// Offer returns the newest release that matches the query, or nil if there is none.
-	Offer(ctx context.Context, p Peer, a UpdateQuery) (*Offer, error)
-	// Part opens a file of a release.
-	Part(ctx context.Context, p Peer, h Hash) (io.ReadSeekCloser, error)
+	// OfferRelease returns the newest release that matches the query, or nil if there is none.
+	OfferRelease(ctx context.Context, p Peer, a UpdateQuery) (*Offer, error)
+	// OpenReleasePart opens a file of a release.
+	OpenReleasePart(ctx context.Context, p Peer, h Hash) (io.ReadSeekCloser, error)
 	// SubmitReport stores a report and returns when it is committed.
-	SubmitReport(ctx context.Context, p Peer, r Report) error
+	SubmitReport(ctx context.Context, p Peer, r UpdateReport) error
 	// Circular returns the oldest circular that is not in have, or nil if there is none.
 	Circular(ctx context.Context, p Peer, have []Hash) ([]byte, error)
 	// SignerRootsFor returns the province's root certificates as concatenated DER.

@@ -21,8 +21,8 @@ func sampleOffer() *link.Offer {
 		Parts: []link.OfferedPart{{SHA256: link.Hash{2}, Size: 30, System: "linux/amd64", From: link.Hash{3}}, {SHA256: link.Hash{1}, Size: 100, System: "linux/amd64"}}}
 }
 
-func sampleReport() link.Report {
-	return link.Report{Sequence: 9, Stage: "rolled_back", Running: 8, Version: "1.8.2", Reason: "trang không trả lời"}
+func sampleReport() link.UpdateReport {
+	return link.UpdateReport{Sequence: 9, Stage: "rolled_back", Running: 8, Version: "1.8.2", Reason: "trang không trả lời"}
 }
 
 // TestOldOffersAndReportsStillRead checks that the JSON stays compatible with older stations.
@@ -59,7 +59,7 @@ func TestOldOffersAndReportsStillRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer rep.Close()
-	if r, err := link.ParseReport(rep); err != nil || r != sampleReport() {
+	if r, err := link.ParseUpdateReport(rep); err != nil || r != sampleReport() {
 		t.Errorf("%+v, %v", r, err)
 	}
 }
@@ -176,7 +176,7 @@ func FuzzUpdateJSON(f *testing.F) {
 		if err != nil && !errors.Is(err, link.ErrProtocol) {
 			t.Fatalf("offer: %v", err)
 		}
-		if _, err := link.ParseReport(bytes.NewReader(b)); err != nil && !errors.Is(err, link.ErrProtocol) {
+		if _, err := link.ParseUpdateReport(bytes.NewReader(b)); err != nil && !errors.Is(err, link.ErrProtocol) {
 			t.Fatalf("report: %v", err)
 		}
 	})

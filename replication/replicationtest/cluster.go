@@ -287,7 +287,7 @@ func (w *Cluster) electFirst() {
 	for _, n := range w.Nodes {
 		hubs = append(hubs, n.Hub())
 	}
-	if err := hub.ElectFirst(ctx, hubs...); err != nil {
+	if err := hub.StartFirstElection(ctx, hubs...); err != nil {
 		w.T.Fatalf("first election: %v", err)
 	}
 }

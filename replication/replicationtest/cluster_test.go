@@ -14,7 +14,7 @@ import (
 func TestStationsOverRealLinks(t *testing.T) {
 	w := New(t, Options{Stations: 3, Seed: 6, Links: true,
 		Timeouts: hub.Timeouts{Heartbeat: 2 * time.Second, Commit: 10 * time.Millisecond}})
-	stop := w.LinkLoad()
+	stop := w.StartLinkLoad()
 	w.WaitProgress(Timeout)
 	for i := range 3 {
 		what := w.InjectFault()

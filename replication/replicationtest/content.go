@@ -26,10 +26,10 @@ func (s *Station) mint() population.ID {
 	return population.NewID(population.Mint(s.Origin.Mint), s.generated.serial)
 }
 
-// Grow appends n synthetic records to the register lane: households, births, deaths, changes
+// AppendSynthetic appends n synthetic records to the register lane: households, births, deaths, changes
 // and annulments. A few records have an unknown kind, a malformed body or an unknown person,
 // which the fold must tolerate.
-func (s *Station) Grow(n int) error {
+func (s *Station) AppendSynthetic(n int) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for range n {

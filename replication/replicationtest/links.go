@@ -25,7 +25,7 @@ func startLinkServer(t testing.TB, h *hub.Hub, node *identity.Node, addr string)
 	if err != nil {
 		t.Fatal(err)
 	}
-	end, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.Known), Intake: h, Archive: h, Releases: h, Mailboxes: h})
+	end, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: h, Archive: h, Releases: h, Mailboxes: h})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +122,7 @@ const maxUnacked = 150
 
 // StartLinkLoad makes every station write records and send them over a real link. The returned function
 // ends the writing, waits until all records are acknowledged, and closes the links.
-func (w *Cluster) LinkLoad() (stop func()) {
+func (w *Cluster) StartLinkLoad() (stop func()) {
 	w.T.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	writing, enough := context.WithCancel(ctx)
@@ -139,7 +139,7 @@ func (w *Cluster) LinkLoad() (stop func()) {
 		writers.Go(func() {
 			for writing.Err() == nil {
 				if head, _ := box.Head(); head < box.Acked()+maxUnacked {
-					if err := s.Grow(3); err != nil {
+					if err := s.AppendSynthetic(3); err != nil {
 						w.T.Error(err)
 					}
 				}

@@ -11,7 +11,7 @@ import (
 )
 
 // StartLoad makes every station write records and submit them directly to the nodes, until stop is called.
-func (w *Cluster) Load() (stop func()) {
+func (w *Cluster) StartLoad() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	for i, s := range w.Stations {
@@ -51,14 +51,14 @@ func (d *driver) session(ctx context.Context) bool {
 		return false
 	}
 	if head, _ := d.s.Head(0); head < d.acked+maxUnacked { // do not grow without bound while there is no leader
-		if err := d.s.Grow(1 + d.rng.IntN(12)); err != nil {
+		if err := d.s.AppendSynthetic(1 + d.rng.IntN(12)); err != nil {
 			d.w.T.Error(err)
 			return false
 		}
 	}
 	seq, hash := d.s.Head(0)
 	hello := link.Hello{ProtocolMin: 1, ProtocolMax: 1, Station: d.s.Origin.Station, Epoch: 1, Install: [16]byte{1},
-		Heads: []link.Head{{Seq: seq, Hash: link.Prefix(hash)}}, PeerKey: d.s.Registration().PublicKey}
+		Heads: []link.Head{{Seq: seq, Hash: link.HashPrefixOf(hash)}}, PeerKey: d.s.Registration().PublicKey}
 	wel, err := h.Hello(ctx, hello)
 	if err != nil || wel.Status != link.StatusWelcome {
 		if err == nil && wel.Status != link.StatusNotLeader && wel.Status != link.StatusBusy {
@@ -66,7 +66,7 @@ func (d *driver) session(ctx context.Context) bool {
 		}
 		return false
 	}
-	mark := wel.Mark(journal.LaneRegister)
+	mark := wel.Watermark(journal.LaneRegister)
 	if mark.Seq > seq || mark.Hash != d.s.HashAt(0, mark.Seq) {
 		d.w.T.Errorf("station %d: the hub claims %d, the station ends at %d", d.s.Origin.Station, mark.Seq, seq)
 		return false

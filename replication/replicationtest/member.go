@@ -34,8 +34,8 @@ func (w *Cluster) Start(n *Node) {
 	n.start(w.T)
 }
 
-// Change modifies the options of a stopped node, to simulate another version or configuration.
-func (n *Node) Change(tune func(*hub.Options)) { tune(&n.o) }
+// SetOptions modifies the options of a stopped node, to simulate another version or configuration.
+func (n *Node) SetOptions(tune func(*hub.Options)) { tune(&n.o) }
 
 // NewNode creates a node that is configured with the existing peers but is neither started nor
 // a member.
@@ -79,8 +79,8 @@ func (n *Node) Peer() hub.Peer {
 	return hub.Peer{}
 }
 
-// Link returns the address of the node's link port.
-func (n *Node) Link() string { return n.link }
+// LinkAddress returns the address of the node's link port.
+func (n *Node) LinkAddress() string { return n.link }
 
 // Forget removes a node from w.Nodes, so that later checks skip it.
 func (w *Cluster) Forget(n *Node) {

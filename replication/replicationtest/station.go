@@ -50,7 +50,7 @@ func (s *Station) SetGenesis(mint uint32, unit string, created time.Time) {
 	s.Genesis = journal.Genesis{Origin: s.Origin, Unit: unit, Created: created.Unix()}
 	s.Genesis.Sign(s.Key)
 	for l := range s.lanes {
-		s.lanes[l].hashes = []journal.Hash{journal.Base(s.Genesis, journal.Lane(l))}
+		s.lanes[l].hashes = []journal.Hash{journal.InitialChainHash(s.Genesis, journal.Lane(l))}
 	}
 }
 
@@ -145,6 +145,6 @@ func (s *Station) Batch(l journal.Lane, first journal.Seq, n int) ([]byte, journ
 	s.mu.Unlock()
 	origin := s.Origin
 	origin.Lane = l
-	b, taken, err := batch.Cut(batch.Source{Origin: origin, Secret: s.Secret, PreHash: pre, Records: recs}, s.Key, batch.Limits{Records: n})
+	b, taken, err := batch.EncodePrefix(batch.Source{Origin: origin, Secret: s.Secret, PreHash: pre, Records: recs}, s.Key, batch.Limits{Records: n})
 	return b, first + journal.Seq(taken) - 1, err
 }

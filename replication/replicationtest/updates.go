@@ -16,9 +16,9 @@ import (
 	"tramxa/replication/spoke"
 )
 
-// Updates returns a station's update client for the given nodes, or for all if none are given.
+// UpdateClient returns a station's update client for the given nodes, or for all if none are given.
 // It needs Options.Links.
-func (w *Cluster) Updates(s *Station, nodes ...*Node) *spoke.Updates {
+func (w *Cluster) UpdateClient(s *Station, nodes ...*Node) *spoke.UpdateClient {
 	w.T.Helper()
 	conf, err := identity.ClientTLS(identity.ClientOptions{Station: s.Origin.Station, Key: s.Key, Pin: w.Nodes[0].o.Node.Pin, Metered: true})
 	if err != nil {
@@ -27,7 +27,7 @@ func (w *Cluster) Updates(s *Station, nodes ...*Node) *spoke.Updates {
 	if len(nodes) == 0 {
 		nodes = w.Nodes
 	}
-	u := &spoke.Updates{Dialer: &link.Dialer{TLS: conf, HandshakeTimeout: Timeout, ResponseTimeout: Timeout},
+	u := &spoke.UpdateClient{Dialer: &link.Dialer{TLS: conf, HandshakeTimeout: Timeout, ResponseTimeout: Timeout},
 		MinBackoff: 10 * time.Millisecond, MaxBackoff: 50 * time.Millisecond}
 	for _, n := range nodes {
 		u.Addresses = append(u.Addresses, n.link)
@@ -35,12 +35,12 @@ func (w *Cluster) Updates(s *Station, nodes ...*Node) *spoke.Updates {
 	return u
 }
 
-// Mail returns a station's mail client for the given nodes, or for all if none are given. It
+// MailClient returns a station's mail client for the given nodes, or for all if none are given. It
 // needs Options.Links.
-func (w *Cluster) Mail(s *Station, nodes ...*Node) *spoke.Mail {
+func (w *Cluster) MailClient(s *Station, nodes ...*Node) *spoke.MailClient {
 	w.T.Helper()
-	u := w.Updates(s, nodes...)
-	return &spoke.Mail{Dialer: u.Dialer, Addresses: u.Addresses}
+	u := w.UpdateClient(s, nodes...)
+	return &spoke.MailClient{Dialer: u.Dialer, Addresses: u.Addresses}
 }
 
 // A Bundle is an unsigned release bundle for tests: a line of JSON followed by the files' contents.
@@ -76,7 +76,7 @@ func (b *Bundle) Bytes() []byte {
 	return append(append(head, '\n'), bytes.Join(b.content, nil)...)
 }
 
-// OpenBundle is a hub.Verifier for the output of Bundle.Bytes.
+// OpenBundle is a hub.BundleVerifier for the output of Bundle.Bytes.
 func OpenBundle(r io.ReaderAt, size int64) (*hub.Bundle, error) {
 	all, err := io.ReadAll(io.NewSectionReader(r, 0, size))
 	if err != nil {

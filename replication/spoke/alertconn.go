@@ -49,7 +49,7 @@ func (c *alertConn) Write(b []byte) (int, error) {
 }
 
 // dialTLS dials an alertConn for net/http, which always reads while it writes.
-func (u *Updates) dialTLS(ctx context.Context, network, addr string) (net.Conn, error) {
+func (u *UpdateClient) dialTLS(ctx context.Context, network, addr string) (net.Conn, error) {
 	c, err := u.Dialer.DialTLS(ctx, network, addr)
 	if err != nil {
 		return nil, err

@@ -15,7 +15,7 @@ import (
 
 // Calendar downloads the province's calendar if its version differs from the argument have. The result
 // is empty if the province has removed the calendar. An older hub reports no change.
-func (u *Updates) Calendar(ctx context.Context, have string) (calendar []byte, changed bool, err error) {
+func (u *UpdateClient) Calendar(ctx context.Context, have string) (calendar []byte, changed bool, err error) {
 	err = u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
 		resp, err := u.do(ctx, c, http.MethodGet, addr, link.CalendarPath+"?have="+url.QueryEscape(have), nil, "")
 		if err != nil {

@@ -9,7 +9,7 @@ import (
 
 // Circular returns the hub's oldest circular that is not in have, or nil if there is none. The
 // caller must verify its signature.
-func (u *Updates) Circular(ctx context.Context, have []link.Hash) (file []byte, err error) {
+func (u *UpdateClient) Circular(ctx context.Context, have []link.Hash) (file []byte, err error) {
 	q := make(url.Values)
 	for _, h := range have {
 		q.Add("have", h.String())

@@ -139,7 +139,7 @@ func (c *Courier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 	if err != nil {
 		return w, err
 	}
-	if c.s.before(time.Unix(w.HubTime, 0), c.s.o.State.get().Lost) && (c.s.o.State.Forgotten() || w.Mark(journal.LaneRegister).Seq > c.s.lanes[0].Acked()) {
+	if c.s.before(time.Unix(w.HubTime, 0), c.s.o.State.get().Lost) && (c.s.o.State.ForgottenByHub() || w.Watermark(journal.LaneRegister).Seq > c.s.lanes[0].Acked()) {
 		return w, ErrOutdated
 	}
 	c.s.markKnown()
@@ -148,7 +148,7 @@ func (c *Courier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 	}
 	again := slices.ContainsFunc(pieces, func(p courier.Chunk) bool { return p.Kind == courier.Resend })
 	for _, l := range c.s.lanes {
-		if err := c.applyWatermark(ctx, l, w.Mark(l.origin.Lane), w.Time(), again); err != nil {
+		if err := c.applyWatermark(ctx, l, w.Watermark(l.origin.Lane), w.Time(), again); err != nil {
 			return w, err
 		}
 	}
@@ -192,7 +192,7 @@ func (c *Courier) mintRequest() (name [16]byte, waits bool) {
 	return c.s.o.MintRequest()
 }
 
-func (c *Courier) applyWatermark(ctx context.Context, l *lane, m link.Mark, hubTime time.Time, again bool) error {
+func (c *Courier) applyWatermark(ctx context.Context, l *lane, m link.Watermark, hubTime time.Time, again bool) error {
 	if err := l.checkWatermark(m.Seq, m.Hash); err != nil {
 		return err
 	}

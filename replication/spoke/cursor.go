@@ -55,7 +55,7 @@ func (s *Spoke) syncCursors(ctx context.Context, w link.Welcome, hubTime time.Ti
 		return fmt.Errorf("%w: epoch %d", ErrFenced, w.Epoch)
 	}
 	for _, l := range s.lanes {
-		m := w.Mark(l.origin.Lane)
+		m := w.Watermark(l.origin.Lane)
 		if m.Seq < l.Acked() {
 			s.o.Log.Warn("the hub lacks records that it acknowledged; sending them again", "lane", uint8(m.Lane), "hub", uint64(m.Seq), "acked", uint64(l.Acked()))
 			s.hubLost(hubTime)

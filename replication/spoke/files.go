@@ -16,13 +16,13 @@ import (
 type FileCaller = func(context.Context, stationfiles.Request) (stationfiles.Reply, error)
 
 // A FileReplicator copies a station's files to the hub, over links and in courier files.
-type Files interface {
-	Welcomed(digest uint32, ok bool)
-	Due(context.Context) time.Time
+type FileReplicator interface {
+	SetHubDigest(digest uint32, ok bool)
+	NextExchange(context.Context) time.Time
 	Wait(context.Context)
 	Exchange(ctx context.Context, call FileCaller, yield func() bool) (more bool, err error)
-	Export(ctx context.Context, limit int, put func([]byte) error) error
-	Import(replies [][]byte) error
+	ExportForCourier(ctx context.Context, limit int, put func([]byte) error) error
+	ImportFromCourier(replies [][]byte) error
 }
 
 // maxFileTime is how long a file exchange may delay new records.
@@ -52,7 +52,7 @@ func (s *Spoke) filesDue(ctx context.Context, at time.Time) time.Time {
 	if s.o.Files == nil {
 		return at
 	}
-	if due := s.o.Files.Due(ctx); !due.IsZero() && (at.IsZero() || due.Before(at)) {
+	if due := s.o.Files.NextExchange(ctx); !due.IsZero() && (at.IsZero() || due.Before(at)) {
 		return due
 	}
 	return at
@@ -66,7 +66,7 @@ func (c *Courier) writeFiles(ctx context.Context, w *courier.Writer) error {
 	if c.s.o.Files == nil {
 		return nil
 	}
-	return c.s.o.Files.Export(ctx, courierFileBytes, func(b []byte) error { return w.Put(courier.FileRequest, b) })
+	return c.s.o.Files.ExportForCourier(ctx, courierFileBytes, func(b []byte) error { return w.Put(courier.FileRequest, b) })
 }
 
 // readFiles imports the file list from the hub's response. again is set if the hub has lost records.
@@ -80,9 +80,9 @@ func (c *Courier) readFiles(w link.Welcome, pieces []courier.Chunk, again bool) 
 	switch {
 	case c.s.o.Files == nil || c.s.before(time.Unix(w.HubTime, 0), c.s.o.State.get().Lost):
 	case len(replies) > 0:
-		return c.s.o.Files.Import(replies)
+		return c.s.o.Files.ImportFromCourier(replies)
 	case again:
-		c.s.o.Files.Welcomed(0, false)
+		c.s.o.Files.SetHubDigest(0, false)
 	}
 	return nil
 }

@@ -149,7 +149,7 @@ func (w *world) serve(t *testing.T) {
 		intake = w.wrap(intake)
 	}
 	hub, err := link.NewHub(link.HubOptions{
-		TLS: identity.ServerTLS(w.node, w.intake.Known), Intake: intake, Archive: w.archive, Releases: w.releases,
+		TLS: identity.ServerTLS(w.node, w.intake.IsStationKey), Intake: intake, Archive: w.archive, Releases: w.releases,
 		Log: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),
 	})
 	if err != nil {

@@ -19,9 +19,9 @@ import (
 	"tramxa/replication/link"
 )
 
-// Mail is a station's client for its own mailbox and those of its phones. Consecutive requests
+// MailClient is a station's client for its own mailbox and those of its phones. Consecutive requests
 // share a connection. It is safe for concurrent use.
-type Mail struct {
+type MailClient struct {
 	Dialer    *link.Dialer // required
 	Addresses []string     // required: "host:port" of the hub's nodes
 	Log       *slog.Logger // nil: discarded
@@ -38,7 +38,7 @@ const (
 )
 
 // OpenBox creates a mailbox owned by this station, for example for a phone that is paired by typed code.
-func (m *Mail) OpenBox(ctx context.Context, b link.Box) error {
+func (m *MailClient) OpenBox(ctx context.Context, b link.Box) error {
 	body, err := json.Marshal(b)
 	if err != nil {
 		return err
@@ -48,20 +48,20 @@ func (m *Mail) OpenBox(ctx context.Context, b link.Box) error {
 
 // CloseBox permanently closes a phone's mailbox. If the phone has not opened it yet, its
 // invitation becomes invalid.
-func (m *Mail) CloseBox(ctx context.Context, id link.BoxID) error {
+func (m *MailClient) CloseBox(ctx context.Context, id link.BoxID) error {
 	return m.command(ctx, http.MethodDelete, link.BoxPath+"/"+id.String(), nil)
 }
 
 // Put sends an encrypted message to the mailbox of one of this station's phones or of another
 // station. It returns nil once the message is committed, and may be retried. Numbers must
 // increase; otherwise Put returns a *link.NumberError.
-func (m *Mail) Put(ctx context.Context, to link.BoxID, number uint64, sealed []byte) error {
+func (m *MailClient) Put(ctx context.Context, to link.BoxID, number uint64, sealed []byte) error {
 	q := url.Values{"to": {to.String()}, "number": {strconv.FormatUint(number, 10)}}
 	return m.command(ctx, http.MethodPost, link.MessagePath+"?"+q.Encode(), sealed)
 }
 
 // Site returns the address of the phone app's site, or "" if the province has none.
-func (m *Mail) Site(ctx context.Context) (string, error) {
+func (m *MailClient) Site(ctx context.Context) (string, error) {
 	ctx, stop := context.WithTimeoutCause(ctx, orDefault(m.Dialer.ResponseTimeout, 90*time.Second), link.ErrStalled)
 	defer stop()
 	resp, err := m.do(ctx, http.MethodGet, link.SitePath, nil)
@@ -77,7 +77,7 @@ func (m *Mail) Site(ctx context.Context) (string, error) {
 // first. It also acknowledges the messages up to after. fn must store the message durably
 // before it returns; its error stops Receive. After a disconnect Receive retries as long as it
 // makes progress.
-func (m *Mail) Receive(ctx context.Context, after uint64, fn func(link.MailMessage) error) error {
+func (m *MailClient) Receive(ctx context.Context, after uint64, fn func(link.MailMessage) error) error {
 	for {
 		last, err := m.receiveOnce(ctx, after, fn)
 		var own *localError
@@ -93,7 +93,7 @@ func (m *Mail) Receive(ctx context.Context, after uint64, fn func(link.MailMessa
 }
 
 // receiveOnce makes one request and returns the number of the last message that fn accepted.
-func (m *Mail) receiveOnce(ctx context.Context, after uint64, fn func(link.MailMessage) error) (uint64, error) {
+func (m *MailClient) receiveOnce(ctx context.Context, after uint64, fn func(link.MailMessage) error) (uint64, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	timeout := orDefault(m.Dialer.ResponseTimeout, 90*time.Second)
@@ -142,7 +142,7 @@ func (l *progressReader) Read(b []byte) (int, error) {
 }
 
 // command makes a request whose response has no body.
-func (m *Mail) command(ctx context.Context, method, path string, body []byte) error {
+func (m *MailClient) command(ctx context.Context, method, path string, body []byte) error {
 	ctx, stop := context.WithTimeoutCause(ctx, mailTimeout, link.ErrStalled)
 	defer stop()
 	resp, err := m.do(ctx, method, path, body)
@@ -153,7 +153,7 @@ func (m *Mail) command(ctx context.Context, method, path string, body []byte) er
 }
 
 // do tries each node in turn and returns the first successful response.
-func (m *Mail) do(ctx context.Context, method, path string, body []byte) (*http.Response, error) {
+func (m *MailClient) do(ctx context.Context, method, path string, body []byte) (*http.Response, error) {
 	if m.Dialer == nil || len(m.Addresses) == 0 {
 		return nil, errors.New("spoke: mail needs a dialer and the hub's addresses")
 	}
@@ -172,11 +172,11 @@ func (m *Mail) do(ctx context.Context, method, path string, body []byte) (*http.
 	return nil, errors.Join(all...)
 }
 
-func (m *Mail) clientAndAddr() (*http.Client, string) {
+func (m *MailClient) clientAndAddr() (*http.Client, string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.client == nil {
-		m.client = (&Updates{Dialer: m.Dialer}).client()
+		m.client = (&UpdateClient{Dialer: m.Dialer}).client()
 		m.client.Transport.(*http.Transport).IdleConnTimeout = idleConnTimeout
 	}
 	return m.client, m.Addresses[m.next%len(m.Addresses)]
@@ -241,6 +241,6 @@ func mailFailure(status int, said string) error {
 	return fmt.Errorf("%w: http status %d", link.ErrProtocol, status)
 }
 
-func (m *Mail) log() *slog.Logger {
+func (m *MailClient) log() *slog.Logger {
 	return cmp.Or(m.Log, slog.New(slog.DiscardHandler))
 }

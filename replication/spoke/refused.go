@@ -23,9 +23,9 @@ const (
 	wsaeConnRefused = syscall.Errno(10061) // ECONNREFUSED on Windows
 )
 
-// Refused reports whether the station is metered and every node refused its last attempt.
+// AllNodesRefused reports whether the station is metered and every node refused its last attempt.
 // Other periodic requests to the hub should wait then.
-func (st Status) Refused() bool { return errors.Is(st.LastError, errRefused) }
+func (st Status) AllNodesRefused() bool { return errors.Is(st.LastError, errRefused) }
 
 // isRefused reports whether a host answered a connection request with a reset.
 func isRefused(err error) bool {

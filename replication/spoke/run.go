@@ -104,7 +104,7 @@ func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 		return false, err
 	}
 	if s.o.Files != nil {
-		s.o.Files.Welcomed(w.FileDigest())
+		s.o.Files.SetHubDigest(w.FileDigest())
 	}
 	s.set(func(st *Status) { st.Connected = true })
 	defer s.set(func(st *Status) { st.Connected = false })
@@ -118,7 +118,7 @@ func (s *Spoke) attempt(ctx context.Context) (progress bool, err error) {
 		s.o.OnMint(s.mintRequest, mint)
 	}
 	if s.o.OnNews != nil {
-		s.o.OnNews(w.News())
+		s.o.OnNews(w.DownloadsChecksum())
 	}
 	return s.serve(ctx, conn, hubNow)
 }
@@ -193,7 +193,7 @@ func (s *Spoke) hello() (link.Hello, error) {
 	}
 	for _, l := range s.lanes {
 		seq, hash := l.Head()
-		h.Heads = append(h.Heads, link.Head{Lane: l.origin.Lane, Seq: seq, Hash: link.Prefix(hash)})
+		h.Heads = append(h.Heads, link.Head{Lane: l.origin.Lane, Seq: seq, Hash: link.HashPrefixOf(hash)})
 	}
 	s.reported, s.reportedAt = s.problems()|s.stopReason(), wall.Round(0)
 	h.Capabilities = s.reported.Names()

@@ -133,11 +133,11 @@ func (s *Spoke) prepareBatch(ctx context.Context, l *lane) error {
 	if end := s.o.State.nextCut(l.done); end > 0 && l.origin.Lane == journal.LaneRegister {
 		src.Records = recs[:min(len(recs), int(end-l.done))]
 	}
-	b, n, err := batch.Cut(src, s.o.Signer, limits)
+	b, n, err := batch.EncodePrefix(src, s.o.Signer, limits)
 	if err != nil {
 		return err
 	}
-	out, err := link.NewOutgoing(b)
+	out, err := link.NewOutgoingBatch(b)
 	if err != nil {
 		return err
 	}

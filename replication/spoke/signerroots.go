@@ -9,6 +9,6 @@ import (
 
 // SignerRoots returns the province's root certificates for signed documents, as concatenated DER. It
 // returns the caller's list, have, if they are unchanged or the hub is too old to store any.
-func (u *Updates) SignerRoots(ctx context.Context, have []byte) (der []byte, err error) {
+func (u *UpdateClient) SignerRoots(ctx context.Context, have []byte) (der []byte, err error) {
 	return u.getOptional(ctx, link.SignersPath+"?have="+link.Hash(sha256.Sum256(have)).String(), link.MaxSigners, have)
 }

@@ -76,14 +76,14 @@ type Options struct {
 	// needs its own mint. OnMint receives the granted mint.
 	MintRequest func() (name [16]byte, waits bool)
 	OnMint      func(name [16]byte, mint uint32)
-	OnNews      func(word string) // called at each welcome with link.Welcome.News; may be nil
+	OnNews      func(word string) // called at each welcome with link.Welcome.DownloadsChecksum; may be nil
 	LastContact Contact           // from the previous process; if zero, the hub is contacted at once
 	OnContact   func(Contact)     // called after each contact with the next LastContact; may be nil
 
-	Files     Files         // nil: no files are replicated
-	State     *State        // nil: kept in memory
-	OnHubLoss func()        // called when the hub lacks records that it had acknowledged; may be nil
-	Network   func() string // returns another value when the machine's network changes; nil: its addresses
+	Files     FileReplicator // nil: no files are replicated
+	State     *State         // nil: kept in memory
+	OnHubLoss func()         // called when the hub lacks records that it had acknowledged; may be nil
+	Network   func() string  // returns another value when the machine's network changes; nil: its addresses
 
 	MinBackoff   time.Duration // 0: 1 s
 	MaxBackoff   time.Duration // 0: 5 min
@@ -160,7 +160,7 @@ type lane struct {
 // resume it.
 type pending struct {
 	first journal.Seq
-	out   link.Outgoing
+	out   link.OutgoingBatch
 	acked int // most bytes that the hub has acknowledged
 }
 

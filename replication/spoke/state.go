@@ -52,9 +52,9 @@ func (s *State) Load(data []byte) error {
 	return nil
 }
 
-// Forgotten reports whether the hub once acknowledged records and no longer knows the station.
+// ForgottenByHub reports whether the hub once acknowledged records and no longer knows the station.
 // That happens when the hub is restored from a backup made before the station joined.
-func (s *State) Forgotten() bool { return s.get().Forgotten }
+func (s *State) ForgottenByHub() bool { return s.get().Forgotten }
 
 func (s *State) get() stateFile {
 	s.mu.Lock()
@@ -130,7 +130,7 @@ func (s *Spoke) resetCursors(ctx context.Context, at time.Time) error {
 	}
 	s.hubLost(at)
 	if s.o.Files != nil {
-		s.o.Files.Welcomed(0, false)
+		s.o.Files.SetHubDigest(0, false)
 	}
 	for _, l := range s.lanes {
 		base, err := l.HashAt(0)
@@ -146,7 +146,7 @@ func (s *Spoke) resetCursors(ctx context.Context, at time.Time) error {
 }
 
 func (s *Spoke) markKnown() {
-	if s.o.State.Forgotten() {
+	if s.o.State.ForgottenByHub() {
 		s.save(func(v *stateFile) { v.Forgotten = false })
 	}
 }

@@ -102,11 +102,11 @@ func TestStationDetectsLostRegistration(t *testing.T) {
 		}
 		contact()
 		replaced.Store(1)
-		if contact(); out.Acked() != 5 || o.State.Forgotten() {
-			t.Fatalf("with one empty node: acked %d, forgotten %v", out.Acked(), o.State.Forgotten())
+		if contact(); out.Acked() != 5 || o.State.ForgottenByHub() {
+			t.Fatalf("with one empty node: acked %d, forgotten %v", out.Acked(), o.State.ForgottenByHub())
 		}
 		replaced.Store(2)
-		if contact(); out.Acked() != 0 || !reloaded(t, &saved).Forgotten() || !errors.Is(s.Status().LastError, ErrUnregistered) {
+		if contact(); out.Acked() != 0 || !reloaded(t, &saved).ForgottenByHub() || !errors.Is(s.Status().LastError, ErrUnregistered) {
 			t.Fatalf("with no node that knows it: %+v, state %s", s.Status(), saved)
 		}
 		reg, err := identity.NewRegistration(genesis(), epochSecret)
@@ -116,7 +116,7 @@ func TestStationDetectsLostRegistration(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if contact(); out.Acked() != 5 || reloaded(t, &saved).Forgotten() {
+		if contact(); out.Acked() != 5 || reloaded(t, &saved).ForgottenByHub() {
 			t.Fatalf("after registration: %+v, state %s", s.Status(), saved)
 		}
 		sameRecords(t, empty.intake, out)
@@ -142,7 +142,7 @@ func TestNoticeAndOutdatedResponses(t *testing.T) {
 		var b bytes.Buffer
 		w, err := courier.NewWriter(&b, courier.Header{Direction: courier.ToStation, Station: 7, Epoch: 1}, epochSecret)
 		if err == nil {
-			welcome := link.Welcome{Status: link.StatusWelcome, HubTime: at.Unix(), Marks: []link.Mark{{Seq: seq, Hash: hash}}}
+			welcome := link.Welcome{Status: link.StatusWelcome, HubTime: at.Unix(), Marks: []link.Watermark{{Seq: seq, Hash: hash}}}
 			err = errors.Join(w.Put(courier.Welcome, welcome.Marshal()), w.Close())
 		}
 		if err != nil {
@@ -175,8 +175,8 @@ func TestNoticeAndOutdatedResponses(t *testing.T) {
 	} {
 		c.AckedAt = step.ackedAt
 		_, err := c.Read(t.Context(), step.file)
-		if !errors.Is(err, step.want) || state.Forgotten() != step.forgotten || (out.Acked() == 0) != step.forgotten {
-			t.Errorf("%s: %v, forgotten %v, acked %d; want %v, %v", step.name, err, state.Forgotten(), out.Acked(), step.want, step.forgotten)
+		if !errors.Is(err, step.want) || state.ForgottenByHub() != step.forgotten || (out.Acked() == 0) != step.forgotten {
+			t.Errorf("%s: %v, forgotten %v, acked %d; want %v, %v", step.name, err, state.ForgottenByHub(), out.Acked(), step.want, step.forgotten)
 		}
 	}
 }

@@ -23,7 +23,7 @@ type response struct {
 }
 
 // client returns an HTTP/1.1 client that uses the dialer's TLS configuration.
-func (u *Updates) client() *http.Client {
+func (u *UpdateClient) client() *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
 			DialTLSContext: u.dialTLS, MaxConnsPerHost: 1, DisableCompression: true,
@@ -33,7 +33,7 @@ func (u *Updates) client() *http.Client {
 	}
 }
 
-func (u *Updates) do(ctx context.Context, c *http.Client, method, addr, path string, body any, span string) (*response, error) {
+func (u *UpdateClient) do(ctx context.Context, c *http.Client, method, addr, path string, body any, span string) (*response, error) {
 	var from io.Reader
 	if body != nil {
 		b, err := json.Marshal(body)
@@ -90,7 +90,7 @@ func failureOf(resp *http.Response) error {
 
 // anyNode calls fn with each node in turn until it succeeds or fails permanently. If all nodes
 // fail, it returns all their errors.
-func (u *Updates) anyNode(ctx context.Context, fn func(ctx context.Context, c *http.Client, addr string) error) error {
+func (u *UpdateClient) anyNode(ctx context.Context, fn func(ctx context.Context, c *http.Client, addr string) error) error {
 	if u.Dialer == nil || len(u.Addresses) == 0 {
 		return errors.New("spoke: updates need a dialer and the hub's addresses")
 	}
@@ -110,11 +110,11 @@ func (u *Updates) anyNode(ctx context.Context, fn func(ctx context.Context, c *h
 	return errors.Join(all...)
 }
 
-func (u *Updates) address() string { return u.Addresses[u.next%len(u.Addresses)] }
+func (u *UpdateClient) address() string { return u.Addresses[u.next%len(u.Addresses)] }
 
 // getOptional downloads at most limit bytes from any node. It returns fallback if the hub
 // has no content or is too old to serve path.
-func (u *Updates) getOptional(ctx context.Context, path string, limit int, fallback []byte) (body []byte, err error) {
+func (u *UpdateClient) getOptional(ctx context.Context, path string, limit int, fallback []byte) (body []byte, err error) {
 	err = u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
 		body = fallback
 		resp, err := u.do(ctx, c, http.MethodGet, addr, path, nil, "")

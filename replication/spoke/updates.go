@@ -26,7 +26,7 @@ var ErrPartMismatch = errors.New("downloaded release file does not have the offe
 // UpdateClient checks the hub for newer releases, downloads their files and reports installation
 // progress. It verifies hashes; the caller verifies signatures and chooses when to update. It is not
 // safe for concurrent use.
-type Updates struct {
+type UpdateClient struct {
 	Dialer    *link.Dialer // required
 	Addresses []string     // required: "host:port" of the hub's nodes
 	// Busy, if not nil, reports whether records are being sent. Fetch pauses while it returns true.
@@ -39,14 +39,14 @@ type Updates struct {
 	next int // address to try first
 }
 
-// File is the destination of a download. *os.File implements it.
-type File interface {
+// DownloadFile is the destination of a download. *os.File implements it.
+type DownloadFile interface {
 	io.ReaderAt
 	io.WriterAt
 }
 
 // Check returns the release that the hub currently offers this station, or nil if there is none.
-func (u *Updates) Check(ctx context.Context, a link.UpdateQuery) (*link.Offer, error) {
+func (u *UpdateClient) Check(ctx context.Context, a link.UpdateQuery) (*link.Offer, error) {
 	q := url.Values{"app": {a.App}, "sequence": {strconv.FormatUint(a.Sequence, 10)}, "system": a.Systems}
 	for _, h := range a.From {
 		q.Add("from", h.String())
@@ -69,7 +69,7 @@ func (u *Updates) Check(ctx context.Context, a link.UpdateQuery) (*link.Offer, e
 
 // Report sends the station's progress with a release and returns nil once it is committed. It
 // may be retried. Version and Reason are truncated and stripped of control characters.
-func (u *Updates) Report(ctx context.Context, r link.Report) error {
+func (u *UpdateClient) Report(ctx context.Context, r link.UpdateReport) error {
 	r.Version, r.Reason = sanitize(r.Version, link.MaxVersion), sanitize(r.Reason, link.MaxReason)
 	return u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
 		for range maxRedirects {
@@ -106,7 +106,7 @@ func sanitize(s string, max int) string {
 // the number of bytes now present, from which another call can resume. After a disconnect it resumes on
 // any node. A nil error means that the file is complete and its hash is verified. After ErrPartMismatch
 // the download must restart from zero. link.ErrNoPart means that p is no longer offered.
-func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have int64) (int64, error) {
+func (u *UpdateClient) Fetch(ctx context.Context, p link.OfferedPart, to DownloadFile, have int64) (int64, error) {
 	if have < 0 || have > p.Size {
 		return 0, fmt.Errorf("%w: the local file has %d bytes, but the release file has %d", ErrPartMismatch, have, p.Size)
 	}
@@ -144,7 +144,7 @@ func (u *Updates) Fetch(ctx context.Context, p link.OfferedPart, to File, have i
 }
 
 // fetchOnce requests the rest of a release file from one node and returns the number of bytes received.
-func (u *Updates) fetchOnce(ctx context.Context, c *http.Client, p link.OfferedPart, to File, have int64) (int64, error) {
+func (u *UpdateClient) fetchOnce(ctx context.Context, c *http.Client, p link.OfferedPart, to DownloadFile, have int64) (int64, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	stalled := time.AfterFunc(u.responseTimeout(), func() { stop(link.ErrStalled) })
@@ -202,7 +202,7 @@ func stallCause(ctx context.Context, err error) error {
 	return err
 }
 
-func (u *Updates) yield(ctx context.Context) error {
+func (u *UpdateClient) yield(ctx context.Context) error {
 	for u.Busy != nil && u.Busy() {
 		if !ctxtime.Sleep(ctx, 200*time.Millisecond) {
 			return ctx.Err()
@@ -211,7 +211,7 @@ func (u *Updates) yield(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func (u *Updates) pause(ctx context.Context, failures int, err error) error {
+func (u *UpdateClient) pause(ctx context.Context, failures int, err error) error {
 	most := orDefault(u.MaxBackoff, 5*time.Minute)
 	wait := backoff(failures, orDefault(u.MinBackoff, time.Second), most)
 	if busy, ok := errors.AsType[*busyError](err); ok {
@@ -223,10 +223,10 @@ func (u *Updates) pause(ctx context.Context, failures int, err error) error {
 	return nil
 }
 
-func (u *Updates) log() *slog.Logger {
+func (u *UpdateClient) log() *slog.Logger {
 	return cmp.Or(u.Log, slog.New(slog.DiscardHandler))
 }
 
-func (u *Updates) responseTimeout() time.Duration {
+func (u *UpdateClient) responseTimeout() time.Duration {
 	return orDefault(u.Dialer.ResponseTimeout, 90*time.Second)
 }

@@ -22,8 +22,8 @@ import (
 
 const system = "linux/amd64"
 
-func (w *world) updates(t *testing.T) *Updates {
-	return &Updates{Dialer: w.dialer(t), Addresses: []string{"hub:1", "hub:2", "hub:3"}}
+func (w *world) updates(t *testing.T) *UpdateClient {
+	return &UpdateClient{Dialer: w.dialer(t), Addresses: []string{"hub:1", "hub:2", "hub:3"}}
 }
 
 // updatesWorld returns a fixture whose hub offers release 9 with the given parts.
@@ -167,7 +167,7 @@ func TestUpdateErrorsRoundTrip(t *testing.T) {
 		defer w.end()
 		var say error
 		r.Fault = func() error { return say }
-		rep := link.Report{Sequence: 9, Stage: "confirmed", Running: 9, Version: "1.9.0", Reason: "đã chạy tốt"}
+		rep := link.UpdateReport{Sequence: 9, Stage: "confirmed", Running: 9, Version: "1.9.0", Reason: "đã chạy tốt"}
 		for _, tc := range []struct{ say, want error }{
 			{link.ErrFenced, link.ErrFenced}, {link.ErrNoPart, link.ErrNoPart}, {link.ErrUnavailable, link.ErrUnavailable},
 			{link.ErrConflict, link.ErrConflict}, {errors.New("disk"), link.ErrUnavailable},
@@ -209,7 +209,7 @@ func TestReportsAreSanitized(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, r, _ := updatesWorld(t, node, noise(10))
 		defer w.end()
-		rep := link.Report{Sequence: 9, Stage: "failed", Version: strings.Repeat("v", 100), Reason: "dòng một\ndòng hai\xff" + strings.Repeat("ệ", 400)}
+		rep := link.UpdateReport{Sequence: 9, Stage: "failed", Version: strings.Repeat("v", 100), Reason: "dòng một\ndòng hai\xff" + strings.Repeat("ệ", 400)}
 		if err := w.updates(t).Report(context.Background(), rep); err != nil {
 			t.Fatal(err)
 		}
@@ -253,7 +253,7 @@ func TestUnknownKeyGetsNoUpdates(t *testing.T) {
 		if _, err := u.Fetch(context.Background(), offer.Parts[0], newFile(t), 0); !errors.Is(err, link.ErrKeyRejected) {
 			t.Errorf("fetch: %v", err)
 		}
-		if err := u.Report(context.Background(), link.Report{Sequence: 1, Stage: "staged"}); !errors.Is(err, link.ErrKeyRejected) {
+		if err := u.Report(context.Background(), link.UpdateReport{Sequence: 1, Stage: "staged"}); !errors.Is(err, link.ErrKeyRejected) {
 			t.Errorf("report: %v", err)
 		}
 	})

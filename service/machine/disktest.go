@@ -17,7 +17,7 @@ import (
 )
 
 // DiskTestOptions configures a disk test. The zero value gives the production defaults.
-type TestOptions struct {
+type DiskTestOptions struct {
 	FS    vfs.FS // nil: vfs.OS
 	Facts Facts  // from Inspect for the same directory; Boot must be the current boot
 
@@ -33,11 +33,11 @@ type TestOptions struct {
 	// EvaluateInterruptedDiskTest uses it.
 	Seen uint64
 
-	Progress func(TestProgress) // may be nil
+	Progress func(DiskTestProgress) // may be nil
 }
 
-// TestProgress reports the progress of a disk test.
-type TestProgress struct {
+// DiskTestProgress reports the progress of a disk test.
+type DiskTestProgress struct {
 	Stage string // TestFill …
 	Done  int64
 	Total int64
@@ -90,7 +90,7 @@ func (s testState) check() error {
 	return nil
 }
 
-func (o TestOptions) defaults() TestOptions {
+func (o DiskTestOptions) defaults() DiskTestOptions {
 	if o.FS == nil {
 		o.FS = vfs.OS
 	}
@@ -105,13 +105,13 @@ func (o TestOptions) defaults() TestOptions {
 		o.Writes = mostWrites
 	}
 	if o.Progress == nil {
-		o.Progress = func(TestProgress) {}
+		o.Progress = func(DiskTestProgress) {}
 	}
 	return o
 }
 
 type diskTest struct {
-	o       TestOptions
+	o       DiskTestOptions
 	dir     string // the disktest subdirectory
 	state   testState
 	began   time.Time
@@ -126,7 +126,7 @@ type diskTest struct {
 // minute and temporarily uses 48 MiB. It writes blocks and a log of those that were synced; if the
 // power is cut meanwhile, [EvaluateInterruptedDiskTest] compares the two at the next start. An error
 // means that the test gave no result or that the disk failed to store the data.
-func DiskTest(ctx context.Context, dir string, o TestOptions) (DiskResult, error) {
+func DiskTest(ctx context.Context, dir string, o DiskTestOptions) (DiskResult, error) {
 	o = o.defaults()
 	t := &diskTest{o: o, dir: filepath.Join(dir, testDir), began: time.Now()}
 	free, err := o.FS.Free(dir)
@@ -146,7 +146,7 @@ func DiskTest(ctx context.Context, dir string, o TestOptions) (DiskResult, error
 	if err != nil {
 		return DiskResult{}, fmt.Errorf("disk test: %w", err)
 	}
-	o.Progress(TestProgress{Stage: TestDone, Seq: t.result.Acknowledged})
+	o.Progress(DiskTestProgress{Stage: TestDone, Seq: t.result.Acknowledged})
 	return t.result, nil
 }
 
@@ -217,7 +217,7 @@ func (t *diskTest) fill(ctx context.Context) error {
 			return err
 		}
 		slot += n
-		t.o.Progress(TestProgress{Stage: TestFill, Done: int64(slot), Total: int64(t.state.Slots)})
+		t.o.Progress(DiskTestProgress{Stage: TestFill, Done: int64(slot), Total: int64(t.state.Slots)})
 	}
 	t.state.Slots = slot
 	t.result.Write = speed(int64(slot)*blockSize, time.Since(start))
@@ -259,7 +259,7 @@ func (t *diskTest) readBack(ctx context.Context) error {
 			}
 		}
 		slot += n
-		t.o.Progress(TestProgress{Stage: TestRead, Done: int64(slot), Total: int64(t.state.Slots)})
+		t.o.Progress(DiskTestProgress{Stage: TestRead, Done: int64(slot), Total: int64(t.state.Slots)})
 	}
 	if cold {
 		t.result.Read = speed(int64(t.state.Slots)*blockSize, time.Since(start))
@@ -304,7 +304,7 @@ func (t *diskTest) rounds(ctx context.Context) error {
 		spent := min(time.Since(start), t.o.Duration)
 		if time.Since(told) >= 200*time.Millisecond || t.o.FS != vfs.OS {
 			told = time.Now()
-			t.o.Progress(TestProgress{Stage: TestSync, Done: int64(spent), Total: int64(t.o.Duration), Left: t.o.Duration - spent, Seq: seq})
+			t.o.Progress(DiskTestProgress{Stage: TestSync, Done: int64(spent), Total: int64(t.o.Duration), Left: t.o.Duration - spent, Seq: seq})
 		}
 		if spent >= t.o.Duration {
 			return nil

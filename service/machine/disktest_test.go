@@ -38,15 +38,15 @@ func cutTest(t *testing.T, seed uint64, lies, seen bool) (r machine.DiskResult, 
 	fsys := liar{disk, &lying}
 	at := 1 + rng.IntN(900)
 	armed := false
-	o := machine.TestOptions{FS: fsys, Facts: booted("first"), Size: 64 * 4096, Duration: time.Hour, Writes: 200}
-	o.Progress = func(p machine.TestProgress) {
+	o := machine.DiskTestOptions{FS: fsys, Facts: booted("first"), Size: 64 * 4096, Duration: time.Hour, Writes: 200}
+	o.Progress = func(p machine.DiskTestProgress) {
 		if p.Stage != machine.TestSync {
 			return
 		}
 		if !armed {
 			armed = true
 			lying.Store(lies)
-			disk.CutAt(at)
+			disk.CutPowerAt(at)
 		}
 		promised = p.Seq
 	}
@@ -62,11 +62,11 @@ func cutTest(t *testing.T, seed uint64, lies, seen bool) (r machine.DiskResult, 
 	}
 	disk.Crash(rng)
 	lying.Store(false)
-	after := machine.TestOptions{FS: fsys, Facts: booted("second")}
+	after := machine.DiskTestOptions{FS: fsys, Facts: booted("second")}
 	if seen {
 		after.Seen = promised
 	}
-	r, found, err = machine.DiskTestAfter("/data", after)
+	r, found, err = machine.EvaluateInterruptedDiskTest("/data", after)
 	if err != nil {
 		t.Fatalf("seed %d: judge: %v", seed, err)
 	}
@@ -147,8 +147,8 @@ func TestLyingDiskIsFound(t *testing.T) {
 func TestDiskTestOnThisDisk(t *testing.T) {
 	dir := t.TempDir()
 	stages := map[string]bool{}
-	o := machine.TestOptions{Facts: machine.Inspect(t.Context(), dir), Size: 4 << 20, Duration: time.Hour, Writes: 60,
-		Progress: func(p machine.TestProgress) { stages[p.Stage] = true }}
+	o := machine.DiskTestOptions{Facts: machine.Inspect(t.Context(), dir), Size: 4 << 20, Duration: time.Hour, Writes: 60,
+		Progress: func(p machine.DiskTestProgress) { stages[p.Stage] = true }}
 	r, err := machine.DiskTest(t.Context(), dir, o)
 	if err != nil {
 		t.Fatal(err)
@@ -176,8 +176,8 @@ const childDir = "TRAMXA_DISKTEST_CHILD"
 
 func TestMain(m *testing.M) {
 	if dir := os.Getenv(childDir); dir != "" {
-		_, err := machine.DiskTest(context.Background(), dir, machine.TestOptions{Facts: booted("same"), Size: 1 << 20, Duration: time.Hour,
-			Progress: func(p machine.TestProgress) { fmt.Println(p.Seq) }})
+		_, err := machine.DiskTest(context.Background(), dir, machine.DiskTestOptions{Facts: booted("same"), Size: 1 << 20, Duration: time.Hour,
+			Progress: func(p machine.DiskTestProgress) { fmt.Println(p.Seq) }})
 		fmt.Println("ended", err)
 		os.Exit(1)
 	}
@@ -209,15 +209,15 @@ func TestKilledDiskTestIsNoVerdict(t *testing.T) {
 	if err := os.CopyFS(filepath.Join(copied, "disktest"), os.DirFS(filepath.Join(dir, "disktest"))); err != nil {
 		t.Fatal(err)
 	}
-	r, found, err := machine.DiskTestAfter(dir, machine.TestOptions{Facts: booted("same")})
+	r, found, err := machine.EvaluateInterruptedDiskTest(dir, machine.DiskTestOptions{Facts: booted("same")})
 	if err != nil || !found || r.Cut || r.Verdict != machine.Unproven || r.Acknowledged < last {
 		t.Errorf("after a kill at %d: %+v, %v, %v", last, r, found, err)
 	}
-	if _, found, err := machine.DiskTestAfter(dir, machine.TestOptions{Facts: booted("same")}); found || err != nil {
+	if _, found, err := machine.EvaluateInterruptedDiskTest(dir, machine.DiskTestOptions{Facts: booted("same")}); found || err != nil {
 		t.Errorf("judged twice: %v", err)
 	}
 	// The same files after a reboot are those of a disk that kept everything.
-	r, found, err = machine.DiskTestAfter(copied, machine.TestOptions{Facts: booted("other"), Seen: last})
+	r, found, err = machine.EvaluateInterruptedDiskTest(copied, machine.DiskTestOptions{Facts: booted("other"), Seen: last})
 	if err != nil || !found || !r.Cut || r.Verdict != machine.Durable {
 		t.Errorf("after a reboot: %+v, %v, %v", r, found, err)
 	}
@@ -233,8 +233,8 @@ func TestWitnessFindsALossInOrder(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	var early *crashfs.FS
 	stop := errors.New("stop")
-	_, err := machine.DiskTest(t.Context(), "/", machine.TestOptions{FS: disk, Facts: booted("a"), Size: 64 * 4096, Duration: time.Hour, Witness: witness,
-		Progress: func(p machine.TestProgress) {
+	_, err := machine.DiskTest(t.Context(), "/", machine.DiskTestOptions{FS: disk, Facts: booted("a"), Size: 64 * 4096, Duration: time.Hour, Witness: witness,
+		Progress: func(p machine.DiskTestProgress) {
 			switch p.Seq {
 			case 100:
 				early = disk.Clone()
@@ -249,11 +249,11 @@ func TestWitnessFindsALossInOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	again := early.Clone()
-	r, found, err := machine.DiskTestAfter("/", machine.TestOptions{FS: early, Facts: booted("b")})
+	r, found, err := machine.EvaluateInterruptedDiskTest("/", machine.DiskTestOptions{FS: early, Facts: booted("b")})
 	if err != nil || !found || r.Verdict != machine.Durable || r.Acknowledged != 100 {
 		t.Errorf("without the witness: %+v, %v, %v", r, found, err)
 	}
-	r, found, err = machine.DiskTestAfter("/", machine.TestOptions{FS: again, Facts: booted("b"), Witness: kept})
+	r, found, err = machine.EvaluateInterruptedDiskTest("/", machine.DiskTestOptions{FS: again, Facts: booted("b"), Witness: kept})
 	if err != nil || !found || r.Verdict != machine.LosesWrites {
 		t.Errorf("lost in order: %+v, %v, %v", r, found, err)
 	}
@@ -264,7 +264,7 @@ func TestWitnessFindsALossInOrder(t *testing.T) {
 
 func TestDiskTestNeedsSpace(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{Quota: 50 << 20})
-	if _, err := machine.DiskTest(t.Context(), "/", machine.TestOptions{FS: disk}); !errors.Is(err, machine.ErrNoSpace) {
+	if _, err := machine.DiskTest(t.Context(), "/", machine.DiskTestOptions{FS: disk}); !errors.Is(err, machine.ErrNoSpace) {
 		t.Errorf("on a full disk: %v", err)
 	}
 	if files := disk.Files(); len(files) != 0 {
@@ -275,8 +275,8 @@ func TestDiskTestNeedsSpace(t *testing.T) {
 func TestFailingDiskIsAnError(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	bad := errors.New("medium error")
-	o := machine.TestOptions{FS: disk, Size: 64 * 4096, Duration: time.Hour, Writes: 100}
-	o.Progress = func(p machine.TestProgress) {
+	o := machine.DiskTestOptions{FS: disk, Size: 64 * 4096, Duration: time.Hour, Writes: 100}
+	o.Progress = func(p machine.DiskTestProgress) {
 		if p.Seq == 30 {
 			disk.FailAt(1, bad, crashfs.OpSync)
 		}
@@ -306,8 +306,8 @@ func (f slowFile) Sync() error {
 func TestSlowDiskIsTestedToo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		told := uint64(0)
-		r, err := machine.DiskTest(t.Context(), "/", machine.TestOptions{FS: slow{crashfs.New(crashfs.Options{})}, Facts: booted("a"), Size: 64 * 4096, Duration: 2 * time.Second,
-			Progress: func(p machine.TestProgress) {
+		r, err := machine.DiskTest(t.Context(), "/", machine.DiskTestOptions{FS: slow{crashfs.New(crashfs.Options{})}, Facts: booted("a"), Size: 64 * 4096, Duration: 2 * time.Second,
+			Progress: func(p machine.DiskTestProgress) {
 				if p.Left < 0 || p.Done > p.Total {
 					t.Errorf("%+v", p)
 				}

@@ -17,7 +17,7 @@ import (
 // whether there was one. Call it at every start, before anything else writes there. The disk passes if
 // it holds every write that the test logged and at most one more. o.Facts.Boot must be the current
 // boot. o.Seen and o.Witness, if set, also detect a disk that loses its newest writes in order.
-func DiskTestAfter(dir string, o TestOptions) (r DiskResult, found bool, err error) {
+func EvaluateInterruptedDiskTest(dir string, o DiskTestOptions) (r DiskResult, found bool, err error) {
 	o = o.defaults()
 	dir = filepath.Join(dir, testDir)
 	state, err := readState(o.FS, dir)

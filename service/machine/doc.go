@@ -1,7 +1,7 @@
 // Package machine inspects the hardware and health of the PC. It reads memory, processor, disk
 // and clock facts ([Inspect]), derives tuning settings from them ([Profile]), tests whether the
 // disk keeps synced writes ([DiskTest]), reads SMART data ([Smart]), records a health history
-// ([Watch]), and detects a move to another machine ([Fingerprint]).
+// ([HistoryFile]), and detects a move to another machine ([Fingerprint]).
 //
 // It defines three small formats: the history (machine.json), the state of a disk test, and
 // that test's blocks and ledger. All are versioned and disposable: a damaged file is recreated,

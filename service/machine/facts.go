@@ -5,18 +5,18 @@ import "time"
 // Facts describes a machine's hardware and operating system. A zero field is unknown; Unknown
 // gives the reason for important ones. Sizes are in bytes.
 type Facts struct {
-	System  System    `json:"system"`
-	Board   Board     `json:"board"`
-	Virtual string    `json:"virtual,omitempty"` // kind of virtual machine; "": none detected
-	CPU     CPU       `json:"cpu"`
-	Memory  Memory    `json:"memory"`
-	Disk    Disk      `json:"disk"` // the disk that holds the inspected directory
-	Flush   Flush     `json:"flush"`
-	Boot    Boot      `json:"boot"`
-	Clock   RTC       `json:"clock"`
-	Power   Power     `json:"power"`
-	Heat    float64   `json:"heat,omitempty"` // °C, the hottest sensor of the processor
-	Unknown []Unknown `json:"unknown,omitempty"`
+	System  System        `json:"system"`
+	Board   Board         `json:"board"`
+	Virtual string        `json:"virtual,omitempty"` // kind of virtual machine; "": none detected
+	CPU     CPU           `json:"cpu"`
+	Memory  Memory        `json:"memory"`
+	Disk    Disk          `json:"disk"` // the disk that holds the inspected directory
+	Flush   SyncLatency   `json:"flush"`
+	Boot    Boot          `json:"boot"`
+	Clock   RTC           `json:"clock"`
+	Power   Power         `json:"power"`
+	Heat    float64       `json:"heat,omitempty"` // °C, the hottest sensor of the processor
+	Unknown []UnknownFact `json:"unknown,omitempty"`
 }
 
 // System describes the operating system.
@@ -70,27 +70,27 @@ const (
 	BusVirtual Bus = "virtual"
 )
 
-// Kind is a disk's storage technology: rotating or solid-state.
-type Kind string
+// DiskKind is a disk's storage technology: rotating or solid-state.
+type DiskKind string
 
 // Kinds of disks.
 const (
-	KindUnknown  Kind = ""
-	KindRotating Kind = "rotating"
-	KindSolid    Kind = "solid"
+	KindUnknown  DiskKind = ""
+	KindRotating DiskKind = "rotating"
+	KindSolid    DiskKind = "solid"
 )
 
 // Disk describes a disk. The file system fields are set only for the disk that holds an
 // inspected directory.
 type Disk struct {
-	Device    string `json:"device,omitempty"` // /dev/sda, \\.\PhysicalDrive0
-	Model     string `json:"model,omitempty"`
-	Serial    string `json:"-"`
-	Firmware  string `json:"firmware,omitempty"`
-	Size      uint64 `json:"size,omitempty"`
-	Kind      Kind   `json:"kind,omitempty"`
-	Bus       Bus    `json:"bus,omitempty"`
-	Removable bool   `json:"removable,omitempty"`
+	Device    string   `json:"device,omitempty"` // /dev/sda, \\.\PhysicalDrive0
+	Model     string   `json:"model,omitempty"`
+	Serial    string   `json:"-"`
+	Firmware  string   `json:"firmware,omitempty"`
+	Size      uint64   `json:"size,omitempty"`
+	Kind      DiskKind `json:"kind,omitempty"`
+	Bus       Bus      `json:"bus,omitempty"`
+	Removable bool     `json:"removable,omitempty"`
 	// Cache is the write cache mode that the system reports: "write back", "write through", or
 	// "" if unknown.
 	Cache  string `json:"cache,omitempty"`
@@ -104,8 +104,8 @@ type Disk struct {
 	Total      uint64 `json:"total,omitempty"`
 }
 
-// Flush is the measured latency of small synced writes.
-type Flush struct {
+// SyncLatency is the measured latency of small synced writes.
+type SyncLatency struct {
 	Writes int           `json:"writes"` // 0: not measured
 	Median time.Duration `json:"median"`
 	Worst  time.Duration `json:"worst"`
@@ -133,7 +133,7 @@ type Power struct {
 }
 
 // An UnknownFact is a hardware or system property that could not be read, with the reason.
-type Unknown struct {
+type UnknownFact struct {
 	What string `json:"what"` // "memory", "disk", "flush", …; its locale key is "what." + What
 	Key  string `json:"key"`  // locale key of the reason
 	Why  string `json:"why"`  // the system's error text
@@ -141,6 +141,6 @@ type Unknown struct {
 
 func (f *Facts) missing(what string, err error) {
 	if err != nil {
-		f.Unknown = append(f.Unknown, Unknown{What: what, Key: errorKey(err), Why: cut(err.Error())})
+		f.Unknown = append(f.Unknown, UnknownFact{What: what, Key: errorKey(err), Why: cut(err.Error())})
 	}
 }

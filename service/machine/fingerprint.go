@@ -96,9 +96,9 @@ func Compare(a, b Fingerprint) Match {
 	return Inconclusive
 }
 
-// Same reports whether a and b may be the same machine. It is false only if they certainly
+// MayBeSame reports whether a and b may be the same machine. It is false only if they certainly
 // differ, as for a disk clone in another PC.
-func Same(a, b Fingerprint) bool { return Compare(a, b) != Different }
+func MayBeSame(a, b Fingerprint) bool { return Compare(a, b) != Different }
 
 func (p Fingerprint) String() string { return hex.EncodeToString(p[:]) }
 

@@ -43,7 +43,7 @@ func TestFingerprintDetectsClone(t *testing.T) {
 		if got := machine.Compare(a, b); got != c.want || machine.Compare(b, a) != c.want {
 			t.Errorf("%s: %d, want %d (%s, %s)", name, got, c.want, a, b)
 		}
-		if machine.Same(a, b) != (c.want != machine.Different) {
+		if machine.MayBeSame(a, b) != (c.want != machine.Different) {
 			t.Errorf("%s: Same says otherwise", name)
 		}
 	}

@@ -10,14 +10,14 @@ import (
 // observations. Entries are in observation order; their times come from the PC's clock and may
 // be wrong.
 type History struct {
-	Version int         `json:"version"`
-	Print   Fingerprint `json:"print"`
-	Moved   bool        `json:"moved"` // the fingerprint changed to another machine's; cleared by MoveAccepted
-	Boots   []BootSeen  `json:"boots"` // oldest first; the last is the current boot
-	Days    []Day       `json:"days"`  // oldest first
-	Smart   *Smart      `json:"smart,omitempty"`
-	Tested  *DiskResult `json:"tested,omitempty"` // the last disk test
-	Cuts    int         `json:"cuts"`             // number of power-cut tests that the disk passed
+	Version int                `json:"version"`
+	Print   Fingerprint        `json:"print"`
+	Moved   bool               `json:"moved"` // the fingerprint changed to another machine's; cleared by MoveAccepted
+	Boots   []BootRecord       `json:"boots"` // oldest first; the last is the current boot
+	Days    []DailyMeasurement `json:"days"`  // oldest first
+	Smart   *Smart             `json:"smart,omitempty"`
+	Tested  *DiskResult        `json:"tested,omitempty"` // the last disk test
+	Cuts    int                `json:"cuts"`             // number of power-cut tests that the disk passed
 }
 
 const (
@@ -27,8 +27,8 @@ const (
 	maxReasons     = 64
 )
 
-// BootSeen records one boot of the system during which the station ran.
-type BootSeen struct {
+// BootRecord records one boot of the system during which the station ran.
+type BootRecord struct {
 	ID       string        `json:"id,omitempty"`
 	Uptime   time.Duration `json:"uptime"` // at the last start of the program
 	Clock    time.Time     `json:"clock"`
@@ -38,8 +38,8 @@ type BootSeen struct {
 	Crashes  int           `json:"crashes,omitempty"` // starts of the program after an unclean exit
 }
 
-// Day holds one day's measurements.
-type Day struct {
+// DailyMeasurement holds one day's measurements.
+type DailyMeasurement struct {
 	At          time.Time     `json:"at"`
 	Flush       time.Duration `json:"flush,omitempty"` // median of a synced write; 0 not measured
 	Free        uint64        `json:"free,omitempty"`
@@ -77,8 +77,8 @@ type Measured struct {
 // Tested records the result of a disk test.
 type Tested struct{ Result DiskResult }
 
-// Accepted records a technician's confirmation that the station was moved to this machine.
-type Accepted struct{}
+// MoveAccepted records a technician's confirmation that the station was moved to this machine.
+type MoveAccepted struct{}
 
 // Observe returns the history with o applied. It does not modify h.
 func (h History) Observe(o Observation) History {
@@ -103,7 +103,7 @@ func (s Started) see(h *History) {
 		b.Clean, b.Uptime = false, s.Boot.Uptime
 		return
 	}
-	h.Boots = append(h.Boots, BootSeen{ID: s.Boot.ID, Uptime: s.Boot.Uptime, Clock: s.Clock.UTC().Round(0),
+	h.Boots = append(h.Boots, BootRecord{ID: s.Boot.ID, Uptime: s.Boot.Uptime, Clock: s.Clock.UTC().Round(0),
 		BadClock: s.Clock.Before(s.Floor), NoRTC: s.NoRTC})
 }
 
@@ -122,7 +122,7 @@ func (p Fingerprint) with(now Fingerprint) Fingerprint {
 }
 
 // same reports whether b and now are the same boot. Without boot IDs it checks that uptime has not decreased.
-func (b BootSeen) same(now Boot) bool {
+func (b BootRecord) same(now Boot) bool {
 	if b.ID != "" || now.ID != "" {
 		return b.ID == now.ID
 	}
@@ -139,7 +139,7 @@ func (Stopped) see(h *History) {
 const sameDay = 20 * time.Hour
 
 func (m Measured) see(h *History) {
-	d := Day{At: m.At.UTC().Round(0), Flush: m.Flush, Free: m.Free, Reserve: m.Reserve, Heat: m.Heat, Reallocated: -1, Pending: -1, CRC: -1}
+	d := DailyMeasurement{At: m.At.UTC().Round(0), Flush: m.Flush, Free: m.Free, Reserve: m.Reserve, Heat: m.Heat, Reallocated: -1, Pending: -1, CRC: -1}
 	if m.Smart != nil {
 		s := *m.Smart
 		h.Smart = &s
@@ -167,7 +167,7 @@ func (t Tested) see(h *History) {
 	h.Tested = &r
 }
 
-func (Accepted) see(h *History) { h.Moved = false }
+func (MoveAccepted) see(h *History) { h.Moved = false }
 
 func (h History) check() error {
 	switch {

@@ -56,7 +56,7 @@ func warned(h machine.History) string {
 
 func TestWarnings(t *testing.T) {
 	smart := func(re, pend, crc int64) *machine.Smart {
-		return &machine.Smart{Verdict: machine.Good, Counts: machine.Counts{Reallocated: re, Pending: pend, CRC: crc}}
+		return &machine.Smart{Verdict: machine.Good, Counts: machine.SmartCounts{Reallocated: re, Pending: pend, CRC: crc}}
 	}
 	days := func(n int, m func(i int) machine.Measured) life {
 		var l life
@@ -114,7 +114,7 @@ func TestWarnings(t *testing.T) {
 		"hot for days":     {days(3, func(int) machine.Measured { return machine.Measured{Heat: 96} }), "hot:warn"},
 		"hot on two of":    {days(3, func(i int) machine.Measured { return machine.Measured{Heat: 96 - 20*float64(i%2)} }), ""},
 		"copied elsewhere": {append(*(&life{}).boot(false).stop(), machine.Started{Boot: machine.Boot{ID: "z"}, Print: machine.FingerprintOf(hardware("", "EB0002", "Z9T0002"))}), "moved:alarm"},
-		"moved on purpose": {append(*(&life{}).boot(false).stop(), machine.Started{Boot: machine.Boot{ID: "z"}, Print: machine.FingerprintOf(hardware("", "EB0002", "Z9T0002"))}, machine.Accepted{}), ""},
+		"moved on purpose": {append(*(&life{}).boot(false).stop(), machine.Started{Boot: machine.Boot{ID: "z"}, Print: machine.FingerprintOf(hardware("", "EB0002", "Z9T0002"))}, machine.MoveAccepted{}), ""},
 		"the worst comes first": {append(*(&life{}).boot(true).boot(true).boot(true).boot(false).stop(), machine.Tested{Result: machine.DiskResult{Verdict: machine.LosesWrites}},
 			machine.Measured{At: noon, Free: gib / 2, Reserve: gib}), "disk.lies:alarm space.full:alarm cmos:warn unclean:warn"},
 	} {
@@ -129,7 +129,7 @@ func TestWarnings(t *testing.T) {
 func TestHistoryIsPureAndBounded(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	disk := crashfs.New(crashfs.Options{})
-	w, aside, err := machine.OpenWatch(disk, "/machine.json")
+	w, aside, err := machine.OpenHistoryFile(disk, "/machine.json")
 	if err != nil || aside != nil {
 		t.Fatal(err, aside)
 	}
@@ -146,7 +146,7 @@ func TestHistoryIsPureAndBounded(t *testing.T) {
 			t.Fatalf("step %d: %d boots, %d days", i, len(h.Boots), len(h.Days))
 		}
 	}
-	again, aside, err := machine.OpenWatch(disk, "/machine.json")
+	again, aside, err := machine.OpenHistoryFile(disk, "/machine.json")
 	if err != nil || aside != nil || !reflect.DeepEqual(again.History(), w.History()) {
 		t.Errorf("read back: %v, %v\n%+v\n%+v", err, aside, again.History(), w.History())
 	}
@@ -163,7 +163,7 @@ func randomObservation(rng *rand.Rand, i int) machine.Observation {
 		return machine.Tested{Result: machine.DiskResult{Verdict: []machine.Verdict{machine.Durable, machine.LosesWrites, machine.Unproven}[rng.IntN(3)]}}
 	}
 	return machine.Measured{At: noon.AddDate(0, 0, i), Flush: time.Duration(rng.IntN(1e9)), Free: uint64(rng.Int64N(1 << 40)), Reserve: 1 << 30,
-		Smart: &machine.Smart{Verdict: machine.Good, Counts: machine.Counts{Reallocated: int64(rng.IntN(9))}}}
+		Smart: &machine.Smart{Verdict: machine.Good, Counts: machine.SmartCounts{Reallocated: int64(rng.IntN(9))}}}
 }
 
 // TestWatchSurvivesPowerCuts cuts the power at every call and expects the old or the new history.
@@ -171,7 +171,7 @@ func TestWatchSurvivesPowerCuts(t *testing.T) {
 	for seed := range uint64(120) {
 		rng := rand.New(rand.NewPCG(seed, 9))
 		disk := crashfs.New(crashfs.Options{Seed: seed})
-		w, _, err := machine.OpenWatch(disk, "/machine.json")
+		w, _, err := machine.OpenHistoryFile(disk, "/machine.json")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -179,11 +179,11 @@ func TestWatchSurvivesPowerCuts(t *testing.T) {
 			t.Fatal(err)
 		}
 		before := w.History()
-		disk.CutAt(1 + rng.IntN(6))
+		disk.CutPowerAt(1 + rng.IntN(6))
 		cut := w.Observe(machine.Started{Boot: machine.Boot{ID: "new"}, Clock: noon})
 		after := w.History()
 		disk.Crash(rng)
-		again, aside, err := machine.OpenWatch(disk, "/machine.json")
+		again, aside, err := machine.OpenHistoryFile(disk, "/machine.json")
 		if err != nil || aside != nil {
 			t.Fatalf("seed %d: %v, %v", seed, err, aside)
 		}
@@ -201,7 +201,7 @@ func TestDamagedHistoryIsSetAside(t *testing.T) {
 	if _, err := machine.ReadHistory(disk, "/machine.json"); !errors.Is(err, machine.ErrDamaged) {
 		t.Errorf("read: %v", err)
 	}
-	w, aside, err := machine.OpenWatch(disk, "/machine.json")
+	w, aside, err := machine.OpenHistoryFile(disk, "/machine.json")
 	if err != nil || !errors.Is(aside, machine.ErrDamaged) || len(w.History().Boots) != 0 {
 		t.Fatalf("%v, %v", aside, err)
 	}
@@ -221,12 +221,12 @@ func TestHistoryOfVersion1StillReads(t *testing.T) {
 	l.boot(true).stop().boot(false)
 	l.day(0, machine.Measured{Flush: 12 * time.Millisecond, Free: 90 << 30, Reserve: 2 << 30, Heat: 51,
 		Smart: &machine.Smart{Device: "/dev/sda", Model: "EXAMPLE HDD500", Verdict: machine.Watched,
-			Reasons: []machine.Reason{{Key: "smart.reallocated", Values: map[string]string{"n": "8"}}}, Counts: machine.Counts{Passed: 1, Reallocated: 8, Worn: -1}}})
+			Reasons: []machine.Reason{{Key: "smart.reallocated", Values: map[string]string{"n": "8"}}}, Counts: machine.SmartCounts{Passed: 1, Reallocated: 8, Worn: -1}}})
 	l = append(l, machine.Tested{Result: machine.DiskResult{Verdict: machine.Durable, Acknowledged: 812, Cut: true, Torn: true,
 		Reasons: []machine.Reason{{Key: "disk.test.kept", Values: map[string]string{"promised": "812"}}}}})
 	want := l.history()
 	if os.Getenv("TRAMXA_UPDATE") == "1" {
-		w, _, err := machine.OpenWatch(vfs.OS, goldenHistory+".new")
+		w, _, err := machine.OpenHistoryFile(vfs.OS, goldenHistory+".new")
 		if err == nil {
 			err = w.Observe(l...)
 		}
@@ -246,7 +246,7 @@ func TestHistoryOfVersion1StillReads(t *testing.T) {
 		t.Fatal(err)
 	}
 	disk := crashfs.New(crashfs.Options{})
-	w, _, err := machine.OpenWatch(disk, "/m")
+	w, _, err := machine.OpenHistoryFile(disk, "/m")
 	if err == nil {
 		err = w.Observe(l...)
 	}

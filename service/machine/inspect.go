@@ -60,16 +60,16 @@ const (
 
 // probeFlush times small synced writes to a temporary file in dir. It overwrites one block,
 // which excludes the cost of file system metadata.
-func probeFlush(ctx context.Context, fsys vfs.FS, dir string) (Flush, error) {
+func probeFlush(ctx context.Context, fsys vfs.FS, dir string) (SyncLatency, error) {
 	name := filepath.Join(dir, probeName)
 	f, err := fsys.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		return Flush{}, err
+		return SyncLatency{}, err
 	}
 	took, err := timeSyncs(ctx, f, probeWrites, probeTime)
 	err = errors.Join(err, f.Close(), fsys.Remove(name))
 	if err != nil {
-		return Flush{}, fmt.Errorf("probe the disk: %w", err)
+		return SyncLatency{}, fmt.Errorf("probe the disk: %w", err)
 	}
 	return flushOf(took), nil
 }
@@ -99,10 +99,10 @@ func timeSyncs(ctx context.Context, f vfs.File, n int, limit time.Duration) ([]t
 	return took, nil
 }
 
-func flushOf(took []time.Duration) Flush {
+func flushOf(took []time.Duration) SyncLatency {
 	if len(took) == 0 {
-		return Flush{}
+		return SyncLatency{}
 	}
 	slices.Sort(took)
-	return Flush{Writes: len(took), Median: took[len(took)/2], Worst: took[len(took)-1]}
+	return SyncLatency{Writes: len(took), Median: took[len(took)/2], Worst: took[len(took)-1]}
 }

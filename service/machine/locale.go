@@ -92,30 +92,30 @@ func (w Warning) Text(lang string) string { return Localize(lang, w.Key, w.Value
 func (r Reason) Text(lang string) string { return Localize(lang, r.Key, r.Values) }
 
 // Text returns the tuning setting and its explanation in the language lang.
-func (c Choice) Text(lang string) string {
+func (c SettingExplanation) Text(lang string) string {
 	return Localize(lang, c.Key, c.Values) + ": " + Localize(lang, c.Why, c.Values)
 }
 
 // A LocalizedSection is a section of the machine's health report in one language.
-type Block struct {
-	Title string `json:"title"`
-	Lines []Line `json:"lines"`
+type LocalizedSection struct {
+	Title string         `json:"title"`
+	Lines []LocalizedRow `json:"lines"`
 }
 
 // A LocalizedRow is one translated row of the health report. An empty Label continues the previous row.
-type Line struct {
-	Label string `json:"label,omitempty"`
-	Text  string `json:"text"`
-	Level Level  `json:"level,omitempty"`
+type LocalizedRow struct {
+	Label string   `json:"label,omitempty"`
+	Text  string   `json:"text"`
+	Level Severity `json:"level,omitempty"`
 }
 
 // Lines translates the health report into lang, for web pages and PDF.
-func (s Sheet) Lines(lang string) []Block {
-	var out []Block
+func (s Sheet) Lines(lang string) []LocalizedSection {
+	var out []LocalizedSection
 	for _, sec := range s.Sections {
-		b := Block{Title: Localize(lang, sec.Key, nil)}
+		b := LocalizedSection{Title: Localize(lang, sec.Key, nil)}
 		for _, r := range sec.Rows {
-			l := Line{Text: r.Value, Level: r.Level}
+			l := LocalizedRow{Text: r.Value, Level: r.Level}
 			if r.Key != "" {
 				l.Label = Localize(lang, r.Key, r.Values)
 			}

@@ -37,7 +37,7 @@ func TestLocaleKeys(t *testing.T) {
 			used[string(m[1])] = true
 		}
 	}
-	for _, k := range []Kind{KindRotating, KindSolid} {
+	for _, k := range []DiskKind{KindRotating, KindSolid} {
 		used["kind."+string(k)] = true
 	}
 	for _, b := range []Bus{BusATA, BusUSB, BusNVMe, BusMMC, BusSD, BusSCSI, BusRAID, BusVirtual} {
@@ -123,7 +123,7 @@ func TestSheet(t *testing.T) {
 	f.CPU.Cores, f.CPU.Level = 2, 2
 	f.Disk.Free, f.Disk.Total = 90e9, 450e9
 	f.missing("flush", os.ErrPermission)
-	r := DiskResult{Acknowledged: 812, Cut: true, Flush: Spread{Count: 1624, Median: 11300 * time.Microsecond, P99: 31 * time.Millisecond}, Write: 71e6, Read: 93e6}
+	r := DiskResult{Acknowledged: 812, Cut: true, Flush: LatencyStats{Count: 1624, Median: 11300 * time.Microsecond, P99: 31 * time.Millisecond}, Write: 71e6, Read: 93e6}
 	evaluateFlush(&r, f, r.Flush)
 	r.evaluateCut(comparison{last: 812, lost: 3, torn: true}, 0, true)
 	b, err := os.ReadFile("testdata/smart/hdd-failing.json")

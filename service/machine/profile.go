@@ -29,11 +29,11 @@ type Profile struct {
 	// phase, so that two registers are never in memory at once.
 	NightlyHalves bool `json:"nightly_halves"`
 
-	Choices []Choice `json:"choices"` // explanations, in health sheet order
+	Choices []SettingExplanation `json:"choices"` // explanations, in health sheet order
 }
 
 // A SettingExplanation explains one setting of a [Profile], as locale keys and placeholder values.
-type Choice struct {
+type SettingExplanation struct {
 	Key    string            `json:"key"` // "profile.memory", …
 	Why    string            `json:"why"` // "why.memory.small", …
 	Values map[string]string `json:"values,omitempty"`
@@ -139,7 +139,7 @@ func (p *Profile) disk(f Facts) {
 
 // choose appends the explanation of a tuning setting; pairs alternates placeholder names and values.
 func (p *Profile) choose(key, why string, pairs ...string) {
-	c := Choice{Key: key, Why: why}
+	c := SettingExplanation{Key: key, Why: why}
 	for i := 0; i+1 < len(pairs); i += 2 {
 		if c.Values == nil {
 			c.Values = map[string]string{}

@@ -8,7 +8,7 @@ import (
 	"tramxa/service/machine"
 )
 
-func pc(ram uint64, cores, level int, kind machine.Kind) machine.Facts {
+func pc(ram uint64, cores, level int, kind machine.DiskKind) machine.Facts {
 	return machine.Facts{
 		Memory: machine.Memory{Total: ram}, CPU: machine.CPU{Cores: cores, Level: level},
 		Disk: machine.Disk{Kind: kind, Bus: machine.BusATA},
@@ -18,7 +18,7 @@ func pc(ram uint64, cores, level int, kind machine.Kind) machine.Facts {
 func TestProfile(t *testing.T) {
 	const mib, gib = 1 << 20, 1 << 30
 	slow := pc(2*gib, 2, 3, machine.KindRotating)
-	slow.Flush = machine.Flush{Writes: 8, Median: 90 * time.Millisecond}
+	slow.Flush = machine.SyncLatency{Writes: 8, Median: 90 * time.Millisecond}
 	stick := pc(4*gib, 4, 3, machine.KindUnknown)
 	stick.Disk.Bus = machine.BusUSB
 	for name, c := range map[string]struct {

@@ -25,7 +25,7 @@ type Row struct {
 	Value  string            `json:"value,omitempty"` // names, whole numbers
 	Text   string            `json:"text,omitempty"`  // locale key
 	Values map[string]string `json:"values,omitempty"`
-	Level  Level             `json:"level,omitempty"` // "": no problem
+	Level  Severity          `json:"level,omitempty"` // "": no problem
 }
 
 // NewSheet builds the complete health sheet of a machine. result is nil if the disk was never tested.
@@ -74,7 +74,7 @@ func (s *Section) measured(key, measure string) {
 	s.text(key, "sheet.measure", map[string]string{"value": measure}, "")
 }
 
-func (s *Section) text(key, text string, values map[string]string, level Level) {
+func (s *Section) text(key, text string, values map[string]string, level Severity) {
 	s.Rows = append(s.Rows, Row{Key: key, Text: text, Values: values, Level: level})
 }
 
@@ -101,7 +101,7 @@ func machineSection(f Facts) Section {
 	}
 	s.value("row.cpu", fmt.Sprintf("%s ×%d%s", f.CPU.Model, f.CPU.Cores, level))
 	if f.Memory.Total > 0 {
-		s.measured("row.memory", Bytes(f.Memory.Total))
+		s.measured("row.memory", FormatSize(f.Memory.Total))
 	}
 	if f.Virtual != "" {
 		s.text("row.virtual", "sheet.virtual", map[string]string{"kind": f.Virtual}, Note)
@@ -121,7 +121,7 @@ func diskSection(f Facts, r *DiskResult) Section {
 	d := f.Disk
 	s.value("row.disk", strings.TrimSpace(d.Model+" "+d.Device))
 	if d.Size > 0 {
-		s.measured("row.size", Bytes(d.Size))
+		s.measured("row.size", FormatSize(d.Size))
 	}
 	if d.Kind != KindUnknown {
 		s.text("row.kind", "kind."+string(d.Kind), nil, "")
@@ -131,34 +131,34 @@ func diskSection(f Facts, r *DiskResult) Section {
 	}
 	s.value("row.fs", d.FileSystem)
 	if d.Total > 0 {
-		s.text("row.free", "sheet.of", map[string]string{"value": Bytes(d.Free), "of": Bytes(d.Total)}, "")
+		s.text("row.free", "sheet.of", map[string]string{"value": FormatSize(d.Free), "of": FormatSize(d.Total)}, "")
 	}
 	if r == nil {
 		s.text("row.verdict", "verdict.never", nil, Note)
 		if f.Flush.Writes > 0 {
-			s.measured("row.flush", Millis(f.Flush.Median))
+			s.measured("row.flush", FormatMillis(f.Flush.Median))
 		}
 		return s
 	}
-	s.text("row.verdict", "verdict."+string(r.Verdict), nil, map[Verdict]Level{LosesWrites: Alarm, Unproven: Note}[r.Verdict])
+	s.text("row.verdict", "verdict."+string(r.Verdict), nil, map[Verdict]Severity{LosesWrites: Alarm, Unproven: Note}[r.Verdict])
 	for _, why := range r.Reasons {
 		s.text("", why.Key, why.Values, "")
 	}
 	if r.Flush.Count > 0 {
-		s.text("row.flush", "sheet.spread", map[string]string{"median": Millis(r.Flush.Median), "p99": Millis(r.Flush.P99)}, "")
+		s.text("row.flush", "sheet.spread", map[string]string{"median": FormatMillis(r.Flush.Median), "p99": FormatMillis(r.Flush.P99)}, "")
 	}
 	if r.Write > 0 {
-		s.measured("row.write", Bytes(r.Write)+"/s")
+		s.measured("row.write", FormatSize(r.Write)+"/s")
 	}
 	if r.Read > 0 {
-		s.measured("row.read", Bytes(r.Read)+"/s")
+		s.measured("row.read", FormatSize(r.Read)+"/s")
 	}
 	return s
 }
 
 func smartSection(m Smart) Section {
 	s := Section{Key: "sheet.smart"}
-	s.text("row.smart", "smart."+string(m.Verdict), nil, map[Health]Level{Failing: Alarm, Watched: Warn, HealthUnknown: Note}[m.Verdict])
+	s.text("row.smart", "smart."+string(m.Verdict), nil, map[Health]Severity{Failing: Alarm, Watched: Warn, HealthUnknown: Note}[m.Verdict])
 	for _, why := range m.Reasons {
 		s.text("", why.Key, why.Values, "")
 	}
@@ -216,9 +216,9 @@ func unknownSection(f Facts) Section {
 	return s
 }
 
-// Bytes formats a size in decimal units, as disk vendors do. It always uses a decimal point,
+// FormatSize formats a size in decimal units, as disk vendors do. It always uses a decimal point,
 // which [Localize] converts.
-func Bytes(n uint64) string {
+func FormatSize(n uint64) string {
 	switch {
 	case n >= 1e12:
 		return strconv.FormatFloat(float64(n)/1e12, 'f', 1, 64) + " TB"
@@ -229,6 +229,6 @@ func Bytes(n uint64) string {
 }
 
 // FormatMillis formats a duration in milliseconds. It always uses a decimal point.
-func Millis(d time.Duration) string {
+func FormatMillis(d time.Duration) string {
 	return strconv.FormatFloat(float64(d)/1e6, 'f', 1, 64) + " ms"
 }

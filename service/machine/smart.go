@@ -11,11 +11,11 @@ import (
 
 // Smart is a disk's SMART data with a health grade.
 type Smart struct {
-	Device  string   `json:"device,omitempty"`
-	Model   string   `json:"model,omitempty"`
-	Verdict Health   `json:"verdict"`
-	Reasons []Reason `json:"reasons,omitempty"`
-	Counts  Counts   `json:"counts"`
+	Device  string      `json:"device,omitempty"`
+	Model   string      `json:"model,omitempty"`
+	Verdict Health      `json:"verdict"`
+	Reasons []Reason    `json:"reasons,omitempty"`
+	Counts  SmartCounts `json:"counts"`
 }
 
 // Health is the grade derived from a disk's SMART data.
@@ -30,8 +30,8 @@ const (
 	Failing       Health = "failing"
 )
 
-// Counts holds the SMART values that are graded. A value of -1 was not reported.
-type Counts struct {
+// SmartCounts holds the SMART values that are graded. A value of -1 was not reported.
+type SmartCounts struct {
 	Passed        int   `json:"passed"`        // the disk's self-assessment: 1 passed, 0 failing
 	Reallocated   int64 `json:"reallocated"`   // attribute 5
 	Reported      int64 `json:"reported"`      // 187, errors that reached the system
@@ -45,8 +45,8 @@ type Counts struct {
 	Critical      int64 `json:"critical"`      // NVMe: warning bits
 }
 
-func noCounts() Counts {
-	return Counts{Passed: -1, Reallocated: -1, Reported: -1, Pending: -1, Uncorrectable: -1, CRC: -1, Hours: -1, Heat: -1, Worn: -1, Spare: -1, Critical: -1}
+func noCounts() SmartCounts {
+	return SmartCounts{Passed: -1, Reallocated: -1, Reported: -1, Pending: -1, Uncorrectable: -1, CRC: -1, Hours: -1, Heat: -1, Worn: -1, Spare: -1, Critical: -1}
 }
 
 const (
@@ -145,7 +145,7 @@ func refusal(cause string) Reason {
 // cut truncates untrusted text to 200 bytes.
 func cut(s string) string { return strings.ToValidUTF8(s[:min(len(s), 200)], "") }
 
-func (j smartJSON) counts() Counts {
+func (j smartJSON) counts() SmartCounts {
 	c := noCounts()
 	if j.Status != nil && j.Status.Passed != nil {
 		c.Passed = 0
@@ -180,7 +180,7 @@ func countOrUnknown(n int64) int64 {
 
 // attribute records one SMART attribute. Only the low four bytes of the raw value are the
 // count; some vendors use the upper ones.
-func (c *Counts) attribute(a attribute) {
+func (c *SmartCounts) attribute(a attribute) {
 	raw := int64(a.Raw.Value & math.MaxUint32)
 	switch a.ID {
 	case 5:

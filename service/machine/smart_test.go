@@ -51,7 +51,7 @@ func TestSmart(t *testing.T) {
 		}
 	}
 	s, err := machine.ParseSmart(smartFixture(t, "hdd-watch"))
-	want := machine.Counts{Passed: 1, Reallocated: 8, Reported: 1, CRC: 240, Hours: 52000, Heat: 57, Worn: -1, Spare: -1, Critical: -1}
+	want := machine.SmartCounts{Passed: 1, Reallocated: 8, Reported: 1, CRC: 240, Hours: 52000, Heat: 57, Worn: -1, Spare: -1, Critical: -1}
 	if err != nil || s.Counts != want || s.Model != "EXAMPLE HDD500" || s.Device != "/dev/sda" {
 		t.Errorf("%+v, %v", s, err)
 	}

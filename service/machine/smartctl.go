@@ -111,7 +111,7 @@ func (b *bounded) Write(p []byte) (int, error) {
 // MoreInformativeSmart chooses between the SMART result of a direct query (asked) and the one that the
 // privileged service saved earlier (left). If neither has data and the direct query was denied
 // permission, it prefers the saved reason, such as a USB bridge.
-func BetterSmart(asked, left Smart) Smart {
+func MoreInformativeSmart(asked, left Smart) Smart {
 	learned := !slices.Contains([]string{"", "smart.notasked", "smart.notool", "smart.norights"}, firstKey(left.Reasons))
 	switch {
 	case asked.Verdict != HealthUnknown:

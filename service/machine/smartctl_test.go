@@ -93,7 +93,7 @@ func TestBetterSmart(t *testing.T) {
 		"the tool came after the job":   {recorded("refused"), noTool, "smart.norights"},
 		"an answer of no words is none": {recorded("refused"), Smart{Verdict: HealthUnknown}, "smart.norights"},
 	} {
-		if got := firstKey(BetterSmart(c.asked, c.left).Reasons); got != c.key {
+		if got := firstKey(MoreInformativeSmart(c.asked, c.left).Reasons); got != c.key {
 			t.Errorf("%s: %s, want %s", name, got, c.key)
 		}
 	}

@@ -27,14 +27,14 @@ type Reason struct {
 
 // DiskResult is the outcome of a disk test.
 type DiskResult struct {
-	Verdict      Verdict  `json:"verdict"`
-	Reasons      []Reason `json:"reasons,omitempty"`
-	Acknowledged uint64   `json:"promised"`       // writes that the disk acknowledged as synced
-	Cut          bool     `json:"cut,omitempty"`  // a power cut interrupted the test
-	Torn         bool     `json:"torn,omitempty"` // the write in flight was torn, which is allowed
-	Flush        Spread   `json:"flush"`          // small synced writes
-	Write        uint64   `json:"write"`          // sequential synced write, bytes per second; 0: not measured
-	Read         uint64   `json:"read"`           // uncached read, bytes per second; 0: not measured
+	Verdict      Verdict      `json:"verdict"`
+	Reasons      []Reason     `json:"reasons,omitempty"`
+	Acknowledged uint64       `json:"promised"`       // writes that the disk acknowledged as synced
+	Cut          bool         `json:"cut,omitempty"`  // a power cut interrupted the test
+	Torn         bool         `json:"torn,omitempty"` // the write in flight was torn, which is allowed
+	Flush        LatencyStats `json:"flush"`          // small synced writes
+	Write        uint64       `json:"write"`          // sequential synced write, bytes per second; 0: not measured
+	Read         uint64       `json:"read"`           // uncached read, bytes per second; 0: not measured
 }
 
 func (r *DiskResult) because(v Verdict, key string, pairs ...string) {
@@ -56,7 +56,7 @@ func reason(key string, pairs ...string) Reason {
 }
 
 // LatencyStats summarizes measured durations by their median, percentiles and maximum.
-type Spread struct {
+type LatencyStats struct {
 	Count  int           `json:"count"`
 	Median time.Duration `json:"median"`
 	P95    time.Duration `json:"p95"`
@@ -64,13 +64,13 @@ type Spread struct {
 	Worst  time.Duration `json:"worst"`
 }
 
-func spreadOf(took []time.Duration) Spread {
+func spreadOf(took []time.Duration) LatencyStats {
 	if len(took) == 0 {
-		return Spread{}
+		return LatencyStats{}
 	}
 	took = slices.Sorted(slices.Values(took))
 	at := func(percent int) time.Duration { return took[min(len(took)-1, len(took)*percent/100)] }
-	return Spread{Count: len(took), Median: at(50), P95: at(95), P99: at(99), Worst: took[len(took)-1]}
+	return LatencyStats{Count: len(took), Median: at(50), P95: at(95), P99: at(99), Worst: took[len(took)-1]}
 }
 
 // Lower bounds for a real flush on a rotating disk. The average rotational latency is 4.2 ms at
@@ -82,7 +82,7 @@ const (
 
 // evaluateFlush adds to the disk test result r what the sync latency, bus and mount options imply. It
 // never gives the verdict Durable.
-func evaluateFlush(r *DiskResult, f Facts, s Spread) {
+func evaluateFlush(r *DiskResult, f Facts, s LatencyStats) {
 	ms := func(d time.Duration) string { return strconv.FormatFloat(float64(d)/1e6, 'f', 2, 64) }
 	d := f.Disk
 	switch {

@@ -7,7 +7,7 @@ import (
 )
 
 func TestEvaluateFlush(t *testing.T) {
-	ata := func(k Kind) Facts { return Facts{Disk: Disk{Kind: k, Bus: BusATA, FileSystem: "ext4"}} }
+	ata := func(k DiskKind) Facts { return Facts{Disk: Disk{Kind: k, Bus: BusATA, FileSystem: "ext4"}} }
 	with := func(f Facts, change func(*Facts)) Facts { change(&f); return f }
 	for name, c := range map[string]struct {
 		facts  Facts
@@ -28,9 +28,9 @@ func TestEvaluateFlush(t *testing.T) {
 		"below LUKS, cached":     {with(ata(KindSolid), func(f *Facts) { f.Disk.Mapper, f.Disk.Cache = true, "write back" }), time.Millisecond, Unproven, "plausible disk.mapper disk.cache"},
 	} {
 		var r DiskResult
-		s := Spread{Count: 100, Median: c.median}
+		s := LatencyStats{Count: 100, Median: c.median}
 		if c.median == 0 {
-			s = Spread{}
+			s = LatencyStats{}
 		}
 		evaluateFlush(&r, c.facts, s)
 		var keys []string

@@ -47,9 +47,9 @@ type Partition struct {
 // USBMountDir is the directory under which the bootable image mounts USB drives.
 const USBMountDir = "/run/tramxa/sticks"
 
-// Removable lists the mounted volumes on USB drives and memory cards, and all volumes under
+// RemovableVolumes lists the mounted volumes on USB drives and memory cards, and all volumes under
 // USBMountDir. An empty list is not an error.
-func Removable(ctx context.Context) ([]Volume, error) { return removable(ctx) }
+func RemovableVolumes(ctx context.Context) ([]Volume, error) { return removable(ctx) }
 
 // Disks lists this machine's disks, sorted by name. It omits optical drives, RAM disks and
 // empty card readers.

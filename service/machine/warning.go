@@ -6,24 +6,24 @@ import (
 	"time"
 )
 
-// Level is the severity of a [Warning].
-type Level string
+// Severity is the severity of a [Warning].
+type Severity string
 
 // The levels, from least to most severe.
 const (
-	Note  Level = "note"
-	Warn  Level = "warn"
-	Alarm Level = "alarm" // act today
+	Note  Severity = "note"
+	Warn  Severity = "warn"
+	Alarm Severity = "alarm" // act today
 )
 
 // Warning is a problem that needs attention, as a locale key and its placeholder values.
 type Warning struct {
 	Key    string            `json:"key"`
-	Level  Level             `json:"level"`
+	Level  Severity          `json:"level"`
 	Values map[string]string `json:"values,omitempty"`
 }
 
-func warning(level Level, key string, pairs ...string) *Warning {
+func warning(level Severity, key string, pairs ...string) *Warning {
 	r := reason(key, pairs...)
 	return &Warning{Key: key, Level: level, Values: r.Values}
 }
@@ -36,7 +36,7 @@ func (h History) Warnings() []Warning {
 			list = append(list, *w)
 		}
 	}
-	rank := map[Level]int{Alarm: 0, Warn: 1, Note: 2}
+	rank := map[Severity]int{Alarm: 0, Warn: 1, Note: 2}
 	slices.SortStableFunc(list, func(a, b Warning) int { return rank[a.Level] - rank[b.Level] })
 	return list
 }
@@ -114,7 +114,7 @@ func (h History) failing() *Warning {
 	if h.Smart != nil && h.Smart.Verdict == Failing {
 		return warning(Alarm, "warn.disk.failing", "why", firstKey(h.Smart.Reasons))
 	}
-	if from, to, times := h.growth(func(d Day) int64 { return d.Reallocated }); times >= 2 && to > from {
+	if from, to, times := h.growth(func(d DailyMeasurement) int64 { return d.Reallocated }); times >= 2 && to > from {
 		return warning(Alarm, "warn.disk.growing", "from", strconv.FormatInt(from, 10), "to", strconv.FormatInt(to, 10))
 	}
 	return nil
@@ -124,7 +124,7 @@ func (h History) watched() *Warning {
 	if h.Smart != nil && h.Smart.Verdict == Watched {
 		return warning(Warn, "warn.disk.watch", "why", firstKey(h.Smart.Reasons))
 	}
-	if from, to, times := h.growth(func(d Day) int64 { return d.CRC }); times >= 2 && to-from >= 10 {
+	if from, to, times := h.growth(func(d DailyMeasurement) int64 { return d.CRC }); times >= 2 && to-from >= 10 {
 		return warning(Warn, "warn.disk.cable", "n", strconv.FormatInt(to-from, 10))
 	}
 	return nil
@@ -141,7 +141,7 @@ const trendDays = 30
 
 // growth returns a SMART counter's first and last value in recent days and the number of increases. A
 // decrease means a new disk and restarts the count.
-func (h History) growth(of func(Day) int64) (from, to int64, times int) {
+func (h History) growth(of func(DailyMeasurement) int64) (from, to int64, times int) {
 	began := false
 	for _, d := range h.Days[max(0, len(h.Days)-trendDays):] {
 		switch n := of(d); {

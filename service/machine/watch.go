@@ -12,7 +12,7 @@ import (
 )
 
 // A HistoryFile persists a machine's health [History]. It is safe for concurrent use.
-type Watch struct {
+type HistoryFile struct {
 	fs   vfs.FS
 	name string
 
@@ -22,7 +22,7 @@ type Watch struct {
 }
 
 // HistoryFileName is the name of the machine's health history in the installation directory.
-const WatchFile = "machine.json"
+const HistoryFileName = "machine.json"
 
 // badExt is appended to the name of a health history file that cannot be read.
 const badExt = ".bad"
@@ -30,8 +30,8 @@ const badExt = ".bad"
 // OpenHistoryFile loads the machine's health history, or starts an empty one. A damaged file must not
 // stop the station, so it is renamed, and the result aside reports that. err is non-nil only for an I/O
 // error.
-func OpenWatch(fsys vfs.FS, name string) (w *Watch, aside error, err error) {
-	w = &Watch{fs: fsys, name: name, history: History{Version: historyVersion}}
+func OpenHistoryFile(fsys vfs.FS, name string) (w *HistoryFile, aside error, err error) {
+	w = &HistoryFile{fs: fsys, name: name, history: History{Version: historyVersion}}
 	b, err := vfs.ReadFile(fsys, name, maxFileSize)
 	if errors.Is(err, fs.ErrNotExist) {
 		return w, nil, nil
@@ -45,7 +45,7 @@ func OpenWatch(fsys vfs.FS, name string) (w *Watch, aside error, err error) {
 	} else if !errors.Is(err, vfs.ErrTooLarge) {
 		return nil, nil, fmt.Errorf("read the machine history: %w", err)
 	}
-	aside = fmt.Errorf("%s was renamed to %s, starting a new history: %w", WatchFile, WatchFile+badExt, err)
+	aside = fmt.Errorf("%s was renamed to %s, starting a new history: %w", HistoryFileName, HistoryFileName+badExt, err)
 	if err := fsys.Rename(name, name+badExt); err != nil {
 		return nil, nil, err
 	}
@@ -78,7 +78,7 @@ func parseHistory(b []byte) (History, error) {
 
 // Observe applies the observations and saves the history if it changed. If saving fails, they
 // are retained in memory only.
-func (w *Watch) Observe(obs ...Observation) error {
+func (w *HistoryFile) Observe(obs ...Observation) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, o := range obs {
@@ -96,11 +96,11 @@ func (w *Watch) Observe(obs ...Observation) error {
 }
 
 // History returns the machine's current health history.
-func (w *Watch) History() History {
+func (w *HistoryFile) History() History {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.history
 }
 
 // Warnings returns the hardware problems that the current history shows.
-func (w *Watch) Warnings() []Warning { return w.History().Warnings() }
+func (w *HistoryFile) Warnings() []Warning { return w.History().Warnings() }

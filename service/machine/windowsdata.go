@@ -71,7 +71,7 @@ func storageSerial(s string) string {
 }
 
 // seekPenalty reports from a DEVICE_SEEK_PENALTY_DESCRIPTOR whether a disk is rotating or solid-state.
-func seekPenalty(b []byte) Kind {
+func seekPenalty(b []byte) DiskKind {
 	switch {
 	case len(b) < 9:
 		return KindUnknown

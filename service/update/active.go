@@ -17,10 +17,10 @@ import (
 // be signed with the launcher's keys, and it is copied to cache, a directory owned by the caller, where
 // the service account cannot replace it after verification. If cache is "", which only the service
 // account may pass, the path is inside the slot.
-func Active(app, self, cache string) (string, error) {
+func NewerBinary(app, self, cache string) (string, error) {
 	machine := ThisMachine()
 	s := &Store{fs: vfs.OS, o: Options{Dir: app, Machine: &machine, Log: slog.New(slog.DiscardHandler)}}
-	return s.active(self, Sequence(), cache)
+	return s.active(self, ReleaseSequence(), cache)
 }
 
 func (s *Store) active(self string, sequence uint64, cache string) (string, error) {

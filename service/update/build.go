@@ -37,7 +37,7 @@ type DraftFile struct {
 }
 
 // A PackedRelease is a release ready for signing: a manifest and a directory of compressed files.
-type Packed struct {
+type PackedRelease struct {
 	Manifest Manifest
 	Bytes    []byte // the encoded manifest, which is signed
 	dir      string
@@ -45,7 +45,7 @@ type Packed struct {
 
 // Pack builds the manifest of a release and writes its compressed files and patches to dir, which must
 // exist. The output is reproducible. Patches that save too little space are omitted.
-func Pack(ctx context.Context, d Draft, dir string) (*Packed, error) {
+func Pack(ctx context.Context, d Draft, dir string) (*PackedRelease, error) {
 	m := Manifest{
 		Format: manifestFormat, FormatV: 1, Product: product,
 		Channel: d.Channel, Sequence: d.Sequence, Version: d.Version, Commit: d.Commit,
@@ -69,7 +69,7 @@ func Pack(ctx context.Context, d Draft, dir string) (*Packed, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Packed{Manifest: m, Bytes: b, dir: dir}, nil
+	return &PackedRelease{Manifest: m, Bytes: b, dir: dir}, nil
 }
 
 func packFile(f DraftFile, dir string) (ManifestFile, error) {
@@ -176,7 +176,7 @@ func writePartFile(dir string, write func(io.Writer) error) (Packing, error) {
 
 // Sign signs the manifest with keys. If the keys are on different machines, each holder signs
 // Bytes with [PrivateKey.SignManifest] instead, and [NewSignatures] combines the signatures.
-func (p *Packed) Sign(chain Chain, keys ...*PrivateKey) (Signatures, error) {
+func (p *PackedRelease) Sign(chain Chain, keys ...*PrivateKey) (Signatures, error) {
 	var sigs []Signature
 	for _, k := range keys {
 		sigs = append(sigs, k.SignManifest(p.Bytes))
@@ -185,13 +185,13 @@ func (p *Packed) Sign(chain Chain, keys ...*PrivateKey) (Signatures, error) {
 }
 
 // OpenPart opens one compressed file or patch of the release for reading.
-func (p *Packed) OpenPart(part Part) (io.ReadCloser, error) {
+func (p *PackedRelease) OpenPart(part Part) (io.ReadCloser, error) {
 	return os.Open(filepath.Join(p.dir, part.SHA256.String()))
 }
 
 // Write writes a bundle with the release's files for the given platforms, or for all if none is given.
 // "linux/amd64" (the binary) and "image/amd64" (the root file system) are different platforms.
-func (p *Packed) Write(w io.Writer, s Signatures, systems ...string) error {
+func (p *PackedRelease) Write(w io.Writer, s Signatures, systems ...string) error {
 	sigs, err := s.Bytes()
 	if err != nil {
 		return err
@@ -205,7 +205,7 @@ func (p *Packed) Write(w io.Writer, s Signatures, systems ...string) error {
 
 // BuildBundle packs and signs a release and writes the bundle to the named file. The compressed files
 // and patches remain in dir for further bundles and for the hub.
-func BuildBundle(ctx context.Context, d Draft, dir, name string, chain Chain, keys ...*PrivateKey) (*Packed, error) {
+func BuildBundle(ctx context.Context, d Draft, dir, name string, chain Chain, keys ...*PrivateKey) (*PackedRelease, error) {
 	p, err := Pack(ctx, d, dir)
 	if err != nil {
 		return nil, err
@@ -218,6 +218,6 @@ func BuildBundle(ctx context.Context, d Draft, dir, name string, chain Chain, ke
 }
 
 // WriteFile is like [PackedRelease.Write] but creates the named bundle file atomically.
-func (p *Packed) WriteFile(name string, s Signatures, systems ...string) error {
+func (p *PackedRelease) WriteFile(name string, s Signatures, systems ...string) error {
 	return vfs.WriteOutput(name, 0o644, func(w io.Writer) error { return p.Write(w, s, systems...) })
 }

@@ -203,7 +203,7 @@ func readAll(r io.Reader, p []byte) error {
 		return fmt.Errorf("%w: the bundle is truncated; copy it again", ErrFormat)
 	}
 	if err != nil {
-		return &SourceError{err}
+		return &BundleReadError{err}
 	}
 	return nil
 }

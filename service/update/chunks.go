@@ -76,7 +76,7 @@ func unpackChunks(w io.Writer, part io.Reader, p Packing, old io.ReaderAt, f Man
 	for done < f.Size {
 		piece, err := unpackChunk(in, old, f.Size-done)
 		if counted.err != nil {
-			return &SourceError{counted.err}
+			return &BundleReadError{counted.err}
 		}
 		if err != nil {
 			return fmt.Errorf("%w: cannot apply patch %s at offset %d: %w", ErrFormat, p.SHA256.Short(), done, err)
@@ -87,7 +87,7 @@ func unpackChunks(w io.Writer, part io.Reader, p Packing, old io.ReaderAt, f Man
 		done += int64(len(piece))
 	}
 	if _, err := io.Copy(io.Discard, in); err != nil {
-		return &SourceError{err}
+		return &BundleReadError{err}
 	}
 	if Hash(carried.Sum(nil)) != p.SHA256 || counted.n != p.Size {
 		return fmt.Errorf("%w: release file %s was altered", ErrFormat, p.SHA256.Short())

@@ -26,7 +26,7 @@ func life(s *Store, rs []made, trust Trust, open func(made) *Bundle) (a answered
 	a = answered{current: rs[0], bad: map[Hash]bool{}}
 	adopt := func(r made) error {
 		a.maybe = []made{a.current, r}
-		if err := s.StageBundle(ctx, open(r), Choice{Manual: true}); err != nil {
+		if err := s.StageBundle(ctx, open(r), InstallOptions{Manual: true}); err != nil {
 			return err
 		}
 		p, err := s.Next(ctx)
@@ -41,7 +41,7 @@ func life(s *Store, rs []made, trust Trust, open func(made) *Bundle) (a answered
 	}
 	fail := func(r made) error {
 		a.maybe = []made{a.current, r}
-		if err := s.StageBundle(ctx, open(r), Choice{Manual: true}); err != nil {
+		if err := s.StageBundle(ctx, open(r), InstallOptions{Manual: true}); err != nil {
 			return err
 		}
 		for range maxFailures {
@@ -98,7 +98,7 @@ func TestPowerCutAnywhere(t *testing.T) {
 	if _, err := life(whole.store(), rs, whole.trust, open); err != nil {
 		t.Fatal(err)
 	}
-	calls := whole.disk.Calls()
+	calls := whole.disk.ModifyingCalls()
 	ways := 1
 	if os.Getenv("TRAMXA_LONG") != "" {
 		ways = 60
@@ -108,7 +108,7 @@ func TestPowerCutAnywhere(t *testing.T) {
 		for way := range ways {
 			w := *fresh
 			w.disk = fresh.disk.Clone()
-			w.disk.CutAt(cut)
+			w.disk.CutPowerAt(cut)
 			a := answered{current: rs[0]}
 			s, err := Open(w.options())
 			if err == nil {
@@ -145,7 +145,7 @@ func survives(w *testMachine, a answered) error {
 		if err != nil {
 			return err
 		}
-		if !st.In(st.Current).Formats.Covers(st.Level) || st.Previous != "" && !st.In(st.Previous).Formats.Covers(st.Level) {
+		if !st.In(st.Current).Formats.CanRead(st.Level) || st.Previous != "" && !st.In(st.Previous).Formats.CanRead(st.Level) {
 			return fmt.Errorf("level %d is not read by %s or %s", st.Level, st.Current, st.Previous)
 		}
 		if p.Trial {

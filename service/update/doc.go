@@ -36,7 +36,7 @@
 // write something that its declared level does not include.
 //
 // A bundle does not replace the launcher, and launchers of all releases parse state.json
-// strictly, so that file must get no new fields. [Active] lets the launcher's binary forward
+// strictly, so that file must get no new fields. [NewerBinary] lets the launcher's binary forward
 // commands to the confirmed version.
 //
 // The package starts no processes, uses no network and does not touch the journal, so a

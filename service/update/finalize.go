@@ -40,7 +40,7 @@ func (t *stepper) finalized(level int) []Effect {
 			"version %s of this machine does not write data level %d; update it first", current.Version, level))}}
 	}
 	t.s.Level = level
-	if p := t.s.In(t.s.Previous); p != nil && !p.Formats.Covers(level) {
+	if p := t.s.In(t.s.Previous); p != nil && !p.Formats.CanRead(level) {
 		t.s.Previous = ""
 	}
 	return nil

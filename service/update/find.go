@@ -18,7 +18,7 @@ const maxFound = 64
 
 // BundleFiles is a set of open files that may be bundles. Opening them needs only read permission, so a
 // process can do it before dropping privileges.
-type Collection struct{ files []openFile }
+type BundleFiles struct{ files []openFile }
 
 type openFile struct {
 	path string
@@ -28,8 +28,8 @@ type openFile struct {
 
 // OpenBundleFiles opens the named files and, in each named directory, *.tramup and
 // tram-update/*.tramup. The caller must close the result.
-func Collect(places ...string) *Collection {
-	c := &Collection{}
+func OpenBundleFiles(places ...string) *BundleFiles {
+	c := &BundleFiles{}
 	for _, name := range bundleNames(places) {
 		f, err := os.Open(name)
 		c.files = append(c.files, openFile{name, f, err})
@@ -38,7 +38,7 @@ func Collect(places ...string) *Collection {
 }
 
 // Close closes the files. Bundles found in them can no longer be read.
-func (c *Collection) Close() error {
+func (c *BundleFiles) Close() error {
 	var errs []error
 	for _, f := range c.files {
 		if f.err == nil {
@@ -72,7 +72,7 @@ func bundleNames(places []string) []string {
 }
 
 // A FoundBundle is the result of verifying one file as a bundle.
-type Found struct {
+type FoundBundle struct {
 	Path    string
 	Release Release // valid if Err is nil
 	Bundle  *Bundle // set by VerifyBundles if Err is nil
@@ -80,9 +80,9 @@ type Found struct {
 }
 
 // FindBundles verifies the bundles among the named files and directories. It leaves no file open.
-func (s *Store) Find(places ...string) ([]Found, error) {
-	c := Collect(places...)
-	found, err := s.FindIn(c)
+func (s *Store) FindBundles(places ...string) ([]FoundBundle, error) {
+	c := OpenBundleFiles(places...)
+	found, err := s.VerifyBundles(c)
 	for i := range found {
 		found[i].Bundle = nil
 	}
@@ -90,21 +90,21 @@ func (s *Store) Find(places ...string) ([]Found, error) {
 }
 
 // VerifyBundles verifies the bundles in c. It returns the newest release first and invalid files last.
-func (s *Store) FindIn(c *Collection) ([]Found, error) {
-	trust, err := s.Trust()
+func (s *Store) VerifyBundles(c *BundleFiles) ([]FoundBundle, error) {
+	trust, err := s.TrustedKeys()
 	if err != nil {
 		return nil, refusalOr(err)
 	}
-	var found []Found
+	var found []FoundBundle
 	for _, f := range c.files {
-		one := Found{Path: f.path}
+		one := FoundBundle{Path: f.path}
 		if one.Bundle, one.Err = f.open(trust); one.Err == nil {
 			one.Release = one.Bundle.Release
 		}
 		found = append(found, one)
 	}
 	// An invalid file has sequence 0.
-	slices.SortStableFunc(found, func(a, b Found) int { return cmp.Compare(b.Release.Sequence, a.Release.Sequence) })
+	slices.SortStableFunc(found, func(a, b FoundBundle) int { return cmp.Compare(b.Release.Sequence, a.Release.Sequence) })
 	return found, nil
 }
 
@@ -114,7 +114,7 @@ func (f openFile) open(trust Trust) (*Bundle, error) {
 	}
 	info, err := f.file.Stat()
 	if err != nil {
-		return nil, &SourceError{err}
+		return nil, &BundleReadError{err}
 	}
 	if !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%w: %s is not a file", ErrFormat, f.path)
@@ -124,7 +124,7 @@ func (f openFile) open(trust Trust) (*Bundle, error) {
 
 // NewestInstallable returns the newest bundle that may be installed now, with any warnings. If there is
 // none, the error says why the first bundle cannot be installed.
-func (s *Store) Best(found []Found, c Choice) (Found, []i18n.Text, error) {
+func (s *Store) NewestInstallable(found []FoundBundle, c InstallOptions) (FoundBundle, []i18n.Text, error) {
 	var first error
 	for _, f := range found {
 		err := f.Err
@@ -146,5 +146,5 @@ func (s *Store) Best(found []Found, c Choice) (Found, []i18n.Text, error) {
 			"Không tìm thấy gói cập nhật (*%s, hoặc trong thư mục %s). Hãy cắm USB, hoặc chỉ rõ tệp bằng --from.",
 			"no bundle was found (*%s, or in the folder %s); plug in the USB drive or name the file with --from", BundleExt, USBDir))
 	}
-	return Found{}, nil, refusalOr(first)
+	return FoundBundle{}, nil, refusalOr(first)
 }

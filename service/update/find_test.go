@@ -28,19 +28,19 @@ func TestBestSelectsHighestValidBundle(t *testing.T) {
 	writeFile(t, two, USBDir+"/cut.tramup", r4.bundle[:len(r4.bundle)-5])
 	writeFile(t, two, USBDir+"/forged.tramup", forged.bundle)
 	writeFile(t, two, "notes.txt", []byte("x"))
-	c := Collect(one, two)
+	c := OpenBundleFiles(one, two)
 	defer c.Close()
-	found, err := s.FindIn(c)
+	found, err := s.VerifyBundles(c)
 	must(t, err)
 	if len(found) != 5 || found[0].Release.Sequence != 4 || found[4].Err == nil {
 		t.Fatalf("%+v", found)
 	}
-	best, _, err := s.Best(found, Choice{Manual: true})
+	best, _, err := s.NewestInstallable(found, InstallOptions{Manual: true})
 	must(t, err)
 	if best.Path != filepath.Join(two, "new.tramup") {
 		t.Fatal(best.Path)
 	}
-	must(t, s.StageBundle(context.Background(), best.Bundle, Choice{Manual: true}))
+	must(t, s.StageBundle(context.Background(), best.Bundle, InstallOptions{Manual: true}))
 	w.runs(s, r3, true)
 	_ = r1
 }
@@ -53,9 +53,9 @@ func TestBestExplainsRefusal(t *testing.T) {
 	w.next(s)
 	empty := t.TempDir()
 	best := func(places ...string) error {
-		found, err := s.Find(places...)
+		found, err := s.FindBundles(places...)
 		must(t, err)
-		_, _, err = s.Best(found, Choice{Manual: true})
+		_, _, err = s.NewestInstallable(found, InstallOptions{Manual: true})
 		return err
 	}
 	refused(t, best(empty), ReasonNothing)
@@ -75,12 +75,12 @@ func TestDevelopmentBuildRefusesUpdates(t *testing.T) {
 	s, err := Open(o)
 	must(t, err)
 	w.next(s)
-	_, err = s.Find(t.TempDir())
+	_, err = s.FindBundles(t.TempDir())
 	refused(t, err, ReasonDevelopment)
-	refused(t, s.StageBundle(context.Background(), r2.open(t, w.trust), Choice{}), ReasonDevelopment)
+	refused(t, s.StageBundle(context.Background(), r2.open(t, w.trust), InstallOptions{}), ReasonDevelopment)
 	st, err := s.Status()
 	must(t, err)
-	if !st.Development || Released() {
+	if !st.Development || IsReleaseBuild() {
 		t.Fatalf("%+v", st)
 	}
 }
@@ -128,7 +128,7 @@ func TestPreflightRefusals(t *testing.T) {
 			r := m.release(6, one)
 			w.trust = m.trust()
 			before, files := w.state(s), len(w.disk.Files())
-			err := w.store().StageBundle(context.Background(), r.open(t, w.trust), Choice{})
+			err := w.store().StageBundle(context.Background(), r.open(t, w.trust), InstallOptions{})
 			if c.want == "" {
 				must(t, err)
 				return
@@ -155,7 +155,7 @@ func TestWrongClockOnlyWarns(t *testing.T) {
 		w.now = now
 		s := w.store()
 		w.next(s)
-		warnings, err := s.Check(r2.Release, Choice{})
+		warnings, err := s.Check(r2.Release, InstallOptions{})
 		must(t, err)
 		if (len(warnings) == 1) != now.After(r2.Expires) {
 			t.Errorf("at %v: %v", now, warnings)
@@ -166,7 +166,7 @@ func TestWrongClockOnlyWarns(t *testing.T) {
 
 func TestThisMachineIsKnown(t *testing.T) {
 	m := ThisMachine()
-	if m.System != System() || m.OSVersion == "" || m.RAM < 64<<20 {
+	if m.System != CurrentPlatform() || m.OSVersion == "" || m.RAM < 64<<20 {
 		t.Fatalf("%+v", m)
 	}
 	for _, c := range []struct {
@@ -186,7 +186,7 @@ func TestDownloadResumes(t *testing.T) {
 	w := newMachine(t, m, 1)
 	s := w.store()
 	w.next(s)
-	parts, _, err := s.Needed(r2.Release)
+	parts, _, err := s.PartsToDownload(r2.Release)
 	must(t, err)
 	p := parts[0]
 	src, err := r2.open(t, w.trust).OpenPart(p.SHA256)
@@ -194,14 +194,14 @@ func TestDownloadResumes(t *testing.T) {
 	all, err := io.ReadAll(src)
 	must(t, err)
 	for off := 0; off < len(all); off += 7 {
-		in, err := s.Incoming(p)
+		in, err := s.OpenDownload(p)
 		must(t, err)
 		n := min(7, len(all)-off)
 		_, err = in.WriteAt(all[off:off+n], int64(off))
 		must(t, err)
 		must(t, in.Close())
 	}
-	in, err := s.Incoming(p)
+	in, err := s.OpenDownload(p)
 	must(t, err)
 	if have, err := in.ResumeOffset(); have != p.Size || err != nil {
 		t.Fatalf("have %d of %d, %v", have, p.Size, err)
@@ -211,7 +211,7 @@ func TestDownloadResumes(t *testing.T) {
 	}
 	_, err = in.WriteAt([]byte{^all[3]}, 3)
 	must(t, err)
-	if err := in.Done(); !errors.Is(err, ErrFormat) {
+	if err := in.Finish(); !errors.Is(err, ErrFormat) {
 		t.Fatalf("altered on the way: %v", err)
 	}
 	if have, _ := in.ResumeOffset(); have != 0 {
@@ -219,9 +219,9 @@ func TestDownloadResumes(t *testing.T) {
 	}
 	_, err = in.WriteAt(all, 0)
 	must(t, err)
-	must(t, in.Done())
+	must(t, in.Finish())
 	must(t, in.Close())
-	must(t, s.StageIncoming(context.Background(), r2.Release, Choice{}))
+	must(t, s.StageDownloaded(context.Background(), r2.Release, InstallOptions{}))
 	w.runs(s, r2, true)
 	if _, err := w.disk.Stat(s.partPath(p)); err == nil {
 		t.Error("the part was not removed")
@@ -235,9 +235,9 @@ func TestStageIncomingWithoutParts(t *testing.T) {
 	w := newMachine(t, m, 1)
 	s := w.store()
 	w.next(s)
-	refused(t, s.StageIncoming(context.Background(), r2.Release, Choice{}), ReasonSystem)
+	refused(t, s.StageDownloaded(context.Background(), r2.Release, InstallOptions{}), ReasonSystem)
 	w.disk.FailAt(1, syscall.ENOSPC)
-	if _, err := s.Incoming(Part{SHA256: Hash{1}, Size: 5}); !errors.Is(err, syscall.ENOSPC) {
+	if _, err := s.OpenDownload(Part{SHA256: Hash{1}, Size: 5}); !errors.Is(err, syscall.ENOSPC) {
 		t.Error(err)
 	}
 }
@@ -261,7 +261,7 @@ func TestConfinedFSFollowsNoLinkOut(t *testing.T) {
 			t.Errorf("%s was opened", name)
 		}
 	}
-	m := RootMachine{Dir: filepath.Join(dir, "root"), DirFS: in, Running: 'A'}
+	m := RootInstaller{Dir: filepath.Join(dir, "root"), DirFS: in, Running: 'A'}
 	must(t, m.result(RootResult{Format: rootFormat, Version: 1})) // a rename over the link
 	if b, _ := os.ReadFile(secret); string(b) != "x" {
 		t.Fatal("written through a link")

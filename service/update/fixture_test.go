@@ -147,7 +147,7 @@ func (w *testMachine) runs(s *Store, want made, trial bool) Program {
 
 func (w *testMachine) stage(s *Store, r made) {
 	w.t.Helper()
-	must(w.t, s.StageBundle(context.Background(), r.open(w.t, w.trust), Choice{Manual: true}))
+	must(w.t, s.StageBundle(context.Background(), r.open(w.t, w.trust), InstallOptions{Manual: true}))
 }
 
 // adopt stages, starts and confirms a release.
@@ -181,7 +181,7 @@ func refused(t testing.TB, err error, want Reason) *Refusal {
 }
 
 // partsOf returns an OpenPart that reads the bundle's parts through wrap.
-func partsOf(b *Bundle, wrap func(io.Reader) io.Reader) OpenPart {
+func partsOf(b *Bundle, wrap func(io.Reader) io.Reader) PartOpener {
 	return func(p Part) (io.ReadCloser, error) {
 		r, err := b.OpenPart(p.SHA256)
 		if err != nil {

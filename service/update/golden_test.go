@@ -52,11 +52,11 @@ func goldenManifest() Manifest {
 }
 
 func goldenState() State {
-	st := New(Installed{Sequence: 40, Version: "1.0.0", SHA256: Hash{9}, Size: 15 << 20, Formats: one}, factoryPath)
-	st, _ = Step(st, day, Staged{Slot: SlotA, Program: Installed{Sequence: 42, Version: "1.2.0", SHA256: Hash{1}, Size: 15 << 20, Formats: oneTwo}})
+	st := NewState(InstalledBinary{Sequence: 40, Version: "1.0.0", SHA256: Hash{9}, Size: 15 << 20, Formats: one}, factoryPath)
+	st, _ = Step(st, day, Staged{Slot: SlotA, Program: InstalledBinary{Sequence: 42, Version: "1.2.0", SHA256: Hash{1}, Size: 15 << 20, Formats: oneTwo}})
 	st, _ = Step(st, day, Start{})
 	st, _ = Step(st, day, Confirmed{SHA256: Hash{1}})
-	st, _ = Step(st, day, Staged{Slot: SlotB, Program: Installed{Sequence: 43, Version: "1.3.0", SHA256: Hash{7}, Size: 16 << 20, Formats: oneTwo}})
+	st, _ = Step(st, day, Staged{Slot: SlotB, Program: InstalledBinary{Sequence: 43, Version: "1.3.0", SHA256: Hash{7}, Size: 16 << 20, Formats: oneTwo}})
 	st, _ = Step(st, day, Start{})
 	st, _ = Step(st, day, Failed{SHA256: Hash{7}, Reason: i18n.Sprintf("Phiên bản %s không chạy được: %s.", "version %s did not work: %s", "1.3.0", "said nothing for 60 s")})
 	return st

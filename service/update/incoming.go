@@ -22,12 +22,12 @@ const (
 
 // PartsToDownload checks a release offered by the hub and returns the files to download, with any
 // warnings. It selects a patch from an installed binary if one is smaller than the full binary.
-func (s *Store) Needed(r Release) ([]Part, []i18n.Text, error) {
+func (s *Store) PartsToDownload(r Release) ([]Part, []i18n.Text, error) {
 	st, err := s.State()
 	if err != nil {
 		return nil, nil, err
 	}
-	warnings, err := s.check(st, r, Choice{})
+	warnings, err := s.check(st, r, InstallOptions{})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -51,7 +51,7 @@ func (s *Store) Needed(r Release) ([]Part, []i18n.Text, error) {
 }
 
 // A Download is a release file or patch that is being downloaded. It is not safe for concurrent use.
-type Incoming struct {
+type Download struct {
 	s     *Store
 	part  Part
 	f     vfs.File
@@ -59,18 +59,18 @@ type Incoming struct {
 }
 
 // OpenDownload opens or creates the file into which p is downloaded. The caller must close it.
-func (s *Store) Incoming(p Part) (*Incoming, error) {
+func (s *Store) OpenDownload(p Part) (*Download, error) {
 	f, err := s.fs.OpenFile(s.partPath(p), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	return &Incoming{s: s, part: p, f: f}, nil
+	return &Download{s: s, part: p, f: f}, nil
 }
 
 func (s *Store) partPath(p Part) string { return s.path("incoming", p.SHA256.String()+partSuffix) }
 
 // ResumeOffset returns the offset at which the download should continue.
-func (in *Incoming) ResumeOffset() (int64, error) {
+func (in *Download) ResumeOffset() (int64, error) {
 	size, err := in.f.Size()
 	if err != nil || size == in.part.Size {
 		return size, err
@@ -79,10 +79,10 @@ func (in *Incoming) ResumeOffset() (int64, error) {
 }
 
 // ReadAt implements [io.ReaderAt] for the bytes downloaded so far.
-func (in *Incoming) ReadAt(p []byte, off int64) (int, error) { return in.f.ReadAt(p, off) }
+func (in *Download) ReadAt(p []byte, off int64) (int, error) { return in.f.ReadAt(p, off) }
 
 // WriteAt implements [io.WriterAt]. Writes must be in ascending order and within the expected size.
-func (in *Incoming) WriteAt(p []byte, off int64) (int, error) {
+func (in *Download) WriteAt(p []byte, off int64) (int, error) {
 	if off < 0 || off+int64(len(p)) > in.part.Size {
 		return 0, fmt.Errorf("%w: write of %d bytes at offset %d exceeds the download's size of %d", ErrFormat, len(p), off, in.part.Size)
 	}
@@ -94,9 +94,9 @@ func (in *Incoming) WriteAt(p []byte, off int64) (int, error) {
 	return n, err
 }
 
-// Done syncs the download and verifies it against the signed hash. On a mismatch it truncates
+// Finish syncs the download and verifies it against the signed hash. On a mismatch it truncates
 // the file, so that the download restarts.
-func (in *Incoming) Done() error {
+func (in *Download) Finish() error {
 	if err := in.f.Sync(); err != nil {
 		return err
 	}
@@ -115,10 +115,10 @@ func (in *Incoming) Done() error {
 }
 
 // Close closes the file and keeps the downloaded bytes.
-func (in *Incoming) Close() error { return in.f.Close() }
+func (in *Download) Close() error { return in.f.Close() }
 
 // StageDownloaded is like [Store.StageBundle] but installs from the downloaded files.
-func (s *Store) StageIncoming(ctx context.Context, r Release, c Choice) error {
+func (s *Store) StageDownloaded(ctx context.Context, r Release, c InstallOptions) error {
 	err := s.Stage(ctx, r, c, s.openIncoming)
 	if err == nil {
 		s.sweep("incoming", func(name string) bool { return strings.HasSuffix(name, partSuffix) })

@@ -76,9 +76,9 @@ func (k *PrivateKey) Seal(passphrase string) ([]byte, error) {
 	return k.seal(passphrase, sealTime, sealMemory, rand.Reader)
 }
 
-// SealCheaply is Seal with the lowest cost that Argon2 allows. The file does not
+// SealForTest is Seal with the lowest cost that Argon2 allows. The file does not
 // resist guessing of the passphrase; it is for tests.
-func (k *PrivateKey) SealCheaply(passphrase string) ([]byte, error) {
+func (k *PrivateKey) SealForTest(passphrase string) ([]byte, error) {
 	return k.seal(passphrase, 1, 8, rand.Reader)
 }
 

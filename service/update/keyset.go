@@ -137,13 +137,13 @@ func (s KeySet) verify(domain string, doc []byte, sigs []Signature) error {
 }
 
 // A SignedKeySet is one key set in a [Chain] with the signatures that authorize it. The first needs none.
-type Link struct {
+type SignedKeySet struct {
 	Keys       KeySet      `json:"keys"`
 	Signatures []Signature `json:"signatures"`
 }
 
 // A Chain is the rotation history of the release keys: every key set from number 1 to the current one.
-type Chain []Link
+type Chain []SignedKeySet
 
 // chainFile is the file format in which maintainers store the rotation history of the release keys.
 type chainFile struct {
@@ -161,7 +161,7 @@ func NewChain(first KeySet) (Chain, error) {
 // Rotate returns c with the key set next appended. The signers must include the required number of keys
 // of both the current set and next.
 func (c Chain) Rotate(next KeySet, signers ...*PrivateKey) (Chain, error) {
-	l := Link{Keys: next, Signatures: []Signature{}}
+	l := SignedKeySet{Keys: next, Signatures: []Signature{}}
 	for _, k := range signers {
 		l.Signatures = append(l.Signatures, k.SignKeySet(next))
 	}

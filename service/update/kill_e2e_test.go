@@ -102,7 +102,7 @@ func killSetup(t *testing.T, dir string, releases int) map[update.Hash]string {
 			continue
 		}
 		d := update.Draft{Channel: "stable", Sequence: uint64(n), Version: known[sum], Released: now, Expires: now.AddDate(1, 0, 0), Formats: update.ThisFormats,
-			Files: []update.DraftFile{{System: update.System(), Kind: update.KindProgram, Path: name}}}
+			Files: []update.DraftFile{{System: update.CurrentPlatform(), Kind: update.KindProgram, Path: name}}}
 		_, err = update.BuildBundle(context.Background(), d, parts, filepath.Join(dir, fmt.Sprintf("v%d.tramup", n)), chain, keys[0], keys[1])
 		must(t, err)
 	}

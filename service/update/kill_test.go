@@ -45,7 +45,7 @@ func churn(dir string) error {
 		if err != nil {
 			return err
 		}
-		err = s.StageBundle(ctx, b, update.Choice{Manual: true, Again: true})
+		err = s.StageBundle(ctx, b, update.InstallOptions{Manual: true, Again: true})
 		closer.Close()
 		if no := update.AsRefusal(err); no != nil && (no.Reason == update.ReasonDisk || no.Reason == update.ReasonDamaged) || err != nil && no == nil {
 			return err
@@ -83,5 +83,5 @@ func reopen(dir string) (update.Options, error) {
 	sum, size, err := update.HashFile(path)
 	trust := update.NewTrust(set)
 	return update.Options{Dir: filepath.Join(dir, "app"), Trust: &trust,
-		Self: update.Build{Version: "v1", Sequence: 1, System: update.System(), SHA256: sum, Size: size, Formats: update.ThisFormats, Path: path}}, err
+		Self: update.Build{Version: "v1", Sequence: 1, System: update.CurrentPlatform(), SHA256: sum, Size: size, Formats: update.ThisFormats, Path: path}}, err
 }

@@ -79,7 +79,7 @@ func newPC(t *testing.T) *pc {
 	path := p.program(1, "works")
 	b, err := os.ReadFile(path)
 	must(t, err)
-	p.self = update.Build{Version: "v1", Sequence: 1, System: update.System(), SHA256: sha256.Sum256(b), Size: int64(len(b)), Formats: update.ThisFormats, Path: path}
+	p.self = update.Build{Version: "v1", Sequence: 1, System: update.CurrentPlatform(), SHA256: sha256.Sum256(b), Size: int64(len(b)), Formats: update.ThisFormats, Path: path}
 	return p
 }
 
@@ -102,7 +102,7 @@ func (p *pc) bundle(n int, behaviour string) *update.Bundle {
 	p.t.Helper()
 	now := time.Now()
 	d := update.Draft{Channel: "stable", Sequence: uint64(n), Version: fmt.Sprintf("v%d", n), Released: now, Expires: now.AddDate(1, 0, 0), Formats: update.ThisFormats,
-		Files: []update.DraftFile{{System: update.System(), Kind: update.KindProgram, Path: p.program(n, behaviour)}}}
+		Files: []update.DraftFile{{System: update.CurrentPlatform(), Kind: update.KindProgram, Path: p.program(n, behaviour)}}}
 	name := filepath.Join(p.dir, fmt.Sprintf("v%d.tramup", n))
 	parts := p.t.TempDir()
 	_, err := update.BuildBundle(context.Background(), d, parts, name, p.chain, p.keys[0], p.keys[2])
@@ -208,7 +208,7 @@ func TestBadVersionsRollBack(t *testing.T) {
 			t.Parallel()
 			p := newPC(t)
 			p.run(limits, most, func(s []string) bool { return len(s) == 1 })
-			must(t, p.store().StageBundle(context.Background(), p.bundle(2, behaviour), update.Choice{}))
+			must(t, p.store().StageBundle(context.Background(), p.bundle(2, behaviour), update.InstallOptions{}))
 			starts, took := p.run(limits, most, func(s []string) bool { return len(s) > 2 && strings.HasPrefix(last(s), "v1 ") })
 			if took == 0 {
 				t.Fatalf("not left in %v: %q", most, starts)
@@ -233,7 +233,7 @@ func TestBadVersionsRollBack(t *testing.T) {
 func TestGoodVersionIsKept(t *testing.T) {
 	p := newPC(t)
 	p.run(quick, 2*time.Minute, func(s []string) bool { return len(s) == 1 })
-	must(t, p.store().StageBundle(context.Background(), p.bundle(2, "works"), update.Choice{}))
+	must(t, p.store().StageBundle(context.Background(), p.bundle(2, "works"), update.InstallOptions{}))
 	p.run(quick, 2*time.Minute, func([]string) bool {
 		st, err := p.store().Status()
 		return err == nil && st.Current.Version == "v2" && st.Trial == nil
@@ -256,7 +256,7 @@ func TestGoodVersionIsKept(t *testing.T) {
 func TestInterruptedTrialRollsBack(t *testing.T) {
 	p := newPC(t)
 	p.run(quick, 2*time.Minute, func(s []string) bool { return len(s) == 1 })
-	must(t, p.store().StageBundle(context.Background(), p.bundle(2, "never-proved"), update.Choice{}))
+	must(t, p.store().StageBundle(context.Background(), p.bundle(2, "never-proved"), update.InstallOptions{}))
 	for n := 2; n <= 5; n++ {
 		p.run(quick, 2*time.Minute, func(s []string) bool { return len(s) == n })
 	}

@@ -11,7 +11,7 @@ import (
 // WritableLevel returns the highest data level that this process may write: the value of EnvLevel if
 // the launcher set it, and otherwise the level in the slot directory app. Without slots there is no
 // version to roll back to, so it returns ThisFormats.Writes. If the level cannot be read, it returns 1.
-func Level(app string) int {
+func WritableLevel(app string) int {
 	if said, ok := os.LookupEnv(EnvLevel); ok {
 		n, err := strconv.Atoi(said)
 		if err != nil {

@@ -14,7 +14,7 @@ func TestLevelSources(t *testing.T) {
 		t.Fatal(err)
 	}
 	app := filepath.Join(t.TempDir(), "app")
-	if got := Level(app); got != ThisFormats.Writes {
+	if got := WritableLevel(app); got != ThisFormats.Writes {
 		t.Errorf("without slots %d", got)
 	}
 	if _, err := os.Stat(app); err == nil {
@@ -24,16 +24,16 @@ func TestLevelSources(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	st := New(Installed{Sequence: 3, Version: "3.0.0", SHA256: Hash{3}, Size: 9, Formats: Formats{Reads: [2]int{1, 7}, Writes: 7}}, "/usr/bin/tramxa")
+	st := NewState(InstalledBinary{Sequence: 3, Version: "3.0.0", SHA256: Hash{3}, Size: 9, Formats: Formats{Reads: [2]int{1, 7}, Writes: 7}}, "/usr/bin/tramxa")
 	if err := s.save(st); err != nil {
 		t.Fatal(err)
 	}
-	if got := Level(app); got != 7 {
+	if got := WritableLevel(app); got != 7 {
 		t.Errorf("of the slots %d", got)
 	}
 	for said, want := range map[string]int{"2": 2, "1": 1, "0": 1, "two": 1} {
 		t.Setenv(EnvLevel, said)
-		if got := Level(app); got != want {
+		if got := WritableLevel(app); got != want {
 			t.Errorf("the launcher says %q: %d", said, got)
 		}
 	}

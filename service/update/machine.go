@@ -10,5 +10,5 @@ type Machine struct {
 
 // ThisMachine returns the facts of the machine on which this process runs.
 func ThisMachine() Machine {
-	return Machine{System: System(), OSVersion: osVersion(), RAM: ramBytes()}
+	return Machine{System: CurrentPlatform(), OSVersion: osVersion(), RAM: ramBytes()}
 }

@@ -46,10 +46,10 @@ type Formats struct {
 }
 
 // CanRead reports whether a version with these formats can read data of the given data level.
-func (f Formats) Covers(level int) bool { return f.Reads[0] <= level && level <= f.Reads[1] }
+func (f Formats) CanRead(level int) bool { return f.Reads[0] <= level && level <= f.Reads[1] }
 
 func (f Formats) check() error {
-	if f.Reads[0] < 1 || f.Reads[1] < f.Reads[0] || f.Reads[1] > 1<<16 || !f.Covers(f.Writes) {
+	if f.Reads[0] < 1 || f.Reads[1] < f.Reads[0] || f.Reads[1] > 1<<16 || !f.CanRead(f.Writes) {
 		return fmt.Errorf("%w: a release cannot read data levels %d to %d and write level %d", ErrFormat, f.Reads[0], f.Reads[1], f.Writes)
 	}
 	return nil

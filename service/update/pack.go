@@ -72,19 +72,19 @@ func unpack(w io.Writer, part io.Reader, p Packing, old []byte, f ManifestFile) 
 	n, err := io.CopyBuffer(onlyWriter{io.MultiWriter(w, sum)}, io.LimitReader(onlyReader{dec}, f.Size+1), make([]byte, 256<<10))
 	switch {
 	case counted.err != nil:
-		return &SourceError{counted.err}
+		return &BundleReadError{counted.err}
 	case counted.ended && counted.n < p.Size:
-		return &SourceError{io.ErrUnexpectedEOF}
+		return &BundleReadError{io.ErrUnexpectedEOF}
 	case isPackError(err):
 		return fmt.Errorf("%w: part %s: %w", ErrFormat, p.SHA256.Short(), err)
 	case err != nil:
 		return err // a write error
 	}
 	if _, err := io.Copy(io.Discard, io.LimitReader(counted, p.Size-counted.n)); err != nil {
-		return &SourceError{err}
+		return &BundleReadError{err}
 	}
 	if counted.n < p.Size {
-		return &SourceError{io.ErrUnexpectedEOF}
+		return &BundleReadError{io.ErrUnexpectedEOF}
 	}
 	var got Hash
 	if carried.Sum(got[:0]); got != p.SHA256 {
@@ -98,10 +98,12 @@ func unpack(w io.Writer, part io.Reader, p Packing, old []byte, f ManifestFile) 
 
 // A BundleReadError means that a bundle or download could not be read to its end, for example because
 // the USB drive was unplugged.
-type SourceError struct{ Err error }
+type BundleReadError struct{ Err error }
 
-func (e *SourceError) Error() string { return "the update cannot be read to its end: " + e.Err.Error() }
-func (e *SourceError) Unwrap() error { return e.Err }
+func (e *BundleReadError) Error() string {
+	return "the update cannot be read to its end: " + e.Err.Error()
+}
+func (e *BundleReadError) Unwrap() error { return e.Err }
 
 // counter counts the bytes read and records the first error other than io.EOF.
 type counter struct {

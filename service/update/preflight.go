@@ -122,7 +122,7 @@ func keptPrevious(s State, f ManifestFile) bool {
 }
 
 func checkFormats(r Release, _ ManifestFile, q PreflightInput) *Refusal {
-	if r.Formats.Covers(q.State.Level) {
+	if r.Formats.CanRead(q.State.Level) {
 		return nil
 	}
 	return refuse(ReasonFormats, i18n.Sprintf(

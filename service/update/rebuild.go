@@ -14,7 +14,7 @@ func (s *Store) rebuild(damaged bool) (State, error) {
 	if s.o.Self.SHA256.IsZero() {
 		return State{}, ErrNoState
 	}
-	st := New(s.factory(), s.o.Self.Path)
+	st := NewState(s.factory(), s.o.Self.Path)
 	trust, err := s.trust()
 	if errors.Is(err, ErrDevelopment) {
 		return st, nil
@@ -24,7 +24,7 @@ func (s *Store) rebuild(damaged bool) (State, error) {
 	}
 	type found struct {
 		slot Slot
-		Installed
+		InstalledBinary
 		keys KeySet
 	}
 	var programs []found
@@ -49,7 +49,7 @@ func (s *Store) rebuild(damaged bool) (State, error) {
 		if st.Trial != nil { // both slots are valid: confirm the older one
 			st = promoteTrial(st, s.o.Now(), p.Formats)
 		}
-		st, _ = Step(st, s.o.Now(), Staged{Slot: p.slot, Program: p.Installed, Keys: p.keys})
+		st, _ = Step(st, s.o.Now(), Staged{Slot: p.slot, Program: p.InstalledBinary, Keys: p.keys})
 	}
 	return st, nil
 }
@@ -59,14 +59,14 @@ func promoteTrial(st State, now time.Time, next Formats) State {
 	p := st.In(st.Trial.Slot)
 	st, _ = Step(st, now, Confirmed{SHA256: p.SHA256})
 	st.Level = min(next.Writes, st.In(st.Current).Formats.Reads[1])
-	if prev := st.In(st.Previous); prev != nil && !prev.Formats.Covers(st.Level) {
+	if prev := st.In(st.Previous); prev != nil && !prev.Formats.CanRead(st.Level) {
 		st.Previous = ""
 	}
 	return st
 }
 
 // installed returns the description of r's binary for this machine, and whether r has one.
-func (s *Store) installed(r Release) (Installed, bool) {
+func (s *Store) installed(r Release) (InstalledBinary, bool) {
 	f, ok := r.File(s.o.Machine.System, KindProgram)
-	return Installed{Sequence: r.Sequence, Version: r.Version, SHA256: f.SHA256, Size: f.Size, Formats: r.Formats}, ok
+	return InstalledBinary{Sequence: r.Sequence, Version: r.Version, SHA256: f.SHA256, Size: f.Size, Formats: r.Formats}, ok
 }

@@ -46,7 +46,7 @@ func refuse(why Reason, t i18n.Text) *Refusal { return &Refusal{Reason: why, Tex
 // returns nil for any other error.
 func AsRefusal(err error) *Refusal {
 	var r *Refusal
-	var src *SourceError
+	var src *BundleReadError
 	switch {
 	case err == nil:
 		return nil

@@ -27,11 +27,11 @@ type Build struct {
 	Path     string  `json:"path"`
 }
 
-// Released reports whether this is a release build, which has keys and a sequence number.
-func Released() bool { return releaseKeys != "" && Sequence() > 0 }
+// IsReleaseBuild reports whether this is a release build, which has keys and a sequence number.
+func IsReleaseBuild() bool { return releaseKeys != "" && ReleaseSequence() > 0 }
 
 // ReleaseSequence returns the number of this release, or 0 for a development build.
-func Sequence() uint64 {
+func ReleaseSequence() uint64 {
 	n, err := strconv.ParseUint(releaseSequence, 10, 64)
 	if err != nil || n > maxSequence {
 		return 0
@@ -39,8 +39,8 @@ func Sequence() uint64 {
 	return n
 }
 
-// System returns GOOS/GOARCH of this binary.
-func System() string { return runtime.GOOS + "/" + runtime.GOARCH }
+// CurrentPlatform returns GOOS/GOARCH of this binary.
+func CurrentPlatform() string { return runtime.GOOS + "/" + runtime.GOARCH }
 
 var ownHash = sync.OnceValues(func() (Build, error) {
 	name, err := os.Executable()
@@ -51,11 +51,11 @@ var ownHash = sync.OnceValues(func() (Build, error) {
 	if err != nil {
 		return Build{}, fmt.Errorf("read own executable: %w", err)
 	}
-	return Build{Sequence: Sequence(), System: System(), SHA256: sum, Size: size, Formats: ThisFormats, Path: name}, nil
+	return Build{Sequence: ReleaseSequence(), System: CurrentPlatform(), SHA256: sum, Size: size, Formats: ThisFormats, Path: name}, nil
 })
 
 // CurrentBuild describes the running binary, with the given display version. It hashes the file only once.
-func Self(version string) (Build, error) {
+func CurrentBuild(version string) (Build, error) {
 	b, err := ownHash()
 	b.Version = version
 	return b, err

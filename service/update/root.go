@@ -68,7 +68,7 @@ type RootResult struct {
 }
 
 // A RootInstaller installs and confirms root file systems on a machine that runs the bootable image.
-type RootMachine struct {
+type RootInstaller struct {
 	Dir     string                  // installdir.Base.App() + "/root"
 	Boot    string                  // mount point of the boot partition
 	Devices map[grubenv.Slot]string // partition of each root slot
@@ -82,23 +82,23 @@ type RootMachine struct {
 	DirFS vfs.FS
 }
 
-func (m RootMachine) fs() vfs.FS {
+func (m RootInstaller) fs() vfs.FS {
 	if m.FS != nil {
 		return m.FS
 	}
 	return vfs.OS
 }
 
-func (m RootMachine) dirFS() vfs.FS {
+func (m RootInstaller) dirFS() vfs.FS {
 	if m.DirFS != nil {
 		return m.DirFS
 	}
 	return m.fs()
 }
 
-func (m RootMachine) envName() string { return filepath.Join(m.Boot, "grub", "grubenv") }
+func (m RootInstaller) envName() string { return filepath.Join(m.Boot, "grub", "grubenv") }
 
-func (m RootMachine) readEnv() (grubenv.Env, error) {
+func (m RootInstaller) readEnv() (grubenv.Env, error) {
 	b, err := vfs.ReadFile(m.fs(), m.envName(), grubenv.Size)
 	var env grubenv.Env
 	if err == nil {
@@ -114,7 +114,7 @@ func (m RootMachine) readEnv() (grubenv.Env, error) {
 // tells GRUB to try it at the next boot. It returns the release. A failure before GRUB's environment
 // block is written leaves the running system selected. Unless ctx is canceled, Apply removes the staged
 // files and records the result, also on failure.
-func (m RootMachine) Apply(ctx context.Context) (Release, error) {
+func (m RootInstaller) Apply(ctx context.Context) (Release, error) {
 	r, err := m.apply(ctx)
 	outcome := RootResult{Format: rootFormat, Version: 1, Sequence: r.Sequence, Release: r.Version, Outcome: OutcomeStaged}
 	if err != nil {
@@ -130,7 +130,7 @@ func (m RootMachine) Apply(ctx context.Context) (Release, error) {
 	return r, errors.Join(err, m.result(outcome), m.drop(isStagedFile))
 }
 
-func (m RootMachine) apply(ctx context.Context) (Release, error) {
+func (m RootInstaller) apply(ctx context.Context) (Release, error) {
 	r, err := m.pending()
 	if err != nil {
 		return r, err
@@ -172,7 +172,7 @@ func (m RootMachine) apply(ctx context.Context) (Release, error) {
 }
 
 // pending reads and verifies the release that the station has staged.
-func (m RootMachine) pending() (Release, error) {
+func (m RootInstaller) pending() (Release, error) {
 	var ask pendingRoot
 	docs := map[string][]byte{}
 	for name, limit := range map[string]int64{pendingName: 4 << 10, manifestName: MaxManifest, signaturesName: MaxSignatures} {
@@ -192,7 +192,7 @@ func (m RootMachine) pending() (Release, error) {
 	var err error
 	if m.Trust != nil {
 		trust = *m.Trust
-	} else if trust, err = BuiltIn(); err != nil {
+	} else if trust, err = BuiltInTrust(); err != nil {
 		return Release{}, err
 	}
 	r, err := trust.Verify(docs[manifestName], docs[signaturesName])
@@ -205,7 +205,7 @@ func (m RootMachine) pending() (Release, error) {
 
 // Confirm marks the running root file system as good. If the boot loader fell back from one on trial,
 // the result reports the rollback.
-func (m RootMachine) Confirm() (RootResult, error) {
+func (m RootInstaller) Confirm() (RootResult, error) {
 	env, err := m.readEnv()
 	if err != nil {
 		return RootResult{}, err
@@ -231,13 +231,13 @@ func (m RootMachine) Confirm() (RootResult, error) {
 }
 
 // OnTrial reports whether the running root file system is not yet confirmed.
-func (m RootMachine) OnTrial() (bool, error) {
+func (m RootInstaller) OnTrial() (bool, error) {
 	env, err := m.readEnv()
 	return err == nil && env.Slot == m.Running && !env.Good, err
 }
 
 // recordRunning tells the station, in a file, which root file system runs, so that it can download a patch.
-func (m RootMachine) recordRunning() {
+func (m RootInstaller) recordRunning() {
 	var r Root
 	b, err := vfs.ReadFile(m.fs(), filepath.Join(m.Boot, m.Running.String(), RootName), maxState)
 	if err == nil && decode("root of the slot", b, maxState, &r) == nil {
@@ -247,7 +247,7 @@ func (m RootMachine) recordRunning() {
 
 func isConfirm(name string) bool { return name == confirmName }
 
-func (m RootMachine) result(r RootResult) error {
+func (m RootInstaller) result(r RootResult) error {
 	b, err := canonical(r)
 	if err != nil {
 		return err
@@ -255,7 +255,7 @@ func (m RootMachine) result(r RootResult) error {
 	return vfs.WriteFileAtomic(m.dirFS(), filepath.Join(m.Dir, resultName), b, 0o644)
 }
 
-func (m RootMachine) drop(which func(string) bool) error {
+func (m RootInstaller) drop(which func(string) bool) error {
 	names, err := m.dirFS().ReadDir(m.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

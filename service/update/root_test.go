@@ -71,8 +71,8 @@ func newImagePC(t testing.TB, m *maker) *imagePC {
 	return pc
 }
 
-func (pc *imagePC) machine(running grubenv.Slot) RootMachine {
-	return RootMachine{Dir: appDir + "/root", Boot: bootDir, System: imageSystem, Trust: &pc.trust, FS: pc.disk, Running: running,
+func (pc *imagePC) machine(running grubenv.Slot) RootInstaller {
+	return RootInstaller{Dir: appDir + "/root", Boot: bootDir, System: imageSystem, Trust: &pc.trust, FS: pc.disk, Running: running,
 		Devices: map[grubenv.Slot]string{grubenv.A: "/dev/sda2", grubenv.B: "/dev/sda3"}}
 }
 
@@ -170,8 +170,8 @@ func TestRootIsWrittenTriedAndConfirmed(t *testing.T) {
 	for range 30 { // nervous power cycles
 		pc.wantBoot(grubenv.B, 2)
 	}
-	must(t, s.ReportRoot())
-	must(t, s.ReportRoot())
+	must(t, s.QueueRootReport())
+	must(t, s.QueueRootReport())
 	if reports, _ := s.Reports(); len(reports) != 1 || reports[0].Outcome != OutcomeConfirmed {
 		t.Fatalf("%+v", reports)
 	}
@@ -206,19 +206,19 @@ func TestRootArrivesAsAPatch(t *testing.T) {
 	pc.next(s) // the launcher has run
 	fetch := func(r made) Part {
 		t.Helper()
-		parts, err := s.NeededRoot(r.Release, imageSystem)
+		parts, err := s.RootPartsToDownload(r.Release, imageSystem)
 		must(t, err)
 		for _, p := range parts {
 			src, err := r.open(t, pc.trust).OpenPart(p.SHA256)
 			must(t, err)
 			b := make([]byte, p.Size)
 			must(t, readRange(src, b, 0))
-			in, err := s.Incoming(p)
+			in, err := s.OpenDownload(p)
 			must(t, err)
 			_, err = in.WriteAt(b, 0)
-			must(t, errors.Join(err, in.Done(), in.Close()))
+			must(t, errors.Join(err, in.Finish(), in.Close()))
 		}
-		must(t, s.StageRootIncoming(context.Background(), r.Release, imageSystem))
+		must(t, s.StageDownloadedRoot(context.Background(), r.Release, imageSystem))
 		return parts[0]
 	}
 	if p := fetch(r2); p.Encoding != EncodingZstd {
@@ -319,11 +319,11 @@ func TestPowerCutAnywhereInARootUpdate(t *testing.T) {
 	if os.Getenv("TRAMXA_LONG") != "" {
 		ways = 100
 	}
-	calls := whole.disk.Calls()
+	calls := whole.disk.ModifyingCalls()
 	for cut := 1; cut <= calls; cut++ {
 		for way := range ways {
 			pc := at()
-			pc.disk.CutAt(cut)
+			pc.disk.CutPowerAt(cut)
 			if err := life(pc); !errors.Is(err, crashfs.ErrPower) {
 				t.Fatalf("cut %d: %v", cut, err)
 			}

@@ -27,7 +27,7 @@ func (s *Store) StageRoot(ctx context.Context, b *Bundle, system string) error {
 
 // RootPartsToDownload returns the files needed to update the bootable image: the kernel, the initrd,
 // and a patch for the running root file system if there is one, or else the full file system.
-func (s *Store) NeededRoot(r Release, system string) ([]Part, error) {
+func (s *Store) RootPartsToDownload(r Release, system string) ([]Part, error) {
 	running, err := s.RunningRoot()
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		s.o.Log.Warn("the running root is not known", "err", err)
@@ -36,8 +36,8 @@ func (s *Store) NeededRoot(r Release, system string) ([]Part, error) {
 }
 
 // StageDownloadedRoot is like [Store.StageRoot] but copies the downloaded files.
-func (s *Store) StageRootIncoming(ctx context.Context, r Release, system string) error {
-	parts, err := s.NeededRoot(r, system)
+func (s *Store) StageDownloadedRoot(ctx context.Context, r Release, system string) error {
+	parts, err := s.RootPartsToDownload(r, system)
 	if err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (s *Store) StageRootIncoming(ctx context.Context, r Release, system string)
 	return err
 }
 
-func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open OpenPart) error {
+func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open PartOpener) error {
 	unlock, err := s.big.lock()
 	if err != nil {
 		return err
@@ -93,7 +93,7 @@ func (s *Store) stageRoot(ctx context.Context, r Release, parts []Part, open Ope
 // isStagedFile reports whether a file in the staging directory root/ belongs to a single update.
 func isStagedFile(name string) bool { return name != resultName && name != runningName }
 
-func (s *Store) copyPart(ctx context.Context, open OpenPart, p Part, to string) error {
+func (s *Store) copyPart(ctx context.Context, open PartOpener, p Part, to string) error {
 	r, err := open(p)
 	if err != nil {
 		return err
@@ -104,7 +104,7 @@ func (s *Store) copyPart(ctx context.Context, open OpenPart, p Part, to string) 
 		got, n, err := hashOf(io.TeeReader(counted, w))
 		switch {
 		case counted.err != nil:
-			return &SourceError{counted.err}
+			return &BundleReadError{counted.err}
 		case err == nil && (got != p.SHA256 || n != p.Size):
 			return fmt.Errorf("%w: release file %s was altered", ErrFormat, p.SHA256.Short())
 		}
@@ -142,7 +142,7 @@ func (s *Store) RequestRootConfirm() error {
 }
 
 // QueueRootReport queues the result of the last root file system update, if any, for the hub, once.
-func (s *Store) ReportRoot() error {
+func (s *Store) QueueRootReport() error {
 	r, err := s.RootResult()
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -15,7 +15,7 @@ import (
 )
 
 // writeRoot writes a squashfs over a partition and reads it back.
-func (m RootMachine) writeRoot(ctx context.Context, device string, f ManifestFile) error {
+func (m RootInstaller) writeRoot(ctx context.Context, device string, f ManifestFile) error {
 	d, err := m.fs().OpenFile(device, os.O_RDWR, 0)
 	if err != nil {
 		return err
@@ -27,7 +27,7 @@ func (m RootMachine) writeRoot(ctx context.Context, device string, f ManifestFil
 	return err
 }
 
-func (m RootMachine) fill(ctx context.Context, d vfs.File, f ManifestFile) error {
+func (m RootInstaller) fill(ctx context.Context, d vfs.File, f ManifestFile) error {
 	size, err := deviceSize(d)
 	if err != nil {
 		return err
@@ -50,7 +50,7 @@ func (m RootMachine) fill(ctx context.Context, d vfs.File, f ManifestFile) error
 }
 
 // unpackTo writes the release file f from its staged patch or, failing that, from the staged full file.
-func (m RootMachine) unpackTo(ctx context.Context, f ManifestFile, to func() io.Writer) error {
+func (m RootInstaller) unpackTo(ctx context.Context, f ManifestFile, to func() io.Writer) error {
 	err := error(ErrNoPart)
 	for _, p := range slices.Backward(f.Packings) {
 		part, oerr := m.dirFS().OpenFile(filepath.Join(m.Dir, p.SHA256.String()+partSuffix), os.O_RDONLY, 0)
@@ -71,7 +71,7 @@ func (m RootMachine) unpackTo(ctx context.Context, f ManifestFile, to func() io.
 	return err
 }
 
-func (m RootMachine) unpackPart(w io.Writer, part io.Reader, p Packing, f ManifestFile) error {
+func (m RootInstaller) unpackPart(w io.Writer, part io.Reader, p Packing, f ManifestFile) error {
 	switch p.Encoding {
 	case EncodingZstd:
 		return unpack(w, part, p, nil, f)
@@ -88,7 +88,7 @@ func (m RootMachine) unpackPart(w io.Writer, part io.Reader, p Packing, f Manife
 
 // writeBootFile writes a temporary file, verifies it and renames it. Renames on FAT are not
 // atomic, which is safe because GRUB is pointed at the slot only afterward.
-func (m RootMachine) writeBootFile(ctx context.Context, name string, f ManifestFile) error {
+func (m RootInstaller) writeBootFile(ctx context.Context, name string, f ManifestFile) error {
 	if err := m.fs().MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func (m RootMachine) writeBootFile(ctx context.Context, name string, f ManifestF
 }
 
 // writeEnv overwrites GRUB's environment block in place. It changes only the first sector, which is atomic.
-func (m RootMachine) writeEnv(env grubenv.Env) error {
+func (m RootInstaller) writeEnv(env grubenv.Env) error {
 	const sector = 512
 	b := env.Marshal()
 	f, err := m.fs().OpenFile(m.envName(), os.O_RDWR, 0)

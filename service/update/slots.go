@@ -21,7 +21,7 @@ const (
 
 // intact verifies a slot's binary against its signed hash and size. The OS package's binary always
 // passes, because it is the running launcher.
-func (s *Store) intact(st State, slot Slot, p Installed) error {
+func (s *Store) intact(st State, slot Slot, p InstalledBinary) error {
 	if slot == Factory {
 		return nil
 	}
@@ -46,7 +46,7 @@ type fileReader struct{ vfs.File }
 
 // ensure verifies a slot's binary. If it is damaged, ensure restores it from its compressed
 // copy, or from the launcher if that is the same binary.
-func (s *Store) ensure(st State, slot Slot, p Installed) error {
+func (s *Store) ensure(st State, slot Slot, p InstalledBinary) error {
 	err := s.intact(st, slot, p)
 	if err == nil {
 		return nil
@@ -70,7 +70,7 @@ func (s *Store) ensure(st State, slot Slot, p Installed) error {
 
 func (s *Store) copyPath(sum Hash) string { return s.path("copies", sum.String()+".zst") }
 
-func (s *Store) unpackCopy(to string, p Installed) error {
+func (s *Store) unpackCopy(to string, p InstalledBinary) error {
 	f, err := s.fs.OpenFile(s.copyPath(p.SHA256), os.O_RDONLY, 0)
 	if err != nil {
 		return err
@@ -84,7 +84,7 @@ func (s *Store) unpackCopy(to string, p Installed) error {
 	return s.writeProgram(to, dec, p)
 }
 
-func (s *Store) copyProgram(to, from string, p Installed) error {
+func (s *Store) copyProgram(to, from string, p InstalledBinary) error {
 	f, err := s.fs.OpenFile(from, os.O_RDONLY, 0)
 	if err != nil {
 		return err
@@ -95,7 +95,7 @@ func (s *Store) copyProgram(to, from string, p Installed) error {
 
 // writeProgram copies at most p.Size+1 bytes from r to a file, verifies them against p and
 // syncs the file.
-func (s *Store) writeProgram(to string, r io.Reader, p Installed) error {
+func (s *Store) writeProgram(to string, r io.Reader, p InstalledBinary) error {
 	return s.writeFile(to, 0o755, func(w io.Writer) error {
 		got, n, err := hashOf(io.TeeReader(io.LimitReader(r, p.Size+1), w))
 		if err == nil && (n != p.Size || got != p.SHA256) {
@@ -137,7 +137,7 @@ func (s *Store) replace(from, to string) error {
 const asideSuffix = ".aside"
 
 // saveCopy stores a compressed copy of a binary, from which ensure can restore it.
-func (s *Store) saveCopy(file string, p Installed) error {
+func (s *Store) saveCopy(file string, p InstalledBinary) error {
 	if _, err := s.fs.Stat(s.copyPath(p.SHA256)); err == nil {
 		return nil
 	}

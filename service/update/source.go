@@ -181,6 +181,6 @@ func (s *Store) Reports() ([]Report, error) {
 func (s *Store) AckReports(number uint64) error { return s.do(ReportsAcked{number}) }
 
 // ReportRefusal queues a report for the hub that this machine refused the offered release r.
-func (s *Store) Refuse(r Release, no *Refusal) error {
+func (s *Store) ReportRefusal(r Release, no *Refusal) error {
 	return s.do(Refused{Sequence: r.Sequence, Version: r.Version, Reason: no.Text})
 }

@@ -18,13 +18,13 @@ import (
 const unpackName = "program" + vfs.TempSuffix
 
 // InstallOptions says how a release was requested, which decides whether an earlier rollback blocks it.
-type Choice struct {
+type InstallOptions struct {
 	Manual bool // a user requested it, from a USB drive, a file or the web page
 	Again  bool // retry even if it failed here before
 }
 
 // Check runs [Preflight] for this machine and changes nothing. The error is a *Refusal or an I/O error.
-func (s *Store) Check(r Release, c Choice) (warnings []i18n.Text, err error) {
+func (s *Store) Check(r Release, c InstallOptions) (warnings []i18n.Text, err error) {
 	st, err := s.State()
 	if err != nil {
 		return nil, err
@@ -32,7 +32,7 @@ func (s *Store) Check(r Release, c Choice) (warnings []i18n.Text, err error) {
 	return s.check(st, r, c)
 }
 
-func (s *Store) check(st State, r Release, c Choice) ([]i18n.Text, error) {
+func (s *Store) check(st State, r Release, c InstallOptions) ([]i18n.Text, error) {
 	free, err := s.fs.Free(s.o.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("get free disk space: %w", err)
@@ -47,12 +47,12 @@ func (s *Store) check(st State, r Release, c Choice) ([]i18n.Text, error) {
 
 // A PartOpener opens a compressed file or patch of a release, or returns ErrNoPart if it is
 // unavailable. The caller verifies the data.
-type OpenPart func(Part) (io.ReadCloser, error)
+type PartOpener func(Part) (io.ReadCloser, error)
 
 // StageBundle checks a bundle and installs its binary in the free slot, for a trial at the next start
 // of the service. A failure leaves the running version unaffected. Errors that a user can fix are of
 // type *Refusal.
-func (s *Store) StageBundle(ctx context.Context, b *Bundle, c Choice) error {
+func (s *Store) StageBundle(ctx context.Context, b *Bundle, c InstallOptions) error {
 	return s.Stage(ctx, b.Release, c, func(p Part) (io.ReadCloser, error) {
 		r, err := b.OpenPart(p.SHA256)
 		if err != nil {
@@ -63,7 +63,7 @@ func (s *Store) StageBundle(ctx context.Context, b *Bundle, c Choice) error {
 }
 
 // Stage is like [Store.StageBundle] but reads the release's files through open.
-func (s *Store) Stage(ctx context.Context, r Release, c Choice, open OpenPart) error {
+func (s *Store) Stage(ctx context.Context, r Release, c InstallOptions, open PartOpener) error {
 	unlock, err := s.big.lock()
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func refusalOr(err error) error {
 
 // unpackProgram unpacks and verifies the binary in the incoming directory and saves its
 // compressed copy. It tries patches before the full file.
-func (s *Store) unpackProgram(ctx context.Context, st State, r Release, p Installed, open OpenPart) error {
+func (s *Store) unpackProgram(ctx context.Context, st State, r Release, p InstalledBinary, open PartOpener) error {
 	f, _ := r.File(s.o.Machine.System, KindProgram)
 	err := error(ErrNoPart)
 	for _, packing := range slices.Backward(f.Packings) {
@@ -140,7 +140,7 @@ func (s *Store) unpackProgram(ctx context.Context, st State, r Release, p Instal
 	return s.saveCopy(s.path("incoming", unpackName), p)
 }
 
-func (s *Store) unpackPart(ctx context.Context, st State, p Packing, f ManifestFile, open OpenPart) error {
+func (s *Store) unpackPart(ctx context.Context, st State, p Packing, f ManifestFile, open PartOpener) error {
 	var old []byte
 	if p.Encoding == EncodingPatch {
 		slot, ok := st.holding(p.From)
@@ -185,9 +185,9 @@ func (s State) holding(sum Hash) (Slot, bool) {
 
 // place moves the unpacked binary into the free slot. The slot is recorded as empty before it
 // is overwritten, and as staged only afterward.
-func (s *Store) place(r Release, p Installed) error {
+func (s *Store) place(r Release, p InstalledBinary) error {
 	return s.change(func(st State) (State, error) {
-		slot := st.Free()
+		slot := st.FreeSlot()
 		st, effects := Step(st, s.o.Now(), Cleared{slot})
 		if err := refusalIn(effects); err != nil {
 			return st, err

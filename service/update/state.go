@@ -34,7 +34,7 @@ const (
 )
 
 // An InstalledBinary describes the binary in a slot.
-type Installed struct {
+type InstalledBinary struct {
 	Sequence uint64  `json:"sequence"` // 0: a development build
 	Version  string  `json:"version"`
 	SHA256   Hash    `json:"sha256"`
@@ -59,7 +59,7 @@ const (
 )
 
 // A RolledBackVersion records a rollback, so that the version is not installed again automatically.
-type Mark struct {
+type RolledBackVersion struct {
 	Sequence uint64    `json:"sequence"`
 	Version  string    `json:"version"`
 	SHA256   Hash      `json:"sha256"`
@@ -99,23 +99,23 @@ type State struct {
 	KeySet   int    `json:"key_set"`  // highest key set number seen in a verified release; 0: none
 	KeysHash Hash   `json:"key_hash"` // of that key set
 
-	Current  Slot       `json:"current"`  // runs when nothing is on trial
-	Previous Slot       `json:"previous"` // retained for rollback; "": none
-	A        *Installed `json:"a"`
-	B        *Installed `json:"b"`
-	Factory  *Installed `json:"factory"`  // the launcher's binary at its last start
-	Launcher string     `json:"launcher"` // path of the launcher
-	Trial    *Trial     `json:"trial"`
-	PutBack  uint64     `json:"put_back"` // sequence of a failed trial whose small files must be checked; 0: none
+	Current  Slot             `json:"current"`  // runs when nothing is on trial
+	Previous Slot             `json:"previous"` // retained for rollback; "": none
+	A        *InstalledBinary `json:"a"`
+	B        *InstalledBinary `json:"b"`
+	Factory  *InstalledBinary `json:"factory"`  // the launcher's binary at its last start
+	Launcher string           `json:"launcher"` // path of the launcher
+	Trial    *Trial           `json:"trial"`
+	PutBack  uint64           `json:"put_back"` // sequence of a failed trial whose small files must be checked; 0: none
 
-	Marks   []Mark   `json:"marks"`   // newest last
-	Reports []Report `json:"reports"` // not yet acknowledged by the hub, oldest first
-	Count   uint64   `json:"count"`   // number of the last report
-	Root    string   `json:"root"`    // last reported root result, such as "12 confirmed"
+	Marks   []RolledBackVersion `json:"marks"`   // newest last
+	Reports []Report            `json:"reports"` // not yet acknowledged by the hub, oldest first
+	Count   uint64              `json:"count"`   // number of the last report
+	Root    string              `json:"root"`    // last reported root result, such as "12 confirmed"
 }
 
 // In returns the binary in slot, or nil if the slot is empty.
-func (s State) In(slot Slot) *Installed {
+func (s State) In(slot Slot) *InstalledBinary {
 	switch slot {
 	case SlotA:
 		return s.A
@@ -127,7 +127,7 @@ func (s State) In(slot Slot) *Installed {
 	return nil
 }
 
-func (s *State) put(slot Slot, p *Installed) {
+func (s *State) put(slot Slot, p *InstalledBinary) {
 	switch slot {
 	case SlotA:
 		s.A = p
@@ -138,7 +138,7 @@ func (s *State) put(slot Slot, p *Installed) {
 	}
 }
 
-func (s State) mark(sum Hash) *Mark {
+func (s State) mark(sum Hash) *RolledBackVersion {
 	for i := range s.Marks {
 		if s.Marks[i].SHA256 == sum {
 			return &s.Marks[i]

@@ -14,7 +14,7 @@ type Event interface{ event() }
 type (
 	// LauncherSeen reports the launcher's own binary before each start.
 	LauncherSeen struct {
-		Program Installed
+		Program InstalledBinary
 		Path    string
 	}
 	// Cleared reports that a slot is about to be overwritten.
@@ -22,7 +22,7 @@ type (
 	// Staged reports that a verified binary is durably stored in a slot.
 	Staged struct {
 		Slot    Slot
-		Program Installed
+		Program InstalledBinary
 		Keys    KeySet // the current key set of its release
 	}
 	// Start asks which binary to start. Broken lists the slots whose binary failed verification
@@ -99,11 +99,11 @@ func (Reject) effect()          {}
 
 // NewState returns the slot state of a machine that has only the binary from the OS package, at path.
 // The data level is the highest that this binary writes.
-func New(factory Installed, path string) State {
+func NewState(factory InstalledBinary, path string) State {
 	return State{
 		Format: stateFormat, Version: 1,
 		Level: factory.Formats.Writes, Highest: factory.Sequence,
-		Current: Factory, Factory: &factory, Launcher: path, Marks: []Mark{}, Reports: []Report{},
+		Current: Factory, Factory: &factory, Launcher: path, Marks: []RolledBackVersion{}, Reports: []Report{},
 	}
 }
 
@@ -133,12 +133,12 @@ func Step(s State, at time.Time, e Event) (State, []Effect) {
 	case SnapshotRestored:
 		t.s.PutBack = 0
 	case Refused:
-		t.report(Installed{Sequence: e.Sequence, Version: e.Version}, OutcomeRefused, e.Reason)
+		t.report(InstalledBinary{Sequence: e.Sequence, Version: e.Version}, OutcomeRefused, e.Reason)
 	case RootUpdated:
 		said := fmt.Sprintf("%d %s", e.Result.Sequence, e.Result.Outcome)
 		if said != t.s.Root {
 			t.s.Root = said
-			t.report(Installed{Sequence: e.Result.Sequence, Version: e.Result.Release}, e.Result.Outcome, e.Result.Text)
+			t.report(InstalledBinary{Sequence: e.Result.Sequence, Version: e.Result.Release}, e.Result.Outcome, e.Result.Text)
 		}
 	case ReportsAcked:
 		t.s.Reports = slices.DeleteFunc(t.s.Reports, func(r Report) bool { return r.Number <= e.Number })
@@ -165,7 +165,7 @@ func (s State) clone() State {
 	return s
 }
 
-func (t *stepper) report(p Installed, outcome string, reason i18n.Text) {
+func (t *stepper) report(p InstalledBinary, outcome string, reason i18n.Text) {
 	t.s.Count++
 	t.s.Reports = append(t.s.Reports, Report{t.s.Count, p.Sequence, p.Version, outcome, truncate(reason), t.at})
 	if n := len(t.s.Reports); n > maxReports {
@@ -173,8 +173,8 @@ func (t *stepper) report(p Installed, outcome string, reason i18n.Text) {
 	}
 }
 
-func (t *stepper) mark(p Installed, why string, reason i18n.Text) {
-	m := Mark{Sequence: p.Sequence, Version: p.Version, SHA256: p.SHA256, Why: why, Times: 1, Reason: truncate(reason), At: t.at}
+func (t *stepper) mark(p InstalledBinary, why string, reason i18n.Text) {
+	m := RolledBackVersion{Sequence: p.Sequence, Version: p.Version, SHA256: p.SHA256, Why: why, Times: 1, Reason: truncate(reason), At: t.at}
 	if old := t.s.mark(p.SHA256); old != nil && old.Why == why {
 		m.Times += old.Times
 	}
@@ -186,13 +186,13 @@ func (t *stepper) mark(p Installed, why string, reason i18n.Text) {
 }
 
 func (t *stepper) unmark(sum Hash) {
-	t.s.Marks = slices.DeleteFunc(t.s.Marks, func(m Mark) bool { return m.SHA256 == sum })
+	t.s.Marks = slices.DeleteFunc(t.s.Marks, func(m RolledBackVersion) bool { return m.SHA256 == sum })
 }
 
 // seen records the launcher's binary, which a package upgrade may have replaced. A newer one
 // goes on trial like any update. If it is the only binary it cannot be rolled back, but the
 // data level still rises only after it is confirmed.
-func (t *stepper) seen(p Installed) {
+func (t *stepper) seen(p InstalledBinary) {
 	if *t.s.Factory == p {
 		return
 	}
@@ -204,11 +204,11 @@ func (t *stepper) seen(p Installed) {
 	if t.s.Trial != nil && t.s.Trial.Slot == Factory {
 		t.s.Trial = nil
 	}
-	if t.s.Previous == Factory && !p.Formats.Covers(t.s.Level) {
+	if t.s.Previous == Factory && !p.Formats.CanRead(t.s.Level) {
 		t.s.Previous = ""
 	}
 	newer := p.Sequence > t.s.Highest && t.s.mark(p.SHA256) == nil
-	if t.s.Trial == nil && p.Formats.Covers(t.s.Level) && (t.s.Current == Factory || newer) {
+	if t.s.Trial == nil && p.Formats.CanRead(t.s.Level) && (t.s.Current == Factory || newer) {
 		t.s.Trial = &Trial{Slot: Factory}
 	}
 }
@@ -269,7 +269,7 @@ func (t *stepper) start(broken []Slot) []Effect {
 func (t *stepper) confirmedChoice(broken []Slot) Effect {
 	for _, slot := range []Slot{t.s.Current, t.s.Previous, Factory} {
 		p := t.s.In(slot)
-		if p == nil || slices.Contains(broken, slot) || !p.Formats.Covers(t.s.Level) {
+		if p == nil || slices.Contains(broken, slot) || !p.Formats.CanRead(t.s.Level) {
 			continue
 		}
 		if slot != t.s.Current {
@@ -280,7 +280,7 @@ func (t *stepper) confirmedChoice(broken []Slot) Effect {
 	return Stuck{stuckText(*t.s.In(t.s.Current))}
 }
 
-func (t *stepper) reportOnce(p Installed, outcome string, reason i18n.Text) {
+func (t *stepper) reportOnce(p InstalledBinary, outcome string, reason i18n.Text) {
 	if n := len(t.s.Reports); n > 0 {
 		last := t.s.Reports[n-1]
 		if last.Sequence == p.Sequence && last.Outcome == outcome && last.Reason == truncate(reason) {
@@ -352,7 +352,7 @@ func (t *stepper) rollback() []Effect {
 		return []Effect{Reject{refuse(ReasonNoPrevious, i18n.Sprintf(
 			"Không có phiên bản trước để quay lại. Hãy dùng gói cập nhật.",
 			"there is no previous version to roll back to; apply a bundle instead"))}}
-	case !p.Formats.Covers(t.s.Level):
+	case !p.Formats.CanRead(t.s.Level):
 		return []Effect{Reject{refuse(ReasonFormats, i18n.Sprintf(
 			"Phiên bản trước (%s) không đọc được dữ liệu hiện tại (mức %d) nên không thể quay lại.",
 			"the previous version %s does not read the data, which is at level %d; keep this version or apply a bundle", p.Version, t.s.Level))}}
@@ -366,9 +366,9 @@ func (t *stepper) rollback() []Effect {
 	return nil
 }
 
-// Free returns the slot for the next binary. It is never the current slot, and it is not the
+// FreeSlot returns the slot for the next binary. It is never the current slot, and it is not the
 // previous one if that can be avoided.
-func (s State) Free() Slot {
+func (s State) FreeSlot() Slot {
 	switch {
 	case s.Current == SlotA:
 		return SlotB

@@ -15,7 +15,7 @@ func TestStepInvariants(t *testing.T) {
 	}
 	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(seed, 1))
-		s := New(installedAt(1+seed%4), factoryPath)
+		s := NewState(installedAt(1+seed%4), factoryPath)
 		for i := range 60 {
 			e := randomEvent(rng, s)
 			next, effects := Step(s, day, e)
@@ -28,13 +28,13 @@ func TestStepInvariants(t *testing.T) {
 }
 
 // installedAt returns the binary of the release with the given sequence number.
-func installedAt(sequence uint64) Installed {
+func installedAt(sequence uint64) InstalledBinary {
 	f := []Formats{one, oneTwo, {Reads: [2]int{1, 3}, Writes: 3}, {Reads: [2]int{2, 3}, Writes: 3}}
-	return Installed{Sequence: sequence, Version: fmt.Sprint(sequence), SHA256: Hash{byte(sequence), byte(sequence >> 8)}, Size: 1, Formats: f[sequence*7%11%4]}
+	return InstalledBinary{Sequence: sequence, Version: fmt.Sprint(sequence), SHA256: Hash{byte(sequence), byte(sequence >> 8)}, Size: 1, Formats: f[sequence*7%11%4]}
 }
 
 func randomEvent(rng *rand.Rand, s State) Event {
-	some := func() Installed { return installedAt(1 + rng.Uint64N(40)) }
+	some := func() InstalledBinary { return installedAt(1 + rng.Uint64N(40)) }
 	onTrial := Hash{}
 	if s.Trial != nil && rng.IntN(5) > 0 {
 		onTrial = s.In(s.Trial.Slot).SHA256
@@ -44,10 +44,10 @@ func randomEvent(rng *rand.Rand, s State) Event {
 		return LauncherSeen{some(), factoryPath}
 	case 1, 2: // the store asks Preflight before
 		p := some()
-		if p.Formats.Covers(s.Level) && s.In(s.Current).SHA256 != p.SHA256 {
-			return Staged{Slot: s.Free(), Program: p}
+		if p.Formats.CanRead(s.Level) && s.In(s.Current).SHA256 != p.SHA256 {
+			return Staged{Slot: s.FreeSlot(), Program: p}
 		}
-		return Cleared{s.Free()}
+		return Cleared{s.FreeSlot()}
 	case 3, 4, 5:
 		return Confirmed{onTrial}
 	case 6:
@@ -89,10 +89,10 @@ func checkInvariants(s, next State, e Event, effects []Effect) error {
 		default:
 			return fmt.Errorf("the level rose")
 		}
-		if !next.In(next.Current).Formats.Covers(next.Level) {
+		if !next.In(next.Current).Formats.CanRead(next.Level) {
 			return fmt.Errorf("the level rose above what the current program reads")
 		}
-		if p := next.In(next.Previous); p != nil && !p.Formats.Covers(next.Level) {
+		if p := next.In(next.Previous); p != nil && !p.Formats.CanRead(next.Level) {
 			return fmt.Errorf("the level rose above what the program to go back to reads")
 		}
 	}
@@ -117,14 +117,14 @@ func checkInvariants(s, next State, e Event, effects []Effect) error {
 		}
 		p := next.In(run.Slot)
 		switch {
-		case p == nil || !p.Formats.Covers(next.Level) || run.Level != next.Level:
+		case p == nil || !p.Formats.CanRead(next.Level) || run.Level != next.Level:
 			return fmt.Errorf("%s runs on data of level %d", run.Slot, next.Level)
 		case run.Trial != (next.Trial != nil && next.Trial.Slot == run.Slot):
 			return fmt.Errorf("trial or not?")
 		case run.Trial && s.Trial != nil && next.Trial.Tries != s.Trial.Tries+1:
 			return fmt.Errorf("a try that does not count")
 		}
-		if st, ok := e.(Start); ok && !run.Trial && len(st.Broken) == 0 && s.Trial == nil && run.Slot != s.Current && s.In(s.Current).Formats.Covers(s.Level) {
+		if st, ok := e.(Start); ok && !run.Trial && len(st.Broken) == 0 && s.Trial == nil && run.Slot != s.Current && s.In(s.Current).Formats.CanRead(s.Level) {
 			return fmt.Errorf("%s runs, not the confirmed %s", run.Slot, s.Current)
 		}
 	}

@@ -9,19 +9,19 @@ func errTrying(s State) *Refusal {
 		"version %s is on trial; try again in a few minutes, after it is confirmed or rolled back", p.Version))
 }
 
-func lostText(p Installed) i18n.Text {
+func lostText(p InstalledBinary) i18n.Text {
 	return i18n.Sprintf(
 		"Tệp chương trình %s bị mất hoặc bị sửa (có thể do phần mềm diệt vi-rút).",
 		"the program file of %s was removed or altered, perhaps by an antivirus", p.Version)
 }
 
-func insteadText(p, q Installed) i18n.Text {
+func insteadText(p, q InstalledBinary) i18n.Text {
 	return i18n.Sprintf(
 		"Tệp chương trình %s bị mất hoặc bị sửa (có thể do phần mềm diệt vi-rút); đang chạy %s.",
 		"the program file of %s was removed or altered, perhaps by an antivirus; %s runs instead", p.Version, q.Version)
 }
 
-func stuckText(p Installed) i18n.Text {
+func stuckText(p InstalledBinary) i18n.Text {
 	return i18n.Sprintf(
 		"Không còn tệp chương trình nào nguyên vẹn đọc được dữ liệu. Dữ liệu vẫn nguyên. Hãy cắm USB cập nhật có phiên bản %s trở lên, hoặc cài lại gói.",
 		"no intact binary can read the data; the data is untouched; apply a bundle of version %s or later, or reinstall the package", p.Version)

@@ -112,22 +112,22 @@ func (s *Store) program(st State, slot Slot) string {
 // which creates it at its first start.
 var ErrNoState = hint.New("the service has not run on this machine yet", "start it first")
 
-func (s *Store) factory() Installed {
+func (s *Store) factory() InstalledBinary {
 	b := s.o.Self
-	return Installed{Sequence: b.Sequence, Version: b.Version, SHA256: b.SHA256, Size: b.Size, Formats: b.Formats}
+	return InstalledBinary{Sequence: b.Sequence, Version: b.Version, SHA256: b.SHA256, Size: b.Size, Formats: b.Formats}
 }
 
 func (s *Store) trust() (Trust, error) {
 	if s.o.Trust != nil {
 		return *s.o.Trust, nil
 	}
-	return BuiltIn()
+	return BuiltInTrust()
 }
 
 // TrustedKeys returns the keys with which this machine verifies releases: those built into the binary,
 // with the rule that a release's key rotation history must include the newest key set that the machine
 // has seen.
-func (s *Store) Trust() (Trust, error) {
+func (s *Store) TrustedKeys() (Trust, error) {
 	st, err := s.State()
 	if err != nil {
 		return Trust{}, err

@@ -88,8 +88,8 @@ func TestRolledBackVersionIsNotReinstalled(t *testing.T) {
 	if last.Outcome != OutcomeRolledBack || last.Sequence != 3 || !strings.Contains(last.Reason.En, "exit status 1") || !strings.Contains(last.Reason.Vi, "không chạy được") {
 		t.Fatalf("%+v", last)
 	}
-	refused(t, s.StageBundle(context.Background(), r3.open(t, w.trust), Choice{Manual: true}), ReasonFailed)
-	must(t, s.StageBundle(context.Background(), r3.open(t, w.trust), Choice{Manual: true, Again: true}))
+	refused(t, s.StageBundle(context.Background(), r3.open(t, w.trust), InstallOptions{Manual: true}), ReasonFailed)
+	must(t, s.StageBundle(context.Background(), r3.open(t, w.trust), InstallOptions{Manual: true, Again: true}))
 	must(t, s.Confirmed(w.runs(s, r3, true)))
 	if w.state(s).mark(r3.sum()) != nil {
 		t.Fatal("a confirmed version stays marked")
@@ -123,13 +123,13 @@ func TestThreePowerCutsEndTrial(t *testing.T) {
 		t.Fatal(why)
 	}
 	// Once more by itself, then only by hand.
-	must(t, s.StageBundle(context.Background(), r2.open(t, w.trust), Choice{}))
+	must(t, s.StageBundle(context.Background(), r2.open(t, w.trust), InstallOptions{}))
 	for range MaxTries {
 		w.runs(w.store(), r2, true)
 	}
 	w.runs(w.store(), r1, false)
-	refused(t, s.StageBundle(context.Background(), r2.open(t, w.trust), Choice{}), ReasonFailed)
-	must(t, s.StageBundle(context.Background(), r2.open(t, w.trust), Choice{Manual: true}))
+	refused(t, s.StageBundle(context.Background(), r2.open(t, w.trust), InstallOptions{}), ReasonFailed)
+	must(t, s.StageBundle(context.Background(), r2.open(t, w.trust), InstallOptions{Manual: true}))
 }
 
 func TestPowerCyclesKeepConfirmedVersion(t *testing.T) {
@@ -138,13 +138,13 @@ func TestPowerCyclesKeepConfirmedVersion(t *testing.T) {
 	r2 := m.release(2, one)
 	w := newMachine(t, m, 1)
 	w.adopt(w.store(), r2)
-	before := w.disk.Calls()
+	before := w.disk.ModifyingCalls()
 	for range 30 {
 		s := w.store()
 		p := w.runs(s, r2, false)
 		must(t, s.Failed(p, "ended with signal: killed")) // even if it crashes each time
 	}
-	if n := w.disk.Calls() - before; n != 0 {
+	if n := w.disk.ModifyingCalls() - before; n != 0 {
 		t.Errorf("starts of a confirmed version wrote %d times", n)
 	}
 	w.runs(w.store(), r2, false)
@@ -160,7 +160,7 @@ func TestManualRollback(t *testing.T) {
 	w.adopt(s, r3)
 	must(t, s.Rollback())
 	w.runs(s, r2, false)
-	refused(t, s.StageBundle(context.Background(), r3.open(t, w.trust), Choice{}), ReasonFailed) // not reinstalled automatically
+	refused(t, s.StageBundle(context.Background(), r3.open(t, w.trust), InstallOptions{}), ReasonFailed) // not reinstalled automatically
 	must(t, s.Rollback())
 	w.runs(s, r3, false)
 	must(t, s.Rollback())
@@ -189,7 +189,7 @@ func TestLevelIsLimitedByPreviousVersion(t *testing.T) {
 	if p := w.runs(s, r3, false); p.Env[0] != "TRAMXA_LEVEL=2" {
 		t.Fatalf("confirmed: %v", p.Env)
 	}
-	refused(t, s.StageBundle(context.Background(), r4.open(t, w.trust), Choice{}), ReasonFormats)
+	refused(t, s.StageBundle(context.Background(), r4.open(t, w.trust), InstallOptions{}), ReasonFormats)
 	must(t, s.Rollback())
 	if p := w.runs(s, r2, false); p.Env[0] != "TRAMXA_LEVEL=2" {
 		t.Fatalf("gone back: %v", p.Env)
@@ -326,18 +326,18 @@ func TestFailedStageChangesNothing(t *testing.T) {
 		return io.MultiReader(io.LimitReader(r, 10), failing{syscall.EIO})
 	}
 	b := r3.open(t, w.trust)
-	refused(t, s.Stage(context.Background(), b.Release, Choice{}, partsOf(b, pulled)), ReasonSource)
+	refused(t, s.Stage(context.Background(), b.Release, InstallOptions{}, partsOf(b, pulled)), ReasonSource)
 	cut := func(r io.Reader) io.Reader { return io.LimitReader(r, 10) }
-	refused(t, s.Stage(context.Background(), b.Release, Choice{}, partsOf(b, cut)), ReasonSource)
+	refused(t, s.Stage(context.Background(), b.Release, InstallOptions{}, partsOf(b, cut)), ReasonSource)
 
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	if err := s.StageBundle(ctx, b, Choice{}); !errors.Is(err, context.Canceled) {
+	if err := s.StageBundle(ctx, b, InstallOptions{}); !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
 	for n := 1; ; n++ {
 		w.disk.FailAt(n, syscall.ENOSPC)
-		err := s.StageBundle(context.Background(), b, Choice{})
+		err := s.StageBundle(context.Background(), b, InstallOptions{})
 		w.disk.FailAt(0, nil)
 		if err == nil {
 			break
@@ -388,7 +388,7 @@ func TestPatchIsUsedAndAltered(t *testing.T) {
 	w := newMachine(t, m, 1)
 	s := w.store()
 	w.adopt(s, r2)
-	parts, _, err := s.Needed(r3.Release)
+	parts, _, err := s.PartsToDownload(r3.Release)
 	must(t, err)
 	if len(parts) != 1 || parts[0].From.IsZero() || parts[0].Size >= f.Packings[0].Size {
 		t.Fatalf("%+v", parts)

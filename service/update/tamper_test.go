@@ -188,17 +188,17 @@ func TestKeysAreReplacedBySignedRotation(t *testing.T) {
 	s := w.store()
 	b, err := OpenBundle(bytes.NewReader(after), int64(len(after)), old)
 	must(t, err)
-	must(t, s.StageBundle(context.Background(), b, Choice{}))
+	must(t, s.StageBundle(context.Background(), b, InstallOptions{}))
 	p, _ := w.next(s)
 	must(t, s.Confirmed(p))
-	trust, err := s.Trust()
+	trust, err := s.TrustedKeys()
 	must(t, err)
 	m.keys, m.chain = oldKeys, m.chain[:1]
 	stolen := m.release(4, one)
 	if err := useBundle(stolen.bundle, trust); !errors.Is(err, ErrUnsigned) {
 		t.Errorf("the replaced keys still count: %v", err)
 	}
-	refused(t, s.StageBundle(context.Background(), stolen.open(t, old), Choice{}), ReasonUnsigned)
+	refused(t, s.StageBundle(context.Background(), stolen.open(t, old), InstallOptions{}), ReasonUnsigned)
 }
 
 // rotated makes a release with a rotated chain.

@@ -12,7 +12,7 @@ import (
 // TestRefusalTexts checks that every read error has a well-formatted message in both languages.
 func TestRefusalTexts(t *testing.T) {
 	for _, err := range []error{
-		ErrDevelopment, fmt.Errorf("%w: x", ErrUnsigned), fmt.Errorf("%w: 100%% of it", ErrFormat), &SourceError{errors.New("input/output error")},
+		ErrDevelopment, fmt.Errorf("%w: x", ErrUnsigned), fmt.Errorf("%w: 100%% of it", ErrFormat), &BundleReadError{errors.New("input/output error")},
 	} {
 		no := AsRefusal(err)
 		if no == nil || !errors.Is(no, err) {

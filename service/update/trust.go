@@ -77,7 +77,7 @@ type Trust struct {
 func NewTrust(s KeySet) Trust { return Trust{keys: s, min: s.Number, at: s.Hash()} }
 
 // BuiltInTrust returns a Trust for the release keys built into this binary, or ErrDevelopment if it has none.
-func BuiltIn() (Trust, error) {
+func BuiltInTrust() (Trust, error) {
 	if releaseKeys == "" {
 		return Trust{}, ErrDevelopment
 	}

@@ -65,7 +65,7 @@ func TestListConditions(t *testing.T) {
 		list, day string
 		sex       population.Sex
 		born      string
-		want      population.Tri
+		want      population.TriState
 	}{
 		{"first-grade", "2027-09-05", woman, "2020-12-31", population.No},
 		{"first-grade", "2027-09-05", woman, "2021-01-01", population.Yes},
@@ -306,7 +306,7 @@ func TestListDefinitions(t *testing.T) {
 			t.Errorf("%s has a head twice: %q", l.Name, heads)
 		}
 	}
-	if blank := list(t, "military").Blank(); !slices.Equal(blank, []string{"Chuyên môn kỹ thuật, số anh chị em, con thứ"}) {
+	if blank := list(t, "military").BlankHeadings(); !slices.Equal(blank, []string{"Chuyên môn kỹ thuật, số anh chị em, con thứ"}) {
 		t.Errorf("of the military register the book leaves %q empty", blank)
 	}
 	if _, ok := agencylist.Lookup("nothing"); ok {

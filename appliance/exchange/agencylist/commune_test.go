@@ -15,13 +15,13 @@ import (
 // commune returns a synthetic commune and its register, simulated for some months from January 2026.
 func commune(t testing.TB, persons, months int) (*synthetic.Commune, *book) {
 	c := synthetic.New(synthetic.Options{Seed: 9, Persons: persons, Mint: mint})
-	entries := c.Setup()
+	entries := c.SetupEntries()
 	for _, h := range c.Households {
 		entries = append(entries, h)
 	}
 	from := population.PeriodOf(c.Options().Start)
 	for p := from; p < from+population.Period(months); p++ {
-		for _, e := range c.Month(p) {
+		for _, e := range c.GenerateMonth(p) {
 			entries = append(entries, e.Entry)
 		}
 	}
@@ -33,7 +33,7 @@ func TestListsMatchGenerator(t *testing.T) {
 	c, b := commune(t, 3000, 6)
 	number := func(d population.Date) int { return int(d.Year)*10000 + int(d.Month)*100 + int(d.Day) }
 	want := make(map[string][]population.ID)
-	for l := range c.People() {
+	for l := range c.Residents() {
 		born, year := number(l.Facts.Born), int(l.Facts.Born.Year)
 		for name, on := range map[string]bool{
 			"first-grade": year == 2020,

@@ -15,17 +15,17 @@ type query struct {
 
 type condition struct {
 	needs i18n.Text // the field needed to evaluate it
-	holds func(query, *population.Person) population.Tri
+	holds func(query, *population.Person) population.TriState
 }
 
 var (
 	male   = ofSex(population.Male)
 	female = ofSex(population.Female)
 
-	citizen = condition{i18n.Text{}, func(_ query, p *population.Person) population.Tri { return truth(p.Ethnicity != foreigner) }}
+	citizen = condition{i18n.Text{}, func(_ query, p *population.Person) population.TriState { return truth(p.Ethnicity != foreigner) }}
 
 	// usualResident applies to every list, as it does to the reports.
-	usualResident = condition{lackStay, func(_ query, p *population.Person) population.Tri {
+	usualResident = condition{lackStay, func(_ query, p *population.Person) population.TriState {
 		if p.Residence == population.ResTemporary {
 			return population.Maybe
 		}
@@ -37,7 +37,7 @@ var (
 const foreigner = 55
 
 func ofSex(s population.Sex) condition {
-	return condition{lackSex, func(_ query, p *population.Person) population.Tri {
+	return condition{lackSex, func(_ query, p *population.Person) population.TriState {
 		if p.Sex == population.SexUnknown {
 			return population.Maybe
 		}
@@ -47,7 +47,7 @@ func ofSex(s population.Sex) condition {
 
 // turns selects persons who reach one of the ages in the year of the query date.
 func turns(ages ...int) condition {
-	return condition{lackYear, func(at query, p *population.Person) population.Tri {
+	return condition{lackYear, func(at query, p *population.Person) population.TriState {
 		if p.Born.IsZero() {
 			return population.Maybe
 		}
@@ -59,16 +59,16 @@ func turns(ages ...int) condition {
 func turning(at query, p *population.Person) int { return int(at.day.Year) - int(p.Born.Year) }
 
 func aged(years int) condition {
-	return condition{lackBorn, func(at query, p *population.Person) population.Tri { return reached(p.Born, at.day, years) }}
+	return condition{lackBorn, func(at query, p *population.Person) population.TriState { return reached(p.Born, at.day, years) }}
 }
 
 func under(years int) condition {
-	return condition{lackBorn, func(at query, p *population.Person) population.Tri {
+	return condition{lackBorn, func(at query, p *population.Person) population.TriState {
 		return min(reached(p.Born, at.day, 0), -reached(p.Born, at.day, years))
 	}}
 }
 
-func reached(born, day population.Date, years int) population.Tri {
+func reached(born, day population.Date, years int) population.TriState {
 	switch least, most := born.AgeOn(day); {
 	case least >= years:
 		return population.Yes
@@ -78,7 +78,7 @@ func reached(born, day population.Date, years int) population.Tri {
 	return population.Maybe
 }
 
-func truth(ok bool) population.Tri {
+func truth(ok bool) population.TriState {
 	if ok {
 		return population.Yes
 	}

@@ -45,8 +45,8 @@ func (l List) Headings() []string {
 	return heads
 }
 
-// Blank returns the headings of the columns that are empty in every row.
-func (l List) Blank() []string {
+// BlankHeadings returns the headings of the columns that are empty in every row.
+func (l List) BlankHeadings() []string {
 	var heads []string
 	for _, c := range l.columns {
 		if c.cell == nil && !c.remark {
@@ -74,22 +74,22 @@ func (l List) Row(v *register.View, day population.Date, id population.ID, n int
 	return cells, v.Err()
 }
 
-// Found holds the persons selected for a list, in register order.
-type Found struct {
+// Selection holds the persons selected for a list, in register order.
+type Selection struct {
 	Persons []population.ID
-	Unsure  []Unsure
+	Unsure  []Undecided
 }
 
-// Unsure is a person who is left off a list because a value needed to decide is missing.
-type Unsure struct {
+// Undecided is a person who is left off a list because a value needed to decide is missing.
+type Undecided struct {
 	Person  population.ID
 	Missing i18n.Text
 }
 
 // Find scans the register once and returns, for each list in order, the persons who belong on
 // it on day. The day must be an exact date.
-func Find(v *register.View, day population.Date, lists ...List) ([]Found, error) {
-	found := make([]Found, len(lists))
+func Find(v *register.View, day population.Date, lists ...List) ([]Selection, error) {
+	found := make([]Selection, len(lists))
 	at := query{v, day}
 	for _, a := range v.Areas() {
 		for _, h := range v.HouseholdsOf(a.ID) {
@@ -107,18 +107,18 @@ func Find(v *register.View, day population.Date, lists ...List) ([]Found, error)
 	return found, v.Err()
 }
 
-func (f *Found) take(l List, at query, p *population.Person) {
+func (f *Selection) take(l List, at query, p *population.Person) {
 	switch belongs, missing := l.evaluate(at, p); belongs {
 	case population.Yes:
 		f.Persons = append(f.Persons, p.ID)
 	case population.Maybe:
-		f.Unsure = append(f.Unsure, Unsure{p.ID, missing})
+		f.Unsure = append(f.Unsure, Undecided{p.ID, missing})
 	}
 }
 
 // evaluate checks a person against the list's conditions. If none fails but some cannot be
 // decided, it returns the first missing field.
-func (l List) evaluate(at query, p *population.Person) (belongs population.Tri, missing i18n.Text) {
+func (l List) evaluate(at query, p *population.Person) (belongs population.TriState, missing i18n.Text) {
 	belongs = population.Yes
 	for _, c := range append(slices.Clip(l.who), usualResident) {
 		switch c.holds(at, p) {
@@ -133,29 +133,29 @@ func (l List) evaluate(at query, p *population.Person) (belongs population.Tri, 
 	return belongs, missing
 }
 
-// Table receives the rows of a list, headings first. A tablewriter.Writer implements it.
-type Table interface {
+// RowWriter receives the rows of a list, headings first. A tablewriter.Writer implements it.
+type RowWriter interface {
 	Row(cells ...string) error
 }
 
 // Write writes the headings and one row for each person on the list on day. It returns the
 // result of Find.
-func (l List) Write(v *register.View, day population.Date, out Table) (Found, error) {
+func (l List) Write(v *register.View, day population.Date, out RowWriter) (Selection, error) {
 	found, err := Find(v, day, l)
 	if err == nil {
 		err = out.Row(l.Headings()...)
 	}
 	if err != nil {
-		return Found{}, err
+		return Selection{}, err
 	}
 	r := row{query: query{v, day}}
 	for _, id := range found[0].Persons {
 		cells := r.of(id, l.columns)
 		if err := v.Err(); err != nil {
-			return Found{}, err
+			return Selection{}, err
 		}
 		if err := out.Row(cells...); err != nil {
-			return Found{}, err
+			return Selection{}, err
 		}
 	}
 	return found[0], nil

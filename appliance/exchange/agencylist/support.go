@@ -22,13 +22,13 @@ var supportSince = population.Date{Year: 2026, Month: 7, Day: 1}
 // Lô Lô, Chứt, Mảng, Pà Thẻn, Cơ Lao, Cống, Bố Y, Si La, Pu Péo, Brâu, Ơ Đu, Rơ Măm.
 var smallEthnicGroups = []population.Code{11, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, 52, 53, 54}
 
-var supported = condition{lackBirths, func(at query, p *population.Person) population.Tri { return at.support(p).sure }}
+var supported = condition{lackBirths, func(at query, p *population.Person) population.TriState { return at.support(p).sure }}
 
 // A claim is a birth that entitles the mother to financial support under the 2025 population law.
 type claim struct {
 	born   population.Date
 	ground string
-	sure   population.Tri
+	sure   population.TriState
 }
 
 // support returns a woman's most certain claim to state support, from her births in the year up to at.day.
@@ -67,7 +67,7 @@ func (at query) children(mother population.ID) []*population.Person {
 
 // order returns the birth order recorded with a birth, or 0.
 func (at query) order(child population.ID) int {
-	for _, l := range timeline.Live(at.v, population.TypePerson, child) {
+	for _, l := range timeline.LiveEntries(at.v, population.TypePerson, child) {
 		if b, ok := l.Entry.(population.Birth); ok && b.Order != 0 {
 			return int(b.Order)
 		}

@@ -104,7 +104,7 @@ func TestEveryRowAndColumnIsAccountedFor(t *testing.T) {
 		}
 		seen := make(map[string]int)
 		note := func(at int) {
-			sheet, line := p.Where(at)
+			sheet, line := p.Locate(at)
 			seen[fmt.Sprint(strings.TrimPrefix(sheet, "Sheet0"), " ", line)]++
 		}
 		var got []string
@@ -129,7 +129,7 @@ func TestEveryRowAndColumnIsAccountedFor(t *testing.T) {
 			t.Fatalf("seed %d: %d persons, want %d; set aside: %v", seed, len(got), len(names), p.Aside)
 		}
 		unused := 0
-		for _, c := range p.Unused() {
+		for _, c := range p.UnusedColumns() {
 			unused += c.Filled
 		}
 		if unused != len(strays) || unused > 0 && p.Complete() {

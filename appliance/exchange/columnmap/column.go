@@ -103,7 +103,7 @@ var marked = keyed(map[string]Column{"họ": ColSurname, "hộ": ColNumber, "nă
 func keyed[V any](m map[string]V) map[string]V {
 	out := make(map[string]V, len(m))
 	for k, v := range m {
-		out[population.Key1(k)] = v
+		out[population.StrictNameKey(k)] = v
 	}
 	return out
 }
@@ -133,7 +133,7 @@ var headingPhrases = []struct {
 
 // meaning returns the Column that a heading denotes, judging by its text alone, or "".
 func meaning(header string) Column {
-	if c, ok := marked[population.Key1(header)]; ok {
+	if c, ok := marked[population.StrictNameKey(header)]; ok {
 		return c
 	}
 	words := foldHeader(header)
@@ -186,7 +186,7 @@ func foldHeader(s string) string {
 		}
 		return r
 	}, s)
-	return strings.Join(strings.Fields(population.Key2(s)), " ")
+	return strings.Join(strings.Fields(population.PlainNameKey(s)), " ")
 }
 
 func squash(s string) string { return strings.ReplaceAll(s, " ", "") }

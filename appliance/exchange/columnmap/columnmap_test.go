@@ -269,7 +269,7 @@ func TestSheets(t *testing.T) {
 	for x := range p.People() {
 		at = x.At
 	}
-	if sheet, line := p.Where(at); sheet != "Thôn 5" || line != 3 || !slices.Equal(p.Skipped, []string{"Hướng dẫn"}) {
+	if sheet, line := p.Locate(at); sheet != "Thôn 5" || line != 3 || !slices.Equal(p.Skipped, []string{"Hướng dẫn"}) {
 		t.Errorf("the last stands in %q, line %d; skipped %q", sheet, line, p.Skipped)
 	}
 }

@@ -132,12 +132,12 @@ func isPersonalNumber(c tablereader.Cell) bool {
 	if why != "" || len(s) < 11 || len(s) > 12 {
 		return false
 	}
-	m, ok := population.DecodeNumber(strings.Repeat("0", 12-len(s)) + s)
+	m, ok := population.DecodePersonalNumber(strings.Repeat("0", 12-len(s)) + s)
 	return ok && m.Year < 2100 && (len(s) == 11 || s[0] == '0')
 }
 
 func isInsuranceCard(c tablereader.Cell) bool {
-	s, ok := population.NormInsurance(c.Text)
+	s, ok := population.NormalizeInsurance(c.Text)
 	return ok && len(s) == 15
 }
 
@@ -161,7 +161,7 @@ var byContent = []struct {
 	means Column
 	fits  func(tablereader.Cell) bool
 }{
-	{ColSex, func(c tablereader.Cell) bool { k := population.Key2(c.Text); return k == "nam" || k == "nu" }},
+	{ColSex, func(c tablereader.Cell) bool { k := population.PlainNameKey(c.Text); return k == "nam" || k == "nu" }},
 	{ColRelation, isWordOf(codelist.Relation)},
 	{ColMarital, isWordOf(codelist.Marital)},
 	{ColResidence, isWordOf(codelist.Residence)},

@@ -221,7 +221,7 @@ func (how dateFormat) typed(x dateText) (population.Date, bool, Reason) {
 // yearOfSerial recovers a year such as 1980 that Excel interpreted as a day number and showed in 1905.
 func yearOfSerial(d population.Date) (population.Date, bool) {
 	for year := 1890; year <= 2100; year++ {
-		if s, _ := tablereader.SerialDate(float64(year), false); s == d.String() {
+		if s, _ := tablereader.FormatSerialDate(float64(year), false); s == d.String() {
 			return population.Date{Year: uint16(year)}, true
 		}
 	}
@@ -235,7 +235,7 @@ func (how dateFormat) one(x dateText) (population.Date, bool, Reason) {
 	case digits == 4:
 		return population.Date{Year: uint16(n)}, false, ""
 	case digits == 5 && how.serial:
-		s, _ := tablereader.SerialDate(float64(n), false)
+		s, _ := tablereader.FormatSerialDate(float64(n), false)
 		d, err := population.ParseDate(s)
 		if err == nil {
 			return d, false, ""

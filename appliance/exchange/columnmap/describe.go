@@ -14,9 +14,9 @@ type ColumnPlan struct {
 	Means    Column // "" if the column is unknown and not read
 	Reading  []Note // notes on unusual formats
 	Examples []Example
-	Filled   int     // rows with a value
-	Unread   int     // of these, values that cannot be parsed
-	Values   []Value // unrecognized values of a coded column, most frequent first
+	Filled   int          // rows with a value
+	Unread   int          // of these, values that cannot be parsed
+	Values   []CodedValue // unrecognized values of a coded column, most frequent first
 
 	blank bool
 }
@@ -119,8 +119,8 @@ func (c *ColumnPlan) add(col column, written string, x *Person) {
 }
 
 // unread returns the values of column c that match no item of its code list.
-func (p *Plan) unread(c Column) []Value {
-	var out []Value
+func (p *Plan) unread(c Column) []CodedValue {
+	var out []CodedValue
 	if v := p.words[c]; v != nil {
 		for _, x := range v.seen {
 			if x.Why != "" {
@@ -132,12 +132,12 @@ func (p *Plan) unread(c Column) []Value {
 		for _, s := range p.sheets {
 			for written, v := range s.sexSeen {
 				if _, said := p.said(c, written); !said && s.sexes[written] == 0 {
-					out = append(out, Value{Written: written, Count: v.count, Why: UnknownWord})
+					out = append(out, CodedValue{Written: written, Count: v.count, Why: UnknownWord})
 				}
 			}
 		}
 	}
-	slices.SortFunc(out, func(a, b Value) int {
+	slices.SortFunc(out, func(a, b CodedValue) int {
 		if a.Count != b.Count {
 			return b.Count - a.Count
 		}

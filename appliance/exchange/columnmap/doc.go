@@ -10,7 +10,7 @@
 // Nothing is dropped silently, and missing values are not inferred. A value that cannot be
 // parsed is reported as a [DroppedValue] and the rest of its row is kept. Each non-empty row
 // becomes a [Person] or a [SkippedRow] with a reason. Each column that has values is read or
-// listed by [Plan.Unused].
+// listed by [Plan.UnusedColumns].
 //
 // The columns of mục II (the A0 book's section on family planning and health) fill a person's
 // [Health]. A sheet that has such columns but no households is a health list: its rows refer to

@@ -125,7 +125,7 @@ func (s *sheet) voteNumbers(v *votes, r tablereader.Row) {
 		return
 	}
 	v.fits10++
-	m, ok := population.DecodeNumber("00" + number)
+	m, ok := population.DecodePersonalNumber("00" + number)
 	if born := s.cell(r, ColBorn).Text; ok && strings.Contains(born, itoa(m.Year)) {
 		v.fits++
 	}

@@ -273,7 +273,7 @@ func (s *sheet) addColumn(parts []string) {
 		}
 	}
 	c.foreign = c.means == colForeign
-	if c.means == ColName && s.has(ColSurname) && population.Key2(c.header) == "ten" {
+	if c.means == ColName && s.has(ColSurname) && population.PlainNameKey(c.header) == "ten" {
 		c.means = ColGiven
 	}
 	if c.means != "" && c.means != ColSkip && !c.foreign && !s.has(c.means) {

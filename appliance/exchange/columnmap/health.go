@@ -27,14 +27,14 @@ type Health struct {
 	Noticed, Due population.Date
 	Order        uint8
 
-	Checks []Check
+	Checks []HealthCheck
 }
 
-// Check is a health screening or examination.
-type Check struct {
+// HealthCheck is a health screening or examination.
+type HealthCheck struct {
 	What     population.Code
 	Date     population.Date
-	Results  []population.Result
+	Results  []population.ScreeningResult
 	FollowUp bool
 }
 
@@ -327,11 +327,11 @@ func (r *reader) pregnancy(row tablereader.Row, h *Health) {
 func (r *reader) checks(row tablereader.Row, h *Health, what population.Code) {
 	s, c := r.sheet, CheckColumn(what)
 	dates := s.cell(row, c)
-	var columns []population.Result
+	var columns []population.ScreeningResult
 	for i, d := range diseases {
 		if text := s.cell(row, d).Text; text != "" && topicOf(d) == c {
 			if found := r.found(d, text); found != 0 {
-				columns = append(columns, population.Result{Disease: population.Code(i + 1), Found: found})
+				columns = append(columns, population.ScreeningResult{Disease: population.Code(i + 1), Found: found})
 			}
 		}
 	}
@@ -352,10 +352,10 @@ func (r *reader) checks(row tablereader.Row, h *Health, what population.Code) {
 		if result == "" && !yes(cell.Text) && !no(cell.Text) && (foundOf(cell.Text) != 0 || diseaseCount(cell.Text) != 0) {
 			cell.Text, result = "", cell.Text // the date column holds the result
 		}
-		k := Check{What: what, Results: slices.Clone(columns), FollowUp: yes(part(followUps, i))}
+		k := HealthCheck{What: what, Results: slices.Clone(columns), FollowUp: yes(part(followUps, i))}
 		var done bool
 		k.Date, done = r.mark(c, cell)
-		tested := slices.ContainsFunc(columns, func(x population.Result) bool { return x.Found != population.FoundNotDone })
+		tested := slices.ContainsFunc(columns, func(x population.ScreeningResult) bool { return x.Found != population.FoundNotDone })
 		if !done && (cell.Text != "" || !tested && no(result) && foundOf(result) != population.FoundNormal && !s.titled(c)) {
 			continue
 		}
@@ -375,11 +375,11 @@ var foundWords = [...][]string{
 	population.FoundAwaited:   {"chưa có kết quả", "chờ kết quả", "chưa có kq"},
 }
 
-func foundOf(text string) population.Found {
+func foundOf(text string) population.TestOutcome {
 	words := foldHeader(text)
 	for found, list := range foundWords {
 		if slices.ContainsFunc(list, func(w string) bool { return foldHeader(w) == words }) {
-			return population.Found(found)
+			return population.TestOutcome(found)
 		}
 	}
 	return 0
@@ -396,7 +396,7 @@ func diseaseCount(text string) int {
 }
 
 // found parses the test result for one disease. A check mark means only that the test was done.
-func (r *reader) found(c Column, text string) population.Found {
+func (r *reader) found(c Column, text string) population.TestOutcome {
 	found := foundOf(text)
 	switch {
 	case found != 0 || no(text):
@@ -410,8 +410,8 @@ func (r *reader) found(c Column, text string) population.Found {
 
 // results parses the result cell of a health check. The cell holds either one result per disease, as
 // FormatResults writes them, or a single result for all screened diseases.
-func (r *reader) results(c Column, text string) []population.Result {
-	var out []population.Result
+func (r *reader) results(c Column, text string) []population.ScreeningResult {
+	var out []population.ScreeningResult
 	for item := range strings.SplitSeq(text, ";") {
 		name, result, _ := strings.Cut(item, ":")
 		d := diseaseOf(foldHeader(name))
@@ -419,7 +419,7 @@ func (r *reader) results(c Column, text string) []population.Result {
 			d = items[0].Code
 		}
 		if found := foundOf(result); d != 0 && found != 0 && len(out) < 2*len(diseases) {
-			out = append(out, population.Result{Disease: d, Found: found})
+			out = append(out, population.ScreeningResult{Disease: d, Found: found})
 		}
 	}
 	if len(out) > 0 {
@@ -447,13 +447,13 @@ func (r *reader) results(c Column, text string) []population.Result {
 		found = population.FoundAwaited
 	}
 	for i := range min(n, most) {
-		out = append(out, population.Result{Disease: population.Code(first + i), Found: found})
+		out = append(out, population.ScreeningResult{Disease: population.Code(first + i), Found: found})
 	}
 	return out
 }
 
 // FormatResults formats the test results of a health check as cell text that this package can parse.
-func FormatResults(results []population.Result) string {
+func FormatResults(results []population.ScreeningResult) string {
 	var parts []string
 	for _, x := range results {
 		if x.Found != 0 && int(x.Found) < len(foundWords) {

@@ -44,7 +44,7 @@ func healthOf(t *testing.T, file string, answers map[string]string) (rows, quest
 		add(!x.Listed, "not listed")
 		out = append(out, strings.Join(parts, ", "))
 	}
-	for _, c := range p.Unused() {
+	for _, c := range p.UnusedColumns() {
 		out = append(out, "unused "+c.Header)
 	}
 	return strings.Join(out, "; "), asked(p)

@@ -35,7 +35,7 @@ func (v *houseVotes) add(s, hamlet string) {
 		v.same = true
 		return
 	}
-	key := population.Key2(hamlet) + "|" + strconv.Itoa(int(digits))
+	key := population.PlainNameKey(hamlet) + "|" + strconv.Itoa(int(digits))
 	if was, seen := v.codes[key]; seen && was != s {
 		v.same = true
 	} else if !seen && len(v.codes) < maxValues {
@@ -93,11 +93,11 @@ func hamletOf(address string) string {
 		if len(words) < 2 || len(part) >= 60 {
 			continue
 		}
-		first, second := population.Key1(words[0]), population.Key2(words[1])
+		first, second := population.StrictNameKey(words[0]), population.PlainNameKey(words[1])
 		switch {
 		case hamletWords[first],
-			population.Key2(words[0]) == "to" && (second == "dan" || second[:min(1, len(second))] <= "9" && second != ""),
-			population.Key2(words[0]) == "khu" && second == "pho":
+			population.PlainNameKey(words[0]) == "to" && (second == "dan" || second[:min(1, len(second))] <= "9" && second != ""),
+			population.PlainNameKey(words[0]) == "khu" && second == "pho":
 			return strings.Join(words, " ")
 		}
 	}

@@ -69,7 +69,7 @@ func readID(c tablereader.Cell, sex population.Sex, born population.Date, lost b
 	if why != "" {
 		return "", why
 	}
-	norm, ok := population.NormNumber(s)
+	norm, ok := population.NormalizePersonalNumber(s)
 	if ok {
 		return norm, ""
 	}
@@ -92,7 +92,7 @@ func readID(c tablereader.Cell, sex population.Sex, born population.Date, lost b
 // fitsPerson reports whether a personal number encodes the given sex and birth year. known is false if
 // either is unknown.
 func fitsPerson(number string, sex population.Sex, born population.Date) (fits, known bool) {
-	m, ok := population.DecodeNumber(number)
+	m, ok := population.DecodePersonalNumber(number)
 	if !ok {
 		return false, true
 	}
@@ -110,7 +110,7 @@ func readInsurance(c tablereader.Cell, sex population.Sex, born population.Date,
 	if why != "" {
 		return "", why
 	}
-	norm, ok := population.NormInsurance(s)
+	norm, ok := population.NormalizeInsurance(s)
 	short := len(norm) == 10 || len(norm) == 11
 	if short && strings.Trim(norm, "0123456789") == "" && norm[0] != '0' {
 		full := strings.Repeat("0", 12-len(norm)) + norm

@@ -16,7 +16,7 @@ const maxCell = 1000
 
 // Person is one parsed row of the spreadsheet.
 type Person struct {
-	At       int // position of the row; see Plan.Where
+	At       int // position of the row; see Plan.Locate
 	Area     uint32
 	Hamlet   string
 	House    string                     // the household number as written
@@ -130,7 +130,7 @@ func (r *reader) relation(row tablereader.Row) {
 	if m.Relation = r.coded(ColRelation, r.p.Relation); m.Relation != 0 || r.p.Head == "" {
 		return
 	}
-	if crossed(r.p.Head) || population.Key1(r.p.Head) == population.Key1(m.Name) {
+	if crossed(r.p.Head) || population.StrictNameKey(r.p.Head) == population.StrictNameKey(m.Name) {
 		m.Relation = population.RelHead
 	}
 }
@@ -279,7 +279,7 @@ func (r *reader) apart(row tablereader.Row) tablereader.Cell {
 // spouse or parent cannot be a child.
 func (r *reader) century(row tablereader.Row, d population.Date) uint16 {
 	if s, why := wholeNumber(r.sheet.cell(row, ColID).Text); why == "" && len(s) >= 10 && len(s) <= 12 {
-		if m, ok := population.DecodeNumber(strings.Repeat("0", 12-len(s)) + s); ok && m.Year%100 == int(d.Year)%100 && m.Year <= int(r.plan.options.Today.Year) {
+		if m, ok := population.DecodePersonalNumber(strings.Repeat("0", 12-len(s)) + s); ok && m.Year%100 == int(d.Year)%100 && m.Year <= int(r.plan.options.Today.Year) {
 			return uint16(m.Year)
 		}
 	}

@@ -74,10 +74,10 @@ func Analyze(t *tablereader.Table, m Mapping, o Options) (*Plan, error) {
 	for written, meant := range m.Values {
 		c, text, ok := strings.Cut(written, ":")
 		if ok && slices.Contains(Columns(), Column(c)) {
-			p.values[c+":"+population.Key1(text)] = meant
+			p.values[c+":"+population.StrictNameKey(text)] = meant
 			continue
 		}
-		p.values[population.Key1(written)] = meant
+		p.values[population.StrictNameKey(written)] = meant
 	}
 	if p.findSheets(); len(p.sheets) == 0 {
 		return nil, ErrNoList
@@ -89,7 +89,7 @@ func Analyze(t *tablereader.Table, m Mapping, o Options) (*Plan, error) {
 	}
 	p.findLists()
 	for c, list := range coded {
-		p.words[c] = &values{list: list, seen: make(map[string]*Value), said: func(w string) (string, bool) { return p.said(c, w) }}
+		p.words[c] = &values{list: list, seen: make(map[string]*CodedValue), said: func(w string) (string, bool) { return p.said(c, w) }}
 	}
 	p.describe()
 	p.ask()
@@ -203,7 +203,7 @@ func (p *Plan) said(c Column, written string) (meant string, ok bool) {
 	if len(p.values) == 0 {
 		return "", false
 	}
-	k := population.Key1(written)
+	k := population.StrictNameKey(written)
 	if meant, ok = p.values[string(c)+":"+k]; !ok {
 		meant, ok = p.values[k]
 	}
@@ -211,23 +211,23 @@ func (p *Plan) said(c Column, written string) (meant string, ok bool) {
 }
 
 // HasColumn reports whether any sheet that lists households has column c.
-func (p *Plan) Has(c Column) bool {
+func (p *Plan) HasColumn(c Column) bool {
 	return slices.ContainsFunc(p.sheets, func(s *sheet) bool { return s.has(c) && !s.list })
 }
 
 // OnlyHealthLists reports whether all sheets hold health data for existing persons, and no households.
-func (p *Plan) OnlyLists() bool {
+func (p *Plan) OnlyHealthLists() bool {
 	return !slices.ContainsFunc(p.sheets, func(s *sheet) bool { return !s.list })
 }
 
-// Unused returns the columns that have values and are not read.
-func (p *Plan) Unused() []ColumnPlan {
+// UnusedColumns returns the columns that have values and are not read.
+func (p *Plan) UnusedColumns() []ColumnPlan {
 	return slices.DeleteFunc(slices.Clone(p.Columns), func(c ColumnPlan) bool { return c.Used() || c.Filled == 0 })
 }
 
 // Complete reports whether the whole file was read, with no open questions, warnings or doubtful rows.
 func (p *Plan) Complete() bool {
-	return len(p.Questions)+len(p.Warnings)+len(p.Unused()) == 0 && !slices.ContainsFunc(p.Aside, SkippedRow.Doubtful) &&
+	return len(p.Questions)+len(p.Warnings)+len(p.UnusedColumns()) == 0 && !slices.ContainsFunc(p.Aside, SkippedRow.Doubtful) &&
 		!slices.ContainsFunc(p.Columns, func(c ColumnPlan) bool { return c.Unread > 0 })
 }
 
@@ -242,20 +242,20 @@ type Lines struct {
 	sheets []string // sheet names; nil if the file has one sheet
 }
 
-// Where returns the sheet name and line number for a Person.At value. The name is "" if the
+// Locate returns the sheet name and line number for a Person.At value. The name is "" if the
 // file has only one sheet.
-func (l Lines) Where(at int) (sheet string, line int) {
+func (l Lines) Locate(at int) (sheet string, line int) {
 	if i := at >> lineBits; i < len(l.sheets) {
 		sheet = l.sheets[i]
 	}
 	return sheet, at & (1<<lineBits - 1)
 }
 
-// Where returns the sheet name and line number for a Person.At value.
-func (p *Plan) Where(at int) (sheet string, line int) { return p.Places().Where(at) }
+// Locate returns the sheet name and line number for a Person.At value.
+func (p *Plan) Locate(at int) (sheet string, line int) { return p.Locator().Locate(at) }
 
 // Locator returns a value that maps row positions to sheet names and row numbers without retaining p.
-func (p *Plan) Places() Lines {
+func (p *Plan) Locator() Lines {
 	var l Lines
 	if len(p.table.Sheets) > 1 {
 		for _, s := range p.table.Sheets {
@@ -316,7 +316,7 @@ func (p *Plan) hamletOfSheet(s *sheet) string {
 	if (s.list || !slices.ContainsFunc(p.sheets, func(o *sheet) bool { return !o.list && o.index != s.index })) && hamletOf(s.Name) == "" {
 		return ""
 	}
-	switch k := population.Key2(s.Name); {
+	switch k := population.PlainNameKey(s.Name); {
 	case strings.HasPrefix(k, "sheet"), strings.HasPrefix(k, "trang tinh"), strings.HasPrefix(k, "table"):
 		return ""
 	}

@@ -23,7 +23,7 @@ const (
 )
 
 // IsPerFileQuestion reports whether the answer to question id must not be reused for another file.
-func PerFile(id string) bool {
+func IsPerFileQuestion(id string) bool {
 	_, closed := choices[id]
 	return closed || id == "hamlet" || id == "area" || id == AskDate || strings.HasPrefix(id, AskLine)
 }
@@ -72,12 +72,12 @@ func (m Mapping) checkAnswers() error {
 type Question struct {
 	ID       string
 	Column   Column
-	Choices  []string // allowed answers; empty for free text
-	Examples []string // sample values; all affected rows if the import is unattended
-	Values   []Value  // unrecognized values, to be answered in Mapping.Values
-	Headers  []string // headings of the affected method columns
-	Rows     int      // number of affected rows; 0 for a question about a column
-	Default  string   // in Plan.Defaults: the answer in force
+	Choices  []string     // allowed answers; empty for free text
+	Examples []string     // sample values; all affected rows if the import is unattended
+	Values   []CodedValue // unrecognized values, to be answered in Mapping.Values
+	Headers  []string     // headings of the affected method columns
+	Rows     int          // number of affected rows; 0 for a question about a column
+	Default  string       // in Plan.Defaults: the answer in force
 }
 
 // Text returns the question in English if lang is "en", and in Vietnamese otherwise.
@@ -121,7 +121,7 @@ func (p *Plan) ask() {
 		add(true, q)
 	}
 	for _, c := range p.Columns {
-		words := c.Means == ColSex || c.Means == ColRelation && !p.OnlyLists() || c.Means == ColMethod && len(c.Values) > 0 && c.Unread > 2
+		words := c.Means == ColSex || c.Means == ColRelation && !p.OnlyHealthLists() || c.Means == ColMethod && len(c.Values) > 0 && c.Unread > 2
 		if words && c.Unread*5 > c.Filled {
 			add(true, Question{ID: "values-" + string(c.Means), Column: c.Means, Choices: []string{"empty"}, Values: c.Values})
 		}
@@ -142,17 +142,17 @@ func (p *Plan) ask() {
 	}
 	add(p.codes.all > 0 && p.methodCodes() == "", codes)
 	p.assume()
-	if p.OnlyLists() {
+	if p.OnlyHealthLists() {
 		return
 	}
-	add(!p.Has(ColRelation) && !p.Has(ColHead), Question{ID: "first-head", Column: ColRelation, Choices: yesNo})
-	add(!p.Has(ColRelation) && p.Has(ColHead), Question{ID: "relation-later", Column: ColRelation, Choices: []string{"yes"}})
-	ordinals := !p.Has(ColNumber)
+	add(!p.HasColumn(ColRelation) && !p.HasColumn(ColHead), Question{ID: "first-head", Column: ColRelation, Choices: yesNo})
+	add(!p.HasColumn(ColRelation) && p.HasColumn(ColHead), Question{ID: "relation-later", Column: ColRelation, Choices: []string{"yes"}})
+	ordinals := !p.HasColumn(ColNumber)
 	for _, s := range p.sheets {
 		ordinals = ordinals || s.ordinals && !s.list
 	}
 	add(ordinals, Question{ID: "number-in-order", Column: ColNumber, Choices: yesNo})
-	if !p.Has(ColHamlet) && !p.Has(ColArea) {
+	if !p.HasColumn(ColHamlet) && !p.HasColumn(ColArea) {
 		placed := true
 		for x := range p.People() {
 			if placed = x.Listed || x.Hamlet != "" || x.Area != 0; !placed {

@@ -11,7 +11,7 @@ import (
 
 // SkippedRow is a row that holds no person, or a whole sheet that is not read.
 type SkippedRow struct {
-	At     int // see Plan.Where; line 0 is the whole sheet
+	At     int // see Plan.Locate; line 0 is the whole sheet
 	Rows   int // 1, or the rows of the sheet
 	Reason Reason
 	Text   string // the start of the row
@@ -117,11 +117,11 @@ var sums = regexp.MustCompile(`^((tong|cong|total|sum)( \d|$)|(tong|cong) (cong|
 
 // isSum reports whether a text begins a row of totals or signatures.
 func isSum(s string) bool {
-	if s == "" || len(s) > 200 || !sums.MatchString(population.Key2(s)) {
+	if s == "" || len(s) > 200 || !sums.MatchString(population.PlainNameKey(s)) {
 		return false
 	}
-	first, rest, _ := strings.Cut(population.Key1(s), " ")
-	return !surnames[first] || strings.HasPrefix(population.Key2(rest), "tac vien")
+	first, rest, _ := strings.Cut(population.StrictNameKey(s), " ")
+	return !surnames[first] || strings.HasPrefix(population.PlainNameKey(rest), "tac vien")
 }
 
 var surnames = keyed(map[string]bool{"tòng": true, "tống": true, "tông": true, "công": true, "cống": true})
@@ -152,7 +152,7 @@ func saysGone(text string) bool {
 		return false
 	}
 	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == ';' || r == '(' }) {
-		if k := population.Key2(part); gone.MatchString(k) && (k != "mat" && k != "di" && k != "chuyen" && k != "xoa" || goneWords[population.Key1(strings.Trim(part, " )."))]) {
+		if k := population.PlainNameKey(part); gone.MatchString(k) && (k != "mat" && k != "di" && k != "chuyen" && k != "xoa" || goneWords[population.StrictNameKey(strings.Trim(part, " )."))]) {
 			return true
 		}
 	}

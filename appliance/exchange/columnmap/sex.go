@@ -46,14 +46,14 @@ func (v *sexVotes) meant() population.Sex {
 // sexByOthers infers a person's sex from the personal number, relation or name.
 func sexByOthers(number tablereader.Cell, relation, name string) population.Sex {
 	if s, why := wholeNumber(number.Text); why == "" && len(s) >= 10 && len(s) <= 12 {
-		if m, ok := population.DecodeNumber(strings.Repeat("0", 12-len(s)) + s); ok && m.Year < 2100 {
+		if m, ok := population.DecodePersonalNumber(strings.Repeat("0", 12-len(s)) + s); ok && m.Year < 2100 {
 			return m.Sex
 		}
 	}
-	if sex := relationSex[population.Key1(relation)]; sex != population.SexUnknown {
+	if sex := relationSex[population.StrictNameKey(relation)]; sex != population.SexUnknown {
 		return sex
 	}
-	if words := strings.Fields(population.Key1(name)); len(words) > 2 {
+	if words := strings.Fields(population.StrictNameKey(name)); len(words) > 2 {
 		return middleSex[words[1]]
 	}
 	return population.SexUnknown

@@ -45,8 +45,8 @@ func TestMergedHeaderOfTwoRows(t *testing.T) {
 	if err := errors.Join(err, f.Write(&b)); err != nil {
 		t.Fatal(err)
 	}
-	if p := understand(t, b.String(), columnmap.Mapping{}); !p.Complete() || !p.Has(columnmap.ColArea) || p.Lines != 1 {
-		t.Errorf("%d persons; aside %v; unused %v", p.Lines, p.Aside, p.Unused())
+	if p := understand(t, b.String(), columnmap.Mapping{}); !p.Complete() || !p.HasColumn(columnmap.ColArea) || p.Lines != 1 {
+		t.Errorf("%d persons; aside %v; unused %v", p.Lines, p.Aside, p.UnusedColumns())
 	}
 }
 

@@ -26,7 +26,7 @@ func (w *vocabulary[V]) of(s string) (v V, ok bool) {
 	if ok {
 		return v, true
 	}
-	if v, ok = w.list[population.Key2(s)]; !ok {
+	if v, ok = w.list[population.PlainNameKey(s)]; !ok {
 		return v, false
 	}
 	w.mu.Lock()

@@ -25,12 +25,12 @@ const maxValues = 20_000
 type values struct {
 	list codelist.List
 	said func(written string) (meant string, ok bool) // looks up the mapping
-	seen map[string]*Value
+	seen map[string]*CodedValue
 }
 
-// Value is a distinct value of a coded column, such as ethnicity, with its code and number of
+// CodedValue is a distinct value of a coded column, such as ethnicity, with its code and number of
 // occurrences.
-type Value struct {
+type CodedValue struct {
 	Written string
 	Count   int
 	Code    population.Code // 0: not known
@@ -38,11 +38,11 @@ type Value struct {
 	Choices []codelist.Item // of an ambiguous word
 }
 
-func (v *values) find(written string) *Value {
+func (v *values) find(written string) *CodedValue {
 	if x := v.seen[written]; x != nil {
 		return x
 	}
-	x := &Value{Written: strings.Clone(written)}
+	x := &CodedValue{Written: strings.Clone(written)}
 	if len(v.seen) < maxValues {
 		v.seen[x.Written] = x
 	}

@@ -27,20 +27,20 @@ func healthHeads() []string {
 // the number of children if it was ever reported, and all health checks.
 func healthOf(v *register.View, r *timeline.Reader, p *population.Person, today population.Date) []string {
 	cells := make([]string, 11, 23)
-	entries := timeline.Live(v, population.TypeHealth, p.ID)
+	entries := timeline.LiveEntries(v, population.TypeHealth, p.ID)
 	var status timeline.Status
 	if p.Sex != population.Male && (len(entries) > 0 || p.Marital != population.NeverMarried) {
-		status = r.On(p, today)
+		status = r.StatusOn(p, today)
 	} else if len(entries) > 0 { // a husband's method is written in his wife's row
 		if wife := v.Person(v.WithKin(p).Spouse); wife == nil || !wife.Active() {
-			status = r.On(p, today)
+			status = r.StatusOn(p, today)
 		}
 	}
 	if m := status.Method; m != nil {
 		copy(cells, []string{codelist.Label(codelist.Contraception, m.Method, "vi"), m.From.Vi(),
 			codelist.Label(codelist.ContraceptionStart, m.How, "vi"), codelist.Label(codelist.ServicePlace, m.Place, "vi")})
 	}
-	reported := len(timeline.Live(v, population.TypeChildren, p.ID)) > 0 || slices.ContainsFunc(entries, func(l population.LiveEntry) bool {
+	reported := len(timeline.LiveEntries(v, population.TypeChildren, p.ID)) > 0 || slices.ContainsFunc(entries, func(l population.LiveEntry) bool {
 		e, ok := l.Entry.(population.ContraceptionStarted)
 		return ok && e.Children != 0
 	})
@@ -51,7 +51,7 @@ func healthOf(v *register.View, r *timeline.Reader, p *population.Person, today 
 		childless = n.Total == 0
 	}
 	if p.Sex == population.Female && p.Marital == population.Married && childless && (reported || len(entries) > 0 || status.Method != nil) {
-		for _, l := range population.InOrder(v.Live(population.Ref{Type: population.TypePerson, ID: p.ID})) {
+		for _, l := range population.InFoldOrder(v.LiveEntries(population.Ref{Type: population.TypePerson, ID: p.ID})) {
 			if e, ok := l.Entry.(population.Marriage); ok {
 				cells[7] = e.Date.Vi()
 			}
@@ -62,7 +62,7 @@ func healthOf(v *register.View, r *timeline.Reader, p *population.Person, today 
 	}
 	for i := range columnmap.CheckColumns() {
 		var dates, results, followUps []string
-		for _, l := range population.InOrder(entries) {
+		for _, l := range population.InFoldOrder(entries) {
 			if e, ok := l.Entry.(population.HealthChecked); ok && int(e.What) == i+1 {
 				dates, results = append(dates, e.Date.Vi()), append(results, columnmap.FormatResults(e.Results))
 				followUps = append(followUps, map[bool]string{true: "x"}[e.FollowUp])

@@ -23,14 +23,14 @@ func Headings() []string {
 // WriteRegister writes one row for each current resident, ordered by area and household, and returns
 // the number of persons. Labels are in Vietnamese, personal numbers are not masked, and parents are
 // given by name. It omits former residents, past events and health data.
-func Register(v *register.View, out tablewriter.Writer) (persons int, err error) {
+func WriteRegister(v *register.View, out tablewriter.Writer) (persons int, err error) {
 	persons, _, err = write(v, out, spouses(v))
 	return persons, err
 }
 
 // WriteRegisterWithHealth is like WriteRegister but adds the health columns (mục II) as of today, and
 // reports whether there was any health data. The caller must check that the user may see health data.
-func WithHealth(v *register.View, out tablewriter.Writer, today population.Date) (persons int, health bool, err error) {
+func WriteRegisterWithHealth(v *register.View, out tablewriter.Writer, today population.Date) (persons int, health bool, err error) {
 	r := timeline.NewReader(v)
 	persons, heads, err := write(v, out, spouses(v), extra{healthHeads(), func(p *population.Person) []string { return healthOf(v, r, p, today) }})
 	return persons, slices.Contains(heads, healthHeads()[0]), err

@@ -30,7 +30,7 @@ func (e *LineError) Error() string {
 func (e *LineError) Unwrap() error { return ErrText }
 
 // FormatLines splits a moving slip's digits into numbered lines with check digits, for manual entry.
-func Lines(text string) (lines []string) {
+func FormatLines(text string) (lines []string) {
 	for n := 1; text != ""; n++ {
 		digits := text[:min(lineDigits, len(text))]
 		text = text[len(digits):]

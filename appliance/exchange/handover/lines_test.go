@@ -9,14 +9,14 @@ import (
 
 // TestParseLines checks the round trip, and that an error names the wrong or missing line.
 func TestParseLines(t *testing.T) {
-	if got := Lines("1234567"); !slices.Equal(got, []string{"01. 12345 67 17"}) {
+	if got := FormatLines("1234567"); !slices.Equal(got, []string{"01. 12345 67 17"}) {
 		t.Errorf("the printed form changed: %q", got)
 	}
 	_, b := signed(t)
-	lines := Lines(Text(b))
+	lines := FormatLines(EncodeDigits(b))
 	t.Logf("a family of five: %d lines", len(lines))
 	lines[1] = strings.ReplaceAll(lines[1][3:], " ", "") // without number and spaces
-	if got, err := ParseLines(strings.Join(lines, "\r\n\n")); err != nil || got != Text(b) {
+	if got, err := ParseLines(strings.Join(lines, "\r\n\n")); err != nil || got != EncodeDigits(b) {
 		t.Fatal(err)
 	}
 	wrong := func(typed []string) {
@@ -35,7 +35,7 @@ func TestParseLines(t *testing.T) {
 }
 
 func FuzzParseLines(f *testing.F) {
-	f.Add(strings.Join(Lines(strings.Repeat("1234567", 9)), "\n"))
+	f.Add(strings.Join(FormatLines(strings.Repeat("1234567", 9)), "\n"))
 	f.Fuzz(func(t *testing.T, typed string) {
 		if text, err := ParseLines(typed); err == nil && strings.Trim(text, "0123456789") != "" {
 			t.Fatalf("%q", text)

@@ -16,7 +16,7 @@ func (healthBook) Members(population.ID) []population.ID    { return nil }
 func (healthBook) Children(population.ID) []population.ID   { return nil }
 func (healthBook) Duplicates(population.ID) []population.ID { return nil }
 
-func (b healthBook) Live(population.Ref) (list []population.LiveEntry) {
+func (b healthBook) LiveEntries(population.Ref) (list []population.LiveEntry) {
 	for i, e := range b {
 		list = append(list, population.LiveEntry{Seq: uint64(i + 1), Entry: e})
 	}
@@ -45,7 +45,7 @@ func TestResume(t *testing.T) {
 		{"a vasectomy is not reversed", healthBook{used(timeline.Vasectomy, before)}, 0, nil},
 	}
 	for _, test := range tests {
-		if got := Resume(test.book, who, test.method, since, arrival); !reflect.DeepEqual(got, test.want) {
+		if got := MethodEntries(test.book, who, test.method, since, arrival); !reflect.DeepEqual(got, test.want) {
 			t.Errorf("%s: got %+v, want %+v", test.name, got, test.want)
 		}
 	}

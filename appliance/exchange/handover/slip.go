@@ -66,7 +66,7 @@ type Slip struct {
 // New returns s with people added as its members. method returns a person's current contraceptive
 // method, or nil. Links to relatives who stay behind are removed, because the new commune does not know
 // them.
-func New(s Slip, people []*population.Person, method func(*population.Person) *timeline.Spell) (Slip, error) {
+func New(s Slip, people []*population.Person, method func(*population.Person) *timeline.MethodUse) (Slip, error) {
 	if len(people) == 0 || len(people) > MaxPersons {
 		return s, ErrPersons
 	}
@@ -168,7 +168,7 @@ func Digest(signed []byte) []byte {
 }
 
 // EncodeDigits returns a signed moving slip as the decimal digits that the QR code holds.
-func Text(signed []byte) string { return new(big.Int).SetBytes(signed).String() }
+func EncodeDigits(signed []byte) string { return new(big.Int).SetBytes(signed).String() }
 
 // Parse decodes and verifies the digits of a moving slip, and returns the slip and its signed bytes. It
 // ignores white space added by a scanner or messaging app.

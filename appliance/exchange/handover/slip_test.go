@@ -38,11 +38,11 @@ func family() []*population.Person {
 	}
 }
 
-func health(p *population.Person) *timeline.Spell {
+func health(p *population.Person) *timeline.MethodUse {
 	if p.ID != id(11) {
 		return nil
 	}
-	return &timeline.Spell{Method: 1, From: population.Date{Year: 2022, Month: 9, Day: 1}, Seq: 90}
+	return &timeline.MethodUse{Method: 1, From: population.Date{Year: 2022, Month: 9, Day: 1}, Seq: 90}
 }
 
 func signed(t testing.TB) (Slip, []byte) {
@@ -62,7 +62,7 @@ func signed(t testing.TB) (Slip, []byte) {
 // first, the current method, and links only within the family.
 func TestRoundTrip(t *testing.T) {
 	_, b := signed(t)
-	text := Text(b)
+	text := EncodeDigits(b)
 	t.Logf("%d bytes, %d digits", len(b), len(text))
 	if len(text) > 1300 {
 		t.Errorf("%d digits are many for an old camera", len(text))
@@ -85,7 +85,7 @@ func TestRoundTrip(t *testing.T) {
 // TestParseRejectsAlteredSlip checks that any changed, missing or extra digit is an error.
 func TestParseRejectsAlteredSlip(t *testing.T) {
 	_, b := signed(t)
-	text := []byte(Text(b))
+	text := []byte(EncodeDigits(b))
 	for i := range text {
 		was := text[i]
 		text[i] = '0' + (was-'0'+1)%10
@@ -110,11 +110,11 @@ func TestParseVersion1(t *testing.T) {
 	}
 	_, b := signed(t)
 	if *update {
-		s, _, err := Parse(Text(b))
+		s, _, err := Parse(EncodeDigits(b))
 		if err != nil {
 			t.Fatal(err)
 		}
-		out, err := json.MarshalIndent(golden{Text(b), s}, "", " ")
+		out, err := json.MarshalIndent(golden{EncodeDigits(b), s}, "", " ")
 		if err == nil {
 			err = errors.Join(os.MkdirAll("testdata", 0o755), os.WriteFile(name, append(out, '\n'), 0o644))
 		}
@@ -137,7 +137,7 @@ func TestParseVersion1(t *testing.T) {
 	if a, b := mustJSON(t, got), mustJSON(t, want.Slip); a != b {
 		t.Errorf("read %s, was %s", a, b)
 	}
-	if Text(b) != want.Text {
+	if EncodeDigits(b) != want.Text {
 		t.Error("the same slip is written another way")
 	}
 }
@@ -176,7 +176,7 @@ func TestLongPlaceNameIsTruncated(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, _, err := Parse(Text(b)); err != nil || got.Place != strings.Repeat("ộ", 26) {
+	if got, _, err := Parse(EncodeDigits(b)); err != nil || got.Place != strings.Repeat("ộ", 26) {
 		t.Errorf("%q, %v", got.Place, err)
 	}
 }
@@ -192,7 +192,7 @@ func TestChildrenLeaveAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, _, err := Parse(Text(b)); err != nil || got.Members[0].Relation != population.RelHead || got.Members[1].Relation != 0 {
+	if got, _, err := Parse(EncodeDigits(b)); err != nil || got.Members[0].Relation != population.RelHead || got.Members[1].Relation != 0 {
 		t.Errorf("%+v, %v", got.Members, err)
 	}
 }

@@ -46,14 +46,14 @@ func (r *run) findArea(ctx context.Context, a Area, free *uint32) (id population
 	err = r.o.Store.View(ctx, func(v *register.View) error {
 		var known []population.ID // the hamlet's areas, if the file uses a former name
 		if m := v.Territory(); a.Number == 0 {
-			h := m.Find(a.Hamlet, territory.Now)
+			h := m.FindHamlet(a.Hamlet, territory.Now)
 			if known = m.AreasIn(h, territory.Now); h != nil && known == nil {
 				known = m.AreasIn(h, h.LastDay())
 			}
 		}
 		for _, have := range v.Areas() {
 			*free = max(*free, have.Number+1)
-			same := population.Key2(have.Hamlet) == population.Key2(a.Hamlet) || slices.Contains(known, have.ID)
+			same := population.PlainNameKey(have.Hamlet) == population.PlainNameKey(a.Hamlet) || slices.Contains(known, have.ID)
 			switch {
 			case have.Closed:
 			case a.Number == 0 && same && id == 0, a.Number != 0 && have.Number == a.Number:
@@ -73,7 +73,7 @@ func (r *run) makeArea(ctx context.Context, i int) error {
 		return nil
 	}
 	ans, err := r.o.Registrar.Record(ctx, r.o.Actor, registrar.Command{
-		Key: registrar.SeriesKey(r.op, firstArea+uint64(i)), Op: r.op, ConfirmAll: reason, Entries: []population.Entry{r.making[i]},
+		Key: registrar.OperationKey(r.op, firstArea+uint64(i)), Op: r.op, ConfirmAll: reason, Entries: []population.Entry{r.making[i]},
 	})
 	if err != nil {
 		return err

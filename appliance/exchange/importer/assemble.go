@@ -45,7 +45,7 @@ func (a *assembly) key(hamlet string) string {
 	k, ok := a.keys[hamlet]
 	if !ok {
 		hamlet = strings.Clone(hamlet)
-		k = population.Key2(hamlet)
+		k = population.PlainNameKey(hamlet)
 		a.keys[hamlet] = k
 	}
 	return k
@@ -54,7 +54,7 @@ func (a *assembly) key(hamlet string) string {
 // Assemble groups the rows of a plan into households and areas.
 func Assemble(p *columnmap.Plan, o columnmap.Options) *Book {
 	defer limitMemory(p.Lines)()
-	a := &assembly{book: &Book{Lines: p.Places(), Digest: p.Digest(), options: o}, index: make(map[place][]int32), numbers: make(map[uint64]int), last: -1, keys: make(map[string]string),
+	a := &assembly{book: &Book{Lines: p.Locator(), Digest: p.Digest(), options: o}, index: make(map[place][]int32), numbers: make(map[uint64]int), last: -1, keys: make(map[string]string),
 		answers: p.Mapping().Answers}
 	for x := range p.People() {
 		a.add(x)
@@ -272,7 +272,7 @@ func (a *assembly) repeated(g *group, x *columnmap.Person) bool {
 	m := x.Member
 	return slices.ContainsFunc(g.Members, func(o population.Member) bool {
 		return o.Relation == m.Relation && o.Born == m.Born && o.Sex == m.Sex && (m.Born.Day != 0 || m.Number != "") &&
-			population.Key1(o.Name) == population.Key1(m.Name) && (o.Number == m.Number || o.Number == "" || m.Number == "")
+			population.StrictNameKey(o.Name) == population.StrictNameKey(m.Name) && (o.Number == m.Number || o.Number == "" || m.Number == "")
 	})
 }
 

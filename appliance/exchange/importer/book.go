@@ -19,7 +19,7 @@ type Household struct {
 	Members   []population.Member // without IDs
 	Lines     []int               // line of each member
 	Lost      []DroppedValue      // dropped values of the members
-	Named     []Named             // relatives named in the members' rows
+	Named     []NamedRelatives    // relatives named in the members' rows
 	id        population.ID       // reserved ID; if 0, the registrar assigns one
 	succeeded bool                // its head is left out, and the relations are derived
 	unlinked  bool                // the rules reject the named relatives
@@ -54,14 +54,14 @@ type Book struct {
 	Households      []Household // in the order of the file
 	Refused         []Refusal   // rejected rows, ordered by line
 	options         columnmap.Options
-	marked          []markedRow // the lines that are left out as gone
-	named           []Named     // the lines that name a relative
-	health          []healthRow // by line
-	packed          [][]byte    // Households, encoded, during and after Run
+	marked          []markedRow      // the lines that are left out as gone
+	named           []NamedRelatives // the lines that name a relative
+	health          []healthRow      // by line
+	packed          [][]byte         // Households, encoded, during and after Run
 }
 
-// Persons returns the number of rows that can be imported.
-func (b *Book) Persons() int {
+// NumPersons returns the number of rows that can be imported.
+func (b *Book) NumPersons() int {
 	n := 0
 	for _, h := range b.Households {
 		n += len(h.Members)
@@ -69,8 +69,8 @@ func (b *Book) Persons() int {
 	return n
 }
 
-// Lost returns the dropped values, ordered by line.
-func (b *Book) Lost() []DroppedValue {
+// DroppedValues returns the dropped values, ordered by line.
+func (b *Book) DroppedValues() []DroppedValue {
 	var out []DroppedValue
 	for _, h := range b.Households {
 		out = append(out, h.Lost...)

@@ -59,7 +59,7 @@ func (r *run) change(ctx context.Context, id population.ID, m population.Member,
 // onlyImports reports whether all entries about a person come from imports. When a file is
 // imported again, only its own earlier imports count, so that it cannot revert a later file.
 func (r *run) onlyImports(v *register.View, id population.ID) bool {
-	for _, l := range v.Live(population.Ref{Type: population.TypePerson, ID: id}) {
+	for _, l := range v.LiveEntries(population.Ref{Type: population.TypePerson, ID: id}) {
 		meta, ok := v.Meta(l.Seq)
 		if !ok || meta.Envelope.Op == 0 || len(r.before) > 0 && !slices.Contains(r.before, meta.Envelope.Op) {
 			return false
@@ -73,7 +73,7 @@ func (r *run) onlyImports(v *register.View, id population.ID) bool {
 func differences(p *population.Person, m *population.Member, ours bool, line int, lost []DroppedValue) ([]population.Field, []DroppedValue) {
 	var out []population.Field
 	have := population.Member{Relation: p.Relation, Facts: p.Facts}
-	if ours && population.Key1(m.Name) != population.Key1(p.Name) {
+	if ours && population.StrictNameKey(m.Name) != population.StrictNameKey(p.Name) {
 		out = append(out, population.FieldName)
 	}
 	for _, f := range fields {

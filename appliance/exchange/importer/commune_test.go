@@ -20,7 +20,7 @@ import (
 )
 
 // expected maps each kind of broken row from the generator to the importer's reason.
-var expected = map[synthetic.Reason]importer.Reason{
+var expected = map[synthetic.RowDefect]importer.Reason{
 	synthetic.ReasonDate: columnmap.BadDate, synthetic.ReasonFuture: columnmap.Future, synthetic.ReasonSex: columnmap.UnknownWord,
 	synthetic.ReasonNumber: columnmap.BadIDNumber, synthetic.ReasonDuplicateNumber: importer.SameNumber,
 	synthetic.ReasonNoName: columnmap.NoName, synthetic.ReasonNoHead: importer.NoHead, synthetic.ReasonRelation: importer.NoHead,
@@ -28,7 +28,7 @@ var expected = map[synthetic.Reason]importer.Reason{
 }
 
 // rejectsRow reports whether the defect rejects the whole row and not just a value.
-func rejectsRow(r synthetic.Reason) bool {
+func rejectsRow(r synthetic.RowDefect) bool {
 	return r == synthetic.ReasonNoName || r == synthetic.ReasonNoHead || r == synthetic.ReasonRelation
 }
 
@@ -94,13 +94,13 @@ func TestCommuneBook(t *testing.T) {
 		rows, took.Round(time.Millisecond), wasRead.Round(time.Millisecond), res.RefusedLines(), res.Areas, res.Confirmed, mem.HeapAlloc>>20, mem.Sys>>20)
 
 	began = time.Now()
-	u, err := s.App.Registrar().Undo(t.Context(), 2, res.Op, nil)
+	u, err := s.App.Registrar().UndoOperation(t.Context(), 2, res.Op, nil)
 	if err != nil || len(u.Findings) > 0 || s.members() != 0 {
 		t.Fatalf("undo: %+v %v, %d left", u, err, s.members())
 	}
 	undone := time.Since(began)
 	began = time.Now()
-	r, err := s.App.Registrar().Undo(t.Context(), 2, u.Op, nil)
+	r, err := s.App.Registrar().UndoOperation(t.Context(), 2, u.Op, nil)
 	if err != nil || len(r.Findings) > 0 {
 		t.Fatalf("redo: %+v %v", r, err)
 	}
@@ -111,7 +111,7 @@ func TestCommuneBook(t *testing.T) {
 // count counts the good lines of the file by hamlet, sex and year of birth.
 func count(t *testing.T, text string, broken []synthetic.BrokenRow) map[string]int {
 	t.Helper()
-	bad := make(map[int]synthetic.Reason)
+	bad := make(map[int]synthetic.RowDefect)
 	for _, b := range broken {
 		bad[b.Row] = b.Reason
 	}

@@ -20,8 +20,8 @@ func FuzzRead(f *testing.F) {
 		for _, r := range book.Refused {
 			lines[r.Line] = true
 		}
-		if book.Persons()+len(lines) < book.Count {
-			t.Fatalf("%d lines, %d read, %d refused: some are lost", book.Count, book.Persons(), len(lines))
+		if book.NumPersons()+len(lines) < book.Count {
+			t.Fatalf("%d lines, %d read, %d refused: some are lost", book.Count, book.NumPersons(), len(lines))
 		}
 		for _, h := range book.Households {
 			if len(h.Members) == 0 || len(h.Members) != len(h.Lines) || h.Area >= len(book.Areas) {

@@ -144,7 +144,7 @@ type chart struct {
 	run        *run
 	entries    []population.LiveEntry
 	spouse     *population.HealthState
-	count      timeline.Count      // children now
+	count      timeline.ChildCount // children now
 	wed, dated bool                // she is married; the register has her wedding date
 	marriage   population.Marriage // to be written with that date
 	todo       []fact
@@ -165,11 +165,11 @@ func (r *run) patient(ctx context.Context, p *patient) error {
 	err := r.o.Store.View(ctx, func(v *register.View) error {
 		if person := v.Person(p.id); person != nil {
 			c.sex, c.born = person.Sex, person.Born
-			c.entries = slices.Concat(timeline.Live(v, population.TypeHealth, p.id), timeline.Live(v, population.TypeChildren, p.id))
+			c.entries = slices.Concat(timeline.LiveEntries(v, population.TypeHealth, p.id), timeline.LiveEntries(v, population.TypeChildren, p.id))
 			if len(c.entries) > 0 {
 				c.count = timeline.NewReader(v).Children(person, population.PeriodOf(r.book.options.Today))
 			}
-			c.wed, c.dated = person.Marital == population.Married, slices.ContainsFunc(timeline.Live(v, population.TypePerson, p.id), isMarriage)
+			c.wed, c.dated = person.Marital == population.Married, slices.ContainsFunc(timeline.LiveEntries(v, population.TypePerson, p.id), isMarriage)
 			if s := v.Person(person.Spouse); s != nil && (s.Marital == population.Married || person.Stays[0].From.IsZero()) {
 				c.marriage.B = s.ID
 			}
@@ -251,7 +251,7 @@ func (c *chart) plan(row healthRow, column columnmap.Column, written string, ent
 	// A resumed import plans fewer facts, so the key must not depend on how many came before.
 	slot := uint64(e.Kind()) << 9
 	if k, ok := e.(population.HealthChecked); ok {
-		slot += uint64(slices.IndexFunc(row.Checks, func(o columnmap.Check) bool { return o.What == k.What && (o.Date == k.Date || o.Date.IsZero()) }))
+		slot += uint64(slices.IndexFunc(row.Checks, func(o columnmap.HealthCheck) bool { return o.What == k.What && (o.Date == k.Date || o.Date.IsZero()) }))
 	}
 	c.todo = append(c.todo, fact{row.line, firstFact + uint64(row.line)<<16 + slot&0xffff, column, written, entries})
 	for _, e := range entries {

@@ -131,7 +131,7 @@ func (s *station) export() string {
 	s.View(func(v *register.View) {
 		out, err := tablewriter.New("csv", &b, "")
 		if err == nil {
-			_, _, err = export.WithHealth(v, out, today)
+			_, _, err = export.WriteRegisterWithHealth(v, out, today)
 		}
 		if err := errors.Join(err, out.Close()); err != nil {
 			s.T.Fatal(err)
@@ -142,7 +142,7 @@ func (s *station) export() string {
 
 func (s *station) undo(r *importer.Result) {
 	s.T.Helper()
-	if u, err := s.App.Registrar().Undo(s.T.Context(), 2, r.Op, nil); err != nil || len(u.Findings) > 0 {
+	if u, err := s.App.Registrar().UndoOperation(s.T.Context(), 2, r.Op, nil); err != nil || len(u.Findings) > 0 {
 		s.T.Fatalf("undo: %v %+v", err, u.Findings)
 	}
 }
@@ -202,8 +202,8 @@ func TestDroppedHealthValuesAreNotInNotes(t *testing.T) {
 	r := s.take(bookWith("BPTT", "", "lá ngón"))
 	s.View(func(v *register.View) {
 		for seq := range uint64(v.Applied()) {
-			if e := v.Written(seq + 1); e != nil && strings.Contains(e.Extra().Note, "lá ngón") {
-				t.Errorf("entry %d has the note %q", seq+1, e.Extra().Note)
+			if e := v.OriginalEntry(seq + 1); e != nil && strings.Contains(e.CommonFields().Note, "lá ngón") {
+				t.Errorf("entry %d has the note %q", seq+1, e.CommonFields().Note)
 			}
 		}
 	})
@@ -251,7 +251,7 @@ func TestListsAreMatchedToPersons(t *testing.T) {
 	if got := s.rows("02-DSX", 3, "18", "18.1", "18.7", "12"); got != "18=3 18.1=1 18.7=1 12=0" || second.Health.Known != 1 {
 		t.Errorf("%s; %+v", got, second)
 	}
-	if u, err := s.App.Registrar().Undo(t.Context(), 2, book.Op, nil); !errors.Is(err, registrar.ErrHealthRemains) || s.members() != 9 {
+	if u, err := s.App.Registrar().UndoOperation(t.Context(), 2, book.Op, nil); !errors.Is(err, registrar.ErrHealthRemains) || s.members() != 9 {
 		t.Errorf("the book was undone under its lists: %+v %v", u, err)
 	}
 	s.undo(second)
@@ -315,7 +315,7 @@ func TestIDsFollowTheFile(t *testing.T) {
 	s := newStation(t)
 	s.run(s.assemble(file.String()), s.options())
 	s.View(func(v *register.View) {
-		for want := range c.People() { // the generator numbers areas, then each household and its members
+		for want := range c.Residents() { // the generator numbers areas, then each household and its members
 			if p := v.Person(want.ID); p == nil || p.Name != want.Facts.Name || p.Household() != want.Household {
 				t.Fatalf("%s is %+v, want %s", want.ID, p, want.Facts.Name)
 			}

@@ -19,7 +19,7 @@ const SkipRow = "skip"
 // An UncertainMatch is a row of a health-only sheet whose person could not be identified with
 // certainty. The user resolves it by answering the question columnmap.AskLine+Line with a candidate's
 // Ref, a person's ID, personal number or name, or SkipRow.
-type Doubt struct {
+type UncertainMatch struct {
 	Line       int
 	Reason     Reason // NoMatch, Ambiguous, Similar, Chosen or Skipped
 	Chosen     string // Ref of the matched person, or ""
@@ -109,7 +109,7 @@ func (r *run) directory(ctx context.Context) (*directory, error) {
 		}
 	}
 	for i, p := range d.people {
-		key := population.Key3(p.Name)
+		key := population.LooseNameKey(p.Name)
 		d.byName[key] = append(d.byName[key], int32(i))
 		if p.Household != 0 {
 			d.members[p.Household] = append(d.members[p.Household], int32(i))
@@ -129,7 +129,7 @@ func (r *run) directory(ctx context.Context) (*directory, error) {
 func (d *directory) hamletKey(name string) string {
 	key, ok := d.hamlets[name]
 	if !ok {
-		key = population.Key2(name)
+		key = population.PlainNameKey(name)
 		for _, word := range []string{"thon ", "lang ", "ban ", "buon ", "ap ", "xom ", "to dan pho ", "tdp ", "to "} {
 			key = strings.TrimPrefix(key, word)
 		}
@@ -179,8 +179,8 @@ type evidence struct {
 
 func (d *directory) weigh(row *healthRow, at int32, today population.Date) evidence {
 	l, p := row.who, &d.people[at]
-	e := evidence{at: at, name: population.Key3(l.Name) == population.Key3(p.Name)}
-	e.spelling = population.Key1(l.Name) == population.Key1(p.Name) || population.Key1(l.Name) == population.Key2(p.Name)
+	e := evidence{at: at, name: population.LooseNameKey(l.Name) == population.LooseNameKey(p.Name)}
+	e.spelling = population.StrictNameKey(l.Name) == population.StrictNameKey(p.Name) || population.StrictNameKey(l.Name) == population.PlainNameKey(p.Name)
 	e.number = voteOf(l.Number != "" && len(l.Number) == len(p.Number), l.Number == p.Number)
 	if core := population.InsuranceCore(l.Insurance); e.number == silent && core != "" && (core == population.InsuranceCore(p.Insurance) || core == p.Number) {
 		e.number = agrees
@@ -192,8 +192,8 @@ func (d *directory) weigh(row *healthRow, at int32, today population.Date) evide
 	e.house = voteOf(l.number.Number != 0 && h.number.Number != 0, l.number.Number == h.number.Number && e.place != against)
 	for _, name := range []string{l.Spouse.Name, l.Mother.Name, l.Father.Name, l.head} {
 		if name != "" && e.kin != agrees {
-			key := population.Key3(name)
-			e.kin = voteOf(p.Household != 0, slices.ContainsFunc(d.members[p.Household], func(i int32) bool { return population.Key3(d.people[i].Name) == key }))
+			key := population.LooseNameKey(name)
+			e.kin = voteOf(p.Household != 0, slices.ContainsFunc(d.members[p.Household], func(i int32) bool { return population.LooseNameKey(d.people[i].Name) == key }))
 		}
 	}
 	e.plausible = plausible(row.Health, p, today)
@@ -227,7 +227,7 @@ func (e evidence) contradicted() bool {
 // package match finds similar. The best matches come first.
 func (d *directory) candidates(row *healthRow, today population.Date) []evidence {
 	l := row.who
-	near := slices.Clone(d.byName[population.Key3(l.Name)])
+	near := slices.Clone(d.byName[population.LooseNameKey(l.Name)])
 	for _, number := range []string{l.Number, population.InsuranceCore(l.Insurance)} {
 		if at, ok := d.byNumber[number]; ok {
 			near = append(near, at)
@@ -380,7 +380,7 @@ func (r *run) findListed(ctx context.Context) (map[int]match.Person, error) {
 			return nil, err
 		}
 		at, why, all := r.identify(d, row)
-		doubt := Doubt{Line: row.line, Reason: why}
+		doubt := UncertainMatch{Line: row.line, Reason: why}
 		if why == "" || why == Similar || why == Chosen {
 			found[row.line], doubt.Chosen = d.people[at], d.candidate(at).Ref
 			claimed[d.people[at].Ref] = claimed[d.people[at].Ref] || why == ""

@@ -25,7 +25,7 @@ func (r *run) household(ctx context.Context, h Household) error {
 		r.mu.Unlock()
 	}()
 	h.Members, h.Lost = slices.Clone(h.Members), slices.Clone(h.Lost)
-	key := registrar.SeriesKey(r.op, uint64(h.Lines[0]))
+	key := registrar.OperationKey(r.op, uint64(h.Lines[0]))
 	if r.res.Resumed {
 		if in, err := r.alreadyRecorded(ctx, key, h); in || err != nil {
 			return err
@@ -75,11 +75,11 @@ func (r *run) open(ctx context.Context, key registrar.Key, h Household) error {
 }
 
 // write records a command of the import. In a preview it only checks the command.
-func (r *run) write(ctx context.Context, cmd registrar.Command) (registrar.Answer, error) {
+func (r *run) write(ctx context.Context, cmd registrar.Command) (registrar.Result, error) {
 	cmd.ConfirmAll, cmd.Reserved = reason, true
 	if r.dry {
 		cmd.Key = registrar.Key{}
-		return r.o.Registrar.Check(ctx, r.o.Actor, cmd)
+		return r.o.Registrar.DryRun(ctx, r.o.Actor, cmd)
 	}
 	cmd.Op = r.op
 	return r.o.Registrar.Record(ctx, r.o.Actor, cmd)
@@ -95,10 +95,10 @@ func (r *run) opening(h Household) (entries []population.Entry, first int) {
 	e.Note = note(h)
 	first = 1
 	if e.Area == 0 {
-		entries, e.Area, first = append(entries, r.making[h.Area]), registrar.NewID(1), 2
+		entries, e.Area, first = append(entries, r.making[h.Area]), registrar.PlaceholderID(1), 2
 	}
 	if spouse := spouseOf(e.Members); spouse > 0 && !h.unmarried {
-		e.Members[0].Spouse, e.Members[spouse].Spouse = registrar.NewID(first+1+spouse), registrar.NewID(first+1)
+		e.Members[0].Spouse, e.Members[spouse].Spouse = registrar.PlaceholderID(first+1+spouse), registrar.PlaceholderID(first+1)
 	}
 	stops := stateKin(&e, h, first)
 	return append(append(entries, e), stops...), first
@@ -223,7 +223,7 @@ func (r *run) alreadyRecorded(ctx context.Context, key registrar.Key, h Househol
 	var was population.Entry
 	err := r.o.Store.View(ctx, func(v *register.View) error {
 		if seqs, seen := v.LookupKey(key.Device, key.Seq); seen {
-			was = v.Written(seqs[0])
+			was = v.OriginalEntry(seqs[0])
 		}
 		return nil
 	})

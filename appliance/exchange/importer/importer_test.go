@@ -49,7 +49,7 @@ func told(refused []importer.Refusal, lost []importer.DroppedValue) string {
 func TestInvalidValueKeepsRow(t *testing.T) {
 	b := read(t, "\ufeff"+small)
 	want := "7 name no_name, 5 -born bad_date, 8 -ethnicity ambiguous_word, 9 -id_number same_number, 10 -id_number bad_id_number"
-	if got := told(b.Refused, b.Lost()); got != want {
+	if got := told(b.Refused, b.DroppedValues()); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	for _, lang := range []string{"vi", "en"} {
@@ -58,14 +58,14 @@ func TestInvalidValueKeepsRow(t *testing.T) {
 				t.Errorf("reason %s has no text in %s", r.Reason, lang)
 			}
 		}
-		for _, l := range b.Lost() {
+		for _, l := range b.DroppedValues() {
 			if l.Text(lang) == "" {
 				t.Errorf("reason %s has no text in %s", l.Reason, lang)
 			}
 		}
 	}
-	if b.Count != 9 || b.Persons() != 8 || len(b.Households) != 5 || len(b.Areas) != 1 {
-		t.Errorf("lines %d, persons %d, households %d", b.Count, b.Persons(), len(b.Households))
+	if b.Count != 9 || b.NumPersons() != 8 || len(b.Households) != 5 || len(b.Areas) != 1 {
+		t.Errorf("lines %d, persons %d, households %d", b.Count, b.NumPersons(), len(b.Households))
 	}
 	m := b.Households[0].Members
 	if m[1].Ethnicity != 10 || m[1].Born != (population.Date{Year: 1978}) || m[2].Born != (population.Date{Year: 2010, Month: 2}) {
@@ -83,7 +83,7 @@ func TestMistypedHouseholdNumber(t *testing.T) {
 		{"10", "10", "1O", "4 -number bad_household"},
 	} {
 		b := read(t, "Hộ số;Họ và tên;Quan hệ với chủ hộ\n"+fmt.Sprintf(head+wife+child, c.head, c.wife, c.child)+next)
-		if got := told(b.Refused, b.Lost()); got != c.told {
+		if got := told(b.Refused, b.DroppedValues()); got != c.told {
 			t.Errorf("%v: got %q", c, got)
 		}
 		if len(b.Households) != 2 {
@@ -117,20 +117,20 @@ func TestRunUndoRedo(t *testing.T) {
 	if _, err := importer.Run(context.Background(), b, s.options()); !errors.Is(err, importer.ErrAlreadyImported) {
 		t.Fatalf("twice: %v", err)
 	}
-	u, err := s.App.Registrar().Undo(context.Background(), 2, res.Op, nil)
+	u, err := s.App.Registrar().UndoOperation(context.Background(), 2, res.Op, nil)
 	if err != nil || len(u.Findings) > 0 || s.members() != 0 {
 		t.Fatalf("undo: %+v %v", u, err)
 	}
-	if r, err := s.App.Registrar().Undo(context.Background(), 2, u.Op, nil); err != nil || len(r.Findings) > 0 || s.members() != 8 {
+	if r, err := s.App.Registrar().UndoOperation(context.Background(), 2, u.Op, nil); err != nil || len(r.Findings) > 0 || s.members() != 8 {
 		t.Fatalf("redo: %+v %v, %d members", r, err, s.members())
 	}
 	if _, err := importer.Run(context.Background(), b, s.options()); !errors.Is(err, importer.ErrAlreadyImported) {
 		t.Fatalf("taken a second time after it was redone: %v", err)
 	}
-	if _, err := s.App.Registrar().Undo(context.Background(), 2, u.Op, nil); !errors.Is(err, registrar.ErrBadCommand) {
+	if _, err := s.App.Registrar().UndoOperation(context.Background(), 2, u.Op, nil); !errors.Is(err, registrar.ErrBadCommand) {
 		t.Fatalf("one undoing undone twice: %v", err)
 	}
-	if u, err := s.App.Registrar().Undo(context.Background(), 2, res.Op, nil); err != nil || len(u.Findings) > 0 || s.members() != 0 {
+	if u, err := s.App.Registrar().UndoOperation(context.Background(), 2, res.Op, nil); err != nil || len(u.Findings) > 0 || s.members() != 0 {
 		t.Fatalf("undo after redo: %+v %v, %d members", u, err, s.members())
 	}
 }

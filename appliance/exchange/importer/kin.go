@@ -13,16 +13,16 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Named holds a row's data about relatives: the relation as written and the names of parents
+// NamedRelatives holds a row's data about relatives: the relation as written and the names of parents
 // and spouse.
-type Named struct {
+type NamedRelatives struct {
 	Line     int
 	Relation string         // as written
 	Kin      *columnmap.Kin // nil if the row names no relative
 }
 
 // named returns a row's data about relatives and reports whether there is any.
-func (a *assembly) named(x *columnmap.Person) (n Named, ok bool) {
+func (a *assembly) named(x *columnmap.Person) (n NamedRelatives, ok bool) {
 	n.Line = x.At
 	if x.Member.Relation != population.RelHead && strings.Contains(x.Relation, " ") {
 		n.Relation = a.texts.clone(x.Relation)
@@ -41,8 +41,8 @@ func (a *assembly) keepKin(k columnmap.Kin) *columnmap.Kin {
 	return &k
 }
 
-func (n Named) told() kin.Stated {
-	t := kin.Stated{Relation: n.Relation}
+func (n NamedRelatives) told() kin.StatedRelatives {
+	t := kin.StatedRelatives{Relation: n.Relation}
 	if k := n.Kin; k != nil {
 		t.Mother, t.Father, t.Parent, t.Spouse = kin.Relative(k.Mother), kin.Relative(k.Father), kin.Relative(k.Parent), kin.Relative(k.Spouse)
 	}
@@ -58,10 +58,10 @@ func stateKin(e *population.HouseholdOpened, h Household, first int) (stops []po
 	if len(h.Named) == 0 || h.unlinked {
 		return nil
 	}
-	members, told := slices.Clone(e.Members), make([]kin.Stated, len(e.Members))
+	members, told := slices.Clone(e.Members), make([]kin.StatedRelatives, len(e.Members))
 	for i := range members {
-		members[i].ID = registrar.NewID(first + 1 + i)
-		if j := slices.IndexFunc(h.Named, func(n Named) bool { return n.Line == h.Lines[i] }); j >= 0 {
+		members[i].ID = registrar.PlaceholderID(first + 1 + i)
+		if j := slices.IndexFunc(h.Named, func(n NamedRelatives) bool { return n.Line == h.Lines[i] }); j >= 0 {
 			told[i] = h.Named[j].told()
 		}
 		if h.unmarried {
@@ -128,7 +128,7 @@ func (r *run) link(ctx context.Context) error {
 
 // setByHand reports whether a user has changed the person's field outside an import.
 func setByHand(v *register.View, id population.ID, f population.Field) bool {
-	return slices.ContainsFunc(v.Live(population.Ref{Type: population.TypePerson, ID: id}), func(l population.LiveEntry) bool {
+	return slices.ContainsFunc(v.LiveEntries(population.Ref{Type: population.TypePerson, ID: id}), func(l population.LiveEntry) bool {
 		e, ok := l.Entry.(population.InformationChanged)
 		if !ok || !slices.Contains(e.Changed, f) {
 			return false

@@ -66,7 +66,7 @@ func (r *run) lookUpMembers(ctx context.Context, h *Household) (known, error) {
 
 // find returns the ID of m in the register, or 0.
 func find(v *register.View, m *population.Member, at, area population.ID) population.ID {
-	for _, ids := range [][]population.ID{v.ByNumber(m.Number), v.ByInsurance(population.InsuranceCore(m.Insurance))} {
+	for _, ids := range [][]population.ID{v.ByPersonalNumber(m.Number), v.ByInsurance(population.InsuranceCore(m.Insurance))} {
 		for _, id := range ids {
 			if p := v.Person(id); p != nil && p.Same == 0 && alike(p, m) {
 				return id
@@ -76,7 +76,7 @@ func find(v *register.View, m *population.Member, at, area population.ID) popula
 	if at != 0 {
 		found := population.ID(0)
 		for _, id := range v.Members(at) {
-			if p := v.Person(id); population.Key3(p.Name) == population.Key3(m.Name) && p.Sex|m.Sex != population.Male|population.Female &&
+			if p := v.Person(id); population.LooseNameKey(p.Name) == population.LooseNameKey(m.Name) && p.Sex|m.Sex != population.Male|population.Female &&
 				(p.Relation == m.Relation || p.Born == m.Born) {
 				if found != 0 && p.Born != m.Born {
 					continue
@@ -91,9 +91,9 @@ func find(v *register.View, m *population.Member, at, area population.ID) popula
 	if m.Born.Day == 0 || area == 0 {
 		return 0
 	}
-	for _, id := range v.Similar(population.Key2(m.Name)) {
+	for _, id := range v.PersonsByName(population.PlainNameKey(m.Name)) {
 		p := v.Person(id)
-		if p == nil || p.Same != 0 || p.Born != m.Born || p.Sex != m.Sex || population.Key1(p.Name) != population.Key1(m.Name) {
+		if p == nil || p.Same != 0 || p.Born != m.Born || p.Sex != m.Sex || population.StrictNameKey(p.Name) != population.StrictNameKey(m.Name) {
 			continue
 		}
 		if h := v.Household(p.Household()); h != nil && h.Area == area {
@@ -105,7 +105,7 @@ func find(v *register.View, m *population.Member, at, area population.ID) popula
 
 // alike reports whether p and m, who share a personal or insurance number, agree in name or birth date.
 func alike(p *population.Person, m *population.Member) bool {
-	a, b := population.Key3(p.Name), population.Key3(m.Name)
+	a, b := population.LooseNameKey(p.Name), population.LooseNameKey(m.Name)
 	return a == b || p.Born == m.Born && !m.Born.IsZero() || strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
 }
 
@@ -127,7 +127,7 @@ func (r *run) join(ctx context.Context, h Household, k known) error {
 		if len(h.Members) == 0 {
 			return nil
 		}
-		return r.open(ctx, registrar.SeriesKey(r.op, uint64(h.Lines[0])), h)
+		return r.open(ctx, registrar.OperationKey(r.op, uint64(h.Lines[0])), h)
 	}
 	for i := range h.Members {
 		lost := h.of(h.Lines[i])
@@ -188,11 +188,11 @@ func (r *run) register(ctx context.Context, house population.ID, m population.Me
 
 // submit writes the entries as the n-th command of the import. A malformed command yields a
 // hard finding, not an error.
-func (r *run) submit(ctx context.Context, n uint64, entries ...population.Entry) (registrar.Answer, error) {
+func (r *run) submit(ctx context.Context, n uint64, entries ...population.Entry) (registrar.Result, error) {
 	for {
-		ans, err := r.write(ctx, registrar.Command{Key: registrar.SeriesKey(r.op, n), Entries: entries})
+		ans, err := r.write(ctx, registrar.Command{Key: registrar.OperationKey(r.op, n), Entries: entries})
 		if errors.Is(err, registrar.ErrBadCommand) {
-			return registrar.Answer{Findings: []rules.Finding{{Rule: "G06", Hard: true}}}, nil
+			return registrar.Result{Findings: []rules.Finding{{Rule: "G06", Hard: true}}}, nil
 		}
 		if !errors.Is(err, registrar.ErrConflict) {
 			return ans, err

@@ -59,7 +59,7 @@ func (m *MappingStore) Load(shape string) (got columnmap.Mapping, ok bool, err e
 // Analyze is like columnmap.Analyze but merges the Mapping now over the one saved for the file's
 // header. remembered reports whether a saved mapping was used.
 func (m *MappingStore) Analyze(t *tablereader.Table, now columnmap.Mapping, o columnmap.Options) (p *columnmap.Plan, remembered bool, err error) {
-	defer limitMemory(t.Rows())()
+	defer limitMemory(t.RowCount())()
 	p, err = columnmap.Analyze(t, now, o)
 	if err == nil {
 		was, ok, err := m.Load(p.Shape)
@@ -93,7 +93,7 @@ func (m *MappingStore) Save(shape string, what columnmap.Mapping) error {
 		return err
 	}
 	what = what.With(columnmap.Mapping{})
-	maps.DeleteFunc(what.Answers, func(id, _ string) bool { return columnmap.PerFile(id) })
+	maps.DeleteFunc(what.Answers, func(id, _ string) bool { return columnmap.IsPerFileQuestion(id) })
 	_, stored := all[shape]
 	if len(what.Columns)+len(what.Values)+len(what.Answers) == 0 || !stored && len(all) >= maxShapes {
 		return nil
@@ -103,7 +103,7 @@ func (m *MappingStore) Save(shape string, what columnmap.Mapping) error {
 	if err != nil {
 		return err
 	}
-	if b = crcjson.AppendTrailer(b); len(b) > inventory.MaxSize {
+	if b = crcjson.AppendWhitespaceChecksum(b); len(b) > inventory.MaxSize {
 		return nil // like maxShapes: the questions are asked again next time
 	}
 	write := func() error { return vfs.WriteFileAtomic(vfs.OS, m.name(), b, 0o600) }

@@ -59,8 +59,8 @@ func cut(s string, n int) string {
 
 var noteItem = regexp.MustCompile(`người (\d+): ([^“]+) “([^”]*)”`)
 
-// Missing is a value that an import dropped and that no user has filled in since.
-type Missing struct {
+// MissingValue is a value that an import dropped and that no user has filled in since.
+type MissingValue struct {
 	Person    population.ID
 	Household population.ID
 	Column    columnmap.Column
@@ -68,10 +68,10 @@ type Missing struct {
 }
 
 // ListMissing returns the values from all imports that still need to be filled in, in journal order.
-func ListMissing(v *register.View) ([]Missing, error) {
-	var out []Missing
+func ListMissing(v *register.View) ([]MissingValue, error) {
+	var out []MissingValue
 	for _, o := range v.Operations() {
-		if o.What != "import" || v.Undone(o.ID) {
+		if o.What != "import" || v.IsOperationUndone(o.ID) {
 			continue
 		}
 		err := v.OperationSeqs(o.ID, func(seq uint64) bool {
@@ -94,8 +94,8 @@ func ListMissing(v *register.View) ([]Missing, error) {
 	return out, v.Err()
 }
 
-func missingFromNote(v *register.View, note string, members []population.Member) []Missing {
-	var out []Missing
+func missingFromNote(v *register.View, note string, members []population.Member) []MissingValue {
+	var out []MissingValue
 	for _, found := range noteItem.FindAllStringSubmatch(note, -1) {
 		i, err := strconv.Atoi(found[1])
 		if err != nil || i < 1 || i > len(members) {
@@ -108,7 +108,7 @@ func missingFromNote(v *register.View, note string, members []population.Member)
 		c := columnOf(found[2])
 		m := population.Member{Relation: p.Relation, Facts: p.Facts}
 		if lacks(&m, c) {
-			out = append(out, Missing{Person: p.ID, Household: p.Household(), Column: c, Written: found[3]})
+			out = append(out, MissingValue{Person: p.ID, Household: p.Household(), Column: c, Written: found[3]})
 		}
 	}
 	return out

@@ -35,7 +35,7 @@ func Preview(ctx context.Context, b *Book, o Options) (*Result, error) {
 }
 
 func (b *Book) duplicates() []Duplicate {
-	people := make([]match.Person, 0, b.Persons())
+	people := make([]match.Person, 0, b.NumPersons())
 	for i, h := range b.Households {
 		for k, m := range h.Members {
 			p := match.Person{

@@ -51,7 +51,7 @@ const (
 
 // Refusal describes a row that was not imported, with the reason.
 type Refusal struct {
-	Line    int              // see columnmap.Plan.Where
+	Line    int              // see columnmap.Plan.Locate
 	Column  columnmap.Column // "" for the whole row
 	Reason  Reason           //
 	Finding *rules.Finding   // set for RuleRefused
@@ -72,7 +72,7 @@ var wordings = sync.OnceValue(func() map[Reason]i18n.Text {
 // Text returns the reason in English if lang is "en", and in Vietnamese otherwise.
 func (r Refusal) Text(lang string) string {
 	if r.Finding != nil {
-		return rules.Text(*r.Finding, lang)
+		return rules.FindingText(*r.Finding, lang)
 	}
 	return ReasonText(r.Reason, lang)
 }
@@ -80,7 +80,7 @@ func (r Refusal) Text(lang string) string {
 // Text returns the reason in English if lang is "en", and in Vietnamese otherwise.
 func (l DroppedValue) Text(lang string) string {
 	if l.Finding != "" {
-		return rules.Summary(l.Finding, lang)
+		return rules.RuleSummary(l.Finding, lang)
 	}
 	return ReasonText(l.Reason, lang)
 }

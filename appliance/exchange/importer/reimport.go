@@ -39,12 +39,12 @@ func (r *run) importedBefore(v *register.View, h *Household) []population.ID {
 	var made []population.Member
 	for _, op := range r.before {
 		for _, line := range h.Lines {
-			key := registrar.SeriesKey(op, uint64(line))
+			key := registrar.OperationKey(op, uint64(line))
 			seqs, seen := v.LookupKey(key.Device, key.Seq)
 			if !seen {
 				continue
 			}
-			switch e := v.Written(seqs[0]).(type) {
+			switch e := v.OriginalEntry(seqs[0]).(type) {
 			case population.HouseholdOpened:
 				made = append(made, e.Members...)
 			case population.PersonRegistered:
@@ -62,7 +62,7 @@ func (r *run) importedBefore(v *register.View, h *Household) []population.ID {
 	} {
 		for i, m := range h.Members {
 			if j := slices.IndexFunc(made, func(was population.Member) bool { return same(was, m) }); j >= 0 && ids[i] == 0 && v.Person(made[j].ID) != nil {
-				ids[i] = timeline.Canonical(v, made[j].ID)
+				ids[i] = timeline.CanonicalID(v, made[j].ID)
 				made = slices.Delete(made, j, j+1)
 			}
 		}
@@ -99,9 +99,9 @@ func (r *run) findMarked(ctx context.Context) error {
 // find returns the resident with the row's name and birth date, or 0. If the dates are not equal but
 // compatible, the household number must match too.
 func (m markedRow) find(v *register.View) (found population.ID) {
-	for _, id := range v.Similar(population.Key2(m.name)) {
+	for _, id := range v.PersonsByName(population.PlainNameKey(m.name)) {
 		p := v.Person(id)
-		if p == nil || !p.Active() || population.Key1(p.Name) != population.Key1(m.name) {
+		if p == nil || !p.Active() || population.StrictNameKey(p.Name) != population.StrictNameKey(m.name) {
 			continue
 		}
 		h := v.Household(p.Household())
@@ -119,7 +119,7 @@ func (m markedRow) find(v *register.View) (found population.ID) {
 func (b *Book) keeps(m markedRow) bool {
 	return slices.ContainsFunc(b.Households, func(h Household) bool {
 		return slices.ContainsFunc(h.Members, func(x population.Member) bool {
-			return x.Born == m.born && population.Key1(x.Name) == population.Key1(m.name)
+			return x.Born == m.born && population.StrictNameKey(x.Name) == population.StrictNameKey(m.name)
 		})
 	})
 }

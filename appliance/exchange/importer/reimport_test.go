@@ -74,7 +74,7 @@ Làng Hố 3 Phạm Văn Ước 1 1989-07-10 1 `
 	if got := s.book(); got != want || s.missing() != "" {
 		t.Errorf("missing %q, book\n%s", s.missing(), got)
 	}
-	u, err := s.App.Registrar().Undo(t.Context(), 2, res.Op, nil)
+	u, err := s.App.Registrar().UndoOperation(t.Context(), 2, res.Op, nil)
 	if err != nil || len(u.Findings) > 0 || s.book() != before {
 		t.Errorf("undone: %+v %v\n%s", u, err, s.book())
 	}
@@ -87,7 +87,7 @@ func TestImportPreservesManualChanges(t *testing.T) {
 	s.run(read(t, given), s.options())
 	var khăm, hường population.ID
 	s.View(func(v *register.View) {
-		khăm, hường = v.ByNumber("064070001234")[0], v.ByNumber("001161009012")[0]
+		khăm, hường = v.ByPersonalNumber("064070001234")[0], v.ByPersonalNumber("001161009012")[0]
 	})
 	s.MustRecord(2, population.InformationChanged{Person: khăm, Changed: []population.Field{population.FieldBorn}, To: population.Facts{Born: population.Date{Year: 1970, Month: 4}}})
 	var house population.ID
@@ -126,7 +126,7 @@ func TestPreviewDetectsImportedFile(t *testing.T) {
 	if !errors.Is(err, importer.ErrAlreadyImported) || !errors.As(err, &said) || !strings.Contains(said.Text("vi"), "đã được nhập") {
 		t.Fatalf("the file is in: %v", err)
 	}
-	if _, err := s.App.Registrar().Undo(t.Context(), 2, did.Op, nil); err != nil {
+	if _, err := s.App.Registrar().UndoOperation(t.Context(), 2, did.Op, nil); err != nil {
 		t.Fatal(err)
 	}
 	if saw, err := importer.Preview(t.Context(), read(t, given), s.options()); err != nil || saw.Taken != 3 {

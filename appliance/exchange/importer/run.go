@@ -39,13 +39,13 @@ const (
 type Result struct {
 	Op         journal.Seq // 0 if nothing was written
 	Lines      int
-	Taken      int            // persons added
-	Known      int            // persons already in the register, including matched rows of health lists
-	Changed    int            // of these, with new values
-	Refused    []Refusal      // by line; a line may have several
-	Lost       []DroppedValue // dropped values, by line
-	Duplicates []Duplicate    // imported persons who may be duplicates
-	Doubts     []Doubt        // uncertain matches in health lists, by line
+	Taken      int              // persons added
+	Known      int              // persons already in the register, including matched rows of health lists
+	Changed    int              // of these, with new values
+	Refused    []Refusal        // by line; a line may have several
+	Lost       []DroppedValue   // dropped values, by line
+	Duplicates []Duplicate      // imported persons who may be duplicates
+	Doubts     []UncertainMatch // uncertain matches in health lists, by line
 	Health     HealthCounts
 	Households int            // new ones
 	Areas      int            // created
@@ -123,7 +123,7 @@ func Run(ctx context.Context, b *Book, o Options) (*Result, error) {
 	if err := r.all(ctx); err != nil {
 		return nil, err
 	}
-	return &r.res, o.Registrar.End(ctx, o.Actor, population.OperationEnded{
+	return &r.res, o.Registrar.EndOperation(ctx, o.Actor, population.OperationEnded{
 		Operation: uint64(r.op), Taken: uint32(r.res.Taken + r.res.Changed), Refused: uint32(r.res.RefusedLines()),
 	})
 }
@@ -152,7 +152,7 @@ func (r *run) begin(ctx context.Context) (err error) {
 		if err := r.requireChanges(ctx); err != nil {
 			return err
 		}
-		r.op, err = r.o.Registrar.Begin(ctx, r.o.Actor, population.OperationBegun{
+		r.op, err = r.o.Registrar.BeginOperation(ctx, r.o.Actor, population.OperationBegun{
 			What: "import", Source: r.o.Source, Digest: r.book.Digest[:], Rows: uint32(r.book.Count),
 		})
 	}
@@ -166,7 +166,7 @@ func (r *run) earlier(ctx context.Context) (op journal.Seq, err error) {
 	err = r.o.Store.View(ctx, func(v *register.View) error {
 		for _, o := range v.Operations() {
 			switch {
-			case o.What != "import" || v.Undone(o.ID) || !bytes.Equal(o.Digest, r.book.Digest[:]):
+			case o.What != "import" || v.IsOperationUndone(o.ID) || !bytes.Equal(o.Digest, r.book.Digest[:]):
 			case o.Ended:
 				r.before = append(r.before, journal.Seq(o.ID))
 			default:
@@ -181,7 +181,7 @@ func (r *run) earlier(ctx context.Context) (op journal.Seq, err error) {
 // households imports all households concurrently. They are committed in any order, so in an
 // empty register their IDs are reserved in file order first.
 func (r *run) households(ctx context.Context) error {
-	total := r.book.Persons()
+	total := r.book.NumPersons()
 	var next population.ID
 	if !r.dry {
 		if err := r.book.pack(); err != nil {

@@ -15,8 +15,8 @@ import (
 	"tramxa/appliance/lib/vfs"
 )
 
-// Name is the name of the notice file in a station's directory.
-const Name = "notices.json"
+// FileName is the name of the notice file in a station's directory.
+const FileName = "notices.json"
 
 const (
 	version = 1
@@ -52,7 +52,7 @@ type Board struct {
 
 // Open loads the board from a station's directory. A damaged file yields an empty board.
 func Open(dir string) (*Board, error) {
-	b := &Board{name: filepath.Join(dir, Name)}
+	b := &Board{name: filepath.Join(dir, FileName)}
 	if err := b.Reload(); err != nil {
 		return nil, err
 	}
@@ -125,7 +125,7 @@ func (b *Board) save(list []Stored) error {
 	raw, err := crcjson.Encode(file{Version: version, Notices: list})
 	write := func() error { return vfs.WriteFileAtomic(vfs.OS, b.name, raw, 0o600) }
 	if err == nil && b.Update != nil {
-		err = b.Update(Name, write)
+		err = b.Update(FileName, write)
 	} else if err == nil {
 		err = write()
 	}

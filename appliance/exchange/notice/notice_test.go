@@ -62,7 +62,7 @@ func TestBoard(t *testing.T) {
 	if n := len(b.Unread("2026-12-21")); n != 50 {
 		t.Errorf("%d notices are kept", n)
 	}
-	if err := os.WriteFile(filepath.Join(dir, notice.Name), []byte("damaged"), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, notice.FileName), []byte("damaged"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if b, err = notice.Open(dir); err != nil {

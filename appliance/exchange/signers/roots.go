@@ -185,8 +185,8 @@ func Subject(c *x509.Certificate) string {
 // Issuer returns the name of the issuer of c as one short line.
 func Issuer(c *x509.Certificate) string { return line(cmp.Or(c.Issuer.CommonName, c.Issuer.String())) }
 
-// Label returns a short fingerprint and the subject of c, for the audit log.
-func Label(c *x509.Certificate) string { return Fingerprint(c)[:16] + " " + Subject(c) }
+// AuditLabel returns a short fingerprint and the subject of c, for the audit log.
+func AuditLabel(c *x509.Certificate) string { return Fingerprint(c)[:16] + " " + Subject(c) }
 
 // Fingerprint returns the SHA-256 hash of c in upper-case hexadecimal.
 func Fingerprint(c *x509.Certificate) string { return fmt.Sprintf("%X", sha256.Sum256(c.Raw)) }

@@ -25,7 +25,7 @@ func parseDate(s string) (population.Date, bool) {
 
 // parseAnswer parses a cell of a yes/no column. Users tick only the yes cells, so an empty cell means
 // no if the column has any answer.
-func parseAnswer(s string, answered bool) (population.Tri, bool) {
+func parseAnswer(s string, answered bool) (population.TriState, bool) {
 	switch strings.TrimSpace(words(s)) {
 	case "x", "co", "c", "1", "v", "dung", "yes", "true":
 		return population.Yes, true
@@ -75,7 +75,7 @@ var hamletWord = regexp.MustCompile(`^ (thon|lang|buon|ban|ap|khom|xom|to dan ph
 
 // findHamlet returns the only hamlet that matches name, ignoring diacritics and prefixes if necessary.
 func findHamlet(m *territory.Map, name string) *territory.Hamlet {
-	if h := m.Find(name, territory.Now); h != nil {
+	if h := m.FindHamlet(name, territory.Now); h != nil {
 		return h
 	}
 	bare := func(s string) string { return hamletWord.ReplaceAllString(words(s), " ") }

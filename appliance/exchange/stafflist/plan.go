@@ -50,7 +50,7 @@ type Outcome struct {
 	Namesake int  // line of an earlier row that has the same name and no distinguishing data
 
 	until, joined  population.Date
-	health, family population.Tri
+	health, family population.TriState
 	who            *territory.Collaborator
 }
 
@@ -106,7 +106,7 @@ func (r *Outcome) parse(l *List, o Options) (Reason, string) {
 	if !r.until.IsZero() && r.until.Before(r.From) == population.Yes {
 		return BadDate, r.Cells[colUntil]
 	}
-	for i, t := range []*population.Tri{&r.health, &r.family} {
+	for i, t := range []*population.TriState{&r.health, &r.family} {
 		c, ok := colHealthWorker+column(i), false
 		answered := slices.ContainsFunc(l.Rows, func(row Row) bool { return row.Cells[c] != "" })
 		if *t, ok = parseAnswer(r.Cells[c], answered); !ok {
@@ -191,7 +191,7 @@ func (p *Plan) identify(m *territory.Map, o Options) {
 		}
 		g := slices.IndexFunc(groups, func(g []*Outcome) bool {
 			a, b := g[0].Cells[colIdentity], r.Cells[colIdentity]
-			return population.Key1(g[0].Name) == population.Key1(r.Name) && (a == b || a == "" || b == "")
+			return population.StrictNameKey(g[0].Name) == population.StrictNameKey(r.Name) && (a == b || a == "" || b == "")
 		})
 		if g >= 0 {
 			r.Namesake = groups[g][0].Line
@@ -215,13 +215,13 @@ func (p *Plan) identify(m *territory.Map, o Options) {
 			}
 		}
 	}
-	next := m.NextCollaborator()
+	next := m.NextCollaboratorNumber()
 	for _, g := range groups {
 		if g[0].who != nil {
 			continue
 		}
 		switch same := slices.DeleteFunc(m.Collaborators(), func(c territory.Collaborator) bool {
-			return bound[c.Number] || c.Left || population.Key1(c.Name) != population.Key1(g[0].Name)
+			return bound[c.Number] || c.Left || population.StrictNameKey(c.Name) != population.StrictNameKey(g[0].Name)
 		}); len(same) {
 		case 0:
 			bind(g, territory.Collaborator{Number: next, Name: g[0].Name})
@@ -241,7 +241,7 @@ func (p *Plan) identify(m *territory.Map, o Options) {
 func holder(m *territory.Map, r *Outcome) uint32 {
 	for _, id := range r.Areas {
 		for _, a := range slices.Backward(m.Assignments(id)) {
-			if population.Key1(a.Collaborator.Name) == population.Key1(r.Name) {
+			if population.StrictNameKey(a.Collaborator.Name) == population.StrictNameKey(r.Name) {
 				return a.Collaborator.Number
 			}
 		}
@@ -289,7 +289,7 @@ func (p *Plan) write(m *territory.Map, o Options) {
 		}
 		r.Known = len(p.Entries) == n && *r.who == m.Collaborator(r.who.Number, territory.Now)
 	}
-	after := m.With(o.Today, p.Entries...)
+	after := m.WithEntries(o.Today, p.Entries...)
 	for _, r := range taken {
 		held := after.AreasOf(r.who.Number)
 		r.Past = slices.ContainsFunc(r.Areas, func(id population.ID) bool { return !slices.Contains(held, id) })

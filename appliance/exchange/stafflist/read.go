@@ -60,7 +60,7 @@ func words(s string) string {
 		}
 		return r
 	}, s)
-	return " " + population.Key2(s) + " "
+	return " " + population.PlainNameKey(s) + " "
 }
 
 func meaning(heading string) column {
@@ -94,7 +94,7 @@ type Row struct {
 
 // Read finds the heading row of each sheet in t, identifies the columns and returns the other rows.
 func Read(t *tablereader.Table) (*List, error) {
-	if t.Rows() > MaxRows {
+	if t.RowCount() > MaxRows {
 		return nil, ErrTooLong
 	}
 	l := new(List)

@@ -20,7 +20,7 @@ func commune() *territory.Map {
 	for i, name := range []string{"Làng Kép", "Làng Kép", "Thôn Tung", "Thôn 4", "Bản Mới"} {
 		entries = append(entries, population.AreaDefined{ID: population.NewID(1, uint32(i+1)), Number: uint32(i + 1), Hamlet: name})
 	}
-	return territory.Fold(nil).With(options.Today, entries...)
+	return territory.Fold(nil).WithEntries(options.Today, entries...)
 }
 
 func read(text string) (*stafflist.List, error) {
@@ -70,7 +70,7 @@ Lê Ly;5;01/01/2027;`, "- - - bad_date bad_date", "Ksor Mai,,,,", 3, ""},
 			for _, r := range plan.Rows {
 				reasons = append(reasons, string(cmp.Or(r.Reason, "-")))
 			}
-			m := commune().With(options.Today, plan.Entries...)
+			m := commune().WithEntries(options.Today, plan.Entries...)
 			for _, a := range m.Areas(territory.Now) {
 				holders = append(holders, a.Collaborator.Name)
 			}
@@ -98,8 +98,8 @@ func FuzzPlan(f *testing.F) {
 			return
 		}
 		plan := stafflist.NewPlan(list, commune(), options)
-		if headings := file.Rows() - len(plan.Rows); headings < 1 || headings > len(file.Sheets) {
-			t.Errorf("%d outcomes for %d rows", len(plan.Rows), file.Rows())
+		if headings := file.RowCount() - len(plan.Rows); headings < 1 || headings > len(file.Sheets) {
+			t.Errorf("%d outcomes for %d rows", len(plan.Rows), file.RowCount())
 		}
 		for _, r := range plan.Rows {
 			if r.Reason == "" && (r.Name == "" || len(r.Areas) == 0) {

@@ -69,7 +69,7 @@ func (it Item) arrive(book *register.View, w AcceptOptions, came []Person) (list
 		}
 		list = append(list, population.Arrival{Household: taken.Household, Member: m, FromUnit: it.Unit, From: it.Place, Reason: it.Why, Date: w.Date})
 		taken.Persons = append(taken.Persons, p.ID)
-		after = append(after, handover.ResumeBrought(book, p.ID, match.Identify(book, m), p.Method, p.Since, w.Date)...)
+		after = append(after, handover.MethodEntriesForForeignID(book, p.ID, match.FindLocalID(book, m), p.Method, p.Since, w.Date)...)
 	}
 	return append(append(list, taken), after...)
 }

@@ -97,8 +97,8 @@ func (it Item) Answer(answer population.Code, today population.Date) population.
 
 // RecordedAnswer returns the officer's answer to the unmatched move with the given number, and the
 // sequence number of its entry. It returns zeros if there is no answer.
-func Answered(book *register.View, number uint64) (answer population.Code, seq uint64) {
-	for _, l := range book.Live(population.Ref{Type: population.TypeNotice, ID: population.ID(number)}) {
+func RecordedAnswer(book *register.View, number uint64) (answer population.Code, seq uint64) {
+	for _, l := range book.LiveEntries(population.Ref{Type: population.TypeNotice, ID: population.ID(number)}) {
 		if e, ok := l.Entry.(population.NoticeAnswered); ok {
 			answer, seq = e.Answer, l.Seq
 		}
@@ -136,13 +136,13 @@ func (it Item) Remaining(book *register.View) (Item, bool) {
 // person who has no personal number and got a new ID on arrival.
 func (it Item) identify(book *register.View, p Person) population.ID {
 	m := p.member()
-	if id := match.Identify(book, m); id != 0 {
+	if id := match.FindLocalID(book, m); id != 0 {
 		return id
 	}
-	collides, _ := book.Used(p.ID) // true after an error
-	for _, id := range book.Similar(population.Key2(p.Name)) {
+	collides, _ := book.IsIDUsed(p.ID) // true after an error
+	for _, id := range book.PersonsByName(population.PlainNameKey(p.Name)) {
 		here := book.Person(id)
-		if here == nil || !here.Exists() || !match.Agree(here.Facts, m.Facts) {
+		if here == nil || !here.Exists() || !match.IsSamePerson(here.Facts, m.Facts) {
 			continue
 		}
 		// Skip namesakes who came earlier, or who are another person of this item.
@@ -150,7 +150,7 @@ func (it Item) identify(book *register.View, p Person) population.ID {
 		if !collides && stay.From.Before(it.Date) == population.Yes || slices.ContainsFunc(it.Theirs, func(q Person) bool { return q.ID == id && q.Name == p.Name }) {
 			continue
 		}
-		for _, seq := range book.ActOf(stay.FromSeq) {
+		for _, seq := range book.CommandSeqs(stay.FromSeq) {
 			e, _ := book.Entry(seq)
 			if taken, ok := e.(population.HandoverTaken); ok && taken.FromUnit == it.Unit {
 				return id

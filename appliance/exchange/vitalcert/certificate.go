@@ -88,10 +88,10 @@ func (l layout) read(el *etree.Element) Certificate {
 	}
 	f.want(l.date, f.text(l.date) != "")
 	f.want(l.name, f.text(l.name) != "")
-	if number, ok := population.NormNumber(f.text(l.number)); ok && strings.Trim(number, "0") != "" { // else a passport, or none
+	if number, ok := population.NormalizePersonalNumber(f.text(l.number)); ok && strings.Trim(number, "0") != "" { // else a passport, or none
 		p.Person.Number = number
 	}
-	if card, ok := population.NormInsurance(cmp.Or(f.text(l.social), f.text(l.card))); ok {
+	if card, ok := population.NormalizeInsurance(cmp.Or(f.text(l.social), f.text(l.card))); ok {
 		p.Person.Insurance = population.InsuranceCore(card)
 	}
 	if l.kind == Birth {
@@ -110,7 +110,7 @@ func (f *fields) child(name string) Child {
 	c := Child{Sex: map[string]string{"1": "male", "2": "female"}[f.text("GIOI_TINH_CON")], Father: f.name("HO_TEN_CHA"), Weight: f.count("CAN_NANG_CON"),
 		Together: max(1, f.count("SO_CON")), NoneLives: f.text("SO_CON_SONG") == "0", Surrogate: f.text("HOTEN_MTH") != ""}
 	f.want("GIOI_TINH_CON", c.Sex != "")
-	if !unnamed.MatchString(population.Key2(f.text(name))) {
+	if !unnamed.MatchString(population.PlainNameKey(f.text(name))) {
 		c.Name = f.name(name)
 	}
 	// Both counts include this delivery. The first misses earlier twins, the second children who died.
@@ -178,7 +178,7 @@ const (
 var hospital = regexp.MustCompile(`\b(benh vien|bv|bvdk|trung tam y te|ttyt|nha ho sinh)\b`)
 
 func birthPlace(text string) population.Code {
-	switch text = population.Key2(text); {
+	switch text = population.PlainNameKey(text); {
 	case strings.Contains(text, "tren duong"): // on the way to one of the others
 	case strings.Contains(text, "tram y te"):
 		return bornAtStation

@@ -16,7 +16,7 @@ const deliveryDays = 3
 func (n Person) Find(v *register.View) (p *population.Person, sure bool) {
 	var ids []population.ID
 	if n.Number != "" {
-		ids = v.ByNumber(n.Number)
+		ids = v.ByPersonalNumber(n.Number)
 	}
 	if len(ids) == 0 && n.Insurance != "" {
 		ids = v.ByInsurance(n.Insurance)
@@ -27,7 +27,7 @@ func (n Person) Find(v *register.View) (p *population.Person, sure bool) {
 	if p = only(v, ids, func(*population.Person) bool { return true }); p != nil || n.Name == "" {
 		return p, false
 	}
-	return only(v, v.Similar(population.Key2(n.Name)), func(p *population.Person) bool { return near(p.Born, n.Born, 0) && !n.otherNumber(p) }), false
+	return only(v, v.PersonsByName(population.PlainNameKey(n.Name)), func(p *population.Person) bool { return near(p.Born, n.Born, 0) && !n.otherNumber(p) }), false
 }
 
 // otherNumber reports whether p has a different personal number. Old 9-digit and new 12-digit numbers
@@ -63,7 +63,9 @@ func persons(v *register.View, ids []population.ID) (list []*population.Person) 
 }
 
 // SameName reports whether a and b may be two spellings of the same name.
-func SameName(a, b string) bool { return a != "" && population.Key3(a) == population.Key3(b) }
+func SameName(a, b string) bool {
+	return a != "" && population.LooseNameKey(a) == population.LooseNameKey(b)
+}
 
 // near reports whether two dates, which may be partial, can be within some days of each other.
 func near(a, b population.Date, days int) bool {
@@ -82,11 +84,11 @@ func (p Certificate) FindChild(v *register.View, mother *population.Person) (chi
 		if c.Sex == population.Male && p.Child.Sex == "female" || c.Sex == population.Female && p.Child.Sex == "male" {
 			continue
 		}
-		nameless := p.Child.Name == "" || unnamed.MatchString(population.Key2(c.Name))
+		nameless := p.Child.Name == "" || unnamed.MatchString(population.PlainNameKey(c.Name))
 		// Twins' names often differ only in a tone mark, so tones are compared. While a twin is
 		// still unregistered, an equal name proves nothing: the hospital may have used it for
 		// both.
-		if full && (population.Key1(c.Name) == population.Key1(p.Child.Name) || nameless && c.Mother != 0 && c.Born.Exact()) {
+		if full && (population.StrictNameKey(c.Name) == population.StrictNameKey(p.Child.Name) || nameless && c.Mother != 0 && c.Born.Exact()) {
 			return c, false
 		}
 		doubt = doubt || nameless || SameName(c.Name, p.Child.Name)

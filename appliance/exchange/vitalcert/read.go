@@ -209,7 +209,7 @@ func textOf(el *etree.Element, tag string) string {
 // Merge returns the certificates of list and more, without duplicates. The newer copy of a certificate
 // is kept unless only the older has an intact signature. With ErrTooLarge, Merge returns list
 // unchanged.
-func Add(list, more []Certificate) ([]Certificate, error) {
+func Merge(list, more []Certificate) ([]Certificate, error) {
 	all, at := []Certificate(nil), make(map[uint64]int)
 	for _, p := range slices.Concat(list, more) {
 		i, twice := at[p.Mark()]

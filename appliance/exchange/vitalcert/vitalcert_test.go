@@ -53,7 +53,7 @@ func TestCertificatesGolden(t *testing.T) {
 }
 
 func TestSamplesHaveThePublishedFields(t *testing.T) {
-	table, err := os.ReadFile(testfiles.Shared(t, "gcs_gbt_fields.csv"))
+	table, err := os.ReadFile(testfiles.SharedDataPath(t, "gcs_gbt_fields.csv"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -90,8 +90,8 @@ func split(rd *Parser) {
 
 // scope returns the Form.Assemble function for a form that corrects who belongs in the register: a
 // person who was missed, is a duplicate, or should not be counted, according to s.
-func scope(s population.Scope) func(*Parser) {
-	names := map[population.Scope]string{population.ScopeMissed: "missed", population.ScopeDuplicate: "double", population.ScopeOut: "out"}
+func scope(s population.ScopeErrorKind) func(*Parser) {
+	names := map[population.ScopeErrorKind]string{population.ScopeMissed: "missed", population.ScopeDuplicate: "double", population.ScopeOut: "out"}
 	return func(rd *Parser) {
 		rd.tree["scope"] = names[s]
 		if s == population.ScopeMissed {
@@ -124,7 +124,7 @@ func fillFacts(sub *Subject, set func(string, string)) {
 		return
 	}
 	e := population.InformationChanged{Person: sub.Person.ID, Changed: everyField(), To: sub.Person.Facts, Relation: sub.Person.Relation}
-	for path, value := range Flatten(e) {
+	for path, value := range ValuesOf(e) {
 		set(path, value)
 	}
 }
@@ -148,7 +148,7 @@ func informationChanged(rd *Parser) {
 		return
 	}
 	is := e.(population.InformationChanged)
-	before := population.Tidy(population.InformationChanged{Person: was.ID, Changed: everyField(), To: was.Facts, Relation: was.Relation}).(population.InformationChanged)
+	before := population.Normalize(population.InformationChanged{Person: was.ID, Changed: everyField(), To: was.Facts, Relation: was.Relation}).(population.InformationChanged)
 	changed := []any{}
 	for i, f := range everyField() {
 		if !sameColumn(f, is, before) {
@@ -167,7 +167,7 @@ func informationChanged(rd *Parser) {
 func sameColumn(f population.Field, a, b population.InformationChanged) bool {
 	only := func(e population.InformationChanged) (population.Facts, population.Code) {
 		e.Changed = []population.Field{f}
-		t := population.Tidy(e).(population.InformationChanged)
+		t := population.Normalize(e).(population.InformationChanged)
 		if f != population.FieldRelation {
 			return t.To, 0
 		}

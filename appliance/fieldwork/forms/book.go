@@ -9,8 +9,8 @@ import (
 // or by the offline subset on a collaborator's phone.
 type Book interface {
 	rules.View
-	// Newest returns the sequence number of the latest record.
-	Newest() uint64
+	// NewestSeq returns the sequence number of the latest record.
+	NewestSeq() uint64
 	Areas() []*population.Area
 	// PersonAsOf returns a person's state on the date on (zero for no limit), using records up
 	// to sequence number known (0 for all). It returns nil if the person was not registered by

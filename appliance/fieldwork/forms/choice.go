@@ -11,7 +11,7 @@ import (
 )
 
 // A PersonPicker finds the candidates for a form field that refers to a person, such as a mother or spouse.
-type Choice struct {
+type PersonPicker struct {
 	Sub    *Subject
 	Form   *Form
 	Field  string
@@ -20,11 +20,11 @@ type Choice struct {
 
 // Find returns the candidates, most likely first. It searches the household if text is empty
 // and the whole register otherwise.
-func (c Choice) Find(text string) ([]*population.Person, error) {
+func (c PersonPicker) Find(text string) ([]*population.Person, error) {
 	pool := c.Sub.Members
 	if text == "" && c.column() == "canonical" && c.Sub.Person != nil {
 		pool = nil
-		for _, id := range c.Sub.V.Similar(population.Key2(c.Sub.Person.Name)) {
+		for _, id := range c.Sub.V.PersonsByName(population.PlainNameKey(c.Sub.Person.Name)) {
 			if p := c.Sub.V.Person(id); p != nil {
 				pool = append(pool, p)
 			}
@@ -55,7 +55,7 @@ func (c Choice) Find(text string) ([]*population.Person, error) {
 }
 
 // column returns the last element of the field's path: mother, father, spouse, b or canonical.
-func (c Choice) column() string {
+func (c PersonPicker) column() string {
 	return c.Field[strings.LastIndexByte(c.Field, '.')+1:]
 }
 
@@ -66,7 +66,7 @@ const (
 )
 
 // fits ranks p as a candidate for the form field. ok is false if p cannot be chosen.
-func (c Choice) fits(p *population.Person) (rank int, ok bool) {
+func (c PersonPicker) fits(p *population.Person) (rank int, ok bool) {
 	self := c.Sub.Person
 	if c.Form.About == AboutPerson && self != nil && p.ID == self.ID || p.Same != 0 {
 		return 0, false
@@ -86,12 +86,12 @@ func (c Choice) fits(p *population.Person) (rank int, ok bool) {
 }
 
 // parent ranks a mother or father by age at the child's birth.
-func (c Choice) parent(p *population.Person, sex population.Sex, rank, from, to int) (int, bool) {
+func (c PersonPicker) parent(p *population.Person, sex population.Sex, rank, from, to int) (int, bool) {
 	if p.Sex != 0 && p.Sex != sex {
 		return 0, false
 	}
 	path := strings.TrimSuffix(c.Field, c.column()) + "born"
-	born, err := ReadDate(c.Values.Get(path), path, 0, c.Sub.Today)
+	born, err := ParseDate(c.Values.Get(path), path, 0, c.Sub.Today)
 	if err != nil || born.IsZero() {
 		born = c.Sub.Today
 	}
@@ -112,7 +112,7 @@ func (c Choice) parent(p *population.Person, sex population.Sex, rank, from, to 
 
 // partner ranks a spouse, who must be of the other sex, old enough and not a close relative.
 // Persons who are already married to another rank last.
-func (c Choice) partner(p *population.Person, rank int) (int, bool) {
+func (c PersonPicker) partner(p *population.Person, rank int) (int, bool) {
 	one := c.one()
 	if one.Sex != 0 && p.Sex == one.Sex || nearKin(one, p) {
 		return 0, false
@@ -144,7 +144,7 @@ var coupled = map[population.Code]population.Code{
 }
 
 // one returns the person whose spouse is sought, from the register or from the form's input.
-func (c Choice) one() *population.Person {
+func (c PersonPicker) one() *population.Person {
 	if c.Form.About == AboutPerson && c.Sub.Person != nil {
 		return c.Sub.Person
 	}

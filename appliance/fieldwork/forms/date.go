@@ -17,7 +17,7 @@ import (
 //     and today. The rules then reject a future date, which would otherwise be silently recorded a year
 //     earlier.
 //   - A day alone is in the slip's month. In a form it is the latest such day up to today.
-func ReadDate(raw, path string, month population.Period, today population.Date) (population.Date, error) {
+func ParseDate(raw, path string, month population.Period, today population.Date) (population.Date, error) {
 	raw = strings.TrimSpace(raw)
 	if strings.HasSuffix(path, "born") && path != "child.born" {
 		return population.ParseViDateNear(raw, today)

@@ -34,7 +34,7 @@ const (
 )
 
 // Option is one choice of a select field (TypeWord): its value and the locale key of its label.
-type Word struct{ Value, Label string }
+type Option struct{ Value, Label string }
 
 // Field is one field of a form. Path is the field's JSON path in the entry, so one definition
 // serves to parse the field, fill it, and show a rule's findings next to it.
@@ -45,27 +45,27 @@ type Field struct {
 	Help    string // locale key, or ""
 	Section string // locale key of a preceding heading, or ""
 	List    codelist.List
-	Words   []Word
+	Words   []Option
 	Codes   []population.Code // the diseases of a TypeResults field
 	Must    bool
 	Span    int  // width in twelfths of a wide screen; 0 means 6
 	Aside   bool // not part of the entry; read by Form.Assemble
 }
 
-// About is the kind of subject that a form is opened for: a household, a person or nothing.
-type About string
+// SubjectKind is the kind of subject that a form is opened for: a household, a person or nothing.
+type SubjectKind string
 
 const (
-	AboutNothing   About = ""
-	AboutHousehold About = "ho"
-	AboutPerson    About = "nguoi"
+	AboutNothing   SubjectKind = ""
+	AboutHousehold SubjectKind = "ho"
+	AboutPerson    SubjectKind = "nguoi"
 )
 
 // Form defines a data entry form: the kind of entry it records, its subject and its fields.
 type Form struct {
 	Slug    string
 	Kind    population.Kind
-	About   About
+	About   SubjectKind
 	Subject string          // JSON path of the subject's ID
 	Label   string          // locale key
 	Group   string          // locale key of its heading in the list of forms; "" if unlisted
@@ -107,7 +107,7 @@ func ForEntry(e population.Entry) *Form {
 	return nil
 }
 
-func scopeSlug(s population.Scope) string {
+func scopeSlug(s population.ScopeErrorKind) string {
 	switch s {
 	case population.ScopeMissed:
 		return "bo-sot"
@@ -123,8 +123,8 @@ func All() []*Form {
 }
 
 var (
-	sexWords  = []Word{{"male", "sex.male"}, {"female", "sex.female"}}
-	kindWords = []Word{{"family", "household.family"}, {"collective", "household.collective"}}
+	sexWords  = []Option{{"male", "sex.male"}, {"female", "sex.female"}}
+	kindWords = []Option{{"family", "household.family"}, {"collective", "household.collective"}}
 )
 
 // columns returns the fields of a person in mục I of the A0 book. The most common fields come

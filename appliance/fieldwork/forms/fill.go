@@ -10,8 +10,8 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Flatten converts an entry to form values keyed by JSON path, with dates in Vietnamese format.
-func Flatten(e population.Entry) map[string]string {
+// ValuesOf converts an entry to form values keyed by JSON path, with dates in Vietnamese format.
+func ValuesOf(e population.Entry) map[string]string {
 	out := make(map[string]string)
 	b, err := population.MarshalEntry(e)
 	if err != nil {
@@ -60,13 +60,13 @@ func flattenInto(out map[string]string, path string, v any) {
 	}
 }
 
-// FillAmend returns the values with which form f shows e for amendment.
-func FillAmend(f *Form, e population.Entry, sub *Subject) url.Values {
+// AmendmentValues returns the values with which form f shows e for amendment.
+func AmendmentValues(f *Form, e population.Entry, sub *Subject) url.Values {
 	values := url.Values{}
 	if c, ok := e.(population.InformationChanged); ok {
 		// Unchanged fields show their previous values.
 		if was, err := sub.V.PersonAsOf(c.Person, population.Date{}, sub.Base); err == nil && was != nil {
-			for path, v := range Flatten(population.InformationChanged{Person: c.Person, Changed: everyField(), To: was.Facts, Relation: was.Relation}) {
+			for path, v := range ValuesOf(population.InformationChanged{Person: c.Person, Changed: everyField(), To: was.Facts, Relation: was.Relation}) {
 				values.Set(path, v)
 			}
 		}
@@ -78,7 +78,7 @@ func FillAmend(f *Form, e population.Entry, sub *Subject) url.Values {
 			values.Del(n)
 		}
 	}
-	for path, v := range Flatten(e) {
+	for path, v := range ValuesOf(e) {
 		values.Set(path, v)
 	}
 	for _, fd := range f.Fields {
@@ -102,7 +102,7 @@ func FillAmend(f *Form, e population.Entry, sub *Subject) url.Values {
 	return values
 }
 
-func placedIn(e population.Entry) []population.Placed {
+func placedIn(e population.Entry) []population.MemberRelation {
 	switch e := e.(type) {
 	case population.MoveInside:
 		return e.Persons
@@ -116,7 +116,7 @@ func placedIn(e population.Entry) []population.Placed {
 	return nil
 }
 
-func fillPlaced(values url.Values, fd Field, list []population.Placed) {
+func fillPlaced(values url.Values, fd Field, list []population.MemberRelation) {
 	for i, p := range list {
 		id := p.Person.String()
 		name := fd.Path
@@ -124,7 +124,7 @@ func fillPlaced(values url.Values, fd Field, list []population.Placed) {
 			name += ".of"
 		}
 		values.Add(name, id)
-		values.Set(fd.Path+".rel."+id, Code(p.Relation))
+		values.Set(fd.Path+".rel."+id, FormatCode(p.Relation))
 		if i == 0 && fd.Type == TypePlaced && p.Relation == population.RelHead {
 			values.Set("newhead", id)
 		}

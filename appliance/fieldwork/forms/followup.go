@@ -6,7 +6,7 @@ import "tramxa/appliance/population"
 const reasonMarriage = "2"
 
 func (s *Subject) lastMarriage(id population.ID) (m population.Marriage, ok bool) {
-	for _, l := range s.V.Live(population.Ref{Type: population.TypePerson, ID: id}) {
+	for _, l := range s.V.LiveEntries(population.Ref{Type: population.TypePerson, ID: id}) {
 		if e, is := l.Entry.(population.Marriage); is {
 			m, ok = e, true
 		}
@@ -38,7 +38,7 @@ func fillMove(sub *Subject, set func(string, string)) {
 	}
 	set("into", spouse.Household().String())
 	set("date", m.Date.Vi())
-	set("persons.rel."+sub.Person.ID.String(), Code(marriedTo(spouse)))
+	set("persons.rel."+sub.Person.ID.String(), FormatCode(marriedTo(spouse)))
 }
 
 // fillArrival proposes defaults from the household. If the form was opened for a member who
@@ -57,8 +57,8 @@ func fillArrival(sub *Subject, set func(string, string)) {
 	set("reason", reasonMarriage)
 	set("member.name", m.OtherName)
 	set("member.sex", map[population.Sex]string{population.Male: "female", population.Female: "male"}[one.Sex])
-	set("member.relation", Code(marriedTo(one)))
-	set("member.marital", Code(population.Married))
+	set("member.relation", FormatCode(marriedTo(one)))
+	set("member.marital", FormatCode(population.Married))
 	set("member.spouse", one.ID.String())
 }
 

@@ -256,7 +256,7 @@ func (s *Subject) mayBear(p *population.Person) bool {
 func fillBirth(sub *Subject, set func(string, string)) {
 	mother := sub.mother()
 	if h := sub.head(); h != nil {
-		set("child.ethnicity", Code(h.Ethnicity))
+		set("child.ethnicity", FormatCode(h.Ethnicity))
 	}
 	if mother == nil {
 		return
@@ -268,12 +268,12 @@ func fillBirth(sub *Subject, set func(string, string)) {
 	if father := sub.partner(mother.ID); father != nil && father.Sex == population.Male {
 		set("child.father", father.ID.String())
 	}
-	set("child.relation", Code(ChildOf(mother)))
+	set("child.relation", FormatCode(ChildRelation(mother)))
 }
 
-// ChildOf returns the relation of a woman's child to the head of her household, or 0 if
+// ChildRelation returns the relation of a woman's child to the head of her household, or 0 if
 // her own relation does not determine it.
-func ChildOf(mother *population.Person) population.Code {
+func ChildRelation(mother *population.Person) population.Code {
 	switch mother.Relation {
 	case population.RelHead, population.RelSpouse:
 		return population.RelChild
@@ -301,8 +301,8 @@ func fillSpouse(sub *Subject, set func(string, string)) {
 	}
 }
 
-// Code formats c as a form value. Zero becomes "".
-func Code(c population.Code) string {
+// FormatCode formats c as a form value. Zero becomes "".
+func FormatCode(c population.Code) string {
 	if c == 0 {
 		return ""
 	}

@@ -16,7 +16,7 @@ const SlipField = "giay"
 
 // FillFromSlip fills the household arrival form from a moving slip.
 func FillFromSlip(s handover.Slip, set func(path, value string)) {
-	for path, value := range Flatten(population.HouseholdOpened{Type: s.Kind, Members: s.Members}) {
+	for path, value := range ValuesOf(population.HouseholdOpened{Type: s.Kind, Members: s.Members}) {
 		if path != "kind" {
 			set(path, value)
 		}
@@ -58,7 +58,7 @@ func (rd *Parser) brought() {
 				later = append(later, change)
 			}
 			taken.Persons = append(taken.Persons, a.Member.ID)
-			known[a.Member.ID] = match.Identify(rd.sub.V, a.Member)
+			known[a.Member.ID] = match.FindLocalID(rd.sub.V, a.Member)
 			list[i] = a
 		}
 		list = append(list, taken)
@@ -69,7 +69,7 @@ func (rd *Parser) brought() {
 			}
 			// Use the register as it was when the form was first shown, so that resubmitting
 			// yields the same entries.
-			list = append(list, handover.ResumeBrought(rd.sub.asShown(), id, known[id], use.Method, use.Date, e.When())...)
+			list = append(list, handover.MethodEntriesForForeignID(rd.sub.asShown(), id, known[id], use.Method, use.Date, e.When())...)
 		}
 		list = append(list, later[:min(len(later), max(population.MaxCommandEntries-len(list), 0))]...)
 		return list, append(names, make([]map[string]string, len(list)-len(names))...)

@@ -80,11 +80,11 @@ func checkForm(slug, label string, what population.Code, place Field, diseases .
 // asShown returns the register without the entries written since the form was first shown, so
 // that resubmitting the form yields the same entries.
 func (s *Subject) asShown() timeline.Book {
-	return timeline.Without(s.V, func(l population.LiveEntry) bool { return l.Seq > s.Base })
+	return timeline.FilterEntries(s.V, func(l population.LiveEntry) bool { return l.Seq > s.Base })
 }
 
 // health returns the person's contraception and pregnancy history as of when the form was first shown.
-func (s *Subject) health() timeline.Timeline { return timeline.Of(s.asShown(), s.Person.ID) }
+func (s *Subject) health() timeline.Timeline { return timeline.ForPerson(s.asShown(), s.Person.ID) }
 
 // meant returns the person whom a health form concerns if it was opened for a relative: the wife for
 // contraception and pregnancy, the child for newborn screening.
@@ -110,9 +110,9 @@ func (s *Subject) meant(f *Form) *population.Person {
 	return p
 }
 
-// Partner returns p's current spouse, or nil if there is none or it is uncertain.
-func Partner(v Book, p *population.Person) *population.Person {
-	s := &Subject{V: v, Base: v.Newest()}
+// CurrentSpouse returns p's current spouse, or nil if there is none or it is uncertain.
+func CurrentSpouse(v Book, p *population.Person) *population.Person {
+	s := &Subject{V: v, Base: v.NewestSeq()}
 	s.setHousehold(p.Household())
 	return s.partner(p.ID)
 }
@@ -122,9 +122,9 @@ func under1(p *population.Person, today population.Date) bool {
 	return !p.Born.IsZero() && most < 1
 }
 
-// Fits reports whether the health form f is offered for p. It uses only sex, age and marital
+// AppliesTo reports whether the health form f is offered for p. It uses only sex, age and marital
 // status, so the offer reveals no health data.
-func (f *Form) Fits(p *population.Person, today population.Date) bool {
+func (f *Form) AppliesTo(p *population.Person, today population.Date) bool {
 	least, most := p.Born.AgeOn(today)
 	fertile := p.Sex == population.Female && (p.Born.IsZero() || most >= 15 && least <= 49)
 	switch {
@@ -150,7 +150,7 @@ func methodStarted(rd *Parser) {
 	how := timeline.HowNew
 	day, _ := rd.tree["date"].(string)
 	date, err := population.ParseDate(day)
-	if m := rd.sub.health().MethodOn(date); m != nil && err == nil && Code(m.Method) == rd.get("method") && m.Method != timeline.Vasectomy {
+	if m := rd.sub.health().MethodOn(date); m != nil && err == nil && FormatCode(m.Method) == rd.get("method") && m.Method != timeline.Vasectomy {
 		how = timeline.HowReplaced
 	}
 	rd.tree["how"] = uint64(how)
@@ -164,7 +164,7 @@ func fillStarted(sub *Subject, set func(string, string)) {
 		return
 	}
 	if _, ok := sub.nextOrder(sub.Person); ok {
-		if n := timeline.Living(sub.V, sub.Person.ID); n.Total > 0 {
+		if n := timeline.LivingChildren(sub.V, sub.Person.ID); n.Total > 0 {
 			set("children", strconv.Itoa(n.Total))
 		}
 	}
@@ -175,8 +175,8 @@ func fillStopped(sub *Subject, set func(string, string)) {
 	if sub.Person == nil {
 		return
 	}
-	if m := sub.health().Unstopped(); m != nil {
-		set("method", Code(m.Method))
+	if m := sub.health().OpenMethod(); m != nil {
+		set("method", FormatCode(m.Method))
 	}
 }
 
@@ -207,7 +207,7 @@ func fillPregnancyEnded(sub *Subject, set func(string, string)) {
 	if sub.Person == nil {
 		return
 	}
-	if g := sub.health().Unended(); g != nil && g.Order != 0 {
+	if g := sub.health().OpenPregnancy(); g != nil && g.Order != 0 {
 		set("order", strconv.Itoa(int(g.Order)))
 	}
 }

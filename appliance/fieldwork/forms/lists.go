@@ -60,7 +60,7 @@ func (rd *Parser) placed(fd Field) {
 		switch {
 		case err == nil && rel > 0:
 		case head != nil:
-			rel = uint64(RelationUnder(head, rd.known(raw)))
+			rel = uint64(RelationToNewHead(head, rd.known(raw)))
 			if id == head.ID {
 				rel = uint64(population.RelHead)
 			}
@@ -97,7 +97,7 @@ func (rd *Parser) relations(path string, headID population.ID, alias map[string]
 		name := path + ".rel." + raw
 		rel, err := strconv.ParseUint(rd.get(name), 10, 8)
 		if err != nil {
-			rel = uint64(RelationUnder(head, p))
+			rel = uint64(RelationToNewHead(head, p))
 		}
 		if population.Code(rel) == p.Relation {
 			continue
@@ -165,8 +165,8 @@ func RowsShown(values url.Values) int {
 	return min(max(n, 1), MaxRows)
 }
 
-// KeepRows raises the number of person rows in values to at least rows.
-func KeepRows(f *Form, values url.Values, rows int) {
+// EnsureRows raises the number of person rows in values to at least rows.
+func EnsureRows(f *Form, values url.Values, rows int) {
 	for _, fd := range f.Fields {
 		if fd.Type == TypeRows && rows > RowsShown(values) {
 			values.Set("_rows", strconv.Itoa(rows))

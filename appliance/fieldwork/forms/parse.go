@@ -147,7 +147,7 @@ func (rd *Parser) value(fd Field, name string) (v any, ok bool) {
 	}
 	switch fd.Type {
 	case typeDate:
-		d, err := ReadDate(raw, fd.Path, 0, rd.sub.Today)
+		d, err := ParseDate(raw, fd.Path, 0, rd.sub.Today)
 		if err != nil {
 			return bad("fault.date")
 		}
@@ -181,7 +181,7 @@ func (rd *Parser) value(fd Field, name string) (v any, ok bool) {
 		}
 		return id.String(), true
 	case TypeWord:
-		if !slices.ContainsFunc(fd.Words, func(w Word) bool { return w.Value == raw }) {
+		if !slices.ContainsFunc(fd.Words, func(w Option) bool { return w.Value == raw }) {
 			return bad("fault.malformed")
 		}
 	}
@@ -219,12 +219,12 @@ func (rd *Parser) personValue(name string) (any, bool) {
 	if id, err := population.ParseID(strings.Fields(raw)[0]); err == nil {
 		return id.String(), true
 	}
-	if n, ok := population.NormNumber(raw); ok {
-		if ids := rd.sub.V.ByNumber(n); len(ids) == 1 {
+	if n, ok := population.NormalizePersonalNumber(raw); ok {
+		if ids := rd.sub.V.ByPersonalNumber(n); len(ids) == 1 {
 			return ids[0].String(), true
 		}
 	}
-	c := Choice{Sub: rd.sub, Form: rd.form, Field: name, Values: rd.values}
+	c := PersonPicker{Sub: rd.sub, Form: rd.form, Field: name, Values: rd.values}
 	switch list, _ := c.Find(raw); len(list) {
 	case 0:
 		rd.fail(name, "fault.person")

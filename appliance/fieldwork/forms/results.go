@@ -11,8 +11,8 @@ import (
 )
 
 // ResultOptions returns the possible results of a medical test, most frequent first.
-func ResultOptions() []Word {
-	return []Word{{"normal", "found.normal"}, {"suspected", "found.suspected"}, {"confirmed", "found.confirmed"}, {"awaited", "found.awaited"}, {"not_done", "found.not_done"}}
+func ResultOptions() []Option {
+	return []Option{{"normal", "found.normal"}, {"suspected", "found.suspected"}, {"confirmed", "found.confirmed"}, {"awaited", "found.awaited"}, {"not_done", "found.not_done"}}
 }
 
 // AllResults is the name suffix of the input that sets one result for all diseases.
@@ -35,7 +35,7 @@ func Diseases(fd Field, values url.Values) []population.Code {
 func (rd *Parser) results(fd Field) {
 	var list []any
 	for _, d := range Diseases(fd, rd.values) {
-		name := fd.Path + "." + Code(d)
+		name := fd.Path + "." + FormatCode(d)
 		found := cmp.Or(rd.get(name), rd.get(fd.Path+"."+AllResults))
 		if found == "" {
 			continue
@@ -50,7 +50,7 @@ func (rd *Parser) results(fd Field) {
 }
 
 func fillResults(values url.Values, fd Field, e population.Entry) {
-	flat := Flatten(e)
+	flat := ValuesOf(e)
 	for i := 0; flat[fd.Path+"["+strconv.Itoa(i)+"].disease"] != ""; i++ {
 		at := fd.Path + "[" + strconv.Itoa(i) + "]."
 		values.Set(fd.Path+"."+flat[at+"disease"], flat[at+"found"])

@@ -17,8 +17,8 @@ func CanReturn(p *population.Person) bool {
 	return p != nil && p.Exists() && !p.Active() && !p.Dead && p.Same == 0
 }
 
-// LastHome returns the household that the person left, or 0 if it is closed and cannot be reopened.
-func (s *Subject) LastHome() population.ID {
+// LastHousehold returns the household that the person left, or 0 if it is closed and cannot be reopened.
+func (s *Subject) LastHousehold() population.ID {
 	last := s.Person.Stays[len(s.Person.Stays)-1].Household
 	if h := s.V.Household(last); h == nil || h.Closed && !rules.CanReopen(s.V, s.Person, last) {
 		return 0
@@ -39,7 +39,7 @@ func fillReturn(prefix string, sub *Subject, set func(string, string)) {
 	case m.Relation == population.RelHead:
 		m.Relation = 0 // the household has another head now
 	}
-	for path, value := range Flatten(population.Arrival{Member: m}) {
+	for path, value := range ValuesOf(population.Arrival{Member: m}) {
 		if column, ok := strings.CutPrefix(path, "member."); ok {
 			set(prefix+column, value)
 		}

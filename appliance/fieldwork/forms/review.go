@@ -27,7 +27,7 @@ func opensWith(rd *Parser, enter func(population.HouseholdOpened, population.Mem
 		open.Members = nil
 		list, names := []population.Entry{open}, []map[string]string{nil}
 		for i, m := range members {
-			list = append(list, population.Tidy(enter(open, m)))
+			list = append(list, population.Normalize(enter(open, m)))
 			alias := map[string]string{"date": "date", "from": "from", "reason": "reason"}
 			at := "members[" + strconv.Itoa(i) + "]"
 			alias["member"] = rd.alias[at]

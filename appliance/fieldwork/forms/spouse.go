@@ -17,16 +17,16 @@ const (
 	maxSpouses   = 8  // candidates offered
 )
 
-// Spouses returns the registered persons who match name and could marry s.Person on the given
+// SpouseCandidates returns the registered persons who match name and could marry s.Person on the given
 // day, exact matches first. If sure is true, the first is the only plausible match and the user
 // need not be asked.
-func (s *Subject) Spouses(name string, on population.Date) (list []*population.Person, sure bool) {
-	one, key := s.Person, population.Key2(name)
+func (s *Subject) SpouseCandidates(name string, on population.Date) (list []*population.Person, sure bool) {
+	one, key := s.Person, population.PlainNameKey(name)
 	words := strings.Fields(key)
 	if len(words) == 0 {
 		return nil, false
 	}
-	ids := slices.Clone(s.V.Similar(key))
+	ids := slices.Clone(s.V.PersonsByName(key))
 	found, _ := s.V.FindPersons(words[0]+" "+words[len(words)-1], true, 200) // on an error only whole names match
 	for _, p := range found {
 		if !slices.Contains(ids, p.ID) && SimilarNames(p.Name, name) {
@@ -41,7 +41,7 @@ func (s *Subject) Spouses(name string, on population.Date) (list []*population.P
 		case p == nil || !s.mayMarry(p, on):
 		case p.Spouse == one.ID:
 			return []*population.Person{p}, true
-		case strings.EqualFold(p.Name, clean), strings.EqualFold(name, key) && population.Key2(p.Name) == key: // typed without diacritics
+		case strings.EqualFold(p.Name, clean), strings.EqualFold(name, key) && population.PlainNameKey(p.Name) == key: // typed without diacritics
 			exact = append(exact, p)
 		default:
 			near = append(near, p)
@@ -78,7 +78,7 @@ func (s *Subject) mayMarry(p *population.Person, on population.Date) bool {
 	if p.Marital != population.Married {
 		return true
 	}
-	partner := Partner(s.V, p)
+	partner := CurrentSpouse(s.V, p)
 	return partner == nil || partner.ID == one.ID
 }
 
@@ -97,7 +97,7 @@ func (s *Subject) MarriageTo(p *population.Person) (m population.Marriage, ok bo
 // SimilarNames reports whether two names have the same given name and one has all the
 // words of the other, ignoring case and diacritics.
 func SimilarNames(a, b string) bool {
-	short, long := strings.Fields(population.Key2(a)), strings.Fields(population.Key2(b))
+	short, long := strings.Fields(population.PlainNameKey(a)), strings.Fields(population.PlainNameKey(b))
 	if len(short) > len(long) {
 		short, long = long, short
 	}
@@ -107,11 +107,11 @@ func SimilarNames(a, b string) bool {
 
 // Namesakes returns the registered persons who may be the spouse named in a marriage form.
 func (s *Subject) Namesakes(name, date string) []*population.Person {
-	on, err := ReadDate(date, "date", 0, s.Today)
+	on, err := ParseDate(date, "date", 0, s.Today)
 	if err != nil || on.IsZero() {
 		on = s.Today
 	}
-	list, _ := s.Spouses(name, on)
+	list, _ := s.SpouseCandidates(name, on)
 	return slices.DeleteFunc(list, s.MarriedByName)
 }
 

@@ -28,7 +28,7 @@ var ErrNoSubject = errors.New("no such person or household")
 // LoadSubject loads the subject that the form values name: "ho" is a household, "nguoi" a
 // person, "diaban" an area, and "base" the sequence number at which the form was first shown.
 func LoadSubject(v Book, f *Form, values url.Values, today population.Date) (*Subject, error) {
-	sub := &Subject{V: v, Today: today, Base: v.Newest()}
+	sub := &Subject{V: v, Today: today, Base: v.NewestSeq()}
 	if b, err := strconv.ParseUint(values.Get("base"), 10, 64); err == nil && b > 0 && b < sub.Base {
 		sub.Base = b
 	}
@@ -45,7 +45,7 @@ func LoadSubject(v Book, f *Form, values url.Values, today population.Date) (*Su
 			sub.setHousehold(meant.Household())
 		}
 		if f.Kind == population.KindArrival && sub.mayReturn() {
-			sub.setHousehold(sub.LastHome())
+			sub.setHousehold(sub.LastHousehold())
 		}
 	}
 	if id, err := population.ParseID(values.Get("ho")); err == nil {
@@ -151,14 +151,14 @@ func (s *Subject) nextOrder(mother *population.Person) (n int, ok bool) {
 	return timeline.NextBirthOrder(s.V, mother.ID, s.Today)
 }
 
-// Missing reports whether form f needs a person or household that s lacks.
-func (s *Subject) Missing(f *Form) bool {
+// IsMissingFor reports whether form f needs a person or household that s lacks.
+func (s *Subject) IsMissingFor(f *Form) bool {
 	return f.About == AboutHousehold && s.Household == nil || f.About == AboutPerson && s.Person == nil
 }
 
-// RelationUnder proposes p's relation to a new head, based on family links and the relations of
+// RelationToNewHead proposes p's relation to a new head, based on family links and the relations of
 // both to the old head. It returns RelOther if the relation cannot be derived.
-func RelationUnder(head, p *population.Person) population.Code {
+func RelationToNewHead(head, p *population.Person) population.Code {
 	switch {
 	case head == nil || p == nil:
 		return population.RelOther

@@ -111,15 +111,15 @@ func known[T any](v *T, is bool) *T {
 	return v
 }
 
-// Made returns the day on which the book was extracted.
-func (b *Book) Made() population.Date { return b.made }
+// ExtractedOn returns the day on which the book was extracted.
+func (b *Book) ExtractedOn() population.Date { return b.made }
 
 // The following methods implement rules.View and forms.Book.
 
-func (b *Book) Person(id population.ID) *population.Person       { return b.persons.byID[id] }
-func (b *Book) Household(id population.ID) *population.Household { return b.houses.byID[id] }
-func (b *Book) Area(id population.ID) *population.Area           { return b.areas.byID[id] }
-func (b *Book) Live(r population.Ref) []population.LiveEntry     { return slices.Clone(b.live[r]) }
+func (b *Book) Person(id population.ID) *population.Person          { return b.persons.byID[id] }
+func (b *Book) Household(id population.ID) *population.Household    { return b.houses.byID[id] }
+func (b *Book) Area(id population.ID) *population.Area              { return b.areas.byID[id] }
+func (b *Book) LiveEntries(r population.Ref) []population.LiveEntry { return slices.Clone(b.live[r]) }
 
 // User returns nil, because a phone has no user data.
 func (b *Book) User(uint32) *population.User { return nil }
@@ -130,7 +130,7 @@ func (b *Book) LastClosed() population.Period       { return 0 }
 
 func (b *Book) Err() error { return nil }
 
-func (b *Book) Newest() uint64 {
+func (b *Book) NewestSeq() uint64 {
 	if len(b.entries) == 0 {
 		return 0
 	}
@@ -156,7 +156,7 @@ func (b *Book) Duplicates(id population.ID) []population.ID {
 // WithKin returns p unchanged, because Extract has already stored the inferred mother and spouse.
 func (b *Book) WithKin(p *population.Person) *population.Person { return p }
 
-func (b *Book) ByNumber(norm string) []population.ID {
+func (b *Book) ByPersonalNumber(norm string) []population.ID {
 	return b.persons.where(func(p *population.Person) bool { return p.Number != "" && p.Number == norm })
 }
 
@@ -166,18 +166,18 @@ func (b *Book) ByInsurance(core string) []population.ID {
 	})
 }
 
-func (b *Book) Born(day population.Date) []population.ID {
+func (b *Book) PersonsByBirthDate(day population.Date) []population.ID {
 	return b.persons.where(func(p *population.Person) bool { return p.Born == day })
 }
 
-func (b *Book) Similar(key2 string) []population.ID {
+func (b *Book) PersonsByName(key2 string) []population.ID {
 	return b.persons.where(func(p *population.Person) bool { return b.folded(p) == key2 })
 }
 
 func (b *Book) folded(p *population.Person) string {
 	key, known := b.names[p.ID]
 	if !known {
-		key = population.Key2(p.Name)
+		key = population.PlainNameKey(p.Name)
 		b.names[p.ID] = key
 	}
 	return key
@@ -185,7 +185,7 @@ func (b *Book) folded(p *population.Person) string {
 
 // FindPersons returns up to limit persons whose names contain all words of text.
 func (b *Book) FindPersons(text string, active bool, limit int) (list []*population.Person, err error) {
-	words := strings.Fields(population.Key2(text))
+	words := strings.Fields(population.PlainNameKey(text))
 	for _, id := range b.persons.ids {
 		p := b.persons.byID[id]
 		has := strings.Fields(b.folded(p))
@@ -243,7 +243,7 @@ func (b *Book) Entry(seq uint64) (population.Entry, bool) {
 }
 
 func (b *Book) PersonAsOf(id population.ID, on population.Date, known uint64) (*population.Person, error) {
-	live := slices.DeleteFunc(b.Live(population.Ref{Type: population.TypePerson, ID: id}), func(l population.LiveEntry) bool {
+	live := slices.DeleteFunc(b.LiveEntries(population.Ref{Type: population.TypePerson, ID: id}), func(l population.LiveEntry) bool {
 		return known != 0 && l.Seq > known
 	})
 	if !on.IsZero() {

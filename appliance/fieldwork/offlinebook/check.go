@@ -11,23 +11,23 @@ import (
 // leaves the book unchanged. on is the phone's current date.
 func (b *Book) Check(on population.Date, es []population.Entry) []rules.Finding {
 	// Trust the phone's clock only if it is not before the day of extraction.
-	now := rules.Now{Day: on, Trusted: true}
+	now := rules.StationDate{Day: on, Trusted: true}
 	if on.Before(b.made) == population.Yes {
-		now = rules.Now{Day: b.made}
+		now = rules.StationDate{Day: b.made}
 	}
 	defer b.drop(len(b.entries))
-	var seen []*rules.Examination
+	var seen []*rules.Validation
 	var m minter
 	for _, e := range es {
-		e = population.Stamp(m.fill(e), e.Extra(), population.PeriodOf(now.Day))
-		x := rules.Examine(b, now, e)
+		e = population.WithCommonAndPeriod(m.fill(e), e.CommonFields(), population.PeriodOf(now.Day))
+		x := rules.Validate(b, now, e)
 		seen = append(seen, x)
 		if x.Stopped() {
 			break
 		}
-		seq := b.Newest() + 1
+		seq := b.NewestSeq() + 1
 		b.add(population.LiveEntry{Seq: seq, Entry: e})
-		if x.Folded(seq); rules.AnyHard(x.Findings()) {
+		if x.SetSeq(seq); rules.AnyHard(x.Findings()) {
 			break
 		}
 	}

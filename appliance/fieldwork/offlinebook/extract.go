@@ -78,7 +78,7 @@ func (c *extractor) home(id population.ID) {
 	for _, m := range c.Members(id) {
 		c.people[m] = true
 	}
-	for _, l := range c.Live(population.Ref{Type: population.TypeHousehold, ID: id}) {
+	for _, l := range c.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: id}) {
 		for _, r := range l.Entry.Refs() {
 			if r.Type != population.TypePerson || c.people[r.ID] {
 				continue
@@ -96,7 +96,7 @@ func (c *extractor) home(id population.ID) {
 
 // take collects the entries about a person, household or area, omitting persons outside the extract.
 func (c *extractor) take(ref population.Ref) {
-	for _, l := range c.Live(ref) {
+	for _, l := range c.LiveEntries(ref) {
 		if c.found[l.Seq] != nil {
 			continue
 		}
@@ -115,8 +115,8 @@ func (c *extractor) filter(e population.Entry) population.Entry {
 		}
 		return e
 	}
-	placed := func(list []population.Placed) []population.Placed {
-		return slices.DeleteFunc(slices.Clone(list), func(p population.Placed) bool { return !c.people[p.Person] })
+	placed := func(list []population.MemberRelation) []population.MemberRelation {
+		return slices.DeleteFunc(slices.Clone(list), func(p population.MemberRelation) bool { return !c.people[p.Person] })
 	}
 	switch e := e.(type) {
 	case population.HouseholdOpened:
@@ -192,14 +192,14 @@ func WithKin(v *register.View, e population.Entry) population.Entry {
 // numbers of children, and recent entries. Entries of merged duplicates get the person's ID. Test
 // results and pregnancy outcomes are omitted.
 func (c *extractor) health(id population.ID) {
-	records := timeline.Records(c, id)
-	entries := append(timeline.Live(c, population.TypeHealth, id), timeline.Live(c, population.TypeChildren, id)...)
+	records := timeline.MergedIDs(c, id)
+	entries := append(timeline.LiveEntries(c, population.TypeHealth, id), timeline.LiveEntries(c, population.TypeChildren, id)...)
 	if len(entries) == 0 {
 		return
 	}
-	t := timeline.Of(c, id)
+	t := timeline.ForPerson(c, id)
 	for _, l := range entries {
-		inUse := t.Unstopped() != nil && t.Unstopped().Seq == l.Seq
+		inUse := t.OpenMethod() != nil && t.OpenMethod().Seq == l.Seq
 		if !inUse && l.Entry.Kind() != population.KindChildrenReported && l.Entry.When().Before(c.since) == population.Yes {
 			continue
 		}

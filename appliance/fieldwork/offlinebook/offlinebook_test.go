@@ -71,7 +71,7 @@ func commune() []population.Entry {
 		population.HouseholdOpened{ID: id(30), Type: population.KindFamily, Area: id(2), Number: population.HouseholdNumber{Number: 1}, Address: "DIACHI", Date: day(2025, 1, 1),
 			Members: []population.Member{member(31, "Trần Zung", 1, population.Male), member(12, "Trần Bình", 3, population.Female)}},
 		population.Departure{Household: id(10), Persons: []population.ID{id(13)}, To: "NOIDEN", Date: day(2025, 3, 1)},
-		population.MoveInside{From: id(30), Into: id(10), Persons: []population.Placed{{Person: id(12), Relation: 2}}, Date: day(2026, 3, 1)},
+		population.MoveInside{From: id(30), Into: id(10), Persons: []population.MemberRelation{{Person: id(12), Relation: 2}}, Date: day(2026, 3, 1)},
 		population.PregnancyNoticed{Person: id(12), Date: day(2026, 2, 1), Due: day(2026, 9, 1), Order: 1},
 		population.PregnancyEnded{Person: id(12), Date: day(2026, 5, 1), Outcome: 2, Order: 1},
 		population.ContraceptionStarted{Person: id(12), Date: day(2026, 6, 1), Method: 1, How: 1},
@@ -105,12 +105,12 @@ func TestExtractOmitsOtherAreas(t *testing.T) {
 			t.Errorf("%s is in her book", secret)
 		}
 	}
-	health := book.Live(population.Ref{Type: population.TypeHealth, ID: id(12)})
+	health := book.LiveEntries(population.Ref{Type: population.TypeHealth, ID: id(12)})
 	if len(health) != 3 || health[1].Entry.(population.PregnancyEnded).Outcome != 0 {
 		t.Errorf("of her health there is %v", health)
 	}
 	plain, err := offlinebook.Decode(cut(t, false, commune()...))
-	if err != nil || len(plain.Live(population.Ref{Type: population.TypeHealth, ID: id(12)})) != 0 {
+	if err != nil || len(plain.LiveEntries(population.Ref{Type: population.TypeHealth, ID: id(12)})) != 0 {
 		t.Errorf("who keeps no tables about health has them; %v", err)
 	}
 }
@@ -128,7 +128,7 @@ func TestCheckLeavesBookUnchanged(t *testing.T) {
 			t.Errorf("of a number that is taken is said %+v", fs)
 		}
 	}
-	if len(book.HouseholdsOf(id(1))) != 1 || book.Newest() != 9 {
+	if len(book.HouseholdsOf(id(1))) != 1 || book.NewestSeq() != 9 {
 		t.Error("something was kept")
 	}
 	// A clock that is behind cannot say what is in the future.

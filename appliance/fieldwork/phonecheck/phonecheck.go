@@ -17,8 +17,8 @@ import (
 	"tramxa/appliance/rules"
 )
 
-// Phone validates slips against one offline book. It is not safe for concurrent use.
-type Phone struct {
+// Validator validates slips against one offline book. It is not safe for concurrent use.
+type Validator struct {
 	book   *offlinebook.Book
 	says   map[string]string
 	found  slipentry.FindingCache // cached findings of the last validated slip
@@ -29,7 +29,7 @@ type Phone struct {
 
 // Open returns a Validator for an offline book encoded by offlinebook.Extract. formsFile is the phone
 // app's forms.json, which holds the message texts.
-func Open(entries, formsFile []byte) (*Phone, error) {
+func Open(entries, formsFile []byte) (*Validator, error) {
 	var f struct {
 		Says map[string]string `json:"says"`
 	}
@@ -40,7 +40,7 @@ func Open(entries, formsFile []byte) (*Phone, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Phone{book: book, says: f.Says}, nil
+	return &Validator{book: book, says: f.Says}, nil
 }
 
 // request is a slip as the app sends it.
@@ -59,7 +59,7 @@ type requestRow struct {
 	Values map[string][]string `json:"values"`
 }
 
-func (p *Phone) read(in []byte) (a request, now slip.Slip, b slipentry.Book, err error) {
+func (p *Validator) read(in []byte) (a request, now slip.Slip, b slipentry.Book, err error) {
 	if err = json.Unmarshal(in, &a); err != nil {
 		return a, now, b, err
 	}
@@ -68,8 +68,8 @@ func (p *Phone) read(in []byte) (a request, now slip.Slip, b slipentry.Book, err
 		now.Taken[ref] = true
 	}
 	b = slipentry.Book{V: p.book, Today: a.Today}
-	if b.Today.Before(p.book.Made()) == population.Yes {
-		b.Today = p.book.Made()
+	if b.Today.Before(p.book.ExtractedOn()) == population.Yes {
+		b.Today = p.book.ExtractedOn()
 	}
 	for i, r := range a.Rows {
 		if r.N <= 0 {
@@ -96,7 +96,7 @@ type message struct {
 
 // Validate checks a JSON-encoded slip and returns JSON with a list of errors and warnings for each row,
 // keyed by the row's Ref. A valid row has an empty list.
-func (p *Phone) Validate(in []byte) ([]byte, error) {
+func (p *Validator) Validate(in []byte) ([]byte, error) {
 	a, now, b, err := p.read(in)
 	if err != nil {
 		return nil, err
@@ -118,7 +118,7 @@ func (p *Phone) Validate(in []byte) ([]byte, error) {
 	return json.Marshal(map[string]any{"rows": out})
 }
 
-func (p *Phone) messages(j slipentry.CheckedRow) []message {
+func (p *Validator) messages(j slipentry.CheckedRow) []message {
 	list := []message{}
 	for _, f := range j.Faults {
 		text := p.says[f.Key]
@@ -134,7 +134,7 @@ func (p *Phone) messages(j slipentry.CheckedRow) []message {
 		list = append(list, s)
 	}
 	for _, f := range j.Findings {
-		s := message{Column: j.ColumnOf(f.Field), Hard: f.Hard, Text: rules.Text(rules.ViDates(f), "vi")}
+		s := message{Column: j.ColumnOf(f.Field), Hard: f.Hard, Text: rules.FindingText(rules.WithVietnameseDates(f), "vi")}
 		if who := p.book.Person(f.Who); who != nil {
 			s.Text = who.Name + ": " + s.Text
 		}
@@ -157,7 +157,7 @@ func displayName(p *population.Person) string {
 
 // CheckEntry evaluates the rules on the JSON object {today, entry} and returns the findings as JSON.
 // Tests use it to run the table of rule cases on a phone.
-func (p *Phone) Examine(in []byte) ([]byte, error) {
+func (p *Validator) CheckEntry(in []byte) ([]byte, error) {
 	var a struct {
 		Today population.Date `json:"today"`
 		Entry json.RawMessage `json:"entry"`

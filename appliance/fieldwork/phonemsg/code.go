@@ -14,12 +14,12 @@ import (
 
 // A PairingCode is 16 letters and digits that a user types if the phone cannot scan an invitation. The
 // ID, access secret and key of the mailbox that holds the invitation are derived from it.
-type Code struct {
+type PairingCode struct {
 	text string
 
-	Box    BoxID    // the mailbox that holds the invitation
-	Access [32]byte // its access secret
-	key    []byte   // encrypts the invitation
+	Box    MailboxID // the mailbox that holds the invitation
+	Access [32]byte  // its access secret
+	key    []byte    // encrypts the invitation
 }
 
 // crockford is Crockford's base32 encoding, which avoids easily confused characters.
@@ -31,17 +31,17 @@ const (
 )
 
 // NewCode returns a random pairing code.
-func NewCode() (Code, error) {
+func NewCode() (PairingCode, error) {
 	b := make([]byte, codeBytes)
 	if _, err := rand.Read(b); err != nil {
-		return Code{}, err
+		return PairingCode{}, err
 	}
 	return stretch(crockford.EncodeToString(b))
 }
 
 // ParseCode parses a typed pairing code. It ignores case, spaces and hyphens, and accepts O for
 // 0 and I or L for 1.
-func ParseCode(typed string) (Code, error) {
+func ParseCode(typed string) (PairingCode, error) {
 	text := strings.Map(func(r rune) rune {
 		switch r {
 		case ' ', '-', '\u00a0', '\t', '\n', '\r':
@@ -54,12 +54,12 @@ func ParseCode(typed string) (Code, error) {
 		return r
 	}, strings.ToUpper(typed))
 	if b, err := crockford.DecodeString(text); err != nil || len(b) != codeBytes {
-		return Code{}, fmt.Errorf("%w: a pairing code must have 16 letters and digits", ErrFormat)
+		return PairingCode{}, fmt.Errorf("%w: a pairing code must have 16 letters and digits", ErrFormat)
 	}
 	return stretch(text)
 }
 
-func stretch(text string) (c Code, err error) {
+func stretch(text string) (c PairingCode, err error) {
 	long, err := pbkdf2.Key(sha256.New, text, []byte("tramxa code v1"), codeRounds, 32)
 	if err != nil {
 		return c, err
@@ -79,12 +79,12 @@ func stretch(text string) (c Code, err error) {
 }
 
 // String returns the code in groups of four: "7KQ2-M0DX-9PAB-EHT4".
-func (c Code) String() string {
+func (c PairingCode) String() string {
 	return c.text[:4] + "-" + c.text[4:8] + "-" + c.text[8:12] + "-" + c.text[12:]
 }
 
 // Seal encrypts an invitation with the key derived from the pairing code.
-func (c Code) Seal(i Invitation) ([]byte, error) {
+func (c PairingCode) Seal(i Invitation) ([]byte, error) {
 	a, err := aesgcm.New(c.key)
 	if err != nil {
 		return nil, err
@@ -97,7 +97,7 @@ func (c Code) Seal(i Invitation) ([]byte, error) {
 }
 
 // Open decrypts an invitation encrypted by Seal.
-func (c Code) Open(sealed []byte) (Invitation, error) {
+func (c PairingCode) Open(sealed []byte) (Invitation, error) {
 	a, err := aesgcm.New(c.key)
 	if err != nil {
 		return Invitation{}, err

@@ -12,8 +12,8 @@ const (
 	KindSlips Kind = "slips" // the status of submitted slips
 )
 
-// Down is the payload of a message from a station to a phone. The phone ignores unknown fields.
-type Down struct {
+// ToPhone is the payload of a message from a station to a phone. The phone ignores unknown fields.
+type ToPhone struct {
 	V     int          `json:"v"`
 	Kind  Kind         `json:"kind"`
 	Key   Bytes        `json:"key,omitempty"`   // the station's public signing key
@@ -123,9 +123,9 @@ type RowStatus struct {
 // Seal encodes, signs and encrypts a message to a phone. Set introduce to include the station's
 // signing key for a phone that has not received a message yet. Seal returns ErrTooLarge if d
 // does not fit.
-func (s *Station) Seal(to Phone, number uint64, d Down, introduce bool) ([]byte, error) {
+func (s *Station) Seal(to Phone, number uint64, d ToPhone, introduce bool) ([]byte, error) {
 	if d.V = version; introduce {
-		d.Key, d.Proof = s.signed[:], Proof(s.Secret(to.Box), s.signed[:])
+		d.Key, d.Proof = s.signed[:], KeyProof(s.Secret(to.Box), s.signed[:])
 	}
 	if d.Slips == nil {
 		d.Slips = []SlipStatus{}

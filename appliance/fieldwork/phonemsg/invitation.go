@@ -39,7 +39,7 @@ func (s *Station) Invite(t Token, health bool, areas []uint16, commune string) (
 		_, n := utf8.DecodeLastRuneInString(commune)
 		commune = commune[:len(commune)-n]
 	}
-	return Invitation{Token: s.Sign(t), Secret: s.Secret(t.Box), Station: s.sealed, Health: health, Areas: areas, Commune: commune}, nil
+	return Invitation{Token: s.SignToken(t), Secret: s.Secret(t.Box), Station: s.sealed, Health: health, Areas: areas, Commune: commune}, nil
 }
 
 // Marshal encodes the invitation.

@@ -13,8 +13,8 @@ import (
 	"fmt"
 )
 
-// BoxID identifies a mailbox at the province.
-type BoxID [16]byte
+// MailboxID identifies a mailbox at the province.
+type MailboxID [16]byte
 
 // Secret is the secret shared by a station and an invited phone.
 type Secret [16]byte
@@ -64,12 +64,12 @@ func (s *Station) derive(purpose string) (hpke.PrivateKey, error) {
 	return hpke.DHKEM(ecdh.P256()).DeriveKeyPair(ikm)
 }
 
-// Public returns the station's public encryption key.
-func (s *Station) Public() [PublicSize]byte { return s.sealed }
+// PublicKey returns the station's public encryption key.
+func (s *Station) PublicKey() [PublicSize]byte { return s.sealed }
 
 // Secret returns the invitation secret for a mailbox. It is derived from the station's key, so
 // a restored station still recognizes the phones that it invited.
-func (s *Station) Secret(of BoxID) (out Secret) {
+func (s *Station) Secret(of MailboxID) (out Secret) {
 	b, err := hkdf.Key(sha256.New, s.seed, of[:], "tramxa invitation secret v1", len(out))
 	if err != nil {
 		panic(err) // only for invalid lengths
@@ -78,8 +78,8 @@ func (s *Station) Secret(of BoxID) (out Secret) {
 	return out
 }
 
-// Proof returns an HMAC of the station's public signing key, with which a phone authenticates that key.
-func Proof(secret Secret, key []byte) []byte {
+// KeyProof returns an HMAC of the station's public signing key, with which a phone authenticates that key.
+func KeyProof(secret Secret, key []byte) []byte {
 	m := hmac.New(sha256.New, secret[:])
 	m.Write(key)
 	return m.Sum(nil)
@@ -87,7 +87,7 @@ func Proof(secret Secret, key []byte) []byte {
 
 // Phone holds a phone's mailbox ID and its public encryption and signing keys.
 type Phone struct {
-	Box  BoxID
+	Box  MailboxID
 	Seal [PublicSize]byte
 	Sign [PublicSize]byte
 }

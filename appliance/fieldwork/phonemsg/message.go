@@ -55,9 +55,9 @@ var (
 
 // Header is the unencrypted start of a message.
 type Header struct {
-	Box    BoxID  // of the phone
-	Down   bool   // to the phone
-	Number uint64 // the sender's increasing message number
+	Box    MailboxID // of the phone
+	Down   bool      // to the phone
+	Number uint64    // the sender's increasing message number
 }
 
 // ParseHeader parses the header of a message and checks the message's size.
@@ -137,8 +137,8 @@ func signedText(h Header, packing byte, packed []byte) []byte {
 	return append(append(h.info(), packing), packed...)
 }
 
-// Opened is a decrypted message whose sender is not yet authenticated. Call Verify before trusting it.
-type Opened struct {
+// Unverified is a decrypted message whose sender is not yet authenticated. Call Verify before trusting it.
+type Unverified struct {
 	Header  Header
 	Payload []byte // uncompressed
 
@@ -147,7 +147,7 @@ type Opened struct {
 }
 
 // Unseal decrypts a message without verifying its signature. Errors wrap ErrDecrypt or ErrFormat.
-func Unseal(msg []byte, key hpke.PrivateKey) (o Opened, err error) {
+func Unseal(msg []byte, key hpke.PrivateKey) (o Unverified, err error) {
 	if o.Header, err = ParseHeader(msg); err != nil {
 		return o, err
 	}
@@ -170,7 +170,7 @@ func Unseal(msg []byte, key hpke.PrivateKey) (o Opened, err error) {
 
 // Verify checks the message's signature against the sender's public key. It returns
 // ErrSignature if they do not match.
-func (o Opened) Verify(key []byte) error {
+func (o Unverified) Verify(key []byte) error {
 	pub, err := ecdsa.ParseUncompressedPublicKey(elliptic.P256(), key)
 	if err != nil {
 		return fmt.Errorf("%w: key: %w", ErrFormat, err)

@@ -37,7 +37,7 @@ func station(t testing.TB, seed byte) *phonemsg.Station {
 
 func invite(t testing.TB, s *phonemsg.Station, box byte) phonemsg.Invitation {
 	t.Helper()
-	i, err := s.Invite(phonemsg.Token{Station: 7, Epoch: 1, Box: phonemsg.BoxID{box, 15: 1}, Until: phonemsg.Day(time.Date(2026, 12, 30, 0, 0, 0, 0, time.UTC))},
+	i, err := s.Invite(phonemsg.Token{Station: 7, Epoch: 1, Box: phonemsg.MailboxID{box, 15: 1}, Until: phonemsg.UnixDay(time.Date(2026, 12, 30, 0, 0, 0, 0, time.UTC))},
 		true, []uint16{3, 4}, "Xã Ia Grai, tỉnh Gia Lai, nơi có một cái tên dài hơn chỗ trống")
 	if err != nil {
 		t.Fatal(err)
@@ -74,11 +74,11 @@ func TestRoundTrip(t *testing.T) {
 	p.Put(slip, "a1", 1, birth("Siu H'Mơ"))
 	p.Put(slip, "a2", 1, birth("Rơ Châm Bin"))
 	p.Remove(slip, "a2")
-	u = must[phonemsg.Up](t)(s.Open(raw(p.Send(slip)), keys))
+	u = must[phonemsg.FromPhone](t)(s.Open(raw(p.Send(slip)), keys))
 	if len(u.Rows) != 1 || u.Rows[0].Values["child.name"][0] != "Siu H'Mơ" || u.Gone[0] != (phonemsg.DeletedRow{Ref: "a2", N: 3}) || u.Last != 3 {
 		t.Errorf("%+v", u.Slip)
 	}
-	d := phonemsg.Down{Kind: phonemsg.KindSlips, Slips: []phonemsg.SlipStatus{{Area: area, Month: month, State: phonemsg.Returned, Note: "thiếu ngày"}}}
+	d := phonemsg.ToPhone{Kind: phonemsg.KindSlips, Slips: []phonemsg.SlipStatus{{Area: area, Month: month, State: phonemsg.Returned, Note: "thiếu ngày"}}}
 	first := raw(s.Seal(keys, 100, d, true))
 	if err := p.Read(first); err != nil || p.Status(area, month).Note != "thiếu ngày" || p.Got != 100 {
 		t.Fatalf("%+v, %v", p.Statuses, err)
@@ -125,11 +125,11 @@ func TestOpenRejectsForgedMessages(t *testing.T) {
 	if _, _, err := s.OpenHello(raw(must[*phonetest.Phone](t)(phonetest.New(guess)).Hello("B"))); !errors.Is(err, phonemsg.ErrSignature) {
 		t.Errorf("a phone without the secret is met: %v", err)
 	}
-	down := raw(s.Seal(keys, 5, phonemsg.Down{Kind: phonemsg.KindSlips}, true))
+	down := raw(s.Seal(keys, 5, phonemsg.ToPhone{Kind: phonemsg.KindSlips}, true))
 	if other.Read(down) == nil {
 		t.Error("another phone reads it")
 	}
-	liar := must[[]byte](t)(station(t, 9).Seal(keys, 6, phonemsg.Down{Kind: phonemsg.KindSlips}, true))
+	liar := must[[]byte](t)(station(t, 9).Seal(keys, 6, phonemsg.ToPhone{Kind: phonemsg.KindSlips}, true))
 	if p.Read(liar) == nil {
 		t.Error("a letter of another station is believed")
 	}
@@ -139,7 +139,7 @@ func TestLimits(t *testing.T) {
 	s := station(t, 1)
 	p := must[*phonetest.Phone](t)(phonetest.New(invite(t, s, 1)))
 	keys := must[phonemsg.Phone](t)(p.Public())
-	if _, err := s.Seal(keys, 1, phonemsg.Down{Kind: phonemsg.KindBook, Book: &phonemsg.Book{Commune: strings.Repeat("x", 2<<20)}}, false); !errors.Is(err, phonemsg.ErrTooLarge) {
+	if _, err := s.Seal(keys, 1, phonemsg.ToPhone{Kind: phonemsg.KindBook, Book: &phonemsg.Book{Commune: strings.Repeat("x", 2<<20)}}, false); !errors.Is(err, phonemsg.ErrTooLarge) {
 		t.Errorf("2 MiB: %v", err)
 	}
 	slip := p.Slip(area, month)
@@ -160,9 +160,9 @@ func TestLimits(t *testing.T) {
 func TestPairingCode(t *testing.T) {
 	s := station(t, 1)
 	i := invite(t, s, 1)
-	c := must[phonemsg.Code](t)(phonemsg.NewCode())
+	c := must[phonemsg.PairingCode](t)(phonemsg.NewCode())
 	typed := strings.ToLower(strings.ReplaceAll(strings.ReplaceAll(c.String(), "0", "o"), "1", "l"))
-	again := must[phonemsg.Code](t)(phonemsg.ParseCode(strings.ReplaceAll(typed, "-", " ")))
+	again := must[phonemsg.PairingCode](t)(phonemsg.ParseCode(strings.ReplaceAll(typed, "-", " ")))
 	if again.Box != c.Box || again.Access != c.Access {
 		t.Fatalf("%s typed as %s is another code", c, typed)
 	}
@@ -260,13 +260,13 @@ func TestGolden(t *testing.T) {
 	}
 	s := must[*phonemsg.Station](t)(phonemsg.NewStation(ed25519.NewKeyFromSeed(v.StationSeed)))
 	i := must[phonemsg.Invitation](t)(phonemsg.ParseLink(v.Link))
-	if i.Commune != v.Invitation.Commune || !slices.Equal(i.Areas, v.Invitation.Areas) || i.Station != s.Public() || i.Secret != s.Secret(i.Token.Box) {
+	if i.Commune != v.Invitation.Commune || !slices.Equal(i.Areas, v.Invitation.Areas) || i.Station != s.PublicKey() || i.Secret != s.Secret(i.Token.Box) {
 		t.Errorf("%+v", i)
 	}
 	if !i.Token.SignedBy(ed25519.NewKeyFromSeed(v.StationSeed).Public().(ed25519.PublicKey)) {
 		t.Error("the token is not signed")
 	}
-	c := must[phonemsg.Code](t)(phonemsg.ParseCode(v.Code.Typed))
+	c := must[phonemsg.PairingCode](t)(phonemsg.ParseCode(v.Code.Typed))
 	if got := must[phonemsg.Invitation](t)(c.Open(v.Code.Sealed)); !reflect.DeepEqual(got, i) || !bytes.Equal(c.Access[:], v.Code.Access) {
 		t.Errorf("%+v", got)
 	}
@@ -276,7 +276,7 @@ func TestGolden(t *testing.T) {
 	}
 	p := must[*phonetest.Phone](t)(phonetest.NewWithKeys(i, v.Phone.Seal, v.Phone.Sign))
 	for n, b := range v.Up {
-		var want phonemsg.Up
+		var want phonemsg.FromPhone
 		if err := json.Unmarshal(v.Says[n], &want); err != nil {
 			t.Fatal(err)
 		}
@@ -309,7 +309,7 @@ func makeVectors(t *testing.T) (v vectors) {
 	in := &v.Invitation
 	in.Station, in.Epoch, in.Box, in.Until = i.Token.Station, i.Token.Epoch, i.Token.Box[:], i.Token.Until
 	in.Secret, in.Key, in.Health, in.Areas, in.Commune = i.Secret[:], i.Station[:], i.Health, i.Areas, i.Commune
-	c := must[phonemsg.Code](t)(phonemsg.ParseCode("7KQ2-M0DX-9PAB-EHT4"))
+	c := must[phonemsg.PairingCode](t)(phonemsg.ParseCode("7KQ2-M0DX-9PAB-EHT4"))
 	v.Code.Typed, v.Code.Box, v.Code.Access, v.Code.Sealed = c.String(), c.Box[:], c.Access[:], raw(c.Seal(i))
 	v.Phone.Seal, v.Phone.Sign = bytes.Repeat([]byte{2}, 32), bytes.Repeat([]byte{3}, 32)
 	p := must[*phonetest.Phone](t)(phonetest.NewWithKeys(i, v.Phone.Seal, v.Phone.Sign))
@@ -318,7 +318,7 @@ func makeVectors(t *testing.T) (v vectors) {
 	up := func(b []byte, err error) {
 		b = raw(b, err)
 		v.Up = append(v.Up, b)
-		says := must[phonemsg.Up](t)(s.Open(b, keys))
+		says := must[phonemsg.FromPhone](t)(s.Open(b, keys))
 		v.Says = append(v.Says, raw(json.Marshal(says)))
 	}
 	up(p.Hello("Điện thoại thử"))
@@ -334,7 +334,7 @@ func makeVectors(t *testing.T) (v vectors) {
 	book := &phonemsg.Book{Made: "2026-12-20", Month: month, Commune: "Xã Ia Grai", Who: "Siu H'Blin", Health: true, Areas: []phonemsg.Area{{ID: area, Number: 3, Name: "Địa bàn 3", Households: []phonemsg.Household{
 		{ID: home, No: "12", Address: "Làng Ốp", Head: who, Members: []phonemsg.Member{{ID: who, Order: 1, Name: "Rơ Châm H'Bia", Sex: population.Female, Born: "05/02/1990", Relation: 1, Number: "•••456", Method: 3}}}}}},
 		Entries: []byte{1, 2, 3}, Visits: []phonemsg.Visit{{Household: home, Person: who, Why: "Sắp đến ngày đổi biện pháp", Due: "2026-12"}}}
-	for n, d := range []phonemsg.Down{{Kind: phonemsg.KindBook, Book: book}, {Kind: phonemsg.KindSlips, Slips: []phonemsg.SlipStatus{{Area: area, Month: month, State: phonemsg.Returned, Note: "Bổ sung ngày",
+	for n, d := range []phonemsg.ToPhone{{Kind: phonemsg.KindBook, Book: book}, {Kind: phonemsg.KindSlips, Slips: []phonemsg.SlipStatus{{Area: area, Month: month, State: phonemsg.Returned, Note: "Bổ sung ngày",
 		Rows: []phonemsg.RowStatus{{Ref: "k3-1", State: phonemsg.InBook}, {Ref: "k3-2", State: phonemsg.Returned, Note: "Ngày chết?"}}}}}} {
 		b := raw(s.Seal(keys, uint64(1766200000+n), d, n == 0))
 		v.Down = append(v.Down, b)

@@ -20,8 +20,8 @@ const (
 	markSize   = 3 + 8 // prefix, part number, part count and six checksum digits
 )
 
-// Bundle concatenates messages, each prefixed with its length.
-func Bundle(msgs ...[]byte) []byte {
+// JoinMessages concatenates messages, each prefixed with its length.
+func JoinMessages(msgs ...[]byte) []byte {
 	var b []byte
 	for _, l := range msgs {
 		b = append(binary.BigEndian.AppendUint32(b, uint32(len(l))), l...)
@@ -31,7 +31,7 @@ func Bundle(msgs ...[]byte) []byte {
 
 // SplitMessages is the inverse of JoinMessages. A damaged message is returned like the others, so that
 // it does not block them. It is an error if no message has a valid header.
-func Unbundle(b []byte) (msgs [][]byte, err error) {
+func SplitMessages(b []byte) (msgs [][]byte, err error) {
 	valid := false
 	for len(b) > 0 {
 		if len(b) < 4 || uint64(binary.BigEndian.Uint32(b)) > uint64(len(b)-4) || len(msgs) == maxCarried {
@@ -54,7 +54,7 @@ func Unbundle(b []byte) (msgs [][]byte, err error) {
 // EncodeText encodes messages as a text file that users can send to each other. The file starts
 // with say, an explanation for the recipient.
 func EncodeText(say string, msgs ...[]byte) string {
-	return say + "\r\n\r\n" + textMark + b64.EncodeToString(Bundle(msgs...)) + "\r\n"
+	return say + "\r\n\r\n" + textMark + b64.EncodeToString(JoinMessages(msgs...)) + "\r\n"
 }
 
 // ParseText extracts the messages from a file written by EncodeText. It ignores surrounding
@@ -74,13 +74,13 @@ func ParseText(text []byte) ([][]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: cannot decode the message text; the file may be incomplete", ErrFormat)
 	}
-	return Unbundle(b)
+	return SplitMessages(b)
 }
 
 // EncodeQR encodes messages as the texts of QR codes of about equal size. It returns
 // ErrTooLarge if they must be sent as a file.
 func EncodeQR(msgs ...[]byte) ([]string, error) {
-	b := Bundle(msgs...)
+	b := JoinMessages(msgs...)
 	n := (len(b) + maxPart - 1) / maxPart
 	if n > maxParts {
 		return nil, ErrTooLarge
@@ -136,7 +136,7 @@ func ParseQR(texts ...string) (msgs [][]byte, missing []int, err error) {
 	if sumOf(all) != newest[1:] {
 		return nil, nil, fmt.Errorf("%w: the QR codes do not match their checksum; scan them again", ErrFormat)
 	}
-	msgs, err = Unbundle(all)
+	msgs, err = SplitMessages(all)
 	return msgs, nil, err
 }
 

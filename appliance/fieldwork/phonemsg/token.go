@@ -17,7 +17,7 @@ var ErrFormat = errors.New("invalid format")
 type Token struct {
 	Station uint32
 	Epoch   uint32 // of the station whose key signed it
-	Box     BoxID
+	Box     MailboxID
 	Until   uint32 // last valid day, in days since 1970
 
 	signature [ed25519.SignatureSize]byte
@@ -28,8 +28,8 @@ const TokenSize = 1 + 4 + 4 + 16 + 4 + ed25519.SignatureSize
 
 const tokenPurpose = "tramxa invitation v1\x00"
 
-// Day converts t to days since 1970, the unit of Token.Until.
-func Day(t time.Time) uint32 { return uint32(max(t.Unix(), 0) / 86400) }
+// UnixDay converts t to days since 1970, the unit of Token.Until.
+func UnixDay(t time.Time) uint32 { return uint32(max(t.Unix(), 0) / 86400) }
 
 func (t Token) text() []byte {
 	b := binary.BigEndian.AppendUint32([]byte{1}, t.Station)
@@ -40,8 +40,8 @@ func (t Token) text() []byte {
 // Marshal encodes the token with its signature.
 func (t Token) Marshal() []byte { return append(t.text(), t.signature[:]...) }
 
-// Sign returns t signed with the station's key.
-func (s *Station) Sign(t Token) Token {
+// SignToken returns t signed with the station's key.
+func (s *Station) SignToken(t Token) Token {
 	copy(t.signature[:], ed25519.Sign(s.signer, append([]byte(tokenPurpose), t.text()...)))
 	return t
 }

@@ -29,9 +29,9 @@ func (b *Bytes) UnmarshalText(text []byte) (err error) {
 	return err
 }
 
-// Up is the payload of a message from a phone to its station. Only the embedded struct for its
+// FromPhone is the payload of a message from a phone to its station. Only the embedded struct for its
 // Kind is set. Unknown fields are ignored.
-type Up struct {
+type FromPhone struct {
 	V     int    `json:"v"`
 	Kind  Kind   `json:"kind"`
 	App   string `json:"app,omitempty"`   // the app's version
@@ -102,7 +102,7 @@ const (
 
 var refs = regexp.MustCompile(`^[0-9A-Za-z-]{1,24}$`)
 
-func parseUp(b []byte) (u Up, err error) {
+func parseUp(b []byte) (u FromPhone, err error) {
 	if err := json.Unmarshal(b, &u); err != nil {
 		return u, fmt.Errorf("%w: cannot parse the message payload: %w", ErrFormat, err)
 	}
@@ -112,7 +112,7 @@ func parseUp(b []byte) (u Up, err error) {
 	return u, nil
 }
 
-func (u Up) valid() bool {
+func (u FromPhone) valid() bool {
 	if u.V < 1 || len(u.App) > maxWord || len(u.Clock) > maxWord {
 		return false
 	}
@@ -153,26 +153,26 @@ func (s Slip) valid() bool {
 }
 
 // Open decrypts, verifies and parses a message from a paired phone.
-func (s *Station) Open(msg []byte, from Phone) (Up, error) {
+func (s *Station) Open(msg []byte, from Phone) (FromPhone, error) {
 	o, err := Unseal(msg, s.open)
 	if err != nil {
-		return Up{}, err
+		return FromPhone{}, err
 	}
 	if o.Header.Down || o.Header.Box != from.Box {
-		return Up{}, ErrSignature
+		return FromPhone{}, ErrSignature
 	}
 	if err := o.Verify(from.Sign[:]); err != nil {
-		return Up{}, err
+		return FromPhone{}, err
 	}
 	return parseUp(o.Payload)
 }
 
 // OpenHello decrypts and verifies the first message of an invited phone. It checks the
 // invitation secret and returns the phone's keys.
-func (s *Station) OpenHello(msg []byte) (Up, Phone, error) {
+func (s *Station) OpenHello(msg []byte) (FromPhone, Phone, error) {
 	o, err := Unseal(msg, s.open)
 	if err != nil {
-		return Up{}, Phone{}, err
+		return FromPhone{}, Phone{}, err
 	}
 	u, err := parseUp(o.Payload)
 	if err != nil {

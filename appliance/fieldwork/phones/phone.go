@@ -122,7 +122,7 @@ type PendingRow struct {
 }
 
 // ID returns the ID of the phone's mailbox.
-func (p Phone) ID() (id phonemsg.BoxID) {
+func (p Phone) ID() (id phonemsg.MailboxID) {
 	copy(id[:], p.Box)
 	return id
 }
@@ -172,7 +172,7 @@ func (p *Phone) without(ref string) []PendingRow {
 	return slices.DeleteFunc(slices.Clone(p.Late), func(l PendingRow) bool { return l.Row.Ref == ref })
 }
 
-// InvitedAfter reports whether the invitation is dated more than a day after now. Such an
+// InvitedInFuture reports whether the invitation is dated more than a day after now. Such an
 // invitation was created while the clock was ahead, so its expiry date is meaningless and it
 // counts as expired.
-func (p Phone) InvitedAfter(now time.Time) bool { return p.Invited.Sub(now) > 24*time.Hour }
+func (p Phone) InvitedInFuture(now time.Time) bool { return p.Invited.Sub(now) > 24*time.Hour }

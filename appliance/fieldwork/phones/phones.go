@@ -38,14 +38,14 @@ var (
 
 // Mailbox records how far the station has processed its mailbox at the province.
 type Mailbox struct {
-	Version int        `json:"version"`
-	After   uint64     `json:"after,omitempty"` // number of the latest processed message
-	Odd     []Rejected `json:"odd,omitempty"`   // newest last
-	Site    string     `json:"site,omitempty"`  // URL of the phone site, as last reported by the province
+	Version int               `json:"version"`
+	After   uint64            `json:"after,omitempty"` // number of the latest processed message
+	Odd     []RejectedMessage `json:"odd,omitempty"`   // newest last
+	Site    string            `json:"site,omitempty"`  // URL of the phone site, as last reported by the province
 }
 
-// Rejected records a message that the station could not process.
-type Rejected struct {
+// RejectedMessage records a message that the station could not process.
+type RejectedMessage struct {
 	At   time.Time `json:"at"`
 	Why  string    `json:"why"`
 	From string    `json:"from,omitempty"` // the claimed sender
@@ -59,7 +59,7 @@ type Store struct {
 	drawer *cryptfile.Dir
 
 	mu   sync.Mutex
-	all  map[phonemsg.BoxID]Phone
+	all  map[phonemsg.MailboxID]Phone
 	post Mailbox
 }
 
@@ -74,7 +74,7 @@ func Open(dir string, key []byte) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Store{drawer: d, all: make(map[phonemsg.BoxID]Phone)}
+	p := &Store{drawer: d, all: make(map[phonemsg.MailboxID]Phone)}
 	var damaged []error
 	for _, name := range names {
 		if err := p.read(name); errors.Is(err, journal.ErrNewer) {
@@ -87,7 +87,7 @@ func Open(dir string, key []byte) (*Store, error) {
 }
 
 // SetLedger makes p record in l every file that it saves or removes. Call it before using p.
-func (p *Store) Track(l cryptfile.Ledger) { p.drawer.Track(l) }
+func (p *Store) SetLedger(l cryptfile.Ledger) { p.drawer.SetLedger(l) }
 
 // Reload reads a file again after it was restored. name is relative to the station's
 // directory; files of other folders are ignored.
@@ -106,7 +106,7 @@ func (p *Store) read(name string) error {
 		return p.load(name, &p.post, func() int { return p.post.Version })
 	}
 	id, err := hex.DecodeString(strings.TrimSuffix(name, ext))
-	if err != nil || len(id) != len(phonemsg.BoxID{}) || filepath.Ext(name) != ext {
+	if err != nil || len(id) != len(phonemsg.MailboxID{}) || filepath.Ext(name) != ext {
 		return nil // not a phone file
 	}
 	var one Phone
@@ -162,7 +162,7 @@ func (p *Store) List() []Phone {
 }
 
 // Get returns the phone with the given mailbox ID and reports whether it exists.
-func (p *Store) Get(id phonemsg.BoxID) (Phone, bool) {
+func (p *Store) Get(id phonemsg.MailboxID) (Phone, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	one, ok := p.all[id]
@@ -181,7 +181,7 @@ func (p *Store) Add(one Phone) error {
 
 // Update calls fn with the phone, under a lock, and saves the result. If fn returns an error,
 // nothing is saved.
-func (p *Store) Update(id phonemsg.BoxID, fn func(*Phone) error) (Phone, error) {
+func (p *Store) Update(id phonemsg.MailboxID, fn func(*Phone) error) (Phone, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	one, ok := p.all[id]
@@ -208,7 +208,7 @@ func (p *Store) put(one Phone) error {
 }
 
 // Remove deletes a phone's file. It is meant for unused invitations.
-func (p *Store) Remove(id phonemsg.BoxID) error {
+func (p *Store) Remove(id phonemsg.MailboxID) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.all, id)
@@ -228,7 +228,7 @@ func (p *Store) MarkProcessed(after uint64) error {
 }
 
 // AddRejected records a message that could not be processed. Only the latest 20 are retained.
-func (p *Store) AddRejected(o Rejected) error {
+func (p *Store) AddRejected(o RejectedMessage) error {
 	return p.updateMailbox(func(now *Mailbox) {
 		now.Odd = append(slices.Clone(now.Odd), o)
 		now.Odd = now.Odd[max(0, len(now.Odd)-maxRejected):]

@@ -69,7 +69,7 @@ func TestChangesPersist(t *testing.T) {
 	if err != nil || len(changed.Slips) != 1 || changed.Slips[0].Last != 12 || len(changed.Late) != 0 || changed.User != 3 {
 		t.Fatalf("%+v, %v", changed, err)
 	}
-	if err := errors.Join(p.MarkProcessed(5), p.MarkProcessed(4), p.AddRejected(phones.Rejected{At: when, Why: "strange"})); err != nil {
+	if err := errors.Join(p.MarkProcessed(5), p.MarkProcessed(4), p.AddRejected(phones.RejectedMessage{At: when, Why: "strange"})); err != nil {
 		t.Fatal(err)
 	}
 	again := open(t, dir)

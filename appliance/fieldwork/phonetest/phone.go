@@ -79,7 +79,7 @@ func (p *Phone) Public() (phonemsg.Phone, error) {
 }
 
 // Write encodes u as the phone's next message.
-func (p *Phone) Write(u phonemsg.Up) ([]byte, error) {
+func (p *Phone) Write(u phonemsg.FromPhone) ([]byte, error) {
 	u.V, u.App, u.Clock, u.Got = 1, "lettertest", p.Clock, p.Got
 	b, err := json.Marshal(u)
 	if err != nil {
@@ -100,12 +100,12 @@ func (p *Phone) Hello(device string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return p.Write(phonemsg.Up{Kind: phonemsg.KindHello, Hello: &phonemsg.Hello{Secret: p.Invitation.Secret[:], Sign: k.Sign[:], Seal: k.Seal[:], Device: device}})
+	return p.Write(phonemsg.FromPhone{Kind: phonemsg.KindHello, Hello: &phonemsg.Hello{Secret: p.Invitation.Secret[:], Sign: k.Sign[:], Seal: k.Seal[:], Device: device}})
 }
 
 // RequestBook returns a message that asks the station for a fresh extract of the register.
 func (p *Phone) RequestBook() ([]byte, error) {
-	return p.Write(phonemsg.Up{Kind: phonemsg.KindRequest, Asks: &phonemsg.Asks{Want: phonemsg.WantBook}})
+	return p.Write(phonemsg.FromPhone{Kind: phonemsg.KindRequest, Asks: &phonemsg.Asks{Want: phonemsg.WantBook}})
 }
 
 // Slip returns the slip for an area and month, creating an empty one if needed.
@@ -141,13 +141,13 @@ func (p *Phone) Remove(s *Slip, ref string) {
 // Send returns a message with the current state of s.
 func (p *Phone) Send(s *Slip) ([]byte, error) {
 	s.Last = p.Count
-	return p.Write(phonemsg.Up{Kind: phonemsg.KindSlip, Slip: &s.Slip})
+	return p.Write(phonemsg.FromPhone{Kind: phonemsg.KindSlip, Slip: &s.Slip})
 }
 
-func (p *Phone) unseal(b []byte) (phonemsg.Opened, error) {
+func (p *Phone) unseal(b []byte) (phonemsg.Unverified, error) {
 	key, err := hpke.NewDHKEMPrivateKey(p.open)
 	if err != nil {
-		return phonemsg.Opened{}, err
+		return phonemsg.Unverified{}, err
 	}
 	return phonemsg.Unseal(b, key)
 }
@@ -170,13 +170,13 @@ func (p *Phone) Read(b []byte) error {
 	if o.Header.Number <= p.Got {
 		return nil
 	}
-	var d phonemsg.Down
+	var d phonemsg.ToPhone
 	if err := json.Unmarshal(o.Payload, &d); err != nil {
 		return err
 	}
 	station := p.station
 	if station == nil {
-		if !hmac.Equal(d.Proof, phonemsg.Proof(p.Invitation.Secret, d.Key)) {
+		if !hmac.Equal(d.Proof, phonemsg.KeyProof(p.Invitation.Secret, d.Key)) {
 			return fmt.Errorf("%w: invalid proof of the station's key", phonemsg.ErrSignature)
 		}
 		station = d.Key

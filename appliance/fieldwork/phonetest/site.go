@@ -67,11 +67,11 @@ func (s Site) FetchInvitation(ctx context.Context, code string) (phonemsg.Invita
 	return c.Open(list[0])
 }
 
-func bearer(box phonemsg.BoxID, secret [32]byte) string {
+func bearer(box phonemsg.MailboxID, secret [32]byte) string {
 	return "Bearer " + b64.EncodeToString(box[:]) + "." + b64.EncodeToString(secret[:])
 }
 
-func (s Site) messages(ctx context.Context, box phonemsg.BoxID, secret [32]byte, after uint64) (list [][]byte, err error) {
+func (s Site) messages(ctx context.Context, box phonemsg.MailboxID, secret [32]byte, after uint64) (list [][]byte, err error) {
 	b, err := s.do(ctx, http.MethodGet, "/hop/letters?after="+strconv.FormatUint(after, 10), nil, map[string]string{"Authorization": bearer(box, secret)})
 	for len(b) >= 12 {
 		size := binary.BigEndian.Uint32(b[8:])

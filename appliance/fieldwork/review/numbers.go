@@ -22,7 +22,7 @@ type Assignment struct {
 // ProposeNumbers numbers the households sequentially from 1, in the given order. Those in fixed get the
 // numbers given there, which the others skip. Households that share a number stay together: 100 and
 // 100.1 become 97 and 97.1.
-func Propose(homes []*population.Household, fixed map[population.ID]population.HouseholdNumber) []Assignment {
+func ProposeNumbers(homes []*population.Household, fixed map[population.ID]population.HouseholdNumber) []Assignment {
 	taken := make(map[population.HouseholdNumber]bool)
 	for _, n := range fixed {
 		taken[n] = true

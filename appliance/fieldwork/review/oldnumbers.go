@@ -13,7 +13,7 @@ import (
 func OldNumber(v *register.View, household population.ID) population.HouseholdNumber {
 	var now, old population.HouseholdNumber
 	var last uint64 // operation of the last renewal
-	for _, l := range v.Live(population.Ref{Type: population.TypeHousehold, ID: household}) {
+	for _, l := range v.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: household}) {
 		switch e := l.Entry.(type) {
 		case population.HouseholdOpened:
 			now = e.Number
@@ -80,7 +80,7 @@ func (o *OldNumbers) update(v *register.View) error {
 			if seq <= o.read {
 				return true
 			}
-			if e, ok := v.Written(seq).(population.HouseholdChanged); ok && !e.Number.IsZero() {
+			if e, ok := v.OriginalEntry(seq).(population.HouseholdChanged); ok && !e.Number.IsZero() {
 				if old := OldNumber(v, e.Household); !old.IsZero() {
 					o.homes[old] = append(o.homes[old], e.Household)
 				}

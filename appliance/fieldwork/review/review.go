@@ -26,7 +26,7 @@ type Review struct {
 // Current returns the most recent review that is still in progress, or nil.
 func Current(v *register.View) *Review {
 	for _, o := range slices.Backward(v.Operations()) {
-		if r := of(o); r != nil && !o.Ended && !v.Undone(o.ID) {
+		if r := of(o); r != nil && !o.Ended && !v.IsOperationUndone(o.ID) {
 			return r
 		}
 	}
@@ -47,17 +47,17 @@ func Begin(ctx context.Context, r *registrar.Registrar, actor uint32, v Review) 
 	if v.Renews {
 		e.What = renewal
 	}
-	_, err := r.Begin(ctx, actor, e)
+	_, err := r.BeginOperation(ctx, actor, e)
 	return err
 }
 
 // End finishes the review. Its entries remain in effect.
 func (r *Review) End(ctx context.Context, to *registrar.Registrar, actor uint32, households int) error {
-	return to.End(ctx, actor, population.OperationEnded{Operation: r.ID, Taken: uint32(households)})
+	return to.EndOperation(ctx, actor, population.OperationEnded{Operation: r.ID, Taken: uint32(households)})
 }
 
 // Confirm records that a household was checked and is now correct in the register.
-func (r *Review) Confirm(ctx context.Context, to *registrar.Registrar, actor uint32, household population.ID, today population.Date) (registrar.Answer, error) {
+func (r *Review) Confirm(ctx context.Context, to *registrar.Registrar, actor uint32, household population.ID, today population.Date) (registrar.Result, error) {
 	return to.Record(ctx, actor, r.command(population.HouseholdChanged{Household: household, Date: today}))
 }
 
@@ -81,15 +81,15 @@ func IsReviewEntry(v *register.View, l population.LiveEntry) bool {
 	return ok && m.Envelope.Op != 0 && of(v.Operation(uint64(m.Envelope.Op))) != nil
 }
 
-// Seen is the set of households that a review has checked.
-type Seen struct {
+// CheckedSet is the set of households that a review has checked.
+type CheckedSet struct {
 	review *Review
 	homes  map[population.ID]bool
 }
 
-// Seen returns the households that r has checked so far.
-func (r *Review) Seen(v *register.View) (Seen, error) {
-	s := Seen{r, make(map[population.ID]bool)}
+// CheckedHouseholds returns the households that r has checked so far.
+func (r *Review) CheckedHouseholds(v *register.View) (CheckedSet, error) {
+	s := CheckedSet{r, make(map[population.ID]bool)}
 	err := v.OperationSeqs(r.ID, func(seq uint64) bool {
 		e, live := v.Entry(seq)
 		if !live {
@@ -113,6 +113,6 @@ func (r *Review) Seen(v *register.View) (Seen, error) {
 
 // Has reports whether h has been checked. A household registered after the review began counts
 // as checked.
-func (s Seen) Has(h *population.Household) bool {
+func (s CheckedSet) Has(h *population.Household) bool {
 	return s.homes[h.ID] || len(h.Moves) > 0 && h.Moves[0].FromSeq > s.review.ID
 }

@@ -46,12 +46,12 @@ func (b *book) homes() (list []*population.Household) {
 }
 
 // under returns the current review and the households that it has checked.
-func (b *book) under() (r *review.Review, seen review.Seen) {
+func (b *book) under() (r *review.Review, seen review.CheckedSet) {
 	b.T.Helper()
 	b.View(func(v *register.View) {
 		var err error
 		if r = review.Current(v); r != nil {
-			seen, err = r.Seen(v)
+			seen, err = r.CheckedHouseholds(v)
 		}
 		if err != nil {
 			b.T.Fatal(err)
@@ -148,12 +148,12 @@ func TestNewNumbers(t *testing.T) {
 		old[b.open(n)] = n
 	}
 	r := b.begin(review.Review{Years: "2026–2030", Renews: true})
-	proposed := review.Propose(b.homes(), nil)
+	proposed := review.ProposeNumbers(b.homes(), nil)
 	if p := proposed[2].Number; p != (population.HouseholdNumber{Number: 2, Sheet: 1}) || proposed[18].Number != at(18) {
 		t.Errorf("proposed: %v", proposed)
 	}
 	last := b.homes()[18].ID
-	if p := review.Propose(b.homes(), map[population.ID]population.HouseholdNumber{last: at(2)}); p[18].Number != at(2) || p[0].Number != at(1) || p[1].Number != at(3) || p[17].Number != at(18) {
+	if p := review.ProposeNumbers(b.homes(), map[population.ID]population.HouseholdNumber{last: at(2)}); p[18].Number != at(2) || p[0].Number != at(1) || p[1].Number != at(3) || p[17].Number != at(18) {
 		t.Errorf("proposed around the last: %v", p)
 	}
 	rnd := rand.New(rand.NewPCG(1, 2))

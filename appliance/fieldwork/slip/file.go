@@ -46,7 +46,7 @@ var ErrDamaged = hint.New("the slip's file is damaged", "'tramxa doctor --heal -
 type crypt struct{ aead cipher.AEAD }
 
 func newCrypt(station []byte, name string, salt []byte) (crypt, error) {
-	aead, err := aesgcm.Derive(station, salt, "tramxa slip v1 "+name)
+	aead, err := aesgcm.NewDerived(station, salt, "tramxa slip v1 "+name)
 	return crypt{aead}, err
 }
 

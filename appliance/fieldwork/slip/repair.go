@@ -125,7 +125,7 @@ func Merge(content, other []byte) []byte {
 }
 
 // CountLost returns the number of changes in a decrypted slip file that Salvage could not recover.
-func Lost(content []byte) (n int) {
+func CountLost(content []byte) (n int) {
 	for _, l := range splitLines(content) {
 		if bytes.Equal(l, lostLine) {
 			n++

@@ -55,8 +55,8 @@ const (
 	Undone    State = "undone" // approved and then reverted
 )
 
-// Step is a change of a slip's state.
-type Step struct {
+// StateChange is a change of a slip's state.
+type StateChange struct {
 	State State    `json:"state"`
 	Note  string   `json:"note,omitempty"`
 	Op    uint64   `json:"operation,omitempty"` // the operation that writes the slip to the register
@@ -71,7 +71,7 @@ type Slip struct {
 	Key
 	Rows  []Row           // in order of creation
 	Paper map[int]int     // row count per table, if stated on the paper form
-	Steps []Step          // the newest last
+	Steps []StateChange   // the newest last
 	Taken map[string]bool // rows recorded in the register, by Ref
 	Lines int             // number of changes so far
 	Torn  bool            // the file ends with a torn, unacknowledged line
@@ -104,8 +104,8 @@ func (s Slip) Op() uint64 {
 	return 0
 }
 
-// Count returns the number of rows in a table.
-func (s Slip) Count(table int) (n int) {
+// NumRows returns the number of rows in a table.
+func (s Slip) NumRows(table int) (n int) {
 	for _, r := range s.Rows {
 		if r.Table == table {
 			n++
@@ -130,12 +130,12 @@ func (s Slip) find(ref string) int {
 // line is one change in a slip file. Exactly one of Row, Gone, Paper and Step is set. The
 // format, version 1, must not change.
 type line struct {
-	Row   *Row      `json:"row,omitempty"`
-	Gone  string    `json:"gone,omitempty"` // a row removed, by Ref
-	Paper *total    `json:"paper,omitempty"`
-	Step  *Step     `json:"step,omitempty"`
-	By    uint32    `json:"by"`
-	At    time.Time `json:"at"`
+	Row   *Row         `json:"row,omitempty"`
+	Gone  string       `json:"gone,omitempty"` // a row removed, by Ref
+	Paper *total       `json:"paper,omitempty"`
+	Step  *StateChange `json:"step,omitempty"`
+	By    uint32       `json:"by"`
+	At    time.Time    `json:"at"`
 }
 
 // lostRef is the value of line.Gone that marks an unrecoverable change. It is longer than any row's Ref.

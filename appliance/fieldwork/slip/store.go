@@ -46,10 +46,10 @@ type Options struct {
 // Ledger records which slips exist and how many changes each has. Names are relative to
 // the station's directory. An inventory.Inventory is a Ledger.
 type Ledger interface {
-	// Lines returns the number of changes that the slip is known to have had.
-	Lines(name string) int
-	// Names returns the known files in a folder, including missing ones.
-	Names(folder string) []string
+	// ChangeCount returns the number of changes that the slip is known to have had.
+	ChangeCount(name string) int
+	// SavedNames returns the known files in a folder, including missing ones.
+	SavedNames(folder string) []string
 	// Update calls write, which changes the file, and records the result.
 	Update(name string, write func() error) error
 	// Recheck reports a file that could not be read.
@@ -58,8 +58,8 @@ type Ledger interface {
 
 type noLedger struct{}
 
-func (noLedger) Lines(string) int                          { return 0 }
-func (noLedger) Names(string) []string                     { return nil }
+func (noLedger) ChangeCount(string) int                    { return 0 }
+func (noLedger) SavedNames(string) []string                { return nil }
 func (noLedger) Update(_ string, write func() error) error { return write() }
 func (noLedger) Recheck(string)                            {}
 
@@ -120,7 +120,7 @@ func (s *Store) List() ([]Key, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	names = append(names, s.o.Ledger.Names(Dir)...)
+	names = append(names, s.o.Ledger.SavedNames(Dir)...)
 	slices.Sort(names)
 	var out []Key
 	for _, name := range slices.Compact(names) {
@@ -170,7 +170,7 @@ func (s *Store) file(k Key) (*file, error) {
 // to a file that was damaged or repaired meanwhile, but decrypts it only when it has changed.
 func (s *Store) load(f *file) error {
 	k := f.slip.Key
-	want := s.o.Ledger.Lines(k.Path())
+	want := s.o.Ledger.ChangeCount(k.Path())
 	b, err := vfs.ReadFile(s.o.FS, s.path(f), maxFile)
 	if errors.Is(err, fs.ErrNotExist) && want == 0 && f.slip.Lines == 0 {
 		f.good = 0
@@ -367,7 +367,7 @@ func (s *Store) SetState(k Key, by uint32, to State, note string) (Slip, error) 
 		if !slices.Contains(from[to], now.State()) {
 			return nil, ErrState
 		}
-		return &line{Step: &Step{State: to, Note: note}}, nil
+		return &line{Step: &StateChange{State: to, Note: note}}, nil
 	})
 }
 
@@ -387,7 +387,7 @@ func (s *Store) Approve(k Key, by uint32, begin func(Slip) (op uint64, err error
 	if !slices.Contains([]State{HandedIn, Undone, Approving}, f.slip.State()) {
 		return f.slip, ErrState
 	}
-	step := func(st Step) error {
+	step := func(st StateChange) error {
 		return s.add(f, by, func(Slip) (*line, error) { return &line{Step: &st}, nil })
 	}
 	op := f.slip.Op()
@@ -395,7 +395,7 @@ func (s *Store) Approve(k Key, by uint32, begin func(Slip) (op uint64, err error
 		if op, err = begin(f.slip); err != nil {
 			return f.slip, err
 		}
-		if err := step(Step{State: Approving, Op: op}); err != nil {
+		if err := step(StateChange{State: Approving, Op: op}); err != nil {
 			return f.slip, err
 		}
 	}
@@ -409,7 +409,7 @@ func (s *Store) Approve(k Key, by uint32, begin func(Slip) (op uint64, err error
 			to = HandedIn
 		}
 	}
-	err = step(Step{State: to, Taken: taken})
+	err = step(StateChange{State: to, Taken: taken})
 	return f.slip, err
 }
 
@@ -421,7 +421,7 @@ func (s *Store) Undo(k Key, by uint32, undo func(op uint64) error) (Slip, error)
 		case now.State() == Undone: // already done
 			return nil, nil
 		case now.Op() != 0 && now.State() != Approving:
-			return &line{Step: &Step{State: Undone}}, undo(now.Op())
+			return &line{Step: &StateChange{State: Undone}}, undo(now.Op())
 		}
 		return nil, ErrState
 	})
@@ -434,7 +434,7 @@ func (s *Store) Reopen(k Key, by uint32, op uint64) error {
 		if op == 0 || now.Op() != op {
 			return nil, nil
 		}
-		return &line{Step: &Step{State: Undone}}, nil
+		return &line{Step: &StateChange{State: Undone}}, nil
 	})
 	return err
 }

@@ -79,8 +79,8 @@ func checkStory(t *testing.T, got slip.Slip) {
 	if len(got.Rows) != 2 || got.Rows[0].No != 1 || got.Rows[1].No != 3 || got.Rows[0].By != 3 || !got.Rows[0].At.Equal(when) {
 		t.Errorf("rows %+v", got.Rows)
 	}
-	if name := got.Rows[0].Values["name"][0]; name != "Rơ Châm H'Biă" || got.Count(1) != 1 || got.Paper[1] != 1 {
-		t.Errorf("%q, %d rows in table 1, paper %v", name, got.Count(1), got.Paper)
+	if name := got.Rows[0].Values["name"][0]; name != "Rơ Châm H'Biă" || got.NumRows(1) != 1 || got.Paper[1] != 1 {
+		t.Errorf("%q, %d rows in table 1, paper %v", name, got.NumRows(1), got.Paper)
 	}
 	if got.State() != slip.HandedIn || got.Op() != 77 || !got.Taken["a"] || got.Taken["c"] || got.Steps[1].Note != "thiếu ngày chết" || got.Torn {
 		t.Errorf("%s, operation %d, taken %v, steps %+v", got.State(), got.Op(), got.Taken, got.Steps)
@@ -152,7 +152,7 @@ func TestAcknowledgedRowsSurvivePowerCut(t *testing.T) {
 			if failing {
 				disk.FailAt(at, syscall.EIO)
 			} else {
-				disk.CutAt(at)
+				disk.CutPowerAt(at)
 			}
 			answered, faults := 0, 0
 			for n := 1; n <= 6; n++ {
@@ -168,7 +168,7 @@ func TestAcknowledgedRowsSurvivePowerCut(t *testing.T) {
 				answered = n
 			}
 			disk.FailAt(0, nil)
-			disk.CutAt(0)
+			disk.CutPowerAt(0)
 			disk.Crash(rng)
 			s = open(t, disk, "/station")
 			got := get(t, s)

@@ -34,7 +34,7 @@ func (d Approver) Validate(ctx context.Context, actor uint32, now slip.Slip, was
 		return nil, is, err
 	}
 	Validate(now, rows, is, was, func(es []population.Entry) ([]rules.Finding, error) {
-		a, err := d.Registrar.Check(ctx, actor, registrar.Command{Entries: es})
+		a, err := d.Registrar.DryRun(ctx, actor, registrar.Command{Entries: es})
 		return a.Findings, err
 	})
 	return rows, is, nil
@@ -55,12 +55,12 @@ var ErrAlreadyRecorded = errors.New("the slip is already in the register")
 func UntrackedOp(v *register.View, now slip.Slip) uint64 {
 	for _, o := range slices.Backward(v.Operations()) {
 		under := o.ID == now.Op() && (!o.Ended || now.State() == slip.Approved || now.State() == slip.Approving)
-		if o.What != Operation || o.Source != now.Key.Source() || under || v.Undone(o.ID) {
+		if o.What != Operation || o.Source != now.Key.Source() || under || v.IsOperationUndone(o.ID) {
 			continue
 		}
 		wrote := false
 		err := v.OperationSeqs(o.ID, func(seq uint64) bool {
-			_, end := v.Written(seq).(population.OperationEnded)
+			_, end := v.OriginalEntry(seq).(population.OperationEnded)
 			wrote = !end
 			return !wrote
 		})
@@ -87,7 +87,7 @@ func (d Approver) Approve(ctx context.Context, actor uint32, k slip.Key, reason 
 		case now.Op() != 0:
 			return now.Op(), nil
 		}
-		op, err := d.Registrar.Begin(ctx, actor, population.OperationBegun{What: Operation, Source: k.Source(), Rows: uint32(len(now.Rows))})
+		op, err := d.Registrar.BeginOperation(ctx, actor, population.OperationBegun{What: Operation, Source: k.Source(), Rows: uint32(len(now.Rows))})
 		return uint64(op), err
 	}
 	write := func(now slip.Slip, op uint64) ([]string, error) {
@@ -120,14 +120,14 @@ func (d Approver) Approve(ctx context.Context, actor uint32, k slip.Key, reason 
 		if len(taken)+len(now.Taken) < len(rows) {
 			return taken, nil
 		}
-		return taken, d.Registrar.End(ctx, actor, population.OperationEnded{Operation: op, Taken: uint32(len(rows))})
+		return taken, d.Registrar.EndOperation(ctx, actor, population.OperationEnded{Operation: op, Taken: uint32(len(rows))})
 	}
 	return d.Slips.Approve(k, actor, begin, write)
 }
 
 // write records one row and reports whether it was accepted.
 func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, r slip.Row, op journal.Seq, confirm []population.Confirmation) (ok bool, err error) {
-	cmd := registrar.Command{Key: registrar.SeriesKey(op, uint64(r.No)), Op: op, Confirm: confirm, ConfirmAll: NoReason}
+	cmd := registrar.Command{Key: registrar.OperationKey(op, uint64(r.No)), Op: op, Confirm: confirm, ConfirmAll: NoReason}
 	err = d.View(ctx, func(v *register.View) error {
 		if _, ok = v.LookupKey(cmd.Key.Device, cmd.Key.Seq); !ok { // else it was written before a power cut
 			read := Book{V: v, Today: d.Today(), Rows: now.Rows}.Parse(now.Key, r)
@@ -145,9 +145,9 @@ func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, r slip
 	return a.Status == registrar.StatusRecorded, err
 }
 
-// Written returns the live entries that an approved row wrote.
-func Written(v *register.View, now slip.Slip, r slip.Row) (entries []population.Entry) {
-	key := registrar.SeriesKey(journal.Seq(now.Op()), uint64(r.No))
+// EntriesOfRow returns the live entries that an approved row wrote.
+func EntriesOfRow(v *register.View, now slip.Slip, r slip.Row) (entries []population.Entry) {
+	key := registrar.OperationKey(journal.Seq(now.Op()), uint64(r.No))
 	seqs, _ := v.LookupKey(key.Device, key.Seq)
 	for _, seq := range seqs {
 		if e, live := v.Entry(uint64(seq)); live {
@@ -179,18 +179,18 @@ func (d Approver) undoOp(ctx context.Context, actor uint32, op uint64) error {
 	var undone, ended bool
 	err := d.View(ctx, func(v *register.View) error {
 		o := v.Operation(op)
-		undone, ended = v.Undone(op), o != nil && o.Ended
+		undone, ended = v.IsOperationUndone(op), o != nil && o.Ended
 		return v.Err()
 	})
 	if err != nil || undone {
 		return err
 	}
 	if !ended {
-		if err := d.Registrar.End(ctx, actor, population.OperationEnded{Operation: op}); err != nil {
+		if err := d.Registrar.EndOperation(ctx, actor, population.OperationEnded{Operation: op}); err != nil {
 			return err
 		}
 	}
-	u, err := d.Registrar.Undo(ctx, actor, journal.Seq(op), nil)
+	u, err := d.Registrar.UndoOperation(ctx, actor, journal.Seq(op), nil)
 	if err == nil && len(u.Findings) > 0 {
 		err = ErrCannotUndo
 	}

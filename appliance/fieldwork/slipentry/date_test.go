@@ -33,7 +33,7 @@ func TestShortDates(t *testing.T) {
 		dateCase{day(2026, 12, 4), 0, "to.born", "15/7", ""},
 	)
 	for _, c := range cases {
-		got, err := forms.ReadDate(c.Typed, c.Column, c.Month, c.Today)
+		got, err := forms.ParseDate(c.Typed, c.Column, c.Month, c.Today)
 		if got.Vi() != c.Want || (err != nil) != (c.Want == "") {
 			t.Errorf("%+v: got %q, %v", c, got.Vi(), err)
 		}

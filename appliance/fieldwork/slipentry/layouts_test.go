@@ -30,7 +30,7 @@ func (o *office) approve(month population.Period, rows ...string) {
 				o.T.Fatalf("table %d has no column %s", no, name)
 			}
 		}
-		o.put(slipentry.Keyed(r))
+		o.put(slipentry.MarkSheetNumbering(r))
 	}
 	if _, err := o.desk.Slips.SetState(o.key, 2, slip.HandedIn, ""); err != nil {
 		o.T.Fatal(err)
@@ -115,7 +115,7 @@ func TestEveryReportRowCanBeFedFromSlips(t *testing.T) {
 	fed := make(map[string]bool) // by formula; an earlier layout is no longer computed
 	o.View(func(v *register.View) {
 		for _, l := range layouts {
-			if current, err := report.InForce(layouts, l.Form, december); err != nil || current.ID != l.ID {
+			if current, err := report.LayoutInForce(layouts, l.Form, december); err != nil || current.ID != l.ID {
 				continue
 			}
 			r, err := report.Compute(v, report.Options{From: december, Layout: l.Form})

@@ -14,7 +14,7 @@ import (
 // on the same slip.
 func (b Book) arrives(number string) bool {
 	return slices.ContainsFunc(b.arrivals(number), func(r slip.Row) bool {
-		return slices.Equal(r.Values["member.relation"], []string{forms.Code(population.RelHead)})
+		return slices.Equal(r.Values["member.relation"], []string{forms.FormatCode(population.RelHead)})
 	})
 }
 
@@ -45,7 +45,7 @@ func (b Book) meant(t Table, home, id population.ID) string {
 	if err != nil || sub.Person == nil {
 		return id.String()
 	}
-	if t.Form == newborns && !form.Fits(sub.Person, b.Today) {
+	if t.Form == newborns && !form.AppliesTo(sub.Person, b.Today) {
 		if names := b.born(b.V.Household(home)); len(names) == 1 {
 			return names[0]
 		}
@@ -55,6 +55,6 @@ func (b Book) meant(t Table, home, id population.ID) string {
 
 // matchesName reports whether name contains all words of typed.
 func matchesName(name, typed string) bool {
-	has, words := strings.Fields(population.Key2(name)), strings.Fields(population.Key2(typed))
+	has, words := strings.Fields(population.PlainNameKey(name)), strings.Fields(population.PlainNameKey(typed))
 	return len(words) > 0 && !slices.ContainsFunc(words, func(w string) bool { return !slices.Contains(has, w) })
 }

@@ -12,17 +12,17 @@ import (
 // archive has the register methods that resolve old household and line numbers. A phone's offline book
 // lacks them, but a phone refers to households and persons by ID.
 type archive interface {
-	Lines(household population.ID) []population.ID
+	SheetLines(household population.ID) []population.ID
 	EntriesOfPeriod(p population.Period, fn func(population.LiveEntry) bool, kinds ...population.Kind) error
 }
 
-// lines returns the persons on a household's sheet; see register.View.Lines.
+// lines returns the persons on a household's sheet; see register.View.SheetLines.
 func (b Book) lines(home population.ID) []population.ID {
 	if home == 0 {
 		return nil
 	}
 	if a, ok := b.V.(archive); ok {
-		return a.Lines(home)
+		return a.SheetLines(home)
 	}
 	return b.V.Members(home)
 }
@@ -32,9 +32,9 @@ func (b Book) lines(home population.ID) []population.ID {
 // are IDs.
 const colKeyed = "lines"
 
-// Keyed marks a newly typed row as using the line numbers of the printed household sheet. It
+// MarkSheetNumbering marks a newly typed row as using the line numbers of the printed household sheet. It
 // modifies r.Values.
-func Keyed(r slip.Row) slip.Row {
+func MarkSheetNumbering(r slip.Row) slip.Row {
 	r.Values[colKeyed] = []string{yes}
 	return r
 }
@@ -79,7 +79,7 @@ func (b Book) homes(k slip.Key, raw string) (list []population.ID, sure bool) {
 	}
 	has := func(h population.Household) bool { return h.Area == k.Area && h.Number == n && !h.Closed }
 	live := func(id population.ID) []population.LiveEntry {
-		return slices.Clone(population.InOrder(b.V.Live(population.Ref{Type: population.TypeHousehold, ID: id})))
+		return slices.Clone(population.InFoldOrder(b.V.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: id})))
 	}
 	since := func(l population.LiveEntry) bool { return population.EffectivePeriod(l.Entry) >= k.Month }
 	now := b.V.HouseholdAt(k.Area, n)

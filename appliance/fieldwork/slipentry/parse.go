@@ -21,7 +21,7 @@ type Fault struct {
 	Label  string // locale key of the form field, if it has no column
 	Waits  bool   // not an error: another row must be recorded first
 
-	// A fault with Choices is a question. The row is not recorded until Book.Answer stores one
+	// A fault with Choices is a question. The row is not recorded until Book.ApplyAnswer stores one
 	// of them in the column Asks.
 	Asks    string
 	Choices []population.ID
@@ -87,7 +87,7 @@ func (r *row) missing(column string) {
 
 // ApplyAnswer returns the row with the officer's choice of household, spouse or returning resident
 // stored in column, which is ColHome, ColSpouse or ColReturns.
-func (b Book) Answer(k slip.Key, r slip.Row, column, value string) slip.Row {
+func (b Book) ApplyAnswer(k slip.Key, r slip.Row, column, value string) slip.Row {
 	r.Values = maps.Clone(r.Values)
 	r.Values[column] = []string{value}
 	return b.Resolve(k, r)
@@ -133,7 +133,7 @@ func (r *row) about() {
 	case out.Household != nil:
 	case home == "":
 		r.fail(ColHome, "fault.must")
-	case out.table.Form == "chuyen-den" && r.get("member.relation") == forms.Code(population.RelHead) && free:
+	case out.table.Form == "chuyen-den" && r.get("member.relation") == forms.FormatCode(population.RelHead) && free:
 		r.opens(home)
 	case r.arrives(home):
 		r.waits(ColHome, "p0.after_head")
@@ -172,7 +172,7 @@ func (r *row) opens(number string) {
 	r.values.Set("area", r.key.Area.String())
 	r.values.Set("number", number)
 	r.values.Set("_rows", "1")
-	r.values.Set("members[0].residence", forms.Code(population.ResPresent))
+	r.values.Set("members[0].residence", forms.FormatCode(population.ResPresent))
 }
 
 // read copies the row's values into the matching form and parses the form into entries.
@@ -187,7 +187,7 @@ func (r *row) read() {
 		}
 	}
 	sub, err := forms.LoadSubject(r.V, out.form, r.values, r.Today)
-	if err != nil || sub.Missing(out.form) {
+	if err != nil || sub.IsMissingFor(out.form) {
 		r.fail("", "p0.no_home")
 		return
 	}
@@ -275,14 +275,14 @@ func (r *row) mother(value string) {
 	if r.values.Get("child.mother") != value {
 		r.values.Del("child.father")
 		if r.out.Person != nil {
-			r.values.Set("child.relation", forms.Code(forms.ChildOf(r.out.Person)))
+			r.values.Set("child.relation", forms.FormatCode(forms.ChildRelation(r.out.Person)))
 		}
 	}
 	if r.values.Del("child.mother"); r.out.Person != nil {
 		r.values.Set("child.mother", value)
 	}
 	if r.values.Get("child.relation") == "" { // required, and the slip has no column for it
-		r.values.Set("child.relation", forms.Code(population.RelOther))
+		r.values.Set("child.relation", forms.FormatCode(population.RelOther))
 	}
 }
 
@@ -343,11 +343,11 @@ func (r *row) changed(sub *forms.Subject) {
 		r.fail(colValue, "fault.must")
 		return
 	}
-	if list := NewValue(what).List; list != "" {
+	if list := NewValueColumn(what).List; list != "" {
 		value = codeOf(list, value)
 	}
 	if what == "sex" {
-		value = map[string]string{"nam": "male", "nu": "female", "1": "male", "2": "female", "male": "male", "female": "female"}[population.Key2(value)]
+		value = map[string]string{"nam": "male", "nu": "female", "1": "male", "2": "female", "male": "male", "female": "female"}[population.PlainNameKey(value)]
 	}
 	if value == "" {
 		r.fail(colValue, "p0.no_word")
@@ -360,12 +360,12 @@ func (r *row) changed(sub *forms.Subject) {
 func codeOf(list codelist.List, raw string) string {
 	if n, err := strconv.ParseUint(raw, 10, 8); err == nil {
 		if _, ok := codelist.Lookup(list, population.Code(n)); ok {
-			return forms.Code(population.Code(n))
+			return forms.FormatCode(population.Code(n))
 		}
 		return ""
 	}
 	if found := codelist.Match(list, raw); len(found) == 1 {
-		return forms.Code(found[0].Code)
+		return forms.FormatCode(found[0].Code)
 	}
 	return ""
 }

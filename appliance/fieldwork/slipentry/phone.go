@@ -82,7 +82,7 @@ func sum(r slip.Row) string {
 }
 
 // EqualRows reports whether two slip rows have the same table and values, ignoring phone metadata.
-func Same(a, b slip.Row) bool { return sum(a) == sum(b) }
+func EqualRows(a, b slip.Row) bool { return sum(a) == sum(b) }
 
 // KeepPhoneMark returns now, the officer's edit of the row old, with old's phone metadata. The row
 // stays linked to the phone and is no longer marked as returned to the collaborator.
@@ -97,9 +97,9 @@ func KeepPhoneMark(old, now slip.Row) slip.Row {
 // ReturnReason returns why a row was returned to the collaborator, or "" if it was not.
 func ReturnReason(r slip.Row) string { return strings.Join(r.Values[ColReturnReason], " ") }
 
-// Return marks a row as returned to the collaborator for the reason why. An empty reason clears
+// MarkReturned marks a row as returned to the collaborator for the reason why. An empty reason clears
 // the mark.
-func Return(r slip.Row, why string) slip.Row {
+func MarkReturned(r slip.Row, why string) slip.Row {
 	r.Values = maps.Clone(r.Values)
 	if delete(r.Values, ColReturnReason); why != "" {
 		r.Values[ColReturnReason] = []string{why}
@@ -152,8 +152,8 @@ func held(r slip.Row) bool {
 	return offered || ReturnReason(r) != ""
 }
 
-// Waiting returns the number of unrecorded rows that were returned or have an unresolved conflict.
-func Waiting(now slip.Slip) (n int) {
+// CountHeldRows returns the number of unrecorded rows that were returned or have an unresolved conflict.
+func CountHeldRows(now slip.Slip) (n int) {
 	for _, r := range now.Rows {
 		if !now.Taken[r.Ref] && held(r) {
 			n++

@@ -57,7 +57,7 @@ func sayings(phone *offlinebook.Book, j slipentry.CheckedRow) string {
 		if f.Rule == "X01" && !slices.ContainsFunc(f.About, here) {
 			continue
 		}
-		out = append(out, fmt.Sprint(f.Rule, " ", f.Hard, " ", j.ColumnOf(f.Field), " ", rules.Text(f, "vi")))
+		out = append(out, fmt.Sprint(f.Rule, " ", f.Hard, " ", j.ColumnOf(f.Field), " ", rules.FindingText(f, "vi")))
 	}
 	if j.Unchecked != nil {
 		out = append(out, j.Unchecked.Error())

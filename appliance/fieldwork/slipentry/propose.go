@@ -12,12 +12,12 @@ import (
 	"tramxa/appliance/population"
 )
 
-// OnSheet formats a member with the line number on the household's sheet, as in "2 · Trần Thị
+// MemberLabel formats a member with the line number on the household's sheet, as in "2 · Trần Thị
 // Bình · 1984". Resolve accepts this form.
-func (b Book) OnSheet(home, id population.ID) string { return b.onLine(b.lines(home), id) }
+func (b Book) MemberLabel(home, id population.ID) string { return b.onLine(b.lines(home), id) }
 
 // MemberLabels returns the MemberLabel of each current member of a household, ordered by line number.
-func (b Book) Members(home population.ID) (list []string) {
+func (b Book) MemberLabels(home population.ID) (list []string) {
 	lines := b.lines(home)
 	for _, id := range lines {
 		if p := b.V.Person(id); p != nil && p.Household() == home {
@@ -75,17 +75,17 @@ func (b Book) Editable(r slip.Row) map[string]string {
 		case c.Kind == Home && err == nil && b.V.Household(id) != nil:
 			raw = b.V.Household(id).Number.String()
 		case c.Kind == Person && err == nil:
-			raw = b.OnSheet(home, id)
+			raw = b.MemberLabel(home, id)
 		case c.Name == colValue && err == nil && b.V.Person(id) != nil && b.V.Person(id).Active():
 			h := b.V.Household(b.V.Person(id).Household())
 			if a := b.V.Area(h.Area); a != nil {
-				raw = strconv.Itoa(int(a.Number)) + "-" + h.Number.String() + "/" + b.OnSheet(h.ID, id)
+				raw = strconv.Itoa(int(a.Number)) + "-" + h.Number.String() + "/" + b.MemberLabel(h.ID, id)
 			}
 		case c.Kind == Persons && raw != All:
 			var list []string
 			for _, one := range strings.Fields(raw) {
 				if id, err := population.ParseID(one); err == nil {
-					one, _, _ = strings.Cut(b.OnSheet(home, id), " ")
+					one, _, _ = strings.Cut(b.MemberLabel(home, id), " ")
 				}
 				list = append(list, one)
 			}
@@ -99,7 +99,7 @@ func (b Book) Editable(r slip.Row) map[string]string {
 // ApplyEdit returns typed, an edit of the saved row old, keeping what the user did not change. An
 // unchanged household number keeps its household even if the number has since been reassigned, and an
 // unchanged spouse name keeps the person whom the officer chose for it.
-func (b Book) Corrected(old, typed slip.Row) slip.Row {
+func (b Book) ApplyEdit(old, typed slip.Row) slip.Row {
 	typed.Values = maps.Clone(typed.Values)
 	shown := b.Editable(old)
 	same := func(name string) bool { return slices.Equal(typed.Values[name], []string{shown[name]}) }
@@ -115,9 +115,9 @@ func (b Book) Corrected(old, typed slip.Row) slip.Row {
 	return typed
 }
 
-// Propose returns a row's household and default values for its other columns, such as the
+// ProposeDefaults returns a row's household and default values for its other columns, such as the
 // person, the mother and the birth order.
-func (b Book) Propose(k slip.Key, typed slip.Row) (home *population.Household, out map[string]string) {
+func (b Book) ProposeDefaults(k slip.Key, typed slip.Row) (home *population.Household, out map[string]string) {
 	out = make(map[string]string)
 	t, ok := TableByNumber(typed.Table)
 	if !ok {
@@ -132,7 +132,7 @@ func (b Book) Propose(k slip.Key, typed slip.Row) (home *population.Household, o
 		who, name := r.likely(home)
 		if out[ColPerson] = name; who != 0 {
 			r.values.Set("nguoi", who.String())
-			out[ColPerson] = b.OnSheet(home.ID, who)
+			out[ColPerson] = b.MemberLabel(home.ID, who)
 		}
 	}
 	values := make(map[string]string)
@@ -146,12 +146,12 @@ func (b Book) Propose(k slip.Key, typed slip.Row) (home *population.Household, o
 		case c.Name == ColPerson && t.Form == "sinh":
 			value = values["child.mother"]
 		case c.Name == colWho && len(b.V.Members(home.ID)) == 1:
-			value, _, _ = strings.Cut(b.OnSheet(home.ID, b.V.Members(home.ID)[0]), " ")
+			value, _, _ = strings.Cut(b.MemberLabel(home.ID, b.V.Members(home.ID)[0]), " ")
 		case c.Kind == Day: // must be copied from the paper form
 			value = ""
 		}
 		if id, err := population.ParseID(value); err == nil {
-			value = b.OnSheet(home.ID, id)
+			value = b.MemberLabel(home.ID, id)
 		}
 		if value != "" {
 			out[c.Name] = value
@@ -167,7 +167,7 @@ func (r *row) likely(home *population.Household) (who population.ID, name string
 	if r.out.table.Health() {
 		members = slices.DeleteFunc(slices.Clone(members), func(id population.ID) bool {
 			p := r.V.Person(id)
-			return p == nil || !form.Fits(p, r.Today)
+			return p == nil || !form.AppliesTo(p, r.Today)
 		})
 	}
 	var born []string

@@ -77,7 +77,7 @@ type quarter struct {
 func (q *quarter) settle(c *synthetic.Commune) {
 	q.T.Helper()
 	actor := uint32(0)
-	for _, e := range c.Setup() {
+	for _, e := range c.SetupEntries() {
 		q.MustRecord(actor, e)
 		actor = 1
 		if u, ok := e.(population.UserCreated); ok && u.Role == population.RoleCollaborator {
@@ -290,7 +290,7 @@ func (q *quarter) correctOctober() (back, boy population.ID) {
 			return found
 		}
 		death, birth = find(population.KindDeath).Seq, find(population.KindBirth)
-		back = v.Written(death).(population.Death).Person
+		back = v.OriginalEntry(death).(population.Death).Person
 		q.typed.people(october.To, 1, v.Person(back).Facts)
 	})
 	if a, err := q.App.Registrar().AnnulAct(q.T.Context(), 1, registrar.Key{}, death, "ghi nhầm người"); err != nil || a.Status != registrar.StatusRecorded {
@@ -326,7 +326,7 @@ func (q *quarter) checkCorrections(next report.Months, back, boy population.ID) 
 		seqs, err := report.ChangesSinceSigning(v, report.SignedReport(v, october.Form(), october))
 		kinds := make(map[population.Kind]int)
 		for _, seq := range seqs {
-			kinds[v.Written(seq).Kind()]++
+			kinds[v.OriginalEntry(seq).Kind()]++
 		}
 		if err != nil || !reflect.DeepEqual(kinds, map[population.Kind]int{population.KindBirth: 2, population.KindDeath: 2}) {
 			q.T.Errorf("unknown to the signed report were %v; %v", kinds, err)
@@ -347,7 +347,7 @@ func (q *quarter) checkProvince() {
 	w.OnLeader(replicationtest.Timeout, func(ctx context.Context, h *hub.Hub) error { return h.RegisterStation(ctx, known, "Ia Grai") })
 	w.OnLeader(replicationtest.Timeout, func(_ context.Context, h *hub.Hub) error {
 		return h.View(func(v *fsm.View) error {
-			if level, err := v.Fold(); err != nil || level < 2 {
+			if level, err := v.FoldVersion(); err != nil || level < 2 {
 				return errors.Join(err, errors.New("the hub does not fold what the slips bring yet"))
 			}
 			return nil
@@ -390,7 +390,7 @@ func (q *quarter) send(w *replicationtest.Cluster) {
 		if err != nil {
 			q.T.Fatal(err)
 		}
-		b, n, err := batch.Cut(batch.Source{Origin: s.Origin(), Secret: s.Keys().Secret, PreHash: pre, Records: records[sent:]}, s.Keys().Signer, batch.Limits{})
+		b, n, err := batch.EncodePrefix(batch.Source{Origin: s.Origin(), Secret: s.Keys().Secret, PreHash: pre, Records: records[sent:]}, s.Keys().Signer, batch.Limits{})
 		if err != nil {
 			q.T.Fatal(err)
 		}

@@ -65,7 +65,7 @@ func (s *resolver) resolve(k slip.Key, r slip.Row) slip.Row {
 		case Persons:
 			raw = s.several(home, raw)
 		case Day:
-			if d, err := forms.ReadDate(raw, c.Name, k.Month, b.Today); err == nil && !d.IsZero() {
+			if d, err := forms.ParseDate(raw, c.Name, k.Month, b.Today); err == nil && !d.IsZero() {
 				raw = d.Vi()
 			}
 		}
@@ -111,8 +111,8 @@ func (s *resolver) person(home population.ID, raw string) population.ID {
 	if n, name, ok := onSheet(raw); ok {
 		return s.line(home, n, name)
 	}
-	if n, ok := population.NormNumber(raw); ok {
-		if ids := b.V.ByNumber(n); len(ids) == 1 {
+	if n, ok := population.NormalizePersonalNumber(raw); ok {
+		if ids := b.V.ByPersonalNumber(n); len(ids) == 1 {
 			return ids[0]
 		}
 		return 0
@@ -139,7 +139,7 @@ const All = "*"
 // several resolves "1 3", "1,3" or comma-separated names to space-separated IDs, and "cả hộ" to
 // All. It returns raw if any person is not found.
 func (s *resolver) several(home population.ID, raw string) string {
-	switch population.Key2(raw) {
+	switch population.PlainNameKey(raw) {
 	case "ca ho", "ca", "ca nha", "tat ca", "all":
 		return All
 	}

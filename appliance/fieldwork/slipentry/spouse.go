@@ -96,7 +96,7 @@ func (r *row) spouse(value string, sub *forms.Subject) *population.Person {
 	if err != nil || on.IsZero() {
 		return nil // the form refuses the date
 	}
-	list, sure := sub.Spouses(value, on)
+	list, sure := sub.SpouseCandidates(value, on)
 	if r.movesIn(value) && !(sure && list[0].Household() == sub.Person.Household()) {
 		return nil // not a namesake, but the person of table 4, who was not in the book on that day
 	}

@@ -39,7 +39,7 @@ const (
 )
 
 // yesNo are the answers of a yes/no column. An empty cell means no.
-var yesNo = []forms.Word{{Value: yes, Label: "p0.yes"}, {Value: no, Label: "p0.no"}}
+var yesNo = []forms.Option{{Value: yes, Label: "p0.yes"}, {Value: no, Label: "p0.no"}}
 
 // Kind is the input type of a column.
 type Kind string
@@ -61,7 +61,7 @@ type Column struct {
 	Kind  Kind
 	Label string          // locale key
 	List  codelist.List   // code list of a Choice
-	Words []forms.Word    // further options of a Choice, shown before List
+	Words []forms.Option  // further options of a Choice, shown before List
 	Of    population.Code // the disease tested for, from codelist.Disease
 	Must  bool
 }
@@ -74,8 +74,8 @@ type Table struct {
 	Columns []Column
 }
 
-// Level returns the data level that the table's entries require.
-func (t Table) Level() int { return forms.BySlug()[t.Form].Kind.Level() }
+// DataLevel returns the data level that the table's entries require.
+func (t Table) DataLevel() int { return forms.BySlug()[t.Form].Kind.Level() }
 
 // Health reports whether the table holds health data.
 func (t Table) Health() bool { return forms.BySlug()[t.Form].Kind.Group() == population.Health }
@@ -116,13 +116,13 @@ var own = map[string]Column{
 	colHead:   {Kind: Person, Label: "f.new_head"},
 	colWhat:   {Kind: Choice, Label: "p0.what", Words: changes(), Must: true},
 	colValue:  {Kind: Text, Label: "p0.value"},
-	colEvent:  {Kind: Choice, Label: "p0.event", Words: []forms.Word{{Value: pregnant, Label: "form.pregnancy_noticed"}}, List: codelist.PregnancyEnd, Must: true},
+	colEvent:  {Kind: Choice, Label: "p0.event", Words: []forms.Option{{Value: pregnant, Label: "form.pregnancy_noticed"}}, List: codelist.PregnancyEnd, Must: true},
 
 	colKin:        {Kind: Choice, Label: "p0.kin", Words: yesNo},
 	colCounselled: {Kind: Choice, Label: "p0.counselled", Words: yesNo},
 	colFollowUp:   {Kind: Choice, Label: "p0.follow_up", Words: yesNo},
 	colHomeType: {Kind: Choice, Label: "p0.home_type",
-		Words: []forms.Word{{Value: "family", Label: "household.family"}, {Value: "collective", Label: "household.collective"}}},
+		Words: []forms.Option{{Value: "family", Label: "household.family"}, {Value: "collective", Label: "household.collective"}}},
 }
 
 func table(no int, slug string, names ...string) Table {
@@ -155,7 +155,7 @@ func tests(fd forms.Field) (list []Column) {
 		list = append(list, Column{Name: fd.Path + "." + forms.AllResults, Kind: Choice, Label: "p0.results", Words: forms.ResultOptions()})
 	}
 	for _, d := range fd.Codes {
-		list = append(list, Column{Name: fd.Path + "." + forms.Code(d), Kind: Choice, Words: forms.ResultOptions(), Of: d})
+		list = append(list, Column{Name: fd.Path + "." + forms.FormatCode(d), Kind: Choice, Words: forms.ResultOptions(), Of: d})
 	}
 	return list
 }
@@ -192,7 +192,7 @@ const (
 
 // NewValueColumn returns the input column for the new value in the slip's table of changes, given the
 // kind of change. It returns the zero Column for a divorce or a new head, which need no value.
-func NewValue(what string) Column {
+func NewValueColumn(what string) Column {
 	c := Column{Name: colValue, Label: "p0.value", Must: true}
 	switch what {
 	case divorce, newHead:
@@ -219,8 +219,8 @@ const (
 )
 
 // changes returns the kinds of change, such as marriage or name, that a slip can report, most frequent first.
-func changes() []forms.Word {
-	return []forms.Word{{Value: marriage, Label: "form.marriage"}, {Value: divorce, Label: "form.divorce"}, {Value: newHead, Label: "form.head"},
+func changes() []forms.Option {
+	return []forms.Option{{Value: marriage, Label: "form.marriage"}, {Value: divorce, Label: "form.divorce"}, {Value: newHead, Label: "form.head"},
 		{Value: "name", Label: "f.name"}, {Value: "born", Label: "f.born"}, {Value: "number", Label: "f.number"}, {Value: "insurance", Label: "f.insurance"},
 		{Value: "education", Label: "f.education"}, {Value: "marital", Label: "f.marital"}, {Value: "ethnicity", Label: "f.ethnicity"}, {Value: "sex", Label: "f.sex"},
 		{Value: "residence", Label: "f.residence"}}

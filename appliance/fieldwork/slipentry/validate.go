@@ -21,7 +21,7 @@ var order = map[int]int{4: 1, 1: 2, 12: 3, 6: 4, 2: 5, 8: 6, 7: 6, 9: 7, 10: 8, 
 // inOrder orders slip rows as they must be written to the register. A new household's head comes first.
 func inOrder(a, b slip.Row) int {
 	later := func(r slip.Row) int {
-		if slices.Equal(r.Values["member.relation"], []string{forms.Code(population.RelHead)}) {
+		if slices.Equal(r.Values["member.relation"], []string{forms.FormatCode(population.RelHead)}) {
 			return 0
 		}
 		return 1
@@ -47,9 +47,9 @@ type FindingCache struct {
 	rows map[string][]rules.Finding
 }
 
-// Check evaluates the rules on the entries of one command. If there are several entries, a
+// CheckFunc evaluates the rules on the entries of one command. If there are several entries, a
 // finding's field starts with "entries[i].".
-type Check func([]population.Entry) ([]rules.Finding, error)
+type CheckFunc func([]population.Entry) ([]rules.Finding, error)
 
 // ParseAll parses the rows of a slip that are not yet in the register. It returns them keyed by
 // slip.Row.Seen, which is unique, and an empty cache for Validate.
@@ -60,13 +60,13 @@ func (b Book) ParseAll(now slip.Slip) (map[int]CheckedRow, FindingCache) {
 			out[r.Seen] = CheckedRow{ParsedRow: b.Parse(now.Key, r)}
 		}
 	}
-	return out, FindingCache{head: b.V.Newest(), rows: make(map[string][]rules.Finding)}
+	return out, FindingCache{head: b.V.NewestSeq(), rows: make(map[string][]rules.Finding)}
 }
 
 // Validate adds the rules' findings to rows and stores them in the cache named is; both come from
 // ParseAll. The cache named was may come from an earlier call. A health row is checked together with
 // the slip's earlier health rows for the same person.
-func Validate(now slip.Slip, rows map[int]CheckedRow, is, was FindingCache, check Check) {
+func Validate(now slip.Slip, rows map[int]CheckedRow, is, was FindingCache, check CheckFunc) {
 	type said struct {
 		rows    string
 		entries []population.Entry
@@ -99,7 +99,7 @@ func Validate(now slip.Slip, rows map[int]CheckedRow, is, was FindingCache, chec
 }
 
 // checkRow returns the findings for a row's entries, assuming that the entries in before are recorded.
-func checkRow(check Check, before, row []population.Entry) (out []rules.Finding, err error) {
+func checkRow(check CheckFunc, before, row []population.Entry) (out []rules.Finding, err error) {
 	list, err := check(slices.Concat(before, row))
 	if err != nil || len(before) == 0 {
 		return list, err

@@ -40,7 +40,7 @@ type Question struct {
 // Questions returns the questions for an area in a month. It includes those based on health
 // data only if health is true.
 func Questions(v *register.View, area population.ID, month population.Period, health bool) ([]Question, error) {
-	r := round{v: v, month: month, limits: rules.PackOn(population.Date{Year: uint16(month.Year()), Month: uint8(month.Month()), Day: 1}).Limits.Health}
+	r := round{v: v, month: month, limits: rules.RuleSetOn(population.Date{Year: uint16(month.Year()), Month: uint8(month.Month()), Day: 1}).Limits.Health}
 	for _, h := range v.HouseholdsOf(area) {
 		doubts := kin.Questions(v, h.ID, nil, month.Last())
 		for _, id := range v.Members(h.ID) {
@@ -75,7 +75,7 @@ func (r *round) add(a Question) {
 // book adds questions about the person's missing data.
 func (r *round) book() {
 	p := r.about.Person
-	if key := population.Key2(p.Name); key == "trai" || key == "gai" {
+	if key := population.PlainNameKey(p.Name); key == "trai" || key == "gai" {
 		r.add(Question{Topic: Unnamed})
 	}
 	var lacks []string
@@ -117,11 +117,11 @@ func (r *round) health() {
 		}
 		return
 	}
-	if p.Sex == population.Male || !slices.ContainsFunc(timeline.Records(r.v, p.ID), func(id population.ID) bool { return r.v.Health(id) != nil }) {
+	if p.Sex == population.Male || !slices.ContainsFunc(timeline.MergedIDs(r.v, p.ID), func(id population.ID) bool { return r.v.Health(id) != nil }) {
 		return
 	}
-	t := timeline.Of(r.v, p.ID)
-	switch g, m := t.Unended(), t.Unstopped(); {
+	t := timeline.ForPerson(r.v, p.ID)
+	switch g, m := t.OpenPregnancy(), t.OpenMethod(); {
 	case g != nil && g.LapsedBy(r.month.First()):
 		r.add(Question{Topic: Overdue, Date: g.From})
 	case g != nil:
@@ -132,7 +132,7 @@ func (r *round) health() {
 }
 
 func (r *round) examined(id population.ID) bool {
-	return slices.ContainsFunc(timeline.Live(r.v, population.TypeHealth, id), func(l population.LiveEntry) bool {
+	return slices.ContainsFunc(timeline.LiveEntries(r.v, population.TypeHealth, id), func(l population.LiveEntry) bool {
 		e, ok := l.Entry.(population.HealthChecked)
 		return ok && e.What == r.limits.Old && int(e.Date.Year) == r.month.Year()
 	})
@@ -141,7 +141,7 @@ func (r *round) examined(id population.ID) bool {
 // runsOut reports whether a contraceptive method is due for renewal in the month. A method that lasts
 // less than a year is due at every multiple of its duration; any other is due in every month after it
 // expires.
-func (r *round) runsOut(m timeline.Spell) bool {
+func (r *round) runsOut(m timeline.MethodUse) bool {
 	lasts, from := r.limits.RenewalMonths[strconv.Itoa(int(m.Method))], population.PeriodOf(m.From)
 	if from == 0 && m.From.Year != 0 && lasts >= 12 {
 		from = population.MonthPeriod(int(m.From.Year), 12)

@@ -28,8 +28,8 @@ func New(key []byte) (cipher.AEAD, error) {
 	return cipher.NewGCM(block)
 }
 
-// Derive returns AES-256-GCM with the key HKDF-SHA256(secret, salt, info).
-func Derive(secret, salt []byte, info string) (cipher.AEAD, error) {
+// NewDerived returns AES-256-GCM with the key HKDF-SHA256(secret, salt, info).
+func NewDerived(secret, salt []byte, info string) (cipher.AEAD, error) {
 	key, err := hkdf.Key(sha256.New, secret, salt, info, keySize)
 	if err != nil {
 		return nil, err

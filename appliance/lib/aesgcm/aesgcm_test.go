@@ -14,7 +14,7 @@ import (
 var errDamaged = errors.New("damaged")
 
 func newCipher(t testing.TB, prefixed bool) *ChunkCipher {
-	aead, err := Derive([]byte("secret"), []byte("salt"), "test")
+	aead, err := NewDerived([]byte("secret"), []byte("salt"), "test")
 	if err != nil {
 		t.Fatal(err)
 	}

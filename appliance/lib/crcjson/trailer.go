@@ -10,10 +10,10 @@ import (
 // trailerLen is the length of a white space checksum: a newline, one character per bit and a newline.
 const trailerLen = 34
 
-// AppendTrailer appends the CRC32C of the JSON text b as a line of white space: a space
+// AppendWhitespaceChecksum appends the CRC32C of the JSON text b as a line of white space: a space
 // for each 0 bit and a tab for each 1 bit. It is for files that earlier releases read as
 // plain JSON and must still read after a rollback.
-func AppendTrailer(b []byte) []byte {
+func AppendWhitespaceChecksum(b []byte) []byte {
 	sum := crc32.Checksum(b, castagnoli)
 	b = append(b, '\n')
 	for i := 31; i >= 0; i-- {
@@ -31,7 +31,7 @@ func CheckJSON(b []byte) error {
 	if n < 0 || len(bytes.TrimSpace(b[n:])) > 0 {
 		return nil
 	}
-	if !bytes.Equal(b, AppendTrailer(b[:n:n])) {
+	if !bytes.Equal(b, AppendWhitespaceChecksum(b[:n:n])) {
 		return errors.New("checksum mismatch")
 	}
 	return nil

@@ -53,7 +53,7 @@ type Ledger interface {
 }
 
 // SetLedger makes Put and Remove record their changes in l. It must be called before d is used.
-func (d *Dir) Track(l Ledger) { d.ledger = l }
+func (d *Dir) SetLedger(l Ledger) { d.ledger = l }
 
 func (d *Dir) ledgerName(name string) string { return filepath.Base(d.dir) + "/" + name }
 
@@ -160,9 +160,9 @@ func (d *Dir) Remove(name string) error {
 	return nil
 }
 
-// Run calls Sweep immediately and then every hour until ctx is canceled. It passes errors to
+// SweepHourly calls Sweep immediately and then every hour until ctx is canceled. It passes errors to
 // failed and continues.
-func (d *Dir) Run(ctx context.Context, failed func(error)) {
+func (d *Dir) SweepHourly(ctx context.Context, failed func(error)) {
 	for {
 		if err := d.Sweep(); err != nil {
 			failed(err)

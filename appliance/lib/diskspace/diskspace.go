@@ -44,10 +44,10 @@ type Guard struct {
 }
 
 // Check returns ErrFull if free space is below the reserve.
-func (g *Guard) Check() error { return g.Need(g.Reserve) }
+func (g *Guard) Check() error { return g.CheckFree(g.Reserve) }
 
-// Need returns ErrFull if fewer than the given number of bytes are free.
-func (g *Guard) Need(bytes uint64) error {
+// CheckFree returns ErrFull if fewer than the given number of bytes are free.
+func (g *Guard) CheckFree(bytes uint64) error {
 	free, err := g.FS.Free(g.Dir)
 	if err != nil {
 		return fmt.Errorf("get free disk space: %w", err)

@@ -31,8 +31,8 @@ func Wrap(err error, advice string) error {
 // New returns an error with the given text and advice.
 func New(text, advice string) error { return Wrap(errors.New(text), advice) }
 
-// From returns the advice of the first error in err's tree that has any, or "".
-func From(err error) string {
+// Advice returns the advice of the first error in err's tree that has any, or "".
+func Advice(err error) string {
 	if e, ok := errors.AsType[*hintError](err); ok {
 		return e.advice
 	}

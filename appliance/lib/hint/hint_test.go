@@ -23,11 +23,11 @@ func TestSplit(t *testing.T) {
 		if tt.err.Error() != tt.full || !errors.Is(tt.err, io.EOF) {
 			t.Errorf("error = %q, want %q wrapping io.EOF", tt.err, tt.full)
 		}
-		if text, advice := Split(tt.err); text != tt.text || advice != tt.advice || From(tt.err) != advice {
+		if text, advice := Split(tt.err); text != tt.text || advice != tt.advice || Advice(tt.err) != advice {
 			t.Errorf("Split(%q) = %q, %q, want %q, %q", tt.err, text, advice, tt.text, tt.advice)
 		}
 	}
-	if err := Wrap(nil, "retry"); err != nil || From(nil) != "" {
+	if err := Wrap(nil, "retry"); err != nil || Advice(nil) != "" {
 		t.Errorf("Wrap(nil) = %v", err)
 	}
 }

@@ -50,7 +50,7 @@ var ErrRow = errors.New("stored row checksum is damaged")
 
 // Encode encodes s for storage in a row of its own, which the sum does not cover. at identifies the
 // database state that s describes: a journal sequence number or a raft log index.
-func (s Sum) Row(at uint64) []byte {
+func (s Sum) Encode(at uint64) []byte {
 	b := binary.BigEndian.AppendUint64(make([]byte, 0, rowSize), at)
 	b = binary.BigEndian.AppendUint64(b, s.Rows)
 	return binary.BigEndian.AppendUint64(b, s.Hash)

@@ -49,7 +49,7 @@ func TestSumDetectsDifferentRows(t *testing.T) {
 func TestRowParseRoundTrip(t *testing.T) {
 	var want rowsum.Sum
 	want.Add(row(1))
-	got, at, err := rowsum.Parse(want.Row(42))
+	got, at, err := rowsum.Parse(want.Encode(42))
 	if got != want || at != 42 || err != nil {
 		t.Fatalf("%+v at %d, %v", got, at, err)
 	}

@@ -56,16 +56,16 @@ func (r Record) Get(field string) Cell {
 
 // A ListSummary reports which rows and columns VisitRecords read and which it left out. Rows equals
 // Records plus the rows in Skipped.
-type Review struct {
-	Rows     int       `json:"rows"`
-	Records  int       `json:"records"`
-	Skipped  []Skipped `json:"skipped,omitempty"`
-	Unused   []Unused  `json:"unused_columns,omitempty"`
-	Warnings []Warning `json:"warnings,omitempty"`
+type ListSummary struct {
+	Rows     int            `json:"rows"`
+	Records  int            `json:"records"`
+	Skipped  []SkippedRows  `json:"skipped,omitempty"`
+	Unused   []UnusedColumn `json:"unused_columns,omitempty"`
+	Warnings []Warning      `json:"warnings,omitempty"`
 }
 
 // SkippedRows describes consecutive rows that VisitRecords left out for the same reason.
-type Skipped struct {
+type SkippedRows struct {
 	Sheet  string `json:"sheet,omitempty"`
 	First  int    `json:"first"` // line
 	Last   int    `json:"last"`
@@ -74,7 +74,7 @@ type Skipped struct {
 }
 
 // An UnusedColumn is a non-empty column whose heading names no known field.
-type Unused struct {
+type UnusedColumn struct {
 	Sheet   string `json:"sheet,omitempty"`
 	Column  string `json:"column"`
 	Heading string `json:"heading,omitempty"`
@@ -84,8 +84,8 @@ var totalLabel = regexp.MustCompile(`(?i)^(số lượng|tổng cộng|tổng s�
 
 // VisitRecords calls visit for each data row of each sheet. It skips titles, headings, totals, and
 // hidden and struck-through rows, and lists them in the result.
-func (t *Table) List(l Layout, visit func(Record)) Review {
-	review := Review{Rows: t.Rows(), Warnings: t.Warnings}
+func (t *Table) VisitRecords(l Layout, visit func(Record)) ListSummary {
+	review := ListSummary{Rows: t.RowCount(), Warnings: t.Warnings}
 	for i, s := range t.Sheets {
 		name := s.Name
 		if len(t.Sheets) == 1 {
@@ -98,7 +98,7 @@ func (t *Table) List(l Layout, visit func(Record)) Review {
 	return review
 }
 
-func (r *Review) list(s *Sheet, name string, l Layout, visit func(Record)) {
+func (r *ListSummary) list(s *Sheet, name string, l Layout, visit func(Record)) {
 	heading, columns := l.findHeading(s)
 	var filled [MaxColumns]bool
 	var previous Reason
@@ -131,7 +131,7 @@ func (r *Review) list(s *Sheet, name string, l Layout, visit func(Record)) {
 			run.Last = row.Line
 			run.Rows++
 		default:
-			r.Skipped = append(r.Skipped, Skipped{Sheet: name, First: row.Line, Last: row.Line, Rows: 1, Reason: why})
+			r.Skipped = append(r.Skipped, SkippedRows{Sheet: name, First: row.Line, Last: row.Line, Rows: 1, Reason: why})
 		}
 		previous = why
 	}
@@ -143,7 +143,7 @@ func (r *Review) list(s *Sheet, name string, l Layout, visit func(Record)) {
 	}
 	for i, unused := range filled {
 		if unused {
-			u := Unused{Sheet: name, Column: ColumnName(i)}
+			u := UnusedColumn{Sheet: name, Column: ColumnName(i)}
 			if i < len(heading.Cells) {
 				u.Heading = heading.Cells[i].Text
 			}
@@ -185,7 +185,7 @@ func (l Layout) findHeading(s *Sheet) (Row, Columns) {
 
 // Notes describes the skipped rows, unused columns and warnings, in English if
 // lang is "en" and otherwise in Vietnamese.
-func (r Review) Notes(lang string) []string {
+func (r ListSummary) Notes(lang string) []string {
 	var notes, unused []string
 	for _, s := range r.Skipped {
 		lines := strconv.Itoa(s.First)

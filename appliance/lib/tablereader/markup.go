@@ -219,7 +219,7 @@ func (m *markup) endTable() error {
 	for i := range t.merges { // a row span must not reach into an appended table
 		t.merges[i].Bottom = min(t.merges[i].Bottom, t.line)
 	}
-	t.merges = slices.DeleteFunc(t.merges, func(m Merge) bool { return m.Top > m.Bottom })
+	t.merges = slices.DeleteFunc(t.merges, func(m MergedRange) bool { return m.Top > m.Bottom })
 	switch first := m.widths[t.width]; {
 	case t.rows == 0 && len(t.warnings) == 0 && !m.isXML:
 		return nil
@@ -337,7 +337,7 @@ func (t *markupTable) startCell(a attributes, look appearance) error {
 	t.struckAll, t.struckBy = t.rowStruck || look.struck, nil
 	t.span = max(a.number("colspan"), a.number("mergeacross")+1)
 	height := max(a.number("rowspan"), a.number("mergedown")+1)
-	m := Merge{Top: t.at, Bottom: t.at + height - 1, Left: t.column, Right: t.column + t.span - 1}
+	m := MergedRange{Top: t.at, Bottom: t.at + height - 1, Left: t.column, Right: t.column + t.span - 1}
 	if t.span == 1 && height == 1 {
 		return nil
 	}

@@ -52,7 +52,7 @@ func TestListAccountsForEveryRowAndColumn(t *testing.T) {
 	const page = `<table><tr><td>DANH SÁCH<tr><td>STT<td>Tên<td>Tên<td>Trống<tr><td>1<td>Cộng Hòa<td>x<td><td>y<tr hidden><td>2<td>B<tr hidden><td>3<td>C
 		<tr><td>4<td><s>D</s><td>x<tr><td>STT<td>Tên<td>Tên<td>Trống<tr><td>5<td>E<tr><td>Tổng cộng: 5</table><table><tr><td>Người lập<td>Ngày</table>`
 	var names []string
-	review := mustRead(t, []byte(page)).List(tablereader.Layout{
+	review := mustRead(t, []byte(page)).VisitRecords(tablereader.Layout{
 		Field:    func(heading string) string { return map[string]string{"Tên": "name"}[heading] },
 		Complete: func(c tablereader.Columns) bool { return c.Has("name") },
 	}, func(r tablereader.Record) { names = append(names, r.Get("name").Text) })

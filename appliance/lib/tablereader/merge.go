@@ -7,14 +7,14 @@ import (
 
 const maxMerges = 2 * MaxRows
 
-// Merge is a range of cells shown as one. All bounds are inclusive.
-type Merge struct {
+// MergedRange is a range of cells shown as one. All bounds are inclusive.
+type MergedRange struct {
 	Top, Bottom int // lines
 	Left, Right int // columns, from 0
 }
 
 // merge records a range of merged cells. It ignores an empty range.
-func (b *sheetBuilder) merge(m Merge) error {
+func (b *sheetBuilder) merge(m MergedRange) error {
 	m.Right = min(m.Right, MaxColumns-1)
 	if m.Bottom < m.Top || m.Right < m.Left {
 		return nil
@@ -28,17 +28,17 @@ func (b *sheetBuilder) merge(m Merge) error {
 
 // sortMerges sorts the sheet's merged ranges by position, as Rows requires.
 func (s *Sheet) sortMerges() {
-	slices.SortFunc(s.merges, func(a, b Merge) int { return cmp.Or(a.Top-b.Top, a.Left-b.Left) })
+	slices.SortFunc(s.merges, func(a, b MergedRange) int { return cmp.Or(a.Top-b.Top, a.Left-b.Left) })
 }
 
 // mergeFiller copies the first cell of each merged range into its other cells.
 type mergeFiller struct {
-	pending []Merge // sorted; these start below the last line
+	pending []MergedRange // sorted; these start below the last line
 	open    []openMerge
 }
 
 type openMerge struct {
-	Merge
+	MergedRange
 	cell Cell
 }
 

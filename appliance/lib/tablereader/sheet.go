@@ -17,7 +17,7 @@ type Sheet struct {
 	rows          int
 	line          int      // of the last row
 	packed        []string // encoded rows, in chunks
-	merges        []Merge
+	merges        []MergedRange
 	hiddenColumns [MaxColumns]bool
 	fonts         fontVotes
 	warnings      []Warning

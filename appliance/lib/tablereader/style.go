@@ -91,7 +91,7 @@ func (s *styles) number(n float64, style int) rawCell {
 	}
 	f := s.format(style)
 	if f.date {
-		if text, ok := SerialDate(n, s.from1904); ok {
+		if text, ok := FormatSerialDate(n, s.from1904); ok {
 			return rawCell{text: text, kind: KindDate}
 		}
 	}
@@ -139,9 +139,9 @@ func isDateFormat(code string) bool {
 	return false
 }
 
-// SerialDate formats the spreadsheet date serial number n, which counts days from 1900 or, in
+// FormatSerialDate formats the spreadsheet date serial number n, which counts days from 1900 or, in
 // old Mac files, from 1904. ok is false outside the years 1900 to 9999.
-func SerialDate(n float64, from1904 bool) (text string, ok bool) {
+func FormatSerialDate(n float64, from1904 bool) (text string, ok bool) {
 	if from1904 {
 		n += 1462
 	}

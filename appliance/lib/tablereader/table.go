@@ -95,7 +95,7 @@ func Read(r io.Reader) (*Table, error) {
 		s.sortMerges()
 		t.Warnings = append(t.Warnings, s.warnings...)
 	}
-	if t.Rows() == 0 {
+	if t.RowCount() == 0 {
 		return nil, newError(Empty)
 	}
 	return t, nil
@@ -142,8 +142,8 @@ func (t *Table) parse(b []byte) error {
 	return t.readSeparated(text)
 }
 
-// Rows returns the number of rows in all sheets.
-func (t *Table) Rows() int {
+// RowCount returns the number of rows in all sheets.
+func (t *Table) RowCount() int {
 	n := 0
 	for _, s := range t.Sheets {
 		n += s.rows

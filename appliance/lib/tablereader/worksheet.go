@@ -46,7 +46,7 @@ func (w *workbook) readSheet(part string, s *sheetBuilder) error {
 			top, left, ok1 := parseRef(from)
 			bottom, right, ok2 := parseRef(to)
 			if ok1 && ok2 {
-				return s.merge(Merge{Top: top, Bottom: bottom, Left: left, Right: right})
+				return s.merge(MergedRange{Top: top, Bottom: bottom, Left: left, Right: right})
 			}
 		}
 		return nil

@@ -211,7 +211,7 @@ func (w *xlsBook) readSheet(offset uint32, s *sheetBuilder) error {
 			}
 		case recMergeCells:
 			for n := r.uint16(); n > 0 && r.more(); n-- {
-				if err := s.merge(Merge{Top: r.uint16() + 1, Bottom: r.uint16() + 1, Left: r.uint16(), Right: r.uint16()}); err != nil {
+				if err := s.merge(MergedRange{Top: r.uint16() + 1, Bottom: r.uint16() + 1, Left: r.uint16(), Right: r.uint16()}); err != nil {
 					return err
 				}
 			}

@@ -27,9 +27,9 @@ func Path(t testing.TB, name string) string {
 	}
 }
 
-// Shared returns the path of name among the optional public data sets, which are in
+// SharedDataPath returns the path of name among the optional public data sets, which are in
 // ../shared/data from the module root. It skips the test if that directory is absent.
-func Shared(t testing.TB, name string) string {
+func SharedDataPath(t testing.TB, name string) string {
 	t.Helper()
 	dir := Path(t, "../shared/data")
 	if _, err := os.Stat(dir); err != nil {
@@ -42,7 +42,7 @@ func Shared(t testing.TB, name string) string {
 // [SharedDataPath] does.
 func SharedCSV(t testing.TB, name string) [][]string {
 	t.Helper()
-	f, err := os.Open(Shared(t, name))
+	f, err := os.Open(SharedDataPath(t, name))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ func UTF8(b []byte) []byte {
 }
 
 // NewReader returns a reader that converts r as [UTF8] does. It returns each line as soon as it arrives.
-func Reader(r io.Reader) io.Reader { return &reader{in: bufio.NewReader(r)} }
+func NewReader(r io.Reader) io.Reader { return &reader{in: bufio.NewReader(r)} }
 
 type reader struct {
 	in  *bufio.Reader

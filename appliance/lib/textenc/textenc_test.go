@@ -37,7 +37,7 @@ func TestDecodesNotepadEncodings(t *testing.T) {
 			t.Errorf("%s: %q", name, got)
 		}
 		for how, r := range map[string]io.Reader{"at once": bytes.NewReader(b), "byte by byte": iotest.OneByteReader(bytes.NewReader(b))} {
-			if got, err := io.ReadAll(Reader(r)); err != nil || string(got) != text {
+			if got, err := io.ReadAll(NewReader(r)); err != nil || string(got) != text {
 				t.Errorf("%s, %s: %q, %v", name, how, got, err)
 			}
 		}
@@ -49,7 +49,7 @@ func TestNonUnicodeInputIsUnchanged(t *testing.T) {
 		if got := UTF8([]byte(s)); string(got) != s {
 			t.Errorf("%q became %q", s, got)
 		}
-		if got, err := io.ReadAll(Reader(strings.NewReader(s))); err != nil || string(got) != s {
+		if got, err := io.ReadAll(NewReader(strings.NewReader(s))); err != nil || string(got) != s {
 			t.Errorf("%q became %q, %v", s, got, err)
 		}
 	}
@@ -59,7 +59,7 @@ func TestNonUnicodeInputIsUnchanged(t *testing.T) {
 func TestReaderDoesNotDelayLines(t *testing.T) {
 	for _, mark := range []string{"", "\uFEFF"} {
 		in, out := io.Pipe()
-		lines := bufio.NewScanner(Reader(in))
+		lines := bufio.NewScanner(NewReader(in))
 		for i, line := range []string{"{}", "{\"a\":1}"} {
 			if i == 0 {
 				line = mark + line
@@ -81,7 +81,7 @@ func FuzzReaderMatchesUTF8(f *testing.F) {
 	f.Add(utf16Of(text, true, true))
 	f.Add([]byte("\xFF\xFE\x00"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		got, err := io.ReadAll(Reader(bytes.NewReader(b)))
+		got, err := io.ReadAll(NewReader(bytes.NewReader(b)))
 		if want := UTF8(b); err != nil || (len(b) <= 4096 && !bytes.Equal(got, want)) {
 			t.Errorf("%q: a stream gives %q, %v, the whole %q", b, got, err, want)
 		}

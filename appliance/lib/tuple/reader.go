@@ -39,7 +39,7 @@ func (r *Reader) Peek() (Type, uint64) {
 	if r.err != nil || r.ended() {
 		return Uint, 0
 	}
-	t, n, _, err := Head(r.b, r.pos)
+	t, n, _, err := ParseHeader(r.b, r.pos)
 	if err != nil {
 		return Uint, 0
 	}
@@ -66,7 +66,7 @@ func (r *Reader) next() (Type, uint64, bool) {
 		}
 		return Uint, 0, true
 	}
-	t, n, pos, err := Head(r.b, r.pos)
+	t, n, pos, err := ParseHeader(r.b, r.pos)
 	if err != nil {
 		r.err = err
 		return 0, 0, false

@@ -29,7 +29,7 @@ var ErrMalformed = errors.New("malformed tuple")
 
 // ParseHeader decodes the varint that starts the value at pos. It returns the value's type, its integer
 // or length, and the position after the varint.
-func Head(b []byte, pos int) (Type, uint64, int, error) {
+func ParseHeader(b []byte, pos int) (Type, uint64, int, error) {
 	if pos >= len(b) {
 		return 0, 0, pos, fmt.Errorf("%w: value missing at byte %d", ErrMalformed, pos)
 	}
@@ -52,7 +52,7 @@ func Head(b []byte, pos int) (Type, uint64, int, error) {
 
 // skip returns the position after the value at pos.
 func skip(b []byte, pos, depth int) (int, error) {
-	t, n, pos, err := Head(b, pos)
+	t, n, pos, err := ParseHeader(b, pos)
 	if err != nil {
 		return pos, err
 	}
@@ -106,7 +106,7 @@ func Walk(b []byte, visit func(path []int, t Type, n uint64, content []byte) err
 }
 
 func walk(b []byte, pos int, path []int, visit func([]int, Type, uint64, []byte) error) (int, error) {
-	t, n, pos, err := Head(b, pos)
+	t, n, pos, err := ParseHeader(b, pos)
 	if err != nil {
 		return pos, err
 	}

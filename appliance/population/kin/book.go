@@ -10,7 +10,7 @@ import (
 // Book is the part of a register from which mothers and spouses are inferred.
 type Book interface {
 	Person(population.ID) *population.Person
-	Live(population.Ref) []population.LiveEntry
+	LiveEntries(population.Ref) []population.LiveEntry
 }
 
 // A DatedLink is a Link with the date of the household membership from which it was inferred.
@@ -21,7 +21,7 @@ type DatedLink struct {
 
 // HouseholdLinks returns the mother and spouse links inferred from a household, including uncertain
 // ones, oldest first. It omits links that an entry states or rules out.
-func OfHousehold(b Book, household population.ID) []DatedLink {
+func HouseholdLinks(b Book, household population.ID) []DatedLink {
 	h := readHousehold(b, household)
 	var found []DatedLink
 	for _, day := range h.days {
@@ -59,7 +59,7 @@ type household struct {
 func readHousehold(b Book, id population.ID) *household {
 	h := &household{b: b, id: id, entries: make(map[population.ID][]population.LiveEntry)}
 	var ids []population.ID
-	for _, l := range b.Live(population.Ref{Type: population.TypeHousehold, ID: id}) {
+	for _, l := range b.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: id}) {
 		if e, ok := l.Entry.(population.HouseholdOpened); ok && (e.Type == population.KindCollective || len(e.Members) > maxMembers) {
 			return h
 		}
@@ -104,7 +104,7 @@ func (h *household) history(p *population.Person) []population.LiveEntry {
 }
 
 func entriesOf(b Book, id population.ID) []population.LiveEntry {
-	return population.InOrder(b.Live(population.Ref{Type: population.TypePerson, ID: id}))
+	return population.InFoldOrder(b.LiveEntries(population.Ref{Type: population.TypePerson, ID: id}))
 }
 
 // membersOn returns the household's members at the end of a day, by line number, and which of them
@@ -194,7 +194,7 @@ func Mother(b Book, p *population.Person) (found Link) {
 		return Link{}
 	}
 	for _, id := range householdsOf(p) {
-		for _, d := range OfHousehold(b, id) {
+		for _, d := range HouseholdLinks(b, id) {
 			if d.Person != p.ID || d.Field != population.FieldMother {
 				continue
 			}
@@ -210,7 +210,7 @@ func Mother(b Book, p *population.Person) (found Link) {
 // candidate mothers.
 func Children(b Book, woman *population.Person) (inferred, doubtful []population.ID) {
 	for _, id := range householdsOf(woman) {
-		for _, d := range OfHousehold(b, id) {
+		for _, d := range HouseholdLinks(b, id) {
 			if d.Field != population.FieldMother || d.Other != woman.ID && !slices.Contains(d.Candidates, woman.ID) {
 				continue
 			}

@@ -116,7 +116,7 @@ func TestApplyStated(t *testing.T) {
 		Lê Văn Cảnh, child, m, 2006, single
 		Lê Thị Dung, child, f, 2016, single
 		Phạm Thị Ê, parent, f, 1958, widowed`)
-	stops := ApplyStated(list, []Stated{
+	stops := ApplyStated(list, []StatedRelatives{
 		{Spouse: Relative{Name: "Bình"}}, {}, {Mother: Relative{Name: "Ngô Thị Xa"}},
 		{Mother: Relative{Name: "Tran T. Binh"}, Parent: Relative{Name: "Lê Văn An"}}, {Relation: "Mẹ vợ"},
 	}, population.Date{Year: 2026})

@@ -64,7 +64,7 @@ func Spouse(b Book, p *population.Person) (found Link) {
 		return Link{Person: p.ID, Field: population.FieldSpouse, Other: m.spouse}
 	}
 	for _, id := range householdsOf(p) {
-		for _, d := range OfHousehold(b, id) {
+		for _, d := range HouseholdLinks(b, id) {
 			if day := d.Day.Days(); d.Person != p.ID || d.Field != population.FieldSpouse || day >= m.until || day < m.from-earlyArrival {
 				continue
 			}
@@ -89,7 +89,7 @@ func singleBefore(b Book, p *population.Person, m marriage) bool {
 }
 
 // A MarriageEnd describes how and when a marriage ended.
-type End struct {
+type MarriageEnd struct {
 	Status population.Code // Widowed or Divorced
 	Spouse population.ID
 	Date   population.Date
@@ -98,27 +98,27 @@ type End struct {
 
 // FindMarriageEnd returns the spouse's death or divorce, if any, that ended the marriage of p, who is
 // still recorded as married.
-func Ended(b Book, p *population.Person) (End, bool) {
+func FindMarriageEnd(b Book, p *population.Person) (MarriageEnd, bool) {
 	if p.Marital != population.Married {
-		return End{}, false
+		return MarriageEnd{}, false
 	}
 	id := p.Spouse
 	if id == 0 {
 		id = Spouse(b, p).Other
 	}
 	if id == 0 {
-		return End{}, false
+		return MarriageEnd{}, false
 	}
 	spouse := b.Person(id)
 	if spouse != nil && spouse.Same != 0 {
 		spouse = b.Person(spouse.Same)
 	}
 	if spouse == nil || !spouse.Dead && (len(spouse.Stays) == 0 || spouse.Last == spouse.Stays[0].FromSeq) {
-		return End{}, false
+		return MarriageEnd{}, false
 	}
 	m := marriageOf(b, p)
 	for _, l := range entriesOf(b, spouse.ID) {
-		end := End{Spouse: spouse.ID, Date: l.Entry.When(), Period: population.EffectivePeriod(l.Entry)}
+		end := MarriageEnd{Spouse: spouse.ID, Date: l.Entry.When(), Period: population.EffectivePeriod(l.Entry)}
 		switch e := l.Entry.(type) {
 		case population.Death:
 			end.Status = population.Widowed
@@ -135,7 +135,7 @@ func Ended(b Book, p *population.Person) (End, bool) {
 			return end, true
 		}
 	}
-	return End{}, false
+	return MarriageEnd{}, false
 }
 
 // marriedTo reports whether, just before entry, p was married to other or had no recorded spouse.

@@ -12,7 +12,7 @@ import (
 // with it. After the Y, H' or A of highland names it comes last, and the Jarai clans that begin with Rơ
 // take two words.
 func familyName(name string) string {
-	words := strings.Fields(population.Key2(name))
+	words := strings.Fields(population.PlainNameKey(name))
 	if len(words) < 2 {
 		return ""
 	}

@@ -8,8 +8,8 @@ import (
 
 // A Question is an uncertain mother or spouse, or an unrecorded end of a marriage, for the officer.
 type Question struct {
-	Link     // the uncertain link; Field is FieldMarital if End is set
-	End  End // the end of a marriage that the register still shows
+	Link             // the uncertain link; Field is FieldMarital if End is set
+	End  MarriageEnd // the end of a marriage that the register still shows
 }
 
 // lastFertileAge is the age above which a woman's children count in no report.
@@ -24,7 +24,7 @@ func Questions(b Book, household population.ID, members []*population.Person, to
 		age, _ := p.Born.AgeOn(today)
 		return p.Active() && (p.Born.IsZero() || age <= lastFertileAge)
 	}
-	for _, d := range OfHousehold(b, household) {
+	for _, d := range HouseholdLinks(b, household) {
 		if d.Other != 0 || slices.ContainsFunc(open, func(q Question) bool { return q.Person == d.Person && q.Field == d.Field }) {
 			continue
 		}
@@ -41,7 +41,7 @@ func Questions(b Book, household population.ID, members []*population.Person, to
 		}
 	}
 	for _, p := range members {
-		if end, ok := Ended(b, p); ok {
+		if end, ok := FindMarriageEnd(b, p); ok {
 			open = append(open, Question{Link{Person: p.ID, Field: population.FieldMarital}, end})
 		}
 	}
@@ -63,16 +63,16 @@ func Candidates(b Book, p *population.Person, field population.Field) (ids []pop
 	return ids
 }
 
-// Answer returns the entries that record other as p's mother or spouse; other is 0 if that
+// ResolveQuestion returns the entries that record other as p's mother or spouse; other is 0 if that
 // person is not in the register. For FieldMarital it returns the entry that records the end of
 // p's marriage. It returns no entries if the register already has the value.
-func Answer(b Book, p *population.Person, field population.Field, other population.ID, today population.Date) (entries []population.Entry) {
+func ResolveQuestion(b Book, p *population.Person, field population.Field, other population.ID, today population.Date) (entries []population.Entry) {
 	set := func(id population.ID, to population.Facts, day population.Date) {
 		entries = append(entries, population.InformationChanged{Person: id, Changed: []population.Field{field}, To: to, Date: day})
 	}
 	switch field {
 	case population.FieldMarital:
-		if end, ok := Ended(b, p); ok {
+		if end, ok := FindMarriageEnd(b, p); ok {
 			set(p.ID, population.Facts{Marital: end.Status}, end.Date)
 		}
 	case population.FieldMother:

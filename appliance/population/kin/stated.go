@@ -15,7 +15,7 @@ type Relative struct {
 }
 
 // StatedRelatives holds the relatives that a row of an imported list gives for a person.
-type Stated struct {
+type StatedRelatives struct {
 	Mother, Father, Spouse Relative
 	Parent                 Relative // from a column for either parent
 	Relation               string   // to the head, as written
@@ -26,7 +26,7 @@ type Stated struct {
 //
 // It returns entries that disable any inference that a row contradicts, for example for a child
 // whose named mother lives elsewhere. They must follow the household's entry.
-func ApplyStated(members []population.Member, stated []Stated, day population.Date) (stops []population.InformationChanged) {
+func ApplyStated(members []population.Member, stated []StatedRelatives, day population.Date) (stops []population.InformationChanged) {
 	type slot struct {
 		person population.ID
 		field  population.Field
@@ -66,14 +66,14 @@ func ApplyStated(members []population.Member, stated []Stated, day population.Da
 
 // notBornHere reports whether a relation describes an adopted child or a child of the husband only.
 func notBornHere(relation string) bool {
-	words := strings.Fields(population.Key2(relation))
+	words := strings.Fields(population.PlainNameKey(relation))
 	return slices.Contains(words, "nuoi") || slices.Contains(words, "rieng") && slices.Contains(words, "chong")
 }
 
 // stateParentInLaw makes a member listed as "mẹ vợ" or "mẹ chồng" the mother of that wife
 // or husband.
 func stateParentInLaw(members []population.Member, i int, relation string) {
-	sex := map[string]population.Sex{"me vo": population.Female, "me chong": population.Male}[population.Key2(relation)]
+	sex := map[string]population.Sex{"me vo": population.Female, "me chong": population.Male}[population.PlainNameKey(relation)]
 	for j, m := range members {
 		couple := m.Relation == population.RelHead || m.Relation == population.RelSpouse
 		if sex != 0 && couple && m.Sex == sex && m.Mother == 0 && mayBe(population.FieldMother, m, members[i]) {
@@ -102,12 +102,14 @@ func findMember(members []population.Member, r Relative, fits func(population.Me
 	if r == (Relative{}) {
 		return 0
 	}
-	key := population.Key3(r.Name)
+	key := population.LooseNameKey(r.Name)
 	for _, same := range []func(population.Member) bool{
 		func(m population.Member) bool { return r.Number != "" && m.Number == r.Number },
-		func(m population.Member) bool { return population.Key1(m.Name) == population.Key1(r.Name) },
-		func(m population.Member) bool { return population.Key3(m.Name) == key },
-		func(m population.Member) bool { return abbreviates(key, population.Key3(m.Name)) },
+		func(m population.Member) bool {
+			return population.StrictNameKey(m.Name) == population.StrictNameKey(r.Name)
+		},
+		func(m population.Member) bool { return population.LooseNameKey(m.Name) == key },
+		func(m population.Member) bool { return abbreviates(key, population.LooseNameKey(m.Name)) },
 	} {
 		var found []population.ID
 		for _, m := range members {
@@ -148,26 +150,26 @@ func abbreviates(a, b string) bool {
 type Directory interface {
 	Book
 	Household(population.ID) *population.Household
-	ByNumber(string) []population.ID
-	Similar(key2 string) []population.ID
+	ByPersonalNumber(string) []population.ID
+	PersonsByName(key2 string) []population.ID
 }
 
 // FindMother searches the whole register for the mother named in an imported row, and returns 0 unless
 // the match is certain. Names repeat within a commune, so a name alone is accepted only in the child's
 // own area.
-func FindMother(d Directory, child *population.Person, t Stated) population.ID {
+func FindMother(d Directory, child *population.Person, t StatedRelatives) population.ID {
 	return find(d, child, population.FieldMother, t.Mother, func(mother *population.Person) bool {
 		husband := mother.Spouse
 		if husband == 0 {
 			husband = Spouse(d, mother).Other
 		}
 		h := d.Person(husband)
-		return h != nil && t.Father.Name != "" && population.Key3(h.Name) == population.Key3(t.Father.Name)
+		return h != nil && t.Father.Name != "" && population.LooseNameKey(h.Name) == population.LooseNameKey(t.Father.Name)
 	})
 }
 
 // FindSpouse is like [FindMother] for the husband or wife named in an imported row.
-func FindSpouse(d Directory, p *population.Person, t Stated) population.ID {
+func FindSpouse(d Directory, p *population.Person, t StatedRelatives) population.ID {
 	id := find(d, p, population.FieldSpouse, t.Spouse, func(*population.Person) bool { return false })
 	if other := d.Person(id); other == nil || other.Spouse != 0 && other.Spouse != p.ID {
 		return 0
@@ -180,10 +182,10 @@ func FindSpouse(d Directory, p *population.Person, t Stated) population.ID {
 func find(d Directory, p *population.Person, field population.Field, r Relative, confirms func(*population.Person) bool) population.ID {
 	var ids []population.ID
 	if r.Number != "" {
-		ids = d.ByNumber(r.Number)
+		ids = d.ByPersonalNumber(r.Number)
 	}
 	if len(ids) == 0 && r.Name != "" {
-		ids = d.Similar(population.Key2(r.Name))
+		ids = d.PersonsByName(population.PlainNameKey(r.Name))
 	}
 	area := func(p *population.Person) population.ID {
 		if h := d.Household(p.Household()); h != nil {

@@ -14,8 +14,8 @@ type Collaborator struct {
 	Name         string
 	User         uint32 // her login; 0 if she works on paper only
 	Joined       population.Date
-	HealthWorker population.Tri
-	FamilyWorker population.Tri
+	HealthWorker population.TriState
+	FamilyWorker population.TriState
 	// Left is set if she is known only as a user and that user was disabled.
 	Left bool
 }
@@ -37,7 +37,7 @@ type person struct {
 }
 
 type duty struct {
-	health, family population.Tri
+	health, family population.TriState
 	stamp
 }
 
@@ -120,8 +120,8 @@ func (m *Map) Collaborators() []Collaborator {
 	return list
 }
 
-// NextCollaborator returns the number for a new collaborator without a login.
-func (m *Map) NextCollaborator() uint32 {
+// NextCollaboratorNumber returns the number for a new collaborator without a login.
+func (m *Map) NextCollaboratorNumber() uint32 {
 	next := uint32(population.FirstCollaborator)
 	for n := range m.people {
 		next = max(next, n+1)

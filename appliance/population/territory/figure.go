@@ -28,7 +28,7 @@ func FoldFigures(p population.Period, live []population.LiveEntry) Figures {
 }
 
 // CommuneValue returns the newest report figure or target entered for the commune as a whole.
-func (month Figures) Commune(what population.Code, target bool) (n uint64, ok bool) {
+func (month Figures) CommuneValue(what population.Code, target bool) (n uint64, ok bool) {
 	for _, f := range slices.Backward(month.Given) {
 		if f.What == what && f.Target == target && f.Hamlet == "" {
 			return f.Value, true
@@ -50,7 +50,7 @@ func (m *Map) Figure(month Figures, what population.Code, target bool, h *Hamlet
 }
 
 // FigureTotal returns the sum of a manually entered report figure over all hamlets, each counted once.
-func (m *Map) Total(month Figures, what population.Code) (n uint64, ok bool) {
+func (m *Map) FigureTotal(month Figures, what population.Code) (n uint64, ok bool) {
 	own, unknown := m.figuresOf(month, what, false)
 	if len(own)+len(unknown) == 0 {
 		return 0, false
@@ -104,5 +104,5 @@ func (m *Map) hamletOf(f population.GivenFigure, p population.Period) *Hamlet {
 	if slices.ContainsFunc(m.hamlets, func(h *Hamlet) bool { return slices.ContainsFunc(h.names, known) }) {
 		return m.find(lastDay(p.Last()), known)
 	}
-	return m.Find(f.Hamlet, p.Last())
+	return m.FindHamlet(f.Hamlet, p.Last())
 }

@@ -68,15 +68,15 @@ func (m *Map) AreasIn(h *Hamlet, on population.Date) []population.ID {
 	return ids
 }
 
-// Find returns the hamlet that had the given name on a day. If there is none, it returns the
+// FindHamlet returns the hamlet that had the given name on a day. If there is none, it returns the
 // last hamlet to have had the name before, or else the first to get it later. Case and spacing
 // matter only if two names differ in nothing else. It returns nil for an unknown name.
-func (m *Map) Find(name string, on population.Date) *Hamlet {
+func (m *Map) FindHamlet(name string, on population.Date) *Hamlet {
 	if h := m.find(lastDay(on), func(n naming) bool { return n.name == name }); h != nil {
 		return h
 	}
-	key := population.Key1(name)
-	return m.find(lastDay(on), func(n naming) bool { return key != "" && population.Key1(n.name) == key })
+	key := population.StrictNameKey(name)
+	return m.find(lastDay(on), func(n naming) bool { return key != "" && population.StrictNameKey(n.name) == key })
 }
 
 func (m *Map) find(day int, match func(naming) bool) *Hamlet {
@@ -113,8 +113,8 @@ func (h *Hamlet) nameEnd(i int) (end stamp, ended bool) {
 	return h.ended, h.into != nil
 }
 
-// OwnNames lists the names of a hamlet, newest first, except those that another hamlet had before.
-func (m *Map) OwnNames(h *Hamlet) []string {
+// HamletNames lists the names of a hamlet, newest first, except those that another hamlet had before.
+func (m *Map) HamletNames(h *Hamlet) []string {
 	var names []string
 	for _, n := range slices.Backward(h.names) {
 		if m.find(always, func(o naming) bool { return o.name == n.name }) == h {
@@ -195,7 +195,7 @@ func (h *Hamlet) nameAt(at stamp) string {
 
 // HamletKey returns a key for h that is unique in the register: its latest name, followed by its id if
 // h was merged into another hamlet and the name is not unique.
-func (m *Map) Code(h *Hamlet) string {
+func (m *Map) HamletKey(h *Hamlet) string {
 	name := h.Name(Now)
 	if h.into != nil && slices.ContainsFunc(m.hamlets, func(o *Hamlet) bool { return o != h && o.Name(Now) == name }) {
 		return name + " #" + strconv.FormatUint(uint64(h.ID), 10)

@@ -9,7 +9,7 @@ import (
 // Count is a number of collaborators. N are known to meet a condition, and Unknown more may meet it.
 type Count struct{ N, Unknown int }
 
-func (c *Count) add(t population.Tri) {
+func (c *Count) add(t population.TriState) {
 	switch t {
 	case population.Yes:
 		c.N++
@@ -32,7 +32,7 @@ type Staff struct {
 }
 
 // CountStaff counts the collaborators of the areas for which in returns true.
-func (m *Map) Staff(from, to population.Date, in func(population.ID) bool) Staff {
+func (m *Map) CountStaff(from, to population.Date, in func(population.ID) bool) Staff {
 	s := Staff{Complete: true}
 	day := lastDay(to)
 	s.Listed = slices.ContainsFunc(m.entries, func(e Entry) bool {
@@ -78,7 +78,7 @@ func (m *Map) openedAfter(a *area, day int) bool {
 // joinedSince reports whether c became a collaborator on or after day. Without a date of
 // joining, her first assignment decides, unless it is the first that the book has for her
 // area: she may have worked there long before it was entered.
-func (m *Map) joinedSince(c Collaborator, day int) population.Tri {
+func (m *Map) joinedSince(c Collaborator, day int) population.TriState {
 	if !c.Joined.IsZero() {
 		switch {
 		case firstDay(c.Joined) >= day:

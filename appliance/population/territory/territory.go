@@ -100,8 +100,8 @@ func Fold(entries []Entry) *Map {
 	return m
 }
 
-// With returns the Map as it would be after recording entries on the given day.
-func (m *Map) With(today population.Date, entries ...population.Entry) *Map {
+// WithEntries returns the Map as it would be after recording entries on the given day.
+func (m *Map) WithEntries(today population.Date, entries ...population.Entry) *Map {
 	all := slices.Clone(m.entries)
 	for _, e := range entries {
 		seq := uint64(1)
@@ -126,7 +126,7 @@ func (m *Map) foldAreas() {
 	}
 	for _, a := range m.order {
 		day := always
-		for _, l := range population.InOrder(live[a.id]) {
+		for _, l := range population.InFoldOrder(live[a.id]) {
 			day = max(day, firstDay(l.Entry.When()))
 			a.defs = append(a.defs, definition{l.Entry.(population.AreaDefined), stamp{day, l.Seq}})
 		}
@@ -172,9 +172,9 @@ func (m *Map) Areas(on population.Date) []Area {
 	return list
 }
 
-// LastChange returns the sequence of the newest entry that changed an area, its hamlet's
+// LastChangeSeq returns the sequence of the newest entry that changed an area, its hamlet's
 // name or its collaborator, or 0 if the book has no such area.
-func (m *Map) LastChange(id population.ID) (seq uint64) {
+func (m *Map) LastChangeSeq(id population.ID) (seq uint64) {
 	a := m.areas[id]
 	if a == nil {
 		return 0

@@ -32,7 +32,7 @@ func hamlet(name string, from population.Date, areas ...uint32) population.Hamle
 
 // fold records the entries on 1 December, from sequence 1.
 func fold(entries ...population.Entry) *territory.Map {
-	return territory.Fold(nil).With(day(12, 1), entries...)
+	return territory.Fold(nil).WithEntries(day(12, 1), entries...)
 }
 
 // hamlets describes the hamlet of each area as name#id.
@@ -106,7 +106,7 @@ func TestChangesDoNotAlterPastDays(t *testing.T) {
 		for month, names := range want {
 			end := day(month+1, 28)
 			for i, a := range m.Areas(end) {
-				if a.HamletName != names[i] || m.Find(names[i], end) != a.Hamlet {
+				if a.HamletName != names[i] || m.FindHamlet(names[i], end) != a.Hamlet {
 					t.Fatalf("seed %d, month %d: %s, want %v", seed, month+1, hamlets(m, end), names)
 				}
 			}
@@ -143,7 +143,7 @@ func TestFiguresFollowTheirHamlet(t *testing.T) {
 			live = append(live, population.LiveEntry{Seq: uint64(i + 1), Entry: e})
 		}
 		m := fold(entries...)
-		if got, _ := m.Figure(territory.FoldFigures(population.MonthPeriod(2026, 12), live), 111, true, m.Find(tt.hamlet, tt.on), tt.on); got != tt.want {
+		if got, _ := m.Figure(territory.FoldFigures(population.MonthPeriod(2026, 12), live), 111, true, m.FindHamlet(tt.hamlet, tt.on), tt.on); got != tt.want {
 			t.Errorf("%s: %d, want %d", tt.name, got, tt.want)
 		}
 	}

@@ -62,8 +62,8 @@ type Backup struct {
 	fs       vfs.FS
 }
 
-// Made returns the time of the backup by the station's clock, or the zero time if it cannot be parsed.
-func (c Backup) Made() time.Time {
+// CreatedAt returns the time of the backup by the station's clock, or the zero time if it cannot be parsed.
+func (c Backup) CreatedAt() time.Time {
 	t, err := time.Parse(time.RFC3339, c.Manifest.Made)
 	if err != nil {
 		return time.Time{}

@@ -96,7 +96,7 @@ func ParseRecoveryCode(s string) (RecoveryCode, error) {
 	}
 	c := RecoveryCode{string(text)}
 	for g, group := range c.Groups() {
-		if !ValidGroup(g, group) {
+		if !ValidCodeGroup(g, group) {
 			return RecoveryCode{}, &CodeError{Group: g + 1, What: "a character is wrong, or it is not group " + fmt.Sprint(g+1)}
 		}
 	}
@@ -105,7 +105,7 @@ func ParseRecoveryCode(s string) (RecoveryCode, error) {
 
 // ValidCodeGroup reports whether the five characters in group are valid as part n (0 to 4) of a
 // recovery code, according to their check character.
-func ValidGroup(n int, group string) bool {
+func ValidCodeGroup(n int, group string) bool {
 	if n < 0 || n >= codeGroups || len(group) != groupSize {
 		return false
 	}

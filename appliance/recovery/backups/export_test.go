@@ -14,7 +14,7 @@ func SealCheaply(k store.Keys, c RecoveryCode, rand io.Reader) ([]byte, error) {
 }
 
 // Surplus is Policy.surplus.
-func (p Policy) Surplus(list []Backup) []Backup { return p.surplus(list) }
+func (p RetentionPolicy) Surplus(list []Backup) []Backup { return p.surplus(list) }
 
 // ParseCopy is parseBackup; Marshal is marshal.
 var ParseCopy = parseBackup

@@ -143,7 +143,7 @@ func TestUnpluggedDriveKeepsEarlierBackups(t *testing.T) {
 	w := newFixture(t, func(w *fixture, o *backups.Options) {
 		p = &pulled{FS: vfs.OS, stick: w.stick}
 		p.left.Store(1 << 40)
-		o.FS, o.Keep = p, backups.Policy{Days: 2}
+		o.FS, o.Keep = p, backups.RetentionPolicy{Days: 2}
 	})
 	w.record(t, 10)
 	w.once(t)

@@ -110,7 +110,7 @@ func freezePlace(t *testing.T, to string) {
 func freezeCommune(t *testing.T, to string) {
 	t.Helper()
 	w := newFixtureIn(t, tempDir(t), 8<<10, nil)
-	c := synthetic.New(synthetic.Options{Seed: 11, Persons: 200, Mint: 12, Unit: 23764, Errors: synthetic.PublishedRates()})
+	c := synthetic.New(synthetic.Options{Seed: 11, Persons: 200, Mint: 12, Unit: 23764, Errors: synthetic.TypicalErrorRates()})
 	for _, e := range c.Areas {
 		w.enter(t, e)
 	}
@@ -121,14 +121,14 @@ func freezeCommune(t *testing.T, to string) {
 		w.enter(t, e)
 	}
 	for p := population.MonthPeriod(2026, 1); p < population.MonthPeriod(2026, 1)+60; p++ {
-		for _, e := range c.Month(p) {
+		for _, e := range c.GenerateMonth(p) {
 			w.enter(t, e.Entry)
 		}
 	}
 	w.rarer(t)
 	for n := range 20 {
 		d := journal.Draft{Envelope: journal.Envelope{Kind: 1, Version: 1, At: w.now.Unix(), Actor: 2, Class: journal.ClassSensitive}, Body: []byte{byte(n)}}
-		if err := w.s.Access(context.Background(), d); err != nil {
+		if err := w.s.AppendAccess(context.Background(), d); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -177,8 +177,8 @@ func (w *fixture) rarer(t *testing.T) {
 		Facts: population.Facts{Name: "Rơ Châm Chi", Sex: population.Female, Born: population.Date{Year: 2001}, Ethnicity: 10, Residence: population.ResPresent}}, Date: day, Period: period})
 	w.enter(t, population.Divorce{A: first, B: second, Date: day, Period: period})
 	w.enter(t, population.HouseholdSplit{From: house.ID, New: id(1), Type: population.KindFamily, Area: house.Area, Number: population.HouseholdNumber{Number: 900},
-		Persons: []population.Placed{{Person: second, Relation: population.RelHead}}, Date: day, Period: period})
-	w.enter(t, population.HouseholdJoined{From: id(1), Into: house.ID, Persons: []population.Placed{{Person: second, Relation: population.RelOther}}, Date: day, Period: period})
+		Persons: []population.MemberRelation{{Person: second, Relation: population.RelHead}}, Date: day, Period: period})
+	w.enter(t, population.HouseholdJoined{From: id(1), Into: house.ID, Persons: []population.MemberRelation{{Person: second, Relation: population.RelOther}}, Date: day, Period: period})
 	w.enter(t, population.PeriodClosed{Period: period})
 }
 
@@ -201,7 +201,7 @@ func (w *fixture) enter(t *testing.T, e population.Entry) (seq uint64) {
 	t.Helper()
 	w.n++
 	_, err := w.s.Update(context.Background(), func(tx *store.Tx) error {
-		kind, version, body, err := population.EncodeBody(tx.Mint(), e)
+		kind, version, body, err := population.EncodeBody(tx.GenesisMint(), e)
 		if err != nil {
 			return err
 		}

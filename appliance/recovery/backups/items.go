@@ -54,7 +54,7 @@ func withoutLastGood(surplus, all []Backup, inv *inventory.Inventory) []Backup {
 			if len(surplus) == 0 {
 				return nil
 			}
-			if b := c.file(p.Name); b != nil && inv.Verify(p.Name, b) == nil && !inventory.Flagged(ledgers[c.Number], p.Name) {
+			if b := c.file(p.Name); b != nil && inv.Verify(p.Name, b) == nil && !inventory.IncompleteInBackup(ledgers[c.Number], p.Name) {
 				surplus = slices.DeleteFunc(surplus, func(s Backup) bool { return s.Number == c.Number })
 				break
 			}
@@ -64,7 +64,7 @@ func withoutLastGood(surplus, all []Backup, inv *inventory.Inventory) []Backup {
 }
 
 // A RepairResult reports the outcome of RepairItems for one item.
-type Repair struct {
+type RepairResult struct {
 	Name    string            `json:"name"`
 	Outcome inventory.Outcome `json:"outcome"`
 }
@@ -72,7 +72,7 @@ type Repair struct {
 // RepairItems restores a station's damaged and missing inventory items from its backups in
 // list, and returns the changes. The inventory lists the remaining problems. An intact item is
 // never replaced.
-func RepairItems(ctx context.Context, s *store.Store, list []Backup) ([]Repair, error) {
+func RepairItems(ctx context.Context, s *store.Store, list []Backup) ([]RepairResult, error) {
 	problems, err := s.CheckItems(ctx)
 	if err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func RepairItems(ctx context.Context, s *store.Store, list []Backup) ([]Repair, 
 	origin, inv := s.Origin(), s.Inventory()
 	list = slices.DeleteFunc(slices.Clone(list), func(c Backup) bool { return c.Manifest.Station != origin.Station || c.Manifest.Epoch != origin.Epoch })
 	slices.SortStableFunc(list, func(a, b Backup) int { // newest first; timestamps only break ties
-		return cmp.Or(cmp.Compare(b.Manifest.Seq, a.Manifest.Seq), cmp.Compare(b.Manifest.Access, a.Manifest.Access), b.Made().Compare(a.Made()), b.Number-a.Number)
+		return cmp.Or(cmp.Compare(b.Manifest.Seq, a.Manifest.Seq), cmp.Compare(b.Manifest.Access, a.Manifest.Access), b.CreatedAt().Compare(a.CreatedAt()), b.Number-a.Number)
 	})
 	names, err := unnoticed(inv, list)
 	if err != nil {
@@ -90,14 +90,14 @@ func RepairItems(ctx context.Context, s *store.Store, list []Backup) ([]Repair, 
 		names = append(names, p.Name)
 	}
 	slices.Sort(names)
-	var done []Repair
+	var done []RepairResult
 	for _, name := range slices.Compact(names) {
 		out, err := inv.RestoreFiles(name, filesIn(list, name))
 		if err = cmp.Or(err, ctx.Err()); err != nil {
 			return done, err
 		}
 		if out != inventory.Unchanged {
-			done = append(done, Repair{name, out})
+			done = append(done, RepairResult{name, out})
 		}
 	}
 	return done, nil

@@ -35,7 +35,7 @@ func (w *fixture) saveRow(t *testing.T, area population.ID, ref string) string {
 // TestDamagedItemKeepsItsGoodCopy damages a slip that is intact only on the USB drive, which
 // retains one backup and receives it from a target that never had the intact slip.
 func TestDamagedItemKeepsItsGoodCopy(t *testing.T) {
-	w := newFixture(t, func(_ *fixture, o *backups.Options) { o.Keep = backups.Policy{Days: 1} })
+	w := newFixture(t, func(_ *fixture, o *backups.Options) { o.Keep = backups.RetentionPolicy{Days: 1} })
 	w.record(t, 1)
 	name := w.saveRow(t, 1, "a")
 	both := w.targets
@@ -58,7 +58,7 @@ func TestDamagedItemKeepsItsGoodCopy(t *testing.T) {
 		t.Errorf("the new copy lacks %v, %v", []inventory.Problem(proof.Items), err)
 	}
 	done, err := backups.RepairItems(t.Context(), w.s, list)
-	if err != nil || len(done) != 1 || done[0] != (backups.Repair{Name: name, Outcome: inventory.Restored}) {
+	if err != nil || len(done) != 1 || done[0] != (backups.RepairResult{Name: name, Outcome: inventory.Restored}) {
 		t.Fatalf("RepairItems = %v, %v", done, err)
 	}
 	w.now = w.now.Add(24 * time.Hour)

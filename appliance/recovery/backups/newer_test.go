@@ -138,7 +138,7 @@ func TestRestoreIsComparedWithRecordedState(t *testing.T) {
 	restore := func(c backups.Backup, pc string) (rescue.Result, string) {
 		t.Helper()
 		log := &rescue.Log{}
-		s, err := rescue.Restore(context.Background(), rescue.FromBackup(c), w.s.Keys(), rescue.Target{Dir: filepath.Join(w.root, pc, "station"),
+		s, err := rescue.Restore(context.Background(), rescue.DescribeBackup(c), w.s.Keys(), rescue.Target{Dir: filepath.Join(w.root, pc, "station"),
 			KeyFile: filepath.Join(w.root, pc+"-keys", "station.key"), Reserve: 1, Log: log})
 		if err != nil || s.State != w.copies(t, w.stick)[0].State {
 			t.Fatalf("%s: %+v, %v", pc, s, err)

@@ -18,7 +18,7 @@ import (
 )
 
 // A Source is the open station that is backed up. *store.Store implements it.
-type Station interface {
+type Source interface {
 	BackupTo(ctx context.Context, to store.Sink) (store.Manifest, store.State, error)
 	BackupSize() (int64, error)
 	Genesis() journal.Genesis
@@ -29,20 +29,20 @@ type Station interface {
 // it has the folder USBFolder.
 type Target struct {
 	Dir   string
-	Kind  Kind
+	Kind  TargetKind
 	Label string // name shown to users
 }
 
 // Options configure New. Station, KeyFile, Targets and Home are required.
 type Options struct {
-	Station       Station
+	Station       Source
 	KeyFile       string          // the station's key file, for verification
 	EncryptedKeys string          // the encrypted keys file, copied to each target if it exists
 	Info          func() Info     // copied to each target, with Station, Unit and Genesis filled in; may be nil
 	Targets       func() []Target // the available targets in order of preference; USB drives are always used last
 	Home          string          // directory for status.json and the temporary test restore
 
-	Keep       Policy                   // zero: DefaultPolicy
+	Keep       RetentionPolicy          // zero: DefaultPolicy
 	Reserve    uint64                   // bytes to leave free on Local targets; 0: 1 GiB
 	Now        func() (time.Time, bool) // the time and whether it is trusted; nil: time.Now, trusted
 	StartDelay time.Duration            // how long Run waits before its first backup; 0: 10 minutes
@@ -61,7 +61,7 @@ const (
 )
 
 // A Scheduler makes, verifies and prunes a station's nightly backups. It is safe for concurrent use.
-type Nightly struct {
+type Scheduler struct {
 	o Options
 
 	turn sync.Mutex // one run at a time
@@ -72,11 +72,11 @@ type Nightly struct {
 }
 
 // New returns a backup Scheduler with the status that the previous process saved.
-func New(o Options) (*Nightly, error) {
+func New(o Options) (*Scheduler, error) {
 	if o.Station == nil || o.KeyFile == "" || o.Targets == nil || o.Home == "" {
 		return nil, errors.New("backups need a station, a key file, target folders and a status directory")
 	}
-	if o.Keep == (Policy{}) {
+	if o.Keep == (RetentionPolicy{}) {
 		o.Keep = DefaultPolicy
 	}
 	o.Reserve = cmp.Or(o.Reserve, localReserve)
@@ -90,11 +90,11 @@ func New(o Options) (*Nightly, error) {
 		return nil, err
 	}
 	st, err := ReadStatus(vfs.OS, filepath.Join(o.Home, StatusName))
-	return &Nightly{o: o, status: st}, err
+	return &Scheduler{o: o, status: st}, err
 }
 
 // Status returns the last known state of the backups, without accessing the targets.
-func (n *Nightly) Status() Status {
+func (n *Scheduler) Status() Status {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	st := n.status
@@ -103,7 +103,7 @@ func (n *Nightly) Status() Status {
 	return st
 }
 
-func (n *Nightly) setRunning(b bool) {
+func (n *Scheduler) setRunning(b bool) {
 	n.mu.Lock()
 	n.running = b
 	n.mu.Unlock()
@@ -113,7 +113,7 @@ func (n *Nightly) setRunning(b bool) {
 }
 
 // save writes the status file with the results of the targets just used. Others keep their last status.
-func (n *Nightly) save(now time.Time, looked []TargetStatus) error {
+func (n *Scheduler) save(now time.Time, looked []TargetStatus) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.status.Version, n.status.Station = statusVersion, uint32(n.o.Station.Genesis().Origin.Station)

@@ -24,7 +24,7 @@ type fixture struct {
 	s           *store.Store
 	now         time.Time
 	n           uint64 // commands recorded
-	night       *backups.Nightly
+	night       *backups.Scheduler
 	targets     []backups.Target
 }
 
@@ -98,7 +98,7 @@ func (w *fixture) record(t *testing.T, n int) {
 func household(tx *store.Tx, n uint64, now time.Time) error {
 	id := func(plus population.ID) population.ID { return tx.NextID() + plus }
 	add := func(e population.Entry) error {
-		kind, version, body, err := population.EncodeBody(tx.Mint(), e)
+		kind, version, body, err := population.EncodeBody(tx.GenesisMint(), e)
 		if err != nil {
 			return err
 		}
@@ -140,7 +140,7 @@ func TestBackupIsVerifiedInEveryTarget(t *testing.T) {
 			t.Errorf("%+v", p)
 		}
 	}
-	if best, ok := st.Best(); !ok || best.Kind != backups.Local || !st.Elsewhere() {
+	if best, ok := st.MostCompleteTarget(); !ok || best.Kind != backups.Local || !st.VerifiedOnOtherDrive() {
 		t.Errorf("best %+v", best)
 	}
 }

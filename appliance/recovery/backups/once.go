@@ -23,7 +23,7 @@ import (
 // there to the others. In each target it verifies the new backup before it prunes older ones.
 // The error names each target that failed; Status has the details. Items that are damaged at
 // the station are not an error, but mark the targets Incomplete.
-func (n *Nightly) RunOnce(ctx context.Context) (Status, error) {
+func (n *Scheduler) RunOnce(ctx context.Context) (Status, error) {
 	n.turn.Lock()
 	defer n.turn.Unlock()
 	n.setRunning(true)
@@ -62,7 +62,7 @@ func b2i(b bool) int {
 }
 
 type run struct {
-	n      *Nightly
+	n      *Scheduler
 	now    time.Time
 	first  *Backup // this run's first backup, the source for other targets
 	looked []TargetStatus
@@ -101,7 +101,7 @@ func (r *run) backUpAndVerify(ctx context.Context, p *repository, st *TargetStat
 		_ = p.collect() // free the partial backup's space; report the first error
 		return err
 	}
-	st.Sequence, st.Made, st.Verified = uint64(c.Manifest.Seq), c.Made(), Unverified
+	st.Sequence, st.Made, st.Verified = uint64(c.Manifest.Seq), c.CreatedAt(), Unverified
 	began := time.Now()
 	if st.Verified, err = r.verify(ctx, p, &c); st.Verified != Unverified {
 		st.VerifiedAt = r.now.UTC().Truncate(time.Second)
@@ -141,7 +141,7 @@ func (r *run) backUp(ctx context.Context, p *repository) (Backup, error) {
 }
 
 // checkSpaceForNew checks in advance that the data added since the target's last backup will fit.
-func (n *Nightly) checkSpaceForNew(p *repository) error {
+func (n *Scheduler) checkSpaceForNew(p *repository) error {
 	size, err := n.o.Station.BackupSize()
 	if err != nil {
 		return err
@@ -157,7 +157,7 @@ func (n *Nightly) checkSpaceForNew(p *repository) error {
 	return p.checkSpace(uint64(max(size, 0)) + beside)
 }
 
-func (n *Nightly) copyTo(ctx context.Context, c Backup, p *repository) (Backup, error) {
+func (n *Scheduler) copyTo(ctx context.Context, c Backup, p *repository) (Backup, error) {
 	var need int64
 	for _, f := range c.Manifest.Files {
 		if size, err := p.fs.Stat(poolPath(p.folder, journal.Hash(f.SHA256))); err != nil || size != f.Size {
@@ -186,7 +186,7 @@ func (n *Nightly) copyTo(ctx context.Context, c Backup, p *repository) (Backup, 
 }
 
 // commit completes a backup: it writes the station's Info and encrypted keys, and last the manifest.
-func (n *Nightly) commit(p *repository, m store.Manifest, state store.State) (Backup, error) {
+func (n *Scheduler) commit(p *repository, m store.Manifest, state store.State) (Backup, error) {
 	if n.o.Info != nil {
 		info, g := n.o.Info(), n.o.Station.Genesis()
 		info.Station, info.Unit, info.Genesis = uint32(g.Origin.Station), g.Unit, g.Marshal()
@@ -204,7 +204,7 @@ func (n *Nightly) commit(p *repository, m store.Manifest, state store.State) (Ba
 	return p.commit(m, state)
 }
 
-func (n *Nightly) copySealed(p *repository, m store.Manifest) error {
+func (n *Scheduler) copySealed(p *repository, m store.Manifest) error {
 	if n.o.EncryptedKeys == "" {
 		return nil
 	}
@@ -269,11 +269,11 @@ func (r *run) verifyOnce(ctx context.Context, c Backup) (Verification, error) {
 	return VerifiedByRead, nil
 }
 
-func (n *Nightly) verifyOptions() VerifyOptions {
+func (n *Scheduler) verifyOptions() VerifyOptions {
 	return VerifyOptions{KeyFile: n.o.KeyFile, Work: n.o.Home, Log: n.o.Log}
 }
 
-func (n *Nightly) readBack(ctx context.Context, c Backup) error {
+func (n *Scheduler) readBack(ctx context.Context, c Backup) error {
 	keys, err := store.ReadKeys(vfs.OS, n.o.KeyFile)
 	if err != nil {
 		return err
@@ -304,7 +304,7 @@ func (r *run) verifyOldest(ctx context.Context, p *repository, st *TargetStatus)
 
 // open opens the station's folder in a target. It rejects a folder that holds backups of a
 // newer version.
-func (n *Nightly) open(t Target) (*repository, error) {
+func (n *Scheduler) open(t Target) (*repository, error) {
 	g := n.o.Station.Genesis()
 	p := &repository{fs: n.o.FS, folder: filepath.Join(t.Dir, FolderName(g.Origin.Station, g.Key)), reserve: mediumReserve}
 	if t.Kind == Local {
@@ -316,7 +316,7 @@ func (n *Nightly) open(t Target) (*repository, error) {
 	return p, p.fs.MkdirAll(p.folder, 0o700)
 }
 
-func (n *Nightly) lastStatus(t Target) TargetStatus {
+func (n *Scheduler) lastStatus(t Target) TargetStatus {
 	for _, p := range n.Status().Places {
 		if p.Dir == t.Dir {
 			p.Kind, p.Label, p.There = t.Kind, t.Label, true

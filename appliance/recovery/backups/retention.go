@@ -9,14 +9,14 @@ import (
 // A RetentionPolicy retains the newest backup of each of the last Days days, Weeks weeks and Months
 // months that have one. It counts periods with backups, not elapsed time, so a wrong clock or a long
 // shutdown removes nothing.
-type Policy struct{ Days, Weeks, Months int }
+type RetentionPolicy struct{ Days, Weeks, Months int }
 
 // DefaultPolicy retains 7 daily, 4 weekly and 12 monthly backups.
-var DefaultPolicy = Policy{Days: 7, Weeks: 4, Months: 12}
+var DefaultPolicy = RetentionPolicy{Days: 7, Weeks: 4, Months: 12}
 
 // surplus returns the backups in list, which is sorted oldest first, that may be removed. It
 // never includes the newest.
-func (p Policy) surplus(list []Backup) []Backup {
+func (p RetentionPolicy) surplus(list []Backup) []Backup {
 	keep := map[int]bool{}
 	periods := []struct {
 		most int
@@ -29,7 +29,7 @@ func (p Policy) surplus(list []Backup) []Backup {
 	for _, per := range periods {
 		seen := map[[2]int]bool{}
 		for i := len(list) - 1; i >= 0 && len(seen) < per.most; i-- {
-			if of := per.of(list[i].Made().In(clock.Country)); !seen[of] {
+			if of := per.of(list[i].CreatedAt().In(clock.Country)); !seen[of] {
 				seen[of], keep[list[i].Number] = true, true
 			}
 		}

@@ -36,14 +36,14 @@ func TestRetentionOverAYear(t *testing.T) {
 	if n := len(list); n < 19 || n > 23 {
 		t.Errorf("%d copies are kept", n)
 	}
-	if got := list[len(list)-1].Made(); !got.Equal(newest) {
+	if got := list[len(list)-1].CreatedAt(); !got.Equal(newest) {
 		t.Errorf("the newest is of %s", got)
 	}
-	if oldest := newest.Sub(list[0].Made()); oldest < 300*24*time.Hour || oldest > 370*24*time.Hour {
+	if oldest := newest.Sub(list[0].CreatedAt()); oldest < 300*24*time.Hour || oldest > 370*24*time.Hour {
 		t.Errorf("the oldest is %s old", oldest)
 	}
 	for i := 1; i <= 7; i++ {
-		if got := list[len(list)-i].Made(); !got.Equal(newest.AddDate(0, 0, 1-i)) {
+		if got := list[len(list)-i].CreatedAt(); !got.Equal(newest.AddDate(0, 0, 1-i)) {
 			t.Errorf("of the last week, day %d is %s", i, got)
 		}
 	}
@@ -55,13 +55,13 @@ func TestRetentionWithWrongClock(t *testing.T) {
 	if gone := backups.DefaultPolicy.Surplus(list); len(gone) > 0 {
 		t.Errorf("gone: %v", gone)
 	}
-	if gone := (backups.Policy{}).Surplus(list); len(gone) != 4 {
+	if gone := (backups.RetentionPolicy{}).Surplus(list); len(gone) != 4 {
 		t.Errorf("the newest must stay: %v", gone)
 	}
 }
 
 func TestBackupsAreDeduplicated(t *testing.T) {
-	w := newFixture(t, func(_ *fixture, o *backups.Options) { o.Keep = backups.Policy{Days: 3} })
+	w := newFixture(t, func(_ *fixture, o *backups.Options) { o.Keep = backups.RetentionPolicy{Days: 3} })
 	w.record(t, 200)
 	first := w.once(t).Places[1].Bytes
 	var st backups.Status
@@ -175,7 +175,7 @@ func TestCopyNewestToNewDrive(t *testing.T) {
 		t.Fatal(err)
 	}
 	st := w.night.Status()
-	if len(st.Places) != 2 || len(w.copies(t, w.stick)) != 1 || !st.Elsewhere() {
+	if len(st.Places) != 2 || len(w.copies(t, w.stick)) != 1 || !st.VerifiedOnOtherDrive() {
 		t.Fatalf("%+v", st)
 	}
 	for _, p := range st.Places {
@@ -188,7 +188,7 @@ func TestCopyNewestToNewDrive(t *testing.T) {
 	}
 	w.targets = both[:1]
 	w.now = w.now.Add(24 * time.Hour)
-	if st := w.once(t); st.Places[0].Kind != backups.Local || st.Places[1].There || !st.Elsewhere() {
+	if st := w.once(t); st.Places[0].Kind != backups.Local || st.Places[1].There || !st.VerifiedOnOtherDrive() {
 		t.Errorf("taken away: %+v", st)
 	}
 }

@@ -21,7 +21,7 @@ const (
 // Run makes a backup each night, or during the day if the PC is off at night, and copies the
 // newest backup to USB drives that are plugged in later. It runs until ctx is done and returns
 // ctx's error.
-func (n *Nightly) Run(ctx context.Context) error {
+func (n *Scheduler) Run(ctx context.Context) error {
 	if !ctxtime.Sleep(ctx, n.o.StartDelay) {
 		return ctx.Err()
 	}
@@ -61,7 +61,7 @@ func (s *schedule) due(tick, now time.Time, trusted bool, st Status) bool {
 		}
 		return since >= everyDay || night && since >= everyDay/2
 	}
-	best, ok := st.Best()
+	best, ok := st.MostCompleteTarget()
 	age, sane := best.Age(now)
 	if !ok || !sane || !trusted {
 		return true
@@ -79,7 +79,7 @@ func dirsOf(list []Target) map[string]bool {
 
 // copyToNewTargets copies the newest verified backup to targets that have appeared since the
 // last check.
-func (n *Nightly) copyToNewTargets(ctx context.Context, s *schedule) error {
+func (n *Scheduler) copyToNewTargets(ctx context.Context, s *schedule) error {
 	targets := n.o.Targets()
 	before := s.seen
 	if s.seen = dirsOf(targets); before == nil {
@@ -99,7 +99,7 @@ func (n *Nightly) copyToNewTargets(ctx context.Context, s *schedule) error {
 
 // CopyNewest copies the newest verified backup to targets, such as a USB drive that was just
 // plugged in, without making a new backup. It skips targets that already have it.
-func (n *Nightly) CopyNewest(ctx context.Context, targets []Target) error {
+func (n *Scheduler) CopyNewest(ctx context.Context, targets []Target) error {
 	n.turn.Lock()
 	defer n.turn.Unlock()
 	n.setRunning(true)
@@ -128,8 +128,8 @@ func (n *Nightly) CopyNewest(ctx context.Context, targets []Target) error {
 }
 
 // newest returns the newest backup in the target whose verified backup has the most records.
-func (n *Nightly) newest() (*Backup, error) {
-	best, ok := n.Status().Best()
+func (n *Scheduler) newest() (*Backup, error) {
+	best, ok := n.Status().MostCompleteTarget()
 	if !ok {
 		return nil, nil
 	}
@@ -142,7 +142,7 @@ func (n *Nightly) newest() (*Backup, error) {
 }
 
 // has reports whether the newest backup in target t was made at the same time as c.
-func (n *Nightly) has(t Target, c Backup) bool {
+func (n *Scheduler) has(t Target, c Backup) bool {
 	g := n.o.Station.Genesis()
 	list, _, err := List(n.o.FS, filepath.Join(t.Dir, FolderName(g.Origin.Station, g.Key)))
 	if err != nil || len(list) == 0 {

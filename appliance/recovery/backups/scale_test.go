@@ -82,7 +82,7 @@ func (w *fixture) commune(t *testing.T, persons int) {
 	for at := 0; at < len(entries); at += 16 {
 		_, err := w.s.Update(context.Background(), func(tx *store.Tx) error {
 			for i, e := range entries[at:min(at+16, len(entries))] {
-				kind, version, body, err := population.EncodeBody(tx.Mint(), e)
+				kind, version, body, err := population.EncodeBody(tx.GenesisMint(), e)
 				if err != nil {
 					return err
 				}

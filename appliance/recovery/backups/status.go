@@ -16,14 +16,14 @@ const statusVersion = 1
 
 const maxStatus = 256 << 10
 
-// Kind is the type of storage that holds a backup target.
-type Kind string
+// TargetKind is the type of storage that holds a backup target.
+type TargetKind string
 
 // The kinds of target.
 const (
-	Local Kind = "local" // the station's own disk: protects against mistakes, not disk failure
-	Disk  Kind = "disk"  // another disk of this PC
-	USB   Kind = "stick" // a removable drive
+	Local TargetKind = "local" // the station's own disk: protects against mistakes, not disk failure
+	Disk  TargetKind = "disk"  // another disk of this PC
+	USB   TargetKind = "stick" // a removable drive
 )
 
 // A Problem is the reason why a target's last backup failed. The web pages have a message for each.
@@ -66,7 +66,7 @@ type Status struct {
 type TargetStatus struct {
 	Dir        string       `json:"dir"`
 	Label      string       `json:"label,omitempty"`
-	Kind       Kind         `json:"kind"`
+	Kind       TargetKind   `json:"kind"`
 	There      bool         `json:"there"` // present at the last run
 	Copies     int          `json:"copies"`
 	Bytes      int64        `json:"bytes"` // size of all backups
@@ -89,9 +89,9 @@ func (p TargetStatus) Age(now time.Time) (age time.Duration, ok bool) {
 	return now.Sub(p.Made), true
 }
 
-// Best returns the target whose verified backup has the most records. Timestamps only break
+// MostCompleteTarget returns the target whose verified backup has the most records. Timestamps only break
 // ties, because the clock may have been wrong. ok is false if no backup is verified.
-func (s Status) Best() (best TargetStatus, ok bool) {
+func (s Status) MostCompleteTarget() (best TargetStatus, ok bool) {
 	for _, p := range s.Places {
 		if p.Verified != Unverified && p.Verified != "" && (!ok || cmp.Or(cmp.Compare(p.Sequence, best.Sequence), p.Made.Compare(best.Made)) > 0) {
 			best, ok = p, true
@@ -106,8 +106,8 @@ func (s Status) lastRunVerified() bool {
 	})
 }
 
-// Elsewhere reports whether a verified backup exists on a drive other than the station's.
-func (s Status) Elsewhere() bool {
+// VerifiedOnOtherDrive reports whether a verified backup exists on a drive other than the station's.
+func (s Status) VerifiedOnOtherDrive() bool {
 	return slices.ContainsFunc(s.Places, func(p TargetStatus) bool { return p.Kind != Local && p.Verified != Unverified && p.Verified != "" })
 }
 

@@ -18,14 +18,14 @@ import (
 type CheckResult struct {
 	Intact bool // every byte is intact
 	NoKey  bool // no key file: the content cannot be read
-	Lanes  []Lane
+	Lanes  []LaneSummary
 	Damage []*journal.Damage // of both lanes
 	Items  inventory.Problems
 	Err    error // the error that prevented part of the check
 }
 
 // A LaneSummary gives the record count and last sequence of one verified journal lane.
-type Lane struct {
+type LaneSummary struct {
 	Lane    journal.Lane
 	Records uint64
 	Head    journal.Seq
@@ -67,7 +67,7 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c CheckResult) {
 	if f.Kind == Backup && f.Backup.Folder == "" { // only backups of a newer version, or unreadable ones
 		return CheckResult{Err: f.Err}
 	}
-	if err := f.Unreadable(); err != nil {
+	if err := f.NewerGenesisErr(); err != nil {
 		return CheckResult{Err: err}
 	}
 	if o.KeyFile == "" {
@@ -83,7 +83,7 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c CheckResult) {
 		if err != nil {
 			return CheckResult{Err: err}
 		}
-		c.Lanes = []Lane{{journal.LaneRegister, uint64(m.Seq), m.Seq}, {journal.LaneAccess, uint64(m.Access), m.Access}}
+		c.Lanes = []LaneSummary{{journal.LaneRegister, uint64(m.Seq), m.Seq}, {journal.LaneAccess, uint64(m.Access), m.Access}}
 		c.Items, c.Err = inventory.Inspect(ctx, src, dir, keys.Data.Bytes[:])
 		c.Intact = c.Err == nil && len(c.Items) == 0
 		return c
@@ -92,7 +92,7 @@ func examine(ctx context.Context, f Found, o CheckOptions) (c CheckResult) {
 	so := store.Options{Dir: f.Path, KeyFile: o.KeyFile, FS: readOnly{vfs.OS}}
 	for _, lane := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
 		r, err := store.VerifyLane(ctx, so, lane, o.Progress)
-		c.Lanes = append(c.Lanes, Lane{lane, r.Records, r.Head})
+		c.Lanes = append(c.Lanes, LaneSummary{lane, r.Records, r.Head})
 		c.Damage = append(c.Damage, r.Damage...)
 		if err != nil {
 			c.Intact = false

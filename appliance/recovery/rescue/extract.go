@@ -30,19 +30,19 @@ type ExtractOptions struct {
 
 // An Extraction describes the copy that ExtractStation made. It is stored there as takeoff.json, version 1.
 type Extraction struct {
-	Version int     `json:"version"`
-	Folder  string  `json:"folder"` // holds station/, takeoff.json and optionally keys/
-	Station uint32  `json:"station"`
-	From    string  `json:"from"`
-	Files   int     `json:"files"`
-	Bytes   int64   `json:"bytes"`
-	Bad     []Range `json:"unreadable,omitempty"`
+	Version int               `json:"version"`
+	Folder  string            `json:"folder"` // holds station/, takeoff.json and optionally keys/
+	Station uint32            `json:"station"`
+	From    string            `json:"from"`
+	Files   int               `json:"files"`
+	Bytes   int64             `json:"bytes"`
+	Bad     []UnreadableRange `json:"unreadable,omitempty"`
 }
 
 // ExtractStation copies a station off a possibly failing disk, which it does not modify, into a new
 // folder. Unreadable ranges are retried in small blocks at the end; those that still fail are
 // zero-filled and listed. Find can locate the copy, and MoveStation can repair and install it.
-func Extract(ctx context.Context, f Found, o ExtractOptions) (t Extraction, err error) {
+func ExtractStation(ctx context.Context, f Found, o ExtractOptions) (t Extraction, err error) {
 	o.FS = cmp.Or(o.FS, vfs.OS)
 	if o.Now == nil {
 		o.Now = time.Now

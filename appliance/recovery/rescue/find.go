@@ -46,7 +46,7 @@ type Found struct {
 }
 
 // NewerVersionErr returns f.Err if a newer program version wrote the station or backup, and otherwise nil.
-func (f Found) Newer() error {
+func (f Found) NewerVersionErr() error {
 	if errors.Is(f.Err, journal.ErrNewer) {
 		return f.Err
 	}
@@ -55,11 +55,11 @@ func (f Found) Newer() error {
 
 // NewerGenesisErr returns f.Err if even the genesis is in a newer version's format, and otherwise nil.
 // No key file can be matched then, so a missing key is not the problem to report.
-func (f Found) Unreadable() error {
+func (f Found) NewerGenesisErr() error {
 	if len(f.Genesis.Key) > 0 {
 		return nil
 	}
-	return f.Newer()
+	return f.NewerVersionErr()
 }
 
 // FindOptions configure Find. Roots is required.
@@ -189,7 +189,7 @@ func (w *walk) collect(dir string, names map[string]bool) bool {
 	if isCopies || isBackup {
 		list, err := backups.Find(nil, dir)
 		for _, c := range list {
-			f := FromBackup(c)
+			f := DescribeBackup(c)
 			if err != nil {
 				f.Err = err
 			}
@@ -208,11 +208,11 @@ func (w *walk) collect(dir string, names map[string]bool) bool {
 }
 
 // DescribeBackup describes an already located backup in the form that Find returns.
-func FromBackup(c backups.Backup) Found {
-	f := Found{Kind: Backup, Path: c.Folder, Backup: c, Changed: c.Made(), Bytes: c.Size()}
+func DescribeBackup(c backups.Backup) Found {
+	f := Found{Kind: Backup, Path: c.Folder, Backup: c, Changed: c.CreatedAt(), Bytes: c.Size()}
 	src, dir := c.FS()
 	var err error
-	if f.Genesis, err = store.Genesis(src, dir, c.Manifest.Epoch); err != nil {
+	if f.Genesis, err = store.ReadGenesis(src, dir, c.Manifest.Epoch); err != nil {
 		f.Problem, f.Err = err.Error(), err
 		f.Genesis.Origin = journal.Origin{Station: c.Manifest.Station, Epoch: c.Manifest.Epoch, Mint: c.Manifest.Mint}
 		f.Genesis.Unit = c.Manifest.Unit
@@ -243,11 +243,11 @@ func stationAt(dir string) (f Found, ok bool) {
 			}
 		}
 	}
-	g, err := store.Genesis(nil, dir, newest)
+	g, err := store.ReadGenesis(nil, dir, newest)
 	if err != nil {
 		f.Problem, f.Err = err.Error(), err
 		f.Genesis.Origin.Epoch = newest
-		return f, len(lanes) > 0 || f.Newer() != nil
+		return f, len(lanes) > 0 || f.NewerVersionErr() != nil
 	}
 	f.Genesis = g
 	return f, true

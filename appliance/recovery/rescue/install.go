@@ -46,7 +46,7 @@ type Result struct {
 	Matches  bool                 // State matches the state recorded in the backup
 	Differs  error                // wraps backups.ErrDiffers if State, rebuilt from the whole journal, does not match
 	Aside    []string             // new names of the files that were set aside
-	Bad      []Range              // unreadable ranges of the old disk
+	Bad      []UnreadableRange    // unreadable ranges of the old disk
 	Repaired []store.RepairedLane // journals rebuilt from Sources
 	Fetched  uint64               // records fetched from the hub
 	Items    inventory.Problems   // damaged or missing items
@@ -59,7 +59,7 @@ type Result struct {
 //
 // If a newer version wrote the station, MoveStation returns journal.ErrNewer. The data copied so far is
 // kept next to t.Dir, and the error names the folder.
-func Move(ctx context.Context, f Found, keys store.Keys, t Target) (Result, error) {
+func MoveStation(ctx context.Context, f Found, keys store.Keys, t Target) (Result, error) {
 	t = t.defaults()
 	if store.InUse(f.Path) {
 		return Result{}, hint.Wrap(store.ErrLocked, "stop it first")
@@ -95,7 +95,7 @@ const StageCopy = "copy"
 // version or is superseded by backups of one (see Found.Err).
 func Restore(ctx context.Context, f Found, keys store.Keys, t Target) (Result, error) {
 	t = t.defaults()
-	if err := f.Newer(); err != nil {
+	if err := f.NewerVersionErr(); err != nil {
 		return Result{}, err
 	}
 	t.Log.addf(sayRestore, f.Genesis.Origin.Station, f.Path, t.Dir)
@@ -112,14 +112,14 @@ func Restore(ctx context.Context, f Found, keys store.Keys, t Target) (Result, e
 	})
 }
 
-// FromHub installs a station on this PC using only the hub's records. The genesis g comes from
+// RestoreFromHub installs a station on this PC using only the hub's records. The genesis g comes from
 // the station's backups.Info or its registration.
-func FromHub(ctx context.Context, g journal.Genesis, keys store.Keys, hub store.Source, t Target) (Result, error) {
+func RestoreFromHub(ctx context.Context, g journal.Genesis, keys store.Keys, hub store.Source, t Target) (Result, error) {
 	t = t.defaults()
 	t.Log.addf(sayFromHub, g.Origin.Station, t.Dir)
 	return t.install(ctx, Found{Genesis: g}, keys, func(dir string, s *Result) error {
 		o := t.options(dir)
-		if err := store.InitFrom(o, g); err != nil {
+		if err := store.InitFromGenesis(o, g); err != nil {
 			return err
 		}
 		lanes, err := store.Rejoin(ctx, store.RejoinOptions{Options: o, Hub: hub})
@@ -160,7 +160,7 @@ func (t Target) install(ctx context.Context, f Found, keys store.Keys, fill func
 			t.Log.addf(sayFailed, err)
 		}
 	}()
-	if err := f.Unreadable(); err != nil {
+	if err := f.NewerGenesisErr(); err != nil {
 		return s, err
 	}
 	if len(g.Key) == 0 {
@@ -282,7 +282,7 @@ func (t Target) repair(ctx context.Context, dir string, keys store.Keys, s *Resu
 
 // repairGenesis restores a lane's lost genesis from the other lane, whose file is identical.
 func repairGenesis(dir string, epoch journal.Epoch) error {
-	g, err := store.Genesis(vfs.OS, dir, epoch)
+	g, err := store.ReadGenesis(vfs.OS, dir, epoch)
 	if err != nil {
 		return err
 	}
@@ -342,7 +342,7 @@ func RepairItems(ctx context.Context, f Found, keyFile string, found []Found, lo
 // Rebuild rebuilds the register of a stopped station from its journal. It returns
 // journal.ErrNewer if the journal has records of a newer version.
 func Rebuild(ctx context.Context, f Found, keyFile string, progress func(store.Progress), log *Log) (store.State, error) {
-	if err := f.Unreadable(); err != nil {
+	if err := f.NewerGenesisErr(); err != nil {
 		return store.State{}, err
 	}
 	log.addf(sayRefold, f.Path)

@@ -35,7 +35,7 @@ func TestSupersededBackupNeedsConfirmation(t *testing.T) {
 	folder := find(t, d.stick)[0].Path
 	newerCopy(t, folder, "000002")
 	list := find(t, d.stick)
-	if len(list) != 1 || list[0].Backup.Number != 1 || list[0].Newer() == nil || list[0].Problem != "" {
+	if len(list) != 1 || list[0].Backup.Number != 1 || list[0].NewerVersionErr() == nil || list[0].Problem != "" {
 		t.Fatalf("%+v", list)
 	}
 	tg, _ := target(t)
@@ -56,7 +56,7 @@ func TestSupersededBackupNeedsConfirmation(t *testing.T) {
 		t.Fatal(err)
 	}
 	list = find(t, d.stick)
-	if len(list) != 1 || list[0].Path != folder || list[0].Newer() == nil {
+	if len(list) != 1 || list[0].Path != folder || list[0].NewerVersionErr() == nil {
 		t.Fatalf("%+v", list)
 	}
 	if c := rescue.Check(ctx, list[0], rescue.CheckOptions{KeyFile: d.o.KeyFile}); c.Intact || c.NoKey || !errors.Is(c.Err, journal.ErrNewer) {
@@ -67,7 +67,7 @@ func TestSupersededBackupNeedsConfirmation(t *testing.T) {
 	if _, err := rescue.Restore(ctx, list[0], d.keys, tg); !errors.Is(err, journal.ErrNewer) || errors.Is(err, store.ErrBadBackup) {
 		t.Errorf("restored: %v", err)
 	}
-	if _, err := rescue.FromHub(ctx, list[0].Genesis, d.keys, nil, tg); err == nil || errors.Is(err, journal.ErrNewer) {
+	if _, err := rescue.RestoreFromHub(ctx, list[0].Genesis, d.keys, nil, tg); err == nil || errors.Is(err, journal.ErrNewer) {
 		t.Errorf("from nothing: %v", err)
 	}
 }
@@ -81,7 +81,7 @@ func TestCopiedDataIsKeptOnFailure(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = s.Update(ctx, func(tx *store.Tx) error {
-		kind, version, body, err := population.EncodeBody(tx.Mint(), population.Unknown{Of: population.KindBirth, Version: population.Version + 1, Body: []byte("later")})
+		kind, version, body, err := population.EncodeBody(tx.GenesisMint(), population.Unknown{Of: population.KindBirth, Version: population.Version + 1, Body: []byte("later")})
 		if err != nil {
 			return err
 		}
@@ -94,7 +94,7 @@ func TestCopiedDataIsKeptOnFailure(t *testing.T) {
 	tg, log := target(t)
 	f := find(t, d.volume)[0]
 	for n := range 2 { // the second attempt does not take away what the first has kept
-		if _, err = rescue.Move(ctx, f, d.keys, tg); !errors.Is(err, journal.ErrNewer) {
+		if _, err = rescue.MoveStation(ctx, f, d.keys, tg); !errors.Is(err, journal.ErrNewer) {
 			t.Fatalf("moved: %v", err)
 		}
 		kept, gerr := filepath.Glob(tg.Dir + "*")
@@ -151,7 +151,7 @@ func TestNewerGenesisIsReported(t *testing.T) {
 			}
 		}
 		list := find(t, d.volume)
-		if len(list) != 1 || list[0].Kind != rescue.Station || !errors.Is(list[0].Unreadable(), journal.ErrNewer) {
+		if len(list) != 1 || list[0].Kind != rescue.Station || !errors.Is(list[0].NewerGenesisErr(), journal.ErrNewer) {
 			t.Fatalf("%+v", list)
 		}
 		before := sums(t, d.volume)

@@ -16,7 +16,7 @@ import (
 )
 
 // An UnreadableRange is a part of a file that could not be read. The copy has zeros in its place.
-type Range struct {
+type UnreadableRange struct {
 	File   string `json:"file"` // relative to the station's directory, with slashes
 	Offset int64  `json:"offset"`
 	Length int64  `json:"length"` // -1: the whole file, of unknown size
@@ -31,7 +31,7 @@ const (
 
 // stationFiles returns the sorted relative names of the files below dir, except scratch files
 // and those in omit. bad lists the entries that cannot be read.
-func stationFiles(dir string, omit []string) (list []string, bad []Range) {
+func stationFiles(dir string, omit []string) (list []string, bad []UnreadableRange) {
 	_ = filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
 		rel, rerr := filepath.Rel(dir, name)
 		if rerr != nil {
@@ -39,7 +39,7 @@ func stationFiles(dir string, omit []string) (list []string, bad []Range) {
 		}
 		slashed := filepath.ToSlash(rel)
 		if err != nil {
-			bad = append(bad, Range{File: slashed, Length: -1})
+			bad = append(bad, UnreadableRange{File: slashed, Length: -1})
 			return nil
 		}
 		probe := slashed
@@ -68,7 +68,7 @@ type copier struct {
 
 	done, total int64
 	files       int
-	bad         []Range
+	bad         []UnreadableRange
 }
 
 // run copies the files and then retries the unreadable ranges in small blocks. It fails only if
@@ -79,7 +79,7 @@ func (c *copier) run(list []string) error {
 			c.total += n
 		}
 	}
-	var again []Range
+	var again []UnreadableRange
 	for _, name := range list {
 		holes, err := c.file(name)
 		if err != nil {
@@ -99,16 +99,16 @@ func (c *copier) src(name string) string { return filepath.Join(c.from, filepath
 func (c *copier) dst(name string) string { return filepath.Join(c.to, filepath.FromSlash(name)) }
 
 // file copies one file in large blocks and returns the ranges that it could not read.
-func (c *copier) file(name string) (holes []Range, err error) {
+func (c *copier) file(name string) (holes []UnreadableRange, err error) {
 	in, err := c.fs.OpenFile(c.src(name), os.O_RDONLY, 0)
 	if err != nil {
-		c.bad = append(c.bad, Range{File: name, Length: -1})
+		c.bad = append(c.bad, UnreadableRange{File: name, Length: -1})
 		return nil, nil
 	}
 	defer in.Close()
 	size, err := in.Size()
 	if err != nil {
-		c.bad = append(c.bad, Range{File: name, Length: -1})
+		c.bad = append(c.bad, UnreadableRange{File: name, Length: -1})
 		return nil, nil
 	}
 	if err := c.fs.MkdirAll(filepath.Dir(c.dst(name)), 0o700); err != nil {
@@ -123,7 +123,7 @@ func (c *copier) file(name string) (holes []Range, err error) {
 		n := int(min(bigBlock, size-off))
 		if !read(in, buf[:n], off, 1) {
 			clear(buf[:n])
-			holes = append(holes, Range{File: name, Offset: off, Length: int64(n)})
+			holes = append(holes, UnreadableRange{File: name, Offset: off, Length: int64(n)})
 		}
 		if _, err = out.WriteAt(buf[:n], off); err == nil {
 			err = c.ctx.Err()
@@ -152,7 +152,7 @@ func read(f vfs.File, p []byte, off int64, times int) bool {
 }
 
 // refill retries an unreadable range in small blocks and writes those that it can read to the copy.
-func (c *copier) refill(r Range) (err error) {
+func (c *copier) refill(r UnreadableRange) (err error) {
 	in, err := c.fs.OpenFile(c.src(r.File), os.O_RDONLY, 0)
 	if err != nil {
 		c.bad = append(c.bad, r)
@@ -169,7 +169,7 @@ func (c *copier) refill(r Range) (err error) {
 		if read(in, buf[:n], off, tries) {
 			_, err = out.WriteAt(buf[:n], off)
 		} else {
-			c.note(Range{File: r.File, Offset: off, Length: int64(n)})
+			c.note(UnreadableRange{File: r.File, Offset: off, Length: int64(n)})
 		}
 		if err == nil {
 			err = c.ctx.Err()
@@ -181,7 +181,7 @@ func (c *copier) refill(r Range) (err error) {
 	return errors.Join(err, out.Close())
 }
 
-func (c *copier) note(r Range) {
+func (c *copier) note(r UnreadableRange) {
 	if n := len(c.bad); n > 0 && c.bad[n-1].File == r.File && c.bad[n-1].Offset+c.bad[n-1].Length == r.Offset {
 		c.bad[n-1].Length += r.Length
 		return

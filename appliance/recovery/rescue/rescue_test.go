@@ -76,7 +76,7 @@ func (d *disk) record(t *testing.T, from, to int) {
 				t.Fatal(err)
 			}
 		}
-		if err := s.Access(ctx, journal.Draft{Envelope: journal.Envelope{Kind: 1, Version: 1}, Body: []byte("x")}); err != nil {
+		if err := s.AppendAccess(ctx, journal.Draft{Envelope: journal.Envelope{Kind: 1, Version: 1}, Body: []byte("x")}); err != nil {
 			t.Fatal(err)
 		}
 		d.keys = s.Keys()
@@ -92,7 +92,7 @@ func (d *disk) record(t *testing.T, from, to int) {
 func household(tx *store.Tx, n uint64) error {
 	id := func(plus population.ID) population.ID { return tx.NextID() + plus }
 	add := func(e population.Entry) error {
-		kind, version, body, err := population.EncodeBody(tx.Mint(), e)
+		kind, version, body, err := population.EncodeBody(tx.GenesisMint(), e)
 		if err != nil {
 			return err
 		}
@@ -299,11 +299,11 @@ func TestExtractFromFailingDisk(t *testing.T) {
 	before := sums(t, d.volume)
 	log := &rescue.Log{}
 	out := tempDir(t)
-	taken, err := rescue.Extract(ctx, find(t, d.volume)[0], rescue.ExtractOptions{To: out, WithKey: true, FS: disk, Log: log, Now: func() time.Time { return day }})
+	taken, err := rescue.ExtractStation(ctx, find(t, d.volume)[0], rescue.ExtractOptions{To: out, WithKey: true, FS: disk, Log: log, Now: func() time.Time { return day }})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []rescue.Range{{File: "journal/e1/lane0/" + filepath.Base(bad), Offset: 4096, Length: 4096}}
+	want := []rescue.UnreadableRange{{File: "journal/e1/lane0/" + filepath.Base(bad), Offset: 4096, Length: 4096}}
 	if !reflect.DeepEqual(taken.Bad, want) || filepath.Base(taken.Folder) != "tramxa-station-7-20260302T200000" {
 		t.Errorf("%+v", taken)
 	}
@@ -324,7 +324,7 @@ func TestExtractFromFailingDisk(t *testing.T) {
 		t.Errorf("check: %+v", c)
 	}
 	tg, log := target(t)
-	if _, err := rescue.Move(ctx, f, d.keys, tg); !errors.Is(err, store.ErrLost) {
+	if _, err := rescue.MoveStation(ctx, f, d.keys, tg); !errors.Is(err, store.ErrLost) {
 		t.Fatalf("moved although records are missing: %v", err)
 	}
 	if _, err := os.Stat(tg.Dir); !errors.Is(err, fs.ErrNotExist) {
@@ -336,7 +336,7 @@ func TestExtractFromFailingDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	tg.Sources = []store.Source{source}
-	s, err := rescue.Move(ctx, f, d.keys, tg)
+	s, err := rescue.MoveStation(ctx, f, d.keys, tg)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, log.Text())
 	}
@@ -357,7 +357,7 @@ func TestMove(t *testing.T) {
 	tg, log := target(t)
 	tg.Omit = []string{"install.id"}
 	tg.Finish = func(dir string) error { return os.WriteFile(filepath.Join(dir, "finished"), nil, 0o600) }
-	s, err := rescue.Move(ctx, find(t, d.volume)[0], d.keys, tg)
+	s, err := rescue.MoveStation(ctx, find(t, d.volume)[0], d.keys, tg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -379,7 +379,7 @@ func TestMove(t *testing.T) {
 	}
 
 	// a second time it is refused, and set aside only when that is wanted
-	if _, err := rescue.Move(ctx, find(t, d.volume)[0], d.keys, tg); !errors.Is(err, rescue.ErrOccupied) {
+	if _, err := rescue.MoveStation(ctx, find(t, d.volume)[0], d.keys, tg); !errors.Is(err, rescue.ErrOccupied) {
 		t.Errorf("over a station: %v", err)
 	}
 	st, err := store.Open(ctx, store.Options{Dir: tg.Dir, KeyFile: tg.KeyFile, Reserve: 1, Ballast: -1})
@@ -387,14 +387,14 @@ func TestMove(t *testing.T) {
 		t.Fatal(err)
 	}
 	tg.SetAside = true
-	if _, err := rescue.Move(ctx, find(t, d.volume)[0], d.keys, tg); !errors.Is(err, store.ErrLocked) {
+	if _, err := rescue.MoveStation(ctx, find(t, d.volume)[0], d.keys, tg); !errors.Is(err, store.ErrLocked) {
 		t.Errorf("over a running station: %v", err)
 	}
 	if err := st.Close(); err != nil {
 		t.Fatal(err)
 	}
 	old := sums(t, tg.Dir)
-	s, err = rescue.Move(ctx, find(t, d.volume)[0], d.keys, tg)
+	s, err = rescue.MoveStation(ctx, find(t, d.volume)[0], d.keys, tg)
 	if err != nil || len(s.Aside) != 1 {
 		t.Fatalf("set aside: %+v, %v", s, err)
 	}
@@ -483,7 +483,7 @@ func TestFromHub(t *testing.T) {
 		t.Fatal(err)
 	}
 	tg, _ := target(t)
-	s, err := rescue.FromHub(ctx, g, d.keys, records, tg)
+	s, err := rescue.RestoreFromHub(ctx, g, d.keys, records, tg)
 	if err != nil || s.Seq != d.seq || s.State != d.state || s.Fetched != uint64(d.seq)+2 {
 		t.Fatalf("%+v, %v", s, err)
 	}

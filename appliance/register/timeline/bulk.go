@@ -19,7 +19,7 @@ const bulkAfter = 50
 // YoungChildren returns those children of a woman, or of her merged duplicates, who are young enough
 // that the register may record the pregnancy.
 func (r *Reader) YoungChildren(id population.ID) (list []*population.Person) {
-	for _, c := range childrenOf(r.v, r.youngChildren, Records(r.v, id)) {
+	for _, c := range childrenOf(r.v, r.youngChildren, MergedIDs(r.v, id)) {
 		list = append(list, c.Person)
 	}
 	return list
@@ -67,7 +67,7 @@ func (r *Reader) mayHaveEnded(p *population.Person) bool {
 		r.parted = make(map[population.ID]bool)
 		r.setErr(r.v.EntriesAfter(0, func(l population.LiveEntry) bool {
 			for _, id := range population.Subjects(l.Entry) {
-				records := Records(r.v, Canonical(r.v, id))
+				records := MergedIDs(r.v, CanonicalID(r.v, id))
 				for _, record := range records {
 					r.parted[record] = true
 				}

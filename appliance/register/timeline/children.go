@@ -7,13 +7,13 @@ import (
 )
 
 // A ChildCount is the number of a woman's living children.
-type Count struct {
+type ChildCount struct {
 	Total           int
 	Sons, Daughters int  // they add up to less than Total if the sex of some children is unknown
 	Known           bool // if false, Total is only a lower bound
 }
 
-func (n *Count) add(sex population.Sex, delta int) {
+func (n *ChildCount) add(sex population.Sex, delta int) {
 	n.Total = max(n.Total+delta, 0)
 	switch sex {
 	case population.Male:
@@ -25,7 +25,7 @@ func (n *Count) add(sex population.Sex, delta int) {
 
 // family describes a woman's children as recorded by the end of a period.
 type family struct {
-	Count
+	ChildCount
 	children []child // those in the book, dead ones included
 	dead     int
 	reported bool // Count rests on a reported number or a birth order, and not only on links
@@ -33,7 +33,7 @@ type family struct {
 
 // report is the latest number of children that a woman reported.
 type report struct {
-	Count
+	ChildCount
 	date population.Date
 	seq  uint64
 	// current is set for the number on a contraception entry. It describes the time of writing, not the start of the method.
@@ -58,7 +58,7 @@ func familyOf(b Book, records []population.ID, per population.Period) (f family)
 		r := report{date: l.Entry.When(), seq: l.Seq}
 		switch e := l.Entry.(type) {
 		case population.ChildrenReported:
-			r.Count = Count{int(e.Total), int(e.Sons), int(e.Daughters), true}
+			r.ChildCount = ChildCount{int(e.Total), int(e.Sons), int(e.Daughters), true}
 		case population.ContraceptionStarted:
 			r.Total, r.Known, r.current = int(e.Children), e.Children != 0, true
 			if first := e.Period.First(); r.date.Before(first) == population.Yes && e.Period != 0 {
@@ -77,8 +77,8 @@ func familyOf(b Book, records []population.ID, per population.Period) (f family)
 		}
 	}
 
-	var linked Count
-	f.Count = told.Count
+	var linked ChildCount
+	f.ChildCount = told.ChildCount
 	for _, c := range childrenOf(b, b.Children, records) {
 		if c.first.FromPer > per {
 			continue
@@ -108,11 +108,11 @@ func familyOf(b Book, records []population.ID, per population.Period) (f family)
 
 	if f.reported = told.Known; !f.reported {
 		born := f.byBirthOrder(b)
-		f.Count, f.reported = Count{Total: born - f.dead}, born > 0
+		f.ChildCount, f.reported = ChildCount{Total: born - f.dead}, born > 0
 	}
 	f.Sons, f.Daughters = max(f.Sons, linked.Sons), max(f.Daughters, linked.Daughters)
 	if f.Total < linked.Total || f.Sons+f.Daughters > f.Total {
-		f.Count = Count{Total: max(f.Total, linked.Total), Sons: linked.Sons, Daughters: linked.Daughters}
+		f.ChildCount = ChildCount{Total: max(f.Total, linked.Total), Sons: linked.Sons, Daughters: linked.Daughters}
 	}
 	f.Known = f.reported || linked.Total+f.dead > 0
 	return f
@@ -124,7 +124,7 @@ func (f *family) byBirthOrder(b Book) (born int) {
 		if c.birth.FromSeq == 0 {
 			continue
 		}
-		for _, l := range Live(b, population.TypePerson, c.ID) {
+		for _, l := range LiveEntries(b, population.TypePerson, c.ID) {
 			e, ok := l.Entry.(population.Birth)
 			if !ok || e.Order == 0 {
 				continue
@@ -143,12 +143,14 @@ func (f *family) byBirthOrder(b Book) (born int) {
 
 // LivingChildren counts a woman's living children from all entries in b. Unlike Reader.Children, it
 // cannot establish that a woman is childless.
-func Living(b Book, mother population.ID) Count { return familyOf(b, Records(b, mother), Always).Count }
+func LivingChildren(b Book, mother population.ID) ChildCount {
+	return familyOf(b, MergedIDs(b, mother), Always).ChildCount
+}
 
 // ReportedBirths returns the number of a woman's live births, excluding the child except. It returns 0
 // unless she reported a number of children or another of her births records its birth order.
 func ReportedBirths(b Book, mother, except population.ID) int {
-	f := familyOf(withoutChild{b, except}, Records(b, mother), Always)
+	f := familyOf(withoutChild{b, except}, MergedIDs(b, mother), Always)
 	if !f.reported {
 		return 0
 	}
@@ -174,7 +176,7 @@ func NextBirthOrder(b Book, mother population.ID, today population.Date) (n int,
 	if p == nil {
 		return 0, false
 	}
-	f := familyOf(b, Records(b, mother), Always)
+	f := familyOf(b, MergedIDs(b, mother), Always)
 	if !f.reported && f.mayHaveMore(b, p) {
 		return 0, false
 	}

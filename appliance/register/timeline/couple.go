@@ -30,7 +30,7 @@ func (r *Reader) index() *men {
 	r.men = m
 	man := func(p *population.Person) *history {
 		if m.byID[p.ID] == nil {
-			records := Records(r.v, p.ID)
+			records := MergedIDs(r.v, p.ID)
 			m.byID[p.ID] = &history{records: records, entries: live(r.v, population.TypeHealth, records)}
 			for _, s := range staysOf(r.v, records) {
 				m.households[s.Household] = true
@@ -38,7 +38,7 @@ func (r *Reader) index() *men {
 		}
 		return m.byID[p.ID]
 	}
-	for _, id := range r.v.MethodUsers(Vasectomy, condom, otherMethod) {
+	for _, id := range r.v.ContraceptionUsers(Vasectomy, condom, otherMethod) {
 		p := r.v.Person(id)
 		if p == nil {
 			continue
@@ -47,7 +47,7 @@ func (r *Reader) index() *men {
 			man(canonical(r.v, p))
 			continue
 		}
-		for _, l := range r.v.Live(population.Ref{Type: population.TypeHealth, ID: id}) {
+		for _, l := range r.v.LiveEntries(population.Ref{Type: population.TypeHealth, ID: id}) {
 			if !aboutVasectomy(l.Entry) {
 				continue
 			}
@@ -82,7 +82,7 @@ func (r *Reader) wifeAt(p *population.Person, l population.LiveEntry) (then *pop
 		}
 	}
 	// The entries that a hand-over writes after the method name the spouse, so the whole act is included.
-	if then, _ = r.v.PersonAsOf(p.ID, population.Date{}, slices.Max(append(r.v.ActOf(l.Seq), l.Seq))); then != nil {
+	if then, _ = r.v.PersonAsOf(p.ID, population.Date{}, slices.Max(append(r.v.CommandSeqs(l.Seq), l.Seq))); then != nil {
 		return then, false
 	}
 	return p, false
@@ -91,20 +91,20 @@ func (r *Reader) wifeAt(p *population.Person, l population.LiveEntry) (then *pop
 // stillApplies reports whether a vasectomy recorded for a wife counts for her on a day: her husband is
 // not in the register, and the marriage has not ended. A registered man's vasectomy is on his own
 // timeline.
-func (r *Reader) stillApplies(p *population.Person, s *Spell, per population.Period, day population.Date) bool {
+func (r *Reader) stillApplies(p *population.Person, s *MethodUse, per population.Period, day population.Date) bool {
 	e, _ := r.v.Entry(s.Seq)
 	if r.index().owner[s.Seq] != 0 || e == nil {
 		return false
 	}
 	_, dated := r.wifeAt(p, population.LiveEntry{Seq: s.Seq, Entry: e})
-	return !slices.ContainsFunc(Live(r.v, population.TypePerson, p.ID), func(l population.LiveEntry) bool {
+	return !slices.ContainsFunc(LiveEntries(r.v, population.TypePerson, p.ID), func(l population.LiveEntry) bool {
 		when := l.Entry.When()
 		after := dated && s.From.Before(when) == population.Yes || !dated && l.Seq > s.Seq
 		return endsMarriage(l.Entry) && after && population.EffectivePeriod(l.Entry) <= per && day.Before(when) != population.Yes
 	})
 }
 
-func (r *Reader) manUses(id population.ID, per population.Period, day population.Date) *Spell {
+func (r *Reader) manUses(id population.ID, per population.Period, day population.Date) *MethodUse {
 	if h := r.index().byID[id]; h != nil {
 		return h.in(r.v, per).MethodOn(day)
 	}
@@ -112,7 +112,7 @@ func (r *Reader) manUses(id population.ID, per population.Period, day population
 }
 
 // husbandUses returns the method of the man to whom p is married, or nil.
-func (r *Reader) husbandUses(p *population.Person, per population.Period, day population.Date) *Spell {
+func (r *Reader) husbandUses(p *population.Person, per population.Period, day population.Date) *MethodUse {
 	m := r.index()
 	switch {
 	case len(m.byID) == 0:
@@ -124,7 +124,7 @@ func (r *Reader) husbandUses(p *population.Person, per population.Period, day po
 		return nil // inferring the husband is slow
 	}
 	month := min(per, population.PeriodOf(day.Last()))
-	if s := r.manUses(r.Spouse(p, per), per, day); s != nil && r.Marital(p, month) == population.Married {
+	if s := r.manUses(r.Spouse(p, per), per, day); s != nil && r.MaritalStatus(p, month) == population.Married {
 		return s
 	}
 	return nil
@@ -136,7 +136,7 @@ func (r *Reader) husbandUses(p *population.Person, per population.Period, day po
 func (r *Reader) byMaritalPriority(p *population.Person, per population.Period) []*population.Person {
 	states := []*population.Person{p}
 	for _, id := range recordsIn(r.v, p.ID, per)[1:] {
-		if dup := r.v.PersonIn(id, per); dup != nil {
+		if dup := r.v.PersonInPeriod(id, per); dup != nil {
 			states = append(states, dup)
 		}
 	}
@@ -148,7 +148,7 @@ func (r *Reader) byMaritalPriority(p *population.Person, per population.Period) 
 		if p.Marital > population.NeverMarried && p.Exists() {
 			day = max(day, p.Stays[0].From.Days()) + 1
 		}
-		for _, l := range r.v.Live(population.Ref{Type: population.TypePerson, ID: p.ID}) {
+		for _, l := range r.v.LiveEntries(population.Ref{Type: population.TypePerson, ID: p.ID}) {
 			if maritalSetBy(l.Entry) != 0 && l.Seq <= p.Last {
 				day = max(day, l.Entry.When().Days()+1)
 			}
@@ -159,15 +159,15 @@ func (r *Reader) byMaritalPriority(p *population.Person, per population.Period) 
 	return states
 }
 
-// Marital returns the marital status of a person at the end of a period. p is the person's state in that period.
-func (r *Reader) Marital(p *population.Person, per population.Period) population.Code {
+// MaritalStatus returns the marital status of a person at the end of a period. p is the person's state in that period.
+func (r *Reader) MaritalStatus(p *population.Person, per population.Period) population.Code {
 	if len(r.v.Duplicates(p.ID)) > 0 {
 		p = r.byMaritalPriority(p, per)[0]
 	}
 	if p.Marital != population.Married || !r.mayHaveEnded(p) {
 		return p.Marital
 	}
-	return r.v.MaritalIn(p, per)
+	return r.v.MaritalStatusIn(p, per)
 }
 
 // Spouse returns the id of a person's last known spouse, following merges, or 0. p is the person's
@@ -175,7 +175,7 @@ func (r *Reader) Marital(p *population.Person, per population.Period) population
 func (r *Reader) Spouse(p *population.Person, per population.Period) population.ID {
 	for _, state := range r.byMaritalPriority(p, per) {
 		if id := r.v.SpouseOf(state); id != 0 || state.Marital > population.Married {
-			return Canonical(r.v, id)
+			return CanonicalID(r.v, id)
 		}
 	}
 	return 0
@@ -186,7 +186,7 @@ func (r *Reader) Spouse(p *population.Person, per population.Period) population.
 func (r *Reader) MarriedMonths(p *population.Person, per population.Period) (least, most int) {
 	months := func(d population.Date) int { return max(int(per)-int(population.PeriodOf(d)), 0) }
 	var wedding, noted population.Date // noted is the first day on which the book had the person as married
-	for _, l := range population.InOrder(live(r.v, population.TypePerson, recordsIn(r.v, p.ID, per))) {
+	for _, l := range population.InFoldOrder(live(r.v, population.TypePerson, recordsIn(r.v, p.ID, per))) {
 		switch status := maritalSetBy(l.Entry); {
 		case population.EffectivePeriod(l.Entry) > per || status == 0:
 		case l.Entry.Kind() == population.KindMarriage:

@@ -14,7 +14,7 @@ import (
 // ContraceptionStopped or PregnancyNoticed with its Period set and its Person resolved through merges.
 // It need not be in the journal: an implied stop has the sequence number of the pregnancy, birth or
 // method that implies it.
-func (r *Reader) Events(from, to population.Period, fn func(population.LiveEntry) bool) error {
+func (r *Reader) EachEvent(from, to population.Period, fn func(population.LiveEntry) bool) error {
 	concerned := make(map[population.ID]bool)
 	note := func(l population.LiveEntry) bool {
 		id := population.Subjects(l.Entry)[0]
@@ -23,7 +23,7 @@ func (r *Reader) Events(from, to population.Period, fn func(population.LiveEntry
 				id = r.v.Person(e.Child.ID).Mother
 			}
 		}
-		concerned[Canonical(r.v, id)], concerned[r.index().owner[l.Seq]] = true, true
+		concerned[CanonicalID(r.v, id)], concerned[r.index().owner[l.Seq]] = true, true
 		return true
 	}
 	// A book of an earlier release may store an entry under a period before its date.
@@ -41,10 +41,10 @@ func (r *Reader) Events(from, to population.Period, fn func(population.LiveEntry
 	for _, id := range slices.Sorted(maps.Keys(concerned)) {
 		h := r.index().byID[id]
 		if h == nil {
-			h = r.history(Records(r.v, id))
+			h = r.history(MergedIDs(r.v, id))
 		}
 		for _, l := range r.eventsOf(h, to) {
-			if l.Entry.Counted() >= from && !opening.Precedes(l.Entry.When()) && !fn(l) {
+			if l.Entry.Counted() >= from && !opening.IsAfter(l.Entry.When()) && !fn(l) {
 				return r.Err()
 			}
 		}
@@ -114,8 +114,8 @@ func (r *Reader) candidates(id population.ID, t Timeline, stays []population.Sta
 			where := stays
 			if r.index().owner[s.Seq] == id && !livedHere(stays, s.From) {
 				// The husband lives elsewhere, and a couple counts where the wife lives.
-				start.Person = Canonical(r.v, s.person)
-				where = staysOf(r.v, Records(r.v, start.Person))
+				start.Person = CanonicalID(r.v, s.person)
+				where = staysOf(r.v, MergedIDs(r.v, start.Person))
 			}
 			add(where, s.Seq, s.Seq, s.Method, start)
 		}
@@ -137,7 +137,7 @@ const stopSwitched population.Code = 4
 
 // stopOf returns the ContraceptionStopped event that ends s. ok is false if s has not ended, or if its
 // end only corrects outdated data.
-func stopOf(s Spell, stays []population.Stay) (stop population.ContraceptionStopped, ok bool) {
+func stopOf(s MethodUse, stays []population.Stay) (stop population.ContraceptionStopped, ok bool) {
 	if s.End == Open || s.End == Replaced || s.Method == Vasectomy && s.End != Stopped {
 		return stop, false
 	}

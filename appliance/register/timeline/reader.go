@@ -38,7 +38,7 @@ func NewReader(v *register.View) *Reader { return &Reader{v: v} }
 
 // Status holds the contraceptive method or the pregnancy of a person on a day. At most one is not nil.
 type Status struct {
-	Method    *Spell // for a married woman, her own or else her husband's
+	Method    *MethodUse // for a married woman, her own or else her husband's
 	Pregnancy *Pregnancy
 }
 
@@ -83,10 +83,10 @@ func (h *history) in(b Book, per population.Period) Timeline {
 	return h.Timeline
 }
 
-// Entries returns the health entries of a person and the person's duplicates, ordered by date. The caller must not modify the result.
-func (r *Reader) Entries(id population.ID) []population.LiveEntry {
+// HealthEntries returns the health entries of a person and the person's duplicates, ordered by date. The caller must not modify the result.
+func (r *Reader) HealthEntries(id population.ID) []population.LiveEntry {
 	if r.read.id != id {
-		r.read.id, r.read.entries = id, population.InOrder(Live(r.v, population.TypeHealth, id))
+		r.read.id, r.read.entries = id, population.InFoldOrder(LiveEntries(r.v, population.TypeHealth, id))
 	}
 	return r.read.entries
 }
@@ -98,11 +98,11 @@ func (r *Reader) Timeline(p *population.Person) Timeline {
 			return h.in(r.v, Always)
 		}
 	}
-	return Of(r.v, p.ID)
+	return ForPerson(r.v, p.ID)
 }
 
 // StatusOn returns a person's method or pregnancy at the end of a day, using all entries.
-func (r *Reader) On(p *population.Person, day population.Date) Status {
+func (r *Reader) StatusOn(p *population.Person, day population.Date) Status {
 	// Only a husband's method depends on her state on that day.
 	if p.Sex != population.Male && len(r.index().byID) > 0 {
 		then, err := r.v.PersonAsOf(p.ID, day, 0)
@@ -114,14 +114,14 @@ func (r *Reader) On(p *population.Person, day population.Date) Status {
 
 // StatusIn returns a person's method or pregnancy at the end of a period, using the entries that count
 // until then. p is the person's state in that period.
-func (r *Reader) In(p *population.Person, per population.Period) Status {
+func (r *Reader) StatusIn(p *population.Person, per population.Period) Status {
 	s := r.status(p, per, per.Last())
 	if s == (Status{}) {
 		return s
 	}
 	// Until the merge counts, a duplicate is a person of the population. It must not repeat the status of the record that stays.
 	if id := r.v.MergedInto(p.ID); id != 0 {
-		if kept := r.v.PersonIn(Canonical(r.v, id), per); kept != nil && kept.Active() && kept.ID != p.ID {
+		if kept := r.v.PersonInPeriod(CanonicalID(r.v, id), per); kept != nil && kept.Active() && kept.ID != p.ID {
 			other := r.status(kept, per, per.Last())
 			if s.Pregnancy != nil && other.Pregnancy != nil || s.Method != nil && other.Method != nil && kept.Marital == population.Married {
 				return Status{}
@@ -132,17 +132,17 @@ func (r *Reader) In(p *population.Person, per population.Period) Status {
 }
 
 // MethodLookup returns a function that looks up a person's method at the end of the given day.
-func (r *Reader) Methods(day population.Date) func(*population.Person) *Spell {
-	return func(p *population.Person) *Spell { return r.On(p, day).Method }
+func (r *Reader) MethodLookup(day population.Date) func(*population.Person) *MethodUse {
+	return func(p *population.Person) *MethodUse { return r.StatusOn(p, day).Method }
 }
 
 // PregnantIn reports whether p is pregnant at the end of a period. It is usually faster than StatusIn.
 func (r *Reader) PregnantIn(p *population.Person, per population.Period) bool {
-	ever := slices.ContainsFunc(Records(r.v, p.ID), func(id population.ID) bool {
+	ever := slices.ContainsFunc(MergedIDs(r.v, p.ID), func(id population.ID) bool {
 		h := r.v.Health(id)
 		return h != nil && len(h.Pregnancies) > 0
 	})
-	return ever && r.In(p, per).Pregnancy != nil
+	return ever && r.StatusIn(p, per).Pregnancy != nil
 }
 
 func (r *Reader) status(p *population.Person, per population.Period, day population.Date) Status {
@@ -167,24 +167,24 @@ func (r *Reader) status(p *population.Person, per population.Period, day populat
 // reported, plus later births and minus later deaths, and at least the children linked to her.
 // Without such data she is known to be childless only if she was registered before her first
 // marriage. p is her state in that period.
-func (r *Reader) Children(p *population.Person, per population.Period) Count {
+func (r *Reader) Children(p *population.Person, per population.Period) ChildCount {
 	records := recordsIn(r.v, p.ID, per)
 	b := &inferOnce{View: r.v}
 	f := familyOf(b, records, per)
 	if !f.reported {
 		f.Known = !b.doubtful && (f.Known || r.followedSinceSingle(p, records, per))
 	}
-	return f.Count
+	return f.ChildCount
 }
 
 // followedSinceSingle reports whether a woman entered the book unmarried or as a child, or her first known marriage is recorded in it.
 func (r *Reader) followedSinceSingle(p *population.Person, records []population.ID, per population.Period) bool {
-	if r.Marital(p, per) == population.NeverMarried {
+	if r.MaritalStatus(p, per) == population.NeverMarried {
 		return true
 	}
 	const adult = 18
 	for _, id := range records {
-		entries := population.InOrder(r.v.Live(population.Ref{Type: population.TypePerson, ID: id}))
+		entries := population.InFoldOrder(r.v.LiveEntries(population.Ref{Type: population.TypePerson, ID: id}))
 		for i, l := range entries {
 			then := population.FoldPerson(id, entries[:i+1])
 			if population.EffectivePeriod(l.Entry) > per || then.Marital > population.Married {

@@ -13,7 +13,7 @@ type Book interface {
 	Members(household population.ID) []population.ID
 	Children(mother population.ID) []population.ID
 	Duplicates(id population.ID) []population.ID
-	Live(ref population.Ref) []population.LiveEntry
+	LiveEntries(ref population.Ref) []population.LiveEntry
 }
 
 // Always is the period that includes every entry.
@@ -23,7 +23,7 @@ const Always = ^population.Period(0)
 const maxRecords = 64
 
 // CanonicalID returns the person into whom id was merged, or id itself if it is not a duplicate.
-func Canonical(b Book, id population.ID) population.ID {
+func CanonicalID(b Book, id population.ID) population.ID {
 	if index, ok := b.(interface {
 		MergedInto(population.ID) population.ID
 	}); ok && index.MergedInto(id) == 0 {
@@ -47,7 +47,7 @@ func canonical(b Book, p *population.Person) *population.Person {
 }
 
 // MergedIDs returns id followed by every duplicate that was merged into it, directly or not.
-func Records(b Book, id population.ID) []population.ID { return recordsIn(b, id, Always) }
+func MergedIDs(b Book, id population.ID) []population.ID { return recordsIn(b, id, Always) }
 
 // recordsIn is like MergedIDs, but omits duplicates that were merged after period per.
 func recordsIn(b Book, id population.ID, per population.Period) []population.ID {
@@ -62,15 +62,15 @@ func recordsIn(b Book, id population.ID, per population.Period) []population.ID 
 	return ids
 }
 
-// Live returns the live entries of one entity type for a person and the person's duplicates, ordered by sequence.
-func Live(b Book, t population.EntityType, id population.ID) []population.LiveEntry {
-	return live(b, t, Records(b, id))
+// LiveEntries returns the live entries of one entity type for a person and the person's duplicates, ordered by sequence.
+func LiveEntries(b Book, t population.EntityType, id population.ID) []population.LiveEntry {
+	return live(b, t, MergedIDs(b, id))
 }
 
 func live(b Book, t population.EntityType, records []population.ID) []population.LiveEntry {
-	list := b.Live(population.Ref{Type: t, ID: records[0]})
+	list := b.LiveEntries(population.Ref{Type: t, ID: records[0]})
 	for _, id := range records[1:] {
-		for _, l := range b.Live(population.Ref{Type: t, ID: id}) {
+		for _, l := range b.LiveEntries(population.Ref{Type: t, ID: id}) {
 			if i, found := slices.BinarySearchFunc(list, l.Seq, func(l population.LiveEntry, seq uint64) int { return cmp.Compare(l.Seq, seq) }); !found {
 				list = slices.Insert(list, i, l)
 			}
@@ -81,7 +81,7 @@ func live(b Book, t population.EntityType, records []population.ID) []population
 
 // MarriageChanged reports whether a person married, divorced or was widowed after one date and by another.
 func MarriageChanged(b Book, id population.ID, after, by population.Date) bool {
-	return slices.ContainsFunc(Live(b, population.TypePerson, id), func(l population.LiveEntry) bool {
+	return slices.ContainsFunc(LiveEntries(b, population.TypePerson, id), func(l population.LiveEntry) bool {
 		when := l.Entry.When()
 		return endsMarriage(l.Entry) && after.Before(when) == population.Yes && by.Before(when) != population.Yes
 	})
@@ -107,15 +107,15 @@ func maritalSetBy(e population.Entry) population.Code {
 }
 
 // FilterEntries returns a Book like b that omits the live entries for which skip returns true.
-func Without(b Book, skip func(population.LiveEntry) bool) Book { return filtered{b, skip} }
+func FilterEntries(b Book, skip func(population.LiveEntry) bool) Book { return filtered{b, skip} }
 
 type filtered struct {
 	Book
 	skip func(population.LiveEntry) bool
 }
 
-func (f filtered) Live(ref population.Ref) []population.LiveEntry {
-	return slices.DeleteFunc(f.Book.Live(ref), f.skip)
+func (f filtered) LiveEntries(ref population.Ref) []population.LiveEntry {
+	return slices.DeleteFunc(f.Book.LiveEntries(ref), f.skip)
 }
 
 // A child is one of a woman's children, together with any duplicates merged into it.
@@ -138,7 +138,7 @@ func childrenOf(b Book, list func(population.ID) []population.ID, records []popu
 				continue
 			}
 			c := child{Person: p, first: p.Stays[0]}
-			for _, record := range Records(b, p.ID) {
+			for _, record := range MergedIDs(b, p.ID) {
 				s := p.Stays[0]
 				if record != p.ID {
 					s = b.Person(record).Stays[0]
@@ -158,7 +158,7 @@ func childrenOf(b Book, list func(population.ID) []population.ID, records []popu
 
 // Children returns the living and dead children of a woman and of her duplicates, each once.
 func Children(b Book, mother population.ID) (list []*population.Person) {
-	for _, c := range childrenOf(b, b.Children, Records(b, mother)) {
+	for _, c := range childrenOf(b, b.Children, MergedIDs(b, mother)) {
 		list = append(list, c.Person)
 	}
 	return list

@@ -13,15 +13,15 @@ import (
 // the date of the wedding and the other that of the certificate.
 const sameWedding = 365
 
-// Repeated reports whether the entry l about the person id repeats an earlier one that was
+// IsRepeatedEvent reports whether the entry l about the person id repeats an earlier one that was
 // written for a duplicate of that person or of the spouse. It handles births, deaths, arrivals,
 // departures, marriages, divorces, health checks and ends of pregnancies.
-func Repeated(b *register.View, l population.LiveEntry, id population.ID) bool {
+func IsRepeatedEvent(b *register.View, l population.LiveEntry, id population.ID) bool {
 	mine := population.Subjects(l.Entry)
 	if !slices.ContainsFunc(mine, func(o population.ID) bool { return b.MergedInto(o) != 0 || len(b.Duplicates(o)) > 0 }) {
 		return false
 	}
-	records := Records(b, Canonical(b, id))
+	records := MergedIDs(b, CanonicalID(b, id))
 	t := population.TypePerson
 	switch l.Entry.(type) {
 	case population.Marriage, population.Divorce:
@@ -38,7 +38,7 @@ func Repeated(b *register.View, l population.LiveEntry, id population.ID) bool {
 		theirs := population.Subjects(o.Entry)
 		// The two entries must name different records of one person.
 		twice := slices.ContainsFunc(mine, func(x population.ID) bool {
-			return slices.ContainsFunc(theirs, func(y population.ID) bool { return x != y && Canonical(b, x) == Canonical(b, y) })
+			return slices.ContainsFunc(theirs, func(y population.ID) bool { return x != y && CanonicalID(b, x) == CanonicalID(b, y) })
 		})
 		return twice && same(b, o, l, records)
 	})

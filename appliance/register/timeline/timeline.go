@@ -31,24 +31,24 @@ const (
 )
 
 // EndReason says why the use of a contraceptive method, or a pregnancy, ended.
-type End uint8
+type EndReason uint8
 
 // The values of EndReason.
 const (
-	Open        End = iota // no entry ends it
-	Stopped                // an entry records the stop of the method, or the end of the pregnancy
-	Switched               // another method began
-	Replaced               // the same method began again
-	ByPregnancy            // of a spell
-	ByBirth                // of a pregnancy
+	Open        EndReason = iota // no entry ends it
+	Stopped                      // an entry records the stop of the method, or the end of the pregnancy
+	Switched                     // another method began
+	Replaced                     // the same method began again
+	ByPregnancy                  // of a spell
+	ByBirth                      // of a pregnancy
 )
 
 // A MethodUse is an interval in which one method of contraception was used.
-type Spell struct {
+type MethodUse struct {
 	Method, How, Place population.Code
 	From               population.Date
 	Seq                uint64 // of the start; 0 if only the stop is recorded
-	End                End
+	End                EndReason
 	To                 population.Date
 
 	person   population.ID        // the record that the start was written for
@@ -63,7 +63,7 @@ type Pregnancy struct {
 	Seq     uint64          // of the notice; 0 if there is none
 	Due     population.Date
 	Order   uint8
-	End     End
+	End     EndReason
 	To      population.Date
 	EndSeq  uint64
 	Outcome population.Code
@@ -76,22 +76,22 @@ func (g Pregnancy) LapsedBy(day population.Date) bool { return g.End == Open && 
 
 // A Timeline holds a person's methods and pregnancies, oldest first.
 type Timeline struct {
-	Spells      []Spell
+	Spells      []MethodUse
 	Pregnancies []Pregnancy
 }
 
 // ForPerson returns the timeline of a person's own entries. Use a Reader to include a spouse's method.
-func Of(b Book, id population.ID) Timeline { return Until(b, id, population.Date{}) }
+func ForPerson(b Book, id population.ID) Timeline { return ForPersonUntil(b, id, population.Date{}) }
 
 // ForPersonUntil is like ForPerson, but omits entries and births certainly after day, unless day is zero.
-func Until(b Book, id population.ID, day population.Date) Timeline {
-	records := Records(b, id)
+func ForPersonUntil(b Book, id population.ID, day population.Date) Timeline {
+	records := MergedIDs(b, id)
 	entries := withBirths(live(b, population.TypeHealth, records), childrenOf(b, b.Children, records))
 	return build(b, records, slices.DeleteFunc(entries, func(l population.LiveEntry) bool { return day.Before(l.Entry.When()) == population.Yes }))
 }
 
 // MethodOn returns the method in use at the end of a day, or nil. An inexact date stands for its last day.
-func (t Timeline) MethodOn(day population.Date) *Spell {
+func (t Timeline) MethodOn(day population.Date) *MethodUse {
 	if t.PregnancyOn(day) != nil {
 		return nil
 	}
@@ -116,7 +116,7 @@ func (t Timeline) PregnancyOn(day population.Date) *Pregnancy {
 }
 
 // OpenMethod returns the use of a contraceptive method that has no recorded end, or nil.
-func (t Timeline) Unstopped() *Spell {
+func (t Timeline) OpenMethod() *MethodUse {
 	for i := range t.Spells {
 		if t.Spells[i].End == Open {
 			return &t.Spells[i]
@@ -125,9 +125,9 @@ func (t Timeline) Unstopped() *Spell {
 	return nil
 }
 
-// Unended returns the last pregnancy if it has no recorded end, even if it has lapsed.
+// OpenPregnancy returns the last pregnancy if it has no recorded end, even if it has lapsed.
 // Otherwise it returns nil.
-func (t Timeline) Unended() *Pregnancy {
+func (t Timeline) OpenPregnancy() *Pregnancy {
 	if g := t.last(); g != nil && g.End == Open {
 		return g
 	}
@@ -142,7 +142,7 @@ func (t Timeline) last() *Pregnancy {
 }
 
 // LastUse returns the latest interval in which the given contraceptive method was used, or nil.
-func (t Timeline) LastSpell(method population.Code) *Spell {
+func (t Timeline) LastUse(method population.Code) *MethodUse {
 	for i := len(t.Spells) - 1; i >= 0; i-- {
 		if t.Spells[i].Method == method {
 			return &t.Spells[i]
@@ -184,7 +184,7 @@ type builder struct {
 // build derives a timeline from the entries of one person, which may be in any order.
 func build(book Book, records []population.ID, entries []population.LiveEntry) Timeline {
 	b := builder{book: book, records: records, day: math.MinInt32}
-	for _, l := range population.InOrder(entries) {
+	for _, l := range population.InFoldOrder(entries) {
 		b.at, b.day = l, max(b.day, l.Entry.When().Days())
 		switch e := l.Entry.(type) {
 		case population.ContraceptionStarted:
@@ -207,7 +207,7 @@ func build(book Book, records []population.ID, entries []population.LiveEntry) T
 	return b.Timeline
 }
 
-func (b *builder) close(s *Spell, end End) {
+func (b *builder) close(s *MethodUse, end EndReason) {
 	s.End, s.To, s.to, s.stop = end, b.at.Entry.When(), b.day, b.at
 }
 
@@ -227,14 +227,14 @@ func excludesPregnancy(method population.Code) bool {
 }
 
 func (b *builder) start(e population.ContraceptionStarted) {
-	s := Spell{Method: e.Method, How: e.How, Place: e.Place, From: e.Date, Seq: b.at.Seq, person: e.Person, counted: e.Period, from: b.day, to: math.MaxInt32}
+	s := MethodUse{Method: e.Method, How: e.How, Place: e.Place, From: e.Date, Seq: b.at.Seq, person: e.Person, counted: e.Period, from: b.day, to: math.MaxInt32}
 	if g := b.last(); g != nil && b.day < g.to && excludesPregnancy(e.Method) {
 		if e.How == HowInUse && !b.arrivedAfter(g.From) {
 			return // she used it before this pregnancy
 		}
 		g.End, g.To, g.to, g.EndSeq = Switched, e.Date, b.day, b.at.Seq
 	}
-	current, previous := b.Unstopped(), b.LastSpell(e.Method)
+	current, previous := b.OpenMethod(), b.LastUse(e.Method)
 	switch {
 	case current != nil && current.Method == e.Method && !(e.Method == Vasectomy && MarriageChanged(b.book, b.records[0], current.From, e.Date)):
 		if repeats(current, e) {
@@ -256,7 +256,7 @@ func (b *builder) start(e population.ContraceptionStarted) {
 }
 
 // repeats reports whether e only confirms s, an ongoing use of the same contraceptive method.
-func repeats(s *Spell, e population.ContraceptionStarted) bool {
+func repeats(s *MethodUse, e population.ContraceptionStarted) bool {
 	return e.How == HowInUse || e.Method == Vasectomy || e.Method == sterilization ||
 		s.From == e.Date && s.How != HowInUse || s.person != e.Person && near(s.From, e.Date, sameEvent)
 }
@@ -278,20 +278,20 @@ func staysOf(b Book, records []population.ID) (stays []population.Stay) {
 }
 
 func (b *builder) stop(e population.ContraceptionStopped) {
-	if s := b.Unstopped(); s != nil && (e.Method == 0 || e.Method == s.Method) {
+	if s := b.OpenMethod(); s != nil && (e.Method == 0 || e.Method == s.Method) {
 		// A stop on the day of a replacement is the removal of the old coil or implant.
 		if s.How != HowReplaced || s.From != e.Date {
 			b.close(s, Stopped)
 		}
 		return
 	}
-	if s := b.LastSpell(e.Method); s != nil && b.day-s.to <= lateStop || e.Method == 0 {
+	if s := b.LastUse(e.Method); s != nil && b.day-s.to <= lateStop || e.Method == 0 {
 		if s != nil && s.End != Stopped && s.To == e.Date {
 			s.stop = b.at // it has the reason and the place
 		}
 		return
 	}
-	s := Spell{Method: e.Method, from: b.day}
+	s := MethodUse{Method: e.Method, from: b.day}
 	b.close(&s, Stopped)
 	b.Spells = append(b.Spells, s)
 }
@@ -323,7 +323,7 @@ func (b *builder) notice(e population.PregnancyNoticed) {
 	next := Pregnancy{From: e.Date, Seq: b.at.Seq, Due: due, Order: e.Order, from: b.day}
 	next.lapse()
 	b.Pregnancies = append(b.Pregnancies, next)
-	if s := b.Unstopped(); s != nil && s.Method != Vasectomy {
+	if s := b.OpenMethod(); s != nil && s.Method != Vasectomy {
 		b.close(s, ByPregnancy)
 	}
 }
@@ -337,7 +337,7 @@ func (g *Pregnancy) lapse() {
 }
 
 // endPregnancy applies a birth or a recorded end and returns the pregnancy. It returns nil if the entry repeats an earlier end.
-func (b *builder) endPregnancy(end End) *Pregnancy {
+func (b *builder) endPregnancy(end EndReason) *Pregnancy {
 	date, g := b.at.Entry.When(), b.last()
 	switch {
 	case g != nil && (g.End == Open || g.End == Switched) && b.day-g.from <= maxPregnancy+lapseAfter:
@@ -355,7 +355,7 @@ func (b *builder) endPregnancy(end End) *Pregnancy {
 		g = b.last()
 	}
 	g.End, g.To, g.EndSeq = end, date, b.at.Seq
-	s := b.Unstopped()
+	s := b.OpenMethod()
 	if s == nil || s.Method == Vasectomy || s.From.Before(date) != population.Yes {
 		return g // a method that began on the day of the delivery continues
 	}

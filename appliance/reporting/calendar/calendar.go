@@ -31,8 +31,8 @@ const (
 // ErrInvalid is returned by [Calendar.Check] for an inconsistent or oversized calendar.
 var ErrInvalid = errors.New("invalid calendar: a deadline needs a first month and 1 to 60 working days; at most 1,000 dates are allowed, and none may be both a holiday and a working day")
 
-// Set adds a rule and removes those that start in the same month or later.
-func (c *Calendar) Set(r Rule) {
+// AddRule adds a rule and removes those that start in the same month or later.
+func (c *Calendar) AddRule(r Rule) {
 	c.Rules = append(slices.DeleteFunc(c.Rules, func(o Rule) bool { return o.From >= r.From }), r)
 }
 

@@ -32,7 +32,7 @@ type Circular struct {
 	Name    string                   `json:"name"`              // official name, such as Thông tư 05/2027/TT-BYT
 	Layouts []json.RawMessage        `json:"layouts,omitempty"` // parsed by package report
 	Codes   map[codelist.List][]Code `json:"codes,omitempty"`
-	Reports *Reports                 `json:"reports,omitempty"` // recipients and deadline
+	Reports *ReportSettings          `json:"reports,omitempty"` // recipients and deadline
 }
 
 // Code is an item of a code list. It replaces the item with the same code and From date.
@@ -104,7 +104,7 @@ func isText(s string) bool {
 // Adopted returns the circulars that a station adopted, in order of adoption. It skips those
 // that cannot be parsed and names them in err; list is valid even if err is not nil.
 func Adopted(v *register.View) (list []Circular, err error) {
-	for _, l := range v.Layouts() {
+	for _, l := range v.AdoptedCirculars() {
 		e, ok := l.Entry.(population.LayoutAdopted)
 		if !ok {
 			continue

@@ -11,9 +11,9 @@ import (
 	"tramxa/appliance/reporting/calendar"
 )
 
-// Reports holds the heading, recipients and deadline for the reports of month From and later.
+// ReportSettings holds the heading, recipients and deadline for the reports of month From and later.
 // Zero fields keep their previous values.
-type Reports struct {
+type ReportSettings struct {
 	From      population.Period `json:"from"`
 	Parent    string            `json:"parent,omitempty"` // the superior office in the heading; {unit} is replaced by the commune
 	Receivers []string          `json:"receivers,omitempty"`
@@ -22,9 +22,9 @@ type Reports struct {
 
 // defaultReports holds the report settings used until a circular changes them. They follow one
 // province's 2026 rules.
-var defaultReports = Reports{Parent: "UBND {unit}", Receivers: []string{"Chi cục Dân số tỉnh", "Ban Dân số xã, phường", "Lưu: VT"}, DueDays: 15}
+var defaultReports = ReportSettings{Parent: "UBND {unit}", Receivers: []string{"Chi cục Dân số tỉnh", "Ban Dân số xã, phường", "Lưu: VT"}, DueDays: 15}
 
-func (r *Reports) check() error {
+func (r *ReportSettings) check() error {
 	const most = 10
 	if r.From == 0 || r.DueDays < 0 || r.DueDays > 100 || len(r.Receivers) > most ||
 		r.Parent != "" && !isText(r.Parent) || slices.ContainsFunc(r.Receivers, func(s string) bool { return !isText(s) }) {
@@ -33,9 +33,9 @@ func (r *Reports) check() error {
 	return nil
 }
 
-// ReportsOf returns the settings that apply to a month's reports. It ignores circulars that
+// ReportSettingsOf returns the settings that apply to a month's reports. It ignores circulars that
 // cannot be parsed.
-func ReportsOf(v *register.View, month population.Period) Reports {
+func ReportSettingsOf(v *register.View, month population.Period) ReportSettings {
 	adopted, _ := Adopted(v)
 	now := defaultReports
 	for _, c := range adopted {
@@ -58,12 +58,12 @@ func ReportsOf(v *register.View, month population.Period) Reports {
 }
 
 // ParentOffice returns the supervising office printed in the report heading of a commune such as "xã Ia Grai".
-func (r Reports) ParentOffice(unit string) string {
+func (r ReportSettings) ParentOffice(unit string) string {
 	return strings.ReplaceAll(r.Parent, "{unit}", unit)
 }
 
 // Due returns the due date of the report whose last month is month. A rule in the province's
 // calendar overrides DueDays.
-func (r Reports) Due(month population.Period, province calendar.Calendar) population.Date {
+func (r ReportSettings) Due(month population.Period, province calendar.Calendar) population.Date {
 	return province.After(month.Last(), cmp.Or(province.Days(month), r.DueDays))
 }

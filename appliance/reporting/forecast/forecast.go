@@ -40,8 +40,8 @@ type Forecast struct {
 
 // StartMonth returns the month from which to project p's population. That is the last December, to
 // align with school years, or the last full month if registers were opened since.
-func Start(p indicator.Place) population.Period {
-	last := p.LastFull()
+func StartMonth(p indicator.Place) population.Period {
+	last := p.LastFullMonth()
 	december := last - population.Period(last.Month()%12)
 	if december < p.First || p.Sum(december+1, last).HasInitialRegistration() {
 		return last
@@ -52,9 +52,9 @@ func Start(p indicator.Place) population.Period {
 // Project forecasts the population of p, a place in region r, from the end of month start, using only
 // data up to that month. The result has no Years if the register had no person of known age and sex.
 func Project(r *indicator.Region, p indicator.Place, start population.Period) Forecast {
-	f := Forecast{Rates: Estimate(r.Place, start, National())}
+	f := Forecast{Rates: EstimateRates(r.Place, start, NationalRates())}
 	if p.Code != r.Code {
-		f.Rates = Estimate(p, start, f.Rates)
+		f.Rates = EstimateRates(p, start, f.Rates)
 	}
 	ages, ok := distributeUnknown(&p.At(start).Stock)
 	if !ok {
@@ -113,7 +113,7 @@ func (y *Year) aged(from, to int) int {
 
 // BacktestResult compares the actual population with a forecast made from older data and with the naive
 // forecast of no change.
-type Trial struct {
+type BacktestResult struct {
 	Forecast Year `json:"forecast"`
 	Naive    Year `json:"naive"`
 	Counted  Year `json:"counted"`
@@ -121,7 +121,7 @@ type Trial struct {
 
 // Backtest forecasts the population in the month end from the data of five years earlier, or fewer
 // years if needed to leave one year of data. ok is false if the register is too new.
-func Backtest(r *indicator.Region, p indicator.Place, end population.Period) (t Trial, ok bool) {
+func Backtest(r *indicator.Region, p indicator.Place, end population.Period) (t BacktestResult, ok bool) {
 	years := min(5, (int(end)-int(p.First)+1)/12-1)
 	if years < 1 || p.Sum(end+1-population.Period(12*years), end).HasInitialRegistration() {
 		return t, false
@@ -130,5 +130,5 @@ func Backtest(r *indicator.Region, p indicator.Place, end population.Period) (t 
 	if then.Years == nil || now.Years == nil {
 		return t, false
 	}
-	return Trial{Forecast: then.Years[years], Naive: then.Years[0], Counted: now.Years[0]}, true
+	return BacktestResult{Forecast: then.Years[years], Naive: then.Years[0], Counted: now.Years[0]}, true
 }

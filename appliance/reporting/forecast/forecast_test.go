@@ -14,7 +14,7 @@ import (
 
 // sweden returns the columns of the worked example, life tables for one newborn.
 func sweden(t *testing.T) map[string][]float64 {
-	f, err := os.Open(testfiles.Shared(t, "sweden1993_ccpm.csv"))
+	f, err := os.Open(testfiles.SharedDataPath(t, "sweden1993_ccpm.csv"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestStepMatchesTextbookExample(t *testing.T) {
 }
 
 func TestEstimateShrinksSmallSamples(t *testing.T) {
-	prior := National()
+	prior := NationalRates()
 	if m, w := prior.Life(); math.Abs(prior.Children()-1.94) > .01 || math.Abs(m-70) > 1.5 || math.Abs(w-79) > 1.5 {
 		t.Errorf("the nation has %.2f children and lives %.1f and %.1f years", prior.Children(), m, w)
 	}
@@ -71,7 +71,7 @@ func TestEstimateShrinksSmallSamples(t *testing.T) {
 		}
 		births := int32(math.Round(2 * prior.Fertility[25] * float64(n)))
 		p.Months[5].Events[indicator.Births], p.Months[5].Mothers[5] = births, births
-		if got := Estimate(p, p.First+12, prior).Fertility[25] / prior.Fertility[25]; math.Abs(got-want) > .01 {
+		if got := EstimateRates(p, p.First+12, prior).Fertility[25] / prior.Fertility[25]; math.Abs(got-want) > .01 {
 			t.Errorf("%d births give %.3f times the prior, want %.2f", births, got, want)
 		}
 	}

@@ -25,10 +25,10 @@ type Rates struct {
 	Boys                      float64  // share of boys among births
 }
 
-// National returns the rates used when a register has no data. Mortality and fertility are
+// NationalRates returns the rates used when a register has no data. Mortality and fertility are
 // those of Viet Nam for 2020–25 in the UN's World Population Prospects 2022. Net migration is
 // zero.
-func National() Rates {
+func NationalRates() Rates {
 	death := [2][22]float64{ // at 0, 1, 5, 10 … 100
 		men:   {.01798, .00131, .00120, .00088, .00164, .00237, .00248, .00270, .00301, .00376, .00489, .00765, .01045, .01676, .02670, .04267, .07085, .11705, .18969, .28803, .44075, .57612},
 		women: {.01289, .00086, .00040, .00032, .00049, .00069, .00082, .00090, .00107, .00158, .00206, .00318, .00435, .00713, .01233, .02156, .03824, .06855, .11396, .18159, .27941, .42719},
@@ -36,7 +36,7 @@ func National() Rates {
 	fertility := [indicator.Groups]float64{3: .0347, .1087, .1232, .0776, .0352, .0071, .0009}
 	r := Rates{Boys: 112.0 / 212}
 	for age := range r.Fertility {
-		r.Fertility[age] = fertility[indicator.GroupOf(age)]
+		r.Fertility[age] = fertility[indicator.AgeGroup(age)]
 		for sex := range sexes {
 			r.Death[sex][age] = death[sex][min(age, age/5+1)]
 			r.Arrival[sex][age], r.Departure[sex][age] = .01, .01
@@ -57,7 +57,7 @@ const (
 )
 
 // EstimateRates returns p's demographic rates up to a month, shrunk toward prior where events are few.
-func Estimate(p indicator.Place, until population.Period, prior Rates) Rates {
+func EstimateRates(p indicator.Place, until population.Period, prior Rates) Rates {
 	s := p.Sum(until+1-12*RateYears, until)
 	r := Rates{Fertility: shrink(prior.Fertility, s.BirthsByGroup(), float64(s.Events[indicator.Births]), s.Years[population.Female][:])}
 	for i, sex := range sexes {
@@ -81,7 +81,7 @@ func Estimate(p indicator.Place, until population.Period, prior Rates) Rates {
 func shrink(prior ByAge, events [indicator.Groups]float64, all float64, years []float64) (rates ByAge) {
 	var expected, factor [indicator.Groups]float64
 	for age, rate := range prior {
-		expected[indicator.GroupOf(age)] += rate * years[age]
+		expected[indicator.AgeGroup(age)] += rate * years[age]
 	}
 	whole := sum(expected[:])
 	if whole == 0 {
@@ -94,7 +94,7 @@ func shrink(prior ByAge, events [indicator.Groups]float64, all float64, years []
 	}
 	level := (all + priorEvents) / (whole + priorEvents) * whole / shaped
 	for age, rate := range prior {
-		rates[age] = min(1, rate*level*factor[indicator.GroupOf(age)])
+		rates[age] = min(1, rate*level*factor[indicator.AgeGroup(age)])
 	}
 	return rates
 }

@@ -19,7 +19,7 @@ import (
 )
 
 func TestEveryProvinceFitsADocument(t *testing.T) {
-	files, _ := filepath.Glob(testfiles.Shared(t, "map/*.topojson"))
+	files, _ := filepath.Glob(testfiles.SharedDataPath(t, "map/*.topojson"))
 	if len(files) == 0 {
 		t.Fatal("no maps")
 	}

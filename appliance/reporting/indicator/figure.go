@@ -17,8 +17,8 @@ type Figure struct {
 	Small bool    `json:"small,omitempty"` // based on too few cases to be compared
 }
 
-// Wide reports whether the confidence interval is wide enough to be worth displaying.
-func (f Figure) Wide() bool {
+// HasWideInterval reports whether the confidence interval is wide enough to be worth displaying.
+func (f Figure) HasWideInterval() bool {
 	return f.High > f.Low && (f.Small || f.High-f.Low > math.Abs(f.Value)/20)
 }
 
@@ -111,10 +111,10 @@ func (s *Sum) BirthsByGroup() (births [Groups]float64) {
 // fertility returns the total fertility rate. Its relative confidence interval is that of the
 // number of births.
 func fertility(s *Sum) Figure {
-	f := rate(int(s.Events[Births]), s.YearsOf(population.Female, 15, 49), 35)
+	f := rate(int(s.Events[Births]), s.PersonYearsBySex(population.Female, 15, 49), 35)
 	children := 0.0
 	for g, births := range s.BirthsByGroup() {
-		if years := s.YearsOf(population.Female, g*5, g*5+4); years > 0 {
+		if years := s.PersonYearsBySex(population.Female, g*5, g*5+4); years > 0 {
 			children += 5 * births / years
 		}
 	}

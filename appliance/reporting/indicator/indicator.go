@@ -78,13 +78,15 @@ var All = []Indicator{
 		}},
 	{Code: "ageing_index", Name: i18n.Text{Vi: "Chỉ số già hóa", En: "Ageing index"}, Unit: percent, Decimals: 1,
 		Formula: i18n.Text{Vi: "Người từ 60 tuổi ÷ trẻ dưới 15 tuổi × 100", En: "Persons of 60 and over ÷ children under 15 × 100"},
-		of:      func(s *Sum) Figure { return percentOf(s.End.Aged(60, OldestAge), s.End.Aged(0, 14)) }},
+		of:      func(s *Sum) Figure { return percentOf(s.End.CountByAge(60, OldestAge), s.End.CountByAge(0, 14)) }},
 	{Code: "elderly_share", Name: i18n.Text{Vi: "Tỷ lệ người cao tuổi", En: "Share of the elderly"}, Unit: percent, Decimals: 1,
 		Formula: i18n.Text{Vi: "Người từ 60 tuổi ÷ người rõ tuổi × 100", En: "Persons of 60 and over ÷ persons of known age × 100"},
-		of:      func(s *Sum) Figure { return percentOf(s.End.Aged(60, OldestAge), s.End.Aged(0, OldestAge)) }},
+		of:      func(s *Sum) Figure { return percentOf(s.End.CountByAge(60, OldestAge), s.End.CountByAge(0, OldestAge)) }},
 	{Code: "dependency", Name: i18n.Text{Vi: "Tỷ số phụ thuộc chung", En: "Dependency ratio"}, Unit: percent, Decimals: 1,
 		Formula: i18n.Text{Vi: "(Dưới 15 tuổi + từ 65 tuổi) ÷ người 15–64 tuổi × 100", En: "(Under 15 + 65 and over) ÷ persons of 15–64 × 100"},
-		of:      func(s *Sum) Figure { return percentOf(s.End.Aged(0, 14)+s.End.Aged(65, OldestAge), s.End.Aged(15, 64)) }},
+		of: func(s *Sum) Figure {
+			return percentOf(s.End.CountByAge(0, 14)+s.End.CountByAge(65, OldestAge), s.End.CountByAge(15, 64))
+		}},
 
 	{Code: "births", Name: i18n.Text{Vi: "Số trẻ sinh", En: "Births"}, Unit: i18n.Text{Vi: "trẻ", En: "children"},
 		Formula: i18n.Text{Vi: "Số trẻ sinh sống tính vào kỳ", En: "Live births that count in the period"}, of: counted(Births)},
@@ -133,5 +135,7 @@ var All = []Indicator{
 		Formula: i18n.Text{Vi: "Người được tư vấn, khám ÷ số người kết hôn × 100", En: "Persons advised and checked ÷ persons who married × 100"}, of: among(PremaritalChecked, Married)},
 	{Code: "elderly_check", Name: i18n.Text{Vi: "Tỷ lệ người cao tuổi được khám", En: "Checks of the elderly"}, Unit: percent, Decimals: 1, Health: true,
 		Formula: i18n.Text{Vi: "Người khám định kỳ lần đầu trong năm ÷ người từ 60 tuổi × 100; kỳ nhiều năm lấy bình quân", En: "First checks of a calendar year ÷ persons of 60 and over × 100; the mean of several years"},
-		of:      func(s *Sum) Figure { return share(s.n(ElderlyChecked), s.End.Aged(60, OldestAge)*max(s.Months, 12)/12) }},
+		of: func(s *Sum) Figure {
+			return share(s.n(ElderlyChecked), s.End.CountByAge(60, OldestAge)*max(s.Months, 12)/12)
+		}},
 }

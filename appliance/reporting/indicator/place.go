@@ -25,8 +25,10 @@ func (r *Region) Find(code string) (Place, bool) {
 	return r.Place, code == ""
 }
 
-// LastFull returns the last completed month, or the current month if the register opened in it.
-func (p Place) LastFull() population.Period { return max(population.PeriodOf(p.Today).Prev(), p.First) }
+// LastFullMonth returns the last completed month, or the current month if the register opened in it.
+func (p Place) LastFullMonth() population.Period {
+	return max(population.PeriodOf(p.Today).Prev(), p.First)
+}
 
 // Sum holds the event counts, person-years and final population of a place over a range of months.
 type Sum struct {
@@ -62,7 +64,7 @@ func (p Place) partOfYear(per population.Period) float64 {
 }
 
 // PersonYearsBySex returns the person-years lived by one sex at the ages in [from, to].
-func (s *Sum) YearsOf(sex population.Sex, from, to int) (years float64) {
+func (s *Sum) PersonYearsBySex(sex population.Sex, from, to int) (years float64) {
 	for _, y := range s.Years[sex][from : to+1] {
 		years += y
 	}
@@ -71,7 +73,7 @@ func (s *Sum) YearsOf(sex population.Sex, from, to int) (years float64) {
 
 // PersonYears returns the person-years lived by all sexes at the ages in [from, to].
 func (s *Sum) PersonYears(from, to int) float64 {
-	return s.YearsOf(population.Male, from, to) + s.YearsOf(population.Female, from, to) + s.YearsOf(population.SexUnknown, from, to)
+	return s.PersonYearsBySex(population.Male, from, to) + s.PersonYearsBySex(population.Female, from, to) + s.PersonYearsBySex(population.SexUnknown, from, to)
 }
 
 // HasInitialRegistration reports whether more than 2% of the population entered by first

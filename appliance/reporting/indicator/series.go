@@ -10,7 +10,7 @@ const (
 )
 
 // AgeGroup returns the index of the five-year age group that contains age.
-func GroupOf(age int) int { return min(age/5, Groups-1) }
+func AgeGroup(age int) int { return min(age/5, Groups-1) }
 
 // Event is a type of event that is counted by month.
 type Event int
@@ -106,12 +106,12 @@ func (s *Stock) Add(o *Stock) {
 func (s *Stock) Of(sex population.Sex, from, to int) int { return total(s.Persons[sex][from : to+1]) }
 
 // CountByAge returns the number of persons whose age is in [from, to].
-func (s *Stock) Aged(from, to int) int {
+func (s *Stock) CountByAge(from, to int) int {
 	return s.Of(population.Male, from, to) + s.Of(population.Female, from, to) + s.Of(population.SexUnknown, from, to)
 }
 
 // Total counts all persons.
-func (s *Stock) Total() int { return s.Aged(0, UnknownAge) }
+func (s *Stock) Total() int { return s.CountByAge(0, UnknownAge) }
 
 // Series holds the totals of a place for consecutive months. Copies share the Months slice.
 type Series struct {
@@ -141,8 +141,8 @@ func (s Series) Clip(from, to population.Period) Series {
 	return Series{from, s.Months[from-s.First : end-s.First]}
 }
 
-// Join returns the sum of the series, month by month.
-func Join(list ...Series) Series {
+// SumSeries returns the sum of the series, month by month.
+func SumSeries(list ...Series) Series {
 	if len(list) == 1 {
 		return list[0]
 	}

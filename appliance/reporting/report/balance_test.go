@@ -25,7 +25,7 @@ func entriesOf(c *synthetic.Commune, months int) (entries []population.Entry, fr
 	}
 	from = population.PeriodOf(c.Options().Start)
 	for p := from; p < from+population.Period(months); p++ {
-		for _, e := range c.Month(p) {
+		for _, e := range c.GenerateMonth(p) {
 			entries = append(entries, e.Entry)
 		}
 	}
@@ -51,7 +51,7 @@ func scopes(v *register.View) []report.Scope {
 // by sex and age, that start and end match a direct count of persons, and that the rows match a
 // direct count of entries. TRAMXA_LONG=1 uses 200 communes and one of 27,000 persons.
 func TestBalance(t *testing.T) {
-	flavours := []synthetic.Flavour{synthetic.GiaLai, synthetic.ThaiBinh, synthetic.DongNai}
+	flavours := []synthetic.Region{synthetic.GiaLai, synthetic.ThaiBinh, synthetic.DongNai}
 	communes := len(flavours)
 	if os.Getenv("TRAMXA_LONG") != "" {
 		communes = 200
@@ -65,7 +65,7 @@ func TestBalance(t *testing.T) {
 // balances checks the reports of one commune over some months.
 func balances(t *testing.T, o synthetic.Options, months int) {
 	t.Helper()
-	o.Mint, o.Errors = mint, synthetic.PublishedRates()
+	o.Mint, o.Errors = mint, synthetic.TypicalErrorRates()
 	c := synthetic.New(o)
 	entries, first := entriesOf(c, months)
 	end := first + population.Period(months)
@@ -85,8 +85,8 @@ func balances(t *testing.T, o synthetic.Options, months int) {
 		}
 		checkParts(t, v, first)
 		r := compute(t, v, report.Options{From: first, To: end - 1})
-		if value(r, "end") != c.Persons() {
-			t.Errorf("seed %d: the generator counts %d persons, the report %d: %v", o.Seed, c.Persons(), value(r, "end"), summary(r))
+		if value(r, "end") != c.PersonCount() {
+			t.Errorf("seed %d: the generator counts %d persons, the report %d: %v", o.Seed, c.PersonCount(), value(r, "end"), summary(r))
 		}
 	})
 }
@@ -322,7 +322,7 @@ func checkParts(t *testing.T, v *register.View, first population.Period) {
 
 // People must return as many persons as each number counts.
 func TestPeopleMatchesCounts(t *testing.T) {
-	c := synthetic.New(synthetic.Options{Seed: 8, Persons: 600, Mint: mint, Errors: synthetic.PublishedRates()})
+	c := synthetic.New(synthetic.Options{Seed: 8, Persons: 600, Mint: mint, Errors: synthetic.TypicalErrorRates()})
 	entries, first := entriesOf(c, 4)
 	b := newBook(t, 7)
 	b.write(entries...)

@@ -119,7 +119,9 @@ func randomEntries(seed uint64, n int) []population.Entry {
 		}
 		return m
 	}
-	placed := func() []population.Placed { return []population.Placed{{Person: person()}, {Person: person()}} }
+	placed := func() []population.MemberRelation {
+		return []population.MemberRelation{{Person: person()}, {Person: person()}}
+	}
 	number := population.HouseholdNumber{Number: 1}
 	entries := []population.Entry{
 		population.AreaDefined{ID: id(201), Number: 1, Hamlet: "Thôn 1", Collaborator: 3, Unit: 23764},
@@ -144,7 +146,7 @@ func randomEntries(seed uint64, n int) []population.Entry {
 		case 9, 10:
 			e = population.HouseholdChanged{Household: house(), Area: area(), Date: date(), Period: per()}
 		case 11:
-			e = population.ScopeCorrection{Scope: population.Scope(1 + rnd.IntN(3)), Person: person(), Canonical: person(), Household: house(), Member: who(), Date: date(), Period: per()}
+			e = population.ScopeCorrection{Scope: population.ScopeErrorKind(1 + rnd.IntN(3)), Person: person(), Canonical: person(), Household: house(), Member: who(), Date: date(), Period: per()}
 		case 12:
 			e = population.Marriage{A: person(), B: person(), Kin: true, Counselled: true, Date: date(), Period: per()}
 		case 13:

@@ -14,7 +14,7 @@ type CarriedTotals map[Months]map[string]int
 // ReadCarriedTotals returns the totals that the commune reported before its register opened.
 func ReadCarriedTotals(v *register.View) CarriedTotals {
 	all := make(CarriedTotals)
-	for _, l := range v.Live(population.Ref{Type: population.TypeOpening, ID: population.OpeningTotals}) {
+	for _, l := range v.LiveEntries(population.Ref{Type: population.TypeOpening, ID: population.OpeningTotals}) {
 		if e, ok := l.Entry.(population.TotalsCarried); ok {
 			totals := make(map[string]int)
 			for _, t := range e.Totals {
@@ -131,7 +131,7 @@ func (r *Report) carryIn(v *register.View, l Layout, p Subset) {
 
 // CarriedTotalsComplete reports whether m includes months before the register opened, and the commune's
 // earlier totals were entered for all of them in every row that counts events.
-func CarriesAll(v *register.View, l Layout, m Months) bool {
+func CarriedTotalsComplete(v *register.View, l Layout, m Months) bool {
 	o := v.Opening()
 	lacking, ok := UnrecordedMonths(o, m)
 	carried := ReadCarriedTotals(v)

@@ -78,7 +78,7 @@ func touchedSince(v *register.View, k *population.StoredReport) (touched map[pop
 			}
 		}
 		for _, seq := range c.Affected {
-			e := v.Written(seq)
+			e := v.OriginalEntry(seq)
 			if e == nil || seen[seq] || e.Counted() < k.From || e.Counted() > k.To || population.GroupOf(e) == population.Office {
 				continue
 			}

@@ -32,7 +32,7 @@ func (r *Report) Check() error {
 	if end != last {
 		return fmt.Errorf("%w: the final population should be %d but is %d", ErrBalance, end.Total, last.Total)
 	}
-	var sum Age
+	var sum AgeBalance
 	for _, a := range r.Ages {
 		if a.Start.plus(a.In, 1).plus(a.Out, -1).plus(a.Ageing, 1) != a.End {
 			return fmt.Errorf("%w: ages %s", ErrBalance, a.Label())

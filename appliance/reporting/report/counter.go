@@ -53,7 +53,7 @@ func (c *Counter) Month(l population.LiveEntry, id population.ID) population.Per
 	}
 	history := c.histories.history(nil, p)
 	if k := l.Entry.Kind(); k == population.KindMarriage || k == population.KindDivorce {
-		if per := population.EffectivePeriod(l.Entry); locate(history, position{per, l.Seq}).present && !c.opening.Precedes(l.Entry.When()) {
+		if per := population.EffectivePeriod(l.Entry); locate(history, position{per, l.Seq}).present && !c.opening.IsAfter(l.Entry.When()) {
 			return per
 		}
 		return 0

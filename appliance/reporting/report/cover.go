@@ -18,7 +18,7 @@ type Cover struct {
 	Missing  []Commune       `json:"missing"` // incomplete communes; their data so far is included
 
 	// ChangedSinceSigned is set for a part of a commune whose figures may no longer add up to
-	// the signed report; see SinceSigned.
+	// the signed report; see SignedStatus.
 	ChangedSinceSigned bool `json:"changed_since_signed,omitempty"`
 }
 
@@ -40,7 +40,7 @@ func CoverOf(v *register.View, r *Report, place string) *Cover {
 		c.Complete, c.Missing = 0, []Commune{{r.Unit, place}}
 	}
 	if !r.Scope.Whole() {
-		_, c.ChangedSinceSigned = SinceSigned(v, Months{r.From, r.To})
+		_, c.ChangedSinceSigned = SignedStatus(v, Months{r.From, r.To})
 	}
 	return c
 }

@@ -24,7 +24,7 @@ func forEachEvent(v *register.View, m Months, fn func(population.LiveEntry) bool
 	for per := m.From; per <= m.To; per++ {
 		visit := func(early bool) func(population.LiveEntry) bool {
 			return func(l population.LiveEntry) bool {
-				if l.Entry.Counted() < per != early || population.EffectivePeriod(l.Entry) != per || o.Precedes(l.Entry.When()) {
+				if l.Entry.Counted() < per != early || population.EffectivePeriod(l.Entry) != per || o.IsAfter(l.Entry.When()) {
 					return true
 				}
 				return fn(l) && v.Err() == nil
@@ -47,7 +47,7 @@ func (t *tally) countEntries(v *register.View, e areaFilter, s span, histories *
 		}
 	}
 	count := func(l population.LiveEntry) bool {
-		codes, first := population.Codes(l.Entry), true
+		codes, first := population.CodeFields(l.Entry), true
 		for _, id := range population.Subjects(l.Entry) {
 			p, at := histories.subjectOf(l, id)
 			if !at.present {
@@ -73,7 +73,7 @@ func (t *tally) countEntries(v *register.View, e areaFilter, s span, histories *
 		return true
 	}
 	if slices.ContainsFunc(kinds, isDerived) {
-		if err := t.timelines.Events(s.from, s.to, count); err != nil {
+		if err := t.timelines.EachEvent(s.from, s.to, count); err != nil {
 			return err
 		}
 	}
@@ -90,7 +90,7 @@ func isDerived(k population.Kind) bool {
 // ignores health checks, which completesScreening handles.
 func repeated(v *register.View, l population.LiveEntry, id population.ID) bool {
 	k := l.Entry.Kind()
-	return !isDerived(k) && k != population.KindHealthChecked && timeline.Repeated(v, l, id)
+	return !isDerived(k) && k != population.KindHealthChecked && timeline.IsRepeatedEvent(v, l, id)
 }
 
 // subjectOf returns person id, or the person it was merged into, and the area in which entry l counts.
@@ -101,7 +101,7 @@ func (r *historyReader) subjectOf(l population.LiveEntry, id population.ID) (*po
 	}
 	at := locate(r.history(nil, p), position{population.EffectivePeriod(l.Entry), l.Seq})
 	if p.Same != 0 {
-		p = cmp.Or(r.v.Person(timeline.Canonical(r.v, id)), p)
+		p = cmp.Or(r.v.Person(timeline.CanonicalID(r.v, id)), p)
 	}
 	return p, at
 }
@@ -136,7 +136,7 @@ func underMarriageAge(p *population.Person, day population.Date) (bool, gap) {
 }
 
 // under reports whether a person born on born is younger than age on day.
-func under(age int, born, day population.Date) population.Tri {
+func under(age int, born, day population.Date) population.TriState {
 	switch least, most := born.AgeOn(day); {
 	case born.IsZero() || day.IsZero():
 		return population.Maybe

@@ -26,13 +26,13 @@ func newFigureReader(v *register.View, sc Scope, end population.Period) *figureR
 
 // FiguresOf returns the report values and targets entered manually for a month. Yearly targets are in December.
 func FiguresOf(v *register.View, p population.Period) territory.Figures {
-	return territory.FoldFigures(p, v.Live(population.Ref{Type: population.TypeMonth, ID: population.ID(p)}))
+	return territory.FoldFigures(p, v.LiveEntries(population.Ref{Type: population.TypeMonth, ID: population.ID(p)}))
 }
 
 // Target returns a year's target for hamlet h as it was on a day, or the commune's target if h is nil.
 func Target(v *register.View, year territory.Figures, what population.Code, h *territory.Hamlet, on population.Date) (n uint64, ok bool) {
 	if h == nil {
-		return year.Commune(what, true)
+		return year.CommuneValue(what, true)
 	}
 	return v.Territory().Figure(year, what, true, h, on)
 }
@@ -48,9 +48,9 @@ func (o *figureReader) figure(p population.Period, what population.Code) (n int,
 		sum, ok := o.v.Territory().Figure(m, what, false, o.hamlet, o.on)
 		return int(sum), ok
 	}
-	sum, ok := m.Commune(what, false)
+	sum, ok := m.CommuneValue(what, false)
 	if !ok {
-		sum, ok = o.v.Territory().Total(m, what)
+		sum, ok = o.v.Territory().FigureTotal(m, what)
 	}
 	return int(sum), ok
 }

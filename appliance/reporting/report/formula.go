@@ -148,7 +148,7 @@ func conditionsOf(k population.Kind) map[string]bool {
 		}
 	}
 	if e, err := population.UnmarshalEntry([]byte(`{"kind":"` + k.String() + `"}`)); err == nil {
-		for _, c := range population.Codes(e) {
+		for _, c := range population.CodeFields(e) {
 			known[c.Path] = true
 		}
 	}

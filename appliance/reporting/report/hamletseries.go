@@ -13,13 +13,13 @@ import (
 
 // HamletSeries is like [Series] but returns the whole register and each hamlet, with their own
 // targets. Each month of an area counts in the hamlet that the area belonged to at the end of
-// that month, so a merged hamlet keeps its history. The keys are those of territory.Map.Code.
+// that month, so a merged hamlet keeps its history. The keys are those of territory.Map.HamletKey.
 func HamletSeries(v *register.View, last population.Period) (whole indicator.Series, hamlets map[string]indicator.Series, err error) {
 	c := &seriesCounter{v: v, last: last, hamlets: true}
 	if err := c.count(); err != nil {
 		return whole, nil, err
 	}
-	whole = indicator.Join(slices.Collect(maps.Values(c.parts))...)
+	whole = indicator.SumSeries(slices.Collect(maps.Values(c.parts))...)
 	whole.Months = slices.Clone(whole.Months) // may alias the months of the only part
 	c.targets(whole, nil)
 
@@ -29,7 +29,7 @@ func HamletSeries(v *register.View, last population.Period) (whole indicator.Ser
 		part := c.parts[name]
 		delete(c.parts, name) // areas with the same history share a part
 		for i := range part.Months {
-			code := m.Code(m.Area(area, (part.First + population.Period(i)).Last()).Hamlet)
+			code := m.HamletKey(m.Area(area, (part.First + population.Period(i)).Last()).Hamlet)
 			if hamlets[code].Months == nil {
 				hamlets[code] = indicator.Series{First: part.First, Months: make([]indicator.Month, len(part.Months))}
 			}
@@ -39,10 +39,10 @@ func HamletSeries(v *register.View, last population.Period) (whole indicator.Ser
 		}
 	}
 	if s, ok := c.parts[""]; ok { // households without an area
-		hamlets[""] = indicator.Join(hamlets[""], s)
+		hamlets[""] = indicator.SumSeries(hamlets[""], s)
 	}
 	for _, h := range m.AllHamlets() {
-		c.targets(hamlets[m.Code(h)], h)
+		c.targets(hamlets[m.HamletKey(h)], h)
 	}
 	return whole, hamlets, v.Err()
 }

@@ -13,7 +13,7 @@ type location struct {
 type transition struct {
 	per      population.Period
 	seq      uint64
-	cause    population.Cause // why the stay began or ended; CauseMoved between areas
+	cause    population.StayCause // why the stay began or ended; CauseMoved between areas
 	from, to location
 	visitor  population.Code // the residence code while the person is a visitor; see withoutVisits
 	inBook   bool            // the visitor is still registered after the transition

@@ -155,7 +155,7 @@ func LayoutsOf(c circular.Circular) ([]Layout, error) {
 	return list, nil
 }
 
-// layoutFor returns the layout of a form that is in force in month at; see InForce. If an
+// layoutFor returns the layout of a form that is in force in month at; see LayoutInForce. If an
 // adopted circular cannot be parsed, it fails for every form but Overview, because the circular
 // might replace the layout.
 func layoutFor(v *register.View, form string, at population.Period) (Layout, error) {
@@ -164,13 +164,13 @@ func layoutFor(v *register.View, form string, at population.Period) (Layout, err
 	if err != nil && form != Overview {
 		return Layout{}, err
 	}
-	return InForce(list, form, at)
+	return LayoutInForce(list, form, at)
 }
 
-// InForce returns the layout of a form for a month: the one with the latest From, and among
-// those the last in list. If form is the id of a layout, InForce returns that layout for any
+// LayoutInForce returns the layout of a form for a month: the one with the latest From, and among
+// those the last in list. If form is the id of a layout, LayoutInForce returns that layout for any
 // month. It ignores layouts of an unsupported data level. An error wraps ErrLayout.
-func InForce(list []Layout, form string, at population.Period) (Layout, error) {
+func LayoutInForce(list []Layout, form string, at population.Period) (Layout, error) {
 	var best Layout
 	for _, l := range list {
 		if l.Level > register.MaxLevel() {

@@ -69,9 +69,9 @@ func TestFamilyPlanningByHand(t *testing.T) {
 	}
 	old := member(51, population.RelHead, "Ksor Un", population.Male, "1950")
 	old.Insurance = "0123456789"
-	tested := func(codes ...population.Code) (list []population.Result) {
+	tested := func(codes ...population.Code) (list []population.ScreeningResult) {
 		for _, c := range codes {
-			list = append(list, population.Result{Disease: c, Found: population.FoundNormal})
+			list = append(list, population.ScreeningResult{Disease: c, Found: population.FoundNormal})
 		}
 		return list
 	}
@@ -127,7 +127,7 @@ func TestFamilyPlanningByHand(t *testing.T) {
 // healthOf returns random level 2 entries for a commune's persons in a month.
 func healthOf(rnd *rand.Rand, c *synthetic.Commune, per population.Period) (list []population.Entry) {
 	on := func() population.Date { return per.First().AddDays(rnd.IntN(28)) }
-	for l := range c.People() {
+	for l := range c.Residents() {
 		age := per.Year() - int(l.Facts.Born.Year)
 		woman := l.Facts.Sex == population.Female && age >= 15 && age < 50 && l.Facts.Marital == population.Married
 		switch n := rnd.IntN(60); {
@@ -147,7 +147,7 @@ func healthOf(rnd *rand.Rand, c *synthetic.Commune, per population.Period) (list
 			e := population.HealthChecked{Person: l.ID, Date: on(), What: what, FollowUp: n%2 == 0, Period: per}
 			for d := range population.Code(9) {
 				if rnd.IntN(3) > 0 {
-					e.Results = append(e.Results, population.Result{Disease: d + 1, Found: population.Found(1 + rnd.IntN(5))})
+					e.Results = append(e.Results, population.ScreeningResult{Disease: d + 1, Found: population.TestOutcome(1 + rnd.IntN(5))})
 				}
 			}
 			list = append(list, e)
@@ -180,7 +180,7 @@ func TestLaterEntriesDoNotChangeMonth(t *testing.T) {
 	want := make(map[key]map[string]int)
 	for per := first; per < first+6; per++ {
 		var month []population.Entry
-		for _, e := range c.Month(per) {
+		for _, e := range c.GenerateMonth(per) {
 			month = append(month, e.Entry)
 		}
 		health := healthOf(rnd, c, per)

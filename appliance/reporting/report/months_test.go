@@ -78,8 +78,8 @@ func TestWriteXLSX(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got.Format != "xlsx" || got.Rows() != 1+62+len(r.Notes()) {
-			t.Fatalf("%s of %d rows", got.Format, got.Rows())
+		if got.Format != "xlsx" || got.RowCount() != 1+62+len(r.Notes()) {
+			t.Fatalf("%s of %d rows", got.Format, got.RowCount())
 		}
 		for line := range got.Sheets[0].Rows() {
 			if line.Line == 1 || line.Line > 1+62 {

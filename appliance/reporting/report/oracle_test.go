@@ -18,12 +18,12 @@ import (
 func TestFormsMatchOracle(t *testing.T) {
 	seeds, communes := 3, []synthetic.Options{}
 	if os.Getenv("TRAMXA_LONG") == "1" {
-		seeds, communes = 30, append(communes, synthetic.Options{Persons: 27_000, Errors: synthetic.PublishedRates()})
+		seeds, communes = 30, append(communes, synthetic.Options{Persons: 27_000, Errors: synthetic.TypicalErrorRates()})
 	}
 	for seed := range seeds {
-		o := synthetic.Options{Seed: int64(seed + 1), Persons: 2000, Flavour: synthetic.Flavour(seed % 3)}
+		o := synthetic.Options{Seed: int64(seed + 1), Persons: 2000, Flavour: synthetic.Region(seed % 3)}
 		if seed > 0 {
-			o.Errors = synthetic.PublishedRates()
+			o.Errors = synthetic.TypicalErrorRates()
 		}
 		communes = append(communes, o)
 	}
@@ -66,14 +66,14 @@ func countedByHand(c *synthetic.Commune) (all []population.Entry, want []counts)
 		}
 		all = append(all, list...)
 	}
-	write(c.Setup()...)
+	write(c.SetupEntries()...)
 	for _, h := range c.Households {
 		write(h)
 	}
-	write(c.Methods()...)
+	write(c.ContraceptionEntries()...)
 	rare := rareCases(c.Areas[0].ID)
 	for per := population.PeriodOf(c.Options().Start); per <= month("2027-01"); per++ {
-		for _, e := range append(c.Month(per), c.Health(per)...) {
+		for _, e := range append(c.GenerateMonth(per), c.HealthEvents(per)...) {
 			write(e.Entry)
 		}
 		write(rare[per]...)

@@ -150,7 +150,7 @@ func (p *paper) reunite(m population.Member, home population.ID) {
 	}
 }
 
-func (p *paper) move(into population.ID, who []population.Placed) {
+func (p *paper) move(into population.ID, who []population.MemberRelation) {
 	for _, m := range who {
 		p.people[m.Person].home = into
 	}

@@ -94,7 +94,7 @@ func rareCases(area population.ID) map[population.Period][]population.Entry {
 func prenatal(serial uint32, on, counted string, followUp bool, diseases ...population.Code) population.Entry {
 	e := population.HealthChecked{Person: id(serial), Date: day(on), What: 1, FollowUp: followUp, Period: month(counted)}
 	for _, d := range diseases {
-		e.Results = append(e.Results, population.Result{Disease: d, Found: population.FoundNormal})
+		e.Results = append(e.Results, population.ScreeningResult{Disease: d, Found: population.FoundNormal})
 	}
 	return e
 }

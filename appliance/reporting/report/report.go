@@ -77,10 +77,10 @@ type Line struct {
 	Count
 }
 
-// Age is the population balance of one age group: Start + In − Out + Ageing = End. In and Out
+// AgeBalance is the population balance of one age group: Start + In − Out + Ageing = End. In and Out
 // sum the increases and decreases, by age at the end of the months. Ageing is the net change
 // from persons growing into and out of the group.
-type Age struct {
+type AgeBalance struct {
 	From   int   `json:"from"` // completed years; −1 unknown
 	To     int   `json:"to"`   // −1 open or unknown
 	Start  Count `json:"start"`
@@ -91,7 +91,7 @@ type Age struct {
 }
 
 // Label returns the name of the age group: "0-4", "80+", or "?" for unknown ages.
-func (a Age) Label() string {
+func (a AgeBalance) Label() string {
 	switch {
 	case a.From < 0:
 		return "?"
@@ -127,11 +127,11 @@ type Report struct {
 	NoData      bool              `json:"no_data,omitempty"` // the months end before the opening: only carried and manual rows have values
 	Rows        []Row             `json:"rows"`
 	Balance     []Line            `json:"balance"`
-	Ages        []Age             `json:"ages"`
+	Ages        []AgeBalance      `json:"ages"`
 	Households  int               `json:"households"` // with at least one resident at the end
 	Families    int               `json:"families"`   // family households (hộ gia đình) among them
 	Hamlets     []Hamlet          `json:"hamlets,omitempty"`
-	Parts       []Part            `json:"parts,omitempty"`  // the stations of a roll-up
+	Parts       []StationSummary  `json:"parts,omitempty"`  // the stations of a roll-up
 	Signed      *Signature        `json:"signed,omitempty"` // nil unless read from a signed report
 	Cover       *Cover            `json:"cover,omitempty"`  // nil unless the caller sets it; see CoverOf
 }
@@ -253,10 +253,10 @@ func balance(t *tally) []Line {
 	return list
 }
 
-func ages(t *tally) []Age {
-	list := make([]Age, 0, ageGroups)
+func ages(t *tally) []AgeBalance {
+	list := make([]AgeBalance, 0, ageGroups)
 	for g := range ageGroups {
-		a := Age{From: g * 5, To: g*5 + 4, Start: t.terms[termStart].group(g), End: t.terms[termEnd].group(g), Ageing: t.ageing.group(g)}
+		a := AgeBalance{From: g * 5, To: g*5 + 4, Start: t.terms[termStart].group(g), End: t.terms[termEnd].group(g), Ageing: t.ageing.group(g)}
 		switch g {
 		case ageOpen:
 			a.To = -1

@@ -61,7 +61,7 @@ func (r *historyReader) dropRepeats(p *population.Person) {
 	}
 	repeats := func(seq uint64) bool {
 		e, _ := r.v.Entry(seq)
-		return e != nil && timeline.Repeated(r.v, population.LiveEntry{Seq: seq, Entry: e}, p.ID)
+		return e != nil && timeline.IsRepeatedEvent(r.v, population.LiveEntry{Seq: seq, Entry: e}, p.ID)
 	}
 	for i := range p.Stays {
 		s := &p.Stays[i]
@@ -103,7 +103,7 @@ func residences(id population.ID, live []population.LiveEntry) []residence {
 	var list []residence
 	var code population.Code
 	var per population.Period
-	live = population.InOrder(live)
+	live = population.InFoldOrder(live)
 	for i, l := range live {
 		p := population.FoldPerson(id, live[:i+1])
 		if p.Residence == code {

@@ -13,7 +13,7 @@ import (
 var ErrRollUp = errors.New("reports cannot be added up")
 
 // StationSummary holds one station's totals in a report that RollUp summed from several stations.
-type Part struct {
+type StationSummary struct {
 	Station    journal.Station `json:"station"`
 	Unit       string          `json:"unit"`
 	AsOf       journal.Seq     `json:"as_of"`
@@ -43,7 +43,7 @@ func RollUp(list []*Report) (*Report, error) {
 		} else if err := checkWhole(r); err != nil {
 			return nil, err
 		}
-		sum.Parts = append(sum.Parts, Part{r.Station, r.Unit, r.AsOf, r.Households, r.Line("start"), r.Line("end")})
+		sum.Parts = append(sum.Parts, StationSummary{r.Station, r.Unit, r.AsOf, r.Households, r.Line("start"), r.Line("end")})
 	}
 	for i := range sum.Rows {
 		sum.Rows[i] = rollUpRow(list, i)

@@ -39,7 +39,7 @@ func (t *tally) stockRows(v *register.View, brief *population.Person, s span, gr
 		if then == nil {
 			p := v.Person(brief.ID)
 			if t.later[brief.ID] {
-				p = v.PersonIn(brief.ID, s.to)
+				p = v.PersonInPeriod(brief.ID, s.to)
 			}
 			if p == nil {
 				return // v records the error
@@ -116,10 +116,10 @@ func readHealthGaps(v *register.View, end population.Period) (healthGaps, error)
 	o := v.Opening()
 	s := healthGaps{true, end.Last().Days()-o.Date.Days() <= screeningDays}
 	err := v.EachHealth(func(h *population.HealthState) bool {
-		if slices.ContainsFunc(h.Methods, func(m population.MethodSpell) bool { return m.How == timeline.HowInUse || o.Precedes(m.From) }) {
+		if slices.ContainsFunc(h.Methods, func(m population.MethodUse) bool { return m.How == timeline.HowInUse || o.IsAfter(m.From) }) {
 			s = healthGaps{}
 		}
-		if slices.ContainsFunc(h.Pregnancies, func(g population.Pregnancy) bool { return o.Precedes(g.From) }) {
+		if slices.ContainsFunc(h.Pregnancies, func(g population.Pregnancy) bool { return o.IsAfter(g.From) }) {
 			s.noPregnancies = false
 		}
 		return s.noMethods
@@ -134,7 +134,7 @@ func (s healthGaps) affects(v *register.View, who *subject, conds []cond) bool {
 		return s.noMethods && (c.word == "using" || c.word == "using_none") || s.noPregnancies && c.word == "pregnant"
 	}
 	recorded := func(p *population.Person, _ population.Period) bool {
-		return slices.ContainsFunc(timeline.Records(v, p.ID), func(id population.ID) bool { return v.Health(id) != nil })
+		return slices.ContainsFunc(timeline.MergedIDs(v, p.ID), func(id population.ID) bool { return v.Health(id) != nil })
 	}
 	if !slices.ContainsFunc(conds, lacks) || cached(who, &who.recorded, recorded) {
 		return false

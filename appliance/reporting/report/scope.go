@@ -14,7 +14,7 @@ import (
 // the report's months.
 type Scope struct {
 	Area         population.ID `json:"area,omitempty"`
-	Hamlet       string        `json:"hamlet,omitempty"`       // any of its names; see territory.Map.Find
+	Hamlet       string        `json:"hamlet,omitempty"`       // any of its names; see territory.Map.FindHamlet
 	Collaborator uint32        `json:"collaborator,omitempty"` // collaborator number or user number
 
 	// Resolve sets these fields, and sets Hamlet to the hamlet's name at that time.
@@ -82,7 +82,7 @@ func (s Scope) hamlet(m *territory.Map, on population.Date) *territory.Hamlet {
 	if s.Hamlet == "" {
 		return nil
 	}
-	return m.Find(s.Hamlet, on)
+	return m.FindHamlet(s.Hamlet, on)
 }
 
 // Areas returns the areas in the scope on a day, including closed ones, sorted by number.

@@ -28,7 +28,7 @@ func (t *tally) completesScreening(v *register.View, l population.LiveEntry, con
 	asks := slices.ContainsFunc(conds, func(c cond) bool { _, ok := entryConditions[c.word]; return ok })
 	if asks && e.What != checkElderly {
 		list = t.sameScreening(v, l.Seq, e)
-	} else if timeline.Repeated(v, l, e.Person) {
+	} else if timeline.IsRepeatedEvent(v, l, e.Person) {
 		return false
 	}
 	tested, followUp := make(map[population.Code]bool), false
@@ -61,7 +61,7 @@ func testedAll(tested map[population.Code]bool, c cond) bool {
 
 // sameScreening returns the health checks of the same person, type and pregnancy as e, sorted by period.
 func (t *tally) sameScreening(v *register.View, seq uint64, e population.HealthChecked) (list []population.LiveEntry) {
-	live := t.timelines.Entries(timeline.Canonical(v, e.Person))
+	live := t.timelines.HealthEntries(timeline.CanonicalID(v, e.Person))
 	for _, o := range live {
 		other, ok := o.Entry.(population.HealthChecked)
 		if ok && other.What == e.What && max(e.Date.Days()-other.Date.Days(), other.Date.Days()-e.Date.Days()) <= screeningDays &&
@@ -85,7 +85,7 @@ func (t *tally) endedBetween(v *register.View, live []population.LiveEntry, a, b
 	return slices.ContainsFunc(live, func(l population.LiveEntry) bool {
 		e, ok := l.Entry.(population.PregnancyEnded)
 		return ok && between(e.Date, e.Period)
-	}) || slices.ContainsFunc(t.timelines.YoungChildren(timeline.Canonical(v, a.Person)), func(c *population.Person) bool {
+	}) || slices.ContainsFunc(t.timelines.YoungChildren(timeline.CanonicalID(v, a.Person)), func(c *population.Person) bool {
 		return between(c.Born, c.Stays[0].FromPer)
 	})
 }

@@ -169,20 +169,20 @@ func (c *seriesCounter) couple(p *population.Person, at location, from, end popu
 	for per := from; per < end; per++ {
 		changed := len(changes) > 0 && (per == from && per < changes[len(changes)-1] || slices.Contains(changes, per))
 		if changed {
-			then = c.v.PersonIn(p.ID, per)
+			then = c.v.PersonInPeriod(p.ID, per)
 		}
 		if then == nil {
 			continue
 		}
 		// Reading the spouse is slow, so it is done each month only for a marriage that ends or a person with duplicates.
 		if changed || per == from {
-			married = len(c.v.Duplicates(p.ID)) == 0 && c.timelines.Marital(then, end-1) == population.Married
+			married = len(c.v.Duplicates(p.ID)) == 0 && c.timelines.MaritalStatus(then, end-1) == population.Married
 		}
-		if !married && c.timelines.Marital(then, per) != population.Married {
+		if !married && c.timelines.MaritalStatus(then, per) != population.Married {
 			continue
 		}
 		var method population.Code
-		if m := c.timelines.In(then, per).Method; m != nil {
+		if m := c.timelines.StatusIn(then, per).Method; m != nil {
 			method = min(m.Method, indicator.Methods-1)
 		}
 		c.month(at, per).Couples[method]++

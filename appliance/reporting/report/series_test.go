@@ -60,7 +60,7 @@ func TestSeriesAgreeWithTheForms(t *testing.T) {
 	c, b, rnd := synthetic.New(synthetic.Options{Seed: 3, Persons: 1500, Start: day("2026-01-01")}), newBook(t, 7), rand.New(rand.NewPCG(1, 2))
 	entries, first := entriesOf(c, 0)
 	for per := first; per < first+20; per++ {
-		for _, e := range c.Month(per) {
+		for _, e := range c.GenerateMonth(per) {
 			entries = append(entries, e.Entry)
 		}
 		entries = append(entries, healthOf(rnd, c, per)...)
@@ -84,7 +84,7 @@ func TestSeriesAgreeWithTheForms(t *testing.T) {
 			t.Errorf("only these were compared above 0: %v", met)
 		}
 		halves, err := report.Series(v, last, report.Partition{Main: "0", Household: func(id population.ID) string { return fmt.Sprint(uint64(id) % 2) }})
-		if err != nil || len(halves) != 2 || !reflect.DeepEqual(indicator.Join(halves["0"], halves["1"]), whole) {
+		if err != nil || len(halves) != 2 || !reflect.DeepEqual(indicator.SumSeries(halves["0"], halves["1"]), whole) {
 			t.Errorf("%d parts do not add up to the book: %v", len(halves), err)
 		}
 	})

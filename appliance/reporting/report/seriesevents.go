@@ -15,7 +15,7 @@ func (c *seriesCounter) flow(p *population.Person, s transition) {
 	byAge := func(e indicator.Event, groups *indicator.ByGroup) {
 		m.Events[e]++
 		if age := ageOn(p.Born, s.per.Last()); age != indicator.UnknownAge {
-			groups[sexIndex(p.Sex)][indicator.GroupOf(age)]++
+			groups[sexIndex(p.Sex)][indicator.AgeGroup(age)]++
 		}
 	}
 	switch s.cause {
@@ -50,7 +50,7 @@ func (c *seriesCounter) birth(m *indicator.Month, child *population.Person, seq 
 		m.Events[indicator.YoungMothers]++
 	}
 	if age := ageOn(born, child.Born.First()); age != indicator.UnknownAge {
-		m.Mothers[indicator.GroupOf(age)]++
+		m.Mothers[indicator.AgeGroup(age)]++
 	}
 }
 
@@ -103,7 +103,7 @@ func (c *seriesCounter) noteChange(l population.LiveEntry) bool {
 }
 
 func (c *seriesCounter) entry(t *tally, l population.LiveEntry) {
-	codes := population.Codes(l.Entry)
+	codes := population.CodeFields(l.Entry)
 	for _, id := range population.Subjects(l.Entry) {
 		p, at := c.histories.subjectOf(l, id)
 		if !at.present || repeated(c.v, l, id) {

@@ -198,7 +198,7 @@ func ChangesSinceSigning(v *register.View, k *population.StoredReport) (seqs []u
 }
 
 func concerns(v *register.View, seq uint64, c register.Change, k *population.StoredReport) bool {
-	e := v.Written(seq)
+	e := v.OriginalEntry(seq)
 	if e == nil || population.GroupOf(e) == population.Office {
 		return false
 	}

@@ -98,7 +98,7 @@ func TestSignedReportIsImmutable(t *testing.T) {
 // find returns the first entry of a kind.
 func (b *book) find(k population.Kind) (seq uint64) {
 	b.view(func(v *register.View) {
-		for seq = 1; v.Written(seq).Kind() != k; seq++ {
+		for seq = 1; v.OriginalEntry(seq).Kind() != k; seq++ {
 			if journal.Seq(seq) > v.Applied() {
 				b.t.Fatalf("no %s", k)
 			}
@@ -112,13 +112,13 @@ func (b *book) find(k population.Kind) (seq uint64) {
 func TestMonthStartsFromSignedEnd(t *testing.T) {
 	corrected := 0
 	for seed := range int64(6) {
-		c := synthetic.New(synthetic.Options{Seed: seed, Persons: 200, Mint: mint, Errors: synthetic.PublishedRates()})
+		c := synthetic.New(synthetic.Options{Seed: seed, Persons: 200, Mint: mint, Errors: synthetic.TypicalErrorRates()})
 		entries, first := entriesOf(c, 1)
 		b := newBook(t, 7)
 		b.write(entries...)
 		last := b.sign(report.Options{From: first}, 1)
 		for m := first + 1; m < first+5; m++ {
-			for _, e := range c.Month(m) {
+			for _, e := range c.GenerateMonth(m) {
 				b.write(e.Entry)
 			}
 			b.correct(rand.New(rand.NewPCG(uint64(seed), uint64(m))))

@@ -10,7 +10,7 @@ import (
 // SignedStatus reports whether a signed report ends within m, and whether the register has since
 // changed in a way that can alter its figures. Only the whole commune is signed, so the report of a
 // hamlet, area or collaborator always reflects the current register.
-func SinceSigned(v *register.View, m Months) (signed, changed bool) {
+func SignedStatus(v *register.View, m Months) (signed, changed bool) {
 	for p := m.From; p <= m.To; p++ {
 		for _, issue := range v.Month(p).Reports {
 			k := SignedReport(v, issue.Form, Months{issue.From, issue.To})
@@ -31,7 +31,7 @@ func SinceSigned(v *register.View, m Months) (signed, changed bool) {
 // was signed. It returns true on error.
 func corrected(v *register.View, k *population.StoredReport) bool {
 	seqs, err := ChangesSinceSigning(v, k)
-	return err != nil || slices.ContainsFunc(seqs, func(seq uint64) bool { return v.Written(seq).Counted() <= k.To })
+	return err != nil || slices.ContainsFunc(seqs, func(seq uint64) bool { return v.OriginalEntry(seq).Counted() <= k.To })
 }
 
 // recountDiffers reports whether recomputing the signed report k changes its numbers. It returns true on error.

@@ -23,7 +23,7 @@ func (o *figureReader) assigned(from, to population.Period, f formula) (n int, c
 		return 0, false, false
 	}
 	m := o.v.Territory()
-	staff := m.Staff(from.First(), to.Last(), func(id population.ID) bool {
+	staff := m.CountStaff(from.First(), to.Last(), func(id population.ID) bool {
 		return o.whole || m.Area(id, to.Last()).Hamlet == o.hamlet
 	})
 	c := [...]territory.Count{{N: staff.Collaborators}, staff.New, staff.HealthWorkers, staff.FamilyWorkers, {N: staff.HamletsWithout}}[f.figure-figureCollaborators]

@@ -16,7 +16,7 @@ type subject struct {
 
 	marital  *population.Code
 	status   *timeline.Status
-	children *timeline.Count
+	children *timeline.ChildCount
 	recorded *bool // the person has a recorded method or pregnancy
 }
 
@@ -95,10 +95,10 @@ func (s *subject) meets(c cond) (yes bool, why gap) {
 	return false, 0
 }
 
-func (s *subject) method() *timeline.Spell { return cached(s, &s.status, s.r.In).Method }
+func (s *subject) method() *timeline.MethodUse { return cached(s, &s.status, s.r.StatusIn).Method }
 
 func (s *subject) hasMarital(want population.Code) (bool, gap) {
-	status := cached(s, &s.marital, s.r.Marital)
+	status := cached(s, &s.marital, s.r.MaritalStatus)
 	if status == 0 {
 		// Imported lists leave the column blank for children.
 		if under(marriageAgeFemale, s.p.Born, s.per.Last()) != population.Yes {

@@ -90,7 +90,7 @@ func termByName(name string) (term, bool) {
 
 // termIn returns the line of the population balance that counts an increase with cause c. Entering from
 // another area of the commune is always a move.
-func termIn(c population.Cause) term {
+func termIn(c population.StayCause) term {
 	switch c {
 	case population.CauseBirth:
 		return termBirths
@@ -106,7 +106,7 @@ func termIn(c population.Cause) term {
 
 // termOutOf returns the line of the population balance that counts a decrease with cause c. Merging two
 // persons counts as removing a duplicate.
-func termOutOf(c population.Cause) term {
+func termOutOf(c population.StayCause) term {
 	switch c {
 	case population.CauseDeath:
 		return termDeaths

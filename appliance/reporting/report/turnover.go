@@ -5,15 +5,15 @@ import (
 	"tramxa/appliance/register"
 )
 
-// Turnover holds the births, deaths, arrivals and departures of a month, in that order.
-type Turnover [4]int
+// EventCounts holds the births, deaths, arrivals and departures of a month, in that order.
+type EventCounts [4]int
 
 // EventName returns the name, such as "births", of element i of an EventCounts.
-func TurnoverTerm(i int) string { return (termBirths + term(i)).info().name }
+func EventName(i int) string { return (termBirths + term(i)).info().name }
 
 // MonthlyEventCounts returns the births, deaths, arrivals and departures of every month of a register.
-func Turnovers(v *register.View) (map[population.Period]Turnover, error) {
-	all := make(map[population.Period]Turnover)
+func MonthlyEventCounts(v *register.View) (map[population.Period]EventCounts, error) {
+	all := make(map[population.Period]EventCounts)
 	histories, err := newHistoryReader(v, nil, 0)
 	if err != nil {
 		return nil, err

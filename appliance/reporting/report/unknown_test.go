@@ -134,7 +134,7 @@ func TestEventsOfTheMonthsAddUpToTheYear(t *testing.T) {
 				e := population.HealthChecked{Person: m.ID, What: what, FollowUp: rnd.IntN(4) == 0}
 				for disease := range population.Code(9) {
 					if rnd.IntN(2) == 0 {
-						e.Results = append(e.Results, population.Result{Disease: disease + 1, Found: population.FoundAwaited})
+						e.Results = append(e.Results, population.ScreeningResult{Disease: disease + 1, Found: population.FoundAwaited})
 					}
 				}
 				e.Date, e.Period = next()

@@ -47,7 +47,7 @@ func small(b *book) {
 		population.HeadChanged{Household: id(20), Head: id(22), Date: day("2026-02-11"), Period: feb},
 		population.Marriage{A: id(22), OtherName: "Lò Thị Mỵ", Kin: true, Counselled: true, Date: day("2026-02-20"), Period: feb},
 		population.Divorce{A: id(11), B: id(12), Date: day("2026-02-21"), Period: feb},
-		population.MoveInside{From: id(10), Into: id(20), Persons: []population.Placed{{Person: id(13), Relation: population.RelOther}}, Date: day("2026-02-22"), Period: feb},
+		population.MoveInside{From: id(10), Into: id(20), Persons: []population.MemberRelation{{Person: id(13), Relation: population.RelOther}}, Date: day("2026-02-22"), Period: feb},
 		population.Arrival{Household: id(10), Member: member(15, population.RelOther, "Bùi Thị Mười", population.Female, "1985-04"), Date: day("2026-02-23"), Period: feb},
 		population.Departure{Persons: []population.ID{id(11)}, Household: id(10), Date: day("2026-02-24"), Period: feb},
 		population.ScopeCorrection{Scope: population.ScopeOut, Person: id(23), Date: day("2026-02-25"), Period: feb},

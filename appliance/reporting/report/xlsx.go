@@ -6,16 +6,16 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 )
 
-// Column is an extra spreadsheet column with the values of another report of the same layout. A
+// ComparisonColumn is an extra spreadsheet column with the values of another report of the same layout. A
 // nil Report leaves the cells empty.
-type Column struct {
+type ComparisonColumn struct {
 	Head   string
 	Report *Report
 }
 
 // WriteXLSX writes the rows as a workbook, with the columns of the printed form, any extra
 // columns, and the Notes below.
-func (r *Report) WriteXLSX(w io.Writer, extra ...Column) error {
+func (r *Report) WriteXLSX(w io.Writer, extra ...ComparisonColumn) error {
 	out, err := tablewriter.New("xlsx", w, r.Form+" "+Months{r.From, r.To}.String())
 	if err != nil {
 		return err

@@ -68,5 +68,5 @@ func mergeObjects(current, earlier []byte) ([]byte, error) {
 		return nil, err
 	}
 	b, err := json.MarshalIndent(all, "", "  ")
-	return crcjson.AppendTrailer(b), err
+	return crcjson.AppendWhitespaceChecksum(b), err
 }

@@ -288,9 +288,9 @@ func (inv *Inventory) removeFile(name string) error {
 	return inv.fs.SyncDir(filepath.Dir(inv.path(name)))
 }
 
-// Expect records that the named items were saved, according to the journal or the hub. From
+// MarkSaved records that the named items were saved, according to the journal or the hub. From
 // then on their absence is a problem, unless a user has accepted the loss.
-func (inv *Inventory) Expect(names ...string) {
+func (inv *Inventory) MarkSaved(names ...string) {
 	defer inv.scan()()
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
@@ -304,14 +304,14 @@ func (inv *Inventory) Expect(names ...string) {
 }
 
 // ChangeCount returns the number of changes saved to an append-only item, according to the ledger.
-func (inv *Inventory) Lines(name string) int {
+func (inv *Inventory) ChangeCount(name string) int {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
 	return inv.ledger()[name].lines
 }
 
 // SavedNames returns the base names of the items that the ledger lists in folder, in no order.
-func (inv *Inventory) Names(folder string) (names []string) {
+func (inv *Inventory) SavedNames(folder string) (names []string) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
 	for name, e := range inv.ledger() {

@@ -184,7 +184,7 @@ func TestAcceptKeepsReadableRows(t *testing.T) {
 	s.put("a", "b", "c")
 	s.flip(name, len(s.file(name))/2+30, 1)
 	s.restore(name, Unchanged)
-	must(t, s.Accept(name))
+	must(t, s.AcceptLoss(name))
 	s.put("d")
 	if rows, lost := s.rows(); rows != "acd" || lost != 1 {
 		t.Errorf("rows %q, %d lost", rows, lost)
@@ -216,8 +216,8 @@ func TestRestoreFromOlderCopyIsPartial(t *testing.T) {
 		t.Errorf("Read = %q, %v", got, err)
 	}
 	must(t, s.removeFile(pointsItem))
-	must(t, s.Accept(pointsItem))
-	s.Expect(pointsItem)
+	must(t, s.AcceptLoss(pointsItem))
+	s.MarkSaved(pointsItem)
 	s.wantFault("")
 }
 
@@ -234,12 +234,12 @@ func TestOverwrittenDamageStaysVisible(t *testing.T) {
 		return b
 	}
 	take("first")
-	backup := s.file(notice.Name)
-	s.flip(notice.Name, 20, 1)
+	backup := s.file(notice.FileName)
+	s.flip(notice.FileName, 20, 1)
 	b := take("second")
 	s.wantFault(Incomplete)
 	s.OnRestore(func(string) { must(t, b.Reload()) })
-	s.restore(notice.Name, Restored, backup)
+	s.restore(notice.FileName, Restored, backup)
 	if got := b.Unread(""); len(got) != 2 {
 		t.Errorf("notices: %v", got)
 	}
@@ -249,7 +249,7 @@ func TestRemovedItemIsNotMissing(t *testing.T) {
 	s := open(t, nil, t.TempDir())
 	d, err := cryptfile.Open(filepath.Join(s.dir, "phones"), testKey, nil)
 	must(t, err)
-	d.Track(s)
+	d.SetLedger(s)
 	must(t, errors.Join(d.Put("01.txd", strings.NewReader("{}"), 10), d.Put("02.txd", strings.NewReader("{}"), 10), d.Remove("01.txd")))
 	s.wantFault("")
 	must(t, os.RemoveAll(filepath.Join(s.dir, "phones")))
@@ -259,7 +259,7 @@ func TestRemovedItemIsNotMissing(t *testing.T) {
 func TestFlippedBitInJSON(t *testing.T) {
 	text := []byte(`{"a": {"b": "c"}}`)
 	must(t, crcjson.CheckJSON(text)) // as earlier releases wrote it
-	file := crcjson.AppendTrailer(text)
+	file := crcjson.AppendWhitespaceChecksum(text)
 	must(t, crcjson.CheckJSON(file))
 	for bit := range 8 * len(file) {
 		b := bytes.Clone(file)
@@ -271,7 +271,7 @@ func TestFlippedBitInJSON(t *testing.T) {
 
 func FuzzParseLedger(f *testing.F) {
 	const golden = "1 notices.json 0 0011223344556677 incomplete b80847af\n"
-	if entries, _ := parseLedger([]byte(golden)); entries[notice.Name] != (entry{0, "0011223344556677", incomplete}) {
+	if entries, _ := parseLedger([]byte(golden)); entries[notice.FileName] != (entry{0, "0011223344556677", incomplete}) {
 		f.Fatalf("version 1 of the ledger reads as %v", entries)
 	}
 	f.Add([]byte(golden + golden[3:]))

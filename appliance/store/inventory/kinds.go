@@ -93,7 +93,7 @@ var Kinds = []*Kind{
 	{ID: SignedPDF, Class: Durable, Patterns: []string{PapersDir + "/*"}, format: hashedEncryptedFile, Backup: true, Replicated: true, Large: true, Immutable: true},
 	{ID: "mailbox-position", Class: Derived, Patterns: []string{phones.Dir + "/post.txd"}, format: encryptedFile, Backup: true},
 	{ID: Phone, Class: Durable, Patterns: []string{phones.Dir + "/*.txd"}, format: encryptedFile, merge: phones.Merge, Backup: true, Replicated: true},
-	{ID: "notices", Class: Durable, Patterns: []string{notice.Name}, format: checksummedFile, merge: notice.Merge, Backup: true, Replicated: true},
+	{ID: "notices", Class: Durable, Patterns: []string{notice.FileName}, format: checksummedFile, merge: notice.Merge, Backup: true, Replicated: true},
 	{ID: "import-mappings", Class: Durable, Patterns: []string{ImportsName}, format: jsonFile, merge: mergeObjects, Backup: true, Replicated: true},
 
 	// Files of this installation. Passwords are never backed up, and a restore recreates the others.
@@ -119,9 +119,9 @@ var Kinds = []*Kind{
 	{ID: "set-aside", Class: Derived, Patterns: []string{damagedDir + "/", "journal/e*/lane?.bad-*/"}},
 }
 
-// ItemOf returns the name of the item, such as a slip, that is the source of an operation in
+// OperationSource returns the name of the item, such as a slip, that is the source of an operation in
 // the register. ok is false if there is none.
-func ItemOf(operation, source string) (name string, ok bool) {
+func OperationSource(operation, source string) (name string, ok bool) {
 	if k, ok := slip.ParseSource(source); ok && operation == slip.Operation {
 		return k.Path(), true
 	}

@@ -134,8 +134,8 @@ func (inv *Inventory) scan() (done func()) {
 	}
 }
 
-// Flagged reports whether a backup's ledger marks an item as wholly or partly missing from that backup.
-func Flagged(ledger []byte, name string) bool {
+// IncompleteInBackup reports whether a backup's ledger marks an item as wholly or partly missing from that backup.
+func IncompleteInBackup(ledger []byte, name string) bool {
 	entries, _ := parseLedger(ledger)
 	_, ok := entries[name]
 	return ok

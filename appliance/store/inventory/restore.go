@@ -81,11 +81,11 @@ func (inv *Inventory) repair(k *Kind, name string, file, current []byte, readabl
 			content = slip.Salvage(inv.key, path.Base(name), file, e.lines)
 		}
 		for c := range copies {
-			if content, found = slip.Merge(content, c), true; slip.Lost(content) == 0 {
+			if content, found = slip.Merge(content, c), true; slip.CountLost(content) == 0 {
 				break
 			}
 		}
-		whole = sound || len(content) > 0 && slip.Lost(content) == 0
+		whole = sound || len(content) > 0 && slip.CountLost(content) == 0
 		return content, whole, found || whole
 	}
 	if sound {
@@ -121,10 +121,10 @@ func (inv *Inventory) Replace(name string, content []byte) error {
 	})
 }
 
-// Accept records that a user accepts the loss of an item's data, so that it is no longer a
+// AcceptLoss records that a user accepts the loss of an item's data, so that it is no longer a
 // problem. A slip retains its readable changes; any other damaged file is set aside. An intact
 // item is unchanged.
-func (inv *Inventory) Accept(name string) error {
+func (inv *Inventory) AcceptLoss(name string) error {
 	return inv.rewrite(name, func(k *Kind) error {
 		file, content, bad := inv.load(k, name)
 		if _, problem := inv.problems[name]; !problem {

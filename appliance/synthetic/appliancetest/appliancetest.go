@@ -73,7 +73,7 @@ func Open(t testing.TB, o appliance.Options) *Station {
 }
 
 // Submit sends cmd to the registrar as the user actor. The answer may be a rejection.
-func (s *Station) Submit(actor uint32, cmd registrar.Command) registrar.Answer {
+func (s *Station) Submit(actor uint32, cmd registrar.Command) registrar.Result {
 	s.T.Helper()
 	a, err := s.App.Registrar().Record(context.Background(), actor, cmd)
 	if err != nil {
@@ -83,13 +83,13 @@ func (s *Station) Submit(actor uint32, cmd registrar.Command) registrar.Answer {
 }
 
 // MustRecord records entries as the user actor and fails the test unless they are accepted.
-func (s *Station) MustRecord(actor uint32, es ...population.Entry) registrar.Answer {
+func (s *Station) MustRecord(actor uint32, es ...population.Entry) registrar.Result {
 	s.T.Helper()
 	return s.MustConfirm(actor, "", es...)
 }
 
 // MustConfirm is like MustRecord, but a non-empty reason confirms every soft finding.
-func (s *Station) MustConfirm(actor uint32, reason string, es ...population.Entry) registrar.Answer {
+func (s *Station) MustConfirm(actor uint32, reason string, es ...population.Entry) registrar.Result {
 	s.T.Helper()
 	a := s.Submit(actor, registrar.Command{Entries: es, ConfirmAll: reason})
 	if a.Status != registrar.StatusRecorded {

@@ -108,8 +108,8 @@ func (l *Line) add(b []byte) {
 	l.sent = l.sent.Plus(c)
 }
 
-// Count returns the traffic that both ends have sent so far.
-func (l *Line) Count() Count {
+// Traffic returns the traffic that both ends have sent so far.
+func (l *Line) Traffic() Count {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.sent

@@ -59,7 +59,7 @@ func TestLineCarriesAndCounts(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	before, began := l.Count(), time.Now()
+	before, began := l.Traffic(), time.Now()
 	if err := say(c, bytes.Repeat([]byte{7}, 4000)); err != nil {
 		t.Fatal(err)
 	}
@@ -67,7 +67,7 @@ func TestLineCarriesAndCounts(t *testing.T) {
 		t.Errorf("there and back in %v", took)
 	}
 	// Three packets each way, and acknowledgements; a busy machine sends some again.
-	if n := l.Count().Minus(before); n.Packets < 6 || n.Payload < 8000 || n.Bytes < n.Payload+40*n.Packets || n.Bytes > n.Payload+80*n.Packets {
+	if n := l.Traffic().Minus(before); n.Packets < 6 || n.Payload < 8000 || n.Bytes < n.Payload+40*n.Packets || n.Bytes > n.Payload+80*n.Packets {
 		t.Errorf("%+v", n)
 	}
 }

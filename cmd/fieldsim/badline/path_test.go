@@ -45,7 +45,7 @@ func packet(to int, flags byte, seq, ack uint32, data string) segment {
 
 func TestResetUsesExpectedSequence(t *testing.T) {
 	start := time.Unix(1000, 0)
-	c := newCuts(TwoG.Cut(false), start)
+	c := newCuts(TwoG.WithOutages(false), start)
 	for i, p := range []segment{packet(1, flagSyn, 100, 0, ""), packet(0, flagSyn|flagAck, 500, 101, ""), packet(1, flagAck, 101, 501, "hello")} {
 		if ok, reset := c.passes(start, p, 1-i%2); !ok || reset != nil {
 			t.Fatalf("packet %d is stopped", i)

@@ -18,8 +18,8 @@ type Quality struct {
 // TwoG models a 2G mobile connection in the hills.
 var TwoG = Quality{Rate: 64_000, Delay: 300 * time.Millisecond, Loss: 0.05}
 
-// Cut returns q with a two-second outage after every ten seconds.
-func (q Quality) Cut(silent bool) Quality {
+// WithOutages returns q with a two-second outage after every ten seconds.
+func (q Quality) WithOutages(silent bool) Quality {
 	q.Up, q.Dark, q.Silent = 10*time.Second, 2*time.Second, silent
 	return q
 }

@@ -30,7 +30,7 @@ type station struct {
 	number       journal.Station
 	key          ed25519.PrivateKey
 	registration identity.Registration
-	mail         *spoke.Mail
+	mail         *spoke.MailClient
 	phones       []*phone
 
 	last  uint64            // number of the last message received
@@ -103,7 +103,7 @@ func (p *phone) join(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	token := keys.Sign(phonemsg.Token{Station: uint32(p.of.number), Epoch: 1, Box: phonemsg.BoxID(p.box), Until: phonemsg.Day(time.Now()) + 7}).Marshal()
+	token := keys.SignToken(phonemsg.Token{Station: uint32(p.of.number), Epoch: 1, Box: phonemsg.MailboxID(p.box), Until: phonemsg.UnixDay(time.Now()) + 7}).Marshal()
 	access := sha256.Sum256(p.secret[:])
 	body, err := json.Marshal(map[string]string{"token": b64(token), "access": b64(access[:])})
 	if err != nil {
@@ -187,7 +187,7 @@ func (p *province) connect(all []*station) error {
 			return err
 		}
 		from := i % len(links)
-		s.mail = &spoke.Mail{Dialer: &link.Dialer{TLS: conf}, Addresses: append(links[from:len(links):len(links)], links[:from]...)}
+		s.mail = &spoke.MailClient{Dialer: &link.Dialer{TLS: conf}, Addresses: append(links[from:len(links):len(links)], links[:from]...)}
 		for j, user := range s.phones {
 			user.site, user.roots = p.nodes[(i+j)%len(p.nodes)].site, p.roots
 		}

@@ -167,7 +167,7 @@ func (n *process) used() (u usage, err error) {
 		}
 		i, err := d.Info()
 		if err == nil {
-			u.disk += size.Allocated(i)
+			u.disk += size.DiskUsage(i)
 		}
 		return ignoreGone(err)
 	})

@@ -23,9 +23,9 @@ import (
 
 const stationsFile = "stations.json"
 
-// Node runs the hub node in dir until in reaches EOF. It prints "ready" to out once all
+// RunNode runs the hub node in dir until in reaches EOF. It prints "ready" to out once all
 // stations are registered.
-func Node(ctx context.Context, dir, site string, in io.Reader, out io.Writer) error {
+func RunNode(ctx context.Context, dir, site string, in io.Reader, out io.Writer) error {
 	c, err := config.ReadHub(dir)
 	if err != nil {
 		return err

@@ -113,7 +113,7 @@ func (w *scenario) twins(n int) {
 func (w *scenario) givenName(sex population.Sex, not string) string {
 	for {
 		s := &w.persons[w.IntN(len(w.persons))]
-		if g := population.GivenName(s.Name); s.Sex == sex && s.age < 20 && population.Key2(g) != population.Key2(not) {
+		if g := population.GivenName(s.Name); s.Sex == sex && s.age < 20 && population.PlainNameKey(g) != population.PlainNameKey(not) {
 			return g
 		}
 	}

@@ -34,7 +34,7 @@ func (w *scenario) list(complete float64, fit func(s *truePerson) bool, as func(
 }
 
 // compare matches an external list against the book.
-func (m *measure) compare(ctx context.Context, l listed) (ids []population.ID, lines []match.Line, err error) {
+func (m *measure) compare(ctx context.Context, l listed) (ids []population.ID, lines []match.RowMatch, err error) {
 	var people []match.Person
 	err = m.b.View(ctx, func(v *register.View) (err error) {
 		people, err = match.ReadPersons(v, false)
@@ -46,11 +46,11 @@ func (m *measure) compare(ctx context.Context, l listed) (ids []population.ID, l
 	for _, p := range people {
 		ids = append(ids, population.ID(p.Ref))
 	}
-	return ids, match.NewIndex(people).Compare(l.people), nil
+	return ids, match.NewIndex(people).MatchRows(l.people), nil
 }
 
 // missing counts the rows of a list that match no person in the book.
-func (m *measure) missing(kind Fault, by string, l listed, lines []match.Line, of func(s *truePerson) bool) Result {
+func (m *measure) missing(kind Fault, by string, l listed, lines []match.RowMatch, of func(s *truePerson) bool) Result {
 	r := Result{Kind: kind, By: by}
 	for _, i := range m.w.missed {
 		if of(&m.w.persons[i]) {
@@ -95,7 +95,7 @@ func (m *measure) insured(ctx context.Context) error {
 	}
 	m.out = append(m.out, m.missing(Missed, by, l, lines, grown))
 	out := Result{Kind: OutOfScope, By: by}
-	seen := make(map[population.ID]match.Line)
+	seen := make(map[population.ID]match.RowMatch)
 	for _, line := range lines {
 		if line.Person >= 0 {
 			seen[ids[line.Person]] = line
@@ -113,7 +113,7 @@ func (m *measure) insured(ctx context.Context) error {
 	m.out = append(m.out, out)
 	for _, f := range []struct {
 		kind  Fault
-		said  func(l match.Line) []population.Field
+		said  func(l match.RowMatch) []population.Field
 		field population.Field
 		also  []Fault // other errors with the same symptom
 	}{
@@ -143,11 +143,11 @@ func (m *measure) insured(ctx context.Context) error {
 	return nil
 }
 
-func lacks(l match.Line) []population.Field   { return l.Missing }
-func differs(l match.Line) []population.Field { return l.Differs }
+func lacks(l match.RowMatch) []population.Field   { return l.Missing }
+func differs(l match.RowMatch) []population.Field { return l.Differs }
 
 // toneStyle checks that the old placement of a tone mark is not reported as a difference.
-func (m *measure) toneStyle(seen map[population.ID]match.Line, by string) Result {
+func (m *measure) toneStyle(seen map[population.ID]match.RowMatch, by string) Result {
 	r := Result{Kind: ToneStyle, By: by}
 	for id, s := range m.who {
 		l := m.line(s)

@@ -114,7 +114,7 @@ func (m *measure) imported(ctx context.Context) error {
 		for i, list := range m.w.lines {
 			for j, l := range list {
 				p := v.Person(m.b.ids[i][j])
-				right := p != nil && population.Key1(p.Name) == population.Key1(l.said)
+				right := p != nil && population.StrictNameKey(p.Name) == population.StrictNameKey(l.said)
 				switch {
 				case l.faults[EmptyHousehold]:
 					empty.count(p == nil)

@@ -60,7 +60,7 @@ type scenario struct {
 }
 
 func newScenario(seed int64, persons int) *scenario {
-	c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Flavour: synthetic.Flavour((seed + 2) % 3)})
+	c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Flavour: synthetic.Region((seed + 2) % 3)})
 	w := &scenario{scribe: scribe{rand.New(rand.NewPCG(uint64(seed), 77))}, commune: c, twice: make(map[int]int), alike: make(map[[2]int]bool), numbers: make(map[string]bool)}
 	w.read()
 	w.lookAlikes()

@@ -95,10 +95,10 @@ func (b *book) find(v *register.View, w *scenario) {
 		left := v.Members(v.HouseholdAt(area[h.Area], h.Number))
 		for _, same := range []func(p *population.Person, j int) bool{
 			func(p *population.Person, j int) bool {
-				return population.Key1(p.Name) == population.Key1(w.lines[i][j].said) && p.Born == h.Members[j].Born
+				return population.StrictNameKey(p.Name) == population.StrictNameKey(w.lines[i][j].said) && p.Born == h.Members[j].Born
 			},
 			func(p *population.Person, j int) bool { // the import dropped the date
-				return population.Key1(p.Name) == population.Key1(w.lines[i][j].said) && p.Born.IsZero()
+				return population.StrictNameKey(p.Name) == population.StrictNameKey(w.lines[i][j].said) && p.Born.IsZero()
 			},
 			func(p *population.Person, j int) bool {
 				return p.Born == h.Members[j].Born && p.Sex == h.Members[j].Sex

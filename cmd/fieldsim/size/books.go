@@ -46,8 +46,8 @@ func (b Books) file(n int) string {
 	return filepath.Join(b.Dir, fmt.Sprintf("%d-%d-%d.book", b.Persons, b.Months, n))
 }
 
-// Make generates the missing books for stations 1 to stations.
-func (b Books) Make(ctx context.Context, stations int) error {
+// Generate generates the missing books for stations 1 to stations.
+func (b Books) Generate(ctx context.Context, stations int) error {
 	if err := os.MkdirAll(b.Dir, 0o700); err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (b Books) write(n int) error {
 			made.Batches, sent = append(made.Batches, raw), last
 		}
 	}
-	made.Persons = c.Persons()
+	made.Persons = c.PersonCount()
 	var buf bytes.Buffer
 	if err := gob.NewEncoder(&buf).Encode(made); err != nil {
 		return err
@@ -91,17 +91,17 @@ func (b Books) write(n int) error {
 // contacts returns the entries that a station sends per connection: first its whole book, then
 // one month at a time.
 func contacts(c *synthetic.Commune, months int) [][]population.Entry {
-	first := c.Setup()
+	first := c.SetupEntries()
 	for _, h := range c.Households {
 		first = append(first, h)
 	}
 	if months == 0 {
 		return [][]population.Entry{first}
 	}
-	all := [][]population.Entry{append(first, c.Methods()...)}
+	all := [][]population.Entry{append(first, c.ContraceptionEntries()...)}
 	for p := population.PeriodOf(c.Options().Start); len(all) <= months; p = p.Next() {
 		var month []population.Entry
-		for _, e := range append(c.Month(p), c.Health(p)...) {
+		for _, e := range append(c.GenerateMonth(p), c.HealthEvents(p)...) {
 			month = append(month, e.Entry)
 		}
 		all = append(all, month)

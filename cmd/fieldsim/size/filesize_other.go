@@ -4,5 +4,5 @@ package size
 
 import "io/fs"
 
-// Allocated returns a file's size.
-func Allocated(info fs.FileInfo) int64 { return info.Size() }
+// DiskUsage returns a file's size.
+func DiskUsage(info fs.FileInfo) int64 { return info.Size() }

@@ -7,5 +7,5 @@ import (
 	"syscall"
 )
 
-// Allocated returns a file's size on disk, excluding holes.
-func Allocated(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Blocks * 512 }
+// DiskUsage returns a file's size on disk, excluding holes.
+func DiskUsage(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Blocks * 512 }

@@ -114,9 +114,9 @@ func (l *loading) station(ctx context.Context, n int) error {
 }
 
 func (l *loading) send(ctx context.Context, conn *link.Conn, b book) error {
-	has := conn.Welcome().Mark(journal.LaneRegister).Seq
+	has := conn.Welcome().Watermark(journal.LaneRegister).Seq
 	for _, raw := range b.Batches {
-		out, err := link.NewOutgoing(raw)
+		out, err := link.NewOutgoingBatch(raw)
 		if err != nil {
 			return err
 		}

@@ -87,7 +87,7 @@ func (o Options) prepare(ctx context.Context) error {
 		return err
 	}
 	if slices.Contains(o.Steps, "load") {
-		if err := o.Books.Make(ctx, o.Stations); err != nil {
+		if err := o.Books.Generate(ctx, o.Stations); err != nil {
 			return err
 		}
 	}

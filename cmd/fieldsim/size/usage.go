@@ -49,7 +49,7 @@ func megabytes(dir string) int64 {
 	var sum int64
 	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
 		if err == nil {
-			sum += Allocated(info)
+			sum += DiskUsage(info)
 		}
 		return nil
 	})

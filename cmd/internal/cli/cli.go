@@ -41,15 +41,15 @@ func Run(cmd *cobra.Command, action Action) *cobra.Command {
 	return cmd
 }
 
-// Sub adds a subcommand to parent and returns it. The parameters are those of New and Run.
-func Sub(parent *cobra.Command, use, short, example string, action Action) *cobra.Command {
+// AddSubcommand adds a subcommand to parent and returns it. The parameters are those of New and Run.
+func AddSubcommand(parent *cobra.Command, use, short, example string, action Action) *cobra.Command {
 	cmd, _ := New(use, short, example)
 	parent.AddCommand(Run(cmd, action))
 	return cmd
 }
 
-// Default makes sub's parent run sub when no subcommand, or an empty one, is given.
-func Default(sub *cobra.Command) {
+// SetDefault makes sub's parent run sub when no subcommand, or an empty one, is given.
+func SetDefault(sub *cobra.Command) {
 	sub.Short += " (default)"
 	sub.Parent().RunE = sub.RunE
 	sub.Parent().Args = func(cmd *cobra.Command, args []string) error {
@@ -60,13 +60,13 @@ func Default(sub *cobra.Command) {
 	}
 }
 
-// ArgFirst lets the first argument of cmd precede the name of a subcommand, so that
+// AllowArgFirst lets the first argument of cmd precede the name of a subcommand, so that
 // "station 7 close" means "station close 7".
-func ArgFirst(cmd *cobra.Command) { cmd.Annotations = map[string]string{argFirstKey: "true"} }
+func AllowArgFirst(cmd *cobra.Command) { cmd.Annotations = map[string]string{argFirstKey: "true"} }
 
-// FlagsOf records that the named flags apply only to the commands in the space-separated
+// LimitFlagsTo records that the named flags apply only to the commands in the space-separated
 // list. Other subcommands leave them out of their help but still accept them.
-func FlagsOf(f *pflag.FlagSet, commands string, names ...string) {
+func LimitFlagsTo(f *pflag.FlagSet, commands string, names ...string) {
 	for _, name := range names {
 		f.Lookup(name).Annotations = map[string][]string{commandsKey: strings.Fields(commands)}
 	}

@@ -19,20 +19,20 @@ func execute(t *testing.T, line string) (string, error) {
 		cmd, f := cli.New(use, "About "+use)
 		dir, json := f.String("dir", "", "directory"), f.Bool("json", false, "print JSON")
 		f.Int("copy", 0, "backup number")
-		cli.FlagsOf(f, "verify", "copy")
+		cli.LimitFlagsTo(f, "verify", "copy")
 		action := func(name string) cli.Action {
 			return func(_ context.Context, args []string) error {
 				_, err := fmt.Fprintf(&out, "%s %v dir=%s json=%t", name, args, *dir, *json)
 				return err
 			}
 		}
-		cli.Sub(cmd, "list", "List", "", action("list"))
-		cli.Sub(cmd, "verify FROM [MORE...]", "Verify", "x --dir d", action("verify"))
+		cli.AddSubcommand(cmd, "list", "List", "", action("list"))
+		cli.AddSubcommand(cmd, "verify FROM [MORE...]", "Verify", "x --dir d", action("verify"))
 		return cli.Run(cmd, action(cmd.Name()))
 	}
 	token, station := command("token"), command("station N")
-	cli.Default(token.Commands()[0])
-	cli.ArgFirst(station)
+	cli.SetDefault(token.Commands()[0])
+	cli.AllowArgFirst(station)
 	sheets := command("print")
 	sheets.RunE = nil // it has flags but needs a subcommand
 	root := cli.Setup(cli.Group("app", "App", cli.Group("hub", "Hub", token, station), command("backup TO"), sheets), &out, &out)

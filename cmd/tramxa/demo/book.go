@@ -22,7 +22,7 @@ func (d *Demo) importBook(ctx context.Context) error {
 	d.Month = population.PeriodOf(today).Prev()
 	d.commune = synthetic.New(synthetic.Options{Seed: d.Options.Seed, Persons: d.Options.Persons,
 		Start: d.Month.First(), Mint: StationNumber, Unit: 23764})
-	for _, e := range d.commune.Setup() {
+	for _, e := range d.commune.SetupEntries() {
 		if err := d.Station.RecordConfirmed(ctx, e); err != nil {
 			return err
 		}
@@ -60,13 +60,13 @@ func bookCSV(c *synthetic.Commune) ([]byte, error) {
 		return nil, err
 	}
 	methods := make(map[population.ID]population.ContraceptionStarted)
-	for _, e := range c.Methods() {
+	for _, e := range c.ContraceptionEntries() {
 		m := e.(population.ContraceptionStarted)
 		methods[m.Person] = m
 	}
 	rows[0] = append(rows[0], "Họ tên mẹ", "Họ tên cha", "Họ tên vợ/chồng", "BPTT", "Tháng năm bắt đầu sử dụng")
 	names := make(map[population.ID]string)
-	for p := range c.People() {
+	for p := range c.Residents() {
 		names[p.ID] = p.Facts.Name
 	}
 	line := 1
@@ -83,12 +83,12 @@ func bookCSV(c *synthetic.Commune) ([]byte, error) {
 
 // monthCommands returns the commands of the demo's month: vital events first, then health entries.
 func (d *Demo) monthCommands() [][]population.Entry {
-	return append(Commands(d.commune.Month(d.Month)), Commands(d.commune.Health(d.Month))...)
+	return append(GroupByCommand(d.commune.GenerateMonth(d.Month)), GroupByCommand(d.commune.HealthEvents(d.Month))...)
 }
 
 // verifyMonth compares the month's report with the generator's counts.
 func (d *Demo) verifyMonth(r *report.Report, list [][]population.Entry) error {
-	want := map[string]int{"end": d.commune.Persons(), "births": 0, "deaths": 0}
+	want := map[string]int{"end": d.commune.PersonCount(), "births": 0, "deaths": 0}
 	for _, act := range list {
 		for _, e := range act {
 			switch e.(type) {

@@ -21,7 +21,7 @@ import (
 
 // Commune is one station of a Province.
 type Commune struct {
-	*synthetic.Place
+	*synthetic.ProvinceCommune
 	of      *Province
 	Node    *station.Node
 	page    string
@@ -78,7 +78,7 @@ func (c *Commune) write(ctx context.Context) error {
 		var err error
 		if a.Sign != 0 {
 			err = c.Node.View(ctx, func(book *register.View) (err error) {
-				a.Entries, err = a.Signed(book)
+				a.Entries, err = a.SignReport(book)
 				return err
 			})
 		}
@@ -90,7 +90,7 @@ func (c *Commune) write(ctx context.Context) error {
 		}
 	}
 	c.Commands, c.records = nil, c.Node.Status().Head
-	return c.Node.Auth.Add(ctx, 1, Login, Password)
+	return c.Node.Auth.AddAccount(ctx, 1, Login, Password)
 }
 
 func (c *Commune) serve(ctx context.Context) error {

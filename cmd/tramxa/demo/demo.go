@@ -73,7 +73,7 @@ func Run(ctx context.Context, o Options, asJSON bool, std cliout.Stdio) (err err
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
 	if !o.Once {
-		return ignoreCancel(ctx, d.Play(ctx))
+		return ignoreCancel(ctx, d.PlayMonth(ctx))
 	}
 	res, err := d.once(ctx)
 	if err != nil {
@@ -196,7 +196,7 @@ func (d *Demo) StartHub(ctx context.Context, log cliout.Logger) (identity.Pin, e
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 	defer cancel()
-	return pin, hub.ElectFirst(ctx, hubs...)
+	return pin, hub.StartFirstElection(ctx, hubs...)
 }
 
 // leaderTimeout bounds WithLeader. It allows for two elections on a busy machine.
@@ -244,7 +244,7 @@ func (d *Demo) startStation(ctx context.Context, pin identity.Pin, log cliout.Lo
 	if err != nil {
 		return err
 	}
-	if err := d.Station.Auth.Add(ctx, 1, Login, Password); err != nil {
+	if err := d.Station.Auth.AddAccount(ctx, 1, Login, Password); err != nil {
 		return err
 	}
 	d.Station.Practice = true
@@ -277,8 +277,8 @@ func (d *Demo) Close() error {
 	return errors.Join(errs...)
 }
 
-// Commands groups a month's events into the commands that record them.
-func Commands(events []synthetic.Event) [][]population.Entry {
+// GroupByCommand groups a month's events into the commands that record them.
+func GroupByCommand(events []synthetic.Event) [][]population.Entry {
 	var list [][]population.Entry
 	for i, ev := range events {
 		if i > 0 && ev.Command != 0 && ev.Command == events[i-1].Command {

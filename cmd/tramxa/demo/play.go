@@ -35,7 +35,7 @@ func (d *Demo) serveHubPages(ctx context.Context) (*hubnode.Pages, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := a.Add(ctx, 1, Login, Password); err != nil {
+	if err := a.AddAccount(ctx, 1, Login, Password); err != nil {
 		return nil, err
 	}
 	pages, err := hubnode.ServePages(dir, n, true, nil, d.log)
@@ -46,8 +46,8 @@ func (d *Demo) serveHubPages(ctx context.Context) (*hubnode.Pages, error) {
 	return pages, nil
 }
 
-// Play records the month gradually while it serves the pages, and then waits until ctx is done.
-func (d *Demo) Play(ctx context.Context) error {
+// PlayMonth records the month gradually while it serves the pages, and then waits until ctx is done.
+func (d *Demo) PlayMonth(ctx context.Context) error {
 	pages, err := d.serveHubPages(ctx)
 	if err != nil {
 		return err

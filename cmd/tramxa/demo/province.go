@@ -66,7 +66,7 @@ func (d *Province) Start(ctx context.Context) (err error) {
 	d.Data = synthetic.NewProvince(synthetic.ProvinceOptions{Seed: o.Seed, Communes: o.Communes, Persons: o.Persons, Months: o.Months, Today: today})
 	var units []fsm.UnitRow
 	for _, p := range d.Data.Places {
-		d.Stations = append(d.Stations, &Commune{Place: p, of: d})
+		d.Stations = append(d.Stations, &Commune{ProvinceCommune: p, of: d})
 		units = append(units, fsm.UnitRow{Code: p.Code(), Kind: p.Kind, Name: p.Name, Province: synthetic.ProvinceCode, From: d.Data.First.First().String()})
 	}
 	d.back.Store(int64(silentFor))
@@ -93,7 +93,7 @@ func (d *Province) configure(ctx context.Context, lead *hubnode.Node) error {
 	if _, err := figures.ImportOutlines(ctx, lead.Hub, bytes.NewReader(geo.SyntheticMap(codes)), d.Data.Today); err != nil {
 		return err
 	}
-	return submissions.ChangeCalendar(ctx, lead.Hub, func(c *calendar.Calendar) { c.Set(calendar.Rule{From: d.Data.First, Days: 5}) })
+	return submissions.ChangeCalendar(ctx, lead.Hub, func(c *calendar.Calendar) { c.AddRule(calendar.Rule{From: d.Data.First, Days: 5}) })
 }
 
 // run runs the stations that are to appear offline if silent is set, or else the others, a few at a time.

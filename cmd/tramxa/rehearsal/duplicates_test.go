@@ -23,7 +23,7 @@ func TestDuplicatesOfAnotherGenerator(t *testing.T) {
 	c := families.New(202, persons, areas, year, time.January)
 	planted := c.PlantDuplicates(0.05)
 	w := newFixture(t, day(time.February, 3))
-	w.importList("so-A0.xlsx", c.Book(nil))
+	w.importList("so-A0.xlsx", c.PersonList(nil))
 
 	type pair [2]population.ID
 	pairOf := func(a, b population.ID) pair { return pair{min(a, b), max(a, b)} }

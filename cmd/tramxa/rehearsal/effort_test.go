@@ -61,7 +61,7 @@ func BenchmarkFirstReport(b *testing.B) {
 		last := now.AddDate(0, 0, -now.Day())
 		c := families.New(1, 28_000, 51, last.Year(), last.Month())
 		periods, reports := history(c, last.Month())
-		book, planning := c.Book(nil), c.FamilyPlanning()
+		book, planning := c.PersonList(nil), c.FamilyPlanningList()
 		b.Logf("%d residents, %d users of a method", len(c.Residents()), c.Tally("02-DSX", 1, 1)["18"])
 
 		w, process := startProgram(b, last.Year())
@@ -77,7 +77,7 @@ func BenchmarkFirstReport(b *testing.B) {
 				w.carryIn(periods, reports)
 			}
 		})
-		rows := c.Month()
+		rows := c.SimulateMonth()
 		step(fmt.Sprint(len(rows), " rows of slips"), func() { w.keySlips(last.Month(), rows) })
 		step("signature", func() { w.sign(last.Format("2006-01")) })
 

@@ -234,7 +234,7 @@ func (w *fixture) typeFigures(quarter int, c *families.Commune) {
 	w.open(fmt.Sprintf("/so-lieu?ky=%d-Q%d", w.year, quarter))
 	var typed []string
 	for i, table := range findAll(w.page, tag("table"), attr("class", "figures")) {
-		for code, value := range c.Figures([]time.Month{last - 2, 1}[i], last) {
+		for code, value := range c.ManualFigures([]time.Month{last - 2, 1}[i], last) {
 			if name := "so." + strconv.Itoa(code); len(findAll(table, func(n *html.Node) bool { return get(n, "name") == name })) > 0 {
 				typed = append(typed, name, strconv.Itoa(value))
 			}

@@ -28,7 +28,7 @@ func identify(v *register.View, c *families.Commune) map[*families.Person]*popul
 		ids := v.Members(v.HouseholdAt(v.AreaByNumber(uint32(h.Area.Number)), population.HouseholdNumber{Number: uint32(h.Number)}))
 		for _, p := range h.Members {
 			for i, id := range ids {
-				if r := v.Person(id); r != nil && population.Key2(r.Name) == population.Key2(p.Name) && r.Born.String() == p.Born.Format(time.DateOnly) {
+				if r := v.Person(id); r != nil && population.PlainNameKey(r.Name) == population.PlainNameKey(p.Name) && r.Born.String() == p.Born.Format(time.DateOnly) {
 					records[p], ids[i] = r, 0
 					break
 				}
@@ -43,7 +43,7 @@ func TestInferredRelations(t *testing.T) {
 	persons, areas := communeSize()
 	c := families.New(101, persons, areas, year, time.January)
 	w := newFixture(t, day(time.February, 3))
-	w.importList("so-A0.xlsx", c.Book(nil))
+	w.importList("so-A0.xlsx", c.PersonList(nil))
 
 	type score struct{ there, linked, right int }
 	scores := map[string]*score{"mothers": {}, "spouses": {}, "mothers of others than the head's children": {}, "spouses of others than the head": {}}

@@ -49,7 +49,7 @@ func TestFirstYear(t *testing.T) {
 // sent for them: the whole quarters, then the remaining months.
 func history(c *families.Commune, opening time.Month) (periods []string, reports []map[string]int) {
 	for month := time.January; month < opening; month++ {
-		c.Month()
+		c.SimulateMonth()
 		switch {
 		case month%3 == 0:
 			periods, reports = append(periods, fmt.Sprint("Quý ", int(month)/3)), append(reports, c.Tally("02-DSX", month-2, month))
@@ -83,8 +83,8 @@ func rehearse(t *testing.T, seed uint64, nonzero map[string]bool) {
 
 	w := newFixture(t, day(opening+1, 3))
 	twice := duplicates(c, 3)
-	w.importList("so-A0.xlsx", c.Book(twice))
-	w.importList("BPTT.xlsx", c.FamilyPlanning())
+	w.importList("so-A0.xlsx", c.PersonList(twice))
+	w.importList("BPTT.xlsx", c.FamilyPlanningList())
 	if len(w.incomplete) > 0 {
 		t.Errorf("the imports have left something out: %q", w.incomplete)
 	}
@@ -125,7 +125,7 @@ func rehearse(t *testing.T, seed uint64, nonzero map[string]bool) {
 		compare(form, period, signed[form+" "+period])
 	}
 	for month := opening; month <= time.December && !t.Failed(); month++ {
-		rows := c.Month()
+		rows := c.SimulateMonth()
 		w.travel(day(month+1, 3))
 		w.keySlips(month, rows)
 		switch month {

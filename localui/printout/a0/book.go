@@ -45,7 +45,7 @@ func (b *Book) Add(h Household) error {
 			s.number = fmt.Sprintf("%d.%d", h.Number.Number, int(max(h.Number.Sheet, h.LastUsedSheet))+i)
 		}
 		err := b.page(func(c *pdf.Canvas) {
-			c.Put(b.form)
+			c.DrawStamp(b.form)
 			s.draw(c)
 		})
 		if err != nil {
@@ -69,7 +69,7 @@ func (b *Book) foot(c *pdf.Canvas) {
 		foot += " · • " + fmt.Sprintf("thay đổi từ ngày %s", b.o.Since)
 	}
 	c.Text(pdf.Regular, 8, left, footLine, foot)
-	c.Right(pdf.Regular, 8, right, footLine, "Trang "+strconv.Itoa(b.sheets))
+	c.TextRight(pdf.Regular, 8, right, footLine, "Trang "+strconv.Itoa(b.sheets))
 }
 
 // Numbers of table rows on one household sheet.

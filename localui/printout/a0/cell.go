@@ -37,7 +37,7 @@ func cell(c *pdf.Canvas, f pdf.Face, size, x, y, w, h float64, a align, text str
 	for i, line := range lines {
 		at := base + float64(i)*size*leading
 		if a == middle {
-			c.Center(f, size, x+w/2, at, line)
+			c.TextCentered(f, size, x+w/2, at, line)
 		} else {
 			c.Text(f, size, x+pad, at, line)
 		}

@@ -42,9 +42,9 @@ func (o *Cover) title(c *pdf.Canvas, firstYear int) {
 	c.Box(left, 10, right-left, 186, 0.7)
 	c.Box(left+1.5, 11.5, right-left-3, 183, thin)
 	const mid = (left + right) / 2.0
-	c.Center(pdf.Bold, 24, mid, 48, "SỔ GHI CHÉP BAN ĐẦU VỀ DÂN SỐ")
-	c.Center(pdf.Bold, 16, mid, 60, "(SỔ A0/CTV)")
-	c.Center(pdf.Bold, 20, mid, 74, strconv.Itoa(firstYear)+"–"+strconv.Itoa(firstYear+years-1))
+	c.TextCentered(pdf.Bold, 24, mid, 48, "SỔ GHI CHÉP BAN ĐẦU VỀ DÂN SỐ")
+	c.TextCentered(pdf.Bold, 16, mid, 60, "(SỔ A0/CTV)")
+	c.TextCentered(pdf.Bold, 20, mid, 74, strconv.Itoa(firstYear)+"–"+strconv.Itoa(firstYear+years-1))
 	const from, width = 78.0, 150.0
 	y := 98.0
 	for _, f := range [][2]string{{"Tỉnh, thành phố:", ""}, {"Xã, phường:", o.Commune}, {"Thôn, tổ dân phố:", o.Hamlet}, {"Địa bàn số:", o.Area},

@@ -51,14 +51,14 @@ const (
 
 func drawForm(c *pdf.Canvas, firstYear int) {
 	c.Text(pdf.Bold, 11, left, 11, "SỔ GHI CHÉP BAN ĐẦU VỀ DÂN SỐ (SỔ A0/CTV) "+strconv.Itoa(firstYear)+"–"+strconv.Itoa(firstYear+years-1))
-	c.Right(pdf.Regular, 11, right-34, 11.5, "Hộ số:")
+	c.TextRight(pdf.Regular, 11, right-34, 11.5, "Hộ số:")
 	c.Box(right-32, 5.5, 32, 8.5, thick)
 
 	title(c, left, peopleTop-2, "I. THÔNG TIN CƠ BẢN")
 	table(c, left, peopleTop, peopleHead, peopleRow, people, peopleColumns)
 	x := float64(left)
 	for i, col := range peopleColumns {
-		c.Center(pdf.Regular, 6.5, x+col.width/2, peopleTop+peopleHead-0.7, strconv.Itoa(i+1))
+		c.TextCentered(pdf.Regular, 6.5, x+col.width/2, peopleTop+peopleHead-0.7, strconv.Itoa(i+1))
 		x += col.width
 	}
 
@@ -69,7 +69,7 @@ func drawForm(c *pdf.Canvas, firstYear int) {
 	}
 	table(c, left, methodsTop, methodsHead, methodsRow, years, months)
 	for i := range years {
-		c.Center(pdf.Bold, 9, left+yearWidth/2.0, methodsTop+methodsHead+float64(i)*methodsRow+5.2, strconv.Itoa(firstYear+i))
+		c.TextCentered(pdf.Bold, 9, left+yearWidth/2.0, methodsTop+methodsHead+float64(i)*methodsRow+5.2, strconv.Itoa(firstYear+i))
 	}
 	below := methodsTop + methodsHead + years*methodsRow + 4.0
 	for i, line := range []string{"Ghi mỗi tháng một mã: 0 không sử dụng · 1 vòng tránh thai · 2 triệt sản nam · 3 triệt sản nữ · 4 bao cao su",

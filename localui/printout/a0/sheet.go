@@ -103,6 +103,6 @@ func row(c *pdf.Canvas, x, y, h float64, columns []column, values ...string) {
 
 func mark(c *pdf.Canvas, x, y, h float64, isNew bool) {
 	if isNew {
-		c.Right(pdf.Bold, 14, x-0.6, y+h/2+1.7, "•")
+		c.TextRight(pdf.Bold, 14, x-0.6, y+h/2+1.7, "•")
 	}
 }

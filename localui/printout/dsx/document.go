@@ -65,7 +65,7 @@ func (p *Document) Write(w io.Writer) error {
 				p.signatures(c, y)
 			}
 			c.Text(pdf.Regular, 8, left, footLine, p.Footer)
-			c.Right(pdf.Regular, 8, right, footLine, fmt.Sprintf("Trang %d/%d", i+1, len(pages)))
+			c.TextRight(pdf.Regular, 8, right, footLine, fmt.Sprintf("Trang %d/%d", i+1, len(pages)))
 		})
 		if err != nil {
 			return err

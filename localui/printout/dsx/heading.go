@@ -16,7 +16,7 @@ func (p *Document) heading(c *pdf.Canvas) float64 {
 	if c != nil {
 		p.office(c)
 		nationalHeading(c)
-		c.Slanted(pdf.Regular, 13, rightMiddle-pdf.Regular.Width(13, p.day())/2, top+17, p.day())
+		c.TextSlanted(pdf.Regular, 13, rightMiddle-pdf.Regular.Width(13, p.day())/2, top+17, p.day())
 	}
 	for i, line := range title {
 		if c != nil {
@@ -24,13 +24,13 @@ func (p *Document) heading(c *pdf.Canvas) float64 {
 			if i == 0 {
 				size = 14
 			}
-			c.Center(pdf.Bold, size, (left+right)/2.0, y, line)
+			c.TextCentered(pdf.Bold, size, (left+right)/2.0, y, line)
 		}
 		y += 6
 	}
 	if c != nil {
 		about := "(Biểu " + p.Report.Form + " theo Thông tư số 01/2022/TT-BYT)"
-		c.Slanted(pdf.Regular, 11, (left+right)/2.0-pdf.Regular.Width(11, about)/2, y, about)
+		c.TextSlanted(pdf.Regular, 11, (left+right)/2.0-pdf.Regular.Width(11, about)/2, y, about)
 	}
 	return p.notes(c, y) + 4
 }
@@ -75,12 +75,12 @@ func (p *Document) title() []string {
 func (p *Document) office(c *pdf.Canvas) {
 	y := float64(top)
 	if p.Parent != "" {
-		c.Center(pdf.Regular, 12, leftMiddle, y, strings.ToUpper(p.Parent))
+		c.TextCentered(pdf.Regular, 12, leftMiddle, y, strings.ToUpper(p.Parent))
 		y += 5
 	}
 	lines := pdf.Wrap(pdf.Bold, 12, 68, strings.ToUpper(p.Office))
 	for _, line := range lines {
-		c.Center(pdf.Bold, 12, leftMiddle, y, line)
+		c.TextCentered(pdf.Bold, 12, leftMiddle, y, line)
 		y += 5
 	}
 	c.Line(leftMiddle-12, y-3, leftMiddle+12, y-3, thin)
@@ -88,13 +88,13 @@ func (p *Document) office(c *pdf.Canvas) {
 	if number += "/BC"; !p.province {
 		number += "-TYT"
 	}
-	c.Center(pdf.Regular, 13, leftMiddle, max(y+2, top+17), "Số: "+number)
+	c.TextCentered(pdf.Regular, 13, leftMiddle, max(y+2, top+17), "Số: "+number)
 }
 
 func nationalHeading(c *pdf.Canvas) {
 	const motto = "Độc lập - Tự do - Hạnh phúc"
-	c.Center(pdf.Bold, 12, rightMiddle, top, "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM")
-	c.Center(pdf.Bold, 13, rightMiddle, top+5.5, motto)
+	c.TextCentered(pdf.Bold, 12, rightMiddle, top, "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM")
+	c.TextCentered(pdf.Bold, 13, rightMiddle, top+5.5, motto)
 	half := pdf.Bold.Width(13, motto) / 2
 	c.Line(rightMiddle-half, top+7.3, rightMiddle+half, top+7.3, thin)
 }
@@ -124,8 +124,8 @@ func (p *Document) signatures(c *pdf.Canvas, y float64) float64 {
 		return height + receivers
 	}
 	y += 10
-	c.Center(pdf.Bold, 13, leftMiddle, y, "NGƯỜI LẬP BIỂU")
-	c.Center(pdf.Bold, 13, leftMiddle, y+(height-15), p.Author)
+	c.TextCentered(pdf.Bold, 13, leftMiddle, y, "NGƯỜI LẬP BIỂU")
+	c.TextCentered(pdf.Bold, 13, leftMiddle, y+(height-15), p.Author)
 	p.headSignature(c, y)
 	p.recipients(c, y+height-8)
 	return height + receivers
@@ -151,16 +151,16 @@ func (p *Document) headTitle() (lines []string) {
 func (p *Document) headSignature(c *pdf.Canvas, y float64) {
 	lines := p.headTitle()
 	for i, line := range lines {
-		c.Center(pdf.Bold, 13, rightMiddle, y+titleLeading*float64(i), line)
+		c.TextCentered(pdf.Bold, 13, rightMiddle, y+titleLeading*float64(i), line)
 	}
-	c.Center(pdf.Bold, 13, rightMiddle, y+27+titleLeading*float64(len(lines)-1), p.Head)
+	c.TextCentered(pdf.Bold, 13, rightMiddle, y+27+titleLeading*float64(len(lines)-1), p.Head)
 }
 
 func (p *Document) recipients(c *pdf.Canvas, y float64) {
 	if len(p.To) == 0 {
 		return
 	}
-	c.Slanted(pdf.Bold, 12, left, y, "Nơi nhận:")
+	c.TextSlanted(pdf.Bold, 12, left, y, "Nơi nhận:")
 	for i, to := range p.To {
 		end := ";"
 		if i == len(p.To)-1 {

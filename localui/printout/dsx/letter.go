@@ -52,7 +52,7 @@ func (l *Letter) Write(w io.Writer) error {
 				l.signature(c, y)
 			}
 			c.Text(pdf.Regular, 8, left, footLine, l.Footer)
-			c.Right(pdf.Regular, 8, right, footLine, fmt.Sprintf("Trang %d/%d", i+1, len(pages)))
+			c.TextRight(pdf.Regular, 8, right, footLine, fmt.Sprintf("Trang %d/%d", i+1, len(pages)))
 		})
 		if err != nil {
 			return err
@@ -65,9 +65,9 @@ func (l *Letter) Write(w io.Writer) error {
 func (l *Letter) heading(c *pdf.Canvas) float64 {
 	l.office(c)
 	nationalHeading(c)
-	c.Slanted(pdf.Regular, 13, rightMiddle-pdf.Regular.Width(13, l.day())/2, top+17, l.day())
-	c.Center(pdf.Bold, 14, (left+right)/2.0, top+27, "BÁO CÁO")
-	c.Center(pdf.Bold, 13, (left+right)/2.0, top+33, "Kết quả công tác dân số "+lowerFirst(l.months()))
+	c.TextSlanted(pdf.Regular, 13, rightMiddle-pdf.Regular.Width(13, l.day())/2, top+17, l.day())
+	c.TextCentered(pdf.Bold, 14, (left+right)/2.0, top+27, "BÁO CÁO")
+	c.TextCentered(pdf.Bold, 13, (left+right)/2.0, top+33, "Kết quả công tác dân số "+lowerFirst(l.months()))
 	return top + letterTop
 }
 

@@ -61,7 +61,7 @@ func (p *Document) table(c *pdf.Canvas, y float64, lines []line) float64 {
 		}
 		head := pdf.Wrap(pdf.Bold, 11, col.width-2, col.head)
 		for n, text := range head {
-			c.Center(pdf.Bold, 11, x+col.width/2, y+headHeight/2.0+1.4+(float64(n)-float64(len(head)-1)/2)*4.4, text)
+			c.TextCentered(pdf.Bold, 11, x+col.width/2, y+headHeight/2.0+1.4+(float64(n)-float64(len(head)-1)/2)*4.4, text)
 		}
 		if x += col.width; i == len(columns)-1 {
 			break
@@ -85,15 +85,15 @@ func (p *Document) table(c *pdf.Canvas, y float64, lines []line) float64 {
 func (l *line) draw(c *pdf.Canvas, y float64) {
 	base := y + leading - 0.6
 	x := float64(left)
-	c.Center(l.face, size, x+columns[0].width/2, base, l.cells[0])
+	c.TextCentered(l.face, size, x+columns[0].width/2, base, l.cells[0])
 	x += columns[0].width
 	for i, text := range l.text {
 		c.Text(l.face, size, x+1.5, base+float64(i)*leading, text)
 	}
 	x += columns[1].width
-	c.Center(l.face, size, x+columns[2].width/2, base, l.cells[2])
+	c.TextCentered(l.face, size, x+columns[2].width/2, base, l.cells[2])
 	x += columns[2].width + columns[3].width
-	c.Right(l.face, size, x-2, base, l.cells[3])
+	c.TextRight(l.face, size, x-2, base, l.cells[3])
 	for i, text := range l.remark {
 		c.Text(pdf.Regular, remarkSize, x+0.8, y+float64(i+1)*remarkLeading+0.3, text)
 	}

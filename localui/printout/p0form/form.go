@@ -56,7 +56,7 @@ func Write(w io.Writer, foot string, slips ...Slip) error {
 					b.paint(c, b.y)
 				}
 				c.Text(pdf.Regular, 8, left, footLine, foot)
-				c.Right(pdf.Regular, 8, right, footLine, fmt.Sprintf("%s · %s · Trang %d/%d", s.Area, s.Month, i+1, len(pages)))
+				c.TextRight(pdf.Regular, 8, right, footLine, fmt.Sprintf("%s · %s · Trang %d/%d", s.Area, s.Month, i+1, len(pages)))
 			})
 			if err != nil {
 				return err
@@ -71,9 +71,9 @@ const headingHeight = 24
 func (s *Slip) heading(c *pdf.Canvas) {
 	const middle = (left + right) / 2.0
 	c.Text(pdf.Bold, 11, left, top+4, s.Commune)
-	c.Right(pdf.Regular, 10, right, top+4, "Mẫu P0/CTV")
-	c.Center(pdf.Bold, 14, middle, top+5, "PHIẾU THU TIN VỀ DÂN SỐ")
-	c.Center(pdf.Regular, 11, middle, top+11, s.Month)
+	c.TextRight(pdf.Regular, 10, right, top+4, "Mẫu P0/CTV")
+	c.TextCentered(pdf.Bold, 14, middle, top+5, "PHIẾU THU TIN VỀ DÂN SỐ")
+	c.TextCentered(pdf.Regular, 11, middle, top+11, s.Month)
 	who := cmp.Or(s.Collaborator, "........................................")
 	c.Text(pdf.Regular, 11, left, top+18, s.Area+"     Cộng tác viên: "+who)
 }

@@ -34,12 +34,12 @@ func (t *Table) head(no int, widths []float64) block {
 		c.Text(pdf.Bold, 10.5, left, y+titleHeight-2, fmt.Sprintf("%d. %s", no, t.Title))
 		y += titleHeight
 		c.Box(left, y, number, high, thin)
-		c.Center(pdf.Bold, 8.5, left+number/2.0, y+high/2+1, "TT")
+		c.TextCentered(pdf.Bold, 8.5, left+number/2.0, y+high/2+1, "TT")
 		x := float64(left + number)
 		for i, w := range widths {
 			c.Box(x, y, w, high, thin)
 			for n, text := range wrapped[i] {
-				c.Center(pdf.Bold, 8.5, x+w/2, y+high/2+1+(float64(n)-float64(len(wrapped[i])-1)/2)*3.7, text)
+				c.TextCentered(pdf.Bold, 8.5, x+w/2, y+high/2+1+(float64(n)-float64(len(wrapped[i])-1)/2)*3.7, text)
 			}
 			x += w
 		}
@@ -70,7 +70,7 @@ func written(no int, row []string, widths []float64) block {
 func cells(no int, high float64, texts [][]string, widths []float64) block {
 	return block{height: high, paint: func(c *pdf.Canvas, y float64) {
 		c.Box(left, y, number, high, thin)
-		c.Center(pdf.Regular, size, left+number/2.0, y+leading, strconv.Itoa(no))
+		c.TextCentered(pdf.Regular, size, left+number/2.0, y+leading, strconv.Itoa(no))
 		x := float64(left + number)
 		for i, w := range widths {
 			c.Box(x, y, w, high, thin)
@@ -84,8 +84,8 @@ func cells(no int, high float64, texts [][]string, widths []float64) block {
 
 func signatures() block {
 	return block{height: 36, paint: func(c *pdf.Canvas, y float64) {
-		c.Slanted(pdf.Regular, 10, right-75, y+6, "Ngày ..... tháng ..... năm .........")
-		c.Center(pdf.Bold, 11, left+50, y+12, "CÁN BỘ DÂN SỐ XÃ (thẩm định)")
-		c.Center(pdf.Bold, 11, right-50, y+12, "CỘNG TÁC VIÊN (người lập)")
+		c.TextSlanted(pdf.Regular, 10, right-75, y+6, "Ngày ..... tháng ..... năm .........")
+		c.TextCentered(pdf.Bold, 11, left+50, y+12, "CÁN BỘ DÂN SỐ XÃ (thẩm định)")
+		c.TextCentered(pdf.Bold, 11, right-50, y+12, "CỘNG TÁC VIÊN (người lập)")
 	}}
 }

@@ -96,8 +96,8 @@ func (c *Canvas) composed(text string) string {
 	return norm.NFC.String(text)
 }
 
-// Slanted is like [Canvas.Text] but skews the glyphs to imitate italics.
-func (c *Canvas) Slanted(f Face, size, x, y float64, text string) {
+// TextSlanted is like [Canvas.Text] but skews the glyphs to imitate italics.
+func (c *Canvas) TextSlanted(f Face, size, x, y float64, text string) {
 	c.slanted = true
 	c.Text(f, size, x, y, text)
 	c.slanted = false
@@ -131,18 +131,18 @@ func (c *Canvas) glyph(f Face, r rune) {
 	c.b = append(c.b, digits[n>>12], digits[n>>8&15], digits[n>>4&15], digits[n&15])
 }
 
-// Right is like [Canvas.Text] but right-aligns the text at x.
-func (c *Canvas) Right(f Face, size, x, y float64, text string) {
+// TextRight is like [Canvas.Text] but right-aligns the text at x.
+func (c *Canvas) TextRight(f Face, size, x, y float64, text string) {
 	c.Text(f, size, x-f.Width(size, c.composed(text)), y, text)
 }
 
-// Center is like [Canvas.Text] but centers the text on x.
-func (c *Canvas) Center(f Face, size, x, y float64, text string) {
+// TextCentered is like [Canvas.Text] but centers the text on x.
+func (c *Canvas) TextCentered(f Face, size, x, y float64, text string) {
 	c.Text(f, size, x-f.Width(size, c.composed(text))/2, y, text)
 }
 
 // DrawStamp draws the reusable drawing s on the canvas.
-func (c *Canvas) Put(s Stamp) {
+func (c *Canvas) DrawStamp(s Stamp) {
 	c.stamps = append(c.stamps, s)
 	c.b = append(c.b, "/S"...)
 	c.b = strconv.AppendInt(c.b, int64(s), 10)

@@ -15,8 +15,8 @@ func TestDecomposedTextPrintsAsComposed(t *testing.T) {
 		err := d.Page(100, 100, func(c *Canvas) {
 			for _, name := range names {
 				c.Text(Regular, 9, 5, 10, form.String(name))
-				c.Center(Bold, 9, 50, 20, form.String(name))
-				c.Right(Regular, 9, 95, 30, form.String(name))
+				c.TextCentered(Bold, 9, 50, 20, form.String(name))
+				c.TextRight(Regular, 9, 95, 30, form.String(name))
 			}
 		})
 		if err != nil || d.Close() != nil {

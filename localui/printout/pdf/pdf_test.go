@@ -22,7 +22,7 @@ func sample(t *testing.T, pages int) []byte {
 	stamp := d.Stamp(100, 100, func(c *Canvas) { c.Box(2, 2, 96, 96, 0.2) })
 	for range pages {
 		err := d.Page(100, 100, func(c *Canvas) {
-			c.Put(stamp)
+			c.DrawStamp(stamp)
 			for i, name := range names {
 				c.Text(Regular, 9, 5, 10+float64(i)*5, name)
 				c.Text(Bold, 9, 5, 55+float64(i)*5, name)

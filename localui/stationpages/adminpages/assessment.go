@@ -16,7 +16,7 @@ import (
 // tick the rest on paper.
 type assessmentBody struct {
 	Date  string
-	Facts []pagekit.Fact
+	Facts []pagekit.LabeledValue
 	Asks  []string // checklist items for the staff
 }
 
@@ -25,7 +25,9 @@ var assessmentChecklist = [...]string{"assess.ask.room", "assess.ask.password", 
 func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	st := s.Status()
 	b := assessmentBody{Date: v.Date(s.Today())}
-	add := func(key, value string) { b.Facts = append(b.Facts, pagekit.Fact{Label: v.Text(key), Value: value}) }
+	add := func(key, value string) {
+		b.Facts = append(b.Facts, pagekit.LabeledValue{Label: v.Text(key), Value: value})
+	}
 	add("assess.purpose", v.Text("assess.purpose.text"))
 	add("assess.kinds", v.Text("assess.kinds.text"))
 	err := s.View(r.Context(), func(book *register.View) error {
@@ -37,8 +39,8 @@ func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			return true
 		})
 		add("assess.persons", v.Num(persons))
-		add("assess.users", usersByRole(v.Words, book))
-		add("assess.cases", s.casesOfTheYear(v.Words, book))
+		add("assess.users", usersByRole(v.Localizer, book))
+		add("assess.cases", s.casesOfTheYear(v.Localizer, book))
 		return err
 	})
 	if err != nil {
@@ -47,7 +49,7 @@ func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	add("assess.at_rest", v.Text("assess.at_rest.text"))
 	add("assess.log", v.Text("assess.log.text", "n", v.Num(st.AccessHead)))
 	if s.Maintenance.Backups != nil {
-		add("assess.copies", backupSummary(v.Words, s.Maintenance.Backups(), st.Now))
+		add("assess.copies", backupSummary(v.Localizer, s.Maintenance.Backups(), st.Now))
 	}
 	add("assess.version", st.Version)
 	if s.Maintenance.Warnings != nil {
@@ -66,7 +68,7 @@ func (s *Pages) assessment(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, http.StatusOK, "assessment", v.Text("assess.title"), b)
 }
 
-func usersByRole(w localui.Words, book *register.View) string {
+func usersByRole(w localui.Localizer, book *register.View) string {
 	var parts []string
 	for _, r := range []population.Role{population.RoleHead, population.RoleOfficer, population.RoleCollaborator, population.RoleAuditor, population.RoleTechnician} {
 		n := 0
@@ -83,9 +85,9 @@ func usersByRole(w localui.Words, book *register.View) string {
 }
 
 // casesOfTheYear summarizes the data requests and incidents of the last twelve months.
-func (s *Pages) casesOfTheYear(w localui.Words, book *register.View) string {
+func (s *Pages) casesOfTheYear(w localui.Localizer, book *register.View) string {
 	requests, incidents, late := 0, 0, 0
-	for _, c := range book.Cases() {
+	for _, c := range book.PrivacyCases() {
 		if s.Today().Days()-c.Steps[0].Entry.When().Days() > 365 {
 			continue
 		}
@@ -102,9 +104,9 @@ func (s *Pages) casesOfTheYear(w localui.Words, book *register.View) string {
 	return w.Text("assess.cases.text", "requests", w.Num(requests), "incidents", w.Num(incidents), "late", w.Num(late))
 }
 
-func backupSummary(w localui.Words, st BackupStatus, now time.Time) string {
+func backupSummary(w localui.Localizer, st BackupStatus, now time.Time) string {
 	var parts []string
-	for _, l := range Backups(w, st, now).Lines {
+	for _, l := range NewBackupView(w, st, now).Lines {
 		parts = append(parts, l.Name+": "+l.When+" ("+l.Text+")")
 	}
 	if len(parts) == 0 {

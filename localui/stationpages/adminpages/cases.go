@@ -88,10 +88,10 @@ func (s *Pages) casesShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return err
 	}
 	b.Today = s.Today().Vi()
-	b.Whats = pagekit.CodeOptions(v.Words, codelist.Case)
-	b.Steps = pagekit.CodeOptions(v.Words, codelist.CaseStep)[1:] // omit "received", which opens a case
+	b.Whats = pagekit.CodeOptions(v.Localizer, codelist.Case)
+	b.Steps = pagekit.CodeOptions(v.Localizer, codelist.CaseStep)[1:] // omit "received", which opens a case
 	err = s.View(r.Context(), func(book *register.View) error {
-		for _, c := range book.Cases() {
+		for _, c := range book.PrivacyCases() {
 			b.Cases = append(b.Cases, s.caseLine(book, c))
 		}
 		if p := book.Person(b.Person); b.Person != 0 && p != nil {
@@ -114,7 +114,7 @@ func openFirst(c caseLine) int {
 	return 1
 }
 
-func (s *Pages) caseLine(book *register.View, c population.Case) caseLine {
+func (s *Pages) caseLine(book *register.View, c population.PrivacyCase) caseLine {
 	l := caseLine{Number: c.Number, What: c.What, Due: c.Due}
 	for _, at := range c.Steps {
 		e := at.Entry.(population.CaseNoted)
@@ -152,7 +152,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		if _, written = book.LookupKey(key.Device, key.Seq); written {
 			return nil
 		}
-		cases := book.Cases()
+		cases := book.PrivacyCases()
 		if number == 0 {
 			e.Number, e.Step = 1, stepReceived
 			if n := len(cases); n > 0 {
@@ -160,7 +160,7 @@ func (s *Pages) caseNote(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			}
 			return nil
 		}
-		at := slices.IndexFunc(cases, func(c population.Case) bool { return uint64(c.Number) == number })
+		at := slices.IndexFunc(cases, func(c population.PrivacyCase) bool { return uint64(c.Number) == number })
 		if at < 0 {
 			return localui.ErrNotFound
 		}
@@ -192,7 +192,7 @@ func codeIn(r *http.Request, name string) population.Code {
 // CaseTodos returns the home page's to-do line for personal data requests and incidents with a deadline.
 func (s *Pages) CaseTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	n, late := 0, false
-	for _, c := range book.Cases() {
+	for _, c := range book.PrivacyCases() {
 		if l := s.caseLine(book, c); l.Open && !l.Due.IsZero() {
 			n++
 			late = late || l.Late

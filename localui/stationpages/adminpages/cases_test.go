@@ -33,29 +33,29 @@ func TestDataRequestCase(t *testing.T) {
 	ids := w.AddFamily()
 	w.MustRecord(2, population.ContraceptionStarted{Person: ids[2], Method: 5, How: 1, Date: pagetest.Day(2027, 2, 3)})
 	b := w.Login("nam")
-	b.Get("/nguoi/" + ids[2].String()).Is(http.StatusOK).Has("/trich-luc")
-	b.Get("/nguoi/"+ids[2].String()+"/trich-luc").Is(http.StatusOK).Has("Trần Thị Bình", "Thuốc uống tránh thai", "Ai đã xem", "Trang của người này", "Trần Văn Nam")
+	b.Get("/nguoi/" + ids[2].String()).Is(http.StatusOK).MustContain("/trich-luc")
+	b.Get("/nguoi/"+ids[2].String()+"/trich-luc").Is(http.StatusOK).MustContain("Trần Thị Bình", "Thuốc uống tránh thai", "Ai đã xem", "Trang của người này", "Trần Văn Nam")
 	w.Login("kiem").Get("/nguoi/" + ids[2].String() + "/trich-luc").Is(http.StatusForbidden)
 
-	page := b.Get("/ho-so-du-lieu?nguoi=" + ids[2].String()).Is(http.StatusOK).Has("Trần Thị Bình")
-	form := page.Hidden()
+	page := b.Get("/ho-so-du-lieu?nguoi=" + ids[2].String()).Is(http.StatusOK).MustContain("Trần Thị Bình")
+	form := page.HiddenFields()
 	form.Set("viec", "1")
 	form.Set("ngay", "19/03/2027") // a Friday
-	b.Post("/ho-so-du-lieu", form).Is(http.StatusUnprocessableEntity).Has("Hãy ghi nội dung")
+	b.Post("/ho-so-du-lieu", form).Is(http.StatusUnprocessableEntity).MustContain("Hãy ghi nội dung")
 	form.Set("noi-dung", "Hỏi sổ ghi gì về mình <script>")
 	late := url.Values{"key": form["key"], "viec": {"1"}, "ngay": {"21/03/2027"}, "noi-dung": {"ngày mai"}}
-	b.Post("/ho-so-du-lieu", late).Is(http.StatusUnprocessableEntity).Has("không sau hôm nay", "ngày mai")
+	b.Post("/ho-so-du-lieu", late).Is(http.StatusUnprocessableEntity).MustContain("không sau hôm nay", "ngày mai")
 	b.Post("/ho-so-du-lieu", form).Is(http.StatusOK)
 	b.Post("/ho-so-du-lieu", form).Is(http.StatusOK) // a double click
-	page = b.Get("/ho-so-du-lieu").Is(http.StatusOK).Has("Số 1: Yêu cầu về dữ liệu cá nhân", "Trả lời trước hết ngày 23/03/2027", "&lt;script&gt;")
+	page = b.Get("/ho-so-du-lieu").Is(http.StatusOK).MustContain("Số 1: Yêu cầu về dữ liệu cá nhân", "Trả lời trước hết ngày 23/03/2027", "&lt;script&gt;")
 	if strings.Contains(page.Body, "Số 2:") {
 		t.Error("a double click has made two cases")
 	}
-	b.Get("/").Is(http.StatusOK).Has("Việc về dữ liệu cá nhân cần trả lời đúng hạn: 1")
-	b.Post("/ho-so-du-lieu", url.Values{"key": {page.Hidden().Get("key")}, "so": {"1"}, "buoc": {"5"}, "ngay": {"20/03/2027"}, "noi-dung": {"Đã đưa trích lục"}})
-	b.Get("/ho-so-du-lieu").Is(http.StatusOK).Has("Đã xong", "Đã đưa trích lục")
+	b.Get("/").Is(http.StatusOK).MustContain("Việc về dữ liệu cá nhân cần trả lời đúng hạn: 1")
+	b.Post("/ho-so-du-lieu", url.Values{"key": {page.HiddenFields().Get("key")}, "so": {"1"}, "buoc": {"5"}, "ngay": {"20/03/2027"}, "noi-dung": {"Đã đưa trích lục"}})
+	b.Get("/ho-so-du-lieu").Is(http.StatusOK).MustContain("Đã xong", "Đã đưa trích lục")
 	if home := b.Get("/"); strings.Contains(home.Body, "cần trả lời đúng hạn") {
 		t.Error("a case that is closed still waits")
 	}
-	b.Get("/ho-so-du-lieu/kiem-tra").Is(http.StatusOK).Has("1 yêu cầu, 0 sự cố, 0 việc quá hạn", "Viên chức dân số: 1", "Người đã nghỉ việc")
+	b.Get("/ho-so-du-lieu/kiem-tra").Is(http.StatusOK).MustContain("1 yêu cầu, 0 sự cố, 0 việc quá hạn", "Viên chức dân số: 1", "Người đã nghỉ việc")
 }

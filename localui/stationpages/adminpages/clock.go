@@ -68,7 +68,7 @@ func (s *Pages) clockShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	c := s.Clock.Status()
 	b.Doubt, b.Time, b.System, b.Floor, b.Shown = string(c.Doubt), formatTime(c.Time), formatTime(c.Wall), formatTime(c.Floor), c.Wall.Unix()
 	b.CanSet = slices.Contains(rolesOperate, v.User.Role)
-	b.CanConfirm = b.CanSet && c.Wall.After(clock.Earliest) && (c.Doubt != "" || !clock.Agree(c.Wall, c.Time))
+	b.CanConfirm = b.CanSet && c.Wall.After(clock.Earliest) && (c.Doubt != "" || !clock.WithinTolerance(c.Wall, c.Time))
 	if !c.Hub.IsZero() {
 		b.Hub = formatTime(c.Hub)
 	}
@@ -97,7 +97,7 @@ func (s *Pages) clockPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	b := clockBody{Date: localui.CleanLine(f.Get("ngay")), Hour: localui.CleanLine(f.Get("gio"))}
 	t := wall
 	if f.Has("dung") { // the button confirms the time that it showed, not a later jump
-		if shown, err := strconv.ParseInt(f.Get("dung"), 10, 64); err != nil || !clock.Agree(wall, time.Unix(shown, 0)) {
+		if shown, err := strconv.ParseInt(f.Get("dung"), 10, 64); err != nil || !clock.WithinTolerance(wall, time.Unix(shown, 0)) {
 			b.Error = v.Text("clock.changed")
 		}
 	} else {

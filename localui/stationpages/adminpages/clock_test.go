@@ -24,24 +24,24 @@ func TestOfficerCorrectsWrongYear(t *testing.T) {
 	w := pagetest.New(t, withClock).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
-	closing := b.Get("/thang/khoa?ky=2027-01").Hidden()
+	closing := b.Get("/thang/khoa?ky=2027-01").HiddenFields()
 	w.ClockOffset.Store(int64(366 * 24 * time.Hour))
 	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2028, 3, 19)})
 	w.ClockOffset.Store(0)
 
-	b.Get("/bien-dong").Has("Đồng hồ máy này chỉ 09:00 20/03/2027, chưa tin được")
-	b.Post("/thang/khoa", closing).Is(http.StatusUnprocessableEntity).Has("Xác nhận ngày giờ của máy")
-	form := b.Get("/ngay-gio").Has("sớm hơn lần trước (09:00 20/03/2028)").Hidden()
+	b.Get("/bien-dong").MustContain("Đồng hồ máy này chỉ 09:00 20/03/2027, chưa tin được")
+	b.Post("/thang/khoa", closing).Is(http.StatusUnprocessableEntity).MustContain("Xác nhận ngày giờ của máy")
+	form := b.Get("/ngay-gio").MustContain("sớm hơn lần trước (09:00 20/03/2028)").HiddenFields()
 	w.Login("kiem").Post("/ngay-gio", form).Is(http.StatusForbidden)
-	b.Post("/ngay-gio", url.Values{"dung": {"1"}}).Is(http.StatusUnprocessableEntity).Has("đã đổi từ lúc mở trang")
-	b.Post("/ngay-gio", url.Values{"ngay": {"03/2027"}, "gio": {"9"}}).Is(http.StatusUnprocessableEntity).Has("ghi đủ")
-	b.Post("/ngay-gio", url.Values{"ngay": {"20/03/2017"}, "gio": {"9"}}).Is(http.StatusUnprocessableEntity).Has("xem lại năm")
-	b.Post("/ngay-gio", form).Is(http.StatusOK).Has("bây giờ là 09:00 20/03/2027", "Bản ghi có ngày sau hôm nay", "19/03/2028")
-	if home := b.Get("/").Has(">20/03/2027<", "1 bản ghi có ngày sau hôm nay").Text(); strings.Contains(home, "chưa tin được") {
+	b.Post("/ngay-gio", url.Values{"dung": {"1"}}).Is(http.StatusUnprocessableEntity).MustContain("đã đổi từ lúc mở trang")
+	b.Post("/ngay-gio", url.Values{"ngay": {"03/2027"}, "gio": {"9"}}).Is(http.StatusUnprocessableEntity).MustContain("ghi đủ")
+	b.Post("/ngay-gio", url.Values{"ngay": {"20/03/2017"}, "gio": {"9"}}).Is(http.StatusUnprocessableEntity).MustContain("xem lại năm")
+	b.Post("/ngay-gio", form).Is(http.StatusOK).MustContain("bây giờ là 09:00 20/03/2027", "Bản ghi có ngày sau hôm nay", "19/03/2028")
+	if home := b.Get("/").MustContain(">20/03/2027<", "1 bản ghi có ngày sau hôm nay").Text(); strings.Contains(home, "chưa tin được") {
 		t.Error("the warning stays after the confirmation")
 	}
-	b.Post("/ngay-gio", url.Values{"ngay": {"21/3/2027"}, "gio": {"14h30"}}).Is(http.StatusOK).Has("bây giờ là 14:30 21/03/2027")
-	b.SignReport("2027-01").Is(http.StatusOK).Has("đã ký", "21/03/2027")
+	b.Post("/ngay-gio", url.Values{"ngay": {"21/3/2027"}, "gio": {"14h30"}}).Is(http.StatusOK).MustContain("bây giờ là 14:30 21/03/2027")
+	b.SignReport("2027-01").Is(http.StatusOK).MustContain("đã ký", "21/03/2027")
 }
 
 func TestTheClosingPageUsesTheProvincesCalendar(t *testing.T) {
@@ -53,6 +53,6 @@ func TestTheClosingPageUsesTheProvincesCalendar(t *testing.T) {
 	}).WithUsers()
 	w.AddFamily()
 	b := w.Login("nam")
-	b.Get("/thang/khoa?ky=2027-01").Has("Hạn nộp: 22/02/2027") // the circular's 15 working days, and a holiday
-	b.Get("/thang/khoa?ky=2027-02").Has("Hạn nộp: 04/03/2027") // 1, 3 and 4 March
+	b.Get("/thang/khoa?ky=2027-01").MustContain("Hạn nộp: 22/02/2027") // the circular's 15 working days, and a holiday
+	b.Get("/thang/khoa?ky=2027-02").MustContain("Hạn nộp: 04/03/2027") // 1, 3 and 4 March
 }

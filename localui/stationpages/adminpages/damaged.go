@@ -61,18 +61,18 @@ func (s *Pages) IsDamaged(name string) bool {
 	return slices.ContainsFunc(s.problems(), func(p inventory.Problem) bool { return p.Name == name })
 }
 
-func (s *Pages) itemsCheck(v *localui.Visit) []localui.Check {
+func (s *Pages) itemsCheck(v *localui.Visit) []localui.CheckResult {
 	if s.Maintenance.Inventory == nil {
 		return nil
 	}
-	c := localui.Check{Label: v.Text("damaged.check"), Class: "good", Sign: "✓", Text: v.Text("damaged.none")}
+	c := localui.CheckResult{Label: v.Text("damaged.check"), Class: "good", Sign: "✓", Text: v.Text("damaged.none")}
 	if n := len(s.problems()); n > 0 {
 		c.Class, c.Sign, c.Text = "bad", "✕", v.Text("damaged.todo", "n", n)
 		if slices.Contains(rolesOperate, v.User.Role) {
 			c.Href = damagedPath
 		}
 	}
-	return []localui.Check{c}
+	return []localui.CheckResult{c}
 }
 
 // DamageTodos returns a to-do line if any stored item is damaged or missing.
@@ -84,7 +84,7 @@ func (s *Pages) DamageTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo,
 }
 
 // WithDamagedSlipPage wraps h so that slip.ErrDamaged shows the damaged-files page, with recovery advice.
-func (s *Pages) OrDamaged(h localui.Handler) localui.Handler {
+func (s *Pages) WithDamagedSlipPage(h localui.Handler) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		err := h(w, r, v)
 		if !errors.Is(err, slip.ErrDamaged) || s.Maintenance.Inventory == nil {
@@ -119,7 +119,7 @@ func (s *Pages) damagedPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		if !pagekit.MayWrite(v.User) {
 			return localui.ErrForbidden
 		}
-		if err := s.Maintenance.Inventory.Accept(name); err != nil {
+		if err := s.Maintenance.Inventory.AcceptLoss(name); err != nil {
 			return err
 		}
 		s.Log.Warn("localui: user accepted the loss of a stored item", "item", name, "user", v.User.Number)
@@ -179,7 +179,7 @@ func (s *Pages) damagedLine(v *localui.Visit, book *register.View, p inventory.P
 	switch p.Kind {
 	case inventory.Slip:
 		if k, ok := slip.ParseName(base); ok {
-			l.Title += ": " + v.Period(k.Month) + ", " + pagekit.AreaNameOn(v.Words, book, k.Area, k.Month.Last())
+			l.Title += ": " + v.Period(k.Month) + ", " + pagekit.AreaNameOn(v.Localizer, book, k.Area, k.Month.Last())
 			if p.Fault == inventory.Incomplete {
 				l.Href = pagekit.SlipURL(k)
 			}
@@ -193,7 +193,7 @@ func (s *Pages) damagedLine(v *localui.Visit, book *register.View, p inventory.P
 		var m report.Months
 		from, to, _ := strings.Cut(strings.TrimPrefix(base, inventory.LetterPrefix), "_")
 		if m.From.UnmarshalText([]byte(from)) == nil && m.To.UnmarshalText([]byte(to)) == nil {
-			l.Title, l.Href = l.Title+": "+reports.MonthsName(v.Words, m), pagekit.LetterURL(m)
+			l.Title, l.Href = l.Title+": "+reports.PeriodName(v.Localizer, m), pagekit.LetterURL(m)
 		}
 	case inventory.HamletPoints:
 		l.Href = pagekit.PointsPath

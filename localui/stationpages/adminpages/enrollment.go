@@ -50,7 +50,7 @@ func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
 	}
 	b.Joined = r.Form.Has("nhan")
 	if b.Line != pagekit.LineNone {
-		c := localui.Check{Label: v.Text("gate.keys"), Class: "warn", Sign: "⚠", Text: v.Text("gate.keys_here")}
+		c := localui.CheckResult{Label: v.Text("gate.keys"), Class: "warn", Sign: "⚠", Text: v.Text("gate.keys_here")}
 		switch p.Keys() {
 		case KeysNoCode:
 			c.Text = v.Text("gate.keys_no_code")
@@ -66,7 +66,7 @@ func (s *Pages) showProvince(r *http.Request, v *localui.Visit, b *syncBody) {
 	if r.PostForm.Has("code") {
 		b.Join.Failed, b.Refused = b.Refused, ""
 	} else if err := p.Refused(); err != nil {
-		b.Join.Failed = v.Failure(err)
+		b.Join.Failed = v.ErrorMessage(err)
 	}
 }
 
@@ -78,7 +78,7 @@ func (s *Pages) joinPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	switch {
 	case err != nil:
 		s.Log.Warn("localui: cannot enroll at the hub", "error", err)
-		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, v.Failure(err))
+		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, v.ErrorMessage(err))
 	case restart:
 		http.Redirect(w, r, "/trang-thai?mo-lai=1#giay-moi", http.StatusSeeOther)
 	default:

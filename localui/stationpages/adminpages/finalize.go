@@ -35,7 +35,7 @@ func (s *Pages) finalizePage(w http.ResponseWriter, _ *http.Request, v *localui.
 func (s *Pages) finalizeShow(w http.ResponseWriter, v *localui.Visit, status int, b finalizeBody) error {
 	state := s.FinalizeState()
 	if state != pagekit.FinalizeDone || b.Blocked {
-		b.Wait, b.Ready = s.LevelNote(v.Words), state == pagekit.FinalizeReady
+		b.Wait, b.Ready = s.DataLevelMessage(v.Localizer), state == pagekit.FinalizeReady
 		if !s.CanRecord(population.KindReportSigned) {
 			b.Features = append(b.Features, v.Text("finalize.level2"))
 		}
@@ -58,12 +58,12 @@ func (s *Pages) finalizePost(w http.ResponseWriter, r *http.Request, v *localui.
 	}
 	if err := s.Maintenance.Finalize(r.Context()); err != nil {
 		s.Log.Warn("localui: finalize", "error", err)
-		return s.finalizeShow(w, v, http.StatusUnprocessableEntity, finalizeBody{Error: userMessage(v.Words, err)})
+		return s.finalizeShow(w, v, http.StatusUnprocessableEntity, finalizeBody{Error: userMessage(v.Localizer, err)})
 	}
 	return localui.Redirect(w, r, pagekit.FinalizePath)
 }
 
-// BlockedPage responds to a request for a feature above the station's data level.
-func (s *Pages) BlockedPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+// ShowFinalizeRequired responds to a request for a feature above the station's data level.
+func (s *Pages) ShowFinalizeRequired(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	return s.finalizeShow(w, v, http.StatusConflict, finalizeBody{Blocked: true, Unsaved: r.Method == http.MethodPost})
 }

@@ -29,20 +29,20 @@ func TestFinalizePage(t *testing.T) {
 	}).WithUsers()
 	officer, head := w.Login("nam"), w.Login("huong")
 
-	officer.Get("/").Is(http.StatusOK).Has(`href="/hoan-tat"`)
-	officer.Get("/hoan-tat").Is(http.StatusOK).Has("Đang chờ tỉnh")
-	head.Get("/thon/"+population.NewID(12, 1).String()).Is(http.StatusConflict).Has("chưa hoàn tất cập nhật", "Đang chờ tỉnh")
-	head.Post("/hoan-tat", url.Values{}).Is(http.StatusUnprocessableEntity).Has("Chưa hoàn tất.", "Tỉnh chưa xong.")
+	officer.Get("/").Is(http.StatusOK).MustContain(`href="/hoan-tat"`)
+	officer.Get("/hoan-tat").Is(http.StatusOK).MustContain("Đang chờ tỉnh")
+	head.Get("/thon/"+population.NewID(12, 1).String()).Is(http.StatusConflict).MustContain("chưa hoàn tất cập nhật", "Đang chờ tỉnh")
+	head.Post("/hoan-tat", url.Values{}).Is(http.StatusUnprocessableEntity).MustContain("Chưa hoàn tất.", "Tỉnh chưa xong.")
 
 	state = pagekit.FinalizeReady
-	if page := officer.Get("/hoan-tat").Has("Trưởng trạm hoặc kỹ thuật viên"); strings.Contains(page.Body, `action="/hoan-tat"`) {
+	if page := officer.Get("/hoan-tat").MustContain("Trưởng trạm hoặc kỹ thuật viên"); strings.Contains(page.Body, `action="/hoan-tat"`) {
 		t.Error("an officer is offered the button")
 	}
 	officer.Post("/hoan-tat", url.Values{}).Is(http.StatusForbidden)
-	head.Get("/ky-thuat").Has(`href="/hoan-tat"`)
-	head.Get("/hoan-tat").Has(`action="/hoan-tat"`, "không quay về phiên bản trước")
+	head.Get("/ky-thuat").MustContain(`href="/hoan-tat"`)
+	head.Get("/hoan-tat").MustContain(`action="/hoan-tat"`, "không quay về phiên bản trước")
 	head.Post("/hoan-tat", url.Values{})
-	head.Get("/hoan-tat").Has("Đã hoàn tất cập nhật")
+	head.Get("/hoan-tat").MustContain("Đã hoàn tất cập nhật")
 	if strings.Contains(officer.Get("/").Body, "/hoan-tat") {
 		t.Error("the home page still asks to finalize")
 	}

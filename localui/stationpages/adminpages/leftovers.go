@@ -58,7 +58,7 @@ type leftLine struct {
 }
 
 // describeHousehold fills in a household's number and members from its entry, as the book may not have it.
-func (l *leftLine) describeHousehold(w localui.Words, area uint32, h population.HouseholdOpened) {
+func (l *leftLine) describeHousehold(w localui.Localizer, area uint32, h population.HouseholdOpened) {
 	number := h.Number.String()
 	if area != 0 {
 		number = fmt.Sprintf("%d-%s", area, number)
@@ -77,11 +77,11 @@ func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	var lines []leftLine
 	err := s.View(r.Context(), func(book *register.View) error {
 		for _, l := range s.Leftovers.List() {
-			line := leftLine{Entry: pagekit.DescribeEntry(v.Words, book, 0, l.Entry, 0), Why: pagekit.FindingsText(l.Why, v.Lang)}
+			line := leftLine{Entry: pagekit.DescribeEntry(v.Localizer, book, 0, l.Entry, 0), Why: pagekit.FindingsText(l.Why, v.Lang)}
 			line.Entry.CanAmend, line.Entry.Unsure = false, l.Unsure
-			line.Entry.Actor, line.Entry.At = pagekit.UserName(v.Words, book, l.Actor), l.At.In(clock.Country).Format("15:04 02/01/2006")
+			line.Entry.Actor, line.Entry.At = pagekit.UserName(v.Localizer, book, l.Actor), l.At.In(clock.Country).Format("15:04 02/01/2006")
 			if h, ok := l.Entry.(population.HouseholdOpened); ok {
-				line.describeHousehold(v.Words, l.Area, h)
+				line.describeHousehold(v.Localizer, l.Area, h)
 			}
 			switch {
 			case l.Slip:
@@ -92,7 +92,7 @@ func (s *Pages) leftPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 				line.Why = v.Text("left.hand")
 			}
 			lines = append(lines, line)
-			if population.ClassOf(l.Entry) == 0 {
+			if population.SensitivityClass(l.Entry) == 0 {
 				continue
 			}
 			who := population.ID(0)

@@ -49,9 +49,9 @@ func TestLeftoversAreShownUntilDismissed(t *testing.T) {
 	b := w.Login("nam")
 
 	stopped.Store(pagekit.StoppedCopy)
-	pagetest.CheckPage(t, b.Get("/trang-thai").Is(http.StatusOK).Has("Cần xử lý", "cho trạm số 7 thay máy", "tỉnh đang nhận từ máy khác"), "vi")
+	pagetest.CheckPage(t, b.Get("/trang-thai").Is(http.StatusOK).MustContain("Cần xử lý", "cho trạm số 7 thay máy", "tỉnh đang nhận từ máy khác"), "vi")
 	stopped.Store(pagekit.StoppedBehind)
-	b.Get("/trang-thai").Is(http.StatusOK).Has("Trạm đang nhận lại những gì máy cũ đã gửi", "đang nhận lại từ tỉnh")
+	b.Get("/trang-thai").Is(http.StatusOK).MustContain("Trạm đang nhận lại những gì máy cũ đã gửi", "đang nhận lại từ tỉnh")
 	stopped.Store("")
 
 	l.list.Store([]adminpages.Leftover{
@@ -60,13 +60,13 @@ func TestLeftoversAreShownUntilDismissed(t *testing.T) {
 		{Actor: 2, Imported: true, File: "ho.csv", Area: 4, Entry: population.HouseholdOpened{Number: population.HouseholdNumber{Number: 241}, Members: []population.Member{
 			{Facts: population.Facts{Name: "Đỗ Văn Khoa", Born: pagetest.Day(1944, 12, 23)}}, {Facts: population.Facts{Name: "Lê Thị Mơ", Born: pagetest.Day(1950, 1, 5)}}}}},
 	})
-	b.Get("/trang-thai").Is(http.StatusOK).Has("Cần xử lý", "3 việc ghi trước khi thay máy xong", `href="/ghi-lai"`)
-	page := b.Get("/ghi-lai").Is(http.StatusOK).Has("Nguyễn Văn An", "10:00 02/03/2027", "Trạm không tự ghi lại được việc này", "Đã xem hết",
+	b.Get("/trang-thai").Is(http.StatusOK).MustContain("Cần xử lý", "3 việc ghi trước khi thay máy xong", `href="/ghi-lai"`)
+	page := b.Get("/ghi-lai").Is(http.StatusOK).MustContain("Nguyễn Văn An", "10:00 02/03/2027", "Trạm không tự ghi lại được việc này", "Đã xem hết",
 		"Hộ 4-241", "Chủ hộ: Đỗ Văn Khoa, ngày sinh 23/12/1944", "Lê Thị Mơ, ngày sinh 05/01/1950", "danh sách ho.csv. Hãy nhập lại", `href="/nhap"`)
 	pagetest.CheckPage(t, page, "vi")
 	pagetest.CheckPage(t, b.Get("/ghi-lai?lang=en").Is(http.StatusOK), "en")
 	b.Get("/ghi-lai?lang=vi")
 	w.Login("kiem").Get("/ghi-lai").Is(http.StatusForbidden)
-	b.Post("/ghi-lai", page.Hidden()).Is(http.StatusOK)
-	b.Get("/ghi-lai").Is(http.StatusOK).Has("Không còn việc nào chờ xem")
+	b.Post("/ghi-lai", page.HiddenFields()).Is(http.StatusOK)
+	b.Get("/ghi-lai").Is(http.StatusOK).MustContain("Không còn việc nào chờ xem")
 }

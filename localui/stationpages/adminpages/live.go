@@ -21,7 +21,7 @@ const (
 func (s *Pages) live(w http.ResponseWriter, r *http.Request) {
 	lang := localui.Language(w, r)
 	c, err := r.Cookie(s.CookieName(r))
-	if err != nil || !s.Auth.Alive(c.Value) || s.Changed == nil {
+	if err != nil || !s.Auth.SessionValid(c.Value) || s.Changed == nil {
 		http.Error(w, "no login", http.StatusUnauthorized)
 		return
 	}
@@ -41,10 +41,10 @@ func (s *Pages) live(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 	}()
-	s.push(conn, localui.Words{Locale: s.Locales[lang], Lang: lang}, c.Value, gone, r.Context().Done())
+	s.push(conn, localui.Localizer{Locale: s.Locales[lang], Lang: lang}, c.Value, gone, r.Context().Done())
 }
 
-func (s *Pages) push(conn *websocket.Conn, w localui.Words, token string, gone <-chan struct{}, stop <-chan struct{}) {
+func (s *Pages) push(conn *websocket.Conn, w localui.Localizer, token string, gone <-chan struct{}, stop <-chan struct{}) {
 	ping := time.NewTicker(livePing)
 	defer ping.Stop()
 	end := time.NewTimer(liveMaxAge)
@@ -68,7 +68,7 @@ func (s *Pages) push(conn *websocket.Conn, w localui.Words, token string, gone <
 				return
 			}
 		case <-ping.C:
-			if !s.Auth.Alive(token) || conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(liveWrite)) != nil {
+			if !s.Auth.SessionValid(token) || conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(liveWrite)) != nil {
 				return
 			}
 		case <-gone:

@@ -17,7 +17,7 @@ import (
 var rolesMaintenance = []population.Role{population.RoleHead, population.RoleTechnician}
 
 type maintenanceBody struct {
-	Checks    []localui.Check
+	Checks    []localui.CheckResult
 	Warnings  []WarningLine
 	Addresses []string
 	Print     string
@@ -80,27 +80,27 @@ func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *local
 		return err
 	}
 	st := s.Status()
-	b.Checks = append(checks(v.Words, st, quarantined, pending), s.itemsCheck(v)...)
-	b.Warnings = Warnings(v.Words, c)
+	b.Checks = append(checks(v.Localizer, st, quarantined, pending), s.itemsCheck(v)...)
+	b.Warnings = LocalizeWarnings(v.Localizer, c)
 	if c.Addresses != nil {
 		b.Addresses, b.Print = c.Addresses()
 	}
 	if c.Backups != nil {
-		b.Backups, b.CanBackup = Backups(v.Words, c.Backups(), st.Now), c.BackupNow != nil
+		b.Backups, b.CanBackup = NewBackupView(v.Localizer, c.Backups(), st.Now), c.BackupNow != nil
 	}
 	if c.Updates != nil {
-		b.Updates = updates(v.Words, c)
+		b.Updates = updates(v.Localizer, c)
 	}
 	if s.FinalizeState() != pagekit.FinalizeDone {
-		b.Finalize = s.LevelNote(v.Words)
+		b.Finalize = s.DataLevelMessage(v.Localizer)
 	}
 	b.Moved = c.Moved != nil && c.ConfirmMove != nil && c.Moved()
 	b.Diagnosis, b.Machine = c.Diagnosis != nil, c.Machine != nil
 	return s.Show(w, v, status, "care", v.Text("care.title"), b)
 }
 
-// Warnings returns the machine's warnings in the user's language.
-func Warnings(w localui.Words, c Maintenance) []WarningLine {
+// LocalizeWarnings returns the machine's warnings in the user's language.
+func LocalizeWarnings(w localui.Localizer, c Maintenance) []WarningLine {
 	var out []WarningLine
 	if c.Warnings != nil {
 		for _, x := range c.Warnings() {
@@ -113,8 +113,8 @@ func Warnings(w localui.Words, c Maintenance) []WarningLine {
 var backupProblems = map[string]string{"no_room": "backup.problem.no_room", "damaged": "backup.problem.damaged", "read_only": "backup.problem.read_only",
 	"gone": "backup.problem.gone", "unproven": "backup.problem.unproven", "incomplete": "backup.problem.incomplete"}
 
-// Backups formats the backup status for display. now is the station's time.
-func Backups(w localui.Words, st BackupStatus, now time.Time) *BackupView {
+// NewBackupView formats the backup status for display. now is the station's time.
+func NewBackupView(w localui.Localizer, st BackupStatus, now time.Time) *BackupView {
 	b := &BackupView{Running: st.Running}
 	for _, p := range st.Places {
 		l := backupLine{Name: p.Name, When: w.Clock(p.At, now), Size: w.Bytes(p.Bytes)}
@@ -141,7 +141,7 @@ func Backups(w localui.Words, st BackupStatus, now time.Time) *BackupView {
 	return b
 }
 
-func updates(w localui.Words, c Maintenance) *updateView {
+func updates(w localui.Localizer, c Maintenance) *updateView {
 	u := c.Updates()
 	v := &updateView{UpdateStatus: u, Short: u.Build[:min(12, len(u.Build))], Left: u.Why.In(w.Lang)}
 	idle := u.Stage == ""
@@ -193,13 +193,13 @@ func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	if err := fn(); err != nil {
 		s.Log.Warn("localui: update", "what", what, "error", err)
-		return s.maintenanceShow(w, r, v, http.StatusUnprocessableEntity, maintenanceBody{Error: v.Text("update.refused") + " " + userMessage(v.Words, err)})
+		return s.maintenanceShow(w, r, v, http.StatusUnprocessableEntity, maintenanceBody{Error: v.Text("update.refused") + " " + userMessage(v.Localizer, err)})
 	}
 	return localui.Redirect(w, r, "/ky-thuat?xong="+what)
 }
 
 // userMessage returns the user-facing text of an i18n.Error, and a generic message for any other error.
-func userMessage(w localui.Words, err error) string {
+func userMessage(w localui.Localizer, err error) string {
 	if r, ok := errors.AsType[*i18n.Error](err); ok {
 		return r.In(w.Lang)
 	}
@@ -228,6 +228,6 @@ func (s *Pages) machinePage(w http.ResponseWriter, r *http.Request, v *localui.V
 		return localui.ErrNotFound
 	}
 	sections, _ := v.Sections(s.Maintenance.Machine(r.Context()))
-	b := machineBody{Sections: sections, Warnings: Warnings(v.Words, s.Maintenance), At: s.Status().Now.In(clock.Country).Format("15:04 02/01/2006")}
+	b := machineBody{Sections: sections, Warnings: LocalizeWarnings(v.Localizer, s.Maintenance), At: s.Status().Now.In(clock.Country).Format("15:04 02/01/2006")}
 	return s.Show(w, v, http.StatusOK, "machine", v.Text("machine.title"), b)
 }

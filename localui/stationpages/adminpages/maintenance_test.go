@@ -14,24 +14,24 @@ func TestMaintenancePage(t *testing.T) {
 	var asked []string
 	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) { o.Maintenance = w.FakeMaintenance(&asked) }).WithUsers()
 	tech := w.Login("tho")
-	tech.Get("/ky-thuat").Is(http.StatusOK).Has("Ổ đĩa sắp hỏng", "còn 700 MB", "31 MB", "USB KINGSTON", "đã 6 ngày", "không đạt kiểm tra",
+	tech.Get("/ky-thuat").Is(http.StatusOK).MustContain("Ổ đĩa sắp hỏng", "còn 700 MB", "31 MB", "USB KINGSTON", "đã 6 ngày", "không đạt kiểm tra",
 		"1.4.0", "abc1234", "Cập nhật lên 1.5.0", "Quay về 1.3.0", "không trả lời trong 45 giây", "thay USB hoặc ổ đĩa này", "https://192.168.1.10:8443", "AB CD EF 01")
-	tech.Get("/ky-thuat/may").Is(http.StatusOK).Has("Phiếu sức khỏe máy", "đĩa cứng", "thay ổ")
-	tech.Get("/ky-thuat/may?lang=en").Is(http.StatusOK).Has("hard disk", "replace it")
+	tech.Get("/ky-thuat/may").Is(http.StatusOK).MustContain("Phiếu sức khỏe máy", "đĩa cứng", "thay ổ")
+	tech.Get("/ky-thuat/may?lang=en").Is(http.StatusOK).MustContain("hard disk", "replace it")
 	tech.Get("/ky-thuat?lang=vi")
 	if a := tech.Get("/ky-thuat/chan-doan.zip").Is(http.StatusOK); a.Body != "PK" {
 		t.Errorf("the bundle is %q", a.Body)
 	}
-	tech.Post("/ky-thuat/sao-luu", nil).Is(http.StatusOK).Has("Đang sao lưu")
-	tech.Post("/ky-thuat/may-nay", nil).Is(http.StatusOK).Has("từ nay sổ ở máy này")
-	tech.Post("/ky-thuat/cap-nhat", url.Values{"viec": {"kiem-tra"}}).Is(http.StatusOK).Has("Đã tìm bản mới")
-	tech.Post("/ky-thuat/cap-nhat", url.Values{"viec": {"ap-dung"}}).Is(http.StatusUnprocessableEntity).Has("Không thay đổi gì. Ổ đĩa còn quá ít chỗ.")
-	tech.Post("/ky-thuat/cap-nhat", url.Values{"viec": {"quay-lai"}}).Is(http.StatusUnprocessableEntity).Has("Không thay đổi gì. Chưa làm được việc này.")
+	tech.Post("/ky-thuat/sao-luu", nil).Is(http.StatusOK).MustContain("Đang sao lưu")
+	tech.Post("/ky-thuat/may-nay", nil).Is(http.StatusOK).MustContain("từ nay sổ ở máy này")
+	tech.Post("/ky-thuat/cap-nhat", url.Values{"viec": {"kiem-tra"}}).Is(http.StatusOK).MustContain("Đã tìm bản mới")
+	tech.Post("/ky-thuat/cap-nhat", url.Values{"viec": {"ap-dung"}}).Is(http.StatusUnprocessableEntity).MustContain("Không thay đổi gì. Ổ đĩa còn quá ít chỗ.")
+	tech.Post("/ky-thuat/cap-nhat", url.Values{"viec": {"quay-lai"}}).Is(http.StatusUnprocessableEntity).MustContain("Không thay đổi gì. Chưa làm được việc này.")
 	tech.Post("/ky-thuat/cap-nhat", url.Values{"viec": {"xoa"}}).Is(http.StatusBadRequest)
 	if strings.Join(asked, " ") != "backup moved check" {
 		t.Errorf("done: %v", asked)
 	}
-	w.Login("huong").Get("/").Has("Ổ đĩa sắp hỏng", "Bản sao lưu", "31 MB")
+	w.Login("huong").Get("/").MustContain("Ổ đĩa sắp hỏng", "Bản sao lưu", "31 MB")
 	w.Login("nam").Get("/ky-thuat").Is(http.StatusForbidden)
 	w.Login("kiem").Post("/ky-thuat/sao-luu", nil).Is(http.StatusForbidden)
 }
@@ -40,14 +40,14 @@ func TestMaintenancePage(t *testing.T) {
 // update actions.
 func TestPendingRestartIsShown(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
-	w.Server.Config.Handler = w.Updating("waiting")
+	w.Server.Config.Handler = w.PagesDuringUpdate("waiting")
 	tech := w.Login("tho")
 	for _, c := range []struct{ path, lang, said, waits string }{
 		{"/ky-thuat?xong=ap-dung", "vi", "Sẽ dùng bản mới", "đợi việc đang chạy (nhập sổ, hoàn tác, sao lưu, kiểm tra) xong"},
 		{"/ky-thuat?xong=quay-lai", "vi", "Sẽ quay về bản trước", "chậm nhất sau hai giờ"},
 		{"/ky-thuat?xong=ap-dung", "en", "The new version will be used", "two hours at the latest"},
 	} {
-		page := tech.Get(c.path+"&lang="+c.lang).Is(http.StatusOK).Has(c.said, c.waits, "1.5.0")
+		page := tech.Get(c.path+"&lang="+c.lang).Is(http.StatusOK).MustContain(c.said, c.waits, "1.5.0")
 		pagetest.CheckPage(t, page, c.lang)
 		if strings.Contains(page.Body, `name="viec"`) {
 			t.Errorf("%s offers what is refused now", c.path)
@@ -59,7 +59,7 @@ func TestPendingRestartIsShown(t *testing.T) {
 func TestMaintenanceIsOptional(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	tech := w.Login("tho")
-	tech.Get("/ky-thuat").Is(http.StatusOK).Has("Nhật ký")
+	tech.Get("/ky-thuat").Is(http.StatusOK).MustContain("Nhật ký")
 	tech.Get("/ky-thuat/may").Is(http.StatusNotFound)
 	tech.Get("/ky-thuat/chan-doan.zip").Is(http.StatusNotFound)
 	tech.Post("/ky-thuat/sao-luu", nil).Is(http.StatusNotFound)

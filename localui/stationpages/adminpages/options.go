@@ -58,11 +58,11 @@ type Warning struct {
 // BackupStatus describes the station's backups.
 type BackupStatus struct {
 	Running bool
-	Places  []BackupPlace // the newest backup in each location
+	Places  []BackupLocation // the newest backup in each location
 }
 
-// BackupPlace describes the newest backup in one location.
-type BackupPlace struct {
+// BackupLocation describes the newest backup in one location.
+type BackupLocation struct {
 	Name     string // display name, such as a USB drive's label; "" for this disk
 	At       time.Time
 	Bytes    int64

@@ -14,7 +14,7 @@ import (
 //go:embed templates/*.html locale
 var files embed.FS
 
-func init() { localui.Register(files) }
+func init() { localui.RegisterTemplates(files) }
 
 // Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
 type Pages struct {
@@ -23,7 +23,7 @@ type Pages struct {
 	Maintenance    Maintenance
 	Clock          *Clock
 	Courier        Courier
-	Files          Files
+	Files          FileReplication
 	Leftovers      Leftovers
 	Enrollment     Enrollment
 	PhonePost      *phonesync.Syncer // closes the phones of disabled users; may be nil

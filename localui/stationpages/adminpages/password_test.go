@@ -14,14 +14,14 @@ func TestOwnPasswordNeedsTheOldOne(t *testing.T) {
 	for login, path := range map[string]string{"huong": "/nguoi-dung/1/mat-khau", "nam": "/tai-khoan"} {
 		w := pagetest.New(t).WithUsers()
 		b, other := w.Login(login), w.Login(login)
-		b.Get("/tai-khoan").Is(http.StatusOK).Has("Mật khẩu đang dùng")
+		b.Get("/tai-khoan").Is(http.StatusOK).MustContain("Mật khẩu đang dùng")
 		change := func(old, password string) url.Values {
 			return url.Values{"old": {old}, "password": {password}, "again": {password}}
 		}
-		b.Post(path, change("", next)).Is(http.StatusUnprocessableEntity).Has("đang dùng không đúng")
-		b.Post(path, change("nhầm rồi", next)).Is(http.StatusUnprocessableEntity).Has("đang dùng không đúng")
-		b.Post(path, change(pagetest.Password, "matkhau123")).Is(http.StatusUnprocessableEntity).Has("ai cũng đoán được")
-		b.Post(path, change(pagetest.Password, login+"15081990")).Is(http.StatusUnprocessableEntity).Has("ai cũng đoán được")
+		b.Post(path, change("", next)).Is(http.StatusUnprocessableEntity).MustContain("đang dùng không đúng")
+		b.Post(path, change("nhầm rồi", next)).Is(http.StatusUnprocessableEntity).MustContain("đang dùng không đúng")
+		b.Post(path, change(pagetest.Password, "matkhau123")).Is(http.StatusUnprocessableEntity).MustContain("ai cũng đoán được")
+		b.Post(path, change(pagetest.Password, login+"15081990")).Is(http.StatusUnprocessableEntity).MustContain("ai cũng đoán được")
 		b.Post(path, change(pagetest.Password, next)).Is(http.StatusOK)
 		if page := other.Get("/trang-thai"); !strings.HasPrefix(page.Path, "/dang-nhap") {
 			t.Errorf("another session of %s is still open at %s", login, page.Path)
@@ -39,8 +39,8 @@ func TestOwnPasswordNeedsTheOldOne(t *testing.T) {
 
 func TestHeadCannotGiveACommonPassword(t *testing.T) {
 	head := pagetest.New(t).WithUsers().Login("huong")
-	key := head.Get("/nguoi-dung").Hidden().Get("key")
+	key := head.Get("/nguoi-dung").HiddenFields().Get("key")
 	head.Post("/nguoi-dung", url.Values{"key": {key}, "name": {"Võ Thị Mới"}, "login": {"moi"}, "role": {"2"}, "password": {"VoThiMoi1990"}}).
-		Is(http.StatusUnprocessableEntity).Has("ai cũng đoán được")
-	head.Post("/nguoi-dung/2/mat-khau", url.Values{"password": {"12345678"}}).Is(http.StatusUnprocessableEntity).Has("ai cũng đoán được")
+		Is(http.StatusUnprocessableEntity).MustContain("ai cũng đoán được")
+	head.Post("/nguoi-dung/2/mat-khau", url.Values{"password": {"12345678"}}).Is(http.StatusUnprocessableEntity).MustContain("ai cũng đoán được")
 }

@@ -7,8 +7,8 @@ import (
 	"tramxa/localui/stationpages/pagekit"
 )
 
-// Pill returns the sync status badge that every page shows.
-func Pill(w localui.Words, s pagekit.Status) localui.Pill {
+// SyncBadge returns the sync status badge that every page shows.
+func SyncBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
 	waiting := s.Unsent()
 	switch {
 	case s.Failed == "" && !s.Full && s.Line == pagekit.LineStopped && s.Stopped == pagekit.StoppedBehind:

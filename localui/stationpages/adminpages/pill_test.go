@@ -14,7 +14,7 @@ func TestPillShowsSyncStatus(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := localui.Words{Locale: all["vi"], Lang: "vi"}
+	w := localui.Localizer{Locale: all["vi"], Lang: "vi"}
 	now := time.Date(2027, 3, 20, 9, 0, 0, 0, time.UTC)
 	at := now.Add(-time.Hour)
 	for _, c := range []struct {
@@ -33,7 +33,7 @@ func TestPillShowsSyncStatus(t *testing.T) {
 		{"stopped", pagekit.Status{Head: 17, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineStopped}, localui.Pill{Class: "bad", Sign: "⚠", Text: "Cần xử lý"}},
 		{"disk full", pagekit.Status{Head: 5, Acked: 5, AckedAt: at, Now: now, Line: pagekit.LineIdle, Full: true}, localui.Pill{Class: "bad", Sign: "⚠", Text: "Cần xử lý"}},
 	} {
-		if got := adminpages.Pill(w, c.s); got != c.want {
+		if got := adminpages.SyncBadge(w, c.s); got != c.want {
 			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
 		}
 	}

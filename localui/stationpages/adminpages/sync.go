@@ -21,7 +21,7 @@ type syncBody struct {
 	Now       liveState
 	CanMeter  bool
 	Refused   string // why a change of settings was rejected
-	Checks    []localui.Check
+	Checks    []localui.CheckResult
 	CanSync   bool
 	Asked     bool
 	Technical bool
@@ -37,13 +37,13 @@ func (s *Pages) syncPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 
 func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, refused string) error {
 	st := s.Status()
-	b := syncBody{Status: st, Now: liveOf(v.Words, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(rolesOperate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
+	b := syncBody{Status: st, Now: liveOf(v.Localizer, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(rolesOperate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
 		Technical: v.User.Role == population.RoleTechnician || v.User.Role == population.RoleHead}
 	quarantined, pending, err := s.countUnapplied(r)
 	if err != nil {
 		return err
 	}
-	b.Checks = append(checks(v.Words, st, quarantined, pending), s.itemsCheck(v)...)
+	b.Checks = append(checks(v.Localizer, st, quarantined, pending), s.itemsCheck(v)...)
 	s.showProvince(r, v, &b)
 	if b.Files, err = s.filesCard(r, v); err != nil {
 		return err
@@ -53,7 +53,7 @@ func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visi
 
 func (s *Pages) countUnapplied(r *http.Request) (quarantined, pending int, err error) {
 	err = s.View(r.Context(), func(book *register.View) error {
-		quarantined, pending = book.Quarantined()
+		quarantined, pending = book.CountUnfolded()
 		return nil
 	})
 	return quarantined, pending, err
@@ -71,8 +71,8 @@ type liveState struct {
 	All     bool   `json:"all"` // no records are unsent
 }
 
-func liveOf(w localui.Words, st pagekit.Status) liveState {
-	l := liveState{Pill: Pill(w, st), Here: w.Num(st.Head), Waiting: w.Num(st.Unsent()), Way: ConnectionText(w, st), There: w.Num(st.Acked),
+func liveOf(w localui.Localizer, st pagekit.Status) liveState {
+	l := liveState{Pill: SyncBadge(w, st), Here: w.Num(st.Head), Waiting: w.Num(st.Unsent()), Way: ConnectionText(w, st), There: w.Num(st.Acked),
 		Got: w.Text("sync.never"), Ask: w.Text("sync.now"), All: st.Unsent() == 0}
 	if st.Stopped == pagekit.StoppedForgotten {
 		l.Got = w.Text("sync.resend")
@@ -86,7 +86,7 @@ func liveOf(w localui.Words, st pagekit.Status) liveState {
 }
 
 // ConnectionText describes the state of the connection to the hub and when unsent records will be sent.
-func ConnectionText(w localui.Words, st pagekit.Status) string {
+func ConnectionText(w localui.Localizer, st pagekit.Status) string {
 	soon, waits := st.Leaves.Sub(st.Now) < 2*time.Minute, st.Unsent() > 0
 	switch {
 	case st.Line == pagekit.LineStopped && st.Stopped != "":
@@ -109,7 +109,7 @@ func ConnectionText(w localui.Words, st pagekit.Status) string {
 	return w.Text("line." + st.Line)
 }
 
-func remainingText(w localui.Words, d time.Duration) string {
+func remainingText(w localui.Localizer, d time.Duration) string {
 	if d < 90*time.Second {
 		return w.Text("left.seconds", "n", 10*(int(d/(10*time.Second))+1))
 	}
@@ -135,11 +135,11 @@ func (s *Pages) meteredPost(w http.ResponseWriter, r *http.Request, v *localui.V
 }
 
 // checks returns the basic health checks: journal, disk, clock, book and checkpoint.
-func checks(w localui.Words, st pagekit.Status, quarantined, pending int) []localui.Check {
-	var out []localui.Check
+func checks(w localui.Localizer, st pagekit.Status, quarantined, pending int) []localui.CheckResult {
+	var out []localui.CheckResult
 	add := func(key string, level string, text string) {
 		sign := map[string]string{"good": "✓", "warn": "⚠", "bad": "✕"}[level]
-		out = append(out, localui.Check{Label: w.Text("check." + key), Class: level, Sign: sign, Text: text})
+		out = append(out, localui.CheckResult{Label: w.Text("check." + key), Class: level, Sign: sign, Text: text})
 	}
 	if st.Failed == "" {
 		add("journal", "good", w.Text("check.journal.good", "n", w.Num(st.Head)))

@@ -49,15 +49,15 @@ func TestPagesShowConnectionState(t *testing.T) {
 		`data-now="ask">Gửi ngay</button>`: {Line: pagekit.LineIdle},
 	} {
 		line.Store(&x)
-		b.Get("/trang-thai").Is(http.StatusOK).Has(want, `data-now="waiting">545<`)
+		b.Get("/trang-thai").Is(http.StatusOK).MustContain(want, `data-now="waiting">545<`)
 	}
-	b.Post("/trang-thai/duong-truyen", url.Values{"metered": {"1"}}).Is(http.StatusOK).Has(`name="metered" value="1" checked`)
+	b.Post("/trang-thai/duong-truyen", url.Values{"metered": {"1"}}).Is(http.StatusOK).MustContain(`name="metered" value="1" checked`)
 	b.Post("/trang-thai/duong-truyen", nil).Is(http.StatusOK)
 	if metered.Load() {
 		t.Error("the line still costs")
 	}
 	fixed.Store(true)
-	b.Post("/trang-thai/duong-truyen", url.Values{"metered": {"1"}}).Is(http.StatusUnprocessableEntity).Has("Hãy hỏi kỹ thuật viên.")
+	b.Post("/trang-thai/duong-truyen", url.Values{"metered": {"1"}}).Is(http.StatusUnprocessableEntity).MustContain("Hãy hỏi kỹ thuật viên.")
 	w.Login("kiem").Post("/trang-thai/duong-truyen", nil).Is(http.StatusForbidden)
 }
 

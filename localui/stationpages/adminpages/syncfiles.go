@@ -14,11 +14,11 @@ import (
 	"tramxa/replication/stationfiles/mirror"
 )
 
-// Files reports on the replication of the station's files and access log to the hub, and
+// FileReplication reports on the replication of the station's files and access log to the hub, and
 // resolves its conflicts.
-type Files interface {
+type FileReplication interface {
 	Status(context.Context) (FileStatus, error)
-	// Resolve is mirror.Mirror.Resolve.
+	// Resolve is mirror.Mirror.ResolveConflict.
 	Resolve(key string, use bool) error
 }
 

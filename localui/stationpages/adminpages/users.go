@@ -46,19 +46,19 @@ func (s *Pages) usersShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return err
 	}
 	b.Key, b.Min = key, auth.MinPassword
-	b.Roles = roleOptions(v.Words, b.New.RoleCode)
+	b.Roles = roleOptions(v.Localizer, b.New.RoleCode)
 	accounts := s.Auth.Logins()
 	err = s.View(r.Context(), func(book *register.View) error {
 		m := book.Territory()
-		if b.For = territorypages.WithoutLogin(m, r.Form.Get("ctv")); b.For.Number != 0 {
-			b.New.Name, b.Roles = cmp.Or(b.New.Name, b.For.Name), roleOptions(v.Words, "1")
+		if b.For = territorypages.CollaboratorWithoutLogin(m, r.Form.Get("ctv")); b.For.Number != 0 {
+			b.New.Name, b.Roles = cmp.Or(b.New.Name, b.For.Name), roleOptions(v.Localizer, "1")
 		}
-		b.Areas = territorypages.AreaOptions(v.Words, book, b.For.Number, append(m.AreasOf(b.For.Number), readAreas(r)...))
+		b.Areas = territorypages.AreaOptions(v.Localizer, book, b.For.Number, append(m.AreasOf(b.For.Number), readAreas(r)...))
 		for _, u := range book.Users() {
 			_, has := accounts[strings.ToLower(u.Login)]
 			code := strconv.Itoa(int(u.Role))
-			b.Users = append(b.Users, localui.UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: pagekit.RoleName(v.Words, u.Role), RoleCode: code,
-				Roles: roleOptions(v.Words, code), Areas: territorypages.AreaOptions(v.Words, book, u.Number, m.AreasOf(u.Number)), Disabled: u.Disabled, Account: has, Self: u.Number == v.User.Number})
+			b.Users = append(b.Users, localui.UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: pagekit.RoleName(v.Localizer, u.Role), RoleCode: code,
+				Roles: roleOptions(v.Localizer, code), Areas: territorypages.AreaOptions(v.Localizer, book, u.Number, m.AreasOf(u.Number)), Disabled: u.Disabled, Account: has, Self: u.Number == v.User.Number})
 		}
 		return nil
 	})
@@ -68,7 +68,7 @@ func (s *Pages) usersShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, status, "users", v.Text("users.title"), b)
 }
 
-func roleOptions(w localui.Words, on string) []localui.OptionView {
+func roleOptions(w localui.Localizer, on string) []localui.OptionView {
 	var out []localui.OptionView
 	for _, code := range []string{"2", "1", "3", "5", "4"} {
 		out = append(out, localui.OptionView{Value: code, Label: pagekit.RoleName(w, roleNames[code]), On: code == on})
@@ -117,7 +117,7 @@ func (s *Pages) userAdd(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	if _, has := s.Auth.Logins()[b.New.Login]; err == nil && !(has && a.Repeat) {
 		// An existing account belongs to a user who is no longer in the book. Overwrite it, so
 		// that the old password does not work for the new user.
-		err = s.Auth.Set(r.Context(), number, b.New.Login, f.Get("password"))
+		err = s.Auth.SetPassword(r.Context(), number, b.New.Login, f.Get("password"))
 	}
 	if err != nil {
 		return err
@@ -150,7 +150,7 @@ func (s *Pages) userChange(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		s.Auth.EndSessions(uint32(number))
 	}
 	if s.PhonePost != nil {
-		if err := s.PhonePost.CloseRetired(r.Context()); err != nil {
+		if err := s.PhonePost.RevokeFormerCollaborators(r.Context()); err != nil {
 			s.Log.Error("localui: the user's phones will be closed at the next exchange", "error", err)
 		}
 	}
@@ -183,7 +183,7 @@ func (s *Pages) userPassword(w http.ResponseWriter, r *http.Request, v *localui.
 	if fault := v.PasswordError(r.PostForm.Get("password"), login, name); fault != "" {
 		return s.usersShow(w, r, v, http.StatusUnprocessableEntity, usersBody{Error: fault})
 	}
-	if err := s.Auth.Set(r.Context(), uint32(number), login, r.PostForm.Get("password")); err != nil {
+	if err := s.Auth.SetPassword(r.Context(), uint32(number), login, r.PostForm.Get("password")); err != nil {
 		return err
 	}
 	if uint32(number) == v.User.Number { // Auth.Set has ended this user's sessions

@@ -13,17 +13,17 @@ import (
 func TestCreateChangeAndDisableUser(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	head := w.Login("huong")
-	f := head.Get("/nguoi-dung").Is(http.StatusOK).Hidden()
+	f := head.Get("/nguoi-dung").Is(http.StatusOK).HiddenFields()
 	add := url.Values{"key": {f.Get("key")}, "name": {"Võ Thị Mới"}, "login": {"moi"}, "role": {"2"}, "password": {"ngan"}}
-	head.Post("/nguoi-dung", add).Is(http.StatusUnprocessableEntity).Has("ít nhất 8", "Võ Thị Mới")
+	head.Post("/nguoi-dung", add).Is(http.StatusUnprocessableEntity).MustContain("ít nhất 8", "Võ Thị Mới")
 	add.Set("password", pagetest.Password)
-	head.Post("/nguoi-dung", add).Is(http.StatusOK).Has("Đã lưu", "Võ Thị Mới")
+	head.Post("/nguoi-dung", add).Is(http.StatusOK).MustContain("Đã lưu", "Võ Thị Mới")
 	officer := w.Login("moi")
 	officer.Get("/ghi").Is(http.StatusOK)
 	var number string
 	w.View(func(v *register.View) { number = userNumber(v.UserByLogin("moi")) })
-	f = head.Get("/nguoi-dung").Hidden()
-	head.Post("/nguoi-dung/"+number, url.Values{"key": {f.Get("key")}, "name": {"Võ Thị Mới"}, "role": {"2"}, "disabled": {"1"}}).Is(http.StatusOK).Has("đã khóa")
+	f = head.Get("/nguoi-dung").HiddenFields()
+	head.Post("/nguoi-dung/"+number, url.Values{"key": {f.Get("key")}, "name": {"Võ Thị Mới"}, "role": {"2"}, "disabled": {"1"}}).Is(http.StatusOK).MustContain("đã khóa")
 	if page := officer.Get("/ghi"); !strings.HasPrefix(page.Path, "/dang-nhap") {
 		t.Fatalf("a disabled user is at %s", page.Path)
 	}
@@ -31,9 +31,9 @@ func TestCreateChangeAndDisableUser(t *testing.T) {
 	if page := officer.Get("/ghi"); !strings.HasPrefix(page.Path, "/dang-nhap") {
 		t.Fatalf("a disabled user logged in again, to %s", page.Path)
 	}
-	head.Post("/nguoi-dung/"+number+"/mat-khau", url.Values{"password": {"mot mat khau moi"}}).Is(http.StatusOK).Has("Đã lưu")
-	f = head.Get("/nguoi-dung").Hidden()
-	head.Post("/nguoi-dung/1", url.Values{"key": {f.Get("key")}, "name": {"Nguyễn Thị Hương"}, "role": {"2"}}).Is(http.StatusUnprocessableEntity).Has("ít nhất một trưởng trạm")
+	head.Post("/nguoi-dung/"+number+"/mat-khau", url.Values{"password": {"mot mat khau moi"}}).Is(http.StatusOK).MustContain("Đã lưu")
+	f = head.Get("/nguoi-dung").HiddenFields()
+	head.Post("/nguoi-dung/1", url.Values{"key": {f.Get("key")}, "name": {"Nguyễn Thị Hương"}, "role": {"2"}}).Is(http.StatusUnprocessableEntity).MustContain("ít nhất một trưởng trạm")
 }
 
 func userNumber(n uint32) string { return string(rune('0' + n)) }

@@ -46,7 +46,7 @@ func WriteA0(ctx context.Context, w io.Writer, book *register.View, o A0Options)
 	if err != nil {
 		return 0, err
 	}
-	s := a0Source{A0Options: o, Words: localui.Words{Locale: all["vi"], Lang: "vi"}, book: book, first: a0.FirstYear(int(o.Today.Year))}
+	s := a0Source{A0Options: o, Localizer: localui.Localizer{Locale: all["vi"], Lang: "vi"}, book: book, first: a0.FirstYear(int(o.Today.Year))}
 	if s.known, err = changesSince(book, o.Since); err != nil {
 		return 0, err
 	}
@@ -92,7 +92,7 @@ func WriteA0(ctx context.Context, w io.Writer, book *register.View, o A0Options)
 
 type a0Source struct {
 	A0Options
-	localui.Words
+	localui.Localizer
 	book   *register.View
 	known  changeSet
 	first  int              // first year of the paper book
@@ -202,7 +202,7 @@ func (s *a0Source) household(h *population.Household) a0.Household {
 // printed, so that the collaborator continues with the right line number.
 func (s *a0Source) lines(id population.ID) (lines []a0.Person, people []*population.Person) {
 	begin := population.PeriodOf(population.Date{Year: uint16(s.first), Month: 1})
-	all := s.book.Lines(id)
+	all := s.book.SheetLines(id)
 	for i, who := range all {
 		line := a0.Person{Left: true}
 		if p := s.book.Person(who); p != nil && (p.Household() == id || LastStay(p, id).ToPer >= begin) {
@@ -235,9 +235,9 @@ func (s *a0Source) inPartTwo(p *population.Person) bool {
 
 // changes returns the entries for a household sheet's list of changes (part III), in journal order.
 func (s *a0Source) changes(id population.ID, people []*population.Person) []population.LiveEntry {
-	list := s.book.Live(population.Ref{Type: population.TypeHousehold, ID: id})
+	list := s.book.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: id})
 	for _, p := range people {
-		for _, l := range s.book.Live(population.Ref{Type: population.TypePerson, ID: p.ID}) {
+		for _, l := range s.book.LiveEntries(population.Ref{Type: population.TypePerson, ID: p.ID}) {
 			if pagekit.HouseholdOf(l.Entry) == 0 && livedHere(p, id, l.Seq) {
 				list = append(list, l)
 			}
@@ -270,11 +270,11 @@ func (s *a0Source) change(l population.LiveEntry) a0.Change {
 			names = append(names, p.Name)
 		}
 	}
-	what := pagekit.KindName(s.Words, l.Entry)
+	what := pagekit.KindName(s.Localizer, l.Entry)
 	if len(names) > 0 {
 		what += ": " + strings.Join(names, ", ")
 	}
-	if more := pagekit.EntryDetails(s.Words, s.book, l.Entry); more != "" {
+	if more := pagekit.EntryDetails(s.Localizer, s.book, l.Entry); more != "" {
 		what += " · " + more
 	}
 	return a0.Change{Date: l.Entry.When().Vi(), What: what, New: s.known.seqs[l.Seq]}

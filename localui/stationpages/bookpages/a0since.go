@@ -23,7 +23,7 @@ func changesSince(book *register.View, day population.Date) (changeSet, error) {
 	}
 	for seq := uint64(book.Applied()); seq > 0; seq-- {
 		if m, ok := book.Meta(seq); ok && m.Envelope.Trusted &&
-			population.DateOf(clock.Stamp(m.Envelope.At, m.Envelope.Offset)).Before(day) == population.Yes {
+			population.DateOf(clock.RecordTime(m.Envelope.At, m.Envelope.Offset)).Before(day) == population.Yes {
 			break
 		}
 		if err := w.add(book, seq); err != nil {

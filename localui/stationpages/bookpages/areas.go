@@ -28,7 +28,7 @@ func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 			}
 			b.Open = &l
 			if len(homes) > 0 {
-				b.Homes = homesList(v.Words, book, homes).View(v.Words, "/dia-ban", url.Values{"mo": {opened}}, r.URL.Query(), "#ho")
+				b.Homes = homesList(v.Localizer, book, homes).View(v.Localizer, "/dia-ban", url.Values{"mo": {opened}}, r.URL.Query(), "#ho")
 			}
 		}
 		return nil

@@ -78,7 +78,7 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 			}
 		}
 		for _, l := range list[from:to] {
-			line, err := pagekit.DescribeCommand(v.Words, book, l.Seq)
+			line, err := pagekit.DescribeCommand(v.Localizer, book, l.Seq)
 			if err != nil {
 				return err
 			}
@@ -124,7 +124,7 @@ type areaLine struct {
 	Closed                       bool
 }
 
-func homesList(w localui.Words, book *register.View, homes []*population.Household) *pagekit.List {
+func homesList(w localui.Localizer, book *register.View, homes []*population.Household) *pagekit.List {
 	return &pagekit.List{Count: len(homes), Columns: []pagekit.Column{
 		{Label: "f.household_number", Class: "lead mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(homes[i].Number.String()) }},
 		{Label: "areas.head", Name: "chu-ho", Order: func(i int) string { return pagekit.NameSortKey(w.HouseholdLine(book, homes[i]).Head) }},

@@ -16,8 +16,8 @@ import (
 // exportRoutes registers the downloads. They use POST so that search text never appears in a
 // URL and prefetching adds nothing to the access log.
 func (s *Pages) exportRoutes() {
-	s.Handle("POST /tai-ve/so", pagekit.RolesWrite, s.Download("register", "export.register", s.writeRegister))
-	s.Handle("POST /tai-ve/tim", pagekit.RolesRead, s.Download("search", "export.search", s.writeSearch))
+	s.Handle("POST /tai-ve/so", pagekit.RolesWrite, s.DownloadHandler("register", "export.register", s.writeRegister))
+	s.Handle("POST /tai-ve/tim", pagekit.RolesRead, s.DownloadHandler("search", "export.search", s.writeSearch))
 }
 
 // writeRegister exports the whole book. It includes part II (health) only if the purpose is the
@@ -26,9 +26,9 @@ func (s *Pages) writeRegister(r *http.Request, v *localui.Visit, out tablewriter
 	health := slices.Contains([]string{"work", "move"}, r.PostForm.Get("muc-dich"))
 	err := s.View(r.Context(), func(book *register.View) (err error) {
 		if health {
-			_, health, err = export.WithHealth(book, out, s.Today())
+			_, health, err = export.WriteRegisterWithHealth(book, out, s.Today())
 		} else {
-			_, err = export.Register(book, out)
+			_, err = export.WriteRegister(book, out)
 		}
 		return err
 	})

@@ -53,13 +53,13 @@ func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		if b.personBody, err = s.personData(book, v, p); err != nil {
 			return err
 		}
-		for _, l := range append(timeline.Live(book, population.TypeHealth, id), timeline.Live(book, population.TypeChildren, id)...) {
+		for _, l := range append(timeline.LiveEntries(book, population.TypeHealth, id), timeline.LiveEntries(book, population.TypeChildren, id)...) {
 			if len(b.OfHealth) == 0 {
 				if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, id); err != nil {
 					return err
 				}
 			}
-			b.OfHealth = append(b.OfHealth, healthLine{v.Date(l.Entry.When()), pagekit.KindName(v.Words, l.Entry), pagekit.EntryDetails(v.Words, book, l.Entry)})
+			b.OfHealth = append(b.OfHealth, healthLine{v.Date(l.Entry.When()), pagekit.KindName(v.Localizer, l.Entry), pagekit.EntryDetails(v.Localizer, book, l.Entry)})
 		}
 		for _, stay := range p.Stays {
 			of = append(of, stay.Household)
@@ -72,14 +72,14 @@ func (s *Pages) extract(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	if err != nil {
 		return err
 	}
-	if b.Seen, err = s.accessLines(r.Context(), v.Words, of, names); err != nil {
+	if b.Seen, err = s.accessLines(r.Context(), v.Localizer, of, names); err != nil {
 		return err
 	}
 	return s.Show(w, v, http.StatusOK, "extract", v.Text("extract.title"), b)
 }
 
 // accessLines lists the accesses to the given persons and households, newest first.
-func (s *Pages) accessLines(ctx context.Context, w localui.Words, of []population.ID, names map[uint32]string) ([]accessLine, error) {
+func (s *Pages) accessLines(ctx context.Context, w localui.Localizer, of []population.ID, names map[uint32]string) ([]accessLine, error) {
 	if s.Accesses == nil {
 		return nil, nil
 	}

@@ -49,7 +49,7 @@ type healthPerson struct {
 
 func (s *Pages) householdHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	id, err := population.ParseID(r.PathValue("id"))
-	if err != nil || !s.HasHealth() {
+	if err != nil || !s.SupportsHealthData() {
 		return localui.ErrNotFound
 	}
 	return s.View(r.Context(), func(book *register.View) error {
@@ -72,7 +72,7 @@ func (s *Pages) householdHealth(w http.ResponseWriter, r *http.Request, v *local
 // personHealth serves part II for one person, who may have left the commune.
 func (s *Pages) personHealth(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	id, err := population.ParseID(r.PathValue("id"))
-	if err != nil || !s.HasHealth() {
+	if err != nil || !s.SupportsHealthData() {
 		return localui.ErrNotFound
 	}
 	return s.View(r.Context(), func(book *register.View) error {
@@ -107,23 +107,23 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if b.Before = at(first - bookYears); first < firstYear(int(today.Year)) {
 		b.After = at(first + bookYears)
 	}
-	b.CanWrite, b.Legend = pagekit.MayWrite(v.User), legend(v.Words, today)
+	b.CanWrite, b.Legend = pagekit.MayWrite(v.User), legend(v.Localizer, today)
 	for i := range b.Months {
 		b.Months[i] = i + 1
 	}
 	timelines := timeline.NewReader(book)
 	for _, p := range people {
-		g, status := grid{timelines, p, timelines.Timeline(p), today}, timelines.On(p, today)
-		one := healthPerson{PersonLine: v.PersonLine(p, today), Now: statusText(v.Words, status), Forms: s.healthForms(v.Words, p, today)}
+		g, status := grid{timelines, p, timelines.Timeline(p), today}, timelines.StatusOn(p, today)
+		one := healthPerson{PersonLine: v.PersonLine(p, today), Now: statusText(v.Localizer, status), Forms: s.healthForms(v.Localizer, p, today)}
 		// A husband's method appears in his wife's row.
-		if (len(g.own.Spells) > 0 || s.Forms["tranh-thai"].Fits(p, today)) && (p.Sex != population.Male || book.Person(book.SpouseOf(p)) == nil) {
-			b.Couples = append(b.Couples, couple(v.Words, book, g, status, first))
+		if (len(g.own.Spells) > 0 || s.Forms["tranh-thai"].AppliesTo(p, today)) && (p.Sex != population.Male || book.Person(book.SpouseOf(p)) == nil) {
+			b.Couples = append(b.Couples, couple(v.Localizer, book, g, status, first))
 		}
-		if s.Forms["so-con"].Fits(p, today) {
-			one.Children = pagekit.ChildrenText(v.Words, timelines.Children(p, timeline.Always))
+		if s.Forms["so-con"].AppliesTo(p, today) {
+			one.Children = pagekit.ChildrenText(v.Localizer, timelines.Children(p, timeline.Always))
 		}
 		var err error
-		if one.Entries, err = healthHistory(v.Words, book, p.ID); err != nil {
+		if one.Entries, err = healthHistory(v.Localizer, book, p.ID); err != nil {
 			return err
 		}
 		if len(one.Entries) > 0 || b.CanWrite && len(one.Forms) > 0 {
@@ -134,9 +134,9 @@ func (s *Pages) showHealth(w http.ResponseWriter, r *http.Request, v *localui.Vi
 }
 
 // healthHistory lists the health entries of a person and the person's duplicates, newest first.
-func healthHistory(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
+func healthHistory(w localui.Localizer, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
 	var past []register.HistoryEntry
-	for _, record := range timeline.Records(book, id) {
+	for _, record := range timeline.MergedIDs(book, id) {
 		for _, t := range []population.EntityType{population.TypeHealth, population.TypeChildren} {
 			more, err := book.History(population.Ref{Type: t, ID: record})
 			if err != nil {
@@ -149,9 +149,9 @@ func healthHistory(w localui.Words, book *register.View, id population.ID) ([]pa
 	return pagekit.DescribeCommands(w, book, past, id)
 }
 
-func couple(w localui.Words, book *register.View, g grid, now timeline.Status, first int) coupleView {
+func couple(w localui.Localizer, book *register.View, g grid, now timeline.Status, first int) coupleView {
 	c := coupleView{PersonLine: w.PersonLine(g.p, g.today), Year: g.p.Born.Year, Grid: g.years(first)}
-	if h := book.Person(g.r.Spouse(g.p, timeline.Always)); h != nil && g.r.Marital(g.p, timeline.Always) == population.Married {
+	if h := book.Person(g.r.Spouse(g.p, timeline.Always)); h != nil && g.r.MaritalStatus(g.p, timeline.Always) == population.Married {
 		c.Husband = h.Name
 	}
 	if now.Method != nil {
@@ -161,7 +161,7 @@ func couple(w localui.Words, book *register.View, g grid, now timeline.Status, f
 }
 
 // statusText describes the current pregnancy or contraceptive method.
-func statusText(w localui.Words, s timeline.Status) string {
+func statusText(w localui.Localizer, s timeline.Status) string {
 	switch {
 	case s.Pregnancy != nil && s.Pregnancy.Due.IsZero():
 		return w.Text("two.pregnant")
@@ -173,12 +173,12 @@ func statusText(w localui.Words, s timeline.Status) string {
 	return ""
 }
 
-func (s *Pages) healthForms(w localui.Words, p *population.Person, today population.Date) (out []localui.Link) {
+func (s *Pages) healthForms(w localui.Localizer, p *population.Person, today population.Date) (out []localui.Link) {
 	if !p.Active() {
 		return nil
 	}
 	for _, f := range forms.All() {
-		if f.Fits(p, today) && s.CanRecord(f.Kind) {
+		if f.AppliesTo(p, today) && s.CanRecord(f.Kind) {
 			out = append(out, localui.Link{Href: "/ghi/" + f.Slug + "?nguoi=" + p.ID.String(), Label: w.Text(f.Label)})
 		}
 	}
@@ -193,13 +193,13 @@ type healthLinks struct {
 
 // healthLinksFor returns nil if the user may not read part II or the station records no health data.
 func (s *Pages) healthLinksFor(v *localui.Visit, page string, people ...*population.Person) *healthLinks {
-	if v.User.Role == population.RoleAuditor || !s.HasHealth() {
+	if v.User.Role == population.RoleAuditor || !s.SupportsHealthData() {
 		return nil
 	}
 	o := &healthLinks{Href: page + "/suc-khoe"}
 	today := s.Status().Today
 	for _, p := range people {
-		if list := s.healthForms(v.Words, p, today); len(list) > 0 && pagekit.MayWrite(v.User) {
+		if list := s.healthForms(v.Localizer, p, today); len(list) > 0 && pagekit.MayWrite(v.User) {
 			o.People = append(o.People, healthPerson{PersonLine: v.PersonLine(p, today), Forms: list})
 		}
 	}

@@ -35,7 +35,7 @@ func TestSlipTable7ByKeyboard(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/ghi/tranh-thai")
 	dates := []string{"01032027", "01032027", "02032027", "03032027", "03032027", "03032027", "05032027", "08032027", "08032027", "12032027"}
@@ -60,12 +60,12 @@ func TestSlipTable7ByKeyboard(t *testing.T) {
 		h.Press(string(rune('1'+n%8)), "F8")
 	}
 	h.Until(`(document.querySelector(".note.good") || {}).innerText + location.search`, "Đã lưu tại trạm")
-	sum := h.Total()
+	sum := h.TotalInput()
 	t.Logf("ten women: %d keys, and %d characters of numbers and dates", sum.Keys, sum.Typed)
 	if sum.Keys > 40 {
 		t.Errorf("ten women cost %d keys", sum.Keys)
 	}
-	for _, line := range h.Console() {
+	for _, line := range h.ConsoleMessages() {
 		t.Error(line)
 	}
 	n := 0
@@ -88,7 +88,7 @@ func TestAScreeningByKeyboard(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/ghi/sang-loc-truoc-sinh?nguoi=" + ids[2].String())
 	h.WaitPage("/ghi/sang-loc-truoc-sinh", "#form")
@@ -116,7 +116,7 @@ func TestPartTwoOnPaper(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	path := "/ho/" + ids[0].String() + "/suc-khoe"
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + path)

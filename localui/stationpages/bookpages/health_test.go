@@ -36,7 +36,7 @@ func TestHealthAccessControl(t *testing.T) {
 		b := w.Login(who)
 		for i, path := range own {
 			w.AccessLog = nil
-			b.Get(path).Is(http.StatusOK).Has(pagetest.HealthDays...).Has("Thuốc uống tránh thai", "Nghi ngờ: Bệnh Thalassemia", "Bình thường: Hội chứng Down")
+			b.Get(path).Is(http.StatusOK).MustContain(pagetest.HealthDays...).MustContain("Thuốc uống tránh thai", "Nghi ngờ: Bệnh Thalassemia", "Bình thường: Hội chứng Down")
 			if want := "health " + []string{home, wife}[i]; !slices.Equal(w.AccessLog, []string{want}) {
 				t.Errorf("%s by %s is kept as %q", path, who, w.AccessLog)
 			}
@@ -58,8 +58,8 @@ func TestHealthAccessControl(t *testing.T) {
 	}
 	secret = append(secret, "/thang?ky=2027-03&so=2") // pregnant women
 	w.AccessLog = nil
-	for _, list := range []pagetest.Response{officer.Get("/thang?ky=2027-03&so=2").Is(http.StatusOK), officer.Get("/bien-dong?ky=2027-03&loai=health_checked").Is(http.StatusOK).Has(pagetest.HealthDays[3])} {
-		if list.Has("Trần T. B."); strings.Contains(list.Body, "Trần Thị Bình") {
+	for _, list := range []pagetest.Response{officer.Get("/thang?ky=2027-03&so=2").Is(http.StatusOK), officer.Get("/bien-dong?ky=2027-03&loai=health_checked").Is(http.StatusOK).MustContain(pagetest.HealthDays[3])} {
+		if list.MustContain("Trần T. B."); strings.Contains(list.Body, "Trần Thị Bình") {
 			t.Errorf("%s names her in full", list.Path)
 		}
 	}
@@ -93,7 +93,7 @@ func TestHealthAccessControl(t *testing.T) {
 	officer.Post("/tai-ve/thang", file).Is(http.StatusForbidden)
 	for _, list := range []string{"so", "tim"} {
 		file.Set("q", "binh")
-		page := officer.Post("/tai-ve/"+list, file).Is(http.StatusOK).Has("Trần Thị Bình")
+		page := officer.Post("/tai-ve/"+list, file).Is(http.StatusOK).MustContain("Trần Thị Bình")
 		for _, d := range []string{"uống", "mang thai", "2027-02-12", pagetest.HealthDays[1]} {
 			if strings.Contains(page.Body, d) {
 				t.Errorf("the file %s tells of %s", list, d)
@@ -112,26 +112,26 @@ func TestOverduePregnancyIsListed(t *testing.T) {
 	ids := w.AddFamily()
 	b := w.Login("nam")
 	w.SubmitHealthForm(b, "mang-thai", ids[2], map[string]string{"date": "13/02/2027", "due": "01/09/2027"})
-	b.Get("/thai-qua-han").Is(http.StatusOK).Has("Không có thai nào quá hạn")
+	b.Get("/thai-qua-han").Is(http.StatusOK).MustContain("Không có thai nào quá hạn")
 	w.ClockOffset.Store(int64(170 * 24 * time.Hour)) // 6 September
 	b = w.Login("nam")
-	b.Get("/thai-qua-han").Is(http.StatusOK).Has("Không có thai nào quá hạn")
+	b.Get("/thai-qua-han").Is(http.StatusOK).MustContain("Không có thai nào quá hạn")
 	w.ClockOffset.Store(int64(185 * 24 * time.Hour))
 	w.AccessLog = nil
-	list := b.Get("/thai-qua-han").Is(http.StatusOK).Has("Trần T. B.", "01/09/2027", "/ghi/het-thai?nguoi="+ids[2].String())
+	list := b.Get("/thai-qua-han").Is(http.StatusOK).MustContain("Trần T. B.", "01/09/2027", "/ghi/het-thai?nguoi="+ids[2].String())
 	if strings.Contains(list.Body, "Trần Thị Bình") || !slices.Equal(w.AccessLog, []string{"health "}) {
 		t.Errorf("she is named in full, or the look is kept as %q", w.AccessLog)
 	}
-	b.Get("/").Has("1 thai đã quá ngày dự sinh")
+	b.Get("/").MustContain("1 thai đã quá ngày dự sinh")
 	w.Login("kiem").Get("/thai-qua-han").Is(http.StatusForbidden)
 
 	page, f := pagetest.OpenForm(b, "/ghi/sinh?nguoi="+ids[2].String(), nil)
-	pagetest.FillFrom(page, f)
+	pagetest.CopyFieldValues(page, f)
 	f.Set("child.name", "Nguyễn Văn Dũng")
 	f.Set("child.sex", "male")
 	f.Set("child.born", "30/08/2027")
-	b.Post("/ghi/sinh", f).Is(http.StatusOK).Has("Đã lưu tại trạm")
-	b.Get("/thai-qua-han").Is(http.StatusOK).Has("Không có thai nào quá hạn")
+	b.Post("/ghi/sinh", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
+	b.Get("/thai-qua-han").Is(http.StatusOK).MustContain("Không có thai nào quá hạn")
 	if home := b.Get("/"); strings.Contains(home.Body, "quá ngày dự sinh") {
 		t.Error("the first page still asks")
 	}
@@ -166,24 +166,24 @@ func TestHealthStoresNoFreeText(t *testing.T) {
 	seqs := w.AddHealth(b, ids)
 
 	page, f := pagetest.OpenForm(b, "/ghi/tranh-thai?nguoi="+ids[2].String(), map[string]string{"method": "1", "date": "16/03/2027", "note": "thai con gái"})
-	pagetest.FillFrom(page, f)
+	pagetest.CopyFieldValues(page, f)
 	f.Set("date", "16/03/2027")
-	asked := b.Post("/ghi/tranh-thai", f).Is(http.StatusUnprocessableEntity).Has("đang mang thai", `type="checkbox" name="reason.K04"`)
+	asked := b.Post("/ghi/tranh-thai", f).Is(http.StatusUnprocessableEntity).MustContain("đang mang thai", `type="checkbox" name="reason.K04"`)
 	if strings.Contains(asked.Body, `type="text" name="reason.`) {
 		t.Error("a reason can be typed")
 	}
 	f.Set("reason.K04", "con gái")
-	b.Post("/ghi/tranh-thai", f).Is(http.StatusOK).Has("Đã lưu tại trạm")
+	b.Post("/ghi/tranh-thai", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 
 	path := "/huy/" + seqs[2]
-	f = b.Get(path).Is(http.StatusOK).Has("Ghi nhầm người").Hidden()
+	f = b.Get(path).Is(http.StatusOK).MustContain("Ghi nhầm người").HiddenFields()
 	f.Set("reason", "thai con gái")
-	b.Post(path, f).Is(http.StatusUnprocessableEntity).Has("Cần ghi lý do")
+	b.Post(path, f).Is(http.StatusUnprocessableEntity).MustContain("Cần ghi lý do")
 	f.Set("reason", "annul.other_person")
-	b.Post(path, f).Is(http.StatusOK).Has("Ghi nhầm người")
+	b.Post(path, f).Is(http.StatusOK).MustContain("Ghi nhầm người")
 	w.View(func(v *register.View) {
 		for seq := uint64(1); seq <= uint64(v.Applied()); seq++ {
-			if e := v.Written(seq); e != nil {
+			if e := v.OriginalEntry(seq); e != nil {
 				text, err := population.MarshalEntry(e)
 				if err != nil || strings.Contains(string(text), "con gái") {
 					t.Errorf("%d keeps %s (%v)", seq, text, err)
@@ -225,7 +225,7 @@ func TestHealthFormsResolveSubject(t *testing.T) {
 		}
 	})
 	if page, f := pagetest.OpenForm(b, "/ghi/thoi-tranh-thai?nguoi="+ids[2].String(), nil); true {
-		pagetest.FillFrom(page, f)
+		pagetest.CopyFieldValues(page, f)
 		if f.Get("method") != "1" {
 			t.Errorf("method %q is proposed to be stopped", f.Get("method"))
 		}
@@ -240,11 +240,11 @@ func TestReportedChildrenDecideTheBirthOrder(t *testing.T) {
 	wife := w.AddFamily()[2]
 	b := w.Login("nam")
 	health := "/nguoi/" + wife.String() + "/suc-khoe"
-	b.Get(health).Has("1 con, 1 gái")
+	b.Get(health).MustContain("1 con, 1 gái")
 	w.SubmitHealthForm(b, "so-con", wife, map[string]string{"total": "3", "sons": "2", "daughters": "1"})
-	b.Get(health).Has("3 con, 2 trai, 1 gái")
+	b.Get(health).MustContain("3 con, 2 trai, 1 gái")
 	page, f := pagetest.OpenForm(b, "/ghi/sinh?nguoi="+wife.String(), nil)
-	if pagetest.FillFrom(page, f); f.Get("order") != "4" {
+	if pagetest.CopyFieldValues(page, f); f.Get("order") != "4" {
 		t.Errorf("the birth form proposes order %q, want 4", f.Get("order"))
 	}
 }
@@ -258,6 +258,6 @@ func TestLapsedPregnancyOnThePages(t *testing.T) {
 	if body := b.Get("/nguoi/" + wife.String() + "/suc-khoe").Body; strings.Contains(body, "đang mang thai, dự sinh") {
 		t.Error("mục II shows her as pregnant")
 	}
-	b.Get("/thai-qua-han").Has("10/01/2027")
-	b.Get("/phieu-thu-tin/2027-03/giao-ban").Has("có thai từ 01/10/2026")
+	b.Get("/thai-qua-han").MustContain("10/01/2027")
+	b.Get("/phieu-thu-tin/2027-03/giao-ban").MustContain("có thai từ 01/10/2026")
 }

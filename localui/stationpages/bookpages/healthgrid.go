@@ -59,12 +59,12 @@ func (g grid) cell(month population.Period) gridCell {
 			return cellEnded
 		}
 	}
-	switch s := g.r.On(g.p, day); {
+	switch s := g.r.StatusOn(g.p, day); {
 	case s.Pregnancy != nil:
 		return cellPregnant
 	case s.Method != nil:
 		return gridCell{strconv.Itoa(int(s.Method.Method)), "method"}
-	case slices.ContainsFunc(g.own.Spells, func(s timeline.Spell) bool { return day.Before(cmp.Or(s.From, s.To)) != population.Yes }):
+	case slices.ContainsFunc(g.own.Spells, func(s timeline.MethodUse) bool { return day.Before(cmp.Or(s.From, s.To)) != population.Yes }):
 		return cellNone
 	}
 	return gridCell{}
@@ -82,7 +82,7 @@ func (g grid) years(first int) (out []gridYear) {
 	return out
 }
 
-func legend(w localui.Words, today population.Date) (out []localui.OptionView) {
+func legend(w localui.Localizer, today population.Date) (out []localui.OptionView) {
 	add := func(c gridCell, key string) { out = append(out, localui.OptionView{Value: c.Code, Label: w.Text(key)}) }
 	add(cellNone, "two.none")
 	for _, it := range codelist.Items(codelist.Contraception, today) {

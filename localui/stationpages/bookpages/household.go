@@ -74,7 +74,7 @@ func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui
 		if err := s.LogAccess(r.Context(), v, look, id); err != nil {
 			return err
 		}
-		body, err := s.Household(book, v, h, look == pagekit.AccessPrint)
+		body, err := s.HouseholdData(book, v, h, look == pagekit.AccessPrint)
 		if err != nil {
 			return err
 		}
@@ -83,8 +83,8 @@ func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui
 	})
 }
 
-// Household returns the data of the template "household". If paper is set, numbers are not masked.
-func (s *Pages) Household(book *register.View, v *localui.Visit, h *population.Household, paper bool) (HouseholdBody, error) {
+// HouseholdData returns the data of the template "household". If paper is set, numbers are not masked.
+func (s *Pages) HouseholdData(book *register.View, v *localui.Visit, h *population.Household, paper bool) (HouseholdBody, error) {
 	today := s.Status().Today
 	b := HouseholdBody{HouseholdLine: v.HouseholdLine(book, h), Opened: v.Date(h.Opened), CanWrite: pagekit.MayWrite(v.User), Paper: paper}
 	b.Old = review.OldNumber(book, h.ID).String()
@@ -100,11 +100,11 @@ func (s *Pages) Household(book *register.View, v *localui.Visit, h *population.H
 		b.Kind = v.Text("household.collective")
 	}
 	var people []*population.Person
-	lines := book.Lines(h.ID)
+	lines := book.SheetLines(h.ID)
 	for i, id := range lines {
 		if p := book.Person(id); p != nil && p.Household() == h.ID {
 			people = append(people, p)
-			b.Rows = append(b.Rows, rowOfSheet(v.Words, p, i+1, h.Head, today, paper))
+			b.Rows = append(b.Rows, rowOfSheet(v.Localizer, p, i+1, h.Head, today, paper))
 		}
 	}
 	b.HouseholdLine.Members = len(b.Rows)
@@ -117,15 +117,15 @@ func (s *Pages) Household(book *register.View, v *localui.Visit, h *population.H
 		row.Number = subjectNumber(p, paper)
 		b.Gone = append(b.Gone, row)
 	}
-	if b.History, err = sheetHistory(v.Words, book, h.ID); err != nil {
+	if b.History, err = sheetHistory(v.Localizer, book, h.ID); err != nil {
 		return b, err
 	}
 	b.Prev, b.Next = neighbors(book, h)
-	b.Forms, b.Others = formLinks(v.Words, forms.AboutHousehold, b.ID, "sinh", "chuyen-den", "chuyen-di", "tach-ho")
+	b.Forms, b.Others = formLinks(v.Localizer, forms.AboutHousehold, b.ID, "sinh", "chuyen-den", "chuyen-di", "tach-ho")
 	return b, nil
 }
 
-func rowOfSheet(w localui.Words, p *population.Person, no int, head population.ID, today population.Date, whole bool) sheetRow {
+func rowOfSheet(w localui.Localizer, p *population.Person, no int, head population.ID, today population.Date, whole bool) sheetRow {
 	row := sheetRow{PersonLine: w.PersonLine(p, today), No: no, ID: p.ID, Ethnicity: w.Code("ethnicity", p.Ethnicity),
 		Education: w.Code("education", p.Education), Marital: w.Code("marital", p.Marital), Residence: w.Code("residence", p.Residence)}
 	row.Head = p.ID == head
@@ -147,7 +147,7 @@ func subjectNumber(p *population.Person, whole bool) string {
 func formerMembers(book *register.View, id population.ID) []*population.Person {
 	var out []*population.Person
 	seen := make(map[population.ID]bool)
-	for _, l := range book.Live(population.Ref{Type: population.TypeHousehold, ID: id}) {
+	for _, l := range book.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: id}) {
 		people := population.Subjects(l.Entry)
 		for _, who := range people {
 			if seen[who] {
@@ -165,7 +165,7 @@ func formerMembers(book *register.View, id population.ID) []*population.Person {
 // sheetHistory returns part III, newest first: the entries about the household, and about its
 // members while they belonged to it (deaths, marriages, divorces and changes name only
 // persons).
-func sheetHistory(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
+func sheetHistory(w localui.Localizer, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
 	out, err := pagekit.History(w, book, population.Ref{Type: population.TypeHousehold, ID: id}, 0)
 	if err != nil {
 		return nil, err
@@ -210,7 +210,7 @@ func LastStay(p *population.Person, household population.ID) *population.Stay {
 	return nil
 }
 
-func causeKey(c population.Cause) string {
+func causeKey(c population.StayCause) string {
 	switch c {
 	case population.CauseDeath:
 		return "death"

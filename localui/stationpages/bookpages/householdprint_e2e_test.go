@@ -32,11 +32,11 @@ func TestHouseholdOnPaper(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/ho/" + ids[0].String())
 	h.WaitPage("/ho/"+ids[0].String(), ".sheet")
-	if page := h.Page(); strings.Contains(page, "DN4646412345678") {
+	if page := h.DescribePage(); strings.Contains(page, "DN4646412345678") {
 		t.Errorf("the page on the screen has a number in full: %s", page)
 	}
 	h.Press("Ctrl+P")

@@ -15,7 +15,7 @@ import (
 //go:embed templates/*.html locale
 var files embed.FS
 
-func init() { localui.Register(files) }
+func init() { localui.RegisterTemplates(files) }
 
 // Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
 type Pages struct {

@@ -15,7 +15,7 @@ import (
 
 type personBody struct {
 	localui.PersonLine
-	Facts    []pagekit.Fact
+	Facts    []pagekit.LabeledValue
 	Kin      []kinLine
 	Life     []pagekit.EntryLine
 	House    *localui.HouseholdLine
@@ -59,10 +59,10 @@ func (s *Pages) person(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 
 func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.Person) (personBody, error) {
 	today := s.Status().Today
-	b := personBody{PersonLine: v.InHousehold(book, p, today), CanWrite: pagekit.MayWrite(v.User)}
+	b := personBody{PersonLine: v.PersonLineWithHousehold(book, p, today), CanWrite: pagekit.MayWrite(v.User)}
 	add := func(key, value string) {
 		value = cmp.Or(value, "–")
-		b.Facts = append(b.Facts, pagekit.Fact{Label: v.Text(key), Value: value})
+		b.Facts = append(b.Facts, pagekit.LabeledValue{Label: v.Text(key), Value: value})
 	}
 	add("f.born", p.Born.Vi())
 	add("f.sex", v.Sex(p.Sex))
@@ -89,23 +89,23 @@ func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.
 	}
 	kin := func(key string, id population.ID, inferred bool) {
 		if o := book.Person(id); id != 0 && o != nil {
-			b.Kin = append(b.Kin, kinLine{v.Text(key), v.InHousehold(book, o, today), inferred})
+			b.Kin = append(b.Kin, kinLine{v.Text(key), v.PersonLineWithHousehold(book, o, today), inferred})
 		}
 	}
 	with := book.WithKin(p)
-	kin("f.mother", timeline.Canonical(book, with.Mother), p.Mother == 0)
+	kin("f.mother", timeline.CanonicalID(book, with.Mother), p.Mother == 0)
 	kin("f.father", p.Father, false)
 	kin("f.spouse", timeline.NewReader(book).Spouse(p, timeline.Always), p.Spouse == 0)
 	for _, child := range timeline.Children(book, p.ID) {
 		kin("person.child", child.ID, child.Mother == 0)
 	}
 	if p.Active() {
-		b.Forms, b.Others = formLinks(v.Words, forms.AboutPerson, b.ID, "chet", "doi-thong-tin", "ket-hon", "ly-hon")
-		b.Forms = append(b.Forms, leavingLinks(v.Words, b.ID)...)
+		b.Forms, b.Others = formLinks(v.Localizer, forms.AboutPerson, b.ID, "chet", "doi-thong-tin", "ket-hon", "ly-hon")
+		b.Forms = append(b.Forms, leavingLinks(v.Localizer, b.ID)...)
 	}
 	if forms.CanReturn(p) {
 		slug := "chuyen-den"
-		if (&forms.Subject{V: book, Person: p}).LastHome() == 0 {
+		if (&forms.Subject{V: book, Person: p}).LastHousehold() == 0 {
 			slug = "ho-den" // the old household no longer exists
 		}
 		b.Forms = []localui.Link{{Href: "/ghi/" + slug + "?nguoi=" + b.ID, Label: v.Text("person.returns")}}
@@ -118,18 +118,18 @@ func (s *Pages) personData(book *register.View, v *localui.Visit, p *population.
 	}
 	b.Health = s.healthLinksFor(v, b.Href, p)
 	var err error
-	b.Life, err = personHistory(v.Words, book, p.ID)
+	b.Life, err = personHistory(v.Localizer, book, p.ID)
 	return b, err
 }
 
 // personHistory returns the entries about a person and the duplicates merged into that person,
 // newest first.
-func personHistory(w localui.Words, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
+func personHistory(w localui.Localizer, book *register.View, id population.ID) ([]pagekit.EntryLine, error) {
 	out, err := pagekit.History(w, book, population.Ref{Type: population.TypePerson, ID: id}, id)
 	if err != nil {
 		return nil, err
 	}
-	for _, l := range book.Live(population.Ref{Type: population.TypePerson, ID: id}) {
+	for _, l := range book.LiveEntries(population.Ref{Type: population.TypePerson, ID: id}) {
 		e, ok := l.Entry.(population.SamePerson)
 		if !ok || e.Canonical != id {
 			continue
@@ -153,7 +153,7 @@ func personHistory(w localui.Words, book *register.View, id population.ID) ([]pa
 
 // formLinks returns links to the forms about a person or household, split into the frequent ones, whose
 // slugs the caller lists, and the rest.
-func formLinks(w localui.Words, about forms.About, id string, often ...string) (first, rest []localui.Link) {
+func formLinks(w localui.Localizer, about forms.SubjectKind, id string, often ...string) (first, rest []localui.Link) {
 	for _, f := range forms.All() {
 		if f.About != about || f.Group == "" || f.Kind.Group() == population.Health { // health forms are listed separately
 			continue
@@ -170,7 +170,7 @@ func formLinks(w localui.Words, about forms.About, id string, often ...string) (
 
 // leavingLinks returns links to the household forms for departure, move and split, with the
 // person preselected.
-func leavingLinks(w localui.Words, person string) (out []localui.Link) {
+func leavingLinks(w localui.Localizer, person string) (out []localui.Link) {
 	for _, l := range [][2]string{{"chuyen-di", "form.departure"}, {"chuyen-trong-xa", "form.move"}, {"tach-ho", "form.split"}} {
 		out = append(out, localui.Link{Href: "/ghi/" + l[0] + "?nguoi=" + person, Label: w.Text(l[1])})
 	}

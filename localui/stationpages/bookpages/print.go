@@ -87,7 +87,7 @@ func (p *printJob) hold(by uint32, made printResult) {
 }
 
 // view returns the progress of the running job, or the zero value.
-func (p *printJob) view(w localui.Words) localui.TaskView {
+func (p *printJob) view(w localui.Localizer) localui.TaskView {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.running {
@@ -137,20 +137,20 @@ func (s *Pages) printPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 
 func (s *Pages) showPrint(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b printBody, place string) error {
 	if b.Fault == "" {
-		if b.Task = s.prints.view(v.Words); b.Task.Running {
+		if b.Task = s.prints.view(v.Localizer); b.Task.Running {
 			w.Header().Set("Refresh", "2; url="+pagekit.PrintPath)
 		} else if made := s.prints.ready(v.User.Number); made.err != nil {
-			b.Fault = printFault(v.Words, made.err)
+			b.Fault = printFault(v.Localizer, made.err)
 		} else {
 			b.Sheets = made.sheets
 		}
 	}
-	b.Purposes = s.DownloadButton(v.Words, "", nil).Purposes
+	b.Purposes = s.DownloadButton(v.Localizer, "", nil).Purposes
 	for i := range b.Purposes {
 		b.Purposes[i].On = b.Purposes[i].Value == r.FormValue("muc-dich")
 	}
 	err := s.View(r.Context(), func(book *register.View) error {
-		b.Places = printPlaces(v.Words, book, place)
+		b.Places = printPlaces(v.Localizer, book, place)
 		return nil
 	})
 	if err != nil {
@@ -159,7 +159,7 @@ func (s *Pages) showPrint(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	return s.Show(w, v, status, "print", v.Text("print.title"), b)
 }
 
-func printFault(w localui.Words, err error) string {
+func printFault(w localui.Localizer, err error) string {
 	if errors.Is(err, ErrNoSheets) {
 		return w.Text("print.none")
 	}
@@ -168,7 +168,7 @@ func printFault(w localui.Words, err error) string {
 
 // printPlaces returns the scopes that can be printed: the commune, each hamlet with several
 // areas, and each area.
-func printPlaces(w localui.Words, book *register.View, chosen string) []localui.OptionView {
+func printPlaces(w localui.Localizer, book *register.View, chosen string) []localui.OptionView {
 	out := []localui.OptionView{{Value: "", Label: w.Text("print.commune"), On: chosen == ""}}
 	areas := slices.DeleteFunc(book.Areas(), func(a *population.Area) bool { return a.Closed })
 	seen := make(map[string]int)
@@ -219,7 +219,7 @@ func (s *Pages) printPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 				localui.ServePDF(w, "so-a0.pdf", made.pdf)
 				return nil
 			}
-			return s.showPrint(w, r, v, http.StatusUnprocessableEntity, printBody{Fault: printFault(v.Words, made.err), Kind: f.Get("loai"), Since: f.Get("tu-ngay"), Blank: max(o.Blank, 10)}, f.Get("noi"))
+			return s.showPrint(w, r, v, http.StatusUnprocessableEntity, printBody{Fault: printFault(v.Localizer, made.err), Kind: f.Get("loai"), Since: f.Get("tu-ngay"), Blank: max(o.Blank, 10)}, f.Get("noi"))
 		case <-time.After(printWait):
 		}
 	}

@@ -24,20 +24,20 @@ func TestSlowPrintJob(t *testing.T) {
 	w.AddTwoHouseholds()
 	nam, huong := w.Login("nam"), w.Login("huong")
 	all := url.Values{"loai": {"du"}, "muc-dich": {"work"}}
-	page := nam.Post("/in-so", all).Has("Có thể rời trang này")
+	page := nam.Post("/in-so", all).MustContain("Có thể rời trang này")
 	if page.Header.Get("Refresh") != "2; url=/in-so" {
 		t.Errorf("Refresh %q", page.Header.Get("Refresh"))
 	}
-	huong.Post("/in-so", all).Has("Có thể rời trang này") // one after the other
+	huong.Post("/in-so", all).MustContain("Có thể rời trang này") // one after the other
 	close(going)
 	for end := time.Now().Add(2 * time.Minute); page.Header.Get("Refresh") != "" && time.Now().Before(end); page = nam.Get("/in-so") {
 		time.Sleep(20 * time.Millisecond)
 	}
-	page.Has("4 tờ đã sẵn sàng")
+	page.MustContain("4 tờ đã sẵn sàng")
 	if huong.Get("/in-so").Is(http.StatusOK); strings.Contains(huong.Post("/in-so/tep", nil).Body, "%PDF") {
 		t.Error("somebody else has the sheets")
 	}
-	nam.Post("/in-so/tep", nil).IsPDF()
+	nam.Post("/in-so/tep", nil).MustBePDF()
 	if !slices.ContainsFunc(w.AccessLog, func(l string) bool { return strings.HasPrefix(l, "export:a0:work ") }) {
 		t.Errorf("the access log has %q", w.AccessLog)
 	}

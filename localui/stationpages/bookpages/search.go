@@ -24,7 +24,7 @@ type searchBody struct {
 	Homes  []localui.Link    // households whose number matches the query
 	Whole  bool              // a full page, whose first link gets the focus
 	Form   string            // form for which a subject is being chosen, or ""
-	About  forms.About
+	About  forms.SubjectKind
 	Title  string
 	Prev   string
 	Next   string
@@ -63,7 +63,7 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 	if len(hits) > 0 && !part {
 		hits[0].First = len(body.Homes) == 0
 	}
-	body.Found = pagekit.SearchResults(v.Words, hits)
+	body.Found = pagekit.SearchResults(v.Localizer, hits)
 	to := func(page int, all bool) string {
 		q := url.Values{"q": {body.Text}}
 		if page > 0 {
@@ -87,7 +87,7 @@ func (s *Pages) search(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 		body.All = to(0, true)
 	}
 	if len(hits) > 0 && body.Form == "" {
-		body.Save = s.DownloadButton(v.Words, "tim", url.Values{"q": {body.Text}, "tat-ca": {q.Get("tat-ca")}})
+		body.Save = s.DownloadButton(v.Localizer, "tim", url.Values{"q": {body.Text}, "tat-ca": {q.Get("tat-ca")}})
 	}
 	p := s.Page(v, v.Text("search.title"), body)
 	p.Query = body.Text
@@ -146,7 +146,7 @@ func (s *Pages) onlyCandidate(r *http.Request, text string, f *forms.Form) (foun
 		}
 		var fit []*population.Person
 		for _, h := range hits {
-			if f.Fits(h.Person, today) {
+			if f.AppliesTo(h.Person, today) {
 				fit = append(fit, h.Person)
 			}
 		}

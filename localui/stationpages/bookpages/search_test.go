@@ -26,17 +26,17 @@ func TestSearchRedirectsToUniqueMatch(t *testing.T) {
 			t.Errorf("%q leads to %s, not to %s", q, page.Path, want)
 		}
 	}
-	page := find("le van").Has("Lê Văn Phúc", "Lê Văn Tám", `value="le van"`)
+	page := find("le van").MustContain("Lê Văn Phúc", "Lê Văn Tám", `value="le van"`)
 	if n := strings.Count(page.Body, "autofocus"); n != 1 {
 		t.Errorf("%d links have the caret", n)
 	}
-	find("khongco").Has("Không có ai khớp")
-	part := b.Get("/tim?q=binh&phan=1").Is(http.StatusOK).Has("Trần Thị Bình")
+	find("khongco").MustContain("Không có ai khớp")
+	part := b.Get("/tim?q=binh&phan=1").Is(http.StatusOK).MustContain("Trần Thị Bình")
 	if strings.Contains(part.Body, "<html") || strings.Contains(part.Body, "autofocus") {
 		t.Error("the part is a whole page, or takes the caret")
 	}
 	// For a form the person found is kept: the mother is the mother.
-	b.Get("/tim?viec=sinh&q=do+thi+hoa").Is(http.StatusOK).Has(`name="nguoi" value="` + ids["Đỗ Thị Hoa"].String())
+	b.Get("/tim?viec=sinh&q=do+thi+hoa").Is(http.StatusOK).MustContain(`name="nguoi" value="` + ids["Đỗ Thị Hoa"].String())
 	if page := b.Get("/tim?viec=sinh&q=tran+thi+binh"); !strings.Contains(page.Body, `value="`+ids["Trần Thị Bình"].String()+`" selected`) {
 		t.Error("the woman found is not the mother on the form")
 	}
@@ -52,7 +52,7 @@ func TestCollaboratorSeesOwnAreasOnly(t *testing.T) {
 	mine, other := w.Login("ctv"), w.Login("ctv2")
 	mine.Get("/ho/" + ids[0].String()).Is(http.StatusOK)
 	mine.Get("/nguoi/" + ids[1].String()).Is(http.StatusOK)
-	mine.Get("/tim?q=binh").Has("Trần Thị Bình")
+	mine.Get("/tim?q=binh").MustContain("Trần Thị Bình")
 	other.Get("/ho/" + ids[0].String()).Is(http.StatusForbidden)
 	other.Get("/nguoi/" + ids[1].String()).Is(http.StatusForbidden)
 	if page := other.Get("/tim?q=binh"); strings.Contains(page.Body, "Trần Thị Bình") {

@@ -10,9 +10,9 @@ const countTimeout = 150 * time.Millisecond
 
 // FreshCounts reports, for each step of a new station's checklist, whether its cached count is up to
 // date. It must be called before the counts are read.
-func (s *Pages) CurrentCounts(ctx context.Context) map[string]bool {
+func (s *Pages) FreshCounts(ctx context.Context) map[string]bool {
 	ctx, cancel := context.WithTimeout(ctx, countTimeout)
 	defer cancel()
 	head := s.Status().Head
-	return map[string]bool{"visitors": s.visitors.Fresh(ctx, head), "kin": s.kinOpen.Fresh(ctx, head), "duplicates": s.duplicates.Fresh(ctx, head)}
+	return map[string]bool{"visitors": s.visitors.WaitFresh(ctx, head), "kin": s.kinOpen.WaitFresh(ctx, head), "duplicates": s.duplicates.WaitFresh(ctx, head)}
 }

@@ -88,8 +88,8 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 	b.Looking, b.Unknown = looking, !known
 	page, _ := strconv.Atoi(q.Get("trang"))
 	err := s.View(r.Context(), func(book *register.View) error {
-		open := groupDuplicates(book, match.Unresolved(book, found.list))
-		others := groupDuplicates(book, match.Unresolved(book, found.lessSure))
+		open := groupDuplicates(book, match.UnresolvedDuplicates(book, found.list))
+		others := groupDuplicates(book, match.UnresolvedDuplicates(book, found.lessSure))
 		left := len(open)
 		s.duplicates.Update(func(f *duplicateSet) { f.left = left })
 		if b.LessSure {
@@ -106,7 +106,7 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 			b.Pairs = append(b.Pairs, card)
 		}
 		if n, err := strconv.ParseUint(q.Get("ghi"), 10, 64); err == nil {
-			b.Said = decisionAt(v.Words, book, n)
+			b.Said = decisionAt(v.Localizer, book, n)
 		}
 		return nil
 	})
@@ -136,21 +136,21 @@ func (s *Pages) duplicatesPage(w http.ResponseWriter, r *http.Request, v *localu
 
 // DuplicateTodos returns the home page's to-do line for duplicates, from the cached count.
 func (s *Pages) DuplicateTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	return pagekit.CountTodo(v.Words, "doubles.home", s.duplicates.Peek(s.Status().Head).left, "/nguoi-trung"), nil
+	return pagekit.CountTodo(v.Localizer, "doubles.home", s.duplicates.Peek(s.Status().Head).left, "/nguoi-trung"), nil
 }
 
 func (s *Pages) duplicateCard(book *register.View, v *localui.Visit, d duplicateGroup) (duplicateCard, error) {
 	a, b := book.Person(d.A), book.Person(d.B)
 	c := duplicateCard{A: d.A.String(), B: d.B.String(), Percent: int(100 * d.Similarity), Sure: v.Text(similarityKey(d.Similarity))}
-	c.For, c.Against = v.Reasons(d.Reasons)
-	c.Rows, c.House = sideBySide(v.Words, book, a, b), d.With != nil
+	c.For, c.Against = v.MatchReasons(d.Reasons)
+	c.Rows, c.House = sideBySide(v.Localizer, book, a, b), d.With != nil
 	for _, p := range d.With {
 		c.With = append(c.With, relatedPair{p.A.String() + " " + p.B.String(), v.ShortPerson(book.Person(p.A)), v.ShortPerson(book.Person(p.B))})
 	}
 	proposed, why := proposeKept(book, a, b)
 	for i, p := range [...]*population.Person{a, b} {
 		es := joinEntries(book, s.Today(), append([]match.Duplicate{d.Duplicate}, d.With...), p.ID)
-		c.Choices[i] = choiceOf(v.Words, book, p, es)
+		c.Choices[i] = choiceOf(v.Localizer, book, p, es)
 		if c.Choices[i].Proposed = p == proposed; p == proposed && why != "" {
 			c.Choices[i].Why = v.Text(why)
 		}
@@ -162,7 +162,7 @@ func (s *Pages) duplicateCard(book *register.View, v *localui.Visit, d duplicate
 
 // choiceOf describes p as the person to keep in a merge. es holds the merge's entries, or nil if p
 // cannot be kept.
-func choiceOf(w localui.Words, book *register.View, p *population.Person, es []population.Entry) duplicateChoice {
+func choiceOf(w localui.Localizer, book *register.View, p *population.Person, es []population.Entry) duplicateChoice {
 	c := duplicateChoice{ID: p.ID.String(), Learns: inheritedValues(w, book, es), Disabled: es == nil}
 	if c.Disabled {
 		c.Why = w.Text("join.head_first")
@@ -184,7 +184,7 @@ func choiceOf(w localui.Words, book *register.View, p *population.Person, es []p
 
 // inheritedValues describes the values that each person kept in a merge would inherit from the
 // duplicate. With several persons, each line starts with the name.
-func inheritedValues(w localui.Words, book *register.View, es []population.Entry) []string {
+func inheritedValues(w localui.Localizer, book *register.View, es []population.Entry) []string {
 	var out []string
 	for _, e := range es {
 		link, ok := e.(population.SamePerson)
@@ -215,7 +215,7 @@ func similarityKey(p float64) string {
 }
 
 // sideBySide returns the rows that compare two persons. Numbers are masked, as in every list.
-func sideBySide(w localui.Words, book *register.View, a, b *population.Person) []duplicateRow {
+func sideBySide(w localui.Localizer, book *register.View, a, b *population.Person) []duplicateRow {
 	var rows []duplicateRow
 	add := func(key, x, y, hrefA, hrefB string) {
 		if x != "" || y != "" {
@@ -280,44 +280,44 @@ func (s *Pages) duplicatesPost(w http.ResponseWriter, r *http.Request, v *localu
 }
 
 // decideDuplicate records whether the two persons in a form are duplicates, or undoes such a decision.
-func (s *Pages) decideDuplicate(ctx context.Context, actor uint32, f url.Values) (registrar.Answer, error) {
+func (s *Pages) decideDuplicate(ctx context.Context, actor uint32, f url.Values) (registrar.Result, error) {
 	key, err := registrar.ParseKey(f.Get("key"))
 	if err != nil {
-		return registrar.Answer{}, localui.ErrBadInput
+		return registrar.Result{}, localui.ErrBadInput
 	}
-	if seq, err := s.KeySeq(ctx, key); err != nil || seq != 0 { // the button was pressed twice
-		return registrar.Answer{Status: registrar.StatusRecorded, Seqs: []uint64{seq}, Repeat: true}, err
+	if seq, err := s.SeqForKey(ctx, key); err != nil || seq != 0 { // the button was pressed twice
+		return registrar.Result{Status: registrar.StatusRecorded, Seqs: []uint64{seq}, Repeat: true}, err
 	}
 	if f.Get("la") == "rut" {
 		seq, err := strconv.ParseUint(f.Get("so"), 10, 64)
 		if err != nil {
-			return registrar.Answer{}, localui.ErrBadInput
+			return registrar.Result{}, localui.ErrBadInput
 		}
 		return s.Registrar.AnnulAct(ctx, actor, key, seq, "hỏi lại")
 	}
 	pairs, err := pairsOf(f)
 	if err != nil {
-		return registrar.Answer{}, err
+		return registrar.Result{}, err
 	}
 	switch f.Get("la") {
 	case "mot":
 		var es []population.Entry
 		keep, bad := population.ParseID(f.Get("giu"))
 		if bad != nil && f.Get("giu") != "" {
-			return registrar.Answer{}, localui.ErrBadInput
+			return registrar.Result{}, localui.ErrBadInput
 		}
 		err := s.View(ctx, func(book *register.View) error {
 			es = joinEntries(book, s.Status().Today, pairs, keep)
 			return nil
 		})
 		if err != nil || es == nil {
-			return registrar.Answer{}, errors.Join(err, localui.ErrBadInput)
+			return registrar.Result{}, errors.Join(err, localui.ErrBadInput)
 		}
 		return s.Registrar.Record(ctx, actor, registrar.Command{Key: key, Entries: es, ConfirmAll: "đã xem cả hai bản ghi"})
 	case "hai":
 		return s.Registrar.MarkDistinct(ctx, actor, key, pairs[0].A, pairs[0].B, "")
 	}
-	return registrar.Answer{}, localui.ErrBadInput
+	return registrar.Result{}, localui.ErrBadInput
 }
 
 // pairsOf parses the pairs of possibly duplicate persons that a form decides together.

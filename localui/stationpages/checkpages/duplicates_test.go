@@ -15,7 +15,7 @@ const doubles = "/nguoi-trung"
 
 // answerDuplicate presses a button of the first pair on the page.
 func answerDuplicate(b *pagetest.Browser, page pagetest.Response, button string) pagetest.Response {
-	f := page.Hidden()
+	f := page.HiddenFields()
 	f.Set("la", button)
 	return b.Post(doubles, f)
 }
@@ -31,18 +31,18 @@ func TestDuplicatesAreDecidedOnce(t *testing.T) {
 		button, said string
 		persons      int
 	}{{"hai", "hai người khác nhau", 5}, {"mot", "là một người", 4}} {
-		page := b.Get(doubles+"?moi=1").Is(http.StatusOK).Has("Nguyễn Thị Chi", "Nguyen Thị Chi", "cùng ngày sinh", "1-12", "1-20")
-		page = answerDuplicate(b, page, answer.button).Is(http.StatusOK).Has("Chưa thấy ai", answer.said, "Rút lại")
+		page := b.Get(doubles+"?moi=1").Is(http.StatusOK).MustContain("Nguyễn Thị Chi", "Nguyen Thị Chi", "cùng ngày sinh", "1-12", "1-20")
+		page = answerDuplicate(b, page, answer.button).Is(http.StatusOK).MustContain("Chưa thấy ai", answer.said, "Rút lại")
 		if n := w.CountPersons(); n != answer.persons {
 			t.Errorf("%s: %d persons in the book, want %d", answer.said, n, answer.persons)
 		}
-		b.Get(doubles + "?moi=1").Has("Chưa thấy ai")
-		b.Get(doubles+"/da-tra-loi").Has("Nguyễn Thị Chi", answer.said)
-		answerDuplicate(b, page, "rut").Is(http.StatusOK).Has("Nguyen Thị Chi")
+		b.Get(doubles + "?moi=1").MustContain("Chưa thấy ai")
+		b.Get(doubles+"/da-tra-loi").MustContain("Nguyễn Thị Chi", answer.said)
+		answerDuplicate(b, page, "rut").Is(http.StatusOK).MustContain("Nguyen Thị Chi")
 		if n := w.CountPersons(); n != 5 {
 			t.Errorf("%s taken back: %d persons in the book, want 5", answer.said, n)
 		}
-		b.Get(doubles + "/da-tra-loi").Has("Chưa có cặp nào")
+		b.Get(doubles + "/da-tra-loi").MustContain("Chưa có cặp nào")
 	}
 }
 
@@ -54,8 +54,8 @@ func TestHouseholdWrittenTwiceBecomesOne(t *testing.T) {
 		pagetest.Member("Trần Thị Bình", population.RelSpouse, population.Female, population.Date{Year: 1984}),
 		pagetest.Member("Nguyễn Văn Dũng", population.RelChild, population.Male, pagetest.Day(2016, 1, 9)))
 	b := w.Login("nam")
-	page := b.Get(doubles).Has("Hai hộ này có vẻ là một hộ ghi hai lần", "Trần Thị Bình · 1984")
-	page = answerDuplicate(b, page, "mot").Has("Chưa thấy ai", "Rút lại")
+	page := b.Get(doubles).MustContain("Hai hộ này có vẻ là một hộ ghi hai lần", "Trần Thị Bình · 1984")
+	page = answerDuplicate(b, page, "mot").MustContain("Chưa thấy ai", "Rút lại")
 	w.View(func(v *register.View) {
 		if h := v.Household(second[0]); !h.Closed {
 			t.Error("the second household is still open")
@@ -65,7 +65,7 @@ func TestHouseholdWrittenTwiceBecomesOne(t *testing.T) {
 			t.Errorf("%d members in the household that stays, want husband, wife, daughter and son", len(members))
 		}
 	})
-	answerDuplicate(b, page, "rut").Has("Hai hộ này có vẻ là một hộ ghi hai lần")
+	answerDuplicate(b, page, "rut").MustContain("Hai hộ này có vẻ là một hộ ghi hai lần")
 	if n := w.CountPersons(); n != 6 {
 		t.Errorf("%d persons after it was taken back, want 6", n)
 	}
@@ -76,7 +76,7 @@ func TestDuplicatesAccessControl(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
 	ids := w.OpenHousehold(20, pagetest.Member("Nguyễn Văn An", population.RelHead, population.Male, pagetest.Day(1980, 5, 2)))
-	page := w.Login("kiem").Get(doubles).Is(http.StatusOK).Has("Nguyễn Văn An")
+	page := w.Login("kiem").Get(doubles).Is(http.StatusOK).MustContain("Nguyễn Văn An")
 	if strings.Contains(page.Body, `value="mot"`) {
 		t.Error("an auditor gets a button that writes")
 	}
@@ -98,9 +98,9 @@ func TestMergeShowsInheritedValues(t *testing.T) {
 	second.Number, second.Education = "064312012345", 3
 	w.OpenHousehold(20, pagetest.Member("Lê Văn Tám", population.RelHead, population.Male, pagetest.Day(1975, 1, 2)), second)
 	b := w.Login("nam")
-	page := b.Get(doubles+"?moi=1").Has("nhận thêm từ bản ghi kia", "Số định danh: •••345")
+	page := b.Get(doubles+"?moi=1").MustContain("nhận thêm từ bản ghi kia", "Số định danh: •••345")
 	for range 2 {
-		answerDuplicate(b, page, "mot").Is(http.StatusOK).Has("là một người", "Rút lại")
+		answerDuplicate(b, page, "mot").Is(http.StatusOK).MustContain("là một người", "Rút lại")
 	}
 	w.View(func(v *register.View) {
 		if p := v.Person(ids[3]); !p.Active() || p.Number != second.Number || p.Education != 3 {
@@ -121,12 +121,12 @@ func TestLessSurePairsAreListedApart(t *testing.T) {
 		w.OpenHousehold(uint32(20+i), m)
 	}
 	b := w.Login("nam")
-	if page := b.Get(doubles+"?moi=1").Has("Chưa thấy ai", "Xem riêng 1 cặp chưa chắc"); strings.Contains(page.Body, "Đinh Văn Lực") {
+	if page := b.Get(doubles+"?moi=1").MustContain("Chưa thấy ai", "Xem riêng 1 cặp chưa chắc"); strings.Contains(page.Body, "Đinh Văn Lực") {
 		t.Error("the list of found pairs shows a less sure pair")
 	}
 	if strings.Contains(b.Get("/").Body, "ghi hai lần") {
 		t.Error("the home page counts a less sure pair")
 	}
-	page := b.Get(doubles+"?muc=chua-chac").Has("Đinh Văn Lực", "Chưa chắc là một người", "số định danh khác nhau")
-	answerDuplicate(b, page, "hai").Is(http.StatusOK).Has("Không còn cặp chưa chắc nào", "Rút lại")
+	page := b.Get(doubles+"?muc=chua-chac").MustContain("Đinh Văn Lực", "Chưa chắc là một người", "số định danh khác nhau")
+	answerDuplicate(b, page, "hai").Is(http.StatusOK).MustContain("Không còn cặp chưa chắc nào", "Rút lại")
 }

@@ -39,8 +39,8 @@ func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.
 		for range answeredMonths {
 			var month []answeredLine
 			err := book.EntriesOfPeriod(p, func(l population.LiveEntry) bool {
-				if line := describeDecision(v.Words, book, l); line != nil && !seen[book.ActOf(l.Seq)[0]] {
-					seen[book.ActOf(l.Seq)[0]] = true // merging two households is one decision
+				if line := describeDecision(v.Localizer, book, l); line != nil && !seen[book.CommandSeqs(l.Seq)[0]] {
+					seen[book.CommandSeqs(l.Seq)[0]] = true // merging two households is one decision
 					month = append(month, *line)
 				}
 				return true
@@ -66,8 +66,8 @@ func (s *Pages) answeredPage(w http.ResponseWriter, r *http.Request, v *localui.
 }
 
 // decisionAt returns the decision on duplicates that record seq is part of, or nil if none is in force.
-func decisionAt(w localui.Words, book *register.View, seq uint64) *answeredLine {
-	for _, n := range book.ActOf(seq) {
+func decisionAt(w localui.Localizer, book *register.View, seq uint64) *answeredLine {
+	for _, n := range book.CommandSeqs(seq) {
 		if e, live := book.Entry(n); e != nil && live {
 			if line := describeDecision(w, book, population.LiveEntry{Seq: n, Entry: e}); line != nil {
 				return line
@@ -79,7 +79,7 @@ func decisionAt(w localui.Words, book *register.View, seq uint64) *answeredLine 
 
 // describeDecision describes a merge that is still in force, or a pair marked as distinct. It
 // returns nil for any other entry.
-func describeDecision(w localui.Words, book *register.View, l population.LiveEntry) *answeredLine {
+func describeDecision(w localui.Localizer, book *register.View, l population.LiveEntry) *answeredLine {
 	var a, b population.ID
 	text := "doubles.said_same"
 	switch e := l.Entry.(type) {

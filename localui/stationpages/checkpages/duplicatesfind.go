@@ -19,7 +19,7 @@ func findDuplicates(book pagekit.Book) func(context.Context) (duplicateSet, uint
 		all, at, err := match.AllDuplicates(ctx, book)
 		var found duplicateSet
 		for _, d := range all {
-			if d.LessSure() {
+			if d.BelowThreshold() {
 				found.lessSure = append(found.lessSure, d)
 			} else {
 				found.list = append(found.list, d)
@@ -27,7 +27,7 @@ func findDuplicates(book pagekit.Book) func(context.Context) (duplicateSet, uint
 		}
 		if err == nil {
 			err = book.View(ctx, func(v *register.View) error {
-				found.left = len(groupDuplicates(v, match.Unresolved(v, found.list)))
+				found.left = len(groupDuplicates(v, match.UnresolvedDuplicates(v, found.list)))
 				return v.Err()
 			})
 		}

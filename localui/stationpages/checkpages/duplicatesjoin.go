@@ -111,13 +111,13 @@ func proposeKept(book *register.View, a, b *population.Person) (keep *population
 // of the latest entry about either person or their household if that is later. With a later date, a
 // report signed after the merge would still count the person twice.
 func joinDay(book *register.View, today population.Date, a, b *population.Person) population.Date {
-	day := registrar.FirstOpen(book).First()
+	day := registrar.FirstOpenPeriod(book).First()
 	refs := []population.Ref{{Type: population.TypePerson, ID: a.ID}, {Type: population.TypeHealth, ID: b.ID}}
 	for _, id := range append(book.Members(b.Household()), b.ID) {
 		refs = append(refs, population.Ref{Type: population.TypePerson, ID: id})
 	}
 	for _, ref := range refs {
-		for _, l := range book.Live(ref) {
+		for _, l := range book.LiveEntries(ref) {
 			e, changed := l.Entry.(population.InformationChanged)
 			if correction := changed && !slices.Contains(e.Changed, population.FieldMarital); !correction && l.Entry.When().Last().Days() > day.Days() {
 				day = l.Entry.When().Last()
@@ -163,7 +163,7 @@ func joinEntries(book *register.View, today population.Date, pairs []match.Dupli
 		if id == from.Head {
 			relation = population.RelOther
 		}
-		joined.Persons = append(joined.Persons, population.Placed{Person: id, Relation: relation})
+		joined.Persons = append(joined.Persons, population.MemberRelation{Person: id, Relation: relation})
 	}
 	out := []population.Entry{joined}
 	for _, d := range pairs[:min(len(pairs), registrar.MaxEntries-1)] {

@@ -29,23 +29,23 @@ func TestJoinKeepsTheChosenHousehold(t *testing.T) {
 	b := w.Login("nam")
 	w.SubmitHealthForm(b, "tranh-thai", wife, map[string]string{"date": "11/01/2027", "method": "1"})
 	for _, choice := range []struct{ sent, stays, goes population.ID }{{0, wife, daughter}, {daughter, daughter, wife}} {
-		page := b.Get(doubles+"?moi=1").Is(http.StatusOK).Has("Giữ ở hộ 1-12", "Giữ ở hộ 1-20", "Nguyễn Văn An", "Trần Văn Tám", "vợ hoặc chồng ở hộ này")
+		page := b.Get(doubles+"?moi=1").Is(http.StatusOK).MustContain("Giữ ở hộ 1-12", "Giữ ở hộ 1-20", "Nguyễn Văn An", "Trần Văn Tám", "vợ hoặc chồng ở hộ này")
 		if m := checkedKeep.FindStringSubmatch(page.Body); m == nil || m[1] != wife.String() {
 			t.Fatalf("proposed %q, want the wife's record %s", m, wife)
 		}
-		f := page.Hidden()
+		f := page.HiddenFields()
 		f.Set("la", "mot")
 		f.Set("giu", choice.sent.String())
-		page = b.Post(doubles, f).Is(http.StatusOK).Has("là một người")
+		page = b.Post(doubles, f).Is(http.StatusOK).MustContain("là một người")
 		w.View(func(v *register.View) {
 			if p := v.Person(choice.stays); !p.Active() || p.Marital != population.Married || v.Person(choice.goes).Same != p.ID {
 				t.Errorf("the record that stays is %+v", p)
 			}
 		})
-		b.Get("/nguoi/"+choice.stays.String()+"/suc-khoe").Has("đang dùng: Vòng tránh thai", "11/01/2027")
+		b.Get("/nguoi/"+choice.stays.String()+"/suc-khoe").MustContain("đang dùng: Vòng tránh thai", "11/01/2027")
 
 		answerDuplicate(b, page, "rut").Is(http.StatusOK)
-		b.Get("/nguoi/" + wife.String() + "/suc-khoe").Has("đang dùng: Vòng tránh thai")
+		b.Get("/nguoi/" + wife.String() + "/suc-khoe").MustContain("đang dùng: Vòng tránh thai")
 		if strings.Contains(b.Get("/nguoi/"+daughter.String()+"/suc-khoe").Body, "11/01/2027") {
 			t.Error("the daughter's record keeps the coil after the link was taken back")
 		}
@@ -69,7 +69,7 @@ func TestAnnulledDuplicateIsRestored(t *testing.T) {
 	if marital, n := state(); marital != population.Married || n != 1 {
 		t.Errorf("after the strike: marital status %d, %d duplicates", marital, n)
 	}
-	w.View(func(v *register.View) { seq = v.ActOf(seq)[0] })
+	w.View(func(v *register.View) { seq = v.CommandSeqs(seq)[0] })
 	annul := registrar.Command{ConfirmAll: "hai người", Entries: []population.Entry{population.Annulment{First: seq, Last: seq}}}
 	if a, err := w.App.Registrar().Record(t.Context(), 2, annul); err != nil || a.Status != registrar.StatusRecorded {
 		t.Fatal(a, err)

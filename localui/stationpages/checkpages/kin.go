@@ -66,7 +66,7 @@ func (s *Pages) kinQuestions(book *register.View) (open []kin.Question) {
 
 func (s *Pages) countKinQuestions(ctx context.Context) (n int, at uint64, err error) {
 	err = s.View(ctx, func(book *register.View) error {
-		n, at = len(s.kinQuestions(book)), book.Newest()
+		n, at = len(s.kinQuestions(book)), book.NewestSeq()
 		return nil
 	})
 	return n, at, err
@@ -74,7 +74,7 @@ func (s *Pages) countKinQuestions(ctx context.Context) (n int, at uint64, err er
 
 // KinTodos returns the home page's to-do line for uncertain family links, from the cached count.
 func (s *Pages) KinTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	return pagekit.CountTodo(v.Words, "kin.todo", s.kinOpen.Peek(s.Status().Head), pagekit.KinPath), nil
+	return pagekit.CountTodo(v.Localizer, "kin.todo", s.kinOpen.Peek(s.Status().Head), pagekit.KinPath), nil
 }
 
 func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -96,7 +96,7 @@ func (s *Pages) kinPage(w http.ResponseWriter, r *http.Request, v *localui.Visit
 		page, _ := strconv.Atoi(q.Get(pagekit.PageParam))
 		b.Total, b.Page = len(open), min(max(page, 0), max(len(open)-1, 0)/kinPerPage)
 		for _, question := range open[b.Page*kinPerPage : min((b.Page+1)*kinPerPage, len(open))] {
-			b.Cards = append(b.Cards, kinCardOf(v.Words, book, question, s.Today()))
+			b.Cards = append(b.Cards, kinCardOf(v.Localizer, book, question, s.Today()))
 		}
 		return nil
 	})
@@ -129,13 +129,13 @@ func linksOf(book *register.View, p *population.Person) []kin.Question {
 	if p.Marital == population.Married || p.Marital == 0 {
 		list = append(list, kin.Question{Link: kin.Link{Person: p.ID, Field: population.FieldSpouse, Other: with.Spouse}})
 	}
-	if end, ok := kin.Ended(book, p); ok {
+	if end, ok := kin.FindMarriageEnd(book, p); ok {
 		list = append(list, kin.Question{Link: kin.Link{Person: p.ID, Field: population.FieldMarital}, End: end})
 	}
 	return list
 }
 
-func kinCardOf(w localui.Words, book *register.View, q kin.Question, today population.Date) kinCard {
+func kinCardOf(w localui.Localizer, book *register.View, q kin.Question, today population.Date) kinCard {
 	p := book.Person(q.Person)
 	home := p.Stays[len(p.Stays)-1].Household
 	c := kinCard{
@@ -168,7 +168,7 @@ func kinCardOf(w localui.Words, book *register.View, q kin.Question, today popul
 }
 
 // endText describes the end of a marriage that the book still shows as current.
-func endText(w localui.Words, book *register.View, end kin.End) string {
+func endText(w localui.Localizer, book *register.View, end kin.MarriageEnd) string {
 	key := "kin.spouse_died"
 	if end.Status == population.Divorced {
 		key = "kin.spouse_divorced"
@@ -206,16 +206,16 @@ func (s *Pages) kinPost(w http.ResponseWriter, r *http.Request, v *localui.Visit
 var errKinSettled = errors.New("question is already answered")
 
 // answerKin records a form's answer to a question about a person's mother, spouse or marriage.
-func (s *Pages) answerKin(ctx context.Context, actor uint32, f url.Values) (registrar.Answer, error) {
+func (s *Pages) answerKin(ctx context.Context, actor uint32, f url.Values) (registrar.Result, error) {
 	key, err := registrar.ParseKey(f.Get("key"))
 	id, idErr := population.ParseID(f.Get("ai"))
 	field, known := kinFields[f.Get("hoi")]
 	other, otherErr := population.ParseID(f.Get("la"))
 	if err != nil || idErr != nil || !known || otherErr != nil && field != population.FieldMarital && f.Get("la") != "khong" {
-		return registrar.Answer{}, localui.ErrBadInput
+		return registrar.Result{}, localui.ErrBadInput
 	}
-	if seq, err := s.KeySeq(ctx, key); err != nil || seq != 0 { // the button was pressed twice
-		return registrar.Answer{Status: registrar.StatusRecorded, Seqs: []uint64{seq}, Repeat: true}, err
+	if seq, err := s.SeqForKey(ctx, key); err != nil || seq != 0 { // the button was pressed twice
+		return registrar.Result{Status: registrar.StatusRecorded, Seqs: []uint64{seq}, Repeat: true}, err
 	}
 	var entries []population.Entry
 	err = s.View(ctx, func(book *register.View) error {
@@ -223,14 +223,14 @@ func (s *Pages) answerKin(ctx context.Context, actor uint32, f url.Values) (regi
 		if p == nil || other != 0 && book.Person(other) == nil {
 			return localui.ErrNotFound
 		}
-		entries = kin.Answer(book, p, field, other, s.Today())
+		entries = kin.ResolveQuestion(book, p, field, other, s.Today())
 		return nil
 	})
 	if err != nil {
-		return registrar.Answer{}, err
+		return registrar.Result{}, err
 	}
 	if len(entries) == 0 {
-		return registrar.Answer{}, errKinSettled
+		return registrar.Result{}, errKinSettled
 	}
 	return s.Registrar.Record(ctx, actor, registrar.Command{Key: key, Entries: entries, ConfirmAll: "đã xác nhận quan hệ"})
 }

@@ -39,9 +39,9 @@ func unlinked(w *pagetest.Station, couples int) []population.ID {
 // answerKin presses a button of the first question on a page of relations.
 func answerKin(b *pagetest.Browser, path, field string, who population.ID, with string) pagetest.Response {
 	b.Station.T.Helper()
-	hidden := b.Get(path).Hidden()
+	hidden := b.Get(path).HiddenFields()
 	form := url.Values{"key": {hidden.Get("key")}, "_by": {hidden.Get("_by")}, "ai": {who.String()}, "hoi": {field}, "la": {with}}
-	return b.Post("/quan-he", form).Has("Đã lưu")
+	return b.Post("/quan-he", form).MustContain("Đã lưu")
 }
 
 func TestInferredLinksAreMarkedAndCorrected(t *testing.T) {
@@ -49,8 +49,8 @@ func TestInferredLinksAreMarkedAndCorrected(t *testing.T) {
 	ids := unlinked(w, 1)
 	wife, boy := ids[3], ids[4]
 	b := w.Login("nam")
-	b.Get("/nguoi/"+wife.String()).Has("Tô Văn Oai", "Tô Gia Huy", "máy suy ra")
-	b.Get("/quan-he").Has("Không còn quan hệ nào")
+	b.Get("/nguoi/"+wife.String()).MustContain("Tô Văn Oai", "Tô Gia Huy", "máy suy ra")
+	b.Get("/quan-he").MustContain("Không còn quan hệ nào")
 
 	answerKin(b, "/quan-he?nguoi="+boy.String(), "me", boy, "khong")
 	w.View(func(v *register.View) {
@@ -59,7 +59,7 @@ func TestInferredLinksAreMarkedAndCorrected(t *testing.T) {
 		}
 	})
 	answerKin(b, "/quan-he?nguoi="+boy.String(), "me", boy, wife.String())
-	if page := b.Get("/nguoi/" + boy.String()).Has("Cao Thị Phúc"); strings.Contains(page.Body, "máy suy ra") {
+	if page := b.Get("/nguoi/" + boy.String()).MustContain("Cao Thị Phúc"); strings.Contains(page.Body, "máy suy ra") {
 		t.Error("a confirmed link is still marked as inferred")
 	}
 }
@@ -69,7 +69,7 @@ func TestLinksOutliveMovesAndHeads(t *testing.T) {
 	ids := unlinked(w, 1)
 	husband, wife, boy := ids[2], ids[3], ids[4]
 	other := w.AddFamily()
-	w.MustRecord(2, population.MoveInside{From: ids[0], Into: other[0], Persons: []population.Placed{{Person: boy, Relation: population.RelOther}}, Date: pagetest.Day(2027, 2, 1)})
+	w.MustRecord(2, population.MoveInside{From: ids[0], Into: other[0], Persons: []population.MemberRelation{{Person: boy, Relation: population.RelOther}}, Date: pagetest.Day(2027, 2, 1)})
 	w.MustRecord(2, population.Departure{Household: ids[0], Persons: []population.ID{husband}, To: "Pleiku", Date: pagetest.Day(2027, 2, 2)})
 	w.View(func(v *register.View) {
 		if got := v.Children(wife); !slices.Equal(got, []population.ID{boy}) || v.SpouseOf(v.Person(wife)) != husband {
@@ -93,13 +93,13 @@ func TestDeathOrDivorceEndsAnInferredMarriage(t *testing.T) {
 		w.MustRecord(2, entry(ids[2])) // as a script or an earlier release writes it: nothing about her
 		w.View(func(v *register.View) {
 			january := population.MonthPeriod(2027, 1)
-			if before, after := v.MaritalIn(v.Person(wife), january), v.MaritalIn(v.Person(wife), january+1); before != population.Married || after != status {
+			if before, after := v.MaritalStatusIn(v.Person(wife), january), v.MaritalStatusIn(v.Person(wife), january+1); before != population.Married || after != status {
 				t.Errorf("her status is %d in January and %d in February, want married and %d", before, after, status)
 			}
 		})
 		b := w.Login("nam")
-		b.Get("/quan-he").Has("Cao Thị Phúc", "Tô Văn Oai")
-		answerKin(b, "/quan-he", "hon-nhan", wife, "ghi").Has("Không còn quan hệ nào")
+		b.Get("/quan-he").MustContain("Cao Thị Phúc", "Tô Văn Oai")
+		answerKin(b, "/quan-he", "hon-nhan", wife, "ghi").MustContain("Không còn quan hệ nào")
 	}
 }
 
@@ -108,17 +108,17 @@ func TestUncertainLinksAreListed(t *testing.T) {
 	ids := unlinked(w, 2)
 	oai, quy, phuc, sen, boy := ids[2], ids[3], ids[4], ids[5], ids[6]
 	b := w.Login("nam")
-	b.Get("/quan-he").Has("3 chỗ", "Mẹ đẻ của người này là ai?")
+	b.Get("/quan-he").MustContain("3 chỗ", "Mẹ đẻ của người này là ai?")
 	w.View(func(v *register.View) {
 		if len(v.Children(phuc)) != 0 || !slices.Equal(v.DoubtfulChildren(phuc), []population.ID{boy}) {
 			t.Errorf("children %v, doubtful %v", v.Children(phuc), v.DoubtfulChildren(phuc))
 		}
 	})
 	seq := w.MustRecord(2, population.Death{Person: oai, Date: pagetest.Day(2027, 2, 5)}).Seqs[0]
-	b.Get("/da-luu/"+population.ID(seq).String()).Has("Cao Thị Phúc", "Đỗ Thị Sen")
+	b.Get("/da-luu/"+population.ID(seq).String()).MustContain("Cao Thị Phúc", "Đỗ Thị Sen")
 
 	// One answer settles the other couple too.
-	answerKin(b, "/quan-he", "vo-chong", sen, quy.String()).Has("Tô Văn Oai đã chết")
+	answerKin(b, "/quan-he", "vo-chong", sen, quy.String()).MustContain("Tô Văn Oai đã chết")
 }
 
 func TestChildIsNotOfferedAsSpouse(t *testing.T) {
@@ -127,7 +127,7 @@ func TestChildIsNotOfferedAsSpouse(t *testing.T) {
 		pagetest.Member("Cao Thị Phúc", population.RelHead, population.Female, pagetest.Day(1994, 2, 3)),
 		pagetest.Member("Tô Văn Oai", population.RelOther, population.Male, pagetest.Day(1990, 2, 3)),
 		pagetest.Member("Tô Gia Huy", population.RelOther, population.Male, pagetest.Day(2020, 2, 3)))
-	if page := w.Login("nam").Get("/quan-he?nguoi=" + ids[1].String()).Has("Tô Văn Oai"); strings.Contains(page.Body, "Tô Gia Huy") {
+	if page := w.Login("nam").Get("/quan-he?nguoi=" + ids[1].String()).MustContain("Tô Văn Oai"); strings.Contains(page.Body, "Tô Gia Huy") {
 		t.Error("a child is offered as her husband")
 	}
 }

@@ -24,9 +24,9 @@ func (s *Pages) findOverdue(book *register.View) (list []overduePregnancy, err e
 		if h.Pregnancy() == nil {
 			return true
 		}
-		if p := book.Person(timeline.Canonical(book, h.ID)); p != nil && p.Active() && !seen[p.ID] {
+		if p := book.Person(timeline.CanonicalID(book, h.ID)); p != nil && p.Active() && !seen[p.ID] {
 			seen[p.ID] = true
-			if g := rules.OverduePregnancy(timeline.Of(book, p.ID), today); g != nil {
+			if g := rules.OverduePregnancy(timeline.ForPerson(book, p.ID), today); g != nil {
 				list = append(list, overduePregnancy{p, *g})
 			}
 		}
@@ -47,7 +47,7 @@ func (s *Pages) countOverdue(ctx context.Context) (n int, at uint64, err error) 
 
 // OverdueTodos returns the home page's to-do line for overdue pregnancies, from the cached count.
 func (s *Pages) OverdueTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	return pagekit.CountTodo(v.Words, "todo.overdue", s.overdue.Peek(s.Status().Head), pagekit.OverduePath), nil
+	return pagekit.CountTodo(v.Localizer, "todo.overdue", s.overdue.Peek(s.Status().Head), pagekit.OverduePath), nil
 }
 
 func (s *Pages) overduePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -56,9 +56,9 @@ func (s *Pages) overduePage(w http.ResponseWriter, r *http.Request, v *localui.V
 		found, err := s.findOverdue(book)
 		s.overdue.Update(func(n *int) { *n = len(found) })
 		if len(found) > 0 {
-			l := overdueList(v.Words, book, found)
+			l := overdueList(v.Localizer, book, found)
 			l.MaskNames()
-			b.List = l.View(v.Words, pagekit.OverduePath, nil, r.URL.Query(), "")
+			b.List = l.View(v.Localizer, pagekit.OverduePath, nil, r.URL.Query(), "")
 		}
 		return err
 	})
@@ -71,7 +71,7 @@ func (s *Pages) overduePage(w http.ResponseWriter, r *http.Request, v *localui.V
 	return s.Show(w, v, http.StatusOK, "list", b.Title, b)
 }
 
-func overdueList(w localui.Words, book *register.View, found []overduePregnancy) *pagekit.List {
+func overdueList(w localui.Localizer, book *register.View, found []overduePregnancy) *pagekit.List {
 	return &pagekit.List{Count: len(found), Columns: []pagekit.Column{
 		{Label: "f.name", Class: "lead", Name: "ten", Order: func(i int) string { return pagekit.NameSortKey(found[i].who.Name) }},
 		{Label: "f.born", Class: "mono"},

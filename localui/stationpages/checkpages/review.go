@@ -53,7 +53,7 @@ type reviewLine struct {
 	reviewCount
 }
 
-func reviewTitle(w localui.Words, r *review.Review) string {
+func reviewTitle(w localui.Localizer, r *review.Review) string {
 	if r.Renews {
 		return w.Text("review.renewal", "years", r.Years)
 	}
@@ -79,11 +79,11 @@ func (s *Pages) reviewPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if now == nil {
 			return nil
 		}
-		b.Title = reviewTitle(v.Words, now)
+		b.Title = reviewTitle(v.Localizer, now)
 		if m, ok := book.Meta(now.ID); ok {
-			b.Since = population.DateOf(clock.Stamp(m.Envelope.At, m.Envelope.Offset)).Vi()
+			b.Since = population.DateOf(clock.RecordTime(m.Envelope.At, m.Envelope.Offset)).Vi()
 		}
-		seen, err := now.Seen(book)
+		seen, err := now.CheckedHouseholds(book)
 		if err != nil {
 			return err
 		}
@@ -97,7 +97,7 @@ func (s *Pages) reviewPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 }
 
 // areas counts the reviewed households by hamlet and area.
-func (b *reviewBody) areas(book *register.View, v *localui.Visit, seen review.Seen) {
+func (b *reviewBody) areas(book *register.View, v *localui.Visit, seen review.CheckedSet) {
 	for _, a := range book.Areas() {
 		l := reviewLine{ID: a.ID.String(), Name: v.AreaName(a)}
 		for _, h := range book.HouseholdsOf(a.ID) {
@@ -128,7 +128,7 @@ func (s *Pages) reviewPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if now = review.Current(book); now == nil {
 			return nil
 		}
-		done, err := now.Seen(book)
+		done, err := now.CheckedHouseholds(book)
 		for _, a := range book.Areas() {
 			for _, h := range book.HouseholdsOf(a.ID) {
 				if done.Has(h) {
@@ -164,5 +164,5 @@ func (s *Pages) ReviewTodos(v *localui.Visit, book *register.View) ([]pagekit.To
 	if now == nil {
 		return nil, nil
 	}
-	return []pagekit.Todo{{Text: v.Text("review.todo", "what", reviewTitle(v.Words, now)), Href: pagekit.ReviewPath}}, nil
+	return []pagekit.Todo{{Text: v.Text("review.todo", "what", reviewTitle(v.Localizer, now)), Href: pagekit.ReviewPath}}, nil
 }

@@ -24,7 +24,7 @@ func TestReviewByKeyboard(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/ra-soat")
 	sheet := func(id population.ID) {
@@ -35,22 +35,22 @@ func TestReviewByKeyboard(t *testing.T) {
 	h.WaitFocus(".main-act")
 	h.Press("Enter")
 	sheet(first)
-	before := h.Total().Keys
+	before := h.TotalInput().Keys
 	h.Press("Enter")
 	sheet(second)
-	if cost := h.Total().Keys - before; cost != 1 {
+	if cost := h.TotalInput().Keys - before; cost != 1 {
 		t.Errorf("a household that is right costs %d keys", cost)
 	}
 	k := pagetest.Keyboard{Tab: h, T: t} // a sister lives there too
-	k.Form("3", "chuyen-den", "date")
+	k.OpenForm("3", "chuyen-den", "date")
 	k.Fill("06032027", "from")
 	k.Fill("Huế", "reason")
-	k.Code("1", "member.name")
+	k.SelectOption("1", "member.name")
 	k.Fill("Siu H'Lan", "member.sex")
 	k.Press("2", "Enter")
-	k.On("member.born")
+	k.WaitForField("member.born")
 	k.Fill("03021999", "member.relation")
-	k.Code("7", "member.marital")
+	k.SelectOption("7", "member.marital")
 	k.Press("1", "Ctrl+Enter")
 	h.Until(`location.pathname`, "/da-luu/")
 	h.WaitFocus(".main-act")
@@ -61,7 +61,7 @@ func TestReviewByKeyboard(t *testing.T) {
 	h.WaitFocus("button.main-act[form=numbers]")
 	h.Press("Enter")
 	h.Until(`document.querySelector("main").innerText`, "số cũ 13")
-	for _, line := range h.Console() {
+	for _, line := range h.ConsoleMessages() {
 		t.Error(line)
 	}
 }

@@ -21,25 +21,25 @@ func TestReviewAndRenumber(t *testing.T) {
 	first, second := w.AddTwoHouseholds()
 	w.ClockOffset.Store(int64(264 * time.Hour)) // a day without other entries
 	nam := w.Login("nam")
-	nam.Get("/dia-ban").Has(`href="/ra-soat"`)
-	nam.Get("/ra-soat").Is(http.StatusOK).Has("Đổi sổ 2026–2030", "Rà soát năm 2027")
+	nam.Get("/dia-ban").MustContain(`href="/ra-soat"`)
+	nam.Get("/ra-soat").Is(http.StatusOK).MustContain("Đổi sổ 2026–2030", "Rà soát năm 2027")
 	nam.Get("/ra-soat/ho/" + first.String()).Is(http.StatusOK) // without a review, this redirects to the household page
-	page := nam.Post("/ra-soat", url.Values{"viec": {"doi-so"}}).Is(http.StatusOK).Has("đã soát 0 / 2 hộ", "Thôn 1")
-	nam.Get("/").Has("Đổi sổ 2026–2030 đang làm dở")
+	page := nam.Post("/ra-soat", url.Values{"viec": {"doi-so"}}).Is(http.StatusOK).MustContain("đã soát 0 / 2 hộ", "Thôn 1")
+	nam.Get("/").MustContain("Đổi sổ 2026–2030 đang làm dở")
 	area := between(page.Body, "/ra-soat/dia-ban/", "/tiep")
 
-	page = nam.Get("/ra-soat/dia-ban/"+area+"/tiep").Has("Hộ 12", `action="/ra-soat/ho/`+first.String()+`"`, "đã soát 0 / 2")
+	page = nam.Get("/ra-soat/dia-ban/"+area+"/tiep").MustContain("Hộ 12", `action="/ra-soat/ho/`+first.String()+`"`, "đã soát 0 / 2")
 	if page.Path != "/ra-soat/ho/"+first.String() {
 		t.Fatalf("it begins at %s", page.Path)
 	}
-	page = nam.Post(page.Path, nil).Has("đã soát 1 / 2")
+	page = nam.Post(page.Path, nil).MustContain("đã soát 1 / 2")
 	if page.Path != "/ra-soat/ho/"+second.String() {
 		t.Fatalf("it goes on at %s", page.Path)
 	}
 	nam.Post("/ra-soat/ho/"+first.String(), nil) // sent twice
 	w.View(func(v *register.View) {
 		said := 0
-		for _, l := range v.Live(population.Ref{Type: population.TypeHousehold, ID: first}) {
+		for _, l := range v.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: first}) {
 			if review.IsConfirmation(l.Entry) {
 				said++
 			}
@@ -48,21 +48,21 @@ func TestReviewAndRenumber(t *testing.T) {
 			t.Errorf("the book says %d times that it is right", said)
 		}
 	})
-	nam.Get("/ho/" + first.String()).Has("đã soát, đúng như sổ")
+	nam.Get("/ho/" + first.String()).MustContain("đã soát, đúng như sổ")
 	if b := nam.Get("/bien-dong?ky=2027-03").Body; strings.Contains(b, "đã soát") {
 		t.Error("what is right stands among the events")
 	}
 
-	nam.Post("/in-so", url.Values{"loai": {"moi"}, "tu-ngay": {"31/03/2027"}, "muc-dich": {"check"}}).Has("Không có hộ nào để in")
+	nam.Post("/in-so", url.Values{"loai": {"moi"}, "tu-ngay": {"31/03/2027"}, "muc-dich": {"check"}}).MustContain("Không có hộ nào để in")
 
 	// The second has moved: its form leads back, and then the area is done.
 	nam.Get("/ra-soat/ho/" + second.String())
 	saved := w.SubmitForm(nam, "/ghi/sua-ho?ho="+second.String(), url.Values{"address": {"Xóm mới"}, "date": {"20/03/2027"}}).Is(http.StatusOK).
-		Has(`class="btn main-act" href="/ra-soat/ho/` + second.String() + `"`)
+		MustContain(`class="btn main-act" href="/ra-soat/ho/` + second.String() + `"`)
 	if !strings.HasPrefix(saved.Path, "/da-luu/") {
 		t.Fatalf("saved at %s", saved.Path)
 	}
-	page = nam.Post("/ra-soat/ho/"+second.String(), nil).Has("đã soát 2 / 2", "Số mới")
+	page = nam.Post("/ra-soat/ho/"+second.String(), nil).MustContain("đã soát 2 / 2", "Số mới")
 	if page.Path != "/ra-soat/dia-ban/"+area {
 		t.Fatalf("it ends at %s", page.Path)
 	}
@@ -71,22 +71,22 @@ func TestReviewAndRenumber(t *testing.T) {
 	numbers := func(a, b string) url.Values {
 		return url.Values{"so." + first.String(): {a}, "so." + second.String(): {b}}
 	}
-	nam.Post(at, numbers("7", "7")).Is(http.StatusUnprocessableEntity).Has("Chưa đánh số", `value="7"`, `aria-invalid="true"`)
-	nam.Post(at, numbers("x", "7")).Is(http.StatusUnprocessableEntity).Has(`value="x"`)
-	nam.Post(at, numbers("41", "1.1")).Is(http.StatusOK).Has("số cũ 12", "số cũ 13")
-	nam.Get("/ho/"+first.String()).Has("Hộ 41", "số cũ 12")
+	nam.Post(at, numbers("7", "7")).Is(http.StatusUnprocessableEntity).MustContain("Chưa đánh số", `value="7"`, `aria-invalid="true"`)
+	nam.Post(at, numbers("x", "7")).Is(http.StatusUnprocessableEntity).MustContain(`value="x"`)
+	nam.Post(at, numbers("41", "1.1")).Is(http.StatusOK).MustContain("số cũ 12", "số cũ 13")
+	nam.Get("/ho/"+first.String()).MustContain("Hộ 41", "số cũ 12")
 	if to := nam.Get("/tim?q=12").Path; to != "/ho/"+first.String() {
 		t.Errorf("the old number leads to %s", to)
 	}
 	nam.Post(at, numbers("13", "12")).Is(http.StatusOK)
-	nam.Get("/ho/"+second.String()).Has("Hộ 12", "số cũ 13", "Số 12 trong sổ cũ nay là", "/ho/"+first.String())
-	nam.Post("/ra-soat", url.Values{"viec": {"xong"}}).Has("Đổi sổ 2026–2030", "Bắt đầu")
-	if b := nam.Get("/bien-dong?ky=2027-03").Has("Xóm mới").Body; strings.Contains(b, "Hộ số: 41") {
+	nam.Get("/ho/"+second.String()).MustContain("Hộ 12", "số cũ 13", "Số 12 trong sổ cũ nay là", "/ho/"+first.String())
+	nam.Post("/ra-soat", url.Values{"viec": {"xong"}}).MustContain("Đổi sổ 2026–2030", "Bắt đầu")
+	if b := nam.Get("/bien-dong?ky=2027-03").MustContain("Xóm mới").Body; strings.Contains(b, "Hộ số: 41") {
 		t.Error("new numbers stand among the events")
 	}
-	nam.Post("/ra-soat", url.Values{"viec": {"ra-soat"}}).Has("Rà soát năm 2027", "đã soát 0 / 2 hộ")
+	nam.Post("/ra-soat", url.Values{"viec": {"ra-soat"}}).MustContain("Rà soát năm 2027", "đã soát 0 / 2 hộ")
 	nam.Post("/ra-soat/ho/"+first.String(), nil)
-	if b := nam.Post("/ra-soat/ho/"+second.String(), nil).Has("đã soát 2 / 2 hộ").Body; strings.Contains(b, "Đánh số mới") {
+	if b := nam.Post("/ra-soat/ho/"+second.String(), nil).MustContain("đã soát 2 / 2 hộ").Body; strings.Contains(b, "Đánh số mới") {
 		t.Error("a yearly review gives new numbers")
 	}
 	nam.Post("/ra-soat", url.Values{"viec": {"x"}}).Is(http.StatusBadRequest)

@@ -27,7 +27,7 @@ type reviewBar struct {
 }
 
 // nextUnseen returns the next unreviewed household in book order, wrapping around, or nil if there is none.
-func nextUnseen(homes []*population.Household, seen review.Seen, after population.ID) *population.Household {
+func nextUnseen(homes []*population.Household, seen review.CheckedSet, after population.ID) *population.Household {
 	var first *population.Household
 	passed := after == 0
 	for _, h := range homes {
@@ -58,7 +58,7 @@ func (s *Pages) reviewNext(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			to = pagekit.ReviewPath
 			return nil
 		}
-		seen, err := now.Seen(book)
+		seen, err := now.CheckedHouseholds(book)
 		if h := nextUnseen(book.HouseholdsOf(area), seen, after); h != nil {
 			to = pagekit.ReviewPath + "/ho/" + h.ID.String()
 		}
@@ -91,15 +91,15 @@ func (s *Pages) reviewHousehold(w http.ResponseWriter, r *http.Request, v *local
 			return err
 		}
 		s.reviewing.Store(v.User.Number, id)
-		body, err := s.BookPages.Household(book, v, h, false)
+		body, err := s.BookPages.HouseholdData(book, v, h, false)
 		if err != nil {
 			return err
 		}
-		seen, err := now.Seen(book)
+		seen, err := now.CheckedHouseholds(book)
 		if err != nil {
 			return err
 		}
-		bar := reviewBar{Title: reviewTitle(v.Words, now), Tap: s.InPractice, ID: body.ID, Area: localui.Link{Href: pagekit.ReviewPath + "/dia-ban/" + h.Area.String(), Label: body.Area}, Done: seen.Has(h), Later: nextAfter(h)}
+		bar := reviewBar{Title: reviewTitle(v.Localizer, now), Tap: s.InPractice, ID: body.ID, Area: localui.Link{Href: pagekit.ReviewPath + "/dia-ban/" + h.Area.String(), Label: body.Area}, Done: seen.Has(h), Later: nextAfter(h)}
 		for _, o := range book.HouseholdsOf(h.Area) {
 			bar.count(seen.Has(o))
 		}
@@ -134,7 +134,7 @@ func (s *Pages) reviewConfirm(w http.ResponseWriter, r *http.Request, v *localui
 		if now == nil {
 			return nil
 		}
-		seen, err := now.Seen(book)
+		seen, err := now.CheckedHouseholds(book)
 		done = seen.Has(h)
 		return err
 	})

@@ -53,13 +53,13 @@ func (s *Pages) showReviewArea(w http.ResponseWriter, r *http.Request, v *localu
 		if now == nil {
 			return localui.Redirect(w, r, pagekit.ReviewPath)
 		}
-		seen, err := now.Seen(book)
+		seen, err := now.CheckedHouseholds(book)
 		if err != nil {
 			return err
 		}
-		b := reviewAreaBody{Title: reviewTitle(v.Words, now), ID: id.String(), Name: v.AreaName(area), Numbered: true}
+		b := reviewAreaBody{Title: reviewTitle(v.Localizer, now), ID: id.String(), Name: v.AreaName(area), Numbered: true}
 		homes := book.HouseholdsOf(id)
-		for i, p := range review.Propose(homes, nil) {
+		for i, p := range review.ProposeNumbers(homes, nil) {
 			l := reviewHome{HouseholdLine: v.HouseholdLine(book, homes[i]), Old: review.OldNumber(book, p.Household).String(), New: p.Number.String(), Seen: seen.Has(homes[i])}
 			b.Numbered = b.Numbered && p.Number == homes[i].Number
 			b.count(l.Seen)
@@ -116,7 +116,7 @@ func (s *Pages) reviewNumbers(w http.ResponseWriter, r *http.Request, v *localui
 	}
 	// Numbers that the user changed are fixed; the others are assigned around them.
 	typed, fixed := make(map[population.ID]string), make(map[population.ID]population.HouseholdNumber)
-	for _, p := range review.Propose(homes, nil) {
+	for _, p := range review.ProposeNumbers(homes, nil) {
 		text := strings.TrimSpace(r.PostForm.Get("so." + p.Household.String()))
 		typed[p.Household] = text
 		if text == p.Number.String() {
@@ -124,7 +124,7 @@ func (s *Pages) reviewNumbers(w http.ResponseWriter, r *http.Request, v *localui
 		}
 		fixed[p.Household], _ = population.ParseHouseholdNumber(text) // zero if invalid, which Renumber rejects
 	}
-	wanted := review.Propose(homes, fixed)
+	wanted := review.ProposeNumbers(homes, fixed)
 	err = now.Renumber(r.Context(), s.Registrar, v.User.Number, homes, wanted, s.Status().Today)
 	if errors.Is(err, review.ErrNumbers) {
 		return s.showReviewArea(w, r, v, typed)

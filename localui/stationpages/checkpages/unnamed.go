@@ -19,7 +19,7 @@ const unnamedAge = 60
 func (s *Pages) UnnamedTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	today, n, first := s.Status().Today, 0, ""
 	for _, name := range [...]string{"Gái", "Trai"} {
-		for _, id := range book.Similar(population.Key2(name)) {
+		for _, id := range book.PersonsByName(population.PlainNameKey(name)) {
 			if p := book.Person(id); p != nil && p.Active() && p.Born.Exact() && today.Days()-p.Born.Days() > unnamedAge {
 				n++
 				first = name

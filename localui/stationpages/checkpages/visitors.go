@@ -56,16 +56,16 @@ func (s *Pages) countVisitors(ctx context.Context) (n int, at uint64, err error)
 // VisitorTodos returns the home page's to-do line for temporary residents with an unknown
 // length of stay, from the cached count.
 func (s *Pages) VisitorTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo, error) {
-	return visitorsLine(v.Words, s.visitors.Peek(s.Status().Head)), nil
+	return visitorsLine(v.Localizer, s.visitors.Peek(s.Status().Head)), nil
 }
 
 // RecountVisitorTodos is like VisitorTodos but bypasses the cache. The signing page uses it.
 func (s *Pages) RecountVisitorTodos(v *localui.Visit, book *register.View) ([]pagekit.Todo, error) {
 	list, err := s.undecidedVisitors(book)
-	return visitorsLine(v.Words, len(list)), err
+	return visitorsLine(v.Localizer, len(list)), err
 }
 
-func visitorsLine(w localui.Words, n int) []pagekit.Todo {
+func visitorsLine(w localui.Localizer, n int) []pagekit.Todo {
 	if n == 0 {
 		return nil
 	}
@@ -113,7 +113,7 @@ func (s *Pages) visitorsShow(w http.ResponseWriter, r *http.Request, v *localui.
 			b.Next = pagekit.VisitorsPath + "?tu=" + strconv.Itoa(end)
 		}
 		for _, p := range list[first:end] {
-			b.Persons = append(b.Persons, visitorLine{v.InHousehold(book, p, s.Today()), p.ID.String(), pagekit.AreaName(book, v.Words, p), v.Date(p.Stays[0].From)})
+			b.Persons = append(b.Persons, visitorLine{v.PersonLineWithHousehold(book, p, s.Today()), p.ID.String(), pagekit.AreaName(book, v.Localizer, p), v.Date(p.Stays[0].From)})
 		}
 		return nil
 	})
@@ -148,7 +148,7 @@ func (s *Pages) visitorsPost(w http.ResponseWriter, r *http.Request, v *localui.
 	var b visitorsBody
 	saved := 0
 	for batch := range slices.Chunk(list, 32) { // concurrent commands share one fsync
-		answers, errs := make([]registrar.Answer, len(batch)), make([]error, len(batch))
+		answers, errs := make([]registrar.Result, len(batch)), make([]error, len(batch))
 		var wg sync.WaitGroup
 		for i, p := range batch {
 			wg.Go(func() {

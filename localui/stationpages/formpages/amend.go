@@ -55,14 +55,14 @@ func (s *Pages) amendPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		values := forms.FillAmend(f, e, sub)
-		values.Set("base", strconv.FormatUint(book.Newest(), 10))
+		values := forms.AmendmentValues(f, e, sub)
+		values.Set("base", strconv.FormatUint(book.NewestSeq(), 10))
 		if err := s.logFormAccess(r.Context(), v, f, sub, values, pagekit.HouseholdOf(e)); err != nil {
 			return err
 		}
 		rows, _ := strconv.Atoi(r.URL.Query().Get("_rows"))
-		forms.KeepRows(f, values, rows)
-		sh := &formRenderer{Words: v.Words, sub: sub, form: f, values: values, amends: true}
+		forms.EnsureRows(f, values, rows)
+		sh := &formRenderer{Localizer: v.Localizer, sub: sub, form: f, values: values, amends: true}
 		return s.showForm(w, v, http.StatusOK, sh, formBody{Action: r.URL.Path, Amends: seq})
 	})
 }
@@ -118,10 +118,10 @@ func (s *Pages) annulShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		body.Restore = e.Kind() == population.KindAnnulment
 		if _, yes := pagekit.IsSensitive(book, seq); yes {
-			body.Reasons = reasons(v.Words, body.Restore, body.Reason)
+			body.Reasons = reasons(v.Localizer, body.Restore, body.Reason)
 		}
 		var err error
-		if body.Entry, err = pagekit.DescribeCommand(v.Words, book, pagekit.OriginalSeq(book, seq)); err != nil {
+		if body.Entry, err = pagekit.DescribeCommand(v.Localizer, book, pagekit.OriginalSeq(book, seq)); err != nil {
 			return err
 		}
 		if !live && !body.Entry.Half && body.Error == "" && findings == nil {
@@ -129,7 +129,7 @@ func (s *Pages) annulShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		body.Seq = seq
 		for _, f := range findings {
-			body.Findings = append(body.Findings, pagekit.DescribeFinding(v.Words, book, f, "", 0, s.Status().Today))
+			body.Findings = append(body.Findings, pagekit.DescribeFinding(v.Localizer, book, f, "", 0, s.Status().Today))
 		}
 		title := "annul.title"
 		if body.Restore {
@@ -146,7 +146,7 @@ var (
 	restoreReasons = []string{"annul.by_mistake"}
 )
 
-func reasons(w localui.Words, restore bool, chosen string) (out []localui.OptionView) {
+func reasons(w localui.Localizer, restore bool, chosen string) (out []localui.OptionView) {
 	list := annulReasons
 	if restore {
 		list = restoreReasons
@@ -194,7 +194,7 @@ func (s *Pages) annulPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return localui.ErrForbidden
 	case errors.Is(err, registrar.ErrBadCommand):
 		body.Error = v.Text("form.bad")
-		if saved, err := s.KeySeq(r.Context(), key); err != nil {
+		if saved, err := s.SeqForKey(r.Context(), key); err != nil {
 			return err
 		} else if saved != 0 { // the user went back and resubmitted with another reason
 			body.Error, body.Key = v.Text("form.used", "n", saved), ""

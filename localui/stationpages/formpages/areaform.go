@@ -69,9 +69,9 @@ func (s *Pages) areaEntries(m *territory.Map, e population.AreaDefined) []popula
 		return []population.Entry{e} // the rules reject it
 	}
 	e.Collaborator = chosen.User
-	assign := population.AreasAssigned{Collaborator: chosen.Number, Areas: []population.ID{cmp.Or(e.ID, registrar.NewID(1))}, Date: cmp.Or(e.Date, s.Today())}
+	assign := population.AreasAssigned{Collaborator: chosen.Number, Areas: []population.ID{cmp.Or(e.ID, registrar.PlaceholderID(1))}, Date: cmp.Or(e.Date, s.Today())}
 	before := m.Area(e.ID, territory.Now).Collaborator
-	switch after := m.With(s.Today(), e).Area(e.ID, territory.Now).Collaborator; {
+	switch after := m.WithEntries(s.Today(), e).Area(e.ID, territory.Now).Collaborator; {
 	case after.Number == chosen.Number:
 		return []population.Entry{e}
 	case s.CanRecord(population.KindAreasAssigned):

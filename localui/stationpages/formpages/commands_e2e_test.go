@@ -37,7 +37,7 @@ func TestLargeDepartureIsOneCommand(t *testing.T) {
 	w.MustRecord(2, more...)
 	b := w.Login("nam")
 	saved := w.SubmitForm(b, "/ghi/chuyen-di?ho="+house.String(), url.Values{"whole": {"1"}, "date": {"05/03/2027"}, "to": {"Bình Dương"}}).
-		Is(http.StatusOK).Has("Đã lưu tại trạm", "cả hộ")
+		Is(http.StatusOK).MustContain("Đã lưu tại trạm", "cả hộ")
 	members := func() (n int) {
 		w.View(func(v *register.View) { n = len(v.Members(house)) })
 		return n
@@ -45,7 +45,7 @@ func TestLargeDepartureIsOneCommand(t *testing.T) {
 	if n := members(); n != 0 {
 		t.Fatalf("%d stay", n)
 	}
-	w.SubmitForm(b, regexp.MustCompile(`/huy/\d+`).FindString(saved.Body), url.Values{"reason": {"nhầm khu"}}).Is(http.StatusOK).Has("đã hủy")
+	w.SubmitForm(b, regexp.MustCompile(`/huy/\d+`).FindString(saved.Body), url.Values{"reason": {"nhầm khu"}}).Is(http.StatusOK).MustContain("đã hủy")
 	if n := members(); n != 513 {
 		t.Errorf("%d came back", n)
 	}

@@ -35,7 +35,7 @@ func TestRelationsFollowTheNewHead(t *testing.T) {
 		{"a guest becomes head: nothing is known", guest, father, population.RelOther},
 		{"nobody", nil, father, population.RelOther},
 	} {
-		if got := forms.RelationUnder(c.head, c.who); got != c.want {
+		if got := forms.RelationToNewHead(c.head, c.who); got != c.want {
 			t.Errorf("%s: %d, want %d", c.name, got, c.want)
 		}
 	}

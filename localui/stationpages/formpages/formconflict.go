@@ -63,7 +63,7 @@ func conflicts(book *register.View, e population.Entry, values url.Values) ([]co
 		}
 		return []conflict{{entry: p.Entry}}, nil
 	case population.AreaDefined:
-		if seq := book.Territory().LastChange(e.ID); seq > since {
+		if seq := book.Territory().LastChangeSeq(e.ID); seq > since {
 			last, _ := book.Entry(seq)
 			return []conflict{{entry: last}}, nil
 		}
@@ -77,7 +77,7 @@ func conflicts(book *register.View, e population.Entry, values url.Values) ([]co
 			return population.InformationChanged{Person: p.ID, Changed: e.Changed, To: p.Facts, Relation: p.Relation}
 		}
 		if is := book.Person(e.Person); is != nil {
-			then, now = population.Tidy(state(was)), population.Tidy(state(is))
+			then, now = population.Normalize(state(was)), population.Normalize(state(is))
 		}
 		for _, f := range e.Changed {
 			name := forms.FieldNames()[f-1].(string)
@@ -101,14 +101,14 @@ func conflicts(book *register.View, e population.Entry, values url.Values) ([]co
 		if is := book.Household(id); is != nil {
 			then, now = state(was), state(is)
 		}
-		set := forms.Flatten(e)
+		set := forms.ValuesOf(e)
 		inputs = slices.DeleteFunc([]string{"head", "area", "number", "type", "address"}, func(name string) bool { return set[name] == "" })
 	}
 	if now == nil {
 		return nil, nil
 	}
 	var list []conflict
-	before, current, wanted := forms.Flatten(then), forms.Flatten(now), forms.Flatten(e)
+	before, current, wanted := forms.ValuesOf(then), forms.ValuesOf(now), forms.ValuesOf(e)
 	for _, name := range inputs {
 		if current[name] != before[name] && current[name] != wanted[name] {
 			list = append(list, conflict{input: name, value: current[name]})
@@ -121,7 +121,7 @@ func (sh *formRenderer) showConflicts(book *register.View, list []conflict) {
 	for _, c := range list {
 		fv := pagekit.Finding{Name: c.input, ID: pagekit.ElementID(c.input), Label: sh.labels()[c.input]}
 		if c.entry != nil {
-			fv.Text = sh.Text("form.conflict_entry", "entry", pagekit.KindName(sh.Words, c.entry)+" "+c.entry.When().Vi()+" "+pagekit.EntryDetails(sh.Words, book, c.entry))
+			fv.Text = sh.Text("form.conflict_entry", "entry", pagekit.KindName(sh.Localizer, c.entry)+" "+c.entry.When().Vi()+" "+pagekit.EntryDetails(sh.Localizer, book, c.entry))
 		} else {
 			fv.Text = sh.Text("form.conflict", "value", sh.valueText(c.input, c.value))
 		}

@@ -34,7 +34,7 @@ func (sh *formRenderer) placeFindings(book *register.View, rd *forms.Parser, lis
 	}
 	for _, f := range list {
 		name := rd.InputOf(f.Field, n)
-		fv := pagekit.DescribeFinding(sh.Words, book, f, name, home, sh.sub.Today)
+		fv := pagekit.DescribeFinding(sh.Localizer, book, f, name, home, sh.sub.Today)
 		fv.Label = labels[name]
 		if sh.form.Kind == population.KindPersonRegistered { // a returning person needs the arrival form
 			for _, r := range fv.Returns {

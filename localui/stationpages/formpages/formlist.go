@@ -28,7 +28,7 @@ func (s *Pages) formList(w http.ResponseWriter, _ *http.Request, v *localui.Visi
 		if f.Slug == "ly-hon" && s.acceptsCertificates() {
 			g.Forms = append(g.Forms, localui.Link{Href: pagekit.VitalPath, Label: v.Text("vital.title")})
 		}
-		if f.Slug == "ho-den" && s.MovePages.MovesBySlip() {
+		if f.Slug == "ho-den" && s.MovePages.SupportsMovingSlips() {
 			g.Forms = append(g.Forms, localui.Link{Href: pagekit.TakeSlipPath, Label: v.Text("take.title")})
 		}
 	}

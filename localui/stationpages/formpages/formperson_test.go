@@ -22,7 +22,7 @@ func TestFormsOpenedForAPerson(t *testing.T) {
 	open := func(path string, more map[string]string) url.Values {
 		t.Helper()
 		page, f := pagetest.OpenForm(b, path, nil)
-		pagetest.FillFrom(page, f)
+		pagetest.CopyFieldValues(page, f)
 		for k, v := range more {
 			f.Set(k, v)
 		}
@@ -31,7 +31,7 @@ func TestFormsOpenedForAPerson(t *testing.T) {
 	person := func(name string) (p population.Person) {
 		t.Helper()
 		w.View(func(v *register.View) {
-			list := v.Similar(population.Key2(name))
+			list := v.PersonsByName(population.PlainNameKey(name))
 			if len(list) != 1 {
 				t.Fatalf("%d persons are called %s", len(list), name)
 			}
@@ -42,29 +42,29 @@ func TestFormsOpenedForAPerson(t *testing.T) {
 
 	// A marriage, the partner named without tones in the box beside the list; then
 	// she moves to him: household, relation and day stand there.
-	b.Post("/ghi/ket-hon", open("/ghi/ket-hon?nguoi="+id("Lê Văn Phúc"), map[string]string{"date": "08/03/2027", "b~": "pham thi mai"})).Is(http.StatusOK).Has("Đã lưu tại trạm")
+	b.Post("/ghi/ket-hon", open("/ghi/ket-hon?nguoi="+id("Lê Văn Phúc"), map[string]string{"date": "08/03/2027", "b~": "pham thi mai"})).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 	f := open("/ghi/chuyen-trong-xa?nguoi="+id("Phạm Thị Mai"), nil)
 	if f.Get("persons") != id("Phạm Thị Mai") || !strings.HasPrefix(f.Get("into"), "1-7 ") || f.Get("date") != "08/03/2027" {
 		t.Fatalf("the move after a marriage: %v", f)
 	}
-	b.Post("/ghi/chuyen-trong-xa", f).Is(http.StatusOK).Has("Đã lưu tại trạm")
+	b.Post("/ghi/chuyen-trong-xa", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 	if p := person("Phạm Thị Mai"); p.Household() != ids["hộ 7"] || p.Relation != population.RelInLaw {
 		t.Fatalf("she is in %s as %d", p.Household(), p.Relation)
 	}
 
 	// A wife from elsewhere arrives under the name that the marriage gave.
-	b.Post("/ghi/ket-hon", open("/ghi/ket-hon?nguoi="+id("Lê Văn Hùng"), map[string]string{"date": "09/03/2027", "other_name": "Võ Thị Sen"})).Is(http.StatusOK).Has("Đã lưu tại trạm")
-	b.Post("/ghi/chuyen-den", open("/ghi/chuyen-den?nguoi="+id("Lê Văn Hùng"), map[string]string{"from": "Huế"})).Is(http.StatusOK).Has("Đã lưu tại trạm")
+	b.Post("/ghi/ket-hon", open("/ghi/ket-hon?nguoi="+id("Lê Văn Hùng"), map[string]string{"date": "09/03/2027", "other_name": "Võ Thị Sen"})).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
+	b.Post("/ghi/chuyen-den", open("/ghi/chuyen-den?nguoi="+id("Lê Văn Hùng"), map[string]string{"from": "Huế"})).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 	if p := person("Võ Thị Sen"); p.Spouse != ids["Lê Văn Hùng"] || p.Relation != population.RelInLaw || p.Marital != population.Married || p.Sex != population.Female {
 		t.Fatalf("the wife who arrived is %+v", p)
 	}
 
 	// One tick takes the whole household away.
 	f = open("/ghi/chuyen-di?ho="+id("hộ 9"), map[string]string{"whole": "1", "date": "10/03/2027", "to": "Huế"})
-	b.Post("/ghi/chuyen-di", f).Is(http.StatusOK).Has("Đã lưu tại trạm", "cả hộ")
-	head := w.Head()
+	b.Post("/ghi/chuyen-di", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm", "cả hộ")
+	head := w.LastSeq()
 	b.Post("/ghi/chuyen-di", f).Is(http.StatusOK) // sent twice it is the same
-	if w.Head() != head {
+	if w.LastSeq() != head {
 		t.Fatal("recorded twice")
 	}
 	w.View(func(v *register.View) {
@@ -117,7 +117,7 @@ func TestPickerRanksCandidates(t *testing.T) {
 	if !strings.Contains(homes.Body, `"v":"1-9"`) {
 		t.Errorf("the household of Phạm Văn Bảy is not offered: %s", homes.Body)
 	}
-	w.Login("kiem").Post("/goi-y", url.Values{"_form": {"ket-hon"}, "_o": {"b"}, "_q": {"thi"}}).Is(http.StatusOK).Has("[]")
+	w.Login("kiem").Post("/goi-y", url.Values{"_form": {"ket-hon"}, "_o": {"b"}, "_q": {"thi"}}).Is(http.StatusOK).MustContain("[]")
 }
 
 func TestCheckReportsErrorsWithoutRecording(t *testing.T) {
@@ -128,7 +128,7 @@ func TestCheckReportsErrorsWithoutRecording(t *testing.T) {
 	f.Set("_form", "sinh")
 	f.Set("child.mother", ids[1].String())
 	f.Del("child.sex") // not filled in yet
-	head := w.Head()
+	head := w.LastSeq()
 	var list []struct{ Name, Level, Text string }
 	if err := json.Unmarshal([]byte(b.Post("/kiem-tra", f).Is(http.StatusOK).Body), &list); err != nil {
 		t.Fatal(err)
@@ -137,8 +137,8 @@ func TestCheckReportsErrorsWithoutRecording(t *testing.T) {
 	for _, l := range list {
 		found = found || l.Name == "child.mother" && l.Level == "hard" && strings.Contains(l.Text, "nữ")
 	}
-	if !found || w.Head() != head {
-		t.Fatalf("%v, head %d then %d", list, head, w.Head())
+	if !found || w.LastSeq() != head {
+		t.Fatalf("%v, head %d then %d", list, head, w.LastSeq())
 	}
 	w.Login("kiem").Post("/kiem-tra", f).Is(http.StatusForbidden)
 }

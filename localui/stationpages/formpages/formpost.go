@@ -37,7 +37,7 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 				saved = n
 			}
 		}
-		if sub.Missing(f) {
+		if sub.IsMissingFor(f) {
 			return s.Show(w, v, http.StatusOK, "pick", v.Text(f.Label),
 				pickBody{Form: f.Slug, Title: v.Text(f.Label), Person: f.About == forms.AboutPerson, Health: f.Kind.Group() == population.Health, Saved: saved})
 		}
@@ -54,15 +54,15 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		if f.Slug == "dia-ban" {
 			fillArea(sub, book.Territory(), r.URL.Query().Get("diaban"), s.Status().Unit, values.Set)
 		}
-		s.MovePages.FillForm(v.Words, book, r.URL.Query().Get("tinh"), values)
+		s.MovePages.FillForm(v.Localizer, book, r.URL.Query().Get("tinh"), values)
 		s.ImportPages.FillForm(r.URL.Query().Get("dong"), f, values)
 		s.fillFromVital(book, v, r.URL.Query(), f, values, proposed)
 		if err := s.logFormAccess(r.Context(), v, f, sub, values, 0); err != nil {
 			return err
 		}
 		rows, _ := strconv.Atoi(r.URL.Query().Get("_rows")) // set when a draft is resumed
-		forms.KeepRows(f, values, rows)
-		st := &formRenderer{Words: v.Words, sub: sub, form: f, values: values, proposed: proposed}
+		forms.EnsureRows(f, values, rows)
+		st := &formRenderer{Localizer: v.Localizer, sub: sub, form: f, values: values, proposed: proposed}
 		return s.showForm(w, v, http.StatusOK, st, formBody{Action: "/ghi/" + f.Slug, Saved: saved})
 	})
 }
@@ -112,8 +112,8 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 	if body.Amends != 0 {
 		body.Title = v.Text("amend.title", "form", body.Title, "n", body.Amends)
 	}
-	body.Signer = s.MovePages.SignerNote(v.Words, sh.values.Get(forms.SlipField))
-	body.Take = body.Slug == "ho-den" && body.Brought == "" && !body.Again && s.MovePages.MovesBySlip()
+	body.Signer = s.MovePages.SignerNote(v.Localizer, sh.values.Get(forms.SlipField))
+	body.Take = body.Slug == "ho-den" && body.Brought == "" && !body.Again && s.MovePages.SupportsMovingSlips()
 	body.Card = body.Amends == 0 && cardPrefix(sh.form) != ""
 	body.Next = body.Amends == 0 && sh.form.Group != ""
 	key := sh.values.Get("key")
@@ -178,7 +178,7 @@ func (s *Pages) formPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 // attempt is the result of recording or checking a posted form.
 type attempt struct {
 	cmd    registrar.Command
-	answer registrar.Answer
+	answer registrar.Result
 	n      int
 	err    error
 
@@ -226,7 +226,7 @@ func (s *Pages) submit(w http.ResponseWriter, r *http.Request, v *localui.Visit,
 
 // attempt parses a form into a command and passes it to the registrar's Record or Check method, given as do.
 func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, target uint64, values url.Values,
-	do func(context.Context, uint32, registrar.Command) (registrar.Answer, error)) (*attempt, error) {
+	do func(context.Context, uint32, registrar.Command) (registrar.Result, error)) (*attempt, error) {
 	at := &attempt{}
 	if overwrites(f, target) {
 		overwriting.Lock()
@@ -237,13 +237,13 @@ func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, ta
 		if err != nil {
 			return err
 		}
-		if sub.Missing(f) {
+		if sub.IsMissingFor(f) {
 			return localui.ErrBadInput
 		}
 		at.cmd.Entries, _ = forms.Parse(f, sub, values, target)
 		if len(at.cmd.Entries) > 0 && overwrites(f, target) {
 			at.conflicts, err = conflicts(book, at.cmd.Entries[0], values)
-			at.newest = book.Newest()
+			at.newest = book.NewestSeq()
 		}
 		if len(at.cmd.Entries) == 1 {
 			if e, ok := at.cmd.Entries[0].(population.AreaDefined); ok {
@@ -277,7 +277,7 @@ func (s *Pages) redisplay(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		sh := &formRenderer{Words: v.Words, sub: sub, form: f, values: values, amends: target != 0}
+		sh := &formRenderer{Localizer: v.Localizer, sub: sub, form: f, values: values, amends: target != 0}
 		body := formBody{Action: r.URL.Path, Amends: target, Again: true}
 		if f.Kind.Group() == population.Health && sub.Person != nil {
 			if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, sub.Person.ID); err != nil {
@@ -314,7 +314,7 @@ func (s *Pages) explain(book *register.View, sh *formRenderer, at *attempt, body
 	}
 }
 
-func (s *Pages) redirectSaved(w http.ResponseWriter, r *http.Request, f *forms.Form, a registrar.Answer) error {
+func (s *Pages) redirectSaved(w http.ResponseWriter, r *http.Request, f *forms.Form, a registrar.Result) error {
 	seq := strconv.FormatUint(a.Seqs[len(a.Seqs)-1], 10)
 	to := "/da-luu/" + seq
 	if r.PostForm.Get("then") == "next" {
@@ -345,7 +345,7 @@ func (s *Pages) checkPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	}
 	target, _ := strconv.ParseUint(r.PostForm.Get("_target"), 10, 64)
 	values := r.PostForm
-	at, err := s.attempt(r.Context(), v, f, target, values, s.Registrar.Check)
+	at, err := s.attempt(r.Context(), v, f, target, values, s.Registrar.DryRun)
 	if err != nil {
 		return err
 	}
@@ -367,7 +367,7 @@ func (s *Pages) checkPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		sh := &formRenderer{Words: v.Words, sub: sub, form: f, values: values, amends: target != 0}
+		sh := &formRenderer{Localizer: v.Localizer, sub: sub, form: f, values: values, amends: target != 0}
 		_, rd := forms.Parse(f, sub, values, target)
 		sh.placeFindings(book, rd, at.answer.Findings, at.n)
 		sh.showConflicts(book, at.conflicts)
@@ -405,8 +405,8 @@ func (s *Pages) logFormAccess(ctx context.Context, v *localui.Visit, f *forms.Fo
 	return s.LogAccess(ctx, v, pagekit.AccessHousehold, house)
 }
 
-// ArrivalForm shows the form for an arriving household, filled in from its moving slip.
-func (s *Pages) ArrivalForm(w http.ResponseWriter, v *localui.Visit, book *register.View, of handover.Slip, text string) error {
+// ShowArrivalForm shows the form for an arriving household, filled in from its moving slip.
+func (s *Pages) ShowArrivalForm(w http.ResponseWriter, v *localui.Visit, book *register.View, of handover.Slip, text string) error {
 	f := s.Forms["ho-den"]
 	sub, err := s.subject(book, f, url.Values{})
 	if err != nil {
@@ -419,6 +419,6 @@ func (s *Pages) ArrivalForm(w http.ResponseWriter, v *localui.Visit, book *regis
 		proposed[path] = !strings.HasSuffix(path, "id") && path != "_rows"
 	})
 	values.Set(forms.SlipField, text)
-	sh := &formRenderer{Words: v.Words, sub: sub, form: f, values: values, proposed: proposed}
+	sh := &formRenderer{Localizer: v.Localizer, sub: sub, form: f, values: values, proposed: proposed}
 	return s.showForm(w, v, http.StatusOK, sh, formBody{Action: "/ghi/" + f.Slug, Brought: of.ID.String()})
 }

@@ -26,17 +26,17 @@ func TestForms(t *testing.T) {
 		ids := w.AddFamily()
 		b := w.Login("nam")
 		page, f := pagetest.OpenForm(b, "/ghi/sinh?ho="+ids[0].String(), birth())
-		page.Has("Nguyễn Văn An", "Con thứ mấy")
+		page.MustContain("Nguyễn Văn An", "Con thứ mấy")
 		f.Set("child.mother", ids[2].String())
-		first := b.Post("/ghi/sinh", f).Is(http.StatusOK).Has("Đã lưu tại trạm", "Nguyễn Văn Dũng", "con thứ 2")
-		head := w.Head()
-		second := b.Post("/ghi/sinh", f).Is(http.StatusOK).Has("Đã lưu tại trạm")
-		if first.Path != second.Path || w.Head() != head {
-			t.Fatalf("recorded twice: %s and %s, head %d then %d", first.Path, second.Path, head, w.Head())
+		first := b.Post("/ghi/sinh", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm", "Nguyễn Văn Dũng", "con thứ 2")
+		head := w.LastSeq()
+		second := b.Post("/ghi/sinh", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
+		if first.Path != second.Path || w.LastSeq() != head {
+			t.Fatalf("recorded twice: %s and %s, head %d then %d", first.Path, second.Path, head, w.LastSeq())
 		}
 		f.Set("weight", "3300")
-		b.Post("/ghi/sinh", f).Is(http.StatusUnprocessableEntity).Has("đã lưu trước đó", "3300")
-		if w.Head() != head {
+		b.Post("/ghi/sinh", f).Is(http.StatusUnprocessableEntity).MustContain("đã lưu trước đó", "3300")
+		if w.LastSeq() != head {
 			t.Fatal("a form sent again with other content was recorded under the same key")
 		}
 	})
@@ -71,18 +71,18 @@ func TestForms(t *testing.T) {
 	t.Run("a hard finding stands beside its field", func(t *testing.T) {
 		w := pagetest.New(t).WithUsers()
 		ids := w.AddFamily()
-		b, head := w.Login("nam"), w.Head()
+		b, head := w.Login("nam"), w.LastSeq()
 		_, f := pagetest.OpenForm(b, "/ghi/sinh?ho="+ids[0].String(), birth())
 		f.Set("child.born", "05/04/2027") // tomorrow and later: the station's day is 20/03/2027
 		f.Set("child.mother", ids[1].String())
 		page := b.Post("/ghi/sinh", f).Is(http.StatusUnprocessableEntity)
 		checkFieldText(t, page, "child.born", "sau hôm nay (20/03/2027)")
 		checkFieldText(t, page, "child.mother", "mẹ phải là nữ")
-		page.Has("Chưa lưu. Cần sửa", `href="#f-child-born"`, `value="Nguyễn Văn Dũng"`)
-		if w.Head() != head {
+		page.MustContain("Chưa lưu. Cần sửa", `href="#f-child-born"`, `value="Nguyễn Văn Dũng"`)
+		if w.LastSeq() != head {
 			t.Fatal("something was recorded")
 		}
-		if again := page.Hidden().Get("key"); again != f.Get("key") {
+		if again := page.HiddenFields().Get("key"); again != f.Get("key") {
 			t.Fatalf("the key changed from %s to %s though nothing was recorded", f.Get("key"), again)
 		}
 		f.Set("child.born", "31/02/2027")
@@ -95,10 +95,10 @@ func TestForms(t *testing.T) {
 		_, f := pagetest.OpenForm(b, "/ghi/sinh?ho="+ids[0].String(), birth())
 		f.Set("child.mother", ids[2].String())
 		f.Set("weight", "1.200 g") // as the pages write it
-		page := b.Post("/ghi/sinh", f).Is(http.StatusUnprocessableEntity).Has("Xem lại")
+		page := b.Post("/ghi/sinh", f).Is(http.StatusUnprocessableEntity).MustContain("Xem lại")
 		checkFieldText(t, page, "weight", `name="reason.B10"`)
 		f.Set("reason.B10", "sinh đôi, thiếu tháng")
-		b.Post("/ghi/sinh", f).Is(http.StatusOK).Has("Đã lưu tại trạm", "cân nặng khác thường – vẫn đúng, vì: sinh đôi, thiếu tháng")
+		b.Post("/ghi/sinh", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm", "cân nặng khác thường – vẫn đúng, vì: sinh đôi, thiếu tháng")
 	})
 	t.Run("an ended login keeps the draft", func(t *testing.T) {
 		w := pagetest.New(t).WithUsers()
@@ -107,25 +107,25 @@ func TestForms(t *testing.T) {
 		_, f := pagetest.OpenForm(b, "/ghi/sinh?ho="+ids[0].String(), birth())
 		f.Set("child.mother", ids[2].String())
 		w.Now = w.Now.Add(16 * time.Minute)
-		head := w.Head()
-		page := b.Post("/ghi/sinh", f).Is(http.StatusUnauthorized).Has("vẫn còn", "Nguyễn Văn Dũng", `action="/ghi/sinh"`)
-		if w.Head() != head {
+		head := w.LastSeq()
+		page := b.Post("/ghi/sinh", f).Is(http.StatusUnauthorized).MustContain("vẫn còn", "Nguyễn Văn Dũng", `action="/ghi/sinh"`)
+		if w.LastSeq() != head {
 			t.Fatal("recorded without a login")
 		}
-		kept := page.Hidden()
+		kept := page.HiddenFields()
 		kept.Set("_login", "nam")
 		kept.Set("_password", "khong dung")
-		page = b.Post("/ghi/sinh", kept).Is(http.StatusUnauthorized).Has("không đúng", "Nguyễn Văn Dũng")
-		kept = page.Hidden()
+		page = b.Post("/ghi/sinh", kept).Is(http.StatusUnauthorized).MustContain("không đúng", "Nguyễn Văn Dũng")
+		kept = page.HiddenFields()
 		kept.Set("_login", "huong")
 		kept.Set("_password", pagetest.Password)
-		b.Post("/ghi/sinh", kept).Is(http.StatusConflict).Has("người khác")
-		if w.Head() != head {
+		b.Post("/ghi/sinh", kept).Is(http.StatusConflict).MustContain("người khác")
+		if w.LastSeq() != head {
 			t.Fatal("recorded for another user")
 		}
 		w.Now = w.Now.Add(16 * time.Minute)
 		kept.Set("_login", "nam")
-		b.Post("/ghi/sinh", kept).Is(http.StatusOK).Has("Đã lưu tại trạm", "Nguyễn Văn Dũng")
+		b.Post("/ghi/sinh", kept).Is(http.StatusOK).MustContain("Đã lưu tại trạm", "Nguyễn Văn Dũng")
 		b.Get("/").Is(http.StatusOK)
 	})
 	t.Run("the head dies: another is named in the same step", func(t *testing.T) {
@@ -133,8 +133,8 @@ func TestForms(t *testing.T) {
 		ids := w.AddFamily()
 		b := w.Login("nam")
 		_, f := pagetest.OpenForm(b, "/ghi/chet?nguoi="+ids[1].String(), map[string]string{"date": "04/03/2027", "place": "1"})
-		page := b.Post("/ghi/chet", f).Is(http.StatusUnprocessableEntity).Has("hộ không còn chủ hộ", "hc.head")
-		f = page.Hidden()
+		page := b.Post("/ghi/chet", f).Is(http.StatusUnprocessableEntity).MustContain("hộ không còn chủ hộ", "hc.head")
+		f = page.HiddenFields()
 		for _, id := range []population.ID{ids[1], ids[2], ids[3]} {
 			if !strings.Contains(strings.Join(f["hc.relations.of"], " "), id.String()) {
 				t.Fatalf("%s is not among those whose relation may change", id)
@@ -142,10 +142,10 @@ func TestForms(t *testing.T) {
 		}
 		f.Set("date", "04/03/2027")
 		f.Set("hc.head", ids[2].String())
-		b.Post("/ghi/chet", f).Is(http.StatusOK).Has("Đã lưu tại trạm")
-		head := w.Head()
-		b.Post("/ghi/chet", f).Is(http.StatusOK).Has("Đã lưu tại trạm") // and once only, though he is dead now
-		if w.Head() != head {
+		b.Post("/ghi/chet", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
+		head := w.LastSeq()
+		b.Post("/ghi/chet", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm") // and once only, though he is dead now
+		if w.LastSeq() != head {
 			t.Fatal("recorded twice")
 		}
 		w.View(func(v *register.View) {
@@ -162,7 +162,7 @@ func TestForms(t *testing.T) {
 				t.Fatal("he is not dead")
 			}
 		})
-		b.Get("/ho/"+ids[0].String()).Is(http.StatusOK).Has("Chết 04/03/2027", "Đổi chủ hộ")
+		b.Get("/ho/"+ids[0].String()).Is(http.StatusOK).MustContain("Chết 04/03/2027", "Đổi chủ hộ")
 	})
 	t.Run("a change of information writes what changed", func(t *testing.T) {
 		w := pagetest.New(t).WithUsers()
@@ -170,14 +170,14 @@ func TestForms(t *testing.T) {
 		b := w.Login("nam")
 		path := "/ghi/doi-thong-tin?nguoi=" + ids[3].String()
 		page, f := pagetest.OpenForm(b, path, nil)
-		page.Has(`value="Nguyễn Thị Chi"`, `value="04/07/2012"`)
-		pagetest.FillFrom(page, f)
+		page.MustContain(`value="Nguyễn Thị Chi"`, `value="04/07/2012"`)
+		pagetest.CopyFieldValues(page, f)
 		f.Set("date", "10/03/2027")
-		b.Post("/ghi/doi-thong-tin", f).Is(http.StatusUnprocessableEntity).Has("Chưa có gì thay đổi")
+		b.Post("/ghi/doi-thong-tin", f).Is(http.StatusUnprocessableEntity).MustContain("Chưa có gì thay đổi")
 		f.Set("to.name", "Nguyễn Thị Kim Chi")
 		f.Set("to.education", "3")
-		b.Post("/ghi/doi-thong-tin", f).Is(http.StatusOK).Has("Đã lưu tại trạm")
-		b.Post("/ghi/doi-thong-tin", f).Is(http.StatusOK).Has("Đã lưu tại trạm")
+		b.Post("/ghi/doi-thong-tin", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
+		b.Post("/ghi/doi-thong-tin", f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 		w.View(func(v *register.View) {
 			e, _ := v.Entry(uint64(v.Applied()))
 			c, ok := e.(population.InformationChanged)
@@ -195,17 +195,17 @@ func TestForms(t *testing.T) {
 		saved := b.Post("/ghi/sinh", f).Is(http.StatusOK)
 		seq := saved.Path[strings.LastIndexByte(saved.Path, '/')+1:]
 		page, f := pagetest.OpenForm(b, "/dinh-chinh/"+seq, nil)
-		page.Has(`value="05/03/2027"`, `value="3200"`)
-		pagetest.FillFrom(page, f)
+		page.MustContain(`value="05/03/2027"`, `value="3200"`)
+		pagetest.CopyFieldValues(page, f)
 		f.Set("child.born", "06/03/2027")
-		b.Post("/dinh-chinh/"+seq, f).Is(http.StatusOK).Has("Đã lưu tại trạm")
-		b.Get("/da-luu/" + seq).Has("06/03/2027")
+		b.Post("/dinh-chinh/"+seq, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
+		b.Get("/da-luu/" + seq).MustContain("06/03/2027")
 		page = b.Get("/huy/" + seq).Is(http.StatusOK)
-		f = page.Hidden()
-		b.Post("/huy/"+seq, f).Is(http.StatusUnprocessableEntity).Has("Cần ghi lý do")
+		f = page.HiddenFields()
+		b.Post("/huy/"+seq, f).Is(http.StatusUnprocessableEntity).MustContain("Cần ghi lý do")
 		f.Set("reason", "ghi nhầm hộ")
-		b.Post("/huy/"+seq, f).Is(http.StatusOK).Has("Đã lưu tại trạm", "ghi nhầm hộ")
-		b.Get("/ho/" + ids[0].String()).Has("đã hủy bởi bản ghi")
+		b.Post("/huy/"+seq, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm", "ghi nhầm hộ")
+		b.Get("/ho/" + ids[0].String()).MustContain("đã hủy bởi bản ghi")
 	})
 }
 
@@ -236,26 +236,26 @@ func TestEveryFormRecords(t *testing.T) {
 		t.Helper()
 		action, _, _ := strings.Cut(path, "?")
 		done[action] = true
-		saved := b.Post(action, f).Is(http.StatusOK).Has("Đã lưu tại trạm")
+		saved := b.Post(action, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 		if action == "/ghi/dia-ban" || action == "/ghi/ho-den" {
 			return // an area is defined anew; a household that arrives is several entries
 		}
 		// What was written can be amended in its form: here by a note alone.
 		seq := saved.Path[strings.LastIndexByte(saved.Path, '/')+1:]
 		page, again := pagetest.OpenForm(b, "/dinh-chinh/"+seq, nil)
-		pagetest.FillFrom(page, again)
+		pagetest.CopyFieldValues(page, again)
 		again.Set("note", "ghi theo phiếu tháng 3")
-		b.Post("/dinh-chinh/"+seq, again).Is(http.StatusOK).Has("Đã lưu tại trạm")
+		b.Post("/dinh-chinh/"+seq, again).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 		number, err := strconv.ParseUint(seq, 10, 64)
 		if err != nil {
 			t.Fatal(err)
 		}
 		w.View(func(v *register.View) {
 			now, _ := v.Entry(number)
-			if now.Extra().Note != "ghi theo phiếu tháng 3" {
-				t.Fatalf("%s: the note is %q", action, now.Extra().Note)
+			if now.CommonFields().Note != "ghi theo phiếu tháng 3" {
+				t.Fatalf("%s: the note is %q", action, now.CommonFields().Note)
 			}
-			a, b := reflect.ValueOf(v.Written(number)), reflect.ValueOf(now)
+			a, b := reflect.ValueOf(v.OriginalEntry(number)), reflect.ValueOf(now)
 			for i := range a.NumField() {
 				if name := a.Type().Field(i).Name; name != "Common" && !reflect.DeepEqual(a.Field(i).Interface(), b.Field(i).Interface()) {
 					t.Fatalf("%s: amending the note changed %s from %v to %v", action, name, a.Field(i), b.Field(i))
@@ -266,7 +266,7 @@ func TestEveryFormRecords(t *testing.T) {
 	open := func(path string, more map[string]string) url.Values {
 		t.Helper()
 		page, f := pagetest.OpenForm(b, path, nil)
-		pagetest.FillFrom(page, f)
+		pagetest.CopyFieldValues(page, f)
 		for k, v := range more {
 			f.Set(k, v)
 		}
@@ -336,16 +336,16 @@ func TestEveryFormRecords(t *testing.T) {
 		t.Helper()
 		action, _, _ := strings.Cut(path, "?")
 		done[action] = true
-		b.Post(action, f).Is(http.StatusOK).Has("Đã lưu tại trạm")
+		b.Post(action, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 	}
 	post("/ghi/cung-nguoi", open("/ghi/cung-nguoi?nguoi="+rest[2].String(), map[string]string{"date": "15/03/2027", "canonical~": rest[1].String()}))
-	page := b.Get("/nguoi/"+rest[2].String()).Is(http.StatusOK).Has("Bản ghi trùng", "/ghi/bo-noi")
+	page := b.Get("/nguoi/"+rest[2].String()).Is(http.StatusOK).MustContain("Bản ghi trùng", "/ghi/bo-noi")
 	if strings.Contains(page.Body, "/ghi/chet") {
 		t.Error("a double entry is offered a death")
 	}
 	post("/ghi/bo-noi", open("/ghi/bo-noi?nguoi="+rest[2].String(), map[string]string{"date": "16/03/2027"}))
 	post("/ghi/dia-ban", open("/ghi/dia-ban", map[string]string{"number": "2", "hamlet": "Làng Mới", "unit": "23764", "date": "01/01/2027"}))
-	b.Get("/dia-ban").Is(http.StatusOK).Has("Làng Mới")
+	b.Get("/dia-ban").Is(http.StatusOK).MustContain("Làng Mới")
 	recordOthers(w, b, done, append(w.Members(one), w.Members(three)...))
 	everyKindShows(w, t, b)
 }

@@ -92,7 +92,7 @@ type lineView struct {
 }
 
 type formRenderer struct {
-	localui.Words
+	localui.Localizer
 	sub      *forms.Subject
 	form     *forms.Form
 	values   url.Values
@@ -188,7 +188,7 @@ func (sh *formRenderer) tests(fd forms.Field) (out []testView) {
 		add(forms.AllResults, sh.Text("results.all"))
 	}
 	for _, d := range list {
-		add(forms.Code(d), sh.Code(string(codelist.Disease), d))
+		add(forms.FormatCode(d), sh.Code(string(codelist.Disease), d))
 	}
 	return out
 }
@@ -210,9 +210,9 @@ func (sh *formRenderer) line(fd forms.Field, row int) lineView {
 		if !sh.values.Has(prefix + c.Path) {
 			switch {
 			case c.Path == "residence":
-				sh.values.Set(prefix+c.Path, forms.Code(population.ResPresent))
+				sh.values.Set(prefix+c.Path, forms.FormatCode(population.ResPresent))
 			case c.Path == "relation" && row == 0:
-				sh.values.Set(prefix+c.Path, forms.Code(population.RelHead))
+				sh.values.Set(prefix+c.Path, forms.FormatCode(population.RelHead))
 			case c.Path == "ethnicity" && row > 0 && !sh.amends:
 				first := sh.values.Get(fd.Path + "[0].ethnicity")
 				sh.values.Set(prefix+c.Path, first)
@@ -247,7 +247,7 @@ func (sh *formRenderer) homeKnown() bool {
 func (sh *formRenderer) codes(list codelist.List, value string) []localui.OptionView {
 	var out []localui.OptionView
 	for _, it := range codelist.Items(list, sh.sub.Today) {
-		n := forms.Code(it.Code)
+		n := forms.FormatCode(it.Code)
 		label := it.Vi
 		if sh.Lang == "en" {
 			label = it.En
@@ -260,7 +260,7 @@ func (sh *formRenderer) codes(list codelist.List, value string) []localui.Option
 // persons returns the options of a person field for use without script: the likely candidates,
 // the matches of the search input, and the current value.
 func (sh *formRenderer) persons(name, value string) []localui.OptionView {
-	c := forms.Choice{Sub: sh.sub, Form: sh.form, Field: name, Values: sh.values}
+	c := forms.PersonPicker{Sub: sh.sub, Form: sh.form, Field: name, Values: sh.values}
 	list, _ := c.Find("") // the view retains the error
 	if other := strings.TrimSpace(sh.values.Get(name + "~")); other != "" {
 		more, _ := c.Find(other)
@@ -323,7 +323,7 @@ func (sh *formRenderer) choose(fd forms.Field) []chosenView {
 	var out []chosenView
 	var lines []population.ID
 	if book, ok := sh.sub.V.(*register.View); ok && sh.sub.Household != nil {
-		lines = book.Lines(sh.sub.Household.ID)
+		lines = book.SheetLines(sh.sub.Household.ID)
 	}
 	for _, p := range list {
 		c := chosenView{No: slices.Index(lines, p.ID) + 1, ID: p.ID.String(), Line: sh.PersonLine(p, sh.sub.Today), On: slices.Contains(chosen, p.ID.String())}

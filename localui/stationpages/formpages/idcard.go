@@ -36,7 +36,7 @@ func parseCard(text string) (values map[string]string, ok bool) {
 	if len(fields) > 0 && strings.Trim(fields[0], "0123456789") == "" {
 		fields = fields[1:]
 	}
-	facts, ok := population.DecodeNumber(number)
+	facts, ok := population.DecodePersonalNumber(number)
 	if !ok || len(fields) < 3 {
 		return nil, false
 	}

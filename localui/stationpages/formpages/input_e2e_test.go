@@ -15,7 +15,7 @@ import (
 
 func TestInputMethodsAndScanner(t *testing.T) {
 	var home string
-	_, _, h := pagetest.OfficerAt(t, browsertest.Start(t, browsertest.Options{}), func(ids []population.ID) string { home = ids[0].String(); return "/tim" })
+	_, _, h := pagetest.OpenAsOfficer(t, browsertest.Start(t, browsertest.Options{}), func(ids []population.ID) string { home = ids[0].String(); return "/tim" })
 	origin := h.Eval(`location.origin`)
 	h.WaitPage("/tim", "#hits")
 	h.Click("#q")
@@ -38,7 +38,7 @@ func TestInputMethodsAndScanner(t *testing.T) {
 }
 
 func TestReportControlsTakeOneRow(t *testing.T) {
-	_, _, h := pagetest.OfficerAt(t, browsertest.Start(t, browsertest.Options{}), func([]population.ID) string { return "/" })
+	_, _, h := pagetest.OpenAsOfficer(t, browsertest.Start(t, browsertest.Options{}), func([]population.ID) string { return "/" })
 	h.WaitPage("/", ".tasks")
 	origin := h.Eval(`location.origin`)
 	for _, width := range []int{1280, 360} {

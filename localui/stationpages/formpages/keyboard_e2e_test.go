@@ -32,100 +32,100 @@ func everydayActs() []everydayAct {
 		{"open a household", 23, 17, func(k pagetest.Keyboard) { k.Find("1-12", "/ho/") }},
 		{"birth", 82, 48, func(k pagetest.Keyboard) {
 			k.Find("1-12", "/ho/")
-			k.Form("1", "sinh", "child.name")
+			k.OpenForm("1", "sinh", "child.name")
 			k.Fill("Nguyễn Văn Dũng", "child.sex")
 			k.Press("Enter") // a boy, by his name
-			k.On("child.born")
+			k.WaitForField("child.born")
 			k.Fill("05032027", "place")
-			k.Code("1", "order")
+			k.SelectOption("1", "order")
 			k.Fill("2", "weight")
 			k.Write("3200")
 			k.Press("Ctrl+Enter")
 		}},
 		{"death", 59, 35, func(k pagetest.Keyboard) {
 			k.Find("hoang thi ly", "/nguoi/")
-			k.Form("2", "chet", "date")
+			k.OpenForm("2", "chet", "date")
 			k.Fill("04032027", "place")
 			k.Press("1", "Ctrl+Enter")
 		}},
 		{"arrival of a wife", 93, 59, func(k pagetest.Keyboard) {
 			k.Find("1-7", "/ho/")
-			k.Form("3", "chuyen-den", "date")
+			k.OpenForm("3", "chuyen-den", "date")
 			k.Fill("06032027", "from")
 			k.Fill("Huế", "reason")
-			k.Code("2", "member.name")
+			k.SelectOption("2", "member.name")
 			k.Fill("Võ Thị Sen", "member.sex")
 			k.Press("Enter")
-			k.On("member.born")
+			k.WaitForField("member.born")
 			k.Fill("03021999", "member.relation")
-			k.Code("4", "member.marital")
+			k.SelectOption("4", "member.marital")
 			k.Press("2", "Enter")
-			k.Picked("Lê Văn Hùng", "ArrowDown")
+			k.PickSuggestion("Lê Văn Hùng", "ArrowDown")
 			k.Press("Ctrl+Enter")
 		}},
 		{"family of four", 190, 115, func(k pagetest.Keyboard) {
 			k.Press("0")
-			k.At("/ghi/ho-den", "#form")
-			k.On("date")
+			k.WaitForPage("/ghi/ho-den", "#form")
+			k.WaitForField("date")
 			k.Fill("06032027", "from")
 			k.Fill("Huế", "reason")
-			k.Code("1", "members[0].name")
+			k.SelectOption("1", "members[0].name")
 			for i, p := range [][3]string{{"Đỗ Văn Tư", "02031988"}, {"Bùi Thị Năm", "04051990", "2"}, {"Đỗ Thị Sáu", "06072015", "3"}, {"Đỗ Văn Út", "08092018", "3"}} {
 				at := "members[" + string(rune('0'+i)) + "]."
-				k.On(at + "name")
+				k.WaitForField(at + "name")
 				k.Fill(p[0], at+"sex")
 				k.Press("Enter")
-				k.On(at + "born")
+				k.WaitForField(at + "born")
 				k.Fill(p[1], at+"relation")
 				if p[2] != "" {
 					k.Press(p[2])
 				} else { // the head's people have his
 					k.Press("Enter", "Enter")
-					k.On(at + "ethnicity")
+					k.WaitForField(at + "ethnicity")
 					k.Press("1")
 				}
 				if i < 3 {
 					k.Press("+")
-					k.At("/ghi/ho-den", "[name='members["+string(rune('1'+i))+"].name']") // the fourth line comes with a new page
+					k.WaitForPage("/ghi/ho-den", "[name='members["+string(rune('1'+i))+"].name']") // the fourth line comes with a new page
 				}
 			}
 			k.Press("Ctrl+Enter")
 		}},
 		{"departure", 82, 45, func(k pagetest.Keyboard) {
 			k.Find("pham van son", "/nguoi/")
-			k.Form("4", "chuyen-di", "date")
+			k.OpenForm("4", "chuyen-di", "date")
 			k.Fill("07032027", "to")
 			k.Fill("Bình Dương", "reason")
 			k.Press("1", "Ctrl+Enter")
 		}},
 		{"marriage", 75, 38, func(k pagetest.Keyboard) {
 			k.Find("le van phuc", "/nguoi/")
-			k.Form("5", "ket-hon", "date")
+			k.OpenForm("5", "ket-hon", "date")
 			k.Write("08032027")
 			k.Press("Enter")
 			k.WaitFocus("[role=combobox]")
 			k.Write("pham thi mai")
-			k.Picked("Phạm Thị Mai")
+			k.PickSuggestion("Phạm Thị Mai")
 			k.Press("Ctrl+Enter")
 		}},
 		{"divorce", 61, 38, func(k pagetest.Keyboard) {
 			k.Find("tran thi binh", "/nguoi/")
-			k.Form("7", "ly-hon", "date")
+			k.OpenForm("7", "ly-hon", "date")
 			k.Write("09032027")
 			k.Press("Ctrl+Enter")
 		}},
 		{"changed date", 75, 37, func(k pagetest.Keyboard) {
 			k.Find("do thi hoa", "/nguoi/")
-			k.Form("6", "doi-thong-tin", "date")
+			k.OpenForm("6", "doi-thong-tin", "date")
 			k.Fill("10032027", "to.name")
 			k.Press("Enter", "Enter")
-			k.On("to.born")
+			k.WaitForField("to.born")
 			k.Write("05031968")
 			k.Press("Ctrl+Enter")
 		}},
 		{"split", 75, 47, func(k pagetest.Keyboard) {
 			k.Find("le van phuc", "/nguoi/")
-			k.Form("8", "tach-ho", "date")
+			k.OpenForm("8", "tach-ho", "date")
 			k.Write("11032027")
 			k.Press("Ctrl+Enter")
 		}},
@@ -141,29 +141,29 @@ func TestEverydayTasksByKeyboard(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	t.Logf("%-20s %20s %20s %8s %16s", "by keyboard alone", "all keys at 529ec1a", "beyond names, dates", "now", "letters, digits")
 	for _, act := range everydayActs() {
 		h.Go(srv.URL + "/")
 		h.WaitPage("/", ".quick")
-		before, head := h.Total(), w.Head()
+		before, head := h.TotalInput(), w.LastSeq()
 		act.do(pagetest.Keyboard{Tab: h, T: t})
 		if !strings.HasPrefix(act.name, "find") && !strings.HasPrefix(act.name, "open") {
 			h.Until(`location.pathname + " " + (document.querySelector("#summary") || { innerText: "" }).innerText`, "/da-luu/")
-			if w.Head() == head {
+			if w.LastSeq() == head {
 				t.Errorf("%s: nothing was recorded", act.name)
 			}
 		}
-		now := h.Total()
+		now := h.TotalInput()
 		cost := now.Keys - before.Keys
 		t.Logf("%-20s %20d %20d %8d %16d", act.name, act.whole, act.beyond, cost, now.Typed-before.Typed)
 		if 3*cost > act.beyond {
 			t.Errorf("%s costs %d keys, at most a third of %d are wanted", act.name, cost, act.beyond)
 		}
 	}
-	for _, line := range h.Console() {
+	for _, line := range h.ConsoleMessages() {
 		t.Error(line)
 	}
 	checkEverydayEntries(w)
@@ -174,7 +174,7 @@ func checkEverydayEntries(w *pagetest.Station) {
 	w.T.Helper()
 	w.View(func(v *register.View) {
 		one := func(name string) *population.Person {
-			if ids := v.Similar(population.Key2(name)); len(ids) == 1 {
+			if ids := v.PersonsByName(population.PlainNameKey(name)); len(ids) == 1 {
 				return v.Person(ids[0])
 			}
 			w.T.Fatalf("%s is not in the book once", name)

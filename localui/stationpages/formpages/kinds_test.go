@@ -57,7 +57,7 @@ func recordOthers(w *pagetest.Station, b *pagetest.Browser, done map[string]bool
 			var home population.ID
 			w.View(func(v *register.View) { home = v.Person(id).Household() })
 			page, f := pagetest.OpenForm(b, m[1]+"?nguoi="+id.String()+"&ho="+home.String(), nil)
-			pagetest.FillFrom(page, f)
+			pagetest.CopyFieldValues(page, f)
 			fillEmpty(page, f)
 			page = b.Post(m[1], f)
 			for _, ask := range stillRight.FindAllStringSubmatch(page.Body, -1) {

@@ -16,16 +16,16 @@ func TestAnnulmentFormIsBoundToUser(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	seq := w.MustRecord(2, population.InformationChanged{Person: ids[3], Changed: []population.Field{population.FieldEducation}, To: population.Facts{Education: 3}, Date: pagetest.Day(2027, 3, 1)}).Seqs[0]
-	path := "/huy/" + pagetest.Num(seq)
+	path := "/huy/" + pagetest.FormatSeq(seq)
 	b := w.Login("huong")
-	f := b.Get(path).Is(http.StatusOK).Hidden()
+	f := b.Get(path).Is(http.StatusOK).HiddenFields()
 	f.Set("reason", "nhập nhầm")
-	w.Login("nam").Post(path, f).Is(http.StatusConflict).Has("Phiếu này do người khác mở")
-	b.Post(path, f).Is(http.StatusOK).Has("Đã lưu tại trạm")
-	b.Post(path, f).Is(http.StatusOK).Has("Đã lưu tại trạm") // resubmitted unchanged
+	w.Login("nam").Post(path, f).Is(http.StatusConflict).MustContain("Phiếu này do người khác mở")
+	b.Post(path, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
+	b.Post(path, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm") // resubmitted unchanged
 	f.Set("reason", "lý do khác")
-	page := b.Post(path, f).Is(http.StatusUnprocessableEntity).Has("Phiếu này đã lưu trước đó")
-	if page.Hidden().Get("key") == f.Get("key") {
+	page := b.Post(path, f).Is(http.StatusUnprocessableEntity).MustContain("Phiếu này đã lưu trước đó")
+	if page.HiddenFields().Get("key") == f.Get("key") {
 		t.Error("the key that was used is offered again")
 	}
 }
@@ -38,14 +38,14 @@ func TestMissingEntryIsNotShownAsSaved(t *testing.T) {
 	if strings.Contains(page.Body, "/da-luu/4000") {
 		t.Error("a record that is not there is called saved")
 	}
-	b.Get("/ghi/sinh?saved=6&ho=" + ids[0].String()).Is(http.StatusOK).Has("/da-luu/6")
+	b.Get("/ghi/sinh?saved=6&ho=" + ids[0].String()).Is(http.StatusOK).MustContain("/da-luu/6")
 }
 
 func TestFormerResidentGetsNoHouseholdForm(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	ids := w.AddFamily()
 	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 3, 2)})
-	page := w.Login("nam").Get("/tim?viec=sinh&tat-ca=1&q=nguyen+thi+chi").Is(http.StatusOK).Has("Nguyễn Thị Chi")
+	page := w.Login("nam").Get("/tim?viec=sinh&tat-ca=1&q=nguyen+thi+chi").Is(http.StatusOK).MustContain("Nguyễn Thị Chi")
 	if strings.Contains(page.Body, "/ghi/sinh?ho=\"") {
 		t.Error("a form about no household is offered")
 	}
@@ -54,7 +54,7 @@ func TestFormerResidentGetsNoHouseholdForm(t *testing.T) {
 // Accounts are stored outside the book, so after a restore a user number may belong to another user.
 func TestAccountMustMatchUser(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
-	if err := w.Auth.Add(context.Background(), 1, "cu", pagetest.Password); err != nil { // 1 is the head's number
+	if err := w.Auth.AddAccount(context.Background(), 1, "cu", pagetest.Password); err != nil { // 1 is the head's number
 		t.Fatal(err)
 	}
 	login := func(password string) pagetest.Response {
@@ -62,13 +62,13 @@ func TestAccountMustMatchUser(t *testing.T) {
 	}
 	login(pagetest.Password).Is(http.StatusUnauthorized)
 	b := w.Login("huong")
-	f := b.Get("/nguoi-dung").Is(http.StatusOK).Hidden()
+	f := b.Get("/nguoi-dung").Is(http.StatusOK).HiddenFields()
 	add := url.Values{"key": {f.Get("key")}, "name": {"Lê Văn Cũ"}, "login": {"cu"}, "role": {"5"}, "password": {"mat khau moi"}}
-	b.Post("/nguoi-dung", add).Is(http.StatusOK).Has("Lê Văn Cũ")
+	b.Post("/nguoi-dung", add).Is(http.StatusOK).MustContain("Lê Văn Cũ")
 	add.Set("password", "mat khau khac") // the same form again gives no other password
 	b.Post("/nguoi-dung", add).Is(http.StatusOK)
 	login(pagetest.Password).Is(http.StatusUnauthorized)
-	login("mat khau moi").Is(http.StatusOK).Has("Lê Văn Cũ")
+	login("mat khau moi").Is(http.StatusOK).MustContain("Lê Văn Cũ")
 }
 
 func TestFormWithNumbersIsLogged(t *testing.T) {
@@ -87,8 +87,8 @@ func TestFormWithNumbersIsLogged(t *testing.T) {
 
 func TestDraftRestoresRows(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
-	page := w.Login("nam").Get("/ghi/mo-ho?_rows=7").Is(http.StatusOK).Has(`name="members[6].name"`)
-	if rows := page.Hidden()["_rows"]; !slices.Equal(rows, []string{"7"}) {
+	page := w.Login("nam").Get("/ghi/mo-ho?_rows=7").Is(http.StatusOK).MustContain(`name="members[6].name"`)
+	if rows := page.HiddenFields()["_rows"]; !slices.Equal(rows, []string{"7"}) {
 		t.Fatalf("_rows %q", rows)
 	}
 }

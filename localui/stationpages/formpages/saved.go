@@ -42,17 +42,17 @@ func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return err
 		}
 		at := pagekit.OriginalSeq(book, seq)
-		if b.Entry, err = pagekit.DescribeCommand(v.Words, book, at); err != nil {
+		if b.Entry, err = pagekit.DescribeCommand(v.Localizer, book, at); err != nil {
 			return err
 		}
-		b.Counting = countingNoteOf(v.Words, book, at)
+		b.Counting = countingNoteOf(v.Localizer, book, at)
 		switch {
 		case at == seq:
 			b.Seq = b.Entry.Seq // the number under which lists show the command
 			if pagekit.MayWrite(v.User) {
-				b.Next = nextForms(v.Words, book, b.Entry.Seq, b.Entry.House != nil)
+				b.Next = nextForms(v.Localizer, book, b.Entry.Seq, b.Entry.House != nil)
 				if b.Entry.Annulled == 0 {
-					b.Spouses = leftBehind(v.Words, book, book.Written(b.Entry.Seq))
+					b.Spouses = leftBehind(v.Localizer, book, book.OriginalEntry(b.Entry.Seq))
 				}
 			}
 		case e.Kind() == population.KindAmendment:
@@ -62,7 +62,7 @@ func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		default:
 			b.What = v.Text("saved.restored")
 		}
-		if note := e.Extra().Note; b.What != "" && note != "" {
+		if note := e.CommonFields().Note; b.What != "" && note != "" {
 			b.What += " – " + note
 		}
 		if home := b.Entry.House; home != nil {
@@ -72,10 +72,10 @@ func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			}
 			b.Next = slices.Insert(b.Next, first, localui.Link{Href: home.Href, Label: v.Text("saved.household")})
 		}
-		if _, ok := book.Written(b.Entry.Seq).(population.Departure); ok && s.MovePages.MovesBySlip() && pagekit.MayWrite(v.User) && b.Entry.Annulled == 0 {
+		if _, ok := book.OriginalEntry(b.Entry.Seq).(population.Departure); ok && s.MovePages.SupportsMovingSlips() && pagekit.MayWrite(v.User) && b.Entry.Annulled == 0 {
 			b.Next = slices.Insert(b.Next, min(1, len(b.Next)), localui.Link{Href: pagekit.GiveSlipPath + strconv.FormatUint(b.Entry.Seq, 10), Label: v.Text("give.link")})
 		}
-		if back := s.CheckPages.ReviewLink(v, book, book.Written(b.Entry.Seq)); back != nil {
+		if back := s.CheckPages.ReviewLink(v, book, book.OriginalEntry(b.Entry.Seq)); back != nil {
 			b.Next = slices.Insert(b.Next, 0, *back)
 		}
 		return s.Show(w, v, http.StatusOK, "saved", v.Text("saved.title"), b)
@@ -84,7 +84,7 @@ func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 
 // nextForms returns links to the forms that usually follow an entry, the likeliest first.
 // inBook is true if the entry's household is in the book.
-func nextForms(w localui.Words, book *register.View, seq uint64, inBook bool) []localui.Link {
+func nextForms(w localui.Localizer, book *register.View, seq uint64, inBook bool) []localui.Link {
 	e, _ := book.Entry(seq)
 	home := "?ho=" + pagekit.HouseholdOf(e).String()
 	switch e := e.(type) {
@@ -126,7 +126,7 @@ func nextForms(w localui.Words, book *register.View, seq uint64, inBook bool) []
 
 // spouseMoveLinks returns links for the usual step after a marriage: one spouse moves to the
 // other's household.
-func spouseMoveLinks(w localui.Words, book *register.View, e population.Marriage) []localui.Link {
+func spouseMoveLinks(w localui.Localizer, book *register.View, e population.Marriage) []localui.Link {
 	a, b := book.Person(e.A), book.Person(e.B)
 	switch {
 	case a == nil || !a.Active():
@@ -150,7 +150,7 @@ type countingNote struct {
 }
 
 // countingNoteOf returns nil for an entry that counts in the month of its date.
-func countingNoteOf(w localui.Words, book *register.View, seq uint64) *countingNote {
+func countingNoteOf(w localui.Localizer, book *register.View, seq uint64) *countingNote {
 	e, live := book.Entry(seq)
 	if !live || e.Counted() == 0 || e.When().IsZero() {
 		return nil
@@ -160,7 +160,7 @@ func countingNoteOf(w localui.Words, book *register.View, seq uint64) *countingN
 	if counted > population.PeriodOf(when.Last()) {
 		n.Text = w.Text("counts.other_month", "period", w.Period(counted))
 	}
-	if o := book.Opening(); o.Precedes(when) && population.GroupOf(e) != population.Book {
+	if o := book.Opening(); o.IsAfter(when) && population.GroupOf(e) != population.Book {
 		if n.Text != "" || pagekit.IsPriorState(book, e) {
 			n.Opening = w.Text("counts.before_opening", "date", o.Date.Vi())
 		}
@@ -176,7 +176,7 @@ func countingNoteOf(w localui.Words, book *register.View, seq uint64) *countingN
 
 // leftBehind lists the persons whom a death or divorce has, or may have, left without a
 // spouse and whom the book still shows as married.
-func leftBehind(w localui.Words, book *register.View, e population.Entry) (list []localui.Link) {
+func leftBehind(w localui.Localizer, book *register.View, e population.Entry) (list []localui.Link) {
 	if e.Kind() != population.KindDeath && e.Kind() != population.KindDivorce {
 		return nil
 	}
@@ -187,7 +187,7 @@ func leftBehind(w localui.Words, book *register.View, e population.Entry) (list 
 		}
 		for _, other := range kin.Candidates(book, &population.Person{ID: id, Facts: population.Facts{Sex: p.Sex}, Stays: p.Stays}, population.FieldSpouse) {
 			o := book.Person(other)
-			end, ended := kin.Ended(book, o)
+			end, ended := kin.FindMarriageEnd(book, o)
 			if o.Active() && (ended && end.Spouse == id || slices.Contains(kin.Spouse(book, o).Candidates, id)) {
 				list = append(list, localui.Link{Href: pagekit.KinPath + "?nguoi=" + other.String(), Label: w.ShortPerson(o)})
 			}

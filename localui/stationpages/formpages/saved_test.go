@@ -18,7 +18,7 @@ func TestNextStepHasFocus(t *testing.T) {
 	b := w.Login("huong")
 	follow := func(page pagetest.Response, label string) pagetest.Response {
 		t.Helper()
-		el := page.Focus()
+		el := page.FocusedTag()
 		if label != "" {
 			m := regexp.MustCompile(`<a[^>]*href="[^"]*"[^>]*>` + label + `</a>`).FindString(page.Body)
 			if el = m; m == "" {
@@ -33,27 +33,27 @@ func TestNextStepHasFocus(t *testing.T) {
 	}
 
 	page := follow(b.Get("/").Is(http.StatusOK), "")
-	form := page.Hidden()
+	form := page.HiddenFields()
 	for name, v := range map[string]string{"number": "1", "hamlet": "Thôn 1", "unit": "23764", "date": "01/01/2025"} {
 		form.Set(name, v)
 	}
-	page = b.Post("/ghi/dia-ban", form).Is(http.StatusOK).Has("Thêm địa bàn tiếp")
+	page = b.Post("/ghi/dia-ban", form).Is(http.StatusOK).MustContain("Thêm địa bàn tiếp")
 
 	if again := follow(b.Get("/").Is(http.StatusOK), ""); again.Path != "/ghi/mo-ho" { // who comes back later
 		t.Errorf("a book without households leads to %s", again.Path)
 	}
 	page = follow(page, "")
-	if !strings.HasPrefix(page.Path, "/ghi/mo-ho?diaban=") || !strings.Contains(page.Focus(), `name="members[0].name"`) {
-		t.Fatalf("%s has the focus in %s", page.Path, page.Focus())
+	if !strings.HasPrefix(page.Path, "/ghi/mo-ho?diaban=") || !strings.Contains(page.FocusedTag(), `name="members[0].name"`) {
+		t.Fatalf("%s has the focus in %s", page.Path, page.FocusedTag())
 	}
-	form = page.Hidden()
+	form = page.HiddenFields()
 	var area population.ID
 	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
 	for name, v := range map[string]string{"area": area.String(), "number": "1", "type": "family", "members[0].name": "Trần Thị Bình", "members[0].sex": "female",
 		"members[0].born": "03/06/1998", "members[0].relation": "1", "members[0].marital": "2", "members[0].residence": "1"} {
 		form.Set(name, v)
 	}
-	page = b.Post("/ghi/mo-ho", form).Is(http.StatusOK).Has("Xem hộ", "Thêm người")
+	page = b.Post("/ghi/mo-ho", form).Is(http.StatusOK).MustContain("Xem hộ", "Thêm người")
 
 	next := follow(page, "")
 	if !strings.HasPrefix(next.Path, "/ghi/mo-ho?diaban=") || !strings.Contains(next.Body, `name="number" value="2"`) {
@@ -63,7 +63,7 @@ func TestNextStepHasFocus(t *testing.T) {
 	if !strings.HasPrefix(page.Path, "/ghi/sinh?ho=") {
 		t.Fatalf("the birth is at %s", page.Path)
 	}
-	form = page.Hidden()
+	form = page.HiddenFields()
 	for name, v := range map[string]string{"child.name": "Nguyễn Văn Dũng", "child.sex": "male", "child.born": "05/03/2027", "child.mother": motherOf(page), "child.relation": "3"} {
 		form.Set(name, v)
 	}
@@ -95,14 +95,14 @@ func TestNextHouseholdStaysInItsArea(t *testing.T) {
 	b := w.Login("nam")
 	var area population.ID
 	w.View(func(v *register.View) { area = v.AreaByNumber(2) })
-	form := b.Get("/ghi/mo-ho").Is(http.StatusOK).Hidden()
+	form := b.Get("/ghi/mo-ho").Is(http.StatusOK).HiddenFields()
 	for name, v := range map[string]string{"area": area.String(), "number": "1", "type": "family", "members[0].name": "Trần Thị Bình", "members[0].sex": "female",
 		"members[0].born": "03/06/1998", "members[0].relation": "1", "then": "next"} {
 		form.Set(name, v)
 	}
-	page := b.Post("/ghi/mo-ho", form).Is(http.StatusOK).Has(`<option value="` + area.String() + `" selected>`)
-	if !strings.Contains(page.Focus(), "members[0].name") || !strings.Contains(page.Path, "saved=") {
-		t.Errorf("%s has the focus in %s", page.Path, page.Focus())
+	page := b.Post("/ghi/mo-ho", form).Is(http.StatusOK).MustContain(`<option value="` + area.String() + `" selected>`)
+	if !strings.Contains(page.FocusedTag(), "members[0].name") || !strings.Contains(page.Path, "saved=") {
+		t.Errorf("%s has the focus in %s", page.Path, page.FocusedTag())
 	}
 }
 
@@ -110,7 +110,7 @@ func TestNextHouseholdStaysInItsArea(t *testing.T) {
 func TestReadersAreNotOfferedForms(t *testing.T) {
 	w := pagetest.New(t).WithUsers()
 	w.AddFamily()
-	page := w.Login("kiem").Get("/da-luu/6").Is(http.StatusOK).Has("Xem hộ")
+	page := w.Login("kiem").Get("/da-luu/6").Is(http.StatusOK).MustContain("Xem hộ")
 	if strings.Contains(page.Body, `href="/ghi/`) {
 		t.Error("a form is offered to who may not write")
 	}

@@ -48,10 +48,10 @@ func (s *Pages) suggestPersons(r *http.Request, v *localui.Visit, f *forms.Form,
 		if err != nil {
 			return err
 		}
-		c := forms.Choice{Sub: sub, Form: f, Field: values.Get("_o"), Values: values}
+		c := forms.PersonPicker{Sub: sub, Form: f, Field: values.Get("_o"), Values: values}
 		list, err := c.Find(text)
 		for _, p := range list[:min(len(list), maxSuggestions)] {
-			l := v.InHousehold(book, p, sub.Today)
+			l := v.PersonLineWithHousehold(book, p, sub.Today)
 			about := []string{l.Born}
 			if l.Home != "" {
 				about = append(about, v.Text("household.title", "n", l.Home))

@@ -39,7 +39,7 @@ func (s *Pages) vitalRoutes() {
 }
 
 func (s *Pages) vitalClerk(v *localui.Visit) vitalforms.Clerk {
-	return vitalforms.Clerk{Words: v.Words, View: s.View, Registrar: s.Registrar, User: v.User.Number, Today: s.Status().Today, Roots: s.SignerRoots()}
+	return vitalforms.Clerk{Localizer: v.Localizer, View: s.View, Registrar: s.Registrar, User: v.User.Number, Today: s.Status().Today, Roots: s.SignerRoots()}
 }
 
 // storedCertificates returns the uploaded certificates. If they cannot be read, it returns nil
@@ -71,10 +71,10 @@ func (s *Pages) vitalUpload(w http.ResponseWriter, r *http.Request, v *localui.V
 		}
 		more, err := vitalcert.Read(part)
 		if err == nil {
-			papers, err = vitalcert.Add(papers, more)
+			papers, err = vitalcert.Merge(papers, more)
 		}
 		if err != nil {
-			wrong = append(wrong, vitalforms.FileErrorText(v.Words, part.FileName(), err))
+			wrong = append(wrong, vitalforms.FileErrorText(v.Localizer, part.FileName(), err))
 		}
 	}
 	b, err := json.Marshal(papers)
@@ -113,7 +113,7 @@ func (s *Pages) vitalShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		} else if a.Seq != 0 {
 			written++
 		}
-		b.Lines = append(b.Lines, vitalLine{a, vitalforms.SignatureText(v.Words, a.Paper.Signature)})
+		b.Lines = append(b.Lines, vitalLine{a, vitalforms.SignatureText(v.Localizer, a.Paper.Signature)})
 	}
 	saved, _ := strconv.Atoi(r.Form.Get("saved"))
 	b.Saved = min(max(saved, 0), written) // report only entries that exist as saved

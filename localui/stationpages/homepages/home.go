@@ -20,7 +20,7 @@ type homeBody struct {
 	Period   string
 	Href     string // URL of the month's report
 	Tiles    []tile
-	Balance  []reports.Term
+	Balance  []reports.BalanceLine
 	Homes    int
 	Waiting  uint64
 	Recent   []pagekit.EntryLine
@@ -85,14 +85,14 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 	if v.User.Role == population.RoleCollaborator {
 		return s.Show(w, v, http.StatusOK, "home", v.Text("home.title"), b)
 	}
-	b.Notices = s.notices(v.Words)
-	b.Warnings = adminpages.Warnings(v.Words, s.AdminPages.Maintenance)
+	b.Notices = s.notices(v.Localizer)
+	b.Warnings = adminpages.LocalizeWarnings(v.Localizer, s.AdminPages.Maintenance)
 	if s.AdminPages.Maintenance.Backups != nil {
-		b.Backups = adminpages.Backups(v.Words, s.AdminPages.Maintenance.Backups(), st.Now)
+		b.Backups = adminpages.NewBackupView(v.Localizer, s.AdminPages.Maintenance.Backups(), st.Now)
 	}
 	var current map[string]bool
 	if b.CanWrite {
-		current = s.CheckPages.CurrentCounts(r.Context())
+		current = s.CheckPages.FreshCounts(r.Context())
 	}
 	err := s.View(r.Context(), func(book *register.View) error {
 		p, rep, err := s.monthShown(book, population.PeriodOf(st.Today))
@@ -101,7 +101,7 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 		}
 		b.Period, b.Href = v.Period(p), "/thang?ky="+p.String()
 		b.Homes = rep.Households
-		b.Balance = reports.Terms(v.Words, rep, b.Href)
+		b.Balance = reports.BalanceLines(v.Localizer, rep, b.Href)
 		for _, row := range rep.Rows {
 			if key, ok := tileNames[row.Formula]; ok {
 				b.Tiles = append(b.Tiles, tile{v.Text(key), row.Value, b.Href + "&mau=" + report.Overview + "&so=" + row.Code + "#nguoi"})
@@ -110,7 +110,7 @@ func (s *Pages) home(w http.ResponseWriter, r *http.Request, v *localui.Visit) e
 		if s.InPractice && b.CanWrite {
 			var done int
 			b.Lessons, done = s.lessonsDone(book)
-			b.Learned = lessonsTitle(v.Words, b.Lessons, done)
+			b.Learned = lessonsTitle(v.Localizer, b.Lessons, done)
 		}
 		b.NoArea = len(book.Areas()) == 0
 		if s.ImportPages.Enabled() {
@@ -146,7 +146,7 @@ func (s *Pages) fillTasks(b *homeBody, v *localui.Visit, book *register.View, cu
 	}
 	var list *taskList
 	if book.LastClosed() == 0 && !s.InPractice {
-		if list, b.Todo, err = s.goLive(v.Words, book, b.Empty, b.Todo, current); err != nil {
+		if list, b.Todo, err = s.goLive(v.Localizer, book, b.Empty, b.Todo, current); err != nil {
 			return err
 		}
 		b.Tasks = append(b.Tasks, list)
@@ -187,7 +187,7 @@ func hasEvents(rep *report.Report) bool {
 func (s *Pages) recent(book *register.View, v *localui.Visit, n int) []pagekit.EntryLine {
 	var out []pagekit.EntryLine
 	for seq := uint64(book.Applied()); seq > 0 && len(out) < n && seq+200 > uint64(book.Applied()); seq-- {
-		if len(out) > 0 && slices.Contains(book.ActOf(out[len(out)-1].Seq), seq) {
+		if len(out) > 0 && slices.Contains(book.CommandSeqs(out[len(out)-1].Seq), seq) {
 			continue // one line per command
 		}
 		e, live := book.Entry(seq)
@@ -197,7 +197,7 @@ func (s *Pages) recent(book *register.View, v *localui.Visit, n int) []pagekit.E
 		if e == nil || !live || len(population.Subjects(e)) == 0 && pagekit.HouseholdOf(e) == 0 || review.IsReviewEntry(book, population.LiveEntry{Seq: seq, Entry: e}) {
 			continue
 		}
-		if l, err := pagekit.DescribeCommand(v.Words, book, seq); err == nil {
+		if l, err := pagekit.DescribeCommand(v.Localizer, book, seq); err == nil {
 			out = append(out, l)
 		}
 	}

@@ -78,6 +78,6 @@ func beginsOperation(book *register.View, seq uint64, what string) bool {
 	return ok && begun.What == what
 }
 
-func lessonsTitle(w localui.Words, list []lessonLine, done int) string {
+func lessonsTitle(w localui.Localizer, list []lessonLine, done int) string {
 	return w.Text("lesson.title", "done", strconv.Itoa(done), "all", strconv.Itoa(len(list)))
 }

@@ -23,7 +23,7 @@ func (s *Pages) noticeRoutes() {
 }
 
 // notices returns the unread notices, newest first.
-func (s *Pages) notices(w localui.Words) (out []noticeView) {
+func (s *Pages) notices(w localui.Localizer) (out []noticeView) {
 	if s.Notices == nil {
 		return nil
 	}

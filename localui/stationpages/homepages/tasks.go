@@ -52,13 +52,13 @@ const stepsPath = "/viec"
 
 // goLive returns a new station's checklist, shown until the first month is signed. It moves the to-do
 // lines that belong to an unfinished step into that step, and returns the others.
-func (s *Pages) goLive(w localui.Words, book *register.View, empty bool, todo []pagekit.Todo, current map[string]bool) (*taskList, []pagekit.Todo, error) {
+func (s *Pages) goLive(w localui.Localizer, book *register.View, empty bool, todo []pagekit.Todo, current map[string]bool) (*taskList, []pagekit.Todo, error) {
 	health := false
 	if err := book.EachHealth(func(*population.HealthState) bool { health = true; return false }); err != nil {
 		return nil, nil, err
 	}
-	staff := book.Territory().Staff(s.Today(), territory.Now, func(population.ID) bool { return true })
-	marks := book.Settings(book.Newest())
+	staff := book.Territory().CountStaff(s.Today(), territory.Now, func(population.ID) bool { return true })
+	marks := book.Settings(book.NewestSeq())
 	list := &taskList{Title: w.Text("steps.go_live")}
 	add := func(name string, done bool, hrefs ...string) *taskStep {
 		step := taskStep{Name: name, Href: hrefs[0], State: pagekit.StepOpen}
@@ -112,7 +112,7 @@ func (s *Pages) stepPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if pagekit.StepMarks[name] == "" {
 		return localui.ErrBadInput
 	}
-	if err := s.RequireLevel(population.KindSettingChanged); err != nil {
+	if err := s.RequireDataLevel(population.KindSettingChanged); err != nil {
 		return err
 	}
 	if err := s.SetSetting(r.Context(), v.User.Number, pagekit.StepSetting+name, pagekit.StepMarks[name]); err != nil {
@@ -148,12 +148,12 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 				{Name: "slips", Href: s.slipsHref(last), State: pagekit.StepDone},
 				{Name: "checks", Href: pagekit.ReportURL(signed, ""), State: pagekit.StepDone},
 				{Name: "sign", Href: pagekit.ReportURL(signed, ""), State: pagekit.StepDone},
-				{Name: "send", Href: "/trang-thai", State: pagekit.StepOpen, Details: []pagekit.Todo{{Text: adminpages.ConnectionText(v.Words, st)}}},
+				{Name: "send", Href: "/trang-thai", State: pagekit.StepOpen, Details: []pagekit.Todo{{Text: adminpages.ConnectionText(v.Localizer, st)}}},
 			}
 			return list, nil
 		}
 	}
-	slips, err := s.slipsStep(v.Words, book, month)
+	slips, err := s.slipsStep(v.Localizer, book, month)
 	if err != nil {
 		return nil, err
 	}
@@ -194,7 +194,7 @@ func (s *Pages) slipsHref(month population.Period) string {
 
 // slipsStep is done when the slip of every open area is approved. For a commune that has
 // never used slips it is done when the month is over and has events.
-func (s *Pages) slipsStep(w localui.Words, book *register.View, month population.Period) (taskStep, error) {
+func (s *Pages) slipsStep(w localui.Localizer, book *register.View, month population.Period) (taskStep, error) {
 	step := taskStep{Name: "slips", Href: s.slipsHref(month), State: pagekit.StepOpen}
 	var keys []slip.Key
 	var err error

@@ -35,7 +35,7 @@ type unlisted struct {
 }
 
 type namedBorn struct {
-	name string // population.Key1
+	name string // population.StrictNameKey
 	born population.Date
 }
 
@@ -77,7 +77,7 @@ func (s *Pages) compare(ctx context.Context, v intakeView, progress localui.Prog
 	gone := slices.DeleteFunc(book, func(p match.Person) bool { return !p.Gone })
 	met := make([]bool, len(here))
 	var open []match.Person // lines that match no current resident
-	for i, l := range match.NewIndex(here).Compare(list) {
+	for i, l := range match.NewIndex(here).MatchRows(list) {
 		if l.Person < 0 {
 			open = append(open, list[i])
 			continue
@@ -87,7 +87,7 @@ func (s *Pages) compare(ctx context.Context, v intakeView, progress localui.Prog
 		c.met[c.lines[i].who] = true
 		c.lines[i].differs = append(l.Differs, l.Missing...)
 	}
-	for i, l := range match.NewIndex(gone).Compare(open) {
+	for i, l := range match.NewIndex(gone).MatchRows(open) {
 		if l.Person >= 0 {
 			at := &c.lines[open[i].Ref-1]
 			at.who, at.gone = population.ID(gone[l.Person].Ref), true
@@ -173,7 +173,7 @@ func (c *comparison) state(book *register.View, l *listLine) (lineState, []popul
 // added to the book after the comparison.
 func (c *comparison) addedSince(book *register.View, l *listLine) bool {
 	o, m := c.unlistedIn(book), l.Member
-	return o.people[namedBorn{population.Key1(m.Name), m.Born}] || m.Number != "" && o.numbers[m.Number]
+	return o.people[namedBorn{population.StrictNameKey(m.Name), m.Born}] || m.Number != "" && o.numbers[m.Number]
 }
 
 // unlistedIn returns the index of unmatched persons, which it rebuilds when the book has
@@ -189,8 +189,8 @@ func (c *comparison) unlistedIn(book *register.View) *unlisted {
 		if !p.Active() || c.met[p.ID] {
 			return true
 		}
-		o.people[namedBorn{population.Key1(p.Name), p.Born}] = true
-		if n, ok := population.NormNumber(p.Number); ok {
+		o.people[namedBorn{population.StrictNameKey(p.Name), p.Born}] = true
+		if n, ok := population.NormalizePersonalNumber(p.Number); ok {
 			o.numbers[n] = true
 		}
 		return true
@@ -204,7 +204,7 @@ func (c *comparison) unlistedIn(book *register.View) *unlisted {
 func agrees(f population.Field, book, list population.Facts) bool {
 	switch f {
 	case population.FieldName:
-		return population.Key1(book.Name) == population.Key1(list.Name)
+		return population.StrictNameKey(book.Name) == population.StrictNameKey(list.Name)
 	case population.FieldSex:
 		return book.Sex == list.Sex
 	case population.FieldBorn:
@@ -237,9 +237,9 @@ func (l *listLine) parent(book *register.View, name string) *population.Person {
 	if strings.TrimSpace(name) == "" {
 		return nil
 	}
-	for _, id := range book.Similar(population.Key2(name)) {
+	for _, id := range book.PersonsByName(population.PlainNameKey(name)) {
 		p := book.Person(id)
-		if p == nil || !p.Active() || population.Key1(p.Name) != population.Key1(name) {
+		if p == nil || !p.Active() || population.StrictNameKey(p.Name) != population.StrictNameKey(name) {
 			continue
 		}
 		if least, most := p.Born.AgeOn(l.Member.Born); !l.Member.Born.IsZero() && (most < 12 || least > 70) {

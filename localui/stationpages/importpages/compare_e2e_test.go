@@ -31,8 +31,8 @@ func TestCompareAWholeCommune(t *testing.T) {
 		}
 		return out.String()
 	}
-	b.SendList("/nhap", "so.csv", write(3, 1)).Is(200)
-	b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("Đã nhập vào sổ")
+	b.UploadList("/nhap", "so.csv", write(3, 1)).Is(200)
+	b.WaitForTask(b.Post("/nhap/vao", nil)).Is(200).MustContain("Đã nhập vào sổ")
 	for _, of := range []struct {
 		name string
 		seed int64
@@ -40,7 +40,9 @@ func TestCompareAWholeCommune(t *testing.T) {
 	}{{"5,000 of the commune", 3, 5}, {"27,000 of the commune", 3, 1}, {"5,000 of another", 4, 5}, {"27,000 of another", 4, 1}} {
 		list := write(of.seed, of.each)
 		var asked time.Duration
-		took := cpuTime(func() { b.SendList("/so-danh-sach", of.name+".csv", list).Is(200).Has("Chưa có trong sổ") })
+		took := cpuTime(func() {
+			b.UploadList("/so-danh-sach", of.name+".csv", list).Is(200).MustContain("Chưa có trong sổ")
+		})
 		for _, tab := range []string{"thieu", "khac", "trong-so", "khop"} {
 			asked = max(asked, cpuTime(func() { b.Get("/so-danh-sach?xem=" + tab).Is(200) }))
 		}

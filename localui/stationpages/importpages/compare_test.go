@@ -20,12 +20,12 @@ func TestCompareFindsMissingPersons(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	ids := w.AddFamily()
 	b := w.Login("nam")
-	b.Get("/so-danh-sach").Is(200).Has("Ai còn thiếu trong sổ?", `type="file"`)
-	page := b.SendList("/so-danh-sach", "khai sinh 2027.csv", "Họ và tên;Giới tính;Ngày sinh;Họ tên mẹ\n"+
+	b.Get("/so-danh-sach").Is(200).MustContain("Ai còn thiếu trong sổ?", `type="file"`)
+	page := b.UploadList("/so-danh-sach", "khai sinh 2027.csv", "Họ và tên;Giới tính;Ngày sinh;Họ tên mẹ\n"+
 		"Nguyễn Gia Huy;Nam;5/3/2027;Trần Thị Bình\n"+
 		"Nguyễn Thị Chi;Nữ;14/7/2012;Trần Thị Bình\n"+
 		"Rơ Mah Thiêu;Nam;1/2/2027;Siu H'Blen\n").Is(200)
-	page.Has("khai sinh 2027.csv: 3 người", "Chưa có trong sổ <b>2</b>", "Khác thông tin <b>1</b>", "Phiếu Sinh", "Chọn hộ…")
+	page.MustContain("khai sinh 2027.csv: 3 người", "Chưa có trong sổ <b>2</b>", "Khác thông tin <b>1</b>", "Phiếu Sinh", "Chọn hộ…")
 	w.View(func(v *register.View) {
 		if n := len(v.Members(ids[0])); n != 3 {
 			t.Errorf("%d persons are in the household: the list was written into the book", n)
@@ -33,27 +33,27 @@ func TestCompareFindsMissingPersons(t *testing.T) {
 	})
 
 	form := b.Get(hrefOf(t, page, `/ghi/sinh\?nguoi=[^"]*`)).Is(200).
-		Has(`value="Nguyễn Gia Huy"`, `value="05/03/2027"`, `value="male" checked`)
+		MustContain(`value="Nguyễn Gia Huy"`, `value="05/03/2027"`, `value="male" checked`)
 	if strings.Contains(form.Path, "Huy") {
 		t.Error("a name stands in the address")
 	}
-	f := form.Hidden()
+	f := form.HiddenFields()
 	for name, value := range map[string]string{"child.name": "Nguyễn Gia Huy", "child.sex": "male", "child.born": "05/03/2027", "child.mother": ids[2].String(), "child.relation": "3", "order": "2"} {
 		f.Set(name, value)
 	}
-	b.Post("/ghi/sinh", f).Is(200).Has("Đã lưu")
-	b.Get("/so-danh-sach").Is(200).Has("Chưa có trong sổ <b>1</b>", "Đã xử lý <b>1</b>")
+	b.Post("/ghi/sinh", f).Is(200).MustContain("Đã lưu")
+	b.Get("/so-danh-sach").Is(200).MustContain("Chưa có trong sổ <b>1</b>", "Đã xử lý <b>1</b>")
 
-	differs := b.Get("/so-danh-sach?xem=khac").Is(200).Has("04/07/2012 → <b>14/07/2012</b>")
-	b.Get(hrefOf(t, differs, `/ghi/doi-thong-tin\?nguoi=[^"]*`)).Is(200).Has(`name="to.born" value="14/07/2012"`, `value="Nguyễn Thị Chi"`)
+	differs := b.Get("/so-danh-sach?xem=khac").Is(200).MustContain("04/07/2012 → <b>14/07/2012</b>")
+	b.Get(hrefOf(t, differs, `/ghi/doi-thong-tin\?nguoi=[^"]*`)).Is(200).MustContain(`name="to.born" value="14/07/2012"`, `value="Nguyễn Thị Chi"`)
 
-	line := b.Get(hrefOf(t, b.Get("/so-danh-sach?xem=thieu"), `/so-danh-sach/dong/[0-9]+`)).Is(200).Has("Rơ Mah Thiêu", "Siu H&#39;Blen")
-	b.Get(line.Path+"?q=an").Has("/ghi/bo-sot", "1-12")
-	b.Post("/so-danh-sach/xong", url.Values{"dong": {"2"}, "xem": {"thieu"}}).Is(200).Has("Chưa có trong sổ <b>0</b>", "Đã xử lý <b>2</b>")
+	line := b.Get(hrefOf(t, b.Get("/so-danh-sach?xem=thieu"), `/so-danh-sach/dong/[0-9]+`)).Is(200).MustContain("Rơ Mah Thiêu", "Siu H&#39;Blen")
+	b.Get(line.Path+"?q=an").MustContain("/ghi/bo-sot", "1-12")
+	b.Post("/so-danh-sach/xong", url.Values{"dong": {"2"}, "xem": {"thieu"}}).Is(200).MustContain("Chưa có trong sổ <b>0</b>", "Đã xử lý <b>2</b>")
 
 	saved := b.Post("/tai-ve/so-danh-sach", url.Values{"xem": {"khac"}, "kieu": {"csv"}, "muc-dich": {"check"}}).Is(200)
-	saved.Has("Nguyễn Thị Chi,14/07/2012,Nữ,Trần Thị Bình", "Ngày sinh: 04/07/2012 → 14/07/2012")
-	b.Post("/so-danh-sach/bo", nil).Is(200).Has(`type="file"`)
+	saved.MustContain("Nguyễn Thị Chi,14/07/2012,Nữ,Trần Thị Bình", "Ngày sinh: 04/07/2012 → 14/07/2012")
+	b.Post("/so-danh-sach/bo", nil).Is(200).MustContain(`type="file"`)
 	w.Login("kiem").Get("/so-danh-sach").Is(403)
 }
 
@@ -69,7 +69,7 @@ func TestCompareADormitory(t *testing.T) {
 	}
 	w.MustRecord(2, home)
 	b := w.Login("nam")
-	b.SendList("/so-danh-sach", "xuong may.csv", "Họ và tên;Giới tính;Ngày sinh\nLê Văn Tám;Nam;23/2/2001\n").Is(200).Has("Khớp <b>1</b>", "Đã xử lý <b>0</b>")
+	b.UploadList("/so-danh-sach", "xuong may.csv", "Họ và tên;Giới tính;Ngày sinh\nLê Văn Tám;Nam;23/2/2001\n").Is(200).MustContain("Khớp <b>1</b>", "Đã xử lý <b>0</b>")
 }
 
 // The page lists unmatched persons born in the list's range of years.
@@ -77,20 +77,20 @@ func TestOnlyInTheBook(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	w.AddFamily()
 	b := w.Login("nam")
-	page := b.SendList("/so-danh-sach", "hoc sinh.csv", "Họ tên,Ngày sinh\nLê Văn Ba,1/1/2012\nLê Thị Tư,31/12/2013\n")
-	page.Has("Chỉ có trong sổ <b>1</b>")
-	b.Get("/so-danh-sach?xem=trong-so").Has("Nguyễn Thị Chi")
-	b.Get("/so-danh-sach?xem=trong-so&tu=1980&den=2027").Has("Trần Thị Bình", "Chỉ có trong sổ <b>3</b>")
+	page := b.UploadList("/so-danh-sach", "hoc sinh.csv", "Họ tên,Ngày sinh\nLê Văn Ba,1/1/2012\nLê Thị Tư,31/12/2013\n")
+	page.MustContain("Chỉ có trong sổ <b>1</b>")
+	b.Get("/so-danh-sach?xem=trong-so").MustContain("Nguyễn Thị Chi")
+	b.Get("/so-danh-sach?xem=trong-so&tu=1980&den=2027").MustContain("Trần Thị Bình", "Chỉ có trong sổ <b>3</b>")
 }
 
 // For a file that is not a list, the page explains the problem and what to do.
 func TestCompareRejectsInvalidFiles(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
-	b.SendList("/so-danh-sach", "anh.jpg", "\xff\xd8\xff\xe0 abc").Is(200).Has(`role="alert"`, `type="file"`)
-	b.SendList("/so-danh-sach", "thu.csv", "a,b\n1,2\n").Is(200).Has("Cột nào của tệp chứa họ và tên?", "<option>a</option>")
-	b.SendList("/so-danh-sach", "rong.csv", "").Is(200).Has("Chưa chọn tệp")
-	b.SendList("/so-danh-sach", "tot.csv", "Họ tên,Ngày sinh\nLê Văn Ba,1/1/2012\n").Is(200).Has("tot.csv: 1 người")
+	b.UploadList("/so-danh-sach", "anh.jpg", "\xff\xd8\xff\xe0 abc").Is(200).MustContain(`role="alert"`, `type="file"`)
+	b.UploadList("/so-danh-sach", "thu.csv", "a,b\n1,2\n").Is(200).MustContain("Cột nào của tệp chứa họ và tên?", "<option>a</option>")
+	b.UploadList("/so-danh-sach", "rong.csv", "").Is(200).MustContain("Chưa chọn tệp")
+	b.UploadList("/so-danh-sach", "tot.csv", "Họ tên,Ngày sinh\nLê Văn Ba,1/1/2012\n").Is(200).MustContain("tot.csv: 1 người")
 }
 
 func hrefOf(t *testing.T, a pagetest.Response, pattern string) string {
@@ -110,7 +110,7 @@ func TestUploadsAreNeverStoredUnencrypted(t *testing.T) {
 	b := w.Login("nam")
 	list := "Họ tên,Ngày sinh,CCCD\n" + strings.Repeat("Rơ Mah Thiêu,5/3/2027,064227001234\n", 3000)
 	for _, at := range []string{"/so-danh-sach", "/nhap"} {
-		b.SendList(at, "danh sach.csv", list).Is(200)
+		b.UploadList(at, "danh sach.csv", list).Is(200)
 	}
 	found, err := leaktest.Find(dir, "Rơ Mah Thiêu", "064227001234")
 	if err != nil || len(found) > 0 {

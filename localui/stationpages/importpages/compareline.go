@@ -44,7 +44,7 @@ func (s *Pages) comparedLine(w http.ResponseWriter, r *http.Request, v *localui.
 		return err
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
-		b.compareRow = rowOfCompare(v.Words, book, c, i, s.Today())
+		b.compareRow = rowOfCompare(v.Localizer, book, c, i, s.Today())
 		return nil
 	})
 	if err != nil {
@@ -59,7 +59,7 @@ func (s *Pages) comparedLine(w http.ResponseWriter, r *http.Request, v *localui.
 		choice := homeChoice{PersonLine: h}
 		for _, f := range []string{slug, "bo-sot", "chuyen-den"} {
 			whose := "?ho=" + strings.TrimPrefix(h.HomeHref, "/ho/")
-			if f == "sinh" && population.Key1(h.Name) == population.Key1(c.lines[i].Kin.Mother.Name) {
+			if f == "sinh" && population.StrictNameKey(h.Name) == population.StrictNameKey(c.lines[i].Kin.Mother.Name) {
 				whose = "?nguoi=" + h.ID // the mother
 			}
 			l := localui.Link{Href: "/ghi/" + f + whose + line, Label: v.Text("compare.form", "form", v.Text(s.Forms[f].Label))}
@@ -97,7 +97,7 @@ func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 	prefix := cmp.Or(map[string]string{"sinh": "child.", "doi-thong-tin": "to.", "mo-ho": "members[0].", "ho-den": "members[0]."}[f.Slug], "member.")
 	m := l.Member
 	m.Relation = 0 // the list's relation refers to another head
-	for path, value := range forms.Flatten(population.PersonRegistered{Member: m}) {
+	for path, value := range forms.ValuesOf(population.PersonRegistered{Member: m}) {
 		if name, ok := strings.CutPrefix(path, "member."); ok {
 			values.Set(prefix+name, value)
 		}

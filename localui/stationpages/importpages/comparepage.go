@@ -23,7 +23,7 @@ func (s *Pages) compareRoutes() {
 	s.Handle("GET "+pagekit.ComparePath, pagekit.RolesWrite, s.comparePage)
 	s.Handle("GET "+pagekit.ComparePath+"/dong/{so}", pagekit.RolesWrite, s.comparedLine)
 	s.Handle("POST "+pagekit.ComparePath+"/xong", pagekit.RolesWrite, s.dismissLine)
-	s.Handle("POST /tai-ve/so-danh-sach", pagekit.RolesWrite, s.Download("compare", "export.compare", s.writeCompared))
+	s.Handle("POST /tai-ve/so-danh-sach", pagekit.RolesWrite, s.DownloadHandler("compare", "export.compare", s.writeCompared))
 }
 
 // compareTab is a tab of the comparison page. Word is its value in the URL.
@@ -68,16 +68,16 @@ type difference struct{ Label, Book, List string }
 
 func (s *Pages) comparePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	now := s.compares.snapshot()
-	b := compareBody{At: pagekit.ComparePath, Task: s.compares.task.View(v.Words), NoFile: r.URL.Query().Has("thieu"), Tab: r.URL.Query().Get("xem")}
+	b := compareBody{At: pagekit.ComparePath, Task: s.compares.task.View(v.Localizer), NoFile: r.URL.Query().Has("thieu"), Tab: r.URL.Query().Get("xem")}
 	_, err := s.compares.task.State()
-	b.Fault = fileProblem(v.Words, err)
+	b.Fault = fileProblem(v.Localizer, err)
 	c, _ := now.Found.(*comparison)
 	if b.Task.Running {
 		w.Header().Set("Refresh", "1; url="+pagekit.ComparePath)
 		return s.Show(w, v, http.StatusOK, "compare", v.Text("compare.title"), b)
 	}
 	if now.Plan != nil {
-		b.Plan = viewOfPlan(v.Words, pagekit.ComparePath, now.File, now.Plan)
+		b.Plan = viewOfPlan(v.Localizer, pagekit.ComparePath, now.File, now.Plan)
 	}
 	if c != nil {
 		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
@@ -122,17 +122,17 @@ func (s *Pages) fillCompare(book *register.View, v *localui.Visit, now intakeVie
 			b.Tabs = append(b.Tabs, pagekit.CountTab{Label: v.Text("compare.only_here"), Href: pagekit.ComparePath + "?xem=" + onlyTab, N: len(only), On: b.Tab == onlyTab})
 		}
 	}
-	b.Save = s.DownloadButton(v.Words, "so-danh-sach", url.Values{"xem": {b.Tab}, "tu": {b.From}, "den": {b.To}})
+	b.Save = s.DownloadButton(v.Localizer, "so-danh-sach", url.Values{"xem": {b.Tab}, "tu": {b.From}, "den": {b.To}})
 	if b.Tab == onlyTab {
 		if len(only) > 0 {
-			b.People = pagekit.PersonList(v.Words, book, s.Today(), only).View(v.Words, pagekit.ComparePath, url.Values{"xem": {onlyTab}, "tu": {b.From}, "den": {b.To}}, q, "")
+			b.People = pagekit.PersonList(v.Localizer, book, s.Today(), only).View(v.Localizer, pagekit.ComparePath, url.Values{"xem": {onlyTab}, "tu": {b.From}, "den": {b.To}}, q, "")
 		}
 		return nil
 	}
 	list := rows[shown]
 	b.More = max(0, len(list)-pagekit.RowsPerPage)
 	for _, i := range list[:min(len(list), pagekit.RowsPerPage)] {
-		row := rowOfCompare(v.Words, book, c, i, s.Today())
+		row := rowOfCompare(v.Localizer, book, c, i, s.Today())
 		row.Aside = slices.Contains(now.Aside, i)
 		row.CanBeAside = row.Aside || shown == lineMissing || shown == lineDiffers || shown == lineGone
 		b.Rows = append(b.Rows, row)
@@ -152,7 +152,7 @@ func (c *comparison) requestedSpan(q url.Values) (from, to population.Date) {
 	return from, to
 }
 
-func rowOfCompare(w localui.Words, book *register.View, c *comparison, i int, today population.Date) compareRow {
+func rowOfCompare(w localui.Localizer, book *register.View, c *comparison, i int, today population.Date) compareRow {
 	l := &c.lines[i]
 	m := l.Member
 	row := compareRow{No: i, Name: m.Name, Born: w.Date(m.Born), Sex: w.Sex(m.Sex)}
@@ -170,7 +170,7 @@ func rowOfCompare(w localui.Words, book *register.View, c *comparison, i int, to
 	row.Parents, row.Where = strings.Join(parents, " · "), strings.Join(where, ", ")
 	st, left := c.state(book, l)
 	if p := book.Person(l.who); l.who != 0 && p != nil {
-		line := w.InHousehold(book, p, today)
+		line := w.PersonLineWithHousehold(book, p, today)
 		row.Person = &line
 		for _, f := range left {
 			row.Differences = append(row.Differences, difference{w.Text("f." + pagekit.FieldName(f)), factLine(w, f, p.Facts), factLine(w, f, m.Facts)})
@@ -207,7 +207,7 @@ func (l *listLine) form(today population.Date) (slug, label string) {
 }
 
 // factLine formats one field of a person, with numbers masked.
-func factLine(w localui.Words, f population.Field, p population.Facts) string {
+func factLine(w localui.Localizer, f population.Field, p population.Facts) string {
 	s := map[population.Field]string{population.FieldName: p.Name, population.FieldSex: w.Sex(p.Sex), population.FieldBorn: p.Born.Vi(),
 		population.FieldNumber: localui.Mask(p.Number), population.FieldInsurance: localui.Mask(p.Insurance)}[f]
 	if s == "" {

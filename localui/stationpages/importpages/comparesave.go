@@ -40,8 +40,8 @@ func (s *Pages) writeCompared(r *http.Request, v *localui.Visit, out tablewriter
 			if !slices.ContainsFunc(compareTabs, func(t compareTab) bool { return t.Word == tab && t.Of == st }) {
 				continue
 			}
-			row := rowOfCompare(v.Words, book, c, i, s.Today())
-			_, line := now.Plan.Where(c.lines[i].At)
+			row := rowOfCompare(v.Localizer, book, c, i, s.Today())
+			_, line := now.Plan.Locate(c.lines[i].At)
 			there, differences := "", []string{}
 			if row.Person != nil {
 				there = strings.TrimSpace(row.Person.Name + " " + row.Person.Home)

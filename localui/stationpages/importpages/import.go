@@ -150,7 +150,7 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 	}
 	at := func(line int, c columnmap.Column, why storedText) issueLine {
 		h := issueLine{Name: names[line], Why: why}
-		h.Sheet, h.Line = p.Where(line)
+		h.Sheet, h.Line = p.Locate(line)
 		if c != "" {
 			h.Column = storedText{Vi: c.Label("vi"), En: c.Label("en")}
 		}
@@ -174,7 +174,7 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 		if other := book.Person(d.Other); d.Other != 0 && other != nil {
 			h.Why = storedText{Vi: other.Name + " · " + other.Born.Vi() + " (trong sổ)", En: other.Name + " · " + other.Born.Vi() + " (in the book)"}
 		} else {
-			_, line := p.Where(d.OtherLine)
+			_, line := p.Locate(d.OtherLine)
 			n := strconv.Itoa(line)
 			h.Why = storedText{Vi: names[d.OtherLine] + " (dòng " + n + ")", En: names[d.OtherLine] + " (line " + n + ")"}
 		}
@@ -195,7 +195,7 @@ func (s *Pages) ImportTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo,
 	if !begun {
 		return nil, nil
 	}
-	if t := s.imports.task.View(v.Words); t.Running {
+	if t := s.imports.task.View(v.Localizer); t.Running {
 		return []pagekit.Todo{{Text: v.Text("import.running", "n", max(0, t.Percent)), Href: localui.ImportPath}}, nil
 	}
 	return []pagekit.Todo{{Text: v.Text("import.unfinished"), Href: localui.ImportPath, Warn: true}}, nil
@@ -215,7 +215,7 @@ func (s *Pages) startImport(by uint32, date population.Date) error {
 	}
 	var said columnmap.Mapping
 	said.SetAnswer(columnmap.AskDate, date.String())
-	said.SetAnswer(columnmap.AskKind, map[bool]string{false: "book", true: "list"}[now.Plan.OnlyLists()]) // a resumed import finds a book where there was none
+	said.SetAnswer(columnmap.AskKind, map[bool]string{false: "book", true: "list"}[now.Plan.OnlyHealthLists()]) // a resumed import finds a book where there was none
 	if date != f.Date && (date.Before(now.Plan.LastBorn) == population.Yes || !answeredDate(now.Mapping).IsZero()) {
 		return s.imports.correct(said)
 	}
@@ -255,7 +255,7 @@ func (s *Pages) startUndo(by uint32, op uint64) {
 		if err := s.abortImport(ctx, by, op); err != nil {
 			return err
 		}
-		u, err := s.Registrar.Undo(ctx, by, journal.Seq(op), func(done, total int) {
+		u, err := s.Registrar.UndoOperation(ctx, by, journal.Seq(op), func(done, total int) {
 			progress(i18n.Text{Vi: "Đang lấy lại", En: "undoing the import"}, int64(done), int64(total))
 		})
 		if err != nil {
@@ -290,7 +290,7 @@ func (s *Pages) abortImport(ctx context.Context, by uint32, op uint64) error {
 	if err != nil || !open {
 		return err
 	}
-	return s.Registrar.End(ctx, by, population.OperationEnded{Operation: op, Broken: true})
+	return s.Registrar.EndOperation(ctx, by, population.OperationEnded{Operation: op, Broken: true})
 }
 
 type pastImport struct {
@@ -302,15 +302,15 @@ type pastImport struct {
 	Unended bool
 }
 
-func earlierImports(w localui.Words, book *register.View, st pagekit.Status) []pastImport {
+func earlierImports(w localui.Localizer, book *register.View, st pagekit.Status) []pastImport {
 	var out []pastImport
 	for _, o := range book.Operations() {
 		if o.What != "import" {
 			continue
 		}
-		e := pastImport{Op: o.ID, File: o.Source, Taken: int(o.Taken), Undone: book.Undone(o.ID), Unended: !o.Ended}
+		e := pastImport{Op: o.ID, File: o.Source, Taken: int(o.Taken), Undone: book.IsOperationUndone(o.ID), Unended: !o.Ended}
 		if m, ok := book.Meta(o.ID); ok {
-			e.When = w.Clock(clock.Stamp(m.Envelope.At, m.Envelope.Offset), st.Now)
+			e.When = w.Clock(clock.RecordTime(m.Envelope.At, m.Envelope.Offset), st.Now)
 		}
 		out = append([]pastImport{e}, out...)
 	}

@@ -28,7 +28,7 @@ func TestImportByHand(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	shot := func(name string) {
 		if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
@@ -40,24 +40,24 @@ func TestImportByHand(t *testing.T) {
 	h.Go(srv.URL + "/")
 	h.WaitPage("/", "a[href='/nhap'].btn")
 	shot("import-0-home")
-	h.Step("the first page")
+	h.BeginStep("the first page")
 	h.Click("a[href='/nhap'].btn")
 	h.WaitPage("/nhap", "#tep")
 	shot("import-1-file")
-	h.Step("the file")
+	h.BeginStep("the file")
 	h.ChooseFile("#tep", file)
 	h.WaitPage("/nhap", "form[action='/nhap/vao'] button")
 	shot("import-2-preview")
-	h.Step("into the book")
+	h.BeginStep("into the book")
 	h.Click("form[action='/nhap/vao'] button")
 	h.WaitPage("/nhap", ".saved")
 	h.Until(`document.querySelector(".saved").innerText`, "Đã nhập vào sổ")
 	shot("import-3-done")
-	h.Log()
-	if sum := h.Total(); sum.Clicks > mostClicks || sum.Keys > 0 {
+	h.LogSteps()
+	if sum := h.TotalInput(); sum.Clicks > mostClicks || sum.Keys > 0 {
 		t.Errorf("%d clicks and %d keys, at most %d clicks are wanted", sum.Clicks, sum.Keys, mostClicks)
 	}
-	if lines := h.Console(); len(lines) > 0 {
+	if lines := h.ConsoleMessages(); len(lines) > 0 {
 		t.Errorf("the console has %s", lines)
 	}
 	if got := people(w); got != rows {

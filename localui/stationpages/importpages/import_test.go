@@ -18,49 +18,49 @@ func TestImportInTheBrowser(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
 	count := func() int { return people(w) }
-	b.Get("/nhap").Is(200).Has(`type="file"`, `href="/nhap/co-quan"`)
-	page := b.SendList("/nhap", `C:\Users\Lan\sổ A0.csv`, pagetest.BookCSV).Is(200)
-	page.Has("sổ A0.csv: 4 người", "Các cột của tệp", "Người Kinh ta", "Nhập 3 người vào sổ", "Ksor H&#39;Lan", "dòng không nhập")
+	b.Get("/nhap").Is(200).MustContain(`type="file"`, `href="/nhap/co-quan"`)
+	page := b.UploadList("/nhap", `C:\Users\Lan\sổ A0.csv`, pagetest.BookCSV).Is(200)
+	page.MustContain("sổ A0.csv: 4 người", "Các cột của tệp", "Người Kinh ta", "Nhập 3 người vào sổ", "Ksor H&#39;Lan", "dòng không nhập")
 	if strings.Contains(page.Body, "Users") || count() != 0 {
 		t.Error("the preview shows a folder, or wrote something")
 	}
-	b.WaitSettled(b.Post("/nhap/cot", url.Values{"tu.ethnicity.Người Kinh ta": {"Kinh"}})).Is(200).Has("Nhập 3 người vào sổ")
-	done := b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("Đã nhập vào sổ", "Việc cần bổ sung: 1")
+	b.WaitForTask(b.Post("/nhap/cot", url.Values{"tu.ethnicity.Người Kinh ta": {"Kinh"}})).Is(200).MustContain("Nhập 3 người vào sổ")
+	done := b.WaitForTask(b.Post("/nhap/vao", nil)).Is(200).MustContain("Đã nhập vào sổ", "Việc cần bổ sung: 1")
 	if n := count(); n != 3 {
 		t.Fatalf("%d persons are in the book", n)
 	}
 	w.View(func(v *register.View) {
-		for _, id := range v.Similar(population.Key2("Nguyễn Văn An")) {
+		for _, id := range v.PersonsByName(population.PlainNameKey("Nguyễn Văn An")) {
 			if p := v.Person(id); p.Ethnicity != 1 {
 				t.Errorf("the value said once was not taken: %d", p.Ethnicity)
 			}
 		}
 	})
-	b.Get("/").Has("Việc cần bổ sung: 1 ô")
-	b.Get("/nhap/bo-sung").Is(200).Has("Rơ Mah Hyuk", "31/2/1978", "/ghi/doi-thong-tin?nguoi=")
-	b.Post("/tai-ve/bo-sung", url.Values{"kieu": {"csv"}, "muc-dich": {"check"}}).Is(200).Has("-1,Rơ Mah Hyuk,")
-	b.Post("/tai-ve/nhap", url.Values{"kieu": {"csv"}, "muc-dich": {"check"}}).Is(200).Has("dòng không nhập,,5,")
+	b.Get("/").MustContain("Việc cần bổ sung: 1 ô")
+	b.Get("/nhap/bo-sung").Is(200).MustContain("Rơ Mah Hyuk", "31/2/1978", "/ghi/doi-thong-tin?nguoi=")
+	b.Post("/tai-ve/bo-sung", url.Values{"kieu": {"csv"}, "muc-dich": {"check"}}).Is(200).MustContain("-1,Rơ Mah Hyuk,")
+	b.Post("/tai-ve/nhap", url.Values{"kieu": {"csv"}, "muc-dich": {"check"}}).Is(200).MustContain("dòng không nhập,,5,")
 
-	op := done.Hidden().Get("op")
-	back := b.WaitSettled(b.Post("/nhap/lay-lai", url.Values{"op": {op}})).Is(200).Has("Đã lấy lại")
+	op := done.HiddenFields().Get("op")
+	back := b.WaitForTask(b.Post("/nhap/lay-lai", url.Values{"op": {op}})).Is(200).MustContain("Đã lấy lại")
 	if n := count(); n != 0 {
 		t.Errorf("%d persons are left", n)
 	}
-	b.WaitSettled(b.Post("/nhap/lay-lai", url.Values{"op": {back.Hidden().Get("op")}})).Is(200).Has("Đã nhập vào sổ")
+	b.WaitForTask(b.Post("/nhap/lay-lai", url.Values{"op": {back.HiddenFields().Get("op")}})).Is(200).MustContain("Đã nhập vào sổ")
 	if n := count(); n != 3 {
 		t.Errorf("%d persons came back", n)
 	}
-	b.Post("/nhap/bo", nil).Is(200).Has("Các lần nhập trước", "sổ A0.csv")
+	b.Post("/nhap/bo", nil).Is(200).MustContain("Các lần nhập trước", "sổ A0.csv")
 
 	// What was said is remembered for the next list with this header.
-	b.SendList("/nhap", "sổ mới.csv", strings.Replace(pagetest.BookCSV, "Nguyễn Văn An", "Nguyễn Văn Bé", 1)).Is(200)
+	b.UploadList("/nhap", "sổ mới.csv", strings.Replace(pagetest.BookCSV, "Nguyễn Văn An", "Nguyễn Văn Bé", 1)).Is(200)
 	if again := b.Get("/nhap"); strings.Contains(again.Text(), "Người Kinh ta”") {
 		t.Errorf("it asks again what “Người Kinh ta” means:\n%s", again.Text())
 	}
 	b.Post("/nhap/bo", nil)
 
 	// The preview shows households that get in, by the name of their hamlet.
-	next := b.SendList("/nhap", "them.csv", "Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh\n"+
+	next := b.UploadList("/nhap", "them.csv", "Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh\n"+
 		"Làng Kép;1;Lê Văn Sáu;Chủ hộ;Nam;1950\nLàng Kép;9;Lê Văn Bảy;Chủ hộ;Nam;1951\n").Is(200)
 	if text := next.Text(); !strings.Contains(text, "Hộ 9 · Làng Kép") || strings.Contains(text, "Hộ 1 · ") {
 		t.Errorf("the preview shows other households than those that get in:\n%s", text)
@@ -71,26 +71,26 @@ func TestImportInTheBrowser(t *testing.T) {
 func TestImportRejectsRepeatedFile(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
-	b.SendList("/nhap", "sổ A0.csv", pagetest.BookCSV).Is(200)
-	done := b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("Đã nhập vào sổ")
-	page := b.SendList("/nhap", "sổ A0 (2).csv", pagetest.BookCSV).Is(200).Has("tệp này đã được nhập vào sổ rồi", "Các lần nhập trước", "Lấy lại cả lần nhập")
+	b.UploadList("/nhap", "sổ A0.csv", pagetest.BookCSV).Is(200)
+	done := b.WaitForTask(b.Post("/nhap/vao", nil)).Is(200).MustContain("Đã nhập vào sổ")
+	page := b.UploadList("/nhap", "sổ A0 (2).csv", pagetest.BookCSV).Is(200).MustContain("tệp này đã được nhập vào sổ rồi", "Các lần nhập trước", "Lấy lại cả lần nhập")
 	if strings.Contains(page.Body, "/nhap/vao") {
 		t.Error("it can be imported a second time")
 	}
-	b.WaitSettled(b.Post("/nhap/lay-lai", url.Values{"op": {done.Hidden().Get("op")}})).Is(200)
-	b.WaitSettled(b.Get("/nhap")).Is(200).Has("Nhập 3 người vào sổ")
+	b.WaitForTask(b.Post("/nhap/lay-lai", url.Values{"op": {done.HiddenFields().Get("op")}})).Is(200)
+	b.WaitForTask(b.Get("/nhap")).Is(200).MustContain("Nhập 3 người vào sổ")
 }
 
 // The page asks for information that the file lacks before it offers the import.
 func TestImportAsksOnce(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
-	page := b.SendList("/nhap", "thon 3.csv", "Hộ số,Họ và tên,Quan hệ,Ngày sinh\n1,Lê Văn Ba,Chủ hộ,13/4/1980\n1,Lê Thị Tư,Vợ,5/6/1982\n").Is(200)
-	page.Has("Danh sách này của thôn", `name="hoi.hamlet"`)
+	page := b.UploadList("/nhap", "thon 3.csv", "Hộ số,Họ và tên,Quan hệ,Ngày sinh\n1,Lê Văn Ba,Chủ hộ,13/4/1980\n1,Lê Thị Tư,Vợ,5/6/1982\n").Is(200)
+	page.MustContain("Danh sách này của thôn", `name="hoi.hamlet"`)
 	if strings.Contains(page.Body, "/nhap/vao") {
 		t.Error("it can be imported before the question is answered")
 	}
-	b.WaitSettled(b.Post("/nhap/cot", url.Values{"hoi.hamlet": {"Thôn 3"}})).Is(200).Has("Nhập 2 người vào sổ", "Thôn 3")
+	b.WaitForTask(b.Post("/nhap/cot", url.Values{"hoi.hamlet": {"Thôn 3"}})).Is(200).MustContain("Nhập 2 người vào sổ", "Thôn 3")
 }
 
 // people counts the persons in the book.
@@ -114,9 +114,9 @@ func TestImportResumesAfterInterruption(t *testing.T) {
 	var o stationpages.Options
 	w := pagetest.New(t, pagetest.WithLists, func(_ *pagetest.Station, made *stationpages.Options) { o = *made }).WithUsers()
 	b := w.Login("nam")
-	b.SendList("/nhap", "sổ A0.csv", pagetest.BookCSV).Is(200).Has("Nhập 3 người vào sổ")
+	b.UploadList("/nhap", "sổ A0.csv", pagetest.BookCSV).Is(200).MustContain("Nhập 3 người vào sổ")
 	w.StopWork()
-	b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("ngắt giữa chừng")
+	b.WaitForTask(b.Post("/nhap/vao", nil)).Is(200).MustContain("ngắt giữa chừng")
 
 	lists := *o.Lists // simulate a restart
 	lists.Work = func(_ string, fn func(context.Context)) error { fn(t.Context()); return nil }
@@ -126,9 +126,9 @@ func TestImportResumesAfterInterruption(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.Server.Config.Handler = pages
-	b.Get("/").Is(200).Has("bấm để nhập tiếp")
-	b.WaitSettled(b.Get("/nhap")).Is(200).Has("sổ A0.csv", "Nhập tiếp")
-	b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("Đã nhập vào sổ")
+	b.Get("/").Is(200).MustContain("bấm để nhập tiếp")
+	b.WaitForTask(b.Get("/nhap")).Is(200).MustContain("sổ A0.csv", "Nhập tiếp")
+	b.WaitForTask(b.Post("/nhap/vao", nil)).Is(200).MustContain("Đã nhập vào sổ")
 	if n := people(w); n != 3 {
 		t.Errorf("%d persons are in the book", n)
 	}
@@ -138,8 +138,8 @@ func TestResultCountsDuplicatesWithinTheFile(t *testing.T) {
 	for _, born := range []string{"09/08/1961", "08/09/1961"} {
 		b := pagetest.New(t, pagetest.WithLists).WithUsers().Login("nam")
 		const tile = "<b>1</b><span>người có thể trùng"
-		b.SendList("/nhap", "so.csv", "Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh\n"+
-			"Làng Kép;1;Đỗ Thị Hường;Chủ hộ;Nữ;08/09/1961\nLàng Kép;2;Đỗ Thị Hường;Chủ hộ;Nữ;"+born+"\n").Has(tile)
-		b.WaitSettled(b.Post("/nhap/vao", nil)).Has("Đã nhập vào sổ", tile)
+		b.UploadList("/nhap", "so.csv", "Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh\n"+
+			"Làng Kép;1;Đỗ Thị Hường;Chủ hộ;Nữ;08/09/1961\nLàng Kép;2;Đỗ Thị Hường;Chủ hộ;Nữ;"+born+"\n").MustContain(tile)
+		b.WaitForTask(b.Post("/nhap/vao", nil)).MustContain("Đã nhập vào sổ", tile)
 	}
 }

@@ -15,12 +15,12 @@ const twoNamesakes = "Thôn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày
 
 func TestImportListsUnreadData(t *testing.T) {
 	b := pagetest.New(t, pagetest.WithLists).WithUsers().Login("nam")
-	b.SendList("/nhap", "so.csv", twoNamesakes).Is(200).Has("đã hiểu hết")
+	b.UploadList("/nhap", "so.csv", twoNamesakes).Is(200).MustContain("đã hiểu hết")
 	for file, want := range map[string]string{
 		strings.Replace(twoNamesakes, "Có chồng\n", "Có chồng;cà phê\n", 1): "Cột có dữ liệu nhưng không đọc: “Cột H”",
 		twoNamesakes + ";;Lê Văn Lẻ\n":                                      "chỉ có một ô",
 	} {
-		if page := b.SendList("/nhap", "so.csv", file).Is(200).Has(want); strings.Contains(page.Body, "đã hiểu hết") {
+		if page := b.UploadList("/nhap", "so.csv", file).Is(200).MustContain(want); strings.Contains(page.Body, "đã hiểu hết") {
 			t.Errorf("the page claims to have understood all of\n%s", file)
 		}
 	}
@@ -30,9 +30,9 @@ func TestImportAsksTheDate(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
 	lastMonth := pagetest.Start.AddDate(0, -1, 1-pagetest.Start.Day()).Format("02/01/2006")
-	b.SendList("/nhap", "so.csv", twoNamesakes).Is(200).Has("Sổ ghi tình hình đến ngày nào?", `name="ngay" value="`+lastMonth+`"`)
-	b.WaitSettled(b.Post("/nhap/vao", url.Values{"ngay": {"1/1/2090"}})).Is(200).Has("không sau hôm nay")
-	b.WaitSettled(b.Post("/nhap/vao", url.Values{"ngay": {"1/3/2025"}})).Is(200).Has("Đã nhập vào sổ", "01/03/2025")
+	b.UploadList("/nhap", "so.csv", twoNamesakes).Is(200).MustContain("Sổ ghi tình hình đến ngày nào?", `name="ngay" value="`+lastMonth+`"`)
+	b.WaitForTask(b.Post("/nhap/vao", url.Values{"ngay": {"1/1/2090"}})).Is(200).MustContain("không sau hôm nay")
+	b.WaitForTask(b.Post("/nhap/vao", url.Values{"ngay": {"1/3/2025"}})).Is(200).MustContain("Đã nhập vào sổ", "01/03/2025")
 	w.View(func(v *register.View) {
 		if got := v.Opening().Date; got != pagetest.Day(2025, 3, 1) {
 			t.Errorf("the book opened on %s", got)
@@ -43,15 +43,15 @@ func TestImportAsksTheDate(t *testing.T) {
 func TestImportAsksAboutAmbiguousRows(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithLists).WithUsers()
 	b := w.Login("nam")
-	b.SendList("/nhap", "so.csv", twoNamesakes).Is(200)
-	b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200)
-	page := b.SendList("/nhap", "bptt.csv", "Họ tên;Năm sinh;BPTT\nLê Thị Hoa;1990;Que cấy\n").Is(200).Has("1 dòng cần xem là ai")
+	b.UploadList("/nhap", "so.csv", twoNamesakes).Is(200)
+	b.WaitForTask(b.Post("/nhap/vao", nil)).Is(200)
+	page := b.UploadList("/nhap", "bptt.csv", "Họ tên;Năm sinh;BPTT\nLê Thị Hoa;1990;Que cấy\n").Is(200).MustContain("1 dòng cần xem là ai")
 	second := regexp.MustCompile(`value="([^"]+)">Lê Thị Hoa · 25/11/1990`).FindStringSubmatch(page.Body)
 	if second == nil || strings.Contains(page.Body, "/nhap/vao") {
 		t.Fatalf("no choice is offered, or the row is imported without one:\n%s", page.Text())
 	}
-	b.WaitSettled(b.Post("/nhap/cot", url.Values{"hoi.line-2": {"", second[1]}})).Is(200).Has("Cập nhật 1 người")
-	b.WaitSettled(b.Post("/nhap/vao", nil)).Is(200).Has("Đã nhập vào sổ")
+	b.WaitForTask(b.Post("/nhap/cot", url.Values{"hoi.line-2": {"", second[1]}})).Is(200).MustContain("Cập nhật 1 người")
+	b.WaitForTask(b.Post("/nhap/vao", nil)).Is(200).MustContain("Đã nhập vào sổ")
 
 	for purpose, want := range map[string]bool{"move": true, "office": false} {
 		file := b.Post("/tai-ve/so", url.Values{"kieu": {"csv"}, "muc-dich": {purpose}}).Is(200).Body

@@ -29,7 +29,7 @@ func (s *Pages) importRoutes() {
 	s.HandleList(pagekit.ListPage{Path: localui.ImportPath + "/bo-sung", Up: localui.Link{Href: localui.ImportPath, Label: "import.title"},
 		Title: "import.missing", About: "import.missing_about", Empty: "import.nothing_missing",
 		Sheet: "export.missing", File: "can-bo-sung", Log: "missing", List: s.missingList}, pagekit.RolesWrite)
-	s.Handle("POST /tai-ve/nhap", pagekit.RolesWrite, s.Download("import", "export.import", s.writeIssues))
+	s.Handle("POST /tai-ve/nhap", pagekit.RolesWrite, s.DownloadHandler("import", "export.import", s.writeIssues))
 }
 
 type importBody struct {
@@ -68,39 +68,39 @@ const sampleHomes = 3
 
 func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	now := s.imports.snapshot()
-	b := importBody{At: localui.ImportPath, Task: s.imports.task.View(v.Words), NoFile: r.URL.Query().Has("thieu"), Begun: now.Begun, File: now.File}
+	b := importBody{At: localui.ImportPath, Task: s.imports.task.View(v.Localizer), NoFile: r.URL.Query().Has("thieu"), Begun: now.Begun, File: now.File}
 	if b.Task.Running {
 		w.Header().Set("Refresh", "2; url="+localui.ImportPath)
 		return s.Show(w, v, http.StatusOK, "import", v.Text("import.title"), b)
 	}
 	_, err := s.imports.task.State()
-	if b.Fault = fileProblem(v.Words, err); err != nil && b.Fault == "" {
+	if b.Fault = fileProblem(v.Localizer, err); err != nil && b.Fault == "" {
 		b.Fault = v.Text("intake.broken")
 	}
 	if now.Plan != nil {
-		b.Plan = viewOfPlan(v.Words, localui.ImportPath, now.File, now.Plan)
+		b.Plan = viewOfPlan(v.Localizer, localui.ImportPath, now.File, now.Plan)
 	}
 	if f, ok := now.Found.(*preview); ok {
-		b.Coming, b.Areas, b.Sample = &f.outcome, f.book.Areas, sample(v.Words, f)
+		b.Coming, b.Areas, b.Sample = &f.outcome, f.book.Areas, sample(v.Localizer, f)
 		b.First, b.BadDate, b.Month = f.first, r.URL.Query().Has("ngay"), v.Period(population.PeriodOf(f.Date))
 		b.Titled = now.Plan != nil && now.Plan.TitleDate == f.Date
 		if b.Plan != nil && f.Refused.N+f.Lost.N > 0 {
 			b.Plan.Complete = false
 		}
-		b.Doubts, b.Doubted = uncertainRowViews(v.Words, f.doubts), len(f.doubts)
+		b.Doubts, b.Doubted = uncertainRowViews(v.Localizer, f.doubts), len(f.doubts)
 	}
 	var o outcome
 	if json.Unmarshal(now.Result, &o) == nil && o.Op != 0 {
 		b.Done = &o
 	}
 	if b.Plan == nil && b.Done == nil {
-		b.Out = s.DownloadButton(v.Words, "so", nil)
+		b.Out = s.DownloadButton(v.Localizer, "so", nil)
 	}
 	if b.Coming != nil || b.Done != nil {
-		b.Save = s.DownloadButton(v.Words, "nhap", nil)
+		b.Save = s.DownloadButton(v.Localizer, "nhap", nil)
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
-		b.Before = earlierImports(v.Words, book, s.Status())
+		b.Before = earlierImports(v.Localizer, book, s.Status())
 		return nil
 	})
 	if err != nil {
@@ -111,7 +111,7 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 }
 
 // sample returns the first households, so that the user can see whether the file was parsed correctly.
-func sample(w localui.Words, f *preview) []sampleHome {
+func sample(w localui.Localizer, f *preview) []sampleHome {
 	var out []sampleHome
 	b := f.book
 	for _, h := range b.Households {
@@ -199,11 +199,11 @@ func (s *Pages) MissingValueTodos(v *localui.Visit, _ *register.View) ([]pagekit
 	if s.imports == nil {
 		return nil, nil
 	}
-	return pagekit.CountTodo(v.Words, "todo.missing", s.missing.Peek(s.Status().Head), localui.ImportPath+"/bo-sung"), nil
+	return pagekit.CountTodo(v.Localizer, "todo.missing", s.missing.Peek(s.Status().Head), localui.ImportPath+"/bo-sung"), nil
 }
 
 // missingList returns the values that imports rejected and that are still missing.
-func (s *Pages) missingList(book *register.View, w localui.Words) (*pagekit.List, error) {
+func (s *Pages) missingList(book *register.View, w localui.Localizer) (*pagekit.List, error) {
 	found, err := importer.ListMissing(book)
 	if err != nil {
 		return nil, err
@@ -215,7 +215,7 @@ func (s *Pages) missingList(book *register.View, w localui.Words) (*pagekit.List
 		{Label: "f.name", Class: "lead", Name: "ten", Order: func(i int) string { return pagekit.NameSortKey(person(i).Name) }},
 		{Label: "f.born", Class: "mono"}, {Label: "import.column"}, {Label: "import.written"}, {},
 	}, Row: func(i int) []pagekit.Cell {
-		m, p := found[i], w.InHousehold(book, person(i), s.Today())
+		m, p := found[i], w.PersonLineWithHousehold(book, person(i), s.Today())
 		return []pagekit.Cell{{Text: p.Home, Href: p.HomeHref}, {Text: p.Name, Href: p.Href}, {Text: p.Born}, {Text: m.Column.Label(w.Lang)}, {Text: m.Written},
 			{Text: w.Text("import.fill_in"), Href: "/ghi/doi-thong-tin?nguoi=" + p.ID, Button: true}}
 	}, Filters: []pagekit.Filter{

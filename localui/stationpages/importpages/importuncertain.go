@@ -12,7 +12,7 @@ import (
 
 // uncertainRow is a row of an uploaded health list that matches no person in the book with certainty.
 type uncertainRow struct {
-	importer.Doubt
+	importer.UncertainMatch
 	Sheet  string
 	Row    int
 	Name   string
@@ -20,15 +20,15 @@ type uncertainRow struct {
 }
 
 // uncertainRows describes a health list's doubtful rows, the unmatched ones first and the decided ones last.
-func uncertainRows(p *columnmap.Plan, list []importer.Doubt) []uncertainRow {
+func uncertainRows(p *columnmap.Plan, list []importer.UncertainMatch) []uncertainRow {
 	out := make([]uncertainRow, 0, len(list))
 	for x := range p.People() {
 		if len(out) == len(list) {
 			break
 		}
 		if d := list[len(out)]; d.Line == x.At {
-			v := uncertainRow{Doubt: d, Name: x.Member.Name, Listed: joinFilled(x.Member.Born.Vi(), x.Hamlet, x.House, x.Kin.Spouse.Name, x.Kin.Mother.Name)}
-			v.Sheet, v.Row = p.Where(x.At)
+			v := uncertainRow{UncertainMatch: d, Name: x.Member.Name, Listed: joinFilled(x.Member.Born.Vi(), x.Hamlet, x.House, x.Kin.Spouse.Name, x.Kin.Mother.Name)}
+			v.Sheet, v.Row = p.Locate(x.At)
 			out = append(out, v)
 		}
 	}
@@ -53,7 +53,7 @@ type uncertainRowView struct {
 // next ones.
 const maxUncertainRows = 100
 
-func uncertainRowViews(w localui.Words, list []uncertainRow) []uncertainRowView {
+func uncertainRowViews(w localui.Localizer, list []uncertainRow) []uncertainRowView {
 	var out []uncertainRowView
 	for _, d := range list[:min(len(list), maxUncertainRows)] {
 		v := uncertainRowView{uncertainRow: d, Field: "hoi." + columnmap.AskLine + strconv.Itoa(d.Line), Why: importer.ReasonText(d.Reason, w.Lang),

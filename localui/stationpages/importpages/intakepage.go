@@ -123,7 +123,7 @@ const nameColumn = "name-column"
 // maxValues bounds the values of one column that the user is asked to map.
 const maxValues = 12
 
-func viewOfPlan(w localui.Words, at, file string, p *columnmap.Plan) *planView {
+func viewOfPlan(w localui.Localizer, at, file string, p *columnmap.Plan) *planView {
 	b := &planView{At: at, File: file, Lines: p.Lines, Unused: unusedOf(p), Aside: skippedRows(p), Complete: p.Complete()}
 	for _, x := range p.Warnings {
 		b.Warnings = append(b.Warnings, x.Text(w.Lang))
@@ -169,7 +169,7 @@ func viewOfPlan(w localui.Words, at, file string, p *columnmap.Plan) *planView {
 	return b
 }
 
-func meanings(w localui.Words, now columnmap.Column) []localui.OptionView {
+func meanings(w localui.Localizer, now columnmap.Column) []localui.OptionView {
 	now = cmp.Or(now, columnmap.ColSkip)
 	var out []localui.OptionView
 	for _, c := range append([]columnmap.Column{columnmap.ColSkip}, columnmap.Columns()...) {
@@ -179,7 +179,7 @@ func meanings(w localui.Words, now columnmap.Column) []localui.OptionView {
 }
 
 func unusedOf(p *columnmap.Plan) (headings []string) {
-	for _, c := range p.Unused() {
+	for _, c := range p.UnusedColumns() {
 		headings = append(headings, c.Header)
 	}
 	return headings
@@ -187,14 +187,14 @@ func unusedOf(p *columnmap.Plan) (headings []string) {
 
 // skippedRows lists the rows that were not read as persons, the doubtful ones first.
 func skippedRows(p *columnmap.Plan) (list issueList) {
-	places := p.Places()
+	places := p.Locator()
 	for _, doubtful := range []bool{true, false} {
 		for _, a := range p.Aside {
 			if a.Doubtful() != doubtful {
 				continue
 			}
 			l := issueLine{Written: a.Text, Why: storedText{Vi: a.Reason.Text("vi"), En: a.Reason.Text("en")}}
-			if l.Sheet, l.Line = places.Where(a.At); l.Line == 0 {
+			if l.Sheet, l.Line = places.Locate(a.At); l.Line == 0 {
 				l.Rows = a.Rows
 			}
 			list.add(l)
@@ -203,7 +203,7 @@ func skippedRows(p *columnmap.Plan) (list issueList) {
 	return list
 }
 
-func valueViews(w localui.Words, c columnmap.Column, values []columnmap.Value) []valueView {
+func valueViews(w localui.Localizer, c columnmap.Column, values []columnmap.CodedValue) []valueView {
 	var options []localui.OptionView
 	if c == columnmap.ColSex {
 		options = []localui.OptionView{{Value: "Nam", Label: w.Text("sex.male")}, {Value: "Nữ", Label: w.Text("sex.female")}}
@@ -261,7 +261,7 @@ func isFileError(err error) bool {
 	return errors.As(err, &said)
 }
 
-func fileProblem(w localui.Words, err error) string {
+func fileProblem(w localui.Localizer, err error) string {
 	var said interface{ Text(lang string) string }
 	switch {
 	case err == nil:

@@ -14,7 +14,7 @@ type ListOptions struct {
 	// Uploads stores uploaded files, encrypted, until they are processed.
 	Uploads *cryptfile.Dir
 	// Memory reuses the user's corrections for lists with the same header.
-	Memory ListMemory
+	Memory MappingStore
 	// Work runs fn in the background. A restart for an update waits for fn; a shutdown cancels
 	// ctx and then waits. Work returns an error if no task may start now.
 	Work func(name string, fn func(ctx context.Context)) error
@@ -23,7 +23,7 @@ type ListOptions struct {
 }
 
 // MappingStore analyzes lists using the column mappings saved for earlier ones. Package importer implements it.
-type ListMemory interface {
+type MappingStore interface {
 	Analyze(t *tablereader.Table, now columnmap.Mapping, o columnmap.Options) (p *columnmap.Plan, remembered bool, err error)
 	Save(shape string, what columnmap.Mapping) error
 }

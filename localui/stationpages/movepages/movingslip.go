@@ -38,8 +38,8 @@ func (s *Pages) handoverRoutes() {
 	s.Handle("POST "+pagekit.TakeSlipPath, pagekit.RolesWrite, s.takePost)
 }
 
-// MovesBySlip reports whether the station can issue and accept moving slips.
-func (s *Pages) MovesBySlip() bool {
+// SupportsMovingSlips reports whether the station can issue and accept moving slips.
+func (s *Pages) SupportsMovingSlips() bool {
 	return s.SignSlip != nil && s.Status().Level >= levelOfSlips
 }
 
@@ -83,11 +83,11 @@ func (s *Pages) slipOf(book *register.View, d population.Departure, number popul
 			people = append(people, p)
 		}
 	}
-	return handover.New(of, people, timeline.NewReader(book).Methods(d.Date))
+	return handover.New(of, people, timeline.NewReader(book).MethodLookup(d.Date))
 }
 
 func (s *Pages) givePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if !s.MovesBySlip() {
+	if !s.SupportsMovingSlips() {
 		return localui.ErrNotFound
 	}
 	return s.View(r.Context(), func(book *register.View) error {
@@ -132,14 +132,14 @@ func (s *Pages) drawSlip(book *register.View, d population.Departure, given popu
 	if b.Changed = string(handover.Digest(signed)) != string(given.Digest); b.Changed {
 		return nil
 	}
-	b.Number, b.Lines = given.ID.String(), handover.Lines(handover.Text(signed))
-	b.Code, err = printout.QRSVG(handover.Text(signed))
+	b.Number, b.Lines = given.ID.String(), handover.FormatLines(handover.EncodeDigits(signed))
+	b.Code, err = printout.QRSVG(handover.EncodeDigits(signed))
 	return err
 }
 
 // givePost issues a moving slip: it assigns a number and records the handover.
 func (s *Pages) givePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if !s.MovesBySlip() {
+	if !s.SupportsMovingSlips() {
 		return localui.ErrNotFound
 	}
 	var seq uint64
@@ -191,16 +191,16 @@ type takeBody struct {
 
 // takePost parses a moving slip and shows the prefilled form for the arriving household.
 func (s *Pages) takePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if !s.MovesBySlip() || !s.OffersForm(s.Forms["ho-den"]) {
+	if !s.SupportsMovingSlips() || !s.OffersForm(s.Forms["ho-den"]) {
 		return localui.ErrNotFound
 	}
 	typed := strings.TrimSpace(r.PostForm.Get("dong"))
 	of, text, digest, err := parseMovingSlip(r.PostForm.Get(forms.SlipField), typed)
 	if err != nil {
-		return s.Show(w, v, http.StatusUnprocessableEntity, "take", v.Text("take.title"), takeBody{Message: takeProblem(v.Words, err, typed != ""), Typed: typed})
+		return s.Show(w, v, http.StatusUnprocessableEntity, "take", v.Text("take.title"), takeBody{Message: takeProblem(v.Localizer, err, typed != ""), Typed: typed})
 	}
 	return s.View(r.Context(), func(book *register.View) error {
-		if there := acceptedHousehold(v.Words, book, of, digest); there != nil {
+		if there := acceptedHousehold(v.Localizer, book, of, digest); there != nil {
 			return s.Show(w, v, http.StatusConflict, "take", v.Text("take.title"), takeBody{Message: v.Text("take.before"), There: there})
 		}
 		return s.ShowArrivalForm(w, v, book, of, text)
@@ -221,7 +221,7 @@ func parseMovingSlip(scanned, typed string) (of handover.Slip, text string, dige
 
 // SignerNote returns a note on whether the hub has confirmed a moving slip, or "" if text is not one. A
 // moving slip carries its own public key, so its signature does not identify the signer.
-func (s *Pages) SignerNote(w localui.Words, text string) string {
+func (s *Pages) SignerNote(w localui.Localizer, text string) string {
 	_, signed, err := handover.Parse(text)
 	if err != nil {
 		return ""
@@ -235,7 +235,7 @@ func (s *Pages) SignerNote(w localui.Words, text string) string {
 	return w.Text("take.unconfirmed")
 }
 
-func takeProblem(w localui.Words, err error, typed bool) string {
+func takeProblem(w localui.Localizer, err error, typed bool) string {
 	var wrong *handover.LineError
 	switch {
 	case errors.As(err, &wrong):
@@ -251,7 +251,7 @@ func takeProblem(w localui.Words, err error, typed bool) string {
 }
 
 // acceptedHousehold returns a link to the household that already arrived with the moving slip, or nil.
-func acceptedHousehold(w localui.Words, book *register.View, slip handover.Slip, digest []byte) *localui.Link {
+func acceptedHousehold(w localui.Localizer, book *register.View, slip handover.Slip, digest []byte) *localui.Link {
 	taken := rules.PriorHandover(book, population.HandoverTaken{Handover: slip.ID, FromUnit: slip.Unit, Digest: digest}, 0)
 	if taken == nil {
 		return nil

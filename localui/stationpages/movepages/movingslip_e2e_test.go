@@ -28,7 +28,7 @@ func TestAFamilyArrivesByKeys(t *testing.T) {
 		member(3, "Đỗ Thị Sáu", population.RelChild, population.Female, 2012), member(4, "Đỗ Văn Bảy", population.RelChild, population.Male, 2015), member(5, "Đỗ Văn Út", population.RelChild, population.Male, 2018)}
 	family[0].Spouse, family[1].Spouse = family[1].ID, family[0].ID
 	slip, err := handover.New(handover.Slip{ID: population.NewID(99, 9), Unit: 22834, Place: "Xã Khác", Date: pagetest.Day(2027, 3, 1), Kind: population.KindFamily}, family,
-		func(*population.Person) *timeline.Spell { return nil })
+		func(*population.Person) *timeline.MethodUse { return nil })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,19 +42,19 @@ func TestAFamilyArrivesByKeys(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	k := pagetest.Keyboard{Tab: browsertest.Start(t, browsertest.Options{}).Open(""), T: t}
 	k.Go(srv.URL + "/nhan-ho")
-	k.On("giay")
-	before, begun := k.Total(), time.Now()
-	k.Eval(`document.activeElement.value = "` + handover.Text(signed) + `"; document.activeElement.form.requestSubmit()`) // the scanner, with its Enter
-	k.At("/nhan-ho", "#form")
-	k.On("date")
+	k.WaitForField("giay")
+	before, begun := k.TotalInput(), time.Now()
+	k.Eval(`document.activeElement.value = "` + handover.EncodeDigits(signed) + `"; document.activeElement.form.requestSubmit()`) // the scanner, with its Enter
+	k.WaitForPage("/nhan-ho", "#form")
+	k.WaitForField("date")
 	k.Write("15032027")
 	k.Press("Ctrl+Enter")
 	k.Until(`location.pathname + " " + (document.querySelector("#summary") || { innerText: "" }).innerText`, "/da-luu/")
-	after := k.Total()
+	after := k.TotalInput()
 	cost := after.Keys - before.Keys + after.Typed - before.Typed
 	t.Logf("a family of five by its slip: one scan, %d keys, %.1f s", cost, time.Since(begun).Seconds())
 	if cost > 12 {

@@ -30,22 +30,22 @@ func TestFamilyMovesWithSlip(t *testing.T) {
 	b := old.Login("nam")
 	_, f := pagetest.OpenForm(b, "/ghi/chuyen-di?ho="+ids[0].String(), map[string]string{"whole": "1", "date": "10/03/2027", "to": "Phường Diên Hồng"})
 	f["persons"] = []string{man.String(), wife.String(), child.String()}
-	saved := b.Post("/ghi/chuyen-di", f).Is(http.StatusOK).Has("In giấy chuyển đi cho gia đình")
+	saved := b.Post("/ghi/chuyen-di", f).Is(http.StatusOK).MustContain("In giấy chuyển đi cho gia đình")
 	at := regexp.MustCompile(`/giay-chuyen-di/\d+`).FindString(saved.Body)
-	form := b.Get(at).Is(http.StatusOK).Has("Lập giấy").Hidden()
-	page := b.Post(at, form).Is(http.StatusOK).Has("Giấy số 12-", `class="qr"`, "Nguyễn Văn An", "10/03/2027")
+	form := b.Get(at).Is(http.StatusOK).MustContain("Lập giấy").HiddenFields()
+	page := b.Post(at, form).Is(http.StatusOK).MustContain("Giấy số 12-", `class="qr"`, "Nguyễn Văn An", "10/03/2027")
 	if again := b.Post(at, form).Is(http.StatusOK); again.Text() != page.Text() {
 		t.Error("sent twice, the slip has another number")
 	}
 	known.To.Number = "052184000123"
 	old.MustRecord(2, population.Amendment{Target: number, By: known})
-	b.Get(at).Is(http.StatusOK).Has("Sổ đã được sửa sau khi lập giấy trước")
+	b.Get(at).Is(http.StatusOK).MustContain("Sổ đã được sửa sau khi lập giấy trước")
 	slip := text // of the state after the change, which the new paper would have
 
 	next := pagetest.NewNumbered(t, 8, 13, pagetest.WithMovingSlips(&unused)).WithUsers()
 	officer := next.Login("nam")
-	officer.Get("/ghi").Has("Nhận hộ bằng giấy chuyển đi")
-	officer.Post("/nhan-ho", url.Values{"giay": {slip[:300]}}).Is(http.StatusUnprocessableEntity).Has("Chưa đọc được")
+	officer.Get("/ghi").MustContain("Nhận hộ bằng giấy chuyển đi")
+	officer.Post("/nhan-ho", url.Values{"giay": {slip[:300]}}).Is(http.StatusUnprocessableEntity).MustContain("Chưa đọc được")
 	var lines []string
 	for _, m := range regexp.MustCompile(`<div>(\d\d\. [\d ]+)</div>`).FindAllStringSubmatch(page.Body, -1) {
 		lines = append(lines, m[1])
@@ -53,11 +53,11 @@ func TestFamilyMovesWithSlip(t *testing.T) {
 	typed := func(lines ...string) pagetest.Response {
 		return officer.Post("/nhan-ho", url.Values{"dong": {strings.Join(lines, "\r\n")}})
 	}
-	typed(lines[0], lines[2]).Is(http.StatusUnprocessableEntity).Has("Dòng 2 gõ sai", lines[0])
-	typed(lines[:9]...).Is(http.StatusUnprocessableEntity).Has("Hãy gõ tiếp")
-	typed(lines...).Is(http.StatusOK).Has("Lấy từ giấy chuyển đi số 12-", "Trần Thị Bình")
-	arriving := officer.Post("/nhan-ho", url.Values{"giay": {slip + "\r\n"}}).Is(http.StatusOK).Has("Lấy từ giấy chuyển đi số 12-", "Trần Thị Bình", "052184000123", "Xã Ia Grai")
-	got := arriving.Filled()
+	typed(lines[0], lines[2]).Is(http.StatusUnprocessableEntity).MustContain("Dòng 2 gõ sai", lines[0])
+	typed(lines[:9]...).Is(http.StatusUnprocessableEntity).MustContain("Hãy gõ tiếp")
+	typed(lines...).Is(http.StatusOK).MustContain("Lấy từ giấy chuyển đi số 12-", "Trần Thị Bình")
+	arriving := officer.Post("/nhan-ho", url.Values{"giay": {slip + "\r\n"}}).Is(http.StatusOK).MustContain("Lấy từ giấy chuyển đi số 12-", "Trần Thị Bình", "052184000123", "Xã Ia Grai")
+	got := arriving.FieldValues()
 	got.Set("date", "15/03/2027")
 	arrives(officer, got)
 	next.View(func(v *register.View) {
@@ -72,7 +72,7 @@ func TestFamilyMovesWithSlip(t *testing.T) {
 			t.Error("a pregnancy went along")
 		}
 	})
-	officer.Post("/nhan-ho", url.Values{"giay": {slip}}).Is(http.StatusConflict).Has("đã được nhận bằng chính giấy này", "Hộ 1")
+	officer.Post("/nhan-ho", url.Values{"giay": {slip}}).Is(http.StatusConflict).MustContain("đã được nhận bằng chính giấy này", "Hộ 1")
 }
 
 // A mother and child leave without the head and return with another slip, keeping their records.
@@ -86,8 +86,8 @@ func TestPartOfFamilyLeavesAndReturns(t *testing.T) {
 		from.View(func(v *register.View) { leave.Household = v.Person(two[0]).Household() })
 		at := "/giay-chuyen-di/" + strconv.FormatUint(from.MustRecord(2, leave).Seqs[0], 10)
 		giver, taker := from.Login("nam"), to.Login("nam")
-		giver.Post(at, giver.Get(at).Hidden()).Is(http.StatusOK)
-		form := taker.Post("/nhan-ho", url.Values{"giay": {text}}).Is(http.StatusOK).Filled()
+		giver.Post(at, giver.Get(at).HiddenFields()).Is(http.StatusOK)
+		form := taker.Post("/nhan-ho", url.Values{"giay": {text}}).Is(http.StatusOK).FieldValues()
 		form.Set("date", strconv.Itoa(int(on)+1)+"/03/2027")
 		arrives(taker, form)
 		to.View(func(v *register.View) {
@@ -109,7 +109,7 @@ func arrives(b *pagetest.Browser, form url.Values) {
 		}
 		done = b.Post("/ghi/ho-den", form)
 	}
-	done.Is(http.StatusOK).Has("Đã lưu tại trạm")
+	done.Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 }
 
 // TestSlipFromAnotherProvince moves a woman back and forth between two stations with the same mint.
@@ -131,14 +131,14 @@ func TestSlipFromAnotherProvince(t *testing.T) {
 		})
 		at := "/giay-chuyen-di/" + strconv.FormatUint(from.MustRecord(2, leave).Seqs[0], 10)
 		giver, taker := from.Login("nam"), to.Login("nam")
-		giver.Post(at, giver.Get(at).Hidden()).Is(http.StatusOK)
-		form := taker.Post("/nhan-ho", url.Values{"giay": {text}}).Is(http.StatusOK).Has("Giấy chưa được xác nhận").Filled()
+		giver.Post(at, giver.Get(at).HiddenFields()).Is(http.StatusOK)
+		form := taker.Post("/nhan-ho", url.Values{"giay": {text}}).Is(http.StatusOK).MustContain("Giấy chưa được xác nhận").FieldValues()
 		form.Set("date", pagetest.Day(2027, 3, on+1).Vi())
 		arrives(taker, form)
 		arrives(taker, form) // a second click changes nothing
 		taker.Post("/nhan-ho", url.Values{"giay": {text}}).Is(http.StatusConflict)
 		to.View(func(v *register.View) {
-			ids := v.ByNumber("052184000132")
+			ids := v.ByPersonalNumber("052184000132")
 			if len(ids) != 1 || !v.Person(ids[0]).Active() || v.Person(ids[0]).Name != "Lê Thị Mai" {
 				t.Fatalf("the book has her as %v", ids)
 			}

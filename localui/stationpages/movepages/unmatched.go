@@ -62,7 +62,7 @@ func (s *Pages) unmatchedCards(book *register.View) (cards []unmatchedCard, more
 	for _, it := range items {
 		if rest, open := it.Remaining(book); open {
 			c := unmatchedCard{Item: rest}
-			c.Answer, c.AnswerAt = unmatched.Answered(book, it.Number)
+			c.Answer, c.AnswerAt = unmatched.RecordedAnswer(book, it.Number)
 			cards = append(cards, c)
 		}
 	}
@@ -113,7 +113,7 @@ func (s *Pages) unmatchedShow(w http.ResponseWriter, r *http.Request, v *localui
 				return err
 			}
 			c.Problem = problem
-			c.describe(v.Words, book, r.PostForm, s.Today())
+			c.describe(v.Localizer, book, r.PostForm, s.Today())
 		}
 		seq, _ := strconv.ParseUint(r.URL.Query().Get("ghi"), 10, 64)
 		b.confirm(book, seq)
@@ -133,7 +133,7 @@ func (s *Pages) unmatchedShow(w http.ResponseWriter, r *http.Request, v *localui
 
 // confirm fills in the page's "saved" message from the command that wrote the given record, if it exists.
 func (b *unmatchedBody) confirm(book *register.View, of uint64) {
-	for _, seq := range book.ActOf(of) {
+	for _, seq := range book.CommandSeqs(of) {
 		e, live := book.Entry(seq)
 		if taken, ok := e.(population.HandoverTaken); ok && live && book.Household(taken.Household) != nil {
 			b.Begun = localui.HouseholdLabel(book, book.Household(taken.Household))
@@ -159,9 +159,9 @@ func (b *unmatchedBody) tabs() {
 	b.Kind = cmp.Or(b.Kind, unmatched.Coming)
 }
 
-func (c *unmatchedCard) describe(w localui.Words, book *register.View, typed url.Values, today population.Date) {
+func (c *unmatchedCard) describe(w localui.Localizer, book *register.View, typed url.Values, today population.Date) {
 	c.Day = w.Date(c.Date)
-	c.For, c.Against = w.Reasons(c.Reasons)
+	c.For, c.Against = w.MatchReasons(c.Reasons)
 	for _, id := range c.Ours {
 		p := book.Person(id)
 		line := unmatchedPerson{w.Text("suspense.this_book"), "/nguoi/" + id.String(), p.Name, w.Date(p.Born), w.Sex(p.Sex), localui.Mask(p.Number), ""}
@@ -171,7 +171,7 @@ func (c *unmatchedCard) describe(w localui.Words, book *register.View, typed url
 		c.People = append(c.People, line)
 	}
 	for _, p := range c.Theirs {
-		c.People = append(c.People, unmatchedPerson{c.Place, "", p.Name, w.Date(p.Born), w.Sex(p.Sex), localui.MaskEnd(p.Number), p.Hamlet})
+		c.People = append(c.People, unmatchedPerson{c.Place, "", p.Name, w.Date(p.Born), w.Sex(p.Sex), localui.MaskSuffix(p.Number), p.Hamlet})
 	}
 	if c.Kind == unmatched.Coming && c.Answer == 0 {
 		c.Welcome = acceptFormOf(w, book, c.Item, typed, today)
@@ -179,7 +179,7 @@ func (c *unmatchedCard) describe(w localui.Words, book *register.View, typed url
 }
 
 // FillForm prefills a form with the other commune's data from the unmatched move with the given number.
-func (s *Pages) FillForm(w localui.Words, book *register.View, number string, values url.Values) {
+func (s *Pages) FillForm(w localui.Localizer, book *register.View, number string, values url.Values) {
 	if number == "" {
 		return
 	}

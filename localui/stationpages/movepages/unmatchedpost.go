@@ -38,12 +38,12 @@ func relationField(p unmatched.Person) string { return "qh." + p.ID.String() }
 
 // acceptFormOf returns the form with the user's input, or else with the values that the
 // handover proposes.
-func acceptFormOf(w localui.Words, book *register.View, it unmatched.Item, typed url.Values, today population.Date) *acceptForm {
+func acceptFormOf(w localui.Localizer, book *register.View, it unmatched.Item, typed url.Values, today population.Date) *acceptForm {
 	areas := slices.DeleteFunc(book.Areas(), func(a *population.Area) bool { return a.Closed })
 	if len(typed) == 0 {
 		typed = url.Values{"ngay": {cmp.Or(it.Date, today).Vi()}, "diaban": {areaNamed(areas, it.To).String()}}
 		for _, p := range it.Theirs {
-			typed.Set(relationField(p), forms.Code(cmp.Or(p.Relation, population.RelOther)))
+			typed.Set(relationField(p), forms.FormatCode(cmp.Or(p.Relation, population.RelOther)))
 		}
 	}
 	f := &acceptForm{Household: typed.Get("ho"), Date: typed.Get("ngay")}
@@ -53,7 +53,7 @@ func acceptFormOf(w localui.Words, book *register.View, it unmatched.Item, typed
 	for _, p := range it.Theirs {
 		options := []localui.OptionView{{Label: w.Text("suspense.stays_away")}}
 		for c := population.RelHead; c <= population.RelOther; c++ {
-			options = append(options, localui.OptionView{Value: forms.Code(c), Label: w.Code("relation", c), On: typed.Get(relationField(p)) == forms.Code(c)})
+			options = append(options, localui.OptionView{Value: forms.FormatCode(c), Label: w.Code("relation", c), On: typed.Get(relationField(p)) == forms.FormatCode(c)})
 		}
 		f.Relations = append(f.Relations, options)
 	}
@@ -63,8 +63,10 @@ func acceptFormOf(w localui.Words, book *register.View, it unmatched.Item, typed
 // areaNamed returns the commune's only area, or the only area of the hamlet that address names, or 0.
 func areaNamed(areas []*population.Area, address string) population.ID {
 	if len(areas) > 1 {
-		address = " " + population.Key2(strings.ReplaceAll(address, ",", " ")) + " "
-		areas = slices.DeleteFunc(slices.Clone(areas), func(a *population.Area) bool { return !strings.Contains(address, " "+population.Key2(a.Hamlet)+" ") })
+		address = " " + population.PlainNameKey(strings.ReplaceAll(address, ",", " ")) + " "
+		areas = slices.DeleteFunc(slices.Clone(areas), func(a *population.Area) bool {
+			return !strings.Contains(address, " "+population.PlainNameKey(a.Hamlet)+" ")
+		})
 	}
 	if len(areas) != 1 {
 		return 0
@@ -124,7 +126,7 @@ func (s *Pages) unmatchedPost(w http.ResponseWriter, r *http.Request, v *localui
 	err = s.View(r.Context(), func(book *register.View) (err error) {
 		done, _ = book.LookupKey(key.Device, key.Seq)
 		if card, _ = s.unmatchedCardOf(book, f.Get("so")); card.Number != 0 && card.Answer == 0 && done == nil {
-			cmd.Entries, problem.Texts, err = s.unmatchedEntries(v.Words, book, card.Item, f)
+			cmd.Entries, problem.Texts, err = s.unmatchedEntries(v.Localizer, book, card.Item, f)
 		}
 		return err
 	})
@@ -155,9 +157,9 @@ func arrivals(list []population.Entry) (n int) {
 	return n
 }
 
-func (s *Pages) unmatchedEntries(w localui.Words, book *register.View, it unmatched.Item, f url.Values) (list []population.Entry, faults []string, err error) {
+func (s *Pages) unmatchedEntries(w localui.Localizer, book *register.View, it unmatched.Item, f url.Values) (list []population.Entry, faults []string, err error) {
 	if s.Status().Level < levelOfSlips {
-		return nil, []string{w.Text("suspense.bad_level") + " " + s.LevelNote(w)}, nil
+		return nil, []string{w.Text("suspense.bad_level") + " " + s.DataLevelMessage(w)}, nil
 	}
 	if f.Get("la") == "nhan" && it.Kind == unmatched.Coming {
 		welcome, fault := parseAcceptForm(book, it, f, s.Today())

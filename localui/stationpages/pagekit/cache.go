@@ -54,7 +54,7 @@ func (b *Cache[T]) Peek(head uint64) T {
 
 // WaitFresh starts a refresh if one is due, waits for it until ctx is done, and reports whether the
 // journal has grown by at most a tenth since the cached value was computed.
-func (b *Cache[T]) Fresh(ctx context.Context, head uint64) bool {
+func (b *Cache[T]) WaitFresh(ctx context.Context, head uint64) bool {
 	state := func() (ok bool, running chan struct{}) {
 		b.mu.Lock()
 		defer b.mu.Unlock()

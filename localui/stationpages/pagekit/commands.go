@@ -15,12 +15,12 @@ import (
 
 // commandLine returns the history line for a command. act lists the sequence numbers of its entries,
 // lead is that of its main entry, and with lists the others to show.
-func commandLine(w localui.Words, v *register.View, act []uint64, lead uint64, with []uint64, about population.ID) (EntryLine, error) {
+func commandLine(w localui.Localizer, v *register.View, act []uint64, lead uint64, with []uint64, about population.ID) (EntryLine, error) {
 	p, err := v.HistoryEntry(lead)
 	if err != nil {
 		return EntryLine{}, err
 	}
-	l := DescribePast(w, v, p, about)
+	l := DescribeHistoryEntry(w, v, p, about)
 	live, dead := 0, uint64(0) // number of live entries, and the latest annulment of the others
 	for _, seq := range act {
 		q, err := v.HistoryEntry(seq)
@@ -32,9 +32,9 @@ func commandLine(w localui.Words, v *register.View, act []uint64, lead uint64, w
 		} else {
 			dead = max(dead, q.AnnulledBy)
 		}
-		private := population.ClassOf(q.Entry) > population.ClassOf(p.Entry) // health entries of a merge appear only in part II
+		private := population.SensitivityClass(q.Entry) > population.SensitivityClass(p.Entry) // health entries of a merge appear only in part II
 		if seq != lead && slices.Contains(with, seq) && !private {
-			part := DescribePast(w, v, q, about)
+			part := DescribeHistoryEntry(w, v, q, about)
 			part.Apart = q.Live() != p.Live()
 			l.Parts = append(l.Parts, part)
 		}
@@ -47,8 +47,8 @@ func commandLine(w localui.Words, v *register.View, act []uint64, lead uint64, w
 	return l, nil
 }
 
-// DescribePast is like DescribeEntry, and adds whether the entry was amended or annulled.
-func DescribePast(w localui.Words, v *register.View, p register.HistoryEntry, about population.ID) EntryLine {
+// DescribeHistoryEntry is like DescribeEntry, and adds whether the entry was amended or annulled.
+func DescribeHistoryEntry(w localui.Localizer, v *register.View, p register.HistoryEntry, about population.ID) EntryLine {
 	l := DescribeEntry(w, v, p.Seq, p.Entry, about)
 	l.Amended, l.Annulled = p.AmendedBy, p.AnnulledBy
 	l.CanAmend = l.CanAmend && p.Live()
@@ -56,8 +56,8 @@ func DescribePast(w localui.Words, v *register.View, p register.HistoryEntry, ab
 }
 
 // DescribeCommand returns the line for the command that wrote entry seq, with all its entries.
-func DescribeCommand(w localui.Words, v *register.View, seq uint64) (EntryLine, error) {
-	act := v.ActOf(seq)
+func DescribeCommand(w localui.Localizer, v *register.View, seq uint64) (EntryLine, error) {
+	act := v.CommandSeqs(seq)
 	lead, e := v.MainEntry(act)
 	if e == nil {
 		return EntryLine{}, localui.ErrNotFound
@@ -76,7 +76,7 @@ func annullable(e population.Entry) bool {
 // DescribeCommands returns a history line for each command that wrote the given entries, in order. Each
 // line includes those entries and their consequences: a widow's page shows who died, but a member's
 // page does not show who else arrived.
-func DescribeCommands(w localui.Words, v *register.View, past []register.HistoryEntry, about population.ID) ([]EntryLine, error) {
+func DescribeCommands(w localui.Localizer, v *register.View, past []register.HistoryEntry, about population.ID) ([]EntryLine, error) {
 	own := make(map[uint64]bool, len(past))
 	for _, p := range past {
 		own[p.Seq] = true
@@ -91,7 +91,7 @@ func DescribeCommands(w localui.Words, v *register.View, past []register.History
 		if shown[p.Seq] {
 			continue
 		}
-		act := v.ActOf(p.Seq)
+		act := v.CommandSeqs(p.Seq)
 		var mine, with []uint64
 		for _, seq := range act {
 			shown[seq] = true
@@ -144,7 +144,7 @@ func OnePerCommand(book *register.View, list []population.LiveEntry) []populatio
 			continue
 		}
 		if last = nil; i+1 < len(list) && list[i+1].Seq+1 == l.Seq {
-			last = book.ActOf(l.Seq)
+			last = book.CommandSeqs(l.Seq)
 		}
 		out = append(out, l)
 	}

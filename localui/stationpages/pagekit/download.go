@@ -26,7 +26,7 @@ type DownloadButton struct {
 }
 
 // DownloadButton returns a button that downloads the named list, posting the given values as hidden fields.
-func (s *Station) DownloadButton(w localui.Words, list string, of url.Values) *DownloadButton {
+func (s *Station) DownloadButton(w localui.Localizer, list string, of url.Values) *DownloadButton {
 	d := &DownloadButton{Action: "/tai-ve/" + list, Tap: s.InPractice}
 	for _, name := range slices.Sorted(maps.Keys(of)) {
 		d.Hidden = append(d.Hidden, localui.HiddenField{Name: name, Value: of.Get(name)})
@@ -41,7 +41,7 @@ func (s *Station) DownloadButton(w localui.Words, list string, of url.Values) *D
 type ListWriter func(r *http.Request, v *localui.Visit, out tablewriter.Writer) (name string, err error)
 
 // DownloadHandler returns a handler that sends a list as a file, using SendList. title is a locale key.
-func (s *Station) Download(list, title string, write ListWriter) localui.Handler {
+func (s *Station) DownloadHandler(list, title string, write ListWriter) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return s.SendList(w, r, v, list, v.Text(title), write)
 	}
@@ -85,7 +85,7 @@ const MaxExport = 100_000
 
 // PersonWriter writes persons to a table file, with numbers masked as on the pages.
 type PersonWriter struct {
-	localui.Words
+	localui.Localizer
 	book  *register.View
 	today population.Date
 	out   tablewriter.Writer
@@ -94,7 +94,7 @@ type PersonWriter struct {
 
 // NewPersonWriter writes the header row to out and returns a writer for the other rows.
 func (s *Station) NewPersonWriter(book *register.View, v *localui.Visit, out tablewriter.Writer) *PersonWriter {
-	l := &PersonWriter{Words: v.Words, book: book, today: s.Status().Today, out: out}
+	l := &PersonWriter{Localizer: v.Localizer, book: book, today: s.Status().Today, out: out}
 	var heads []string
 	for _, key := range []string{"f.name", "f.born", "col.age", "f.sex", "f.relation", "f.area", "f.hamlet", "f.household_number", "f.address", "f.number", "col.state"} {
 		heads = append(heads, v.Text(key))
@@ -108,7 +108,7 @@ func (l *PersonWriter) Add(p *population.Person) {
 	if l.Err != nil || p == nil {
 		return
 	}
-	line := l.InHousehold(l.book, p, l.today)
+	line := l.PersonLineWithHousehold(l.book, p, l.today)
 	var area, hamlet, number, address string
 	if h := l.book.Household(p.Household()); h != nil && p.Active() {
 		number, address = h.Number.String(), h.Address

@@ -47,8 +47,8 @@ var programReasons = map[string]string{"import": "reason.import", "undo": "reaso
 	"phone": "reason.phone", "demo": "reason.demo", slipentry.NoReason: "reason.slip"}
 
 // DescribeEntry formats e for display. about is the person whose page shows it; that name is left out.
-func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.Entry, about population.ID) EntryLine {
-	l := EntryLine{Seq: seq, Kind: KindName(w, e), Slug: e.Kind().String(), When: w.Date(e.When()), Note: e.Extra().Note, Text: EntryDetails(w, v, e)}
+func DescribeEntry(w localui.Localizer, v *register.View, seq uint64, e population.Entry, about population.ID) EntryLine {
+	l := EntryLine{Seq: seq, Kind: KindName(w, e), Slug: e.Kind().String(), When: w.Date(e.When()), Note: e.CommonFields().Note, Text: EntryDetails(w, v, e)}
 	if c := e.Counted(); c != 0 {
 		l.Counted = w.Period(c)
 		if e.When().Month != 0 && population.PeriodOf(e.When()) < c {
@@ -73,7 +73,7 @@ func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.E
 	if h := v.Household(HomeOf(v, e)); h != nil {
 		l.House = &localui.Link{Href: "/ho/" + h.ID.String(), Label: w.Text("household.short", "n", localui.HouseholdLabel(v, h))}
 	}
-	for _, c := range e.Extra().Confirmed {
+	for _, c := range e.CommonFields().Confirmed {
 		key, reason := "entry.confirmed", c.Reason
 		if label := programReasons[reason]; label != "" {
 			key, reason = "entry.automatic", w.Text(label)
@@ -84,14 +84,14 @@ func DescribeEntry(w localui.Words, v *register.View, seq uint64, e population.E
 				key, reason = "entry.automatic", w.Text("reason.series")
 			}
 		}
-		l.Reasons = append(l.Reasons, w.Text(key, "what", rules.Summary(c.Rule, w.Lang), "reason", reason))
+		l.Reasons = append(l.Reasons, w.Text(key, "what", rules.RuleSummary(c.Rule, w.Lang), "reason", reason))
 	}
 	if h, ok := e.(population.HeadChanged); ok {
 		l.Text = headChangeText(w, v, seq, h)
 	}
 	if m, ok := v.Meta(seq); ok {
 		l.Actor = UserName(w, v, m.Envelope.Actor)
-		l.At = clock.Stamp(m.Envelope.At, m.Envelope.Offset).Format("15:04 02/01/2006")
+		l.At = clock.RecordTime(m.Envelope.At, m.Envelope.Offset).Format("15:04 02/01/2006")
 		l.Unsure = !m.Envelope.Trusted
 	}
 	l.CanAmend = forms.ForEntry(e) != nil && e.Kind() != population.KindAreaDefined
@@ -122,7 +122,7 @@ func nameIn(e population.Entry, id population.ID) string {
 }
 
 // UserName returns the name of user n. User 0 is the station itself.
-func UserName(w localui.Words, v *register.View, n uint32) string {
+func UserName(w localui.Localizer, v *register.View, n uint32) string {
 	if n == 0 {
 		return w.Text("actor.station")
 	}
@@ -133,10 +133,10 @@ func UserName(w localui.Words, v *register.View, n uint32) string {
 }
 
 // KindName returns the translated name of e's kind.
-func KindName(w localui.Words, e population.Entry) string {
+func KindName(w localui.Localizer, e population.Entry) string {
 	name := e.Kind().String()
 	if s, ok := e.(population.ScopeCorrection); ok {
-		name += map[population.Scope]string{population.ScopeMissed: ".missed", population.ScopeDuplicate: ".double", population.ScopeOut: ".out"}[s.Scope]
+		name += map[population.ScopeErrorKind]string{population.ScopeMissed: ".missed", population.ScopeDuplicate: ".double", population.ScopeOut: ".out"}[s.Scope]
 	}
 	if c, ok := e.(population.HealthChecked); ok && w.Code("health_check", c.What) != "" {
 		return w.Code("health_check", c.What)
@@ -169,7 +169,7 @@ func HomeOf(v *register.View, e population.Entry) population.ID {
 
 // History returns a line for each command about a person or household, newest first. Amendments
 // and annulments are shown on the entries they concern.
-func History(w localui.Words, v *register.View, ref population.Ref, about population.ID) ([]EntryLine, error) {
+func History(w localui.Localizer, v *register.View, ref population.Ref, about population.ID) ([]EntryLine, error) {
 	past, err := v.History(ref)
 	if err != nil {
 		return nil, err
@@ -179,7 +179,7 @@ func History(w localui.Words, v *register.View, ref population.Ref, about popula
 }
 
 // headChangeText describes a change of head, naming the previous head.
-func headChangeText(w localui.Words, v *register.View, seq uint64, e population.HeadChanged) string {
+func headChangeText(w localui.Localizer, v *register.View, seq uint64, e population.HeadChanged) string {
 	if h, err := v.HouseholdAsOf(e.Household, population.Date{}, seq-1); err == nil && h != nil && h.Head != e.Head {
 		if p := v.Person(h.Head); p != nil {
 			return w.Text("says.head_for", "name", p.Name)
@@ -195,13 +195,13 @@ func IsPriorState(book *register.View, e population.Entry) bool {
 		return true
 	}
 	k := e.Kind()
-	return (k.Group() == population.Health || k == population.KindMarriage || k == population.KindDivorce) && book.Opening().Precedes(e.When())
+	return (k.Group() == population.Health || k == population.KindMarriage || k == population.KindDivorce) && book.Opening().IsAfter(e.When())
 }
 
 // OriginalSeq follows amendments and annulments from seq to the entry that they concern.
 func OriginalSeq(book *register.View, seq uint64) uint64 {
 	for {
-		switch e := book.Written(seq).(type) {
+		switch e := book.OriginalEntry(seq).(type) {
 		case population.Amendment:
 			seq = e.Target
 		case population.Annulment:

@@ -15,7 +15,7 @@ import (
 )
 
 // EntryDetails describes e apart from its persons, date and household.
-func EntryDetails(w localui.Words, v *register.View, e population.Entry) string {
+func EntryDetails(w localui.Localizer, v *register.View, e population.Entry) string {
 	var parts []string
 	add := func(s string) {
 		if s != "" {
@@ -88,7 +88,7 @@ func EntryDetails(w localui.Words, v *register.View, e population.Entry) string 
 	return strings.Join(parts, " · ")
 }
 
-func describeOther(w localui.Words, v *register.View, e population.Entry, add func(string), named func(string, population.ID)) {
+func describeOther(w localui.Localizer, v *register.View, e population.Entry, add func(string), named func(string, population.ID)) {
 	switch e := e.(type) {
 	case population.InformationChanged:
 		for _, f := range e.Changed {
@@ -176,8 +176,8 @@ func describeOther(w localui.Words, v *register.View, e population.Entry, add fu
 }
 
 // describeFields describes an entry as the labels and values of its form's fields.
-func describeFields(w localui.Words, e population.Entry, add func(string)) {
-	f, values := forms.ForEntry(e), forms.Flatten(e)
+func describeFields(w localui.Localizer, e population.Entry, add func(string)) {
+	f, values := forms.ForEntry(e), forms.ValuesOf(e)
 	if f == nil {
 		return
 	}
@@ -206,7 +206,7 @@ func FieldName(f population.Field) string {
 	return forms.FieldNames()[int(f)-1].(string)
 }
 
-func changedValue(w localui.Words, v *register.View, f population.Field, e population.InformationChanged) string {
+func changedValue(w localui.Localizer, v *register.View, f population.Field, e population.InformationChanged) string {
 	person := func(id population.ID) string {
 		if p := v.Person(id); p != nil {
 			return p.Name
@@ -225,14 +225,14 @@ func changedValue(w localui.Words, v *register.View, f population.Field, e popul
 }
 
 // RoleName returns the translated name of r, or "" for an unknown role.
-func RoleName(w localui.Words, r population.Role) string {
+func RoleName(w localui.Localizer, r population.Role) string {
 	if r < population.RoleCollaborator || r > population.RoleAuditor {
 		return ""
 	}
 	return w.Text("role." + strconv.Itoa(int(r)))
 }
 
-func describeAreas(w localui.Words, v *register.View, ids []population.ID, add func(string)) {
+func describeAreas(w localui.Localizer, v *register.View, ids []population.ID, add func(string)) {
 	for _, id := range ids {
 		if a := v.Area(id); a != nil {
 			add(w.Text("area.name", "n", a.Number))

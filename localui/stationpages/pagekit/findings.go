@@ -14,7 +14,7 @@ import (
 // DescribeFinding formats a rule's finding with the persons and entries that it concerns and links to
 // the forms that fix it. name is the form field, or "" for the whole form; home is the form's
 // household, or 0.
-func DescribeFinding(w localui.Words, v *register.View, f rules.Finding, name string, home population.ID, today population.Date) Finding {
+func DescribeFinding(w localui.Localizer, v *register.View, f rules.Finding, name string, home population.ID, today population.Date) Finding {
 	fv := Finding{Hard: f.Hard, Rule: f.Rule, Text: FindingText(f, w.Lang), Name: name, ID: ElementID(name), Ways: fixLinks(w, f, home)}
 	if p := v.Person(f.Who); f.Who != 0 && p != nil {
 		fv.Text = p.Name + ": " + fv.Text
@@ -49,7 +49,7 @@ type AnswerButton struct {
 }
 
 // fixLinks returns links to the forms that resolve a finding.
-func fixLinks(w localui.Words, f rules.Finding, home population.ID) []localui.Link {
+func fixLinks(w localui.Localizer, f rules.Finding, home population.ID) []localui.Link {
 	to := func(query string, id population.ID, slugs ...string) (out []localui.Link) {
 		for _, slug := range slugs {
 			if id != 0 {
@@ -125,4 +125,6 @@ func FindingsText(list []rules.Finding, lang string) string {
 }
 
 // FindingText returns the message of a finding.
-func FindingText(f rules.Finding, lang string) string { return rules.Text(rules.ViDates(f), lang) }
+func FindingText(f rules.Finding, lang string) string {
+	return rules.FindingText(rules.WithVietnameseDates(f), lang)
+}

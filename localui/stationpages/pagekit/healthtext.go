@@ -8,7 +8,7 @@ import (
 	"tramxa/localui"
 )
 
-func describeHealth(w localui.Words, e population.Entry, add func(string)) {
+func describeHealth(w localui.Localizer, e population.Entry, add func(string)) {
 	switch e := e.(type) {
 	case population.ContraceptionStarted:
 		add(w.Code("contraception", e.Method))
@@ -31,7 +31,7 @@ func describeHealth(w localui.Words, e population.Entry, add func(string)) {
 			add(w.Text("says.pregnancy", "n", e.Order))
 		}
 	case population.ChildrenReported:
-		add(ChildrenText(w, timeline.Count{Total: int(e.Total), Sons: int(e.Sons), Daughters: int(e.Daughters), Known: true}))
+		add(ChildrenText(w, timeline.ChildCount{Total: int(e.Total), Sons: int(e.Sons), Daughters: int(e.Daughters), Known: true}))
 	case population.HealthChecked:
 		for _, found := range foundKeys {
 			add(resultsIn(w, e, found.as, found.key))
@@ -44,7 +44,7 @@ func describeHealth(w localui.Words, e population.Entry, add func(string)) {
 }
 
 // ChildrenText describes a woman's number of children.
-func ChildrenText(w localui.Words, n timeline.Count) string {
+func ChildrenText(w localui.Localizer, n timeline.ChildCount) string {
 	switch {
 	case !n.Known && n.Total == 0:
 		return w.Text("two.children_unknown")
@@ -63,13 +63,13 @@ func ChildrenText(w localui.Words, n timeline.Count) string {
 
 // foundKeys lists the screening results, the most important first.
 var foundKeys = []struct {
-	as  population.Found
+	as  population.TestOutcome
 	key string
 }{{population.FoundConfirmed, "found.confirmed"}, {population.FoundSuspected, "found.suspected"}, {population.FoundAwaited, "found.awaited"},
 	{population.FoundNormal, "found.normal"}, {population.FoundNotDone, "found.not_done"}}
 
 // resultsIn lists the diseases of a screening that have the given result, or returns "".
-func resultsIn(w localui.Words, e population.HealthChecked, found population.Found, key string) string {
+func resultsIn(w localui.Localizer, e population.HealthChecked, found population.TestOutcome, key string) string {
 	var names []string
 	for _, r := range e.Results {
 		if r.Found == found {

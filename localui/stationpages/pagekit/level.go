@@ -42,24 +42,26 @@ func (s *Station) Handle(pattern string, roles []population.Role, h localui.Hand
 }
 
 // CanRecord reports whether the station's data level includes the kind.
-func (s *Station) CanRecord(kind population.Kind) bool { return s.RequireLevel(kind) == nil }
+func (s *Station) CanRecord(kind population.Kind) bool { return s.RequireDataLevel(kind) == nil }
 
-// RequireLevel returns a *registrar.LevelError if the station cannot write the kind yet.
-func (s *Station) RequireLevel(kind population.Kind) error {
+// RequireDataLevel returns a *registrar.LevelError if the station cannot write the kind yet.
+func (s *Station) RequireDataLevel(kind population.Kind) error {
 	if level := max(1, s.Status().Level); kind.Level() > int(level) {
 		return &registrar.LevelError{Kind: kind, Needs: uint8(kind.Level()), InForce: level}
 	}
 	return nil
 }
 
-// LevelNote returns a message that explains why features above the station's data level are
+// DataLevelMessage returns a message that explains why features above the station's data level are
 // unavailable, and who can enable them.
-func (s *Station) LevelNote(w localui.Words) string { return w.Text(finalizeTexts[s.FinalizeState()]) }
+func (s *Station) DataLevelMessage(w localui.Localizer) string {
+	return w.Text(finalizeTexts[s.FinalizeState()])
+}
 
 // OffersForm reports whether f exists and the station's data level includes its kind.
 func (s *Station) OffersForm(f *forms.Form) bool {
 	return f != nil && s.CanRecord(f.Kind)
 }
 
-// HasHealth reports whether the station's data level includes the health section (mục II).
-func (s *Station) HasHealth() bool { return s.OffersForm(s.Forms["tranh-thai"]) }
+// SupportsHealthData reports whether the station's data level includes the health section (mục II).
+func (s *Station) SupportsHealthData() bool { return s.OffersForm(s.Forms["tranh-thai"]) }

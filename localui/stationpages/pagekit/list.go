@@ -103,7 +103,7 @@ func (l *List) names() []string {
 }
 
 // Write writes the rows that q selects to out, leaving out columns without a heading.
-func (l *List) Write(w localui.Words, q url.Values, out tablewriter.Writer) error {
+func (l *List) Write(w localui.Localizer, q url.Values, out tablewriter.Writer) error {
 	row := make([]string, 0, len(l.Columns))
 	for _, c := range l.Columns {
 		if c.Label != "" {
@@ -136,13 +136,13 @@ func NameSortKey(name string) string {
 	if name == "" {
 		return ""
 	}
-	return population.Key2(population.GivenName(name)) + "\x00" + population.Key2(name) + "\x00" + population.Key1(name)
+	return population.PlainNameKey(population.GivenName(name)) + "\x00" + population.PlainNameKey(name) + "\x00" + population.StrictNameKey(name)
 }
 
 // TextSortKey returns a key that ignores diacritics and sorts numbers by value, so that household 2-9
 // precedes 2-10.
 func TextSortKey(text string) string {
-	words := strings.Fields(population.Key2(text))
+	words := strings.Fields(population.PlainNameKey(text))
 	for i, word := range words {
 		if n, err := strconv.ParseUint(word, 10, 32); err == nil {
 			words[i] = strconv.FormatUint(n+1e10, 10)

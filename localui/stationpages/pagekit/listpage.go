@@ -20,7 +20,7 @@ type ListPage struct {
 	Sheet string // title in the file
 	File  string // file name, before the date
 	Log   string // name of the list in the access log
-	List  func(book *register.View, w localui.Words) (*List, error)
+	List  func(book *register.View, w localui.Localizer) (*List, error)
 }
 
 // ListBody is the data of the page template "list".
@@ -38,12 +38,12 @@ func (s *Station) HandleList(p ListPage, roles []population.Role) {
 		q := r.URL.Query()
 		b := ListBody{Up: localui.Link{Href: p.Up.Href, Label: v.Text(p.Up.Label)}, Title: v.Text(p.Title), About: v.Text(p.About), Empty: v.Text(p.Empty)}
 		err := s.View(r.Context(), func(book *register.View) error {
-			l, err := p.List(book, v.Words)
+			l, err := p.List(book, v.Localizer)
 			if err != nil || l.Count == 0 {
 				return err
 			}
-			b.List = l.View(v.Words, p.Path, nil, q, "")
-			b.Save = s.DownloadButton(v.Words, file, l.ownParams(q))
+			b.List = l.View(v.Localizer, p.Path, nil, q, "")
+			b.Save = s.DownloadButton(v.Localizer, file, l.ownParams(q))
 			return nil
 		})
 		if err != nil {
@@ -54,13 +54,13 @@ func (s *Station) HandleList(p ListPage, roles []population.Role) {
 		}
 		return s.Show(w, v, http.StatusOK, "list", b.Title, b)
 	})
-	s.Handle("POST /tai-ve/"+file, roles, s.Download(p.Log, p.Sheet, func(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
+	s.Handle("POST /tai-ve/"+file, roles, s.DownloadHandler(p.Log, p.Sheet, func(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 		err := s.View(r.Context(), func(book *register.View) error {
-			l, err := p.List(book, v.Words)
+			l, err := p.List(book, v.Localizer)
 			if err != nil {
 				return err
 			}
-			return l.Write(v.Words, r.PostForm, out)
+			return l.Write(v.Localizer, r.PostForm, out)
 		})
 		return p.File + "-" + s.Today().String(), err
 	}))

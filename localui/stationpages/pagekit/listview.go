@@ -38,7 +38,7 @@ type filterView struct {
 
 // View returns the page of the list that the query q selects. Its links lead to the given path, with
 // the given extra parameters and URL fragment.
-func (l *List) View(w localui.Words, at string, of, q url.Values, mark string) *ListView {
+func (l *List) View(w localui.Localizer, at string, of, q url.Values, mark string) *ListView {
 	rows := l.pick(q)
 	b := &ListView{People: l.People, Focus: l.Focus, Total: len(rows), At: at + mark}
 	page, _ := strconv.Atoi(q.Get(PageParam))
@@ -79,7 +79,7 @@ func (l *List) View(w localui.Words, at string, of, q url.Values, mark string) *
 	return b
 }
 
-func (c Column) view(w localui.Words, sorted string, href func(name, value string) string) headView {
+func (c Column) view(w localui.Localizer, sorted string, href func(name, value string) string) headView {
 	h := headView{Class: c.Class}
 	if c.Label != "" {
 		h.Label = w.Text(c.Label)
@@ -98,7 +98,7 @@ func (c Column) view(w localui.Words, sorted string, href func(name, value strin
 }
 
 // filterView returns the filter's distinct values with their row counts.
-func (l *List) filterView(w localui.Words, f Filter, on string) filterView {
+func (l *List) filterView(w localui.Localizer, f Filter, on string) filterView {
 	counts := make(map[string]int)
 	for i := range l.Count {
 		counts[f.Of(i)]++

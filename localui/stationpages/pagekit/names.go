@@ -29,7 +29,7 @@ func HouseholdName(book *register.View, p *population.Person) string {
 }
 
 // AreaName returns the name of the area that p lives in, or lived in last.
-func AreaName(book *register.View, w localui.Words, p *population.Person) string {
+func AreaName(book *register.View, w localui.Localizer, p *population.Person) string {
 	if a := book.Area(AreaOf(book, p)); a != nil {
 		return w.AreaName(a)
 	}
@@ -37,7 +37,7 @@ func AreaName(book *register.View, w localui.Words, p *population.Person) string
 }
 
 // AreaNameOn returns an area's name, with the number and hamlet that it had on a day.
-func AreaNameOn(w localui.Words, book *register.View, area population.ID, on population.Date) string {
+func AreaNameOn(w localui.Localizer, book *register.View, area population.ID, on population.Date) string {
 	a := book.Territory().Area(area, on)
 	return w.AreaName(&population.Area{Number: a.Number, Hamlet: a.HamletName})
 }
@@ -48,15 +48,15 @@ func CollaboratorName(book *register.View, area population.ID, on population.Dat
 }
 
 // CodeOptions returns the items of a code list as options of a select.
-func CodeOptions(w localui.Words, list codelist.List) (out []localui.OptionView) {
+func CodeOptions(w localui.Localizer, list codelist.List) (out []localui.OptionView) {
 	for _, it := range codelist.Items(list, population.Date{}) {
 		out = append(out, localui.OptionView{Value: strconv.Itoa(int(it.Code)), Label: w.Code(string(list), it.Code)})
 	}
 	return out
 }
 
-// Fact is a labeled value.
-type Fact struct{ Label, Value string }
+// LabeledValue is a labeled value.
+type LabeledValue struct{ Label, Value string }
 
 // CountTab is a tab that shows how many rows it has.
 type CountTab struct {

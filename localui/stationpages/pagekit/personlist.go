@@ -10,7 +10,7 @@ import (
 )
 
 // PersonList returns a sortable list of persons with the standard columns.
-func PersonList(w localui.Words, book *register.View, today population.Date, ids []population.ID) *List {
+func PersonList(w localui.Localizer, book *register.View, today population.Date, ids []population.ID) *List {
 	order := func(of func(p *population.Person) string) func(i int) string {
 		return func(i int) string {
 			if p := book.Person(ids[i]); p != nil {
@@ -21,7 +21,7 @@ func PersonList(w localui.Words, book *register.View, today population.Date, ids
 	}
 	l := &List{Count: len(ids), People: true, Columns: personColumns(), Row: func(i int) []Cell {
 		if p := book.Person(ids[i]); p != nil {
-			return personCells(w, w.InHousehold(book, p, today))
+			return personCells(w, w.PersonLineWithHousehold(book, p, today))
 		}
 		return annulledCells(w, book, ids[i])
 	}}
@@ -44,7 +44,7 @@ func personColumns() []Column {
 		{Label: "f.household_number", Class: "mono"}, {Label: "f.number", Class: "mono"}, {Label: "col.state"}}
 }
 
-func personCells(w localui.Words, p localui.PersonLine) []Cell {
+func personCells(w localui.Localizer, p localui.PersonLine) []Cell {
 	state := Cell{Text: p.State, Tag: true}
 	if p.State == "" {
 		state = Cell{Text: w.Text("state.here")}
@@ -55,7 +55,7 @@ func personCells(w localui.Words, p localui.PersonLine) []Cell {
 
 // annulledCells returns the row of a person whose entry was annulled, which a report can still
 // count as a correction. It returns nil if the book never had the person.
-func annulledCells(w localui.Words, book *register.View, id population.ID) []Cell {
+func annulledCells(w localui.Localizer, book *register.View, id population.ID) []Cell {
 	history, err := book.History(population.Ref{Type: population.TypePerson, ID: id})
 	if err != nil {
 		return nil
@@ -72,7 +72,7 @@ func annulledCells(w localui.Words, book *register.View, id population.ID) []Cel
 }
 
 // SearchResults returns the persons that a search found as a table, in the order given.
-func SearchResults(w localui.Words, lines []localui.PersonLine) *ListView {
+func SearchResults(w localui.Localizer, lines []localui.PersonLine) *ListView {
 	l := List{Count: len(lines), People: true, Columns: personColumns(), Row: func(i int) []Cell { return personCells(w, lines[i]) }}
 	l.Focus = len(lines) > 0 && lines[0].First
 	return l.View(w, "/tim", nil, url.Values{}, "")

@@ -15,7 +15,7 @@ import (
 
 // NewFormKey returns a new idempotency key for a form, so that submitting it twice records once.
 func (s *Station) NewFormKey(v *localui.Visit) (string, error) {
-	device, seq, err := s.Auth.NextForm(v.Token)
+	device, seq, err := s.Auth.NextCommandKey(v.Token)
 	return registrar.Key{Device: device, Seq: seq}.String(), err
 }
 
@@ -29,7 +29,7 @@ func CheckFormUser(v *localui.Visit, values url.Values) error {
 }
 
 // SeqForKey returns the sequence number of the last record written under an idempotency key, or 0 if none.
-func (s *Station) KeySeq(ctx context.Context, key registrar.Key) (seq uint64, err error) {
+func (s *Station) SeqForKey(ctx context.Context, key registrar.Key) (seq uint64, err error) {
 	err = s.View(ctx, func(book *register.View) error {
 		if seqs, used := book.LookupKey(key.Device, key.Seq); used && len(seqs) > 0 {
 			seq = seqs[len(seqs)-1]
@@ -40,13 +40,13 @@ func (s *Station) KeySeq(ctx context.Context, key registrar.Key) (seq uint64, er
 }
 
 // Record records entries as one command under the idempotency key of the posted form.
-func (s *Station) Record(r *http.Request, v *localui.Visit, es ...population.Entry) (registrar.Answer, error) {
+func (s *Station) Record(r *http.Request, v *localui.Visit, es ...population.Entry) (registrar.Result, error) {
 	key, err := registrar.ParseKey(r.PostForm.Get("key"))
 	if err != nil {
-		return registrar.Answer{}, localui.ErrBadInput
+		return registrar.Result{}, localui.ErrBadInput
 	}
 	for i, e := range es {
-		es[i] = population.Tidy(e)
+		es[i] = population.Normalize(e)
 	}
 	a, err := s.Registrar.Record(r.Context(), v.User.Number, registrar.Command{Key: key, Entries: es})
 	switch {
@@ -59,10 +59,10 @@ func (s *Station) Record(r *http.Request, v *localui.Visit, es ...population.Ent
 }
 
 // RecordConfirmed records entries under a new idempotency key, and confirms all soft findings with reason.
-func (s *Station) RecordConfirmed(ctx context.Context, v *localui.Visit, reason string, entries ...population.Entry) (registrar.Answer, error) {
-	device, seq, err := s.Auth.NextForm(v.Token)
+func (s *Station) RecordConfirmed(ctx context.Context, v *localui.Visit, reason string, entries ...population.Entry) (registrar.Result, error) {
+	device, seq, err := s.Auth.NextCommandKey(v.Token)
 	if err != nil {
-		return registrar.Answer{}, err
+		return registrar.Result{}, err
 	}
 	return s.Registrar.Record(ctx, v.User.Number, registrar.Command{Key: registrar.Key{Device: device, Seq: seq}, Entries: entries, ConfirmAll: reason})
 }

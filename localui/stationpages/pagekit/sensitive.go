@@ -9,8 +9,8 @@ import (
 // IsSensitive reports whether the entry seq, or the one that it amends or annuls, is sensitive,
 // and returns the person it concerns.
 func IsSensitive(book *register.View, seq uint64) (who population.ID, yes bool) {
-	e := book.Written(OriginalSeq(book, seq))
-	if e == nil || population.ClassOf(e) == 0 {
+	e := book.OriginalEntry(OriginalSeq(book, seq))
+	if e == nil || population.SensitivityClass(e) == 0 {
 		return 0, false
 	}
 	if about := population.Subjects(e); len(about) > 0 {

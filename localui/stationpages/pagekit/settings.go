@@ -30,11 +30,11 @@ var StepMarks = map[string]string{"health": StepSkipped, "opening": StepSkipped,
 // SetSetting records a setting unless it has that value already.
 func (s *Station) SetSetting(ctx context.Context, user uint32, name, value string) error {
 	var same bool
-	err := s.View(ctx, func(book *register.View) error { same = book.Settings(book.Newest())[name] == value; return nil })
+	err := s.View(ctx, func(book *register.View) error { same = book.Settings(book.NewestSeq())[name] == value; return nil })
 	if err != nil || same {
 		return err
 	}
-	a, err := s.Registrar.Record(ctx, user, registrar.Command{Entries: []population.Entry{population.Tidy(population.SettingChanged{Name: name, Value: value})}})
+	a, err := s.Registrar.Record(ctx, user, registrar.Command{Entries: []population.Entry{population.Normalize(population.SettingChanged{Name: name, Value: value})}})
 	if err == nil && a.Status != registrar.StatusRecorded {
 		return localui.ErrBadInput
 	}

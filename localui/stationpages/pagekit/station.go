@@ -21,7 +21,7 @@ import (
 //go:embed templates/*.html locale
 var files embed.FS
 
-func init() { localui.Register(files) }
+func init() { localui.RegisterTemplates(files) }
 
 // Station holds the site, the book and the other dependencies that all page handlers share. The
 // fields are those of stationpages.Options; only Access and HeadCode may be nil.
@@ -82,7 +82,7 @@ func (s *Station) SearchPersons(r *http.Request, v *localui.Visit, text string, 
 			}
 			more = more || rest
 			for _, h := range hits {
-				lines = append(lines, v.InHousehold(book, h.Person, today))
+				lines = append(lines, v.PersonLineWithHousehold(book, h.Person, today))
 			}
 		}
 		return nil

@@ -28,7 +28,7 @@ func CollectTodos(v *localui.Visit, book *register.View, sources ...TodoFunc) ([
 }
 
 // CountTodo returns a to-do line with the text for the locale key and the count n, or nil if n is 0.
-func CountTodo(w localui.Words, key string, n int, href string) []Todo {
+func CountTodo(w localui.Localizer, key string, n int, href string) []Todo {
 	if n == 0 {
 		return nil
 	}

@@ -32,8 +32,8 @@ func ReadUpload(r *http.Request, limit int64) ([]byte, error) {
 	}
 }
 
-// PackFile compresses and encodes a file for a hidden form field.
-func PackFile(file []byte) string {
+// EncodeHiddenFile compresses and encodes a file for a hidden form field.
+func EncodeHiddenFile(file []byte) string {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
 	_, err := z.Write(file)
@@ -44,7 +44,7 @@ func PackFile(file []byte) string {
 }
 
 // DecodeHiddenFile reverses EncodeHiddenFile. It rejects a file larger than circular.MaxFile.
-func UnpackFile(s string) ([]byte, error) {
+func DecodeHiddenFile(s string) ([]byte, error) {
 	z, err := gzip.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(s)))
 	if err != nil {
 		return nil, err

@@ -11,7 +11,7 @@ import (
 )
 
 // RecordConfirmed records entries and confirms every soft finding.
-func (w *Station) RecordConfirmed(es ...population.Entry) registrar.Answer {
+func (w *Station) RecordConfirmed(es ...population.Entry) registrar.Result {
 	w.T.Helper()
 	return w.MustConfirm(2, "đã hỏi", es...)
 }

@@ -100,14 +100,14 @@ func (b *Browser) PostFile(at, name, text string) Response {
 }
 
 // UploadList uploads a list of persons and waits until the station has processed it.
-func (b *Browser) SendList(at, name, text string) Response {
+func (b *Browser) UploadList(at, name, text string) Response {
 	b.Station.T.Helper()
-	return b.WaitSettled(b.PostFile(at+"/tep", name, text))
+	return b.WaitForTask(b.PostFile(at+"/tep", name, text))
 }
 
-// WaitSettled reloads a page until it has no Refresh header, that is, until its background task
+// WaitForTask reloads a page until it has no Refresh header, that is, until its background task
 // has ended.
-func (b *Browser) WaitSettled(a Response) Response {
+func (b *Browser) WaitForTask(a Response) Response {
 	b.Station.T.Helper()
 	for end := time.Now().Add(Timeout); a.Header.Get("Refresh") != ""; a = b.Get(a.Path) {
 		if time.Now().After(end) {
@@ -121,7 +121,7 @@ func (b *Browser) WaitSettled(a Response) Response {
 // SignReport signs the report of the given period through the signing page.
 func (b *Browser) SignReport(ky string) Response {
 	b.Station.T.Helper()
-	f := b.Get("/thang/khoa?ky=" + ky).Is(http.StatusOK).Hidden()
+	f := b.Get("/thang/khoa?ky=" + ky).Is(http.StatusOK).HiddenFields()
 	f.Set("nguoi-lap", "Trần Văn Nam")
 	f.Set("truong-tram", "Nguyễn Thị Hương")
 	return b.Post("/thang/khoa", f)
@@ -134,9 +134,9 @@ func (b *Browser) ApproveSlip(at string) Response {
 	return b.Post(at, url.Values{"viec": {"duyet"}}).Is(200)
 }
 
-// LoggedIn wraps pages so that every request has the session token. If form is not nil, a
+// WithSession wraps pages so that every request has the session token. If form is not nil, a
 // request for /shot is replaced by a POST of the form that it returns.
-func LoggedIn(pages http.Handler, token string, form func() (string, url.Values)) http.Handler {
+func WithSession(pages http.Handler, token string, form func() (string, url.Values)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/shot" && form != nil {
 			action, values := form()

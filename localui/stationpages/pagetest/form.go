@@ -12,8 +12,8 @@ import (
 // OpenForm gets a form and returns the page and its hidden fields, merged with more.
 func OpenForm(b *Browser, path string, more map[string]string) (Response, url.Values) {
 	b.Station.T.Helper()
-	page := b.Get(path).Is(http.StatusOK).Has(`id="form"`)
-	f := page.Hidden()
+	page := b.Get(path).Is(http.StatusOK).MustContain(`id="form"`)
+	f := page.HiddenFields()
 	if f.Get("key") == "" {
 		b.Station.T.Fatalf("%s has no command key", path)
 	}
@@ -31,7 +31,7 @@ var (
 )
 
 // CopyFieldValues copies the values of the page's text inputs, selects and checked boxes into f.
-func FillFrom(page Response, f url.Values) {
+func CopyFieldValues(page Response, f url.Values) {
 	for _, m := range textInput.FindAllStringSubmatch(page.Body, -1) {
 		f.Set(m[1], m[2])
 	}
@@ -49,17 +49,17 @@ func FillFrom(page Response, f url.Values) {
 func (w *Station) SubmitForm(b *Browser, path string, change url.Values) Response {
 	w.T.Helper()
 	page := b.Get(path).Is(http.StatusOK)
-	f := page.Hidden()
-	FillFrom(page, f)
+	f := page.HiddenFields()
+	CopyFieldValues(page, f)
 	for k, v := range change {
 		f[k] = v
 	}
 	return b.Post(strings.SplitN(path, "?", 2)[0], f)
 }
 
-// Filled returns the values of the page's hidden fields, text inputs, selects and radio buttons.
-func (a Response) Filled() url.Values {
-	v := a.Hidden()
+// FieldValues returns the values of the page's hidden fields, text inputs, selects and radio buttons.
+func (a Response) FieldValues() url.Values {
+	v := a.HiddenFields()
 	for _, m := range regexp.MustCompile(`<input type="text" [^>]*?name="([^"]+)" value="([^"]*)"`).FindAllStringSubmatch(a.Body, -1) {
 		v.Set(m[1], m[2])
 	}
@@ -80,11 +80,11 @@ func (a Response) Filled() url.Values {
 func (w *Station) SubmitHealthForm(b *Browser, slug string, who population.ID, change map[string]string) (seq string) {
 	w.T.Helper()
 	page, f := OpenForm(b, "/ghi/"+slug+"?nguoi="+who.String(), nil)
-	FillFrom(page, f)
+	CopyFieldValues(page, f)
 	for k, v := range change {
 		f.Set(k, v)
 	}
-	saved := b.Post("/ghi/"+slug, f).Is(http.StatusOK).Has("Đã lưu tại trạm")
+	saved := b.Post("/ghi/"+slug, f).Is(http.StatusOK).MustContain("Đã lưu tại trạm")
 	return saved.Path[strings.LastIndexByte(saved.Path, '/')+1:]
 }
 

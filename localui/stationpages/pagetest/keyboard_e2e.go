@@ -16,8 +16,8 @@ type Keyboard struct {
 	T *testing.T
 }
 
-// At waits for a page whose path starts with path and that has an element matching selector.
-func (k Keyboard) At(path, selector string) {
+// WaitForPage waits for a page whose path starts with path and that has an element matching selector.
+func (k Keyboard) WaitForPage(path, selector string) {
 	k.T.Helper()
 	k.Until(`document.readyState + " " + (location.pathname.startsWith("`+path+`") && document.querySelector("`+selector+`") ? "there" : "")`, "complete there")
 }
@@ -28,38 +28,38 @@ func (k Keyboard) Find(text, path string) {
 	k.Press("/")
 	k.Write(text)
 	k.Press("Enter")
-	k.At(path, ".acts")
+	k.WaitForPage(path, ".acts")
 }
 
 // OpenForm presses a form's shortcut digit and waits until the named field has the focus.
-func (k Keyboard) Form(digit, slug, field string) {
+func (k Keyboard) OpenForm(digit, slug, field string) {
 	k.T.Helper()
 	k.Press(digit)
-	k.At("/ghi/"+slug, "#form")
-	k.On(field)
+	k.WaitForPage("/ghi/"+slug, "#form")
+	k.WaitForField(field)
 }
 
-// On waits until the named field has the focus.
-func (k Keyboard) On(field string) { k.T.Helper(); k.WaitFocus("[name='" + field + "']") }
+// WaitForField waits until the named field has the focus.
+func (k Keyboard) WaitForField(field string) { k.T.Helper(); k.WaitFocus("[name='" + field + "']") }
 
 // Fill types a value into the focused field, presses Enter, and waits until next has the focus.
 func (k Keyboard) Fill(value, next string) {
 	k.T.Helper()
 	k.Write(value)
 	k.Press("Enter")
-	k.On(next)
+	k.WaitForField(next)
 }
 
-// Code selects an option by its digit, presses Enter, and waits until next has the focus.
-func (k Keyboard) Code(digit, next string) {
+// SelectOption selects an option by its digit, presses Enter, and waits until next has the focus.
+func (k Keyboard) SelectOption(digit, next string) {
 	k.T.Helper()
 	k.Press(digit, "Enter")
-	k.On(next)
+	k.WaitForField(next)
 }
 
 // PickSuggestion waits until the focused autocomplete field lists name, presses the given keys, and
 // waits until name is selected.
-func (k Keyboard) Picked(name string, more ...string) {
+func (k Keyboard) PickSuggestion(name string, more ...string) {
 	k.T.Helper()
 	k.Until(`document.activeElement.getAttribute("aria-expanded") + document.activeElement.nextElementSibling.textContent`, "true"+name)
 	k.Press(more...)
@@ -67,7 +67,7 @@ func (k Keyboard) Picked(name string, more ...string) {
 }
 
 // OpenAsOfficer starts a station with one family and opens the path that page returns in an officer's tab.
-func OfficerAt(t *testing.T, b *browsertest.Browser, page func(ids []population.ID) string) (*Station, []population.ID, *browsertest.Tab) {
+func OpenAsOfficer(t *testing.T, b *browsertest.Browser, page func(ids []population.ID) string) (*Station, []population.ID, *browsertest.Tab) {
 	w := New(t).WithUsers()
 	ids := w.AddFamily()
 	w.AddAccount("nam")
@@ -75,7 +75,7 @@ func OfficerAt(t *testing.T, b *browsertest.Browser, page func(ids []population.
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(WithSession(w.Pages, token, nil))
 	t.Cleanup(srv.Close)
 	return w, ids, b.Open(srv.URL + page(ids))
 }

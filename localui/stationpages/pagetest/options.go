@@ -80,7 +80,7 @@ func WithPhones(w *Station, o *stationpages.Options) {
 	w.check(err)
 	post, err := phonesync.New(phonesync.Options{
 		Approver: slipentry.Approver{View: w.App.View, Registrar: w.App.Registrar(), Slips: o.Slips, Today: func() population.Date { return w.App.Status().Today }},
-		Phones:   known, Keys: seal, Station: 7, Epoch: 1, Commune: "Xã Ia Grai", Words: localui.Words{Locale: locales["vi"], Lang: "vi"},
+		Phones:   known, Keys: seal, Station: 7, Epoch: 1, Commune: "Xã Ia Grai", Words: localui.Localizer{Locale: locales["vi"], Lang: "vi"},
 		Now: func() time.Time { return w.App.Status().Now }, Health: func() bool { return true },
 	})
 	w.check(err)
@@ -102,7 +102,7 @@ func WithMovingSlips(text *string) func(*Station, *stationpages.Options) {
 	return func(_ *Station, o *stationpages.Options) {
 		o.SignSlip = func(s handover.Slip) ([]byte, error) {
 			b, err := s.Sign(ed25519.NewKeyFromSeed(bytes.Repeat([]byte{3}, 32)))
-			*text = handover.Text(b)
+			*text = handover.EncodeDigits(b)
 			return b, err
 		}
 	}
@@ -122,7 +122,7 @@ func (w *Station) FakeMaintenance(asked *[]string) adminpages.Maintenance {
 		},
 		Addresses: func() ([]string, string) { return []string{"https://192.168.1.10:8443"}, "AB CD EF 01" },
 		Backups: func() adminpages.BackupStatus {
-			return adminpages.BackupStatus{Places: []adminpages.BackupPlace{
+			return adminpages.BackupStatus{Places: []adminpages.BackupLocation{
 				{At: Start.Add(-5 * time.Hour), Bytes: 31 << 20, Verified: true},
 				{Name: "USB KINGSTON", At: Start.Add(-6 * 24 * time.Hour), Bytes: 300 << 10, Verified: true, Other: true},
 				{Name: "USB CU", At: Start, Bytes: 1, Problem: "damaged", Other: true}}}
@@ -142,8 +142,8 @@ func (w *Station) FakeMaintenance(asked *[]string) adminpages.Maintenance {
 	}
 }
 
-// Updating returns the station's pages as they are at the given stage of an update, without warnings.
-func (w *Station) Updating(stage string) http.Handler {
+// PagesDuringUpdate returns the station's pages as they are at the given stage of an update, without warnings.
+func (w *Station) PagesDuringUpdate(stage string) http.Handler {
 	w.T.Helper()
 	care := w.FakeMaintenance(new([]string))
 	status := care.Updates
@@ -167,7 +167,7 @@ type FakeProvince struct {
 }
 
 func (p *FakeProvince) Pending(v *register.View) []reportpages.CircularFile {
-	if len(v.Layouts()) > 0 {
+	if len(v.AdoptedCirculars()) > 0 {
 		return nil
 	}
 	return p.Sent

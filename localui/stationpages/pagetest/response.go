@@ -21,8 +21,8 @@ type Response struct {
 	Body   string
 }
 
-// Has checks that the body contains every part.
-func (a Response) Has(parts ...string) Response {
+// MustContain checks that the body contains every part.
+func (a Response) MustContain(parts ...string) Response {
 	a.T.Helper()
 	for _, p := range parts {
 		if !strings.Contains(a.Body, p) {
@@ -41,8 +41,8 @@ func (a Response) Is(status int) Response {
 	return a
 }
 
-// IsPDF checks that the response is a PDF.
-func (a Response) IsPDF() {
+// MustBePDF checks that the response is a PDF.
+func (a Response) MustBePDF() {
 	a.T.Helper()
 	a.Is(http.StatusOK)
 	if a.Header.Get("Content-Type") != "application/pdf" || !strings.HasPrefix(a.Body, "%PDF-") || !strings.HasSuffix(a.Body, "%%EOF\n") {
@@ -61,8 +61,8 @@ func (a Response) Text() string {
 	return spaces.ReplaceAllString(Tags.ReplaceAllString(a.Body, " "), " ")
 }
 
-// Hidden returns the hidden fields of the page's forms.
-func (a Response) Hidden() url.Values {
+// HiddenFields returns the hidden fields of the page's forms.
+func (a Response) HiddenFields() url.Values {
 	f := url.Values{}
 	for _, m := range hidden.FindAllStringSubmatch(a.Body, -1) {
 		f.Add(m[1], strings.NewReplacer("&#43;", "+", "&amp;", "&", "&#34;", `"`, "&#39;", "'").Replace(m[2]))
@@ -70,8 +70,8 @@ func (a Response) Hidden() url.Values {
 	return f
 }
 
-// Focus returns the tag of the element with autofocus, and checks that there is exactly one.
-func (a Response) Focus() string {
+// FocusedTag returns the tag of the element with autofocus, and checks that there is exactly one.
+func (a Response) FocusedTag() string {
 	a.T.Helper()
 	found := FocusedRE.FindAllString(a.Body, -1)
 	if len(found) != 1 {

@@ -107,11 +107,11 @@ func (w *Station) AddAccount(login string) {
 	}
 	var number uint32
 	w.View(func(v *register.View) { number = v.UserByLogin(login) })
-	w.check(w.Auth.Add(context.Background(), number, login, Password))
+	w.check(w.Auth.AddAccount(context.Background(), number, login, Password))
 }
 
-// Head returns the sequence number of the last record.
-func (w *Station) Head() (n uint64) {
+// LastSeq returns the sequence number of the last record.
+func (w *Station) LastSeq() (n uint64) {
 	w.View(func(v *register.View) { n = uint64(v.Applied()) })
 	return n
 }
@@ -131,5 +131,5 @@ func Day(y, m, d int) population.Date {
 // Timeout bounds a wait that is expected to be short.
 const Timeout = 2 * time.Minute
 
-// Num formats a sequence number.
-func Num(n uint64) string { return strconv.FormatUint(n, 10) }
+// FormatSeq formats a sequence number.
+func FormatSeq(n uint64) string { return strconv.FormatUint(n, 10) }

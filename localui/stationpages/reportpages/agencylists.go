@@ -52,12 +52,12 @@ func (s *Pages) agencyPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			return err
 		}
 		for i, l := range lists {
-			b.Lists = append(b.Lists, s.agencyLine(v.Words, l, day, found[i]))
+			b.Lists = append(b.Lists, s.agencyLine(v.Localizer, l, day, found[i]))
 			if len(found[i].Unsure) > 0 && l.Name == r.URL.Query().Get("chua-ro") {
 				if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 					return err
 				}
-				doubts = s.agencyUncertain(book, v.Words, l, day, found[i].Unsure, r.URL.Query())
+				doubts = s.agencyUncertain(book, v.Localizer, l, day, found[i].Unsure, r.URL.Query())
 			}
 		}
 		return book.Err()
@@ -71,9 +71,9 @@ func (s *Pages) agencyPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, http.StatusOK, "sector", v.Text("sector.title"), b)
 }
 
-func (s *Pages) agencyLine(w localui.Words, l agencylist.List, day population.Date, f agencylist.Found) agencyLine {
+func (s *Pages) agencyLine(w localui.Localizer, l agencylist.List, day population.Date, f agencylist.Selection) agencyLine {
 	of := url.Values{"ds": {l.Name}, "ngay": {day.String()}}
-	line := agencyLine{Title: i18n.Text{Vi: l.Vi, En: l.En}.In(w.Lang), Form: l.Form, Blank: strings.Join(l.Blank(), " · "),
+	line := agencyLine{Title: i18n.Text{Vi: l.Vi, En: l.En}.In(w.Lang), Form: l.Form, Blank: strings.Join(l.BlankHeadings(), " · "),
 		Persons: len(f.Persons), Unsure: len(f.Unsure), Doubts: agencyPath + "?" + url.Values{"ngay": {day.Vi()}, "chua-ro": {l.Name}}.Encode()}
 	if line.Persons > 0 {
 		line.Download = s.DownloadButton(w, "co-quan", of)
@@ -85,7 +85,7 @@ func (s *Pages) agencyLine(w localui.Words, l agencylist.List, day population.Da
 }
 
 // agencyUncertain returns the page of persons who may belong on a list but whose data is incomplete.
-func (s *Pages) agencyUncertain(book *register.View, w localui.Words, l agencylist.List, day population.Date, unsure []agencylist.Unsure, q url.Values) *pagekit.ListBody {
+func (s *Pages) agencyUncertain(book *register.View, w localui.Localizer, l agencylist.List, day population.Date, unsure []agencylist.Undecided, q url.Values) *pagekit.ListBody {
 	person := func(i int) *population.Person { return cmp.Or(book.Person(unsure[i].Person), new(population.Person)) }
 	missing := func(i int) string { return unsure[i].Missing.In(w.Lang) }
 	doubts := &pagekit.List{Count: len(unsure), Columns: []pagekit.Column{
@@ -94,7 +94,7 @@ func (s *Pages) agencyUncertain(book *register.View, w localui.Words, l agencyli
 		{Label: "f.household_number", Class: "mono", Name: "ho", Order: func(i int) string { return pagekit.TextSortKey(pagekit.HouseholdName(book, person(i))) }},
 		{Label: "sector.missing"},
 	}, Row: func(i int) []pagekit.Cell {
-		p := w.InHousehold(book, person(i), s.Today())
+		p := w.PersonLineWithHousehold(book, person(i), s.Today())
 		return []pagekit.Cell{{Text: p.Name, Href: p.Href}, {Text: p.Born}, {Text: p.Home, Href: p.HomeHref}, {Text: missing(i)}}
 	}, Filters: []pagekit.Filter{
 		{Name: "diaban", Label: "f.area", Of: func(i int) string { return pagekit.AreaName(book, w, person(i)) }},
@@ -118,6 +118,6 @@ func (s *Pages) agencyFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			_, err := l.Write(book, day, out)
 			return err
 		})
-		return strings.ReplaceAll(population.Key2(l.Vi), " ", "-") + "-" + day.String(), err
+		return strings.ReplaceAll(population.PlainNameKey(l.Vi), " ", "-") + "-" + day.String(), err
 	})
 }

@@ -22,16 +22,16 @@ func TestAgencyLists(t *testing.T) {
 		}})
 	b := w.Login("nam")
 	w.AccessLog = nil
-	page := b.Get("/nhap/co-quan?ngay=01/06/2027").Is(http.StatusOK).Has("Cử tri", "Mẫu 33/HĐBC (2021)", `value="01/06/2027"`, `value="office" selected`, "Nghề nghiệp · Bầu ĐBQH")
+	page := b.Get("/nhap/co-quan?ngay=01/06/2027").Is(http.StatusOK).MustContain("Cử tri", "Mẫu 33/HĐBC (2021)", `value="01/06/2027"`, `value="office" selected`, "Nghề nghiệp · Bầu ĐBQH")
 	if len(w.AccessLog) != 0 {
 		t.Errorf("numbers show nobody, and the access log has %q", w.AccessLog)
 	}
 	if strings.Contains(page.Body, "H&#39;Ñe") {
 		t.Error("the page names somebody who was not asked for")
 	}
-	b.Get("/nhap/co-quan?ngay=01/06/2027&chua-ro=voters").Has("Nay H&#39;Ñe", "ngày sinh")
+	b.Get("/nhap/co-quan?ngay=01/06/2027&chua-ro=voters").MustContain("Nay H&#39;Ñe", "ngày sinh")
 	form := url.Values{"ds": {"voters"}, "ngay": {"2027-06-01"}, "muc-dich": {"office"}, "kieu": {"csv"}}
-	file := b.Post("/tai-ve/co-quan", form).Is(http.StatusOK).Has("\ufeffSTT,Họ và tên,", "1,Rơ Châm Blơ̆,02/05/1980,x,,Gia Rai,,\"'=1+1, Thôn 1\",")
+	file := b.Post("/tai-ve/co-quan", form).Is(http.StatusOK).MustContain("\ufeffSTT,Họ và tên,", "1,Rơ Châm Blơ̆,02/05/1980,x,,Gia Rai,,\"'=1+1, Thôn 1\",")
 	if got := file.Header.Get("Content-Disposition"); got != `attachment; filename="cu-tri-2027-06-01.csv"` {
 		t.Error(got)
 	}
@@ -39,7 +39,7 @@ func TestAgencyLists(t *testing.T) {
 		t.Errorf("the access log has %q", w.AccessLog)
 	}
 
-	b.Get("/nhap/co-quan?ngay=6/2027").Is(http.StatusUnprocessableEntity).Has("Ghi đủ ngày", `value="6/2027"`)
+	b.Get("/nhap/co-quan?ngay=6/2027").Is(http.StatusUnprocessableEntity).MustContain("Ghi đủ ngày", `value="6/2027"`)
 	for name, bad := range map[string]string{"ds": "x", "ngay": "2027", "muc-dich": "", "kieu": "exe"} {
 		wrong := url.Values{}
 		for k, v := range form {

@@ -60,7 +60,7 @@ type adoptedLine struct {
 
 func (s *Pages) circularPage(w http.ResponseWriter, r *http.Request, v *localui.Visit, b circularBody) error {
 	err := s.View(r.Context(), func(book *register.View) error {
-		for _, l := range book.Layouts() {
+		for _, l := range book.AdoptedCirculars() {
 			if e, ok := l.Entry.(population.LayoutAdopted); ok {
 				b.Adopted = append(b.Adopted, adoptedLine{e.Name, e.Date})
 			}
@@ -103,7 +103,7 @@ func (s *Pages) circularPreview(w http.ResponseWriter, r *http.Request, v *local
 	if err != nil {
 		return err
 	}
-	b := circularBody{Change: change, File: pagekit.PackFile(file), Key: key}
+	b := circularBody{Change: change, File: pagekit.EncodeHiddenFile(file), Key: key}
 	for _, c := range change.Codes {
 		b.Ending += c.Records
 	}
@@ -112,7 +112,7 @@ func (s *Pages) circularPreview(w http.ResponseWriter, r *http.Request, v *local
 
 func (s *Pages) circularAdopt(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	key, err := registrar.ParseKey(r.PostForm.Get("key"))
-	file, bad := pagekit.UnpackFile(r.PostForm.Get("tep"))
+	file, bad := pagekit.DecodeHiddenFile(r.PostForm.Get("tep"))
 	if err != nil || bad != nil {
 		return localui.ErrBadInput
 	}

@@ -33,37 +33,37 @@ func TestCircularInTheBrowser(t *testing.T) {
 	var p pagetest.FakeProvince
 	w := pagetest.New(t, pagetest.WithProvince(&p)).WithUsers()
 	b := w.Login("nam")
-	b.Get("/them").Is(200).Has(`href="/mau-moi"`)
-	b.Get("/mau-moi").Is(200).Has(`type="file"`)
+	b.Get("/them").Is(200).MustContain(`href="/mau-moi"`)
+	b.Get("/mau-moi").Is(200).MustContain(`type="file"`)
 	file := p.Sign(t, newCircular(t))
 	p.Sent = []reportpages.CircularFile{{Name: "thong-tu-thu.tramxa-tt", File: []byte(file)}}
-	b.Get("/").Is(200).Has("Tỉnh gửi mẫu biểu mới, chưa áp dụng: 1")
-	b.Get("/mau-moi").Is(200).Has("thong-tu-thu.tramxa-tt")
-	b.Post("/mau-moi", url.Values{"cua-tinh": {"thong-tu-thu.tramxa-tt"}}).Is(200).Has("Mẫu 03-DSX từ 03/2027: 92 dòng")
-	b.Post("/mau-moi", url.Values{"cua-tinh": {"../khac"}}).Is(422).Has("chọn tệp")
+	b.Get("/").Is(200).MustContain("Tỉnh gửi mẫu biểu mới, chưa áp dụng: 1")
+	b.Get("/mau-moi").Is(200).MustContain("thong-tu-thu.tramxa-tt")
+	b.Post("/mau-moi", url.Values{"cua-tinh": {"thong-tu-thu.tramxa-tt"}}).Is(200).MustContain("Mẫu 03-DSX từ 03/2027: 92 dòng")
+	b.Post("/mau-moi", url.Values{"cua-tinh": {"../khac"}}).Is(422).MustContain("chọn tệp")
 	adopted := func() (n int) {
-		w.View(func(v *register.View) { n = len(v.Layouts()) })
+		w.View(func(v *register.View) { n = len(v.AdoptedCirculars()) })
 		return n
 	}
-	b.PostFile("/mau-moi", "tt.tramxa-tt", strings.Replace(file, "phụ", "phu", 1)).Is(422).Has("không có chữ ký của tỉnh")
-	b.PostFile("/mau-moi", "so.xlsx", "PK\x03\x04").Is(422).Has("không đọc được tệp này")
-	b.PostFile("/mau-moi", "", "").Is(422).Has("chọn tệp")
+	b.PostFile("/mau-moi", "tt.tramxa-tt", strings.Replace(file, "phụ", "phu", 1)).Is(422).MustContain("không có chữ ký của tỉnh")
+	b.PostFile("/mau-moi", "so.xlsx", "PK\x03\x04").Is(422).MustContain("không đọc được tệp này")
+	b.PostFile("/mau-moi", "", "").Is(422).MustContain("chọn tệp")
 	page := b.PostFile("/mau-moi", "tt.tramxa-tt", file).Is(200)
-	page.Has("Thông tư &lt;thử&gt;/2027", "Mẫu 03-DSX từ 03/2027: 92 dòng", "3 Số &lt;b&gt;phụ nữ&lt;/b&gt;", "<s>3 Số phụ nữ có tính đến cuối năm</s>", "Bước thử")
+	page.MustContain("Thông tư &lt;thử&gt;/2027", "Mẫu 03-DSX từ 03/2027: 92 dòng", "3 Số &lt;b&gt;phụ nữ&lt;/b&gt;", "<s>3 Số phụ nữ có tính đến cuối năm</s>", "Bước thử")
 	if adopted() != 0 {
 		t.Fatal("looking at it has put it in force")
 	}
-	form := page.Hidden()
+	form := page.HiddenFields()
 	for range 2 { // a double click is one circular
 		b.Post("/mau-moi/ap-dung", url.Values{"key": {form.Get("key")}, "tep": {form.Get("tep")}})
 	}
-	b.Get("/mau-moi").Is(200).Has("Thông tư &lt;thử&gt;/2027", "20/03/2027")
+	b.Get("/mau-moi").Is(200).MustContain("Thông tư &lt;thử&gt;/2027", "20/03/2027")
 	if n := adopted(); n != 1 {
 		t.Errorf("%d circulars are in force", n)
 	}
-	b.PostFile("/mau-moi", "tt.tramxa-tt", file).Is(422).Has("đã được áp dụng rồi")
+	b.PostFile("/mau-moi", "tt.tramxa-tt", file).Is(422).MustContain("đã được áp dụng rồi")
 	w.Login("kiem").Get("/mau-moi").Is(403)
 	w.MustRecord(2, population.PeriodClosed{Period: population.MonthPeriod(2027, 2)})
 	late := p.Sign(t, `{"version":1,"name":"Muộn","reports":{"from":"2027-02","due_days":5}}`)
-	b.PostFile("/mau-moi", "muon.tramxa-tt", late).Is(422).Has("Không có gì thay đổi")
+	b.PostFile("/mau-moi", "muon.tramxa-tt", late).Is(422).MustContain("Không có gì thay đổi")
 }

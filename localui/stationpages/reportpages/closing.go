@@ -64,10 +64,10 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		b.Fill(v.Words, rep, "")
-		b.Ky, b.Period, b.Seen = m.String(), reports.MonthsName(v.Words, m), digest(rep)
-		b.Issue, b.Bars = s.issueOf(book, m), s.blockers(v.Words, book, m)
-		b.Due = circular.ReportsOf(book, m.To).Due(m.To, s.Calendar()).Vi()
+		b.Fill(v.Localizer, rep, "")
+		b.Ky, b.Period, b.Seen = m.String(), reports.PeriodName(v.Localizer, m), digest(rep)
+		b.Issue, b.Bars = s.issueOf(book, m), s.blockers(v.Localizer, book, m)
+		b.Due = circular.ReportSettingsOf(book, m.To).Due(m.To, s.Calendar()).Vi()
 		if pagekit.ClosesMonth(book, m) {
 			b.Next = v.Period(m.To.Next())
 		}
@@ -81,7 +81,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 				b.Earlier = localui.Link{Href: "/thang/khoa?ky=" + first.String(), Label: v.Text("close.earlier", "months", months, "first", v.Period(first))}
 			}
 		}
-		b.HeadTitle = signerTitle(book, book.Newest())
+		b.HeadTitle = signerTitle(book, book.NewestSeq())
 		names := lastSigners(book, m)
 		b.Maker, b.Head = cmp.Or(b.Maker, names[signerMaker], v.User.Name), cmp.Or(b.Head, names[signerHead], headName(book))
 		b.Doubts, err = pagekit.CollectTodos(v, book, s.AdminPages.ClockTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos,
@@ -99,7 +99,7 @@ func (s *Pages) closeShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return nil
 	})
 	if err != nil {
-		return s.noForm(w, v, reports.MonthsName(v.Words, m), err)
+		return s.noForm(w, v, reports.PeriodName(v.Localizer, m), err)
 	}
 	return s.Show(w, v, status, "close", v.Text("close.title"), b)
 }
@@ -128,7 +128,7 @@ func (s *Pages) missingFigureTodos(v *localui.Visit, book *register.View, m repo
 	quarter := report.QuarterOf(m.To)
 	parts, err := figuresOf(book, quarter)
 	if n := missing(parts); err == nil && n > 0 {
-		return []pagekit.Todo{{Text: v.Text("todo.figures", "period", reports.MonthsName(v.Words, quarter), "n", n), Href: pagekit.FiguresURL(quarter)}}, nil
+		return []pagekit.Todo{{Text: v.Text("todo.figures", "period", reports.PeriodName(v.Localizer, quarter), "n", n), Href: pagekit.FiguresURL(quarter)}}, nil
 	}
 	return nil, err
 }
@@ -146,12 +146,12 @@ func (s *Pages) issueOf(book *register.View, m report.Months) int {
 }
 
 // blockers returns the conditions that prevent signing the report for m.
-func (s *Pages) blockers(w localui.Words, book *register.View, m report.Months) []pagekit.Todo {
+func (s *Pages) blockers(w localui.Localizer, book *register.View, m report.Months) []pagekit.Todo {
 	if !s.Status().Trusted {
 		return []pagekit.Todo{{Text: w.Text("clock.bar"), Href: pagekit.ClockPath}}
 	}
 	if m.To >= s.ThisMonth() {
-		return []pagekit.Todo{{Text: w.Text("close.not_over", "period", reports.MonthsName(w, m)), Href: pagekit.ReportURL(m, "")}}
+		return []pagekit.Todo{{Text: w.Text("close.not_over", "period", reports.PeriodName(w, m)), Href: pagekit.ReportURL(m, "")}}
 	}
 	opening := book.Opening()
 	if bar := openingBlocker(w, opening, m); bar != nil {
@@ -202,7 +202,7 @@ func (s *Pages) closePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if err != nil {
 			return err
 		}
-		switch bars := s.blockers(v.Words, book, m); {
+		switch bars := s.blockers(v.Localizer, book, m); {
 		case len(bars) > 0:
 			typed.Error = bars[0].Text
 		case digest(rep) != f.Get("da-xem"):

@@ -59,7 +59,7 @@ func (k *regionCache) of(book *register.View, name string, today population.Date
 	}
 	k.at, k.region = book.Applied(), &indicator.Region{Place: indicator.Place{Name: name, Today: today, Series: whole}}
 	for _, h := range book.Territory().AllHamlets() {
-		code := book.Territory().Code(h)
+		code := book.Territory().HamletKey(h)
 		if series, ok := hamlets[code]; ok && code != "" {
 			k.region.Parts = append(k.region.Parts, indicator.Place{Code: code, Name: h.Name(territory.Now), Today: today, Series: series})
 		}
@@ -76,15 +76,15 @@ func hamletsIn(m *territory.Map, region *indicator.Region) func(report.Months, s
 			list = append(list, m.Hamlets(per.Last())...)
 		}
 		for _, h := range m.AllHamlets() { // its area may be dated later than its households
-			if p, ok := region.Find(m.Code(h)); ok && p.At(months.To).Total() > 0 {
+			if p, ok := region.Find(m.HamletKey(h)); ok && p.At(months.To).Total() > 0 {
 				list = append(list, h)
 			}
 		}
-		if h := m.Find(asked, territory.Now); h != nil && asked != "" {
-			list, asked = append(list, h), m.Code(h)
+		if h := m.FindHamlet(asked, territory.Now); h != nil && asked != "" {
+			list, asked = append(list, h), m.HamletKey(h)
 		}
 		for i, h := range list {
-			if p, ok := region.Find(m.Code(h)); ok && !slices.Contains(list[:i], h) {
+			if p, ok := region.Find(m.HamletKey(h)); ok && !slices.Contains(list[:i], h) {
 				p.Name = h.Name(end)
 				parts = append(parts, p)
 			}

@@ -19,18 +19,18 @@ func TestDashboardAndHamletPoints(t *testing.T) {
 	}
 	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Documents = papers }).WithUsers()
 	b := w.Login("nam")
-	b.Get("/thong-ke").Is(http.StatusOK).Has("chưa có ai")
+	b.Get("/thong-ke").Is(http.StatusOK).MustContain("chưa có ai")
 	w.AddFamily()
 	for _, page := range []string{"/thong-ke", "/du-bao", "/nien-giam"} {
-		b.Get(page).Is(http.StatusOK).Has("Tháp dân số", "chưa chốt sổ")
+		b.Get(page).Is(http.StatusOK).MustContain("Tháp dân số", "chưa chốt sổ")
 	}
 	var hamlet string
 	w.View(func(v *register.View) { hamlet = v.Areas()[0].Hamlet })
-	b.Get("/ban-do").Has(hamlet, "Thôn chưa đặt vị trí")
-	b.Post("/ban-do/thon", url.Values{"thon." + hamlet: {"gần suối"}}).Is(http.StatusUnprocessableEntity).Has("Cần vĩ độ", `value="gần suối"`)
+	b.Get("/ban-do").MustContain(hamlet, "Thôn chưa đặt vị trí")
+	b.Post("/ban-do/thon", url.Values{"thon." + hamlet: {"gần suối"}}).Is(http.StatusUnprocessableEntity).MustContain("Cần vĩ độ", `value="gần suối"`)
 	if page := b.Post("/ban-do/thon", url.Values{"thon." + hamlet: {"13,9718 108,0151"}}).Is(http.StatusOK); strings.Contains(page.Body, "Thôn chưa đặt vị trí") {
 		t.Error("the hamlet still has no place")
 	}
-	b.Get("/ban-do/thon").Has(`value="13.97180, 108.01510"`)
+	b.Get("/ban-do/thon").MustContain(`value="13.97180, 108.01510"`)
 	w.Login("tho").Get("/thong-ke").Is(http.StatusForbidden)
 }

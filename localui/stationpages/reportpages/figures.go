@@ -87,7 +87,7 @@ func (s *Pages) FigureTodos(v *localui.Visit, book *register.View) ([]pagekit.To
 	if err != nil || n == 0 {
 		return nil, err
 	}
-	return []pagekit.Todo{{Text: v.Text("todo.figures", "period", reports.MonthsName(v.Words, quarter), "n", n), Href: pagekit.FiguresURL(quarter)}}, nil
+	return []pagekit.Todo{{Text: v.Text("todo.figures", "period", reports.PeriodName(v.Localizer, quarter), "n", n), Href: pagekit.FiguresURL(quarter)}}, nil
 }
 
 // figuresLink returns the link from a report to its manual figures, or nil if it has none or
@@ -174,7 +174,7 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 			return err
 		}
 	}
-	b.Ky, b.Name, b.By = quarter.String(), reports.MonthsName(v.Words, quarter), v.User.Number
+	b.Ky, b.Name, b.By = quarter.String(), reports.PeriodName(v.Localizer, quarter), v.User.Number
 	b.Prev, b.Next, b.Back = pagekit.FiguresURL(quarter.Step(-1)), pagekit.FiguresURL(quarter.Step(1)), pagekit.ReportURL(quarter, "")
 	err = s.View(r.Context(), func(book *register.View) error {
 		if e, _ := book.Entry(b.Saved); e == nil || e.Kind() != population.KindFiguresGiven {
@@ -185,12 +185,12 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 			return err
 		}
 		for _, p := range parts {
-			t := figuresTable{Title: v.Text("figures.year", "period", reports.MonthsName(v.Words, p.months)), Before: reports.MonthsName(v.Words, p.months.Step(-1))}
+			t := figuresTable{Title: v.Text("figures.year", "period", reports.PeriodName(v.Localizer, p.months)), Before: reports.PeriodName(v.Localizer, p.months.Step(-1))}
 			if p.months == quarter {
 				t.Title = v.Text("figures.quarter", "period", b.Name)
 			}
 			for _, wanted := range p.wanted {
-				row := figureOf(v.Words, wanted, find(p.before, wanted.What))
+				row := figureOf(v.Localizer, wanted, find(p.before, wanted.What))
 				if b.Again {
 					row.Value, row.Was, row.Proposed = r.PostForm.Get("so."+row.Code), r.PostForm.Get("cu."+row.Code), false
 				}
@@ -212,7 +212,7 @@ func (s *Pages) figuresShow(w http.ResponseWriter, r *http.Request, v *localui.V
 
 // figureOf returns the input row of a hand-entered report figure. A figure that describes a state
 // rather than counting events defaults to its last value.
-func figureOf(w localui.Words, f report.ManualFigure, before *report.ManualFigure) figureRow {
+func figureOf(w localui.Localizer, f report.ManualFigure, before *report.ManualFigure) figureRow {
 	row := figureRow{Row: f.Line.Code, Label: w.Code("figure", f.What), Code: strconv.Itoa(int(f.What)), State: f.State}
 	if row.Label == "" { // a figure introduced by a new form
 		if row.Label = f.Line.Vi; w.Lang == "en" {

@@ -26,7 +26,7 @@ func TestFiguresOfAYearByKeyboard(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/so-lieu")
 	h.WaitPage("/so-lieu", "#form")
@@ -42,7 +42,7 @@ func TestFiguresOfAYearByKeyboard(t *testing.T) {
 	h.WaitFocus(".main-act")
 	h.Press("Enter")
 	h.Until(`(document.querySelector(".note.good") || {}).innerText`, "Đã lưu")
-	sum := h.Total()
+	sum := h.TotalInput()
 	t.Logf("%d figures: %d keys, %d digits", len(codes), sum.Keys, sum.Typed)
 	if sum.Clicks > 0 || sum.Keys > len(codes)+1 {
 		t.Errorf("%d figures cost %d keys and %d clicks", len(codes), sum.Keys, sum.Clicks)
@@ -51,7 +51,7 @@ func TestFiguresOfAYearByKeyboard(t *testing.T) {
 	if year["42"] != year["42.1"]+year["42.2"]+year["42.3"] || year["42"] == 0 || year["41"] == 0 {
 		t.Errorf("the yearly report has %v", year)
 	}
-	for _, line := range h.Console() {
+	for _, line := range h.ConsoleMessages() {
 		t.Error(line)
 	}
 }

@@ -17,8 +17,8 @@ import (
 func figures(b *pagetest.Browser, ky string) (pagetest.Response, url.Values) {
 	b.Station.T.Helper()
 	page := b.Get("/so-lieu?ky=" + ky).Is(http.StatusOK)
-	f := page.Hidden()
-	pagetest.FillFrom(page, f)
+	f := page.HiddenFields()
+	pagetest.CopyFieldValues(page, f)
 	return page, f
 }
 
@@ -52,18 +52,18 @@ func TestFiguresAreTypedOnceAPeriod(t *testing.T) {
 		t.Error("a quarter that goes on is asked for")
 	}
 	w.ClockOffset.Store(int64(20 * 24 * time.Hour)) // 9 April
-	b.Get("/").Has("Quý 1/2027: còn 13 số liệu", `href="/so-lieu?ky=2027-Q1"`)
-	b.Get("/thang?ky=2027-Q1").Has("còn 13 số chưa ghi")
+	b.Get("/").MustContain("Quý 1/2027: còn 13 số liệu", `href="/so-lieu?ky=2027-Q1"`)
+	b.Get("/thang?ky=2027-Q1").MustContain("còn 13 số chưa ghi")
 
 	_, f := figures(b, "2027-Q1")
 	for code, n := range map[string]string{"2": "4", "3": "1.250", "9": "12", "14": "ba"} {
 		f.Set("so."+code, n)
 	}
-	wrong := b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusUnprocessableEntity).Has("Ghi một số nguyên", `value="ba"`, `value="1.250"`, "data-again")
-	f = wrong.Hidden()
-	pagetest.FillFrom(wrong, f)
+	wrong := b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusUnprocessableEntity).MustContain("Ghi một số nguyên", `value="ba"`, `value="1.250"`, "data-again")
+	f = wrong.HiddenFields()
+	pagetest.CopyFieldValues(wrong, f)
 	f.Set("so.14", "3")
-	b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusOK).Has("Đã lưu")
+	b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusOK).MustContain("Đã lưu")
 	if rows := rows(w, "2027-Q1"); rows["27"] != 4 || rows["27.1"] != 1250 || rows["31"] != 12 || rows["34"] != 3 {
 		t.Errorf("the report has %v", rows)
 	}
@@ -71,21 +71,21 @@ func TestFiguresAreTypedOnceAPeriod(t *testing.T) {
 
 	// What was given is not emptied, and the same is not written again.
 	_, f = figures(b, "2027-Q1")
-	b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusUnprocessableEntity).Has("Chưa có gì thay đổi")
+	b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusUnprocessableEntity).MustContain("Chưa có gì thay đổi")
 	f.Set("so.2", "")
-	b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusUnprocessableEntity).Has("Đã ghi 4: không có thì ghi 0")
+	b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusUnprocessableEntity).MustContain("Đã ghi 4: không có thì ghi 0")
 
 	// Posters and collaborators are carried over, talks are not.
 	page, f := figures(b, "2027-Q2")
 	if f.Get("so.9") != "12" || f.Get("so.14") != "3" || f.Get("so.2") != "" || f.Get("cu.9") != "" {
 		t.Errorf("proposed: %v", f)
 	}
-	page.Has(`class="proposed"`, "Quý 1/2027")
+	page.MustContain(`class="proposed"`, "Quý 1/2027")
 
 	for _, who := range []string{"kiem", "tho"} {
 		w.Login(who).Get("/so-lieu?ky=2027-Q1").Is(http.StatusForbidden)
 	}
-	b.Get("/so-lieu?ky=2020-Q1").Is(http.StatusNotFound).Has("chương trình biết các mẫu từ năm 2026")
+	b.Get("/so-lieu?ky=2020-Q1").Is(http.StatusNotFound).MustContain("chương trình biết các mẫu từ năm 2026")
 	b.Get("/so-lieu?ky=x").Is(http.StatusNotFound)
 }
 
@@ -99,7 +99,7 @@ func TestFiguresWithEarlierAndClosedMonths(t *testing.T) {
 	b := w.Login("nam")
 	_, f := figures(b, "2027-Q1")
 	f.Set("so.2", "3")
-	b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusUnprocessableEntity).Has("Các tháng trước của kỳ đã ghi 4")
+	b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusUnprocessableEntity).MustContain("Các tháng trước của kỳ đã ghi 4")
 	f.Set("so.2", "9")
 	b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusOK)
 	if n := rows(w, "2027-Q1")["27"]; n != 9 || rows(w, "2027-03")["27"] != 0 {
@@ -110,14 +110,14 @@ func TestFiguresWithEarlierAndClosedMonths(t *testing.T) {
 	}
 	_, f = figures(b, "2027-Q1")
 	f.Set("so.2", "10")
-	asked := b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusUnprocessableEntity).Has("đã chốt", `name="reason.A06"`, `value="10"`)
-	f = asked.Hidden()
-	pagetest.FillFrom(asked, f)
+	asked := b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusUnprocessableEntity).MustContain("đã chốt", `name="reason.A06"`, `value="10"`)
+	f = asked.HiddenFields()
+	pagetest.CopyFieldValues(asked, f)
 	f.Set("reason.A06", "sót một buổi")
-	saved := b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusOK).Has("Đã lưu")
+	saved := b.Post("/so-lieu?ky=2027-Q1", f).Is(http.StatusOK).MustContain("Đã lưu")
 	if n := rows(w, "2027-Q1")["27"]; n != 10 {
 		t.Errorf("the quarter has %d talks", n)
 	}
 	seq := saved.Path[strings.LastIndexByte(saved.Path, '=')+1:]
-	b.Get("/da-luu/"+seq).Is(http.StatusOK).Has("Số liệu của xã", "Lần tuyên truyền tại xã: 6", "sót một buổi", "/huy/"+seq)
+	b.Get("/da-luu/"+seq).Is(http.StatusOK).MustContain("Số liệu của xã", "Lần tuyên truyền tại xã: 6", "sót một buổi", "/huy/"+seq)
 }

@@ -37,7 +37,7 @@ func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		parts, err := figuresOf(book, quarter)
 		for _, p := range parts {
 			for _, wanted := range p.wanted {
-				f, fault := typedFigure(v.Words, wanted, r)
+				f, fault := typedFigure(v.Localizer, wanted, r)
 				if faults[wanted.What] = fault; f != nil {
 					entry.Figures = append(entry.Figures, *f)
 				}
@@ -46,7 +46,7 @@ func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.V
 		return err
 	})
 	if err != nil {
-		return s.noForm(w, v, reports.MonthsName(v.Words, quarter), err)
+		return s.noForm(w, v, reports.PeriodName(v.Localizer, quarter), err)
 	}
 	for _, fault := range faults {
 		if fault != "" {
@@ -62,13 +62,13 @@ func (s *Pages) figuresPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	if reason := strings.TrimSpace(r.PostForm.Get("reason.A06")); reason != "" {
 		cmd.Confirm = []population.Confirmation{{Rule: "A06", Reason: reason}}
 	}
-	cmd.Entries = []population.Entry{population.Tidy(entry)}
+	cmd.Entries = []population.Entry{population.Normalize(entry)}
 	return s.figuresRecord(w, r, v, quarter, cmd, b)
 }
 
 // typedFigure parses the input for a figure and returns nil if it is unchanged. A total over
 // several months is recorded in the last month, minus the other months' values.
-func typedFigure(w localui.Words, f report.ManualFigure, r *http.Request) (*population.Figure, string) {
+func typedFigure(w localui.Localizer, f report.ManualFigure, r *http.Request) (*population.Figure, string) {
 	code := strconv.Itoa(int(f.What))
 	typed, was := strings.TrimSpace(r.PostForm.Get("so."+code)), r.PostForm.Get("cu."+code)
 	if typed == was {
@@ -95,7 +95,7 @@ func (s *Pages) figuresRecord(w http.ResponseWriter, r *http.Request, v *localui
 		return localui.ErrForbidden
 	case errors.Is(err, registrar.ErrBadCommand):
 		b.Message = v.Text("form.bad")
-		if saved, err := s.KeySeq(r.Context(), cmd.Key); err != nil {
+		if saved, err := s.SeqForKey(r.Context(), cmd.Key); err != nil {
 			return err
 		} else if saved != 0 { // the user went back and resubmitted with other values
 			b.Message, b.Key = v.Text("form.used", "n", saved), ""

@@ -60,7 +60,7 @@ func pointKey(h *territory.Hamlet) string { return "#" + territorypages.HamletKe
 
 // pointOf returns a hamlet's coordinates, else those of a hamlet merged into it, else the zero Point.
 func pointOf(m *territory.Map, points map[string]orb.Point, h *territory.Hamlet) orb.Point {
-	for _, key := range append([]string{pointKey(h)}, m.OwnNames(h)...) {
+	for _, key := range append([]string{pointKey(h)}, m.HamletNames(h)...) {
 		if p, ok := points[key]; ok {
 			return p
 		}
@@ -76,7 +76,7 @@ func pointOf(m *territory.Map, points map[string]orb.Point, h *territory.Hamlet)
 func pointsByCode(m *territory.Map, points map[string]orb.Point) map[string]orb.Point {
 	out := make(map[string]orb.Point)
 	for _, h := range m.AllHamlets() {
-		out[m.Code(h)] = pointOf(m, points, h)
+		out[m.HamletKey(h)] = pointOf(m, points, h)
 	}
 	return out
 }

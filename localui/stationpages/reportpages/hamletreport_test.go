@@ -16,9 +16,9 @@ func TestAnyFormOfAHamlet(t *testing.T) {
 	b := w.Login("huong")
 	hamlet := html.UnescapeString(regexp.MustCompile(`value="thon:([^"]+)"`).FindStringSubmatch(b.Get("/thang").Body)[1])
 	ask := "?" + url.Values{"tu": {"1/2027"}, "den": {"02/2027"}, "mau": {"02-DSX"}, "diaban": {"thon:" + hamlet}}.Encode()
-	pagetest.CheckPage(t, b.Get("/thang"+ask).Is(http.StatusOK).Has("Tháng 01/2027 đến 02/2027"), "vi")
-	b.Get("/thang.csv"+ask).Is(http.StatusOK).Has("Biểu 02-DSX, từ 01/01/2027 đến 28/02/2027", ", "+hamlet, "số liệu tạm tính")
-	b.Get("/thang.pdf" + ask).Is(http.StatusOK).IsPDF()
-	b.Get("/thang?tu=13/2027").Is(http.StatusNotFound).Has("Hãy ghi tháng như")
+	pagetest.CheckPage(t, b.Get("/thang"+ask).Is(http.StatusOK).MustContain("Tháng 01/2027 đến 02/2027"), "vi")
+	b.Get("/thang.csv"+ask).Is(http.StatusOK).MustContain("Biểu 02-DSX, từ 01/01/2027 đến 28/02/2027", ", "+hamlet, "số liệu tạm tính")
+	b.Get("/thang.pdf" + ask).Is(http.StatusOK).MustBePDF()
+	b.Get("/thang?tu=13/2027").Is(http.StatusNotFound).MustContain("Hãy ghi tháng như")
 	b.Get("/thang?diaban=thon:none").Is(http.StatusNotFound)
 }

@@ -72,7 +72,7 @@ func (s *Pages) letterPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			return err
 		}
 		m := report.Months{From: now.From, To: now.To}
-		b.Ky, b.Period, b.Back = m.String(), reports.MonthsName(v.Words, m), pagekit.ReportURL(m, "")
+		b.Ky, b.Period, b.Back = m.String(), reports.PeriodName(v.Localizer, m), pagekit.ReportURL(m, "")
 		edited := s.editedSections(m)
 		b.CanSave, b.Saved, b.Edited = s.Documents != nil, r.URL.Query().Has("xong"), len(edited) > 0
 		b.Damaged = s.AdminPages.IsDamaged(inventory.PapersDir + "/" + letterName(m))

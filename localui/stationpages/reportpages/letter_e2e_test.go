@@ -20,7 +20,7 @@ func TestLetterDraftSurvivesNavigation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	at := srv.URL + "/thang/cong-van?ky=2027-02"
 	h.Go(at)
@@ -29,7 +29,7 @@ func TestLetterDraftSurvivesNavigation(t *testing.T) {
 	h.Go(srv.URL + "/thang?ky=2027-02")
 	h.Go(at)
 	h.Until(`document.querySelector("#duoc").value`, "Phiếu nộp đúng hạn")
-	if lines := h.Console(); len(lines) > 0 {
+	if lines := h.ConsoleMessages(); len(lines) > 0 {
 		t.Error(lines)
 	}
 }

@@ -33,15 +33,15 @@ func TestLetterWithTheReport(t *testing.T) {
 	w.MustRecord(2, population.Birth{Household: ids[0], Order: 2, Child: population.Member{Relation: 3,
 		Facts: population.Facts{Name: "Nguyễn Văn Bé", Sex: population.Male, Born: pagetest.Day(2027, 3, 4), Ethnicity: 1, Residence: 1, Mother: ids[2], Father: ids[1]}}})
 	b := w.Login("nam")
-	b.Get("/thang?ky=2027-03").Is(http.StatusOK).Has(`href="/thang/cong-van?ky=2027-03"`)
+	b.Get("/thang?ky=2027-03").Is(http.StatusOK).MustContain(`href="/thang/cong-van?ky=2027-03"`)
 	page := b.Get("/thang/cong-van?ky=2027-03").Is(http.StatusOK)
-	page.Has("toàn xã có 1 hộ, 4 người", "Trong kỳ: sinh 1 người", "Tổng số trẻ sinh: 1 người (kỳ trước 0)")
+	page.MustContain("toàn xã có 1 hộ, 4 người", "Trong kỳ: sinh 1 người", "Tổng số trẻ sinh: 1 người (kỳ trước 0)")
 	found := letterOpens.FindAllStringSubmatch(page.Body, -1)
 	if len(found) < 2 {
 		t.Errorf("%d numbers open", len(found))
 	}
 	for _, f := range found {
-		b.Get(strings.TrimSuffix(html.UnescapeString(f[1]), "#nguoi")).Is(http.StatusOK).Has(f[2] + " người")
+		b.Get(strings.TrimSuffix(html.UnescapeString(f[1]), "#nguoi")).Is(http.StatusOK).MustContain(f[2] + " người")
 	}
 	letter := url.Values{"ky": {"2027-03"}}
 	for _, f := range letterFields.FindAllStringSubmatch(page.Body, -1) {
@@ -82,7 +82,7 @@ func TestLetterOfFirstPeriod(t *testing.T) {
 	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2026, 1, 1))
 	b := w.Login("nam")
 	for _, period := range []string{"2026-01", "2026-Q1", "2026"} {
-		b.Get("/thang/cong-van?ky="+period).Is(http.StatusOK).Has("toàn xã có 1 hộ", "ghi vào sổ lần đầu 3 người", "In công văn")
-		b.Post("/thang/cong-van", url.Values{"ky": {period}}).IsPDF()
+		b.Get("/thang/cong-van?ky="+period).Is(http.StatusOK).MustContain("toàn xã có 1 hộ", "ghi vào sổ lần đầu 3 người", "In công văn")
+		b.Post("/thang/cong-van", url.Values{"ky": {period}}).MustBePDF()
 	}
 }

@@ -36,13 +36,13 @@ func TestEditedLetterIsStored(t *testing.T) {
 	form = letterForm(first)
 	form.Set("kien-nghi", "Xin thêm phiếu.")
 	b.Post("/thang/cong-van", form)
-	omits(b.Get(at).Has("Xã có 3 người.\n&lt;/textarea&gt;", "Xin thêm phiếu."), t, "Số liệu đã thay đổi")
+	omits(b.Get(at).MustContain("Xã có 3 người.\n&lt;/textarea&gt;", "Xin thêm phiếu."), t, "Số liệu đã thay đổi")
 
 	// Untouched sections follow the book. The edited one is kept, beside the new figures.
 	w.MustRecord(2, population.Birth{Household: ids[0], Order: 2, Child: population.Member{Relation: 3,
 		Facts: population.Facts{Name: "Nguyễn Văn Bé", Sex: population.Male, Born: pagetest.Day(2027, 3, 4), Ethnicity: 1, Residence: 1, Mother: ids[2], Father: ids[1]}}})
 	page := b.Get(at)
-	page.Has("Tổng số trẻ sinh: 1 người", "Xã có 3 người.", "Số liệu đã thay đổi", "toàn xã có 1 hộ, 4 người")
+	page.MustContain("Tổng số trẻ sinh: 1 người", "Xã có 3 người.", "Số liệu đã thay đổi", "toàn xã có 1 hộ, 4 người")
 
 	form = letterForm(page.Body)
 	form.Set("viec", "bo")

@@ -47,9 +47,9 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return s.noForm(w, v, v.Text("months.kind"), err)
 	}
 	m := report.Months{From: o.From, To: o.To}
-	b := monthBody{View: reports.View{Health: pagekit.MayWrite(v.User), Ky: m.String(), Period: reports.MonthsName(v.Words, m)}, Code: r.URL.Query().Get("so"), Area: scopeName(o.Scope)}
+	b := monthBody{View: reports.View{Health: pagekit.MayWrite(v.User), Ky: m.String(), Period: reports.PeriodName(v.Localizer, m)}, Code: r.URL.Query().Get("so"), Area: scopeName(o.Scope)}
 	b.Form, b.Forms = otherForm(o), report.Forms()
-	b.Periods = periodsOffered(v.Words, m, s.ThisMonth())
+	b.Periods = periodsOffered(v.Localizer, m, s.ThisMonth())
 	b.Prev, b.Next = pagekit.ReportURL(m.Step(-1), b.Area), pagekit.ReportURL(m.Step(1), b.Area)
 	err = s.View(r.Context(), func(book *register.View) error {
 		rep, err := report.Read(book, o)
@@ -70,7 +70,7 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 				b.Letter = pagekit.LetterPath + "?" + base.Encode()
 			}
 		}
-		b.Fill(v.Words, rep, "/thang?"+base.Encode())
+		b.Fill(v.Localizer, rep, "/thang?"+base.Encode())
 		before, err := report.PreviousYear(book, rep)
 		if err != nil {
 			return err
@@ -87,7 +87,7 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		}
 		b.Closed = book.PeriodClosed(o.To)
 		if !o.Scope.Whole() {
-			b.Unsigned, b.Amended = report.SinceSigned(book, m)
+			b.Unsigned, b.Amended = report.SignedStatus(book, m)
 		}
 		if b.Signed, err = s.signedView(r.Context(), book, v, rep, &b.View); err != nil {
 			return err
@@ -96,9 +96,9 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			b.Signed.Wrong = v.Text(key)
 		}
 		if pagekit.MayWrite(v.User) && o.Scope.Whole() && b.Form == "" {
-			b.Close = s.closeLabel(v.Words, book, m, b.Signed)
+			b.Close = s.closeLabel(v.Localizer, book, m, b.Signed)
 		}
-		b.Areas = scopesOffered(v.Words, book, o)
+		b.Areas = scopesOffered(v.Localizer, book, o)
 		if o.Scope.Hamlet != "" && !slices.ContainsFunc(b.Areas, func(a localui.OptionView) bool { return a.On }) {
 			return localui.ErrNotFound
 		}
@@ -112,13 +112,13 @@ func (s *Pages) monthPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0); err != nil {
 				return err
 			}
-			return b.open(book, v.Words, rep, o, s.Today(), r.URL.Query())
+			return b.open(book, v.Localizer, rep, o, s.Today(), r.URL.Query())
 		}
 		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 			return err
 		}
-		b.Download = s.DownloadButton(v.Words, "thang", url.Values{"ky": {b.Ky}, "diaban": {b.Area}, "mau": {base.Get("mau")}, "so": {b.Code}})
-		return b.open(book, v.Words, rep, o, s.Today(), r.URL.Query())
+		b.Download = s.DownloadButton(v.Localizer, "thang", url.Values{"ky": {b.Ky}, "diaban": {b.Area}, "mau": {base.Get("mau")}, "so": {b.Code}})
+		return b.open(book, v.Localizer, rep, o, s.Today(), r.URL.Query())
 	})
 	if err != nil {
 		return s.noForm(w, v, b.Period, err)
@@ -133,7 +133,7 @@ func ofHealth(rep *report.Report, code string) bool {
 }
 
 // open adds to b the list of persons counted in the report row with the code b.Code.
-func (b *monthBody) open(book *register.View, w localui.Words, rep *report.Report, o report.Options, today population.Date, q url.Values) error {
+func (b *monthBody) open(book *register.View, w localui.Localizer, rep *report.Report, o report.Options, today population.Date, q url.Values) error {
 	ids, err := report.People(book, o, b.Code)
 	if err != nil {
 		return localui.ErrNotFound

@@ -53,7 +53,7 @@ func (s *Pages) openingShow(w http.ResponseWriter, r *http.Request, v *localui.V
 		return err
 	}
 	if !s.CanRecord(population.KindBookOpened) {
-		b.Wait = s.LevelNote(v.Words)
+		b.Wait = s.DataLevelMessage(v.Localizer)
 	}
 	return s.Show(w, v, status, "opening", v.Text("opening.title"), b)
 }
@@ -62,7 +62,7 @@ func (s *Pages) openingShow(w http.ResponseWriter, r *http.Request, v *localui.V
 const openingYears = 5
 
 func (s *Pages) openingPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if err := s.RequireLevel(population.KindBookOpened); err != nil {
+	if err := s.RequireDataLevel(population.KindBookOpened); err != nil {
 		return err
 	}
 	b := openingBody{Typed: localui.CleanLine(r.PostForm.Get("ngay"))}
@@ -71,7 +71,7 @@ func (s *Pages) openingPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	if err != nil || int(date.Year)+openingYears < int(s.Today().Year) {
 		err = registrar.ErrOpeningDate
 	} else { // closing the tab must not leave the book half moved
-		moved, err = s.Registrar.CorrectOpening(context.WithoutCancel(r.Context()), v.User.Number, date)
+		moved, err = s.Registrar.CorrectOpeningDate(context.WithoutCancel(r.Context()), v.User.Number, date)
 	}
 	switch {
 	case err == nil:
@@ -107,21 +107,21 @@ func (s *Pages) missingTotalTodos(v *localui.Visit, book *register.View, m repor
 		return nil, nil
 	}
 	l, err := report.LayoutOf(book, m)
-	if errors.Is(err, report.ErrLayout) || err == nil && report.CarriesAll(book, l, m) {
+	if errors.Is(err, report.ErrLayout) || err == nil && report.CarriedTotalsComplete(book, l, m) {
 		return nil, nil
 	}
-	return []pagekit.Todo{{Text: v.Text("totals.todo", "date", o.Date.Vi(), "period", reports.MonthsName(v.Words, m)), Href: pagekit.TotalsPath}}, err
+	return []pagekit.Todo{{Text: v.Text("totals.todo", "date", o.Date.Vi(), "period", reports.PeriodName(v.Localizer, m)), Href: pagekit.TotalsPath}}, err
 }
 
 // openingBlocker returns the reason why the register's start date prevents signing the report for m, or nil.
-func openingBlocker(w localui.Words, o register.Opening, m report.Months) []pagekit.Todo {
+func openingBlocker(w localui.Localizer, o register.Opening, m report.Months) []pagekit.Todo {
 	switch {
 	case o.Period == 0:
 		return []pagekit.Todo{{Text: w.Text("opening.empty"), Href: localui.ImportPath}}
 	case o.Moving:
 		return []pagekit.Todo{{Text: w.Text("opening.moving"), Href: pagekit.OpeningPath}}
 	case m.To < o.Period:
-		return []pagekit.Todo{{Text: w.Text("opening.no_data", "period", reports.MonthsName(w, m), "date", o.Date.Vi()), Href: pagekit.OpeningPath}}
+		return []pagekit.Todo{{Text: w.Text("opening.no_data", "period", reports.PeriodName(w, m), "date", o.Date.Vi()), Href: pagekit.OpeningPath}}
 	}
 	return nil
 }

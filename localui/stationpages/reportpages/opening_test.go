@@ -59,21 +59,21 @@ func TestOpeningDateCanBeCorrectedUntilAMonthIsSigned(t *testing.T) {
 	}
 	birth := a.Seqs[0]
 	coil := w.MustRecord(2, population.ContraceptionStarted{Person: ids[2], Date: pagetest.Day(2027, 2, 25), Method: 1, How: 1}).Seqs[0]
-	b.Get("/da-luu/"+pagetest.Num(birth)).Has("Tính vào báo cáo tháng 03/2027", `href="/mo-so"`)
-	b.Get("/da-luu/" + pagetest.Num(coil)).Has("không tính là trường hợp mới")
+	b.Get("/da-luu/"+pagetest.FormatSeq(birth)).MustContain("Tính vào báo cáo tháng 03/2027", `href="/mo-so"`)
+	b.Get("/da-luu/" + pagetest.FormatSeq(coil)).MustContain("không tính là trường hợp mới")
 	reportHas(b, "2027-02", "row 1", "", "balance end", "")
 	reportHas(b, "2027-03", "row 1", "1", "row 3", "0", "incomplete 1", "", "balance end", "4")
-	b.Get("/thang?ky=2027-02").Has("Sổ mở ngày 15/03/2027. Kỳ này chưa có số liệu")
-	form := b.Get("/thang/khoa?ky=2027-03").Hidden()
+	b.Get("/thang?ky=2027-02").MustContain("Sổ mở ngày 15/03/2027. Kỳ này chưa có số liệu")
+	form := b.Get("/thang/khoa?ky=2027-03").HiddenFields()
 	form.Set("ky", "2027-02")
 	form.Set("key", "1:99")
-	b.Post("/thang/khoa", form).Is(http.StatusUnprocessableEntity).Has("không có số liệu vì sổ mở ngày 15/03/2027")
+	b.Post("/thang/khoa", form).Is(http.StatusUnprocessableEntity).MustContain("không có số liệu vì sổ mở ngày 15/03/2027")
 
 	correct := func(date string) pagetest.Response { return b.Post("/mo-so", url.Values{"ngay": {date}}) }
 	for _, bad := range []string{"", "02/2027", "31/02/2027", "01/04/2027", "01/01/1927"} {
-		correct(bad).Is(http.StatusUnprocessableEntity).Has("Ghi đủ ngày, tháng, năm")
+		correct(bad).Is(http.StatusUnprocessableEntity).MustContain("Ghi đủ ngày, tháng, năm")
 	}
-	correct("01/01/2027").Is(http.StatusOK).Has("3 bản ghi")
+	correct("01/01/2027").Is(http.StatusOK).MustContain("3 bản ghi")
 	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2027, 1, 20)}) // before the first date, so only possible now
 	check := func() {
 		t.Helper()
@@ -88,8 +88,8 @@ func TestOpeningDateCanBeCorrectedUntilAMonthIsSigned(t *testing.T) {
 	correct("01/01/2027").Is(http.StatusOK)
 	check()
 
-	b.SignReport("2027-01").Is(http.StatusOK).Has("đã ký, lần 1")
-	correct("01/02/2027").Is(http.StatusUnprocessableEntity).Has("không sửa được ngày mở sổ nữa")
+	b.SignReport("2027-01").Is(http.StatusOK).MustContain("đã ký, lần 1")
+	correct("01/02/2027").Is(http.StatusUnprocessableEntity).MustContain("không sửa được ngày mở sổ nữa")
 	check()
 	w.Login("kiem").Get("/mo-so").Is(http.StatusForbidden)
 }
@@ -99,12 +99,12 @@ func TestEarlierTotalsCompleteTheQuarterAndTheYear(t *testing.T) {
 	w.MustRecord(2, population.Death{Person: ids[3], Date: pagetest.Day(2026, 9, 9)})
 	b := w.Login("nam")
 	reportHas(b, "2026", "row 6", "1", "incomplete 6", "")
-	b.Get("/thang/khoa?ky=2026-08").Has("Sau khi chốt tháng đầu tiên")
+	b.Get("/thang/khoa?ky=2026-08").MustContain("Sau khi chốt tháng đầu tiên")
 	save := func(f url.Values) pagetest.Response { return b.Post("/so-lieu-truoc", f) }
 	save(url.Values{"so.2026-Q1.5": {"ba"}}).Is(http.StatusUnprocessableEntity)
-	save(url.Values{"so.2026-Q1.5": {"3"}, "so.2026-01.5": {"4"}}).Is(http.StatusUnprocessableEntity).Has("cộng lại là 4")
-	stale := b.Get("/so-lieu-truoc").Hidden()
-	save(url.Values{"so.2026-Q1.5": {"3"}, "so.2026-07.5": {"2"}, "so.2026-Q1.2": {"1.042"}}).Is(http.StatusOK).Has("Đã lưu")
+	save(url.Values{"so.2026-Q1.5": {"3"}, "so.2026-01.5": {"4"}}).Is(http.StatusUnprocessableEntity).MustContain("cộng lại là 4")
+	stale := b.Get("/so-lieu-truoc").HiddenFields()
+	save(url.Values{"so.2026-Q1.5": {"3"}, "so.2026-07.5": {"2"}, "so.2026-Q1.2": {"1.042"}}).Is(http.StatusOK).MustContain("Đã lưu")
 	stale.Set("so.2026-Q1.5", "9")
 	save(stale).Is(http.StatusConflict)
 	reportHas(b, "2026-Q1", "row 5", "3", "row 2", "1042", "row 4", "")
@@ -114,9 +114,9 @@ func TestEarlierTotalsCompleteTheQuarterAndTheYear(t *testing.T) {
 	page := b.PostFile("/so-lieu-truoc/tep", "bao-cao.csv", "Báo cáo dân số của xã\nQuý II năm 2026\n"+
 		"STT;Tên chỉ tiêu;Đơn vị tính;Số lượng (toàn xã);Tháng 7;Quý IV\n"+
 		"4;Tổng số trẻ sinh ra trong quý;người;12;5;99\n5;Chết;người;4;;\n27;Tuyên truyền;lần;6;;\n77;Chỉ tiêu của tỉnh;người;8;;\n").
-		Is(http.StatusOK).Has("Đã điền 4 số", "cột “Quý IV”", "dòng 7: “77 Chỉ tiêu của tỉnh”")
+		Is(http.StatusOK).MustContain("Đã điền 4 số", "cột “Quý IV”", "dòng 7: “77 Chỉ tiêu của tỉnh”")
 	reportHas(b, "2026-Q2", "row 5", "") // nothing is saved before the user has seen it
-	form := page.Hidden()
+	form := page.HiddenFields()
 	for _, m := range regexp.MustCompile(`name="(so\.[^"]+)" value="([^"]*)"`).FindAllStringSubmatch(page.Body, -1) {
 		form.Set(m[1], m[2])
 	}
@@ -124,15 +124,15 @@ func TestEarlierTotalsCompleteTheQuarterAndTheYear(t *testing.T) {
 	reportHas(b, "2026-Q2", "row 4", "12", "row 27", "6", "row 28", "")
 	reportHas(b, "2026-07", "row 1", "5")
 	reportHas(b, "2026", "row 6", "10", "carried 6", "9", "incomplete 6", "-", "row 5", "17", "incomplete 5", "", "row 2", "2", "row 30", "6", "incomplete 30", "")
-	b.Get("/thang?ky=2027-Q1").Has("Cùng kỳ năm trước", `<td class="num soft">1.042</td>`)
+	b.Get("/thang?ky=2027-Q1").MustContain("Cùng kỳ năm trước", `<td class="num soft">1.042</td>`)
 
 	for _, ky := range []string{"2026-08", "2026-09", "2026-Q3"} {
 		b.SignReport(ky).Is(http.StatusOK)
 	}
 	save(url.Values{"so.2026-07.5": {""}}).Is(http.StatusOK)
 	reportHas(b, "2026-Q3", "row 5", "3", "carried 5", "2", "incomplete 4.1", "", "row 26", "") // as signed
-	b.Get("/thang?ky=2026-Q3").Has("nay 1", "Phát hành lại")
-	b.Get("/thang.pdf?ky=2026-Q3").Is(http.StatusOK).IsPDF()
+	b.Get("/thang?ky=2026-Q3").MustContain("nay 1", "Phát hành lại")
+	b.Get("/thang.pdf?ky=2026-Q3").Is(http.StatusOK).MustBePDF()
 }
 
 // TestOpenBookOfRelease97433b6 opens a station that release 97433b6 wrote. Its household has four persons,
@@ -172,7 +172,7 @@ func TestOpenBookOfRelease97433b6(t *testing.T) {
 			t.Fatalf("the page of %s takes no paper", ky)
 		}
 		signed := string(paper) + "\n99 0 obj\n<</Type/Sig/ByteRange[0 1 2 3]/Contents<00>>>\nendobj\n"
-		b.PostFile(html.UnescapeString(at[1]), "da-ky.pdf", signed).Is(http.StatusOK).Has(".pdf</a>", "da-ky.pdf")
+		b.PostFile(html.UnescapeString(at[1]), "da-ky.pdf", signed).Is(http.StatusOK).MustContain(".pdf</a>", "da-ky.pdf")
 	}
 
 	reportHas(b, "2026-Q1", "row 2", "3", "row 5", "1", "row 26", "0")
@@ -180,17 +180,17 @@ func TestOpenBookOfRelease97433b6(t *testing.T) {
 		reportHas(b, ky, "balance start", "3", "balance corrected_in", "1", "balance corrected_out", "2", "balance deaths", "1", "balance end", "1")
 	}
 	reportHas(b, "2026-Q2", "row 2", "1", "unclassified 2", "2")
-	b.Get("/thang?ky=2026-Q2&so=unclassified.2").Has("Hồ Văn Khách", "Lê Thị Lâu", "thời gian tạm trú")
-	b.Get("/thang/khoa?ky=2026-04").Has("2 người ghi “Tạm trú”")
-	b.Get("/mo-so").Has("01/01/2026")
+	b.Get("/thang?ky=2026-Q2&so=unclassified.2").MustContain("Hồ Văn Khách", "Lê Thị Lâu", "thời gian tạm trú")
+	b.Get("/thang/khoa?ky=2026-04").MustContain("2 người ghi “Tạm trú”")
+	b.Get("/mo-so").MustContain("01/01/2026")
 
-	lau := regexp.MustCompile(`value="([^"]+)"> Lê Thị Lâu`).FindStringSubmatch(b.Get("/tam-tru").Has("Hồ Văn Khách", "Lê Thị Lâu").Body)
-	b.Post("/tam-tru", url.Values{"la": {"khach"}}).Is(http.StatusUnprocessableEntity).Has("Chưa đánh dấu ai")
-	b.Post("/tam-tru", url.Values{"la": {"lau-dai"}, "nguoi": {lau[1]}}).Is(http.StatusOK).Has("Đã lưu cho 1 người")
-	b.Post("/tam-tru", url.Values{"la": {"khach"}, "tat-ca": {"1"}}).Is(http.StatusOK).Has("Không còn người tạm trú nào")
+	lau := regexp.MustCompile(`value="([^"]+)"> Lê Thị Lâu`).FindStringSubmatch(b.Get("/tam-tru").MustContain("Hồ Văn Khách", "Lê Thị Lâu").Body)
+	b.Post("/tam-tru", url.Values{"la": {"khach"}}).Is(http.StatusUnprocessableEntity).MustContain("Chưa đánh dấu ai")
+	b.Post("/tam-tru", url.Values{"la": {"lau-dai"}, "nguoi": {lau[1]}}).Is(http.StatusOK).MustContain("Đã lưu cho 1 người")
+	b.Post("/tam-tru", url.Values{"la": {"khach"}, "tat-ca": {"1"}}).Is(http.StatusOK).MustContain("Không còn người tạm trú nào")
 	reportHas(b, "2026-Q2", "row 2", "2", "unclassified 2", "-", "balance corrected_out", "1", "balance missed", "0")
 
-	b.SignReport("2026-03").Is(http.StatusOK).Has("đã ký, lần 2")
+	b.SignReport("2026-03").Is(http.StatusOK).MustContain("đã ký, lần 2")
 	reportHas(b, "2026-03", "balance deaths", "0", "balance end", "3")
 	reportHas(b, "2026-04", "balance start", "3", "balance corrected_in", "-", "balance corrected_out", "-", "balance end", "2")
 }
@@ -198,7 +198,7 @@ func TestOpenBookOfRelease97433b6(t *testing.T) {
 func TestAnInterruptedCorrectionBlocksSigning(t *testing.T) {
 	w, _ := pagetest.NewOpenedOn(t, pagetest.Day(2027, 2, 15))
 	_, err := w.App.Store().Update(context.Background(), func(tx *store.Tx) error {
-		kind, version, body, err := population.EncodeBody(tx.Mint(), population.BookOpened{Date: pagetest.Day(2027, 1, 1), Was: pagetest.Day(2027, 2, 15)})
+		kind, version, body, err := population.EncodeBody(tx.GenesisMint(), population.BookOpened{Date: pagetest.Day(2027, 1, 1), Was: pagetest.Day(2027, 2, 15)})
 		if err == nil {
 			_, err = tx.Add(journal.Draft{Envelope: journal.Envelope{Kind: uint16(kind), Version: version, Actor: 2}, Body: body})
 		}
@@ -208,9 +208,9 @@ func TestAnInterruptedCorrectionBlocksSigning(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := w.Login("nam")
-	b.Get("/thang/khoa?ky=2027-01").Has("Phải làm trước", "Việc sửa ngày mở sổ chưa xong")
-	b.Post("/mo-so", url.Values{"ngay": {"01/01/2027"}}).Is(http.StatusOK).Has("1 bản ghi")
-	b.SignReport("2027-01").Is(http.StatusOK).Has("đã ký, lần 1")
+	b.Get("/thang/khoa?ky=2027-01").MustContain("Phải làm trước", "Việc sửa ngày mở sổ chưa xong")
+	b.Post("/mo-so", url.Values{"ngay": {"01/01/2027"}}).Is(http.StatusOK).MustContain("1 bản ghi")
+	b.SignReport("2027-01").Is(http.StatusOK).MustContain("đã ký, lần 1")
 	reportHas(b, "2027-01", "balance end", "3")
 }
 
@@ -221,8 +221,8 @@ func FuzzReadTotals(f *testing.F) {
 		f.Fatal(err)
 	}
 	march := population.MonthPeriod(2026, 3)
-	monthly, err1 := report.InForce(layouts, report.Form01DSX, march)
-	quarterly, err2 := report.InForce(layouts, report.Form02DSX, march)
+	monthly, err1 := report.LayoutInForce(layouts, report.Form01DSX, march)
+	quarterly, err2 := report.LayoutInForce(layouts, report.Form02DSX, march)
 	if err1 != nil || err2 != nil {
 		f.Fatal(err1, err2)
 	}
@@ -249,7 +249,7 @@ func FuzzReadTotals(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		for at := range read(text) {
 			i := slices.IndexFunc(file.Rows, func(r reports.TotalRow) bool { return r.Key() == at.Key })
-			if i < 0 || !slices.Contains(file.Periods, at.Months) || !file.Rows[i].Fits(at.Months) {
+			if i < 0 || !slices.Contains(file.Periods, at.Months) || !file.Rows[i].AppliesTo(at.Months) {
 				t.Errorf("no such cell: %v", at)
 			}
 		}

@@ -18,7 +18,7 @@ import (
 //go:embed templates/*.html locale
 var files embed.FS
 
-func init() { localui.Register(files) }
+func init() { localui.RegisterTemplates(files) }
 
 // Pages holds the dependencies and state of the handlers. See stationpages.Options for the optional fields.
 type Pages struct {
@@ -37,7 +37,7 @@ func (s *Pages) Routes() {
 	s.Handle("GET /thang.csv", pagekit.RolesWholeBook, s.monthCSV)
 	s.Handle("GET /thang.xlsx", pagekit.RolesWholeBook, s.reportXLSX)
 	s.Handle("GET /thang.pdf", pagekit.RolesWholeBook, s.reportPDF)
-	s.Handle("POST /tai-ve/thang", pagekit.RolesWholeBook, s.Download("month", "export.month", s.writeMonth))
+	s.Handle("POST /tai-ve/thang", pagekit.RolesWholeBook, s.DownloadHandler("month", "export.month", s.writeMonth))
 	s.Handle("GET /thang/khoa", pagekit.RolesWrite, s.closePage)
 	s.Handle("POST /thang/khoa", pagekit.RolesWrite, s.closePost)
 	s.Handle("GET "+pagekit.LetterPath, pagekit.RolesWrite, s.letterPage)

@@ -22,12 +22,12 @@ type periodGroup struct {
 
 // periodsOffered lists recent months, quarters and years, newest first, and the year up to the
 // end of m. It always includes m, and the month, quarter and year that m ends in.
-func periodsOffered(w localui.Words, m report.Months, now population.Period) (groups []periodGroup) {
+func periodsOffered(w localui.Localizer, m report.Months, now population.Period) (groups []periodGroup) {
 	add := func(key string, list []report.Months) {
 		slices.SortFunc(list, func(a, b report.Months) int { return cmp.Or(cmp.Compare(b.To, a.To), cmp.Compare(b.From, a.From)) })
 		g := periodGroup{Label: w.Text(key)}
 		for _, p := range slices.Compact(list) {
-			g.Options = append(g.Options, localui.OptionView{Value: p.String(), Label: reports.MonthsName(w, p), On: p == m})
+			g.Options = append(g.Options, localui.OptionView{Value: p.String(), Label: reports.PeriodName(w, p), On: p == m})
 		}
 		if len(list) > 0 {
 			groups = append(groups, g)
@@ -60,9 +60,9 @@ func scopeName(s report.Scope) string {
 }
 
 // scopesOffered returns the hamlets and then the areas that exist at the end of a report's period.
-func scopesOffered(w localui.Words, book *register.View, o report.Options) []localui.OptionView {
+func scopesOffered(w localui.Localizer, book *register.View, o report.Options) []localui.OptionView {
 	on := o.To.Last()
-	out := hamletOptions(book, book.Territory().Find(o.Scope.Hamlet, on), on)
+	out := hamletOptions(book, book.Territory().FindHamlet(o.Scope.Hamlet, on), on)
 	for i := range out {
 		out[i].Value = pagekit.HamletScope + out[i].Value
 	}
@@ -84,12 +84,12 @@ func otherForm(o report.Options) string {
 // returns other errors unchanged.
 func (s *Pages) noForm(w http.ResponseWriter, v *localui.Visit, name string, err error) error {
 	if errors.Is(err, report.ErrOptions) {
-		return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ProblemBody{Title: name, Hint: v.Text("sum.wrong_months")})
+		return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ErrorPageData{Title: name, Hint: v.Text("sum.wrong_months")})
 	}
 	if !errors.Is(err, report.ErrLayout) {
 		return err
 	}
-	return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ProblemBody{Title: name, Hint: v.Text("months.no_form")})
+	return s.Show(w, v, http.StatusNotFound, "problem", name, localui.ErrorPageData{Title: name, Hint: v.Text("months.no_form")})
 }
 
 func (s *Pages) reportXLSX(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -112,7 +112,7 @@ func (s *Pages) reportFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return err
 	})
 	if err != nil {
-		return s.noForm(w, v, reports.MonthsName(v.Words, report.Months{From: o.From, To: o.To}), err)
+		return s.noForm(w, v, reports.PeriodName(v.Localizer, report.Months{From: o.From, To: o.To}), err)
 	}
 	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, o.Scope.Area); err != nil {
 		return err

@@ -37,9 +37,9 @@ func WriteReport(w io.Writer, book *register.View, rep *report.Report, o PDFOpti
 // printoutOf returns the printable form of a report, with details from the book and the
 // circular in force.
 func printoutOf(book *register.View, rep *report.Report, o PDFOptions) (*dsx.Document, error) {
-	out := circular.ReportsOf(book, rep.To)
+	out := circular.ReportSettingsOf(book, rep.To)
 	p := &dsx.Document{Report: rep, Office: o.Place, Author: o.Author, Head: headName(book), Draft: !book.PeriodClosed(rep.To), To: out.Receivers}
-	p.Title = signerTitle(book, book.Newest())
+	p.Title = signerTitle(book, book.NewestSeq())
 	if s := rep.Signed; s != nil {
 		p.Title = signerTitle(book, s.Record)
 		p.Date, p.Issue, p.Author, p.Head, p.Draft = s.Date, s.Issue, signerOf(s, signerMaker), signerOf(s, signerHead), false
@@ -100,7 +100,7 @@ func (s *Pages) reportPDF(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		return WriteReport(&out, book, rep, PDFOptions{Place: s.Place, HeadCode: s.HeadCode, Author: v.User.Name})
 	})
 	if err != nil {
-		return s.noForm(w, v, reports.MonthsName(v.Words, m), err)
+		return s.noForm(w, v, reports.PeriodName(v.Localizer, m), err)
 	}
 	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport, 0); err != nil {
 		return err

@@ -85,7 +85,7 @@ func TestReportsOfQuarterAndYear(t *testing.T) {
 			_, code, _ := strings.Cut(at, "&so=")
 			for _, row := range rep.Rows {
 				if row.Code == code {
-					officer.Get(at).Is(http.StatusOK).Has(row.Vi + fmt.Sprintf(": %d người", row.Value))
+					officer.Get(at).Is(http.StatusOK).MustContain(row.Vi + fmt.Sprintf(": %d người", row.Value))
 				}
 			}
 		}
@@ -98,9 +98,9 @@ func TestReportsOfQuarterAndYear(t *testing.T) {
 	if !strings.HasPrefix(file.Body, "PK") || !strings.Contains(file.Header.Get("Content-Disposition"), "02-DSX-2027-Q1.xlsx") {
 		t.Error(file.Header)
 	}
-	officer.Get("/thang.pdf?ky=2027").Is(http.StatusOK).IsPDF()
+	officer.Get("/thang.pdf?ky=2027").Is(http.StatusOK).MustBePDF()
 	officer.Get("/thang.pdf?ky=2024-Q1").Is(http.StatusNotFound)
-	officer.Get("/thang?ky=2024-Q1").Has("chương trình biết các mẫu từ năm 2026")
+	officer.Get("/thang?ky=2024-Q1").MustContain("chương trình biết các mẫu từ năm 2026")
 }
 
 // A report shows the previous year's numbers once the book covers that period.
@@ -110,8 +110,8 @@ func TestReportShowsPreviousYear(t *testing.T) {
 	w.MustRecord(2, population.Birth{Household: ids[0], Order: 2, Child: population.Member{Relation: population.RelChild, Facts: population.Facts{Name: "Nguyễn Văn Dũng", Sex: population.Male, Born: pagetest.Day(2027, 3, 1), Mother: ids[2]}}})
 	w.ClockOffset.Store(int64(365 * 24 * time.Hour))
 	b := w.Login("nam")
-	b.Get("/thang?ky=2028-03").Is(http.StatusOK).Has("Cùng kỳ năm trước", `<td class="num">0</td><td class="num soft">1</td>`)
-	b.Get("/thang?ky=2028-01").Is(http.StatusOK).Has("Cùng kỳ năm trước") // the book has all of January 2027
+	b.Get("/thang?ky=2028-03").Is(http.StatusOK).MustContain("Cùng kỳ năm trước", `<td class="num">0</td><td class="num soft">1</td>`)
+	b.Get("/thang?ky=2028-01").Is(http.StatusOK).MustContain("Cùng kỳ năm trước") // the book has all of January 2027
 	if page := b.Get("/thang?ky=2027-12").Is(http.StatusOK); strings.Contains(page.Body, "Cùng kỳ năm trước") {
 		t.Error("the book began in January 2027, and a year before that stands beside")
 	}

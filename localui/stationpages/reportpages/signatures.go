@@ -16,7 +16,7 @@ type signatureLabel struct {
 
 // signatureLabels verifies the signatures of a PDF that was signed between two dates. The result is not
 // stored, so root certificates that the province imports or removes later apply to old files too.
-func signatureLabels(w localui.Words, roots signers.Roots, file []byte, from, to population.Date) (labels []signatureLabel) {
+func signatureLabels(w localui.Localizer, roots signers.Roots, file []byte, from, to population.Date) (labels []signatureLabel) {
 	pdf := signers.VerifyPDF(file)
 	for _, sig := range pdf.Signatures {
 		switch sig.State {

@@ -58,7 +58,7 @@ func TestReturnedPDFIsLabelled(t *testing.T) {
 	}).WithUsers()
 	w.AddFamily()
 	b := w.Login("nam")
-	b.Get("/thang/khoa?ky=2027-01").Has("Báo cáo dân số của xã (tháng)", ">Trưởng trạm y tế</label>")
+	b.Get("/thang/khoa?ky=2027-01").MustContain("Báo cáo dân số của xã (tháng)", ">Trưởng trạm y tế</label>")
 	b.SignReport("2027-01").Is(http.StatusOK)
 	page := func() pagetest.Response { return b.Get("/thang?ky=2027-01").Is(http.StatusOK) }
 	hand := func(name, file string) pagetest.Response {
@@ -69,13 +69,13 @@ func TestReturnedPDFIsLabelled(t *testing.T) {
 	signed, cert := signPDF(t, paper, "<Trần Thị Lan>")
 	_, other := signPDF(t, paper, "<Trần Thị Lan>")
 
-	hand("a.pdf", signed).Has("Chữ ký số khớp với tệp", "&lt;Trần Thị Lan&gt;", "Chưa kiểm tra người ký: trạm chưa có")
+	hand("a.pdf", signed).MustContain("Chữ ký số khớp với tệp", "&lt;Trần Thị Lan&gt;", "Chưa kiểm tra người ký: trạm chưa có")
 	roots = signers.Roots{other}
-	page().Has("Chưa kiểm tra người ký: chứng thư này")
+	page().MustContain("Chưa kiểm tra người ký: chứng thư này")
 	roots = signers.Roots{other, cert}
-	if body := page().Has("Đã kiểm tra người ký").Body; regexp.MustCompile("Chưa kiểm tra|không hợp lệ|được thêm vào").MatchString(body) {
+	if body := page().MustContain("Đã kiểm tra người ký").Body; regexp.MustCompile("Chưa kiểm tra|không hợp lệ|được thêm vào").MatchString(body) {
 		t.Error("a good signature has a warning")
 	}
-	hand("b.pdf", signed+"4 0 obj<<>>endobj").Has("b.pdf</a>", "được thêm vào sau chữ ký")
-	hand("c.pdf", strings.Replace(signed, "99 0 obj", "98 0 obj", 1)).Has("c.pdf</a>", "Chữ ký số không hợp lệ")
+	hand("b.pdf", signed+"4 0 obj<<>>endobj").MustContain("b.pdf</a>", "được thêm vào sau chữ ký")
+	hand("c.pdf", strings.Replace(signed, "99 0 obj", "98 0 obj", 1)).MustContain("c.pdf</a>", "Chữ ký số không hợp lệ")
 }

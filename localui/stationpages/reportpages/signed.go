@@ -52,7 +52,7 @@ func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.
 		names = append(names, by.Name)
 	}
 	out.By = strings.Join(names, ", ")
-	out.Papers = s.documents(v.Words, book, rep.Signed, rep.To)
+	out.Papers = s.documents(v.Localizer, book, rep.Signed, rep.To)
 	if s.Documents != nil && pagekit.MayWrite(v.User) {
 		if out.Upload, err = s.NewFormKey(v); err != nil {
 			return nil, err
@@ -63,7 +63,7 @@ func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.
 		return nil, err
 	}
 	for _, seq := range seqs[max(0, len(seqs)-maxChanges):] {
-		if population.ClassOf(book.Written(seq)) > 0 {
+		if population.SensitivityClass(book.OriginalEntry(seq)) > 0 {
 			out.Hidden++
 			continue
 		}
@@ -71,7 +71,7 @@ func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.
 		if err != nil {
 			return nil, err
 		}
-		out.Changes = append(out.Changes, pagekit.DescribePast(v.Words, book, p, 0))
+		out.Changes = append(out.Changes, pagekit.DescribeHistoryEntry(v.Localizer, book, p, 0))
 	}
 	if len(out.Changes) == 0 {
 		return out, nil
@@ -81,7 +81,7 @@ func (s *Pages) signedView(ctx context.Context, book *register.View, v *localui.
 
 // closeLabel returns the label of the button that closes, signs or reissues a report, or "" if
 // none applies.
-func (s *Pages) closeLabel(w localui.Words, book *register.View, m report.Months, signed *signedView) string {
+func (s *Pages) closeLabel(w localui.Localizer, book *register.View, m report.Months, signed *signedView) string {
 	issue := s.issueOf(book, m)
 	switch {
 	case m.Form() == "" || m.To >= s.ThisMonth() || m.To < book.Opening().Period:

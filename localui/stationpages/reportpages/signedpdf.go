@@ -50,7 +50,7 @@ type documentLine struct {
 }
 
 // documents lists the PDFs stored for a signed report, oldest first.
-func (s *Pages) documents(w localui.Words, book *register.View, signed *report.Signature, to population.Period) (out []documentLine) {
+func (s *Pages) documents(w localui.Localizer, book *register.View, signed *report.Signature, to population.Period) (out []documentLine) {
 	for _, d := range book.Month(to).Documents {
 		if d.Of != signed.Record {
 			continue
@@ -142,7 +142,7 @@ func (s *Pages) documentFault(book *register.View, k *population.StoredReport, f
 
 // recordDocument records the entry for an uploaded PDF. If the rules reject it, fault is "khac" (other error).
 func (s *Pages) recordDocument(r *http.Request, v *localui.Visit, key registrar.Key, e population.DocumentKept) (fault string, err error) {
-	a, err := s.Registrar.Record(r.Context(), v.User.Number, registrar.Command{Key: key, Entries: []population.Entry{population.Tidy(e)}})
+	a, err := s.Registrar.Record(r.Context(), v.User.Number, registrar.Command{Key: key, Entries: []population.Entry{population.Normalize(e)}})
 	switch {
 	case errors.Is(err, registrar.ErrForbidden):
 		return "", localui.ErrForbidden

@@ -29,20 +29,20 @@ type signerBody struct {
 func (s *Pages) signerPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b := signerBody{Saved: r.URL.Query().Has("da-luu")}
 	err := s.View(r.Context(), func(book *register.View) error {
-		b.Title = signerTitle(book, book.Newest())
+		b.Title = signerTitle(book, book.NewestSeq())
 		return nil
 	})
 	if err != nil {
 		return err
 	}
 	if !s.CanRecord(population.KindSettingChanged) {
-		b.Wait = s.LevelNote(v.Words)
+		b.Wait = s.DataLevelMessage(v.Localizer)
 	}
 	return s.Show(w, v, http.StatusOK, "signer", v.Text("signer.title"), b)
 }
 
 func (s *Pages) signerPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if err := s.RequireLevel(population.KindSettingChanged); err != nil {
+	if err := s.RequireDataLevel(population.KindSettingChanged); err != nil {
 		return err
 	}
 	title := localui.CleanLine(r.PostForm.Get("chuc-danh"))

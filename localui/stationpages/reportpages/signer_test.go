@@ -28,16 +28,16 @@ func TestSignerTitle(t *testing.T) {
 	set("Giám đốc").Is(http.StatusConflict)
 
 	w.Finalize()
-	set(strings.Repeat("dài ", 20)).Is(http.StatusUnprocessableEntity).Has("tối đa 60")
+	set(strings.Repeat("dài ", 20)).Is(http.StatusUnprocessableEntity).MustContain("tối đa 60")
 	set("/").Is(http.StatusUnprocessableEntity)
 	w.Login("kiem").Post("/nguoi-ky", url.Values{"chuc-danh": {"Giám đốc"}}).Is(http.StatusForbidden)
-	set(norm.NFD.String("KT. Giám đốc / Phó giám đốc")).Is(http.StatusOK).Has("Đã lưu", "KT. Giám đốc / Phó giám đốc")
+	set(norm.NFD.String("KT. Giám đốc / Phó giám đốc")).Is(http.StatusOK).MustContain("Đã lưu", "KT. Giám đốc / Phó giám đốc")
 	prints(b.Post("/thang/cong-van", url.Values{"ky": {"2027-02"}}), "KT. GIÁM ĐỐC PHÓ GIÁM ĐỐC")
 	b.SignReport("2027-02").Is(http.StatusOK)
 	february := b.Get("/thang.pdf?ky=2027-02")
 	prints(february, "KT. GIÁM ĐỐC PHÓ GIÁM ĐỐC")
 
-	set("").Is(http.StatusOK).Has(`value="Trưởng trạm y tế"`)
+	set("").Is(http.StatusOK).MustContain(`value="Trưởng trạm y tế"`)
 	for _, signed := range []pagetest.Response{january, february} {
 		if b.Get(signed.Path).Body != signed.Body {
 			t.Errorf("%s changed with the setting", signed.Path)
@@ -50,7 +50,7 @@ func TestDecomposedInput(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	w.AddFamily()
 	const name = "Nguyễn Thị Huyền"
-	page := w.Login("nam").Post(w.SlipURL(), pagetest.SlipRow("1", "a", "ho", "12", "child.name", norm.NFD.String(name), "child.sex", "female", "child.born", "5")).Has(name)
+	page := w.Login("nam").Post(w.SlipURL(), pagetest.SlipRow("1", "a", "ho", "12", "child.name", norm.NFD.String(name), "child.sex", "female", "child.born", "5")).MustContain(name)
 	if !norm.NFC.IsNormalString(page.Body) {
 		t.Error("the page has decomposed letters")
 	}

@@ -121,7 +121,7 @@ func (s *Pages) targetsShow(w http.ResponseWriter, r *http.Request, v *localui.V
 func targetsSet(book *register.View, year report.Months, hamlet string) (*territory.Hamlet, map[string]uint64, error) {
 	var h *territory.Hamlet
 	if hamlet != "" {
-		if h = book.Territory().Find(hamlet, year.To.Last()); h == nil {
+		if h = book.Territory().FindHamlet(hamlet, year.To.Last()); h == nil {
 			return nil, nil, localui.ErrNotFound
 		}
 	}

@@ -123,12 +123,12 @@ func (s *Pages) totalsShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return s.noForm(w, v, v.Text("totals.title"), err)
 	}
 	if !s.CanRecord(population.KindTotalsCarried) {
-		b.Wait = s.LevelNote(v.Words)
+		b.Wait = s.DataLevelMessage(v.Localizer)
 	}
 	b.Date, b.Seen, b.ByMonth = g.opening.Date.Vi(), g.digest(), r.URL.Query().Get("theo") == "thang"
 	var shown []report.Months
 	for _, m := range g.periods {
-		b.Periods = append(b.Periods, localui.OptionView{Value: m.String(), Label: reports.MonthsName(v.Words, m)})
+		b.Periods = append(b.Periods, localui.OptionView{Value: m.String(), Label: reports.PeriodName(v.Localizer, m)})
 		inQuarter := m.From == m.To && slices.Contains(g.periods, report.QuarterOf(m.From))
 		used := slices.ContainsFunc(g.rows, func(row reports.TotalRow) bool {
 			at := reports.TotalCell{Months: m, Key: row.Key()}
@@ -137,7 +137,7 @@ func (s *Pages) totalsShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		})
 		if b.Toggle = b.Toggle || inQuarter; !inQuarter || b.ByMonth || used {
 			shown = append(shown, m)
-			name := reports.MonthsName(v.Words, m)
+			name := reports.PeriodName(v.Localizer, m)
 			if !report.ReportedBeforeOpening(g.opening, m) {
 				name = v.Text("totals.part", "period", name, "date", b.Date)
 			}
@@ -151,7 +151,7 @@ func (s *Pages) totalsShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		}
 		for i, m := range shown {
 			var c totalsCell
-			if at := (reports.TotalCell{Months: m, Key: row.Key()}); row.Fits(m) {
+			if at := (reports.TotalCell{Months: m, Key: row.Key()}); row.AppliesTo(m) {
 				c = totalsCell{Name: totalField(at), Label: line.Label + ", " + b.Columns[i], Fault: in.faults[at]}
 				if typed, ok := in.values[at]; ok {
 					c.Value = typed
@@ -169,7 +169,7 @@ func (s *Pages) totalsShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 }
 
 // parse returns all totals as they would be after saving the input, and stores input errors in in.faults.
-func (g *totalsGrid) parse(w localui.Words, in *totalsInput) map[reports.TotalCell]int {
+func (g *totalsGrid) parse(w localui.Localizer, in *totalsInput) map[reports.TotalCell]int {
 	values := maps.Clone(g.stored)
 	in.faults = make(map[reports.TotalCell]string)
 	for at, text := range in.values {
@@ -224,7 +224,7 @@ func (g *totalsGrid) entries(values map[reports.TotalCell]int) (list []populatio
 				continue
 			}
 			if changed = changed || differs; given {
-				totals.Totals = append(totals.Totals, population.Total{Formula: row.Formula, Value: uint64(n)})
+				totals.Totals = append(totals.Totals, population.RowTotal{Formula: row.Formula, Value: uint64(n)})
 			}
 		}
 		if changed {
@@ -238,7 +238,7 @@ func (g *totalsGrid) entries(values map[reports.TotalCell]int) (list []populatio
 }
 
 func (s *Pages) totalsPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if err := s.RequireLevel(population.KindTotalsCarried); err != nil {
+	if err := s.RequireDataLevel(population.KindTotalsCarried); err != nil {
 		return err
 	}
 	g, err := s.totalsGrid(r)
@@ -248,12 +248,12 @@ func (s *Pages) totalsPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	in := totalsInput{values: make(map[reports.TotalCell]string)}
 	for _, m := range g.periods {
 		for _, row := range g.rows {
-			if at := (reports.TotalCell{Months: m, Key: row.Key()}); row.Fits(m) && r.PostForm.Has(totalField(at)) {
+			if at := (reports.TotalCell{Months: m, Key: row.Key()}); row.AppliesTo(m) && r.PostForm.Has(totalField(at)) {
 				in.values[at] = localui.CleanLine(r.PostForm.Get(totalField(at)))
 			}
 		}
 	}
-	values := g.parse(v.Words, &in)
+	values := g.parse(v.Localizer, &in)
 	if len(in.faults) > 0 {
 		return s.totalsShow(w, r, v, http.StatusUnprocessableEntity, totalsBody{Message: v.Text("form.refused")}, in)
 	}
@@ -303,7 +303,7 @@ func (s *Pages) totalsFilePost(w http.ResponseWriter, r *http.Request, v *localu
 	var in totalsInput
 	var skipped []reports.Skipped
 	in.values, skipped = file.ReadTotals(t)
-	g.parse(v.Words, &in)
+	g.parse(v.Localizer, &in)
 	var b totalsBody
 	for _, warning := range t.Warnings {
 		b.Skipped = append(b.Skipped, warning.Text(v.Lang))

@@ -50,7 +50,7 @@ func TestTheStationsCameraReadsASlip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	flags := []string{"--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream", "--use-file-for-fake-video-capture=" + film(t, codes)}
 	h := browsertest.Start(t, browsertest.Options{Flags: flags}).Open(srv.URL + "/dien-thoai")

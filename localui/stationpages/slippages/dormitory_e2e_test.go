@@ -29,14 +29,14 @@ func TestDormitoryLeavesWhole(t *testing.T) {
 	}
 	homes := []population.ID{dormitory(1), dormitory(2)}
 	b := w.Login("nam")
-	form := b.Get("/ghi/chuyen-di?ho=" + homes[0].String()).Hidden()
+	form := b.Get("/ghi/chuyen-di?ho=" + homes[0].String()).HiddenFields()
 	form["persons"] = form["persons.all"]
 	form.Del("persons.all")
 	form.Set("whole", "1")
 	form.Set("date", "10/2")
-	b.Post("/ghi/chuyen-di", form).Is(200).Has("Đã lưu tại trạm")
+	b.Post("/ghi/chuyen-di", form).Is(200).MustContain("Đã lưu tại trạm")
 	b.Post(w.SlipURL(), pagetest.SlipRow("5", "a", "ho", "2", "persons", "cả hộ", "date", "10")).Is(200)
-	b.ApproveSlip(w.SlipURL()).Has("Đã duyệt")
+	b.ApproveSlip(w.SlipURL()).MustContain("Đã duyệt")
 	w.View(func(v *register.View) {
 		for _, id := range homes {
 			if left := len(v.Members(id)); left > 0 || !v.Household(id).Closed {

@@ -53,7 +53,7 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 		return localui.ErrNotFound
 	}
 	only, err := population.ParseID(r.URL.Query().Get("diaban"))
-	b := meetingBody{Taken: v.Period(month), Next: v.Period(month.Next()), One: err == nil, Health: s.HasHealth()}
+	b := meetingBody{Taken: v.Period(month), Next: v.Period(month.Next()), One: err == nil, Health: s.SupportsHealthData()}
 	look := pagekit.AccessList
 	if b.Health {
 		look = pagekit.AccessHealth
@@ -63,11 +63,11 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	doubles := s.CheckPages.CachedDuplicates()
 	err = s.View(r.Context(), func(book *register.View) error {
-		taken, err := entriesByArea(v.Words, book, month)
+		taken, err := entriesByArea(v.Localizer, book, month)
 		if err != nil {
 			return err
 		}
-		pairs := duplicatesByArea(v.Words, book, doubles)
+		pairs := duplicatesByArea(v.Localizer, book, doubles)
 		for _, a := range book.Areas() {
 			if a.Closed || b.One && a.ID != only {
 				continue
@@ -75,7 +75,7 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 			sh := meetingSheet{Area: v.AreaName(a), Taken: taken[a.ID], Doubles: pairs[a.ID]}
 			sh.By = pagekit.CollaboratorName(book, a.ID, month.Last())
 			if now, err := s.Slips.Get(slip.Key{Area: a.ID, Month: month}); err == nil { // the slip list reports errors
-				sh.State = stateOf(v.Words, now)
+				sh.State = stateOf(v.Localizer, now)
 				if n := len(now.Steps); n > 0 && now.State() == slip.Returned {
 					sh.Note = now.Steps[n-1].Note
 				}
@@ -85,7 +85,7 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 				return err
 			}
 			for _, ask := range asks {
-				line := meetingLine{Home: ask.Household.Number.String(), Who: ask.Person.Name, Born: ask.Person.Born.Year, Text: phonesync.Question(v.Words, month.Next(), ask)}
+				line := meetingLine{Home: ask.Household.Number.String(), Who: ask.Person.Name, Born: ask.Person.Born.Year, Text: phonesync.QuestionText(v.Localizer, month.Next(), ask)}
 				if ask.Topic == visits.Unchecked {
 					sh.Old = append(sh.Old, line)
 				} else {
@@ -106,7 +106,7 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 }
 
 // entriesByArea describes the entries that count in a month, by area.
-func entriesByArea(w localui.Words, book *register.View, month population.Period) (map[population.ID][]meetingLine, error) {
+func entriesByArea(w localui.Localizer, book *register.View, month population.Period) (map[population.ID][]meetingLine, error) {
 	var list []population.LiveEntry
 	err := book.EntriesOfPeriod(month, func(l population.LiveEntry) bool {
 		first, is := l.Entry.(population.HouseholdOpened)
@@ -147,9 +147,9 @@ func entriesByArea(w localui.Words, book *register.View, month population.Period
 
 // duplicatesByArea describes the possible duplicates, listing each pair under the areas of both
 // persons.
-func duplicatesByArea(w localui.Words, book *register.View, found []match.Duplicate) map[population.ID][]string {
+func duplicatesByArea(w localui.Localizer, book *register.View, found []match.Duplicate) map[population.ID][]string {
 	out := make(map[population.ID][]string)
-	for _, d := range match.Unresolved(book, found) {
+	for _, d := range match.UnresolvedDuplicates(book, found) {
 		a, b := book.Person(d.A), book.Person(d.B)
 		if a == nil || b == nil {
 			continue

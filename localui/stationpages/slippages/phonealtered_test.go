@@ -22,6 +22,6 @@ func TestAlteredAppWarning(t *testing.T) {
 		t.Error("a warning about nothing")
 	}
 	altered = true
-	b.Get("/").Is(http.StatusOK).Has(warning)
-	b.Get("/dien-thoai").Is(http.StatusOK).Has("trạm chưa kiểm tra được")
+	b.Get("/").Is(http.StatusOK).MustContain(warning)
+	b.Get("/dien-thoai").Is(http.StatusOK).MustContain("trạm chưa kiểm tra được")
 }

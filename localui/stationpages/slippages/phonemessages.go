@@ -97,7 +97,7 @@ func (s *Pages) phoneMessages(w http.ResponseWriter, r *http.Request, v *localui
 			b.Wrong = v.Text("phone.not_taken")
 			return s.phonesShow(w, r, v, b)
 		}
-		said, err := s.describeMessage(r.Context(), v.Words, t)
+		said, err := s.describeMessage(r.Context(), v.Localizer, t)
 		if err != nil {
 			return err
 		}
@@ -106,7 +106,7 @@ func (s *Pages) phoneMessages(w http.ResponseWriter, r *http.Request, v *localui
 	return s.phonesShow(w, r, v, b)
 }
 
-func (s *Pages) describeMessage(ctx context.Context, w localui.Words, t phonesync.Result) (said string, err error) {
+func (s *Pages) describeMessage(ctx context.Context, w localui.Localizer, t phonesync.Result) (said string, err error) {
 	said = w.Text("phone.took." + string(t.Outcome))
 	err = s.View(ctx, func(book *register.View) error {
 		if u := book.User(t.User); u != nil && t.User != 0 {
@@ -197,8 +197,8 @@ func (s *Pages) phoneCodesPage(w http.ResponseWriter, r *http.Request, v *localu
 }
 
 // phoneLate describes a phone's row that arrived too late for its slip.
-func (s *Pages) phoneLate(w localui.Words, book *register.View, one phones.Phone, l phones.PendingRow) phoneLate {
-	out := phoneLate{Post: phoneHref(one), Ref: l.Row.Ref, Why: w.Text("phone.why."+string(l.Why), "month", w.Period(l.Month)), Movable: phonesync.Movable(l), Slip: w.Period(l.Month)}
+func (s *Pages) phoneLate(w localui.Localizer, book *register.View, one phones.Phone, l phones.PendingRow) phoneLate {
+	out := phoneLate{Post: phoneHref(one), Ref: l.Row.Ref, Why: w.Text("phone.why."+string(l.Why), "month", w.Period(l.Month)), Movable: phonesync.CanMoveRow(l), Slip: w.Period(l.Month)}
 	if u := book.User(one.User); u != nil {
 		out.Who = u.Name
 	}
@@ -211,7 +211,7 @@ func (s *Pages) phoneLate(w localui.Words, book *register.View, one phones.Phone
 	}
 	row := s.Phones.Post.ResolveRow(book, l)
 	out.Table = w.Text(t.Label)
-	out.Cells = slipView{Words: w, book: s.slipBook(book, slip.Slip{})}.cells(t, row)
+	out.Cells = slipView{Localizer: w, book: s.slipBook(book, slip.Slip{})}.cells(t, row)
 	if id, err := population.ParseID(strings.Join(row.Values[slipentry.ColHome], "")); err == nil && book.Household(id) != nil {
 		out.Home = "/ho/" + id.String()
 	}

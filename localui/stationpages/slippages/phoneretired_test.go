@@ -17,11 +17,11 @@ func TestDisablingAUserClosesHerPhone(t *testing.T) {
 	b := w.Login("huong")
 	p := paired(b)
 	b.Post("/nguoi-dung/5", url.Values{"name": {"Siu H'Blin"}, "role": {"1"}, "areas": {area.String()}, "disabled": {"1"}}).Is(200)
-	b.Get("/dien-thoai").Is(200).Has("1 điện thoại đã đóng")
+	b.Get("/dien-thoai").Is(200).MustContain("1 điện thoại đã đóng")
 
 	s := p.Slip(area, population.MonthPeriod(2027, 2))
 	p.Put(s, "k1", 6, map[string][]string{"ho": {"12"}, "nguoi": {"1"}, "what": {"name"}, "value": {"Nguyễn Văn Ân"}, "date": {"6"}})
-	b.PostPhoneMessage(p.Send(s)).Has("sau khi điện thoại đã bị đóng", "Nguyễn Văn Ân", "Đưa vào phiếu tháng này")
+	b.PostPhoneMessage(p.Send(s)).MustContain("sau khi điện thoại đã bị đóng", "Nguyễn Văn Ân", "Đưa vào phiếu tháng này")
 }
 
 // The area was assigned on its own form, so the user's entry does not list it.

@@ -108,7 +108,7 @@ func phoneHref(one phones.Phone) string {
 
 func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, b phonesBody) error {
 	b.Unknown = s.Phones.Unknown != nil && s.Phones.Unknown()
-	b.Health, b.Fetches, b.Site = s.HasHealth(), s.Phones.Fetch != nil, s.Phones.Site()
+	b.Health, b.Fetches, b.Site = s.SupportsHealthData(), s.Phones.Fetch != nil, s.Phones.Site()
 	if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			}
 			p := phonePerson{Number: u.Number, Name: u.Name}
 			var areas []string
-			for _, a := range phonesync.Areas(book, u.Number) {
+			for _, a := range phonesync.AssignedAreas(book, u.Number) {
 				areas = append(areas, v.AreaName(a))
 			}
 			p.Areas = strings.Join(areas, ", ")
@@ -136,7 +136,7 @@ func (s *Pages) phonesShow(w http.ResponseWriter, r *http.Request, v *localui.Vi
 				b.Closed = append(b.Closed, s.phoneLine(v, book, one))
 			}
 			for _, l := range one.Late {
-				b.Late = append(b.Late, s.phoneLate(v.Words, book, one, l))
+				b.Late = append(b.Late, s.phoneLate(v.Localizer, book, one, l))
 			}
 		}
 		for _, a := range book.Territory().Areas(territory.Now) {
@@ -167,11 +167,11 @@ func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phon
 		}
 	}
 	const quiet = 35 // days; longer means a missed monthly meeting
-	left, silent := int(one.Until)-int(phonemsg.Day(now)), int(now.Sub(one.Heard).Hours()/24)
+	left, silent := int(one.Until)-int(phonemsg.UnixDay(now)), int(now.Sub(one.Heard).Hours()/24)
 	switch {
 	case one.Closed:
 		l.State = slipState{"off", v.Text("phone.closed")}
-	case one.Number == 0 && (left < 0 || one.InvitedAfter(now)):
+	case one.Number == 0 && (left < 0 || one.InvitedInFuture(now)):
 		l.State = slipState{"warn", v.Text("phone.over")}
 	case one.Number == 0:
 		l.State = slipState{"info", v.Text("phone.left", "n", max(left, 1))}
@@ -180,7 +180,7 @@ func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phon
 	default:
 		l.State = slipState{"good", v.Text("phone.works")}
 	}
-	switch missing := phoneMissing(v.Words, one); {
+	switch missing := phoneMissing(v.Localizer, one); {
 	case len(missing) > 0:
 		l.Waits = v.Text("phone.missing", "months", strings.Join(missing, ", "))
 	case one.Number != 0 && one.Down > one.Got && !one.Closed:
@@ -190,7 +190,7 @@ func (s *Pages) phoneLine(v *localui.Visit, book *register.View, one phones.Phon
 }
 
 // phoneMissing returns the months of the slips for which the phone has changes that have not arrived.
-func phoneMissing(w localui.Words, one phones.Phone) (months []string) {
+func phoneMissing(w localui.Localizer, one phones.Phone) (months []string) {
 	for _, s := range one.Slips {
 		if s.Known > s.Last {
 			months = append(months, w.Period(s.Month))
@@ -208,7 +208,7 @@ func (s *Pages) phoneInvite(w http.ResponseWriter, r *http.Request, v *localui.V
 		return localui.ErrBadInput
 	}
 	if !s.CanRecord(population.KindPhonePaired) {
-		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.not_yet") + " " + s.LevelNote(v.Words)})
+		return s.phonesShow(w, r, v, phonesBody{Wrong: v.Text("phone.not_yet") + " " + s.DataLevelMessage(v.Localizer)})
 	}
 	one, err := s.Phones.Post.Invite(r.Context(), v.User.Number, uint32(user), r.PostForm.Get("suc-khoe") != "")
 	switch {
@@ -241,7 +241,7 @@ func (s *Pages) phoneFetch(w http.ResponseWriter, r *http.Request, v *localui.Vi
 }
 
 func (s *Pages) phoneOf(r *http.Request) (one phones.Phone, err error) {
-	var id phonemsg.BoxID
+	var id phonemsg.MailboxID
 	b, err := hex.DecodeString(r.PathValue("id"))
 	if err != nil || copy(id[:], b) != len(b) || len(b) != len(id) {
 		return one, localui.ErrNotFound
@@ -266,11 +266,11 @@ func (s *Pages) phonePost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		if _, ok := codelist.Lookup(codelist.PhoneClosed, population.Code(reason)); e != nil || !ok {
 			return localui.ErrBadInput
 		}
-		err = s.Phones.Post.Close(r.Context(), v.User.Number, one.ID(), population.Code(reason))
+		err = s.Phones.Post.RevokePhone(r.Context(), v.User.Number, one.ID(), population.Code(reason))
 	case "chuyen":
-		_, err = s.Phones.Post.Move(r.Context(), one.ID(), ref)
+		_, err = s.Phones.Post.MovePendingRow(r.Context(), one.ID(), ref)
 	case "xong":
-		err = s.Phones.Post.Drop(one.ID(), ref)
+		err = s.Phones.Post.DropPendingRow(one.ID(), ref)
 	default:
 		err = localui.ErrBadInput
 	}
@@ -327,11 +327,11 @@ func (s *Pages) phoneShow(w http.ResponseWriter, r *http.Request, v *localui.Vis
 	if err != nil {
 		return err
 	}
-	b := phoneBody{Post: phoneHref(one), Health: one.Health, App: one.App, Site: s.Phones.Site(), Open: !one.Closed, Paired: one.Number != 0, Wrong: wrong, Reasons: pagekit.CodeOptions(v.Words, codelist.PhoneClosed)}
+	b := phoneBody{Post: phoneHref(one), Health: one.Health, App: one.App, Site: s.Phones.Site(), Open: !one.Closed, Paired: one.Number != 0, Wrong: wrong, Reasons: pagekit.CodeOptions(v.Localizer, codelist.PhoneClosed)}
 	err = s.View(r.Context(), func(book *register.View) error {
 		b.phoneLine = s.phoneLine(v, book, one)
 		var areas []string
-		for _, a := range phonesync.Areas(book, one.User) {
+		for _, a := range phonesync.AssignedAreas(book, one.User) {
 			areas = append(areas, v.AreaName(a))
 		}
 		b.Areas = strings.Join(areas, ", ")

@@ -55,7 +55,7 @@ func TestScreenshotsOfPhones(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	h := browsertest.Start(t, browsertest.Options{}).Open("")
 	for name, path := range map[string]string{"phones": "/dien-thoai", "phone-invitation": invited.Path, "phone": "/dien-thoai/" + hex.EncodeToString(p.Invitation.Token.Box[:]), "phone-codes": "/dien-thoai/" + hex.EncodeToString(p.Invitation.Token.Box[:]) + "/ma", "phone-slip": at} {

@@ -30,7 +30,7 @@ var linkIn = regexp.MustCompile(`https://phieu\.gialai\.gov\.vn/#[0-9A-Za-z_-]+`
 func paired(b *pagetest.Browser) *phonetest.Phone {
 	t := b.Station.T
 	t.Helper()
-	page := b.Post("/dien-thoai", url.Values{"viec": {"moi"}, "nguoi": {"5"}, "suc-khoe": {"1"}}).Is(200).Has("Giấy mời dùng điện thoại", "Siu H&#39;Blin", "27/03/2027")
+	page := b.Post("/dien-thoai", url.Values{"viec": {"moi"}, "nguoi": {"5"}, "suc-khoe": {"1"}}).Is(200).MustContain("Giấy mời dùng điện thoại", "Siu H&#39;Blin", "27/03/2027")
 	i, err := phonemsg.ParseLink(linkIn.FindString(page.Body))
 	if err != nil {
 		t.Fatal(err)
@@ -39,7 +39,7 @@ func paired(b *pagetest.Browser) *phonetest.Phone {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.PostPhoneMessage(p.Hello("Samsung A05")).Has("điện thoại đã ghép với trạm")
+	b.PostPhoneMessage(p.Hello("Samsung A05")).MustContain("điện thoại đã ghép với trạm")
 	return p
 }
 
@@ -49,9 +49,9 @@ func TestASlipComesFromAPhone(t *testing.T) {
 	w := withCollaborator(pagetest.New(t, pagetest.WithPhones).WithUsers())
 	w.AddFamily()
 	b, at := w.Login("nam"), w.SlipURL()
-	b.Get("/dien-thoai").Is(200).Has("Siu H&#39;Blin", "Chưa có")
+	b.Get("/dien-thoai").Is(200).MustContain("Siu H&#39;Blin", "Chưa có")
 	p := paired(b)
-	b.Get("/dien-thoai").Is(200).Has("Samsung A05", "đang dùng")
+	b.Get("/dien-thoai").Is(200).MustContain("Samsung A05", "đang dùng")
 	var area population.ID
 	w.View(func(v *register.View) { area = v.AreaByNumber(1) })
 	s := p.Slip(area, population.MonthPeriod(2027, 2))
@@ -67,17 +67,17 @@ func TestASlipComesFromAPhone(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(codes) > 1 {
-		b.Post("/dien-thoai/thu", url.Values{"ma": {codes[0]}}).Is(200).Has("Còn thiếu mã số 2", codes[0])
+		b.Post("/dien-thoai/thu", url.Values{"ma": {codes[0]}}).Is(200).MustContain("Còn thiếu mã số 2", codes[0])
 	}
-	b.Post("/dien-thoai/thu", url.Values{"ma": {strings.Join(codes, "\r\n")}}).Is(200).Has("đã nhận phiếu", "2 dòng mới")
-	b.PostPhoneMessage(sealed, nil).Has("đã nhận trước đây")
-	page := b.Get(at).Is(200).Has("từ điện thoại", "Nguyễn Văn Ân", "Chờ duyệt")
+	b.Post("/dien-thoai/thu", url.Values{"ma": {strings.Join(codes, "\r\n")}}).Is(200).MustContain("đã nhận phiếu", "2 dòng mới")
+	b.PostPhoneMessage(sealed, nil).MustContain("đã nhận trước đây")
+	page := b.Get(at).Is(200).MustContain("từ điện thoại", "Nguyễn Văn Ân", "Chờ duyệt")
 	row := regexp.MustCompile(`value="(5\.k2)"><input type="hidden" name="thay" value="(\d+)">`).FindStringSubmatch(page.Body)
 	if row == nil {
 		t.Fatal("the row is not on the page")
 	}
-	b.Post(at, url.Values{"viec": {"tra-dong"}, "bang": {"3"}, "ten": {row[1]}, "thay": {row[2]}, "loi": {"Ngày 7 hay 17?"}}).Is(200).Has("Đã trả lại cộng tác viên: “Ngày 7 hay 17?”")
-	b.Post(at, url.Values{"viec": {"duyet"}}).Is(200).Has("đã vào sổ", "1 dòng chưa vào sổ")
+	b.Post(at, url.Values{"viec": {"tra-dong"}, "bang": {"3"}, "ten": {row[1]}, "thay": {row[2]}, "loi": {"Ngày 7 hay 17?"}}).Is(200).MustContain("Đã trả lại cộng tác viên: “Ngày 7 hay 17?”")
+	b.Post(at, url.Values{"viec": {"duyet"}}).Is(200).MustContain("đã vào sổ", "1 dòng chưa vào sổ")
 	home := "/dien-thoai/" + hex.EncodeToString(p.Invitation.Token.Box[:])
 	file, err := phonemsg.ParseText([]byte(b.Get(home + "/tep").Is(200).Body))
 	if err == nil {
@@ -89,10 +89,10 @@ func TestASlipComesFromAPhone(t *testing.T) {
 	if f := p.Status(area, s.Month); f == nil || len(f.Rows) != 2 || f.Rows[1].Note != "Ngày 7 hay 17?" {
 		t.Errorf("%+v", p.Statuses)
 	}
-	b.Get(home+"/ma").Is(200).Has("Mã 1/", "<svg")
+	b.Get(home+"/ma").Is(200).MustContain("Mã 1/", "<svg")
 	b.Post(home, url.Values{"viec": {"dong"}, "ly-do": {"1"}}).Is(200)
-	b.PostPhoneMessage(p.RequestBook()).Has("điện thoại đã đóng")
-	b.Post("/dien-thoai/thu", url.Values{"thu": {"xin chào"}}).Is(422).Has("Không thấy phiếu nào")
+	b.PostPhoneMessage(p.RequestBook()).MustContain("điện thoại đã đóng")
+	b.Post("/dien-thoai/thu", url.Values{"thu": {"xin chào"}}).Is(422).MustContain("Không thấy phiếu nào")
 	w.Login("kiem").Get("/dien-thoai").Is(403)
 }
 
@@ -114,18 +114,18 @@ func TestConflictingAndLatePhoneRows(t *testing.T) {
 	fix := func() []string { return row.FindStringSubmatch(b.Get(at).Is(200).Body) }
 	edit := pagetest.SlipRow("6", "5.k1", "ho", "12", "nguoi", "1", "what", "name", "value", "Nguyễn Văn Ấn", "date", "6")
 	edit.Set("thay", fix()[2])
-	b.Post(at, edit).Is(200).Has("Nguyễn Văn Ấn", "từ điện thoại")
+	b.Post(at, edit).Is(200).MustContain("Nguyễn Văn Ấn", "từ điện thoại")
 	p.Put(s, "k1", 6, name("Nguyễn Văn Ẩn"))
 	s.Done = true
-	b.PostPhoneMessage(p.Send(s)).Has("1 dòng khác với bản trạm đã sửa")
-	b.Get(at).Is(200).Has("Nguyễn Văn Ấn", "Nguyễn Văn Ẩn")
+	b.PostPhoneMessage(p.Send(s)).MustContain("1 dòng khác với bản trạm đã sửa")
+	b.Get(at).Is(200).MustContain("Nguyễn Văn Ấn", "Nguyễn Văn Ẩn")
 	b.Post(at, url.Values{"viec": {"chon"}, "ban": {"dien-thoai"}, "bang": {"6"}, "ten": {"5.k1"}, "thay": {fix()[2]}}).Is(200)
-	b.Post(at, url.Values{"viec": {"duyet"}}).Is(200).Has("Đã duyệt")
+	b.Post(at, url.Values{"viec": {"duyet"}}).Is(200).MustContain("Đã duyệt")
 	p.Put(s, "k2", 6, name("Nguyễn Văn An"))
-	b.PostPhoneMessage(p.Send(s)).Has("1 dòng tới muộn", "Phiếu tháng 02/2027 đã duyệt trước khi dòng này tới")
-	b.Get("/").Is(200).Has("1 dòng từ điện thoại tới muộn")
+	b.PostPhoneMessage(p.Send(s)).MustContain("1 dòng tới muộn", "Phiếu tháng 02/2027 đã duyệt trước khi dòng này tới")
+	b.Get("/").Is(200).MustContain("1 dòng từ điện thoại tới muộn")
 	home := "/dien-thoai/" + hex.EncodeToString(p.Invitation.Token.Box[:])
 	b.Post(home, url.Values{"viec": {"chuyen"}, "ten": {"k2"}}).Is(200)
-	b.Get(strings.Replace(at, "2027-02", "2027-03", 1)).Is(200).Has("từ điện thoại", "06/02/2027")
+	b.Get(strings.Replace(at, "2027-02", "2027-03", 1)).Is(200).MustContain("từ điện thoại", "06/02/2027")
 	b.Post(home, url.Values{"viec": {"chuyen"}, "ten": {"k2"}}).Is(200) // the page was sent twice
 }

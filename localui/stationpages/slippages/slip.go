@@ -26,11 +26,11 @@ func (s *Pages) slipRoutes() {
 	s.Handle("GET "+pagekit.SlipPath, pagekit.RolesWrite, s.slipList)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/giao-ban", pagekit.RolesWrite, s.meetingPage)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/in", pagekit.RolesWrite, s.blankSlips)
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipPage))
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/in", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipPaper))
-	s.Handle("POST "+pagekit.SlipPath+"/{ky}/{id}", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipPost))
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ho", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipHome))
-	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ai", pagekit.RolesWrite, s.AdminPages.OrDamaged(s.slipViewers))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}", pagekit.RolesWrite, s.AdminPages.WithDamagedSlipPage(s.slipPage))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/in", pagekit.RolesWrite, s.AdminPages.WithDamagedSlipPage(s.slipPaper))
+	s.Handle("POST "+pagekit.SlipPath+"/{ky}/{id}", pagekit.RolesWrite, s.AdminPages.WithDamagedSlipPage(s.slipPost))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ho", pagekit.RolesWrite, s.AdminPages.WithDamagedSlipPage(s.slipHome))
+	s.Handle("GET "+pagekit.SlipPath+"/{ky}/{id}/ai", pagekit.RolesWrite, s.AdminPages.WithDamagedSlipPage(s.slipViewers))
 }
 
 // slipSessions holds the in-memory state of the slip pages.
@@ -123,7 +123,7 @@ type slipLine struct {
 
 type slipState struct{ Class, Text string }
 
-func stateOf(w localui.Words, now slip.Slip) slipState {
+func stateOf(w localui.Localizer, now slip.Slip) slipState {
 	class := map[slip.State]string{slip.HandedIn: "info", slip.Returned: "warn", slip.Approving: "warn", slip.Approved: "good"}[now.State()]
 	if now.State() == slip.Draft && len(now.Rows) == 0 {
 		return slipState{"off", w.Text("slip.none")}
@@ -152,7 +152,7 @@ func (s *Pages) slipList(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			if err == nil && len(now.Rows) == 0 && !expectsSlip(book, k) {
 				continue
 			}
-			l := slipLine{Link: localui.Link{Href: pagekit.SlipURL(k), Label: pagekit.AreaNameOn(v.Words, book, a.ID, month.Last())}, Rows: len(now.Rows), State: stateOf(v.Words, now)}
+			l := slipLine{Link: localui.Link{Href: pagekit.SlipURL(k), Label: pagekit.AreaNameOn(v.Localizer, book, a.ID, month.Last())}, Rows: len(now.Rows), State: stateOf(v.Localizer, now)}
 			if err != nil {
 				s.Log.Error("localui: cannot read a slip", "error", err)
 				l.State = slipState{"bad", v.Text("slip.unreadable")}

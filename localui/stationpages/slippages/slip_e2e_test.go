@@ -31,7 +31,7 @@ func TestSlipWithTwoUsersAndNetworkFailure(t *testing.T) {
 		t.Fatal(err)
 	}
 	var broken atomic.Bool
-	pages, head, at := pagetest.LoggedIn(w.Pages, token, nil), w.Login("huong"), w.SlipURL()
+	pages, head, at := pagetest.WithSession(w.Pages, token, nil), w.Login("huong"), w.SlipURL()
 	var beside atomic.Bool // the other one has the slip open too
 	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if beside.Load() && r.URL.Path == at+"/ai" {
@@ -83,7 +83,7 @@ func TestMeetingSheet(t *testing.T) {
 	w.MustRecord(2, population.ContraceptionStarted{Person: wife(21), Date: pagetest.Day(2026, 12, 10), Method: 6, How: 1}, population.ContraceptionStarted{Person: wife(22), Date: pagetest.Day(2027, 1, 10), Method: 6, How: 1})
 	w.MustRecord(2, population.ContraceptionStarted{Person: wife(23), Date: population.Date{Year: 2016}, Method: 1, How: 3}, population.ContraceptionStarted{Person: wife(24), Date: pagetest.Day(2025, 1, 5), Method: 7, How: 3})
 	page := w.Login("nam").Get("/phieu-thu-tin/2027-02/giao-ban").Is(200).
-		Has("Tờ giao ban 03/2027", "Gái: Sinh 05/02/2027", "sinh 05/02/2027, đã đặt tên gì?", "dự sinh 20/08/2027: có gì thay đổi?", "Thuốc tiêm tránh thai từ 10/12/2026", "Vòng tránh thai từ 2016", "Người cao tuổi chưa khám trong năm (1)", "Rơ Mah Blin · 1950")
+		MustContain("Tờ giao ban 03/2027", "Gái: Sinh 05/02/2027", "sinh 05/02/2027, đã đặt tên gì?", "dự sinh 20/08/2027: có gì thay đổi?", "Thuốc tiêm tránh thai từ 10/12/2026", "Vòng tránh thai từ 2016", "Người cao tuổi chưa khám trong năm (1)", "Rơ Mah Blin · 1950")
 	for _, not := range []string{"10/01/2027", "Thuốc cấy"} {
 		if strings.Contains(page.Body, not) {
 			t.Errorf("it asks about %s", not)
@@ -105,7 +105,7 @@ func TestMeetingSheet(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+		srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 		defer srv.Close()
 		h := browsertest.Start(t, browsertest.Options{}).Open(srv.URL + "/phieu-thu-tin/2027-02/giao-ban")
 		h.SetViewport(1100, 800)
@@ -128,7 +128,7 @@ func TestASlipByKeysAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewServer(pagetest.LoggedIn(w.Pages, token, nil))
+	srv := httptest.NewServer(pagetest.WithSession(w.Pages, token, nil))
 	defer srv.Close()
 	shot := func(name string) {
 		if dir := os.Getenv("TRAMXA_SHOTS"); dir != "" {
@@ -144,7 +144,7 @@ func TestASlipByKeysAlone(t *testing.T) {
 	h.WaitPage(w.SlipURL(), "#f1")
 	h.WaitFocus("[form=f1][name=ho]")
 	shot("slip-1-empty")
-	h.Step("15 rows")
+	h.BeginStep("15 rows")
 	typed := 0
 	for _, table := range []struct {
 		no   int
@@ -186,7 +186,7 @@ func TestASlipByKeysAlone(t *testing.T) {
 	}
 	h.Until(`document.querySelectorAll("tbody[id] > tr:not(.doubts)").length + " " + document.querySelectorAll(".pending tr").length`, fmt.Sprint(typed, " 0"))
 	h.Until(`document.querySelector("#n11").innerText`, "✓")
-	sum := h.Total()
+	sum := h.TotalInput()
 	keys := float64(sum.Keys+sum.Typed) / float64(typed)
 	t.Logf("%.1f keys a row", keys)
 	if keys > mostKeys || sum.Clicks > 0 {
@@ -203,7 +203,7 @@ func TestASlipByKeysAlone(t *testing.T) {
 	h.Press("Enter") // the one reason for what is doubted
 	h.Until(`document.querySelector("#s-state").innerText`, "Đã duyệt")
 	shot("slip-5-approved")
-	if lines := h.Console(); len(lines) > 0 {
+	if lines := h.ConsoleMessages(); len(lines) > 0 {
 		t.Errorf("the console has %s", lines)
 	}
 }

@@ -23,7 +23,7 @@ func press(b *pagetest.Browser, page pagetest.Response, text string) pagetest.Re
 	for _, form := range slices.Backward(strings.Split(page.Body, "<form ")) {
 		m := regexp.MustCompile(`<button class="btn returns" name="([^"]+)" value="([^"]*)">[^<]*` + regexp.QuoteMeta(text)).FindStringSubmatch(form)
 		if m != nil {
-			q := pagetest.Response{Body: form}.Hidden()
+			q := pagetest.Response{Body: form}.HiddenFields()
 			q.Set(m[1], m[2])
 			at, _, _ := strings.Cut(page.Path, "?")
 			return b.Post(at, q).Is(200)
@@ -48,11 +48,11 @@ func TestLineNumbersAreStable(t *testing.T) {
 	w := pagetest.New(t, pagetest.WithSlips).WithUsers()
 	ids := w.AddSiblings()
 	home, other := ids[0], w.OpenHousehold(2, pagetest.Resident("Siu Blin", population.RelHead, population.Male, 1990))[0]
-	arrive := func(m population.Member) registrar.Answer {
+	arrive := func(m population.Member) registrar.Result {
 		return w.RecordConfirmed(population.Arrival{Household: home, Member: m, Date: pagetest.Day(2027, 1, 20)})
 	}
 	w.RecordConfirmed(population.Departure{Household: home, Persons: ids[2:3], Date: pagetest.Day(2027, 1, 5)})
-	w.RecordConfirmed(population.MoveInside{From: home, Into: other, Persons: []population.Placed{{Person: ids[3], Relation: population.RelOther}}, Date: pagetest.Day(2027, 1, 6)})
+	w.RecordConfirmed(population.MoveInside{From: home, Into: other, Persons: []population.MemberRelation{{Person: ids[3], Relation: population.RelOther}}, Date: pagetest.Day(2027, 1, 6)})
 	wrong, again := arrive(pagetest.Resident("Võ Văn Nhầm", population.RelOther, population.Male, 1980)), arrive(pagetest.Resident("Võ Văn Lại", population.RelOther, population.Male, 1981))
 	w.RecordConfirmed(population.Annulment{Common: population.Common{Note: "ghi nhầm"}, First: wrong.Seqs[0], Last: again.Seqs[0]})
 	last := arrive(pagetest.Resident("Võ Văn Mới", population.RelOther, population.Male, 1982)).IDs[0]
@@ -61,7 +61,7 @@ func TestLineNumbersAreStable(t *testing.T) {
 	back.ID = ids[2]
 	arrive(back)
 	w.View(func(v *register.View) {
-		if got, want := v.Lines(home), append(slices.Clone(ids[1:]), 0, retyped, last); !slices.Equal(got, want) {
+		if got, want := v.SheetLines(home), append(slices.Clone(ids[1:]), 0, retyped, last); !slices.Equal(got, want) {
 			t.Errorf("lines are %v, want %v", got, want)
 		}
 	})
@@ -74,10 +74,10 @@ func TestLineNumbersAreStable(t *testing.T) {
 	} {
 		page := b.Get(path).Is(200)
 		page.Body = page.Text()
-		page.Has(lines...)
+		page.MustContain(lines...)
 	}
 	b.Post(at, pagetest.SlipRow("3", "a", "ho", "1", "nguoi", "4", "date", "7")).Is(200)
-	b.Post(at, pagetest.SlipRow("3", "b", "ho", "1", "nguoi", "6", "date", "7")).Is(200).Has("Chưa thấy người này")
+	b.Post(at, pagetest.SlipRow("3", "b", "ho", "1", "nguoi", "6", "date", "7")).Is(200).MustContain("Chưa thấy người này")
 	b.ApproveSlip(at)
 	if got := dead(w, append(ids, retyped, last)...); !slices.Equal(got, []string{"Lê Thị Đào"}) {
 		t.Errorf("dead: %v", got)
@@ -99,13 +99,13 @@ func TestEarlierRowKeepsItsMeaning(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.ApproveSlip(at).Has("cách đánh số cũ")
+	b.ApproveSlip(at).MustContain("cách đánh số cũ")
 	if got := dead(w, ids...); got != nil {
 		t.Fatalf("dead: %v", got)
 	}
 	b.Post(at, pagetest.SlipRow("3", "b", "thay", strconv.Itoa(now.Lines), "ho", "1", "nguoi", "6", "date", "9")).Is(200)
-	b.ApproveSlip(at).Has("Đã duyệt")
-	w.View(func(v *register.View) { ids = v.Lines(ids[0]) })
+	b.ApproveSlip(at).MustContain("Đã duyệt")
+	w.View(func(v *register.View) { ids = v.SheetLines(ids[0]) })
 	if got := dead(w, ids...); !slices.Equal(got, []string{"Lê Văn Út"}) {
 		t.Errorf("dead: %v", got)
 	}
@@ -120,8 +120,8 @@ func TestRenumberedHouseholdIsAsked(t *testing.T) {
 	w.RecordConfirmed(population.HouseholdChanged{Household: second[0], Number: population.HouseholdNumber{Number: 1}, Date: pagetest.Day(2027, 2, 20)})
 
 	b, at := w.Login("nam"), w.SlipURL()
-	b.Get(at + "/ho?bang=3&so=1").Has("đã đổi")
-	b.Post(at, pagetest.SlipRow("3", "a", "ho", "1", "nguoi", "2", "date", "7")).Has("của hộ nào?", "Hộ Lê Văn An, nay là hộ 2-1 (Lê Thị Bé)", "Hộ Siu Blin, nay là hộ 1-1 (Siu Hoa)")
+	b.Get(at + "/ho?bang=3&so=1").MustContain("đã đổi")
+	b.Post(at, pagetest.SlipRow("3", "a", "ho", "1", "nguoi", "2", "date", "7")).MustContain("của hộ nào?", "Hộ Lê Văn An, nay là hộ 2-1 (Lê Thị Bé)", "Hộ Siu Blin, nay là hộ 1-1 (Siu Hoa)")
 	page := b.ApproveSlip(at)
 	if got := dead(w, append(first, second...)...); got != nil {
 		t.Fatalf("dead before the answer: %v", got)
@@ -131,12 +131,12 @@ func TestRenumberedHouseholdIsAsked(t *testing.T) {
 	edit := b.Get(at + "?bang=3&sua=a")
 	seen := regexp.MustCompile(`name="ten" value="a"><input type="hidden" name="thay" value="(\d+)"`).FindStringSubmatch(edit.Body)[1]
 	b.Post(at, pagetest.SlipRow("3", "a", "thay", seen, "ho", "1", "nguoi", "2 · Lê Thị Bé · 1995", "date", "8")).Is(200)
-	b.ApproveSlip(at).Has("Đã duyệt")
+	b.ApproveSlip(at).MustContain("Đã duyệt")
 	if got := dead(w, append(first, second...)...); !slices.Equal(got, []string{"Lê Thị Bé"}) {
 		t.Errorf("dead: %v", got)
 	}
 	march := strings.Replace(at, "2027-02", "2027-03", 1)
-	if page := b.Post(march, pagetest.SlipRow("3", "a", "ho", "1", "nguoi", "2", "date", "2")).Has("Siu Hoa"); strings.Contains(page.Body, "của hộ nào?") {
+	if page := b.Post(march, pagetest.SlipRow("3", "a", "ho", "1", "nguoi", "2", "date", "2")).MustContain("Siu Hoa"); strings.Contains(page.Body, "của hộ nào?") {
 		t.Error("the slip of the month after asks too")
 	}
 }
@@ -159,18 +159,18 @@ func TestSpouseByName(t *testing.T) {
 	marry := func(home int, name string) pagetest.Response {
 		return b.Post(at, pagetest.SlipRow("6", strconv.Itoa(home), "ho", strconv.Itoa(home), "nguoi", "1", "what", "ket-hon", "value", name, "date", "18")).Is(200)
 	}
-	marry(1, "vo thi hanh").Has("Vợ/chồng là Võ Thị Hạnh")
+	marry(1, "vo thi hanh").MustContain("Vợ/chồng là Võ Thị Hạnh")
 	marry(6, "Lê Văn Một") // her collaborator reports it too
-	press(b, marry(2, "Võ Thị Lan").Has("Là ai?", "hộ 1-7"), "hộ 1-8")
-	press(b, marry(3, "Đỗ Mai").Has("Là ai?", "Đỗ Thị Mai"), "không có trong sổ")
+	press(b, marry(2, "Võ Thị Lan").MustContain("Là ai?", "hộ 1-7"), "hộ 1-8")
+	press(b, marry(3, "Đỗ Mai").MustContain("Là ai?", "Đỗ Thị Mai"), "không có trong sổ")
 	b.Post(at, pagetest.SlipRow("4", "in", "ho", "4", "member.name", "Nay Thị Xuân", "member.sex", "female", "member.born", "1995", "member.relation", "8", "member.marital", "1", "date", "10"))
 	marry(4, "Nay Thị Xuân")
 	// This bride comes from another commune, as a wife, and has a namesake here.
 	b.Post(at, pagetest.SlipRow("4", "wife", "ho", "10", "member.name", "Đỗ Thị Mai", "member.sex", "female", "member.born", "1996", "member.relation", "2", "member.marital", "2", "date", "18"))
 	marry(10, "Đỗ Thị Mai")
-	b.ApproveSlip(at).Has("Đã duyệt")
+	b.ApproveSlip(at).MustContain("Đã duyệt")
 	w.View(func(v *register.View) {
-		for i, want := range []population.ID{hanh, lan, 0, v.Similar("nay thi xuan")[0]} {
+		for i, want := range []population.ID{hanh, lan, 0, v.PersonsByName("nay thi xuan")[0]} {
 			if p := v.Person(men[i]); p.Spouse != want || p.Marital != population.Married {
 				t.Errorf("%s: spouse %v, marital status %d; want spouse %v", p.Name, p.Spouse, p.Marital, want)
 			}
@@ -184,12 +184,12 @@ func TestSpouseByName(t *testing.T) {
 		}
 	})
 
-	form := b.Get("/ghi/ket-hon?nguoi=" + men[4].String()).Hidden()
+	form := b.Get("/ghi/ket-hon?nguoi=" + men[4].String()).HiddenFields()
 	form.Set("date", "1/3")
 	form.Set("other_name", "Đỗ Thị Mai")
-	b.Post("/ghi/ket-hon", form).Is(422).Has("Trong sổ có người mang tên này", `name="outside"`)
+	b.Post("/ghi/ket-hon", form).Is(422).MustContain("Trong sổ có người mang tên này", `name="outside"`)
 	form.Set("outside", "1")
-	b.Post("/ghi/ket-hon", form).Is(200).Has("Đã lưu tại trạm")
+	b.Post("/ghi/ket-hon", form).Is(200).MustContain("Đã lưu tại trạm")
 }
 
 func TestRowShowsItsReportMonth(t *testing.T) {
@@ -201,9 +201,9 @@ func TestRowShowsItsReportMonth(t *testing.T) {
 		t.Error("a row of the slip's month has a note")
 	}
 	late, early := "tháng 02/2027, không phải tháng của ngày", "tháng 03/2027, không phải tháng của phiếu"
-	b.Post(at, pagetest.SlipRow("3", "b", "ho", "1", "nguoi", "3", "date", "28/1")).Has(late)
-	b.Post(at, pagetest.SlipRow("3", "c", "ho", "1", "nguoi", "4", "date", "1/3")).Has(early)
-	b.ApproveSlip(at).Has("Đã duyệt", late, early)
+	b.Post(at, pagetest.SlipRow("3", "b", "ho", "1", "nguoi", "3", "date", "28/1")).MustContain(late)
+	b.Post(at, pagetest.SlipRow("3", "c", "ho", "1", "nguoi", "4", "date", "1/3")).MustContain(early)
+	b.ApproveSlip(at).MustContain("Đã duyệt", late, early)
 }
 
 func TestConcurrentEditIsShown(t *testing.T) {
@@ -221,18 +221,18 @@ func TestConcurrentEditIsShown(t *testing.T) {
 		{fmt.Sprint("/dinh-chinh/", death), "", "date", "02/02/2027", "date", "03/02/2027", "02/02/2027"},
 	} {
 		open := func(b *pagetest.Browser, field, value string) url.Values {
-			form := b.Get(c.path + c.query).Is(200).Filled()
+			form := b.Get(c.path + c.query).Is(200).FieldValues()
 			form.Set("date", "01/03/2027")
 			form.Set(field, value)
 			return form
 		}
 		a, b := open(first, c.field, c.a), open(second, c.otherField, c.b)
-		first.Post(c.path, a).Is(200).Has("Đã lưu tại trạm")
+		first.Post(c.path, a).Is(200).MustContain("Đã lưu tại trạm")
 		page := second.Post(c.path, b)
 		if c.shown != "" {
-			page = second.Post(c.path, page.Is(409).Has("Trong lúc bạn sửa", c.shown).Filled())
+			page = second.Post(c.path, page.Is(409).MustContain("Trong lúc bạn sửa", c.shown).FieldValues())
 		}
-		page.Is(200).Has("Đã lưu tại trạm")
+		page.Is(200).MustContain("Đã lưu tại trạm")
 		first.Post(c.path, a).Is(200) // sent again after a lost response
 	}
 	w.View(func(v *register.View) {

@@ -117,7 +117,7 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	if err != nil {
 		return err
 	}
-	b := slipBody{At: pagekit.SlipURL(k), Round: pagekit.SlipPath + "/" + k.Month.String() + "/giao-ban?diaban=" + k.Area.String(), Month: v.Period(k.Month), State: stateOf(v.Words, now), Lines: now.Lines, Torn: now.Torn, Lost: now.Lost, Held: slipentry.Waiting(now)}
+	b := slipBody{At: pagekit.SlipURL(k), Round: pagekit.SlipPath + "/" + k.Month.String() + "/giao-ban?diaban=" + k.Area.String(), Month: v.Period(k.Month), State: stateOf(v.Localizer, now), Lines: now.Lines, Torn: now.Torn, Lost: now.Lost, Held: slipentry.CountHeldRows(now)}
 	state := now.State()
 	b.Open = state != slip.Approved && state != slip.Approving
 	b.HandIn = (state == slip.Draft || state == slip.Returned) && len(now.Rows) > 0
@@ -130,14 +130,14 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
 		a := book.Area(k.Area)
-		b.Area = pagekit.AreaNameOn(v.Words, book, a.ID, k.Month.Last())
+		b.Area = pagekit.AreaNameOn(v.Localizer, book, a.ID, k.Month.Last())
 		b.By = pagekit.CollaboratorName(book, a.ID, k.Month.Last())
 		b.Others = slipUsers(book, others)
 		if b.Restored = b.Open && slipentry.UntrackedOp(book, now) != 0; b.Restored {
 			b.Approve, b.Undo = false, true
 		}
-		b.steps(v.Words, book, now)
-		sv := slipView{Words: v.Words, view: book, book: s.slipBook(book, now), now: now}
+		b.steps(v.Localizer, book, now)
+		sv := slipView{Localizer: v.Localizer, view: book, book: s.slipBook(book, now), now: now}
 		for _, t := range slipentry.Tables() {
 			if s.OffersForm(s.Forms[t.Form]) {
 				b.Tables = append(b.Tables, sv.table(t, judged))
@@ -176,7 +176,7 @@ func slipUsers(book rules.View, numbers []uint32) string {
 }
 
 // steps fills in the slip's status history.
-func (b *slipBody) steps(w localui.Words, book *register.View, now slip.Slip) {
+func (b *slipBody) steps(w localui.Localizer, book *register.View, now slip.Slip) {
 	for _, st := range now.Steps {
 		if st.State == slip.Approving {
 			continue
@@ -215,9 +215,9 @@ func (s *Pages) slipHome(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		return err
 	}
 	err = s.View(r.Context(), func(book *register.View) error {
-		sv := slipView{Words: v.Words, view: book, book: s.slipBook(book, now)}
+		sv := slipView{Localizer: v.Localizer, view: book, book: s.slipBook(book, now)}
 		no, _ := strconv.Atoi(r.FormValue("bang")) // 0 if absent
-		home, fill := sv.book.Propose(k, slipentry.Keyed(slip.Row{Table: no, Values: map[string][]string{slipentry.ColHome: {r.FormValue("so")}, slipentry.ColPerson: {r.FormValue("ai")}}}))
+		home, fill := sv.book.ProposeDefaults(k, slipentry.MarkSheetNumbering(slip.Row{Table: no, Values: map[string][]string{slipentry.ColHome: {r.FormValue("so")}, slipentry.ColPerson: {r.FormValue("ai")}}}))
 		out.Says, out.Members = sv.home(home)
 		if out.Fill = fill; home == nil {
 			out.Says = v.Text("slip.no_home", "n", r.FormValue("so"))

@@ -57,7 +57,7 @@ func (s *Pages) printSlips(w http.ResponseWriter, r *http.Request, v *localui.Vi
 			return err
 		}
 	}
-	words := v.Words
+	words := v.Localizer
 	words.Locale, words.Lang = s.Locales["vi"], "vi" // printouts are always in Vietnamese
 	foot := ""
 	var out bytes.Buffer
@@ -71,7 +71,7 @@ func (s *Pages) printSlips(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		}
 		papers := make([]p0form.Slip, len(list))
 		for i, now := range list {
-			papers[i] = s.slipOnPaper(slipView{Words: words, view: book, book: s.slipBook(book, now), now: now}, blank)
+			papers[i] = s.slipOnPaper(slipView{Localizer: words, view: book, book: s.slipBook(book, now), now: now}, blank)
 		}
 		return p0form.Write(&out, foot, papers...)
 	})
@@ -84,7 +84,7 @@ func (s *Pages) printSlips(w http.ResponseWriter, r *http.Request, v *localui.Vi
 
 func (s *Pages) slipOnPaper(sv slipView, blank bool) p0form.Slip {
 	a := sv.book.V.Area(sv.now.Key.Area)
-	paper := p0form.Slip{Commune: s.Place, Area: pagekit.AreaNameOn(sv.Words, sv.view, a.ID, sv.now.Key.Month.Last()), Month: "Tháng " + sv.Period(sv.now.Key.Month)}
+	paper := p0form.Slip{Commune: s.Place, Area: pagekit.AreaNameOn(sv.Localizer, sv.view, a.ID, sv.now.Key.Month.Last()), Month: "Tháng " + sv.Period(sv.now.Key.Month)}
 	paper.Collaborator = pagekit.CollaboratorName(sv.view, a.ID, sv.now.Key.Month.Last())
 	for _, t := range slipentry.Tables() {
 		if !s.OffersForm(s.Forms[t.Form]) {

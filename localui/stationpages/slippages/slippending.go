@@ -31,7 +31,7 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 		now, err := s.Slips.Get(k)
 		if err != nil {
 			s.Log.Error("localui: cannot read a slip", "error", err)
-			lines = append(lines, pagekit.Todo{Text: v.Text("slip.todo_unreadable", "month", v.Period(k.Month), "area", pagekit.AreaNameOn(v.Words, book, k.Area, k.Month.Last())), Href: pagekit.SlipURL(k)})
+			lines = append(lines, pagekit.Todo{Text: v.Text("slip.todo_unreadable", "month", v.Period(k.Month), "area", pagekit.AreaNameOn(v.Localizer, book, k.Area, k.Month.Last())), Href: pagekit.SlipURL(k)})
 			continue
 		}
 		if now.State() == slip.Approved || k.Month == m.To && now.State() == slip.Draft {
@@ -44,7 +44,7 @@ func (s *Pages) PendingRowTodos(v *localui.Visit, book *register.View, m report.
 			}
 		}
 		if n > 0 {
-			text := v.Text("slip.todo_pending", "month", v.Period(k.Month), "area", pagekit.AreaNameOn(v.Words, book, k.Area, k.Month.Last()), "n", n, "period", v.Period(m.To))
+			text := v.Text("slip.todo_pending", "month", v.Period(k.Month), "area", pagekit.AreaNameOn(v.Localizer, book, k.Area, k.Month.Last()), "n", n, "period", v.Period(m.To))
 			lines = append(lines, pagekit.Todo{Text: text, Href: pagekit.SlipURL(k)})
 		}
 	}
@@ -66,5 +66,5 @@ func rowMonth(book *register.View, reader slipentry.Book, k slip.Key, r slip.Row
 	if d, err := population.ParseViDate(strings.Join(slices.Concat(r.Values["date"], r.Values["child.born"]), "")); err == nil && d.Month != 0 {
 		month = population.PeriodOf(d)
 	}
-	return max(month, registrar.FirstOpen(book))
+	return max(month, registrar.FirstOpenPeriod(book))
 }

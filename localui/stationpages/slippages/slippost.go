@@ -29,7 +29,7 @@ func (s *Pages) slipPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	case "ve":
 		err = s.slipAnswer(k, user, r)
 	case "tra-dong":
-		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return slipentry.Return(row, note) })
+		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row { return slipentry.MarkReturned(row, note) })
 	case "chon":
 		err = s.slipDecide(k, user, r, func(row slip.Row) slip.Row {
 			return slipentry.ResolveConflict(row, r.PostForm.Get("ban") == "dien-thoai")
@@ -128,11 +128,11 @@ func (s *Pages) slipRow(ctx context.Context, v *localui.Visit, k slip.Key, r *ht
 	err = s.View(ctx, func(book *register.View) error {
 		b := s.slipBook(book, now)
 		if old, ok := now.Row(row.Ref); ok {
-			row = b.Corrected(old, row)
+			row = b.ApplyEdit(old, row)
 		}
-		row = slipentry.Keyed(row)
+		row = slipentry.MarkSheetNumbering(row)
 		if alone {
-			_, fill := b.Propose(k, row)
+			_, fill := b.ProposeDefaults(k, row)
 			for name, value := range fill {
 				if name != slipentry.ColHome {
 					row.Values[name] = []string{value}
@@ -184,7 +184,7 @@ func (s *Pages) slipAnswer(k slip.Key, user uint32, r *http.Request) error {
 	err = s.View(r.Context(), func(book *register.View) error {
 		for _, column := range []string{slipentry.ColReturns, slipentry.ColHome, slipentry.ColSpouse} {
 			if r.PostForm.Has(column) {
-				row = s.slipBook(book, now).Answer(k, row, column, r.PostForm.Get(column))
+				row = s.slipBook(book, now).ApplyAnswer(k, row, column, r.PostForm.Get(column))
 			}
 		}
 		return nil

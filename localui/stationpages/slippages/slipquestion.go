@@ -33,9 +33,9 @@ func (sv slipView) answers(r slip.Row, f slipentry.Fault) (buttons []pagekit.Ans
 // unanswered returns a note for each soft finding that was stored without the officer's reason.
 func (sv slipView) unanswered(entries []population.Entry) (notes []rowNote) {
 	for _, e := range entries {
-		for _, c := range e.Extra().Confirmed {
+		for _, c := range e.CommonFields().Confirmed {
 			if c.Reason == slipentry.NoReason {
-				notes = append(notes, rowNote{"waits", pagekit.Finding{Text: sv.Text("slip.unanswered", "what", rules.Summary(c.Rule, sv.Lang))}})
+				notes = append(notes, rowNote{"waits", pagekit.Finding{Text: sv.Text("slip.unanswered", "what", rules.RuleSummary(c.Rule, sv.Lang))}})
 			}
 		}
 	}
@@ -60,7 +60,7 @@ func (sv slipView) otherMonth(entries []population.Entry) []rowNote {
 		if pagekit.IsPriorState(sv.view, e) {
 			note.Text = sv.Text("counts.not_new")
 		}
-		if o := sv.view.Opening(); o.Precedes(e.When()) {
+		if o := sv.view.Opening(); o.IsAfter(e.When()) {
 			note.Ways = []localui.Link{{Href: "/mo-so", Label: sv.Text("counts.before_opening", "date", o.Date.Vi())}}
 		}
 	case counts != sv.now.Month:
@@ -85,7 +85,7 @@ func (sv slipView) candidate(id population.ID) string {
 func (sv slipView) household(r slip.Row, id population.ID) string {
 	h := sv.view.Household(id)
 	head := sv.view.Person(h.Head)
-	if lines := sv.view.Lines(id); head == nil && len(lines) > 0 {
+	if lines := sv.view.SheetLines(id); head == nil && len(lines) > 0 {
 		head = sv.view.Person(lines[0])
 	}
 	var name string
@@ -96,7 +96,7 @@ func (sv slipView) household(r slip.Row, id population.ID) string {
 	if h.Closed {
 		text = sv.Text("slip.home_closed", "head", name)
 	}
-	there := sv.book.Answer(sv.now.Key, r, slipentry.ColHome, id.String())
+	there := sv.book.ApplyAnswer(sv.now.Key, r, slipentry.ColHome, id.String())
 	if !slices.Equal(there.Values[slipentry.ColPerson], r.Values[slipentry.ColPerson]) {
 		text += " (" + sv.book.Display(there)[slipentry.ColPerson] + ")"
 	}

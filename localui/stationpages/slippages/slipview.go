@@ -23,7 +23,7 @@ func (s *Pages) slipBook(book *register.View, now slip.Slip) slipentry.Book {
 
 // slipView builds the template data of a slip's tables.
 type slipView struct {
-	localui.Words
+	localui.Localizer
 	view *register.View
 	book slipentry.Book
 	now  slip.Slip
@@ -60,7 +60,7 @@ func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.CheckedRow)
 		if j, open := judged[r.Seen]; open {
 			row.Doubts = append(sv.notes(r, j), sv.otherMonth(j.Entries)...)
 		} else if row.Taken {
-			written := slipentry.Written(sv.view, sv.now, r)
+			written := slipentry.EntriesOfRow(sv.view, sv.now, r)
 			row.Doubts = append(sv.unanswered(written), sv.otherMonth(written)...)
 		}
 		out.Rows = append(out.Rows, row)
@@ -132,7 +132,7 @@ func (sv slipView) notes(r slip.Row, j slipentry.CheckedRow) (out []rowNote) {
 		home = j.Household.ID
 	}
 	for _, f := range j.Findings {
-		fv := pagekit.DescribeFinding(sv.Words, sv.view, f, j.ColumnOf(f.Field), home, sv.book.Today)
+		fv := pagekit.DescribeFinding(sv.Localizer, sv.view, f, j.ColumnOf(f.Field), home, sv.book.Today)
 		fv.Ways = nil // the slip has its own tables for these
 		out = append(out, rowNote{fv.Level(), fv})
 	}
@@ -156,7 +156,7 @@ func (sv slipView) input(b *slipBody, r *http.Request, again *rowInput) {
 			continue
 		}
 		t.Ref, t.Seen = row.Ref, row.Seen
-		home, _ := sv.book.Propose(sv.now.Key, row)
+		home, _ := sv.book.ProposeDefaults(sv.now.Key, row)
 		t.Says, t.Members = sv.home(home)
 		typed := sv.book.Editable(sv.book.Resolve(sv.now.Key, row))
 		for j := range t.Columns {
@@ -179,5 +179,5 @@ func (sv slipView) home(h *population.Household) (says string, members []string)
 	if h == nil {
 		return "", nil
 	}
-	return sv.Text("household.title", "n", h.Number), sv.book.Members(h.ID)
+	return sv.Text("household.title", "n", h.Number), sv.book.MemberLabels(h.ID)
 }

@@ -33,7 +33,7 @@ type areaMoveBody struct {
 
 // areaMove is a planned move of households from one area to another.
 type areaMove struct {
-	Target     population.ID // registrar.NewID(1) until a new area is recorded
+	Target     population.ID // registrar.PlaceholderID(1) until a new area is recorded
 	TargetName string
 	Renumbered []renumbering
 	Moves      []population.HouseholdChanged
@@ -106,7 +106,7 @@ func (s *Pages) areaMovePost(w http.ResponseWriter, r *http.Request, v *localui.
 	err = s.View(r.Context(), func(book *register.View) error {
 		from, err := requestedArea(r, book)
 		if err == nil {
-			move = planAreaMove(v.Words, f, book, from, f.day(v.Words, s.Today()))
+			move = planAreaMove(v.Localizer, f, book, from, f.day(v.Localizer, s.Today()))
 		}
 		return err
 	})
@@ -124,10 +124,10 @@ func (s *Pages) areaMovePost(w http.ResponseWriter, r *http.Request, v *localui.
 
 // planAreaMove parses the form, or sets f.Error. A household keeps its number if that is free
 // in the target area; otherwise it gets the next free one.
-func planAreaMove(w localui.Words, f *changeForm, book *register.View, from *population.Area, day population.Date) *areaMove {
+func planAreaMove(w localui.Localizer, f *changeForm, book *register.View, from *population.Area, day population.Date) *areaMove {
 	all := book.HouseholdsOf(from.ID)
 	homes := chosenHouseholds(w, f, all)
-	move := &areaMove{Target: registrar.NewID(1)}
+	move := &areaMove{Target: registrar.PlaceholderID(1)}
 	if id, err := population.ParseID(f.Values.Get("to")); err == nil && id != from.ID && book.Area(id) != nil {
 		move.Target, move.TargetName = id, w.AreaName(book.Area(id))
 	} else if n, err := strconv.ParseUint(forms.PlainDigits(f.Values.Get("number")), 10, 32); err == nil && f.Values.Get("to") == newArea {
@@ -156,7 +156,7 @@ func planAreaMove(w localui.Words, f *changeForm, book *register.View, from *pop
 }
 
 // chosenHouseholds returns the households that are ticked or whose numbers are typed ("1-20, 35").
-func chosenHouseholds(w localui.Words, f *changeForm, all []*population.Household) []*population.Household {
+func chosenHouseholds(w localui.Localizer, f *changeForm, all []*population.Household) []*population.Household {
 	if f.Values.Has("all") && len(all) > 0 {
 		return all
 	}
@@ -201,7 +201,7 @@ func (s *Pages) recordAreaMove(r *http.Request, v *localui.Visit, f *changeForm,
 	}
 	batches := slices.Collect(slices.Chunk(move.Moves, registrar.MaxEntries-1))
 	for _, batch := range batches {
-		a, err := s.Registrar.Check(r.Context(), v.User.Number, command(batch))
+		a, err := s.Registrar.DryRun(r.Context(), v.User.Number, command(batch))
 		if err := f.note(v, a, err); err != nil || f.Error != "" {
 			return err
 		}

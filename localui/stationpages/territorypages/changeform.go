@@ -47,7 +47,7 @@ func (f *changeForm) status() int {
 }
 
 // day parses the form's date. If the date is invalid, day sets f.Error.
-func (f *changeForm) day(w localui.Words, today population.Date) population.Date {
+func (f *changeForm) day(w localui.Localizer, today population.Date) population.Date {
 	d, err := population.ParseViDateNear(strings.TrimSpace(f.Date), today)
 	if err != nil || !d.Exact() {
 		f.Error = w.Text("territory.bad_date")
@@ -69,7 +69,7 @@ func (f *changeForm) ids(field string) []population.ID {
 func (f *changeForm) command(entries ...population.Entry) registrar.Command {
 	var cmd registrar.Command
 	for _, e := range entries {
-		cmd.Entries = append(cmd.Entries, population.Tidy(e))
+		cmd.Entries = append(cmd.Entries, population.Normalize(e))
 	}
 	for name := range f.Values {
 		rule, ok := strings.CutPrefix(name, "reason.")
@@ -82,7 +82,7 @@ func (f *changeForm) command(entries ...population.Entry) registrar.Command {
 
 // note adds the findings of a rejected or unconfirmed command to the form, and translates
 // registrar errors.
-func (f *changeForm) note(v *localui.Visit, a registrar.Answer, err error) error {
+func (f *changeForm) note(v *localui.Visit, a registrar.Result, err error) error {
 	switch {
 	case errors.Is(err, registrar.ErrForbidden):
 		return localui.ErrForbidden

@@ -37,7 +37,7 @@ func (s *Pages) collaboratorsPage(w http.ResponseWriter, r *http.Request, v *loc
 func (s *Pages) collaboratorsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b collaboratorsBody) error {
 	b.CanWrite, b.IsHead = pagekit.MayWrite(v.User), v.User.Role == population.RoleHead
 	if !s.CanRecord(population.KindAreasAssigned) {
-		b.CanWrite, b.Wait = false, s.LevelNote(v.Words)
+		b.CanWrite, b.Wait = false, s.DataLevelMessage(v.Localizer)
 	}
 	err := s.View(r.Context(), func(book *register.View) error {
 		m := book.Territory()
@@ -83,9 +83,9 @@ type collaboratorBody struct {
 	Held           []population.ID // when the form was opened; only ticks that differ from these are saved
 }
 
-var answers = map[string]population.Tri{"co": population.Yes, "khong": population.No}
+var answers = map[string]population.TriState{"co": population.Yes, "khong": population.No}
 
-func answerOptions(w localui.Words, on population.Tri) []localui.OptionView {
+func answerOptions(w localui.Localizer, on population.TriState) []localui.OptionView {
 	return []localui.OptionView{
 		{Label: w.Text("collaborators.unknown"), On: on == population.Maybe},
 		{Value: "co", Label: w.Text("collaborators.yes"), On: on == population.Yes},
@@ -115,7 +115,7 @@ func (s *Pages) collaboratorPage(w http.ResponseWriter, r *http.Request, v *loca
 }
 
 func (s *Pages) collaboratorShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *changeForm) error {
-	if err := s.RequireLevel(population.KindCollaboratorDefined); err != nil {
+	if err := s.RequireDataLevel(population.KindCollaboratorDefined); err != nil {
 		return err
 	}
 	b := collaboratorBody{Form: f, Path: r.URL.Path}
@@ -132,8 +132,8 @@ func (s *Pages) collaboratorShow(w http.ResponseWriter, r *http.Request, v *loca
 			b.Name, b.Joined, ticked = f.Values.Get("name"), f.Values.Get("joined"), f.ids("areas")
 			c.HealthWorker, c.FamilyWorker = answers[f.Values.Get("health")], answers[f.Values.Get("family")]
 		}
-		b.Health, b.Family = answerOptions(v.Words, c.HealthWorker), answerOptions(v.Words, c.FamilyWorker)
-		b.Areas = AreaOptions(v.Words, book, c.Number, ticked)
+		b.Health, b.Family = answerOptions(v.Localizer, c.HealthWorker), answerOptions(v.Localizer, c.FamilyWorker)
+		b.Areas = AreaOptions(v.Localizer, book, c.Number, ticked)
 		return nil
 	})
 	if err != nil {
@@ -144,7 +144,7 @@ func (s *Pages) collaboratorShow(w http.ResponseWriter, r *http.Request, v *loca
 
 // AreaOptions lists the areas that can be assigned to collaborator or user n. An area held by
 // another collaborator is labeled with her name, because selecting it reassigns it.
-func AreaOptions(w localui.Words, book *register.View, n uint32, ticked []population.ID) []localui.OptionView {
+func AreaOptions(w localui.Localizer, book *register.View, n uint32, ticked []population.ID) []localui.OptionView {
 	m := book.Territory()
 	var out []localui.OptionView
 	for _, a := range m.Areas(territory.Now) {
@@ -170,8 +170,8 @@ func (s *Pages) collaboratorPost(w http.ResponseWriter, r *http.Request, v *loca
 		if err != nil {
 			return nil, err
 		}
-		day, c := f.day(v.Words, s.Today()), old
-		c.Number = cmp.Or(c.Number, m.NextCollaborator())
+		day, c := f.day(v.Localizer, s.Today()), old
+		c.Number = cmp.Or(c.Number, m.NextCollaboratorNumber())
 		c.HealthWorker, c.FamilyWorker = answers[f.Values.Get("health")], answers[f.Values.Get("family")]
 		if c.Name, err = population.CleanName(f.Values.Get("name")); err != nil || c.Name == "" {
 			f.Error = v.Text("collaborators.bad_name")

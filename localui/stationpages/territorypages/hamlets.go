@@ -100,7 +100,7 @@ func (s *Pages) hamletPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 }
 
 func (s *Pages) hamletShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *changeForm) error {
-	if err := s.RequireLevel(population.KindHamletDefined); err != nil {
+	if err := s.RequireDataLevel(population.KindHamletDefined); err != nil {
 		return err
 	}
 	b := hamletBody{Form: f, Change: r.Form.Get("viec"), NewName: f.Values.Get("name")}
@@ -144,7 +144,7 @@ func (s *Pages) hamletPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		if err != nil {
 			return nil, err
 		}
-		return hamletChange(v.Words, f, book.Territory(), h, r.Form.Get("viec"), f.day(v.Words, s.Today())), nil
+		return hamletChange(v.Localizer, f, book.Territory(), h, r.Form.Get("viec"), f.day(v.Localizer, s.Today())), nil
 	})
 	if err != nil {
 		return err
@@ -156,14 +156,14 @@ func (s *Pages) hamletPost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 }
 
 // hamletChange returns the entry for a rename, merger or split of h, or sets f.Error.
-func hamletChange(w localui.Words, f *changeForm, m *territory.Map, h *territory.Hamlet, change string, day population.Date) []population.Entry {
+func hamletChange(w localui.Localizer, f *changeForm, m *territory.Map, h *territory.Hamlet, change string, day population.Date) []population.Entry {
 	if f.failed() {
 		return nil
 	}
 	e := population.HamletDefined{Name: strings.Join(strings.Fields(f.Values.Get("name")), " "), Areas: m.AreasIn(h, day), Date: day}
 	var namesake *territory.Hamlet // the hamlet that has the name now
 	for _, other := range m.Hamlets(territory.Now) {
-		if population.Key1(other.Name(territory.Now)) == population.Key1(e.Name) {
+		if population.StrictNameKey(other.Name(territory.Now)) == population.StrictNameKey(e.Name) {
 			namesake = other
 		}
 	}

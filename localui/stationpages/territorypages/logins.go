@@ -12,9 +12,9 @@ import (
 	"tramxa/localui"
 )
 
-// WithoutLogin returns the collaborator with the given number if she has no login, and
+// CollaboratorWithoutLogin returns the collaborator with the given number if she has no login, and
 // otherwise the zero value.
-func WithoutLogin(m *territory.Map, number string) territory.Collaborator {
+func CollaboratorWithoutLogin(m *territory.Map, number string) territory.Collaborator {
 	n, _ := strconv.ParseUint(number, 10, 32)
 	if c := m.Collaborator(uint32(n), territory.Now); c.User == 0 {
 		return c
@@ -27,9 +27,9 @@ func WithoutLogin(m *territory.Map, number string) territory.Collaborator {
 // one of the chosen areas.
 func (s *Pages) LoginEntries(book *register.View, e population.UserCreated, number string) []population.Entry {
 	m := book.Territory()
-	c := WithoutLogin(m, number)
+	c := CollaboratorWithoutLogin(m, number)
 	for _, id := range e.Areas {
-		if holder := m.Area(id, territory.Now).Collaborator; c.Number == 0 && holder.User == 0 && population.Key1(holder.Name) == population.Key1(e.Name) {
+		if holder := m.Area(id, territory.Now).Collaborator; c.Number == 0 && holder.User == 0 && population.StrictNameKey(holder.Name) == population.StrictNameKey(e.Name) {
 			c = holder
 		}
 	}
@@ -56,7 +56,7 @@ func (s *Pages) UserEntries(book *register.View, e population.UserChanged) []pop
 		entries = append(entries, population.UserChanged{Number: u.Number, Name: u.Name, Role: u.Role, Areas: held, Disabled: u.Disabled})
 	}
 	entries = append(entries, e)
-	after := m.With(s.Today(), entries...)
+	after := m.WithEntries(s.Today(), entries...)
 	passedOn := slices.DeleteFunc(without(held, e.Areas), func(id population.ID) bool { return after.Area(id, territory.Now).Collaborator.Number == 0 })
 	if len(passedOn) > 0 && s.CanRecord(population.KindAreasAssigned) { // to a user whose old entry lists it too
 		entries = append(entries, population.AreasAssigned{Areas: passedOn, Date: s.Today()})
@@ -66,7 +66,7 @@ func (s *Pages) UserEntries(book *register.View, e population.UserChanged) []pop
 
 // RecordFrom is like Record for entries that build derives from the book. It blocks other changes to
 // hamlets and areas until the entries are recorded.
-func (s *Pages) RecordFrom(r *http.Request, v *localui.Visit, build func(*register.View) []population.Entry) (registrar.Answer, error) {
+func (s *Pages) RecordFrom(r *http.Request, v *localui.Visit, build func(*register.View) []population.Entry) (registrar.Result, error) {
 	s.territoryMu.Lock()
 	defer s.territoryMu.Unlock()
 	var entries []population.Entry
@@ -75,7 +75,7 @@ func (s *Pages) RecordFrom(r *http.Request, v *localui.Visit, build func(*regist
 		return nil
 	})
 	if err != nil {
-		return registrar.Answer{}, err
+		return registrar.Result{}, err
 	}
 	return s.Record(r, v, entries...)
 }

@@ -54,7 +54,7 @@ var staffReasons = map[stafflist.Reason]string{
 
 // staffListPost previews an uploaded list of collaborators, and records it once the user confirms.
 func (s *Pages) staffListPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if err := s.RequireLevel(population.KindAreasAssigned); err != nil {
+	if err := s.RequireDataLevel(population.KindAreasAssigned); err != nil {
 		return err
 	}
 	f, err := s.newChangeForm(r, v)
@@ -68,7 +68,7 @@ func (s *Pages) staffListPost(w http.ResponseWriter, r *http.Request, v *localui
 		if list, problem = b.upload(r, v); problem != "" {
 			return s.collaboratorsShow(w, r, v, http.StatusUnprocessableEntity, collaboratorsBody{Error: problem})
 		}
-	} else if text, err := pagekit.UnpackFile(b.List); err != nil || json.Unmarshal(text, list) != nil || len(list.Rows) > stafflist.MaxRows {
+	} else if text, err := pagekit.DecodeHiddenFile(b.List); err != nil || json.Unmarshal(text, list) != nil || len(list.Rows) > stafflist.MaxRows {
 		return localui.ErrBadInput
 	}
 	b.Used, b.Unused = strings.Join(list.Used, "; "), strings.Join(list.Unused, "; ")
@@ -77,7 +77,7 @@ func (s *Pages) staffListPost(w http.ResponseWriter, r *http.Request, v *localui
 	defer s.territoryMu.Unlock()
 	var plan *stafflist.Plan
 	err = s.View(r.Context(), func(book *register.View) error {
-		plan = b.plan(v.Words, book, list, s.Today())
+		plan = b.plan(v.Localizer, book, list, s.Today())
 		return nil
 	})
 	if err != nil {
@@ -120,8 +120,8 @@ func (b *staffListBody) upload(r *http.Request, v *localui.Visit) (*stafflist.Li
 			return nil, v.Text("stafflist.no_heading")
 		}
 		text, _ := json.Marshal(list) // strings and numbers only
-		b.List = pagekit.PackFile(text)
-		if _, unpackErr := pagekit.UnpackFile(b.List); err != nil || unpackErr != nil || len(b.List) > localui.MaxBody*3/4 {
+		b.List = pagekit.EncodeHiddenFile(text)
+		if _, unpackErr := pagekit.DecodeHiddenFile(b.List); err != nil || unpackErr != nil || len(b.List) > localui.MaxBody*3/4 {
 			return nil, v.Text("stafflist.too_long")
 		}
 		for _, warning := range t.Warnings {
@@ -133,7 +133,7 @@ func (b *staffListBody) upload(r *http.Request, v *localui.Visit) (*stafflist.Li
 }
 
 // plan compares the uploaded list of collaborators with the book and fills in the preview's rows.
-func (b *staffListBody) plan(w localui.Words, book *register.View, list *stafflist.List, today population.Date) *stafflist.Plan {
+func (b *staffListBody) plan(w localui.Localizer, book *register.View, list *stafflist.List, today population.Date) *stafflist.Plan {
 	m, f := book.Territory(), b.Form
 	areas := m.Areas(territory.Now)
 	first := 2*len(slices.DeleteFunc(slices.Clone(areas), func(a territory.Area) bool { return len(m.Assignments(a.ID)) == 0 })) < len(areas)
@@ -165,7 +165,7 @@ func (b *staffListBody) plan(w localui.Words, book *register.View, list *staffli
 		var places, replaced []string
 		for _, id := range out.Areas {
 			places = append(places, w.AreaName(book.Area(id)))
-			if name := pagekit.CollaboratorName(book, id, territory.Now); name != "" && population.Key1(name) != population.Key1(out.Name) && !slices.Contains(replaced, name) {
+			if name := pagekit.CollaboratorName(book, id, territory.Now); name != "" && population.StrictNameKey(name) != population.StrictNameKey(out.Name) && !slices.Contains(replaced, name) {
 				replaced = append(replaced, name)
 			}
 		}

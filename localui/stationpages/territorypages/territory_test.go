@@ -63,7 +63,7 @@ func newVillage(t *testing.T, level uint8) village {
 // fill opens a page and submits its form with the given names and values.
 func fill(b *pagetest.Browser, page string, pairs ...string) pagetest.Response {
 	b.Station.T.Helper()
-	form := b.Get(page).Is(http.StatusOK).Hidden()
+	form := b.Get(page).Is(http.StatusOK).HiddenFields()
 	for i := 0; i < len(pairs); i += 2 {
 		form.Del(pairs[i])
 	}
@@ -140,21 +140,21 @@ func TestHamletChangesKeepThePast(t *testing.T) {
 	w.MustRecord(2, population.FiguresGiven{Period: population.MonthPeriod(2027, 1), Hamlet: "Làng Kép", Figures: []population.Figure{{What: 2, Value: 6}}})
 
 	kep, kepID := hamletPage(b, "Làng Kép")
-	fill(b, kep, "name", "thôn 1", "date", "01/02/2027").Is(http.StatusUnprocessableEntity).Has("Đã có thôn tên là Thôn 1")
-	fill(b, kep, "name", "Làng Kép", "date", "01/02/2027").Is(http.StatusUnprocessableEntity).Has("Không có gì thay đổi")
-	fill(b, kep, "name", "Plei Kép", "date", "01/02/2027").Is(http.StatusOK).Has("Làng Kép đổi tên thành Plei Kép")
+	fill(b, kep, "name", "thôn 1", "date", "01/02/2027").Is(http.StatusUnprocessableEntity).MustContain("Đã có thôn tên là Thôn 1")
+	fill(b, kep, "name", "Làng Kép", "date", "01/02/2027").Is(http.StatusUnprocessableEntity).MustContain("Không có gì thay đổi")
+	fill(b, kep, "name", "Plei Kép", "date", "01/02/2027").Is(http.StatusOK).MustContain("Làng Kép đổi tên thành Plei Kép")
 	one, _ := hamletPage(b, "Thôn 1")
-	fill(b, one+"?viec=tach", "name", "Thôn 2", "areas", w.areas[1].String(), "date", "01/03/2027").Is(http.StatusOK).Has("Thôn 2 tách ra từ Thôn 1")
-	fill(b, one+"?viec=nhap", "name", "Đoàn Kết", "hamlets", kepID, "date", "10/03/2027").Is(http.StatusOK).Has("Plei Kép sáp nhập vào Đoàn Kết")
+	fill(b, one+"?viec=tach", "name", "Thôn 2", "areas", w.areas[1].String(), "date", "01/03/2027").Is(http.StatusOK).MustContain("Thôn 2 tách ra từ Thôn 1")
+	fill(b, one+"?viec=nhap", "name", "Đoàn Kết", "hamlets", kepID, "date", "10/03/2027").Is(http.StatusOK).MustContain("Plei Kép sáp nhập vào Đoàn Kết")
 
 	w.wantHamlets("2027-01", "Thôn 1 22, Làng Kép 3")
 	w.wantHamlets("2027-02", "Thôn 1 22, Plei Kép 3")
 	w.wantHamlets("2027-03", "Đoàn Kết 23, Thôn 2 2")
-	b.Get("/chi-tieu?nam=2027&thon=" + url.QueryEscape("Đoàn Kết")).Has(`name="ct.111" value="45"`)
-	b.Get("/ban-do/thon").Has(`value="13.97180, 108.01510"`)
-	b.Get("/dia-ban").Has("Địa bàn 3 – Đoàn Kết")
+	b.Get("/chi-tieu?nam=2027&thon=" + url.QueryEscape("Đoàn Kết")).MustContain(`name="ct.111" value="45"`)
+	b.Get("/ban-do/thon").MustContain(`value="13.97180, 108.01510"`)
+	b.Get("/dia-ban").MustContain("Địa bàn 3 – Đoàn Kết")
 	b.Get("/thang?ky=2027-01&diaban=" + url.QueryEscape("thon:Plei Kép")).Is(http.StatusOK)
-	if page := b.Get("/ban-do?ky=2027-01").Has("Làng Kép"); strings.Contains(page.Body, "Đoàn Kết") {
+	if page := b.Get("/ban-do?ky=2027-01").MustContain("Làng Kép"); strings.Contains(page.Body, "Đoàn Kết") {
 		t.Error("the map of January has a hamlet of March")
 	}
 	for _, row := range w.report("2027-Q1", report.Scope{Hamlet: "Đoàn Kết"}).Rows {
@@ -162,11 +162,11 @@ func TestHamletChangesKeepThePast(t *testing.T) {
 			t.Errorf("the merged hamlet has %d talks, want 6", row.Value)
 		}
 	}
-	fill(b, "/chi-tieu?nam=2027&thon="+url.QueryEscape("Làng Kép"), "ct.111", "9").Is(http.StatusUnprocessableEntity).Has("đã sáp nhập")
+	fill(b, "/chi-tieu?nam=2027&thon="+url.QueryEscape("Làng Kép"), "ct.111", "9").Is(http.StatusUnprocessableEntity).MustContain("đã sáp nhập")
 
 	var merger string
 	w.View(func(v *register.View) { merger = fmt.Sprint(v.Applied()) })
-	b.Get("/da-luu/"+merger).Has("Đoàn Kết", `href="/huy/`+merger)
+	b.Get("/da-luu/"+merger).MustContain("Đoàn Kết", `href="/huy/`+merger)
 	fill(b, "/huy/"+merger, "reason", "nhập nhầm").Is(http.StatusOK)
 	w.wantHamlets("2027-03", "Thôn 1 20, Thôn 2 2, Plei Kép 3")
 }
@@ -176,13 +176,13 @@ func TestAreasSplitAndMerge(t *testing.T) {
 	b := w.Login("nam")
 	page := "/dia-ban/" + w.areas[0].String() + "/chuyen"
 	split := []string{"to", "moi", "number", "4", "hamlet", "Thôn 4", "date", "01/03/2027", "numbers"}
-	fill(b, page, append(split, "1-17, 99")...).Is(http.StatusUnprocessableEntity).Has("không có hộ số “99”")
-	fill(b, page, "to", w.areas[1].String(), "date", "31/12/2026", "all", "1").Is(http.StatusUnprocessableEntity).Has("không có hiệu lực")
-	fill(b, page, append(split, "1-17, 20")...).Is(http.StatusOK).Has("Đã chuyển 18 hộ")
-	fill(b, "/dia-ban/"+w.areas[2].String()+"/chuyen", "to", w.areas[1].String(), "all", "1", "date", "02/03/2027").Is(http.StatusOK).Has("Đã chuyển 3 hộ", "Các hộ đổi số")
+	fill(b, page, append(split, "1-17, 99")...).Is(http.StatusUnprocessableEntity).MustContain("không có hộ số “99”")
+	fill(b, page, "to", w.areas[1].String(), "date", "31/12/2026", "all", "1").Is(http.StatusUnprocessableEntity).MustContain("không có hiệu lực")
+	fill(b, page, append(split, "1-17, 20")...).Is(http.StatusOK).MustContain("Đã chuyển 18 hộ")
+	fill(b, "/dia-ban/"+w.areas[2].String()+"/chuyen", "to", w.areas[1].String(), "all", "1", "date", "02/03/2027").Is(http.StatusOK).MustContain("Đã chuyển 3 hộ", "Các hộ đổi số")
 	w.wantHamlets("2027-02", "Thôn 1 22, Làng Kép 3")
 	w.wantHamlets("2027-03", "Thôn 1 7, Thôn 4 18")
-	b.Get("/dia-ban").Has("đã đóng")
+	b.Get("/dia-ban").MustContain("đã đóng")
 }
 
 // reads reports whether a user can see the households of area 1, on the pages and on her phone.
@@ -190,7 +190,7 @@ func (w village) reads(login string) bool {
 	w.T.Helper()
 	onPhone := false
 	w.View(func(v *register.View) {
-		for _, a := range phonesync.Areas(v, v.UserByLogin(login)) {
+		for _, a := range phonesync.AssignedAreas(v, v.UserByLogin(login)) {
 			onPhone = onPhone || a.ID == w.areas[0]
 		}
 	})
@@ -236,29 +236,29 @@ func TestCollaboratorsFromAList(t *testing.T) {
 	w := newVillage(t, register.MaxLevel())
 	b := w.Login("huong")
 	w.wantRows("2027-Q1", "34=? 35=?")
-	b.Upload("/cong-tac-vien/nhap", []byte("Họ và tên;Tuổi\nSiu Hoa;40\n")).Is(http.StatusUnprocessableEntity).Has("Không thấy dòng tiêu đề")
+	b.Upload("/cong-tac-vien/nhap", []byte("Họ và tên;Tuổi\nSiu Hoa;40\n")).Is(http.StatusUnprocessableEntity).MustContain("Không thấy dòng tiêu đề")
 	preview := b.Upload("/cong-tac-vien/nhap", []byte("Họ và tên;Địa bàn;Năm tham gia;Y tế thôn bản;Ghi chú\nSiu Hoa;1;2019;x;tốt\nRơ Lan;2;2020;;\nLê Na;8;;;\n"))
-	form := preview.Is(http.StatusOK).Has("Sẽ nhận 2 dòng; 1 dòng không nhận", "Cột không được lưu: Ghi chú", "“8”", `value="01/01/2027"`).Hidden()
+	form := preview.Is(http.StatusOK).MustContain("Sẽ nhận 2 dòng; 1 dòng không nhận", "Cột không được lưu: Ghi chú", "“8”", `value="01/01/2027"`).HiddenFields()
 	w.wantRows("2027-Q1", "34=? 35=?")
 	form.Set("date", "01/01/2027")
 	form.Set("ghi", "1")
-	b.Post("/cong-tac-vien/nhap", form).Is(http.StatusOK).Has("Đã lưu 2 dòng")
-	b.Post("/cong-tac-vien/nhap", form).Is(http.StatusOK).Has("Đã có trong sổ")
+	b.Post("/cong-tac-vien/nhap", form).Is(http.StatusOK).MustContain("Đã lưu 2 dòng")
+	b.Post("/cong-tac-vien/nhap", form).Is(http.StatusOK).MustContain("Đã có trong sổ")
 	w.wantRows("2026-Q4", "34=? 35=?")
 	w.wantRows("2027-Q1", "34=2 35=1")
 
-	fill(b, "/cong-tac-vien/moi", "name", "Ksor Mai", "areas", w.areas[0].String(), "date", "01/03/2027").Is(http.StatusOK).Has("Siu Hoa → Ksor Mai")
+	fill(b, "/cong-tac-vien/moi", "name", "Ksor Mai", "areas", w.areas[0].String(), "date", "01/03/2027").Is(http.StatusOK).MustContain("Siu Hoa → Ksor Mai")
 	w.wantRows("2027", "39=2 39.1=1 39.2=0+ 39.3=? 40=1")
 	for month, want := range map[string]int{"2027-02": 20, "2027-03": 0} {
 		if r := w.report(month, report.Scope{Collaborator: population.FirstCollaborator}); r.Line("end").Total != want || r.Scope.CollaboratorName != "Siu Hoa" {
 			t.Errorf("%s: %s has %d persons, want %d", month, r.Scope.CollaboratorName, r.Line("end").Total, want)
 		}
 	}
-	fill(b, "/cong-tac-vien/10001", "name", "Siu Hoa", "areas", w.areas[0].String(), "date", "01/02/2027").Is(http.StatusUnprocessableEntity).Has("hiện tại sẽ không đổi")
+	fill(b, "/cong-tac-vien/10001", "name", "Siu Hoa", "areas", w.areas[0].String(), "date", "01/02/2027").Is(http.StatusUnprocessableEntity).MustContain("hiện tại sẽ không đổi")
 
-	fill(b, "/cong-tac-vien/10003", "name", "Ksor Mai", "areas", w.areas[0].String(), "date", "15/02/2027").Is(http.StatusOK).Has("15/02/2027")
+	fill(b, "/cong-tac-vien/10003", "name", "Ksor Mai", "areas", w.areas[0].String(), "date", "15/02/2027").Is(http.StatusOK).MustContain("15/02/2027")
 
-	b.Get("/nguoi-dung?ctv=10003").Has(`value="Ksor Mai"`, `name="ctv" value="10003"`)
+	b.Get("/nguoi-dung?ctv=10003").MustContain(`value="Ksor Mai"`, `name="ctv" value="10003"`)
 	b.Post("/nguoi-dung", url.Values{"ctv": {"10003"}, "name": {"Ksor Mai"}, "login": {"mai"}, "role": {"1"}, "password": {pagetest.Password}, "areas": {w.areas[0].String()}}).Is(http.StatusOK)
 	if !w.reads("mai") {
 		t.Error("the new login lacks the collaborator's area")
@@ -272,8 +272,8 @@ func TestOverriddenAreaChangeIsExplained(t *testing.T) {
 	w := newVillage(t, register.MaxLevel())
 	b, area := w.Login("nam"), w.areas[2].String()
 	fill(b, "/ghi/dia-ban?diaban="+area, "diaban", area, "number", "3", "unit", "23764", "hamlet", "Đoàn Kết", "date", "01/07/2024").
-		Is(http.StatusUnprocessableEntity).Has("hiện tại sẽ không đổi", "01/01/2025")
+		Is(http.StatusUnprocessableEntity).MustContain("hiện tại sẽ không đổi", "01/01/2025")
 	page, _ := hamletPage(b, "Làng Kép")
 	fill(b, page, "name", "Đoàn Kết", "date", "01/07/2024").Is(http.StatusOK)
-	b.Get("/dia-ban").Has("Đoàn Kết")
+	b.Get("/dia-ban").MustContain("Đoàn Kết")
 }

@@ -71,7 +71,7 @@ func (in *Intake) Register(r identity.Registration) error {
 	st.granted[r.Epoch], st.current, st.installed = r, r.Epoch, false
 	st.lanes = map[journal.Lane]*lane{}
 	for _, n := range []journal.Lane{journal.LaneRegister, journal.LaneAccess} {
-		base, err := r.Base(n)
+		base, err := r.InitialHash(n)
 		if err != nil {
 			return err
 		}
@@ -82,7 +82,7 @@ func (in *Intake) Register(r identity.Registration) error {
 
 // IsStationKey implements identity.KeyChecker. It accepts the key of any registered epoch, so that a
 // fenced station learns its status.
-func (in *Intake) Known(s journal.Station, key ed25519.PublicKey) bool {
+func (in *Intake) IsStationKey(s journal.Station, key ed25519.PublicKey) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if st := in.stations[s]; st != nil {
@@ -114,8 +114,8 @@ func (in *Intake) Rewind(s journal.Station, n journal.Lane, to journal.Seq) {
 	l.batches = slices.DeleteFunc(l.batches, func(a archived) bool { return a.last > to })
 }
 
-// Archived implements link.Archive for the current epoch.
-func (in *Intake) Archived(_ context.Context, s journal.Station, p link.BatchRef) ([]byte, error) {
+// ArchivedBatch implements link.Archive for the current epoch.
+func (in *Intake) ArchivedBatch(_ context.Context, s journal.Station, p link.BatchRef) ([]byte, error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	st := in.stations[s]
@@ -161,7 +161,7 @@ func (in *Intake) Hello(_ context.Context, h link.Hello) (link.Welcome, error) {
 		m.Lane = head.Lane
 		w.Marks = append(w.Marks, m)
 		switch {
-		case head.Seq <= m.Seq && link.Prefix(l.hashes[head.Seq]) != head.Hash:
+		case head.Seq <= m.Seq && link.HashPrefixOf(l.hashes[head.Seq]) != head.Hash:
 			w.Status = link.StatusForked
 		case head.Seq < m.Seq:
 			w.Status = link.StatusRewound
@@ -170,9 +170,9 @@ func (in *Intake) Hello(_ context.Context, h link.Hello) (link.Welcome, error) {
 	return w, nil
 }
 
-func (l *lane) mark() link.Mark {
+func (l *lane) mark() link.Watermark {
 	n := len(l.hashes) - 1
-	return link.Mark{Seq: journal.Seq(n), Hash: l.hashes[n]}
+	return link.Watermark{Seq: journal.Seq(n), Hash: l.hashes[n]}
 }
 
 func (in *Intake) Submit(_ context.Context, b []byte) (link.Result, error) {

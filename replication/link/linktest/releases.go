@@ -23,7 +23,7 @@ type Releases struct {
 	files     map[link.Hash][]byte
 	asked     []link.UpdateQuery
 	circulars [][]byte
-	reports   []link.Report
+	reports   []link.UpdateReport
 }
 
 // Publish offers a release whose files have the given contents, all for one platform.
@@ -56,10 +56,10 @@ func (r *Releases) Queries() []link.UpdateQuery {
 }
 
 // Reports returns the update reports received so far.
-func (r *Releases) Reports() []link.Report {
+func (r *Releases) Reports() []link.UpdateReport {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return append([]link.Report(nil), r.reports...)
+	return append([]link.UpdateReport(nil), r.reports...)
 }
 
 func (r *Releases) fault() error {
@@ -69,8 +69,8 @@ func (r *Releases) fault() error {
 	return nil
 }
 
-// Offer returns the release if the station runs an older one.
-func (r *Releases) Offer(_ context.Context, _ link.Peer, a link.UpdateQuery) (*link.Offer, error) {
+// OfferRelease returns the release if the station runs an older one.
+func (r *Releases) OfferRelease(_ context.Context, _ link.Peer, a link.UpdateQuery) (*link.Offer, error) {
 	if err := r.fault(); err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func (r *Releases) Offer(_ context.Context, _ link.Peer, a link.UpdateQuery) (*l
 }
 
 // OpenReleasePart opens a file of the published release.
-func (r *Releases) Part(_ context.Context, _ link.Peer, h link.Hash) (io.ReadSeekCloser, error) {
+func (r *Releases) OpenReleasePart(_ context.Context, _ link.Peer, h link.Hash) (io.ReadSeekCloser, error) {
 	if err := r.fault(); err != nil {
 		return nil, err
 	}
@@ -123,7 +123,7 @@ func (r *Releases) Circular(_ context.Context, _ link.Peer, have []link.Hash) ([
 func (r *Releases) SignerRootsFor(context.Context, link.Peer) ([]byte, error) { return nil, r.fault() }
 
 // SubmitReport records a station's update report.
-func (r *Releases) SubmitReport(_ context.Context, _ link.Peer, rep link.Report) error {
+func (r *Releases) SubmitReport(_ context.Context, _ link.Peer, rep link.UpdateReport) error {
 	if err := r.fault(); err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ func (o *Service) AuditRestore(ctx context.Context) error {
 
 // RecloseMailboxes closes the mailboxes of unpaired phones that a restore of the hub has reopened. A
 // station asks to close a mailbox only once, but it resends the record that unpaired the phone.
-func (o *Service) ClosePhones(ctx context.Context) error {
+func (o *Service) RecloseMailboxes(ctx context.Context) error {
 	h := o.Agency.Hub
 	reopened := make(map[link.BoxID]link.Peer)
 	err := h.View(func(v *fsm.View) error {

@@ -116,13 +116,13 @@ func (o *Service) items(kind Kind) (items []Item, err error) {
 		}
 		return items, err
 	case Invitation:
-		list, err := o.Stations.Suspended()
+		list, err := o.Stations.SuspendedInvitations()
 		for _, i := range list {
 			items = append(items, Item{Key: fmt.Sprint(uint32(i.Station)), Name: strings.TrimSpace(i.Unit + " " + i.Name)})
 		}
 		return items, err
 	case OpenData:
-		list, err := opendata.Suspended(o.Agency.Hub)
+		list, err := opendata.SuspendedEditions(o.Agency.Hub)
 		for _, e := range list {
 			items = append(items, Item{Key: strconv.Itoa(e.Year), Name: e.Place})
 		}
@@ -136,7 +136,7 @@ func (o *Service) items(kind Kind) (items []Item, err error) {
 	case Stations, Phones:
 		return o.stations(kind == Phones)
 	case DHIS2:
-		address, err := dhis2.Address(o.Agency.Hub)
+		address, err := dhis2.LastAddress(o.Agency.Hub)
 		if address != "" {
 			items = []Item{{Key: address}}
 		}

@@ -91,7 +91,7 @@ type Counted[T any] struct {
 // Count returns one page of results per commune, each computed by the function of (FiguresOf or
 // AgesOf). It returns ErrScope for a commune outside the grant.
 func Count[T Figures | Ages](ctx context.Context, o Service, g Grant, q Query, of func(*indicator.Sum) T) (c Counts[T], err error) {
-	m, err := o.Months(q.Period)
+	m, err := o.ParsePeriod(q.Period)
 	if err != nil {
 		return c, err
 	}
@@ -99,7 +99,7 @@ func Count[T Figures | Ages](ctx context.Context, o Service, g Grant, q Query, o
 	if err != nil {
 		return c, err
 	}
-	region, err := figures.Province(ctx, o.Hub, cover.Borders, cover.Borders)
+	region, err := figures.ProvinceTotals(ctx, o.Hub, cover.Borders, cover.Borders)
 	if err != nil {
 		return c, err
 	}
@@ -118,7 +118,7 @@ func Count[T Figures | Ages](ctx context.Context, o Service, g Grant, q Query, o
 			c.Next = c.Communes[len(c.Communes)-1].Code
 		}
 	}
-	c.Total = of(indicator.Place{Today: region.Today, Series: indicator.Join(all...)}.Sum(m.From, m.To))
+	c.Total = of(indicator.Place{Today: region.Today, Series: indicator.SumSeries(all...)}.Sum(m.From, m.To))
 	return c, nil
 }
 

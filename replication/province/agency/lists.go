@@ -146,7 +146,7 @@ func (o Service) find(v *fsm.View, g Grant, name, code string) (c ListCount, all
 		}
 		c.Unsure += len(found.Unsure)
 	}
-	last, _ := o.Months("")
+	last, _ := o.ParsePeriod("")
 	cover, err := submissions.Coverage(o.Hub, v, land, last, code)
 	c.Total, c.Complete = len(all), cover.Complete == 1
 	return c, all, err
@@ -158,15 +158,15 @@ type listKey struct {
 }
 
 // findIn returns the persons on a list in one station's register who live in the commune.
-func (o Service) findIn(v *fsm.View, s journal.Station, share borders.Assignment, list agencylist.List, c ListCount) (agencylist.Found, error) {
+func (o Service) findIn(v *fsm.View, s journal.Station, share borders.Assignment, list agencylist.List, c ListCount) (agencylist.Selection, error) {
 	row, _, err := v.Station(s)
 	if err != nil {
-		return agencylist.Found{}, err
+		return agencylist.Selection{}, err
 	}
-	return hub.Cached(o.Hub, v, row, listKey{c.List, c.Commune.Code, share.Stamp, c.Day}, func(book *register.View) (agencylist.Found, error) {
+	return hub.CachedResult(o.Hub, v, row, listKey{c.List, c.Commune.Code, share.Stamp, c.Day}, func(book *register.View) (agencylist.Selection, error) {
 		found, err := agencylist.Find(book, c.Day, list)
 		if err != nil {
-			return agencylist.Found{}, err
+			return agencylist.Selection{}, err
 		}
 		f := found[0]
 		if share.Commune == "" {
@@ -175,7 +175,7 @@ func (o Service) findIn(v *fsm.View, s journal.Station, share borders.Assignment
 				return p == nil || share.Household(p.Household()) != c.Commune.Code
 			}
 			f.Persons = slices.DeleteFunc(f.Persons, outside)
-			f.Unsure = slices.DeleteFunc(f.Unsure, func(u agencylist.Unsure) bool { return outside(u.Person) })
+			f.Unsure = slices.DeleteFunc(f.Unsure, func(u agencylist.Undecided) bool { return outside(u.Person) })
 		}
 		return f, nil
 	})

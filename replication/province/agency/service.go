@@ -22,7 +22,7 @@ type Service struct {
 }
 
 // Today returns the current date in Vietnam.
-func (o Service) Today() population.Date { return submissions.DayOf(o.Now()) }
+func (o Service) Today() population.Date { return submissions.VietnamDate(o.Now()) }
 
 // Map returns the province's communes on a day.
 func (o Service) Map(day population.Date) (m *borders.Map, err error) {
@@ -33,8 +33,8 @@ func (o Service) Map(day population.Date) (m *borders.Map, err error) {
 	return m, err
 }
 
-// Months parses a month, quarter or year, which must have started. "" means the last complete month.
-func (o Service) Months(period string) (report.Months, error) {
+// ParsePeriod parses a month, quarter or year, which must have started. "" means the last complete month.
+func (o Service) ParsePeriod(period string) (report.Months, error) {
 	now := population.PeriodOf(o.Today())
 	if period == "" {
 		return report.Months{From: now.Prev(), To: now.Prev()}, nil

@@ -84,9 +84,9 @@ func hash(secret string) []byte {
 	return sum[:]
 }
 
-// NewID returns a random id for a token that is yet to be issued. Choosing the id in advance
+// NewTokenID returns a random id for a token that is yet to be issued. Choosing the id in advance
 // makes a resubmitted form issue only one token.
-func NewID() string { return rand.Text()[:8] }
+func NewTokenID() string { return rand.Text()[:8] }
 
 // Issued is a new token with its secret, which cannot be retrieved later.
 type Issued struct {
@@ -208,11 +208,11 @@ func (o Service) RecordAccess(ctx context.Context, t Token, e staff.Entry, perso
 }
 
 func (k *storedToken) use(at time.Time, persons int) error {
-	day := submissions.DayOf(at)
+	day := submissions.VietnamDate(at)
 	if k.on(day).State != Valid {
 		return ErrToken
 	}
-	if day != submissions.DayOf(k.Used) {
+	if day != submissions.VietnamDate(k.Used) {
 		k.Shown = 0
 	}
 	if k.Used, k.Requests, k.Shown = at, k.Requests+1, k.Shown+persons; k.Shown > DailyPersonLimit {

@@ -32,7 +32,7 @@ func TestStaleNodeRejectsRevokedToken(t *testing.T) {
 	}
 	var token agency.Issued
 	surely(nil, func() (err error) {
-		token, err = at(0).Issue(t.Context(), "lan", agency.NewID(), agency.Grant{Agency: "Sở", Purpose: "Thử"})
+		token, err = at(0).Issue(t.Context(), "lan", agency.NewTokenID(), agency.Grant{Agency: "Sở", Purpose: "Thử"})
 		return err
 	})
 	w.WaitConverged(replicationtest.Timeout)

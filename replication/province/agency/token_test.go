@@ -16,7 +16,7 @@ import (
 
 func TestGrantsAreValidatedAndSecretsNotStored(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 2, Persons: 50, Months: 2, Signed: -1, Clean: true})
-	o, id := agency.Service{Hub: w.Hub, Now: w.Now}, agency.NewID()
+	o, id := agency.Service{Hub: w.Hub, Now: w.Now}, agency.NewTokenID()
 	good := agency.Grant{Agency: " Sở\nNội vụ", Purpose: "Bầu cử", Lists: []string{"voters"}, Persons: true, Ground: "Công văn 12"}
 	for name, spoil := range map[string]func(*agency.Grant){
 		"no purpose":      func(g *agency.Grant) { g.Purpose = " \t" },

@@ -33,7 +33,7 @@ func whole(code string) Assignment {
 // bookUnits holds the commune codes that a station's own register records for areas and households.
 type bookUnits struct {
 	areas map[population.ID]string
-	homes map[population.ID]population.Upkeep
+	homes map[population.ID]population.HouseholdAdmin
 }
 
 func readBookUnits(book *register.View) (bookUnits, error) {
@@ -46,7 +46,7 @@ func readBookUnits(book *register.View) (bookUnits, error) {
 
 func codeOf(unit uint32) string { return fmt.Sprintf("%05d", unit) }
 
-// Cache keys for hub.Cached.
+// Cache keys for hub.CachedResult.
 type (
 	bookUnitsKey struct{}
 	shareKey     struct {
@@ -87,7 +87,7 @@ type route struct {
 }
 
 func (l unitHistory) assignmentOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, day population.Date) (Assignment, error) {
-	w, err := hub.Cached(h, v, s, bookUnitsKey{}, readBookUnits)
+	w, err := hub.CachedResult(h, v, s, bookUnitsKey{}, readBookUnits)
 	if err != nil {
 		return Assignment{}, err
 	}
@@ -106,7 +106,7 @@ func (l unitHistory) assignmentOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, day
 	if c.isUniform() {
 		return whole(follow(s.Unit, c.mergers, day)), nil
 	}
-	return hub.Cached(h, v, s, c.key(l.changes, day), func(book *register.View) (Assignment, error) {
+	return hub.CachedResult(h, v, s, c.key(l.changes, day), func(book *register.View) (Assignment, error) {
 		for i := range c.lists {
 			if err := c.lists[i].translateList(v, book); err != nil {
 				return Assignment{}, err

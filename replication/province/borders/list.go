@@ -114,10 +114,10 @@ func (c Change) overlaps(book *register.View, o Change) bool {
 func (c *Change) hamletAreas(book *register.View, name string) (ids []population.ID) {
 	m := book.Territory()
 	for _, on := range []population.Date{c.Day, territory.Now} {
-		h := m.Find(name, on)
+		h := m.FindHamlet(name, on)
 		for _, a := range m.Areas(on) {
 			// Books from spreadsheets may spell one hamlet in several ways.
-			if a.Hamlet == h || population.Key1(a.HamletName) == population.Key1(name) {
+			if a.Hamlet == h || population.StrictNameKey(a.HamletName) == population.StrictNameKey(name) {
 				ids = append(ids, a.ID)
 			}
 		}

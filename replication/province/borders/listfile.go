@@ -16,7 +16,7 @@ import (
 type List struct {
 	// Items are hamlets ("Thôn An"), areas ("3") and households ("3-12", "Thôn An: 12").
 	Items  []string
-	Review tablereader.Review
+	Review tablereader.ListSummary
 }
 
 // String returns the hamlets, areas and households one per line, as Request.List expects.
@@ -40,12 +40,12 @@ var listHeadings = map[string][]string{
 // harmlessHeadings name columns, such as row numbers, that may be ignored in a list of whole areas.
 var harmlessHeadings = []string{"stt", "tt", "so tt", "so thu tu", "ghi chu", "note"}
 
-func headingKey(s string) string { return population.Key2(strings.ReplaceAll(s, "/", " ")) }
+func headingKey(s string) string { return population.PlainNameKey(strings.ReplaceAll(s, "/", " ")) }
 
 var listLayout = tablereader.Layout{
 	Field: func(heading string) string {
 		for field, keys := range listHeadings {
-			if slices.Contains(keys, headingKey(heading)) && population.Key1(heading) != population.Key1("họ") {
+			if slices.Contains(keys, headingKey(heading)) && population.StrictNameKey(heading) != population.StrictNameKey("họ") {
 				return field
 			}
 		}
@@ -66,8 +66,8 @@ func ReadList(r io.Reader) (List, error) {
 	} else if err != nil {
 		return List{}, err
 	}
-	p := listParser{oneRow: t.Rows() == 1, faults: make(map[string][]string)}
-	p.Review = t.List(listLayout, p.add)
+	p := listParser{oneRow: t.RowCount() == 1, faults: make(map[string][]string)}
+	p.Review = t.VisitRecords(listLayout, p.add)
 	if p.wholeAreas {
 		for _, u := range p.Review.Unused {
 			if !slices.Contains(harmlessHeadings, headingKey(u.Heading)) {

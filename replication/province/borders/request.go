@@ -86,7 +86,7 @@ func parseUnit(s string) (Unit, error) {
 		return Unit{Code: words[0]}, nil
 	}
 	for kind := range kinds {
-		if n := 2 + strings.Count(kind, "-"); len(words) > n && population.Key2(strings.Join(words[1:n], " ")) == population.Key2(kind) {
+		if n := 2 + strings.Count(kind, "-"); len(words) > n && population.PlainNameKey(strings.Join(words[1:n], " ")) == population.PlainNameKey(kind) {
 			return Unit{words[0], kind, strings.Join(words[n:], " ")}, nil
 		}
 	}

@@ -118,7 +118,7 @@ func (s *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // fill downloads the table, fills it in and imports it; second is the code of the second commune.
 func fill(t *testing.T, o agency.Service, format, second string) Mapping {
-	m, err := Table(o)
+	m, err := EditableMapping(o)
 	must(t, err)
 	m[0].ID = "code"
 	for i, l := range m {
@@ -130,7 +130,7 @@ func fill(t *testing.T, o agency.Service, format, second string) Mapping {
 	}
 	var file bytes.Buffer
 	must(t, m.Write(&file, format))
-	_, err = Import(t.Context(), o, "lan", file.Bytes())
+	_, err = ImportMapping(t.Context(), o, "lan", file.Bytes())
 	must(t, err)
 	return m
 }

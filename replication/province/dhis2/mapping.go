@@ -14,8 +14,8 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 )
 
-// MaxFile is the maximum size of a mapping file in bytes.
-const MaxFile = 1 << 20
+// MaxFileSize is the maximum size of a mapping file in bytes.
+const MaxFileSize = 1 << 20
 
 // The kinds of lines in a Mapping.
 const (
@@ -92,7 +92,7 @@ func (m Mapping) Write(w io.Writer, format string) error {
 
 // parse reads the lines with a DHIS2 id from a user's mapping file. Each must be a line of offered.
 func parse(file []byte, offered Mapping) (Mapping, error) {
-	if len(file) > MaxFile {
+	if len(file) > MaxFileSize {
 		return nil, ErrTooLarge
 	}
 	t, err := tablereader.Read(bytes.NewReader(file))
@@ -127,7 +127,7 @@ func parse(file []byte, offered Mapping) (Mapping, error) {
 }
 
 // ErrTooLarge means that a mapping file exceeds MaxFileSize.
-var ErrTooLarge = i18n.Errorf("Tệp quá lớn: bảng mã tối đa %d MB.", "the file is too large: a mapping has at most %d MB", MaxFile>>20)
+var ErrTooLarge = i18n.Errorf("Tệp quá lớn: bảng mã tối đa %d MB.", "the file is too large: a mapping has at most %d MB", MaxFileSize>>20)
 
 var errNoMapping = i18n.Errorf("Tệp này không phải bảng mã. Hãy tải bảng mã về, điền cột dhis2_id và giữ nguyên dòng đầu.",
 	"this file is not a mapping: download the mapping, fill in the column dhis2_id and keep the first line")

@@ -25,9 +25,9 @@ const (
 	provinceKey                              = "province" // document key in both collections
 )
 
-// Table returns the mapping for a user to edit: a line for each commune that exists today or
+// EditableMapping returns the mapping for a user to edit: a line for each commune that exists today or
 // existed a year ago and for each report row, with any stored ids.
-func Table(o agency.Service) (all Mapping, err error) {
+func EditableMapping(o agency.Service) (all Mapping, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
 		kept, err1 := mappings.Get(v, provinceKey)
 		now, err2 := borders.MapOn(o.Hub, v, o.Today())
@@ -73,7 +73,7 @@ func layouts(h *hub.Hub, v *fsm.View) (list []report.Layout, err error) {
 	all, err1 := report.Layouts()
 	books, err2 := hub.Books(v)
 	for _, s := range books {
-		known, err := hub.Cached(h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
+		known, err := hub.CachedResult(h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
 			known, _ := report.AllLayouts(book) // skip unreadable layouts
 			return known, nil
 		})
@@ -92,8 +92,8 @@ func layouts(h *hub.Hub, v *fsm.View) (list []report.Layout, err error) {
 }
 
 // ImportMapping replaces the stored DHIS2 ids with those in file. Any invalid line rejects the whole file.
-func Import(ctx context.Context, o agency.Service, by string, file []byte) (Mapping, error) {
-	offered, err := Table(o)
+func ImportMapping(ctx context.Context, o agency.Service, by string, file []byte) (Mapping, error) {
+	offered, err := EditableMapping(o)
 	if err != nil {
 		return nil, err
 	}
@@ -110,7 +110,7 @@ func Import(ctx context.Context, o agency.Service, by string, file []byte) (Mapp
 // BuildExport returns the data value set for a month, quarter or year; "" means last month. If
 // the set is empty, it returns an error together with the Export, which lists the omissions.
 func BuildExport(ctx context.Context, o agency.Service, period string) (Export, error) {
-	m, err1 := o.Months(period)
+	m, err1 := o.ParsePeriod(period)
 	kept, err2 := mappings.Read(o.Hub, provinceKey)
 	if err := cmp.Or(err1, err2); err != nil {
 		return Export{}, err
@@ -134,8 +134,8 @@ func BuildExport(ctx context.Context, o agency.Service, period string) (Export, 
 	return e, nil
 }
 
-// Address returns the address of the DHIS2 server that last responded, or "".
-func Address(h docstore.Hub) (string, error) {
+// LastAddress returns the address of the DHIS2 server that last responded, or "".
+func LastAddress(h docstore.Hub) (string, error) {
 	d, err := addresses.Read(h, provinceKey)
 	return d.Value, err
 }
@@ -144,7 +144,7 @@ func Address(h docstore.Hub) (string, error) {
 // means the previous one. Push is idempotent. Values that DHIS2 rejects are reported in the Outcome,
 // not as an error.
 func Push(ctx context.Context, o agency.Service, by, period string, s Server, dryRun bool) (Export, error) {
-	before, err1 := Address(o.Hub)
+	before, err1 := LastAddress(o.Hub)
 	s.Address = cmp.Or(s.Address, before)
 	to, err2 := s.endpoint()
 	e, err3 := BuildExport(ctx, o, period)

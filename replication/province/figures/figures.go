@@ -27,9 +27,9 @@ import (
 	"tramxa/replication/province/submissions"
 )
 
-// Province returns the monthly totals up to today for the province and its communes, within the
+// ProvinceTotals returns the monthly totals up to today for the province and its communes, within the
 // borders of day. The result is shared and must not be modified.
-func Province(ctx context.Context, h *hub.Hub, today, day population.Date) (r *indicator.Region, err error) {
+func ProvinceTotals(ctx context.Context, h *hub.Hub, today, day population.Date) (r *indicator.Region, err error) {
 	err = h.View(func(v *fsm.View) error {
 		land, err := borders.MapOn(h, v, day)
 		if err == nil {
@@ -87,9 +87,9 @@ func regionOf(ctx context.Context, h *hub.Hub, v *fsm.View, land *borders.Map, t
 			pieces[code], all = append(pieces[code], s), append(all, s)
 		}
 	}
-	r := &indicator.Region{Place: indicator.Place{Name: land.Province.Name, Today: today, Series: indicator.Join(all...)}}
+	r := &indicator.Region{Place: indicator.Place{Name: land.Province.Name, Today: today, Series: indicator.SumSeries(all...)}}
 	for _, c := range land.Communes {
-		r.Parts = append(r.Parts, indicator.Place{Code: c.Code, Name: c.Title(), Today: today, Series: indicator.Join(pieces[c.Code]...)})
+		r.Parts = append(r.Parts, indicator.Place{Code: c.Code, Name: c.Title(), Today: today, Series: indicator.SumSeries(pieces[c.Code]...)})
 	}
 	return r, nil
 }
@@ -111,7 +111,7 @@ func seriesOf(h *hub.Hub, v *fsm.View, s fsm.StationRow, share borders.Assignmen
 	}
 	counting.Lock()
 	defer counting.Unlock()
-	return hub.Cached(h, v, s, k, func(book *register.View) (map[string]indicator.Series, error) {
+	return hub.CachedResult(h, v, s, k, func(book *register.View) (map[string]indicator.Series, error) {
 		return report.Series(book, last, division)
 	})
 }
@@ -122,7 +122,7 @@ func Run(ctx context.Context, h *hub.Hub, today func() population.Date, log *slo
 	const every = 5 * time.Second
 	for rest := every; ctxtime.Sleep(ctx, rest); {
 		began := time.Now()
-		if _, err := Province(ctx, h, today(), today()); err != nil && ctx.Err() == nil {
+		if _, err := ProvinceTotals(ctx, h, today(), today()); err != nil && ctx.Err() == nil {
 			log.Debug("cannot precompute figures", "error", err)
 		}
 		rest = min(max(every, 9*time.Since(began)), 2*time.Minute)

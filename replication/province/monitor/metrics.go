@@ -86,7 +86,7 @@ type Snapshot struct {
 }
 
 func (s Snapshot) hasQuorum() bool {
-	return s.Servers.Spare() >= 0 && slices.ContainsFunc(s.Servers, func(v servers.Server) bool { return v.Leader })
+	return s.Servers.FailureTolerance() >= 0 && slices.ContainsFunc(s.Servers, func(v servers.Server) bool { return v.Leader })
 }
 
 // reports reports whether a node has sent its complete health information.
@@ -129,7 +129,7 @@ func (s Snapshot) samples() (all samples) {
 	if len(s.Servers) == 0 {
 		return nil // the first survey has not ended
 	}
-	working, total := s.Servers.Working()
+	working, total := s.Servers.CountVoters()
 	q := all.add(quorum, number(s.hasQuorum()))
 	q.detail = fmt.Sprintf("Có %d trong %d máy đang chạy.", working, total)
 	if failing := s.Servers.Failing(); len(failing) > 0 {

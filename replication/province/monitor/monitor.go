@@ -224,8 +224,8 @@ func (m *Monitor) Deliveries() ([]Delivery, error) {
 	return list, err
 }
 
-// Test sends a test alert from this node to each receiver.
-func (m *Monitor) Test(ctx context.Context) ([]Delivery, error) {
+// SendTestAlert sends a test alert from this node to each receiver.
+func (m *Monitor) SendTestAlert(ctx context.Context) ([]Delivery, error) {
 	receivers, err := Receivers(m.o.Hub)
 	list := []Delivery{}
 	for _, r := range receivers {

@@ -86,7 +86,7 @@ func (b *book) legsOf(id population.ID) []leg {
 func (b *book) answer(r *register.View, number uint64) population.Code {
 	a, known := b.answers[number]
 	if !known {
-		a, _ = unmatched.Answered(r, number)
+		a, _ = unmatched.RecordedAnswer(r, number)
 		b.answers[number] = a
 	}
 	return a
@@ -108,7 +108,7 @@ func (b *book) read(ctx context.Context, r *register.View) (fresh *book, changed
 	b.lines = replace(b.lines, fresh.lines, changed, func(l line) population.ID { return l.id })
 	b.legs = replace(b.legs, fresh.legs, changed, func(l leg) population.ID { return l.id })
 	b.opened = 0
-	for seq := uint64(1); b.opened == 0 && len(b.lines) > 0 && seq <= r.Newest(); seq++ {
+	for seq := uint64(1); b.opened == 0 && len(b.lines) > 0 && seq <= r.NewestSeq(); seq++ {
 		if e, live := r.Entry(seq); e != nil && live && e.Counted() != 0 {
 			b.opened = max(dayOf(e.Counted().First()), 1)
 		}

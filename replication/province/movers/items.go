@@ -121,7 +121,7 @@ func handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item,
 			people = append(people, p)
 		}
 	}
-	slip, err := handover.New(handover.Slip{}, people, timeline.NewReader(book).Methods(d.Date))
+	slip, err := handover.New(handover.Slip{}, people, timeline.NewReader(book).MethodLookup(d.Date))
 	it.Theirs = unmatched.PersonsFromSlip(slip)
 	return it, err
 }
@@ -147,7 +147,7 @@ func (r registers) summary(x PersonRef) (g unmatched.Person) {
 
 // A DetailedCase is a move or suspected duplicate with the person's details from both communes.
 // Identification numbers are truncated to their last digits.
-type NamedCase struct {
+type DetailedCase struct {
 	Case
 	AtFrom unmatched.Person `json:"at_from,omitzero"`
 	AtTo   unmatched.Person `json:"at_to,omitzero"`
@@ -155,7 +155,7 @@ type NamedCase struct {
 
 // LookUpPersons adds the persons' details to moves or duplicates. It first calls record with chunks of
 // their ids, for the audit log, and returns no details unless every call succeeds.
-func (l *Matcher) Identify(cases []Case, record func(ids string) error) ([]NamedCase, error) {
+func (l *Matcher) LookUpPersons(cases []Case, record func(ids string) error) ([]DetailedCase, error) {
 	var ids []string
 	for _, c := range cases {
 		ids = append(ids, strings.Fields(c.From.Person.String()+" "+c.To.Person.String())...)
@@ -165,11 +165,11 @@ func (l *Matcher) Identify(cases []Case, record func(ids string) error) ([]Named
 			return nil, err
 		}
 	}
-	list := make([]NamedCase, len(cases))
+	list := make([]DetailedCase, len(cases))
 	return list, l.hub.View(func(v *fsm.View) error {
 		regs := registersOf(v)
 		for i, c := range cases {
-			list[i] = NamedCase{c, regs.summary(c.From.PersonRef), regs.summary(c.To.PersonRef)}
+			list[i] = DetailedCase{c, regs.summary(c.From.PersonRef), regs.summary(c.To.PersonRef)}
 		}
 		return regs.err()
 	})

@@ -31,7 +31,7 @@ type Matcher struct {
 	mu      sync.Mutex // one pass at a time
 	fold    uint32
 	books   map[journal.Station]*book
-	pairs   map[pair]match.Weight
+	pairs   map[pair]match.PairEvidence
 	places  *gazetteer
 	settled bool                       // result is up to date with books and pairs
 	posted  map[journal.Station]posted // state at which each station last needed no message
@@ -39,7 +39,7 @@ type Matcher struct {
 
 // New returns a Matcher that has not read any register yet.
 func New(h *hub.Hub, now func() time.Time) *Matcher {
-	return &Matcher{hub: h, now: now, books: make(map[journal.Station]*book), pairs: make(map[pair]match.Weight), posted: make(map[journal.Station]posted)}
+	return &Matcher{hub: h, now: now, books: make(map[journal.Station]*book), pairs: make(map[pair]match.PairEvidence), posted: make(map[journal.Station]posted)}
 }
 
 // Result returns the latest matching result without blocking, or nil if none has been computed yet.
@@ -114,7 +114,7 @@ func (l *Matcher) update(ctx context.Context, v *fsm.View) error {
 // readBooks updates the in-memory summaries of all current registers. One that fails is reread in full.
 func (l *Matcher) readBooks(ctx context.Context, v *fsm.View) error {
 	rows, err := hub.Books(v)
-	fold, failed := v.Fold()
+	fold, failed := v.FoldVersion()
 	if err = cmp.Or(err, failed); err != nil {
 		return err
 	}

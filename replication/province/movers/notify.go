@@ -71,7 +71,7 @@ func (l *Matcher) NotifyStations(ctx context.Context) (letters int, err error) {
 	defer l.posting.Unlock()
 	drafts, err := l.drafts(ctx)
 	for _, d := range drafts {
-		_, failed := l.hub.Notify(ctx, d.letter, d.to)
+		_, failed := l.hub.NotifyStations(ctx, d.letter, d.to)
 		if failed == nil {
 			letters++
 			failed = docstore.Write(ctx, l.hub, sent.Put(d.note))

@@ -140,7 +140,7 @@ func (s *sieve) siftLegs(fresh, others []leg, add func(a, b population.ID)) {
 // forget drops the possible matches of a station's changed persons, or of all if changed is nil.
 func (l *Matcher) forget(s journal.Station, changed map[population.ID]bool) {
 	is := func(x PersonRef) bool { return x.Station == s && (changed == nil || changed[x.Person]) }
-	maps.DeleteFunc(l.pairs, func(p pair, _ match.Weight) bool { return is(p[0]) || is(p[1]) })
+	maps.DeleteFunc(l.pairs, func(p pair, _ match.PairEvidence) bool { return is(p[0]) || is(p[1]) })
 }
 
 // weigh compares the candidate pairs and stores those that could be one person, given the best prior odds.
@@ -154,7 +154,7 @@ func (l *Matcher) weigh(ctx context.Context, r registers, candidates map[pair]bo
 		if x == nil || y == nil {
 			continue // its book is read later in this pass
 		}
-		if w := match.Weigh(withKin(a, x), withKin(b, y)); x.ID == y.ID || w.Has(match.NumberSame) || w.Similarity(amongNamed) >= match.MatchThreshold {
+		if w := match.WeighPair(withKin(a, x), withKin(b, y)); x.ID == y.ID || w.Has(match.NumberSame) || w.Similarity(amongNamed) >= match.MatchThreshold {
 			l.pairs[p] = w
 		}
 	}

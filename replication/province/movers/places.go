@@ -40,7 +40,7 @@ func newGazetteer(m *borders.Map, changes []borders.Change) *gazetteer {
 	g := &gazetteer{codes: map[string]string{}, names: map[string][]borders.Unit{}, provinces: map[string]bool{}, read: map[unique.Handle[place]]string{}}
 	g.unnamed = !slices.ContainsFunc(codelist.Provinces(), func(p codelist.Province) bool { return p.Code == m.Province.Code })
 	add := func(u borders.Unit, now string) {
-		key := population.Key2(u.Name)
+		key := population.PlainNameKey(u.Name)
 		g.codes[u.Code], u.Code = now, now
 		if key != "" && !slices.ContainsFunc(g.names[key], func(o borders.Unit) bool { return o.Code == now }) {
 			g.names[key] = append(g.names[key], u)
@@ -57,10 +57,10 @@ func newGazetteer(m *borders.Map, changes []borders.Change) *gazetteer {
 		}
 	}
 	for _, p := range codelist.NumberPrefixes() {
-		g.provinces[population.Key2(p.Name)] = p.Province == m.Province.Code
+		g.provinces[population.PlainNameKey(p.Name)] = p.Province == m.Province.Code
 	}
 	for _, p := range codelist.Provinces() {
-		g.provinces[population.Key2(p.Name)] = p.Code == m.Province.Code
+		g.provinces[population.PlainNameKey(p.Name)] = p.Code == m.Province.Code
 	}
 	for _, far := range []string{"hcm", "tphcm", "sai gon"} {
 		g.provinces[far] = g.provinces["ho chi minh"]
@@ -93,7 +93,7 @@ var kindWords = []part{{"xa", "thi tran"}, {"xa", "dac khu"}, {"huyen", "thi xa"
 // parts splits an address at commas, dashes and words such as "xã" or "tỉnh".
 func (g *gazetteer) parts(text string) (list []part) {
 	for piece := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(",;-–/()", r) }) {
-		words, kind, open := strings.Fields(population.Key2(piece)), "", false
+		words, kind, open := strings.Fields(population.PlainNameKey(piece)), "", false
 		for len(words) > 0 {
 			n, rest := g.known(words), strings.Join(words, " ")
 			if i := slices.IndexFunc(kindWords, func(k part) bool { return strings.HasPrefix(rest, k.name+" ") }); i >= 0 && (n == 0 || open) {
@@ -141,8 +141,8 @@ func (g *gazetteer) parse(text string) string {
 	}
 	units := g.names[parts[at].name]
 	if len(units) > 1 { // disambiguate by tones
-		words := " " + population.Key1(strings.ReplaceAll(text, ",", " ")) + " "
-		units = slices.DeleteFunc(slices.Clone(units), func(u borders.Unit) bool { return !strings.Contains(words, " "+population.Key1(u.Name)+" ") })
+		words := " " + population.StrictNameKey(strings.ReplaceAll(text, ",", " ")) + " "
+		units = slices.DeleteFunc(slices.Clone(units), func(u borders.Unit) bool { return !strings.Contains(words, " "+population.StrictNameKey(u.Name)+" ") })
 	}
 	if len(units) != 1 {
 		return ""

@@ -27,15 +27,15 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func lineOf(s pt.RecordRef) PersonRef { return PersonRef{journal.Station(s.Station), s.Person} }
+func lineOf(s pt.PersonRef) PersonRef { return PersonRef{journal.Station(s.Station), s.Person} }
 
 // score is how a result compares with the truth.
 type score struct {
-	planted, found map[pt.CaseKind]int
+	planted, found map[pt.TruthKind]int
 	wrong          map[Kind]int // false alarms
 }
 
-func scoreOf(r *Result, truth []pt.Case) score {
+func scoreOf(r *Result, truth []pt.GroundTruth) score {
 	type key struct {
 		kind Kind
 		who  pair
@@ -47,7 +47,7 @@ func scoreOf(r *Result, truth []pt.Case) score {
 	for _, c := range slices.Concat(r.Moved, r.Waiting, r.Doubts) {
 		said[keyOf(c.Kind, c.From.PersonRef, c.To.PersonRef)] = true
 	}
-	s := score{map[pt.CaseKind]int{}, map[pt.CaseKind]int{}, map[Kind]int{}}
+	s := score{map[pt.TruthKind]int{}, map[pt.TruthKind]int{}, map[Kind]int{}}
 	for _, c := range truth {
 		family, _, _ := strings.Cut(string(c.Kind), "_")
 		k := keyOf(map[string]Kind{"mover": Move, "departure": Departure, "out": Departure, "arrival": Arrival, "double": Duplicate, "namesake": Duplicate}[family], lineOf(c.A), lineOf(c.B))
@@ -66,7 +66,7 @@ func scoreOf(r *Result, truth []pt.Case) score {
 	return s
 }
 
-func innocent(k pt.CaseKind) bool {
+func innocent(k pt.TruthKind) bool {
 	return k == pt.OutOfProvince || k == pt.Namesake || k == pt.NamesakeChild
 }
 
@@ -100,7 +100,7 @@ func TestSyntheticMovesAreMatched(t *testing.T) {
 		}
 	}
 	for month := w.First; month <= w.Last+1; month++ {
-		w.Play(month.Last())
+		w.RunUntil(month.Last())
 	}
 	r := checkAgainstFullPass(t, w, l)
 	s := scoreOf(r, w.Truth)
@@ -158,7 +158,7 @@ func trueBalance(t *testing.T, w *provincetest.Fixture) (b [3]int) {
 			switch left := was != nil && !was.Active(); {
 			case arrived && !left:
 				b[2]++
-			case left && !arrived && placeOf(from.Written(was.Stays[len(was.Stays)-1].ToSeq)).text != "không rõ":
+			case left && !arrived && placeOf(from.OriginalEntry(was.Stays[len(was.Stays)-1].ToSeq)).text != "không rõ":
 				b[1]++
 			}
 		}
@@ -179,7 +179,7 @@ func BenchmarkProvince(b *testing.B) {
 		place.Commands = slices.DeleteFunc(place.Commands, func(a pt.Command) bool { return population.GroupOf(a.Entries[0]) == population.Health })
 	}
 	w := provincetest.Open(b, p)
-	w.Play(w.Today)
+	w.RunUntil(w.Today)
 	for _, place := range p.Places {
 		place.Commands = nil
 	}

@@ -92,8 +92,8 @@ func newestFirst(a, b Case) int {
 	return cmp.Or(a.From.compare(b.From.PersonRef), a.To.compare(b.To.PersonRef), cmp.Compare(a.seq, b.seq))
 }
 
-// Lists returns the list names that [Result.List] accepts.
-func Lists() []string { return []string{"waiting", "doubts", "moved"} }
+// ListNames returns the list names that [Result.List] accepts.
+func ListNames() []string { return []string{"waiting", "doubts", "moved"} }
 
 // List returns the moves or duplicates in the named list ("waiting", "doubts" or "moved") that involve
 // a commune, or all of them if commune is "". ok is false for an unknown name.
@@ -114,15 +114,15 @@ func (r *Result) List(name, commune string) (list []Case, ok bool) {
 func (r *Result) Sending() int { return len(r.Map.Communes) - len(r.Missing) }
 
 // An UnansweredCount counts the questions about moves and duplicates that a commune has not answered.
-type Tally struct {
+type UnansweredCount struct {
 	Commune, Name           string
 	Coming, Claimed, Doubts int
 }
 
-func (t Tally) all() int { return t.Coming + t.Claimed + t.Doubts }
+func (t UnansweredCount) all() int { return t.Coming + t.Claimed + t.Doubts }
 
 // UnansweredCounts returns the communes with unanswered questions, those with the most first.
-func (r *Result) Tallies() (list []Tally) {
+func (r *Result) UnansweredCounts() (list []UnansweredCount) {
 	open := map[Kind]map[string]int{Departure: {}, Arrival: {}, Duplicate: {}}
 	for _, c := range slices.Concat(r.Waiting, r.Doubts) {
 		if c.Kind != Arrival && c.To.Said == 0 {
@@ -133,11 +133,11 @@ func (r *Result) Tallies() (list []Tally) {
 		}
 	}
 	for _, c := range r.Map.Communes {
-		if t := (Tally{c.Code, c.Title(), open[Departure][c.Code], open[Arrival][c.Code], open[Duplicate][c.Code]}); t.all() > 0 {
+		if t := (UnansweredCount{c.Code, c.Title(), open[Departure][c.Code], open[Arrival][c.Code], open[Duplicate][c.Code]}); t.all() > 0 {
 			list = append(list, t)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b Tally) int { return b.all() - a.all() })
+	slices.SortStableFunc(list, func(a, b UnansweredCount) int { return b.all() - a.all() })
 	return list
 }
 

@@ -166,7 +166,7 @@ func TestAnsweringSuspectedDuplicate(t *testing.T) {
 		t.Errorf("the doubt says %+v", doubt)
 	}
 	var recorded string
-	if named, err := s.l.Identify(r.Doubts, func(ids string) error { recorded = ids; return errors.New("no trail") }); err == nil || named != nil || !strings.Contains(recorded, second.String()) {
+	if named, err := s.l.LookUpPersons(r.Doubts, func(ids string) error { recorded = ids; return errors.New("no trail") }); err == nil || named != nil || !strings.Contains(recorded, second.String()) {
 		t.Errorf("without a record of %q it names %v", recorded, named)
 	}
 	s.Write(2, doubt.Answer(unmatched.Denied, s.Today))
@@ -177,7 +177,7 @@ func TestAnsweringSuspectedDuplicate(t *testing.T) {
 		t.Error("the second commune does not hear the answer of the first")
 	}
 
-	if err := s.Hub.Unbind(t.Context(), 2, 1); err != nil { // its disk is lost, and the list with it
+	if err := s.Hub.UnbindInstall(t.Context(), 2, 1); err != nil { // its disk is lost, and the list with it
 		t.Fatal(err)
 	}
 	s.lists[2] = unmatched.Open(t.TempDir(), []byte("key"))

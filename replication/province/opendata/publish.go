@@ -44,7 +44,7 @@ const (
 var ErrUnpublished = i18n.Errorf("Năm này chưa công bố.", "this year is not published")
 
 // Preview builds the open data file of a past year, within the borders of its last day, without publishing.
-func Draft(ctx context.Context, o agency.Service, year int) (Edition, []byte, error) {
+func Preview(ctx context.Context, o agency.Service, year int) (Edition, []byte, error) {
 	if last := int(o.Today().Year) - 1; year < 2000 || year > last {
 		return Edition{}, nil, i18n.Errorf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
 	}
@@ -91,7 +91,7 @@ func communeOf(l submissions.Line) commune {
 // Publish builds and publishes a year's open data file. It fails if the year is already published or,
 // unless incomplete is set, if a commune has not closed all its months.
 func Publish(ctx context.Context, o agency.Service, by string, year int, incomplete bool) (Edition, error) {
-	e, csv, err := Draft(ctx, o, year)
+	e, csv, err := Preview(ctx, o, year)
 	if err != nil {
 		return e, err
 	}
@@ -138,7 +138,7 @@ func Withdraw(ctx context.Context, o agency.Service, by string, year int) error 
 func Editions(h docstore.Hub) ([]Edition, error) { return listEditions(h, false) }
 
 // SuspendedEditions lists the published years that are hidden because the hub was restored from a backup.
-func Suspended(h docstore.Hub) ([]Edition, error) { return listEditions(h, true) }
+func SuspendedEditions(h docstore.Hub) ([]Edition, error) { return listEditions(h, true) }
 
 func listEditions(h docstore.Hub, suspended bool) ([]Edition, error) {
 	list := []Edition{}
@@ -154,8 +154,8 @@ func listEditions(h docstore.Hub, suspended bool) ([]Edition, error) {
 	return list, err
 }
 
-// Gzipped returns the gzip-compressed file of a published year, or ErrUnpublished.
-func Gzipped(h docstore.Hub, year int) ([]byte, error) {
+// GzippedCSV returns the gzip-compressed file of a published year, or ErrUnpublished.
+func GzippedCSV(h docstore.Hub, year int) ([]byte, error) {
 	e, err1 := editions.Read(h, strconv.Itoa(year))
 	d, err2 := files.Read(h, strconv.Itoa(year))
 	err := cmp.Or(err1, err2)

@@ -195,11 +195,11 @@ func (db *database) copyIn(ctx context.Context, s *copyData, leading string) err
 }
 
 // count returns a station's row counts in the database and on the hub.
-func (db *database) count(ctx context.Context, p *update) ([]Count, error) {
-	counts := []Count{{Of: "present", Hub: p.present}, {Of: "tallied", Hub: p.tallied}}
+func (db *database) count(ctx context.Context, p *update) ([]CountComparison, error) {
+	counts := []CountComparison{{Of: "present", Hub: p.present}, {Of: "tallied", Hub: p.tallied}}
 	sql := "SELECT (SELECT count(*) FROM person" + ofStation + " AND present), (SELECT coalesce(sum(n), 0) FROM tally" + ofStation + ")"
 	for _, s := range p.sheets {
-		counts = append(counts, Count{Of: s.name, Hub: s.all})
+		counts = append(counts, CountComparison{Of: s.name, Hub: s.all})
 		sql += ", (SELECT count(*) FROM " + s.name + ofStation + ")"
 	}
 	rows, err := db.query(ctx, len(counts), sql, db.province, int(p.station))

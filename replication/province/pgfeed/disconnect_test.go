@@ -72,9 +72,9 @@ func TestFeedSurvivesDisconnects(t *testing.T) {
 	for cuts, day := 0, w.First.First(); cuts < 50; {
 		if after != before {
 			day = day.AddDays(20)
-			w.Play(day)
+			w.RunUntil(day)
 			for _, s := range w.Stations {
-				must(t, s.Grow(5)) // with annulments, and records that make no sense
+				must(t, s.AppendSynthetic(5)) // with annulments, and records that make no sense
 				w.Write(s.Origin.Station)
 			}
 			db.pass(f, fresh, true)

@@ -120,7 +120,7 @@ func (p *pass) station(ctx context.Context, s journal.Station, rebuild bool, fed
 // data level.
 func (p *pass) place(v *fsm.View, s journal.Station) (to cursor, common uint64, err error) {
 	row, _, err1 := v.Station(s)
-	fold, err2 := v.Fold()
+	fold, err2 := v.FoldVersion()
 	mark, was := row.Lane[journal.LaneRegister], p.db.cursors[s]
 	to = cursor{int64(mark.Seq), hex.EncodeToString(mark.Hash[:]), int(fold), p.month.String()}
 	if err = errors.Join(err1, err2); err != nil || was.seq <= 0 || was.seq > to.seq || was.fold != to.fold {
@@ -134,7 +134,7 @@ func (p *pass) place(v *fsm.View, s journal.Station) (to cursor, common uint64, 
 }
 
 // A CountComparison holds one row count or total as the hub and as the database have it.
-type Count struct {
+type CountComparison struct {
 	Of       string `json:"of"` // a table name, "present" (current residents) or "tallied" (sum of the tallies)
 	Hub      int64  `json:"hub"`
 	Database int64  `json:"database"`
@@ -143,7 +143,7 @@ type Count struct {
 // CheckResult is the result of comparing the database with the hub.
 type CheckResult struct {
 	Equal  bool              `json:"equal"`
-	Counts []Count           `json:"counts"`
+	Counts []CountComparison `json:"counts"`
 	Behind []journal.Station `json:"behind"` // stations that the next sync will update
 	Differ []journal.Station `json:"differ"` // stations whose cursor is current but whose counts differ
 }
@@ -155,7 +155,7 @@ func (f Feed) Check(ctx context.Context, t Target) (CheckResult, error) {
 		return CheckResult{}, err
 	}
 	defer p.db.close()
-	c := CheckResult{Counts: []Count{}, Behind: append([]journal.Station{}, p.roll.lacks(p.db.cursors)...), Differ: []journal.Station{}}
+	c := CheckResult{Counts: []CountComparison{}, Behind: append([]journal.Station{}, p.roll.lacks(p.db.cursors)...), Differ: []journal.Station{}}
 	for _, s := range p.roll.numbers {
 		if err := p.check(ctx, s, &c); err != nil {
 			return c, fmt.Errorf("station %d: %w", s, err)
@@ -185,7 +185,7 @@ func (p *pass) check(ctx context.Context, s journal.Station, c *CheckResult) err
 	}
 	if to != p.db.cursors[s] {
 		c.Behind = append(c.Behind, s)
-	} else if slices.ContainsFunc(counts, func(n Count) bool { return n.Hub != n.Database }) {
+	} else if slices.ContainsFunc(counts, func(n CountComparison) bool { return n.Hub != n.Database }) {
 		c.Differ = append(c.Differ, s)
 	}
 	for i, before := range c.Counts {

@@ -30,7 +30,7 @@ func TestIndicatorsMatchSQL(t *testing.T) {
 	db.do("ANALYZE; SET jit = off")
 	seen := make(map[string]bool)
 	compare := func(commune string, from, to population.Period) {
-		region, err := figures.Province(t.Context(), w.Hub, w.Today, w.Today)
+		region, err := figures.ProvinceTotals(t.Context(), w.Hub, w.Today, w.Today)
 		must(t, err)
 		place, _ := region.Find(commune)
 		counted, err := feedtest.Indicators(t.Context(), db.Conn, fed, commune, from, to)
@@ -184,9 +184,9 @@ func TestDivergedHistoryReplacesRows(t *testing.T) {
 	older := small(3)
 	older.Places = older.Places[:2]
 	w := provincetest.Open(t, older)
-	w.Play((w.Last - 5).First())
+	w.RunUntil((w.Last - 5).First())
 	was, _ := lost.Stations[0].Head(0)
-	must(t, w.Stations[0].Grow(int(was)))
+	must(t, w.Stations[0].AppendSynthetic(int(was)))
 	w.Write(1)
 	if did := db.pass(feedOf(w), fed, false); did.Rebuilt != 2 || did.Removed != 1 {
 		t.Errorf("%+v", did)

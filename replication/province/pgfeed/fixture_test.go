@@ -135,6 +135,6 @@ func small(communes int) *synthetic.Province {
 
 func played(t *testing.T, p *synthetic.Province) *provincetest.Fixture {
 	w := provincetest.Open(t, p)
-	w.Play(w.Today)
+	w.RunUntil(w.Today)
 	return w
 }

@@ -39,7 +39,7 @@ var (
 	units    = table{"unit", "code, kind, name, valid_from, valid_to"}
 )
 
-var causes = map[population.Cause]string{
+var causes = map[population.StayCause]string{
 	population.CauseRegistered: "registered", population.CauseBirth: "birth", population.CauseArrival: "arrival", population.CauseMissed: "missed",
 	population.CauseMoved: "moved", population.CauseDeath: "death", population.CauseDeparture: "departure", population.CauseDuplicate: "double",
 	population.CauseOut: "out", population.CauseSame: "same",
@@ -106,7 +106,7 @@ func (p *update) narrow(book *register.View, after uint64) error {
 		}
 		for _, r := range c.Refs { // a person's residence decides whether the other events count
 			if r.Type == population.TypePerson {
-				for _, l := range book.Live(r) {
+				for _, l := range book.LiveEntries(r) {
 					seqs[l.Seq] = true
 				}
 			}

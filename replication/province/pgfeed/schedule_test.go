@@ -51,7 +51,7 @@ func TestSchedule(t *testing.T) {
 			return err
 		})
 	}
-	must(t, w.Stations[0].Grow(120))
+	must(t, w.Stations[0].AppendSynthetic(120))
 	send := func(first journal.Seq) {
 		b, last, err := w.Stations[0].Batch(0, first, 40)
 		must(t, err)
@@ -115,7 +115,7 @@ func TestSchedule(t *testing.T) {
 	is(pgfeed.Off, "120")
 	until(func(ctx context.Context, f pgfeed.Feed) error {
 		trail := ""
-		must(t, staff.Walk(ctx, f.Hub, staff.Query{Who: "lan"}, func(_ string, e staff.Entry) bool { trail += fmt.Sprintln(e); return true }))
+		must(t, staff.WalkAuditLog(ctx, f.Hub, staff.Query{Who: "lan"}, func(_ string, e staff.Entry) bool { trail += fmt.Sprintln(e); return true }))
 		if !strings.Contains(trail, "feed.start") || !strings.Contains(trail, "feed.stop") || strings.Contains(trail, "matkhau") {
 			t.Errorf("the trail:\n%s", trail)
 		}

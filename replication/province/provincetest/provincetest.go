@@ -42,7 +42,7 @@ type Fixture struct {
 func New(t testing.TB, o synthetic.ProvinceOptions) *Fixture {
 	t.Helper()
 	w := Open(t, synthetic.NewProvince(o))
-	w.Play(w.Today)
+	w.RunUntil(w.Today)
 	return w
 }
 
@@ -91,7 +91,7 @@ func (w *Fixture) openHub() {
 	defer cancel()
 	for fold := uint32(0); fold < uint32(register.MaxLevel()) || !w.Hub.IsLeader(); time.Sleep(5 * time.Millisecond) {
 		w.must(cmp.Or(ctx.Err(), w.Hub.View(func(v *fsm.View) (err error) {
-			fold, err = v.Fold()
+			fold, err = v.FoldVersion()
 			return err
 		})))
 	}
@@ -105,7 +105,7 @@ func (w *Fixture) SetDay(d population.Date) { w.now.Store(int64(d.Days())*86400 
 
 // RunUntil makes each station write and send its synthetic entries up to the given day. All but those
 // that simulate being offline then contact the hub, and the clock stays on that day.
-func (w *Fixture) Play(until population.Date) {
+func (w *Fixture) RunUntil(until population.Date) {
 	w.t.Helper()
 	for i, p := range w.Places {
 		station, first := journal.Station(p.Station), w.next[i]
@@ -115,7 +115,7 @@ func (w *Fixture) Play(until population.Date) {
 			if a.Sign != 0 {
 				w.send(i)
 				w.must(w.Hub.Register(station, func(book *register.View) (err error) {
-					a.Entries, err = a.Signed(book)
+					a.Entries, err = a.SignReport(book)
 					return err
 				}))
 			}
@@ -144,7 +144,7 @@ func (w *Fixture) Hello(station journal.Station) {
 	s := w.Stations[station-1]
 	seq, hash := s.Head(journal.LaneRegister)
 	_, err := w.Hub.Hello(w.t.Context(), link.Hello{ProtocolMin: 1, ProtocolMax: 1, Station: station, Epoch: 1, Install: [16]byte{1},
-		ClockTrusted: true, Clock: w.now.Load(), Heads: []link.Head{{Seq: seq, Hash: link.Prefix(hash)}}, PeerKey: s.Registration().PublicKey})
+		ClockTrusted: true, Clock: w.now.Load(), Heads: []link.Head{{Seq: seq, Hash: link.HashPrefixOf(hash)}}, PeerKey: s.Registration().PublicKey})
 	w.must(err)
 }
 
@@ -154,7 +154,7 @@ func (w *Fixture) write(i int, entries []population.Entry) {
 	for _, e := range entries {
 		kind, version, body, err := population.EncodeBody(population.Mint(s.Origin.Mint), e)
 		w.must(err)
-		s.Append(journal.LaneRegister, journal.Envelope{Class: journal.Class(population.ClassOf(e)), Trusted: true, At: w.now.Load(),
+		s.Append(journal.LaneRegister, journal.Envelope{Class: journal.Class(population.SensitivityClass(e)), Trusted: true, At: w.now.Load(),
 			Kind: uint16(kind), Version: version, Actor: 1, Device: 1, DeviceSeq: uint64(head) + 1}, body)
 	}
 }

@@ -16,7 +16,7 @@ func TestHubMatchesSyntheticProvince(t *testing.T) {
 	if !reflect.DeepEqual(w.Province, synthetic.NewProvince(o)) {
 		t.Error("the same options give another province")
 	}
-	behind := map[synthetic.Conduct]population.Period{synthetic.Late: 1, synthetic.Silent: 2}
+	behind := map[synthetic.Punctuality]population.Period{synthetic.Late: 1, synthetic.Silent: 2}
 	for _, p := range w.Places {
 		w.must(w.Hub.Register(journal.Station(p.Station), func(book *register.View) error {
 			persons := 0
@@ -26,7 +26,7 @@ func TestHubMatchesSyntheticProvince(t *testing.T) {
 				}
 				return true
 			})
-			if odd, pending := book.Quarantined(); persons != p.Persons || odd+pending > 0 {
+			if odd, pending := book.CountUnfolded(); persons != p.Persons || odd+pending > 0 {
 				t.Errorf("%s: %d persons of %d, %d records outside", p.Name, persons, p.Persons, odd+pending)
 			}
 			signed := len(book.Month(w.Last).Reports) > 0

@@ -12,24 +12,24 @@ import (
 // ErrInProgress means that another membership change has not finished.
 var ErrInProgress = errors.New("another membership change is in progress")
 
-// Job is the latest membership change started on this node.
-type Job struct {
+// MembershipJob is the latest membership change started on this node.
+type MembershipJob struct {
 	hub.Change
 	Began time.Time // zero if there was none
 	Ended time.Time // zero while running
-	Err   error     // see hub.ReasonOf
+	Err   error     // see hub.ChangeFailureOf
 }
 
 // Running reports whether the change is in progress.
-func (j Job) Running() bool { return !j.Began.IsZero() && j.Ended.IsZero() }
+func (j MembershipJob) Running() bool { return !j.Began.IsZero() && j.Ended.IsZero() }
 
 type changeRequest struct {
 	hub.Change
 	done chan struct{}
 }
 
-// Job returns the latest membership change.
-func (w *Watcher) Job() Job {
+// LastMembershipJob returns the latest membership change.
+func (w *Watcher) LastMembershipJob() MembershipJob {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.job
@@ -44,7 +44,7 @@ func (w *Watcher) StartChange(c hub.Change) (<-chan struct{}, error) {
 	if w.job.Running() {
 		return nil, ErrInProgress
 	}
-	w.job = Job{Change: c, Began: time.Now()}
+	w.job = MembershipJob{Change: c, Began: time.Now()}
 	o := changeRequest{c, make(chan struct{})}
 	w.orders <- o // never blocks: only one job runs at a time
 	return o.done, nil
@@ -68,7 +68,7 @@ func (w *Watcher) runChange(ctx context.Context, o changeRequest) {
 // membership change, so that the operator can remove the node.
 func (w *Watcher) untilLost(ctx context.Context, id string) {
 	for ctxtime.Sleep(ctx, pollInterval) {
-		for _, s := range w.Last() {
+		for _, s := range w.LastPoll() {
 			if s.ID == id && s.State == Down && time.Since(s.Since) > time.Minute {
 				return
 			}

@@ -94,8 +94,8 @@ type Server struct {
 // List holds the servers of a hub, ordered by ID.
 type List []Server
 
-// Working returns the number of voters that are Up and the number of all voters.
-func (all List) Working() (working, voters int) {
+// CountVoters returns the number of voters that are Up and the number of all voters.
+func (all List) CountVoters() (working, voters int) {
 	for _, s := range all {
 		if s.Voter {
 			voters++
@@ -107,10 +107,10 @@ func (all List) Working() (working, voters int) {
 	return working, voters
 }
 
-// Spare returns how many more servers may fail without losing the quorum. It is negative if
+// FailureTolerance returns how many more servers may fail without losing the quorum. It is negative if
 // there is no quorum.
-func (all List) Spare() int {
-	working, voters := all.Working()
+func (all List) FailureTolerance() int {
+	working, voters := all.CountVoters()
 	return working - (voters/2 + 1)
 }
 

@@ -28,7 +28,7 @@ type Watcher struct {
 	mu     sync.Mutex
 	all    List
 	asked  time.Time
-	job    Job
+	job    MembershipJob
 	alerts json.RawMessage
 }
 
@@ -61,8 +61,8 @@ func (w *Watcher) Run(ctx context.Context) {
 	}
 }
 
-// Last returns the result of the latest poll without blocking. The caller must not modify it.
-func (w *Watcher) Last() List {
+// LastPoll returns the result of the latest poll without blocking. The caller must not modify it.
+func (w *Watcher) LastPoll() List {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.all
@@ -93,12 +93,12 @@ func (w *Watcher) ShareAlerts(record json.RawMessage) {
 }
 
 func (w *Watcher) describe() {
-	down := slices.DeleteFunc(slices.Clone(w.Last()), func(s Server) bool { return s.State != Down })
+	down := slices.DeleteFunc(slices.Clone(w.LastPoll()), func(s Server) bool { return s.State != Down })
 	machine := w.machine()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if b, err := json.Marshal(nodeReport{w.started, machine, down, w.alerts}); err == nil {
-		w.hub.Describe(b)
+		w.hub.SetMachineInfo(b)
 	}
 }
 

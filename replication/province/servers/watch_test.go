@@ -24,11 +24,11 @@ func TestDownSinceLastResponse(t *testing.T) {
 	all := mergeStatus("n1", answering(10, 10, 10), nil, eight)
 	all = mergeStatus("n1", answering(12, 12, 0), all, eight.Add(pollInterval))
 	all = mergeStatus("n1", answering(50, 50, 0), all, eight.Add(time.Hour))
-	if s := all[2]; s.State != Down || s.Leader || !s.Since.Equal(eight) || s.AtLeast || s.Behind != 40 || all.Spare() != 0 {
-		t.Errorf("%+v, %d to spare", s, all.Spare())
+	if s := all[2]; s.State != Down || s.Leader || !s.Since.Equal(eight) || s.AtLeast || s.Behind != 40 || all.FailureTolerance() != 0 {
+		t.Errorf("%+v, %d to spare", s, all.FailureTolerance())
 	}
 	restarted := mergeStatus("n2", answering(0, 50, 0), nil, eight.Add(2*time.Hour))
-	if !restarted[2].AtLeast || restarted.Spare() != -1 {
+	if !restarted[2].AtLeast || restarted.FailureTolerance() != -1 {
 		t.Errorf("a node that knows nothing says %+v", restarted)
 	}
 	members := answering(50, 50, 0)
@@ -57,7 +57,7 @@ func TestFollowerReportsRefusedChange(t *testing.T) {
 	here, leader, nobody := w.Follower(), w.Leader(), replicationtest.FreeAddress(t)
 	for _, c := range []struct {
 		hub.Change
-		want hub.Reason
+		want hub.ChangeFailure
 	}{
 		{hub.Change{Add: hub.Peer{ID: "n9", Raft: "no port", Link: nobody}}, hub.ReasonAddress},
 		{hub.Change{Add: hub.Peer{ID: "n9", Raft: nobody, Link: nobody}}, hub.ReasonUnreachable},
@@ -72,7 +72,7 @@ func TestFollowerReportsRefusedChange(t *testing.T) {
 		for end := time.Now().Add(replicationtest.Timeout); errors.Is(err, hub.ErrNotLeader) && time.Now().Before(end); {
 			err = here.Hub().ChangeMembers(t.Context(), c.Change)
 		}
-		if hub.ReasonOf(err) != c.want || len(here.Hub().Peers()) != 3 {
+		if hub.ChangeFailureOf(err) != c.want || len(here.Hub().Peers()) != 3 {
 			t.Errorf("%s: %v, want %s", c.Change, err, c.want)
 		}
 	}

@@ -53,11 +53,11 @@ func Record(ctx context.Context, h docstore.Hub, e Entry) error {
 
 // Edit returns the entry as an edit for docstore.Write, so that it can be committed atomically
 // with the change it describes. Writing the same edit twice stores one entry.
-func (e Entry) Edit() docstore.Edit { return e.EditAs(rand.Text()[:10]) }
+func (e Entry) Edit() docstore.Edit { return e.EditWithID(rand.Text()[:10]) }
 
 // EditWithID is like Edit but takes the audit log entry's id, so that an entry with the same time and
 // id is stored only once, even across restarts.
-func (e Entry) EditAs(id string) docstore.Edit {
+func (e Entry) EditWithID(id string) docstore.Edit {
 	if e.At.IsZero() {
 		e.At = time.Now()
 	}
@@ -103,7 +103,7 @@ const walkStep = 200
 
 // WalkAuditLog calls yield with the key and value of each entry that matches q, newest first, until
 // yield returns false. It holds no transaction during the calls, so yield may be slow.
-func Walk(ctx context.Context, h docstore.Hub, q Query, yield func(key string, e Entry) bool) error {
+func WalkAuditLog(ctx context.Context, h docstore.Hub, q Query, yield func(key string, e Entry) bool) error {
 	before := q.Before
 	if until := q.Until.UTC().Format(keyTime); !q.Until.IsZero() && (before == "" || until < before) {
 		before = until

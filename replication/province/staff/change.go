@@ -35,10 +35,10 @@ func (o *Service) Add(ctx context.Context, by Actor, p Profile, password string)
 	if err := auth.CheckNewPassword(password, p.Login, p.Name); err != nil {
 		return err
 	}
-	if o.hub != nil && !o.Shared() && o.hub.Status().LogLast == 0 { // a node that joins later would lose the account
+	if o.hub != nil && !o.HasDocumentStore() && o.hub.Status().LogLast == 0 { // a node that joins later would lose the account
 		return hub.ErrNotLeader
 	}
-	if !o.Shared() && p.Role == Operator && !p.MustFactor {
+	if !o.HasDocumentStore() && p.Role == Operator && !p.MustFactor {
 		return o.setLocal(ctx, p, password)
 	}
 	secret, err := o.auth.HashPassword(ctx, password)
@@ -80,7 +80,7 @@ func (o *Service) Change(ctx context.Context, by Actor, login string, edit func(
 // giving it a new password ends it too.
 func (o *Service) Confirm(ctx context.Context, by Actor, login string) error {
 	a, err := o.Account(login)
-	if err == nil && a.Local && !o.Shared() {
+	if err == nil && a.Local && !o.HasDocumentStore() {
 		o.moving.Lock()
 		defer o.moving.Unlock()
 		if err := o.auth.SetSuspended(a.Login, false); err != nil {
@@ -101,7 +101,7 @@ func (o *Service) SetPassword(ctx context.Context, by Actor, login, password str
 }
 
 // ResetCredentials sets another user's password, removes the second factor and ends the user's sessions.
-func (o *Service) Reset(ctx context.Context, by Actor, login, password string) error {
+func (o *Service) ResetCredentials(ctx context.Context, by Actor, login, password string) error {
 	return o.renew(ctx, by, login, password, true)
 }
 
@@ -113,7 +113,7 @@ func (o *Service) renew(ctx context.Context, by Actor, login, password string, f
 	if err := auth.CheckNewPassword(password, login, was.Name); err != nil {
 		return err
 	}
-	if err == nil && was.Local && !o.Shared() {
+	if err == nil && was.Local && !o.HasDocumentStore() {
 		return o.setLocal(ctx, was.Profile, password)
 	}
 	secret, err := o.auth.HashPassword(ctx, password)

@@ -66,7 +66,7 @@ func (o *Service) migrateLocal(ctx context.Context) error {
 		if err := docstore.Change(ctx, o.hub, func(v *fsm.View) ([]docstore.Edit, error) { return o.move(v, own) }); err != nil {
 			return err
 		}
-		if err := o.auth.Remove(login); err != nil {
+		if err := o.auth.RemoveAccount(login); err != nil {
 			return err
 		}
 	}
@@ -93,7 +93,7 @@ func (o *Service) setLocal(ctx context.Context, p Profile, password string) erro
 		number = max(number, n+1)
 	}
 	o.names.Store(p.Login, p.Name)
-	return o.auth.Set(ctx, number, p.Login, password)
+	return o.auth.SetPassword(ctx, number, p.Login, password)
 }
 
 // CreateFirstOperator creates the first operator account. It needs no quorum, so the operator

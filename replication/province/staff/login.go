@@ -67,7 +67,7 @@ func (o *Service) ChangeOwnPassword(ctx context.Context, by Actor, old, password
 	if err != nil {
 		return "", err
 	}
-	if was.Local && !o.Shared() {
+	if was.Local && !o.HasDocumentStore() {
 		o.moving.Lock()
 		err := o.auth.ChangePassword(ctx, was.Login, old, password, by.From)
 		o.moving.Unlock()

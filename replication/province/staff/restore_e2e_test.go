@@ -14,7 +14,7 @@ import (
 func TestSuspendedLocalAccounts(t *testing.T) {
 	p, ctx := newProvince(t, fsm.DocumentsFold-1), t.Context()
 	for _, file := range p.files {
-		p.want(file.Add(ctx, 1, "lan", password), nil)
+		p.want(file.AddAccount(ctx, 1, "lan", password), nil)
 		p.want(file.SetSuspended("lan", true), nil)
 	}
 	p.login(0, "lan", password, "", auth.ErrSuspended)
@@ -32,7 +32,7 @@ func TestSuspendedLocalAccounts(t *testing.T) {
 
 	// In the desk the confirmed account wins, whether a suspended one moves in before or after it.
 	for _, n := range p.Nodes {
-		p.want(n.Hub().Allow(fsm.DocumentsFold), nil)
+		p.want(n.Hub().AllowLevel(fsm.DocumentsFold), nil)
 	}
 	p.open(fsm.DocumentsFold)
 	for _, node := range []int{1, 0, 2} {

@@ -44,9 +44,9 @@ func New(h *hub.Hub, a *auth.Auth, now func() time.Time) *Service {
 // Auth returns this node's session manager.
 func (o *Service) Auth() *auth.Auth { return o.auth }
 
-// Shared reports whether the hub has a document store, which roles, second factors and the
+// HasDocumentStore reports whether the hub has a document store, which roles, second factors and the
 // audit log require.
-func (o *Service) Shared() bool { return o.hub != nil && o.hub.HasDocuments() }
+func (o *Service) HasDocumentStore() bool { return o.hub != nil && o.hub.HasDocuments() }
 
 // Account returns the account with the given login, or ErrUnknownLogin.
 func (o *Service) Account(login string) (a Account, err error) {
@@ -94,7 +94,7 @@ func (o *Service) shared(limit int) (list []docstore.Doc[Account], err error) {
 
 // Empty reports whether no account exists. It returns false if the state cannot be read.
 func (o *Service) Empty() bool {
-	if !o.auth.Empty() {
+	if !o.auth.HasNoAccounts() {
 		return false
 	}
 	list, err := o.shared(1)
@@ -130,7 +130,7 @@ func (o *Service) queue(edit docstore.Edit) {
 }
 
 func (o *Service) hasLeader() bool {
-	if !o.Shared() {
+	if !o.HasDocumentStore() {
 		return false
 	}
 	_, ok := o.hub.Leader()

@@ -69,7 +69,7 @@ func TestLastOperatorCannotBeDisabled(t *testing.T) {
 func TestLocalAccountsMigrate(t *testing.T) {
 	p, ctx := newProvince(t, fsm.DocumentsFold-1), t.Context()
 	for i, a := range p.files {
-		p.want(a.Add(ctx, 1, "lan", fmt.Sprint("password of ", i)), nil)
+		p.want(a.AddAccount(ctx, 1, "lan", fmt.Sprint("password of ", i)), nil)
 	}
 	p.add("binh", staff.Operator)
 	p.want(p.at[0].SetPassword(ctx, console, "binh", "a new password"), nil)
@@ -80,12 +80,12 @@ func TestLocalAccountsMigrate(t *testing.T) {
 
 	for _, n := range p.Nodes {
 		p.Kill(n)
-		n.Change(func(o *hub.Options) { o.Level = fsm.DocumentsFold })
+		n.SetOptions(func(o *hub.Options) { o.Level = fsm.DocumentsFold })
 		p.Start(n)
 	}
 	p.open(fsm.DocumentsFold)
-	p.tend(0, p.files[0].Empty)
-	p.tend(1, p.files[1].Empty)
+	p.tend(0, p.files[0].HasNoAccounts)
+	p.tend(1, p.files[1].HasNoAccounts)
 	_, err := p.at[0].SessionAccount(before)
 	p.want(err, nil)
 	p.login(1, "binh", "a new password", "", nil)
@@ -95,14 +95,14 @@ func TestLocalAccountsMigrate(t *testing.T) {
 	// The third node comes late with a password that was changed meanwhile.
 	_, err = p.at[0].ChangeOwnPassword(ctx, staff.Actor{Login: "lan"}, "password of 1", password)
 	p.want(err, nil)
-	p.tend(2, p.files[2].Empty)
+	p.tend(2, p.files[2].HasNoAccounts)
 	p.login(2, "lan", "password of 2", "", auth.ErrBadCredentials)
 	p.login(2, "lan", password, "", nil)
 }
 
 func TestLoginWithoutQuorumIsRestricted(t *testing.T) {
 	p, ctx := newProvince(t, fsm.DocumentsFold), t.Context()
-	_, err := p.at[0].Enroll(ctx, p.add("lan", staff.Operator), password, rfcKey, p.nextCode(rfcKey))
+	_, err := p.at[0].EnrollTOTP(ctx, p.add("lan", staff.Operator), password, rfcKey, p.nextCode(rfcKey))
 	p.want(err, nil)
 	p.WaitConverged(replicationtest.Timeout)
 	p.Kill(p.Nodes[1])

@@ -85,7 +85,7 @@ func (p *province) nextCode(key string) string {
 }
 
 func (p *province) trail(q staff.Query) (keys []string, list []staff.Entry) {
-	p.want(staff.Walk(p.t.Context(), p.Nodes[0].Hub(), q, func(key string, e staff.Entry) bool {
+	p.want(staff.WalkAuditLog(p.t.Context(), p.Nodes[0].Hub(), q, func(key string, e staff.Entry) bool {
 		keys, list = append(keys, key), append(list, e)
 		return true
 	}), nil)
@@ -100,7 +100,7 @@ func TestTOTPCodeIsSingleUseAcrossNodes(t *testing.T) {
 	lan, binh := p.add("lan", staff.Operator), p.add("binh", staff.Operator)
 	p.now = time.Unix(1234567890, 0) // the RFC's table has 89005924
 	enrol := func(password, code string) error {
-		_, err := p.at[0].Enroll(ctx, lan, password, rfcKey, code)
+		_, err := p.at[0].EnrollTOTP(ctx, lan, password, rfcKey, code)
 		return err
 	}
 	p.want(enrol(password, "005925"), staff.ErrCode)
@@ -131,8 +131,8 @@ func TestTOTPCodeIsSingleUseAcrossNodes(t *testing.T) {
 	}
 	p.login(0, "lan", password, p.nextCode(rfcKey), auth.ErrLocked)
 
-	p.want(p.at[1].Reset(ctx, lan, "lan", "a new password"), staff.ErrSelf)
-	p.want(p.at[1].Reset(ctx, binh, "lan", "a new password"), nil)
+	p.want(p.at[1].ResetCredentials(ctx, lan, "lan", "a new password"), staff.ErrSelf)
+	p.want(p.at[1].ResetCredentials(ctx, binh, "lan", "a new password"), nil)
 	p.WaitConverged(replicationtest.Timeout)
 	_, err := p.at[2].SessionAccount(<-whole)
 	p.want(err, auth.ErrSessionEnded)

@@ -26,21 +26,21 @@ const (
 // ErrCodeUsed means that a valid TOTP code has already been used. It wraps auth.ErrBadCredentials.
 var ErrCodeUsed = fmt.Errorf("%w: the one-time code was used before", auth.ErrBadCredentials)
 
-// NewKey returns a random TOTP key in base32.
-func NewKey() string {
+// NewTOTPKey returns a random TOTP key in base32.
+func NewTOTPKey() string {
 	key := make([]byte, keySize)
 	_, _ = rand.Read(key) // never fails
 	return base32.StdEncoding.EncodeToString(key)
 }
 
 // IsTOTPKey reports whether key has the format that NewTOTPKey produces.
-func IsKey(key string) bool {
+func IsTOTPKey(key string) bool {
 	b, err := base32.StdEncoding.DecodeString(key)
 	return err == nil && len(b) == keySize && base32.StdEncoding.EncodeToString(b) == key
 }
 
-// KeyURL returns the otpauth URL that an authenticator app reads from a QR code.
-func KeyURL(login, key string) string {
+// TOTPKeyURL returns the otpauth URL that an authenticator app reads from a QR code.
+func TOTPKeyURL(login, key string) string {
 	return "otpauth://totp/tramxa:" + url.PathEscape(login) + "?secret=" + key + "&issuer=tramxa"
 }
 
@@ -68,9 +68,9 @@ func (o *Service) stepOf(key, code string) (int64, bool) {
 // EnrollTOTP sets the actor's own TOTP key after verifying the password and a code. It ends the actor's
 // sessions and returns a new session token. Only ResetCredentials removes a key, and the user must then
 // enroll again.
-func (o *Service) Enroll(ctx context.Context, by Actor, password, key, code string) (token string, err error) {
+func (o *Service) EnrollTOTP(ctx context.Context, by Actor, password, key, code string) (token string, err error) {
 	step, ok := o.stepOf(key, code)
-	if !ok || !IsKey(key) {
+	if !ok || !IsTOTPKey(key) {
 		return "", ErrCode
 	}
 	return o.changeOwn(ctx, by, password, func(a *Account) (string, error) {

@@ -58,7 +58,7 @@ func (o *Service) admitInvited(ctx context.Context, v *fsm.View, k enrolment.Hel
 		p := enrolment.StationInfo{Station: i.Station, Mint: i.mint(), Unit: i.Unit, Commune: UnitName(unit), Name: i.Name, Hub: o.Addresses()}
 		if k.Op == enrolment.OpLookup {
 			err := i.usable(o.Now())
-			if err == nil && o.Hub.Restored() && o.Hub.Claimed(i.Station) {
+			if err == nil && o.Hub.Restored() && o.Hub.IsNumberClaimed(i.Station) {
 				err = enrolment.ErrUsed // a station that the restore lost already has this number
 			}
 			return p, err

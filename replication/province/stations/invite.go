@@ -86,7 +86,7 @@ func (o *Service) Invite(ctx context.Context, wish InviteRequest) (l NewInvitati
 			return nil, err
 		}
 		doc.Value = invitation{PendingInvitation: l.PendingInvitation, Mint: mint}
-		if doc.Value.Key, err = code.Key(o.Pin); err != nil || w.Succeeds == 0 {
+		if doc.Value.Key, err = code.SharedSecret(o.Pin); err != nil || w.Succeeds == 0 {
 			return []docstore.Edit{invitations.Put(doc)}, err
 		}
 		waits, err := succession(v, hub.Succession{Old: w.Succeeds, New: w.Station})
@@ -150,23 +150,23 @@ func checkUnit(v *fsm.View, code string) error {
 }
 
 func (o *Service) freeNumber(v *fsm.View) (journal.Station, error) {
-	for n := o.Hub.FirstNumber(); ; n++ {
+	for n := o.Hub.FirstStationNumber(); ; n++ {
 		_, known, err1 := v.Station(n)
 		taken, err2 := v.MintTaken(uint32(n))
 		doc, err3 := invitations.Get(v, keyOf(n))
-		if err := cmp.Or(err1, err2, err3); err != nil || !known && !taken && !doc.Found() && !o.Hub.Claimed(n) {
+		if err := cmp.Or(err1, err2, err3); err != nil || !known && !taken && !doc.Found() && !o.Hub.IsNumberClaimed(n) {
 			return n, err
 		}
 	}
 }
 
-// Pending returns the unused invitations, including expired ones.
-func (o *Service) Pending() ([]PendingInvitation, error) {
+// PendingInvitations returns the unused invitations, including expired ones.
+func (o *Service) PendingInvitations() ([]PendingInvitation, error) {
 	return o.waiting(func(invitation) bool { return true })
 }
 
-// Suspended lists the invitations that could be used if a restore of the hub had not suspended them.
-func (o *Service) Suspended() ([]PendingInvitation, error) {
+// SuspendedInvitations lists the invitations that could be used if a restore of the hub had not suspended them.
+func (o *Service) SuspendedInvitations() ([]PendingInvitation, error) {
 	return o.waiting(func(i invitation) bool { return i.Suspended && !o.Now().After(i.Until) })
 }
 
@@ -188,7 +188,7 @@ func (o *Service) waiting(keep func(invitation) bool) ([]PendingInvitation, erro
 
 // WithdrawInvitation invalidates an invitation. Its station number is not reused. If the station has
 // joined to replace another but has not yet done so, it is counted as a separate station from now on.
-func (o *Service) Withdraw(ctx context.Context, s journal.Station) error {
+func (o *Service) WithdrawInvitation(ctx context.Context, s journal.Station) error {
 	o.Hub.CatchUp(ctx)
 	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
 		doc, err1 := invitations.Get(v, keyOf(s))

@@ -16,7 +16,7 @@ func (i invitation) mint() uint32 { return cmp.Or(i.Mint, uint32(i.Station)) }
 
 // mintFor returns a nationally unique mint for an invitation to a commune, or 0 if the hub cannot grant one.
 func (o *Service) mintFor(v *fsm.View, unit string) (uint32, error) {
-	if fold, err := v.Fold(); err != nil || fold < mintsFold {
+	if fold, err := v.FoldVersion(); err != nil || fold < mintsFold {
 		return 0, err
 	}
 	return o.Hub.FreeMint(v, unit)

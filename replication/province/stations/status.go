@@ -71,10 +71,10 @@ func (o *Service) Status(s journal.Station) (Status, error) {
 	return list[i], nil
 }
 
-// Persons returns the current population in a station's register.
-func (o *Service) Persons(s journal.Station) (n int, err error) {
+// Population returns the current population in a station's register.
+func (o *Service) Population(s journal.Station) (n int, err error) {
 	err = o.Hub.View(func(v *fsm.View) error {
-		n, err = persons(v, s, o.Month())
+		n, err = persons(v, s, o.CurrentMonth())
 		return err
 	})
 	return n, err

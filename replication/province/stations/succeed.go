@@ -33,23 +33,23 @@ var (
 // wrapped together with an *i18n.Error that has the numbers.
 var ErrLoss = errors.New("use --anyway to proceed")
 
-// Replace unbinds a station from its PC, so that the next PC with the station's keys or
+// UnbindPC unbinds a station from its PC, so that the next PC with the station's keys or
 // recovery code can take over.
-func (o *Service) Replace(ctx context.Context, s journal.Station) error {
+func (o *Service) UnbindPC(ctx context.Context, s journal.Station) error {
 	row, err := o.row(ctx, s)
 	if err != nil || row.Fenced {
 		return cmp.Or[error](err, errClosed)
 	}
-	return o.Hub.Unbind(ctx, s, row.Epoch)
+	return o.Hub.UnbindInstall(ctx, s, row.Epoch)
 }
 
 // ReadmitPCs lets a station's earlier PCs connect again, after UnbindPC was called by mistake.
-func (o *Service) Readmit(ctx context.Context, s journal.Station) error {
+func (o *Service) ReadmitPCs(ctx context.Context, s journal.Station) error {
 	row, err := o.row(ctx, s)
 	if err != nil || row.Fenced {
 		return cmp.Or[error](err, errClosed)
 	}
-	return o.Hub.Readmit(ctx, s)
+	return o.Hub.ReadmitInstalls(ctx, s)
 }
 
 // Close permanently stops all exchange with a station. Its register counts until another station replaces it.
@@ -73,8 +73,8 @@ func (o *Service) row(ctx context.Context, s journal.Station) (row fsm.StationRo
 	return row, err
 }
 
-// Month returns the current month in Vietnam.
-func (o *Service) Month() population.Period {
+// CurrentMonth returns the current month in Vietnam.
+func (o *Service) CurrentMonth() population.Period {
 	return population.PeriodOf(population.DateOf(o.Now().In(clock.Country)))
 }
 
@@ -82,7 +82,7 @@ func (o *Service) Month() population.Period {
 // month), and closes s.Old. Calling it again changes the month. Unless force is set, it returns
 // ErrLoss if persons or events would drop out of the counts.
 func (o *Service) SetSuccessor(ctx context.Context, s hub.Succession, force bool) error {
-	if s.From = cmp.Or(s.From, o.Month()); s.From > o.Month() {
+	if s.From = cmp.Or(s.From, o.CurrentMonth()); s.From > o.CurrentMonth() {
 		return errMonth
 	}
 	o.Hub.CatchUp(ctx)
@@ -110,7 +110,7 @@ func (o *Service) SetSuccessor(ctx context.Context, s hub.Succession, force bool
 // checkBooks refuses to replace a station if persons or events would vanish from the province's counts.
 func (o *Service) checkBooks(v *fsm.View, s hub.Succession, force bool) error {
 	all, err1 := hub.Successions.Get(v, hub.SuccessionsKey)
-	old, err2 := report.Compute(v.Register(s.Old), report.Options{From: s.From, To: o.Month()})
+	old, err2 := report.Compute(v.Register(s.Old), report.Options{From: s.From, To: o.CurrentMonth()})
 	has, err3 := persons(v, s.New, s.From)
 	past, err4 := persons(v, s.New, s.From.Prev())
 	if err := cmp.Or(err1, err2, err3, err4); err != nil {

@@ -25,7 +25,7 @@ func must[T any](v T, err error) T {
 func TestEachMonthCountsOneRegister(t *testing.T) {
 	w := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 2, Persons: 80, Months: 3, Signed: -1, Clean: true, Punctual: true})
 	o, ctx := &Service{Hub: w.Hub, Now: w.Now}, t.Context()
-	now, before := o.Month(), o.Month().Prev()
+	now, before := o.CurrentMonth(), o.CurrentMonth().Prev()
 	total := func(p population.Period) int {
 		t.Helper()
 		n := must(submissions.Aggregate(ctx, w.Hub, submissions.Query{Months: report.Months{From: p, To: p}})).Line("end").Total
@@ -34,7 +34,7 @@ func TestEachMonthCountsOneRegister(t *testing.T) {
 		}
 		return n
 	}
-	was, wasBefore, old := total(now), total(before), must(o.Persons(1))
+	was, wasBefore, old := total(now), total(before), must(o.Population(1))
 
 	l := must(o.Invite(ctx, InviteRequest{Succeeds: 1}))
 	next := replicationtest.NewStation(l.Station, 1)
@@ -56,7 +56,7 @@ func TestEachMonthCountsOneRegister(t *testing.T) {
 			t.Errorf("%+v: %v, want %v", s, err, want)
 		}
 	}
-	must(0, o.Withdraw(ctx, 3))
+	must(0, o.WithdrawInvitation(ctx, 3))
 	if got := total(now); got != was+1 {
 		t.Errorf("when it counts on its own: %d, want %d", got, was+1)
 	}

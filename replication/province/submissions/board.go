@@ -76,7 +76,7 @@ func (r Row) rank() int {
 }
 
 // DueMonth returns the month whose reports are due at now: the previous month.
-func DueMonth(now time.Time) population.Period { return population.PeriodOf(DayOf(now)).Prev() }
+func DueMonth(now time.Time) population.Period { return population.PeriodOf(VietnamDate(now)).Prev() }
 
 type boardReader struct {
 	*Board
@@ -93,7 +93,7 @@ func ReadBoard(ctx context.Context, h *hub.Hub, month population.Period, now tim
 	if err != nil {
 		return nil, err
 	}
-	b := &Board{Deadline: Deadline{Month: month}, Today: DayOf(now), Rows: []Row{}}
+	b := &Board{Deadline: Deadline{Month: month}, Today: VietnamDate(now), Rows: []Row{}}
 	return b, h.View(func(v *fsm.View) error { return boardReader{b, h, v, now, calendar, h.StationHealth()}.read(ctx) })
 }
 
@@ -118,7 +118,7 @@ func (r boardReader) read(ctx context.Context) error {
 		r.Rows = append(r.Rows, row)
 	}
 	slices.SortStableFunc(r.Rows, func(a, b Row) int {
-		return cmp.Or(a.rank()-b.rank(), cmp.Compare(population.Key2(a.Name), population.Key2(b.Name)))
+		return cmp.Or(a.rank()-b.rank(), cmp.Compare(population.PlainNameKey(a.Name), population.PlainNameKey(b.Name)))
 	})
 	return nil
 }

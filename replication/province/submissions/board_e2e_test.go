@@ -40,11 +40,11 @@ func TestBoardFindsPlantedProblems(t *testing.T) {
 	if b := board(t, w, w.Last); b.Days != 15 || slices.ContainsFunc(b.Rows, func(r Row) bool { return r.Late }) {
 		t.Errorf("somebody is late before %s", b.Due)
 	}
-	must(t, ChangeCalendar(t.Context(), w.Hub, func(c *calendar.Calendar) { c.Set(calendar.Rule{From: w.First, Days: 5}) }))
+	must(t, ChangeCalendar(t.Context(), w.Hub, func(c *calendar.Calendar) { c.AddRule(calendar.Rule{From: w.First, Days: 5}) }))
 	must(t, w.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99900", Kind: "xa", Name: "Chưa Có", Province: synthetic.ProvinceCode}}))
 	planted := map[string][]string{"99900": {"late, open", string(NoStation)}}
 	for _, p := range w.Places {
-		kinds := map[synthetic.Conduct][]string{synthetic.Late: {"late, open"}, synthetic.Unsigned: {"late, closed"}, synthetic.Silent: {"late, open", string(Silent)}}[p.Conduct]
+		kinds := map[synthetic.Punctuality][]string{synthetic.Late: {"late, open"}, synthetic.Unsigned: {"late, closed"}, synthetic.Silent: {"late, open", string(Silent)}}[p.Conduct]
 		if p.Station%12 == 9 { // twelve deaths after the month was signed
 			for _, id := range living(t, w, p.Station)[1][:12] {
 				w.Write(journal.Station(p.Station), population.Death{Person: id, Date: w.Last.Last(), Period: w.Last})

@@ -33,7 +33,7 @@ func say(t *testing.T, w *provincetest.Fixture, station uint32, change func(*lin
 	s := w.Stations[station-1]
 	seq, hash := s.Head(journal.LaneRegister)
 	h := link.Hello{ProtocolMin: 1, ProtocolMax: 1, Station: s.Origin.Station, Epoch: 1, Install: [16]byte{1}, ClockTrusted: true, Clock: w.Now().Unix(),
-		Heads: []link.Head{{Seq: seq, Hash: link.Prefix(hash)}}}
+		Heads: []link.Head{{Seq: seq, Hash: link.HashPrefixOf(hash)}}}
 	change(&h)
 	h, err := link.ParseHello(h.Marshal())
 	must(t, err)
@@ -53,12 +53,12 @@ func TestOutlierFalsePositiveRate(t *testing.T) {
 	const runs, month = 5000, population.Period(24300)
 	alarms, found := 0, 0
 	for range runs {
-		all := make(map[population.Period]report.Turnover)
+		all := make(map[population.Period]report.EventCounts)
 		for p := month - 24; p <= month; p++ {
-			all[p] = report.Turnover{draw(30), draw(12), draw(20) + 4*draw(4), draw(20) + 4*draw(4)}
+			all[p] = report.EventCounts{draw(30), draw(12), draw(20) + 4*draw(4), draw(20) + 4*draw(4)}
 		}
 		alarms += len(findOutliers(all, monthRange{closed: month}, month))
-		all[month] = report.Turnover{5, 12, 36, 36}
+		all[month] = report.EventCounts{5, 12, 36, 36}
 		found += len(findOutliers(all, monthRange{closed: month}, month))
 		if odd := findOutliers(all, monthRange{closed: month - 1}, month); odd != nil {
 			t.Fatalf("an open month has too few: %v", odd)

@@ -22,10 +22,10 @@ const (
 	calendarKey = hub.CalendarKey
 )
 
-// DayOf returns the date of t in Vietnam.
-func DayOf(t time.Time) population.Date { return population.DateOf(t.In(clock.Country)) }
+// VietnamDate returns the date of t in Vietnam.
+func VietnamDate(t time.Time) population.Date { return population.DateOf(t.In(clock.Country)) }
 
-func dayAt(unix int64) population.Date { return DayOf(time.Unix(unix, 0)) }
+func dayAt(unix int64) population.Date { return VietnamDate(time.Unix(unix, 0)) }
 
 // ReadCalendar returns the province's working-day calendar. Its lists are never nil.
 func ReadCalendar(h *hub.Hub) (calendar.Calendar, error) {
@@ -52,10 +52,10 @@ func dueDays(c calendar.Calendar, v *fsm.View, month population.Period) (int, er
 	if days := c.Days(month); days > 0 {
 		return days, nil
 	}
-	newest := circular.ReportsOf(v.Register(0), month)
+	newest := circular.ReportSettingsOf(v.Register(0), month)
 	books, err := hub.Books(v)
 	for _, s := range books {
-		if r := circular.ReportsOf(v.Register(s.Station), month); r.From > newest.From {
+		if r := circular.ReportSettingsOf(v.Register(s.Station), month); r.From > newest.From {
 			newest = r
 		}
 	}

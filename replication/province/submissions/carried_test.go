@@ -27,7 +27,7 @@ func TestCarriedTotalsCompleteACommune(t *testing.T) {
 	totals := population.TotalsCarried{From: opened - 1, To: opened - 1}
 	for _, row := range layout.Rows {
 		if !row.Heading {
-			totals.Totals = append(totals.Totals, population.Total{Formula: row.Formula, Value: 7})
+			totals.Totals = append(totals.Totals, population.RowTotal{Formula: row.Formula, Value: 7})
 		}
 	}
 	w.Write(1, totals)

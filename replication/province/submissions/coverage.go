@@ -28,7 +28,7 @@ func (r monthRange) begun(p population.Period) bool { return r.peopled && r.firs
 type reachKey struct{}
 
 func monthRangeOf(h *hub.Hub, v *fsm.View, s fsm.StationRow) (monthRange, error) {
-	return hub.Cached(h, v, s, reachKey{}, func(book *register.View) (monthRange, error) {
+	return hub.CachedResult(h, v, s, reachKey{}, func(book *register.View) (monthRange, error) {
 		r := monthRange{closed: book.LastClosed()}
 		err := errors.Join(book.PersonSummaries(func(p *population.Person) bool {
 			if r.peopled = len(p.Stays) > 0; r.peopled {

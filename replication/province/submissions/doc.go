@@ -11,6 +11,6 @@
 // broken connection from a broken PC, so it reports [NoConnection] only with evidence (a
 // courier file, or announced records that never arrived), and otherwise [Silent].
 //
-// The counts of a register are cached until its watermark advances (hub.Cached), and [Run]
+// The counts of a register are cached until its watermark advances (hub.CachedResult), and [Run]
 // precomputes the common periods. The package never writes to a station's journal.
 package submissions

@@ -43,9 +43,9 @@ const SenderName = "Chi cục Dân số"
 
 // WriteXLSX writes the aggregated report as a spreadsheet with a column for each commune.
 func (s *Sum) WriteXLSX(w io.Writer) error {
-	var beside []report.Column
+	var beside []report.ComparisonColumn
 	for _, l := range s.Lines {
-		c := report.Column{Head: l.Code + " " + l.Title(), Report: l.Report}
+		c := report.ComparisonColumn{Head: l.Code + " " + l.Title(), Report: l.Report}
 		if !l.Complete {
 			c.Head += " (chưa đủ)"
 		}
@@ -118,8 +118,8 @@ func (c *aggregator) carryIn(v *fsm.View) error {
 			if k.begun(k.months.From) || !k.begun(k.months.To) {
 				continue
 			}
-			all, err := hub.Cached(c.h, v, k.StationRow, carriedKey{c.layout.ID, k.months}, func(book *register.View) (bool, error) {
-				return report.CarriesAll(book, c.layout, k.months), book.Err()
+			all, err := hub.CachedResult(c.h, v, k.StationRow, carriedKey{c.layout.ID, k.months}, func(book *register.View) (bool, error) {
+				return report.CarriedTotalsComplete(book, c.layout, k.months), book.Err()
 			})
 			if err != nil {
 				return err
@@ -144,7 +144,7 @@ func (c *aggregator) findLayout(v *fsm.View, form string) error {
 	}
 	all := append([]report.Layout{}, own...)
 	for _, s := range books {
-		known, err := hub.Cached(c.h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
+		known, err := hub.CachedResult(c.h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
 			list, _ := report.AllLayouts(book) // skip unreadable circulars
 			return list, nil
 		})
@@ -154,7 +154,7 @@ func (c *aggregator) findLayout(v *fsm.View, form string) error {
 		all = append(all, known[len(own):]...)
 	}
 	var err error
-	c.layout, err = report.InForce(all, cmp.Or(form, report.Form01DSX), c.months.To)
+	c.layout, err = report.LayoutInForce(all, cmp.Or(form, report.Form01DSX), c.months.To)
 	return err
 }
 
@@ -214,7 +214,7 @@ type partKey struct {
 func (c *aggregator) part(v *fsm.View, k source, code string) (*report.Report, error) {
 	share := c.land.Of(k.Station)
 	key := partKey{c.layout.ID, code, share.Stamp, c.months, k.months}
-	return hub.Cached(c.h, v, k.StationRow, key, func(book *register.View) (r *report.Report, err error) {
+	return hub.CachedResult(c.h, v, k.StationRow, key, func(book *register.View) (r *report.Report, err error) {
 		var piece report.Subset
 		if share.Commune == "" {
 			piece = report.Subset{Main: code == share.Main, Contains: func(id population.ID) bool { return share.Household(id) == code }}

@@ -57,7 +57,7 @@ func TestCountsAreCachedUntilWatermarkMoves(t *testing.T) {
 			c, err := prepare(w.Hub, v, Query{Months: report.YearOf(w.Last)})
 			must(t, err)
 			code := w.Places[station-1].Code()
-			_, err = hub.Cached(w.Hub, v, c.books[code][0].StationRow, partKey{c.layout.ID, code, code, c.months, c.months},
+			_, err = hub.CachedResult(w.Hub, v, c.books[code][0].StationRow, partKey{c.layout.ID, code, code, c.months, c.months},
 				func(*register.View) (*report.Report, error) { return nil, errCounted })
 			return err
 		})

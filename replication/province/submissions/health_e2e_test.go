@@ -27,7 +27,7 @@ func TestStationHealthReachesEveryNode(t *testing.T) {
 	defer cancel()
 	var addresses []string
 	for _, n := range w.Nodes {
-		addresses = append(addresses, n.Link())
+		addresses = append(addresses, n.LinkAddress())
 		running.Go(func() { Run(ctx, n.Hub(), time.Now, slog.New(slog.DiscardHandler)) })
 	}
 	s := w.Stations[0]

@@ -24,13 +24,13 @@ const (
 
 // minDispersion is the minimum ratio of variance to mean for births, deaths, arrivals and departures.
 // It is higher for moves, because families move together.
-var minDispersion = [len(report.Turnover{})]float64{1, 1, 3, 3}
+var minDispersion = [len(report.EventCounts{})]float64{1, 1, 3, 3}
 
 // findOutliers compares a month with the earlier closed ones. The history starts at the first
 // event and excludes the register's first month, because an import may be backdated. Counts are
 // compared after the Anscombe transform, which stabilizes their variance. Low counts are
 // reported only for a closed month.
-func findOutliers(all map[population.Period]report.Turnover, r monthRange, month population.Period) (list []Outlier) {
+func findOutliers(all map[population.Period]report.EventCounts, r monthRange, month population.Period) (list []Outlier) {
 	first := month
 	for p := range all {
 		first = min(first, p)
@@ -52,7 +52,7 @@ func findOutliers(all map[population.Period]report.Turnover, r monthRange, month
 		}
 		z := 2 * (math.Sqrt(float64(count)/spread+0.375) - math.Sqrt(mean/spread+0.375)) / math.Sqrt(1+1/n)
 		if z > outlierThreshold || z < -outlierThreshold && month <= r.closed {
-			list = append(list, Outlier{report.TurnoverTerm(i), count, math.Round(mean*10) / 10, int(n)})
+			list = append(list, Outlier{report.EventName(i), count, math.Round(mean*10) / 10, int(n)})
 		}
 	}
 	return list

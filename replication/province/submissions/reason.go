@@ -49,7 +49,7 @@ func (r boardReader) reasons(k source, w hub.Health) []Reason {
 	add(Disk, w.Problems&(link.ProblemDiskFull|link.ProblemDiskFailed) != 0)
 	add(WrongClock, w.Clock)
 	add(NoConnection, !stopped && noLine)
-	add(Silent, !stopped && !noLine && k.Contact > 0 && r.Today.Days() > r.calendar.After(DayOf(contact), silentDays).Days())
+	add(Silent, !stopped && !noLine && k.Contact > 0 && r.Today.Days() > r.calendar.After(VietnamDate(contact), silentDays).Days())
 	add(NotStarted, !k.begun(r.Month))
 	add(Quarantined, k.Quarantined > 0)
 	return list

@@ -34,7 +34,7 @@ type RemindResult struct {
 // Remindable reports whether a station may be reminded: the month is over and unsigned, and no
 // reminder was sent today.
 func (b *Board) Remindable(s Station) bool {
-	return s.State != Signed && b.Month < population.PeriodOf(b.Today) && DayOf(s.Reminded) != b.Today
+	return s.State != Signed && b.Month < population.PeriodOf(b.Today) && VietnamDate(s.Reminded) != b.Today
 }
 
 // Remind sends a reminder to each Remindable station of the communes with the given codes, or
@@ -54,7 +54,7 @@ func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.T
 		if err != nil {
 			return done, err
 		}
-		if _, err = h.Notify(ctx, letter, s.Station); errors.Is(err, hub.ErrRefused) {
+		if _, err = h.NotifyStations(ctx, letter, s.Station); errors.Is(err, hub.ErrRefused) {
 			done.Refused = append(done.Refused, s.Station)
 			continue
 		}
@@ -70,7 +70,7 @@ func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.T
 }
 
 // NumRemindable returns how many stations may be sent a reminder today.
-func (b *Board) ToRemind() int {
+func (b *Board) NumRemindable() int {
 	list, _ := b.toRemind(nil) // cannot fail without codes
 	return len(list)
 }

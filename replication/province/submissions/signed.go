@@ -19,12 +19,12 @@ type Comparison struct {
 	Form    string            `json:"form"`
 	Signed  *report.Signature `json:"signed"`
 	Unread  bool              `json:"unread,omitempty"` // the signed rows cannot be interpreted; Lines is empty
-	Lines   []Pair            `json:"lines"`
+	Lines   []ComparedLine    `json:"lines"`
 	Differs int               `json:"differs"`
 }
 
 // A ComparedLine holds the signed and the recounted value of a report row or population balance line.
-type Pair struct {
+type ComparedLine struct {
 	Code    string `json:"code"`
 	Vi      string `json:"vi"`
 	En      string `json:"en"`
@@ -33,7 +33,7 @@ type Pair struct {
 }
 
 // OfBalance reports whether p is a line of the population balance rather than a row of the form.
-func (p Pair) OfBalance() bool { return strings.HasPrefix(p.Code, "balance.") }
+func (p ComparedLine) OfBalance() bool { return strings.HasPrefix(p.Code, "balance.") }
 
 // ErrUnsigned means that the station has signed no report for the requested months.
 var ErrUnsigned = errors.New("the station has signed no report for these months")
@@ -67,7 +67,7 @@ func withSigned(h *hub.Hub, s journal.Station, m report.Months, fn func(*registe
 }
 
 func compare(book *register.View, k *population.StoredReport) (Comparison, error) {
-	c := Comparison{Form: k.Form, Lines: []Pair{}}
+	c := Comparison{Form: k.Form, Lines: []ComparedLine{}}
 	signed, err := report.FromSigned(book, k)
 	if errors.Is(err, report.ErrSigned) || errors.Is(err, report.ErrLayout) {
 		c.Unread, c.Differs = true, len(k.Rows)
@@ -80,18 +80,18 @@ func compare(book *register.View, k *population.StoredReport) (Comparison, error
 	if err != nil {
 		return c, err
 	}
-	add := func(p Pair) {
+	add := func(p ComparedLine) {
 		if c.Lines = append(c.Lines, p); p.Signed != p.Counted {
 			c.Differs++
 		}
 	}
 	for i, r := range signed.Rows {
 		if !r.Heading {
-			add(Pair{r.Code, r.Vi, r.En, r.Value, now.Rows[i].Value})
+			add(ComparedLine{r.Code, r.Vi, r.En, r.Value, now.Rows[i].Value})
 		}
 	}
 	for _, l := range now.Balance {
-		if p := (Pair{"balance." + l.Term, l.Vi, l.En, settled(signed, l.Term), settled(now, l.Term)}); p.Signed != 0 || p.Counted != 0 {
+		if p := (ComparedLine{"balance." + l.Term, l.Vi, l.En, settled(signed, l.Term), settled(now, l.Term)}); p.Signed != 0 || p.Counted != 0 {
 			add(p)
 		}
 	}
@@ -127,8 +127,8 @@ type (
 
 func factsOf(h *hub.Hub, v *fsm.View, k source) (facts, error) {
 	month := k.months.To
-	return hub.Cached(h, v, k.StationRow, factsKey(month), func(book *register.View) (f facts, _ error) {
-		all, err := hub.Cached(h, v, k.StationRow, turnoverKey{}, report.Turnovers)
+	return hub.CachedResult(h, v, k.StationRow, factsKey(month), func(book *register.View) (f facts, _ error) {
+		all, err := hub.CachedResult(h, v, k.StationRow, turnoverKey{}, report.MonthlyEventCounts)
 		f.odd = findOutliers(all, k.monthRange, month)
 		issues := slices.DeleteFunc(book.Month(month).Reports, func(r population.StoredReport) bool { return r.Form != report.Form01DSX || r.From != month })
 		if err != nil || len(issues) == 0 {

@@ -45,7 +45,7 @@ func (r *round) setAside(ctx context.Context, name string, content []byte) error
 // ResolveConflict dismisses the lost or conflicting file with the given Item.Key. If use is set, the
 // key must name a version that lost a conflict, and the next exchange swaps it with the one in use. The
 // hub keeps both.
-func (m *Mirror) Resolve(key string, use bool) error {
+func (m *Mirror) ResolveConflict(key string, use bool) error {
 	id := m.keys.id(key)
 	if r := m.record(id); r.name == "" || use && !r.isAside() {
 		return fs.ErrNotExist

@@ -11,7 +11,7 @@ import (
 // ExportForCourier passes to put the encoded requests for a courier file: every file change that the
 // hub has not confirmed, small files first, and then a request for the hub's file list. Changes beyond
 // limit bytes are left for a later courier file.
-func (m *Mirror) Export(ctx context.Context, limit int, put func([]byte) error) error {
+func (m *Mirror) ExportForCourier(ctx context.Context, limit int, put func([]byte) error) error {
 	m.running.Lock()
 	defer m.running.Unlock()
 	defer m.save()
@@ -32,9 +32,9 @@ func (m *Mirror) Export(ctx context.Context, limit int, put func([]byte) error) 
 	return put(stationfiles.Request{Op: stationfiles.OpList}.Marshal())
 }
 
-// Import reads the hub's file list from the encoded replies in a courier response. An outdated
+// ImportFromCourier reads the hub's file list from the encoded replies in a courier response. An outdated
 // response only causes files to be sent again.
-func (m *Mirror) Import(replies [][]byte) error {
+func (m *Mirror) ImportFromCourier(replies [][]byte) error {
 	var list []stationfiles.Entry
 	for _, b := range replies {
 		a, err := stationfiles.ParseReply(b)

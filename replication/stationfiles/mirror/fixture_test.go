@@ -150,7 +150,7 @@ func (p *pc) takeOver() *pc {
 func (p *pc) restart() {
 	p.inv = inventory.New(nil, p.dir, testKey)
 	var err error
-	p.Mirror, err = New(Options{Key: testKey, Store: InventoryStore(p.inv, p.dir), AccessLog: p.accesses, StateFile: filepath.Join(p.dir, StateName),
+	p.Mirror, err = New(Options{Key: testKey, Store: InventoryStore(p.inv, p.dir), AccessLog: p.accesses, StateFile: filepath.Join(p.dir, StateFileName),
 		Installed: p.installed, Metered: func() bool { return p.metered }, SendAt: func(since time.Time) time.Time { return since }, Now: time.Now})
 	check(p.t, err)
 }
@@ -181,7 +181,7 @@ func (p *pc) usage() (u fsm.FileUsage) {
 
 func (p *pc) connect() error {
 	p.sent, p.received = 0, 0
-	p.Welcomed(p.usage().Digest, true)
+	p.SetHubDigest(p.usage().Digest, true)
 	p.Flush()
 	_, err := p.Exchange(p.t.Context(), p.call, nil)
 	return err
@@ -214,7 +214,7 @@ func (p *pc) wantItems(want ...string) {
 // fetched returns an empty PC that has fetched what the hub holds.
 func (p *pc) fetched() *pc {
 	next := p.empty()
-	_, err := next.Fetch(p.t.Context(), next.call)
+	_, err := next.Restore(p.t.Context(), next.call)
 	check(p.t, err)
 	return next
 }

@@ -84,6 +84,6 @@ func (inventoryStore) Merge(name string, newer, older []byte) ([]byte, bool) {
 }
 
 func (s inventoryStore) Expect(name string) {
-	s.Inventory.Expect(name)
+	s.Inventory.MarkSaved(name)
 	s.Recheck(name)
 }

@@ -177,7 +177,7 @@ func (m *Mirror) Flush() <-chan struct{} {
 
 // SetHubDigest records the checksum of the station's files that the hub sent in its welcome. ok is
 // false if the hub does not support storing files.
-func (m *Mirror) Welcomed(digest uint32, ok bool) {
+func (m *Mirror) SetHubDigest(digest uint32, ok bool) {
 	m.mu.Lock()
 	expected := m.digest()
 	m.refused, m.hubDigest, m.stale = !ok, digest, ok && digest != expected
@@ -187,8 +187,8 @@ func (m *Mirror) Welcomed(digest uint32, ok bool) {
 	}
 }
 
-// Due returns when the hub should next be contacted to exchange files, or the zero time.
-func (m *Mirror) Due(ctx context.Context) time.Time {
+// NextExchange returns when the hub should next be contacted to exchange files, or the zero time.
+func (m *Mirror) NextExchange(ctx context.Context) time.Time {
 	watch := m.o.Store.Changed()
 	m.mu.Lock()
 	woken := m.woken
@@ -309,7 +309,7 @@ func (m *Mirror) Exchange(ctx context.Context, call Caller, yield func() bool) (
 // Restore downloads every file that is missing, damaged or older than the hub's copy, whatever its
 // size, and returns their names. It sends nothing. Status then lists the files that could not be
 // restored.
-func (m *Mirror) Fetch(ctx context.Context, call Caller) (names []string, err error) {
+func (m *Mirror) Restore(ctx context.Context, call Caller) (names []string, err error) {
 	m.running.Lock()
 	defer m.running.Unlock()
 	defer m.save()

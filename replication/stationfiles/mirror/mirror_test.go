@@ -130,7 +130,7 @@ func testOldBackup(t *testing.T, p *pc) {
 	p.access(january, "a")
 	p.sync()
 	old, older := p.backup(), p.backup()
-	check(t, os.Remove(filepath.Join(older.dir, StateName))) // as in a backup of an earlier release
+	check(t, os.Remove(filepath.Join(older.dir, StateFileName))) // as in a backup of an earlier release
 	older.restart()
 	p.write(slipName, rows(1, 2))
 	p.write(pointsName, "2")
@@ -177,11 +177,11 @@ func testConflict(t *testing.T, p *pc) {
 		i := slices.IndexFunc(restored.items(), func(it Item) bool {
 			return strings.Contains(it.Key, hex.EncodeToString(restored.keys.sum('a', []byte(want))[:8]))
 		})
-		check(t, restored.Resolve(restored.items()[i].Key, true))
+		check(t, restored.ResolveConflict(restored.items()[i].Key, true))
 		restored.sync("aside " + slipName)
 		restored.fetched().want(slipName, want)
 	}
-	check(t, restored.Resolve(restored.items()[0].Key, false))
+	check(t, restored.ResolveConflict(restored.items()[0].Key, false))
 	restored.restart()
 	restored.wantItems()
 }
@@ -196,8 +196,8 @@ func testRestoredHub(t *testing.T, p *pc) {
 	p.write(letterName, "new")
 	p.sync()
 	restore()
-	p.Welcomed(p.usage().Digest, true)
-	if st, err := p.Status(t.Context(), true); err != nil || !st.Unconfirmed || p.Due(t.Context()).After(time.Now()) {
+	p.SetHubDigest(p.usage().Digest, true)
+	if st, err := p.Status(t.Context(), true); err != nil || !st.Unconfirmed || p.NextExchange(t.Context()).After(time.Now()) {
 		t.Fatalf("the station has not noticed the restore: %+v, %v", st, err)
 	}
 	p.sync()
@@ -229,8 +229,8 @@ func testLarge(t *testing.T, p *pc) {
 	p.write(name, pdf)
 	p.write(slipName, rows(1))
 	p.sync("large " + name)
-	if p.restart(); p.sent > 400 || !p.Due(t.Context()).IsZero() {
-		t.Errorf("sent %d bytes; next contact at %v", p.sent, p.Due(t.Context()))
+	if p.restart(); p.sent > 400 || !p.NextExchange(t.Context()).IsZero() {
+		t.Errorf("sent %d bytes; next contact at %v", p.sent, p.NextExchange(t.Context()))
 	}
 	back := p.fetched()
 	back.wantItems("lost " + name)
@@ -281,7 +281,7 @@ func testCuts(t *testing.T, p *pc) {
 
 func testCourier(t *testing.T, p *pc) {
 	export := func() (file [][]byte) {
-		check(t, p.Export(t.Context(), 1<<20, func(b []byte) error { file = append(file, b); return nil }))
+		check(t, p.ExportForCourier(t.Context(), 1<<20, func(b []byte) error { file = append(file, b); return nil }))
 		return file
 	}
 	deliver := func(file [][]byte) [][]byte {
@@ -307,14 +307,14 @@ func testCourier(t *testing.T, p *pc) {
 	first := deliver(files[0])
 	deliver(files[2])
 	last := deliver(files[1])
-	check(t, p.Import(first))
+	check(t, p.ImportFromCourier(first))
 	p.wantItems("waiting " + pointsName)
-	check(t, p.Import(last))
+	check(t, p.ImportFromCourier(last))
 	p.wantItems()
 
-	check(t, p.Import(first))
+	check(t, p.ImportFromCourier(first))
 	p.write(pointsName, "4")
-	check(t, p.Import(deliver(export())))
+	check(t, p.ImportFromCourier(deliver(export())))
 	p.wantItems()
 	back := p.fetched()
 	back.want(name, pdf)

@@ -58,8 +58,8 @@ func (r *record) learn(e stationfiles.Entry) {
 	r.sent = slices.DeleteFunc(slices.Clone(r.sent), func(v version) bool { return v.number <= e.Version })
 }
 
-// StateName is the name of the state file in a station's directory.
-const StateName = "mirror.state"
+// StateFileName is the name of the state file in a station's directory.
+const StateFileName = "mirror.state"
 
 // The state file, version 1, is stateMagic, each file's replication state, and a CRC-32. Each state is
 // a big-endian u16 length and a tuple.

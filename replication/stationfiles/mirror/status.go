@@ -20,7 +20,7 @@ const (
 	Damaged State = "damaged" // cannot be read here; the hub's copy, if any, is unchanged
 	AtHub   State = "at_hub"  // is stored at the hub and has not been fetched yet
 	Lost    State = "lost"    // is neither here nor at the hub
-	Aside   State = "aside"   // lost a conflict and is stored at the hub; see Mirror.Resolve
+	Aside   State = "aside"   // lost a conflict and is stored at the hub; see Mirror.ResolveConflict
 )
 
 // An Item is a file that is not in sync with the hub, with the reason.
@@ -28,7 +28,7 @@ type Item struct {
 	Name  string `json:"name"` // empty if the hub's copy has not been read
 	State State  `json:"state"`
 	Size  int64  `json:"size,omitempty"`
-	Key   string `json:"key,omitempty"` // of a lost or set-aside file, for Mirror.Resolve
+	Key   string `json:"key,omitempty"` // of a lost or set-aside file, for Mirror.ResolveConflict
 
 	ready bool // an exchange would make progress
 }

@@ -10,8 +10,8 @@ import (
 	"tramxa/appliance/clock"
 )
 
-// Clock is the output of 'station clock' and 'hub clock'.
-type Clock struct {
+// ClockStatus is the output of 'station clock' and 'hub clock'.
+type ClockStatus struct {
 	Time     time.Time `json:"time"`   // the time that tramxa uses
 	System   time.Time `json:"system"` // the machine's clock
 	Trusted  bool      `json:"trusted"`
@@ -21,16 +21,16 @@ type Clock struct {
 	Problem  string    `json:"problem,omitempty"` // set by hub nodes only
 }
 
-// ClockOf converts a clock.Status to command output, with times in Vietnam's zone.
-func ClockOf(s clock.Status) Clock {
+// NewClockStatus converts a clock.Status to command output, with times in Vietnam's zone.
+func NewClockStatus(s clock.Status) ClockStatus {
 	local := func(t time.Time) time.Time { return t.Truncate(time.Second).In(clock.Country) }
-	return Clock{Time: local(s.Time), System: local(s.Wall), Trusted: s.Doubt == "", Doubt: string(s.Doubt), LastGood: local(s.Floor), Hub: local(s.Hub)}
+	return ClockStatus{Time: local(s.Time), System: local(s.Wall), Trusted: s.Doubt == "", Doubt: string(s.Doubt), LastGood: local(s.Floor), Hub: local(s.Hub)}
 }
 
 const clockLayout = "2006-01-02 15:04"
 
 // ShowClock writes c to w as text.
-func ShowClock(w io.Writer, c Clock) error {
+func ShowClock(w io.Writer, c ClockStatus) error {
 	show := func(t time.Time) string { return t.In(clock.Country).Format(clockLayout) }
 	text := fmt.Sprintf("time: %s (Vietnam)\nsystem clock: %s\n", show(c.Time), show(c.System))
 	if c.Trusted {

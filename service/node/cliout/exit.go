@@ -36,8 +36,8 @@ func Refusedf(format string, args ...any) error {
 	return &ExitError{Err: fmt.Errorf(format, args...), Code: ExitRefused}
 }
 
-// Unreachable wraps err with a hint and the exit code for a server that does not respond.
-func Unreachable(err error, advice string) error {
+// UnreachableError wraps err with a hint and the exit code for a server that does not respond.
+func UnreachableError(err error, advice string) error {
 	return &ExitError{Err: hint.Wrap(err, advice), Code: exitUnreachable}
 }
 

@@ -28,7 +28,7 @@ type VersionInfo struct {
 
 // ReadVersion returns the binary's version. It omits the Build field, which needs the executable's hash.
 func ReadVersion() VersionInfo {
-	v := VersionInfo{Version: Version, Commit: Commit, Release: update.Sequence(), Go: runtime.Version(), System: update.System()}
+	v := VersionInfo{Version: Version, Commit: Commit, Release: update.ReleaseSequence(), Go: runtime.Version(), System: update.CurrentPlatform()}
 	info, ok := debug.ReadBuildInfo()
 	if !ok || Commit != "" {
 		return v

@@ -44,7 +44,7 @@ func FromBackup(info backups.Info, key string) Station {
 // It uses install as the installation ID, or a new ID if install is nil.
 func StationFilesWriter(c Station, keys store.Keys, install []byte) func(dir string) error {
 	return func(dir string) error {
-		g, err := store.Genesis(vfs.OS, dir, keys.Epoch)
+		g, err := store.ReadGenesis(vfs.OS, dir, keys.Epoch)
 		if err != nil {
 			return err
 		}

@@ -197,8 +197,8 @@ func (f HandlerFunc) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// JSON returns a handler that responds with the result of fn, encoded as JSON.
-func JSON[T any](fn func(*http.Request) (T, error)) HandlerFunc {
+// JSONHandler returns a handler that responds with the result of fn, encoded as JSON.
+func JSONHandler[T any](fn func(*http.Request) (T, error)) HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		v, err := fn(r)
 		if err != nil {
@@ -227,14 +227,14 @@ func (c *Client) Send(ctx context.Context, method, path string, query url.Values
 	req.Header.Set("Authorization", "Bearer "+c.Token)
 	resp, err := c.Client.Do(req)
 	if err != nil {
-		return nil, cliout.Unreachable(err, "is the station or hub still running?")
+		return nil, cliout.UnreachableError(err, "is the station or hub still running?")
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
 		return nil, readProblem(resp)
 	}
 	if _, err := io.Copy(out, resp.Body); err != nil {
-		return nil, cliout.Unreachable(err, "it stopped while responding; the results printed so far are saved")
+		return nil, cliout.UnreachableError(err, "it stopped while responding; the results printed so far are saved")
 	}
 	return resp.Header, nil
 }

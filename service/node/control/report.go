@@ -14,10 +14,10 @@ import (
 // and a register of 100,000 persons 20 MB.
 const MaxUpload = 64 << 20
 
-// ReportOptions parses the parameters form, period (2026-03, 2026-Q1, 2026 or
+// ParseReportOptions parses the parameters form, period (2026-03, 2026-Q1, 2026 or
 // 2026-01..2026-05), area, hamlet and collaborator. The default form is the one for the month,
 // quarter or year, and 01-DSX for a range of months.
-func ReportOptions(q interface{ Get(string) string }) (report.Options, error) {
+func ParseReportOptions(q interface{ Get(string) string }) (report.Options, error) {
 	var o report.Options
 	period := q.Get("period")
 	m, err := report.ParseMonths(period)

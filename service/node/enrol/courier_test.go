@@ -32,7 +32,7 @@ func TestOperatorSeesUnknownAndLateFiles(t *testing.T) {
 		must(0, errors.Join(err, form.Close()))
 		return office.read(office.client.Post(office.site+"/mang-den", form.FormDataContentType(), &body))
 	}
-	must(0, s.Grow(3))
+	must(0, s.AppendSynthetic(3))
 	upload().sees("(?s)tỉnh không biết trạm số 12.*Tải tệp trả lời")
 	office.get("/tram").sees("(?s)Trạm đang gọi mà tỉnh không biết.*12</b> · gửi tệp")
 
@@ -42,7 +42,7 @@ func TestOperatorSeesUnknownAndLateFiles(t *testing.T) {
 		t.Error("a registered station is listed as unknown")
 	}
 	office.get("/tram/12").post("/tram/12", "do", "replace", "sure", "1").sees("Chờ máy mới")
-	must(0, s.Grow(4))
+	must(0, s.AppendSynthetic(4))
 	upload().sees("có 4 bản ghi tỉnh chưa có")
 	office.get("/tram/12").sees("Chờ máy mới")
 }

@@ -49,13 +49,13 @@ func TestEnrollAndRecoverInBrowser(t *testing.T) {
 	pc.scan(code + "@" + addr).sees("Giấy mời đúng")
 	sheet := pc.setUp(first)
 	pc.awaits("/trang-thai", "Tỉnh đang giữ")
-	await(t, "the head at the hub", func() bool { return must(nodes[0].Office().Status(1)).Watermark > 0 })
+	await(t, "the head at the hub", func() bool { return must(nodes[0].StationService().Status(1)).Watermark > 0 })
 	off()
 	var wire link.Meter
 	file := func(name string) []byte { return must(os.ReadFile(filepath.Join(first.Dir, name))) }
 	again := enrolment.Client{Hub: []string{addr}, Station: 1, Install: file(config.InstallFile), NetDial: wire.Dial(nil)}
 	must(0, again.StoreKeys(t.Context(), must(identity.ParseRegistration(file(config.RegistrationFile))).Secret, file(backups.KeysFileName)))
-	if t.Log("bytes of a deposit:", wire.In()+wire.Out()); wire.In()+wire.Out() > 6000 {
+	if t.Log("bytes of a deposit:", wire.BytesReceived()+wire.BytesSent()); wire.BytesReceived()+wire.BytesSent() > 6000 {
 		t.Error("a deposit costs more than 6 kB")
 	}
 
@@ -106,7 +106,7 @@ func (b *browser) setUp(r *station.Process) string {
 // join retries after a leader change, as a station does.
 func join(t *testing.T, l stations.NewInvitation, n *hubnode.Node, r identity.Registration) (err error) {
 	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
-		if _, err = must(enrol.Parse(l.Code, n.Config.Link)).Join(t.Context(), r); !enrol.IsTemporary(err) {
+		if _, err = must(enrol.ParseInvitation(l.Code, n.Config.Link)).Join(t.Context(), r); !enrol.IsTemporary(err) {
 			break
 		}
 	}
@@ -129,7 +129,9 @@ func TestInvitationIsSingleUse(t *testing.T) {
 	var all sync.WaitGroup
 	var letters [3]stations.NewInvitation
 	for i, n := range nodes {
-		all.Go(func() { letters[i] = must(n.Office().Invite(t.Context(), stations.InviteRequest{Unit: "23764"})) })
+		all.Go(func() {
+			letters[i] = must(n.StationService().Invite(t.Context(), stations.InviteRequest{Unit: "23764"}))
+		})
 	}
 	all.Wait()
 	a, b, c := letters[0], letters[1], letters[2]
@@ -156,10 +158,10 @@ func TestInvitationIsSingleUse(t *testing.T) {
 		t.Errorf("%d PCs became the station", won)
 	}
 
-	want(nodes[0].Office().Withdraw(t.Context(), b.Station), nil)
+	want(nodes[0].StationService().WithdrawInvitation(t.Context(), b.Station), nil)
 	want(join(t, b, nodes[0], pc(b, 0, b.Unit)), enrolment.ErrNotInvited)
 
-	past := *nodes[2].Office()
+	past := *nodes[2].StationService()
 	past.Now = func() time.Time { return time.Now().Add(-stations.InvitationTTL - time.Minute) }
 	old := must(past.Invite(t.Context(), stations.InviteRequest{Station: c.Station}))
 	want(join(t, c, nodes[2], pc(c, 0, c.Unit)), enrolment.ErrProof)

@@ -48,9 +48,9 @@ var messages = map[enrolment.Error]i18n.Text{
 		En: "The server at this address does not accept invitations or recovery sheets. Check the port; if it is right, the province must update its software."},
 }
 
-// Explain converts an error that the user can fix to a bilingual message with an exit code. It
+// ExplainError converts an error that the user can fix to a bilingual message with an exit code. It
 // returns other errors unchanged.
-func Explain(err error) error {
+func ExplainError(err error) error {
 	var typo *backups.CodeError
 	var why enrolment.Error
 	var text i18n.Text
@@ -72,7 +72,7 @@ func Explain(err error) error {
 	said := &i18n.Error{Text: text}
 	switch {
 	case IsTemporary(err):
-		return cliout.Unreachable(said, err.Error())
+		return cliout.UnreachableError(said, err.Error())
 	case why == enrolment.ErrCode || why == enrolment.ErrAddress:
 		return &cliout.ExitError{Err: said, Code: cliout.ExitUsage}
 	}

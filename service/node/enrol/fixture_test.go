@@ -61,7 +61,7 @@ func openHub(t *testing.T, size int) (nodes []*hubnode.Node, dirs []string) {
 	for i, p := range peers {
 		dir, c := t.TempDir(), config.Hub{ID: p.ID, Raft: p.Raft, Link: p.Link, Page: "127.0.0.1:0", Peers: peers}
 		must(hubnode.Init(dir, ca, c))
-		must(0, must(auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})).Add(t.Context(), 1, "tinh", password))
+		must(0, must(auth.Open(auth.Options{File: filepath.Join(dir, config.AccountsFile)})).AddAccount(t.Context(), 1, "tinh", password))
 		n := must(hubnode.Open(t.Context(), dir, c, tunes[i], quiet))
 		t.Cleanup(func() { _ = n.Shutdown() })
 		nodes, dirs = append(nodes, n), append(dirs, dir)

@@ -21,8 +21,8 @@ const (
 	maxFile        = 64 << 10
 )
 
-// Parse parses an invitation and additional hub addresses, which are tried first.
-func Parse(text, addresses string) (enrolment.Invitation, error) {
+// ParseInvitation parses an invitation and additional hub addresses, which are tried first.
+func ParseInvitation(text, addresses string) (enrolment.Invitation, error) {
 	i, err1 := enrolment.ParseInvitation(text)
 	hub, err2 := enrolment.ParseAddresses(addresses)
 	i.Hub = append(hub, i.Hub...)
@@ -30,7 +30,7 @@ func Parse(text, addresses string) (enrolment.Invitation, error) {
 }
 
 // AcceptInvitation looks up the invited station at the hub and stores the invitation in dir for later use.
-func Accept(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.StationInfo, error) {
+func AcceptInvitation(ctx context.Context, dir string, i enrolment.Invitation) (enrolment.StationInfo, error) {
 	p, err := i.Lookup(ctx)
 	if err != nil {
 		return p, err
@@ -62,9 +62,9 @@ func RemoveInvitation(dir string) error {
 	return nil
 }
 
-// Redeem registers the station in dir with the hub, using the stored invitation. It reports
+// RedeemInvitation registers the station in dir with the hub, using the stored invitation. It reports
 // whether the station was registered.
-func Redeem(ctx context.Context, dir string) (bool, error) {
+func RedeemInvitation(ctx context.Context, dir string) (bool, error) {
 	i, err := PendingInvitation(dir)
 	if err != nil || i.Station == 0 {
 		return false, err

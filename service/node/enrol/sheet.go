@@ -54,7 +54,7 @@ func (s RecoverySheet) Restore(ctx context.Context, c config.Station, t rescue.T
 		return none, err
 	}
 	t.Finish = finish(t.Finish, sealed, config.StationFilesWriter(c, keys, install))
-	settled, err := rescue.FromHub(ctx, g, keys, records, t)
+	settled, err := rescue.RestoreFromHub(ctx, g, keys, records, t)
 	if err != nil {
 		return none, err
 	}

@@ -59,9 +59,9 @@ func (p *Server) Close() {
 	}
 }
 
-// SetupCode returns a random code that authorizes creating the first account from another
+// NewSetupCode returns a random code that authorizes creating the first account from another
 // machine. Callers print it to the console, and only while no account exists.
-func SetupCode() string {
+func NewSetupCode() string {
 	const letters = "ABCDEFGHJKMNPQRSTVWXYZ23456789"
 	b := make([]byte, 10)
 	rand.Read(b)

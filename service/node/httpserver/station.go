@@ -84,7 +84,7 @@ func (d *StationServer) openLAN(c config.Station, dir, place string, log cliout.
 	if c.LANHelp == "" {
 		return nil
 	}
-	help, err := localui.NewHelp(localui.HelpOptions{Place: place, Now: func() ([]string, string) { return d.Addresses(), d.Fingerprint() }, Log: log.For("help", dir)})
+	help, err := localui.NewHelpHandler(localui.HelpOptions{Place: place, Now: func() ([]string, string) { return d.Addresses(), d.Fingerprint() }, Log: log.For("help", dir)})
 	if err != nil {
 		return err
 	}

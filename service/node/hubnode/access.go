@@ -25,7 +25,7 @@ type AccessRequest struct {
 const closePhonesEvery = 5
 
 func (n *Node) openAccess(w *components) {
-	o := &access.Service{Staff: n.accounts, Agency: agency.Service{Hub: n.Hub, Now: n.Hub.Now}, Stations: n.Office(),
+	o := &access.Service{Staff: n.accounts, Agency: agency.Service{Hub: n.Hub, Now: n.Hub.Now}, Stations: n.StationService(),
 		Feed: pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now}}
 	w.pages.Staff.Access = o
 	handleJSON(w, "access/list", func(context.Context, struct{}) (any, error) {
@@ -47,7 +47,7 @@ func (n *Node) openAccess(w *components) {
 		for second := 1; ctxtime.Sleep(ctx, time.Second); second++ {
 			err := n.writeQueuedAudit(ctx)
 			if second%closePhonesEvery == 0 && n.IsLeader() {
-				err = errors.Join(err, o.ClosePhones(ctx))
+				err = errors.Join(err, o.RecloseMailboxes(ctx))
 			}
 			if err != nil {
 				w.log.For("access", n.Config.ID).Debug("cannot write queued audit entries or close phone mailboxes yet", "error", err)

@@ -31,27 +31,27 @@ func (n *Node) openAlerts(w *components) {
 		Snapshot: n.snapshot, Share: w.pages.Staff.Servers.ShareAlerts, Log: w.log.For("alerts", n.Config.ID)})
 	w.pages.Monitor = n.monitor
 	w.run(n.monitor.Run)
-	w.handle("GET /v1/alerts", control.JSON(n.listAlerts))
-	w.handle("POST /v1/alerts/receiver", control.JSON(n.setReceiver))
-	w.handle("POST /v1/alerts/off", control.JSON(func(r *http.Request) (any, error) {
+	w.handle("GET /v1/alerts", control.JSONHandler(n.listAlerts))
+	w.handle("POST /v1/alerts/receiver", control.JSONHandler(n.setReceiver))
+	w.handle("POST /v1/alerts/off", control.JSONHandler(func(r *http.Request) (any, error) {
 		n.CatchUp(r.Context())
 		if err := monitor.RemoveReceiver(r.Context(), n.Hub, staff.Console, r.URL.Query().Get("channel")); err != nil {
 			return nil, err
 		}
 		return n.listAlerts(r)
 	}))
-	w.handle("POST /v1/alerts/test", control.JSON(func(r *http.Request) (any, error) {
+	w.handle("POST /v1/alerts/test", control.JSONHandler(func(r *http.Request) (any, error) {
 		n.CatchUp(r.Context())
-		return n.monitor.Test(r.Context())
+		return n.monitor.SendTestAlert(r.Context())
 	}))
 }
 
 // snapshot collects the health of the nodes, stations, PostgreSQL feed and ACME for the alert monitor.
 func (n *Node) snapshot() monitor.Snapshot {
-	stations, err1 := n.Office().Statuses()
+	stations, err1 := n.StationService().Statuses()
 	fed, err2 := pgfeed.Feed{Hub: n.Hub}.Status()
 	return monitor.Snapshot{
-		Time: n.Hub.Now(), Servers: n.components.pages.Staff.Servers.Last(), Stations: stations,
+		Time: n.Hub.Now(), Servers: n.components.pages.Staff.Servers.LastPoll(), Stations: stations,
 		FeedFailing: fed.State == pgfeed.Failing || fed.State == pgfeed.Paused, ACMEFailing: n.acme.Status().State == acmecert.Failing,
 		Unreadable: err1 != nil || err2 != nil,
 	}

@@ -56,7 +56,7 @@ func auditID(entry []byte) string {
 
 // writeQueuedAudit writes this node's queued entries, and any restore of the hub, to the audit log.
 func (n *Node) writeQueuedAudit(ctx context.Context) error {
-	if _, led := n.Leader(); !led || n.Allowed() < fsm.DocumentsFold {
+	if _, led := n.Leader(); !led || n.AllowedLevel() < fsm.DocumentsFold {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, auditTimeout)
@@ -89,7 +89,7 @@ func (n *Node) moveToAudit(ctx context.Context, name, id string) error {
 	if auditID(b) != id || json.Unmarshal(b, &e) != nil {
 		e = staff.Entry{At: info.ModTime(), Who: staff.Console, What: "entry.damaged", From: n.Config.ID}
 	}
-	if err := docstore.Write(ctx, n.Hub, e.EditAs(id)); err != nil {
+	if err := docstore.Write(ctx, n.Hub, e.EditWithID(id)); err != nil {
 		return err
 	}
 	return os.Remove(name)

@@ -103,7 +103,7 @@ func (n *Node) Summary() StatusResponse {
 	s.Servers = n.components.pages.Staff.Servers.Poll(context.Background())
 	s.Monitoring = n.Monitoring()
 	var err error
-	if s.Mail, err = n.Mail(); err != nil && s.Error == "" {
+	if s.Mail, err = n.MailStatus(); err != nil && s.Error == "" {
 		s.Error = err.Error()
 	}
 	if s.Unknown, err = n.UnknownStations(); err != nil && s.Error == "" {

@@ -28,7 +28,7 @@ func (n *Node) openClock(w *components) {
 			return err
 		}
 		s, problem := k.Status()
-		c := cliout.ClockOf(s)
+		c := cliout.NewClockStatus(s)
 		c.Problem = problem
 		return cliout.WriteJSON(w, c)
 	}
@@ -39,7 +39,7 @@ func (n *Node) openClock(w *components) {
 
 // watchClock compares the clock with the other nodes', logs when a problem begins or ends,
 // and saves the clock's state.
-func (n *Node) watchClock(ctx context.Context, k *hubclock.Keeper, log *slog.Logger) {
+func (n *Node) watchClock(ctx context.Context, k *hubclock.Clock, log *slog.Logger) {
 	var saved time.Time
 	save := func() {
 		if saved = k.Now(); k.Save() != nil {

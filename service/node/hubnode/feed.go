@@ -26,7 +26,7 @@ type FeedRequest struct {
 func (n *Node) openFeed(w *components) {
 	f := pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now}
 	w.run(func(ctx context.Context) { f.Run(ctx, w.log.For("feed", n.Config.ID)) })
-	w.handle("POST /v1/feed/{verb}", control.JSON(func(r *http.Request) (any, error) {
+	w.handle("POST /v1/feed/{verb}", control.JSONHandler(func(r *http.Request) (any, error) {
 		var q FeedRequest
 		if err := json.NewDecoder(r.Body).Decode(&q); err != nil {
 			return nil, err
@@ -69,7 +69,7 @@ func feedError(err error) error {
 	case errors.Is(err, pgfeed.ErrPaused):
 		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(err, "if this is the province's hub now, 'tramxa hub feed start' resumes the feed")}
 	case unreached:
-		return cliout.Unreachable(err, "does PostgreSQL (14 or later) run there, and are database, user and password right?")
+		return cliout.UnreachableError(err, "does PostgreSQL (14 or later) run there, and are database, user and password right?")
 	}
 	return err
 }

@@ -36,16 +36,16 @@ type IndicatorValue struct {
 // ForecastResponse is the output of 'hub forecast'.
 type ForecastResponse struct {
 	forecast.Forecast
-	Trial forecast.Trial `json:"trial,omitzero"`
+	Trial forecast.BacktestResult `json:"trial,omitzero"`
 }
 
-func (n *Node) today() population.Date { return submissions.DayOf(n.Hub.Now()) }
+func (n *Node) today() population.Date { return submissions.VietnamDate(n.Hub.Now()) }
 
 func (n *Node) openFigures(w *components) {
 	w.handle("GET /v1/figures", n.withPlace(serveFigures))
 	w.handle("GET /v1/forecast", n.withPlace(serveForecast))
 	w.handle("GET /v1/yearbook", n.withPlace(serveYearbook))
-	w.handle("POST /v1/outlines", control.JSON(n.importOutlines))
+	w.handle("POST /v1/outlines", control.JSONHandler(n.importOutlines))
 	w.run(func(ctx context.Context) { figures.Run(ctx, n.Hub, n.today, w.log.For("figures", n.Config.ID)) })
 }
 
@@ -76,7 +76,7 @@ func (n *Node) withPlace(say func(http.ResponseWriter, *http.Request, figures.Sn
 }
 
 func serveFigures(w http.ResponseWriter, r *http.Request, land figures.Snapshot, place indicator.Place) error {
-	usual := report.Months{From: land.LastFull() - 11, To: land.LastFull()}
+	usual := report.Months{From: land.LastFullMonth() - 11, To: land.LastFullMonth()}
 	m, err := report.ParseMonths(cmp.Or(r.FormValue("period"), usual.String()))
 	if err != nil {
 		return cliout.Usagef("--period must have the form 2026-03, 2026-Q1, 2026 or 2026-01..2026-05")
@@ -92,7 +92,7 @@ func serveFigures(w http.ResponseWriter, r *http.Request, land figures.Snapshot,
 }
 
 func serveForecast(w http.ResponseWriter, _ *http.Request, land figures.Snapshot, place indicator.Place) error {
-	start := forecast.Start(place)
+	start := forecast.StartMonth(place)
 	a := ForecastResponse{Forecast: forecast.Project(land.Region, place, start)}
 	if a.Years == nil {
 		return cliout.Refusedf("nobody is in the books yet, so there is nothing to forecast from")
@@ -102,9 +102,9 @@ func serveForecast(w http.ResponseWriter, _ *http.Request, land figures.Snapshot
 }
 
 func serveYearbook(w http.ResponseWriter, r *http.Request, land figures.Snapshot, place indicator.Place) error {
-	err := dashboard.Yearbook(w, dashboard.Data{Region: land.Region, Shapes: land.Shapes, Coverage: land.Cover}, place.Code, r.FormValue("year"), r.FormValue("format"))
+	err := dashboard.WriteYearbook(w, dashboard.Data{Region: land.Region, Shapes: land.Shapes, Coverage: land.Cover}, place.Code, r.FormValue("year"), r.FormValue("format"))
 	if errors.Is(err, localui.ErrBadInput) {
-		return cliout.Usagef("--year must be a year with a registered population, such as %d", land.LastFull().Year())
+		return cliout.Usagef("--year must be a year with a registered population, such as %d", land.LastFullMonth().Year())
 	}
 	return err
 }

@@ -27,7 +27,7 @@ type FinalizeResponse struct {
 }
 
 func (n *Node) openFinalize(w *components) {
-	w.handle("POST /v1/finalize", control.JSON(n.handleFinalize))
+	w.handle("POST /v1/finalize", control.JSONHandler(n.handleFinalize))
 	w.pages.Staff.Finalize = func(ctx context.Context) error {
 		_, err := n.finalize(ctx, "")
 		return err
@@ -105,8 +105,8 @@ func (n *Node) watchLevels(ctx context.Context, links *link.Hub) {
 			continue // the node's status reports it
 		}
 		links.CloseOutdated(l.InForce, l.Ordered)
-		if l.InForce > n.Allowed() {
-			_ = n.Allow(l.InForce) // refused during a trial; retried at the next tick
+		if l.InForce > n.AllowedLevel() {
+			_ = n.AllowLevel(l.InForce) // refused during a trial; retried at the next tick
 		}
 	}
 }

@@ -161,7 +161,7 @@ func readAccounts(dir string) ([]byte, error) {
 	if err != nil || b == nil {
 		return nil, err
 	}
-	if err := auth.Verify(b); err != nil {
+	if err := auth.VerifyAccountsFile(b); err != nil {
 		return nil, fmt.Errorf("%w: %w", errAccountsDamaged, err)
 	}
 	return b, nil

@@ -31,7 +31,7 @@ func (n *Node) openMonths(w *components) {
 		"GET /v1/borders": n.listBorders, "POST /v1/borders": n.enterBorder, "DELETE /v1/borders": n.removeBorder,
 		"POST /v1/borders/preview": n.previewBorder,
 	} {
-		w.handle(pattern, control.JSON(func(r *http.Request) (any, error) {
+		w.handle(pattern, control.JSONHandler(func(r *http.Request) (any, error) {
 			v, err := ask(r)
 			return v, monthsError(err)
 		}))
@@ -111,7 +111,7 @@ func (n *Node) setDeadline(r *http.Request) (any, error) {
 	err = submissions.ChangeCalendar(r.Context(), n.Hub, func(c *calendar.Calendar) {
 		if q.Has("days") {
 			days, _ := strconv.Atoi(q.Get("days")) // 0 is rejected
-			c.Set(calendar.Rule{From: from, Days: days})
+			c.AddRule(calendar.Rule{From: from, Days: days})
 		}
 		gone := func(d population.Date) bool { return slices.Contains(plain, d) }
 		c.Holidays, c.Workdays = append(slices.DeleteFunc(c.Holidays, gone), holidays...), append(slices.DeleteFunc(c.Workdays, gone), workdays...)
@@ -132,7 +132,7 @@ type Borders struct {
 }
 
 func (n *Node) listBorders(r *http.Request) (any, error) {
-	day, err := borders.ParseDay(cmp.Or(r.URL.Query().Get("on"), submissions.DayOf(n.Hub.Now()).String()))
+	day, err := borders.ParseDay(cmp.Or(r.URL.Query().Get("on"), submissions.VietnamDate(n.Hub.Now()).String()))
 	if err != nil {
 		return nil, err
 	}

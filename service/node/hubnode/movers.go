@@ -24,13 +24,13 @@ func (n *Node) Movers() *movers.Matcher { return n.components.pages.Movers.Ledge
 
 // MoversResponse is the output of 'hub movers'. Balance always covers the whole province.
 type MoversResponse struct {
-	Index    uint64             `json:"index"`
-	Balance  movers.Balance     `json:"balance"`
-	Missing  []string           `json:"missing"` // communes without a book
-	Counts   map[string]int     `json:"counts"`  // by list
-	Communes map[string]string  `json:"communes"`
-	Flows    []movers.Flow      `json:"flows"`
-	Cases    []movers.NamedCase `json:"cases,omitzero"` // the requested list
+	Index    uint64                `json:"index"`
+	Balance  movers.Balance        `json:"balance"`
+	Missing  []string              `json:"missing"` // communes without a book
+	Counts   map[string]int        `json:"counts"`  // by list
+	Communes map[string]string     `json:"communes"`
+	Flows    []movers.Flow         `json:"flows"`
+	Cases    []movers.DetailedCase `json:"cases,omitzero"` // the requested list
 }
 
 func (n *Node) serveMovers(w http.ResponseWriter, r *http.Request) error {
@@ -48,12 +48,12 @@ func (n *Node) serveMovers(w http.ResponseWriter, r *http.Request) error {
 	for _, c := range res.Map.Communes {
 		a.Communes[c.Code] = c.Title()
 	}
-	for _, name := range movers.Lists() {
+	for _, name := range movers.ListNames() {
 		cases, _ := res.List(name, commune)
 		a.Counts[name] = len(cases)
 	}
 	if cases, ok := res.List(list, commune); ok {
-		a.Cases, err = n.Movers().Identify(cases, func(ids string) error {
+		a.Cases, err = n.Movers().LookUpPersons(cases, func(ids string) error {
 			return staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "movers." + list, About: ids, Why: r.FormValue("why"), Person: true})
 		})
 		if err != nil {

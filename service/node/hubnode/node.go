@@ -56,7 +56,7 @@ type Node struct {
 	Backups    *backupRunner
 	Volume     VolumeEncryption // of the data disk; "" if not checked
 	components *components
-	clock      *hubclock.Keeper // nil if Tuning.Now is set
+	clock      *hubclock.Clock // nil if Tuning.Now is set
 	links      net.Listener
 	stop       context.CancelFunc
 	served     chan error
@@ -83,13 +83,13 @@ type Tuning struct {
 	Now                     func() time.Time // defaults to time.Now
 
 	// OpenBundle verifies release bundles. The default uses the keys built into this binary.
-	OpenBundle hub.Verifier
+	OpenBundle hub.BundleVerifier
 
 	// Raft and Links are open listeners. If they are nil, the configured addresses are opened.
 	Raft, Links net.Listener
 }
 
-func (t Tuning) openBundle() hub.Verifier {
+func (t Tuning) openBundle() hub.BundleVerifier {
 	if t.OpenBundle != nil {
 		return t.OpenBundle
 	}
@@ -106,20 +106,20 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	for _, p := range c.Peers {
 		peers = append(peers, hub.Peer{ID: p.ID, Raft: p.Raft, Link: p.Link})
 	}
-	go batch.Prepare() // so that the first station does not wait for it
+	go batch.TrainModel() // so that the first station does not wait for it
 	pages := new(atomic.Pointer[Pages])
 	var slots hub.Slots
-	if s, err := config.Slots(dir); err != nil {
+	if s, err := config.OpenSlots(dir); err != nil {
 		return nil, err
 	} else if s != nil {
 		slots = s
 	}
-	var keeper *hubclock.Keeper
+	var keeper *hubclock.Clock
 	if tune.Now == nil {
 		keeper = hubclock.Open(dir, clock.Options{})
 	}
 	h, err := hub.Open(hub.Options{
-		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Peers: peers, Bootstrap: true, Level: config.MaxLevel(dir), Slots: slots,
+		Dir: filepath.Join(dir, "data"), Node: node, Bind: c.Raft, Listener: tune.Raft, Peers: peers, Bootstrap: true, Level: config.MaxDataLevel(dir), Slots: slots,
 		Timeouts: tune.Times, BlockCache: tune.BlockCache, IndexCache: tune.IndexCache, LogSegment: tune.LogSegment,
 		WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, OpenBundle: tune.openBundle(), Now: tune.Now, Keeper: keeper,
 		Invited:   stations.CreatedByInvitation,
@@ -135,7 +135,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	}
 	var n *Node // set before the link is served
 	audited := auditedLink{h, func(e staff.Entry) { n.refused(e) }}
-	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.Known), Intake: audited, Archive: h, Releases: h, Mailboxes: h, Enroll: audited.gate(officeOf(h, node.Pin)), Log: log.For("link", c.ID)})
+	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: audited, Archive: h, Releases: h, Mailboxes: h, Enroll: audited.gate(officeOf(h, node.Pin)), Log: log.For("link", c.ID)})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}

@@ -30,7 +30,7 @@ func notify(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return cliout.Refusedf("%w", err)
 	}
-	done, err := h.Notify(r.Context(), letter, o.To...)
+	done, err := h.NotifyStations(r.Context(), letter, o.To...)
 	if err != nil {
 		return err
 	}

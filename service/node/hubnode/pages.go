@@ -51,7 +51,7 @@ func ServePages(dir string, n *Node, practice bool, out io.Writer, log cliout.Lo
 	if err != nil {
 		return nil, err
 	}
-	code := httpserver.SetupCode()
+	code := httpserver.NewSetupCode()
 	o := n.components.pages
 	o.Board, o.Releases, o.Courier = Board{n}, ReleaseAdapter{n}, Courier{n.Hub}
 	o.Auth, o.SetupCode, o.Practice = accounts.Auth(), code, practice
@@ -86,15 +86,15 @@ func (p *Pages) Configure(c config.Hub) error {
 			o.Hosts = s.Hosts()
 		}
 		if s.root != nil {
-			o.Trust = &hubpages.Trust{Root: s.root, Place: o.Place, Addresses: s.Addresses(s.Listen), Log: o.Log}
+			o.Trust = &hubpages.TrustPage{Root: s.root, Place: o.Place, Addresses: s.Addresses(s.Listen), Log: o.Log}
 		}
 	}
 	h, err := hubpages.New(o)
 	if err != nil {
 		return err
 	}
-	h = sharesite.Mount(localui.Guard(o.Hosts, p.shared), h)
-	h = withReadyz(localui.Guard(o.Hosts, p.ready), h)
+	h = sharesite.Mount(localui.WithRequestChecks(o.Hosts, p.shared), h)
+	h = withReadyz(localui.WithRequestChecks(o.Hosts, p.ready), h)
 	p.replace(nil) // the new sites may need the same ports
 	address := ""
 	for _, s := range sites {

@@ -23,7 +23,7 @@ func TestReadiness(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.Kill(full)
-	full.Change(func(o *hub.Options) { o.Reserve = free + free/2 })
+	full.SetOptions(func(o *hub.Options) { o.Reserve = free + free/2 })
 	w.Start(full)
 	if got := notReady(full.Hub()); got != diskFull {
 		t.Errorf("got %q, want %q", got, diskFull)

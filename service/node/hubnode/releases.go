@@ -22,7 +22,7 @@ const maxBundle = 4 << 30
 
 func releaseRoutes(mux *http.ServeMux, h *hub.Hub) {
 	handle := limitedRoutes(mux, maxBundle, func(err error) error { return releaseError(h, err) })
-	handle("GET /v1/releases", control.JSON(func(*http.Request) (any, error) { return h.Releases() }))
+	handle("GET /v1/releases", control.JSONHandler(func(*http.Request) (any, error) { return h.Releases() }))
 	handle("POST /v1/releases", func(w http.ResponseWriter, r *http.Request) error {
 		q := r.URL.Query()
 		c, err := h.PublishFrom(r.Context(), r.Body, q.Get("by"), q.Get("insist") == "true")
@@ -43,7 +43,7 @@ func setRing(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	word := q.Get("ring")
 	switch word {
 	case "resume":
-		err = h.Resume(r.Context(), sequence, q.Get("by"))
+		err = h.ResumeRelease(r.Context(), sequence, q.Get("by"))
 	case "stop":
 		err = h.SetRing(r.Context(), sequence, fsm.RingStop, q.Get("by"), q.Get("reason"))
 	case "1", "2", "3":
@@ -74,15 +74,15 @@ func releaseError(h *hub.Hub, err error) error {
 
 // OpenBundle verifies a release bundle with the keys built into this binary.
 func OpenBundle(r io.ReaderAt, size int64) (*hub.Bundle, error) {
-	trust, err := update.BuiltIn()
+	trust, err := update.BuiltInTrust()
 	if err != nil {
 		return nil, err
 	}
 	return BundleVerifier(trust)(r, size)
 }
 
-// BundleVerifier returns a hub.Verifier that accepts the bundles signed by the keys in trust.
-func BundleVerifier(trust update.Trust) hub.Verifier {
+// BundleVerifier returns a hub.BundleVerifier that accepts the bundles signed by the keys in trust.
+func BundleVerifier(trust update.Trust) hub.BundleVerifier {
 	return func(r io.ReaderAt, size int64) (*hub.Bundle, error) {
 		b, err := update.OpenBundle(r, size, trust)
 		if err != nil {

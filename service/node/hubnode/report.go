@@ -19,7 +19,7 @@ import (
 // writeReport serves a station's report, or the sum over some or all communes.
 func (n *Node) writeReport(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
-	o, err := control.ReportOptions(q)
+	o, err := control.ParseReportOptions(q)
 	if err != nil {
 		return err
 	}

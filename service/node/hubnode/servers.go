@@ -58,7 +58,7 @@ func ShowServers(w io.Writer, all servers.List) error {
 	for _, s := range all {
 		b.WriteString(serverLine(s) + "\n")
 	}
-	if working, voters := all.Working(); voters > 0 && all.Spare() < 0 {
+	if working, voters := all.CountVoters(); voters > 0 && all.FailureTolerance() < 0 {
 		fmt.Fprintf(&b, "problem: %d of %d servers work, so the hub takes nothing; stations keep their records until it does\n", working, voters)
 	}
 	_, err := io.WriteString(w, b.String())

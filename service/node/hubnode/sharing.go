@@ -15,20 +15,20 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// YearRequest selects a year of open data to draft, publish or withdraw.
-type YearRequest struct {
+// OpenDataRequest selects a year of open data to draft, publish or withdraw.
+type OpenDataRequest struct {
 	Year       int  `json:"year"`
 	Incomplete bool `json:"incomplete"`
 }
 
-// YearDraft is an unpublished preview of a year of open data.
-type YearDraft struct {
+// OpenDataDraft is an unpublished preview of a year of open data.
+type OpenDataDraft struct {
 	opendata.Edition
 	CSV string `json:"csv"`
 }
 
-// PushRequest asks the node to send a period's figures to a DHIS2 server.
-type PushRequest struct {
+// DHIS2PushRequest asks the node to send a period's figures to a DHIS2 server.
+type DHIS2PushRequest struct {
 	dhis2.Server
 	Period string `json:"period"`
 	DryRun bool   `json:"dry_run"`
@@ -42,35 +42,37 @@ type ValueSet struct {
 
 func (n *Node) openSharing(w *components) {
 	o := agency.Service{Hub: n.Hub, Now: n.Hub.Now, OnDenied: n.refused}
-	w.pages.Sharing = hubpages.Sharing{Office: o, Public: func() string { return n.pages.Load().PhoneSite() }}
+	w.pages.Sharing = hubpages.SharingOptions{Office: o, Public: func() string { return n.pages.Load().PhoneSite() }}
 	handleJSON(w, "token/list", func(context.Context, struct{}) (any, error) { return o.Tokens() })
 	handleJSON(w, "token/issue", func(ctx context.Context, g agency.Grant) (any, error) {
-		return o.Issue(ctx, staff.Console, agency.NewID(), g)
+		return o.Issue(ctx, staff.Console, agency.NewTokenID(), g)
 	})
 	handleJSON(w, "token/revoke", func(ctx context.Context, id string) (any, error) { return o.Revoke(ctx, staff.Console, id) })
 	handleOpenData(w, o)
-	handleJSON(w, "dhis2/mapping", func(context.Context, struct{}) (any, error) { return dhis2.Table(o) })
-	handleJSON(w, "dhis2/import", func(ctx context.Context, file []byte) (any, error) { return dhis2.Import(ctx, o, staff.Console, file) })
+	handleJSON(w, "dhis2/mapping", func(context.Context, struct{}) (any, error) { return dhis2.EditableMapping(o) })
+	handleJSON(w, "dhis2/import", func(ctx context.Context, file []byte) (any, error) {
+		return dhis2.ImportMapping(ctx, o, staff.Console, file)
+	})
 	handleJSON(w, "dhis2/file", func(ctx context.Context, period string) (any, error) {
 		e, err := dhis2.BuildExport(ctx, o, period)
 		return ValueSet{e, e.Set}, err
 	})
-	handleJSON(w, "dhis2/push", func(ctx context.Context, p PushRequest) (any, error) {
+	handleJSON(w, "dhis2/push", func(ctx context.Context, p DHIS2PushRequest) (any, error) {
 		return dhis2.Push(ctx, o, staff.Console, p.Period, p.Server, p.DryRun)
 	})
 }
 
 func handleOpenData(w *components, o agency.Service) {
 	handleJSON(w, "opendata/list", func(context.Context, struct{}) (any, error) { return opendata.Editions(o.Hub) })
-	handleJSON(w, "opendata/draft", func(ctx context.Context, y YearRequest) (any, error) {
-		e, csv, err := opendata.Draft(ctx, o, y.Year)
-		return YearDraft{e, string(csv)}, err
+	handleJSON(w, "opendata/draft", func(ctx context.Context, y OpenDataRequest) (any, error) {
+		e, csv, err := opendata.Preview(ctx, o, y.Year)
+		return OpenDataDraft{e, string(csv)}, err
 	})
-	handleJSON(w, "opendata/publish", func(ctx context.Context, y YearRequest) (any, error) {
+	handleJSON(w, "opendata/publish", func(ctx context.Context, y OpenDataRequest) (any, error) {
 		e, err := opendata.Publish(ctx, o, staff.Console, y.Year, y.Incomplete)
 		return []opendata.Edition{e}, err
 	})
-	handleJSON(w, "opendata/withdraw", func(ctx context.Context, y YearRequest) (any, error) {
+	handleJSON(w, "opendata/withdraw", func(ctx context.Context, y OpenDataRequest) (any, error) {
 		if err := opendata.Withdraw(ctx, o, staff.Console, y.Year); err != nil {
 			return nil, err
 		}
@@ -86,7 +88,7 @@ func handleJSON[Order any](w *components, verb string, do func(context.Context, 
 		}
 		switch result, err := do(r.Context(), order); {
 		case errors.As(err, new(dhis2.UnreachableError)):
-			return cliout.Unreachable(err, "")
+			return cliout.UnreachableError(err, "")
 		case errors.As(err, new(*i18n.Error)):
 			return cliout.Refusedf("%w", err)
 		case err != nil:

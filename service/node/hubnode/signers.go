@@ -14,9 +14,9 @@ import (
 
 // openSigners adds the 'hub signers' handlers, each of which returns the resulting list of signers.
 func (n *Node) openSigners(w *components) {
-	w.handle("GET /v1/signers", control.JSON(n.listSigners))
-	w.handle("POST /v1/signers", control.JSON(n.addSigners))
-	w.handle("DELETE /v1/signers", control.JSON(n.removeSigner))
+	w.handle("GET /v1/signers", control.JSONHandler(n.listSigners))
+	w.handle("POST /v1/signers", control.JSONHandler(n.addSigners))
+	w.handle("DELETE /v1/signers", control.JSONHandler(n.removeSigner))
 }
 
 func (n *Node) listSigners(*http.Request) (any, error) {
@@ -40,7 +40,7 @@ func (n *Node) addSigners(r *http.Request) (any, error) {
 		return nil, cliout.Refusedf("%w; nothing was changed", err)
 	}
 	for i := 0; i < len(roots) && err == nil; i++ {
-		err = staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "signers.add", About: signers.Label(roots[i])})
+		err = staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "signers.add", About: signers.AuditLabel(roots[i])})
 	}
 	if err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func (n *Node) removeSigner(r *http.Request) (any, error) {
 		return nil, cliout.Usagef("%v", err)
 	}
 	if err == nil {
-		err = staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "signers.remove", About: signers.Label(removed)})
+		err = staff.Record(r.Context(), n.Hub, staff.Entry{Who: staff.Console, What: "signers.remove", About: signers.AuditLabel(removed)})
 	}
 	if err != nil {
 		return nil, err

@@ -96,7 +96,7 @@ func newSite(dir, kind string, c config.Site, acme *acmecert.Manager, log cliout
 
 // openOffice serves the office's pages. The plain-HTTP address shows how to trust the hub's CA,
 // or redirects to HTTPS.
-func (s *site) openOffice(h http.Handler, trust *hubpages.Trust, log cliout.Logger) error {
+func (s *site) openOffice(h http.Handler, trust *hubpages.TrustPage, log cliout.Logger) error {
 	var plain http.Handler
 	if trust != nil {
 		var err error

@@ -31,9 +31,9 @@ func (n *Node) openStaff(w *components) {
 		a, err := auth.Open(auth.Options{File: filepath.Join(w.dir, config.AccountsFile)})
 		return staff.New(n.Hub, a, n.Hub.Now), err
 	})
-	w.handle("GET /v1/operators", control.JSON(n.listOperators))
-	w.handle("POST /v1/operators", control.JSON(n.changeOperator))
-	w.handle("GET /v1/audit", control.JSON(n.listAudit))
+	w.handle("GET /v1/operators", control.JSONHandler(n.listOperators))
+	w.handle("POST /v1/operators", control.JSONHandler(n.changeOperator))
+	w.handle("GET /v1/audit", control.JSONHandler(n.listAudit))
 	w.run(func(ctx context.Context) {
 		for ctxtime.Sleep(ctx, time.Second) {
 			if p := n.pages.Load(); p != nil {
@@ -45,8 +45,8 @@ func (n *Node) openStaff(w *components) {
 	})
 }
 
-// OperatorLine describes an account in command output. It holds no secrets.
-type OperatorLine struct {
+// OperatorInfo describes an account in command output. It holds no secrets.
+type OperatorInfo struct {
 	staff.Profile
 	Factor bool `json:"factor"`         // a second factor is set up
 	Local  bool `json:"this_node_only"` // the hub's fold version has no document store yet
@@ -72,9 +72,9 @@ func (n *Node) listOperators(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	lines := make([]OperatorLine, len(list))
+	lines := make([]OperatorInfo, len(list))
 	for i, a := range list {
-		lines[i] = OperatorLine{a.Profile, a.Factor != "", a.Local, a.Suspended}
+		lines[i] = OperatorInfo{a.Profile, a.Factor != "", a.Local, a.Suspended}
 	}
 	return lines, nil
 }
@@ -91,7 +91,7 @@ func (n *Node) changeOperator(r *http.Request) (any, error) {
 	if q.Do == "add" && errors.Is(err, hub.ErrOldNodes) {
 		return nil, hint.Wrap(err, "until then '--role operator --factor=false' makes an operator of this node alone")
 	}
-	if errors.As(err, new(staff.RequestError)) || errors.Is(err, auth.ErrPasswordLength) || errors.Is(err, auth.ErrCommon) {
+	if errors.As(err, new(staff.RequestError)) || errors.Is(err, auth.ErrPasswordLength) || errors.Is(err, auth.ErrCommonPassword) {
 		return nil, &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
 	}
 	if err != nil {
@@ -105,7 +105,7 @@ func (q OperatorRequest) execute(ctx context.Context, o *staff.Service, by staff
 	case "add":
 		return o.Add(ctx, by, q.Profile, q.Password)
 	case "reset":
-		return o.Reset(ctx, by, q.Login, q.Password)
+		return o.ResetCredentials(ctx, by, q.Login, q.Password)
 	case "role":
 		return o.Change(ctx, by, q.Login, func(p *staff.Profile) { p.Role = q.Role })
 	case "confirm":
@@ -135,7 +135,7 @@ func (n *Node) listAudit(r *http.Request) (any, error) {
 	}
 	n.flushAudit(r.Context())
 	list := []staff.Entry{}
-	err = staff.Walk(r.Context(), n.Hub, q, func(_ string, e staff.Entry) bool {
+	err = staff.WalkAuditLog(r.Context(), n.Hub, q, func(_ string, e staff.Entry) bool {
 		list = append(list, e)
 		return len(list) < limit
 	})

@@ -26,19 +26,19 @@ func officeOf(h *hub.Hub, pin identity.Pin) *stations.Service {
 }
 
 // StationService returns the service that invites, replaces and closes stations.
-func (n *Node) Office() *stations.Service { return officeOf(n.Hub, n.Backups.pin) }
+func (n *Node) StationService() *stations.Service { return officeOf(n.Hub, n.Backups.pin) }
 
 func (n *Node) openStations(w *components) {
-	w.pages.Stations.Office = n.Office()
-	w.handle("GET /v1/invitations", control.JSON(n.listInvited))
-	w.handle("POST /v1/invitations", control.JSON(n.invite))
-	w.handle("POST /v1/invitations/withdraw", control.JSON(n.withdraw))
+	w.pages.Stations.Office = n.StationService()
+	w.handle("GET /v1/invitations", control.JSONHandler(n.listInvited))
+	w.handle("POST /v1/invitations", control.JSONHandler(n.invite))
+	w.handle("POST /v1/invitations/withdraw", control.JSONHandler(n.withdraw))
 	w.handle("POST /v1/station", n.serveStation)
-	w.handle("GET /v1/stations/unknown", control.JSON(func(*http.Request) (any, error) { return n.UnknownStations() }))
+	w.handle("GET /v1/stations/unknown", control.JSONHandler(func(*http.Request) (any, error) { return n.UnknownStations() }))
 }
 
 // ShowUnknownStations prints the stations that contact the node and are not registered.
-func ShowUnknown(w io.Writer, list []hub.UnknownStation) error {
+func ShowUnknownStations(w io.Writer, list []hub.UnknownStation) error {
 	for _, s := range list {
 		do := fmt.Sprintf("confirm by phone, then run 'tramxa hub invite --station %d --unit CODE' or 'tramxa hub stations add FILE'", s.Station)
 		if s.Taken {
@@ -68,7 +68,7 @@ func (n *Node) auditStation(ctx context.Context, what string, s journal.Station)
 }
 
 func (n *Node) listInvited(*http.Request) (any, error) {
-	return n.Office().Pending()
+	return n.StationService().PendingInvitations()
 }
 
 func (n *Node) invite(r *http.Request) (any, error) {
@@ -78,7 +78,7 @@ func (n *Node) invite(r *http.Request) (any, error) {
 	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
-	l, err := n.Office().Invite(r.Context(), stations.InviteRequest{Station: s, Unit: q.Get("unit"), Name: q.Get("name"), Succeeds: old})
+	l, err := n.StationService().Invite(r.Context(), stations.InviteRequest{Station: s, Unit: q.Get("unit"), Name: q.Get("name"), Succeeds: old})
 	if err == nil {
 		err = n.auditStation(r.Context(), "invite", l.Station)
 	}
@@ -88,7 +88,7 @@ func (n *Node) invite(r *http.Request) (any, error) {
 func (n *Node) withdraw(r *http.Request) (any, error) {
 	s, err := stationParam(r.URL.Query(), "station")
 	if err == nil {
-		err = n.Office().Withdraw(r.Context(), s)
+		err = n.StationService().WithdrawInvitation(r.Context(), s)
 	}
 	if err == nil {
 		err = n.auditStation(r.Context(), "withdraw", s)
@@ -116,29 +116,29 @@ func (n *Node) serveStation(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	standing, err1 := n.Office().Status(s)
+	standing, err1 := n.StationService().Status(s)
 	pages, err2 := localui.SharedRenderer()
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
-	return cliout.WriteJSON(w, StationResponse{standing, hubpages.StationAdvice(localui.Words{Locale: pages.Locales["en"], Lang: "en"}, standing)})
+	return cliout.WriteJSON(w, StationResponse{standing, hubpages.StationAdvice(localui.Localizer{Locale: pages.Locales["en"], Lang: "en"}, standing)})
 }
 
 func (n *Node) applyStationAction(ctx context.Context, s journal.Station, q url.Values) error {
 	switch q.Get("do") {
 	case "replace":
-		return n.Office().Replace(ctx, s)
+		return n.StationService().UnbindPC(ctx, s)
 	case "readmit":
-		return n.Office().Readmit(ctx, s)
+		return n.StationService().ReadmitPCs(ctx, s)
 	case "close":
-		return n.Office().Close(ctx, s)
+		return n.StationService().Close(ctx, s)
 	case "succeed":
 		by, err1 := stationParam(q, "by")
 		from, err2 := population.ParsePeriod(q.Get("from"))
 		if err := cmp.Or(err1, err2); err != nil {
 			return cliout.Usagef("%v", err)
 		}
-		return n.Office().SetSuccessor(ctx, hub.Succession{Old: s, New: by, From: from}, q.Get("anyway") == "true")
+		return n.StationService().SetSuccessor(ctx, hub.Succession{Old: s, New: by, From: from}, q.Get("anyway") == "true")
 	}
 	n.CatchUp(ctx)
 	return nil

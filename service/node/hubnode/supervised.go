@@ -20,8 +20,8 @@ type Supervision struct{ Report *service.Reporter }
 // slow disk.
 const openTimeout = 30 * time.Minute
 
-// Opening reports startup progress to the launcher until opened is called or openTimeout elapses.
-func (l Supervision) Opening(ctx context.Context) (opened func()) {
+// ReportStartup reports startup progress to the launcher until opened is called or openTimeout elapses.
+func (l Supervision) ReportStartup(ctx context.Context) (opened func()) {
 	ctx, opened = context.WithTimeout(ctx, openTimeout)
 	began := time.Now()
 	go func() {

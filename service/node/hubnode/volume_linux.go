@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// VolumeOf reports whether the disk that holds dir is encrypted, according to the device mapper.
-func VolumeOf(dir string) VolumeEncryption {
+// DetectEncryption reports whether the disk that holds dir is encrypted, according to the device mapper.
+func DetectEncryption(dir string) VolumeEncryption {
 	var st unix.Stat_t
 	if err := unix.Stat(dir, &st); err != nil {
 		return VolumeUnknown

@@ -2,5 +2,5 @@
 
 package hubnode
 
-// VolumeOf returns VolumeUnknown on this operating system.
-func VolumeOf(string) VolumeEncryption { return VolumeUnknown }
+// DetectEncryption returns VolumeUnknown on this operating system.
+func DetectEncryption(string) VolumeEncryption { return VolumeUnknown }

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// VolumeOf reports whether BitLocker protects the drive that holds dir. It avoids manage-bde,
+// DetectEncryption reports whether BitLocker protects the drive that holds dir. It avoids manage-bde,
 // which has localized output and requires an administrator.
-func VolumeOf(dir string) VolumeEncryption {
+func DetectEncryption(dir string) VolumeEncryption {
 	whole, err := filepath.Abs(dir)
 	drive := filepath.VolumeName(whole)
 	if err != nil || len(drive) != 2 || drive[1] != ':' {

@@ -25,7 +25,7 @@ type PC struct {
 	dir       string // holds the history and disk tests, on the station's disk
 	Facts     machine.Facts
 	Profile   machine.Profile
-	Watch     *machine.Watch
+	Watch     *machine.HistoryFile
 	log       cliout.Logger
 	SmartPath string // the file in which a privileged job stores SMART data
 	started   bool   // RecordStart was called
@@ -41,7 +41,7 @@ func Open(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	w, aside, err := machine.OpenWatch(vfs.OS, filepath.Join(dir, machine.WatchFile))
+	w, aside, err := machine.OpenHistoryFile(vfs.OS, filepath.Join(dir, machine.HistoryFileName))
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func Open(dir string, facts machine.Facts, log cliout.Logger) (*PC, error) {
 	if aside != nil {
 		log.Warn("starting a new machine history", "cause", aside)
 	}
-	r, found, err := machine.DiskTestAfter(dir, machine.TestOptions{Facts: facts})
+	r, found, err := machine.EvaluateInterruptedDiskTest(dir, machine.DiskTestOptions{Facts: facts})
 	switch {
 	case err != nil:
 		log.Warn("cannot evaluate an interrupted disk test", "error", err)
@@ -67,9 +67,9 @@ func (p *PC) Observe(o machine.Observation) {
 	}
 }
 
-// Moved reports whether the station last ran on another machine, as after cloning the disk or
+// StationMoved reports whether the station last ran on another machine, as after cloning the disk or
 // moving it to another PC.
-func (p *PC) Moved() bool {
+func (p *PC) StationMoved() bool {
 	return machine.Compare(p.Watch.History().Print, machine.FingerprintOf(p.Facts)) == machine.Different
 }
 
@@ -112,11 +112,11 @@ func (p *PC) querySmart(ctx context.Context) machine.Smart {
 	if left.Verdict != machine.HealthUnknown {
 		return left
 	}
-	return machine.BetterSmart(machine.QuerySmart(ctx, p.Facts.Disk.Device), left)
+	return machine.MoreInformativeSmart(machine.QuerySmart(ctx, p.Facts.Disk.Device), left)
 }
 
-// Sections returns the machine's health sheet for display on a page.
-func (p *PC) Sections(ctx context.Context) []localui.Section {
+// HealthSections returns the machine's health sheet for display on a page.
+func (p *PC) HealthSections(ctx context.Context) []localui.Section {
 	h := p.Watch.History()
 	sheet := machine.NewSheet(p.Facts, p.Profile, h.Tested, p.smart(ctx), p.Watch.Warnings())
 	var out []localui.Section
@@ -142,7 +142,7 @@ func localized(key string, values map[string]string) i18n.Text {
 	return i18n.Text{Vi: machine.Localize("vi", key, values), En: machine.Localize("en", key, values)}
 }
 
-func stateOf(l machine.Level) string {
+func stateOf(l machine.Severity) string {
 	switch l {
 	case machine.Warn:
 		return "warn"
@@ -163,7 +163,7 @@ func (p *PC) Warnings() []adminpages.Warning {
 
 // DiskTest measures the disk's speed, tests whether synced writes are durable, and records the result.
 func (p *PC) DiskTest(ctx context.Context, say localui.Progress) error {
-	r, err := machine.DiskTest(ctx, p.dir, machine.TestOptions{Facts: p.Facts, Progress: func(t machine.TestProgress) {
+	r, err := machine.DiskTest(ctx, p.dir, machine.DiskTestOptions{Facts: p.Facts, Progress: func(t machine.DiskTestProgress) {
 		say(localized("test."+t.Stage, nil), t.Done, t.Total)
 	}})
 	if err != nil {

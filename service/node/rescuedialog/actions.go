@@ -27,7 +27,7 @@ func (m *Menu) repair(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	f, err := m.choose(Filter(list, rescue.Station))
+	f, err := m.choose(FilterByKind(list, rescue.Station))
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (m *Menu) repair(ctx context.Context) error {
 }
 
 // FilterByKind returns the stations or backups in list that are of the given kind.
-func Filter(list []rescue.Found, what rescue.Kind) (out []rescue.Found) {
+func FilterByKind(list []rescue.Found, what rescue.Kind) (out []rescue.Found) {
 	for _, f := range list {
 		if f.Kind == what {
 			out = append(out, f)
@@ -92,7 +92,7 @@ func keyOnDisk(f rescue.Found, keys store.Keys) (file string, forget func(), err
 
 // sources returns the backups of the same station, followed by the hub if the station has one.
 func (m *Menu) sources(list []rescue.Found, f rescue.Found, keys store.Keys) (src []store.Source) {
-	for _, b := range Filter(list, rescue.Backup) {
+	for _, b := range FilterByKind(list, rescue.Backup) {
 		if len(f.Genesis.Key) > 0 && b.Problem == "" && bytes.Equal(b.Genesis.Key, f.Genesis.Key) {
 			src = append(src, restoresource.LazyBackup{F: b, Keys: keys})
 		}
@@ -166,7 +166,7 @@ func (m *Menu) moveStation(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	stations := Filter(list, rescue.Station)
+	stations := FilterByKind(list, rescue.Station)
 	if len(stations) == 0 {
 		m.say(rtNoStation)
 		return ErrBack
@@ -273,7 +273,7 @@ func (m *Menu) copyToUSB(ctx context.Context, f rescue.Found) error {
 	if err := m.confirm("CHEP"); err != nil {
 		return err
 	}
-	if _, err = rescue.Extract(ctx, f, o); err == nil {
+	if _, err = rescue.ExtractStation(ctx, f, o); err == nil {
 		m.say(rtDone)
 	}
 	return err
@@ -292,7 +292,7 @@ func (m *Menu) restoreStation(ctx context.Context) error {
 		return err
 	}
 	if n == 1 {
-		if list = Filter(list, rescue.Backup); len(list) == 0 {
+		if list = FilterByKind(list, rescue.Backup); len(list) == 0 {
 			m.say(rtNoBackup)
 			return ErrBack
 		}
@@ -319,7 +319,7 @@ func (m *Menu) restoreStation(ctx context.Context) error {
 		return err
 	}
 	if n == 2 {
-		_, err = restoresource.FromHub(ctx, f.Genesis, c, keys, t, cliout.NewLogger(m.Std.Err, 0).For("fetch", t.Dir))
+		_, err = restoresource.RestoreFromHub(ctx, f.Genesis, c, keys, t, cliout.NewLogger(m.Std.Err, 0).For("fetch", t.Dir))
 	} else {
 		t.Finish = config.StationFilesWriter(c, keys, nil)
 		_, err = rescue.Restore(ctx, f, keys, t)
@@ -338,11 +338,11 @@ func (m *Menu) restoreStation(ctx context.Context) error {
 // backup in the same folder as such a backup, the user must confirm using it. If copy is false, f only
 // has to identify the station, so any readable genesis is accepted.
 func (m *Menu) CheckVersion(f rescue.Found, copy bool) (rescue.Found, error) {
-	err := f.Newer()
+	err := f.NewerVersionErr()
 	if err == nil || !copy && len(f.Genesis.Key) > 0 {
 		return f, nil
 	}
-	if f.Unreadable() != nil {
+	if f.NewerGenesisErr() != nil {
 		return f, restoresource.ExplainNewerBackup(err, f.Backup)
 	}
 	m.say(rtOlder, restoresource.ExplainNewerBackup(err, f.Backup), f.Backup.Manifest.Seq)

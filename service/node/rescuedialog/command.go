@@ -170,7 +170,7 @@ func (c *Command) takeOff(ctx context.Context, f rescue.Found, to string) error 
 	if err != nil {
 		return err
 	}
-	t, err := rescue.Extract(ctx, f, rescue.ExtractOptions{To: to, WithKey: c.WithKey, Log: c.Log})
+	t, err := rescue.ExtractStation(ctx, f, rescue.ExtractOptions{To: to, WithKey: c.WithKey, Log: c.Log})
 	if err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (c *Command) rebuild(ctx context.Context, f rescue.Found) error {
 	key := cmp.Or(c.Keys.File, f.KeyFile)
 	state, err := rescue.Rebuild(ctx, f, key, cliout.StoreProgress(&cliout.ProgressPrinter{W: c.Std.Err}), c.Log)
 	if err != nil {
-		return restoresource.ExplainRepair(err)
+		return restoresource.ExplainRepairError(err)
 	}
 	return c.printResult(map[string]any{"rows": state.Rows, "state": fmt.Sprintf("%x", state.Hash[:])})
 }
@@ -208,7 +208,7 @@ func (c *Command) move(ctx context.Context, f rescue.Found) error {
 	}
 	t := rescue.Target{Dir: dir, KeyFile: keyTo, SetAside: c.SetAside, Log: c.Log, Progress: cliout.StoreProgress(&cliout.ProgressPrinter{W: c.Std.Err})}
 	if c.From != "" {
-		b, err := restoresource.Find(c.From, 0)
+		b, err := restoresource.FindBackup(c.From, 0)
 		if err != nil {
 			return err
 		}
@@ -216,7 +216,7 @@ func (c *Command) move(ctx context.Context, f rescue.Found) error {
 	}
 	s, err := moveHere(ctx, f, keys, t, false)
 	if err != nil {
-		return restoresource.ExplainRepair(err)
+		return restoresource.ExplainRepairError(err)
 	}
 	return c.printResult(map[string]any{"sequence": s.Seq, "rows": s.State.Rows, "state": fmt.Sprintf("%x", s.State.Hash[:]), "aside": s.Aside, "unreadable": s.Bad})
 }
@@ -224,7 +224,7 @@ func (c *Command) move(ctx context.Context, f rescue.Found) error {
 // keysOf returns the keys of the station or backup f from the --key file, the recovery code, or a key
 // file found near f. It fails if f is unreadable.
 func (c *Command) keysOf(f rescue.Found) (store.Keys, error) {
-	if err := f.Unreadable(); err != nil {
+	if err := f.NewerGenesisErr(); err != nil {
 		return store.Keys{}, restoresource.ExplainNewerBackup(err, f.Backup)
 	}
 	k := c.Keys
@@ -249,7 +249,7 @@ func moveHere(ctx context.Context, f rescue.Found, keys store.Keys, t rescue.Tar
 	}
 	t.Omit = append(t.Omit, config.FileName, config.InstallFile, config.RegistrationFile, config.PracticeDir)
 	t.Finish = config.StationFilesWriter(c, keys, nil)
-	return rescue.Move(ctx, f, keys, t)
+	return rescue.MoveStation(ctx, f, keys, t)
 }
 
 // Menu runs the interactive menu until the user leaves or the input ends.

@@ -122,7 +122,7 @@ func (m *Menu) act(ctx context.Context, fn func(context.Context) error) error {
 	case errors.Is(err, ErrBack):
 		return nil
 	case err != nil:
-		err = restoresource.ExplainRepair(err)
+		err = restoresource.ExplainRepairError(err)
 		text, advice := hint.Split(err)
 		m.say(rtFailed, text)
 		if advice != "" {
@@ -189,9 +189,9 @@ func (m *Menu) Describe(f rescue.Found) string {
 	} else {
 		s = m.textf(rtStation, g.Origin.Station, g.Unit, when, f.Path)
 	}
-	if f.Unreadable() != nil {
+	if f.NewerGenesisErr() != nil {
 		s += " " + m.textf(rtNewerOne, cliout.Version)
-	} else if f.Newer() != nil {
+	} else if f.NewerVersionErr() != nil {
 		s += " " + m.text(rtNewer)
 	} else if f.Problem != "" {
 		s += " " + m.textf(rtBroken, f.Problem)
@@ -231,7 +231,7 @@ func (m *Menu) askKeys(f rescue.Found) (store.Keys, error) {
 		if s == "0" {
 			return store.Keys{}, ErrBack
 		}
-		keys, err := restoresource.OpenWithCode(f, s)
+		keys, err := restoresource.DecryptKeys(f, s)
 		if err == nil {
 			return keys, nil
 		}

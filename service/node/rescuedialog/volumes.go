@@ -18,7 +18,7 @@ type Volume struct {
 
 // RemovableVolumes returns the writable USB drives and removable disks.
 func RemovableVolumes(ctx context.Context) []Volume {
-	list, err := machine.Removable(ctx)
+	list, err := machine.RemovableVolumes(ctx)
 	if err != nil {
 		return nil // the dialog reports that there are none
 	}
@@ -31,9 +31,9 @@ func RemovableVolumes(ctx context.Context) []Volume {
 	return out
 }
 
-// FixedRoots returns the existing directories in which stations are usually installed: base,
+// DefaultSearchDirs returns the existing directories in which stations are usually installed: base,
 // its key and parent directories, and the standard locations on other drives.
-func FixedRoots(base installdir.Base) []string {
+func DefaultSearchDirs(base installdir.Base) []string {
 	roots := []string{string(base), base.Keys(), filepath.Dir(string(base))}
 	if runtime.GOOS == "windows" {
 		for drive := 'C'; drive <= 'Z'; drive++ {
@@ -60,11 +60,11 @@ func existingDirs(roots []string) []string {
 // first mounts unmounted disks read-only, if permitted.
 func rescueRoots(ctx context.Context, base installdir.Base) []string {
 	mountForRescue(ctx)
-	roots := FixedRoots(base)
+	roots := DefaultSearchDirs(base)
 	for _, v := range RemovableVolumes(ctx) {
 		roots = append(roots, v.Dir)
 	}
-	if list, err := machine.Removable(ctx); err == nil {
+	if list, err := machine.RemovableVolumes(ctx); err == nil {
 		for _, v := range list {
 			if v.ReadOnly {
 				roots = append(roots, v.Dir)

@@ -20,10 +20,10 @@ import (
 	"tramxa/service/node/config"
 )
 
-// Find returns the backup with the given number in the folder from, or the newest if number is
+// FindBackup returns the backup with the given number in the folder from, or the newest if number is
 // 0. The folder may also be a single backup. If a newer version wrote some of the backups, the
 // number is required, because the newest readable backup is then not the latest.
-func Find(from string, number int) (rescue.Found, error) {
+func FindBackup(from string, number int) (rescue.Found, error) {
 	from, err := filepath.Abs(from)
 	if err != nil {
 		return rescue.Found{}, err
@@ -38,18 +38,18 @@ func Find(from string, number int) (rescue.Found, error) {
 		last := list[len(list)-1]
 		return rescue.Found{}, hint.Wrap(err, fmt.Sprintf("use that version; --copy %d takes the newest that this one reads, up to record %d", last.Number, last.Manifest.Seq))
 	case err != nil && !(newer && len(list) > 0):
-		return rescue.Found{}, ExplainNewer(err)
+		return rescue.Found{}, ExplainNewerVersion(err)
 	case len(list) == 0: // the error says what is missing
 		c, err := backups.OpenFolder(nil, from)
-		return rescue.Found{Kind: rescue.Backup, Path: from, Backup: c}, ExplainNewer(err)
+		return rescue.Found{Kind: rescue.Backup, Path: from, Backup: c}, ExplainNewerVersion(err)
 	}
 	for _, c := range slices.Backward(list) { // the newest is last
 		if number == 0 || c.Number == number {
-			return rescue.FromBackup(c), nil
+			return rescue.DescribeBackup(c), nil
 		}
 	}
 	if err != nil {
-		return rescue.Found{}, ExplainNewer(err)
+		return rescue.Found{}, ExplainNewerVersion(err)
 	}
 	return rescue.Found{}, fmt.Errorf("there is no backup %d in %s; the backups are numbered %d to %d", number, from, list[0].Number, list[len(list)-1].Number)
 }
@@ -92,7 +92,7 @@ func (k KeySource) Open(f rescue.Found) (store.Keys, error) {
 		if !s.Scan() {
 			return store.Keys{}, cliout.Usagef("expected the recovery code on standard input")
 		}
-		return OpenWithCode(f, s.Text())
+		return DecryptKeys(f, s.Text())
 	case k.File == "":
 		c, err := config.ReadStation(k.Dir)
 		if err != nil {
@@ -104,8 +104,8 @@ func (k KeySource) Open(f rescue.Found) (store.Keys, error) {
 	return store.ReadKeys(vfs.OS, k.File)
 }
 
-// OpenWithCode uses a recovery code to decrypt the keys stored with a backup or station.
-func OpenWithCode(f rescue.Found, typed string) (store.Keys, error) {
+// DecryptKeys uses a recovery code to decrypt the keys stored with a backup or station.
+func DecryptKeys(f rescue.Found, typed string) (store.Keys, error) {
 	code, err := backups.ParseRecoveryCode(typed)
 	if err != nil {
 		return store.Keys{}, err

@@ -43,9 +43,9 @@ func HubRecords(c config.Station, keys store.Keys, install []byte, log *slog.Log
 	return &spoke.HubRecords{Fetcher: f, Epoch: keys.Epoch, Key: keys.Signer.Public().(ed25519.PublicKey), Secret: keys.Secret}, nil
 }
 
-// FromHub restores a station from the records that its hub has. A retry presents the same
+// RestoreFromHub restores a station from the records that its hub has. A retry presents the same
 // installation ID.
-func FromHub(ctx context.Context, g journal.Genesis, c config.Station, keys store.Keys, t rescue.Target, log *slog.Logger) (rescue.Result, error) {
+func RestoreFromHub(ctx context.Context, g journal.Genesis, c config.Station, keys store.Keys, t rescue.Target, log *slog.Logger) (rescue.Result, error) {
 	id, err := config.PendingInstallID(t.Dir + ".install")
 	if err != nil {
 		return rescue.Result{}, err
@@ -55,15 +55,15 @@ func FromHub(ctx context.Context, g journal.Genesis, c config.Station, keys stor
 		return rescue.Result{}, err
 	}
 	t.Finish = config.StationFilesWriter(c, keys, id)
-	s, err := rescue.FromHub(ctx, g, keys, hub, t)
+	s, err := rescue.RestoreFromHub(ctx, g, keys, hub, t)
 	if err == nil {
 		err = os.Remove(t.Dir + ".install")
 	}
 	return s, err
 }
 
-// ExplainRepair adds a hint to errors from a repair or a fetch from the hub.
-func ExplainRepair(err error) error {
+// ExplainRepairError adds a hint to errors from a repair or a fetch from the hub.
+func ExplainRepairError(err error) error {
 	switch {
 	case errors.Is(err, spoke.ErrFenced):
 		return hint.Wrap(err, "if the other copy is off for good, 'tramxa hub stations replace STATION EPOCH' at the province lets this one take its place; then run it again")
@@ -72,7 +72,7 @@ func ExplainRepair(err error) error {
 	case errors.Is(err, store.ErrLocked):
 		return hint.Wrap(err, "stop the station first")
 	}
-	return ExplainNewer(err)
+	return ExplainNewerVersion(err)
 }
 
 // LazyBackup is a store.Source that opens its backup only when records are requested.
@@ -83,7 +83,7 @@ type LazyBackup struct {
 
 func (l LazyBackup) Records(ctx context.Context, s journal.Range, fn func(journal.Record) error) error {
 	src, dir := l.F.Backup.FS()
-	b, err := store.OpenBackupWith(src, dir, l.Keys)
+	b, err := store.OpenBackupWithKeys(src, dir, l.Keys)
 	if err != nil {
 		return err
 	}

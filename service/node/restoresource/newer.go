@@ -12,10 +12,10 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// ExplainNewer adds a hint to an error about data that a newer version wrote. It returns other
+// ExplainNewerVersion adds a hint to an error about data that a newer version wrote. It returns other
 // errors, and errors that have a hint, unchanged.
-func ExplainNewer(err error) error {
-	if !errors.Is(err, journal.ErrNewer) || hint.From(err) != "" {
+func ExplainNewerVersion(err error) error {
+	if !errors.Is(err, journal.ErrNewer) || hint.Advice(err) != "" {
 		return err
 	}
 	return hint.Wrap(err, fmt.Sprintf("không có gì thay đổi; hãy dùng USB, gói cài hoặc bản cập nhật mới hơn bản này (%s) / "+
@@ -29,7 +29,7 @@ func ExplainNewerBackup(err error, c backups.Backup) error {
 	}
 	maker := writerVersion(c)
 	if maker == "" {
-		return ExplainNewer(err)
+		return ExplainNewerVersion(err)
 	}
 	return hint.Wrap(err, fmt.Sprintf("không có gì thay đổi; bản sao do phiên bản %s ghi, đây là %s: hãy dùng USB, gói cài hoặc bản cập nhật từ %s trở lên / "+
 		"nothing was changed; version %s made the backup, this is %s: use a USB drive, package or update of %s or later", maker, cliout.Version, maker, maker, cliout.Version, maker))

@@ -25,18 +25,18 @@ func TestOlderBackupMustBeRequested(t *testing.T) {
 		}
 	}
 	check(os.CopyFS(stick, os.DirFS(testfiles.Path(t, "appliance/recovery/backups/testdata/place1"))))
-	f, err := Find(stick, 0)
+	f, err := FindBackup(stick, 0)
 	check(err)
 	b, err := store.EncodeJSON(map[string]any{"version": 2, "number": 2})
 	check(err)
 	check(os.WriteFile(filepath.Join(f.Path, "copies", "000002.json"), b, 0o600))
-	if _, err := Find(stick, 0); !errors.Is(err, journal.ErrNewer) || !strings.Contains(hint.From(err), "--copy 1 takes the newest that this one reads, up to record 13") {
-		t.Errorf("without a number: %v; hint: %s", err, hint.From(err))
+	if _, err := FindBackup(stick, 0); !errors.Is(err, journal.ErrNewer) || !strings.Contains(hint.Advice(err), "--copy 1 takes the newest that this one reads, up to record 13") {
+		t.Errorf("without a number: %v; hint: %s", err, hint.Advice(err))
 	}
-	if f, err := Find(stick, 1); err != nil || f.Backup.Number != 1 {
+	if f, err := FindBackup(stick, 1); err != nil || f.Backup.Number != 1 {
 		t.Errorf("copy 1: %+v, %v", f, err)
 	}
-	if _, err := Find(stick, 2); !errors.Is(err, journal.ErrNewer) {
+	if _, err := FindBackup(stick, 2); !errors.Is(err, journal.ErrNewer) {
 		t.Errorf("the newer copy: %v", err)
 	}
 	// of two stations one must be named before any number makes sense
@@ -46,15 +46,15 @@ func TestOlderBackupMustBeRequested(t *testing.T) {
 		if gone != "" {
 			check(os.Remove(filepath.Join(other, "copies", gone)))
 		}
-		if _, err := Find(stick, 0); err == nil || !strings.Contains(err.Error(), "more than one station") || !strings.Contains(hint.From(err), "station-8-00000000") {
-			t.Errorf("of two stations: %v; hint: %s", err, hint.From(err))
+		if _, err := FindBackup(stick, 0); err == nil || !strings.Contains(err.Error(), "more than one station") || !strings.Contains(hint.Advice(err), "station-8-00000000") {
+			t.Errorf("of two stations: %v; hint: %s", err, hint.Advice(err))
 		}
 	}
 	check(os.RemoveAll(other))
 	check(os.Remove(filepath.Join(f.Path, "copies", "000001.json")))
 	for _, number := range []int{0, 1, 2} {
-		if _, err := Find(stick, number); !errors.Is(err, journal.ErrNewer) || !strings.Contains(hint.From(err), "nothing was changed") {
-			t.Errorf("only newer ones, number %d: %v; hint: %s", number, err, hint.From(err))
+		if _, err := FindBackup(stick, number); !errors.Is(err, journal.ErrNewer) || !strings.Contains(hint.Advice(err), "nothing was changed") {
+			t.Errorf("only newer ones, number %d: %v; hint: %s", number, err, hint.Advice(err))
 		}
 	}
 }

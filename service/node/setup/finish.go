@@ -117,7 +117,7 @@ func (f *Wizard) CreateStation(a setuppages.Answers, s Secret) error {
 	if err != nil {
 		return err
 	}
-	g, err := store.Genesis(vfs.OS, f.Dir, keys.Epoch)
+	g, err := store.ReadGenesis(vfs.OS, f.Dir, keys.Epoch)
 	if err != nil {
 		return err
 	}
@@ -140,7 +140,7 @@ func (f *Wizard) removePartial(o store.InitOptions, s Secret) error {
 	if err != nil {
 		return err
 	}
-	g, err := store.Genesis(vfs.OS, f.Dir, keys.Epoch)
+	g, err := store.ReadGenesis(vfs.OS, f.Dir, keys.Epoch)
 	if keys.Station == o.Station && err == nil && g.Origin.Mint == o.Mint && g.Unit == o.Unit {
 		return nil
 	}
@@ -193,7 +193,7 @@ func (f *Wizard) createHead(ctx context.Context, a setuppages.Answers) error {
 	case err != nil:
 		return err
 	case written == "":
-		e := population.Tidy(population.UserCreated{Number: 1, Login: a.HeadLogin, Name: a.HeadName, Role: population.RoleHead})
+		e := population.Normalize(population.UserCreated{Number: 1, Login: a.HeadLogin, Name: a.HeadName, Role: population.RoleHead})
 		if err := n.RecordConfirmed(ctx, e); err != nil {
 			return err
 		}
@@ -202,7 +202,7 @@ func (f *Wizard) createHead(ctx context.Context, a setuppages.Answers) error {
 			fmt.Sprintf("Trưởng trạm đã được ghi vào sổ với tên đăng nhập “%s”. Quay lại và dùng tên đó.", written),
 			fmt.Sprintf("The head is in the book already with the login “%s”. Go back and use that one.", written))
 	}
-	if err := n.Auth.Add(ctx, 1, a.HeadLogin, a.HeadPassword); err != nil && !errors.Is(err, auth.ErrLoginExists) {
+	if err := n.Auth.AddAccount(ctx, 1, a.HeadLogin, a.HeadPassword); err != nil && !errors.Is(err, auth.ErrLoginExists) {
 		return err
 	}
 	return nil

@@ -24,12 +24,12 @@ const enrollTimeout = 12 * time.Second
 
 // acceptInvitation looks up and stores an invitation; see setuppages.Options.
 func (f *Wizard) acceptInvitation(ctx context.Context, text, addresses string) (setuppages.Prefill, error) {
-	i, err := enrol.Parse(text, addresses)
+	i, err := enrol.ParseInvitation(text, addresses)
 	if err != nil {
-		return setuppages.Prefill{}, enrol.Explain(err)
+		return setuppages.Prefill{}, enrol.ExplainError(err)
 	}
-	p, err := enrol.Accept(ctx, f.Dir, i)
-	return setuppages.Prefill{Station: uint32(p.Station), Mint: p.Mint, Unit: p.Unit, Place: p.Name, Hub: p.Hub, HubPin: p.Pin}, enrol.Explain(err)
+	p, err := enrol.AcceptInvitation(ctx, f.Dir, i)
+	return setuppages.Prefill{Station: uint32(p.Station), Mint: p.Mint, Unit: p.Unit, Place: p.Name, Hub: p.Hub, HubPin: p.Pin}, enrol.ExplainError(err)
 }
 
 // checkInvitation returns an error if the hub would reject the station, whose number and
@@ -48,9 +48,9 @@ func (f *Wizard) checkInvitation(ctx context.Context, a setuppages.Answers) erro
 	case enrol.IsTemporary(err):
 		return nil
 	case err == nil && p.Unit != a.Unit:
-		return enrol.Explain(enrolment.ErrMismatch)
+		return enrol.ExplainError(enrolment.ErrMismatch)
 	default:
-		return enrol.Explain(err)
+		return enrol.ExplainError(err)
 	}
 }
 
@@ -58,7 +58,7 @@ func (f *Wizard) checkInvitation(ctx context.Context, a setuppages.Answers) erro
 func (f *Wizard) redeem(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, enrollTimeout)
 	defer cancel()
-	if _, err := enrol.Redeem(ctx, f.Dir); err != nil {
+	if _, err := enrol.RedeemInvitation(ctx, f.Dir); err != nil {
 		f.Log.Warn("the station is not registered with the hub yet", "error", err)
 	}
 }
@@ -72,7 +72,7 @@ func (f *Wizard) fromSheet(ctx context.Context, s setuppages.RecoveryInput, say 
 	}}
 	sheet := enrol.RecoverySheet{Station: journal.Station(s.Station), Code: s.Code, Addresses: s.Hub}
 	if _, err := sheet.Restore(ctx, c, t, f.Log.For("fetch", f.Dir)); err != nil {
-		return enrol.Explain(err)
+		return enrol.ExplainError(err)
 	}
 	say(i18n.Text{Vi: "Đang nhận lại phiếu thu tin và bản ký", En: "Fetching slips and signed reports"}, 0, 0)
 	if files := station.FetchFiles(ctx, f.Dir, f.Log); files.Problem != "" || len(files.Missing) > 0 { // the status page names them

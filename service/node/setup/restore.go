@@ -24,7 +24,7 @@ import (
 // FindSources searches removable drives and the local backup folder for stations and backups.
 func (f *Wizard) FindSources(ctx context.Context) ([]rescue.Found, error) {
 	roots := []string{f.Base.Backups()}
-	sticks, err := machine.Removable(ctx)
+	sticks, err := machine.RemovableVolumes(ctx)
 	if err != nil {
 		f.Log.Warn("cannot list USB drives", "error", err)
 	}
@@ -55,7 +55,7 @@ func (f *Wizard) RestoreChoices(ctx context.Context) ([]setuppages.BackupChoice,
 			c.Label = i18n.Text{Vi: fmt.Sprintf("Sổ trên ổ đĩa cũ: trạm %d, xã %s, %s", station, o.Genesis.Unit, day),
 				En: fmt.Sprintf("The book on the old disk: station %d, commune %s, %s", station, o.Genesis.Unit, day)}
 		}
-		if o.Newer() != nil {
+		if o.NewerVersionErr() != nil {
 			c = newerChoice(o, c)
 		}
 		list = append(list, c)
@@ -115,12 +115,12 @@ func (f *Wizard) RestoreByID(ctx context.Context, id, typed string, say localui.
 // Restore restores o if it is a backup, or moves it to this PC if it is a station on another disk. The
 // recovery code, typed, is needed if no key file matches.
 func (f *Wizard) Restore(ctx context.Context, o rescue.Found, typed string, say localui.Progress) error {
-	if err := o.Newer(); err != nil { // also for an older backup, which lacks the newer records
+	if err := o.NewerVersionErr(); err != nil { // also for an older backup, which lacks the newer records
 		return restoresource.LocalizeNewerBackup(err, o.Backup)
 	}
 	keys := f.keysOf(o)
 	if keys == nil {
-		k, err := restoresource.OpenWithCode(o, typed)
+		k, err := restoresource.DecryptKeys(o, typed)
 		var wrong *backups.CodeError
 		switch {
 		case errors.As(err, &wrong):
@@ -144,7 +144,7 @@ func (f *Wizard) Restore(ctx context.Context, o rescue.Found, typed string, say 
 	}}
 	bring := rescue.Restore
 	if o.Kind == rescue.Station {
-		bring = rescue.Move
+		bring = rescue.MoveStation
 	}
 	s, err := bring(ctx, o, *keys, t)
 	if err != nil {

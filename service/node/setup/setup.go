@@ -99,7 +99,7 @@ func setup(ctx context.Context, r *station.Process) (*httpserver.StationServer, 
 }
 
 func (f *Wizard) serve(ctx context.Context) error {
-	code := httpserver.SetupCode()
+	code := httpserver.NewSetupCode()
 	o, err := f.options(code)
 	if err != nil {
 		return err
@@ -132,7 +132,7 @@ func (f *Wizard) serve(ctx context.Context) error {
 func (f *Wizard) control(code string) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) {
-		_ = cliout.WriteJSON(w, station.Screen{Stage: "setup", Code: code, Addresses: f.server.Addresses(), Mark: f.server.Fingerprint()})
+		_ = cliout.WriteJSON(w, station.ConsoleStatus{Stage: "setup", Code: code, Addresses: f.server.Addresses(), Mark: f.server.Fingerprint()})
 	})
 	return mux
 }
@@ -153,7 +153,7 @@ func (f *Wizard) options(code string) (setuppages.Options, error) {
 		Finish:   f.Finish,
 		Recovery: f.recovery,
 		Prefill:  prefillOf(s), Units: units, Clock: clock.New(clock.Options{}).Now, SetClock: clockSetter(f.Base),
-		Machine: func() []localui.Section { return f.PC.Sections(context.Background()) }, DiskTest: f.PC.DiskTest,
+		Machine: func() []localui.Section { return f.PC.HealthSections(context.Background()) }, DiskTest: f.PC.DiskTest,
 		CheckPin: func(pin string) error { _, err := identity.ParsePin(pin); return err },
 		Backups:  f.RestoreChoices, Restore: f.RestoreByID,
 		LookupInvitation: f.acceptInvitation, RestoreFromHub: f.fromSheet,
@@ -288,7 +288,7 @@ func (f *Wizard) importFile(_ context.Context, b []byte) (setuppages.ImportedFil
 // usbFiles lists the seed and key files in the root and the tramxa folder of each USB drive.
 func (f *Wizard) usbFiles(ctx context.Context) []setuppages.USBFile {
 	var list []setuppages.USBFile
-	sticks, err := machine.Removable(ctx)
+	sticks, err := machine.RemovableVolumes(ctx)
 	if err != nil {
 		f.Log.Warn("cannot list USB drives", "error", err)
 	}

@@ -44,7 +44,7 @@ func (m *phoneMail) compareApp(ctx context.Context) error {
 // recordAppCheck stores whether the hub's phone app matches the release. If the hub's site was
 // unreachable, the previous result remains.
 func (m *phoneMail) recordAppCheck(err error) {
-	var altered *phonesite.AlteredError
+	var altered *phonesite.AlteredFileError
 	switch {
 	case errors.As(err, &altered):
 		m.altered.Store(true)

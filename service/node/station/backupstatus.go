@@ -38,8 +38,8 @@ func (n *Node) backupState(now time.Time) *backupState {
 	if len(st.Places) == 0 {
 		return nil
 	}
-	b := &backupState{Proven: backups.Unverified, Elsewhere: st.Elsewhere()}
-	if best, ok := st.Best(); ok {
+	b := &backupState{Proven: backups.Unverified, Elsewhere: st.VerifiedOnOtherDrive()}
+	if best, ok := st.MostCompleteTarget(); ok {
 		age, _ := best.Age(now)
 		b.Made, b.AgeHours, b.Sequence, b.Proven = best.Made, int(age.Hours()), best.Sequence, best.Verified
 		b.MB, b.Place = best.Bytes>>20, best.Dir

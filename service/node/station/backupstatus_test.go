@@ -36,7 +36,7 @@ func TestStatusReportsBackups(t *testing.T) {
 	if got := said(); got != "backup: none yet\n" {
 		t.Errorf("before the first: %q", got)
 	}
-	copyOnce := func(kind backups.Kind) error {
+	copyOnce := func(kind backups.TargetKind) error {
 		n, err := Open(t.Context(), dir, cliout.NewLogger(nil, 0), nil)
 		if err != nil {
 			t.Fatal(err)

@@ -98,7 +98,7 @@ func (n *Node) storeCalendar(doc []byte, asOf time.Time) error {
 
 // noteCalendar wakes watchCalendar if the hub's welcome announces a different version of the calendar.
 func (n *Node) noteCalendar(w link.Welcome) {
-	if c := n.calendars(); w.Calendar() != "" && w.Calendar() != c.get().Of {
+	if c := n.calendars(); w.CalendarVersion() != "" && w.CalendarVersion() != c.get().Of {
 		select {
 		case c.outdated <- struct{}{}:
 		default:
@@ -110,7 +110,7 @@ func (n *Node) noteCalendar(w link.Welcome) {
 func (n *Node) fetchCalendar(ctx context.Context) {
 	dialer, err := n.dialer()
 	if err == nil {
-		client := &spoke.Updates{Dialer: dialer, Addresses: n.Config.Hub, Log: n.log.For("calendar", n.Dir)}
+		client := &spoke.UpdateClient{Dialer: dialer, Addresses: n.Config.Hub, Log: n.log.For("calendar", n.Dir)}
 		var doc []byte
 		var changed bool
 		if doc, changed, err = client.Calendar(ctx, n.calendars().get().Of); changed {

@@ -44,7 +44,7 @@ func (c circulars) Adopt(ctx context.Context, actor uint32, key registrar.Key, f
 		return nil, err
 	}
 	if a.Status != registrar.StatusRecorded {
-		return nil, errors.New(rules.Text(a.Findings[0], "en"))
+		return nil, errors.New(rules.FindingText(a.Findings[0], "en"))
 	}
 	return change, c.n.View(ctx, circular.LoadCodes)
 }

@@ -62,7 +62,7 @@ func (c circulars) fetch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	client := &spoke.Updates{Dialer: dialer, Addresses: c.n.Config.Hub, Log: c.n.log.For("circular", c.n.Dir)}
+	client := &spoke.UpdateClient{Dialer: dialer, Addresses: c.n.Config.Hub, Log: c.n.log.For("circular", c.n.Dir)}
 	for len(have) < link.MaxHave {
 		file, err := client.Circular(ctx, have)
 		if err != nil {
@@ -101,7 +101,7 @@ func (c circulars) save(name string, file []byte) error {
 			return r
 		}
 		return '-'
-	}, population.Key2(name))
+	}, population.PlainNameKey(name))
 	for n := 1; ; n++ {
 		at := filepath.Join(dir, slug+circular.Extension)
 		if n > 1 {
@@ -116,7 +116,7 @@ func (c circulars) save(name string, file []byte) error {
 // known returns the hashes of the adopted and stored circulars.
 func (c circulars) known(ctx context.Context) (have []link.Hash, err error) {
 	err = c.n.View(ctx, func(v *register.View) error {
-		for _, l := range v.Layouts() {
+		for _, l := range v.AdoptedCirculars() {
 			if e, ok := l.Entry.(population.LayoutAdopted); ok {
 				have = append(have, sha256.Sum256(e.File))
 			}
@@ -154,7 +154,7 @@ func (c circulars) stored() (list []reportpages.CircularFile) {
 // Pending returns the stored circulars that the station has not adopted.
 func (c circulars) Pending(v *register.View) (list []reportpages.CircularFile) {
 	adopted := make(map[string]bool)
-	for _, l := range v.Layouts() {
+	for _, l := range v.AdoptedCirculars() {
 		if e, ok := l.Entry.(population.LayoutAdopted); ok {
 			adopted[string(e.File)] = true
 		}

@@ -17,7 +17,7 @@ func (n *Node) handleClock(w http.ResponseWriter, r *http.Request) error {
 	if err := cliout.ConfirmClock(r, n.Clock().Status().Wall, n.ConfirmClock); err != nil {
 		return err
 	}
-	return cliout.WriteJSON(w, cliout.ClockOf(n.Clock().Status()))
+	return cliout.WriteJSON(w, cliout.NewClockStatus(n.Clock().Status()))
 }
 
 // refreshTime reconnects to the hub if the station's clock is untrusted or differs from the hub's. It

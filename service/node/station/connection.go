@@ -25,7 +25,7 @@ type connection struct {
 	metered      bool
 	reconnecting chan struct{} // closed by reconnect; nil if no exchange is waiting
 	dialer       *link.Dialer  // cached for the current settings; nil until first use
-	sessions     identity.Sessions
+	sessions     identity.SessionCache
 	news         news
 	saveMu       sync.Mutex // serializes writes of the cache file
 
@@ -39,8 +39,8 @@ type connection struct {
 	late      sync.Mutex  // held while a replaced PC's file is imported
 }
 
-// Exchange syncs with the hub until ctx is done.
-func (n *Node) Exchange(ctx context.Context) error {
+// RunSync syncs with the hub until ctx is done.
+func (n *Node) RunSync(ctx context.Context) error {
 	if len(n.Config.Hub) == 0 {
 		<-ctx.Done()
 		return nil
@@ -164,7 +164,7 @@ func (n *Node) spokeOptions() (spoke.Options, error) {
 	o := spoke.Options{Outbox: n.Outbox(), Origin: n.Store().Origin(), Secret: keys.Secret, Signer: keys.Signer,
 		App: cliout.ReadVersion().Version, Log: n.log.For("spoke", n.Dir), Clock: n.Clock().Now}
 	o.OnLevel = func(hub uint8) {
-		if err := n.Store().RaiseLevel(min(hub, config.MaxLevel(n.Dir))); err != nil {
+		if err := n.Store().RaiseLevel(min(hub, config.MaxDataLevel(n.Dir))); err != nil {
 			o.Log.Error("cannot raise the data level", "err", err)
 		}
 	}

@@ -32,12 +32,12 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/screen", func(w http.ResponseWriter, _ *http.Request) error { return cliout.WriteJSON(w, n.screen()) })
 	handle("POST /v1/restart", n.handleRestart)
 	handle("GET /v1/restart", func(w http.ResponseWriter, _ *http.Request) error {
-		return cliout.WriteJSON(w, RestartWaiting{n.Tasks.Waiting()})
+		return cliout.WriteJSON(w, RestartWaiting{n.Tasks.RestartPending()})
 	})
 	handle("POST /v1/record", n.handleRecord)
 	handle("POST /v1/import", n.longHandler("import", n.handleImport))
 	handle("POST /v1/undo", n.longHandler("undo", n.handleUndo))
-	handle("GET /v1/users", control.JSON(func(r *http.Request) ([]UserLine, error) { return n.Users(r.Context()) }))
+	handle("GET /v1/users", control.JSONHandler(func(r *http.Request) ([]UserInfo, error) { return n.Users(r.Context()) }))
 	handle("POST /v1/users", n.handleAddUser)
 	handle("POST /v1/password", n.handlePassword)
 	handle("GET /v1/clock", n.handleClock)
@@ -48,16 +48,16 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/courier", n.handleCourierExport)
 	handle("POST /v1/courier", n.handleCourierImport)
 	handle("POST /v1/backup", n.longHandler("backup", n.handleBackup))
-	handle("POST /v1/finalize", control.JSON(n.handleFinalize))
+	handle("POST /v1/finalize", control.JSONHandler(n.handleFinalize))
 	handle("POST /v1/verify", n.longHandler("verify", n.handleVerify))
 	handle("GET /v1/export", n.handleExport)
 	handle("GET /v1/list", n.handleList)
 	handle("GET /v1/print/a0", n.handlePrintA0)
-	handle("GET /v1/print/check", control.JSON(n.handlePrintCheck))
+	handle("GET /v1/print/check", control.JSONHandler(n.handlePrintCheck))
 	handle("POST /v1/circular", n.handleCircular)
 	handle("GET /v1/doubles", n.handleDuplicates)
 	handle("GET /v1/report", n.handleReport)
-	handle("GET /v1/phones", control.JSON(n.handlePhones))
+	handle("GET /v1/phones", control.JSONHandler(n.handlePhones))
 	handle("POST /v1/phones", n.handlePhoneInvite)
 	handle("POST /v1/phones/close", n.handlePhoneClose)
 	handle("POST /v1/phones/letters", n.handlePhoneLetters)
@@ -113,19 +113,19 @@ func (n *Node) Summary() Status {
 			s.Problem = ss.LastError.Error()
 		}
 	}
-	if s.Forgotten = n.delivery().Forgotten(); s.Forgotten {
+	if s.Forgotten = n.delivery().ForgottenByHub(); s.Forgotten {
 		s.Problem = errForgotten.Error() + "; " + n.rejoinHint()
 	}
 	return s
 }
 
 // screen returns the status for the machine's console.
-func (n *Node) screen() Screen {
-	s := Screen{Stage: "running", Place: n.Config.Place(n.Store().Genesis().Unit)}
+func (n *Node) screen() ConsoleStatus {
+	s := ConsoleStatus{Stage: "running", Place: n.Config.Place(n.Store().Genesis().Unit)}
 	if d := n.server.Load(); d != nil {
 		s.Addresses, s.Mark = d.Addresses(), d.Fingerprint()
 	}
-	if code := n.code.Load(); code != nil && n.Auth.Empty() {
+	if code := n.code.Load(); code != nil && n.Auth.HasNoAccounts() {
 		s.Code = *code
 	}
 	return s
@@ -183,7 +183,7 @@ func findingLines(list []rules.Finding, lang string) []findingLine {
 		if f.Hard {
 			level = "hard"
 		}
-		out = append(out, findingLine{Rule: f.Rule, Level: level, Field: f.Field, Text: rules.Text(f, lang)})
+		out = append(out, findingLine{Rule: f.Rule, Level: level, Field: f.Field, Text: rules.FindingText(f, lang)})
 	}
 	return out
 }
@@ -201,7 +201,7 @@ func (n *Node) handleRecord(w http.ResponseWriter, r *http.Request) error {
 	rc := http.NewResponseController(w)
 	_ = rc.EnableFullDuplex()
 	lang := r.URL.Query().Get("lang")
-	in := bufio.NewReaderSize(textenc.Reader(r.Body), maxLine+2)
+	in := bufio.NewReaderSize(textenc.NewReader(r.Body), maxLine+2)
 	for line := 1; ; line++ {
 		b, err := readLine(in)
 		if len(b) > 0 || err == nil || errors.Is(err, errLongLine) {
@@ -319,12 +319,12 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 		before = min(before, st.Acked.Seq)
 		// The cursor is not reliable until the hub confirms it: the hub may have been restored.
 		checked := line.Connected || !line.Checked.Before(asked)
-		if checked && errors.Is(line.LastError, spoke.ErrUnregistered) && n.delivery().Forgotten() {
-			return cliout.Unreachable(errForgotten, n.rejoinHint())
+		if checked && errors.Is(line.LastError, spoke.ErrUnregistered) && n.delivery().ForgottenByHub() {
+			return cliout.UnreachableError(errForgotten, n.rejoinHint())
 		}
 		rejected := checked && !line.Connected && errors.Is(line.LastError, spoke.ErrUnregistered)
 		if st.Waiting == 0 && rejected && time.Since(asked) > rejectedTimeout {
-			return cliout.Unreachable(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")
+			return cliout.UnreachableError(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")
 		}
 		if st.Waiting == 0 && !rejected && (checked || time.Since(asked) > syncTimeout) {
 			ctx, stop := context.WithTimeout(r.Context(), syncExtrasTimeout)
@@ -358,7 +358,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 			moved, since = st.Acked.Seq, time.Now()
 		}
 		if st.Waiting > 0 && time.Since(since) > syncTimeout {
-			return cliout.Unreachable(fmt.Errorf("%d records have not reached the hub, and none was sent for %s: %w", st.Waiting, syncTimeout, lineProblem(line.LastError)), "nothing is lost; they are sent when the connection is back")
+			return cliout.UnreachableError(fmt.Errorf("%d records have not reached the hub, and none was sent for %s: %w", st.Waiting, syncTimeout, lineProblem(line.LastError)), "nothing is lost; they are sent when the connection is back")
 		}
 		if !ctxtime.Sleep(r.Context(), 50*time.Millisecond) {
 			return r.Context().Err()
@@ -373,8 +373,8 @@ func lineProblem(err error) error {
 	return err
 }
 
-// Screen is the status that the console of the bootable image shows.
-type Screen struct {
+// ConsoleStatus is the status that the console of the bootable image shows.
+type ConsoleStatus struct {
 	Stage     string   `json:"stage"` // setup, running
 	Code      string   `json:"code,omitempty"`
 	Addresses []string `json:"addresses"`

@@ -77,7 +77,7 @@ func (c carrier) importLate(ctx context.Context, s *spoke.Courier, file []byte) 
 	if err != nil || len(records) == 0 {
 		return &adminpages.LateFile{}, err
 	}
-	if err := BeforeRejoin(store.Options{Dir: n.Dir, KeyFile: n.Config.Key}); err != nil {
+	if err := PrepareRejoin(store.Options{Dir: n.Dir, KeyFile: n.Config.Key}); err != nil {
 		return nil, err
 	}
 	if err := n.Store().AddBranch(ctx, records); err != nil {
@@ -150,7 +150,7 @@ func (n *Node) handleCourierImport(w http.ResponseWriter, r *http.Request) error
 	}
 	late, err := carrier{n}.Import(r.Context(), file)
 	switch {
-	case errors.Is(err, spoke.ErrUnregistered) && n.delivery().Forgotten():
+	case errors.Is(err, spoke.ErrUnregistered) && n.delivery().ForgottenByHub():
 		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(errForgotten, n.rejoinHint())}
 	case err != nil:
 		return &cliout.ExitError{Err: err, Code: cliout.ExitRefused}

@@ -51,7 +51,7 @@ func (n *Node) loadDelivery(s *spoke.State) error {
 // waste metered traffic.
 func (n *Node) hubRefuses() bool {
 	sp := n.Spoke.Load()
-	return sp != nil && sp.Status().Refused()
+	return sp != nil && sp.Status().AllNodesRefused()
 }
 
 // hubLost makes the station upload its encrypted keys again after the hub has lost data. The hub's

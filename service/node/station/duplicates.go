@@ -12,8 +12,8 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// DuplicateLine is a pair of register entries that may describe the same person.
-type DuplicateLine struct {
+// DuplicatePair is a pair of register entries that may describe the same person.
+type DuplicatePair struct {
 	A          personLine     `json:"a"`
 	B          personLine     `json:"b"`
 	Similarity float64        `json:"likeness"` // at most 1
@@ -30,7 +30,7 @@ type personLine struct {
 }
 
 // Why returns the reasons for the match in the given language.
-func (d *DuplicateLine) Why(lang string) string {
+func (d *DuplicatePair) Why(lang string) string {
 	words := make([]string, len(d.Reasons))
 	for i, r := range d.Reasons {
 		words[i] = r.Text(lang)
@@ -53,10 +53,10 @@ func (n *Node) handleDuplicates(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	var lines []DuplicateLine
+	var lines []DuplicatePair
 	err = n.View(r.Context(), func(v *register.View) error {
-		for _, d := range match.Unresolved(v, list) {
-			lines = append(lines, DuplicateLine{personOf(v, d.A), personOf(v, d.B), math.Round(d.Similarity*1e4) / 1e4, d.Reasons, d.LessSure()})
+		for _, d := range match.UnresolvedDuplicates(v, list) {
+			lines = append(lines, DuplicatePair{personOf(v, d.A), personOf(v, d.B), math.Round(d.Similarity*1e4) / 1e4, d.Reasons, d.BelowThreshold()})
 		}
 		return v.Err()
 	})

@@ -80,7 +80,7 @@ func (n *Node) redeem(ctx context.Context) {
 	if n.enrollment.refused.Load() != nil {
 		return
 	}
-	switch done, err := enrol.Redeem(ctx, n.Dir); {
+	switch done, err := enrol.RedeemInvitation(ctx, n.Dir); {
 	case done:
 		n.syncNow()
 	case err != nil && !enrol.IsTemporary(err):
@@ -155,23 +155,23 @@ func (n province) Keys() string {
 
 func (n province) Refused() error {
 	if err := n.enrollment.refused.Load(); err != nil {
-		return enrol.Explain(*err)
+		return enrol.ExplainError(*err)
 	}
 	return nil
 }
 
 func (n province) Join(ctx context.Context, text, addresses string) (restart bool, err error) {
-	i, err1 := enrol.Parse(text, addresses)
+	i, err1 := enrol.ParseInvitation(text, addresses)
 	r, err2 := identity.NewRegistration(n.Store().Genesis(), n.Store().Keys().Secret)
 	if err := cmp.Or(err1, err2); err != nil {
-		return false, enrol.Explain(err)
+		return false, enrol.ExplainError(err)
 	}
 	if restart = len(n.Config.Hub) == 0; !restart { // an invitation cannot move a station to another hub
 		i.Hub, i.Pin = n.Config.Hub, n.Config.HubPin
 	}
 	p, err := i.Join(ctx, r)
 	if err != nil {
-		return false, enrol.Explain(err)
+		return false, enrol.ExplainError(err)
 	}
 	if restart {
 		return true, config.SetHub(n.Dir, p.Hub, p.Pin)

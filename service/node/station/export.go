@@ -41,9 +41,9 @@ func (n *Node) handleExport(w http.ResponseWriter, r *http.Request) error {
 			reader, health = u.Number, health && (u.Role == population.RoleHead || u.Role == population.RoleOfficer)
 		}
 		if today, _ := n.Clock().Today(); health {
-			persons, health, err = export.WithHealth(v, table, today)
+			persons, health, err = export.WriteRegisterWithHealth(v, table, today)
 		} else {
-			persons, err = export.Register(v, table)
+			persons, err = export.WriteRegister(v, table)
 		}
 		return err
 	})

@@ -35,7 +35,7 @@ func (n *Node) mirror() (*mirror.Mirror, error) {
 	l.once.Do(func() {
 		key := n.Store().Keys().Data.Bytes
 		o := mirror.Options{Key: key[:], Store: mirror.InventoryStore(n.Store().Inventory(), n.Dir), AccessLog: n.Store().AccessLog(),
-			StateFile: filepath.Join(n.Dir, mirror.StateName), Metered: n.Metered, OnChange: n.Store().Notify, Log: n.log.For("files", n.Dir)}
+			StateFile: filepath.Join(n.Dir, mirror.StateFileName), Metered: n.Metered, OnChange: n.Store().Notify, Log: n.log.For("files", n.Dir)}
 		o.Now = func() time.Time { now, _ := n.Clock().Now(); return now }
 		o.SendAt = func(since time.Time) time.Time {
 			return newSchedule(n.Store().Origin().Station, n.Metered(), n.Config.Gather, n.Clock()).filesSendAt(since)
@@ -103,7 +103,7 @@ func (n *Node) fileSummary() *adminpages.FileStatus {
 	return &st
 }
 
-// stationFiles gives the admin pages the upload status of the station's files (adminpages.Files).
+// stationFiles gives the admin pages the upload status of the station's files (adminpages.FileReplication).
 type stationFiles struct{ n *Node }
 
 func (f stationFiles) Status(ctx context.Context) (adminpages.FileStatus, error) {
@@ -115,7 +115,7 @@ func (f stationFiles) Resolve(key string, use bool) error {
 	if err != nil {
 		return err
 	}
-	return m.Resolve(key, use)
+	return m.ResolveConflict(key, use)
 }
 
 // flushFiles starts uploading pending files to the hub. The returned channel is closed afterwards.
@@ -156,7 +156,7 @@ func (n *Node) awaitFiles(ctx context.Context, sp *spoke.Spoke, flushed <-chan s
 		case line.Stage == spoke.StageStopped:
 			return 0, &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}
 		case time.Since(connected) > syncTimeout:
-			return 0, cliout.Unreachable(fmt.Errorf("%d files have not reached the hub: %w", n.filesWaiting(), lineProblem(line.LastError)),
+			return 0, cliout.UnreachableError(fmt.Errorf("%d files have not reached the hub: %w", n.filesWaiting(), lineProblem(line.LastError)),
 				"nothing is lost; they are sent when the connection is back")
 		}
 	}
@@ -181,7 +181,7 @@ func (n *Node) fetchFiles(ctx context.Context) (names []string, err error) {
 		return nil, err
 	}
 	err = f.Files(func(call spoke.FileCaller) (err error) {
-		names, err = m.Fetch(ctx, call)
+		names, err = m.Restore(ctx, call)
 		return err
 	})
 	slices.Sort(names)
@@ -189,7 +189,7 @@ func (n *Node) fetchFiles(ctx context.Context) (names []string, err error) {
 }
 
 // repairFromHub downloads the damaged files that no backup could repair, and adds the results to done.
-func (n *Node) repairFromHub(ctx context.Context, done []backups.Repair) []backups.Repair {
+func (n *Node) repairFromHub(ctx context.Context, done []backups.RepairResult) []backups.RepairResult {
 	inv := n.Store().Inventory()
 	if len(n.Config.Hub) == 0 || !slices.ContainsFunc(inv.Problems(), func(p inventory.Problem) bool { return inventory.KindOf(p.Name).Replicated }) {
 		return done
@@ -199,11 +199,11 @@ func (n *Node) repairFromHub(ctx context.Context, done []backups.Repair) []backu
 		n.log.Warn("cannot restore damaged files from the hub", "error", err)
 	}
 	for _, name := range slices.DeleteFunc(names, mirror.IsAccessLog) {
-		r := backups.Repair{Name: name, Outcome: inventory.Restored}
+		r := backups.RepairResult{Name: name, Outcome: inventory.Restored}
 		if slices.ContainsFunc(inv.Problems(), func(p inventory.Problem) bool { return p.Name == name }) {
 			r.Outcome = inventory.Partial
 		}
-		done = append(slices.DeleteFunc(done, func(old backups.Repair) bool { return old.Name == name }), r)
+		done = append(slices.DeleteFunc(done, func(old backups.RepairResult) bool { return old.Name == name }), r)
 	}
 	return done
 }

@@ -69,7 +69,7 @@ func (n *Node) finalizeState() pagekit.FinalizeState {
 	case target <= level:
 		return pagekit.FinalizeHub
 	default:
-		if slots, _ := config.Slots(n.Dir); n.Tasks.Waiting() || slots != nil && update.AsRefusal(slots.CanFinalize(int(target))) != nil {
+		if slots, _ := config.OpenSlots(n.Dir); n.Tasks.RestartPending() || slots != nil && update.AsRefusal(slots.CanFinalize(int(target))) != nil {
 			return pagekit.FinalizeTrial
 		}
 	}
@@ -93,7 +93,7 @@ func (n *Node) finalize(ctx context.Context, to string) (a FinalizeResponse, err
 		return a, errHubUnreachable
 	case target <= a.Level:
 		return a, errHubNotFinal
-	case n.Tasks.Waiting():
+	case n.Tasks.RestartPending():
 		return a, ErrRestartPending
 	}
 	end, err := n.Tasks.Begin("backup")
@@ -101,7 +101,7 @@ func (n *Node) finalize(ctx context.Context, to string) (a FinalizeResponse, err
 		return a, err
 	}
 	defer end()
-	slots, err := config.Slots(n.Dir)
+	slots, err := config.OpenSlots(n.Dir)
 	if err != nil {
 		return a, err
 	}
@@ -223,10 +223,10 @@ func (n *Node) followHub(ctx context.Context) error {
 // recordLevel stores the station's data level in the update slots, to prevent a rollback to a version
 // that cannot read the data. It fails during a trial.
 func (n *Node) recordLevel(level uint8) error {
-	if level <= config.MaxLevel(n.Dir) {
+	if level <= config.MaxDataLevel(n.Dir) {
 		return nil
 	}
-	slots, err := config.Slots(n.Dir)
+	slots, err := config.OpenSlots(n.Dir)
 	if slots == nil {
 		return err
 	}

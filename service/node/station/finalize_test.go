@@ -49,7 +49,7 @@ func newUpdatedPC(t *testing.T) *updatedPC {
 	check(t, err)
 	s := pc.openStore()
 	_, err = s.Update(t.Context(), func(tx *store.Tx) error {
-		kind, version, body, err := population.EncodeBody(tx.Mint(), population.AreaDefined{ID: tx.NextID(), Number: 1, Unit: 23764, Hamlet: "Làng Dút"})
+		kind, version, body, err := population.EncodeBody(tx.GenesisMint(), population.AreaDefined{ID: tx.NextID(), Number: 1, Unit: 23764, Hamlet: "Làng Dút"})
 		if err == nil {
 			_, err = tx.Add(journal.Draft{Envelope: journal.Envelope{Kind: uint16(kind), Version: version, At: finalizeDay.Unix()}, Body: body})
 		}
@@ -70,7 +70,7 @@ func newUpdatedPC(t *testing.T) *updatedPC {
 	check(t, os.WriteFile(program, []byte("new"), 0o600))
 	_, err = update.BuildBundle(t.Context(), update.Draft{Channel: update.DefaultChannel, Sequence: 2, Version: "2.0.0", Commit: strings.Repeat("b", 40),
 		Released: finalizeDay, Expires: finalizeDay.AddDate(1, 0, 0), Formats: update.ThisFormats,
-		Files: []update.DraftFile{{System: update.System(), Kind: update.KindProgram, Path: program}}}, t.TempDir(), bundle, chain, signer, second)
+		Files: []update.DraftFile{{System: update.CurrentPlatform(), Kind: update.KindProgram, Path: program}}}, t.TempDir(), bundle, chain, signer, second)
 	check(t, err)
 	b, file, err := update.OpenBundleFile(bundle, pc.trust)
 	check(t, err)
@@ -78,7 +78,7 @@ func newUpdatedPC(t *testing.T) *updatedPC {
 	check(t, vfs.WriteFileAtomic(pc.disk, "/keys/launcher", []byte("old"), 0o755))
 	slots := pc.openSlots()
 	_, err = slots.Next(t.Context())
-	check(t, errors.Join(err, slots.StageBundle(t.Context(), b, update.Choice{Manual: true})))
+	check(t, errors.Join(err, slots.StageBundle(t.Context(), b, update.InstallOptions{Manual: true})))
 	p, err := slots.Next(t.Context())
 	check(t, errors.Join(err, slots.Confirmed(p)))
 	return pc
@@ -103,11 +103,11 @@ func (pc *updatedPC) openStore() *store.Store {
 // It returns the number of calls.
 func (pc *updatedPC) finalize(s *store.Store, cut int) (calls int, err error) {
 	slots := pc.openSlots()
-	pc.disk.CutAt(cut)
-	calls = pc.disk.Calls()
+	pc.disk.CutPowerAt(cut)
+	calls = pc.disk.ModifyingCalls()
 	err = raiseLevel(pc.t.Context(), s, slots, register.MaxLevel(), backups.Options{FS: pc.disk, Home: pc.t.TempDir(), KeyFile: pc.key, Reserve: 1,
 		Targets: func() []backups.Target { return []backups.Target{{Dir: finalizeBackup, Kind: backups.Local}} }})
-	return pc.disk.Calls() - calls, err
+	return pc.disk.ModifyingCalls() - calls, err
 }
 
 // restart starts the launcher and the station, checks what must hold after any power cut,
@@ -165,7 +165,7 @@ func TestPowerCutWhileFinalizing(t *testing.T) {
 		s := pc.openStore()
 		_, err := pc.finalize(s, cut)
 		_ = s.Close() // the power is gone
-		pc.disk.CutAt(0)
+		pc.disk.CutPowerAt(0)
 		pc.disk.Crash(rand.New(rand.NewPCG(uint64(cut), 1)))
 		s, stage := pc.restart()
 		if err == nil && s.Level() != newest {

@@ -190,7 +190,7 @@ func questionLines(list []columnmap.Question, lang string) []questionLine {
 }
 
 // valueTexts returns the first 20 values in list as they are written in the imported file.
-func valueTexts(list []columnmap.Value) []string {
+func valueTexts(list []columnmap.CodedValue) []string {
 	const most = 20
 	var out []string
 	for _, v := range list[:min(len(list), most)] {
@@ -228,7 +228,7 @@ func (n *Node) handleUndo(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	report := n.reporter(w)
-	u, err := n.Registrar().Undo(r.Context(), actor, journal.Seq(op), func(done, total int) {
+	u, err := n.Registrar().UndoOperation(r.Context(), actor, journal.Seq(op), func(done, total int) {
 		report(ImportLine{Stage: "undo", Done: done, Total: total}, false)
 	})
 	if errors.Is(err, registrar.ErrHealthRemains) {
@@ -332,12 +332,12 @@ func refusalLines(p columnmap.Lines, list []importer.Refusal, lang string) []ref
 	for _, r := range list {
 		l := refusalLine{Column: string(r.Column), Reason: string(r.Reason), Text: r.Text(lang)}
 		if r.Finding != nil {
-			l.Reason, l.Text = r.Finding.Rule, rules.Text(*r.Finding, lang)
+			l.Reason, l.Text = r.Finding.Rule, rules.FindingText(*r.Finding, lang)
 		}
 		if r.Person != 0 {
 			l.Person = r.Person.String()
 		}
-		l.Sheet, l.Line = p.Where(r.Line)
+		l.Sheet, l.Line = p.Locate(r.Line)
 		out = append(out, l)
 	}
 	return out
@@ -347,7 +347,7 @@ func missingLines(p columnmap.Lines, list []importer.DroppedValue, lang string) 
 	out := make([]refusalLine, 0, len(list))
 	for _, x := range list {
 		l := refusalLine{Column: string(x.Column), Reason: cmp.Or(x.Finding, string(x.Reason)), Text: x.Text(lang)}
-		l.Sheet, l.Line = p.Where(x.Line)
+		l.Sheet, l.Line = p.Locate(x.Line)
 		out = append(out, l)
 	}
 	return out
@@ -357,9 +357,9 @@ func duplicateRows(p columnmap.Lines, list []importer.Duplicate) []duplicateRow 
 	out := make([]duplicateRow, 0, len(list))
 	for _, d := range list {
 		var l duplicateRow
-		l.Sheet, l.Line = p.Where(d.Line)
+		l.Sheet, l.Line = p.Locate(d.Line)
 		if d.OtherLine > 0 {
-			_, l.Other = p.Where(d.OtherLine)
+			_, l.Other = p.Locate(d.OtherLine)
 		}
 		out = append(out, l)
 	}

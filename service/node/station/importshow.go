@@ -25,7 +25,7 @@ func (t Language) sprintf(en, vi string, args ...any) string {
 
 func (o *importOutcome) Show(w io.Writer, in Language) {
 	o.unread.show(w, in, o.Preview)
-	ShowRefusals(w, o.Refusals, in)
+	ShowRejectedRows(w, o.Refusals, in)
 	showDoubts(w, o.Doubts, in)
 	showGrouped(w, in.sprintf("taken without a value", "đã ghi, còn thiếu thông tin"), o.Missing, in)
 	for i, d := range o.Doubles {
@@ -73,8 +73,8 @@ func (o *importOutcome) Show(w io.Writer, in Language) {
 	}
 }
 
-// ShowRefusals prints the rows that were not imported, with the reasons.
-func ShowRefusals(w io.Writer, list []refusalLine, in Language) {
+// ShowRejectedRows prints the rows that were not imported, with the reasons.
+func ShowRejectedRows(w io.Writer, list []refusalLine, in Language) {
 	for _, r := range list {
 		page := ""
 		if r.Person != "" {

@@ -30,13 +30,13 @@ type asideLine struct {
 
 func unreadOf(p *columnmap.Plan, lang string) unread {
 	u := unread{Defaults: questionLines(p.Defaults, lang), TitleDate: p.TitleDate.String()}
-	places := p.Places()
+	places := p.Locator()
 	for _, a := range p.Aside {
 		l := asideLine{refusalLine{Reason: string(a.Reason), Text: a.Reason.Text(lang)}, a.Rows, a.Text, a.Doubtful()}
-		l.Sheet, l.Line = places.Where(a.At)
+		l.Sheet, l.Line = places.Locate(a.At)
 		u.Aside = append(u.Aside, l)
 	}
-	for _, c := range p.Unused() {
+	for _, c := range p.UnusedColumns() {
 		u.Unused = append(u.Unused, columnLine{Header: c.Header, Filled: c.Filled})
 	}
 	for _, w := range p.Warnings {
@@ -109,11 +109,11 @@ type candidateLine struct {
 	Household string `json:"household,omitempty"`
 }
 
-func doubtLines(p columnmap.Lines, list []importer.Doubt, lang string) []doubtLine {
+func doubtLines(p columnmap.Lines, list []importer.UncertainMatch, lang string) []doubtLine {
 	var out []doubtLine
 	for _, d := range list {
 		l := doubtLine{Question: columnmap.AskLine + strconv.Itoa(d.Line), Chosen: d.Chosen}
-		l.Sheet, l.Line = p.Where(d.Line)
+		l.Sheet, l.Line = p.Locate(d.Line)
 		l.Reason, l.Text = string(d.Reason), importer.ReasonText(d.Reason, lang)
 		for _, c := range d.Candidates {
 			l.Candidates = append(l.Candidates, candidateLine{c.Ref, c.Name, c.Born.Vi(), c.Hamlet, c.Number.String()})

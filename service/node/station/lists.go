@@ -74,7 +74,7 @@ func (n *Node) lists() (o *importpages.ListOptions, parts []func(context.Context
 			return importer.Options{Registrar: n.Registrar(), Store: n.Store(), Unit: uint32(unit)}
 		}}
 	sweep := func(ctx context.Context) error {
-		d.Run(ctx, func(err error) { n.log.Error("cannot remove expired uploaded lists", "error", err) })
+		d.SweepHourly(ctx, func(err error) { n.log.Error("cannot remove expired uploaded lists", "error", err) })
 		return nil
 	}
 	return o, []func(context.Context) error{e.Run, sweep}, nil

@@ -53,10 +53,10 @@ func (l *LongTasks) Begin(name string) (end func(), err error) {
 	}, nil
 }
 
-// WhenIdle calls restart once, as soon as every task has ended or timed out; left names the
+// RestartWhenIdle calls restart once, as soon as every task has ended or timed out; left names the
 // tasks still running. It returns the names of the tasks that it waits for. A later call
 // replaces a pending restart function.
-func (l *LongTasks) WhenIdle(restart func(left []string)) (waits []string) {
+func (l *LongTasks) RestartWhenIdle(restart func(left []string)) (waits []string) {
 	l.mu.Lock()
 	if !l.going {
 		if l.restart == nil {
@@ -79,8 +79,8 @@ func (l *LongTasks) remaining(w *longTask) time.Duration {
 	return TaskTimeout - max(time.Since(w.began), time.Since(l.asked))
 }
 
-// Waiting reports whether a restart is pending.
-func (l *LongTasks) Waiting() bool {
+// RestartPending reports whether a restart is pending.
+func (l *LongTasks) RestartPending() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.restart != nil
@@ -129,7 +129,7 @@ func (l *LongTasks) names(meant func(*longTask) bool) (list []string) {
 // RestartWhenIdle restarts the station for an update as soon as no long task is running. It
 // returns the names of the tasks that it waits for.
 func (n *Node) RestartWhenIdle(why string) (waits []string) {
-	waits = n.Tasks.WhenIdle(func(left []string) {
+	waits = n.Tasks.RestartWhenIdle(func(left []string) {
 		if len(left) > 0 {
 			n.log.Warn("the restart interrupts tasks that have run too long; their saved work is kept", "restart", why, "works", left, "longer_than", TaskTimeout)
 		}

@@ -23,7 +23,7 @@ import (
 type Maintenance struct {
 	n       *Node
 	base    installdir.Base // "" if started manually
-	Backups *backups.Nightly
+	Backups *backups.Scheduler
 	pc      *pc.PC
 	updates *Updater // nil if not installed, or if no launcher has run yet
 
@@ -63,7 +63,7 @@ func NewMaintenance(r *Process, n *Node) (*Maintenance, error) {
 // first gets a new mint and installation ID, so that the hub can detect a clone. If that fails, nothing
 // is recorded and the next start retries.
 func (c *Maintenance) recordMachine() {
-	if c.pc.Moved() {
+	if c.pc.StationMoved() {
 		c.n.log.Warn("this station last ran on another machine; the province must decide which of the two continues")
 		if err := errors.Join(c.n.Store().ResetCopyID(), c.n.clearConnectionCache(), config.NewInstallID(c.n.Dir)); err != nil {
 			c.n.log.Error("cannot mark the station as a clone yet", "error", err)
@@ -86,7 +86,7 @@ func (c *Maintenance) targets() []backups.Target {
 	for _, dir := range c.n.Config.Backup {
 		list = append(list, backups.Target{Dir: dir, Kind: backups.Disk, Label: dir})
 	}
-	sticks, err := machine.Removable(context.Background())
+	sticks, err := machine.RemovableVolumes(context.Background())
 	if err != nil {
 		c.n.log.Warn("cannot list USB drives", "error", err)
 	}
@@ -148,9 +148,9 @@ func (c *Maintenance) backUpOnRequest(ctx context.Context) {
 func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance {
 	p := adminpages.Maintenance{
 		Warnings:    c.pc.Warnings,
-		Machine:     c.pc.Sections,
+		Machine:     c.pc.HealthSections,
 		Moved:       func() bool { return c.pc.Watch.History().Moved },
-		ConfirmMove: func() error { return c.pc.Watch.Observe(machine.Accepted{}) },
+		ConfirmMove: func() error { return c.pc.Watch.Observe(machine.MoveAccepted{}) },
 		Addresses:   func() ([]string, string) { return d.Addresses(), d.Fingerprint() },
 		Backups:     c.backupStatus,
 		BackupNow:   c.BackupNow,
@@ -178,7 +178,7 @@ func (c *Maintenance) backupStatus() adminpages.BackupStatus {
 	st := c.Backups.Status()
 	out := adminpages.BackupStatus{Running: st.Running}
 	for _, p := range st.Places {
-		l := adminpages.BackupPlace{Name: p.Label, At: p.Made, Bytes: p.Bytes, Verified: p.Verified == backups.VerifiedByRestore || p.Verified == backups.VerifiedByRead,
+		l := adminpages.BackupLocation{Name: p.Label, At: p.Made, Bytes: p.Bytes, Verified: p.Verified == backups.VerifiedByRestore || p.Verified == backups.VerifiedByRead,
 			Problem: string(p.Problem), Other: p.Kind != backups.Local}
 		out.Places = append(out.Places, l)
 	}

@@ -17,14 +17,14 @@ func (n *Node) askForMint(o *spoke.Options) {
 	o.MintRequest = func() (name [16]byte, waits bool) {
 		c, waits := n.Store().CopyID()
 		switch {
-		case waits || !n.Store().WantsNationalMint():
+		case waits || !n.Store().NeedsNationwideMint():
 			return c, waits
 		case c != store.CopyID{}:
 			return c, true
 		case n.madeBySetup():
-			return o.Install, true // the hub grants a mint to any name but link.FirstCopy
+			return o.Install, true // the hub grants a mint to any name but link.FirstCopyID
 		}
-		return link.FirstCopy(o.Install), true
+		return link.FirstCopyID(o.Install), true
 	}
 	o.OnMint = func(name [16]byte, mint uint32) {
 		c, m := store.CopyID(name), population.Mint(mint)

@@ -71,7 +71,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	}
 	o := appliance.Options{Dir: dir, KeyFile: c.Key, Log: log.For("station", dir), Reserve: c.Reserve << 20}
 	if len(c.Hub) == 0 { // otherwise the hub sets the level; see spokeOptions
-		o.Level = config.MaxLevel(dir)
+		o.Level = config.MaxDataLevel(dir)
 	}
 	if tune != nil {
 		tune(&o)
@@ -94,7 +94,7 @@ func Open(ctx context.Context, dir string, log cliout.Logger, tune func(*applian
 	inv := s.Store().Inventory()
 	board.Update = inv.Update
 	inv.OnRestore(func(name string) {
-		if name != notice.Name {
+		if name != notice.FileName {
 			return
 		}
 		if err := board.Reload(); err != nil {
@@ -132,7 +132,7 @@ func explainOpen(err error, dir string) error {
 	case errors.Is(err, journal.ErrDamaged):
 		return hint.Wrap(err, "nothing was changed; copy the directory, then 'tramxa doctor --dir "+dir+"' lists the damage; damaged records can be restored from the province or from a backup")
 	}
-	return restoresource.ExplainNewer(err)
+	return restoresource.ExplainNewerVersion(err)
 }
 
 // tuneForCommand configures the Go runtime for a short-lived command, which should use little

@@ -24,7 +24,7 @@ import (
 
 // showPages serves the station's pages on d. lists may be nil.
 func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOptions, out io.Writer) error {
-	code := httpserver.SetupCode()
+	code := httpserver.NewSetupCode()
 	slips, err := n.slips()
 	if err != nil {
 		return err
@@ -43,7 +43,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 		if o.Documents, err = cryptfile.Open(filepath.Join(n.Dir, inventory.PapersDir), key[:], nil); err != nil {
 			return err
 		}
-		o.Documents.Track(n.Store().Inventory())
+		o.Documents.SetLedger(n.Store().Inventory())
 	}
 	if m, err := n.phones(); err == nil {
 		o.Phones = m.pages()
@@ -78,7 +78,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	n.server.Store(d)
 	n.code.Store(&code)
 	d.SetHandler(h)
-	if n.Auth.Empty() {
+	if n.Auth.HasNoAccounts() {
 		fmt.Fprintf(out, "no account yet: open the page on this machine, or give this code on another: %s\n", code)
 	}
 	return nil
@@ -133,7 +133,7 @@ func (n *Node) pageStatus() pagekit.Status {
 			s.Line, s.Stopped = pagekit.LineStopped, stopReason(line.LastError)
 		}
 	}
-	if n.delivery().Forgotten() {
+	if n.delivery().ForgottenByHub() {
 		s.Stopped = pagekit.StoppedForgotten
 		if s.Line != pagekit.LineNone {
 			s.Line = pagekit.LineStopped

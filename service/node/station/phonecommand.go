@@ -18,8 +18,8 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// PhoneLine describes a collaborator's phone in the output of 'station phone list'.
-type PhoneLine struct {
+// PhoneInfo describes a collaborator's phone in the output of 'station phone list'.
+type PhoneInfo struct {
 	ID      string    `json:"id"`
 	User    string    `json:"user"`   // login of the collaborator
 	Name    string    `json:"name"`   // the collaborator's name
@@ -44,14 +44,14 @@ func (n *Node) handlePhones(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := m.post.CloseRetired(r.Context()); err != nil {
+	if err := m.post.RevokeFormerCollaborators(r.Context()); err != nil {
 		m.log.Error("phones of retired users were not closed", "error", err)
 	}
-	list := []PhoneLine{}
+	list := []PhoneInfo{}
 	err = n.View(r.Context(), func(v *register.View) error {
 		known := v.Phones()
 		for _, one := range m.post.Phones().List() {
-			l := PhoneLine{ID: hex.EncodeToString(one.Box), State: phoneState(one, m.n.Status().Now), Heard: one.Heard, Late: len(one.Late), Unread: one.Down > one.Got}
+			l := PhoneInfo{ID: hex.EncodeToString(one.Box), State: phoneState(one, m.n.Status().Now), Heard: one.Heard, Late: len(one.Late), Unread: one.Down > one.Got}
 			if u := v.User(one.User); u != nil {
 				l.User, l.Name = u.Login, u.Name
 			}
@@ -76,7 +76,7 @@ func phoneState(one phones.Phone, now time.Time) string {
 		return "closed"
 	case one.Number != 0:
 		return "in use"
-	case phonemsg.Day(now) > one.Until, one.InvitedAfter(now):
+	case phonemsg.UnixDay(now) > one.Until, one.InvitedInFuture(now):
 		return "over"
 	}
 	return "invited"
@@ -133,7 +133,7 @@ func (n *Node) handlePhoneClose(w http.ResponseWriter, r *http.Request) error {
 	for _, one := range m.post.Phones().List() {
 		if full := hex.EncodeToString(one.Box); len(id) >= 8 && strings.HasPrefix(full, id) {
 			const lost population.Code = 1
-			if err := m.post.Close(r.Context(), by, one.ID(), lost); err != nil {
+			if err := m.post.RevokePhone(r.Context(), by, one.ID(), lost); err != nil {
 				return err
 			}
 			return cliout.WriteJSON(w, map[string]string{"closed": full})

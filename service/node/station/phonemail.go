@@ -17,22 +17,22 @@ import (
 
 // provinceMail gives package phonesync access to the hub's mailboxes.
 type provinceMail struct {
-	client   *spoke.Mail
+	client   *spoke.MailClient
 	key      ed25519.PrivateKey // of the station
 	notices  *notice.Board
 	suspense *unmatched.List
 	passed   func(number uint64) error // durably marks a message as processed
 }
 
-func (p provinceMail) Open(ctx context.Context, id phonemsg.BoxID, secretSum [32]byte, until time.Time) error {
+func (p provinceMail) Open(ctx context.Context, id phonemsg.MailboxID, secretSum [32]byte, until time.Time) error {
 	return mailError(p.client.OpenBox(ctx, link.Box{ID: link.BoxID(id), Access: secretSum, Until: until}))
 }
 
-func (p provinceMail) Shut(ctx context.Context, id phonemsg.BoxID) error {
+func (p provinceMail) Shut(ctx context.Context, id phonemsg.MailboxID) error {
 	return mailError(p.client.CloseBox(ctx, link.BoxID(id)))
 }
 
-func (p provinceMail) Put(ctx context.Context, to phonemsg.BoxID, number uint64, sealed []byte) error {
+func (p provinceMail) Put(ctx context.Context, to phonemsg.MailboxID, number uint64, sealed []byte) error {
 	return mailError(p.client.Put(ctx, link.BoxID(to), number, sealed))
 }
 

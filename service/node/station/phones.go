@@ -98,7 +98,7 @@ func (n *Node) openPost(slips *slip.Store) (*phonesync.Syncer, error) {
 		n.log.For("phones", n.Dir).Error("rebuilding the phone list from the register", "error", err)
 	}
 	inv := n.Store().Inventory()
-	known.Track(inv)
+	known.SetLedger(inv)
 	inv.OnRestore(func(name string) {
 		if err := known.Reload(name); err != nil {
 			n.log.For("phones", n.Dir).Error("a restored phone is used after the next start", "error", err)
@@ -119,7 +119,7 @@ func (n *Node) openPost(slips *slip.Store) (*phonesync.Syncer, error) {
 		Approver: slipentry.Approver{View: n.View, Registrar: n.Registrar(), Slips: slips, Today: func() population.Date { return n.Status().Today }},
 		Phones:   known, Keys: seal, Station: uint32(origin.Station), Epoch: uint32(origin.Epoch), CopyID: copyID.String(), Commune: cmp.Or(localui.UnitName(place), place),
 		Now:     n.now,
-		Words:   localui.Words{Locale: locales[lang], Lang: lang},
+		Words:   localui.Localizer{Locale: locales[lang], Lang: lang},
 		Health:  func() bool { return int(n.Store().Level()) >= population.KindContraceptionStarted.Level() },
 		Metered: n.Metered,
 		Entries: func(v *register.View, areas []population.ID, health bool) ([]byte, error) {
@@ -222,7 +222,7 @@ func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 	if err != nil {
 		return err
 	}
-	client := &spoke.Mail{Dialer: dialer, Addresses: m.n.Config.Hub, Log: m.log}
+	client := &spoke.MailClient{Dialer: dialer, Addresses: m.n.Config.Hub, Log: m.log}
 	if asked || time.Since(m.asked) > siteEvery && !m.n.Metered() {
 		site, err := client.Site(ctx)
 		if err == nil && site != "" {

@@ -255,13 +255,13 @@ func (b *practiceBook) enter(ctx context.Context, u population.User) (string, er
 		if u.Role == population.RoleCollaborator {
 			e.Areas = areas
 		}
-		if err := b.Node.RecordConfirmed(ctx, population.Tidy(e)); err != nil {
+		if err := b.Node.RecordConfirmed(ctx, population.Normalize(e)); err != nil {
 			return "", err
 		}
 		number, _, _ = b.user(ctx, login)
 	}
 	password := rand.Text()
-	if err := b.Node.Auth.Set(ctx, number, login, password); err != nil {
+	if err := b.Node.Auth.SetPassword(ctx, number, login, password); err != nil {
 		return "", err
 	}
 	token, _, err := b.Node.Auth.Login(ctx, login, password, "practice")

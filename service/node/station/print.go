@@ -142,7 +142,7 @@ func (n *Node) handlePrintCheck(r *http.Request) (any, error) {
 		a.Since = uint64(head - seq)
 		err = n.View(r.Context(), func(v *register.View) error {
 			if m, ok := v.Meta(uint64(seq)); ok {
-				a.At = clock.Stamp(m.Envelope.At, m.Envelope.Offset)
+				a.At = clock.RecordTime(m.Envelope.At, m.Envelope.Offset)
 			}
 			return v.Err()
 		})

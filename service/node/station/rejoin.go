@@ -56,7 +56,7 @@ func (n *Node) watchBehind(ctx context.Context) error {
 				sp.SyncNow()
 			default:
 				idle := make(chan struct{})
-				n.Tasks.WhenIdle(func([]string) { close(idle) })
+				n.Tasks.RestartWhenIdle(func([]string) { close(idle) })
 				select {
 				case <-ctx.Done():
 					return nil
@@ -133,7 +133,7 @@ func (r *Process) rejoin(ctx context.Context, b *behindError) (*httpserver.Stati
 	o := store.Options{Dir: r.Dir, KeyFile: b.config.Key, Reserve: b.config.Reserve << 20, Log: r.Log.For("station", r.Dir)}
 	var lanes []store.RejoinedLane
 	for end := time.Now().Add(lockTimeout); ; time.Sleep(100 * time.Millisecond) {
-		if err = BeforeRejoin(o); err == nil {
+		if err = PrepareRejoin(o); err == nil {
 			lanes, err = store.Rejoin(ctx, store.RejoinOptions{Options: o, Hub: b.hub})
 		}
 		if !errors.Is(err, store.ErrLocked) || time.Now().After(end) { // a command may hold the lock

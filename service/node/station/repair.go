@@ -9,7 +9,7 @@ import (
 
 // RepairItems restores damaged and missing items from the given backups, then from the
 // station's own nightly backups, and finally from the hub.
-func (n *Node) RepairItems(ctx context.Context, list []backups.Backup) ([]backups.Repair, error) {
+func (n *Node) RepairItems(ctx context.Context, list []backups.Backup) ([]backups.RepairResult, error) {
 	g := n.Store().Genesis()
 	for _, dir := range n.backupPlaces() {
 		own, _, err := backups.List(nil, filepath.Join(dir, backups.FolderName(g.Origin.Station, g.Key)))

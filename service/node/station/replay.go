@@ -33,9 +33,9 @@ type branchesDone struct {
 	Done    []string `json:"done"` // folders
 }
 
-// BeforeRejoin marks the existing branches as finished, unless that was done before. Call it
+// PrepareRejoin marks the existing branches as finished, unless that was done before. Call it
 // before a station rejoins, so that only the new branch is replayed at the next start.
-func BeforeRejoin(o store.Options) error {
+func PrepareRejoin(o store.Options) error {
 	name := filepath.Join(o.Dir, branchesFile)
 	if b, err := config.ReadIfExists(name, maxBranchesFile); err != nil || b != nil {
 		return err
@@ -214,7 +214,7 @@ func (l *branchReplayer) replayBranch(ctx context.Context, o store.Options, b st
 		case begins && begun.What == importOperation:
 			imports.files[cmd[0].Seq] = begun.Source
 		case cmd[0].Entry.Kind() != population.KindOperationEnded:
-			left := adminpages.Leftover{At: clock.Stamp(env.At, env.Offset), Unsure: !env.Trusted, Actor: env.Actor, Entry: cmd[0].Entry, Why: a.Findings, Slip: slips[uint64(env.Op)]}
+			left := adminpages.Leftover{At: clock.RecordTime(env.At, env.Offset), Unsure: !env.Trusted, Actor: env.Actor, Entry: cmd[0].Entry, Why: a.Findings, Slip: slips[uint64(env.Op)]}
 			present := false
 			err := l.n.View(ctx, func(v *register.View) error {
 				left.File, left.Imported = imports.file(v, uint64(env.Op))

@@ -63,7 +63,7 @@ func (b *branchImports) inBook(v *register.View, e population.Entry) bool {
 		for _, m := range e.Members {
 			i := slices.IndexFunc(ids, func(id population.ID) bool {
 				p := v.Person(id)
-				return p != nil && p.Born == m.Born && population.Key1(p.Name) == population.Key1(m.Name)
+				return p != nil && p.Born == m.Born && population.StrictNameKey(p.Name) == population.StrictNameKey(m.Name)
 			})
 			if i < 0 {
 				return false

@@ -52,7 +52,7 @@ func TestBranchSlipIsReopenedAfterRejoin(t *testing.T) {
 		"member.name": {"Lê Văn Mới"}, "member.sex": {"male"}, "member.relation": {"1"}, "member.born": {"1990"}, "member.marital": {"1"}}}))
 	must(desk.Slips.SetState(k, 1, slip.HandedIn, ""))
 	must(desk.Approve(ctx, 1, k, "đã hỏi"))
-	must(nil, errors.Join(n.Close(), BeforeRejoin(o)))
+	must(nil, errors.Join(n.Close(), PrepareRejoin(o)))
 	hub, err := store.OpenBackupFrom(o.FS, filepath.Join(root, "hub"), o)
 	must(nil, err)
 	must(store.Rejoin(ctx, store.RejoinOptions{Options: o, Hub: hub}))

@@ -15,7 +15,7 @@ import (
 // the letterhead and signature fields.
 func (n *Node) handleReport(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
-	o, err := control.ReportOptions(q)
+	o, err := control.ParseReportOptions(q)
 	if err != nil {
 		return err
 	}

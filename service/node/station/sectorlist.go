@@ -42,7 +42,7 @@ func (n *Node) handleList(w http.ResponseWriter, r *http.Request) error {
 	if err := n.logAccess(r.Context(), 0, pagekit.AccessExport+":"+list.Name+":"+q.Get("purpose"), 0); err != nil {
 		return err
 	}
-	var found agencylist.Found
+	var found agencylist.Selection
 	err = n.View(r.Context(), func(v *register.View) error {
 		found, err = list.Write(v, day, table)
 		for _, u := range found.Unsure {

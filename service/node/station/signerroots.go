@@ -26,7 +26,7 @@ func (n *Node) signerRoots() signers.Roots {
 	return roots
 }
 
-func (n *Node) fetchSignerRoots(ctx context.Context, client *spoke.Updates) error {
+func (n *Node) fetchSignerRoots(ctx context.Context, client *spoke.UpdateClient) error {
 	have := n.signerRoots().DER()
 	der, err := client.SignerRoots(ctx, have)
 	if err != nil || bytes.Equal(der, have) {

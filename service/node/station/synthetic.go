@@ -14,7 +14,7 @@ import (
 // Populate writes a synthetic commune into an empty register: its users, areas and initial
 // households. User 1 is the head.
 func (n *Node) Populate(ctx context.Context, c *synthetic.Commune, show *cliout.ProgressPrinter) error {
-	for _, e := range c.Setup() {
+	for _, e := range c.SetupEntries() {
 		if err := n.RecordConfirmed(ctx, e); err != nil {
 			return err
 		}

@@ -23,14 +23,14 @@ type Updater struct {
 	mu       sync.Mutex
 	Stage    string // "", checking, fetching; see adminpages.UpdateStatus
 	percent  int
-	Offer    *Offer
-	hubOffer *Offer // the hub's last offer
+	Offer    *AvailableRelease
+	hubOffer *AvailableRelease // the hub's last offer
 
 	Requested chan struct{} // signals a request to download now
 }
 
-// Offer is a release that can be installed, from a file or from the hub.
-type Offer struct {
+// AvailableRelease is a release that can be installed, from a file or from the hub.
+type AvailableRelease struct {
 	release update.Release
 	File    string        // "" if the hub offers it
 	after   time.Duration // delay after the start of the night, to spread the load
@@ -64,7 +64,7 @@ func (u *Updater) Run(ctx context.Context) error {
 			byHand = true
 		case <-tick.C:
 		}
-		if u.n.Launcher.Trial() || u.n.Tasks.Waiting() {
+		if u.n.Launcher.Trial() || u.n.Tasks.RestartPending() {
 			continue // one update at a time
 		}
 		tick.Reset(updateEvery)
@@ -97,7 +97,7 @@ func (u *Updater) round(ctx context.Context, byHand bool) error {
 // night reports whether the nightly update window is open. It returns true if the clock is not trusted.
 func (u *Updater) night(after time.Duration) bool {
 	now, trusted := u.n.Clock().Time()
-	return !trusted || IsNight(now, after)
+	return !trusted || InUpdateWindow(now, after)
 }
 
 // overdue reports whether a release is old enough to be installed by day, since many PCs are
@@ -110,7 +110,7 @@ func (u *Updater) overdue(r update.Release) bool {
 const maxNightWait = 7 * 24 * time.Hour
 
 // InUpdateWindow reports whether now is between 22:00, plus the given delay, and 05:00 in Vietnam.
-func IsNight(now time.Time, after time.Duration) bool {
+func InUpdateWindow(now time.Time, after time.Duration) bool {
 	const long = (nightEnds + 24 - nightBegins) * time.Hour
 	now = now.In(clock.Country)
 	since := time.Duration(now.Hour()+24-nightBegins)%24*time.Hour + time.Duration(now.Minute())*time.Minute
@@ -133,8 +133,8 @@ func (u *Updater) findRelease(ctx context.Context, byHand bool) error {
 	return errors.Join(err, hubErr)
 }
 
-func (u *Updater) findOnUSB(ctx context.Context) (*Offer, error) {
-	sticks, err := machine.Removable(ctx)
+func (u *Updater) findOnUSB(ctx context.Context) (*AvailableRelease, error) {
+	sticks, err := machine.RemovableVolumes(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -145,20 +145,20 @@ func (u *Updater) findOnUSB(ctx context.Context) (*Offer, error) {
 	if len(places) == 0 {
 		return nil, nil
 	}
-	found, err := u.store.Find(places...)
+	found, err := u.store.FindBundles(places...)
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}
-	f, _, err := u.store.Best(found, update.Choice{Manual: true})
+	f, _, err := u.store.NewestInstallable(found, update.InstallOptions{Manual: true})
 	if err != nil {
 		return nil, nil // none is newer, or none is for this machine: nothing to offer
 	}
-	return &Offer{release: f.Release, File: f.Path}, nil
+	return &AvailableRelease{release: f.Release, File: f.Path}, nil
 }
 
 // fromProvince returns the hub's offer. It polls the hub only if the offer may have changed or
 // byHand is true.
-func (u *Updater) fromProvince(ctx context.Context, byHand bool) (*Offer, error) {
+func (u *Updater) fromProvince(ctx context.Context, byHand bool) (*AvailableRelease, error) {
 	now, _ := u.n.Clock().Now()
 	if !u.n.conn.news.due(askReleases, u.n.Metered(), now) && !byHand {
 		u.mu.Lock()
@@ -177,7 +177,7 @@ func (u *Updater) fromProvince(ctx context.Context, byHand bool) (*Offer, error)
 }
 
 // queryHub requests and verifies the hub's offer. It returns nil if there is no offer or no hub.
-func (u *Updater) queryHub(ctx context.Context) (*Offer, error) {
+func (u *Updater) queryHub(ctx context.Context) (*AvailableRelease, error) {
 	client, err := u.client()
 	if client == nil || err != nil {
 		return nil, err
@@ -186,7 +186,7 @@ func (u *Updater) queryHub(ctx context.Context) (*Offer, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := link.UpdateQuery{App: st.Current.Version, Sequence: st.Current.Sequence, Systems: append([]string{update.System()}, rootSystems()...), From: []link.Hash{link.Hash(st.Current.SHA256)}}
+	a := link.UpdateQuery{App: st.Current.Version, Sequence: st.Current.Sequence, Systems: append([]string{update.CurrentPlatform()}, rootSystems()...), From: []link.Hash{link.Hash(st.Current.SHA256)}}
 	if st.Previous != nil {
 		a.From = append(a.From, link.Hash(st.Previous.SHA256))
 	}
@@ -194,7 +194,7 @@ func (u *Updater) queryHub(ctx context.Context) (*Offer, error) {
 	if err != nil || offer == nil {
 		return nil, err
 	}
-	trust, err := u.store.Trust()
+	trust, err := u.store.TrustedKeys()
 	if err != nil {
 		return nil, err
 	}
@@ -202,17 +202,17 @@ func (u *Updater) queryHub(ctx context.Context) (*Offer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("verify the release that the hub offers: %w", err)
 	}
-	if _, err := u.store.Check(r, update.Choice{}); err != nil {
+	if _, err := u.store.Check(r, update.InstallOptions{}); err != nil {
 		if no := update.AsRefusal(err); no != nil && no.Reason != update.ReasonFailed { // a rollback is reported separately
-			return nil, errors.Join(err, u.store.Refuse(r, no))
+			return nil, errors.Join(err, u.store.ReportRefusal(r, no))
 		}
 		return nil, err
 	}
-	return &Offer{release: r, after: time.Duration(offer.After) * time.Second}, nil
+	return &AvailableRelease{release: r, after: time.Duration(offer.After) * time.Second}, nil
 }
 
 // client returns a client for the hub's releases, or nil if the station has no hub.
-func (u *Updater) client() (*spoke.Updates, error) {
+func (u *Updater) client() (*spoke.UpdateClient, error) {
 	if len(u.n.Config.Hub) == 0 {
 		return nil, nil
 	}
@@ -220,7 +220,7 @@ func (u *Updater) client() (*spoke.Updates, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &spoke.Updates{Dialer: dialer, Addresses: u.n.Config.Hub, Log: u.n.log.For("update", u.n.Dir),
+	return &spoke.UpdateClient{Dialer: dialer, Addresses: u.n.Config.Hub, Log: u.n.log.For("update", u.n.Dir),
 		Busy: func() bool { sp := u.n.Spoke.Load(); return sp != nil && sp.Status().Stage == spoke.StageSending }}, nil
 }
 
@@ -238,7 +238,7 @@ func (u *Updater) sendReports(ctx context.Context) {
 		return
 	}
 	for _, r := range reports {
-		err := client.Report(ctx, link.Report{Sequence: r.Sequence, Stage: r.Outcome, Running: st.Current.Sequence, Version: st.Current.Version, Reason: r.Reason.Vi})
+		err := client.Report(ctx, link.UpdateReport{Sequence: r.Sequence, Stage: r.Outcome, Running: st.Current.Sequence, Version: st.Current.Version, Reason: r.Reason.Vi})
 		if errors.Is(err, link.ErrConflict) || errors.Is(err, link.ErrProtocol) {
 			u.n.log.Warn("the hub rejected an update report; dropping it", "error", err)
 			err = nil

@@ -10,9 +10,9 @@ import (
 )
 
 // install stages a release and restarts the service once no long task is running.
-func (u *Updater) install(ctx context.Context, o *Offer, byHand bool) error {
+func (u *Updater) install(ctx context.Context, o *AvailableRelease, byHand bool) error {
 	defer u.set("", 0)
-	c := update.Choice{Manual: byHand}
+	c := update.InstallOptions{Manual: byHand}
 	var err error
 	if o.File != "" {
 		u.set("checking", 0)
@@ -31,7 +31,7 @@ func (u *Updater) install(ctx context.Context, o *Offer, byHand bool) error {
 }
 
 func (u *Updater) fromFile(ctx context.Context, name string) error {
-	trust, err := u.store.Trust()
+	trust, err := u.store.TrustedKeys()
 	if err != nil {
 		return err
 	}
@@ -40,18 +40,18 @@ func (u *Updater) fromFile(ctx context.Context, name string) error {
 		return err
 	}
 	defer closer.Close()
-	if err := u.store.StageBundle(ctx, b, update.Choice{Manual: true}); err != nil || !hasRoot(b.Release) {
+	if err := u.store.StageBundle(ctx, b, update.InstallOptions{Manual: true}); err != nil || !hasRoot(b.Release) {
 		return err
 	}
-	return u.store.StageRoot(ctx, b, ImageSystem())
+	return u.store.StageRoot(ctx, b, ImagePlatform())
 }
 
-func (u *Updater) fromHub(ctx context.Context, r update.Release, c update.Choice) error {
+func (u *Updater) fromHub(ctx context.Context, r update.Release, c update.InstallOptions) error {
 	client, err := u.client()
 	if err != nil {
 		return err
 	}
-	parts, _, err := u.store.Needed(r)
+	parts, _, err := u.store.PartsToDownload(r)
 	if err != nil {
 		return err
 	}
@@ -63,21 +63,21 @@ func (u *Updater) fromHub(ctx context.Context, r update.Release, c update.Choice
 	if err := u.fetchAll(ctx, client, parts); err != nil {
 		return err
 	}
-	return u.store.StageIncoming(ctx, r, c)
+	return u.store.StageDownloaded(ctx, r, c)
 }
 
-func (u *Updater) rootFromHub(ctx context.Context, client *spoke.Updates, r update.Release) error {
-	parts, err := u.store.NeededRoot(r, ImageSystem())
+func (u *Updater) rootFromHub(ctx context.Context, client *spoke.UpdateClient, r update.Release) error {
+	parts, err := u.store.RootPartsToDownload(r, ImagePlatform())
 	if err != nil {
 		return err
 	}
 	if err := u.fetchAll(ctx, client, parts); err != nil {
 		return err
 	}
-	return u.store.StageRootIncoming(ctx, r, ImageSystem())
+	return u.store.StageDownloadedRoot(ctx, r, ImagePlatform())
 }
 
-func (u *Updater) fetchAll(ctx context.Context, client *spoke.Updates, parts []update.Part) error {
+func (u *Updater) fetchAll(ctx context.Context, client *spoke.UpdateClient, parts []update.Part) error {
 	for _, p := range parts {
 		if err := u.fetch(ctx, client, p); err != nil {
 			return err
@@ -87,8 +87,8 @@ func (u *Updater) fetchAll(ctx context.Context, client *spoke.Updates, parts []u
 }
 
 // fetch downloads one file of a release from the hub, resuming an earlier attempt.
-func (u *Updater) fetch(ctx context.Context, client *spoke.Updates, p update.Part) error {
-	in, err := u.store.Incoming(p)
+func (u *Updater) fetch(ctx context.Context, client *spoke.UpdateClient, p update.Part) error {
+	in, err := u.store.OpenDownload(p)
 	if err != nil {
 		return err
 	}
@@ -97,22 +97,22 @@ func (u *Updater) fetch(ctx context.Context, client *spoke.Updates, p update.Par
 	if err != nil {
 		return err
 	}
-	to := &progressWriter{Incoming: in, size: p.Size, say: func(percent int) { u.set("fetching", percent) }}
+	to := &progressWriter{Download: in, size: p.Size, say: func(percent int) { u.set("fetching", percent) }}
 	_, err = client.Fetch(ctx, link.OfferedPart{SHA256: link.Hash(p.SHA256), Size: p.Size, System: p.System, From: link.Hash(p.From)}, to, have)
 	if err != nil && !errors.Is(err, spoke.ErrPartMismatch) {
 		return err
 	}
-	return errors.Join(in.Done(), err) // Done discards a corrupt part
+	return errors.Join(in.Finish(), err) // Done discards a corrupt part
 }
 
 type progressWriter struct {
-	*update.Incoming
+	*update.Download
 	size int64
 	say  func(percent int)
 }
 
 func (c *progressWriter) WriteAt(b []byte, off int64) (int, error) {
-	n, err := c.Incoming.WriteAt(b, off)
+	n, err := c.Download.WriteAt(b, off)
 	c.say(int((off + int64(n)) * 100 / max(1, c.size)))
 	return n, err
 }

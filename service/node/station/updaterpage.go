@@ -24,7 +24,7 @@ func (u *Updater) status() adminpages.UpdateStatus {
 	switch {
 	case out.Trial:
 		out.Stage = "trying"
-	case u.n.Tasks.Waiting():
+	case u.n.Tasks.RestartPending():
 		out.Stage = "waiting"
 	}
 	st, err := u.store.Status()
@@ -61,7 +61,7 @@ func (u *Updater) Apply(ctx context.Context) error {
 	o, stage := u.Offer, u.Stage
 	u.mu.Unlock()
 	switch {
-	case u.n.Tasks.Waiting():
+	case u.n.Tasks.RestartPending():
 		return ErrRestartPending
 	case u.n.Launcher.Trial():
 		return i18n.NewError("Một bản mới đang được thử. Đợi ba phút rồi bấm lại.", "A new version is on trial. Wait three minutes and press again.")
@@ -80,7 +80,7 @@ func (u *Updater) Apply(ctx context.Context) error {
 }
 
 func (u *Updater) rollBack(context.Context) error {
-	if u.n.Tasks.Waiting() {
+	if u.n.Tasks.RestartPending() {
 		return ErrRestartPending
 	}
 	if err := u.store.Rollback(); err != nil {

@@ -35,7 +35,7 @@ func (u *Updater) confirmRoot(ctx context.Context) {
 			err = u.store.RequestRootConfirm()
 		}
 		if err == nil {
-			err = u.store.ReportRoot()
+			err = u.store.QueueRootReport()
 		}
 		if err == nil || ctx.Err() != nil {
 			return
@@ -47,7 +47,7 @@ func (u *Updater) confirmRoot(ctx context.Context) {
 // rootSystems returns the root image platforms that this machine accepts.
 func rootSystems() []string {
 	if onImage() {
-		return []string{ImageSystem()}
+		return []string{ImagePlatform()}
 	}
 	return nil
 }
@@ -56,6 +56,6 @@ func hasRoot(r update.Release) bool {
 	if !onImage() {
 		return false
 	}
-	_, ok := r.File(ImageSystem(), update.KindRoot)
+	_, ok := r.File(ImagePlatform(), update.KindRoot)
 	return ok
 }

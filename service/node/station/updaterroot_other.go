@@ -8,9 +8,9 @@ import (
 	"tramxa/service/update"
 )
 
-// ImageSystem returns "", because tramxa's image is Linux only.
+// ImagePlatform returns "", because tramxa's image is Linux only.
 
-func ImageSystem() string { return "" }
+func ImagePlatform() string { return "" }
 
 func (u *Updater) confirmRoot(context.Context) {}
 

@@ -30,8 +30,8 @@ func roleName(r population.Role) string {
 	return fmt.Sprint(uint8(r))
 }
 
-// UserLine describes a user in the output of 'station user list'.
-type UserLine struct {
+// UserInfo describes a user in the output of 'station user list'.
+type UserInfo struct {
 	Number   uint32 `json:"number"`
 	Login    string `json:"login"`
 	Name     string `json:"name"`
@@ -44,13 +44,13 @@ type UserLine struct {
 type UserRequest struct{ Login, Name, Role, Password, As string }
 
 // Users returns the register's users and whether each has an account on this machine.
-func (n *Node) Users(ctx context.Context) ([]UserLine, error) {
+func (n *Node) Users(ctx context.Context) ([]UserInfo, error) {
 	accounts := n.Auth.Logins()
-	list := []UserLine{}
+	list := []UserInfo{}
 	err := n.View(ctx, func(v *register.View) error {
 		for _, u := range v.Users() {
 			_, has := accounts[u.Login]
-			list = append(list, UserLine{Number: u.Number, Login: u.Login, Name: u.Name, Role: roleName(u.Role), Disabled: u.Disabled, Account: has})
+			list = append(list, UserInfo{Number: u.Number, Login: u.Login, Name: u.Name, Role: roleName(u.Role), Disabled: u.Disabled, Account: has})
 		}
 		return nil
 	})
@@ -124,7 +124,7 @@ func (n *Node) AddUser(ctx context.Context, req UserRequest, role population.Rol
 		}
 		return 0, cliout.Refusedf("%w", errors.Join(errs...))
 	}
-	if err := n.Auth.Set(ctx, next, req.Login, req.Password); err != nil {
+	if err := n.Auth.SetPassword(ctx, next, req.Login, req.Password); err != nil {
 		return 0, hint.Wrap(err, "the user is in the book; give the password with 'tramxa station user reset "+req.Login+"'")
 	}
 	return next, nil
@@ -158,5 +158,5 @@ func (n *Node) SetPassword(ctx context.Context, req UserRequest) error {
 	if err := auth.CheckNewPassword(req.Password, req.Login, req.Name); err != nil {
 		return err
 	}
-	return n.Auth.Set(ctx, number, req.Login, req.Password)
+	return n.Auth.SetPassword(ctx, number, req.Login, req.Password)
 }

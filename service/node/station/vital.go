@@ -16,14 +16,14 @@ import (
 )
 
 // CertificatesRequest holds the birth and death certificates to read, and the IDs of those to confirm.
-type VitalRequest struct {
+type CertificatesRequest struct {
 	Papers           []vitalcert.Certificate
 	Confirm          []string // certificate IDs
 	As, Reason, Lang string
 }
 
 func (n *Node) handleVital(w http.ResponseWriter, r *http.Request) error {
-	var q VitalRequest
+	var q CertificatesRequest
 	if err := json.NewDecoder(io.LimitReader(r.Body, vitalcert.MaxFile)).Decode(&q); err != nil {
 		return err
 	}
@@ -32,7 +32,7 @@ func (n *Node) handleVital(w http.ResponseWriter, r *http.Request) error {
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
 	}
-	c := vitalforms.Clerk{Words: localui.Words{Locale: locales[q.Lang], Lang: q.Lang}, View: n.View, Registrar: n.Registrar(), User: user, Today: n.Status().Today, Roots: n.signerRoots()}
+	c := vitalforms.Clerk{Localizer: localui.Localizer{Locale: locales[q.Lang], Lang: q.Lang}, View: n.View, Registrar: n.Registrar(), User: user, Today: n.Status().Today, Roots: n.signerRoots()}
 	acts := make([]vitalforms.Proposal, len(q.Papers))
 	err := n.logAccess(r.Context(), user, pagekit.AccessList, 0)
 	for i := 0; i < len(acts) && err == nil; i++ {

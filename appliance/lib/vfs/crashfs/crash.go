@@ -47,9 +47,9 @@ func (f *FS) Clone() *FS {
 	return c
 }
 
-// Flip inverts a random bit of a random file under dir, on disk and in the page cache, and
+// FlipRandomBit inverts a random bit of a random file under dir, on disk and in the page cache, and
 // returns its location. name is empty if there is no non-empty file.
-func (f *FS) Flip(rng *rand.Rand, dir string) (name string, offset int64) {
+func (f *FS) FlipRandomBit(rng *rand.Rand, dir string) (name string, offset int64) {
 	f.mu.Lock()
 	var names []string
 	for n, node := range f.names {

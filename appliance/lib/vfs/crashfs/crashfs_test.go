@@ -130,7 +130,7 @@ func TestAtomicFileIsOldOrNew(t *testing.T) {
 		for seed := range uint64(50) {
 			disk := crashfs.New(crashfs.Options{})
 			must(t, vfs.WriteFileAtomic(disk, "/f", []byte("old"), 0o600))
-			disk.CutAt(n)
+			disk.CutPowerAt(n)
 			err := vfs.WriteFileAtomic(disk, "/f", bytes.Repeat([]byte("new"), 700), 0o600)
 			disk.Crash(rand.New(rand.NewPCG(seed, 3)))
 			got := content(disk, "/f")
@@ -210,7 +210,7 @@ func TestShortWriteAndQuota(t *testing.T) {
 func TestCallsFailWhilePowerIsOff(t *testing.T) {
 	disk := crashfs.New(crashfs.Options{})
 	f := create(t, disk, "/f")
-	disk.CutAt(1)
+	disk.CutPowerAt(1)
 	if err := f.Sync(); !errors.Is(err, crashfs.ErrPower) {
 		t.Fatal(err)
 	}
@@ -238,7 +238,7 @@ func TestCrashIsDeterministic(t *testing.T) {
 			must(t, err)
 			if i%7 == 0 {
 				disk.Crash(rng)
-				name, off := disk.Flip(rng, "/")
+				name, off := disk.FlipRandomBit(rng, "/")
 				all += fmt.Sprint(name, off)
 			}
 			for _, name := range disk.Files() {

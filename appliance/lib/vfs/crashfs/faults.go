@@ -57,14 +57,14 @@ func (f *FS) FailAt(n int, err error, ops ...Op) {
 
 // CutPowerAt schedules a power failure during the n-th write, sync, rename or other modifying call from
 // now. That call and all later ones return ErrPower until Crash is called.
-func (f *FS) CutAt(n int) {
+func (f *FS) CutPowerAt(n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.fault.cutAt = f.fault.calls + n
 }
 
 // ModifyingCalls returns the number of writes, syncs, renames and other modifying calls so far.
-func (f *FS) Calls() int {
+func (f *FS) ModifyingCalls() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.fault.calls

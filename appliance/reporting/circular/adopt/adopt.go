@@ -27,16 +27,16 @@ var (
 
 // Change describes the effect of adopting a circular at a station.
 type Change struct {
-	Name  string `json:"name"`
-	Forms []Form `json:"forms,omitempty"`
-	Codes []Code `json:"codes,omitempty"`
+	Name  string       `json:"name"`
+	Forms []FormChange `json:"forms,omitempty"`
+	Codes []CodeChange `json:"codes,omitempty"`
 	// Reports holds the new recipients and deadline, or nil if they are unchanged.
-	Reports *circular.Reports `json:"reports,omitempty"`
+	Reports *circular.ReportSettings `json:"reports,omitempty"`
 	entry   population.LayoutAdopted
 }
 
 // FormChange describes how a circular changes one report form.
-type Form struct {
+type FormChange struct {
 	Form    string            `json:"form"`
 	Layout  string            `json:"layout"`
 	From    population.Period `json:"from"`
@@ -46,7 +46,7 @@ type Form struct {
 }
 
 // CodeChange describes an item of a code list that a circular adds, renames or expires.
-type Code struct {
+type CodeChange struct {
 	List    codelist.List   `json:"list"`
 	Code    population.Code `json:"code"`
 	Vi      string          `json:"vi"`
@@ -64,7 +64,7 @@ func Preview(v *register.View, file []byte, hub ed25519.PublicKey, today populat
 	if err != nil {
 		return nil, err
 	}
-	for _, l := range v.Layouts() {
+	for _, l := range v.AdoptedCirculars() {
 		if e, ok := l.Entry.(population.LayoutAdopted); ok && slices.Equal(e.File, file) {
 			return nil, ErrAlreadyAdopted
 		}
@@ -102,7 +102,7 @@ func (c *Change) forms(v *register.View, of circular.Circular) error {
 			return fmt.Errorf("%w: layout id %s already exists; the new layout needs its own id", report.ErrLayout, l.ID)
 		}
 		was := current(known, l)
-		f := Form{Form: l.Form, Layout: l.ID, From: l.From, Lines: len(l.Rows)}
+		f := FormChange{Form: l.Form, Layout: l.ID, From: l.From, Lines: len(l.Rows)}
 		f.Added, f.Dropped = missing(l.Rows, was.Rows), missing(was.Rows, l.Rows)
 		c.Forms = append(c.Forms, f)
 	}
@@ -132,7 +132,7 @@ func (c *Change) codes(v *register.View, of circular.Circular) error {
 	ending := make(map[key]int)
 	for _, l := range slices.Sorted(maps.Keys(of.Codes)) {
 		for _, it := range of.Codes[l] {
-			c.Codes = append(c.Codes, Code{List: l, Code: it.Code, Vi: it.Vi, En: it.En, From: it.From, To: it.To})
+			c.Codes = append(c.Codes, CodeChange{List: l, Code: it.Code, Vi: it.Vi, En: it.En, From: it.From, To: it.To})
 			if !it.To.IsZero() {
 				ending[key{l, it.Code}] = 0
 			}
@@ -176,7 +176,7 @@ func count(v *register.View, codes map[key]int) error {
 		return err
 	}
 	return v.EachHealth(func(h *population.HealthState) bool {
-		if m := timeline.Of(v, h.ID).Unstopped(); m != nil {
+		if m := timeline.ForPerson(v, h.ID).OpenMethod(); m != nil {
 			add(codelist.Contraception, m.Method)
 		}
 		return true

@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// Marital is a marital status as written in a commune's list.
-type Marital string
+// MaritalStatus is a marital status as written in a commune's list.
+type MaritalStatus string
 
 // The marital statuses.
 const (
-	Single   Marital = "Chưa kết hôn"
-	Married  Marital = "Đang kết hôn"
-	Divorced Marital = "Ly hôn"
-	Widowed  Marital = "Góa"
+	Single   MaritalStatus = "Chưa kết hôn"
+	Married  MaritalStatus = "Đang kết hôn"
+	Divorced MaritalStatus = "Ly hôn"
+	Widowed  MaritalStatus = "Góa"
 )
 
 // The methods of contraception, numbered as on the slip.
@@ -38,7 +38,7 @@ type Person struct {
 	Number    string // identity number; "" for many
 	Insurance string
 	Relation  string // to the head, as the list writes it
-	Marital   Marital
+	Marital   MaritalStatus
 	Visitor   bool
 
 	Home           *Household // nil if dead or living elsewhere

@@ -18,7 +18,7 @@ func yes(is bool) string { return map[bool]string{true: "Có", false: "Không"}[
 // mother or spouse.
 //
 // The map twice adds duplicates: each person in it is also listed in the household that is its key.
-func (c *Commune) Book(twice map[*Household]*Person) [][]string {
+func (c *Commune) PersonList(twice map[*Household]*Person) [][]string {
 	rows := [][]string{
 		{"DANH SÁCH NHÂN KHẨU XÃ IA GRAI"}, {},
 		{"STT", "Thôn", "Địa bàn", "Hộ số", "Họ và tên", "QH với chủ hộ", "Nam", "Nữ", "Ngày sinh", "Dân tộc", "Hôn nhân", "Số CCCD", "Số thẻ BHYT", "Cư trú", "Loại hộ"},
@@ -26,7 +26,7 @@ func (c *Commune) Book(twice map[*Household]*Person) [][]string {
 	n := 0
 	for _, a := range c.Areas {
 		first := n
-		line := func(h *Household, p *Person, relation string, marital Marital) {
+		line := func(h *Household, p *Person, relation string, marital MaritalStatus) {
 			n++
 			number, kind, residence := "", "", "Thường trú"
 			if p == h.Head {
@@ -68,8 +68,8 @@ func (c *Commune) relationNow(p *Person) string {
 
 var methodNames = []string{"Không", "Vòng", "TS nam", "TS nữ", "BCS", "Thuốc uống", "Thuốc tiêm", "Que cấy", "Khác"}
 
-// FamilyPlanning returns the separate list of the women of 15 to 49 who are or were married.
-func (c *Commune) FamilyPlanning() [][]string {
+// FamilyPlanningList returns the separate list of the women of 15 to 49 who are or were married.
+func (c *Commune) FamilyPlanningList() [][]string {
 	rows := [][]string{{"Địa bàn", "Hộ số", "Họ tên vợ", "Năm sinh", "Ngày kết hôn", "Số con", "Số con trai", "Số con gái", "BPTT", "Tháng năm bắt đầu", "Dự kiến sinh"}}
 	for _, p := range c.Residents() {
 		if age := p.Age(c.today()); p.Male || p.Marital == Single || age > 49 {

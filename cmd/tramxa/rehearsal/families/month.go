@@ -60,10 +60,10 @@ func (c *Commune) written(d time.Time) string {
 	return d.Format(pick(c, "2/1", "2/1/06"))
 }
 
-// Month simulates the next month and returns the rows of its slips. Events are several
+// SimulateMonth simulates the next month and returns the rows of its slips. Events are several
 // times as frequent as in life, so that a small commune has all kinds. A household has at
 // most one event a month.
-func (c *Commune) Month() []Row {
+func (c *Commune) SimulateMonth() []Row {
 	c.month++
 	c.slip, c.busy = nil, make(map[*Household]bool)
 	if p := c.wrong; p != nil && p.Home != nil {
@@ -168,7 +168,7 @@ func (c *Commune) marry(groom *Person) {
 func (c *Commune) writeArrival(p *Person, relation, day string) *Row {
 	c.count(p, "arrival")
 	return c.write(4, p.Home, nil, "member.name", p.Name, "member.number", p.Number, "member.relation", relation, "member.sex", sexOf(p),
-		"member.born", p.Born.Format("2/1/2006"), "member.marital", map[Marital]string{Single: "1", Married: "2"}[p.Marital], "date", day, "from", "Phường Pleiku")
+		"member.born", p.Born.Format("2/1/2006"), "member.marital", map[MaritalStatus]string{Single: "1", Married: "2"}[p.Marital], "date", day, "from", "Phường Pleiku")
 }
 
 func sexOf(p *Person) string { return map[bool]string{true: "male", false: "female"}[p.Male] }

@@ -119,7 +119,7 @@ func (c *Commune) office(n map[string]int, from, to time.Month) {
 }
 
 // ManualFigures returns the figures that the officer enters by hand for a range of months, by field code.
-func (c *Commune) Figures(from, to time.Month) map[int]int {
+func (c *Commune) ManualFigures(from, to time.Month) map[int]int {
 	n, figures := make(map[string]int), make(map[int]int)
 	c.office(n, from, to)
 	for code := range c.figures[to] {
