@@ -299,7 +299,7 @@ func TestReleaseCommandsMayBeRepeated(t *testing.T) {
 	}{
 		{published(8), fsm.Refused, "release 9 is newer"},
 		{other, fsm.Refused, "another manifest"},
-		{empty, fsm.Refused, "parts"},
+		{empty, fsm.Refused, "1 to 256 files"},
 		{twice, fsm.Refused, "not within bounds"},
 		{large, fsm.Refused, "manifest and signatures"},
 		{published(0), fsm.Refused, "above 0"},

@@ -100,7 +100,7 @@ func Read(dir string) (File, error) {
 		return File{}, fmt.Errorf("%s: %w", name, err)
 	}
 	if (c.Station == nil) == (c.Hub == nil) {
-		return File{}, fmt.Errorf("%s must have either a [station] or a [hub] part, and only one", name)
+		return File{}, fmt.Errorf("%s must have a [station] or a [hub] part, and only one", name)
 	}
 	return c, c.ApplyEnv(os.Getenv)
 }
