@@ -72,10 +72,14 @@ type userView struct {
 type Renderer struct {
 	Locales map[string]Locale
 	Assets  *assets
-	sets    map[string]map[string]*template.Template // language → page → templates
+	sets    map[string]pageSet // by language
 }
 
-// SharedRenderer returns the process's Renderer, which is immutable.
+// A pageSet maps a page's name to a function that returns its templates. Each page needs its own
+// copy of the shared templates. Copying them for all pages takes 80 MB, so it is done on first use.
+type pageSet map[string]func() (*template.Template, error)
+
+// SharedRenderer returns the process's Renderer, which is safe for concurrent use.
 var SharedRenderer = sync.OnceValues(newRenderer)
 
 func newRenderer() (*Renderer, error) {
@@ -87,7 +91,7 @@ func newRenderer() (*Renderer, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Renderer{Locales: locales, Assets: a, sets: make(map[string]map[string]*template.Template)}
+	r := &Renderer{Locales: locales, Assets: a, sets: make(map[string]pageSet)}
 	for lang, l := range locales {
 		if r.sets[lang], err = parsePages(lang, l, a); err != nil {
 			return nil, err
@@ -98,8 +102,10 @@ func newRenderer() (*Renderer, error) {
 
 // parsePages parses the registered templates. The layout and the files whose names begin with an
 // underscore are shared; every other file is a page.
-func parsePages(lang string, l Locale, a *assets) (map[string]*template.Template, error) {
-	base := template.New("").Funcs(l.funcs(lang)).Funcs(template.FuncMap{"asset": a.url})
+func parsePages(lang string, l Locale, a *assets) (pageSet, error) {
+	funcs := l.funcs(lang)
+	funcs["asset"] = a.url
+	base := template.New("").Funcs(funcs)
 	pages := make(map[string]string)
 	err := eachFile("templates/*.html", func(name string, data []byte) (err error) {
 		switch {
@@ -109,22 +115,22 @@ func parsePages(lang string, l Locale, a *assets) (map[string]*template.Template
 			_, err = base.New(name).Parse(string(data))
 		default:
 			pages[name] = string(data)
+			_, err = template.New(name).Funcs(funcs).Parse(pages[name]) // report syntax errors at start-up
 		}
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	set := make(map[string]*template.Template)
+	set := make(pageSet)
 	for name, text := range pages {
-		t, err := base.Clone()
-		if err == nil {
-			_, err = t.New(name).Parse(text)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("page %s: %w", name, err)
-		}
-		set[strings.TrimSuffix(name, ".html")] = t
+		set[strings.TrimSuffix(name, ".html")] = sync.OnceValues(func() (*template.Template, error) {
+			t, err := base.Clone()
+			if err == nil {
+				_, err = t.New(name).Parse(text)
+			}
+			return t, err
+		})
 	}
 	return set, nil
 }
@@ -136,12 +142,16 @@ func (r *Renderer) Write(w http.ResponseWriter, status int, name string, p Page)
 
 // WritePart is like Write but renders only the template named part.
 func (r *Renderer) WritePart(w http.ResponseWriter, status int, name, part, lang string, data any) error {
-	t := r.sets[lang][name]
-	if t == nil {
+	load := r.sets[lang][name]
+	if load == nil {
 		return fmt.Errorf("no page %q in %q", name, lang)
 	}
 	var b bytes.Buffer
-	if err := t.ExecuteTemplate(&b, part, data); err != nil {
+	t, err := load()
+	if err == nil {
+		err = t.ExecuteTemplate(&b, part, data)
+	}
+	if err != nil {
 		return fmt.Errorf("page %s: %w", name, err)
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
