@@ -16,7 +16,7 @@ import (
 	"tramxa/appliance/lib/vfs/crashfs"
 )
 
-var update = flag.Bool("update", false, "write the golden files of testdata anew; never for a released version")
+var update = flag.Bool("update", false, "rewrite the golden files of testdata; never for a released version")
 
 // golden compares got with a file of testdata, byte for byte.
 func golden(t *testing.T, name string, got []byte) {

@@ -15,7 +15,7 @@ import (
 	"tramxa/appliance/lib/tuple"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 // TestGoldenBodies checks that the encoding of version 1 never changes, and that the bodies and
 // JSON in testdata/v1 still decode.

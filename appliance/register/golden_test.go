@@ -10,7 +10,7 @@ import (
 	"tramxa/appliance/register"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 // The rows of data level 1 must never change: checkpoints store them, and station and hub
 // compare their hashes. New data needs a new entry kind and level.

@@ -17,7 +17,7 @@ import (
 	"tramxa/appliance/journal"
 )
 
-var update = flag.Bool("update", false, "write the golden files of formats anew")
+var update = flag.Bool("update", false, "rewrite the golden files of formats")
 
 // golden compares got with testdata/name. A difference means that the stored format has changed.
 func golden(t *testing.T, name string, got []byte) []byte {

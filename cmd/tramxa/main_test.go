@@ -11,7 +11,7 @@ import (
 )
 
 // golden rewrites the expected output in the scripts.
-var golden = flag.Bool("update", false, "write the golden parts of testdata/script anew")
+var golden = flag.Bool("update", false, "rewrite the golden parts of testdata/script")
 
 // TestMain lets scripts run the test binary as tramxa.
 func TestMain(m *testing.M) {

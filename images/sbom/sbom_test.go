@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-var rewrite = flag.Bool("update", false, "write the golden file anew")
+var rewrite = flag.Bool("update", false, "rewrite the golden file")
 
 // The first six cases are examples from the standard.
 func TestPurl(t *testing.T) {

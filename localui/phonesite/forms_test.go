@@ -16,7 +16,7 @@ import (
 	"tramxa/localui"
 )
 
-var update = flag.Bool("update", false, "write app/forms.json anew")
+var update = flag.Bool("update", false, "rewrite app/forms.json")
 
 // formsFile is the slip definition that the app uses before the rules load: tables, options and
 // error texts.

@@ -25,7 +25,7 @@ import (
 	"tramxa/replication/province/staff"
 )
 
-var update = flag.Bool("update", false, "write the golden file anew")
+var update = flag.Bool("update", false, "rewrite the golden file")
 
 var voters = agency.Grant{Communes: []string{"99001"}, Lists: []string{"voters"}, Persons: true}
 

@@ -15,7 +15,7 @@ import (
 	"tramxa/replication/stationfiles"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 // samples returns one of each command, as stored in testdata.
 func samples() map[string]fsm.Command {

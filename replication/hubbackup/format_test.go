@@ -17,7 +17,7 @@ import (
 	"tramxa/replication/hubbackup"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew; only for a format that no release has written")
+var update = flag.Bool("update", false, "rewrite the golden files; only for a format that no release has written")
 
 // golden compares with a file of testdata, which is frozen.
 func golden(t *testing.T, name string, got []byte) {

@@ -14,7 +14,7 @@ import (
 	"tramxa/appliance/register/timeline"
 )
 
-var update = flag.Bool("update", false, "write the golden file anew")
+var update = flag.Bool("update", false, "rewrite the golden file")
 
 const mint = population.Mint(12)
 

@@ -60,9 +60,9 @@ func TestImportCorrectedFile(t *testing.T) {
 	if first.Taken != 3 || s.missing() != "Siu Khăm born “31/02/1970”, Kpă H'Bia ethnicity “Mán”" {
 		t.Fatalf("taken %d, missing %s", first.Taken, s.missing())
 	}
-	mended := strings.NewReplacer("31/02/1970", "05/03/1970", "Mán", "Gia Rai", "Làng Hố;3;;", "Làng Hố;3;Phạm Văn Ước;").Replace(given) +
+	corrected := strings.NewReplacer("31/02/1970", "05/03/1970", "Mán", "Gia Rai", "Làng Hố;3;;", "Làng Hố;3;Phạm Văn Ước;").Replace(given) +
 		"Làng Hố;2;Phạm Văn Tư;Con;Nam;02/06/2008;Kinh;\n"
-	res := s.run(read(t, mended), s.options())
+	res := s.run(read(t, corrected), s.options())
 	if res.Taken != 2 || res.Known != 3 || res.Changed != 2 || res.RefusedLines() != 0 || res.Households != 1 {
 		t.Fatalf("got %+v", res)
 	}

@@ -18,7 +18,7 @@ import (
 	"tramxa/appliance/store"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew; only for a format that no release has written")
+var update = flag.Bool("update", false, "rewrite the golden files; only for a format that no release has written")
 
 // golden compares with a file of testdata, which is frozen.
 func golden(t *testing.T, name string, got []byte) {
@@ -86,7 +86,7 @@ func TestSealedKeysOpenWithTheirCodeOnly(t *testing.T) {
 		if i >= len(b)-4 {
 			continue
 		}
-		// somebody who mends the checksum gains nothing
+		// recomputing the checksum does not hide the change
 		if _, err := backups.OpenKeys(summed(bad), code); !errors.Is(err, backups.ErrBadKeysFile) && !errors.Is(err, backups.ErrWrongCode) {
 			t.Errorf("byte %d changed: %v", i, err)
 		}

@@ -18,7 +18,7 @@ import (
 	"tramxa/appliance/reporting/report"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 // small writes a commune of two hamlets and a February in which each row of
 // the form has something to count.

@@ -16,7 +16,7 @@ import (
 	"tramxa/localui/printout/a0"
 )
 
-var update = flag.Bool("update", false, "write the golden text anew")
+var update = flag.Bool("update", false, "rewrite the golden text")
 
 var place = a0.Place{Commune: "Xã Ia Grai", Hamlet: "Làng Blang 2", Area: "12", Collaborator: "Rơ Châm H'Blơ̆"}
 

@@ -15,7 +15,7 @@ import (
 	"tramxa/replication/fsm"
 )
 
-var update = flag.Bool("update", false, "write the golden file anew")
+var update = flag.Bool("update", false, "rewrite the golden file")
 
 // syntheticCommunes returns random communes with up to most persons in a cell.
 func syntheticCommunes(seed uint64, communes, most int) []commune {
