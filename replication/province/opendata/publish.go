@@ -161,14 +161,14 @@ func Withdraw(ctx context.Context, o agency.Service, by string, year int) error 
 }
 
 // Editions lists the published years, the newest first.
-func Editions(h docstore.Hub) ([]Edition, error) { return listEditions(h, false) }
+func Editions(h docstore.Store) ([]Edition, error) { return listEditions(h, false) }
 
 // SuspendedEditions lists the published years that are hidden because the hub was restored from a backup.
-func SuspendedEditions(h docstore.Hub) ([]Edition, error) { return listEditions(h, true) }
+func SuspendedEditions(h docstore.Store) ([]Edition, error) { return listEditions(h, true) }
 
-func listEditions(h docstore.Hub, suspended bool) ([]Edition, error) {
+func listEditions(h docstore.Store, suspended bool) ([]Edition, error) {
 	list := []Edition{}
-	err := h.View(func(v *fsm.View) error {
+	err := h.ViewDocuments(func(v docstore.Reader) error {
 		docs, err := editions.List(v, docstore.Range{Backward: true})
 		for _, d := range docs {
 			if d.Value.Suspended == suspended {
@@ -181,7 +181,7 @@ func listEditions(h docstore.Hub, suspended bool) ([]Edition, error) {
 }
 
 // GzippedCSV returns the gzip-compressed file of a published year, or ErrUnpublished.
-func GzippedCSV(h docstore.Hub, year int) ([]byte, error) {
+func GzippedCSV(h docstore.Store, year int) ([]byte, error) {
 	e, err1 := editions.Read(h, strconv.Itoa(year))
 	d, err2 := files.Read(h, strconv.Itoa(year))
 	err := cmp.Or(err1, err2)

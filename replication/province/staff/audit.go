@@ -11,7 +11,6 @@ import (
 	"unicode"
 
 	"tramxa/replication/docstore"
-	"tramxa/replication/fsm"
 )
 
 // Console is the audit log's user name for a command run on a server's command line. It is not a valid login.
@@ -44,7 +43,7 @@ const (
 
 // Record writes an audit log entry from any node and returns once it is committed. Call it
 // before showing personal data. Every error wraps ErrUnrecorded.
-func Record(ctx context.Context, h docstore.Hub, e Entry) error {
+func Record(ctx context.Context, h docstore.Store, e Entry) error {
 	if err := docstore.Write(ctx, h, e.Edit()); err != nil {
 		return fmt.Errorf("%w: %w", ErrUnrecorded, err)
 	}
@@ -103,14 +102,14 @@ const walkStep = 200
 
 // WalkAuditLog calls yield with the key and value of each entry that matches q, newest first, until
 // yield returns false. It holds no transaction during the calls, so yield may be slow.
-func WalkAuditLog(ctx context.Context, h docstore.Hub, q Query, yield func(key string, e Entry) bool) error {
+func WalkAuditLog(ctx context.Context, h docstore.Store, q Query, yield func(key string, e Entry) bool) error {
 	before := q.Before
 	if until := q.Until.UTC().Format(keyTime); !q.Until.IsZero() && (before == "" || until < before) {
 		before = until
 	}
 	for ctx.Err() == nil {
 		var list []docstore.Doc[Entry]
-		err := h.View(func(v *fsm.View) (err error) {
+		err := h.ViewDocuments(func(v docstore.Reader) (err error) {
 			list, err = auditLog.List(v, docstore.Range{From: before, Backward: true, Limit: walkStep})
 			return err
 		})

@@ -7,7 +7,6 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/replication/docstore"
-	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
 
@@ -147,14 +146,14 @@ func (o *Service) change(ctx context.Context, by Actor, login string, decide dec
 // write commits an account change with its audit log entry, provided that the actor is still
 // authorized and an operator remains.
 func (o *Service) write(ctx context.Context, by Actor, login string, decide decision, more ...docstore.Edit) error {
-	if o.hub == nil {
+	if o.store == nil {
 		return hub.ErrOldNodes
 	}
 	if err := o.migrateLocal(ctx); err != nil {
 		return err
 	}
 	o.catchUp(ctx)
-	return docstore.Change(ctx, o.hub, func(v *fsm.View) ([]docstore.Edit, error) {
+	return docstore.Update(ctx, o.store, func(v docstore.Reader) ([]docstore.Edit, error) {
 		d, err := accounts.Get(v, login)
 		if err != nil {
 			return nil, err
@@ -181,7 +180,7 @@ func (o *Service) write(ctx context.Context, by Actor, login string, decide deci
 	})
 }
 
-func allowed(v *fsm.View, by Actor, changed Account) error {
+func allowed(v docstore.Reader, by Actor, changed Account) error {
 	all, err := accounts.List(v, docstore.Range{})
 	others := slices.DeleteFunc(all, func(d docstore.Doc[Account]) bool { return d.Key == changed.Login || !d.Value.operates() })
 	switch {
@@ -197,6 +196,9 @@ func allowed(v *fsm.View, by Actor, changed Account) error {
 
 // catchUp briefly waits for this node to apply the latest committed changes.
 func (o *Service) catchUp(ctx context.Context) {
+	if o.hub == nil {
+		return
+	}
 	_ = o.tryWrite(ctx, func(ctx context.Context) error { // without a leader, use the local state
 		o.hub.CatchUp(ctx)
 		return nil

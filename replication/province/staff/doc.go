@@ -1,6 +1,7 @@
 // Package staff manages the hub's user accounts and its audit log. Both are in the replicated
 // document store, so they are the same on every node and in every backup. Sessions and lockouts
-// are local to each node (package auth).
+// are local to each node (package auth). A district and the nation use the same code on their own
+// document stores; see [NewStandalone].
 //
 // # Collections
 //

@@ -8,13 +8,12 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/replication/docstore"
-	"tramxa/replication/fsm"
 )
 
 // roster returns the nodes whose own accounts may be migrated: the stored list, or else the current nodes.
-func (o *Service) roster(v *fsm.View) (docstore.Doc[roster], error) {
+func (o *Service) roster(v docstore.Reader) (docstore.Doc[roster], error) {
 	r, err := rosters.Get(v, rosterKey)
-	if !r.Found() {
+	if !r.Found() && o.hub != nil {
 		for _, p := range o.hub.Peers() {
 			r.Value.Nodes = append(r.Value.Nodes, p.ID)
 		}
@@ -23,7 +22,7 @@ func (o *Service) roster(v *fsm.View) (docstore.Doc[roster], error) {
 }
 
 // read returns an account as it will be after own, its copy in this node's account file, is migrated.
-func (o *Service) read(v *fsm.View, login string, own auth.Account) (docstore.Doc[Account], error) {
+func (o *Service) read(v docstore.Reader, login string, own auth.Account) (docstore.Doc[Account], error) {
 	d, err := accounts.Get(v, login)
 	if err != nil || own.Login == "" {
 		return d, err
@@ -63,7 +62,7 @@ func (o *Service) migrateLocal(ctx context.Context) error {
 	defer o.moving.Unlock()
 	for login := range o.auth.Logins() {
 		own, _ := o.auth.Account(login)
-		if err := docstore.Change(ctx, o.hub, func(v *fsm.View) ([]docstore.Edit, error) { return o.move(v, own) }); err != nil {
+		if err := docstore.Update(ctx, o.store, func(v docstore.Reader) ([]docstore.Edit, error) { return o.move(v, own) }); err != nil {
 			return err
 		}
 		if err := o.auth.RemoveAccount(login); err != nil {
@@ -73,7 +72,7 @@ func (o *Service) migrateLocal(ctx context.Context) error {
 	return nil
 }
 
-func (o *Service) move(v *fsm.View, own auth.Account) ([]docstore.Edit, error) {
+func (o *Service) move(v docstore.Reader, own auth.Account) ([]docstore.Edit, error) {
 	r, err := o.roster(v)
 	if err != nil || !slices.Contains(r.Value.Nodes, o.node) {
 		o.auth.EndSessions(numberOf(own.Login))
@@ -105,6 +104,9 @@ func (o *Service) CreateFirstOperator(ctx context.Context, login, name, password
 	}
 	if err := cmp.Or(p.check(), auth.CheckNewPassword(password, p.Login, p.Name)); err != nil {
 		return err
+	}
+	if o.store != nil && o.hub == nil {
+		return o.Add(ctx, Actor{Login: Console}, p, password)
 	}
 	if err := o.setLocal(ctx, p, password); err != nil {
 		return err

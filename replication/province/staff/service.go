@@ -10,16 +10,16 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/replication/docstore"
-	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 )
 
 // Service manages accounts, logins and the audit log on one hub node. It is safe for concurrent use.
 type Service struct {
-	hub  *hub.Hub
-	node string
-	auth *auth.Auth
-	now  func() time.Time
+	store docstore.Store
+	hub   *hub.Hub // nil unless store is a hub
+	node  string
+	auth  *auth.Auth
+	now   func() time.Time
 
 	moving sync.Mutex // held while local accounts are changed or migrated
 	names  sync.Map   // login → name for local accounts, whose file stores no names
@@ -36,8 +36,16 @@ type Service struct {
 func New(h *hub.Hub, a *auth.Auth, now func() time.Time) *Service {
 	o := &Service{hub: h, auth: a, now: now, steps: make(map[string]int64)}
 	if h != nil {
-		o.node = h.Status().Node
+		o.store, o.node = h, h.Status().Node
 	}
+	return o
+}
+
+// NewStandalone returns the Service of a server that is not a hub node. All accounts are in store; a only
+// hashes passwords and tracks sessions and lockouts.
+func NewStandalone(store docstore.Store, a *auth.Auth, now func() time.Time) *Service {
+	o := New(nil, a, now)
+	o.store = store
 	return o
 }
 
@@ -46,15 +54,17 @@ func (o *Service) Auth() *auth.Auth { return o.auth }
 
 // HasDocumentStore reports whether the hub has a document store, which roles, second factors and the
 // audit log require.
-func (o *Service) HasDocumentStore() bool { return o.hub != nil && o.hub.HasDocuments() }
+func (o *Service) HasDocumentStore() bool {
+	return o.store != nil && (o.hub == nil || o.hub.HasDocuments())
+}
 
 // Account returns the account with the given login, or ErrUnknownLogin.
 func (o *Service) Account(login string) (a Account, err error) {
 	own, _ := o.auth.Account(login) // read first: migration deletes it after writing the shared account
-	if o.hub == nil {
+	if o.store == nil {
 		a = o.merge(a, own)
 	} else {
-		err = o.hub.View(func(v *fsm.View) error {
+		err = o.store.ViewDocuments(func(v docstore.Reader) error {
 			d, err := o.read(v, auth.NormalizeLogin(login), own)
 			a = d.Value
 			return err
@@ -82,10 +92,10 @@ func (o *Service) Accounts() ([]Account, error) {
 }
 
 func (o *Service) shared(limit int) (list []docstore.Doc[Account], err error) {
-	if o.hub == nil {
+	if o.store == nil {
 		return nil, nil
 	}
-	err = o.hub.View(func(v *fsm.View) error {
+	err = o.store.ViewDocuments(func(v docstore.Reader) error {
 		list, err = accounts.List(v, docstore.Range{Limit: limit})
 		return err
 	})
@@ -111,7 +121,7 @@ const (
 func (o *Service) Log(ctx context.Context, e Entry) {
 	e.At = o.now()
 	edit := e.Edit()
-	if o.tryWrite(ctx, func(ctx context.Context) error { return docstore.Write(ctx, o.hub, edit) }) != nil {
+	if o.tryWrite(ctx, func(ctx context.Context) error { return docstore.Write(ctx, o.store, edit) }) != nil {
 		o.later(edit)
 	}
 }
@@ -132,6 +142,9 @@ func (o *Service) queue(edit docstore.Edit) {
 func (o *Service) hasLeader() bool {
 	if !o.HasDocumentStore() {
 		return false
+	}
+	if o.hub == nil {
+		return true
 	}
 	_, ok := o.hub.Leader()
 	return ok
@@ -177,7 +190,7 @@ func (o *Service) writeWaiting(ctx context.Context) error {
 		o.mu.Lock()
 		edits := o.waiting[:min(len(o.waiting), 20)]
 		o.mu.Unlock()
-		if err := docstore.Write(ctx, o.hub, edits...); err != nil || len(edits) == 0 {
+		if err := docstore.Write(ctx, o.store, edits...); err != nil || len(edits) == 0 {
 			return err
 		}
 		o.mu.Lock()

@@ -14,7 +14,6 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/replication/docstore"
-	"tramxa/replication/fsm"
 )
 
 // The second factor is TOTP (RFC 6238) with the usual parameters: SHA-1, six digits, 30 seconds.
@@ -89,7 +88,7 @@ func (o *Service) consumeCode(ctx context.Context, a Account, code string) (narr
 	if !ok {
 		return false, auth.ErrBadCredentials
 	}
-	decide := func(v *fsm.View) ([]docstore.Edit, error) {
+	decide := func(v docstore.Reader) ([]docstore.Edit, error) {
 		d, err := usedCodes.Get(v, a.Login)
 		if err == nil && step <= d.Value {
 			err = ErrCodeUsed
@@ -97,7 +96,7 @@ func (o *Service) consumeCode(ctx context.Context, a Account, code string) (narr
 		d.Value = step
 		return []docstore.Edit{usedCodes.Put(d)}, err
 	}
-	if err := o.hub.View(func(v *fsm.View) error { _, err := decide(v); return err }); err != nil {
+	if err := o.store.ViewDocuments(func(v docstore.Reader) error { _, err := decide(v); return err }); err != nil {
 		return false, err
 	}
 	if !o.firstHere(a.Factor, step) {
@@ -108,7 +107,7 @@ func (o *Service) consumeCode(ctx context.Context, a Account, code string) (narr
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*logTimeout) // other logins wait meanwhile
 	defer cancel()
-	if err = docstore.Change(ctx, o.hub, decide); errors.Is(err, ErrCodeUsed) {
+	if err = docstore.Update(ctx, o.store, decide); errors.Is(err, ErrCodeUsed) {
 		return false, err
 	}
 	return err != nil, nil
