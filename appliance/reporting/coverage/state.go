@@ -31,12 +31,17 @@ var stateLabels = map[State]i18n.Text{
 // Label returns the name of s, in lower case.
 func (s State) Label() i18n.Text { return stateLabels[s] }
 
-// Counts holds the number of communes in each state.
+// Counts holds the number of a territory's parts in each state. The parts are communes, or provinces.
 type Counts struct {
 	Closed    int `json:"closed"`
 	Open      int `json:"open"`
 	Partial   int `json:"partial"`
 	NotJoined int `json:"not_joined"`
+
+	// The hub's API has only provinces, so its schema hides these fields.
+	Level          Level `json:"level,omitempty" hidden:"true"`
+	Communes       int   `json:"communes,omitempty" hidden:"true"`        // if the parts are provinces: their communes
+	CommunesJoined int   `json:"communes_joined,omitempty" hidden:"true"` // those of them that have a book
 }
 
 func (c *Counts) field(s State) *int {
@@ -86,13 +91,17 @@ var singleBanners = map[State]i18n.Text{
 // Banner returns the sentence that goes above a figure, such as "Đủ số liệu 2/135 xã, phường: 2 đã chốt,
 // 1 chưa chốt, 132 chưa tham gia." For a single commune it gives that commune's state.
 func (c Counts) Banner() i18n.Text {
-	if c.Total() <= 1 {
+	if c.Total() <= 1 && !c.Level.OfProvinces() {
 		return singleBanners[c.State()]
 	}
-	list := c.List()
+	list, parts := c.List(), c.Level.Parts()
+	if c.CommunesJoined < c.Communes {
+		list.Vi += fmt.Sprintf(" Có số liệu của %d/%d xã, phường.", c.CommunesJoined, c.Communes)
+		list.En += fmt.Sprintf(" %d of %d communes have figures.", c.CommunesJoined, c.Communes)
+	}
 	return i18n.Text{
-		Vi: fmt.Sprintf("Đủ số liệu %d/%d xã, phường: %s", c.Closed, c.Total(), list.Vi),
-		En: fmt.Sprintf("%d of %d communes complete: %s", c.Closed, c.Total(), list.En),
+		Vi: fmt.Sprintf("Đủ số liệu %d/%d %s: %s", c.Closed, c.Total(), parts.Vi, list.Vi),
+		En: fmt.Sprintf("%d of %d %s complete: %s", c.Closed, c.Total(), parts.En, list.En),
 	}
 }
 
@@ -101,23 +110,10 @@ func (c Counts) List() i18n.Text {
 	var vi, en []string
 	for _, s := range States {
 		if n := c.Of(s); n > 0 {
-			vi, en = append(vi, fmt.Sprint(n, " ", s.Label().Vi)), append(en, fmt.Sprint(n, " ", s.Label().En))
+			vi, en = append(vi, fmt.Sprint(n, " ", c.Level.Label(s).Vi)), append(en, fmt.Sprint(n, " ", c.Level.Label(s).En))
 		}
 	}
 	return i18n.Text{Vi: strings.Join(vi, ", ") + ".", En: strings.Join(en, ", ") + "."}
-}
-
-// Title returns the name for a total over all communes of a province. It says "the whole province"
-// only if every commune has a book. province is "" if the hub has no list of communes, and so
-// cannot know how many are missing.
-func (c Counts) Title(province string) i18n.Text {
-	switch {
-	case province == "":
-		return i18n.Text{Vi: fmt.Sprintf("%d xã, phường có sổ", c.Joined()), En: fmt.Sprintf("Communes with a book: %d", c.Joined())}
-	case c.NotJoined > 0:
-		return i18n.Text{Vi: fmt.Sprintf("%d/%d xã, phường của %s", c.Joined(), c.Total(), province), En: fmt.Sprintf("%d of %d communes of %s", c.Joined(), c.Total(), province)}
-	}
-	return i18n.Text{Vi: "Toàn tỉnh " + province, En: "All of " + province}
 }
 
 // A Basis says whether a figure comes from signed reports or from the register as it is today.

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"tramxa/appliance/population"
@@ -25,6 +26,10 @@ type Cover struct {
 	// ChangedSinceSigned is set for a part of a commune whose figures may no longer add up to
 	// the signed report; see SignedStatus.
 	ChangedSinceSigned bool `json:"changed_since_signed,omitempty"`
+
+	// Unconfirmed lists the communes whose figures at a district rest on records that the province
+	// has not yet acknowledged.
+	Unconfirmed []Commune `json:"unconfirmed,omitempty" hidden:"true"`
 }
 
 // Commune holds a commune's code and name, such as "23764" and "Xã Ia Grai".
@@ -81,6 +86,27 @@ func (c Cover) Names() string {
 	return strings.Join(names, ", ")
 }
 
+// IsUnconfirmed reports whether the commune with the given code is in c.Unconfirmed.
+func (c Cover) IsUnconfirmed(code string) bool {
+	return slices.ContainsFunc(c.Unconfirmed, func(u Commune) bool { return u.Code == code })
+}
+
+// LevelNotes returns the notes that a total of a district, a region or the nation needs.
+func (c Cover) LevelNotes() (notes []Note) {
+	absent := Cover{Missing: slices.DeleteFunc(slices.Clone(c.Missing), func(m Commune) bool { return c.ByCommune[m.Code] != coverage.NotJoined })}
+	if c.States.Level != coverage.Province && len(absent.Missing) > 0 {
+		notes = append(notes, Note{"absent", "Chưa có số liệu, nên không nằm trong tổng: " + absent.Names() + ".", "No figures, and so not in the total: " + absent.Names() + "."})
+	}
+	if len(c.Unconfirmed) > 0 {
+		names := Cover{Missing: c.Unconfirmed}.Names()
+		notes = append(notes, Note{"unconfirmed", "Tỉnh chưa xác nhận số liệu của: " + names + ".", "Not yet confirmed by the province: " + names + "."})
+	}
+	if level := c.States.Level; level != coverage.Province && (c.Communes > 1 || level.OfProvinces()) {
+		notes = append(notes, Note{"inner_moves", level.InnerMoves().Vi, level.InnerMoves().En})
+	}
+	return notes
+}
+
 // Note is a bilingual footnote in the exported files of a report.
 type Note struct{ Key, Vi, En string }
 
@@ -98,7 +124,8 @@ func (r *Report) Notes() []Note {
 	if !c.Borders.IsZero() {
 		notes = append(notes, Note{"borders", "Theo địa giới ngày " + c.Borders.Vi(), "In the borders of " + c.Borders.String()})
 	}
-	notes = append(notes, Note{"complete", fmt.Sprintf("Đủ số liệu: %d/%d xã, phường", c.Complete, c.Communes), fmt.Sprintf("Complete: %d of %d communes", c.Complete, c.Communes)})
+	parts := c.States.Level.Parts()
+	notes = append(notes, Note{"complete", fmt.Sprintf("Đủ số liệu: %d/%d %s", c.Complete, c.Communes, parts.Vi), fmt.Sprintf("Complete: %d of %d %s", c.Complete, c.Communes, parts.En)})
 	if c.HasFewMissing() {
 		notes = append(notes, Note{"missing", "Chưa đủ, số liệu tạm tính: " + c.Names(), "Not complete, counted as far as known: " + c.Names()})
 	} else if banner := c.States.Banner(); len(c.Missing) > 0 {
@@ -111,5 +138,5 @@ func (r *Report) Notes() []Note {
 		notes = append(notes, Note{"changed_since_signed", "Số liệu tính theo sổ hôm nay. Sổ đã được sửa sau khi ký nên có thể khác báo cáo đã ký của xã.",
 			"Counted from today's book. The book was corrected after signing, so the figures may differ from the commune's signed report."})
 	}
-	return append(notes, r.Caveats()...)
+	return slices.Concat(notes, c.LevelNotes(), r.Caveats())
 }
