@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -18,7 +19,7 @@ func stationListCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("list [NAME]", "Print a list of persons for another office, with the columns of its form",
 		"voters --date 2026-12-31 --purpose office --dir station > voters.csv")
 	cmd.Long = `NAME is first-grade, military, voters, insurance, elderly or support.`
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	date := f.String("date", "", "day on which ages are computed, such as 2026-12-31; may be in the future")
 	purpose := f.String("purpose", "", "purpose to record in the access log: work, check, report, office or move")
 	format := f.String("format", "csv", "csv, xlsx or json")
@@ -28,7 +29,7 @@ func stationListCommand(std cliout.Stdio) *cobra.Command {
 			*format = "json"
 		}
 		q := url.Values{"name": args, "date": {*date}, "purpose": {*purpose}, "format": {*format}}
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 			head, err := c.Send(ctx, http.MethodGet, "/v1/list", q, nil, std.Out)
 			if err != nil {
 				return err

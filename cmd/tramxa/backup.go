@@ -23,6 +23,7 @@ import (
 	"tramxa/appliance/recovery/backups"
 	"tramxa/appliance/store"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
@@ -33,7 +34,7 @@ import (
 func backupCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("backup TO", "Back up the station to a new or empty folder and verify the backup", "/media/usb/backup --dir station")
 	cmd.Long = `'station status' counts only the nightly backups, not this one.`
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	key := f.String("key", "", "the station's key file (default: that of --dir)")
 	code := f.Bool("code", false, "read the recovery code from standard input and decrypt the keys in the backup with it")
 	number := f.Int("copy", 0, "number of the backup (default: the newest)")
@@ -60,7 +61,7 @@ func backupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.Stdio
 	if err != nil {
 		return err
 	}
-	return withStation(ctx, dir, std, func(c *control.Client) error {
+	return nodecli.WithStation(ctx, dir, std, func(c *control.Client) error {
 		var b bytes.Buffer
 		if err := c.Call(ctx, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, &b); err != nil {
 			return err

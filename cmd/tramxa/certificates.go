@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/exchange/vitalcert"
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/localui"
 	"tramxa/localui/vitalforms"
 	"tramxa/service/node/cliout"
@@ -25,7 +26,7 @@ import (
 func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("certificates FILE...", "Compare birth and death certificates (XML, ZIP) with the register and record them",
 		"gbt.xml --confirm ready --dir station")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	var q station.CertificatesRequest
 	confirm := f.String("confirm", "", "certificates to record: ready for all that are ready, or comma-separated IDs (default: none)")
 	f.StringVar(&q.Reason, "reason", "", "with IDs: why the certificates that need review are correct")
@@ -48,7 +49,7 @@ func stationCertificatesCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		var acts []vitalforms.Proposal
-		err = withStation(ctx, *dir, std, func(c *control.Client) error { return c.Post(ctx, "/v1/certificates", q, &acts) })
+		err = nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error { return c.Post(ctx, "/v1/certificates", q, &acts) })
 		if err != nil {
 			return err
 		}

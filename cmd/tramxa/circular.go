@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/reporting/circular"
 	"tramxa/appliance/reporting/report"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -25,19 +26,19 @@ import (
 func hubCircularCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("circular", "Sign and publish new forms and code lists")
 	cmd.Long = "docs/extending.md describes the format."
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	ca := f.String("ca", "", "file with the key of the hub's certificate authority")
 	out := f.String("out", "", "signed file to create, such as tt-05-2027"+circular.Extension)
-	by := byFlag(f)
+	by := nodecli.ByFlag(f)
 	cli.LimitFlagsTo(f, "sign", "ca", "out")
 	cli.LimitFlagsTo(f, "publish", "by", "dir")
 	cli.AddSubcommand(cmd, "sign FILE", "Sign a circular, given as JSON, so that stations can adopt it",
 		"tt.json --ca ca.key --out tt.tramxa-tt", func(_ context.Context, args []string) error {
-			return signCircular(args[0], *ca, *out, *c.asJSON, std)
+			return signCircular(args[0], *ca, *out, *c.JSON, std)
 		})
 	cli.AddSubcommand(cmd, "publish FILE", "Publish a signed circular; each station fetches it within hours",
 		"tt.tramxa-tt --dir hub", func(ctx context.Context, args []string) error {
-			return c.postFile(ctx, "/v1/circulars", url.Values{"by": {by()}}, args[0])
+			return c.SendFile(ctx, "/v1/circulars", url.Values{"by": {by()}}, args[0])
 		})
 	return cmd
 }
@@ -77,7 +78,7 @@ func signCircular(name, ca, out string, asJSON bool, std cliout.Stdio) error {
 
 func stationAdoptCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("adopt FILE", "Adopt forms and code lists that the province signed", "tt.tramxa-tt --preview --dir station")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	as := f.String("as", "", "login of the user who adopts the circular")
 	preview := f.Bool("preview", false, "show what would change and write nothing")
 	f.Bool("json", true, "the output is always JSON")
@@ -88,7 +89,7 @@ func stationAdoptCommand(std cliout.Stdio) *cobra.Command {
 		}
 		defer file.Close()
 		q := url.Values{"as": {*as}, "preview": {strconv.FormatBool(*preview)}}
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 			return c.Call(ctx, http.MethodPost, "/v1/circular", q, file, std.Out)
 		})
 	})

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/courier"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -30,14 +31,14 @@ func courierCommand(std cliout.Stdio) *cobra.Command {
 
 func courierExportCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("export", "Write the records that the hub lacks to an encrypted file", "--out tram-7.tramxa-thu --dir station")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	out := f.String("out", "", "file to write")
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		if *out == "" {
 			return cliout.Usagef("--out must name the file to write, such as tram-7%s", courier.Extension)
 		}
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 			records := ""
 			err := vfs.WriteOutput(*out, 0o600, func(w io.Writer) error {
 				head, err := c.Send(ctx, http.MethodGet, "/v1/courier", nil, nil, w)
@@ -60,19 +61,19 @@ func courierImportCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("import FILE", "Import a courier file at the hub or at a station", "tram-7.tramxa-thu --dir hub")
 	cmd.Long = `At the hub, FILE comes from a station, and a reply is written for that station.
 At a station, FILE is that reply, or the file of a replaced PC.`
-	dir := dirFlag(f, "station or hub node")
+	dir := nodecli.DirFlag(f, "station or hub node")
 	out := f.String("out", "", "at the hub: reply file to write (default: next to FILE)")
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		if _, err := config.ReadStation(*dir); err == nil {
-			return withStation(ctx, *dir, std, func(c *control.Client) error {
+			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 				return importReply(ctx, c, args[0], *asJSON, std.Out)
 			})
 		}
 		*out = cmp.Or(*out, strings.TrimSuffix(args[0], courier.Extension)+"-tra-loi"+courier.Extension)
-		return withHub(ctx, *dir, func(c *control.Client) error {
+		return nodecli.WithHub(ctx, *dir, func(c *control.Client) error {
 			var b bytes.Buffer
-			if err := sendFile(ctx, c, "/v1/courier", nil, args[0], &b); err != nil {
+			if err := nodecli.SendFile(ctx, c, "/v1/courier", nil, args[0], &b); err != nil {
 				return err
 			}
 			var got hubnode.CourierResponse
@@ -107,7 +108,7 @@ At a station, FILE is that reply, or the file of a replaced PC.`
 
 func importReply(ctx context.Context, c *control.Client, name string, asJSON bool, out io.Writer) error {
 	var b bytes.Buffer
-	if err := sendFile(ctx, c, "/v1/courier", nil, name, &b); err != nil {
+	if err := nodecli.SendFile(ctx, c, "/v1/courier", nil, name, &b); err != nil {
 		return err
 	}
 	if asJSON {

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -29,7 +30,7 @@ import (
 func doctorCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("doctor", "Verify a station's journals, slips and other files, or repair them",
 		"--dir station", "--heal --from /media/usb/backup --dir station")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	asJSON := jsonFlag(f)
 	heal := f.Bool("heal", false, "repair the journals and files from a backup or the hub; stop the station first")
 	from := f.String("from", "", "with --heal: a backup, or a folder of nightly backups")
@@ -56,7 +57,7 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 			return runBranch(ctx, *dir, std)
 		}
 		var d station.Diagnosis
-		err := withStation(ctx, *dir, std, func(c *control.Client) error {
+		err := nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 			return c.Decode(ctx, http.MethodPost, "/v1/verify", nil, nil, &d)
 		})
 		if errors.Is(err, journal.ErrDamaged) {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -19,7 +20,7 @@ import (
 
 func stationDuplicatesCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("doubles", "List persons who may be registered twice, with similarity and reasons", "--dir station")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	lang := f.String("lang", "vi", "language of the reasons: vi or en")
 	asJSON := f.Bool("json", false, "print one JSON line per pair")
 	lessSure := f.Bool("less-sure", false, "also list pairs with a similarity of 8% to 30% (less_sure in JSON)")
@@ -28,7 +29,7 @@ func stationDuplicatesCommand(std cliout.Stdio) *cobra.Command {
 		if *lessSure {
 			query = url.Values{"less-sure": {"1"}}
 		}
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 			if *asJSON {
 				return c.Call(ctx, http.MethodGet, "/v1/doubles", query, nil, std.Out)
 			}

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -23,7 +24,7 @@ import (
 
 func stationExportCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("export", "Export the register as a table that 'station import' reads", "--out so.xlsx --dir station")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	out := f.String("out", "", "file to write or replace, .xlsx or .csv")
 	as := f.String("as", "", "login of the user who gets the file; only a head or an officer gets health data")
 	noHealth := f.Bool("no-health", false, "leave out health data (mục II): methods, pregnancies, children, checks")
@@ -33,7 +34,7 @@ func stationExportCommand(std cliout.Stdio) *cobra.Command {
 		if !slices.Contains(tablewriter.Formats, format) {
 			return cliout.Usagef("--out must name a file that ends in .xlsx or .csv")
 		}
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 			persons, health, err := exportTo(ctx, c, *out, url.Values{"format": {format}, "as": {*as}, "health": {strconv.FormatBool(!*noHealth)}})
 			if err != nil {
 				return err

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -68,7 +69,7 @@ func updateFinalizeCommand(std cliout.Stdio) *cobra.Command {
 		if err := hubnode.BecomeOwner(*baseDir); err != nil {
 			return err
 		}
-		return withStation(ctx, base.Station(), std, func(c *control.Client) error {
+		return nodecli.WithStation(ctx, base.Station(), std, func(c *control.Client) error {
 			return postFinalize(ctx, opts, c, std.Out, func(a station.FinalizeResponse) {
 				showFinalized(std.Out, a.Level, a.Backup)
 				if a.Level < a.Newest {
@@ -85,14 +86,14 @@ func hubFinalizeCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("finalize", "Back up, give up rollback and raise the data level", "--stations --dir hub")
 	cmd.Long = `Update all nodes first.`
 	opts := newFinalizeFlags(f)
-	dir := dirFlag(f, "hub node")
+	dir := nodecli.DirFlag(f, "hub node")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return opts.finalizeHub(ctx, *dir, std)
 	})
 }
 
 func (f finalizeFlags) finalizeHub(ctx context.Context, dir string, std cliout.Stdio) error {
-	return withHub(ctx, dir, func(c *control.Client) error {
+	return nodecli.WithHub(ctx, dir, func(c *control.Client) error {
 		return postFinalize(ctx, f, c, std.Out, func(a hubnode.FinalizeResponse) {
 			showFinalized(std.Out, a.InForce, a.Backup)
 			next := i18n.Text{Vi: "Các trạm đã cập nhật giờ có thể hoàn tất. Thêm --stations để các trạm tự làm.",
@@ -115,7 +116,7 @@ func postFinalize[T any](ctx context.Context, f finalizeFlags, c *control.Client
 		}
 		q.Set("to", to)
 	}
-	return callAndShow(ctx, c, http.MethodPost, "/v1/finalize", q, nil, *f.asJSON, out, func(_ io.Writer, a T) error {
+	return nodecli.CallAndShow(ctx, c, http.MethodPost, "/v1/finalize", q, nil, *f.asJSON, out, func(_ io.Writer, a T) error {
 		show(a)
 		return nil
 	})

@@ -1,98 +1,25 @@
 package main
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"path/filepath"
-	"strings"
-
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/hubcmd"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/config"
-	"tramxa/service/node/hubnode"
 )
 
 func hubCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Group("hub", "Run and manage the province's hub",
-		hubInitCommand(std), hubRunCommand(std), hubStatusCommand(std), hubPagesCommand(std),
-		hubACMECommand(std), hubMemberCommand(std), clockCommand("hub", std, withHub), hubMetricsCommand(std),
-		hubAlertsCommand(std), hubBackupCommand(std), hubRestoreCommand(std), hubAccessCommand(std),
-		hubReleaseCommand(std), hubFinalizeCommand(std), hubOperatorCommand(std), hubAuditCommand(std),
-		hubUnitsCommand(std), hubBordersCommand(std), hubInviteCommand(std), hubStationCommand(std),
-		hubStationsCommand(std), hubNoticeCommand(std), hubCircularCommand(std), hubSignersCommand(std),
-		hubBoardCommand(std), hubRemindCommand(std), hubDeadlineCommand(std), hubSignedCommand(std),
-		hubReportCommand(std), hubMovesCommand(std), hubMoversCommand(std), hubFiguresCommand(std), hubQueryCommand(std),
-		hubMeasuresCommand(std), hubForecastCommand(std), hubYearbookCommand(std), hubOutlinesCommand(std), hubTokenCommand(std),
-		hubOpenDataCommand(std), hubDHIS2Command(std), hubFeedCommand(std),
-		hubSampleCommand(std), hubQualityCommand(std), hubProgrammeCommand(std))
-}
-
-type peerList []config.Peer
-
-func (p *peerList) Set(s string) error {
-	id, rest, ok := strings.Cut(s, "=")
-	raft, link, ok2 := strings.Cut(rest, ",")
-	if !ok || !ok2 || id == "" || raft == "" || link == "" {
-		return errors.New("a peer must have the form ID=RAFTHOST:PORT,LINKHOST:PORT")
-	}
-	*p = append(*p, config.Peer{ID: id, Raft: raft, Link: link})
-	return nil
-}
-
-func backupDirs(folder string) ([]string, error) {
-	if folder == "" {
-		return nil, nil
-	}
-	folder, err := filepath.Abs(folder)
-	return []string{folder}, err
-}
-
-func hubInitCommand(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("init", "Create the data directory of a hub node", "--id n1 --ca ca.key --peer n1=10.52.0.11:8491,10.52.0.11:8492 --dir hub")
-	dir := dirFlag(f, "hub node")
-	id := f.String("id", "n1", "name of this node; never reuse it for another machine")
-	ca := f.String("ca", "", "file with the key of the hub's certificate authority, created if missing; store it off the nodes afterwards")
-	page := f.String("page", config.DefaultHubPage, "address of the pages on this machine")
-	backup := f.String("backup", "", "folder on another disk for the nightly backups")
-	office := newSiteFlags(f, "office", "the office's pages")
-	phones := newSiteFlags(f, "phones", "the public site for collaborators' phones")
-	asJSON := jsonFlag(f)
-	var peers peerList
-	f.Func("peer", "a `node` as ID=RAFTHOST:PORT,LINKHOST:PORT; repeat for every node of the hub", peers.Set)
-	return cli.Run(cmd, func(_ context.Context, _ []string) error {
-		if *ca == "" {
-			return cliout.Usagef("--ca names the file of the hub's authority")
-		}
-		c := config.Hub{ID: *id, Page: *page, Peers: peers}
-		for _, p := range peers {
-			if p.ID == *id {
-				c.Raft, c.Link = p.Raft, p.Link
-			}
-		}
-		if c.Raft == "" {
-			return cliout.Usagef("this node, %s, must be among the --peer flags", *id)
-		}
-		var err error
-		if c.Backup, err = backupDirs(*backup); err != nil {
-			return err
-		}
-		if c.Office, err = office.apply(nil, peers); err != nil {
-			return err
-		}
-		if c.Phones, err = phones.apply(nil, nil); err != nil {
-			return err
-		}
-		pin, err := hubnode.Init(*dir, *ca, c)
-		if err != nil {
-			return err
-		}
-		if *asJSON {
-			return cliout.WriteJSON(std.Out, map[string]string{"id": *id, "dir": *dir, "pin": pin.String()})
-		}
-		_, err = fmt.Fprintf(std.Out, "hub node %s is ready in %s\npin %s\nhint: stations need the pin: 'tramxa station init --hub-pin %s --hub %s'\nhint: 'tramxa hub backup code --ca %s --dir %s' makes the recovery code for copies of the hub\n", *id, *dir, pin, pin, c.Link, *ca, *dir)
-		return errors.Join(err, hubnode.ShowSites(std.Out, hubnode.CheckSites(*dir, c, cliout.NewLogger(nil, 0))))
-	})
+		hubcmd.Init(std), hubcmd.Run(std), hubcmd.Status(std), hubcmd.Pages(std),
+		hubcmd.ACME(std), hubcmd.Member(std), clockCommand("hub", std, nodecli.WithHub), hubcmd.Metrics(std),
+		hubcmd.Alerts(std), hubcmd.Backup(std), hubcmd.Restore(std), hubcmd.Access(std),
+		hubcmd.Release(std), hubFinalizeCommand(std), hubcmd.Operator(std), hubcmd.Audit(std),
+		hubcmd.Units(std), hubcmd.Borders(std), hubcmd.Invite(std), hubcmd.Station(std),
+		hubcmd.Stations(std), hubcmd.Notice(std), hubCircularCommand(std), hubcmd.Signers(std),
+		hubcmd.Board(std), hubcmd.Remind(std), hubcmd.Deadline(std), hubcmd.Signed(std),
+		hubReportCommand(std), hubcmd.Moves(std), hubcmd.Movers(std), hubcmd.Figures(std), hubQueryCommand(std),
+		hubcmd.Measures(std), hubcmd.Forecast(std), hubcmd.Yearbook(std), hubcmd.Outlines(std), hubcmd.Token(std),
+		hubcmd.OpenData(std), hubcmd.DHIS2(std), hubcmd.Feed(std),
+		hubcmd.Sample(std), hubcmd.Quality(std), hubcmd.Programme(std))
 }

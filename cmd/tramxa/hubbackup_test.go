@@ -19,6 +19,7 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
+	"tramxa/cmd/tramxa/hubcmd"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
@@ -173,7 +174,7 @@ func TestLostHubIsRestored(t *testing.T) {
 	if _, err := os.Stat(in("tinh-moi")); err == nil {
 		t.Error("a wrong code left something behind")
 	}
-	var restored hubRestored
+	var restored hubcmd.Restored
 	p.json(&restored, key.Code+"\n", append(args, "--ca", in("authority-again.key"), "--json")...)
 	if restored.Pin != strings.TrimSpace(string(pin)) || restored.Copy.State != copied.State {
 		t.Errorf("%+v", restored)
@@ -380,7 +381,7 @@ func TestUnprintedRecoveryCodeIsDiscarded(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, asJSON := range []bool{false, true} {
-		if err := newHubCode(filepath.Join(p.dir, "tinh"), "", asJSON, cliout.Stdio{Out: failingWriter{}}); !errors.Is(err, io.ErrClosedPipe) {
+		if err := hubcmd.NewCode(filepath.Join(p.dir, "tinh"), "", asJSON, cliout.Stdio{Out: failingWriter{}}); !errors.Is(err, io.ErrClosedPipe) {
 			t.Errorf("%v", err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"tramxa/cmd/tramxa/hubcmd"
 	"tramxa/replication/hub"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -67,7 +68,7 @@ func TestNextVersionRestoresHubBackup(t *testing.T) {
 	if verified.State != copied.State || copied.Records == 0 {
 		t.Errorf("%+v, proven by the next version as %+v", copied, verified)
 	}
-	var restored hubRestored
+	var restored hubcmd.Restored
 	dir := in("tinh-moi")
 	later(key.Code+"\n", &restored, "hub", "restore", "--from", in("disk"), "--code", "--dir", dir, "--id", "n4",
 		"--peer", "n4="+p.port()+","+p.port(), "--page", "127.0.0.1:0", "--json")

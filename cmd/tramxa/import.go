@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -27,7 +28,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("import FILE", "Import a register or a health list (mục II) from XLSX, XLS or text",
 		"so.xlsx --preview --dir station", "so.xlsx --answer month-first=yes --dir station")
 	cmd.Long = "docs/cli.md lists the questions about a file and their defaults."
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	as := f.String("as", "", "login of the user who imports")
 	mapping := f.String("map", "", "JSON or TOML file that maps headings to columns")
 	preview := f.Bool("preview", false, "show what would happen and write nothing")
@@ -59,7 +60,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 		}
 	}
 	cli.AddSubcommand(cmd, "undo OPERATION", "Undo a whole import", "2 --dir station", func(ctx context.Context, args []string) error {
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 			return show.finish(c.Call(ctx, http.MethodPost, "/v1/undo", url.Values{"as": {*as}, "op": args, "lang": {*lang}}, nil, show))
 		})
 	})
@@ -77,7 +78,7 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 		if tooLarge, ok := errors.AsType[*tablereader.Error](tablereader.CheckSize(file)); ok {
 			return errors.New(tooLarge.Text(*lang))
 		}
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 			return show.finish(c.Call(ctx, http.MethodPost, "/v1/import", q, file, show))
 		})
 	})

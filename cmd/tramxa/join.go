@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/textenc"
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -36,12 +37,12 @@ type enrollFlags struct {
 }
 
 func newEnrollFlags(f *pflag.FlagSet, std cliout.Stdio) *enrollFlags {
-	g := &enrollFlags{std: std, dir: dirFlag(f, "station")}
+	g := &enrollFlags{std: std, dir: nodecli.DirFlag(f, "station")}
 	f.StringVar(&g.hub, "hub", "", "address of a hub node, as HOST:PORT")
 	f.StringVar(&g.config.Key, "key", "", "file for the station's keys, outside the directory (default: next to it)")
 	f.StringVar(&g.config.Listen, "listen", config.DefaultPage, "address of the pages on this machine")
 	f.BoolVar(&g.config.Metered, "metered", false, "the connection is charged by data volume")
-	f.BoolVar(&g.asJSON, "json", false, jsonUsage)
+	f.BoolVar(&g.asJSON, "json", false, nodecli.JSONUsage)
 	return g
 }
 
@@ -113,7 +114,7 @@ func (f *enrollFlags) joinNew(ctx context.Context, text string) (j station.JoinR
 }
 
 func (f *enrollFlags) joinExisting(ctx context.Context, text string) (j station.JoinResponse, err error) {
-	err = withStation(ctx, *f.dir, f.std, func(c *control.Client) error {
+	err = nodecli.WithStation(ctx, *f.dir, f.std, func(c *control.Client) error {
 		return c.Post(ctx, "/v1/join", station.JoinRequest{Text: text, Addresses: f.hub}, &j)
 	})
 	return j, err

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -19,15 +20,15 @@ import (
 
 func stationPhoneCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("phone", "Manage the collaborators' phones")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	as := f.String("as", "", "login of the officer who does this")
 	health := f.Bool("health", false, "also send the health tables to the phone")
 	asJSON := jsonFlag(f)
 	cli.LimitFlagsTo(f, "invite", "health")
 	cli.LimitFlagsTo(f, "invite close", "as")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the phones", "--dir station", func(ctx context.Context, _ []string) error {
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
-			return printOrJSON(ctx, c, "/v1/phones", *asJSON, std.Out, showPhones)
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
+			return nodecli.PrintOrJSON(ctx, c, "/v1/phones", *asJSON, std.Out, showPhones)
 		})
 	}))
 	cli.AddSubcommand(cmd, "invite LOGIN", "Create an invitation, valid for one phone and seven days",
@@ -36,19 +37,19 @@ func stationPhoneCommand(std cliout.Stdio) *cobra.Command {
 			if *health {
 				q.Set("health", "1")
 			}
-			return withStation(ctx, *dir, std, func(c *control.Client) error {
+			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 				return c.Call(ctx, http.MethodPost, "/v1/phones", q, nil, std.Out)
 			})
 		})
 	cli.AddSubcommand(cmd, "close ID", "Revoke a phone's access, for example when it is lost",
 		"ID --dir station", func(ctx context.Context, args []string) error {
-			return withStation(ctx, *dir, std, func(c *control.Client) error {
+			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 				return c.Call(ctx, http.MethodPost, "/v1/phones/close", url.Values{"as": {*as}, "id": args}, nil, std.Out)
 			})
 		})
 	cli.AddSubcommand(cmd, "take FILE", "Import the slips that a phone saved to a file",
 		"FILE --dir station", func(ctx context.Context, args []string) error {
-			return withStation(ctx, *dir, std, func(c *control.Client) error {
+			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 				file, err := os.Open(args[0])
 				if err != nil {
 					return err

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/population"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -25,7 +26,7 @@ import (
 
 func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("print", "Print and verify the sheets of the A0 book")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	p := printA0{std: std}
 	f.StringVar(&p.out, "out", "", "PDF file to write or replace")
 	f.StringVar(&p.hamlet, "hamlet", "", "one hamlet, by its current or a former name")
@@ -34,7 +35,7 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 	f.StringVar(&p.household, "household", "", "one household, by area and number (3-100) or by ID")
 	f.StringVar(&p.since, "changed-since", "", "only sheets that changed since this day, with the changes marked")
 	f.UintVar(&p.blank, "blank", 0, "print this many blank sheets instead")
-	f.BoolVar(&p.asJSON, "json", false, jsonUsage)
+	f.BoolVar(&p.asJSON, "json", false, nodecli.JSONUsage)
 	cli.LimitFlagsTo(f, "a0", "out", "hamlet", "area", "collaborator", "household", "changed-since", "blank")
 	cli.AddSubcommand(cmd, "a0", "Write the sheets of the commune, or a part of it, to a PDF",
 		"--out so.pdf --household 3-100 --dir station", func(ctx context.Context, _ []string) error {
@@ -44,11 +45,11 @@ func stationPrintCommand(std cliout.Stdio) *cobra.Command {
 			if err := p.check(); err != nil {
 				return err
 			}
-			return withStation(ctx, *dir, std, func(c *control.Client) error { return p.run(ctx, c) })
+			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error { return p.run(ctx, c) })
 		})
 	cli.AddSubcommand(cmd, "check CODE", "Verify by the code in its footer that a sheet is from this register",
 		"3-1A2B3C4D --dir station", func(ctx context.Context, args []string) error {
-			return withStation(ctx, *dir, std, func(c *control.Client) error { return checkSheet(ctx, c, args[0], p.asJSON, std.Out) })
+			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error { return checkSheet(ctx, c, args[0], p.asJSON, std.Out) })
 		})
 	return cmd
 }

@@ -21,6 +21,7 @@ import (
 	"tramxa/appliance/reporting/query"
 	"tramxa/appliance/reporting/savedquery"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
@@ -42,7 +43,7 @@ func stationQueryCommand(std cliout.Stdio) *cobra.Command {
 	show := f.String("show", "", "`columns` of the list, separated by commas: any field, or name, born, number, relation, household, address, date, id")
 	purpose := f.String("purpose", "work", "purpose of the list, for the access log: work, check, report, office or move; only work for health data")
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
-		params := url.Values{"as": {*as}, "purpose": {*purpose}, "show": splitList(*show)}
+		params := url.Values{"as": {*as}, "purpose": {*purpose}, "show": nodecli.SplitList(*show)}
 		if *c.csv || *c.out != "" {
 			params.Set("download", "true")
 		}
@@ -51,7 +52,7 @@ func stationQueryCommand(std cliout.Stdio) *cobra.Command {
 		} else if *list || *show != "" {
 			params.Set("list", "counted")
 		}
-		return c.run(ctx, args, params, func(fn func(*control.Client) error) error { return withStation(ctx, *c.dir, std, fn) })
+		return c.run(ctx, args, params, func(fn func(*control.Client) error) error { return nodecli.WithStation(ctx, *c.dir, std, fn) })
 	})
 }
 
@@ -63,7 +64,7 @@ func hubQueryCommand(std cliout.Stdio) *cobra.Command {
 	c := newQueryCommand(f, std, "hub node")
 	c.atHub = true
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
-		return c.run(ctx, args, url.Values{}, func(fn func(*control.Client) error) error { return withHub(ctx, *c.dir, fn) })
+		return c.run(ctx, args, url.Values{}, func(fn func(*control.Client) error) error { return nodecli.WithHub(ctx, *c.dir, fn) })
 	})
 }
 
@@ -78,7 +79,7 @@ type queryCommand struct {
 }
 
 func newQueryCommand(f *pflag.FlagSet, std cliout.Stdio, node string) *queryCommand {
-	c := &queryCommand{std: std, question: url.Values{}, dir: dirFlag(f, node), asJSON: jsonFlag(f)}
+	c := &queryCommand{std: std, question: url.Values{}, dir: nodecli.DirFlag(f, node), asJSON: jsonFlag(f)}
 	param := func(flag, name, usage string) {
 		f.Func(flag, usage, func(value string) error {
 			if strings.TrimSpace(value) == "" {

@@ -1,88 +1,27 @@
 package main
 
 import (
-	"context"
 	"log/slog"
-	"maps"
-	"net/http"
-	"net/url"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
 )
 
-// reportFlags are the flags of 'station report' and 'hub report'.
-type reportFlags struct {
-	dir                           *string
-	period, area, hamlet, station *string
-	collaborator, lang            *string
-	form, format                  *string
-	json, csv                     *bool
-	place                         url.Values // the hub's --commune and --borders
-}
-
-func newReportFlags(f *pflag.FlagSet, what string) *reportFlags {
-	r := &reportFlags{dir: dirFlag(f, what)}
-	r.period = f.String("period", "", "month (2026-03), quarter (2026-Q1), year (2026) or span of months (2026-01..2026-05)")
-	r.form = f.String("form", "", "01-DSX, 02-DSX or 03-DSX (default: the form for a month, a quarter or a year, respectively)")
-	f.StringVar(r.form, "layout", "", "edition of a form to use for any period; 01-DSX/2022-03 has the rows used until 2025")
-	r.area = f.String("area", "", "ID of one area (địa bàn)")
-	r.hamlet = f.String("hamlet", "", "one hamlet, by its current or a former name")
-	r.collaborator = f.String("collaborator", "", "user number of one collaborator, or the number in the URL of the collaborator's page")
-	r.station = f.String("station", "", "at the hub: number of one station (default: all)")
-	r.lang = f.String("lang", "vi", "language of the text format: vi or en")
-	r.format = f.String("format", "text", "text, json, csv, xlsx or pdf")
-	r.json = f.Bool("json", false, "same as --format json")
-	r.csv = f.Bool("csv", false, "same as --format csv")
-	if r.place = (url.Values{}); what == "hub node" {
-		communeFlag(f, r.place)
-		f.Func("borders", "use the commune borders of this `day`, such as 2025-06-30 (default: the last day of the period)", func(s string) error {
-			r.place.Set("borders", s)
-			return nil
-		})
-	}
-	return r
-}
-
-func (r *reportFlags) query() url.Values {
-	q := url.Values{"period": {*r.period}, "area": {*r.area}, "hamlet": {*r.hamlet},
-		"collaborator": {*r.collaborator}, "station": {*r.station}, "lang": {*r.lang}, "form": {*r.form}, "format": {*r.format}}
-	maps.Copy(q, r.place)
-	switch {
-	case *r.json:
-		q.Set("format", "json")
-	case *r.csv:
-		q.Set("format", "csv")
-	}
-	return q
-}
-
 func stationReportCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("report", "Print a report form and the population balance, as signed or counted now",
 		"--period 2026-03 --dir station", "--period 2026-Q4 --format pdf --dir station > q4.pdf")
 	cmd.Long = "docs/cli.md describes the JSON and CSV formats."
-	return cli.Run(cmd, newReportFlags(f, "station").action(std, func(dir string) control.Opener {
+	return cli.Run(cmd, nodecli.NewReportFlags(f, "station").Action(std, func(dir string) control.Opener {
 		return station.Opener(dir, cliout.NewLogger(std.Err, slog.LevelWarn))
 	}))
 }
 
 func hubReportCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("report", "Print a report form for a station, or for one, some or all communes", "--period 2026-03 --commune 23764 --dir hub")
-	return cli.Run(cmd, newReportFlags(f, "hub node").action(std, hubOpener))
-}
-
-func (r *reportFlags) action(std cliout.Stdio, open func(dir string) control.Opener) cli.Action {
-	return func(ctx context.Context, _ []string) error {
-		if *r.period == "" {
-			return cliout.Usagef("--period is needed, for example --period 2026-03")
-		}
-		return withControl(ctx, *r.dir, open(*r.dir), func(c *control.Client) error {
-			return c.Call(ctx, http.MethodGet, "/v1/report", r.query(), nil, std.Out)
-		})
-	}
+	return cli.Run(cmd, nodecli.NewReportFlags(f, "hub node").Action(std, nodecli.HubOpener))
 }

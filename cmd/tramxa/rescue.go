@@ -10,6 +10,7 @@ import (
 
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/rescuedialog"
@@ -23,7 +24,7 @@ func rescueCommand(std cliout.Stdio) *cobra.Command {
 	base := f.String("base", string(installdir.Default()), "installation directory on this PC")
 	roots := f.String("roots", "", "comma-separated folders to search (default: all disks)")
 	f.StringVar(&c.Lang, "lang", "vi", "language: vi or en")
-	f.BoolVar(&c.JSON, "json", false, jsonUsage)
+	f.BoolVar(&c.JSON, "json", false, nodecli.JSONUsage)
 	f.StringVar(&c.Dir, "dir", "", "directory of the new station")
 	f.BoolVar(&c.SetAside, "set-aside", false, "rename the station that is already in --dir; nothing is deleted")
 	f.StringVar(&c.From, "from", "", "backup with the records that a damaged journal lacks")

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/recovery/rescue"
 	"tramxa/appliance/store"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -40,7 +41,7 @@ type restoreOptions struct {
 func restoreCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("restore FROM", "Restore a station to a new directory from a backup or from the hub", "/media/usb/backup --code --dir station")
 	cmd.Long = `Backups hold no passwords. Set them again with 'tramxa station user reset'.`
-	dir := dirFlag(f, "new station")
+	dir := nodecli.DirFlag(f, "new station")
 	r := restoreOptions{keys: restoresource.KeySource{In: std.In}}
 	f.StringVar(&r.keys.File, "key", "", "the station's key file; with --code, where to create it")
 	f.BoolVar(&r.keys.Code, "code", false, "read the recovery code from standard input and decrypt the keys in the backup with it")

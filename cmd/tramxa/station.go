@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
@@ -25,7 +26,7 @@ func stationCommand(std cliout.Stdio) *cobra.Command {
 
 func stationInitCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("init", "Create a station and its registration file", "--station 7 --unit 23764 --dir station")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	key := f.String("key", "", "file for the station's keys, outside the directory (default: next to it)")
 	number := f.Uint("station", 0, "station number granted by the hub (not the unit code)")
 	mint := f.Uint("mint", 0, "mint number granted by the hub, which IDs start with (default: the station number)")

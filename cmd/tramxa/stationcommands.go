@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,6 +13,7 @@ import (
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/localui/stationpages/pagekit"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -22,11 +22,11 @@ import (
 
 func stationStatusCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("status", "Show what is saved, what is pending and what the hub has", "--dir station")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
-			return printOrJSON(ctx, c, "/v1/status", *asJSON, std.Out, showStatus)
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
+			return nodecli.PrintOrJSON(ctx, c, "/v1/status", *asJSON, std.Out, showStatus)
 		})
 	})
 }
@@ -61,12 +61,12 @@ func showStatus(w io.Writer, s station.Status) error {
 func stationRecordCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("record", "Record entries read as JSON lines from standard input", "--as lan --dir station < entries.jsonl")
 	cmd.Long = `It prints one JSON result per line. docs/cli.md describes both formats.`
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	as := f.String("as", "", "login of the user who records the entries")
 	lang := f.String("lang", "vi", "language of findings and errors: vi or en")
 	f.Bool("json", true, "the output is always JSON lines")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
 			results := &resultCounter{out: std.Out}
 			err := c.Call(ctx, http.MethodPost, "/v1/record", url.Values{"as": {*as}, "lang": {*lang}}, std.In, results)
 			return errors.Join(err, results.result(*lang))
@@ -115,11 +115,11 @@ func (t *resultCounter) result(lang string) error {
 
 func stationSyncCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("sync", "Sync with the hub now, wait, and report what was sent", "--dir station")
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
-			return callAndShow(ctx, c, http.MethodPost, "/v1/sync", nil, nil, *asJSON, std.Out, showSync)
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
+			return nodecli.CallAndShow(ctx, c, http.MethodPost, "/v1/sync", nil, nil, *asJSON, std.Out, showSync)
 		})
 	})
 }
@@ -139,12 +139,4 @@ func showSync(w io.Writer, r syncResult) error {
 		_, err = fmt.Fprintf(w, "files pending: %d (%s)\n", r.Files, why)
 	}
 	return err
-}
-
-func readSecret(in io.Reader) (string, error) {
-	s := bufio.NewScanner(io.LimitReader(in, 1<<10))
-	if !s.Scan() {
-		return "", cliout.Usagef("expected a password on standard input")
-	}
-	return s.Text(), s.Err()
 }

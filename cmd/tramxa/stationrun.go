@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service"
 	"tramxa/service/installdir"
 	"tramxa/service/machine"
@@ -22,7 +23,7 @@ func stationRunCommand(std cliout.Stdio) *cobra.Command {
 	cmd.Long = `The addresses come from tramxa.toml. A station that is set up in the browser listens on
 127.0.0.1:8480, and on ports 8443 and 8481 for the LAN. TRAMXA_LISTEN, TRAMXA_LAN and
 TRAMXA_LAN_HELP override them.`
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	key := f.String("key", "", "file for the keys of a station that is about to be set up (default: next to the directory)")
 	base := f.String("base", "", "installation directory; if set, the setup pages are served until a station exists")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/station"
@@ -20,21 +21,21 @@ import (
 func stationUserCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("user", "Manage the station's users")
 	cmd.Long = `add and reset read the password from standard input and print JSON. Common passwords are rejected.`
-	dir := dirFlag(f, "station")
+	dir := nodecli.DirFlag(f, "station")
 	name := f.String("name", "", "the user's full name")
 	role := f.String("role", "officer", "head, officer, collaborator, technician or auditor")
 	as := f.String("as", "", "login of the head under whose name the user is added (default: the first active head)")
 	asJSON := jsonFlag(f)
 	cli.LimitFlagsTo(f, "add", "name", "role", "as")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the users", "--dir station", func(ctx context.Context, _ []string) error {
-		return withStation(ctx, *dir, std, func(c *control.Client) error {
-			return printOrJSON(ctx, c, "/v1/users", *asJSON, std.Out, showUsers)
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
+			return nodecli.PrintOrJSON(ctx, c, "/v1/users", *asJSON, std.Out, showUsers)
 		})
 	}))
 	send := func(path string) cli.Action {
 		return func(ctx context.Context, args []string) error {
-			return withStation(ctx, *dir, std, func(c *control.Client) error {
-				password, err := readSecret(std.In)
+			return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
+				password, err := nodecli.ReadSecret(std.In)
 				if err != nil {
 					return err
 				}

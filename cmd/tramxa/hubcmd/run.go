@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"cmp"
@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/register"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/service"
@@ -27,9 +28,9 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-func hubRunCommand(std cliout.Stdio) *cobra.Command {
+func Run(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("run", "Serve stations and pages until stopped", "--dir hub")
-	dir := dirFlag(f, "hub node")
+	dir := nodecli.DirFlag(f, "hub node")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		hubnode.TuneGC()
 		log := cliout.NewLogger(std.Err, slog.LevelInfo)
@@ -127,11 +128,11 @@ func explainLost(id string, err error) error {
 	return err
 }
 
-func hubStatusCommand(std cliout.Stdio) *cobra.Command {
+func Status(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("status", "Show the state of each node: lag, disk, backups and certificates", "--dir hub")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return getFromHub(ctx, c, "/v1/status", showHubStatus)
+		return nodecli.Get(ctx, c, "/v1/status", showHubStatus)
 	})
 }
 
@@ -156,32 +157,32 @@ func showHubStatus(w io.Writer, s hubnode.StatusResponse) error {
 		hubnode.ShowMonitoring(w, s.Monitoring))
 }
 
-func hubStationsCommand(std cliout.Stdio) *cobra.Command {
+func Stations(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("stations", "List, register, fence and replace stations")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	name := f.String("name", "", "name of the station on the board")
 	cli.LimitFlagsTo(f, "add", "name")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the stations, including unregistered ones that tried to connect",
 		"--dir hub", func(ctx context.Context, _ []string) error {
-			if err := getFromHub(ctx, c, "/v1/stations", showStations); err != nil || *c.asJSON {
+			if err := nodecli.Get(ctx, c, "/v1/stations", showStations); err != nil || *c.JSON {
 				return err
 			}
-			return getFromHub(ctx, c, "/v1/stations/unknown", hubnode.ShowUnknownStations)
+			return nodecli.Get(ctx, c, "/v1/stations/unknown", hubnode.ShowUnknownStations)
 		}))
 	cli.AddSubcommand(cmd, "new", "Allocate a station number, an epoch and a nationally unique mint number",
 		"--dir hub", func(ctx context.Context, _ []string) error {
-			return postQuery(ctx, c, "/v1/numbers", nil, showGranted)
+			return nodecli.PostQuery(ctx, c, "/v1/numbers", nil, showGranted)
 		})
 	cli.AddSubcommand(cmd, "add FILE", "Register a station from its registration file",
 		"registration.json --dir hub", func(ctx context.Context, args []string) error {
-			return c.postFile(ctx, "/v1/stations", url.Values{"name": {*name}}, args[0])
+			return c.SendFile(ctx, "/v1/stations", url.Values{"name": {*name}}, args[0])
 		})
 	cli.AddSubcommand(cmd, "fence STATION EPOCH", "Stop accepting records from a station", "7 1 --dir hub", func(ctx context.Context, args []string) error {
-		return c.post(ctx, "/v1/fence", url.Values{"station": {args[0]}, "epoch": {args[1]}})
+		return c.Send(ctx, "/v1/fence", url.Values{"station": {args[0]}, "epoch": {args[1]}})
 	})
 	cli.AddSubcommand(cmd, "replace STATION EPOCH", "Let a new disk take a station's place",
 		"7 1 --dir hub", func(ctx context.Context, args []string) error {
-			return c.post(ctx, "/v1/replace", url.Values{"station": {args[0]}, "epoch": {args[1]}})
+			return c.Send(ctx, "/v1/replace", url.Values{"station": {args[0]}, "epoch": {args[1]}})
 		})
 	return cmd
 }

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -10,14 +10,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/dhis2"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )
 
-func hubDHIS2Command(std cliout.Stdio) *cobra.Command {
+func DHIS2(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("dhis2", "Export the communes' reports to DHIS2")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	var p hubnode.DHIS2PushRequest
 	f.StringVar(&p.Period, "period", "", "2026-03, 2026-Q1 or 2026 (default: last month)")
 	f.StringVar(&p.Address, "to", "", "HTTPS address of DHIS2 (default: the one used last)")
@@ -26,7 +27,7 @@ func hubDHIS2Command(std cliout.Stdio) *cobra.Command {
 	cli.LimitFlagsTo(f, "push", "to", "dry-run")
 	cli.AddSubcommand(cmd, "mapping", "Print the table of communes and report rows as CSV",
 		"--dir hub > mapping.csv", func(ctx context.Context, _ []string) error {
-			return callAndPrint(ctx, c, "dhis2/mapping", nil, func(w io.Writer, m dhis2.Mapping) error { return m.Write(w, "csv") })
+			return nodecli.PostAndPrint(ctx, c, "dhis2/mapping", nil, func(w io.Writer, m dhis2.Mapping) error { return m.Write(w, "csv") })
 		})
 	cli.AddSubcommand(cmd, "import FILE", "Import that table, filled in with DHIS2 IDs",
 		"mapping.csv --dir hub", func(ctx context.Context, args []string) error {
@@ -42,7 +43,7 @@ func hubDHIS2Command(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-func importMapping(ctx context.Context, c hubCall, name string) error {
+func importMapping(ctx context.Context, c nodecli.Call, name string) error {
 	f, err := os.Open(name)
 	if err != nil {
 		return err
@@ -52,15 +53,15 @@ func importMapping(ctx context.Context, c hubCall, name string) error {
 	if err != nil {
 		return err
 	}
-	return callAndPrint(ctx, c, "dhis2/import", file, func(w io.Writer, m dhis2.Mapping) error {
+	return nodecli.PostAndPrint(ctx, c, "dhis2/import", file, func(w io.Writer, m dhis2.Mapping) error {
 		units, rows := m.Filled()
 		_, err := fmt.Fprintf(w, "the mapping has %d communes and %d rows\n", units, rows)
 		return err
 	})
 }
 
-func writeValueSet(ctx context.Context, c hubCall, period string, std cliout.Stdio) error {
-	set, err := callHub[hubnode.ValueSet](ctx, c, "dhis2/file", period)
+func writeValueSet(ctx context.Context, c nodecli.Call, period string, std cliout.Stdio) error {
+	set, err := nodecli.Post[hubnode.ValueSet](ctx, c, "dhis2/file", period)
 	if err == nil {
 		err = showValueSet(std.Err, set.Export)
 	}
@@ -70,16 +71,16 @@ func writeValueSet(ctx context.Context, c hubCall, period string, std cliout.Std
 	return cliout.WriteJSON(std.Out, set.File)
 }
 
-func pushValueSet(ctx context.Context, c hubCall, p hubnode.DHIS2PushRequest, std cliout.Stdio) (err error) {
-	if !*c.asJSON {
+func pushValueSet(ctx context.Context, c nodecli.Call, p hubnode.DHIS2PushRequest, std cliout.Stdio) (err error) {
+	if !*c.JSON {
 		fmt.Fprintln(std.Err, "mã truy cập DHIS2 / token or user:password:")
 	}
-	if p.Secret, err = readSecret(std.In); err != nil {
+	if p.Secret, err = nodecli.ReadSecret(std.In); err != nil {
 		return err
 	}
-	e, err := callHub[dhis2.Export](ctx, c, "dhis2/push", p)
+	e, err := nodecli.Post[dhis2.Export](ctx, c, "dhis2/push", p)
 	if err == nil {
-		err = printResult(c, e, showValueSet)
+		err = nodecli.Print(c, e, showValueSet)
 	}
 	if err == nil && e.Outcome.Refused {
 		return cliout.Refusedf("DHIS2 refuses values: correct the listed values and push again")

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"cmp"
@@ -15,21 +15,22 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/movers"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
-func hubMoversCommand(std cliout.Stdio) *cobra.Command {
+func Movers(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("movers", "Show the province's migration balance, origins and destinations",
 		"--year 2026 --dir hub", "--list waiting --why review --dir hub")
-	dir := dirFlag(f, "hub node")
+	dir := nodecli.DirFlag(f, "hub node")
 	commune := f.String("commune", "", "limit the output to the commune with this code")
 	year := f.Int("year", 0, "year of the origins and destinations (default: all)")
 	list := f.String("list", "", "list persons: waiting, doubts or moved; the access is recorded in the audit log")
 	why := f.String("why", "", "purpose to record in the audit log")
-	asJSON := jsonFlag(f)
+	asJSON := nodecli.JSONFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		switch {
 		case *list != "" && !slices.Contains(movers.ListNames(), *list):
@@ -37,7 +38,7 @@ func hubMoversCommand(std cliout.Stdio) *cobra.Command {
 		case *year != 0 && (*list != "" || *year < population.MinYear || *year > population.MaxYear):
 			return cliout.Usagef("--year must be a year such as 2026, and cannot be combined with --list")
 		}
-		return withHub(ctx, *dir, func(c *control.Client) error {
+		return nodecli.WithHub(ctx, *dir, func(c *control.Client) error {
 			var a hubnode.MoversResponse
 			if err := c.Get(ctx, "/v1/movers", url.Values{"commune": {*commune}, "year": {strconv.Itoa(*year)}, "list": {*list}, "why": {*why}}, &a); err != nil {
 				return err

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
@@ -33,12 +34,12 @@ type hubRestoreOptions struct {
 	log           cliout.Logger
 }
 
-func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
+func Restore(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("restore", "Create a node of a new hub from a backup",
 		"--from /mnt/backup --code --id n4 --peer n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub")
 	cmd.Long = `Restore every node from the same backup with the same peers. Access stays suspended until it is confirmed: see 'hub access'.`
 	r := hubRestoreOptions{log: cliout.NewLogger(std.Err, 0)}
-	dir := dirFlag(f, "new node")
+	dir := nodecli.DirFlag(f, "new node")
 	f.StringVar(&r.from, "from", "", "a backup, or a folder of backups, of which the newest is used")
 	f.StringVar(&r.ca, "ca", "", "key file of the hub's certificate authority; created if it is missing and the backup has the key")
 	f.StringVar(&r.config.ID, "id", "n1", "name of this node")
@@ -46,7 +47,7 @@ func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
 	var peers peerList
 	f.Func("peer", "a `node` as ID=RAFTHOST:PORT,LINKHOST:PORT; repeat for every node of the new hub", peers.Set)
 	want := hubKeyFlags(f, std)
-	asJSON := jsonFlag(f)
+	asJSON := nodecli.JSONFlag(f)
 	return cli.Run(cmd, func(_ context.Context, _ []string) error {
 		r.dir, r.want, r.config.Peers = *dir, *want, peers
 		if r.from == "" {
@@ -86,7 +87,7 @@ func hubRestoreCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-type hubRestored struct {
+type Restored struct {
 	ID      string                 `json:"id"`
 	Dir     string                 `json:"dir"`
 	Pin     string                 `json:"pin"`
@@ -98,7 +99,7 @@ type hubRestored struct {
 
 // run restores the node in a temporary directory and then renames the directory, so that a power cut
 // never leaves a partial node.
-func (r hubRestoreOptions) run() (a hubRestored, err error) {
+func (r hubRestoreOptions) run() (a Restored, err error) {
 	if r.dir, err = filepath.Abs(r.dir); err != nil {
 		return a, err
 	}
@@ -174,7 +175,7 @@ func (r hubRestoreOptions) authority(c *hubbackup.Backup) (*identity.CA, error) 
 	return identity.NewCA(c.CA), nil
 }
 
-func (r hubRestoreOptions) build(dir string, c *hubbackup.Backup, ca *identity.CA) (a hubRestored, err error) {
+func (r hubRestoreOptions) build(dir string, c *hubbackup.Backup, ca *identity.CA) (a Restored, err error) {
 	var peers []hub.Peer
 	for _, p := range r.config.Peers {
 		if slices.ContainsFunc(peers, func(q hub.Peer) bool { return q.ID == p.ID || q.Raft == p.Raft }) {
@@ -203,7 +204,7 @@ func (r hubRestoreOptions) build(dir string, c *hubbackup.Backup, ca *identity.C
 	lineage := c.Lineage(peers)
 	copied := hubnode.DescribeBackup(c)
 	copied.Verified = true // Restore has verified the whole backup
-	return hubRestored{ID: r.config.ID, Dir: r.dir, Pin: ca.Pin().String(), Lineage: hex.EncodeToString(lineage[:]), State: hex.EncodeToString(restored.NewHash[:]), Copy: copied, Next: stepsAfterRestore(r.dir)}, nil
+	return Restored{ID: r.config.ID, Dir: r.dir, Pin: ca.Pin().String(), Lineage: hex.EncodeToString(lineage[:]), State: hex.EncodeToString(restored.NewHash[:]), Copy: copied, Next: stepsAfterRestore(r.dir)}, nil
 }
 
 // renameNode durably moves a restored node to its final directory.

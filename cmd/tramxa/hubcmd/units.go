@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"bytes"
@@ -14,22 +14,23 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
 
-func hubUnitsCommand(std cliout.Stdio) *cobra.Command {
+func Units(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("units", "Manage the dated list of communes")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	preview := f.Bool("preview", false, "list the units, skipped rows and unused columns, and write nothing")
 	cli.LimitFlagsTo(f, "import", "preview")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the communes", "--dir hub", func(ctx context.Context, _ []string) error {
-		return getFromHub(ctx, c, "/v1/units", showUnits)
+		return nodecli.Get(ctx, c, "/v1/units", showUnits)
 	}))
 	cli.AddSubcommand(cmd, "import FILE", "Import communes from an Excel or CSV file",
 		"units.xlsx --dir hub", func(ctx context.Context, args []string) error {
-			return importUnits(ctx, args[0], *c.dir, *preview, *c.asJSON, std)
+			return importUnits(ctx, args[0], *c.Dir, *preview, *c.JSON, std)
 		})
 	return cmd
 }
@@ -61,7 +62,7 @@ func importUnits(ctx context.Context, name, dir string, preview, asJSON bool, st
 	if _, err := units.WriteTo(&body); err != nil {
 		return err
 	}
-	err = withHub(ctx, dir, func(c *control.Client) error {
+	err = nodecli.WithHub(ctx, dir, func(c *control.Client) error {
 		return c.Call(ctx, http.MethodPost, "/v1/units", nil, &body, io.Discard)
 	})
 	if err != nil {

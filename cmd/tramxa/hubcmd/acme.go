@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -12,28 +12,29 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/vfs"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/acmecert"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 )
 
-func hubACMECommand(std cliout.Stdio) *cobra.Command {
+func ACME(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("acme", "Obtain and renew the public certificate for all nodes")
-	dir := dirFlag(f, "hub node")
+	dir := nodecli.DirFlag(f, "hub node")
 	var s acmecert.Settings
 	f.StringVar(&s.Directory, "directory", "", "URL of the CA's ACME directory (required)")
 	f.StringVar(&s.Email, "email", "", "contact address for the CA")
 	names := f.String("name", "", "comma-separated DNS names (default: those of the phones' site)")
 	roots := f.String("roots", "", "PEM file with the root certificates of a private CA's directory")
 	agreed := f.Bool("agree-tos", false, "accept the CA's terms of service")
-	asJSON := jsonFlag(f)
+	asJSON := nodecli.JSONFlag(f)
 	cli.LimitFlagsTo(f, "start", "directory", "email", "name", "roots", "agree-tos")
 	withoutFlags := func(name string) cli.Action {
 		return func(ctx context.Context, _ []string) error {
-			if err := onlyFlags(f, name); err != nil {
+			if err := nodecli.OnlyFlags(f, name); err != nil {
 				return err
 			}
-			return postToHub(ctx, *dir, "/v1/acme/"+name, nil, s, *asJSON, std.Out, showACME)
+			return nodecli.PostToHub(ctx, *dir, "/v1/acme/"+name, nil, s, *asJSON, std.Out, showACME)
 		}
 	}
 	cli.SetDefault(cli.AddSubcommand(cmd, "status", "Show the certificate; exit with 1 after a failed attempt", "--dir hub", withoutFlags("status")))
@@ -45,7 +46,7 @@ func hubACMECommand(std cliout.Stdio) *cobra.Command {
 			if err := completeACME(&s, *dir, *names, *roots); err != nil {
 				return err
 			}
-			return postToHub(ctx, *dir, "/v1/acme/start", nil, s, *asJSON, std.Out, showACME)
+			return nodecli.PostToHub(ctx, *dir, "/v1/acme/start", nil, s, *asJSON, std.Out, showACME)
 		})
 	cli.AddSubcommand(cmd, "renew", "Order a new certificate now", "--dir hub", withoutFlags("renew"))
 	cli.AddSubcommand(cmd, "stop", "Stop renewing the certificate", "--dir hub", withoutFlags("stop"))
@@ -58,7 +59,7 @@ func completeACME(s *acmecert.Settings, dir, names, rootsFile string) error {
 	if err != nil {
 		return err
 	}
-	site := config.Site{Names: splitList(names)}
+	site := config.Site{Names: nodecli.SplitList(names)}
 	if names == "" && c.Phones != nil {
 		site = *c.Phones
 	}

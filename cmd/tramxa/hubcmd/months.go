@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -21,14 +22,14 @@ import (
 
 // queryCall is a hub command whose flags are sent to the node as query parameters.
 type queryCall struct {
-	hubCall
+	nodecli.Call
 	flags *pflag.FlagSet
 	query url.Values
 	body  io.Reader
 }
 
 func newQueryCall(f *pflag.FlagSet, std cliout.Stdio) *queryCall {
-	return &queryCall{hubCall: newHubCall(f, std), flags: f, query: url.Values{}}
+	return &queryCall{Call: nodecli.NewHubCall(f, std), flags: f, query: url.Values{}}
 }
 
 // queryFlag defines a flag that sets a query parameter. Repeated values are joined with commas.
@@ -39,19 +40,10 @@ func (c *queryCall) queryFlag(name, usage string) {
 	})
 }
 
-func communeFlag(f *pflag.FlagSet, q url.Values) {
-	f.Func("commune", "`codes` of communes, comma-separated or repeated (default: all)", func(s string) error {
-		for code := range strings.SplitSeq(s, ",") {
-			q.Add("commune", strings.TrimSpace(code))
-		}
-		return nil
-	})
-}
-
 // queryHub sends the query and prints the response, as JSON or as the table that show writes.
 func queryHub[T any](ctx context.Context, c *queryCall, method, path string, show func(io.Writer, T)) error {
-	return withHub(ctx, *c.dir, func(node *control.Client) error {
-		return callAndShow(ctx, node, method, path, c.query, c.body, *c.asJSON, c.out, func(w io.Writer, v T) error {
+	return c.With(ctx, func(node *control.Client) error {
+		return nodecli.CallAndShow(ctx, node, method, path, c.query, c.body, *c.JSON, c.Out, func(w io.Writer, v T) error {
 			t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 			show(t, v)
 			return t.Flush()
@@ -61,7 +53,7 @@ func queryHub[T any](ctx context.Context, c *queryCall, method, path string, sho
 
 const dueMonthUsage = "a `month` such as 2026-03 (default: last month)"
 
-func hubBoardCommand(std cliout.Stdio) *cobra.Command {
+func Board(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("board", "Show each commune's month: open, closed, signed or late, and why", "--period 2026-03 --dir hub")
 	c := newQueryCall(f, std)
 	c.queryFlag("period", dueMonthUsage)
@@ -106,11 +98,11 @@ func monthNotes(s submissions.Station) string {
 	return strings.Join(notes, ", ")
 }
 
-func hubRemindCommand(std cliout.Stdio) *cobra.Command {
+func Remind(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("remind", "Remind the stations that have not signed a month, at most once a day", "--period 2026-03 --dir hub")
 	c := newQueryCall(f, std)
 	c.queryFlag("period", dueMonthUsage)
-	communeFlag(f, c.query)
+	nodecli.CommuneFlag(f, c.query)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return queryHub(ctx, c, http.MethodPost, "/v1/remind", func(w io.Writer, r submissions.RemindResult) {
 			fmt.Fprintf(w, "stations reminded: %v; each gets one reminder a day\n", r.Sent)
@@ -121,7 +113,7 @@ func hubRemindCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func hubDeadlineCommand(std cliout.Stdio) *cobra.Command {
+func Deadline(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("deadline", "Show or set when reports are due", "--days 5 --from 2026-03 --dir hub")
 	c := newQueryCall(f, std)
 	c.queryFlag("days", "`number` of working days after the end of a month")
@@ -144,7 +136,7 @@ func hubDeadlineCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func hubSignedCommand(std cliout.Stdio) *cobra.Command {
+func Signed(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("signed", "Compare a station's signed report with the hub's own count", "--station 1 --period 2026-03 --dir hub")
 	c := newQueryCall(f, std)
 	c.queryFlag("station", "`number` of the station")

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"bytes"
@@ -14,6 +14,7 @@ import (
 	"tramxa/appliance/exchange/notice"
 	"tramxa/appliance/journal"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
@@ -30,10 +31,10 @@ func (l *stationList) Set(s string) error {
 	return nil
 }
 
-func hubNoticeCommand(std cliout.Stdio) *cobra.Command {
+func Notice(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("notice TEXT", "Show a notice on the stations' home page", "'Thứ ba tới, 8 giờ.' --title 'Tập huấn' --dir hub")
 	cmd.Long = `If TEXT is -, it is read from standard input.`
-	dir := dirFlag(f, "hub node")
+	dir := nodecli.DirFlag(f, "hub node")
 	var o hubnode.NoticeRequest
 	f.StringVar(&o.Title, "title", "", "short title")
 	f.StringVar(&o.By, "by", "", "sender's name, as officers know it")
@@ -55,7 +56,7 @@ func hubNoticeCommand(std cliout.Stdio) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return withHub(ctx, *dir, func(c *control.Client) error {
+		return nodecli.WithHub(ctx, *dir, func(c *control.Client) error {
 			return c.Call(ctx, http.MethodPost, "/v1/notices", nil, bytes.NewReader(b), std.Out)
 		})
 	})

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/population"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/access"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/opendata"
@@ -20,9 +21,9 @@ import (
 	"tramxa/service/node/hubnode"
 )
 
-func hubTokenCommand(std cliout.Stdio) *cobra.Command {
+func Token(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("token", "Manage the tokens with which other agencies read figures and lists")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	var g agency.Grant
 	several := func(list *[]string) func(string) error {
 		return func(s string) error { *list = append(*list, strings.Split(s, ",")...); return nil }
@@ -39,7 +40,7 @@ func hubTokenCommand(std cliout.Stdio) *cobra.Command {
 	f.BoolVar(&g.Exact, "exact", false, "give exact counts; by default, counts from 1 to 4 are hidden as in open data")
 	cli.LimitFlagsTo(f, "issue", "agency", "purpose", "until", "commune", "list", "list-day", "persons", "ground", "ethnicity", "exact")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List all tokens and their use", "--dir hub", func(ctx context.Context, _ []string) error {
-		return callAndPrint(ctx, c, "token/list", nil, func(w io.Writer, list []agency.Token) error {
+		return nodecli.PostAndPrint(ctx, c, "token/list", nil, func(w io.Writer, list []agency.Token) error {
 			for _, t := range list {
 				if t.Review {
 					fmt.Fprintf(std.Err, "review: %s (%s) gets exact small counts; run 'tramxa hub token keep-exact %[1]s' or 'tramxa hub token hide-small %[1]s'\n", t.ID, t.Agency)
@@ -50,7 +51,7 @@ func hubTokenCommand(std cliout.Stdio) *cobra.Command {
 	}))
 	cli.AddSubcommand(cmd, "issue", "Create a token and print it once",
 		"--agency 'Sở Nội vụ' --purpose 'Bầu cử' --list voters --dir hub", func(ctx context.Context, _ []string) error {
-			return callAndPrint(ctx, c, "token/issue", g, func(w io.Writer, t agency.Issued) error {
+			return nodecli.PostAndPrint(ctx, c, "token/issue", g, func(w io.Writer, t agency.Issued) error {
 				fmt.Fprintf(std.Err, "token %s holds until %s; it is shown this once\n", t.ID, t.Until)
 				_, err := fmt.Fprintln(w, t.Secret)
 				return err
@@ -58,14 +59,14 @@ func hubTokenCommand(std cliout.Stdio) *cobra.Command {
 		})
 	change := func(name, summary string) {
 		cli.AddSubcommand(cmd, name+" ID", summary, "ID --dir hub", func(ctx context.Context, args []string) error {
-			return callAndPrint(ctx, c, "token/"+name, args[0], func(w io.Writer, t agency.Token) error { return showTokens(w, []agency.Token{t}) })
+			return nodecli.PostAndPrint(ctx, c, "token/"+name, args[0], func(w io.Writer, t agency.Token) error { return showTokens(w, []agency.Token{t}) })
 		})
 	}
 	change("revoke", "Revoke a token on all nodes")
 	change("hide-small", "Hide small counts from a token that gets exact ones")
 	change("keep-exact", "Confirm that a token from an earlier release keeps exact counts")
 	cli.AddSubcommand(cmd, "confirm ID", "Reactivate a token that a restore suspended", "ID --dir hub", func(ctx context.Context, args []string) error {
-		return callAndPrint(ctx, c, "access/confirm", hubnode.AccessRequest{Kind: access.Token, Keys: args}, showAccess)
+		return nodecli.PostAndPrint(ctx, c, "access/confirm", hubnode.AccessRequest{Kind: access.Token, Keys: args}, showAccess)
 	})
 	return cmd
 }
@@ -80,14 +81,14 @@ func showTokens(w io.Writer, list []agency.Token) error {
 	return t.Flush()
 }
 
-func hubOpenDataCommand(std cliout.Stdio) *cobra.Command {
+func OpenData(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("opendata", "Publish yearly open data as CSV, with small cells suppressed")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	var y hubnode.OpenDataRequest
 	f.BoolVar(&y.Incomplete, "incomplete", false, "publish even if some communes have not closed the whole year")
 	cli.LimitFlagsTo(f, "publish", "incomplete")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the published years", "--dir hub", func(ctx context.Context, _ []string) error {
-		return callAndPrint(ctx, c, "opendata/list", nil, showEditions)
+		return nodecli.PostAndPrint(ctx, c, "opendata/list", nil, showEditions)
 	}))
 	cli.AddSubcommand(cmd, "draft YEAR", "Print a year's CSV without publishing it", "2026 --dir hub", yearAction(c, "draft", &y, func(w io.Writer, d hubnode.OpenDataDraft) error {
 		_, err := io.WriteString(w, d.CSV)
@@ -98,12 +99,12 @@ func hubOpenDataCommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-func yearAction[T any](c hubCall, name string, y *hubnode.OpenDataRequest, show func(io.Writer, T) error) cli.Action {
+func yearAction[T any](c nodecli.Call, name string, y *hubnode.OpenDataRequest, show func(io.Writer, T) error) cli.Action {
 	return func(ctx context.Context, args []string) error {
 		if y.Year, _ = strconv.Atoi(args[0]); y.Year == 0 {
 			return cliout.Usagef("hub opendata %s takes a year such as 2026", name)
 		}
-		return callAndPrint(ctx, c, "opendata/"+name, y, show)
+		return nodecli.PostAndPrint(ctx, c, "opendata/"+name, y, show)
 	}
 }
 

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -9,26 +9,27 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/access"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )
 
-func hubAccessCommand(std cliout.Stdio) *cobra.Command {
+func Access(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("access", "Review accounts, tokens and other access after a restore")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	why := f.String("why", "", "reason to record in the audit log")
 	cli.LimitFlagsTo(f, "confirm revoke", "why")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List what is suspended or needs review", "--dir hub", func(ctx context.Context, _ []string) error {
-		return callAndPrint(ctx, c, "access/list", nil, showAccess)
+		return nodecli.PostAndPrint(ctx, c, "access/list", nil, showAccess)
 	}))
 	cli.AddSubcommand(cmd, "confirm KIND [KEY...]", "Reactivate suspended access, or record a review",
 		"account lan --dir hub", func(ctx context.Context, args []string) error {
-			return callAndPrint(ctx, c, "access/confirm", hubnode.AccessRequest{Kind: access.Kind(args[0]), Keys: args[1:], Why: *why}, showAccess)
+			return nodecli.PostAndPrint(ctx, c, "access/confirm", hubnode.AccessRequest{Kind: access.Kind(args[0]), Keys: args[1:], Why: *why}, showAccess)
 		}).Long = "KIND is account, token or opendata, with keys; or stations, phones, dhis2, alerts or signers, to record their review."
 	cli.AddSubcommand(cmd, "revoke KIND [KEY...]", "Revoke a suspended account, token, opendata year or invitation",
 		"account lan --dir hub", func(ctx context.Context, args []string) error {
-			return callAndPrint(ctx, c, "access/revoke", hubnode.AccessRequest{Kind: access.Kind(args[0]), Keys: args[1:], Why: *why}, showAccess)
+			return nodecli.PostAndPrint(ctx, c, "access/revoke", hubnode.AccessRequest{Kind: access.Kind(args[0]), Keys: args[1:], Why: *why}, showAccess)
 		})
 	return cmd
 }

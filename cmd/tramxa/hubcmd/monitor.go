@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"cmp"
@@ -13,23 +13,24 @@ import (
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/monitor"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )
 
-func hubMetricsCommand(std cliout.Stdio) *cobra.Command {
+func Metrics(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("metrics", "Show or change the address of this node's Prometheus metrics", "--listen 10.52.0.11:8493 --dir hub")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	listen := f.String("listen", "", "serve /metrics at this internal address, such as 10.52.0.11:8493; none turns metrics off")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		switch *listen {
 		case "":
-			return getFromHub(ctx, c, "/v1/metrics", showMetrics)
+			return nodecli.Get(ctx, c, "/v1/metrics", showMetrics)
 		case "none":
 			*listen = ""
 		}
-		return postToHub(ctx, *c.dir, "/v1/metrics", url.Values{"listen": {*listen}}, nil, *c.asJSON, std.Out, showMetrics)
+		return nodecli.PostToHub(ctx, *c.Dir, "/v1/metrics", url.Values{"listen": {*listen}}, nil, *c.JSON, std.Out, showMetrics)
 	})
 }
 
@@ -45,9 +46,9 @@ func showMetrics(w io.Writer, m hubnode.MetricsResponse) (err error) {
 	return err
 }
 
-func hubAlertsCommand(std cliout.Stdio) *cobra.Command {
+func Alerts(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("alerts", "Show alerts and choose where all nodes send them")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	var email monitor.Email
 	f.StringVar(&email.Server, "smtp", "", "mail server, as HOST:PORT")
 	f.StringVar(&email.From, "from", "", "sender's address")
@@ -59,41 +60,41 @@ func hubAlertsCommand(std cliout.Stdio) *cobra.Command {
 		if sub.Name() == monitor.EmailChannel {
 			return nil
 		}
-		return onlyFlags(f, "this command")
+		return nodecli.OnlyFlags(f, "this command")
 	}
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List alerts and receivers", "--dir hub", func(ctx context.Context, _ []string) error {
-		return getFromHub(ctx, c, "/v1/alerts", showAlerts)
+		return nodecli.Get(ctx, c, "/v1/alerts", showAlerts)
 	}))
 	cli.AddSubcommand(cmd, "email", "Send alerts by email",
 		"--smtp mail.example:587 --from hub@example.org --to it@example.org --dir hub", func(ctx context.Context, _ []string) error {
-			if email.To = splitList(*to); email.User != "" {
+			if email.To = nodecli.SplitList(*to); email.User != "" {
 				var err error
-				if email.Password, err = readSecret(std.In); err != nil {
+				if email.Password, err = nodecli.ReadSecret(std.In); err != nil {
 					return err
 				}
 			}
-			return postToHub(ctx, *c.dir, "/v1/alerts/receiver", nil, monitor.Receiver{Email: &email}, *c.asJSON, std.Out, showReceivers)
+			return nodecli.PostToHub(ctx, *c.Dir, "/v1/alerts/receiver", nil, monitor.Receiver{Email: &email}, *c.JSON, std.Out, showReceivers)
 		})
 	cli.AddSubcommand(cmd, "webhook URL", "Post alerts as JSON to URL; - reads the URL from standard input",
 		"- --dir hub < url.txt", func(ctx context.Context, args []string) error {
 			if args[0] == "-" {
-				line, _ := readSecret(std.In) // the node rejects an empty URL
+				line, _ := nodecli.ReadSecret(std.In) // the node rejects an empty URL
 				args[0] = strings.TrimSpace(line)
 			}
-			return postToHub(ctx, *c.dir, "/v1/alerts/receiver", nil, monitor.Receiver{Webhook: monitor.Webhook(args[0])}, *c.asJSON, std.Out, showReceivers)
+			return nodecli.PostToHub(ctx, *c.Dir, "/v1/alerts/receiver", nil, monitor.Receiver{Webhook: monitor.Webhook(args[0])}, *c.JSON, std.Out, showReceivers)
 		})
 	cli.AddSubcommand(cmd, "off email|webhook", "Remove a receiver", "webhook --dir hub", func(ctx context.Context, args []string) error {
 		if args[0] != monitor.EmailChannel && args[0] != monitor.WebhookChannel {
 			return cliout.Usagef("hub alerts off takes email or webhook")
 		}
-		return postToHub(ctx, *c.dir, "/v1/alerts/off", url.Values{"channel": args}, nil, *c.asJSON, std.Out, showReceivers)
+		return nodecli.PostToHub(ctx, *c.Dir, "/v1/alerts/off", url.Values{"channel": args}, nil, *c.JSON, std.Out, showReceivers)
 	})
 	cli.AddSubcommand(cmd, "test", "Send a test alert from this node; exit with 1 if that fails",
 		"--dir hub", func(ctx context.Context, _ []string) error {
-			return postToHub(ctx, *c.dir, "/v1/alerts/test", nil, nil, *c.asJSON, std.Out, showAlertTest)
+			return nodecli.PostToHub(ctx, *c.Dir, "/v1/alerts/test", nil, nil, *c.JSON, std.Out, showAlertTest)
 		})
 	cli.AddSubcommand(cmd, "rules", "Print the Prometheus alerting rules", "> tramxa.rules.yml", func(_ context.Context, _ []string) error {
-		return showRules(std.Out, *c.asJSON)
+		return showRules(std.Out, *c.JSON)
 	})
 	return cmd
 }

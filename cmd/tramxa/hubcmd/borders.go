@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -11,13 +11,14 @@ import (
 
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/borders"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
-func hubBordersCommand(std cliout.Stdio) *cobra.Command {
+func Borders(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("borders", "Record mergers, splits and renamings of communes")
 	c := newQueryCall(f, std)
 	var o borders.Request
@@ -41,7 +42,7 @@ func hubBordersCommand(std cliout.Stdio) *cobra.Command {
 			if o.Kind, o.From, o.Day = kind, args, c.query.Get("on"); len(station) == 1 {
 				o.Station = station[0]
 			}
-			return changeBorders(ctx, c.hubCall, o, *listFile, *preview)
+			return changeBorders(ctx, c.Call, o, *listFile, *preview)
 		}
 	}
 	cli.AddSubcommand(cmd, "merge CODE...", "Merge communes", "23764 23767 --to 23764 --on 2026-07-01 --dir hub", change("merge"))
@@ -57,7 +58,7 @@ func hubBordersCommand(std cliout.Stdio) *cobra.Command {
 	return cmd
 }
 
-func changeBorders(ctx context.Context, c hubCall, o borders.Request, listFile string, preview bool) error {
+func changeBorders(ctx context.Context, c nodecli.Call, o borders.Request, listFile string, preview bool) error {
 	result := borderResult{Preview: preview}
 	if listFile != "" {
 		list, err := readBorderList(listFile)
@@ -70,14 +71,14 @@ func changeBorders(ctx context.Context, c hubCall, o borders.Request, listFile s
 	if preview {
 		path += "/preview"
 	}
-	err := withHub(ctx, *c.dir, func(node *control.Client) error { return node.Post(ctx, path, o, &result.Change) })
+	err := c.With(ctx, func(node *control.Client) error { return node.Post(ctx, path, o, &result.Change) })
 	if err != nil {
 		return err
 	}
-	if *c.asJSON {
-		return cliout.WriteJSON(c.out, result)
+	if *c.JSON {
+		return cliout.WriteJSON(c.Out, result)
 	}
-	result.show(c.out)
+	result.show(c.Out)
 	return nil
 }
 

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -10,16 +10,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/hub"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )
 
-func hubMemberCommand(std cliout.Stdio) *cobra.Command {
+func Member(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("member", "Add, remove and replace the hub's nodes")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the nodes and their state", "--dir hub", func(ctx context.Context, _ []string) error {
-		return getFromHub(ctx, c, "/v1/members", showMembers)
+		return nodecli.Get(ctx, c, "/v1/members", showMembers)
 	}))
 	cli.AddSubcommand(cmd, "add ID=RAFT,LINK", "Add a running node with an empty disk; it receives the state, then votes",
 		"n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub", func(ctx context.Context, args []string) error {
@@ -27,7 +28,7 @@ func hubMemberCommand(std cliout.Stdio) *cobra.Command {
 		})
 	cli.AddSubcommand(cmd, "remove ID", "Remove a node permanently; refused if the rest would have no majority",
 		"n3 --dir hub", func(ctx context.Context, args []string) error {
-			return postQuery(ctx, c, "/v1/members", url.Values{"remove": args}, showMemberDone)
+			return nodecli.PostQuery(ctx, c, "/v1/members", url.Values{"remove": args}, showMemberDone)
 		})
 	cli.AddSubcommand(cmd, "replace OLD ID=RAFT,LINK", "Replace a node whose disk is lost",
 		"n3 n4=10.52.0.14:8491,10.52.0.14:8492 --dir hub", func(ctx context.Context, args []string) error {
@@ -37,7 +38,7 @@ func hubMemberCommand(std cliout.Stdio) *cobra.Command {
 }
 
 // addMember adds node, given as ID=RAFT,LINK, to the request q and sends it.
-func addMember(ctx context.Context, c hubCall, node string, q url.Values) error {
+func addMember(ctx context.Context, c nodecli.Call, node string, q url.Values) error {
 	var p peerList
 	if err := p.Set(node); err != nil {
 		return cliout.Usagef("%v", err)
@@ -45,7 +46,7 @@ func addMember(ctx context.Context, c hubCall, node string, q url.Values) error 
 	q.Set("id", p[0].ID)
 	q.Set("raft", p[0].Raft)
 	q.Set("link", p[0].Link)
-	return postQuery(ctx, c, "/v1/members", q, showMemberDone)
+	return nodecli.PostQuery(ctx, c, "/v1/members", q, showMemberDone)
 }
 
 func showMemberDone(w io.Writer, d hubnode.MemberResponse) error {

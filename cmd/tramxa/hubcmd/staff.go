@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -14,15 +14,16 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
 )
 
-func hubOperatorCommand(std cliout.Stdio) *cobra.Command {
+func Operator(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("operator", "Manage the accounts that can log in to the hub")
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	var q hubnode.OperatorRequest
 	f.StringVar(&q.Name, "name", "", "the user's full name")
 	f.StringVar((*string)(&q.Role), "role", string(staff.Operator), "operator, analyst, auditor or agency")
@@ -30,14 +31,14 @@ func hubOperatorCommand(std cliout.Stdio) *cobra.Command {
 	f.StringVar(&q.Why, "why", "", "reason to record in the audit log")
 	cli.LimitFlagsTo(f, "add", "name", "role", "factor")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the accounts", "--dir hub", func(ctx context.Context, _ []string) error {
-		return getFromHub(ctx, c, "/v1/operators", showOperators)
+		return nodecli.Get(ctx, c, "/v1/operators", showOperators)
 	}))
 	change := func(do string) cli.Action {
 		return func(ctx context.Context, args []string) error {
 			if q.Do, q.Login = do, args[0]; do == "role" {
 				q.Role = staff.Role(args[1])
 			}
-			return withHub(ctx, *c.dir, func(node *control.Client) error { return sendOperator(ctx, node, q, *c.asJSON, std) })
+			return c.With(ctx, func(node *control.Client) error { return sendOperator(ctx, node, q, *c.JSON, std) })
 		}
 	}
 	cli.AddSubcommand(cmd, "add LOGIN", "Create an account on all nodes; reads the password from standard input", "lan --name 'Trần Thị Lan' --dir hub", change("add"))
@@ -55,7 +56,7 @@ func sendOperator(ctx context.Context, c *control.Client, q hubnode.OperatorRequ
 		if !asJSON {
 			fmt.Fprintln(std.Err, "mật khẩu mới / new password:")
 		}
-		if q.Password, err = readSecret(std.In); err != nil {
+		if q.Password, err = nodecli.ReadSecret(std.In); err != nil {
 			return err
 		}
 	}
@@ -91,20 +92,20 @@ func showOperators(w io.Writer, list []hubnode.OperatorInfo) error {
 	return t.Flush()
 }
 
-func hubAuditCommand(std cliout.Stdio) *cobra.Command {
+func Audit(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("audit", "Show the audit log, newest entry first", "--who lan --from 2027-01-01 --dir hub")
-	dir := dirFlag(f, "hub node")
+	dir := nodecli.DirFlag(f, "hub node")
 	who := f.String("who", "", "only entries of this login")
 	find := f.String("find", "", "only entries that contain this text, such as a person's ID")
 	from := f.String("from", "", "first day, such as 2027-01-01")
 	to := f.String("to", "", "last day")
 	persons := f.Bool("persons", false, "only accesses to personal data")
 	limit := f.Int("limit", 200, "maximum number of entries")
-	asJSON := jsonFlag(f)
+	asJSON := nodecli.JSONFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		q := url.Values{"who": {*who}, "find": {*find}, "from": {*from}, "to": {*to}, "persons": {strconv.FormatBool(*persons)}, "limit": {strconv.Itoa(*limit)}}
-		return withHub(ctx, *dir, func(c *control.Client) error {
-			return callAndShow(ctx, c, http.MethodGet, "/v1/audit", q, nil, *asJSON, std.Out, func(w io.Writer, list []staff.Entry) error {
+		return nodecli.WithHub(ctx, *dir, func(c *control.Client) error {
+			return nodecli.CallAndShow(ctx, c, http.MethodGet, "/v1/audit", q, nil, *asJSON, std.Out, func(w io.Writer, list []staff.Entry) error {
 				t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 				fmt.Fprintln(t, "when\twho\tfrom\twhat\twhy\tabout")
 				for _, e := range list {

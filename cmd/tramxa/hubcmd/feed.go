@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"bufio"
@@ -14,18 +14,19 @@ import (
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/pgfeed"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/hubnode"
 )
 
-func hubFeedCommand(std cliout.Stdio) *cobra.Command {
+func Feed(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("feed", "Replicate the province's registers to a PostgreSQL database")
-	c := feedCall{dir: dirFlag(f, "hub node"), out: std.Out}
+	c := feedCall{dir: nodecli.DirFlag(f, "hub node"), out: std.Out}
 	f.StringVar(&c.URL, "to", "", "postgres://USER:PASSWORD@HOST/DATABASE?sslmode=verify-full, or - to read it from standard input (default: as started)")
 	province := f.String("province", "", "code of the province (default: as started)")
 	f.BoolVar(&c.Rebuild, "anew", false, "rewrite all rows")
-	f.BoolVar(&c.asJSON, "json", false, jsonUsage)
+	f.BoolVar(&c.asJSON, "json", false, nodecli.JSONUsage)
 	every := f.Duration("every", 15*time.Minute, "interval between passes")
 	cli.LimitFlagsTo(f, "start", "every")
 	cli.LimitFlagsTo(f, "run", "anew")
@@ -77,7 +78,7 @@ func (c feedCall) schema() error {
 
 func feedAction[T any](c *feedCall, name string, show func(io.Writer, T) error) cli.Action {
 	return func(ctx context.Context, _ []string) error {
-		return postToHub(ctx, *c.dir, "/v1/feed/"+name, nil, c.FeedRequest, c.asJSON, c.out, show)
+		return nodecli.PostToHub(ctx, *c.dir, "/v1/feed/"+name, nil, c.FeedRequest, c.asJSON, c.out, show)
 	}
 }
 

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/identity"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -88,15 +89,15 @@ func hostsOf(peers []config.Peer) (hosts []string) {
 	return hosts
 }
 
-func hubPagesCommand(std cliout.Stdio) *cobra.Command {
+func Pages(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("pages", "Show or change how other machines reach the pages over HTTPS", "--office :8443 --office-name hub.example --dir hub")
 	cmd.Long = "Changes take effect immediately. docs/tinh.md explains the setup."
-	dir := dirFlag(f, "hub node")
+	dir := nodecli.DirFlag(f, "hub node")
 	office := newSiteFlags(f, "office", "the office's pages")
 	phones := newSiteFlags(f, "phones", "the public site for collaborators' phones")
 	ca := f.String("ca", "", "key file of the hub's certificate authority; a node set up by an earlier version needs it once to issue certificates")
 	root := f.Bool("root", false, "print the hub's root certificate, which users install on their devices")
-	asJSON := jsonFlag(f)
+	asJSON := nodecli.JSONFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		c, err := config.ReadHub(*dir)
 		if err != nil {
@@ -113,7 +114,7 @@ func hubPagesCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		var sites []hubnode.SiteStatus
-		err = withControl(ctx, *dir, hubnode.OfflinePagesOpener(*dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
+		err = nodecli.WithControl(ctx, *dir, hubnode.OfflinePagesOpener(*dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
 			if !office.given() && !phones.given() && *ca == "" {
 				return c.Get(ctx, "/v1/pages", nil, &sites)
 			}

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"bytes"
@@ -15,16 +15,17 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/appliance/reporting/completeness"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/quality"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
 
-func hubSampleCommand(std cliout.Stdio) *cobra.Command {
+func Sample(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("sample", "Order a second visit to a random sample of households and segments", "--commune 23764 --households 100 --dir hub")
 	cmd.Long = `The order replaces each commune's previous one. 'tramxa hub quality' shows the results.`
 	c := newQueryCall(f, std)
-	communeFlag(f, c.query)
+	nodecli.CommuneFlag(f, c.query)
 	c.queryFlag("households", fmt.Sprintf("`number` of households from each book (default %d)", sample.DefaultHouseholds))
 	c.queryFlag("segments", fmt.Sprintf("`number` of segments of about 20 households to walk door to door (default %d)", sample.DefaultSegments))
 	c.queryFlag("due", fmt.Sprintf("last `day` for the visits, such as 2027-01-31 (default: in %d days)", quality.DefaultDays))
@@ -43,14 +44,14 @@ func hubSampleCommand(std cliout.Stdio) *cobra.Command {
 	})
 }
 
-func hubQualityCommand(std cliout.Stdio) *cobra.Command {
+func Quality(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("quality", "Show each commune's error rates, missing values and late events", "--out chat-luong.xlsx --dir hub")
 	c := newQueryCall(f, std)
 	c.queryFlag("round", "`id` of a round of 'hub sample' (default: each commune's newest)")
 	return reportCommand(cmd, c, "/v1/quality", showQuality)
 }
 
-func hubProgrammeCommand(std cliout.Stdio) *cobra.Command {
+func Programme(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("programme", "Show a year's communes online, collaborators on phones and agencies using the data", "--year 2026 --dir hub")
 	c := newQueryCall(f, std)
 	c.queryFlag("year", "the `year` (default: this year)")
@@ -69,17 +70,17 @@ func reportCommand[T any](cmd *cobra.Command, c *queryCall, path string, show fu
 		}
 		c.query.Set("format", "xlsx")
 		var file bytes.Buffer
-		err := withHub(ctx, *c.dir, func(node *control.Client) error { return node.Call(ctx, http.MethodGet, path, c.query, nil, &file) })
+		err := c.With(ctx, func(node *control.Client) error { return node.Call(ctx, http.MethodGet, path, c.query, nil, &file) })
 		if err == nil {
 			err = vfs.WriteOutputFile(*out, file.Bytes(), 0o644)
 		}
 		if err != nil {
 			return err
 		}
-		if *c.asJSON {
-			return cliout.WriteJSON(c.out, map[string]any{"file": *out, "bytes": file.Len()})
+		if *c.JSON {
+			return cliout.WriteJSON(c.Out, map[string]any{"file": *out, "bytes": file.Len()})
 		}
-		_, err = fmt.Fprintln(c.out, "the tables are in", *out)
+		_, err = fmt.Fprintln(c.Out, "the tables are in", *out)
 		return err
 	})
 }

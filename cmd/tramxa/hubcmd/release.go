@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -11,32 +11,33 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/service/node/cliout"
 )
 
-func hubReleaseCommand(std cliout.Stdio) *cobra.Command {
+func Release(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("release", "Roll out program releases to the stations")
-	c := newHubCall(f, std)
-	by := byFlag(f)
+	c := nodecli.NewHubCall(f, std)
+	by := nodecli.ByFlag(f)
 	reason := f.String("reason", "", "reason for stopping a release")
 	insist := f.Bool("insist", false, "publish even if a hub node is unreachable")
 	cli.LimitFlagsTo(f, "publish", "insist")
 	cli.LimitFlagsTo(f, "ring", "reason")
 	cli.LimitFlagsTo(f, "publish ring resume", "by")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the releases and their progress", "--dir hub", func(ctx context.Context, _ []string) error {
-		return getFromHub(ctx, c, "/v1/releases", showReleases)
+		return nodecli.Get(ctx, c, "/v1/releases", showReleases)
 	}))
 	cli.AddSubcommand(cmd, "publish BUNDLE", "Upload a release bundle to the hub", "BUNDLE --dir hub", func(ctx context.Context, args []string) error {
-		return c.postFile(ctx, "/v1/releases", url.Values{"by": {by()}, "reason": {*reason}, "insist": {strconv.FormatBool(*insist)}}, args[0])
+		return c.SendFile(ctx, "/v1/releases", url.Values{"by": {by()}, "reason": {*reason}, "insist": {strconv.FormatBool(*insist)}}, args[0])
 	})
 	cli.AddSubcommand(cmd, "ring NUMBER 1|2|3|stop", "Offer a release to 1% (1), 10% (2) or all (3) of the stations, or stop it",
 		"12 2 --dir hub", func(ctx context.Context, args []string) error {
-			return c.post(ctx, "/v1/releases/ring", url.Values{"by": {by()}, "reason": {*reason}, "release": {args[0]}, "ring": {args[1]}})
+			return c.Send(ctx, "/v1/releases/ring", url.Values{"by": {by()}, "reason": {*reason}, "release": {args[0]}, "ring": {args[1]}})
 		})
 	cli.AddSubcommand(cmd, "resume NUMBER", "Resume a stopped release", "12 --dir hub", func(ctx context.Context, args []string) error {
-		return c.post(ctx, "/v1/releases/ring", url.Values{"by": {by()}, "reason": {*reason}, "release": args, "ring": {"resume"}})
+		return c.Send(ctx, "/v1/releases/ring", url.Values{"by": {by()}, "reason": {*reason}, "release": args, "ring": {"resume"}})
 	})
 	return cmd
 }

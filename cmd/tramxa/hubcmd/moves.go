@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -9,16 +9,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/movers"
 	"tramxa/service/node/cliout"
 )
 
-func hubMovesCommand(std cliout.Stdio) *cobra.Command {
+func Moves(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("moves", "List households that moved with a slip: who left, arrived or is expected", "--dir hub")
 	cmd.Long = `In JSON, a move is "confirmed" once both sides agree.`
-	c := newHubCall(f, std)
+	c := nodecli.NewHubCall(f, std)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return getFromHub(ctx, c, "/v1/moves", showMoves)
+		return nodecli.Get(ctx, c, "/v1/moves", showMoves)
 	})
 }
 

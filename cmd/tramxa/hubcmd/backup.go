@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"bufio"
@@ -21,6 +21,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/recovery/backups"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/identity"
 	"tramxa/replication/province/staff"
@@ -31,13 +32,13 @@ import (
 	"tramxa/service/node/restoresource"
 )
 
-func hubBackupCommand(std cliout.Stdio) *cobra.Command {
+func Backup(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("backup", "Write an encrypted backup of the hub and verify it by restoring it", "--to /mnt/backup --dir hub")
-	dir := dirFlag(f, "hub node")
+	dir := nodecli.DirFlag(f, "hub node")
 	to := f.String("to", "", "folder on another disk")
 	ca := f.String("ca", "", "key file of the hub's certificate authority, to include in backups, encrypted; otherwise keep it safe yourself")
 	want := hubKeyFlags(f, std)
-	asJSON := jsonFlag(f)
+	asJSON := nodecli.JSONFlag(f)
 	cli.LimitFlagsTo(f, "backup", "to")
 	cli.LimitFlagsTo(f, "code", "ca")
 	cli.LimitFlagsTo(f, "verify", "copy", "key", "code")
@@ -53,7 +54,7 @@ func hubBackupCommand(std cliout.Stdio) *cobra.Command {
 			if *to != "" {
 				return errUsage
 			}
-			return newHubCode(*dir, *ca, *asJSON, std)
+			return NewCode(*dir, *ca, *asJSON, std)
 		})
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		if *to == "" || *ca != "" {
@@ -68,8 +69,8 @@ func hubBackupTo(ctx context.Context, to, dir string, asJSON bool, std cliout.St
 	if err != nil {
 		return err
 	}
-	return withControl(ctx, dir, hubnode.OfflineBackupOpener(dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
-		return callAndShow(ctx, c, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, asJSON, std.Out, func(w io.Writer, a hubnode.BackupResponse) error {
+	return nodecli.WithControl(ctx, dir, hubnode.OfflineBackupOpener(dir, cliout.NewLogger(std.Err, 0)), func(c *control.Client) error {
+		return nodecli.CallAndShow(ctx, c, http.MethodPost, "/v1/backup", url.Values{"to": {to}}, nil, asJSON, std.Out, func(w io.Writer, a hubnode.BackupResponse) error {
 			_, err := fmt.Fprintf(w, "copied and restored to prove it: %s\n", a.File)
 			return errors.Join(err, showHubBackup(w, a))
 		})
@@ -87,10 +88,10 @@ func showHubBackup(w io.Writer, a hubnode.BackupResponse) error {
 	return err
 }
 
-// newHubCode creates a node's backup key and recovery code. The previous code still opens earlier
+// NewCode creates a node's backup key and recovery code. The previous code still opens earlier
 // backups, but not later ones. The code is printed before the key is saved, so that no backup
 // depends on a code that the user never saw.
-func newHubCode(dir, caFile string, asJSON bool, std cliout.Stdio) error {
+func NewCode(dir, caFile string, asJSON bool, std cliout.Stdio) error {
 	if _, err := config.ReadHub(dir); err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"archive/zip"
@@ -14,25 +14,26 @@ import (
 
 	"tramxa/appliance/reporting/geo"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
 
-func hubOutlinesCommand(std cliout.Stdio) *cobra.Command {
+func Outlines(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("outlines FILE...", "Add communes' outlines to the map from GeoJSON or TopoJSON files, folders or zip archives",
 		"xa.geojson --dir hub", "ranh-gioi/ --dir hub")
-	c, q := newHubCall(f, std), figureFlags(f, "borders")
+	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "borders")
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		if info, err := os.Stat(args[0]); len(args) == 1 && (err != nil || !info.IsDir()) {
 			q.Set("name", filepath.Base(args[0]))
-			return c.postFile(ctx, "/v1/outlines", q, args[0])
+			return c.SendFile(ctx, "/v1/outlines", q, args[0])
 		}
 		archive, err := zipOutlines(args)
 		if err != nil {
 			return err
 		}
-		return withHub(ctx, *c.dir, func(node *control.Client) error {
-			return node.Call(ctx, http.MethodPost, "/v1/outlines", q, archive, c.out)
+		return c.With(ctx, func(node *control.Client) error {
+			return node.Call(ctx, http.MethodPost, "/v1/outlines", q, archive, c.Out)
 		})
 	})
 }

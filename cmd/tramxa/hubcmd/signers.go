@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-func hubSignersCommand(std cliout.Stdio) *cobra.Command {
+func Signers(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("signers", "Manage the certificate authorities that stations trust for signed PDF and XML files")
 	c := newQueryCall(f, std)
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the authorities", "--dir hub", func(ctx context.Context, _ []string) error {

@@ -1,4 +1,4 @@
-package main
+package hubcmd
 
 import (
 	"bytes"
@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
@@ -43,11 +44,11 @@ func figureFlags(f *pflag.FlagSet, names ...string) url.Values {
 	return q
 }
 
-func hubFiguresCommand(std cliout.Stdio) *cobra.Command {
+func Figures(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("figures", "Show all indicators, with counts and confidence intervals", "--period 2026 --dir hub")
-	c, q := newHubCall(f, std), figureFlags(f, "period", "commune", "borders")
+	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "period", "commune", "borders")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return getFromHub(ctx, c, "/v1/figures?"+q.Encode(), showFigures)
+		return nodecli.Get(ctx, c, "/v1/figures?"+q.Encode(), showFigures)
 	})
 }
 
@@ -100,11 +101,11 @@ func showExtent(w io.Writer, c report.Cover, e indicator.Extent) error {
 	return err
 }
 
-func hubMeasuresCommand(std cliout.Stdio) *cobra.Command {
+func Measures(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("measures", "Show fertility and migration by age, marriage ages, birth intervals, discontinuation and life tables", "--period 2024-01..2026-12 --dir hub")
-	c, q := newHubCall(f, std), figureFlags(f, "period", "commune", "borders")
+	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "period", "commune", "borders")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return getFromHub(ctx, c, "/v1/measures?"+q.Encode(), showMeasures)
+		return nodecli.Get(ctx, c, "/v1/measures?"+q.Encode(), showMeasures)
 	})
 }
 
@@ -134,11 +135,11 @@ func showMeasures(w io.Writer, a hubnode.MeasuresResponse) error {
 	return cmp.Or(t.Flush(), showExtent(w, a.Cover, a.Extent))
 }
 
-func hubForecastCommand(std cliout.Stdio) *cobra.Command {
+func Forecast(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("forecast", "Forecast population, first-grade places, screening costs and the elderly for ten years", "--commune 23764 --dir hub")
-	c, q := newHubCall(f, std), figureFlags(f, "commune", "borders")
+	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "commune", "borders")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
-		return getFromHub(ctx, c, "/v1/forecast?"+q.Encode(), showForecast)
+		return nodecli.Get(ctx, c, "/v1/forecast?"+q.Encode(), showForecast)
 	})
 }
 
@@ -151,9 +152,9 @@ func showForecast(w io.Writer, a hubnode.ForecastResponse) error {
 	return cmp.Or(t.Flush(), showExtent(w, a.Cover, a.Extent))
 }
 
-func hubYearbookCommand(std cliout.Stdio) *cobra.Command {
+func Yearbook(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("yearbook", "Write a year's tables, charts and summary to a file", "--out nien-giam.pdf --dir hub")
-	c, q := newHubCall(f, std), figureFlags(f, "out", "year", "commune", "borders", "publisher")
+	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "out", "year", "commune", "borders", "publisher")
 	exact := f.Bool("exact", false, "write the edition for use inside the office; by default, counts from 1 to 4 are hidden as in open data")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		q.Set("exact", strconv.FormatBool(*exact))
@@ -164,7 +165,7 @@ func hubYearbookCommand(std cliout.Stdio) *cobra.Command {
 		}
 		q.Set("format", ending[1:])
 		var file bytes.Buffer
-		err := withHub(ctx, *c.dir, func(node *control.Client) error {
+		err := c.With(ctx, func(node *control.Client) error {
 			return node.Call(ctx, http.MethodGet, "/v1/yearbook", q, nil, &file)
 		})
 		if err != nil {
@@ -173,7 +174,7 @@ func hubYearbookCommand(std cliout.Stdio) *cobra.Command {
 		if err := vfs.WriteOutputFile(name, file.Bytes(), 0o644); err != nil {
 			return err
 		}
-		if *c.asJSON {
+		if *c.JSON {
 			return cliout.WriteJSON(std.Out, map[string]any{"file": name, "bytes": file.Len()})
 		}
 		_, err = fmt.Fprintln(std.Out, "the yearbook is in", name)

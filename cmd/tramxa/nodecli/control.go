@@ -1,0 +1,167 @@
+package nodecli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"os"
+
+	"github.com/spf13/pflag"
+
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
+)
+
+// WithControl calls fn with a client of the process that serves dir. If there is none, it calls open.
+func WithControl(ctx context.Context, dir string, open control.Opener, fn func(*control.Client) error) (err error) {
+	c, err := control.Open(ctx, dir, open)
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if e := c.Close(); err == nil {
+			err = e
+		}
+	}()
+	return fn(c)
+}
+
+func WithStation(ctx context.Context, dir string, std cliout.Stdio, fn func(*control.Client) error) error {
+	return WithControl(ctx, dir, station.Opener(dir, cliout.NewLogger(std.Err, slog.LevelWarn)), fn)
+}
+
+func WithHub(ctx context.Context, dir string, fn func(*control.Client) error) error {
+	return WithControl(ctx, dir, HubOpener(dir), fn)
+}
+
+// HubOpener returns an Opener that always fails. Hub commands need a running node, because a
+// stopped one cannot speak for its cluster.
+func HubOpener(dir string) control.Opener {
+	return func(context.Context) (http.Handler, func() error, error) {
+		if _, err := config.ReadHub(dir); err != nil {
+			return nil, nil, err
+		}
+		return nil, nil, cliout.UnreachableError(fmt.Errorf("no hub node runs in %s", dir), "start it with 'tramxa hub run --dir "+dir+"'")
+	}
+}
+
+func SendFile(ctx context.Context, c *control.Client, path string, q url.Values, name string, out io.Writer) error {
+	file := os.Stdin
+	if name != "-" {
+		var err error
+		if file, err = os.Open(name); err != nil {
+			return err
+		}
+		defer file.Close()
+	}
+	return c.Call(ctx, http.MethodPost, path, q, file, out)
+}
+
+func PrintOrJSON[T any](ctx context.Context, c *control.Client, path string, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
+	return CallAndShow(ctx, c, http.MethodGet, path, nil, nil, asJSON, out, show)
+}
+
+// CallAndShow sends a request and prints the response, unchanged if asJSON is set and otherwise with show.
+func CallAndShow[T any](ctx context.Context, c *control.Client, method, path string, q url.Values, body io.Reader,
+	asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
+	if asJSON {
+		return c.Call(ctx, method, path, q, body, out)
+	}
+	var v T
+	if err := c.Decode(ctx, method, path, q, body, &v); err != nil {
+		return err
+	}
+	return show(out, v)
+}
+
+// A Call holds the --dir and --json flags of a command that talks to a running node.
+type Call struct {
+	Dir  *string
+	JSON *bool
+	Out  io.Writer
+	open func(dir string) control.Opener
+}
+
+// NewCall defines the flags. of names the node in their help, and open is used if no process serves the directory.
+func NewCall(f *pflag.FlagSet, std cliout.Stdio, of string, open func(dir string) control.Opener) Call {
+	return Call{DirFlag(f, of), JSONFlag(f), std.Out, open}
+}
+
+func NewHubCall(f *pflag.FlagSet, std cliout.Stdio) Call {
+	return NewCall(f, std, "hub node", HubOpener)
+}
+
+// With calls fn with a client of the node.
+func (c Call) With(ctx context.Context, fn func(*control.Client) error) error {
+	return WithControl(ctx, *c.Dir, c.open(*c.Dir), fn)
+}
+
+func (c Call) Send(ctx context.Context, path string, q url.Values) error {
+	return c.With(ctx, func(node *control.Client) error { return node.Call(ctx, http.MethodPost, path, q, nil, c.Out) })
+}
+
+func (c Call) SendFile(ctx context.Context, path string, q url.Values, name string) error {
+	return c.With(ctx, func(node *control.Client) error { return SendFile(ctx, node, path, q, name, c.Out) })
+}
+
+func Get[T any](ctx context.Context, c Call, path string, show func(io.Writer, T) error) error {
+	return c.With(ctx, func(node *control.Client) error { return PrintOrJSON(ctx, node, path, *c.JSON, c.Out, show) })
+}
+
+// PostQuery sends a POST request with the parameters q to the node and prints the response.
+func PostQuery[T any](ctx context.Context, c Call, path string, q url.Values, show func(io.Writer, T) error) error {
+	return c.With(ctx, func(node *control.Client) error {
+		return CallAndShow(ctx, node, http.MethodPost, path, q, nil, *c.JSON, c.Out, show)
+	})
+}
+
+func Post[T any](ctx context.Context, c Call, path string, request any) (result T, err error) {
+	err = c.With(ctx, func(node *control.Client) error { return node.Post(ctx, "/v1/"+path, request, &result) })
+	return result, err
+}
+
+func PostAndPrint[T any](ctx context.Context, c Call, path string, request any, show func(io.Writer, T) error) error {
+	result, err := Post[T](ctx, c, path, request)
+	if err != nil {
+		return err
+	}
+	return Print(c, result, show)
+}
+
+func Print[T any](c Call, result T, show func(io.Writer, T) error) error {
+	if *c.JSON {
+		return cliout.WriteJSON(c.Out, result)
+	}
+	return show(c.Out, result)
+}
+
+// PostToHub posts request as JSON and prints the result. An error from show is the command's
+// error, also with --json.
+func PostToHub[T any](ctx context.Context, dir, path string, query url.Values, request any, asJSON bool, out io.Writer, show func(io.Writer, T) error) error {
+	return WithHub(ctx, dir, func(node *control.Client) error {
+		var body, response bytes.Buffer
+		var result T
+		if err := cliout.WriteJSON(&body, request); err != nil {
+			return err
+		}
+		if err := node.Call(ctx, http.MethodPost, path, query, &body, &response); err != nil {
+			return err
+		}
+		if err := json.Unmarshal(response.Bytes(), &result); err != nil {
+			return err
+		}
+		if !asJSON {
+			return show(out, result)
+		}
+		_, err := response.WriteTo(out)
+		return cmp.Or(err, show(io.Discard, result))
+	})
+}
