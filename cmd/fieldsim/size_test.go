@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"tramxa/cmd/fieldsim/size"
-	"tramxa/replication/province/pgfeed/feedtest"
+	"tramxa/replication/postgres/pgtemp"
 )
 
 // TestSizeOfASmallProvince checks that a second run reuses the hub, and that the feed has every
@@ -23,7 +23,7 @@ func TestSizeOfASmallProvince(t *testing.T) {
 	measure := func(args ...string) map[string]size.Row {
 		var out bytes.Buffer
 		err := run(t.Context(), append([]string{"size", "--dir", dir, "--persons", "400", "--months", "3"}, args...), &out)
-		if errors.Is(err, feedtest.ErrNotInstalled) {
+		if errors.Is(err, pgtemp.ErrNotInstalled) {
 			t.Skip("skipped:", err)
 		}
 		rows := make(map[string]size.Row)

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"tramxa/appliance/reporting/indicator"
+	"tramxa/replication/postgres/pgtemp"
 	"tramxa/replication/province/pgfeed"
 	"tramxa/replication/province/pgfeed/feedtest"
 )
@@ -26,13 +27,13 @@ type Comparison struct {
 // feeding holds the state of the benchmark step in which the hub fills an empty PostgreSQL database.
 type feeding struct {
 	*cluster
-	server *feedtest.Server
+	server *pgtemp.Server
 }
 
 // feed benchmarks the export to PostgreSQL. It fails unless the generator, hub and database agree.
 func (c *cluster) feed(ctx context.Context) (err error) {
 	f := feeding{cluster: c}
-	if f.server, err = feedtest.Start(ctx); err != nil {
+	if f.server, err = pgtemp.Start(ctx, pgtemp.Options{}); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, f.server.Stop()) }()

@@ -11,14 +11,15 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"tramxa/appliance/population"
+	"tramxa/replication/postgres/pgtemp"
 	"tramxa/replication/province/pgfeed/feedtest"
 )
 
 // compareFeed feeds a PostgreSQL database and checks the indicators that SQL computes from its tables,
 // and the coverage states.
 func (p *province) compareFeed(t *testing.T) {
-	server, err := feedtest.Start(t.Context())
-	if errors.Is(err, feedtest.ErrNotInstalled) {
+	server, err := pgtemp.Start(t.Context(), pgtemp.Options{})
+	if errors.Is(err, pgtemp.ErrNotInstalled) {
 		t.Skip("skipped:", err)
 	}
 	must(0, err)

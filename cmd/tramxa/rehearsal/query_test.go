@@ -20,14 +20,14 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"tramxa/cmd/tramxa/rehearsal/families"
-	"tramxa/replication/province/pgfeed/feedtest"
+	"tramxa/replication/postgres/pgtemp"
 )
 
 // compareQueries asks the hub and two stations 1,000 random questions, and compares every cell with SQL over
 // the simulation's own rows. Only testdata/query.sql and this file define the expected counts.
 func (p *province) compareQueries(t *testing.T) {
-	server, err := feedtest.Start(t.Context())
-	if errors.Is(err, feedtest.ErrNotInstalled) {
+	server, err := pgtemp.Start(t.Context(), pgtemp.Options{})
+	if errors.Is(err, pgtemp.ErrNotInstalled) {
 		t.Skip("skipped:", err)
 	}
 	must(0, err)

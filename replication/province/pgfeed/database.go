@@ -9,10 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5/pgconn"
-
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
+	"tramxa/replication/postgres"
 )
 
 const (
@@ -38,7 +37,7 @@ type cursor struct {
 
 // database is a connection to one province's tables.
 type database struct {
-	conn     *pgconn.PgConn
+	conn     *postgres.Conn
 	province int
 	writable map[string]bool // the tables and columns that the user may write, as "table" and "table.column"
 	cursors  map[journal.Station]cursor
@@ -55,7 +54,7 @@ func open(ctx context.Context, t Target, hub string, claim bool) (*database, err
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	db := &database{province: t.Province}
-	if db.conn, err = pgconn.ConnectConfig(ctx, config); err != nil {
+	if db.conn, err = postgres.Connect(ctx, config); err != nil {
 		return nil, err
 	}
 	if err := db.prepare(ctx, hub, claim); err != nil {
@@ -65,11 +64,7 @@ func open(ctx context.Context, t Target, hub string, claim bool) (*database, err
 	return db, nil
 }
 
-func (db *database) close() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	_ = db.conn.Close(ctx) // all changes are already committed
-}
+func (db *database) close() { db.conn.Close() }
 
 func (db *database) prepare(ctx context.Context, hub string, claim bool) error {
 	var exists bool
@@ -233,7 +228,7 @@ func (db *database) count(ctx context.Context, p *update) ([]CountComparison, er
 	}
 	rows, err := db.query(ctx, len(counts), sql, db.province, int(p.station))
 	if err != nil || len(rows) != 1 {
-		return nil, cmp.Or(err, errResult)
+		return nil, cmp.Or(err, postgres.ErrResult)
 	}
 	for i, n := range rows[0] {
 		if counts[i].Database, err = strconv.ParseInt(n, 10, 64); err != nil {

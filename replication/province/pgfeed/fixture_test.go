@@ -15,18 +15,18 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"tramxa/appliance/synthetic"
+	"tramxa/replication/postgres/pgtemp"
 	"tramxa/replication/province/pgfeed"
-	"tramxa/replication/province/pgfeed/feedtest"
 	"tramxa/replication/province/provincetest"
 )
 
 var (
-	server    *feedtest.Server
+	server    *pgtemp.Server
 	databases atomic.Int32
 	start     = sync.OnceValue(func() (err error) {
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 		defer cancel()
-		server, err = feedtest.Start(ctx)
+		server, err = pgtemp.Start(ctx, pgtemp.Options{})
 		return err
 	})
 )
@@ -57,8 +57,8 @@ type testDB struct {
 
 func newTestDB(t *testing.T) testDB {
 	t.Helper()
-	if errors.Is(start(), feedtest.ErrNotInstalled) {
-		t.Skip("skipped:", feedtest.ErrNotInstalled)
+	if errors.Is(start(), pgtemp.ErrNotInstalled) {
+		t.Skip("skipped:", pgtemp.ErrNotInstalled)
 	}
 	must(t, start())
 	name := fmt.Sprint("centre", databases.Add(1))

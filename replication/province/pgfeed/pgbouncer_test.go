@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"tramxa/appliance/population"
+	"tramxa/replication/postgres/pgtemp"
 	"tramxa/replication/province/pgfeed"
-	"tramxa/replication/province/pgfeed/feedtest"
 )
 
 func TestFeedThroughPgBouncer(t *testing.T) {
@@ -25,7 +25,7 @@ func TestFeedThroughPgBouncer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			db := newTestDB(t)
 			pooler, err := server.StartPgBouncer(t.Context(), settings)
-			if errors.Is(err, feedtest.ErrNoPgBouncer) {
+			if errors.Is(err, pgtemp.ErrNoPgBouncer) {
 				t.Skip("skipped:", err)
 			}
 			must(t, err)

@@ -2,41 +2,14 @@ package pgfeed
 
 import (
 	"context"
-	"errors"
 	"fmt"
 )
 
-// The feed uses only pgconn, with text values, because pgx's types would add 3 MB to the binary.
-
-var errResult = errors.New("unexpected query result from the database")
-
-// query runs one statement and returns its rows, which must have the given number of columns.
-// NULL is returned as "".
-func (db *database) query(ctx context.Context, columns int, sql string, args ...any) (rows [][]string, err error) {
-	var values [][]byte
-	for _, a := range args {
-		values = append(values, fmt.Append([]byte{}, a))
-	}
-	result := db.conn.ExecParams(ctx, sql, values, nil, nil, nil)
-	for result.NextRow() {
-		if len(result.Values()) != columns {
-			db.close()
-			return nil, errResult
-		}
-		var row []string
-		for _, v := range result.Values() {
-			row = append(row, string(v))
-		}
-		rows = append(rows, row)
-	}
-	_, err = result.Close()
-	return rows, err
+func (db *database) query(ctx context.Context, columns int, sql string, args ...any) ([][]string, error) {
+	return db.conn.Query(ctx, columns, sql, args...)
 }
 
-// exec runs statements without parameters.
-func (db *database) exec(ctx context.Context, sql string) error {
-	return db.conn.Exec(ctx, sql).Close()
-}
+func (db *database) exec(ctx context.Context, sql string) error { return db.conn.Run(ctx, sql) }
 
 // begin starts a transaction. Its arguments are the province's schema and the idle timeout in
 // milliseconds, which releases the locks of a crashed node. Sequential scans are off because the
@@ -54,15 +27,5 @@ func (db *database) transact(ctx context.Context, fn func(context.Context) error
 func (db *database) transactWith(ctx context.Context, first string, fn func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	err := db.exec(ctx, fmt.Sprintf(begin, schemaOf(db.province), stepTimeout.Milliseconds()/2)+first)
-	if err == nil {
-		err = fn(ctx)
-	}
-	if err != nil {
-		if db.exec(ctx, "ROLLBACK") != nil {
-			db.close() // closing also rolls back
-		}
-		return err
-	}
-	return db.exec(ctx, "COMMIT")
+	return db.conn.Transact(ctx, fmt.Sprintf(begin, schemaOf(db.province), stepTimeout.Milliseconds()/2)+first, func() error { return fn(ctx) })
 }

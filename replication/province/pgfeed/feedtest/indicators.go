@@ -1,3 +1,4 @@
+// Package feedtest computes the indicators in SQL, for tests and benchmarks of package pgfeed.
 package feedtest
 
 import (

@@ -1,4 +1,4 @@
-package feedtest
+package pgtemp
 
 import (
 	"context"
