@@ -19,6 +19,7 @@ import (
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/updater"
 	"tramxa/service/update"
 )
 
@@ -118,7 +119,7 @@ func (n *Node) finalize(ctx context.Context, to string) (a FinalizeResponse, err
 		Reserve: n.Status().Reserve, Now: n.Clock().Time, Log: n.log.For("backups", n.Dir),
 	})
 	if err != nil {
-		return a, refusalOf(err)
+		return a, updater.ExplainRefusal(err)
 	}
 	n.log.Info("the update is finalized", "data_level", target, "backup", to)
 	a.Level, a.Backup = target, to

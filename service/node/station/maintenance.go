@@ -17,6 +17,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/pc"
+	"tramxa/service/node/updater"
 )
 
 // Maintenance runs a station's nightly backups, hardware monitoring and software updates.
@@ -25,7 +26,7 @@ type Maintenance struct {
 	base    installdir.Base // "" if started manually
 	Backups *backups.Scheduler
 	pc      *pc.PC
-	updates *Updater // nil if not installed, or if no launcher has run yet
+	updates *updater.Updater // nil if not installed, or if no launcher has run yet
 
 	wanted chan struct{} // signals a request for an immediate backup
 }
@@ -109,7 +110,6 @@ func (c *Maintenance) Run(ctx context.Context) error {
 	parts.Go(func() { c.measure(ctx) })
 	parts.Go(func() { c.backUpOnRequest(ctx) })
 	if c.updates != nil {
-		parts.Go(func() { c.updates.confirmRoot(ctx) })
 		parts.Go(func() { _ = c.updates.Run(ctx) }) // only returns ctx's error
 	}
 	return c.Backups.Run(ctx)
@@ -169,7 +169,7 @@ func (c *Maintenance) pages(d *httpserver.StationServer) adminpages.Maintenance 
 		},
 	}
 	if u := c.updates; u != nil {
-		p.Updates, p.UpdateCheck, p.UpdateApply, p.UpdateRollback = u.status, u.check, u.Apply, u.rollBack
+		p.Updates, p.UpdateCheck, p.UpdateApply, p.UpdateRollback = u.Status, u.Check, u.Apply, u.RollBack
 	}
 	return p
 }

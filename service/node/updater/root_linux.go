@@ -1,7 +1,8 @@
-package station
+package updater
 
 import (
 	"context"
+	"runtime"
 	"time"
 
 	"tramxa/appliance/lib/ctxtime"
@@ -16,6 +17,9 @@ import (
 // rootTrial is how long the station must serve before an updated root file system is confirmed. The
 // trial of a binary is equally long.
 const rootTrial = 3 * time.Minute
+
+// ImagePlatform returns the platform name of root file system images for this machine.
+func ImagePlatform() string { return "image/" + runtime.GOARCH }
 
 // onImage reports whether this machine runs tramxa's image.
 func onImage() bool {
@@ -40,7 +44,7 @@ func (u *Updater) confirmRoot(ctx context.Context) {
 		if err == nil || ctx.Err() != nil {
 			return
 		}
-		u.n.log.Warn("cannot confirm the running root file system yet", "error", err)
+		u.n.Log.Warn("cannot confirm the running root file system yet", "error", err)
 	}
 }
 

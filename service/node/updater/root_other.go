@@ -1,6 +1,6 @@
 //go:build !linux
 
-package station
+package updater
 
 import (
 	"context"

@@ -1,4 +1,5 @@
-package station
+// Package updater keeps an installed station or district server up to date.
+package updater
 
 import (
 	"context"
@@ -10,14 +11,40 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
+	"tramxa/service"
 	"tramxa/service/machine"
+	"tramxa/service/node/cliout"
 	"tramxa/service/update"
 )
+
+// A Source offers the hub's releases and takes reports of their installation.
+type Source interface {
+	Check(context.Context, link.UpdateQuery) (*link.Offer, error)
+	Fetch(ctx context.Context, p link.OfferedPart, to spoke.DownloadFile, have int64) (int64, error)
+	Report(context.Context, link.UpdateReport) error
+}
+
+// Node is the process that an Updater updates.
+type Node struct {
+	Launcher       *service.Reporter
+	Now            func() (now time.Time, trusted bool)
+	Restart        func(why string) // restarts once no long task is running
+	RestartPending func() bool
+	CheckHealth    func(context.Context) error
+	Log            cliout.Logger
+
+	Source func() (Source, error) // returns nil, nil if there is no hub
+
+	// The remaining functions save traffic, and may be nil.
+	Due     func() bool // reports whether the hub's offer may have changed
+	Settled func()      // is called when the hub offers nothing to install
+	Refused func() bool // reports whether the hub refuses this node
+}
 
 // Updater finds new releases on USB drives and at the hub, downloads them at night, and reports
 // the outcome to the hub.
 type Updater struct {
-	n     *Node
+	n     Node
 	store *update.Store
 
 	mu       sync.Mutex
@@ -45,13 +72,16 @@ const (
 	nightEnds   = 5
 )
 
-// NewUpdater returns an Updater that installs releases into the slots s.
-func NewUpdater(n *Node, s *update.Store) *Updater {
+// New returns an Updater that installs releases into the slots s.
+func New(n Node, s *update.Store) *Updater {
 	return &Updater{n: n, store: s, Requested: make(chan struct{}, 1)}
 }
 
 // Run checks for and installs updates until ctx is done. Failures are logged and retried later.
 func (u *Updater) Run(ctx context.Context) error {
+	var root sync.WaitGroup
+	defer root.Wait()
+	root.Go(func() { u.confirmRoot(ctx) })
 	tick := time.NewTicker(updateFirst)
 	defer tick.Stop()
 	var asked time.Time
@@ -64,7 +94,7 @@ func (u *Updater) Run(ctx context.Context) error {
 			byHand = true
 		case <-tick.C:
 		}
-		if u.n.Launcher.Trial() || u.n.Tasks.RestartPending() {
+		if u.n.Launcher.Trial() || u.n.RestartPending() {
 			continue // one update at a time
 		}
 		tick.Reset(updateEvery)
@@ -74,7 +104,7 @@ func (u *Updater) Run(ctx context.Context) error {
 		}
 		asked = time.Now()
 		if err := u.round(ctx, byHand); err != nil && ctx.Err() == nil {
-			u.n.log.Warn("update", "error", err)
+			u.n.Log.Warn("update", "error", err)
 		}
 	}
 }
@@ -96,14 +126,14 @@ func (u *Updater) round(ctx context.Context, byHand bool) error {
 
 // night reports whether the nightly update window is open. It returns true if the clock is not trusted.
 func (u *Updater) night(after time.Duration) bool {
-	now, trusted := u.n.Clock().Time()
+	now, trusted := u.n.Now()
 	return !trusted || InUpdateWindow(now, after)
 }
 
 // overdue reports whether a release is old enough to be installed by day, since many PCs are
 // switched off at night.
 func (u *Updater) overdue(r update.Release) bool {
-	now, trusted := u.n.Clock().Time()
+	now, trusted := u.n.Now()
 	return trusted && now.Sub(r.Released) > maxNightWait
 }
 
@@ -159,16 +189,14 @@ func (u *Updater) findOnUSB(ctx context.Context) (*AvailableRelease, error) {
 // fromProvince returns the hub's offer. It polls the hub only if the offer may have changed or
 // byHand is true.
 func (u *Updater) fromProvince(ctx context.Context, byHand bool) (*AvailableRelease, error) {
-	now, _ := u.n.Clock().Now()
-	if !u.n.conn.news.due(askReleases, u.n.Metered(), now) && !byHand {
+	if u.n.Due != nil && !u.n.Due() && !byHand {
 		u.mu.Lock()
 		defer u.mu.Unlock()
 		return u.hubOffer, nil
 	}
 	o, err := u.queryHub(ctx)
-	if o == nil && (err == nil || update.AsRefusal(err) != nil) {
-		u.n.conn.news.settled(askReleases, now)
-		u.n.saveConnectionCache()
+	if o == nil && (err == nil || update.AsRefusal(err) != nil) && u.n.Settled != nil {
+		u.n.Settled()
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -178,7 +206,7 @@ func (u *Updater) fromProvince(ctx context.Context, byHand bool) (*AvailableRele
 
 // queryHub requests and verifies the hub's offer. It returns nil if there is no offer or no hub.
 func (u *Updater) queryHub(ctx context.Context) (*AvailableRelease, error) {
-	client, err := u.client()
+	client, err := u.n.Source()
 	if client == nil || err != nil {
 		return nil, err
 	}
@@ -211,25 +239,12 @@ func (u *Updater) queryHub(ctx context.Context) (*AvailableRelease, error) {
 	return &AvailableRelease{release: r, after: time.Duration(offer.After) * time.Second}, nil
 }
 
-// client returns a client for the hub's releases, or nil if the station has no hub.
-func (u *Updater) client() (*spoke.UpdateClient, error) {
-	if len(u.n.Config.Hub) == 0 {
-		return nil, nil
-	}
-	dialer, err := u.n.dialer()
-	if err != nil {
-		return nil, err
-	}
-	return &spoke.UpdateClient{Dialer: dialer, Addresses: u.n.Config.Hub, Log: u.n.log.For("update", u.n.Dir),
-		Busy: func() bool { sp := u.n.Spoke.Load(); return sp != nil && sp.Status().Stage == spoke.StageSending }}, nil
-}
-
 func (u *Updater) sendReports(ctx context.Context) {
 	reports, err := u.store.Reports()
-	if err != nil || len(reports) == 0 || u.n.hubRefuses() {
+	if err != nil || len(reports) == 0 || u.n.Refused != nil && u.n.Refused() {
 		return
 	}
-	client, err := u.client()
+	client, err := u.n.Source()
 	if client == nil || err != nil {
 		return
 	}
@@ -240,14 +255,14 @@ func (u *Updater) sendReports(ctx context.Context) {
 	for _, r := range reports {
 		err := client.Report(ctx, link.UpdateReport{Sequence: r.Sequence, Stage: r.Outcome, Running: st.Current.Sequence, Version: st.Current.Version, Reason: r.Reason.Vi})
 		if errors.Is(err, link.ErrConflict) || errors.Is(err, link.ErrProtocol) {
-			u.n.log.Warn("the hub rejected an update report; dropping it", "error", err)
+			u.n.Log.Warn("the hub rejected an update report; dropping it", "error", err)
 			err = nil
 		}
 		if err == nil {
 			err = u.store.AckReports(r.Number)
 		}
 		if err != nil {
-			u.n.log.Info("cannot send an update report; will retry", "error", err)
+			u.n.Log.Info("cannot send an update report; will retry", "error", err)
 			return
 		}
 	}

@@ -1,4 +1,4 @@
-package station
+package updater
 
 import (
 	"context"
@@ -9,7 +9,8 @@ import (
 	"tramxa/service/update"
 )
 
-func (u *Updater) status() adminpages.UpdateStatus {
+// Status returns what the update page shows.
+func (u *Updater) Status() adminpages.UpdateStatus {
 	v, err := cliout.ReadBuild()
 	if err != nil {
 		v = cliout.ReadVersion()
@@ -24,7 +25,7 @@ func (u *Updater) status() adminpages.UpdateStatus {
 	switch {
 	case out.Trial:
 		out.Stage = "trying"
-	case u.n.Tasks.RestartPending():
+	case u.n.RestartPending():
 		out.Stage = "waiting"
 	}
 	st, err := u.store.Status()
@@ -42,26 +43,27 @@ func (u *Updater) status() adminpages.UpdateStatus {
 	return out
 }
 
-// check looks for a new release for the update page. It ignores a connection failure if a USB drive has
+// Check looks for a new release for the update page. It ignores a connection failure if a USB drive has
 // a new version.
-func (u *Updater) check(ctx context.Context) error {
+func (u *Updater) Check(ctx context.Context) error {
 	err := u.findRelease(ctx, true)
 	u.mu.Lock()
 	found := u.Offer != nil
 	u.mu.Unlock()
 	if err != nil && found {
-		u.n.log.Info("found a new version, but could not check all sources", "error", err)
+		u.n.Log.Info("found a new version, but could not check all sources", "error", err)
 		return nil
 	}
-	return refusalOf(err)
+	return ExplainRefusal(err)
 }
 
+// Apply installs the release that Check found.
 func (u *Updater) Apply(ctx context.Context) error {
 	u.mu.Lock()
 	o, stage := u.Offer, u.Stage
 	u.mu.Unlock()
 	switch {
-	case u.n.Tasks.RestartPending():
+	case u.n.RestartPending():
 		return ErrRestartPending
 	case u.n.Launcher.Trial():
 		return i18n.NewError("Một bản mới đang được thử. Đợi ba phút rồi bấm lại.", "A new version is on trial. Wait three minutes and press again.")
@@ -76,17 +78,18 @@ func (u *Updater) Apply(ctx context.Context) error {
 		}
 		return nil
 	}
-	return refusalOf(u.install(ctx, o, true))
+	return ExplainRefusal(u.install(ctx, o, true))
 }
 
-func (u *Updater) rollBack(context.Context) error {
-	if u.n.Tasks.RestartPending() {
+// RollBack restarts with the previous version.
+func (u *Updater) RollBack(context.Context) error {
+	if u.n.RestartPending() {
 		return ErrRestartPending
 	}
 	if err := u.store.Rollback(); err != nil {
-		return refusalOf(err)
+		return ExplainRefusal(err)
 	}
-	u.n.RestartWhenIdle("back to the version before")
+	u.n.Restart("back to the version before")
 	return nil
 }
 
@@ -94,7 +97,8 @@ func (u *Updater) rollBack(context.Context) error {
 var ErrRestartPending = i18n.NewError("Trạm đang đợi việc đang chạy xong để khởi động lại. Đợi trạm khởi động lại rồi làm lại.",
 	"The station will restart when the running work is finished. Wait for the restart, then try again.")
 
-func refusalOf(err error) error {
+// ExplainRefusal converts an update.Refusal to a bilingual error, and returns other errors unchanged.
+func ExplainRefusal(err error) error {
 	if no := update.AsRefusal(err); no != nil {
 		return &i18n.Error{Text: no.Text}
 	}

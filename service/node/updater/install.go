@@ -1,4 +1,4 @@
-package station
+package updater
 
 import (
 	"context"
@@ -26,7 +26,7 @@ func (u *Updater) install(ctx context.Context, o *AvailableRelease, byHand bool)
 	u.mu.Lock()
 	u.Offer = nil
 	u.mu.Unlock()
-	u.n.RestartWhenIdle("update to " + o.release.Version)
+	u.n.Restart("update to " + o.release.Version)
 	return nil
 }
 
@@ -47,7 +47,7 @@ func (u *Updater) fromFile(ctx context.Context, name string) error {
 }
 
 func (u *Updater) fromHub(ctx context.Context, r update.Release, c update.InstallOptions) error {
-	client, err := u.client()
+	client, err := u.n.Source()
 	if err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func (u *Updater) fromHub(ctx context.Context, r update.Release, c update.Instal
 	return u.store.StageDownloaded(ctx, r, c)
 }
 
-func (u *Updater) rootFromHub(ctx context.Context, client *spoke.UpdateClient, r update.Release) error {
+func (u *Updater) rootFromHub(ctx context.Context, client Source, r update.Release) error {
 	parts, err := u.store.RootPartsToDownload(r, ImagePlatform())
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ func (u *Updater) rootFromHub(ctx context.Context, client *spoke.UpdateClient, r
 	return u.store.StageDownloadedRoot(ctx, r, ImagePlatform())
 }
 
-func (u *Updater) fetchAll(ctx context.Context, client *spoke.UpdateClient, parts []update.Part) error {
+func (u *Updater) fetchAll(ctx context.Context, client Source, parts []update.Part) error {
 	for _, p := range parts {
 		if err := u.fetch(ctx, client, p); err != nil {
 			return err
@@ -87,7 +87,7 @@ func (u *Updater) fetchAll(ctx context.Context, client *spoke.UpdateClient, part
 }
 
 // fetch downloads one file of a release from the hub, resuming an earlier attempt.
-func (u *Updater) fetch(ctx context.Context, client *spoke.UpdateClient, p update.Part) error {
+func (u *Updater) fetch(ctx context.Context, client Source, p update.Part) error {
 	in, err := u.store.OpenDownload(p)
 	if err != nil {
 		return err
