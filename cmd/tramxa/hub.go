@@ -14,7 +14,7 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 		hubcmd.Init(std), hubcmd.Run(std), hubcmd.Status(std), hubcmd.Pages(std),
 		hubcmd.ACME(std), hubcmd.Member(std), clockCommand("hub", std, nodecli.WithHub), hubcmd.Metrics(std),
 		hubcmd.Alerts(std), hubcmd.Backup(std), hubcmd.Restore(std), hubcmd.Access(std),
-		hubcmd.Release(std), hubFinalizeCommand(std), hubcmd.Operator(std), hubcmd.Audit(std),
+		hubcmd.Release(std), hubFinalizeCommand(std), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
 		hubcmd.Units(std), hubcmd.Borders(std), hubcmd.Invite(std), hubcmd.Station(std),
 		hubcmd.Stations(std), hubcmd.Notice(std), hubCircularCommand(std), hubcmd.Signers(std),
 		hubcmd.Board(std), hubcmd.Remind(std), hubcmd.Deadline(std), hubcmd.Signed(std),

@@ -15,6 +15,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/tlssite"
 )
 
 type peerList []config.Peer
@@ -44,8 +45,8 @@ func Init(std cliout.Stdio) *cobra.Command {
 	ca := f.String("ca", "", "file with the key of the hub's certificate authority, created if missing; store it off the nodes afterwards")
 	page := f.String("page", config.DefaultHubPage, "address of the pages on this machine")
 	backup := f.String("backup", "", "folder on another disk for the nightly backups")
-	office := newSiteFlags(f, "office", "the office's pages")
-	phones := newSiteFlags(f, "phones", "the public site for collaborators' phones")
+	office := nodecli.NewSiteFlags(f, "office", "the office's pages")
+	phones := nodecli.NewSiteFlags(f, "phones", "the public site for collaborators' phones")
 	asJSON := nodecli.JSONFlag(f)
 	var peers peerList
 	f.Func("peer", "a `node` as ID=RAFTHOST:PORT,LINKHOST:PORT; repeat for every node of the hub", peers.Set)
@@ -66,10 +67,10 @@ func Init(std cliout.Stdio) *cobra.Command {
 		if c.Backup, err = backupDirs(*backup); err != nil {
 			return err
 		}
-		if c.Office, err = office.apply(nil, peers); err != nil {
+		if c.Office, err = office.Apply(nil, peers); err != nil {
 			return err
 		}
-		if c.Phones, err = phones.apply(nil, nil); err != nil {
+		if c.Phones, err = phones.Apply(nil, nil); err != nil {
 			return err
 		}
 		pin, err := hubnode.Init(*dir, *ca, c)
@@ -80,6 +81,6 @@ func Init(std cliout.Stdio) *cobra.Command {
 			return cliout.WriteJSON(std.Out, map[string]string{"id": *id, "dir": *dir, "pin": pin.String()})
 		}
 		_, err = fmt.Fprintf(std.Out, "hub node %s is ready in %s\npin %s\nhint: stations need the pin: 'tramxa station init --hub-pin %s --hub %s'\nhint: 'tramxa hub backup code --ca %s --dir %s' makes the recovery code for copies of the hub\n", *id, *dir, pin, pin, c.Link, *ca, *dir)
-		return errors.Join(err, hubnode.ShowSites(std.Out, hubnode.CheckSites(*dir, c, cliout.NewLogger(nil, 0))))
+		return errors.Join(err, tlssite.Show(std.Out, hubnode.CheckSites(*dir, c, cliout.NewLogger(nil, 0))))
 	})
 }

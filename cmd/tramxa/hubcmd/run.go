@@ -26,6 +26,7 @@ import (
 	"tramxa/service/node/config"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/tlssite"
 )
 
 func Run(std cliout.Stdio) *cobra.Command {
@@ -106,7 +107,7 @@ func runNode(ctx context.Context, dir string, life hubnode.Supervision, out io.W
 		background.Wait()
 	}()
 	fmt.Fprintf(out, "hub node %s: stations at %s, pages at http://%s\n", c.ID, c.Link, pages.Addr)
-	if err := hubnode.ShowSites(out, pages.Sites()); err != nil {
+	if err := tlssite.Show(out, pages.Sites()); err != nil {
 		return err
 	}
 	select {
@@ -153,7 +154,7 @@ func showHubStatus(w io.Writer, s hubnode.StatusResponse) error {
 		_, err2 := fmt.Fprintf(w, "mailboxes of %d phones; %d letters, %d kB\n", s.Mail.Phones, s.Mail.Letters, s.Mail.Bytes>>10)
 		err = errors.Join(err, err2)
 	}
-	return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknownStations(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowBackups(w, s.Copies, time.Now()), hubnode.ShowSites(w, s.Sites),
+	return errors.Join(err, hubnode.ShowDamagedFiles(w, s.Damaged), showRestore(w, s.Restore), hubnode.ShowUnknownStations(w, s.Unknown), hubnode.ShowServers(w, s.Servers), hubnode.ShowBackups(w, s.Copies, time.Now()), tlssite.Show(w, s.Sites),
 		hubnode.ShowMonitoring(w, s.Monitoring))
 }
 

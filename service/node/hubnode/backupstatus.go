@@ -13,6 +13,7 @@ import (
 	"tramxa/replication/province/servers"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/tlssite"
 )
 
 // folderTimeout is the time after which an unresponsive backup folder is reported as a problem.
@@ -83,7 +84,7 @@ type StatusResponse struct {
 	hub.Status
 	Copies []folderStatus   `json:"copies"`
 	Volume VolumeEncryption `json:"volume,omitempty"` // whether the data disk is encrypted
-	Sites  []SiteStatus     `json:"sites"`            // pages for other machines
+	Sites  []tlssite.Status `json:"sites"`            // pages for other machines
 	Mail   hub.MailStatus   `json:"mail"`
 
 	Unknown []hub.UnknownStation `json:"unknown_stations,omitempty"` // unregistered stations that have contacted this node

@@ -22,6 +22,7 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
 	"tramxa/service/node/httpserver"
+	"tramxa/service/node/tlssite"
 )
 
 // Pages serves a hub node's web pages: over plain HTTP on this machine and, if configured, over
@@ -41,7 +42,7 @@ type Pages struct {
 
 	opening sync.Mutex // serializes Configure
 	mu      sync.Mutex
-	sites   []*site
+	sites   []*tlssite.Site
 	phones  string // address of the phones' site
 }
 
@@ -82,11 +83,11 @@ func (p *Pages) Configure(c config.Hub) error {
 	defer p.opening.Unlock()
 	sites, o := sitesOf(p.dir, c, p.acme, p.log), p.options
 	for _, s := range sites {
-		if s.kind == office {
+		if s.Kind == tlssite.Office {
 			o.Hosts = s.Hosts()
 		}
-		if s.root != nil {
-			o.Trust = &hubpages.TrustPage{Root: s.root, Place: o.Place, Addresses: s.Addresses(s.Listen), Log: o.Log}
+		if t := s.Trust(o.Place, o.Log); t != nil {
+			o.Trust = t
 		}
 	}
 	h, err := hubpages.New(o)
@@ -98,14 +99,14 @@ func (p *Pages) Configure(c config.Hub) error {
 	p.replace(nil) // the new sites may need the same ports
 	address := ""
 	for _, s := range sites {
-		switch s.kind {
-		case office:
-			err = s.openOffice(h, o.Trust, p.log)
-		case phones:
-			if s.cert != nil {
+		switch s.Kind {
+		case tlssite.Office:
+			err = s.OpenOffice(h, o.Trust, p.log)
+		case tlssite.Phones:
+			if s.HasCertificate() {
 				address = s.Addresses(s.Listen)[0]
 			}
-			err = s.openPhones(p.post, p.shared, p.ready, o.Hosts, p.log)
+			err = openPhones(s, p.post, p.shared, p.ready, o.Hosts, p.log)
 		}
 		if err != nil {
 			return err
@@ -148,20 +149,20 @@ func (p *Pages) PhoneSite() string {
 
 // replace installs sites and closes the previous ones. It releases the lock first, because
 // their pending requests may call Sites.
-func (p *Pages) replace(sites []*site) {
+func (p *Pages) replace(sites []*tlssite.Site) {
 	p.mu.Lock()
 	before := p.sites
 	p.sites = sites
 	p.mu.Unlock()
 	for _, s := range before {
-		s.server.Close()
+		s.Close()
 	}
 }
 
 // Sites returns the status of the HTTPS sites. It returns an empty list if p is nil.
-func (p *Pages) Sites() []SiteStatus {
+func (p *Pages) Sites() []tlssite.Status {
 	if p == nil {
-		return []SiteStatus{}
+		return []tlssite.Status{}
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -207,7 +208,7 @@ func (b Board) Status() hubpages.Status {
 	}
 	out.Problems = append(out.Problems, b.N.Volume.Problem()...)
 	for _, site := range b.N.pages.Load().Sites() {
-		out.Sites = append(out.Sites, hubpages.Site{Kind: site.Kind, Addresses: site.Addresses, Until: site.Until, Own: site.Root != nil, Faults: site.faults})
+		out.Sites = append(out.Sites, hubpages.Site{Kind: site.Kind, Addresses: site.Addresses, Until: site.Until, Own: site.Root != nil, Faults: site.Faults})
 	}
 	out.Problems = append(out.Problems, BackupProblems(b.N.Backups.Status(), time.Now())...)
 	return out

@@ -50,7 +50,7 @@ func (s siteControl) set(w http.ResponseWriter, r *http.Request) error {
 	}
 	for _, site := range sitesOf(s.dir, c, nil, s.log) {
 		// With ACME the site must listen first, to answer the validation.
-		if a := site.status(); a.Until.IsZero() && site.Cert != config.ACME {
+		if a := site.Status(); a.Until.IsZero() && site.Cert != config.ACME {
 			return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(errors.New(a.Problems[0]), "nothing was changed")}
 		}
 	}

@@ -2,24 +2,15 @@ package hubnode
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
-	"io"
-	"net/http"
 	"path/filepath"
-	"strconv"
 	"sync"
 	"time"
 
 	"tramxa/appliance/auth"
-	"tramxa/appliance/clock"
 	"tramxa/appliance/lib/ctxtime"
-	"tramxa/appliance/lib/hint"
-	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
-	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
-	"tramxa/service/node/control"
+	"tramxa/service/node/staffctl"
 )
 
 func (n *Node) openStaff(w *components) {
@@ -31,9 +22,7 @@ func (n *Node) openStaff(w *components) {
 		a, err := auth.Open(auth.Options{File: filepath.Join(w.dir, config.AccountsFile)})
 		return staff.New(n.Hub, a, n.Hub.Now), err
 	})
-	w.handle("GET /v1/operators", control.JSONHandler(n.listOperators))
-	w.handle("POST /v1/operators", control.JSONHandler(n.changeOperator))
-	w.handle("GET /v1/audit", control.JSONHandler(n.listAudit))
+	staffctl.Handlers{Accounts: n.accounts, Store: n.Hub, Node: n.Config.ID, Flush: n.flushAudit}.Register(w.handle)
 	w.run(func(ctx context.Context) {
 		for ctxtime.Sleep(ctx, time.Second) {
 			if p := n.pages.Load(); p != nil {
@@ -43,101 +32,4 @@ func (n *Node) openStaff(w *components) {
 			}
 		}
 	})
-}
-
-// OperatorInfo describes an account in command output. It holds no secrets.
-type OperatorInfo struct {
-	staff.Profile
-	Factor bool `json:"factor"`         // a second factor is set up
-	Local  bool `json:"this_node_only"` // the hub's fold version has no document store yet
-
-	Suspended bool `json:"suspended,omitempty"` // since a restore of the hub
-}
-
-// OperatorRequest is the request body of 'hub operator'. Do is add, reset, role, disable,
-// enable or confirm.
-type OperatorRequest struct {
-	staff.Profile
-	Do       string `json:"do"`
-	Password string `json:"password"`
-	Why      string `json:"why"`
-}
-
-func (n *Node) listOperators(r *http.Request) (any, error) {
-	o, err := n.accounts()
-	if err != nil {
-		return nil, err
-	}
-	list, err := o.Accounts()
-	if err != nil {
-		return nil, err
-	}
-	lines := make([]OperatorInfo, len(list))
-	for i, a := range list {
-		lines[i] = OperatorInfo{a.Profile, a.Factor != "", a.Local, a.Suspended}
-	}
-	return lines, nil
-}
-
-func (n *Node) changeOperator(r *http.Request) (any, error) {
-	var q OperatorRequest
-	if err := json.NewDecoder(io.LimitReader(r.Body, 16<<10)).Decode(&q); err != nil {
-		return nil, cliout.Usagef("the request is too long or not valid JSON")
-	}
-	o, err := n.accounts()
-	if err == nil {
-		err = q.execute(r.Context(), o, staff.Actor{Login: staff.Console, From: n.Config.ID, Why: q.Why})
-	}
-	if q.Do == "add" && errors.Is(err, hub.ErrOldNodes) {
-		return nil, hint.Wrap(err, "until then '--role operator --factor=false' makes an operator of this node alone")
-	}
-	if errors.As(err, new(staff.RequestError)) || errors.Is(err, auth.ErrPasswordLength) || errors.Is(err, auth.ErrCommonPassword) {
-		return nil, &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
-	}
-	if err != nil {
-		return nil, err
-	}
-	return n.listOperators(r)
-}
-
-func (q OperatorRequest) execute(ctx context.Context, o *staff.Service, by staff.Actor) error {
-	switch q.Do {
-	case "add":
-		return o.Add(ctx, by, q.Profile, q.Password)
-	case "reset":
-		return o.ResetCredentials(ctx, by, q.Login, q.Password)
-	case "role":
-		return o.Change(ctx, by, q.Login, func(p *staff.Profile) { p.Role = q.Role })
-	case "confirm":
-		return o.Confirm(ctx, by, q.Login)
-	case "disable", "enable":
-		err := o.Change(ctx, by, q.Login, func(p *staff.Profile) { p.Disabled = q.Do == "disable" })
-		if a, _ := o.Account(q.Login); err == nil && q.Do == "enable" && a.Suspended {
-			return o.Confirm(ctx, by, q.Login)
-		}
-		return err
-	}
-	return cliout.Usagef("unknown account action %q", q.Do)
-}
-
-// maxAuditEntries limits the output of 'hub audit'. The page's CSV export has no limit.
-const maxAuditEntries = 100_000
-
-func (n *Node) listAudit(r *http.Request) (any, error) {
-	f := r.URL.Query()
-	q := staff.Query{Who: f.Get("who"), Text: f.Get("find"), Persons: f.Get("persons") == "true"}
-	if err := q.SetDays(f.Get("from"), f.Get("to"), clock.Country); err != nil {
-		return nil, cliout.Usagef("%v", err)
-	}
-	limit, err := strconv.Atoi(f.Get("limit"))
-	if err != nil || limit < 1 || limit > maxAuditEntries {
-		return nil, cliout.Usagef("--limit must be between 1 and %d", maxAuditEntries)
-	}
-	n.flushAudit(r.Context())
-	list := []staff.Entry{}
-	err = staff.WalkAuditLog(r.Context(), n.Hub, q, func(_ string, e staff.Entry) bool {
-		list = append(list, e)
-		return len(list) < limit
-	})
-	return list, err
 }

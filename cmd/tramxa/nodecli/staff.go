@@ -1,4 +1,4 @@
-package hubcmd
+package nodecli
 
 import (
 	"context"
@@ -14,24 +14,25 @@ import (
 
 	"tramxa/appliance/clock"
 	"tramxa/cmd/internal/cli"
-	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
-	"tramxa/service/node/hubnode"
+	"tramxa/service/node/staffctl"
 )
 
-func Operator(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("operator", "Manage the accounts that can log in to the hub")
-	c := nodecli.NewHubCall(f, std)
-	var q hubnode.OperatorRequest
+// Operator returns the command that manages the accounts of a hub, district or nation. level is one of these
+// words, and open is used if no process serves the directory.
+func Operator(std cliout.Stdio, level string, open func(dir string) control.Opener) *cobra.Command {
+	cmd, f := cli.New("operator", "Manage the accounts that can log in to the "+level)
+	c := NewCall(f, std, nodeOf(level), open)
+	var q staffctl.OperatorRequest
 	f.StringVar(&q.Name, "name", "", "the user's full name")
 	f.StringVar((*string)(&q.Role), "role", string(staff.Operator), "operator, analyst, auditor or agency")
 	f.BoolVar(&q.MustFactor, "factor", true, "require the user to set up a second factor at the first login")
 	f.StringVar(&q.Why, "why", "", "reason to record in the audit log")
 	cli.LimitFlagsTo(f, "add", "name", "role", "factor")
-	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the accounts", "--dir hub", func(ctx context.Context, _ []string) error {
-		return nodecli.Get(ctx, c, "/v1/operators", showOperators)
+	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the accounts", "--dir "+level, func(ctx context.Context, _ []string) error {
+		return Get(ctx, c, "/v1/operators", showOperators)
 	}))
 	change := func(do string) cli.Action {
 		return func(ctx context.Context, args []string) error {
@@ -41,26 +42,28 @@ func Operator(std cliout.Stdio) *cobra.Command {
 			return c.With(ctx, func(node *control.Client) error { return sendOperator(ctx, node, q, *c.JSON, std) })
 		}
 	}
-	cli.AddSubcommand(cmd, "add LOGIN", "Create an account on all nodes; reads the password from standard input", "lan --name 'Trần Thị Lan' --dir hub", change("add"))
-	cli.AddSubcommand(cmd, "reset LOGIN", "Set a new password, read from standard input, and remove the second factor", "lan --dir hub", change("reset")).
+	cli.AddSubcommand(cmd, "add LOGIN", "Create an account on all nodes; reads the password from standard input", "lan --name 'Trần Thị Lan' --dir "+level, change("add"))
+	cli.AddSubcommand(cmd, "reset LOGIN", "Set a new password, read from standard input, and remove the second factor", "lan --dir "+level, change("reset")).
 		Long = "This is how the only operator regains access."
-	cli.AddSubcommand(cmd, "role LOGIN ROLE", "Set the role: operator, analyst, auditor or agency", "lan analyst --dir hub", change("role"))
-	cli.AddSubcommand(cmd, "disable LOGIN", "Disable an account and end its sessions; refused for the last operator", "lan --dir hub", change("disable"))
-	cli.AddSubcommand(cmd, "enable LOGIN", "Enable a disabled account", "lan --dir hub", change("enable"))
-	cli.AddSubcommand(cmd, "confirm LOGIN", "Reactivate an account that a restore suspended", "lan --dir hub", change("confirm"))
+	cli.AddSubcommand(cmd, "role LOGIN ROLE", "Set the role: operator, analyst, auditor or agency", "lan analyst --dir "+level, change("role"))
+	cli.AddSubcommand(cmd, "disable LOGIN", "Disable an account and end its sessions; refused for the last operator", "lan --dir "+level, change("disable"))
+	cli.AddSubcommand(cmd, "enable LOGIN", "Enable a disabled account", "lan --dir "+level, change("enable"))
+	if level == "hub" {
+		cli.AddSubcommand(cmd, "confirm LOGIN", "Reactivate an account that a restore suspended", "lan --dir "+level, change("confirm"))
+	}
 	return cmd
 }
 
-func sendOperator(ctx context.Context, c *control.Client, q hubnode.OperatorRequest, asJSON bool, std cliout.Stdio) (err error) {
+func sendOperator(ctx context.Context, c *control.Client, q staffctl.OperatorRequest, asJSON bool, std cliout.Stdio) (err error) {
 	if q.Do == "add" || q.Do == "reset" {
 		if !asJSON {
 			fmt.Fprintln(std.Err, "mật khẩu mới / new password:")
 		}
-		if q.Password, err = nodecli.ReadSecret(std.In); err != nil {
+		if q.Password, err = ReadSecret(std.In); err != nil {
 			return err
 		}
 	}
-	var list []hubnode.OperatorInfo
+	var list []staffctl.OperatorInfo
 	if err := c.Post(ctx, "/v1/operators", q, &list); err != nil {
 		return err
 	}
@@ -70,7 +73,7 @@ func sendOperator(ctx context.Context, c *control.Client, q hubnode.OperatorRequ
 	return showOperators(std.Out, list)
 }
 
-func showOperators(w io.Writer, list []hubnode.OperatorInfo) error {
+func showOperators(w io.Writer, list []staffctl.OperatorInfo) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "login\tname\trole\tstate")
 	for _, l := range list {
@@ -92,20 +95,28 @@ func showOperators(w io.Writer, list []hubnode.OperatorInfo) error {
 	return t.Flush()
 }
 
-func Audit(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("audit", "Show the audit log, newest entry first", "--who lan --from 2027-01-01 --dir hub")
-	dir := nodecli.DirFlag(f, "hub node")
+func nodeOf(level string) string {
+	if level == "hub" {
+		return "hub node"
+	}
+	return level
+}
+
+// Audit returns the command that shows the audit log. Its parameters are those of Operator.
+func Audit(std cliout.Stdio, level string, open func(dir string) control.Opener) *cobra.Command {
+	cmd, f := cli.New("audit", "Show the audit log, newest entry first", "--who lan --from 2027-01-01 --dir "+level)
+	dir := DirFlag(f, nodeOf(level))
 	who := f.String("who", "", "only entries of this login")
 	find := f.String("find", "", "only entries that contain this text, such as a person's ID")
 	from := f.String("from", "", "first day, such as 2027-01-01")
 	to := f.String("to", "", "last day")
 	persons := f.Bool("persons", false, "only accesses to personal data")
 	limit := f.Int("limit", 200, "maximum number of entries")
-	asJSON := nodecli.JSONFlag(f)
+	asJSON := JSONFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		q := url.Values{"who": {*who}, "find": {*find}, "from": {*from}, "to": {*to}, "persons": {strconv.FormatBool(*persons)}, "limit": {strconv.Itoa(*limit)}}
-		return nodecli.WithHub(ctx, *dir, func(c *control.Client) error {
-			return nodecli.CallAndShow(ctx, c, http.MethodGet, "/v1/audit", q, nil, *asJSON, std.Out, func(w io.Writer, list []staff.Entry) error {
+		return WithControl(ctx, *dir, open(*dir), func(c *control.Client) error {
+			return CallAndShow(ctx, c, http.MethodGet, "/v1/audit", q, nil, *asJSON, std.Out, func(w io.Writer, list []staff.Entry) error {
 				t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 				fmt.Fprintln(t, "when\twho\tfrom\twhat\twhy\tabout")
 				for _, e := range list {
