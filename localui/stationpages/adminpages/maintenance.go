@@ -3,6 +3,7 @@ package adminpages
 import (
 	"cmp"
 	"errors"
+	"log/slog"
 	"net/http"
 	"strconv"
 	"time"
@@ -74,29 +75,33 @@ func doneText(v *localui.Visit, what string) string {
 }
 
 func (s *Pages) maintenanceShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, status int, b maintenanceBody) error {
-	c := s.Maintenance
 	quarantined, pending, err := s.countUnapplied(r)
 	if err != nil {
 		return err
 	}
 	st := s.Status()
 	b.Checks = append(checks(v.Localizer, st, quarantined, pending), s.itemsCheck(v)...)
+	if s.FinalizeState() != pagekit.FinalizeDone {
+		b.Finalize = s.DataLevelMessage(v.Localizer)
+	}
+	b.fill(v, s.Maintenance, st.Now)
+	return s.Show(w, v, status, "care", v.Text("care.title"), b)
+}
+
+// fill sets the fields that do not depend on the register.
+func (b *maintenanceBody) fill(v *localui.Visit, c Maintenance, now time.Time) {
 	b.Warnings = LocalizeWarnings(v.Localizer, c)
 	if c.Addresses != nil {
 		b.Addresses, b.Print = c.Addresses()
 	}
 	if c.Backups != nil {
-		b.Backups, b.CanBackup = NewBackupView(v.Localizer, c.Backups(), st.Now), c.BackupNow != nil
+		b.Backups, b.CanBackup = NewBackupView(v.Localizer, c.Backups(), now), c.BackupNow != nil
 	}
 	if c.Updates != nil {
 		b.Updates = updates(v.Localizer, c)
 	}
-	if s.FinalizeState() != pagekit.FinalizeDone {
-		b.Finalize = s.DataLevelMessage(v.Localizer)
-	}
 	b.Moved = c.Moved != nil && c.ConfirmMove != nil && c.Moved()
 	b.Diagnosis, b.Machine = c.Diagnosis != nil, c.Machine != nil
-	return s.Show(w, v, status, "care", v.Text("care.title"), b)
 }
 
 // LocalizeWarnings returns the machine's warnings in the user's language.
@@ -175,8 +180,12 @@ func (s *Pages) confirmMove(w http.ResponseWriter, r *http.Request, _ *localui.V
 // updatePost checks for, applies or rolls back an update. If the action fails, the page shows
 // the reason and nothing has changed.
 func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return runUpdateAction(w, r, v, s.Maintenance, s.Log, s.maintenanceShow)
+}
+
+func runUpdateAction(w http.ResponseWriter, r *http.Request, v *localui.Visit, c Maintenance, log *slog.Logger,
+	show func(http.ResponseWriter, *http.Request, *localui.Visit, int, maintenanceBody) error) error {
 	do := map[string]func() error{}
-	c := s.Maintenance
 	if c.UpdateCheck != nil {
 		do["kiem-tra"] = func() error { return c.UpdateCheck(r.Context()) }
 	}
@@ -192,8 +201,8 @@ func (s *Pages) updatePost(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		return localui.ErrBadInput
 	}
 	if err := fn(); err != nil {
-		s.Log.Warn("localui: update", "what", what, "error", err)
-		return s.maintenanceShow(w, r, v, http.StatusUnprocessableEntity, maintenanceBody{Error: v.Text("update.refused") + " " + userMessage(v.Localizer, err)})
+		log.Warn("localui: update", "what", what, "error", err)
+		return show(w, r, v, http.StatusUnprocessableEntity, maintenanceBody{Error: v.Text("update.refused") + " " + userMessage(v.Localizer, err)})
 	}
 	return localui.Redirect(w, r, "/ky-thuat?xong="+what)
 }
@@ -227,7 +236,10 @@ func (s *Pages) machinePage(w http.ResponseWriter, r *http.Request, v *localui.V
 	if s.Maintenance.Machine == nil {
 		return localui.ErrNotFound
 	}
-	sections, _ := v.Sections(s.Maintenance.Machine(r.Context()))
-	b := machineBody{Sections: sections, Warnings: LocalizeWarnings(v.Localizer, s.Maintenance), At: s.Status().Now.In(clock.Country).Format("15:04 02/01/2006")}
-	return s.Show(w, v, http.StatusOK, "machine", v.Text("machine.title"), b)
+	return s.Show(w, v, http.StatusOK, "machine", v.Text("machine.title"), newMachineBody(r, v, s.Maintenance, s.Status().Now))
+}
+
+func newMachineBody(r *http.Request, v *localui.Visit, c Maintenance, now time.Time) machineBody {
+	sections, _ := v.Sections(c.Machine(r.Context()))
+	return machineBody{Sections: sections, Warnings: LocalizeWarnings(v.Localizer, c), At: now.In(clock.Country).Format("15:04 02/01/2006")}
 }

@@ -21,7 +21,7 @@ import (
 	"tramxa/service/node/cliout"
 )
 
-// FileName is the name of the configuration file in the directory of a station or hub node.
+// FileName is the name of the configuration file in the directory of a station, district server or hub node.
 // Flags override TRAMXA_* environment variables, which override the file.
 const FileName = "tramxa.toml"
 
@@ -29,6 +29,20 @@ const FileName = "tramxa.toml"
 type File struct {
 	Station *Station `toml:"station,omitempty"`
 	Hub     *Hub     `toml:"hub,omitempty"`
+
+	District *District `toml:"district,omitempty"`
+}
+
+// wrongKind returns the error for a command that needs another kind of node than dir holds.
+func (c File) wrongKind(dir, want string) error {
+	kind, command := "a station", "station"
+	switch {
+	case c.Hub != nil:
+		kind, command = "a hub node", "hub"
+	case c.District != nil:
+		kind, command = "a district server", "district"
+	}
+	return hint.Wrap(cliout.Usagef("%s holds %s, not %s", dir, kind, want), "'tramxa "+command+" help' lists its commands")
 }
 
 // Station is the configuration of a station. The station's identity (number, epoch and unit) is
@@ -99,8 +113,14 @@ func Read(dir string) (File, error) {
 		}
 		return File{}, fmt.Errorf("%s: %w", name, err)
 	}
-	if (c.Station == nil) == (c.Hub == nil) {
-		return File{}, fmt.Errorf("%s must have a [station] or a [hub] part, and only one", name)
+	sections := 0
+	for _, present := range []bool{c.Station != nil, c.Hub != nil, c.District != nil} {
+		if present {
+			sections++
+		}
+	}
+	if sections != 1 {
+		return File{}, fmt.Errorf("%s must have a [station], a [district] or a [hub] part, and only one", name)
 	}
 	return c, c.ApplyEnv(os.Getenv)
 }
@@ -131,6 +151,16 @@ func (c *File) ApplyEnv(getenv func(string) string) error {
 		}
 		if d, err := time.ParseDuration(s.Gather); s.Gather != "" && (err != nil || d < 0) {
 			return cliout.Usagef("the gather setting must be a duration such as 45s or 2h, not %q", s.Gather)
+		}
+	}
+	if d := c.District; d != nil {
+		set("STATIONS", &d.Stations)
+		set("LISTEN", &d.Listen)
+		set("LAN", &d.LAN)
+		set("LAN_HELP", &d.LANHelp)
+		set("EVERY", &d.Every)
+		if every, err := time.ParseDuration(d.Every); d.Every != "" && (err != nil || every <= 0) {
+			return cliout.Usagef("the every setting must be a duration such as 10m or 4h, not %q", d.Every)
 		}
 	}
 	if h := c.Hub; h != nil {
@@ -182,26 +212,26 @@ func UpdateHub(dir string, change func(*Hub)) error {
 }
 
 // ReadStation reads the configuration in dir and returns its station section. It fails if dir
-// holds a hub node.
+// holds another kind of node.
 func ReadStation(dir string) (Station, error) {
 	c, err := Read(dir)
 	if err != nil {
 		return Station{}, err
 	}
 	if c.Station == nil {
-		return Station{}, cliout.Usagef("%s holds a hub node, not a station", dir)
+		return Station{}, c.wrongKind(dir, "a station")
 	}
 	return *c.Station, nil
 }
 
-// ReadHub reads the configuration in dir and returns its hub section. It fails if dir holds a station.
+// ReadHub reads the configuration in dir and returns its hub section. It fails if dir holds another kind of node.
 func ReadHub(dir string) (Hub, error) {
 	c, err := Read(dir)
 	if err != nil {
 		return Hub{}, err
 	}
 	if c.Hub == nil {
-		return Hub{}, cliout.Usagef("%s holds a station, not a hub node", dir)
+		return Hub{}, c.wrongKind(dir, "a hub node")
 	}
 	return *c.Hub, nil
 }
