@@ -60,7 +60,18 @@ const (
 	FileRequest Kind = 6 // stationfiles.Request
 	FileList    Kind = 7 // stationfiles.Reply: a page of the list of the station's files
 
-	// The kinds from 9 on hold link.Documents.
+	// Kinds 9 to 11 and 26 hold link.Documents.
+
+	kindQuery   Kind = 12 // Query
+	kindRequest Kind = 13 // Request
+
+	kindReply        Kind = 14 // the small fields of a Reply
+	kindResult       Kind = 15 // Result
+	kindMessage      Kind = 16 // link.MailMessage
+	kindCircular     Kind = 17 // a signed circular
+	kindCircularHash Kind = 18 // the SHA-256 of a circular
+	kindSignerRoots  Kind = 19 // concatenated DER certificates
+	kindOffer        Kind = 20 // link.Offer as JSON
 )
 
 // Errors returned by Read, ReadHeader and ReadNotice.

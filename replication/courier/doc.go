@@ -3,6 +3,7 @@
 // its hello and batches, and the hub's holds its welcome. Both are encrypted with the secret of
 // the station's epoch, which only those two have.
 //
-// The package does not interpret the chunks of a file. Packages hub and spoke handle duplicate,
-// late and lost files.
+// A station's file may also hold a Query and Requests, which replace the HTTP requests of a
+// connected station. The hub answers them with a Reply. Readers skip chunks of unknown kinds.
+// Packages hub and spoke handle duplicate, late and lost files.
 package courier

@@ -19,6 +19,7 @@ import (
 	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/derived"
 	"tramxa/replication/fsm"
+	"tramxa/replication/partstore"
 )
 
 // Errors that callers test for.
@@ -55,7 +56,7 @@ type Hub struct {
 	stream     *stream
 	members    members
 	fresh      bool // raft had nothing on the disk at the start
-	parts      *parts
+	parts      *partstore.Store
 	wake       chan struct{} // wakes syncParts
 	slots      chan struct{}
 	validating sync.Mutex
@@ -201,7 +202,7 @@ func (h *Hub) openDisk(log hclog.Logger) (err error) {
 }
 
 func (h *Hub) openPort() (err error) {
-	if h.parts, err = openParts(filepath.Join(h.o.Dir, "releases"), h.o.PartsReserve); err != nil {
+	if h.parts, err = partstore.New(filepath.Join(h.o.Dir, "releases"), h.o.PartsReserve); err != nil {
 		return err
 	}
 	lineage, err := h.lineage()

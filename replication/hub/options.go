@@ -75,6 +75,10 @@ type Options struct {
 	// changes over to a national mint; one that was given its number by hand does not. nil: none did.
 	Invited func(*fsm.View, fsm.StationRow) (bool, error)
 
+	// StoreKeys stores a station's encrypted keys from a courier file, unless it has others from
+	// the time seen or later. It reports whether it has these keys. If nil, such keys are ignored.
+	StoreKeys func(ctx context.Context, h *Hub, s fsm.StationRow, sealed []byte, seen time.Time) (bool, error)
+
 	// Site returns the public address of the phone site, which stations print in invitations.
 	// If it is nil or returns "", there is no site.
 	Site func() string

@@ -70,13 +70,13 @@ func (h *Hub) syncPartsOnce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := h.parts.sweep(want); err != nil {
+	if err := h.parts.Sweep(want); err != nil {
 		return err
 	}
 	var errs []error
 	missing := map[hash]int64{}
 	for x, size := range want {
-		here, err := h.parts.check(x, size)
+		here, err := h.parts.Check(x, size)
 		if err != nil {
 			errs = append(errs, err)
 		}
@@ -131,18 +131,18 @@ func (h *Hub) fetchFromPeer(a *partClient, missing map[hash]int64) error {
 var errClaimed = errors.New("release file is already being written")
 
 func (h *Hub) fetchPart(a *partClient, x hash, size int64) error {
-	if !h.parts.claim(x) {
+	if !h.parts.Claim(x) {
 		return errClaimed
 	}
-	defer h.parts.unclaim(x)
-	f, have, err := h.parts.begin(x, size)
+	defer h.parts.Unclaim(x)
+	f, have, err := h.parts.Begin(x, size)
 	if err != nil {
 		return err
 	}
 	if err := a.download(x, size, have, f); err != nil {
 		return errors.Join(err, f.Close())
 	}
-	return h.parts.finish(f, x, size)
+	return h.parts.Finish(f, x, size)
 }
 
 func (h *Hub) missingParts() int {

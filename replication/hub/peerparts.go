@@ -54,7 +54,7 @@ func (h *Hub) servePartRequest(c net.Conn) error {
 	if q[0] != peerVersion {
 		return fmt.Errorf("unsupported version %d of the protocol for release files", q[0])
 	}
-	file, size, err := h.parts.open(hash(q[1:33]))
+	file, size, err := h.parts.Open(hash(q[1:33]))
 	offset := binary.BigEndian.Uint64(q[33:])
 	if err != nil || offset > uint64(size) {
 		if err == nil {

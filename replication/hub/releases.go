@@ -12,6 +12,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
+	"tramxa/replication/partstore"
 )
 
 var _ link.Releases = (*Hub)(nil)
@@ -22,6 +23,15 @@ var ErrNoReleases = errors.New("this build cannot publish releases")
 // ErrOldPeer means that a node has not confirmed that it supports releases. An older node would
 // stop at the first release command.
 var ErrOldPeer = errors.New("a node of the hub may run a version that does not support releases")
+
+// Errors of the store for release files.
+var (
+	ErrNoSpace      = partstore.ErrNoSpace
+	ErrPartMismatch = partstore.ErrMismatch
+)
+
+// A hash is the SHA-256 of a release file.
+type hash = [32]byte
 
 // Bundle is a release read from a bundle file whose signatures are verified.
 type Bundle struct {
@@ -80,7 +90,7 @@ func (h *Hub) Publish(ctx context.Context, from io.ReaderAt, size int64, by stri
 
 // PublishFrom is like Publish, but first copies the bundle from a stream to a temporary file.
 func (h *Hub) PublishFrom(ctx context.Context, from io.Reader, by string, force bool) (fsm.PublishRelease, error) {
-	f, size, err := h.parts.spool(from)
+	f, size, err := h.parts.Spool(from)
 	if err != nil {
 		return fsm.PublishRelease{}, err
 	}
@@ -94,23 +104,23 @@ func (h *Hub) storeParts(b *Bundle) (release func(), err error) {
 	var claimed []hash
 	release = func() {
 		for _, x := range claimed {
-			h.parts.unclaim(x)
+			h.parts.Unclaim(x)
 		}
 	}
 	total := int64(0)
 	for _, p := range b.Parts {
-		if _, held := h.parts.holds(p.Hash); !held {
+		if _, held := h.parts.Holds(p.Hash); !held {
 			total += p.Size
 		}
 	}
-	if err := h.parts.checkSpace(total); err != nil {
+	if err := h.parts.CheckSpace(total); err != nil {
 		return release, err
 	}
 	for _, p := range b.Parts {
 		if slices.Contains(claimed, p.Hash) {
 			continue
 		}
-		if !h.parts.claim(p.Hash) {
+		if !h.parts.Claim(p.Hash) {
 			return release, fmt.Errorf("%w: a file of this release is being fetched from another node", ErrBusy)
 		}
 		claimed = append(claimed, p.Hash)
@@ -127,7 +137,7 @@ func (h *Hub) storePart(p BundlePart) error {
 		return err
 	}
 	defer from.Close()
-	return h.parts.put(p.Hash, p.Size, from)
+	return h.parts.Put(p.Hash, p.Size, from)
 }
 
 // peersKnowReleases checks, before the first release, that every node supports release commands.
@@ -265,7 +275,7 @@ func (h *Hub) OpenReleasePart(_ context.Context, p link.Peer, x link.Hash) (io.R
 	if !may {
 		return nil, link.ErrNoPart
 	}
-	f, _, err := h.parts.open(x)
+	f, _, err := h.parts.Open(x)
 	if err != nil {
 		h.wakePartsSync()
 		return nil, h.stationError(err)

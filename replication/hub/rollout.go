@@ -117,7 +117,7 @@ func (h *Hub) releaseStatus(v *fsm.View, r fsm.ReleaseRow, want map[hash]int64) 
 	for _, p := range list {
 		s.Parts++
 		s.Bytes += p.Size
-		if _, ok := h.parts.holds(p.Hash); ok {
+		if _, ok := h.parts.Holds(p.Hash); ok {
 			s.Held++
 		}
 		if _, ok := want[p.Hash]; !ok {

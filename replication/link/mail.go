@@ -151,7 +151,8 @@ func (e *NumberError) Error() string {
 	return fmt.Sprintf("message number already used; the last was %d", e.Last)
 }
 
-func appendMailMessage(b []byte, l MailMessage) []byte {
+// AppendMailMessage appends to b the frame that ReadMailMessage reads.
+func AppendMailMessage(b []byte, l MailMessage) []byte {
 	b = binary.BigEndian.AppendUint64(b, l.Number)
 	b = append(b, l.From[:]...)
 	b = binary.BigEndian.AppendUint64(b, l.Sent)

@@ -13,7 +13,7 @@ func TestMailMessageRoundTrip(t *testing.T) {
 	all := []MailMessage{{Number: 1_798_000_000, From: BoxID{1, 2}, Sent: 7, At: 1_798_000_000, Ciphertext: []byte("sealed")}, {Number: 1_798_000_001, From: HubBox, Sent: 1, Ciphertext: make([]byte, MaxMailMessage)}}
 	var b []byte
 	for _, l := range all {
-		b = appendMailMessage(b, l)
+		b = AppendMailMessage(b, l)
 	}
 	r := bytes.NewReader(b)
 	for _, want := range all {
@@ -24,26 +24,26 @@ func TestMailMessageRoundTrip(t *testing.T) {
 	if _, err := ReadMailMessage(r); !errors.Is(err, io.EOF) {
 		t.Errorf("after the last: %v", err)
 	}
-	one := appendMailMessage(nil, all[0])
+	one := AppendMailMessage(nil, all[0])
 	for n := 1; n < len(one); n++ {
 		if _, err := ReadMailMessage(bytes.NewReader(one[:n])); !errors.Is(err, io.ErrUnexpectedEOF) {
 			t.Errorf("cut at %d: %v", n, err)
 		}
 	}
-	if _, err := ReadMailMessage(bytes.NewReader(appendMailMessage(nil, MailMessage{Number: 1, Ciphertext: make([]byte, MaxMailMessage+1)}))); !errors.Is(err, ErrProtocol) {
+	if _, err := ReadMailMessage(bytes.NewReader(AppendMailMessage(nil, MailMessage{Number: 1, Ciphertext: make([]byte, MaxMailMessage+1)}))); !errors.Is(err, ErrProtocol) {
 		t.Errorf("too large: %v", err)
 	}
 }
 
 func FuzzMailMessage(f *testing.F) {
-	f.Add(appendMailMessage(nil, MailMessage{Number: 1, From: BoxID{1}, Sent: 2, At: 3, Ciphertext: []byte("x")}))
+	f.Add(AppendMailMessage(nil, MailMessage{Number: 1, From: BoxID{1}, Sent: 2, At: 3, Ciphertext: []byte("x")}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		r := bytes.NewReader(b)
 		l, err := ReadMailMessage(r)
 		if err != nil {
 			return
 		}
-		if read := b[:len(b)-r.Len()]; !bytes.Equal(appendMailMessage(nil, l), read) {
+		if read := b[:len(b)-r.Len()]; !bytes.Equal(AppendMailMessage(nil, l), read) {
 			t.Fatalf("%x is read as %+v", read, l)
 		}
 	})

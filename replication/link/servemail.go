@@ -109,7 +109,7 @@ func (h *Hub) listMessages(w http.ResponseWriter, r *http.Request, p Peer) error
 			if err := http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout)); err != nil {
 				return err
 			}
-			if _, err := w.Write(appendMailMessage(make([]byte, 0, mailHeaderSize+len(l.Ciphertext)), l)); err != nil {
+			if _, err := w.Write(AppendMailMessage(make([]byte, 0, mailHeaderSize+len(l.Ciphertext)), l)); err != nil {
 				panic(http.ErrAbortHandler)
 			}
 			after = l.Number

@@ -125,6 +125,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 		WatchDisk: tune.WatchDisk, ContactEvery: tune.ContactEvery, OpenBundle: tune.openBundle(), Now: tune.Now, Keeper: keeper,
 		Program:   version.Version + " " + version.Commit,
 		Invited:   stations.CreatedByInvitation,
+		StoreKeys: stations.StoreCourierKeys,
 		Site:      func() string { return pages.Load().PhoneSite() },
 		SavePeers: func(peers []hub.Peer) error { return savePeers(dir, peers) }, Log: log.For("hub", c.ID),
 	})

@@ -1,4 +1,6 @@
-package hub
+// Package partstore stores the files of releases in a directory, each named by its hash. Hub
+// nodes and district servers use it.
+package partstore
 
 import (
 	"crypto/sha256"
@@ -25,10 +27,9 @@ const partSuffix = ".part"
 
 const spoolPattern = "incoming-*"
 
-// parts stores the files of releases on this node, each named by its hash. A file is written
-// under a temporary name, synced, verified and renamed. Parts are not replicated state; a lost
-// or damaged one is fetched from another node.
-type parts struct {
+// A Store holds release files. A file is written under a temporary name, synced, verified and
+// renamed. The caller downloads a lost or damaged one again. A Store is safe for concurrent use.
+type Store struct {
 	dir     string
 	reserve uint64 // bytes that stay free on the disk
 
@@ -37,32 +38,33 @@ type parts struct {
 	busy map[hash]bool  // being written
 }
 
-func openParts(dir string, reserve uint64) (*parts, error) {
+// New opens the store in dir. Writes leave reserve bytes of the disk free.
+func New(dir string, reserve uint64) (*Store, error) {
 	if err := vfs.OS.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	left, err := filepath.Glob(filepath.Join(dir, spoolPattern)) // left by an interrupted PublishFrom
+	left, err := filepath.Glob(filepath.Join(dir, spoolPattern)) // left by an interrupted Spool
 	for _, name := range left {
 		err = errors.Join(err, os.Remove(name))
 	}
 	if err != nil {
 		return nil, err
 	}
-	return &parts{dir: dir, reserve: reserve, held: map[hash]int64{}, busy: map[hash]bool{}}, nil
+	return &Store{dir: dir, reserve: reserve, held: map[hash]int64{}, busy: map[hash]bool{}}, nil
 }
 
-func (p *parts) name(h hash) string { return filepath.Join(p.dir, hex.EncodeToString(h[:])) }
+func (p *Store) name(h hash) string { return filepath.Join(p.dir, hex.EncodeToString(h[:])) }
 
-// holds returns the size of a release file and whether this node has it complete and verified.
-func (p *parts) holds(h hash) (int64, bool) {
+// Holds returns the size of a release file and whether it is complete and verified.
+func (p *Store) Holds(h hash) (int64, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	n, ok := p.held[h]
 	return n, ok
 }
 
-// claim reserves a release file for writing. It returns false if the file is already reserved.
-func (p *parts) claim(h hash) bool {
+// Claim reserves a release file for writing. It returns false if the file is already reserved.
+func (p *Store) Claim(h hash) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.busy[h] {
@@ -72,16 +74,17 @@ func (p *parts) claim(h hash) bool {
 	return true
 }
 
-func (p *parts) unclaim(h hash) {
+// Unclaim ends a reservation made by Claim.
+func (p *Store) Unclaim(h hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.busy, h)
 }
 
-// check reports whether a release file is present. It verifies a file left by an earlier run, and
+// Check reports whether a release file is present. It verifies a file left by an earlier run, and
 // removes it if its hash or size is wrong.
-func (p *parts) check(h hash, size int64) (bool, error) {
-	if n, ok := p.holds(h); ok {
+func (p *Store) Check(h hash, size int64) (bool, error) {
+	if n, ok := p.Holds(h); ok {
 		return n == size, nil
 	}
 	name := p.name(h)
@@ -92,9 +95,9 @@ func (p *parts) check(h hash, size int64) (bool, error) {
 	if err == nil && n == size {
 		err = verify(name, h)
 	} else if err == nil {
-		err = ErrPartMismatch
+		err = ErrMismatch
 	}
-	if errors.Is(err, ErrPartMismatch) {
+	if errors.Is(err, ErrMismatch) {
 		return false, os.Remove(name)
 	}
 	if err != nil {
@@ -106,8 +109,8 @@ func (p *parts) check(h hash, size int64) (bool, error) {
 	return true, nil
 }
 
-// ErrPartMismatch means that a release file does not have the size or hash that the release lists.
-var ErrPartMismatch = errors.New("release file does not have the listed size or hash")
+// ErrMismatch means that a release file does not have the size or hash that the release lists.
+var ErrMismatch = errors.New("release file does not have the listed size or hash")
 
 func verify(name string, h hash) error {
 	f, err := os.Open(name)
@@ -120,14 +123,14 @@ func verify(name string, h hash) error {
 		return err
 	}
 	if hash(sum.Sum(nil)) != h {
-		return ErrPartMismatch
+		return ErrMismatch
 	}
 	return nil
 }
 
-// begin opens an incomplete release file, reserved with claim, for appending, and returns its current
+// Begin opens an incomplete release file, reserved with Claim, for appending, and returns its current
 // size. It fails if the disk lacks space for the rest.
-func (p *parts) begin(h hash, size int64) (*os.File, int64, error) {
+func (p *Store) Begin(h hash, size int64) (*os.File, int64, error) {
 	f, err := os.OpenFile(p.name(h)+partSuffix, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, 0, err
@@ -138,7 +141,7 @@ func (p *parts) begin(h hash, size int64) (*os.File, int64, error) {
 		err = errors.Join(f.Truncate(0), seek0(f))
 	}
 	if err == nil {
-		err = p.checkSpace(size - have)
+		err = p.CheckSpace(size - have)
 	}
 	if err != nil {
 		return nil, 0, errors.Join(err, f.Close())
@@ -151,7 +154,8 @@ func seek0(f *os.File) error {
 	return err
 }
 
-func (p *parts) checkSpace(bytes int64) error {
+// CheckSpace returns ErrNoSpace unless the given number of bytes fits on the disk.
+func (p *Store) CheckSpace(bytes int64) error {
 	free, err := vfs.OS.Free(p.dir)
 	if err != nil {
 		return err
@@ -162,8 +166,8 @@ func (p *parts) checkSpace(bytes int64) error {
 	return nil
 }
 
-// finish syncs, verifies and renames a completely written file. It removes a file with the wrong hash.
-func (p *parts) finish(f *os.File, h hash, size int64) error {
+// Finish syncs, verifies and renames a completely written file. It removes a file with the wrong hash.
+func (p *Store) Finish(f *os.File, h hash, size int64) error {
 	name := f.Name()
 	err := f.Sync()
 	if cerr := f.Close(); err == nil {
@@ -172,7 +176,7 @@ func (p *parts) finish(f *os.File, h hash, size int64) error {
 	if err == nil {
 		err = verify(name, h)
 	}
-	if errors.Is(err, ErrPartMismatch) {
+	if errors.Is(err, ErrMismatch) {
 		return errors.Join(err, os.Remove(name))
 	}
 	if err == nil {
@@ -190,14 +194,14 @@ func (p *parts) finish(f *os.File, h hash, size int64) error {
 	return nil
 }
 
-// spool copies a stream to a temporary file, which the caller must close and remove.
-func (p *parts) spool(from io.Reader) (*os.File, int64, error) {
+// Spool copies a stream to a temporary file, which the caller must close and remove.
+func (p *Store) Spool(from io.Reader) (*os.File, int64, error) {
 	f, err := os.CreateTemp(p.dir, spoolPattern)
 	if err != nil {
 		return nil, 0, err
 	}
 	for size, step := int64(0), int64(16<<20); ; {
-		err := p.checkSpace(step)
+		err := p.CheckSpace(step)
 		if err == nil {
 			var n int64
 			n, err = io.CopyN(f, from, step)
@@ -212,12 +216,12 @@ func (p *parts) spool(from io.Reader) (*os.File, int64, error) {
 	}
 }
 
-// put stores a complete release file from a reader, unless the file is already present.
-func (p *parts) put(h hash, size int64, from io.Reader) error {
-	if ok, err := p.check(h, size); ok || err != nil {
+// Put stores a complete release file from a reader, unless the file is already present.
+func (p *Store) Put(h hash, size int64, from io.Reader) error {
+	if ok, err := p.Check(h, size); ok || err != nil {
 		return err
 	}
-	f, _, err := p.begin(h, size)
+	f, _, err := p.Begin(h, size)
 	if err != nil {
 		return err
 	}
@@ -226,22 +230,22 @@ func (p *parts) put(h hash, size int64, from io.Reader) error {
 	}
 	n, err := io.Copy(f, io.LimitReader(from, size+1))
 	if err == nil && n != size {
-		err = fmt.Errorf("%w: got %d bytes, want %d", ErrPartMismatch, n, size)
+		err = fmt.Errorf("%w: got %d bytes, want %d", ErrMismatch, n, size)
 	}
 	if err != nil {
 		return errors.Join(err, f.Close(), os.Remove(f.Name()))
 	}
-	return p.finish(f, h, size)
+	return p.Finish(f, h, size)
 }
 
-// open opens a complete, verified release file.
-func (p *parts) open(h hash) (*os.File, int64, error) {
-	size, ok := p.holds(h)
+// Open opens a complete, verified release file.
+func (p *Store) Open(h hash) (*os.File, int64, error) {
+	size, ok := p.Holds(h)
 	if !ok {
 		return nil, 0, fs.ErrNotExist
 	}
 	f, err := os.Open(p.name(h))
-	if errors.Is(err, fs.ErrNotExist) { // the file was deleted; syncParts fetches it again
+	if errors.Is(err, fs.ErrNotExist) { // the file was deleted
 		p.mu.Lock()
 		delete(p.held, h)
 		p.mu.Unlock()
@@ -249,8 +253,8 @@ func (p *parts) open(h hash) (*os.File, int64, error) {
 	return f, size, err
 }
 
-// sweep removes every release file that is neither in wanted nor being written.
-func (p *parts) sweep(wanted map[hash]int64) error {
+// Sweep removes every release file that is neither in wanted nor being written.
+func (p *Store) Sweep(wanted map[hash]int64) error {
 	names, err := vfs.OS.ReadDir(p.dir)
 	if err != nil {
 		return err

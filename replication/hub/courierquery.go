@@ -1,0 +1,211 @@
+package hub
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"tramxa/replication/courier"
+	"tramxa/replication/fsm"
+	"tramxa/replication/link"
+)
+
+// Limits of a courier.Reply. A station asks again for the rest.
+const (
+	replyMailBytes = 384 << 10
+	replyCirculars = 3
+)
+
+// courierReply carries out the requests in a station's file and returns the chunks that answer
+// its query. It returns none if the file has no query or may be from a replaced PC.
+func (h *Hub) courierReply(ctx context.Context, hello link.Hello, q *courier.Query, requests []courier.Request) ([]courier.Chunk, error) {
+	if q == nil || hello.Install == [16]byte{} {
+		return nil, nil
+	}
+	p := link.Peer{Station: hello.Station, Key: hello.PeerKey}
+	var a courier.Reply
+	var err error
+	if a.Results, err = h.courierRequests(ctx, p, q.Seen, requests); err != nil {
+		return nil, err
+	}
+	if err := errors.Join(h.replyMail(&a, p, q), h.replyCirculars(ctx, &a, p, q), h.replyOffer(ctx, &a, p, q)); err != nil {
+		return nil, err
+	}
+	if a.SignerRoots, err = h.SignerRootsFor(ctx, p); err != nil {
+		return nil, err
+	}
+	a.NewSignerRoots = link.DocumentVersion(a.SignerRoots) != q.SignerRoots
+	return a.Chunks()
+}
+
+// replyMail marks the messages that the station has stored as read, and adds the next ones to a.
+func (h *Hub) replyMail(a *courier.Reply, p link.Peer, q *courier.Query) error {
+	if !q.Mail {
+		return nil
+	}
+	var box fsm.BoxRow
+	err := h.fsm.View(func(v *fsm.View) (err error) {
+		if err = checkMailEnabled(v); err == nil {
+			box, _, err = v.Box(fsm.StationBox(p.Station))
+		}
+		return err
+	})
+	if errors.Is(err, link.ErrNoMail) {
+		return nil
+	}
+	if err == nil {
+		a.After, a.Site = q.After, h.PhoneSite()
+		a.Messages, err = h.readMessages(box, q.After, replyMailBytes, true)
+	}
+	return err
+}
+
+func (h *Hub) replyCirculars(ctx context.Context, a *courier.Reply, p link.Peer, q *courier.Query) error {
+	have := slices.Clone(q.Circulars)
+	for range replyCirculars {
+		file, err := h.Circular(ctx, p, have)
+		if err != nil || file == nil {
+			return err
+		}
+		sum := link.Hash(sha256.Sum256(file))
+		if have = append(have, sum); q.ByHash {
+			a.CircularHashes = append(a.CircularHashes, sum)
+		} else {
+			a.Circulars = append(a.Circulars, file)
+		}
+	}
+	return nil
+}
+
+func (h *Hub) replyOffer(ctx context.Context, a *courier.Reply, p link.Peer, q *courier.Query) error {
+	if len(q.Update.Systems) == 0 {
+		return nil
+	}
+	offer, err := h.OfferRelease(ctx, p, q.Update)
+	if offer != nil {
+		if a.Offered = offer.Sequence; a.Offered != q.Offered {
+			a.Offer = offer
+		}
+	}
+	return err
+}
+
+// courierRequests carries out a station's requests in order. seen is courier.Query.Seen.
+func (h *Hub) courierRequests(ctx context.Context, p link.Peer, seen int64, requests []courier.Request) (results []courier.Result, err error) {
+	var station fsm.StationRow
+	var latest fsm.UpdateRow
+	err = h.fsm.View(func(v *fsm.View) (err error) {
+		if station, err = activeStation(v, p); err == nil {
+			latest, _, err = v.LatestUpdateReport(p.Station)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	// The reports up to the hub's latest one are duplicates. If the file does not have that one,
+	// its reports are known to be newer only if the station has read a later response.
+	stored := lastIndexOfReport(requests, latest)
+	outdated := stored < 0 && latest.At != 0 && latest.At >= seen && !h.inFuture(latest.At)
+	for i, r := range requests {
+		var err error
+		switch r.Op {
+		case courier.OpenBox, courier.CloseBox, courier.PutMessage:
+			err = h.mailRequest(ctx, p, r)
+		case courier.StoreKeys:
+			err = h.keysRequest(ctx, station, r.Data, seen)
+		case courier.ReportUpdate:
+			if outdated {
+				continue
+			}
+			if i > stored {
+				err = h.reportRequest(ctx, p, r.Data)
+			}
+		default: // from a newer version
+			continue
+		}
+		result := courier.Result{ID: r.ID()}
+		var used *link.NumberError
+		switch {
+		case err == nil:
+		case errors.Is(err, errNotStored), errors.Is(err, link.ErrNoMail), errors.Is(err, ErrOldPeer):
+			continue
+		case errors.As(err, &used):
+			result.Outcome, result.Last = courier.NumberUsed, used.Last
+		case errors.Is(err, link.ErrNoBox), errors.Is(err, link.ErrBoxClosed), errors.Is(err, link.ErrMailFull):
+			result.Outcome = courier.NoBox
+		case errors.Is(err, link.ErrProtocol), errors.Is(err, link.ErrConflict), errors.Is(err, ErrRefused):
+			h.o.Log.Warn("rejected a request in a courier file", "station", uint32(p.Station), "operation", uint8(r.Op), "error", err)
+			result.Outcome = courier.Rejected
+		case errors.As(err, new(*link.NotLeaderError)):
+			return nil, ErrNotLeader
+		default:
+			return nil, err
+		}
+		results = append(results, result)
+	}
+	return results, nil
+}
+
+// errNotStored means that the station should repeat a request in a later file.
+var errNotStored = errors.New("the request was not carried out")
+
+func (h *Hub) mailRequest(ctx context.Context, p link.Peer, r courier.Request) error {
+	switch {
+	case r.Op == courier.CloseBox:
+		return h.CloseBox(ctx, p, r.Box)
+	case r.Op == courier.PutMessage && r.Number > 0 && len(r.Data) > 0:
+		return h.PutMessage(ctx, p, r.Box, r.Number, r.Data)
+	case r.Op == courier.OpenBox && len(r.Data) == sha256.Size && r.Number < 1<<40:
+		box := link.Box{ID: r.Box, Access: [sha256.Size]byte(r.Data)}
+		if r.Number != 0 {
+			box.Until = time.Unix(int64(r.Number), 0)
+		}
+		return h.OpenBox(ctx, p, box)
+	}
+	return fmt.Errorf("%w: invalid mail request", link.ErrProtocol)
+}
+
+func (h *Hub) keysRequest(ctx context.Context, s fsm.StationRow, sealed []byte, seen int64) error {
+	var fold uint32
+	err := h.fsm.View(func(v *fsm.View) (err error) {
+		fold, err = v.FoldVersion()
+		return err
+	})
+	stored := false
+	if err == nil && fold >= fsm.DocumentsFold && h.o.StoreKeys != nil {
+		stored, err = h.o.StoreKeys(ctx, h, s, sealed, time.Unix(seen, 0))
+	}
+	if err == nil && !stored {
+		return errNotStored
+	}
+	return err
+}
+
+func (h *Hub) reportRequest(ctx context.Context, p link.Peer, data []byte) error {
+	r, err := link.ParseUpdateReport(bytes.NewReader(data))
+	if err != nil {
+		return err
+	}
+	return h.SubmitReport(ctx, p, r)
+}
+
+// lastIndexOfReport returns the index of the last request that repeats the report u, or -1.
+func lastIndexOfReport(requests []courier.Request, u fsm.UpdateRow) int {
+	for i, q := range slices.Backward(requests) {
+		if q.Op != courier.ReportUpdate {
+			continue
+		}
+		r, err := link.ParseUpdateReport(bytes.NewReader(q.Data))
+		stage, _ := fsm.ParseStage(r.Stage)
+		c := fsm.UpdateReport{Epoch: u.Epoch, Sequence: r.Sequence, Stage: stage, Running: r.Running, Version: r.Version, Reason: r.Reason}
+		if err == nil && u.At != 0 && c.Repeats(u) {
+			return i
+		}
+	}
+	return -1
+}
