@@ -3,6 +3,7 @@ package courier
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 
 	"tramxa/appliance/lib/tuple"
@@ -25,6 +26,25 @@ type Result struct {
 	ID      uint64 // Request.ID
 	Outcome Outcome
 	Last    uint64 // with NumberUsed, the last number used
+}
+
+// ResultOf returns the result of a request for which the hub returned err, which may be nil.
+// final is false if the request should be repeated.
+func ResultOf(r Request, err error) (result Result, final bool) {
+	result.ID = r.ID()
+	var used *link.NumberError
+	switch {
+	case err == nil:
+	case errors.As(err, &used):
+		result.Outcome, result.Last = NumberUsed, used.Last
+	case errors.Is(err, link.ErrNoBox), errors.Is(err, link.ErrBoxClosed), errors.Is(err, link.ErrMailFull):
+		result.Outcome = NoBox
+	case errors.Is(err, link.ErrProtocol), errors.Is(err, link.ErrConflict):
+		result.Outcome = Rejected
+	default:
+		return result, false
+	}
+	return result, true
 }
 
 // A Reply is the hub's answer to a Query and its Requests.

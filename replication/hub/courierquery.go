@@ -128,25 +128,17 @@ func (h *Hub) courierRequests(ctx context.Context, p link.Peer, seen int64, requ
 		default: // from a newer version
 			continue
 		}
-		result := courier.Result{ID: r.ID()}
-		var used *link.NumberError
-		switch {
-		case err == nil:
+		switch result, final := courier.ResultOf(r, err); {
+		case final:
+			if results = append(results, result); result.Outcome == courier.Rejected {
+				h.o.Log.Warn("rejected a request in a courier file", "station", uint32(p.Station), "operation", uint8(r.Op), "error", err)
+			}
 		case errors.Is(err, errNotStored), errors.Is(err, link.ErrNoMail), errors.Is(err, ErrOldPeer):
-			continue
-		case errors.As(err, &used):
-			result.Outcome, result.Last = courier.NumberUsed, used.Last
-		case errors.Is(err, link.ErrNoBox), errors.Is(err, link.ErrBoxClosed), errors.Is(err, link.ErrMailFull):
-			result.Outcome = courier.NoBox
-		case errors.Is(err, link.ErrProtocol), errors.Is(err, link.ErrConflict), errors.Is(err, ErrRefused):
-			h.o.Log.Warn("rejected a request in a courier file", "station", uint32(p.Station), "operation", uint8(r.Op), "error", err)
-			result.Outcome = courier.Rejected
 		case errors.As(err, new(*link.NotLeaderError)):
 			return nil, ErrNotLeader
 		default:
 			return nil, err
 		}
-		results = append(results, result)
 	}
 	return results, nil
 }

@@ -10,6 +10,7 @@ import (
 	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/link"
 )
 
 // StoreCourierKeys implements hub.Options.StoreKeys. Courier files arrive late and more than once,
@@ -25,7 +26,7 @@ func StoreCourierKeys(ctx context.Context, h *hub.Hub, s fsm.StationRow, sealed 
 	}
 	err = (&Service{Hub: h, Now: h.Now}).storeKeys(ctx, s, was, sealed)
 	if errors.Is(err, enrolment.ErrMismatch) {
-		err = fmt.Errorf("%w: %w", hub.ErrRefused, err)
+		err = fmt.Errorf("%w: %w", link.ErrConflict, err)
 	}
 	return err == nil, err
 }
