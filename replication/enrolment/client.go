@@ -2,6 +2,7 @@ package enrolment
 
 import (
 	"context"
+	"crypto/ed25519"
 	"crypto/hmac"
 	"crypto/tls"
 	"errors"
@@ -28,8 +29,14 @@ func (i Invitation) Join(ctx context.Context, r identity.Registration) (StationI
 	return i.request(ctx, OpJoin, b)
 }
 
+// JoinDistrict uses a district server's invitation to register its key. The same key may repeat the call.
+// The result has the key's certificate chain.
+func (i Invitation) JoinDistrict(ctx context.Context, key ed25519.PublicKey) (StationInfo, error) {
+	return i.request(ctx, OpJoinDistrict, key)
+}
+
 func (i Invitation) request(ctx context.Context, e Op, payload []byte) (StationInfo, error) {
-	pc := Client{Hub: i.Hub, Pin: i.Pin, Station: i.Station}
+	pc := Client{Hub: i.Hub, Pin: i.Pin, Station: i.Station, district: i.District}
 	return pc.request(ctx, e, payload, func(pin identity.Pin, _ []byte) ([]byte, error) { return i.SharedSecret(pin) })
 }
 
@@ -40,6 +47,8 @@ type Client struct {
 	Station journal.Station
 	Install []byte
 	NetDial func(ctx context.Context, network, addr string) (net.Conn, error) // nil: net.Dialer
+
+	district identity.District
 }
 
 // StoreKeys uploads the station's encrypted keys, replacing any earlier ones.
@@ -93,7 +102,7 @@ func (pc Client) requestNode(ctx context.Context, addr string, e Op, payload []b
 	if c.ConnectionState().NegotiatedProtocol != link.EnrollProtocol {
 		return none, ErrUnsupported
 	}
-	k := Hello{Op: e, Station: pc.Station}
+	k := Hello{Op: e, Station: pc.Station, District: pc.district}
 	if pc.Install != nil {
 		k.Install = hashInstall(pc.Install)
 	}

@@ -38,7 +38,7 @@ func TestFormatGolden(t *testing.T) {
 		t.Errorf("key %x, %v", key, err)
 	}
 	var b bytes.Buffer
-	err = errors.Join(write(&b, Hello{OpRecover, 7, []byte{1}}), write(&b, message{Refused: ErrBound, Pin: "p", Proof: []byte{2}, Payload: []byte{3}}))
+	err = errors.Join(write(&b, Hello{Op: OpRecover, Station: 7, Install: []byte{1}}), write(&b, message{Refused: ErrBound, Pin: "p", Proof: []byte{2}, Payload: []byte{3}}))
 	want := "\x00\x30" + `{"errand":"return","station":7,"install":"AQ=="}` + "\x00\x39" + `{"refused":"wait","pin":"p","proof":"Ag==","load":"Aw=="}`
 	if err != nil || b.String() != want {
 		t.Errorf("%q, %v", b.String(), err)
@@ -79,7 +79,7 @@ func TestRequestNeedsBothProofs(t *testing.T) {
 		_, _ = io.Copy(far, c)
 	})
 	for name, wrong := range map[string]Invitation{"another code": NewInvitation(7, hub, node.Pin),
-		"another pin": {7, hub, identity.Pin{}.String(), i.secret}, "a relay": {7, relay, "", i.secret}} {
+		"another pin": {Station: 7, Hub: hub, Pin: identity.Pin{}.String(), secret: i.secret}, "a relay": {Station: 7, Hub: relay, secret: i.secret}} {
 		if _, err := wrong.Lookup(t.Context()); !errors.Is(err, ErrProof) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -89,7 +89,7 @@ func TestRequestNeedsBothProofs(t *testing.T) {
 	if _, err := roundTrip(c, must(roundTrip(c, Hello{Op: OpLookup, Station: 7}))); !errors.Is(err, ErrProof) {
 		t.Errorf("the hub's own proof sent back: %v", err)
 	}
-	if p, err := (Invitation{7, hub, "", i.secret}).Lookup(t.Context()); err != nil || p.Pin != i.Pin || done.Load() != 1 {
+	if p, err := (Invitation{Station: 7, Hub: hub, secret: i.secret}).Lookup(t.Context()); err != nil || p.Pin != i.Pin || done.Load() != 1 {
 		t.Errorf("the typed code: %+v, %v, done %d times", p, err, done.Load())
 	}
 }

@@ -23,15 +23,18 @@ const (
 	pbkdf2Iterations = 1 << 17
 	maxHubs          = 9
 	maxInput         = 2048
+	districtPrefix   = "KV" // khu vực
 )
 
 // An Invitation allows one PC to become a station. Its text form is CODE@HOST:PORT,…#PIN, where PIN is
-// the public key of the hub's CA and may be omitted when typing.
+// the public key of the hub's CA and may be omitted when typing. The code of a district server's
+// invitation starts with "KV".
 type Invitation struct {
-	Station journal.Station
-	Hub     []string
-	Pin     string // "": learned from the hub and authenticated by its proof
-	secret  string
+	Station  journal.Station
+	District identity.District // set instead of Station in a district server's invitation
+	Hub      []string
+	Pin      string // "": learned from the hub and authenticated by its proof
+	secret   string
 }
 
 // NewInvitation returns an invitation with a random secret.
@@ -47,7 +50,14 @@ func NewInvitation(station journal.Station, hub []string, pin identity.Pin) Invi
 // Code returns the short form for reading aloud: the station's number and three groups of four
 // characters.
 func (i Invitation) Code() string {
-	return fmt.Sprintf("%d-%s-%s-%s", i.Station, i.secret[:4], i.secret[4:8], i.secret[8:])
+	return fmt.Sprintf("%s-%s-%s-%s", i.number(), i.secret[:4], i.secret[4:8], i.secret[8:])
+}
+
+func (i Invitation) number() string {
+	if i.District != 0 {
+		return fmt.Sprintf("%s%d", districtPrefix, i.District)
+	}
+	return fmt.Sprintf("%d", i.Station)
 }
 
 // Text returns the full invitation, as encoded in its QR code.
@@ -64,7 +74,7 @@ func (i Invitation) Text() string {
 
 // SharedSecret derives the enrollment secret from the invitation code. The hub stores it, not the code.
 func (i Invitation) SharedSecret(pin identity.Pin) ([]byte, error) {
-	return pbkdf2.Key(sha256.New, i.secret, fmt.Appendf(nil, "tramxa invitation v1 %d %s", i.Station, pin), pbkdf2Iterations, 32)
+	return pbkdf2.Key(sha256.New, i.secret, fmt.Appendf(nil, "tramxa invitation v1 %s %s", i.number(), pin), pbkdf2Iterations, 32)
 }
 
 // ParseInvitation parses an invitation that a user typed, in short or full form. It ignores case,
@@ -89,6 +99,21 @@ func ParseInvitation(text string) (i Invitation, err error) {
 		return i, ErrCode
 	}
 	i.Hub, err = ParseAddresses(hub)
+	return i, err
+}
+
+// ParseDistrictInvitation is like ParseInvitation for the invitation of a district server.
+func ParseDistrictInvitation(text string) (Invitation, error) {
+	code, rest := text, ""
+	if at := strings.IndexAny(text, "@#"); at >= 0 {
+		code, rest = text[:at], text[at:]
+	}
+	code, ok := strings.CutPrefix(strings.Map(normalizeRune, code), districtPrefix)
+	if !ok {
+		return Invitation{}, ErrCode
+	}
+	i, err := ParseInvitation(code + rest)
+	i.Station, i.District = 0, identity.District(i.Station)
 	return i, err
 }
 

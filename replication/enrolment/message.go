@@ -56,6 +56,8 @@ const (
 	OpJoin      Op = "join"    // uses an invitation to register a station
 	OpStoreKeys Op = "deposit" // uploads the station's encrypted keys
 	OpRecover   Op = "return"  // downloads the station's encrypted keys
+
+	OpJoinDistrict Op = "district" // uses an invitation to register a district server's key
 )
 
 // Hello is the enrollment client's first message. It is not authenticated.
@@ -63,6 +65,8 @@ type Hello struct {
 	Op      Op              `json:"errand"`
 	Station journal.Station `json:"station"`
 	Install []byte          `json:"install,omitempty"` // SHA-256 of the installation ID
+
+	District identity.District `json:"district,omitempty"` // for OpJoinDistrict
 }
 
 // From reports whether the hello carries the hash of the given installation ID.
@@ -83,6 +87,7 @@ type StationInfo struct {
 	Hub     []string        `json:"hub"`
 	Pin     string          `json:"pin"`
 	Genesis []byte          `json:"genesis,omitempty"` // for OpRecover
+	Chain   [][]byte        `json:"chain,omitempty"`   // for OpJoinDistrict; see identity.Node.CertifyDistrict
 }
 
 // A message is any of the three enrollment messages that follow the Hello.

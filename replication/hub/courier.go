@@ -93,6 +93,9 @@ func (h *Hub) ImportCourier(ctx context.Context, file []byte, answer io.Writer) 
 		return c, err
 	}
 	c.Records = w.Watermark(journal.LaneRegister).Seq
+	if from, _ := handoverOf(ctx); w.Status == link.StatusWelcome && c.Records < from.Acked {
+		c.Again = true
+	}
 	if w.Status != link.StatusWelcome {
 		c.Refused = w.Status.String()
 		err = h.fsm.View(func(v *fsm.View) error { // a refusal carries no watermark

@@ -1,6 +1,7 @@
 package hub
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -26,11 +27,11 @@ type Health struct {
 
 // noteHealth records a station's Health from its hello. It ignores hellos from fenced and
 // unregistered installations.
-func (h *Hub) noteHealth(hello link.Hello, welcome link.Welcome) {
+func (h *Hub) noteHealth(ctx context.Context, hello link.Hello, welcome link.Welcome) {
 	if slices.Contains(hello.Capabilities, link.CapFetch) {
 		return
 	}
-	w := Health{At: h.o.Now().UTC(), Problems: hello.Problems(), Carried: len(hello.Heads) == 0, Clock: !hello.ClockTrusted}
+	w := Health{At: h.contactTime(ctx).UTC(), Problems: hello.Problems(), Carried: len(hello.Heads) == 0, Clock: !hello.ClockTrusted}
 	switch status := welcome.Status; {
 	case status == link.StatusRewound:
 		w.Stopped = "rewound"
@@ -48,6 +49,9 @@ func (h *Hub) noteHealth(hello link.Hello, welcome link.Welcome) {
 	}
 	if !w.Carried && hello.Heads[0].Lane == journal.LaneRegister {
 		w.Head = hello.Heads[0].Seq
+	}
+	if _, ok := handoverOf(ctx); ok { // the station has a connection, to its district
+		w.Carried = false
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -60,13 +60,13 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 		h.setWelcomeTime(&w, hello)
 	}
 	if err == nil {
-		h.noteHealth(hello, w)
+		h.noteHealth(ctx, hello, w)
 	}
 	if err != nil || w.Status != link.StatusWelcome {
 		return w, err
 	}
 	if due {
-		v, _, err := h.propose(ctx, fsm.Contact{At: h.now(), Station: hello.Station, Epoch: hello.Epoch, Install: hello.Install})
+		v, _, err := h.propose(ctx, fsm.Contact{At: h.contactTime(ctx).Unix(), Station: hello.Station, Epoch: hello.Epoch, Install: hello.Install})
 		switch {
 		case errors.Is(err, ErrBusy):
 			w.Status, w.RetryAfter = link.StatusBusy, busyRetry
@@ -81,7 +81,7 @@ func (h *Hub) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error)
 	}
 	if w.Status == link.StatusWelcome {
 		h.grantMint(ctx, &w, hello)
-		h.noteHello(hello)
+		h.noteHello(hello, h.contactTime(ctx))
 	}
 	return w, nil
 }
@@ -201,7 +201,7 @@ func (h *Hub) Submit(ctx context.Context, raw []byte) (link.Result, error) {
 	// Only an accepted batch needs the raft log. Other results come from the leader's applied
 	// state; a newer state would give the same result or one that the station gets on retry.
 	if v.Outcome == fsm.Accepted {
-		v, _, err = h.propose(ctx, fsm.SubmitBatch{At: h.now(), Batch: raw, Cache: cache})
+		v, _, err = h.propose(ctx, fsm.SubmitBatch{At: h.contactTime(ctx).Unix(), Batch: raw, Cache: cache})
 	} else if !h.verifyLeader(ctx) {
 		return h.notLeader(), nil
 	}

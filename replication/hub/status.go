@@ -35,11 +35,11 @@ func (h *Hub) noteRejectedInstall(hello link.Hello) {
 	h.contacts[hello.Station] = c
 }
 
-func (h *Hub) noteHello(hello link.Hello) {
+func (h *Hub) noteHello(hello link.Hello, at time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	c := h.contacts[hello.Station]
-	c.at, c.app, c.head = h.o.Now(), hello.App, [fsm.Lanes]journal.Seq{}
+	c.at, c.app, c.head = at, hello.App, [fsm.Lanes]journal.Seq{}
 	for _, m := range hello.Heads {
 		if int(m.Lane) < len(c.head) {
 			c.head[m.Lane] = m.Seq

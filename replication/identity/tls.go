@@ -20,25 +20,32 @@ var (
 type KeyChecker func(station journal.Station, key ed25519.PublicKey) bool
 
 // ServerTLS returns a hub node's TLS configuration for links. Session state is held in this
-// process, so that tickets are small.
+// process, so that tickets are small. It also admits district servers, for which PeerStation fails.
 func ServerTLS(node *Node, known KeyChecker) *tls.Config {
+	return serverTLS(node.Cert, func(cs tls.ConnectionState) error {
+		if _, _, err := node.Pin.PeerDistrict(cs); err == nil {
+			return nil
+		}
+		station, key, err := PeerStation(cs)
+		if err != nil {
+			return err
+		}
+		if !known(station, key) {
+			return fmt.Errorf("%w: station %d", ErrUnknownStation, station)
+		}
+		return nil
+	})
+}
+
+func serverTLS(cert tls.Certificate, verify func(tls.ConnectionState) error) *tls.Config {
 	sessions := newTickets(maxTickets)
 	return &tls.Config{
-		MinVersion:    tls.VersionTLS13,
-		Certificates:  []tls.Certificate{node.Cert},
-		ClientAuth:    tls.RequireAnyClientCert,
-		WrapSession:   sessions.wrap,
-		UnwrapSession: sessions.unwrap,
-		VerifyConnection: func(cs tls.ConnectionState) error {
-			station, key, err := PeerStation(cs)
-			if err != nil {
-				return err
-			}
-			if !known(station, key) {
-				return fmt.Errorf("%w: station %d", ErrUnknownStation, station)
-			}
-			return nil
-		},
+		MinVersion:       tls.VersionTLS13,
+		Certificates:     []tls.Certificate{cert},
+		ClientAuth:       tls.RequireAnyClientCert,
+		WrapSession:      sessions.wrap,
+		UnwrapSession:    sessions.unwrap,
+		VerifyConnection: verify,
 	}
 }
 
@@ -69,6 +76,10 @@ func ClientTLS(o ClientOptions) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+	return clientTLS(leaf, o), nil
+}
+
+func clientTLS(leaf tls.Certificate, o ClientOptions) *tls.Config {
 	c := &tls.Config{
 		MinVersion:         tls.VersionTLS13,
 		Certificates:       []tls.Certificate{leaf},
@@ -85,7 +96,7 @@ func ClientTLS(o ClientOptions) (*tls.Config, error) {
 	if o.Metered {
 		c.CurvePreferences = []tls.CurveID{tls.X25519}
 	}
-	return c, nil
+	return c
 }
 
 // PeerTLS returns the TLS configuration for connections between hub nodes, as both client and

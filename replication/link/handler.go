@@ -26,6 +26,10 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.serveMail(w, r)
 		return
 	}
+	if h.o.Districts != nil && strings.HasPrefix(r.URL.Path, DistrictPath+"/") {
+		h.o.Districts.ServeHTTP(w, r)
+		return
+	}
 	hello, err := h.hello(r)
 	if err != nil {
 		h.o.Log.Info("link refused", "error", err)

@@ -14,6 +14,9 @@ import (
 	"github.com/gorilla/websocket"
 )
 
+// DistrictPath is the prefix of the requests of district servers; see package district.
+const DistrictPath = "/v1/district"
+
 // HubOptions configure a Hub.
 type HubOptions struct {
 	TLS    *tls.Config // required: identity.ServerTLS
@@ -27,7 +30,9 @@ type HubOptions struct {
 	// Enroll handles a connection from a PC without a station key; see package enrolment. If
 	// nil, enrollment is disabled.
 	Enroll func(context.Context, *tls.Conn) error
-	Log    *slog.Logger // nil: discarded
+	// Districts handles the requests below DistrictPath and authenticates them. It may be nil.
+	Districts http.Handler
+	Log       *slog.Logger // nil: discarded
 	// PartialBytes bounds the memory used by all partly received batches. The default is 64 MiB.
 	PartialBytes int
 	// PartialTTL is how long a partly received batch is cached. The default is 24 h.

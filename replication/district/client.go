@@ -1,0 +1,131 @@
+package district
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/courier"
+	"tramxa/replication/identity"
+)
+
+// Paths of a station's requests to its district.
+const (
+	statePath    = "/v1/state"
+	filePath     = "/v1/file"
+	responsePath = "/v1/response"
+	summaryPath  = "/v1/summary"
+)
+
+// ClientOptions configure a Client.
+type ClientOptions struct {
+	Address string // host:port of the district server
+	Pin     identity.Pin
+	Station journal.Station
+	Key     ed25519.PrivateKey
+	Install [16]byte
+	Clock   identity.Clock
+	Metered bool     // see identity.ClientOptions
+	NetDial DialFunc // nil: net.Dialer
+}
+
+// Client is a station's connection to its district server. It is safe for concurrent use. Reuse it,
+// because it holds the TLS session and any unfinished upload.
+type Client struct {
+	o         ClientOptions
+	transport *http.Transport
+
+	mu         sync.Mutex
+	unfinished []byte // the entry of an upload that failed
+	full       bool   // State.Full at the last contact
+}
+
+// NewClient returns a Client. It does not connect.
+func NewClient(o ClientOptions) (*Client, error) {
+	if err := (Assignment{Address: o.Address}).Check(); err != nil {
+		return nil, err
+	}
+	conf, err := identity.DistrictClientTLS(identity.ClientOptions{Station: o.Station, Key: o.Key, Pin: o.Pin, Clock: o.Clock, Metered: o.Metered})
+	if err != nil {
+		return nil, err
+	}
+	return &Client{o: o, transport: newTransport(conf, o.NetDial)}, nil
+}
+
+func (c *Client) call(ctx context.Context, method, path, query string, body []byte, reply any) error {
+	return call(ctx, c.transport, c.o.Address, method, fmt.Sprintf("%s?pc=%s&%s", path, Installation(c.o.Install), query), body, reply)
+}
+
+// Contact returns what the district has for this installation. It first finishes an interrupted upload.
+// The district deletes the files that end at or before cursor.
+func (c *Client) Contact(ctx context.Context, cursor journal.Seq) (State, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for {
+		var st State
+		if err := c.call(ctx, http.MethodGet, statePath, fmt.Sprintf("acked=%d", cursor), nil, &st); err != nil {
+			return State{}, err
+		}
+		c.full = st.Full
+		u := newUpload(c.unfinished, st.Partial)
+		if u.Offset == 0 || st.Full {
+			c.unfinished = nil
+			return st, nil
+		}
+		if err := c.finish(ctx, u); c.unfinished != nil {
+			return State{}, err
+		}
+	}
+}
+
+// Upload gives the district a courier file, and returns nil when the file is on its disk.
+func (c *Client) Upload(ctx context.Context, f File, content []byte) error {
+	if len(content) > courier.MaxFile || f.After >= max(f.Last, 1) {
+		return fmt.Errorf("district: invalid file of %d bytes with the records after %d up to %d", len(content), f.After, f.Last)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.full {
+		return ErrFull
+	}
+	c.unfinished = encodeEntry(f, content)
+	return c.finish(ctx, newUpload(c.unfinished))
+}
+
+// finish sends the rest of c.unfinished. It clears that field unless the upload may be resumed.
+func (c *Client) finish(ctx context.Context, u Upload) error {
+	err := c.call(ctx, http.MethodPut, filePath, u.query(), c.unfinished[u.Offset:], nil)
+	if _, refused := errors.AsType[*refusedError](err); err == nil || refused {
+		c.unfinished = nil
+	}
+	return err
+}
+
+// Acknowledge tells the district that the station has read the responses in st.
+func (c *Client) Acknowledge(ctx context.Context, st State) error {
+	var query string
+	for _, r := range st.Responses {
+		query += "&id=" + IDOf(r).String()
+	}
+	if query == "" {
+		return nil
+	}
+	return c.call(ctx, http.MethodDelete, responsePath, query[1:], nil, nil)
+}
+
+// PutSummary passes summary to the district's Options.Summary.
+func (c *Client) PutSummary(ctx context.Context, summary []byte) error {
+	return c.call(ctx, http.MethodPut, summaryPath, "", summary, nil)
+}
+
+// Do sends a request to a handler that was added with Server.Handle. Its URL needs only a path and query.
+func (c *Client) Do(req *http.Request) (*http.Response, error) {
+	return send(c.transport, c.o.Address, req)
+}
+
+// Close closes idle connections. The Client remains usable.
+func (c *Client) Close() { c.transport.CloseIdleConnections() }

@@ -1,0 +1,220 @@
+package district
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"net"
+	"net/http"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/crcjson"
+	"tramxa/appliance/lib/diskspace"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/replication/identity"
+)
+
+// Options configure a Server. Only Dir is required.
+type Options struct {
+	Dir string // prepared by Join or Install
+	App string // the program's version, for the hub
+
+	// Metered means that the uplink is paid by the byte. Files then wait for the next periodic exchange.
+	Metered bool
+	Every   time.Duration // between exchanges with the hub; 0: 15 min, or 4 h if Metered
+	Reserve uint64        // bytes of disk space to leave free; 0: diskspace.Reserve
+
+	// Problems returns short codes for the PC's problems, which the hub's operators are told.
+	Problems func() []string
+	// Summary stores what a station passes to Client.PutSummary.
+	Summary func(context.Context, Member, []byte) error
+	// SummaryState returns State.Summaries, from which a station learns which summaries are missing.
+	SummaryState func(journal.Station) []byte
+	// OnRoster is called after the roster, the outlines or the hub's marks have changed.
+	OnRoster func()
+	// AfterSync is called after each successful exchange with the hub. Its error is logged.
+	AfterSync func(context.Context, *Uplink) error
+
+	Now     func() time.Time // nil: time.Now
+	NetDial DialFunc         // for the uplink; nil: net.Dialer
+	FS      vfs.FS           // for all but the credentials; nil: vfs.OS
+	Log     *slog.Logger     // nil: discarded
+}
+
+// Server is a district server. It is safe for concurrent use and needs no closing: everything that it
+// has acknowledged is on the disk.
+type Server struct {
+	o       Options
+	id      Identity
+	mux     http.ServeMux
+	turns   Turns
+	uplink  *Uplink
+	arrived chan struct{} // a file has arrived
+	woken   chan struct{}
+
+	syncing sync.Mutex // held during an exchange with the hub
+
+	mu      sync.Mutex
+	spool   *spool
+	state   serverState
+	roster  Roster // state.Roster, decoded
+	failure error  // of the last exchange
+}
+
+// serverState is the content of stateFile. The hub sends it again if it is lost.
+type serverState struct {
+	Roster   []byte    `json:"roster,omitempty"`
+	Marks    []byte    `json:"marks,omitempty"`
+	Serial   int64     `json:"serial,omitempty"`
+	HubTime  time.Time `json:"hub_time,omitzero"` // of the last Reply
+	LastSync time.Time `json:"last_sync,omitzero"`
+	CutOff   time.Time `json:"cut_off,omitzero"`
+
+	Contacts map[journal.Station]time.Time `json:"contacts"`
+}
+
+// Open returns the server for o.Dir. The caller must make sure that no other process uses the directory.
+func Open(o Options) (*Server, error) {
+	id, err := LoadIdentity(o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	if o.FS == nil {
+		o.FS = vfs.OS
+	}
+	if o.Every <= 0 {
+		if o.Every = 15 * time.Minute; o.Metered {
+			o.Every = 4 * time.Hour
+		}
+	}
+	o.Reserve, o.Log = cmp.Or(o.Reserve, diskspace.Reserve(o.Dir)), cmp.Or(o.Log, slog.New(slog.DiscardHandler))
+	s := &Server{o: o, id: id, arrived: make(chan struct{}, 1), woken: make(chan struct{}, 1)}
+	s.uplink = &Uplink{s: s, transport: newTransport(identity.UplinkTLS(id.cert, identity.ClientOptions{Pin: id.Pin, Metered: o.Metered}), o.NetDial)}
+	if s.spool, err = openSpool(o.FS, filepath.Join(o.Dir, spoolDir), o.Log); err != nil {
+		return nil, err
+	}
+	s.loadState()
+	s.route("GET "+statePath, true, s.serveState)
+	s.route("DELETE "+responsePath, true, s.serveAcknowledge)
+	s.route("PUT "+filePath, false, s.serveFile)
+	s.route("PUT "+summaryPath, false, s.serveSummary)
+	return s, nil
+}
+
+func (s *Server) loadState() {
+	b, err := vfs.ReadFile(s.o.FS, filepath.Join(s.o.Dir, stateFile), 2*maxMessage)
+	if err == nil {
+		err = crcjson.Decode(b, &s.state)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		s.o.Log.Warn("cannot read the roster; the hub will send it again", "error", err)
+		s.state = serverState{}
+	}
+	if s.state.Contacts == nil {
+		s.state.Contacts = map[journal.Station]time.Time{}
+	}
+	stored := s.state.Roster
+	s.state.Roster, s.roster = nil, Roster{District: s.id.District, Name: s.id.Name}
+	for _, signed := range [][]byte{s.id.credentials.Roster, stored} {
+		if r, err := parseRoster(signed, s.id); err == nil && !r.Issued.Before(s.roster.Issued) {
+			s.state.Roster, s.roster = signed, r
+		}
+	}
+}
+
+// saveState only logs a failure, such as a full disk. s.mu must be held.
+func (s *Server) saveState() {
+	b, err := crcjson.Encode(s.state)
+	if err == nil {
+		err = vfs.WriteFileAtomic(s.o.FS, filepath.Join(s.o.Dir, stateFile), b, 0o600)
+	}
+	if err != nil {
+		s.o.Log.Warn("cannot save the roster", "error", err)
+	}
+}
+
+// noteContact records a station's contact, on the disk at most once an hour. s.mu must be held.
+func (s *Server) noteContact(station journal.Station) {
+	now, last := s.now(), s.state.Contacts[station]
+	if s.state.Contacts[station] = now; !now.Truncate(time.Hour).Equal(last.Truncate(time.Hour)) {
+		s.saveState()
+	}
+}
+
+func (s *Server) now() time.Time { return s.o.Now().UTC().Truncate(time.Second) }
+
+func (s *Server) name() string { return cmp.Or(s.roster.Name, s.id.Name) }
+
+func (s *Server) signal(c chan struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
+
+// Serve serves stations on ln until ctx is done. It then closes their connections and waits for the handlers.
+func (s *Server) Serve(ctx context.Context, ln net.Listener) error {
+	var handlers sync.RWMutex
+	srv := &http.Server{
+		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			handlers.RLock()
+			defer handlers.RUnlock()
+			if ctx.Err() != nil {
+				panic(http.ErrAbortHandler)
+			}
+			s.mux.ServeHTTP(w, r)
+		}),
+		MaxHeaderBytes: 8 << 10, ReadHeaderTimeout: 30 * time.Second, IdleTimeout: 20 * time.Second,
+		ErrorLog:    slog.NewLogLogger(s.o.Log.Handler(), slog.LevelDebug),
+		BaseContext: func(net.Listener) context.Context { return ctx },
+	}
+	defer context.AfterFunc(ctx, func() { srv.Close() })()
+	err := srv.Serve(tls.NewListener(ln, identity.DistrictServerTLS(s.id.cert)))
+	srv.Close()
+	handlers.Lock()
+	defer handlers.Unlock()
+	if ctx.Err() != nil {
+		return nil
+	}
+	return err
+}
+
+// Identity returns the server's identity.
+func (s *Server) Identity() Identity { return s.id }
+
+// Roster returns the current roster, which the caller must not modify. Before the first one has arrived,
+// it has no stations and no date.
+func (s *Server) Roster() Roster {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.roster
+}
+
+// Outlines returns the communes' outlines as the JSON of a []geo.Shape, or nil if those that the roster
+// names have not arrived.
+func (s *Server) Outlines() []byte {
+	b, err := vfs.ReadFile(s.o.FS, filepath.Join(s.o.Dir, outlinesFile), maxMessage)
+	if err != nil || IDOf(b) != s.Roster().Outlines {
+		return nil
+	}
+	return b
+}
+
+// Credentials returns a backup of the server's key and roster. With it, Install sets up an emptied
+// disk while the uplink is down.
+func (s *Server) Credentials() ([]byte, error) {
+	c := s.id.credentials
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c.Roster = s.state.Roster
+	return c.Marshal()
+}

@@ -1,0 +1,261 @@
+package district
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"tramxa/appliance/lib/smallsort"
+	"tramxa/appliance/lib/vfs"
+)
+
+const (
+	gatherFor    = 10 * time.Second // an unmetered uplink waits this long for more files
+	minBackoff   = 2 * time.Second
+	maxBackoff   = 5 * time.Minute // ten times as long on a metered uplink
+	retryRefused = 24 * time.Hour
+)
+
+// Run exchanges data with the hub until ctx is done: at once, then every Options.Every and, unless the
+// uplink is metered, soon after a file arrives. It retries with backoff.
+func (s *Server) Run(ctx context.Context) {
+	for failures := 0; ctx.Err() == nil; {
+		wait, arrived := s.o.Every, s.arrived
+		if s.o.Metered {
+			arrived = nil
+		}
+		if s.sync(ctx, false) == nil {
+			failures = 0
+		} else {
+			limit := maxBackoff
+			if s.o.Metered {
+				limit *= 10
+			}
+			wait = min(minBackoff<<min(failures, 20), limit, wait)
+			wait, arrived, failures = wait/2+rand.N(wait/2+1), nil, failures+1
+		}
+		timer := time.NewTimer(wait)
+		for waiting := true; waiting; {
+			select {
+			case <-arrived:
+				arrived = nil
+				timer.Reset(min(gatherFor, wait))
+				continue
+			case <-timer.C:
+			case <-s.woken:
+			case <-ctx.Done():
+			}
+			waiting = false
+		}
+		timer.Stop()
+	}
+}
+
+// Wake makes Run start an exchange now.
+func (s *Server) Wake() { s.signal(s.woken) }
+
+// Sync exchanges data with the hub now, and also retries the files that the hub has refused. A refused
+// file is not an error; see Status.
+func (s *Server) Sync(ctx context.Context) error { return s.sync(ctx, true) }
+
+func (s *Server) sync(ctx context.Context, retry bool) error {
+	s.syncing.Lock()
+	defer s.syncing.Unlock()
+	defer s.uplink.transport.CloseIdleConnections()
+	err := s.uplink.anyNode(ctx, func(addr string) error { return s.exchange(ctx, addr, retry) })
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	s.mu.Lock()
+	switch {
+	case err == nil:
+		s.state.LastSync, s.state.CutOff = s.now(), time.Time{}
+		s.saveState()
+	case s.state.CutOff.IsZero():
+		s.state.CutOff = s.now()
+		s.saveState()
+	}
+	if err != nil && s.failure == nil {
+		s.o.Log.Warn("cannot forward to the hub; retrying", "error", err)
+	}
+	s.failure = err
+	s.mu.Unlock()
+	if err == nil && s.o.AfterSync != nil {
+		if err := s.o.AfterSync(ctx, s.uplink); err != nil && ctx.Err() == nil {
+			s.o.Log.Warn("a download from the hub failed", "error", err)
+		}
+	}
+	return err
+}
+
+// exchange reports to the node at addr, forwards all files, and reports again if that changed anything.
+func (s *Server) exchange(ctx context.Context, addr string, retry bool) error {
+	before := s.report()
+	reply, err := s.sendReport(ctx, addr, before)
+	if err != nil {
+		return err
+	}
+	s.retryRefused(retry)
+	sent := map[ID]bool{}
+	var failure error
+	for _, q := range s.queuesByAge() {
+		if err := s.forward(ctx, addr, q, sent, reply.Partials); isOutage(err) {
+			return err
+		} else if err != nil { // the other stations' files go on
+			failure = fmt.Errorf("station %d: %w", q.station, err)
+		}
+	}
+	if len(sent) > 0 || reply.Serial != before.Serial {
+		if _, err := s.sendReport(ctx, addr, s.report()); err != nil {
+			return err
+		}
+	}
+	if s.lacksOutlines() {
+		var outlines json.RawMessage
+		if err := call(ctx, s.uplink.transport, addr, http.MethodGet, OutlinesPath, nil, &outlines); err != nil {
+			s.o.Log.Warn("cannot download the outlines", "error", err)
+		}
+		s.storeOutlines(outlines)
+	}
+	return failure
+}
+
+// isOutage reports whether err would also fail every other request to the node.
+func isOutage(err error) bool {
+	r, ok := err.(*refusedError)
+	return err != nil && (!ok || r.reason == NotLeader || r.reason == NoDistrict)
+}
+
+// forward sends the files of q that are neither refused nor in sent, and adds them to sent.
+func (s *Server) forward(ctx context.Context, addr string, q *queue, sent map[ID]bool, partials []Partial) error {
+	for {
+		s.mu.Lock()
+		parcel, ids := s.spool.parcel(q, func(id ID) bool { return !sent[id] && q.refusal(id) == "" })
+		s.mu.Unlock()
+		if parcel == nil {
+			return nil
+		}
+		for _, id := range ids {
+			sent[id] = true
+		}
+		u := newUpload(parcel, partials...)
+		var result Result
+		path := fmt.Sprintf("%s?%s&now=%d", ParcelPath, u.query(), s.o.Now().Unix())
+		if err := call(ctx, s.uplink.transport, addr, http.MethodPut, path, parcel[u.Offset:], &result); err != nil {
+			return err
+		}
+		s.settle(result)
+	}
+}
+
+func (s *Server) settle(r Result) {
+	for _, refusal := range r.Refused[:min(1, len(r.Refused))] {
+		s.o.Log.Warn("the hub refused files", "station", uint32(r.Station), "files", len(r.Refused), "reason", refusal.Reason.Err().En)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.spool.settle(r, s.now())
+}
+
+// queuesByAge returns the queues that have files, the one with the oldest file first.
+func (s *Server) queuesByAge() (list []*queue) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, q := range s.spool.queues {
+		if len(q.files) > 0 {
+			list = append(list, q)
+		}
+	}
+	smallsort.StableFunc(list, func(a, b *queue) int { return a.files[0].received.Compare(b.files[0].received) })
+	return list
+}
+
+// retryRefused clears all refusals or, unless all is set, those that are a day old and may have changed.
+func (s *Server) retryRefused(all bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, q := range slices.Clone(s.spool.queues) {
+		if len(q.Refused) > 0 && (all || s.now().Sub(q.RefusedAt).Abs() > retryRefused) {
+			q.Refused, q.RefusedAt = slices.DeleteFunc(q.Refused, func(r Refusal) bool { return all || r.Reason != Replaced }), s.now()
+			s.spool.save(q)
+		}
+	}
+}
+
+func (s *Server) report() Report {
+	r := Report{At: s.now(), App: s.o.App}
+	if s.o.Problems != nil {
+		r.Problems = slices.Clone(s.o.Problems())
+	}
+	s.mu.Lock()
+	r.Serial, r.Roster, r.Marks = s.state.Serial, s.roster.Version(), IDOf(s.state.Marks)
+	s.mu.Unlock()
+	status := s.Status()
+	if status.DiskFull && !slices.Contains(r.Problems, ProblemDiskFull) {
+		r.Problems = append(r.Problems, ProblemDiskFull)
+	}
+	for _, st := range status.Stations {
+		if st.Files > 0 {
+			r.Waiting = append(r.Waiting, Backlog{st.Station, st.waiting, st.Files - st.waiting, st.Oldest})
+		}
+	}
+	return r
+}
+
+func (s *Server) sendReport(ctx context.Context, addr string, r Report) (reply Reply, err error) {
+	body, err := Pack(r)
+	if err == nil {
+		err = call(ctx, s.uplink.transport, addr, http.MethodPut, SyncPath, body, &reply)
+	}
+	if err == nil {
+		err = s.apply(reply)
+	}
+	return reply, err
+}
+
+// apply stores the content of the hub's reply.
+func (s *Server) apply(reply Reply) error {
+	roster, err := parseRoster(reply.Roster, s.id)
+	if reply.Roster != nil && err != nil {
+		return err
+	}
+	s.mu.Lock()
+	retry, changed := s.state.Serial != reply.Serial, reply.Roster != nil || reply.Marks != nil
+	s.state.Serial, s.state.HubTime = reply.Serial, reply.At
+	if reply.Roster != nil {
+		s.state.Roster, s.roster = reply.Roster, roster
+	}
+	if reply.Marks != nil {
+		s.state.Marks = reply.Marks
+	}
+	if changed {
+		s.saveState()
+	}
+	s.mu.Unlock()
+	if retry {
+		s.retryRefused(true)
+	}
+	if changed && s.o.OnRoster != nil {
+		s.o.OnRoster()
+	}
+	return nil
+}
+
+func (s *Server) lacksOutlines() bool { return s.Roster().Outlines != ID{} && s.Outlines() == nil }
+
+// storeOutlines stores b if it is what the roster names.
+func (s *Server) storeOutlines(b []byte) {
+	if IDOf(b) != s.Roster().Outlines {
+		return
+	}
+	if err := vfs.WriteFileAtomic(s.o.FS, filepath.Join(s.o.Dir, outlinesFile), b, 0o600); err != nil {
+		s.o.Log.Warn("cannot save the outlines", "error", err)
+	} else if s.o.OnRoster != nil {
+		s.o.OnRoster()
+	}
+}

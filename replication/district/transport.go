@@ -1,0 +1,139 @@
+package district
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+)
+
+// idleTimeout ends a connection on which nothing moves. It allows for the import of the largest file.
+const idleTimeout = 3 * time.Minute
+
+// A DialFunc opens a TCP connection.
+type DialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
+
+func newTransport(conf *tls.Config, dial DialFunc) *http.Transport {
+	if dial == nil {
+		dial = (&net.Dialer{KeepAlive: -1}).DialContext
+	}
+	d := &link.Dialer{TLS: conf, NetDial: func(ctx context.Context, network, addr string) (net.Conn, error) {
+		c, err := dial(ctx, network, addr)
+		return deadlineConn{c}, err
+	}}
+	return &http.Transport{DisableCompression: true, MaxResponseHeaderBytes: 16 << 10, IdleConnTimeout: 15 * time.Second,
+		DialTLSContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+			defer cancel()
+			return d.DialTLS(ctx, network, addr)
+		}}
+}
+
+// deadlineConn resets both deadlines before each Read and Write.
+type deadlineConn struct{ net.Conn }
+
+func (c deadlineConn) NetConn() net.Conn { return c.Conn }
+
+func (c deadlineConn) Read(b []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(idleTimeout)) // Read reports a closed connection
+	return c.Conn.Read(b)
+}
+
+func (c deadlineConn) Write(b []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(idleTimeout)) // Write reports a closed connection
+	return c.Conn.Write(b)
+}
+
+// refusedError is a response that was written by Refuse.
+type refusedError struct {
+	reason Reason
+	leader string
+}
+
+func (e *refusedError) Error() string { return e.reason.Err().Error() }
+func (e *refusedError) Unwrap() error { return e.reason.Err() }
+
+// send sends req to addr with minimal headers. It returns an error for a response written by Refuse.
+func send(t *http.Transport, addr string, req *http.Request) (*http.Response, error) {
+	req.URL.Scheme, req.URL.Host, req.Host = "https", addr, "h"
+	req.Header.Set("User-Agent", "")
+	req.Header["Idempotency-Key"] = nil // lets net/http retry on a stale connection; it is not sent
+	resp, err := t.RoundTrip(req)
+	if err != nil {
+		kind := ErrUnreachable
+		if err = link.HandshakeError(err); errors.Is(err, link.ErrKeyRejected) || errors.Is(err, identity.ErrUntrustedDistrict) || errors.Is(err, identity.ErrUntrustedHub) {
+			kind = ErrUntrusted
+		}
+		return nil, &i18n.Error{Text: i18n.Sprintf("%s (%s)", "%s (%s: %v)", kind.Text, addr, err), Err: errors.Join(kind, err)}
+	}
+	if why := resp.Header.Get(reasonHeader); why != "" {
+		resp.Body.Close()
+		return nil, &refusedError{Reason(why), resp.Header.Get(LeaderHeader)}
+	}
+	return resp, nil
+}
+
+// call sends a request and decodes the response into reply, unless that is nil.
+func call(ctx context.Context, t *http.Transport, addr, method, path string, body []byte, reply any) error {
+	req, err := http.NewRequestWithContext(ctx, method, path, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	resp, err := send(t, addr, req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	switch {
+	case resp.StatusCode/100 != 2:
+		text, _ := io.ReadAll(io.LimitReader(resp.Body, 300)) // the status is enough
+		return fmt.Errorf("%w (%s: status %d %q)", Busy.Err(), addr, resp.StatusCode, bytes.TrimSpace(text))
+	case reply == nil:
+		return nil
+	}
+	if err := Unpack(resp.Body, reply); err != nil {
+		return fmt.Errorf("%w (%s: %w)", ErrUnreachable, addr, err)
+	}
+	return nil
+}
+
+// An Upload describes a request whose body is the bytes of an upload from Offset on.
+type Upload struct {
+	ID           ID
+	Size, Offset int64
+}
+
+// newUpload returns the Upload for b that continues one of the server's partials, if possible.
+func newUpload(b []byte, partials ...Partial) Upload {
+	u := Upload{ID: IDOf(b), Size: int64(len(b))}
+	for _, p := range partials {
+		if p.ID == u.ID && p.Offset > 0 && p.Offset <= u.Size {
+			u.Offset = p.Offset
+		}
+	}
+	return u
+}
+
+func (u Upload) query() string { return fmt.Sprintf("id=%s&size=%d&at=%d", u.ID, u.Size, u.Offset) }
+
+// ParseUpload reads an Upload of at most MaxParcel bytes from a request's query.
+func ParseUpload(q url.Values) (u Upload, err error) {
+	var err1, err2 error
+	u.Size, err1 = strconv.ParseInt(q.Get("size"), 10, 64)
+	u.Offset, err2 = strconv.ParseInt(q.Get("at"), 10, 64)
+	if errors.Join(err1, err2, unhex(u.ID[:], q.Get("id"))) != nil || u.Offset < 0 || u.Offset > u.Size || u.Size > int64(MaxParcel) {
+		return Upload{}, errMalformed
+	}
+	return u, nil
+}
