@@ -67,9 +67,14 @@ func (v *View) PrivacyCases() (list []population.PrivacyCase) {
 }
 
 // Handovers returns the live entries about outgoing and incoming handovers.
-func (v *View) Handovers() (list []population.LiveEntry) {
-	for _, id := range v.entities(population.TypeHandover) {
-		list = append(list, v.LiveEntries(population.Ref{Type: population.TypeHandover, ID: id})...)
+func (v *View) Handovers() []population.LiveEntry { return v.liveEntriesOf(population.TypeHandover) }
+
+// Answers returns the live entries that answer the province's notices and questions.
+func (v *View) Answers() []population.LiveEntry { return v.liveEntriesOf(population.TypeNotice) }
+
+func (v *View) liveEntriesOf(t population.EntityType) (list []population.LiveEntry) {
+	for _, id := range v.entities(t) {
+		list = append(list, v.LiveEntries(population.Ref{Type: t, ID: id})...)
 	}
 	return list
 }

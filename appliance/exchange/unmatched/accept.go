@@ -53,6 +53,9 @@ func (it Item) Accept(book *register.View, w AcceptOptions) []population.Entry {
 
 func (it Item) arrive(book *register.View, w AcceptOptions, came []Person) (list []population.Entry) {
 	taken := population.HandoverTaken{Handover: it.handover(book), Household: w.Household, FromUnit: it.Unit, Date: w.Date}
+	if it.Far && taken.Handover == it.Slip { // this province may have issued a slip with the same number
+		taken.Digest = it.Digest
+	}
 	if w.Household == 0 {
 		home := population.HouseholdOpened{Type: population.KindFamily, Area: w.Area, Number: population.HouseholdNumber{Number: 1}, Date: w.Date}
 		for _, h := range book.HouseholdsOf(w.Area) {

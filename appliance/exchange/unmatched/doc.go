@@ -6,7 +6,8 @@
 // officer's actions change the register. Answers reach the hub as ordinary journal records.
 //
 // A handover carries each person's ID, personal data (mục I) and current contraceptive method.
-// The format has no fields for pregnancies, abortions or health checks.
+// The format has no fields for pregnancies, abortions or health checks. A handover from another
+// province has no method, ethnic group or insurance number either.
 //
 // # Message format, version 1
 //

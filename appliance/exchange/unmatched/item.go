@@ -19,14 +19,18 @@ const (
 	Doubt   Kind = "doubt"   // the same person may be in both registers
 	Left    Kind = "left"    // this commune recorded a departure, the other no arrival
 	Came    Kind = "came"    // this commune recorded an arrival, the other no departure
+	Died    Kind = "died"    // this commune recorded the death of a person who is in the other's register
+
+	// SlipMet asks nothing. It reports that the issuer's record of an accepted moving slip was found.
+	SlipMet Kind = "slip"
 )
 
-// Kinds returns all kinds, starting with those that need action from this station.
-func Kinds() []Kind { return []Kind{Coming, Claimed, Doubt, Left, Came} }
+// Kinds returns the kinds of questions, starting with those that need action from this station.
+func Kinds() []Kind { return []Kind{Coming, Claimed, Doubt, Died, Left, Came} }
 
 // The officer's possible answers to an unmatched move or possible duplicate.
 const (
-	LivesHere population.Code = 1 // for Doubt: it is one person, who lives in this commune
+	LivesHere population.Code = 1 // for Doubt: it is one person, who lives in this commune; for Died: the death is confirmed
 	Denied    population.Code = 2 // the move did not happen, or they are two persons
 	Unknown   population.Code = 3 // for Left and Came: the other commune is in fact unknown
 )
@@ -36,7 +40,7 @@ func (k Kind) Allows(answer population.Code) bool {
 	if k == Left || k == Came {
 		return answer == Unknown
 	}
-	return answer == Denied || k == Doubt && answer == LivesHere
+	return answer == Denied || (k == Doubt || k == Died) && answer == LivesHere
 }
 
 // Item is an unmatched move or a possible duplicate involving this commune and another.
@@ -45,20 +49,28 @@ type Item struct {
 	Kind   Kind            `json:"kind"`
 	Unit   uint32          `json:"unit,omitempty"` // the other commune
 	Place  string          `json:"place"`          // its name
-	Date   population.Date `json:"date,omitzero"`  // of the move
+	Date   population.Date `json:"date,omitzero"`  // of the move or death
 	Said   population.Code `json:"said,omitempty"` // the other commune's answer
+	// Far reports that the other commune is in another province. Theirs then has no ethnic group,
+	// insurance number, method or hamlet.
+	Far bool `json:"far,omitempty"`
+	// Dead reports, for Doubt, that the other commune recorded the person's death. Older stations
+	// show an ordinary possible duplicate.
+	Dead bool `json:"dead,omitempty"`
 
 	Ours    []population.ID `json:"ours,omitempty"`   // the persons in this register
-	Entry   uint64          `json:"entry,omitempty"`  // for Left and Came: the local entry
+	Entry   uint64          `json:"entry,omitempty"`  // for Left, Came and Died: the local entry
 	Theirs  []Person        `json:"theirs,omitempty"` // the persons in the other register
 	Reasons []match.Reason  `json:"reasons,omitempty"`
 
-	// The remaining fields are set only for Coming.
+	// The remaining fields are set only for Coming and SlipMet.
 	To   string          `json:"to,omitempty"`   // the destination as it was written
 	Why  population.Code `json:"why,omitempty"`  // reason of the move
 	Slip population.ID   `json:"slip,omitempty"` // ID of the printed moving slip
 	// Digest is the digest of the printed slip as the other commune recorded it. Older hubs omit it.
-	Digest []byte `json:"digest,omitempty"`
+	// For SlipMet it is the digest that this commune recorded.
+	Digest  []byte `json:"digest,omitempty"`
+	Altered bool   `json:"altered,omitempty"` // the accepted slip differs from the issued one
 
 	arrived map[population.ID]population.ID // set by Remaining: local IDs of the persons removed from Theirs
 }
@@ -89,7 +101,7 @@ type Person struct {
 func (it Item) Answer(answer population.Code, today population.Date) population.Entry {
 	const doubt, other = 1, 4 // of the code list notice
 	e := population.NoticeAnswered{Notice: it.Number, What: other, Answer: answer, Date: today, Persons: it.Ours, Text: it.Place}
-	if it.Kind == Doubt {
+	if it.Kind == Doubt || it.Kind == Died {
 		e.What = doubt
 	}
 	return e
@@ -121,7 +133,7 @@ func (it Item) Remaining(book *register.View) (Item, bool) {
 			return true
 		})
 		return it, len(it.Theirs) > 0
-	case Left, Came:
+	case Left, Came, Died:
 		if e, live := book.Entry(it.Entry); e == nil || !live {
 			return it, false
 		}

@@ -89,9 +89,20 @@ func (l *List) Apply(msg []byte) error {
 func (l *List) Items() (items []Item, more bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	items = slices.Concat(slices.Collect(maps.Values(l.kept.Pages))...)
+	items = slices.DeleteFunc(l.all(), func(it Item) bool { return it.Kind == SlipMet })
 	smallsort.Func(items, func(a, b Item) int {
 		return cmp.Or(cmp.Compare(b.Date.String(), a.Date.String()), slices.Compare(a.Ours, b.Ours), cmp.Compare(a.Number, b.Number))
 	})
 	return items, l.kept.More
 }
+
+// Slips returns an item for each accepted moving slip whose issuer's record the hub or the nation has
+// found. Its Slip and Digest are those of the HandoverTaken entry. The slip is confirmed unless Altered
+// is set. Only the newest MaxSlips are listed.
+func (l *List) Slips() []Item {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.DeleteFunc(l.all(), func(it Item) bool { return it.Kind != SlipMet })
+}
+
+func (l *List) all() []Item { return slices.Concat(slices.Collect(maps.Values(l.kept.Pages))...) }

@@ -15,7 +15,9 @@ import (
 // Limits on the list of unmatched moves and its encoding.
 const (
 	Pages     = 16
-	MaxItems  = 200
+	MaxItems  = 200 // on one page
+	MaxOfKind = 40  // questions of one kind in the list
+	MaxSlips  = 400 // items of kind SlipMet in the list
 	MaxNumber = 1<<53 - 1
 	maxJSON   = 2 << 20
 )
@@ -53,7 +55,7 @@ func Parse(b []byte) (l Message, err error) {
 		return Message{}, ErrFormat
 	}
 	for page, items := range l.Pages {
-		items = slices.DeleteFunc(items, func(it Item) bool { return !slices.Contains(Kinds(), it.Kind) })
+		items = slices.DeleteFunc(items, func(it Item) bool { return it.Kind != SlipMet && !slices.Contains(Kinds(), it.Kind) })
 		if page < 0 || page >= Pages || len(items) > MaxItems || slices.ContainsFunc(items, func(it Item) bool { return !it.fits(page) }) {
 			return Message{}, fmt.Errorf("%w: page %d", ErrFormat, page)
 		}
@@ -75,6 +77,10 @@ func (it Item) fits(page int) bool {
 		return theirs == 1 && ours <= 1
 	case Doubt:
 		return theirs == 1 && ours == 1
+	case Died:
+		return theirs == 1 && ours == 1 && it.Entry != 0
+	case SlipMet:
+		return it.Slip != 0
 	}
 	return ours > 0 && it.Entry != 0
 }

@@ -87,7 +87,7 @@ func (s *Pages) UnmatchedTodos(v *localui.Visit, book *register.View) (lines []p
 	for _, kind := range unmatched.Kinds() {
 		n := 0
 		for _, c := range cards {
-			if c.Kind == kind && c.Answer == 0 && (c.Entry == 0 || c.Said != 0) {
+			if c.Kind == kind && c.Answer == 0 && (c.Entry == 0 || c.Said != 0 || kind == unmatched.Died) {
 				n += max(len(c.Ours), len(c.Theirs))
 			}
 		}
@@ -155,7 +155,9 @@ func (b *unmatchedBody) tabs() {
 				b.Kind = cmp.Or(b.Kind, kind)
 			}
 		}
-		b.Tabs = append(b.Tabs, tab)
+		if kind != unmatched.Died || b.Kind == kind || slices.ContainsFunc(b.Cards, func(c unmatchedCard) bool { return c.Kind == kind }) { // it is rare
+			b.Tabs = append(b.Tabs, tab)
+		}
 	}
 	b.Kind = cmp.Or(b.Kind, unmatched.Coming)
 }
@@ -190,6 +192,9 @@ func (s *Pages) FillForm(w localui.Localizer, book *register.View, number string
 		values.Set("date", c.Date.Vi())
 	case unmatched.Doubt:
 		values.Set("note", w.Text("suspense.note", "place", c.Place))
+		if c.Dead {
+			values.Set("note", w.Text("suspense.note_dead", "place", c.Place))
+		}
 		values.Set("date", s.Today().Vi())
 	}
 }

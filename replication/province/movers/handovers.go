@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
@@ -27,67 +28,143 @@ type Handover struct {
 	Arrived int             `json:"arrived,omitempty"` // number of persons who arrived
 	// Altered reports whether the accepted slip differs from the signed one.
 	Altered bool `json:"altered,omitempty"`
-	// Confirmed reports whether a station of this hub issued the accepted slip.
+	// Confirmed reports whether the issuer's record of the accepted slip was found, here or by the nation.
 	Confirmed bool `json:"confirmed"`
 	// Also is a second station that accepted the same slip.
 	Also journal.Station `json:"also,omitempty"`
+	// Place names the commune in another province that issued the slip if From is 0, or accepted it if To is 0.
+	Place string `json:"place,omitempty"`
 
 	digest    []byte
 	unit      uint32 // of the issuing station
 	departure string // identifies the departure; reprinted slips share it
 	seq       uint64 // of the issuing entry
+	takers    []acceptance
 }
+
+// Accepted reports whether a station of any province has accepted the slip.
+func (m *Handover) Accepted() bool { return m.To != 0 || m.Place != "" }
 
 // Handovers matches issued moving slips with accepted ones by number and digest. Slips not yet accepted
 // come first, and each group is sorted oldest first. Unlike a [Matcher], it compares no persons and
 // also reads stations that were replaced.
 func Handovers(h *hub.Hub) ([]Handover, error) {
-	slips := slipTable{}
-	var arrivals []acceptance
-	err := h.View(func(v *fsm.View) error {
-		return v.Stations(func(s fsm.StationRow) error {
+	var books []slipBook
+	var inbox inboxCache
+	err := h.View(func(v *fsm.View) (err error) {
+		if _, err = inbox.update(v); err == nil {
+			books, err = readSlipBooks(v, nil)
+		}
+		return err
+	})
+	return matchSlips(books, inbox.slips), err
+}
+
+// A slipBook holds the handover entries of a station's register.
+type slipBook struct {
+	station journal.Station
+	unit    uint32
+	mark    fsm.Watermark
+	entries []population.LiveEntry
+}
+
+// readSlipBooks reads the handover entries of all stations, except those that are current in cache.
+func readSlipBooks(v *fsm.View, cache map[journal.Station]slipBook) (books []slipBook, err error) {
+	err = v.Stations(func(s fsm.StationRow) error {
+		b, ok := cache[s.Station]
+		if mark := s.Lane[journal.LaneRegister]; !ok || b.mark != mark {
 			book := v.Register(s.Station)
 			unit, _ := strconv.ParseUint(s.Unit, 10, 32)
-			for _, l := range book.Handovers() {
-				switch e := l.Entry.(type) {
-				case population.HandoverGiven:
-					slips[e.ID] = append(slips[e.ID], &Handover{Slip: e.ID, From: s.Station, Given: e.Date, Persons: len(e.Persons),
-						digest: e.Digest, unit: uint32(unit), departure: fmt.Sprint(s.Station, e.Household, e.Persons, e.Date), seq: l.Seq})
-				case population.HandoverTaken:
-					if e.Handover.Mint() != handover.HubMint {
-						arrivals = append(arrivals, acceptance{s.Station, e})
-					}
+			if b = (slipBook{s.Station, uint32(unit), mark, book.Handovers()}); book.Err() != nil {
+				return book.Err()
+			}
+		}
+		books = append(books, b)
+		return nil
+	})
+	return books, err
+}
+
+// metSlips returns for each station the newest accepted slips whose issuer's record was found.
+func (l *Matcher) metSlips(v *fsm.View) (map[journal.Station][]unmatched.Item, error) {
+	books, err := readSlipBooks(v, l.slips)
+	l.slips = make(map[journal.Station]slipBook)
+	for _, b := range books {
+		l.slips[b.station] = b
+	}
+	items := make(map[journal.Station][]unmatched.Item)
+	for _, m := range slices.Backward(matchSlips(books, l.inbox.slips)) {
+		for _, a := range m.takers {
+			if (m.From != 0 || m.Place != "") && len(items[a.station]) < unmatched.MaxSlips {
+				items[a.station] = append(items[a.station], unmatched.Item{Number: numberOf(hubPrefix, Slip, uint64(a.station), a.seq, ""), Kind: unmatched.SlipMet,
+					Unit: a.FromUnit, Place: m.Place, Far: m.Place != "", Slip: m.Slip, Digest: a.Digest, Altered: a.altered})
+			}
+		}
+	}
+	return items, err
+}
+
+// matchSlips matches the slips in books with each other, and with the nation's findings about slips.
+func matchSlips(books []slipBook, abroad map[entryRef]*Finding) []Handover {
+	slips := slipTable{}
+	var arrivals []acceptance
+	for _, b := range books {
+		for _, l := range b.entries {
+			switch e := l.Entry.(type) {
+			case population.HandoverGiven:
+				m := &Handover{Slip: e.ID, From: b.station, Given: e.Date, Persons: len(e.Persons),
+					digest: e.Digest, unit: b.unit, departure: fmt.Sprint(b.station, e.Household, e.Persons, e.Date), seq: l.Seq}
+				if f := abroad[entryRef{b.station, l.Seq}]; f != nil && f.Slip == e.ID {
+					m.Place, m.Taken, m.Arrived, m.Altered, m.Confirmed = f.To.Place, f.Taken.Date, f.Taken.Persons, f.Altered, !f.Altered
+				}
+				slips[e.ID] = append(slips[e.ID], m)
+			case population.HandoverTaken:
+				if e.Handover.Mint() != handover.HubMint {
+					arrivals = append(arrivals, acceptance{station: b.station, seq: l.Seq, HandoverTaken: e})
 				}
 			}
-			return book.Err()
-		})
-	})
-	for _, a := range arrivals {
-		m := slips.find(a.HandoverTaken)
-		m.Also = m.To
-		m.To, m.Taken, m.Arrived = a.station, a.Date, len(a.Persons)
-		m.Altered = m.From != 0 && len(a.Digest) > 0 && !bytes.Equal(m.digest, a.Digest)
-		m.Confirmed = m.From != 0 && !m.Altered
+		}
 	}
-	all := slices.Concat(slices.Collect(maps.Values(slips))...)
+	var foreign []*Handover
+	for _, a := range arrivals {
+		var m *Handover
+		if f := abroad[entryRef{a.station, a.seq}]; f != nil && f.Slip == a.Handover {
+			m = &Handover{Slip: f.Slip, Place: f.From.Place, Given: f.Given.Date, Persons: f.Given.Persons}
+			foreign, a.altered = append(foreign, m), f.Altered
+		} else {
+			m = slips.find(a.HandoverTaken)
+			a.altered = m.From != 0 && len(a.Digest) > 0 && !bytes.Equal(m.digest, a.Digest)
+		}
+		m.Also, m.takers = m.To, append(m.takers, a)
+		m.To, m.Taken, m.Arrived = a.station, a.Date, len(a.Persons)
+		m.Altered, m.Confirmed = a.altered, (m.From != 0 || m.Place != "") && !a.altered
+	}
+	all := slices.Concat(append(slices.Collect(maps.Values(slips)), foreign)...)
 	newest, arrived := map[string]uint64{}, map[string]bool{}
 	for _, m := range all {
-		newest[m.departure], arrived[m.departure] = max(newest[m.departure], m.seq), arrived[m.departure] || m.To != 0
+		newest[m.departure], arrived[m.departure] = max(newest[m.departure], m.seq), arrived[m.departure] || m.Accepted()
 	}
 	list := make([]Handover, 0, len(all))
 	for _, m := range all {
-		if m.To != 0 || !arrived[m.departure] && m.seq == newest[m.departure] { // otherwise a reprint replaced this slip
+		if m.Accepted() || !arrived[m.departure] && m.seq == newest[m.departure] { // otherwise a reprint replaced this slip
 			list = append(list, *m)
 		}
 	}
 	smallsort.StableFunc(list, func(a, b Handover) int {
-		return cmp.Or(cmp.Compare(min(a.To, 1), min(b.To, 1)), cmp.Compare(cmp.Or(a.Given, a.Taken).Days(), cmp.Or(b.Given, b.Taken).Days()), cmp.Compare(a.Slip, b.Slip))
+		if a.Accepted() && !b.Accepted() {
+			return 1
+		} else if b.Accepted() && !a.Accepted() {
+			return -1
+		}
+		return cmp.Or(cmp.Compare(cmp.Or(a.Given, a.Taken).Days(), cmp.Or(b.Given, b.Taken).Days()), cmp.Compare(a.Slip, b.Slip))
 	})
-	return list, err
+	return list
 }
 
 type acceptance struct {
 	station journal.Station
+	seq     uint64
+	altered bool
 	population.HandoverTaken
 }
 

@@ -2,6 +2,7 @@ package movers
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -44,8 +45,9 @@ func (r *Result) itemsByStation() map[journal.Station][]*itemCases {
 			}
 		}
 	}
-	ends := map[Kind][2]unmatched.Kind{Departure: {unmatched.Left, unmatched.Coming}, Arrival: {unmatched.Claimed, unmatched.Came}, Duplicate: {unmatched.Doubt, unmatched.Doubt}}
-	for _, list := range [][]Case{r.Waiting, r.Doubts} {
+	ends := map[Kind][2]unmatched.Kind{Departure: {unmatched.Left, unmatched.Coming}, Arrival: {unmatched.Claimed, unmatched.Came}, Duplicate: {unmatched.Doubt, unmatched.Doubt},
+		Death: {unmatched.Died, unmatched.Doubt}}
+	for _, list := range [][]Case{r.Waiting, r.Doubts, r.Abroad} {
 		for i := range list {
 			c := &list[i]
 			tell(c, ends[c.Kind][0], c.From, c.To)
@@ -59,14 +61,18 @@ func (r *Result) itemsByStation() map[journal.Station][]*itemCases {
 
 // message builds the complete list of a station's questions about moves. Each kind of question gets an
 // equal share of the size limit, and answered questions are dropped first.
-func (r *Result) message(regs registers, matters []*itemCases) (unmatched.Message, error) {
+func (r *Result) message(regs registers, matters []*itemCases, slips []unmatched.Item) (unmatched.Message, error) {
 	l, count := unmatched.Message{Pages: make(map[int][]unmatched.Item)}, make(map[unmatched.Kind]int)
 	for page := range unmatched.Pages {
 		l.Pages[page] = []unmatched.Item{}
 	}
+	add := func(it unmatched.Item) {
+		page := int(it.Number % unmatched.Pages)
+		l.Pages[page] = append(l.Pages[page], it)
+	}
 	smallsort.StableFunc(matters, func(a, b *itemCases) int { return cmp.Compare(a.here.Said, b.here.Said) })
 	for _, m := range matters {
-		if count[m.kind]++; count[m.kind] > unmatched.MaxItems/len(unmatched.Kinds()) {
+		if count[m.kind]++; count[m.kind] > unmatched.MaxOfKind {
 			l.More = true
 			continue
 		}
@@ -74,8 +80,10 @@ func (r *Result) message(regs registers, matters []*itemCases) (unmatched.Messag
 		if err != nil {
 			return l, err
 		}
-		page := int(it.Number % unmatched.Pages)
-		l.Pages[page] = append(l.Pages[page], it)
+		add(it)
+	}
+	for _, it := range slips {
+		add(it)
 	}
 	for _, items := range l.Pages {
 		smallsort.Func(items, func(a, b unmatched.Item) int { return cmp.Compare(a.Number, b.Number) })
@@ -86,9 +94,12 @@ func (r *Result) message(regs registers, matters []*itemCases) (unmatched.Messag
 func (r *Result) item(regs registers, m *itemCases) (unmatched.Item, error) {
 	c := m.cases[0]
 	unit, _ := strconv.ParseUint(m.there.Commune, 10, 32)
-	it := unmatched.Item{Number: c.number, Kind: m.kind, Unit: uint32(unit), Place: r.Title(m.there.Commune), Date: c.Date, Said: m.there.Said}
+	it := unmatched.Item{Number: c.number, Kind: m.kind, Unit: uint32(unit), Place: r.PlaceOf(m.there), Date: c.Date, Said: m.there.Said, Far: c.far != nil}
 	switch m.kind {
 	case unmatched.Coming:
+		if it.Far {
+			return handOverFromAbroad(it, m.cases)
+		}
 		return handOver(regs, it, m.cases)
 	case unmatched.Left:
 		it.Entry = c.seq
@@ -98,8 +109,12 @@ func (r *Result) item(regs registers, m *itemCases) (unmatched.Item, error) {
 		return it, nil
 	case unmatched.Came:
 		it.Entry = c.seq
+	case unmatched.Died:
+		it.Entry = c.seq
+		fallthrough
 	default:
-		it.Theirs, it.Reasons = []unmatched.Person{regs.summary(m.there.PersonRef)}, c.Reasons
+		it.Theirs, it.Reasons = []unmatched.Person{regs.details(c, m.there)}, c.Reasons
+		it.Dead = c.Kind == Death && m.kind == unmatched.Doubt
 	}
 	if m.here.Person != 0 {
 		it.Ours = []population.ID{m.here.Person}
@@ -127,6 +142,19 @@ func handOver(regs registers, it unmatched.Item, cases []*Case) (unmatched.Item,
 	return it, err
 }
 
+// details returns the minimum data needed to identify the person on side e of c, in any province.
+func (r registers) details(c *Case, e Side) unmatched.Person {
+	if e.Province != 0 {
+		return brief(c.far.theirs())
+	}
+	return r.summary(e.PersonRef)
+}
+
+// brief returns the fields of p that identify the person, with only the last digits of the number.
+func brief(p unmatched.Person) unmatched.Person {
+	return unmatched.Person{Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number[max(len(p.Number)-3, 0):]}
+}
+
 // summary returns the minimum data needed to identify a person.
 func (r registers) summary(x PersonRef) (g unmatched.Person) {
 	if x.Station == 0 {
@@ -137,7 +165,7 @@ func (r registers) summary(x PersonRef) (g unmatched.Person) {
 	if p == nil || !p.Exists() {
 		return g
 	}
-	g = unmatched.Person{Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number[max(len(p.Number)-3, 0):]}
+	g = brief(unmatched.Person{Name: p.Name, Sex: p.Sex, Born: p.Born, Number: p.Number})
 	if h := book.Household(p.Stays[len(p.Stays)-1].Household); h != nil {
 		if a := book.Area(h.Area); a != nil {
 			g.Hamlet = a.Hamlet
@@ -160,6 +188,9 @@ func (l *Matcher) LookUpPersons(cases []Case, record func(ids string) error) ([]
 	var ids []string
 	for _, c := range cases {
 		ids = append(ids, strings.Fields(c.From.Person.String()+" "+c.To.Person.String())...)
+		if c.far != nil { // the hub does not have the id of a person in another province
+			ids = append(ids, fmt.Sprint("#", c.number))
+		}
 	}
 	for some := range slices.Chunk(slices.Compact(ids), idsAtOnce) {
 		if err := record(strings.Join(some, " ")); err != nil {
@@ -170,7 +201,7 @@ func (l *Matcher) LookUpPersons(cases []Case, record func(ids string) error) ([]
 	return list, l.hub.View(func(v *fsm.View) error {
 		regs := registersOf(v)
 		for i, c := range cases {
-			list[i] = DetailedCase{c, regs.summary(c.From.PersonRef), regs.summary(c.To.PersonRef)}
+			list[i] = DetailedCase{c, regs.details(&c, c.From), regs.details(&c, c.To)}
 		}
 		return regs.err()
 	})

@@ -33,8 +33,10 @@ type Matcher struct {
 	books   map[journal.Station]*book
 	pairs   map[pair]match.PairEvidence
 	places  *gazetteer
-	settled bool                       // result is up to date with books and pairs
-	posted  map[journal.Station]posted // state at which each station last needed no message
+	inbox   inboxCache
+	slips   map[journal.Station]slipBook // cache for metSlips
+	settled bool                         // result is up to date with books and pairs
+	posted  map[journal.Station]posted   // state at which each station last needed no message
 
 	restored bool // the file has been tried
 	unsaved  int  // persons read since the file was written
@@ -116,6 +118,11 @@ func (l *Matcher) update(ctx context.Context, v *fsm.View) error {
 			return err
 		}
 		l.places, l.settled = newGazetteer(m, changes), false
+	}
+	if changed, err := l.inbox.update(v); err != nil {
+		return err
+	} else if changed {
+		l.settled = false
 	}
 	if l.settled {
 		return nil

@@ -95,11 +95,15 @@ func (l *Matcher) drafts(ctx context.Context) (list []draft, err error) {
 			return err
 		}
 		matters := l.Result().itemsByStation()
+		slips, err := l.metSlips(v)
+		if err != nil {
+			return err
+		}
 		for _, s := range board {
 			if s.Fenced || l.books[s.Station] == nil {
 				continue
 			}
-			d, err := l.draft(v, s.Station, s.Version, matters[s.Station])
+			d, err := l.draft(v, s.Station, s.Version, matters[s.Station], slips[s.Station])
 			if err = cmp.Or(err, ctx.Err()); err != nil {
 				return err
 			}
@@ -116,24 +120,24 @@ func (l *Matcher) drafts(ctx context.Context) (list []draft, err error) {
 }
 
 // draft builds the message that is due for a station. d.letter is nil if none is due.
-func (l *Matcher) draft(v *fsm.View, station journal.Station, program string, matters []*itemCases) (d draft, err error) {
+func (l *Matcher) draft(v *fsm.View, station journal.Station, program string, matters []*itemCases, slips []unmatched.Item) (d draft, err error) {
 	if d.note, err = sent.Get(v, fmt.Sprint(station)); err != nil {
 		return d, err
 	}
 	was := d.note.Value
 	now, err := was.next(v, station, program, l.now().Unix())
-	state := posted{l.sum(matters), now.To, d.note.Version}
+	state := posted{l.sum(matters, slips), now.To, d.note.Version}
 	if err != nil || l.posted[station] == state || now.waits(was) {
 		return d, err
 	}
-	letter, err := l.Result().message(registersOf(v), matters)
+	letter, err := l.Result().message(registersOf(v), matters, slips)
 	if err != nil {
 		return d, err
 	}
 	if now.Pages, err = hashes(letter); err != nil {
 		return d, err
 	}
-	if now.More = letter.More; now.Pages == was.Pages && now.More == was.More && (now.To == was.To || len(matters) == 0) {
+	if now.More = letter.More; now.Pages == was.Pages && now.More == was.More && (now.To == was.To || len(matters)+len(slips) == 0) {
 		l.posted[station] = state
 		return d, nil
 	}
@@ -152,7 +156,7 @@ func (l *Matcher) draft(v *fsm.View, station journal.Station, program string, ma
 
 // sum hashes a station's questions and the other communes' watermarks, so it changes whenever the
 // message to the station might.
-func (l *Matcher) sum(matters []*itemCases) uint64 {
+func (l *Matcher) sum(matters []*itemCases, slips []unmatched.Item) uint64 {
 	h := fnv.New64a()
 	fmt.Fprint(h, l.Result().Map.Stamp)
 	for _, m := range matters {
@@ -161,7 +165,13 @@ func (l *Matcher) sum(matters []*itemCases) uint64 {
 		}
 		for _, c := range m.cases {
 			fmt.Fprint(h, c.number, c.From, c.To, c.Date, c.Reasons)
+			if c.far != nil {
+				fmt.Fprint(h, c.far.theirs(), c.far.Digest)
+			}
 		}
+	}
+	for _, it := range slips {
+		fmt.Fprint(h, it.Number, it.Altered)
 	}
 	return h.Sum64()
 }

@@ -78,8 +78,8 @@ func (s *sieve) put(key uint32, place int) {
 
 func (s *sieve) has(key uint32) bool { return s.bits[key>>17]&(1<<(key&63)) != 0 }
 
-// nearDays is the longest gap at which a departure and an arrival are compared on loose criteria.
-const nearDays = 92
+// NearDays is the longest gap at which a departure and an arrival are compared on loose criteria.
+const NearDays = 92
 
 // candidates pairs the persons in fresh with those in other registers who share a match hash. It scans
 // all persons, because an index would use too much memory.
@@ -129,7 +129,7 @@ func (s *sieve) siftLegs(fresh, others []leg, add func(a, b population.ID)) {
 				continue
 			}
 			for _, at := range s.places[key] {
-				if g := fresh[at]; g.out != o.out && g.day.apart(o.day) <= nearDays {
+				if g := fresh[at]; g.out != o.out && g.day.apart(o.day) <= NearDays {
 					add(g.id, o.id)
 				}
 			}

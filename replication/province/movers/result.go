@@ -21,6 +21,7 @@ type Result struct {
 	Moved   []Case // matched moves; all lists are newest first
 	Waiting []Case // unmatched moves
 	Doubts  []Case
+	Abroad  []Case // open cases with other provinces, from the nation; Balance does not depend on them
 
 	flows map[route]int
 }
@@ -53,6 +54,8 @@ const (
 	Departure Kind = "departure" // without an arrival
 	Arrival   Kind = "arrival"   // without a departure
 	Duplicate Kind = "double"
+	Death     Kind = "death" // recorded by From, while the person is in the register of To; only between provinces
+	Slip      Kind = "slip"  // a moving slip that From issued and To accepted; only in a [Finding]
 )
 
 // Evidence is the basis on which persons in two registers were matched.
@@ -61,6 +64,7 @@ type Evidence string
 // The values of Evidence, strongest first.
 const (
 	ByID         Evidence = "id"
+	BySlip       Evidence = "slip" // between provinces, where an id proves nothing
 	ByNumber     Evidence = "number"
 	BySimilarity Evidence = "likeness"
 )
@@ -70,6 +74,10 @@ type Side struct {
 	Commune string `json:"commune"`
 	PersonRef
 	Said population.Code `json:"said,omitempty"` // the station's answer; see package unmatched
+
+	// Province and Place are set only by the nation. A hub has them only for the side in another province.
+	Province int    `json:"province,omitempty"`
+	Place    string `json:"place,omitempty"` // the names of commune and province
 }
 
 // Case is a move or suspected duplicate of one person between two communes. The sides of a
@@ -84,6 +92,9 @@ type Case struct {
 
 	number uint64 // item number in the stations' lists; shared by the persons of one departure
 	seq    uint64 // of the unmatched entry
+	year   int    // in which a move counts
+
+	far *Finding // the source of a case in Result.Abroad
 }
 
 func newestFirst(a, b Case) int {
@@ -94,12 +105,12 @@ func newestFirst(a, b Case) int {
 }
 
 // ListNames returns the list names that [Result.List] accepts.
-func ListNames() []string { return []string{"waiting", "doubts", "moved"} }
+func ListNames() []string { return []string{"waiting", "doubts", "moved", "abroad"} }
 
-// List returns the moves or duplicates in the named list ("waiting", "doubts" or "moved") that involve
+// List returns the moves or duplicates in the named list (see ListNames) that involve
 // a commune, or all of them if commune is "". ok is false for an unknown name.
 func (r *Result) List(name, commune string) (list []Case, ok bool) {
-	cases, ok := map[string][]Case{"waiting": r.Waiting, "doubts": r.Doubts, "moved": r.Moved}[name]
+	cases, ok := map[string][]Case{"waiting": r.Waiting, "doubts": r.Doubts, "moved": r.Moved, "abroad": r.Abroad}[name]
 	if commune == "" {
 		return cases, ok
 	}
@@ -187,4 +198,12 @@ func (r *Result) Title(code string) string {
 	c, _ := r.Map.Commune(code)
 	c.Code = code
 	return c.Title()
+}
+
+// PlaceOf returns the display name of a side's commune, with its province if that is another.
+func (r *Result) PlaceOf(e Side) string {
+	if e.Province != 0 {
+		return e.Place
+	}
+	return r.Title(e.Commune)
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
+	"unique"
 
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/journal"
@@ -32,28 +33,45 @@ const (
 	maxMoveDays = 366
 )
 
-// A settlement computes a Result from a Matcher's register summaries and possible matches.
-type settlement struct {
-	*Matcher
-	*Result
-	regs     registers
-	amongAll float64
-	paired   map[*leg]bool
-	linked   map[PersonRef][]PersonRef // candidate matches of the persons with an unpaired leg
-	asked    map[pair]bool             // already listed as an unmatched arrival, so not as a duplicate
+// A scope tells a settlement where the registers are and what their stations have answered. The two
+// scopes are one province, at its hub, and the [Country].
+type scope interface {
+	// commune returns the current code of the commune that a place names, or "".
+	commune(unique.Handle[place]) string
+	// communesOf returns the communes whose households are in a station's register.
+	communesOf(journal.Station) []string
+	// stationsOf returns the station that has the person on a side or, if none does, all of that commune's.
+	stationsOf(Side) []journal.Station
+	// end returns a person with the commune of the person's household, as one side of a move.
+	end(PersonRef) Side
+	// sameID reports whether a handover may have carried one person's id from a to b, or back.
+	sameID(a, b PersonRef) bool
+	// legNumber and pairNumber return the numbers of the questions about an unmatched leg and about two persons.
+	legNumber(kind Kind, at journal.Station, seq uint64, commune string) uint64
+	pairNumber(kind Kind, p pair) uint64
+	answer(b *book, number uint64) population.Code
 }
 
-func (l *Matcher) settle(regs registers, m *borders.Map) *Result {
-	s := settlement{Matcher: l, Result: &Result{Index: regs.view.Applied().Index, Map: m, Missing: l.missing(m), flows: make(map[route]int)}, regs: regs,
-		paired: make(map[*leg]bool), linked: make(map[PersonRef][]PersonRef), asked: make(map[pair]bool)}
-	b := &s.Balance
-	for _, book := range l.books {
-		b.count(book.lines)
-	}
-	s.amongAll = writtenTwice * float64(int(1)<<bits.Len(uint(b.Communes))) // rounded, so that a single birth does not change the scores
+// A settlement computes a Result from register summaries and possible matches.
+type settlement struct {
+	scope
+	*Result
+	books       map[journal.Station]*book
+	pairs       map[pair]match.PairEvidence
+	amongMovers float64 // prior odds for a departure and an arrival that do not name each other's commune
+	amongAll    float64 // prior odds for any two persons
+
+	paired map[*leg]bool
+	linked map[PersonRef][]PersonRef // candidate matches of the persons with an unpaired leg
+	asked  map[pair]bool             // already listed as an unmatched arrival, so not as a duplicate
+}
+
+// run fills in the lists of s.Result, and the terms of its balance that depend on moves.
+func (s *settlement) run() {
+	s.flows, s.paired, s.linked, s.asked = make(map[route]int), make(map[*leg]bool), make(map[PersonRef][]PersonRef), make(map[pair]bool)
 	s.pairLegs()
 	s.link()
-	for _, book := range l.books {
+	for _, book := range s.books {
 		for i := range book.legs {
 			if g := &book.legs[i]; !s.paired[g] {
 				s.addUnpaired(PersonRef{book.station, g.id}, g)
@@ -61,12 +79,23 @@ func (l *Matcher) settle(regs registers, m *borders.Map) *Result {
 		}
 	}
 	s.findDuplicates()
+}
+
+func (l *Matcher) settle(regs registers, m *borders.Map) *Result {
+	r := &Result{Index: regs.view.Applied().Index, Map: m, Missing: l.missing(m), Abroad: l.inbox.cases}
+	b := &r.Balance
+	for _, book := range l.books {
+		b.count(book.lines)
+	}
+	s := settlement{scope: provinceScope{l.places, r, regs}, Result: r, books: l.books, pairs: l.pairs, amongMovers: amongMovers}
+	s.amongAll = writtenTwice * float64(int(1)<<bits.Len(uint(b.Communes))) // rounded, so that a single birth does not change the scores
+	s.run()
 	b.Total = b.Communes + b.OnTheWay - b.NotLetGo
 	b.ByEvents = b.Entered + b.Births - b.Deaths + b.In - b.Out + b.Settled
-	for _, list := range [][]Case{s.Moved, s.Waiting, s.Doubts} {
+	for _, list := range [][]Case{r.Moved, r.Waiting, r.Doubts} {
 		smallsort.Func(list, newestFirst)
 	}
-	return s.Result
+	return r
 }
 
 func (l *Matcher) missing(m *borders.Map) []string {
@@ -96,20 +125,7 @@ func (s *settlement) legs(x PersonRef) []leg { return s.books[x.Station].legsOf(
 
 // names reports whether the departure or arrival g names a commune of the person x's station.
 func (s *settlement) names(g *leg, x PersonRef) bool {
-	return slices.Contains(s.Map.Of(x.Station).Communes, s.places.commune(g.place))
-}
-
-// end returns the person x with the commune of x's household, as one side of a move.
-func (s *settlement) end(x PersonRef) Side {
-	share := s.Map.Of(x.Station)
-	if share.Commune != "" {
-		return Side{Commune: share.Commune, PersonRef: x}
-	}
-	var home population.ID
-	if p := s.regs.of(x.Station).Person(x.Person); p != nil && p.Exists() {
-		home = p.Stays[len(p.Stays)-1].Household
-	}
-	return Side{Commune: share.Household(home), PersonRef: x}
+	return slices.Contains(s.communesOf(x.Station), s.commune(g.place))
 }
 
 // matchScore scores how likely a and b are one person: 3 for the same id, 2 for the same
@@ -118,13 +134,13 @@ func (s *settlement) end(x PersonRef) Side {
 // automatically, because twins share everything else.
 func (s *settlement) matchScore(a, b PersonRef, among float64) (Evidence, float64) {
 	w := s.pairs[pairOf(a, b)]
-	strangers := w.Has(match.NameDiffers) && w.Has(match.BornDiffers)
+	strangers := areStrangers(w.Reasons)
 	// Two persons from other provinces may have one id. One conflict is then enough, unless
 	// the number, or the whole date of birth or the name, outweighs it.
 	collides := strangers || !w.Has(match.NumberSame) && (w.Has(match.NumberDiffers) && (w.Has(match.NameDiffers) || w.Has(match.BornDiffers)) ||
 		w.Has(match.NameDiffers) && (!w.Has(match.BornSame) || w.Has(match.SexDiffers)))
 	switch {
-	case a.Person == b.Person && !collides:
+	case s.sameID(a, b) && !collides:
 		return ByID, 3
 	case w.Has(match.NumberSame) && !strangers:
 		return ByNumber, 2
@@ -132,6 +148,11 @@ func (s *settlement) matchScore(a, b PersonRef, among float64) (Evidence, float6
 		return BySimilarity, min(w.Similarity(among), match.MatchThreshold)
 	}
 	return BySimilarity, w.Similarity(among)
+}
+
+// areStrangers reports whether two records differ so much that an equal number must be a typing error.
+func areStrangers(reasons []match.Reason) bool {
+	return slices.Contains(reasons, match.NameDiffers) && slices.Contains(reasons, match.BornDiffers)
 }
 
 // moveCandidate is a departure and an arrival that may be one move.
@@ -157,7 +178,7 @@ func (s *settlement) pairLegs() {
 			return 1
 		}
 		gapA, gapB := a.out.day.apart(a.in.day), b.out.day.apart(b.in.day)
-		return cmp.Or(gapA/nearDays-gapB/nearDays, cmp.Compare(b.score, a.score), gapA-gapB,
+		return cmp.Or(gapA/NearDays-gapB/NearDays, cmp.Compare(b.score, a.score), gapA-gapB,
 			a.from.compare(b.from), a.to.compare(b.to), cmp.Compare(a.out.seq, b.out.seq), cmp.Compare(a.in.seq, b.in.seq))
 	})
 	s.Moved = make([]Case, 0, len(ways))
@@ -166,9 +187,10 @@ func (s *settlement) pairLegs() {
 			continue
 		}
 		s.paired[w.out], s.paired[w.in] = true, true
-		c := Case{Kind: Move, From: s.end(w.from), To: s.end(w.to), Date: w.out.date(), By: w.by, Reasons: s.pairs[pairOf(w.from, w.to)].Reasons, seq: w.out.seq}
+		c := Case{Kind: Move, From: s.end(w.from), To: s.end(w.to), Date: w.out.date(), By: w.by, Reasons: s.pairs[pairOf(w.from, w.to)].Reasons,
+			seq: w.out.seq, year: w.out.period.Year()}
 		s.Moved = append(s.Moved, c)
-		s.flows[route{c.From.Commune, c.To.Commune, w.out.period.Year()}]++
+		s.flows[route{c.From.Commune, c.To.Commune, c.year}]++
 	}
 }
 
@@ -183,7 +205,7 @@ func (s *settlement) ways(list []moveCandidate, from, to PersonRef) []moveCandid
 			if !w.out.out || w.in.out {
 				continue
 			}
-			there, back, among := s.names(w.out, to), s.names(w.in, from), float64(amongMovers)
+			there, back, among := s.names(w.out, to), s.names(w.in, from), s.amongMovers
 			if w.named = there || back; w.named {
 				among = amongNamed
 			}
@@ -222,8 +244,7 @@ func (s *settlement) findDuplicates() {
 		if score < match.MatchThreshold || s.asked[p] || s.line(p[0]).until != stillHere || s.line(p[1]).until != stillHere {
 			continue
 		}
-		c := Case{Kind: Duplicate, From: s.end(p[0]), To: s.end(p[1]), By: by, Reasons: w.Reasons,
-			number: numberOf(Duplicate, uint64(p[0].Person), uint64(p[1].Person), fmt.Sprintf("%d %d", p[0].Station, p[1].Station))}
+		c := Case{Kind: Duplicate, From: s.end(p[0]), To: s.end(p[1]), By: by, Reasons: w.Reasons, number: s.pairNumber(Duplicate, p)}
 		c.From.Said, c.To.Said = s.answerOf(c.From, c.To, c.number), s.answerOf(c.To, c.From, c.number)
 		if c.From.Said != unmatched.Denied && c.To.Said != unmatched.Denied {
 			s.Doubts = append(s.Doubts, c)
@@ -231,21 +252,27 @@ func (s *settlement) findDuplicates() {
 	}
 }
 
+// The prefixes of question numbers. A hub's numbers name no province, so the nation has its own.
+const (
+	hubPrefix    = "tramxa movers v1"
+	nationPrefix = "tramxa nation v1"
+)
+
 // numberOf derives the number of a question to a station from its subject. The derivation must not
 // change, because answers in journals refer to these numbers.
-func numberOf(kind Kind, a, b uint64, where string) uint64 {
-	sum := sha256.Sum256(fmt.Appendf(nil, "tramxa movers v1 %s %d %d %s", kind, a, b, where))
+func numberOf(prefix string, kind Kind, a, b uint64, where string) uint64 {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %s %d %d %s", prefix, kind, a, b, where))
 	return max(binary.BigEndian.Uint64(sum[:])&unmatched.MaxNumber, 1)
 }
 
 // answerOf returns a commune's answer to a question, or 0 until all its unfenced stations have answered.
 func (s *settlement) answerOf(e, other Side, number uint64) (answer population.Code) {
-	for _, station := range s.stations(e) {
+	for _, station := range s.stationsOf(e) {
 		b := s.books[station]
 		if b == nil || b.opened == 0 || station == other.Station {
 			continue
 		}
-		if a := b.answer(s.regs.of(station), number); a != 0 {
+		if a := s.answer(b, number); a != 0 {
 			answer = a
 		} else if !b.fenced {
 			return 0

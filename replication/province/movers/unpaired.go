@@ -8,7 +8,11 @@ import (
 )
 
 // stations returns the station that has the person on side e or, if none does, all of that commune's.
+// A side in another province has none.
 func (r *Result) stations(e Side) []journal.Station {
+	if e.Province != 0 {
+		return nil
+	}
 	if e.Station != 0 {
 		return []journal.Station{e.Station}
 	}
@@ -18,17 +22,17 @@ func (r *Result) stations(e Side) []journal.Station {
 
 // addUnpaired classifies a departure or arrival that has no counterpart.
 func (s *settlement) addUnpaired(x PersonRef, g *leg) {
-	here, there := s.end(x), Side{Commune: s.places.commune(g.place)}
+	here, there := s.end(x), Side{Commune: s.commune(g.place)}
 	c := Case{Kind: Arrival, From: there, To: here, Date: g.date(), seq: g.seq}
 	if g.out {
 		c.Kind, c.From, c.To = Departure, here, there
 	}
 	// Only a register that was already open can hold the counterpart.
-	if slices.ContainsFunc(s.stations(there), func(at journal.Station) bool {
+	if slices.ContainsFunc(s.stationsOf(there), func(at journal.Station) bool {
 		b := s.books[at]
 		return at != x.Station && b != nil && b.opened != 0 && b.opened <= g.day
 	}) {
-		c.number = numberOf(c.Kind, uint64(x.Station), g.seq, there.Commune)
+		c.number = s.legNumber(c.Kind, x.Station, g.seq, there.Commune)
 	}
 	if g.out {
 		s.departure(&c, g)
@@ -74,7 +78,7 @@ func (s *settlement) arrival(c *Case, g *leg) {
 		return
 	}
 	c.From.PersonRef, c.By = s.findElsewhere(x, g, func(y PersonRef) bool { return s.names(g, y) })
-	wentBack := slices.ContainsFunc(s.legs(x), func(o leg) bool { return o.out && o.day >= g.day && s.places.commune(o.place) == c.From.Commune })
+	wentBack := slices.ContainsFunc(s.legs(x), func(o leg) bool { return o.out && o.day >= g.day && s.commune(o.place) == c.From.Commune })
 	switch {
 	case wentBack || s.line(x).until == 0 || c.From.Station != 0 && s.line(c.From.PersonRef).until != stillHere:
 		b.Settled++

@@ -127,7 +127,7 @@ func (db *database) sourceVersion(ctx context.Context) (string, error) {
 func (db *database) queryCursors(ctx context.Context, where string, args ...any) (map[journal.Station]cursor, error) {
 	full := "false"
 	if db.current() {
-		full = "full_chain = chain"
+		full = "full_chain = chain AND handover_chain = chain"
 	}
 	rows, err := db.query(ctx, 6, "SELECT station, seq, fold, chain, tallied, "+full+" FROM cursor"+where, args...)
 	cursors := make(map[journal.Station]cursor)
@@ -162,7 +162,10 @@ func (db *database) apply(ctx context.Context, p *update) error {
 		if err := db.advanceCursor(ctx, p); err != nil {
 			return err
 		}
-		for _, s := range p.sheets {
+		for i, s := range p.sheets {
+			if db.lacks(i) {
+				continue
+			}
 			if err := db.replace(ctx, p.station, s); err != nil {
 				return fmt.Errorf("table %s: %w", s.name, err)
 			}
@@ -186,7 +189,7 @@ func (db *database) advanceCursor(ctx context.Context, p *update) error {
 		ON CONFLICT (province, station) DO UPDATE SET seq = $3, chain = $4, fold = $5, tallied = $6`,
 		db.province, int(p.station), p.to.seq, p.to.chain, p.to.fold, p.to.tallied)
 	if err == nil && p.to.full {
-		_, err = db.query(ctx, 0, "UPDATE cursor SET full_chain = chain"+ofStation, db.province, int(p.station))
+		_, err = db.query(ctx, 0, "UPDATE cursor SET full_chain = chain, handover_chain = chain"+ofStation, db.province, int(p.station))
 	}
 	return err
 }
@@ -222,7 +225,10 @@ func (db *database) copyIn(ctx context.Context, s *copyData, leading string) err
 func (db *database) count(ctx context.Context, p *update) ([]CountComparison, error) {
 	counts := []CountComparison{{Of: "present", Hub: p.present}, {Of: "tallied", Hub: p.tallied}}
 	sql := "SELECT (SELECT count(*) FROM person" + ofStation + " AND present), (SELECT coalesce(sum(n), 0) FROM tally" + ofStation + ")"
-	for _, s := range p.sheets {
+	for i, s := range p.sheets {
+		if db.lacks(i) {
+			continue
+		}
 		counts = append(counts, CountComparison{Of: s.name, Hub: s.all})
 		sql += ", (SELECT count(*) FROM " + s.name + ofStation + ")"
 	}
@@ -250,8 +256,14 @@ func (db *database) finish(ctx context.Context, r stationList, now time.Time) er
 			if err := db.verifyCursor(ctx, station); err != nil {
 				return err
 			}
-			for _, t := range append([]table{{name: "cursor"}}, ofBook[:]...) {
-				sql += fmt.Sprintf("DELETE FROM %s WHERE province = %d AND station = %d;", t.name, db.province, station)
+			remove := func(table string) {
+				sql += fmt.Sprintf("DELETE FROM %s WHERE province = %d AND station = %d;", table, db.province, station)
+			}
+			remove("cursor")
+			for i, t := range ofBook {
+				if !db.lacks(i) {
+					remove(t.name)
+				}
 			}
 		}
 		if err := db.exec(ctx, sql); err != nil {

@@ -118,6 +118,9 @@ func (f Feed) Sync(ctx context.Context, t Target, rebuild bool) (SyncResult, err
 		fed.Stations, fed.Removed = len(p.roll.numbers), len(p.roll.lacks(p.db.cursors))
 		return p.db.finish(ctx, p.roll, f.Now())
 	})
+	if err == nil {
+		err = p.fetchInbox(ctx)
+	}
 	return fed, err
 }
 

@@ -1,10 +1,12 @@
 package pgfeed
 
 import (
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
 
+	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
@@ -23,6 +25,8 @@ const (
 	stays
 	events
 	tallies
+	handovers
+	answers
 )
 
 var (
@@ -33,6 +37,8 @@ var (
 		stays:      {"stay", "person, n, household, came, came_on, came_month, went, went_on, went_month"},
 		events:     {"event", "seq, person, kind, day, day_latest, month, birth_order, mother, other_unit, backlog"},
 		tallies:    {"tally", "month, what, code, n"},
+		handovers:  {"handover", "seq, person, given, slip, digest, day, other_unit"},
+		answers:    {"answer", "seq, item, answer"},
 	}
 )
 
@@ -81,6 +87,8 @@ func buildUpdate(book *register.View, province int, after uint64, month populati
 	for _, a := range book.Areas() {
 		p.sheets[areas].add(uint64(a.ID), int64(a.ID), int64(a.Number), unitCode(a.Unit), a.Hamlet, a.Closed)
 	}
+	p.addHandovers()
+	p.addAnswers()
 	return p, errors.Join(book.Households(p.household), book.Persons(p.person), book.EntriesAfter(0, p.event), p.tally(book), book.Err())
 }
 
@@ -154,6 +162,35 @@ func (p *update) event(l population.LiveEntry) bool {
 		p.sheets[events].add(l.Seq, int64(l.Seq), int64(id), e.Kind().String(), e.When(), latest(e.When()), p.counted.Month(l, id), order, mother, unitCode(other), p.isBacklog(l, id))
 	}
 	return true
+}
+
+// addHandovers adds the issued and accepted moving slips. They are few, so every update replaces them all.
+func (p *update) addHandovers() {
+	add := func(seq uint64, given bool, slip population.ID, persons []population.ID, digest []byte, day population.Date, unit uint32) {
+		if slip.Mint() == handover.HubMint {
+			slip = 0
+		}
+		for _, id := range slices.Compact(slices.Sorted(slices.Values(persons))) {
+			p.sheets[handovers].add(seq, int64(seq), int64(id), given, code(slip), hex.EncodeToString(digest), day, unitCode(unit))
+		}
+	}
+	for _, l := range p.book.Handovers() {
+		switch e := l.Entry.(type) {
+		case population.HandoverGiven:
+			add(l.Seq, true, e.ID, e.Persons, e.Digest, e.Date, e.ToUnit)
+		case population.HandoverTaken:
+			add(l.Seq, false, e.Handover, e.Persons, e.Digest, e.Date, e.FromUnit)
+		}
+	}
+}
+
+// addAnswers adds the station's answers, without their text and persons. Every update replaces them all.
+func (p *update) addAnswers() {
+	for _, l := range p.book.Answers() {
+		if e, ok := l.Entry.(population.NoticeAnswered); ok {
+			p.sheets[answers].add(l.Seq, int64(l.Seq), int64(e.Notice), int64(e.Answer))
+		}
+	}
 }
 
 // isBacklog reports whether the event l of person id precedes the observation of the person's household.

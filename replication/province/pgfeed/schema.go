@@ -19,7 +19,7 @@ func schemaOf(province int) string { return fmt.Sprintf("tramxa_%02d", province)
 
 // allTables returns the tables of schema.sql. A new column is always the last of its table.
 func allTables() []table {
-	return slices.Concat([]table{{"source", "format, hub, fed_at"}, {"cursor", "seq, chain, fold, tallied, full_chain"}}, ofProvince[:], ofBook[:])
+	return slices.Concat([]table{{"source", "format, hub, fed_at"}, {"cursor", "seq, chain, fold, tallied, full_chain, handover_chain"}}, ofProvince[:], ofBook[:])
 }
 
 // Schema returns idempotent SQL that creates the shared tables and one province's partitions, or adds
@@ -28,7 +28,7 @@ func allTables() []table {
 func Schema(province int) (string, error) {
 	var sql strings.Builder
 	fmt.Fprintf(&sql, "%s\nCREATE SCHEMA IF NOT EXISTS %s;\n", commonSchema, schemaOf(province))
-	for _, t := range allTables() {
+	for _, t := range append(allTables(), table{name: "inbox"}) {
 		fmt.Fprintf(&sql, "CREATE TABLE IF NOT EXISTS %s.%s PARTITION OF tramxa.%[2]s FOR VALUES IN (%d);\n", schemaOf(province), t.name, province)
 	}
 	return sql.String(), validProvince(province)
@@ -71,6 +71,9 @@ func (db *database) current() bool {
 	return true
 }
 
+// lacks reports whether the table with index i in ofBook is missing from a database of an earlier release.
+func (db *database) lacks(i int) bool { return i > tallies && !db.writable[ofBook[i].name] }
+
 // migrate adds the tables and columns that the database lacks. If the user may not, or other sessions
 // hold the tables, the feed continues with the old ones, and the next sync tries again.
 func (db *database) migrate(ctx context.Context) error {
@@ -83,5 +86,5 @@ func (db *database) migrate(ctx context.Context) error {
 }
 
 // OutdatedAdvice says what to do if SyncResult.Outdated is set.
-const OutdatedAdvice = "the database lacks this release's tables for borders and coverage, so they were not sent: " +
+const OutdatedAdvice = "the database lacks this release's newer tables, so their rows were not sent: " +
 	"its owner must run the SQL of 'tramxa hub feed schema' and repeat the GRANT statements"

@@ -15,6 +15,8 @@ CREATE TABLE IF NOT EXISTS tramxa.cursor (
 ) PARTITION BY LIST (province);
 -- Equal to chain if the rows have all columns that were added later; otherwise the next sync rewrites them.
 ALTER TABLE tramxa.cursor ADD COLUMN IF NOT EXISTS full_chain text;
+-- Equal to chain if the tables handover and answer were written too. Earlier releases set only full_chain.
+ALTER TABLE tramxa.cursor ADD COLUMN IF NOT EXISTS handover_chain text;
 
 -- unit is the commune that the station registered with; tramxa.placement follows border changes.
 -- A station counts in the months from counts_from to counts_to; NULL is an open end. One that is not here does not count.
@@ -73,6 +75,7 @@ CREATE TABLE IF NOT EXISTS tramxa.person (
   household bigint, relation int, marital int, education int, residence int, mother bigint, father bigint, spouse bigint, died date, same_as bigint,
   PRIMARY KEY (province, station, id)
 ) PARTITION BY LIST (province);
+CREATE INDEX IF NOT EXISTS person_number ON tramxa.person (number) WHERE number IS NOT NULL;
 
 -- The stays of usual residents; the time as a visitor is left out.
 -- A person counts at the end of the months from came_month up to, but not in, went_month.
@@ -105,6 +108,26 @@ ALTER TABLE tramxa.event ADD COLUMN IF NOT EXISTS backlog boolean;
 CREATE TABLE IF NOT EXISTS tramxa.tally (
   province smallint, station int, month date, what text, code int, n int NOT NULL,
   PRIMARY KEY (province, station, month, what, code)
+) PARTITION BY LIST (province);
+
+-- The moving slips that a station issued (given) or accepted, a row for each person. digest is the SHA-256 of the signed slip, in hex.
+-- A hand-over that came in a message has no digest, and no slip unless one was printed. Two provinces may use the same slip number.
+CREATE TABLE IF NOT EXISTS tramxa.handover (
+  province smallint, station int, seq bigint, person bigint, given boolean NOT NULL, slip bigint, digest text, day date, other_unit text,
+  PRIMARY KEY (province, station, seq, person)
+) PARTITION BY LIST (province);
+
+-- A station's answers to questions about moves and duplicates; the last seq of an item counts.
+-- answer: 1 it is one person, as recorded here; 2 no such move, or two persons; 3 the other commune is unknown.
+CREATE TABLE IF NOT EXISTS tramxa.answer (
+  province smallint, station int, seq bigint, item bigint NOT NULL, answer int NOT NULL,
+  PRIMARY KEY (province, station, seq)
+) PARTITION BY LIST (province);
+
+-- What the nation's matching found for a province, as JSON. The nation writes it, and the hub reads it after each sync.
+CREATE TABLE IF NOT EXISTS tramxa.inbox (
+  province smallint, key text, body text NOT NULL,
+  PRIMARY KEY (province, key)
 ) PARTITION BY LIST (province);
 
 -- The usual residents of the books that count. Residence 3 and 5 are visitors.

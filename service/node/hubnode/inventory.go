@@ -60,6 +60,7 @@ var RowKinds = []*inventory.Kind{
 	rows("border", durable, "shelf/border", "shelf/border-number"),
 	rows("outline", durable, "shelf/outlines"),
 	rows("sent-message", derived, "shelf/reminder", "shelf/movers-sent"), // a loss repeats a message
+	rows("national-inbox", derived, "shelf/inbox", "shelf/inbox-state"),  // the feed fetches it again
 	rows("open-data", durable, "shelf/open-data", "shelf/open-data-gzip"),
 	rows("dhis2", durable, "shelf/dhis2", "shelf/dhis2-address"),
 	rows("feed", durable, "shelf/feed"),

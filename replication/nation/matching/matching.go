@@ -1,0 +1,175 @@
+// Package matching finds moves, duplicates and deaths between provinces, so that a person counts once in
+// the country. It stores its findings in the national database and writes them to the provinces' inboxes.
+// It never changes a register.
+//
+// A pass is one transaction on the main server. PostgreSQL selects the candidate pairs in temporary
+// tables, and the rules of package movers decide them in batches. ../../province/movers/DESIGN.md has the rules.
+package matching
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/population"
+	"tramxa/replication/nation"
+	"tramxa/replication/postgres"
+	"tramxa/replication/province/movers"
+)
+
+// ErrBusy means that another process is running a pass on the same database.
+var ErrBusy = errors.New("another matching is running")
+
+const (
+	// lockKey is the first key of the advisory lock that a pass holds.
+	lockKey = 0x74786d61
+	// passTimeout bounds a pass, in case a server hangs.
+	passTimeout = 12 * time.Hour
+	// nightHour is the hour in Vietnam from which the day's pass is due.
+	nightHour = 2
+	// retryAfter is the pause after a pass that failed or could not read every province.
+	retryAfter = time.Hour
+)
+
+// A Matcher runs passes and reads their results. It is safe for concurrent use.
+type Matcher struct {
+	store     *nation.Store
+	now       func() time.Time
+	turn      chan struct{} // holds a value during a pass
+	requested chan struct{} // holds a value from Request until Run has served it
+}
+
+// New returns a Matcher for the national database.
+func New(store *nation.Store, now func() time.Time) *Matcher {
+	return &Matcher{store, now, make(chan struct{}, 1), make(chan struct{}, 1)}
+}
+
+// Request makes Run start a pass soon. It does not block.
+func (m *Matcher) Request() {
+	select {
+	case m.requested <- struct{}{}:
+	default:
+	}
+}
+
+// Run runs a pass every night and after each Request, until ctx is canceled. It catches up on a missed night.
+func (m *Matcher) Run(ctx context.Context, log *slog.Logger) {
+	var tried time.Time
+	for checked := time.Now(); ctxtime.Sleep(ctx, 200*time.Millisecond); {
+		requested := len(m.requested) > 0
+		if !requested {
+			if time.Since(checked) < time.Minute || time.Since(tried) < retryAfter {
+				continue
+			}
+			checked = time.Now()
+			if s, err := m.Status(ctx); err != nil || !s.due(m.now()) {
+				continue
+			}
+		}
+		r, err := m.Match(ctx)
+		if tried = time.Now(); requested {
+			<-m.requested
+		}
+		if err == nil {
+			log.Info("matched the provinces", "seconds", r.Seconds, "unavailable", r.Unavailable())
+		} else if ctx.Err() == nil {
+			log.Warn("matching the provinces failed; will retry", "error", err)
+		}
+	}
+}
+
+// due reports whether no complete pass has started since the last nightHour.
+func (s Status) due(now time.Time) bool {
+	year, month, day := now.In(clock.Country).Add(-nightHour * time.Hour).Date()
+	return s.Result == nil || len(s.Unavailable()) > 0 || s.At.Before(time.Date(year, month, day, nightHour, 0, 0, 0, clock.Country))
+}
+
+// Match runs a pass, after any that this Matcher is running. If it fails, the findings stay as they were.
+// A province that cannot be read at its start is no error: see [ProvinceResult].
+func (m *Matcher) Match(ctx context.Context) (*Result, error) {
+	select {
+	case m.turn <- struct{}{}:
+		defer func() { <-m.turn }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	r, err := m.match(ctx)
+	if err != nil && !errors.Is(err, ErrBusy) && ctx.Err() == nil {
+		_, _ = m.query(ctx, 0, "UPDATE tramxa_nation.matching SET failed_at = to_timestamp($1), error = $2", m.now().Unix(), fmt.Sprintf("%.500s", err)) // the server may be down
+		err = hint.Wrap(err, "the earlier findings stay; check the servers with 'tramxa nation status', and try again")
+	}
+	return r, err
+}
+
+// begin starts a pass. All its queries see one snapshot of each server.
+const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ;
+SET LOCAL search_path = pg_temp; SET LOCAL work_mem = '64MB'; SET LOCAL jit = off; SET LOCAL datestyle = ISO; SET LOCAL statement_timeout = 0`
+
+func (m *Matcher) match(ctx context.Context) (*Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, passTimeout)
+	defer cancel()
+	provinces, err := m.store.Provinces(ctx)
+	if err != nil {
+		return nil, err
+	}
+	conn, err := m.store.DB.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close() // this releases the lock and drops the temporary tables
+	// With this setting, the server notices within a second that the program was killed. Windows lacks it.
+	_ = conn.Run(ctx, "SET client_connection_check_interval = 1000")
+	const lockNotAvailable = "55P03"
+	err = conn.Run(ctx, fmt.Sprintf("SET lock_timeout = '3s'; SELECT pg_advisory_lock(%d, 0); SET lock_timeout = '10min'", lockKey))
+	if postgres.Code(err) == lockNotAvailable {
+		return nil, hint.Wrap(ErrBusy, "wait for it to end")
+	} else if err != nil {
+		return nil, err
+	}
+	now := m.now()
+	p := &pass{conn: conn, today: population.DateOf(now.In(clock.Country)), result: &Result{At: now.UTC().Truncate(time.Second)}, began: time.Now()}
+	for _, province := range provinces {
+		p.result.Provinces = append(p.result.Provinces, ProvinceResult{Code: province.Code, Name: province.Name})
+	}
+	err = conn.Transact(ctx, begin, func() error {
+		err := p.readProvinces(ctx)
+		if err == nil && len(p.read) > 0 {
+			err = runSteps(ctx, p.copyEvents, p.linkByPlace, p.linkByNumber, p.linkBySlip, p.group, p.settle, p.matchSlips, p.storeFindings, p.fillInboxes)
+		}
+		if err != nil {
+			return err
+		}
+		return p.storeResult(ctx)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return p.result, conn.Run(ctx, "SELECT pg_advisory_unlock_all()")
+}
+
+func runSteps(ctx context.Context, steps ...func(context.Context) error) error {
+	for _, step := range steps {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// A pass is one run of the matching.
+type pass struct {
+	conn   *postgres.Conn
+	today  population.Date
+	began  time.Time
+	result *Result
+
+	country    movers.Country
+	read       []*ProvinceResult // the provinces that take part
+	households map[household]string
+	batches    int
+}
