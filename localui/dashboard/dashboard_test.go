@@ -142,7 +142,7 @@ func (o fixture) outlines(t *testing.T) {
 }
 
 func (o fixture) counted(t *testing.T, term string) string {
-	return report.FormatNumber(must(submissions.Aggregate(t.Context(), o.Hub, submissions.Query{Months: must(report.ParseMonths("2025"))})).Line(term).Total)
+	return report.FormatNumber(must(submissions.Aggregate(t.Context(), submissions.FromHub(o.Hub), submissions.Query{Months: must(report.ParseMonths("2025"))})).Line(term).Total)
 }
 
 func (o fixture) figures(t *testing.T) {

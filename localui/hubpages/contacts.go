@@ -39,7 +39,7 @@ func telLink(c submissions.Contact) template.URL {
 }
 
 func (h *hubPages) contacts(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	board, err := submissions.ReadBoard(r.Context(), h.o.Hub, submissions.DueMonth(h.o.Now()), h.o.Now())
+	board, err := submissions.ReadBoard(r.Context(), submissions.FromHub(h.o.Hub), submissions.DueMonth(h.o.Now()), h.o.Now())
 	if err != nil {
 		return err
 	}

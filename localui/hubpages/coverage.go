@@ -49,7 +49,7 @@ func (h *hubPages) coveragePage(w http.ResponseWriter, r *http.Request, v *local
 	err := h.o.Hub.View(func(view *fsm.View) error {
 		land, err := borders.MapOn(h.o.Hub, view, day)
 		if err == nil {
-			list, err = submissions.ListCoverage(h.o.Hub, view, land, m)
+			list, err = submissions.ListCoverage(submissions.HubView(h.o.Hub, view), land, m)
 		}
 		return err
 	})
@@ -80,7 +80,7 @@ func (h *hubPages) coveragePage(w http.ResponseWriter, r *http.Request, v *local
 // concerns returns the dashboard's concerns about late reports and unmatched moves in the commune
 // with the given code, or in all communes if it is "".
 func (h *hubPages) concerns(ctx context.Context, v *localui.Visit, code string) (list []dashboard.Concern, err error) {
-	b, err := submissions.ReadBoard(ctx, h.o.Hub, submissions.DueMonth(h.o.Now()), h.o.Now())
+	b, err := submissions.ReadBoard(ctx, submissions.FromHub(h.o.Hub), submissions.DueMonth(h.o.Now()), h.o.Now())
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,7 @@ func (h *hubPages) addFigures() {
 		return
 	}
 	read := func(ctx context.Context, v *localui.Visit, day population.Date, show func(dashboard.Data) error) error {
-		return figures.Read(ctx, h.o.Hub, submissions.VietnamDate(h.o.Now()), day, func(l figures.Snapshot) error {
+		return figures.Read(ctx, submissions.FromHub(h.o.Hub), submissions.VietnamDate(h.o.Now()), day, func(l figures.Snapshot) error {
 			data := DashboardData(ctx, agency.Service{Hub: h.o.Hub, Now: h.o.Now}, l)
 			data.Concerns = func(code string) ([]dashboard.Concern, error) { return h.concerns(ctx, v, code) }
 			return show(data)

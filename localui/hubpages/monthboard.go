@@ -85,7 +85,7 @@ func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui
 		return err
 	}
 	b := dueBody{Query: strings.TrimSpace(q.Get("q")), Filter: q.Get("loc")}
-	if b.Board, err = submissions.ReadBoard(r.Context(), h.o.Hub, month, h.o.Now()); err != nil {
+	if b.Board, err = submissions.ReadBoard(r.Context(), submissions.FromHub(h.o.Hub), month, h.o.Now()); err != nil {
 		return err
 	}
 	b.Sent, _ = strconv.Atoi(q.Get("nhac"))

@@ -74,7 +74,7 @@ func (b moversBody) Uncounted() int { return b.Balance.Communes - b.Residents }
 func (h *hubPages) moversPage(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversQuery) error {
 	b := moversBody{moversQuery: a, Names: h.may(v, seePersons), NoLetters: !h.o.Hub.HasDocuments(), Proofs: make(map[string]int), Lines: a.UnansweredCounts(), Ways: a.matrix(v.Localizer, false)}
 	today := submissions.VietnamDate(h.o.Now())
-	region, err := figures.ProvinceTotals(r.Context(), h.o.Hub, today, today)
+	region, err := figures.ProvinceTotals(r.Context(), submissions.FromHub(h.o.Hub), today, today)
 	if err != nil {
 		return err
 	}

@@ -58,7 +58,7 @@ func (h *hubPages) sumOf(r *http.Request) (submissions.Query, *submissions.Sum, 
 	if err != nil {
 		return a, nil, err
 	}
-	sum, err := submissions.Aggregate(r.Context(), h.o.Hub, a)
+	sum, err := submissions.Aggregate(r.Context(), submissions.FromHub(h.o.Hub), a)
 	return a, sum, err
 }
 

@@ -22,7 +22,10 @@ type ReportSettings struct {
 
 // defaultReports holds the report settings used until a circular changes them. They follow one
 // province's 2026 rules.
-var defaultReports = ReportSettings{Parent: "UBND {unit}", Receivers: []string{"Chi cục Dân số tỉnh", "Ban Dân số xã, phường", "Lưu: VT"}, DueDays: 15}
+var defaultReports = ReportSettings{Parent: "UBND {unit}", Receivers: []string{"Chi cục Dân số tỉnh", "Ban Dân số xã, phường", "Lưu: VT"}, DueDays: DefaultDueDays}
+
+// DefaultDueDays is the number of working days for a report if neither a circular nor the province sets it.
+const DefaultDueDays = 15
 
 func (r *ReportSettings) check() error {
 	const most = 10

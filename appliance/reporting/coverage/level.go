@@ -16,13 +16,17 @@ const (
 	District Level = "district" // khu vực; its parts are communes
 	Region   Level = "region"   // vùng; its parts are provinces
 	Nation   Level = "nation"   // its parts are provinces
+	Regions  Level = "regions"  // the nation, with regions as its parts
 )
 
-// OfProvinces reports whether the parts of l are provinces.
-func (l Level) OfProvinces() bool { return l == Region || l == Nation }
+// OfProvinces reports whether the parts of l are provinces or groups of them.
+func (l Level) OfProvinces() bool { return l == Region || l == Nation || l == Regions }
 
 // Parts returns the plural noun for the parts of l.
 func (l Level) Parts() i18n.Text {
+	if l == Regions {
+		return i18n.Text{Vi: "vùng", En: "regions"}
+	}
 	if l.OfProvinces() {
 		return i18n.Text{Vi: "tỉnh, thành phố", En: "provinces"}
 	}
@@ -45,7 +49,7 @@ func (l Level) Name(name string) i18n.Text {
 	switch l {
 	case Province:
 		return i18n.Text{Vi: name, En: name}
-	case Nation:
+	case Nation, Regions:
 		return i18n.Text{Vi: "cả nước", En: "the country"}
 	case Region:
 		noun = i18n.Text{Vi: "vùng", En: "region"}
@@ -75,7 +79,7 @@ func (c Counts) Title(name string) i18n.Text {
 		return some(c.CommunesJoined, c.Communes, Province.Parts())
 	case c.Level == Province:
 		return i18n.Text{Vi: "Toàn tỉnh " + name, En: "All of " + name}
-	case c.Level == Nation:
+	case c.Level == Nation, c.Level == Regions:
 		return i18n.Text{Vi: "Cả nước", En: "The whole country"}
 	}
 	return i18n.Text{Vi: "Toàn " + whole.Vi, En: "All of " + whole.En}
@@ -89,7 +93,7 @@ func (l Level) InnerMoves() i18n.Text {
 		within = i18n.Text{Vi: "khu vực", En: "district"}
 	case Region:
 		within = i18n.Text{Vi: "vùng", En: "region"}
-	case Nation:
+	case Nation, Regions:
 		within = i18n.Text{Vi: "nước", En: "country"}
 	}
 	return i18n.Text{Vi: "Số chuyển đến, chuyển đi là tổng của các xã, kể cả người chuyển giữa các xã trong " + within.Vi + ".",

@@ -42,6 +42,19 @@ type Counts struct {
 	Level          Level `json:"level,omitempty" hidden:"true"`
 	Communes       int   `json:"communes,omitempty" hidden:"true"`        // if the parts are provinces: their communes
 	CommunesJoined int   `json:"communes_joined,omitempty" hidden:"true"` // those of them that have a book
+	CommunesClosed int   `json:"communes_closed,omitempty" hidden:"true"` // and those that have closed the period
+}
+
+// AddCommunes counts the communes of a part that is a province or region.
+func (c *Counts) AddCommunes(of Counts) {
+	c.Communes, c.CommunesJoined, c.CommunesClosed = c.Communes+of.Total(), c.CommunesJoined+of.Joined(), c.CommunesClosed+of.Closed
+}
+
+// Merge adds the states that o counts.
+func (c *Counts) Merge(o Counts) {
+	for _, s := range States {
+		*c.field(s) += o.Of(s)
+	}
 }
 
 func (c *Counts) field(s State) *int {
@@ -98,6 +111,10 @@ func (c Counts) Banner() i18n.Text {
 	if c.CommunesJoined < c.Communes {
 		list.Vi += fmt.Sprintf(" Có số liệu của %d/%d xã, phường.", c.CommunesJoined, c.Communes)
 		list.En += fmt.Sprintf(" %d of %d communes have figures.", c.CommunesJoined, c.Communes)
+	}
+	if n := c.CommunesJoined - c.CommunesClosed; n > 0 {
+		list.Vi += fmt.Sprintf(" Còn %d xã, phường chưa chốt sổ hoặc thiếu số liệu.", n)
+		list.En += fmt.Sprintf(" Communes with open or partial figures: %d.", n)
 	}
 	return i18n.Text{
 		Vi: fmt.Sprintf("Đủ số liệu %d/%d %s: %s", c.Closed, c.Total(), parts.Vi, list.Vi),

@@ -10,6 +10,10 @@ import (
 // steady returns the months up to until that b can compare with each other: those that it has reported
 // from the first day to the last, and after which under 5% of its population was first registered.
 func (b *Book) steady(until population.Period) (first, last population.Period) {
+	if b.pool != nil {
+		m := b.pooledAt(min(until, b.end()-1))
+		return max(1, m.steadyFirst), m.steadyLast
+	}
 	first, last = b.Span.First(), min(b.Span.Last, b.end()-1, until)
 	if first == 0 || len(b.Months) == 0 || last < first {
 		return 1, 0
@@ -69,7 +73,7 @@ func (p Place) Steady(until population.Period) (steady Place, from, to populatio
 	var ends []population.Period
 	for _, b := range p.books() {
 		if first, last := b.steady(until); first <= last {
-			ends = append(ends, last)
+			ends = append(ends, slices.Repeat([]population.Period{last}, b.size())...)
 		}
 	}
 	if ends == nil {
@@ -80,7 +84,7 @@ func (p Place) Steady(until population.Period) (steady Place, from, to populatio
 	var starts []population.Period
 	for _, b := range p.books() {
 		if first, last := b.steady(to); first <= last && last == to {
-			starts = append(starts, first)
+			starts = append(starts, slices.Repeat([]population.Period{first}, b.size())...)
 		}
 	}
 	slices.Sort(starts)

@@ -17,6 +17,8 @@ type Book struct {
 	// A comparison limits a book to the months [from, to], and to the kinds of health data that
 	// it had recorded by the month recordedBy. Zero means no limit.
 	from, to, recordedBy population.Period
+
+	pool *pool // set if the Book stands for several; see PooledBook
 }
 
 // Place is a province, commune or hamlet with its monthly totals up to Today.
@@ -55,6 +57,14 @@ func (p Place) books() []Book {
 	}
 	last := min(p.end()-1, population.PeriodOf(p.Today))
 	return []Book{{Series: p.Series, Span: coverage.Span{Opened: p.First.First(), Last: last, Closed: last, Today: p.Today}, MethodsAtOpening: true}}
+}
+
+// NumBooks returns the number of registers in p. It exceeds len(p.Books) if some are pooled.
+func (p Place) NumBooks() (n int) {
+	for i := range p.Books {
+		n += p.Books[i].size()
+	}
+	return n
 }
 
 // SharesBook reports whether p and o have a book in common.

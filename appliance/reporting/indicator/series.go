@@ -15,7 +15,8 @@ func AgeGroup(age int) int { return min(age/5, Groups-1) }
 // Event is a type of event that is counted by month.
 type Event int
 
-// The counted events. For each kind of health check, a person counts once per calendar year.
+// The counted events. Summaries store them by number, so new ones go at the end.
+// For each kind of health check, a person counts once per calendar year.
 const (
 	Births Event = iota
 	Boys
@@ -61,6 +62,21 @@ type Flows struct {
 	Died, Came, Left ByGroup            // by age at the end of the month
 	Mothers          [Groups]int32      // births by the age of a mother who is in the book
 	WithTarget       [len(Checks)]int32 // checks of the places that have a target
+	AgeUnknown       [3][3]int32        // the deaths, arrivals and departures that ByGroup leaves out, by population.Sex
+}
+
+// BySex returns the count of Births, Deaths, Arrivals or Departures by population.Sex.
+func (f *Flows) BySex(e Event) (n [3]int) {
+	if e == Births {
+		n[population.Male], n[population.Female] = int(f.Events[Boys]), int(f.Events[Girls])
+		n[population.SexUnknown] = int(f.Events[Births] - f.Events[Boys] - f.Events[Girls])
+		return n
+	}
+	groups := [...]*ByGroup{&f.Died, &f.Came, &f.Left}[e-Deaths]
+	for sex := range n {
+		n[sex] = total(groups[sex][:]) + int(f.AgeUnknown[e-Deaths][sex])
+	}
+	return n
 }
 
 // Stock is the population count at the end of a month.
@@ -99,6 +115,9 @@ func (f *Flows) Add(o *Flows) {
 		add(f.Died[sex][:], o.Died[sex][:])
 		add(f.Came[sex][:], o.Came[sex][:])
 		add(f.Left[sex][:], o.Left[sex][:])
+	}
+	for e := range f.AgeUnknown {
+		add(f.AgeUnknown[e][:], o.AgeUnknown[e][:])
 	}
 }
 
@@ -149,6 +168,19 @@ func (s Series) Clip(from, to population.Period) Series {
 		return Series{}
 	}
 	return Series{from, s.Months[from-s.First : end-s.First]}
+}
+
+// Extend returns s continued through the month last, with its final population and no events. It is
+// for a book that has stopped reporting.
+func (s Series) Extend(last population.Period) Series {
+	if len(s.Months) == 0 || last < s.end() {
+		return s
+	}
+	months := make([]Month, last+1-s.First)
+	for i := copy(months, s.Months); i < len(months); i++ {
+		months[i].Stock = months[i-1].Stock
+	}
+	return Series{s.First, months}
 }
 
 // SumSeries returns the sum of the series, month by month.

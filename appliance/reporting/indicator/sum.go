@@ -64,6 +64,10 @@ func (p Place) Sum(from, to population.Period) *Sum {
 	reported := make([]bool, to-from+1)
 	for _, b := range p.books() {
 		first, last := max(from, b.from), min(to, cmp.Or(b.to, to))
+		if first <= last && b.pool != nil {
+			s.addPool(&b, first, last, reported[first-from:])
+			continue
+		}
 		if first > last || b.Span.State(first, last) == coverage.NotJoined || b.end() <= first {
 			continue
 		}
@@ -91,61 +95,81 @@ func (s *Sum) add(b *Book, from, to population.Period) {
 		}
 		flows.Add(&m.Flows)
 		reporting, s.Extent.Open = true, s.Extent.Open || per > b.Span.Closed
-		before := b.At(per.Prev())
-		start, end := b.Span.Weights(per)
-		for sex := range s.Years {
-			for age := range s.Years[sex] {
-				s.Years[sex][age] += float64(before.Persons[sex][age])*start + float64(m.Persons[sex][age])*end
-			}
-		}
+		b.addYears(&s.Years, per)
 	}
 	end := &b.At(to).Stock
 	s.Flows.Add(&flows)
 	s.End.Add(end)
-	s.Extent.add(b, from, to, reporting)
+	if s.Extent.add(&b.Span, b.Successor, from, min(to, b.end()-1), reporting) {
+		s.Extent.SilentPersons += end.Total()
+	}
 	s.addHealth(b, &flows, from, to, reporting)
 }
 
-func (e *Extent) add(b *Book, from, to population.Period, reporting bool) {
+// addYears adds the person-years that b has observed in a month.
+func (b *Book) addYears(years *[3][UnknownAge + 1]float64, per population.Period) {
+	before, m := b.At(per.Prev()), b.At(per)
+	start, end := b.Span.Weights(per)
+	for sex := range years {
+		for age := range years[sex] {
+			years[sex][age] += float64(before.Persons[sex][age])*start + float64(m.Persons[sex][age])*end
+		}
+	}
+}
+
+// add counts a book for the months [from, to], and reports whether it is silent.
+func (e *Extent) add(span *coverage.Span, successor bool, from, to population.Period, reporting bool) (silent bool) {
 	e.Books++
 	if reporting {
 		e.Reporting++
 	}
-	if b.Span.First() > from && !b.Successor {
+	if span.First() > from && !successor {
 		e.Late++
 	}
-	if due := min(to, b.end()-1, population.PeriodOf(b.Span.Today).Prev()); due >= b.Span.First() && b.Span.Last < due {
-		e.Silent, e.SilentPersons = e.Silent+1, e.SilentPersons+b.At(to).Total()
+	due := min(to, population.PeriodOf(span.Today).Prev())
+	if silent = due >= span.First() && span.Last < due; silent {
+		e.Silent++
 	}
+	return silent
 }
 
-func (s *Sum) addHealth(b *Book, f *Flows, from, to population.Period, reporting bool) {
-	end, n := &b.At(to).Stock, func(e Event) int { return int(f.Events[e]) }
+// fractions returns b's share in each topic, given its events and final population in a number of months.
+func (b *Book) fractions(f *Flows, end *Stock, months int) [healthTopics]fraction {
+	n := func(e Event) int { return int(f.Events[e]) }
 	parts := [healthTopics]fraction{
 		contraception: {count: total(end.Couples[1:]), of: total(end.Couples[:])},
 		prenatal:      {count: n(PrenatalScreened), of: n(Births) - n(MotherAbsent), unknown: n(MotherAbsent)},
 		newborn:       {count: n(NewbornScreened), of: n(Births)},
 		premarital:    {count: n(PremaritalScreened), of: n(Married)},
-		elderly:       {count: total(end.Examined[:min(int(to-from)+1, len(end.Examined))]), of: end.CountByAge(60, OldestAge)},
+		elderly:       {count: total(end.Examined[:min(months, len(end.Examined))]), of: end.CountByAge(60, OldestAge)},
 	}
 	if !b.MethodsAtOpening {
 		parts[contraception].unknown = int(end.Couples[0])
 	}
-	for t, part := range parts {
+	return parts
+}
+
+func (f *fraction) add(count, of, unknown int) {
+	f.count, f.of, f.unknown = f.count+count, f.of+of, f.unknown+unknown
+}
+
+func (s *Sum) addHealth(b *Book, f *Flows, from, to population.Period, reporting bool) {
+	end := &b.At(to).Stock
+	for t, part := range b.fractions(f, end, int(to-from)+1) {
 		sum := &s.health[t]
 		switch {
-		case !b.records(topic(t), cmp.Or(b.recordedBy, to)) || topic(t) == elderly && !reporting:
+		case b.firstRecord(topic(t), cmp.Or(b.recordedBy, to)) == 0 || topic(t) == elderly && !reporting:
 			sum.unrecorded++
 			continue
 		case topic(t) == contraception:
 			add(s.Couples[:], end.Couples[:])
 		}
-		sum.count, sum.of, sum.unknown = sum.count+part.count, sum.of+part.of, sum.unknown+part.unknown
+		sum.add(part.count, part.of, part.unknown)
 	}
 }
 
-// records reports whether b has any data on t up to the month until.
-func (b *Book) records(t topic, until population.Period) bool {
+// firstRecord returns the first month up to until in which b has any data on t, or 0 if there is none.
+func (b *Book) firstRecord(t topic, until population.Period) population.Period {
 	for per := b.First; per <= min(until, b.end()-1); per++ {
 		m := b.At(per)
 		if t == contraception && total(m.Couples[1:]) > 0 ||
@@ -153,10 +177,10 @@ func (b *Book) records(t topic, until population.Period) bool {
 			t == newborn && m.Events[NewbornChecked]+m.Events[NewbornScreened] > 0 ||
 			t == premarital && m.Events[PremaritalChecked]+m.Events[PremaritalScreened] > 0 ||
 			t == elderly && m.Events[ElderlyChecked] > 0 {
-			return true
+			return per
 		}
 	}
-	return false
+	return 0
 }
 
 // PersonYearsBySex returns the person-years lived by one sex at the ages in [from, to].

@@ -98,29 +98,37 @@ func ParseLayout(data []byte) (Layout, error) {
 	if err := strictjson.Unmarshal(data, &l); err != nil {
 		return Layout{}, fmt.Errorf("%w: %w", ErrLayout, err)
 	}
+	if err := l.Check(); err != nil {
+		return Layout{}, err
+	}
+	return l, nil
+}
+
+// Check validates l as [ParseLayout] does.
+func (l Layout) Check() error {
 	if l.Form == "" || l.ID == "" || l.From == 0 || len(l.Rows) == 0 {
-		return Layout{}, fmt.Errorf("%w: form, id, from and rows are required", ErrLayout)
+		return fmt.Errorf("%w: form, id, from and rows are required", ErrLayout)
 	}
 	seen := make(map[string]bool)
 	for i, r := range l.Rows {
 		list, ok := Layout{Rows: l.Rows[i : i+1]}.formulas()
 		if !ok {
-			return Layout{}, fmt.Errorf("%w %s, row %s: there is no formula %q", ErrLayout, l.ID, r.Code, r.Formula)
+			return fmt.Errorf("%w %s, row %s: there is no formula %q", ErrLayout, l.ID, r.Code, r.Formula)
 		}
 		for _, f := range list {
 			if f.level() > max(1, int(l.Level)) {
-				return Layout{}, fmt.Errorf("%w %s, row %s: formula needs data level %d, which the layout does not declare", ErrLayout, l.ID, r.Code, f.level())
+				return fmt.Errorf("%w %s, row %s: formula needs data level %d, which the layout does not declare", ErrLayout, l.ID, r.Code, f.level())
 			}
 		}
 		if r.Heading && r.Formula == "" && r.Code == "" {
 			continue
 		}
 		if r.Code == "" || seen[r.Code] {
-			return Layout{}, fmt.Errorf("%w %s: code %q is empty or used twice", ErrLayout, l.ID, r.Code)
+			return fmt.Errorf("%w %s: code %q is empty or used twice", ErrLayout, l.ID, r.Code)
 		}
 		seen[r.Code] = true
 	}
-	return l, nil
+	return nil
 }
 
 // AllLayouts returns the built-in layouts, followed by those of the circulars that the station

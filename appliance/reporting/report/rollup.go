@@ -26,7 +26,13 @@ type StationSummary struct {
 // RollUp adds up reports of several stations that have the same months and layout. Each must
 // cover a whole station or its [Subset] in one commune. Moves between communes remain arrivals
 // and departures. The Parts are sorted by station number.
-func RollUp(list []*Report) (*Report, error) {
+func RollUp(list []*Report) (*Report, error) { return rollUp(list, true) }
+
+// RollUpTotals is like [RollUp] for the totals of territories that do not overlap, such as provinces. Each
+// must have its own Unit, and no Parts. Rows that count communes are added.
+func RollUpTotals(list []*Report) (*Report, error) { return rollUp(list, false) }
+
+func rollUp(list []*Report, ofCommunes bool) (*Report, error) {
 	if len(list) == 0 {
 		return nil, fmt.Errorf("%w: no reports", ErrRollUp)
 	}
@@ -48,7 +54,7 @@ func RollUp(list []*Report) (*Report, error) {
 	}
 	communes := byCommune(list)
 	for i := range sum.Rows {
-		sum.Rows[i] = rollUpRow(communes, i)
+		sum.Rows[i] = rollUpRow(communes, i, ofCommunes)
 	}
 	return &sum, nil
 }
@@ -69,9 +75,9 @@ func byCommune(list []*Report) (communes [][]*Report) {
 
 // rollUpRow adds up row i of the reports. A commune with several stations has data if any of them has,
 // and counts once in a row that counts communes.
-func rollUpRow(communes [][]*Report, i int) Row {
+func rollUpRow(communes [][]*Report, i int, ofCommunes bool) Row {
 	sum := communes[0][0].Rows[i]
-	once, lacking := sum.countsCommunes(), false
+	once, lacking := ofCommunes && sum.countsCommunes(), false
 	sum.setValues([]int64{0, flagBlank})
 	for _, reports := range communes {
 		row := reports[0].Rows[i]

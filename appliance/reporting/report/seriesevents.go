@@ -71,6 +71,8 @@ func addFlow(m *indicator.Month, e *facts.Event, d *facts.Detail) {
 		m.Events[event]++
 		if age := facts.Age(e.Born, e.Period); age >= 0 {
 			groups[e.Sex][indicator.AgeGroup(age)]++
+		} else {
+			m.AgeUnknown[event-indicator.Deaths][e.Sex]++
 		}
 	}
 	switch e.Kind {

@@ -146,10 +146,19 @@ func FromSigned(v *register.View, k *population.StoredReport) (*Report, error) {
 	for _, row := range k.Rows {
 		values[row.Code] = row.Values
 	}
+	r.fill(layout, values, func(row Row) []int64 { return values[row.Code] })
+	if err := r.Check(); err != nil {
+		return nil, fmt.Errorf("%w: entry %d: %w", ErrSigned, k.Seq, err)
+	}
+	return r, v.Err()
+}
+
+// fill sets the rows, balance, ages and households of r from stored values. ofRow returns those of a row.
+func (r *Report) fill(layout Layout, values map[string][]int64, ofRow func(Row) []int64) {
 	blank := newTally(layout)
 	for _, row := range rows(layout, blank) {
 		if !row.Heading {
-			row.setValues(values[row.Code])
+			row.setValues(ofRow(row))
 		}
 		r.Rows = append(r.Rows, row)
 	}
@@ -170,10 +179,6 @@ func FromSigned(v *register.View, k *population.StoredReport) (*Report, error) {
 	}
 	homes := append(slices.Clone(values[homesRow]), 0, 0)
 	r.Households, r.Families = int(homes[0]), int(homes[1])
-	if err := r.Check(); err != nil {
-		return nil, fmt.Errorf("%w: entry %d: %w", ErrSigned, k.Seq, err)
-	}
-	return r, v.Err()
 }
 
 func countOf(n []int64) Count {

@@ -210,6 +210,8 @@ func (c *seriesWalker) flow(p *population.Person, s transition) {
 		m.Events[e]++
 		if age := walkAge(p.Born, s.per.Last()); age != indicator.UnknownAge {
 			groups[sexIndex(p.Sex)][indicator.AgeGroup(age)]++
+		} else {
+			m.AgeUnknown[e-indicator.Deaths][sexIndex(p.Sex)]++
 		}
 	}
 	if s.cause == population.CauseBirth || s.cause == population.CauseArrival {

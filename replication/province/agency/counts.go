@@ -127,7 +127,7 @@ func Count[T Figures | Ages](ctx context.Context, o Service, g Grant, q Query, n
 	if err != nil {
 		return c, err
 	}
-	region, err := figures.ProvinceTotals(ctx, o.Hub, cover.Borders, cover.Borders)
+	region, err := figures.ProvinceTotals(ctx, submissions.FromHub(o.Hub), cover.Borders, cover.Borders)
 	if err != nil {
 		return c, err
 	}
@@ -174,7 +174,7 @@ func (o Service) selectCommunes(g Grant, code string, m report.Months) (list []C
 		if len(list) == 0 && (code != "" || len(g.Communes) > 0) {
 			return ErrScope
 		}
-		cover, err = submissions.Coverage(o.Hub, v, land, m, codes...)
+		cover, err = submissions.Coverage(submissions.HubView(o.Hub, v), land, m, codes...)
 		return err
 	})
 	return list, cover, err

@@ -154,7 +154,7 @@ func (o Service) find(v *fsm.View, g Grant, name, code string) (c ListCount, all
 		c.Unsure += len(found.Unsure)
 	}
 	last, _ := o.ParsePeriod("")
-	cover, err := submissions.Coverage(o.Hub, v, land, last, code)
+	cover, err := submissions.Coverage(submissions.HubView(o.Hub, v), land, last, code)
 	c.Total, c.Complete = len(all), cover.Complete == 1
 	return c, all, err
 }

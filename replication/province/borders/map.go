@@ -55,6 +55,14 @@ type Map struct {
 	shares map[journal.Station]Assignment
 }
 
+// Assign sets the result of Of for a station. It is for maps that were not returned by MapOn.
+func (m *Map) Assign(s journal.Station, a Assignment) {
+	if m.shares == nil {
+		m.shares = make(map[journal.Station]Assignment)
+	}
+	m.shares[s] = a
+}
+
 // Of maps a station's households to communes. It also works for a station that was replaced.
 func (m *Map) Of(s journal.Station) Assignment { return m.shares[s] }
 

@@ -68,11 +68,11 @@ func (s *story) want(want string) {
 	var got []string
 	for month := 7; month <= 12; month++ {
 		p := population.PeriodOf(fifth(month))
-		region, err := figures.ProvinceTotals(s.t.Context(), s.Hub, fifth(12), p.Last())
+		region, err := figures.ProvinceTotals(s.t.Context(), submissions.FromHub(s.Hub), fifth(12), p.Last())
 		s.must(err)
 		var ends [2]int
 		for i, code := range []string{"99060", "99061"} {
-			sum, err := submissions.Aggregate(s.t.Context(), s.Hub, submissions.Query{Months: report.Months{From: p, To: p}, Communes: []string{code}})
+			sum, err := submissions.Aggregate(s.t.Context(), submissions.FromHub(s.Hub), submissions.Query{Months: report.Months{From: p, To: p}, Communes: []string{code}})
 			s.must(err)
 			ends[i] = sum.Line("end").Total
 			if err := sum.Check(); err != nil {

@@ -18,7 +18,7 @@ import (
 
 func landOf(t *testing.T, w *provincetest.Fixture, day population.Date) (land figures.Snapshot) {
 	t.Helper()
-	if err := figures.Read(t.Context(), w.Hub, w.Today, day, func(l figures.Snapshot) error { land = l; return nil }); err != nil {
+	if err := figures.Read(t.Context(), submissions.FromHub(w.Hub), w.Today, day, func(l figures.Snapshot) error { land = l; return nil }); err != nil {
 		t.Fatal(err)
 	}
 	return land
@@ -47,7 +47,7 @@ func TestSeriesAndMapsInOldAndNewBorders(t *testing.T) {
 		t.Errorf("%d old outlines, %d today, %d communes; want 4, 3, 4", len(old.Shapes), len(now.Shapes), len(now.Parts))
 	}
 	for _, p := range now.Parts {
-		form, err := submissions.Aggregate(t.Context(), w.Hub, submissions.Query{Months: report.Months{From: w.First, To: w.Last}, Communes: []string{p.Code}, Borders: w.Today})
+		form, err := submissions.Aggregate(t.Context(), submissions.FromHub(w.Hub), submissions.Query{Months: report.Months{From: w.First, To: w.Last}, Communes: []string{p.Code}, Borders: w.Today})
 		if err != nil {
 			t.Fatal(err)
 		}

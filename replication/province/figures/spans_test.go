@@ -16,6 +16,7 @@ import (
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/submissions"
 )
 
 func date(s string) population.Date {
@@ -143,7 +144,7 @@ func TestFiguresCoverTheObservedSpans(t *testing.T) {
 	}
 	var land figures.Snapshot
 	var cover report.Cover
-	err := figures.Read(t.Context(), w.Hub, w.Today, w.Today, func(s figures.Snapshot) (err error) {
+	err := figures.Read(t.Context(), submissions.FromHub(w.Hub), w.Today, w.Today, func(s figures.Snapshot) (err error) {
 		land = s
 		cover, err = s.Cover(report.Months{From: population.MonthPeriod(2025, 9), To: population.MonthPeriod(2025, 12)}, "")
 		return err

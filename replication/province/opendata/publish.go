@@ -54,13 +54,13 @@ func Preview(ctx context.Context, o agency.Service, year int) (Edition, []byte, 
 		return Edition{}, nil, i18n.Errorf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
 	}
 	m := report.YearOf(population.MonthPeriod(year, 1))
-	sum, err1 := submissions.Aggregate(ctx, o.Hub, submissions.Query{Form: report.Overview, Months: m})
+	sum, err1 := submissions.Aggregate(ctx, submissions.FromHub(o.Hub), submissions.Query{Form: report.Overview, Months: m})
 	land, err2 := o.Map(m.To.Last())
 	if err := cmp.Or(err1, err2); err != nil {
 		return Edition{}, nil, err
 	}
 	var list []commune
-	err := figures.Read(ctx, o.Hub, o.Today(), land.Day, func(s figures.Snapshot) error {
+	err := figures.Read(ctx, submissions.FromHub(o.Hub), o.Today(), land.Day, func(s figures.Snapshot) error {
 		for _, l := range sum.Lines {
 			if l.Report == nil || l.Report.Line("start").Total+l.Report.Line("end").Total == 0 {
 				continue

@@ -60,7 +60,7 @@ func TestBorderChangesReachTheDatabase(t *testing.T) {
 
 	for _, month := range []population.Period{w.Last - 7, w.Last - 4, w.Last - 2, w.Last} {
 		for _, on := range []population.Date{month.Last(), w.Today} {
-			sum, err := submissions.Aggregate(t.Context(), w.Hub, submissions.Query{Months: report.Months{From: month, To: month}, Borders: on, Form: report.Overview})
+			sum, err := submissions.Aggregate(t.Context(), submissions.FromHub(w.Hub), submissions.Query{Months: report.Months{From: month, To: month}, Borders: on, Form: report.Overview})
 			must(t, err)
 			var want []string
 			for _, l := range sum.Lines {

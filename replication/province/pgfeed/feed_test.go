@@ -19,6 +19,7 @@ import (
 	"tramxa/replication/province/pgfeed"
 	"tramxa/replication/province/pgfeed/feedtest"
 	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/submissions"
 )
 
 // TestIndicatorsMatchSQL covers the province and each commune, several periods, and a successor
@@ -30,7 +31,7 @@ func TestIndicatorsMatchSQL(t *testing.T) {
 	db.do("ANALYZE; SET jit = off")
 	seen := make(map[string]bool)
 	compare := func(commune string, from, to population.Period) {
-		region, err := figures.ProvinceTotals(t.Context(), w.Hub, w.Today, w.Today)
+		region, err := figures.ProvinceTotals(t.Context(), submissions.FromHub(w.Hub), w.Today, w.Today)
 		must(t, err)
 		place, _ := region.Find(commune)
 		counted, err := feedtest.Indicators(t.Context(), db.Conn, fed, commune, from, to)

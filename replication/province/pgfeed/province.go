@@ -132,7 +132,7 @@ func (r *stationList) addCoverage(h *hub.Hub, v *fsm.View, eras []borders.Era, f
 		for !eras[0].Contains(month.Last()) {
 			eras = eras[1:]
 		}
-		c, err := submissions.Coverage(h, v, eras[0].Map, report.Months{From: month, To: month})
+		c, err := submissions.Coverage(submissions.HubView(h, v), eras[0].Map, report.Months{From: month, To: month})
 		if err != nil {
 			return err
 		}

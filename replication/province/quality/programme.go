@@ -102,7 +102,7 @@ func (p *Programme) readCommunes(h *hub.Hub, v *fsm.View, today population.Date)
 		return false, err
 	}
 	from, to := population.MonthPeriod(p.Year, 1), population.PeriodOf(p.AsOf)
-	cover, err := submissions.Coverage(h, v, land, report.Months{From: from, To: to})
+	cover, err := submissions.Coverage(submissions.HubView(h, v), land, report.Months{From: from, To: to})
 	if err != nil {
 		return false, err
 	}

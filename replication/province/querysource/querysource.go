@@ -35,7 +35,7 @@ func load(ctx context.Context, h *hub.Hub, v *fsm.View, m report.Months, today p
 	if err != nil {
 		return nil, err
 	}
-	cover, err1 := submissions.Coverage(h, v, land, m)
+	cover, err1 := submissions.Coverage(submissions.HubView(h, v), land, m)
 	books, err2 := hub.AllBooks(v)
 	now, err3 := borders.MapOn(h, v, today)
 	if err := cmp.Or(err1, err2, err3); err != nil {

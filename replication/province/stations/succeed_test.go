@@ -28,7 +28,7 @@ func TestEachMonthCountsOneRegister(t *testing.T) {
 	now, before := o.CurrentMonth(), o.CurrentMonth().Prev()
 	total := func(p population.Period) int {
 		t.Helper()
-		n := must(submissions.Aggregate(ctx, w.Hub, submissions.Query{Months: report.Months{From: p, To: p}})).Line("end").Total
+		n := must(submissions.Aggregate(ctx, submissions.FromHub(w.Hub), submissions.Query{Months: report.Months{From: p, To: p}})).Line("end").Total
 		if rolled := must(w.Hub.RollUp(ctx, report.Options{From: p})).Line("end").Total; rolled != n {
 			t.Errorf("%s: the form counts %d, the roll-up %d", p, n, rolled)
 		}

@@ -9,11 +9,9 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
-	"tramxa/appliance/reporting/calendar"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
-	"tramxa/replication/fsm"
-	"tramxa/replication/hub"
+	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/province/borders"
 )
 
@@ -37,7 +35,7 @@ type Board struct {
 	OldBorders bool `json:"old_borders,omitempty"`
 }
 
-// Row is the submission state of one commune on a Board.
+// Row is the submission state of one commune, province or region on a Board.
 type Row struct {
 	borders.Unit
 	State    State          `json:"state"`
@@ -46,6 +44,15 @@ type Row struct {
 	Contact  Contact        `json:"contact,omitzero"`
 	Reasons  []Reason       `json:"reasons"` // of all its stations
 	Stations []Station      `json:"stations"`
+
+	// Unconfirmed is set at a district if the figures rest on records that the province does not have yet.
+	Unconfirmed bool `json:"unconfirmed,omitempty" hidden:"true"`
+
+	// A province or region has no Stations, but counts of its communes.
+	Communes     coverage.Counts `json:"communes,omitzero" hidden:"true"`
+	Signed       int             `json:"communes_signed,omitempty" hidden:"true"`
+	LateCommunes int             `json:"communes_late,omitempty" hidden:"true"`
+	Heard        time.Time       `json:"last_contact,omitzero" hidden:"true"` // the earliest Province.Contact
 }
 
 // Station is the submission state of one station on a Board.
@@ -59,7 +66,7 @@ type Station struct {
 	SignedOn   population.Date   `json:"signed_on,omitzero"`
 	SignedLate bool              `json:"signed_late,omitempty"`
 	Differs    int               `json:"differs,omitempty"` // signed lines that differ from the hub's count
-	Odd        []Outlier         `json:"odd,omitempty"`
+	Odd        []summary.Outlier `json:"odd,omitempty"`
 	Reasons    []Reason          `json:"reasons"` // based on the station's current health
 	Contact    time.Time         `json:"last_contact,omitzero"`
 	Reminded   time.Time         `json:"reminded,omitzero"` // last reminder for this month
@@ -77,7 +84,12 @@ func (r Row) HasProblems() bool {
 }
 
 // NeedsCall reports whether the commune has a station that is late or has a technical problem.
-func (r Row) NeedsCall() bool { return len(r.Stations) > 0 && (r.Late || r.HasProblems()) }
+func (r Row) NeedsCall() bool { return r.Running() && (r.Late || r.HasProblems()) }
+
+// Running reports whether the commune has a station, or the province or region a hub that has been in contact.
+func (r Row) Running() bool {
+	return len(r.Stations) > 0 || r.Communes.Joined() > 0 || !r.Heard.IsZero()
+}
 
 // backlog returns the most months that a station of the commune has left open, not counting the latest.
 func (r Row) backlog() (months int) {
@@ -89,67 +101,75 @@ func (r Row) backlog() (months int) {
 
 // rank returns the row's sort key, which puts first the communes where a phone call can help.
 func (r Row) rank() int {
-	running := len(r.Stations) > 0
+	running := r.Running()
 	return slices.Index([]bool{r.HasProblems() && r.State != Signed, running && r.State == Open, r.State == Closed, r.HasProblems(), r.Odd(), !running, true}, true)
 }
 
 // DueMonth returns the month whose reports are due at now: the previous month.
 func DueMonth(now time.Time) population.Period { return population.PeriodOf(VietnamDate(now)).Prev() }
 
-type boardReader struct {
-	*Board
-	h        *hub.Hub
-	v        *fsm.View
-	now      time.Time
-	calendar calendar.Calendar
-	heard    map[journal.Station]hub.Health
-}
-
-// ReadBoard returns every commune's report status for a month, using the borders of the month's last day.
-func ReadBoard(ctx context.Context, h *hub.Hub, month population.Period, now time.Time) (*Board, error) {
-	calendar, err := ReadCalendar(h)
+// ReadBoard returns every part's report status for a month, using the borders of the month's last day.
+func ReadBoard(ctx context.Context, s Source, month population.Period, now time.Time) (b *Board, err error) {
+	err = s.View(ctx, func(v View) error {
+		b, err = v.board(ctx, month, now)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
-	b := &Board{Deadline: Deadline{Month: month}, Today: VietnamDate(now), Rows: []Row{}}
-	return b, h.View(func(v *fsm.View) error { return boardReader{b, h, v, now, calendar, h.StationHealth()}.read(ctx) })
-}
-
-func (r boardReader) read(ctx context.Context) error {
-	land, err := borders.MapOn(r.h, r.v, r.Month.Last())
-	if err != nil {
-		return err
-	}
-	books, err := sourcesOf(r.h, r.v, land, report.Months{From: r.Month, To: r.Month})
-	if err != nil {
-		return err
-	}
-	if r.Deadline, err = deadline(r.calendar, r.v, r.Month); err != nil {
-		return err
-	}
-	now, err := borders.MapOn(r.h, r.v, r.Today)
-	if err != nil {
-		return err
-	}
-	r.Cover, r.OldBorders = coverOf(land, land.Communes, books), land.Stamp != now.Stamp
-	for _, c := range land.Communes {
-		row, err := r.row(c, books[c.Code])
-		if err := cmp.Or(err, ctx.Err()); err != nil {
-			return err
-		}
-		r.Rows = append(r.Rows, row)
-	}
-	smallsort.StableFunc(r.Rows, func(a, b Row) int {
+	smallsort.StableFunc(b.Rows, func(a, b Row) int {
 		return cmp.Or(b.backlog()-a.backlog(), a.rank()-b.rank(), cmp.Compare(population.PlainNameKey(a.Name), population.PlainNameKey(b.Name)))
 	})
-	return nil
+	return b, nil
+}
+
+type boardReader struct {
+	*Board
+	v   communeView
+	now time.Time
+}
+
+func (v communeView) board(ctx context.Context, month population.Period, now time.Time) (*Board, error) {
+	r := boardReader{&Board{Today: VietnamDate(now), Rows: []Row{}}, v, now}
+	land, err1 := v.Map(month.Last())
+	current, err2 := v.Map(r.Today)
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
+	}
+	books, err := v.sourcesOf(land, report.Months{From: month, To: month})
+	if err != nil {
+		return nil, err
+	}
+	states, err1 := v.statesOf(land, books)
+	r.Deadline, err2 = v.deadline(month)
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
+	}
+	r.Cover, r.OldBorders = coverOf(v.level(), land, states, nil), land.Stamp != current.Stamp
+	for i, c := range land.Communes {
+		row, err := r.row(c, books[c.Code])
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return nil, err
+		}
+		row.Coverage, row.Unconfirmed = states[i].State, states[i].Unconfirmed
+		r.Rows = append(r.Rows, row)
+	}
+	return r.Board, nil
 }
 
 // Overdue reports whether the deadline has passed.
 func (b *Board) Overdue() bool { return b.Today.Days() > b.Due.Days() }
 
+// slowest returns the less advanced of two states.
+func slowest(a, b State) State {
+	if b == Open || a == Signed {
+		return b
+	}
+	return a
+}
+
 func (r boardReader) row(c borders.Commune, books []source) (Row, error) {
-	row := Row{Unit: c.Unit, State: Signed, Coverage: stateOf(books), Reasons: []Reason{}, Stations: []Station{}}
+	row := Row{Unit: c.Unit, State: Signed, Reasons: []Reason{}, Stations: []Station{}}
 	if len(books) == 0 {
 		row.State, row.Reasons = Open, []Reason{NoStation}
 	} else if books[0].partMissing {
@@ -160,47 +180,50 @@ func (r boardReader) row(c borders.Commune, books []source) (Row, error) {
 		if err != nil {
 			return row, err
 		}
-		if s.State == Open || row.State == Signed {
-			row.State = s.State
-		}
-		row.Stations, row.Reasons = append(row.Stations, s), append(row.Reasons, s.Reasons...)
+		row.State, row.Stations, row.Reasons = slowest(row.State, s.State), append(row.Stations, s), append(row.Reasons, s.Reasons...)
 	}
 	slices.Sort(row.Reasons)
 	row.Reasons, row.Late = slices.Compact(row.Reasons), row.State != Signed && r.Overdue()
 	var err error
-	row.Contact, err = contactOf(r.h, r.v, c.Code, books)
+	row.Contact, err = r.v.contact(c.Code, books)
 	return row, err
 }
 
 // station returns the report status of one station. It omits reasons for delay if the station was replaced.
 func (r boardReader) station(k source, current bool) (Station, error) {
-	s := Station{Station: k.Station, Name: k.Name, State: Open, Closed: k.closed, Reasons: []Reason{}}
-	facts, err1 := factsOf(r.h, r.v, k)
-	word, err2 := StationHealth(r.v, k.Station)
-	reminded, err3 := reminders.Get(r.v, keyOf(k.Station))
-	if err := cmp.Or(err1, err2, err3); err != nil {
+	s := Station{Station: k.Station, Name: k.station.Name, State: Open, Closed: k.Closed, Reasons: []Reason{}}
+	filing, err1 := r.v.filing(k)
+	status, err2 := r.v.status(k, r.now)
+	if err := cmp.Or(err1, err2); err != nil {
 		return s, err
 	}
-	if k.begun(r.Month) && k.closed >= r.Month {
-		if s.State = Closed; facts.signed {
-			s.State, s.SignedOn, s.SignedLate = Signed, facts.on, facts.on.Exact() && facts.on.Days() > r.Due.Days()
-			if facts.on.Exact() && facts.on.Days() > r.Today.Days()+1 { // signed under a clock that was ahead
+	if k.Begun(r.Month) && k.Closed >= r.Month {
+		if s.State = Closed; filing.Signed {
+			on := filing.SignedOn
+			s.State, s.SignedOn, s.SignedLate = Signed, on, on.Exact() && on.Days() > r.Due.Days()
+			if on.Exact() && on.Days() > r.Today.Days()+1 { // signed under a clock that was ahead
 				s.SignedLate = false
 			}
 		}
 	}
-	if k.begun(r.Month) { // a month that is not over cannot be closed yet
-		s.Behind = max(0, int(min(r.Month, DueMonth(r.now)))-int(max(k.closed, k.first.Prev())))
+	if k.Begun(r.Month) { // a month that is not over cannot be closed yet
+		s.Behind = max(0, int(min(r.Month, DueMonth(r.now)))-int(max(k.Closed, k.First.Prev())))
 	}
-	s.Late, s.Differs, s.Odd = s.State != Signed && r.Overdue(), facts.differs, facts.odd
-	if k.Contact > 0 && !inFuture(time.Unix(k.Contact, 0), r.now) {
-		s.Contact = time.Unix(k.Contact, 0).UTC()
+	s.Late, s.Differs, s.Odd = s.State != Signed && r.Overdue(), filing.Differs, filing.Odd
+	if status.Contact > 0 && !inFuture(time.Unix(status.Contact, 0), r.now) {
+		s.Contact = time.Unix(status.Contact, 0).UTC()
 	}
-	if reminded.Value.Month == r.Month {
-		s.Reminded = reminded.Value.At
+	if status.RemindedMonth == r.Month {
+		s.Reminded = status.Reminded
 	}
 	if current {
-		s.Reasons = r.reasons(k, newer(word, r.heard[k.Station], r.now))
+		for _, why := range status.Problems {
+			s.Reasons = append(s.Reasons, Reason(why))
+		}
+		if !k.Begun(r.Month) {
+			at := slices.Index(append(s.Reasons, Quarantined), Quarantined)
+			s.Reasons = slices.Insert(s.Reasons, at, NotStarted)
+		}
 	}
 	return s, nil
 }

@@ -9,7 +9,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/calendar"
-	"tramxa/appliance/reporting/circular"
+	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -45,22 +45,6 @@ func ChangeCalendar(ctx context.Context, h *hub.Hub, edit func(*calendar.Calenda
 	})
 }
 
-// dueDays returns the number of working days allowed for a month's report: the province's
-// setting, or else that of the newest circular that a station has.
-func dueDays(c calendar.Calendar, v *fsm.View, month population.Period) (int, error) {
-	if days := c.Days(month); days > 0 {
-		return days, nil
-	}
-	newest := circular.ReportSettingsOf(v.Register(0), month)
-	books, err := hub.Books(v)
-	for _, s := range books {
-		if r := circular.ReportSettingsOf(v.Register(s.Station), month); r.From > newest.From {
-			newest = r
-		}
-	}
-	return newest.DueDays, err
-}
-
 // Deadline is when the report of a month is due.
 type Deadline struct {
 	Month population.Period `json:"month"`
@@ -68,18 +52,22 @@ type Deadline struct {
 	Due   population.Date   `json:"due"` // last day for an on-time report
 }
 
-func deadline(c calendar.Calendar, v *fsm.View, month population.Period) (Deadline, error) {
-	days, err := dueDays(c, v, month)
-	return Deadline{month, days, c.After(month.Last(), days)}, err
+// deadline returns the deadline by the province's setting, or else by the circulars that due reads.
+func deadline(c calendar.Calendar, month population.Period, due func(population.Period) (summary.Due, error)) (_ Deadline, err error) {
+	d := summary.Due{Days: c.Days(month)}
+	if d.Days <= 0 {
+		d, err = due(month)
+	}
+	return Deadline{month, d.Days, c.After(month.Last(), d.Days)}, err
 }
 
 // Deadlines returns the deadlines of n consecutive months, starting with from.
 func Deadlines(h *hub.Hub, from population.Period, n int) ([]Deadline, error) {
 	list := make([]Deadline, n)
-	return list, h.View(func(v *fsm.View) error {
-		d, err := calendars.Get(v, calendarKey)
+	return list, h.View(func(v *fsm.View) (err error) {
+		r := hubReader{h: h, v: v}
 		for i := 0; i < n && err == nil; i++ {
-			list[i], err = deadline(d.Value, v, from+population.Period(i))
+			list[i], err = r.deadline(from + population.Period(i))
 		}
 		return err
 	})

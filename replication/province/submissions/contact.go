@@ -86,14 +86,14 @@ func SetContacts(ctx context.Context, h *hub.Hub, byCode map[string]Contact) err
 
 type officerKey struct{}
 
-// contactOf returns the stored contact of a commune. If it has no name, it takes that of the
+// contact returns the stored contact of a commune. If it has no name, it takes that of the
 // population officer, or else the head, of the first of the commune's registers that has one.
-func contactOf(h *hub.Hub, v *fsm.View, code string, books []source) (Contact, error) {
-	d, err := contacts.Get(v, code)
+func (r *hubReader) contact(code string, books []source) (Contact, error) {
+	d, err := contacts.Get(r.v, code)
 	c := d.Value
 	for _, k := range books {
 		if c.Name == "" && err == nil {
-			c.Name, err = hub.CachedResult(h, v, k.StationRow, officerKey{}, officerName)
+			c.Name, err = hub.CachedResult(r.h, r.v, r.rows[k.Station], officerKey{}, officerName)
 		}
 	}
 	return c, err

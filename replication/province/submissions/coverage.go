@@ -1,90 +1,55 @@
 package submissions
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
-	"tramxa/replication/fsm"
-	"tramxa/replication/hub"
+	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/province/borders"
 )
 
 // ErrCommune means that the commune does not exist within the requested borders.
 var ErrCommune = errors.New("the commune does not exist on the requested date")
 
-// A monthRange holds a register's first month and its last closed month.
-type monthRange struct {
-	peopled       bool
-	first, closed population.Period
-}
-
-func (r monthRange) begun(p population.Period) bool { return r.peopled && r.first <= p }
-
-type reachKey struct{}
-
-func monthRangeOf(h *hub.Hub, v *fsm.View, s fsm.StationRow) (monthRange, error) {
-	return hub.CachedResult(h, v, s, reachKey{}, func(book *register.View) (monthRange, error) {
-		r := monthRange{closed: book.LastClosed()}
-		err := errors.Join(book.PersonSummaries(func(p *population.Person) bool {
-			if r.peopled = len(p.Stays) > 0; r.peopled {
-				r.first = p.Stays[0].FromPer
-			}
-			return !r.peopled
-		}), book.EntriesAfter(0, func(l population.LiveEntry) bool {
-			if population.GroupOf(l.Entry) == population.Office {
-				return true
-			}
-			r.first = min(r.first, l.Entry.Counted())
-			return false
-		}))
-		return r, err
-	})
-}
-
 // source is a register that supplies a commune's figures for some months.
 type source struct {
-	fsm.StationRow
-	monthRange
+	summary.Book
+	station     *summary.Station
 	months      report.Months
 	joined      population.Period // when it was registered
-	span        coverage.Span
-	follows     bool // it replaces another station after the first requested month
-	partMissing bool // the commune has absorbed one that has no register
+	follows     bool              // it replaces another station after the first requested month
+	partMissing bool              // the commune has absorbed one that has no register
 }
 
 // sourcesOf returns the registers of each commune for the months m. It omits stations that
 // joined later or were fenced before their first month, unless the commune has no other.
-func sourcesOf(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months) (map[string][]source, error) {
-	books, err := hub.AllBooks(v)
+func (v communeView) sourcesOf(land *borders.Map, m report.Months) (map[string][]source, error) {
+	stations, err := v.stations(v.today())
 	if err != nil {
 		return nil, err
 	}
-	of, later := make(map[string][]source), make(map[string][]source)
-	today := VietnamDate(h.Now())
-	for _, b := range books {
-		from, to, ok := b.Clip(m.From, m.To)
-		if !ok {
+	of, later := make(map[string][]source, len(stations)), make(map[string][]source)
+	for i := range stations {
+		b := &stations[i]
+		from, to := max(m.From, b.From), m.To
+		if b.To != 0 {
+			to = min(to, b.To)
+		}
+		if from > to {
 			continue
 		}
-		r, err1 := monthRangeOf(h, v, b.StationRow)
-		epoch, _, err2 := v.Epoch(b.Station, b.Epoch)
-		span, err3 := SpanOf(h, v, b, today)
-		if err := errors.Join(err1, err2, err3); err != nil {
-			return nil, err
-		}
 		into := of
-		joined := population.PeriodOf(dayAt(epoch.At))
-		if !r.begun(to) && (joined > to || b.Fenced) {
+		if !b.Begun(to) && (b.Joined > to || b.Fenced) {
 			into = later
 		}
 		for _, code := range land.Of(b.Station).Communes {
-			into[code] = append(into[code], source{StationRow: b.StationRow, monthRange: r, months: report.Months{From: from, To: to}, joined: joined, span: span, follows: from > m.From})
+			into[code] = append(into[code], source{Book: b.Book, station: b, months: report.Months{From: from, To: to}, joined: b.Joined, follows: from > m.From})
 		}
 	}
 	for code, list := range later {
@@ -92,49 +57,64 @@ func sourcesOf(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months) (map
 			of[code] = list
 		}
 	}
-	return of, markMerged(h, v, land.Day, of)
+	return of, v.markMerged(land.Day, of)
 }
 
 // opened reports whether a commune's registers hold all of it from the first requested month. If one
 // covers that month, others may start when their station joined.
 func opened(books []source) bool {
-	return slices.ContainsFunc(books, func(k source) bool { return !k.follows && k.begun(k.months.From) }) &&
-		!slices.ContainsFunc(books, func(k source) bool { return k.partMissing || !k.begun(max(k.months.From, k.joined)) })
+	return slices.ContainsFunc(books, func(k source) bool { return !k.follows && k.Begun(k.months.From) }) &&
+		!slices.ContainsFunc(books, func(k source) bool { return k.partMissing || !k.Begun(max(k.months.From, k.joined)) })
 }
 
 // complete reports whether a commune's registers cover all requested months and have closed them.
 func complete(books []source) bool {
-	return opened(books) && !slices.ContainsFunc(books, func(k source) bool { return k.closed < k.months.To })
+	return opened(books) && !slices.ContainsFunc(books, func(k source) bool { return k.Closed < k.months.To })
 }
 
-func chosen(land *borders.Map, codes []string) ([]borders.Commune, error) {
+// checkCodes returns ErrCommune unless land has all the given parts.
+func checkCodes(land *borders.Map, codes []string) error {
 	for _, code := range codes {
 		if _, ok := land.Commune(code); !ok {
-			return nil, fmt.Errorf("%w: %q on %s", ErrCommune, code, land.Day)
+			return fmt.Errorf("%w: %q on %s", ErrCommune, code, land.Day)
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(land.Communes), func(c borders.Commune) bool { return len(codes) > 0 && !slices.Contains(codes, c.Code) }), nil
+	return nil
 }
 
-// Coverage counts the communes that have closed the months m and lists the others. It considers
-// the communes with the given codes, or all if there are none. It does not scan the registers.
-func Coverage(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months, codes ...string) (report.Cover, error) {
-	communes, err := chosen(land, codes)
-	if err != nil {
+// isChosen reports whether code is one of codes, or there are none.
+func isChosen(codes []string, code string) bool {
+	return len(codes) == 0 || slices.Contains(codes, code)
+}
+
+// Coverage counts the parts of land that have closed the months m and lists the others. It considers
+// the parts with the given codes, or all if there are none. It does not scan the registers.
+func Coverage(v View, land *borders.Map, m report.Months, codes ...string) (report.Cover, error) {
+	if err := checkCodes(land, codes); err != nil {
 		return report.Cover{}, err
 	}
-	of, err := sourcesOf(h, v, land, m)
-	return coverOf(land, communes, of), err
+	list, err := v.coverage(land, m)
+	return coverOf(v.level(), land, list, codes), err
 }
 
-func coverOf(land *borders.Map, communes []borders.Commune, of map[string][]source) report.Cover {
+func coverOf(level coverage.Level, land *borders.Map, list []CommuneCoverage, codes []string) report.Cover {
 	c := report.Cover{Borders: land.Day, Missing: []report.Commune{}, ByCommune: make(map[string]coverage.State), Basis: coverage.AsKnownNow}
+	c.States.Level = level
 	var names []string
-	for _, commune := range communes {
-		names = append(names, commune.Title())
-		c.Add(report.Commune{Code: commune.Code, Name: commune.Title()}, stateOf(of[commune.Code]))
+	for i := range list {
+		part := &list[i]
+		if !isChosen(codes, part.Code) {
+			continue
+		}
+		commune := report.Commune{Code: part.Code, Name: part.Title()}
+		names = append(names, commune.Name)
+		c.Add(commune, part.State)
+		c.States.AddCommunes(part.Communes)
+		if part.Unconfirmed {
+			c.Unconfirmed = append(c.Unconfirmed, commune)
+		}
 	}
-	if c.Place = strings.Join(names, ", "); len(communes) == len(land.Communes) && len(communes) != 1 {
+	if c.Place = strings.Join(names, ", "); len(names) == len(land.Communes) && len(names) != 1 {
 		c.Place = c.States.Title(land.Province.Name).Vi
 	}
 	return c
@@ -143,47 +123,69 @@ func coverOf(land *borders.Map, communes []borders.Commune, of map[string][]sour
 // stateOf returns the coverage state of a commune with the given registers.
 func stateOf(books []source) coverage.State {
 	switch {
-	case !slices.ContainsFunc(books, func(k source) bool { return k.begun(k.months.To) }):
+	case !slices.ContainsFunc(books, func(k source) bool { return k.Begun(k.months.To) }):
 		return coverage.NotJoined
 	case complete(books):
 		return coverage.Closed
 	case !opened(books) || slices.ContainsFunc(books, func(k source) bool {
-		return k.span.State(max(k.months.From, k.span.First()), k.months.To) == coverage.Partial
+		return k.Span.State(max(k.months.From, k.Span.First()), k.months.To) == coverage.Partial
 	}):
 		return coverage.Partial
 	}
 	return coverage.Open
 }
 
-// CommuneCoverage is a commune's state in a period, with the spans of its registers.
+// CommuneCoverage is the state of a commune, province or region in a period.
 type CommuneCoverage struct {
 	borders.Unit
 	State       coverage.State
-	PartMissing bool // it has absorbed a commune that has no register
-	Spans       []coverage.Span
+	PartMissing bool            // it has absorbed a commune that has no register
+	Unconfirmed bool            // see Row.Unconfirmed
+	Spans       []coverage.Span // of a commune's registers
+	Communes    coverage.Counts // of a province or region
 }
 
-// ListCoverage returns the state of each commune of land in the months m.
-func ListCoverage(h *hub.Hub, v *fsm.View, land *borders.Map, m report.Months) ([]CommuneCoverage, error) {
-	of, err := sourcesOf(h, v, land, m)
-	list := make([]CommuneCoverage, len(land.Communes))
-	for i, c := range land.Communes {
-		list[i] = CommuneCoverage{Unit: c.Unit, State: stateOf(of[c.Code])}
-		for _, k := range of[c.Code] {
-			if list[i].PartMissing = k.partMissing; k.peopled {
-				list[i].Spans = append(list[i].Spans, k.span)
-			}
+// ListCoverage returns the state of each part of land in the months m.
+func ListCoverage(v View, land *borders.Map, m report.Months) ([]CommuneCoverage, error) {
+	return v.coverage(land, m)
+}
+
+// ReadCoverage is like [ListCoverage] for the parts that exist on a day.
+func ReadCoverage(ctx context.Context, s Source, m report.Months, day population.Date) (list []CommuneCoverage, err error) {
+	err = s.View(ctx, func(v View) error {
+		land, err := v.Map(day)
+		if err == nil {
+			list, err = v.coverage(land, m)
 		}
-	}
+		return err
+	})
 	return list, err
 }
 
-type spanKey struct{ today population.Date }
+func (v communeView) coverage(land *borders.Map, m report.Months) ([]CommuneCoverage, error) {
+	of, err := v.sourcesOf(land, m)
+	if err != nil {
+		return nil, err
+	}
+	return v.statesOf(land, of)
+}
 
-// SpanOf returns the observed span of a book, limited to the months in which it counts for the province.
-func SpanOf(h *hub.Hub, v *fsm.View, b hub.Book, today population.Date) (coverage.Span, error) {
-	s, err := hub.CachedResult(h, v, b.StationRow, spanKey{today}, func(book *register.View) (coverage.Span, error) {
-		return coverage.SpanOf(book, today)
-	})
-	return s.Clip(b.From, b.To), err
+// statesOf returns the states of the communes of land, in order, given their registers.
+func (v communeView) statesOf(land *borders.Map, of map[string][]source) ([]CommuneCoverage, error) {
+	list := make([]CommuneCoverage, len(land.Communes))
+	for i, c := range land.Communes {
+		state := &list[i]
+		state.Unit, state.State = c.Unit, stateOf(of[c.Code])
+		for _, k := range of[c.Code] {
+			if state.PartMissing = k.partMissing; k.Peopled {
+				state.Spans = append(state.Spans, k.Span)
+			}
+			unconfirmed, err := v.unconfirmed(k)
+			if err != nil {
+				return nil, err
+			}
+			state.Unconfirmed = state.Unconfirmed || unconfirmed
+		}
+	}
+	return list, nil
 }

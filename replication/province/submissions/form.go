@@ -3,17 +3,14 @@ package submissions
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
-	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
-	"tramxa/replication/fsm"
-	"tramxa/replication/hub"
+	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/province/borders"
 )
 
@@ -31,7 +28,7 @@ type Sum struct {
 	Lines          []Line `json:"-"` // by code
 }
 
-// A Line is one commune's share of an aggregated report.
+// A Line is the share of one commune, province or region in an aggregated report.
 type Line struct {
 	borders.Commune
 	Complete bool
@@ -39,6 +36,9 @@ type Line struct {
 	First    population.Period // the first month of its earliest register; 0 if none had opened by the end of the period
 	Signed   []journal.Station // stations whose signed figures were used
 	Report   *report.Report    // nil if the commune has sent nothing
+
+	Unconfirmed bool            // see Row.Unconfirmed
+	Communes    coverage.Counts // of a province or region
 }
 
 // SenderName is the name of the provincial office shown on reminders and aggregate reports.
@@ -52,147 +52,141 @@ func (s *Sum) WriteXLSX(w io.Writer) error {
 		if !l.Complete {
 			c.Head += " (chưa đủ)"
 		}
+		if l.Unconfirmed {
+			c.Head += " (tỉnh chưa xác nhận)"
+		}
 		beside = append(beside, c)
 	}
 	return s.Report.WriteXLSX(w, beside...)
 }
 
-// Aggregate sums a report form over communes at one raft index. It uses a station's signed
-// figures where they exist, and counts its register otherwise or if the register spans several
-// communes. Errors caused by the query wrap ErrCommune, report.ErrOptions or report.ErrLayout.
-func Aggregate(ctx context.Context, h *hub.Hub, a Query) (sum *Sum, err error) {
-	err = h.View(func(v *fsm.View) error {
-		c, err := prepare(h, v, a)
-		if err == nil {
-			sum, err = c.sum(ctx, v, a.Communes)
-		}
+// Aggregate sums a report form over the parts of a territory. It uses a station's signed figures where
+// they exist, and the count of its register otherwise or if the register spans several communes.
+// Errors caused by the query wrap ErrCommune, report.ErrOptions or report.ErrLayout.
+func Aggregate(ctx context.Context, s Source, q Query) (sum *Sum, err error) {
+	if m := q.Months; m.From == 0 || !m.To.Valid() || m.To < m.From {
+		return nil, fmt.Errorf("%w: a valid range of months is required", report.ErrOptions)
+	}
+	err = s.View(ctx, func(v View) error {
+		sum, err = v.aggregate(ctx, q)
 		return err
 	})
 	return sum, err
 }
 
-// aggregator computes one form for a range of months within one set of borders.
-type aggregator struct {
-	h      *hub.Hub
-	land   *borders.Map
-	months report.Months
-	layout report.Layout
-	books  map[string][]source
-	blank  *report.Report // the report of an empty register
-}
-
-func prepare(h *hub.Hub, v *fsm.View, a Query) (c *aggregator, err error) {
-	if m := a.Months; m.From == 0 || !m.To.Valid() || m.To < m.From {
-		return nil, fmt.Errorf("%w: a valid range of months is required", report.ErrOptions)
-	}
-	c = &aggregator{h: h, months: a.Months}
-	if c.land, err = borders.MapOn(h, v, cmp.Or(a.Borders, a.Months.To.Last())); err != nil {
-		return nil, err
-	}
-	if c.books, err = sourcesOf(h, v, c.land, a.Months); err != nil {
-		return nil, err
-	}
-	if err = c.findLayout(v, cmp.Or(a.Form, a.Months.Form())); errors.Is(err, report.ErrLayout) && a.Form == "" {
-		err = c.findLayout(v, report.Form01DSX)
-	}
-	if err == nil {
-		err = c.carryIn(v)
-	}
+func (v communeView) aggregate(ctx context.Context, q Query) (*Sum, error) {
+	c, err := v.prepare(q)
 	if err != nil {
 		return nil, err
 	}
-	c.blank, err = report.ComputeSubset(v.Register(0), report.Options{From: a.Months.From, To: a.Months.To}, c.layout, report.Subset{})
-	return c, err
+	return c.sum(ctx, q.Communes)
 }
 
-type carriedKey struct {
-	layout string
-	months report.Months
+// aggregator computes one form for a range of months within one set of borders.
+type aggregator struct {
+	v          communeView
+	land       *borders.Map
+	months     report.Months
+	layout     report.Layout
+	books      map[string][]source
+	carried    []journal.Station // see carryIn
+	ownBorders bool              // the query names the day of the borders
+}
+
+// prepare selects the newest layout that any station has adopted, so that stations without the latest
+// circular do not hold back the sum.
+func (v communeView) prepare(q Query) (*aggregator, error) {
+	adopted, err := v.layouts()
+	if err != nil {
+		return nil, err
+	}
+	layout, err := summary.Period{Form: q.Form, Months: q.Months}.Layout(adopted)
+	if err != nil {
+		return nil, err
+	}
+	c := &aggregator{v: v, months: q.Months, layout: layout, ownBorders: !q.Borders.IsZero()}
+	if err := v.checkQuery(c); err != nil {
+		return nil, err
+	}
+	return c, c.findBooks(cmp.Or(q.Borders, q.Months.To.Last()))
+}
+
+// findBooks finds the registers of each commune within the borders of day.
+func (c *aggregator) findBooks(day population.Date) (err error) {
+	if c.land, err = c.v.Map(day); err != nil {
+		return err
+	}
+	if c.books, err = c.v.sourcesOf(c.land, c.months); err != nil {
+		return err
+	}
+	return c.carryIn()
 }
 
 // carryIn treats a register that began during the period as covering all of it, if totals carried over
 // from earlier reports supply the missing months.
-func (c *aggregator) carryIn(v *fsm.View) error {
+func (c *aggregator) carryIn() error {
 	if c.layout.Form == report.Overview { // its readers use the balance, which has no carried totals
 		return nil
 	}
-	for _, books := range c.books {
+	for _, commune := range c.land.Communes {
+		books := c.books[commune.Code]
 		for i, k := range books {
-			if k.begun(k.months.From) || !k.begun(k.months.To) {
+			if k.Begun(k.months.From) || !k.Begun(k.months.To) {
 				continue
 			}
-			all, err := hub.CachedResult(c.h, v, k.StationRow, carriedKey{c.layout.ID, k.months}, func(book *register.View) (bool, error) {
-				return report.CarriedTotalsComplete(book, c.layout, k.months), book.Err()
-			})
+			all, err := c.v.carried(c, k)
 			if err != nil {
 				return err
 			}
 			if all {
-				books[i].first = k.months.From
+				books[i].First, c.carried = k.months.From, append(c.carried, k.Station)
 			}
 		}
 	}
 	return nil
 }
 
-type layoutsKey struct{}
-
-// findLayout selects the newest layout that any station has adopted, so that stations without
-// the latest circular do not hold back the sum.
-func (c *aggregator) findLayout(v *fsm.View, form string) error {
-	own, err1 := report.Layouts()
-	books, err2 := hub.Books(v)
-	if err := cmp.Or(err1, err2); err != nil {
-		return err
-	}
-	all := append([]report.Layout{}, own...)
-	for _, s := range books {
-		known, err := hub.CachedResult(c.h, v, s, layoutsKey{}, func(book *register.View) ([]report.Layout, error) {
-			list, _ := report.AllLayouts(book) // skip unreadable circulars
-			return list, nil
-		})
-		if err != nil {
-			return err
-		}
-		all = append(all, known[len(own):]...)
-	}
-	var err error
-	c.layout, err = report.LayoutInForce(all, cmp.Or(form, report.Form01DSX), c.months.To)
-	return err
-}
-
-func (c *aggregator) sum(ctx context.Context, v *fsm.View, codes []string) (*Sum, error) {
-	communes, err := chosen(c.land, codes)
-	if err != nil {
+func (c *aggregator) sum(ctx context.Context, codes []string) (*Sum, error) {
+	empty, err1 := report.Empty(c.layout, c.months)
+	states, err2 := c.v.statesOf(c.land, c.books)
+	if err := cmp.Or(err1, checkCodes(c.land, codes), err2); err != nil {
 		return nil, err
 	}
-	sum := &Sum{Report: c.blank}
+	sum := &Sum{Report: empty}
 	var all []*report.Report
-	signed := 0
-	for _, commune := range communes {
-		l := Line{Commune: commune, Complete: complete(c.books[commune.Code])}
+	signed, received := 0, 0
+	for i, commune := range c.land.Communes {
+		if !isChosen(codes, commune.Code) {
+			continue
+		}
+		l := Line{Commune: commune, Complete: complete(c.books[commune.Code]), Unconfirmed: states[i].Unconfirmed}
 		l.First, l.Closed = reportedMonths(c.books[commune.Code])
-		parts, err := c.parts(v, commune.Code)
-		if err == nil && len(parts) > 0 {
+		parts, missing, err := c.parts(commune.Code)
+		if err == nil && len(parts) > missing {
 			l.Report, err = report.RollUp(parts)
 		}
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
+		}
+		if missing > 0 && l.Complete { // a summary is still under way
+			l.Complete, states[i].State = false, coverage.Partial
 		}
 		for _, p := range parts {
 			if p.Signed != nil {
 				l.Signed = append(l.Signed, p.Station)
 			}
 		}
-		all, sum.Lines, signed = append(all, parts...), append(sum.Lines, l), signed+len(l.Signed)
+		all, sum.Lines = append(all, parts...), append(sum.Lines, l)
+		signed, received = signed+len(l.Signed), received+len(parts)-missing
 	}
 	if len(all) > 0 {
+		var err error
 		if sum.Report, err = report.RollUp(all); err != nil {
 			return nil, err
 		}
 	}
-	sum.Cover = new(coverOf(c.land, communes, c.books))
-	sum.Cover.Basis = coverage.BasisOf(signed, len(all))
+	sum.Cover = new(coverOf(c.v.level(), c.land, states, codes))
+	sum.Cover.Basis = coverage.BasisOf(signed, received)
 	return sum, nil
 }
 
@@ -200,54 +194,38 @@ func (c *aggregator) sum(ctx context.Context, v *fsm.View, codes []string) (*Sum
 func reportedMonths(books []source) (first population.Period, closed bool) {
 	closed = len(books) > 0
 	for _, k := range books {
-		if k.begun(k.months.To) {
-			first = min(cmp.Or(first, k.first), k.first)
+		if k.Begun(k.months.To) {
+			first = min(cmp.Or(first, k.First), k.First)
 		}
-		closed = closed && k.begun(k.months.To) && k.closed >= k.months.To
+		closed = closed && k.Begun(k.months.To) && k.Closed >= k.months.To
 	}
 	return first, closed
 }
 
-// parts returns the reports of a commune's non-empty registers.
-func (c *aggregator) parts(v *fsm.View, code string) (list []*report.Report, err error) {
+// parts returns the reports of a commune's non-empty registers. Those that are missing are blank.
+func (c *aggregator) parts(code string) (list []*report.Report, missing int, _ error) {
 	for _, k := range c.books[code] {
-		if k.Lane[0].Seq == 0 {
+		if k.Empty {
 			continue
 		}
-		r, err := c.part(v, k, code)
+		r, err := c.v.report(c, k, code)
 		if err != nil {
-			return nil, fmt.Errorf("station %d: %w", k.Station, err)
+			return nil, 0, fmt.Errorf("station %d: %w", k.Station, err)
+		}
+		if r == nil {
+			r, missing = report.Missing(c.layout, c.months), missing+1
+			r.Station, r.Unit = k.Station, code
 		}
 		list = append(list, r)
 	}
-	return list, nil
+	return list, missing, nil
 }
 
-type partKey struct {
-	layout, code, share string
-	all, own            report.Months
-}
-
-// part returns the report for the households of one register that belong to one commune.
-func (c *aggregator) part(v *fsm.View, k source, code string) (*report.Report, error) {
-	share := c.land.Of(k.Station)
-	key := partKey{c.layout.ID, code, share.Stamp, c.months, k.months}
-	return hub.CachedResult(c.h, v, k.StationRow, key, func(book *register.View) (r *report.Report, err error) {
-		var piece report.Subset
-		if share.Commune == "" {
-			piece = report.Subset{Main: code == share.Main, Contains: func(home, area population.ID) bool { return share.At(home, area) == code }}
-		} else if signed := report.SignedReport(book, c.layout.Form, k.months); signed != nil && signed.Layout == c.layout.ID {
-			r, _ = report.FromSigned(book, signed) // invalid signed rows are recounted, and the board flags them
-		}
-		if r == nil {
-			if r, err = report.ComputeSubset(book, report.Options{From: k.months.From, To: k.months.To}, c.layout, piece); err != nil {
-				return nil, err
-			}
-		}
-		if k.months != c.months {
-			r.ExtendTo(c.layout, c.months)
-		}
-		r.Unit, r.Hamlets = code, nil
-		return r, nil
-	})
+// adapt prepares a register's report for the sum of a commune, and returns it.
+func (c *aggregator) adapt(r *report.Report, k source, code string) *report.Report {
+	if k.months != c.months {
+		r.ExtendTo(c.layout, c.months)
+	}
+	r.Station, r.Unit, r.Hamlets = k.Station, code, nil
+	return r
 }

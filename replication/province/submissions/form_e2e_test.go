@@ -57,7 +57,7 @@ func TestFormsInOldAndNewBorders(t *testing.T) {
 		report.ErrLayout:  {Months: one(w.Last - 12), Form: report.Form03DSX},
 		report.ErrOptions: {Months: report.Months{From: w.Last - 200, To: w.Last}},
 	} {
-		if _, err := Aggregate(t.Context(), w.Hub, a); !errors.Is(err, want) {
+		if _, err := Aggregate(t.Context(), FromHub(w.Hub), a); !errors.Is(err, want) {
 			t.Errorf("%+v: %v", a, err)
 		}
 	}

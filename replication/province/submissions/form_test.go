@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/reporting/summary"
 	"tramxa/appliance/synthetic"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
@@ -29,7 +30,7 @@ func one(p population.Period) report.Months { return report.Months{From: p, To: 
 
 func form(t testing.TB, w *provincetest.Fixture, a Query) *Sum {
 	t.Helper()
-	sum, err := Aggregate(t.Context(), w.Hub, a)
+	sum, err := Aggregate(t.Context(), FromHub(w.Hub), a)
 	must(t, err)
 	must(t, sum.Check())
 	return sum
@@ -54,10 +55,11 @@ func TestCountsAreCachedUntilWatermarkMoves(t *testing.T) {
 	errCounted := errors.New("counted")
 	kept := func(station int) bool {
 		return nil == w.Hub.View(func(v *fsm.View) error {
-			c, err := prepare(w.Hub, v, Query{Months: one(w.Last)})
+			r := &hubReader{h: w.Hub, v: v}
+			c, err := communeView{r}.prepare(Query{Months: one(w.Last)})
 			must(t, err)
 			code := w.Places[station-1].Code()
-			_, err = hub.CachedResult(w.Hub, v, c.books[code][0].StationRow, partKey{c.layout.ID, code, code, c.months, c.months},
+			_, err = hub.CachedResult(w.Hub, v, r.rows[c.books[code][0].Station], partKey{c.layout.ID, code, code, c.months, c.months},
 				func(*register.View) (*report.Report, error) { return nil, errCounted })
 			return err
 		})
@@ -119,7 +121,9 @@ func TestSecondStationCountsFromRegistration(t *testing.T) {
 	if must(t, w.Hub.Fence(t.Context(), 9, 1)); full(q) != 2 {
 		t.Error("a station that was registered by mistake keeps the quarter back")
 	}
-	old, young := source{monthRange: monthRange{true, w.First, q.To}, months: q}, source{monthRange: monthRange{true, q.To, q.To}, months: q, joined: q.To}
+	old := source{Book: summary.Book{Range: summary.Range{Peopled: true, First: w.First, Closed: q.To}}, months: q}
+	young := old
+	young.First, young.joined = q.To, q.To
 	if !complete([]source{old, young}) || complete([]source{young}) {
 		t.Error("a book of the last month completes a quarter beside an older one only")
 	}

@@ -1,53 +1,22 @@
 package submissions
 
 import (
-	"fmt"
 	"slices"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/register"
-	"tramxa/replication/fsm"
-	"tramxa/replication/hub"
+	"tramxa/appliance/reporting/summary"
 	"tramxa/replication/province/borders"
 )
-
-// bookAreas holds the commune codes of a register's areas, and the dates on which the areas were added.
-type bookAreas struct {
-	units []string
-	added []population.Date
-}
-
-type bookAreasKey struct{}
-
-func readBookAreas(book *register.View) (a bookAreas, _ error) {
-	for _, area := range book.Areas() {
-		a.units = append(a.units, fmt.Sprintf("%05d", area.Unit))
-		if live := book.LiveEntries(population.Ref{Type: population.TypeArea, ID: area.ID}); len(live) > 0 {
-			a.added = append(a.added, live[0].Entry.When())
-		}
-	}
-	return a, book.Err()
-}
-
-// lastAdded returns the last month up to until in which an area was added.
-func (a bookAreas) lastAdded(until population.Period) (last population.Period) {
-	for _, d := range a.added {
-		if p := population.PeriodOf(d); p <= until {
-			last = max(last, p)
-		}
-	}
-	return last
-}
 
 // A mergeCheck finds out whether the registers of a merged commune hold all its former communes.
 type mergeCheck struct {
 	books []source
-	areas []bookAreas // by index in books
+	areas []summary.Areas // by index in books
 }
 
 // markMerged sets partMissing in the sources of each commune that has absorbed one without a register.
-func markMerged(h *hub.Hub, v *fsm.View, day population.Date, of map[string][]source) error {
-	changes, err := borders.Changes(v)
+func (v communeView) markMerged(day population.Date, of map[string][]source) error {
+	changes, err := v.Changes()
 	if err != nil {
 		return err
 	}
@@ -58,7 +27,7 @@ func markMerged(h *hub.Hub, v *fsm.View, day population.Date, of map[string][]so
 		}
 		c := mergeCheck{books: books}
 		for _, k := range books {
-			a, err := hub.CachedResult(h, v, k.StationRow, bookAreasKey{}, readBookAreas)
+			a, err := v.areas(k)
 			if err != nil {
 				return err
 			}
@@ -87,7 +56,7 @@ func (c mergeCheck) holds(changes []borders.Change, code string) bool {
 	at := lastMerger(changes, code)
 	if at < 0 {
 		for i, k := range c.books {
-			if k.begun(k.months.To) && (k.Unit == code || slices.Contains(c.areas[i].units, code)) {
+			if k.Begun(k.months.To) && (k.station.Unit == code || slices.Contains(c.areas[i].Units, code)) {
 				c.books[i].joined = 0
 				return true
 			}
@@ -99,9 +68,9 @@ func (c mergeCheck) holds(changes []borders.Change, code string) bool {
 		since := func(d population.Date) bool {
 			return d.Last().Days() >= merger.Day.Days() && population.PeriodOf(d.First()) <= k.months.To
 		}
-		openedForIt := k.Unit == code && (merger.Founds || since(k.span.Opened))
-		extended := !since(k.span.Opened) && slices.ContainsFunc(c.areas[i].added, since) // the other part was imported
-		if k.begun(k.months.To) && (openedForIt || extended || k.Station == merger.Station) {
+		openedForIt := k.station.Unit == code && (merger.Founds || since(k.Span.Opened))
+		extended := !since(k.Span.Opened) && slices.ContainsFunc(c.areas[i].Added, since) // the other part was imported
+		if k.Begun(k.months.To) && (openedForIt || extended || k.Station == merger.Station) {
 			return true
 		}
 	}

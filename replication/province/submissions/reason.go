@@ -3,6 +3,8 @@ package submissions
 import (
 	"time"
 
+	"tramxa/appliance/reporting/calendar"
+	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/link"
 )
@@ -23,6 +25,12 @@ const (
 	NoConnection Reason = "no_line"       // it sends by courier, or its records do not get through
 	Silent       Reason = "silent"        // no contact for silentDays full working days
 	Quarantined  Reason = "quarantined"   // the hub cannot count some of its records
+
+	// These reasons apply to a province on the nation's board.
+	Unavailable Reason = "unavailable"  // its database does not answer
+	NoSummaries Reason = "no_summaries" // its hub has sent none, or is too old to send any
+	KeyRefused  Reason = "key"          // its hub signs with a key that the nation has not accepted
+	Invalid     Reason = "invalid"      // the nation could not read what its hub sent
 )
 
 const (
@@ -31,11 +39,11 @@ const (
 	otherFor   = 48 * time.Hour // how long another machine is reported after its last attempt
 )
 
-func (r boardReader) reasons(k source, w hub.Health) []Reason {
-	list := []Reason{}
+// problems returns the Reasons that a station's health gives.
+func problems(k fsm.StationRow, w hub.Health, c calendar.Calendar, now time.Time) (list []string) {
 	add := func(why Reason, is bool) {
 		if is {
-			list = append(list, why)
+			list = append(list, string(why))
 		}
 	}
 	contact := time.Unix(k.Contact, 0)
@@ -44,14 +52,18 @@ func (r boardReader) reasons(k source, w hub.Health) []Reason {
 	if w.Mark == k.Lane[0].Seq {
 		moved = w.Since
 	}
-	noLine := w.Carried || w.Head > k.Lane[0].Seq && r.now.Sub(moved) > stuck
+	noLine := w.Carried || w.Head > k.Lane[0].Seq && now.Sub(moved) > stuck
 	add(Stopped, stopped)
-	add(OtherMachine, r.now.Sub(w.Other) < otherFor)
+	add(OtherMachine, now.Sub(w.Other) < otherFor)
 	add(Disk, w.Problems&(link.ProblemDiskFull|link.ProblemDiskFailed) != 0)
 	add(WrongClock, w.Clock)
 	add(NoConnection, !stopped && noLine)
-	add(Silent, !stopped && !noLine && k.Contact > 0 && r.Today.Days() > r.calendar.After(VietnamDate(contact), silentDays).Days())
-	add(NotStarted, !k.begun(r.Month))
+	add(Silent, !stopped && !noLine && isSilent(k.Contact, c, now))
 	add(Quarantined, k.Quarantined > 0)
 	return list
+}
+
+// isSilent reports whether the last contact, in Unix seconds, was too long ago.
+func isSilent(contact int64, c calendar.Calendar, now time.Time) bool {
+	return contact > 0 && VietnamDate(now).Days() > c.After(dayAt(contact), silentDays).Days()
 }

@@ -41,7 +41,7 @@ func (b *Board) Remindable(s Station) bool {
 // of all communes if there are none.
 func Remind(ctx context.Context, h *hub.Hub, month population.Period, now time.Time, codes ...string) (RemindResult, error) {
 	done := RemindResult{[]journal.Station{}, []journal.Station{}}
-	b, err := ReadBoard(ctx, h, month, now)
+	b, err := ReadBoard(ctx, FromHub(h), month, now)
 	if err != nil {
 		return done, err
 	}

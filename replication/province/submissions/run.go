@@ -64,17 +64,18 @@ func (a *precomputer) step(ctx context.Context, month population.Period) error {
 		if err := v.Stations(func(s fsm.StationRow) error { a.marks[s.Station] = s.Lane[0].Seq; return nil }); err != nil {
 			return err
 		}
-		c, err := prepare(a.h, v, Query{Months: report.Months{From: month, To: month}})
+		r := &hubReader{h: a.h, v: v}
+		c, err := communeView{r}.prepare(Query{Months: report.Months{From: month, To: month}})
 		if err != nil {
 			return err
 		}
 		for code, books := range c.books {
 			for _, k := range books {
-				if seq := k.Lane[0].Seq; seq == 0 || seq != before[k.Station] {
+				if seq := a.marks[k.Station]; seq == 0 || seq != before[k.Station] {
 					continue
 				}
-				if _, err = c.part(v, k, code); err == nil {
-					_, err = factsOf(a.h, v, k)
+				if _, err = r.report(c, k, code); err == nil {
+					_, err = r.filing(k)
 				}
 				if err := cmp.Or(err, ctx.Err()); err != nil {
 					return err

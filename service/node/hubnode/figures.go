@@ -80,7 +80,7 @@ func (n *Node) withPlace(say func(http.ResponseWriter, *http.Request, figures.Sn
 		if err != nil {
 			return err
 		}
-		return figures.Read(r.Context(), n.Hub, n.today(), day, func(land figures.Snapshot) error {
+		return figures.Read(r.Context(), submissions.FromHub(n.Hub), n.today(), day, func(land figures.Snapshot) error {
 			place, ok := land.Find(r.FormValue("commune"))
 			if !ok {
 				return hint.Wrap(cliout.Usagef("the province has no commune %q on %s", r.FormValue("commune"), day), "'tramxa hub borders' lists them")

@@ -62,7 +62,7 @@ func (n *Node) monthBoard(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return submissions.ReadBoard(r.Context(), n.Hub, month, n.Hub.Now())
+	return submissions.ReadBoard(r.Context(), submissions.FromHub(n.Hub), month, n.Hub.Now())
 }
 
 func (n *Node) remind(r *http.Request) (any, error) {

@@ -11,6 +11,7 @@ import (
 	"tramxa/replication/province/figures"
 	"tramxa/replication/province/movers"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
 )
 
@@ -48,7 +49,7 @@ func (n *Node) serveMovers(w http.ResponseWriter, r *http.Request) error {
 	year, _ := strconv.Atoi(r.FormValue("year"))
 	a := MoversResponse{Index: res.Index, Balance: res.Balance, Missing: res.Missing, Counts: make(map[string]int), Communes: make(map[string]string),
 		Flows: slices.DeleteFunc(res.Flows(year), func(f movers.Flow) bool { return commune != "" && f.From != commune && f.To != commune })}
-	region, err := figures.ProvinceTotals(r.Context(), n.Hub, n.today(), n.today())
+	region, err := figures.ProvinceTotals(r.Context(), submissions.FromHub(n.Hub), n.today(), n.today())
 	if err != nil {
 		return err
 	}

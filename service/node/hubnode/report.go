@@ -55,7 +55,7 @@ func (n *Node) sumOf(r *http.Request, o report.Options) (_ *submissions.Sum, err
 			return nil, err
 		}
 	}
-	return submissions.Aggregate(r.Context(), n.Hub, a)
+	return submissions.Aggregate(r.Context(), submissions.FromHub(n.Hub), a)
 }
 
 // stationReport computes a station's report. As text, JSON and CSV it is byte-identical to the

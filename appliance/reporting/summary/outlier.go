@@ -1,4 +1,4 @@
-package submissions
+package summary
 
 import (
 	"math"
@@ -30,12 +30,12 @@ var minDispersion = [len(report.EventCounts{})]float64{1, 1, 3, 3}
 // event and excludes the register's first month, because an import may be backdated. Counts are
 // compared after the Anscombe transform, which stabilizes their variance. Low counts are
 // reported only for a closed month.
-func findOutliers(all map[population.Period]report.EventCounts, r monthRange, month population.Period) (list []Outlier) {
+func findOutliers(all map[population.Period]report.EventCounts, opened, closed, month population.Period) (list []Outlier) {
 	first := month
 	for p := range all {
 		first = min(first, p)
 	}
-	from, to := max(first, r.first+1, month-mostHistory), min(month-1, r.closed)
+	from, to := max(first, opened+1, month-mostHistory), min(month-1, closed)
 	n := float64(int(to) - int(from) + 1)
 	if n < leastHistory {
 		return nil
@@ -51,7 +51,7 @@ func findOutliers(all map[population.Period]report.EventCounts, r monthRange, mo
 			spread = max(spread, (squares-sum*mean)/(n-1)/mean)
 		}
 		z := 2 * (math.Sqrt(float64(count)/spread+0.375) - math.Sqrt(mean/spread+0.375)) / math.Sqrt(1+1/n)
-		if z > outlierThreshold || z < -outlierThreshold && month <= r.closed {
+		if z > outlierThreshold || z < -outlierThreshold && month <= closed {
 			list = append(list, Outlier{report.EventName(i), count, math.Round(mean*10) / 10, int(n)})
 		}
 	}

@@ -1,0 +1,282 @@
+package indicator
+
+import (
+	"cmp"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
+)
+
+// A pool replaces several books by their monthly sums, so that a nation need not hold the months of every
+// commune. Place.Sum gives the same result for a pool as for its books. A comparison uses all books of a pool
+// or none, in the months that all of them can compare.
+type pool struct {
+	members []Member
+	months  []*PoolMonth // as in the Book's Series
+}
+
+// A Member holds what a pool needs of one of its books.
+type Member struct {
+	Span      coverage.Span                   `json:"span"`
+	Successor bool                            `json:"successor,omitempty"`
+	First     population.Period               `json:"first"`           // of its series
+	Until     population.Period               `json:"until,omitempty"` // the last month of a replaced book
+	Records   [healthTopics]population.Period `json:"records"`         // by topic: its first month with data
+}
+
+// A PoolMonth holds one month of a pool.
+type PoolMonth struct {
+	*Month                  // the reported events, and the population of the books that have opened
+	years                   [3][UnknownAge + 1]float64
+	backlog, registeredLate int32
+	flows                   []flowTerm
+	stocks                  []stockTerm
+	steadyFirst, steadyLast population.Period // see Book.steady
+}
+
+// The topics of terms that are not about health.
+const (
+	beforeOpening = healthTopics + iota // a flowTerm with backlog events and registrations
+	residents                           // a stockTerm with the number of persons
+)
+
+// A flowTerm holds events that count only in periods that reach the month since, in which their books
+// opened or first recorded the topic.
+type flowTerm struct {
+	topic topic
+	since population.Period
+	n     [3]int32 // count, of and unknown of a fraction
+}
+
+// A stockTerm is like a flowTerm for the final population of the books that have reported through the month last.
+type stockTerm struct {
+	topic       topic
+	since, last population.Period
+	n           [13]int32 // Stock.Couples or Stock.Examined; n[extra] holds the unknown couples, the elderly or the persons
+}
+
+const extra = 12
+
+// maxExactPools is the most pools for which Group keeps every range of comparable months apart.
+const maxExactPools = 4
+
+// Group divides books into the sets to pool, and returns their indexes. If few ranges of comparable months
+// occur, each gets a pool, and comparisons are those of the books. Otherwise there is one pool for each year in which
+// such ranges begin, and one for the books that are more than a quarter behind.
+func Group(books []Book, today population.Date) [][]int {
+	now := population.PeriodOf(today)
+	groupBy := func(key func(first, last population.Period) int) (groups [][]int) {
+		var keys []int
+		for i := range books {
+			k := key(books[i].steady(now))
+			if !slices.Contains(keys, k) {
+				keys, groups = append(keys, k), append(groups, nil)
+			}
+			at := slices.Index(keys, k)
+			groups[at] = append(groups[at], i)
+		}
+		return groups
+	}
+	if exact := groupBy(func(first, last population.Period) int { return int(first)<<16 | int(last) }); len(exact) <= maxExactPools {
+		return exact
+	}
+	return groupBy(func(first, last population.Period) int {
+		if first > last || last+4 < now {
+			return 0
+		}
+		return first.Prev().Year() // a book that opens in December is comparable from January
+	})
+}
+
+// Pool adds up books for the months [first, last].
+func Pool(books []Book, first, last population.Period) (members []Member, months []*PoolMonth) {
+	months = make([]*PoolMonth, last+1-first)
+	for i := range months {
+		months[i] = &PoolMonth{Month: new(Month), steadyLast: last}
+	}
+	for i := range books {
+		b := &books[i]
+		member := Member{Span: b.Span, Successor: b.Successor, First: b.First}
+		if b.end() <= last {
+			member.Until = b.end() - 1
+		}
+		for t := range healthTopics {
+			member.Records[t] = b.firstRecord(t, last)
+		}
+		members = append(members, member)
+		for i, m := range months {
+			m.add(b, &member, first+population.Period(i))
+		}
+	}
+	return members, months
+}
+
+// add adds a month of b, by the rules of Sum.add.
+func (p *PoolMonth) add(b *Book, member *Member, per population.Period) {
+	first, last := b.steady(per)
+	p.steadyFirst, p.steadyLast = max(p.steadyFirst, first), min(p.steadyLast, last)
+	m, opened := b.At(per), b.Span.First()
+	if m == &emptyMonth || opened == 0 {
+		return
+	}
+	if per < opened {
+		p.addFlow(beforeOpening, opened, fraction{count: int(m.Events[Backlog]), of: int(m.Events[Registered])})
+		return
+	}
+	if p.backlog += m.Events[Backlog]; per > opened {
+		p.registeredLate += m.Events[Registered]
+	}
+	parts := b.fractions(&m.Flows, &m.Stock, 1)
+	if b.Span.Contains(per) {
+		p.Flows.Add(&m.Flows)
+		b.addYears(&p.years, per)
+		for _, t := range [...]topic{prenatal, newborn, premarital} {
+			if since := member.Records[t]; since != 0 {
+				p.addFlow(t, since, parts[t])
+			}
+		}
+	} else {
+		p.Events[Registered] += m.Events[Registered]
+	}
+	p.Stock.Add(&m.Stock)
+	reported := min(b.Span.Last, per)
+	p.addStock(residents, min(per, opened), reported, nil, m.Total())
+	if since := member.Records[contraception]; since != 0 && since <= per {
+		p.addStock(contraception, since, 0, m.Couples[:], parts[contraception].unknown)
+	}
+	if since := member.Records[elderly]; since != 0 && since <= per && reported >= opened {
+		p.addStock(elderly, since, reported, m.Examined[:], parts[elderly].of)
+	}
+}
+
+func (p *PoolMonth) addFlow(t topic, since population.Period, f fraction) {
+	if f == (fraction{}) {
+		return
+	}
+	i := 0
+	for i < len(p.flows) && (p.flows[i].topic != t || p.flows[i].since != since) {
+		i++
+	}
+	if i == len(p.flows) {
+		p.flows = append(p.flows, flowTerm{topic: t, since: since})
+	}
+	add(p.flows[i].n[:], []int32{int32(f.count), int32(f.of), int32(f.unknown)})
+}
+
+func (p *PoolMonth) addStock(t topic, since, last population.Period, n []int32, more int) {
+	i := 0
+	for i < len(p.stocks) && (p.stocks[i].topic != t || p.stocks[i].since != since || p.stocks[i].last != last) {
+		i++
+	}
+	if i == len(p.stocks) {
+		p.stocks = append(p.stocks, stockTerm{topic: t, since: since, last: last})
+	}
+	add(p.stocks[i].n[:], n)
+	p.stocks[i].n[extra] += int32(more)
+}
+
+// PooledBook returns the Book that stands for the members, given the consecutive months from first that Pool
+// returned. If these end before today, the members are silent and keep their population. The Book takes over the months.
+func PooledBook(members []Member, first population.Period, months []*PoolMonth, today population.Date) Book {
+	now := population.PeriodOf(today)
+	if len(months) == 0 || first > now {
+		return Book{}
+	}
+	p := &pool{slices.Clone(members), slices.Clone(months[:min(len(months), int(now-first)+1)])}
+	b := Book{Series: Series{first, make([]Month, len(p.months))}, pool: p}
+	for i, m := range p.months {
+		b.Months[i] = *m.Month
+	}
+	b.Series = b.Extend(now)
+	for i, m := range p.months {
+		m.Month = &b.Months[i]
+	}
+	end := p.months[len(p.months)-1]
+	silent := &PoolMonth{stocks: end.stocks, steadyFirst: end.steadyFirst, steadyLast: end.steadyLast}
+	for len(p.months) < len(b.Months) {
+		p.months = append(p.months, silent)
+	}
+	for i := range p.members {
+		span := &p.members[i].Span
+		if span.Today = today; i == 0 || span.Opened.Days() > b.Span.Opened.Days() {
+			b.Span = *span
+		}
+	}
+	return b
+}
+
+// size returns the number of registers that b stands for.
+func (b *Book) size() int {
+	if b.pool != nil {
+		return len(b.pool.members)
+	}
+	return 1
+}
+
+var emptyPoolMonth PoolMonth
+
+func (b *Book) pooledAt(per population.Period) *PoolMonth {
+	if per < b.First || per >= b.end() {
+		return &emptyPoolMonth
+	}
+	return b.pool.months[per-b.First]
+}
+
+// addPool is like add for a pool. It also marks the months, counted from from, that a member has reported.
+func (s *Sum) addPool(b *Book, from, to population.Period, reported []bool) {
+	recordedBy := cmp.Or(b.recordedBy, to)
+	for per := max(from, b.First); per <= min(to, b.end()-1); per++ {
+		m := b.pooledAt(per)
+		s.Flows.Add(&b.At(per).Flows)
+		s.Extent.Backlog, s.registeredLate = s.Extent.Backlog+int(m.backlog), s.registeredLate+int(m.registeredLate)
+		for sex := range s.Years {
+			for age, years := range &m.years[sex] {
+				s.Years[sex][age] += years
+			}
+		}
+		for _, t := range m.flows {
+			if t.topic == beforeOpening && t.since <= to {
+				s.Extent.Backlog += int(t.n[0])
+				s.Events[Registered] += t.n[1]
+			} else if t.topic < healthTopics && t.since <= recordedBy {
+				s.health[t.topic].add(int(t.n[0]), int(t.n[1]), int(t.n[2]))
+			}
+		}
+	}
+	s.End.Add(&b.At(to).Stock)
+	due, stocks := min(to, population.PeriodOf(b.Span.Today).Prev()), b.pooledAt(to).stocks
+	for i := range stocks {
+		switch t := &stocks[i]; {
+		case t.topic == residents && t.since <= due && t.last < due:
+			s.Extent.SilentPersons += int(t.n[extra])
+		case t.topic == contraception && t.since <= recordedBy:
+			add(s.Couples[:], t.n[:Methods])
+			s.health[contraception].add(total(t.n[1:Methods]), total(t.n[:Methods]), int(t.n[extra]))
+		case t.topic == elderly && t.since <= recordedBy && t.last >= from:
+			s.health[elderly].add(total(t.n[:min(int(to-from)+1, extra)]), int(t.n[extra]), 0)
+		}
+	}
+	for i := range b.pool.members {
+		s.addMember(&b.pool.members[i], from, to, recordedBy, reported)
+	}
+}
+
+func (s *Sum) addMember(m *Member, from, to, recordedBy population.Period, reported []bool) {
+	opened, end := m.Span.First(), min(to, cmp.Or(m.Until, to))
+	if opened == 0 || opened > to || end < from {
+		return
+	}
+	first, last := max(from, opened), min(end, m.Span.Last)
+	for per := first; per <= last; per++ {
+		reported[per-from] = true
+	}
+	reporting := max(first, m.First) <= last
+	s.Extent.Open = s.Extent.Open || reporting && last > m.Span.Closed
+	s.Extent.add(&m.Span, m.Successor, from, end, reporting)
+	for t, since := range m.Records {
+		if since == 0 || since > recordedBy || topic(t) == elderly && !reporting {
+			s.health[t].unrecorded++
+		}
+	}
+}

@@ -1,0 +1,244 @@
+package submissions
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/calendar"
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+)
+
+type hubSource struct{ h *hub.Hub }
+
+// FromHub returns the Source that counts a hub's registers. A View reads them at one raft index.
+func FromHub(h *hub.Hub) Source { return hubSource{h} }
+
+func (s hubSource) View(_ context.Context, fn func(View) error) error {
+	return s.h.View(func(v *fsm.View) error { return fn(HubView(s.h, v)) })
+}
+
+// HubView returns the View of a hub's state v.
+func HubView(h *hub.Hub, v *fsm.View) View { return communeView{&hubReader{h: h, v: v}} }
+
+// HubOf is the inverse of [HubView]. It returns nil if v does not read a hub.
+func HubOf(v View) (*hub.Hub, *fsm.View) {
+	if c, ok := v.(communeView); ok {
+		if r, ok := c.bookReader.(*hubReader); ok {
+			return r.h, r.v
+		}
+	}
+	return nil, nil
+}
+
+// hubReader is the bookReader of a hub. It counts a register on demand and caches the result.
+type hubReader struct {
+	h *hub.Hub
+	v *fsm.View
+	// bulk keeps reports and filings out of the cache, where all months would evict those that pages use.
+	bulk bool
+
+	rows     map[journal.Station]fsm.StationRow // set by stations
+	list     []summary.Station
+	listed   population.Date
+	calendar *calendar.Calendar
+	heard    map[journal.Station]hub.Health
+}
+
+// Keys of hub.CachedResult.
+type (
+	rangeKey   struct{}
+	areasKey   struct{}
+	eventsKey  struct{}
+	layoutsKey struct{}
+	methodsKey struct{}
+	filingKey  population.Period
+	spanKey    struct{ today population.Date }
+	carriedKey struct {
+		layout string
+		months report.Months
+	}
+	partKey struct {
+		layout, code, share string
+		all, own            report.Months
+	}
+	seriesKey struct {
+		last  population.Period
+		share string
+	}
+)
+
+func (r *hubReader) Map(day population.Date) (*borders.Map, error) {
+	return borders.MapOn(r.h, r.v, day)
+}
+func (r *hubReader) Changes() ([]borders.Change, error) { return borders.Changes(r.v) }
+func (r *hubReader) level() coverage.Level              { return coverage.Province }
+func (r *hubReader) today() population.Date             { return VietnamDate(r.h.Now()) }
+func (r *hubReader) unconfirmed(source) (bool, error)   { return false, nil }
+func (r *hubReader) checkQuery(*aggregator) error       { return nil }
+
+func (r *hubReader) stations(today population.Date) ([]summary.Station, error) {
+	if r.list != nil && r.listed == today {
+		return r.list, nil
+	}
+	books, err := hub.AllBooks(r.v)
+	if err != nil {
+		return nil, err
+	}
+	list, rows := make([]summary.Station, len(books)), make(map[journal.Station]fsm.StationRow)
+	for i, b := range books {
+		months, err1 := hub.CachedResult(r.h, r.v, b.StationRow, rangeKey{}, summary.ReadRange)
+		epoch, _, err2 := r.v.Epoch(b.Station, b.Epoch)
+		span, err3 := SpanOf(r.h, r.v, b, today)
+		if err := errors.Join(err1, err2, err3); err != nil {
+			return nil, err
+		}
+		rows[b.Station] = b.StationRow
+		list[i] = summary.Station{Book: summary.Book{Station: b.Station, Empty: b.Lane[0].Seq == 0, Range: months, Span: span},
+			Unit: b.Unit, Name: b.Name, From: b.From, To: b.To, Joined: population.PeriodOf(dayAt(epoch.At)), Fenced: b.Fenced}
+	}
+	r.list, r.listed, r.rows = list, today, rows
+	return list, nil
+}
+
+// SpanOf returns the observed span of a book, limited to the months in which it counts for the province.
+func SpanOf(h *hub.Hub, v *fsm.View, b hub.Book, today population.Date) (coverage.Span, error) {
+	s, err := hub.CachedResult(h, v, b.StationRow, spanKey{today}, func(book *register.View) (coverage.Span, error) {
+		return coverage.SpanOf(book, today)
+	})
+	return s.Clip(b.From, b.To), err
+}
+
+func (r *hubReader) areas(k source) (summary.Areas, error) {
+	return hub.CachedResult(r.h, r.v, r.rows[k.Station], areasKey{}, summary.ReadAreas)
+}
+
+func (r *hubReader) readCalendar() (calendar.Calendar, error) {
+	if r.calendar == nil {
+		d, err := calendars.Get(r.v, calendarKey)
+		if err != nil {
+			return d.Value, err
+		}
+		r.calendar = new(d.Value.Sorted())
+	}
+	return *r.calendar, nil
+}
+
+func (r *hubReader) status(k source, now time.Time) (summary.Status, error) {
+	c, err1 := r.readCalendar()
+	stored, err2 := StationHealth(r.v, k.Station)
+	reminded, err3 := reminders.Get(r.v, keyOf(k.Station))
+	if r.heard == nil {
+		r.heard = r.h.StationHealth()
+	}
+	row := r.rows[k.Station]
+	s := summary.Status{Contact: row.Contact, Problems: problems(row, newer(stored, r.heard[k.Station], now), c, now)}
+	if reminded.Found() {
+		s.Reminded, s.RemindedMonth = reminded.Value.At, reminded.Value.Month
+	}
+	return s, cmp.Or(err1, err2, err3)
+}
+
+func (r *hubReader) due(month population.Period) (summary.Due, error) {
+	newest := summary.ReadDue(r.v.Register(0), month)
+	books, err := hub.Books(r.v)
+	for _, s := range books {
+		if d := summary.ReadDue(r.v.Register(s.Station), month); d.From > newest.From {
+			newest = d
+		}
+	}
+	return newest, err
+}
+
+func (r *hubReader) deadline(month population.Period) (Deadline, error) {
+	c, err := r.readCalendar()
+	if err != nil {
+		return Deadline{}, err
+	}
+	return deadline(c, month, r.due)
+}
+
+func (r *hubReader) filing(k source) (summary.Filing, error) {
+	row := r.rows[k.Station]
+	count := func(book *register.View) (summary.Filing, error) {
+		events, err1 := hub.CachedResult(r.h, r.v, row, eventsKey{}, report.MonthlyEventCounts)
+		areas, err2 := r.areas(k)
+		f, err3 := summary.ReadFiling(book, k.Range, areas, events, k.months.To)
+		return f, cmp.Or(err1, err2, err3)
+	}
+	if r.bulk {
+		return count(r.v.Register(k.Station))
+	}
+	return hub.CachedResult(r.h, r.v, row, filingKey(k.months.To), count)
+}
+
+func (r *hubReader) layouts() (all []report.Layout, _ error) {
+	books, err := hub.Books(r.v)
+	for _, s := range books {
+		adopted, err := hub.CachedResult(r.h, r.v, s, layoutsKey{}, summary.AdoptedLayouts)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, adopted...)
+	}
+	return all, err
+}
+
+func (r *hubReader) carried(c *aggregator, k source) (bool, error) {
+	return hub.CachedResult(r.h, r.v, r.rows[k.Station], carriedKey{c.layout.ID, k.months}, func(book *register.View) (bool, error) {
+		return report.CarriedTotalsComplete(book, c.layout, k.months), book.Err()
+	})
+}
+
+// shareOf converts an assignment of households to communes.
+func shareOf(station journal.Station, a borders.Assignment) summary.Share {
+	s := summary.Share{Station: station, Communes: a.Communes}
+	if a.Commune == "" {
+		s.Stamp, s.Main, s.At = a.Stamp, a.Main, a.At
+	}
+	return s
+}
+
+func (r *hubReader) report(c *aggregator, k source, code string) (*report.Report, error) {
+	share := c.land.Of(k.Station)
+	count := func(book *register.View) (*report.Report, error) {
+		part, err := summary.CountReport(book, c.layout, k.months, shareOf(k.Station, share), code)
+		if err != nil {
+			return nil, err
+		}
+		return c.adapt(part, k, code), nil
+	}
+	if r.bulk {
+		return count(r.v.Register(k.Station))
+	}
+	return hub.CachedResult(r.h, r.v, r.rows[k.Station], partKey{c.layout.ID, code, share.Stamp, c.months, k.months}, count)
+}
+
+func (r *hubReader) methods(s journal.Station) (bool, error) {
+	return hub.CachedResult(r.h, r.v, r.rows[s], methodsKey{}, coverage.MethodsAtOpening)
+}
+
+// counting serializes the counting of series, so that concurrent requests for the same one use the cached result.
+var counting sync.Mutex
+
+func (r *hubReader) series(k *summary.Station, a borders.Assignment, last population.Period) (map[string]indicator.Series, bool, error) {
+	row, share := r.rows[k.Station], shareOf(k.Station, a)
+	methods, err1 := r.methods(k.Station)
+	counting.Lock()
+	defer counting.Unlock()
+	parts, err2 := hub.CachedResult(r.h, r.v, row, seriesKey{last, share.Stamp}, func(book *register.View) (map[string]indicator.Series, error) {
+		return report.Series(book, last, share.Partition())
+	})
+	return parts, methods, cmp.Or(err1, err2)
+}

@@ -1,0 +1,266 @@
+package submissions
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+)
+
+// A Publisher finds the summaries of a hub that the nation lacks: those of each station, and the province's totals.
+type Publisher struct {
+	h *hub.Hub
+
+	mu      sync.Mutex
+	senders map[journal.Station]*summary.Sender
+	bodies  map[population.Period]countedBody
+}
+
+// A countedBody caches the sums and filings of a month.
+type countedBody struct {
+	inputs  [sha256.Size]byte
+	reports []summary.Report
+	filings []summary.Filing
+}
+
+// NewPublisher returns a Publisher for h. Its first call counts every month of every register.
+func NewPublisher(h *hub.Hub) *Publisher {
+	return &Publisher{h: h, senders: make(map[journal.Station]*summary.Sender), bodies: make(map[population.Period]countedBody)}
+}
+
+// Changed returns the summaries that differ from those in held, counted at one raft index and signed with key.
+// They count only months that have ended; see summary.Options. The totals come last, and the receiver must store them together.
+func (p *Publisher) Changed(ctx context.Context, province string, key ed25519.PrivateKey, held []summary.Entry) ([]summary.Signed, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	out := summary.NewOutbox(province, key, p.h.Now(), held)
+	err := p.h.View(func(v *fsm.View) error {
+		run := publication{Publisher: p, r: &hubReader{h: p.h, v: v, bulk: true}, out: out, today: out.Today(), lands: make(map[int]*borders.Map)}
+		if err := run.addStations(ctx); err != nil {
+			return err
+		}
+		return run.addTotals(ctx)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return out.Close()
+}
+
+// A publication is one call of Publisher.Changed.
+type publication struct {
+	*Publisher
+	r        *hubReader
+	out      *summary.Outbox
+	today    population.Date
+	stations []summary.Station
+	layouts  []report.Layout
+	lands    map[int]*borders.Map // by Date.Days
+}
+
+// land returns the borders on a day, or today's for a later day.
+func (p *publication) land(day population.Date) (_ *borders.Map, err error) {
+	if day.Days() > p.today.Days() {
+		day = p.today
+	}
+	if p.lands[day.Days()] == nil {
+		p.lands[day.Days()], err = p.r.Map(day)
+	}
+	return p.lands[day.Days()], err
+}
+
+func (p *publication) addStations(ctx context.Context) error {
+	stations, err1 := p.r.stations(p.today)
+	adopted, err2 := p.r.layouts()
+	changes, err3 := p.r.Changes()
+	today, err4 := p.land(p.today)
+	if err := errors.Join(err1, err2, err3, err4); err != nil {
+		return err
+	}
+	p.stations, p.layouts = slices.Clone(stations), []report.Layout{}
+	for _, l := range adopted { // the last of equal ones is in force
+		p.layouts = append(slices.DeleteFunc(p.layouts, func(o report.Layout) bool { return o.ID == l.ID }), l)
+	}
+	history := fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, changes)))
+	for i := range stations {
+		s := &stations[i]
+		if p.senders[s.Station] == nil {
+			p.senders[s.Station] = new(summary.Sender)
+		}
+		share := func(day population.Date) (summary.Share, error) {
+			land, err := p.land(day)
+			if err != nil {
+				return summary.Share{}, err
+			}
+			return shareOf(s.Station, land.Of(s.Station)), nil
+		}
+		o := summary.Options{Today: p.today, From: s.From, To: s.To, EndedOnly: true, Layouts: p.layouts, Share: share, Stamp: history + today.Of(s.Station).Stamp}
+		err := p.senders[s.Station].Fill(p.out, p.r.v.Register(s.Station), p.r.rows[s.Station].Lane[journal.LaneRegister].Hash, o)
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return fmt.Errorf("station %d: %w", s.Station, err)
+		}
+	}
+	return nil
+}
+
+func (p *publication) addTotals(ctx context.Context) error {
+	v, now := communeView{p.r}, population.PeriodOf(p.today)
+	region, err := v.Totals(ctx, p.lands[p.today.Days()], p.today)
+	if err != nil {
+		return err
+	}
+	first := now
+	for i := range p.stations {
+		first = min(first, cmp.Or(p.senders[p.stations[i].Station].First(), now))
+	}
+	list := make([]summary.Summary, now-first+1)
+	var begun []indicator.Book
+	for _, b := range region.Books {
+		if b.Span = b.Span.Clip(0, now-1); b.First < now {
+			begun = append(begun, b)
+		}
+	}
+	head, groups := &list[len(list)-1], indicator.Group(begun, p.today)
+	pooling := fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, groups)))
+	for _, group := range groups {
+		var books []indicator.Book
+		for _, i := range group {
+			books = append(books, begun[i])
+		}
+		members, months := indicator.Pool(books, first, now-1)
+		head.Members = append(head.Members, members)
+		for i, m := range months {
+			list[i].Pools, list[i].Pooling = append(list[i].Pools, m), pooling
+		}
+	}
+	head.Pooling = pooling
+	if err := p.describe(head); err != nil {
+		return err
+	}
+	for i := range list {
+		s := &list[i]
+		s.Month = first + population.Period(i)
+		if err := p.count(ctx, s); err != nil {
+			return fmt.Errorf("total of %s: %w", s.Month, err)
+		}
+		if _, err := p.out.Add(s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describe adds the province's current state to the summary of its newest month.
+func (p *publication) describe(s *summary.Summary) error {
+	c, err1 := p.r.readCalendar()
+	changes, err2 := p.r.Changes()
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	s.Calendar, s.Layouts, s.Stations = &c, p.layouts, p.stations
+	for _, c := range changes {
+		change := summary.Change{Kind: string(c.Kind), Day: c.Day, To: summary.Unit(c.To), Founds: c.Founds, Station: c.Station}
+		for _, u := range c.From {
+			change.From = append(change.From, summary.Unit(u))
+		}
+		s.Changes = append(s.Changes, change)
+	}
+	for i := range s.Stations {
+		k := &s.Stations[i]
+		k.Span = k.Span.Clip(0, population.PeriodOf(p.today).Prev())
+		var errs [3]error
+		k.Areas, errs[0] = p.r.areas(source{Book: k.Book})
+		k.Status, errs[1] = p.r.status(source{Book: k.Book}, p.h.Now())
+		k.Methods, errs[2] = p.r.methods(k.Station)
+		if err := errors.Join(errs[:]...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// count adds the borders, deadline, sums and filings of its month to a total. It counts the sums again only
+// if the borders or a station's summary of that year have changed.
+func (p *publication) count(ctx context.Context, s *summary.Summary) error {
+	land, err1 := p.land(s.Month.Last())
+	due, err2 := p.r.due(s.Month)
+	if err := cmp.Or(err1, err2, ctx.Err()); err != nil {
+		return err
+	}
+	s.Due, s.Land = due, &summary.Land{Name: land.Province.Name, Stamp: land.Stamp}
+	for _, c := range land.Communes {
+		s.Land.Communes = append(s.Land.Communes, summary.Commune{Unit: summary.Unit(c.Unit), Stations: c.Stations})
+	}
+	periods := summary.Periods(s.Month, s.Month == population.PeriodOf(p.today))
+	inputs := fmt.Append(nil, land.Stamp, p.layouts, periods)
+	for i := range p.stations {
+		k := &p.stations[i]
+		s.Land.Shares = append(s.Land.Shares, shareOf(k.Station, land.Of(k.Station)))
+		inputs = fmt.Append(inputs, k.Station, k.Empty, k.Peopled, k.First, k.Span.Opened, k.From, k.To, k.Joined, k.Fenced)
+		for month := report.YearOf(s.Month).From; month <= s.Month; month++ {
+			digest := p.senders[k.Station].Digest(month)
+			inputs = append(inputs, digest[:]...)
+		}
+	}
+	body := p.bodies[s.Month]
+	if hash := sha256.Sum256(inputs); body.inputs != hash {
+		var err error
+		if body, err = p.countBody(ctx, s.Month, periods); err != nil {
+			return err
+		}
+		body.inputs = hash
+		p.bodies[s.Month] = body
+	}
+	s.Reports, s.Filings = body.reports, body.filings
+	return nil
+}
+
+func (p *publication) countBody(ctx context.Context, month population.Period, periods []summary.Period) (b countedBody, _ error) {
+	for _, period := range periods {
+		layout, err := period.Layout(p.layouts)
+		months := report.Months{From: period.From, To: min(period.To, population.PeriodOf(p.today).Prev())}
+		if err != nil || months.From > months.To {
+			continue // the form did not exist yet, or none of its months has ended
+		}
+		day := p.today
+		if months == period.Months {
+			day = months.To.Last()
+		}
+		c := &aggregator{v: communeView{p.r}, months: months, layout: layout}
+		if err := c.findBooks(day); err != nil {
+			return b, err
+		}
+		sum, err := c.sum(ctx, nil)
+		if err != nil {
+			return b, err
+		}
+		if len(sum.Parts) > 0 {
+			b.reports = append(b.reports, summary.Report{Packed: summary.Pack(sum.Report, period.Months), Basis: sum.Cover.Basis, Carried: c.carried})
+		}
+	}
+	for i := range p.stations {
+		k := &p.stations[i]
+		if p.senders[k.Station].Digest(month) == (summary.Digest{}) {
+			continue
+		}
+		f, err := p.r.filing(source{Book: k.Book, months: report.Months{From: month, To: month}})
+		if err != nil {
+			return b, err
+		}
+		b.filings = append(b.filings, f)
+	}
+	return b, nil
+}

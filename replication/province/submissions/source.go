@@ -1,0 +1,85 @@
+package submissions
+
+import (
+	"context"
+	"time"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/indicator"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/province/borders"
+)
+
+// A Source supplies the figures of a territory. [FromHub] counts them from registers, and an [Archive] reads
+// them from stored summaries.
+type Source interface {
+	// View calls fn with a View that is valid until fn returns.
+	View(ctx context.Context, fn func(View) error) error
+}
+
+// A View reads a Source. It is not safe for concurrent use. The parts of its territory are communes, provinces
+// or regions; all three appear as a borders.Commune.
+type View interface {
+	// Map returns the parts on a day.
+	Map(day population.Date) (*borders.Map, error)
+	// Changes lists the changes of the parts' borders in order.
+	Changes() ([]borders.Change, error)
+	// Totals returns the monthly totals up to today of the territory and the parts in land. The result is
+	// shared and must not be modified.
+	Totals(ctx context.Context, land *borders.Map, today population.Date) (*indicator.Region, error)
+
+	board(ctx context.Context, month population.Period, now time.Time) (*Board, error)
+	aggregate(ctx context.Context, q Query) (*Sum, error)
+	// coverage returns the states of the parts of land in the months m.
+	coverage(land *borders.Map, m report.Months) ([]CommuneCoverage, error)
+	level() coverage.Level
+}
+
+// ReadParts returns the parts of a territory on a day, and the changes of their borders.
+func ReadParts(ctx context.Context, s Source, day population.Date) (land *borders.Map, changes []borders.Change, err error) {
+	err = s.View(ctx, func(v View) (err error) {
+		if land, err = v.Map(day); err == nil {
+			changes, err = v.Changes()
+		}
+		return err
+	})
+	return land, changes, err
+}
+
+// communeView is the View of a territory whose parts are communes.
+type communeView struct{ bookReader }
+
+// A bookReader reads what a communeView needs of the stations' registers.
+type bookReader interface {
+	Map(day population.Date) (*borders.Map, error)
+	Changes() ([]borders.Change, error)
+	level() coverage.Level
+	today() population.Date
+
+	// stations returns the stations that count in any month, by number. Their spans are limited to those
+	// months. The Areas, Methods and Status may be unset.
+	stations(today population.Date) ([]summary.Station, error)
+	areas(k source) (summary.Areas, error)
+	status(k source, now time.Time) (summary.Status, error)
+	contact(code string, books []source) (Contact, error)
+	// unconfirmed reports whether the figures of k rest on records that the province does not have.
+	unconfirmed(k source) (bool, error)
+
+	deadline(month population.Period) (Deadline, error)
+	filing(k source) (summary.Filing, error)
+
+	// layouts returns the layouts of the stations' circulars.
+	layouts() ([]report.Layout, error)
+	// checkQuery returns an error if the reader has no reports for c.
+	checkQuery(c *aggregator) error
+	// carried reports whether carried totals supply the months of k before its register opened.
+	carried(c *aggregator, k source) (bool, error)
+	// report returns the result of c.adapt for the households of k in one commune, or nil if it is missing.
+	report(c *aggregator, k source, code string) (*report.Report, error)
+
+	// series returns a register's monthly totals by commune code, and its summary.Book.Methods. A register within
+	// a single commune has the one key "".
+	series(k *summary.Station, share borders.Assignment, last population.Period) (parts map[string]indicator.Series, methods bool, err error)
+}
