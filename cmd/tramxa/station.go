@@ -18,7 +18,7 @@ import (
 func stationCommand(std cliout.Stdio) *cobra.Command {
 	return cli.Group("station", "Run and manage a commune's station",
 		stationInitCommand(std), stationJoinCommand(std), stationReturnCommand(std), stationRunCommand(std),
-		stationStatusCommand(std), stationSyncCommand(std), stationRecordCommand(std), stationImportCommand(std),
+		stationStatusCommand(std), stationSyncCommand(std), stationDistrictCommand(std), stationRecordCommand(std), stationImportCommand(std),
 		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
 		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationUserCommand(std),
 		stationPhoneCommand(std), stationClockCommand(std))

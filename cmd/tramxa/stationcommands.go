@@ -37,6 +37,10 @@ func showStatus(w io.Writer, s station.Status) error {
 	if s.Files != nil && s.Files.Unsent() > 0 && s.Acked > 0 {
 		fmt.Fprintf(w, "files pending: %d\n", s.Files.Unsent())
 	}
+	if s.District != nil {
+		fmt.Fprintf(w, "at the district: %d\n", s.AtDistrict)
+		_ = showDistrict(w, *s.District) // like the other lines
+	}
 	if !s.Leaves.IsZero() {
 		fmt.Fprintf(w, "leaves by itself: %s\n", cliout.ShortTime(s.Leaves.Local()))
 	}
@@ -119,24 +123,38 @@ func stationSyncCommand(std cliout.Stdio) *cobra.Command {
 	asJSON := jsonFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
-			return nodecli.CallAndShow(ctx, c, http.MethodPost, "/v1/sync", nil, nil, *asJSON, std.Out, showSync)
+			var r station.SyncResult
+			err := c.Decode(ctx, http.MethodPost, "/v1/sync", nil, nil, &r)
+			switch {
+			case err != nil:
+			case *asJSON:
+				err = cliout.WriteJSON(std.Out, r)
+			default:
+				err = showSync(std.Out, r)
+			}
+			if err == nil && r.Waiting > 0 {
+				err = cliout.UnreachableError(fmt.Errorf("%d bản ghi đã đến khu vực, tỉnh chưa nhận / %[1]d records are at the district, but the province does not have them yet", r.AtDistrict),
+					"nothing is lost; the district forwards them when it can")
+			}
+			if err == nil && r.District != nil && r.FilesWaiting > 0 && !r.District.CutOff.IsZero() {
+				err = cliout.UnreachableError(fmt.Errorf("%d files have not reached the province, because the district is cut off", r.FilesWaiting), "nothing is lost; they are sent when the connection is back")
+			}
+			return err
 		})
 	})
 }
 
-type syncResult struct {
-	Moved, Waiting uint64
-	Files          uint64 `json:"files_waiting"`
-	OldHub         bool   `json:"hub_not_finalized"`
-}
-
-func showSync(w io.Writer, r syncResult) error {
+func showSync(w io.Writer, r station.SyncResult) error {
 	_, err := fmt.Fprintf(w, "moved: %d\npending: %d\n", r.Moved, r.Waiting)
-	if why := "'tramxa station status --json' lists them"; r.Files > 0 {
+	if why := "'tramxa station status --json' lists them"; r.FilesWaiting > 0 {
 		if r.OldHub {
 			why = "the hub stores files once it is updated and finalized"
 		}
-		_, err = fmt.Fprintf(w, "files pending: %d (%s)\n", r.Files, why)
+		_, err = fmt.Fprintf(w, "files pending: %d (%s)\n", r.FilesWaiting, why)
+	}
+	if r.District != nil {
+		fmt.Fprintf(w, "at the district: %d\n", r.AtDistrict)
+		err = showDistrict(w, *r.District)
 	}
 	return err
 }

@@ -163,6 +163,19 @@ func (p *Syncer) deliver(ctx context.Context, m Mail, phone phones.Phone) (put b
 	}
 }
 
+// Undelivered records that a message that Mail.Put had accepted did not reach the phone's mailbox,
+// so that Deliver sends its content again. last is the last number used there, or 0.
+func (p *Syncer) Undelivered(id phonemsg.MailboxID, last uint64) error {
+	if _, ok := p.o.Phones.Get(id); !ok { // the mailbox of an invitation
+		return nil
+	}
+	_, err := p.o.Phones.Update(id, func(f *phones.Phone) error {
+		f.Down, f.Told, f.Wants = max(f.Down, last), "", true
+		return nil
+	})
+	return err
+}
+
 // ExportBook returns a message with a phone's register extract and slip statuses, for transfer as a
 // file. The data is not marked as sent, so the mailbox still gets it. The error is phones.ErrNotFound
 // unless the phone is paired and not revoked.

@@ -43,6 +43,8 @@ type Options struct {
 	SyncNow   func()                 // starts an exchange with the hub; if nil, no button
 	// SetMetered sets whether the connection is metered. If nil, the pages cannot change it.
 	SetMetered func(metered bool) error
+	// SetDistrict sets pagekit.District.Setting. If nil, the pages cannot change it.
+	SetDistrict func(setting string) error
 	// Access records an access to personal data in the access log. The kind is one of pagekit's
 	// Access constants, and ref is the person or household, or 0 for a list. If it fails, the
 	// page is not served. If nil, accesses are not logged.

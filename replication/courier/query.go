@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"tramxa/appliance/lib/tuple"
 	"tramxa/replication/link"
@@ -29,13 +30,25 @@ type Query struct {
 	Mail  bool   // the station reads its mailbox
 	After uint64 // it has stored the messages up to this number, which marks them as read
 
-	Documents   []string    // link.DocumentVersion of each of link.Documents, in that order
+	Documents   []string    // for each link.Document, its kind as a byte and its version
 	SignerRoots string      // link.DocumentVersion of the root certificates
 	Circulars   []link.Hash // the circulars that the station has
 	ByHash      bool        // it downloads circulars from its district and needs only their hashes
 
 	Update  link.UpdateQuery // without Systems, the station asks for no release
 	Offered uint64           // the release whose offer the station has stored, or 0
+}
+
+// AddDocument records that the station reads d and has the given version of it.
+func (q *Query) AddDocument(d link.Document, version string) {
+	q.Documents = append(q.Documents, string([]byte{d.CourierKind})+version)
+}
+
+// Lacks reports whether the station reads d and has another content. q may be nil.
+func (q *Query) Lacks(d link.Document, content []byte) bool {
+	return q != nil && slices.ContainsFunc(q.Documents, func(s string) bool {
+		return s != "" && s[0] == d.CourierKind && s[1:] != link.DocumentVersion(content)
+	})
 }
 
 // Op is the operation of a Request.

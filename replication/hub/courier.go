@@ -74,6 +74,10 @@ func (h *Hub) ImportCourier(ctx context.Context, file []byte, answer io.Writer) 
 	if err != nil {
 		return c, err
 	}
+	query, requests, err := courier.ParseQuery(pieces)
+	if err != nil {
+		return c, fmt.Errorf("%w: %w", ErrRefused, err)
+	}
 	if hello.Install, err = h.courierInstall(hello); err != nil {
 		return c, err
 	}
@@ -120,11 +124,15 @@ func (h *Hub) ImportCourier(ctx context.Context, file []byte, answer io.Writer) 
 		if files, err = h.courierFiles(ctx, hello, pieces); err != nil {
 			return c, err
 		}
-		documents, err := h.documentChunks(ctx, link.Peer{Station: hello.Station, Key: hello.PeerKey})
+		documents, err := h.documentChunks(ctx, link.Peer{Station: hello.Station, Key: hello.PeerKey}, query)
 		if err != nil {
 			return c, err
 		}
-		files = append(files, documents...)
+		reply, err := h.courierReply(ctx, hello, query, requests)
+		if err != nil {
+			return c, err
+		}
+		files = slices.Concat(files, documents, reply)
 	}
 	return c, writeCourierResponse(answer, head, epoch.Secret, w, c.Again, files)
 }

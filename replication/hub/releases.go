@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"tramxa/appliance/journal"
 	"tramxa/replication/fsm"
 	"tramxa/replication/link"
 	"tramxa/replication/partstore"
@@ -191,16 +190,10 @@ func (h *Hub) OfferRelease(_ context.Context, p link.Peer, a link.UpdateQuery) (
 			return err
 		}
 		return v.OfferedReleases(p.Station, a.Sequence, func(r fsm.ReleaseRow) (bool, error) {
-			list, err := v.ReleaseParts(r.Sequence)
-			if err != nil {
+			var err error
+			if offer, err = offerOf(v, r, a); offer == nil {
 				return false, err
 			}
-			parts := usableParts(list, a)
-			if len(parts) == 0 {
-				return false, nil // no part for this platform
-			}
-			m, _, err := v.Manifest(r.Sequence)
-			offer = &link.Offer{Sequence: r.Sequence, Version: r.Version, Manifest: m.Text, Signatures: m.Signatures, Parts: parts}
 			if r.Ring > fsm.RingOne {
 				offer.After = int64(r.Score(p.Station) % uint64(downloadSpread/time.Second))
 			}
@@ -208,6 +201,17 @@ func (h *Hub) OfferRelease(_ context.Context, p link.Peer, a link.UpdateQuery) (
 		})
 	})
 	return offer, h.stationError(err)
+}
+
+// offerOf returns the offer of r, or nil if r has no file for the platforms in a.
+func offerOf(v *fsm.View, r fsm.ReleaseRow, a link.UpdateQuery) (*link.Offer, error) {
+	list, err := v.ReleaseParts(r.Sequence)
+	parts := usableParts(list, a)
+	if err != nil || len(parts) == 0 {
+		return nil, err
+	}
+	m, _, err := v.Manifest(r.Sequence)
+	return &link.Offer{Sequence: r.Sequence, Version: r.Version, Manifest: m.Text, Signatures: m.Signatures, Parts: parts}, err
 }
 
 // usableParts returns the release files that a station can use, patches first.
@@ -262,11 +266,8 @@ func (h *Hub) OpenReleasePart(_ context.Context, p link.Peer, x link.Hash) (io.R
 		if _, err := activeStation(v, p); err != nil {
 			return err
 		}
-		want, err := requiredParts(v)
-		if _, ok := want[x]; !ok || err != nil {
-			return err
-		}
-		may, err = partOffered(v, p.Station, x)
+		var err error
+		may, err = partOffered(v, x, func(r fsm.ReleaseRow) bool { return r.Open(p.Station) })
 		return err
 	})
 	if err != nil {
@@ -275,6 +276,10 @@ func (h *Hub) OpenReleasePart(_ context.Context, p link.Peer, x link.Hash) (io.R
 	if !may {
 		return nil, link.ErrNoPart
 	}
+	return h.openPart(x)
+}
+
+func (h *Hub) openPart(x link.Hash) (io.ReadSeekCloser, error) {
 	f, _, err := h.parts.Open(x)
 	if err != nil {
 		h.wakePartsSync()
@@ -283,11 +288,15 @@ func (h *Hub) OpenReleasePart(_ context.Context, p link.Peer, x link.Hash) (io.R
 	return f, nil
 }
 
-// partOffered reports whether a file belongs to a release that is offered to a station. Stopping a
+// partOffered reports whether a file belongs to a release for which offered is true. Stopping a
 // release therefore also stops partial downloads from resuming.
-func partOffered(v *fsm.View, s journal.Station, x link.Hash) (may bool, err error) {
+func partOffered(v *fsm.View, x link.Hash, offered func(fsm.ReleaseRow) bool) (may bool, err error) {
+	want, err := requiredParts(v)
+	if _, ok := want[x]; !ok || err != nil {
+		return false, err
+	}
 	err = v.Releases(func(r fsm.ReleaseRow) error {
-		if may || !r.Open(s) {
+		if may || !offered(r) {
 			return nil
 		}
 		list, err := v.ReleaseParts(r.Sequence)

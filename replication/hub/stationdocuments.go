@@ -51,12 +51,17 @@ func documentCapabilities(v *fsm.View, s journal.Station) (names []string, err e
 	return names, nil
 }
 
-// documentChunks returns all link.Documents as chunks of a courier response.
-func (h *Hub) documentChunks(ctx context.Context, p link.Peer) (chunks []courier.Chunk, err error) {
+// documentChunks returns the link.Documents as chunks of a courier response. A response that crosses a
+// district's uplink has only those that q, which may be nil, asks for.
+func (h *Hub) documentChunks(ctx context.Context, p link.Peer, q *courier.Query) (chunks []courier.Chunk, err error) {
+	_, relayed := handoverOf(ctx)
 	for _, d := range link.Documents {
 		content, err := h.StationDocument(ctx, p, d)
 		if err != nil {
 			return nil, err
+		}
+		if relayed && !q.Lacks(d, content) {
+			continue
 		}
 		chunks = append(chunks, courier.Chunk{Kind: courier.Kind(d.CourierKind), Bytes: link.PackDocument(content)})
 	}

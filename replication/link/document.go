@@ -29,11 +29,12 @@ type Document struct {
 
 // The documents that the province gives to stations.
 var (
-	CalendarDocument  = Document{"calendar", 9, false, "cal-"}   // deadlines and holidays
-	QuestionsDocument = Document{"questions", 10, false, "qst-"} // saved questions
-	SamplesDocument   = Document{"samples", 11, true, "smp-"}    // the sample for a second visit
+	CalendarDocument  = Document{"calendar", 9, false, "cal-"}                                            // deadlines and holidays
+	QuestionsDocument = Document{"questions", 10, false, "qst-"}                                          // saved questions
+	SamplesDocument   = Document{"samples", 11, true, "smp-"}                                             // the sample for a second visit
+	DistrictDocument  = Document{Name: "district", CourierKind: 26, PerStation: true, capability: "dst-"} // the station's district server
 
-	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument}
+	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument}
 )
 
 // CapSamples in a hello means that the station reads SamplesDocument.

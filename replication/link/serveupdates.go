@@ -140,7 +140,7 @@ func writeJSON(w http.ResponseWriter, status int, v any) {
 }
 
 func (h *Hub) offer(w http.ResponseWriter, r *http.Request, p Peer) error {
-	a, err := parseUpdateQuery(r)
+	a, err := ParseUpdateQuery(r)
 	if err != nil {
 		return err
 	}
@@ -156,7 +156,8 @@ func (h *Hub) offer(w http.ResponseWriter, r *http.Request, p Peer) error {
 	return nil
 }
 
-func parseUpdateQuery(r *http.Request) (a UpdateQuery, err error) {
+// ParseUpdateQuery reads the query of a request for an offer.
+func ParseUpdateQuery(r *http.Request) (a UpdateQuery, err error) {
 	q := r.URL.Query()
 	for key := range q {
 		switch key {

@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
+	"strconv"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -94,6 +96,21 @@ type UpdateQuery struct {
 	Sequence uint64   // its release number; 0 if it was not installed from a release
 	Systems  []string // platforms that the station can use, e.g. "linux/amd64", "image/amd64/root"
 	From     []Hash   // files that the station has and can apply a patch to
+}
+
+// Encode returns the URL query that ParseUpdateQuery reads.
+func (a UpdateQuery) Encode() string {
+	q := url.Values{"app": {a.App}, "sequence": {strconv.FormatUint(a.Sequence, 10)}, "system": a.Systems}
+	for _, h := range a.From {
+		q.Add("from", h.String())
+	}
+	return q.Encode()
+}
+
+// DownloadFile is the destination of a download. *os.File implements it.
+type DownloadFile interface {
+	io.ReaderAt
+	io.WriterAt
 }
 
 // Offer is a release that a station may install now. The station must verify Manifest against

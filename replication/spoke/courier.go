@@ -27,6 +27,9 @@ type Courier struct {
 	Pin *identity.Pin
 	// AckedAt is the hub's time when the cursor was last set. Older notices are rejected.
 	AckedAt time.Time
+
+	relayed bool                                  // the responses come through a district
+	onReply func(context.Context, *courier.Reply) // called before Extras.Import; may be nil
 }
 
 // NewCourier returns a Courier. It does not need o.Dialer or o.Addresses.
@@ -37,17 +40,8 @@ func NewCourier(o Options) (*Courier, error) {
 
 // Write writes a courier file with all unacknowledged records and returns their number.
 func (c *Courier) Write(ctx context.Context, to io.Writer) (records uint64, err error) {
-	o := c.s.o
-	w, err := courier.NewWriter(to, courier.Header{Direction: courier.ToHub, Station: o.Origin.Station, Epoch: o.Origin.Epoch}, o.Secret)
+	w, err := c.begin(to)
 	if err != nil {
-		return 0, err
-	}
-	hello, err := c.s.hello()
-	if err != nil {
-		return 0, err
-	}
-	hello.Heads = nil // the heads may be outdated when the file arrives
-	if err := w.Put(courier.Hello, hello.Marshal()); err != nil {
 		return 0, err
 	}
 	for _, l := range c.s.lanes {
@@ -60,7 +54,25 @@ func (c *Courier) Write(ctx context.Context, to io.Writer) (records uint64, err 
 	if err := c.writeFiles(ctx, w); err != nil {
 		return 0, err
 	}
+	if err := c.writeExtras(ctx, w); err != nil {
+		return 0, err
+	}
 	return records, w.Close()
+}
+
+// begin writes the header and the hello of a file.
+func (c *Courier) begin(to io.Writer) (*courier.Writer, error) {
+	o := c.s.o
+	w, err := courier.NewWriter(to, courier.Header{Direction: courier.ToHub, Station: o.Origin.Station, Epoch: o.Origin.Epoch}, o.Secret)
+	if err != nil {
+		return nil, err
+	}
+	hello, err := c.s.hello()
+	if err != nil {
+		return nil, err
+	}
+	hello.Heads = nil // the heads may be outdated when the file arrives
+	return w, w.Put(courier.Hello, hello.Marshal())
 }
 
 // maxSuffixes limits the 64-byte signatures in a courier file that let the hub accept part of a batch.
@@ -147,6 +159,9 @@ func (c *Courier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 		return w, welcomeError(w)
 	}
 	again := slices.ContainsFunc(pieces, func(p courier.Chunk) bool { return p.Kind == courier.Resend })
+	if c.relayed && c.s.before(time.Unix(w.HubTime+1, 0), c.AckedAt) { // the direct link has overtaken this response
+		again = false
+	}
 	for _, l := range c.s.lanes {
 		if err := c.applyWatermark(ctx, l, w.Watermark(l.origin.Lane), w.Time(), again); err != nil {
 			return w, err
@@ -167,7 +182,7 @@ func (c *Courier) Read(ctx context.Context, file []byte) (link.Welcome, error) {
 	if name, waits := c.mintRequest(); waits && w.Mint() != 0 && slices.Contains(w.Capabilities, link.MintRequestCapability(name)) {
 		c.s.o.OnMint(name, w.Mint())
 	}
-	return w, nil
+	return w, c.readExtras(ctx, w, pieces)
 }
 
 // readNotice handles the hub's notice that it does not know the station. If the notice is valid,

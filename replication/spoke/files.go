@@ -21,7 +21,7 @@ type FileReplicator interface {
 	NextExchange(context.Context) time.Time
 	Wait(context.Context)
 	Exchange(ctx context.Context, call FileCaller, yield func() bool) (more bool, err error)
-	ExportForCourier(ctx context.Context, limit int, put func([]byte) error) error
+	ExportForCourier(ctx context.Context, limit int, metered bool, put func([]byte) error) error
 	ImportFromCourier(replies [][]byte) error
 }
 
@@ -66,7 +66,7 @@ func (c *Courier) writeFiles(ctx context.Context, w *courier.Writer) error {
 	if c.s.o.Files == nil {
 		return nil
 	}
-	return c.s.o.Files.ExportForCourier(ctx, courierFileBytes, func(b []byte) error { return w.Put(courier.FileRequest, b) })
+	return c.s.o.Files.ExportForCourier(ctx, courierFileBytes, false, func(b []byte) error { return w.Put(courier.FileRequest, b) })
 }
 
 // readFiles imports the file list from the hub's response. again is set if the hub has lost records.

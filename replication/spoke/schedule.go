@@ -42,6 +42,11 @@ func (s *Spoke) waitUntilDue(ctx context.Context, conn *link.Conn) error {
 			s.wanted = true
 			return errIdleClosed
 		}
+		for _, l := range s.lanes {
+			if conn == nil { // a courier response may have moved the cursor
+				l.done = l.Acked()
+			}
+		}
 		now := s.now()
 		at, some := s.due(ctx, now, conn != nil)
 		next := s.filesDue(ctx, at)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"tramxa/appliance/journal"
@@ -49,6 +50,7 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 		}
 		v, err := conn.Send(ctx, l.pending.out)
 		if err != nil {
+			s.keepCut(l)
 			more := conn.AckedBytes() > l.pending.acked
 			l.pending.acked = max(l.pending.acked, conn.AckedBytes())
 			return progress || more, err
@@ -80,6 +82,15 @@ func (s *Spoke) serve(ctx context.Context, conn *link.Conn, hubNow func() time.T
 		if err != nil {
 			return progress, err
 		}
+	}
+}
+
+// keepCut stores the end of a batch whose outcome is unknown, if the station has a district. The
+// district's files have no suffix signatures, so their batches must end there too.
+func (s *Spoke) keepCut(l *lane) {
+	v, end := s.o.State.get(), l.pending.out.Last
+	if v.District.Address != "" && l.origin.Lane == journal.LaneRegister && !slices.Contains(v.Cuts, end) {
+		s.save(func(v *stateFile) { v.Cuts = mergeCuts(v.Cuts, []journal.Seq{end}, l.done) })
 	}
 }
 
@@ -130,7 +141,7 @@ func (s *Spoke) prepareBatch(ctx context.Context, l *lane) error {
 		limits.Records = slowRecords
 	}
 	// A courier file may be in transit. Ending where its batch ends lets any hub accept both.
-	if end := s.o.State.nextCut(l.done); end > 0 && l.origin.Lane == journal.LaneRegister {
+	if end := s.o.State.nextCut(l.done, l.repack); end > 0 && l.origin.Lane == journal.LaneRegister {
 		src.Records = recs[:min(len(recs), int(end-l.done))]
 	}
 	b, n, err := batch.EncodePrefix(src, s.o.Signer, limits)

@@ -81,6 +81,7 @@ type Options struct {
 	OnContact   func(Contact)     // called after each contact with the next LastContact; may be nil
 
 	Files     FileReplicator // nil: no files are replicated
+	Extras    Extras         // nil: courier files carry no mail and no updates
 	State     *State         // nil: kept in memory
 	OnHubLoss func()         // called when the hub lacks records that it had acknowledged; may be nil
 	Network   func() string  // returns another value when the machine's network changes; nil: its addresses
@@ -124,6 +125,12 @@ type Status struct {
 	NextSend  time.Time     // when pending records will be sent, by the station's clock; zero if there are none or they are being sent
 }
 
+// Failing reports whether the last attempt to reach the hub failed. A hub that responds with a
+// refusal counts as reached.
+func (st Status) Failing() bool {
+	return !st.Down.IsZero() && !st.Connected && !needsOperator(st.LastError)
+}
+
 // Spoke replicates the records of an Outbox to the hub.
 type Spoke struct {
 	o      Options
@@ -151,6 +158,7 @@ type lane struct {
 	done    journal.Seq // the hub's last reported watermark
 	goal    journal.Seq // records up to here are due
 	pending *pending
+	repack  bool // batches need not end where those at the district do
 
 	oldest  journal.Seq // the record whose time is cached in written
 	written time.Time

@@ -35,6 +35,13 @@ type stateFile struct {
 	Cuts      []journal.Seq `json:"cuts,omitempty"`      // ends of unacknowledged register batches in courier files, ascending
 	Forgotten bool          `json:"forgotten,omitempty"` // the hub had records and no longer knows the station
 	Lost      time.Time     `json:"lost,omitzero"`       // when the hub was last found to lack records
+
+	// The hub's time in the newest response that was read, and in the newest one with a
+	// courier.Reply, in Unix seconds.
+	Seen    int64 `json:"seen,omitempty"`
+	Replied int64 `json:"replied,omitempty"`
+
+	District districtState `json:"district,omitzero"`
 }
 
 // Load replaces s with data that was passed to Save.
@@ -78,22 +85,29 @@ func (s *State) update(change func(*stateFile)) error {
 	return s.Save(data)
 }
 
-func (s *State) nextCut(seq journal.Seq) journal.Seq {
-	for _, cut := range s.get().Cuts {
-		if cut > seq {
-			return cut
+func (s *State) nextCut(seq journal.Seq, repack bool) journal.Seq {
+	v, next := s.get(), journal.Seq(0)
+	if repack {
+		v.District.Cuts = nil
+	}
+	for _, cuts := range [][]journal.Seq{v.Cuts, v.District.Cuts} {
+		if i, _ := slices.BinarySearch(cuts, seq+1); i < len(cuts) && (next == 0 || cuts[i] < next) {
+			next = cuts[i]
 		}
 	}
-	return 0
+	return next
+}
+
+// mergeCuts returns the sorted union of a and b, without the cuts up to acked.
+func mergeCuts(a, b []journal.Seq, acked journal.Seq) []journal.Seq {
+	all := slices.DeleteFunc(slices.Concat(a, b), func(cut journal.Seq) bool { return cut <= acked })
+	slices.Sort(all)
+	all = slices.Compact(all)
+	return all[max(0, len(all)-maxCuts):]
 }
 
 func (s *State) addCuts(cuts []journal.Seq, acked journal.Seq) error {
-	return s.update(func(v *stateFile) {
-		all := slices.DeleteFunc(slices.Concat(v.Cuts, cuts), func(cut journal.Seq) bool { return cut <= acked })
-		slices.Sort(all)
-		all = slices.Compact(all)
-		v.Cuts = all[max(0, len(all)-maxCuts):]
-	})
+	return s.update(func(v *stateFile) { v.Cuts = mergeCuts(v.Cuts, cuts, acked) })
 }
 
 // save updates the stored replication state and only logs a failure, such as a full disk.
@@ -116,6 +130,7 @@ func (s *Spoke) hubLost(at time.Time) {
 		if !s.before(at, v.Lost) {
 			v.Lost = at
 		}
+		v.District.Held = 0 // the district has deleted what the hub acknowledged
 	})
 	if s.o.OnHubLoss != nil {
 		s.o.OnHubLoss()

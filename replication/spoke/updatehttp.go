@@ -24,6 +24,9 @@ type response struct {
 
 // client returns an HTTP/1.1 client that uses the dialer's TLS configuration.
 func (u *UpdateClient) client() *http.Client {
+	if u.transport != nil {
+		return &http.Client{Transport: u.transport}
+	}
 	return &http.Client{
 		Transport: &http.Transport{
 			DialTLSContext: u.dialTLS, MaxConnsPerHost: 1, DisableCompression: true,

@@ -9,8 +9,6 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
-	"net/url"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -36,24 +34,18 @@ type UpdateClient struct {
 	MinBackoff time.Duration // 0: 1 s
 	MaxBackoff time.Duration // 0: 5 min
 
-	next int // address to try first
+	next      int               // address to try first
+	transport http.RoundTripper // if not nil, it replaces Dialer
 }
 
 // DownloadFile is the destination of a download. *os.File implements it.
-type DownloadFile interface {
-	io.ReaderAt
-	io.WriterAt
-}
+type DownloadFile = link.DownloadFile
 
 // Check returns the release that the hub currently offers this station, or nil if there is none.
 func (u *UpdateClient) Check(ctx context.Context, a link.UpdateQuery) (*link.Offer, error) {
-	q := url.Values{"app": {a.App}, "sequence": {strconv.FormatUint(a.Sequence, 10)}, "system": a.Systems}
-	for _, h := range a.From {
-		q.Add("from", h.String())
-	}
 	var offer *link.Offer
 	err := u.anyNode(ctx, func(ctx context.Context, c *http.Client, addr string) error {
-		resp, err := u.do(ctx, c, http.MethodGet, addr, link.UpdatePath+"?"+q.Encode(), nil, "")
+		resp, err := u.do(ctx, c, http.MethodGet, addr, link.UpdatePath+"?"+a.Encode(), nil, "")
 		if err != nil {
 			return err
 		}

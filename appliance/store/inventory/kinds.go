@@ -106,7 +106,7 @@ var Kinds = []*Kind{
 		Remedy: "remove the file and set each password with 'tramxa station user reset'"},
 	{ID: "sealed-keys", Class: Durable, Patterns: []string{"keys.sealed"}, format: sealedKeysFile,
 		Remedy: "'tramxa backup code' makes a new recovery code"},
-	{ID: "settings", Class: Durable, Patterns: []string{"tramxa.toml", "install.id"}}, // parsed at each start
+	{ID: "settings", Class: Durable, Patterns: []string{"tramxa.toml", "install.id", "district.txt"}}, // parsed at each start
 
 	{ID: "registration", Class: Derived, Patterns: []string{"registration.json", "invitation", "keys.deposited"}},
 	{ID: "lan-certificate", Class: Derived, Patterns: []string{"lan.pem"}},
@@ -114,6 +114,7 @@ var Kinds = []*Kind{
 	{ID: "calendar", Class: Derived, Patterns: []string{"calendar.json"}, format: checksummedFile, Backup: true},            // the hub sends it again
 	{ID: "province-questions", Class: Derived, Patterns: []string{"questions.json"}, format: checksummedFile, Backup: true}, // likewise
 	{ID: "sample-order", Class: Derived, Patterns: []string{"samples.json"}, format: checksummedFile, Backup: true},         // likewise; a started one is in the journal
+	{ID: "district", Class: Derived, Patterns: []string{"district.json"}, format: checksummedFile, Backup: true},            // the hub sends it again
 	{ID: "line-cache", Class: Derived, Patterns: []string{"line/"}},
 	{ID: "suspense-list", Class: Derived, Patterns: []string{"suspense/list"}}, // the hub sends it again
 	{ID: "circular", Class: Derived, Patterns: []string{"circulars/"}},         // likewise; adopted ones are in the journal

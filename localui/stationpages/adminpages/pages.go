@@ -30,6 +30,7 @@ type Pages struct {
 	Changed        func() <-chan struct{}
 	SyncNow        func()
 	SetMetered     func(metered bool) error
+	SetDistrict    func(setting string) error
 
 	latest pagekit.Cache[[]datedEntry]
 }
@@ -48,6 +49,7 @@ func (s *Pages) Routes() {
 	s.Handle("POST "+filesPath, rolesOperate, s.filesPost)
 	s.Handle("POST /trang-thai/gui", nil, s.syncNow)
 	s.Handle("POST /trang-thai/duong-truyen", rolesOperate, s.meteredPost)
+	s.Handle("POST "+districtPath, rolesOperate, s.districtPost)
 	s.courierRoutes()
 	s.leftRoutes()
 

@@ -9,7 +9,7 @@ import (
 
 // SyncBadge returns the sync status badge that every page shows.
 func SyncBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
-	waiting := s.Unsent()
+	waiting := s.Unsent() - s.AtDistrict()
 	switch {
 	case s.Failed == "" && !s.Full && s.Line == pagekit.LineStopped && s.Stopped == pagekit.StoppedBehind:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("line.behind")}
@@ -21,6 +21,8 @@ func SyncBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
 		return localui.Pill{Class: "off", Sign: "✓", Text: w.Text("pill.local")}
 	case s.Line == pagekit.LineSending && waiting > 0:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("pill.sending", "n", w.Num(waiting))}
+	case waiting == 0 && s.AtDistrict() > 0:
+		return localui.Pill{Class: "wait", Sign: "◐", Text: w.Text("pill.district", "n", w.Num(s.AtDistrict()))}
 	case waiting == 0 && s.FilesWaiting > 0:
 		return localui.Pill{Class: "wait", Sign: "●", Text: w.Text("files.pill", "n", w.Num(s.FilesWaiting))}
 	case waiting == 0 && s.Acked > 0:
@@ -30,7 +32,11 @@ func SyncBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
 	case s.Line != pagekit.LineWaiting:
 		return localui.Pill{Class: "wait", Sign: "●", Text: w.Text("pill.waiting", "n", w.Num(waiting))}
 	}
-	if days := int(s.Now.Sub(s.AckedAt) / (24 * time.Hour)); !s.AckedAt.IsZero() && days > 0 {
+	last := s.AckedAt
+	if s.AtDistrict() > 0 && s.District.Contact.After(last) {
+		last = s.District.Contact
+	}
+	if days := int(s.Now.Sub(last) / (24 * time.Hour)); !last.IsZero() && days > 0 {
 		return localui.Pill{Class: "off", Sign: "⌁", Text: w.Text("pill.offline_days", "days", w.Num(days), "n", w.Num(waiting))}
 	}
 	return localui.Pill{Class: "off", Sign: "⌁", Text: w.Text("pill.offline", "n", w.Num(waiting))}

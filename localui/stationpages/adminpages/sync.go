@@ -29,6 +29,10 @@ type syncBody struct {
 	Joined    bool       // an invitation was just accepted
 	Files     *filesView // nil if no files are replicated
 	Carries   bool       // records can be sent by courier file
+
+	CanDistrict     bool   // the user may set the district's address
+	DistrictTyped   string // the value of its field
+	DistrictRefused string // why it was rejected
 }
 
 func (s *Pages) syncPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -39,6 +43,7 @@ func (s *Pages) syncShow(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	st := s.Status()
 	b := syncBody{Status: st, Now: liveOf(v.Localizer, st), Refused: refused, CanMeter: s.SetMetered != nil && st.Line != pagekit.LineNone && slices.Contains(rolesOperate, v.User.Role), CanSync: s.SyncNow != nil, Carries: s.Courier != nil, Asked: r.URL.Query().Get("gui") != "",
 		Technical: v.User.Role == population.RoleTechnician || v.User.Role == population.RoleHead}
+	s.showDistrict(r, v, &b)
 	quarantined, pending, err := s.countUnapplied(r)
 	if err != nil {
 		return err
@@ -69,11 +74,17 @@ type liveState struct {
 	Got     string `json:"got"`
 	Ask     string `json:"ask"` // label of the sync button
 	All     bool   `json:"all"` // no records are unsent
+
+	Held     string `json:"held"`     // records at the district
+	District string `json:"district"` // result of districtText
 }
 
 func liveOf(w localui.Localizer, st pagekit.Status) liveState {
-	l := liveState{Pill: SyncBadge(w, st), Here: w.Num(st.Head), Waiting: w.Num(st.Unsent()), Way: ConnectionText(w, st), There: w.Num(st.Acked),
+	l := liveState{Pill: SyncBadge(w, st), Here: w.Num(st.Head), Waiting: w.Num(st.Unsent() - st.AtDistrict()), Way: ConnectionText(w, st), There: w.Num(st.Acked),
 		Got: w.Text("sync.never"), Ask: w.Text("sync.now"), All: st.Unsent() == 0}
+	if st.District.Address != "" {
+		l.Held, l.District = w.Num(st.AtDistrict()), districtText(w, st)
+	}
 	if st.Stopped == pagekit.StoppedForgotten {
 		l.Got = w.Text("sync.resend")
 	} else if st.Acked > 0 {
@@ -87,10 +98,12 @@ func liveOf(w localui.Localizer, st pagekit.Status) liveState {
 
 // ConnectionText describes the state of the connection to the hub and when unsent records will be sent.
 func ConnectionText(w localui.Localizer, st pagekit.Status) string {
-	soon, waits := st.Leaves.Sub(st.Now) < 2*time.Minute, st.Unsent() > 0
+	soon, waits := st.Leaves.Sub(st.Now) < 2*time.Minute, st.Unsent() > st.AtDistrict()
 	switch {
 	case st.Line == pagekit.LineStopped && st.Stopped != "":
 		return w.Text("line." + st.Stopped)
+	case !waits && st.AtDistrict() > 0:
+		return w.Text("district.all_there")
 	case st.Line == pagekit.LineSending && st.Takes > 0:
 		return w.Text("line.sending_left", "left", remainingText(w, st.Takes))
 	case st.Line == pagekit.LineNone, st.Line == pagekit.LineStopped, st.Line == pagekit.LineSending, st.Line == pagekit.LineWaiting:
@@ -103,6 +116,8 @@ func ConnectionText(w localui.Localizer, st pagekit.Status) string {
 		return w.Text("line.leaves", "at", w.Clock(st.Leaves, st.Now))
 	case st.FilesWaiting > 0:
 		return w.Text("files.unsent", "n", w.Num(st.FilesWaiting))
+	case st.District.InUse:
+		return w.Text("district.in_use")
 	case st.Connected:
 		return w.Text("line.connected")
 	}

@@ -137,13 +137,17 @@ func (s *Pages) monthTasks(v *localui.Visit, book *register.View, current map[st
 		if k := report.SignedReport(book, signed.Form(), signed); k != nil {
 			seq = k.Seq
 		}
+		unsent := v.Text("steps.unsent", "period", v.Period(last))
+		if st.Acked+st.AtDistrict() >= seq {
+			unsent = v.Text("steps.at_district", "period", v.Period(last))
+		}
 		switch {
 		case st.Acked >= seq:
 			list.Note = &pagekit.Todo{Text: v.Text("steps.received", "period", v.Period(last)), Href: pagekit.ReportURL(signed, "")}
 		case month < now:
-			list.Note = &pagekit.Todo{Text: v.Text("steps.unsent", "period", v.Period(last)), Href: "/trang-thai", Warn: true}
+			list.Note = &pagekit.Todo{Text: unsent, Href: "/trang-thai", Warn: true}
 		default:
-			list.Title = v.Text("steps.unsent", "period", v.Period(last))
+			list.Title = unsent
 			list.Steps = []taskStep{
 				{Name: "slips", Href: s.slipsHref(last), State: pagekit.StepDone},
 				{Name: "checks", Href: pagekit.ReportURL(signed, ""), State: pagekit.StepDone},

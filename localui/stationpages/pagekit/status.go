@@ -37,6 +37,43 @@ type Status struct {
 
 	FactsRepaired bool // the last nightly check found and replaced wrong facts
 	FilesWaiting  int  // files that the hub has not acknowledged
+
+	District District
+}
+
+// District describes the station's district server, which holds records until it can forward them.
+type District struct {
+	Address string    `json:"address"` // "" if the station has no district
+	Name    string    `json:"name,omitempty"`
+	Setting string    `json:"setting"`           // DistrictAuto, DistrictNone or an address
+	InUse   bool      `json:"in_use"`            // the station cannot reach the hub, so it sends to the district
+	Held    uint64    `json:"-"`                 // last record that the district had at the last contact
+	Contact time.Time `json:"contact,omitzero"`  // the last contact
+	CutOff  time.Time `json:"cut_off,omitzero"`  // since when the district cannot reach the hub
+	Problem string    `json:"problem,omitempty"` // one of the District… problems
+	Error   string    `json:"error,omitempty"`   // the error behind Problem
+}
+
+// Values of District.Setting other than an address.
+const (
+	DistrictAuto = "auto" // use the district that the province assigns
+	DistrictNone = "none"
+)
+
+// Values of District.Problem.
+const (
+	DistrictUnreachable = "unreachable"
+	DistrictFull        = "full"
+	DistrictNotMember   = "not_member" // the district does not serve this station
+	DistrictRefused     = "refused"    // the hub refused what the district forwarded
+	DistrictBehind      = "behind"     // the hub has records that the station lacks
+	DistrictFailed      = "failed"     // any other error
+)
+
+// AtDistrict returns how many of the Unsent records the district holds. They do not count as
+// safe: a district can lose them.
+func (s Status) AtDistrict() uint64 {
+	return max(min(s.District.Held, s.Head), s.Acked) - s.Acked
 }
 
 // Unsent returns the number of records that the hub has not acknowledged.

@@ -10,8 +10,8 @@ import (
 
 // ExportForCourier passes to put the encoded requests for a courier file: every file change that the
 // hub has not confirmed, small files first, and then a request for the hub's file list. Changes beyond
-// limit bytes are left for a later courier file.
-func (m *Mirror) ExportForCourier(ctx context.Context, limit int, put func([]byte) error) error {
+// limit bytes are left for a later courier file, and so are large files if metered is set.
+func (m *Mirror) ExportForCourier(ctx context.Context, limit int, metered bool, put func([]byte) error) error {
 	m.running.Lock()
 	defer m.running.Unlock()
 	defer m.save()
@@ -19,7 +19,7 @@ func (m *Mirror) ExportForCourier(ctx context.Context, limit int, put func([]byt
 	m.scanned = time.Time{}
 	m.mu.Unlock()
 	errLimit := errors.New("the courier's file is full")
-	r := &round{Mirror: m, writeCourier: func(q stationfiles.Request) error {
+	r := &round{Mirror: m, metered: metered, writeCourier: func(q stationfiles.Request) error {
 		b := q.Marshal()
 		if limit -= len(b); limit < 0 {
 			return errLimit

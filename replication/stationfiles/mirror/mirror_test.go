@@ -281,7 +281,7 @@ func testCuts(t *testing.T, p *pc) {
 
 func testCourier(t *testing.T, p *pc) {
 	export := func() (file [][]byte) {
-		check(t, p.ExportForCourier(t.Context(), 1<<20, func(b []byte) error { file = append(file, b); return nil }))
+		check(t, p.ExportForCourier(t.Context(), 1<<20, false, func(b []byte) error { file = append(file, b); return nil }))
 		return file
 	}
 	deliver := func(file [][]byte) [][]byte {

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -50,10 +51,6 @@ func (c circulars) fetch(ctx context.Context) error {
 	if len(c.n.Config.Hub) == 0 {
 		return nil
 	}
-	pin, err := identity.ParsePin(c.n.Config.HubPin)
-	if err != nil {
-		return err
-	}
 	dialer, err := c.n.dialer()
 	if err != nil {
 		return err
@@ -71,11 +68,7 @@ func (c circulars) fetch(ctx context.Context) error {
 		if file == nil {
 			break
 		}
-		of, err := circular.Open(file, ed25519.PublicKey(pin[:]))
-		if err != nil {
-			return fmt.Errorf("verify a circular from the hub: %w", err)
-		}
-		if err := c.save(of.Name, file); err != nil {
+		if err := c.add(ctx, file); err != nil {
 			return err
 		}
 		have = append(have, sha256.Sum256(file))
@@ -89,6 +82,23 @@ func (c circulars) fetch(ctx context.Context) error {
 	c.n.conn.news.settled(askCirculars, now)
 	c.n.saveConnectionCache()
 	return nil
+}
+
+// add verifies a circular from the hub and stores it, unless the station has it.
+func (c circulars) add(ctx context.Context, file []byte) error {
+	pin, err := identity.ParsePin(c.n.Config.HubPin)
+	if err != nil {
+		return err
+	}
+	of, err := circular.Open(file, ed25519.PublicKey(pin[:]))
+	if err != nil {
+		return fmt.Errorf("verify a circular from the hub: %w", err)
+	}
+	have, err := c.known(ctx)
+	if err != nil || slices.Contains(have, sha256.Sum256(file)) {
+		return err
+	}
+	return c.save(of.Name, file)
 }
 
 func (c circulars) save(name string, file []byte) error {

@@ -29,7 +29,8 @@ type connection struct {
 	news         news
 	saveMu       sync.Mutex // serializes writes of the cache file
 
-	files lazyMirror
+	files    lazyMirror
+	district districtState
 
 	once sync.Once
 	boot [8]byte // random ID of this process
@@ -95,6 +96,7 @@ func (n *Node) SetMetered(metered bool) error {
 	n.conn.metered, n.conn.dialer = metered, nil
 	n.conn.mu.Unlock()
 	n.conn.reconnect()
+	n.conn.district.reconnect()
 	return nil
 }
 
@@ -151,7 +153,13 @@ func (n *Node) newSpoke() (*spoke.Spoke, error) {
 	}
 	o.Addresses, o.Boot, o.Metered = n.Config.Hub, n.conn.boot, n.Metered()
 	o.Schedule = newSchedule(o.Origin.Station, o.Metered, n.Config.Gather, n.Clock()).pace()
-	o.OnChange, o.OnNews, o.LastContact, o.OnContact = n.Store().Notify, n.conn.news.heard, n.conn.news.last(), n.contacted
+	o.OnChange = func() {
+		if l := n.conn.district.current(); l != nil {
+			l.HubChanged()
+		}
+		n.Store().Notify()
+	}
+	o.OnNews, o.LastContact, o.OnContact = n.conn.news.heard, n.conn.news.last(), n.contacted
 	if !o.Metered { // an unmetered link stays open while the station runs
 		o.LastContact.At = time.Time{}
 	}
@@ -172,7 +180,7 @@ func (n *Node) spokeOptions() (spoke.Options, error) {
 		n.setHubLevel(hubLevel{w.Level(), w.FinalizeLevel()})
 		n.noteDocuments(w)
 	}
-	o.Document = n.storeDocument
+	o.Document, o.Extras = n.storeDocument, extras{n}
 	o.Problems, o.State, o.OnHubLoss = n.problems, n.delivery(), n.hubLost
 	n.askForMint(&o)
 	if !n.Metered() { // a clone waits for the operator's approval

@@ -22,7 +22,7 @@ const (
 	lineDir     = "line"
 	lineFile    = "last"
 	lineVersion = 1
-	maxLineFile = 256 << 10
+	maxLineFile = spoke.MaxMailQueue
 )
 
 // connectionCache holds the last contact with the hub, its leader, poll results and the TLS sessions.

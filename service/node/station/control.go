@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
 	"tramxa/localui/stationpages/adminpages"
+	"tramxa/localui/stationpages/pagekit"
 	"tramxa/replication/spoke"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -43,6 +44,8 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/clock", n.handleClock)
 	handle("POST /v1/clock", n.handleClock)
 	handle("POST /v1/sync", n.handleSync)
+	handle("GET /v1/district", n.handleDistrict)
+	handle("POST /v1/district", n.handleDistrict)
 	handle("POST /v1/certificates", n.handleVital)
 	handle("POST /v1/join", n.handleJoin)
 	handle("GET /v1/courier", n.handleCourierExport)
@@ -87,6 +90,9 @@ type Status struct {
 	Accounts int       `json:"accounts"`
 	Keys     string    `json:"sealed_keys"` // no_code, here, at_hub
 
+	AtDistrict uint64            `json:"at_district,omitempty"` // how many of the waiting records the district holds
+	District   *pagekit.District `json:"district,omitempty"`
+
 	Files *adminpages.FileStatus `json:"files,omitempty"` // slips, signed reports and the like
 
 	FactsRepaired bool `json:"facts_repaired,omitempty"` // the last nightly check found and replaced wrong facts
@@ -116,6 +122,9 @@ func (n *Node) Summary() Status {
 		if ss.LastError != nil {
 			s.Problem = ss.LastError.Error()
 		}
+	}
+	if d, _ := n.districtStatus(n.conn.district.current()); d.Address != "" {
+		s.District, s.AtDistrict = &d, pagekit.Status{Head: s.Saved, Acked: s.Acked, District: d}.AtDistrict()
 	}
 	if s.Forgotten = n.delivery().ForgottenByHub(); s.Forgotten {
 		s.Problem = errForgotten.Error() + "; " + n.rejoinHint()
@@ -300,6 +309,15 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 	n.redeem(r.Context())
 	n.refreshTime(r.Context())
 	sp := n.Spoke.Load()
+	via := &districtSync{n: n, hubDown: func() bool { return sp == nil || sp.Status().Failing() }}
+	defer via.close()
+	if len(n.Config.Hub) == 0 && via.assigned() {
+		result, err := via.run(r.Context(), uint64(before))
+		if err != nil {
+			return err
+		}
+		return cliout.WriteJSON(w, result)
+	}
 	if sp == nil {
 		if len(n.Config.Hub) == 0 {
 			return cliout.Usagef("this station has no hub: put it into %s", config.FileName)
@@ -327,6 +345,17 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 			return cliout.UnreachableError(errForgotten, n.rejoinHint())
 		}
 		rejected := checked && !line.Connected && errors.Is(line.LastError, spoke.ErrUnregistered)
+		if checked && !rejected && line.Failing() && via.assigned() {
+			result, err := via.run(r.Context(), uint64(before))
+			if err != nil {
+				return err
+			}
+			if result != nil {
+				return cliout.WriteJSON(w, result)
+			}
+			since = time.Now()
+			continue
+		}
 		if st.Waiting == 0 && rejected && time.Since(asked) > rejectedTimeout {
 			return cliout.UnreachableError(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")
 		}
@@ -343,14 +372,8 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 			if err != nil {
 				return err
 			}
-			out := map[string]any{"moved": st.Acked.Seq - before, "waiting": 0}
-			if files > 0 {
-				out["files_waiting"] = files
-			}
-			if files > 0 && n.hubLacksFiles() {
-				out["hub_not_finalized"] = true
-			}
-			return cliout.WriteJSON(w, out)
+			via.visit(r.Context())
+			return cliout.WriteJSON(w, SyncResult{Moved: uint64(st.Acked.Seq - before), FilesWaiting: files, OldHub: files > 0 && n.hubLacksFiles()})
 		}
 		if line.Stage == spoke.StageStopped && checked {
 			return &cliout.ExitError{Err: line.LastError, Code: cliout.ExitFailed}

@@ -31,9 +31,13 @@ func (c carrier) open(withFiles bool) (*spoke.Courier, error) {
 	if !withFiles {
 		o.Files = nil
 	}
+	return c.n.newCourier(o)
+}
+
+func (n *Node) newCourier(o spoke.Options) (*spoke.Courier, error) {
 	s, err := spoke.NewCourier(o)
-	s.SetAcked, s.AckedAt = c.n.Outbox().SetAckedByCourier, c.n.Store().Acked().At
-	if pin, err := identity.ParsePin(c.n.Config.HubPin); err == nil {
+	s.SetAcked, s.AckedAt = n.Outbox().SetAckedByCourier, n.Store().Acked().At
+	if pin, err := identity.ParsePin(n.Config.HubPin); err == nil {
 		s.Pin = &pin
 	}
 	return s, err

@@ -29,29 +29,40 @@ func (n *Node) delivery() *spoke.State {
 	s := &n.conn.state
 	n.conn.loadState.Do(func() {
 		s.Save = func(data []byte) error { return n.writeConnectionFile(deliveryFile, data) }
-		if err := n.loadDelivery(s); err != nil && !errors.Is(err, cryptfile.ErrNotFound) {
+		if err := n.loadConnectionFile(deliveryFile, s.Load); err != nil {
 			n.log.Info("the delivery state starts empty", "error", err)
 		}
 	})
 	return s
 }
 
-func (n *Node) loadDelivery(s *spoke.State) error {
+// loadConnectionFile passes the content of a file of connection state to load, if the file exists.
+func (n *Node) loadConnectionFile(name string, load func([]byte) error) error {
 	if _, err := os.Stat(filepath.Join(n.Dir, lineDir)); errors.Is(err, fs.ErrNotExist) {
 		return nil // reading the status must not create the folder
 	}
-	data, err := n.readConnectionFile(deliveryFile)
+	data, err := n.readConnectionFile(name)
+	if errors.Is(err, cryptfile.ErrNotFound) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
-	return s.Load(data)
+	return load(data)
+}
+
+// directStatus returns the status of the connection to the hub. It is zero if there is none.
+func (n *Node) directStatus() spoke.Status {
+	if sp := n.Spoke.Load(); sp != nil {
+		return sp.Status()
+	}
+	return spoke.Status{}
 }
 
 // hubRefuses reports whether the hub rejects the station, so that background requests would
 // waste metered traffic.
 func (n *Node) hubRefuses() bool {
-	sp := n.Spoke.Load()
-	return sp != nil && sp.Status().AllNodesRefused()
+	return n.directStatus().AllNodesRefused()
 }
 
 // hubLost makes the station upload its encrypted keys again after the hub has lost data. The hub's

@@ -29,6 +29,7 @@ var documentDecoders = map[link.Document]func([]byte) (any, error){
 	link.CalendarDocument:  decodeDocument[calendar.Calendar],
 	link.QuestionsDocument: decodeDocument[savedquery.List],
 	link.SamplesDocument:   decodeDocument[sample.Orders],
+	link.DistrictDocument:  decodeDistrict,
 }
 
 func decodeDocument[T interface{ Check() error }](content []byte) (any, error) {
@@ -123,6 +124,9 @@ func (n *Node) storeDocument(d link.Document, content []byte, asOf time.Time) er
 		err = vfs.WriteFileAtomic(vfs.OS, n.documentPath(d), b, 0o600)
 	}
 	if err == nil {
+		if d == link.DistrictDocument && c.files[d].Of != f.Of {
+			n.conn.district.reconnect()
+		}
 		c.files[d] = f
 	}
 	return err

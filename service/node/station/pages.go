@@ -41,6 +41,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	o.Clock = &adminpages.Clock{Status: n.Clock().Status, Confirm: n.ConfirmClock}
 	if !n.Practice {
 		o.Courier, o.Enrollment, o.Files = carrier{n}, province{n}, stationFiles{n}
+		o.SetDistrict = n.SetDistrict
 		o.SignSlip = func(s handover.Slip) ([]byte, error) { return s.Sign(n.Store().Keys().Signer) }
 		key := n.Store().Keys().Data.Bytes
 		if o.Documents, err = cryptfile.Open(filepath.Join(n.Dir, inventory.PapersDir), key[:], nil); err != nil {
@@ -105,6 +106,9 @@ func (n *Node) syncNow() {
 		n.flushFiles()
 		sp.SyncNow()
 	}
+	if l := n.conn.district.current(); l != nil {
+		l.SyncNow()
+	}
 }
 
 func (n *Node) pageStatus() pagekit.Status {
@@ -136,6 +140,7 @@ func (n *Node) pageStatus() pagekit.Status {
 			s.Line, s.Stopped = pagekit.LineStopped, stopReason(line.LastError)
 		}
 	}
+	n.showDistrict(&s)
 	if n.delivery().ForgottenByHub() {
 		s.Stopped = pagekit.StoppedForgotten
 		if s.Line != pagekit.LineNone {

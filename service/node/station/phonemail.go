@@ -10,14 +10,73 @@ import (
 	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/fieldwork/phonemsg"
 	"tramxa/localui/phonesync"
+	"tramxa/replication/courier"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/spoke"
 )
 
+// A mailClient is a spoke.MailClient or a spoke.CarriedMail.
+type mailClient interface {
+	OpenBox(context.Context, link.Box) error
+	CloseBox(context.Context, link.BoxID) error
+	Put(ctx context.Context, to link.BoxID, number uint64, sealed []byte) error
+	Receive(ctx context.Context, after uint64, fn func(link.MailMessage) error) error
+}
+
+// mailQueueFile is the name of the encrypted file that holds the spoke.MailQueue.
+const mailQueueFile = "mail"
+
+// openQueue loads the requests that wait for a courier file or a connection.
+func (m *phoneMail) openQueue() {
+	m.queue = &spoke.MailQueue{Now: m.n.now,
+		Save:        func(data []byte) error { return m.n.writeConnectionFile(mailQueueFile, data) },
+		Undelivered: func(to link.BoxID, last uint64) error { return m.post.Undelivered(phonemsg.MailboxID(to), last) }}
+	if err := m.n.loadConnectionFile(mailQueueFile, m.queue.Load); err != nil {
+		m.log.Warn("cannot read the queued phone messages", "error", err)
+	}
+}
+
+func (m *phoneMail) over(client mailClient) provinceMail {
+	return provinceMail{client: client, key: m.n.Store().Keys().Signer, notices: m.n.Notices, suspense: m.n.unmatchedMoves(), documents: m.n.documents(),
+		passed: m.post.Phones().MarkProcessed}
+}
+
+// queued queues the pending messages to phones, and returns the requests for a courier file.
+func (m *phoneMail) queued(ctx context.Context) []courier.Request {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	box := m.post.Phones().Mailbox()
+	if reachable := box.Site != "" || box.After > 0; reachable && m.n.directStatus().Stage != spoke.StageStopped {
+		if _, err := m.post.Deliver(ctx, m.over(spoke.CarriedMail{MailQueue: m.queue})); err != nil {
+			m.log.Info("cannot queue all phone messages", "error", err)
+		}
+	}
+	return m.queue.Requests()
+}
+
+// importReply processes the results and messages in a courier response.
+func (m *phoneMail) importReply(ctx context.Context, a *courier.Reply, current bool) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if err := m.queue.Apply(a); err != nil {
+		return err
+	}
+	if a.Site != "" && current {
+		if err := m.post.Phones().SetSite(a.Site); err != nil {
+			return err
+		}
+	}
+	if len(a.Messages) == 0 {
+		return nil
+	}
+	_, err := m.post.Exchange(ctx, m.over(spoke.CarriedMail{MailQueue: m.queue, Reply: a}))
+	return err
+}
+
 // provinceMail gives package phonesync access to the hub's mailboxes.
 type provinceMail struct {
-	client    *spoke.MailClient
+	client    mailClient
 	key       ed25519.PrivateKey // of the station
 	notices   *notice.Board
 	suspense  *unmatched.List

@@ -29,9 +29,10 @@ import (
 // phoneMail exchanges messages between the collaborators' phones and this station through the
 // hub's mailboxes.
 type phoneMail struct {
-	n    *Node
-	post *phonesync.Syncer
-	log  *slog.Logger
+	n     *Node
+	post  *phonesync.Syncer
+	log   *slog.Logger
+	queue *spoke.MailQueue
 
 	newest atomic.Uint64 // number of the newest message, as announced by the hub
 	told   chan struct{} // signals an announcement from the hub
@@ -86,6 +87,7 @@ func (n *Node) phones() (*phoneMail, error) {
 		return nil, err
 	}
 	m := &phoneMail{n: n, post: post, log: n.log.For("phones", n.Dir), told: make(chan struct{}, 1)}
+	m.openQueue()
 	n.lazy.mail.Store(m)
 	return m, nil
 }
@@ -235,8 +237,10 @@ func (m *phoneMail) exchange(ctx context.Context, asked bool) error {
 		}
 		m.asked = time.Now()
 	}
-	mail := provinceMail{client: client, key: m.n.Store().Keys().Signer, notices: m.n.Notices, suspense: m.n.unmatchedMoves(), documents: m.n.documents(),
-		passed: m.post.Phones().MarkProcessed}
+	if err := m.queue.Flush(ctx, client); err != nil {
+		return err
+	}
+	mail := m.over(client)
 	var x phonesync.ExchangeResult
 	if asked || m.newest.Load() > m.post.Phones().Mailbox().After {
 		x, err = m.post.Exchange(ctx, mail)

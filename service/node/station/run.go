@@ -192,7 +192,7 @@ func Serve(ctx context.Context, n *Node, d *httpserver.StationServer, out io.Wri
 		return err
 	}
 	n.Launcher.Ready()
-	parts = append(parts, n.RunSync, n.runEnrollment, n.followHub, n.Run, n.facts.Run, n.checkItems, n.health, circulars{n}.watch, n.watchDocuments)
+	parts = append(parts, n.RunSync, n.runDistrict, n.runEnrollment, n.followHub, n.Run, n.facts.Run, n.checkItems, n.health, circulars{n}.watch, n.watchDocuments)
 	if m, err := n.phones(); err == nil {
 		parts = append(parts, m.run, m.compareApp)
 	}

@@ -32,6 +32,10 @@ func (n *Node) fetchSignerRoots(ctx context.Context, client *spoke.UpdateClient)
 	if err != nil || bytes.Equal(der, have) {
 		return err
 	}
+	return n.storeSignerRoots(der)
+}
+
+func (n *Node) storeSignerRoots(der []byte) error {
 	file, err := crcjson.Encode(der)
 	if err != nil {
 		return err

@@ -7,7 +7,7 @@ import "tramxa/appliance/exchange/unmatched"
 func (n *Node) unmatchedMoves() *unmatched.List {
 	n.lazy.mu.Lock()
 	defer n.lazy.mu.Unlock()
-	if n.lazy.suspense == nil && len(n.Config.Hub) > 0 {
+	if n.lazy.suspense == nil && (len(n.Config.Hub) > 0 || n.Config.HubPin != "") {
 		key := n.Store().Keys().Data.Bytes
 		n.lazy.suspense = unmatched.Open(n.Dir, key[:])
 	}

@@ -204,19 +204,53 @@ func (u *Updater) fromProvince(ctx context.Context, byHand bool) (*AvailableRele
 	return o, err
 }
 
-// queryHub requests and verifies the hub's offer. It returns nil if there is no offer or no hub.
-func (u *Updater) queryHub(ctx context.Context) (*AvailableRelease, error) {
-	client, err := u.n.Source()
-	if client == nil || err != nil {
+// Query describes the installed release to the hub.
+func (u *Updater) Query() (link.UpdateQuery, error) {
+	st, err := u.store.Status()
+	if err != nil {
+		return link.UpdateQuery{}, err
+	}
+	a := link.UpdateQuery{App: st.Current.Version, Sequence: st.Current.Sequence, Systems: append([]string{update.CurrentPlatform()}, rootSystems()...), From: []link.Hash{link.Hash(st.Current.SHA256)}}
+	if st.Previous != nil {
+		a.From = append(a.From, link.Hash(st.Previous.SHA256))
+	}
+	return a, nil
+}
+
+// A Report is an update report that the hub has not acknowledged.
+type Report struct {
+	link.UpdateReport
+	Number uint64
+}
+
+// Reports returns the unacknowledged reports, oldest first.
+func (u *Updater) Reports() (list []Report, err error) {
+	reports, err := u.store.Reports()
+	if err != nil || len(reports) == 0 {
 		return nil, err
 	}
 	st, err := u.store.Status()
 	if err != nil {
 		return nil, err
 	}
-	a := link.UpdateQuery{App: st.Current.Version, Sequence: st.Current.Sequence, Systems: append([]string{update.CurrentPlatform()}, rootSystems()...), From: []link.Hash{link.Hash(st.Current.SHA256)}}
-	if st.Previous != nil {
-		a.From = append(a.From, link.Hash(st.Previous.SHA256))
+	for _, r := range reports {
+		list = append(list, Report{link.UpdateReport{Sequence: r.Sequence, Stage: r.Outcome, Running: st.Current.Sequence, Version: st.Current.Version, Reason: r.Reason.Vi}, r.Number})
+	}
+	return list, nil
+}
+
+// AckReports drops the reports up to number.
+func (u *Updater) AckReports(number uint64) error { return u.store.AckReports(number) }
+
+// queryHub requests and verifies the hub's offer. It returns nil if there is no offer or no hub.
+func (u *Updater) queryHub(ctx context.Context) (*AvailableRelease, error) {
+	client, err := u.n.Source()
+	if client == nil || err != nil {
+		return nil, err
+	}
+	a, err := u.Query()
+	if err != nil {
+		return nil, err
 	}
 	offer, err := client.Check(ctx, a)
 	if err != nil || offer == nil {
@@ -240,7 +274,7 @@ func (u *Updater) queryHub(ctx context.Context) (*AvailableRelease, error) {
 }
 
 func (u *Updater) sendReports(ctx context.Context) {
-	reports, err := u.store.Reports()
+	reports, err := u.Reports()
 	if err != nil || len(reports) == 0 || u.n.Refused != nil && u.n.Refused() {
 		return
 	}
@@ -248,12 +282,8 @@ func (u *Updater) sendReports(ctx context.Context) {
 	if client == nil || err != nil {
 		return
 	}
-	st, err := u.store.Status()
-	if err != nil {
-		return
-	}
 	for _, r := range reports {
-		err := client.Report(ctx, link.UpdateReport{Sequence: r.Sequence, Stage: r.Outcome, Running: st.Current.Sequence, Version: st.Current.Version, Reason: r.Reason.Vi})
+		err := client.Report(ctx, r.UpdateReport)
 		if errors.Is(err, link.ErrConflict) || errors.Is(err, link.ErrProtocol) {
 			u.n.Log.Warn("the hub rejected an update report; dropping it", "error", err)
 			err = nil

@@ -1,0 +1,72 @@
+package adminpages
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/localui"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+const districtPath = "/trang-thai/khu-vuc"
+
+// districtText describes the state of the station's district server.
+func districtText(w localui.Localizer, st pagekit.Status) string {
+	d := st.District
+	switch d.Problem {
+	case pagekit.DistrictUnreachable:
+		return w.Text("district.unreachable")
+	case pagekit.DistrictFull:
+		return w.Text("district.full")
+	case pagekit.DistrictNotMember:
+		return w.Text("district.not_member", "n", st.Station)
+	case pagekit.DistrictRefused:
+		return w.Text("district.refused")
+	case pagekit.DistrictBehind:
+		return w.Text("district.behind")
+	case pagekit.DistrictFailed:
+		return w.Text("district.failed")
+	}
+	switch {
+	case !d.CutOff.IsZero():
+		return w.Text("district.cut_off", "at", w.Clock(d.CutOff, st.Now))
+	case st.AtDistrict() > 0:
+		return w.Text("district.forwarding")
+	case d.Contact.IsZero():
+		return w.Text("district.never")
+	}
+	return w.Text("district.idle", "at", w.Clock(d.Contact, st.Now))
+}
+
+// showDistrict fills in the form for the district's address.
+func (s *Pages) showDistrict(r *http.Request, v *localui.Visit, b *syncBody) {
+	b.CanDistrict = s.SetDistrict != nil && slices.Contains(rolesOperate, v.User.Role)
+	switch setting := b.District.Setting; {
+	case r.URL.Path == districtPath:
+		b.DistrictTyped, b.DistrictRefused, b.Refused = r.PostForm.Get("address"), b.Refused, ""
+	case setting != pagekit.DistrictAuto && setting != pagekit.DistrictNone:
+		b.DistrictTyped = setting
+	}
+}
+
+func (s *Pages) districtPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if s.SetDistrict == nil {
+		return localui.ErrNotFound
+	}
+	setting := cmp.Or(strings.TrimSpace(r.PostForm.Get("address")), pagekit.DistrictAuto)
+	if r.PostForm.Get("none") != "" {
+		setting = pagekit.DistrictNone
+	}
+	err := s.SetDistrict(setting)
+	if no, ok := errors.AsType[*i18n.Error](err); ok {
+		return s.syncShow(w, r, v, http.StatusUnprocessableEntity, no.In(v.Lang))
+	}
+	if err != nil {
+		return err
+	}
+	return localui.Redirect(w, r, "/trang-thai")
+}

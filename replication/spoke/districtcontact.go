@@ -1,0 +1,260 @@
+package spoke
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/courier"
+	"tramxa/replication/district"
+	"tramxa/replication/link"
+)
+
+const (
+	// maxFileRecords limits a records file, so that a first sync shows progress.
+	maxFileRecords = 10_000
+
+	// A station's files cost the uplink a list of all of them, so they are sent less often than records.
+	districtFileBytes    = 2 << 20
+	districtFileInterval = 4 * time.Hour
+
+	// After an upload, a station looks for the response at growing intervals, up to these limits.
+	maxFollowUp        = 10 * time.Minute
+	maxMeteredFollowUp = 3 * time.Minute
+	// urgentFor is how long after SyncNow a user is assumed to wait.
+	urgentFor = 40 * time.Second
+)
+
+// contact reads the responses that wait at the district and, if the hub is down, gives the district
+// what it lacks.
+func (d *DistrictLink) contact(ctx context.Context, v visit) error {
+	l := d.s.lanes[0]
+	st, err := d.o.Client.Contact(ctx, l.Acked())
+	if err != nil {
+		if errors.Is(err, district.ErrNotMember) {
+			d.save(func(v *districtState) { v.Held = 0 })
+		}
+		return err
+	}
+	refused := d.readResponses(ctx, st)
+	held := st.Held(l.Acked(), l.HashAt)
+	d.save(func(v *districtState) {
+		v.Name, v.Contact, v.CutOff, v.Held, v.Hash = st.Name, d.s.now(), st.CutOff, held, shortHash(l, held)
+	})
+	d.set(func(s *DistrictStatus) {
+		if s.Refused = refused; refused == nil && st.Refused != "" && st.Refused != district.Gap {
+			s.Refused = st.Refused.Err()
+		}
+	})
+	if err := d.o.Client.Acknowledge(ctx, st); err != nil {
+		return err
+	}
+	var records, extras bool
+	if v.inUse {
+		if refused == nil {
+			records, err = d.sendRecords(ctx, st, v.all)
+		}
+		if err == nil {
+			extras, err = d.sendExtras(ctx, st, v.forced)
+		}
+	}
+	expects := records || extras || slices.ContainsFunc(st.Files, func(f district.File) bool { return f.Refused == "" })
+	if v.forced {
+		d.urgent = time.Now().Add(urgentFor)
+	}
+	if err == nil && expects && (records || extras || v.forced) && time.Now().Before(d.urgent) {
+		err = d.o.Client.Hurry(ctx)
+	}
+	if records || extras || v.forced {
+		d.followUps = 0
+	}
+	if d.followUp = (time.Time{}); expects {
+		d.scheduleFollowUp(!st.CutOff.IsZero())
+	}
+	if d.o.OnContact != nil && !errors.Is(err, district.ErrUnreachable) {
+		if err := d.o.OnContact(ctx, d.o.Client, st); err != nil && ctx.Err() == nil {
+			d.s.o.Log.Warn("cannot give the district the station's summaries", "error", err)
+		}
+	}
+	return err
+}
+
+// scheduleFollowUp decides when to look for the hub's response before the next periodic contact.
+func (d *DistrictLink) scheduleFollowUp(cutOff bool) {
+	urgent := time.Now().Before(d.urgent)
+	if !urgent && !d.urgent.IsZero() {
+		d.urgent, d.followUps = time.Time{}, 0
+	}
+	n := d.followUps
+	delay, limit := 16*time.Second<<min(n, 10), maxFollowUp
+	switch {
+	case cutOff && (!urgent || n >= 2): // a user's request makes the district try again
+		return
+	case urgent && d.s.o.Metered:
+		delay, limit = time.Second<<min(2*n, 10), maxMeteredFollowUp
+	case urgent:
+		delay = time.Second / 4 << min(n, 3)
+	case d.s.o.Metered: // each contact is paid for
+		delay, limit = 16*time.Second<<min(3*n, 10), maxMeteredFollowUp
+	}
+	if delay <= limit {
+		d.followUp = d.s.now().Add(delay)
+		d.followUps++
+	}
+}
+
+// readResponses reads the hub's responses in st. It returns why the hub refuses the station, according
+// to the last response read so far. A response that cannot be read is dropped, like a lost one.
+func (d *DistrictLink) readResponses(ctx context.Context, st district.State) error {
+	before := d.s.o.Outbox.Acked()
+	if !d.inUse {
+		d.refused = nil
+	}
+	for _, file := range st.Responses {
+		d.c.AckedAt = d.o.AckedAt()
+		switch _, err := d.c.Read(ctx, file); {
+		case err == nil:
+			d.refused = nil
+		case needsOperator(err), errors.Is(err, ErrUnregistered):
+			d.refused = err
+		default:
+			d.s.o.Log.Warn("cannot read a response from the district", "error", err)
+		}
+	}
+	if d.s.o.Outbox.Acked() != before {
+		d.o.OnCursor()
+	}
+	return d.refused
+}
+
+func (d *DistrictLink) onReply(ctx context.Context, a *courier.Reply) {
+	d.downloadCirculars(ctx, a)
+	d.askAgain = d.askAgain || len(a.Messages)+len(a.Circulars) > 0
+}
+
+// sendRecords uploads the records that the district lacks, if they are due or all is set.
+func (d *DistrictLink) sendRecords(ctx context.Context, st district.State, all bool) (sent bool, err error) {
+	l := d.s.lanes[0]
+	head, _ := l.Head()
+	acked := l.Acked()
+	if l.done = max(d.state().Held, acked); l.done >= head {
+		return false, nil
+	}
+	if at, _ := d.s.due(ctx, d.s.now(), true); !all && at.After(d.s.now()) {
+		return false, nil
+	}
+	d.set(func(s *DistrictStatus) { s.Sending = true })
+	after, repack := l.done, st.Repack && !d.s.o.Metered && head-acked <= maxFileRecords
+	if repack {
+		after = acked
+	}
+	for after < head {
+		file, cuts, err := d.c.recordsFile(ctx, after, min(head, after+maxFileRecords), repack)
+		if err != nil {
+			return sent, err
+		}
+		last := cuts[len(cuts)-1]
+		hash, err := l.HashAt(last)
+		if err != nil {
+			return sent, err
+		}
+		d.save(func(v *districtState) { v.Cuts = mergeCuts(v.Cuts, cuts, acked) })
+		if err := d.o.Client.Upload(ctx, district.File{Acked: acked, After: after, Last: last, Hash: link.HashPrefixOf(hash)}, file); err != nil {
+			return sent, err
+		}
+		d.save(func(v *districtState) {
+			if v.Held, v.Hash = last, hash[:8]; repack {
+				v.Cuts = cuts
+			}
+		})
+		after, sent, repack = last, true, false
+	}
+	return sent, nil
+}
+
+// recordsFile returns a file with a hello and the batches from after+1 to at least last, and the ends
+// of those batches. With repack set, they ignore the ends of the batches that the district has.
+func (c *Courier) recordsFile(ctx context.Context, after, last journal.Seq, repack bool) (file []byte, cuts []journal.Seq, err error) {
+	var b bytes.Buffer
+	w, err := c.begin(&b)
+	if err != nil {
+		return nil, nil, err
+	}
+	l := c.s.lanes[0]
+	l.repack = repack
+	for l.done, l.pending = after, nil; l.done < last; l.done = l.pending.out.Last {
+		if err := c.s.prepareBatch(ctx, l); err != nil {
+			return nil, nil, err
+		}
+		if err := w.Put(courier.Batch, l.pending.out.Batch); err != nil {
+			return nil, nil, err
+		}
+		cuts = append(cuts, l.pending.out.Last)
+	}
+	err = w.Close()
+	return b.Bytes(), cuts, err
+}
+
+// sendExtras uploads a file that polls the hub and carries the station's requests and files. The
+// district keeps only the newest such file, so it has everything that the hub has not answered.
+func (d *DistrictLink) sendExtras(ctx context.Context, st district.State, forced bool) (sent bool, err error) {
+	v, now, o := d.state(), d.s.now(), d.c.s.o
+	var q courier.Query
+	var requests []courier.Request
+	if o.Extras != nil {
+		if q, requests, err = o.Extras.Export(ctx); err != nil {
+			return false, err
+		}
+	}
+	q.Seen, q.ByHash = o.State.get().Seen, v.CircularMisses < maxCircularMisses
+	var digest uint64
+	for _, r := range requests {
+		digest ^= r.ID()
+	}
+	at := d.pollAt(v.Asked, now)
+	poll := forced || d.askAgain || !at.IsZero() && !at.After(now)
+	if !poll && (digest == 0 || digest == v.Requests) {
+		return false, nil
+	}
+	replaces := slices.ContainsFunc(st.Files, district.File.IsExtras)
+	filesDue := forced || now.Sub(v.Files).Abs() >= districtFileInterval
+	if replaces && digest == v.Requests && !filesDue && !d.askAgain { // the waiting file will do
+		d.save(func(v *districtState) { v.Asked = now })
+		return false, nil
+	}
+	chunks := q.Chunks(requests)
+	withFiles := o.Files != nil && (filesDue || replaces)
+	if withFiles {
+		var files []courier.Chunk
+		err := o.Files.ExportForCourier(ctx, districtFileBytes, o.Metered, func(b []byte) error {
+			files = append(files, courier.Chunk{Kind: courier.FileRequest, Bytes: b})
+			return nil
+		})
+		if err != nil {
+			o.Log.Warn("cannot export the station's files", "error", err)
+		} else if len(files) > 1 { // the last one only asks for the hub's list
+			chunks = append(chunks, files...)
+		}
+	}
+	var b bytes.Buffer
+	w, err := d.c.begin(&b)
+	if err == nil {
+		err = errors.Join(putChunks(w, chunks), w.Close())
+	}
+	if err == nil {
+		err = d.o.Client.Upload(ctx, district.File{Acked: o.Outbox.Acked()}, b.Bytes())
+	}
+	if err != nil {
+		return false, err
+	}
+	d.askAgain = false
+	d.save(func(v *districtState) {
+		if v.Asked, v.Requests = now, digest; filesDue {
+			v.Files = now
+		}
+	})
+	return true, nil
+}

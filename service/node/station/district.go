@@ -1,0 +1,242 @@
+package station
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/vfs"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/district"
+	"tramxa/replication/identity"
+	"tramxa/replication/link"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+)
+
+// districtFile holds pagekit.District.Setting. It is not part of tramxa.toml, because older
+// versions reject unknown settings there, and a station may be rolled back.
+const districtFile = "district.txt"
+
+// districtState holds the link to the station's district server.
+type districtState struct {
+	mu      sync.Mutex
+	setting string              // cached content of districtFile
+	link    *spoke.DistrictLink // nil while none is running
+	restart func()              // stops link, which runDistrict then replaces; may be nil
+}
+
+var errNoPin = i18n.NewError("Trạm chưa có khóa của tỉnh. Hãy gõ ĐỊA-CHỈ#KHÓA, với khóa (txhub1-…) do tỉnh cho.",
+	"the station does not have the province's key; give ADDRESS#KEY, with the key (txhub1-…) from the province")
+
+func decodeDistrict(content []byte) (any, error) {
+	if len(content) == 0 {
+		return district.Assignment{}, nil
+	}
+	return decodeDocument[district.Assignment](content)
+}
+
+// assignedDistrict returns the district that the station uses, whose Address is "" if there is
+// none, and the setting that selects it.
+func (n *Node) assignedDistrict() (a district.Assignment, setting string) {
+	d := &n.conn.district
+	d.mu.Lock()
+	if d.setting == "" {
+		b, _ := config.ReadIfExists(filepath.Join(n.Dir, districtFile), 1<<10) // an unreadable file means the default
+		d.setting = cmp.Or(strings.TrimSpace(string(b)), pagekit.DistrictAuto)
+	}
+	setting = d.setting
+	d.mu.Unlock()
+	if n.Practice || setting == pagekit.DistrictNone {
+		return a, setting
+	}
+	assigned, _ := n.documents().get(link.DistrictDocument).value.(district.Assignment)
+	a, err := district.ParseAssignment(setting)
+	if setting == pagekit.DistrictAuto || err != nil {
+		a = assigned
+	}
+	a.Pin = cmp.Or(n.Config.HubPin, a.Pin, assigned.Pin)
+	return a, setting
+}
+
+// SetDistrict selects the station's district server; see pagekit.District.Setting.
+func (n *Node) SetDistrict(setting string) error {
+	if setting != pagekit.DistrictAuto && setting != pagekit.DistrictNone {
+		a, err := district.ParseAssignment(setting)
+		if err != nil {
+			return err
+		}
+		if current, _ := n.assignedDistrict(); cmp.Or(n.Config.HubPin, a.Pin, current.Pin) == "" {
+			return errNoPin
+		} else if setting = a.Address; n.Config.HubPin == "" {
+			setting += "#" + cmp.Or(a.Pin, current.Pin)
+		}
+	}
+	if err := vfs.WriteFileAtomic(vfs.OS, filepath.Join(n.Dir, districtFile), []byte(setting+"\n"), 0o600); err != nil {
+		return err
+	}
+	n.conn.district.mu.Lock()
+	n.conn.district.setting = setting
+	n.conn.district.mu.Unlock()
+	n.conn.district.reconnect()
+	return nil
+}
+
+// reconnect restarts the link with the current settings.
+func (d *districtState) reconnect() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.restart != nil {
+		d.restart()
+	}
+}
+
+// current returns the running link, or nil.
+func (d *districtState) current() *spoke.DistrictLink {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.link
+}
+
+func (d *districtState) set(l *spoke.DistrictLink, restart func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.link, d.restart = l, restart
+}
+
+// runDistrict keeps a link to the station's district until ctx is done.
+func (n *Node) runDistrict(ctx context.Context) error {
+	d := &n.conn.district
+	defer d.set(nil, nil)
+	for ctx.Err() == nil {
+		once, restart := context.WithCancel(ctx)
+		d.set(nil, restart)
+		l, err := n.newDistrictLink(n.hubDown)
+		if err != nil {
+			n.log.Error("cannot use the district server", "error", err)
+		}
+		d.set(l, restart)
+		if n.Store().Notify(); l != nil {
+			l.Run(once)
+		}
+		<-once.Done()
+		restart()
+	}
+	return nil
+}
+
+// hubDown reports whether the station fails to reach the hub directly.
+func (n *Node) hubDown() bool { return len(n.Config.Hub) == 0 || n.directStatus().Failing() }
+
+// newDistrictLink returns nil if the station has no district.
+func (n *Node) newDistrictLink(hubDown func() bool) (*spoke.DistrictLink, error) {
+	a, _ := n.assignedDistrict()
+	if a.Address == "" {
+		return nil, nil
+	}
+	pin, err := identity.ParsePin(a.Pin)
+	if err != nil {
+		return nil, errNoPin
+	}
+	o, err := n.spokeOptions()
+	if err != nil {
+		return nil, err
+	}
+	o.Metered, o.OnChange = n.Metered(), n.Store().Notify
+	o.Schedule = newSchedule(o.Origin.Station, o.Metered, n.Config.Gather, n.Clock()).pace()
+	c, err := n.newCourier(o)
+	if err != nil {
+		return nil, err
+	}
+	c.Pin = &pin
+	client, err := district.NewClient(district.ClientOptions{Address: a.Address, Pin: pin, Station: o.Origin.Station, Key: o.Signer, Install: o.Install,
+		Clock: identity.Clock{Now: n.Clock().Now, Floor: n.Clock().Floor}, Metered: o.Metered, NetDial: n.Wire.Dial(nil)})
+	if err != nil {
+		return nil, err
+	}
+	return spoke.NewDistrictLink(spoke.DistrictOptions{Address: a.Address, Client: client, Courier: c, HubDown: hubDown,
+		AckedAt: func() time.Time { return n.Store().Acked().At },
+		OnCursor: func() {
+			if n.directStatus().Connected { // an open link keeps its old cursor
+				n.conn.reconnect()
+			}
+		}})
+}
+
+// districtStatus returns the state of the station's district for the pages and commands. l may be nil.
+func (n *Node) districtStatus(l *spoke.DistrictLink) (pagekit.District, spoke.DistrictStatus) {
+	a, setting := n.assignedDistrict()
+	if a.Address == "" {
+		return pagekit.District{Setting: setting}, spoke.DistrictStatus{}
+	}
+	st := n.delivery().District(a.Address, n.Outbox())
+	if l != nil {
+		st = l.Status()
+	}
+	d := pagekit.District{Address: a.Address, Name: cmp.Or(st.Name, a.Name), Setting: setting, InUse: st.InUse, Held: uint64(st.Held), Contact: st.Contact, CutOff: st.CutOff}
+	err := cmp.Or(st.Err, st.Refused)
+	switch {
+	case err == nil:
+		return d, st
+	case errors.Is(err, district.ErrUnreachable), errors.Is(err, district.ErrUntrusted):
+		d.Problem = pagekit.DistrictUnreachable
+	case errors.Is(err, district.ErrFull):
+		d.Problem = pagekit.DistrictFull
+	case errors.Is(err, district.ErrNotMember), errors.Is(err, district.NotMember.Err()):
+		d.Problem = pagekit.DistrictNotMember
+	case isBehind(err), errors.Is(err, district.Mismatch.Err()):
+		d.Problem = pagekit.DistrictBehind
+	case st.Err == nil:
+		d.Problem = pagekit.DistrictRefused
+	default:
+		d.Problem = pagekit.DistrictFailed
+	}
+	d.Error = err.Error()
+	return d, st
+}
+
+// showDistrict adds the district to s. While the district takes the station's records, the station
+// is not shown as offline.
+func (n *Node) showDistrict(s *pagekit.Status) {
+	d, st := n.districtStatus(n.conn.district.current())
+	switch s.District = d; {
+	case !d.InUse || s.Line == pagekit.LineStopped:
+	case st.Err != nil:
+		s.Line = pagekit.LineWaiting
+	case st.Refused != nil:
+		if s.Line, s.Stopped = pagekit.LineStopped, stopReason(st.Refused); d.Problem == pagekit.DistrictBehind {
+			s.Stopped = "" // it cannot rejoin through a district
+		}
+	case st.Sending:
+		s.Line, s.Takes = pagekit.LineSending, 0
+	default:
+		s.Line, s.Leaves = pagekit.LineIdle, st.NextSend
+	}
+}
+
+func (n *Node) handleDistrict(w http.ResponseWriter, r *http.Request) error {
+	if r.Method == http.MethodPost {
+		setting, err := io.ReadAll(io.LimitReader(r.Body, 1<<10))
+		if err == nil {
+			err = n.SetDistrict(string(setting))
+		}
+		if _, invalid := errors.AsType[*i18n.Error](err); invalid {
+			return &cliout.ExitError{Err: err, Code: cliout.ExitUsage}
+		}
+		if err != nil {
+			return err
+		}
+		d, _ := n.districtStatus(nil)
+		return cliout.WriteJSON(w, d)
+	}
+	d, _ := n.districtStatus(n.conn.district.current())
+	return cliout.WriteJSON(w, d)
+}

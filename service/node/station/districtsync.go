@@ -1,0 +1,124 @@
+package station
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"tramxa/appliance/lib/ctxtime"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/replication/district"
+	"tramxa/replication/spoke"
+	"tramxa/service/node/cliout"
+)
+
+// SyncResult is the output of 'station sync'.
+type SyncResult struct {
+	Moved        uint64 `json:"moved"`   // records that the hub acknowledged
+	Waiting      uint64 `json:"waiting"` // records that it lacks
+	FilesWaiting int    `json:"files_waiting,omitempty"`
+	OldHub       bool   `json:"hub_not_finalized,omitempty"`
+
+	AtDistrict uint64            `json:"at_district,omitempty"` // how many of the waiting records the district holds
+	District   *pagekit.District `json:"district,omitempty"`    // set if the sync went through the district
+}
+
+// A districtSync is the district's part in one 'station sync'.
+type districtSync struct {
+	n       *Node
+	hubDown func() bool // for a station that is not running
+	stop    context.CancelFunc
+	running sync.WaitGroup
+}
+
+func (s *districtSync) assigned() bool {
+	a, _ := s.n.assignedDistrict()
+	return a.Address != ""
+}
+
+// link returns the link to the district. If the station is not running, it starts one.
+func (s *districtSync) link(ctx context.Context) (*spoke.DistrictLink, error) {
+	d := &s.n.conn.district
+	if l := d.current(); l != nil && s.n.server.Load() == nil {
+		return l, nil
+	}
+	a, _ := s.n.assignedDistrict()
+	for wait := time.Now(); s.n.server.Load() != nil && time.Since(wait) < syncExtrasTimeout && ctxtime.Sleep(ctx, 10*time.Millisecond); {
+		if l := d.current(); l != nil && l.Address() == a.Address { // runDistrict may be replacing it
+			return l, nil
+		}
+	}
+	l, err := s.n.newDistrictLink(s.hubDown)
+	if l == nil || s.n.server.Load() != nil {
+		return nil, errors.Join(err, errors.New("the link to the district is not running"))
+	}
+	ctx, s.stop = context.WithCancel(ctx)
+	d.set(l, nil)
+	l.SyncNow()
+	s.running.Go(func() { l.Run(ctx) })
+	return l, nil
+}
+
+// close stops the link that link has started.
+func (s *districtSync) close() {
+	if s.stop != nil {
+		s.stop()
+		s.running.Wait()
+		s.n.conn.district.set(nil, nil)
+	}
+}
+
+// visit contacts the district after a direct sync, which gives it the summaries. A failure is only logged.
+func (s *districtSync) visit(ctx context.Context) {
+	if !s.assigned() {
+		return
+	}
+	asked := time.Now()
+	l, err := s.link(ctx)
+	if err != nil {
+		s.n.log.Warn("cannot contact the district", "error", err)
+		return
+	}
+	l.SyncNow()
+	for l.Status().Checked.Before(asked) && time.Since(asked) < syncTimeout && ctxtime.Sleep(ctx, 20*time.Millisecond) {
+	}
+}
+
+// run syncs through the district, and waits for the hub's response unless the district is cut off.
+// It returns nil, nil if the hub can be reached directly again.
+func (s *districtSync) run(ctx context.Context, before uint64) (*SyncResult, error) {
+	asked, goal := time.Now(), uint64(s.n.Status().Head)
+	l, err := s.link(ctx)
+	if err != nil {
+		return nil, err
+	}
+	l.SyncNow()
+	var progress uint64
+	for since := asked; ctxtime.Sleep(ctx, 20*time.Millisecond); {
+		d, link := s.n.districtStatus(l)
+		if !link.InUse {
+			return nil, nil
+		}
+		now := s.n.Status()
+		st := pagekit.Status{Head: uint64(now.Head), Acked: uint64(now.Acked.Seq), District: d}
+		if before = min(before, st.Acked); link.Sending || st.Acked+d.Held != progress {
+			progress, since = st.Acked+d.Held, time.Now()
+		}
+		checked, timeout := !link.Checked.Before(asked), time.Since(since) > syncTimeout
+		handedOver := checked && link.Err == nil && st.Acked+st.AtDistrict() >= goal
+		switch {
+		case checked && errors.Is(link.Refused, spoke.ErrUnregistered) && s.n.delivery().ForgottenByHub():
+			return nil, cliout.UnreachableError(errForgotten, s.n.rejoinHint())
+		case checked && link.Refused != nil && !link.Expects:
+			return nil, &cliout.ExitError{Err: link.Refused, Code: cliout.ExitFailed}
+		case handedOver && (!link.Expects || timeout), checked && link.Err != nil && st.Unsent() == 0 && s.n.filesWaiting() == 0:
+			return &SyncResult{Moved: st.Acked - before, Waiting: st.Unsent(), FilesWaiting: s.n.filesWaiting(), AtDistrict: st.AtDistrict(), District: &d}, nil
+		case timeout, checked && (errors.Is(link.Err, district.ErrFull) || errors.Is(link.Err, district.ErrNotMember) || errors.Is(link.Err, district.ErrUntrusted)):
+			return nil, cliout.UnreachableError(fmt.Errorf("the hub cannot be reached, and %d records have not reached the district: %w", st.Unsent()-st.AtDistrict(), lineProblem(link.Err)),
+				"nothing is lost; the station retries while it runs")
+		}
+	}
+	return nil, ctx.Err()
+}
