@@ -1,0 +1,156 @@
+package districts
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/district"
+	"tramxa/replication/docstore"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/link"
+)
+
+// maxStations limits the stations of a district, so that one command can change them all.
+const maxStations = 200
+
+// Assign moves stations to a district, or out of theirs if id is 0. They must be registered or invited. A
+// station's former district may still forward the files that it has.
+func (o *Service) Assign(ctx context.Context, id ID, stations ...journal.Station) error {
+	if len(stations) == 0 || len(stations) > maxStations {
+		return refusal("Hãy chọn từ 1 đến %d trạm.", "choose between 1 and %d stations", maxStations)
+	}
+	stations = slices.Compact(slices.Sorted(slices.Values(stations)))
+	o.Hub.CatchUp(ctx)
+	err := docstore.Change(ctx, o.Hub, func(v *fsm.View) (edits []docstore.Edit, err error) {
+		list, err := List(v, o.now())
+		if err != nil {
+			return nil, err
+		}
+		var to docstore.Doc[record]
+		if id != 0 {
+			if to, err = getRecord(v, id); err != nil {
+				return nil, err
+			}
+		}
+		for _, s := range stations {
+			doc, err := assignments.Get(v, hub.StationKey(s))
+			switch err = cmp.Or(err, checkStation(v, s)); {
+			case err != nil && (id != 0 || !doc.Found()):
+				return nil, err
+			case id != 0:
+				doc.Value = o.assignment(to.Value)
+				edits = append(edits, assignments.Put(doc))
+			case doc.Found():
+				edits = append(edits, assignments.Remove(doc))
+			}
+		}
+		for _, d := range list {
+			doc, err := getRecord(v, d.ID)
+			r, count := &doc.Value, len(d.Stations)
+			for _, s := range stations {
+				switch member := slices.Contains(d.Stations, s); {
+				case d.ID == id && !member:
+					r.Leaving, count = slices.DeleteFunc(r.Leaving, func(l journal.Station) bool { return l == s }), count+1
+				case d.ID != id && member:
+					r.Leaving, count = append(r.Leaving, s), count-1
+				}
+			}
+			switch {
+			case err != nil:
+				return nil, err
+			case count > maxStations:
+				return nil, refusal("Một khu vực có nhiều nhất %d trạm.", "a district has at most %d stations", maxStations)
+			case count != len(d.Stations):
+				r.advance(o.now())
+				edits = append(edits, records.Put(doc))
+			}
+		}
+		return edits, nil
+	})
+	if err == nil {
+		o.notify(ctx, stations)
+	}
+	return err
+}
+
+func checkStation(v *fsm.View, s journal.Station) error {
+	_, known, err1 := v.Station(s)
+	invitation, err2 := v.Document(hub.InvitationCollection + "/" + strconv.FormatUint(uint64(s), 10))
+	if err := cmp.Or(err1, err2); err != nil || known || invitation.Version != 0 {
+		return err
+	}
+	return refusal("Tỉnh không có trạm số %d. Xem lại danh sách trạm.", "the province has no station %d; see the list of stations", s)
+}
+
+func (o *Service) assignment(r record) district.Assignment {
+	return district.Assignment{District: r.ID, Name: r.Name, Address: r.Address, Pin: o.Node.Pin.String()}
+}
+
+// notify makes connected stations fetch their assignment now. The others get it at their next contact.
+func (o *Service) notify(ctx context.Context, stations []journal.Station) {
+	for _, s := range stations {
+		_, _ = o.Hub.NotifyStations(ctx, []byte(link.DocumentsChanged), s)
+	}
+}
+
+// Edit changes a district's name and address. An empty argument changes nothing.
+func (o *Service) Edit(ctx context.Context, id ID, name, address string) error {
+	return o.rewrite(ctx, id, func(v *fsm.View, r *record, _ District) error { return describe(v, r, name, address) })
+}
+
+// Remove removes a district and its assignments. Unless giveUp is set, it returns ErrFilesWait if files
+// waited there at its last report. The stations that work send those records again.
+func (o *Service) Remove(ctx context.Context, id ID, giveUp bool) error {
+	return o.rewrite(ctx, id, func(_ *fsm.View, r *record, d District) error {
+		if waiting, refused := d.Files(); waiting+refused > 0 && !giveUp {
+			return errors.Join(refusal("Chưa gỡ. Khu vực %s còn giữ %d tệp mà tỉnh chưa có. Hãy chờ khu vực chuyển xong, hoặc chọn bỏ các tệp ấy.",
+				"district %s has %d files that the province lacks; wait until it has forwarded them", d.Name, waiting+refused), ErrFilesWait)
+		}
+		*r = record{ID: id, Name: r.Name, Removed: true}
+		return nil
+	})
+}
+
+// rewrite edits a district's record and updates the assignments of its stations.
+func (o *Service) rewrite(ctx context.Context, id ID, edit func(*fsm.View, *record, District) error) error {
+	o.Hub.CatchUp(ctx)
+	var d District
+	err := docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+		doc, err1 := getRecord(v, id)
+		list, err2 := List(v, o.now())
+		if err := cmp.Or(err1, err2); err != nil {
+			return nil, err
+		}
+		for _, other := range list {
+			if other.ID == id {
+				d = other
+			}
+		}
+		if err := edit(v, &doc.Value, d); err != nil {
+			return nil, err
+		}
+		edits := []docstore.Edit{records.Put(doc)}
+		for _, s := range d.Stations {
+			a, err := assignments.Get(v, hub.StationKey(s))
+			if err != nil {
+				return nil, fmt.Errorf("station %d: %w", s, err)
+			}
+			if a.Value = o.assignment(doc.Value); doc.Value.Removed {
+				edits = append(edits, assignments.Remove(a))
+			} else {
+				edits = append(edits, assignments.Put(a))
+			}
+		}
+		return edits, nil
+	})
+	if err == nil {
+		o.notify(ctx, d.Stations)
+	}
+	return err
+}

@@ -1,0 +1,180 @@
+package districts
+
+import (
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"encoding/json"
+	"errors"
+	"io"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/courier"
+	"tramxa/replication/district"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/link"
+)
+
+// importParcel imports the files of a parcel. skew is how far the district's clock is behind the hub's.
+func (o *Service) importParcel(ctx context.Context, d District, p district.Parcel, skew time.Duration) (district.Result, error) {
+	result := district.Result{Station: p.Station, Install: p.Install}
+	for _, f := range p.Files {
+		var response bytes.Buffer
+		f.Received = f.Received.Add(skew)
+		why, err := o.importFile(ctx, d, p.Station, f, &response)
+		if err != nil {
+			return result, err
+		}
+		if response.Len() > 0 {
+			result.Response, result.Extras = response.Bytes(), f.IsExtras()
+		}
+		if why == "" {
+			result.Done = append(result.Done, f.ID)
+		} else {
+			result.Refused = append(result.Refused, district.Refusal{ID: f.ID, Reason: why})
+		}
+	}
+	return result, nil
+}
+
+// importFile imports a file and returns why it is refused, or "" if the district may delete it.
+func (o *Service) importFile(ctx context.Context, d District, s journal.Station, f district.ParcelFile, response io.Writer) (district.Reason, error) {
+	head, err := courier.ReadHeader(f.Content)
+	switch {
+	case errors.Is(err, courier.ErrNewer):
+		return district.Unsupported, nil
+	case err != nil || head.Station != s:
+		return district.Invalid, nil
+	}
+	if known, _, err := o.has(head, district.File{}); err != nil || known && !d.forwards(s) { // an unknown station gets a notice
+		return district.NotMember, err
+	}
+	got, err := o.Hub.ImportRelayed(ctx, f.Content, hub.Handover{At: f.Received, Acked: f.Acked}, response)
+	switch {
+	case errors.Is(err, hub.ErrUnknownStation):
+		return district.Unknown, nil
+	case errors.Is(err, hub.ErrHistoryMismatch):
+		return district.Mismatch, nil
+	case errors.Is(err, hub.ErrRefused):
+		return district.Invalid, nil
+	case err != nil:
+		return "", err
+	}
+	switch _, all, err := o.has(head, f.File); {
+	case err != nil || all || f.IsExtras(): // a station sends its extras until they are confirmed
+		return "", err
+	case got.Late > 0:
+		return district.Replaced, nil
+	case got.Refused != "":
+		return district.Fenced, nil
+	case got.Records < f.Last:
+		return district.Gap, nil
+	}
+	return district.Mismatch, nil
+}
+
+// has reports whether the hub knows a file's station, and whether it has all records of the file.
+func (o *Service) has(head courier.Header, f district.File) (known, all bool, err error) {
+	err = o.Hub.View(func(v *fsm.View) error {
+		var row fsm.StationRow
+		row, known, err = v.Station(head.Station)
+		if err != nil || f.IsExtras() || row.Epoch != head.Epoch || row.Lane[journal.LaneRegister].Seq < f.Last {
+			return err
+		}
+		hash, err := v.HashAt(head.Station, head.Epoch, journal.LaneRegister, f.Last)
+		all = link.HashPrefixOf(hash) == f.Hash
+		return err
+	})
+	return known, all, err
+}
+
+// BundleResult summarizes the import of a district's bundle.
+type BundleResult struct {
+	District ID     `json:"district"`
+	Name     string `json:"name"`
+	Files    int    `json:"files"`             // that the hub now has entirely
+	Refused  int    `json:"refused,omitempty"` // files
+	Bundle   []byte `json:"bundle,omitempty"`  // to return to the district
+}
+
+// ImportBundle imports a bundle that a district has exported. It is idempotent. On a follower it returns
+// hub.ErrNotLeader.
+func (o *Service) ImportBundle(ctx context.Context, from io.Reader) (BundleResult, error) {
+	if !o.Hub.IsLeader() {
+		return BundleResult{}, hub.ErrNotLeader
+	}
+	r, err := district.NewBundleReader(from, district.ToHub)
+	if err != nil {
+		return BundleResult{}, errors.Join(err, hub.ErrRefused)
+	}
+	d, err := Get(o.Hub, r.District)
+	if errors.Is(err, ErrNoDistrict) || err == nil && d.record.Key == nil {
+		err = refusal("%s", "%s", district.ErrNoDistrict.Text)
+	}
+	if err != nil {
+		return BundleResult{}, err
+	}
+	sum := BundleResult{District: d.ID, Name: d.Name}
+	var results []district.Result
+	var failure error // of the hub, not of the bundle
+	got := report{Carried: true}
+	err = r.Each(func(text, signature []byte) bool { return ed25519.Verify(d.record.Key, text, signature) }, func(kind byte, b []byte) error {
+		switch kind {
+		case district.FrameReport:
+			return district.Unpack(bytes.NewReader(b), &got.Report)
+		case district.FrameParcel:
+			parcel, err := district.ParseParcel(b)
+			if err != nil {
+				return err
+			}
+			var result district.Result
+			result, failure = o.importParcel(ctx, d, parcel, 0)
+			results, sum.Files, sum.Refused = append(results, result), sum.Files+len(result.Done), sum.Refused+len(result.Refused)
+		}
+		return failure
+	})
+	if err != nil && failure == nil {
+		err = errors.Join(err, hub.ErrRefused)
+	}
+	if err != nil {
+		return sum, err
+	}
+	sum.Bundle, err = o.answerBundle(ctx, d, got, results)
+	return sum, err
+}
+
+func (o *Service) answerBundle(ctx context.Context, d District, got report, results []district.Result) ([]byte, error) {
+	if got.At.After(o.now()) {
+		got.At = o.now()
+	}
+	var waiting []district.Backlog // the bundle had all files, so only refused ones remain
+	for _, b := range got.Waiting {
+		b.Files, b.Refused = 0, 0
+		for _, r := range results {
+			if r.Station == b.Station {
+				b.Refused += len(r.Refused)
+			}
+		}
+		if b.Refused > 0 {
+			waiting = append(waiting, b)
+		}
+	}
+	got.Waiting, got.Marks = waiting, district.ID{} // the district may have other marks by the time it gets the reply
+	reply, outlines, err := o.sync(ctx, d, got)
+	if err != nil {
+		return nil, err
+	}
+	var b bytes.Buffer
+	w := district.NewBundleWriter(&b, district.ToDistrict, d.ID, o.Node.Sign)
+	w.Put(district.FrameReply, reply)
+	for _, r := range results {
+		w.Put(district.FrameResult, r)
+	}
+	if outlines != nil {
+		w.Put(district.FrameOutlines, json.RawMessage(outlines))
+	}
+	err = w.Close()
+	return b.Bytes(), err
+}

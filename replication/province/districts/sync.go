@@ -1,0 +1,99 @@
+package districts
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"regexp"
+	"slices"
+	"time"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/district"
+	"tramxa/replication/docstore"
+	"tramxa/replication/fsm"
+)
+
+// reportEvery is how often an unchanged report is stored.
+const reportEvery = 10 * time.Minute
+
+// sync stores a district's report and returns the reply. It also returns the outlines if the reply has a roster.
+func (o *Service) sync(ctx context.Context, d District, got report) (reply district.Reply, outlines []byte, err error) {
+	roster, marks, outlines, err := o.roster(d)
+	if err != nil {
+		return reply, nil, err
+	}
+	reply = district.Reply{At: o.now(), Serial: d.record.Serial}
+	if district.IDOf(marks) != got.Marks {
+		reply.Marks = marks
+	}
+	if roster.Version() == got.Roster {
+		outlines = nil
+	} else if reply.Roster, err = roster.Sign(o.Node); err != nil {
+		return reply, nil, err
+	}
+	return reply, outlines, o.storeReport(ctx, d.ID, got)
+}
+
+// roster returns a district's roster, the marks of its stations and the outlines of its communes.
+func (o *Service) roster(d District) (r district.Roster, marks, outlines []byte, err error) {
+	r = district.Roster{District: d.ID, Name: d.Name, Issued: o.now(), Hub: o.addresses(), Stations: []district.Member{}, Communes: []district.Commune{}}
+	err = o.Hub.View(func(v *fsm.View) error {
+		for _, s := range d.Stations {
+			row, known, err1 := v.Station(s)
+			epoch, _, err2 := v.Epoch(s, row.Epoch)
+			if err := cmp.Or(err1, err2); err != nil {
+				return err
+			}
+			if known {
+				r.Stations = append(r.Stations, district.Member{Station: s, Epoch: row.Epoch, Key: epoch.Key, Unit: row.Unit, Name: row.Name})
+				mark := row.Lane[journal.LaneRegister]
+				marks = district.AppendMark(marks, s, district.Mark{Seq: mark.Seq, Hash: mark.Hash})
+			}
+		}
+		return nil
+	})
+	if err == nil && o.Describe != nil {
+		if outlines, err = o.Describe(&r); outlines != nil {
+			r.Outlines = district.IDOf(outlines)
+		}
+	}
+	return r, marks, outlines, err
+}
+
+// word matches a version or a problem code that is safe to show and to use in a metric.
+var word = regexp.MustCompile(`^[A-Za-z0-9_.+-]{1,40}$`)
+
+// storeReport stores a report, and ends the right to forward for former stations that have no files left.
+func (o *Service) storeReport(ctx context.Context, id ID, got report) error {
+	got.Roster, got.Marks = district.ID{}, district.ID{}
+	got.Problems = slices.DeleteFunc(got.Problems[:min(len(got.Problems), 16)], func(p string) bool { return !word.MatchString(p) })
+	if got.Waiting = got.Waiting[:min(len(got.Waiting), 2*maxStations)]; !word.MatchString(got.App) {
+		got.App = ""
+	}
+	return docstore.Change(ctx, o.Hub, func(v *fsm.View) (edits []docstore.Edit, _ error) {
+		doc, err1 := getRecord(v, id)
+		last, err2 := reports.Get(v, doc.Key)
+		age := got.At.Sub(last.Value.At)
+		if err := cmp.Or(err1, err2); err != nil || got.Carried && age < 0 {
+			return nil, err
+		}
+		r, before := &doc.Value, len(doc.Value.Leaving)
+		if got.Serial == r.Serial {
+			r.Leaving = slices.DeleteFunc(r.Leaving, func(s journal.Station) bool { return got.backlog(s).Station == 0 })
+		} else if got.Serial > r.Serial { // from before a restore of the hub
+			got.Serial = 0
+		}
+		if len(r.Leaving) < before {
+			edits = append(edits, records.Put(doc))
+		}
+		last.Value.At = got.At
+		was, err1 := json.Marshal(last.Value)
+		is, err2 := json.Marshal(got)
+		if last.Value = got; age.Abs() > reportEvery || !bytes.Equal(was, is) {
+			edits = append(edits, reports.Put(last))
+		}
+		return edits, cmp.Or(err1, err2)
+	})
+}
