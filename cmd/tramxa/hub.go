@@ -16,7 +16,7 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 		hubcmd.Alerts(std), hubcmd.Backup(std), hubcmd.Restore(std), hubcmd.Access(std),
 		hubcmd.Release(std), hubFinalizeCommand(std), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
 		hubcmd.Units(std), hubcmd.Borders(std), hubcmd.Invite(std), hubcmd.Station(std),
-		hubcmd.Stations(std), hubcmd.Notice(std), hubCircularCommand(std), hubcmd.Signers(std),
+		hubcmd.Stations(std), hubcmd.Districts(std), hubcmd.Notice(std), hubCircularCommand(std), hubcmd.Signers(std),
 		hubcmd.Board(std), hubcmd.Remind(std), hubcmd.Deadline(std), hubcmd.Signed(std),
 		hubReportCommand(std), hubcmd.Moves(std), hubcmd.Movers(std), hubcmd.Figures(std), hubQueryCommand(std),
 		hubcmd.Measures(std), hubcmd.Forecast(std), hubcmd.Yearbook(std), hubcmd.Outlines(std), hubcmd.Token(std),

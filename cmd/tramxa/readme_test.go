@@ -313,6 +313,7 @@ func (p *scene) calls() []call {
 		{command: "hub borders", dir: "tinh"},
 		{command: "hub invite", dir: "tinh", args: []string{"list"}},
 		{command: "hub station", dir: "tinh", args: []string{"1"}},
+		{command: "hub districts", dir: "tinh", args: []string{"list"}},
 		{command: "hub movers", dir: "tinh"},
 		{command: "station import", dir: "xa", lines: true, args: []string{in("nua.csv"), "--date", "2026-02-01"}},
 		{command: "station sync", dir: "xa"},

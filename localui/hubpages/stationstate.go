@@ -140,7 +140,10 @@ func (h *hubPages) applyStationAction(r *http.Request, v *localui.Visit, s stati
 	office, do, about := h.o.Stations.Office, r.PostForm.Get("do"), fmt.Sprint(s.Station)
 	switch do {
 	case "replace":
-		err = office.UnbindPC(r.Context(), s.Station)
+		var gaveUp bool
+		if gaveUp, err = office.UnbindPC(r.Context(), s.Station, r.PostForm.Has("give_up")); gaveUp && err == nil {
+			err = h.record(r, v, "station.give_up", about)
+		}
 	case "close":
 		err = office.Close(r.Context(), s.Station)
 	case "succeed":

@@ -168,27 +168,33 @@ func (r *BundleReader) Each(verify func(text, signature []byte) bool, fn func(ki
 	}
 }
 
-// ExportBundle writes a bundle for the hub with all files, and returns their number. The files stay until
-// the hub's bundle is imported, or the uplink delivers them.
+// bundleTarget keeps a bundle below the 64 MiB that the hub takes in one upload.
+const bundleTarget = 60 << 20
+
+// ExportBundle writes a bundle for the hub and returns the number of its files. If not all files fit,
+// records come first. The files stay until the hub's bundle is imported, or the uplink delivers them.
 func (s *Server) ExportBundle(to io.Writer) (files int, err error) {
 	key := ed25519.NewKeyFromSeed(s.id.credentials.Seed)
 	w := NewBundleWriter(to, ToHub, s.id.District, func(text []byte) ([]byte, error) { return ed25519.Sign(key, text), nil })
-	report := s.report() // first, so that the bundle has every file that the report counts
-	sent := map[ID]bool{}
-	for _, q := range s.queuesByAge() {
-		for w.err == nil {
-			s.mu.Lock()
-			parcel, ids := s.spool.parcel(q, func(id ID) bool { return !sent[id] })
-			s.mu.Unlock()
-			if parcel == nil {
-				break
+	sent, size := map[ID]bool{}, 0
+	for _, extras := range []bool{false, true} {
+		for _, q := range s.queuesByAge() {
+			for w.err == nil {
+				s.mu.Lock()
+				parcel, ids := s.spool.parcel(q, func(f spooled) bool { return !sent[f.id] && f.IsExtras() == extras })
+				s.mu.Unlock()
+				if parcel == nil || size > 0 && size+len(parcel) > bundleTarget {
+					break
+				}
+				for _, id := range ids {
+					sent[id] = true
+				}
+				size += len(parcel)
+				w.frame(FrameParcel, parcel)
 			}
-			for _, id := range ids {
-				sent[id] = true
-			}
-			w.frame(FrameParcel, parcel)
 		}
 	}
+	report := s.report(sent)
 	if s.lacksOutlines() {
 		report.Roster = ID{} // the hub sends the outlines with the roster
 	}

@@ -31,8 +31,7 @@ type Roster struct {
 	Stations []Member  `json:"stations"`
 	Communes []Commune `json:"communes"`
 
-	Calendar json.RawMessage `json:"calendar,omitempty"` // a calendar.Calendar
-	DueDays  int             `json:"due_days,omitempty"` // working days for a report, where the calendar sets none
+	Calendar json.RawMessage `json:"calendar,omitempty"` // a calendar.Calendar with a rule for every month
 	Outlines ID              `json:"outlines,omitzero"`  // of the result of Server.Outlines
 }
 
@@ -43,6 +42,13 @@ type Member struct {
 	Key     ed25519.PublicKey `json:"key"`
 	Unit    string            `json:"unit"`
 	Name    string            `json:"name,omitempty"`
+
+	// The months are population.Periods. From and To are those of hub.Book.
+	From    uint16 `json:"from,omitempty"`
+	To      uint16 `json:"to,omitempty"`
+	Joined  uint16 `json:"joined,omitempty"` // when it was registered
+	Fenced  bool   `json:"fenced,omitempty"`
+	Pending bool   `json:"pending,omitempty"` // a successor that counts in no month yet
 }
 
 // A Commune is a commune in which a district has a station.

@@ -173,8 +173,7 @@ func (s *spool) delete(path string) {
 	}
 }
 
-// insert adds f, which is on the disk, to q and deletes the files that it supersedes. A superseding file
-// is dated by the newest handover in it.
+// insert adds f, which is on the disk, to q and deletes the files that it supersedes.
 func (s *spool) insert(q *queue, f spooled) {
 	s.remove(q, func(old spooled) bool {
 		return old.IsExtras() == f.IsExtras() && old.After >= f.After && old.Last <= f.Last
@@ -262,11 +261,11 @@ func (s *spool) read(q *queue, f spooled) ([]byte, bool) {
 }
 
 // parcel encodes the first files of q that want selects, and returns their IDs. It returns nil if there are none.
-func (s *spool) parcel(q *queue, want func(ID) bool) (parcel []byte, ids []ID) {
+func (s *spool) parcel(q *queue, want func(spooled) bool) (parcel []byte, ids []ID) {
 	parts := [][]byte{binary.AppendUvarint(nil, uint64(q.station)), q.install[:]}
 	var size int64
 	for _, f := range slices.Clone(q.files) {
-		if !want(f.id) {
+		if !want(f) {
 			continue
 		}
 		if size > 0 && size+f.size > parcelTarget {

@@ -37,8 +37,6 @@ type StationStatus struct {
 	Oldest    time.Time   `json:"oldest,omitzero"`
 	Contact   time.Time   `json:"contact,omitzero"`  // the station's last request
 	Refused   Reason      `json:"refused,omitempty"` // why the hub refused one of its files
-
-	waiting int // files that were not refused
 }
 
 // Status returns the server's condition.
@@ -75,7 +73,7 @@ func (s *Server) stationStatus(m Member) StationStatus {
 			if why := q.refusal(f.id); why != "" {
 				st.Refused = cmp.Or(st.Refused, why)
 			} else {
-				st.Held, st.waiting = max(st.Held, f.Last), st.waiting+1
+				st.Held = max(st.Held, f.Last)
 			}
 		}
 	}

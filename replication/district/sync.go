@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/lib/vfs"
 )
@@ -95,7 +96,7 @@ func (s *Server) sync(ctx context.Context, retry bool) error {
 
 // exchange reports to the node at addr, forwards all files, and reports again if that changed anything.
 func (s *Server) exchange(ctx context.Context, addr string, retry bool) error {
-	before := s.report()
+	before := s.report(nil)
 	reply, err := s.sendReport(ctx, addr, before)
 	if err != nil {
 		return err
@@ -111,7 +112,7 @@ func (s *Server) exchange(ctx context.Context, addr string, retry bool) error {
 		}
 	}
 	if len(sent) > 0 || reply.Serial != before.Serial {
-		if _, err := s.sendReport(ctx, addr, s.report()); err != nil {
+		if _, err := s.sendReport(ctx, addr, s.report(nil)); err != nil {
 			return err
 		}
 	}
@@ -135,7 +136,7 @@ func isOutage(err error) bool {
 func (s *Server) forward(ctx context.Context, addr string, q *queue, sent map[ID]bool, partials []Partial) error {
 	for {
 		s.mu.Lock()
-		parcel, ids := s.spool.parcel(q, func(id ID) bool { return !sent[id] && q.refusal(id) == "" })
+		parcel, ids := s.spool.parcel(q, func(f spooled) bool { return !sent[f.id] && q.refusal(f.id) == "" })
 		s.mu.Unlock()
 		if parcel == nil {
 			return nil
@@ -187,21 +188,32 @@ func (s *Server) retryRefused(all bool) {
 	}
 }
 
-func (s *Server) report() Report {
+// report returns the current Report. It lists the stations of the files in skip, but does not count them.
+func (s *Server) report(skip map[ID]bool) Report {
 	r := Report{At: s.now(), App: s.o.App}
 	if s.o.Problems != nil {
 		r.Problems = slices.Clone(s.o.Problems())
 	}
 	s.mu.Lock()
+	defer s.mu.Unlock()
 	r.Serial, r.Roster, r.Marks = s.state.Serial, s.roster.Version(), IDOf(s.state.Marks)
-	s.mu.Unlock()
-	status := s.Status()
-	if status.DiskFull && !slices.Contains(r.Problems, ProblemDiskFull) {
+	if !s.hasRoom(0, 0) && !slices.Contains(r.Problems, ProblemDiskFull) {
 		r.Problems = append(r.Problems, ProblemDiskFull)
 	}
-	for _, st := range status.Stations {
-		if st.Files > 0 {
-			r.Waiting = append(r.Waiting, Backlog{st.Station, st.waiting, st.Files - st.waiting, st.Oldest})
+	index := map[journal.Station]int{}
+	for _, q := range s.spool.queues {
+		for _, f := range q.files {
+			if _, ok := index[q.station]; !ok {
+				index[q.station], r.Waiting = len(r.Waiting), append(r.Waiting, Backlog{Station: q.station})
+			}
+			b := &r.Waiting[index[q.station]]
+			switch b.Since = earlier(b.Since, f.received.UTC()); {
+			case skip[f.id]:
+			case q.refusal(f.id) != "":
+				b.Refused++
+			default:
+				b.Files++
+			}
 		}
 	}
 	return r

@@ -163,6 +163,8 @@ func Stations(std cliout.Stdio) *cobra.Command {
 	c := nodecli.NewHubCall(f, std)
 	name := f.String("name", "", "name of the station on the board")
 	cli.LimitFlagsTo(f, "add", "name")
+	giveUp := f.Bool("give-up-files", false, giveUpUsage)
+	cli.LimitFlagsTo(f, "replace", "give-up-files")
 	cli.SetDefault(cli.AddSubcommand(cmd, "list", "List the stations, including unregistered ones that tried to connect",
 		"--dir hub", func(ctx context.Context, _ []string) error {
 			if err := nodecli.Get(ctx, c, "/v1/stations", showStations); err != nil || *c.JSON {
@@ -183,7 +185,7 @@ func Stations(std cliout.Stdio) *cobra.Command {
 	})
 	cli.AddSubcommand(cmd, "replace STATION EPOCH", "Let a new disk take a station's place",
 		"7 1 --dir hub", func(ctx context.Context, args []string) error {
-			return c.Send(ctx, "/v1/replace", url.Values{"station": {args[0]}, "epoch": {args[1]}})
+			return c.Send(ctx, "/v1/replace", url.Values{"station": {args[0]}, "epoch": {args[1]}, "give_up": {fmt.Sprint(*giveUp)}})
 		})
 	return cmd
 }

@@ -60,10 +60,12 @@ func Station(std cliout.Stdio) *cobra.Command {
 	anyway := f.Bool("anyway", false, "proceed even if persons or events drop out of the counts")
 	from := f.String("from", "", "first month in which the new station counts (default: this month)")
 	cli.LimitFlagsTo(f, "succeed", "anyway", "from")
+	giveUp := f.Bool("give-up-files", false, giveUpUsage)
+	cli.LimitFlagsTo(f, "replace", "give-up-files")
 	cli.AllowArgFirst(cmd)
 	change := func(do string) cli.Action {
 		return func(ctx context.Context, args []string) error {
-			return nodecli.PostQuery(ctx, c, "/v1/station", url.Values{"station": args, "do": {do}}, showStation)
+			return nodecli.PostQuery(ctx, c, "/v1/station", url.Values{"station": args, "do": {do}, "give_up": {fmt.Sprint(*giveUp)}}, showStation)
 		}
 	}
 	cli.AddSubcommand(cmd, "replace N", "Admit a new PC in place of the station's current one", "7 --dir hub", change("replace"))

@@ -3,7 +3,6 @@ package districts
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -109,7 +108,7 @@ func (o *Service) Edit(ctx context.Context, id ID, name, address string) error {
 func (o *Service) Remove(ctx context.Context, id ID, giveUp bool) error {
 	return o.rewrite(ctx, id, func(_ *fsm.View, r *record, d District) error {
 		if waiting, refused := d.Files(); waiting+refused > 0 && !giveUp {
-			return errors.Join(refusal("Chưa gỡ. Khu vực %s còn giữ %d tệp mà tỉnh chưa có. Hãy chờ khu vực chuyển xong, hoặc chọn bỏ các tệp ấy.",
+			return fmt.Errorf("%w; %w", refusal("Chưa gỡ. Khu vực %s còn giữ %d tệp mà tỉnh chưa có. Hãy chờ khu vực chuyển xong, hoặc chọn bỏ các tệp ấy.",
 				"district %s has %d files that the province lacks; wait until it has forwarded them", d.Name, waiting+refused), ErrFilesWait)
 		}
 		*r = record{ID: id, Name: r.Name, Removed: true}

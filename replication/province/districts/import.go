@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
 	"tramxa/replication/courier"
 	"tramxa/replication/district"
 	"tramxa/replication/fsm"
@@ -107,7 +108,7 @@ func (o *Service) ImportBundle(ctx context.Context, from io.Reader) (BundleResul
 	}
 	r, err := district.NewBundleReader(from, district.ToHub)
 	if err != nil {
-		return BundleResult{}, errors.Join(err, hub.ErrRefused)
+		return BundleResult{}, badBundle(err)
 	}
 	d, err := Get(o.Hub, r.District)
 	if errors.Is(err, ErrNoDistrict) || err == nil && d.record.Key == nil {
@@ -118,7 +119,6 @@ func (o *Service) ImportBundle(ctx context.Context, from io.Reader) (BundleResul
 	}
 	sum := BundleResult{District: d.ID, Name: d.Name}
 	var results []district.Result
-	var failure error // of the hub, not of the bundle
 	got := report{Carried: true}
 	err = r.Each(func(text, signature []byte) bool { return ed25519.Verify(d.record.Key, text, signature) }, func(kind byte, b []byte) error {
 		switch kind {
@@ -129,35 +129,39 @@ func (o *Service) ImportBundle(ctx context.Context, from io.Reader) (BundleResul
 			if err != nil {
 				return err
 			}
-			var result district.Result
-			result, failure = o.importParcel(ctx, d, parcel, 0)
+			result, err := o.importParcel(ctx, d, parcel, 0)
 			results, sum.Files, sum.Refused = append(results, result), sum.Files+len(result.Done), sum.Refused+len(result.Refused)
+			return err
 		}
-		return failure
+		return nil
 	})
-	if err != nil && failure == nil {
-		err = errors.Join(err, hub.ErrRefused)
-	}
 	if err != nil {
-		return sum, err
+		return sum, badBundle(err)
 	}
 	sum.Bundle, err = o.answerBundle(ctx, d, got, results)
 	return sum, err
+}
+
+// badBundle marks an error of a bundle's reader as a refusal.
+func badBundle(err error) error {
+	if known, ok := errors.AsType[*i18n.Error](err); ok {
+		return &i18n.Error{Text: known.Text, Err: errors.Join(err, hub.ErrRefused)}
+	}
+	return err
 }
 
 func (o *Service) answerBundle(ctx context.Context, d District, got report, results []district.Result) ([]byte, error) {
 	if got.At.After(o.now()) {
 		got.At = o.now()
 	}
-	var waiting []district.Backlog // the bundle had all files, so only refused ones remain
+	var waiting []district.Backlog // the report counts only the files that are not in the bundle
 	for _, b := range got.Waiting {
-		b.Files, b.Refused = 0, 0
 		for _, r := range results {
 			if r.Station == b.Station {
 				b.Refused += len(r.Refused)
 			}
 		}
-		if b.Refused > 0 {
+		if b.Files+b.Refused > 0 {
 			waiting = append(waiting, b)
 		}
 	}

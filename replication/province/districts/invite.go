@@ -26,7 +26,7 @@ type Invitation struct {
 	District ID        `json:"district"`
 	Name     string    `json:"name"`
 	Address  string    `json:"address"`
-	Until    time.Time `json:"until"`
+	Until    time.Time `json:"until,omitzero"`
 	Code     string    `json:"code"`
 	Text     string    `json:"text"` // the code with the hub's addresses and pin
 }

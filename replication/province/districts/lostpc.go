@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -16,7 +17,7 @@ import (
 )
 
 // ErrFilesWait means that a district has, or may have, files that the hub would refuse after an operation.
-// It is joined with an *i18n.Error that has the details.
+// It is wrapped together with an *i18n.Error that has the details.
 var ErrFilesWait = errors.New("--give-up-files proceeds without them")
 
 // queryTTL is how long a district's answer to a query is used. It allows for two trips with a USB drive.
@@ -29,15 +30,35 @@ type query struct {
 	At      time.Time       `json:"at"`
 }
 
-// AwaitFiles returns nil if no district has files of a station whose PC is about to be replaced, and
+// ReplacePC is like hub.Hub.UnbindInstall, but returns ErrFilesWait while a district may have files of the
+// old PC, which the hub would refuse afterwards. If giveUp is set, it proceeds and reports that it did.
+func ReplacePC(ctx context.Context, h *hub.Hub, s journal.Station, epoch journal.Epoch, giveUp bool) (gaveUp bool, err error) {
+	if !h.HasDocuments() {
+		return false, h.UnbindInstall(ctx, s, epoch)
+	}
+	h.CatchUp(ctx)
+	err = awaitFiles(ctx, h, s, epoch)
+	if gaveUp = giveUp && errors.Is(err, ErrFilesWait); err != nil && !gaveUp {
+		return false, err
+	}
+	if err := h.UnbindInstall(ctx, s, epoch); err != nil {
+		return false, err
+	}
+	return gaveUp, RetryFiles(ctx, h, s)
+}
+
+// awaitFiles returns nil if no district has files of a station whose PC is about to be replaced, and
 // otherwise ErrFilesWait. The PC may have handed over a file after its district's last report. So the first
 // call only queries the district, and a later one succeeds once that has reported again.
-func AwaitFiles(ctx context.Context, h *hub.Hub, s journal.Station) error {
+func awaitFiles(ctx context.Context, h *hub.Hub, s journal.Station, epoch journal.Epoch) error {
 	var waits error
 	now := h.Now().UTC().Truncate(time.Second)
 	err := editHolders(ctx, h, s, func(v *fsm.View, r *record) (bool, error) {
 		last, err1 := reports.Get(v, keyOf(r.ID))
 		row, _, err2 := v.Station(s)
+		if row.Epoch != epoch || row.Fenced || row.Install == [16]byte{} && row.Contact > 0 { // nothing to unbind
+			return false, err2
+		}
 		for _, q := range r.Queries {
 			if q.Station != s || now.Sub(q.At).Abs() > queryTTL || row.Contact > q.At.Unix() { // a later contact shows that the PC was not lost
 				continue
@@ -61,13 +82,13 @@ func filesWait(r record, last report, s journal.Station) error {
 		seen = i18n.Sprintf("Lần liên lạc cuối, lúc %[1]s, khu vực giữ %[3]d tệp của trạm.", "at its last report, on %[2]s, it had %[3]d",
 			at.Format("15:04 ngày 02/01/2006"), at.Format("2006-01-02 15:04"), last.backlog(s).Files)
 	}
-	return errors.Join(refusal("Chưa cho phép máy mới. Khu vực %s có thể còn giữ bản ghi của máy cũ mà tỉnh chưa có. %s "+
+	return fmt.Errorf("%w; %w", refusal("Chưa cho phép máy mới. Khu vực %s có thể còn giữ bản ghi của máy cũ mà tỉnh chưa có. %s "+
 		"Tỉnh đã yêu cầu khu vực chuyển hết. Hãy làm lại sau lần liên lạc tới của khu vực (thường trong 15 phút), hoặc chọn bỏ các tệp ấy.",
 		"district %s may have files from the old PC that the province lacks (%s). It has been asked to forward them; "+
 			"repeat this after its next contact, usually within 15 minutes", r.Name, seen), ErrFilesWait)
 }
 
-// RetryFiles ends the queries of AwaitFiles, and makes districts forward the station's refused files again.
+// RetryFiles ends the queries of ReplacePC, and makes districts forward the station's refused files again.
 // Call it after changing which PC may send for the station.
 func RetryFiles(ctx context.Context, h *hub.Hub, s journal.Station) error {
 	return editHolders(ctx, h, s, func(_ *fsm.View, r *record) (bool, error) {

@@ -39,7 +39,7 @@ type record struct {
 
 	Serial  int64             `json:"serial,omitempty"`  // see district.Reply
 	Leaving []journal.Station `json:"leaving,omitempty"` // former stations whose files it may still have
-	Queries []query           `json:"queries,omitempty"` // see AwaitFiles
+	Queries []query           `json:"queries,omitempty"` // see awaitFiles
 }
 
 // advance changes the serial. The time keeps it from repeating after a restore of the hub.

@@ -9,10 +9,13 @@ import (
 	"slices"
 	"time"
 
+	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/population"
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
 )
 
 // reportEvery is how often an unchanged report is stored.
@@ -40,6 +43,10 @@ func (o *Service) sync(ctx context.Context, d District, got report) (reply distr
 func (o *Service) roster(d District) (r district.Roster, marks, outlines []byte, err error) {
 	r = district.Roster{District: d.ID, Name: d.Name, Issued: o.now(), Hub: o.addresses(), Stations: []district.Member{}, Communes: []district.Commune{}}
 	err = o.Hub.View(func(v *fsm.View) error {
+		books, err := hub.AllBooks(v)
+		if err != nil {
+			return err
+		}
 		for _, s := range d.Stations {
 			row, known, err1 := v.Station(s)
 			epoch, _, err2 := v.Epoch(s, row.Epoch)
@@ -47,7 +54,7 @@ func (o *Service) roster(d District) (r district.Roster, marks, outlines []byte,
 				return err
 			}
 			if known {
-				r.Stations = append(r.Stations, district.Member{Station: s, Epoch: row.Epoch, Key: epoch.Key, Unit: row.Unit, Name: row.Name})
+				r.Stations = append(r.Stations, member(row, epoch, books))
 				mark := row.Lane[journal.LaneRegister]
 				marks = district.AppendMark(marks, s, district.Mark{Seq: mark.Seq, Hash: mark.Hash})
 			}
@@ -60,6 +67,17 @@ func (o *Service) roster(d District) (r district.Roster, marks, outlines []byte,
 		}
 	}
 	return r, marks, outlines, err
+}
+
+func member(row fsm.StationRow, epoch fsm.EpochRow, books []hub.Book) district.Member {
+	joined := population.PeriodOf(population.DateOf(time.Unix(epoch.At, 0).In(clock.Country)))
+	m := district.Member{Station: row.Station, Epoch: row.Epoch, Key: epoch.Key, Unit: row.Unit, Name: row.Name, Joined: uint16(joined), Fenced: row.Fenced, Pending: true}
+	for _, b := range books {
+		if b.Station == row.Station {
+			m.From, m.To, m.Pending = uint16(b.From), uint16(b.To), false
+		}
+	}
+	return m
 }
 
 // word matches a version or a problem code that is safe to show and to use in a metric.

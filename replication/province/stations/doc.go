@@ -15,16 +15,19 @@ import (
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/replication/enrolment"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 )
 
-// Service manages stations on one hub node. All fields are required.
+// Service manages stations on one hub node. All fields but AdmitDistrict are required.
 type Service struct {
 	Hub *hub.Hub
 	Pin identity.Pin
 	Now func() time.Time
+	// AdmitDistrict handles a district server's enrollment.
+	AdmitDistrict enrolment.Authorizer
 }
 
 // refusal returns an error for an operator's mistake. It wraps hub.ErrRefused.

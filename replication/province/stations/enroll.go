@@ -33,6 +33,9 @@ func (o *Service) admit(ctx context.Context, k enrolment.Hello) (a enrolment.Adm
 	if err := o.Hub.SyncWithLeader(ctx); err != nil { // a node that is cut off may not know that a station was closed
 		return a, err
 	}
+	if k.Op == enrolment.OpJoinDistrict && o.AdmitDistrict != nil {
+		return o.AdmitDistrict(ctx, k)
+	}
 	err = o.Hub.View(func(v *fsm.View) error {
 		switch k.Op {
 		case enrolment.OpLookup, enrolment.OpJoin:

@@ -14,6 +14,7 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/districts"
 )
 
 var (
@@ -34,13 +35,13 @@ var (
 var ErrLoss = errors.New("use --anyway to proceed")
 
 // UnbindPC unbinds a station from its PC, so that the next PC with the station's keys or
-// recovery code can take over.
-func (o *Service) UnbindPC(ctx context.Context, s journal.Station) error {
+// recovery code can take over. See districts.ReplacePC for giveUp and gaveUp.
+func (o *Service) UnbindPC(ctx context.Context, s journal.Station, giveUp bool) (gaveUp bool, err error) {
 	row, err := o.row(ctx, s)
 	if err != nil || row.Fenced {
-		return cmp.Or[error](err, errClosed)
+		return false, cmp.Or[error](err, errClosed)
 	}
-	return o.Hub.UnbindInstall(ctx, s, row.Epoch)
+	return districts.ReplacePC(ctx, o.Hub, s, row.Epoch, giveUp)
 }
 
 // ReadmitPCs lets a station's earlier PCs connect again, after UnbindPC was called by mistake.
@@ -49,7 +50,10 @@ func (o *Service) ReadmitPCs(ctx context.Context, s journal.Station) error {
 	if err != nil || row.Fenced {
 		return cmp.Or[error](err, errClosed)
 	}
-	return o.Hub.ReadmitInstalls(ctx, s)
+	if err := o.Hub.ReadmitInstalls(ctx, s); err != nil {
+		return err
+	}
+	return districts.RetryFiles(ctx, o.Hub, s)
 }
 
 // Close permanently stops all exchange with a station. Its register counts until another station replaces it.

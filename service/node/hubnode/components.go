@@ -24,7 +24,7 @@ type components struct {
 func (n *Node) startComponents(ctx context.Context, dir string, log cliout.Logger) {
 	w := &components{dir: dir, log: log, requests: make(map[string]control.HandlerFunc), pages: hubpages.Options{Hub: n.Hub}}
 	n.components = w
-	for _, open := range []func(*components){n.openClock, n.openStaff, n.openAccess, n.openStations, n.openMonths, n.openMovers, n.openFigures, n.openQueries, n.openSharing, n.openFeed, n.openSigners, n.openFinalize,
+	for _, open := range []func(*components){n.openClock, n.openStaff, n.openAccess, n.openStations, n.openDistricts, n.openMonths, n.openMovers, n.openFigures, n.openQueries, n.openSharing, n.openFeed, n.openSigners, n.openFinalize,
 		n.openQuality, n.openACME, n.openAlerts, n.openMetrics} {
 		open(w)
 	}

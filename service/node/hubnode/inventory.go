@@ -48,6 +48,8 @@ var RowKinds = []*inventory.Kind{
 	rows("restore", durable, "shelf/restore"),
 	rows("token", durable, "shelf/agency-token", "shelf/agency-token-exact"),
 	rows("invitation", durable, "shelf/invitations"),
+	rows("district", durable, "shelf/districts", "shelf/district"),
+	rows("district-report", derived, "shelf/district-reports"), // districts report again
 	rows("station-keys", durable, "shelf/sealed-keys"),
 	rows("station-change", durable, "shelf/successions", "shelf/replaced-installations"),
 	rows("station-health", derived, "shelf/word"), // stations report again

@@ -20,6 +20,7 @@ import (
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/province/acmecert"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/monitor"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
@@ -54,6 +55,7 @@ type Node struct {
 	*hub.Hub
 	Config     config.Hub
 	Backups    *backupRunner
+	Districts  *districts.Service
 	Volume     VolumeEncryption // of the data disk; "" if not checked
 	components *components
 	clock      *hubclock.Clock // nil if Tuning.Now is set
@@ -138,7 +140,10 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	}
 	var n *Node // set before the link is served
 	audited := auditedLink{h, func(e staff.Entry) { n.refused(e) }}
-	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: audited, Archive: h, Releases: h, Mailboxes: h, Enroll: audited.gate(officeOf(h, node.Pin)), Log: log.For("link", c.ID)})
+	office, relay := officeOf(h, node.Pin), newDistricts(h, node, log)
+	office.AdmitDistrict = relay.Admit
+	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: audited, Archive: h, Releases: h, Mailboxes: h,
+		Enroll: audited.gate(office), Districts: relay, Log: log.For("link", c.ID)})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
@@ -150,7 +155,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 	}
 	serve, stop := context.WithCancel(context.WithoutCancel(ctx))
 	copies := &backupRunner{dir: dir, Config: c, pin: node.Pin, hub: h, Peers: h.Peers, leader: h.Leader, StateProblem: func() string { s := h.Status(); return cmp.Or(s.Waits, s.Diverged, s.Error) }, log: log}
-	n = &Node{Hub: h, clock: keeper, Config: c, Backups: copies, links: ln, pages: pages, ready: &readiness{hub: h}, stop: stop, served: make(chan error, 1)}
+	n = &Node{Hub: h, clock: keeper, Config: c, Backups: copies, Districts: relay, links: ln, pages: pages, ready: &readiness{hub: h}, stop: stop, served: make(chan error, 1)}
 	n.startComponents(serve, dir, log)
 	n.components.running.Go(func() { n.watchLevels(serve, lh) })
 	go func() { n.served <- lh.Serve(serve, ln) }()

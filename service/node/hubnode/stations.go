@@ -127,7 +127,8 @@ func (n *Node) serveStation(w http.ResponseWriter, r *http.Request) error {
 func (n *Node) applyStationAction(ctx context.Context, s journal.Station, q url.Values) error {
 	switch q.Get("do") {
 	case "replace":
-		return n.StationService().UnbindPC(ctx, s)
+		gaveUp, err := n.StationService().UnbindPC(ctx, s, q.Get("give_up") == "true")
+		return n.auditGiveUp(ctx, s, gaveUp, err)
 	case "readmit":
 		return n.StationService().ReadmitPCs(ctx, s)
 	case "close":

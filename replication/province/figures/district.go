@@ -1,0 +1,75 @@
+package figures
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/calendar"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/replication/district"
+	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/submissions"
+)
+
+// DescribeDistrict adds to a roster what a district's pages need to know about the communes of its
+// stations, and returns their outlines as JSON, or nil if the province has none.
+func DescribeDistrict(h *hub.Hub, r *district.Roster) ([]byte, error) {
+	today := submissions.VietnamDate(h.Now())
+	deadlines, err1 := fullCalendar(h, population.PeriodOf(today))
+	text, err2 := json.Marshal(deadlines)
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
+	}
+	r.Calendar = text
+	var shapes []geo.Shape
+	err := h.View(func(v *fsm.View) error {
+		land, err := borders.MapOn(h, v, today)
+		if err != nil {
+			return err
+		}
+		r.Province = land.Province.Name
+		own := map[string]bool{}
+		for _, c := range land.Communes {
+			for _, m := range r.Stations {
+				own[c.Code] = own[c.Code] || m.Unit == c.Code || slices.Contains(c.Stations, m.Station)
+			}
+			if own[c.Code] {
+				r.Communes = append(r.Communes, district.Commune{Code: c.Code, Name: c.Name, Kind: c.Kind})
+			}
+		}
+		all, err := outlinesOn(v, land)
+		for _, s := range all {
+			if own[s.Code] {
+				s.Neighbours = slices.DeleteFunc(s.Neighbours, func(code string) bool { return !own[code] })
+				shapes = append(shapes, s)
+			}
+		}
+		return err
+	})
+	if err != nil || shapes == nil {
+		return nil, err
+	}
+	return json.Marshal(shapes)
+}
+
+// fullCalendar returns the province's calendar, with the circulars' deadline as the rule for the months
+// before its first one.
+func fullCalendar(h *hub.Hub, month population.Period) (calendar.Calendar, error) {
+	c, err := submissions.ReadCalendar(h)
+	const first = population.MinYear * 12
+	if len(c.Rules) > 0 {
+		month = c.Rules[0].From.Prev()
+	}
+	if err != nil || month < first {
+		return c, err
+	}
+	due, err := submissions.Deadlines(h, month, 1)
+	if err == nil {
+		c.Rules = append([]calendar.Rule{{From: first, Days: due[0].Days}}, c.Rules...)
+	}
+	return c, err
+}

@@ -1,0 +1,122 @@
+package hubnode
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"tramxa/appliance/journal"
+	"tramxa/replication/district"
+	"tramxa/replication/hub"
+	"tramxa/replication/identity"
+	"tramxa/replication/province/districts"
+	"tramxa/replication/province/figures"
+	"tramxa/replication/province/staff"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+)
+
+func newDistricts(h *hub.Hub, node *identity.Node, log cliout.Logger) *districts.Service {
+	return &districts.Service{Hub: h, Node: node,
+		Describe: func(r *district.Roster) ([]byte, error) { return figures.DescribeDistrict(h, r) },
+		OnError: func(id districts.ID, err error) {
+			log.For("districts", node.ID).Warn("cannot serve a district", "district", uint32(id), "error", err)
+		}}
+}
+
+func (n *Node) openDistricts(w *components) {
+	w.handle("GET /v1/districts", control.JSONHandler(func(r *http.Request) (any, error) {
+		n.CatchUp(r.Context())
+		return districts.All(n.Hub)
+	}))
+	w.handle("POST /v1/districts/invite", control.JSONHandler(n.inviteDistrict))
+	w.handle("POST /v1/districts/change", control.JSONHandler(n.changeDistrict))
+	w.handle("POST /v1/districts/import", control.JSONHandler(func(r *http.Request) (any, error) { return n.Districts.ImportBundle(r.Context(), r.Body) }))
+}
+
+// DistrictInvitation is the output of 'hub districts invite' and 'hub districts replace'. It has either a
+// code or credentials.
+type DistrictInvitation struct {
+	districts.Invitation
+	Credentials []byte `json:"credentials,omitempty"`
+}
+
+func districtParam(r *http.Request) (districts.ID, error) {
+	text := r.URL.Query().Get("district")
+	id, err := strconv.ParseUint(text, 10, 32)
+	if text != "" && (err != nil || id == 0) {
+		return 0, cliout.Usagef("%q is not a district number", text)
+	}
+	return districts.ID(id), nil
+}
+
+func (n *Node) auditDistrict(ctx context.Context, what, about string) error {
+	return staff.Record(ctx, n.Hub, staff.Entry{Who: staff.Console, What: "district." + what, About: about})
+}
+
+func (n *Node) inviteDistrict(r *http.Request) (any, error) {
+	ctx, q := r.Context(), r.URL.Query()
+	id, err := districtParam(r)
+	if err != nil {
+		return nil, err
+	}
+	var i DistrictInvitation
+	what := "replace"
+	if id == 0 {
+		what = "invite"
+		i.Invitation, err = n.Districts.Invite(ctx, q.Get("name"), q.Get("address"))
+	} else {
+		i.Invitation, err = n.Districts.Replace(ctx, id)
+	}
+	if err == nil && q.Get("file") == "true" {
+		i.Invitation = districts.Invitation{District: i.District, Name: i.Name, Address: i.Address}
+		i.Credentials, err = n.Districts.Credentials(ctx, i.District)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return i, n.auditDistrict(ctx, what, fmt.Sprint(i.District))
+}
+
+func (n *Node) changeDistrict(r *http.Request) (any, error) {
+	ctx, q := r.Context(), r.URL.Query()
+	id, err := districtParam(r)
+	var stations []journal.Station
+	for _, text := range q["station"] {
+		s, bad := strconv.ParseUint(text, 10, 32)
+		if stations = append(stations, journal.Station(s)); bad != nil {
+			err = cmp.Or(err, cliout.Usagef("%q is not a station number", text))
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	about := fmt.Sprint(id)
+	switch q.Get("do") {
+	case "assign":
+		about, err = fmt.Sprintf("%v → %d", stations, id), n.Districts.Assign(ctx, id, stations...)
+	case "edit":
+		err = n.Districts.Edit(ctx, id, q.Get("name"), q.Get("address"))
+	case "remove":
+		err = n.Districts.Remove(ctx, id, q.Get("give_up") == "true")
+	default:
+		err = cliout.Usagef("unknown change %q", q.Get("do"))
+	}
+	if err == nil {
+		err = n.auditDistrict(ctx, q.Get("do"), about)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return districts.All(n.Hub)
+}
+
+// auditGiveUp records that an operator gave up a station's files at its district, unless err is set.
+func (n *Node) auditGiveUp(ctx context.Context, s journal.Station, gaveUp bool, err error) error {
+	if err != nil || !gaveUp {
+		return err
+	}
+	return n.auditStation(ctx, "give_up", s)
+}
