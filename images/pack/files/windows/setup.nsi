@@ -302,6 +302,12 @@ Section "$(partProgram)" secProgram
 	Push '"$SYSDIR\netsh.exe" advfirewall firewall add rule name=tramxa dir=in action=allow protocol=TCP localport=8443,8481 remoteip=localsubnet profile=any'
 	Call Do
 	Pop $0
+	; A district server's stations are on other networks. A station does not listen on this port.
+	${If} $0 == 0
+		Push '"$SYSDIR\netsh.exe" advfirewall firewall add rule name=tramxa dir=in action=allow protocol=TCP localport=7445 profile=any'
+		Call Do
+		Pop $0
+	${EndIf}
 	${If} $0 != 0
 		Push "Không mở được tường lửa: máy khác trong mạng chưa vào được trang. / The firewall was not opened: other PCs cannot reach the page yet. ($0)"
 		Call Note
