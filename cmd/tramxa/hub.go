@@ -17,9 +17,9 @@ func hubCommand(std cliout.Stdio) *cobra.Command {
 		hubcmd.Release(std), hubFinalizeCommand(std), nodecli.Operator(std, "hub", nodecli.HubOpener), nodecli.Audit(std, "hub", nodecli.HubOpener),
 		hubcmd.Units(std), hubcmd.Borders(std), hubcmd.Invite(std), hubcmd.Station(std),
 		hubcmd.Stations(std), hubcmd.Districts(std), hubcmd.Notice(std), hubCircularCommand(std), hubcmd.Signers(std),
-		hubcmd.Board(std), hubcmd.Remind(std), hubcmd.Deadline(std), hubcmd.Signed(std),
-		hubReportCommand(std), hubcmd.Moves(std), hubcmd.Movers(std), hubcmd.Figures(std), hubQueryCommand(std),
-		hubcmd.Measures(std), hubcmd.Forecast(std), hubcmd.Yearbook(std), hubcmd.Outlines(std), hubcmd.Token(std),
+		hubcmd.Hub.Board(std), hubcmd.Remind(std), hubcmd.Deadline(std), hubcmd.Signed(std),
+		hubcmd.Hub.Report(std), hubcmd.Moves(std), hubcmd.Movers(std), hubcmd.Hub.Figures(std), hubQueryCommand(std),
+		hubcmd.Measures(std), hubcmd.Hub.Forecast(std), hubcmd.Hub.Yearbook(std), hubcmd.Outlines(std), hubcmd.Token(std),
 		hubcmd.OpenData(std), hubcmd.DHIS2(std), hubcmd.Feed(std),
 		hubcmd.Sample(std), hubcmd.Quality(std), hubcmd.Programme(std))
 }

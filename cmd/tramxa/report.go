@@ -20,8 +20,3 @@ func stationReportCommand(std cliout.Stdio) *cobra.Command {
 		return station.Opener(dir, cliout.NewLogger(std.Err, slog.LevelWarn))
 	}))
 }
-
-func hubReportCommand(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("report", "Print a report form for a station, or for one, some or all communes", "--period 2026-03 --commune 23764 --dir hub")
-	return cli.Run(cmd, nodecli.NewReportFlags(f, "hub node").Action(std, nodecli.HubOpener))
-}

@@ -24,14 +24,15 @@ import (
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 	"tramxa/service/node/hubnode"
+	"tramxa/service/node/officeapi"
 )
 
 var figureFlagHelp = map[string]string{
 	"period":    "the `period`: 2026-03, 2026-Q1, 2026 or 2026-01..2026-05 (default: the last twelve full months)",
-	"commune":   "`code` of a commune (default: the whole province)",
+	"commune":   "`code` of a commune (default: all)",
 	"borders":   "use the commune borders of this `day` (default: today)",
 	"year":      "the `year` (default: the last full one)",
-	"publisher": "`name` of the office on the title page (default: the province's population office)",
+	"publisher": "`name` of the office on the title page (default: the server's office)",
 	"out":       "`file` to write, .pdf or .xlsx",
 }
 
@@ -44,15 +45,15 @@ func figureFlags(f *pflag.FlagSet, names ...string) url.Values {
 	return q
 }
 
-func Figures(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("figures", "Show all indicators, with counts and confidence intervals", "--period 2026 --dir hub")
-	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "period", "commune", "borders")
+func (o Office) Figures(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("figures", "Show all indicators, with counts and confidence intervals", "--period 2026 --dir "+o.Level)
+	c, q := o.call(f, std, figureFlags(f, "period", "commune", "borders"))
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return nodecli.Get(ctx, c, "/v1/figures?"+q.Encode(), showFigures)
 	})
 }
 
-func showFigures(w io.Writer, a hubnode.FiguresResponse) error {
+func showFigures(w io.Writer, a officeapi.FiguresResponse) error {
 	fmt.Fprintf(w, "%s, %s: %d of %d communes complete\n", a.Cover.Place, a.Period, a.Cover.Complete, a.Cover.Communes)
 	fmt.Fprintln(w, "borders as of", a.Cover.Borders)
 	if a.Cover.HasFewMissing() {
@@ -135,15 +136,15 @@ func showMeasures(w io.Writer, a hubnode.MeasuresResponse) error {
 	return cmp.Or(t.Flush(), showExtent(w, a.Cover, a.Extent))
 }
 
-func Forecast(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("forecast", "Forecast population, first-grade places, screening costs and the elderly for ten years", "--commune 23764 --dir hub")
-	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "commune", "borders")
+func (o Office) Forecast(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("forecast", "Forecast population, first-grade places, screening costs and the elderly for ten years", "--commune 23764 --dir "+o.Level)
+	c, q := o.call(f, std, figureFlags(f, "commune", "borders"))
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return nodecli.Get(ctx, c, "/v1/forecast?"+q.Encode(), showForecast)
 	})
 }
 
-func showForecast(w io.Writer, a hubnode.ForecastResponse) error {
+func showForecast(w io.Writer, a officeapi.ForecastResponse) error {
 	t := tabwriter.NewWriter(w, 2, 8, 2, ' ', 0)
 	fmt.Fprintln(t, "end of\tpersons\tlow\thigh\tbirths\tfirst grade\tscreening, đồng\t60+\t80+")
 	for _, y := range a.Years {
@@ -152,9 +153,9 @@ func showForecast(w io.Writer, a hubnode.ForecastResponse) error {
 	return cmp.Or(t.Flush(), showExtent(w, a.Cover, a.Extent))
 }
 
-func Yearbook(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("yearbook", "Write a year's tables, charts and summary to a file", "--out nien-giam.pdf --dir hub")
-	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "out", "year", "commune", "borders", "publisher")
+func (o Office) Yearbook(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("yearbook", "Write a year's tables, charts and summary to a file", "--out nien-giam.pdf --dir "+o.Level)
+	c, q := o.call(f, std, figureFlags(f, "out", "year", "commune", "borders", "publisher"))
 	exact := f.Bool("exact", false, "write the edition for use inside the office; by default, counts from 1 to 4 are hidden as in open data")
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		q.Set("exact", strconv.FormatBool(*exact))

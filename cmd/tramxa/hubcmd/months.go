@@ -53,9 +53,10 @@ func queryHub[T any](ctx context.Context, c *queryCall, method, path string, sho
 
 const dueMonthUsage = "a `month` such as 2026-03 (default: last month)"
 
-func Board(std cliout.Stdio) *cobra.Command {
-	cmd, f := cli.New("board", "Show each commune's month: open, closed, signed or late, and why", "--period 2026-03 --dir hub")
-	c := newQueryCall(f, std)
+func (o Office) Board(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("board", "Show each commune's month: open, closed, signed or late, and why", "--period 2026-03 --dir "+o.Level)
+	call, q := o.call(f, std, url.Values{})
+	c := &queryCall{Call: call, flags: f, query: q}
 	c.queryFlag("period", dueMonthUsage)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
 		return queryHub(ctx, c, http.MethodGet, "/v1/board", showMonthBoard)

@@ -13,14 +13,15 @@ import (
 	"tramxa/service/node/control"
 )
 
-// ReportFlags are the flags of 'station report' and 'hub report'.
+// ReportFlags are the flags of the command 'report' at any level.
 type ReportFlags struct {
-	dir                           *string
-	period, area, hamlet, station *string
-	collaborator, lang            *string
-	form, format                  *string
-	json, csv                     *bool
-	place                         url.Values // the hub's --commune and --borders
+	dir                                 *string
+	period, lang                        *string
+	area, hamlet, collaborator, station string
+	form, format                        *string
+	json, csv                           *bool
+
+	Place url.Values // further query parameters, such as the hub's --commune and --borders
 }
 
 func NewReportFlags(f *pflag.FlagSet, what string) *ReportFlags {
@@ -28,18 +29,20 @@ func NewReportFlags(f *pflag.FlagSet, what string) *ReportFlags {
 	r.period = f.String("period", "", "month (2026-03), quarter (2026-Q1), year (2026) or span of months (2026-01..2026-05)")
 	r.form = f.String("form", "", "01-DSX, 02-DSX or 03-DSX (default: the form for a month, a quarter or a year, respectively)")
 	f.StringVar(r.form, "layout", "", "edition of a form to use for any period; 01-DSX/2022-03 has the rows used until 2025")
-	r.area = f.String("area", "", "ID of one area (địa bàn)")
-	r.hamlet = f.String("hamlet", "", "one hamlet, by its current or a former name")
-	r.collaborator = f.String("collaborator", "", "user number of one collaborator, or the number in the URL of the collaborator's page")
-	r.station = f.String("station", "", "at the hub: number of one station (default: all)")
+	if what == "station" || what == "hub node" { // other servers have no registers
+		f.StringVar(&r.area, "area", "", "ID of one area (địa bàn)")
+		f.StringVar(&r.hamlet, "hamlet", "", "one hamlet, by its current or a former name")
+		f.StringVar(&r.collaborator, "collaborator", "", "user number of one collaborator, or the number in the URL of the collaborator's page")
+		f.StringVar(&r.station, "station", "", "at the hub: number of one station (default: all)")
+	}
 	r.lang = f.String("lang", "vi", "language of the text format: vi or en")
 	r.format = f.String("format", "text", "text, json, csv, xlsx or pdf")
 	r.json = f.Bool("json", false, "same as --format json")
 	r.csv = f.Bool("csv", false, "same as --format csv")
-	if r.place = (url.Values{}); what == "hub node" {
-		CommuneFlag(f, r.place)
+	if r.Place = (url.Values{}); what != "station" {
+		CommuneFlag(f, r.Place)
 		f.Func("borders", "use the commune borders of this `day`, such as 2025-06-30 (default: the last day of the period)", func(s string) error {
-			r.place.Set("borders", s)
+			r.Place.Set("borders", s)
 			return nil
 		})
 	}
@@ -47,9 +50,9 @@ func NewReportFlags(f *pflag.FlagSet, what string) *ReportFlags {
 }
 
 func (r *ReportFlags) query() url.Values {
-	q := url.Values{"period": {*r.period}, "area": {*r.area}, "hamlet": {*r.hamlet},
-		"collaborator": {*r.collaborator}, "station": {*r.station}, "lang": {*r.lang}, "form": {*r.form}, "format": {*r.format}}
-	maps.Copy(q, r.place)
+	q := url.Values{"period": {*r.period}, "area": {r.area}, "hamlet": {r.hamlet},
+		"collaborator": {r.collaborator}, "station": {r.station}, "lang": {*r.lang}, "form": {*r.form}, "format": {*r.format}}
+	maps.Copy(q, r.Place)
 	switch {
 	case *r.json:
 		q.Set("format", "json")

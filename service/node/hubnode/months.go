@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"net/http"
 	"slices"
 	"strconv"
 
 	"tramxa/appliance/journal"
-	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/calendar"
 	"tramxa/appliance/reporting/report"
@@ -24,49 +22,22 @@ import (
 
 func (n *Node) openMonths(w *components) {
 	w.run(func(ctx context.Context) { submissions.Run(ctx, n.Hub, n.Hub.Now, w.log.For("months", n.Config.ID)) })
-	w.handle("GET /v1/report", func(w http.ResponseWriter, r *http.Request) error { return monthsError(n.writeReport(w, r)) })
+	n.office().Register(w.handle)
 	for pattern, ask := range map[string]func(*http.Request) (any, error){
-		"GET /v1/board": n.monthBoard, "POST /v1/remind": n.remind, "GET /v1/signed": n.signed,
+		"POST /v1/remind": n.remind, "GET /v1/signed": n.signed,
 		"GET /v1/deadline": n.deadlines, "POST /v1/deadline": n.setDeadline,
 		"GET /v1/borders": n.listBorders, "POST /v1/borders": n.enterBorder, "DELETE /v1/borders": n.removeBorder,
 		"POST /v1/borders/preview": n.previewBorder,
 	} {
 		w.handle(pattern, control.JSONHandler(func(r *http.Request) (any, error) {
 			v, err := ask(r)
-			return v, monthsError(err)
+			return v, n.office().ExplainError(err)
 		}))
 	}
 }
 
-func monthsError(err error) error {
-	if errors.Is(err, submissions.ErrCommune) {
-		return &cliout.ExitError{Code: cliout.ExitUsage, Err: hint.Wrap(err, "'tramxa hub borders --on DAY' lists the communes of a day")}
-	}
-	if _, wrong := errors.AsType[*borders.Error](err); wrong || errors.Is(err, calendar.ErrInvalid) {
-		return cliout.Usagef("%v", err)
-	}
-	return err
-}
-
-// monthFlag parses the named month parameter. The default is the month whose reports are due.
-func (n *Node) monthFlag(r *http.Request, name string) (population.Period, error) {
-	p, err := population.ParsePeriod(cmp.Or(r.URL.Query().Get(name), submissions.DueMonth(n.Hub.Now()).String()))
-	if err != nil || p == 0 {
-		return 0, cliout.Usagef("--%s must be a month such as 2026-03", name)
-	}
-	return p, nil
-}
-
-func (n *Node) monthBoard(r *http.Request) (any, error) {
-	month, err := n.monthFlag(r, "period")
-	if err != nil {
-		return nil, err
-	}
-	return submissions.ReadBoard(r.Context(), submissions.FromHub(n.Hub), month, n.Hub.Now())
-}
-
 func (n *Node) remind(r *http.Request) (any, error) {
-	month, err := n.monthFlag(r, "period")
+	month, err := n.office().MonthParam(r, "period")
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +61,7 @@ type Deadlines struct {
 }
 
 func (n *Node) deadlines(r *http.Request) (any, error) {
-	from, err := n.monthFlag(r, "from")
+	from, err := n.office().MonthParam(r, "from")
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +72,7 @@ func (n *Node) deadlines(r *http.Request) (any, error) {
 
 func (n *Node) setDeadline(r *http.Request) (any, error) {
 	q := r.URL.Query()
-	from, err := n.monthFlag(r, "from")
+	from, err := n.office().MonthParam(r, "from")
 	holidays, err1 := submissions.ParseDays(q.Get("holidays"))
 	workdays, err2 := submissions.ParseDays(q.Get("workdays"))
 	plain, err3 := submissions.ParseDays(q.Get("ordinary"))

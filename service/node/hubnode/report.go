@@ -9,53 +9,22 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
-	"tramxa/localui/printout/dsx"
-	"tramxa/replication/province/borders"
+	"tramxa/localui/dashboard"
+	"tramxa/localui/hubpages"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/figures"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
-	"tramxa/service/node/control"
+	"tramxa/service/node/officeapi"
 )
 
-// writeReport serves a station's report, or the sum over some or all communes.
-func (n *Node) writeReport(w http.ResponseWriter, r *http.Request) error {
-	q := r.URL.Query()
-	o, err := control.ParseReportOptions(q)
-	if err != nil {
-		return err
-	}
-	sum := new(submissions.Sum)
-	if q.Get("station") == "" {
-		sum, err = n.sumOf(r, o)
-	} else {
-		sum.Report, err = n.stationReport(q, o)
-	}
-	if err != nil {
-		return err
-	}
-	switch q.Get("format") {
-	case "pdf":
-		return dsx.ProvinceDocument(sum.Report, submissions.SenderName).Write(w)
-	case "xlsx":
-		return sum.WriteXLSX(w)
-	}
-	return control.WriteReport(w, sum.Report, q.Get("format"))
-}
-
-func (n *Node) sumOf(r *http.Request, o report.Options) (_ *submissions.Sum, err error) {
-	if !o.Scope.Whole() {
-		return nil, cliout.Usagef("--area, --hamlet and --collaborator need --station")
-	}
-	q := r.URL.Query()
-	a := submissions.Query{Form: o.Layout, Months: report.Months{From: o.From, To: o.To}, Communes: q["commune"]}
-	if o.Layout == "" { // a range of months, even one that equals a quarter
-		a.Form = report.Form01DSX
-	}
-	if day := q.Get("borders"); day != "" {
-		if a.Borders, err = borders.ParseDay(day); err != nil {
-			return nil, err
-		}
-	}
-	return submissions.Aggregate(r.Context(), submissions.FromHub(n.Hub), a)
+// office returns the handlers of the commands that show figures.
+func (n *Node) office() officeapi.Office {
+	return officeapi.Office{Level: "hub", Sender: submissions.SenderName, Now: n.Hub.Now, StationReport: n.stationReport,
+		Source: func(*http.Request) (submissions.Source, error) { return submissions.FromHub(n.Hub), nil },
+		Dashboard: func(r *http.Request, land figures.Snapshot) (dashboard.Data, error) {
+			return hubpages.DashboardData(r.Context(), agency.Service{Hub: n.Hub, Now: n.Hub.Now}, land), nil
+		}}
 }
 
 // stationReport computes a station's report. As text, JSON and CSV it is byte-identical to the
