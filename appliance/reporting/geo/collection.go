@@ -40,7 +40,7 @@ type SkippedFile struct {
 	Err  error
 }
 
-// NewCollection returns a Collection that takes the communes with the given codes and ignores others.
+// NewCollection returns a Collection that takes the communes or provinces with the given codes and ignores others.
 func NewCollection(codes []string) *Collection {
 	c := &Collection{codes: make(map[string]bool), rings: make(map[string][]orb.Ring)}
 	for _, code := range codes {
@@ -130,17 +130,39 @@ func (c *Collection) Codes() []string { return slices.Sorted(maps.Keys(c.rings))
 // Shapes returns the simplified outlines of the communes for which keep returns true, sorted by code. If
 // there are none, it returns the error of a skipped file, or ErrCodes.
 func (c *Collection) Shapes(keep func(code string) bool) ([]Shape, error) {
-	maps.DeleteFunc(c.rings, func(code string, _ []orb.Ring) bool { return !keep(code) })
-	if len(c.rings) > 0 {
-		return shapesOf(c.rings), nil
+	if rings := c.take(keep); len(rings) > 0 {
+		return shapesOf(rings), nil
 	}
+	return nil, c.failure()
+}
+
+// Err returns nil if c has an outline, and otherwise the error that Shapes returns.
+func (c *Collection) Err() error {
+	if len(c.rings) > 0 {
+		return nil
+	}
+	return c.failure()
+}
+
+func (c *Collection) failure() error {
 	var err error
 	for _, s := range c.Skipped {
 		if err == nil || errors.Is(err, ErrCodes) {
 			err = s.Err
 		}
 	}
-	return nil, cmp.Or(err, ErrCodes)
+	return cmp.Or(err, ErrCodes)
+}
+
+// take returns a copy of the selected rings, which simplification may modify.
+func (c *Collection) take(keep func(code string) bool) map[string][]orb.Ring {
+	taken := make(map[string][]orb.Ring)
+	for code, list := range c.rings {
+		if keep(code) {
+			taken[code] = orb.Polygon(list).Clone()
+		}
+	}
+	return taken
 }
 
 // Read returns the shapes of the communes with the given codes in one file, sorted by code.

@@ -1,4 +1,4 @@
-// Package geo reads the boundaries of communes from GeoJSON or TopoJSON, finds neighboring
+// Package geo reads the boundaries of communes and provinces from GeoJSON or TopoJSON, finds neighboring
 // communes, and simplifies the boundaries until a province fits in one document of the hub.
 //
 // No map is shipped or downloaded: each province imports its own. The boundaries are for
@@ -27,7 +27,7 @@ const (
 	maxRings = 60
 )
 
-// Shape is the outline of a commune.
+// Shape is the outline of a commune or a province.
 type Shape struct {
 	Code       string   `json:"code"`
 	Rings      []Ring   `json:"rings"` // the largest first; a ring inside another is a hole

@@ -54,7 +54,8 @@ type object struct {
 
 // readMap returns the boundary polygons of the communes with the given codes in one GeoJSON or TopoJSON
 // file. It identifies communes by the property that holds the most of these codes, whatever its name, and
-// ignores all other features. A file with a single feature may have the code in its name instead.
+// ignores all other features. A file with a single feature may have the code in its name instead. If the
+// file's name is a province's code, such as 52.geojson, all its features also make up that province.
 func readMap(name string, file []byte, codes map[string]bool) (map[string][]orb.Ring, error) {
 	b, err := bounded.ReadAll(transform.NewReader(bytes.NewReader(file), unicode.BOMOverride(transform.Nop)), MaxFile, ErrLarge)
 	if err != nil {
@@ -71,9 +72,10 @@ func readMap(name string, file []byte, codes map[string]bool) (map[string][]orb.
 	if len(features) == 0 || r.readArcs(&root) != nil {
 		return nil, ErrFormat
 	}
-	column, rings := codeColumn(features, codes), make(map[string][]orb.Ring)
+	digits := codeDigits(features, codes)
+	column, rings := codeColumn(features, codes, digits), make(map[string][]orb.Ring)
 	for _, f := range features {
-		code := f.code(column)
+		code := f.code(column, digits)
 		if m := codeInName.FindStringSubmatch(path.Base(name)); m != nil && len(features) == 1 && codes[m[1]] && (!codes[code] || !codeName(column)) {
 			code = m[1]
 		}
@@ -88,13 +90,26 @@ func readMap(name string, file []byte, codes map[string]bool) (map[string][]orb.
 			rings[code] = append(rings[code], list...)
 		}
 	}
+	if m := provinceFile.FindStringSubmatch(path.Base(name)); m != nil && codes[m[1]] {
+		maps.DeleteFunc(rings, func(code string, _ []orb.Ring) bool { return len(code) == provinceDigits })
+		for _, f := range features {
+			list, err := r.rings(f)
+			if err != nil {
+				return nil, fmt.Errorf("province %s: %w", m[1], err)
+			}
+			rings[m[1]] = append(rings[m[1]], list...)
+		}
+	}
 	if len(rings) == 0 {
 		return nil, ErrCodes
 	}
 	return rings, nil
 }
 
-var codeInName = regexp.MustCompile(`(?:^|\D)(\d{5})(?:\D|$)`)
+var (
+	codeInName   = regexp.MustCompile(`(?:^|\D)(\d{5})(?:\D|$)`)
+	provinceFile = regexp.MustCompile(`^(\d\d)\.\w+$`)
+)
 
 // features returns the polygons below o, each with its properties.
 func (o *object) features() (list []*object) {
@@ -117,26 +132,51 @@ func (o *object) features() (list []*object) {
 	return list
 }
 
-// code returns a property as a five-digit code, restoring the leading zeros that spreadsheets
+// The lengths of unit codes.
+const provinceDigits, communeDigits = 2, 5
+
+// codeDigits reports whether the features are provinces or communes, by the codes that they match more of.
+// A province's code can equal that of a commune in Hà Nội without its leading zeros.
+func codeDigits(features []*object, codes map[string]bool) int {
+	matched := func(digits int) (n int, highest string) {
+		column, seen := codeColumn(features, codes, digits), make(map[string]bool)
+		for _, f := range features {
+			if code := f.code(column, digits); codes[code] {
+				seen[code], highest = true, max(highest, code)
+			}
+		}
+		return len(seen), highest
+	}
+	provinces, _ := matched(provinceDigits)
+	if provinces == 0 {
+		return communeDigits
+	}
+	if communes, highest := matched(communeDigits); communes > provinces || communes == provinces && highest >= "00100" {
+		return communeDigits
+	}
+	return provinceDigits
+}
+
+// code returns a property as a code of the given length, restoring the leading zeros that spreadsheets
 // drop. The column "" is the feature id.
-func (o *object) code(column string) string {
+func (o *object) code(column string, digits int) string {
 	value := o.Properties[column]
 	if column == "" {
 		value = o.ID
 	}
 	text := strings.TrimSpace(fmt.Sprint(value))
 	n, err := strconv.ParseUint(text, 10, 32)
-	if err != nil || text[0] == '0' && len(text) < 5 { // "04" is a province
+	if err != nil || text[0] == '0' && len(text) < digits || digits == provinceDigits && len(text) > digits { // "04" is a province
 		return ""
 	}
-	return fmt.Sprintf("%05d", n)
+	return fmt.Sprintf("%0*d", digits, n)
 }
 
-func codeColumn(features []*object, codes map[string]bool) (best string) {
+func codeColumn(features []*object, codes map[string]bool, digits int) (best string) {
 	found := make(map[string]int)
 	for _, f := range features {
 		for _, column := range append(slices.Collect(maps.Keys(f.Properties)), "") {
-			if codes[f.code(column)] {
+			if codes[f.code(column, digits)] {
 				found[column]++
 			}
 		}
