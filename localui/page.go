@@ -2,6 +2,7 @@ package localui
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -59,7 +60,10 @@ type Page struct {
 	Alert                     Link   // a warning above the page; the zero value is none
 	Live                      bool   // the script keeps the pill up to date
 	Guide                     string // URL of the guide's section on this page, if the site has a guide
+	Scope                     Scope
 	Body                      any
+
+	renderer *Renderer // set by Visit.Reword
 }
 
 type userView struct {
@@ -73,6 +77,8 @@ type Renderer struct {
 	Locales map[string]Locale
 	Assets  *assets
 	sets    map[string]pageSet // by language
+
+	reworded sync.Map // the results of Reworded
 }
 
 // A pageSet maps a page's name to a function that returns its templates. Each page needs its own
@@ -91,7 +97,11 @@ func newRenderer() (*Renderer, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Renderer{Locales: locales, Assets: a, sets: make(map[string]pageSet)}
+	return rendererOf(locales, a)
+}
+
+func rendererOf(locales map[string]Locale, a *assets) (r *Renderer, err error) {
+	r = &Renderer{Locales: locales, Assets: a, sets: make(map[string]pageSet)}
 	for lang, l := range locales {
 		if r.sets[lang], err = parsePages(lang, l, a); err != nil {
 			return nil, err
@@ -137,7 +147,7 @@ func parsePages(lang string, l Locale, a *assets) (pageSet, error) {
 
 // Write renders a page and sends it. If rendering fails, nothing is sent.
 func (r *Renderer) Write(w http.ResponseWriter, status int, name string, p Page) error {
-	return r.WritePart(w, status, name, "layout", p.Lang, p)
+	return cmp.Or(p.renderer, r).WritePart(w, status, name, "layout", p.Lang, p)
 }
 
 // WritePart is like Write but renders only the template named part.

@@ -88,6 +88,9 @@ type Visit struct {
 	Token   string
 	Session auth.Session
 	User    population.User
+	Scope   Scope // set by the pages that can show one of several territories
+
+	renderer *Renderer // set by Reword
 }
 
 // Handler serves an authenticated request. A returned error is rendered as an error page with a hint.
@@ -252,6 +255,7 @@ func (s *Site) Show(w http.ResponseWriter, v *Visit, status int, name, title str
 func (s *Site) Page(v *Visit, title string, body any) Page {
 	p := s.anonymousPage(v.r, v.Lang, title, body)
 	p.User = userView{Number: v.User.Number, Login: v.User.Login, Name: v.User.Name}
+	p.renderer, p.Scope = v.renderer, v.Scope
 	f := s.Frame(v)
 	p.Menu, p.Search, p.Pill, p.Live, p.Alert = f.Menu, f.Search, f.Pill, f.Live, f.Alert
 	p.MarkMenu(v.r.URL.Path)

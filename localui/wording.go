@@ -1,0 +1,37 @@
+package localui
+
+import (
+	"maps"
+	"strings"
+)
+
+// A wording is a set of texts that replace the usual ones on some sites or pages. In a locale file, the key
+// "nation:sum.parts" holds the text of "sum.parts" in the wording "nation".
+
+// Reworded returns a Renderer whose texts are those of the named wordings where they have any.
+// Later wordings take precedence.
+func (r *Renderer) Reworded(wordings ...string) (*Renderer, error) {
+	id := strings.Join(wordings, " ")
+	if cached, ok := r.reworded.Load(id); ok {
+		return cached.(*Renderer), nil
+	}
+	locales := make(map[string]Locale)
+	for lang, usual := range r.Locales {
+		locales[lang] = maps.Clone(usual)
+		for _, wording := range wordings {
+			for key, text := range usual {
+				if key, ok := strings.CutPrefix(key, wording+":"); ok {
+					locales[lang][key] = text
+				}
+			}
+		}
+	}
+	reworded, err := rendererOf(locales, r.Assets)
+	if err == nil {
+		r.reworded.Store(id, reworded)
+	}
+	return reworded, err
+}
+
+// Reword makes the rest of the request use the texts of r.
+func (v *Visit) Reword(r *Renderer) { v.Locale, v.renderer = r.Locales[v.Lang], r }
