@@ -7,6 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/indicator"
@@ -21,7 +22,7 @@ func (v *view) readCoverage() (err error) {
 	if v.cover, err = v.land.Coverage(v.months, ""); err != nil || v.hamlets {
 		return err
 	}
-	if v.cover.States.NotJoined > 0 || v.land.Name == "" {
+	if v.cover.States.NotJoined > 0 || v.land.Name == "" || v.land.Level != coverage.Province {
 		region := *v.land.Region
 		region.Name = v.cover.States.Title(region.Name).In(v.Lang)
 		v.land.Region = &region
@@ -42,10 +43,15 @@ func (v *view) notes() (notes []string, err error) {
 		if err != nil {
 			return nil, err
 		}
-		v.partial = v.partial || c.Complete < c.Communes
+		v.partial = v.partial || c.Complete < c.Communes || len(c.Unconfirmed) > 0
 		banner := c.States.Banner().In(v.Lang)
 		first, size := utf8.DecodeRuneInString(banner)
 		notes = append(notes, v.period(m)+": "+string(unicode.ToLower(first))+banner[size:])
+		for _, n := range c.LevelNotes() {
+			if text := (i18n.Text{Vi: n.Vi, En: n.En}).In(v.Lang); !slices.Contains(notes, text) {
+				notes = append(notes, text)
+			}
+		}
 	}
 	if !v.borders.IsZero() {
 		notes = append(notes, v.Text("atlas.in_borders", "day", v.Date(v.borders)))
@@ -96,7 +102,7 @@ func (v *view) partMissingNotes() ([]string, error) {
 
 // extentNotes says which months and events the figures leave out.
 func (v *view) extentNotes(e indicator.Extent) (notes []string) {
-	if len(v.place.Books) == 1 {
+	if len(v.place.Books) == 1 && v.place.NumBooks() == 1 && !v.land.Level.OfProvinces() {
 		span := v.place.Books[0].Span
 		if e.Late > 0 {
 			notes = append(notes, v.Text("atlas.begun", "month", span.First().Vi()))
@@ -129,14 +135,19 @@ func (v *view) coverageLink() link {
 	return v.link("atlas.coverage_list", CoveragePath, "ky", v.months.String(), "noi", "", "chi-so", "")
 }
 
-// stateOf returns the label of p's coverage state, or "" if p has closed the selected months.
+// stateOf returns the label of p's coverage state, or "" if p has closed the selected months. At a district
+// it also says whether the province has yet to confirm them.
 func (v *view) stateOf(p indicator.Place) string {
 	state := cmp.Or(v.cover.ByCommune[p.Code], v.cover.States.State())
 	if v.hamlets && v.sum(p, v.months).Extent.Partial() {
 		state = coverage.Partial
 	}
-	if state == coverage.Closed {
-		return ""
+	var labels []string
+	if state != coverage.Closed {
+		labels = append(labels, v.land.Level.Label(state).In(v.Lang))
 	}
-	return state.Label().In(v.Lang)
+	if v.cover.IsUnconfirmed(p.Code) {
+		labels = append(labels, v.Text("atlas.unconfirmed"))
+	}
+	return strings.Join(labels, "; ")
 }

@@ -17,6 +17,7 @@ type link struct {
 // filter is the form that selects the place and period of a statistics page.
 type filter struct {
 	Action            string
+	Scope             localui.Scope
 	Choices           []choice
 	Range, Dated      bool // whether to show the month range fields and the border date field
 	From, To, Borders string
@@ -33,7 +34,7 @@ type choice struct {
 // href returns a link to path that keeps the selected place, period, borders and indicator.
 // more holds name, value pairs that override them.
 func (v *view) href(path string, more ...string) string {
-	q := url.Values{}
+	q := url.Values{localui.ScopeParam: {v.scope}}
 	for _, name := range []string{"noi", "ky", "dia-gioi", "chi-so"} {
 		q.Set(name, v.param(name))
 	}
@@ -56,27 +57,37 @@ func (v *view) viewLinks(code string) []link {
 	return []link{v.link("atlas.chart", chartPath, "chi-so", code), v.link("atlas.table", tablePath, "chi-so", code), v.link("atlas.map", MapPath, "chi-so", code)}
 }
 
+// insideLink returns the link from a province or region to the same page for its own parts, if there is one.
+func (v *view) insideLink() link {
+	if v.land.ScopeOf == nil || v.place.Code == "" || v.land.ScopeOf(v.place.Code) == "" {
+		return link{}
+	}
+	return v.link("atlas.inside", v.path, "noi", "", localui.ScopeParam, v.land.ScopeOf(v.place.Code))
+}
+
 func (v *view) frame(d *document) body {
 	b := body{document: d, Wrong: v.problems, Filter: v.filter(), Pairs: v.isIndicatorPage() || v.path == YearbookPath || v.path == measuresPath}
 	b.Pages = []link{v.link("atlas.dashboard", Path), v.link("atlas.map", MapPath), v.link("atlas.forecast", ForecastPath), v.link("atlas.yearbook", YearbookPath, "ky", "")}
-	if !v.external {
+	if v.summaries {
+		b.Pages = slices.Insert(b.Pages, 2, v.link("atlas.ranking", rankingPath))
+	} else if !v.external {
 		b.Pages = slices.Insert(b.Pages, 2, v.link("atlas.measures", measuresPath))
 	}
 	for _, f := range [][2]string{{"atlas.pdf", "pdf"}, {"atlas.xlsx", "xlsx"}} {
 		b.Files = append(b.Files, v.link(f[0], v.path, "so-voi", v.param("so-voi"), exactParam, v.param(exactParam), publisherParam, v.param(publisherParam), "tep", f[1]))
 	}
-	if v.isIndicatorPage() {
+	if v.isIndicatorPage() && v.path != rankingPath {
 		b.Tabs = v.viewLinks(v.selected.Code)
 	}
 	return b
 }
 
 func (v *view) isIndicatorPage() bool {
-	return v.path == chartPath || v.path == tablePath || v.path == MapPath
+	return v.path == chartPath || v.path == tablePath || v.path == MapPath || v.path == rankingPath
 }
 
 func (v *view) filter() filter {
-	f := filter{Action: v.path, Range: v.path != ForecastPath && v.path != YearbookPath, Dated: v.datedBorders(), From: v.param("tu"), To: v.param("den"), Borders: v.param("dia-gioi")}
+	f := filter{Action: v.path, Scope: localui.Scope{Code: v.scope}, Range: v.path != ForecastPath && v.path != YearbookPath, Dated: v.datedBorders(), From: v.param("tu"), To: v.param("den"), Borders: v.param("dia-gioi")}
 	if f.Edition = v.path == YearbookPath; f.Edition {
 		f.MayBeExact, f.Exact, f.Publisher, f.UsualPublisher = !v.external, v.rule == nil, v.param(publisherParam), v.land.Publisher
 	}

@@ -92,6 +92,9 @@ func (v *view) chartMaps(i indicator.Indicator, periods ...report.Months) (maps 
 			Absent: v.Text("atlas.not_joined"), Small: v.Text("atlas.map_small"), Stale: v.Text("atlas.map_stale")}
 		for _, p := range v.land.Parts {
 			a := v.area(i, p, months, cover.ByCommune[p.Code])
+			if cover.IsUnconfirmed(p.Code) {
+				a.Tip += " (" + v.Text("atlas.unconfirmed") + ")"
+			}
 			if a.Text == hiddenMark {
 				m.None = v.Text("atlas.map_hidden")
 			}
@@ -114,9 +117,9 @@ func (v *view) area(i indicator.Indicator, p indicator.Place, m report.Months, s
 		a.Size = float64(v.sum(p, m).End.Total())
 	}
 	if a.Tip = p.Name + ": " + a.Text; state != "" && state != coverage.Closed {
-		a.Tip += " (" + state.Label().In(v.Lang) + ")"
+		a.Tip += " (" + v.land.Level.Label(state).In(v.Lang) + ")"
 	}
-	for _, kind := range []string{"Xã ", "Phường ", "Đặc khu "} {
+	for _, kind := range []string{"Xã ", "Phường ", "Đặc khu ", "Tỉnh ", "Thành phố "} {
 		a.Name = strings.TrimPrefix(a.Name, kind)
 	}
 	return a

@@ -1,6 +1,6 @@
 // Package dashboard serves the statistics pages: the dashboard, one indicator as a chart, table
 // or map, the forecast and the yearbook. A hub serves them for a province and its communes, and
-// a station for a commune and its hamlets.
+// a station for a commune and its hamlets. A district and the nation serve them from summaries.
 //
 // A page is a list of panels. The page's PDF and workbook are built from the same panels, so
 // the three cannot differ. The package receives aggregates only and never reads personal data.
@@ -21,6 +21,7 @@ import (
 
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/demography"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/geo"
@@ -34,6 +35,7 @@ const (
 	Path         = "/thong-ke"
 	chartPath    = "/thong-ke/bieu-do"
 	tablePath    = "/thong-ke/bang"
+	rankingPath  = "/thong-ke/xep-hang"
 	measuresPath = "/thong-ke/chuyen-sau"
 	MapPath      = "/ban-do"
 	ForecastPath = "/du-bao"
@@ -63,12 +65,20 @@ type Data struct {
 	// Disclosure hides small counts in what leaves the office. If it is nil, a filter of Region alone is used.
 	Disclosure *disclosure.Filter
 	Publisher  string // of the yearbook, unless the user names another
+	// ScopeOf, if set, returns the code of the localui.Scope that shows the parts of a subdivision, or "".
+	ScopeOf func(code string) string
+	Level   coverage.Level
+	// Wordings selects the texts of WriteYearbook; see localui.Renderer.Reworded.
+	Wordings []string
 }
 
 // Options configures the pages and their data source.
 type Options struct {
 	Site    *localui.Site
 	Hamlets bool // the subdivisions are hamlets, which have no dated borders
+	// Summaries is set if the data come from summaries instead of registers. The page of measures, which
+	// needs registers, is then replaced by a ranking.
+	Summaries bool
 	// Read calls show with the data grouped by the borders in force on the given day. The zero
 	// day means today.
 	Read func(ctx context.Context, visit *localui.Visit, borders population.Date, show func(Data) error) error
@@ -83,15 +93,20 @@ type Options struct {
 
 // Pages returns the handlers by route pattern. The caller must require a login for them.
 func Pages(o Options) map[string]localui.Handler {
-	return map[string]localui.Handler{
+	pages := map[string]localui.Handler{
 		"GET " + Path:         o.serve((*view).dashboard),
 		"GET " + chartPath:    o.serve((*view).chartPage),
 		"GET " + tablePath:    o.serve((*view).tablePage),
-		"GET " + measuresPath: o.serve((*view).measuresPage),
 		"GET " + MapPath:      o.serve((*view).mapPage),
 		"GET " + ForecastPath: o.serve((*view).forecastPage),
 		"GET " + YearbookPath: o.serve((*view).yearbook),
 	}
+	if o.Summaries {
+		pages["GET "+rankingPath] = o.serve((*view).rankingPage)
+	} else {
+		pages["GET "+measuresPath] = o.serve((*view).measuresPage)
+	}
+	return pages
 }
 
 type body struct {
@@ -101,6 +116,7 @@ type body struct {
 	Files       []link
 	Places      link
 	Coverage    link
+	Inside      link // to the parts of the selected place
 	Wrong       []string
 	Map         bool // the first panel is a map that fills the screen
 	Pairs       bool // two charts per row instead of three
@@ -108,7 +124,7 @@ type body struct {
 
 func (o Options) serve(build func(*view) *document) localui.Handler {
 	return func(w http.ResponseWriter, r *http.Request, visit *localui.Visit) error {
-		v := &view{Localizer: visit.Localizer, path: r.URL.Path, query: r.URL.Query(), hamlets: o.Hamlets}
+		v := &view{Localizer: visit.Localizer, path: r.URL.Path, query: r.URL.Query(), hamlets: o.Hamlets, summaries: o.Summaries, scope: visit.Scope.Code}
 		v.external = o.IsExternal != nil && o.IsExternal(visit)
 		if v.external && v.path == measuresPath {
 			return localui.ErrForbidden
@@ -130,7 +146,7 @@ func (o Options) serve(build func(*view) *document) localui.Handler {
 			status = http.StatusUnprocessableEntity
 		}
 		b := v.frame(d)
-		b.Coverage = v.coverageLink()
+		b.Coverage, b.Inside = v.coverageLink(), v.insideLink()
 		b.Map = len(d.Panels) > 0 && d.Panels[0].Wide != nil
 		if v.path == MapPath && o.CanEditPlaces(visit) {
 			b.Places = link{Label: v.either("atlas.outlines", "atlas.points"), Href: o.PlacesPath}
@@ -179,6 +195,9 @@ type Edition struct {
 // year or code has no data.
 func WriteYearbook(w io.Writer, land Data, e Edition) error {
 	r, err := localui.SharedRenderer()
+	if err == nil && land.Wordings != nil {
+		r, err = r.Reworded(land.Wordings...)
+	}
 	if err != nil {
 		return err
 	}

@@ -33,9 +33,9 @@ func (v *view) course(months int) course {
 		c.windows = append(c.windows, report.Months{From: to - long, To: to})
 	}
 	slices.Reverse(c.windows)
-	if all := v.sum(v.place, report.Months{From: v.end(), To: v.end()}).Extent.Books; len(steady.Books) < all {
-		c.Name = v.Text("atlas.other_books", "n", len(steady.Books))
-		c.note = v.Text("atlas.trend_books", "n", len(steady.Books), "of", all, "from", from.Vi(), "to", end.Vi())
+	if all := v.sum(v.place, report.Months{From: v.end(), To: v.end()}).Extent.Books; steady.NumBooks() < all {
+		c.Name = v.Text("atlas.other_books", "n", steady.NumBooks())
+		c.note = v.Text("atlas.trend_books", "n", steady.NumBooks(), "of", all, "from", from.Vi(), "to", end.Vi())
 	}
 	return c
 }
@@ -78,10 +78,10 @@ func (v *view) trend(i indicator.Indicator, months int) panel {
 	}
 	p.Note = strings.TrimSpace(p.Note + " " + course.note)
 	c := chart.Lines{Title: p.Title, Band: v.Text("atlas.interval"), Whole: i.Decimals == 0, Lines: []chart.Line{v.line(course.Name, chart.Blue, i, course.Place, windows)}}
-	if whole := v.land.Throughout(course.months.From, course.months.To); v.place.Code != "" && !c.Whole && len(whole.Books) > 0 {
+	if whole := v.land.Throughout(course.months.From, course.months.To); v.place.Code != "" && !c.Whole && whole.NumBooks() > 0 {
 		name := v.named(v.land.Place).Name
-		if len(whole.Books) < len(v.land.Books) {
-			name = v.Text("atlas.other_books", "n", len(whole.Books))
+		if whole.NumBooks() < v.land.NumBooks() {
+			name = v.Text("atlas.other_books", "n", whole.NumBooks())
 		}
 		c.Lines = append(c.Lines, v.line(name, chart.Grey, i, whole, windows))
 	}

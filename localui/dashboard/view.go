@@ -18,11 +18,13 @@ import (
 // problems and replaced by its default.
 type view struct {
 	localui.Localizer
-	path     string
-	query    url.Values
-	hamlets  bool
-	external bool
-	problems []string
+	path      string
+	query     url.Values
+	hamlets   bool
+	summaries bool
+	scope     string // the code of a localui.Scope
+	external  bool
+	problems  []string
 
 	land     Data
 	borders  population.Date // zero means today
@@ -62,7 +64,7 @@ func parseDate(text string) population.Date {
 
 // datedBorders reports whether the user may choose the day of the borders. Other agencies may not,
 // because the difference between two borders can be a few households.
-func (v *view) datedBorders() bool { return !v.hamlets && !v.external }
+func (v *view) datedBorders() bool { return !v.hamlets && !v.external && !v.land.Level.OfProvinces() }
 
 // wholeOnly reports whether the page is only for the whole region.
 func (v *view) wholeOnly() bool { return v.hamlets && v.path == measuresPath }

@@ -63,7 +63,7 @@ func (h *hubPages) auditPage(w http.ResponseWriter, r *http.Request, v *localui.
 	}
 	b.Form.Del("truoc")
 	b.File = auditPath + ".csv?" + b.Form.Encode()
-	err = staff.WalkAuditLog(r.Context(), h.o.Hub, q, func(key string, e staff.Entry) bool {
+	err = staff.WalkAuditLog(r.Context(), h.store, q, func(key string, e staff.Entry) bool {
 		if len(b.Lines) == auditPageLines {
 			b.Older = auditPath + "?" + b.Form.Encode()
 			return false
@@ -93,7 +93,7 @@ func (h *hubPages) auditFile(w http.ResponseWriter, r *http.Request, v *localui.
 		return err
 	}
 	err = out.Row(v.Text("trail.when"), v.Text("trail.who"), v.Text("trail.from"), v.Text("trail.what"), v.Text("trail.person"), v.Text("trail.about"), v.Text("trail.why"))
-	walked := staff.WalkAuditLog(r.Context(), h.o.Hub, q, func(_ string, e staff.Entry) bool {
+	walked := staff.WalkAuditLog(r.Context(), h.store, q, func(_ string, e staff.Entry) bool {
 		l, mark := auditLineOf(v.Localizer, e), ""
 		if l.Person {
 			mark = "x"

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"net/url"
 
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
@@ -12,7 +13,6 @@ import (
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
 	"tramxa/localui/reports"
-	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/submissions"
 )
@@ -22,6 +22,19 @@ type coverageBody struct {
 	Title, Banner, Months string
 	Groups                []coverageGroup
 	Board                 bool // the user may open the board
+	Provinces             bool // the parts are provinces or regions
+
+	scope selection
+}
+
+// PartHref returns the link from a province or region to the coverage of its own parts or, if the user
+// may not see those, to its statistics.
+func (b coverageBody) PartHref(code string) string {
+	page := dashboard.CoveragePath
+	if b.scope.partScope(code) == "" {
+		page = dashboard.Path
+	}
+	return b.scope.partHref(page, url.Values{"ky": {b.Months}}, "noi", code)
 }
 
 type coverageGroup struct {
@@ -45,24 +58,19 @@ func (h *hubPages) coveragePage(w http.ResponseWriter, r *http.Request, v *local
 	if err1 != nil || err2 != nil {
 		return localui.ErrNotFound
 	}
-	var list []submissions.CommuneCoverage
-	err := h.o.Hub.View(func(view *fsm.View) error {
-		land, err := borders.MapOn(h.o.Hub, view, day)
-		if err == nil {
-			list, err = submissions.ListCoverage(submissions.HubView(h.o.Hub, view), land, m)
-		}
-		return err
-	})
+	scope := selectionOf(r.Context())
+	list, err := submissions.ReadCoverage(r.Context(), scope.Source, m, day)
 	if err != nil {
 		return err
 	}
 	smallsort.Func(list, func(a, b submissions.CommuneCoverage) int {
 		return cmp.Compare(population.PlainNameKey(a.Name), population.PlainNameKey(b.Name))
 	})
-	b := coverageBody{Title: v.Text("coverage.title", "period", reports.PeriodName(v.Localizer, m)), Months: m.String(), Board: h.may(v, seeWork)}
-	var counts coverage.Counts
+	b := coverageBody{Title: v.Text("coverage.title", "period", reports.PeriodName(v.Localizer, m)), Months: m.String(), Board: h.may(v, seeWork),
+		Provinces: scope.Level.OfProvinces(), scope: scope}
+	counts := coverage.Counts{Level: scope.Level}
 	for _, g := range coverageGroups {
-		g.Label, g.About = g.State.Label().In(v.Lang), v.Text(g.About)
+		g.Label, g.About = scope.Level.Label(g.State).In(v.Lang), v.Text(g.About)
 		for _, c := range list {
 			if c.State == g.State {
 				g.Communes = append(g.Communes, c)
@@ -80,7 +88,8 @@ func (h *hubPages) coveragePage(w http.ResponseWriter, r *http.Request, v *local
 // concerns returns the dashboard's concerns about late reports and unmatched moves in the commune
 // with the given code, or in all communes if it is "".
 func (h *hubPages) concerns(ctx context.Context, v *localui.Visit, code string) (list []dashboard.Concern, err error) {
-	b, err := submissions.ReadBoard(ctx, submissions.FromHub(h.o.Hub), submissions.DueMonth(h.o.Now()), h.o.Now())
+	scope := selectionOf(ctx)
+	b, err := submissions.ReadBoard(ctx, scope.Source, submissions.DueMonth(h.o.Now()), h.o.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -90,17 +99,17 @@ func (h *hubPages) concerns(ctx context.Context, v *localui.Visit, code string) 
 		case code != "" && row.Code != code:
 		case row.NeedsCall():
 			calls++
-		case len(row.Stations) > 0 && row.State != submissions.Signed:
+		case row.Running() && row.State != submissions.Signed:
 			unsigned++
 		}
 	}
 	if calls > 0 {
 		list = append(list, dashboard.Concern{Urgency: dashboard.Overdue, Figure: v.Num(calls), Text: v.Text("concern.call", "period", v.Period(b.Month)),
-			Action: v.Text("concern.call_action"), Href: "/?loc=call"})
+			Action: v.Text("concern.call_action"), Href: "/?loc=call" + string(v.Scope.Query())})
 	}
 	if unsigned > 0 {
 		list = append(list, dashboard.Concern{Urgency: dashboard.Incomplete, Figure: v.Num(unsigned), Text: v.Text("concern.unsigned", "period", v.Period(b.Month), "date", v.Date(b.Due)),
-			Action: v.Text("due.menu"), Href: "/"})
+			Action: v.Text("due.menu"), Href: v.Scope.Href("/")})
 	}
 	if h.o.Movers.Ledger == nil {
 		return list, nil

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
 	"tramxa/localui/dashboard"
 	"tramxa/replication/province/agency"
@@ -15,28 +16,60 @@ import (
 
 // DashboardData returns what the statistics pages and the yearbook show of a province.
 func DashboardData(ctx context.Context, o agency.Service, s figures.Snapshot) dashboard.Data {
-	return dashboard.Data{Region: s.Region, Shapes: s.Shapes, BorderChanges: s.BorderChanges, Coverage: s.Cover, PartMissing: s.PartMissing, Registers: s.Registers,
-		Disclosure: opendata.NewFilter(ctx, o, s.Region, s.Borders), Publisher: strings.TrimSpace(submissions.SenderName + " " + s.Name)}
+	data := snapshotData(s)
+	data.Disclosure, data.Publisher = opendata.NewFilter(ctx, o, s.Region, s.Borders), strings.TrimSpace(submissions.SenderName+" "+s.Name)
+	return data
+}
+
+func snapshotData(s figures.Snapshot) dashboard.Data {
+	return dashboard.Data{Region: s.Region, Shapes: s.Shapes, BorderChanges: s.BorderChanges, Coverage: s.Cover, PartMissing: s.PartMissing, Registers: s.Registers}
+}
+
+// DashboardData returns what the statistics pages and the yearbook show of a scope, whose totals are in s.
+func (t *Tier) DashboardData(ctx context.Context, scope submissions.Scope, s figures.Snapshot) (dashboard.Data, error) {
+	all, err := t.h.scopes(ctx)
+	if err != nil {
+		return dashboard.Data{}, err
+	}
+	return t.h.dashboardData(ctx, selection{scope, all}, s)
+}
+
+func (h *hubPages) dashboardData(ctx context.Context, scope selection, s figures.Snapshot) (data dashboard.Data, err error) {
+	if h.tier == nil {
+		return DashboardData(ctx, agency.Service{Hub: h.o.Hub, Now: h.o.Now}, s), nil
+	}
+	data = snapshotData(s)
+	data.Level, data.ScopeOf, data.Publisher = scope.Level, scope.partScope, h.o.Place
+	data.Wordings = append([]string{"tier", string(h.tier.Level)}, scopeWordings(scope.Level)...)
+	if h.tier.Level == coverage.Nation {
+		data.Disclosure = h.nation.NewFilter(ctx, scope.Scope, s.Region)
+	}
+	data.Shapes, err = figures.ScopeOutlines(h.store, scope.all, scope.Scope)
+	return data, err
 }
 
 func (h *hubPages) addFigures() {
-	if h.o.Hub == nil {
+	if h.store == nil {
 		return
 	}
 	read := func(ctx context.Context, v *localui.Visit, day population.Date, show func(dashboard.Data) error) error {
-		return figures.Read(ctx, submissions.FromHub(h.o.Hub), submissions.VietnamDate(h.o.Now()), day, func(l figures.Snapshot) error {
-			data := DashboardData(ctx, agency.Service{Hub: h.o.Hub, Now: h.o.Now}, l)
+		scope := selectionOf(ctx)
+		return figures.Read(ctx, scope.Source, submissions.VietnamDate(h.o.Now()), day, func(s figures.Snapshot) error {
+			data, err := h.dashboardData(ctx, scope, s)
+			if err != nil {
+				return err
+			}
 			data.Concerns = func(code string) ([]dashboard.Concern, error) { return h.concerns(ctx, v, code) }
 			return show(data)
 		})
 	}
-	pages := dashboard.Pages(dashboard.Options{Site: h.Site, Read: read, PlacesPath: localui.OutlinesPath,
+	pages := dashboard.Pages(dashboard.Options{Site: h.Site, Summaries: h.tier != nil, Read: read, PlacesPath: localui.OutlinesPath,
 		CanEditPlaces: func(v *localui.Visit) bool { return h.may(v, manage) },
 		IsExternal:    func(v *localui.Visit) bool { return !h.may(v, seeWork) }})
 	for pattern, page := range pages {
-		h.handle(pattern, seeFigures, page)
+		h.handleScoped(pattern, seeFigures, page)
 	}
-	h.handle("GET "+dashboard.CoveragePath, seeFigures, h.coveragePage)
+	h.handleScoped("GET "+dashboard.CoveragePath, seeFigures, h.coveragePage)
 	h.handle("GET "+localui.OutlinesPath, manage, h.outlines)
 	h.handle("POST "+localui.OutlinesPath, manage, h.outlines)
 	h.addToMenu(dashboard.Path, "menu.atlas", seeFigures)

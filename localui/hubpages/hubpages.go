@@ -1,18 +1,29 @@
 package hubpages
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"strings"
 	"time"
 
 	"tramxa/localui"
+	"tramxa/replication/docstore"
+	"tramxa/replication/province/opendata"
+	"tramxa/replication/province/submissions"
 )
 
 type hubPages struct {
 	*localui.Site
 	o    Options
 	menu []menuEntry
+
+	// store and scopes are nil on a hub node without the replicated state.
+	store  docstore.Store
+	scopes func(context.Context) ([]submissions.Scope, error)
+
+	tier   *TierOptions     // nil on a hub
+	nation *opendata.Nation // nil below the nation
 }
 
 // New returns the handler for a hub node's pages.
@@ -28,6 +39,10 @@ func New(o Options) (http.Handler, error) {
 		return nil, err
 	}
 	h := &hubPages{Site: base, o: o}
+	if o.Hub != nil {
+		whole := []submissions.Scope{{Source: submissions.FromHub(o.Hub)}}
+		h.store, h.scopes = o.Hub, func(context.Context) ([]submissions.Scope, error) { return whole, nil }
+	}
 	for _, add := range []func(){h.addStaff, h.addMonths, h.addFigures, h.addQuestions, h.addMovers, h.addStations, h.addSharing, h.addSigners, h.addQuality} {
 		add()
 	}

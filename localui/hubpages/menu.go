@@ -18,6 +18,9 @@ var menuOrder = []string{"/", "/thong-ke", "/tong-hop", "/tram", "/hoi", "/di-de
 
 const menuTabs = 4
 
+// scopedPages lists the menu items that keep the selected scope.
+var scopedPages = menuOrder[:3]
+
 // addToMenu adds a page to the menu. key is the message key of its label.
 func (h *hubPages) addToMenu(href, key string, r right) {
 	place := func(e menuEntry) uint { return uint(slices.Index(menuOrder, e.href)) } // −1 comes last
@@ -26,7 +29,12 @@ func (h *hubPages) addToMenu(href, key string, r right) {
 }
 
 func (h *hubPages) frameOf(v *localui.Visit) localui.Frame {
-	f := localui.Frame{Pill: hubPill(v.Localizer, h.o.Board.Status())}
+	var f localui.Frame
+	if h.tier == nil {
+		f.Pill = hubPill(v.Localizer, h.o.Board.Status())
+	} else if h.tier.Pill != nil {
+		f.Pill = h.tier.Pill(v)
+	}
 	if h.o.Monitor != nil && !h.Practice {
 		f.Pill = alertsPill(v.Localizer, h.o.Monitor, f.Pill)
 	}
@@ -35,7 +43,11 @@ func (h *hubPages) frameOf(v *localui.Visit) localui.Frame {
 			continue // the office's own staff reach it from their questions
 		}
 		if h.may(v, e.right) {
-			f.Menu = append(f.Menu, localui.MenuItem{Href: e.href, Label: v.Text(e.key), Tab: len(f.Menu) < menuTabs})
+			item := localui.MenuItem{Href: e.href, Label: v.Text(e.key), Tab: len(f.Menu) < menuTabs}
+			if v.Scope.Code != "" && slices.Contains(scopedPages, e.href) {
+				item.Href, item.Also = v.Scope.Href(e.href), []string{e.href}
+			}
+			f.Menu = append(f.Menu, item)
 		}
 	}
 	return f

@@ -7,6 +7,7 @@ import (
 	"html/template"
 	"math"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,6 +28,7 @@ type dueBody struct {
 	Sent, Refused int
 	States        string // the number of communes in each coverage state
 	Manage, Saved bool   // the user may edit the contacts, and has just done so
+	Hub           bool   // the hub's own pages and actions are available
 }
 
 type dueChip struct {
@@ -39,7 +41,9 @@ type dueChip struct {
 type dueLine struct {
 	submissions.Station
 	Code, Title string
+	Href        string
 	Sub, Remind bool
+	Unconfirmed bool // by the province
 	Partial     bool // the commune's coverage of the month
 	Tag         localui.CheckResult
 	Why         []localui.CheckResult // Label holds the advice
@@ -55,13 +59,14 @@ var dueFilters = []struct {
 }{
 	{"", "events.all", func(submissions.Row) bool { return true }},
 	{"call", "due.call", submissions.Row.NeedsCall},
-	{"late", "due.late", func(r submissions.Row) bool { return r.Late && len(r.Stations) > 0 }},
+	{"late", "due.late", func(r submissions.Row) bool { return r.Late && r.Running() }},
 	{"open", "state.station.month.open", func(r submissions.Row) bool { return r.State == submissions.Open && r.Coverage != coverage.NotJoined }},
 	{"partial", "due.partial", func(r submissions.Row) bool { return r.Coverage == coverage.Partial }},
 	{"closed", "state.station.month.closed", func(r submissions.Row) bool { return r.State == submissions.Closed }},
 	{"ails", "due.ails", submissions.Row.HasProblems},
 	{"odd", "due.odd", submissions.Row.Odd},
 	{"signed", "state.station.month.signed", func(r submissions.Row) bool { return r.State == submissions.Signed }},
+	{"unconfirmed", "due.unconfirmed", func(r submissions.Row) bool { return r.Unconfirmed }},
 	{"not_joined", "due.not_joined", func(r submissions.Row) bool { return r.Coverage == coverage.NotJoined }},
 }
 
@@ -77,30 +82,41 @@ func (h *hubPages) requestedMonth(r *http.Request) (population.Period, error) {
 
 func (h *hubPages) monthBoard(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	q := r.URL.Query()
-	if q.Has("xem") { // a filter of the list of stations
+	if q.Has("xem") && h.tier == nil { // a filter of the list of stations
 		return h.board(w, r, v)
 	}
 	month, err := h.requestedMonth(r)
 	if err != nil {
 		return err
 	}
-	b := dueBody{Query: strings.TrimSpace(q.Get("q")), Filter: q.Get("loc")}
-	if b.Board, err = submissions.ReadBoard(r.Context(), submissions.FromHub(h.o.Hub), month, h.o.Now()); err != nil {
+	b := dueBody{Query: strings.TrimSpace(q.Get("q")), Filter: q.Get("loc"), Hub: h.tier == nil}
+	scope := selectionOf(r.Context())
+	if b.Board, err = submissions.ReadBoard(r.Context(), scope.Source, month, h.o.Now()); err != nil {
 		return err
 	}
-	b.Sent, _ = strconv.Atoi(q.Get("nhac"))
-	b.Refused, _ = strconv.Atoi(q.Get("loi"))
-	for _, row := range b.filter(v.Localizer) {
-		b.Lines = append(b.Lines, h.dueLines(v, b.Board, row)...)
+	if b.Hub {
+		b.Sent, _ = strconv.Atoi(q.Get("nhac"))
+		b.Refused, _ = strconv.Atoi(q.Get("loi"))
 	}
-	b.States, b.Saved = b.Cover.States.List().In(v.Lang), q.Has("lien-he")
+	for _, row := range b.filter(v.Localizer) {
+		var lines []dueLine
+		if scope.Level.OfProvinces() {
+			lines = []dueLine{h.provinceLine(v, row)}
+			lines[0].Href = scope.partHref("/", url.Values{"ky": {month.String()}}, "xa", row.Code)
+		} else {
+			lines = h.dueLines(v, b.Board, row)
+			lines[0].Href = scope.partHref("/tong-hop", url.Values{"ky": {month.String()}}, "xa", row.Code)
+		}
+		b.Lines = append(b.Lines, lines...)
+	}
+	b.States, b.Saved = b.Cover.States.List().In(v.Lang), b.Hub && q.Has("lien-he")
 	if n := countPartialOpen(b.Rows); n > 0 {
 		b.States += " " + v.Text("due.partial_open", "n", n)
 	}
 	if b.OldBorders {
 		b.States += " " + v.Text("sum.borders", "date", v.Date(b.Cover.Borders))
 	}
-	if b.Manage = h.may(v, manage); b.Manage {
+	if b.Manage = b.Hub && h.may(v, manage); b.Manage {
 		b.Remind = b.NumRemindable()
 	}
 	return h.Show(w, v, http.StatusOK, "due", v.Text("due.title", "period", v.Period(month)), b)
@@ -149,7 +165,7 @@ func (h *hubPages) dueLines(v *localui.Visit, b *submissions.Board, row submissi
 		lines = append(lines, dueLine{Station: s, Sub: len(lines) > 0, Title: cmp.Or(s.Name, v.Text("board.station", "n", uint32(s.Station))),
 			Tag: monthTag(v.Localizer, s.State, s.Late), Why: reasonTags(v.Localizer, s.Reasons), Notes: dueNotes(v.Localizer, b, s), Ago: ago(v.Localizer, s.Contact, h.o.Now())})
 	}
-	lines[0].Code, lines[0].Title = row.Code, row.Title()
+	lines[0].Code, lines[0].Title, lines[0].Unconfirmed = row.Code, row.Title(), row.Unconfirmed
 	if lines[0].Partial = row.Coverage == coverage.Partial; row.Coverage == coverage.NotJoined {
 		if lines[0].Tag.Text = v.Text("due.not_joined"); len(row.Stations) == 0 {
 			lines[0].Tag = localui.CheckResult{Class: "off", Text: lines[0].Tag.Text}
@@ -159,8 +175,29 @@ func (h *hubPages) dueLines(v *localui.Visit, b *submissions.Board, row submissi
 	if slices.Contains(row.Reasons, submissions.PartMissing) {
 		lines[0].Why = append(lines[0].Why, reasonTags(v.Localizer, []submissions.Reason{submissions.PartMissing})...)
 	}
-	lines[0].Remind = h.may(v, manage) && slices.ContainsFunc(row.Stations, b.Remindable)
+	lines[0].Remind = h.tier == nil && h.may(v, manage) && slices.ContainsFunc(row.Stations, b.Remindable)
 	return lines
+}
+
+// provinceLine returns the board's row for a province or a region.
+func (h *hubPages) provinceLine(v *localui.Visit, row submissions.Row) dueLine {
+	l := dueLine{Code: row.Code, Title: row.Title(), Tag: monthTag(v.Localizer, row.State, row.Late), Ago: ago(v.Localizer, row.Heard, h.o.Now())}
+	l.Why = reasonTags(v.Localizer, row.Reasons)
+	if row.Coverage == coverage.NotJoined {
+		l.Tag = localui.CheckResult{Class: "off", Text: v.Text("due.not_joined")}
+		l.Notes = []string{v.Text("due.province_absent")}
+		return l
+	}
+	c := row.Communes
+	l.Partial = row.Coverage == coverage.Partial
+	l.Notes = []string{v.Text("due.communes", "signed", v.Num(row.Signed), "closed", v.Num(c.Closed), "all", v.Num(c.Total()))}
+	if row.LateCommunes > 0 {
+		l.Notes = append(l.Notes, "⚠ "+v.Text("due.communes_late", "n", v.Num(row.LateCommunes)))
+	}
+	if c.NotJoined > 0 {
+		l.Notes = append(l.Notes, v.Text("due.communes_absent", "n", v.Num(c.NotJoined)))
+	}
+	return l
 }
 
 func monthTag(w localui.Localizer, s submissions.State, late bool) localui.CheckResult {
@@ -178,9 +215,9 @@ func reasonTags(w localui.Localizer, list []submissions.Reason) (tags []localui.
 	for _, why := range list {
 		c := localui.CheckResult{Class: "warn", Text: w.Text("state.station.why." + string(why)), Label: w.Text("state.station.do." + string(why))}
 		switch why {
-		case submissions.Stopped, submissions.OtherMachine, submissions.Disk:
+		case submissions.Stopped, submissions.OtherMachine, submissions.Disk, submissions.Unavailable, submissions.KeyRefused, submissions.Invalid:
 			c.Class = "bad"
-		case submissions.NoStation, submissions.NotStarted:
+		case submissions.NoStation, submissions.NotStarted, submissions.NoSummaries:
 			c.Class = "off"
 		}
 		tags = append(tags, c)

@@ -2,16 +2,15 @@ package hubpages
 
 func (h *hubPages) addMonths() {
 	h.handle("GET /bang-tram", seeWork, h.board)
-	h.addToMenu("/tong-hop", "menu.rollup", seeWork)
 	if h.o.Hub == nil { // Options.Board has stations but no communes
+		h.addToMenu("/tong-hop", "menu.rollup", seeWork)
 		h.handle("GET /{$}", seeWork, h.board)
 		h.handle("GET /tong-hop", seeWork, h.rollUp)
 		h.handle("GET /tong-hop.csv", seeWork, h.rollUpCSV)
 		h.addToMenu("/", "menu.board", seeWork)
 		return
 	}
-	h.addToMenu("/", "due.menu", seeWork)
-	h.handle("GET /{$}", seeWork, h.monthBoard)
+	h.addReports()
 	h.handle("POST /nhac", manage, h.remind)
 	h.handle("GET "+contactsPath, manage, h.contacts)
 	h.handle("POST "+contactsPath, manage, h.contacts)
@@ -21,8 +20,15 @@ func (h *hubPages) addMonths() {
 	h.handle("POST /dia-gioi", manage, h.borderPost)
 	h.handle("GET /da-ky/{n}", seeWork, h.signedRows)
 	h.handle("GET /da-ky/{n}/nguoi", seePersons, h.signedPersons)
-	h.handle("GET /tong-hop", seeWork, h.sumPage)
+}
+
+// addReports adds the month board and the summed forms.
+func (h *hubPages) addReports() {
+	h.addToMenu("/", "due.menu", seeWork)
+	h.addToMenu("/tong-hop", "menu.rollup", seeWork)
+	h.handleScoped("GET /{$}", seeWork, h.monthBoard)
+	h.handleScoped("GET /tong-hop", seeWork, h.sumPage)
 	for _, ending := range []string{"csv", "xlsx", "pdf"} {
-		h.handle("GET /tong-hop."+ending, seeWork, h.sumFile)
+		h.handleScoped("GET /tong-hop."+ending, seeWork, h.sumFile)
 	}
 }

@@ -2,6 +2,7 @@ package hubpages
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/geo"
 	"tramxa/localui"
 	"tramxa/replication/province/borders"
@@ -19,6 +21,7 @@ import (
 type outlinesBody struct {
 	Day, Wrong, Missing string
 	Done, Total         int
+	Dated               bool   // outlines are stored for the borders of a day
 	Borders             string // the day for which the outlines were stored
 	Skipped             []skippedOutlines
 }
@@ -30,7 +33,7 @@ type skippedOutlines struct {
 }
 
 func (h *hubPages) outlines(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	b := outlinesBody{Day: submissions.VietnamDate(h.o.Now()).Vi()}
+	b := outlinesBody{Day: submissions.VietnamDate(h.o.Now()).Vi(), Dated: h.tier == nil}
 	if r.Method == http.MethodPost {
 		if err := h.importOutlines(r, v, &b); err != nil {
 			return err
@@ -60,13 +63,15 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 		b.Wrong = v.Text("outlines.none")
 		return nil
 	}
-	b.Day = r.FormValue("ngay")
+	if b.Dated {
+		b.Day = r.FormValue("ngay")
+	}
 	day, err := borders.ParseDay(b.Day)
 	if err != nil {
 		b.Wrong = v.Text("atlas.wrong_day", "text", b.Day)
 		return nil
 	}
-	done, err := figures.ImportOutlineFiles(r.Context(), h.o.Hub, day, files...)
+	done, err := h.storeOutlines(r.Context(), day, files)
 	if key := outlineFault(err); key != "" {
 		b.Wrong = v.Text(key)
 		return nil
@@ -84,6 +89,17 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 		b.Skipped[i].Names = append(b.Skipped[i].Names, s.Name)
 	}
 	return h.record(r, v, "outlines.import", done.Borders.String())
+}
+
+func (h *hubPages) storeOutlines(ctx context.Context, day population.Date, files []figures.OutlineFile) (figures.ImportResult, error) {
+	if h.tier == nil {
+		return figures.ImportOutlineFiles(ctx, h.o.Hub, day, files...)
+	}
+	all, err := h.scopes(ctx)
+	if err != nil {
+		return figures.ImportResult{}, err
+	}
+	return figures.ImportScopeOutlines(ctx, h.store, all, day, files...)
 }
 
 // List returns the first of the names.

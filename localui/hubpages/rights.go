@@ -9,6 +9,7 @@ import (
 	"tramxa/replication/docstore"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
 )
 
 // right is the permission that a page requires of an operator's role.
@@ -88,9 +89,9 @@ func (h *hubPages) authorize(r *http.Request, v *localui.Visit, need right) (els
 	switch path := r.URL.Path; {
 	case err != nil:
 		return "", localui.ErrForbidden
-	case path == serversPath && a.Role.May(need): // the servers page must work when nothing else does
+	case path == serversPath && h.tier == nil && a.Role.May(need): // the servers page must work when nothing else does
 		return "", nil
-	case v.Session.Narrow && path == "/" && a.Role.May(seeWork):
+	case v.Session.Narrow && path == "/" && h.tier == nil && a.Role.May(seeWork):
 		return serversPath, nil
 	case v.Session.Narrow:
 		return "", errNarrow
@@ -117,6 +118,8 @@ func hubErrorText(err error) (status int, key string) {
 		return http.StatusServiceUnavailable, "hindrance.unknown"
 	case errors.Is(err, docstore.ErrStale):
 		return http.StatusConflict, "hindrance.stale"
+	case errors.Is(err, submissions.ErrNotSummarized):
+		return http.StatusUnprocessableEntity, "hindrance.not_summarized"
 	case errors.Is(err, errNarrow):
 		return http.StatusForbidden, "hindrance.narrow"
 	}
@@ -131,12 +134,12 @@ func (h *hubPages) may(v *localui.Visit, need right) bool {
 // record writes an action or a data access to the audit log, with the reason from the form field "why".
 // If record fails, the page must not show personal data.
 func (h *hubPages) record(r *http.Request, v *localui.Visit, what, about string) error {
-	if h.o.Hub == nil {
+	if h.store == nil {
 		return staff.ErrUnrecorded
 	}
 	e := h.auditEntry(r, v, what, about)
 	e.Person = callOf(r).right == seePersons || r.Method != http.MethodPost
-	return staff.Record(r.Context(), h.o.Hub, e)
+	return staff.Record(r.Context(), h.store, e)
 }
 
 func (h *hubPages) auditEntry(r *http.Request, v *localui.Visit, what, about string) staff.Entry {

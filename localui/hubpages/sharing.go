@@ -52,12 +52,15 @@ type sharingBody struct {
 
 // showSharing renders a data sharing page. An *i18n.Error in wrong is displayed; other errors are returned.
 func (h *hubPages) showSharing(w http.ResponseWriter, r *http.Request, v *localui.Visit, name, titleKey string, own any, wrong error) error {
-	b := sharingBody{Site: h.sharingSite(r), Done: r.URL.Query().Has("xong"), Manage: h.may(v, manage), Audit: h.may(v, audit), Public: h.o.Sharing.Public() != "", Own: own}
+	b := sharingBody{Site: h.sharingSite(r), Done: r.URL.Query().Has("xong"), Manage: h.may(v, manage), Audit: h.may(v, audit), Public: h.tier != nil || h.o.Sharing.Public() != "", Own: own}
 	status := http.StatusOK
 	if f, ok := errors.AsType[*i18n.Error](wrong); ok {
 		status, b.Fault = http.StatusUnprocessableEntity, f.In(v.Lang)
 	} else if wrong != nil {
 		return wrong
+	}
+	if h.tier != nil { // the nation has only the open data
+		return h.Show(w, v, status, name, v.Text(titleKey), b)
 	}
 	for _, tab := range [][2]string{{tokensPath, "token."}, {openDataPath, "open."}, {dhis2Path, "dhis2."}} {
 		b.Tabs = append(b.Tabs, localui.MenuItem{Href: tab[0], Label: v.Text(tab[1] + "title"), Here: strings.HasPrefix(titleKey, tab[1])})

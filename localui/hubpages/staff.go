@@ -35,14 +35,8 @@ func (h *hubPages) addStaff() {
 	if h.o.Staff.Office == nil {
 		h.o.Staff.Office = staff.New(h.o.Hub, h.Auth, h.o.Now)
 	}
-	h.Accounts, h.CreateFirstAccount, h.Frame = officeAccounts{h.o.Staff.Office}, h.createFirstOperator, h.ownFrame
+	h.addAccounts()
 	h.handle("GET "+serversPath, seeWork, h.cluster)
-	h.handle("GET "+operatorsPath, manage, h.operators)
-	h.handle("POST "+operatorsPath, manage, h.operatorAdd)
-	h.handle("POST "+operatorsPath+"/sua", manage, h.operatorChange)
-	h.handle("POST "+operatorsPath+"/dat-lai", manage, h.operatorReset)
-	h.handle("GET "+accountPath, seeFigures, h.ownAccount)
-	h.handle("POST "+accountPath, seeFigures, h.ownAccountPost)
 	h.addToMenu(serversPath, "menu.cluster", seeWork)
 	if h.o.Staff.Servers != nil {
 		h.handle("GET "+membersPath, manage, h.memberForm)
@@ -56,7 +50,18 @@ func (h *hubPages) addStaff() {
 		h.handle("GET "+restoredPath, manage, h.restoredPage)
 		h.handle("POST "+restoredPath, manage, h.restoredPost)
 	}
-	if h.o.Hub != nil {
+}
+
+// addAccounts adds the login, the accounts and the audit log.
+func (h *hubPages) addAccounts() {
+	h.Accounts, h.CreateFirstAccount, h.Frame = officeAccounts{h.o.Staff.Office}, h.createFirstOperator, h.ownFrame
+	h.handle("GET "+operatorsPath, manage, h.operators)
+	h.handle("POST "+operatorsPath, manage, h.operatorAdd)
+	h.handle("POST "+operatorsPath+"/sua", manage, h.operatorChange)
+	h.handle("POST "+operatorsPath+"/dat-lai", manage, h.operatorReset)
+	h.handle("GET "+accountPath, seeFigures, h.ownAccount)
+	h.handle("POST "+accountPath, seeFigures, h.ownAccountPost)
+	if h.store != nil {
 		h.handle("GET "+auditPath, audit, h.auditPage)
 		h.handle("GET "+auditPath+".csv", audit, h.auditFile)
 	}
@@ -88,7 +93,7 @@ func (h *hubPages) ownFrame(v *localui.Visit) localui.Frame {
 		}
 		add(operatorsPath, v.Text("menu.operators"))
 	}
-	if h.may(v, audit) && h.o.Hub != nil {
+	if h.may(v, audit) && h.store != nil {
 		add(auditPath, v.Text("trail.title"))
 	}
 	if h.lacksFactor(v) {

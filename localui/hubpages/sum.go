@@ -3,6 +3,7 @@ package hubpages
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,13 +13,14 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui"
 	"tramxa/localui/printout/dsx"
 	"tramxa/localui/reports"
-	"tramxa/replication/fsm"
 	"tramxa/replication/province/borders"
 	"tramxa/replication/province/submissions"
 )
@@ -31,16 +33,31 @@ type sumBody struct {
 	Forms                    []string
 	Sum                      *submissions.Sum // nil if Error is set
 	Error                    string
+	Place                    string // the territory of Sum
+	Notes                    []string
+	Hub                      bool // the hub's own pages are available
+
+	scope selection
+}
+
+// PartHref returns the link from a part to its own report.
+func (b sumBody) PartHref(code string) string {
+	return b.scope.partHref("/tong-hop", b.query(), "xa", code)
 }
 
 // At returns the URL of page with the current query and one parameter replaced.
 func (b sumBody) At(page, key, value string) string {
+	q := b.query()
+	q.Set(key, value)
+	return page + "?" + q.Encode()
+}
+
+func (b sumBody) query() url.Values {
 	q := maps.Clone(b.Asked)
 	q.Del("tu")
 	q.Del("den")
 	q.Set("ky", b.Ky)
-	q.Set(key, value)
-	return page + "?" + q.Encode()
+	return q
 }
 
 // sumOf computes the report that the request asks for. The returned query can be displayed even
@@ -58,20 +75,23 @@ func (h *hubPages) sumOf(r *http.Request) (submissions.Query, *submissions.Sum, 
 	if err != nil {
 		return a, nil, err
 	}
-	sum, err := submissions.Aggregate(r.Context(), submissions.FromHub(h.o.Hub), a)
+	sum, err := submissions.Aggregate(r.Context(), selectionOf(r.Context()).Source, a)
 	return a, sum, err
 }
 
 func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	if r.URL.Query().Get("tram") != "" {
+	if r.URL.Query().Get("tram") != "" && h.tier == nil {
 		return h.rollUp(w, r, v)
 	}
 	a, sum, err := h.sumOf(r)
-	b, status := sumBody{Asked: r.URL.Query(), Forms: report.Forms()}, http.StatusNotFound
+	b, status := sumBody{Asked: r.URL.Query(), Forms: report.Forms(), Hub: h.tier == nil, scope: selectionOf(r.Context())}, http.StatusNotFound
 	switch fault, wrongDay := errors.AsType[*borders.Error](err); {
 	case err == nil:
 		b.Sum, status = sum, http.StatusOK
 		b.Fill(v.Localizer, sum.Report, "")
+		b.describe(v.Lang, a)
+	case errors.Is(err, submissions.ErrNotSummarized):
+		b.Error = v.Text("hindrance.not_summarized.hint")
 	case errors.Is(err, report.ErrLayout):
 		b.Error = v.Text("months.no_form")
 	case errors.Is(err, report.ErrOptions):
@@ -86,10 +106,27 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	b.Ky, b.Period = a.Months.String(), reports.PeriodName(v.Localizer, a.Months)
 	b.Prev, b.Next = b.At("/tong-hop", "ky", a.Months.Step(-1).String()), b.At("/tong-hop", "ky", a.Months.Step(1).String())
 	b.Periods = periodsOffered(v.Localizer, a.Months, submissions.DueMonth(h.o.Now()).Next())
-	if err := h.o.Hub.View(func(view *fsm.View) error { return h.placesOffered(view, v.Localizer, a, &b) }); err != nil {
+	if err := b.offerPlaces(r.Context(), v.Localizer, a); err != nil {
 		return err
 	}
 	return h.Show(w, v, status, "sum", v.Text("sum.title", "period", b.Period), b)
+}
+
+// describe sets the place and the notes of b.Sum.
+func (b *sumBody) describe(lang string, a submissions.Query) {
+	c := b.Sum.Cover
+	if b.Place = c.Place; b.Hub {
+		return
+	}
+	if len(a.Communes) == 0 && (c.Communes > 1 || b.scope.Level.OfProvinces()) {
+		b.Place = c.States.Title(b.scope.Name).In(lang)
+	}
+	for _, n := range c.LevelNotes() {
+		b.Notes = append(b.Notes, i18n.Text{Vi: n.Vi, En: n.En}.In(lang))
+	}
+	if b.scope.Level == coverage.Province && c.Communes > 1 {
+		b.Notes = append(b.Notes, coverage.Province.InnerMoves().In(lang))
+	}
 }
 
 func periodsOffered(w localui.Localizer, asked report.Months, now population.Period) (out []localui.OptionView) {
@@ -108,11 +145,10 @@ func periodsOffered(w localui.Localizer, asked report.Months, now population.Per
 	return out
 }
 
-// placesOffered fills in b's options: the communes, and the days before and after each change of borders.
-func (h *hubPages) placesOffered(view *fsm.View, w localui.Localizer, a submissions.Query, b *sumBody) error {
-	land, err1 := borders.MapOn(h.o.Hub, view, cmp.Or(a.Borders, a.Months.To.Last()))
-	changes, err2 := borders.Changes(view)
-	if err := cmp.Or(err1, err2); err != nil {
+// offerPlaces fills in b's options: the communes, and the days before and after each change of borders.
+func (b *sumBody) offerPlaces(ctx context.Context, w localui.Localizer, a submissions.Query) error {
+	land, changes, err := submissions.ReadParts(ctx, b.scope.Source, cmp.Or(a.Borders, a.Months.To.Last()))
+	if err != nil {
 		return err
 	}
 	byName := func(a, b borders.Commune) int {
@@ -135,9 +171,24 @@ func (h *hubPages) placesOffered(view *fsm.View, w localui.Localizer, a submissi
 	return nil
 }
 
+// fileWords returns the words for the whole and the parts of a scope in file names.
+func fileWords(s submissions.Scope) (whole, part string) {
+	switch s.Level {
+	case coverage.District:
+		return "khu-vuc", "xa"
+	case coverage.Nation:
+		return "ca-nuoc", "tinh"
+	case coverage.Regions:
+		return "ca-nuoc", "vung"
+	case coverage.Region:
+		return s.Code, "tinh"
+	}
+	return strings.TrimSuffix("tinh-"+s.Code, "-"), "xa"
+}
+
 func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	ending := strings.TrimPrefix(path.Ext(r.URL.Path), ".")
-	if r.URL.Query().Get("tram") != "" {
+	if r.URL.Query().Get("tram") != "" && h.tier == nil {
 		if ending != "csv" {
 			return localui.ErrNotFound
 		}
@@ -147,11 +198,12 @@ func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	if err != nil {
 		return h.sumPage(w, r, v) // the page shows the error
 	}
-	place := "tinh"
+	scope := selectionOf(r.Context())
+	place, part := fileWords(scope.Scope)
 	if n := len(a.Communes); n == 1 {
 		place = a.Communes[0]
 	} else if n > 1 {
-		place = fmt.Sprintf("%d-xa", len(sum.Lines))
+		place = fmt.Sprintf("%d-%s", len(sum.Lines), part)
 	}
 	name := fmt.Sprintf("%s-%s-%s-du-%d-tren-%d.%s", sum.Form, a.Months, place, sum.Cover.Complete, sum.Cover.Communes, ending)
 	switch ending {
@@ -161,8 +213,12 @@ func (h *hubPages) sumFile(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		localui.SetAttachment(w, tablewriter.ContentType(ending), name)
 		return sum.WriteXLSX(w)
 	}
+	sender := submissions.SenderName
+	if h.tier != nil {
+		sender = h.o.Place
+	}
 	var out bytes.Buffer
-	if err := dsx.ProvinceDocument(sum.Report, submissions.SenderName).Write(&out); err != nil {
+	if err := dsx.ProvinceDocument(sum.Report, sender).Write(&out); err != nil {
 		return err
 	}
 	localui.ServePDF(w, name, out.Bytes())

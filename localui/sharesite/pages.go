@@ -104,7 +104,7 @@ func (a App) manifest(w http.ResponseWriter, _ *http.Request, _ localui.Localize
 }
 
 func (s *site) index(w http.ResponseWriter, _ *http.Request, words localui.Localizer) error {
-	editions, err := opendata.Editions(s.office.Hub)
+	editions, err := opendata.Editions(s.store)
 	if err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func (s *site) index(w http.ResponseWriter, _ *http.Request, words localui.Local
 }
 
 func (s *site) openData(w http.ResponseWriter, _ *http.Request, words localui.Localizer) error {
-	editions, err := opendata.Editions(s.office.Hub)
+	editions, err := opendata.Editions(s.store)
 	if err != nil {
 		return err
 	}
@@ -124,7 +124,7 @@ func (s *site) openData(w http.ResponseWriter, _ *http.Request, words localui.Lo
 
 func (s *site) openFile(w http.ResponseWriter, r *http.Request, _ localui.Localizer) error {
 	year, _ := strconv.Atoi(strings.TrimSuffix(r.PathValue("file"), ".csv"))
-	packed, err := opendata.GzippedCSV(s.office.Hub, year)
+	packed, err := opendata.GzippedCSV(s.store, year)
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"tramxa/localui"
+	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
 )
 
@@ -22,6 +23,7 @@ var app embed.FS
 
 type site struct {
 	office     agency.Service
+	store      docstore.Store
 	log        *slog.Logger
 	pages      *localui.Renderer
 	mux        *http.ServeMux
@@ -39,7 +41,7 @@ func New(o agency.Service, log *slog.Logger) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &site{office: o, log: log, pages: pages, mux: http.NewServeMux(), limits: make(map[string]*tokenLimits)}
+	s := &site{office: o, store: o.Hub, log: log, pages: pages, mux: http.NewServeMux(), limits: make(map[string]*tokenLimits)}
 	s.addAPI()
 	s.addPages()
 	description, err := json.MarshalIndent(s.api.OpenAPI(), "", " ")
@@ -50,6 +52,16 @@ func New(o agency.Service, log *slog.Logger) (http.Handler, error) {
 	s.mux.Handle("GET "+Path+"static/", http.StripPrefix(strings.TrimSuffix(Path, "/"), pages.Assets))
 	s.mux.HandleFunc("GET "+Path+"{file}", func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, app, "app/"+r.PathValue("file")) })
 	return s, err
+}
+
+// NewOpenData returns a site that has only the open data in store, for the nation's server.
+func NewOpenData(store docstore.Store, pages *localui.Renderer, log *slog.Logger) http.Handler {
+	s := &site{store: store, log: log, pages: pages, mux: http.NewServeMux()}
+	s.handle(OpenDataPath, s.openData)
+	s.handle(OpenDataPath+"/{file}", s.openFile)
+	s.mux.Handle("GET "+Path+"{$}", http.RedirectHandler(OpenDataPath, http.StatusSeeOther))
+	s.mux.Handle("GET "+Path+"static/", http.StripPrefix(strings.TrimSuffix(Path, "/"), pages.Assets))
+	return s
 }
 
 func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {

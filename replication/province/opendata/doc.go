@@ -12,4 +12,7 @@
 // previous year and the flows may reveal it.
 //
 // The package publishes nothing about health or ethnicity, and nothing below the commune level.
+//
+// [Nation] publishes the same file for the nation, its regions and its provinces. It cannot see the files that
+// the hubs have published, so it protects what they would hide if they published now.
 package opendata

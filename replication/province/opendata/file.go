@@ -80,9 +80,28 @@ type file struct {
 	cells, hidden int
 }
 
+var header = []string{"year", "level", "unit_code", "unit_name", "complete", "measure", "sex", "age", "value", "status"}
+
+const statusColumn = 9
+
+// A value is one cell of a file.
+type value struct {
+	count  int
+	hidden bool
+}
+
+func (v value) text() (count, status string) {
+	if v.hidden {
+		return "", "hidden"
+	}
+	return strconv.Itoa(v.count), "exact"
+}
+
+func unknown(sex, age string) bool { return sex == "unknown" || age == "unknown" }
+
 // write builds the CSV file for one or more communes. It omits zero counts of unknown sex or age.
 func write(year int, province unit, list []commune) (f file, err error) {
-	rows := [][]string{{"year", "level", "unit_code", "unit_name", "complete", "measure", "sex", "age", "value", "status"}}
+	rows := [][]string{header}
 	for _, m := range measures(list) {
 		m.Suppress()
 		for p := range m.Cells() {
@@ -91,13 +110,12 @@ func write(year int, province unit, list []commune) (f file, err error) {
 				u, level = list[p[0]-1].unit, "commune"
 			}
 			what, age := m.label(p[2])
-			value, status := strconv.Itoa(m.Count(p)), "exact"
+			count, status := value{m.Count(p), m.Hidden(p)}.text()
 			if m.Hidden(p) {
-				value, status = "", "hidden"
 				f.hidden++
 			}
-			if value != "0" || sexes[p[1]] != "unknown" && age != "unknown" {
-				rows = append(rows, []string{strconv.Itoa(year), level, u.code, u.name, strconv.FormatBool(u.complete), what, sexes[p[1]], age, value, status})
+			if count != "0" || !unknown(sexes[p[1]], age) {
+				rows = append(rows, []string{strconv.Itoa(year), level, u.code, u.name, strconv.FormatBool(u.complete), what, sexes[p[1]], age, count, status})
 			}
 		}
 	}

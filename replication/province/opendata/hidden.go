@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
+	"tramxa/replication/docstore"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/borders"
 )
@@ -56,18 +57,23 @@ func HiddenKeys(ctx context.Context, o agency.Service, year int, day population.
 
 // publishedOrDraft returns the CSV file of a year, or nil if the year cannot be published.
 func publishedOrDraft(ctx context.Context, o agency.Service, year int) (io.Reader, error) {
-	d, err := files.Read(o.Hub, strconv.Itoa(year))
-	if err != nil {
-		return nil, err
-	}
-	if d.Found() {
-		return gzip.NewReader(bytes.NewReader(d.Value))
+	if file, err := published(o.Hub, year); file != nil || err != nil {
+		return file, err
 	}
 	_, draft, err := Preview(ctx, o, year)
 	if errors.As(err, new(*i18n.Error)) {
 		return nil, nil
 	}
 	return bytes.NewReader(draft), err
+}
+
+// published returns the stored CSV file of a year, or nil.
+func published(h docstore.Store, year int) (io.Reader, error) {
+	d, err := files.Read(h, strconv.Itoa(year))
+	if err != nil || !d.Found() {
+		return nil, err
+	}
+	return gzip.NewReader(bytes.NewReader(d.Value))
 }
 
 // successors maps the code of each commune in then to the communes in now that share a register with it.
@@ -86,20 +92,26 @@ func successors(then, now *borders.Map) map[string][]string {
 
 // readHiddenKeys returns the hidden counts of a file.
 func readHiddenKeys(file io.Reader) (map[disclosure.Key]bool, error) {
-	const level, code, measure, sex, age, status = 1, 2, 5, 6, 7, 9
-	r := csv.NewReader(file)
-	r.FieldsPerRecord = status + 1
-	rows, err := r.ReadAll()
 	keys := make(map[disclosure.Key]bool)
-	for _, row := range rows {
-		k := disclosure.Key{Measure: row[measure], Sex: slices.Index(sexes, row[sex]), Age: slices.Index(ages, row[age])}
-		if row[status] != "hidden" || min(k.Sex, k.Age) < 0 {
-			continue
-		}
-		if row[level] != "province" {
-			k.Place = row[code]
+	return keys, eachHidden(file, func(level string, k disclosure.Key) {
+		if level == "province" {
+			k.Place = ""
 		}
 		keys[k] = true
+	})
+}
+
+// eachHidden calls fn for each hidden count of a file. The key's Place is the unit's code.
+func eachHidden(file io.Reader, fn func(level string, k disclosure.Key)) error {
+	const level, code, measure, sex, age = 1, 2, 5, 6, 7
+	r := csv.NewReader(file)
+	r.FieldsPerRecord = len(header)
+	rows, err := r.ReadAll()
+	for _, row := range rows {
+		k := disclosure.Key{Place: row[code], Measure: row[measure], Sex: slices.Index(sexes, row[sex]), Age: slices.Index(ages, row[age])}
+		if row[statusColumn] == "hidden" && min(k.Sex, k.Age) >= 0 {
+			fn(row[level], k)
+		}
 	}
-	return keys, err
+	return err
 }

@@ -8,17 +8,14 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
-	"tramxa/appliance/reporting/demography"
-	"tramxa/appliance/reporting/facts"
+	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/docstore"
-	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/agency"
 	"tramxa/replication/province/figures"
@@ -50,40 +47,66 @@ var ErrUnpublished = i18n.Errorf("Năm này chưa công bố.", "this year is no
 
 // Preview builds the open data file of a past year, within the borders of its last day, without publishing.
 func Preview(ctx context.Context, o agency.Service, year int) (Edition, []byte, error) {
-	if last := int(o.Today().Year) - 1; year < 2000 || year > last {
-		return Edition{}, nil, i18n.Errorf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
-	}
-	m := report.YearOf(population.MonthPeriod(year, 1))
-	sum, err1 := submissions.Aggregate(ctx, submissions.FromHub(o.Hub), submissions.Query{Form: report.Overview, Months: m})
-	land, err2 := o.Map(m.To.Last())
-	if err := cmp.Or(err1, err2); err != nil {
+	y, err := readYear(ctx, submissions.FromHub(o.Hub), o.Today(), year)
+	if err != nil {
 		return Edition{}, nil, err
 	}
-	var list []commune
-	err := figures.Read(ctx, submissions.FromHub(o.Hub), o.Today(), land.Day, func(s figures.Snapshot) error {
+	land, err := o.Map(population.MonthPeriod(year, 12).Last())
+	if err != nil {
+		return Edition{}, nil, err
+	}
+	c := y.cover
+	place := withoutComma(c.Place)
+	f, err := write(year, unit{land.Province.Code, place, c.Complete == c.Communes}, y.communes)
+	return Edition{year, o.Today(), place, c.Communes, c.Complete, f.cells, f.hidden, fmt.Sprintf("%x", sha256.Sum256(f.csv)), false}, f.csv, err
+}
+
+// withoutComma rewrites a total's title for readers that split lines at commas.
+func withoutComma(title string) string {
+	return strings.NewReplacer("xã, phường", "xã/phường", "tỉnh, thành phố", "tỉnh/thành phố").Replace(title)
+}
+
+func checkYear(year int, today population.Date) error {
+	if last := int(today.Year) - 1; year < 2000 || year > last {
+		return i18n.Errorf("Hãy ghi một năm đã hết, ví dụ %d.", "give a year that is over, such as %d", last)
+	}
+	return nil
+}
+
+// provinceYear holds a year's counts of those communes of a province that have any.
+type provinceYear struct {
+	communes []commune
+	cover    *report.Cover
+}
+
+// readYear returns an *i18n.Error if the year is not over, or if no commune has figures.
+func readYear(ctx context.Context, src submissions.Source, today population.Date, year int) (y provinceYear, err error) {
+	if err := checkYear(year, today); err != nil {
+		return y, err
+	}
+	m := report.YearOf(population.MonthPeriod(year, 1))
+	sum, err := submissions.Aggregate(ctx, src, submissions.Query{Form: report.Overview, Months: m})
+	if err != nil {
+		return y, err
+	}
+	y.cover = sum.Cover
+	err = figures.Read(ctx, src, today, m.To.Last(), func(s figures.Snapshot) error {
 		for _, l := range sum.Lines {
 			if l.Report == nil || l.Report.Line("start").Total+l.Report.Line("end").Total == 0 {
 				continue
 			}
-			books, err := s.Registers(l.Code)
-			if err != nil {
-				return err
+			c := communeOf(l)
+			if place, ok := s.Find(l.Code); ok {
+				c.setEvents(place.Sum(m.From, m.To))
 			}
-			list = append(list, communeOf(l))
-			list[len(list)-1].addEvents(books, m)
+			y.communes = append(y.communes, c)
 		}
 		return nil
 	})
-	if err != nil {
-		return Edition{}, nil, err
+	if err == nil && len(y.communes) == 0 {
+		err = i18n.Errorf("Chưa xã nào có số liệu năm %d.", "no commune has figures of %d", year)
 	}
-	if len(list) == 0 {
-		return Edition{}, nil, i18n.Errorf("Chưa xã nào có số liệu năm %d.", "no commune has figures of %d", year)
-	}
-	c := sum.Cover
-	c.Place = strings.ReplaceAll(c.Place, "xã, phường", "xã/phường") // for readers that split lines at commas
-	f, err := write(year, unit{land.Province.Code, c.Place, c.Complete == c.Communes}, list)
-	return Edition{year, o.Today(), c.Place, c.Communes, c.Complete, f.cells, f.hidden, fmt.Sprintf("%x", sha256.Sum256(f.csv)), false}, f.csv, err
+	return y, err
 }
 
 func communeOf(l submissions.Line) commune {
@@ -95,23 +118,14 @@ func communeOf(l submissions.Line) commune {
 	return c
 }
 
-// addEvents adds the events that the indicators count. Unlike reports, they leave out those from
+// setEvents sets the events that the indicators count. Unlike reports, they leave out those from
 // before a book opened, and the yearbook and the API must give the same totals.
-func (c *commune) addEvents(books []demography.Book, m report.Months) {
-	column := [3]int{population.Male: 0, population.Female: 1, population.SexUnknown: 2}
-	terms := []facts.Kind{facts.Birth, facts.Death, facts.Arrival, facts.Departure} // as in flows
-	for _, b := range books {
-		for e := range b.Events(m) {
-			switch term := slices.Index(terms, e.Kind); {
-			case term >= 0:
-				c.flows[term][column[e.Sex]]++
-			case e.Kind == facts.Marriage:
-				c.married++
-			case e.Kind == facts.Divorce:
-				c.divorced++
-			}
-		}
+func (c *commune) setEvents(s *indicator.Sum) {
+	for i, event := range []indicator.Event{indicator.Births, indicator.Deaths, indicator.Arrivals, indicator.Departures} { // as in flows
+		n := s.BySex(event)
+		c.flows[i] = [3]int{n[population.Male], n[population.Female], n[population.SexUnknown]}
 	}
+	c.married, c.divorced = int(s.Events[indicator.Married]), int(s.Events[indicator.Divorced])
 }
 
 // Publish builds and publishes a year's open data file. It fails if the year is already published or,
@@ -125,17 +139,22 @@ func Publish(ctx context.Context, o agency.Service, by string, year int, incompl
 		return e, i18n.Errorf("Mới có %d trong %d xã khóa sổ đủ cả năm. Hãy chờ, hoặc chọn công bố dù chưa đủ.",
 			"only %d of %d communes have closed the whole year: wait, or publish it as incomplete", e.Complete, e.Communes)
 	}
-	key := strconv.Itoa(year)
-	err = docstore.Write(ctx, o.Hub, editions.Put(docstore.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)),
-		staff.Entry{At: o.Now(), Who: by, What: "open.publish", About: key + " " + e.SHA256}.Edit())
+	return e, store(ctx, o.Hub, staff.Entry{At: o.Now(), Who: by}, e, csv)
+}
+
+// store writes a new edition together with its audit log entry, of which by has the time and the user.
+func store(ctx context.Context, h docstore.Store, by staff.Entry, e Edition, csv []byte) error {
+	year, key := e.Year, strconv.Itoa(e.Year)
+	by.What, by.About = "open.publish", key+" "+e.SHA256
+	err := docstore.Write(ctx, h, editions.Put(docstore.Doc[Edition]{Key: key, Value: e}), files.Set(key, pack(csv)), by.Edit())
 	if errors.Is(err, docstore.ErrStale) {
-		if d, _ := editions.Read(o.Hub, key); d.Value.Suspended {
-			return e, i18n.Errorf("Năm %d đã công bố và đang tạm ngưng. Hãy xác nhận hoặc gỡ ở trang Sau khôi phục.",
+		if d, _ := editions.Read(h, key); d.Value.Suspended {
+			return i18n.Errorf("Năm %d đã công bố và đang tạm ngưng. Hãy xác nhận hoặc gỡ ở trang Sau khôi phục.",
 				"%d is published and suspended since the restore; see 'tramxa hub access'", year)
 		}
 		err = i18n.Errorf("Năm %d đã công bố rồi. Chỉ gỡ và công bố lại khi số liệu sai.", "%d is published already; withdraw and publish it again only if it is wrong", year)
 	}
-	return e, err
+	return err
 }
 
 func pack(csv []byte) []byte {
@@ -148,15 +167,20 @@ func pack(csv []byte) []byte {
 
 // Withdraw removes the published file of a year.
 func Withdraw(ctx context.Context, o agency.Service, by string, year int) error {
-	key := strconv.Itoa(year)
 	o.Hub.CatchUp(ctx)
-	return docstore.Change(ctx, o.Hub, func(v *fsm.View) ([]docstore.Edit, error) {
+	return remove(ctx, o.Hub, staff.Entry{At: o.Now(), Who: by}, year)
+}
+
+func remove(ctx context.Context, h docstore.Store, by staff.Entry, year int) error {
+	key := strconv.Itoa(year)
+	by.What, by.About = "open.withdraw", key
+	return docstore.Update(ctx, h, func(v docstore.Reader) ([]docstore.Edit, error) {
 		e, err1 := editions.Get(v, key)
 		f, err2 := files.Get(v, key)
 		if err1 != nil || err2 != nil || !e.Found() {
 			return nil, cmp.Or[error](err1, err2, ErrUnpublished)
 		}
-		return []docstore.Edit{editions.Remove(e), files.Remove(f), staff.Entry{At: o.Now(), Who: by, What: "open.withdraw", About: key}.Edit()}, nil
+		return []docstore.Edit{editions.Remove(e), files.Remove(f), by.Edit()}, nil
 	})
 }
 

@@ -49,7 +49,9 @@ func (s *Sum) WriteXLSX(w io.Writer) error {
 	var beside []report.ComparisonColumn
 	for _, l := range s.Lines {
 		c := report.ComparisonColumn{Head: l.Code + " " + l.Title(), Report: l.Report}
-		if !l.Complete {
+		if level := s.Cover.States.Level; level != coverage.Province && s.Cover.ByCommune[l.Code] == coverage.NotJoined {
+			c.Head += " (" + level.Label(coverage.NotJoined).Vi + ")"
+		} else if !l.Complete {
 			c.Head += " (chưa đủ)"
 		}
 		if l.Unconfirmed {

@@ -1,0 +1,312 @@
+//go:build e2e
+
+package dashboard_test
+
+import (
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"encoding/csv"
+	"html"
+	"net/http"
+	"net/http/cookiejar"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/journal"
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/geo"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/reporting/summary"
+	"tramxa/appliance/synthetic"
+	"tramxa/localui/hubpages"
+	"tramxa/replication/docstore"
+	"tramxa/replication/province/agency"
+	"tramxa/replication/province/borders"
+	"tramxa/replication/province/opendata"
+	"tramxa/replication/province/provincetest"
+	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
+)
+
+// summaries is a submissions.Store in memory, by province.
+type summaries map[string][]summary.Signed
+
+func (s summaries) Index(_ context.Context, province string, totals bool) (list []summary.Entry, _ error) {
+	for _, signed := range s[province] {
+		if (signed.Station == 0) == totals {
+			list = append(list, signed.Entry)
+		}
+	}
+	return list, nil
+}
+
+func (s summaries) Load(_ context.Context, province string, keys []summary.Key) (list [][]byte, _ error) {
+	data := make(map[summary.Key][]byte)
+	for _, signed := range s[province] {
+		data[signed.Key] = signed.Data
+	}
+	for _, k := range keys {
+		list = append(list, data[k])
+	}
+	return list, nil
+}
+
+func summariesOf(t testing.TB, w *provincetest.Fixture, code string) []summary.Signed {
+	return must(submissions.NewPublisher(w.Hub).Changed(t.Context(), code, ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), nil))
+}
+
+// newTier serves the pages of a district or the nation, and creates and logs in the first user.
+func newTier(t *testing.T, w *provincetest.Fixture, level coverage.Level, place string, scopes func() []submissions.Scope) fixture {
+	store := must(docstore.OpenFile(filepath.Join(t.TempDir(), "documents")))
+	t.Cleanup(func() { must(0, store.Close()) })
+	a := must(auth.Open(auth.Options{File: filepath.Join(t.TempDir(), "accounts")}))
+	tier := must(hubpages.NewTier(hubpages.TierOptions{Level: level, Store: store, Auth: a, Staff: staff.NewStandalone(store, a, w.Now), Place: place, Now: w.Now,
+		Scopes: func(context.Context) ([]submissions.Scope, error) { return scopes(), nil }}))
+	server := httptest.NewServer(tier.Handler())
+	t.Cleanup(server.Close)
+	o := fixture{w, &http.Client{Jar: must(cookiejar.New(nil))}, server.URL}
+	answered(t, must(o.client.PostForm(o.url+"/bat-dau", url.Values{"name": {"Lan"}, "login": {"lan"}, "password": {password}, "again": {password}})), http.StatusOK)
+	o.logIn(t, "lan")
+	return o
+}
+
+// persons returns the population that the generator has counted.
+func persons(provinces ...*provincetest.Fixture) string {
+	n := 0
+	for _, w := range provinces {
+		for _, p := range w.Places {
+			n += p.Persons
+		}
+	}
+	return report.FormatNumber(n)
+}
+
+var (
+	links   = regexp.MustCompile(`<(?:a[^>]* href|form[^>]* action)="(/[^"#]*)`)
+	markup  = regexp.MustCompile(`(?s)<form class="filter scope.*?</form>|<[^>]*>`)
+	figured = []string{"/", "/tong-hop", "/pham-vi", "/thong-ke", "/thong-ke/bieu-do", "/thong-ke/bang", "/thong-ke/xep-hang", "/ban-do", "/du-bao", "/nien-giam"}
+)
+
+// crawl opens the pages of a scope in both languages, and one link of each kind on them. No link may be dead
+// or leave the scope unasked, and no page may match wrong.
+func (o fixture) crawl(t *testing.T, scope string, wrong *regexp.Regexp) {
+	seen := map[string]bool{"/dang-xuat": true, "/nguoi-dung/sua": true, "/nguoi-dung/dat-lai": true}
+	for _, lang := range []string{"en", "vi"} {
+		for _, page := range figured {
+			body := o.get(t, page+"?lang="+lang+"&don-vi="+scope)
+			if word := wrong.FindString(html.UnescapeString(markup.ReplaceAllString(body, " "))); word != "" {
+				t.Errorf("%s of %q in %s says %q", page, scope, lang, word)
+			}
+			_, main, _ := strings.Cut(body, "<main")
+			for _, m := range links.FindAllStringSubmatch(main, -1) {
+				href := html.UnescapeString(m[1])
+				path, query, _ := strings.Cut(href, "?")
+				if scope != "" && query != "" && !strings.Contains(query, "don-vi=") {
+					t.Errorf("%s of %q links to %s", page, scope, href)
+				}
+				if kind := path + must(url.ParseQuery(query)).Get("tep"); !seen[kind] {
+					seen[kind] = true
+					o.get(t, href)
+				}
+			}
+		}
+	}
+}
+
+// pdfText returns the text of a PDF on one line, or skips the test.
+func pdfText(t *testing.T, file string) string {
+	reader := exec.Command("pdftotext", "-", "-")
+	if reader.Err != nil {
+		t.Skip("skipped: pdftotext (poppler-utils) reads the PDF")
+	}
+	reader.Stdin = strings.NewReader(file)
+	return strings.Join(strings.Fields(string(must(reader.Output()))), " ")
+}
+
+func TestTiers(t *testing.T) {
+	first := provincetest.New(t, synthetic.ProvinceOptions{Seed: 1, Communes: 3, Persons: 300, Months: 19, Signed: 2, Punctual: true})
+	second := provincetest.New(t, synthetic.ProvinceOptions{Seed: 2, Communes: 2, Persons: 200, Months: 19, Signed: -1, Punctual: true})
+	archive := submissions.NewArchive(summaries{"": summariesOf(t, first, ""), "52": summariesOf(t, first, "52"), "66": summariesOf(t, second, "66")}, first.Now)
+	month := "ky=" + first.Last.String()
+
+	t.Run("district", func(t *testing.T) {
+		d := submissions.District{Name: "Ia Grai"}
+		for i, p := range first.Places {
+			head, _ := first.Stations[i].Head(journal.LaneRegister)
+			if i == 1 {
+				head = 1
+			}
+			d.Stations = append(d.Stations, submissions.DistrictStation{Station: journal.Station(p.Station), Name: p.Name,
+				Commune: borders.Unit{Code: p.Code(), Kind: p.Kind, Name: p.Name}, Contact: first.Now(), Confirmed: head})
+		}
+		o := newTier(t, first, coverage.District, "Khu vực Ia Grai", func() []submissions.Scope {
+			return []submissions.Scope{{Name: d.Name, Level: coverage.District, Source: archive.District(d)}}
+		})
+		answered(t, o.upload(geo.SyntheticMap([]string{"99001", "99002", "99003"})), http.StatusOK, "của 3 xã")
+		o.crawl(t, "", regexp.MustCompile(`(?i)toàn tỉnh|trong tỉnh \d|của tỉnh|cả tỉnh|whole province|All of [^d]|cụm|cluster|\bhub\b`))
+		unconfirmed := "Tỉnh chưa xác nhận số liệu của: " + first.Places[1].Title() + "."
+		said := []string{"Toàn khu vực Ia Grai", unconfirmed, "giữa các xã trong khu vực"}
+		o.get(t, "/tong-hop?"+month, append(said, ">"+persons(first)+"<")...)
+		o.get(t, "/thong-ke?"+month, append(said, "<b>"+persons(first)+"</b>")...)
+		if n := strings.Count(o.get(t, "/?"+month, "3/3 xã, phường đủ số liệu"), ">tỉnh chưa xác nhận<"); n != 1 {
+			t.Errorf("the board marks %d communes as unconfirmed, want 1", n)
+		}
+		holds(t, workbook(t, o.get(t, "/tong-hop.xlsx?"+month)), append(said, first.Places[1].Title()+" (tỉnh chưa xác nhận)")...)
+		o.get(t, "/nhat-ky", "Nhập ranh giới", "lan")
+		for _, page := range []string{"/nhac", "/lien-he", "/hoi", "/trang-thai", "/thong-ke/chuyen-sau", "/da-ky/1", "/co-quan/du-lieu-mo"} {
+			answered(t, must(o.client.Get(o.url+page)), http.StatusNotFound)
+		}
+		answered(t, must(o.client.Get(o.url+"/tong-hop?tu=2/2026&den=3/2026")), http.StatusNotFound, "hãy hỏi tỉnh")
+		t.Run("browser", func(t *testing.T) { o.fits(t, "district", "") })
+		holds(t, pdfText(t, o.get(t, "/tong-hop.pdf?"+month)), append(said, "KHU VỰC IA GRAI")...)
+	})
+
+	provinces := []submissions.Province{{Code: "01", Name: "Hà Nội", Communes: 126}, {Code: "52", Name: "Gia Lai", Contact: first.Now()}, {Code: "66", Name: "Đắk Lắk", Contact: first.Now()}}
+	regions := []submissions.Region{{Code: "bac", Name: "Đồng bằng sông Hồng", Provinces: provinces[:1]}, {Code: "tn", Name: "Tây Nguyên", Provinces: provinces[1:]}}
+	o := newTier(t, first, coverage.Nation, "Cục Dân số", func() []submissions.Scope { return archive.Scopes(provinces, regions) })
+	answered(t, o.upload(geo.SyntheticMap([]string{"01", "52", "66"})), http.StatusOK, "của 3 tỉnh")
+	answered(t, o.upload(geo.SyntheticMap([]string{"99001"})), http.StatusOK, "hiện có 3 tỉnh")
+
+	t.Run("words and links", func(t *testing.T) {
+		const never = `(?i)khu vực|district|cụm|cluster|\bhub\b`
+		const ofCommunes = `|toàn tỉnh|whole province|theo xã|by commune|các xã \(|all communes|danh sách xã|list of communes`
+		o.crawl(t, "", regexp.MustCompile(never+ofCommunes+`|toàn vùng`))
+		o.crawl(t, "vung", regexp.MustCompile(never+ofCommunes+`|theo tỉnh|by province`))
+		o.crawl(t, "vung-tn", regexp.MustCompile(never+ofCommunes+`|(của|trong|xem) cả nước \d|whole country`))
+		o.crawl(t, "52", regexp.MustCompile(never+`|tỉnh, thành phố|provinces|toàn vùng|whole country`))
+		answered(t, must(o.client.Get(o.url+"/thong-ke?don-vi=77")), http.StatusNotFound)
+	})
+	t.Run("figures", func(t *testing.T) {
+		for scope, want := range map[string][2]string{
+			"":        {"2/3 tỉnh, thành phố của cả nước", persons(first, second)},
+			"vung":    {"1/2 vùng của cả nước", persons(first, second)},
+			"vung-tn": {"Toàn vùng Tây Nguyên", persons(first, second)},
+			"66":      {"Đắk Lắk", persons(second)},
+		} {
+			o.get(t, "/tong-hop?"+month+"&don-vi="+scope, want[0], ">"+want[1]+"<", "kể cả người chuyển giữa các xã")
+			o.get(t, "/thong-ke?"+month+"&don-vi="+scope, want[0], "<b>"+want[1]+"</b>")
+		}
+		o.get(t, "/?"+month, "2/3 tỉnh, thành phố đủ số liệu", "Trong 3 xã, phường: 3 đủ số liệu, 3 đã ký", `href="/?don-vi=52&`)
+		o.get(t, "/thong-ke?noi=52", "Hạng trong cả nước", "don-vi=52")
+		ranking := markup.ReplaceAllString(o.get(t, "/thong-ke/xep-hang?chi-so=population&"+month), " ")
+		holds(t, strings.Join(strings.Fields(ranking), " "), "Gia Lai 1 "+persons(first)+" Đắk Lắk 2 "+persons(second)+" Hà Nội chưa có số liệu – –")
+	})
+	t.Run("a silent province is missing", func(t *testing.T) {
+		const absent = "Chưa có số liệu, nên không nằm trong tổng: Hà Nội."
+		for _, page := range figured[3:] {
+			o.get(t, page, absent)
+			holds(t, workbook(t, o.get(t, page+"?tep=xlsx")), absent)
+			if body := o.get(t, page+"?don-vi=01"); !strings.Contains(body, "chưa nhận được số liệu") {
+				t.Errorf("%s has figures of the silent province", page)
+			}
+		}
+		for _, page := range []string{"/tong-hop", "/thong-ke/bang?chi-so=births", "/nien-giam?so-nho=1"} {
+			for _, row := range tableRow.FindAllString(o.get(t, page), -1) {
+				if text := markup.ReplaceAllString(row, ""); strings.Contains(text, "Hà Nội") && strings.Contains(text, "0") && !strings.Contains(text, "0/126") {
+					t.Errorf("%s: %s", page, text)
+				}
+			}
+		}
+		for _, query := range []string{"don-vi=01", "don-vi=vung-bac", "xa=01"} {
+			if strings.Contains(o.get(t, "/tong-hop?"+query), `">0<`) {
+				t.Errorf("the form of %s has a zero", query)
+			}
+		}
+		o.get(t, "/ban-do", "Hà Nội: – (chưa có số liệu)")
+		o.get(t, "/tong-hop.csv", absent)
+		holds(t, workbook(t, o.get(t, "/tong-hop.xlsx")), absent, "Hà Nội (chưa có số liệu)")
+		holds(t, pdfText(t, o.get(t, "/tong-hop.pdf")), absent, "CỤC DÂN SỐ", "2/3 tỉnh, thành phố")
+		holds(t, pdfText(t, o.get(t, "/nien-giam?tep=pdf")), absent)
+	})
+	t.Run("open data", func(t *testing.T) {
+		o.nationalOpenData(t, map[string]*provincetest.Fixture{"52": first, "66": second})
+	})
+	t.Run("browser", func(t *testing.T) { o.fits(t, "nation", "", "vung", "52") })
+	t.Run("another office", func(t *testing.T) {
+		answered(t, must(o.client.PostForm(o.url+"/nguoi-dung", url.Values{"login": {"hoa"}, "name": {"Võ Thị Hoa"}, "role": {"agency"}, "password": {password}})), http.StatusOK)
+		o.logIn(t, "hoa")
+		if page := o.get(t, "/thong-ke?noi=52", "được ẩn bằng dấu ×") + o.get(t, "/pham-vi"); strings.Contains(page, "don-vi") {
+			t.Error("another office is offered other scopes")
+		}
+		for _, page := range []string{"/thong-ke?don-vi=52", "/thong-ke?don-vi=vung-tn", "/tong-hop", "/co-quan/du-lieu-mo"} {
+			answered(t, must(o.client.Get(o.url+page)), http.StatusForbidden)
+		}
+	})
+}
+
+// nationalOpenData compares the nation's file with those of the hubs.
+func (o fixture) nationalOpenData(t *testing.T, hubs map[string]*provincetest.Fixture) {
+	const page, public = "/co-quan/du-lieu-mo", "/chia-se/du-lieu-mo"
+	answered(t, must(http.Get(o.url+public)), http.StatusNotFound)
+	form := url.Values{"year": {"2025"}, "do": {"publish"}}
+	answered(t, must(o.client.PostForm(o.url+page, form)), http.StatusUnprocessableEntity, "2 trong 3 tỉnh")
+	form.Set("incomplete", "1")
+	answered(t, must(o.client.PostForm(o.url+page, form)), http.StatusOK, "2/3 tỉnh")
+	answered(t, must(http.Get(o.url+public)), http.StatusOK, "từng vùng", "missing")
+
+	type cell struct{ unit, what string }
+	read := func(file []byte, level string) map[cell][2]string {
+		cells := make(map[cell][2]string)
+		for _, row := range must(csv.NewReader(bytes.NewReader(file)).ReadAll())[1:] {
+			if level == "" || row[1] == level {
+				cells[cell{row[2], strings.Join(row[5:8], " ")}] = [2]string{row[8], row[9]}
+			}
+		}
+		return cells
+	}
+	got := read([]byte(answered(t, must(http.Get(o.url+public+"/2025.csv")), http.StatusOK)), "")
+	sums, hidden := make(map[string]int), make(map[string]bool)
+	for code, w := range hubs {
+		_, file, err := opendata.Preview(t.Context(), agency.Service{Hub: w.Hub, Now: w.Now}, 2025)
+		must(0, err)
+		for c, want := range read(file, "province") {
+			if have := got[cell{code, c.what}]; have != want {
+				t.Errorf("province %s, %s: %v, but its hub has %v", code, c.what, have, want)
+			}
+			n, _ := strconv.Atoi(want[0])
+			sums[c.what], hidden[c.what] = sums[c.what]+n, hidden[c.what] || want[1] == "hidden"
+		}
+	}
+	statuses := make(map[string]int)
+	for c, have := range got {
+		want := [2]string{strconv.Itoa(sums[c.what]), "exact"}
+		switch {
+		case hubs[c.unit] != nil:
+			continue
+		case c.unit == "01" || c.unit == "bac":
+			want = [2]string{"", "missing"}
+		case hidden[c.what]:
+			want = [2]string{"", "hidden"}
+		}
+		if statuses[want[1]]++; have != want {
+			t.Errorf("%v: %v, want %v", c, have, want)
+		}
+	}
+	if len(statuses) != 3 {
+		t.Errorf("cells by status: %v; want some of each", statuses)
+	}
+}
+
+// fits checks that the pages of some scopes fit a phone.
+func (o fixture) fits(t *testing.T, name string, scopes ...string) {
+	h := o.openTab(t)
+	h.SetViewport(360, 740)
+	for _, scope := range scopes {
+		for _, page := range []string{"/", "/tong-hop", "/pham-vi", "/thong-ke/xep-hang"} {
+			h.Go(o.url + page + "?don-vi=" + scope)
+			h.Until("String(document.documentElement.scrollWidth <= 360)", "true")
+			if os.Getenv("TRAMXA_AXE") != "" && scope == "" {
+				h.CheckAccessibility(name + page)
+			}
+		}
+	}
+}

@@ -1,0 +1,103 @@
+package hubpages
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net/http"
+	"strings"
+	"time"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/localui"
+	"tramxa/replication/docstore"
+	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
+)
+
+// TierOptions configures the pages of a district's or the nation's server.
+type TierOptions struct {
+	Level coverage.Level // District or Nation
+	// Scopes returns the territories that the pages can show, starting with the whole. It is called once
+	// for each request. A district has only one; for the nation see submissions.Archive.Scopes.
+	Scopes func(context.Context) ([]submissions.Scope, error)
+	Store  docstore.Store // holds the accounts, the audit log, the outlines and the open data
+	Auth   *auth.Auth
+	Staff  *staff.Service // on Store and Auth; its Maintain must be called regularly
+
+	Place     string // the server's name, in the header of every page and as the sender of its reports
+	Hosts     []string
+	SetupCode string
+	Practice  bool
+	Now       func() time.Time // defaults to time.Now
+	Log       *slog.Logger
+
+	Pill  func(*localui.Visit) localui.Pill // the status badge; may be nil
+	Pages []Page                            // the server's own pages; see also Tier.Add
+}
+
+// A Page is a page that a server adds to its Tier.
+type Page struct {
+	Pattern string // of http.ServeMux, such as "GET /tram"
+	Need    staff.Permission
+	Menu    string // the locale key of its label; "" if it is not in the menu
+	Handler localui.Handler
+}
+
+// A Tier is the site of a district or of the nation. It has the hub's pages for accounts, the audit log and
+// figures, and reads the figures from summaries.
+type Tier struct {
+	*localui.Site
+	h *hubPages
+}
+
+// NewTier returns the site of a district or of the nation.
+func NewTier(o TierOptions) (*Tier, error) {
+	if o.Scopes == nil || o.Store == nil || o.Staff == nil || o.Level != coverage.District && o.Level != coverage.Nation {
+		return nil, errors.New("hubpages: Level, Scopes, Store and Staff are required")
+	}
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	site, err := localui.NewSite(o.Auth, o.Hosts, o.Place, o.SetupCode, o.Practice, o.Log)
+	if err != nil {
+		return nil, err
+	}
+	if site.Renderer, err = site.Reworded("tier", string(o.Level)); err != nil {
+		return nil, err
+	}
+	h := &hubPages{Site: site, o: Options{Place: o.Place, Now: o.Now, Staff: StaffOptions{Office: o.Staff}}, store: o.Store, scopes: o.Scopes, tier: &o}
+	h.addAccounts()
+	h.addReports()
+	h.addFigures()
+	if o.Level == coverage.Nation {
+		h.addNationalOpenData()
+	}
+	t := &Tier{site, h}
+	t.Add(o.Pages...)
+	return t, nil
+}
+
+// Add adds pages to the site. It must not be called once the site is being served.
+func (t *Tier) Add(pages ...Page) {
+	for _, p := range pages {
+		t.h.handle(p.Pattern, p.Need, p.Handler)
+		if p.Menu != "" {
+			t.h.addToMenu(patternPath(p.Pattern), p.Menu, p.Need)
+		}
+	}
+}
+
+// May reports whether the user has a permission.
+func (t *Tier) May(v *localui.Visit, need staff.Permission) bool { return t.h.may(v, need) }
+
+// Record writes an action or a data access to the audit log. If it fails, the page must not show personal data.
+func (t *Tier) Record(r *http.Request, v *localui.Visit, what, about string) error {
+	return t.h.record(r, v, what, about)
+}
+
+// patternPath returns the path of a pattern such as "GET /tram".
+func patternPath(pattern string) string {
+	return strings.TrimSuffix(pattern[strings.Index(pattern, "/"):], "{$}")
+}
