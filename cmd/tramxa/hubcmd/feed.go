@@ -88,6 +88,9 @@ func showFeed(w io.Writer, s pgfeed.Status) error {
 		return err
 	}
 	_, err := fmt.Fprintf(w, "the feed of province %02d to %s, every %v, is %s\n", s.Province, s.To, time.Duration(s.Every)*time.Second, s.State)
+	if s.Key != "" {
+		fmt.Fprintln(w, "signing key:", s.Key)
+	}
 	switch s.State {
 	case pgfeed.Failing:
 		return hint.Wrap(fmt.Errorf("since %s: %s", cliout.ShortTime(s.Since.Local()), s.Error), "the feed retries automatically and resumes where it stopped")
@@ -101,7 +104,7 @@ func showFeed(w io.Writer, s pgfeed.Status) error {
 }
 
 func showFeedPass(w io.Writer, f pgfeed.SyncResult) error {
-	_, err := fmt.Fprintf(w, "%d rows written for %d of %d stations; %d written anew, %d removed\n", f.Rows, f.Changed, f.Stations, f.Rebuilt, f.Removed)
+	_, err := fmt.Fprintf(w, "%d rows written for %d of %d stations; %d written anew, %d removed; %d summaries\n", f.Rows, f.Changed, f.Stations, f.Rebuilt, f.Removed, f.Summaries)
 	if err == nil && f.Outdated {
 		_, err = fmt.Fprintln(w, "warning:", pgfeed.OutdatedAdvice)
 	}

@@ -14,6 +14,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
+	"tramxa/replication/province/submissions"
 )
 
 // Feed replicates the registers from one hub node. Syncs may run concurrently, even on several
@@ -22,6 +23,8 @@ type Feed struct {
 	Hub *hub.Hub
 	Pin identity.Pin // of the hub's CA; identifies the hub, also after a restore
 	Now func() time.Time
+
+	Summaries *submissions.Publisher // counts the summaries for the nation; nil sends none
 }
 
 // SyncResult reports what a sync did.
@@ -31,6 +34,8 @@ type SyncResult struct {
 	Rebuilt  int   `json:"anew"`    // changed stations whose existing rows were all replaced
 	Removed  int   `json:"removed"` // stations deleted because the hub lacks them
 	Rows     int64 `json:"rows"`    // written
+	// Summaries is the number of monthly summaries that were added or replaced.
+	Summaries int `json:"summaries"`
 	// Outdated reports that the database lacks tables or columns which the feed could not add.
 	Outdated bool `json:"schema_outdated,omitempty"`
 }
@@ -118,6 +123,9 @@ func (f Feed) Sync(ctx context.Context, t Target, rebuild bool) (SyncResult, err
 		fed.Stations, fed.Removed = len(p.roll.numbers), len(p.roll.lacks(p.db.cursors))
 		return p.db.finish(ctx, p.roll, f.Now())
 	})
+	if err == nil {
+		fed.Summaries, err = p.sendSummaries(ctx, rebuild)
+	}
 	if err == nil {
 		err = p.fetchInbox(ctx)
 	}

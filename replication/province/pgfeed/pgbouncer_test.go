@@ -4,6 +4,7 @@ package pgfeed_test
 
 import (
 	"errors"
+	"maps"
 	"sync"
 	"testing"
 
@@ -12,11 +13,13 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/replication/postgres/pgtemp"
 	"tramxa/replication/province/pgfeed"
+	"tramxa/replication/province/submissions"
 )
 
 func TestFeedThroughPgBouncer(t *testing.T) {
 	w := played(t, small(2))
 	f := feedOf(w)
+	f.Summaries = submissions.NewPublisher(w.Hub)
 	for name, settings := range map[string]string{
 		"session":                "pool_mode = session",
 		"transaction, one":       "pool_mode = transaction\ndefault_pool_size = 1",
@@ -49,6 +52,9 @@ func TestFeedThroughPgBouncer(t *testing.T) {
 				t.Errorf("%+v, %v", c, err)
 			}
 			db.equal(f)
+			if got, want := db.summaries(fed), db.summaries(fresh); !maps.Equal(got, want) || len(got) == 0 {
+				t.Errorf("the summaries are %v, a first load gives %v", got, want)
+			}
 			const state = `SELECT (SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND database = (SELECT oid FROM pg_database WHERE datname = current_database())),
 				current_setting('enable_seqscan'), current_setting('search_path') LIKE 'tramxa%'`
 			var got string

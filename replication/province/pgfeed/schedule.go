@@ -53,6 +53,7 @@ type Status struct {
 	Province int       `json:"province,omitempty"`
 	Every    int       `json:"every_seconds,omitempty"`
 	Error    string    `json:"trouble,omitempty"`
+	Key      string    `json:"signing_key,omitempty"` // of the summaries; the nation pins it
 }
 
 func (f Feed) readSchedule() (d docstore.Doc[schedule], incarnation string, err error) {
@@ -75,7 +76,8 @@ func (f Feed) readSchedule() (d docstore.Doc[schedule], incarnation string, err 
 func (f Feed) Status() (Status, error) {
 	d, _, err := f.readSchedule()
 	if o := d.Value; d.Found() {
-		return Status{o.State, o.Since, o.String(), o.Province, o.Every, o.Error}, err
+		key, keyErr := f.publicKey()
+		return Status{o.State, o.Since, o.String(), o.Province, o.Every, o.Error, key}, cmp.Or(err, keyErr)
 	}
 	return Status{State: Off}, err
 }

@@ -130,6 +130,17 @@ CREATE TABLE IF NOT EXISTS tramxa.inbox (
   PRIMARY KEY (province, key)
 ) PARTITION BY LIST (province);
 
+-- The signed monthly summaries that the nation's pages show, in the format of package summary. Station 0 is the whole province.
+CREATE TABLE IF NOT EXISTS tramxa.summary (
+  province smallint, station int, month date, issue bigint NOT NULL, digest bytea NOT NULL, data bytea NOT NULL,
+  PRIMARY KEY (province, station, month)
+) PARTITION BY LIST (province);
+
+-- The Ed25519 key that signs a province's summaries and its communes' outlines. version changes whenever any of these does.
+CREATE TABLE IF NOT EXISTS tramxa.publisher (
+  province smallint PRIMARY KEY, key text NOT NULL, version uuid NOT NULL, sent_at timestamptz NOT NULL, outlines bytea
+) PARTITION BY LIST (province);
+
 -- The usual residents of the books that count. Residence 3 and 5 are visitors.
 CREATE OR REPLACE VIEW tramxa.resident AS
   SELECT s.unit, p.* FROM tramxa.person p JOIN tramxa.station s USING (province, station)

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/replication/province/pgfeed"
 	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
@@ -24,7 +25,7 @@ type FeedRequest struct {
 }
 
 func (n *Node) openFeed(w *components) {
-	f := pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now}
+	f := pgfeed.Feed{Hub: n.Hub, Pin: n.Backups.pin, Now: n.Hub.Now, Summaries: submissions.NewPublisher(n.Hub)}
 	w.run(func(ctx context.Context) { f.Run(ctx, w.log.For("feed", n.Config.ID)) })
 	w.handle("POST /v1/feed/{verb}", control.JSONHandler(func(r *http.Request) (any, error) {
 		var q FeedRequest

@@ -65,7 +65,7 @@ var RowKinds = []*inventory.Kind{
 	rows("national-inbox", derived, "shelf/inbox", "shelf/inbox-state"),  // the feed fetches it again
 	rows("open-data", durable, "shelf/open-data", "shelf/open-data-gzip"),
 	rows("dhis2", durable, "shelf/dhis2", "shelf/dhis2-address"),
-	rows("feed", durable, "shelf/feed"),
+	rows("feed", durable, "shelf/feed", "shelf/feed-key"),
 	rows("signer-root", durable, "shelf/signer-roots"),
 	rows("alert-receiver", durable, "shelf/alert-receivers"),
 	rows("acme", durable, "shelf/acme"),
