@@ -31,6 +31,7 @@ type File struct {
 	Hub     *Hub     `toml:"hub,omitempty"`
 
 	District *District `toml:"district,omitempty"`
+	Nation   *Nation   `toml:"nation,omitempty"`
 }
 
 // wrongKind returns the error for a command that needs another kind of node than dir holds.
@@ -41,6 +42,8 @@ func (c File) wrongKind(dir, want string) error {
 		kind, command = "a hub node", "hub"
 	case c.District != nil:
 		kind, command = "a district server", "district"
+	case c.Nation != nil:
+		kind, command = "the national server", "nation"
 	}
 	return hint.Wrap(cliout.Usagef("%s holds %s, not %s", dir, kind, want), "'tramxa "+command+" help' lists its commands")
 }
@@ -114,13 +117,13 @@ func Read(dir string) (File, error) {
 		return File{}, fmt.Errorf("%s: %w", name, err)
 	}
 	sections := 0
-	for _, present := range []bool{c.Station != nil, c.Hub != nil, c.District != nil} {
+	for _, present := range []bool{c.Station != nil, c.Hub != nil, c.District != nil, c.Nation != nil} {
 		if present {
 			sections++
 		}
 	}
 	if sections != 1 {
-		return File{}, fmt.Errorf("%s must have a [station], a [district] or a [hub] part, and only one", name)
+		return File{}, fmt.Errorf("%s must have a [station], a [district], a [hub] or a [nation] part, and only one", name)
 	}
 	return c, c.ApplyEnv(os.Getenv)
 }
