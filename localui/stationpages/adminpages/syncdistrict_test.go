@@ -1,0 +1,56 @@
+package adminpages_test
+
+import (
+	"net/http"
+	"net/url"
+	"sync/atomic"
+	"testing"
+
+	"tramxa/appliance/lib/i18n"
+	"tramxa/localui/stationpages"
+	"tramxa/localui/stationpages/pagekit"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+func TestSyncPageShowsDistrict(t *testing.T) {
+	var current atomic.Pointer[pagekit.District]
+	current.Store(&pagekit.District{Setting: pagekit.DistrictAuto})
+	w := pagetest.New(t, func(w *pagetest.Station, o *stationpages.Options) {
+		o.Status = func() pagekit.Status {
+			st := w.Status()
+			st.Head, st.Acked, st.AckedAt, st.Line, st.District = 30, 10, st.Now, pagekit.LineIdle, *current.Load()
+			return st
+		}
+		o.SetDistrict = func(setting string) error {
+			if setting == "<b>" {
+				return i18n.NewError("Địa chỉ sai.", "")
+			}
+			current.Store(&pagekit.District{Setting: setting})
+			return nil
+		}
+	}).WithUsers()
+	b := w.Login("nam")
+	b.Get("/trang-thai").MustContain("Trạm này chưa dùng khu vực nào", "Chờ gửi 20")
+	for _, c := range []struct {
+		d    pagekit.District
+		want []string
+	}{
+		{pagekit.District{Held: 30}, []string{"Đã đến khu vực 20", `"waiting">0<`, `"held">20<`, `"there">10<`, "Khu vực đang chuyển lên tỉnh"}},
+		{pagekit.District{Held: 25, CutOff: w.Now}, []string{"Chờ gửi 5", `"waiting">5<`, `"held">15<`, "Khu vực mất liên lạc với tỉnh từ"}},
+		{pagekit.District{Held: 5, Problem: pagekit.DistrictFull}, []string{"Chờ gửi 20", `"held">0<`, "Ổ đĩa của khu vực đã đầy"}},
+		{pagekit.District{Problem: pagekit.DistrictNotMember}, []string{"đề nghị tỉnh thêm trạm số 7"}},
+		{pagekit.District{Problem: pagekit.DistrictUnreachable}, []string{"Không nối được với khu vực"}},
+	} {
+		c.d.Address = "10.52.3.2:7445"
+		current.Store(&c.d)
+		pagetest.CheckPage(t, b.Get("/trang-thai").Is(http.StatusOK).MustContain(c.want...), "vi")
+	}
+	const path = "/trang-thai/khu-vuc"
+	for want, form := range map[string]url.Values{"kv:1": {"address": {" kv:1 "}}, "auto": {"address": {""}}, "none": {"address": {"kv:1"}, "none": {"1"}}} {
+		if b.Post(path, form).Is(http.StatusOK); current.Load().Setting != want {
+			t.Errorf("%v sets %q, want %q", form, current.Load().Setting, want)
+		}
+	}
+	b.Post(path, url.Values{"address": {"<b>"}}).Is(http.StatusUnprocessableEntity).MustContain("Địa chỉ sai.", `value="&lt;b&gt;"`)
+	w.Login("kiem").Post(path, nil).Is(http.StatusForbidden)
+}
