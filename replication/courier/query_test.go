@@ -34,7 +34,7 @@ func sampleReply() *Reply {
 func TestQueryGolden(t *testing.T) {
 	q, requests := sampleQuery()
 	chunks := q.Chunks(requests)
-	if got, want := dump(chunks), "GOLD1"; got != want {
+	if got, want := dump(chunks), "12:0c0414070a0963067207820107……000406310807067307820108……0010 13:0c066d184209… 13:10066b "; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	chunks[0].Bytes = append(chunks[0].Bytes, 4) // a field of a later version
@@ -50,7 +50,7 @@ func TestQueryGolden(t *testing.T) {
 func TestReplyGolden(t *testing.T) {
 	a := sampleReply()
 	chunks, err := a.Chunks()
-	if got, want := dump(chunks), "GOLD2"; got != want || err != nil {
+	if got, want := dump(chunks), "14:14100673 15:040c08 16:000000000000000609…00000000000000010000000000000002000000016d 17:63 18:07……00 19:72 "; got != want || err != nil {
 		t.Errorf("got  %s, %v\nwant %s", got, err, want)
 	}
 	if got, err := ParseReply(append(chunks, Chunk{Kind: 200})); err != nil || !reflect.DeepEqual(got, a) {

@@ -21,6 +21,8 @@ func (o *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		o.Handle("PUT "+district.SyncPath, o.onLeader(o.serveSync))
 		o.Handle("PUT "+district.ParcelPath, o.onLeader(o.serveParcel))
 		o.Handle("GET "+district.OutlinesPath, o.serveOutlines)
+		o.Handle("GET "+district.OfferPath, o.serveOffer)
+		o.Handle("GET "+district.DownloadPath+"{hash}", o.serveDownload)
 	})
 	w.Header()["Date"] = nil
 	o.mux.ServeHTTP(w, r)
