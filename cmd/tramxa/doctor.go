@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/store"
 	"tramxa/appliance/store/inventory"
 	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/districtcmd"
 	"tramxa/cmd/tramxa/nodecli"
 	"tramxa/service/installdir"
 	"tramxa/service/node/cliout"
@@ -47,6 +48,8 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 			}
 		}
 		switch {
+		case config.IsDistrict(*dir) && !*heal && !*rejoin && !*branch:
+			return districtcmd.Doctor(ctx, *dir, *asJSON, std)
 		case *heal && !*rejoin && !*branch:
 			return runHeal(ctx, *dir, *from, *acceptEnd, *acceptLoss, *asJSON, std)
 		case *heal || *from != "" || *acceptEnd || *acceptLoss || *rejoin && *branch:
@@ -83,6 +86,9 @@ func doctorCommand(std cliout.Stdio) *cobra.Command {
 func findStation(ctx context.Context, dir string, base installdir.Base, std cliout.Stdio) (string, error) {
 	if _, err := os.Stat(filepath.Join(dir, config.FileName)); err == nil {
 		return dir, nil
+	}
+	if config.IsDistrict(base.Station()) {
+		return base.Station(), nil
 	}
 	roots := rescuedialog.DefaultSearchDirs(base)
 	for _, v := range rescuedialog.RemovableVolumes(ctx) {

@@ -66,6 +66,9 @@ func updateFinalizeCommand(std cliout.Stdio) *cobra.Command {
 		if *opts.stations {
 			return cliout.Usagef("--stations applies only to a hub")
 		}
+		if config.IsDistrict(base.Station()) {
+			return cliout.Refusedf("a district server has no register, so there is nothing to finalize; it forwards records of every data level")
+		}
 		if err := hubnode.BecomeOwner(*baseDir); err != nil {
 			return err
 		}

@@ -201,11 +201,12 @@ func (p *scene) elsewhere(leaf string) bool {
 	p.t.Helper()
 	word, _, _ := strings.Cut(leaf, " ")
 	places := map[string][]string{
-		"machine": {"cmd/tramxa/testdata/script/machine.txtar", "images/overlay/etc/systemd/system/*.service"},
-		"update":  {"cmd/tramxa/testdata/script/update.txtar", "images/overlay/etc/systemd/system/*.service"},
-		"service": {"service/servicetest/*_test.go"},
-		"hub":     {"cmd/tramxa/testdata/script/month.txtar", "cmd/tramxa/testdata/script/signers.txtar", "cmd/tramxa/testdata/script/sample.txtar"},
-		"station": {"cmd/tramxa/testdata/script/paper_code.txtar", "cmd/tramxa/testdata/script/certificates.txtar"},
+		"district": {"cmd/tramxa/testdata/script/district.txtar"},
+		"machine":  {"cmd/tramxa/testdata/script/machine.txtar", "images/overlay/etc/systemd/system/*.service"},
+		"update":   {"cmd/tramxa/testdata/script/update.txtar", "images/overlay/etc/systemd/system/*.service"},
+		"service":  {"service/servicetest/*_test.go"},
+		"hub":      {"cmd/tramxa/testdata/script/month.txtar", "cmd/tramxa/testdata/script/signers.txtar", "cmd/tramxa/testdata/script/sample.txtar"},
+		"station":  {"cmd/tramxa/testdata/script/paper_code.txtar", "cmd/tramxa/testdata/script/certificates.txtar"},
 	}[word]
 	loose := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(leaf), " ", `[", ]+`))
 	for _, pattern := range places {

@@ -64,6 +64,7 @@ func runScripts(t *testing.T, files []string, setup func(*testscript.Env) error)
 			"damage":   cmdDamage,
 			"append":   cmdAppend,
 			"value":    cmdValue,
+			"match":    cmdMatch,
 			"fillid":   cmdFillID,
 			"sign":     cmdSign,
 			"code":     cmdCode,
@@ -236,6 +237,14 @@ func cmdValue(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: value NAME FILE")
 	}
 	ts.Setenv(args[0], strings.TrimSpace(ts.ReadFile(args[1])))
+}
+
+// cmdMatch puts the first match in the last output into a variable: match NAME REGEXP.
+func cmdMatch(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: match NAME REGEXP")
+	}
+	ts.Setenv(args[0], regexp.MustCompile(args[1]).FindString(ts.ReadFile("stdout")))
 }
 
 // cmdFillID replaces a placeholder in files by the first id in the last output: fillid WORD FILE...

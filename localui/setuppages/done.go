@@ -87,6 +87,7 @@ type doneView struct {
 	Data        string
 	Addresses   []addressView
 	Fingerprint string
+	District    bool // a district server was created
 	Restored    bool
 	Returned    bool // restored from the hub
 	Differs     bool // see ErrRegisterMismatch
@@ -98,7 +99,7 @@ type addressView struct {
 }
 
 func viewDone(s *setup, v *setupVisit) (any, error) {
-	b := doneView{Place: s.state.Place, Login: s.state.Login, Data: s.state.Data, Restored: s.restored, Returned: s.returned, Differs: s.differs}
+	b := doneView{Place: s.state.Place, Login: s.state.Login, Data: s.state.Data, Restored: s.restored, Returned: s.returned, Differs: s.differs, District: s.district != ""}
 	b.Addresses = addressesOf(s.o.Addresses, 2)
 	if s.o.Fingerprint != nil && len(b.Addresses) > 0 {
 		b.Fingerprint = s.o.Fingerprint()

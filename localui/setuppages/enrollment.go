@@ -39,6 +39,10 @@ func (s *setup) enrollmentRoutes() {
 		s.handle("GET "+localui.InvitationPath, open(s.invitationPage))
 		s.handle("POST "+localui.InvitationPath, open(s.invitationPost))
 	}
+	if s.o.CreateDistrict != nil {
+		s.handle("GET /cai-dat/khu-vuc", open(s.districtPage))
+		s.handle("POST /cai-dat/khu-vuc", open(s.districtPost))
+	}
 	if s.o.RestoreFromHub != nil {
 		s.handle("GET /cai-dat/tu-tinh", open(s.returnPage))
 		s.handle("POST /cai-dat/tu-tinh", open(s.returnPost))
@@ -66,6 +70,10 @@ func (s *setup) invitationPost(v *setupVisit) error {
 			v.fieldError("picture", "gate.picture_wrong")
 			return s.invitationPage(v)
 		}
+	}
+	if s.o.CreateDistrict != nil && s.o.IsDistrictInvitation(text) {
+		v.r.PostForm.Set("code", text)
+		return s.districtPage(v)
 	}
 	p, err := s.o.LookupInvitation(v.r.Context(), text, v.sent("hub"))
 	if err != nil {

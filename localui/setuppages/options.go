@@ -62,6 +62,11 @@ type Options struct {
 	LookupInvitation func(ctx context.Context, text, addresses string) (Prefill, error)
 	RestoreFromHub   func(ctx context.Context, s RecoveryInput, say localui.Progress) error
 
+	// CreateDistrict, if not nil, makes this PC a district server instead of a station, and returns
+	// its name. The setup ends when it succeeds. IsDistrictInvitation must be set with it.
+	CreateDistrict       func(ctx context.Context, d DistrictInput) (name string, err error)
+	IsDistrictInvitation func(text string) bool
+
 	// Addresses returns the LAN URLs of the pages, best first, such as
 	// "https://192.168.1.10:8443". Fingerprint returns that of the LAN certificate. Both are
 	// nil if there is no LAN access.

@@ -34,6 +34,7 @@ type setup struct {
 	returned bool          // it was restored from the hub
 	sheet    RecoveryInput // last input of the restore from the hub; never saved
 	differs  bool          // see ErrRegisterMismatch
+	district string        // name of the district server that was created instead of a station
 	left     bool          // the user has left the last page
 }
 
@@ -84,6 +85,7 @@ func (v *setupVisit) sent(field string) string { return strings.TrimSpace(v.r.Po
 //	khoi-phuc    POST id, code: restores a backup
 //	giay-moi     POST code, hub or picture (multipart): an invitation fills don-vi and noi-tinh
 //	tu-tinh      POST station, code, hub, metered: restores a station from the hub
+//	khu-vuc      POST code, hub, metered or file (multipart): creates a district server
 //
 // Valid input gets a 303 to the next step, invalid input a 422 with messages next to the
 // fields. Remote clients must first POST code to /cai-dat/ma.
@@ -237,6 +239,7 @@ func (s *setup) today() population.Date { return population.DateOf(s.now()) }
 func (s *setup) show(v *setupVisit, name, title string, b setupBody) error {
 	b.Faults, b.FirstFault = v.faults, v.firstFault
 	b.Invites, b.Returns = s.o.LookupInvitation != nil, s.o.RestoreFromHub != nil
+	b.Districts = s.o.CreateDistrict != nil
 	b.fill(v)
 	status := v.status
 	if status == 0 {

@@ -85,6 +85,9 @@ func (s *setup) showStep(v *setupVisit, st setupStep, i int) error {
 	if err != nil {
 		return err
 	}
+	if s.district != "" { // the station's steps were skipped
+		return s.show(v, "setup-done", v.Text(st.name), setupBody{Data: data, Finished: true})
+	}
 	return s.show(v, "setup-"+pageOf[st.slug], v.Text(st.name), setupBody{At: i + 1, Data: data, Finished: s.done})
 }
 
@@ -128,6 +131,7 @@ type setupBody struct {
 	Finished   bool
 	Invites    bool // there is a page for an invitation
 	Returns    bool // there is a page to restore from the hub
+	Districts  bool // there is a page for a district server
 	Faults     map[string]string
 	FirstFault string
 	Data       any

@@ -74,7 +74,11 @@ func showMonthBoard(w io.Writer, b submissions.Board) {
 			fmt.Fprintf(w, "%s\t%s\t\t%s\t%s\n", r.Code, r.Title(), r.State, monthNotes(submissions.Station{Late: r.Late, Reasons: r.Reasons}))
 		}
 		for _, s := range r.Stations {
-			fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\n", r.Code, r.Title(), s.Station, s.State, monthNotes(s))
+			notes := monthNotes(s)
+			if r.Unconfirmed {
+				notes = strings.TrimPrefix(notes+", not confirmed by the province", ", ")
+			}
+			fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\n", r.Code, r.Title(), s.Station, s.State, notes)
 		}
 		if r.NeedsCall() && r.Contact.Phone != "" {
 			fmt.Fprintf(w, "%s\t%s\t\t\tcall %s\n", r.Code, r.Title(), strings.TrimSpace(r.Contact.Name+" "+r.Contact.Phone))

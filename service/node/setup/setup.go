@@ -1,5 +1,5 @@
 // Package setup handles the first start of an installed station. It serves the setup pages until
-// they have created or restored a station, and resumes after an interruption.
+// they have created or restored a station, or created a district server, and resumes after an interruption.
 package setup
 
 import (
@@ -39,13 +39,16 @@ import (
 	"tramxa/service/seed"
 )
 
-// Run serves the setup pages while an installation has no station, and then runs the station.
+// Run serves the setup pages while an installation is empty, and then runs its station or district server.
 func Run(ctx context.Context, r *station.Process) error {
 	var d *httpserver.StationServer
 	if _, err := os.Stat(filepath.Join(r.Dir, config.FileName)); r.Base != "" && errors.Is(err, os.ErrNotExist) {
 		if d, err = setup(ctx, r); err != nil || ctx.Err() != nil {
 			return err
 		}
+	}
+	if r.Base != "" && config.IsDistrict(r.Dir) {
+		return runDistrict(ctx, r, d)
 	}
 	if err := CompleteInterrupted(r); err != nil { // the next start retries
 		r.Log.Error("setup is incomplete: the recovery sheet does not work yet", "error", err)
@@ -157,6 +160,7 @@ func (f *Wizard) options(code string) (setuppages.Options, error) {
 		CheckPin: func(pin string) error { _, err := identity.ParsePin(pin); return err },
 		Backups:  f.RestoreChoices, Restore: f.RestoreByID,
 		LookupInvitation: f.acceptInvitation, RestoreFromHub: f.fromSheet,
+		CreateDistrict: f.createDistrict, IsDistrictInvitation: isDistrictInvitation,
 		ImportFile: f.importFile, USBFiles: f.usbFiles, ImportUSBFile: f.importUSBFile,
 		Addresses: f.server.Addresses, Fingerprint: f.server.Fingerprint,
 		Opened:    sync.OnceFunc(func() { close(f.opened) }),

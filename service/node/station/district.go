@@ -162,7 +162,7 @@ func (n *Node) newDistrictLink(hubDown func() bool) (*spoke.DistrictLink, error)
 	if err != nil {
 		return nil, err
 	}
-	return spoke.NewDistrictLink(spoke.DistrictOptions{Address: a.Address, Client: client, Courier: c, HubDown: hubDown,
+	return spoke.NewDistrictLink(spoke.DistrictOptions{OnContact: n.summarySender(), Address: a.Address, Client: client, Courier: c, HubDown: hubDown,
 		AckedAt: func() time.Time { return n.Store().Acked().At },
 		OnCursor: func() {
 			if n.directStatus().Connected { // an open link keeps its old cursor

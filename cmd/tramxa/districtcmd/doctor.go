@@ -1,0 +1,25 @@
+package districtcmd
+
+import (
+	"context"
+
+	"tramxa/appliance/lib/hint"
+	"tramxa/cmd/tramxa/nodecli"
+	"tramxa/localui/districtpages"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+)
+
+// Doctor runs 'tramxa doctor' for a district server. It prints the status, and fails if the PC has a problem.
+// There is nothing to repair, because stations send a damaged file or summary again.
+func Doctor(ctx context.Context, dir string, asJSON bool, std cliout.Stdio) error {
+	var s districtpages.Status
+	err := nodecli.WithControl(ctx, dir, opener(std)(dir), func(c *control.Client) error { return c.Get(ctx, "/v1/district/status", nil, &s) })
+	if err == nil {
+		err = nodecli.Print(nodecli.Call{JSON: &asJSON, Out: std.Out}, s, showStatus)
+	}
+	if err == nil && len(s.Problems) > 0 {
+		return hint.New("the district server has a problem", s.Problems[0].Text.En)
+	}
+	return err
+}

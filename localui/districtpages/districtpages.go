@@ -1,0 +1,62 @@
+// Package districtpages is the site of a district server. It adds the state of the uplink and of the PC
+// to the accounts, board, forms and dashboard of package hubpages. No page shows a person.
+package districtpages
+
+import (
+	"context"
+	"embed"
+	"net/http"
+
+	"tramxa/localui"
+	"tramxa/localui/hubpages"
+	"tramxa/localui/stationpages/adminpages"
+	"tramxa/replication/district"
+	"tramxa/replication/province/staff"
+)
+
+//go:embed templates/*.html locale
+var pageFiles embed.FS
+
+func init() { localui.RegisterTemplates(pageFiles) }
+
+// Options configure New. All fields are required.
+type Options struct {
+	Tier        hubpages.TierOptions // with Now and Log; New sets Pill
+	Server      *district.Server
+	Status      func() Status
+	Rejoin      func(ctx context.Context, code, hub string) error // replaces the server's key and restarts the site
+	Maintenance adminpages.Maintenance
+}
+
+type pages struct {
+	*hubpages.Tier
+	o Options
+}
+
+const statusPath = "/khu-vuc"
+
+// New returns the site's handler.
+func New(o Options) (_ http.Handler, err error) {
+	p := &pages{o: o}
+	o.Tier.Pill = func(v *localui.Visit) localui.Pill { return pill(v.Localizer, o.Status()) }
+	if p.Tier, err = hubpages.NewTier(o.Tier); err != nil {
+		return nil, err
+	}
+	machine := adminpages.MachinePages{Maintenance: o.Maintenance, Checks: p.checks, Show: p.Show, Now: o.Tier.Now, Log: o.Tier.Log}
+	p.Add(
+		hubpages.Page{Pattern: "GET " + statusPath, Need: staff.SeeOperations, Menu: "relay.menu", Handler: p.statusPage},
+		hubpages.Page{Pattern: "POST " + statusPath + "/gui", Need: staff.Manage, Handler: p.send},
+		hubpages.Page{Pattern: "POST " + statusPath + "/goi", Need: staff.Manage, Handler: p.exportBundle},
+		hubpages.Page{Pattern: "POST " + localui.CourierUploadPath, Need: staff.Manage, Handler: p.importBundle},
+		hubpages.Page{Pattern: "POST " + statusPath + "/bi-tu-choi", Need: staff.Manage, Handler: p.exportRefused},
+		hubpages.Page{Pattern: "POST " + statusPath + "/bo", Need: staff.Manage, Handler: p.discardRefused},
+		hubpages.Page{Pattern: "POST " + statusPath + "/khoa", Need: staff.Manage, Handler: p.exportKey},
+		hubpages.Page{Pattern: "POST " + statusPath + "/giay-moi", Need: staff.Manage, Handler: p.rejoin},
+		hubpages.Page{Pattern: "GET /ky-thuat", Need: staff.Manage, Menu: "menu.care", Handler: machine.Overview},
+		hubpages.Page{Pattern: "POST /ky-thuat/cap-nhat", Need: staff.Manage, Handler: machine.Update},
+	)
+	if o.Maintenance.Machine != nil {
+		p.Add(hubpages.Page{Pattern: "GET /ky-thuat/may", Need: staff.Manage, Handler: machine.Hardware})
+	}
+	return p.Handler(), nil
+}

@@ -1,0 +1,138 @@
+package districtpages
+
+import (
+	"net"
+	"net/http"
+	"time"
+
+	"tramxa/localui"
+	"tramxa/replication/province/staff"
+)
+
+// silentAfter is how long a station may be silent before the page warns.
+const silentAfter = 3 * 24 * time.Hour
+
+// A message is the outcome of an action.
+type message struct{ Done, Failed string }
+
+type statusBody struct {
+	message
+	Problems []string
+	Manage   bool
+
+	Heard, Members  int // stations that were in contact recently, and all on the roster
+	Waiting         uint64
+	Backlog, Uplink string
+	Connected       bool
+	Clear           bool // no file waits
+	Stations        []stationRow
+	Refused         bool
+	Port            string
+	Disk            string
+	Code, Hub       string
+}
+
+type stationRow struct {
+	Number                       uint32
+	Commune, Name                string
+	Contact, Since, Size, Latest string
+	Silent, Former               bool
+	Waiting, Confirmed           uint64
+	Files                        int
+	Refused                      string
+}
+
+// pill returns the badge in the header of every page.
+func pill(w localui.Localizer, s Status) localui.Pill {
+	refused := false
+	for _, m := range s.Stations {
+		refused = refused || m.Refused != ""
+	}
+	switch {
+	case len(s.Problems) > 0 || refused:
+		return localui.Pill{Class: "bad", Sign: "⚠", Text: w.Text("relay.pill.problem")}
+	case !s.CutOff.IsZero() || s.LastSync.IsZero():
+		return localui.Pill{Class: "off", Sign: "○", Text: w.Text("relay.pill.cut")}
+	case s.Waiting > 0:
+		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("relay.pill.waiting", "n", w.Num(s.Waiting))}
+	}
+	return localui.Pill{Class: "good", Sign: "✓", Text: w.Text("relay.pill.clear")}
+}
+
+func (p *pages) statusPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return p.showStatus(w, r, v, message{})
+}
+
+func (p *pages) showStatus(w http.ResponseWriter, r *http.Request, v *localui.Visit, m message) error {
+	s, now := p.o.Status(), p.o.Tier.Now()
+	b := statusBody{message: m, Manage: p.May(v, staff.Manage), Waiting: s.Waiting, Clear: s.Files == 0, Connected: s.CutOff.IsZero() && !s.LastSync.IsZero(),
+		Backlog: v.Text("relay.backlog_none"), Uplink: uplinkText(v.Localizer, s, now),
+		Disk: v.Text("relay.free", "size", v.Bytes(int64(s.FreeMB<<20))), Code: r.PostForm.Get("code"), Hub: r.PostForm.Get("hub")}
+	_, b.Port, _ = net.SplitHostPort(s.Address)
+	for _, problem := range s.Problems {
+		b.Problems = append(b.Problems, problem.Text.In(v.Lang))
+	}
+	if text := s.Error.In(v.Lang); text != "" && m.Failed == "" {
+		b.Problems = append(b.Problems, v.Text("relay.not_sent", "why", text))
+	}
+	if s.Files > 0 {
+		b.Backlog = v.Text("relay.backlog", "n", v.Num(s.Files), "size", v.Bytes(s.Bytes), "since", v.Clock(s.Oldest, now))
+	}
+	for _, m := range s.Stations {
+		row := newStationRow(v.Localizer, m, now)
+		if !row.Former {
+			b.Members++
+		}
+		if !row.Former && !row.Silent {
+			b.Heard++
+		}
+		b.Refused, b.Stations = b.Refused || row.Refused != "", append(b.Stations, row)
+	}
+	status := http.StatusOK
+	if m.Failed != "" {
+		status = http.StatusUnprocessableEntity
+	}
+	return p.Show(w, v, status, "relay", v.Text("relay.title"), b)
+}
+
+func uplinkText(w localui.Localizer, s Status, now time.Time) string {
+	text := w.Text("relay.never_synced")
+	if !s.LastSync.IsZero() {
+		text = w.Text("relay.last_sync", "at", w.Clock(s.LastSync, now))
+	}
+	if !s.CutOff.IsZero() {
+		text = w.Text("relay.cut_since", "at", w.Clock(s.CutOff, now)) + " " + text
+	}
+	return text
+}
+
+func newStationRow(w localui.Localizer, m Station, now time.Time) stationRow {
+	row := stationRow{Number: uint32(m.Station), Commune: m.Commune, Name: m.Name, Contact: w.Clock(m.Contact, now), Silent: now.Sub(m.Contact) > silentAfter,
+		Former: m.Former, Waiting: m.Waiting, Confirmed: uint64(m.Confirmed.Seq), Files: m.Files}
+	if m.Files > 0 {
+		row.Since, row.Size = w.Clock(m.Oldest, now), w.Bytes(m.Bytes)
+	}
+	if m.Summary != 0 {
+		row.Latest = w.Period(m.Summary)
+	}
+	if m.Refused != "" {
+		row.Refused = m.Refused.Err().In(w.Lang)
+	}
+	return row
+}
+
+// checks returns the rows of the maintenance page.
+func (p *pages) checks(w localui.Localizer) []localui.CheckResult {
+	s, now := p.o.Status(), p.o.Tier.Now()
+	check := func(label string, good bool, text string) localui.CheckResult {
+		if good {
+			return localui.CheckResult{Label: label, Class: "good", Sign: "✓", Text: text}
+		}
+		return localui.CheckResult{Label: label, Class: "warn", Sign: "⚠", Text: text, Href: statusPath}
+	}
+	return []localui.CheckResult{
+		check(w.Text("relay.uplink"), s.CutOff.IsZero() && !s.LastSync.IsZero(), uplinkText(w, s, now)),
+		check(w.Text("relay.disk"), !s.DiskFull, w.Text("relay.free", "size", w.Bytes(int64(s.FreeMB<<20)))),
+		check(w.Text("relay.roster"), !s.Roster.IsZero(), w.Clock(s.Roster, now)),
+	}
+}

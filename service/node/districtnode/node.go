@@ -1,0 +1,161 @@
+// Package districtnode assembles a district server: the relay between its stations and the hub, the
+// stations' summaries, the staff's accounts and the pages. It holds no register.
+package districtnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"tramxa/appliance/auth"
+	"tramxa/appliance/lib/hint"
+	"tramxa/replication/district"
+	"tramxa/replication/docstore"
+	"tramxa/replication/province/staff"
+	"tramxa/replication/province/submissions"
+	"tramxa/service"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/httpserver"
+	"tramxa/service/node/pc"
+	"tramxa/service/node/updater"
+)
+
+// Files in a district's directory, in addition to those of package district.
+const (
+	documentsFile = "documents.db" // accounts, audit log and outlines; its lock guards the directory
+	summariesFile = "summaries.db"
+	damagedSuffix = ".damaged"
+)
+
+// Options configure a Node. The zero value is valid.
+type Options struct {
+	Log      cliout.Logger
+	Now      func() time.Time  // nil: time.Now
+	NetDial  district.DialFunc // for the uplink; nil: net.Dialer
+	Practice bool              // the data are synthetic, and every page says so
+
+	PC       *pc.PC            // nil: the hardware is not monitored
+	Base     installdir.Base   // the installation directory; "" if started manually
+	Launcher *service.Reporter // nil without a launcher
+}
+
+// Node is an open district server.
+type Node struct {
+	*district.Server
+	Dir    string
+	Config config.District
+
+	// Set by Start.
+	StationsAddr string // host:port of the listener for stations
+	PageAddr     string // host:port of the local pages
+
+	o         Options
+	documents *docstore.File
+	summaries *summaryStore
+	archive   *submissions.Archive
+	staff     *staff.Service
+	releases  *district.Releases // set by Start
+
+	pages      *httpserver.StationServer
+	setupCode  string
+	updates    *updater.Updater // nil if not installed
+	restarting atomic.Bool
+	stop       context.CancelCauseFunc
+	stopped    context.Context
+	running    sync.WaitGroup
+}
+
+// Open opens the district server in dir without serving it.
+func Open(dir string, o Options) (_ *Node, err error) {
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	if o.Log.Logger == nil {
+		o.Log = cliout.NewLogger(nil, 0)
+	}
+	n := &Node{Dir: dir, o: o}
+	if n.Config, err = config.ReadDistrict(dir); err != nil {
+		return nil, err
+	}
+	if n.documents, err = openDocuments(filepath.Join(dir, documentsFile), o.Log); err != nil {
+		return nil, err
+	}
+	if err := n.open(); err != nil {
+		return nil, errors.Join(err, n.Close())
+	}
+	return n, nil
+}
+
+func (n *Node) open() error {
+	accounts, err := auth.Open(auth.Options{File: filepath.Join(n.Dir, config.AccountsFile)})
+	if err != nil {
+		return err
+	}
+	n.staff = staff.NewStandalone(n.documents, accounts, n.o.Now)
+	if n.summaries, err = openSummaries(filepath.Join(n.Dir, summariesFile), n.o.Log); err != nil {
+		return err
+	}
+	n.archive = submissions.NewArchive(n.summaries, n.o.Now)
+	every, _ := time.ParseDuration(n.Config.Every) // verified by package config; "" is 0
+	n.Server, err = district.Open(district.Options{
+		Dir: n.Dir, App: cliout.ReadVersion().Version, Metered: n.Config.Metered, Every: every, Reserve: n.Config.Reserve << 20,
+		Problems: n.problemCodes, Summary: n.receiveSummary, SummaryState: n.summaries.state, OnRoster: n.copyOutlines,
+		Now: n.o.Now, NetDial: n.o.NetDial, Log: n.o.Log.For("district", n.Dir),
+	})
+	if errors.Is(err, os.ErrNotExist) || errors.Is(err, district.ErrCredentials) {
+		return hint.Wrap(fmt.Errorf("the district's key is missing or damaged: %w", err),
+			"'tramxa district init --file BACKUP --dir "+n.Dir+"' restores it; without a backup, ask the province for a new invitation. The waiting files are kept")
+	}
+	return err
+}
+
+// openDocuments opens a document file. A damaged one is renamed and replaced, because forwarding must go on.
+func openDocuments(name string, log cliout.Logger) (*docstore.File, error) {
+	f, err := docstore.OpenFile(name)
+	switch {
+	case errors.Is(err, docstore.ErrLocked):
+		return nil, hint.Wrap(err, "một tramxa khác đang mở thư mục này / another tramxa has this directory open: stop it, or let it do the work")
+	case errors.Is(err, docstore.ErrDamaged):
+		log.Error("replacing a damaged file with an empty one", "error", err)
+		if err := os.Rename(name, name+damagedSuffix); err != nil {
+			return nil, err
+		}
+		return docstore.OpenFile(name)
+	}
+	return f, err
+}
+
+// Close stops what Start has started, and closes the files.
+func (n *Node) Close() (err error) {
+	if n.stop != nil {
+		n.stop(nil)
+		n.running.Wait()
+	}
+	if n.staff != nil {
+		err = n.staff.Flush(context.Background())
+	}
+	if n.summaries != nil {
+		err = errors.Join(err, n.summaries.file.Close())
+	}
+	return errors.Join(err, n.documents.Close())
+}
+
+// Opener returns a control.Opener that opens the district server in dir for one command.
+func Opener(dir string, log cliout.Logger) control.Opener {
+	return func(context.Context) (http.Handler, func() error, error) {
+		n, err := Open(dir, Options{Log: log})
+		if err != nil {
+			return nil, nil, err
+		}
+		return n.handler(), n.Close, nil
+	}
+}

@@ -1,0 +1,40 @@
+package districtnode
+
+import (
+	"context"
+	"net/http"
+
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/localui"
+	"tramxa/localui/districtpages"
+	"tramxa/localui/hubpages"
+	"tramxa/localui/stationpages/adminpages"
+)
+
+// site returns the handler of the pages.
+func (n *Node) site() (http.Handler, error) {
+	m := adminpages.Maintenance{Addresses: func() ([]string, string) { return n.pages.Addresses(), n.pages.Fingerprint() }}
+	if p := n.o.PC; p != nil {
+		m.Warnings, m.Machine = p.Warnings, p.HealthSections
+	}
+	if u := n.updates; u != nil {
+		m.Updates, m.UpdateCheck, m.UpdateApply, m.UpdateRollback = u.Status, u.Check, u.Apply, u.RollBack
+	}
+	return districtpages.New(districtpages.Options{
+		Tier: n.tierOptions(), Server: n.Server, Status: n.Status, Rejoin: n.rejoin, Maintenance: m,
+	})
+}
+
+func (n *Node) tierOptions() hubpages.TierOptions {
+	return hubpages.TierOptions{Level: coverage.District, Scopes: n.scopes, Store: n.documents, Auth: n.staff.Auth(), Staff: n.staff,
+		Place: n.place(), Hosts: localui.LowerAll(n.Config.Names), SetupCode: n.setupCode, Practice: n.o.Practice, Now: n.o.Now, Log: n.o.Log.For("pages", n.Dir)}
+}
+
+// rejoin replaces the server's key with a new invitation's, and makes Run open the server again.
+func (n *Node) rejoin(ctx context.Context, code, hub string) error {
+	if _, err := (Invitation{Code: code, Hub: hub}).redeem(ctx, n.Dir); err != nil {
+		return err
+	}
+	n.stop(errReopen)
+	return nil
+}

@@ -1,0 +1,157 @@
+package districtnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/lib/ctxtime"
+	"tramxa/appliance/lib/hint"
+	"tramxa/replication/district"
+	"tramxa/replication/docstore"
+	"tramxa/service"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/config"
+	"tramxa/service/node/control"
+	"tramxa/service/node/httpserver"
+)
+
+// errReopen stops a node whose key has been replaced.
+var errReopen = errors.New("the district server must be opened again")
+
+// Run serves the district server in dir until ctx is done. pages is nil, or has the open listeners of
+// the setup.
+func Run(ctx context.Context, dir string, o Options, pages *httpserver.StationServer, out io.Writer) error {
+	for {
+		n, err := openWaiting(ctx, dir, o)
+		if err != nil {
+			return errors.Join(err, pages.Close())
+		}
+		if err = n.Start(ctx, pages, out); err == nil {
+			<-n.stopped.Done()
+			if err = context.Cause(n.stopped); ctx.Err() != nil {
+				err = nil
+			}
+		}
+		if closeErr := n.Close(); err != errReopen {
+			return errors.Join(err, closeErr)
+		}
+		pages = nil
+	}
+}
+
+// lockTimeout is how long Run waits for a command to release the directory.
+const lockTimeout = 10 * time.Second
+
+func openWaiting(ctx context.Context, dir string, o Options) (*Node, error) {
+	wait, cancel := context.WithTimeout(ctx, lockTimeout)
+	defer cancel()
+	for {
+		n, err := Open(dir, o)
+		if !errors.Is(err, docstore.ErrLocked) || wait.Err() != nil {
+			return n, err
+		}
+		if running, _ := control.Dial(wait, dir); running != nil {
+			return nil, err
+		}
+	}
+}
+
+// Start opens the listeners, prints their addresses to out, and serves in the background until ctx is
+// done or Close is called. If pages is not nil, Start takes it over instead of opening the pages' listeners.
+func (n *Node) Start(ctx context.Context, pages *httpserver.StationServer, out io.Writer) (err error) {
+	ctx, n.stop = context.WithCancelCause(ctx)
+	n.stopped = ctx
+	if pages == nil {
+		if pages, err = httpserver.Open(n.Config.Pages(), n.Dir, n.place(), n.o.Log, out); err != nil {
+			return err
+		}
+	}
+	n.pages, n.PageAddr, n.setupCode = pages, pages.Page, httpserver.NewSetupCode()
+	n.onStop(func() { _ = pages.Close() })
+	if n.releases, err = district.OpenReleases(n.Server); err != nil {
+		return err
+	}
+	stations, err := net.Listen("tcp", n.Config.Stations)
+	if err != nil {
+		return hint.Wrap(fmt.Errorf("listen for stations: %w", err), "another program is using this address: stop it, or change the address in "+config.FileName)
+	}
+	n.StationsAddr = stations.Addr().String()
+	n.running.Go(func() {
+		if err := n.Serve(ctx, stations); err != nil {
+			n.stop(err)
+		}
+	})
+	n.openUpdates()
+	site, err := n.site()
+	if err != nil {
+		return err
+	}
+	pages.SetHandler(site)
+	stopControl, err := control.Serve(n.Dir, n.handler())
+	if err != nil {
+		return err
+	}
+	n.onStop(stopControl)
+	fmt.Fprintf(out, "stations: %s\n", n.StationsAddr)
+	if n.staff.Empty() {
+		fmt.Fprintf(out, "no account yet: open the page on this machine, or give this code on another: %s\n", n.setupCode)
+	}
+	n.o.Launcher.Ready()
+	for _, job := range []func(context.Context){n.Server.Run, n.releases.Run, n.maintainStaff, n.watchMachine, n.reportHealth, n.runUpdates} {
+		n.running.Go(func() { job(ctx) })
+	}
+	return nil
+}
+
+func (n *Node) onStop(fn func()) {
+	n.running.Go(func() {
+		<-n.stopped.Done()
+		fn()
+	})
+}
+
+// restart ends the process so that the launcher starts it again. A district has no long tasks to wait for.
+func (n *Node) restart(why string) {
+	n.restarting.Store(true)
+	n.o.Launcher.Restart(why)
+	n.stop(cliout.ErrRestart)
+}
+
+func (n *Node) maintainStaff(ctx context.Context) {
+	n.copyOutlines()
+	for ctxtime.Sleep(ctx, time.Second) {
+		if err := n.staff.Maintain(ctx); err != nil {
+			n.o.Log.Debug("cannot write the audit log yet", "error", err)
+		}
+	}
+}
+
+// watchMachine records the start, and measures the machine after five minutes and then daily.
+func (n *Node) watchMachine(ctx context.Context) {
+	if n.o.PC == nil {
+		return
+	}
+	n.o.PC.RecordStart(clock.New(clock.Options{Floor: n.Roster().Issued}).Floor())
+	for wait := 5 * time.Minute; ctxtime.Sleep(ctx, wait); wait = 24 * time.Hour {
+		free, reserve := n.diskSpace()
+		n.o.PC.Measure(ctx, free, reserve)
+	}
+}
+
+// reportHealth tells the launcher that the server responds. A broken uplink counts as healthy, because a
+// restart would not help.
+func (n *Node) reportHealth(ctx context.Context) {
+	probes := []service.Probe{{Name: "page", Check: httpserver.HealthCheck(n.PageAddr)}, {Name: "district", Check: n.checkHealth}}
+	n.o.Launcher.Health(ctx, probes, service.HealthOptions{Log: n.o.Log.For("health", n.Dir)})
+}
+
+// checkHealth blocks if the spool is deadlocked, and fails if the accounts cannot be read.
+func (n *Node) checkHealth(context.Context) error {
+	n.Server.Status()
+	return n.documents.ViewDocuments(func(docstore.Reader) error { return nil })
+}

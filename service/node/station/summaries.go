@@ -1,0 +1,38 @@
+package station
+
+import (
+	"context"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/register"
+	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/district"
+)
+
+// summarySender returns a function that gives the district the summaries that it lacks, newest month first.
+// Calls must not overlap. The function reads nothing if the register has not changed.
+func (n *Node) summarySender() func(context.Context, *district.Client, district.State) error {
+	var sender summary.Sender
+	return func(ctx context.Context, c *district.Client, st district.State) error {
+		status := n.Status()
+		if !status.Trusted || status.Rebuilding || st.Full { // a wrong date or a partial register would withdraw months
+			return nil
+		}
+		held, err := summary.ParseIndex(st.Summaries)
+		if err != nil {
+			return err
+		}
+		var changed []summary.Signed
+		err = n.View(ctx, func(v *register.View) error {
+			hash, err := n.Store().Journal(journal.LaneRegister).HashAt(v.Applied())
+			if err == nil {
+				changed, err = sender.Changed(v, hash, status.Now, n.Store().Keys().Signer, held)
+			}
+			return err
+		})
+		for i := 0; err == nil && i < len(changed); i++ {
+			err = c.PutSummary(ctx, changed[i].Data)
+		}
+		return err
+	}
+}
