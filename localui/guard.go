@@ -92,7 +92,7 @@ func IsLoopback(r *http.Request) bool {
 }
 
 // uploads lists the URL paths that accept a file upload, and therefore a larger request body.
-var uploads = []string{"/dia-gioi", "/nhap/tep", "/so-lieu-truoc/tep", "/so-danh-sach/tep", SignedReportPath, PhoneMessagesPath, ScanQRPath, CourierReplyPath, CourierUploadPath, OutlinesPath, InvitationPath, VitalPath, DHIS2MappingPath, StaffListPath, SignersPath}
+var uploads = []string{"/dia-gioi", "/nhap/tep", "/so-lieu-truoc/tep", "/so-danh-sach/tep", SignedReportPath, PhoneMessagesPath, ScanQRPath, CourierReplyPath, CourierUploadPath, OutlinesPath, InvitationPath, VitalPath, DHIS2MappingPath, StaffListPath, SignersPath, CommunesPath}
 
 // Upload paths for files carried by hand: messages from phones, the hub's reply to a courier
 // file, and, at the hub, a station's courier file.
@@ -104,6 +104,9 @@ const (
 
 // InvitationPath is the setup's upload path for an invitation, as a file or a photo of its QR code.
 const InvitationPath = "/cai-dat/giay-moi"
+
+// CommunesPath is a station's upload path for the national list of communes.
+const CommunesPath = "/danh-muc-xa"
 
 // VitalPath is the upload path for birth and death certificates in XML.
 const VitalPath = "/giay-to/tep"

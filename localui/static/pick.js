@@ -27,6 +27,7 @@ function picker(pair) {
   pair.append(input, options, says);
 
   let found = [], at = -1, turn = 0, timer, waiting = false, eager = false;
+  const free = "free" in pair.dataset; // the field takes any text, and an option only completes it
   const label = (v) => v.replace(/^\d+-\d+(-\w+)? /, "");
   function show() {
     const on = list && list.selectedOptions[0];
@@ -53,8 +54,8 @@ function picker(pair) {
   }
   function take(n) {
     const o = found[n];
-    input.value = o.t + (o.s ? " · " + o.s : "");
-    keep(o.v + " " + input.value);
+    input.value = free ? o.v : o.t + (o.s ? " · " + o.s : "");
+    keep(free ? o.v : o.v + " " + input.value);
     open(false);
   }
   async function ask() {
@@ -77,8 +78,9 @@ function picker(pair) {
     }));
     says.textContent = input.value ? pair.dataset.found.replace("{n}", found.length) : "";
     open(found.length > 0 && document.activeElement === input);
-    mark(found.length && input.value ? 0 : -1); // an empty box is left empty by Enter
-    if (eager && found.length === 1) { take(0); next(); }
+    mark(found.length && input.value && (!free || found[0].sure) ? 0 : -1); // an empty box is left empty by Enter
+    if (eager && free) next();
+    else if (eager && found.length === 1) { take(0); next(); }
     eager = false;
   }
   const next = () => input.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true, cancelable: true }));

@@ -91,5 +91,9 @@ type Options struct {
 	Calendar  func() calendar.Calendar // the province's deadlines and holidays; may be nil
 	// SampleOrders returns the province's current orders for a second visit. It may be nil.
 	SampleOrders func() sample.Orders
-	Log          *slog.Logger
+	Communes     pagekit.Communes // the national list of communes; if nil, forms take places only as text
+	// Counted asks the hub whether another commune counts a person. It returns within a few seconds.
+	// If nil, forms do not ask.
+	Counted func(ctx context.Context, user uint32, p population.Facts) pagekit.Counted
+	Log     *slog.Logger
 }

@@ -62,7 +62,7 @@ func New(o Options) (http.Handler, error) {
 	site.InPractice = o.Practice && o.PracticeOf != nil
 	site.ServeGuide()
 	kit := &pagekit.Station{Site: site, Book: o.Book, Registrar: o.Registrar, Forms: forms.BySlug(), Place: o.Place,
-		Status: o.Status, Access: o.Access, HeadCode: o.HeadCode,
+		Status: o.Status, Access: o.Access, HeadCode: o.HeadCode, Communes: o.Communes,
 		Calendar: orZero(o.Calendar), SignerRoots: orZero(o.SignerRoots), FinalizeState: orZero(o.Maintenance.FinalizeState)}
 
 	book := &bookpages.Pages{Station: kit, Accesses: o.Accesses}
@@ -70,7 +70,7 @@ func New(o Options) (http.Handler, error) {
 	territory := &territorypages.Pages{Station: kit}
 	moves := &movepages.Pages{Station: kit, SignSlip: o.SignSlip, Unmatched: o.Unmatched}
 	checks := &checkpages.Pages{Station: kit, BookPages: book, SampleOrders: orZero(o.SampleOrders)}
-	entry := &formpages.Pages{Station: kit, CheckPages: checks, ImportPages: imports, MovePages: moves}
+	entry := &formpages.Pages{Station: kit, CheckPages: checks, ImportPages: imports, MovePages: moves, Counted: o.Counted}
 	admin := &adminpages.Pages{Station: kit, TerritoryPages: territory, Maintenance: o.Maintenance, Clock: o.Clock, Courier: o.Courier,
 		Files: o.Files, Leftovers: o.Leftovers, Enrollment: o.Enrollment, Changed: o.Changed, SyncNow: o.SyncNow, SetMetered: o.SetMetered, SetDistrict: o.SetDistrict}
 	slips := &slippages.Pages{Station: kit, AdminPages: admin, CheckPages: checks, Slips: o.Slips, Phones: o.Phones}

@@ -52,7 +52,7 @@ func documentCapabilities(v *fsm.View, s journal.Station) (names []string, err e
 }
 
 // documentChunks returns the link.Documents as chunks of a courier response. A response that crosses a
-// district's uplink has only those that q, which may be nil, asks for.
+// district's uplink has only those that q, which may be nil, asks for. The same holds for large documents.
 func (h *Hub) documentChunks(ctx context.Context, p link.Peer, q *courier.Query) (chunks []courier.Chunk, err error) {
 	_, relayed := handoverOf(ctx)
 	for _, d := range link.Documents {
@@ -60,7 +60,7 @@ func (h *Hub) documentChunks(ctx context.Context, p link.Peer, q *courier.Query)
 		if err != nil {
 			return nil, err
 		}
-		if relayed && !q.Lacks(d, content) {
+		if (relayed || d.Large) && !q.Lacks(d, content) {
 			continue
 		}
 		chunks = append(chunks, courier.Chunk{Kind: courier.Kind(d.CourierKind), Bytes: link.PackDocument(content)})

@@ -24,17 +24,19 @@ type Document struct {
 	Name        string // the last element of its path, and its collection at the hub
 	CourierKind uint8  // the kind of its chunk in a courier file
 	PerStation  bool   // each station has its own content
+	Large       bool   // it may have MaxLargeDocument bytes, and is sent only to a station that asks for it
 	capability  string // the prefix of the capability that announces its version
 }
 
 // The documents that the province gives to stations.
 var (
-	CalendarDocument  = Document{"calendar", 9, false, "cal-"}                                            // deadlines and holidays
-	QuestionsDocument = Document{"questions", 10, false, "qst-"}                                          // saved questions
-	SamplesDocument   = Document{"samples", 11, true, "smp-"}                                             // the sample for a second visit
+	CalendarDocument  = Document{Name: "calendar", CourierKind: 9, capability: "cal-"}                    // deadlines and holidays
+	QuestionsDocument = Document{Name: "questions", CourierKind: 10, capability: "qst-"}                  // saved questions
+	SamplesDocument   = Document{Name: "samples", CourierKind: 11, PerStation: true, capability: "smp-"}  // the sample for a second visit
 	DistrictDocument  = Document{Name: "district", CourierKind: 26, PerStation: true, capability: "dst-"} // the station's district server
+	CommunesDocument  = Document{Name: "communes", CourierKind: 24, Large: true, capability: "com-"}      // the national list of communes
 
-	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument}
+	Documents = []Document{CalendarDocument, QuestionsDocument, SamplesDocument, DistrictDocument, CommunesDocument}
 )
 
 // CapSamples in a hello means that the station reads SamplesDocument.
@@ -44,8 +46,11 @@ const CapSamples = "smp"
 // an open link brings no new welcome. Older stations ignore it.
 const DocumentsChanged = "\x05"
 
-// MaxDocument is the size limit of a Document in bytes, packed or not.
-const MaxDocument = 64 << 10
+// Size limits of a Document in bytes, packed or not.
+const (
+	MaxDocument      = 64 << 10
+	MaxLargeDocument = 224 << 10
+)
 
 // DocumentSource is an optional interface of a Releases that also serves the Documents.
 type DocumentSource interface {
@@ -86,7 +91,7 @@ func PackDocument(content []byte) []byte {
 
 // UnpackDocument reads what PackDocument returns.
 func UnpackDocument(r io.Reader) ([]byte, error) {
-	return bounded.ReadAll(flate.NewReader(io.LimitReader(r, MaxDocument)), MaxDocument, fmt.Errorf("%w: document exceeds %d bytes", ErrProtocol, MaxDocument))
+	return bounded.ReadAll(flate.NewReader(io.LimitReader(r, MaxLargeDocument)), MaxLargeDocument, fmt.Errorf("%w: document exceeds %d bytes", ErrProtocol, MaxLargeDocument))
 }
 
 // documentAt returns the index in Documents of the document with the given URL path, or -1.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
@@ -21,6 +22,8 @@ type Approver struct {
 	Registrar *registrar.Registrar
 	Slips     *slip.Store
 	Today     func() population.Date
+	// CommuneCode, if not nil, returns the code of the commune that an address names, or 0.
+	CommuneCode func(address string) uint32
 }
 
 // Validate parses and checks the rows of a slip that are not yet in the register, without
@@ -137,6 +140,9 @@ func (d Approver) write(ctx context.Context, actor uint32, now slip.Slip, r slip
 	})
 	if err != nil || ok || len(cmd.Entries) == 0 {
 		return ok, err
+	}
+	if d.CommuneCode != nil {
+		communes.SetCodes(cmd.Entries, d.CommuneCode)
 	}
 	a, err := d.Registrar.Record(ctx, actor, cmd)
 	if errors.Is(err, registrar.ErrBadCommand) {

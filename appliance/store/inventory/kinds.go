@@ -58,6 +58,7 @@ const (
 
 	FactsDir        = "facts"
 	SignerRootsName = "signer-roots.json"
+	CommunesName    = "communes-imported.json"
 )
 
 // IDs of the kinds that callers treat specially.
@@ -115,6 +116,7 @@ var Kinds = []*Kind{
 	{ID: "province-questions", Class: Derived, Patterns: []string{"questions.json"}, format: checksummedFile, Backup: true}, // likewise
 	{ID: "sample-order", Class: Derived, Patterns: []string{"samples.json"}, format: checksummedFile, Backup: true},         // likewise; a started one is in the journal
 	{ID: "district", Class: Derived, Patterns: []string{"district.json"}, format: checksummedFile, Backup: true},            // the hub sends it again
+	{ID: "communes", Class: Derived, Patterns: []string{"communes.json", CommunesName}, format: checksummedFile, Backup: true},
 	{ID: "line-cache", Class: Derived, Patterns: []string{"line/"}},
 	{ID: "suspense-list", Class: Derived, Patterns: []string{"suspense/list"}}, // the hub sends it again
 	{ID: "circular", Class: Derived, Patterns: []string{"circulars/"}},         // likewise; adopted ones are in the journal

@@ -3,6 +3,7 @@ package hubcmd
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -10,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/cmd/internal/cli"
@@ -36,7 +37,7 @@ func Units(std cliout.Stdio) *cobra.Command {
 }
 
 func importUnits(ctx context.Context, name, dir string, preview, asJSON bool, std cliout.Stdio) error {
-	units, result, err := readUnitFile(name, std.In)
+	file, result, err := readUnitFile(name, std.In)
 	if err != nil {
 		return err
 	}
@@ -44,8 +45,10 @@ func importUnits(ctx context.Context, name, dir string, preview, asJSON bool, st
 		if asJSON {
 			return cliout.WriteJSON(std.Out, result)
 		}
-		for _, u := range units.All() {
-			fmt.Fprintf(std.Out, "%s\t%s\t%s\t%s\n", u.Code, u.Kind, u.Name, u.ProvinceCode)
+		if file.Units != nil {
+			for _, u := range file.Units.All() {
+				fmt.Fprintf(std.Out, "%s\t%s\t%s\t%s\n", u.Code, u.Kind, u.Name, u.ProvinceCode)
+			}
 		}
 		result.show(std.Out)
 		_, err := fmt.Fprintln(std.Out, "preview: nothing was written")
@@ -58,17 +61,28 @@ func importUnits(ctx context.Context, name, dir string, preview, asJSON bool, st
 		return hint.Wrap(fmt.Errorf("%d lines are invalid, the first: %s", n, result.Invalid[0]),
 			"nothing was taken; correct the file and import it again; --preview lists every invalid line")
 	}
-	var body bytes.Buffer
-	if _, err := units.WriteTo(&body); err != nil {
-		return err
+	var body, response bytes.Buffer
+	path := "/v1/units"
+	if file.Units != nil {
+		_, err = file.Units.WriteTo(&body)
+	} else {
+		path, err = "/v1/units/former", json.NewEncoder(&body).Encode(file.List)
 	}
-	err = nodecli.WithHub(ctx, dir, func(c *control.Client) error {
-		return c.Call(ctx, http.MethodPost, "/v1/units", nil, &body, io.Discard)
-	})
 	if err != nil {
 		return err
 	}
-	result.Taken = units.Len()
+	err = nodecli.WithHub(ctx, dir, func(c *control.Client) error {
+		return c.Call(ctx, http.MethodPost, path, nil, &body, &response)
+	})
+	if err == nil {
+		err = json.Unmarshal(response.Bytes(), &result)
+	}
+	if err != nil {
+		return err
+	}
+	if result.Taken = file.Valid; !asJSON && result.National.Communes == 0 {
+		fmt.Fprintln(std.Err, "stations can pick communes in their forms once you import the list of the whole country")
+	}
 	return cliout.WriteJSON(std.Out, result)
 }
 
@@ -77,27 +91,29 @@ type unitImport struct {
 	Valid   int                     `json:"valid"`
 	Invalid []string                `json:"invalid,omitempty"`
 	Review  tablereader.ListSummary `json:"review"`
+	// National is the size of the list that stations receive.
+	National communes.Size `json:"national,omitzero"`
 }
 
-func readUnitFile(name string, stdin io.Reader) (*codelist.Units, unitImport, error) {
+func readUnitFile(name string, stdin io.Reader) (communes.File, unitImport, error) {
 	r := stdin
 	if name != "-" {
 		file, err := os.Open(name)
 		if err != nil {
-			return nil, unitImport{}, err
+			return communes.File{}, unitImport{}, err
 		}
 		defer file.Close()
 		r = file
 	}
-	units, invalid, err := codelist.ReadUnits(r)
+	f, err := communes.Read(r)
 	if err != nil {
-		return nil, unitImport{}, err
+		return communes.File{}, unitImport{}, err
 	}
-	result := unitImport{Valid: units.Len(), Review: units.Review()}
-	for _, line := range invalid {
+	result := unitImport{Valid: f.Valid, Review: f.Review}
+	for _, line := range f.Invalid {
 		result.Invalid = append(result.Invalid, line.Error())
 	}
-	return units, result, nil
+	return f, result, nil
 }
 
 func (u unitImport) show(w io.Writer) {

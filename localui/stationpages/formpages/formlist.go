@@ -32,5 +32,9 @@ func (s *Pages) formList(w http.ResponseWriter, _ *http.Request, v *localui.Visi
 			g.Forms = append(g.Forms, localui.Link{Href: pagekit.TakeSlipPath, Label: v.Text("take.title")})
 		}
 	}
+	if s.Communes != nil {
+		g := &groups[len(groups)-1]
+		g.Forms = append(g.Forms, localui.Link{Href: localui.CommunesPath, Label: v.Text("communes.title")})
+	}
 	return s.Show(w, v, http.StatusOK, "forms", v.Text("forms.title"), groups)
 }

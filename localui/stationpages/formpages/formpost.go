@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/population"
@@ -102,9 +103,14 @@ func (s *Pages) subject(book *register.View, f *forms.Form, values url.Values) (
 // same until an entry is recorded.
 func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh *formRenderer, body formBody) error {
 	body.Fields, body.Year = sh.fields(), sh.sub.Today.Year
-	for _, fv := range body.Fields {
+	rememberPlace(sh.form, sh.values)
+	for i, fv := range body.Fields {
 		body.Proposes = body.Proposes || fv.Proposed
+		if fv.Name == placeField(sh.form) {
+			body.Fields[i].Place = s.placeView(v.Localizer, sh.values, fv.Value)
+		}
 	}
+	body.Counted = body.Amends == 0 && addsPersons(sh.form) && (s.Counted != nil || s.MovePages.Unmatched != nil)
 	body.Summary = sh.findings
 	body.Slug = sh.form.Slug
 	body.Returns = sh.returning()
@@ -136,6 +142,7 @@ func (s *Pages) showForm(w http.ResponseWriter, v *localui.Visit, status int, sh
 		hide("base", strconv.FormatUint(sh.sub.Base, 10))
 	}
 	hide(seenField, sh.values.Get(seenField))
+	hide(knownPlace, sh.values.Get(knownPlace))
 	hide("id", sh.values.Get("id"))
 	hide(forms.SlipField, sh.values.Get(forms.SlipField))
 	body.About = &aboutView{}
@@ -204,6 +211,10 @@ func (s *Pages) submit(w http.ResponseWriter, r *http.Request, v *localui.Visit,
 		values.Set("_rows", strconv.Itoa(forms.RowsShown(values)+1))
 		return s.redisplay(w, r, v, f, target, http.StatusOK, nil)
 	}
+	if values.Has(findButton) || values.Has(pickButton) {
+		pickPlace(f, values)
+		return s.redisplay(w, r, v, f, target, http.StatusOK, nil)
+	}
 	at, err := s.attempt(r.Context(), v, f, target, values, s.Registrar.Record)
 	if err != nil {
 		return err
@@ -241,6 +252,7 @@ func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, ta
 			return localui.ErrBadInput
 		}
 		at.cmd.Entries, _ = forms.Parse(f, sub, values, target)
+		communes.SetCodes(at.cmd.Entries, func(text string) uint32 { return s.placeCode(values, text) })
 		if len(at.cmd.Entries) > 0 && overwrites(f, target) {
 			at.conflicts, err = conflicts(book, at.cmd.Entries[0], values)
 			at.newest = book.NewestSeq()
@@ -272,13 +284,17 @@ func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, ta
 // redisplay shows a posted form again with the user's input and the findings.
 func (s *Pages) redisplay(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *forms.Form, target uint64, status int, at *attempt) error {
 	values := r.PostForm
+	var hints []countedHint
+	if target == 0 && values.Has(findButton) {
+		hints = s.countedHints(r.Context(), v, f, values)
+	}
 	return s.View(r.Context(), func(book *register.View) error {
 		sub, err := s.postedSubject(book, f, values, target)
 		if err != nil {
 			return err
 		}
 		sh := &formRenderer{Localizer: v.Localizer, sub: sub, form: f, values: values, amends: target != 0}
-		body := formBody{Action: r.URL.Path, Amends: target, Again: true}
+		body := formBody{Action: r.URL.Path, Amends: target, Again: true, Hints: hints}
 		if f.Kind.Group() == population.Health && sub.Person != nil {
 			if err := s.LogAccess(r.Context(), v, pagekit.AccessHealth, sub.Person.ID); err != nil {
 				return err
@@ -371,6 +387,11 @@ func (s *Pages) checkPost(w http.ResponseWriter, r *http.Request, v *localui.Vis
 		_, rd := forms.Parse(f, sub, values, target)
 		sh.placeFindings(book, rd, at.answer.Findings, at.n)
 		sh.showConflicts(book, at.conflicts)
+		if name := placeField(f); name != "" {
+			if p := s.placeView(v.Localizer, values, values.Get(name)); p.Note != "" {
+				out = append(out, line{Name: name, Level: "waits", Text: p.Note, Returns: p.Choices})
+			}
+		}
 		for _, fv := range sh.findings {
 			out = append(out, line{fv.Name, fv.Level(), fv.Text, fv.Rule, fv.Asks, fv.Returns})
 		}
@@ -419,6 +440,7 @@ func (s *Pages) ShowArrivalForm(w http.ResponseWriter, v *localui.Visit, book *r
 		proposed[path] = !strings.HasSuffix(path, "id") && path != "_rows"
 	})
 	values.Set(forms.SlipField, text)
+	values.Set("from_unit", strconv.Itoa(int(of.Unit)))
 	sh := &formRenderer{Localizer: v.Localizer, sub: sub, form: f, values: values, proposed: proposed}
 	return s.showForm(w, v, http.StatusOK, sh, formBody{Action: "/ghi/" + f.Slug, Brought: of.ID.String()})
 }

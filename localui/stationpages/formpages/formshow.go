@@ -34,6 +34,8 @@ type formBody struct {
 	Signer  string                // whether the hub has confirmed that slip
 	Take    bool                  // offer to read a moving slip
 	Card    bool                  // an identity card can be scanned into the form
+	Counted bool                  // the form asks whether another commune counts its persons
+	Hints   []countedHint
 	Cancel  string
 	Again   bool // the page redisplays a submitted form
 	Next    bool // offer "save and next"
@@ -64,6 +66,7 @@ type fieldView struct {
 	Chosen   []chosenView // members to choose from
 	Lines    []lineView   // one row per person
 	Tests    []testView   // one row per disease
+	Place    *placeView   // set for the other commune of a move
 	CanAdd   bool
 	Findings []pagekit.Finding
 	Focus    bool // the field gets the initial focus

@@ -13,9 +13,11 @@
 package formpages
 
 import (
+	"context"
 	"embed"
 
 	"tramxa/appliance/lib/cryptfile"
+	"tramxa/appliance/population"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/checkpages"
 	"tramxa/localui/stationpages/importpages"
@@ -35,6 +37,7 @@ type Pages struct {
 	ImportPages *importpages.Pages
 	MovePages   *movepages.Pages
 	Uploads     *cryptfile.Dir // holds uploaded certificates; if nil, none are accepted
+	Counted     func(ctx context.Context, user uint32, p population.Facts) pagekit.Counted
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
@@ -49,5 +52,7 @@ func (s *Pages) Routes() {
 	s.Handle("POST /dinh-chinh/{so}", pagekit.RolesWrite, s.amendPost)
 	s.Handle("GET /huy/{so}", pagekit.RolesWrite, s.annulPage)
 	s.Handle("POST /huy/{so}", pagekit.RolesWrite, s.annulPost)
+	s.Handle("POST /noi-khac", pagekit.RolesWrite, s.countedPost)
 	s.vitalRoutes()
+	s.communesRoutes()
 }

@@ -22,6 +22,8 @@ type savedBody struct {
 	What     string // "", or a message for an amendment, annulment or restore
 	Entry    pagekit.EntryLine
 	Counting *countingNote
+	Place    string // a note on the other commune of a move
+	NoPlace  bool   // the user should amend the entry and pick that commune
 	Next     []localui.Link
 	// Spouses are the persons whose marriage the entry may have ended.
 	Spouses []localui.Link
@@ -46,6 +48,11 @@ func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return err
 		}
 		b.Counting = countingNoteOf(v.Localizer, book, at)
+		for _, n := range book.CommandSeqs(at) {
+			if move, live := book.Entry(n); live && b.Place == "" {
+				b.Place, b.NoPlace = s.savedPlace(v.Localizer, move)
+			}
+		}
 		switch {
 		case at == seq:
 			b.Seq = b.Entry.Seq // the number under which lists show the command

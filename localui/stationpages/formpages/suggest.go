@@ -20,9 +20,10 @@ type suggestion struct {
 	Value string `json:"v"`
 	Name  string `json:"t"`
 	About string `json:"s"`
+	Sure  bool   `json:"sure,omitempty"` // the text names only this commune
 }
 
-// suggest responds with the persons or households that match a field, the likeliest first, as
+// suggest responds with the persons, households or communes that match a field, the likeliest first, as
 // JSON for the script. The request includes the form's current values.
 func (s *Pages) suggest(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	values := r.PostForm
@@ -31,6 +32,8 @@ func (s *Pages) suggest(w http.ResponseWriter, r *http.Request, v *localui.Visit
 	var err error
 	if values.Get("_loai") == string(forms.AboutHousehold) {
 		out, err = s.suggestHomes(r, v, text)
+	} else if values.Get("_loai") == "xa" {
+		out = s.suggestPlaces(v.Localizer, text)
 	} else if f := s.Forms[values.Get("_form")]; f != nil && pagekit.MayWrite(v.User) {
 		out, err = s.suggestPersons(r, v, f, values, text)
 	}
@@ -59,7 +62,7 @@ func (s *Pages) suggestPersons(r *http.Request, v *localui.Visit, f *forms.Form,
 			if sub.Household != nil && p.Household() == sub.Household.ID {
 				about = []string{l.Born, l.Relation}
 			}
-			out = append(out, suggestion{l.ID, l.Name, strings.Join(about, " · ")})
+			out = append(out, suggestion{Value: l.ID, Name: l.Name, About: strings.Join(about, " · ")})
 		}
 		return err
 	})
@@ -74,7 +77,7 @@ func (s *Pages) suggestHomes(r *http.Request, v *localui.Visit, text string) ([]
 	for _, h := range hits {
 		if h.Home != "" && !seen[h.Home] && len(out) < maxSuggestions {
 			seen[h.Home] = true
-			out = append(out, suggestion{h.Home, h.Name, v.Text("household.title", "n", h.Home)})
+			out = append(out, suggestion{Value: h.Home, Name: h.Name, About: v.Text("household.title", "n", h.Home)})
 		}
 	}
 	return out, err

@@ -55,6 +55,8 @@ type giveBody struct {
 	Key     string
 	Changed bool // the book has changed since the slip was issued
 	TooMany int  // capacity of a slip; set only if it is exceeded
+
+	NoCommune bool // the departure names no commune of the national list
 }
 
 func loadDeparture(book *register.View, raw string) (seq uint64, d population.Departure, err error) {
@@ -73,7 +75,7 @@ func loadDeparture(book *register.View, raw string) (seq uint64, d population.De
 func (s *Pages) slipOf(book *register.View, d population.Departure, number population.ID) (handover.Slip, error) {
 	st := s.Status()
 	unit, _ := strconv.ParseUint(st.Unit, 10, 32)
-	of := handover.Slip{ID: number, Unit: uint32(unit), Place: s.Place, Date: d.Date}
+	of := handover.Slip{ID: number, Unit: uint32(unit), Place: s.Place, To: d.ToUnit, Date: d.Date}
 	if h := book.Household(d.Household); h != nil {
 		of.Kind = h.Type
 	}
@@ -99,6 +101,10 @@ func (s *Pages) givePage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			return err
 		}
 		b := giveBody{Seq: seq, Date: v.Date(d.Date), To: d.To}
+		if c, ok := s.CommuneList().ByCode(d.ToUnit); ok && c.Title() != d.To {
+			b.To = strings.TrimSpace(d.To + " (" + c.Title() + ")")
+		}
+		b.NoCommune = d.ToUnit == 0 && !s.CommuneList().Empty()
 		for _, id := range d.Persons {
 			if p := book.Person(id); p != nil {
 				b.People = append(b.People, v.PersonLine(p, s.Today()))
@@ -121,6 +127,9 @@ func (s *Pages) givePage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 
 // drawSlip adds the QR code of an issued moving slip to b, unless the family's data has changed since.
 func (s *Pages) drawSlip(book *register.View, d population.Departure, given population.HandoverGiven, b *giveBody) error {
+	if given.ToUnit == 0 { // the slip was issued without the commune's code
+		d.ToUnit = 0
+	}
 	of, err := s.slipOf(book, d, given.ID)
 	if err != nil {
 		return err
@@ -163,7 +172,7 @@ func (s *Pages) givePost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 
 // give records that a moving slip was issued.
 func (s *Pages) give(ctx context.Context, user uint32, key registrar.Key, d population.Departure) error {
-	e := population.HandoverGiven{Household: d.Household, Persons: d.Persons, Date: d.Date}
+	e := population.HandoverGiven{Household: d.Household, Persons: d.Persons, ToUnit: d.ToUnit, Date: d.Date}
 	a, err := s.Registrar.GiveHandover(ctx, user, key, e, func(number population.ID) (digest []byte, err error) {
 		err = s.View(ctx, func(book *register.View) error {
 			of, err := s.slipOf(book, d, number)

@@ -68,6 +68,9 @@ func TestFamilyMovesWithSlip(t *testing.T) {
 		if h := v.Health(wife); h == nil || len(h.Methods) != 1 || h.Methods[0].Method != 1 || h.Methods[0].How != 3 {
 			t.Errorf("the method in use: %+v", h)
 		}
+		if e, _ := v.Entry(p.Stays[0].FromSeq); e.(population.Arrival).FromUnit != 23764 {
+			t.Errorf("the arrival lacks the old commune's code: %+v", e)
+		}
 		if v.Health(child) != nil {
 			t.Error("a pregnancy went along")
 		}

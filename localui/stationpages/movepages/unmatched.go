@@ -189,6 +189,7 @@ func (s *Pages) FillForm(w localui.Localizer, book *register.View, number string
 	switch c, _ := s.unmatchedCardOf(book, number); c.Kind {
 	case unmatched.Claimed:
 		values.Set("to", c.Place)
+		values.Set("to_unit", strconv.Itoa(int(c.Unit)))
 		values.Set("date", c.Date.Vi())
 	case unmatched.Doubt:
 		values.Set("note", w.Text("suspense.note", "place", c.Place))

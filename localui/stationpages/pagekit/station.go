@@ -24,7 +24,7 @@ var files embed.FS
 func init() { localui.RegisterTemplates(files) }
 
 // Station holds the site, the book and the other dependencies that all page handlers share. The
-// fields are those of stationpages.Options; only Access and HeadCode may be nil.
+// fields are those of stationpages.Options; only Access, HeadCode and Communes may be nil.
 type Station struct {
 	*localui.Site
 	Book          Book
@@ -37,6 +37,7 @@ type Station struct {
 	Calendar      func() calendar.Calendar
 	SignerRoots   func() signers.Roots
 	FinalizeState func() FinalizeState
+	Communes      Communes
 
 	// LevelErrorPage responds to a request whose handler returned a *registrar.LevelError.
 	LevelErrorPage localui.Handler

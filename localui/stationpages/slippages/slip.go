@@ -22,7 +22,8 @@ func (s *Pages) slipRoutes() {
 	if s.Slips == nil {
 		return
 	}
-	s.slips.Approver = slipentry.Approver{View: s.View, Registrar: s.Registrar, Slips: s.Slips, Today: s.Today}
+	s.slips.Approver = slipentry.Approver{View: s.View, Registrar: s.Registrar, Slips: s.Slips, Today: s.Today,
+		CommuneCode: func(address string) uint32 { return s.CommuneList().Code(address) }}
 	s.Handle("GET "+pagekit.SlipPath, pagekit.RolesWrite, s.slipList)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/giao-ban", pagekit.RolesWrite, s.meetingPage)
 	s.Handle("GET "+pagekit.SlipPath+"/{ky}/in", pagekit.RolesWrite, s.blankSlips)

@@ -137,7 +137,7 @@ func (s *Pages) showSlip(w http.ResponseWriter, r *http.Request, v *localui.Visi
 			b.Approve, b.Undo = false, true
 		}
 		b.steps(v.Localizer, book, now)
-		sv := slipView{Localizer: v.Localizer, view: book, book: s.slipBook(book, now), now: now}
+		sv := slipView{Localizer: v.Localizer, view: book, book: s.slipBook(book, now), now: now, communes: s.CommuneList(), province: s.OwnProvince()}
 		for _, t := range slipentry.Tables() {
 			if s.OffersForm(s.Forms[t.Form]) {
 				b.Tables = append(b.Tables, sv.table(t, judged))

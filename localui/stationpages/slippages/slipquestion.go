@@ -71,6 +71,37 @@ func (sv slipView) otherMonth(entries []population.Entry) []rowNote {
 	return []rowNote{{"waits", note}}
 }
 
+// The columns that name the other commune of an arrival and of a departure.
+const (
+	colFrom = "from"
+	colTo   = "to"
+)
+
+// otherCommune returns a note that names the commune which approval will record for a move, or that
+// offers the communes which the row may mean.
+func (sv slipView) otherCommune(r slip.Row) []rowNote {
+	column := colTo
+	if len(r.Values[column]) == 0 {
+		column = colFrom
+	}
+	text := strings.Join(r.Values[column], "")
+	if m, ok := sv.communes.Resolve(text); ok {
+		if m.Title() == text {
+			return nil
+		}
+		return []rowNote{{"waits", pagekit.Finding{Text: sv.Text("place.is", "place", pagekit.MatchLabel(sv.Localizer, m))}}}
+	}
+	found := sv.communes.Candidates(text, sv.province)
+	if len(found) == 0 {
+		return nil
+	}
+	note := pagekit.Finding{Text: sv.Text("slip.which_commune", "text", text)}
+	for _, m := range found[:min(len(found), 8)] {
+		note.Returns = append(note.Returns, pagekit.AnswerButton{Name: column, Value: m.Title(), Label: pagekit.MatchLabel(sv.Localizer, m)})
+	}
+	return []rowNote{{"waits", note}}
+}
+
 func (sv slipView) outside() pagekit.AnswerButton {
 	return pagekit.AnswerButton{Name: slipentry.ColSpouse, Value: slipentry.Outside, Label: sv.Text("slip.outside")}
 }

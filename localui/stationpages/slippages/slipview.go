@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/fieldwork/slip"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
@@ -27,6 +28,9 @@ type slipView struct {
 	view *register.View
 	book slipentry.Book
 	now  slip.Slip
+
+	communes *communes.List
+	province string // the station's
 }
 
 func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.CheckedRow) slipTable {
@@ -58,7 +62,7 @@ func (sv slipView) table(t slipentry.Table, judged map[int]slipentry.CheckedRow)
 			row.Newer = strings.Join(sv.cells(t, newer), " · ")
 		}
 		if j, open := judged[r.Seen]; open {
-			row.Doubts = append(sv.notes(r, j), sv.otherMonth(j.Entries)...)
+			row.Doubts = slices.Concat(sv.notes(r, j), sv.otherMonth(j.Entries), sv.otherCommune(r))
 		} else if row.Taken {
 			written := slipentry.EntriesOfRow(sv.view, sv.now, r)
 			row.Doubts = append(sv.unanswered(written), sv.otherMonth(written)...)

@@ -2,12 +2,14 @@ package hubnode
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"strconv"
 
+	"tramxa/appliance/exchange/communes"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/reporting/circular"
@@ -44,6 +46,14 @@ func Handler(n *Node) http.Handler {
 	handle("POST /v1/members", func(w http.ResponseWriter, r *http.Request) error { return changeMembers(h, w, r) })
 	handle("GET /v1/units", control.JSONHandler(func(*http.Request) (any, error) { return listUnits(h) }))
 	handle("POST /v1/units", func(w http.ResponseWriter, r *http.Request) error { return importUnits(h, w, r) })
+	handle("POST /v1/units/former", control.JSONHandler(func(r *http.Request) (any, error) {
+		var conversion communes.List
+		if err := json.NewDecoder(r.Body).Decode(&conversion); err != nil {
+			return nil, err
+		}
+		national, err := h.PublishCommunes(r.Context(), &conversion)
+		return map[string]any{"national": national}, err
+	}))
 	handle("POST /v1/circulars", func(w http.ResponseWriter, r *http.Request) error { return publishCircular(h, w, r) })
 	handle("POST /v1/notices", func(w http.ResponseWriter, r *http.Request) error { return notify(h, w, r) })
 	for pattern, fn := range n.components.requests {
@@ -151,5 +161,12 @@ func importUnits(h *hub.Hub, w http.ResponseWriter, r *http.Request) error {
 	if len(bad) > 0 {
 		return hint.Wrap(fmt.Errorf("%d lines are invalid, the first: %w", len(bad), bad[0]), "nothing was imported; correct the file and import it again")
 	}
-	return cliout.WriteJSON(w, map[string]int{"taken": taken})
+	national, err := h.PublishCommunes(r.Context(), nil)
+	if errors.Is(err, hub.ErrOldNodes) { // the table does not need the document store
+		national, err = communes.Size{}, nil
+	}
+	if err != nil {
+		return hint.Wrap(err, "the hub has the units, but its stations do not; import the file again")
+	}
+	return cliout.WriteJSON(w, map[string]any{"taken": taken, "national": national})
 }

@@ -63,6 +63,8 @@ var RowKinds = []*inventory.Kind{
 	rows("outline", durable, "shelf/outlines"),
 	rows("sent-message", derived, "shelf/reminder", "shelf/movers-sent"), // a loss repeats a message
 	rows("national-inbox", derived, "shelf/inbox", "shelf/inbox-state"),  // the feed fetches it again
+	rows("national-list", durable, "shelf/communes"),
+	rows("question-count", derived, "shelf/counted-questions"), // a loss resets the day's limit
 	rows("open-data", durable, "shelf/open-data", "shelf/open-data-gzip"),
 	rows("dhis2", durable, "shelf/dhis2", "shelf/dhis2-address"),
 	rows("feed", durable, "shelf/feed", "shelf/feed-key"),

@@ -22,6 +22,9 @@ const (
 
 	// An open link brings no new welcome, so an unmetered station also polls.
 	documentPoll = 30 * time.Minute
+
+	// largeRetry is how long a metered station waits before it downloads a large document again.
+	largeRetry = 24 * time.Hour
 )
 
 // documentDecoders has a function for each of link.Documents that decodes and validates its content.
@@ -30,6 +33,7 @@ var documentDecoders = map[link.Document]func([]byte) (any, error){
 	link.QuestionsDocument: decodeDocument[savedquery.List],
 	link.SamplesDocument:   decodeDocument[sample.Orders],
 	link.DistrictDocument:  decodeDistrict,
+	link.CommunesDocument:  decodeCommunes,
 }
 
 func decodeDocument[T interface{ Check() error }](content []byte) (any, error) {
@@ -59,6 +63,9 @@ type documentCache struct {
 
 	mu    sync.Mutex
 	files map[link.Document]documentFile
+
+	announced link.Welcome // the last one
+	largeAt   time.Time    // when a metered station last started to download a large document
 }
 
 // documents returns the document cache, loading it on first use. A damaged file is fetched again.
@@ -68,7 +75,7 @@ func (n *Node) documents() *documentCache {
 		c.outdated, c.files = make(chan struct{}, 1), make(map[link.Document]documentFile)
 		for d, decode := range documentDecoders {
 			var f documentFile
-			b, err := vfs.ReadFile(vfs.OS, n.documentPath(d), 4*link.MaxDocument)
+			b, err := vfs.ReadFile(vfs.OS, n.documentPath(d), 2*link.MaxLargeDocument)
 			if err != nil || crcjson.Decode(b, &f) != nil || f.Version != documentFileVersion {
 				continue
 			}
@@ -135,11 +142,22 @@ func (n *Node) storeDocument(d link.Document, content []byte, asOf time.Time) er
 // noteDocuments wakes watchDocuments if the hub's welcome announces another version of a document.
 func (n *Node) noteDocuments(w link.Welcome) {
 	c := n.documents()
+	c.mu.Lock()
+	c.announced = w
+	c.mu.Unlock()
 	for _, d := range link.Documents {
-		if version := w.DocumentVersion(d); version != "" && version != c.get(d).Of {
+		if c.lacks(d, n.Metered()) {
 			c.markOutdated()
 		}
 	}
+}
+
+// lacks reports whether the last welcome announced another version of d, which may be downloaded now.
+func (c *documentCache) lacks(d link.Document, metered bool) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	version := c.announced.DocumentVersion(d)
+	return version != "" && version != c.files[d].Of && !(d.Large && metered && time.Since(c.largeAt) < largeRetry)
 }
 
 func (c *documentCache) markOutdated() {
@@ -159,6 +177,14 @@ func (n *Node) fetchDocuments(ctx context.Context) {
 }
 
 func (n *Node) fetchDocument(ctx context.Context, d link.Document) error {
+	if c := n.documents(); d.Large && n.Metered() {
+		if !c.lacks(d, true) {
+			return nil
+		}
+		c.mu.Lock()
+		c.largeAt = time.Now()
+		c.mu.Unlock()
+	}
 	dialer, err := n.dialer()
 	if err != nil {
 		return err

@@ -38,6 +38,10 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 		return err
 	}
 	o.Calendar, o.SampleOrders = n.provinceCalendar, n.sampleOrders
+	o.Communes = n.communeLists()
+	if len(n.Config.Hub) > 0 {
+		o.Counted = (&countedClient{n: n}).ask
+	}
 	o.Clock = &adminpages.Clock{Status: n.Clock().Status, Confirm: n.ConfirmClock}
 	if !n.Practice {
 		o.Courier, o.Enrollment, o.Files = carrier{n}, province{n}, stationFiles{n}

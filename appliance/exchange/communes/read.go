@@ -1,0 +1,152 @@
+package communes
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/lib/bounded"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+)
+
+// MaxFile is the size limit of a file for Read, in bytes.
+const MaxFile = 16 << 20
+
+// File is the result of Read.
+type File struct {
+	List    *List
+	Units   *codelist.Units // nil for a conversion table
+	Valid   int             // rows
+	Invalid []codelist.LineError
+	Review  tablereader.ListSummary
+}
+
+// Read reads a list of units (see codelist.ReadUnits) or a conversion table from former to current
+// communes, in any format of package tablereader. A conversion table needs the former commune's name,
+// and its successor's code, name and province. The former district and province are optional.
+//
+// Invalid lines are skipped and reported. If the file is neither list, the error wraps
+// codelist.ErrUnitFile.
+func Read(r io.Reader) (File, error) {
+	data, err := bounded.ReadAll(r, MaxFile, fmt.Errorf("%w: the file is larger than %d MB", codelist.ErrUnitFile, MaxFile>>20))
+	if err != nil {
+		return File{}, err
+	}
+	t, err := tablereader.Read(bytes.NewReader(data))
+	if err != nil {
+		return File{}, fmt.Errorf("%w: %w", codelist.ErrUnitFile, err)
+	}
+	if t.RowCount() <= maxRows {
+		if f := readConversion(t); f.Review.Records > 0 {
+			return f, nil
+		}
+	}
+	units, invalid, err := codelist.ReadUnits(bytes.NewReader(data))
+	if err != nil {
+		return File{}, fmt.Errorf("%w; a conversion table needs old_commune (or Tên xã cũ), new_commune_code (or Mã xã mới), "+
+			"new_commune (or Tên xã mới) and new_province_code (or Tỉnh mới)", err)
+	}
+	return File{FromUnits(units.All()), units, units.Len(), invalid, units.Review()}, nil
+}
+
+// conversionField returns the field that a heading names, such as "old commune" or "new province code".
+func conversionField(heading string) string {
+	text := " " + population.PlainNameKey(strings.NewReplacer("_", " ", "/", " ", ",", " ", "(", " ", ")", " ").Replace(heading)) + " "
+	has := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(text, " "+w+" ") })
+	}
+	era, field := "new ", ""
+	if has("cu", "old", "truoc", "former") {
+		era = "old "
+	}
+	switch {
+	case has("loai", "cap", "type", "kind", "ghi chu", "dan so", "dien tich") && !has("ten", "ma"):
+		return ""
+	case has("huyen", "quan", "district", "qh"):
+		era, field = "old ", "district"
+	case has("xa", "phuong", "commune", "ward", "px", "dvhc", "don vi"):
+		field = "commune"
+	case has("tinh", "province", "tp", "thanh pho"):
+		field = "province"
+	default:
+		return ""
+	}
+	if has("ma", "code") {
+		field += " code"
+	}
+	return era + field
+}
+
+var conversionLayout = tablereader.Layout{
+	Field: conversionField,
+	Complete: func(c tablereader.Columns) bool {
+		return c.Has("old commune", "new commune", "new commune code") && (c.Has("new province") || c.Has("new province code"))
+	},
+}
+
+func readConversion(t *tablereader.Table) (f File) {
+	var communes []Commune
+	var former []Former
+	successors, seen := make(map[uint32]Commune), make(map[Former]bool)
+	f.Review = t.VisitRecords(conversionLayout, func(rec tablereader.Record) {
+		old, c, err := parseConversion(rec)
+		was, known := successors[c.Code]
+		if err == nil && known && (was.Province != c.Province || newName(was.Name).key != newName(c.Name).key) {
+			err = fmt.Errorf("an earlier line gives the code %05d to %s", c.Code, was.Title())
+		}
+		if err != nil {
+			f.Invalid = append(f.Invalid, codelist.LineError{Sheet: rec.Sheet, Line: rec.Line, Err: err})
+			return
+		}
+		if f.Valid++; !known {
+			successors[c.Code], communes = c, append(communes, c)
+		}
+		if !seen[old] {
+			seen[old], former = true, append(former, old)
+		}
+	})
+	f.List = New(communes, former)
+	return f
+}
+
+func parseConversion(rec tablereader.Record) (old Former, c Commune, err error) {
+	get := func(field string) string {
+		s := norm.NFC.String(strings.Join(strings.Fields(rec.Get(field).Text), " "))
+		if i := strings.LastIndexByte(s, '('); i > 0 && strings.Trim(s[i:], "(0123456789)") == "" { // "Quận Ba Đình (001)"
+			s = strings.TrimSpace(s[:i])
+		}
+		if !utf8.ValidString(s) || strings.ContainsFunc(s, unicode.IsControl) || utf8.RuneCountInString(s) > maxName {
+			err = fmt.Errorf("the %s is too long or not text", field)
+		}
+		return s
+	}
+	c = Commune{Code: ParseCode(get("new commune code")), Name: get("new commune")}
+	old = Former{get("old commune"), get("old district"), get("old province"), c.Code}
+	code, name := strings.TrimLeft(get("new province code"), "0"), provinceKey(get("new province"))
+	for known, key := range provinceKeys() {
+		if (code != "" || name != "") && (code == "" || code == strings.TrimLeft(known, "0")) && (name == "" || name == key) {
+			c.Province = known
+		}
+	}
+	switch {
+	case err != nil:
+	case c.Code == 0:
+		err = errors.New("the new commune's code is not a number of up to five digits")
+	case newName(c.Name).key == "":
+		err = errors.New("the new commune has no name")
+	case c.Province == "":
+		err = errors.New("the new province is unknown, or its name does not match its code")
+	case old.Name == "" && old.District == "":
+		err = errors.New("the old commune has no name")
+	}
+	return old, c, err
+}

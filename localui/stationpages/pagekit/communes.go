@@ -1,0 +1,55 @@
+package pagekit
+
+import (
+	"tramxa/appliance/exchange/communes"
+	"tramxa/localui"
+)
+
+// Communes stores a station's copies of the national list of communes.
+type Communes interface {
+	// Lists returns the list to use, and the part of it that was imported at the station. Either may be nil.
+	Lists() (merged, local *communes.List)
+	// SetLocal replaces the list that was imported at the station. A nil list removes it.
+	SetLocal(*communes.List) error
+}
+
+// Counted is the hub's answer to whether another commune counts a person. It is zero if none does,
+// or if the hub could not be asked.
+type Counted struct {
+	Unit    uint32
+	Place   string // the commune's name and province
+	Limited bool   // the station has used up the day's questions
+}
+
+// CommuneList returns the national list of communes, which may be empty.
+func (s *Station) CommuneList() (list *communes.List) {
+	if s.Communes != nil {
+		list, _ = s.Communes.Lists()
+	}
+	return list
+}
+
+// OwnProvince returns the code of the station's province, or "" if the national list lacks its commune.
+func (s *Station) OwnProvince() string {
+	c, _ := s.CommuneList().ByCode(communes.ParseCode(s.Status().Unit))
+	return c.Province
+}
+
+// FormerName describes the former commune by which m was found, or returns "" if there is none.
+func FormerName(w localui.Localizer, m communes.Match) string {
+	switch {
+	case m.Former == nil:
+		return ""
+	case m.Divided:
+		return w.Text("place.former_part", "name", m.Former.Title())
+	}
+	return w.Text("place.former", "name", m.Former.Title())
+}
+
+// MatchLabel returns m's name and province, followed by its FormerName.
+func MatchLabel(w localui.Localizer, m communes.Match) string {
+	if m.Former == nil {
+		return m.Title()
+	}
+	return m.Title() + " (" + FormerName(w, m) + ")"
+}

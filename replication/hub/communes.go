@@ -1,0 +1,58 @@
+package hub
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/communes"
+	"tramxa/appliance/population"
+	"tramxa/replication/docstore"
+	"tramxa/replication/fsm"
+	"tramxa/replication/link"
+)
+
+var nationalList = docstore.Collection[json.RawMessage](link.CommunesDocument.Name)
+
+// PublishCommunes updates the national list that stations receive, from the hub's table of units and
+// from conversion, which may be nil. It publishes nothing while these cover only one province, and
+// returns the size of the published list.
+func (h *Hub) PublishCommunes(ctx context.Context, conversion *communes.List) (size communes.Size, err error) {
+	changed := false
+	err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) {
+		doc, err := nationalList.Get(v, StationDocumentKey)
+		list := new(communes.List)
+		if err == nil && doc.Found() {
+			err = json.Unmarshal(doc.Value, list)
+		}
+		if err != nil {
+			return nil, err
+		}
+		var units []codelist.Unit
+		err = v.Units(func(u fsm.UnitRow) error {
+			to, _ := population.ParseDate(u.To) // zero if the unit has no end
+			units = append(units, codelist.Unit{Code: u.Code, Kind: u.Kind, Name: u.Name, ProvinceCode: u.Province, To: to})
+			return nil
+		})
+		list = communes.Merge(communes.FromUnits(units), communes.Merge(conversion, list))
+		if size = list.Size(); err != nil || size.Provinces < 2 && size.Former == 0 {
+			size = communes.Size{}
+			return nil, err
+		}
+		content, err := json.Marshal(list)
+		if err == nil && len(content) > link.MaxLargeDocument {
+			err = fmt.Errorf("%w: the list of communes would take %d bytes, and the limit is %d", ErrRefused, len(content), link.MaxLargeDocument)
+		}
+		if changed = !bytes.Equal(content, doc.Value); err != nil || !changed {
+			return nil, err
+		}
+		doc.Value = content
+		return []docstore.Edit{nationalList.Put(doc)}, nil
+	})
+	if err == nil && changed {
+		_, _ = h.NotifyStations(ctx, []byte(link.DocumentsChanged)) // the next welcome announces it too
+	}
+	return size, err
+}
