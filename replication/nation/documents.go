@@ -29,41 +29,47 @@ func (s *Store) ViewDocuments(fn func(docstore.Reader) error) error {
 // EditDocuments implements docstore.Store.
 func (s *Store) EditDocuments(ctx context.Context, edits fsm.EditDocuments) error {
 	return s.transact(ctx, func(ctx context.Context, c *postgres.Conn) error {
-		// The lock admits readers. Row locks could not cover a document that must not exist.
-		if err := c.Run(ctx, "LOCK TABLE tramxa_nation.document IN EXCLUSIVE MODE"); err != nil {
-			return err
-		}
-		for _, e := range edits.Edits {
-			if len(e.Name) > fsm.MaxDocumentName || !isText(e.Name) {
-				return fmt.Errorf("%.40q is not a valid name of a document", e.Name)
-			}
-			if e.Unconditional {
-				continue
-			}
-			if d, err := (documentView{ctx, c}).Document(e.Name); err != nil || d.Version != e.IfVersion {
-				return cmp.Or(err, docstore.ErrStale)
-			}
-		}
-		for _, e := range edits.Edits {
-			sql, args := "DELETE FROM tramxa_nation.document WHERE name = $1", []any{e.Name}
-			if len(e.Body) > 0 {
-				sql, args = "INSERT INTO tramxa_nation.document VALUES ($1, $2, $3) ON CONFLICT (name) DO UPDATE SET version = $2, body = $3", []any{e.Name, edits.Version, e.Body}
-			}
-			if _, err := c.Query(ctx, 0, sql, args...); err != nil {
-				return err
-			}
-		}
-		return nil
+		return documentView{ctx, c}.EditDocuments(ctx, edits)
 	})
 }
 
 // isText reports whether PostgreSQL can store s as text.
 func isText(s string) bool { return utf8.ValidString(s) && !strings.Contains(s, "\x00") }
 
-// A documentView reads documents in a transaction.
+// A documentView is a docstore.Store and Reader within one transaction.
 type documentView struct {
 	ctx  context.Context
 	conn *postgres.Conn
+}
+
+func (v documentView) ViewDocuments(fn func(docstore.Reader) error) error { return fn(v) }
+
+func (v documentView) EditDocuments(ctx context.Context, edits fsm.EditDocuments) error {
+	// The lock admits readers. Row locks could not cover a document that must not exist.
+	if err := v.conn.Run(ctx, "LOCK TABLE tramxa_nation.document IN EXCLUSIVE MODE"); err != nil {
+		return err
+	}
+	for _, e := range edits.Edits {
+		if len(e.Name) > fsm.MaxDocumentName || !isText(e.Name) {
+			return fmt.Errorf("%.40q is not a valid name of a document", e.Name)
+		}
+		if e.Unconditional {
+			continue
+		}
+		if d, err := v.Document(e.Name); err != nil || d.Version != e.IfVersion {
+			return cmp.Or(err, docstore.ErrStale)
+		}
+	}
+	for _, e := range edits.Edits {
+		sql, args := "DELETE FROM tramxa_nation.document WHERE name = $1", []any{e.Name}
+		if len(e.Body) > 0 {
+			sql, args = "INSERT INTO tramxa_nation.document VALUES ($1, $2, $3) ON CONFLICT (name) DO UPDATE SET version = $2, body = $3", []any{e.Name, edits.Version, e.Body}
+		}
+		if _, err := v.conn.Query(ctx, 0, sql, args...); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (v documentView) read(where string, args ...any) (list []fsm.Document, err error) {

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -33,9 +34,9 @@ func ownSchema() string {
 }
 
 // schemaHash identifies the tables of this release.
-func schemaHash() string {
+var schemaHash = sync.OnceValue(func() string {
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(pgfeed.SharedSchema()+ownSchema())))
-}
+})
 
 // A server is an administrator's connection to the main database or to a worker's.
 type server struct {

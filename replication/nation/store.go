@@ -118,3 +118,12 @@ func ParseCodes(list string) (codes []string, err error) {
 	}
 	return codes, nil
 }
+
+// Names returns the names of provinces, separated by commas.
+func Names(codes []string) string {
+	names := make([]string, len(codes))
+	for i, code := range codes {
+		names[i] = provinceName(code)
+	}
+	return strings.Join(names, ", ")
+}

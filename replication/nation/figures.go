@@ -1,0 +1,220 @@
+package nation
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"tramxa/appliance/clock"
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/summary"
+	"tramxa/replication/postgres"
+	"tramxa/replication/province/pgfeed"
+	"tramxa/replication/province/submissions"
+)
+
+// Figures gives pages and commands the provinces' verified summaries. It answers from the status that
+// Refresh last read, so no page waits for a worker that is known to be down. It is safe for concurrent use.
+type Figures struct {
+	store   *Store
+	now     func() time.Time
+	archive *submissions.Archive
+
+	refreshing sync.Mutex
+	preloaded  map[string]string // the version of each province at the last Preload
+
+	mu      sync.Mutex
+	status  Status // replaced, never modified
+	err     error
+	invalid map[string]ProvinceStatus // provinces with a summary that failed verification, by code
+	// skipped counts the reads of a province while it was not shown. The count is part of its version, because a
+	// request that began earlier would cache the empty result under the version of the real summaries.
+	skipped map[string]int
+}
+
+// NewFigures returns the Figures of a store. Call Refresh before using it.
+func NewFigures(s *Store, now func() time.Time) *Figures {
+	f := &Figures{store: s, now: now, preloaded: make(map[string]string), invalid: make(map[string]ProvinceStatus), skipped: make(map[string]int)}
+	f.archive = submissions.NewArchive(summaryTables{f}, now)
+	return f
+}
+
+// Refresh reads the status from the database. See Store.Status.
+func (f *Figures) Refresh(ctx context.Context) (Status, error) {
+	f.refreshing.Lock()
+	defer f.refreshing.Unlock()
+	status, err := f.store.Status(ctx, f.now())
+	if ctx.Err() != nil {
+		return Status{}, ctx.Err() // says nothing about the servers
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for i, p := range status.Provinces {
+		if bad, ok := f.invalid[p.Code]; ok && p.State.Shown() && bad.Version == p.Version && bad.Key == p.Key {
+			status.Provinces[i].State, status.Provinces[i].Error = Invalid, bad.Error
+		}
+	}
+	f.status, f.err = status, err
+	return status, err
+}
+
+// Status returns the result of the last Refresh, with the failures that were found since.
+func (f *Figures) Status() (Status, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.status, f.err
+}
+
+// Available reports whether the main server responded to the last Refresh and still does.
+func (f *Figures) Available(ctx context.Context) bool {
+	_, err := f.Status()
+	if err == nil {
+		_, err = f.store.query(ctx, 1, "SELECT 1")
+	}
+	return err == nil
+}
+
+// ErrWithdrawn means that a province failed while its summaries were read. It now counts as missing, so a retry succeeds.
+var ErrWithdrawn = errors.New("the figures of a province became unavailable")
+
+// withdraw stops showing a province: until the next Refresh if it is Unavailable, and until it sends other
+// summaries if it is Invalid.
+func (f *Figures) withdraw(p ProvinceStatus, state State, cause error) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if p.State, p.Error = state, cause.Error(); state == Invalid {
+		f.invalid[p.Code] = p
+	}
+	f.status.Provinces = slices.Clone(f.status.Provinces)
+	for i, old := range f.status.Provinces {
+		if old.Code == p.Code {
+			f.status.Provinces[i] = p
+		}
+	}
+	return fmt.Errorf("%w: %s: %w", ErrWithdrawn, p.Name, cause)
+}
+
+// Scopes returns the nation, its regions as they were on a day, and its provinces. A day that is zero or in the future means today.
+func (f *Figures) Scopes(day population.Date) ([]submissions.Scope, error) {
+	status, err := f.Status()
+	if err != nil {
+		return nil, err
+	}
+	stored, err := f.store.Regions()
+	if err != nil {
+		return nil, err
+	}
+	if today := population.DateOf(f.now().In(clock.Country)); day.IsZero() || isoDay(day) > isoDay(today) {
+		day = today
+	}
+	provinces := make([]submissions.Province, len(status.Provinces))
+	for i, p := range status.Provinces {
+		provinces[i] = f.sourceOf(p)
+	}
+	var regions []submissions.Region
+	others := slices.Clone(provinces)
+	for _, r := range stored {
+		region := submissions.Region{Code: r.Code, Name: r.Name}
+		others = slices.DeleteFunc(others, func(p submissions.Province) bool {
+			member := slices.Contains(r.On(day), p.Code)
+			if member {
+				region.Provinces = append(region.Provinces, p)
+			}
+			return member
+		})
+		if len(region.Provinces) > 0 {
+			regions = append(regions, region)
+		}
+	}
+	if len(others) > 0 && len(regions) > 0 { // the regions must add up to the nation
+		regions = append(regions, submissions.Region{Code: "khac", Name: "Chưa xếp vùng", Provinces: others})
+	}
+	return f.archive.Scopes(provinces, regions), nil
+}
+
+var reasons = map[State]submissions.Reason{
+	Unavailable: submissions.Unavailable, NoSummaries: submissions.NoSummaries, KeyChanged: submissions.KeyRefused, Invalid: submissions.Invalid,
+}
+
+func (f *Figures) sourceOf(p ProvinceStatus) submissions.Province {
+	source := submissions.Province{Code: p.Code, Name: p.Name, Communes: communeCounts[p.Code], Contact: p.FedAt, Version: string(p.State), Reason: reasons[p.State]}
+	if p.State.Shown() {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		source.Version = fmt.Sprint(p.Key, p.Version, " ", f.skipped[p.Code])
+	}
+	return source
+}
+
+// summaryTables implements submissions.Store.
+type summaryTables struct{ *Figures }
+
+// read calls fn unless the province is not shown, and withdraws the province if fn fails.
+func (t summaryTables) read(ctx context.Context, code string, fn func(context.Context, *postgres.Conn) error) (p ProvinceStatus, err error) {
+	status, _ := t.Status() // an error leaves no provinces
+	if p, _ = status.Province(code); !p.State.Shown() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.skipped[code]++
+		return p, nil
+	}
+	if err = t.store.transact(ctx, fn); err != nil && ctx.Err() == nil {
+		err = t.withdraw(p, Unavailable, err)
+	}
+	return p, err
+}
+
+func (t summaryTables) Index(ctx context.Context, province string, totals bool) (list []summary.Entry, err error) {
+	where := " WHERE station > 0"
+	if totals {
+		where = " WHERE station = 0"
+	}
+	_, err = t.read(ctx, province, func(ctx context.Context, c *postgres.Conn) (err error) {
+		list, err = pgfeed.SummaryIndex(ctx, c, Schema(province)+".summary"+where)
+		return err
+	})
+	return list, err
+}
+
+func (t summaryTables) Load(ctx context.Context, province string, keys []summary.Key) ([][]byte, error) {
+	found := make(map[string][]byte, len(keys))
+	stations, months := pgfeed.SummaryKeys(keys)
+	// postgres_fdw sends ANY to the worker, but not a join with unnest.
+	p, err := t.read(ctx, province, func(ctx context.Context, c *postgres.Conn) error {
+		return c.EachRaw(ctx, func(row [][]byte) error {
+			found[string(row[0])] = bytes.Clone(row[1])
+			return nil
+		}, fmt.Sprintf(`SELECT station || to_char(month, ' YYYY-MM'), substr(data, 1, %d) FROM %s.summary
+			WHERE station = ANY($1::int[]) AND month = ANY($2::date[])`, summary.MaxSize+1, Schema(province)), stations, months)
+	})
+	if err != nil {
+		return nil, err
+	}
+	if !p.State.Shown() {
+		return nil, fmt.Errorf("%w: %s", ErrWithdrawn, provinceName(province))
+	}
+	list := make([][]byte, len(keys))
+	for i, k := range keys {
+		list[i] = found[fmt.Sprintf("%d %s", k.Station, k.Month)]
+		s, err := summary.Verify(list[i], parseKey(p.Key))
+		if err == nil && (s.Province != province || s.Key != k) {
+			err = errors.New("it belongs to another province, station or month")
+		}
+		if err != nil {
+			return nil, t.withdraw(p, Invalid, fmt.Errorf("summary of station %d for %s: %w", k.Station, k.Month, err))
+		}
+	}
+	return list, nil
+}
+
+// communeCounts holds the number of communes of each province, by Quyết định 19/2025/QĐ-TTg. They count as
+// missing until the province sends its own list.
+var communeCounts = map[string]int{
+	"01": 126, "04": 56, "08": 124, "11": 45, "12": 38, "14": 75, "15": 99, "19": 92, "20": 65, "22": 54, "24": 99, "25": 148,
+	"31": 114, "33": 104, "37": 129, "38": 166, "40": 130, "42": 69, "44": 78, "46": 40, "48": 94, "51": 96, "52": 135, "56": 65,
+	"66": 102, "68": 124, "75": 95, "79": 168, "80": 96, "82": 102, "86": 124, "91": 102, "92": 103, "96": 64,
+}
