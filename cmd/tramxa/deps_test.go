@@ -126,8 +126,11 @@ func importRules() []importRule {
 		from: layers, except: []string{"cmd", "service/node"}, deny: []string{"service/node"},
 		reason: "only commands assemble a station or a hub node",
 	}, {
-		from: []string{"replication"}, except: []string{"replication/province"}, deny: []string{"replication/province"},
+		from: []string{"replication"}, except: []string{"replication/province", "replication/nation"}, deny: []string{"replication/province"},
 		reason: "replication works without the province's applications",
+	}, {
+		from: []string{"replication"}, except: []string{"replication/nation"}, deny: []string{"replication/nation"},
+		reason: "a province works without the nation",
 	}, {
 		from: []string{"replication/batch", "replication/link", "replication/spoke"}, deny: []string{"appliance/population"},
 		reason: "the transport treats entries as opaque, so it can carry those of a newer version and cannot leak a name",

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/hint"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/districtcmd"
+	"tramxa/cmd/tramxa/nationcmd"
 	"tramxa/service/node/cliout"
 )
 
@@ -44,7 +45,7 @@ func run(ctx context.Context, args []string, std cliout.Stdio) int {
 
 func rootCommand(std cliout.Stdio) *cobra.Command {
 	root := cli.Group("tramxa", "Keep a commune's population register and send it to the province",
-		demoCommand(std), stationCommand(std), districtcmd.Command(std), hubCommand(std), courierCommand(std), backupCommand(std), restoreCommand(std), doctorCommand(std),
+		demoCommand(std), stationCommand(std), districtcmd.Command(std), hubCommand(std), nationcmd.Command(std), courierCommand(std), backupCommand(std), restoreCommand(std), doctorCommand(std),
 		rescueCommand(std), serviceCommand(std), updateCommand(std), machineCommand(std), versionCommand(std))
 	root.PersistentPreRunE = rejectDistrict // the district's commands override it
 	root.Long = "TRAMXA_DIR sets the default of --dir.\nExit codes: 0 done, 1 failed, 2 wrong use, 3 refused by a rule, 4 not reachable."

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"html"
 	"io"
@@ -41,6 +42,7 @@ type chapterPC struct {
 	id, dir string
 	process *exec.Cmd // nil: it is off
 	said    lockedBuffer
+	program string // the binary of another release; "": this one
 }
 
 var (
@@ -49,8 +51,10 @@ var (
 	chapterAddress = regexp.MustCompile(`10\.52\.0\.\d+:\d+`)
 )
 
-func readChapter(t *testing.T) *chapter {
-	b, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", "tinh.md"))
+func readChapter(t *testing.T) *chapter { return readChapterOf(t, "tinh.md") }
+
+func readChapterOf(t *testing.T, name string) *chapter {
+	b, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", name))
 	c := &chapter{t: t, root: t.TempDir(), text: strings.ReplaceAll(string(b), "\\\n", ""), typed: map[string]bool{}, ports: map[string]string{}}
 	c.check(err)
 	for _, line := range chapterCommand.FindAllString(c.text, -1) {
@@ -75,7 +79,7 @@ func (c *chapter) line(begin string) string {
 			return line
 		}
 	}
-	c.t.Fatalf("docs/tinh.md has no command 'tramxa %s'", begin)
+	c.t.Fatalf("the guide has no command 'tramxa %s'", begin)
 	return ""
 }
 
@@ -140,7 +144,7 @@ func (p *chapterPC) command(line string) *exec.Cmd {
 	if slices.Contains(words, "--peer") {
 		words = append(words, "--page", p.port(p.id))
 	}
-	cmd := exec.Command(os.Args[0], words[1:]...)
+	cmd := exec.Command(cmp.Or(p.program, os.Args[0]), words[1:]...)
 	cmd.Args[0], cmd.Dir = "tramxa", p.root // see TestMain
 	return cmd
 }

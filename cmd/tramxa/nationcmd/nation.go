@@ -1,0 +1,64 @@
+// Package nationcmd defines the commands of 'tramxa nation'.
+package nationcmd
+
+import (
+	"context"
+	"log/slog"
+	"net/url"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/hubcmd"
+	"tramxa/cmd/tramxa/nodecli"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/nationnode"
+)
+
+// Command returns the command group.
+func Command(std cliout.Stdio) *cobra.Command {
+	operator := nodecli.Operator(std, "nation", nationnode.Opener)
+	operator.Aliases = []string{"staff"}
+	office := hubcmd.Office{Level: "nation", Node: "nation", Open: nationnode.Opener, Flags: scopeFlags}
+	return cli.Group("nation", "Run the national level, which keeps all provinces in PostgreSQL", slices.Concat(
+		[]*cobra.Command{initCommand(std), runCommand(std), statusCommand(std)},
+		office.Commands(std),
+		[]*cobra.Command{regionsCommand(std), pagesCommand(std), passwordCommand(std), acceptKeyCommand(std), operator, nodecli.Audit(std, "nation", nationnode.Opener)},
+	)...)
+}
+
+// scopeFlags defines the flags that select a part of the nation.
+func scopeFlags(f *pflag.FlagSet, q url.Values) {
+	set := func(name string) func(string) error {
+		return func(value string) error {
+			q.Set(name, value)
+			return nil
+		}
+	}
+	f.Func("province", "only the province with this `code`, by communes", set("province"))
+	f.Func("region", "only the region with this `code`, by provinces", set("region"))
+	f.BoolFunc("by-region", "the nation by regions instead of by provinces", set("by-region"))
+}
+
+func newCall(f *pflag.FlagSet, std cliout.Stdio) nodecli.Call {
+	return nodecli.NewCall(f, std, "nation", nationnode.Opener)
+}
+
+func runCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("run", "Serve the national pages until stopped; waits for PostgreSQL if it is down", "--dir nation")
+	dir := nodecli.DirFlag(f, "nation")
+	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
+		n, err := nationnode.Open(*dir, nationnode.Options{Log: cliout.NewLogger(std.Err, slog.LevelInfo)})
+		if err != nil {
+			return err
+		}
+		defer n.Close()
+		if err := n.Start(ctx, std.Out); err != nil {
+			return err
+		}
+		<-ctx.Done()
+		return nil
+	})
+}

@@ -1,0 +1,97 @@
+package nationnode
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/reporting/coverage"
+	"tramxa/appliance/reporting/report"
+	"tramxa/localui/hubpages"
+	"tramxa/localui/nationpages"
+	"tramxa/replication/province/submissions"
+	"tramxa/service/node/tlssite"
+)
+
+const place = "Trung ương"
+
+// newTier returns the pages that all levels share.
+func (n *Node) newTier() (*hubpages.Tier, error) {
+	o := hubpages.TierOptions{Level: coverage.Nation, Scopes: n.scopes, Store: n.Store, Auth: n.Staff.Auth(), Staff: n.Staff,
+		Place: place, SetupCode: n.setupCode, Practice: n.practice, Now: n.now, Log: n.log.For("pages", "nation")}
+	if c := n.config.Office; c != nil {
+		o.Hosts = c.Hosts()
+	}
+	return hubpages.NewTier(o)
+}
+
+// servePages serves the site on this machine and, if configured, over HTTPS.
+func (n *Node) servePages() error {
+	tier, err := n.tier()
+	if err != nil {
+		return err
+	}
+	site := nationpages.Add(tier, nationpages.Options{Store: n.Store, Figures: n.Figures, Now: n.now})
+	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/readyz" {
+			n.serveReady(w, r)
+		} else {
+			site.ServeHTTP(w, withPeriod(r, "ky"))
+		}
+	})
+	if n.Addr, err = n.local.Serve(n.config.Page, nil, h); err != nil || n.config.Office == nil {
+		return err
+	}
+	n.office = tlssite.New(n.dir, tlssite.Office, *n.config.Office, nil, n.log)
+	return n.office.OpenOffice(h, n.office.Trust(place, tier.Log), n.log)
+}
+
+type dayKey struct{}
+
+// withPeriod notes the last day of the period in one of a request's parameters, so that a report uses the
+// regions of that day.
+func withPeriod(r *http.Request, params ...string) *http.Request {
+	for _, name := range params {
+		if m, err := report.ParseMonths(r.URL.Query().Get(name)); err == nil {
+			return r.WithContext(context.WithValue(r.Context(), dayKey{}, m.To.Last()))
+		}
+	}
+	return r
+}
+
+func (n *Node) scopes(ctx context.Context) ([]submissions.Scope, error) {
+	day, _ := ctx.Value(dayKey{}).(population.Date)
+	return n.Figures.Scopes(day)
+}
+
+// serveReady answers 503 while the main server is down. A worker does not count, because the pages work without it.
+func (n *Node) serveReady(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Cache-Control", "no-store")
+	if _, err := n.Figures.Status(); err != nil {
+		http.Error(w, "no_database: không kết nối được PostgreSQL / PostgreSQL is not available", http.StatusServiceUnavailable)
+		return
+	}
+	fmt.Fprintln(w, "ok")
+}
+
+// sites returns the status of the HTTPS site, whether or not it is being served.
+func (n *Node) sites() []tlssite.Status {
+	switch {
+	case n.office != nil:
+		return []tlssite.Status{n.office.Status()}
+	case n.config.Office != nil:
+		return []tlssite.Status{tlssite.New(n.dir, tlssite.Office, *n.config.Office, nil, n.log).Status()}
+	}
+	return []tlssite.Status{}
+}
+
+// ShowSites prints how other machines reach the pages.
+func ShowSites(w io.Writer, sites []tlssite.Status) error {
+	if len(sites) > 0 {
+		return tlssite.Show(w, sites)
+	}
+	_, err := fmt.Fprintln(w, "the pages are served on this machine only; 'tramxa nation pages --office' serves them to others")
+	return err
+}
