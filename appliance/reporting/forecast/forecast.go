@@ -137,5 +137,5 @@ func Backtest(r *indicator.Region, p indicator.Place, end population.Period) (t 
 	if then.Years == nil || now.Years == nil {
 		return t, false
 	}
-	return BacktestResult{Forecast: then.Years[years], Naive: then.Years[0], Counted: now.Years[0], Books: len(p.Books)}, true
+	return BacktestResult{Forecast: then.Years[years], Naive: then.Years[0], Counted: now.Years[0], Books: p.NumBooks()}, true
 }

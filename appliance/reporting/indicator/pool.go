@@ -58,12 +58,12 @@ type stockTerm struct {
 
 const extra = 12
 
-// maxExactPools is the most pools for which Group keeps every range of comparable months apart.
-const maxExactPools = 4
+// maxPools is the number of pools that Group tries not to exceed.
+const maxPools = 8
 
 // Group divides books into the sets to pool, and returns their indexes. If few ranges of comparable months
-// occur, each gets a pool, and comparisons are those of the books. Otherwise there is one pool for each year in which
-// such ranges begin, and one for the books that are more than a quarter behind.
+// occur, each gets a pool, and comparisons are those of the books. Otherwise there is one pool for each month,
+// quarter, half-year or year in which such ranges begin, and one for the books that are more than a month late.
 func Group(books []Book, today population.Date) [][]int {
 	now := population.PeriodOf(today)
 	groupBy := func(key func(first, last population.Period) int) (groups [][]int) {
@@ -78,15 +78,19 @@ func Group(books []Book, today population.Date) [][]int {
 		}
 		return groups
 	}
-	if exact := groupBy(func(first, last population.Period) int { return int(first)<<16 | int(last) }); len(exact) <= maxExactPools {
-		return exact
-	}
-	return groupBy(func(first, last population.Period) int {
-		if first > last || last+4 < now {
-			return 0
+	groups := groupBy(func(first, last population.Period) int { return int(first)<<16 | int(last) })
+	for _, months := range [...]int{1, 3, 6, 12} {
+		if len(groups) <= maxPools {
+			break
 		}
-		return first.Prev().Year() // a book that opens in December is comparable from January
-	})
+		groups = groupBy(func(first, last population.Period) int {
+			if first > last || last+2 < now {
+				return 0
+			}
+			return int(first.Prev()) / months // a book that opens in December is comparable from January
+		})
+	}
+	return groups
 }
 
 // Pool adds up books for the months [first, last].

@@ -195,7 +195,11 @@ func (c *counter) inputs(options string) ([]uint64, error) {
 	land := c.v.Territory()
 	for month := c.first; month <= report.YearOf(c.last).To; month++ {
 		staff := land.CountStaff(month.First(), month.Last(), func(population.ID) bool { return true })
-		add(month, maphash.String(seed, fmt.Sprint(c.v.Month(month).Reports, report.FiguresOf(c.v, month), staff)))
+		share, err := c.Share(month.Last())
+		if err != nil {
+			return nil, err
+		}
+		add(month, maphash.String(seed, fmt.Sprint(c.v.Month(month).Reports, report.FiguresOf(c.v, month), staff, share.Stamp)))
 	}
 	for i := 1; i < len(list); i++ {
 		list[i] += list[i-1] * 31

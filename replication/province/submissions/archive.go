@@ -315,8 +315,10 @@ func (c *catalog) buildPlace(ctx context.Context, today population.Date) (indica
 			if months == nil && slices.ContainsFunc(members, func(m indicator.Member) bool { return m.First <= e.Month }) {
 				first = e.Month
 			}
-			if first != 0 {
-				months = append(months, m.Pools[i])
+			if first == 0 {
+				m.Pools[i] = nil // it is empty
+			} else if months = append(months, m.Pools[i]); m.Pools[i] == nil {
+				months[len(months)-1] = &indicator.PoolMonth{Month: new(indicator.Month)}
 			}
 		}
 		if b := indicator.PooledBook(members, first, months, today); len(b.Months) > 0 {

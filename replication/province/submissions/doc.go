@@ -1,6 +1,9 @@
 // Package submissions tracks the communes' monthly reports: which are complete, which are late
 // and why. It also aggregates any report form over any months and communes.
 //
+// It reads a [Source]: a hub's registers ([FromHub]), or the summaries that a district or the nation has
+// stored ([Archive]). A [Publisher] makes a hub's summaries; see appliance/reporting/summary/DESIGN.md.
+//
 // A station's month is open, closed or signed; a commune has the state of its slowest station.
 // A closed month is complete, because no event can be added to it. A month is late if it is
 // unsigned after its [Deadline]. Every aggregate gives each commune's coverage.State
