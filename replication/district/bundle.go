@@ -56,6 +56,9 @@ var (
 		"the bundle is damaged, or belongs to another district or province; copy it again")
 )
 
+// IsBundle reports whether file starts like a bundle.
+func IsBundle(file []byte) bool { return bytes.HasPrefix(file, []byte(bundleMagic)) }
+
 // A BundleWriter writes a bundle. After an error, its methods do nothing and Close returns the error.
 type BundleWriter struct {
 	to   io.Writer

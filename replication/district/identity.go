@@ -152,7 +152,7 @@ func explainJoin(err error) error {
 	case enrolment.ErrCode:
 		text = i18n.Text{Vi: "Đây không phải mã mời của khu vực. Mã có dạng KV3-ABCD-EFGH-JKMN.", En: "this is not a district's invitation, which looks like KV3-ABCD-EFGH-JKMN"}
 	case enrolment.ErrAddress:
-		text = i18n.Text{Vi: "Thiếu hoặc sai địa chỉ của tỉnh. Viết như MÃ@10.52.0.11:7443.", En: "the hub's address is missing or invalid; write CODE@HOST:PORT"}
+		text = i18n.Text{Vi: "Thiếu hoặc sai địa chỉ của tỉnh. Viết như MÃ@10.52.0.11:8492.", En: "the hub's address is missing or invalid; write CODE@HOST:PORT"}
 	case enrolment.ErrProof:
 		text = i18n.Text{Vi: "Mã mời không đúng. Xem lại từng ký tự.", En: "the invitation code is wrong; check every character"}
 	case enrolment.ErrUnreachable:

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
+	"tramxa/replication/link"
 )
 
 // Cluster is a test hub of three nodes, with its stations.
@@ -43,6 +44,7 @@ type Node struct {
 	h      *hub.Hub
 	link   string // address of the link port; "": none
 	server *linkServer
+	tune   func(*hub.Hub, *identity.Node, *link.HubOptions)
 }
 
 // Options configure a Cluster.
@@ -52,6 +54,8 @@ type Options struct {
 	Timeouts hub.Timeouts // zero: 1 s each
 	Tune     func(*hub.Options)
 	Links    bool // the nodes have link ports
+	// TuneLink, if not nil, adds to the options of a link port each time its node starts.
+	TuneLink func(*hub.Hub, *identity.Node, *link.HubOptions)
 }
 
 // New starts a hub, waits for a leader and registers the stations. The hub stops when the test ends.
@@ -137,7 +141,7 @@ func (w *Cluster) newNodes(number int, links []string) (nodes []*Node) {
 			n.o.Log = slog.New(slog.NewTextHandler(os.Stderr, nil)).With("node", p.ID)
 		}
 		if o.Links {
-			n.link = p.Link
+			n.link, n.tune = p.Link, o.TuneLink
 		}
 		if o.Tune != nil {
 			o.Tune(&n.o)
@@ -158,7 +162,7 @@ func (n *Node) start(t testing.TB) {
 	defer n.mu.Unlock()
 	n.h = h
 	if n.link != "" {
-		n.server = startLinkServer(t, h, n.o.Node, n.link)
+		n.server = n.startLinkServer(t, h)
 	}
 }
 

@@ -19,13 +19,18 @@ type linkServer struct {
 	done chan struct{}
 }
 
-func startLinkServer(t testing.TB, h *hub.Hub, node *identity.Node, addr string) *linkServer {
+func (n *Node) startLinkServer(t testing.TB, h *hub.Hub) *linkServer {
 	t.Helper()
+	node, addr := n.o.Node, n.link
 	ln, err := net.Listen("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	end, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: h, Archive: h, Releases: h, Mailboxes: h})
+	o := link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: h, Archive: h, Releases: h, Mailboxes: h}
+	if n.tune != nil {
+		n.tune(h, node, &o)
+	}
+	end, err := link.NewHub(o)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -49,8 +49,14 @@ func (o *Service) importFile(ctx context.Context, d District, s journal.Station,
 	case err != nil || head.Station != s:
 		return district.Invalid, nil
 	}
-	if known, _, err := o.has(head, district.File{}); err != nil || known && !d.forwards(s) { // an unknown station gets a notice
-		return district.NotMember, err
+	switch known, all, err := o.has(head, f.File); {
+	case err != nil:
+		return "", err
+	case !known || d.forwards(s): // an unknown station gets a notice
+	case all || f.IsExtras():
+		return "", nil
+	default:
+		return district.NotMember, nil
 	}
 	got, err := o.Hub.ImportRelayed(ctx, f.Content, hub.Handover{At: f.Received, Acked: f.Acked}, response)
 	switch {

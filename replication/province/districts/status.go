@@ -102,6 +102,14 @@ func (d District) Files() (waiting, refused int) {
 	return waiting, refused
 }
 
+// SilentSince returns the time of the district's last report or, if that is later, of its joining.
+func (d District) SilentSince() time.Time {
+	if d.LastContact.After(d.record.Joined) {
+		return d.LastContact
+	}
+	return d.record.Joined
+}
+
 // List returns all districts, ordered by number.
 func List(v *fsm.View, now time.Time) ([]District, error) {
 	list := []District{}
@@ -134,7 +142,7 @@ func (d District) state(now time.Time) State {
 	switch {
 	case d.record.Joined.IsZero():
 		return Invited
-	case now.Sub(d.LastContact) > SilentAfter && now.Sub(d.record.Joined) > SilentAfter:
+	case now.Sub(d.SilentSince()) > SilentAfter:
 		return CutOff
 	case len(d.Problems) > 0:
 		return Ailing
