@@ -2,7 +2,6 @@ package hubpages
 
 import (
 	"context"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"html/template"
@@ -12,6 +11,7 @@ import (
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
+	"tramxa/replication/district"
 )
 
 // CourierResult is the result of importing a courier file that a station sent by USB drive or phone.
@@ -63,6 +63,9 @@ func (h *hubPages) courierPost(w http.ResponseWriter, r *http.Request, v *localu
 	if file == nil {
 		return h.courierShow(w, v, http.StatusUnprocessableEntity, courierBody{Wrong: v.Text("courier.none")})
 	}
+	if district.IsBundle(file) && h.o.Stations.Districts != nil {
+		return h.importBundle(w, r, v, file)
+	}
 	c, err := h.o.Courier.Import(r.Context(), file)
 	var elsewhere *NotLeaderError
 	var no *i18n.Error
@@ -77,7 +80,7 @@ func (h *hubPages) courierPost(w http.ResponseWriter, r *http.Request, v *localu
 		return err
 	}
 	b := courierBody{Done: v.Text("carried.done", "station", strconv.FormatUint(uint64(c.Station), 10), "n", v.Num(c.Records)), Again: c.Resend,
-		Name: "tram-" + strconv.FormatUint(uint64(c.Station), 10) + "-tra-loi.tramxa-thu", Answer: template.URL("data:application/octet-stream;base64," + base64.StdEncoding.EncodeToString(c.Response))}
+		Name: "tram-" + strconv.FormatUint(uint64(c.Station), 10) + "-tra-loi.tramxa-thu", Answer: dataURL(c.Response)}
 	switch {
 	case c.Unknown:
 		b.Done, b.Wrong = "", v.Text("carried.unknown", "station", strconv.FormatUint(uint64(c.Station), 10))

@@ -17,12 +17,14 @@ import (
 	"tramxa/localui/printout"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/stations"
 )
 
 // StationsOptions holds the options of the station and invitation pages.
 type StationsOptions struct {
-	Office *stations.Service // nil disables these pages
+	Office    *stations.Service  // nil disables these pages
+	Districts *districts.Service // nil disables the page of the districts
 }
 
 func (h *hubPages) addStations() {
@@ -30,6 +32,7 @@ func (h *hubPages) addStations() {
 		return
 	}
 	h.addToMenu("/tram", "tram.menu", seeWork)
+	h.addDistricts()
 	h.handle("GET /tram", seeWork, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		return h.stationsShow(w, r, v, nil)
 	})
@@ -50,7 +53,7 @@ type invitingBody struct {
 	Units               []string
 	Unit, Name, Station string // as submitted
 	Error               string
-	Manages             bool
+	Manages, Districts  bool
 }
 
 type unknownView struct {
@@ -80,6 +83,7 @@ func stationFault(v *localui.Visit, err error) (text string, status int, _ error
 func (h *hubPages) stationsShow(w http.ResponseWriter, r *http.Request, v *localui.Visit, failed error) error {
 	text, status, err := stationFault(v, failed)
 	b := invitingBody{Unit: r.Form.Get("unit"), Name: r.Form.Get("name"), Station: r.Form.Get("station"), Error: text, Manages: h.may(v, manage)}
+	b.Districts = h.o.Stations.Districts != nil
 	list, err1 := h.o.Stations.Office.Statuses()
 	waiting, err2 := h.o.Stations.Office.PendingInvitations()
 	err3 := h.o.Hub.View(func(state *fsm.View) error {

@@ -15,6 +15,7 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/localui"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/stations"
 )
 
@@ -74,6 +75,7 @@ type standingBody struct {
 	Error, Tried  string
 	Done, Manages bool
 	Loses         bool // the attempted succession would drop data from the counts
+	FilesWait     bool // the old PC's files may wait at its district
 }
 
 func (h *hubPages) standingOf(r *http.Request) (s stations.Status, err error) {
@@ -94,7 +96,7 @@ func (h *hubPages) standingShow(w http.ResponseWriter, r *http.Request, v *local
 		return err
 	}
 	b := standingBody{standingView: h.viewOfStanding(v.Localizer, s), Error: text, Tried: r.PostForm.Get("do"), Done: r.Form.Has("xong"), Manages: h.may(v, manage)}
-	b.Loses = errors.Is(failed, stations.ErrLoss)
+	b.Loses, b.FilesWait = errors.Is(failed, stations.ErrLoss), errors.Is(failed, districts.ErrFilesWait)
 	b.Persons, err1 = h.o.Stations.Office.Population(s.Station)
 	b.Heirs, err2 = h.successorOptions(v.Localizer, s, cmp.Or(r.PostForm.Get("by"), fmt.Sprint(s.Successor.New)))
 	if err := cmp.Or(err1, err2); err != nil {
@@ -133,9 +135,11 @@ func (h *hubPages) standingPost(w http.ResponseWriter, r *http.Request, v *local
 	return localui.Redirect(w, r, fmt.Sprintf("/tram/%d?xong=1", s.Station))
 }
 
+var errNotSure = i18n.NewError("Chưa làm gì. Hãy đánh dấu ô xác nhận rồi bấm lại.", "Nothing was done. Tick the box and press again.")
+
 func (h *hubPages) applyStationAction(r *http.Request, v *localui.Visit, s stations.Status) (err error) {
 	if r.PostForm.Get("sure") == "" {
-		return i18n.NewError("Chưa làm gì. Hãy đánh dấu ô xác nhận rồi bấm lại.", "Nothing was done. Tick the box and press again.")
+		return errNotSure
 	}
 	office, do, about := h.o.Stations.Office, r.PostForm.Get("do"), fmt.Sprint(s.Station)
 	switch do {

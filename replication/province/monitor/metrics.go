@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"tramxa/appliance/clock"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/servers"
 	"tramxa/replication/province/stations"
 )
@@ -62,6 +63,11 @@ var (
 	feedFailing    = gauge("feed_failing", Cluster, "1 if the PostgreSQL feed fails or is held after a restore.")
 	stationCount   = gauge("stations", Cluster, "Number of stations in each state.", "state")
 	stationSilence = gauge("station_silence_seconds", Cluster, "Time since the last contact with an open station.", "station", "unit")
+
+	districtSilence  = gauge("district_silence_seconds", Cluster, "Time since the last report of a district server.", "district")
+	districtProblems = gauge("district_problems", Cluster, "Number of problems in a district server's last report.", "district")
+	districtWaiting  = gauge("district_files_waiting", Cluster, "Files that waited at a district server at its last report.", "district")
+	districtRefused  = gauge("district_files_refused", Cluster, "Files that the hub has refused and a district server keeps.", "district")
 )
 
 // A Sample is the value of a gauge.
@@ -78,9 +84,10 @@ type Snapshot struct {
 	Time        time.Time
 	Servers     servers.List
 	Stations    []stations.Status
+	Districts   []districts.District
 	FeedFailing bool
 	ACMEFailing bool
-	Unreadable  bool // reading the replicated state failed, so the three fields above are unknown
+	Unreadable  bool // reading the replicated state failed, so the four fields above are unknown
 
 	failing map[string]bool // by delivery channel
 }
@@ -206,5 +213,16 @@ func (all *samples) addCluster(s Snapshot) {
 	}
 	for state, n := range counts {
 		all.add(stationCount, float64(n), string(state))
+	}
+	for _, d := range s.Districts {
+		if d.State == districts.Invited {
+			continue
+		}
+		id := fmt.Sprint(d.ID)
+		waiting, refused := d.Files()
+		all.add(districtSilence, s.Time.Sub(d.SilentSince()).Seconds(), id).detail = "Im lặng từ ngày " + day(d.SilentSince()) + "."
+		all.add(districtProblems, float64(len(d.Problems)), id).detail = "Mã sự cố: " + strings.Join(d.Problems, ", ") + "."
+		all.add(districtWaiting, float64(waiting), id)
+		all.add(districtRefused, float64(refused), id)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/synthetic"
 	"tramxa/replication/hub"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/provincetest"
 	"tramxa/replication/province/servers"
 	"tramxa/replication/province/staff"
@@ -76,7 +77,7 @@ func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	for _, a := range m.Alerts {
-		line := fmt.Sprint(m.Node, " ", a.Status, " ", a.Name, " ", a.Labels["node"], a.Labels["server"], a.Labels["station"])
+		line := fmt.Sprint(m.Node, " ", a.Status, " ", a.Name, " ", a.Labels["node"], a.Labels["server"], a.Labels["station"], a.Labels["district"])
 		c.received = append(c.received, strings.TrimSpace(line))
 		if !strings.Contains(m.Text, a.Summary.Vi) || a.Status != Resolved && !strings.Contains(m.Text, "Cần làm: "+a.Action.Vi) {
 			c.t.Errorf("the text lacks %s:\n%s", a.Name, m.Text)
@@ -198,6 +199,14 @@ func TestAlerts(t *testing.T) {
 		}
 		c.block()
 		c.expect(time.Minute, "n3 firing TramxaFeedFailing", "n3 firing TramxaAlertDeliveryFailing", "n1 resolved TramxaAlertDeliveryFailing")
+	})
+	run("districts", func(t *testing.T, c *cluster, _, _, _ *node) {
+		now := c.state.Time
+		c.state.Districts = []districts.District{{ID: 1, State: districts.Invited}, {ID: 2, LastContact: now.Add(-25 * time.Hour)},
+			{ID: 3, LastContact: now, Problems: []string{"disk_full"}}, {ID: 4, LastContact: now}}
+		c.expect(30*time.Minute, "n1 firing TramxaDistrictSilent 2", "n1 firing TramxaDistrictProblem 3")
+		c.state.Districts = c.state.Districts[2:]
+		c.expect(time.Second, "n1 resolved TramxaDistrictSilent 2")
 	})
 	run("backups, certificates and stations", func(t *testing.T, c *cluster, n1, n2, _ *node) {
 		station := func(n uint32, state stations.State, days int) (s stations.Status) {

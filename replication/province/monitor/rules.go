@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"tramxa/appliance/lib/i18n"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/servers"
 	"tramxa/replication/province/stations"
 )
@@ -80,6 +81,21 @@ var Rules = []Rule{{
 	Summary: i18n.Text{Vi: "Trạm {station} (mã xã {unit}) đã lâu không liên lạc.", En: "Station {station} (commune {unit}) is silent."},
 	Action: i18n.Text{Vi: "Gọi cho trạm: máy có bật không, có mạng không? Nếu không có mạng, nhờ trạm gửi tệp bằng USB.",
 		En: "Call the station: is its PC on and online? If it is offline, ask for a courier file."},
+}, {
+	Name: "TramxaDistrictSilent", Metric: districtSilence, Threshold: districts.SilentAfter.Seconds(), For: 5 * time.Minute,
+	Summary: i18n.Text{Vi: "Máy chủ khu vực {district} đã hơn một ngày không liên lạc.", En: "The server of district {district} has been silent for over a day."},
+	Action: i18n.Text{Vi: "Gọi cho khu vực: máy có bật không, có mạng không? Nếu không có mạng, nhờ khu vực gửi gói bằng USB.",
+		En: "Call the district: is its PC on and online? If it is offline, ask for a bundle on a USB drive."},
+}, {
+	Name: "TramxaDistrictProblem", Metric: districtProblems, For: 30 * time.Minute,
+	Summary: i18n.Text{Vi: "Máy chủ khu vực {district} báo sự cố.", En: "The server of district {district} reports a problem."},
+	Action: i18n.Text{Vi: "Xem trang Máy chủ khu vực, rồi gọi cho khu vực. Các trạm vẫn giữ dữ liệu và sẽ tự gửi lại.",
+		En: "Run 'tramxa hub districts list' and call the district. Stations keep their records and resend them."},
+}, {
+	Name: "TramxaDistrictFilesRefused", Metric: districtRefused, For: 24 * time.Hour,
+	Summary: i18n.Text{Vi: "Khu vực {district} đang giữ các tệp mà tỉnh không nhận.", En: "District {district} keeps files that the hub has refused."},
+	Action: i18n.Text{Vi: "Nhờ khu vực xem lý do ở trang tình trạng. Tệp của máy trạm đã bị thay thì lưu ra USB và nhập vào máy mới.",
+		En: "Ask the district for the reason on its status page. A station's new PC imports the files of the one that it replaced."},
 }, {
 	Name: "TramxaAlertDeliveryFailing", Metric: deliveryFailing, For: 5 * time.Minute,
 	Summary: i18n.Text{Vi: "Cảnh báo qua {channel} không đến được người nhận.", En: "Alerts by {channel} do not reach their recipients."},

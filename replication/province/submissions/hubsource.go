@@ -18,6 +18,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
+	"tramxa/replication/province/districts"
 )
 
 type hubSource struct{ h *hub.Hub }
@@ -49,11 +50,12 @@ type hubReader struct {
 	// bulk keeps reports and filings out of the cache, where all months would evict those that pages use.
 	bulk bool
 
-	rows     map[journal.Station]fsm.StationRow // set by stations
-	list     []summary.Station
-	listed   population.Date
-	calendar *calendar.Calendar
-	heard    map[journal.Station]hub.Health
+	rows      map[journal.Station]fsm.StationRow // set by stations
+	list      []summary.Station
+	listed    population.Date
+	calendar  *calendar.Calendar
+	heard     map[journal.Station]hub.Health
+	districts []districts.District
 }
 
 // Keys of hub.CachedResult.
@@ -142,12 +144,17 @@ func (r *hubReader) status(k source, now time.Time) (summary.Status, error) {
 	if r.heard == nil {
 		r.heard = r.h.StationHealth()
 	}
+	var err4 error
+	if r.districts == nil {
+		r.districts, err4 = districts.List(r.v, now)
+	}
 	row := r.rows[k.Station]
-	s := summary.Status{Contact: row.Contact, Problems: problems(row, newer(stored, r.heard[k.Station], now), c, now)}
+	relay, _ := districts.Of(r.districts, k.Station)
+	s := summary.Status{Contact: row.Contact, Problems: problems(row, newer(stored, r.heard[k.Station], now), c, relay.State == districts.CutOff, now)}
 	if reminded.Found() {
 		s.Reminded, s.RemindedMonth = reminded.Value.At, reminded.Value.Month
 	}
-	return s, cmp.Or(err1, err2, err3)
+	return s, cmp.Or(err1, err2, err3, err4)
 }
 
 func (r *hubReader) due(month population.Period) (summary.Due, error) {

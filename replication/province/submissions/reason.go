@@ -26,6 +26,9 @@ const (
 	Silent       Reason = "silent"        // no contact for silentDays full working days
 	Quarantined  Reason = "quarantined"   // the hub cannot count some of its records
 
+	// DistrictCutOff replaces Silent if the station's district server is silent too.
+	DistrictCutOff Reason = "district_cut_off"
+
 	// These reasons apply to a province on the nation's board.
 	Unavailable Reason = "unavailable"  // its database does not answer
 	NoSummaries Reason = "no_summaries" // its hub has sent none, or is too old to send any
@@ -40,7 +43,7 @@ const (
 )
 
 // problems returns the Reasons that a station's health gives.
-func problems(k fsm.StationRow, w hub.Health, c calendar.Calendar, now time.Time) (list []string) {
+func problems(k fsm.StationRow, w hub.Health, c calendar.Calendar, cutOff bool, now time.Time) (list []string) {
 	add := func(why Reason, is bool) {
 		if is {
 			list = append(list, string(why))
@@ -58,7 +61,8 @@ func problems(k fsm.StationRow, w hub.Health, c calendar.Calendar, now time.Time
 	add(Disk, w.Problems&(link.ProblemDiskFull|link.ProblemDiskFailed) != 0)
 	add(WrongClock, w.Clock)
 	add(NoConnection, !stopped && noLine)
-	add(Silent, !stopped && !noLine && isSilent(k.Contact, c, now))
+	add(Silent, !stopped && !noLine && !cutOff && isSilent(k.Contact, c, now))
+	add(DistrictCutOff, !stopped && cutOff && (k.Contact == 0 || isSilent(k.Contact, c, now)))
 	add(Quarantined, k.Quarantined > 0)
 	return list
 }

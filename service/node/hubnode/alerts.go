@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"tramxa/replication/province/acmecert"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/monitor"
 	"tramxa/replication/province/pgfeed"
 	"tramxa/replication/province/staff"
@@ -50,10 +51,11 @@ func (n *Node) openAlerts(w *components) {
 func (n *Node) snapshot() monitor.Snapshot {
 	stations, err1 := n.StationService().Statuses()
 	fed, err2 := pgfeed.Feed{Hub: n.Hub}.Status()
+	relays, err3 := districts.All(n.Hub)
 	return monitor.Snapshot{
-		Time: n.Hub.Now(), Servers: n.components.pages.Staff.Servers.LastPoll(), Stations: stations,
+		Time: n.Hub.Now(), Servers: n.components.pages.Staff.Servers.LastPoll(), Stations: stations, Districts: relays,
 		FeedFailing: fed.State == pgfeed.Failing || fed.State == pgfeed.Paused, ACMEFailing: n.acme.Status().State == acmecert.Failing,
-		Unreadable: err1 != nil || err2 != nil,
+		Unreadable: err1 != nil || err2 != nil || err3 != nil,
 	}
 }
 

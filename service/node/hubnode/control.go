@@ -16,6 +16,7 @@ import (
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/identity"
+	"tramxa/replication/province/districts"
 	"tramxa/replication/province/movers"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -40,7 +41,10 @@ func Handler(n *Node) http.Handler {
 		return serveEpochAction(w, r, "fenced", n.withAudit("close", h.Fence))
 	})
 	handle("POST /v1/replace", func(w http.ResponseWriter, r *http.Request) error {
-		return serveEpochAction(w, r, "replaced", n.withAudit("replace", h.UnbindInstall))
+		return serveEpochAction(w, r, "replaced", n.withAudit("replace", func(ctx context.Context, s journal.Station, e journal.Epoch) error {
+			gaveUp, err := districts.ReplacePC(ctx, h, s, e, r.URL.Query().Get("give_up") == "true")
+			return n.auditGiveUp(ctx, s, gaveUp, err)
+		}))
 	})
 	handle("GET /v1/members", func(w http.ResponseWriter, r *http.Request) error { return cliout.WriteJSON(w, h.Members(r.Context())) })
 	handle("POST /v1/members", func(w http.ResponseWriter, r *http.Request) error { return changeMembers(h, w, r) })

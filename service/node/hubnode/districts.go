@@ -27,6 +27,7 @@ func newDistricts(h *hub.Hub, node *identity.Node, log cliout.Logger) *districts
 }
 
 func (n *Node) openDistricts(w *components) {
+	w.pages.Stations.Districts = n.Districts
 	w.handle("GET /v1/districts", control.JSONHandler(func(r *http.Request) (any, error) {
 		n.CatchUp(r.Context())
 		return districts.All(n.Hub)

@@ -54,6 +54,24 @@ tests:
           - {labels: '{alertname="TramxaStationSilent",severity="warning"}', value: 1}
           - {labels: '{alertname="TramxaAlertDeliveryFailing",severity="warning"}', value: 1}
 
+  - name: only the silent, failing or refused district raises alerts
+    interval: 2m
+    input_series:
+      - {series: 'tramxa_hub_quorum{job="tramxa",instance="a"}', values: 1x750}
+      - {series: 'tramxa_hub_district_silence_seconds{job="tramxa",district="1"}', values: 86400x750}
+      - {series: 'tramxa_hub_district_silence_seconds{job="tramxa",district="2"}', values: 86401x750}
+      - {series: 'tramxa_hub_district_problems{job="tramxa",district="1"}', values: 0x750}
+      - {series: 'tramxa_hub_district_problems{job="tramxa",district="2"}', values: 1x750}
+      - {series: 'tramxa_hub_district_files_refused{job="tramxa",district="1"}', values: 3x600 0x150}
+      - {series: 'tramxa_hub_district_files_refused{job="tramxa",district="2"}', values: 3x750}
+    promql_expr_test:
+      - expr: count by (alertname, district) (ALERTS{alertstate="firing"})
+        eval_time: 25h
+        exp_samples:
+          - {labels: '{alertname="TramxaDistrictSilent",district="2"}', value: 1}
+          - {labels: '{alertname="TramxaDistrictProblem",district="2"}', value: 1}
+          - {labels: '{alertname="TramxaDistrictFilesRefused",district="2"}', value: 1}
+
   - name: an election or one isolated node is no loss of quorum
     interval: 30s
     input_series:

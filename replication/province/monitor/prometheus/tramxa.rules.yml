@@ -112,6 +112,36 @@ groups:
           description: "Gọi cho trạm: máy có bật không, có mạng không? Nếu không có mạng, nhờ trạm gửi tệp bằng USB."
           summary_en: "Station {{ $labels.station }} (commune {{ $labels.unit }}) is silent."
           description_en: "Call the station: is its PC on and online? If it is offline, ask for a courier file."
+      - alert: TramxaDistrictSilent
+        expr: min by (job, district) (tramxa_hub_district_silence_seconds) > 86400
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Máy chủ khu vực {{ $labels.district }} đã hơn một ngày không liên lạc."
+          description: "Gọi cho khu vực: máy có bật không, có mạng không? Nếu không có mạng, nhờ khu vực gửi gói bằng USB."
+          summary_en: "The server of district {{ $labels.district }} has been silent for over a day."
+          description_en: "Call the district: is its PC on and online? If it is offline, ask for a bundle on a USB drive."
+      - alert: TramxaDistrictProblem
+        expr: min by (job, district) (tramxa_hub_district_problems) > 0
+        for: 1800s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Máy chủ khu vực {{ $labels.district }} báo sự cố."
+          description: "Xem trang Máy chủ khu vực, rồi gọi cho khu vực. Các trạm vẫn giữ dữ liệu và sẽ tự gửi lại."
+          summary_en: "The server of district {{ $labels.district }} reports a problem."
+          description_en: "Run 'tramxa hub districts list' and call the district. Stations keep their records and resend them."
+      - alert: TramxaDistrictFilesRefused
+        expr: min by (job, district) (tramxa_hub_district_files_refused) > 0
+        for: 86400s
+        labels:
+          severity: warning
+        annotations:
+          summary: "Khu vực {{ $labels.district }} đang giữ các tệp mà tỉnh không nhận."
+          description: "Nhờ khu vực xem lý do ở trang tình trạng. Tệp của máy trạm đã bị thay thì lưu ra USB và nhập vào máy mới."
+          summary_en: "District {{ $labels.district }} keeps files that the hub has refused."
+          description_en: "Ask the district for the reason on its status page. A station's new PC imports the files of the one that it replaced."
       - alert: TramxaAlertDeliveryFailing
         expr: min by (job, channel) (tramxa_hub_alert_delivery_failing) > 0
         for: 300s
