@@ -123,6 +123,7 @@ func (s *relayScene) addStation(t *testing.T, number int) *relayStation {
 	x := &relayStation{relayScene: s, t: t, dir: s.path(fmt.Sprint("xa", number))}
 	x.do(nil, "", "station", "init", "--station", fmt.Sprint(number), "--unit", "23764", "--listen", "127.0.0.1:0", "--hub", s.link, "--hub-pin", s.pin)
 	x.do(nil, relayPassword+"\n", "station", "user", "add", "lan", "--name", "Trần Thị Lan", "--role", "head")
+	s.cut.Store(false)
 	s.hub.do("", "stations", "add", filepath.Join(x.dir, config.RegistrationFile))
 	s.hub.do("", "districts", "assign", "1", fmt.Sprint(number))
 	noError(t, s.server.Sync(t.Context()))
@@ -133,7 +134,10 @@ func (s *relayScene) addStation(t *testing.T, number int) *relayStation {
 	return x
 }
 
-func (x *relayStation) reach(hub string) { noError(x.t, config.SetHub(x.dir, []string{hub}, x.pin)) }
+// reach sets the hub's address, and makes the station forget the leader's.
+func (x *relayStation) reach(hub string) {
+	noError(x.t, errors.Join(config.SetHub(x.dir, []string{hub}, x.pin), os.RemoveAll(filepath.Join(x.dir, "line", "last"))))
+}
 
 // try runs a command with --json, and returns its exit code and its error output.
 func (x *relayStation) try(into any, input string, args ...string) (int, string) {
