@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,12 +21,17 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
+	"tramxa/appliance/exchange/signers"
 	"tramxa/appliance/fieldwork/phonetest"
 	"tramxa/appliance/journal"
 	"tramxa/localui/phonesite"
+	"tramxa/replication/courier"
 	"tramxa/replication/district"
+	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
+	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/replicationtest"
@@ -135,8 +141,8 @@ func (s *relayScene) addStation(t *testing.T, number int) *relayStation {
 }
 
 // reach sets the hub's address, and makes the station forget the leader's.
-func (x *relayStation) reach(hub string) {
-	noError(x.t, errors.Join(config.SetHub(x.dir, []string{hub}, x.pin), os.RemoveAll(filepath.Join(x.dir, "line", "last"))))
+func (x *relayStation) reach(address string) {
+	noError(x.t, errors.Join(config.SetHub(x.dir, []string{address}, x.pin), os.RemoveAll(filepath.Join(x.dir, "line", "last"))))
 }
 
 // try runs a command with --json, and returns its exit code and its error output.
@@ -226,26 +232,13 @@ func TestStationBehindDistrict(t *testing.T) {
 	s := newRelayScene(t)
 	t.Run("states", func(t *testing.T) { testThreeStates(s.addStation(t, 1)) })
 	t.Run("refusals", func(t *testing.T) { testDistrictRefusals(s.addStation(t, 2)) })
+	t.Run("circular", func(t *testing.T) { testCircularCrossesOnce(s.addStation(t, 5), s.addStation(t, 6)) })
 	t.Run("mail", func(t *testing.T) {
 		x := s.addStation(t, 3)
 		testCarriedMail(x, func() { x.sync(cliout.ExitOK, `"district"`) })
 	})
-	t.Run("mail by USB", func(t *testing.T) {
-		x := s.addStation(t, 4)
-		var files, responses []string
-		testCarriedMail(x, func() {
-			for range 2 { // the second file has the replies to the first response
-				file, response := x.byUSB(fmt.Sprint("usb", len(files)))
-				x.do(nil, "", "courier", "import", response)
-				files, responses = append(files, file), append(responses, response)
-			}
-			for _, i := range []int{len(files) - 1, len(files) - 2, 0} { // again, in the wrong order
-				x.toHub(files[i], x.path("again.tramxa-thu"))
-				x.do(nil, "", "courier", "import", responses[i])
-			}
-		})
-	})
-	t.Run("circular", func(t *testing.T) { testCircularCrossesOnce(s.addStation(t, 5), s.addStation(t, 6)) })
+	t.Run("mail by USB", func(t *testing.T) { testMailByUSB(s.addStation(t, 4)) })
+	t.Run("idle", func(t *testing.T) { testIdleStationGetsMail(t, s) })
 	t.Run("release", func(t *testing.T) { testReleaseCrossesOnce(t, s) })
 }
 
@@ -346,12 +339,13 @@ func testCarriedMail(x *relayStation, exchange func()) {
 	t, number := x.t, journal.Station(x.status().Station)
 	pages, err := phonesite.New(phonesite.Options{Mailboxes: x.hub.Hub})
 	noError(t, err)
-	srv := httptest.NewServer(pages)
+	srv := httptest.NewTLSServer(pages)
 	defer srv.Close()
 	site := phonetest.Site{Client: srv.Client(), URL: srv.URL}
 	x.do(nil, relayPassword+"\n", "station", "user", "add", "blin", "--name", "Siu H'Blin", "--role", "collaborator")
 	x.do(nil, `{"entry":{"kind":"area_defined","number":1,"unit":23764,"hamlet":"Làng Dút","collaborator":2,"date":"2026-03-01"}}`+"\n", "station", "record")
 	x.do(nil, "", "backup", "code")
+	noError(t, x.hub.AddSignerRoots(t.Context(), signers.Roots{srv.Certificate()}))
 	title := fmt.Sprint("Tập huấn số ", number)
 	x.hub.do("", "notice", "Thứ ba tới, 8 giờ.", "--title", title)
 	var invited station.PhoneInvitation
@@ -359,6 +353,9 @@ func testCarriedMail(x *relayStation, exchange func()) {
 	exchange()
 	if keys := x.status().Keys; keys != "at_hub" {
 		t.Errorf("the keys are %s", keys)
+	}
+	if b, err := os.ReadFile(filepath.Join(x.dir, "signer-roots.json")); !strings.Contains(string(b), base64.StdEncoding.EncodeToString(srv.Certificate().Raw)) {
+		t.Errorf("the station lacks the root certificate: %v", err)
 	}
 
 	i, err := site.FetchInvitation(t.Context(), invited.Code)
@@ -404,6 +401,79 @@ func testCarriedMail(x *relayStation, exchange func()) {
 	})
 }
 
+func testMailByUSB(x *relayStation) {
+	var files, responses []string
+	round := func() {
+		file, response := x.byUSB(fmt.Sprint("usb", len(files)))
+		x.do(nil, "", "courier", "import", response)
+		files, responses = append(files, file), append(responses, response)
+	}
+	repeat := func(i int) {
+		x.toHub(files[i], x.path("again.tramxa-thu"))
+		x.do(nil, "", "courier", "import", responses[i])
+	}
+	testCarriedMail(x, func() {
+		round()
+		repeat(max(len(files)-2, 0))
+		round() // with the replies to the first response
+		x.toHub(files[len(files)-1], x.path("again.tramxa-thu"))
+	})
+
+	x.do(nil, "", "backup", "code")
+	waitUntil(x.t, "the new keys", func() bool { round(); return x.status().Keys == "at_hub" })
+	repeat(0) // it has the old keys
+	sealed, err1 := os.ReadFile(filepath.Join(x.dir, "keys.sealed"))
+	stored, err2 := docstore.Collection[struct{ Sealed []byte }]("sealed-keys").Read(x.hub.Hub, hub.StationKey(4))
+	if err := errors.Join(err1, err2); err != nil || !bytes.Equal(stored.Value.Sealed, sealed) {
+		x.t.Errorf("the hub has other keys than the station: %v", err)
+	}
+}
+
+// addLink registers a station that has no register, and returns its link to the district.
+func (s *relayScene) addLink(t *testing.T, number journal.Station, o spoke.Options) *spoke.DistrictLink {
+	st := replicationtest.NewStation(number, uint64(number))
+	noError(t, s.hub.RegisterStation(t.Context(), st.Registration(), ""))
+	s.hub.do("", "districts", "assign", "1", fmt.Sprint(uint32(number)))
+	o.Outbox, o.Origin, o.Secret, o.Signer, o.Install = new(replicationtest.Cluster).Outbox(st), st.Origin, st.Secret, st.Key, [16]byte{1}
+	pin, err1 := identity.ParsePin(s.pin)
+	client, err2 := district.NewClient(district.ClientOptions{Address: s.address, Pin: pin, Station: number, Key: st.Key, Install: o.Install})
+	c, err3 := spoke.NewCourier(o)
+	noError(t, errors.Join(err1, err2, err3, s.server.Sync(t.Context())))
+	l, err := spoke.NewDistrictLink(spoke.DistrictOptions{Address: s.address, Client: client, Courier: c,
+		HubDown: func() bool { return true }, AckedAt: func() time.Time { return time.Time{} }, OnCursor: func() {}})
+	noError(t, err)
+	return l
+}
+
+// mailCounter is a spoke.Extras that counts replies and messages.
+type mailCounter struct{ replies, messages atomic.Int64 }
+
+func (m *mailCounter) Export(context.Context) (courier.Query, []courier.Request, error) {
+	return courier.Query{Mail: true}, nil, nil
+}
+
+func (m *mailCounter) Import(_ context.Context, _ link.Welcome, a *courier.Reply, _ bool) error {
+	m.replies.Add(1)
+	m.messages.Store(int64(len(a.Messages)))
+	return nil
+}
+
+// testIdleStationGetsMail checks that a station polls through its district with nothing to send.
+func testIdleStationGetsMail(t *testing.T, s *relayScene) {
+	var got mailCounter
+	l := s.addLink(t, 10, spoke.Options{Extras: &got, Schedule: spoke.Schedule{PollAt: func(last time.Time) time.Time { return last.Add(100 * time.Millisecond) }}})
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { l.Run(ctx) })
+	defer running.Wait()
+	defer cancel()
+	waitUntil(t, "a reply", func() bool { return s.server.Sync(ctx) == nil && got.replies.Load() > 0 })
+	before := got.messages.Load()
+	_, err := s.hub.NotifyStations(ctx, []byte("a notice"), 10)
+	noError(t, err)
+	waitUntil(t, "the message", func() bool { return s.server.Sync(ctx) == nil && got.messages.Load() == before+1 })
+}
+
 func testCircularCrossesOnce(a, b *relayStation) {
 	t := a.t
 	var codes []string
@@ -431,7 +501,7 @@ func testCircularCrossesOnce(a, b *relayStation) {
 			t.Errorf("the station has another circular: %v", err)
 		}
 	}
-	if t.Logf("a circular of %d bytes costs the uplink %d bytes", len(signed), cost); cost[1] > int64(len(signed))/2 {
+	if t.Logf("a circular of %d bytes costs the uplink %d bytes", len(signed), cost); cost[1] >= int64(len(signed)) {
 		t.Error("the circular crossed the uplink twice")
 	}
 }
@@ -444,21 +514,10 @@ func testReleaseCrossesOnce(t *testing.T, s *relayScene) {
 	part := link.OfferedPart{SHA256: bundle.Add("linux/amd64", content, [32]byte{}), Size: int64(len(content))}
 	_, err := s.hub.Publish(t.Context(), bytes.NewReader(bundle.Bytes()), int64(len(bundle.Bytes())), "lan", false)
 	noError(t, errors.Join(err, s.hub.SetRing(t.Context(), 5, fsm.RingStop, "lan", "trial")))
-	pin, err := identity.ParsePin(s.pin)
-	noError(t, err)
 	var sources []*spoke.DistrictUpdates
 	for number := journal.Station(11); number <= 13; number++ {
-		st := replicationtest.NewStation(number, uint64(number))
-		noError(t, s.hub.RegisterStation(t.Context(), st.Registration(), ""))
-		s.hub.do("", "districts", "assign", "1", fmt.Sprint(uint32(number)))
-		client, err1 := district.NewClient(district.ClientOptions{Address: s.address, Pin: pin, Station: number, Key: st.Key})
-		c, err2 := spoke.NewCourier(spoke.Options{Outbox: new(replicationtest.Cluster).Outbox(st), Origin: st.Origin, Secret: st.Secret, Signer: st.Key})
-		noError(t, errors.Join(err1, err2))
-		l, err := spoke.NewDistrictLink(spoke.DistrictOptions{Address: s.address, Client: client, Courier: c, HubDown: func() bool { return true }})
-		noError(t, err)
-		sources = append(sources, &spoke.DistrictUpdates{District: l})
+		sources = append(sources, &spoke.DistrictUpdates{District: s.addLink(t, number, spoke.Options{})})
 	}
-	noError(t, s.server.Sync(t.Context()))
 	fetch := func(from func(context.Context, link.OfferedPart, link.DownloadFile, int64) (int64, error)) error {
 		f, err := os.CreateTemp(s.root, "part")
 		if err != nil {

@@ -22,7 +22,7 @@ func SyncBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
 	case s.Line == pagekit.LineSending && waiting > 0:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("pill.sending", "n", w.Num(waiting))}
 	case waiting == 0 && s.AtDistrict() > 0:
-		return localui.Pill{Class: "wait", Sign: "◐", Text: w.Text("pill.district", "n", w.Num(s.AtDistrict()))}
+		return districtBadge(w, s)
 	case waiting == 0 && s.FilesWaiting > 0:
 		return localui.Pill{Class: "wait", Sign: "●", Text: w.Text("files.pill", "n", w.Num(s.FilesWaiting))}
 	case waiting == 0 && s.Acked > 0:

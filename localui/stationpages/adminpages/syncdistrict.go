@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"tramxa/appliance/lib/i18n"
 	"tramxa/localui"
@@ -13,6 +14,16 @@ import (
 )
 
 const districtPath = "/trang-thai/khu-vuc"
+
+// districtBadge returns the badge of a station whose unsent records are all at its district. It says
+// for how many days they have not moved.
+func districtBadge(w localui.Localizer, s pagekit.Status) localui.Pill {
+	since, n := cmp.Or(s.District.CutOff, s.District.Contact, s.Now), w.Num(s.AtDistrict())
+	if days := int(s.Now.Sub(since) / (24 * time.Hour)); days > 1 {
+		return localui.Pill{Class: "off", Sign: "◐", Text: w.Text("pill.district_days", "n", n, "days", w.Num(days))}
+	}
+	return localui.Pill{Class: "wait", Sign: "◐", Text: w.Text("pill.district", "n", n)}
+}
 
 // districtText describes the state of the station's district server.
 func districtText(w localui.Localizer, st pagekit.Status) string {

@@ -36,6 +36,7 @@ func TestSyncPageShowsDistrict(t *testing.T) {
 		want []string
 	}{
 		{pagekit.District{Held: 30}, []string{"Đã đến khu vực 20", `"waiting">0<`, `"held">20<`, `"there">10<`, "Khu vực đang chuyển lên tỉnh"}},
+		{pagekit.District{Held: 30, CutOff: w.Now.AddDate(0, 0, -10)}, []string{"Đã đến khu vực 20 · mất liên lạc 10 ngày"}},
 		{pagekit.District{Held: 25, CutOff: w.Now}, []string{"Chờ gửi 5", `"waiting">5<`, `"held">15<`, "Khu vực mất liên lạc với tỉnh từ"}},
 		{pagekit.District{Held: 5, Problem: pagekit.DistrictFull}, []string{"Chờ gửi 20", `"held">0<`, "Ổ đĩa của khu vực đã đầy"}},
 		{pagekit.District{Problem: pagekit.DistrictNotMember}, []string{"đề nghị tỉnh thêm trạm số 7"}},

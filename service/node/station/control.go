@@ -353,8 +353,7 @@ func (n *Node) handleSync(w http.ResponseWriter, r *http.Request) error {
 			if result != nil {
 				return cliout.WriteJSON(w, result)
 			}
-			since = time.Now()
-			continue
+			since, checked = time.Now(), false // the direct link is back
 		}
 		if st.Waiting == 0 && rejected && time.Since(asked) > rejectedTimeout {
 			return cliout.UnreachableError(line.LastError, "nothing is pending; check the hub's address and that this station is registered there")

@@ -219,6 +219,9 @@ func (n *Node) showDistrict(s *pagekit.Status) {
 		s.Line, s.Takes = pagekit.LineSending, 0
 	default:
 		s.Line, s.Leaves = pagekit.LineIdle, st.NextSend
+		if wall, _ := n.Clock().Now(); !s.Leaves.IsZero() { // the link plans by the system clock
+			s.Leaves = s.Leaves.Add(s.Now.Sub(wall))
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package station
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,21 +39,26 @@ func (s *districtSync) assigned() bool {
 	return a.Address != ""
 }
 
+var errNoDistrictLink = errors.New("the link to the district server is not running; see the station's log")
+
 // link returns the link to the district. If the station is not running, it starts one.
 func (s *districtSync) link(ctx context.Context) (*spoke.DistrictLink, error) {
 	d := &s.n.conn.district
-	if l := d.current(); l != nil && s.n.server.Load() == nil {
+	if s.n.Restart != nil { // the station is running, and runDistrict may be replacing the link
+		a, _ := s.n.assignedDistrict()
+		for start := time.Now(); time.Since(start) < syncExtrasTimeout && ctxtime.Sleep(ctx, 10*time.Millisecond); {
+			if l := d.current(); l != nil && l.Address() == a.Address {
+				return l, nil
+			}
+		}
+		return nil, errNoDistrictLink
+	}
+	if l := d.current(); l != nil {
 		return l, nil
 	}
-	a, _ := s.n.assignedDistrict()
-	for wait := time.Now(); s.n.server.Load() != nil && time.Since(wait) < syncExtrasTimeout && ctxtime.Sleep(ctx, 10*time.Millisecond); {
-		if l := d.current(); l != nil && l.Address() == a.Address { // runDistrict may be replacing it
-			return l, nil
-		}
-	}
 	l, err := s.n.newDistrictLink(s.hubDown)
-	if l == nil || s.n.server.Load() != nil {
-		return nil, errors.Join(err, errors.New("the link to the district is not running"))
+	if l == nil {
+		return nil, cmp.Or(err, errNoDistrictLink)
 	}
 	ctx, s.stop = context.WithCancel(ctx)
 	d.set(l, nil)

@@ -194,6 +194,9 @@ func (m *phoneMail) run(ctx context.Context) error {
 
 // now exchanges messages immediately, for a waiting user.
 func (m *phoneMail) now(ctx context.Context) error {
+	if l := m.n.conn.district.current(); l != nil && m.n.hubDown() {
+		l.SyncNow() // the messages follow when the hub has responded
+	}
 	ctx, cancel := context.WithTimeout(ctx, mailTimeout)
 	defer cancel()
 	return m.exchange(ctx, true)
