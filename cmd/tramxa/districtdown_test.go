@@ -31,7 +31,6 @@ import (
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
-	"tramxa/replication/hub"
 	"tramxa/replication/identity"
 	"tramxa/replication/link"
 	"tramxa/replication/replicationtest"
@@ -423,7 +422,7 @@ func testMailByUSB(x *relayStation) {
 	waitUntil(x.t, "the new keys", func() bool { round(); return x.status().Keys == "at_hub" })
 	repeat(0) // it has the old keys
 	sealed, err1 := os.ReadFile(filepath.Join(x.dir, "keys.sealed"))
-	stored, err2 := docstore.Collection[struct{ Sealed []byte }]("sealed-keys").Read(x.hub.Hub, hub.StationKey(4))
+	stored, err2 := docstore.Collection[struct{ Sealed []byte }]("sealed-keys").Read(x.hub.Hub, "4")
 	if err := errors.Join(err1, err2); err != nil || !bytes.Equal(stored.Value.Sealed, sealed) {
 		x.t.Errorf("the hub has other keys than the station: %v", err)
 	}
