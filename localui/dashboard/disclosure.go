@@ -43,7 +43,7 @@ func (v *view) of(i indicator.Indicator, p indicator.Place, m report.Months) ind
 	count := 0
 	for _, part := range v.land.Parts {
 		if part.SharesBook(p) {
-			codes, count = append(codes, part.Code), count+i.Of(v.sum(part, m)).Count
+			codes, count = append(codes, part.Code), count+i.Of(v.rule.PartSum(part, m)).Count
 		}
 	}
 	if codes == nil || count != f.Count {

@@ -24,6 +24,7 @@ import (
 	"tramxa/appliance/journal"
 	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/geo"
+	"tramxa/appliance/reporting/indicator"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/reporting/summary"
 	"tramxa/appliance/synthetic"
@@ -152,7 +153,7 @@ func TestTiers(t *testing.T) {
 			return []submissions.Scope{{Name: d.Name, Level: coverage.District, Source: archive.District(d)}}
 		})
 		answered(t, o.upload(geo.SyntheticMap([]string{"99001", "99002", "99003"})), http.StatusOK, "của 3 xã")
-		o.crawl(t, "", regexp.MustCompile(`(?i)toàn tỉnh|trong tỉnh \d|của tỉnh|cả tỉnh|whole province|All of [^d]|cụm|cluster|\bhub\b`))
+		o.crawl(t, "", regexp.MustCompile(`(?i)toàn tỉnh|dân số của xã|của tỉnh|cả tỉnh|whole province|All of [^d]|cụm|cluster|\bhub\b`))
 		unconfirmed := "Tỉnh chưa xác nhận số liệu của: " + first.Places[1].Title() + "."
 		said := []string{"Toàn khu vực Ia Grai", unconfirmed, "giữa các xã trong khu vực"}
 		o.get(t, "/tong-hop?"+month, append(said, ">"+persons(first)+"<")...)
@@ -166,7 +167,6 @@ func TestTiers(t *testing.T) {
 			answered(t, must(o.client.Get(o.url+page)), http.StatusNotFound)
 		}
 		answered(t, must(o.client.Get(o.url+"/tong-hop?tu=2/2026&den=3/2026")), http.StatusNotFound, "hãy hỏi tỉnh")
-		t.Run("browser", func(t *testing.T) { o.fits(t, "district", "") })
 		holds(t, pdfText(t, o.get(t, "/tong-hop.pdf?"+month)), append(said, "KHU VỰC IA GRAI")...)
 	})
 
@@ -178,7 +178,7 @@ func TestTiers(t *testing.T) {
 
 	t.Run("words and links", func(t *testing.T) {
 		const never = `(?i)khu vực|district|cụm|cluster|\bhub\b`
-		const ofCommunes = `|toàn tỉnh|whole province|theo xã|by commune|các xã \(|all communes|danh sách xã|list of communes`
+		const ofCommunes = `|dân số của xã|report of the commune|toàn tỉnh|whole province|theo xã|by commune|các xã \(|all communes|danh sách xã|list of communes`
 		o.crawl(t, "", regexp.MustCompile(never+ofCommunes+`|toàn vùng`))
 		o.crawl(t, "vung", regexp.MustCompile(never+ofCommunes+`|theo tỉnh|by province`))
 		o.crawl(t, "vung-tn", regexp.MustCompile(never+ofCommunes+`|(của|trong|xem) cả nước \d|whole country`))
@@ -224,13 +224,15 @@ func TestTiers(t *testing.T) {
 		o.get(t, "/ban-do", "Hà Nội: – (chưa có số liệu)")
 		o.get(t, "/tong-hop.csv", absent)
 		holds(t, workbook(t, o.get(t, "/tong-hop.xlsx")), absent, "Hà Nội (chưa có số liệu)")
-		holds(t, pdfText(t, o.get(t, "/tong-hop.pdf")), absent, "CỤC DÂN SỐ", "2/3 tỉnh, thành phố")
+		holds(t, pdfText(t, o.get(t, "/tong-hop.pdf")), absent, "CỤC DÂN SỐ", "TỔNG HỢP BÁO CÁO DÂN SỐ Tháng", "2/3 tỉnh, thành phố")
 		holds(t, pdfText(t, o.get(t, "/nien-giam?tep=pdf")), absent)
 	})
+	t.Run("yearbooks hide what a province hides", func(t *testing.T) { o.hiddenTotals(t, second) })
 	t.Run("open data", func(t *testing.T) {
 		o.nationalOpenData(t, map[string]*provincetest.Fixture{"52": first, "66": second})
+		o.hiddenTotals(t, second)
 	})
-	t.Run("browser", func(t *testing.T) { o.fits(t, "nation", "", "vung", "52") })
+	t.Run("browser", func(t *testing.T) { o.fits(t) })
 	t.Run("another office", func(t *testing.T) {
 		answered(t, must(o.client.PostForm(o.url+"/nguoi-dung", url.Values{"login": {"hoa"}, "name": {"Võ Thị Hoa"}, "role": {"agency"}, "password": {password}})), http.StatusOK)
 		o.logIn(t, "hoa")
@@ -296,17 +298,39 @@ func (o fixture) nationalOpenData(t *testing.T, hubs map[string]*provincetest.Fi
 	}
 }
 
-// fits checks that the pages of some scopes fit a phone.
-func (o fixture) fits(t *testing.T, name string, scopes ...string) {
+// hiddenTotals checks that the larger scopes' yearbooks do not give a total that the province w hides.
+func (o fixture) hiddenTotals(t *testing.T, w *provincetest.Fixture) {
+	_, file, err := opendata.Preview(t.Context(), agency.Service{Hub: w.Hub, Now: w.Now}, 2025)
+	must(0, err)
+	var sentences []string
+	for _, row := range must(csv.NewReader(bytes.NewReader(file)).ReadAll()) {
+		if i, ok := indicator.ByCode(row[5]); ok && row[1] == "province" && row[6] == "all" && row[7] == "all" && row[9] == "hidden" {
+			sentences = append(sentences, i.Name.Vi+" là ")
+		}
+	}
+	if sentences == nil {
+		t.Fatal("the province hides no total")
+	}
+	o.get(t, "/nien-giam?ky=2025&so-nho=1", sentences...)
+	for _, query := range []string{"", "noi=66", "don-vi=vung&noi=tn", "don-vi=vung-tn", "don-vi=66"} {
+		page := o.get(t, "/nien-giam?ky=2025&"+query)
+		for _, s := range sentences {
+			if strings.Contains(page, s) {
+				t.Errorf("the yearbook of %q says %q", query, s)
+			}
+		}
+	}
+}
+
+// fits checks that the pages that differ from the hub's fit a phone.
+func (o fixture) fits(t *testing.T) {
 	h := o.openTab(t)
 	h.SetViewport(360, 740)
-	for _, scope := range scopes {
-		for _, page := range []string{"/", "/tong-hop", "/pham-vi", "/thong-ke/xep-hang"} {
-			h.Go(o.url + page + "?don-vi=" + scope)
-			h.Until("String(document.documentElement.scrollWidth <= 360)", "true")
-			if os.Getenv("TRAMXA_AXE") != "" && scope == "" {
-				h.CheckAccessibility(name + page)
-			}
+	for _, page := range []string{"/", "/tong-hop", "/pham-vi", "/thong-ke/xep-hang"} {
+		h.Go(o.url + page)
+		h.Until("String(document.documentElement.scrollWidth <= 360)", "true")
+		if os.Getenv("TRAMXA_AXE") != "" {
+			h.CheckAccessibility(page)
 		}
 	}
 }

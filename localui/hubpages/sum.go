@@ -60,11 +60,19 @@ func (b sumBody) query() url.Values {
 	return q
 }
 
+// newestMonth returns the latest month that has a form. Provinces send a month to the nation when it has ended.
+func (h *hubPages) newestMonth() population.Period {
+	if h.nation != nil {
+		return submissions.DueMonth(h.o.Now())
+	}
+	return submissions.DueMonth(h.o.Now()).Next()
+}
+
 // sumOf computes the report that the request asks for. The returned query can be displayed even
 // after an error.
 func (h *hubPages) sumOf(r *http.Request) (submissions.Query, *submissions.Sum, error) {
 	q := r.URL.Query()
-	m, err := reports.MonthsFromQuery(q, submissions.DueMonth(h.o.Now()).Next())
+	m, err := reports.MonthsFromQuery(q, h.newestMonth())
 	a := submissions.Query{Form: q.Get("mau"), Months: m, Communes: q["xa"]}
 	if day := q.Get("diagioi"); day != "" && err == nil {
 		a.Borders, err = borders.ParseDay(day)
@@ -90,6 +98,9 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 		b.Sum, status = sum, http.StatusOK
 		b.Fill(v.Localizer, sum.Report, "")
 		b.describe(v.Lang, a)
+		if h.nation != nil && a.Months.To > h.newestMonth() {
+			b.Notes = append(b.Notes, v.Text("atlas.ended_months"))
+		}
 	case errors.Is(err, submissions.ErrNotSummarized):
 		b.Error = v.Text("hindrance.not_summarized.hint")
 	case errors.Is(err, report.ErrLayout):
@@ -105,7 +116,7 @@ func (h *hubPages) sumPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	}
 	b.Ky, b.Period = a.Months.String(), reports.PeriodName(v.Localizer, a.Months)
 	b.Prev, b.Next = b.At("/tong-hop", "ky", a.Months.Step(-1).String()), b.At("/tong-hop", "ky", a.Months.Step(1).String())
-	b.Periods = periodsOffered(v.Localizer, a.Months, submissions.DueMonth(h.o.Now()).Next())
+	b.Periods = periodsOffered(v.Localizer, a.Months, h.newestMonth())
 	if err := b.offerPlaces(r.Context(), v.Localizer, a); err != nil {
 		return err
 	}

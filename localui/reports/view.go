@@ -77,10 +77,7 @@ func IsHealthRow(r report.Row) bool {
 // not link to lists of persons.
 func (b *View) Fill(w localui.Localizer, rep *report.Report, href string) {
 	b.Opens = href != ""
-	b.Title, b.Provisional = rep.TitleVi, rep.Provisional
-	if w.Lang == "en" {
-		b.Title = rep.TitleEn
-	}
+	b.Title, b.Provisional = rep.Title().In(w.Lang), rep.Provisional
 	b.Households, b.Families, b.Hamlets = rep.Households, rep.Families, rep.Hamlets
 	b.NoData = rep.NoData
 	for _, n := range rep.Caveats() {

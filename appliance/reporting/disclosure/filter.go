@@ -183,6 +183,14 @@ func (f *Filter) sumsOf(m report.Months) []*indicator.Sum {
 	return f.sums[m]
 }
 
+// PartSum returns the totals of a part of the region. They are shared and must not be modified.
+func (f *Filter) PartSum(p indicator.Place, m report.Months) *indicator.Sum {
+	if row := f.rows[p.Code]; row > 0 {
+		return f.sumsOf(m)[row-1]
+	}
+	return p.Sum(m.From, m.To)
+}
+
 // hideLikeOpenData hides the cells of a measure that the open data of a year hide. The measure
 // is at position term on axis 2 of t.
 func (f *Filter) hideLikeOpenData(t *Table, year int, measure string, term int) {

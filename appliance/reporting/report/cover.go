@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/coverage"
@@ -105,6 +106,17 @@ func (c Cover) LevelNotes() (notes []Note) {
 		notes = append(notes, Note{"inner_moves", level.InnerMoves().Vi, level.InnerMoves().En})
 	}
 	return notes
+}
+
+// Title returns the title of the report's form. In a total of a district, a region or the nation, it leaves
+// out "of the commune"; the Cover names the place.
+func (r *Report) Title() i18n.Text {
+	title := i18n.Text{Vi: r.TitleVi, En: r.TitleEn}
+	if c := r.Cover; c != nil && c.States.Level != coverage.Province && (c.Communes > 1 || c.States.Level.OfProvinces()) {
+		title.Vi = strings.Replace(title.Vi, " của xã", "", 1)
+		title.En = strings.Replace(title.En, " of the commune", "", 1)
+	}
+	return title
 }
 
 // Note is a bilingual footnote in the exported files of a report.

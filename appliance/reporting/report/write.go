@@ -88,7 +88,7 @@ func (r *Report) WriteCSV(w io.Writer) error {
 // marked with an asterisk.
 func (r *Report) WriteText(w io.Writer) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s  %s\n%s\n", r.Form, r.TitleVi, r.TitleEn)
+	fmt.Fprintf(&b, "%s  %s\n%s\n", r.Form, r.Title().Vi, r.Title().En)
 	fmt.Fprintf(&b, "Kỳ: %s", r.From.Vi())
 	if r.To != r.From {
 		fmt.Fprintf(&b, " – %s", r.To.Vi())

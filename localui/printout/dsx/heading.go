@@ -57,7 +57,7 @@ func (p *Document) notes(c *pdf.Canvas, y float64) float64 {
 }
 
 func (p *Document) title() []string {
-	name, _, _ := strings.Cut(p.Report.TitleVi, " (")
+	name, _, _ := strings.Cut(p.Report.Title().Vi, " (")
 	if p.province {
 		name = "Tổng hợp " + name
 	}

@@ -16,6 +16,7 @@ import (
 	"tramxa/appliance/reporting/disclosure"
 	"tramxa/appliance/reporting/indicator"
 	"tramxa/replication/docstore"
+	"tramxa/replication/province/figures"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/submissions"
 )
@@ -30,7 +31,7 @@ type Nation struct {
 	Scopes func(context.Context) ([]submissions.Scope, error) // see submissions.Archive.Scopes
 	Now    func() time.Time
 
-	mu     sync.Mutex // held while a draft is built, so that concurrent requests use the cached one
+	mu     sync.Mutex
 	drafts map[draftKey]draft
 }
 
@@ -39,14 +40,18 @@ type draftKey struct {
 	year     int
 }
 
-// A draft holds the counts that a province's open data would hide.
+// A draft holds the totals that a province's open data would hide.
 type draft struct {
 	built  time.Time
-	hidden []disclosure.Key
+	totals []disclosure.Key
 }
 
-// draftAge is how long a draft is cached. Building one reads a year of all the province's communes.
-const draftAge = 24 * time.Hour
+// Building a draft reads a year of all the province's communes. Warm rebuilds it after refreshAge, and a
+// request only after maxAge.
+const (
+	refreshAge = 12 * time.Hour
+	maxAge     = 24 * time.Hour
+)
 
 // Preview builds the open data file of a past year without publishing it.
 func (n *Nation) Preview(ctx context.Context, year int) (Edition, []byte, error) {
@@ -225,32 +230,83 @@ func (n *Nation) hiddenByProvince(ctx context.Context, all []submissions.Scope, 
 	if err != nil || file != nil && s.Level != coverage.Province {
 		return hidden, err
 	}
+	if s.Level == coverage.Province {
+		keys, err := n.buildDraft(ctx, s, year)
+		hidden[s.Code] = append(hidden[s.Code], keys...)
+		return hidden, err
+	}
 	for _, p := range all {
 		if p.Level == coverage.Province && slices.Contains(s.Provinces, p.Code) {
-			keys, err := n.draftOf(ctx, p, year)
-			if err != nil {
-				return nil, fmt.Errorf("province %s: %w", p.Code, err)
+			if hidden[p.Code], err = n.hiddenTotals(ctx, p, year, maxAge); err != nil {
+				return nil, err
 			}
-			hidden[p.Code] = append(hidden[p.Code], keys...)
 		}
 	}
 	return hidden, nil
 }
 
-func (n *Nation) draftOf(ctx context.Context, province submissions.Scope, year int) ([]disclosure.Key, error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	key, now := draftKey{province.Code, year}, n.Now()
-	if d, ok := n.drafts[key]; ok && now.Sub(d.built).Abs() < draftAge {
-		return d.hidden, nil
+// Warm builds the drafts that the filters need for the unpublished years, so that no request waits for them.
+// It does nothing for those that are fresh.
+func (n *Nation) Warm(ctx context.Context) error {
+	all, err := n.Scopes(ctx)
+	if err != nil {
+		return err
 	}
-	y, err := readYear(ctx, province.Source, submissions.VietnamDate(now), year)
-	if errors.As(err, new(*i18n.Error)) { // the year is not over, or no commune has figures
+	today := submissions.VietnamDate(n.Now())
+	country, err1 := figures.ProvinceTotals(ctx, all[0].Source, today, today)
+	list, err2 := Editions(n.Store)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	for _, part := range country.Parts {
+		province, ok := all[0].PartScope(all, part.Code)
+		for year := part.First.Year(); ok && len(part.Months) > 0 && year < int(today.Year); year++ {
+			if !slices.ContainsFunc(list, func(e Edition) bool { return e.Year == year }) {
+				_, failed := n.hiddenTotals(ctx, province, year, refreshAge)
+				err = errors.Join(err, failed)
+			}
+		}
+	}
+	return err
+}
+
+// hiddenTotals returns the totals that a province's open data would hide, from a draft younger than age.
+func (n *Nation) hiddenTotals(ctx context.Context, province submissions.Scope, year int, age time.Duration) ([]disclosure.Key, error) {
+	key, now := draftKey{province.Code, year}, n.Now()
+	if checkYear(year, submissions.VietnamDate(now)) != nil {
 		return nil, nil
-	} else if err != nil {
+	}
+	n.mu.Lock()
+	d, ok := n.drafts[key]
+	n.mu.Unlock()
+	if ok && now.Sub(d.built).Abs() < age {
+		return d.totals, nil
+	}
+	keys, err := n.buildDraft(ctx, province, year)
+	if keys == nil || err != nil {
 		return nil, err
 	}
-	d := draft{built: now}
+	d = draft{now, slices.Clone(slices.DeleteFunc(keys, func(k disclosure.Key) bool { return k.Place != "" }))}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.drafts == nil {
+		n.drafts = make(map[draftKey]draft)
+	}
+	n.drafts[key] = d
+	return d.totals, nil
+}
+
+// buildDraft returns the counts that a province's open data would hide. The result is nil, and must not be
+// cached, if the year is not over or the nation cannot read any commune of the province.
+func (n *Nation) buildDraft(ctx context.Context, province submissions.Scope, year int) ([]disclosure.Key, error) {
+	y, err := readYear(ctx, province.Source, submissions.VietnamDate(n.Now()), year)
+	if err != nil && !errors.As(err, new(*i18n.Error)) {
+		return nil, fmt.Errorf("province %s: %w", province.Code, err)
+	}
+	if y.cover == nil || y.cover.Communes == 0 {
+		return nil, nil
+	}
+	keys := []disclosure.Key{}
 	for _, m := range measures(y.communes) {
 		m.Suppress()
 		for p := range m.Cells() {
@@ -260,13 +316,9 @@ func (n *Nation) draftOf(ctx context.Context, province submissions.Scope, year i
 				if p[0] > 0 {
 					k.Place = y.communes[p[0]-1].code
 				}
-				d.hidden = append(d.hidden, k)
+				keys = append(keys, k)
 			}
 		}
 	}
-	if n.drafts == nil {
-		n.drafts = make(map[draftKey]draft)
-	}
-	n.drafts[key] = d
-	return d.hidden, nil
+	return keys, nil
 }
