@@ -50,6 +50,9 @@ func rollUp(list []*Report, ofCommunes bool) (*Report, error) {
 		} else if err := checkWhole(r); err != nil {
 			return nil, err
 		}
+		if !ofCommunes && r.NoData {
+			continue // a missing territory must not be listed with zeros
+		}
 		sum.Parts = append(sum.Parts, StationSummary{r.Station, r.Unit, r.AsOf, r.Households, r.Line("start"), r.Line("end")})
 	}
 	communes := byCommune(list)

@@ -50,7 +50,11 @@ func (r *Report) WriteCSV(w io.Writer) error {
 		add("hamlet", "", h.Name, "", "người", h.Count)
 	}
 	for _, p := range r.Parts {
-		add("station", strconv.Itoa(int(p.Station)), "", "", "người", p.End)
+		if p.Station == 0 {
+			add("territory", p.Unit, "", "", "người", p.End)
+		} else {
+			add("station", strconv.Itoa(int(p.Station)), "", "", "người", p.End)
+		}
 	}
 	for _, x := range r.Rows {
 		if x.Incomplete {
@@ -191,7 +195,15 @@ func (r *Report) writeParts(b *strings.Builder) {
 		for _, p := range r.Parts {
 			rows = append(rows, []string{strconv.Itoa(int(p.Station)), p.Unit, FormatNumber(p.Households), FormatNumber(p.Start.Total), FormatNumber(p.End.Total)})
 		}
-		writeTable(b, rows, 2, 3, 4)
+		if r.Parts[0].Station != 0 {
+			writeTable(b, rows, 2, 3, 4)
+			return
+		}
+		rows[0][1] = "Tỉnh" // the parts are totals, without stations
+		for i := range rows {
+			rows[i] = rows[i][1:]
+		}
+		writeTable(b, rows, 1, 2, 3)
 	}
 }
 
