@@ -114,7 +114,7 @@ func splitFlags(cmd *cobra.Command, args []string) (flags, rest []string, err er
 	set.SetOutput(io.Discard)
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		define := set.Func
-		if f.Value.Type() == "bool" {
+		if t := f.Value.Type(); t == "bool" || t == "boolfunc" {
 			define = set.BoolFunc
 		}
 		define(f.Name, "", func(value string) error {
