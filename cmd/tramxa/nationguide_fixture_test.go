@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -70,15 +71,20 @@ func newNationRun(t *testing.T) *nationRun {
 	return c
 }
 
-// step runs a subtest unless an earlier one has failed.
+// step runs fn as a subtest.
 func (c *nationRun) step(name string, fn func()) {
-	if parent := c.t; !parent.Failed() {
-		parent.Run(name, func(t *testing.T) {
-			c.t = t
-			defer func() { c.t = parent }()
-			fn()
-		})
-	}
+	parent := c.t
+	parent.Run(name, func(t *testing.T) {
+		c.t = t
+		defer func() { c.t = parent }()
+		fn()
+	})
+}
+
+// halt stops a PostgreSQL server, and returns a function that starts it once.
+func (c *nationRun) halt(s *pgtemp.Server) (resume func()) {
+	s.Halt()
+	return sync.OnceFunc(func() { c.check(s.Resume(c.t.Context())) })
 }
 
 func (c *nationRun) write(name, text string) {
@@ -171,7 +177,7 @@ func (p *nationProvince) waitForHub() {
 
 // enrol creates the station and its area.
 func (c *nationRun) enrol(p *nationProvince) {
-	c.write("xa.csv", fmt.Sprintf("province_code,province,commune_code,kind,name\n%s,Tỉnh %[1]s,%s,Xã,Thử %[1]s", p.code, p.unit))
+	c.write("xa.csv", fmt.Sprintf("province_code,province,commune_code,kind,name\n%s,%s,%s,Xã,Thử Nghiệm", p.code, nation.Names([]string{p.code}), p.unit))
 	p.hub.expect(0, "", "hub units import "+filepath.Join(c.root, "xa.csv"), "")
 	code := c.find(`\d+(?:-\w{4}){3,}`, p.hub.expect(0, "", "hub invite --unit "+p.unit, ""))
 	p.station.expect(0, "", "station join "+code+" --hub "+c.port(p.code+"link")+" --listen "+c.port(p.station.id), "")

@@ -11,12 +11,14 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/appliance/reporting/report"
 	"tramxa/replication/nation"
 	"tramxa/replication/postgres"
@@ -33,6 +35,7 @@ func TestNationGuide(t *testing.T) {
 	c.setUp()
 	c.step("the forms are the sum of the hubs", c.formsAddUp)
 	c.step("a province reads only its own rows", c.provincesAreIsolated)
+	c.step("outlines reach the map", c.outlinesReachTheMap)
 	c.step("regions", c.regions)
 	c.step("a worker is down", c.workerIsDown)
 	c.step("the main server is down", c.mainIsDown)
@@ -139,10 +142,18 @@ func (c *nationRun) checkAll() {
 	}
 }
 
-// checkMissing checks that the board and the national form name a province as missing.
-func (c *nationRun) checkMissing(name string) {
+// checkMissing checks that the national form names a province as missing, and that the board says why.
+func (c *nationRun) checkMissing(code, reason string) {
 	c.t.Helper()
-	c.find(name+` .*missing`, c.nation.expect(0, "", "nation board --period "+c.period(), ""))
+	c.nation.expect(0, nation.Names([]string{code})+` .*`+reason, "nation board --period "+c.period(), "")
+	var r report.Report
+	c.nation.decode("nation report --period "+c.period(), &r)
+	if r.Cover == nil || r.Cover.ByCommune[code] != coverage.NotJoined || !slices.ContainsFunc(r.Cover.Missing, func(p report.Commune) bool { return p.Code == code }) {
+		c.t.Errorf("province %s is not missing: %+v", code, r.Cover)
+	}
+	if slices.ContainsFunc(r.Parts, func(p report.StationSummary) bool { return p.Unit == code }) {
+		c.t.Errorf("province %s has figures: %+v", code, r.Parts)
+	}
 }
 
 func (c *nationRun) formsAddUp() {
@@ -154,13 +165,16 @@ func (c *nationRun) formsAddUp() {
 	for _, begin := range []string{"nation board", "nation report --period 2026-09 --dir", "nation report --period 2026-09 --region", "nation yearbook"} {
 		c.nation.enter(c.guideLine(begin))
 	}
+	for _, command := range []string{"nation figures", "nation forecast", "nation board", "nation pages", "nation regions", "nation operator", "nation audit"} {
+		c.nation.decode(command, new(any))
+	}
 	pdf, err := os.ReadFile(filepath.Join(c.root, "nien-giam.pdf"))
 	c.check(err)
 	c.find("^%PDF", string(pdf[:8]))
 	if s := c.states(); s[nation.Current] != "01 52 79" || len(strings.Fields(s[nation.Silent])) != 31 {
 		c.t.Errorf("states: %v", s)
 	}
-	c.checkMissing("Cao Bằng")
+	c.checkMissing("04", "no summaries")
 	c.user.sees(`data-province="52 current"`, `data-province="04 silent"`, "3/34")
 	for _, path := range []string{"/", "/tong-hop", "/thong-ke", "/tong-hop?don-vi=vung", "/?don-vi=52", "/vung", "/nhat-ky"} {
 		c.user.page(http.StatusOK, path)
@@ -203,6 +217,20 @@ func (c *nationRun) provincesAreIsolated() {
 	c.provinces[0].hub.expect(cliout.ExitFailed, "permission denied", "hub feed run --province 08", "")
 }
 
+func (c *nationRun) outlinesReachTheMap() {
+	p := c.provinces[1]
+	c.write("xa.geojson", `{"type":"FeatureCollection","features":[{"type":"Feature","properties":{"code":"`+p.unit+`"},`+
+		`"geometry":{"type":"Polygon","coordinates":[[[107.7,13.9],[107.9,13.9],[107.9,14.1],[107.7,14.1],[107.7,13.9]]]}}]}`)
+	p.hub.expect(0, "", "hub outlines "+filepath.Join(c.root, "xa.geojson"), "")
+	const shape = `<path[^>]* d="M`
+	drawn := func(path string) int {
+		return len(regexp.MustCompile(shape).FindAllString(c.user.page(http.StatusOK, path), -1))
+	}
+	country, province := drawn("/ban-do"), drawn("/ban-do?don-vi=52")
+	p.feed()
+	c.until("the maps have the outline", func() bool { return drawn("/ban-do") > country && drawn("/ban-do?don-vi=52") > province })
+}
+
 func (c *nationRun) regions() {
 	n, period := c.nation, "--period "+c.period()
 	n.expect(cliout.ExitRefused, "Tây Ninh .* V5", strings.TrimSuffix(strings.TrimPrefix(c.line("nation regions set V6"), "tramxa "), " --dir T"), "")
@@ -225,28 +253,30 @@ func (c *nationRun) regions() {
 
 func (c *nationRun) workerIsDown() {
 	p := c.provinces[1]
-	c.worker.Halt()
+	resume := c.halt(c.worker)
+	defer resume()
 	c.nation.expect(cliout.ExitFailed, "(?s)worker .*DOWN.*provinces 04 52 are missing", "nation status", "")
 	c.checkSum("--period "+c.period(), c.provinces[0], c.provinces[2])
-	c.checkMissing("Gia Lai")
+	c.checkMissing("52", "unavailable")
 	for _, path := range []string{"/", "/tong-hop", "/thong-ke"} {
 		c.find("Tạm không đọc được, chưa tính: Cao Bằng, Gia Lai", c.user.page(http.StatusOK, path))
 	}
 	c.addFamily(p)
 	p.sync()
 	p.hub.expect(4, "", "hub feed run", "")
-	c.check(c.worker.Resume(c.t.Context()))
+	resume()
 	p.feed()
 	c.checkAll()
 }
 
 func (c *nationRun) mainIsDown() {
-	c.main.Halt()
+	resume := c.halt(c.main)
+	defer resume()
 	c.find("Chưa kết nối được cơ sở dữ liệu", c.user.page(http.StatusServiceUnavailable, "/tong-hop"))
 	c.nation.expect(4, "(?s)main server .*DOWN.*hint: start PostgreSQL", "nation status", "")
 	c.nation.expect(4, "PostgreSQL is not available", "nation report --period "+c.period(), "")
 	c.get(http.DefaultClient, c.user.site+"/readyz", http.StatusServiceUnavailable)
-	c.check(c.main.Resume(c.t.Context()))
+	resume()
 	c.checkAll()
 	c.user.sees(`data-province="79 current"`) // in the same session of the same process
 	c.get(http.DefaultClient, c.user.site+"/readyz", http.StatusOK)
@@ -265,6 +295,7 @@ func (c *nationRun) summariesAreVerified() {
 	c.sql(c.main.URL("tramxa"), "UPDATE tramxa_nation.province SET key = repeat('ab', 32) WHERE code = 52")
 	n.expect(cliout.ExitFailed, "province 52 is key_changed", "nation status", "")
 	c.checkSum("--period "+c.period(), c.provinces[0], c.provinces[2])
+	c.checkMissing("52", "key")
 	n.expect(cliout.ExitRefused, "does not sign with this key", "nation accept-key 52 abababababababab", "")
 	c.find("không phải khóa", c.user.page(http.StatusUnprocessableEntity, "/trang-thai/khoa", "tinh", "52", "khoa", "ab"))
 	key := c.find(`signing key: (\w{16})`, p.hub.expect(0, "", "hub feed status", ""))
@@ -287,7 +318,7 @@ func (c *nationRun) killProcesses() {
 		kills = 50
 	}
 	interrupted := 0
-	for i := 0; i < kills && !c.t.Failed(); i++ {
+	for i := range kills {
 		p := c.provinces[(i+1)%3]
 		began := time.Now()
 		p.hub.expect(0, "", "hub feed run --anew", "")
@@ -316,9 +347,6 @@ func (c *nationRun) killProcesses() {
 
 // restoreHub restores a backup that lacks a family which the nation has.
 func (c *nationRun) restoreHub() {
-	if c.t.Failed() {
-		return
-	}
 	p := c.provinces[2]
 	code := c.find(`recovery code: (.*)`, p.hub.expect(0, "", "hub backup code", ""))
 	p.hub.expect(0, "", "hub backup --to "+p.hub.dir+"-copies", "")
@@ -351,16 +379,13 @@ func (c *nationRun) restoreDocuments() {
 	n := &chapterPC{chapter: c.chapter, id: "new", dir: filepath.Join(c.root, "new")}
 	n.enter("tramxa nation init --to @chinh.url --provinces 52 --dir T")
 	c.shell("psql --file [^`]*")
-	n.expect(0, "lan .*password and second factor", "nation staff list", "")
+	n.expect(0, "lan .*password and second factor", "nation operator list", "")
 	n.expect(0, "V7", "nation regions", "")
 	n.expect(0, "province.password", "nation audit", "")
 }
 
 // releasedHub connects a hub of the last release, which sends rows and no summaries, and then updates it.
 func (c *nationRun) releasedHub() {
-	if c.t.Failed() {
-		return
-	}
 	old := buildEarlier(c.t, "97433b6")
 	p := &nationProvince{code: "04", unit: "01273", hub: c.pc("hub04"), station: c.pc("station04")}
 	p.hub.program, p.station.program = old, old
@@ -373,7 +398,7 @@ func (c *nationRun) releasedHub() {
 	if got := c.sql(c.main.URL("tramxa"), "SELECT count(*) FROM tramxa.resident WHERE province = 4"); got != "2" || c.states()[nation.NoSummaries] != "04" {
 		c.t.Errorf("%s residents; states: %v", got, c.states())
 	}
-	c.checkMissing("Cao Bằng")
+	c.checkMissing("04", "no summaries")
 	c.user.logIn(c.nation)
 	c.find("Chưa gửi số tổng hợp: Cao Bằng", c.user.page(http.StatusOK, "/"))
 	p.hub.kill()

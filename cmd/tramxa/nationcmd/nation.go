@@ -19,13 +19,12 @@ import (
 
 // Command returns the command group.
 func Command(std cliout.Stdio) *cobra.Command {
-	operator := nodecli.Operator(std, "nation", nationnode.Opener)
-	operator.Aliases = []string{"staff"}
 	office := hubcmd.Office{Level: "nation", Node: "nation", Open: nationnode.Opener, Flags: scopeFlags}
 	return cli.Group("nation", "Run the national level, which keeps all provinces in PostgreSQL", slices.Concat(
 		[]*cobra.Command{initCommand(std), runCommand(std), statusCommand(std)},
 		office.Commands(std),
-		[]*cobra.Command{regionsCommand(std), pagesCommand(std), passwordCommand(std), acceptKeyCommand(std), operator, nodecli.Audit(std, "nation", nationnode.Opener)},
+		[]*cobra.Command{regionsCommand(std), pagesCommand(std), passwordCommand(std), acceptKeyCommand(std)},
+		[]*cobra.Command{nodecli.Operator(std, "nation", nationnode.Opener), nodecli.Audit(std, "nation", nationnode.Opener)},
 	)...)
 }
 

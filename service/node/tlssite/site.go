@@ -180,7 +180,7 @@ func Show(w io.Writer, list []Status) error {
 		fmt.Fprintf(&b, "pages of the %s: %s\n", s.Kind, strings.Join(s.Addresses, " "))
 		switch {
 		case s.Thumbprint != "":
-			fmt.Fprintf(&b, "  certificate by the hub's own authority, to be installed once on each device\n  for Windows: %s\n  SHA-256: %s\n", s.Thumbprint, s.Fingerprint)
+			fmt.Fprintf(&b, "  certificate by the server's own authority, to be installed once on each device\n  for Windows: %s\n  SHA-256: %s\n", s.Thumbprint, s.Fingerprint)
 		case !s.Until.IsZero():
 			fmt.Fprintf(&b, "  certificate until %s\n", s.Until.Local().Format(time.DateOnly))
 		}
