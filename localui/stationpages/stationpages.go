@@ -87,6 +87,7 @@ func New(o Options) (http.Handler, error) {
 	}
 	// These two callbacks avoid import cycles.
 	kit.LevelErrorPage, moves.ShowArrivalForm = admin.ShowFinalizeRequired, entry.ShowArrivalForm
+	book.SlipNote = moves.HouseholdSlipNote
 	for _, pages := range []interface{ Routes() }{book, imports, territory, moves, checks, entry, admin, slips, reports, ask, home} {
 		pages.Routes()
 	}

@@ -17,6 +17,7 @@ import (
 // HouseholdBody is the template data of a household, laid out like its sheet in the A0 book.
 type HouseholdBody struct {
 	localui.HouseholdLine
+	Slip     *pagekit.Note
 	Kind     string
 	Opened   string
 	Rows     []sheetRow
@@ -78,6 +79,9 @@ func (s *Pages) showHousehold(w http.ResponseWriter, r *http.Request, v *localui
 		body, err := s.HouseholdData(book, v, h, look == pagekit.AccessPrint)
 		if err != nil {
 			return err
+		}
+		if !body.Paper {
+			body.Slip = s.SlipNote(v.Localizer, book, id)
 		}
 		title := v.Text("household.title", "n", body.Number)
 		return s.Show(w, v, http.StatusOK, "household", title, body)

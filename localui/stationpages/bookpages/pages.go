@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/fieldwork/review"
 	"tramxa/appliance/population"
+	"tramxa/appliance/register"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -21,6 +22,8 @@ func init() { localui.RegisterTemplates(files) }
 type Pages struct {
 	*pagekit.Station
 	Accesses func(ctx context.Context, of ...population.ID) ([]Access, error)
+	// SlipNote returns a warning about the moving slip with which a household arrived, or nil.
+	SlipNote func(w localui.Localizer, book *register.View, household population.ID) *pagekit.Note
 
 	oldNumbers review.OldNumbers
 	prints     printJob

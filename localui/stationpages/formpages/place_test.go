@@ -2,13 +2,16 @@ package formpages_test
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
 	"path"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui/stationpages"
@@ -123,5 +126,41 @@ func TestSavingDoesNotAskTheHub(t *testing.T) {
 	}
 	if want := "052190000321 Lê Thị Mơ 1990-04-03"; strings.Join(asked, ",") != want+","+want+","+want {
 		t.Errorf("asked %q", asked)
+	}
+}
+
+func TestSavingWhileTheHubHangs(t *testing.T) {
+	asked, release := make(chan struct{}), make(chan struct{})
+	w := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) {
+		o.Counted = func(context.Context, uint32, population.Facts) pagekit.Counted {
+			close(asked)
+			<-release
+			return pagekit.Counted{}
+		}
+	}).WithUsers()
+	at, b := "/ghi/chuyen-den?ho="+w.AddFamily()[0].String(), w.Login("nam")
+	f := url.Values{"_form": {"chuyen-den"}, "date": {"10/03/2027"}, "member.name": {"Lê Thị Mơ"}, "member.sex": {"female"}, "member.born": {"03/04/1990"},
+		"member.relation": {"7"}, "member.number": {"052190000321"}}
+	var question sync.WaitGroup
+	question.Go(func() { b.Post("/noi-khac", f) })
+	defer question.Wait()
+	defer close(release)
+	<-asked
+	savedEntry(w, w.SubmitForm(b, at, f))
+}
+
+func TestOfflineFormFindsHandover(t *testing.T) {
+	list := unmatched.Open(t.TempDir(), []byte("key"))
+	msg, err := unmatched.Message{Pages: map[int][]unmatched.Item{1: {{Number: 1, Kind: unmatched.Coming, Unit: 90001, Place: "Xã Ia Mây", Date: pagetest.Day(2027, 3, 1),
+		Theirs: []unmatched.Person{{ID: population.NewID(3, 4), Name: "Lê Thị Mơ", Born: pagetest.Day(1990, 4, 3)}}}}}}.Marshal()
+	if err = errors.Join(err, list.Apply(msg)); err != nil {
+		t.Fatal(err)
+	}
+	b := pagetest.New(t, func(_ *pagetest.Station, o *stationpages.Options) { o.Unmatched = list }).WithUsers().Login("nam")
+	f := url.Values{"_form": {"chuyen-den"}, "member.name": {"le thi mo"}, "member.born": {"03/04/1990"}}
+	b.Post("/noi-khac", f).MustContain("Xã Ia Mây đã báo", "/di-den")
+	f.Set("member.born", "03/04/1991")
+	if got := b.Post("/noi-khac", f).Body; strings.TrimSpace(got) != "[]" {
+		t.Errorf("a namesake: %s", got)
 	}
 }

@@ -25,6 +25,7 @@ type savedBody struct {
 	Place    string // a note on the other commune of a move
 	NoPlace  bool   // the user should amend the entry and pick that commune
 	Next     []localui.Link
+	Slip     *pagekit.Note // whether an accepted moving slip is confirmed
 	// Spouses are the persons whose marriage the entry may have ended.
 	Spouses []localui.Link
 }
@@ -48,6 +49,7 @@ func (s *Pages) savedPage(w http.ResponseWriter, r *http.Request, v *localui.Vis
 			return err
 		}
 		b.Counting = countingNoteOf(v.Localizer, book, at)
+		b.Slip = s.MovePages.SlipNote(v.Localizer, book, at)
 		for _, n := range book.CommandSeqs(at) {
 			if move, live := book.Entry(n); live && b.Place == "" {
 				b.Place, b.NoPlace = s.savedPlace(v.Localizer, move)

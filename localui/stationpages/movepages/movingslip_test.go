@@ -1,6 +1,7 @@
 package movepages_test
 
 import (
+	"errors"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -8,8 +9,11 @@ import (
 	"strings"
 	"testing"
 
+	"tramxa/appliance/exchange/handover"
+	"tramxa/appliance/exchange/unmatched"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/localui/stationpages"
 	"tramxa/localui/stationpages/pagetest"
 )
 
@@ -42,7 +46,8 @@ func TestFamilyMovesWithSlip(t *testing.T) {
 	b.Get(at).Is(http.StatusOK).MustContain("Sổ đã được sửa sau khi lập giấy trước")
 	slip := text // of the state after the change, which the new paper would have
 
-	next := pagetest.NewNumbered(t, 8, 13, pagetest.WithMovingSlips(&unused)).WithUsers()
+	list := unmatched.Open(t.TempDir(), []byte("key"))
+	next := pagetest.NewNumbered(t, 8, 13, pagetest.WithMovingSlips(&unused), func(_ *pagetest.Station, o *stationpages.Options) { o.Unmatched = list }).WithUsers()
 	officer := next.Login("nam")
 	officer.Get("/ghi").MustContain("Nhận hộ bằng giấy chuyển đi")
 	officer.Post("/nhan-ho", url.Values{"giay": {slip[:300]}}).Is(http.StatusUnprocessableEntity).MustContain("Chưa đọc được")
@@ -76,6 +81,32 @@ func TestFamilyMovesWithSlip(t *testing.T) {
 		}
 	})
 	officer.Post("/nhan-ho", url.Values{"giay": {slip}}).Is(http.StatusConflict).MustContain("đã được nhận bằng chính giấy này", "Hộ 1")
+
+	// The slip stays unconfirmed until the hub reports its digest.
+	var home, entry string
+	next.View(func(v *register.View) {
+		home, entry = "/ho/"+v.Person(wife).Household().String(), "/da-luu/"+strconv.FormatUint(v.Person(wife).Stays[0].FromSeq, 10)
+	})
+	taken, signed, err := handover.Parse(slip)
+	if err != nil {
+		t.Fatal(err)
+	}
+	report := func(digest []byte, altered bool) {
+		msg, err := unmatched.Message{Pages: map[int][]unmatched.Item{1: {{Number: 1, Kind: unmatched.SlipMet, Slip: taken.ID, Digest: digest, Altered: altered}}}}.Marshal()
+		if err = errors.Join(err, list.Apply(msg)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	report(handover.Digest([]byte("another slip with this number")), false)
+	officer.Get(home).MustContain("chưa xác nhận")
+	officer.Get(entry).MustContain("chưa xác nhận")
+	report(handover.Digest(signed), true)
+	officer.Get(home).MustContain("khác với giấy mà nơi đi đã cấp")
+	report(handover.Digest(signed), false)
+	officer.Get(entry).MustContain("đã được xác nhận")
+	if strings.Contains(officer.Get(home).Body, "Giấy chuyển đi số") {
+		t.Error("the household's page still warns of a confirmed slip")
+	}
 }
 
 // A mother and child leave without the head and return with another slip, keeping their records.

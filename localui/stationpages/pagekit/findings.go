@@ -128,3 +128,6 @@ func FindingsText(list []rules.Finding, lang string) string {
 func FindingText(f rules.Finding, lang string) string {
 	return rules.FindingText(rules.WithVietnameseDates(f), lang)
 }
+
+// Note is a message on a page. Class is "good", "warn" or "bad".
+type Note struct{ Class, Text string }

@@ -117,9 +117,10 @@ func (b *book) read(ctx context.Context, r *register.View) (fresh *book, changed
 	return fresh, changed, cmp.Or(err, r.Err(), ctx.Err())
 }
 
-// replace returns list with its changed elements replaced by fresh, sorted by id.
+// replace returns a copy of list with its changed elements replaced by fresh, sorted by id.
 func replace[T any](list, fresh []T, changed map[population.ID]bool, id func(T) population.ID) []T {
-	list = slices.Concat(slices.DeleteFunc(list, func(x T) bool { return changed[id(x)] }), fresh)
+	list = slices.Concat(list, fresh)[:len(list)]
+	list = append(slices.DeleteFunc(list, func(x T) bool { return changed[id(x)] }), fresh...)
 	smallsort.StableFunc(list, func(a, b T) int { return cmp.Compare(id(a), id(b)) })
 	return list
 }

@@ -29,8 +29,14 @@ func TestCountedIsAuditedAndLimited(t *testing.T) {
 	const number = "052195000777"
 	id := s.enter(2, woman("Đặng Thị Mơ", number), "")
 	ask := func(from journal.Station, number, name, born string) (link.CountedAnswer, error) {
-		return Counted(t.Context(), s.Hub, from, link.CountedQuery{Number: number, Name: name, Born: born, User: 2})
+		return s.l.Counted(t.Context(), from, link.CountedQuery{Number: number, Name: name, Born: born, User: 2})
 	}
+	if _, err := ask(1, number, "Đặng Thị Mơ", "1995-03-17"); !errors.Is(err, link.ErrUnavailable) {
+		t.Errorf("before the first pass: %v", err)
+	}
+	must(s.l.Update(t.Context()))
+	s.l.mu.Lock() // as during a pass
+	defer s.l.mu.Unlock()
 	if a := must(ask(1, number, "dang thi mo", "1995-03-17")); a.Unit != 99002 || a.Place != s.Places[1].Title() {
 		t.Fatalf("%+v", a)
 	}
@@ -98,6 +104,8 @@ func TestCountedAccuracy(t *testing.T) {
 		persons = 4000
 	}
 	w := provincetest.New(t, pt.ProvinceOptions{Communes: 3, Persons: persons, Months: 1, Signed: -1, Clean: true})
+	l := New(w.Hub, w.Now)
+	must(l.Update(t.Context()))
 	var residents []population.Facts
 	var asked, missed, strangers, wrong int
 	must(0, w.Hub.View(func(v *fsm.View) error {
@@ -110,7 +118,7 @@ func TestCountedAccuracy(t *testing.T) {
 			}))
 		}
 		finds := func(f population.Facts) bool {
-			ref, _, err := findResident(v, 4, f)
+			ref, _, err := l.findResident(v, 4, f)
 			return must(ref, err).Person != 0
 		}
 		random := rand.New(rand.NewPCG(1, 2))
@@ -144,7 +152,7 @@ func TestCountedAccuracy(t *testing.T) {
 	var times [2][]time.Duration // of a known and of an unknown number
 	for i := range 200 {
 		q, start := link.CountedQuery{Number: []string{residents[i].Number, fmt.Sprintf("0991%08d", i)}[i%2], Name: "Lê Văn Khác", Born: "1901-02-03"}, time.Now()
-		must(Counted(t.Context(), w.Hub, 4, q))
+		must(l.Counted(t.Context(), 4, q))
 		times[i%2] = append(times[i%2], time.Since(start))
 	}
 	slices.Sort(times[0])

@@ -10,11 +10,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/appliance/match"
-	"tramxa/appliance/population"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
 	"tramxa/replication/province/borders"
@@ -26,7 +24,8 @@ type Matcher struct {
 	hub     *hub.Hub
 	now     func() time.Time
 	result  atomic.Pointer[Result]
-	posting sync.Mutex // keeps messages in the order in which they were drafted
+	index   atomic.Pointer[map[journal.Station][]line] // the books' lines after the last pass, for Counted
+	posting sync.Mutex                                 // keeps messages in the order in which they were drafted
 
 	mu      sync.Mutex // one pass at a time
 	fold    uint32
@@ -107,8 +106,8 @@ func (l *Matcher) update(ctx context.Context, v *fsm.View) error {
 	if err := l.readBooks(ctx, v); err != nil {
 		return err
 	}
-	year, month, day := l.now().In(clock.Country).Date()
-	m, err := borders.MapOn(l.hub, v, population.Date{Year: uint16(year), Month: uint8(month), Day: uint8(day)})
+	l.publishIndex()
+	m, err := borders.MapOn(l.hub, v, dateOf(l.now()))
 	if err != nil {
 		return err
 	}

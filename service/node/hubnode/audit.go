@@ -22,6 +22,7 @@ import (
 	"tramxa/replication/hub"
 	"tramxa/replication/hubbackup"
 	"tramxa/replication/link"
+	"tramxa/replication/province/movers"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
 )
@@ -128,6 +129,7 @@ func (h *backupRunner) audit(place string, c *hubbackup.Backup, failure error) {
 type auditedLink struct {
 	*hub.Hub
 	refused func(staff.Entry)
+	movers  func() *movers.Matcher
 }
 
 func (a auditedLink) Hello(ctx context.Context, hello link.Hello) (link.Welcome, error) {

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"tramxa/replication/link"
-	"tramxa/replication/province/movers"
 )
 
 var _ link.PersonFinder = auditedLink{}
@@ -14,5 +13,5 @@ func (a auditedLink) Counted(ctx context.Context, p link.Peer, q link.CountedQue
 	if err := a.CheckPeer(p); err != nil {
 		return link.CountedAnswer{}, err
 	}
-	return movers.Counted(ctx, a.Hub, p.Station, q)
+	return a.movers().Counted(ctx, p.Station, q)
 }

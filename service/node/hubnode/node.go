@@ -22,6 +22,7 @@ import (
 	"tramxa/replication/province/acmecert"
 	"tramxa/replication/province/districts"
 	"tramxa/replication/province/monitor"
+	"tramxa/replication/province/movers"
 	"tramxa/replication/province/staff"
 	"tramxa/replication/province/stations"
 	"tramxa/service/node/cliout"
@@ -139,7 +140,7 @@ func Open(ctx context.Context, dir string, c config.Hub, tune Tuning, log cliout
 		log.For("copies", c.ID).Warn("cannot remove the unencrypted files of an interrupted backup", "folder", backupWorkDir, "error", err)
 	}
 	var n *Node // set before the link is served
-	audited := auditedLink{h, func(e staff.Entry) { n.refused(e) }}
+	audited := auditedLink{h, func(e staff.Entry) { n.refused(e) }, func() *movers.Matcher { return n.Movers() }}
 	office, relay := officeOf(h, node.Pin), newDistricts(h, node, log)
 	office.AdmitDistrict = relay.Admit
 	lh, err := link.NewHub(link.HubOptions{TLS: identity.ServerTLS(node, h.IsStationKey), Intake: audited, Archive: h, Releases: h, Mailboxes: h,
