@@ -17,6 +17,11 @@ type ProvinceOptions struct {
 	Months   int // months of events, ending before the month of Today; default 36
 	Signed   int // number of recent months with signed reports; 0 for all, negative for none
 
+	// Name replaces ProvinceName in addresses. Skip is the number of commune codes and names to leave
+	// to other provinces.
+	Name string
+	Skip int
+
 	Today    population.Date // the latest date used; default 2026-07-10
 	Clean    bool            // both communes record every move, and no person is registered twice
 	Punctual bool            // every station is OnTime
@@ -137,7 +142,7 @@ func (m *maker) createCommunes() {
 	}
 	numbers := make(map[uint64]struct{})
 	for i, weight := range weights {
-		p := &ProvinceCommune{Station: uint32(i + 1), Unit: uint32(99001 + i), Kind: "xa", Name: placeName(i), Conduct: OnTime, Since: m.opening(i), until: m.Last}
+		p := &ProvinceCommune{Station: uint32(i + 1), Unit: uint32(99001 + m.o.Skip + i), Kind: "xa", Name: placeName(m.o.Skip + i), Conduct: OnTime, Since: m.opening(i), until: m.Last}
 		flavour := [...]Region{GiaLai, DongNai, GiaLai, ThaiBinh, GiaLai, ThaiBinh}[i%6]
 		if flavour == DongNai {
 			p.Kind = "phuong"

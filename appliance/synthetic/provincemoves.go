@@ -1,6 +1,7 @@
 package synthetic
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"slices"
 	"strings"
@@ -35,7 +36,7 @@ func (m *maker) neighbour(of *ProvinceCommune) *ProvinceCommune {
 func (m *maker) named(p *ProvinceCommune) (uint32, string) {
 	switch m.d.IntN(4) {
 	case 0:
-		return 0, p.Title() + ", " + ProvinceName
+		return 0, p.Title() + ", " + cmp.Or(m.o.Name, ProvinceName)
 	case 1:
 		return 0, p.Name
 	}
@@ -79,7 +80,7 @@ func (m *maker) depart(from *ProvinceCommune, e population.Departure, people []*
 		month: min(c.last+population.Period(m.d.IntN(4)/3), to.until)}
 	if kind == MoverSlip {
 		id := c.mint()
-		digest := sha256.Sum256([]byte(id.String()))
+		digest := sha256.Sum256([]byte(id.String() + m.o.Name))
 		g.slip = population.HandoverGiven{ID: id, Household: e.Household, Persons: e.Persons, ToUnit: e.ToUnit, Digest: digest[:], Date: e.Date}
 		c.put(g.slip)
 	}

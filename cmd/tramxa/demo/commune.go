@@ -22,19 +22,21 @@ import (
 // Commune is one station of a Province.
 type Commune struct {
 	*synthetic.ProvinceCommune
-	of      *Province
-	Node    *station.Node
-	page    string
-	stop    context.CancelFunc
-	served  chan error
-	records journal.Seq
-	differs bool // with Once: a node's register differs from the station's
+	of       *Province
+	Node     *station.Node
+	district *District // nil if it connects to the hub
+	dir      string    // set by register
+	page     string
+	stop     context.CancelFunc
+	served   chan error
+	records  journal.Seq
+	differs  bool // with Once: a node's register differs from the station's
 }
 
 func (c *Commune) silent() bool { return c.Conduct == synthetic.Silent }
 
 func (c *Commune) run(ctx context.Context) error {
-	for _, step := range []func(context.Context) error{c.open, c.write, c.serve, c.wait} {
+	for _, step := range []func(context.Context) error{c.register, c.open, c.write, c.serve, c.wait} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -50,15 +52,21 @@ func (c *Commune) run(ctx context.Context) error {
 	return nil
 }
 
-func (c *Commune) open(ctx context.Context) error {
+// register creates the station's directory and registers it with the hub. It is idempotent.
+func (c *Commune) register(ctx context.Context) error {
+	if c.dir != "" {
+		return nil
+	}
 	d := c.of
 	dir := filepath.Join(d.Options.Dir, "station-"+c.Code())
-	conf := config.Station{Listen: "127.0.0.1:0", Name: "Trạm y tế " + c.Title(), HubPin: d.pin.String(), Key: dir + ".key", Reserve: 64, Gather: "1s"}
+	conf := config.Station{Listen: anyPort, Name: "Trạm y tế " + c.Title(), HubPin: d.pin.String(), Key: dir + ".key", Reserve: 64, Gather: "1s"}
 	if c.Station == 1 {
 		conf.Listen = d.Options.Page
 	}
 	for _, n := range d.Nodes {
-		conf.Hub = append(conf.Hub, n.Config.Link)
+		if d.Options.Districts == 0 {
+			conf.Hub = append(conf.Hub, n.Config.Link)
+		}
 	}
 	reg, err := config.InitStation(dir, conf, c.Station, c.Station, c.Code())
 	if err != nil {
@@ -67,9 +75,18 @@ func (c *Commune) open(ctx context.Context) error {
 	if err := d.WithLeader(ctx, func(ctx context.Context, lead *hubnode.Node) error { return lead.RegisterStation(ctx, reg, "") }); err != nil {
 		return fmt.Errorf("register the station: %w", err)
 	}
-	c.Node, err = station.Open(ctx, dir, d.log, func(o *appliance.Options) {
+	c.dir = dir
+	return nil
+}
+
+func (c *Commune) open(ctx context.Context) (err error) {
+	d := c.of
+	c.Node, err = station.Open(ctx, c.dir, d.log, func(o *appliance.Options) {
 		o.Ballast, o.Level, o.Now, o.View = -1, register.MaxLevel(), d.hubNow, store.ViewOptions{BlockCache: 2 << 20, IndexCache: 1 << 20}
 	})
+	if err == nil && c.district != nil {
+		err = c.Node.SetDistrict(c.district.Node.StationsAddr)
+	}
 	return err
 }
 

@@ -1,4 +1,5 @@
 // Package demo runs a three-node hub and one or more stations with synthetic data in one process.
+// It can add district servers, and further provinces with a nation.
 package demo
 
 import (
@@ -35,21 +36,25 @@ const (
 	Password      = "tram-xa-thu-nghiem"
 )
 
+const anyPort = "127.0.0.1:0"
+
 // UnitRow is the commune of the demo's station.
 var UnitRow = fsm.UnitRow{Code: Unit, Kind: "xa", Name: "Ia Grai", Province: "52", From: "2025-07-01"}
 
 // Options configures a demo.
 type Options struct {
-	Dir      string
-	Persons  int
-	Communes int // number of communes; 0 runs one station for one month
-	Months   int // months of events, if Communes > 0
-	Seed     int64
-	Unit     string // commune code of the station
-	Once     bool
-	Pace     time.Duration // duration of the second half of the month
-	Page     string
-	HubPage  string
+	Dir       string
+	Persons   int
+	Communes  int // number of communes; 0 runs one station for one month
+	Districts int // district servers in each province
+	Provinces int // provinces under a nation; 0 runs one without a nation
+	Months    int // months of events, if Communes > 0
+	Seed      int64
+	Unit      string // commune code of the station
+	Once      bool
+	Pace      time.Duration // duration of the second half of the month
+	Page      string
+	HubPage   string
 }
 
 // Run runs the demo that o describes. With o.Once it prints a result; otherwise it serves until ctx is done.
@@ -59,6 +64,9 @@ func Run(ctx context.Context, o Options, asJSON bool, std cliout.Stdio) (err err
 			return err
 		}
 		defer func() { err = errors.Join(err, os.RemoveAll(o.Dir)) }()
+	}
+	if o.Districts > 0 || o.Provinces > 0 {
+		return runTiers(ctx, o, std, asJSON)
 	}
 	if o.Communes > 0 {
 		return runProvince(ctx, o, std, asJSON)
@@ -110,13 +118,14 @@ type Demo struct {
 	Month   population.Period
 	log     cliout.Logger
 
+	hubSize      int // nodes
 	hubPagesStop func()
 	hubNow       func() time.Time // nil means the system clock
 }
 
 // New returns a demo that has not started. It writes progress to out.
 func New(o Options, out io.Writer) *Demo {
-	return &Demo{Options: o, out: out, started: time.Now(), served: make(chan error, 1)}
+	return &Demo{Options: o, out: out, started: time.Now(), served: make(chan error, 1), hubSize: 3}
 }
 
 // Start creates and starts a hub and a station in o.Dir, which must not hold a demo. On error it
@@ -144,7 +153,11 @@ func (d *Demo) createHub(ctx context.Context, units ...fsm.UnitRow) (identity.Pi
 	if _, err := os.Stat(filepath.Join(d.Options.Dir, "hub", "n1", config.FileName)); err == nil {
 		return identity.Pin{}, hint.Wrap(fmt.Errorf("%s holds a demo already", d.Options.Dir), "give another --dir, or run its parts with 'tramxa station run' and 'tramxa hub run'")
 	}
-	fmt.Fprintln(d.out, "making a hub of three nodes …")
+	if d.hubSize == 1 {
+		fmt.Fprintln(d.out, "making a hub of one node …")
+	} else {
+		fmt.Fprintln(d.out, "making a hub of three nodes …")
+	}
 	pin, err := d.StartHub(ctx, d.log)
 	if err != nil {
 		return pin, err
@@ -160,15 +173,15 @@ var Tuning = hubnode.Tuning{
 	BlockCache: 8 << 20, IndexCache: 8 << 20, LogSegment: 8 << 20, ContactEvery: 10 * time.Second, WatchDisk: -1,
 }
 
-// StartHub starts three hub nodes, waits for a leader and returns the hub's pin.
+// StartHub starts the hub's nodes, waits for a leader and returns the hub's pin.
 func (d *Demo) StartHub(ctx context.Context, log cliout.Logger) (identity.Pin, error) {
 	// Keep the listeners open so that no other program takes a port before its node starts.
 	var peers []config.Peer
-	var rafts, links [3]net.Listener
+	rafts, links := make([]net.Listener, d.hubSize), make([]net.Listener, d.hubSize)
 	for i := range rafts {
 		var err1, err2 error
-		rafts[i], err1 = net.Listen("tcp", "127.0.0.1:0")
-		links[i], err2 = net.Listen("tcp", "127.0.0.1:0")
+		rafts[i], err1 = net.Listen("tcp", anyPort)
+		links[i], err2 = net.Listen("tcp", anyPort)
 		if err := errors.Join(err1, err2); err != nil {
 			return identity.Pin{}, err
 		}

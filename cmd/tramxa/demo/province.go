@@ -33,10 +33,14 @@ import (
 // Province is a demo with one station for each commune of a synthetic province.
 type Province struct {
 	*Demo
-	Data     *synthetic.Province
-	Stations []*Commune // in the order of Data.Places
-	pin      identity.Pin
-	back     atomic.Int64 // how far the clocks of the hub and the stations are set back
+	Data      *synthetic.Province
+	Stations  []*Commune // in the order of Data.Places
+	Districts []*District
+
+	tiers *Tiers        // nil if it runs alone
+	real  *realProvince // nil without a nation
+	pin   identity.Pin
+	back  atomic.Int64 // how far the clocks of the hub and the stations are set back
 }
 
 // silentFor is how long ago the demo's offline ("silent") stations last contacted the hub.
@@ -53,6 +57,7 @@ func runProvince(ctx context.Context, o Options, std cliout.Stdio, asJSON bool) 
 		return err
 	case err == nil:
 		if err = d.Serve(ctx); err == nil {
+			showLogin(d.out, false)
 			<-ctx.Done()
 		}
 	}
@@ -62,22 +67,31 @@ func runProvince(ctx context.Context, o Options, std cliout.Stdio, asJSON bool) 
 // Start starts the demo and returns when every node has every station's records. The stations that are
 // to appear offline sync first, with all clocks set back, and are then stopped.
 func (d *Province) Start(ctx context.Context) (err error) {
-	o := d.Options
-	today, _ := clock.New(clock.Options{}).Today()
-	d.Data = synthetic.NewProvince(synthetic.ProvinceOptions{Seed: o.Seed, Communes: o.Communes, Persons: o.Persons, Months: o.Months, Today: today, RollOut: true})
-	var units []fsm.UnitRow
-	for _, p := range d.Data.Places {
-		d.Stations = append(d.Stations, &Commune{ProvinceCommune: p, of: d})
+	if d.tiers == nil {
+		d.generate()
+		d.back.Store(int64(silentFor))
 	}
-	for _, p := range slices.Concat(d.Data.Places, d.Data.Absent) {
-		units = append(units, fsm.UnitRow{Code: p.Code(), Kind: p.Kind, Name: p.Name, Province: synthetic.ProvinceCode, From: d.Data.First.First().String()})
-	}
-	d.back.Store(int64(silentFor))
 	d.hubNow = func() time.Time { return time.Now().Add(-time.Duration(d.back.Load())) }
-	if d.pin, err = d.createHub(ctx, units...); err != nil {
+	if d.pin, err = d.createHub(ctx, d.units()...); err != nil {
 		return err
 	}
-	fmt.Fprintf(d.out, "%d stations write the months %s to %s and send them …\n", o.Communes, d.Data.First, d.Data.Last)
+	if d.tiers != nil { // districts get their stations, the map and the deadlines when they start
+		for _, c := range d.Stations {
+			if err := c.register(ctx); err != nil {
+				return err
+			}
+		}
+		if err := d.WithLeader(ctx, d.configure); err != nil {
+			return err
+		}
+	}
+	if d.Options.Districts > 0 {
+		fmt.Fprintf(d.out, "making %d district servers …\n", d.Options.Districts)
+		if err := d.startDistricts(ctx); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(d.out, "%d stations write the months %s to %s and send them …\n", d.Options.Communes, d.Data.First, d.Data.Last)
 	if err := d.run(ctx, true); err != nil {
 		return err
 	}
@@ -85,14 +99,69 @@ func (d *Province) Start(ctx context.Context) (err error) {
 	if err := d.run(ctx, false); err != nil {
 		return err
 	}
-	return d.WithLeader(ctx, d.configure)
+	if d.tiers == nil {
+		return d.WithLeader(ctx, d.configure)
+	}
+	for _, k := range d.Districts {
+		if err := d.waitForSummaries(ctx, k); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// configure imports the map, enters the merger and sets the reporting deadline.
+// generate creates the province's data. In Tiers every station is punctual, so that all levels have the same months.
+func (d *Province) generate() {
+	o := synthetic.ProvinceOptions{Seed: d.Options.Seed, Communes: d.Options.Communes, Persons: d.Options.Persons, Months: d.Options.Months,
+		RollOut: d.tiers == nil, Punctual: d.tiers != nil}
+	o.Today, _ = clock.New(clock.Options{}).Today()
+	if d.real != nil {
+		o.Name, o.Skip = d.real.name, d.real.first
+	}
+	d.Data = synthetic.NewProvince(o)
+	for _, p := range d.Data.Places {
+		d.Stations = append(d.Stations, &Commune{ProvinceCommune: p, of: d})
+	}
+}
+
+func (d *Province) code() string {
+	if d.real == nil {
+		return synthetic.ProvinceCode
+	}
+	return d.real.code
+}
+
+func (d *Province) name() string {
+	if d.real == nil {
+		return synthetic.ProvinceName
+	}
+	return d.real.name
+}
+
+// units returns the communes of all provinces of the demo.
+func (d *Province) units() (units []fsm.UnitRow) {
+	all := []*Province{d}
+	if d.tiers != nil {
+		all = d.tiers.Provinces
+	}
+	for _, in := range all {
+		for _, p := range slices.Concat(in.Data.Places, in.Data.Absent) {
+			units = append(units, fsm.UnitRow{Code: p.Code(), Kind: p.Kind, Name: p.Name, Province: in.code(), From: in.Data.First.First().String()})
+		}
+	}
+	return units
+}
+
+// configure imports the map and the national list, enters the merger and sets the reporting deadline.
 func (d *Province) configure(ctx context.Context, lead *hubnode.Node) error {
 	var codes []string
-	for _, p := range slices.Concat(d.Data.Places, d.Data.Absent) {
-		codes = append(codes, p.Code())
+	for _, u := range d.units() {
+		codes = append(codes, u.Code)
+	}
+	if d.real != nil {
+		if _, err := lead.PublishCommunes(ctx, d.tiers.formerNames()); err != nil {
+			return err
+		}
 	}
 	if _, err := figures.ImportOutlines(ctx, lead.Hub, bytes.NewReader(geo.SyntheticMap(codes)), d.Data.First.First()); err != nil {
 		return err
@@ -133,7 +202,7 @@ func (d *Province) run(ctx context.Context, silent bool) error {
 	return context.Cause(ctx)
 }
 
-// Close stops the stations and the hub.
+// Close stops the stations, the districts and the hub.
 func (d *Province) Close() error {
 	errs := make([]error, len(d.Stations))
 	var all sync.WaitGroup
@@ -141,6 +210,9 @@ func (d *Province) Close() error {
 		all.Go(func() { errs[i] = c.close() })
 	}
 	all.Wait()
+	for _, k := range d.Districts {
+		errs = append(errs, k.Close())
+	}
 	return errors.Join(errors.Join(errs...), d.Demo.Close())
 }
 
@@ -165,16 +237,24 @@ func (d *Province) Serve(ctx context.Context) error {
 	}
 	d.hubPagesStop = func() { stop(); pages.Close() }
 	t := tabwriter.NewWriter(d.out, 2, 8, 2, ' ', 0)
-	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", synthetic.ProvinceName, time.Since(d.started).Seconds())
+	fmt.Fprintf(t, "\n%s, invented, ready after %.0f s\n", d.name(), time.Since(d.started).Seconds())
 	for _, p := range [][2]string{{"board", "/"}, {"dashboard", dashboard.Path}, {"map", "/ban-do"}, {"forecast", "/du-bao"}, {"yearbook", "/nien-giam"}, {"movers", "/di-den"}} {
 		fmt.Fprintf(t, "  %s\thttp://%s%s\n", p[0], pages.Addr, p[1])
 	}
 	fmt.Fprintf(t, "  commands\ttramxa hub … --dir %s\n", dir)
+	if len(d.Districts) > 0 {
+		fmt.Fprintln(t, "\nits districts")
+	}
+	for _, k := range d.Districts {
+		fmt.Fprintf(t, "  Khu vực %s\thttp://%s\ttramxa district … --dir %s\n", k.Name, k.Node.PageAddr, k.Node.Dir)
+	}
 	fmt.Fprintln(t, "\nits stations")
 	for _, c := range d.Stations {
 		address := "http://" + c.page
 		if c.silent() {
 			address = "switched off"
+		} else if c.district != nil {
+			address += "\tthrough Khu vực " + c.district.Name
 		}
 		fmt.Fprintf(t, "  %s\tsince %s\t%s\n", c.Title(), c.Since, address)
 	}
@@ -184,8 +264,15 @@ func (d *Province) Serve(ctx context.Context) error {
 	if m := d.Data.Merger; m != nil {
 		fmt.Fprintf(t, "\n%s and %s merged into %s on %s\n", m.From[0].Title(), m.From[1].Title(), m.To.Title(), m.Day)
 	}
-	fmt.Fprintf(t, "\neverywhere: login %s, password %s; Ctrl-C ends\n", Login, Password)
 	return t.Flush()
+}
+
+func showLogin(w io.Writer, once bool) {
+	end := "; Ctrl-C ends"
+	if once {
+		end = ""
+	}
+	fmt.Fprintf(w, "\neverywhere: login %s, password %s%s\n", Login, Password, end)
 }
 
 // provinceResult is the output of 'demo --communes N --once'.
@@ -200,19 +287,28 @@ type provinceResult struct {
 	RSS      int64   `json:"rss_mb"`
 }
 
-// PrintResult prints a summary and returns an error if the stations and the hub disagree.
-func (d *Province) PrintResult(w io.Writer, asJSON bool) (err error) {
-	r := provinceResult{Communes: len(d.Stations), From: d.Data.First.String(), To: d.Data.Last.String(),
-		States:  !slices.ContainsFunc(d.Stations, func(c *Commune) bool { return c.differs }),
+func (d *Province) result(stations []*Commune) provinceResult {
+	r := provinceResult{Communes: len(stations), From: d.Data.First.String(), To: d.Data.Last.String(),
+		States:  !slices.ContainsFunc(stations, func(c *Commune) bool { return c.differs }),
 		Seconds: time.Since(d.started).Seconds(), RSS: station.PeakRSS() >> 20}
-	for _, c := range d.Stations {
+	for _, c := range stations {
 		r.Persons, r.Recorded = r.Persons+c.Persons, r.Recorded+uint64(c.records)
 	}
+	return r
+}
+
+func (r provinceResult) String() string {
+	return fmt.Sprintf("%d communes, %d persons, %s to %s: %d records saved and in each node of the hub\nstates agree: %t\n%.1f s, %d MB\n",
+		r.Communes, r.Persons, r.From, r.To, r.Recorded, r.States, r.Seconds, r.RSS)
+}
+
+// PrintResult prints a summary and returns an error if the stations and the hub disagree.
+func (d *Province) PrintResult(w io.Writer, asJSON bool) (err error) {
+	r := d.result(d.Stations)
 	if asJSON {
 		err = cliout.WriteJSON(w, r)
 	} else {
-		_, err = fmt.Fprintf(w, "%d communes, %d persons, %s to %s: %d records saved and in each node of the hub\nstates agree: %t\n%.1f s, %d MB\n",
-			r.Communes, r.Persons, r.From, r.To, r.Recorded, r.States, r.Seconds, r.RSS)
+		_, err = fmt.Fprint(w, r)
 	}
 	if err == nil && !r.States {
 		return errors.New("stations and hub do not agree")

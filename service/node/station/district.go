@@ -55,7 +55,7 @@ func (n *Node) assignedDistrict() (a district.Assignment, setting string) {
 	}
 	setting = d.setting
 	d.mu.Unlock()
-	if n.Practice || setting == pagekit.DistrictNone {
+	if setting == pagekit.DistrictNone {
 		return a, setting
 	}
 	assigned, _ := n.documents().get(link.DistrictDocument).value.(district.Assignment)
