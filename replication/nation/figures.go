@@ -200,7 +200,11 @@ func (t summaryTables) Load(ctx context.Context, province string, keys []summary
 	list := make([][]byte, len(keys))
 	for i, k := range keys {
 		list[i] = found[fmt.Sprintf("%d %s", k.Station, k.Month)]
-		s, err := summary.Verify(list[i], parseKey(p.Key))
+		verify := summary.VerifySignature
+		if k.Station == 0 { // a malformed total would otherwise fail the pages of the whole nation
+			verify = summary.Verify
+		}
+		s, err := verify(list[i], parseKey(p.Key))
 		if err == nil && (s.Province != province || s.Key != k) {
 			err = errors.New("it belongs to another province, station or month")
 		}

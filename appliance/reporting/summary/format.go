@@ -249,15 +249,24 @@ func Parse(data []byte) (Signed, error) {
 // Verify checks the signature and the contents of an encoded summary. The caller must check that the
 // key may sign for its Province and Station.
 func Verify(data []byte, key ed25519.PublicKey) (Signed, error) {
+	s, err := VerifySignature(data, key)
+	if err == nil {
+		_, err = s.Decode()
+	}
+	if err != nil {
+		return Signed{}, err
+	}
+	return s, nil
+}
+
+// VerifySignature is like [Verify], but does not decode the contents, which takes most of the time.
+func VerifySignature(data []byte, key ed25519.PublicKey) (Signed, error) {
 	s, err := Parse(data)
 	if err != nil {
 		return Signed{}, err
 	}
 	if n := len(data) - ed25519.SignatureSize; len(key) != ed25519.PublicKeySize || !ed25519.Verify(key, data[:n], data[n:]) {
 		return Signed{}, ErrSignature
-	}
-	if _, err := s.Decode(); err != nil {
-		return Signed{}, err
 	}
 	return s, nil
 }
