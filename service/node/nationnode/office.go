@@ -1,11 +1,13 @@
 package nationnode
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"strings"
 
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/reporting/report"
 	"tramxa/localui/dashboard"
 	"tramxa/replication/nation"
 	"tramxa/replication/province/figures"
@@ -33,7 +35,10 @@ func (n *Node) registerOffice(handle func(string, control.HandlerFunc)) {
 		},
 	}.Register(func(pattern string, h control.HandlerFunc) {
 		handle(pattern, func(w http.ResponseWriter, r *http.Request) error {
-			r = withPeriod(r, "period", "year")
+			q := r.URL.Query()
+			if m, err := report.ParseMonths(cmp.Or(q.Get("period"), q.Get("year"), submissions.DueMonth(n.now()).String())); err == nil { // h reports an error
+				r = withPeriod(r, m)
+			}
 			_, err := n.Figures.Refresh(r.Context())
 			if err != nil {
 				return err

@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/reporting/report"
 	"tramxa/localui/hubpages"
 	"tramxa/localui/nationpages"
+	"tramxa/localui/reports"
 	"tramxa/replication/province/submissions"
 	"tramxa/service/node/tlssite"
 )
@@ -38,7 +39,8 @@ func (n *Node) servePages() error {
 		if r.URL.Path == "/readyz" {
 			n.serveReady(w, r)
 		} else {
-			site.ServeHTTP(w, withPeriod(r, "ky"))
+			m, _ := reports.MonthsFromQuery(r.URL.Query(), submissions.DueMonth(n.now())) // the page reports an error
+			site.ServeHTTP(w, withPeriod(r, m))
 		}
 	})
 	if n.Addr, err = n.local.Serve(n.config.Page, nil, h); err != nil || n.config.Office == nil {
@@ -50,15 +52,9 @@ func (n *Node) servePages() error {
 
 type dayKey struct{}
 
-// withPeriod notes the last day of the period in one of a request's parameters, so that a report uses the
-// regions of that day.
-func withPeriod(r *http.Request, params ...string) *http.Request {
-	for _, name := range params {
-		if m, err := report.ParseMonths(r.URL.Query().Get(name)); err == nil {
-			return r.WithContext(context.WithValue(r.Context(), dayKey{}, m.To.Last()))
-		}
-	}
-	return r
+// withPeriod notes the last day of a request's period, so that a report uses the regions of that day.
+func withPeriod(r *http.Request, m report.Months) *http.Request {
+	return r.WithContext(context.WithValue(r.Context(), dayKey{}, m.To.Last()))
 }
 
 func (n *Node) scopes(ctx context.Context) ([]submissions.Scope, error) {
