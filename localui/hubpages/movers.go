@@ -28,7 +28,7 @@ func (h *hubPages) addMovers() {
 		return
 	}
 	h.handle("GET "+moversPath, seeWork, h.withMovers(h.moversPage))
-	h.handle("GET "+moversPath+"/bang/{format}", seeWork, h.withMovers(h.matrixFile))
+	h.handle("GET "+moversPath+"/bang/{format}", seeWork, h.withMovers(matrixFile))
 	h.handle("GET "+moversPath+"/{list}", seePersons, h.withMovers(h.moversList))
 	h.addToMenu(moversPath, "menu.movers", seeWork)
 }
@@ -56,6 +56,18 @@ func (h *hubPages) withMovers(page func(http.ResponseWriter, *http.Request, *loc
 	}
 }
 
+func (a moversQuery) moveFlows(w localui.Localizer) moveFlows {
+	f := moveFlows{year: a.Year, title: a.Title, flows: a.Flows(a.Year), selected: a.Commune, others: w.Text("movers.others"), outside: w.Text("movers.outside")}
+	for _, c := range a.Map.Communes {
+		f.codes = append(f.codes, c.Code)
+	}
+	return f
+}
+
+func matrixFile(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversQuery) error {
+	return a.moveFlows(v.Localizer).download(w, r, v, false)
+}
+
 type moversBody struct {
 	moversQuery
 	Names     bool // the user may open the lists of persons
@@ -72,7 +84,7 @@ type moversBody struct {
 func (b moversBody) Uncounted() int { return b.Balance.Communes - b.Residents }
 
 func (h *hubPages) moversPage(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversQuery) error {
-	b := moversBody{moversQuery: a, Names: h.may(v, seePersons), NoLetters: !h.o.Hub.HasDocuments(), Proofs: make(map[string]int), Lines: a.UnansweredCounts(), Ways: a.matrix(v.Localizer, false)}
+	b := moversBody{moversQuery: a, Names: h.may(v, seePersons), NoLetters: !h.o.Hub.HasDocuments(), Proofs: make(map[string]int), Lines: a.UnansweredCounts(), Ways: a.moveFlows(v.Localizer).matrix(v.Localizer, false)}
 	today := submissions.VietnamDate(h.o.Now())
 	region, err := figures.ProvinceTotals(r.Context(), submissions.FromHub(h.o.Hub), today, today)
 	if err != nil {
@@ -113,38 +125,51 @@ type moverEnd struct {
 
 // moversList shows the persons of unmatched, doubtful or matched moves, and logs the access in the audit log.
 func (h *hubPages) moversList(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversQuery) error {
-	b := moversListBody{moversQuery: a, List: map[string]string{"cho": "waiting", "trung": "doubts", "da-khop": "moved"}[r.PathValue("list")]}
+	b := moversListBody{moversQuery: a, List: map[string]string{"cho": "waiting", "trung": "doubts", "da-khop": "moved", "tinh-khac": "abroad"}[r.PathValue("list")]}
 	cases, ok := a.List(b.List, a.Commune)
 	if !ok {
 		return localui.ErrNotFound
 	}
-	page, _ := strconv.Atoi(r.URL.Query().Get("trang"))
-	last := max(len(cases)-1, 0) / moversOnPage
-	page, b.Total = min(max(page, 0), last), len(cases)
-	href := func(n int) string {
-		if n < 0 || n > last {
-			return ""
-		}
-		return r.URL.Path + "?" + url.Values{"xa": {a.Commune}, "trang": {strconv.Itoa(n)}}.Encode()
-	}
-	b.Prev, b.Next = href(page-1), href(page+1)
-	named, err := h.o.Movers.Ledger.LookUpPersons(cases[page*moversOnPage:min((page+1)*moversOnPage, len(cases))],
+	var first int
+	b.Total = len(cases)
+	first, b.Prev, b.Next = moversPaging(r, b.Total, url.Values{"xa": {a.Commune}})
+	named, err := h.o.Movers.Ledger.LookUpPersons(cases[first:min(first+moversOnPage, len(cases))],
 		func(ids string) error { return h.record(r, v, "movers."+b.List, ids) })
 	if err != nil {
 		return err
 	}
 	for _, n := range named {
-		b.Rows = append(b.Rows, a.row(v.Localizer, n))
+		b.Rows = append(b.Rows, moverRowOf(v.Localizer, n, a.PlaceOf(n.From), a.PlaceOf(n.To)))
 	}
 	return h.Show(w, v, http.StatusOK, "movers-list", v.Text("movers.list_"+b.List), b)
 }
 
-func (a moversQuery) row(w localui.Localizer, n movers.DetailedCase) moverRow {
-	end := func(e movers.Side, p unmatched.Person) moverEnd {
-		said := map[population.Code]string{unmatched.LivesHere: w.Text("movers.said_here"), unmatched.Denied: w.Text("movers.said_no")}
-		return moverEnd{a.Title(e.Commune), p.Name, w.Date(p.Born), localui.MaskSuffix(p.Number), said[e.Said]}
+// moversPaging returns the index of the first case on the requested page, and the links to its neighbors.
+func moversPaging(r *http.Request, total int, query url.Values) (first int, prev, next string) {
+	page, _ := strconv.Atoi(r.URL.Query().Get("trang"))
+	last := max(total-1, 0) / moversOnPage
+	page = min(max(page, 0), last)
+	href := func(n int) string {
+		if n < 0 || n > last {
+			return ""
+		}
+		query.Set("trang", strconv.Itoa(n))
+		return r.URL.Path + "?" + query.Encode()
 	}
-	row := moverRow{Kind: n.Kind, By: n.By, Date: w.Date(n.Date), Ends: [2]moverEnd{end(n.From, n.AtFrom), end(n.To, n.AtTo)}}
+	return page * moversOnPage, href(page - 1), href(page + 1)
+}
+
+func moverRowOf(w localui.Localizer, n movers.DetailedCase, from, to string) moverRow {
+	end := func(e movers.Side, place string, p unmatched.Person) moverEnd {
+		said := map[population.Code]string{unmatched.LivesHere: w.Text("movers.said_here"), unmatched.Denied: w.Text("movers.said_no")}
+		return moverEnd{place, p.Name, w.Date(p.Born), localui.MaskSuffix(p.Number), said[e.Said]}
+	}
+	row := moverRow{Kind: n.Kind, By: n.By, Date: w.Date(n.Date), Ends: [2]moverEnd{end(n.From, from, n.AtFrom), end(n.To, to, n.AtTo)}}
+	if n.Kind == movers.Death {
+		if row.Ends[0].Said = w.Text("movers.recorded_dead"); n.From.Said == unmatched.LivesHere {
+			row.Ends[0].Said = w.Text("movers.said_dead")
+		}
+	}
 	row.For, row.Against = w.MatchReasons(n.Reasons)
 	return row
 }

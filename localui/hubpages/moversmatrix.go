@@ -11,55 +11,70 @@ import (
 
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/reporting/disclosure"
 	"tramxa/localui"
+	"tramxa/replication/province/movers"
 )
+
+// moveFlows holds the moves between communes, provinces or regions in a year.
+type moveFlows struct {
+	year     int // 0 means all
+	codes    []string
+	title    func(code string) string
+	flows    []movers.Flow // largest first
+	selected string        // a code whose moves decide which places fit on the page, or ""
+	others   string        // the heading of the places that do not fit
+	outside  string        // the heading of the code "", or "" if no flow has it
+}
 
 // moveMatrix has origins as rows and destinations as columns, in the same order, followed by
 // the totals.
 type moveMatrix struct {
 	Heads []string
 	Rows  [][]matrixCell
-	Cut   bool // some communes are grouped as "others"
+	Cut   bool // some places are grouped as "others"
 }
 
 type matrixCell struct {
-	N     int
-	Class string
+	N      int
+	Class  string
+	hidden bool
 }
 
-const maxMatrixCommunes = 12
+const maxMatrixPlaces = 12
 
-// busiest returns commune codes, most moves first. If a commune is selected, only its moves count.
-func (a moversQuery) busiest() (codes []string) {
+// busiest returns the codes, most moves first. If a place is selected, only its moves count.
+func (a moveFlows) busiest() []string {
 	moves := make(map[string]int)
-	for _, f := range a.Flows(a.Year) {
-		if f.From != "" && f.To != "" && (a.Commune == "" || f.From == a.Commune || f.To == a.Commune) {
+	for _, f := range a.flows {
+		if f.From != "" && f.To != "" && (a.selected == "" || f.From == a.selected || f.To == a.selected) {
 			moves[f.From] += f.Persons
 			moves[f.To] += f.Persons
 		}
 	}
-	moves[a.Commune]++
-	for _, c := range a.Map.Communes {
-		codes = append(codes, c.Code)
-	}
+	moves[a.selected]++
+	codes := slices.Clone(a.codes)
 	smallsort.StableFunc(codes, func(x, y string) int { return moves[y] - moves[x] })
 	return codes
 }
 
-// matrix builds the origin-destination table, with every commune or with as many as fit on a page.
-func (a moversQuery) matrix(w localui.Localizer, every bool) (t moveMatrix) {
+// matrix builds the origin-destination table, with every place or with as many as fit on a page.
+func (a moveFlows) matrix(w localui.Localizer, every bool) (t moveMatrix) {
 	codes := a.busiest()
-	if t.Cut = !every && len(codes) > maxMatrixCommunes; t.Cut {
-		codes = codes[:maxMatrixCommunes-1]
+	if t.Cut = !every && len(codes) > maxMatrixPlaces; t.Cut {
+		codes = codes[:maxMatrixPlaces-1]
 	}
 	slices.Sort(codes)
 	for _, code := range codes {
-		t.Heads = append(t.Heads, a.Title(code))
+		t.Heads = append(t.Heads, a.title(code))
 	}
 	if t.Cut {
-		t.Heads = append(t.Heads, w.Text("movers.others"))
+		t.Heads = append(t.Heads, a.others)
 	}
-	t.Heads = append(t.Heads, w.Text("movers.outside"), w.Text("col.total"))
+	if a.outside != "" {
+		t.Heads = append(t.Heads, a.outside)
+	}
+	t.Heads = append(t.Heads, w.Text("col.total"))
 	for range t.Heads {
 		t.Rows = append(t.Rows, make([]matrixCell, len(t.Heads)))
 	}
@@ -73,7 +88,7 @@ func (a moversQuery) matrix(w localui.Localizer, every bool) (t moveMatrix) {
 		return len(codes)
 	}
 	most := 0
-	for _, f := range a.Flows(a.Year) { // the largest first
+	for _, f := range a.flows {
 		from, to := place(f.From), place(f.To)
 		for _, cell := range []*matrixCell{&t.Rows[from][to], &t.Rows[from][sum], &t.Rows[sum][to], &t.Rows[sum][sum]} {
 			cell.N += f.Persons
@@ -89,11 +104,34 @@ func (a moversQuery) matrix(w localui.Localizer, every bool) (t moveMatrix) {
 	return t
 }
 
-func (h *hubPages) matrixFile(w http.ResponseWriter, r *http.Request, v *localui.Visit, a moversQuery) error {
+// suppress hides the cells that the disclosure rule does not allow to be published.
+func (t moveMatrix) suppress() {
+	n := len(t.Heads)
+	table := disclosure.NewTable(n, n)
+	cell := func(from, to int) disclosure.Cell { return disclosure.Cell{(from + 1) % n, (to + 1) % n} } // index 0 is the total
+	for from, row := range t.Rows[:n-1] {
+		for to, c := range row[:n-1] {
+			table.Add(cell(from, to), c.N)
+		}
+	}
+	table.Suppress()
+	for from, row := range t.Rows {
+		for to := range row {
+			row[to].hidden = table.Hidden(cell(from, to))
+		}
+	}
+}
+
+// download sends the whole table as a file. If publish is set, small counts are hidden.
+func (a moveFlows) download(w http.ResponseWriter, r *http.Request, v *localui.Visit, publish bool, notes ...string) error {
 	var b bytes.Buffer
 	format, t, period, name := r.PathValue("format"), a.matrix(v.Localizer, true), v.Text("movers.all_years"), "moi-nam"
-	if a.Year != 0 {
-		period, name = strconv.Itoa(a.Year), strconv.Itoa(a.Year)
+	if a.year != 0 {
+		period, name = strconv.Itoa(a.year), strconv.Itoa(a.year)
+	}
+	if publish {
+		t.suppress()
+		name, notes = name+"_cong-bo", append(notes, v.Text("migration.hidden"))
 	}
 	out, err := tablewriter.New(format, &b, v.Text("movers.ways"))
 	if err != nil {
@@ -110,9 +148,16 @@ func (h *hubPages) matrixFile(w http.ResponseWriter, r *http.Request, v *localui
 	for i, row := range t.Rows {
 		cells := []string{t.Heads[i]}
 		for _, c := range row {
-			cells = append(cells, strconv.Itoa(c.N))
+			if c.hidden {
+				cells = append(cells, "*")
+			} else {
+				cells = append(cells, strconv.Itoa(c.N))
+			}
 		}
 		err = errors.Join(err, out.Row(cells...))
+	}
+	for _, note := range notes {
+		err = errors.Join(err, out.Row(append([]string{note}, make([]string, len(t.Heads))...)...))
 	}
 	if err = errors.Join(err, out.Close()); err != nil {
 		return err

@@ -39,14 +39,19 @@ func (h *hubPages) moves(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	for i, m := range list {
 		l := moveLine{Handover: m, FromName: name(m.From), ToName: name(m.To), GivenOn: v.Date(m.Given), TakenOn: v.Date(m.Taken),
 			CheckResult: localui.CheckResult{Class: "good", Sign: "✓", Text: v.Text("moves.arrived")}}
+		if m.Place != "" && m.From == 0 {
+			l.FromName = m.Place
+		} else if m.Place != "" && m.To == 0 {
+			l.ToName = m.Place
+		}
 		switch {
 		case m.Altered:
 			l.CheckResult = localui.CheckResult{Class: "bad", Sign: "⚠", Text: v.Text("moves.altered")}
 		case m.Also != 0:
 			l.CheckResult = localui.CheckResult{Class: "bad", Sign: "⚠", Text: v.Text("moves.twice", "name", name(m.Also))}
-		case m.To == 0:
+		case !m.Accepted():
 			l.CheckResult = localui.CheckResult{Class: "info", Sign: "●", Text: v.Text("moves.waiting")}
-		case m.From == 0:
+		case !m.Confirmed:
 			l.Text = v.Text("moves.from_far")
 		case m.Arrived < m.Persons:
 			l.CheckResult = localui.CheckResult{Class: "warn", Sign: "⚠", Text: v.Text("moves.fewer", "n", strconv.Itoa(m.Persons-m.Arrived))}

@@ -28,7 +28,7 @@ func Movers(std cliout.Stdio) *cobra.Command {
 	dir := nodecli.DirFlag(f, "hub node")
 	commune := f.String("commune", "", "limit the output to the commune with this code")
 	year := f.Int("year", 0, "year of the origins and destinations (default: all)")
-	list := f.String("list", "", "list persons: waiting, doubts or moved; the access is recorded in the audit log")
+	list := f.String("list", "", "list persons: waiting, doubts, moved, or abroad (open cases with other provinces); the access is recorded in the audit log")
 	why := f.String("why", "", "purpose to record in the audit log")
 	asJSON := nodecli.JSONFlag(f)
 	return cli.Run(cmd, func(ctx context.Context, _ []string) error {
@@ -61,7 +61,7 @@ func showMovers(w io.Writer, a hubnode.MoversResponse) error {
 	if b.Communes != a.Population {
 		fmt.Fprintf(t, "the population in 'hub figures' is %d: it leaves out visitors, and records that count in a later month\n", a.Population)
 	}
-	fmt.Fprintf(t, "%d waiting, %d doubts, %d moved\n\nfrom\tto\tpersons\n", a.Counts["waiting"], a.Counts["doubts"], a.Counts["moved"])
+	fmt.Fprintf(t, "%d waiting, %d doubts, %d moved; %d open with other provinces\n\nfrom\tto\tpersons\n", a.Counts["waiting"], a.Counts["doubts"], a.Counts["moved"], a.Counts["abroad"])
 	for _, f := range a.Flows {
 		fmt.Fprintf(t, "%s\t%s\t%d\n", cmp.Or(a.Communes[f.From], "outside or unknown"), cmp.Or(a.Communes[f.To], "outside or unknown"), f.Persons)
 	}
@@ -78,7 +78,7 @@ func showMoverCases(w io.Writer, a hubnode.MoversResponse) error {
 		}
 		p := cmp.Or(c.AtFrom, c.AtTo)
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", c.Kind, c.Date, p.Name, p.Born,
-			a.Communes[c.From.Commune], c.From.Person, a.Communes[c.To.Commune], c.To.Person, strings.Join(reasons, ", "))
+			cmp.Or(c.From.Place, a.Communes[c.From.Commune]), c.From.Person, cmp.Or(c.To.Place, a.Communes[c.To.Commune]), c.To.Person, strings.Join(reasons, ", "))
 	}
 	return t.Flush()
 }

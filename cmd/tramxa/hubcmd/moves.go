@@ -33,8 +33,12 @@ func showMoves(w io.Writer, list []movers.Handover) error {
 			state = "not what was signed"
 		case m.Also != 0:
 			state = fmt.Sprintf("station %d took them in too", m.Also)
-		case m.To == 0:
+		case !m.Accepted():
 			state = "awaited"
+		case m.Place != "" && m.From == 0:
+			state = "arrived from " + m.Place
+		case m.Place != "" && m.To == 0:
+			state = "arrived in " + m.Place
 		case m.From == 0:
 			state = "from another province, not confirmed"
 		}

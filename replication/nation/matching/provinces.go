@@ -49,7 +49,7 @@ func (p *pass) readProvinces(ctx context.Context) error {
 			r.State = Silent
 		default:
 			r.State, r.Error = Unavailable, cmp.Or(r.Error, "its tables are empty; its hub must send everything again")
-			r.Residents, r.CountedAt, r.FedAt = was.Residents, was.CountedAt, was.FedAt
+			r.Communes, r.Residents, r.CountedAt, r.FedAt = was.Communes, was.Residents, was.CountedAt, was.FedAt
 		}
 	}
 	return nil
@@ -84,6 +84,7 @@ func (p *pass) readProvince(ctx context.Context, r *ProvinceResult) error {
 		u := borders.Unit{Code: v.text(), Kind: v.text(), Name: v.text()}
 		titles[u.Code] = u.Title()
 	}
+	inhabited := make(map[string]bool)
 	var changes [][2]string
 	err := runSteps(ctx,
 		read(func(v *row) {
@@ -116,8 +117,11 @@ func (p *pass) readProvince(ctx context.Context, r *ProvinceResult) error {
 			}
 		}, "SELECT station, item, answer FROM %s ORDER BY seq", "answer"),
 		read(func(v *row) {
-			if keys[v.book()] != 0 {
-				r.Residents += v.int()
+			if b := p.country.Books[keys[v.book()]]; b != nil {
+				for _, code := range b.Communes {
+					inhabited[code] = true
+				}
+				r.Communes, r.Residents = len(inhabited), r.Residents+v.int()
 			}
 		}, "SELECT station, count(*) FROM %s WHERE "+isResident+" GROUP BY station", "person"))
 	for key := journal.Station(len(p.country.Books) - len(keys) + 1); int(key) <= len(p.country.Books); key++ {

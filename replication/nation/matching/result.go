@@ -73,6 +73,7 @@ type ProvinceResult struct {
 	Error     string    `json:"error,omitempty"`
 	FedAt     time.Time `json:"fed_at,omitzero"`     // the end of its hub's last sync before CountedAt
 	CountedAt time.Time `json:"counted_at,omitzero"` // zero if Residents is unknown
+	Communes  int       `json:"communes"`            // that have a book with residents
 	Residents int       `json:"residents"`
 	Open      Open      `json:"open"` // a case counts in both of its provinces
 }

@@ -178,10 +178,15 @@ func (r *Result) Flows(year int) []Flow {
 	for k, n := range sums {
 		list = append(list, Flow{k.from, k.to, n})
 	}
+	SortFlows(list)
+	return list
+}
+
+// SortFlows sorts flows, largest first.
+func SortFlows(list []Flow) {
 	smallsort.Func(list, func(a, b Flow) int {
 		return cmp.Or(b.Persons-a.Persons, cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 	})
-	return list
 }
 
 // Years returns the years that have moves, in ascending order.

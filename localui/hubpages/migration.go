@@ -1,0 +1,162 @@
+package hubpages
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/clock"
+	"tramxa/localui"
+	"tramxa/replication/nation/matching"
+)
+
+const migrationPath = "/di-cu"
+
+// migrationPages are the nation's pages about moves and duplicates between provinces. They read only stored results.
+type migrationPages struct {
+	*hubPages
+	matcher *matching.Matcher
+}
+
+// AddMigration adds the pages about moves and duplicates between provinces.
+func (t *Tier) AddMigration(m *matching.Matcher) {
+	p := migrationPages{t.h, m}
+	t.Add(Page{"GET " + migrationPath, seeWork, "menu.migration", p.overview},
+		Page{"POST " + migrationPath, manage, "", p.start},
+		Page{"GET " + migrationPath + "/bang/{format}", seeWork, "", p.download},
+		Page{"GET " + migrationPath + "/danh-sach", seePersons, "", p.cases})
+}
+
+type migrationBody struct {
+	matching.Status
+	Migration      matching.Migration
+	ByRegion       bool
+	Selected       string
+	Ways           moveMatrix
+	Notes          []string // what makes the figures incomplete
+	When           string
+	Lines          []migrationLine
+	Proofs         map[string]int
+	Communes       int
+	Names, Manager bool // the user may open the list of persons, and start a pass
+}
+
+type migrationLine struct {
+	matching.ProvinceResult
+	Fed string
+}
+
+const migrationTime = "15:04 02/01/2006"
+
+// read returns the last result for the requested year and kind of place. Its Result is nil before the first pass.
+func (p migrationPages) read(r *http.Request, v *localui.Visit) (b migrationBody, flows moveFlows, err error) {
+	q := r.URL.Query()
+	b.ByRegion, b.Selected = q.Get("theo") == "vung", q.Get("tinh")
+	if b.Status, err = p.matcher.Status(r.Context()); err != nil || b.Result == nil {
+		return b, flows, err
+	}
+	year, _ := strconv.Atoi(q.Get("nam"))
+	if q.Get("nam") != "" && !slices.Contains(b.Years(), year) {
+		return b, flows, localui.ErrNotFound
+	}
+	if b.Migration, err = p.matcher.Migration(b.Result, year, b.ByRegion); err != nil {
+		return b, flows, err
+	}
+	names := make(map[string]string)
+	flows = moveFlows{year: year, title: func(code string) string { return names[code] }, flows: b.Migration.Flows, selected: b.Selected, others: v.Text("migration.others")}
+	for _, place := range b.Migration.Places {
+		names[place.Code], flows.codes = place.Name, append(flows.codes, place.Code)
+	}
+	var missing, unavailable []string
+	for _, province := range b.Provinces {
+		line := migrationLine{ProvinceResult: province}
+		if b.Communes += province.Communes; province.CountedAt.IsZero() {
+			missing = append(missing, province.Title())
+		} else {
+			line.Fed = province.FedAt.In(clock.Country).Format(migrationTime)
+		}
+		if province.State == matching.Unavailable {
+			unavailable = append(unavailable, province.Title())
+		}
+		if province.State != matching.Silent {
+			b.Lines = append(b.Lines, line)
+		}
+	}
+	if len(missing) > 0 {
+		b.Notes = append(b.Notes, v.Text("migration.missing", "n", len(missing), "names", strings.Join(missing, ", ")))
+	}
+	if len(unavailable) > 0 {
+		b.Notes = append(b.Notes, v.Text("migration.unavailable", "names", strings.Join(unavailable, ", ")))
+	}
+	b.When = b.At.In(clock.Country).Format(migrationTime)
+	return b, flows, nil
+}
+
+func (p migrationPages) overview(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	b, flows, err := p.read(r, v)
+	if err != nil {
+		return err
+	}
+	b.Names, b.Manager = p.may(v, seePersons), p.may(v, manage)
+	if b.Result != nil {
+		b.Ways, b.Proofs = flows.matrix(v.Localizer, false), make(map[string]int)
+		for by, n := range b.Moves {
+			b.Proofs[string(by)], b.Proofs["all"] = n, b.Proofs["all"]+n
+		}
+	}
+	return p.Show(w, v, http.StatusOK, "migration", v.Text("migration.title"), b)
+}
+
+func (p migrationPages) start(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if err := p.record(r, v, "matching.run", ""); err != nil {
+		return err
+	}
+	p.matcher.Request()
+	return localui.Redirect(w, r, migrationPath)
+}
+
+// download sends the matrix. Only the table of one year by provinces can be published, because a second
+// table with sums of its cells could reveal the hidden ones.
+func (p migrationPages) download(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	b, flows, err := p.read(r, v)
+	publish := r.URL.Query().Has("cong-bo")
+	if err != nil || b.Result == nil || publish && (b.ByRegion || flows.year == 0) {
+		return cmp.Or(err, localui.ErrNotFound)
+	}
+	return flows.download(w, r, v, publish, append(b.Notes, v.Text("migration.ways_about"), v.Text("migration.as_of", "time", b.When))...)
+}
+
+type migrationCasesBody struct {
+	Province   *matching.ProvinceResult // nil for all
+	Total      int
+	List       string
+	Rows       []moverRow
+	Prev, Next string
+}
+
+// cases shows the persons of the open cases, and logs the access in the audit log.
+func (p migrationPages) cases(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	s, err := p.matcher.Status(r.Context())
+	code := r.URL.Query().Get("tinh")
+	if err != nil || s.Result == nil || code != "" && s.Province(code).State == "" {
+		return cmp.Or(err, localui.ErrNotFound)
+	}
+	b := migrationCasesBody{Total: s.Open.Sum(), List: "abroad"}
+	if code != "" {
+		b.Province = s.Province(code)
+		b.Total = b.Province.Open.Sum()
+	}
+	var first int
+	first, b.Prev, b.Next = moversPaging(r, b.Total, url.Values{"tinh": {code}})
+	list, err := p.matcher.Cases(r.Context(), code, first, moversOnPage, func(keys string) error { return p.record(r, v, "movers.abroad", keys) })
+	if err != nil {
+		return err
+	}
+	for _, c := range list {
+		b.Rows = append(b.Rows, moverRowOf(v.Localizer, c, c.From.Place, c.To.Place))
+	}
+	return p.Show(w, v, http.StatusOK, "migration-cases", v.Text("movers.list_abroad"), b)
+}
