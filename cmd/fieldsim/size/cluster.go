@@ -26,7 +26,7 @@ type node struct {
 	spent float64      // CPU seconds of its earlier processes
 }
 
-func (n *node) cpu() float64 { return n.spent + processCPU(int(n.pid.Load())) }
+func (n *node) CPU() float64 { return n.spent + processCPU(int(n.pid.Load())) }
 
 type cluster struct {
 	Options
@@ -117,7 +117,7 @@ func (c *cluster) run(n *node) (err error) {
 }
 
 func (c *cluster) restart(n *node) error {
-	n.spent = n.cpu()
+	n.spent = n.CPU()
 	n.pid.Store(0)
 	if err := n.cmd.Process.Kill(); err != nil {
 		return err

@@ -2,7 +2,7 @@ package size
 
 import "golang.org/x/sys/unix"
 
-// processCPU returns the CPU seconds of a process, or 0 if unavailable. Unlike cpu, it is not rounded to
+// processCPU returns the CPU seconds of a process, or 0 if unavailable. Unlike CPU, it is not rounded to
 // 10 ms, which is as long as a request takes.
 func processCPU(pid int) float64 {
 	var t unix.Timespec

@@ -49,7 +49,7 @@ func (c *cluster) feed(ctx context.Context) (err error) {
 }
 
 func (f feeding) measureStep(ctx context.Context, name string, step func(context.Context, *pgx.Conn, *Row) error) error {
-	before := cpu(f.server.Pid)
+	before := CPU(f.server.Pid)
 	db, err := pgx.Connect(ctx, f.server.URL("postgres"))
 	if err != nil {
 		return err
@@ -65,7 +65,7 @@ func (f feeding) measureStep(ctx context.Context, name string, step func(context
 		return err
 	}
 	time.Sleep(300 * time.Millisecond) // a session's CPU time is counted only after its process exits
-	r.Database.CPU = round(cpu(f.server.Pid) - before)
+	r.Database.CPU = round(CPU(f.server.Pid) - before)
 	return f.Emit(r)
 }
 

@@ -27,7 +27,7 @@ func (c *cluster) rest(ctx context.Context) error {
 	const quiet, busy = 12 * time.Second, 0.08 // idle means below this CPU share for this long
 	used := func() (seconds float64) {
 		for _, n := range c.nodes {
-			seconds += n.cpu() / float64(len(c.nodes))
+			seconds += n.CPU() / float64(len(c.nodes))
 		}
 		return seconds
 	}

@@ -19,8 +19,8 @@ type Usage struct {
 	Disk     int64   `json:"disk_mb"`               // the node's directory at the end
 }
 
-// cpu returns the CPU seconds of a process and its exited children, or 0 if unavailable.
-func cpu(pid int) (seconds float64) {
+// CPU returns the CPU seconds of a process and its exited children, or 0 if unavailable.
+func CPU(pid int) (seconds float64) {
 	b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	_, rest, _ := strings.Cut(string(b), ") ")
 	if f := strings.Fields(rest); len(f) > 14 {
@@ -67,7 +67,7 @@ func (c *cluster) measure(name string, step func(*Row) error) error {
 func (c *cluster) watch(name string, step func(*Row) error) (Row, error) {
 	used := make([]Usage, len(c.nodes))
 	for i, n := range c.nodes {
-		used[i] = Usage{Node: n.ID, CPU: n.cpu()}
+		used[i] = Usage{Node: n.ID, CPU: n.CPU()}
 	}
 	r, done := Row{Step: name}, make(chan error, 1)
 	go func() {
@@ -89,7 +89,7 @@ func (c *cluster) watch(name string, step func(*Row) error) (Row, error) {
 		}
 	}
 	for i, n := range c.nodes {
-		used[i].CPU, used[i].Disk = round(n.cpu()-used[i].CPU), megabytes(n.dir)
+		used[i].CPU, used[i].Disk = round(n.CPU()-used[i].CPU), megabytes(n.dir)
 	}
 	r.Nodes = used
 	return r, nil

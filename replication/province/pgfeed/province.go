@@ -43,11 +43,15 @@ type stationList struct {
 	sheets  [len(ofProvince)]*copyData
 }
 
-func readStationList(h *hub.Hub, v *fsm.View, province int, today population.Date) (stationList, error) {
-	var r stationList
+func newStationList(province int) (r stationList) {
 	for i, t := range ofProvince {
 		r.sheets[i] = &copyData{table: t, leading: fmt.Sprint(province)}
 	}
+	return r
+}
+
+func readStationList(h *hub.Hub, v *fsm.View, province int, today population.Date) (stationList, error) {
+	r := newStationList(province)
 	books, err1 := hub.AllBooks(v)
 	changes, err2 := borders.Changes(v)
 	eras, err3 := borders.Eras(h, v)
