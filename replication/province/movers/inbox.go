@@ -118,20 +118,25 @@ func (c *inboxCache) update(v *fsm.View) (changed bool, err error) {
 	}
 	*c = inboxCache{state: state, slips: make(map[entryRef]*Finding)}
 	for _, d := range docs {
-		f := new(Finding)
-		switch {
-		case json.Unmarshal(d.Value, f) != nil || (f.From.Province == 0) == (f.To.Province == 0):
-		case f.Kind == Slip && f.From.Province == 0:
-			c.slips[entryRef{f.From.Station, f.Given.Seq}] = f
-		case f.Kind == Slip:
-			c.slips[entryRef{f.To.Station, f.Taken.Seq}] = f
-		case f.askable():
-			f.number, f.seq, f.far = f.Number, f.Seq, f
-			c.cases = append(c.cases, f.Case)
-		}
+		c.add(d.Value)
 	}
 	smallsort.StableFunc(c.cases, newestFirst)
 	return true, nil
+}
+
+// add decodes a finding. It ignores one that is invalid or of an unknown kind.
+func (c *inboxCache) add(body []byte) {
+	f := new(Finding)
+	switch {
+	case json.Unmarshal(body, f) != nil || (f.From.Province == 0) == (f.To.Province == 0):
+	case f.Kind == Slip && f.From.Province == 0:
+		c.slips[entryRef{f.From.Station, f.Given.Seq}] = f
+	case f.Kind == Slip:
+		c.slips[entryRef{f.To.Station, f.Taken.Seq}] = f
+	case f.askable():
+		f.number, f.seq, f.far = f.Number, f.Seq, f
+		c.cases = append(c.cases, f.Case)
+	}
 }
 
 // askable reports whether f makes a valid item. A station drops a whole message that has an invalid one.
