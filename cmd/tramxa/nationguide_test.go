@@ -47,6 +47,7 @@ func TestNationGuide(t *testing.T) {
 	if long() {
 		c.releasedHub()
 	}
+	c.matchProvinces()
 	for line, done := range c.typed {
 		if !done && !t.Failed() {
 			t.Errorf("not tried: %s", line)

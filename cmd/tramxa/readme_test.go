@@ -202,7 +202,7 @@ func (p *scene) elsewhere(leaf string) bool {
 	word, _, _ := strings.Cut(leaf, " ")
 	places := map[string][]string{
 		"district": {"cmd/tramxa/testdata/script/district.txtar"},
-		"nation":   {"cmd/tramxa/nationguide_test.go"},
+		"nation":   {"cmd/tramxa/nationguide_test.go", "cmd/tramxa/nationmatch_test.go"},
 		"machine":  {"cmd/tramxa/testdata/script/machine.txtar", "images/overlay/etc/systemd/system/*.service"},
 		"update":   {"cmd/tramxa/testdata/script/update.txtar", "images/overlay/etc/systemd/system/*.service"},
 		"service":  {"service/servicetest/*_test.go"},

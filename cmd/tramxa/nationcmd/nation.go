@@ -23,7 +23,7 @@ func Command(std cliout.Stdio) *cobra.Command {
 	return cli.Group("nation", "Run the national level, which keeps all provinces in PostgreSQL", slices.Concat(
 		[]*cobra.Command{initCommand(std), runCommand(std), statusCommand(std)},
 		office.Commands(std),
-		[]*cobra.Command{regionsCommand(std), pagesCommand(std), passwordCommand(std), acceptKeyCommand(std)},
+		[]*cobra.Command{matchCommand(std), migrationCommand(std), regionsCommand(std), pagesCommand(std), passwordCommand(std), acceptKeyCommand(std)},
 		[]*cobra.Command{nodecli.Operator(std, "nation", nationnode.Opener), nodecli.Audit(std, "nation", nationnode.Opener)},
 	)...)
 }

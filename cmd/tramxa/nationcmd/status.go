@@ -96,6 +96,7 @@ func printStatus(c nodecli.Call, s nationnode.Status) error {
 			fmt.Fprintf(&b, "%s (%s): %s\n", state, codes, advice[state])
 		}
 	}
+	showMatchingStatus(&b, s.Matching)
 	_, err := io.WriteString(c.Out, b.String())
 	return err
 }

@@ -21,6 +21,8 @@ type Status struct {
 	Page    string           `json:"page,omitempty"` // host:port of the local pages
 	Sites   []tlssite.Status `json:"sites"`
 	Problem *control.Problem `json:"problem,omitempty"` // why the main server cannot be read
+
+	Matching *MatchingStatus `json:"matching,omitempty"`
 }
 
 // A KeyRequest is the request body of 'nation accept-key'.
@@ -39,6 +41,8 @@ func (n *Node) Handler() http.Handler {
 	handle("POST /v1/key", n.acceptKey)
 	handle("GET /v1/regions", n.serveRegions)
 	handle("POST /v1/regions", n.changeRegion)
+	handle("POST /v1/match", n.serveMatch)
+	handle("GET /v1/migration", n.serveMigration)
 	n.registerOffice(handle)
 	staffctl.Handlers{
 		Accounts: func() (*staff.Service, error) { return n.Staff, nil }, Store: n.Store, Node: "nation",
@@ -52,6 +56,8 @@ func (n *Node) serveStatus(w http.ResponseWriter, r *http.Request) error {
 	var err error
 	if s.Status, err = n.Figures.Refresh(r.Context()); err != nil {
 		s.Problem = new(control.NewProblem(Explain(err)))
+	} else {
+		s.Matching = n.matchingStatus(r.Context())
 	}
 	return cliout.WriteJSON(w, s)
 }

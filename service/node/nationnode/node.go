@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/ctxtime"
 	"tramxa/localui/hubpages"
 	"tramxa/replication/nation"
+	"tramxa/replication/nation/matching"
 	"tramxa/replication/province/staff"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -38,6 +39,7 @@ type Node struct {
 	Store   *nation.Store
 	Figures *nation.Figures
 	Staff   *staff.Service
+	Matcher *matching.Matcher
 	Addr    string // host:port of the local pages, after Start
 
 	dir      string
@@ -80,6 +82,7 @@ func Open(dir string, o Options) (*Node, error) {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, config.FileName), err)
 	}
 	n.Figures, n.Staff = nation.NewFigures(n.Store, n.now), staff.NewStandalone(n.Store, sessions, n.now)
+	n.Matcher = matching.New(n.Store, n.now)
 	return n, nil
 }
 
@@ -113,7 +116,7 @@ func (n *Node) Start(ctx context.Context, out io.Writer) (err error) {
 		return err
 	}
 	ctx, n.stopJobs = context.WithCancel(context.WithoutCancel(ctx))
-	for _, job := range []func(context.Context){n.watch, n.preload, n.maintainStaff, n.warmPages} {
+	for _, job := range []func(context.Context){n.watch, n.preload, n.maintainStaff, n.warmPages, n.matchNightly} {
 		n.jobs.Go(func() { job(ctx) })
 	}
 	fmt.Fprintf(out, "national server: database %s, pages at http://%s\n", n.Store.Location, n.Addr)

@@ -34,6 +34,7 @@ func (n *Node) servePages() error {
 	if err != nil {
 		return err
 	}
+	tier.AddMigration(n.Matcher)
 	site := nationpages.Add(tier, nationpages.Options{Store: n.Store, Figures: n.Figures, Now: n.now})
 	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/readyz" {
