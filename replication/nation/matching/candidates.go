@@ -70,7 +70,8 @@ func (p *pass) eachBook(ctx context.Context, sql string, fn func(key journal.Sta
 	}
 	for _, key := range keys {
 		b := p.country.Books[key]
-		if err := fn(key, fmt.Sprintf("%s WHERE station = %d", table(b.Province, "person"), b.Station)); err != nil {
+		// The primary key starts with the province; without it, each query would read the whole partition.
+		if err := fn(key, fmt.Sprintf("%s WHERE province = %d AND station = %d", table(b.Province, "person"), b.Province, b.Station)); err != nil {
 			return fmt.Errorf("province %02d, station %d: %w", b.Province, b.Station, err)
 		}
 	}

@@ -108,7 +108,8 @@ func (m *Matcher) Match(ctx context.Context) (*Result, error) {
 
 // begin starts a pass. All its queries see one snapshot of each server.
 const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ;
-SET LOCAL search_path = pg_temp; SET LOCAL work_mem = '64MB'; SET LOCAL jit = off; SET LOCAL datestyle = ISO; SET LOCAL statement_timeout = 0`
+SET LOCAL search_path = pg_temp; SET LOCAL work_mem = '64MB'; SET LOCAL temp_buffers = '256MB';
+SET LOCAL jit = off; SET LOCAL datestyle = ISO; SET LOCAL statement_timeout = 0`
 
 func (m *Matcher) match(ctx context.Context) (*Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
