@@ -16,7 +16,6 @@ import (
 	"tramxa/appliance/register"
 	"tramxa/localui/dashboard"
 	"tramxa/replication/nation"
-	"tramxa/replication/nation/matching"
 	"tramxa/replication/postgres/pgtemp"
 	"tramxa/replication/province/pgfeed"
 	"tramxa/replication/province/staff"
@@ -160,7 +159,7 @@ func (t *Tiers) startNation(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	result, err := matching.New(t.Nation.Store, time.Now).Match(ctx)
+	result, err := t.Nation.Matcher.Match(ctx)
 	if err != nil {
 		return err
 	}
@@ -202,7 +201,7 @@ func (t *Tiers) feed(ctx context.Context, run func(pgfeed.Feed, pgfeed.Target) e
 func (t *Tiers) showNation() {
 	w := tabwriter.NewWriter(t.out, 2, 8, 2, ' ', 0)
 	fmt.Fprintf(w, "\nthe nation, ready after %.0f s; across provinces it found %d moves and %d duplicate\n", time.Since(t.started).Seconds(), t.matched.Moves, t.matched.Duplicates)
-	for _, p := range [][2]string{{"board", "/"}, {"dashboard", dashboard.Path}, {"map", "/ban-do"}, {"movers", "/di-den"}} {
+	for _, p := range [][2]string{{"board", "/"}, {"dashboard", dashboard.Path}, {"map", "/ban-do"}, {"migration", "/di-cu"}} {
 		fmt.Fprintf(w, "  %s\thttp://%s%s\n", p[0], t.Nation.Addr, p[1])
 	}
 	fmt.Fprintf(w, "  commands\ttramxa nation … --dir %s\n", filepath.Join(t.Options.Dir, "nation"))
