@@ -1,11 +1,17 @@
 package main
 
 import (
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/register"
+	"tramxa/service/installdir"
+	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
+	"tramxa/service/node/station"
 )
 
 // rejectDistrict fails if a command of a station or hub is given a district server's directory. The
@@ -21,4 +27,21 @@ func rejectDistrict(cmd *cobra.Command, _ []string) (err error) {
 		_, err = config.ReadStation(dir.Value.String())
 	}
 	return err
+}
+
+// finalizeDistrict runs 'update finalize' on a district server, which has no register to back up.
+func finalizeDistrict(base installdir.Base, asJSON bool, out io.Writer) error {
+	level := register.MaxLevel()
+	slots, err := config.OpenSlots(base.Station())
+	if slots != nil {
+		err = slots.Finalize(int(level))
+	}
+	if err != nil {
+		return explainUpdate(err)
+	}
+	if asJSON {
+		return cliout.WriteJSON(out, station.FinalizeResponse{Level: level, Newest: level})
+	}
+	printBoth(out, i18n.Sprintf("Máy chủ khu vực đã ở mức dữ liệu %d.", "the district server is at data level %d.", level))
+	return nil
 }

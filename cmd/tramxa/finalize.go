@@ -66,11 +66,11 @@ func updateFinalizeCommand(std cliout.Stdio) *cobra.Command {
 		if *opts.stations {
 			return cliout.Usagef("--stations applies only to a hub")
 		}
-		if config.IsDistrict(base.Station()) {
-			return cliout.Refusedf("a district server has no register, so there is nothing to finalize; it forwards records of every data level")
-		}
 		if err := hubnode.BecomeOwner(*baseDir); err != nil {
 			return err
+		}
+		if config.IsDistrict(base.Station()) {
+			return finalizeDistrict(base, *opts.asJSON, std.Out)
 		}
 		return nodecli.WithStation(ctx, base.Station(), std, func(c *control.Client) error {
 			return postFinalize(ctx, opts, c, std.Out, func(a station.FinalizeResponse) {

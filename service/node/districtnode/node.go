@@ -27,6 +27,7 @@ import (
 	"tramxa/service/node/httpserver"
 	"tramxa/service/node/pc"
 	"tramxa/service/node/updater"
+	"tramxa/service/update"
 )
 
 // Files in a district's directory, in addition to those of package district.
@@ -68,6 +69,7 @@ type Node struct {
 	pages      *httpserver.StationServer
 	setupCode  string
 	updates    *updater.Updater // nil if not installed
+	slots      *update.Store    // set with updates
 	restarting atomic.Bool
 	stop       context.CancelCauseFunc
 	stopped    context.Context

@@ -64,16 +64,30 @@ func readSummaries(name string) (*summaryStore, error) {
 	return s, nil
 }
 
-// receiveSummary verifies a summary against the roster and stores it.
 func (n *Node) receiveSummary(ctx context.Context, from district.Member, data []byte) error {
+	var confirmed district.Mark
+	for _, s := range n.Server.Status().Stations {
+		if s.Station == from.Station {
+			confirmed = s.Confirmed
+		}
+	}
+	return n.summaries.receive(ctx, from, confirmed, data)
+}
+
+// receive verifies a summary against the roster and the province's mark, and stores it. A summary of an outdated
+// or diverged register, as after a restore from a backup, is refused because it would pass for confirmed.
+func (s *summaryStore) receive(ctx context.Context, from district.Member, confirmed district.Mark, data []byte) error {
 	signed, err := summary.Verify(data, from.Key)
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
-	}
-	if signed.Station != from.Station || signed.Province != "" {
+	case signed.Station != from.Station || signed.Province != "":
 		return fmt.Errorf("station %d sent a summary that is not its own", from.Station)
+	case signed.Withdraws():
+	case signed.Seq < confirmed.Seq, signed.Seq == confirmed.Seq && signed.Seq > 0 && signed.Hash != confirmed.Hash:
+		return fmt.Errorf("the summary counts the register at record %d, but the province has newer or different records, up to %d", signed.Seq, confirmed.Seq)
 	}
-	return n.summaries.put(ctx, signed)
+	return s.put(ctx, signed)
 }
 
 // put stores signed unless the store has a later issue.
@@ -117,7 +131,9 @@ func (s *summaryStore) newest(station journal.Station) (month population.Period)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, e := range s.index[station] {
-		month = max(month, e.Month)
+		if !e.Withdraws() {
+			month = max(month, e.Month)
+		}
 	}
 	return month
 }

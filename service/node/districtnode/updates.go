@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"tramxa/appliance/lib/ctxtime"
 	"tramxa/service/node/station"
 	"tramxa/service/node/updater"
 )
@@ -21,6 +22,7 @@ func (n *Node) openUpdates() {
 		n.o.Log.Info("updates are not available", "cause", err)
 		return
 	}
+	n.slots = slots
 	n.updates = updater.New(updater.Node{
 		Launcher: n.o.Launcher, Restart: n.restart, RestartPending: n.restarting.Load, CheckHealth: n.checkHealth, Log: n.o.Log,
 		Now:    func() (time.Time, bool) { return n.o.Now(), !n.clockIsBehind() },
@@ -28,8 +30,17 @@ func (n *Node) openUpdates() {
 	}, slots)
 }
 
+// firstLevel is the data level of the first version that can run a district server. Finalizing it
+// prevents a rollback to an older one.
+const firstLevel = 5
+
 func (n *Node) runUpdates(ctx context.Context) {
-	if n.updates != nil {
-		_ = n.updates.Run(ctx) // only returns ctx's error
+	if n.updates == nil {
+		return
 	}
+	n.running.Go(func() { // fails while a version is on trial
+		for n.slots.Finalize(firstLevel) != nil && ctxtime.Sleep(ctx, time.Minute) {
+		}
+	})
+	_ = n.updates.Run(ctx) // only returns ctx's error
 }
