@@ -33,7 +33,6 @@ type Problem struct {
 type Station struct {
 	district.StationStatus
 	Commune string            `json:"commune"`
-	Waiting uint64            `json:"waiting"`
 	Summary population.Period `json:"summary,omitzero"` // the newest month with a summary
 	Former  bool              `json:"former,omitempty"` // it is no longer on the roster
 }

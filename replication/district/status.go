@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"path/filepath"
 	"slices"
 	"time"
@@ -32,6 +33,7 @@ type StationStatus struct {
 	Member
 	Confirmed Mark        `json:"confirmed"` // by the hub, at the last exchange
 	Held      journal.Seq `json:"held"`      // the last record in a file that was not refused; at least Confirmed.Seq
+	Waiting   uint64      `json:"waiting"`   // unconfirmed records in those files
 	Files     int         `json:"files"`
 	Bytes     int64       `json:"bytes"`
 	Oldest    time.Time   `json:"oldest,omitzero"`
@@ -66,14 +68,16 @@ func (s *Server) Status() Status {
 func (s *Server) stationStatus(m Member) StationStatus {
 	st := StationStatus{Member: m, Confirmed: findMark(s.state.Marks, m.Station), Contact: s.state.Contacts[m.Station]}
 	st.Held = st.Confirmed.Seq
+	after := journal.Seq(math.MaxInt64) // the station may have sent directly since the last exchange
 	for _, q := range s.spool.queues {
 		for i := 0; q.station == m.Station && i < len(q.files); i++ {
 			f := q.files[i]
 			st.Files, st.Bytes, st.Oldest = st.Files+1, st.Bytes+f.size, earlier(st.Oldest, f.received.UTC())
 			if why := q.refusal(f.id); why != "" {
 				st.Refused = cmp.Or(st.Refused, why)
-			} else {
-				st.Held = max(st.Held, f.Last)
+			} else if f.Last > st.Confirmed.Seq {
+				st.Held, after = max(st.Held, f.Last), min(after, f.After)
+				st.Waiting = uint64(st.Held - max(after, st.Confirmed.Seq))
 			}
 		}
 	}

@@ -32,7 +32,7 @@ func (n *Node) Status() districtpages.Status {
 	}
 	for _, m := range s.Stations {
 		_, listed := roster.Member(m.Station)
-		one := districtpages.Station{StationStatus: m, Commune: communeOf(roster, m.Unit).Title(), Waiting: uint64(m.Held - m.Confirmed.Seq),
+		one := districtpages.Station{StationStatus: m, Commune: communeOf(roster, m.Unit).Title(),
 			Summary: n.summaries.newest(m.Station), Former: !listed}
 		st.Waiting, st.Stations = st.Waiting+one.Waiting, append(st.Stations, one)
 	}
