@@ -49,6 +49,8 @@ type queue struct {
 	install Installation
 	files   []spooled // records files by first record, then the extras file
 	queueState
+
+	stalled time.Time // when forwarding last broke off in it, so that the other queues go first
 }
 
 type queueState struct {

@@ -1,6 +1,7 @@
 package district
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -106,6 +107,9 @@ func (s *Server) exchange(ctx context.Context, addr string, retry bool) error {
 	var failure error
 	for _, q := range s.queuesByAge() {
 		if err := s.forward(ctx, addr, q, sent, reply.Partials); isOutage(err) {
+			s.mu.Lock()
+			q.stalled = time.Now()
+			s.mu.Unlock()
 			return err
 		} else if err != nil { // the other stations' files go on
 			failure = fmt.Errorf("station %d: %w", q.station, err)
@@ -163,7 +167,7 @@ func (s *Server) settle(r Result) {
 	s.spool.settle(r, s.now())
 }
 
-// queuesByAge returns the queues that have files, the one with the oldest file first.
+// queuesByAge returns the queues that have files, the one with the oldest file first and stalled ones last.
 func (s *Server) queuesByAge() (list []*queue) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -172,7 +176,9 @@ func (s *Server) queuesByAge() (list []*queue) {
 			list = append(list, q)
 		}
 	}
-	smallsort.StableFunc(list, func(a, b *queue) int { return a.files[0].received.Compare(b.files[0].received) })
+	smallsort.StableFunc(list, func(a, b *queue) int {
+		return cmp.Or(a.stalled.Compare(b.stalled), a.files[0].received.Compare(b.files[0].received))
+	})
 	return list
 }
 

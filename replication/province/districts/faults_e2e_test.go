@@ -27,7 +27,7 @@ import (
 // TestDistrictFaults runs each fault with a district and stations of its own, on one hub.
 func TestDistrictFaults(t *testing.T) {
 	t.Parallel()
-	p := newProvince(t, 20)
+	p := newProvince(t, 18)
 	for name, test := range map[string]func(*testing.T, *province){
 		"disordered files": disorderedFiles, "lost PC, files first": lostPCFilesFirst, "lost PC, new PC first": lostPCNewFirst, "full disk": fullDisk,
 		"damaged disk": damagedDisk, "strangers": strangers, "moved station": movedStation, "old file": oldFile, "resume": resume, "bundle": bundle,
@@ -325,8 +325,8 @@ func oldFile(t *testing.T, p *province) {
 
 // resume sends a file over connections that each carry a fifth of it.
 func resume(t *testing.T, p *province) {
-	d, pcs := p.newSite(t, 1)
-	s := pcs[0]
+	d, pcs := p.newSite(t, 2)
+	s, other := pcs[0], pcs[1]
 	head := s.write(10)
 	f := s.file(0, head, 1<<20)
 	const limit = 200 << 10
@@ -344,7 +344,14 @@ func resume(t *testing.T, p *province) {
 		_, err = s.client.Contact(t.Context(), 0)
 	}
 	d.uplink.limit.Store(limit)
-	before := d.uplink.BytesSent()
+	before, small := d.uplink.BytesSent(), other.write(5)
+	must(t, other.visit().Err)
+	for range 2 { // the large file does not hold up the other station
+		if d.Sync(t.Context()) == nil {
+			t.Fatal("the uplink did not break")
+		}
+	}
+	p.expect(t, other, small)
 	for tries := 0; d.Status().Files > 0; tries++ {
 		if err := d.Sync(t.Context()); tries == 100 {
 			t.Fatal(err)
