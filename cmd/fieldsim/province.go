@@ -56,8 +56,8 @@ func newProvince(works []workload) (*province, error) {
 	return p, p.write(journal.InitialChainHash(g, journal.LaneRegister))
 }
 
-// write builds the journal and its batches from the workloads.
-func (p *province) write(base journal.Hash) error {
+// chain builds the journal from the workloads.
+func (p *province) chain(base journal.Hash) {
 	c := journal.Chain{Secret: p.secret, Lane: journal.LaneRegister, Hash: base}
 	p.hashes = []journal.Hash{base}
 	for _, w := range p.works {
@@ -66,6 +66,11 @@ func (p *province) write(base journal.Hash) error {
 			p.hashes = append(p.hashes, c.Add(r.Head, r.Body))
 		}
 	}
+}
+
+// write builds the journal and its batches from the workloads.
+func (p *province) write(base journal.Hash) error {
+	p.chain(base)
 	for done := 0; done < len(p.records); {
 		src := batch.Source{Origin: origin, Secret: p.secret, PreHash: p.hashes[done], Records: p.records[done:p.workEnd(done)]}
 		b, n, err := batch.EncodePrefix(src, p.key, batch.Limits{})
