@@ -18,7 +18,7 @@ func deathRow() string {
 	sum := sha256.Sum256([]byte("tramxa nation v1 death 4294967303 4294967303 1 1 52 1"))
 	return fmt.Sprintf(`{"kind":"death","from":{"commune":"00004","province":1,"place":"Phường Ba Đình, Hà Nội"},"to":{"commune":"23764","station":1,"person":%q},`+
 		`"date":"2026-05-02","by":"number","reasons":["name_same","born_same","number_same"],`+
-		`"at_from":{"name":"Võ Thị Mất","sex":"female","born":"1950-03-17","number":"457"},"number":%d,"seq":9}`,
+		`"at_from":{"name":"Võ Thị Mất","sex":2,"born":"1950-03-17","number":"457"},"number":%d,"seq":9}`,
 		population.NewID(1, 7), binary.BigEndian.Uint64(sum[:])&(1<<53-1))
 }
 
