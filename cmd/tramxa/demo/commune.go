@@ -126,8 +126,11 @@ func (c *Commune) serve(ctx context.Context) error {
 func (c *Commune) wait(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
 	defer cancel()
-	for {
+	for i := 0; ; i++ {
 		there := c.Node.Status().Waiting == 0
+		if !there && c.district != nil && i%60 == 5 { // the station would look for the response only after 16 s
+			c.Node.SyncNow()
+		}
 		for _, n := range c.of.Nodes {
 			// A node that lags does not know the station yet.
 			there = there && n.Register(journal.Station(c.Station), func(book *register.View) error {

@@ -82,7 +82,7 @@ func (n *Node) redeem(ctx context.Context) {
 	}
 	switch done, err := enrol.RedeemInvitation(ctx, n.Dir); {
 	case done:
-		n.syncNow()
+		n.SyncNow()
 	case err != nil && !enrol.IsTemporary(err):
 		n.log.Error("the hub rejected the invitation", "error", err)
 		n.enrollment.refused.Store(&err)
@@ -178,7 +178,7 @@ func (n province) Join(ctx context.Context, text, addresses string) (restart boo
 	}
 	err = enrol.RemoveInvitation(n.Dir)
 	n.enrollment.refused.Store(nil)
-	n.syncNow()
+	n.SyncNow()
 	return false, err
 }
 

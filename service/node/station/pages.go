@@ -31,7 +31,7 @@ func (n *Node) showPages(d *httpserver.StationServer, lists *importpages.ListOpt
 	}
 	o := stationpages.Options{
 		Book: n.Station, Registrar: n.Registrar(), Auth: n.Auth, Status: n.pageStatus, Changed: n.Changed,
-		SyncNow: n.syncNow, Access: n.logAccess, Accesses: n.seen, QueryLog: n, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
+		SyncNow: n.SyncNow, Access: n.logAccess, Accesses: n.seen, QueryLog: n, HeadCode: n.headCode, Place: n.Config.Place(n.Store().Genesis().Unit), Hosts: n.Config.Names, SetupCode: code,
 		Practice: n.Practice, Lists: lists, Slips: slips, Notices: n.Notices, Unmatched: n.unmatchedMoves(), Log: n.log.For("pages", n.Dir),
 	}
 	if o.Questions, err = n.SavedQuestions(); err != nil {
@@ -105,7 +105,8 @@ func (n *Node) seen(ctx context.Context, of ...population.ID) ([]bookpages.Acces
 	return out, err
 }
 
-func (n *Node) syncNow() {
+// SyncNow starts an exchange with the hub or the district.
+func (n *Node) SyncNow() {
 	if sp := n.Spoke.Load(); sp != nil {
 		n.flushFiles()
 		sp.SyncNow()
