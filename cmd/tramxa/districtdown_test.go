@@ -393,6 +393,7 @@ func testCarriedMail(x *relayStation, exchange func()) {
 	if n := strings.Count(browser.get("/"), title); n != 1 {
 		t.Errorf("the home page has the notice %d times", n)
 	}
+	exchange() // a running station would otherwise send the read mark with its next poll
 	waitUntil(t, "the read mark", func() bool {
 		var box fsm.BoxRow
 		noError(t, x.hub.View(func(v *fsm.View) (err error) { box, _, err = v.Box(fsm.StationBox(number)); return err }))
