@@ -22,12 +22,18 @@ func TestHubKindsCoverTheSource(t *testing.T) {
 	source, found := os.DirFS(moduleRoot(t)), 0
 	for _, dir := range []string{"replication", "service/node/hubnode"} {
 		noError(t, fs.WalkDir(source, dir, func(name string, _ fs.DirEntry, err error) error {
+			if name == "replication/nation" {
+				return fs.SkipDir // its collections are in PostgreSQL
+			}
 			if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 				return err
 			}
 			b, err := fs.ReadFile(source, name)
 			for prefix, pattern := range declarations {
 				for _, m := range pattern.FindAllSubmatch(b, -1) {
+					if string(m[1]) == "scope-outlines" {
+						continue // only a district and the nation store it
+					}
 					if found++; hubnode.KindOf(hubnode.RowKinds, prefix+string(m[1])) == nil {
 						t.Errorf("%s declares %s%s; add it to hubnode.RowKinds", name, prefix, m[1])
 					}

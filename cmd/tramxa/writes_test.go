@@ -20,13 +20,13 @@ var plainWrites = map[string]string{
 	"appliance/lib/vfs/crashfs":    "simulates a file system",
 
 	"appliance/lib/diskspace/diskspace.go:CreateBallast": "the ballast has no content",
-	"replication/hub/parts.go:spool":                     "a scratch file that the caller removes",
-	"service/machine":                                    "probes and tests the disk with scratch files",
-	"service/run.go:statusFile":                          "a status line for display, rewritten at each change",
-	"service/rotate.go":                                  "empties a log that another program holds open",
-	"service/update/slots.go:writeFile":                  "stages a program under a temporary name; it is run once before it is renamed",
-	"cmd/tramxa/machineguest_linux.go":                   "writes to the serial console",
-	"service/boot/guest/install_linux.go":                "moves a station aside and writes no file",
+	"replication/partstore/partstore.go:Spool":           "a scratch file that the caller removes",
+	"service/machine":                     "probes and tests the disk with scratch files",
+	"service/run.go:statusFile":           "a status line for display, rewritten at each change",
+	"service/rotate.go":                   "empties a log that another program holds open",
+	"service/update/slots.go:writeFile":   "stages a program under a temporary name; it is run once before it is renamed",
+	"cmd/tramxa/machineguest_linux.go":    "writes to the serial console",
+	"service/boot/guest/install_linux.go": "moves a station aside and writes no file",
 
 	"cmd/mkimage/disk.go":         "a build log",
 	"cmd/mkimage/releaseimage.go": "a build log",
@@ -36,12 +36,12 @@ var plainWrites = map[string]string{
 	"images/rootfs.go":            "intermediate files of a build",
 	"images/pack/authenticode.go": "intermediate files of a build",
 
-	"cmd/fieldsim/phones":                  "simulation in a scratch directory",
-	"cmd/fieldsim/quickclock":              "simulation in a scratch directory",
-	"cmd/fieldsim/testbed_linux.go":        "simulation in a scratch directory",
-	"images/boottest":                      "test support",
-	"localui/browsertest":                  "test support",
-	"replication/province/pgfeed/feedtest": "test support",
+	"cmd/fieldsim/phones":           "simulation in a scratch directory",
+	"cmd/fieldsim/quickclock":       "simulation in a scratch directory",
+	"cmd/fieldsim/testbed_linux.go": "simulation in a scratch directory",
+	"images/boottest":               "test support",
+	"localui/browsertest":           "test support",
+	"replication/postgres/pgtemp":   "settings of a temporary server",
 }
 
 // unsafeWrites returns the uses in file of the parts of package os that truncate a file

@@ -45,7 +45,7 @@ func Districts(std cliout.Stdio) *cobra.Command {
 		return nodecli.Get(ctx, c, "/v1/districts", showDistricts)
 	}))
 	cli.AddSubcommand(cmd, "invite", "Add a district and create its invitation, valid for one PC and 72 hours",
-		`--name "Ia Grai" --address 10.52.3.2:7445 --dir hub`, func(ctx context.Context, _ []string) error {
+		"--name 'Ia Grai' --address 10.52.3.2:7445 --dir hub", func(ctx context.Context, _ []string) error {
 			if *name == "" || *address == "" {
 				return cliout.Usagef("hub districts invite takes --name NAME and --address HOST:PORT")
 			}

@@ -123,7 +123,7 @@ func Read(dir string) (File, error) {
 		}
 	}
 	if sections != 1 {
-		return File{}, fmt.Errorf("%s must have a [station], a [district], a [hub] or a [nation] part, and only one", name)
+		return File{}, fmt.Errorf("%s must have a [station] or a [hub] part, and only one, or else [district] or [nation]", name)
 	}
 	return c, c.ApplyEnv(os.Getenv)
 }

@@ -15,6 +15,7 @@ import (
 
 	"tramxa/appliance/auth"
 	"tramxa/appliance/lib/hint"
+	"tramxa/appliance/lib/vfs"
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
 	"tramxa/replication/province/staff"
@@ -128,7 +129,7 @@ func openDocuments(name string, log cliout.Logger) (*docstore.File, error) {
 		return nil, hint.Wrap(err, "một tramxa khác đang mở thư mục này / another tramxa has this directory open: stop it, or let it do the work")
 	case errors.Is(err, docstore.ErrDamaged):
 		log.Error("replacing a damaged file with an empty one", "error", err)
-		if err := os.Rename(name, name+damagedSuffix); err != nil {
+		if err := vfs.OS.Rename(name, name+damagedSuffix); err != nil {
 			return nil, err
 		}
 		return docstore.OpenFile(name)
