@@ -66,6 +66,9 @@ func (p *pages) importBundle(w http.ResponseWriter, r *http.Request, v *localui.
 		p.Log.Warn("cannot import the province's bundle", "error", err)
 		return p.showStatus(w, r, v, message{Failed: v.ErrorMessage(err)})
 	}
+	if confirmed == 0 {
+		return p.showStatus(w, r, v, message{Done: v.Text("relay.imported_nothing")})
+	}
 	return p.showStatus(w, r, v, message{Done: v.Text("relay.imported", "n", v.Num(confirmed))})
 }
 

@@ -44,9 +44,9 @@ type stationRow struct {
 
 // pill returns the badge in the header of every page.
 func pill(w localui.Localizer, s Status) localui.Pill {
-	refused := false
+	refused, unconfirmed := false, false
 	for _, m := range s.Stations {
-		refused = refused || m.Refused != ""
+		refused, unconfirmed = refused || m.Refused != "", unconfirmed || m.Unconfirmed
 	}
 	switch {
 	case len(s.Problems) > 0 || refused:
@@ -55,6 +55,8 @@ func pill(w localui.Localizer, s Status) localui.Pill {
 		return localui.Pill{Class: "off", Sign: "○", Text: w.Text("relay.pill.cut")}
 	case s.Waiting > 0:
 		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("relay.pill.waiting", "n", w.Num(s.Waiting))}
+	case unconfirmed:
+		return localui.Pill{Class: "wait", Sign: "↻", Text: w.Text("relay.pill.unconfirmed")}
 	}
 	return localui.Pill{Class: "good", Sign: "✓", Text: w.Text("relay.pill.clear")}
 }

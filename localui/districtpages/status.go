@@ -35,4 +35,6 @@ type Station struct {
 	Commune string            `json:"commune"`
 	Summary population.Period `json:"summary,omitzero"` // the newest month with a summary
 	Former  bool              `json:"former,omitempty"` // it is no longer on the roster
+
+	Unconfirmed bool `json:"-"` // a summary counts records that the province has not confirmed
 }

@@ -43,6 +43,7 @@ type courierBody struct {
 	Done          string
 	Refused       string
 	Again         bool
+	District      bool // Answer is for a district, not a station
 	Name          string
 	Answer        template.URL
 }

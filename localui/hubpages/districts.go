@@ -13,6 +13,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/localui"
 	"tramxa/replication/district"
 	"tramxa/replication/hub"
@@ -179,8 +180,12 @@ func (h *hubPages) importBundle(w http.ResponseWriter, r *http.Request, v *local
 	if err != nil {
 		return err
 	}
-	b := courierBody{Done: v.Text("districts.imported", "name", got.Name, "n", v.Num(got.Files)), Answer: dataURL(got.Bundle),
+	name := coverage.District.Name(got.Name).In(v.Lang)
+	b := courierBody{District: true, Done: v.Text("districts.imported", "name", name, "n", v.Num(got.Files)), Answer: dataURL(got.Bundle),
 		Name: fmt.Sprintf("khu-vuc-%d-tra-loi%s", got.District, district.BundleExtension)}
+	if got.Files > 0 && got.New == 0 {
+		b.Done = v.Text("districts.imported_nothing", "name", name)
+	}
 	if got.Refused > 0 {
 		b.Refused = v.Text("districts.imported_refused", "n", v.Num(got.Refused))
 	}

@@ -205,10 +205,14 @@ func (s *Server) ExportBundle(to io.Writer) (files int, err error) {
 	return len(sent), w.Close()
 }
 
-// ImportBundle imports the hub's response to ExportBundle, and returns the number of files that the hub has
-// confirmed. A duplicate or late bundle is harmless.
+// ImportBundle imports the hub's response to ExportBundle, and returns the number of waiting files that it
+// confirms. A duplicate or late bundle is harmless.
 func (s *Server) ImportBundle(from io.Reader) (confirmed int, err error) {
 	r, err := NewBundleReader(from, ToDistrict)
+	if errors.Is(err, ErrNotBundle) {
+		return 0, &i18n.Error{Err: err, Text: i18n.Sprintf("%s Hãy chọn gói trả lời mà tỉnh đưa lại, thường có tên kết thúc bằng tra-loi%s.",
+			"%s; choose the province's reply, whose name usually ends in tra-loi%s", ErrNotBundle.Text, BundleExtension)}
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -232,10 +236,10 @@ func (s *Server) ImportBundle(from io.Reader) (confirmed int, err error) {
 		case FrameResult:
 			var result Result
 			if err = Unpack(bytes.NewReader(b), &result); err == nil {
-				if confirmed += len(result.Done); !current { // the station must not get an outdated response
+				if !current { // the station must not get an outdated response
 					result.Response, result.Refused = nil, nil
 				}
-				s.settle(result)
+				confirmed += s.settle(result)
 			}
 		case FrameOutlines:
 			var outlines json.RawMessage

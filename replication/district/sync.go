@@ -61,6 +61,10 @@ func (s *Server) Run(ctx context.Context) {
 // Wake makes Run start an exchange now.
 func (s *Server) Wake() { s.signal(s.woken) }
 
+// SyncSoon makes Run start an exchange as it does after a file arrives: calls within gatherFor share one
+// exchange, and a metered or failing uplink keeps to its schedule.
+func (s *Server) SyncSoon() { s.signal(s.arrived) }
+
 // Sync exchanges data with the hub now, and also retries the files that the hub has refused. A refused
 // file is not an error; see Status.
 func (s *Server) Sync(ctx context.Context) error { return s.sync(ctx, true) }
@@ -158,13 +162,22 @@ func (s *Server) forward(ctx context.Context, addr string, q *queue, sent map[ID
 	}
 }
 
-func (s *Server) settle(r Result) {
+// settle applies the hub's result and returns how many waiting files it confirms.
+func (s *Server) settle(r Result) (confirmed int) {
 	for _, refusal := range r.Refused[:min(1, len(r.Refused))] {
 		s.o.Log.Warn("the hub refused files", "station", uint32(r.Station), "files", len(r.Refused), "reason", refusal.Reason.Err().En)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if q := s.spool.find(r.Station, r.Install); q != nil {
+		for _, id := range r.Done {
+			if q.has(id) {
+				confirmed++
+			}
+		}
+	}
 	s.spool.settle(r, s.now())
+	return confirmed
 }
 
 // queuesByAge returns the queues that have files, the one with the oldest file first and stalled ones last.

@@ -225,3 +225,16 @@ func TestNationalList(t *testing.T) {
 	}
 	t.Logf("%d bytes of JSON; without tones, %d of %d current and %d of %d former names resolve", len(encode(t, l)), plain[0], len(rows[0]), plain[1], len(rows[1]))
 }
+
+func TestAmbiguousNameShowsFormerDistrict(t *testing.T) {
+	l := communes.New([]communes.Commune{{Code: 1, Name: "Xã Ia Sương", Province: "52"}, {Code: 2, Name: "Xã Ia Mây", Province: "52"}}, []communes.Former{
+		{Name: "Xã Ia Sương", District: "Huyện Cát Vàng", Province: "Tỉnh Gia Lai", Successor: 1},
+		{Name: "Xã Ia Sương", District: "Huyện Sông Mây", Province: "Tỉnh Gia Lai", Successor: 2},
+	})
+	if m := l.Search("ia suong", "52", 5); len(m) != 2 || m[0].Districts != "Huyện Cát Vàng" || m[1].Former == nil {
+		t.Errorf("an ambiguous name: %+v", m)
+	}
+	if m := l.Search("ia may", "52", 1); len(m) != 1 || m[0].Districts != "" {
+		t.Errorf("a unique name: %+v", m)
+	}
+}

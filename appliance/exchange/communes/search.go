@@ -15,6 +15,9 @@ type Match struct {
 	Commune
 	Former  *Former // the former commune that the address names, or nil
 	Divided bool    // Former has several successors
+	// Districts lists the commune's former districts if it was found by its current name, and another
+	// commune has or had that name.
+	Districts string
 }
 
 // An entry is a current or former name in the index.
@@ -178,7 +181,15 @@ func (x *index) named(kind string, words []word, toned bool) (found []*entry, su
 
 func (l *List) match(e *entry) (Match, bool) {
 	c, ok := l.ByCode(e.code)
-	return Match{c, e.former, e.divided}, ok
+	var districts []string
+	if x := l.indexed(); e.former == nil && slices.ContainsFunc(x.byName[e.key], func(o *entry) bool { return o.code != e.code }) {
+		for _, o := range x.districts[e.code] {
+			if d := o.former.District; d != "" && !slices.Contains(districts, d) {
+				districts = append(districts, d)
+			}
+		}
+	}
+	return Match{c, e.former, e.divided, strings.Join(districts, ", ")}, ok
 }
 
 // Resolve returns the commune that an address names by its current or former name, if there is

@@ -7,7 +7,7 @@ import (
 )
 
 // ComparisonColumn is an extra spreadsheet column with the values of another report of the same layout. A
-// nil Report leaves the cells empty.
+// nil Report leaves the cells empty. If any row has a [Row.Remark], a column of remarks follows.
 type ComparisonColumn struct {
 	Head   string
 	Report *Report
@@ -21,9 +21,13 @@ func (r *Report) WriteXLSX(w io.Writer, extra ...ComparisonColumn) error {
 		return err
 	}
 	heads, numbers := []string{"STT", "Tên chỉ tiêu", "Đơn vị tính", "Số lượng", "Ghi chú"}, []int{3}
-	for _, c := range extra {
+	remarks := make([]bool, len(extra))
+	for j, c := range extra {
 		numbers = append(numbers, len(heads))
 		heads = append(heads, c.Head)
+		if remarks[j] = c.Report.hasRemarks(); remarks[j] {
+			heads = append(heads, "Ghi chú: "+c.Head)
+		}
 	}
 	out.(tablewriter.NumberWriter).SetNumericColumns(numbers...)
 	if err := out.Row(heads...); err != nil {
@@ -31,8 +35,11 @@ func (r *Report) WriteXLSX(w io.Writer, extra ...ComparisonColumn) error {
 	}
 	for i, row := range r.Rows {
 		cells := []string{row.Code, row.Vi, row.UnitVi, r.cell(i), row.Remark()}
-		for _, c := range extra {
+		for j, c := range extra {
 			cells = append(cells, c.Report.cell(i))
+			if remarks[j] {
+				cells = append(cells, c.Report.Rows[i].Remark())
+			}
 		}
 		if err := out.Row(cells...); err != nil {
 			return err
@@ -44,6 +51,15 @@ func (r *Report) WriteXLSX(w io.Writer, extra ...ComparisonColumn) error {
 		}
 	}
 	return out.Close()
+}
+
+func (r *Report) hasRemarks() bool {
+	for i := 0; r != nil && i < len(r.Rows); i++ {
+		if r.Rows[i].Remark() != "" {
+			return true
+		}
+	}
+	return false
 }
 
 func (r *Report) cell(row int) string {

@@ -104,6 +104,10 @@ func importCommand(std cliout.Stdio) *cobra.Command {
 			return err
 		}
 		return nodecli.Print(c, result, func(w io.Writer, r districtnode.ImportResult) error {
+			if r.Confirmed == 0 {
+				_, err := fmt.Fprintf(w, "nothing new: the bundle confirms no waiting file; %d wait\n", r.Files)
+				return err
+			}
 			_, err := fmt.Fprintf(w, "the province confirmed %d files; %d wait\n", r.Confirmed, r.Files)
 			return err
 		})

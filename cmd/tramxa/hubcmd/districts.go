@@ -119,9 +119,13 @@ func importBundle(ctx context.Context, c nodecli.Call, name, out string) error {
 		return err
 	}
 	if *c.JSON {
-		return cliout.WriteJSON(c.Out, map[string]any{"district": got.District, "files": got.Files, "refused": got.Refused, "answer": out})
+		return cliout.WriteJSON(c.Out, map[string]any{"district": got.District, "files": got.Files, "new": got.New, "refused": got.Refused, "answer": out})
 	}
-	_, err = fmt.Fprintf(c.Out, "district %d (%s): %d files imported, %d refused\nthe reply for the district is %s\n", got.District, got.Name, got.Files, got.Refused, out)
+	outcome := "imported"
+	if got.Files > 0 && got.New == 0 {
+		outcome = "without new records"
+	}
+	_, err = fmt.Fprintf(c.Out, "district %d (%s): %d files %s, %d refused\nthe reply for the district is %s\n", got.District, got.Name, got.Files, outcome, got.Refused, out)
 	return err
 }
 

@@ -30,7 +30,12 @@ func districtText(w localui.Localizer, st pagekit.Status) string {
 	d := st.District
 	switch d.Problem {
 	case pagekit.DistrictUnreachable:
-		return w.Text("district.unreachable")
+		if d.Contact.IsZero() {
+			return w.Text("district.never_answered", "address", d.Address)
+		}
+		return w.Text("district.unreachable", "address", d.Address)
+	case pagekit.DistrictWrongServer:
+		return w.Text("district.wrong_server", "address", d.Address)
 	case pagekit.DistrictFull:
 		return w.Text("district.full")
 	case pagekit.DistrictNotMember:

@@ -40,7 +40,9 @@ func TestSyncPageShowsDistrict(t *testing.T) {
 		{pagekit.District{Held: 25, CutOff: w.Now}, []string{"Chờ gửi 5", `"waiting">5<`, `"held">15<`, "Khu vực mất liên lạc với tỉnh từ"}},
 		{pagekit.District{Held: 5, Problem: pagekit.DistrictFull}, []string{"Chờ gửi 20", `"held">0<`, "Ổ đĩa của khu vực đã đầy"}},
 		{pagekit.District{Problem: pagekit.DistrictNotMember}, []string{"đề nghị tỉnh thêm trạm số 7"}},
-		{pagekit.District{Problem: pagekit.DistrictUnreachable}, []string{"Không nối được với khu vực"}},
+		{pagekit.District{Problem: pagekit.DistrictUnreachable}, []string{"địa chỉ 10.52.3.2:7445 chưa trả lời lần nào", "Hãy hỏi lại khu vực"}},
+		{pagekit.District{Problem: pagekit.DistrictUnreachable, Contact: w.Now}, []string{"Không nối được với khu vực ở địa chỉ 10.52.3.2:7445", "tự thử lại"}},
+		{pagekit.District{Problem: pagekit.DistrictWrongServer, Contact: w.Now}, []string{"10.52.3.2:7445 không phải máy chủ khu vực"}},
 	} {
 		c.d.Address = "10.52.3.2:7445"
 		current.Store(&c.d)

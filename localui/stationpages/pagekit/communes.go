@@ -35,9 +35,12 @@ func (s *Station) OwnProvince() string {
 	return c.Province
 }
 
-// FormerName describes the former commune by which m was found, or returns "" if there is none.
+// FormerName describes the former commune by which m was found, or else the former districts that tell m from
+// communes of the same name. It returns "" if there are neither.
 func FormerName(w localui.Localizer, m communes.Match) string {
 	switch {
+	case m.Districts != "":
+		return w.Text("place.former_district", "name", m.Districts)
 	case m.Former == nil:
 		return ""
 	case m.Divided:
@@ -48,8 +51,8 @@ func FormerName(w localui.Localizer, m communes.Match) string {
 
 // MatchLabel returns m's name and province, followed by its FormerName.
 func MatchLabel(w localui.Localizer, m communes.Match) string {
-	if m.Former == nil {
-		return m.Title()
+	if former := FormerName(w, m); former != "" {
+		return m.Title() + " (" + former + ")"
 	}
-	return m.Title() + " (" + FormerName(w, m) + ")"
+	return m.Title()
 }

@@ -63,6 +63,7 @@ const (
 // Values of District.Problem.
 const (
 	DistrictUnreachable = "unreachable"
+	DistrictWrongServer = "wrong_server" // another kind of server answers at the address
 	DistrictFull        = "full"
 	DistrictNotMember   = "not_member" // the district does not serve this station
 	DistrictRefused     = "refused"    // the hub refused what the district forwarded

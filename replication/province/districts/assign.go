@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/replication/district"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
@@ -108,8 +109,8 @@ func (o *Service) Edit(ctx context.Context, id ID, name, address string) error {
 func (o *Service) Remove(ctx context.Context, id ID, giveUp bool) error {
 	return o.rewrite(ctx, id, func(_ *fsm.View, r *record, d District) error {
 		if waiting, refused := d.Files(); waiting+refused > 0 && !giveUp {
-			return fmt.Errorf("%w; %w", refusal("Chưa gỡ. Khu vực %s còn giữ %d tệp mà tỉnh chưa có. Hãy chờ khu vực chuyển xong, hoặc chọn bỏ các tệp ấy.",
-				"district %s has %d files that the province lacks; wait until it has forwarded them", d.Name, waiting+refused), ErrFilesWait)
+			return fmt.Errorf("%w; %w", refusal("Chưa gỡ. Máy chủ của %s còn giữ %d tệp mà tỉnh chưa có. Hãy chờ khu vực chuyển xong, hoặc chọn bỏ các tệp ấy.",
+				"%s has %d files that the province lacks; wait until it has forwarded them", coverage.District.Name(d.Name), waiting+refused), ErrFilesWait)
 		}
 		*r = record{ID: id, Name: r.Name, Removed: true}
 		return nil

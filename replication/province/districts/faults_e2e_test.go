@@ -411,8 +411,8 @@ func bundle(t *testing.T, p *province) {
 	if _, err := d.ImportBundle(bytes.NewReader(up)); !errors.Is(err, district.ErrDirection) {
 		t.Errorf("its own bundle: %v", err)
 	}
-	for range 2 {
-		if n, err := d.ImportBundle(bytes.NewReader(got.Bundle)); err != nil || n != files || d.Status().Files != 0 || string(d.Outlines()) != outlines {
+	for _, want := range []int{files, 0} {
+		if n, err := d.ImportBundle(bytes.NewReader(got.Bundle)); err != nil || n != want || d.Status().Files != 0 || string(d.Outlines()) != outlines {
 			t.Fatalf("%d, %v: %+v", n, err, d.Status())
 		}
 	}
@@ -435,6 +435,15 @@ func bundle(t *testing.T, p *province) {
 		must(t, err)
 		_, err = d.ImportBundle(bytes.NewReader(got.Bundle))
 		must(t, err)
+	}
+
+	pcs[1].write(3)
+	must(t, pcs[1].visit().Err)
+	up = export()
+	for _, want := range []int{1, 0} {
+		if got, err := carry(up); err != nil || got.Files == 0 || got.New != want {
+			t.Errorf("%d files, %d new, %v; want %d new", got.Files, got.New, err, want)
+		}
 	}
 }
 

@@ -97,11 +97,29 @@ func (o *Service) has(head courier.Header, f district.File) (known, all bool, er
 	return known, all, err
 }
 
+// lacking returns the files of p with records that the hub does not have.
+func (o *Service) lacking(p district.Parcel) (map[district.ID]bool, error) {
+	lacked := make(map[district.ID]bool)
+	for _, f := range p.Files {
+		head, err := courier.ReadHeader(f.Content)
+		if err != nil || f.IsExtras() { // importFile refuses an invalid file
+			continue
+		}
+		_, all, err := o.has(head, f.File)
+		if err != nil {
+			return nil, err
+		}
+		lacked[f.ID] = !all
+	}
+	return lacked, nil
+}
+
 // BundleResult summarizes the import of a district's bundle.
 type BundleResult struct {
 	District ID     `json:"district"`
 	Name     string `json:"name"`
 	Files    int    `json:"files"`             // that the hub now has entirely
+	New      int    `json:"new"`               // those of Files with records that the hub lacked
 	Refused  int    `json:"refused,omitempty"` // files
 	Bundle   []byte `json:"bundle,omitempty"`  // to return to the district
 }
@@ -135,7 +153,16 @@ func (o *Service) ImportBundle(ctx context.Context, from io.Reader) (BundleResul
 			if err != nil {
 				return err
 			}
+			lacked, err := o.lacking(parcel)
+			if err != nil {
+				return err
+			}
 			result, err := o.importParcel(ctx, d, parcel, 0)
+			for _, id := range result.Done {
+				if lacked[id] {
+					sum.New++
+				}
+			}
 			results, sum.Files, sum.Refused = append(results, result), sum.Files+len(result.Done), sum.Refused+len(result.Refused)
 			return err
 		}

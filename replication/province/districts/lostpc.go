@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/reporting/coverage"
 	"tramxa/replication/docstore"
 	"tramxa/replication/fsm"
 	"tramxa/replication/hub"
@@ -82,10 +83,10 @@ func filesWait(r record, last report, s journal.Station) error {
 		seen = i18n.Sprintf("Lần liên lạc cuối, lúc %[1]s, khu vực giữ %[3]d tệp của trạm.", "at its last report, on %[2]s, it had %[3]d",
 			at.Format("15:04 ngày 02/01/2006"), at.Format("2006-01-02 15:04"), last.backlog(s).Files)
 	}
-	return fmt.Errorf("%w; %w", refusal("Chưa cho phép máy mới. Khu vực %s có thể còn giữ bản ghi của máy cũ mà tỉnh chưa có. %s "+
+	return fmt.Errorf("%w; %w", refusal("Chưa cho phép máy mới. Máy chủ của %s có thể còn giữ bản ghi của máy cũ mà tỉnh chưa có. %s "+
 		"Tỉnh đã yêu cầu khu vực chuyển hết. Hãy làm lại sau lần liên lạc tới của khu vực (thường trong 15 phút), hoặc chọn bỏ các tệp ấy.",
-		"district %s may have files from the old PC that the province lacks (%s). It has been asked to forward them; "+
-			"repeat this after its next contact, usually within 15 minutes", r.Name, seen), ErrFilesWait)
+		"%s may have files from the old PC that the province lacks (%s). It has been asked to forward them; "+
+			"repeat this after its next contact, usually within 15 minutes", coverage.District.Name(r.Name), seen), ErrFilesWait)
 }
 
 // RetryFiles ends the queries of ReplacePC, and makes districts forward the station's refused files again.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
@@ -149,12 +150,12 @@ func (c *aggregator) carryIn() error {
 }
 
 func (c *aggregator) sum(ctx context.Context, codes []string) (*Sum, error) {
-	empty, err1 := report.Empty(c.layout, c.months)
+	_, err1 := report.Empty(c.layout, c.months) // validates the months
 	states, err2 := c.v.statesOf(c.land, c.books)
 	if err := cmp.Or(err1, checkCodes(c.land, codes), err2); err != nil {
 		return nil, err
 	}
-	sum := &Sum{Report: empty}
+	sum := &Sum{Report: report.Missing(c.layout, c.months)}
 	var all []*report.Report
 	signed, received := 0, 0
 	for i, commune := range c.land.Communes {
@@ -185,6 +186,11 @@ func (c *aggregator) sum(ctx context.Context, codes []string) (*Sum, error) {
 		var err error
 		if sum.Report, err = report.RollUp(all); err != nil {
 			return nil, err
+		}
+	}
+	for _, l := range sum.Lines {
+		if l.Report == nil { // its stations must not be listed with zeros
+			sum.Parts = slices.DeleteFunc(sum.Parts, func(p report.StationSummary) bool { return p.Unit == l.Code })
 		}
 	}
 	sum.Cover = new(coverOf(c.v.level(), c.land, states, codes))

@@ -205,11 +205,11 @@ func (v *provincesView) aggregate(ctx context.Context, q Query) (*Sum, error) {
 		return nil, err
 	}
 	land := v.land(q.Months.To.Last())
-	empty, err := report.Empty(layout, q.Months)
+	_, err = report.Empty(layout, q.Months) // validates the months
 	if err := cmp.Or(err, checkSummarized(layout, q.Months, adopted), checkCodes(land, q.Communes)); err != nil {
 		return nil, err
 	}
-	sum, states := &Sum{Report: empty}, v.newStates()
+	sum, states := &Sum{Report: report.Missing(layout, q.Months)}, v.newStates()
 	var all []*report.Report
 	var basis coverage.Basis
 	for i, part := range v.parts {

@@ -21,7 +21,7 @@ import (
 
 // ImportResult is the output of 'district import'.
 type ImportResult struct {
-	Confirmed int `json:"confirmed"` // files that the province now has
+	Confirmed int `json:"confirmed"` // waiting files that the bundle confirmed
 	Files     int `json:"files"`     // files that still wait
 }
 

@@ -33,7 +33,7 @@ func (n *Node) Status() districtpages.Status {
 	for _, m := range s.Stations {
 		_, listed := roster.Member(m.Station)
 		one := districtpages.Station{StationStatus: m, Commune: communeOf(roster, m.Unit).Title(),
-			Summary: n.summaries.newest(m.Station), Former: !listed}
+			Summary: n.summaries.newest(m.Station), Former: !listed, Unconfirmed: listed && n.summaries.ahead(m.Station, m.Confirmed.Seq)}
 		st.Waiting, st.Stations = st.Waiting+one.Waiting, append(st.Stations, one)
 	}
 	return st

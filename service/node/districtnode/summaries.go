@@ -23,6 +23,7 @@ type summaryStore struct {
 
 	mu    sync.Mutex
 	index map[journal.Station][]summary.Entry
+	seqs  map[summary.Key]journal.Seq // the last record that each summary counts
 }
 
 const summaryPrefix = "summary/"
@@ -49,11 +50,11 @@ func readSummaries(name string) (*summaryStore, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &summaryStore{file: f, index: make(map[journal.Station][]summary.Entry)}
+	s := &summaryStore{file: f, index: make(map[journal.Station][]summary.Entry), seqs: make(map[summary.Key]journal.Seq)}
 	err = f.ViewDocuments(func(v docstore.Reader) error {
 		return v.Documents(summaryPrefix, "", false, func(d fsm.Document) bool {
 			if signed, err := summary.Parse(d.Body); err == nil { // otherwise from a newer version, before a rollback
-				s.index[signed.Station] = append(s.index[signed.Station], signed.Entry)
+				s.add(signed)
 			}
 			return true
 		})
@@ -71,7 +72,11 @@ func (n *Node) receiveSummary(ctx context.Context, from district.Member, data []
 			confirmed = s.Confirmed
 		}
 	}
-	return n.summaries.receive(ctx, from, confirmed, data)
+	err := n.summaries.receive(ctx, from, confirmed, data)
+	if err == nil && n.summaries.ahead(from.Station, confirmed.Seq) {
+		n.Server.SyncSoon() // the station may have sent the records directly
+	}
+	return err
 }
 
 // receive verifies a summary against the roster and the province's mark, and stores it. A summary of an outdated
@@ -104,8 +109,25 @@ func (s *summaryStore) put(ctx context.Context, signed summary.Signed) error {
 		return err
 	}
 	s.forget(signed.Key)
-	s.index[signed.Station] = append(s.index[signed.Station], signed.Entry)
+	s.add(signed)
 	return nil
+}
+
+// add adds a summary to the index. s.mu must be held.
+func (s *summaryStore) add(signed summary.Signed) {
+	s.index[signed.Station], s.seqs[signed.Key] = append(s.index[signed.Station], signed.Entry), signed.Seq
+}
+
+// ahead reports whether a summary of the station counts records after confirmed.
+func (s *summaryStore) ahead(station journal.Station, confirmed journal.Seq) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, e := range s.index[station] {
+		if !e.Withdraws() && s.seqs[e.Key] > confirmed {
+			return true
+		}
+	}
+	return false
 }
 
 // forget removes a key from the index. s.mu must be held.

@@ -67,6 +67,9 @@ func TestSummaryStore(t *testing.T) {
 	if must(err); len(index) != 1 || string(got[0]) != string(newest) {
 		t.Errorf("after reopening, the store has %v, want only the newest summary", index)
 	}
+	if !store.ahead(7, 11) || store.ahead(7, 12) || store.ahead(8, 0) {
+		t.Error("only station 7 is ahead, and only until the province confirms record 12")
+	}
 
 	must(store.file.Close())
 	file, err := os.ReadFile(name)

@@ -3,6 +3,7 @@ package station
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"io"
 	"net/http"
@@ -186,7 +187,9 @@ func (n *Node) districtStatus(l *spoke.DistrictLink) (pagekit.District, spoke.Di
 	switch {
 	case err == nil:
 		return d, st
-	case errors.Is(err, district.ErrUnreachable), errors.Is(err, district.ErrUntrusted):
+	case errors.Is(err, district.ErrUntrusted), errors.As(err, new(tls.RecordHeaderError)):
+		d.Problem = pagekit.DistrictWrongServer
+	case errors.Is(err, district.ErrUnreachable):
 		d.Problem = pagekit.DistrictUnreachable
 	case errors.Is(err, district.ErrFull):
 		d.Problem = pagekit.DistrictFull

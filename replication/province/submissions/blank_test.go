@@ -1,0 +1,56 @@
+package submissions
+
+import (
+	"bytes"
+	"slices"
+	"testing"
+
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/reporting/report"
+	"tramxa/appliance/reporting/summary"
+	"tramxa/appliance/synthetic"
+	"tramxa/replication/province/provincetest"
+)
+
+func TestSumWithoutReportsIsBlank(t *testing.T) {
+	w := provincetest.New(t, synthetic.ProvinceOptions{Communes: 2, Persons: 40, Months: 2})
+	store := newStore()
+	store.send(t, w, 1, new(summary.Sender))
+	archive := NewArchive(store, w.Now)
+	for _, c := range []struct {
+		name   string
+		source Source
+		parts  []string
+	}{
+		{"silent commune", archive.District(rosterOf(w)), []string{w.Places[1].Code()}},
+		{"district without stations", archive.District(District{}), nil},
+		{"silent province", archive.Province(Province{Code: "none"}), nil},
+		{"nation without provinces", archive.Nation("", nil), nil},
+		{"nation of a silent province", archive.Nation("", []Province{{Code: "none"}}), nil},
+	} {
+		sum := aggregate(t, c.source, Query{Months: one(w.Last), Communes: c.parts})
+		if !sum.NoData || len(sum.Rows) == 0 || slices.ContainsFunc(sum.Rows, func(r report.Row) bool { return r.Cell() != "" }) {
+			t.Errorf("%s: NoData is %t, rows %+v", c.name, sum.NoData, sum.Rows)
+		}
+	}
+}
+
+func TestWorkbookMarksUnknownFiguresOfParts(t *testing.T) {
+	known := &report.Report{Form: "01-DSX", Rows: []report.Row{{Code: "1", Value: 5}}}
+	unknown := &report.Report{Rows: []report.Row{{Code: "1", Unclassified: 7}}}
+	var file bytes.Buffer
+	must(t, known.WriteXLSX(&file, report.ComparisonColumn{Head: "A", Report: unknown}, report.ComparisonColumn{Head: "B", Report: known}))
+	book, err := tablereader.Read(&file)
+	must(t, err)
+	var got []string
+	for row := range book.Sheets[0].Rows() {
+		for _, c := range row.Cells[5:] {
+			if got = append(got, c.Text); (c.Kind == tablereader.KindNumber) != (c.Text == "0" || c.Text == "5") {
+				t.Errorf("wrong kind: %+v", c)
+			}
+		}
+	}
+	if want := []string{"A", "Ghi chú: A", "B", "0", "chưa rõ 7", "5"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
