@@ -7,7 +7,7 @@ import (
 )
 
 // ComparisonColumn is an extra spreadsheet column with the values of another report of the same layout. A
-// nil Report leaves the cells empty. If any row has a [Row.Remark], a column of remarks follows.
+// nil Report leaves the cells empty. If any row has a [Row.Remark], a column of remarks follows all the values.
 type ComparisonColumn struct {
 	Head   string
 	Report *Report
@@ -21,12 +21,14 @@ func (r *Report) WriteXLSX(w io.Writer, extra ...ComparisonColumn) error {
 		return err
 	}
 	heads, numbers := []string{"STT", "Tên chỉ tiêu", "Đơn vị tính", "Số lượng", "Ghi chú"}, []int{3}
-	remarks := make([]bool, len(extra))
-	for j, c := range extra {
+	for _, c := range extra {
 		numbers = append(numbers, len(heads))
 		heads = append(heads, c.Head)
-		if remarks[j] = c.Report.hasRemarks(); remarks[j] {
-			heads = append(heads, "Ghi chú: "+c.Head)
+	}
+	var remarked []*Report
+	for _, c := range extra {
+		if c.Report.hasRemarks() {
+			heads, remarked = append(heads, "Ghi chú: "+c.Head), append(remarked, c.Report)
 		}
 	}
 	out.(tablewriter.NumberWriter).SetNumericColumns(numbers...)
@@ -35,11 +37,11 @@ func (r *Report) WriteXLSX(w io.Writer, extra ...ComparisonColumn) error {
 	}
 	for i, row := range r.Rows {
 		cells := []string{row.Code, row.Vi, row.UnitVi, r.cell(i), row.Remark()}
-		for j, c := range extra {
+		for _, c := range extra {
 			cells = append(cells, c.Report.cell(i))
-			if remarks[j] {
-				cells = append(cells, c.Report.Rows[i].Remark())
-			}
+		}
+		for _, other := range remarked {
+			cells = append(cells, other.Rows[i].Remark())
 		}
 		if err := out.Row(cells...); err != nil {
 			return err

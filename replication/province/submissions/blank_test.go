@@ -50,7 +50,7 @@ func TestWorkbookMarksUnknownFiguresOfParts(t *testing.T) {
 			}
 		}
 	}
-	if want := []string{"A", "Ghi chú: A", "B", "0", "chưa rõ 7", "5"}; !slices.Equal(got, want) {
+	if want := []string{"A", "B", "Ghi chú: A", "0", "5", "chưa rõ 7"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
