@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"tramxa/appliance/clock"
+	"tramxa/appliance/exchange/handover"
 	"tramxa/appliance/fieldwork/forms"
 	"tramxa/appliance/fieldwork/slipentry"
 	"tramxa/appliance/population"
@@ -137,6 +138,9 @@ func KindName(w localui.Localizer, e population.Entry) string {
 	name := e.Kind().String()
 	if s, ok := e.(population.ScopeCorrection); ok {
 		name += map[population.ScopeErrorKind]string{population.ScopeMissed: ".missed", population.ScopeDuplicate: ".double", population.ScopeOut: ".out"}[s.Scope]
+	}
+	if h, ok := e.(population.HandoverTaken); ok && h.Handover.Mint() != handover.HubMint {
+		name += ".slip"
 	}
 	if c, ok := e.(population.HealthChecked); ok && w.Code("health_check", c.What) != "" {
 		return w.Code("health_check", c.What)

@@ -224,6 +224,9 @@ func TestPersonCountsOnce(t *testing.T) {
 	if check(r, matching.Open{}); r.Population.Registered != people+1 || r.Population.DuplicatesWithin != 1 || r.Flows[0].Persons != 7 {
 		t.Errorf("%+v, flows %v", r.Population, r.Flows)
 	}
+	if r.Moves[movers.BySlip] != moves[movers.BySlip] || r.Moves[movers.ByHandover] != 2 {
+		t.Errorf("two persons were accepted without a slip, but the moves are %v", r.Moves)
+	}
 	for _, s := range []*station{a, a2, b, b2, far} {
 		s.expect()
 	}

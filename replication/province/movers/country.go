@@ -173,7 +173,9 @@ func (c countryScope) finding(m Case) Finding {
 	f := Finding{DetailedCase: DetailedCase{Case: m}, Number: m.number, Seq: m.seq, Year: m.year}
 	f.From, f.To = c.Locate(m.From), c.Locate(m.To)
 	if f.By == ByID {
-		f.By = BySlip
+		if f.By = ByHandover; c.shareSlip(m.From.PersonRef, m.To.PersonRef) {
+			f.By = BySlip
+		}
 	}
 	if p := c.records[m.To.PersonRef]; p != nil && m.Kind != Move {
 		f.AtTo = brief(p.Person)
@@ -191,6 +193,14 @@ func (c countryScope) finding(m Case) Finding {
 		}
 	}
 	return f
+}
+
+// shareSlip reports whether one of two persons is on a printed slip from which the other was registered.
+func (c countryScope) shareSlip(a, b PersonRef) bool {
+	x, y := c.records[a], c.records[b]
+	return x != nil && y != nil && slices.ContainsFunc(x.Slips, func(u SlipUse) bool {
+		return u.Slip != 0 && slices.ContainsFunc(y.Slips, func(v SlipUse) bool { return v.Slip == u.Slip && v.Given != u.Given })
+	})
 }
 
 // Locate returns e with its province and place, and with the station's number in the province.

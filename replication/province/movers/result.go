@@ -64,7 +64,8 @@ type Evidence string
 // The values of Evidence, strongest first.
 const (
 	ByID         Evidence = "id"
-	BySlip       Evidence = "slip" // between provinces, where an id proves nothing
+	BySlip       Evidence = "slip"     // between provinces, where an id proves nothing
+	ByHandover   Evidence = "handover" // likewise, but relayed without a printed slip
 	ByNumber     Evidence = "number"
 	BySimilarity Evidence = "likeness"
 )
