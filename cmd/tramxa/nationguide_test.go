@@ -215,7 +215,7 @@ func (c *nationRun) provincesAreIsolated() {
 			}
 		}
 	}
-	c.provinces[0].hub.expect(cliout.ExitFailed, "permission denied", "hub feed run --province 08", "")
+	c.provinces[0].hub.expect(cliout.ExitRefused, "this hub is province 01 .* as province 08", "hub feed run --province 08", "")
 }
 
 func (c *nationRun) outlinesReachTheMap() {

@@ -22,6 +22,7 @@ var stateViews = map[nation.State]stateView{
 	nation.KeyChanged:  {"bad", "✕", "nation.state.key_changed", "nation.advice.key_changed"},
 	nation.Invalid:     {"bad", "✕", "nation.state.invalid", "nation.advice.invalid"},
 	nation.Unavailable: {"bad", "✕", "nation.state.unavailable", "nation.advice.unavailable"},
+	nation.Misplaced:   {"bad", "✕", "nation.state.misplaced", "nation.advice.misplaced"},
 }
 
 type provinceRow struct {

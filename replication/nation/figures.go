@@ -138,6 +138,7 @@ func (f *Figures) Scopes(day population.Date) ([]submissions.Scope, error) {
 
 var reasons = map[State]submissions.Reason{
 	Unavailable: submissions.Unavailable, NoSummaries: submissions.NoSummaries, KeyChanged: submissions.KeyRefused, Invalid: submissions.Invalid,
+	Misplaced: submissions.Invalid,
 }
 
 func (f *Figures) sourceOf(p ProvinceStatus) submissions.Province {

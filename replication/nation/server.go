@@ -55,7 +55,13 @@ func connectServer(ctx context.Context, url string) (*server, error) {
 	}
 	s := &server{url: url, config: config}
 	_, s.location = postgres.Describe(url)
-	if s.Conn, err = postgres.Connect(ctx, config); err != nil {
+	s.Conn, err = postgres.Connect(ctx, config)
+	switch code := postgres.Code(err); {
+	case code == "3D000":
+		return nil, hint.Wrap(fmt.Errorf("%w: the database %s does not exist", ErrInput, s.location), "correct its name in the URL, or create it: createdb -E UTF8 -T template0 NAME")
+	case code == "28P01", code == "28000":
+		return nil, hint.Wrap(fmt.Errorf("%w: %s refused the login: %w", ErrInput, s.location, err), "check the user and the password in the URL, and pg_hba.conf")
+	case err != nil:
 		return nil, fmt.Errorf("%w: %w", postgres.ErrUnavailable, err)
 	}
 	if err := s.inspect(ctx); err != nil {

@@ -29,10 +29,11 @@ const (
 	KeyChanged  State = "key_changed"  // the summaries are not signed with the pinned key
 	Invalid     State = "invalid"      // a summary failed verification
 	Unavailable State = "unavailable"  // its tables cannot be read now
+	Misplaced   State = "misplaced"    // the hub of another province has written its tables
 )
 
 // States lists the values of State.
-var States = []State{Current, Late, Silent, NoSummaries, KeyChanged, Invalid, Unavailable}
+var States = []State{Current, Late, Silent, NoSummaries, KeyChanged, Invalid, Unavailable, Misplaced}
 
 // Shown reports whether the nation shows the province's summaries.
 func (s State) Shown() bool { return s == Current || s == Late }
@@ -53,6 +54,10 @@ type ProvinceStatus struct {
 	OfferedKey string    `json:"offered_key,omitempty"` // the hub's key, if it is not the pinned one
 	Error      string    `json:"error,omitempty"`
 	Version    string    `json:"-"` // changes with any summary or outline
+
+	signer   string // the key in the table publisher
+	communes string // the communes of its current stations, separated by spaces
+	units    string // the communes that its hub lists for this province, likewise
 }
 
 // ServerStatus describes the main server or a worker.
@@ -100,28 +105,56 @@ func (s *Store) Status(ctx context.Context, now time.Time) (Status, error) {
 		all.Go(func() {
 			for j, p := range provinces {
 				if p.Worker == r[0] {
-					st.Provinces[j] = s.readProvince(ctx, p, server, now)
+					st.Provinces[j] = s.readProvince(ctx, p, server)
 				}
 			}
 		})
 	}
 	all.Wait()
+	checkCommunes(st.Provinces)
+	for i := range st.Provinces {
+		if p := &st.Provinces[i]; p.State == "" {
+			s.setState(ctx, p, st.Provinces, now)
+		}
+	}
 	return st, nil
 }
 
-// readProvince returns a province's status. Once a worker has failed, its other provinces are not tried.
-func (s *Store) readProvince(ctx context.Context, p Province, server *ServerStatus, now time.Time) ProvinceStatus {
+// readProvince reads a province's feed. It leaves the state empty unless that fails. Once a worker has
+// failed, its other provinces are not tried.
+func (s *Store) readProvince(ctx context.Context, p Province, server *ServerStatus) ProvinceStatus {
 	server.Provinces = append(server.Provinces, p.Code)
 	st := ProvinceStatus{Province: p, State: Unavailable, Error: server.Error}
 	if !server.Up {
 		return st
 	}
-	err := s.readFeed(ctx, &st)
-	switch {
-	case err != nil:
-		if st.Error = strings.Join(strings.Fields(err.Error()), " "); isDown(err) {
-			server.Up, server.Error = false, st.Error
+	if err := s.readFeed(ctx, &st); err == nil {
+		st.State = ""
+	} else if st.Error = oneLine(err); isDown(err) {
+		server.Up, server.Error = false, st.Error
+	}
+	return st
+}
+
+func oneLine(err error) string { return strings.Join(strings.Fields(err.Error()), " ") }
+
+// setState sets the state of a province that was read, and pins its first key unless another province has it.
+func (s *Store) setState(ctx context.Context, st *ProvinceStatus, all []ProvinceStatus, now time.Time) {
+	if owner := keyOwner(st, all); owner != nil {
+		st.State, st.Error = Misplaced, fmt.Sprintf("its signing key is pinned for province %s (%s)", owner.Code, owner.Name)
+		return
+	}
+	if st.Key == "" && st.signer != "" {
+		if err := s.pinKey(ctx, staff.Entry{Who: staff.Console}, st.Code, "", st.signer); err != nil {
+			st.State, st.Error = Unavailable, oneLine(err)
+			return
 		}
+		st.Key = st.signer
+	}
+	if st.signer != st.Key {
+		st.OfferedKey = st.signer
+	}
+	switch {
 	case st.SentAt.IsZero() && st.FedAt.IsZero():
 		st.State = Silent
 	case st.SentAt.IsZero():
@@ -133,7 +166,6 @@ func (s *Store) readProvince(ctx context.Context, p Province, server *ServerStat
 	default:
 		st.State = Current
 	}
-	return st
 }
 
 // isDown reports whether err means that a server does not respond. postgres_fdw reports a worker's
@@ -146,14 +178,17 @@ func isDown(err error) bool {
 func (s *Store) readFeed(ctx context.Context, st *ProvinceStatus) error {
 	ctx, cancel := context.WithTimeout(ctx, provinceTimeout)
 	defer cancel()
-	rows, err := s.query(ctx, 5, fmt.Sprintf(`SELECT extract(epoch FROM fed_at)::bigint, extract(epoch FROM sent_at)::bigint, left(key, 65), version,
-		(SELECT count(*) FROM %[1]s.station WHERE counts_to IS NULL) FROM %[1]s.source LEFT JOIN %[1]s.publisher USING (province)`, Schema(st.Code)))
+	rows, err := s.query(ctx, 7, fmt.Sprintf(`SELECT extract(epoch FROM fed_at)::bigint, extract(epoch FROM sent_at)::bigint, left(key, 65), version,
+		(SELECT count(*) FROM %[1]s.station WHERE counts_to IS NULL),
+		(SELECT left(string_agg(unit, ' '), 65536) FROM %[1]s.station WHERE counts_to IS NULL), (SELECT left(string_agg(code, ' '), 65536) FROM %[1]s.unit)
+		FROM %[1]s.source LEFT JOIN %[1]s.publisher USING (province)`, Schema(st.Code)))
 	if len(rows) == 0 || err != nil {
 		return err
 	}
 	r := rows[0]
 	st.FedAt, st.SentAt, st.Version = unixTime(r[0]), unixTime(r[1]), r[3]
 	st.Stations, _ = strconv.Atoi(r[4]) // a count
+	st.communes, st.units = r[5], r[6]
 	key := r[2]
 	if key == "" && st.SentAt.IsZero() {
 		return nil
@@ -161,15 +196,7 @@ func (s *Store) readFeed(ctx context.Context, st *ProvinceStatus) error {
 	if parseKey(key) == nil {
 		return errors.New("the table publisher has an invalid key")
 	}
-	if st.Key == "" {
-		if err := s.pinKey(ctx, staff.Entry{Who: staff.Console}, st.Code, "", key); err != nil {
-			return err
-		}
-		st.Key = key
-	}
-	if key != st.Key {
-		st.OfferedKey = key
-	}
+	st.signer = key
 	return nil
 }
 
@@ -223,6 +250,8 @@ func (s *Store) AcceptKey(ctx context.Context, by staff.Entry, code, key string)
 		return unknownProvince(code)
 	case p.State == Unavailable:
 		return fmt.Errorf("%w: %s", postgres.ErrUnavailable, p.Error)
+	case p.State == Misplaced:
+		return inputErrorf("Số liệu đang ghi cho %s là của tỉnh khác, nên không nhận khóa này.", "the data of province %s come from another province's hub; see 'tramxa nation status'", p.Name)
 	case len(key) < 16 || !strings.HasPrefix(offered, key):
 		return inputErrorf("Đây không phải khóa mà tỉnh %s đang dùng. Hãy gọi cho tỉnh, nhờ họ đọc ít nhất 16 ký tự đầu của khóa trong “tramxa hub feed status”.",
 			"province %s does not sign with this key; ask its operator for at least the first 16 digits of the key in 'tramxa hub feed status'", p.Name)

@@ -69,6 +69,8 @@ type Province struct {
 	Name   string `json:"name"`
 	Worker string `json:"worker,omitempty"` // the worker's location; "" on the main server
 	Key    string `json:"key,omitempty"`    // the pinned key of its summaries
+
+	keySince string // when Key was pinned; sorts by time
 }
 
 // Schema returns the name of the schema that holds a province's tables. code must be valid.
@@ -76,11 +78,11 @@ func Schema(code string) string { return "tramxa_" + code }
 
 // Provinces returns the provinces in order of their codes.
 func (s *Store) Provinces(ctx context.Context) ([]Province, error) {
-	rows, err := s.query(ctx, 3, `SELECT to_char(code, 'FM00'), location, key
+	rows, err := s.query(ctx, 4, `SELECT to_char(code, 'FM00'), location, key, to_char(key_since AT TIME ZONE 'UTC', 'YYYYMMDDHH24MISSUS')
 		FROM tramxa_nation.province LEFT JOIN tramxa_nation.worker ON id = worker ORDER BY code`)
 	list := make([]Province, len(rows))
 	for i, r := range rows {
-		list[i] = Province{Code: r[0], Name: provinceName(r[0]), Worker: r[1], Key: r[2]}
+		list[i] = Province{Code: r[0], Name: provinceName(r[0]), Worker: r[1], Key: r[2], keySince: r[3]}
 	}
 	return list, err
 }

@@ -121,12 +121,12 @@ func initCommand(std cliout.Stdio) *cobra.Command {
 func showIssued(w io.Writer, r nationnode.InitResult) {
 	if len(r.Issued) > 0 {
 		fmt.Fprintf(w, "new feed URLs, with passwords, are in %s for: %s\n", filepath.Dir(r.URLFiles[r.Issued[0]]), strings.Join(r.Issued, " "))
-		showHandOver(w, r.Issued[0])
+		showHandOver(w, "CODE")
 	}
 }
 
 func showHandOver(w io.Writer, code string) {
-	fmt.Fprintf(w, "give each province only its own file, then delete it here; its hub runs, for example:\n  tramxa hub feed start --to - --province %s < %[1]s.url\n", code)
+	fmt.Fprintf(w, "give each province only its own file, then delete it here; its hub runs, with its own code:\n  tramxa hub feed start --to - --province %s < %[1]s.url\n", code)
 }
 
 func passwordCommand(std cliout.Stdio) *cobra.Command {

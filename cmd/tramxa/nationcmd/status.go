@@ -65,6 +65,9 @@ var advice = map[nation.State]string{
 	nation.KeyChanged:  "counted as missing; ask each for the key in 'tramxa hub feed status', then run 'tramxa nation accept-key'",
 	nation.Invalid:     "counted as missing; ask them to run 'tramxa hub feed run --anew'",
 	nation.Unavailable: "counted as missing until their tables can be read again",
+	nation.Misplaced: "another province's hub fed it, so it is neither counted nor matched. To clear province NN: stop that hub's feed; run 'tramxa nation match'; " +
+		"as the PostgreSQL administrator, run DROP SCHEMA tramxa_NN CASCADE on its server and UPDATE tramxa_nation.province SET key = NULL WHERE code = NN " +
+		"on the main server; run 'tramxa nation init' again, and 'tramxa nation password NN'",
 }
 
 func printStatus(c nodecli.Call, s nationnode.Status) error {
@@ -140,7 +143,7 @@ func failure(s nationnode.Status) error {
 		}
 	}
 	for _, p := range s.Provinces {
-		if p.State == nation.KeyChanged || p.State == nation.Invalid || p.State == nation.Unavailable {
+		if p.State == nation.KeyChanged || p.State == nation.Invalid || p.State == nation.Unavailable || p.State == nation.Misplaced {
 			return hint.Wrap(errors.New(strings.TrimSpace(fmt.Sprintf("province %s is %s %s", p.Code, p.State, p.Error))), advice[p.State])
 		}
 	}

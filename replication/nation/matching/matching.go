@@ -114,7 +114,7 @@ SET LOCAL jit = off; SET LOCAL datestyle = ISO; SET LOCAL statement_timeout = 0`
 func (m *Matcher) match(ctx context.Context) (*Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
-	provinces, err := m.store.Provinces(ctx)
+	status, err := m.store.Status(ctx, m.now())
 	if err != nil {
 		return nil, err
 	}
@@ -134,8 +134,12 @@ func (m *Matcher) match(ctx context.Context) (*Result, error) {
 	}
 	now := m.now()
 	p := &pass{conn: conn, today: population.DateOf(now.In(clock.Country)), result: &Result{At: now.UTC().Truncate(time.Second)}, began: time.Now()}
-	for _, province := range provinces {
-		p.result.Provinces = append(p.result.Provinces, ProvinceResult{Code: province.Code, Name: province.Name})
+	for _, province := range status.Provinces {
+		r := ProvinceResult{Code: province.Code, Name: province.Name}
+		if province.State == nation.Misplaced {
+			r.State, r.Error = Silent, province.Error
+		}
+		p.result.Provinces = append(p.result.Provinces, r)
 	}
 	err = conn.Transact(ctx, begin, func() error {
 		err := p.readProvinces(ctx)

@@ -35,6 +35,9 @@ func (p *pass) readProvinces(ctx context.Context) error {
 	}
 	for i := range p.result.Provinces {
 		r := &p.result.Provinces[i]
+		if r.State == Silent { // misplaced
+			continue
+		}
 		was := before.Province(r.Code)
 		if err := p.probe(ctx, r); err != nil {
 			return err

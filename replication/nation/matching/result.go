@@ -61,7 +61,7 @@ type State string
 // The values of State.
 const (
 	Matched     State = "matched"
-	Silent      State = "silent"      // its hub has never completed a sync
+	Silent      State = "silent"      // its hub has never completed a sync, or the rows are those of another province
 	Unavailable State = "unavailable" // its findings and its count are those of the last pass that read it
 )
 

@@ -45,8 +45,8 @@ type database struct {
 }
 
 // open connects to PostgreSQL. If claim is set, it creates or migrates the province's tables and records
-// this hub as their writer.
-func open(ctx context.Context, t Target, hub string, claim bool) (*database, error) {
+// this hub as their writer. own is the code of the hub's province, or "" if it is unknown.
+func open(ctx context.Context, t Target, hub, own string, claim bool) (*database, error) {
 	config, err := t.config()
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func open(ctx context.Context, t Target, hub string, claim bool) (*database, err
 	if db.conn, err = postgres.Connect(ctx, config); err != nil {
 		return nil, err
 	}
-	if err := db.prepare(ctx, hub, claim); err != nil {
+	if err := db.prepare(ctx, hub, own, claim); err != nil {
 		db.close()
 		return nil, err
 	}
@@ -66,9 +66,12 @@ func open(ctx context.Context, t Target, hub string, claim bool) (*database, err
 
 func (db *database) close() { db.conn.Close() }
 
-func (db *database) prepare(ctx context.Context, hub string, claim bool) error {
+func (db *database) prepare(ctx context.Context, hub, own string, claim bool) error {
 	var exists bool
 	err := db.transact(ctx, func(ctx context.Context) error {
+		if err := db.checkProvince(ctx, own); err != nil {
+			return err
+		}
 		rows, err := db.query(ctx, 1, "SELECT 1 WHERE to_regclass('source') IS NOT NULL")
 		if exists = len(rows) > 0; !exists {
 			return err

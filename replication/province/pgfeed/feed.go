@@ -49,7 +49,7 @@ type pass struct {
 }
 
 func (f Feed) begin(ctx context.Context, t Target, claim bool) (*pass, error) {
-	db, err := open(ctx, t, f.Pin.String(), claim)
+	db, err := f.connect(ctx, t, claim)
 	if err != nil {
 		return nil, err
 	}

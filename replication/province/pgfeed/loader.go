@@ -19,7 +19,7 @@ type Loader struct {
 
 // OpenLoader claims a province in the database, as a hub would.
 func OpenLoader(ctx context.Context, t Target) (*Loader, error) {
-	db, err := open(ctx, t, "loader", true)
+	db, err := open(ctx, t, "loader", "", true)
 	if err != nil {
 		return nil, err
 	}

@@ -114,7 +114,7 @@ func (f Feed) SyncOnce(ctx context.Context, who string, t Target, rebuild bool) 
 // Start enables the periodic sync: the leader syncs now, and again after each pause of the given number
 // of seconds. Start fails if this node cannot reach the database.
 func (f Feed) Start(ctx context.Context, who string, t Target, every int) error {
-	db, err := open(ctx, t, f.Pin.String(), true)
+	db, err := f.connect(ctx, t, true)
 	if err != nil {
 		return err
 	}

@@ -65,7 +65,7 @@ func feedError(err error) error {
 	switch {
 	case errors.Is(err, pgfeed.ErrTarget):
 		return &cliout.ExitError{Code: cliout.ExitUsage, Err: hint.Wrap(err, "--to names the database, --province the code")}
-	case errors.Is(err, pgfeed.ErrClaimed):
+	case errors.Is(err, pgfeed.ErrClaimed), errors.Is(err, pgfeed.ErrProvince):
 		return &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
 	case errors.Is(err, pgfeed.ErrPaused):
 		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(err, "if this is the province's hub now, 'tramxa hub feed start' resumes the feed")}

@@ -159,12 +159,12 @@ func copyTotals(t *testing.T, created nationnode.InitResult, now time.Time) {
 	size, err := from.Query(t.Context(), 1, "SELECT pg_size_pretty(pg_total_relation_size('tramxa_52.summary'))")
 	must(t, err)
 	t.Log("one province's summaries take", size[0][0])
-	public, key, err := ed25519.GenerateKey(nil)
-	must(t, err)
 	for code, file := range created.URLFiles {
 		if code == "52" {
 			continue
 		}
+		public, key, err := ed25519.GenerateKey(nil)
+		must(t, err)
 		sql := fmt.Sprintf(`SET search_path = tramxa_%s; INSERT INTO source VALUES (%[1]s, 1, '', to_timestamp(%d));
 			INSERT INTO publisher VALUES (%[1]s, '%[3]x', gen_random_uuid(), to_timestamp(%[2]d));`, code, now.Unix(), []byte(public))
 		for _, s := range totals {

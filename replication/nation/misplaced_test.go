@@ -1,0 +1,67 @@
+//go:build e2e
+
+package nation_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"tramxa/replication/nation"
+	"tramxa/replication/postgres"
+	"tramxa/replication/province/staff"
+)
+
+func TestHubThatFedAnotherProvince(t *testing.T) {
+	t.Parallel()
+	c := newCountry(t)
+	o := nation.InitOptions{Provinces: []string{"01", "04", "52"}}
+	store := c.init(o)
+	// feed writes what a hub without the guard does. It has one station, and lists one commune for the code.
+	feed := func(code, key, commune, listed string) {
+		ask(t, c.urls[code], fmt.Sprintf(`SET search_path = tramxa_%s; INSERT INTO source VALUES (%[1]s, 1, 'hub', now());
+			INSERT INTO publisher VALUES (%[1]s, repeat('%[2]s', 32), gen_random_uuid(), now());
+			INSERT INTO station (province, station, unit) VALUES (%[1]s, 1, '%[3]s'); INSERT INTO unit (province, code) VALUES (%[1]s, '%[4]s')`, code, key, commune, listed))
+	}
+	want := func(states string) {
+		t.Helper()
+		status, err := store.Status(t.Context(), time.Now())
+		must(t, err)
+		var got []string
+		for _, p := range status.Provinces {
+			if got = append(got, string(p.State)); p.State == nation.Misplaced && !strings.Contains(p.Error, "province 52 (Gia Lai)") {
+				t.Errorf("province %s: %q", p.Code, p.Error)
+			}
+		}
+		if strings.Join(got, " ") != states {
+			t.Fatalf("got %v, want %s", got, states)
+		}
+	}
+	feed("01", "aa", "23764", "00004")
+	want("current silent silent") // nothing contradicts it yet, so the key is pinned for 01
+	feed("52", "aa", "23764", "23764")
+	want("misplaced silent current")
+	feed("04", "aa", "01273", "01273")
+	want("misplaced misplaced current")
+	if err := store.AcceptKey(t.Context(), staff.Entry{}, "04", strings.Repeat("aa", 8)); err == nil {
+		t.Error("the key of province 52 was accepted for 04")
+	}
+	ask(t, c.admin, "DROP SCHEMA tramxa_01 CASCADE; UPDATE tramxa_nation.province SET key = NULL WHERE code = 01") // as 'nation status' advises
+	c.init(o)
+	want("silent misplaced current")
+	feed("01", "bb", "00004", "00004")
+	want("current misplaced current")
+}
+
+func TestInitExplainsARefusedConnection(t *testing.T) {
+	t.Parallel()
+	admin := newDatabase(t)
+	for want, url := range map[string]string{"refused the login": postgres.WithUser(admin, "nobody", "wrong"), "does not exist": server.URL("missing")} {
+		err := (&country{t: t, admin: url}).tryInit(nation.InitOptions{})
+		if errors.Is(err, postgres.ErrUnavailable) || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
