@@ -35,6 +35,7 @@ func (v *view) readCoverage() (err error) {
 
 // notes returns sentences on the completeness of the data.
 func (v *view) notes() (notes []string, err error) {
+	v.shortNotes = make(map[string]string)
 	for _, m := range []report.Months{v.months, v.compared} {
 		if m.From == 0 {
 			continue
@@ -47,9 +48,10 @@ func (v *view) notes() (notes []string, err error) {
 		banner := c.States.Banner().In(v.Lang)
 		first, size := utf8.DecodeRuneInString(banner)
 		notes = append(notes, v.period(m)+": "+string(unicode.ToLower(first))+banner[size:])
-		for _, n := range c.LevelNotes() {
+		short := v.shorten(c).LevelNotes()
+		for i, n := range c.LevelNotes() {
 			if text := (i18n.Text{Vi: n.Vi, En: n.En}).In(v.Lang); !slices.Contains(notes, text) {
-				notes = append(notes, text)
+				notes, v.shortNotes[text] = append(notes, text), i18n.Text{Vi: short[i].Vi, En: short[i].En}.In(v.Lang)
 			}
 		}
 	}
@@ -69,6 +71,22 @@ func (v *view) notes() (notes []string, err error) {
 		notes = append(notes, v.Text("atlas.growing"))
 	}
 	return append(notes, v.Text("atlas.basis", "basis", coverage.AsKnownNow.Label().In(v.Lang))), nil
+}
+
+// shorten returns c with only the first few names in each list that its LevelNotes show.
+func (v *view) shorten(c report.Cover) report.Cover {
+	const maxNames = 3
+	cut := func(list []report.Commune) []report.Commune {
+		if len(list) > maxNames+1 {
+			rest := v.Text("atlas.more_places", "n", len(list)-maxNames)
+			list = slices.Clone(list[:maxNames])
+			list[maxNames-1].Name += " " + rest
+		}
+		return list
+	}
+	c.Missing = cut(slices.DeleteFunc(slices.Clone(c.Missing), func(m report.Commune) bool { return c.ByCommune[m.Code] != coverage.NotJoined }))
+	c.Unconfirmed = cut(c.Unconfirmed)
+	return c
 }
 
 // bordersChangedSince reports whether communes have merged or split between the month end and today.

@@ -14,6 +14,7 @@ import (
 type document struct {
 	Title, Place, Period          string
 	Notes                         []string // on the completeness of the data
+	PageNotes                     []string // Notes, with long lists of places shortened
 	Partial                       bool
 	Source                        string
 	Concerns                      []Concern // on the page only

@@ -17,6 +17,8 @@ import (
 // view holds the parameters and language of one request. An invalid parameter is reported in
 // problems and replaced by its default.
 type view struct {
+	shortNotes map[string]string // the page's versions of the notes that list places
+
 	localui.Localizer
 	path      string
 	query     url.Values
@@ -123,6 +125,9 @@ func (v *view) build(land Data, build func(*view) *document) (*document, error) 
 	}
 	d.Place, d.Period = v.place.Name, cmp.Or(d.Period, v.period(v.months))
 	d.Notes, d.Partial, d.Source = notes, v.partial, v.Text("atlas.source", "day", v.Date(land.Today))
+	for _, note := range notes {
+		d.PageNotes = append(d.PageNotes, cmp.Or(v.shortNotes[note], note))
+	}
 	if v.path == Path && !v.external && v.param("tep") == "" {
 		d.Concerns, err = v.concerns()
 	}
