@@ -64,7 +64,7 @@ func (s *Pages) formPage(w http.ResponseWriter, r *http.Request, v *localui.Visi
 		rows, _ := strconv.Atoi(r.URL.Query().Get("_rows")) // set when a draft is resumed
 		forms.EnsureRows(f, values, rows)
 		st := &formRenderer{Localizer: v.Localizer, sub: sub, form: f, values: values, proposed: proposed}
-		return s.showForm(w, v, http.StatusOK, st, formBody{Action: "/ghi/" + f.Slug, Saved: saved})
+		return s.showForm(w, v, http.StatusOK, st, formBody{Action: "/ghi/" + f.Slug, Saved: saved, Asked: r.URL.Query().Get("tinh") != ""})
 	})
 }
 
