@@ -57,8 +57,19 @@ const (
 func (n *Nation) Preview(ctx context.Context, year int) (Edition, []byte, error) {
 	today := submissions.VietnamDate(n.Now())
 	all, err := n.Scopes(ctx)
-	if err := cmp.Or(err, checkYear(year, today)); err != nil {
+	if err != nil {
 		return Edition{}, nil, err
+	}
+	explain := func(err error) error {
+		for _, s := range all {
+			if s.Level == coverage.Nation {
+				return explainYear(ctx, s.Source, today, err)
+			}
+		}
+		return err
+	}
+	if err := checkYear(year, today); err != nil {
+		return Edition{}, nil, explain(err)
 	}
 	values, states := make(map[string][]value), make(map[string]coverage.Counts)
 	for _, s := range all {
@@ -74,7 +85,7 @@ func (n *Nation) Preview(ctx context.Context, year int) (Edition, []byte, error)
 		values[s.Code], states[s.Code] = totalValues(y.communes), y.cover.States
 	}
 	if len(values) == 0 {
-		return Edition{}, nil, i18n.Errorf("Chưa tỉnh nào có số liệu năm %d.", "no province has figures of %d", year)
+		return Edition{}, nil, explain(i18n.Errorf("Chưa tỉnh nào có số liệu năm %d.", "no province has figures of %d", year))
 	}
 	e := Edition{Year: year, Counted: today}
 	rows := [][]string{header}

@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -47,9 +48,10 @@ var ErrUnpublished = i18n.Errorf("Năm này chưa công bố.", "this year is no
 
 // Preview builds the open data file of a past year, within the borders of its last day, without publishing.
 func Preview(ctx context.Context, o agency.Service, year int) (Edition, []byte, error) {
-	y, err := readYear(ctx, submissions.FromHub(o.Hub), o.Today(), year)
+	src := submissions.FromHub(o.Hub)
+	y, err := readYear(ctx, src, o.Today(), year)
 	if err != nil {
-		return Edition{}, nil, err
+		return Edition{}, nil, explainYear(ctx, src, o.Today(), err)
 	}
 	land, err := o.Map(population.MonthPeriod(year, 12).Last())
 	if err != nil {
@@ -73,6 +75,25 @@ func checkYear(year int, today population.Date) error {
 	return nil
 }
 
+// explainYear returns err, unless it refuses a year while src has no figures of the last year either. It
+// then says when the first file can be built.
+func explainYear(ctx context.Context, src submissions.Source, today population.Date, err error) error {
+	if !errors.As(err, new(*i18n.Error)) {
+		return err
+	}
+	year := int(today.Year)
+	sum, failed := submissions.Aggregate(ctx, src, submissions.Query{Form: report.Overview, Months: report.YearOf(population.MonthPeriod(year-1, 1))})
+	if failed != nil || slices.ContainsFunc(sum.Lines, hasFigures) {
+		return err
+	}
+	return i18n.Errorf("Chưa có số liệu của năm nào đã hết. Tệp đầu tiên, của năm %d, làm được từ ngày 01/01/%d.",
+		"no year that is over has figures; the first file, of %d, can be built from 1 January %d", year, year+1)
+}
+
+func hasFigures(l submissions.Line) bool {
+	return l.Report != nil && l.Report.Line("start").Total+l.Report.Line("end").Total != 0
+}
+
 // provinceYear holds a year's counts of those communes of a province that have any.
 type provinceYear struct {
 	communes []commune
@@ -92,7 +113,7 @@ func readYear(ctx context.Context, src submissions.Source, today population.Date
 	y.cover = sum.Cover
 	err = figures.Read(ctx, src, today, m.To.Last(), func(s figures.Snapshot) error {
 		for _, l := range sum.Lines {
-			if l.Report == nil || l.Report.Line("start").Total+l.Report.Line("end").Total == 0 {
+			if !hasFigures(l) {
 				continue
 			}
 			c := communeOf(l)
