@@ -156,6 +156,14 @@ func periodsOffered(w localui.Localizer, asked report.Months, now population.Per
 	return out
 }
 
+// ScopeName returns the name of the selected region or province, or "" for the server's whole territory.
+func (b sumBody) ScopeName() string {
+	if b.scope.Code == "" {
+		return ""
+	}
+	return b.scope.Name
+}
+
 // offerPlaces fills in b's options: the communes, and the days before and after each change of borders.
 func (b *sumBody) offerPlaces(ctx context.Context, w localui.Localizer, a submissions.Query) error {
 	land, changes, err := submissions.ReadParts(ctx, b.scope.Source, cmp.Or(a.Borders, a.Months.To.Last()))

@@ -102,7 +102,8 @@ func (r Row) backlog() (months int) {
 // rank returns the row's sort key, which puts first the communes where a phone call can help.
 func (r Row) rank() int {
 	running := r.Running()
-	return slices.Index([]bool{r.HasProblems() && r.State != Signed, running && r.State == Open, r.State == Closed, r.HasProblems(), r.Odd(), !running, true}, true)
+	absent := r.Coverage == coverage.NotJoined && len(r.Stations) == 0 // such as a province that has sent nothing
+	return slices.Index([]bool{r.HasProblems() && r.State != Signed && !absent, running && r.State == Open, r.State == Closed, r.HasProblems(), r.Odd(), !running, true}, true)
 }
 
 // DueMonth returns the month whose reports are due at now: the previous month.
