@@ -91,7 +91,7 @@ func TestSetupCreatesDistrict(t *testing.T) {
 	province.do("", "districts", "import", bundle, "--out", bundle)
 	response, err := os.ReadFile(bundle)
 	noError(t, err)
-	shows(c.upload("/mang-den", "tep", string(response)), "Đã nhập gói")
+	shows(c.upload("/mang-den", "tep", string(response)), "Đã đọc gói: không có tệp nào mới") // no file waited
 	shows(c.upload("/mang-den", "tep", key), "Đây không phải gói")
 	f.end()
 

@@ -226,6 +226,7 @@ func TestMonitoringOfARealHub(t *testing.T) {
 	n.want(cliout.ExitUsage, "hub", "pages", "--phones-plain", n.metrics)
 	n.want(cliout.ExitFailed, "hub", "alerts", "test")
 	said := n.want(cliout.ExitOK, "hub", "alerts", "webhook", webhook.URL+"/secret")
+	n.want(cliout.ExitOK, "hub", "districts", "invite", "--name", "Ia Grai", "--address", "127.0.0.1:7445", "--out", filepath.Join(t.TempDir(), "district.key"))
 	checkMetrics(t, n)
 	public := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{ServerName: publicName, RootCAs: browsertest.RootCertPool(t)}}}
 	for _, address := range []string{"https://" + n.https, "http://" + n.page} {

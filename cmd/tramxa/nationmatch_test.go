@@ -171,7 +171,7 @@ func (c *nationRun) matchProvinces() {
 	}
 	m.moveWithSlip(withSlip)
 
-	r := m.night(func() { c.find("1 by slip, 1 by number", c.nation.do("nation match")) }, matching.Open{Departures: 1, Duplicates: 2, Deaths: 1})
+	r := m.night(func() { c.find("1 by slip, 0 by relayed handover, 1 by number", c.nation.do("nation match")) }, matching.Open{Departures: 1, Duplicates: 2, Deaths: 1})
 	if got := fmt.Sprint(r.Migration.Flows); got != "[{01 52 1} {52 79 1}]" {
 		c.t.Errorf("flows: %s", got)
 	}
