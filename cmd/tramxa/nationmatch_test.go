@@ -226,7 +226,8 @@ func (m *nationMatch) nationalPages(double plantedWoman) {
 		m.t.Errorf("the overview has a name, or hides that provinces are missing:\n%s", page)
 	}
 	year := m.month.Format("2006")
-	m.find(`Đồng bằng sông Hồng <span class="tag warn">thiếu 5 tỉnh`, m.user.page(http.StatusOK, "/di-cu?theo=vung&nam="+year))
+	// The guide moves one of this region's three provinces to another on a fixed day.
+	m.find(`Đông Nam Bộ <span class="tag warn">thiếu [12] tỉnh`, m.user.page(http.StatusOK, "/di-cu?theo=vung&nam="+year))
 	m.find(`\nHà Nội,0,(0,)?1,0,1\r?\n`, m.user.page(http.StatusOK, "/di-cu/bang/csv"))
 	if published := m.user.page(http.StatusOK, "/di-cu/bang/csv?cong-bo&nam="+year); regexp.MustCompile(`,[1-4][,\r\n]`).MatchString(published) || !strings.Contains(published, ",*") {
 		m.t.Errorf("the table for publication is\n%s", published)
@@ -238,7 +239,7 @@ func (m *nationMatch) nationalPages(double plantedWoman) {
 	if page := m.user.page(http.StatusOK, "/di-cu/danh-sach?tinh=52"); !strings.Contains(page, double.name) || strings.Contains(page, double.number) || strings.Contains(page, "Phan Thị Hai") {
 		m.t.Errorf("the list of Gia Lai is\n%s", page)
 	}
-	m.find(`Đồng bằng sông Hồng \(5 provinces missing\) +0 +1 +-1`, m.nation.enter(m.guideLine("nation migration --year")))
+	m.find(`(?s)Đồng bằng sông Hồng +0 +1 +-1.*Đông Nam Bộ \([12] province`, m.nation.enter(m.guideLine("nation migration --year")))
 	m.find(double.name, m.nation.do("nation migration --list"))
 	m.find(`lan .*movers.abroad`, m.nation.expect(0, "", "nation audit", ""))
 	m.nation.expect(cliout.ExitRefused, "not a province's code", "nation migration --list --province x", "")

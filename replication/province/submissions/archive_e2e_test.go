@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -215,6 +216,36 @@ func checkNoPersons(t *testing.T, w *provincetest.Fixture, store *memoryStore) {
 			if strings.Contains(text, word) {
 				t.Errorf("a summary contains %q", word)
 			}
+		}
+	}
+}
+
+// sameSum compares every indicator of two sums. Person-years may differ by rounding.
+func sameSum(t *testing.T, what string, got, want *indicator.Sum) {
+	t.Helper()
+	if got.Flows != want.Flows || got.End != want.End || got.Couples != want.Couples || got.Months != want.Months || got.Extent != want.Extent ||
+		got.HasLateRegistration() != want.HasLateRegistration() {
+		t.Fatalf("%s: %d months, %+v, events %v, %d persons\nwant %d months, %+v, events %v, %d persons", what,
+			got.Months, got.Extent, got.Events, got.End.Total(), want.Months, want.Extent, want.Events, want.End.Total())
+	}
+	for _, i := range indicator.All {
+		a, b := i.Of(got), i.Of(want)
+		if math.Abs(a.Value-b.Value)+math.Abs(a.Of-b.Of)+math.Abs(a.Low-b.Low)+math.Abs(a.High-b.High) < 1e-6 {
+			a.Value, a.Of, a.Low, a.High = b.Value, b.Of, b.Low, b.High
+		}
+		if a != b {
+			t.Fatalf("%s: %s is %+v, want %+v", what, i.Code, a, b)
+		}
+	}
+}
+
+// samePlace compares two places in ranges of several lengths within [from, to].
+func samePlace(t *testing.T, got, want indicator.Place, from, to population.Period) {
+	t.Helper()
+	for _, months := range []population.Period{1, 3, 12, to - from + 1} {
+		for first := from; first+months-1 <= to; first++ {
+			last := first + months - 1
+			sameSum(t, fmt.Sprint(want.Name, " ", first, " ", last), got.Sum(first, last), want.Sum(first, last))
 		}
 	}
 }
