@@ -82,10 +82,14 @@ func (f *Figures) Available(ctx context.Context) bool {
 var ErrWithdrawn = errors.New("the figures of a province became unavailable")
 
 // withdraw stops showing a province: until the next Refresh if it is Unavailable, and until it sends other
-// summaries if it is Invalid.
+// summaries if it is Invalid. If p is outdated, it leaves the newer summaries to be verified by the next read.
 func (f *Figures) withdraw(p ProvinceStatus, state State, cause error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	err := fmt.Errorf("%w: %s: %w", ErrWithdrawn, p.Name, cause)
+	if newest, _ := f.status.Province(p.Code); state == Invalid && (newest.Version != p.Version || newest.Key != p.Key) {
+		return err
+	}
 	if p.State, p.Error = state, cause.Error(); state == Invalid {
 		f.invalid[p.Code] = p
 	}
@@ -95,7 +99,7 @@ func (f *Figures) withdraw(p ProvinceStatus, state State, cause error) error {
 			f.status.Provinces[i] = p
 		}
 	}
-	return fmt.Errorf("%w: %s: %w", ErrWithdrawn, p.Name, cause)
+	return err
 }
 
 // Scopes returns the nation, its regions as they were on a day, and its provinces. A day that is zero or in the future means today.
