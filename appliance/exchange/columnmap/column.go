@@ -12,6 +12,7 @@ type Column string
 
 // The columns of mục I, the A0 book's section on households and their members.
 const (
+	ColFormer    Column = "former"    // xã cũ: the commune before the merger
 	ColArea      Column = "area"      // địa bàn số
 	ColHamlet    Column = "hamlet"    // thôn, làng, tổ dân phố
 	ColNumber    Column = "number"    // hộ số
@@ -43,7 +44,7 @@ const (
 
 // Columns returns all columns except ColSkip, in the order of the A0 book.
 func Columns() []Column {
-	out := []Column{ColArea, ColHamlet, ColNumber, ColAddress, ColType, ColOrder, ColName, ColSurname, ColGiven, ColRelation, ColHead,
+	out := []Column{ColFormer, ColArea, ColHamlet, ColNumber, ColAddress, ColType, ColOrder, ColName, ColSurname, ColGiven, ColRelation, ColHead,
 		ColSex, ColMale, ColFemale, ColBorn, ColDay, ColMonth, ColYear, ColEthnicity, ColID, ColInsurance, ColEducation, ColMarital,
 		ColResidence, ColStatus, ColGone}
 	for _, c := range relatives {
@@ -54,6 +55,8 @@ func Columns() []Column {
 
 // synonyms lists the known headings of each column, in lower case without diacritics or spaces.
 var synonyms = map[Column]string{
+	ColFormer: `xacu tenxacu thuocxacu phuongcu xaphuongcu phuongxacu xathitrancu xaphuongthitrancu donvicu donvihanhchinhcu xatruocday xatruocsapnhap
+		xatruockhisapnhap xatruocsatnhap xatruockhisatnhap xatruocsapxep xatruockhisapxep xaphuongtruocsapnhap phuongtruocsapnhap xacutruocsapnhap formercommune`,
 	ColArea:      "diaban diabanso sodiaban madiaban db dbso sodb madb dban dbds area",
 	ColHamlet:    "thon thonpho thonban thonto lang buon ap ban khom khupho xom todanpho tdp thonlang thontodanpho thonbuon thonap tenthon tenthonbuon donvithon hamlet",
 	ColNumber:    "hoso soho maho ho household sohokhau mahokhau sosohokhau sohk mahk sohsct hosohokhau masohogiadinh mahogiadinh sohogiadinh sophieu maphieu sttho ttho mahgd sohgd",

@@ -333,3 +333,22 @@ func FuzzParseMapping(f *testing.F) {
 		}
 	})
 }
+
+func TestFormerCommune(t *testing.T) {
+	for _, heading := range []string{"Xã cũ", "Xã (cũ)", "Xã trước sáp nhập"} {
+		answers := map[string]string{columnmap.AskFormer: "Ia Dêr", columnmap.AskFormerBook: "Ia Sao"}
+		p := understand(t, heading+";Thôn;Hộ số;Họ và tên;Quan hệ\nIa  Yok;Thôn 1;1;Lê Văn An;Chủ hộ\n", columnmap.Mapping{Answers: answers})
+		var got []string
+		for x := range p.People() {
+			got = append(got, x.Former)
+		}
+		if want := []string{"Ia Yok"}; !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", heading, got, want)
+		}
+		for id, want := range answers {
+			if got := p.Mapping().Answers[id]; got != want || !columnmap.IsPerFileQuestion(id) {
+				t.Errorf("answer %s: got %q, want %q for this file only", id, got, want)
+			}
+		}
+	}
+}

@@ -206,7 +206,8 @@ func (s *sheet) identify(o Options) {
 			s.uncrossed = map[Column]population.Sex{ColMale: population.Female, ColFemale: population.Male}[c]
 		}
 	}
-	s.hasHealth = slices.ContainsFunc(s.cols, func(c column) bool { return c.means.IsHealth() && len(in.values[c.at]) > 0 })
+	s.hasHealth = slices.ContainsFunc(s.cols, func(c column) bool { return c.means.IsHealth() && len(in.values[c.at]) > 0 }) ||
+		slices.ContainsFunc(in.rows, func(cells []tablereader.Cell) bool { return s.deniesMethod(tablereader.Row{Cells: cells}) })
 	s.hasKin = slices.ContainsFunc(relatives, func(c Column) bool { return s.has(c) || s.has(c.born()) || s.has(c.id()) })
 }
 

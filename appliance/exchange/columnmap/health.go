@@ -17,6 +17,7 @@ type Health struct {
 	Since              population.Date
 	Stopped            bool // the method is no longer used
 	Until              population.Date
+	NotUsing           bool // the row says outright that no method is used; Method is 0, and Until may be set
 
 	Told                      bool // Children is given; it may be 0
 	Children, Sons, Daughters uint8
@@ -69,7 +70,7 @@ func (r *reader) health(row tablereader.Row) {
 	for i := range checks {
 		r.checks(row, &h, population.Code(i+1))
 	}
-	if h.Method != 0 || h.Told || !h.Wedding.IsZero() || h.Pregnant || len(h.Checks) > 0 {
+	if h.Method != 0 || h.NotUsing || h.Told || !h.Wedding.IsZero() || h.Pregnant || len(h.Checks) > 0 {
 		kept := h
 		r.p.Health = &kept
 	}
@@ -161,7 +162,8 @@ func (r *reader) method(row tablereader.Row, h *Health) {
 			add(population.Code(i+1), d)
 		}
 	}
-	if !no(s.cell(row, ColNoMethod).Text) {
+	add(r.sterilization(s.cell(row, ColSterilized)))
+	if !no(s.cell(row, ColNoMethod).Text) || len(found) == 0 && !r.lost(ColMethod) && s.deniesMethod(row) {
 		add(noMethod, population.Date{})
 	}
 	since := s.cell(row, ColSince)
@@ -172,7 +174,11 @@ func (r *reader) method(row tablereader.Row, h *Health) {
 	case len(found) == 0 && !none(since.Text) && !r.lost(ColMethod):
 		r.lose(ColSince, NoMethodNamed, since.Text)
 		return
-	case len(found) == 0 || found[0] == noMethod:
+	case len(found) == 0:
+		return
+	case found[0] == noMethod:
+		h.NotUsing = true
+		h.Until, _ = r.mark(ColUntil, s.cell(row, ColUntil))
 		return
 	}
 	h.Method = found[0]
@@ -190,6 +196,46 @@ func (r *reader) method(row tablereader.Row, h *Health) {
 	h.Stopped = !no(until.Text) || s.list && s.topic == ColUntil
 }
 
+// sterilization reads a cell of ColSterilized: a cross, a date, the method's name or the patient's sex.
+func (r *reader) sterilization(cell tablereader.Cell) (code population.Code, since population.Date) {
+	switch sex, _ := sexWord(cell.Text); sex {
+	case population.Male:
+		return vasectomy, since
+	case population.Female:
+		return tubal, since
+	}
+	if code = methodOf(foldHeader(cell.Text)); code != 0 && code != noMethod {
+		return code, since
+	}
+	if since, ok := r.mark(ColSterilized, cell); ok {
+		return sterilised, since
+	}
+	return 0, since
+}
+
+// denies reports whether a cell says no, as opposed to being empty or unknown.
+func denies(text string) bool {
+	return text == "0" || text == "0.0" || strings.EqualFold(text, "false") || text != "" && len(text) < maxCell && methodOf(foldHeader(text)) == noMethod
+}
+
+// deniesMethod reports whether a row says no in its method column, or in each of several columns that
+// stand for one method.
+func (s *sheet) deniesMethod(row tablereader.Row) bool {
+	if text, _ := s.methodText(row); denies(text) {
+		return true
+	}
+	n := 0
+	for c := range s.of {
+		if c.marksMethod() {
+			if !denies(s.cell(row, c).Text) {
+				return false
+			}
+			n++
+		}
+	}
+	return n > 1
+}
+
 // beforeDate matches the words, such as "từ ngày" (since), between a method's name and its start date.
 var beforeDate = regexp.MustCompile(`( (tu|ngay|thang|t))+$`)
 
@@ -198,7 +244,9 @@ func (r *reader) methodCell(text string, h *Health) (code population.Code, since
 	if text == "" || len(text) > maxCell || none(text) && text != "0" {
 		return 0, since
 	}
-	if _, said := r.plan.said(ColMethod, text); !said {
+	if meant, said := r.plan.said(ColMethod, text); said && !none(meant) && denies(meant) {
+		return noMethod, since
+	} else if !said {
 		if n, ok := atoi(strings.TrimSuffix(text, ".0")); ok {
 			return r.methodCode(n, text, h), since
 		}
@@ -466,7 +514,7 @@ func FormatResults(results []population.ScreeningResult) string {
 func (h *Health) value(c Column, lang string) string {
 	switch {
 	case h == nil:
-	case c == ColMethod || slices.Contains(methodColumns, c):
+	case c == ColMethod || c.marksMethod():
 		return codelist.Label(codelist.Contraception, h.Method, lang)
 	case c == ColSince:
 		return h.Since.Vi()

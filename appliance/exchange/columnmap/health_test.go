@@ -30,6 +30,7 @@ func healthOf(t *testing.T, file string, answers map[string]string) (rows, quest
 		}
 		if h := x.Health; h != nil {
 			add(h.Method != 0, "method %d %s", h.Method, h.Since)
+			add(h.NotUsing, "not using")
 			add(h.How != 0, "how %d", h.How)
 			add(h.Stopped, "until %s", h.Until)
 			add(h.Told, "children %d", h.Children)
@@ -62,20 +63,26 @@ func TestHealthColumns(t *testing.T) {
 		want, asked string
 	}{
 		{name: "words", file: rowsOf("Biện pháp tránh thai đang sử dụng", "Đặt vòng", "DCTC", "TS nam", "Triệt sản", "BCS", "VUTT", "thuoc tiem", "Que cấy", "Tính vòng kinh", "Không dùng", "lá ngón"),
-			want: "method 1; method 1; method 2; method 3; method 4; method 5; method 6; method 7; method 8; ; -unknown_word"},
+			want: "method 1; method 1; method 2; method 3; method 4; method 5; method 6; method 7; method 8; not using; -unknown_word"},
 		{name: "word with a date", file: rowsOf("BPTT", "Vòng (từ 3/2020)", "Triệt sản nam năm 2019", "1. Vòng", "Thay vòng"),
 			want: "method 1 2020-03; method 2 2019; method 1; method 1, how 2"},
+		{name: "no method", file: rowsOf("BPTT", "Không sử dụng", "Không", "Chưa áp dụng", "Không dùng BPTT", "chưa", "", "-", "không rõ"),
+			want: "not using; not using; not using; not using; not using; ; ; "},
+		{name: "only refusals", file: rowsOf("BPTT", "Không"), want: "not using"},
+		{name: "ones and zeros", file: rowsOf("DCTC;Đình sản;Thuốc uống;BCS;Khác", "0;0;1;0;0", "0;1;0;0;0", "0;Nam;0;0;0", "0;0;0;0;1", "0;0;0;0;0", "0;0;;0;0", ";;;;"),
+			want: "method 5; method 3; method 2; method 8; not using; ; "},
+		{name: "zero for one method", file: rowsOf("Đặt vòng", "1", "0"), want: "method 1; "},
 		{name: "unknown heading", file: rowsOf("KH", "Vòng", "Bao cao su"), want: "method 1; method 4"},
 		{name: "dates", file: rowsOf("BPTT;Tháng năm bắt đầu", "Vòng;3/2020", "Vòng;15/6/21", "Vòng;2019", "Vòng;1/1/2030", ";3/2020"),
 			want: "method 1 2020-03; method 1 2021-06-15; method 1 2019; method 1, -date_ahead; -no_method_named"},
 		{name: "crosses", file: "Họ tên;Năm sinh;BPTT;;;;Số con\n;;Vòng;Thuốc uống;BCS;Khác;\nLê Na;1990;x;;;;2\nLê Na;1990;;13/3/2024;;;0\nLê Na;1990;;;;X;\nLê Na;1990;x;;x;;\n",
 			want: "method 1, children 2; method 5 2024-03-13, children 0; method 8; -two_methods"},
 		{name: "codes are asked about", file: rowsOf("Mã BPTT", "2", "5"), want: "-unknown_code_list; -unknown_code_list", asked: "method-codes"},
-		{name: "codes of the book", file: rowsOf("BPTT", "2", "5", "0"), answers: map[string]string{"method-codes": "circular"}, want: "method 2; method 5; "},
-		{name: "codes of MIS", file: rowsOf("BPTT", "2", "5", "1"), answers: map[string]string{"method-codes": "mis"}, want: "method 1; method 2; "},
-		{name: "codes that only MIS has", file: rowsOf("BPTT", "2", "10", "11", "4"), want: "method 1; method 7; method 7, how 2; "},
+		{name: "codes of the book", file: rowsOf("BPTT", "2", "5", "0"), answers: map[string]string{"method-codes": "circular"}, want: "method 2; method 5; not using"},
+		{name: "codes of MIS", file: rowsOf("BPTT", "2", "5", "1"), answers: map[string]string{"method-codes": "mis"}, want: "method 1; method 2; not using"},
+		{name: "codes that only MIS has", file: rowsOf("BPTT", "2", "10", "11", "4"), want: "method 1; method 7; method 7, how 2; not using"},
 		{name: "month grid", file: rowsOf("Tháng năm bắt đầu sử dụng;T1;T2;T3;T4", "3/2020;1;1;1;", "3/2020;1;1;0;", "3/2020;4;5;5;"), answers: map[string]string{"method-codes": "circular"},
-			want: "method 1 2020-03; ; method 5, -method_changed"},
+			want: "method 1 2020-03; not using; method 5, -method_changed"},
 		{name: "month grid under a year", file: "THEO DÕI SỬ DỤNG BPTT\nHọ và tên;Năm sinh;Năm 2026;;;\n;;1;2;3;4\nLê Thị Na;1990;0;7;7;\n", answers: map[string]string{"method-codes": "circular"},
 			want: "method 7"},
 		{name: "stopped", file: rowsOf("BPTT;Ngày thôi sử dụng", "Vòng;13/5/2026", "Vòng;"), want: "method 1, until 2026-05-13; method 1"},

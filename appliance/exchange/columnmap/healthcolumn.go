@@ -9,14 +9,15 @@ import (
 
 // Columns of mục II of the A0 book. Each method and each disease may also have a column of its own.
 const (
-	ColMethod      Column = "method"       // biện pháp tránh thai, as a word or a code
-	ColMethodMonth Column = "method_month" // one of several columns, each with the code of a month
-	ColNoMethod    Column = "method_none"  // a cross: no method is used
-	ColSince       Column = "method_since" // when the method was started
-	ColUntil       Column = "method_until" // when it was stopped
-	ColHow         Column = "method_how"   // new, replaced, or in use before
-	ColPlace       Column = "method_place" // nơi thực hiện
-	ColChildren    Column = "children"     // số con hiện có
+	ColMethod      Column = "method"            // biện pháp tránh thai, as a word or a code
+	ColMethodMonth Column = "method_month"      // one of several columns, each with the code of a month
+	ColNoMethod    Column = "method_none"       // a cross: no method is used
+	ColSterilized  Column = "method_sterilized" // a cross: vasectomy or tubal ligation
+	ColSince       Column = "method_since"      // when the method was started
+	ColUntil       Column = "method_until"      // when it was stopped
+	ColHow         Column = "method_how"        // new, replaced, or in use before
+	ColPlace       Column = "method_place"      // nơi thực hiện
+	ColChildren    Column = "children"          // số con hiện có
 	ColSons        Column = "sons"
 	ColDaughters   Column = "daughters"
 	ColWedding     Column = "wedding" // ngày kết hôn
@@ -58,7 +59,7 @@ var (
 const prenatalDiseases = 4
 
 var healthColumns = func() []Column {
-	out := slices.Concat([]Column{ColMethod, ColMethodMonth, ColSince, ColUntil, ColHow, ColPlace, ColNoMethod}, methodColumns,
+	out := slices.Concat([]Column{ColMethod, ColMethodMonth, ColSince, ColUntil, ColHow, ColPlace, ColNoMethod, ColSterilized}, methodColumns,
 		[]Column{ColChildren, ColSons, ColDaughters, ColWedding, ColPregnant, ColDue, ColLMP, ColGravidity})
 	for _, c := range checks {
 		out = append(out, c, c.result(), c.followUp())
@@ -69,6 +70,9 @@ var healthColumns = func() []Column {
 // IsHealth reports whether the column belongs to mục II, the A0 book's section on family
 // planning and health.
 func (c Column) IsHealth() bool { return slices.Contains(healthColumns, c) }
+
+// marksMethod reports whether a cross in the column means that the person uses one particular method.
+func (c Column) marksMethod() bool { return c == ColSterilized || slices.Contains(methodColumns, c) }
 
 // CheckColumns returns the date columns of the health checks, ordered by code.
 func CheckColumns() []Column { return slices.Clone(checks) }
@@ -210,7 +214,9 @@ func healthMeaning(words string) Column {
 		return ColPlace
 	case when && (method || hasPhrase(words, "su dung", "ap dung", "dat", "sd")) && !hasPhrase(words, "the", "bhyt", "cccd", "dat dai"), words == "bat dau":
 		return ColSince
-	case method && !hasPhrase(words, "ly do", "li do"), named == sterilised && words != "ts":
+	case named == sterilised && words != "ts":
+		return ColSterilized
+	case method && !hasPhrase(words, "ly do", "li do"):
 		return ColMethod
 	case when && hasPhrase(words, "kham", "sang loc", "lay mau", "xet nghiem", "thuc hien", "bat dau", "phat hien", "ksk") && !hasPhrase(words, "the", "bhyt"):
 		return colDate
@@ -234,7 +240,7 @@ func topicOf(c Column) Column {
 		return ColNewborn
 	case i >= 0:
 		return ColPrenatal
-	case c == ColMethod, c == ColMethodMonth, c == ColNoMethod, slices.Contains(methodColumns, c):
+	case c == ColMethod, c == ColMethodMonth, c == ColNoMethod, c.marksMethod():
 		return ColSince
 	case c == ColDue, c == ColLMP, c == ColGravidity, c == ColPregnant:
 		return ColPregnant
@@ -263,7 +269,7 @@ func (s *sheet) readTitle() {
 func (s *sheet) placeHealth(in *sample) {
 	for i := range s.cols {
 		c := &s.cols[i]
-		if c.means == colOther && i > 0 && slices.Contains(methodColumns, s.cols[i-1].means) {
+		if c.means == colOther && i > 0 && s.cols[i-1].means.marksMethod() {
 			c.means = methodColumns[otherMethod-1]
 		}
 		if c.means == ColSince && s.topic == ColUntil && !s.means(ColUntil) && !hasPhrase(foldHeader(c.header), "bat dau") {

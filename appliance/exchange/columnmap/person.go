@@ -16,7 +16,8 @@ const maxCell = 1000
 
 // Person is one parsed row of the spreadsheet.
 type Person struct {
-	At       int // position of the row; see Plan.Locate
+	At       int    // position of the row; see Plan.Locate
+	Former   string // the commune before the merger, if a column gives it
 	Area     uint32
 	Hamlet   string
 	House    string                     // the household number as written
@@ -137,6 +138,7 @@ func (r *reader) relation(row tablereader.Row) {
 
 func (r *reader) where(row tablereader.Row) {
 	p := &r.p
+	p.Former = strings.Join(strings.Fields(r.text(row, ColFormer)), " ")
 	p.Hamlet = strings.Join(strings.Fields(r.text(row, ColHamlet)), " ")
 	if p.Hamlet == "" && r.sheet.hamletOf {
 		p.Hamlet = hamletOf(p.Address)
@@ -356,6 +358,8 @@ func (p *Person) Value(c Column, lang string) string {
 		if p.Area > 0 {
 			return itoa(int(p.Area))
 		}
+	case ColFormer:
+		return p.Former
 	case ColHamlet:
 		return p.Hamlet
 	case ColNumber:

@@ -16,8 +16,10 @@ const (
 	AskTemporary    = "temporary"
 	AskMethodCodes  = "method-codes"
 	AskKind         = "kind"
-	AskDate         = "date"  // the date that the file describes
-	AskLine         = "line-" // followed by Person.At: asks which person the row refers to
+	AskDate         = "date"        // the date that the file describes
+	AskFormer       = "former"      // the former commune that the file describes; the importer asks it
+	AskFormerBook   = "former-book" // the former commune of the areas in the book; the importer asks it
+	AskLine         = "line-"       // followed by Person.At: asks which person the row refers to
 
 	diseasesSuffix = "-diseases" // after "prenatal" or "newborn"
 )
@@ -25,7 +27,7 @@ const (
 // IsPerFileQuestion reports whether the answer to question id must not be reused for another file.
 func IsPerFileQuestion(id string) bool {
 	_, closed := choices[id]
-	return closed || id == "hamlet" || id == "area" || id == AskDate || strings.HasPrefix(id, AskLine)
+	return closed || id == "hamlet" || id == "area" || id == AskDate || id == AskFormer || id == AskFormerBook || strings.HasPrefix(id, AskLine)
 }
 
 var (
