@@ -136,8 +136,11 @@ const (
 	// Types added in data level 5.
 	TypeChildren  EntityType = 14 // ID is the woman's: the numbers of children she reported
 	TypeOpening   EntityType = 15 // ID is OpeningDate or OpeningTotals
-	TypeTerritory EntityType = 16 // ID is 1: hamlets, collaborators and assignments
+	TypeTerritory EntityType = 16 // see TerritoryRef and OriginsRef
 	TypeSettings  EntityType = 17 // ID is 1: all settings of the station
+
+	// Types added in data level 6.
+	TypeComparisons EntityType = 18 // ID is 1: all comparisons with lists of events
 )
 
 // Ref identifies an entity whose state an entry changes.

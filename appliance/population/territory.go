@@ -89,3 +89,27 @@ func (AreasAssigned) Kind() Kind      { return KindAreasAssigned }
 func (e AreasAssigned) When() Date    { return e.Date }
 func (AreasAssigned) Counted() Period { return 0 }
 func (AreasAssigned) Refs() []Ref     { return []Ref{TerritoryRef} }
+
+// OriginsRef is the entity that all AreaOriginSet entries refer to.
+var OriginsRef = Ref{TypeTerritory, 2}
+
+// AreaOriginSet names the former commune that an area belonged to before the mergers of 2025. The
+// area's latest live entry applies, on all dates.
+type AreaOriginSet struct {
+	Common
+	Area        ID
+	Former      string // the former commune's name; "" if there is none
+	PaperNumber uint32 // the area's number in that commune's paper books; 0 if it is the area's number
+}
+
+func (e *AreaOriginSet) visit(v visitor) {
+	e.Area = v.id("area", TypeArea, e.Area)
+	e.Former = v.text("former", e.Former, maxHamlet)
+	e.PaperNumber = visitUint32(v, "paper_number", e.PaperNumber)
+	e.Common.visit(v)
+}
+
+func (AreaOriginSet) Kind() Kind      { return KindAreaOriginSet }
+func (AreaOriginSet) When() Date      { return Date{} }
+func (AreaOriginSet) Counted() Period { return 0 }
+func (AreaOriginSet) Refs() []Ref     { return []Ref{OriginsRef} }

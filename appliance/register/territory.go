@@ -14,7 +14,7 @@ func (v *View) Territory() *territory.Map {
 	if v.book.territory != nil {
 		return v.book.territory
 	}
-	refs := []population.Ref{population.TerritoryRef}
+	refs := []population.Ref{population.TerritoryRef, population.OriginsRef}
 	for _, t := range []population.EntityType{population.TypeArea, population.TypeUser} {
 		for _, id := range v.entities(t) {
 			refs = append(refs, population.Ref{Type: t, ID: id})
@@ -52,9 +52,10 @@ func (v *View) recordedAt(seq uint64) time.Time {
 }
 
 // currentHamlet sets a.Hamlet to the current name from Territory, because an area's stored row reflects
-// only AreaDefined entries.
+// only AreaDefined entries. A Tx keeps the area's own spelling of the name if no other entry can have
+// changed it, which saves folding the Territory for each command.
 func (v *View) currentHamlet(a *population.Area) {
-	if v.book.territory == nil {
+	if v.book.territory == nil && v.book.inForce != 0 {
 		row, err := v.book.get(v.book.refs(population.TerritoryRef))
 		if v.setErr(err); row == nil {
 			return

@@ -211,7 +211,7 @@ func isReplayable(e population.Entry) bool {
 	switch e.(type) {
 	case nil, population.Unknown:
 		return false
-	case population.AreaDefined, population.HouseholdVerified, population.HandoverGiven:
+	case population.AreaDefined, population.AreaOriginSet, population.HouseholdVerified, population.HandoverGiven, population.ListCompared:
 		return true
 	}
 	return population.GroupOf(e) != population.Office

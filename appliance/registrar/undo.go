@@ -108,13 +108,15 @@ func (r *Registrar) checkHealth(ctx context.Context, op journal.Seq) error {
 type span struct {
 	first, last uint64
 	entries     int
-	isArea      bool // the entry defines an area, which is annulled only once it is empty
+	isArea      bool          // the entry defines an area, which is annulled only once it is empty
+	originOf    population.ID // the entry is the AreaOriginSet of this area, which the operation created
 }
 
 // ranges splits an operation into runs of consecutive records, newest first, each of which affects at
-// most population.MaxEntities entities and so fits one annulment.
+// most population.MaxEntities entities and so fits one annulment. The origins of the operation's own
+// areas come last, because an area that is kept keeps its origin.
 func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) {
-	var out []span
+	var out, origins []span
 	err := r.store.View(ctx, func(v *register.View) error {
 		var cur span
 		entities := 0
@@ -129,6 +131,10 @@ func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) 
 			n := weight(e)
 			if n == 0 { // the OperationEnded, or another entry that cannot be annulled
 				flush()
+				return true
+			}
+			if o, ok := e.(population.AreaOriginSet); ok && createdBy(v, o.Area, op) {
+				origins = append(origins, span{first: seq, last: seq, entries: 1, originOf: o.Area})
 				return true
 			}
 			_, area := e.(population.AreaDefined)
@@ -150,7 +156,25 @@ func (r *Registrar) ranges(ctx context.Context, op journal.Seq) ([]span, error) 
 		return err
 	})
 	slices.Reverse(out)
-	return out, err
+	return append(out, origins...), err
+}
+
+// createdBy reports whether operation op created an area. An area that is annulled counts as created by op.
+func createdBy(v *register.View, area population.ID, op journal.Seq) bool {
+	live := v.LiveEntries(population.Ref{Type: population.TypeArea, ID: area})
+	if len(live) == 0 {
+		return true
+	}
+	m, _ := v.Meta(live[0].Seq)
+	return m.Envelope.Op == op
+}
+
+func (r *Registrar) hasArea(ctx context.Context, id population.ID) (yes bool, err error) {
+	err = r.store.View(ctx, func(v *register.View) error {
+		yes = v.Area(id) != nil
+		return v.Err()
+	})
+	return yes, err
 }
 
 // weight returns the number of entities affected by annulling e, or 0 if an undo skips e.
@@ -249,6 +273,15 @@ func (r *Registrar) annul(ctx context.Context, actor uint32, under journal.Seq, 
 	refused := 0
 	for i, s := range ranges {
 		progress(len(ranges)+i, 2*len(ranges))
+		if s.originOf != 0 {
+			kept, err := r.hasArea(ctx, s.originOf)
+			if err != nil {
+				return out, err
+			}
+			if kept {
+				continue
+			}
+		}
 		cmd := s.command()
 		cmd.Op, cmd.Key = under, OperationKey(under, s.first)
 		a, err := r.Record(ctx, actor, cmd)

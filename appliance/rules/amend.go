@@ -145,7 +145,8 @@ func amendable(e population.Entry) bool {
 // annullable reports whether e can be annulled. It allows more kinds than amendable, such as a merge.
 func annullable(e population.Entry) bool {
 	switch e.(type) {
-	case population.SamePerson, population.SamePersonUndone, population.NoticeAnswered, population.DocumentKept:
+	case population.SamePerson, population.SamePersonUndone, population.NoticeAnswered, population.DocumentKept,
+		population.AreaOriginSet, population.ListCompared:
 		return true
 	}
 	return amendable(e)

@@ -75,12 +75,12 @@ func settingsOf(e population.Entry) []setting {
 	case population.AreaDefined:
 		set(population.TypeArea, e.ID, "number", e.Number, "number")
 		set(population.TypeArea, e.ID, "unit", e.Unit, "unit")
-		set(population.TypeArea, e.ID, "hamlet", e.Hamlet, "hamlet")
+		set(population.TypeArea, e.ID, "hamlet", population.StrictNameKey(e.Hamlet), "hamlet")
 		set(population.TypeArea, e.ID, "closed", e.Closed, "closed")
 		set(population.TypeArea, e.ID, "collaborator", e.Collaborator, "collaborator")
 	case population.HamletDefined:
 		for _, id := range e.Areas {
-			set(population.TypeArea, id, "hamlet", e.Name, "name")
+			set(population.TypeArea, id, "hamlet", population.StrictNameKey(e.Name), "name")
 		}
 	case population.AreasAssigned:
 		for _, id := range e.Areas {
@@ -112,7 +112,7 @@ func (x *Validation) holds(s setting) bool {
 			return x.assigned(id, s.value.(uint32))
 		}
 		if a := x.v.Area(id); a != nil {
-			now = map[string]any{"number": a.Number, "unit": a.Unit, "hamlet": a.Hamlet, "closed": a.Closed}
+			now = map[string]any{"number": a.Number, "unit": a.Unit, "hamlet": population.StrictNameKey(a.Hamlet), "closed": a.Closed}
 		}
 	}
 	return now == nil || now[s.field] == s.value

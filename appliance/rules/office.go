@@ -7,7 +7,7 @@ import (
 )
 
 // officeRules check entries of the group population.Office.
-var officeRules = []rule{ruleVerified, ruleUnitChanged, ruleFigures, ruleSigned, ruleAdopted, rulePhone, ruleHandoverOnce, ruleNotice, ruleCase}
+var officeRules = []rule{ruleVerified, ruleUnitChanged, ruleFigures, ruleSigned, ruleAdopted, rulePhone, ruleHandoverOnce, ruleNotice, ruleCase, ruleCompared}
 
 func ruleOffice(x *Validation) {
 	for _, r := range officeRules {
@@ -201,4 +201,18 @@ func ruleCase(x *Validation) {
 	x.need(e.What != 0, "what")
 	x.need(e.Step != 0, "step")
 	x.need(!e.Date.IsZero(), "date")
+}
+
+// ruleCompared (G01) checks that a comparison has its source, event and span, and that its counts agree.
+func ruleCompared(x *Validation) {
+	e, ok := x.e.(population.ListCompared)
+	if !ok {
+		return
+	}
+	x.need(e.Source != 0, "source")
+	x.need(e.Event != 0, "event")
+	x.need(!e.Date.IsZero(), "date")
+	x.need(!e.From.IsZero(), "from")
+	x.need(!e.To.IsZero() && !surelyBefore(e.To, e.From), "to")
+	x.need(e.Both >= e.Differ, "both")
 }

@@ -15,7 +15,7 @@ func (x *Validation) territory() *territory.Map {
 	return nil
 }
 
-// ruleTerritory (G01, G02, U02, A06) checks the entries about hamlets and collaborators, and
+// ruleTerritory (G01, G02, U02, A06) checks the entries about hamlets, collaborators and former communes, and
 // warns if one changes a closed month.
 func ruleTerritory(x *Validation) {
 	switch e := x.e.(type) {
@@ -30,8 +30,12 @@ func ruleTerritory(x *Validation) {
 		x.datedAreas(e.Areas)
 	case population.CollaboratorDefined:
 		x.collaborator(e)
+	case population.AreaOriginSet:
+		if x.v.Area(e.Area) == nil {
+			x.add("G02", "area", nil)
+		}
 	case population.AreaDefined:
-		if a := x.v.Area(e.ID); a != nil && a.Hamlet != e.Hamlet {
+		if a := x.v.Area(e.ID); a != nil && population.StrictNameKey(a.Hamlet) != population.StrictNameKey(e.Hamlet) {
 			x.askIfClosed()
 		}
 	}

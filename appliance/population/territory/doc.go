@@ -13,6 +13,10 @@
 //   - If areas get the name of another hamlet, they move there. A hamlet that loses its last
 //     open area is merged into the hamlet that received it.
 //
+// Names that differ only in case, spacing, Unicode form or the position of the tone mark are one name
+// (population.StrictNameKey). A hamlet keeps its first spelling until an entry gives another to an area
+// that it already has.
+//
 // An entry that only repeats a name does not undo a change that was recorded later with an
 // earlier date. For days before its first entry, an area belongs to the hamlet in that entry.
 //
@@ -21,6 +25,11 @@
 // An area has at most one collaborator on any day, set by AreasAssigned. Entries of data level
 // 1 also set the collaborator if they change it: AreaDefined from its date, and a user's list
 // of areas from the day the entry was recorded.
+//
+// # Former communes
+//
+// AreaOriginSet gives an area its former commune and the number in its paper books. They have no dates,
+// and do not change the area's hamlet.
 //
 // The package reads no clock. A zero day means "after all entries".
 package territory

@@ -21,6 +21,7 @@ type Hamlet struct {
 
 type naming struct {
 	name string
+	key  string // population.StrictNameKey of name
 	stamp
 }
 
@@ -69,14 +70,11 @@ func (m *Map) AreasIn(h *Hamlet, on population.Date) []population.ID {
 }
 
 // FindHamlet returns the hamlet that had the given name on a day. If there is none, it returns the
-// last hamlet to have had the name before, or else the first to get it later. Case and spacing
-// matter only if two names differ in nothing else. It returns nil for an unknown name.
+// last hamlet to have had the name before, or else the first to get it later. It accepts any
+// spelling of the name, and returns nil for an unknown name.
 func (m *Map) FindHamlet(name string, on population.Date) *Hamlet {
-	if h := m.find(lastDay(on), func(n naming) bool { return n.name == name }); h != nil {
-		return h
-	}
 	key := population.StrictNameKey(name)
-	return m.find(lastDay(on), func(n naming) bool { return key != "" && population.StrictNameKey(n.name) == key })
+	return m.find(lastDay(on), func(n naming) bool { return n.key == key })
 }
 
 func (m *Map) find(day int, match func(naming) bool) *Hamlet {
@@ -117,7 +115,7 @@ func (h *Hamlet) nameEnd(i int) (end stamp, ended bool) {
 func (m *Map) HamletNames(h *Hamlet) []string {
 	var names []string
 	for _, n := range slices.Backward(h.names) {
-		if m.find(always, func(o naming) bool { return o.name == n.name }) == h {
+		if m.find(always, func(o naming) bool { return o.key == n.key }) == h {
 			names = append(names, n.name)
 		}
 	}

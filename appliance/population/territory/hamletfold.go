@@ -15,6 +15,7 @@ func (s stamp) compare(o stamp) int {
 type placement struct {
 	stamp
 	name  string
+	key   string // population.StrictNameKey of name
 	areas []*area
 	def   int // index of the AreaDefined in areas[0].defs; -1 for a HamletDefined
 }
@@ -28,7 +29,7 @@ func (m *Map) placements() []placement {
 		if !ok {
 			continue
 		}
-		p := placement{stamp: stamp{firstDay(e.Date), l.Seq}, name: e.Name, def: -1}
+		p := placement{stamp: stamp{firstDay(e.Date), l.Seq}, name: e.Name, key: population.StrictNameKey(e.Name), def: -1}
 		for _, id := range e.Areas {
 			if a := m.areas[id]; a != nil && !slices.Contains(p.areas, a) {
 				p.areas = append(p.areas, a)
@@ -43,7 +44,7 @@ func (m *Map) placements() []placement {
 	}
 	for _, a := range m.order {
 		for i, d := range a.defs {
-			p := placement{d.stamp, d.Hamlet, []*area{a}, i}
+			p := placement{d.stamp, d.Hamlet, population.StrictNameKey(d.Hamlet), []*area{a}, i}
 			if day, named := earliest[a]; named && i == 0 {
 				p.day = min(p.day, day) // the area was entered after the change that is dated earlier
 			}
@@ -70,15 +71,31 @@ func (m *Map) foldHamlets() {
 		h := m.named(p)
 		switch old := p.areas[0].hamlet(); {
 		case h != nil:
+			if p.respells(h) {
+				h.names = append(h.names, p.naming())
+			}
 		case old != nil && m.renames(old, p, list[i+1:]):
 			h = old
-			h.names = append(h.names, naming{p.name, p.stamp})
+			h.names = append(h.names, p.naming())
 		default:
-			h = &Hamlet{ID: HamletID(p.seq), names: []naming{{p.name, p.stamp}}, from: old}
+			h = &Hamlet{ID: HamletID(p.seq), names: []naming{p.naming()}, from: old}
 			m.hamlets = append(m.hamlets, h)
 		}
 		m.move(p, h)
 	}
+}
+
+func (p placement) naming() naming { return naming{p.name, p.key, p.stamp} }
+
+func (h *Hamlet) lastNaming() naming { return h.names[len(h.names)-1] }
+
+// respells reports whether p gives areas of h another spelling of its name. An AreaDefined that
+// repeats the area's own spelling does not.
+func (p placement) respells(h *Hamlet) bool {
+	if n := h.lastNaming(); n.key != p.key || n.name == p.name || p.def == 0 || p.def > 0 && p.areas[0].defs[p.def-1].Hamlet == p.name {
+		return false
+	}
+	return !slices.ContainsFunc(p.areas, func(a *area) bool { return a.hamlet() != h })
 }
 
 // repeats reports whether the AreaDefined entry p leaves the hamlet name unchanged: the name is the
@@ -94,7 +111,7 @@ func (m *Map) repeats(p placement, later []placement) bool {
 		return true
 	}
 	return slices.ContainsFunc(later, func(l placement) bool {
-		return l.def < 0 && l.seq < p.seq && l.name == p.name && slices.Contains(l.areas, a)
+		return l.def < 0 && l.seq < p.seq && l.key == p.key && slices.Contains(l.areas, a)
 	})
 }
 
@@ -107,7 +124,7 @@ func (m *Map) renamePending(a *area, p placement) bool {
 	}
 	old, n := h.names[len(h.names)-2], h.names[len(h.names)-1]
 	i, _ := slices.BinarySearchFunc(m.entries, n.seq, func(e Entry, seq uint64) int { return cmp.Compare(e.Seq, seq) })
-	return m.entries[i].Entry.Kind() == population.KindAreaDefined && p.name == old.name &&
+	return m.entries[i].Entry.Kind() == population.KindAreaDefined && p.key == old.key &&
 		a.hamlets[len(a.hamlets)-1].compare(n.stamp) < 0 && a.defs[p.def-1].compare(n.stamp) < 0
 }
 
@@ -115,13 +132,13 @@ func (m *Map) renamePending(a *area, p placement) bool {
 // rename was recorded after p but backdated.
 func (m *Map) named(p placement) *Hamlet {
 	for _, h := range m.hamlets {
-		if h.into == nil && h.Name(Now) == p.name {
+		if h.into == nil && h.lastNaming().key == p.key {
 			return h
 		}
 	}
 	for _, h := range m.hamlets {
 		for i, n := range h.names {
-			if end, ended := h.nameEnd(i); ended && n.name == p.name && end.seq > p.seq {
+			if end, ended := h.nameEnd(i); ended && n.key == p.key && end.seq > p.seq {
 				for h.into != nil {
 					h = h.into
 				}
@@ -144,8 +161,8 @@ func (m *Map) renames(h *Hamlet, p placement, later []placement) bool {
 		case p.def < 0:
 			return false
 		default: // the area must follow with an entry of its own
-			i := slices.IndexFunc(later, func(l placement) bool { return l.name != h.Name(Now) && slices.Contains(l.areas, a) })
-			if i < 0 || later[i].name != p.name || population.PeriodOf(later[i].date()) != month {
+			i := slices.IndexFunc(later, func(l placement) bool { return l.key != h.lastNaming().key && slices.Contains(l.areas, a) })
+			if i < 0 || later[i].key != p.key || population.PeriodOf(later[i].date()) != month {
 				return false
 			}
 		}

@@ -32,6 +32,8 @@ type area struct {
 	defs    []definition // in date order; never empty
 	hamlets []membership // in date order; never empty
 	terms   []term       // in date order
+	former  string
+	paper   uint32
 }
 
 // definition is an AreaDefined entry with the day on which it takes effect.
@@ -88,12 +90,13 @@ func stateOn[T interface{ when() stamp }](changes []T, day int) T {
 
 func (a *area) closedOn(day int) bool { return stateOn(a.defs, day).Closed }
 
-// Fold builds the Map from the live entries about areas, users and
-// population.TerritoryRef, in any order. It accepts any input.
+// Fold builds the Map from the live entries about areas, users, population.TerritoryRef and
+// population.OriginsRef, in any order. It accepts any input.
 func Fold(entries []Entry) *Map {
 	m := &Map{entries: slices.Clone(entries), areas: make(map[population.ID]*area)}
 	slices.SortStableFunc(m.entries, func(a, b Entry) int { return int(a.Seq) - int(b.Seq) })
 	m.foldAreas()
+	m.foldOrigins()
 	m.foldHamlets()
 	m.foldPeople()
 	m.foldTerms()
@@ -145,6 +148,8 @@ type Area struct {
 	Hamlet       *Hamlet
 	HamletName   string
 	Collaborator Collaborator // Number is 0 if there is none
+	Former       string       // the commune that the area belonged to before the mergers of 2025, or ""
+	PaperNumber  uint32       // the area's number in that commune's paper books; 0 if it equals Number
 }
 
 // Area returns an area as it was on a day, or the zero Area if the book has none with
@@ -156,7 +161,10 @@ func (m *Map) Area(id population.ID, on population.Date) Area {
 	}
 	day := lastDay(on)
 	d, h := stateOn(a.defs, day), stateOn(a.hamlets, day).hamlet
-	out := Area{ID: id, Number: d.Number, Opened: !m.openedAfter(a, day), Closed: d.Closed, Hamlet: h, HamletName: h.Name(on)}
+	out := Area{ID: id, Number: d.Number, Opened: !m.openedAfter(a, day), Closed: d.Closed, Hamlet: h, HamletName: h.Name(on), Former: a.former}
+	if a.paper != d.Number {
+		out.PaperNumber = a.paper
+	}
 	if len(a.terms) > 0 {
 		out.Collaborator = m.assignee(stateOn(a.terms, day), on)
 	}
