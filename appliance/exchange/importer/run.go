@@ -26,6 +26,9 @@ type Options struct {
 	// are created.
 	KnownAreas bool
 	Progress   func(stage string, done, total int) // may be nil
+	Decisions  Decisions                           // may be nil
+	// Shown, if not nil, is the preview that the user saw. Run writes exactly that, or returns ErrPlanChanged.
+	Shown *Result
 }
 
 // Stages passed to Options.Progress.
@@ -51,6 +54,10 @@ type Result struct {
 	Areas      int            // created
 	Confirmed  map[string]int // soft findings that the import confirmed, by rule
 	Resumed    bool           // an interrupted import was resumed
+
+	Items  []*Item         // the differences between the file and the register, by line
+	Places []Place         // indexed like Book.Areas
+	Former *FormerQuestion // nil if no places collide, or the question is answered
 }
 
 // RefusedLines returns the number of rows that were not imported.
