@@ -73,3 +73,9 @@ func (r *record) readPlaceholder(name string, newest uint16) {
 		r.hint.ordinal = name[i]
 	}
 }
+
+// IsUnnamed reports whether name means that a child has no name yet, such as "Trai" or "chưa đặt tên".
+func IsUnnamed(name string) bool {
+	words := foldWords(name)
+	return len(words) == 0 || isPlaceholder(words)
+}
