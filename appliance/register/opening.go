@@ -41,8 +41,8 @@ func (v *View) Opening() Opening {
 			return Opening{e.Date, population.PeriodOf(e.Date), !e.Done}
 		}
 	}
-	if e, _ := v.Entry(seq); e != nil && population.PeriodOf(e.When()) == period {
-		return Opening{Date: e.When().First(), Period: period}
+	if day := v.StatedDate(seq); population.PeriodOf(day) == period {
+		return Opening{Date: day.First(), Period: period}
 	}
 	return Opening{Date: period.First(), Period: period}
 }

@@ -88,7 +88,7 @@ func dependentAmendments(v *register.View, a population.Amendment) []population.
 		if seq == a.Target || !live || e.When() != old.When() {
 			continue
 		}
-		if moved, ok := withDate(e, a.By.When()); ok {
+		if moved, ok := rules.WithDate(e, a.By.When()); ok && population.GroupOf(e) != population.Health {
 			out = append(out, population.Amendment{Target: seq, By: moved})
 		}
 	}
@@ -105,49 +105,6 @@ func areDependentAmendments(first population.Entry, rest []population.Entry) boo
 		b, ok := e.(population.Amendment)
 		return !ok || b.By.When() != a.By.When()
 	})
-}
-
-// withDate returns e with its date set to d. ok is false for kinds that it does not redate.
-func withDate(e population.Entry, d population.Date) (moved population.Entry, ok bool) {
-	switch e := e.(type) {
-	case population.HouseholdOpened:
-		e.Date = d
-		return e, true
-	case population.PersonRegistered:
-		e.Date = d
-		return e, true
-	case population.Death:
-		e.Date = d
-		return e, true
-	case population.Arrival:
-		e.Date = d
-		return e, true
-	case population.Departure:
-		e.Date = d
-		return e, true
-	case population.MoveInside:
-		e.Date = d
-		return e, true
-	case population.HouseholdJoined:
-		e.Date = d
-		return e, true
-	case population.HeadChanged:
-		e.Date = d
-		return e, true
-	case population.HandoverGiven:
-		e.Date = d
-		return e, true
-	case population.HandoverTaken:
-		e.Date = d
-		return e, true
-	case population.HouseholdChanged:
-		e.Date = d
-		return e, true
-	case population.InformationChanged:
-		e.Date = d
-		return e, true
-	}
-	return e, false
 }
 
 // orientLink orders the two ids of a SamePerson entry so that the person who is kept is the active one,

@@ -10,6 +10,9 @@
 // A hard finding rejects a command, and so does a soft finding that the command does not
 // confirm. A rejected command writes nothing and uses no ids.
 //
+// A death or departure may precede the person's registration. The registrar then amends the date of the
+// registration in the same commit; see rules.Backdate and register.View.StatedDate.
+//
 // A bulk change, such as an import, is an operation: a series of commands. See
 // [Registrar.BeginOperation], [Registrar.EndOperation] and [Registrar.UndoOperation].
 //

@@ -69,3 +69,10 @@ func family(area population.ID, number uint32) population.HouseholdOpened {
 		},
 	}
 }
+
+// stationAt returns a station with users and area 1 that writes the given data level.
+func stationAt(t testing.TB, level uint8) *station {
+	t.Helper()
+	o := appliancetest.Options{Mint: mint, Now: func() time.Time { return start }, Built: start, Level: level}
+	return openStation(t, appliancetest.Create(t, o)).withOfficer()
+}

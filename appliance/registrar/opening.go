@@ -3,12 +3,11 @@ package registrar
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
-	"tramxa/appliance/journal"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/rules"
 	"tramxa/appliance/store"
 )
 
@@ -19,8 +18,8 @@ var (
 	ErrOpeningEmpty  = errors.New("the book is empty and has no opening date")
 )
 
-// openingBatch is the number of amendments in one commit.
-const openingBatch = 32
+// openingBatch is the number of entries amended in one commit. A backdated one takes three amendments.
+const openingBatch = 21
 
 // openingNote is the note on the amendments that CorrectOpeningDate writes.
 const openingNote = "sửa ngày mở sổ"
@@ -87,19 +86,26 @@ func (r *Registrar) moveEntries(tx *store.Tx, actor uint32, seqs []uint64) error
 		if !live {
 			continue
 		}
-		a := population.Amendment{Target: seq, By: c.apply(v, population.LiveEntry{Seq: seq, Entry: e})}
+		l := population.LiveEntry{Seq: seq, Entry: e}
+		a := population.Amendment{Target: seq, By: c.apply(v, l)}
 		if a.By == nil {
 			continue
 		}
 		if population.SensitivityClass(a) == 0 { // sensitive entries have no notes
 			a.Note = openingNote
 		}
-		kind, version, body, err := population.EncodeBody(tx.GenesisMint(), a)
-		if err != nil {
-			return fmt.Errorf("entry %d: %w", seq, err)
+		list := []population.Amendment{a}
+		if stated := asStated(v, l); stated.Entry.When() != e.When() { // correct the stated date, then backdate again
+			list = []population.Amendment{register.Backdating(stated), a}
+			if e.When().Days() < a.By.When().Days() {
+				l.Entry, _ = rules.WithDate(a.By, e.When())
+				list = append(list, register.Backdating(l))
+			}
 		}
-		if _, err := tx.Add(journal.Draft{Envelope: t.envelope(a, kind, version), Body: body}); err != nil {
-			return err
+		for _, a := range list {
+			if err := t.amend(a); err != nil {
+				return err
+			}
 		}
 	}
 	return v.Err()
@@ -125,10 +131,12 @@ func correctionOf(v *register.View) correction {
 // apply returns l adjusted to the register's new opening date, or nil if l does not change. Dates only
 // move back, because a later registration date could fall after the person's death or departure.
 func (c correction) apply(v *register.View, l population.LiveEntry) population.Entry {
-	e, period := l.Entry, l.Entry.Counted()
+	period := l.Entry.Counted()
 	if period > max(c.latest, c.Period) {
 		return nil
 	}
+	l = asStated(v, l)
+	e := l.Entry
 	if when := e.When(); when.IsZero() || when.Last().Days() > c.Date.Days() {
 		e = c.redate(v, l)
 	}

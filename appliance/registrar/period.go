@@ -19,7 +19,25 @@ func PeriodOf(v *register.View, e population.Entry, today population.Date) popul
 			p = now
 		}
 	}
-	return max(p, FirstOpenPeriod(v))
+	return max(p, FirstOpenPeriod(v), registeredIn(v, e))
+}
+
+// registeredIn returns the last month that counts the registration of a person in e, if e is a death,
+// a departure or one of their consequences. Those may be dated before the registration, but cannot
+// count before it.
+func registeredIn(v *register.View, e population.Entry) (per population.Period) {
+	switch e.(type) {
+	case population.Death, population.Departure, population.HeadChanged, population.InformationChanged:
+		for _, ref := range e.Refs() {
+			if ref.Type != population.TypePerson {
+				continue
+			}
+			if p := v.Person(ref.ID); p != nil && p.Exists() && p.Stays[0].In == population.CauseRegistered {
+				per = max(per, p.Stays[0].FromPer)
+			}
+		}
+	}
+	return per
 }
 
 // FirstOpenPeriod returns the earliest period that is neither closed nor before the register's opening date.

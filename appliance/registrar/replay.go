@@ -57,6 +57,9 @@ func (a *Replayer) Record(ctx context.Context, old []OrphanedEntry) (Result, err
 func (a *Replayer) record(ctx context.Context, old []OrphanedEntry) (Result, error) {
 	env := old[0].Envelope
 	key := Key{Device: env.Device, Seq: env.DeviceSeq}
+	if register.IsBackdating(old[0].Entry) { // replaying the death or departure writes it again
+		return Result{Status: StatusRecorded, Repeat: true}, nil
+	}
 	if key == (Key{}) || env.Op != 0 {
 		return Result{}, ErrManualReplay
 	}

@@ -28,14 +28,14 @@ func ruleMotherInBook(x *Validation) {
 	if !ok || m == nil || b.Child.Born.IsZero() || len(m.Stays) == 0 {
 		return
 	}
+	if _, registered := registration(x.v, m.ID); surelyBefore(b.Child.Born, registered) && !surelyBefore(m.Stays[0].To, b.Child.Born) {
+		x.add("B14", "child.born", args("date", registered.String()))
+		return
+	}
 	for _, s := range m.Stays {
 		if !surelyBefore(b.Child.Born, s.From) && (s.Out == population.CauseNone || !surelyBefore(s.To, b.Child.Born)) {
 			return
 		}
-	}
-	if s := m.Stays[0]; s.In == population.CauseRegistered && surelyBefore(b.Child.Born, s.From) {
-		x.add("B14", "child.born", args("date", s.From.String()))
-		return
 	}
 	x.add("B02", "child.mother", args("date", m.Stays[len(m.Stays)-1].From.String()))
 }

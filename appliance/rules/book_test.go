@@ -1,6 +1,7 @@
 package rules_test
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/dgraph-io/badger/v4"
@@ -47,38 +48,46 @@ func newBook(t *testing.T, db *badger.DB) *book {
 func (b *book) write(now rules.StationDate, e population.Entry, keep func([]rules.Finding) bool) []rules.Finding {
 	b.t.Helper()
 	v := b.tx.View()
-	x := rules.Validate(v, now, e)
-	if x.Stopped() {
-		return x.Findings()
+	before, end := b.seq, b.tx.Rollback
+	b.tx.Savepoint()
+	for _, l := range rules.Backdate(v, []population.Entry{e}) {
+		if err := b.apply(register.Backdating(l)); err != nil {
+			b.t.Fatal(err)
+		}
 	}
-	kind, version, body, err := population.EncodeBody(mint, e)
-	if err != nil {
-		if !rules.AnyHard(x.Findings()) {
+	x := rules.Validate(v, now, e)
+	fs, kept := x.Findings(), false
+	if !x.Stopped() {
+		if err := b.apply(e); err == nil {
+			fs = x.Finish(v, uint64(b.seq))
+			kept = keep(fs)
+		} else if !rules.AnyHard(fs) {
 			b.t.Fatalf("an entry that cannot be written passes: %v", err)
 		}
-		return x.Findings()
 	}
-	b.tx.Savepoint()
-	env := journal.Envelope{Kind: uint16(kind), Version: version}
-	out, err := b.tx.Apply(mint, journal.Record{Seq: b.seq + 1, Head: env.Append(nil), Body: body})
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	if out.Quarantined {
-		b.t.Fatalf("the register does not take it: %v", out.Reason)
-	}
-	fs := x.Finish(v, uint64(b.seq+1))
-	if err := v.Err(); err != nil {
-		b.t.Fatal(err)
-	}
-	if keep(fs) {
-		b.seq++
-		err = b.tx.Release()
+	if kept {
+		end = b.tx.Release
 	} else {
-		err = b.tx.Rollback()
+		b.seq = before
 	}
-	if err != nil {
+	if err := errors.Join(v.Err(), end()); err != nil {
 		b.t.Fatal(err)
 	}
 	return fs
+}
+
+// apply folds e as the next record. It returns an error if e cannot be encoded.
+func (b *book) apply(e population.Entry) error {
+	b.t.Helper()
+	kind, version, body, err := population.EncodeBody(mint, e)
+	if err != nil {
+		return err
+	}
+	b.seq++
+	env := journal.Envelope{Kind: uint16(kind), Version: version}
+	out, err := b.tx.Apply(mint, journal.Record{Seq: b.seq, Head: env.Append(nil), Body: body})
+	if err != nil || out.Quarantined {
+		b.t.Fatalf("Apply: got %v, %v, want a folded record", out.Reason, err)
+	}
+	return nil
 }

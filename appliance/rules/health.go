@@ -88,7 +88,7 @@ func (x *Validation) healthAfter(p *population.Person) (out []violation) {
 	if p.Dead {
 		rule, end = "L02", p.Died
 	}
-	for _, l := range append(x.healthOf(p.ID), x.v.LiveEntries(population.Ref{Type: population.TypeChildren, ID: p.ID})...) {
+	for _, l := range healthAndChildren(x.v, p.ID) {
 		if w := l.Entry.When(); surelyBefore(end, w) {
 			out = append(out, violation{violationKey: violationKey{rule: rule, id: p.ID, seq: l.Seq}, args: args("date", w.String())})
 		}

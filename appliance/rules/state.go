@@ -108,6 +108,9 @@ func (x *Validation) removedPersonViolations(id population.ID) []violation {
 func bornBefore(p *population.Person, live []population.LiveEntry) []violation {
 	var out []violation
 	for _, l := range live {
+		if c, ok := l.Entry.(population.HeadChanged); ok && c.Head != p.ID {
+			continue // the head may have died before a child of the same list was born
+		}
 		w := l.Entry.When()
 		if surelyBefore(w, p.Born) {
 			out = append(out, violation{

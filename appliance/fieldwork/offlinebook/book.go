@@ -17,7 +17,8 @@ type Book struct {
 	persons states[population.Person]
 	houses  states[population.Household]
 	areas   states[population.Area]
-	names   map[population.ID]string // cache of normalized names
+	names   map[population.ID]string   // cache of normalized names
+	stated  map[uint64]population.Date // extracted dates of the entries that were replaced
 }
 
 type states[T any] struct {
@@ -55,6 +56,7 @@ func newBook() *Book {
 		houses:  states[population.Household]{byID: make(map[population.ID]*population.Household)},
 		areas:   states[population.Area]{byID: make(map[population.ID]*population.Area)},
 		names:   make(map[population.ID]string),
+		stated:  make(map[uint64]population.Date),
 	}
 }
 
@@ -86,6 +88,33 @@ func (b *Book) drop(n int) {
 			b.fold(r)
 		}
 	}
+}
+
+// replace replaces the entries that have the sequence numbers of list, and returns the old ones. Each
+// replacement must refer to the same entities.
+func (b *Book) replace(list []population.LiveEntry) (old []population.LiveEntry) {
+	for _, l := range list {
+		same := func(o population.LiveEntry) bool { return o.Seq == l.Seq }
+		at := slices.IndexFunc(b.entries, same)
+		if old = append(old, b.entries[at]); b.stated[l.Seq].IsZero() {
+			b.stated[l.Seq] = b.entries[at].Entry.When()
+		}
+		b.entries[at] = l
+		for _, r := range l.Entry.Refs() {
+			b.live[r][slices.IndexFunc(b.live[r], same)] = l
+			b.fold(r)
+		}
+	}
+	return old
+}
+
+// StatedDate returns the date that entry seq has in the extract.
+func (b *Book) StatedDate(seq uint64) population.Date {
+	e, _ := b.Entry(seq)
+	if day, ok := b.stated[seq]; ok || e == nil {
+		return day
+	}
+	return e.When()
 }
 
 func (b *Book) fold(r population.Ref) {

@@ -15,6 +15,7 @@ func (b *Book) Check(on population.Date, es []population.Entry) []rules.Finding 
 	if on.Before(b.made) == population.Yes {
 		now = rules.StationDate{Day: b.made}
 	}
+	defer b.replace(b.replace(rules.Backdate(b, es)))
 	defer b.drop(len(b.entries))
 	var seen []*rules.Validation
 	var m minter

@@ -16,12 +16,12 @@ func IsBacklog(v *register.View, o register.Opening, household population.ID, da
 		return true
 	}
 	h := v.Household(household)
-	if h == nil || date.Year == 0 || h.Opened.Year == 0 || date.Last().Days() >= h.Opened.First().Days() {
+	if h == nil || !h.Exists() || date.Year == 0 {
 		return false
 	}
-	return slices.ContainsFunc(v.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: household}), func(l population.LiveEntry) bool {
-		return l.Entry.Kind() == population.KindHouseholdOpened
-	})
+	seq := h.Moves[0].FromSeq
+	opened := v.StatedDate(seq)
+	return opened.Year != 0 && date.Last().Days() < opened.First().Days() && v.OriginalEntry(seq).Kind() == population.KindHouseholdOpened
 }
 
 // MethodsAtOpening reports whether the contraceptive methods in use when the book opened were

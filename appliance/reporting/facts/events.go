@@ -69,8 +69,8 @@ func (d *deriver) transition(r *record, t Transition) {
 	if entry, _ := d.v.Entry(t.Seq); entry != nil {
 		e.Date, detail = entry.When(), detailOf(entry)
 	}
-	if kind == Birth || kind == Arrival {
-		e.Marks |= when(coverage.IsBacklog(d.v, d.rows.Opening, t.To.Household, e.Date), Backlog)
+	if kind == Birth || kind == Arrival || kind == Death || kind == Departure {
+		e.Marks |= when(coverage.IsBacklog(d.v, d.rows.Opening, cmp.Or(t.To, t.From).Household, e.Date), Backlog)
 	}
 	if kind == Birth {
 		e.Date, detail.Newborn = r.Born, screening.Newborn(d.timelines, timeline.CanonicalID(d.v, r.ID))
@@ -105,7 +105,7 @@ func (d *deriver) addMother(child *record, e *Event, detail *Detail) {
 func (d *deriver) entry(r, of *record, l population.LiveEntry, transitions []Event) {
 	per, at := population.EffectivePeriod(l.Entry), of.history.Locate(l)
 	// An entry dated before the opening only describes the opening state.
-	if per == 0 || !at.Present || d.rows.Opening.IsAfter(l.Entry.When()) {
+	if per == 0 || !at.Present || d.rows.Opening.IsAfter(l.Entry.When()) && d.rows.Opening.IsAfter(d.v.StatedDate(l.Seq)) {
 		return
 	}
 	if e, ok := l.Entry.(population.HeadChanged); ok && e.Head != of.ID {

@@ -216,7 +216,7 @@ const (
 	Enters        Marks = 1 << iota // the person joins the population
 	Leaves                          // the person leaves it
 	OfEntry                         // formulas over entries of the kind Detail.Entry count the event
-	Backlog                         // a birth, arrival, marriage or divorce that rates leave out; see coverage.IsBacklog
+	Backlog                         // a vital event or migration that rates leave out; see coverage.IsBacklog
 	FirstPartner                    // of a Marriage or Divorce: the couple counts with this event
 	FirstMarriage                   // the register had the person as never married
 	Remarriage                      // it had the person as divorced, widowed or separated

@@ -36,7 +36,7 @@ const (
 	NewbornChecked
 	PremaritalChecked
 	ElderlyChecked
-	Backlog            // births, arrivals, marriages and divorces that count nowhere else; see coverage.IsBacklog
+	Backlog            // vital events and migrations that count nowhere else; see coverage.IsBacklog
 	OrderUnknown       // births
 	MotherAgeUnknown   // births whose mother may or may not be under 20
 	MotherAbsent       // births whose mother is not in the book

@@ -32,7 +32,7 @@ func byFormula(s *indicator.Sum) map[string]int {
 	return n
 }
 
-var mayBeBacklog = regexp.MustCompile(`^(births|arrivals|married|divorced)`)
+var mayBeBacklog = regexp.MustCompile(`^(births|deaths|arrivals|departures|married|divorced)`)
 
 // agrees compares a series with a form, and notes which numbers were above 0.
 func agrees(t *testing.T, v *register.View, series indicator.Series, o report.Options, met map[string]bool) {
@@ -55,7 +55,7 @@ func agrees(t *testing.T, v *register.View, series indicator.Series, o report.Op
 	for _, l := range r.Balance {
 		same(l.Term, l.Total)
 	}
-	if n := missing["births"] + missing["arrivals"] + missing["married"] + missing["divorced"]; n > backlog {
+	if n := missing["births"] + missing["deaths"] + missing["departures"] + missing["arrivals"] + missing["married"] + missing["divorced"]; n > backlog {
 		t.Errorf("%s..%s: the series lacks %d events of the form, and has a backlog of %d", o.From, o.To, n, backlog)
 	}
 	for _, a := range r.Ages[:16] {

@@ -221,6 +221,13 @@ func (c *seriesWalker) flow(p *population.Person, s transition) {
 			return
 		}
 	}
+	if s.cause == population.CauseDeath || s.cause == population.CauseDeparture {
+		i := slices.IndexFunc(p.Stays, func(stay population.Stay) bool { return stay.ToSeq == s.seq })
+		if i >= 0 && coverage.IsBacklog(c.v, c.opening, p.Stays[i].Household, p.Stays[i].To) {
+			m.Events[indicator.Backlog]++
+			return
+		}
+	}
 	switch s.cause {
 	case population.CauseRegistered:
 		m.Events[indicator.Registered]++
