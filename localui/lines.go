@@ -83,12 +83,15 @@ func (w Localizer) ShortPerson(p *population.Person) string {
 	return s
 }
 
-// AreaName returns an area's display name: its number and hamlet.
+// AreaName returns an area's display name: its number, paper number and hamlet.
 func (w Localizer) AreaName(a *population.Area) string {
 	if a.Number == 0 && a.Hamlet != "" { // imported from a list that names only hamlets
 		return a.Hamlet
 	}
 	s := w.Text("area.name", "n", a.Number)
+	if a.PaperNumber != 0 {
+		s += " " + w.Text("area.paper", "n", a.PaperNumber)
+	}
 	if a.Hamlet != "" {
 		s += " – " + a.Hamlet
 	}

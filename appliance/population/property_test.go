@@ -187,7 +187,7 @@ func TestFoldsOfAreasUsersOperations(t *testing.T) {
 		{1, AreaDefined{ID: own(3), Number: 5, Unit: 23764, Hamlet: "Làng Ốp", Date: day(2026, 1, 1)}},
 		{9, AreaDefined{ID: own(3), Number: 5, Unit: 23764, Hamlet: "Làng Ốp", Collaborator: 4, Date: day(2026, 2, 1)}},
 	}
-	if got, want := FoldArea(own(3), areas), (Area{own(3), 5, 23764, "Làng Ốp", 4, false, 9}); got != want {
+	if got, want := FoldArea(own(3), areas), (Area{own(3), 5, 23764, "Làng Ốp", 4, false, 9, "", 0}); got != want {
 		t.Errorf("area %+v", got)
 	}
 	users := []LiveEntry{

@@ -94,6 +94,10 @@ type Area struct {
 	Collaborator uint32
 	Closed       bool
 	Last         uint64
+
+	// These are not stored with the state. A read-only register.View copies them from territory.Area.
+	Former      string
+	PaperNumber uint32
 }
 
 // User is the state of a station user. Package auth stores the user's secrets.

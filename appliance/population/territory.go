@@ -93,6 +93,9 @@ func (AreasAssigned) Refs() []Ref     { return []Ref{TerritoryRef} }
 // OriginsRef is the entity that all AreaOriginSet entries refer to.
 var OriginsRef = Ref{TypeTerritory, 2}
 
+// MaxFormer is the maximum length of AreaOriginSet.Former in bytes.
+const MaxFormer = 120
+
 // AreaOriginSet names the former commune that an area belonged to before the mergers of 2025. The
 // area's latest live entry applies, on all dates.
 type AreaOriginSet struct {
@@ -104,7 +107,7 @@ type AreaOriginSet struct {
 
 func (e *AreaOriginSet) visit(v visitor) {
 	e.Area = v.id("area", TypeArea, e.Area)
-	e.Former = v.text("former", e.Former, maxHamlet)
+	e.Former = v.text("former", e.Former, MaxFormer)
 	e.PaperNumber = visitUint32(v, "paper_number", e.PaperNumber)
 	e.Common.visit(v)
 }

@@ -76,12 +76,12 @@ func (v *View) find(t parsedQuery) (found []candidate, cut bool, err error) {
 	return found, cut, v.err
 }
 
-// sheets returns the households with number n in the area with the given number, or in all
-// areas if area is 0. A zero n.Sheet matches every sheet.
+// sheets returns the households with number n in the areas with the given number or paper number, or in
+// all areas if area is 0. A zero n.Sheet matches every sheet.
 func (v *View) sheets(area uint32, n population.HouseholdNumber) ([]population.ID, error) {
 	var ids []population.ID
 	for _, a := range v.Areas() {
-		if area != 0 && a.Number != area {
+		if area != 0 && a.Number != area && a.PaperNumber != area {
 			continue
 		}
 		prefix := binary.BigEndian.AppendUint32(v.book.num(tabSheet, uint64(a.ID)), n.Number)

@@ -51,17 +51,18 @@ func (v *View) recordedAt(seq uint64) time.Time {
 	return at
 }
 
-// currentHamlet sets a.Hamlet to the current name from Territory, because an area's stored row reflects
-// only AreaDefined entries. A Tx keeps the area's own spelling of the name if no other entry can have
-// changed it, which saves folding the Territory for each command.
-func (v *View) currentHamlet(a *population.Area) {
+// completeArea sets a's current hamlet name and its origin from Territory, because an area's stored row
+// reflects only AreaDefined entries. A Tx skips this unless an entry can have changed the hamlet. That
+// saves folding the Territory for each command; the rules use neither the spelling nor the origin.
+func (v *View) completeArea(a *population.Area) {
 	if v.book.territory == nil && v.book.inForce != 0 {
 		row, err := v.book.get(v.book.refs(population.TerritoryRef))
 		if v.setErr(err); row == nil {
 			return
 		}
 	}
-	a.Hamlet = v.Territory().Area(a.ID, territory.Now).HamletName
+	now := v.Territory().Area(a.ID, territory.Now)
+	a.Hamlet, a.Former, a.PaperNumber = now.HamletName, now.Former, now.PaperNumber
 }
 
 // UnitChanges returns the visits and units of each household that was moved to another administrative unit.

@@ -87,7 +87,7 @@ func (v *View) Area(id population.ID) *population.Area {
 	a, err := state(v.book.rows, tabArea, id, parseArea)
 	v.setErr(err)
 	if a != nil {
-		v.currentHamlet(a)
+		v.completeArea(a)
 	}
 	return a
 }

@@ -267,7 +267,7 @@ func (w *outage) startHub() {
 	waitUntil(w.t, "the hub leads at the newest level", func() bool {
 		var s hub.Status
 		w.read(&s, "hub status", "hub")
-		return s.State == "leader" && s.Fold >= 5
+		return s.State == "leader" && s.Fold >= 6
 	})
 }
 

@@ -48,6 +48,7 @@ var topics = map[string]topic{
 	"/hoi/danh-sach":  {"hoi-so-lieu", "Xem và tải danh sách"},
 	"/hoi/da-luu":     {"hoi-so-lieu", "Lưu câu hỏi để dùng lại"},
 	"/thon":           {"viec-khac", "Đổi tên, sáp nhập, chia tách thôn"},
+	"/xa-cu":          {"viec-khac", "Ghi xã cũ của địa bàn"},
 	"/dien-thoai":     {"viec-khac", "Mời cộng tác viên dùng điện thoại"},
 	"/nhap/co-quan":   {"viec-khac", "Lập danh sách cho cơ quan khác"},
 	"/so-danh-sach":   {"viec-khac", "So sổ với một danh sách khác"},

@@ -46,6 +46,7 @@ type qualityBody struct {
 	Joined         string
 	Rates, Shares  []qualityview.Figure
 	Lines          []qualityLine
+	Lists          []qualityview.Lists
 	OldPrograms    int
 }
 
@@ -66,7 +67,7 @@ func (h *hubPages) readQuality(r *http.Request) (*quality.Overview, error) {
 	return o, err
 }
 
-// qualityPage shows each commune's error rates, missing values and late events.
+// qualityPage shows each commune's error rates, missing values, late events and completeness.
 func (h *hubPages) qualityPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	o, err := h.readQuality(r)
 	if err != nil {
@@ -81,6 +82,11 @@ func (h *hubPages) qualityPage(w http.ResponseWriter, r *http.Request, v *localu
 		b.Placed = v.Text("quality.placed", "n", v.Num(o.Total.Ordered))
 	}
 	communes := slices.DeleteFunc(slices.Clone(o.Communes), func(c quality.Commune) bool { return c.State == quality.NotJoined })
+	for _, c := range communes {
+		for _, l := range listsOf(c) {
+			b.Lists = append(b.Lists, qualityview.NewLists(v.Localizer, listsTitle(v.Localizer, c, l), l.Comparisons))
+		}
+	}
 	smallsort.StableFunc(communes, func(a, b quality.Commune) int { return cmp.Compare(errorRank(b), errorRank(a)) })
 	for _, c := range communes {
 		l := qualityLine{Title: c.Title(), State: sampleState(v.Localizer, c),
@@ -97,6 +103,22 @@ func (h *hubPages) qualityPage(w http.ResponseWriter, r *http.Request, v *localu
 		b.Lines = append(b.Lines, l)
 	}
 	return h.Show(w, v, http.StatusOK, "quality-board", v.Text("quality.title"), b)
+}
+
+// listsOf returns c.Lists, or one item without comparisons if the commune has none.
+func listsOf(c quality.Commune) []quality.BookLists {
+	if len(c.Lists) == 0 {
+		return []quality.BookLists{{Whole: true}}
+	}
+	return c.Lists
+}
+
+// listsTitle names the commune, and the station if its register is not the same as the commune.
+func listsTitle(w localui.Localizer, c quality.Commune, l quality.BookLists) string {
+	if l.Whole {
+		return c.Title()
+	}
+	return w.Text("quality.book_of", "commune", c.Title(), "n", l.Station)
 }
 
 // errorRank is a commune's sort key: its error rate if that is representative, and otherwise negative.

@@ -46,7 +46,31 @@ func QualityTables(w localui.Localizer, o *quality.Overview) []tablewriter.Table
 	}
 	rates.Rows = append(rates.Rows, append(textCells(total(len(o.Total.Covers)), "", "", "", note), rateCells(w, o.Total.Sample)...))
 	shares.Rows = append(shares.Rows, append(textCells(total(o.Total.Joined), ""), shareCells(w, o.Total.Completeness)...))
-	return []tablewriter.Table{rates, fieldwork, shares}
+	return []tablewriter.Table{rates, fieldwork, shares, listsTable(w, o)}
+}
+
+// listsTable has a row for each comparison with another office's list, and for each commune without one.
+func listsTable(w localui.Localizer, o *quality.Overview) tablewriter.Table {
+	t := tablewriter.Table{Title: w.Text("quality.lists"), Notes: texts(w, "quality.lists_about", "quality.lists_copy"),
+		Heads: texts(w, "quality.commune", "quality.code", "quality.list_event", "quality.list_source", "quality.sheet.span", "quality.list_date", "quality.count")}
+	what := w.Text("quality.complete")
+	t.Heads = append(t.Heads, what+" (%)", w.Text("quality.sheet.low", "what", what), w.Text("quality.sheet.high", "what", what))
+	unknown := textCells(w.Text("quality.unknown"), "", "")
+	for _, c := range o.Communes {
+		if len(c.Lists) == 0 {
+			t.Rows = append(t.Rows, append(textCells(c.Title(), c.Code, "", "", "", "", ""), unknown...))
+		}
+		for _, book := range c.Lists {
+			for _, one := range book.Comparisons {
+				l, figures := qualityview.NewListLine(w, one), unknown
+				if e := one.Estimate; e != nil {
+					figures = []tablewriter.Cell{percentCell(100 * e.Value), percentCell(100 * e.Low), percentCell(100 * e.High)}
+				}
+				t.Rows = append(t.Rows, append(textCells(listsTitle(w, c, book), c.Code, l.Event, l.Source, l.Span, l.Date, l.Counts), figures...))
+			}
+		}
+	}
+	return t
 }
 
 func rateCells(w localui.Localizer, s *sample.Summary) (cells []tablewriter.Cell) {

@@ -1,5 +1,5 @@
-// Package qualityview formats a register's error rates, missing values and late events. It holds the
-// texts and the templates that the station's and the province's pages share.
+// Package qualityview formats a register's error rates, missing values, late events and completeness. It
+// holds the texts and the templates that the station's and the province's pages share.
 package qualityview
 
 import (

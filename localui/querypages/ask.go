@@ -82,7 +82,7 @@ func (b *builder) loadPlaces(ctx context.Context, src query.Source) (err error) 
 	if b.places, err = query.Places(ctx, src, b.Question); err != nil || !b.atHub || b.Filter("commune") == nil {
 		return err
 	}
-	for _, field := range []string{"hamlet", "area"} { // their keys start with the commune's
+	for _, field := range []string{"hamlet", "area", "former-commune"} { // their keys start with the commune's
 		b.places[field] = slices.DeleteFunc(b.places[field], func(v query.Value) bool {
 			commune, _, _ := strings.Cut(v.Key, "/")
 			return !slices.Contains(b.Filter("commune"), commune)

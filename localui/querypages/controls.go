@@ -104,7 +104,7 @@ func (b *builder) offers(f *query.Field) bool {
 		return false
 	case f.Code == "commune" || f.Code == "urban":
 		return b.atHub
-	case f.Kind == query.Place: // a province has thousands
+	case f.Kind == query.Place && f.Code != "former-commune": // a province has thousands
 		return !b.atHub || b.Filter("commune") != nil
 	case f.Events != nil && kinds != nil:
 		return slices.ContainsFunc(kinds, func(kind string) bool { return slices.Contains(f.Events, kind) })

@@ -34,3 +34,14 @@ func (m *Map) FormerCommunes() []string {
 	}
 	return names
 }
+
+// FormerCommunesOf lists the former communes of a hamlet's open areas. It includes "" if an area has none.
+func (m *Map) FormerCommunesOf(h *Hamlet) []string {
+	var names []string
+	for _, id := range m.AreasIn(h, Now) {
+		if name := m.areas[id].former; !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}

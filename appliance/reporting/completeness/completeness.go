@@ -1,5 +1,5 @@
-// Package completeness counts the signs of a register's quality that need no sample: missing values
-// and late events.
+// Package completeness counts the signs of a register's quality that need no sample: missing values,
+// late events, and the share of events that it has, estimated from other offices' lists.
 package completeness
 
 import (

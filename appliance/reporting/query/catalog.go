@@ -113,6 +113,7 @@ func newCatalog() map[Subject][]*Field {
 		{Code: "commune", Label: text("Xã, phường", "Commune"), Kind: Place, phrase: text("ở %s", "in %s")},
 		{Code: "hamlet", Label: text("Thôn, tổ dân phố", "Hamlet"), Kind: Place, phrase: text("ở %s", "in %s")},
 		{Code: "area", Label: text("Địa bàn", "Area"), Kind: Place, phrase: text("ở %s", "in %s")},
+		{Code: "former-commune", Label: text("Xã cũ", "Former commune"), Kind: Place, phrase: text("thuộc %s cũ", "in former %s")},
 		oneOf("urban", text("Thành thị, nông thôn", "Urban or rural"),
 			option("urban", codeUrban, "Thành thị", "Urban").saying("ở thành thị", "in urban wards"),
 			option("rural", codeRural, "Nông thôn", "Rural").saying("ở nông thôn", "in rural communes"),

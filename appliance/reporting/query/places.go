@@ -115,13 +115,19 @@ func (p *plan) placeOf(s *slot, f *Field) (v Value, name string) {
 		number := strconv.Itoa(int(s.area.Number))
 		name = "Địa bàn " + number
 		v = Value{Key: number, Label: text(name, "Area "+number)}
+		if n := s.area.PaperNumber; n != 0 {
+			v.Label = i18n.Sprintf("%s (số cũ %d)", "%s (formerly %d)", v.Label, n)
+		}
+	case f.Code == "former-commune" && s.area.Former != "":
+		name = s.area.Former
+		v = Value{Key: name, Label: text(name, name)}
 	case f.Code == "hamlet" && s.area.Hamlet != nil && s.area.HamletName != "":
 		name = s.area.HamletName
 		v = Value{Key: s.book.Territory.HamletKey(s.area.Hamlet), Label: text(name, name)}
 	default:
 		return unknownValue, ""
 	}
-	if s.shared {
+	if s.shared && f.Code != "former-commune" { // a commune has no two former communes of one name
 		v.Key = fmt.Sprint(s.book.Station, "/", v.Key)
 		v.Label = i18n.Sprintf("%s (trạm %d)", "%s (station %d)", v.Label, s.book.Station)
 	}
@@ -140,7 +146,7 @@ func matchPlace(input, folded string, s *slot, f *Field, name string) int {
 	switch {
 	case name == "":
 		return 0
-	case strings.EqualFold(input, name):
+	case population.StrictNameKey(input) == population.StrictNameKey(name):
 		return 4
 	case folded == fold(name):
 		return 3

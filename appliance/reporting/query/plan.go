@@ -75,7 +75,7 @@ func load(ctx context.Context, src Source, q Question, byArea bool) (_ *plan, er
 		return nil, err
 	}
 	p.reads = p.q.Fields()
-	p.addBooks(src.Areas, byArea || p.limited || p.uses("hamlet", "area"))
+	p.addBooks(src.Areas, byArea || p.limited || p.uses("hamlet", "area", "former-commune"))
 	return p, nil
 }
 

@@ -34,7 +34,7 @@ func Describe(ctx context.Context, src Source, q Question) (i18n.Text, error) {
 	return p.q.sentence(p.today, p.placeNames), nil
 }
 
-// Places returns the values of the fields "commune", "hamlet" and "area" at the time of q. It ignores q's filters.
+// Places returns the values of the fields of kind Place at the time of q. It ignores q's filters.
 func Places(ctx context.Context, src Source, q Question) (map[string][]Value, error) {
 	p, err := load(ctx, src, q, true)
 	if err != nil {

@@ -39,7 +39,10 @@ func (s *Pages) finalizeShow(w http.ResponseWriter, v *localui.Visit, status int
 		if !s.CanRecord(population.KindReportSigned) {
 			b.Features = append(b.Features, v.Text("finalize.level2"))
 		}
-		b.Features = append(b.Features, v.Text("finalize.level5"))
+		if !s.CanRecord(population.KindSettingChanged) {
+			b.Features = append(b.Features, v.Text("finalize.level5"))
+		}
+		b.Features = append(b.Features, v.Text("finalize.level6"))
 	}
 	if s.Maintenance.Finalize != nil && slices.Contains(rolesMaintenance, v.User.Role) {
 		switch state {

@@ -169,6 +169,9 @@ func (s *a0Source) place(area population.ID) a0.Place {
 	if s.area.Number != 0 {
 		p.Area = strconv.FormatUint(uint64(s.area.Number), 10)
 	}
+	if s.area.PaperNumber != 0 {
+		p.Area += " (cũ " + strconv.FormatUint(uint64(s.area.PaperNumber), 10) + ")"
+	}
 	p.Collaborator = pagekit.CollaboratorName(s.book, area, territory.Now)
 	return p
 }

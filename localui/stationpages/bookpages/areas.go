@@ -22,6 +22,7 @@ func (s *Pages) areas(w http.ResponseWriter, r *http.Request, v *localui.Visit) 
 			homes := book.HouseholdsOf(a.ID)
 			l := areaLine{ID: a.ID.String(), Name: v.AreaName(a), Homes: len(homes), Closed: a.Closed, Unit: strconv.FormatUint(uint64(a.Unit), 10)}
 			l.Collaborator = pagekit.CollaboratorName(book, a.ID, territory.Now)
+			l.Former, b.HasFormer = a.Former, b.HasFormer || a.Former != ""
 			b.Areas = append(b.Areas, l)
 			if l.ID != opened {
 				continue

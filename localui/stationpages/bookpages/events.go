@@ -112,16 +112,17 @@ func (s *Pages) events(w http.ResponseWriter, r *http.Request, v *localui.Visit)
 
 // areasBody is the data of the areas page, with the households of the opened area.
 type areasBody struct {
-	Areas    []areaLine
-	Open     *areaLine
-	Homes    *pagekit.ListView
-	CanWrite bool
+	Areas     []areaLine
+	Open      *areaLine
+	Homes     *pagekit.ListView
+	CanWrite  bool
+	HasFormer bool // an area has a former commune
 }
 
 type areaLine struct {
-	ID, Name, Collaborator, Unit string
-	Homes                        int
-	Closed                       bool
+	ID, Name, Collaborator, Unit, Former string
+	Homes                                int
+	Closed                               bool
 }
 
 func homesList(w localui.Localizer, book *register.View, homes []*population.Household) *pagekit.List {

@@ -104,10 +104,11 @@ func summarize(w localui.Localizer, one *sample.Sample, sum *sample.Summary) sam
 type qualityBody struct {
 	Samples  []sampleSummary
 	Shares   []qualityview.Figure
+	Lists    []qualityview.Lists
 	CanWrite bool
 }
 
-// qualityPage shows the station's own error rates, missing values and late events.
+// qualityPage shows the station's own error rates, missing values, late events and completeness.
 func (s *Pages) qualityPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 	b := qualityBody{CanWrite: pagekit.MayWrite(v.User)}
 	err := s.View(r.Context(), func(book *register.View) error {
@@ -124,6 +125,7 @@ func (s *Pages) qualityPage(w http.ResponseWriter, r *http.Request, v *localui.V
 			line.Replaced = !one.Finished() && !slices.Contains(pending(list), one)
 			b.Samples = append(b.Samples, line)
 		}
+		b.Lists = []qualityview.Lists{qualityview.NewLists(v.Localizer, "", completeness.Comparisons(book))}
 		from, to := completeness.Months(s.Today())
 		counts, err := completeness.Count(book, from, to, nil)
 		b.Shares = qualityview.Shares(v.Localizer, &counts)

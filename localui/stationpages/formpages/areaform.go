@@ -81,3 +81,13 @@ func (s *Pages) areaEntries(m *territory.Map, e population.AreaDefined) []popula
 	previous.Collaborator = before.User
 	return []population.Entry{previous, e}
 }
+
+// inheritedOrigin returns the entry that gives a new area the former commune of its hamlet, if all the
+// hamlet's areas have the same one.
+func inheritedOrigin(m *territory.Map, e population.AreaDefined) []population.Entry {
+	names := m.FormerCommunesOf(m.FindHamlet(e.Hamlet, territory.Now))
+	if e.ID != 0 || len(names) != 1 || names[0] == "" {
+		return nil
+	}
+	return []population.Entry{population.AreaOriginSet{Area: registrar.PlaceholderID(1), Former: names[0]}}
+}

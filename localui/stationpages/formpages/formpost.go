@@ -259,7 +259,7 @@ func (s *Pages) attempt(ctx context.Context, v *localui.Visit, f *forms.Form, ta
 		}
 		if len(at.cmd.Entries) == 1 {
 			if e, ok := at.cmd.Entries[0].(population.AreaDefined); ok {
-				at.cmd.Entries = s.areaEntries(book.Territory(), e)
+				at.cmd.Entries = append(s.areaEntries(book.Territory(), e), inheritedOrigin(book.Territory(), e)...)
 			}
 		}
 		return err

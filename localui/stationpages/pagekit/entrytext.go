@@ -123,6 +123,12 @@ func describeOther(w localui.Localizer, v *register.View, e population.Entry, ad
 	case population.AreaDefined:
 		add(w.Text("area.name", "n", e.Number))
 		add(e.Hamlet)
+	case population.AreaOriginSet:
+		describeAreas(w, v, []population.ID{e.Area}, add)
+		add(e.Former)
+		if e.PaperNumber != 0 {
+			add(w.Text("area.paper", "n", e.PaperNumber))
+		}
 	case population.HamletDefined:
 		add(e.Name)
 		describeAreas(w, v, e.Areas, add)

@@ -39,7 +39,7 @@ func AreaName(book *register.View, w localui.Localizer, p *population.Person) st
 // AreaNameOn returns an area's name, with the number and hamlet that it had on a day.
 func AreaNameOn(w localui.Localizer, book *register.View, area population.ID, on population.Date) string {
 	a := book.Territory().Area(area, on)
-	return w.AreaName(&population.Area{Number: a.Number, Hamlet: a.HamletName})
+	return w.AreaName(&population.Area{Number: a.Number, Hamlet: a.HamletName, PaperNumber: a.PaperNumber})
 }
 
 // CollaboratorName returns the name of an area's collaborator on a day, or "".

@@ -133,6 +133,9 @@ func planAreaMove(w localui.Localizer, f *changeForm, book *register.View, from 
 	} else if n, err := strconv.ParseUint(forms.PlainDigits(f.Values.Get("number")), 10, 32); err == nil && f.Values.Get("to") == newArea {
 		e := population.AreaDefined{Number: uint32(n), Unit: from.Unit, Hamlet: f.Values.Get("hamlet"), Date: day}
 		move.open, move.TargetName = []population.Entry{e}, w.AreaName(&population.Area{Number: e.Number, Hamlet: e.Hamlet})
+		if from.Former != "" {
+			move.open = append(move.open, population.AreaOriginSet{Area: move.Target, Former: from.Former})
+		}
 	} else {
 		f.Error = w.Text("areamove.no_target")
 	}
@@ -199,7 +202,7 @@ func (s *Pages) recordAreaMove(r *http.Request, v *localui.Visit, f *changeForm,
 		}
 		return f.command(entries...)
 	}
-	batches := slices.Collect(slices.Chunk(move.Moves, registrar.MaxEntries-1))
+	batches := slices.Collect(slices.Chunk(move.Moves, registrar.MaxEntries-max(1, len(move.open))))
 	for _, batch := range batches {
 		a, err := s.Registrar.DryRun(r.Context(), v.User.Number, command(batch))
 		if err := f.note(v, a, err); err != nil || f.Error != "" {

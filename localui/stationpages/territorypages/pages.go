@@ -1,5 +1,5 @@
-// Package territorypages serves the pages that change hamlets, split and merge areas, and assign
-// collaborators to them.
+// Package territorypages serves the pages that change hamlets, split and merge areas, set their
+// former communes, and assign collaborators to them.
 package territorypages
 
 import (
@@ -28,6 +28,8 @@ func (s *Pages) Routes() {
 	s.Handle("POST "+pagekit.HamletsPath+"/{id}", pagekit.RolesWrite, s.hamletPost)
 	s.Handle("GET /dia-ban/{id}/chuyen", pagekit.RolesWrite, s.areaMovePage)
 	s.Handle("POST /dia-ban/{id}/chuyen", pagekit.RolesWrite, s.areaMovePost)
+	s.Handle("GET "+originsPath, pagekit.RolesWrite, s.originsPage)
+	s.Handle("POST "+originsPath, pagekit.RolesWrite, s.originsPost)
 	s.Handle("GET "+pagekit.CollaboratorsPath, pagekit.RolesWholeBook, s.collaboratorsPage)
 	s.Handle("GET "+pagekit.CollaboratorsPath+"/{so}", pagekit.RolesWrite, s.collaboratorPage)
 	s.Handle("POST "+pagekit.CollaboratorsPath+"/{so}", pagekit.RolesWrite, s.collaboratorPost)

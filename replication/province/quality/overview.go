@@ -65,8 +65,17 @@ type Commune struct {
 	Overdue      bool                 `json:"overdue"`
 	Sample       *sample.Summary      `json:"sample"`       // nil without an order
 	Completeness *completeness.Counts `json:"completeness"` // nil without a register
+	Lists        []BookLists          `json:"lists,omitempty"`
 
 	results []*sample.Result
+	books   int // registers with persons in the commune
+}
+
+// BookLists holds one register's comparisons with other offices' lists.
+type BookLists struct {
+	Station     journal.Station           `json:"station"`
+	Whole       bool                      `json:"whole"` // the register covers the whole commune and nothing else
+	Comparisons []completeness.Comparison `json:"comparisons"`
 }
 
 // Total combines the communes. Its rates describe only the communes that it covers.
@@ -108,6 +117,12 @@ func (o *Overview) read(ctx context.Context, h *hub.Hub, v *fsm.View) error {
 	}
 	for _, s := range books {
 		where := land.Of(s.Station)
+		compared, err := hub.CachedResult(h, v, s, comparisonsKey{}, func(book *register.View) ([]completeness.Comparison, error) {
+			return completeness.Comparisons(book), nil
+		})
+		if err != nil {
+			return err
+		}
 		for _, code := range where.Communes {
 			counts, err := countsOf(h, v, s, where, code, o.From, o.To)
 			if err := cmp.Or(err, ctx.Err()); err != nil {
@@ -117,6 +132,12 @@ func (o *Overview) read(ctx context.Context, h *hub.Hub, v *fsm.View) error {
 				c.Completeness = cmp.Or(c.Completeness, new(completeness.Counts))
 				c.Completeness.Add(counts)
 				c.advance(NotOrdered)
+				if c.books++; len(compared) > 0 {
+					c.Lists = append(c.Lists, BookLists{s.Station, len(where.Communes) == 1, compared})
+				}
+				for i := range c.Lists {
+					c.Lists[i].Whole = c.Lists[i].Whole && c.books == 1
+				}
 			}
 		}
 		if err := o.readSamples(h, v, s, where, old[s.Station]); err != nil {
@@ -225,6 +246,8 @@ func (o *Overview) sum() {
 }
 
 // countsKey is the key of a commune's missing values and late events in hub.CachedResult.
+type comparisonsKey struct{}
+
 type countsKey struct {
 	commune, borders string
 	from, to         population.Period

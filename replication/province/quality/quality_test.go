@@ -136,3 +136,26 @@ func TestProgramme(t *testing.T) {
 		t.Error("a future year has a report")
 	}
 }
+
+func TestCompletenessByCommune(t *testing.T) {
+	w := newProvince(t)
+	compare := func(file byte, month population.Period, both, onlyList uint32) {
+		digest := sha256.Sum256([]byte{file})
+		w.Write(2, population.ListCompared{Source: population.SourcePolice, Event: population.ListBirths, Date: w.Today,
+			From: month.First(), To: month.Last(), Digest: digest[:], Both: both, OnlyList: onlyList})
+	}
+	compare(1, w.Last-1, 0, 2)
+	compare(2, w.Last, 5, 5)
+	compare(3, w.Last, 18, 2) // a corrected list
+	compare(3, w.Last, 20, 0) // the same file, after the missed births were added
+	o := must(Read(t.Context(), w.Hub, ""))
+	for i, c := range o.Communes {
+		if want := map[bool]int{true: 1}[i == 1]; len(c.Lists) != want {
+			t.Fatalf("commune %d: got %+v, want %d registers with comparisons", i, c.Lists, want)
+		}
+	}
+	l := o.Communes[1].Lists[0]
+	if c := l.Comparisons; !l.Whole || len(c) != 2 || c[0].Estimate == nil || c[0].Estimate.Value != 0.9 || c[1].Estimate != nil {
+		t.Errorf("got %+v, want 0.9 for the last month and unknown for the month before", l)
+	}
+}

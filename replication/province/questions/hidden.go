@@ -165,7 +165,7 @@ func positionOf(t *query.Table, c disclosure.Cell) (p position) {
 		switch g.Field() {
 		case "commune":
 			p.commune = key
-		case "hamlet", "area":
+		case "hamlet", "area", "former-commune":
 			if code, _, ok := strings.Cut(key, "/"); ok {
 				p.commune = code
 			}
@@ -199,7 +199,7 @@ func matches(q query.Question, open map[placeCount]bool, commune string, n int) 
 	places := append([]string{wholeProvince}, q.Filter("commune")...)
 	isName := func(place string) bool { return strings.Trim(place, "0123456789") != "" }
 	urban := slices.ContainsFunc(q.Fields(), func(f *query.Field) bool { return f.Code == "urban" })
-	if urban || slices.ContainsFunc(places, isName) || q.Filter("hamlet") != nil || q.Filter("area") != nil {
+	if urban || slices.ContainsFunc(places, isName) || q.Filter("hamlet") != nil || q.Filter("area") != nil || q.Filter("former-commune") != nil {
 		places = []string{anyPlace}
 	}
 	return slices.ContainsFunc(places, func(place string) bool { return open[placeCount{place, n}] })
