@@ -77,6 +77,17 @@ func TestReadUnitsSpreadsheetCSV(t *testing.T) {
 	}
 }
 
+func TestReadUnitsCellFormats(t *testing.T) {
+	u := mustUnits(t, "Mã,Tên,Cấp,Mã TP,Từ ngày,Đến ngày\nTỈNH GIA LAI,,,,,\n23764.0,Xã\u00a0Ia\u00a0Grai,Xã,52.0,7/1/2025,4/29/2026\n23764,Phường Ia Grai,,52,46142,-\n")
+	want := []codelist.Unit{
+		{Code: "23764", Kind: "xa", Name: "Ia Grai", ProvinceCode: "52", Province: "Gia Lai", From: day(2025, 7, 1), To: day(2026, 4, 29)},
+		{Code: "23764", Kind: "phuong", Name: "Ia Grai", ProvinceCode: "52", Province: "Gia Lai", From: day(2026, 4, 30)},
+	}
+	if got := u.All(); !slices.Equal(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
 func TestReadUnitsReadsAllCommunes(t *testing.T) {
 	u, bad, err := codelist.ReadUnits(shared(t, "communes_2025.csv"))
 	if err != nil || len(bad) > 0 || u.Len() != 3321 {

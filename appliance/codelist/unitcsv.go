@@ -9,11 +9,11 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	grid "tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
 )
 
 // Limits on a list of units. The country has 3,321 units and once had 10,035.
@@ -52,9 +52,9 @@ func unitHeader() []string {
 var unitHeadings = map[string][]string{
 	"province_code": {"matp", "matinh", "matinhtp", "matinhthanh", "matinhthanhpho"},
 	"province":      {"tinh", "tentinh", "tinhtp", "tentinhtp", "tinhthanh", "tinhthanhpho", "tentinhthanhpho"},
-	"commune_code":  {"ma", "maso", "maxa", "mapx", "maphuongxa", "maxaphuong", "madvhc", "madonvi", "madonvihanhchinh"},
-	"kind":          {"cap", "loai", "loaihinh", "loaidonvi"},
-	"name":          {"ten", "tenxa", "phuongxa", "xaphuong", "tenphuongxa", "tenxaphuong", "tendvhc", "tendonvi", "tendonvihanhchinh"},
+	"commune_code":  {"ma", "maso", "maxa", "mapx", "maphuongxa", "maxaphuong", "madvhc", "madonvi", "madonvihanhchinh", "wardcode"},
+	"kind":          {"cap", "loai", "loaihinh", "loaidonvi", "wardtype"},
+	"name":          {"ten", "tenxa", "phuongxa", "xaphuong", "tenphuongxa", "tenxaphuong", "tendvhc", "tendonvi", "tendonvihanhchinh", "ward", "wardname"},
 	"valid_from":    {"tungay", "hieuluctu", "hieuluctungay", "ngayhieuluc"},
 	"valid_to":      {"denngay", "hieulucden", "hieulucdenngay", "ngayhethieuluc"},
 }
@@ -71,6 +71,10 @@ var unitLayout = grid.Layout{
 	},
 	Complete: func(c grid.Columns) bool {
 		return c.Has("commune_code", "name") && (c.Has("province_code") || c.Has("province"))
+	},
+	Group: func(text string) bool {
+		key := provinceKey(text)
+		return key != "" && slices.ContainsFunc(tables().provinces, func(p Province) bool { return provinceKey(p.Name) == key })
 	},
 }
 
@@ -92,8 +96,15 @@ func ReadUnits(r io.Reader) (*Units, []LineError, error) {
 	u := &Units{}
 	seen := make(map[string][]int)
 	var bad []LineError
+	var votes cellvalue.DateVotes
+	t.VisitRecords(unitLayout, func(rec grid.Record) {
+		votes.Add(rec.Get("valid_from"))
+		votes.Add(rec.Get("valid_to"))
+	})
+	dates, _ := votes.Decide("")
+	dates.Serial = true // no other date has five digits
 	u.review = t.VisitRecords(unitLayout, func(rec grid.Record) {
-		unit, err := parseUnit(rec)
+		unit, err := parseUnit(rec, dates)
 		if err == nil {
 			err = u.add(unit, seen)
 		}
@@ -131,8 +142,8 @@ func cutKind(name string) (kind, rest string) {
 	return "", name
 }
 
-func parseUnit(rec grid.Record) (Unit, error) {
-	get := func(field string) string { return rec.Get(field).Text }
+func parseUnit(rec grid.Record, dates cellvalue.DateFormat) (Unit, error) {
+	get := func(field string) string { return cellvalue.TrimDecimals(cellvalue.Text(rec.Get(field).Text)) }
 	u := Unit{Code: padZeros(get("commune_code"), 5)}
 	if !digits(u.Code, 5) {
 		return u, errors.New("commune code is not five digits")
@@ -160,14 +171,14 @@ func parseUnit(rec grid.Record) (Unit, error) {
 	if again, _ := cutKind(u.Name); again != "" {
 		return u, errors.New("the name starts with two kinds of unit, such as Xã Phường")
 	}
-	if u.Name == "" || !utf8.ValidString(u.Name) || strings.ContainsFunc(u.Name, func(r rune) bool { return unicode.IsControl(r) || r == '"' }) || utf8.RuneCountInString(u.Name) > maxUnitName {
+	if u.Name == "" || strings.Contains(u.Name, `"`) || utf8.RuneCountInString(u.Name) > maxUnitName {
 		return u, errors.New("name is missing, too long or not text")
 	}
 	var err error
-	if u.From, err = parseUnitDay(get("valid_from")); err != nil {
+	if u.From, err = parseUnitDay(rec.Get("valid_from"), dates); err != nil {
 		return u, errors.New("valid_from is not yyyy-mm-dd or dd/mm/yyyy")
 	}
-	if u.To, err = parseUnitDay(get("valid_to")); err != nil {
+	if u.To, err = parseUnitDay(rec.Get("valid_to"), dates); err != nil {
 		return u, errors.New("valid_to is not yyyy-mm-dd or dd/mm/yyyy")
 	}
 	if u.From != (population.Date{}) && u.To != (population.Date{}) && dateKey(u.To) < dateKey(u.From) {
@@ -176,11 +187,13 @@ func parseUnit(rec grid.Record) (Unit, error) {
 	return u, nil
 }
 
-func parseUnitDay(s string) (population.Date, error) {
-	if d, err := population.ParseViDate(s); err == nil && d.Exact() {
-		return d, nil
+// parseUnitDay parses a whole date. A year of two digits is in this century.
+func parseUnitDay(c grid.Cell, dates cellvalue.DateFormat) (population.Date, error) {
+	d, _, err := dates.Parse(c, population.Date{Year: 2099})
+	if err == nil && !d.IsZero() && !d.Exact() {
+		err = cellvalue.ErrDate
 	}
-	return parseDay(s)
+	return d, err
 }
 
 // add adds row unless its dates overlap those of another row with the same code. The check is

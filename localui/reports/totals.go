@@ -2,13 +2,16 @@ package reports
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
 	"tramxa/appliance/reporting/report"
 )
 
@@ -83,7 +86,8 @@ type TotalsFile struct {
 }
 
 // ReadTotals reads a table with one line for each row of a form, and either a column for each
-// period or the form's own column "Số lượng". Values are returned as written.
+// period or the form's own column "Số lượng". Numbers are returned as plain digits, and other values
+// as written. Columns of planned figures are skipped.
 func (f TotalsFile) ReadTotals(t *tablereader.Table) (values map[TotalCell]string, skipped []Skipped) {
 	values = make(map[TotalCell]string)
 	for _, sheet := range t.Sheets {
@@ -93,12 +97,12 @@ func (f TotalsFile) ReadTotals(t *tablereader.Table) (values map[TotalCell]strin
 			texts := make([]string, len(row.Cells))
 			for i, c := range row.Cells {
 				if !c.Merged {
-					texts[i] = strings.TrimSpace(c.Text)
+					texts[i] = cellvalue.Text(c.Text)
 				}
 			}
 			if s.headerLine != 0 {
 				s.lines = append(s.lines, totalsLine{row.Line, texts})
-			} else if !s.readHeader(row.Line, texts) {
+			} else if !s.findHeader(row.Line, texts) {
 				for _, text := range texts {
 					s.readTitle(text)
 				}
@@ -107,6 +111,7 @@ func (f TotalsFile) ReadTotals(t *tablereader.Table) (values map[TotalCell]strin
 		if s.headerLine == 0 && sheet.Len() > 0 {
 			s.skip(1, sheet.Name, SkipNoHeader)
 		}
+		s.readColumns()
 		s.readValues(values)
 		skipped = append(skipped, s.skipped...)
 	}
@@ -117,6 +122,7 @@ type totalsSheet struct {
 	TotalsFile
 	name        string
 	headerLine  int
+	header      []string
 	code, label int // columns; -1: none
 	columns     []totalsColumn
 	lines       []totalsLine
@@ -146,20 +152,26 @@ func (s *totalsSheet) skip(line int, text string, why SkipReason) {
 
 var (
 	formPrefix    = regexp.MustCompile(`^0\d-DSX `)
-	periodHeading = regexp.MustCompile(`^(?:(thang|t|th|quy|q) ?(\d{1,2}|iv|i{1,3})(?: (?:nam )?(\d{4}))?|(\d{1,2}) (\d{4})|(\d{4}) (q?)(\d{1,2})(?: 01)?)$`)
+	periodHeading = regexp.MustCompile(`^(?:(?:thuc hien|th|ket qua|kq|so luong|so lieu) (?:trong )?)?` +
+		`(?:(thang|t|th|quy|q) ?(\d{1,2}|iv|i{1,3})(?: (?:nam )?(\d{4}))?|(\d{4}) (q)(\d))(?: (?:thuc hien|th|ket qua|kq|so luong))?$`)
+	resultHeading = regexp.MustCompile(`^(so luong\b.*|total|thuc hien|ket qua|ket qua thuc hien)$`)
+	planOrResult  = regexp.MustCompile(`\b(ke hoach|kh|thuc hien|ket qua)\b`)
 	romanQuarters = map[string]string{"i": "1", "ii": "2", "iii": "3", "iv": "4"}
 )
 
 // period returns the period that a heading names: "Tháng 1", "T01", "Quý II năm 2026",
 // "01/2026", "2026-Q2", or a date cell of a month's first day. ok is false if it is not wanted.
 func (f TotalsFile) period(text string) (m report.Months, ok bool) {
-	g := periodHeading.FindStringSubmatch(population.PlainNameKey(strings.NewReplacer("/", " ", "(", " ", ")", " ").Replace(text)))
+	if d := monthOf(text); d.Month != 0 {
+		text = fmt.Sprintf("thang %d %d", d.Month, d.Year)
+	}
+	g := periodHeading.FindStringSubmatch(population.PlainNameKey(text))
 	if g == nil || len(f.Periods) == 0 {
 		return m, false
 	}
-	n, _ := strconv.Atoi(cmp.Or(romanQuarters[g[2]], g[2], g[4], g[8]))
-	year, _ := strconv.Atoi(cmp.Or(g[3], g[5], g[6], strconv.Itoa(f.Periods[0].From.Year())))
-	quarter := strings.HasPrefix(g[1]+g[7], "q")
+	n, _ := strconv.Atoi(cmp.Or(romanQuarters[g[2]], g[2], g[6]))
+	year, _ := strconv.Atoi(cmp.Or(g[3], g[4], strconv.Itoa(f.Periods[0].From.Year())))
+	quarter := strings.HasPrefix(g[1]+g[5], "q")
 	switch {
 	case n < 1 || n > 12 || quarter && n > 4 || year != f.Periods[0].From.Year():
 		return m, false
@@ -171,14 +183,28 @@ func (f TotalsFile) period(text string) (m report.Months, ok bool) {
 	return m, slices.Contains(f.Periods, m)
 }
 
+// monthOf returns the month that a heading gives as a date: the month itself or its first day.
+func monthOf(text string) population.Date {
+	if strings.ContainsFunc(text, unicode.IsLetter) {
+		return population.Date{}
+	}
+	for _, monthFirst := range []bool{false, true} {
+		format := cellvalue.DateFormat{MonthFirst: monthFirst, Serial: true}
+		if d, _, err := format.Parse(tablereader.Cell{Text: text}, population.Date{Year: 2099}); err == nil && d.Day <= 1 {
+			return d
+		}
+	}
+	return population.Date{}
+}
+
 func (s *totalsSheet) readTitle(text string) {
 	if m, ok := s.period(text); ok && s.Default.From == 0 {
 		s.Default = m
 	}
 }
 
-// readHeader reports whether a spreadsheet line is the header, and if so stores the positions of its columns.
-func (s *totalsSheet) readHeader(line int, cells []string) bool {
+// findHeader reports whether a spreadsheet line is the header, and if so stores it.
+func (s *totalsSheet) findHeader(line int, cells []string) bool {
 	keys := make([]string, len(cells))
 	for i, c := range cells {
 		keys[i] = population.PlainNameKey(c)
@@ -190,19 +216,46 @@ func (s *totalsSheet) readHeader(line int, cells []string) bool {
 	if s.code < 0 && s.label < 0 {
 		return false
 	}
-	s.headerLine = line
-	for i, key := range keys {
-		m, ok := s.period(cells[i])
+	s.headerLine, s.header = line, cells
+	return true
+}
+
+// joinSubheadings adds the next line to the header if the two divide periods into plan and result.
+func (s *totalsSheet) joinSubheadings() {
+	if len(s.lines) == 0 {
+		return
+	}
+	below := s.lines[0]
+	if below.cell(s.code) != "" || below.cell(s.label) != "" ||
+		!planOrResult.MatchString(population.PlainNameKey(strings.Join(slices.Concat(s.header, below.cells), " "))) ||
+		!slices.ContainsFunc(below.cells, func(text string) bool { return strings.ContainsFunc(text, unicode.IsLetter) }) {
+		return
+	}
+	upper, group := totalsLine{cells: s.header}, ""
+	s.header, s.lines = make([]string, max(len(upper.cells), len(below.cells))), s.lines[1:]
+	for i := range s.header {
+		group, s.header[i] = cmp.Or(upper.cell(i), group), upper.cell(i)
+		if below.cell(i) != "" {
+			s.header[i] = group + " " + below.cell(i)
+		}
+	}
+}
+
+// readColumns finds the period of each column.
+func (s *totalsSheet) readColumns() {
+	s.joinSubheadings()
+	for i, heading := range s.header {
+		key := population.PlainNameKey(heading)
+		m, ok := s.period(heading)
 		switch {
 		case ok:
 			s.columns = append(s.columns, totalsColumn{i, m})
-		case s.Default.From != 0 && (strings.HasPrefix(key, "so luong") || key == "total"):
+		case s.Default.From != 0 && resultHeading.MatchString(key) && !strings.Contains(key, "ke hoach"):
 			s.columns = append(s.columns, totalsColumn{i, s.Default})
-		case i != s.code && i != s.label && cells[i] != "" && !strings.HasPrefix(key, "don vi") && key != "ghi chu":
-			s.skip(line, cells[i], SkipColumn)
+		case i != s.code && i != s.label && heading != "" && !strings.HasPrefix(key, "don vi") && key != "ghi chu":
+			s.skip(s.headerLine, heading, SkipColumn)
 		}
 	}
-	return true
 }
 
 // monthlyCodes reports whether the sheet numbers its lines as the monthly report does. It decides by
@@ -242,7 +295,7 @@ func (s *totalsSheet) ownNumbering() bool {
 }
 
 func (s *totalsSheet) codeOf(l totalsLine) string {
-	return strings.TrimSuffix(strings.ReplaceAll(l.cell(s.code), ",", "."), ".")
+	return strings.TrimSuffix(strings.ReplaceAll(cellvalue.TrimDecimals(l.cell(s.code)), ",", "."), ".")
 }
 
 // rowNameFiller matches the filler words in a report row's name, written in lower case without diacritics.
@@ -295,7 +348,9 @@ func (s *totalsSheet) readValues(values map[TotalCell]string) {
 		text := strings.TrimSpace(code + " " + l.cell(s.label))
 		for _, c := range s.columns {
 			value := l.cell(c.index)
-			if value == "" {
+			if n, ok := cellvalue.Number(value); ok {
+				value = strconv.Itoa(n)
+			} else if cellvalue.IsBlank(value) {
 				continue
 			}
 			if row == nil {

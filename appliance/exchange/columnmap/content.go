@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
 )
 
 // sampleSize is the number of rows, and of values per column, that are sampled to identify columns.
@@ -105,24 +106,9 @@ func cellAt(cells []tablereader.Cell, i int) tablereader.Cell {
 	return cells[i]
 }
 
-func yearOf(c tablereader.Cell) int {
-	d, _ := cutDate(c.Text)
-	for i := range d.parts {
-		if d.digits[i] == 4 {
-			return d.n[i]
-		}
-	}
-	return 0
-}
-
-func isFullDate(c tablereader.Cell) bool {
-	d, ok := cutDate(c.Text)
-	return ok && d.parts == 3 && len(c.Text) <= 20 && yearOf(c) >= 1880 && yearOf(c) < 2100
-}
-
 func between(least, most int) func(tablereader.Cell) bool {
 	return func(c tablereader.Cell) bool {
-		n, ok := atoi(strings.TrimSuffix(c.Text, ".0"))
+		n, ok := atoi(cellvalue.TrimDecimals(c.Text))
 		return ok && n >= least && n <= most
 	}
 }
@@ -186,6 +172,7 @@ func (s *sheet) identify(o Options) {
 	s.assignToRelatives()
 	s.findMonths(in)
 	s.placeHealth(in)
+	s.findChildren(in)
 	s.guess(in)
 	for i := range s.cols {
 		c := &s.cols[i]

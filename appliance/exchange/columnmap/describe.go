@@ -168,10 +168,10 @@ func (s *sheet) notes(c column) []Note {
 	case ColMale, ColFemale:
 		add(s.uncrossed != population.SexUnknown, "uncrossed")
 	case ColBorn:
-		add(s.dateOrder && s.dates.monthFirst, "month-first")
-		add(s.dateOrder && !s.dates.monthFirst, "day-first")
-		add(s.dates.serial, "serial")
-		add(s.dates.swapped, "swapped")
+		add(s.dateOrder && s.dates.MonthFirst, "month-first")
+		add(s.dateOrder && !s.dates.MonthFirst, "day-first")
+		add(s.dates.Serial, "serial")
+		add(s.dates.Swapped, "swapped")
 	case ColSex:
 		add(len(s.sexSeen) > 0, "sex-by-others")
 	case ColID:

@@ -6,6 +6,7 @@ import (
 
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
 )
 
 // formats holds the column formats of a sheet, as detected from all its rows.
@@ -25,7 +26,7 @@ type formats struct {
 
 type votes struct {
 	fonts  []fontVotes
-	dates  dateVotes
+	dates  cellvalue.DateVotes
 	sexes  map[string]*sexVotes
 	ids    idVotes
 	cards  idVotes
@@ -38,7 +39,7 @@ type votes struct {
 
 func (s *sheet) detectFormats(answers map[string]string, codes *codeVotes) {
 	v := votes{fonts: make([]fontVotes, len(s.cols)), sexes: make(map[string]*sexVotes), houses: newHouseVotes()}
-	var others dateVotes // of mục II
+	var others cellvalue.DateVotes // of mục II
 	for r := range s.rows() {
 		if s.classify(r) != "" {
 			continue
@@ -49,13 +50,13 @@ func (s *sheet) detectFormats(answers map[string]string, codes *codeVotes) {
 			if c.means != ColSkip && c.at < len(r.Cells) {
 				v.fonts[i].add(r.Cells[c.at].Text)
 				if s.hasHealth && c.means.IsHealth() {
-					others.add(r.Cells[c.at])
+					others.Add(r.Cells[c.at])
 				}
 			}
 		}
 		for _, c := range []Column{ColBorn, ColMale, ColFemale} {
 			if x := s.cell(r, c); !crossed(x.Text) {
-				v.dates.add(x)
+				v.dates.Add(x)
 				if len(s.dateOpen) < 3 && strings.Contains(x.Text, "/") {
 					s.dateOpen = append(s.dateOpen, strings.Clone(x.Text))
 				}
@@ -64,9 +65,9 @@ func (s *sheet) detectFormats(answers map[string]string, codes *codeVotes) {
 		s.voteSex(&v, r)
 		s.voteNumbers(&v, r)
 		v.houses.add(s.cell(r, ColNumber).Text, s.cell(r, ColHamlet).Text)
-		if a := s.cell(r, ColAddress).Text; a != "" {
+		if s.cell(r, ColAddress).Text != "" {
 			v.homes++
-			if hamletOf(a) != "" {
+			if s.addressHamlet(r) != "" {
 				v.places++
 			}
 		}
@@ -74,14 +75,13 @@ func (s *sheet) detectFormats(answers map[string]string, codes *codeVotes) {
 	for i := range s.cols {
 		s.cols[i].font = v.fonts[i].font()
 	}
-	s.dates, s.askMonth = v.dates.decide(answers["month-first"])
-	if v.dates.day+v.dates.month == 0 && others.day+others.month+others.open > 0 { // the birth dates leave the order ambiguous
-		others.filled += v.dates.filled
-		others.openShort += v.dates.openShort
-		how, ask := others.decide(answers["month-first"])
-		s.dates.monthFirst, s.askMonth = how.monthFirst, ask
+	s.dates.DateFormat, s.askMonth = v.dates.Decide(answers["month-first"])
+	if !v.dates.ProvesOrder() && others.OrderMatters() { // the birth dates leave the order ambiguous
+		others.AddStyle(v.dates)
+		how, ask := others.Decide(answers["month-first"])
+		s.dates.MonthFirst, s.askMonth = how.MonthFirst, ask
 	}
-	s.dateOrder = v.dates.day+v.dates.month+v.dates.open > 0
+	s.dateOrder = v.dates.OrderMatters()
 	s.sexSeen, s.sexes = v.sexes, make(map[string]population.Sex)
 	for written, x := range v.sexes {
 		s.sexes[written] = x.meant()
@@ -152,9 +152,21 @@ func (s *sheet) cell(r tablereader.Row, c Column) tablereader.Cell {
 
 func (s *sheet) cellAt(r tablereader.Row, i int) tablereader.Cell {
 	x := cellAt(r.Cells, i)
-	x.Text = s.cols[i].font.decode(x.Text)
+	x.Text = cellvalue.Text(s.cols[i].font.decode(x.Text))
 	return x
 }
+
+// addressHamlet returns the hamlet in a row's address, whose parts may be on separate lines.
+func (s *sheet) addressHamlet(r tablereader.Row) string {
+	i, ok := s.of[ColAddress]
+	if !ok {
+		return ""
+	}
+	return hamletOf(cellvalue.Text(strings.ReplaceAll(s.cols[i].font.decode(cellAt(r.Cells, i).Text), "\n", ",")))
+}
+
+// none reports whether s is empty or a placeholder.
+func none(s string) bool { return cellvalue.IsBlank(s) }
 
 func (s *sheet) name(r tablereader.Row) string {
 	name := cmp.Or(s.cell(r, ColName).Text, strings.TrimSpace(s.cell(r, ColSurname).Text+" "+s.cell(r, ColGiven).Text))

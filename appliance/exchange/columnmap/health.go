@@ -9,6 +9,7 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
 )
 
 // Health holds a row's family planning and health data (mục II). Missing dates are zero.
@@ -89,11 +90,9 @@ func (r *reader) day(c Column, cell tablereader.Cell) (d population.Date, ok boo
 	if c == ColDue && !today.IsZero() {
 		latest = today.AddDays(PregnancyDays + 30)
 	}
-	if x, ok := cutDate(cell.Text); ok && x.parts == 2 && x.digits[0] <= 2 && x.digits[1] == 2 && x.n[1] > 12 { // 3/24
-		cell.Text = itoa(x.n[0]) + "/20" + itoa(x.n[1])
-	}
+	cell.Text = cellvalue.ExpandMonth(cell.Text)
 	how := r.sheet.dates
-	how.serial = true // no other date has five digits
+	how.Serial = true // no other date has five digits
 	d, _, why := how.read(cell, latest)
 	switch {
 	case why != "":
@@ -215,7 +214,7 @@ func (r *reader) sterilization(cell tablereader.Cell) (code population.Code, sin
 
 // denies reports whether a cell says no, as opposed to being empty or unknown.
 func denies(text string) bool {
-	return text == "0" || text == "0.0" || strings.EqualFold(text, "false") || text != "" && len(text) < maxCell && methodOf(foldHeader(text)) == noMethod
+	return cellvalue.TrimDecimals(text) == "0" || strings.EqualFold(text, "false") || text != "" && len(text) < maxCell && methodOf(foldHeader(text)) == noMethod
 }
 
 // deniesMethod reports whether a row says no in its method column, or in each of several columns that
@@ -247,7 +246,7 @@ func (r *reader) methodCell(text string, h *Health) (code population.Code, since
 	if meant, said := r.plan.said(ColMethod, text); said && !none(meant) && denies(meant) {
 		return noMethod, since
 	} else if !said {
-		if n, ok := atoi(strings.TrimSuffix(text, ".0")); ok {
+		if n, ok := atoi(cellvalue.TrimDecimals(text)); ok {
 			return r.methodCode(n, text, h), since
 		}
 		word := strings.TrimLeft(text, "0123456789.-:) ") // "1. Vòng"
@@ -306,7 +305,7 @@ func (p *Plan) methodCodes() string {
 type codeVotes struct{ all, zero, high int }
 
 func (v *codeVotes) add(text string) {
-	switch n, ok := atoi(strings.TrimSuffix(text, ".0")); {
+	switch n, ok := atoi(cellvalue.TrimDecimals(text)); {
 	case !ok || n > 13:
 	case n == 0:
 		v.zero++
@@ -321,7 +320,7 @@ func (v *codeVotes) add(text string) {
 // count reads a small number such as "2" or "2 con".
 func (r *reader) count(row tablereader.Row, c Column) (n int, ok bool) {
 	text := r.sheet.cell(row, c).Text
-	digits := without(foldHeader(strings.TrimSuffix(text, ".0")), "con", "lan", "thu")
+	digits := without(foldHeader(cellvalue.TrimDecimals(text)), "con", "lan", "thu")
 	if n, ok = atoi(digits); ok && n <= 25 {
 		return n, true
 	}
@@ -338,8 +337,16 @@ func (r *reader) children(row tablereader.Row, h *Health) {
 	n, ok := r.count(row, ColChildren)
 	sons, anySons := r.count(row, ColSons)
 	daughters, anyDaughters := r.count(row, ColDaughters)
-	if !ok {
-		n, ok = sons+daughters, anySons || anyDaughters
+	if !ok && (anySons || anyDaughters) {
+		if !r.sheet.has(ColSons) || !r.sheet.has(ColDaughters) || r.lost(ColSons) || r.lost(ColDaughters) {
+			c := ColSons
+			if anyDaughters {
+				c = ColDaughters
+			}
+			r.lose(c, NoTotal, r.sheet.cell(row, c).Text)
+			return
+		}
+		n, ok = sons+daughters, true
 	}
 	h.Children, h.Told = uint8(n), ok
 	if sons+daughters <= n {

@@ -1,6 +1,7 @@
 package columnmap
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -191,12 +192,8 @@ func healthMeaning(words string) Column {
 		return ColPregnant
 	case when && hasPhrase(words, "ket hon", "cuoi") && !hasPhrase(words, "cuoi nam", "cuoi thang", "cuoi ky", "cuoi cung", "tuoi"):
 		return ColWedding
-	case hasPhrase(words, "so con trai"):
-		return ColSons
-	case hasPhrase(words, "so con gai"):
-		return ColDaughters
 	case hasPhrase(words, "so con", "con hien co", "con con song") && !hasPhrase(words, "chet", "mong muon"), words == "socon":
-		return ColChildren
+		return cmp.Or(childrenOfSex(words), ColChildren)
 	case hasPhrase(without(words, "thoi gian", "thoi diem"), "thoi", "ngung", "thao") && (method || hasPhrase(words, "ngay", "thang", "su dung", "dung", "vong")):
 		if hasPhrase(words, "ly do", "li do") {
 			return colForeign
@@ -226,6 +223,35 @@ func healthMeaning(words string) Column {
 		return colFollowUp
 	}
 	return ""
+}
+
+// childrenOfSex returns ColSons or ColDaughters if a normalized heading names one sex, and otherwise "".
+func childrenOfSex(words string) Column {
+	words = without(words, "trong nam", "cuoi nam", "dau nam") // năm, the year
+	switch sons, daughters := hasPhrase(words, "trai") || strings.HasSuffix(" "+words, " nam"), hasPhrase(words, "gai", "nu"); {
+	case sons == daughters:
+		return ""
+	case sons:
+		return ColSons
+	}
+	return ColDaughters
+}
+
+// findChildren identifies the columns "Con trai" and "Con gái" of a list of couples, and "Trai" and "Gái"
+// after the number of children.
+func (s *sheet) findChildren(in *sample) {
+	for i := 1; i < len(s.cols); i++ {
+		c, words := &s.cols[i], foldHeader(s.cols[i].header)
+		means := childrenOfSex(words)
+		if c.said || means == "" || s.means(means) || len(in.values[i]) > 0 && !in.mostly(i, between(0, 25)) {
+			continue
+		}
+		follows := slices.Contains([]Column{ColChildren, ColSons, ColDaughters}, s.cols[i-1].means)
+		short := without(words, "trong do", "con", "so")
+		if follows && (short == "trai" || short == "gai" || hasPhrase(words, "trong do") && (short == "nam" || short == "nu")) || words == "con trai" || words == "con gai" {
+			c.means = means
+		}
+	}
 }
 
 // topicOf returns the date column of the health check, method or pregnancy that c describes, or "".

@@ -5,6 +5,7 @@ import (
 
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
 )
 
 // Columns that name a relative. Column.born and Column.id give the columns of the relative's date of
@@ -78,7 +79,10 @@ func kinMeaning(words string) Column {
 }
 
 func (r *reader) relative(row tablereader.Row, c Column) Relative {
-	x := Relative{Name: strings.Join(strings.Fields(r.text(row, c)), " ")}
+	x := Relative{Name: r.text(row, c)}
+	if name, _ := cellvalue.Name(x.Name); name != "" {
+		x.Name = name
+	}
 	var why Reason
 	if cell := r.sheet.cell(row, c.born()); cell.Text != "" {
 		if x.Born, _, why = r.sheet.dates.read(cell, r.plan.options.Today); why != "" {

@@ -9,10 +9,15 @@ import (
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
+	"tramxa/appliance/population/kin"
 )
 
 // maxCell is the maximum length in bytes of a person's text fields.
 const maxCell = 1000
+
+// The lengths in bytes of the longest address and hamlet name that an entry can hold.
+const maxAddress, maxHamlet = 300, 120
 
 // Person is one parsed row of the spreadsheet.
 type Person struct {
@@ -45,14 +50,17 @@ type DroppedValue struct {
 }
 
 type reader struct {
-	plan  *Plan
-	sheet *sheet
-	words map[Column]*values
-	house string // of the line above
-	num   population.HouseholdNumber
-	any   bool   // a household has begun
-	place string // hamlet named by the last subheading
-	p     Person
+	plan    *Plan
+	sheet   *sheet
+	words   map[Column]*values
+	house   string // of the line above
+	num     population.HouseholdNumber
+	any     bool           // a household has begun
+	place   string         // hamlet named by the last subheading
+	above   string         // the name in the row above, as written
+	twins   int            // consecutive rows whose names differ only in what was left out
+	headSex population.Sex // of the last head
+	p       Person
 }
 
 func (r *reader) lose(c Column, why Reason, written string) {
@@ -83,13 +91,16 @@ func (r *reader) read(row tablereader.Row) *Person {
 	s := r.sheet
 	r.p = Person{At: s.index<<lineBits | row.Line, Lost: r.p.Lost[:0], Kind: population.KindFamily}
 	p := &r.p
-	p.Address = r.text(row, ColAddress)
+	p.Address = r.address(row)
 	p.Head, p.Listed = r.text(row, ColHead), s.list
+	if name, _ := cellvalue.Name(p.Head); name != "" {
+		p.Head = name
+	}
 	if r.plan.options.House {
 		p.Mark = s.mark(row)
 		p.Skip = p.Mark != "" && r.plan.answer(markQuestions[p.Mark]) != "take"
 	}
-	p.Order, _ = strconv.Atoi(strings.TrimSuffix(r.text(row, ColOrder), ".0"))
+	p.Order, _ = strconv.Atoi(cellvalue.TrimDecimals(r.text(row, ColOrder)))
 	if kind, ok := kinds.of(r.text(row, ColType)); ok {
 		p.Kind = kind
 	} else {
@@ -100,6 +111,9 @@ func (r *reader) read(row tablereader.Row) *Person {
 	r.where(row)
 	r.household(row)
 	r.sex(row)
+	if p.Member.Relation == population.RelHead {
+		r.headSex = p.Member.Sex
+	}
 	r.born(row)
 	m := &p.Member
 	m.Ethnicity, m.Education = r.word(row, ColEthnicity), r.word(row, ColEducation)
@@ -116,11 +130,42 @@ func (r *reader) name(row tablereader.Row) {
 		r.lose(ColName, NoName, "")
 		return
 	}
-	name, err := population.CleanName(text)
-	if err != nil {
+	name, whole := cellvalue.Name(text)
+	above := r.above
+	r.above = text
+	switch {
+	case name == "":
 		r.lose(ColName, BadName, text)
+	case !whole:
+		r.lose(ColName, NameShortened, text)
+	}
+	// Twins "An 1" and "An 2" would otherwise be equal in every column.
+	twins := r.twins
+	if r.twins = 0; name != "" && !whole && text != above {
+		if other, _ := cellvalue.Name(above); other == name {
+			r.twins = twins + 1
+			name, _ = cellvalue.Name(name + " " + string(rune('A'+r.twins%26)))
+		}
 	}
 	r.p.Member.Name = name
+}
+
+// address returns the row's address, cut to the length that an entry can hold.
+func (r *reader) address(row tablereader.Row) string {
+	text := r.text(row, ColAddress)
+	if len(text) > maxAddress {
+		r.lose(ColAddress, TooLong, text)
+	}
+	return cellvalue.Truncate(text, maxAddress)
+}
+
+// placeName returns the name of a hamlet or commune, or "" if it is too long for an entry.
+func (r *reader) placeName(c Column, text string) string {
+	if text = cellvalue.Text(text); len(text) > maxHamlet {
+		r.lose(c, TooLong, text)
+		return ""
+	}
+	return text
 }
 
 // relation parses the person's relation to the head of household. Without one, a person whose name is
@@ -128,7 +173,11 @@ func (r *reader) name(row tablereader.Row) {
 func (r *reader) relation(row tablereader.Row) {
 	m := &r.p.Member
 	r.p.Relation = r.text(row, ColRelation)
-	if m.Relation = r.coded(ColRelation, r.p.Relation); m.Relation != 0 || r.p.Head == "" {
+	m.Relation = r.coded(ColRelation, r.p.Relation)
+	if m.Relation == population.RelOther && r.headSex != population.SexUnknown && kin.SoleParent(r.p.Relation) == r.headSex {
+		m.Relation = population.RelChild
+	}
+	if m.Relation != 0 || r.p.Head == "" {
 		return
 	}
 	if crossed(r.p.Head) || population.StrictNameKey(r.p.Head) == population.StrictNameKey(m.Name) {
@@ -138,13 +187,15 @@ func (r *reader) relation(row tablereader.Row) {
 
 func (r *reader) where(row tablereader.Row) {
 	p := &r.p
-	p.Former = strings.Join(strings.Fields(r.text(row, ColFormer)), " ")
-	p.Hamlet = strings.Join(strings.Fields(r.text(row, ColHamlet)), " ")
+	p.Former = r.placeName(ColFormer, r.text(row, ColFormer))
+	p.Hamlet = r.placeName(ColHamlet, r.text(row, ColHamlet))
 	if p.Hamlet == "" && r.sheet.hamletOf {
-		p.Hamlet = hamletOf(p.Address)
+		p.Hamlet = r.sheet.addressHamlet(row)
 	}
-	p.Hamlet = cmp.Or(p.Hamlet, r.place)
-	area := cmp.Or(strings.TrimSuffix(r.text(row, ColArea), ".0"), r.plan.mapping.Answers["area"])
+	if p.Hamlet == "" {
+		p.Hamlet = r.placeName(ColHamlet, r.place)
+	}
+	area := cmp.Or(cellvalue.TrimDecimals(r.text(row, ColArea)), r.plan.mapping.Answers["area"])
 	if area != "" {
 		n, err := strconv.ParseUint(area, 10, 31)
 		if err != nil || n == 0 {
@@ -268,10 +319,10 @@ func (r *reader) apart(row tablereader.Row) tablereader.Cell {
 	var parts []string
 	for _, x := range []Column{ColDay, ColMonth, ColYear} {
 		if s := r.text(row, x); s != "" {
-			parts = append(parts, strings.TrimSuffix(s, ".0"))
+			parts = append(parts, cellvalue.TrimDecimals(s))
 		}
 	}
-	if r.sheet.dates.monthFirst && len(parts) == 3 {
+	if r.sheet.dates.MonthFirst && len(parts) == 3 {
 		parts[0], parts[1] = parts[1], parts[0]
 	}
 	return tablereader.Cell{Text: strings.Join(parts, "/")}

@@ -19,6 +19,7 @@ type Reason string
 const (
 	NoName          Reason = "no_name"
 	BadName         Reason = "bad_name"
+	NameShortened   Reason = "name_shortened" // the person has the rest of the name
 	BadDate         Reason = "bad_date"
 	DateHidden      Reason = "date_hidden" // ########
 	Future          Reason = "future"
@@ -35,6 +36,7 @@ const (
 	TooLong         Reason = "too_long"
 	DateAhead       Reason = "date_ahead"
 	BadCount        Reason = "bad_count"
+	NoTotal         Reason = "no_total"
 	TwoMethods      Reason = "two_methods"
 	NoMethodNamed   Reason = "no_method_named"
 	NotPregnant     Reason = "not_pregnant"

@@ -6,6 +6,7 @@ import (
 
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/kin"
 )
 
 // coded maps each column whose values are labels from a code list to that list.
@@ -73,6 +74,10 @@ func match(list codelist.List, text string) []codelist.Item {
 	text = strings.TrimRight(text, " .,;*")
 	items := codelist.Match(list, text)
 	if len(items) == 0 && list == codelist.Relation {
+		if kin.SoleParent(text) != population.SexUnknown { // the reader knows whether that parent is the head
+			other, _ := codelist.Lookup(list, population.RelOther)
+			return []codelist.Item{other}
+		}
 		if short := ordinal.ReplaceAllString(text, ""); short != text && short != "" {
 			return codelist.Match(list, short)
 		}

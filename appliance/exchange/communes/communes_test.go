@@ -124,6 +124,34 @@ func TestReadMessyConversionTable(t *testing.T) {
 	}
 }
 
+// The headings and the kinds of rows are those of the published tables.
+func TestReadPublishedConversionTables(t *testing.T) {
+	for source, file := range map[string]string{
+		"statistics office": `Đơn vị mới,,,Đơn vị cũ,,,,
+"Tỉnh, thành phố",Tên Xã mới,Mã Xã mới,Tên Xã cũ,Mã Xã cũ,Ghi chú,Quận/huyện,Tỉnh cũ
+THÀNH PHỐ HÀ NỘI,,,,,,,
+Thành phố Hà Nội (01),Phường Mây Hồng,00097,Phường Gió Bấc,00001,Nhập toàn bộ,Quận Ba Mây (001),Thành phố Hà Nội (01)
+GIA LAI,,,,,,,
+Tỉnh Gia Lai (52),Đặc khu Đảo Mây,90001,,,,Huyện Đảo Mây (628),Tỉnh Bình Định (52)
+`,
+		"vietnamadminunits": `provinceCode,isMergedProvince,districtCode,districtType,wardCode,wardType,isMergedWard,isDividedWard,province,district,ward,newProvince,newWard,newWardShort,newProvinceCode,newProvinceLat,newWardCode,newWardType,newWardAreaKm2
+1,False,1,Quận,1.0,Phường,True,False,Thành phố Hà Nội,Quận Ba Mây,Phường Gió Bấc,Thành phố Hà Nội,Phường Mây Hồng,Mây Hồng,01,21.0001,00097,Phường,15.09
+52,True,628,Huyện,,,True,False,Tỉnh Bình Định,Huyện Đảo Mây,,Tỉnh Gia Lai,Đặc khu Đảo Mây,Đảo Mây,52,13.9,90001.0,Đặc khu,3.07
+`,
+	} {
+		f, err := communes.Read(strings.NewReader(file))
+		if err != nil {
+			t.Fatalf("%s: %v", source, err)
+		}
+		if got, want := f.List.Size(), (communes.Size{Communes: 2, Provinces: 2, Former: 2}); got != want || len(f.Invalid) > 0 {
+			t.Errorf("%s: got %+v and errors %v, want %+v", source, got, f.Invalid, want)
+		}
+		if m, _ := f.List.Resolve("gio bac, ba may"); m.Code != 97 {
+			t.Errorf("%s: got successor %d, want 97", source, m.Code)
+		}
+	}
+}
+
 func TestGoldenEncoding(t *testing.T) {
 	b, err := os.ReadFile("testdata/v1.json")
 	if err != nil {

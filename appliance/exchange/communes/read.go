@@ -5,17 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
-
-	"golang.org/x/text/unicode/norm"
 
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/lib/bounded"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
 )
 
 // MaxFile is the size limit of a file for Read, in bytes.
@@ -45,8 +45,11 @@ func Read(r io.Reader) (File, error) {
 	if err != nil {
 		return File{}, fmt.Errorf("%w: %w", codelist.ErrUnitFile, err)
 	}
-	if t.RowCount() <= maxRows {
-		if f := readConversion(t); f.Review.Records > 0 {
+	for _, unmarked := range []string{"new ", "old "} {
+		if t.RowCount() > maxRows {
+			break
+		}
+		if f := readConversion(t, conversionLayout(unmarked)); f.Review.Records > 0 {
 			return f, nil
 		}
 	}
@@ -58,18 +61,29 @@ func Read(r io.Reader) (File, error) {
 	return File{FromUnits(units.All()), units, units.Len(), invalid, units.Review()}, nil
 }
 
+var (
+	// camelCase matches the boundary between two words in a heading such as "newWardCode".
+	camelCase = regexp.MustCompile(`([a-z])([A-Z])`)
+	// derived matches the words of a heading that describes a unit without naming it: "isDividedWard", "newWardLat".
+	derived = regexp.MustCompile(` (is|lat|lon|bounds|short|key|area|polygon) `)
+)
+
 // conversionField returns the field that a heading names, such as "old commune" or "new province code".
-func conversionField(heading string) string {
+// unmarked is the era, "old " or "new ", of a heading that states none.
+func conversionField(heading, unmarked string) string {
+	heading = camelCase.ReplaceAllString(heading, "$1 $2")
 	text := " " + population.PlainNameKey(strings.NewReplacer("_", " ", "/", " ", ",", " ", "(", " ", ")", " ").Replace(heading)) + " "
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(text, " "+w+" ") })
 	}
-	era, field := "new ", ""
-	if has("cu", "old", "truoc", "former") {
+	era, field := unmarked, ""
+	if has("cu", "old", "truoc", "former", "legacy") {
 		era = "old "
+	} else if has("moi", "new", "sau") {
+		era = "new "
 	}
 	switch {
-	case has("loai", "cap", "type", "kind", "ghi chu", "dan so", "dien tich") && !has("ten", "ma"):
+	case derived.MatchString(text), has("loai", "cap", "type", "kind", "ghi chu", "dan so", "dien tich") && !has("ten", "ma"):
 		return ""
 	case has("huyen", "quan", "district", "qh"):
 		era, field = "old ", "district"
@@ -86,18 +100,24 @@ func conversionField(heading string) string {
 	return era + field
 }
 
-var conversionLayout = tablereader.Layout{
-	Field: conversionField,
-	Complete: func(c tablereader.Columns) bool {
-		return c.Has("old commune", "new commune", "new commune code") && (c.Has("new province") || c.Has("new province code"))
-	},
+// conversionLayout returns the layout of a conversion table. The statistics office marks the headings of
+// former units, and the data set vietnamadminunits those of their successors.
+func conversionLayout(unmarked string) tablereader.Layout {
+	provinces := slices.Collect(maps.Values(provinceKeys()))
+	return tablereader.Layout{
+		Field: func(heading string) string { return conversionField(heading, unmarked) },
+		Complete: func(c tablereader.Columns) bool {
+			return c.Has("old commune", "new commune", "new commune code") && (c.Has("new province") || c.Has("new province code"))
+		},
+		Group: func(text string) bool { return slices.Contains(provinces, provinceKey(text)) },
+	}
 }
 
-func readConversion(t *tablereader.Table) (f File) {
+func readConversion(t *tablereader.Table, l tablereader.Layout) (f File) {
 	var communes []Commune
 	var former []Former
 	successors, seen := make(map[uint32]Commune), make(map[Former]bool)
-	f.Review = t.VisitRecords(conversionLayout, func(rec tablereader.Record) {
+	f.Review = t.VisitRecords(l, func(rec tablereader.Record) {
 		old, c, err := parseConversion(rec)
 		was, known := successors[c.Code]
 		if err == nil && known && (was.Province != c.Province || newName(was.Name).key != newName(c.Name).key) {
@@ -120,12 +140,12 @@ func readConversion(t *tablereader.Table) (f File) {
 
 func parseConversion(rec tablereader.Record) (old Former, c Commune, err error) {
 	get := func(field string) string {
-		s := norm.NFC.String(strings.Join(strings.Fields(rec.Get(field).Text), " "))
+		s := cellvalue.TrimDecimals(cellvalue.Text(rec.Get(field).Text))
 		if i := strings.LastIndexByte(s, '('); i > 0 && strings.Trim(s[i:], "(0123456789)") == "" { // "Quận Ba Đình (001)"
 			s = strings.TrimSpace(s[:i])
 		}
-		if !utf8.ValidString(s) || strings.ContainsFunc(s, unicode.IsControl) || utf8.RuneCountInString(s) > maxName {
-			err = fmt.Errorf("the %s is too long or not text", field)
+		if utf8.RuneCountInString(s) > maxName {
+			err = fmt.Errorf("the %s is too long", field)
 		}
 		return s
 	}

@@ -79,7 +79,7 @@ func (a *assembly) add(x *columnmap.Person) {
 	b := a.book
 	b.Count++
 	for _, l := range x.Lost {
-		if l.Column == columnmap.ColName {
+		if l.Column == columnmap.ColName && x.Member.Name == "" {
 			b.refuse(x.At, l.Column, l.Reason)
 			return
 		}

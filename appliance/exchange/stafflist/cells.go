@@ -6,27 +6,32 @@ import (
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
 	"tramxa/appliance/population/territory"
 )
 
-// parseDate reads a day, month or year. An empty cell is the zero Date.
-func parseDate(s string) (population.Date, bool) {
-	if s == "" {
-		return population.Date{}, true
+// date parses the row's day, month or year in column c. An empty cell is the zero Date.
+func (r Row) date(c column, format cellvalue.DateFormat, today population.Date) (population.Date, bool) {
+	cell := tablereader.Cell{Text: cellvalue.ExpandMonth(r.Cells[c])}
+	if r.Typed[c-colFrom] {
+		cell.Kind = tablereader.KindDate
 	}
-	s, _, _ = strings.Cut(s, " 00:00")
-	d, err := population.ParseDate(s)
-	if err != nil {
-		d, err = population.ParseViDate(s)
+	if c == colUntil {
+		if w := words(cell.Text); w == " nay " || w == " den nay " { // until now
+			return population.Date{}, true
+		}
+		today.Year += 20 // a two-digit year may be in the future
 	}
+	d, _, err := format.Parse(cell, today)
 	return d, err == nil
 }
 
 // parseAnswer parses a cell of a yes/no column. Users tick only the yes cells, so an empty cell means
 // no if the column has any answer.
 func parseAnswer(s string, answered bool) (population.TriState, bool) {
-	switch strings.TrimSpace(words(s)) {
+	switch strings.TrimSpace(words(cellvalue.TrimDecimals(s))) {
 	case "x", "co", "c", "1", "v", "dung", "yes", "true":
 		return population.Yes, true
 	case "khong", "k", "ko", "0", "no", "false":
@@ -50,7 +55,7 @@ var (
 
 // parseNumbers reads area numbers: "3", "ĐB 3", "1, 2 và 5", "4-6". It returns nil for other text.
 func parseNumbers(s string) []uint32 {
-	s = areaDash.ReplaceAllString(areaWords.ReplaceAllString(s, " "), "-")
+	s = areaDash.ReplaceAllString(areaWords.ReplaceAllString(cellvalue.TrimDecimals(s), " "), "-")
 	var list []uint32
 	for _, item := range strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune(" ,;+&", r) }) {
 		from, to, span := strings.Cut(item, "-")

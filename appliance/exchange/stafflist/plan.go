@@ -8,6 +8,7 @@ import (
 
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
 	"tramxa/appliance/population/territory"
 )
 
@@ -84,15 +85,15 @@ func NewPlan(l *List, m *territory.Map, o Options) *Plan {
 }
 
 func (r *Outcome) parse(l *List, o Options) (Reason, string) {
-	name, err := population.CleanName(r.Name)
-	if err != nil || name == "" {
+	name, _ := cellvalue.Name(r.Name)
+	if name == "" {
 		return NoName, ""
 	}
 	r.Name = name
 	for i, d := range []*population.Date{&r.From, &r.until, &r.joined} {
-		cell, ok := r.Cells[colFrom+column(i)], false
-		if *d, ok = parseDate(cell); !ok || d != &r.until && !d.IsZero() && d.After(o.Today) == population.Yes {
-			return BadDate, cell
+		c, ok := colFrom+column(i), false
+		if *d, ok = r.date(c, l.Dates, o.Today); !ok || d != &r.until && !d.IsZero() && d.After(o.Today) == population.Yes {
+			return BadDate, r.Cells[c]
 		}
 	}
 	if r.until.IsZero() || r.until.Last().Before(o.Today) != population.Yes {

@@ -7,6 +7,7 @@ import (
 
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
+	"tramxa/appliance/population/cellvalue"
 )
 
 // MaxRows is the largest number of rows in a list. A large ward has some 300 collaborators.
@@ -82,6 +83,11 @@ type List struct {
 	Rows   []Row
 	Used   []string // headings
 	Unused []string // headings, or letters of columns without one
+
+	Dates    cellvalue.DateFormat
+	AskOrder bool // the file does not show whether the day or the month comes first
+
+	votes cellvalue.DateVotes
 }
 
 // Row is a non-empty row of the file, other than the heading.
@@ -89,6 +95,7 @@ type Row struct {
 	Sheet string          `json:"s,omitempty"` // empty if the file has one sheet
 	Line  int             `json:"l"`
 	Cells [columns]string `json:"c"`
+	Typed [3]bool         `json:"t,omitzero"`  // the three columns from colFrom on hold date cells, not text
 	Skip  Reason          `json:"x,omitempty"` // why the row is not data
 }
 
@@ -108,6 +115,8 @@ func Read(t *tablereader.Table) (*List, error) {
 	if len(l.Used) == 0 {
 		return nil, ErrNoHeading
 	}
+	l.Dates, l.AskOrder = l.votes.Decide("")
+	l.Dates.Serial = true // no other date has five digits
 	return l, nil
 }
 
@@ -117,7 +126,7 @@ func (l *List) readSheet(s *tablereader.Sheet, name string) {
 	for r := range s.Rows() {
 		texts := make([]string, len(r.Cells))
 		for i, c := range r.Cells {
-			texts[i] = strings.Join(strings.Fields(c.Text), " ")
+			texts[i] = cellvalue.Text(c.Text)
 		}
 		if meanings == nil {
 			if meanings = headingRow(r); meanings != nil {
@@ -135,7 +144,7 @@ func (l *List) readSheet(s *tablereader.Sheet, name string) {
 		default:
 			for i, text := range texts {
 				if text != "" {
-					l.put(&row, titles, meanings, i, text)
+					l.put(&row, titles, meanings, i, tablereader.Cell{Text: text, Kind: r.Cells[i].Kind})
 				}
 			}
 		}
@@ -144,7 +153,7 @@ func (l *List) readSheet(s *tablereader.Sheet, name string) {
 }
 
 // put stores the cell of column i in the row and notes whether the column is used.
-func (l *List) put(row *Row, titles []string, meanings []column, i int, text string) {
+func (l *List) put(row *Row, titles []string, meanings []column, i int, cell tablereader.Cell) {
 	c, title := columns, tablereader.ColumnName(i)
 	if i < len(titles) && titles[i] != "" {
 		c, title = meanings[i], titles[i]
@@ -157,7 +166,16 @@ func (l *List) put(row *Row, titles []string, meanings []column, i int, text str
 		*names = append(*names, title)
 	}
 	if c < columns {
-		row.Cells[c] = strings.TrimSpace(row.Cells[c] + " " + text)
+		row.Cells[c] = strings.TrimSpace(row.Cells[c] + " " + cell.Text)
+	}
+	switch c {
+	case colFrom, colUntil, colJoined:
+		row.Typed[c-colFrom] = cell.Kind == tablereader.KindDate
+		l.votes.Add(cell)
+	case colName, colGivenName:
+		if _, whole := cellvalue.Name(cell.Text); !whole { // "Hoa 2" is another person than "Hoa 1"
+			row.Cells[colIdentity] = strings.TrimSpace(row.Cells[colIdentity] + " " + cell.Text)
+		}
 	}
 }
 

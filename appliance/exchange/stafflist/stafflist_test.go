@@ -53,6 +53,8 @@ Rơ;Lan;Bản Mới;có lẽ`, "- - bad_answer", "Siu Hoa,Siu Hoa,Ksor Mai,Ksor 
 		{"two in a hamlet", "Cộng tác viên;Thôn\nSiu Hoa;Làng Kép\nKsor Mai;Làng Kép", "which_area which_area", ",,,,", 0, ""},
 		{"wrong hamlet", "Tên CTV;Thôn;Địa bàn số\nSiu Hoa;Thôn Tung;1", "other_hamlet", ",,,,", 0, ""},
 		{"namesakes", "Họ tên;Năm sinh;ĐB\nSiu Hoa;1980;1\nSiu Hoa;1975;2\nSiu Hoa;1980;3", "- - -", "Siu Hoa,Siu Hoa,Siu Hoa,,", 2, "Năm sinh"},
+		{"numbers as decimals", "Họ tên;Địa bàn;Năm tham gia;Y tế\nSiu\u00a0Hoa;1.0;2020.0;1.0", "-", "Siu Hoa,,,,", 1, ""},
+		{"marked namesakes", "Họ tên;ĐB\nSiu Hoa 1;1\nSiu Hoa 2;2\nLê Na (A);3", "- - -", "Siu Hoa,Siu Hoa,Lê Na A,,", 3, ""},
 		{"history", `Họ tên;Địa bàn;Từ ngày;Đến ngày
 Ksor Mai;1;01/09/2026;
 Siu Hoa;1;2019;31/08/2026
@@ -82,6 +84,28 @@ Lê Ly;5;01/01/2027;`, "- - - bad_date bad_date", "Ksor Mai,,,,", 3, ""},
 				t.Errorf("a second import records %v", again.Entries)
 			}
 		})
+	}
+}
+
+func TestDates(t *testing.T) {
+	for _, tt := range []struct {
+		first, second, want string
+		ask                 bool
+	}{
+		{"3/25/2026", "5/4/2026", "2026-03-25 2026-05-04", false},
+		{"25/3/26", "5/4/2026", "2026-03-25 2026-04-05", false},
+		{"46106", "04/05/2026", "2026-03-25 2026-05-04", false},
+		{"46106.0", "2020.0", "2026-03-25 2020-01-01", false},
+		{"tháng 3 năm 2026", "5/4/2026", "2026-03-01 2026-04-05", true},
+	} {
+		list, err := read("Họ tên;Địa bàn;Từ ngày\nSiu Hoa;1;" + tt.first + "\nKsor Mai;2;" + tt.second)
+		if err != nil {
+			t.Fatal(err)
+		}
+		rows := stafflist.NewPlan(list, commune(), options).Rows
+		if got := rows[0].From.String() + " " + rows[1].From.String(); got != tt.want || list.AskOrder != tt.ask {
+			t.Errorf("%s and %s: got %s, ask %t, want %s, ask %t", tt.first, tt.second, got, list.AskOrder, tt.want, tt.ask)
+		}
 	}
 }
 

@@ -71,6 +71,7 @@ type layout struct{ kind, code, serial, date, name, born, number, social, card, 
 var layouts = map[string]layout{
 	"GIAYCHUNGSINH":           {Birth, "MA_GCS", "SO", "NGAY_SINH_CON", "HOTEN_NND", "NGAYSINH_NND", "SO_CCCD_NND", "MA_BHXH_NND", "MA_THE_NND", "TEN_CON"},
 	"DU_LIEU_GIAY_CHUNG_SINH": {Birth, "", "SO", "NGAY_SINH_CON", "HO_TEN_NND", "NGAYSINH_NND", "SO_CCCD_NND", "MA_BHXH_NND", "MA_THE_NND", "HO_TEN_CON"},
+	"CT05":                    {Birth, "MA_CT", "SO", "NGAY_SINH_CON", "HOTEN_NND", "NGAYSINH_NND", "SO_CCCD_NND", "MA_BHXH_NND", "MA_THE_NND", "TEN_CON"},
 	"GIAYBAOTU":               {Death, "MA_GBT", "SO_BAOTU", "NGAY_TV", "HO_TEN", "NGAY_SINH", "SO_GIAYTO", "MA_BHXH", "MA_THE", ""},
 }
 
@@ -88,7 +89,7 @@ func (l layout) read(el *etree.Element) Certificate {
 	}
 	f.want(l.date, f.text(l.date) != "")
 	f.want(l.name, f.text(l.name) != "")
-	if number, ok := population.NormalizePersonalNumber(f.text(l.number)); ok && strings.Trim(number, "0") != "" { // else a passport, or none
+	if number, ok := population.NormalizePersonalNumber(cmp.Or(f.text(l.number), f.text("SO_CMND_NND"))); ok && strings.Trim(number, "0") != "" { // else a passport, or none
 		p.Person.Number = number
 	}
 	if card, ok := population.NormalizeInsurance(cmp.Or(f.text(l.social), f.text(l.card))); ok {

@@ -130,7 +130,7 @@ func readXML(b []byte, outer bool) (certs []Certificate, _ error) {
 }
 
 // claimed lists the attachment types that are parsed in an insurance claim. The others are medical records.
-var claimed = map[string]bool{"XML9": true, "XML09": true, "GIAYBAOTU": true, "GIAYCHUNGSINH": true}
+var claimed = map[string]bool{"XML9": true, "XML09": true, "CT05": true, "GIAYBAOTU": true, "GIAYCHUNGSINH": true}
 
 func readClaimed(text string) ([]Certificate, error) {
 	b, err := decodeBase64(text)

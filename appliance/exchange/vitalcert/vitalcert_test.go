@@ -106,6 +106,12 @@ func TestCertificateInBundle(t *testing.T) {
 	if got := read(bundle("GIAYCHUNGSINH", sample("birth"))); !reflect.DeepEqual(got, read(sample("birth"))) {
 		t.Errorf("birth: %+v", got)
 	}
+	for _, root := range []string{"GIAYCHUNGSINH", "CT05"} {
+		got := read(bundle("CT05", "<"+root+"><HOTEN_NND>Đỗ Thị Tươi</HOTEN_NND><SO_CMND_NND>064185000654</SO_CMND_NND><NGAY_SINH_CON>202610210830</NGAY_SINH_CON></"+root+">"))
+		if len(got) != 1 || got[0].Kind != Birth || got[0].Person.Number != "064185000654" {
+			t.Errorf("%s under CT05: got %+v, want one birth with the mother's number", root, got)
+		}
+	}
 	if _, err := Read(strings.NewReader(bundle("CT03", death))); !errors.Is(err, ErrNoCertificate) {
 		t.Errorf("a medical record was opened: %v", err)
 	}

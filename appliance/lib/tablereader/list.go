@@ -13,6 +13,7 @@ const (
 	HeadingRow Reason = "heading_row"
 	TitleRow   Reason = "title_row" // above the headings
 	TotalRow   Reason = "total_row"
+	GroupRow   Reason = "group_row" // names the group of the rows below
 	StruckRow  Reason = "struck_row"
 	HiddenRow  Reason = "hidden_row" // also a row of a hidden sheet
 	NoHeadings Reason = "no_headings"
@@ -27,6 +28,8 @@ type Layout struct {
 	Field func(heading string) string
 	// Complete reports whether a row with these fields is the heading row.
 	Complete func(columns Columns) bool
+	// Group, if not nil, reports whether the only text of a row names the group of the rows below it.
+	Group func(text string) bool
 	// Optional allows sheets without headings. Their records have no Columns.
 	Optional bool
 }
@@ -118,6 +121,8 @@ func (r *ListSummary) list(s *Sheet, name string, l Layout, visit func(Record)) 
 			why = StruckRow
 		case totalLabel.MatchString(row.Cells[first].Text):
 			why = TotalRow
+		case l.Group != nil && l.Group(onlyText(row)):
+			why = GroupRow
 		}
 		switch why {
 		case "":
@@ -150,6 +155,23 @@ func (r *ListSummary) list(s *Sheet, name string, l Layout, visit func(Record)) 
 			r.Unused = append(r.Unused, u)
 		}
 	}
+}
+
+// ordinal matches the number of a group, alone or before its name.
+var ordinal = regexp.MustCompile(`^(\d{1,2}|[IVX]+)(\.$|$|[.)]\s+)`)
+
+// onlyText returns the text of a row that has just one, not counting ordinals and merged copies, or "".
+func onlyText(row Row) (only string) {
+	for _, c := range row.Cells {
+		switch text := ordinal.ReplaceAllString(c.Text, ""); {
+		case text == "" || text == only:
+		case only != "":
+			return ""
+		default:
+			only = text
+		}
+	}
+	return only
 }
 
 // struck reports whether row has a struck-through cell in one of c's columns, ignoring merged copies.

@@ -1,6 +1,8 @@
 package kin
 
 import (
+	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -44,6 +46,12 @@ func ApplyStated(members []population.Member, stated []StatedRelatives, day popu
 		if father == 0 && t.Father == (Relative{}) {
 			father = find(t.Parent, population.FieldFather)
 		}
+		switch sex := SoleParent(t.Relation); {
+		case sex == population.Female && t.Mother == (Relative{}):
+			mother = cmp.Or(mother, parentInCouple(members, *m, sex, population.FieldMother))
+		case sex == population.Male && t.Father == (Relative{}):
+			father = cmp.Or(father, parentInCouple(members, *m, sex, population.FieldFather))
+		}
 		m.Mother, m.Father = mother, father
 		elsewhere[slot{m.ID, population.FieldMother}] = mother == 0 && (t.Mother.Name != "" || notBornHere(t.Relation))
 
@@ -67,7 +75,35 @@ func ApplyStated(members []population.Member, stated []StatedRelatives, day popu
 // notBornHere reports whether a relation describes an adopted child or a child of the husband only.
 func notBornHere(relation string) bool {
 	words := strings.Fields(population.PlainNameKey(relation))
-	return slices.Contains(words, "nuoi") || slices.Contains(words, "rieng") && slices.Contains(words, "chong")
+	return slices.Contains(words, "nuoi") || SoleParent(relation) == population.Male
+}
+
+var stepchild = regexp.MustCompile(`^con (?:(?:trai|gai) )?(?:rieng )?(?:cua )?(?:nguoi )?(vo|chong)(?: chu ho)?$`)
+
+// SoleParent returns the sex of the parent if a relation, such as "Con riêng của vợ", describes a child of
+// only one of the head and the head's spouse. Otherwise it returns SexUnknown.
+func SoleParent(relation string) population.Sex {
+	switch m := stepchild.FindStringSubmatch(population.PlainNameKey(relation)); {
+	case m == nil:
+		return population.SexUnknown
+	case m[1] == "vo":
+		return population.Female
+	}
+	return population.Male
+}
+
+// parentInCouple returns the one of the head and the head's spouse who has the given sex, or 0 if there
+// are several or that person cannot be the child's parent.
+func parentInCouple(members []population.Member, child population.Member, sex population.Sex, field population.Field) (id population.ID) {
+	for _, m := range members {
+		if (m.Relation == population.RelHead || m.Relation == population.RelSpouse) && m.Sex == sex && mayBe(field, child, m) {
+			if id != 0 {
+				return 0
+			}
+			id = m.ID
+		}
+	}
+	return id
 }
 
 // stateParentInLaw makes a member listed as "mẹ vợ" or "mẹ chồng" the mother of that wife

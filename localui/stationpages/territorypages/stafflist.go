@@ -20,14 +20,15 @@ import (
 
 // staffListBody is the preview, and then the result, of importing a list of collaborators.
 type staffListBody struct {
-	Form         *changeForm
-	List         string // the parsed file, packed, for the next request
-	Used, Unused string
-	Warnings     []string
-	Rows         []staffRow
-	Taken, Left  int
-	Changes      bool
-	Done         bool
+	Form                 *changeForm
+	List                 string // the parsed file, packed, for the next request
+	Used, Unused         string
+	Warnings             []string
+	Rows                 []staffRow
+	Taken, Left          int
+	Changes              bool
+	AskOrder, MonthFirst bool // of day and month in the dates
+	Done                 bool
 }
 
 type staffRow struct {
@@ -70,6 +71,10 @@ func (s *Pages) staffListPost(w http.ResponseWriter, r *http.Request, v *localui
 		}
 	} else if text, err := pagekit.DecodeHiddenFile(b.List); err != nil || json.Unmarshal(text, list) != nil || len(list.Rows) > stafflist.MaxRows {
 		return localui.ErrBadInput
+	}
+	if b.AskOrder = list.AskOrder; b.AskOrder {
+		list.Dates.MonthFirst = f.Values.Get("thu-tu") == "thang"
+		b.MonthFirst = list.Dates.MonthFirst
 	}
 	b.Used, b.Unused = strings.Join(list.Used, "; "), strings.Join(list.Unused, "; ")
 

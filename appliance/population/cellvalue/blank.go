@@ -1,12 +1,13 @@
-package columnmap
+package cellvalue
 
 import (
 	"slices"
 	"strings"
 )
 
-// none reports whether s is empty or a placeholder such as "không có" or "-".
-func none(s string) bool {
+// IsBlank reports whether s is empty or a placeholder such as "không có" or "-". A lone zero counts
+// as a placeholder, so readers of numbers must check for it first.
+func IsBlank(s string) bool {
 	if s == "" {
 		return true
 	}
