@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -26,12 +27,14 @@ import (
 
 func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("import FILE", "Import a register or a health list (mục II) from XLSX, XLS or text",
-		"so.xlsx --preview --dir station", "so.xlsx --answer month-first=yes --dir station")
-	cmd.Long = "docs/cli.md lists the questions about a file and their defaults."
+		"so.xlsx --preview --dir station", "so.xlsx --answer month-first=yes --dir station",
+		"so-moi.xlsx --plan --dir station", "so-moi.xlsx --accept birth --reject move:17 --dir station")
+	cmd.Long = "docs/cli.md lists the questions about a file, their defaults, and the groups of differences."
 	dir := nodecli.DirFlag(f, "station")
 	as := f.String("as", "", "login of the user who imports")
 	mapping := f.String("map", "", "JSON or TOML file that maps headings to columns")
 	preview := f.Bool("preview", false, "show what would happen and write nothing")
+	plan := f.Bool("plan", false, "like --preview, and print every difference between the file and the register")
 	known := f.Bool("known-areas", false, "reject rows whose area is not in the register")
 	date := f.String("date", "", "day that the file describes, such as 2026-01-01 (default: this month for an empty register, otherwise the first open month)")
 	lang := f.String("lang", "vi", "language of the messages: vi or en")
@@ -46,7 +49,24 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 		keyValue(func(written, meant string) { overrides.SetValue("", written, meant) }))
 	f.Func("hamlet", "`name` of the hamlet, if the file lacks it", func(s string) error { overrides.SetAnswer("hamlet", s); return nil })
 	f.Func("area", "`number` of the area (địa bàn), if the file lacks it", func(s string) error { overrides.SetAnswer("area", s); return nil })
-	cli.LimitFlagsTo(f, "import", "map", "preview", "known-areas", "date", "column", "answer", "value", "hamlet", "area")
+	f.Func("former", "`name` of the former commune that the file describes, or same for the register's own places",
+		func(s string) error { overrides.SetAnswer(columnmap.AskFormer, s); return nil })
+	var decisions []string
+	f.Func("accept", "write a group of differences or one of them, as `GROUP[:LINE][=CHOICE]`, such as birth or birth:17=arrival; may be repeated", func(s string) error {
+		if !strings.Contains(s, "=") {
+			s += "=accept"
+		}
+		decisions = append(decisions, s)
+		return nil
+	})
+	f.Func("reject", "do not write a group of differences or one of them, as `GROUP[:LINE]`; may be repeated", func(s string) error {
+		if strings.Contains(s, "=") {
+			return errors.New("the value must have the form GROUP[:LINE]")
+		}
+		decisions = append(decisions, s+"=reject")
+		return nil
+	})
+	cli.LimitFlagsTo(f, "import", "map", "preview", "plan", "known-areas", "date", "column", "answer", "value", "hamlet", "area", "former", "accept", "reject")
 	cmd.Args = func(_ *cobra.Command, args []string) error {
 		if len(args) != 1 {
 			return cliout.Usagef("station import takes an Excel or CSV file, or: undo OPERATION")
@@ -66,7 +86,8 @@ func stationImportCommand(std cliout.Stdio) *cobra.Command {
 	})
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
 		q := url.Values{"as": {*as}, "source": {filepath.Base(args[0])}, "date": {*date}, "lang": {*lang},
-			"preview": {strconv.FormatBool(*preview)}, "known": {strconv.FormatBool(*known)}}
+			"preview": {strconv.FormatBool(*preview || *plan)}, "known": {strconv.FormatBool(*known)},
+			"whole": {strconv.FormatBool(*plan || *asJSON)}, "decide": decisions}
 		if err := setMapping(q, *mapping, overrides); err != nil {
 			return err
 		}
@@ -139,6 +160,7 @@ func (s *importOutput) Write(b []byte) (int, error) {
 		}
 		station.ShowColumns(s.out, s.last.Columns, s.in)
 		station.ShowQuestions(s.out, s.last.Questions, s.in)
+		s.last.ShowPlan(s.out, s.in)
 		station.ShowRejectedRows(s.out, s.last.Refusals, s.in)
 	})
 	return len(b), nil
@@ -158,6 +180,9 @@ func (s *importOutput) finish(err error) error {
 		if !s.asJSON {
 			o.Show(s.out, s.in)
 		}
+		if o.Taken+o.Known == 0 && o.Undecided > 0 {
+			return cliout.Refusedf("no line of the file can be taken without a decision")
+		}
 		if o.Taken+o.Known == 0 {
 			return cliout.Refusedf("no line of the file can be taken")
 		}
@@ -168,7 +193,11 @@ func (s *importOutput) finish(err error) error {
 
 func (s *importOutput) undone(u *station.UndoOutcome) error {
 	if len(u.Findings) > 0 {
-		return cliout.Refusedf("the operation cannot be undone: %s", u.Findings[0].Text)
+		var texts []string
+		for _, f := range u.Findings {
+			texts = append(texts, f.Text)
+		}
+		return cliout.Refusedf("the operation cannot be undone: %s", strings.Join(slices.Compact(texts), "\n"))
 	}
 	if !s.asJSON {
 		fmt.Fprintf(s.out, "taken back: %d entries, %.1f s\nhint: 'tramxa station import undo %d' does it again\n", u.Entries, u.Seconds, u.Operation)

@@ -3,8 +3,15 @@ package importpages
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
 	"strconv"
+	"strings"
 
 	"tramxa/appliance/clock"
 	"tramxa/appliance/exchange/columnmap"
@@ -20,7 +27,11 @@ import (
 // preview is the result of a dry run of an import.
 type preview struct {
 	book   *importer.Book
-	left   map[int]bool // rejected lines
+	result *importer.Result
+	groups []importer.Group
+	cause  *importer.Cause // nil unless many rows are refused
+	sum    string          // see fingerprint
+	sample []importer.Household
 	doubts []uncertainRow
 	first  bool // the book is empty, so the import opens it
 	outcome
@@ -43,6 +54,9 @@ type outcome struct {
 	Health     importer.HealthCounts `json:"health"`
 	Date       population.Date       `json:"date,omitzero"`
 	TakenBack  uint64                `json:"taken_back,omitempty"` // the operation that undid it
+	Written    int                   `json:"written,omitempty"`    // items that are written
+	Open       int                   `json:"open,omitempty"`       // items and rows that wait for a decision
+	Items      issueList             `json:"items,omitzero"`       // of an import; a preview has them in its groups
 }
 
 // issueList counts the lines that need attention and holds the first maxIssues of them.
@@ -60,6 +74,7 @@ type issueLine struct {
 	Column  storedText `json:"column"`
 	Written string     `json:"written,omitempty"`
 	Why     storedText `json:"why"`
+	Health  bool       `json:"health,omitempty"` // the line discloses health data
 }
 
 // storedText is an i18n.Text with the JSON keys of stored import results, "Vi" and "En".
@@ -83,7 +98,7 @@ func (h *issueList) add(l issueLine) {
 // labels its progress.
 func (s *Pages) importOptions(v intakeView, stage i18n.Text, progress localui.Progress) importer.Options {
 	o := s.Lists.Import()
-	o.Actor, o.Source = v.By, v.File
+	o.Actor, o.Source, o.Decisions = v.By, v.File, v.Decisions
 	o.Progress = func(_ string, done, total int) { progress(stage, int64(done), int64(total)) }
 	return o
 }
@@ -113,28 +128,84 @@ func (s *Pages) previewImport(ctx context.Context, v intakeView, progress localu
 	if err != nil {
 		return nil, err
 	}
-	book := importer.Assemble(v.Plan, o)
+	f, err := s.previewBook(ctx, v, importer.Assemble(v.Plan, o), progress)
+	if err != nil {
+		return nil, err
+	}
+	f.first = first
+	return f, nil
+}
+
+// previewBook computes the result of importing book, which was assembled from v.Plan.
+func (s *Pages) previewBook(ctx context.Context, v intakeView, book *importer.Book, progress localui.Progress) (*preview, error) {
+	const candidates = 20 * sampleHomes
+	first := slices.Clone(book.Households[:min(len(book.Households), candidates)])
 	res, err := importer.Preview(ctx, book, s.importOptions(v, i18n.Text{Vi: "Đang xem trước", En: "preparing the preview"}, progress))
 	if err != nil {
 		return nil, err
 	}
-	f := &preview{book: book, left: make(map[int]bool), doubts: uncertainRows(v.Plan, res.Doubts), first: first}
-	for _, r := range res.Refused {
-		f.left[r.Line] = true
+	f := &preview{book: book, result: res, groups: res.Groups(), cause: res.MainCause(), sum: fingerprint(res), doubts: uncertainRows(v.Plan, res.Doubts)}
+	if res.Known == 0 { // otherwise the groups show what changes
+		f.sample = slices.DeleteFunc(first, func(h importer.Household) bool {
+			_, refused := slices.BinarySearchFunc(res.Refused, h.Lines[0], func(r importer.Refusal, line int) int { return cmp.Compare(r.Line, line) })
+			return refused
+		})
+		f.sample = f.sample[:min(len(f.sample), sampleHomes)]
 	}
 	return f, s.View(ctx, func(b *register.View) error {
 		f.outcome = outcomeOf(b, v.Plan, res)
-		f.Date = o.Date
+		f.Date = book.Date()
 		return nil
 	})
+}
+
+// fingerprint returns a hash of the changes that a preview shows.
+func fingerprint(res *importer.Result) string {
+	h := sha256.New()
+	fmt.Fprintln(h, res.Lines, res.Taken, res.Known, res.Changed, res.Households, len(res.Refused), len(res.Lost), res.Health, res.Places)
+	for _, it := range res.Items {
+		fmt.Fprintln(h, *it)
+	}
+	return hex.EncodeToString(h.Sum(nil)[:8])
+}
+
+// itemLines returns an iterator over the items as lines of a download, group by group.
+func itemLines(lines columnmap.Lines, groups []importer.Group) iter.Seq[issueLine] {
+	return func(yield func(issueLine) bool) {
+		for _, g := range groups {
+			for _, it := range g.Items {
+				l := issueLine{Name: it.Name, Written: strings.Join(changeTexts(it, "vi"), "; "), Health: it.IsHealth(),
+					Column: storedText{Vi: g.Kind.Title("vi"), En: g.Kind.Title("en")},
+					Why:    storedText{Vi: g.Kind.Label(it.Choice, "vi"), En: g.Kind.Label(it.Choice, "en")}}
+				if l.Sheet, l.Line = lines.Locate(it.Line); !yield(l) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // outcomeOf converts an import's result to a summary that can be shown after the uploaded file is deleted.
 func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) outcome {
 	o := outcome{Op: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed, Households: res.Households,
 		Aside: skippedRows(p), Unused: unusedOf(p), Health: res.Health}
+	open := make(map[int]bool) // by line
+	for _, it := range res.Items {
+		if it.Written() {
+			o.Written++
+		}
+		if it.Open() {
+			o.Open, open[it.Line] = o.Open+1, true
+		}
+	}
+	for _, d := range res.Doubts {
+		if isOpen(d) && len(d.Candidates) > 0 && !open[d.Line] {
+			o.Open++
+		}
+	}
+	refused := slices.Clone(res.Refused)
 	names := make(map[int]string)
-	for _, r := range res.Refused {
+	for _, r := range refused {
 		names[r.Line] = ""
 	}
 	for _, l := range res.Lost {
@@ -156,7 +227,7 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 		}
 		return h
 	}
-	for _, r := range res.Refused {
+	for _, r := range refused {
 		h := at(r.Line, r.Column, storedText{Vi: r.Text("vi"), En: r.Text("en")})
 		if r.Person != 0 {
 			h.Href = "/nguoi/" + r.Person.String()
@@ -201,51 +272,84 @@ func (s *Pages) ImportTodos(v *localui.Visit, _ *register.View) ([]pagekit.Todo,
 	return []pagekit.Todo{{Text: v.Text("import.unfinished"), Href: localui.ImportPath, Warn: true}}, nil
 }
 
-// startImport imports the list in the background. Calling it again resumes an interrupted
-// import. A zero date selects the preview's date. If another date changes how the file is
-// parsed, startImport builds a new preview instead.
-func (s *Pages) startImport(by uint32, date population.Date) error {
-	now := s.imports.snapshot()
-	f, _ := now.Found.(*preview)
-	if f == nil {
-		return errBusy
-	}
+// canImport reports whether the page offers to import the list.
+func (f *preview) canImport(begun bool) bool {
+	return begun || f.result.Former == nil && f.Taken+f.Changed+f.Written > 0
+}
+
+// startImport imports the list as f previews it, in the background. Calling it again resumes an
+// interrupted import. A zero date selects the preview's date. If the book or another date changes
+// the outcome, startImport builds a new preview instead.
+func (s *Pages) startImport(now intakeView, f *preview, by uint32, date population.Date) error {
 	if date.IsZero() || now.Begun {
 		date = f.Date
 	}
-	var said columnmap.Mapping
-	said.SetAnswer(columnmap.AskDate, date.String())
-	said.SetAnswer(columnmap.AskKind, map[bool]string{false: "book", true: "list"}[now.Plan.OnlyHealthLists()]) // a resumed import finds a book where there was none
+	var dated, said columnmap.Mapping
+	dated.SetAnswer(columnmap.AskDate, date.String())
 	if date != f.Date && (date.Before(now.Plan.LastBorn) == population.Yes || !answeredDate(now.Mapping).IsZero()) {
-		return s.imports.correct(said)
+		return s.imports.correct(dated) // the date changes how the file is parsed
 	}
-	err := s.imports.update(func(k *intakeState) { k.By, k.Begun, k.Mapping = by, true, k.Mapping.With(said) })
+	said.SetAnswer(columnmap.AskKind, map[bool]string{false: "book", true: "list"}[now.Plan.OnlyHealthLists()]) // a resumed import finds a book where there was none
+	err := s.imports.update(func(k *intakeState) {
+		k.By, k.Begun, k.Outdated, k.Mapping = by, true, false, k.Mapping.With(dated).With(said)
+	})
 	if err != nil {
 		return err
 	}
-	now.By = by
+	now.By, now.Found = by, nil
 	s.imports.work(func(ctx context.Context, progress localui.Progress) error {
-		f.book.SetDate(date)
-		res, err := importer.Run(ctx, f.book, s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "importing into the book"}, progress))
+		err := s.runImport(ctx, now, f, date, progress)
+		if !errors.Is(err, importer.ErrPlanChanged) {
+			return err
+		}
+		f, now.Plan = nil, nil // free the memory for the next preview
+		err = s.imports.update(func(k *intakeState) { k.Begun, k.Outdated, k.Mapping = now.Begun, true, now.Mapping.With(dated) })
 		if err != nil {
 			return err
 		}
-		var o outcome
-		err = s.View(ctx, func(b *register.View) error {
-			o = outcomeOf(b, now.Plan, res)
-			o.Date = date
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-		// The import's rules find only close duplicates. The preview also matched the file's rows.
-		if f.Doubles.N >= o.Doubles.N {
-			o.Doubles = f.Doubles
-		}
-		return s.imports.finish(o)
+		return s.imports.process(ctx, nil, progress)
 	})
 	return nil
+}
+
+// runImport writes what f shows and stores the outcome, or returns importer.ErrPlanChanged.
+func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date population.Date, progress localui.Progress) error {
+	o := s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "importing into the book"}, progress)
+	o.Shown = f.result
+	if f.book.SetDate(date); date != f.Date {
+		dated, err := s.previewBook(ctx, now, f.book, progress)
+		if err != nil {
+			return err
+		}
+		if dated.sum != f.sum {
+			return importer.ErrPlanChanged
+		}
+		o.Shown = dated.result
+	}
+	res, err := importer.Run(ctx, f.book, o)
+	if err != nil {
+		return err
+	}
+	var done outcome
+	err = s.View(ctx, func(b *register.View) error {
+		done = outcomeOf(b, now.Plan, res)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	done.Date = date
+	// The import's rules find only close duplicates. The preview also matched the file's rows.
+	if f.Doubles.N >= done.Doubles.N {
+		done.Doubles = f.Doubles
+	}
+	for l := range itemLines(f.book.Lines, f.groups) {
+		if done.Items.add(l); done.Items.N == maxIssues {
+			break
+		}
+	}
+	done.Items.N = len(f.result.Items)
+	return s.imports.finish(done, done.Open > 0)
 }
 
 // startUndo undoes an import, or an earlier undo, in the background. It takes as long as the

@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"iter"
 	"net/http"
+	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
+	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
@@ -24,7 +28,10 @@ func (s *Pages) importRoutes() {
 	s.missing.Query = s.countMissing
 	s.intakeRoutes(localui.ImportPath, s.imports)
 	s.Handle("GET "+localui.ImportPath, pagekit.RolesWrite, s.importPage)
-	s.Handle("POST "+localui.ImportPath+"/vao", pagekit.RolesWrite, s.importPost)
+	s.handleForm(localui.ImportPath, "/vao", s.imports, s.importPost)
+	s.handleForm(localui.ImportPath, "/ngay", s.imports, s.datePost)
+	s.handleForm(localui.ImportPath, "/quyet-dinh", s.imports, s.decidePost)
+	s.handleForm(localui.ImportPath, "/tiep", s.imports, s.continuePost)
 	s.Handle("POST "+localui.ImportPath+"/lay-lai", pagekit.RolesWrite, s.undoPost)
 	s.HandleList(pagekit.ListPage{Path: localui.ImportPath + "/bo-sung", Up: localui.Link{Href: localui.ImportPath, Label: "import.title"},
 		Title: "import.missing", About: "import.missing_about", Empty: "import.nothing_missing",
@@ -46,7 +53,6 @@ type importBody struct {
 	Month   string // the first month in which the file counts
 	Doubts  []uncertainRowView
 	Doubted int
-	Areas   []importer.Area
 	Sample  []sampleHome
 	Done    *outcome
 	File    string
@@ -54,6 +60,25 @@ type importBody struct {
 	Before  []pastImport
 	Save    *pagekit.DownloadButton
 	Out     *pagekit.DownloadButton // exports the whole book
+
+	Stamp     string // see stampField
+	Stale     bool   // a form was not applied
+	Outdated  bool   // the import was not started, because the book has changed
+	CanImport bool
+	Leads     bool // the import button is the next step
+	Focused   bool // one of the Groups has the focus
+	Cause     *causeView
+	Former    *formerView
+	Places    []placeView
+	Moved     bool         // some of the Places differ in the book
+	Groups    []*groupView // the overview
+	Group     *groupView   // the group whose rows are listed
+}
+
+// causeView explains why many rows are refused.
+type causeView struct {
+	*importer.Cause
+	Why, Next string
 }
 
 // sampleHome shows a household as it will be imported.
@@ -67,27 +92,28 @@ type samplePerson struct{ Name, Relation, Sex, Born string }
 const sampleHomes = 3
 
 func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	now := s.imports.snapshot()
-	b := importBody{At: localui.ImportPath, Task: s.imports.task.View(v.Localizer), NoFile: r.URL.Query().Has("thieu"), Begun: now.Begun, File: now.File}
+	s.imports.snapshot()
+	q := r.URL.Query()
+	b := importBody{At: localui.ImportPath, Task: s.imports.task.View(v.Localizer), NoFile: q.Has("thieu"), BadDate: q.Has("ngay"), Stale: q.Has(staleParam)}
 	if b.Task.Running {
-		w.Header().Set("Refresh", "2; url="+localui.ImportPath)
+		w.Header().Set("Refresh", "2; url="+(&url.URL{Path: localui.ImportPath, RawQuery: q.Encode()}).String())
 		return s.Show(w, v, http.StatusOK, "import", v.Text("import.title"), b)
 	}
+	now := s.imports.current()
+	b.Begun, b.File, b.Stamp, b.Outdated = now.Begun, now.File, now.stamp(), now.Outdated
 	_, err := s.imports.task.State()
 	if b.Fault = fileProblem(v.Localizer, err); err != nil && b.Fault == "" {
 		b.Fault = v.Text("intake.broken")
 	}
 	if now.Plan != nil {
 		b.Plan = viewOfPlan(v.Localizer, localui.ImportPath, now.File, now.Plan)
+		b.Plan.Stamp = b.Stamp
 	}
 	if f, ok := now.Found.(*preview); ok {
-		b.Coming, b.Areas, b.Sample = &f.outcome, f.book.Areas, sample(v.Localizer, f)
-		b.First, b.BadDate, b.Month = f.first, r.URL.Query().Has("ngay"), v.Period(population.PeriodOf(f.Date))
-		b.Titled = now.Plan != nil && now.Plan.TitleDate == f.Date
-		if b.Plan != nil && f.Refused.N+f.Lost.N > 0 {
-			b.Plan.Complete = false
+		b.fillPreview(v.Localizer, now, f, q)
+		if err := s.logReview(r, v, &b); err != nil {
+			return err
 		}
-		b.Doubts, b.Doubted = uncertainRowViews(v.Localizer, f.doubts), len(f.doubts)
 	}
 	var o outcome
 	if json.Unmarshal(now.Result, &o) == nil && o.Op != 0 {
@@ -110,18 +136,44 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 	return s.Show(w, v, http.StatusOK, "import", v.Text("import.title"), b)
 }
 
+// fillPreview sets the fields that show the preview f.
+func (b *importBody) fillPreview(w localui.Localizer, now intakeView, f *preview, q url.Values) {
+	b.Stamp += "." + f.sum
+	if !now.Begun && !now.Plan.OnlyHealthLists() || f.result.Former != nil {
+		b.Former = viewOfFormer(w, f.result.Former, now.Mapping)
+	}
+	if f.result.Former != nil && !now.Begun {
+		return // the rest depends on the answer
+	}
+	if b.Group = groupPage(w, f, now.Decisions, q); b.Group != nil {
+		return
+	}
+	b.Coming, b.Sample, b.CanImport = &f.outcome, sample(w, f), f.canImport(now.Begun)
+	b.First, b.Month, b.Titled = f.first, w.Period(population.PeriodOf(f.Date)), now.Plan.TitleDate == f.Date
+	if f.Refused.N+f.Lost.N > 0 {
+		b.Plan.Complete = false
+	}
+	b.Doubts, b.Doubted = uncertainRowViews(w, f.doubts), len(f.result.Doubts)
+	b.Places, b.Moved = placeViews(w, f.result.Places)
+	if f.cause != nil && !now.Begun {
+		b.Cause = &causeView{Cause: f.cause, Why: f.cause.Text(w.Lang), Next: f.cause.Remedy(w.Lang)}
+	}
+	if !f.first || f.Written < len(f.result.Items) {
+		b.Groups = groupOverview(w, f, now.Decisions, importer.Kind(q.Get(focusParam)))
+	}
+	b.Focused = slices.ContainsFunc(b.Groups, func(g *groupView) bool { return g.Focus })
+	b.Leads = now.Begun || b.Cause == nil && !slices.ContainsFunc(b.Groups, func(g *groupView) bool { return g.Open > 0 })
+}
+
 // sample returns the first households, so that the user can see whether the file was parsed correctly.
 func sample(w localui.Localizer, f *preview) []sampleHome {
 	var out []sampleHome
-	b := f.book
-	for _, h := range b.Households {
-		if f.left[h.Lines[0]] { // the head's line was rejected
-			continue
+	for _, h := range f.sample {
+		a := f.book.Areas[h.Area]
+		if h.Area < len(f.result.Places) && f.result.Places[h.Area].Differs() {
+			a.Number, a.Hamlet = f.result.Places[h.Area].To, f.result.Places[h.Area].Name
 		}
-		if len(out) == sampleHomes {
-			break
-		}
-		home := sampleHome{Number: h.Number.String(), Address: h.Address, Area: w.AreaName(&population.Area{Number: b.Areas[h.Area].Number, Hamlet: b.Areas[h.Area].Hamlet})}
+		home := sampleHome{Number: h.Number.String(), Address: h.Address, Area: areaName(w, a.Number, a.Hamlet)}
 		for _, m := range h.Members {
 			home.People = append(home.People, samplePerson{m.Name, w.Code("relation", m.Relation), w.Sex(m.Sex), w.Date(m.Born)})
 		}
@@ -130,18 +182,46 @@ func sample(w localui.Localizer, f *preview) []sampleHome {
 	return out
 }
 
-func (s *Pages) importPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
-	var date population.Date
-	if text := strings.TrimSpace(r.PostForm.Get("ngay")); text != "" {
-		var err error
-		if date, err = importer.ParseDate(text, s.Today()); err != nil {
-			return localui.Redirect(w, r, localui.ImportPath+"?ngay=sai")
-		}
+// badDateURL is the import page with a notice that the date is invalid.
+const badDateURL = localui.ImportPath + "?ngay=sai"
+
+// formDate returns the file's date in a submitted form, or the zero date if the field is empty.
+func (s *Pages) formDate(r *http.Request) (date population.Date, ok bool) {
+	text := strings.TrimSpace(r.PostForm.Get("ngay"))
+	if text == "" {
+		return date, true
 	}
-	if err := s.startImport(v.User.Number, date); err != nil && err != errBusy {
-		return err
+	date, err := importer.ParseDate(text, s.Today())
+	return date, err == nil
+}
+
+func (s *Pages) importPost(r *http.Request, v *localui.Visit, now intakeView) (string, error) {
+	date, ok := s.formDate(r)
+	if !ok {
+		return badDateURL, nil
 	}
-	return localui.Redirect(w, r, localui.ImportPath)
+	f, _ := now.Found.(*preview)
+	if f == nil || !f.canImport(now.Begun) {
+		return "", nil
+	}
+	if _, sum, ok := strings.Cut(r.PostForm.Get(stampField), "."); ok && sum != f.sum {
+		return "", errStale
+	}
+	return "", s.startImport(now, f, v.User.Number, date)
+}
+
+// datePost previews the import again with another date.
+func (s *Pages) datePost(r *http.Request, _ *localui.Visit, now intakeView) (string, error) {
+	date, ok := s.formDate(r)
+	if !ok || date.IsZero() {
+		return badDateURL, nil
+	}
+	if now.Plan == nil || now.Begun {
+		return "", nil
+	}
+	var said columnmap.Mapping
+	said.SetAnswer(columnmap.AskDate, date.String())
+	return "", s.imports.correct(said)
 }
 
 func (s *Pages) undoPost(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
@@ -153,13 +233,17 @@ func (s *Pages) undoPost(w http.ResponseWriter, r *http.Request, v *localui.Visi
 	return localui.Redirect(w, r, localui.ImportPath)
 }
 
-// writeIssues exports the lines of the file that need attention.
-func (s *Pages) writeIssues(_ *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
+// writeIssues exports the lines of the file that need attention, and the plan. The plan includes health
+// data only for the purposes for which an export of the book does.
+func (s *Pages) writeIssues(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	now := s.imports.snapshot()
 	var o outcome
+	var items iter.Seq[issueLine]
 	if f, ok := now.Found.(*preview); ok {
-		o = f.outcome
-	} else if json.Unmarshal(now.Result, &o) != nil {
+		o, items = f.outcome, itemLines(f.book.Lines, f.groups)
+	} else if json.Unmarshal(now.Result, &o) == nil {
+		items = slices.Values(o.Items.Lines)
+	} else {
 		return "", localui.ErrNotFound
 	}
 	if err := out.Row(v.Text("import.part"), v.Text("import.sheet"), v.Text("compare.line"), v.Text("f.name"), v.Text("import.column"), v.Text("import.written"), v.Text("import.why")); err != nil {
@@ -180,7 +264,26 @@ func (s *Pages) writeIssues(_ *http.Request, v *localui.Visit, out tablewriter.W
 			return "", err
 		}
 	}
-	return "nhap-so-" + s.Today().String(), nil
+	mayHealth, health := slices.Contains([]string{"work", "move"}, r.PostForm.Get("muc-dich")), false
+	left := o.Items.N - len(o.Items.Lines)
+	for l := range items {
+		if l.Health && !mayHealth {
+			left++
+			continue
+		}
+		health = health || l.Health
+		if err := out.Row(l.Column.In(v.Lang), l.Sheet, strconv.Itoa(l.Line), l.Name, "", l.Written, l.Why.In(v.Lang)); err != nil {
+			return "", err
+		}
+	}
+	var err error
+	if left > 0 {
+		err = out.Row(v.Text("import.omitted", "n", v.Num(left), "most", v.Num(maxIssues)), "", "", "", "", "", "")
+	}
+	if err == nil && health {
+		err = s.LogAccess(r.Context(), v, pagekit.AccessHealth, 0)
+	}
+	return "nhap-so-" + s.Today().String(), err
 }
 
 // countMissing counts the values that imports rejected and that the book still lacks.

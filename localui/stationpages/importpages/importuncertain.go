@@ -7,11 +7,10 @@ import (
 
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
-	"tramxa/appliance/lib/smallsort"
 	"tramxa/localui"
 )
 
-// uncertainRow is a row of an uploaded health list that matches no person in the book with certainty.
+// uncertainRow is a row of an uploaded list that matches no person in the book with certainty.
 type uncertainRow struct {
 	importer.UncertainMatch
 	Sheet  string
@@ -20,21 +19,39 @@ type uncertainRow struct {
 	Listed string // the other facts of the row that identify the person
 }
 
-// uncertainRows describes a health list's doubtful rows, the unmatched ones first and the decided ones last.
+// isOpen reports whether the row is neither matched, added nor skipped.
+func isOpen(d importer.UncertainMatch) bool { return d.Chosen == "" && d.Reason != importer.Skipped }
+
+// uncertainRows describes the first maxUncertainRows doubtful rows: the open ones, then those with a
+// default, then the decided ones.
 func uncertainRows(p *columnmap.Plan, list []importer.UncertainMatch) []uncertainRow {
-	out := make([]uncertainRow, 0, len(list))
-	for x := range p.People() {
-		if len(out) == len(list) {
-			break
+	if len(list) == 0 {
+		return nil
+	}
+	rank := func(d importer.UncertainMatch) int {
+		switch {
+		case isOpen(d) && len(d.Candidates) > 0:
+			return 0
+		case isOpen(d):
+			return 1
+		case d.Reason != importer.Chosen && d.Reason != importer.Skipped:
+			return 2
 		}
-		if d := list[len(out)]; d.Line == x.At {
-			v := uncertainRow{UncertainMatch: d, Name: x.Member.Name, Listed: joinFilled(x.Member.Born.Vi(), x.Hamlet, x.House, x.Kin.Spouse.Name, x.Kin.Mother.Name)}
-			v.Sheet, v.Row = p.Locate(x.At)
-			out = append(out, v)
+		return 3
+	}
+	list = slices.Clone(list)
+	slices.SortStableFunc(list, func(a, b importer.UncertainMatch) int { return rank(a) - rank(b) })
+	out := make([]uncertainRow, min(len(list), maxUncertainRows))
+	byLine := make(map[int]*uncertainRow)
+	for i := range out {
+		out[i].UncertainMatch, byLine[list[i].Line] = list[i], &out[i]
+		out[i].Sheet, out[i].Row = p.Locate(list[i].Line)
+	}
+	for x := range p.People() {
+		if v := byLine[x.At]; v != nil {
+			v.Name, v.Listed = x.Member.Name, joinFilled(x.Member.Born.Vi(), x.Hamlet, x.House, x.Kin.Spouse.Name, x.Kin.Mother.Name)
 		}
 	}
-	order := []importer.Reason{importer.Ambiguous, importer.NoMatch, importer.Similar, importer.Chosen, importer.Skipped}
-	smallsort.StableFunc(out, func(a, b uncertainRow) int { return slices.Index(order, a.Reason) - slices.Index(order, b.Reason) })
 	return out
 }
 
@@ -56,15 +73,18 @@ const maxUncertainRows = 100
 
 func uncertainRowViews(w localui.Localizer, list []uncertainRow) []uncertainRowView {
 	var out []uncertainRowView
-	for _, d := range list[:min(len(list), maxUncertainRows)] {
+	for _, d := range list {
 		v := uncertainRowView{uncertainRow: d, Field: "hoi." + columnmap.AskLine + strconv.Itoa(d.Line), Why: importer.ReasonText(d.Reason, w.Lang),
-			Open: d.Chosen == "" && d.Reason != importer.Skipped}
+			Open: isOpen(d.UncertainMatch)}
 		for _, c := range d.Candidates {
 			house := ""
 			if c.Number.Number != 0 {
 				house = w.Text("household.short", "n", c.Number.String())
 			}
 			v.Options = append(v.Options, localui.OptionView{Value: c.Ref, Label: joinFilled(c.Name, c.Born.Vi(), c.Hamlet, house, c.Head), On: c.Ref == d.Chosen})
+		}
+		if d.Chosen == importer.NewRow {
+			v.Options = append(v.Options, localui.OptionView{Value: importer.NewRow, Label: w.Text("import.new_row"), On: d.Chosen == importer.NewRow})
 		}
 		v.Options = append(v.Options, localui.OptionView{Value: importer.SkipRow, Label: w.Text("import.skip_row"), On: d.Reason == importer.Skipped})
 		out = append(out, v)

@@ -2,6 +2,9 @@ package importpages
 
 import (
 	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"io"
@@ -12,6 +15,7 @@ import (
 	"time"
 
 	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/lib/cryptfile"
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
@@ -33,6 +37,8 @@ type intake struct {
 
 	task localui.Task // the background task; one at a time
 
+	posts sync.Mutex // held while a form's stamp is checked and its change is made
+
 	mu     sync.Mutex
 	loaded bool // state has been loaded
 	state  intakeState
@@ -48,7 +54,19 @@ type intakeState struct {
 	Mapping columnmap.Mapping `json:"mapping"`        // the user's corrections
 	Begun   bool              `json:"begun,omitempty"`
 	Aside   []int             `json:"aside,omitempty"`  // dismissed lines
-	Result  json.RawMessage   `json:"result,omitempty"` // if set, the file has been deleted
+	Result  json.RawMessage   `json:"result,omitempty"` // if set, the file has been deleted, unless rows wait for a decision
+
+	Upload    string             `json:"upload,omitempty"` // random; identifies the upload
+	Decisions importer.Decisions `json:"decisions,omitempty"`
+	Outdated  bool               `json:"outdated,omitempty"` // the last import was not started, because its preview was out of date
+}
+
+// stamp identifies the upload with the user's answers and decisions. A form carries the stamp of the
+// state that it shows.
+func (k intakeState) stamp() string {
+	h := sha256.New()
+	_ = json.NewEncoder(h).Encode(intakeState{Upload: k.Upload, Mapping: k.Mapping, Decisions: k.Decisions}) // strings cannot fail to encode
+	return hex.EncodeToString(h.Sum(nil)[:8])
 }
 
 type intakeView struct {
@@ -67,15 +85,20 @@ var errBusy = errors.New("a list is being processed")
 
 // snapshot returns the upload's current state, and starts parsing the file if no parse is cached.
 func (in *intake) snapshot() intakeView {
-	in.mu.Lock()
-	in.load()
-	in.seen = time.Now()
-	v := intakeView{intakeState: in.state, Plan: in.plan, Found: in.found}
-	in.mu.Unlock()
+	v := in.current()
 	if _, err := in.task.State(); err == nil && v.File != "" && v.Plan == nil && len(v.Result) == 0 {
-		in.read()
+		in.read(nil)
 	}
 	return v
+}
+
+// current returns the upload's current state.
+func (in *intake) current() intakeView {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.load()
+	in.seen = time.Now()
+	return intakeView{intakeState: in.state, Plan: in.plan, Found: in.found}
 }
 
 // load reads the upload's stored state once. The caller must hold in.mu.
@@ -115,18 +138,29 @@ func (in *intake) upload(name string, r io.Reader, by uint32) error {
 	if err := in.o.Uploads.Put(in.kind, r, tablereader.MaxFile); err != nil {
 		return err
 	}
-	if err := in.change(func(k *intakeState) { *k = intakeState{File: name, By: by} }); err != nil {
-		return err
-	}
-	in.read()
-	return nil
+	return in.reread(func(k *intakeState) { *k = intakeState{File: name, By: by, Upload: rand.Text()} })
 }
 
 func (in *intake) correct(said columnmap.Mapping) error {
-	if err := in.change(func(k *intakeState) { k.Mapping = k.Mapping.With(said) }); err != nil {
+	return in.reread(func(k *intakeState) { k.Mapping = k.Mapping.With(said) })
+}
+
+// reread applies fn to the upload's stored state and parses the file again.
+func (in *intake) reread(fn func(k *intakeState)) error {
+	if err := in.change(fn); err != nil {
 		return err
 	}
-	in.read()
+	in.read(nil)
+	return nil
+}
+
+// decide stores the user's decisions and analyzes the list again. It reuses the parsed file.
+func (in *intake) decide(d importer.Decisions) error {
+	var plan *columnmap.Plan
+	if err := in.change(func(k *intakeState) { k.Decisions, plan = d, in.plan }); err != nil {
+		return err
+	}
+	in.read(plan)
 	return nil
 }
 
@@ -139,7 +173,7 @@ func (in *intake) change(fn func(k *intakeState)) error {
 	defer in.mu.Unlock()
 	in.load()
 	fn(&in.state)
-	in.plan, in.found = nil, nil
+	in.plan, in.found, in.state.Outdated = nil, nil, false
 	return in.save()
 }
 
@@ -161,7 +195,8 @@ func (in *intake) setDismissed(line int, aside bool) error {
 	})
 }
 
-func (in *intake) finish(result any) error {
+// finish stores the result of processing the list. It deletes the file unless keep is set.
+func (in *intake) finish(result any, keep bool) error {
 	b, err := json.Marshal(result)
 	if err != nil {
 		return err
@@ -170,6 +205,9 @@ func (in *intake) finish(result any) error {
 	in.mu.Lock()
 	in.plan, in.found = nil, nil
 	in.mu.Unlock()
+	if keep {
+		return err
+	}
 	return errors.Join(err, in.o.Uploads.Remove(in.kind))
 }
 
@@ -180,44 +218,69 @@ func (in *intake) drop() error {
 	return errors.Join(in.o.Uploads.Remove(in.kind), in.o.Uploads.Remove(in.kind+"-state"))
 }
 
-// read starts parsing the uploaded file in the background.
-func (in *intake) read() {
-	in.work(func(ctx context.Context, progress localui.Progress) error {
-		in.mu.Lock()
-		v := intakeView{intakeState: in.state}
-		in.mu.Unlock()
-		f, err := in.o.Uploads.Get(in.kind)
-		if err != nil {
+// read starts analyzing the uploaded list in the background. If plan is nil, it parses the file first.
+func (in *intake) read(plan *columnmap.Plan) {
+	in.work(func(ctx context.Context, progress localui.Progress) error { return in.process(ctx, plan, progress) })
+}
+
+// process analyzes the uploaded list and caches the result. If plan is nil, it parses the file first.
+func (in *intake) process(ctx context.Context, plan *columnmap.Plan, progress localui.Progress) (err error) {
+	in.mu.Lock()
+	in.plan, in.found = nil, nil
+	v := intakeView{intakeState: in.state, Plan: plan}
+	in.mu.Unlock()
+	if plan == nil {
+		if v.Plan, err = in.parse(ctx, v.Mapping); err != nil {
 			return err
 		}
-		t, err := tablereader.Read(f)
-		_ = f.Close()
-		if err != nil {
+	}
+	if len(v.Plan.Questions) == 0 { // otherwise the user must answer first
+		if v.Found, err = in.analyze(ctx, v, progress); err != nil {
 			return err
 		}
-		o := columnmap.Options{Today: in.today()}
-		if in.options != nil {
-			if err := in.options(ctx, &o, v.Mapping); err != nil {
-				return err
-			}
+		if err := in.o.Memory.Save(v.Plan.Shape, v.Plan.Mapping()); err != nil {
+			in.log.Warn("localui: cannot save the column mapping", "error", err)
 		}
-		if v.Plan, _, err = in.o.Memory.Analyze(t, v.Mapping, o); err != nil {
-			return err
-		}
-		if len(v.Plan.Questions) == 0 { // otherwise the user must answer first
-			if v.Found, err = in.analyze(ctx, v, progress); err != nil {
-				return err
-			}
-			if err := in.o.Memory.Save(v.Plan.Shape, v.Plan.Mapping()); err != nil {
-				in.log.Warn("localui: cannot save the column mapping", "error", err)
-			}
-		}
-		in.mu.Lock()
-		defer in.mu.Unlock()
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if in.state.stamp() == v.stamp() { // otherwise the next snapshot starts again
 		in.plan, in.found, in.seen = v.Plan, v.Found, time.Now()
 		time.AfterFunc(idleIntake, in.evictIdle)
-		return nil
-	})
+	}
+	return nil
+}
+
+func (in *intake) parse(ctx context.Context, said columnmap.Mapping) (*columnmap.Plan, error) {
+	f, err := in.o.Uploads.Get(in.kind)
+	if err != nil {
+		return nil, err
+	}
+	t, err := tablereader.Read(f)
+	_ = f.Close()
+	if err != nil {
+		return nil, err
+	}
+	o := columnmap.Options{Today: in.today()}
+	if in.options != nil {
+		if err := in.options(ctx, &o, said); err != nil {
+			return nil, err
+		}
+	}
+	p, _, err := in.o.Memory.Analyze(t, said, o)
+	return p, err
+}
+
+// wait waits until the background task has ended, for at most d, and reports whether it has.
+func (in *intake) wait(ctx context.Context, d time.Duration) bool {
+	for end := time.Now().Add(d); ; time.Sleep(10 * time.Millisecond) {
+		if running, _ := in.task.State(); !running {
+			return true
+		}
+		if ctx.Err() != nil || time.Now().After(end) {
+			return false
+		}
+	}
 }
 
 // work runs fn in the background. It returns false if a task is already running.

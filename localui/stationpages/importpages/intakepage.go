@@ -21,12 +21,6 @@ import (
 const uploadTimeout = 15 * time.Minute
 
 func (s *Pages) intakeRoutes(at string, in *intake) {
-	back := func(w http.ResponseWriter, r *http.Request, err error) error {
-		if errors.Is(err, errBusy) || err == nil { // the page shows the running task
-			return localui.Redirect(w, r, at)
-		}
-		return err
-	}
 	s.Handle("POST "+at+"/tep", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
 		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout)) // on failure, the server's deadline applies
 		name, err := receiveFile(r, in, v.User.Number)
@@ -36,16 +30,62 @@ func (s *Pages) intakeRoutes(at string, in *intake) {
 		if name == "" && err == nil {
 			return localui.Redirect(w, r, at+"?thieu=1")
 		}
-		return back(w, r, err)
-	})
-	s.Handle("POST "+at+"/cot", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
-		now := in.snapshot()
-		if now.Plan == nil {
-			return back(w, r, nil)
+		if err != nil && !errors.Is(err, errBusy) { // the page shows the running task
+			return err
 		}
-		return back(w, r, in.correct(corrections(r.PostForm, now.Plan)))
+		return localui.Redirect(w, r, at)
 	})
-	s.Handle("POST "+at+"/bo", pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error { return back(w, r, in.drop()) })
+	s.handleForm(at, "/cot", in, func(r *http.Request, _ *localui.Visit, now intakeView) (string, error) {
+		if now.Plan == nil {
+			return "", nil
+		}
+		return "", in.correct(corrections(r.PostForm, now.Plan))
+	})
+	s.handleForm(at, "/bo", in, func(*http.Request, *localui.Visit, intakeView) (string, error) { return "", in.drop() })
+}
+
+const (
+	stampField = "ban" // the form field that holds intakeState.stamp, and after a dot the preview's fingerprint
+	staleParam = "cu"  // tells the page that a form was not applied
+
+	// formWait bounds the time that a form waits for the background task, so that a quick one shows no
+	// progress page.
+	formWait = 2 * time.Second
+)
+
+// errStale means that a form shows an upload, decisions or a preview that have been replaced.
+var errStale = errors.New("the form is out of date")
+
+// handleForm serves a form of the page at that changes an uploaded list. change returns the page to show
+// next, or "" for at. A form whose stamp is out of date changes nothing.
+func (s *Pages) handleForm(at, action string, in *intake, change func(r *http.Request, v *localui.Visit, now intakeView) (next string, err error)) {
+	s.Handle("POST "+at+action, pagekit.RolesWrite, func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		next, err := func() (string, error) {
+			in.posts.Lock()
+			defer in.posts.Unlock()
+			if running, _ := in.task.State(); running && in.current().Begun {
+				return "", nil // the page shows the running import
+			}
+			stamp, _, _ := strings.Cut(r.PostForm.Get(stampField), ".")
+			if action != "/bo" && in.snapshot().Plan == nil { // the file is parsed again after a restart
+				in.wait(r.Context(), 10*formWait)
+			}
+			now := in.current()
+			if stamp != "" && stamp != now.stamp() {
+				return "", errStale
+			}
+			return change(r, v, now)
+		}()
+		switch {
+		case errors.Is(err, errStale), errors.Is(err, errBusy):
+			next = at + "?" + staleParam + "=1"
+		case err != nil:
+			return err
+		default:
+			in.wait(r.Context(), formWait)
+		}
+		return localui.Redirect(w, r, cmp.Or(next, at))
+	})
 }
 
 // receiveFile streams the uploaded file into the intake, so that it is never fully in memory
@@ -78,6 +118,7 @@ func receiveFile(r *http.Request, in *intake, by uint32) (name string, err error
 // planView shows how a list was parsed, for the user to check and correct.
 type planView struct {
 	At, File  string
+	Stamp     string // see intakeState.stamp; may be empty
 	Lines     int
 	Questions []questionView
 	Columns   []columnView

@@ -27,8 +27,12 @@ import (
 // questions that the user must answer.
 func (n *Node) handleImport(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
-	call := importCall{node: n, began: time.Now(), lang: q.Get("lang"), preview: q.Get("preview") == "true", report: n.reporter(w)}
+	call := importCall{node: n, began: time.Now(), lang: q.Get("lang"), preview: q.Get("preview") == "true", report: n.reporter(w),
+		whole: q.Get("whole") == "true"}
 	var err error
+	if call.decisions, err = parseDecisions(q["decide"]); err != nil {
+		return err
+	}
 	if call.actor, err = n.actor(r.Context(), q.Get("as")); err != nil {
 		return err
 	}
@@ -114,6 +118,8 @@ type importCall struct {
 	began      time.Time
 	lang       string
 	preview    bool
+	whole      bool // report every item of the plan
+	decisions  importer.Decisions
 	remembered bool
 	unread     unread
 	actor      uint32
@@ -130,9 +136,15 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 		do = importer.Preview
 	}
 	res, err := do(ctx, book, importer.Options{Registrar: c.node.Registrar(), Store: c.node.Store(), Actor: c.actor, Source: q.Get("source"),
-		Unit: uint32(unit), KnownAreas: q.Get("known") == "true", Progress: func(stage string, done, total int) {
+		Unit: uint32(unit), KnownAreas: q.Get("known") == "true", Decisions: c.decisions, Progress: func(stage string, done, total int) {
 			c.report(ImportLine{Stage: stage, Done: done, Total: total}, false)
 		}})
+	if res != nil && (err == nil || errors.Is(err, importer.ErrAlreadyImported)) {
+		if err := c.reportPlan(ctx, book.Lines, res); err != nil {
+			c.report(ImportLine{Problem: problemOf(err)}, true)
+			return nil
+		}
+	}
 	if errors.Is(err, importer.ErrAlreadyImported) && res != nil && len(res.StillInBook()) > 0 {
 		c.report(ImportLine{Refusals: refusalLines(book.Lines, res.StillInBook(), c.lang)}, true)
 	}
@@ -144,6 +156,7 @@ func (c *importCall) run(ctx context.Context, book *importer.Book, q url.Values)
 		Refused: res.RefusedLines(), Households: res.Households, Areas: res.Areas, Resumed: res.Resumed, Remembered: c.remembered, Confirmed: res.Confirmed,
 		Refusals: refusalLines(book.Lines, res.Refused, c.lang), Missing: missingLines(book.Lines, res.Lost, c.lang), Doubles: duplicateRows(book.Lines, res.Duplicates)}
 	out.unread, out.Date, out.Doubts = c.unread, book.Date().String(), doubtLines(book.Lines, res.Doubts, c.lang)
+	out.setPlan(res, c.decisions, c.lang)
 	if res.Health != (importer.HealthCounts{}) {
 		out.Health = &res.Health
 	}
@@ -252,6 +265,8 @@ type ImportLine struct {
 	Columns   []columnLine    `json:"columns,omitempty"`   // of a preview: how the file is read
 	Questions []questionLine  `json:"questions,omitempty"` // questions to answer before importing
 	Refusals  []refusalLine   `json:"refusals,omitempty"`  // of a repeated import: marked rows whose persons are still counted
+	Group     *groupLine      `json:"group,omitempty"`     // a kind of difference between the file and the book
+	Items     []itemLine      `json:"items,omitempty"`     // of the last group
 	Outcome   *importOutcome  `json:"outcome,omitempty"`
 	Undone    *UndoOutcome    `json:"undone,omitempty"`
 	Problem   json.RawMessage `json:"problem,omitempty"`
@@ -276,6 +291,10 @@ type importOutcome struct {
 	Date       string                 `json:"date,omitempty"` // the file's reference date; "" if none was given
 	Health     *importer.HealthCounts `json:"health,omitempty"`
 	Doubts     []doubtLine            `json:"doubts,omitempty"`
+	Undecided  int                    `json:"undecided,omitempty"` // items that are not written, because they wait for a decision
+	Unmatched  []string               `json:"unmatched,omitempty"` // decisions about items that the plan lacks
+	Places     []placeLine            `json:"places,omitempty"`
+	Cause      string                 `json:"cause,omitempty"` // why more than a tenth of the rows are refused, and the remedy
 	unread
 	Seconds float64 `json:"seconds"`
 	RSS     int64   `json:"rss_mb"` // peak memory use
@@ -288,6 +307,7 @@ type refusalLine struct {
 	Reason string `json:"reason"`
 	Text   string `json:"text"`
 	Person string `json:"person,omitempty"` // the id of a marked person who is still in the book
+	Held   bool   `json:"held,omitempty"`   // the row waits for a decision, or was rejected
 }
 
 // duplicateRow is a row whose person may be a duplicate.

@@ -3,6 +3,7 @@ package station
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -25,7 +26,8 @@ func (t Language) sprintf(en, vi string, args ...any) string {
 
 func (o *importOutcome) Show(w io.Writer, in Language) {
 	o.unread.show(w, in, o.Preview)
-	ShowRejectedRows(w, o.Refusals, in)
+	o.showPlan(w, in)
+	ShowRejectedRows(w, slices.DeleteFunc(slices.Clone(o.Refusals), func(r refusalLine) bool { return r.Held }), in)
 	showDoubts(w, o.Doubts, in)
 	showGrouped(w, in.sprintf("taken without a value", "đã ghi, còn thiếu thông tin"), o.Missing, in)
 	for i, d := range o.Doubles {
@@ -50,6 +52,7 @@ func (o *importOutcome) Show(w io.Writer, in Language) {
 	}{
 		{o.Known, "in the book already", "đã có trong sổ"}, {o.Changed, "of these with new values", "trong đó có thông tin mới"},
 		{len(o.Missing), "values to be filled in", "thông tin cần bổ sung"}, {len(o.Doubles), "likely doubles", "có thể ghi trùng"},
+		{o.Undecided, "undecided and not written", "chờ quyết định, chưa ghi"},
 	} {
 		if x.n > 0 {
 			fmt.Fprintf(w, ", %s: %d", in.sprintf(x.en, x.vi), x.n)
@@ -60,6 +63,13 @@ func (o *importOutcome) Show(w io.Writer, in Language) {
 		fmt.Fprintln(w, in.sprintf("mục II: methods: %d (new since the book opened: %d), pregnancies: %d, numbers of children: %d, checks: %d; in the book already: %d",
 			"mục II: biện pháp tránh thai: %d (mới từ khi mở sổ: %d), mang thai: %d, số con: %d, sàng lọc và khám: %d; đã có trong sổ: %d",
 			h.Methods, h.NewMethods, h.Pregnancies, h.Children, h.Checks, h.Known))
+	}
+	if o.Cause != "" {
+		fmt.Fprintln(w, in.sprintf("warning: %s", "lưu ý: %s", o.Cause))
+	}
+	if o.Undecided > 0 {
+		fmt.Fprintln(w, in.sprintf("hint: to write the undecided items, import the file again with --accept GROUP[:LINE]",
+			"gợi ý: để ghi các việc chờ quyết định, nhập lại tệp với --accept NHÓM[:DÒNG]"))
 	}
 	if o.Date == "" && o.Taken > 0 {
 		fmt.Fprintln(w, in.sprintf("hint: without --date the book opens this month, and earlier months have no data; the page /mo-so corrects the date",

@@ -69,6 +69,10 @@ func (u unread) show(w io.Writer, in Language, preview bool) {
 		showGrouped(w, in.sprintf("no person", "không phải người"), plain, in)
 	}
 	for _, q := range u.Defaults {
+		if q.ID == columnmap.AskFormer {
+			showFormer(w, q, in)
+			continue
+		}
 		fmt.Fprintln(w, in.sprintf("assumed: %s %s; hint: --answer %s=%s", "tạm hiểu: %s %s; gợi ý: --answer %s=%s",
 			q.Text, q.Meanings[slices.Index(q.Answers, q.Default)], q.ID, strings.Join(q.Answers, "|")))
 		if q.Rows > 0 {
@@ -93,11 +97,12 @@ func joinFirst(list []string) string {
 	return strings.Join(list, ", ")
 }
 
-// doubtLine is an imported row of health data (mục II) that could not be matched to exactly one person.
+// doubtLine is a row that could not be matched to exactly one person.
 type doubtLine struct {
 	refusalLine
 	Question   string          `json:"question"` // answer it with the ref of a candidate, or skip
 	Chosen     string          `json:"chosen,omitempty"`
+	MayAdd     bool            `json:"may_add,omitempty"` // the answer "new" adds the row as another person
 	Candidates []candidateLine `json:"candidates,omitempty"`
 }
 
@@ -124,14 +129,26 @@ func doubtLines(p columnmap.Lines, list []importer.UncertainMatch, lang string) 
 }
 
 func showDoubts(w io.Writer, list []doubtLine, in Language) {
-	for _, d := range list {
-		if d.Reason == string(importer.Chosen) || d.Reason == string(importer.Skipped) {
-			continue
+	list = slices.DeleteFunc(slices.Clone(list), func(d doubtLine) bool {
+		return d.Reason == string(importer.Chosen) || d.Reason == string(importer.Skipped)
+	})
+	for i, d := range list {
+		if i == maxShown {
+			fmt.Fprintln(w, in.sprintf("… and %d more uncertain lines; --json lists all", "… và %d dòng chưa chắc là ai nữa; --json liệt kê hết", len(list)-i))
+			break
 		}
-		if d.Chosen != "" {
+		switch d.Chosen {
+		case "":
+		case importer.NewRow:
+			fmt.Fprintln(w, in.sprintf("%s: taken as a new person: %s", "%s: ghi là người mới: %s", d.where(in), d.Text))
+		default:
 			fmt.Fprintln(w, in.sprintf("%s: taken for %s: %s", "%s: ghi cho %s: %s", d.where(in), d.Chosen, d.Text))
 		}
-		fmt.Fprintln(w, in.sprintf("hint: to name the person of %s, add --answer %s=ID|NUMBER|NAME|skip", "gợi ý: để chọn người cho %s, thêm --answer %s=MÃ|SỐ|TÊN|skip", d.where(in), d.Question))
+		answers := in.sprintf("ID|NUMBER|NAME|skip", "MÃ|SỐ|TÊN|skip")
+		if d.MayAdd {
+			answers = in.sprintf("ID|new|skip", "MÃ|new|skip")
+		}
+		fmt.Fprintln(w, in.sprintf("hint: to name the person of %s, add --answer %s=%s", "gợi ý: để chọn người cho %s, thêm --answer %s=%s", d.where(in), d.Question, answers))
 		for _, c := range d.Candidates {
 			fmt.Fprintf(w, "  %s  %s, %s, %s %s\n", c.Ref, c.Name, c.Born, c.Hamlet, c.Household)
 		}
