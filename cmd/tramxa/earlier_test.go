@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -16,7 +17,7 @@ import (
 )
 
 // deployedCommits are the versions that stations and hubs may still run.
-var deployedCommits = []string{"529ec1a", "5532ed7"}
+var deployedCommits = []string{"529ec1a", "5532ed7", "4f50703"}
 
 // TestEarlierVersionsInteroperate runs testdata/earlier with each deployed version as $OLD.
 func TestEarlierVersionsInteroperate(t *testing.T) {
@@ -28,6 +29,7 @@ func TestEarlierVersionsInteroperate(t *testing.T) {
 			old := buildEarlier(t, commit)
 			runScripts(t, scriptsIn(t, "testdata/earlier"), func(env *testscript.Env) error {
 				env.Setenv("OLD", old)
+				env.Setenv("OLD_LACKS_NOTICES", strconv.FormatBool(commit != "4f50703"))
 				return writeAreas(env.WorkDir)
 			})
 		})

@@ -54,6 +54,7 @@ func runScripts(t *testing.T, files []string, setup func(*testscript.Env) error)
 		UpdateScripts:       *golden,
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
+		Condition:           strconv.ParseBool, // [$NAME] tests a variable that is "true" or "false"
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"ports":    cmdPorts,
 			"exits":    cmdExits,

@@ -33,11 +33,11 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 	longOnly(t)
 	r := buildReleases(t)
 	bundle := r.bundle(t, 2, filepath.Join(r.dir, "two"))
-	for commit, level := range map[string]uint8{"529ec1a": 1, "97433b6": 4} {
+	for commit, level := range map[string]uint8{"529ec1a": 1, "97433b6": 4, "4f50703": 5} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			old := buildEarlier(t, commit, "-ldflags", "-s -w -X main.version=1.0.0 -X tramxa/service/update.releaseSequence=1 -X tramxa/service/update.releaseKeys="+r.chain.Last().Embedded())
-			p := installProvince(t, r, old, level > 1)
+			p := installProvince(t, r, old, level)
 			nodes, byButton, byOrder, alone := p.nodes, p.stations[0], p.stations[1], p.stations[2]
 			for _, s := range p.stations {
 				s.write(s.until(testTimeout, anyone).Client, 5)
@@ -76,7 +76,7 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 			// A station keeps its rollback until its own step.
 			byButton.waitForLevel(level, "ready")
 			byOrder.waitForLevel(level, "ready")
-			wantText(t, byOrder.renameHamlet(), "finalize the update")
+			wantText(t, byOrder.setOrigin(), "finalize the update")
 			if !byOrder.slots().CanRollBack {
 				t.Error("the station cannot roll back before it is finalized")
 			}
@@ -112,10 +112,10 @@ func TestUpdateOfReleasedPrograms(t *testing.T) {
 				wantText(t, s.page().get("/ghi"), "/ghi/tranh-thai")
 				s.do("backup", "verify", filepath.Join(s.base.Backups(), fmt.Sprint("before-level-", register.MaxLevel())), "--dir", s.dir)
 			}
-			wantText(t, byOrder.renameHamlet(), `"status":"recorded"`)
+			wantText(t, byOrder.setOrigin(), `"status":"recorded"`)
 			wantText(t, string(byOrder.active("station", "sync", "--dir", byOrder.dir)), "pending: 0")
 			p.useNewFeatures(byOrder)
-			for s, mint := range map[*installed]string{byButton: `1`, alone: `3`, byOrder: map[uint8]string{1: `2`, 4: `[1-9]\d{8}`}[level]} {
+			for s, mint := range map[*installed]string{byButton: `1`, alone: `3`, byOrder: map[uint8]string{1: `2`, 4: `[1-9]\d{8}`, 5: `[1-9]\d{8}`}[level]} {
 				out := s.typed(`{"entry":{"kind":"area_defined","number":9,"unit":23764,"hamlet":"Làng Ốp","date":"2026-04-01"}}`, "station", "record", "--dir", s.dir)
 				if !regexp.MustCompile(`"` + mint + `-\d+-[A-Z]"`).Match(out) {
 					t.Errorf("want an id of mint %s: %s", mint, out)
@@ -218,8 +218,9 @@ type releasedProvince struct {
 	authority       string
 }
 
-// installProvince installs the province. If invite is set, the second station joins by invitation.
-func installProvince(t *testing.T, r *releases, program string, invite bool) (p releasedProvince) {
+// installProvince installs the province with a program of the given data level. Above level 1, the second
+// station joins by invitation.
+func installProvince(t *testing.T, r *releases, program string, level uint8) (p releasedProvince) {
 	p.authority = filepath.Join(t.TempDir(), "authority.key")
 	machine := func(hub bool) *installed {
 		base := installdir.Base(filepath.Join(t.TempDir(), "tramxa"))
@@ -248,8 +249,8 @@ func installProvince(t *testing.T, r *releases, program string, invite bool) (p 
 	for i := range 3 {
 		s := machine(false)
 		words := []string{"station", "init", "--dir", s.dir, "--station", fmt.Sprint(i + 1), "--unit", "23764", "--listen", "127.0.0.1:0"}
-		if i == 1 && invite {
-			p.awaitLevel(4)
+		if i == 1 && level > 1 {
+			p.awaitLevel(level)
 			letter := s.do("hub", "invite", "--unit", "23764", "--dir", p.nodes[0].dir, "--json")
 			s.typed(string(letter), "station", "join", "-", "--dir", s.dir, "--listen", "127.0.0.1:0")
 		} else if i < 2 {
@@ -317,10 +318,10 @@ func (s *installed) active(words ...string) []byte {
 	return out
 }
 
-// renameHamlet tries to record an entry of level 5 and returns the command's output.
-func (s *installed) renameHamlet() string {
+// setOrigin tries to record an entry of the newest level and returns the command's output.
+func (s *installed) setOrigin() string {
 	cmd := s.inSlot("station", "record", "--dir", s.dir)
-	cmd.Stdin = strings.NewReader(`{"entry":{"kind":"hamlet_defined","name":"Làng Mới","areas":["` + s.clerks[0].area + `"],"date":"2026-03-02"}}`)
+	cmd.Stdin = strings.NewReader(`{"entry":{"kind":"area_origin_set","former":"Trà Vi","area":"` + s.clerks[0].area + `"}}`)
 	out, _ := cmd.CombinedOutput() // the output has the error
 	return string(out)
 }
