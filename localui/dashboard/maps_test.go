@@ -4,9 +4,12 @@ package dashboard_test
 
 import (
 	"bytes"
+	"io"
 	"mime/multipart"
 	"net/http"
+	"net/url"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -29,6 +32,26 @@ func (o fixture) openTab(t *testing.T) *browsertest.Tab {
 	h.Press("Enter")
 	h.WaitPage("/thong-ke", ".atlas")
 	return h
+}
+
+func TestOutlinesByNameAwaitConfirmation(t *testing.T) {
+	o := newFixture(t, provincetest.New(t, synthetic.ProvinceOptions{Communes: 1, Persons: 60, Months: 1}))
+	must(0, o.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "99004", Kind: "xa", Name: "Vắng Mặt", Province: "99"}}))
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	must(0, form.WriteField("ngay", o.Today.Vi()))
+	must(must(form.CreateFormFile("tep", "4_vang_mat_xa.geojson")).Write(geo.SyntheticMap([]string{"x"})))
+	must(0, form.Close())
+	preview := must(o.client.Post(o.url+localui.OutlinesPath, form.FormDataContentType(), &body))
+	defer preview.Body.Close()
+	page := string(must(io.ReadAll(preview.Body)))
+	key := regexp.MustCompile(`name="theo-ten" value="(\w+)"`).FindStringSubmatch(page)
+	if key == nil || !strings.Contains(page, "Xã Vắng Mặt") || strings.Contains(page, "Đã lưu") {
+		t.Fatalf("got %s, want a preview with Xã Vắng Mặt", page)
+	}
+	confirm := url.Values{"theo-ten": {key[1]}, "ngay": {o.Today.Vi()}}
+	answered(t, must(o.client.PostForm(o.url+localui.OutlinesPath, confirm)), http.StatusOK, "Đã lưu ranh giới của 1 xã")
+	answered(t, must(o.client.PostForm(o.url+localui.OutlinesPath, confirm)), http.StatusUnprocessableEntity, "Hãy chọn lại tệp")
 }
 
 func TestMapPage(t *testing.T) {

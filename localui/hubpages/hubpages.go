@@ -24,6 +24,8 @@ type hubPages struct {
 
 	tier   *TierOptions     // nil on a hub
 	nation *opendata.Nation // nil below the nation
+
+	pendingOutlines pendingUpload
 }
 
 // New returns the handler for a hub node's pages.

@@ -3,12 +3,15 @@ package hubpages
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"tramxa/appliance/population"
 	"tramxa/appliance/reporting/geo"
@@ -24,6 +27,44 @@ type outlinesBody struct {
 	Dated               bool   // outlines are stored for the borders of a day
 	Borders             string // the day for which the outlines were stored
 	Skipped             []skippedOutlines
+	Matches             []geo.Match // by name; they await confirmation
+	Upload              string      // the key of the pending upload
+}
+
+// A heldFile is a file of a request, held in memory.
+type heldFile struct {
+	name string
+	data []byte
+}
+
+// pendingTimeout is how long an upload awaits confirmation.
+const pendingTimeout = 30 * time.Minute
+
+// pendingUpload holds the latest upload that awaits confirmation, so that the user need not send it again.
+type pendingUpload struct {
+	mu    sync.Mutex
+	key   string
+	files []heldFile
+}
+
+// put replaces the pending upload and returns its key.
+func (p *pendingUpload) put(files []heldFile) string {
+	key := rand.Text()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.key, p.files = key, files
+	time.AfterFunc(pendingTimeout, func() { p.take(key) })
+	return key
+}
+
+// take removes and returns the pending upload, or returns nil if it has another key.
+func (p *pendingUpload) take(key string) (files []heldFile) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if key == p.key {
+		files, p.files = p.files, nil
+	}
+	return files
 }
 
 // skippedOutlines lists the files that were not used for one reason.
@@ -59,6 +100,10 @@ func outlineFault(err error) string {
 
 func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlinesBody) error {
 	files, err := uploadedOutlines(r)
+	confirmed := err == nil && r.FormValue("theo-ten") != ""
+	if confirmed {
+		files = h.pendingOutlines.take(r.FormValue("theo-ten"))
+	}
 	if err != nil || len(files) == 0 {
 		b.Wrong = v.Text("outlines.none")
 		return nil
@@ -71,7 +116,7 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 		b.Wrong = v.Text("atlas.wrong_day", "text", b.Day)
 		return nil
 	}
-	done, err := h.storeOutlines(r.Context(), day, files)
+	done, err := h.storeOutlines(r.Context(), day, confirmed, files)
 	if key := outlineFault(err); key != "" {
 		b.Wrong = v.Text(key)
 		return nil
@@ -88,18 +133,28 @@ func (h *hubPages) importOutlines(r *http.Request, v *localui.Visit, b *outlines
 		}
 		b.Skipped[i].Names = append(b.Skipped[i].Names, s.Name)
 	}
+	if len(done.ByName) > 0 && !confirmed {
+		b.Matches, b.Upload, b.Missing = done.ByName, h.pendingOutlines.put(files), ""
+		if done.Outlines == 0 {
+			return nil
+		}
+	}
 	return h.record(r, v, "outlines.import", done.Borders.String())
 }
 
-func (h *hubPages) storeOutlines(ctx context.Context, day population.Date, files []figures.OutlineFile) (figures.ImportResult, error) {
+func (h *hubPages) storeOutlines(ctx context.Context, day population.Date, byName bool, upload []heldFile) (figures.ImportResult, error) {
+	var files []figures.OutlineFile
+	for _, f := range upload {
+		files = append(files, figures.OutlineFile{Name: f.name, Reader: bytes.NewReader(f.data)})
+	}
 	if h.tier == nil {
-		return figures.ImportOutlineFiles(ctx, h.o.Hub, day, files...)
+		return figures.ImportOutlineFiles(ctx, h.o.Hub, day, figures.OutlineOptions{ByName: byName}, files...)
 	}
 	all, err := h.scopes(ctx)
 	if err != nil {
 		return figures.ImportResult{}, err
 	}
-	return figures.ImportScopeOutlines(ctx, h.store, all, day, files...)
+	return figures.ImportScopeOutlines(ctx, h.store, all, day, byName, files...)
 }
 
 // List returns the first of the names.
@@ -115,8 +170,10 @@ func someNames(names []string) string {
 
 // uploadedOutlines returns the chosen files, and the map files of a chosen folder. The size limit of the
 // request bounds them all.
-func uploadedOutlines(r *http.Request) (files []figures.OutlineFile, err error) {
-	if err := r.ParseMultipartForm(geo.MaxFile); err != nil {
+func uploadedOutlines(r *http.Request) (files []heldFile, err error) {
+	if err := r.ParseMultipartForm(geo.MaxFile); errors.Is(err, http.ErrNotMultipart) {
+		return nil, nil
+	} else if err != nil {
 		return nil, err
 	}
 	for _, field := range []string{"tep", "thu-muc"} {
@@ -132,7 +189,7 @@ func uploadedOutlines(r *http.Request) (files []figures.OutlineFile, err error) 
 			if err := errors.Join(err, f.Close()); err != nil {
 				return nil, err
 			}
-			files = append(files, figures.OutlineFile{Name: header.Filename, Reader: bytes.NewReader(data)})
+			files = append(files, heldFile{header.Filename, data})
 		}
 	}
 	return files, nil

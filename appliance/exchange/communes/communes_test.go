@@ -131,7 +131,8 @@ func TestReadPublishedConversionTables(t *testing.T) {
 "Tỉnh, thành phố",Tên Xã mới,Mã Xã mới,Tên Xã cũ,Mã Xã cũ,Ghi chú,Quận/huyện,Tỉnh cũ
 THÀNH PHỐ HÀ NỘI,,,,,,,
 Thành phố Hà Nội (01),Phường Mây Hồng,00097,Phường Gió Bấc,00001,Nhập toàn bộ,Quận Ba Mây (001),Thành phố Hà Nội (01)
-GIA LAI,,,,,,,
+Tỉnh Bắc Ninh (24),,,,,,,
+GIA LAI,,,,,, (), ()
 Tỉnh Gia Lai (52),Đặc khu Đảo Mây,90001,,,,Huyện Đảo Mây (628),Tỉnh Bình Định (52)
 `,
 		"vietnamadminunits": `provinceCode,isMergedProvince,districtCode,districtType,wardCode,wardType,isMergedWard,isDividedWard,province,district,ward,newProvince,newWard,newWardShort,newProvinceCode,newProvinceLat,newWardCode,newWardType,newWardAreaKm2

@@ -109,7 +109,7 @@ func conversionLayout(unmarked string) tablereader.Layout {
 		Complete: func(c tablereader.Columns) bool {
 			return c.Has("old commune", "new commune", "new commune code") && (c.Has("new province") || c.Has("new province code"))
 		},
-		Group: func(text string) bool { return slices.Contains(provinces, provinceKey(text)) },
+		Group: func(text string) bool { return slices.Contains(provinces, provinceKey(cellText(text))) },
 	}
 }
 
@@ -138,12 +138,18 @@ func readConversion(t *tablereader.Table, l tablereader.Layout) (f File) {
 	return f
 }
 
+// cellText returns a cell's name or code, without the code that may follow a name: "Quận Ba Đình (001)".
+func cellText(s string) string {
+	s = cellvalue.TrimDecimals(cellvalue.Text(s))
+	if i := strings.LastIndexByte(s, '('); i > 0 && strings.Trim(s[i:], "(0123456789)") == "" {
+		return strings.TrimSpace(s[:i])
+	}
+	return s
+}
+
 func parseConversion(rec tablereader.Record) (old Former, c Commune, err error) {
 	get := func(field string) string {
-		s := cellvalue.TrimDecimals(cellvalue.Text(rec.Get(field).Text))
-		if i := strings.LastIndexByte(s, '('); i > 0 && strings.Trim(s[i:], "(0123456789)") == "" { // "Quận Ba Đình (001)"
-			s = strings.TrimSpace(s[:i])
-		}
+		s := cellText(rec.Get(field).Text)
 		if utf8.RuneCountInString(s) > maxName {
 			err = fmt.Errorf("the %s is too long", field)
 		}

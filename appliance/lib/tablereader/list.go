@@ -160,11 +160,12 @@ func (r *ListSummary) list(s *Sheet, name string, l Layout, visit func(Record)) 
 // ordinal matches the number of a group, alone or before its name.
 var ordinal = regexp.MustCompile(`^(\d{1,2}|[IVX]+)(\.$|$|[.)]\s+)`)
 
-// onlyText returns the text of a row that has just one, not counting ordinals and merged copies, or "".
+// onlyText returns the text of a row that has just one, or "". Ordinals, merged copies and the empty
+// brackets that a formula leaves do not count.
 func onlyText(row Row) (only string) {
 	for _, c := range row.Cells {
 		switch text := ordinal.ReplaceAllString(c.Text, ""); {
-		case text == "" || text == only:
+		case strings.Trim(text, "() ") == "" || text == only:
 		case only != "":
 			return ""
 		default:

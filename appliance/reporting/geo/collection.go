@@ -26,12 +26,17 @@ const (
 
 // A Collection gathers the outlines of communes from several files.
 type Collection struct {
-	// Skipped lists the files from which no outline was taken.
+	// Skipped lists the files from which no outline was taken by its code.
 	Skipped []SkippedFile
 
 	codes           map[string]bool
 	rings           map[string][]orb.Ring
 	files, unpacked int
+
+	names       nameIndex
+	named       []namedOutline
+	uncoded     map[string]int // number of features without a code, by the province that they name
+	namedPoints int
 }
 
 // A SkippedFile is a file without a usable outline. Err wraps ErrFormat, ErrLarge, ErrCodes or ErrDegrees.
@@ -42,7 +47,7 @@ type SkippedFile struct {
 
 // NewCollection returns a Collection that takes the communes or provinces with the given codes and ignores others.
 func NewCollection(codes []string) *Collection {
-	c := &Collection{codes: make(map[string]bool), rings: make(map[string][]orb.Ring)}
+	c := &Collection{codes: make(map[string]bool), rings: make(map[string][]orb.Ring), names: make(nameIndex), uncoded: make(map[string]int)}
 	for _, code := range codes {
 		c.codes[code] = true
 	}
@@ -77,12 +82,18 @@ func (c *Collection) add(name string, r io.Reader, depth int) error {
 	case bytes.HasPrefix(file, []byte("PK")) && depth < maxNesting:
 		return c.addArchive(name, file, depth)
 	}
-	rings, err := readMap(name, file, c.codes)
+	rings, uncoded, err := readMap(name, file, c.codes, c.names)
 	if err != nil {
 		return c.skip(name, err)
 	}
 	maps.Copy(c.rings, rings)
-	points := 0
+	for _, o := range uncoded {
+		if c.uncoded[o.province]++; o.rings != nil {
+			o.file, o.fileNumber = name, c.files
+			c.named, c.namedPoints = append(c.named, o), c.namedPoints+len(slices.Concat(o.rings...))
+		}
+	}
+	points := c.namedPoints
 	for _, list := range c.rings {
 		for _, ring := range list {
 			points += len(ring)
@@ -90,6 +101,9 @@ func (c *Collection) add(name string, r io.Reader, depth int) error {
 	}
 	if points > 2*maxRead {
 		return ErrLarge
+	}
+	if len(rings) == 0 {
+		return c.skip(name, ErrCodes)
 	}
 	return nil
 }

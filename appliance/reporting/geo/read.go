@@ -2,6 +2,7 @@ package geo
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,8 +11,6 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/paulmach/orb"
 	"golang.org/x/text/encoding/unicode"
@@ -32,7 +31,7 @@ const (
 var (
 	ErrFormat  = errors.New("not GeoJSON or TopoJSON with outlines: save the map as GeoJSON")
 	ErrLarge   = errors.New("the map is too large: save this province alone, simplify it, or import it in several parts")
-	ErrCodes   = hint.New("no outline has the code of a commune of this province", "add a column with the five digits")
+	ErrCodes   = hint.New("no outline has the code of a commune of this province, or a name that identifies one", "add a column with the five digits")
 	ErrDegrees = errors.New("the points are not longitude and latitude in Viet Nam: save the map in WGS 84 (EPSG:4326)")
 )
 
@@ -56,38 +55,59 @@ type object struct {
 // file. It identifies communes by the property that holds the most of these codes, whatever its name, and
 // ignores all other features. A file with a single feature may have the code in its name instead. If the
 // file's name is a province's code, such as 52.geojson, all its features also make up that province.
-func readMap(name string, file []byte, codes map[string]bool) (map[string][]orb.Ring, error) {
+//
+// It also returns the features that have no code, with rings if their names are in names.
+func readMap(name string, file []byte, codes map[string]bool, names nameIndex) (rings map[string][]orb.Ring, uncoded []namedOutline, err error) {
 	b, err := bounded.ReadAll(transform.NewReader(bytes.NewReader(file), unicode.BOMOverride(transform.Nop)), MaxFile, ErrLarge)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if bytes.Count(b, []byte("{")) > maxObjects {
-		return nil, ErrLarge
+		return nil, nil, ErrLarge
 	}
 	var root object
 	if err := json.Unmarshal(b, &root); err != nil {
-		return nil, fmt.Errorf("%w (%w)", ErrFormat, err)
+		return nil, nil, fmt.Errorf("%w (%w)", ErrFormat, err)
 	}
 	features, r := root.features(), reader{}
 	if len(features) == 0 || r.readArcs(&root) != nil {
-		return nil, ErrFormat
+		return nil, nil, ErrFormat
 	}
 	digits := codeDigits(features, codes)
 	column, rings := codeColumn(features, codes, digits), make(map[string][]orb.Ring)
+	short, alone, inName := holdsCodes(features, column, codes, digits), "", []string(nil)
+	if len(features) == 1 {
+		alone, inName = name, codeInName.FindStringSubmatch(path.Base(name))
+	}
 	for _, f := range features {
 		code := f.code(column, digits)
-		if m := codeInName.FindStringSubmatch(path.Base(name)); m != nil && len(features) == 1 && codes[m[1]] && (!codes[code] || !codeName(column)) {
-			code = m[1]
+		var o namedOutline
+		if full := f.isFull(column, digits); !full || column != "" && !codeName(column) {
+			o = names.describe(f, alone)
+			if byName := digits == communeDigits && o.candidates != nil; byName && !o.mayBe(code) || !byName && !short && !full {
+				code = ""
+			}
 		}
-		if !codes[code] {
+		if inName != nil && codes[inName[1]] && (!codes[code] || !codeName(column)) {
+			code = inName[1]
+		}
+		if !codes[code] && (inName != nil || f.hasFullCode()) {
+			continue
+		}
+		if !codes[code] && o.candidates == nil {
+			uncoded = append(uncoded, o)
 			continue
 		}
 		list, err := r.rings(f)
-		if err != nil {
-			return nil, fmt.Errorf("commune %s: %w", code, err)
-		}
-		if len(list) > 0 {
+		switch {
+		case err != nil:
+			return nil, nil, fmt.Errorf("commune %s: %w", cmp.Or(code, o.name, name), err)
+		case len(list) == 0:
+		case codes[code]:
 			rings[code] = append(rings[code], list...)
+		default:
+			o.rings = list
+			uncoded = append(uncoded, o)
 		}
 	}
 	if m := provinceFile.FindStringSubmatch(path.Base(name)); m != nil && codes[m[1]] {
@@ -95,15 +115,12 @@ func readMap(name string, file []byte, codes map[string]bool) (map[string][]orb.
 		for _, f := range features {
 			list, err := r.rings(f)
 			if err != nil {
-				return nil, fmt.Errorf("province %s: %w", m[1], err)
+				return nil, nil, fmt.Errorf("province %s: %w", m[1], err)
 			}
 			rings[m[1]] = append(rings[m[1]], list...)
 		}
 	}
-	if len(rings) == 0 {
-		return nil, ErrCodes
-	}
-	return rings, nil
+	return rings, uncoded, nil
 }
 
 var (
@@ -130,74 +147,6 @@ func (o *object) features() (list []*object) {
 		list = append(list, part.features()...)
 	}
 	return list
-}
-
-// The lengths of unit codes.
-const provinceDigits, communeDigits = 2, 5
-
-// codeDigits reports whether the features are provinces or communes, by the codes that they match more of.
-// A province's code can equal that of a commune in Hà Nội without its leading zeros.
-func codeDigits(features []*object, codes map[string]bool) int {
-	matched := func(digits int) (n int, highest string) {
-		column, seen := codeColumn(features, codes, digits), make(map[string]bool)
-		for _, f := range features {
-			if code := f.code(column, digits); codes[code] {
-				seen[code], highest = true, max(highest, code)
-			}
-		}
-		return len(seen), highest
-	}
-	provinces, _ := matched(provinceDigits)
-	if provinces == 0 {
-		return communeDigits
-	}
-	if communes, highest := matched(communeDigits); communes > provinces || communes == provinces && highest >= "00100" {
-		return communeDigits
-	}
-	return provinceDigits
-}
-
-// code returns a property as a code of the given length, restoring the leading zeros that spreadsheets
-// drop. The column "" is the feature id.
-func (o *object) code(column string, digits int) string {
-	value := o.Properties[column]
-	if column == "" {
-		value = o.ID
-	}
-	text := strings.TrimSpace(fmt.Sprint(value))
-	n, err := strconv.ParseUint(text, 10, 32)
-	if err != nil || text[0] == '0' && len(text) < digits || digits == provinceDigits && len(text) > digits { // "04" is a province
-		return ""
-	}
-	return fmt.Sprintf("%0*d", digits, n)
-}
-
-func codeColumn(features []*object, codes map[string]bool, digits int) (best string) {
-	found := make(map[string]int)
-	for _, f := range features {
-		for _, column := range append(slices.Collect(maps.Keys(f.Properties)), "") {
-			if codes[f.code(column, digits)] {
-				found[column]++
-			}
-		}
-	}
-	// In a national map, row numbers also match all the low codes of Hà Nội.
-	for _, column := range slices.Sorted(maps.Keys(found)) {
-		if found[column] > found[best] || found[column] == found[best] && (rowNumber(best) || codeName(column) && !codeName(best)) {
-			best = column
-		}
-	}
-	return best
-}
-
-// codeName reports whether a property is named like a commune code.
-func codeName(column string) bool {
-	column = strings.ToLower(column)
-	return strings.Contains(column, "code") || strings.HasPrefix(column, "ma") || strings.HasPrefix(column, "mã")
-}
-
-func rowNumber(column string) bool {
-	return slices.Contains([]string{"", "id", "fid", "gid", "objectid", "stt"}, strings.ToLower(column))
 }
 
 type reader struct {

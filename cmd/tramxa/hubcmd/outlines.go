@@ -4,17 +4,23 @@ import (
 	"archive/zip"
 	"bytes"
 	"context"
+	"encoding/json"
+	"fmt"
 	"io"
 	"io/fs"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/reporting/geo"
 	"tramxa/cmd/internal/cli"
 	"tramxa/cmd/tramxa/nodecli"
+	"tramxa/replication/province/figures"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
 )
@@ -23,18 +29,62 @@ func Outlines(std cliout.Stdio) *cobra.Command {
 	cmd, f := cli.New("outlines FILE...", "Add communes' outlines to the map from GeoJSON or TopoJSON files, folders or zip archives",
 		"xa.geojson --dir hub", "ranh-gioi/ --dir hub")
 	c, q := nodecli.NewHubCall(f, std), figureFlags(f, "borders")
+	byName := f.Bool("by-name", false, "also store the outlines that have no code and are matched by name")
+	preview := f.Bool("preview", false, "show what would be stored and write nothing")
 	return cli.Run(cmd, func(ctx context.Context, args []string) error {
-		if info, err := os.Stat(args[0]); len(args) == 1 && (err != nil || !info.IsDir()) {
-			q.Set("name", filepath.Base(args[0]))
-			return c.SendFile(ctx, "/v1/outlines", q, args[0])
+		if *byName {
+			q.Set("by-name", "1")
 		}
-		archive, err := zipOutlines(args)
-		if err != nil {
+		if *preview {
+			q.Set("preview", "1")
+		}
+		var response bytes.Buffer
+		if err := sendOutlines(ctx, c, q, args, &response); err != nil {
 			return err
 		}
-		return c.With(ctx, func(node *control.Client) error {
-			return node.Call(ctx, http.MethodPost, "/v1/outlines", q, archive, c.Out)
-		})
+		var result figures.ImportResult
+		if err := json.Unmarshal(response.Bytes(), &result); err != nil {
+			return err
+		}
+		if _, err := response.WriteTo(c.Out); err != nil {
+			return err
+		}
+		return reportOutlines(std.Err, result, *byName, *preview, *c.JSON)
+	})
+}
+
+// reportOutlines tells the user which outlines were not stored. It returns an error if all of them await --by-name.
+func reportOutlines(w io.Writer, r figures.ImportResult, byName, preview, asJSON bool) error {
+	const next = "check the matches, then run the command again with --by-name"
+	pending := len(r.ByName) > 0 && !byName
+	if !asJSON && (pending || preview) {
+		for _, m := range r.ByName {
+			fmt.Fprintf(w, "%s\t%s\t%s\n", m.Code, m.Commune, strings.TrimSpace(m.File+" "+m.Name))
+		}
+	}
+	switch {
+	case preview:
+		fmt.Fprintln(w, "preview: nothing was written")
+	case pending && r.Outlines == 0:
+		return hint.Wrap(fmt.Errorf("nothing was stored: %d outlines have no code and are matched by name", len(r.ByName)), next)
+	case pending:
+		fmt.Fprintf(w, "%d outlines without a code were not stored; %s\n", len(r.ByName), next)
+	}
+	return nil
+}
+
+func sendOutlines(ctx context.Context, c nodecli.Call, q url.Values, names []string, response io.Writer) error {
+	c.Out = response
+	if info, err := os.Stat(names[0]); len(names) == 1 && (err != nil || !info.IsDir()) {
+		q.Set("name", filepath.Base(names[0]))
+		return c.SendFile(ctx, "/v1/outlines", q, names[0])
+	}
+	archive, err := zipOutlines(names)
+	if err != nil {
+		return err
+	}
+	return c.With(ctx, func(node *control.Client) error {
+		return node.Call(ctx, http.MethodPost, "/v1/outlines", q, archive, response)
 	})
 }
 

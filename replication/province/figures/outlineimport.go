@@ -29,6 +29,14 @@ type OutlineFile struct {
 	io.Reader
 }
 
+// OutlineOptions configures an import of outlines.
+type OutlineOptions struct {
+	// ByName stores the outlines that are matched by name. Otherwise they are only listed, for the user to check.
+	ByName bool
+	// Preview stores nothing.
+	Preview bool
+}
+
 // ImportResult is the result of ImportOutlines.
 type ImportResult struct {
 	Outlines int             `json:"outlines"`
@@ -36,6 +44,19 @@ type ImportResult struct {
 	Total    int             `json:"total"`   // communes that have an outline now
 	Borders  population.Date `json:"borders"` // a day of the borders that the files show
 	Skipped  []SkippedFile   `json:"skipped,omitempty"`
+	ByName   []geo.Match     `json:"by_name,omitempty"` // counted in Outlines only with OutlineOptions.ByName
+}
+
+// review lists the matches by name and the files that remain unused. It adds the matches to found if o says so.
+func (r *ImportResult) review(found *geo.Collection, matches []geo.Match, o OutlineOptions) {
+	if r.ByName = matches; o.ByName {
+		found.Accept(matches)
+	}
+	for _, s := range found.Skipped {
+		if !slices.ContainsFunc(matches, func(m geo.Match) bool { return m.File == s.Name }) {
+			r.Skipped = append(r.Skipped, SkippedFile{s.Name, s.Err.Error(), s.Err})
+		}
+	}
 }
 
 // A SkippedFile is a file from which no outline was taken.
@@ -47,13 +68,13 @@ type SkippedFile struct {
 
 // ImportOutlines is like ImportOutlineFiles for a single file.
 func ImportOutlines(ctx context.Context, h *hub.Hub, file io.Reader, day population.Date) (ImportResult, error) {
-	return ImportOutlineFiles(ctx, h, day, OutlineFile{Reader: file})
+	return ImportOutlineFiles(ctx, h, day, OutlineOptions{}, OutlineFile{Reader: file})
 }
 
 // ImportOutlineFiles adds the outlines in files to the map of the borders on a day. The outlines of other
 // communes remain. If the files have more communes of other borders, such as those before a merger, they
 // are stored for these. If no file is usable, the error is ErrNoCommunes, ErrProvinces or one of package geo.
-func ImportOutlineFiles(ctx context.Context, h *hub.Hub, day population.Date, files ...OutlineFile) (ImportResult, error) {
+func ImportOutlineFiles(ctx context.Context, h *hub.Hub, day population.Date, o OutlineOptions, files ...OutlineFile) (ImportResult, error) {
 	var lists []communeList
 	err := h.View(func(v *fsm.View) (err error) {
 		lists, err = communeLists(h, v, day)
@@ -70,27 +91,35 @@ func ImportOutlineFiles(ctx context.Context, h *hub.Hub, day population.Date, fi
 		return ImportResult{}, ErrNoCommunes
 	}
 	found := geo.NewCollection(codes)
+	for _, l := range lists {
+		found.AddNames(l.names)
+	}
 	for _, f := range files {
 		if err := found.Add(f.Name, f); err != nil {
 			return ImportResult{}, err
 		}
 	}
 	codes = found.Codes()
-	list := slices.MaxFunc(lists, func(a, b communeList) int { return cmp.Compare(a.count(codes), b.count(codes)) })
-	if list.guessed && 2*list.count(codes) <= len(codes) && len(codes) > 0 {
+	for i, l := range lists {
+		lists[i].matches = found.MatchNames(l.province, l.names)
+	}
+	score := func(l communeList) int { return l.count(codes) + len(l.matches) }
+	list := slices.MaxFunc(lists, func(a, b communeList) int { return cmp.Compare(score(a), score(b)) })
+	tied := slices.ContainsFunc(lists, func(l communeList) bool { return l.province != list.province && score(l) == score(list) })
+	if list.guessed && (2*list.count(codes) <= len(codes) && len(codes) > 0 || tied && len(list.matches) > 0) {
 		return ImportResult{}, ErrProvinces
 	}
+	done := ImportResult{Missing: []string{}, Borders: list.day}
+	done.review(found, list.matches, o)
 	shapes, err := found.Shapes(func(code string) bool { return list.names[code] != "" })
-	if err != nil {
+	if err != nil && len(list.matches) == 0 {
 		return ImportResult{}, err
 	}
-	done := ImportResult{Outlines: len(shapes), Missing: []string{}, Borders: list.day}
-	for _, s := range found.Skipped {
-		done.Skipped = append(done.Skipped, SkippedFile{s.Name, s.Err.Error(), s.Err})
-	}
-	err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) { return addOutlines(v, list.day, shapes) })
-	if err != nil {
-		return ImportResult{}, err
+	if done.Outlines = len(shapes); len(shapes) > 0 && !o.Preview {
+		err = docstore.Change(ctx, h, func(v *fsm.View) ([]docstore.Edit, error) { return addOutlines(v, list.day, shapes) })
+		if err != nil {
+			return ImportResult{}, err
+		}
 	}
 	return done, h.View(func(v *fsm.View) error {
 		land := &borders.Map{Day: list.day}
@@ -98,6 +127,9 @@ func ImportOutlineFiles(ctx context.Context, h *hub.Hub, day population.Date, fi
 			land.Communes = append(land.Communes, borders.Commune{Unit: borders.Unit{Code: code}})
 		}
 		all, err := outlinesOn(v, land)
+		if o.Preview {
+			all = append(without(all, shapes), shapes...)
+		}
 		for _, c := range land.Communes {
 			if !slices.ContainsFunc(all, func(s geo.Shape) bool { return s.Code == c.Code }) {
 				done.Missing = append(done.Missing, list.names[c.Code])
@@ -113,6 +145,9 @@ type communeList struct {
 	day     population.Date
 	names   map[string]string // by code
 	guessed bool              // one of the provinces of a national list
+
+	province string // code; may be empty
+	matches  []geo.Match
 }
 
 func (l communeList) count(codes []string) (n int) {
@@ -133,7 +168,7 @@ func communeLists(h *hub.Hub, v *fsm.View, day population.Date) ([]communeList, 
 	}
 	var lists []communeList
 	for _, era := range slices.Backward(eras) {
-		l := communeList{day: cmp.Or(era.To, era.From), names: make(map[string]string)}
+		l := communeList{day: cmp.Or(era.To, era.From), names: make(map[string]string), province: era.Province.Code}
 		for _, c := range era.Communes {
 			l.names[c.Code] = c.Title()
 		}
@@ -153,7 +188,7 @@ func communeLists(h *hub.Hub, v *fsm.View, day population.Date) ([]communeList, 
 			return nil
 		}
 		if provinces[u.Province] == 0 {
-			provinces[u.Province], lists = len(lists), append(lists, communeList{day, make(map[string]string), true})
+			provinces[u.Province], lists = len(lists), append(lists, communeList{day: day, names: make(map[string]string), guessed: true, province: u.Province})
 		}
 		lists[provinces[u.Province]].names[u.Code] = borders.Unit{Code: u.Code, Kind: u.Kind, Name: u.Name}.Title()
 		return nil

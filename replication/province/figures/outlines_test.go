@@ -43,7 +43,7 @@ func (a atlas) must(err error) {
 
 func (a atlas) add(files ...figures.OutlineFile) figures.ImportResult {
 	a.t.Helper()
-	done, err := figures.ImportOutlineFiles(a.t.Context(), a.Hub, a.Today, files...)
+	done, err := figures.ImportOutlineFiles(a.t.Context(), a.Hub, a.Today, figures.OutlineOptions{}, files...)
 	a.must(err)
 	return done
 }
@@ -139,7 +139,7 @@ func TestOutlinesBeforeAnyStation(t *testing.T) {
 	a := atlas{provincetest.Open(t, p), t}
 	refuses := func(want error, files ...figures.OutlineFile) {
 		t.Helper()
-		if _, err := figures.ImportOutlineFiles(t.Context(), a.Hub, a.Today, files...); !errors.Is(err, want) {
+		if _, err := figures.ImportOutlineFiles(t.Context(), a.Hub, a.Today, figures.OutlineOptions{}, files...); !errors.Is(err, want) {
 			t.Errorf("%v, want %v", err, want)
 		}
 	}
@@ -153,5 +153,38 @@ func TestOutlinesBeforeAnyStation(t *testing.T) {
 	refuses(figures.ErrProvinces, strip("00004", 5, 6), strip("23767", 1, 2))
 	if done := a.add(strip("23767", 1, 2)); done.Total != 2 || len(done.Missing) != 0 {
 		t.Errorf("with a national list: %+v", done)
+	}
+}
+
+func TestOutlinesByName(t *testing.T) {
+	p := synthetic.NewProvince(synthetic.ProvinceOptions{Communes: 1, Persons: 60, Months: 1})
+	p.Places = nil
+	a := atlas{provincetest.Open(t, p), t}
+	a.must(a.Hub.AddUnits(t.Context(), []fsm.UnitRow{{Code: "23764", Kind: "xa", Name: "Tân An", Province: "52"}, {Code: "23767", Kind: "xa", Name: "Ia Hrung", Province: "52"},
+		{Code: "00724", Kind: "xa", Name: "Tân An", Province: "08"}}))
+	send := func(o figures.OutlineOptions, names ...string) (figures.ImportResult, error) {
+		var files []figures.OutlineFile
+		for i, name := range names {
+			files = append(files, figures.OutlineFile{Name: name, Reader: strip("", i, i+1).Reader})
+		}
+		return figures.ImportOutlineFiles(t.Context(), a.Hub, a.Today, o, files...)
+	}
+	if _, err := send(figures.OutlineOptions{ByName: true}, "tan_an.json"); !errors.Is(err, figures.ErrProvinces) {
+		t.Errorf("a name of two provinces: got %v, want %v", err, figures.ErrProvinces)
+	}
+	for _, tt := range []struct {
+		options         figures.OutlineOptions
+		outlines, total int
+	}{
+		{figures.OutlineOptions{ByName: true, Preview: true}, 2, 2},
+		{figures.OutlineOptions{}, 0, 0},
+		{figures.OutlineOptions{ByName: true}, 2, 2},
+		{figures.OutlineOptions{}, 0, 2},
+	} {
+		got, err := send(tt.options, "1_tan_an_xa.geojson", "2_ia_hrung_xa.geojson")
+		a.must(err)
+		if got.Outlines != tt.outlines || got.Total != tt.total || len(got.ByName) != 2 || got.ByName[0].Code != "23764" || len(got.Skipped) > 0 {
+			t.Errorf("%+v: got %+v, want 2 matches, %d outlines and %d in all", tt.options, got, tt.outlines, tt.total)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package figures
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"tramxa/appliance/population"
@@ -68,10 +69,12 @@ func without(list, others []geo.Shape) []geo.Shape {
 
 // ImportScopeOutlines adds the outlines in files to the maps of a district or of the nation. The files may
 // hold communes or provinces. A province's outline is made from those of its communes, unless the
-// files have fewer of them than are stored. The errors are those of ImportOutlineFiles.
-func ImportScopeOutlines(ctx context.Context, store docstore.Store, all []submissions.Scope, today population.Date, files ...OutlineFile) (ImportResult, error) {
+// files have fewer of them than are stored. Outlines that are matched by name are stored only if byName is
+// true. The errors are those of ImportOutlineFiles.
+func ImportScopeOutlines(ctx context.Context, store docstore.Store, all []submissions.Scope, today population.Date, byName bool, files ...OutlineFile) (ImportResult, error) {
 	codes := slices.Clone(all[0].Provinces)
 	communes := make(map[string]map[string]string) // names by scope and commune code
+	provinceOf := make(map[string]string)
 	for _, s := range all {
 		if s.Level.OfProvinces() {
 			continue
@@ -80,7 +83,7 @@ func ImportScopeOutlines(ctx context.Context, store docstore.Store, all []submis
 		if err != nil {
 			return ImportResult{}, err
 		}
-		communes[s.Code] = make(map[string]string)
+		communes[s.Code], provinceOf[s.Code] = make(map[string]string), land.Province.Code
 		for _, c := range land.Communes {
 			codes, communes[s.Code][c.Code] = append(codes, c.Code), c.Title()
 		}
@@ -89,17 +92,22 @@ func ImportScopeOutlines(ctx context.Context, store docstore.Store, all []submis
 		return ImportResult{}, ErrNoCommunes
 	}
 	found := geo.NewCollection(codes)
+	for _, names := range communes {
+		found.AddNames(names)
+	}
 	for _, f := range files {
 		if err := found.Add(f.Name, f); err != nil {
 			return ImportResult{}, err
 		}
 	}
-	if err := found.Err(); err != nil {
-		return ImportResult{}, err
+	var matches []geo.Match
+	for _, scope := range slices.Sorted(maps.Keys(communes)) {
+		matches = append(matches, found.MatchNames(provinceOf[scope], communes[scope])...)
 	}
 	done := ImportResult{Missing: []string{}, Borders: today}
-	for _, s := range found.Skipped {
-		done.Skipped = append(done.Skipped, SkippedFile{s.Name, s.Err.Error(), s.Err})
+	done.review(found, geo.Unambiguous(matches), OutlineOptions{ByName: byName})
+	if err := found.Err(); err != nil && len(done.ByName) == 0 {
+		return ImportResult{}, err
 	}
 	var provinces []geo.Shape
 	for _, s := range all {

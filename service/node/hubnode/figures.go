@@ -51,5 +51,7 @@ func (n *Node) importOutlines(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return figures.ImportOutlineFiles(r.Context(), n.Hub, day, figures.OutlineFile{Name: r.URL.Query().Get("name"), Reader: r.Body})
+	q := r.URL.Query()
+	o := figures.OutlineOptions{ByName: q.Has("by-name"), Preview: q.Has("preview")}
+	return figures.ImportOutlineFiles(r.Context(), n.Hub, day, o, figures.OutlineFile{Name: q.Get("name"), Reader: r.Body})
 }
