@@ -43,6 +43,7 @@ func TestName(t *testing.T) {
 		{"1. Lê Văn An - 2", "Lê Văn An", false},
 		{"Lê Văn An2*", "Lê Văn An", false},
 		{"Lê Văn An\n(tên gọi khác: Tí", "Lê Văn An", false},
+		{"<b>Lê Văn An</b>&nbsp;", "Lê Văn An", false},
 		{"(Lê Văn An)", "Lê Văn An", false},
 		{strings.Repeat("An ", 40), strings.Repeat("An ", 26) + "An", false},
 		{strings.Repeat("a", 99), strings.Repeat("a", 80), false},

@@ -31,6 +31,11 @@ func cutDate(s string) (d dateText, ok bool) {
 	if whole := TrimDecimals(s); len(whole) >= 4 {
 		s = whole
 	}
+	if n := len(s); (n == 5 || n == 6) && strings.IndexByte("., ", s[n-4]) >= 0 { // a year or serial number: 2.015
+		if whole, ok := Number(s); ok {
+			s = strconv.Itoa(whole)
+		}
+	}
 	if i := strings.IndexByte(s, ':'); i > 0 { // a time
 		i = strings.LastIndexAny(s[:i], " T")
 		if i < 0 {

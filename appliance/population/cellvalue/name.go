@@ -11,8 +11,8 @@ import (
 var (
 	// letterMark matches a letter in brackets, with which offices tell namesakes apart: "An (A)".
 	letterMark = regexp.MustCompile(`[(\[] ?(\pL) ?[)\]]`)
-	// remark matches other text in brackets, closed or not.
-	remark = regexp.MustCompile(`[(\[][^)\]]*[)\]]?`)
+	// remark matches other text in brackets, closed or not, and HTML left by a copy from a web page.
+	remark = regexp.MustCompile(`[(\[][^)\]]*[)\]]?|<[^>]*>|&\w+;`)
 )
 
 // Name returns the person's name in s, in a form that population.CleanName accepts. A letter in brackets
