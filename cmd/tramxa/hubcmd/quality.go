@@ -127,6 +127,26 @@ func showQuality(w io.Writer, o quality.Overview) {
 	t := o.Total
 	fmt.Fprintf(w, "total\t\t%d of %d communes%s\n", len(t.Covers), t.Communes, figures(t.Sample, t.Completeness))
 	fmt.Fprintf(w, "Figures are percentages, with 95%% intervals. Missing values and late events cover the %d communes that have joined.\n", t.Joined)
+	showComparisons(w, o.Communes)
+}
+
+// showComparisons prints the communes' completeness by other offices' lists, if there are any.
+func showComparisons(w io.Writer, communes []quality.Commune) {
+	var rows strings.Builder
+	for _, commune := range communes {
+		for _, book := range commune.Lists {
+			for _, c := range book.Comparisons {
+				value := "unknown"
+				if e := c.Estimate; e != nil {
+					value = fmt.Sprintf("%.1f (%.1f-%.1f)", 100*e.Value, 100*e.Low, 100*e.High)
+				}
+				fmt.Fprintf(&rows, "%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s\n", commune.Code, book.Station, c.Event, c.Source, c.From, c.To, c.Date, value)
+			}
+		}
+	}
+	if rows.Len() > 0 {
+		fmt.Fprintf(w, "\ncode\tstation\tevent\tsource\tfrom\tto\tcompared\tcompleteness\n%sLists that copy each other overstate completeness.\n", &rows)
+	}
 }
 
 func showProgramme(w io.Writer, p quality.Programme) {

@@ -125,3 +125,16 @@ func TestReleasedSchemaIsMigrated(t *testing.T) {
 	}
 	db.equal(f)
 }
+
+// The file is the output of 'tramxa hub feed schema --province 99' of release 4f50703.
+func TestSchemaOfRelease4f50703IsFed(t *testing.T) {
+	db := newTestDB(t)
+	released, err := os.ReadFile("testdata/released-4f50703.sql")
+	must(t, err)
+	db.do(string(released))
+	f := feedOf(played(t, small(2)))
+	if did := db.pass(f, fed, false); did.Outdated {
+		t.Errorf("got %+v, want a current schema", did)
+	}
+	db.equal(f)
+}
