@@ -34,7 +34,12 @@ type importer struct {
 // imports records what fn writes as the import of a file.
 func (s *station) imports(file string, fn func(*importer)) journal.Seq {
 	s.T.Helper()
-	op, err := s.BeginOperation(s.T.Context(), 2, population.OperationBegun{What: "import", Source: file})
+	return s.operation("import", file, fn)
+}
+
+func (s *station) operation(what, source string, fn func(*importer)) journal.Seq {
+	s.T.Helper()
+	op, err := s.BeginOperation(s.T.Context(), 2, population.OperationBegun{What: what, Source: source})
 	if err == nil {
 		fn(&importer{station: s, op: op})
 		err = s.EndOperation(s.T.Context(), 2, population.OperationEnded{Operation: uint64(op)})
@@ -119,12 +124,10 @@ func (s *station) report(month population.Period) (r *report.Report) {
 	return r
 }
 
-func (s *station) closeAndSign(month population.Period) {
+func (s *station) sign(month population.Period) {
 	s.T.Helper()
-	s.now = clock.Earliest // closing needs a trusted clock
-	s.MustRecord(2, population.PeriodClosed{Period: month})
 	signed := report.Sign(s.report(month))
-	signed.Issue, signed.Date = 1, day(2026, 3, 20)
+	signed.Issue, signed.Date, signed.Signers = 1, day(2026, 3, 20), []population.Signer{{As: 1, User: 1, Name: "Trần Thị Lan"}}
 	s.MustConfirm(1, "ký", signed)
 }
 
@@ -173,7 +176,9 @@ func TestLeavingBeforeRegistration(t *testing.T) {
 			}
 			open, signed := january, (*report.Report)(nil)
 			if seed%3 == 2 {
-				s.closeAndSign(january)
+				s.now = clock.Earliest // closing needs a trusted clock
+				s.MustRecord(2, population.PeriodClosed{Period: january})
+				s.sign(january)
 				open, signed = january+1, s.report(january)
 			}
 			before := s.dump()

@@ -71,6 +71,7 @@ type Command struct {
 	Reserved bool
 
 	original *journal.Envelope // envelope of a replayed command (see Replayer); nil for a new one
+	planned  uint64            // for an annulment of UndoOperation: the newest record that its plan has seen
 }
 
 // PlaceholderID returns a placeholder for the n-th id (starting at 1) that the command mints.

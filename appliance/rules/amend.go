@@ -76,6 +76,11 @@ func (x *Validation) annulment(a population.Annulment) bool {
 		x.add("A01", "first", args("seq", utoa(a.First)))
 		return false
 	}
+	return true
+}
+
+// withinLimit (A08) checks that an annulment affects few enough entities to be validated.
+func (x *Validation) withinLimit() bool {
 	if len(x.persons)+len(x.houses)+len(x.areas) > population.MaxEntities {
 		x.add("A08", "", args("max", itoa(population.MaxEntities)))
 		return false

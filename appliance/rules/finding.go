@@ -12,7 +12,7 @@ type Finding struct {
 	Rule  string            `json:"rule"`            // id, e.g. "B03"
 	Hard  bool              `json:"hard"`            // rejects the entry; otherwise the user must confirm
 	Field string            `json:"field,omitempty"` // JSON path in the entry, such as "child.born"; "" for the whole entry
-	Args  map[string]string `json:"args,omitempty"`  // values for the {name} placeholders of the message; never names of persons
+	Args  map[string]string `json:"args,omitempty"`  // values for the {name} placeholders of the message; names of persons only in A12 and A13
 	About []population.ID   `json:"about,omitempty"` // other persons or households that the finding refers to
 	// Who is the person concerned, unless the entry itself adds that person. Callers display
 	// the person's name before the message.

@@ -15,7 +15,6 @@ import (
 	"tramxa/appliance/lib/tablewriter"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/registrar"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/synthetic"
 )
@@ -251,7 +250,7 @@ func TestListsAreMatchedToPersons(t *testing.T) {
 	if got := s.rows("02-DSX", 3, "18", "18.1", "18.7", "12"); got != "18=3 18.1=1 18.7=1 12=0" || second.Health.Known != 1 {
 		t.Errorf("%s; %+v", got, second)
 	}
-	if u, err := s.App.Registrar().UndoOperation(t.Context(), 2, book.Op, nil); !errors.Is(err, registrar.ErrHealthRemains) || s.members() != 9 {
+	if u, err := s.App.Registrar().UndoOperation(t.Context(), 2, book.Op, nil); err != nil || len(u.Findings) == 0 || s.members() != 9 {
 		t.Errorf("the book was undone under its lists: %+v %v", u, err)
 	}
 	s.undo(second)

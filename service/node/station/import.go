@@ -17,7 +17,6 @@ import (
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
-	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
@@ -244,9 +243,6 @@ func (n *Node) handleUndo(w http.ResponseWriter, r *http.Request) error {
 	u, err := n.Registrar().UndoOperation(r.Context(), actor, journal.Seq(op), func(done, total int) {
 		report(ImportLine{Stage: "undo", Done: done, Total: total}, false)
 	})
-	if errors.Is(err, registrar.ErrHealthRemains) {
-		err = &cliout.ExitError{Err: err, Code: cliout.ExitRefused}
-	}
 	if err != nil {
 		report(ImportLine{Problem: problemOf(err)}, true)
 		return nil
