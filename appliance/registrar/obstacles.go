@@ -55,18 +55,23 @@ func laterWork(v *register.View, op, under journal.Seq, own map[uint64]bool) []u
 	return seqs
 }
 
-// keepAreas removes from live the entries that define an area or its origin, if later work uses the
-// area and it would not exist without them. It returns the number of such areas.
+// keepAreas removes from live the entries that define an area or its origin, if the first definition
+// is among them and later work uses the area. It returns the number of such areas.
 func keepAreas(v *register.View, live map[uint64]bool, later []uint64) int {
-	after, kept := &outlook{View: v, live: live}, map[population.ID]bool{}
+	kept := map[population.ID]bool{}
 	for _, seq := range later {
 		e, ok := v.Entry(seq)
 		if !ok || e.Kind() == population.KindAreaDefined {
 			continue
 		}
 		for _, f := range population.RefFields(e) {
-			if f.Type == population.TypeArea && f.ID != 0 && !kept[f.ID] && after.Area(f.ID) == nil {
-				kept[f.ID] = true
+			if f.Type != population.TypeArea || f.ID == 0 || kept[f.ID] {
+				continue
+			}
+			if defined := v.LiveEntries(f.Ref); len(defined) > 0 {
+				if _, annulled := live[defined[0].Seq]; annulled {
+					kept[f.ID] = true
+				}
 			}
 		}
 	}
