@@ -307,7 +307,7 @@ func (r *reader) born(row tablereader.Row) {
 	switch {
 	case !o.Today.IsZero() && o.Today.Before(d) == population.Yes:
 		r.lose(col, Future, c.Text)
-	case !r.sheet.list && !o.Date.IsZero() && o.Date.Before(d) == population.Yes:
+	case !r.sheet.list && !o.Book && !o.Date.IsZero() && o.Date.Before(d) == population.Yes: // in a later file it is a birth
 		r.lose(col, AfterBook, c.Text)
 	default:
 		m.Born = d

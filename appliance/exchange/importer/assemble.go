@@ -7,26 +7,27 @@ import (
 	"strings"
 
 	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/rowmatch"
 	"tramxa/appliance/lib/smallsort"
 	"tramxa/appliance/population"
 )
 
 // place identifies a household in the file by its hamlet and its number as written.
 type place struct {
-	hamlet string // Key2
+	hamlet string // see assembly.key
 	house  string
 }
 
 // group is a household that is being assembled.
 type group struct {
 	Household
-	area     uint32
-	hamlet   string
-	written  bool // one of its rows names the hamlet
-	orders   []int
-	head     bool
-	headGone bool // the line of its head is left out
-	unread   bool // the household number of its first line cannot be read
+	area    uint32
+	hamlet  string
+	written bool // one of its rows names the hamlet
+	orders  []int
+	former  string
+	head    bool
+	unread  bool // the household number of its first line cannot be read
 }
 
 // assembly groups rows into households.
@@ -37,19 +38,37 @@ type assembly struct {
 	numbers map[uint64]int    // first line of each personal and insurance number
 	last    int               // group of the previous row, or -1
 	mixed   bool              // the rows of some household are not adjacent
-	keys    map[string]string // Key2 of the hamlets
+	keys    map[string]string // by hamlet
+	hamlets []hamletKey
 	texts   stringArena
 	answers map[string]string
 }
 
+type hamletKey struct {
+	name rowmatch.HamletName
+	key  string
+}
+
+// key returns a key that the spellings of a hamlet's name share.
 func (a *assembly) key(hamlet string) string {
 	k, ok := a.keys[hamlet]
-	if !ok {
-		hamlet = strings.Clone(hamlet)
-		k = population.PlainNameKey(hamlet)
-		a.keys[hamlet] = k
+	if ok {
+		return k
 	}
+	hamlet = strings.Clone(hamlet)
+	name := rowmatch.ParseHamlet(hamlet)
+	const most = 2000 // bounds the search in a file with nonsense in the column
+	if i := slices.IndexFunc(a.hamlets, func(h hamletKey) bool { return h.name.Resembles(name) }); i >= 0 {
+		k = a.hamlets[i].key
+	} else if k = population.PlainNameKey(hamlet); len(a.hamlets) < most {
+		a.hamlets = append(a.hamlets, hamletKey{name, k})
+	}
+	a.keys[hamlet] = k
 	return k
+}
+
+func sameName(a, b string) bool {
+	return a == b || population.PlainNameKey(a) == population.PlainNameKey(b)
 }
 
 // Assemble groups the rows of a plan into households and areas.
@@ -57,14 +76,25 @@ func Assemble(p *columnmap.Plan, o columnmap.Options) *Book {
 	defer limitMemory(p.Lines)()
 	a := &assembly{book: &Book{Lines: p.Locator(), Digest: p.Digest(), options: o}, index: make(map[place][]int32), numbers: make(map[uint64]int), last: -1, keys: make(map[string]string),
 		answers: p.Mapping().Answers}
+	a.book.answers = a.answers
 	for x := range p.People() {
 		a.add(x)
 	}
 	a.groups = slices.DeleteFunc(a.groups, func(g group) bool { return len(g.Members) == 0 })
+	a.joinStrays()
 	a.places()
-	firstHead := p.Mapping().Answers["first-head"] == "yes"
+	headless := 0
+	for _, g := range a.groups {
+		if !g.head && !g.headGone {
+			headless++
+		}
+	}
+	// If most households have no head, the file was misread. A later file may list only new members.
+	const few = 3
+	refuse := a.answers["first-head"] == "no" || !o.Book && headless > few && 2*headless > len(a.groups)
+	a.book.Households = make([]Household, 0, len(a.groups))
 	for i := range a.groups {
-		a.finish(&a.groups[i], firstHead)
+		a.finish(&a.groups[i], a.answers["first-head"] == "yes", refuse)
 	}
 	a.book.number()
 	sortRefused(a.book.Refused)
@@ -87,7 +117,7 @@ func (a *assembly) add(x *columnmap.Person) {
 	if x.Skip {
 		b.refuse(x.At, "", x.Mark)
 		if !x.Listed {
-			b.marked = append(b.marked, markedRow{x.At, a.texts.clone(x.Member.Name), x.Member.Born, x.Number})
+			b.marked = append(b.marked, markedRow{x.At, a.listed(x)})
 		}
 		a.skip(x)
 		return
@@ -130,6 +160,9 @@ func (a *assembly) lost(x *columnmap.Person, l columnmap.DroppedValue) DroppedVa
 
 func (a *assembly) locate(g *group, x *columnmap.Person) {
 	g.area = cmp.Or(g.area, x.Area)
+	if g.former == "" {
+		g.former = a.texts.clone(x.Former)
+	}
 	if x.Hamlet != "" && !g.written {
 		g.hamlet, g.written = a.texts.clone(x.Hamlet), true
 	}
@@ -151,7 +184,7 @@ func (a *assembly) skip(x *columnmap.Person) {
 }
 
 func (a *assembly) takeHealth(x *columnmap.Person) {
-	row := healthRow{line: x.At, Health: x.Health, sex: x.Member.Sex, born: x.Member.Born, wed: x.Member.Marital == population.Married}
+	row := healthRow{line: x.At, Health: x.Health}
 	for _, l := range x.Lost {
 		if x.Listed || l.Column.IsHealth() {
 			row.lost = append(row.lost, a.lost(x, l))
@@ -163,28 +196,6 @@ func (a *assembly) takeHealth(x *columnmap.Person) {
 	if x.Listed || row.Health != nil || row.lost != nil {
 		a.book.health = append(a.book.health, row)
 	}
-}
-
-// replaceHead makes the spouse, or else the first member, the head of a household whose head is
-// skipped, and returns the new head's index in order. Relations to the old head are converted
-// if possible and otherwise reported as missing.
-func (g *group) replaceHead(order []int) int {
-	head := max(0, slices.IndexFunc(order, func(i int) bool { return g.Members[i].Relation == population.RelSpouse }))
-	was := g.Members[order[head]].Relation
-	for at, i := range order {
-		switch m := &g.Members[i]; {
-		case at == head:
-			m.Relation = population.RelHead
-			g.Lost = append(g.Lost, DroppedValue{Line: g.Lines[i], Column: columnmap.ColRelation, Reason: NewHead})
-		case was == population.RelSpouse:
-		case was == population.RelChild && m.Relation == population.RelChild:
-			m.Relation = population.RelSibling
-		default:
-			m.Relation = 0
-			g.Lost = append(g.Lost, DroppedValue{Line: g.Lines[i], Column: columnmap.ColRelation, Reason: columnmap.NoRelation})
-		}
-	}
-	return head
 }
 
 // find returns the index of a row's household. A second head with the same household number
@@ -211,7 +222,7 @@ func (a *assembly) find(x *columnmap.Person) int {
 	}
 	for i := len(list) - 1; i >= 0; i-- {
 		g := &a.groups[list[i]]
-		if x.Area != 0 && g.area != 0 && x.Area != g.area {
+		if x.Area != 0 && g.area != 0 && x.Area != g.area || x.Former != "" && g.former != "" && !sameName(x.Former, g.former) {
 			continue
 		}
 		if !head || !g.head || a.repeated(g, x) {
@@ -295,8 +306,49 @@ func (a *assembly) dropDuplicateNumber(g *group, line int, c columnmap.Column, f
 	*field = ""
 }
 
-// finish sorts the members of a household, the head first, and adds the household to the Book.
-func (a *assembly) finish(g *group, firstHead bool) {
+// joinStrays joins a household without a head to the rows directly above it, if a mistyped household
+// number or hamlet is the likely cause.
+func (a *assembly) joinStrays() {
+	kept := a.groups[:0]
+	for i, g := range a.groups {
+		if n := len(kept) - 1; n >= 0 && !g.head && !g.headGone && a.isStray(&kept[n], &g, a.groups[i+1:]) {
+			to := &kept[n]
+			column, written := columnmap.ColNumber, g.Number.String()
+			if to.Number == g.Number {
+				column, written = columnmap.ColHamlet, g.hamlet
+			}
+			to.Lost = append(append(to.Lost, g.Lost...), DroppedValue{Line: g.Lines[0], Column: column, Written: written, Reason: JoinedAbove})
+			if len(to.Members) == 1 && len(g.Members) > 1 { // the head's row has the mistake
+				to.Number, to.Renumber, to.hamlet, to.area = g.Number, g.Renumber, g.hamlet, cmp.Or(g.area, to.area)
+			}
+			to.Members, to.Lines, to.orders, to.Named = append(to.Members, g.Members...), append(to.Lines, g.Lines...), append(to.orders, g.orders...), append(to.Named, g.Named...)
+			continue
+		}
+		kept = append(kept, g)
+	}
+	clear(a.groups[len(kept):])
+	a.groups = kept
+}
+
+// isStray reports whether the headless group g belongs to the group above it.
+func (a *assembly) isStray(above, g *group, below []group) bool {
+	if !above.head || !slices.Contains(above.Lines, g.Lines[0]-1) {
+		return false
+	}
+	if a.key(above.hamlet) != a.key(g.hamlet) || above.area != 0 && g.area != 0 && above.area != g.area {
+		return above.Number == g.Number && (len(g.Members) == 1 || len(above.Members) == 1)
+	}
+	if slices.ContainsFunc(above.Lines, func(line int) bool { return line > g.Lines[0] }) {
+		return len(g.Members) == 1
+	}
+	n := g.Number.Number
+	inOrder := above.Number.Number < n && (len(below) == 0 || n < below[0].Number.Number || below[0].Number.Number <= above.Number.Number)
+	headless := slices.ContainsFunc(g.Lost, func(l DroppedValue) bool { return l.Column == columnmap.ColRelation && l.Line == g.Lines[0] })
+	return !inOrder && !headless && !a.book.options.Book && (len(g.Members) == 1 || len(above.Members) == 1)
+}
+
+// finish sorts the members of a household, the head first if it has one, and adds the household to the Book.
+func (a *assembly) finish(g *group, firstHead, needsHead bool) {
 	b := a.book
 	order := make([]int, len(g.Members))
 	for i := range order {
@@ -306,15 +358,12 @@ func (a *assembly) finish(g *group, firstHead bool) {
 		smallsort.StableFunc(order, func(x, y int) int { return g.orders[x] - g.orders[y] })
 	}
 	head := slices.IndexFunc(order, func(i int) bool { return g.Members[i].Relation == population.RelHead })
-	if head < 0 && g.headGone {
-		head, g.succeeded = g.replaceHead(order), true
-	}
-	if head < 0 && firstHead && len(order) > 0 {
+	if head < 0 && firstHead && !g.headGone {
 		head = 0
 		g.Members[order[0]].Relation = population.RelHead
 		g.Lost = slices.DeleteFunc(g.Lost, func(l DroppedValue) bool { return l.Column == columnmap.ColRelation && l.Line == g.Lines[order[0]] })
 	}
-	if head < 0 {
+	if head < 0 && needsHead && !g.headGone {
 		for _, line := range g.Lines {
 			b.refuse(line, columnmap.ColRelation, NoHead)
 		}
@@ -325,6 +374,7 @@ func (a *assembly) finish(g *group, firstHead bool) {
 			g.Members[i].Relation = population.RelOther // reported as missing
 		}
 	}
+	head = max(head, 0)
 	first := order[head]
 	copy(order[1:], order[:head])
 	order[0] = first

@@ -9,22 +9,19 @@ import (
 	"tramxa/appliance/population"
 )
 
-// Household holds the rows of one household, the head first.
+// Household holds the rows of one household, the head first if it has one.
 type Household struct {
-	Area      int // index in Book.Areas
-	Number    population.HouseholdNumber
-	Renumber  bool // the file's number is missing or duplicate, so the importer assigns one
-	Type      population.HouseholdKind
-	Address   string
-	Members   []population.Member // without IDs
-	Lines     []int               // line of each member
-	Lost      []DroppedValue      // dropped values of the members
-	Named     []NamedRelatives    // relatives named in the members' rows
-	id        population.ID       // reserved ID; if 0, the registrar assigns one
-	succeeded bool                // its head is left out, and the relations are derived
-	unlinked  bool                // the rules reject the named relatives
-	moved     bool                // moved to its hamlet's usual area
-	unmarried bool                // the rules reject the link between head and spouse
+	Area     int // index in Book.Areas
+	Number   population.HouseholdNumber
+	Renumber bool // the file's number is missing or duplicate, so the importer assigns one
+	Type     population.HouseholdKind
+	Address  string
+	Members  []population.Member // without IDs
+	Lines    []int               // line of each member
+	Lost     []DroppedValue      // dropped values of the members
+	Named    []NamedRelatives    // relatives named in the members' rows
+	headGone bool                // the row of its head is left out
+	moved    bool                // moved to its hamlet's usual area
 }
 
 // DroppedValue is a cell value that was not imported. A user can fill it in later.
@@ -40,6 +37,7 @@ type DroppedValue struct {
 type Area struct {
 	Number     uint32 // 0 if the file has only hamlets
 	Hamlet     string
+	Former     string // the former commune, if a column gives it
 	Households int
 	Persons    int
 }
@@ -54,10 +52,10 @@ type Book struct {
 	Households      []Household // in the order of the file
 	Refused         []Refusal   // rejected rows, ordered by line
 	options         columnmap.Options
-	marked          []markedRow      // the lines that are left out as gone
-	named           []NamedRelatives // the lines that name a relative
-	health          []healthRow      // by line
-	packed          [][]byte         // Households, encoded, during and after Run
+	answers         map[string]string // to the questions about the file
+	marked          []markedRow       // the lines that are left out as gone
+	health          []healthRow       // by line
+	packed          [][]byte          // Households, encoded, during and after Run
 }
 
 // NumPersons returns the number of rows that can be imported.

@@ -1,6 +1,8 @@
 package importer
 
 import (
+	"slices"
+
 	"tramxa/appliance/codelist"
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/population"
@@ -21,6 +23,9 @@ func coded(name string, c columnmap.Column, f population.Field, list codelist.Li
 }
 
 var fields = []field{
+	{"name", columnmap.ColName, population.FieldName,
+		func(m *population.Member) string { return m.Name },
+		func(to, from *population.Member) { to.Name = from.Name }},
 	{"sex", columnmap.ColSex, population.FieldSex,
 		func(m *population.Member) string {
 			return map[population.Sex]string{population.Male: "Nam", population.Female: "Nữ"}[m.Sex]
@@ -42,6 +47,10 @@ var fields = []field{
 	coded("relation", columnmap.ColRelation, population.FieldRelation, codelist.Relation, func(m *population.Member) *population.Code { return &m.Relation }),
 }
 
+func fieldOf(number population.Field) field {
+	return fields[slices.IndexFunc(fields, func(f field) bool { return f.number == number })]
+}
+
 // without clears the field that a finding names and returns its old value. ok is false if the
 // field is required or already empty. A relation is mandatory, so it is replaced by “Khác”
 // (other).
@@ -58,7 +67,7 @@ func without(m *population.Member, name string) (c columnmap.Column, written str
 			m.Relation = population.RelOther
 			return f.column, written, true
 		}
-		if written == "" {
+		if written == "" || f.number == population.FieldName {
 			return f.column, "", false
 		}
 		f.copy(m, &population.Member{})

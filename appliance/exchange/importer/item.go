@@ -165,6 +165,3 @@ type FormerQuestion struct {
 // ErrPlanChanged is returned by Run if the register has changed so that the import would differ from
 // Options.Shown. Nothing was written.
 var ErrPlanChanged = errors.New("the book has changed since the preview")
-
-// NewRow is the user's answer that a row of a household describes a person who is not in the register.
-const NewRow = "new"

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -29,7 +30,6 @@ func (a *assembly) named(x *columnmap.Person) (n NamedRelatives, ok bool) {
 	}
 	if x.Kin != (columnmap.Kin{}) {
 		n.Kin = a.keepKin(x.Kin)
-		a.book.named = append(a.book.named, n)
 	}
 	return n, n.Relation != "" || n.Kin != nil
 }
@@ -53,18 +53,16 @@ func (n NamedRelatives) told() kin.StatedRelatives {
 const maxStops = 12
 
 // stateKin sets the family links that the rows state between e's members, and returns the entries that
-// must follow e. first is the household's position among the command's new IDs.
-func stateKin(e *population.HouseholdOpened, h Household, first int) (stops []population.Entry) {
-	if len(h.Named) == 0 || h.unlinked {
+// must follow e.
+func stateKin(e *population.HouseholdOpened, h *Household, unmarried bool) (stops []population.Entry) {
+	if len(h.Named) == 0 {
 		return nil
 	}
 	members, told := slices.Clone(e.Members), make([]kin.StatedRelatives, len(e.Members))
 	for i := range members {
-		members[i].ID = registrar.PlaceholderID(first + 1 + i)
-		if j := slices.IndexFunc(h.Named, func(n NamedRelatives) bool { return n.Line == h.Lines[i] }); j >= 0 {
-			told[i] = h.Named[j].told()
-		}
-		if h.unmarried {
+		members[i].ID = registrar.PlaceholderID(2 + i)
+		told[i] = h.named(i).told()
+		if unmarried {
 			told[i].Spouse = kin.Relative{}
 		}
 	}
@@ -77,37 +75,93 @@ func stateKin(e *population.HouseholdOpened, h Household, first int) (stops []po
 	return stops[:min(len(stops), maxStops)]
 }
 
-// link records the mothers and spouses that rows name but that are not linked yet, because they live in
-// another household or the file is being imported again.
-func (r *run) link(ctx context.Context) error {
-	type change struct {
-		line    int
-		key     uint64
-		entries []population.Entry
-	}
-	var changes []change
-	err := r.o.Store.View(ctx, func(v *register.View) error {
-		set := func(p population.ID, f population.Field, to population.Facts) population.Entry {
-			return population.InformationChanged{Person: p, Changed: []population.Field{f}, To: to, Date: r.book.options.Date}
+// named returns what the row of member i says about relatives.
+func (h *Household) named(i int) NamedRelatives {
+	for _, n := range h.Named {
+		if n.Line == h.Lines[i] {
+			return n
 		}
-		married := make(map[population.ID]bool)
-		for _, n := range r.book.named {
-			p := v.Person(r.ids[n.Line])
-			if p == nil || !p.Active() {
-				continue
-			}
-			key := firstLink + 2*uint64(n.Line)
-			if p.Mother == 0 && n.Kin.Mother != (columnmap.Relative{}) && !setByHand(v, p.ID, population.FieldMother) {
-				if id := kin.FindMother(v, p, n.told()); id != 0 {
-					changes = append(changes, change{n.Line, key, []population.Entry{set(p.ID, population.FieldMother, population.Facts{Mother: id})}})
-				}
-			}
-			if p.Spouse == 0 && n.Kin.Spouse != (columnmap.Relative{}) && !married[p.ID] && !setByHand(v, p.ID, population.FieldSpouse) {
-				if id := kin.FindSpouse(v, p, n.told()); id != 0 && !married[id] && v.Person(id).Active() {
-					married[p.ID], married[id] = true, true
-					changes = append(changes, change{n.Line, key + 1, []population.Entry{
-						set(p.ID, population.FieldSpouse, population.Facts{Spouse: id}), set(id, population.FieldSpouse, population.Facts{Spouse: p.ID})}})
-				}
+	}
+	return NamedRelatives{}
+}
+
+// family returns the members of h with the given IDs, and with the mothers and spouses that their rows
+// state. If infer is true, it adds those that follow from the relations to the head.
+func (h *Household) family(ids []population.ID, infer bool) []population.Member {
+	members, told := slices.Clone(h.Members), make([]kin.StatedRelatives, len(h.Members))
+	for i := range members {
+		members[i].ID, told[i] = ids[i], h.named(i).told()
+	}
+	if i := spouseOf(members); i > 0 && members[0].Relation == population.RelHead {
+		members[0].Spouse, members[i].Spouse = ids[i], ids[0]
+	}
+	stops := kin.ApplyStated(members, told, population.Date{})
+	if !infer {
+		return members
+	}
+	for _, l := range kin.Infer(members) {
+		if slices.ContainsFunc(stops, func(s population.InformationChanged) bool {
+			return s.Person == l.Person && slices.Contains(s.Changed, l.Field)
+		}) {
+			continue
+		}
+		if m := &members[slices.Index(ids, l.Person)]; l.Field == population.FieldMother {
+			m.Mother = cmp.Or(m.Mother, l.Other)
+		} else {
+			m.Spouse = cmp.Or(m.Spouse, l.Other)
+		}
+	}
+	return members
+}
+
+// A link holds the mother and the spouse whom a row names and whom the register does not link yet.
+type link struct{ mother, spouse population.ID }
+
+// findLink searches the register for the relatives that n names for p. wed holds the persons who
+// already got a spouse.
+func findLink(v *register.View, p *population.Person, n NamedRelatives, wed map[population.ID]bool) (l link) {
+	if p.Mother == 0 && n.Kin.Mother != (columnmap.Relative{}) && !setByHand(v, p.ID, population.FieldMother) {
+		l.mother = kin.FindMother(v, p, n.told())
+	}
+	if p.Spouse == 0 && n.Kin.Spouse != (columnmap.Relative{}) && !wed[p.ID] && !setByHand(v, p.ID, population.FieldSpouse) {
+		if id := kin.FindSpouse(v, p, n.told()); id != 0 && !wed[id] && v.Person(id).Active() {
+			l.spouse, wed[p.ID], wed[id] = id, true, true
+		}
+	}
+	return l
+}
+
+// steps returns the steps that record l for a person. done is called for each link that is recorded.
+func (l link) steps(line int, person population.ID, date population.Date, done func(columnmap.Column, population.ID)) (steps []*step) {
+	set := func(p population.ID, f population.Field, to population.Facts) population.Entry {
+		return population.InformationChanged{Person: p, Changed: []population.Field{f}, To: to, Date: date}
+	}
+	add := func(key uint64, c columnmap.Column, other population.ID, entries ...population.Entry) {
+		if other != 0 {
+			steps = append(steps, &step{phase: phaseEvents, key: firstLink + 2*uint64(line) + key, build: fixed(entries...), done: func([]rules.Finding) { done(c, other) }})
+		}
+	}
+	add(0, columnmap.ColMother, l.mother, set(person, population.FieldMother, population.Facts{Mother: l.mother}))
+	add(1, columnmap.ColSpouse, l.spouse, set(person, population.FieldSpouse, population.Facts{Spouse: l.spouse}), set(l.spouse, population.FieldSpouse, population.Facts{Spouse: person}))
+	return steps
+}
+
+// An addedRow is a row that names a relative and whose person the import has added.
+type addedRow struct {
+	NamedRelatives
+	person population.ID
+}
+
+// linkAdded links the added persons to the mothers and spouses that their rows name in other households.
+func (r *run) linkAdded(ctx context.Context) error {
+	slices.SortFunc(r.added, func(a, b addedRow) int { return a.Line - b.Line })
+	var steps []*step
+	err := r.o.Store.View(ctx, func(v *register.View) error {
+		wed := make(map[population.ID]bool)
+		for _, n := range r.added {
+			if p := v.Person(n.person); p != nil && p.Active() {
+				date := later(r.book.options.Date, p.Stays[len(p.Stays)-1].From)
+				steps = append(steps, findLink(v, p, n.NamedRelatives, wed).steps(n.Line, p.ID, date, func(columnmap.Column, population.ID) {})...)
 			}
 		}
 		return v.Err()
@@ -115,15 +169,7 @@ func (r *run) link(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return inParallel(ctx, slices.Values(changes), func(ctx context.Context, c change) error {
-		ans, err := r.submit(ctx, c.key, c.entries...)
-		if err == nil && !rules.AnyHard(ans.Findings) {
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			r.markChanged(c.line)
-		}
-		return err
-	})
+	return inParallel(ctx, slices.Values(steps), func(ctx context.Context, s *step) error { return r.newUnit().write(ctx, []*step{s}) })
 }
 
 // setByHand reports whether a user has changed the person's field outside an import.

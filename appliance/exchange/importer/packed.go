@@ -5,8 +5,6 @@ import (
 	"encoding/gob"
 	"fmt"
 	"slices"
-
-	"tramxa/appliance/population"
 )
 
 // During Run the households are stored as encoded bytes, which the garbage collector does not
@@ -18,8 +16,7 @@ const packedAtOnce = 256
 // packed is a Household with exported copies of the fields that gob would skip.
 type packed struct {
 	Household
-	Moved, Unmarried, Unlinked, Succeeded bool
-	ID                                    population.ID
+	Moved, HeadGone bool
 }
 
 func (b *Book) pack() error {
@@ -27,7 +24,7 @@ func (b *Book) pack() error {
 	for some := range slices.Chunk(b.Households, packedAtOnce) {
 		list := make([]packed, len(some))
 		for i, h := range some {
-			list[i] = packed{h, h.moved, h.unmarried, h.unlinked, h.succeeded, h.id}
+			list[i] = packed{h, h.moved, h.headGone}
 		}
 		var to bytes.Buffer
 		if err := gob.NewEncoder(&to).Encode(list); err != nil {
@@ -47,8 +44,7 @@ func unpack(b []byte) []Household {
 	out := make([]Household, len(list))
 	for i, p := range list {
 		out[i] = p.Household
-		out[i].moved, out[i].unmarried, out[i].unlinked, out[i].succeeded = p.Moved, p.Unmarried, p.Unlinked, p.Succeeded
-		out[i].id = p.ID
+		out[i].moved, out[i].headGone = p.Moved, p.HeadGone
 	}
 	return out
 }

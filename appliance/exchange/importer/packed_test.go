@@ -40,7 +40,7 @@ func TestPackRoundTrip(t *testing.T) {
 	want := make([]Household, packedAtOnce+3)
 	for i, n := 1, 0; i < len(want); i++ { // the first is empty
 		fill(reflect.ValueOf(&want[i]).Elem(), &n)
-		want[i].moved, want[i].unmarried = i%2 == 0, i%3 == 0
+		want[i].moved, want[i].headGone = i%2 == 0, i%3 == 0
 	}
 	b := &Book{Households: append([]Household(nil), want...)}
 	for range 2 {

@@ -7,12 +7,15 @@ import (
 	"strconv"
 
 	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/rowmatch"
+	"tramxa/appliance/population"
 )
 
 // spot is an area as the file gives it: an area number and a hamlet name.
 type spot struct {
 	number uint32
-	hamlet string // Key2
+	hamlet string // see assembly.key
+	former string // population.PlainNameKey
 }
 
 // stray is how many times rarer than usual a pair of area number and hamlet must be to count as a typo.
@@ -28,25 +31,26 @@ func (a *assembly) places() {
 	a.fillAreas()
 	count := make(map[spot]int)
 	for _, g := range a.groups {
-		count[spot{g.area, a.key(g.hamlet)}]++
+		count[a.spot(&g)]++
 	}
-	usual := make(map[string]spot) // of a hamlet
-	owner := make(map[uint32]spot) // of a number
+	usual := make(map[spot]spot) // by hamlet
+	owner := make(map[spot]spot) // by number
 	for _, s := range slices.SortedFunc(maps.Keys(count), func(x, y spot) int {
-		return cmp.Or(count[y]-count[x], cmp.Compare(x.number, y.number), cmp.Compare(x.hamlet, y.hamlet))
+		return cmp.Or(count[y]-count[x], cmp.Compare(x.number, y.number), cmp.Compare(x.hamlet, y.hamlet), cmp.Compare(x.former, y.former))
 	}) {
-		if _, ok := usual[s.hamlet]; !ok {
-			usual[s.hamlet] = s
+		if _, ok := usual[s.withoutNumber()]; !ok {
+			usual[s.withoutNumber()] = s
 		}
-		if _, ok := owner[s.number]; !ok {
-			owner[s.number] = s
+		if _, ok := owner[s.withoutHamlet()]; !ok {
+			owner[s.withoutHamlet()] = s
 		}
 	}
 	index := make(map[spot]int)
+	var spellings []map[string]int // by area
 	for i := range a.groups {
 		g := &a.groups[i]
-		s := spot{g.area, a.key(g.hamlet)}
-		home, own := usual[s.hamlet], owner[s.number]
+		s := a.spot(g)
+		home, own := usual[s.withoutNumber()], owner[s.withoutHamlet()]
 		switch {
 		case s.number == 0, s == home && s == own:
 		case s.hamlet != "" && s != home && count[s]*stray <= count[home]:
@@ -58,19 +62,39 @@ func (a *assembly) places() {
 			}
 			s = own
 		}
-		if s.number != 0 && s != owner[s.number] {
-			g.area = 0 // the number restarts in this hamlet, so the station assigns one
-		} else {
-			g.area = s.number
-		}
 		at, ok := index[s]
 		if !ok {
 			at = len(a.book.Areas)
 			index[s] = at
-			a.book.Areas = append(a.book.Areas, Area{Number: g.area, Hamlet: g.hamlet})
+			a.book.Areas = append(a.book.Areas, Area{Number: s.number, Former: g.former})
+			spellings = append(spellings, make(map[string]int))
+		}
+		if a.key(g.hamlet) == s.hamlet {
+			spellings[at][g.hamlet]++
 		}
 		g.Area = at
 	}
+	for i, counts := range spellings {
+		a.book.Areas[i].Hamlet = commonestSpelling(counts)
+	}
+}
+
+func (a *assembly) spot(g *group) spot {
+	return spot{g.area, a.key(g.hamlet), population.PlainNameKey(g.former)}
+}
+
+func (s spot) withoutNumber() spot { return spot{0, s.hamlet, s.former} }
+func (s spot) withoutHamlet() spot { return spot{s.number, "", s.former} }
+
+// commonestSpelling returns the commonest of a hamlet's spellings, preferring those with diacritics.
+func commonestSpelling(counts map[string]int) (best string) {
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		bare, bestBare := rowmatch.ParseHamlet(name).Bare(), rowmatch.ParseHamlet(best).Bare()
+		if best == "" || bestBare && !bare || bare == bestBare && counts[name] > counts[best] {
+			best = name
+		}
+	}
+	return best
 }
 
 func (g *group) lose(c columnmap.Column, written string, why Reason) {
@@ -78,16 +102,17 @@ func (g *group) lose(c columnmap.Column, written string, why Reason) {
 }
 
 // fillAreas gives a household without an area number that of the previous household in its
-// hamlet, or else of the next one. Files often state the number only once.
+// hamlet, or else of the next one. Files often state the number, and the former commune, only once.
 func (a *assembly) fillAreas() {
 	for _, step := range []int{1, -1} {
-		last := make(map[string]uint32)
+		last, former := make(map[string]uint32), ""
 		for i := range a.groups {
 			if step < 0 {
 				i = len(a.groups) - 1 - i
 			}
 			g := &a.groups[i]
-			k := a.key(g.hamlet)
+			g.former, former = cmp.Or(g.former, former), cmp.Or(g.former, former)
+			k := a.key(g.hamlet) + "\x00" + g.former
 			g.area = cmp.Or(g.area, last[k])
 			last[k] = g.area
 		}

@@ -1,11 +1,13 @@
 package importer
 
 import (
+	"bufio"
 	"context"
+	"crypto/sha256"
+	"fmt"
 
 	"tramxa/appliance/match"
 	"tramxa/appliance/population"
-	"tramxa/appliance/rules"
 )
 
 // Duplicate is a row whose person may already be in the register or in another row.
@@ -16,28 +18,48 @@ type Duplicate struct {
 }
 
 // Preview returns the result or error that Run would return, including ErrAlreadyImported,
-// without writing anything. It also looks for duplicates within the file.
+// without writing anything. It also looks for duplicates among the new persons.
 func Preview(ctx context.Context, b *Book, o Options) (*Result, error) {
 	r := newRun(b, o)
 	r.dry = true
-	broken, err := r.earlier(ctx)
-	if err != nil {
+	if err := r.findEarlier(ctx); err != nil {
 		return nil, err
 	}
 	if err := r.all(ctx); err != nil {
 		return nil, err
 	}
-	if broken == 0 && len(r.before) > 0 && !r.res.hasChanges() && len(r.res.Doubts) == 0 && len(r.res.StillInBook()) == 0 {
+	if r.op == 0 && len(r.before) > 0 && !r.res.hasChanges() && len(r.res.Items)+len(r.res.Doubts)+len(r.res.StillInBook()) == 0 {
 		return nil, errAlreadyImported
 	}
-	r.res.Duplicates = append(r.res.Duplicates, b.duplicates()...)
-	return &r.res, nil
+	r.res.Duplicates = append(r.res.Duplicates, r.duplicates()...)
+	return r.res, nil
 }
 
-func (b *Book) duplicates() []Duplicate {
-	people := make([]match.Person, 0, b.NumPersons())
-	for i, h := range b.Households {
+// digest returns a hash of everything that r tells the user about the import.
+func (r *Result) digest() (sum [sha256.Size]byte) {
+	h := sha256.New()
+	w := bufio.NewWriter(h)
+	fmt.Fprintln(w, r.Taken, r.Known, r.Changed, r.Households, r.Health, r.Places)
+	for _, it := range r.Items {
+		fmt.Fprintf(w, "%s %d %d %s %q\n", it.Kind, it.Line, it.Person, it.Choice, it.Changes)
+	}
+	for _, x := range r.Refused {
+		fmt.Fprintln(w, x.Line, x.Reason)
+	}
+	_ = w.Flush() // a hash accepts every write
+	h.Sum(sum[:0])
+	return sum
+}
+
+// duplicates returns the pairs of rows that may add one person twice.
+func (r *run) duplicates() []Duplicate {
+	defer limitMemory(r.book.Count)()
+	people := make([]match.Person, 0, r.res.Taken)
+	for i, h := range r.book.Households {
 		for k, m := range h.Members {
+			if s := r.rows[r.homes[i].first+k].state; s != rowNew && s != rowWritten {
+				continue
+			}
 			p := match.Person{
 				Ref: uint64(h.Lines[k]), Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Insurance: m.Insurance,
 				Household: uint64(i + 1), Area: uint64(h.Area + 1),
@@ -54,19 +76,4 @@ func (b *Book) duplicates() []Duplicate {
 		out = append(out, Duplicate{Line: int(people[p.B].Ref), OtherLine: int(people[p.A].Ref)})
 	}
 	return out
-}
-
-// countFindings adds the soft findings about imported persons to the result.
-func (r *run) countFindings(lines []int, fs []rules.Finding) {
-	for _, f := range fs {
-		r.res.Confirmed[f.Rule]++
-		if f.Rule[0] != 'X' || len(f.About) == 0 {
-			continue
-		}
-		i, _, ok := memberOf(f.Field)
-		if !ok || i >= len(lines) {
-			i = 0
-		}
-		r.res.Duplicates = append(r.res.Duplicates, Duplicate{Line: lines[i], Other: f.About[0]})
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	_ "embed"
 	"encoding/json"
+	"slices"
 	"sync"
 
 	"tramxa/appliance/exchange/columnmap"
@@ -19,34 +20,38 @@ type Reason = columnmap.Reason
 
 // The importer's own reasons. RuleRefused comes with a rule's finding.
 const (
-	SameNumber     Reason = "same_number"
-	SamePerson     Reason = "same_person"
-	UnknownArea    Reason = "unknown_area"
-	OtherArea      Reason = "other_area"
-	OtherHamlet    Reason = "other_hamlet"
-	NoHead         Reason = "no_head"
-	NumberAgain    Reason = "number_again"
-	RuleRefused    Reason = "rule"
-	RefusedEarlier Reason = "refused_earlier" // by the interrupted run
-	LeftBook       Reason = "left_book"
-	BookDiffers    Reason = "book_differs"
-	NotUnderstood  Reason = "not_understood" // the registrar found the command malformed, which is a bug
-	NewHead        Reason = "new_head"
-	NoMatch        Reason = "no_match"
-	Ambiguous      Reason = "ambiguous"
-	Similar        Reason = "similar"
-	Chosen         Reason = "chosen"
-	Skipped        Reason = "skipped"
-	NeedsUpdate    Reason = "needs_update"
-	BeforeBirth    Reason = "before_birth"
-	NotForMen      Reason = "not_for_men"
-	StoppedBefore  Reason = "stopped_before"
-	PregnantUser   Reason = "pregnant_user"
-	OtherInBook    Reason = "other_in_book"
-	AfterOpening   Reason = "after_opening"
-	NotMarried     Reason = "not_married"
-	StillInBook    Reason = "still_in_book"
-	AlreadyIn      Reason = "already_in" // for the whole file; see ErrAlreadyImported
+	SameNumber    Reason = "same_number"
+	SamePerson    Reason = "same_person"
+	UnknownArea   Reason = "unknown_area"
+	OtherArea     Reason = "other_area"
+	OtherHamlet   Reason = "other_hamlet"
+	NoHead        Reason = "no_head"
+	NumberAgain   Reason = "number_again"
+	RuleRefused   Reason = "rule"
+	LeftBook      Reason = "left_book"
+	BookDiffers   Reason = "book_differs"
+	NotUnderstood Reason = "not_understood" // the registrar found the command malformed, which is a bug
+	NewHead       Reason = "new_head"
+	NoMatch       Reason = "no_match"
+	Ambiguous     Reason = "ambiguous"
+	Similar       Reason = "similar"
+	Chosen        Reason = "chosen"
+	Skipped       Reason = "skipped"
+	NeedsUpdate   Reason = "needs_update"
+	BeforeBirth   Reason = "before_birth"
+	NotForMen     Reason = "not_for_men"
+	StoppedBefore Reason = "stopped_before"
+	PregnantUser  Reason = "pregnant_user"
+	OtherInBook   Reason = "other_in_book"
+	AfterOpening  Reason = "after_opening"
+	NotMarried    Reason = "not_married"
+	StillInBook   Reason = "still_in_book"
+	JoinedAbove   Reason = "joined_above"
+	OtherHead     Reason = "other_head"
+	NewBirth      Reason = "birth"
+	Waiting       Reason = "waiting"
+	Rejected      Reason = "rejected"
+	AlreadyIn     Reason = "already_in" // for the whole file; see ErrAlreadyImported
 )
 
 // Refusal describes a row that was not imported, with the reason.
@@ -56,6 +61,11 @@ type Refusal struct {
 	Reason  Reason           //
 	Finding *rules.Finding   // set for RuleRefused
 	Person  population.ID    // set for StillInBook
+}
+
+// Held reports whether the row waits for a decision, or was left out by one.
+func (r Refusal) Held() bool {
+	return slices.Contains([]Reason{NewBirth, Waiting, Rejected, Similar, Ambiguous, Skipped}, r.Reason)
 }
 
 //go:embed reasons.json

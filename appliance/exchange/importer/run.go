@@ -2,13 +2,15 @@ package importer
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"errors"
 	"iter"
+	"maps"
 	"slices"
 	"sync"
 
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/hint"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -48,7 +50,7 @@ type Result struct {
 	Refused    []Refusal        // by line; a line may have several
 	Lost       []DroppedValue   // dropped values, by line
 	Duplicates []Duplicate      // imported persons who may be duplicates
-	Doubts     []UncertainMatch // uncertain matches in health lists, by line
+	Doubts     []UncertainMatch // uncertain matches, by line
 	Health     HealthCounts
 	Households int            // new ones
 	Areas      int            // created
@@ -58,10 +60,22 @@ type Result struct {
 	Items  []*Item         // the differences between the file and the register, by line
 	Places []Place         // indexed like Book.Areas
 	Former *FormerQuestion // nil if no places collide, or the question is answered
+
+	basis   basis
+	origins int // areas of the register whose former commune is recorded
 }
 
 // RefusedLines returns the number of rows that were not imported.
 func (r *Result) RefusedLines() int { return r.Lines - r.Taken - r.Known }
+
+// StillInBook returns the rows that were skipped as dead or departed but whose persons are still residents.
+func (r *Result) StillInBook() []Refusal {
+	return slices.DeleteFunc(slices.Clone(r.Refused), func(x Refusal) bool { return x.Reason != StillInBook })
+}
+
+func (r *Result) hasChanges() bool { return r.Taken+r.Changed+r.origins > 0 }
+
+var errAlreadyImported = hint.Wrap(ErrAlreadyImported, "undo that import first")
 
 // ErrAlreadyImported is returned for a file that was imported before, has not been undone, and
 // adds nothing new.
@@ -80,31 +94,33 @@ const reason = "import"
 // which takes one fsync.
 const inFlight = journal.MaxGroup
 
-// Bases for the idempotency keys of the commands that create areas, link relatives and record health
-// data. A household's command is keyed by its row number.
+// Bases for the idempotency keys of the commands that create areas, link relatives, write other items and
+// record health data. A command that adds persons is keyed by its first row's number.
 const (
 	firstArea = 1 << 40
 	firstLink = 1 << 41
+	firstItem = 1 << 44
 	firstFact = 1 << 48
 )
 
+// A run is one preview or import. It matches the whole file with the register, and then plans and
+// writes it unit by unit. A preview differs only in how a unit's steps reach the registrar.
 type run struct {
-	o      Options
-	book   *Book
-	dry    bool
-	op     journal.Seq
-	before []journal.Seq   // finished imports of the same file
-	opened population.Date // the opening date of the book
+	o       Options
+	book    *Book
+	dry     bool
+	op      journal.Seq   // this import, or the interrupted one that a preview would resume
+	before  []journal.Seq // finished imports of the same file
+	imports map[journal.Seq]bool
+	opening register.Opening // before the import
+	opened  population.Date  // the opening date of the book after the import
 
-	areas  []population.ID // indexed like Book.Areas; 0 if rejected or not created
-	making []population.AreaDefined
-	people bool // the register already has persons
+	plan
 
-	mu      sync.Mutex
-	res     Result
-	done    int
-	ids     map[int]population.ID // the person of each imported line; 0 if new in a preview
-	changed map[int]bool          // lines that are counted as taken or changed
+	mu    sync.Mutex
+	res   *Result
+	done  int
+	added []addedRow
 }
 
 func newRun(b *Book, o Options) *run {
@@ -112,120 +128,149 @@ func newRun(b *Book, o Options) *run {
 		o.Progress = func(string, int, int) {}
 	}
 	b.open()
-	r := &run{o: o, book: b, ids: make(map[int]population.ID), changed: make(map[int]bool)}
-	r.res = Result{Lines: b.Count, Refused: slices.Clone(b.Refused), Confirmed: make(map[string]int)}
-	return r
+	return &run{o: o, book: b, res: &Result{Lines: b.Count, Refused: slices.Clone(b.Refused), Confirmed: make(map[string]int)}}
 }
 
 // Run imports b into the register and leaves b.Households empty. After an error, calling Run
 // again with the same file or Book resumes the import. If the error is ErrAlreadyImported,
-// nothing was written and the Result lists the rejected rows.
+// nothing was written and the Result lists the rejected rows and the items that are not accepted.
 func Run(ctx context.Context, b *Book, o Options) (*Result, error) {
 	r := newRun(b, o)
-	if err := r.begin(ctx); errors.Is(err, ErrAlreadyImported) {
-		return &r.res, err
-	} else if err != nil {
+	if err := r.findEarlier(ctx); err != nil {
 		return nil, err
 	}
+	if res, err := r.check(ctx); err != nil {
+		return res, err
+	}
+	if r.op == 0 {
+		var err error
+		r.op, err = o.Registrar.BeginOperation(ctx, o.Actor, population.OperationBegun{What: "import", Source: o.Source, Digest: b.Digest[:], Rows: uint32(b.Count)})
+		if err != nil {
+			return nil, err
+		}
+		r.imports[r.op] = true
+	}
+	r.res.Op = r.op
 	if err := r.all(ctx); err != nil {
 		return nil, err
 	}
-	return &r.res, o.Registrar.EndOperation(ctx, o.Actor, population.OperationEnded{
+	return r.res, o.Registrar.EndOperation(ctx, o.Actor, population.OperationEnded{
 		Operation: uint64(r.op), Taken: uint32(r.res.Taken + r.res.Changed), Refused: uint32(r.res.RefusedLines()),
 	})
 }
 
-func (r *run) all(ctx context.Context) error {
-	defer limitMemory(r.book.Count)()
-	err := r.o.Store.View(ctx, func(v *register.View) error {
-		return v.Persons(func(p *population.Person) bool { r.people = p.Exists(); return !r.people })
-	})
-	if err != nil {
-		return err
-	}
-	for _, step := range []func(context.Context) error{r.findMarked, r.makeAreas, r.households, r.link, r.health} {
-		if err := step(ctx); err != nil {
-			return err
-		}
-	}
-	sortRefused(r.res.Refused)
-	sortLost(r.res.Lost)
-	return nil
-}
-
-func (r *run) begin(ctx context.Context) (err error) {
-	r.op, err = r.earlier(ctx)
-	if r.res.Resumed = r.op != 0; err == nil && !r.res.Resumed {
-		if err := r.requireChanges(ctx); err != nil {
-			return err
-		}
-		r.op, err = r.o.Registrar.BeginOperation(ctx, r.o.Actor, population.OperationBegun{
-			What: "import", Source: r.o.Source, Digest: r.book.Digest[:], Rows: uint32(r.book.Count),
-		})
-	}
-	r.res.Op = r.op
-	return err
-}
-
-// earlier returns the interrupted import of the same file, or 0. It appends finished imports
-// that were not undone to r.before.
-func (r *run) earlier(ctx context.Context) (op journal.Seq, err error) {
-	err = r.o.Store.View(ctx, func(v *register.View) error {
+// findEarlier finds the register's imports, and among them those of the same file.
+func (r *run) findEarlier(ctx context.Context) error {
+	r.imports = make(map[journal.Seq]bool)
+	return r.o.Store.View(ctx, func(v *register.View) error {
+		r.res.basis = basis{v.Applied(), r.book.options.Date, maps.Clone(r.o.Decisions)}
 		for _, o := range v.Operations() {
+			r.imports[journal.Seq(o.ID)] = o.What == "import"
 			switch {
 			case o.What != "import" || v.IsOperationUndone(o.ID) || !bytes.Equal(o.Digest, r.book.Digest[:]):
 			case o.Ended:
 				r.before = append(r.before, journal.Seq(o.ID))
 			default:
-				op = journal.Seq(o.ID)
+				r.op, r.res.Resumed = journal.Seq(o.ID), true
 			}
 		}
-		return nil
+		return v.Err()
 	})
-	return op, err
 }
 
-// households imports all households concurrently. They are committed in any order, so in an
-// empty register their IDs are reserved in file order first.
-func (r *run) households(ctx context.Context) error {
-	total := r.book.NumPersons()
+// basis holds what a plan depends on besides the file.
+type basis struct {
+	applied   journal.Seq
+	date      population.Date
+	decisions Decisions
+}
+
+// check returns ErrPlanChanged if the import would differ from the preview that the user saw, and
+// ErrAlreadyImported if the file was imported before and changes nothing.
+func (r *run) check(ctx context.Context) (*Result, error) {
+	shown, now := r.o.Shown, r.res.basis
+	r.o.Shown = nil
+	again := r.op == 0 && len(r.before) > 0
+	current := shown != nil && shown.basis.applied == now.applied && shown.basis.date == now.date && maps.Equal(shown.basis.decisions, now.decisions)
+	if shown == nil && !again || current && (!again || shown.hasChanges()) {
+		return nil, nil
+	}
+	trial := newRun(r.book, r.o)
+	trial.dry, trial.op, trial.before, trial.imports = true, r.op, r.before, r.imports
+	switch err := trial.all(ctx); {
+	case err != nil:
+		return nil, err
+	case shown != nil && shown.digest() != trial.res.digest():
+		return nil, ErrPlanChanged
+	case again && !trial.res.hasChanges():
+		return trial.res, errAlreadyImported
+	}
+	return nil, nil
+}
+
+func (r *run) all(ctx context.Context) error {
+	defer limitMemory(r.book.Count)()
+	if err := r.o.Store.View(ctx, func(v *register.View) error { return r.match(ctx, v) }); err != nil {
+		return err
+	}
+	for _, stage := range []func(context.Context) error{r.writeAreas, r.writeHouseholds, r.writePatients, r.linkAdded} {
+		if err := stage(ctx); err != nil {
+			return err
+		}
+	}
+	sortRefused(r.res.Refused)
+	sortLost(r.res.Lost)
+	slices.SortStableFunc(r.res.Doubts, func(a, b UncertainMatch) int { return a.Line - b.Line })
+	slices.SortStableFunc(r.res.Duplicates, func(a, b Duplicate) int { return a.Line - b.Line })
+	slices.SortFunc(r.res.Items, func(a, b *Item) int {
+		return cmp.Or(a.Line-b.Line, cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Person, b.Person))
+	})
+	return nil
+}
+
+// writeHouseholds plans and writes the units concurrently. They are committed in any order, so in an
+// empty register the households' IDs are reserved in file order first.
+func (r *run) writeHouseholds(ctx context.Context) error {
+	total := len(r.rows)
 	var next population.ID
 	if !r.dry {
 		if err := r.book.pack(); err != nil {
 			return err
 		}
 	}
-	if !r.dry && !r.people {
+	if !r.dry && r.empty {
 		if _, err := r.o.Store.Update(ctx, func(tx *store.Tx) error { next = tx.NextID(); return nil }); err != nil {
 			return err
 		}
 	}
-	feed := func(list []Household, yield func(Household) bool) bool {
+	index, waiting := 0, make(map[int][]*family)
+	feed := func(list []Household, yield func([]*family) bool) bool {
 		for _, h := range list {
-			if r.areas[h.Area] == 0 && r.making[h.Area].Number == 0 {
+			f := &family{Household: h, home: r.homes[index]}
+			index++
+			if after := next + population.ID(1+len(h.Members)); next != 0 && after.Mint() == next.Mint() && r.areas[h.Area].refusal == nil {
+				f.reserved, next = next, after
+			}
+			unit := append(waiting[f.unit], f)
+			if waiting[f.unit] = unit; f.unit >= index { // a unit is named for its last household
 				continue
 			}
-			if after := next + population.ID(1+len(h.Members)); next != 0 && after.Mint() == next.Mint() {
-				for i := range h.Members {
-					h.Members[i].ID = next + population.ID(1+i)
-				}
-				h.id, next = next, after
-			}
+			delete(waiting, f.unit)
 			r.mu.Lock()
 			done := r.done
 			r.mu.Unlock()
-			if r.o.Progress(StageHouseholds, done, total); !yield(h) {
+			if r.o.Progress(StageHouseholds, done, total); !yield(unit) {
 				return false
 			}
 		}
 		return true
 	}
-	err := inParallel(ctx, func(yield func(Household) bool) {
+	err := inParallel(ctx, func(yield func([]*family) bool) {
 		more := feed(r.book.Households, yield)
 		for _, p := range r.book.packed {
 			more = more && feed(unpack(p), yield)
 		}
-	}, r.household)
+	}, func(ctx context.Context, families []*family) error { return r.newUnit().do(ctx, families, nil) })
 	r.o.Progress(StageHouseholds, r.done, total)
 	return err
 }
@@ -254,32 +299,4 @@ func inParallel[T any](ctx context.Context, items iter.Seq[T], do func(context.C
 	close(work)
 	wg.Wait()
 	return context.Cause(ctx)
-}
-
-// markTaken counts a row that added a new person. The caller holds r.mu.
-func (r *run) markTaken(line int, id population.ID) {
-	r.res.Taken++
-	if r.book.followsUp() {
-		r.ids[line], r.changed[line] = id, true
-	}
-}
-
-// markChanged counts, at most once, a row that updated an existing person. The caller holds r.mu.
-func (r *run) markChanged(line int) {
-	if !r.changed[line] {
-		r.changed[line] = true
-		r.res.Changed++
-	}
-}
-
-// followsUp reports whether the file has relatives or health data, which are imported after households.
-func (b *Book) followsUp() bool { return len(b.named)+len(b.health) > 0 }
-
-func (r *run) refuse(lines []int, why Refusal) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, n := range lines {
-		why.Line = n
-		r.res.Refused = append(r.res.Refused, why)
-	}
 }

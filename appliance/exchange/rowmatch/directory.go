@@ -36,6 +36,7 @@ type record struct {
 }
 
 type house struct {
+	id population.ID
 	area   int32
 	number population.HouseholdNumber
 	size   int32 // current members
@@ -69,7 +70,7 @@ func ReadDirectory(v *register.View) (*Directory, error) {
 	err := v.Households(func(h *population.Household) bool {
 		if at, ok := areas[h.Area]; ok {
 			houses[h.ID] = int32(len(d.houses))
-			d.houses = append(d.houses, house{area: at, number: h.Number})
+			d.houses = append(d.houses, house{id: h.ID, area: at, number: h.Number})
 		}
 		return true
 	})
@@ -114,6 +115,18 @@ func (d *Directory) AddHousehold(number uint32, hamlet string, n population.Hous
 		d.added[m.ID] = m
 		d.add(record{identity: identify(m.Name, m.Sex, m.Born, m.Number, m.Insurance, m.Relation), id: m.ID, houses: [3]int32{int32(len(d.houses) - 1), -1, -1}})
 	}
+}
+
+// Households returns the last household of a Result's Record, followed by earlier ones.
+func (d *Directory) Households(record population.ID) (ids []population.ID) {
+	if at := d.find(record); at >= 0 {
+		for _, h := range d.people[at].houses {
+			if h >= 0 {
+				ids = append(ids, d.houses[h].id)
+			}
+		}
+	}
+	return ids
 }
 
 // Empty reports whether the directory has no persons.

@@ -69,6 +69,8 @@ type Options struct {
 	// Present says that the list is about residents: of two persons who fit a row equally, it prefers
 	// the one who has not died or left.
 	Present bool
+	// ExactOnly skips the search for similar persons, for rows without a Group: a verdict is Sure or None.
+	ExactOnly bool
 }
 
 const maxCandidates = 8

@@ -57,7 +57,7 @@ func (m *matching) matchSingles(ctx context.Context, rows []int) error {
 		m.settle(c.row, c.at)
 		m.out[c.row].Alone = c.number != agrees && c.house != agrees && c.kin != agrees
 	}
-	if len(rest) == 0 {
+	if len(rest) == 0 || m.ExactOnly {
 		return ctx.Err()
 	}
 	similar := m.similarity(func(at int32) bool { return m.Repeats || !m.claimed[at] })

@@ -1,0 +1,170 @@
+package importer
+
+import (
+	"cmp"
+	"slices"
+
+	"tramxa/appliance/exchange/rowmatch"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// A home is the match of one household of the file.
+type home struct {
+	first, size int           // its part of plan.rows
+	id          population.ID // the register's household; 0 for a new one
+	unit        int           // the last household of the file that is planned together with this one
+	// number is the number of a new household, or the free number to propose for a known one that the
+	// file has elsewhere. It is zero if there is none.
+	number population.HouseholdNumber
+}
+
+// An overlapping is a household of the register that has, or had, members of a household of the file.
+type overlapping struct {
+	*population.Household
+	shared   int // members in common
+	current  int // of these, members who have not moved on
+	size     int // its members, and the shared ones who are not there any more
+	listed   int // members in the file
+	sameHead bool
+}
+
+// overlaps returns the register's households that share members with household i of the file.
+func (r *run) overlaps(v *register.View, d *rowmatch.Directory, i int) (list []overlapping) {
+	h := &r.book.Households[i]
+	for k, row := range r.rowsOf(i) {
+		for n, id := range d.Households(row.record) {
+			at := slices.IndexFunc(list, func(o overlapping) bool { return o.ID == id })
+			if at < 0 {
+				at, list = len(list), append(list, overlapping{Household: v.Household(id), size: len(v.Members(id)), listed: len(h.Members)})
+			}
+			o := &list[at]
+			if o.shared++; n == 0 {
+				o.current++
+			}
+			if n > 0 || row.state == rowGone || row.state == rowMerged {
+				o.size++
+			}
+			o.sameHead = o.sameHead || h.Members[k].Relation == population.RelHead && o.Head == row.record && n == 0
+		}
+	}
+	return list
+}
+
+// matches reports whether o is the file's household judging by its members alone: most of both agree, or
+// the head and a fair part. One member never suffices, unless she lives alone.
+func (o overlapping) matches() bool {
+	most := 2*o.shared > o.listed && 2*o.shared > o.size
+	return most || o.sameHead && (o.shared >= 2 && (2*o.shared >= o.listed || 2*o.shared > o.size) || o.size == 1 && o.listed == 2)
+}
+
+// findHomes gives each household of the register to at most one of the file, and joins into units the
+// households between which persons may move.
+func (r *run) findHomes(v *register.View, d *rowmatch.Directory) {
+	type bid struct {
+		household int
+		id        population.ID
+		rank      int
+	}
+	var bids []bid
+	for i := 0; i < len(r.homes) && !r.empty; i++ {
+		h, a := &r.book.Households[i], r.areas[r.book.Households[i].Area]
+		at := func(o *population.Household) bool {
+			return !h.Renumber && o.Number == h.Number && slices.Contains(a.same, o.Area)
+		}
+		list := r.overlaps(v, d, i)
+		for _, o := range list {
+			if placed := at(o.Household); o.matches() || placed && (o.sameHead || 2*o.shared > min(o.listed, o.size)) {
+				rank := min(o.shared, 1<<10)<<11 | min(o.current, 1<<10)
+				for bit, set := range []bool{placed, o.sameHead, !o.Closed} {
+					if set {
+						rank |= 1 << (24 + bit)
+					}
+				}
+				bids = append(bids, bid{i, o.ID, rank})
+			}
+		}
+		// Rows without a head are new members of the household that has their number.
+		if len(list) == 0 && h.Members[0].Relation != population.RelHead && !h.headGone && !h.Renumber && a.known() {
+			if id := v.HouseholdAt(a.id, h.Number); id != 0 {
+				bids = append(bids, bid{i, id, 0})
+			}
+		}
+	}
+	slices.SortStableFunc(bids, func(a, b bid) int { return b.rank - a.rank })
+	owners := make(map[population.ID]int)
+	for _, b := range bids {
+		if _, taken := owners[b.id]; !taken && r.homes[b.household].id == 0 {
+			owners[b.id], r.homes[b.household].id = b.household, b.id
+		}
+	}
+	root := func(i int) int {
+		for r.homes[i].unit != i {
+			r.homes[i].unit = r.homes[r.homes[i].unit].unit
+			i = r.homes[i].unit
+		}
+		return i
+	}
+	for i := range r.homes {
+		for _, row := range r.rowsOf(i) {
+			if row.state != rowKnown {
+				continue
+			}
+			from := d.Households(row.person)[0]
+			if _, taken := owners[from]; !taken {
+				owners[from] = i
+			}
+			a, b := root(i), root(owners[from])
+			r.homes[min(a, b)].unit = max(a, b)
+		}
+	}
+	for i := range r.homes {
+		r.homes[i].unit = root(i)
+	}
+}
+
+// numberHomes gives each new household a number that is free in its area, and finds the known
+// households that can take the area and number that the file gives them.
+func (r *run) numberHomes(v *register.View) {
+	type key struct {
+		area population.ID
+		n    population.HouseholdNumber
+	}
+	used := make(map[key]bool)
+	highest := make(map[population.ID]uint32)
+	free := func(k key) bool { return !used[k] && (isPlanned(k.area) || v.HouseholdAt(k.area, k.n) == 0) }
+	var clashes []int
+	for _, known := range []bool{false, true} {
+		for i := range r.homes {
+			h, home := &r.book.Households[i], &r.homes[i]
+			a := r.areas[h.Area]
+			k := key{a.id, h.Number}
+			have := v.Household(home.id)
+			if (have != nil && !have.Closed) != known {
+				continue
+			}
+			if known && slices.Contains(a.same, have.Area) {
+				k.area = have.Area
+			}
+			switch highest[k.area] = max(highest[k.area], k.n.Number); {
+			case known && (h.Renumber || k == key{have.Area, have.Number}):
+			case free(k):
+				home.number, used[k] = k.n, true
+			case !known:
+				clashes = append(clashes, i)
+			}
+		}
+	}
+	seen := make(map[population.ID]bool)
+	for _, i := range clashes {
+		id := r.areas[r.book.Households[i].Area].id
+		if !seen[id] && !isPlanned(id) {
+			for _, h := range v.HouseholdsOf(id) {
+				highest[id] = max(highest[id], h.Number.Number)
+			}
+		}
+		seen[id] = true
+		highest[id] = cmp.Or(highest[id]+1, 1)
+		r.homes[i].number = population.HouseholdNumber{Number: highest[id]}
+	}
+}

@@ -1,0 +1,107 @@
+package importer
+
+import (
+	"slices"
+	"strings"
+
+	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register/timeline"
+	"tramxa/appliance/rules"
+)
+
+// planHead decides whether the rows' relations refer to the head of a known household. If the file has
+// another head, it proposes the change.
+func (u *unit) planHead(f *family) {
+	head := f.head()
+	if head == nil {
+		f.headed = !f.headGone
+		return
+	}
+	old := u.v.Person(f.have.Head)
+	if f.headed = old != nil && head.person == timeline.CanonicalID(u.v, old.ID); f.headed || old == nil || !head.placed && (head.state != rowNew || head.item != nil) {
+		return
+	}
+	kind := KindHead
+	for _, l := range u.v.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: f.id}) {
+		if e, ok := l.Entry.(population.HeadChanged); ok && e.Head == old.ID && (!u.imported(l.Seq) || u.book.options.Date.Before(e.Date) == population.Yes) {
+			kind = KindOverride
+		}
+	}
+	if head.state == rowNew && !u.item(KindPerson, head.line, head.Name, 0).Written() {
+		return
+	}
+	it := u.item(kind, head.line, head.Name, head.person)
+	it.Changes = append(it.Changes, Change{columnmap.ColHead, old.Name, head.Name})
+	if it.Written() {
+		u.changeHead(f, it, phaseHeads)
+	}
+}
+
+// changeHead plans the step that gives a known household the file's head and relations.
+func (u *unit) changeHead(f *family, it *Item, when phase) {
+	house := u.house(f.id)
+	e := population.HeadChanged{Household: f.id, Head: f.members[0].id, Date: later(u.asOf(), u.lastChange(f.id))}
+	for _, id := range house.members {
+		if id == e.Head {
+			continue
+		}
+		p, relation := u.v.Person(id), population.RelOther
+		if m := f.find(id); m != nil {
+			relation = m.Relation
+		}
+		if p != nil && relation != p.Relation {
+			e.Relations = append(e.Relations, population.MemberRelation{Person: id, Relation: relation})
+			it.Changes = append(it.Changes, Change{columnmap.ColRelation, p.Name + ": " + relationLabel(p.Relation), relationLabel(relation)})
+		}
+	}
+	house.head, house.related, f.headed = e.Head, true, true
+	u.carryOut(it, &step{phase: when, build: fixed(e)})
+}
+
+func relationLabel(c population.Code) string { return codelist.Label(codelist.Relation, c, "vi") }
+
+// lastChange returns the date of the latest entry about a household.
+func (u *unit) lastChange(household population.ID) (date population.Date) {
+	for _, l := range u.v.LiveEntries(population.Ref{Type: population.TypeHousehold, ID: household}) {
+		date = later(date, l.Entry.When())
+	}
+	return date
+}
+
+// planPlace fills a known household's empty address, and proposes another address, area or number.
+func (u *unit) planPlace(f *family) {
+	first := slices.IndexFunc(f.members, func(m *member) bool { return m.placed })
+	if first < 0 {
+		return
+	}
+	m, a := f.members[first], u.areas[f.Area]
+	e := population.HouseholdChanged{Household: f.id}
+	var changes []Change
+	if !f.number.IsZero() && a.refusal == nil {
+		if e.Number = f.number; !slices.Contains(a.same, f.have.Area) {
+			e.Area = a.id
+		}
+		changes = append(changes, Change{columnmap.ColNumber, u.placeOf(f.have), u.newPlace(f)})
+	}
+	if f.Address != "" && !sameName(f.Address, f.have.Address) && !strings.Contains(population.PlainNameKey(f.have.Address), population.PlainNameKey(f.Address)) {
+		e.Address = f.Address
+		changes = append(changes, Change{columnmap.ColAddress, f.have.Address, f.Address})
+	}
+	if len(changes) == 0 {
+		return
+	}
+	kind := KindPlace
+	if e.Number.IsZero() && f.have.Address == "" {
+		kind = KindFill
+	}
+	e.Date = later(u.book.options.Date, u.lastChange(f.id))
+	it := u.item(kind, m.line, m.Name, m.person)
+	if it.Changes = append(it.Changes, changes...); it.Written() {
+		u.carryOut(it, &step{phase: phaseHeads, key: firstItem + 1<<43 + uint64(m.line), build: fixed(e), fail: func(found rules.Finding) {
+			it.Changes = slices.DeleteFunc(it.Changes, func(c Change) bool { return slices.Contains(changes, c) })
+			u.drop(DroppedValue{Line: m.line, Column: changes[0].Column, Written: changes[0].New, Reason: RuleRefused, Finding: found.Rule})
+		}})
+	}
+}

@@ -1,0 +1,238 @@
+package importer
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/population"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+)
+
+// founder reports whether m is a new person who can be registered with her new household.
+func (u *unit) founder(m *member) bool {
+	date := u.book.options.Date
+	return m.state == rowNew && (m.item == nil || m.item.Choice == AsCorrection && (date.IsZero() || date.Before(m.Born) != population.Yes))
+}
+
+// planNewHousehold plans a household that the register lacks, or has closed. Its head splits it from
+// her own if she is known, and reopens it if she returns. Otherwise its new persons open it.
+func (u *unit) planNewHousehold(f *family) {
+	founders := slices.DeleteFunc(slices.Clone(f.members), func(m *member) bool { return !u.founder(m) })
+	movers := slices.DeleteFunc(slices.Clone(f.members), func(m *member) bool { return m.state != rowKnown })
+	f.blocked = Refusal{Reason: Waiting}
+	head := f.head()
+	if head != nil && head.state == rowGone && head.item != nil && head.item.Written() && u.planReopening(f, head) {
+		return
+	}
+	if why := u.areas[f.Area].refusal; why != nil {
+		f.blocked = *why
+		return
+	}
+	if head != nil && head.state == rowKnown {
+		if it := u.proposeSplit(f, movers); it.Written() || it.Kind != KindTwice && !it.Decided && len(founders) <= len(movers) {
+			return
+		}
+	}
+	if len(founders) == 0 { // a household of children born since the opening
+		founders = slices.DeleteFunc(slices.Clone(f.members[:1]), func(m *member) bool { return m.state != rowNew || !m.item.Written() })
+	}
+	if len(founders) == 0 {
+		return
+	}
+	it := u.item(KindHousehold, f.Lines[0], founders[0].Name, 0)
+	it.Changes = u.describeHousehold(f, founders)
+	if !it.Written() {
+		f.blocked = Refusal{Reason: Rejected}
+		return
+	}
+	f.target, f.since, f.headed = plannedHousehold(f.Lines[0]), u.book.options.Date, true
+	if founders[0] != head {
+		succeed(f, founders)
+	}
+	if f.number != f.Number && !f.Renumber {
+		founders[0].lost = append(founders[0].lost, DroppedValue{Line: founders[0].line, Column: columnmap.ColNumber, Written: f.Number.String(), Reason: NumberAgain})
+	}
+	founders = founders[:min(len(founders), maxMembers)]
+	for _, m := range founders {
+		m.placed = true
+	}
+	u.carryOut(it, (&opening{unit: u, f: f, members: founders, item: it}).step())
+}
+
+// maxMembers is the most members that fit in one HouseholdOpened entry, beside the household itself.
+const maxMembers = population.MaxEntities - 1
+
+// describeHousehold returns the changes that a new household with the given members makes.
+func (u *unit) describeHousehold(f *family, members []*member) []Change {
+	list := append(make([]Change, 0, 1+len(members)), Change{Column: columnmap.ColNumber, New: u.newPlace(f)})
+	for _, m := range members {
+		list = append(list, Change{Column: columnmap.ColName, New: m.Name})
+		if m.item != nil {
+			m.item.Changes = describePerson(m)
+		}
+	}
+	return list
+}
+
+// succeed makes one of members the head of a household whose head is missing, and puts her first: the
+// first row if its relation cannot be read, or else the spouse, or else the first member. It converts
+// the family's relations to the missing head if it can, and reports the others as missing.
+func succeed(f *family, members []*member) {
+	unread := func(l DroppedValue) bool { return l.Column == columnmap.ColRelation }
+	at := 0
+	guessed := !f.headGone && f.head() == nil && members[0].index == 0 && slices.ContainsFunc(members[0].lost, unread)
+	if !guessed {
+		at = max(0, slices.IndexFunc(members, func(m *member) bool { return m.Relation == population.RelSpouse }))
+	}
+	head, was := members[at], members[at].Relation
+	copy(members[1:], members[:at])
+	members[0], head.Relation = head, population.RelHead
+	head.lost = append(head.lost, DroppedValue{Line: head.line, Column: columnmap.ColRelation, Reason: NewHead})
+	for _, m := range f.members {
+		switch {
+		case m == head, guessed:
+		case m.Relation == population.RelHead && was == population.RelSpouse:
+			m.Relation = population.RelSpouse
+		case was == population.RelSpouse:
+		case was == population.RelChild && m.Relation == population.RelChild:
+			m.Relation = population.RelSibling
+		default:
+			m.Relation = population.RelOther
+			m.lost = append(m.lost, DroppedValue{Line: m.line, Column: columnmap.ColRelation, Reason: columnmap.NoRelation})
+		}
+	}
+}
+
+// An opening is the step that registers a new household with its members.
+type opening struct {
+	*unit
+	f         *family
+	members   []*member
+	item      *Item
+	unlinked  bool // the rules reject the named relatives
+	unmarried bool // the rules reject the link between head and spouse
+}
+
+func (o *opening) step() *step {
+	return &step{phase: phaseOpen, key: uint64(o.members[0].line), build: o.build, repair: o.repair,
+		done: func(soft []rules.Finding) {
+			o.out.Households++
+			o.item.Changes = o.describeHousehold(o.f, o.members)
+			for _, m := range o.members {
+				o.taken(o.f, m)
+			}
+			o.noteDuplicates(o.members, soft)
+		},
+		fail: func(f rules.Finding) {
+			o.item.Changes = nil
+			for _, m := range o.members {
+				o.refuse(m, Refusal{Column: householdColumn(f.Field), Reason: RuleRefused, Finding: &f})
+			}
+		}}
+}
+
+// build links a head with exactly one spouse to that spouse, and other relatives only if a row names them.
+func (o *opening) build() command {
+	f := o.f
+	rows := Household{Named: f.Named}
+	e := population.HouseholdOpened{ID: f.reserved, Type: f.Type, Area: o.areas[f.Area].id, Number: f.number, Address: f.Address, Date: o.book.options.Date}
+	makes := []population.ID{f.target}
+	for i, m := range o.members {
+		e.Members, makes = append(e.Members, m.Member), append(makes, m.id)
+		rows.Lines, rows.Lost = append(rows.Lines, m.line), append(rows.Lost, m.lost...)
+		if f.reserved != 0 {
+			e.Members[i].ID = f.reserved + population.ID(1+i)
+		}
+	}
+	e.Note = note(rows)
+	if spouse := spouseOf(e.Members); spouse > 0 && !o.unmarried {
+		e.Members[0].Spouse, e.Members[spouse].Spouse = registrar.PlaceholderID(2+spouse), registrar.PlaceholderID(2)
+	}
+	var stops []population.Entry
+	if !o.unlinked {
+		stops = stateKin(&e, &rows, o.unmarried)
+	}
+	return command{append([]population.Entry{e}, stops...), makes}
+}
+
+// repair removes the value that a hard finding names, or the whole row if the value is required.
+func (o *opening) repair(f rules.Finding) bool {
+	i, name, ok := memberOf(f.Field)
+	column := householdColumn(f.Field)
+	switch {
+	case len(o.f.Named) > 0 && !o.unlinked && (!ok && column == "" || name == "mother" || name == "father"):
+		o.unlinked = true // the links that can be made are made one by one later
+	case !ok && column == columnmap.ColAddress && o.f.Address != "":
+		head := o.members[0]
+		head.lost = append(head.lost, DroppedValue{Line: head.line, Column: column, Written: o.f.Address, Reason: RuleRefused, Finding: f.Rule})
+		o.f.Address = ""
+	case !ok || i >= len(o.members):
+		return false
+	case name == "spouse" && !o.unmarried:
+		o.unmarried = true
+	case o.members[i].dropValue(f):
+	case len(o.members) == 1:
+		return false
+	default:
+		o.refuse(o.members[i], Refusal{Column: columnmap.Column(name), Reason: RuleRefused, Finding: &f})
+		if o.members = slices.Delete(o.members, i, i+1); i == 0 {
+			succeed(o.f, o.members)
+		}
+	}
+	return true
+}
+
+// dropValue clears the value that a hard finding names, and reports whether there was an optional one.
+func (m *member) dropValue(f rules.Finding) bool {
+	c, written, ok := without(&m.Member, f.Field[strings.LastIndexByte(f.Field, '.')+1:])
+	if ok {
+		m.lost = append(m.lost, DroppedValue{Line: m.line, Column: c, Written: written, Reason: RuleRefused, Finding: f.Rule})
+	}
+	return ok
+}
+
+// spouseOf returns the index of the head's only spouse, or 0.
+func spouseOf(members []population.Member) (spouse int) {
+	for i, m := range members {
+		if m.Relation == population.RelSpouse {
+			if spouse != 0 {
+				return 0
+			}
+			spouse = i
+		}
+	}
+	if !married(members[0]) || !married(members[spouse]) {
+		return 0
+	}
+	return spouse
+}
+
+func married(m population.Member) bool { return m.Marital == 0 || m.Marital == population.Married }
+
+// memberOf parses a field path such as "members[3].number" or "entries[1].members[3].number".
+func memberOf(path string) (i int, name string, ok bool) {
+	_, rest, ok := strings.Cut(path, "members[")
+	if !ok {
+		return 0, "", false
+	}
+	num, name, ok := strings.Cut(rest, "]")
+	i, err := strconv.Atoi(num)
+	if !ok || err != nil || i < 0 {
+		return 0, "", false
+	}
+	return i, strings.TrimPrefix(name, "."), true
+}
+
+func householdColumn(path string) columnmap.Column {
+	if i := strings.LastIndexByte(path, '.'); i >= 0 {
+		path = path[i+1:]
+	}
+	switch path {
+	case "number", "area", "address", "type":
+		return columnmap.Column(path)
+	}
+	return ""
+}

@@ -1,0 +1,186 @@
+package importer
+
+import (
+	"cmp"
+	"slices"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/population"
+	"tramxa/appliance/rules"
+)
+
+// planPersons plans what remains for each row of a family once the households are settled.
+func (u *unit) planPersons(f *family) {
+	for _, m := range f.members {
+		switch m.state {
+		case rowNew:
+			if !m.placed {
+				u.planAddition(f, m)
+			}
+		case rowGone:
+			if m.item != nil && m.item.Written() && f.target != 0 {
+				u.add(f, m, AsArrival)
+			} else {
+				u.refuse(m, Refusal{Reason: LeftBook})
+			}
+		case rowWritten:
+			u.taken(f, m)
+		case rowMerged:
+			u.out.Known++
+		}
+	}
+	for _, m := range f.members {
+		if m.state == rowKnown {
+			u.out.Known++
+			u.drop(m.lost...)
+			u.planValues(f, m)
+			u.planLinks(f, m)
+		}
+	}
+}
+
+// describePerson returns the changes that a new person makes.
+func describePerson(m *member) []Change {
+	list := []Change{{Column: columnmap.ColName, New: m.Name}}
+	if !m.Born.IsZero() {
+		list = append(list, Change{Column: columnmap.ColBorn, New: m.Born.Vi()})
+	}
+	return list
+}
+
+// planAddition proposes a new person who is not among the founders of a new household.
+func (u *unit) planAddition(f *family, m *member) {
+	if f.target == 0 {
+		u.refuse(m, f.blocked)
+		return
+	}
+	if m.item == nil {
+		m.item = u.item(KindPerson, m.line, m.Name, 0)
+	}
+	m.item.Changes = append(describePerson(m), Change{Column: columnmap.ColNumber, New: u.targetPlace(f)})
+	switch choice := m.item.Choice; {
+	case choice == Undecided:
+		u.refuse(m, Refusal{Column: columnmap.ColBorn, Reason: NewBirth})
+	case choice == Reject:
+		u.refuse(m, Refusal{Reason: Rejected})
+	case choice == Accept && m.item.Kind == KindPerson:
+		u.add(f, m, AsCorrection)
+	default:
+		u.add(f, m, choice)
+	}
+}
+
+// add plans the step that puts a new or returning person into the family's target: as a birth for Accept,
+// as an arrival for AsArrival, and as a first registration for AsCorrection.
+func (u *unit) add(f *family, m *member, how Choice) {
+	m.placed = true
+	s := &step{phase: phaseMembers, key: uint64(m.line), repair: m.dropValue}
+	reopens := m.p != nil && f.have == nil && !isPlanned(f.target)
+	switch {
+	case m.Relation == population.RelHead && reopens:
+	case m.Relation == population.RelHead && f.headed && f.have != nil: // a step makes her the head
+		m.Relation, s.phase = population.RelOther, phaseOpen
+	case m.Relation != population.RelOther && (!f.headed || m.Relation == population.RelHead):
+		m.lost = append(m.lost, DroppedValue{Line: m.line, Column: columnmap.ColRelation, Written: relationLabel(m.Relation), Reason: OtherHead})
+		m.Relation = population.RelOther
+	}
+	date, motherName := u.book.options.Date, ""
+	if how != AsCorrection {
+		date = u.asOf()
+	}
+	if !date.IsZero() {
+		date = later(later(date, f.since), m.Born.First())
+	}
+	if how == Accept {
+		s.phase = phaseBirths
+		if k := f.named(m.index).Kin; k != nil {
+			motherName = k.Mother.Name
+		}
+		if mother := f.find(f.kin()[m.index].Mother); mother != nil {
+			m.Mother, motherName = mother.id, mother.Name
+			m.item.Changes = append(m.item.Changes, Change{Column: columnmap.ColMother, New: mother.Name})
+		}
+		s.repair = func(found rules.Finding) bool {
+			had := m.Mother != 0
+			m.Mother = 0 // she was not in the register on that day
+			return had || !slices.Contains([]string{"child.born", "date"}, found.Field) && m.dropValue(found)
+		}
+	}
+	s.build = func() command {
+		common := population.Common{Note: note(Household{Lines: []int{m.line}, Lost: m.lost})}
+		switch {
+		case m.p != nil:
+			back := population.Member{ID: m.person, Relation: m.Relation, Facts: m.p.Facts}
+			return command{entries: []population.Entry{population.Arrival{Household: f.target, Member: back, Date: date}}}
+		case how == AsArrival:
+			return command{[]population.Entry{population.Arrival{Common: common, Household: f.target, Member: m.Member, Date: date}}, []population.ID{m.id}}
+		case how == Accept:
+			e := population.Birth{Common: common, Household: f.target, Child: m.Member}
+			if m.Mother == 0 {
+				e.MotherName = motherName
+			}
+			return command{[]population.Entry{e}, []population.ID{m.id}}
+		}
+		return command{[]population.Entry{population.PersonRegistered{Common: common, Household: f.target, Member: m.Member, Date: date}}, []population.ID{m.id}}
+	}
+	s.done = func(soft []rules.Finding) {
+		if m.p != nil {
+			u.out.Known++
+			u.changed(m.line)
+			return
+		}
+		if m.Born.IsZero() {
+			m.item.Changes = slices.DeleteFunc(m.item.Changes, func(c Change) bool { return c.Column == columnmap.ColBorn })
+		}
+		u.taken(f, m)
+		u.noteDuplicates([]*member{m}, soft)
+	}
+	s.fail = func(found rules.Finding) {
+		m.item.Choice, m.item.Decided = Reject, true
+		u.refuse(m, Refusal{Reason: RuleRefused, Finding: &found})
+	}
+	u.carryOut(m.item, s)
+}
+
+// planLinks links a known person to the mother and the spouse that her row names.
+func (u *unit) planLinks(f *family, m *member) {
+	l := u.links[m.line]
+	if k := f.named(m.index).Kin; k != nil && m.placed && slices.ContainsFunc(f.members, func(o *member) bool { return o.state == rowNew }) {
+		// The relative may be a new member of the same household.
+		added := func(id population.ID, have population.ID, named columnmap.Relative, field population.Field) population.ID {
+			if o := f.find(id); o != nil && o.state == rowNew && o.placed && have == 0 && sameName(named.Name, o.Name) && !setByHand(u.v, m.id, field) {
+				return id
+			}
+			return 0
+		}
+		l.mother = cmp.Or(l.mother, added(f.kin()[m.index].Mother, m.p.Mother, k.Mother, population.FieldMother))
+		l.spouse = cmp.Or(l.spouse, added(f.kin()[m.index].Spouse, m.p.Spouse, k.Spouse, population.FieldSpouse))
+	}
+	if u.wedded[m.id] || u.wedded[l.spouse] || !m.placed {
+		l.spouse = 0
+	}
+	if l == (link{}) {
+		return
+	}
+	names, date := make(map[population.ID]string), later(u.book.options.Date, m.p.Stays[len(m.p.Stays)-1].From)
+	for _, id := range []population.ID{l.mother, l.spouse} {
+		if p := u.v.Person(id); p != nil {
+			names[id] = p.Name
+		} else if o := f.find(id); o != nil {
+			names[id] = o.Name
+		}
+	}
+	it := u.item(KindFill, m.line, m.Name, m.person)
+	if !it.Written() {
+		for i, id := range []population.ID{l.mother, l.spouse} {
+			if id != 0 {
+				it.Changes = append(it.Changes, Change{Column: [...]columnmap.Column{columnmap.ColMother, columnmap.ColSpouse}[i], New: names[id]})
+			}
+		}
+		return
+	}
+	u.steps = append(u.steps, l.steps(m.line, m.id, date, func(c columnmap.Column, other population.ID) {
+		it.Changes = append(it.Changes, Change{Column: c, New: names[other]})
+		u.changed(m.line)
+	})...)
+}

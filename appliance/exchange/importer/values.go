@@ -1,0 +1,190 @@
+package importer
+
+import (
+	"slices"
+	"strings"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/rowmatch"
+	"tramxa/appliance/population"
+	"tramxa/appliance/rules"
+)
+
+// A source says how the register came by the value of a person's field.
+type source struct {
+	typed    bool            // a user entered, confirmed or cleared it
+	date     population.Date // of the entry that set it
+	seq      uint64
+	replaced []string // the field's earlier values
+}
+
+// imported reports whether an import wrote the entry with the given sequence number.
+func (u *unit) imported(seq uint64) bool {
+	meta, ok := u.v.Meta(seq)
+	return ok && u.imports[meta.Envelope.Op]
+}
+
+// sourceOf replays a person's entries, given in fold order, to find the one that set a field.
+func (u *unit) sourceOf(id population.ID, live []population.LiveEntry, f field) (s source) {
+	value := func(entries []population.LiveEntry) string {
+		p := population.FoldPerson(id, entries)
+		return f.text(&population.Member{Relation: p.Relation, Facts: p.Facts})
+	}
+	last := ""
+	for i, l := range live {
+		now := value(live[:i+1])
+		written := value(append(live[:i:i], population.LiveEntry{Seq: l.Seq, Entry: u.v.OriginalEntry(l.Seq)})) // before any amendment
+		sets := now != last || now != written
+		switch e := l.Entry.(type) {
+		case population.InformationChanged:
+			sets = sets || slices.Contains(e.Changed, f.number)
+		case population.Marriage, population.Divorce:
+			sets = sets || f.number == population.FieldMarital
+		}
+		if sets {
+			s = source{now != written || !u.imported(l.Seq), l.Entry.When(), l.Seq, append(s.replaced, last, written)}
+		}
+		last = now
+	}
+	return s
+}
+
+// kindOf returns the kind of item that gives a person the file's value of a field.
+func (u *unit) kindOf(m *member, d rowmatch.Difference, s source) Kind {
+	date, f := u.book.options.Date, fieldOf(d.Field)
+	// A file that is imported again must not revert a later one.
+	stale := len(u.before) > 0 && s.seq > uint64(u.before[0]) && !u.importedFrom(s.seq)
+	newer := !date.IsZero() && date.Before(s.date) == population.Yes || stale || slices.Contains(s.replaced, f.text(&m.Member))
+	sincePassed := !date.IsZero() && later(s.date, u.opened).Before(date) == population.Yes
+	switch {
+	case d.Change == rowmatch.Filled && !s.typed && !slices.Contains(s.replaced, f.text(&m.Member)):
+		return KindFill
+	case newer:
+		return KindOverride
+	case d.Field == population.FieldMarital && sincePassed && m.Marital == population.Married && m.p.Marital != population.Separated && d.Change != rowmatch.Filled:
+		return KindMarriage
+	case d.Field == population.FieldMarital && sincePassed && m.Marital == population.Divorced && (m.p.Marital == population.Married || m.p.Marital == population.Separated):
+		return KindDivorce
+	case s.typed || d.Poorer:
+		return KindOverride
+	}
+	return KindCorrect
+}
+
+// importedFrom reports whether an import of this very file wrote the entry with the given sequence number.
+func (u *unit) importedFrom(seq uint64) bool {
+	meta, _ := u.v.Meta(seq)
+	return slices.Contains(u.before, meta.Envelope.Op) || meta.Envelope.Op == u.op && u.op != 0
+}
+
+// planValues plans the fields in which a resident's row differs from the register. A row in another
+// household than hers may be out of date, so it only fills empty fields.
+func (u *unit) planValues(f *family, m *member) {
+	p := m.p
+	if first := p.Stays[0].From; !first.IsZero() && first.Before(m.Born) == population.Yes && m.Born != p.Born {
+		u.drop(DroppedValue{Line: m.line, Column: columnmap.ColBorn, Written: m.Born.Vi(), Reason: columnmap.AfterBook})
+		m.Born = population.Date{}
+	}
+	list := rowmatch.Compare(p.Facts, m.Facts)
+	stays := m.placed && p.Household() == f.id
+	if h := u.houses[f.id]; stays && f.headed && (h == nil || !h.related) && m.Relation != p.Relation &&
+		m.Relation != population.RelOther && m.Relation != population.RelHead && p.Relation != population.RelHead {
+		list = append(list, rowmatch.Difference{Field: population.FieldRelation, Change: rowmatch.Replaced})
+	}
+	if len(list) == 0 {
+		return
+	}
+	live := population.InFoldOrder(u.v.LiveEntries(population.Ref{Type: population.TypePerson, ID: p.ID}))
+	c := &correction{unit: u, m: m, items: make(map[population.Field]*Item), date: later(u.book.options.Date, p.Stays[len(p.Stays)-1].From)}
+	have := population.Member{Relation: p.Relation, Facts: p.Facts}
+	for _, d := range list {
+		if !m.placed && d.Change == rowmatch.Replaced || d.Field == population.FieldMarital && u.wedded[p.ID] {
+			continue
+		}
+		field := fieldOf(d.Field)
+		s := u.sourceOf(p.ID, live, field)
+		kind, change := u.kindOf(m, d, s), Change{field.column, field.text(&have), field.text(&m.Member)}
+		it := u.item(kind, m.line, m.Name, p.ID)
+		it.Changes = append(it.Changes, change)
+		switch {
+		case (kind == KindMarriage || kind == KindDivorce) && it.Choice == Accept:
+			u.planMarriage(f, m, it)
+		case it.Written():
+			c.items[d.Field], c.date = it, later(c.date, s.date)
+		case kind == KindOverride:
+			u.drop(DroppedValue{Line: m.line, Column: field.column, Written: change.New, Reason: BookDiffers})
+		}
+	}
+	if len(c.items) > 0 {
+		u.steps = append(u.steps, &step{phase: phaseValues, key: firstItem + 1<<41 + uint64(m.line), build: c.build, repair: c.repair,
+			done: func([]rules.Finding) { u.changed(m.line) }})
+	}
+}
+
+// A correction is the step that changes a person's fields.
+type correction struct {
+	*unit
+	m     *member
+	items map[population.Field]*Item // the fields to change
+	date  population.Date
+}
+
+func (c *correction) build() command {
+	if len(c.items) == 0 {
+		return command{}
+	}
+	var to population.Member
+	e := population.InformationChanged{Person: c.m.id, Date: c.date}
+	for number := range c.items {
+		fieldOf(number).copy(&to, &c.m.Member)
+		e.Changed = append(e.Changed, number)
+	}
+	slices.Sort(e.Changed)
+	e.To, e.Relation = to.Facts, to.Relation
+	return command{entries: []population.Entry{e}}
+}
+
+// repair drops the field that a finding names. A finding about a relative concerns the birthday or the
+// sex, if they change. Any other drops all fields.
+func (c *correction) repair(found rules.Finding) bool {
+	drop := func(match func(field) bool) (some bool) {
+		for _, f := range fields {
+			if it := c.items[f.number]; it != nil && match(f) {
+				it.Changes = slices.DeleteFunc(it.Changes, func(x Change) bool { return x.Column == f.column })
+				c.drop(DroppedValue{Line: c.m.line, Column: f.column, Written: f.text(&c.m.Member), Reason: RuleRefused, Finding: found.Rule})
+				delete(c.items, f.number)
+				some = true
+			}
+		}
+		return some
+	}
+	name := found.Field[strings.LastIndexByte(found.Field, '.')+1:]
+	return drop(func(f field) bool { return f.name == name }) || drop(func(f field) bool { return f.name == "born" }) ||
+		drop(func(f field) bool { return f.name == "sex" || f.name == "relation" }) || drop(func(field) bool { return true })
+}
+
+// planMarriage plans the accepted wedding or divorce of m. It is one event for both partners.
+func (u *unit) planMarriage(f *family, m *member, it *Item) {
+	if u.wedded == nil {
+		u.wedded = make(map[population.ID]bool)
+	}
+	date, partner := later(u.asOf(), m.p.Stays[len(m.p.Stays)-1].From), population.ID(0)
+	var e population.Entry
+	if it.Kind == KindDivorce {
+		if s := u.v.Person(u.v.WithKin(m.p).Spouse); s != nil && s.Active() {
+			partner = s.ID
+			it.Changes = append(it.Changes, Change{Column: columnmap.ColSpouse, Old: s.Name})
+		}
+		e = population.Divorce{A: m.id, B: partner, Date: date}
+	} else {
+		if s := f.find(f.kin()[m.index].Spouse); s != nil && (s.placed || s.state == rowKnown) {
+			partner = s.id
+			it.Changes = append(it.Changes, Change{Column: columnmap.ColSpouse, New: s.Name})
+		}
+		e = population.Marriage{A: m.id, B: partner, Date: date}
+	}
+	if u.wedded[m.id] = true; partner != 0 {
+		u.wedded[partner] = true
+	}
+	u.carryOut(it, &step{phase: phaseEvents, build: fixed(e)})
+}
