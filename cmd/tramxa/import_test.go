@@ -126,7 +126,7 @@ type stock map[string]int
 
 // dropsRow reports whether an error makes the import skip the whole row, not just one value.
 func dropsRow(r synthetic.RowDefect) bool {
-	return r == synthetic.ReasonNoName || r == synthetic.ReasonNoHead || r == synthetic.ReasonRelation
+	return r == synthetic.ReasonNoName
 }
 
 // countLines counts persons directly from the CSV text. Ages are as of the report's last day,

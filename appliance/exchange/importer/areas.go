@@ -32,13 +32,14 @@ func (a area) known() bool { return len(a.same) > 0 }
 // An areaEvidence holds what the households of an area of the file say about its place in the register.
 type areaEvidence struct {
 	Area
-	name    rowmatch.HamletName
-	votes   map[population.ID]int // known households, by their area in the register
-	known   int
-	adds    bool            // it has a person to add
-	named   []population.ID // the register's areas with its number and hamlet
-	clashes int             // households whose number another family has in the first of those
-	taken   bool            // another hamlet's area has its number
+	name     rowmatch.HamletName
+	votes    map[population.ID]int // known households, by their area in the register
+	known    int
+	adds     bool            // it has a person to add
+	named    []population.ID // the register's areas with its number and hamlet
+	clashes  int             // households whose number another family has in the first of those
+	stranger bool            // it is large, and shares a hamlet's name but no household with the register
+	taken    bool            // another hamlet's area has its number
 }
 
 // survey holds the register's open areas.
@@ -95,10 +96,10 @@ func (r *run) findAreas(v *register.View, d *rowmatch.Directory) {
 		}
 		most := e.clashes > 0 && 2*e.clashes > min(e.Households, len(v.HouseholdsOf(e.named[0])))
 		const several = 5
-		stranger := e.known == 0 && e.Households >= several && slices.ContainsFunc(s.areas, func(b territory.Area) bool {
+		e.stranger = e.known == 0 && e.Households >= several && slices.ContainsFunc(s.areas, func(b territory.Area) bool {
 			return e.Hamlet != "" && s.inHamlet(b, e.name, r.opened) && (e.Number == 0 || slices.Contains(e.named, b.ID)) && len(v.HouseholdsOf(b.ID)) > 0
 		})
-		if e.Former == "" && (e.taken || most && (e.clashes > 1 || e.Households == 1) || stranger) {
+		if e.Former == "" && (e.taken || most && (e.clashes > 1 || e.Households == 1) || e.stranger) {
 			question.Areas = append(question.Areas, e.Area)
 			question.Apart = question.Apart || e.taken || most && e.clashes > 1
 		}
@@ -125,7 +126,8 @@ func (r *run) findAreas(v *register.View, d *rowmatch.Directory) {
 		case mine != "":
 			return !ours || e.clashes > 1
 		}
-		return apart || ours && e.clashes > 1 && 2*e.clashes > e.Households
+		crowded := 2*e.clashes > e.Households
+		return apart && (!slices.Contains(e.named, b.ID) || crowded || e.clashes > 1 || e.stranger) || ours && crowded && e.clashes > 1
 	}
 	for i := range list {
 		if e, a := &list[i], &r.areas[i]; a.id == 0 {

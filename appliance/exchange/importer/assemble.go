@@ -341,6 +341,12 @@ func (a *assembly) isStray(above, g *group, below []group) bool {
 	if slices.ContainsFunc(above.Lines, func(line int) bool { return line > g.Lines[0] }) {
 		return len(g.Members) == 1
 	}
+	const generation = 15 // years
+	m, head := g.Members[0], above.Members[0]
+	if order := g.orders[0]; order != 0 && order != above.orders[len(above.orders)-1]+1 ||
+		m.Relation == population.RelChild && m.Born.Year != 0 && m.Born.Year < head.Born.Year+generation {
+		return false
+	}
 	n := g.Number.Number
 	inOrder := above.Number.Number < n && (len(below) == 0 || n < below[0].Number.Number || below[0].Number.Number <= above.Number.Number)
 	headless := slices.ContainsFunc(g.Lost, func(l DroppedValue) bool { return l.Column == columnmap.ColRelation && l.Line == g.Lines[0] })

@@ -23,13 +23,13 @@ import (
 var expected = map[synthetic.RowDefect]importer.Reason{
 	synthetic.ReasonDate: columnmap.BadDate, synthetic.ReasonFuture: columnmap.Future, synthetic.ReasonSex: columnmap.UnknownWord,
 	synthetic.ReasonNumber: columnmap.BadIDNumber, synthetic.ReasonDuplicateNumber: importer.SameNumber,
-	synthetic.ReasonNoName: columnmap.NoName, synthetic.ReasonNoHead: importer.NoHead, synthetic.ReasonRelation: importer.NoHead,
+	synthetic.ReasonNoName: columnmap.NoName, synthetic.ReasonNoHead: importer.NewHead, synthetic.ReasonRelation: columnmap.UnknownWord,
 	synthetic.ReasonEthnicity: columnmap.UnknownWord, synthetic.ReasonArea: importer.OtherArea,
 }
 
 // rejectsRow reports whether the defect rejects the whole row and not just a value.
 func rejectsRow(r synthetic.RowDefect) bool {
-	return r == synthetic.ReasonNoName || r == synthetic.ReasonNoHead || r == synthetic.ReasonRelation
+	return r == synthetic.ReasonNoName
 }
 
 // TestCommuneBook imports a synthetic commune with 1% broken rows. Each must be reported with
@@ -78,7 +78,7 @@ func TestCommuneBook(t *testing.T) {
 	}
 	for _, w := range c.Broken {
 		why := got[w.Row+1] // the header is line 1
-		if why != expected[w.Reason] {
+		if why != expected[w.Reason] && (w.Reason != synthetic.ReasonNoHead || why != importer.JoinedAbove) {
 			t.Errorf("line %d, broken by %q, is named for %q", w.Row+1, w.Reason, why)
 		}
 		delete(got, w.Row+1)

@@ -225,7 +225,8 @@ func (r *run) importedBefore(v *register.View) map[int]population.ID {
 			for k := range h.Members {
 				j := slices.IndexFunc(made, func(was population.Member) bool { return same(&was, &h.Members[k]) })
 				if j >= 0 && ids[h.Lines[k]] == 0 && v.Person(timeline.CanonicalID(v, made[j].ID)) != nil {
-					ids[h.Lines[k]], made = made[j].ID, slices.Delete(made, j, j+1)
+					ids[h.Lines[k]] = made[j].ID
+					made = slices.Delete(made, j, j+1)
 				}
 			}
 		}

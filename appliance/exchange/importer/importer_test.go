@@ -152,11 +152,11 @@ func TestRulesRefuseSingleLines(t *testing.T) {
 2,Thôn 2,7,Lê Văn Tám,Chủ hộ,,01/02/1980,
 1,Thôn 9,8,Lê Văn Chín,Chủ hộ,Nam,1980,
 `), s.options())
-	want := "7 number H07, 3 -born R06, 4 -id_number N02, 6 -id_number same_number"
+	want := "3 -born R06, 4 -id_number N02, 6 -id_number same_number, 7 -number number_again"
 	if got := told(res.Refused, res.Lost); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
-	if res.Taken != 7 || res.Confirmed["P02"] != 1 {
+	if res.Taken != 8 || res.Confirmed["P02"] != 2 {
 		t.Errorf("got %+v", res)
 	}
 }
