@@ -20,7 +20,7 @@ func stationCommand(std cliout.Stdio) *cobra.Command {
 		stationInitCommand(std), stationJoinCommand(std), stationReturnCommand(std), stationRunCommand(std),
 		stationStatusCommand(std), stationSyncCommand(std), stationDistrictCommand(std), stationRecordCommand(std), stationImportCommand(std),
 		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
-		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationUserCommand(std),
+		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationCompareCommand(std), stationUserCommand(std),
 		stationPhoneCommand(std), stationClockCommand(std))
 }
 

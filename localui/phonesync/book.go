@@ -41,7 +41,9 @@ func (p *Syncer) extractBook(ctx context.Context, phone phones.Phone) (*phonemsg
 				return err
 			}
 			for _, ask := range asks {
-				b.Visits = append(b.Visits, p.visit(b.Month, ask))
+				if ask.Household != nil { // the app lists questions by household
+					b.Visits = append(b.Visits, p.visit(b.Month, ask))
+				}
 			}
 		}
 		if p.o.Entries == nil {

@@ -1,6 +1,7 @@
 package phonesync
 
 import (
+	"cmp"
 	"strings"
 
 	"tramxa/appliance/fieldwork/visits"
@@ -29,6 +30,9 @@ func QuestionText(w localui.Localizer, month population.Period, a visits.Questio
 		return w.Text("round.mother", "names", strings.Join(a.Names, ", "))
 	case visits.Husband:
 		return w.Text("round.spouse", "names", strings.Join(a.Names, ", "))
+	case visits.Listed:
+		return w.Text("round.listed", "source", a.Source.Label().In(w.Lang), "name", cmp.Or(a.Row.Name, a.Row.With),
+			"event", strings.TrimSpace(strings.ToLower(a.Row.Kind.Label().In(w.Lang))+" "+a.Row.Date.Vi()))
 	case visits.Missing:
 		var names []string
 		for _, key := range a.Columns {

@@ -66,7 +66,7 @@ func New(o Options) (http.Handler, error) {
 		Calendar: orZero(o.Calendar), SignerRoots: orZero(o.SignerRoots), FinalizeState: orZero(o.Maintenance.FinalizeState)}
 
 	book := &bookpages.Pages{Station: kit, Accesses: o.Accesses}
-	imports := &importpages.Pages{Station: kit, Lists: o.Lists}
+	imports := &importpages.Pages{Station: kit, Lists: o.Lists, Slips: o.Slips}
 	territory := &territorypages.Pages{Station: kit}
 	moves := &movepages.Pages{Station: kit, SignSlip: o.SignSlip, Unmatched: o.Unmatched}
 	checks := &checkpages.Pages{Station: kit, BookPages: book, SampleOrders: orZero(o.SampleOrders)}

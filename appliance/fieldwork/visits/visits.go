@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/population"
 	"tramxa/appliance/population/kin"
 	"tramxa/appliance/register"
@@ -23,18 +24,22 @@ const (
 	Missing   Topic = "missing"   // fields that the reports need are empty
 	Mother    Topic = "mother"    // a child's mother is uncertain
 	Husband   Topic = "husband"   // a woman's husband is uncertain
+	Listed    Topic = "listed"    // another office lists an event, and it is unclear whose it is
 	Unchecked Topic = "unchecked" // an older person, not examined this year
 )
 
 // Question is one thing to ask about a person during a home visit.
 type Question struct {
 	Topic     Topic
-	Household *population.Household
+	Household *population.Household // nil, like Person, for a Listed event of which only the hamlet is known
 	Person    *population.Person
 	Date      population.Date // Expected: due date, if known; Overdue: date noticed; Renew: start of use
 	Method    population.Code
 	Names     []string // Mother, Husband: the candidates
 	Columns   []string // Missing: locale keys of the fields
+
+	Row    eventlist.Line   // Listed
+	Source eventlist.Source // Listed
 }
 
 // Questions returns the questions for an area in a month. It includes those based on health
@@ -56,7 +61,13 @@ func Questions(v *register.View, area population.ID, month population.Period, he
 			}
 		}
 	}
-	return r.asks, v.Err()
+	asks, err := listed(v, area, month)
+	if err != nil {
+		return nil, err
+	}
+	asks = append(asks, r.asks...)
+	slices.SortStableFunc(asks, byHousehold)
+	return asks, v.Err()
 }
 
 type round struct {

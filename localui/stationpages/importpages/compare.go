@@ -3,14 +3,13 @@ package importpages
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync"
 
 	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/rowmatch"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/lib/smallsort"
-	"tramxa/appliance/match"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
@@ -24,20 +23,15 @@ type comparison struct {
 	from  population.Date        // range of the list's birth dates
 	to    population.Date
 
-	mu     sync.Mutex
-	others *unlisted // see addedSince
+	mu    sync.Mutex
+	later *laterMatches // see matchesIn
 }
 
-// unlisted indexes the persons who are in the book but not in the uploaded list, as of one sequence number.
-type unlisted struct {
+// laterMatches holds what the book says, as of one sequence number, about the lines that matched nobody at first.
+type laterMatches struct {
 	at      journal.Seq
-	people  map[namedBorn]bool
-	numbers map[string]bool
-}
-
-type namedBorn struct {
-	name string // population.StrictNameKey
-	born population.Date
+	added   map[*listLine]bool          // the person has been added since
+	parents map[*listLine]population.ID // the mother, or else the father
 }
 
 type listLine struct {
@@ -56,51 +50,58 @@ type bookOnly struct {
 // compare matches each line of an uploaded list with a current resident, or else with a former one.
 func (s *Pages) compare(ctx context.Context, v intakeView, progress localui.Progress) (any, error) {
 	c := &comparison{met: make(map[population.ID]bool)}
-	var list []match.Person
 	for p := range v.Plan.People() {
 		l := listLine{Person: *p}
 		l.Lost = nil
 		c.lines = append(c.lines, l)
-		m := p.Member
-		list = append(list, match.Person{Ref: uint64(len(list) + 1), Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Insurance: m.Insurance,
-			Mother: match.Kin{Name: p.Kin.Mother.Name}, Father: match.Kin{Name: p.Kin.Father.Name}})
 	}
 	progress(i18n.Text{Vi: "Đang so với sổ", En: "comparing with the book"}, 0, 0)
-	var book []match.Person
-	err := s.View(ctx, func(b *register.View) (err error) {
-		book, err = match.ReadPersons(b, true)
-		return err
+	err := s.View(ctx, func(book *register.View) error {
+		found, err := rowmatch.Match(ctx, book, len(c.lines), func(i int) rowmatch.Row { return c.lines[i].row() }, rowmatch.Options{})
+		if err != nil {
+			return err
+		}
+		for i, m := range found {
+			if p := book.Person(m.Person); p != nil && m.Verdict >= rowmatch.Likely {
+				l := &c.lines[i]
+				l.who, l.gone, l.differs, c.met[p.ID] = p.ID, !p.Active(), l.differences(p), true
+			}
+		}
+		c.later = &laterMatches{at: book.Applied()}
+		if err := c.findParents(ctx, book, c.later); err != nil {
+			return err
+		}
+		return book.Persons(func(p *population.Person) bool {
+			if p.Active() && !c.met[p.ID] {
+				c.only = append(c.only, bookOnly{p.ID, p.Born})
+			}
+			return true
+		})
 	})
 	if err != nil {
 		return nil, err
 	}
-	here := slices.DeleteFunc(slices.Clone(book), func(p match.Person) bool { return p.Gone })
-	gone := slices.DeleteFunc(book, func(p match.Person) bool { return !p.Gone })
-	met := make([]bool, len(here))
-	var open []match.Person // lines that match no current resident
-	for i, l := range match.NewIndex(here).MatchRows(list) {
-		if l.Person < 0 {
-			open = append(open, list[i])
-			continue
-		}
-		met[l.Person] = true
-		c.lines[i].who = population.ID(here[l.Person].Ref)
-		c.met[c.lines[i].who] = true
-		c.lines[i].differs = append(l.Differs, l.Missing...)
-	}
-	for i, l := range match.NewIndex(gone).MatchRows(open) {
-		if l.Person >= 0 {
-			at := &c.lines[open[i].Ref-1]
-			at.who, at.gone = population.ID(gone[l.Person].Ref), true
-		}
-	}
-	for i, p := range here {
-		if !met[i] {
-			c.only = append(c.only, bookOnly{population.ID(p.Ref), p.Born})
-		}
-	}
 	c.span()
 	return c, ctx.Err()
+}
+
+func (l *listLine) row() rowmatch.Row {
+	m := l.Member
+	return rowmatch.Row{Name: m.Name, Sex: m.Sex, Born: m.Born, Number: m.Number, Insurance: m.Insurance,
+		Mother: l.Kin.Mother.Name, Father: l.Kin.Father.Name, Spouse: l.Kin.Spouse.Name, Head: l.Head, Hamlet: l.Hamlet, Area: l.Area, House: l.Number}
+}
+
+// comparedFields identify a person. Other offices' values for the remaining fields are not compared.
+var comparedFields = []population.Field{population.FieldName, population.FieldSex, population.FieldBorn, population.FieldNumber, population.FieldInsurance}
+
+// differences returns the fields in which the line adds to p or conflicts with p.
+func (l *listLine) differences(p *population.Person) (fields []population.Field) {
+	for _, d := range rowmatch.Compare(p.Facts, l.Member.Facts) {
+		if slices.Contains(comparedFields, d.Field) {
+			fields = append(fields, d.Field)
+		}
+	}
+	return fields
 }
 
 // span sets the range of the list's birth dates, ignoring the outer 0.5% at each end as possible typos.
@@ -145,7 +146,7 @@ const (
 // fields that still differ. Entries recorded since the upload may have resolved the difference.
 func (c *comparison) state(book *register.View, l *listLine) (lineState, []population.Field) {
 	switch {
-	case l.who == 0 && c.addedSince(book, l):
+	case l.who == 0 && c.matchesIn(book).added[l]:
 		return lineDone, nil
 	case l.who == 0:
 		return lineMissing, nil
@@ -160,7 +161,7 @@ func (c *comparison) state(book *register.View, l *listLine) (lineState, []popul
 		}
 		return lineGone, nil
 	}
-	left := slices.DeleteFunc(slices.Clone(l.differs), func(f population.Field) bool { return agrees(f, p.Facts, l.Member.Facts) })
+	left := l.differences(p)
 	switch {
 	case len(left) > 0 && p.Active():
 		return lineDiffers, left
@@ -170,86 +171,71 @@ func (c *comparison) state(book *register.View, l *listLine) (lineState, []popul
 	return lineSame, nil
 }
 
-// addedSince reports whether a person with a list line's name and birth date, or identity number, was
-// added to the book after the comparison.
-func (c *comparison) addedSince(book *register.View, l *listLine) bool {
-	o, m := c.unlistedIn(book), l.Member
-	return o.people[namedBorn{population.StrictNameKey(m.Name), m.Born}] || m.Number != "" && o.numbers[m.Number]
-}
-
-// unlistedIn returns the index of unmatched persons, which it rebuilds when the book has
-// changed. Looking up every line on every page view would take seconds.
-func (c *comparison) unlistedIn(book *register.View) *unlisted {
+// matchesIn matches the unmatched lines again if the book has changed.
+func (c *comparison) matchesIn(book *register.View) *laterMatches {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.others != nil && c.others.at == book.Applied() {
-		return c.others
+	if c.later.at == book.Applied() {
+		return c.later
 	}
-	o := &unlisted{at: book.Applied(), people: make(map[namedBorn]bool), numbers: make(map[string]bool)}
-	err := book.Persons(func(p *population.Person) bool {
-		if !p.Active() || c.met[p.ID] {
-			return true
-		}
-		o.people[namedBorn{population.StrictNameKey(p.Name), p.Born}] = true
-		if n, ok := population.NormalizePersonalNumber(p.Number); ok {
-			o.numbers[n] = true
-		}
-		return true
-	})
-	if err == nil { // otherwise the next view retries
-		c.others = o
+	ctx, open := context.Background(), c.unmatched()
+	later := &laterMatches{at: book.Applied(), added: make(map[*listLine]bool)}
+	found, err := rowmatch.Match(ctx, book, len(open), func(i int) rowmatch.Row { return open[i].row() }, rowmatch.Options{})
+	for i, m := range found {
+		later.added[open[i]] = m.Verdict >= rowmatch.Likely && !c.met[m.Person]
 	}
-	return o
+	if err == nil && c.findParents(ctx, book, later) == nil { // otherwise the view has the error
+		c.later = later
+	}
+	return later
 }
 
-func agrees(f population.Field, book, list population.Facts) bool {
-	switch f {
-	case population.FieldName:
-		return population.StrictNameKey(book.Name) == population.StrictNameKey(list.Name)
-	case population.FieldSex:
-		return book.Sex == list.Sex
-	case population.FieldBorn:
-		return book.Born == list.Born
-	case population.FieldNumber:
-		return book.Number == list.Number
-	case population.FieldInsurance:
-		return population.InsuranceCore(book.Insurance) == population.InsuranceCore(list.Insurance)
+func (c *comparison) unmatched() (lines []*listLine) {
+	for i := range c.lines {
+		if c.lines[i].who == 0 {
+			lines = append(lines, &c.lines[i])
+		}
 	}
-	return true
+	return lines
+}
+
+// findParents sets later.parents.
+func (c *comparison) findParents(ctx context.Context, book *register.View, later *laterMatches) error {
+	var children []*listLine
+	var rows []rowmatch.Row
+	for _, l := range c.unmatched() {
+		fits := func(_ population.Sex, born population.Date) bool {
+			least, most := born.AgeOn(l.Member.Born)
+			return most >= 12 && least <= 70
+		}
+		for _, p := range []columnmap.Relative{l.Kin.Father, l.Kin.Mother} { // the mother overrides the father
+			if p.Name != "" {
+				children = append(children, l)
+				rows = append(rows, rowmatch.Row{Name: p.Name, Born: p.Born, Number: p.Number, Hamlet: l.Hamlet, Area: l.Area, House: l.Number, Fits: fits})
+			}
+		}
+	}
+	if len(rows) == 0 {
+		return nil
+	}
+	found, err := rowmatch.Match(ctx, book, len(rows), func(i int) rowmatch.Row { return rows[i] }, rowmatch.Options{Repeats: true})
+	later.parents = make(map[*listLine]population.ID)
+	for i, m := range found {
+		if p := book.Person(m.Person); p != nil && p.Active() && m.Verdict >= rowmatch.Likely {
+			later.parents[children[i]] = p.ID
+		}
+	}
+	return err
 }
 
 // home finds the household of a listed person by the mother, the father or the household number. It
 // returns 0 if the household is uncertain. parent is the parent who identified it, if any.
-func (l *listLine) home(book *register.View) (home population.ID, parent *population.Person) {
-	for _, name := range []string{l.Kin.Mother.Name, l.Kin.Father.Name} {
-		if p := l.parent(book, name); p != nil {
-			return p.Household(), p
-		}
+func (c *comparison) home(book *register.View, l *listLine) (home population.ID, parent *population.Person) {
+	if p := book.Person(c.matchesIn(book).parents[l]); p != nil {
+		return p.Household(), p
 	}
 	if l.Area != 0 && l.Number.Number != 0 {
 		home = book.HouseholdAt(book.AreaByNumber(l.Area), l.Number)
 	}
 	return home, nil
-}
-
-// parent returns the only resident with the given name who is of an age to be the parent, or nil.
-func (l *listLine) parent(book *register.View, name string) *population.Person {
-	var found *population.Person
-	if strings.TrimSpace(name) == "" {
-		return nil
-	}
-	for _, id := range book.PersonsByName(population.PlainNameKey(name)) {
-		p := book.Person(id)
-		if p == nil || !p.Active() || population.StrictNameKey(p.Name) != population.StrictNameKey(name) {
-			continue
-		}
-		if least, most := p.Born.AgeOn(l.Member.Born); !l.Member.Born.IsZero() && (most < 12 || least > 70) {
-			continue
-		}
-		if found != nil {
-			return nil
-		}
-		found = p
-	}
-	return found
 }

@@ -18,10 +18,11 @@ import (
 // lineBody is the data of the page on which the user chooses the household for a person from an uploaded list.
 type lineBody struct {
 	compareRow
-	At    string
-	Text  string
-	Homes []homeChoice
-	New   []localui.Link
+	At       string
+	Text     string
+	Question string
+	Homes    []homeChoice
+	New      []localui.Link
 }
 
 // homeChoice is a candidate household, with links to the forms that add the person to it.
@@ -31,11 +32,14 @@ type homeChoice struct {
 }
 
 func (s *Pages) comparedLine(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	if f, i := s.eventOf(r.PathValue("so")); f != nil {
+		return s.eventLine(w, r, v, f, i)
+	}
 	c, i := s.lineOf(r.PathValue("so"))
 	if c == nil {
 		return localui.ErrNotFound
 	}
-	b := lineBody{At: pagekit.ComparePath, Text: strings.TrimSpace(r.URL.Query().Get("q"))}
+	b := lineBody{At: pagekit.ComparePath, Question: v.Text("compare.which_home"), Text: strings.TrimSpace(r.URL.Query().Get("q"))}
 	if !r.URL.Query().Has("q") { // search for a parent's name by default
 		b.Text = cmp.Or(c.lines[i].Kin.Mother.Name, c.lines[i].Kin.Father.Name)
 	}
@@ -89,12 +93,24 @@ func (s *Pages) lineOf(no string) (*comparison, int) {
 // FillForm prefills a form from a line of the uploaded list. The form's URL holds only the line's
 // index, not personal data.
 func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
+	if file, i := s.eventOf(no); file != nil {
+		file.fillForm(i, strings.HasPrefix(no, preparedForm), f, values)
+		return
+	}
 	c, i := s.lineOf(no)
 	if no == "" || c == nil {
 		return
 	}
 	l := c.lines[i]
-	prefix := cmp.Or(map[string]string{"sinh": "child.", "doi-thong-tin": "to.", "mo-ho": "members[0].", "ho-den": "members[0]."}[f.Slug], "member.")
+	if f.Kind == population.KindInformationChanged {
+		var fields []string
+		for _, field := range l.differs {
+			fields = append(fields, forms.FieldNames()[field-1].(string))
+		}
+		fillCorrection(l.Member.Facts, fields, values)
+		return
+	}
+	prefix := cmp.Or(map[string]string{"sinh": "child.", "mo-ho": "members[0].", "ho-den": "members[0]."}[f.Slug], "member.")
 	m := l.Member
 	m.Relation = 0 // the list's relation refers to another head
 	for path, value := range forms.ValuesOf(population.PersonRegistered{Member: m}) {
@@ -107,9 +123,21 @@ func (s *Pages) FillForm(no string, f *forms.Form, values url.Values) {
 	}
 }
 
+// fillCorrection sets the named fields of the form that corrects a person. The others keep the book's values.
+func fillCorrection(listed population.Facts, fields []string, values url.Values) {
+	all := forms.ValuesOf(population.PersonRegistered{Member: population.Member{Facts: listed}})
+	for _, name := range fields {
+		if value := all["member."+name]; value != "" {
+			values.Set("to."+name, value)
+		}
+	}
+}
+
 func (s *Pages) dismissLine(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
 	c, i := s.lineOf(r.PostForm.Get("dong"))
-	if c == nil {
+	if f, row := s.eventOf(r.PostForm.Get("dong")); f != nil {
+		i = row
+	} else if c == nil {
 		return localui.ErrNotFound
 	}
 	if err := s.compares.setDismissed(i, r.PostForm.Get("lai") == ""); err != nil {

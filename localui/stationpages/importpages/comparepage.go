@@ -11,6 +11,7 @@ import (
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/localui"
+	"tramxa/localui/printout"
 	"tramxa/localui/stationpages/pagekit"
 )
 
@@ -18,7 +19,8 @@ func (s *Pages) compareRoutes() {
 	if s.Lists == nil {
 		return
 	}
-	s.compares = &intake{kind: "compare", o: s.Lists, today: s.Today, analyze: s.compare, log: s.Log}
+	s.compares = &intake{kind: "compare", o: s.Lists, today: s.Today, analyze: s.compare, divert: s.readEvents, log: s.Log}
+	s.eventRoutes()
 	s.intakeRoutes(pagekit.ComparePath, s.compares)
 	s.Handle("GET "+pagekit.ComparePath, pagekit.RolesWrite, s.comparePage)
 	s.Handle("GET "+pagekit.ComparePath+"/dong/{so}", pagekit.RolesWrite, s.comparedLine)
@@ -52,6 +54,12 @@ type compareBody struct {
 	From, To string
 	More     int
 	Save     *pagekit.DownloadButton
+
+	File    string
+	Kinds   []localui.OptionView
+	Events  *eventsBody // nil unless the file lists events
+	History []minutesLine
+	Caveat  string
 }
 
 type compareRow struct {
@@ -67,10 +75,15 @@ type compareRow struct {
 type difference struct{ Label, Book, List string }
 
 func (s *Pages) comparePage(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	return s.showCompare(w, r, v, "")
+}
+
+// showCompare shows the comparison page. fault is the message for a failed action, or "".
+func (s *Pages) showCompare(w http.ResponseWriter, r *http.Request, v *localui.Visit, fault string) error {
 	now := s.compares.snapshot()
 	b := compareBody{At: pagekit.ComparePath, Task: s.compares.task.View(v.Localizer), NoFile: r.URL.Query().Has("thieu"), Tab: r.URL.Query().Get("xem")}
 	_, err := s.compares.task.State()
-	b.Fault = fileProblem(v.Localizer, err)
+	b.Fault, b.File, b.Kinds = cmp.Or(fault, fileProblem(v.Localizer, err)), now.File, kindOptions(v.Localizer)
 	c, _ := now.Found.(*comparison)
 	if b.Task.Running {
 		w.Header().Set("Refresh", "1; url="+pagekit.ComparePath)
@@ -78,6 +91,20 @@ func (s *Pages) comparePage(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	if now.Plan != nil {
 		b.Plan = viewOfPlan(v.Localizer, pagekit.ComparePath, now.File, now.Plan)
+	}
+	if f, ok := now.Found.(*eventFile); ok {
+		b.Fault = cmp.Or(b.Fault, eventProblem(v.Localizer, f.err))
+		if b.Events, err = s.eventsBody(r, v, now, f); err != nil {
+			return err
+		}
+	}
+	b.Caveat = printout.CompletenessCaveat.In(v.Lang)
+	err = s.View(r.Context(), func(book *register.View) (err error) {
+		b.History, err = minutesLines(v.Localizer, book)
+		return err
+	})
+	if err != nil {
+		return err
 	}
 	if c != nil {
 		if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
@@ -183,7 +210,7 @@ func rowOfCompare(w localui.Localizer, book *register.View, c *comparison, i int
 	case lineGone:
 		row.Main = &localui.Link{Href: row.Person.Href, Label: w.Text("compare.open")}
 	case lineMissing:
-		home, parent := l.home(book)
+		home, parent := c.home(book, l)
 		slug, label := l.form(today)
 		switch {
 		case home == 0:

@@ -15,12 +15,16 @@ import (
 // writeCompared exports one tab of the comparison.
 func (s *Pages) writeCompared(r *http.Request, v *localui.Visit, out tablewriter.Writer) (string, error) {
 	now := s.compares.snapshot()
+	name := "so-danh-sach-" + s.Today().String()
+	if f, ok := now.Found.(*eventFile); ok && f.list != nil {
+		return name, s.writeEvents(r, v, now, f, out)
+	}
 	c, _ := now.Found.(*comparison)
 	if c == nil {
 		return "", localui.ErrNotFound
 	}
 	tab := r.PostForm.Get("xem")
-	return "so-danh-sach-" + s.Today().String(), s.View(r.Context(), func(book *register.View) error {
+	return name, s.View(r.Context(), func(book *register.View) error {
 		if tab == onlyTab {
 			list := s.NewPersonWriter(book, v, out)
 			for _, id := range c.within(c.requestedSpan(r.PostForm)) {

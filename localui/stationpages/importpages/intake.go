@@ -34,6 +34,8 @@ type intake struct {
 	options func(ctx context.Context, o *columnmap.Options, said columnmap.Mapping) error
 	// analyze computes the preview or comparison once the plan has no open questions.
 	analyze func(ctx context.Context, v intakeView, say localui.Progress) (any, error)
+	// divert returns a result for a table that is no list of persons, or else nil. Such a table has no plan.
+	divert func(t *tablereader.Table, v intakeView) any
 
 	task localui.Task // the background task; one at a time
 
@@ -52,6 +54,7 @@ type intakeState struct {
 	File    string            `json:"file,omitempty"` // name of the file; "" if there is none
 	By      uint32            `json:"by,omitempty"`   // user who uploaded it
 	Mapping columnmap.Mapping `json:"mapping"`        // the user's corrections
+	Events  eventAnswers      `json:"events,omitzero"`
 	Begun   bool              `json:"begun,omitempty"`
 	Aside   []int             `json:"aside,omitempty"`  // dismissed lines
 	Result  json.RawMessage   `json:"result,omitempty"` // if set, the file has been deleted, unless rows wait for a decision
@@ -86,7 +89,7 @@ var errBusy = errors.New("a list is being processed")
 // snapshot returns the upload's current state, and starts parsing the file if no parse is cached.
 func (in *intake) snapshot() intakeView {
 	v := in.current()
-	if _, err := in.task.State(); err == nil && v.File != "" && v.Plan == nil && len(v.Result) == 0 {
+	if _, err := in.task.State(); err == nil && v.File != "" && v.Plan == nil && v.Found == nil && len(v.Result) == 0 {
 		in.read(nil)
 	}
 	return v
@@ -230,11 +233,11 @@ func (in *intake) process(ctx context.Context, plan *columnmap.Plan, progress lo
 	v := intakeView{intakeState: in.state, Plan: plan}
 	in.mu.Unlock()
 	if plan == nil {
-		if v.Plan, err = in.parse(ctx, v.Mapping); err != nil {
+		if v.Plan, v.Found, err = in.parse(ctx, v); err != nil {
 			return err
 		}
 	}
-	if len(v.Plan.Questions) == 0 { // otherwise the user must answer first
+	if v.Plan != nil && len(v.Plan.Questions) == 0 { // otherwise the user must answer first
 		if v.Found, err = in.analyze(ctx, v, progress); err != nil {
 			return err
 		}
@@ -251,24 +254,27 @@ func (in *intake) process(ctx context.Context, plan *columnmap.Plan, progress lo
 	return nil
 }
 
-func (in *intake) parse(ctx context.Context, said columnmap.Mapping) (*columnmap.Plan, error) {
+func (in *intake) parse(ctx context.Context, v intakeView) (p *columnmap.Plan, diverted any, err error) {
 	f, err := in.o.Uploads.Get(in.kind)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	t, err := tablereader.Read(f)
 	_ = f.Close()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
+	}
+	if diverted = in.divert(t, v); diverted != nil {
+		return nil, diverted, nil
 	}
 	o := columnmap.Options{Today: in.today()}
 	if in.options != nil {
-		if err := in.options(ctx, &o, said); err != nil {
-			return nil, err
+		if err := in.options(ctx, &o, v.Mapping); err != nil {
+			return nil, nil, err
 		}
 	}
-	p, _, err := in.o.Memory.Analyze(t, said, o)
-	return p, err
+	p, _, err = in.o.Memory.Analyze(t, v.Mapping, o)
+	return p, nil, err
 }
 
 // wait waits until the background task has ended, for at most d, and reports whether it has.
@@ -303,7 +309,7 @@ func (in *intake) evictIdle() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	switch left := idleIntake - time.Since(in.seen); {
-	case in.plan == nil:
+	case in.plan == nil && in.found == nil:
 	case running || left > 0:
 		time.AfterFunc(max(left, time.Minute), in.evictIdle)
 	default:

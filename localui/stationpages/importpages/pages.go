@@ -1,10 +1,11 @@
 // Package importpages serves the pages that take an uploaded list of persons and either import it
-// or compare it with the book.
+// or compare it with the book, and that compare lists of events.
 package importpages
 
 import (
 	"embed"
 
+	"tramxa/appliance/fieldwork/slip"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -18,6 +19,7 @@ func init() { localui.RegisterTemplates(files) }
 type Pages struct {
 	*pagekit.Station
 	Lists *ListOptions
+	Slips *slip.Store
 
 	imports  *intake // nil if Lists is
 	compares *intake

@@ -86,7 +86,10 @@ func (s *Pages) meetingPage(w http.ResponseWriter, r *http.Request, v *localui.V
 				return err
 			}
 			for _, ask := range asks {
-				line := meetingLine{Home: ask.Household.Number.String(), Who: ask.Person.Name, Born: ask.Person.Born.Year, Text: phonesync.QuestionText(v.Localizer, month.Next(), ask)}
+				line := meetingLine{Home: "?", Who: ask.Row.Name, Born: ask.Row.Born.Year, Text: phonesync.QuestionText(v.Localizer, month.Next(), ask)}
+				if ask.Household != nil {
+					line.Home, line.Who, line.Born = ask.Household.Number.String(), ask.Person.Name, ask.Person.Born.Year
+				}
 				if ask.Topic == visits.Unchecked {
 					sh.Old = append(sh.Old, line)
 				} else {

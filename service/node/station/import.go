@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/eventlist"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/lib/hint"
@@ -42,6 +43,9 @@ func (n *Node) handleImport(w http.ResponseWriter, r *http.Request) error {
 	t, err := tablereader.Read(r.Body)
 	if err != nil {
 		return inLanguage(err, call.lang)
+	}
+	if eventlist.Recognize(t, o.Today) == eventlist.OnlyEvents {
+		return hint.Wrap(cliout.Refusedf("%s", listsEvents.In(call.lang)), "nothing was written; use 'tramxa station compare FILE'")
 	}
 	memory := &importer.MappingStore{Dir: n.Dir, Inventory: n.Store().Inventory()}
 	plan, remembered, err := memory.Analyze(t, said, o)

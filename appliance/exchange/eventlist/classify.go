@@ -1,0 +1,351 @@
+package eventlist
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"tramxa/appliance/exchange/rowmatch"
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+)
+
+// Limits, in days, on the difference between two dates of the same event.
+const (
+	sameMove      = 45  // beyond it, a resident may have moved again
+	samePregnancy = 180 // no mother has two deliveries within it
+	sameWedding   = 366 // with an unknown spouse; registration may come long after the wedding
+	anyDistance   = math.MaxInt
+)
+
+// exit compares a death or a departure.
+func (c *comparer) exit(it *Item, f found) {
+	p := c.resolve(it, f.person)
+	if p == nil {
+		if c.unknown(it, it.Person, f.person); it.Group == Unclear {
+			it.Household = c.householdOf(it, f)
+		}
+		return
+	}
+	events := c.events.of(it.Kind, p.ID)
+	e := nearest(events, it.Date, anyDistance)
+	if e != nil && it.Kind == Departure && e.Seq != 0 && apart(e.Date, it.Date) > sameMove && e.Date.Before(it.Date) == population.Yes &&
+		p.Stays[len(p.Stays)-1].ToSeq != e.Seq && isResident(p, it.Date) {
+		e = nil // the person has returned since
+	}
+	switch {
+	case e != nil:
+		c.link(it, e, p.ID, it.Person)
+	case it.Kind == Departure && c.places.isOwn(it.Place) == population.Yes:
+		it.Group, it.Reason, it.Who = Ignored, WithinCommune, p.ID
+	default:
+		c.propose(it, p, f.person, it.Person)
+		c.once(it, p.ID)
+	}
+}
+
+// isResident reports whether p may have lived in the commune on a day. A person of the first
+// registration may have lived there for any time before it.
+func isResident(p *population.Person, day population.Date) bool {
+	return slices.ContainsFunc(p.Stays, func(s population.Stay) bool {
+		came := s.In == population.CauseRegistered || s.In == population.CauseMissed || day.Before(s.From) != population.Yes
+		return came && (s.Out == population.CauseNone || s.To.Before(day) != population.Yes)
+	})
+}
+
+// couple compares a marriage or a divorce. Either spouse may live in another commune.
+func (c *comparer) couple(it *Item, f found) {
+	type side struct {
+		Party
+		match rowmatch.Result
+		p     *population.Person
+	}
+	a, b := side{it.Person, f.person, c.resolve(it, f.person)}, side{it.Spouse, f.spouse, c.resolve(it, f.spouse)}
+	for _, s := range [][2]side{{a, b}, {b, a}} {
+		if e := c.coupleEvent(it, s[0].p, s[1].p, s[1].Name); e != nil {
+			c.link(it, e, s[0].p.ID, s[0].Party)
+			return
+		}
+	}
+	rank := func(s side) int { // the best evidence of a resident
+		if s.p == nil {
+			return 0
+		}
+		if !s.p.Active() || !isResident(s.p, it.Date) {
+			return 1
+		}
+		if c.places.isOwn(s.Address) == population.No && (s.Number == "" || s.Number != s.p.Number) {
+			return 2
+		}
+		return 2 + int(s.match.Verdict)
+	}
+	if rank(b) > rank(a) {
+		a, b = b, a
+		it.Person, it.Spouse = it.Spouse, it.Person
+	}
+	switch rank(a) {
+	case 0:
+		home := a.Party
+		if b.Address != "" && c.places.isOwn(a.Address) == population.No {
+			home = b.Party
+		}
+		c.unknown(it, home, a.match, b.match)
+		it.Areas = c.places.areasOf(home)
+		return
+	case 1:
+		it.Group, it.Reason, it.Who = Ignored, NotResident, a.p.ID
+		if last := a.p.Stays[len(a.p.Stays)-1]; isResident(a.p, it.Date) && last.Out != population.CauseOut {
+			it.Group, it.Reason, it.happened = Missing, Confirm, true // has left since
+		}
+		return
+	}
+	c.propose(it, a.p, a.match, a.Party)
+	if rank(b) > 2 {
+		it.Partner = b.p.ID
+	}
+	status := map[Kind]population.Code{Marriage: population.Married, Divorce: population.Divorced}[it.Kind]
+	before, _ := c.v.PersonAsOf(a.p.ID, it.Date.AddDays(-1), 0) // the view retains a read error
+	switch {
+	case it.Group != Missing:
+	case c.v.Opening().IsAfter(it.Date) && a.p.Marital == status:
+		it.Group, it.Reason, it.happened = Ignored, BeforeOpening, false
+	case a.p.Marital == status && (before == nil || before.Marital == status):
+		it.Group, it.Reason, it.happened = Unclear, SameStatus, false
+	case it.Clear() && (b.match.Verdict == rowmatch.Ambiguous || it.Partner != 0 && b.match.Verdict != rowmatch.Sure):
+		it.Reason = OtherSpouse
+	}
+	c.once(it, it.Who, it.Partner)
+}
+
+// coupleEvent returns the marriage or divorce of p that a row means, or nil. The other spouse is
+// given by name, and is nil if not found.
+func (c *comparer) coupleEvent(it *Item, p, other *population.Person, name string) *Event {
+	if p == nil {
+		return nil
+	}
+	events := c.events.of(it.Kind, p.ID)
+	same := slices.DeleteFunc(slices.Clone(events), func(e *Event) bool {
+		return !(other != nil && (e.Person == other.ID || e.Other == other.ID) || e.Name != "" && sameName(e.Name, name))
+	})
+	return cmp.Or(nearest(same, it.Date, anyDistance), nearest(events, it.Date, sameWedding))
+}
+
+// sameName reports whether two names may be spellings of one.
+func sameName(a, b string) bool { return population.LooseNameKey(a) == population.LooseNameKey(b) }
+
+// mayBeOne reports whether two descriptions of a child or newcomer do not contradict each other.
+func mayBeOne(a, b population.Facts) bool {
+	return !slices.ContainsFunc(rowmatch.Compare(a, b), func(d rowmatch.Difference) bool {
+		return d.Change == rowmatch.Replaced && !d.Poorer && (d.Field == population.FieldName || d.Field == population.FieldSex)
+	})
+}
+
+func (c *comparer) birth(it *Item, f found) {
+	mother, child := c.v.Person(f.mother.Person), c.resolve(it, f.person)
+	if child != nil && f.person.Verdict != rowmatch.Sure && f.mother.Verdict == rowmatch.Sure && child.Mother != 0 && canonical(c.v, child.Mother) != mother.ID {
+		child = nil // a namesake
+	}
+	siblings := c.siblings(mother, it.Date)
+	if child == nil || c.isTaken(child) {
+		child = cmp.Or(c.childAmong(it, siblings), child)
+	}
+	switch e := c.onSlip(it, f.mother.Person); {
+	case child != nil && c.isTaken(child) && !mayBeOne(c.events.of(Birth, child.ID)[0].row.Person.Facts, it.Person.Facts):
+		it.Group, it.Reason, it.Who = Unclear, Twin, cmp.Or(f.mother.Person, child.ID)
+	case child != nil:
+		c.knownChild(it, child)
+	case e != nil:
+		c.link(it, e, 0, it.Person)
+	case mother == nil:
+		c.unknown(it, it.Mother, f.mother, f.person)
+		if it.Group == Unclear {
+			it.Household, it.Partner = c.householdOf(it, f), f.father.Person
+			it.happened = f.person.Verdict == rowmatch.None && (len(it.Candidates) > 0 || len(it.Areas) > 0 || it.Household != 0)
+			c.onceByName(it)
+		}
+	default:
+		c.propose(it, mother, f.mother, it.Mother)
+		it.Household, it.Partner = mother.Household(), f.father.Person
+		if it.Group == Missing {
+			c.oncePerChild(it, siblings, f)
+		}
+	}
+}
+
+// isTaken reports whether an earlier row lists a child's birth.
+func (c *comparer) isTaken(child *population.Person) bool {
+	births := c.events.of(Birth, child.ID)
+	return len(births) > 0 && births[0].row != nil
+}
+
+// siblings returns the children born within one pregnancy of day who are or may be the mother's.
+func (c *comparer) siblings(mother *population.Person, day population.Date) (list []*population.Person) {
+	if mother == nil || day.IsZero() {
+		return nil
+	}
+	ids := slices.Concat(c.v.StatedChildren(mother.ID), c.v.Members(mother.Household()))
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		p := c.v.Person(id)
+		if p != nil && p.Same == 0 && (p.Mother == 0 || p.Mother == mother.ID) && !p.Born.IsZero() && apart(p.Born, day) <= samePregnancy {
+			list = append(list, p)
+		}
+	}
+	return list
+}
+
+// childAmong returns the sibling whom a row means, such as one still registered as "Trai", or nil.
+func (c *comparer) childAmong(it *Item, siblings []*population.Person) *population.Person {
+	for _, p := range siblings {
+		if !c.isTaken(p) && mayBeOne(p.Facts, it.Person.Facts) {
+			return p
+		}
+	}
+	return nil
+}
+
+// knownChild compares the birth of a child who is in the register.
+func (c *comparer) knownChild(it *Item, child *population.Person) {
+	it.Who = child.ID
+	switch births := c.events.of(Birth, child.ID); {
+	case len(births) > 0:
+		c.link(it, births[0], child.ID, it.Person)
+	case c.v.Opening().IsAfter(child.Born):
+		it.Group, it.Reason = Ignored, BeforeOpening
+	case child.Stays[0].In == population.CauseArrival:
+		it.Group, it.Reason = Ignored, NotResident
+	case c.listed[personEvent{Birth, child.ID}] != nil:
+		it.Group, it.Reason = Ignored, Repeated
+	default: // a first registration, or a person who was missed
+		it.Group, it.Reason, it.happened = Differs, NotAsEvent, true
+		c.listed[personEvent{Birth, child.ID}] = []*Item{it}
+	}
+}
+
+// oncePerChild checks a missing birth against the mother's other children in the register and the list.
+func (c *comparer) oncePerChild(it *Item, siblings []*population.Person, f found) {
+	k := personEvent{Birth, it.Who}
+	for _, earlier := range c.listed[k] {
+		if apart(earlier.Date, it.Date) > samePregnancy {
+			continue
+		}
+		if mayBeOne(earlier.Person.Facts, it.Person.Facts) && !match.IsUnnamed(it.Person.Name) {
+			repeats(it, earlier)
+			return
+		}
+		it.Reason = Twin
+	}
+	c.listed[k] = append(c.listed[k], it)
+	onSlip := slices.ContainsFunc(c.events.of(Birth, 0), func(e *Event) bool { return e.Other == it.Who })
+	switch {
+	case len(siblings) > 0 || onSlip:
+		it.Group, it.Reason, it.happened = Unclear, Twin, false
+	case f.person.Verdict == rowmatch.Ambiguous && it.Clear():
+		it.Reason = Unsure
+	}
+}
+
+// onSlip returns the birth or arrival on a slip that a row means, or nil. mother may be 0.
+func (c *comparer) onSlip(it *Item, mother population.ID) (found *Event) {
+	for _, e := range c.events.of(it.Kind, 0) {
+		named := !match.IsUnnamed(e.Name) && sameName(e.Name, it.Person.Name) && (apart(e.Born, it.Person.Born) == 0 || apart(e.Date, it.Date) <= sameMove)
+		hers := mother != 0 && e.Other == mother && apart(e.Date, it.Date) <= samePregnancy && mayBeOne(population.Facts{Name: e.Name}, it.Person.Facts)
+		if (named || hers) && (found == nil || found.row != nil) {
+			found = e
+		}
+	}
+	return found
+}
+
+// onceByName marks a row about a new person as repeated if an earlier row has the same person.
+func (c *comparer) onceByName(it *Item) {
+	key := string(it.Kind) + population.LooseNameKey(it.Person.Name)
+	for _, earlier := range c.named[key] {
+		if match.IsUnnamed(it.Person.Name) || apart(earlier.Person.Born, it.Person.Born) > 0 {
+			continue
+		}
+		if mayBeOne(earlier.Person.Facts, it.Person.Facts) {
+			repeats(it, earlier)
+			return
+		}
+	}
+	c.named[key] = append(c.named[key], it)
+}
+
+// householdOf returns the open household that a row gives by its number, its head or the father, or 0.
+func (c *comparer) householdOf(it *Item, f found) population.ID {
+	areas := it.Areas
+	if it.Area != 0 {
+		areas = []population.ID{c.v.AreaByNumber(it.Area)}
+	}
+	if len(areas) == 1 && !it.House.IsZero() && it.Head == "" {
+		return c.v.HouseholdAt(areas[0], it.House)
+	}
+	if p := c.v.Person(cmp.Or(f.head.Person, f.father.Person)); p != nil {
+		return p.Household()
+	}
+	return 0
+}
+
+func (c *comparer) arrival(it *Item, f found) {
+	p := c.resolve(it, f.person)
+	var e *Event
+	if p != nil {
+		events := c.events.of(Arrival, p.ID)
+		if e = nearest(events, it.Date, sameMove); e == nil && (p.Active() || isResident(p, it.Date)) {
+			e = nearest(events, it.Date, anyDistance)
+		}
+		it.Who = p.ID
+	}
+	if e == nil && (p == nil || !p.Active()) {
+		e = c.onSlip(it, 0)
+	}
+	switch {
+	case e != nil:
+		c.link(it, e, it.Who, it.Person)
+	case c.places.isOwn(it.Person.Address) == population.No && it.Place != "":
+		it.Group, it.Reason = Ignored, Elsewhere
+	case c.places.isOwn(it.Place) == population.Yes:
+		it.Group, it.Reason = Ignored, WithinCommune
+	case p != nil && (p.Active() || isResident(p, it.Date)) && f.person.Verdict == rowmatch.Sure:
+		it.Group, it.Reason = Ignored, Resident
+	case p != nil && (p.Active() || p.Dead):
+		it.Group, it.Reason = Unclear, Unsure
+	case f.person.Verdict == rowmatch.Ambiguous:
+		it.Group, it.Reason, it.Candidates = Unclear, SeveralFit, f.person.Candidates
+	case p == nil && c.resemblesArrival(it):
+		it.Group, it.Reason = Unclear, SeveralFit
+	default:
+		it.Group, it.happened, it.Household = Missing, true, c.householdOf(it, f)
+		switch {
+		case c.places.isOwn(it.Person.Address) == population.No:
+			it.Group, it.Reason, it.happened = Unclear, Elsewhere, false
+		case it.Household == 0 && p == nil:
+			it.Reason = NoHousehold
+		case it.Household == 0, p != nil && f.person.Verdict != rowmatch.Sure, it.Head != "" && f.head.Verdict != rowmatch.Sure:
+			it.Reason = Unsure
+		case c.v.Opening().IsAfter(it.Date):
+			it.Reason = BeforeOpening
+		}
+		c.onceByName(it)
+	}
+}
+
+// resemblesArrival reports whether a person of the row's sex and birth date arrived at about the row's date
+// under another name, and adds such persons to its candidates. The list may have misspelled the name.
+func (c *comparer) resemblesArrival(it *Item) bool {
+	listed := it.Person.Facts
+	for _, e := range c.events.all {
+		if e.Kind != Arrival || apart(e.Date, it.Date) > sameMove {
+			continue
+		}
+		p := c.v.Person(e.Person)
+		if p == nil || listed.Sex != 0 && p.Sex != listed.Sex || listed.Born.IsZero() || p.Born.IsZero() {
+			continue
+		}
+		if listed.Born.Exact() && listed.Born == p.Born || apart(listed.Born, p.Born) <= 1 && apart(e.Date, it.Date) <= 1 {
+			it.Candidates = append(it.Candidates, p.ID)
+		}
+	}
+	return len(it.Candidates) > 0
+}

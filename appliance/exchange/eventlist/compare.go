@@ -1,0 +1,315 @@
+package eventlist
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"tramxa/appliance/exchange/rowmatch"
+	"tramxa/appliance/match"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+)
+
+// Options configures Compare.
+type Options struct {
+	Today   population.Date
+	Span    Span    // the days that the list covers
+	Since   uint64  // the last record when the comparison began; 0 means now
+	OnSlips []Event // the events on slips that are not approved yet
+
+	Commune string                      // the commune's name, such as "Xã Ia Grai"; may be ""
+	Unit    uint32                      // its code
+	UnitOf  func(address string) uint32 // returns the code of an address's commune, or 0; may be nil
+}
+
+// found holds the results of matching the persons of one row.
+type found struct{ person, spouse, mother, father, head rowmatch.Result }
+
+type comparer struct {
+	v      *register.View
+	o      Options
+	events *events
+	places *places
+	listed map[personEvent][]*Item // the missing events so far, by person; by mother for births
+	named  map[string][]*Item      // the missing children and newcomers so far, by name
+}
+
+// Compare compares each row of a list with the register. It does not run the rules, so a clear item
+// may still be refused.
+func Compare(ctx context.Context, v *register.View, list *List, o Options) (*Comparison, error) {
+	wanted := slices.DeleteFunc(slices.Clone(Kinds), func(k Kind) bool {
+		return !slices.ContainsFunc(list.Rows, func(r Row) bool { return r.Kind == k })
+	})
+	c := &comparer{v: v, o: o, places: newPlaces(v, o), listed: make(map[personEvent][]*Item), named: make(map[string][]*Item)}
+	persons, err := c.findPersons(ctx, list.Rows)
+	if err != nil {
+		return nil, err
+	}
+	if len(wanted) > 0 {
+		if c.events, err = readEvents(v, wanted, o); err != nil {
+			return nil, err
+		}
+	}
+	c.learnPlaces(list.Rows, persons)
+	out := &Comparison{Items: make([]Item, len(list.Rows))}
+	for i, r := range list.Rows {
+		it := &out.Items[i]
+		it.Row, it.Areas = r, c.places.areasOf(r.Person)
+		c.compare(it, persons[i])
+	}
+	for _, k := range wanted {
+		c.count(out, k)
+	}
+	return out, v.Err()
+}
+
+// findPersons matches every person whom the rows name. Another office also lists persons of other
+// communes, so a name with at most a year of birth is sure only in one of this commune's hamlets.
+func (c *comparer) findPersons(ctx context.Context, rows []Row) ([]found, error) {
+	all := make([]found, len(rows))
+	var queries []rowmatch.Row
+	var results []*rowmatch.Result
+	add := func(into *rowmatch.Result, p Party, q rowmatch.Row) {
+		if p.Name != "" || p.Number != "" || p.Insurance != "" {
+			q.Name, q.Sex, q.Born, q.Number, q.Insurance, q.Hamlet = p.Name, p.Sex, p.Born, p.Number, p.Insurance, p.Hamlet
+			queries, results = append(queries, q), append(results, into)
+		}
+	}
+	for i, r := range rows {
+		f, q := &all[i], rowmatch.Row{Head: r.Head, Area: r.Area, House: r.House}
+		aged := func(least, most int) func(population.Sex, population.Date) bool {
+			return func(_ population.Sex, born population.Date) bool {
+				lo, hi := born.AgeOn(r.Date)
+				return hi >= least && lo <= most
+			}
+		}
+		own := q
+		own.Mother, own.Father = r.Mother.Name, r.Father.Name
+		switch r.Kind {
+		case Birth:
+			q.Spouse, q.Fits = r.Father.Name, aged(12, 55)
+			add(&f.mother, r.Mother, q)
+			q.Spouse, q.Fits = r.Mother.Name, aged(14, 85)
+			add(&f.father, r.Father, q)
+			if match.IsUnnamed(r.Person.Name) { // found by the mother
+				r.Person.Name = ""
+			}
+		case Marriage, Divorce:
+			own.Fits, q = aged(12, 120), rowmatch.Row{Fits: aged(12, 120)}
+			if r.Kind == Divorce {
+				own.Spouse, q.Spouse = r.Spouse.Name, r.Person.Name
+			}
+			add(&f.spouse, r.Spouse, q)
+		case Arrival:
+			own = rowmatch.Row{} // a former resident may return to another household
+		}
+		add(&f.person, r.Person, own)
+		if r.Relation != population.RelHead {
+			add(&f.head, Party{Facts: population.Facts{Name: r.Head}, Hamlet: r.Person.Hamlet}, rowmatch.Row{Area: r.Area, House: r.House, Fits: aged(14, 120)})
+		}
+	}
+	got, err := rowmatch.Match(ctx, c.v, len(queries), func(i int) rowmatch.Row { return queries[i] }, rowmatch.Options{Repeats: true})
+	for i, r := range got {
+		if q := queries[i]; r.Alone && r.Verdict == rowmatch.Sure && !q.Born.Exact() && c.places.areasOf(Party{Hamlet: q.Hamlet}) == nil {
+			r.Verdict = rowmatch.Likely
+		}
+		*results[i] = r
+	}
+	return all, err
+}
+
+// learnPlaces takes a commune's name for one of this commune's if most rows with that name, and at
+// least two, are about persons of the register.
+func (c *comparer) learnPlaces(rows []Row, persons []found) {
+	known, all := make(map[string]int), make(map[string]int)
+	for i, r := range rows {
+		if name := communeIn(r.Person.Address); r.Kind != Marriage {
+			if all[name]++; cmp.Or(persons[i].person.Person, persons[i].mother.Person, persons[i].head.Person) != 0 {
+				known[name]++
+			}
+		}
+	}
+	for _, r := range rows {
+		if name := communeIn(r.Person.Address); known[name] >= 2 && 2*known[name] > all[name] {
+			c.places.learn(r.Person.Address)
+		}
+	}
+}
+
+func (c *comparer) compare(it *Item, f found) {
+	switch {
+	case it.Struck:
+		it.Group, it.Reason = Ignored, Struck
+	case it.Kind == "":
+		it.Group, it.Reason, it.Who = Unclear, NoKind, f.person.Person
+	case it.Kind == Birth:
+		c.birth(it, f)
+	case it.Kind == Arrival:
+		c.arrival(it, f)
+	case it.Kind.isCouple():
+		c.couple(it, f)
+	default:
+		c.exit(it, f)
+	}
+	if it.Group == Missing && (it.Date.IsZero() || it.Date.After(c.o.Today) == population.Yes) {
+		it.Group, it.Reason = Unclear, NoDate
+	}
+	if it.Clear() && it.Registered {
+		it.Reason = Registered
+	}
+}
+
+// resolve returns the person whom a match means. Of several candidates it picks the only one who has an
+// event of the row's kind on its date.
+func (c *comparer) resolve(it *Item, m rowmatch.Result) *population.Person {
+	if m.Verdict != rowmatch.Sure && !it.Date.IsZero() {
+		fit := slices.DeleteFunc(slices.Clone(m.Candidates), func(id population.ID) bool { return nearest(c.events.of(it.Kind, id), it.Date, 3) == nil })
+		if len(fit) == 1 {
+			return c.v.Person(fit[0])
+		}
+	}
+	return c.v.Person(m.Person)
+}
+
+// link pairs a row with the register's event, and compares the details of the row's persons.
+func (c *comparer) link(it *Item, e *Event, who population.ID, listed Party) {
+	it.Who, it.Event, it.Listed, it.happened = who, e, listed.Facts, true
+	if e.row != nil {
+		it.Group, it.Reason, it.Event, it.happened = Ignored, Repeated, nil, false
+		if apart(e.row.Date, it.Date) > sameMove { // probably a namesake
+			it.Group, it.Reason = Unclear, TwoDates
+		}
+		return
+	}
+	e.row = it
+	if apart(e.Date, it.Date) > 0 && !it.Registered {
+		it.Differences = append(it.Differences, Difference{"date", e.Date.Vi(), it.Date.Vi()})
+	}
+	if p := c.v.Person(who); p != nil {
+		it.Differences = append(it.Differences, differences(p.Facts, listed.Facts, it.Kind)...)
+	}
+	switch {
+	case e.Seq == 0:
+		it.Group, it.Reason = Settled, OnSlip
+	case e.added:
+		it.Group, it.Reason = Settled, Added
+	case len(it.Differences) > 0:
+		it.Group = Differs
+	default:
+		it.Group = Agrees
+	}
+}
+
+// differences returns the values of a person that the list would replace.
+func differences(book, list population.Facts, k Kind) (out []Difference) {
+	mask := func(number string) string { return "…" + number[max(0, len(number)-4):] }
+	sexes := map[population.Sex]string{population.Male: "Nam", population.Female: "Nữ"}
+	for _, d := range rowmatch.Compare(book, list) {
+		switch {
+		case d.Field == population.FieldName && (d.Change == rowmatch.Replaced && !d.Poorer || match.IsUnnamed(book.Name)):
+			out = append(out, Difference{"name", book.Name, list.Name})
+		case d.Change != rowmatch.Replaced:
+		case d.Field == population.FieldSex:
+			out = append(out, Difference{"sex", sexes[book.Sex], sexes[list.Sex]})
+		case d.Field == population.FieldBorn && k != Birth:
+			out = append(out, Difference{"born", book.Born.Vi(), list.Born.Vi()})
+		case d.Field == population.FieldNumber:
+			out = append(out, Difference{"number", mask(book.Number), mask(list.Number)})
+		case d.Field == population.FieldInsurance:
+			out = append(out, Difference{"insurance", mask(book.Insurance), mask(list.Insurance)})
+		}
+	}
+	return out
+}
+
+// unknown classifies a row whose person was not identified.
+func (c *comparer) unknown(it *Item, listed Party, matches ...rowmatch.Result) {
+	for _, m := range matches {
+		if m.Verdict == rowmatch.Ambiguous {
+			it.Candidates = append(it.Candidates, m.Candidates...)
+		}
+	}
+	switch {
+	case c.places.isOwn(listed.Address) == population.No:
+		it.Group, it.Reason, it.Candidates = Ignored, Elsewhere, nil
+	case len(it.Candidates) > 0:
+		it.Group, it.Reason = Unclear, SeveralFit
+	default:
+		it.Group, it.Reason = Unclear, NotFound
+	}
+}
+
+// propose classifies a row whose event the register lacks for person p, whom m found from listed.
+func (c *comparer) propose(it *Item, p *population.Person, m rowmatch.Result, listed Party) {
+	it.Who, it.Group, it.happened = p.ID, Missing, true
+	switch last := p.Stays[len(p.Stays)-1]; {
+	case !p.Active() && (last.Out == population.CauseOut || last.Out == population.CauseDeparture && last.To.After(it.Date) == population.No):
+		it.Group, it.Reason, it.happened = Ignored, NotResident, false
+	case !p.Active():
+		it.Group, it.Reason, it.happened = Unclear, Contradicts, false
+	case c.places.isOwn(listed.Address) == population.No && (listed.Number == "" || listed.Number != p.Number):
+		it.Group, it.Reason, it.happened = Unclear, Elsewhere, false
+	case m.Verdict != rowmatch.Sure:
+		it.Reason = Unsure
+	case m.Alone && communeIn(listed.Address) != "" && c.places.isOwn(listed.Address) == population.Maybe && c.places.areasOf(listed) == nil:
+		it.Reason = Unsure // the station does not know its commune's name
+	}
+}
+
+// once marks a missing event as repeated if an earlier row has it for one of the persons.
+func (c *comparer) once(it *Item, persons ...population.ID) {
+	if it.Group != Missing {
+		return
+	}
+	for _, id := range persons {
+		k := personEvent{it.Kind, id}
+		if earlier := c.listed[k]; id != 0 && earlier != nil {
+			repeats(it, earlier[0])
+			return
+		}
+	}
+	for _, id := range persons {
+		c.listed[personEvent{it.Kind, id}] = []*Item{it}
+	}
+}
+
+// repeats marks it as a second row about the event of first.
+func repeats(it, first *Item) {
+	it.Group, it.Reason, it.happened = Ignored, Repeated, false
+	if apart(first.Date, it.Date) > sameMove { // probably a namesake
+		it.Group, it.Reason = Unclear, TwoDates
+	}
+	if first.Clear() && apart(first.Date, it.Date) > 0 {
+		first.Reason = TwoDates
+	}
+}
+
+// count adds the counts of one kind, and the events that only the register has, to out.
+func (c *comparer) count(out *Comparison, k Kind) {
+	opening := c.v.Opening()
+	counts := func(d population.Date) bool { return c.o.Span.contains(d) && !opening.IsAfter(d) }
+	n := Counts{Kind: k}
+	for _, it := range out.Items {
+		switch e := it.Event; {
+		case it.Kind != k:
+		case e != nil && !e.added:
+			if counts(e.Date) {
+				n.Both++
+				n.Differ += uint32(min(1, len(it.Differences)))
+			}
+		case it.happened && counts(it.Date):
+			n.OnlyList++
+		case it.Group == Unclear && (counts(it.Date) || it.Date.IsZero()):
+			n.Unclear++
+		}
+	}
+	for _, e := range c.events.all {
+		if e.Kind == k && e.row == nil && c.o.Span.contains(e.Date) {
+			if out.OnlyBook = append(out.OnlyBook, e); !e.added && counts(e.Date) {
+				n.OnlyBook++
+			}
+		}
+	}
+	out.Counts = append(out.Counts, n)
+}

@@ -1,0 +1,149 @@
+package eventlist
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+)
+
+var today = population.Date{Year: 2026, Month: 12, Day: 20}
+
+func table(t *testing.T, text string) *tablereader.Table {
+	t.Helper()
+	table, err := tablereader.Read(strings.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return table
+}
+
+// describe formats the rows of a list, one a line, without their empty values.
+func describe(l *List) string {
+	var lines []string
+	for _, r := range l.Rows {
+		text := fmt.Sprint(r.Kind, " ", r.Date.Vi())
+		for _, p := range []Party{r.Person, r.Spouse, r.Mother} {
+			if p.Name != "" {
+				text += fmt.Sprint(" | ", p.Name, " ", []string{"", "m", "f"}[p.Sex], " ", p.Born.Vi(), " ", p.Number, " ", p.Hamlet)
+			}
+		}
+		lines = append(lines, strings.Join(strings.Fields(text+" "+r.Place), " "))
+	}
+	return strings.Join(lines, "\n")
+}
+
+var lists = []struct{ name, file, want string }{
+	{"deaths", "DANH SÁCH ĐĂNG KÝ KHAI TỬ QUÝ I NĂM 2026\nSTT,Họ và tên,Giới tính,Ngày sinh,Ngày chết,Nguyên nhân chết\n1,Lê Văn An,Nam,22/05/1944,15/02/2026,Tuổi già\nTổng cộng,1\n",
+		"deaths 15/02/2026 | Lê Văn An m 22/05/1944"},
+	{"deaths with an informant and a time", "Họ tên người chết;Năm sinh;Ngày đăng ký;Thời gian chết;Họ tên người đi khai tử;Số CCCD;Nơi cư trú cuối cùng\nVũ Thị Hiền;1939;25/03/2026;5 giờ 30 ngày 20/03/2026;Ngô Văn Khang;064098001234;Làng Kép, xã Ia Grai\n",
+		"deaths 20/03/2026 | Vũ Thị Hiền 1939 Làng Kép"},
+	{"deaths of a slip", "Hộ số,Họ và tên,Quan hệ với chủ hộ,Ngày sinh,Ngày mất\n3,Vũ Thị Hiền,Chủ hộ,30/10/1939,20/03/2026\n", "deaths 20/03/2026 | Vũ Thị Hiền 30/10/1939"},
+	{"births", "SỔ ĐĂNG KÝ KHAI SINH\nSTT,Họ và tên trẻ,Giới tính,Ngày sinh,Họ tên mẹ,Năm sinh,Số CCCD mẹ,Họ tên cha,Ngày đăng ký,Nơi thường trú\n1,Phạm Gia Huy,Nam,14/03/2026,Đỗ Thị Dung,1993,064193001234,Phạm Văn Cường,20/03/2026,Làng Kép\n",
+		"births 14/03/2026 | Phạm Gia Huy m 14/03/2026 Làng Kép | Đỗ Thị Dung f 1993 064193001234 Làng Kép"},
+	{"births by sex", "TT,Họ tên con,Ngày sinh,,Họ tên mẹ,Con thứ mấy\n,,Nam,Nữ,,\n1,Phạm Thị Na,,14/03/2026,Đỗ Thị Dung,2\n", "births 14/03/2026 | Phạm Thị Na f 14/03/2026 | Đỗ Thị Dung f"},
+	{"marriages by sex", "Nữ: họ tên,Nữ: CCCD,Nữ: ngày sinh,Ngày kết hôn,Nam: họ tên,Nam: CCCD,Nam: ngày sinh\nPhạm Thị Giang,064301001234,25/04/2001,14/02/2026,Ngô Văn Khang,,14/07/1998\n",
+		"marriages 14/02/2026 | Phạm Thị Giang f 25/04/2001 064301001234 | Ngô Văn Khang m 14/07/1998"},
+	{"marriages under two rows", "DANH SÁCH ĐĂNG KÝ KẾT HÔN\nSTT,Chồng,,Vợ,,Ngày đăng ký\n,Họ và tên,Năm sinh,Họ và tên,Năm sinh,\n1,Ngô Văn Khang,1998,Phạm Thị Giang,2001,14/02/2026\n",
+		"marriages 14/02/2026 | Phạm Thị Giang f 2001 | Ngô Văn Khang m 1998"},
+	{"divorces", "Họ tên chồng,Ngày sinh,Họ tên vợ,Ngày sinh,Ngày ly hôn\nPhạm Văn Cường,17/01/1970,Đỗ Thị Dung,19/09/1973,13/05/2026\n",
+		"divorces 13/05/2026 | Đỗ Thị Dung f 19/09/1973 | Phạm Văn Cường m 17/01/1970"},
+	{"moves by a word", "Họ tên,Ngày sinh,Loại biến động,Ngày biến động,Nơi đi,Nơi đến\nNgô Văn Khang,14/07/1998,Đi,13/05/2026,Làng Kép,Hà Nội\nLý Thị Mơ,2000,Chuyển đến,14/05/2026,Huế,Thôn 2\n",
+		"departures 13/05/2026 | Ngô Văn Khang 14/07/1998 Làng Kép Hà Nội\narrivals 14/05/2026 | Lý Thị Mơ 2000 Thôn 2 Huế"},
+	{"moves by their dates", "Họ tên,Năm sinh,Ngày đến,Ngày đi\nNgô Văn Khang,1998,,13/05/2026\nLý Thị Mơ,2000,14/05/2026,\n", "departures 13/05/2026 | Ngô Văn Khang 1998\narrivals 14/05/2026 | Lý Thị Mơ 2000"},
+	{"two tables", "BIẾN ĐỘNG NHÂN KHẨU\nI. Người chết\nHọ tên,Năm sinh,Ngày chết\nLê Văn An,1944,15/02/2026\nII. Chuyển đi\nHọ tên,Năm sinh,Ngày chuyển,Nơi đến\nNgô Văn Khang,1998,13/05/2026,Huế\n",
+		"deaths 15/02/2026 | Lê Văn An 1944\ndepartures 13/05/2026 | Ngô Văn Khang 1998 Huế"},
+	{"a bad date", "Ho ten,Nam sinh,Ngay chet\nLe Van An,1944,31/02/2026\n", "deaths | Le Van An 1944"},
+}
+
+func TestRead(t *testing.T) {
+	for _, c := range lists {
+		if got := Recognize(table(t, c.file), today); got != OnlyEvents {
+			t.Errorf("%s: got content %d, want %d", c.name, got, OnlyEvents)
+		}
+		if l, err := Read(table(t, c.file), "", today); err != nil {
+			t.Errorf("%s: %v", c.name, err)
+		} else if got := describe(l); got != c.want {
+			t.Errorf("%s: got\n%s\nwant\n%s", c.name, got, c.want)
+		}
+	}
+}
+
+func TestReadTakesTheKindFromTheSheet(t *testing.T) {
+	var b strings.Builder
+	w, err := tablewriter.New("xlsx", &b, "Chuyển đến")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, err := range []error{w.Row("Họ tên", "Năm sinh", "Ngày đăng ký"), w.Row("Lý Thị Mơ", "2000", "14/05/2026"), w.Close()} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	l, err := Read(table(t, b.String()), "", today)
+	if want := "arrivals 14/05/2026 | Lý Thị Mơ 2000"; err != nil || describe(l) != want {
+		t.Errorf("got %v, %v, want %s", l, err, want)
+	}
+}
+
+func TestOtherListsAreNotRecognized(t *testing.T) {
+	const register = "Hộ số,Họ và tên,Quan hệ với chủ hộ,Ngày sinh,"
+	for _, c := range []struct {
+		name, file string
+		want       Content
+	}{
+		{"a register with a death", register + "Ngày chết\n1,Lê Văn An,Chủ hộ,1944,\n1,Hồ Thị Bình,Vợ,1948,15/02/2026\n", Persons},
+		{"a register with arrivals", register + "Ngày chuyển đến\n1,Lê Văn An,Chủ hộ,1944,15/02/2026\n1,Hồ Thị Bình,Vợ,1948,15/02/2026\n", Persons},
+		{"a register without the dead", "Sổ hộ (đã trừ người chết)\n" + register + "Dân tộc\n1,Lê Văn An,Chủ hộ,1944,Kinh\n", Persons},
+		{"contraception", "Họ tên vợ,Năm sinh,Họ tên chồng,Biện pháp tránh thai,Ngày kết hôn\nĐỗ Thị Dung,1993,Phạm Văn Cường,Vòng,14/02/2020\n", Persons},
+		{"newborn screening", "DANH SÁCH TRẺ SƠ SINH ĐƯỢC SÀNG LỌC\nHọ tên mẹ,Họ tên con,Ngày sinh con,Kết quả\nĐỗ Thị Dung,Phạm Thị Na,14/11/2026,Bình thường\n", Persons},
+		{"pupils", "DANH SÁCH HỌC SINH\nHọ tên,Ngày sinh,Nơi sinh,Họ tên mẹ\nPhạm Thị Na,14/11/2018,Gia Lai,Đỗ Thị Dung\n", Persons},
+		{"insurance", "HoTen,NgaySinh,NgayBienLai,NgayChet,TuNgay\nPhạm Thị Na,14/11/2022,14/11/2026,,14/11/2026\n", Persons},
+		{"couples", "Họ tên vợ,Họ tên chồng,Ngày quyết định\nĐỗ Thị Dung,Phạm Văn Cường,14/02/2026\n", Undecided},
+	} {
+		if got := Recognize(table(t, c.file), today); got != c.want {
+			t.Errorf("%s: got content %d, want %d", c.name, got, c.want)
+		}
+	}
+}
+
+func TestSpanIn(t *testing.T) {
+	for title, want := range map[string]string{
+		"QUÝ I NĂM 2026": "2026-01-01 2026-03-31", "quý 4/2026": "2026-10-01 2026-12-31", "Tháng 02/2026": "2026-02-01 2026-02-28",
+		"6 tháng đầu năm 2026": "2026-01-01 2026-06-30", "6 tháng cuối năm 2026": "2026-07-01 2026-12-31",
+		"từ tháng 3 đến tháng 5 năm 2026": "2026-03-01 2026-05-31", "Từ ngày 15/12/2025 đến ngày 14/6/2026": "2025-12-15 2026-06-14",
+		"Ia Grai, ngày 05 tháng 01 năm 2027. Khai tử năm 2026": "2026-01-01 2026-12-31", "Ia Grai, ngày 5 tháng 1 năm 2027": " ", "tháng 13/2026": " ",
+	} {
+		if s := spanIn(columnmap.WordsOf(title)); s.From.String()+" "+s.To.String() != want {
+			t.Errorf("%s: got %v, want %s", title, s, want)
+		}
+	}
+}
+
+func FuzzRead(f *testing.F) {
+	for _, c := range lists {
+		f.Add(c.file)
+	}
+	f.Fuzz(func(t *testing.T, file string) {
+		table, err := tablereader.Read(strings.NewReader(file))
+		if err != nil {
+			return
+		}
+		l, err := Read(table, Death, today)
+		if err != nil {
+			return
+		}
+		for _, r := range l.Rows {
+			if !r.Date.Valid() || !r.Person.Born.Valid() {
+				t.Errorf("line %d: got the dates %v and %v, want valid ones", r.Line, r.Date, r.Person.Born)
+			}
+		}
+		if s := l.Months(); !s.IsZero() && !s.Valid() {
+			t.Errorf("got the span %v, want a valid one", s)
+		}
+	})
+}

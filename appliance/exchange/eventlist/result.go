@@ -1,0 +1,160 @@
+package eventlist
+
+import (
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+)
+
+// Group is the outcome of comparing a row with the register. The values are stored in minutes and
+// printed as JSON.
+type Group string
+
+// The groups of rows.
+const (
+	Missing  Group = "missing"   // the register lacks the event
+	Unclear  Group = "unclear"   // a visit must tell whether, or to whom, the event happened
+	Differs  Group = "differs"   // the register has the event with other details
+	OnlyBook Group = "only_book" // not a row: an event that the list lacks
+	Settled  Group = "settled"   // recorded since the comparison began, or dismissed by the user
+	Agrees   Group = "agrees"
+	Ignored  Group = "ignored" // no event of this commune, or a repeated row
+)
+
+// Groups lists the groups in display order.
+var Groups = []Group{Missing, Unclear, Differs, OnlyBook, Settled, Agrees, Ignored}
+
+// Label returns the name of g.
+func (g Group) Label() i18n.Text {
+	return map[Group]i18n.Text{
+		Missing:  {Vi: "Chưa có trong sổ", En: "Missing from the book"},
+		Unclear:  {Vi: "Chưa rõ", En: "Unclear"},
+		Differs:  {Vi: "Khác thông tin", En: "Differs"},
+		OnlyBook: {Vi: "Chỉ có trong sổ", En: "Only in the book"},
+		Settled:  {Vi: "Đã xử lý", En: "Settled"},
+		Agrees:   {Vi: "Khớp", En: "Agrees"},
+		Ignored:  {Vi: "Không tính", En: "Not counted"},
+	}[g]
+}
+
+// Reason explains a row's group, or why a missing event needs a review. The values are stored in
+// minutes and printed as JSON.
+type Reason string
+
+// The reasons.
+const (
+	NotFound      Reason = "not_found"
+	SeveralFit    Reason = "several_fit"
+	Unsure        Reason = "unsure"
+	Elsewhere     Reason = "elsewhere"
+	NoDate        Reason = "no_date"
+	NoKind        Reason = "no_kind"
+	NoHousehold   Reason = "no_household"
+	Registered    Reason = "registration_date"
+	Repeated      Reason = "repeated"
+	TwoDates      Reason = "two_dates"
+	Struck        Reason = "struck"
+	Twin          Reason = "twin"
+	OnSlip        Reason = "on_slip"
+	NotAsEvent    Reason = "not_as_event"
+	BeforeOpening Reason = "before_opening"
+	NotResident   Reason = "not_resident"
+	Resident      Reason = "resident"
+	WithinCommune Reason = "within_commune"
+	SameStatus    Reason = "same_status"
+	OtherSpouse   Reason = "other_spouse"
+	Contradicts   Reason = "contradicts"
+	Incomplete    Reason = "incomplete"
+	Confirm       Reason = "confirm"
+	Added         Reason = "added"
+	Dismissed     Reason = "dismissed"
+)
+
+var reasons = map[Reason]i18n.Text{
+	NotFound:      {Vi: "không tìm thấy trong sổ", En: "not found in the book"},
+	SeveralFit:    {Vi: "không chắc là ai trong sổ", En: "several persons may be meant"},
+	Unsure:        {Vi: "hãy xem có đúng người này không", En: "check that this is the right person"},
+	Elsewhere:     {Vi: "địa chỉ ở xã khác", En: "the address is in another commune"},
+	NoDate:        {Vi: "ngày thiếu hoặc sai", En: "the date is missing or invalid"},
+	NoKind:        {Vi: "không rõ loại biến động", En: "the kind of event is unknown"},
+	NoHousehold:   {Vi: "chưa rõ thuộc hộ nào", En: "the household is unknown"},
+	Registered:    {Vi: "danh sách chỉ có ngày đăng ký; hãy sửa thành ngày chết", En: "the list has only the day of registration; enter the day of death"},
+	Repeated:      {Vi: "trùng với một dòng khác", En: "repeats another row"},
+	TwoDates:      {Vi: "một dòng khác ghi ngày khác", En: "another row has another date"},
+	Struck:        {Vi: "dòng bị gạch", En: "the row is struck through"},
+	Twin:          {Vi: "mẹ có một con khác sinh gần ngày này: sinh đôi hay ghi trùng?", En: "the mother has another child of about this date: twins, or the same child?"},
+	OnSlip:        {Vi: "có trên phiếu thu tin chưa duyệt", En: "on a slip that is not approved yet"},
+	NotAsEvent:    {Vi: "đã có tên trong sổ, nhưng chưa được tính là trẻ sinh ra", En: "in the book, but not counted as a birth"},
+	BeforeOpening: {Vi: "xảy ra trước ngày mở sổ", En: "happened before the book was opened"},
+	NotResident:   {Vi: "ngày đó không ở trong xã", En: "did not live in the commune on that day"},
+	Resident:      {Vi: "đã ở trong xã từ trước", En: "already lived in the commune"},
+	WithinCommune: {Vi: "chuyển trong xã", En: "a move within the commune"},
+	SameStatus:    {Vi: "sổ đã ghi tình trạng hôn nhân này từ trước", En: "the book already had this marital status"},
+	OtherSpouse:   {Vi: "hãy xem lại vợ hoặc chồng", En: "check the spouse"},
+	Contradicts:   {Vi: "trái với điều sổ đã ghi", En: "contradicts the book"},
+	Incomplete:    {Vi: "phiếu còn thiếu thông tin", En: "the form needs more data"},
+	Confirm:       {Vi: "cần xem lại trên phiếu", En: "needs a review on the form"},
+	Added:         {Vi: "đã ghi bổ sung", En: "recorded after a comparison"},
+	Dismissed:     {Vi: "đã bỏ qua", En: "dismissed"},
+}
+
+// Text returns the reason in a few words.
+func (r Reason) Text() i18n.Text { return reasons[r] }
+
+// An Item is a row with the result of its comparison.
+type Item struct {
+	Row
+	Group  Group
+	Reason Reason // may be ""
+
+	// Who is the person of the register to whom the event happened. For a missing birth it is the
+	// mother, and for a missing arrival a former resident. It may be 0.
+	Who        population.ID
+	Partner    population.ID   // the spouse of Who, or the father of a missing child
+	Household  population.ID   // the household that a missing child or newcomer joins
+	Candidates []population.ID // if Who is 0: the persons who may be meant
+	Areas      []population.ID // the areas of the row's hamlet
+
+	Event       *Event           // the register's event, or nil
+	Listed      population.Facts // what the row says about the person of Event
+	Differences []Difference
+
+	happened bool // the event belongs to this commune, although the register may lack it
+}
+
+// Clear reports whether the event is missing and can be recorded without a review.
+func (it *Item) Clear() bool { return it.Group == Missing && it.Reason == "" }
+
+// A Difference is a value that the register and the list state differently. Personal and insurance
+// numbers are masked.
+type Difference struct {
+	Field string `json:"field"` // date, name, sex, born, number or insurance
+	Book  string `json:"book"`
+	List  string `json:"list"`
+}
+
+// Text returns the difference as "field: old → new".
+func (d Difference) Text() i18n.Text {
+	return i18n.Sprintf("%s: %s → %s", "%s: %s → %s", map[string]i18n.Text{
+		"date": {Vi: "Ngày", En: "Date"}, "name": {Vi: "Họ và tên", En: "Name"}, "sex": {Vi: "Giới tính", En: "Sex"},
+		"born": {Vi: "Ngày sinh", En: "Born"}, "number": {Vi: "Số định danh", En: "Personal number"},
+		"insurance": {Vi: "Số thẻ BHYT", En: "Insurance number"},
+	}[d.Field], d.Book, d.List)
+}
+
+// Counts is the overlap of a list and the register for one kind of event, before any missing event was
+// added. Events outside the span or before the register's opening do not count.
+type Counts struct {
+	Kind     Kind   `json:"kind"`
+	Both     uint32 `json:"both"`
+	Differ   uint32 `json:"differ"` // those of Both whose details differ
+	OnlyList uint32 `json:"only_list"`
+	OnlyBook uint32 `json:"only_book"`
+	Unclear  uint32 `json:"unclear"` // rows that are in neither Both nor OnlyList
+}
+
+// A Comparison is the result of Compare.
+type Comparison struct {
+	Items    []Item // by row
+	OnlyBook []*Event
+	Counts   []Counts // by kind of the list
+}

@@ -1,0 +1,205 @@
+// Package listcheck acts on the comparison of another office's list of events with the register: it
+// fills the forms of the missing events, records the clear ones, and stores the minutes. The page and
+// the command share it. Package eventlist reads and compares the list.
+//
+// Every action compares the list again with the current register, so repeating it records nothing twice.
+package listcheck
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"tramxa/appliance/exchange/communes"
+	"tramxa/appliance/exchange/eventlist"
+	"tramxa/appliance/fieldwork/slip"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+	"tramxa/appliance/rules"
+)
+
+// A Clerk compares lists on behalf of a user, who must be an officer or the head.
+type Clerk struct {
+	View      func(context.Context, func(*register.View) error) error
+	Registrar *registrar.Registrar
+	LogAccess func(context.Context) error // records that the user read a list of persons
+	User      uint32
+	Today     population.Date
+	Level     uint8 // the station's data level
+
+	Slips    *slip.Store    // may be nil
+	Communes *communes.List // may be nil
+	Commune  string         // the commune's name; may be ""
+	Unit     uint32         // its code
+}
+
+// A Request is a list with the user's answers about it.
+type Request struct {
+	List      *eventlist.List
+	File      string
+	Source    eventlist.Source // overrides List.Source
+	Span      eventlist.Span   // overrides List.Span
+	Since     uint64           // the last record when the user began the comparison; 0 means now
+	Dismissed []int            // indexes of rows
+}
+
+// A Review is a comparison whose missing events were checked by the rules.
+type Review struct {
+	*eventlist.Comparison
+	Forms    map[int]Form            // by row
+	Findings map[int][]rules.Finding // by row
+
+	// Minutes would be stored by Clerk.Keep. If the span is unknown, they assume the months of the rows.
+	Minutes  *eventlist.Minutes
+	Stored   *eventlist.Minutes // the earlier minutes of this list, or nil
+	AskSpan  bool               // neither the file nor the user has given the span
+	Accepted uint64             // the last operation that recorded events of this list and is not undone, or 0
+}
+
+// A Form is a filled form. Values also identifies its subject; see forms.LoadSubject.
+type Form struct {
+	Slug   string
+	Values url.Values
+}
+
+// Answered reports whether the list's source and span are known, without which nothing is recorded.
+func (r *Review) Answered() bool { return r.Minutes.Source != "" && !r.AskSpan }
+
+// Clear returns the indexes of the rows that Accept would record.
+func (r *Review) Clear() (rows []int) {
+	for i := range r.Items {
+		if r.Items[i].Clear() {
+			rows = append(rows, i)
+		}
+	}
+	return rows
+}
+
+// Review compares a list with the register. It writes only to the access log.
+func (c Clerk) Review(ctx context.Context, q Request) (*Review, error) {
+	r := &Review{Forms: make(map[int]Form), Findings: make(map[int][]rules.Finding)}
+	var proposals []proposal
+	var onlyBook []eventlist.Line
+	err := c.View(ctx, func(v *register.View) error {
+		if err := c.authorize(v); err != nil {
+			return err
+		}
+		if err := r.begin(v, q, c.Today); err != nil {
+			return err
+		}
+		onSlips, err := c.slipEvents(v)
+		if err != nil {
+			return err
+		}
+		r.Comparison, err = eventlist.Compare(ctx, v, q.List, eventlist.Options{Today: c.Today, Span: r.Minutes.Span, Since: r.Minutes.Since,
+			OnSlips: onSlips, Commune: c.Commune, Unit: c.Unit, UnitOf: c.Communes.Code})
+		if err != nil {
+			return err
+		}
+		var open []int
+		for i := range r.Items {
+			it := &r.Items[i]
+			switch {
+			case slices.Contains(q.Dismissed, i) && (it.Group == eventlist.Missing || it.Group == eventlist.Unclear || it.Group == eventlist.Differs):
+				it.Group, it.Reason = eventlist.Settled, eventlist.Dismissed
+			case it.Group == eventlist.Missing || it.Group == eventlist.Unclear:
+				open = append(open, i)
+			}
+		}
+		for _, rows := range r.commands(v, open) {
+			proposals = append(proposals, c.propose(v, r, rows))
+		}
+		for _, e := range r.OnlyBook {
+			onlyBook = append(onlyBook, e.Summary(v))
+		}
+		return v.Err()
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range proposals {
+		if err := c.check(ctx, r, p); err != nil {
+			return nil, err
+		}
+	}
+	r.summarize(onlyBook)
+	return r, c.LogAccess(ctx)
+}
+
+func (c Clerk) authorize(v *register.View) error {
+	if u := v.User(c.User); u == nil || u.Disabled || u.Role != population.RoleHead && u.Role != population.RoleOfficer {
+		return fmt.Errorf("%w: only an officer or the head may compare lists", registrar.ErrForbidden)
+	}
+	return nil
+}
+
+// begin sets the source, span and start of the comparison. A list that was compared before keeps its
+// date and start, so that the events recorded since do not count as found by the commune.
+func (r *Review) begin(v *register.View, q Request, today population.Date) error {
+	m := &eventlist.Minutes{Digest: q.List.Digest(), File: q.File, Date: today, Since: cmp.Or(q.Since, v.NewestSeq())}
+	history, err := eventlist.History(v, population.Date{})
+	var was eventlist.Minutes
+	if i := slices.IndexFunc(history, func(h *eventlist.Minutes) bool { return bytes.Equal(h.Digest, m.Digest) }); i >= 0 {
+		r.Stored, was = history[i], *history[i]
+		m.Date, m.Since = was.Date, was.Since
+	}
+	m.Source, m.Span = cmp.Or(q.Source, was.Source, q.List.Source), cmp.Or(q.Span, was.Span, q.List.Span)
+	if r.AskSpan = m.Span.IsZero(); r.AskSpan {
+		m.Span = q.List.Months()
+	}
+	for _, op := range v.Operations() {
+		if op.What == eventlist.AcceptOperation && bytes.Equal(op.Digest, m.Digest) && (op.Taken > 0 || !op.Ended) && !v.IsOperationUndone(op.ID) {
+			r.Accepted = op.ID
+		}
+	}
+	r.Minutes = m
+	return err
+}
+
+// check runs the rules on a proposal, and gives its rows a reason unless it passes.
+func (c Clerk) check(ctx context.Context, r *Review, p proposal) error {
+	group, reason := eventlist.Missing, eventlist.Incomplete
+	var findings []rules.Finding
+	if p.entries != nil {
+		res, err := c.Registrar.DryRun(ctx, c.User, registrar.Command{Entries: p.entries})
+		if err != nil || res.Status == registrar.StatusPassed {
+			return err
+		}
+		reason, findings = eventlist.Confirm, res.Findings
+	}
+	// The form cannot repair a conflict with a person's stays or dates.
+	if slices.ContainsFunc(findings, func(f rules.Finding) bool {
+		return f.Hard && (strings.HasPrefix(f.Rule, "L") || strings.HasPrefix(f.Rule, "D") || f.Rule == "B02")
+	}) {
+		group, reason = eventlist.Unclear, eventlist.Contradicts
+	}
+	for _, i := range p.rows {
+		if it := &r.Items[i]; it.Group == eventlist.Missing {
+			if r.Findings[i] = findings; it.Clear() || group == eventlist.Unclear {
+				it.Group, it.Reason = group, reason
+			}
+		}
+	}
+	return nil
+}
+
+// summarize completes the minutes.
+func (r *Review) summarize(onlyBook []eventlist.Line) {
+	m := r.Minutes
+	if r.Stored != nil && r.Stored.Span == m.Span {
+		r.Counts = r.Stored.Counts
+	}
+	m.Counts, m.Rows = r.Counts, map[eventlist.Group]int{eventlist.OnlyBook: len(onlyBook)}
+	for i := range r.Items {
+		it := &r.Items[i]
+		if m.Rows[it.Group]++; it.Group != eventlist.Agrees && it.Group != eventlist.Ignored {
+			m.Lines = append(m.Lines, it.Summary())
+		}
+	}
+	m.Lines = append(m.Lines, onlyBook...)
+}

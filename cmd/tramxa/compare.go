@@ -1,0 +1,94 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/cmd/internal/cli"
+	"tramxa/cmd/tramxa/nodecli"
+	"tramxa/service/node/cliout"
+	"tramxa/service/node/control"
+	"tramxa/service/node/station"
+)
+
+func stationCompareCommand(std cliout.Stdio) *cobra.Command {
+	cmd, f := cli.New("compare FILE", "Compare another office's list of births, deaths, marriages or moves with the register",
+		"khai-tu.xlsx --dir station", "di-den.xlsx --source police --from 2026-01-01 --to 2026-03-31 --accept --dir station")
+	dir := nodecli.DirFlag(f, "station")
+	as := f.String("as", "", "login of the user who compares (default: the only user who may write)")
+	kind := f.String("kind", "", "what the file lists, if it does not say: births, deaths, marriages, divorces, departures or arrivals")
+	source := f.String("source", "", "office that made the list: police, civil_registry, border_guard, health or other (default: from the title)")
+	from := f.String("from", "", "first day that the list covers, such as 2026-01-01 (default: from the title)")
+	to := f.String("to", "", "last day that the list covers")
+	accept := f.Bool("accept", false, "record the clear missing events and store the minutes")
+	keep := f.Bool("keep", false, "store the minutes and record no events")
+	lang := f.String("lang", "vi", "language of the messages: vi or en")
+	asJSON := jsonFlag(f)
+	cli.LimitFlagsTo(f, "compare", "kind", "source", "from", "to", "accept", "keep")
+	cmd.Args = func(_ *cobra.Command, args []string) error {
+		if len(args) != 1 {
+			return cliout.Usagef("station compare takes an Excel or CSV file, or: list, undo OPERATION")
+		}
+		return nil
+	}
+	cli.AddSubcommand(cmd, "list", "List the stored comparisons", "--dir station", func(ctx context.Context, _ []string) error {
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
+			return nodecli.PrintOrJSON(ctx, c, "/v1/comparisons", *asJSON, std.Out, func(w io.Writer, list []station.Comparison) error {
+				for _, one := range list {
+					one.Show(w, *lang)
+					fmt.Fprintln(w)
+				}
+				_, err := fmt.Fprintf(w, "comparisons: %d\n", len(list))
+				return err
+			})
+		})
+	})
+	cli.AddSubcommand(cmd, "undo OPERATION", "Take back the events recorded from a list, or withdraw its minutes", "412 --dir station", func(ctx context.Context, args []string) error {
+		return nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error {
+			q := url.Values{"as": {*as}, "op": args, "lang": {*lang}}
+			if *asJSON {
+				return c.Call(ctx, http.MethodPost, "/v1/compare/undo", q, nil, std.Out)
+			}
+			err := c.Call(ctx, http.MethodPost, "/v1/compare/undo", q, nil, io.Discard)
+			if err == nil {
+				_, err = fmt.Fprintf(std.Out, "undone: %s\n", args[0])
+			}
+			return err
+		})
+	})
+	return cli.Run(cmd, func(ctx context.Context, args []string) error {
+		q := url.Values{"as": {*as}, "file": {filepath.Base(args[0])}, "kind": {*kind}, "source": {*source}, "from": {*from}, "to": {*to}, "lang": {*lang}}
+		if *accept {
+			q.Set("do", "accept")
+		} else if *keep {
+			q.Set("do", "keep")
+		}
+		file, err := os.Open(args[0])
+		if err != nil {
+			return err
+		}
+		defer file.Close()
+		if tooLarge, ok := errors.AsType[*tablereader.Error](tablereader.CheckSize(file)); ok {
+			return errors.New(tooLarge.Text(*lang))
+		}
+		var result station.Comparison
+		err = nodecli.WithStation(ctx, *dir, std, func(c *control.Client) error { return c.Decode(ctx, http.MethodPost, "/v1/compare", q, file, &result) })
+		if err != nil {
+			return err
+		}
+		if *asJSON {
+			return cliout.WriteJSON(std.Out, result)
+		}
+		result.Show(std.Out, *lang)
+		return nil
+	})
+}

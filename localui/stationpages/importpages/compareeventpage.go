@@ -1,0 +1,340 @@
+package importpages
+
+import (
+	"cmp"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"tramxa/appliance/exchange/eventlist"
+	"tramxa/appliance/fieldwork/forms"
+	"tramxa/appliance/fieldwork/listcheck"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/lib/tablewriter"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/rules"
+	"tramxa/localui"
+	"tramxa/localui/printout"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// eventTabs has the value of each group's tab in the URL.
+var eventTabs = map[eventlist.Group]string{eventlist.Missing: "thieu", eventlist.Unclear: "chua-ro", eventlist.Differs: "khac",
+	eventlist.OnlyBook: onlyTab, eventlist.Settled: "xong", eventlist.Agrees: "khop", eventlist.Ignored: "khong-tinh"}
+
+// eventsBody is the part of the comparison page about a list of events.
+type eventsBody struct {
+	At, Digest string
+	Summary    string // "" while the kind of event is unknown
+	Warnings   []string
+	Sources    []localui.OptionView
+	From, To   string
+	Ask, Wrong bool // the source or span is missing; the last answer was invalid
+
+	Clear     string // indexes of the clear rows
+	NumClear  int
+	Recorded  string // the result of the last action
+	Accepted  uint64 // the operation that can be undone, or 0
+	Minutes   uint64 // the stored minutes, if they are current
+	Estimates []string
+	Caveat    string
+
+	Tabs []pagekit.CountTab
+	Tab  string
+	Rows []eventRow
+	Next string // URL of the following rows
+	Save *pagekit.DownloadButton
+}
+
+type eventRow struct {
+	No                int
+	Line              string
+	Event, Name, Born string
+	With, Where       string
+	Clear             bool
+	Notes             []string
+	Persons           []localui.PersonLine
+	Differences       []string
+	Links             []localui.Link
+	Aside, CanBeAside bool
+}
+
+// minutesLine is a stored comparison in the list of earlier ones.
+type minutesLine struct {
+	Op                       uint64
+	Date, Source, Span, File string
+	Estimates                []string
+}
+
+func minutesLines(w localui.Localizer, book *register.View) (lines []minutesLine, err error) {
+	history, err := eventlist.History(book, population.Date{})
+	for _, m := range history {
+		lines = append(lines, minutesLine{m.Op, m.Date.Vi(), m.Source.Label().In(w.Lang), m.Span.From.Vi() + " – " + m.Span.To.Vi(), m.File, estimates(w, m.Counts)})
+	}
+	return lines, err
+}
+
+func estimates(w localui.Localizer, counts []eventlist.Counts) (texts []string) {
+	for _, n := range counts {
+		texts = append(texts, printout.CompletenessText(n).In(w.Lang))
+	}
+	return texts
+}
+
+// kindOptions returns the answers to the question what a file lists.
+func kindOptions(w localui.Localizer) (options []localui.OptionView) {
+	for _, k := range eventlist.Kinds {
+		options = append(options, localui.OptionView{Value: string(k), Label: k.Label().In(w.Lang)})
+	}
+	return append(options, localui.OptionView{Value: string(personsKind), Label: w.Text("compare.kind_persons")})
+}
+
+func (s *Pages) eventsBody(r *http.Request, v *localui.Visit, now intakeView, f *eventFile) (*eventsBody, error) {
+	b, q := &eventsBody{At: pagekit.ComparePath}, r.URL.Query()
+	if f.list == nil {
+		return b, nil
+	}
+	review, err := s.reviewEvents(r.Context(), v, now, f)
+	if err != nil {
+		return nil, err
+	}
+	m := review.Minutes
+	var kinds []string
+	for _, n := range m.Counts {
+		kinds = append(kinds, strings.ToLower(n.Kind.Label().In(v.Lang)))
+	}
+	b.Summary = v.Text("compare.events", "n", len(review.Items), "kinds", strings.Join(kinds, ", "))
+	for _, w := range f.list.Warnings {
+		b.Warnings = append(b.Warnings, w.In(v.Lang))
+	}
+	for _, source := range eventlist.Sources {
+		b.Sources = append(b.Sources, localui.OptionView{Value: string(source), Label: source.Label().In(v.Lang), On: source == m.Source})
+	}
+	b.Digest, b.From, b.To, b.Accepted = hex.EncodeToString(m.Digest), m.Span.From.Vi(), m.Span.To.Vi(), review.Accepted
+	b.Wrong = q.Has("sai")
+	if b.Ask = !review.Answered() || b.Wrong; !b.Ask {
+		b.Summary += " · " + m.Source.Label().In(v.Lang) + " · " + b.From + " – " + b.To
+		b.Estimates, b.Caveat = estimates(v.Localizer, m.Counts), printout.CompletenessCaveat.In(v.Lang)
+	}
+	clear := review.Clear()
+	b.Clear, b.NumClear = strings.Trim(fmt.Sprint(clear), "[]"), len(clear)
+	if n, err := strconv.Atoi(q.Get("da-ghi")); err == nil && n > 0 && b.Accepted != 0 {
+		b.Recorded = v.Text("compare.recorded", "n", min(n, m.Rows[eventlist.Settled]))
+	}
+	if review.IsStored() {
+		b.Minutes = review.Stored.Op
+	}
+	shown := shownGroup(q.Get("xem"), m)
+	b.Tab = eventTabs[shown]
+	for _, g := range eventlist.Groups {
+		if m.Rows[g] > 0 || g == shown || g == eventlist.Missing || g == eventlist.Agrees {
+			b.Tabs = append(b.Tabs, pagekit.CountTab{Label: g.Label().In(v.Lang), Href: b.At + "?xem=" + eventTabs[g], N: m.Rows[g], On: g == shown})
+		}
+	}
+	b.Save = s.DownloadButton(v.Localizer, "so-danh-sach", url.Values{"xem": {b.Tab}})
+	skip, _ := strconv.Atoi(q.Get("sau"))
+	return b, s.View(r.Context(), func(book *register.View) error {
+		rows := s.eventRows(v.Localizer, book, review, shown)
+		skip = min(max(skip, 0), len(rows))
+		if b.Rows = rows[skip:]; len(b.Rows) > pagekit.RowsPerPage {
+			b.Rows, b.Next = b.Rows[:pagekit.RowsPerPage], fmt.Sprintf("%s?xem=%s&sau=%d", b.At, b.Tab, skip+pagekit.RowsPerPage)
+		}
+		return nil
+	})
+}
+
+// shownGroup returns the group of a tab, by default the first that has rows.
+func shownGroup(tab string, m *eventlist.Minutes) eventlist.Group {
+	i := slices.IndexFunc(eventlist.Groups, func(g eventlist.Group) bool { return eventTabs[g] == tab })
+	if i < 0 {
+		i = slices.IndexFunc(eventlist.Groups, func(g eventlist.Group) bool { return m.Rows[g] > 0 })
+	}
+	return eventlist.Groups[max(i, 0)]
+}
+
+func (s *Pages) eventRows(w localui.Localizer, book *register.View, review *listcheck.Review, g eventlist.Group) (rows []eventRow) {
+	today := s.Today()
+	describe := func(l eventlist.Line) eventRow {
+		row := eventRow{Event: strings.TrimSpace(l.Kind.Label().In(w.Lang) + " " + l.Date.Vi()), Name: l.Name, Born: l.Born.Vi(), With: l.With}
+		if l.With != "" {
+			row.With = w.Text(map[bool]string{true: "f.mother", false: "f.spouse"}[l.Kind == eventlist.Birth]) + ": " + l.With
+		}
+		if l.Line != 0 {
+			row.Line = strings.TrimSpace(l.Sheet + " " + strconv.Itoa(l.Line))
+		}
+		if l.Reason != "" {
+			row.Notes = []string{l.Reason.Text().In(w.Lang)}
+		}
+		for _, d := range l.Differences {
+			row.Differences = append(row.Differences, d.Text().In(w.Lang))
+		}
+		if h := book.Household(l.Household); h != nil && len(l.Persons) == 0 {
+			l.Persons = []population.ID{h.Head}
+		}
+		for _, id := range l.Persons {
+			if p := book.Person(id); p != nil {
+				row.Persons = append(row.Persons, w.PersonLineWithHousehold(book, p, today))
+			}
+		}
+		return row
+	}
+	for _, l := range review.Minutes.Lines {
+		if l.Group == g && g == eventlist.OnlyBook {
+			rows = append(rows, describe(l))
+		}
+	}
+	for i := range review.Items {
+		it := &review.Items[i]
+		if it.Group != g {
+			continue
+		}
+		row := describe(it.Summary())
+		row.No, row.Clear, row.Where, row.Links = i, it.Clear(), cmp.Or(it.Person.Address, it.Person.Hamlet), s.eventLinks(w, review, i)
+		for _, f := range review.Findings[i] {
+			row.Notes = append(row.Notes, findingText(w, f))
+		}
+		row.Aside = it.Reason == eventlist.Dismissed
+		row.CanBeAside = row.Aside || g == eventlist.Missing || g == eventlist.Unclear || g == eventlist.Differs
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// eventProblem returns the message for an error from eventlist.Read, or "" for nil.
+func eventProblem(w localui.Localizer, err error) string {
+	if e, ok := errors.AsType[*i18n.Error](err); ok {
+		return e.In(w.Lang)
+	}
+	return fileProblem(w, err)
+}
+
+func findingText(w localui.Localizer, f rules.Finding) string {
+	return rules.FindingText(rules.WithVietnameseDates(f), w.Lang)
+}
+
+// preparedForm precedes the index of a row in a form's URL if the form is the one that the review filled.
+const preparedForm = "p"
+
+// eventLinks returns the links to the forms that settle a row.
+func (s *Pages) eventLinks(w localui.Localizer, review *listcheck.Review, i int) (links []localui.Link) {
+	it, row := &review.Items[i], strconv.Itoa(i)
+	switch f, filled := review.Forms[i]; {
+	case filled:
+		q := url.Values{"dong": {preparedForm + row}}
+		for _, name := range []string{"nguoi", "ho"} {
+			if f.Values.Has(name) {
+				q.Set(name, f.Values.Get(name))
+			}
+		}
+		return []localui.Link{{Href: "/ghi/" + f.Slug + "?" + q.Encode(), Label: w.Text("compare.form", "form", w.Text(s.Forms[f.Slug].Label))}}
+	case it.Kind != "" && (it.Group == eventlist.Missing || it.Group == eventlist.Unclear):
+		label := map[bool]string{true: "compare.choose_home", false: "compare.choose_person"}[it.Kind == eventlist.Birth || it.Kind == eventlist.Arrival]
+		return []localui.Link{{Href: pagekit.ComparePath + "/dong/" + row, Label: w.Text(label)}}
+	case it.Group != eventlist.Differs:
+		return nil
+	}
+	isDate := func(d eventlist.Difference) bool { return d.Field == "date" }
+	if slices.ContainsFunc(it.Differences, isDate) {
+		links = append(links, localui.Link{Href: fmt.Sprint("/dinh-chinh/", it.Event.Seq), Label: w.Text("compare.amend")})
+	}
+	if slices.ContainsFunc(it.Differences, func(d eventlist.Difference) bool { return !isDate(d) }) {
+		links = append(links, localui.Link{Href: "/ghi/doi-thong-tin?nguoi=" + it.Who.String() + "&dong=" + row, Label: w.Text("compare.correct")})
+	}
+	return links
+}
+
+// eventOf returns the uploaded list of events and the parsed index of one of its rows, or nil.
+func (s *Pages) eventOf(no string) (*eventFile, int) {
+	if s.compares == nil || no == "" {
+		return nil, 0
+	}
+	f, _ := s.compares.snapshot().Found.(*eventFile)
+	i, err := strconv.Atoi(strings.TrimPrefix(no, preparedForm))
+	if f == nil || f.list == nil || err != nil || i < 0 || i >= len(f.list.Rows) {
+		return nil, 0
+	}
+	return f, i
+}
+
+// fillForm prefills a form from row i.
+func (f *eventFile) fillForm(i int, prepared bool, form *forms.Form, values url.Values) {
+	review := f.shown.Load()
+	switch {
+	case review == nil:
+		listcheck.FillForm(f.list.Rows[i], form.Slug, f.list.Source, values)
+	case prepared && review.Forms[i].Slug == form.Slug:
+		maps.Copy(values, review.Forms[i].Values)
+	case form.Kind == population.KindInformationChanged:
+		var fields []string
+		for _, d := range review.Items[i].Differences {
+			fields = append(fields, d.Field)
+		}
+		fillCorrection(review.Items[i].Listed, fields, values)
+	default:
+		listcheck.FillForm(review.Items[i].Row, form.Slug, review.Minutes.Source, values)
+	}
+}
+
+// eventLine shows the page on which the user chooses the person or household of row i.
+func (s *Pages) eventLine(w http.ResponseWriter, r *http.Request, v *localui.Visit, f *eventFile, i int) error {
+	row, q := f.list.Rows[i], r.URL.Query()
+	form := s.Forms[listcheck.Slug(row.Kind)]
+	if form == nil {
+		return localui.ErrNotFound
+	}
+	b := lineBody{At: pagekit.ComparePath, Text: strings.TrimSpace(q.Get("q")), Question: v.Text("compare.which_person"), compareRow: compareRow{
+		Name: row.Person.Name, Born: row.Person.Born.Vi(), Sex: row.Kind.Label().In(v.Lang) + " " + row.Date.Vi(), Parents: row.Mother.Name, Where: row.Person.Address}}
+	search := row.Person.Name
+	if row.Kind == eventlist.Birth || row.Kind == eventlist.Arrival {
+		search, b.Question = cmp.Or(row.Mother.Name, row.Head), v.Text("compare.which_home")
+	}
+	if !q.Has("q") {
+		b.Text = search
+	}
+	hits, _, err := s.SearchPersons(r, v, b.Text, 0, 20, true)
+	if err != nil {
+		return err
+	}
+	line := "dong=" + strconv.Itoa(i)
+	for _, h := range hits {
+		whose := "?nguoi=" + h.ID
+		if row.Kind == eventlist.Arrival {
+			whose = "?ho=" + strings.TrimPrefix(h.HomeHref, "/ho/")
+		}
+		b.Homes = append(b.Homes, homeChoice{h, []localui.Link{{Href: "/ghi/" + form.Slug + whose + "&" + line, Label: v.Text("compare.form", "form", v.Text(form.Label))}}})
+	}
+	if row.Kind == eventlist.Arrival {
+		b.New = []localui.Link{{Href: "/ghi/ho-den?" + line, Label: v.Text("form.household_arrival")}}
+	}
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessList, 0); err != nil {
+		return err
+	}
+	return s.Show(w, v, http.StatusOK, "compareline", v.Text("compare.title"), b)
+}
+
+// writeEvents exports one tab of the comparison of a list of events.
+func (s *Pages) writeEvents(r *http.Request, v *localui.Visit, now intakeView, f *eventFile, out tablewriter.Writer) error {
+	review, err := s.reviewEvents(r.Context(), v, now, f)
+	if err != nil {
+		return err
+	}
+	return s.View(r.Context(), func(book *register.View) error {
+		err := out.Row(v.Text("compare.line"), v.Text("compare.event"), v.Text("f.name"), v.Text("f.born"), v.Text("compare.with"), v.Text("f.address"),
+			v.Text("compare.in_book"), v.Text("compare.differences"))
+		for _, row := range s.eventRows(v.Localizer, book, review, shownGroup(r.PostForm.Get("xem"), review.Minutes)) {
+			var there []string
+			for _, p := range row.Persons {
+				there = append(there, strings.TrimSpace(p.Name+" "+p.Home))
+			}
+			err = cmp.Or(err, out.Row(row.Line, row.Event, row.Name, row.Born, row.With, row.Where, strings.Join(there, "; "), strings.Join(slices.Concat(row.Notes, row.Differences), "; ")))
+		}
+		return err
+	})
+}

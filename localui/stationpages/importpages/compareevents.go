@@ -1,0 +1,242 @@
+package importpages
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+
+	"tramxa/appliance/exchange/communes"
+	"tramxa/appliance/exchange/eventlist"
+	"tramxa/appliance/fieldwork/listcheck"
+	"tramxa/appliance/lib/tablereader"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui"
+	"tramxa/localui/printout"
+	"tramxa/localui/stationpages/pagekit"
+)
+
+// eventAnswers are the user's answers about an uploaded list of events.
+type eventAnswers struct {
+	Kind   eventlist.Kind   `json:"kind,omitempty"` // or personsKind
+	Source eventlist.Source `json:"source,omitempty"`
+	Span   eventlist.Span   `json:"span,omitzero"`
+	Since  uint64           `json:"since,omitempty"` // see listcheck.Request
+}
+
+// personsKind is the answer that a file lists persons and no events.
+const personsKind eventlist.Kind = "persons"
+
+// eventFile is an uploaded file that lists events.
+type eventFile struct {
+	list  *eventlist.List // nil while the kind of event is unknown
+	err   error           // why the file could not be read as the chosen kind
+	shown atomic.Pointer[listcheck.Review]
+}
+
+// readEvents returns an *eventFile, or nil if the table lists persons.
+func (s *Pages) readEvents(t *tablereader.Table, v intakeView) any {
+	kind := v.Events.Kind
+	switch content := eventlist.Recognize(t, s.Today()); {
+	case kind == personsKind, kind == "" && content == eventlist.Persons:
+		return nil
+	case kind == "" && content == eventlist.Undecided:
+		return new(eventFile)
+	}
+	f := new(eventFile)
+	f.list, f.err = eventlist.Read(t, kind, s.Today())
+	return f
+}
+
+// listsEvents is the result of reading an upload to the import that lists events.
+type listsEvents struct{}
+
+// refuseEvents keeps a list of events from being imported as persons.
+func (s *Pages) refuseEvents(t *tablereader.Table, _ intakeView) any {
+	if eventlist.Recognize(t, s.Today()) == eventlist.OnlyEvents {
+		return listsEvents{}
+	}
+	return nil
+}
+
+// compareInstead moves a list of events from the import to the comparison.
+func (s *Pages) compareInstead(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	now := s.imports.current()
+	if _, ok := now.Found.(listsEvents); !ok {
+		return localui.Redirect(w, r, localui.ImportPath)
+	}
+	file, err := s.Lists.Uploads.Get(s.imports.kind)
+	if err != nil {
+		return err
+	}
+	if err = errors.Join(s.compares.upload(now.File, file, v.User.Number), file.Close()); err == nil {
+		err = s.imports.drop()
+	}
+	if err != nil && !errors.Is(err, errBusy) { // the page shows the running task
+		return err
+	}
+	return localui.Redirect(w, r, pagekit.ComparePath)
+}
+
+func (s *Pages) eventRoutes() {
+	const at = pagekit.ComparePath
+	s.Handle("POST "+at+"/loai", pagekit.RolesWrite, s.setListKind)
+	s.Handle("POST "+at+"/nguon", pagekit.RolesWrite, s.setListSource)
+	s.Handle("POST "+at+"/ghi", pagekit.RolesWrite, s.eventAction(acceptEvents))
+	s.Handle("POST "+at+"/luu", pagekit.RolesWrite, s.eventAction(keepMinutes))
+	s.Handle("POST "+at+"/lay-lai", pagekit.RolesWrite, s.undoComparison)
+	s.Handle("GET "+at+"/bien-ban/{so}", pagekit.RolesWholeBook, s.minutesPDF)
+}
+
+func (s *Pages) clerk(v *localui.Visit) listcheck.Clerk {
+	st := s.Status()
+	return listcheck.Clerk{View: s.View, Registrar: s.Registrar, User: v.User.Number, Today: st.Today, Level: st.Level,
+		LogAccess: func(ctx context.Context) error { return s.LogAccess(ctx, v, pagekit.AccessList, 0) },
+		Slips:     s.Slips, Communes: s.CommuneList(), Commune: s.Place, Unit: communes.ParseCode(st.Unit)}
+}
+
+func requestOf(now intakeView, f *eventFile) listcheck.Request {
+	a := now.Events
+	return listcheck.Request{List: f.list, File: now.File, Source: a.Source, Span: a.Span, Since: a.Since, Dismissed: now.Aside}
+}
+
+// reviewEvents compares the uploaded list with the current book.
+func (s *Pages) reviewEvents(ctx context.Context, v *localui.Visit, now intakeView, f *eventFile) (*listcheck.Review, error) {
+	r, err := s.clerk(v).Review(ctx, requestOf(now, f))
+	if err != nil {
+		return nil, err
+	}
+	if f.shown.Store(r); now.Events.Since == 0 {
+		err = s.compares.update(func(k *intakeState) { k.Events.Since = r.Minutes.Since })
+	}
+	return r, err
+}
+
+func (s *Pages) setListKind(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	kind := eventlist.Kind(r.PostForm.Get("loai"))
+	if kind != personsKind && !slices.Contains(eventlist.Kinds, kind) {
+		return localui.ErrBadInput
+	}
+	err := s.compares.reread(func(k *intakeState) { k.Events.Kind, k.Aside = kind, nil })
+	if err != nil && !errors.Is(err, errBusy) {
+		return err
+	}
+	return localui.Redirect(w, r, pagekit.ComparePath)
+}
+
+func (s *Pages) setListSource(w http.ResponseWriter, r *http.Request, _ *localui.Visit) error {
+	source := eventlist.Source(r.PostForm.Get("nguon"))
+	from, err1 := population.ParseViDate(r.PostForm.Get("tu"))
+	to, err2 := population.ParseViDate(r.PostForm.Get("den"))
+	span := eventlist.Span{From: from.First(), To: to.Last()}
+	valid := err1 == nil && err2 == nil && !from.IsZero() && !to.IsZero() && span.Valid()
+	known := slices.Contains(eventlist.Sources, source)
+	err := s.compares.update(func(k *intakeState) {
+		if known {
+			k.Events.Source = source
+		}
+		if valid {
+			k.Events.Span = span
+		}
+	})
+	if err != nil {
+		return err
+	}
+	if !valid || !known {
+		return localui.Redirect(w, r, pagekit.ComparePath+"?sai=1")
+	}
+	return localui.Redirect(w, r, pagekit.ComparePath)
+}
+
+// An eventAction acts on the uploaded list of events, and returns the query of the page to show next.
+type eventAction func(r *http.Request, c listcheck.Clerk, q listcheck.Request) (url.Values, error)
+
+// eventAction returns a handler that runs do, unless the form was shown for another list.
+func (s *Pages) eventAction(do eventAction) localui.Handler {
+	return func(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+		now := s.compares.snapshot()
+		f, _ := now.Found.(*eventFile)
+		if f == nil || f.list == nil || r.PostForm.Get("ds") != hex.EncodeToString(f.list.Digest()) {
+			return localui.Redirect(w, r, pagekit.ComparePath)
+		}
+		next, err := do(r, s.clerk(v), requestOf(now, f))
+		if errors.Is(err, listcheck.ErrUnanswered) {
+			next, err = url.Values{"sai": {"1"}}, nil
+		}
+		if err != nil {
+			return err
+		}
+		return localui.Redirect(w, r, pagekit.ComparePath+"?"+next.Encode())
+	}
+}
+
+// acceptEvents records the rows that the page showed as clear, if they still are.
+func acceptEvents(r *http.Request, c listcheck.Clerk, q listcheck.Request) (url.Values, error) {
+	rows := []int{}
+	for field := range strings.FieldsSeq(r.PostForm.Get("dong")) {
+		i, err := strconv.Atoi(field)
+		if err != nil {
+			return nil, localui.ErrBadInput
+		}
+		rows = append(rows, i)
+	}
+	_, n, err := c.Accept(r.Context(), q, rows)
+	return url.Values{"da-ghi": {strconv.Itoa(n)}}, err
+}
+
+func keepMinutes(r *http.Request, c listcheck.Clerk, q listcheck.Request) (url.Values, error) {
+	_, err := c.Keep(r.Context(), q)
+	return nil, err
+}
+
+// undoComparison takes back accepted events, or withdraws minutes.
+func (s *Pages) undoComparison(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	op, _ := strconv.ParseUint(r.PostForm.Get("so"), 10, 64)
+	findings, err := s.clerk(v).Undo(r.Context(), op)
+	switch {
+	case errors.Is(err, eventlist.ErrNoMinutes):
+		return localui.ErrNotFound
+	case isFileError(err):
+		return s.showCompare(w, r, v, fileProblem(v.Localizer, err))
+	case err != nil:
+		return err
+	case len(findings) > 0:
+		return s.showCompare(w, r, v, v.Text("compare.not_undone", "why", findingText(v.Localizer, findings[0])))
+	}
+	return localui.Redirect(w, r, pagekit.ComparePath)
+}
+
+func (s *Pages) minutesPDF(w http.ResponseWriter, r *http.Request, v *localui.Visit) error {
+	op, _ := strconv.ParseUint(r.PathValue("so"), 10, 64)
+	var m *eventlist.Minutes
+	officer := ""
+	err := s.View(r.Context(), func(book *register.View) (err error) {
+		if m, err = eventlist.Lookup(book, op); errors.Is(err, eventlist.ErrNoMinutes) {
+			return localui.ErrNotFound
+		}
+		if err == nil && book.User(m.By) != nil {
+			officer = book.User(m.By).Name
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	file, err := printout.Minutes(m, s.Place, officer)
+	if err != nil {
+		return err
+	}
+	if err := s.LogAccess(r.Context(), v, pagekit.AccessExport+":compare:minutes", 0); err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/pdf")
+	w.Header().Set("Content-Disposition", `inline; filename="bien-ban-doi-chieu-`+m.Date.String()+`.pdf"`)
+	_, _ = w.Write(file) // the client may be gone
+	return nil
+}

@@ -1,0 +1,90 @@
+package importpages_test
+
+import (
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/localui/stationpages/pagetest"
+)
+
+const deathList = "DANH SÁCH ĐĂNG KÝ KHAI TỬ QUÝ I NĂM 2027\nSTT,Họ và tên,Giới tính,Ngày sinh,Ngày chết,Nơi cư trú\n" +
+	"1,Lê Văn Tám,Nam,06/05/1960,15/02/2027,Thôn 1\n2,Đỗ Thị Hoa,Nữ,06/05/1968,20/02/2027,Thôn 1\n" +
+	"3,Phạm Thị Mai,Nữ,06/05/2000,14/01/2027,Thôn 1\n4,Mạc Thị Mơ,Nữ,1940,14/01/2027,Thôn 1\n"
+
+// formAt returns the hidden fields of the form with the given action.
+func formAt(t *testing.T, page pagetest.Response, action string) url.Values {
+	t.Helper()
+	page.MustContain(`action="` + action + `"`)
+	page.Body = regexp.MustCompile(`(?s)action="` + action + `".*?</form>`).FindString(page.Body)
+	return page.HiddenFields()
+}
+
+func TestCompareAListOfDeaths(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists, pagetest.WithSlips).WithUsers().Finalize()
+	ids := w.AddVillage()
+	w.MustRecord(2, population.Death{Person: ids["Phạm Thị Mai"], Date: pagetest.Day(2027, 1, 13)})
+	w.MustRecord(2, population.Death{Person: ids["Lê Văn Hùng"], Date: pagetest.Day(2027, 2, 13)})
+	b := w.Login("nam")
+	page := b.UploadList("/so-danh-sach", "khai tu.csv", deathList).Is(200).MustContain("Chưa có trong sổ <b>2</b>", "Chưa rõ <b>1</b>", "Khác thông tin <b>1</b>",
+		"Chỉ có trong sổ <b>1</b>", "Khớp <b>0</b>", "Tư pháp – hộ tịch · 01/01/2027 – 31/03/2027", "autofocus>Ghi 2 biến động rõ ràng", "Chết: sổ tự ghi được khoảng 40%", "chép lẫn nhau")
+	pagetest.CheckPage(t, page, "vi")
+	b.Get(hrefOf(t, page, `/ghi/chet\?[^"]*`)).Is(200).MustContain(`value="15/02/2027"`, "Theo danh sách đối chiếu", "Lê Văn Tám")
+	b.Get("/so-danh-sach?xem=khac").MustContain("13/01/2027 → 14/01/2027", "/dinh-chinh/")
+	b.Get("/so-danh-sach?xem=trong-so").MustContain("Lê Văn Hùng")
+	b.Get(hrefOf(t, b.Get("/so-danh-sach?xem=chua-ro"), `/so-danh-sach/dong/3`)+"?q=binh").Is(200).MustContain("Mạc Thị Mơ", "/ghi/chet?nguoi="+ids["Trần Thị Bình"].String())
+	b.Post("/tai-ve/so-danh-sach", url.Values{"xem": {"thieu"}, "kieu": {"csv"}, "muc-dich": {"check"}}).Is(200).MustContain("Chết 15/02/2027,Lê Văn Tám")
+
+	accept := formAt(t, page, "/so-danh-sach/ghi")
+	w.Login("kiem").Post("/so-danh-sach/ghi", accept).Is(403)
+	page = b.Post("/so-danh-sach/ghi", accept).Is(200).MustContain("Đã ghi 2 biến động", "Chưa có trong sổ <b>0</b>", "Đã xử lý <b>2</b>", "khoảng 40%")
+	last := w.LastSeq()
+	if b.Post("/so-danh-sach/ghi", accept).Is(200); w.LastSeq() != last {
+		t.Errorf("a second click: got record %d, want %d", w.LastSeq(), last)
+	}
+	b.Get("/phieu-thu-tin/2027-03/giao-ban").Is(200).MustContain("Tư pháp – hộ tịch báo: Mạc Thị Mơ, chết 14/01/2027")
+
+	undo := formAt(t, page, "/so-danh-sach/lay-lai")
+	page = b.Post("/so-danh-sach/bo", nil).Is(200).MustContain("Các lần đối chiếu", "khai tu.csv", "khoảng 40%")
+	minutes := b.Get(hrefOf(t, page, `/so-danh-sach/bien-ban/[0-9]+`)).Is(200)
+	minutes.MustBePDF()
+	b.Post("/so-danh-sach/lay-lai", undo).Is(200)
+	w.View(func(v *register.View) {
+		if !v.Person(ids["Lê Văn Tám"]).Active() {
+			t.Error("after the undo: got a dead person, want a resident")
+		}
+	})
+	text := pagetest.PDFText(t, []byte(minutes.Body))
+	for _, want := range []string{"BIÊN BẢN ĐỐI CHIẾU", "Trần Văn Nam", "Mạc Thị Mơ", "khoảng 40%"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("got the minutes %q, want %q in them", text, want)
+		}
+	}
+}
+
+func TestCompareAsksForKindSourceAndSpan(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	w.AddVillage()
+	b := w.Login("nam")
+	b.UploadList("/so-danh-sach", "ds.csv", "Họ tên vợ,Ngày sinh,Họ tên chồng,Ngày sinh,Ngày đăng ký\nPhạm Thị Mai,06/05/2000,Lê Văn Phúc,06/05/1993,14/02/2027\n").
+		Is(200).MustContain("card ask", "Đây là danh sách gì?")
+	b.WaitForTask(b.Post("/so-danh-sach/loai", url.Values{"loai": {"marriages"}})).Is(200).MustContain("Danh sách của cơ quan nào?", `value="01/02/2027"`, "Chưa có trong sổ <b>1</b>")
+	b.Post("/so-danh-sach/nguon", url.Values{"nguon": {"border_guard"}, "tu": {"31/03/2027"}, "den": {"01/01/2027"}}).Is(200).MustContain(`role="alert"`)
+	b.Post("/so-danh-sach/nguon", url.Values{"nguon": {"border_guard"}, "tu": {"01/01/2027"}, "den": {"02/2027"}}).Is(200).MustContain("Biên phòng · 01/01/2027 – 28/02/2027", "Ghi 1 biến động")
+	page := b.Post("/so-danh-sach/xong", url.Values{"dong": {"0"}, "xem": {"thieu"}}).Is(200).MustContain("Chưa có trong sổ <b>0</b>", "Đã xử lý <b>1</b>")
+	b.Post("/so-danh-sach/luu", formAt(t, page, "/so-danh-sach/luu")).Is(200).MustContain("In biên bản", "Các lần đối chiếu")
+}
+
+func TestImportPointsAListOfEventsToTheComparison(t *testing.T) {
+	w := pagetest.New(t, pagetest.WithLists).WithUsers()
+	w.AddVillage()
+	b, last := w.Login("nam"), w.LastSeq()
+	b.UploadList("/nhap", "khai tu.csv", deathList).Is(200).MustContain("đây là danh sách biến động")
+	if b.WaitForTask(b.Post("/nhap/vao", nil)); w.LastSeq() != last {
+		t.Errorf("got record %d, want %d", w.LastSeq(), last)
+	}
+	b.WaitForTask(b.Post("/nhap/so-sanh", nil)).Is(200).MustContain("khai tu.csv", "Chưa có trong sổ <b>3</b>")
+}
