@@ -32,6 +32,7 @@ func Preview(ctx context.Context, b *Book, o Options) (*Result, error) {
 		return nil, errAlreadyImported
 	}
 	r.res.Duplicates = append(r.res.Duplicates, r.duplicates()...)
+	r.res.sum = r.res.digest()
 	return r.res, nil
 }
 

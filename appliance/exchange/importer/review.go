@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"encoding/hex"
 	"slices"
 	"strings"
 
@@ -59,6 +60,17 @@ func (p Place) Differs() bool {
 	return p.To != 0 && (p.Number != 0 && p.To != p.Number || p.Hamlet != "" && p.Name != p.Hamlet || p.Former != "")
 }
 
+// Summary returns a copy of a preview without its items. As Options.Shown it stands for the whole
+// preview, so that the items need not stay in memory during the import.
+func (r *Result) Summary() *Result {
+	s := *r
+	s.Items = nil
+	return &s
+}
+
+// Fingerprint identifies the changes that a preview shows.
+func (r *Result) Fingerprint() string { return hex.EncodeToString(r.sum[:8]) }
+
 // A Cause is the commonest reason why a file's rows are refused.
 type Cause struct {
 	Refusal     // of the first such row
@@ -73,12 +85,12 @@ func (r *Result) MainCause() *Cause {
 		reason Reason
 		rule   string
 	}
-	intended := []Reason{Skipped, LeftBook, StillInBook, columnmap.MarkedGone, columnmap.Struck, columnmap.Hidden}
+	intended := []Reason{LeftBook, StillInBook, columnmap.MarkedGone, columnmap.Struck, columnmap.Hidden}
 	causes := make(map[key]*Cause)
 	var top *Cause
 	total, last := 0, 0
 	for _, x := range r.Refused {
-		if x.Line == last || slices.Contains(intended, x.Reason) {
+		if x.Line == last || x.Held() || slices.Contains(intended, x.Reason) {
 			continue
 		}
 		total, last = total+1, x.Line

@@ -75,9 +75,6 @@ func (c *Cause) Remedy(lang string) string {
 	case NoMatch:
 		return bilingual("Hãy nhập sổ hộ của những người này trước, hoặc chọn người cho từng dòng.",
 			"Import these persons' households first, or choose the person of each row.").In(lang)
-	case Ambiguous:
-		return bilingual("Hãy chọn người cho từng dòng, hoặc thêm cột ngày sinh, hộ số hay số định danh vào tệp.",
-			"Choose the person of each row, or add a column of birthdays, household numbers or personal numbers.").In(lang)
 	case UnknownArea:
 		return bilingual("Hãy tạo các địa bàn này trước, rồi nhập lại tệp.", "Create these areas, then import the file again.").In(lang)
 	case NeedsUpdate:

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"iter"
 	"maps"
 	"slices"
@@ -62,7 +63,8 @@ type Result struct {
 	Former *FormerQuestion // nil if no places collide, or the question is answered
 
 	basis   basis
-	origins int // areas of the register whose former commune is recorded
+	sum     [sha256.Size]byte // of a preview; see digest
+	origins int               // areas of the register whose former commune is recorded
 }
 
 // RefusedLines returns the number of rows that were not imported.
@@ -200,7 +202,7 @@ func (r *run) check(ctx context.Context) (*Result, error) {
 	switch err := trial.all(ctx); {
 	case err != nil:
 		return nil, err
-	case shown != nil && shown.digest() != trial.res.digest():
+	case shown != nil && shown.sum != trial.res.digest():
 		return nil, ErrPlanChanged
 	case again && !trial.res.hasChanges():
 		return trial.res, errAlreadyImported

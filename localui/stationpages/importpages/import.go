@@ -3,11 +3,8 @@ package importpages
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"iter"
 	"slices"
 	"strconv"
@@ -30,7 +27,6 @@ type preview struct {
 	result *importer.Result
 	groups []importer.Group
 	cause  *importer.Cause // nil unless many rows are refused
-	sum    string          // see fingerprint
 	sample []importer.Household
 	doubts []uncertainRow
 	first  bool // the book is empty, so the import opens it
@@ -144,7 +140,7 @@ func (s *Pages) previewBook(ctx context.Context, v intakeView, book *importer.Bo
 	if err != nil {
 		return nil, err
 	}
-	f := &preview{book: book, result: res, groups: res.Groups(), cause: res.MainCause(), sum: fingerprint(res), doubts: uncertainRows(v.Plan, res.Doubts)}
+	f := &preview{book: book, result: res, groups: res.Groups(), cause: res.MainCause(), doubts: uncertainRows(v.Plan, res.Doubts)}
 	if res.Known == 0 { // otherwise the groups show what changes
 		f.sample = slices.DeleteFunc(first, func(h importer.Household) bool {
 			_, refused := slices.BinarySearchFunc(res.Refused, h.Lines[0], func(r importer.Refusal, line int) int { return cmp.Compare(r.Line, line) })
@@ -157,16 +153,6 @@ func (s *Pages) previewBook(ctx context.Context, v intakeView, book *importer.Bo
 		f.Date = book.Date()
 		return nil
 	})
-}
-
-// fingerprint returns a hash of the changes that a preview shows.
-func fingerprint(res *importer.Result) string {
-	h := sha256.New()
-	fmt.Fprintln(h, res.Lines, res.Taken, res.Known, res.Changed, res.Households, len(res.Refused), len(res.Lost), res.Health, res.Places)
-	for _, it := range res.Items {
-		fmt.Fprintln(h, *it)
-	}
-	return hex.EncodeToString(h.Sum(nil)[:8])
 }
 
 // itemLines returns an iterator over the items as lines of a download, group by group.
@@ -203,7 +189,9 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 			o.Open++
 		}
 	}
-	refused := slices.Clone(res.Refused)
+	refused := slices.DeleteFunc(slices.Clone(res.Refused), func(r importer.Refusal) bool {
+		return r.Reason == importer.NewBirth || r.Reason == importer.Rejected // the groups show them
+	})
 	names := make(map[int]string)
 	for _, r := range refused {
 		names[r.Line] = ""
@@ -290,8 +278,12 @@ func (s *Pages) startImport(now intakeView, f *preview, by uint32, date populati
 		return s.imports.correct(dated) // the date changes how the file is parsed
 	}
 	said.SetAnswer(columnmap.AskKind, map[bool]string{false: "book", true: "list"}[now.Plan.OnlyHealthLists()]) // a resumed import finds a book where there was none
+	summary := *f                                                                                               // the import builds the items again
+	summary.result, summary.groups = f.result.Summary(), nil
+	f = &summary
 	err := s.imports.update(func(k *intakeState) {
 		k.By, k.Begun, k.Outdated, k.Mapping = by, true, false, k.Mapping.With(dated).With(said)
+		s.imports.found = f
 	})
 	if err != nil {
 		return err
@@ -321,10 +313,10 @@ func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date 
 		if err != nil {
 			return err
 		}
-		if dated.sum != f.sum {
+		if dated.result.Fingerprint() != f.result.Fingerprint() {
 			return importer.ErrPlanChanged
 		}
-		o.Shown = dated.result
+		o.Shown = dated.result.Summary()
 	}
 	res, err := importer.Run(ctx, f.book, o)
 	if err != nil {
@@ -343,12 +335,12 @@ func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date 
 	if f.Doubles.N >= done.Doubles.N {
 		done.Doubles = f.Doubles
 	}
-	for l := range itemLines(f.book.Lines, f.groups) {
+	for l := range itemLines(f.book.Lines, res.Groups()) {
 		if done.Items.add(l); done.Items.N == maxIssues {
 			break
 		}
 	}
-	done.Items.N = len(f.result.Items)
+	done.Items.N = len(res.Items)
 	return s.imports.finish(done, done.Open > 0)
 }
 

@@ -141,7 +141,7 @@ func (s *Pages) importPage(w http.ResponseWriter, r *http.Request, v *localui.Vi
 
 // fillPreview sets the fields that show the preview f.
 func (b *importBody) fillPreview(w localui.Localizer, now intakeView, f *preview, q url.Values) {
-	b.Stamp += "." + f.sum
+	b.Stamp += "." + f.result.Fingerprint()
 	if !now.Begun && !now.Plan.OnlyHealthLists() || f.result.Former != nil {
 		b.Former = viewOfFormer(w, f.result.Former, now.Mapping)
 	}
@@ -207,7 +207,7 @@ func (s *Pages) importPost(r *http.Request, v *localui.Visit, now intakeView) (s
 	if f == nil || !f.canImport(now.Begun) {
 		return "", nil
 	}
-	if _, sum, ok := strings.Cut(r.PostForm.Get(stampField), "."); ok && sum != f.sum {
+	if _, sum, ok := strings.Cut(r.PostForm.Get(stampField), "."); ok && sum != f.result.Fingerprint() {
 		return "", errStale
 	}
 	return "", s.startImport(now, f, v.User.Number, date)

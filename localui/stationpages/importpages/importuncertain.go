@@ -83,7 +83,7 @@ func uncertainRowViews(w localui.Localizer, list []uncertainRow) []uncertainRowV
 			}
 			v.Options = append(v.Options, localui.OptionView{Value: c.Ref, Label: joinFilled(c.Name, c.Born.Vi(), c.Hamlet, house, c.Head), On: c.Ref == d.Chosen})
 		}
-		if d.Chosen == importer.NewRow {
+		if d.MayAdd {
 			v.Options = append(v.Options, localui.OptionView{Value: importer.NewRow, Label: w.Text("import.new_row"), On: d.Chosen == importer.NewRow})
 		}
 		v.Options = append(v.Options, localui.OptionView{Value: importer.SkipRow, Label: w.Text("import.skip_row"), On: d.Reason == importer.Skipped})

@@ -350,7 +350,7 @@ type UndoOutcome struct {
 func refusalLines(p columnmap.Lines, list []importer.Refusal, lang string) []refusalLine {
 	out := make([]refusalLine, 0, len(list))
 	for _, r := range list {
-		l := refusalLine{Column: string(r.Column), Reason: string(r.Reason), Text: r.Text(lang)}
+		l := refusalLine{Column: string(r.Column), Reason: string(r.Reason), Text: r.Text(lang), Held: r.Held()}
 		if r.Finding != nil {
 			l.Reason, l.Text = r.Finding.Rule, rules.FindingText(*r.Finding, lang)
 		}

@@ -3,8 +3,9 @@ package station
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
+
+	"tramxa/appliance/exchange/importer"
 )
 
 // Limits of the text output; --json prints everything.
@@ -27,7 +28,17 @@ func (t Language) sprintf(en, vi string, args ...any) string {
 func (o *importOutcome) Show(w io.Writer, in Language) {
 	o.unread.show(w, in, o.Preview)
 	o.showPlan(w, in)
-	ShowRejectedRows(w, slices.DeleteFunc(slices.Clone(o.Refusals), func(r refusalLine) bool { return r.Held }), in)
+	var refused, held []refusalLine
+	for _, r := range o.Refusals {
+		switch importer.Reason(r.Reason) {
+		case importer.NewBirth, importer.Waiting, importer.Rejected: // the plan has their items
+			held = append(held, r)
+		default:
+			refused = append(refused, r)
+		}
+	}
+	ShowRejectedRows(w, refused, in)
+	showGrouped(w, in.sprintf("not taken", "chưa ghi"), held, in)
 	showDoubts(w, o.Doubts, in)
 	showGrouped(w, in.sprintf("taken without a value", "đã ghi, còn thiếu thông tin"), o.Missing, in)
 	for i, d := range o.Doubles {

@@ -117,7 +117,7 @@ type candidateLine struct {
 func doubtLines(p columnmap.Lines, list []importer.UncertainMatch, lang string) []doubtLine {
 	var out []doubtLine
 	for _, d := range list {
-		l := doubtLine{Question: columnmap.AskLine + strconv.Itoa(d.Line), Chosen: d.Chosen}
+		l := doubtLine{Question: columnmap.AskLine + strconv.Itoa(d.Line), Chosen: d.Chosen, MayAdd: d.MayAdd}
 		l.Sheet, l.Line = p.Locate(d.Line)
 		l.Reason, l.Text = string(d.Reason), importer.ReasonText(d.Reason, lang)
 		for _, c := range d.Candidates {
