@@ -124,27 +124,23 @@ func (s *Pages) previewImport(ctx context.Context, v intakeView, progress localu
 	if err != nil {
 		return nil, err
 	}
-	f, err := s.previewBook(ctx, v, importer.Assemble(v.Plan, o), progress)
-	if err != nil {
-		return nil, err
-	}
-	f.first = first
-	return f, nil
+	return s.previewBook(ctx, v, importer.Assemble(v.Plan, o), first, progress)
 }
 
-// previewBook computes the result of importing book, which was assembled from v.Plan.
-func (s *Pages) previewBook(ctx context.Context, v intakeView, book *importer.Book, progress localui.Progress) (*preview, error) {
+// previewBook computes the result of importing book, which was assembled from v.Plan. first is set
+// if the register is empty.
+func (s *Pages) previewBook(ctx context.Context, v intakeView, book *importer.Book, first bool, progress localui.Progress) (*preview, error) {
 	const candidates = 20 * sampleHomes
-	first := slices.Clone(book.Households[:min(len(book.Households), candidates)])
+	homes := slices.Clone(book.Households[:min(len(book.Households), candidates)])
 	res, err := importer.Preview(ctx, book, s.importOptions(v, i18n.Text{Vi: "Đang xem trước", En: "preparing the preview"}, progress))
 	if err != nil {
 		return nil, err
 	}
-	f := &preview{book: book, result: res, groups: res.Groups(), cause: res.MainCause(), doubts: uncertainRows(v.Plan, res.Doubts)}
+	f := &preview{book: book, first: first, result: res, groups: res.Groups(), cause: res.MainCause(), doubts: uncertainRows(v.Plan, res.Doubts)}
 	if res.Known == 0 { // otherwise the groups show what changes
-		f.sample = slices.DeleteFunc(first, func(h importer.Household) bool {
+		f.sample = slices.DeleteFunc(homes, func(h importer.Household) bool {
 			_, refused := slices.BinarySearchFunc(res.Refused, h.Lines[0], func(r importer.Refusal, line int) int { return cmp.Compare(r.Line, line) })
-			return refused
+			return refused || !res.Places[h.Area].New && !first // in a known area the number may change
 		})
 		f.sample = f.sample[:min(len(f.sample), sampleHomes)]
 	}
@@ -309,7 +305,7 @@ func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date 
 	o := s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "importing into the book"}, progress)
 	o.Shown = f.result
 	if f.book.SetDate(date); date != f.Date {
-		dated, err := s.previewBook(ctx, now, f.book, progress)
+		dated, err := s.previewBook(ctx, now, f.book, f.first, progress)
 		if err != nil {
 			return err
 		}

@@ -59,12 +59,9 @@ func TestImportInTheBrowser(t *testing.T) {
 	}
 	b.Post("/nhap/bo", nil)
 
-	// The preview shows households that get in, by the name of their hamlet.
-	next := b.UploadList("/nhap", "them.csv", "Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh\n"+
-		"Làng Kép;1;Lê Văn Sáu;Chủ hộ;Nam;1950\nLàng Kép;9;Lê Văn Bảy;Chủ hộ;Nam;1951\n").Is(200)
-	if text := next.Text(); !strings.Contains(text, "Hộ 9 · Làng Kép") || strings.Contains(text, "Hộ 1 · ") {
-		t.Errorf("the preview shows other households than those that get in:\n%s", text)
-	}
+	// The preview shows the households of a new area by the name of their hamlet.
+	b.UploadList("/nhap", "them.csv", "Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh\n"+
+		"Làng Nú;9;Lê Văn Bảy;Chủ hộ;Nam;1951\n").Is(200).MustContain("Hộ 9 · Làng Nú")
 }
 
 // A file that was already imported is rejected, and the page offers to undo the earlier import.

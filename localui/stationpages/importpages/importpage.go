@@ -173,7 +173,7 @@ func sample(w localui.Localizer, f *preview) []sampleHome {
 	var out []sampleHome
 	for _, h := range f.sample {
 		a := f.book.Areas[h.Area]
-		if h.Area < len(f.result.Places) && f.result.Places[h.Area].Differs() {
+		if f.result.Places[h.Area].Differs() {
 			a.Number, a.Hamlet = f.result.Places[h.Area].To, f.result.Places[h.Area].Name
 		}
 		home := sampleHome{Number: h.Number.String(), Address: h.Address, Area: areaName(w, a.Number, a.Hamlet)}

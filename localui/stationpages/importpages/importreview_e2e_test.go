@@ -52,7 +52,7 @@ func TestReviewByKeyboard(t *testing.T) {
 	h.WaitPage("/nhap", ".saved")
 	o.wantPeople(5)
 
-	o.preview(listHeader + "1;Làng Kép;1;Phạm Hữu Giang;Chủ hộ;Nam;17/02/1965;;\n1;Làng Kép;2;Bùi Xuân Kiên;Chủ hộ;Nam;23/04/1978;;\n")
+	o.preview(listHeader + "7;Làng Kép;1;Phạm Hữu Giang;Chủ hộ;Nam;17/02/1965;;\n7;Làng Kép;2;Bùi Xuân Kiên;Chủ hộ;Nam;23/04/1978;;\n")
 	h.Go(srv.URL + "/nhap")
 	h.WaitFocus("#former")
 	check("review-former")

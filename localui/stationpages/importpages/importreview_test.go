@@ -18,14 +18,14 @@ import (
 const (
 	listHeader = "Địa bàn;Thôn;Hộ số;Họ và tên;Quan hệ với chủ hộ;Giới tính;Ngày sinh;Tình trạng hôn nhân;Số định danh\n"
 	firstList  = listHeader +
-		"1;Làng Kép;1;Lê Văn An;Chủ hộ;Nam;22/03/1985;Có vợ;064085000123\n" +
-		"1;Làng Kép;1;Trần Thị Bình;Vợ;Nữ;21/07/1988;Có chồng;\n" +
-		"1;Làng Kép;2;Vũ Văn Sơn;Chủ hộ;Nam;20/10/1989;Có vợ;\n" +
-		"1;Làng Kép;2;Đỗ Thị Tươi;Vợ;Nữ;23/12/1992;Có chồng;\n"
+		"7;Làng Kép;1;Lê Văn An;Chủ hộ;Nam;22/03/1985;Có vợ;064085000123\n" +
+		"7;Làng Kép;1;Trần Thị Bình;Vợ;Nữ;21/07/1988;Có chồng;\n" +
+		"7;Làng Kép;2;Vũ Văn Sơn;Chủ hộ;Nam;20/10/1989;Có vợ;\n" +
+		"7;Làng Kép;2;Đỗ Thị Tươi;Vợ;Nữ;23/12/1992;Có chồng;\n"
 	// Lines 6 and 7 are born after the opening date.
 	listWithBirths = firstList +
-		"1;Làng Kép;1;Lê Văn Dũng;Con;Nam;15/04/2026;;\n" +
-		"1;Làng Kép;2;Vũ Thị Én;Con;Nữ;16/05/2026;;\n"
+		"7;Làng Kép;1;Lê Văn Dũng;Con;Nam;15/04/2026;;\n" +
+		"7;Làng Kép;2;Vũ Thị Én;Con;Nữ;16/05/2026;;\n"
 )
 
 // An officer works on the import page of a station whose book opened on 1 January 2026.
@@ -125,9 +125,9 @@ func TestFirstFileNeedsNoReview(t *testing.T) {
 
 func TestReviewDecisionsSurviveARestart(t *testing.T) {
 	o := newOfficer(t, firstList)
-	page := o.preview(listWithBirths).MustContain("Trẻ sinh sau ngày mở sổ: 2", "2 việc chưa quyết định", "Ghi là sinh")
-	pagetest.CheckPage(t, page, "vi")
+	o.preview(listWithBirths).MustContain("Trẻ sinh sau ngày mở sổ: 2", "2 việc chưa quyết định", "Ghi là sinh")
 	rows := o.Get("/nhap?nhom=birth").MustContain(`<tr data-item="birth:6">`)
+	pagetest.CheckPage(t, rows, "vi")
 	o.wantChoices(rows, "birth:6= birth:7=")
 	rows = o.submit(rows, "quyet-dinh", "qd.birth:6", "reject", "qd.birth:7", "")
 	o.wantChoices(rows, "birth:6=reject birth:7=")
@@ -136,7 +136,7 @@ func TestReviewDecisionsSurviveARestart(t *testing.T) {
 
 	o.restart() // the open tab stays valid
 	o.wantChoices(o.submit(rows, "quyet-dinh", "qd.birth:7", "reject"), "birth:6=accept birth:7=reject")
-	page = o.Get("/nhap")
+	page := o.Get("/nhap")
 	o.wantPeople(4)
 	o.restart()
 	o.submit(page, "vao").MustContain("Đã nhập vào sổ")
@@ -194,16 +194,15 @@ func TestStaleTabWritesNothing(t *testing.T) {
 
 func TestImportStopsIfTheBookHasChanged(t *testing.T) {
 	o := newOfficer(t, firstList)
-	page := o.preview(strings.Replace(firstList, "22/03/1985", "23/03/1985", 1)).MustContain("22/03/1985 → 23/03/1985")
-	o.w.RecordConfirmed(population.Death{Person: o.present()["Lê Văn An"].ID, Date: pagetest.Day(2026, 3, 5)})
-	before := o.w.LastSeq()
+	page := o.preview(strings.Replace(firstList, "21/07/1988", "22/07/1988", 1)).MustContain("21/07/1988 → 22/07/1988")
+	o.w.RecordConfirmed(population.Death{Person: o.present()["Trần Thị Bình"].ID, Date: pagetest.Day(2026, 3, 5)})
 	page = o.submit(page, "vao").MustContain("đã đổi từ lúc xem trước")
 	if strings.Contains(page.Body, "Nhập tiếp") {
 		t.Error("got an interrupted import, want a new preview")
 	}
 	o.w.View(func(v *register.View) {
 		if n := len(v.Operations()); n != 1 {
-			t.Errorf("got %d imports after entry %d, want only the first", n, before)
+			t.Errorf("got %d imports, want 1", n)
 		}
 	})
 }
@@ -239,7 +238,7 @@ func TestReviewRejectsBadInputAndOtherRoles(t *testing.T) {
 func TestReviewPagesALargeGroup(t *testing.T) {
 	list := firstList
 	for i := range 55 {
-		list += fmt.Sprintf("1;Làng Kép;%d;Hà Văn %c%c;Chủ hộ;Nam;%d;;\n", 10+i, 'B'+i/5, "aeiou"[i%5], 1940+i)
+		list += fmt.Sprintf("7;Làng Kép;%d;Hà Văn %c%c;Chủ hộ;Nam;%d;;\n", 10+i, 'B'+i/5, "aeiou"[i%5], 1940+i)
 	}
 	o := newOfficer(t, firstList)
 	o.preview(list)
@@ -255,24 +254,24 @@ func TestReviewPagesALargeGroup(t *testing.T) {
 func TestImportAsksForTheFormerCommune(t *testing.T) {
 	o := newOfficer(t, firstList)
 	page := o.preview(listHeader+
-		"1;Làng Kép;1;Phạm Hữu Giang;Chủ hộ;Nam;17/02/1965;Có vợ;\n1;Làng Kép;1;Mai Thị Hoa;Vợ;Nữ;19/12/1968;Có chồng;\n"+
-		"1;Làng Kép;2;Bùi Xuân Kiên;Chủ hộ;Nam;23/04/1978;;\n").MustContain("Tệp này của xã cũ nào?", `name="hoi.former-book"`)
+		"7;Làng Kép;1;Phạm Hữu Giang;Chủ hộ;Nam;17/02/1965;Có vợ;\n7;Làng Kép;1;Mai Thị Hoa;Vợ;Nữ;19/12/1968;Có chồng;\n"+
+		"7;Làng Kép;2;Bùi Xuân Kiên;Chủ hộ;Nam;23/04/1978;;\n").MustContain("Tệp này của xã cũ nào?", `name="hoi.former-book"`)
 	if o.Post("/nhap/vao", nil); strings.Contains(page.Body, "/nhap/vao") {
 		t.Error("got the import button, want the question first")
 	}
 	o.wantPeople(4)
-	page = o.submit(page, "cot", "hoi.former", "Ia Dêr", "hoi.former-book", "Ia Sao").MustContain("Địa bàn 2", "xã cũ: Ia Dêr", "sổ giấy ghi số 1")
+	page = o.submit(page, "cot", "hoi.former", "Ia Dêr", "hoi.former-book", "Ia Sao").MustContain("Địa bàn 8", "xã cũ: Ia Dêr", "sổ giấy ghi số 7")
 	o.submit(page, "vao").MustContain("Đã nhập vào sổ")
 	o.wantPeople(7)
-	o.preview(listHeader+"1;Làng Kép;1;Tô Văn Minh;Chủ hộ;Nam;14/10/1957;;\n").MustContain(`value="Ia Dêr"`, `value="Ia Sao"`)
+	o.preview(listHeader+"7;Làng Kép;1;Tô Văn Minh;Chủ hộ;Nam;14/10/1957;;\n").MustContain(`value="Ia Dêr"`, `value="Ia Sao"`)
 }
 
 func TestManyRefusalsLeadWithTheCause(t *testing.T) {
 	b := pagetest.New(t, pagetest.WithLists).WithUsers().Login("nam")
 	for good, want := range map[int]bool{8: true, 9: false} { // one row of ten is not more than a tenth
-		list := listHeader + "1;Làng Kép;20;;Chủ hộ;Nam;13/01/1950;;\n"
+		list := listHeader + "7;Làng Kép;20;;Chủ hộ;Nam;13/01/1950;;\n"
 		for i := range good {
-			list += fmt.Sprintf("1;Làng Kép;%d;Hà Văn %can;Chủ hộ;Nam;%d;;\n", 1+i, 'B'+i, 1940+3*i)
+			list += fmt.Sprintf("7;Làng Kép;%d;Hà Văn %can;Chủ hộ;Nam;%d;;\n", 1+i, 'B'+i, 1940+3*i)
 		}
 		page := b.UploadList("/nhap", "so.csv", list)
 		cause, button := strings.Index(page.Body, "dòng chưa nhập được"), strings.Index(page.Body, "/nhap/vao")
