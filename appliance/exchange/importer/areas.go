@@ -108,7 +108,7 @@ func (r *run) findAreas(v *register.View, d *rowmatch.Directory) {
 	if ours && answer == "" {
 		former = implied
 	}
-	if answer == "" && len(question.Areas) > 0 && !ours && !r.o.KnownAreas {
+	if answer == "" && len(question.Areas) > 0 && !ours && !r.o.KnownAreas && !r.empty {
 		r.res.Former = question
 	}
 	apart := r.res.Former != nil && question.Apart
