@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"tramxa/appliance/exchange/rowmatch"
 	"tramxa/appliance/match"
@@ -149,9 +150,14 @@ func (c *comparer) birth(it *Item, f found) {
 	if child == nil || c.isTaken(child) {
 		child = cmp.Or(c.childAmong(it, siblings), child)
 	}
+	if child != nil && c.isTaken(child) && !mayBeOne(c.events.of(Birth, child.ID)[0].row.Person.Facts, it.Person.Facts) {
+		if mother == nil {
+			it.Group, it.Reason, it.Candidates = Unclear, Twin, []population.ID{child.ID}
+			return
+		}
+		child, siblings = nil, append(siblings, child)
+	}
 	switch e := c.onSlip(it, f.mother.Person); {
-	case child != nil && c.isTaken(child) && !mayBeOne(c.events.of(Birth, child.ID)[0].row.Person.Facts, it.Person.Facts):
-		it.Group, it.Reason, it.Who = Unclear, Twin, cmp.Or(f.mother.Person, child.ID)
 	case child != nil:
 		c.knownChild(it, child)
 	case e != nil:
@@ -238,11 +244,24 @@ func (c *comparer) oncePerChild(it *Item, siblings []*population.Person, f found
 	c.listed[k] = append(c.listed[k], it)
 	onSlip := slices.ContainsFunc(c.events.of(Birth, 0), func(e *Event) bool { return e.Other == it.Who })
 	switch {
-	case len(siblings) > 0 || onSlip:
+	case onSlip || slices.ContainsFunc(siblings, func(p *population.Person) bool { return !c.isListedTwin(p, it) }):
 		it.Group, it.Reason, it.happened = Unclear, Twin, false
+	case len(siblings) > 0:
+		it.Reason = Twin
 	case f.person.Verdict == rowmatch.Ambiguous && it.Clear():
 		it.Reason = Unsure
 	}
+}
+
+// isListedTwin reports whether the list has a row for child p, and it is about another child: one of
+// the other sex, or whose given name is no mere extension of p's.
+func (c *comparer) isListedTwin(p *population.Person, it *Item) bool {
+	if !c.isTaken(p) {
+		return false
+	}
+	first := c.events.of(Birth, p.ID)[0].row.Person
+	a, b := population.GivenName(population.StrictNameKey(first.Name)), population.GivenName(population.StrictNameKey(it.Person.Name))
+	return first.Sex != 0 && it.Person.Sex != 0 && first.Sex != it.Person.Sex || !strings.HasPrefix(a, b) && !strings.HasPrefix(b, a)
 }
 
 // onSlip returns the birth or arrival on a slip that a row means, or nil. mother may be 0.

@@ -53,10 +53,13 @@ func Compare(ctx context.Context, v *register.View, list *List, o Options) (*Com
 	}
 	c.learnPlaces(list.Rows, persons)
 	out := &Comparison{Items: make([]Item, len(list.Rows))}
-	for i, r := range list.Rows {
-		it := &out.Items[i]
-		it.Row, it.Areas = r, c.places.areasOf(r.Person)
-		c.compare(it, persons[i])
+	for _, sure := range []bool{true, false} { // a twin or namesake must not take the event of a person who has her own row
+		for i, r := range list.Rows {
+			if it := &out.Items[i]; sure == (persons[i].person.Verdict == rowmatch.Sure) {
+				it.Row, it.Areas = r, c.places.areasOf(r.Person)
+				c.compare(it, persons[i])
+			}
+		}
 	}
 	for _, k := range wanted {
 		c.count(out, k)

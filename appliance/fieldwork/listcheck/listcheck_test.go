@@ -171,7 +171,7 @@ func TestNoRowLeadsToADoubleOrFalseEvent(t *testing.T) {
 	s.MustConfirm(2, "đã hỏi", population.PersonRegistered{Household: s.ids["4"], Member: child("Tạ Gia Huy", day(2026, 3, 14), "Lý Thị Nga"), Date: day(2026, 4, 1)})
 	s.MustConfirm(2, "đã hỏi", population.Birth{Household: s.ids["2"], Child: child("Trai", day(2026, 5, 14), "Đỗ Thị Dung")})
 	r := s.expect(births+"Tạ Gia Huy,Nam,14/03/2026,Lý Thị Nga,15/03/1992\nPhạm Bảo Nam,Nam,14/05/2026,Đỗ Thị Dung,19/09/1983\nPhạm Hải Đăng,Nam,14/05/2026,Đỗ Thị Dung,19/09/1983\n",
-		"differs not_as_event", "differs", "unclear twin")
+		"differs not_as_event", "differs", "missing twin")
 	if got, want := r.Items[1].Differences, (eventlist.Difference{Field: "name", Book: "Trai", List: "Phạm Bảo Nam"}); len(got) != 1 || got[0] != want {
 		t.Errorf("got %v, want %v", got, want)
 	}
@@ -186,6 +186,15 @@ func TestNoRowLeadsToADoubleOrFalseEvent(t *testing.T) {
 		}
 	}
 	s.expect(deaths+"Lê Văn An,22/05/1944,15/11/2026,\n"+births+"Phạm Thị Na,Nữ,16/11/2026,Phạm Thị Giang,25/04/2003\n", "settled on_slip", "settled on_slip")
+}
+
+func TestTwinsAreTwoBirthsInEitherOrder(t *testing.T) {
+	const thuy, thuy2 = "Tạ Thị Thúy,Nữ,14/03/2026,Lý Thị Nga,15/03/1992\n", "Tạ Thị Thùy,Nữ,14/03/2026,Lý Thị Nga,15/03/1992\n"
+	s := newVillage(t, 6)
+	s.expect(births+thuy+thuy2+thuy, "missing", "missing twin", "ignored repeated")
+	s.accept(births+thuy+thuy2, 1)
+	s.expect(births+thuy+thuy2, "settled added", "missing twin")
+	s.expect(births+thuy2+thuy, "missing twin", "settled added")
 }
 
 func TestLateEventCountsInTheFirstOpenMonth(t *testing.T) {
