@@ -3,7 +3,6 @@ package importer
 import (
 	"encoding/hex"
 	"slices"
-	"strings"
 
 	"tramxa/appliance/exchange/columnmap"
 )
@@ -47,11 +46,6 @@ func (k Kind) Adds() bool { return !k.NeedsDecision() && k != KindCorrect }
 func (it *Item) IsHealth() bool {
 	return it.Kind == KindHealth || it.Kind == KindMethod || it.Kind == KindStop ||
 		slices.ContainsFunc(it.Changes, func(c Change) bool { return c.Column.IsHealth() })
-}
-
-// IsNumber reports whether the values are personal or insurance numbers.
-func (c Change) IsNumber() bool {
-	return c.Column == columnmap.ColID || c.Column == columnmap.ColInsurance || strings.HasSuffix(string(c.Column), "_id")
 }
 
 // Differs reports whether the area has another number or hamlet name in the register than in the file,

@@ -1,6 +1,9 @@
 package importer
 
 import (
+	"cmp"
+	"strings"
+
 	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/lib/i18n"
 )
@@ -54,19 +57,27 @@ func (k Kind) Label(c Choice, lang string) string {
 	return bilingual("Chưa quyết định", "Undecided").In(lang)
 }
 
-// Text returns the change as "column: old → new", or as "column: new" if there was no value.
-func (c Change) Text(lang string) string {
-	text := c.New
-	if text == "" {
-		text = bilingual("(trống)", "(none)").In(lang)
+// Texts returns each of the item's changes as "column: old → new", or as "column: new" if there was no
+// value. It omits a new person's name. mask, if not nil, is applied to personal and insurance numbers.
+func (it *Item) Texts(lang string, mask func(string) string) []string {
+	var texts []string
+	for _, c := range it.Changes {
+		if c == (Change{Column: columnmap.ColName, New: it.Name}) {
+			continue
+		}
+		if mask != nil && (c.Column == columnmap.ColID || c.Column == columnmap.ColInsurance || strings.HasSuffix(string(c.Column), "_id")) {
+			c.Old, c.New = mask(c.Old), mask(c.New)
+		}
+		text := cmp.Or(c.New, bilingual("(trống)", "(none)").In(lang))
+		if c.Old != "" {
+			text = c.Old + " → " + text
+		}
+		if label := c.Column.Label(lang); label != "" && !(c.Column == columnmap.ColNumber && strings.HasPrefix(text, "Hộ ")) {
+			text = label + ": " + text
+		}
+		texts = append(texts, text)
 	}
-	if c.Old != "" {
-		text = c.Old + " → " + text
-	}
-	if label := c.Column.Label(lang); label != "" {
-		text = label + ": " + text
-	}
-	return text
+	return texts
 }
 
 // Remedy returns what the user can do so that the rows are imported, in the given language.

@@ -156,7 +156,7 @@ func itemLines(lines columnmap.Lines, groups []importer.Group) iter.Seq[issueLin
 	return func(yield func(issueLine) bool) {
 		for _, g := range groups {
 			for _, it := range g.Items {
-				l := issueLine{Name: it.Name, Written: strings.Join(changeTexts(it, "vi"), "; "), Health: it.IsHealth(),
+				l := issueLine{Name: it.Name, Written: strings.Join(it.Texts("vi", localui.Mask), "; "), Health: it.IsHealth(),
 					Column: storedText{Vi: g.Kind.Title("vi"), En: g.Kind.Title("en")},
 					Why:    storedText{Vi: g.Kind.Label(it.Choice, "vi"), En: g.Kind.Label(it.Choice, "en")}}
 				if l.Sheet, l.Line = lines.Locate(it.Line); !yield(l) {

@@ -77,7 +77,7 @@ func viewOfGroup(w localui.Localizer, lines columnmap.Lines, g importer.Group, i
 	b.Choices = options(all, g.Open < len(g.Items))
 	for _, it := range items {
 		// A row without a choice follows its group, so it cannot be undecided once the group is decided.
-		v := itemView{ID: it.ID(), Name: it.Name, Changes: changeTexts(it, w.Lang), State: g.Kind.Label(it.Choice, w.Lang),
+		v := itemView{ID: it.ID(), Name: it.Name, Changes: it.Texts(w.Lang, localui.Mask), State: g.Kind.Label(it.Choice, w.Lang),
 			Choices: options(it.Choice, all == importer.Undecided)}
 		v.Sheet, v.Line = lines.Locate(it.Line)
 		if it.Person != 0 {
@@ -89,18 +89,6 @@ func viewOfGroup(w localui.Localizer, lines columnmap.Lines, g importer.Group, i
 		b.Items = append(b.Items, v)
 	}
 	return b
-}
-
-// changeTexts describes an item's changes, with masked numbers.
-func changeTexts(it *importer.Item, lang string) []string {
-	var texts []string
-	for _, c := range it.Changes {
-		if c.IsNumber() {
-			c.Old, c.New = localui.Mask(c.Old), localui.Mask(c.New)
-		}
-		texts = append(texts, c.Text(lang))
-	}
-	return texts
 }
 
 // groupOverview returns all groups, with the first items of those that do more than add. The focus is on the

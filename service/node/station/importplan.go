@@ -211,10 +211,11 @@ func (l *ImportLine) ShowPlan(w io.Writer, in Language) {
 		fmt.Fprintln(w)
 	}
 	for _, it := range l.Items {
-		parts := []string{it.Name}
+		item := importer.Item{Name: it.Name}
 		for _, c := range it.Changes {
-			parts = append(parts, importer.Change(c).Text(string(in)))
+			item.Changes = append(item.Changes, importer.Change(c))
 		}
+		parts := append([]string{it.Name}, item.Texts(string(in), nil)...)
 		state := it.Kind.Label(it.Choice, string(in))
 		if it.Choice == importer.Undecided {
 			state = it.Kind.Title(string(in)) + "? --accept " + it.ID
