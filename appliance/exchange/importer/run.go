@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"fmt"
 	"iter"
 	"maps"
 	"slices"
@@ -165,6 +166,10 @@ func Run(ctx context.Context, b *Book, o Options) (*Result, error) {
 func (r *run) findEarlier(ctx context.Context) error {
 	r.imports = make(map[journal.Seq]bool)
 	return r.o.Store.View(ctx, func(v *register.View) error {
+		// A preview discloses the register's values, even if it submits no command that the registrar would check.
+		if u := v.User(r.o.Actor); u == nil || u.Disabled || u.Role != population.RoleHead && u.Role != population.RoleOfficer {
+			return fmt.Errorf("%w: only an officer or the station head may import", registrar.ErrForbidden)
+		}
 		r.res.basis = basis{v.Applied(), r.book.options.Date, maps.Clone(r.o.Decisions)}
 		for _, o := range v.Operations() {
 			r.imports[journal.Seq(o.ID)] = o.What == "import"

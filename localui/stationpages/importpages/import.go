@@ -171,10 +171,12 @@ func itemLines(lines columnmap.Lines, groups []importer.Group) iter.Seq[issueLin
 func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) outcome {
 	o := outcome{Op: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed, Households: res.Households,
 		Aside: skippedRows(p), Unused: unusedOf(p), Health: res.Health}
-	open := make(map[int]bool) // by line
+	open, kept := make(map[int]bool), make(map[int]bool) // lines with an open item, and with one that is not written
 	for _, it := range res.Items {
 		if it.Written() {
 			o.Written++
+		} else {
+			kept[it.Line] = true
 		}
 		if it.Open() {
 			o.Open, open[it.Line] = o.Open+1, true
@@ -220,6 +222,9 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 		o.Refused.add(h)
 	}
 	for _, l := range res.Lost {
+		if kept[l.Line] && (l.Reason == importer.BookDiffers || l.Reason == importer.OtherInBook) {
+			continue // the groups show it
+		}
 		h := at(l.Line, l.Column, storedText{Vi: l.Text("vi"), En: l.Text("en")})
 		h.Written = l.Written
 		o.Lost.add(h)

@@ -172,6 +172,9 @@ func importHint(err error) error {
 	if errors.Is(err, importer.ErrAlreadyImported) {
 		return &cliout.ExitError{Code: cliout.ExitRefused, Err: hint.Wrap(importer.ErrAlreadyImported, "undo the import first to import the file again")}
 	}
+	if errors.Is(err, registrar.ErrForbidden) {
+		return err
+	}
 	return hint.Wrap(err, "import the same file again to resume")
 }
 
