@@ -17,6 +17,7 @@ import (
 	"tramxa/appliance/lib/i18n"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/rules"
 	"tramxa/localui"
 	"tramxa/localui/stationpages/pagekit"
 )
@@ -359,7 +360,7 @@ func (s *Pages) startUndo(by uint32, op uint64) {
 			return err
 		}
 		if len(u.Findings) > 0 {
-			return i18n.NewError(pagekit.FindingsText(u.Findings, "vi"), pagekit.FindingsText(u.Findings, "en"))
+			return undoRefusal(u.Findings)
 		}
 		return s.imports.update(func(k *intakeState) {
 			var o outcome
@@ -374,6 +375,15 @@ func (s *Pages) startUndo(by uint32, op uint64) {
 			k.Result, _ = json.Marshal(o)
 		})
 	})
+}
+
+// An undoRefusal holds the findings that prevent an undo. They name the later work.
+type undoRefusal []rules.Finding
+
+func (e undoRefusal) Error() string { return e.Text("en") }
+
+func (e undoRefusal) Text(lang string) string {
+	return i18n.Text{Vi: "Chưa lấy lại được: ", En: "The import cannot be undone yet: "}.In(lang) + pagekit.FindingsText(e, lang)
 }
 
 // abortImport ends an interrupted import so that it can be undone.
