@@ -18,6 +18,7 @@ import (
 	"tramxa/appliance/lib/tablereader"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
 	"tramxa/appliance/rules"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/control"
