@@ -21,7 +21,7 @@ func stationCommand(std cliout.Stdio) *cobra.Command {
 		stationStatusCommand(std), stationSyncCommand(std), stationDistrictCommand(std), stationRecordCommand(std), stationImportCommand(std),
 		stationCertificatesCommand(std), stationReportCommand(std), stationExportCommand(std), stationListCommand(std),
 		stationQueryCommand(std), stationPrintCommand(std), stationAdoptCommand(std), stationDuplicatesCommand(std), stationCompareCommand(std), stationUserCommand(std),
-		stationPhoneCommand(std), stationClockCommand(std))
+		stationOverwrittenCommand(std), stationPhoneCommand(std), stationClockCommand(std))
 }
 
 func stationInitCommand(std cliout.Stdio) *cobra.Command {

@@ -17,6 +17,7 @@ var topics = map[string]topic{
 	"/nguoi-trung":    {"ngay-dau", "Xem người ghi trùng"},
 	"/quan-he":        {"ngay-dau", "Xác nhận mẹ, vợ chồng"},
 	"/tam-tru":        {"ngay-dau", "Phân loại người tạm trú"},
+	"/ghi-de":         {"su-co", "Một người bị ghi đè khi nhập tệp"},
 	"/in-so":          {"ngay-dau", "In sổ A0 cho cộng tác viên"},
 	"/tim":            {"hang-ngay", "Tìm một hộ, một người"},
 	"/ho":             {"hang-ngay", ""},

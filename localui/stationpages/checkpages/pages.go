@@ -1,6 +1,6 @@
 // Package checkpages serves the pages that find and fix doubtful data: duplicates, uncertain kin,
-// temporary residents, overdue pregnancies, the review of the book household by household, and the
-// province's sample check.
+// temporary residents, overdue pregnancies, overwritten records, the review of the book household by
+// household, and the province's sample check.
 package checkpages
 
 import (
@@ -24,12 +24,13 @@ type Pages struct {
 	BookPages    *bookpages.Pages
 	SampleOrders func() sample.Orders
 
-	duplicates pagekit.Cache[duplicateSet]
-	kinOpen    pagekit.Cache[int] // uncertain mothers and spouses
-	visitors   pagekit.Cache[int] // temporary residents with an unknown length of stay
-	overdue    pagekit.Cache[int] // pregnancies without a recorded outcome
-	reviewing  sync.Map           // user number → reviewPlace
-	sampling   sync.Mutex         // held while a sample is changed
+	duplicates  pagekit.Cache[duplicateSet]
+	kinOpen     pagekit.Cache[int] // uncertain mothers and spouses
+	visitors    pagekit.Cache[int] // temporary residents with an unknown length of stay
+	overdue     pagekit.Cache[int] // pregnancies without a recorded outcome
+	overwritten pagekit.Cache[int] // records that an import overwrote
+	reviewing   sync.Map           // user number → reviewPlace
+	sampling    sync.Mutex         // held while a sample is changed
 }
 
 // Routes registers the handlers. Call it once, after setting the exported fields.
@@ -46,6 +47,10 @@ func (s *Pages) Routes() {
 	s.visitors.Query = s.countVisitors
 	s.Handle("GET "+pagekit.VisitorsPath, pagekit.RolesWrite, s.visitorsPage)
 	s.Handle("POST "+pagekit.VisitorsPath, pagekit.RolesWrite, s.visitorsPost)
+
+	s.overwritten.Query = s.countOverwritten
+	s.Handle("GET "+overwrittenPath, pagekit.RolesWrite, s.overwrittenPage)
+	s.Handle("POST "+overwrittenPath, pagekit.RolesWrite, s.overwrittenPost)
 
 	s.overdue.Query = s.countOverdue
 	s.Handle("GET "+pagekit.OverduePath, pagekit.RolesWrite, s.overduePage)

@@ -212,6 +212,6 @@ func (s *Pages) todo(v *localui.Visit, book *register.View) ([]pagekit.Todo, err
 		s.ReportPages.CircularTodos, s.ImportPages.ImportTodos, s.CheckPages.ReviewTodos, s.CheckPages.SampleTodos,
 		s.SlipPages.SlipTodos, s.SlipPages.AlteredAppTodos, s.SlipPages.PhoneTodos,
 		s.ReportPages.OpeningTodos, s.CheckPages.VisitorTodos, s.ReportPages.FigureTodos,
-		s.CheckPages.UnnamedTodos, s.CheckPages.OverdueTodos, s.CheckPages.DuplicateTodos, s.CheckPages.KinTodos,
+		s.CheckPages.UnnamedTodos, s.CheckPages.OverdueTodos, s.CheckPages.OverwrittenTodos, s.CheckPages.DuplicateTodos, s.CheckPages.KinTodos,
 		s.MovePages.UnmatchedTodos, s.ImportPages.MissingValueTodos)
 }

@@ -62,6 +62,8 @@ func Handler(n *Node) http.Handler {
 	handle("GET /v1/print/check", control.JSONHandler(n.handlePrintCheck))
 	handle("POST /v1/circular", n.handleCircular)
 	handle("GET /v1/doubles", n.handleDuplicates)
+	handle("GET /v1/overwritten", control.JSONHandler(n.handleOverwritten))
+	handle("POST /v1/overwritten", control.JSONHandler(n.handleOverwrittenAnswer))
 	handle("GET /v1/report", n.handleReport)
 	handle("GET /v1/query", control.JSONHandler(n.handleQuery))
 	handle("GET /v1/questions", control.JSONHandler(n.handleQuestions))

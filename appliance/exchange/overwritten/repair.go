@@ -1,0 +1,126 @@
+package overwritten
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/i18n"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/registrar"
+)
+
+// ErrNoCase means that a person has no open case, perhaps because it was just answered.
+var ErrNoCase = i18n.NewError("Người này không còn trong danh sách bị ghi đè.", "this person is not on the list of overwritten records")
+
+// A Repairer lists and answers cases for a user who may write to the register. Its methods return
+// registrar.ErrForbidden for other users. All fields are required.
+type Repairer struct {
+	View      func(context.Context, func(*register.View) error) error
+	Registrar *registrar.Registrar
+	LogList   func(context.Context) error // records in the access log that User read a list of persons
+	User      uint32
+}
+
+func (r Repairer) authorize(v *register.View) error {
+	if u := v.User(r.User); u == nil || u.Disabled || u.Role != population.RoleHead && u.Role != population.RoleOfficer {
+		return fmt.Errorf("%w: only the head and officers may see overwritten records", registrar.ErrForbidden)
+	}
+	return nil
+}
+
+// List returns the open cases.
+func (r Repairer) List(ctx context.Context) (list []Case, err error) {
+	err = r.View(ctx, func(v *register.View) error {
+		if err := r.authorize(v); err != nil {
+			return err
+		}
+		list, err = Find(v)
+		return err
+	})
+	if err == nil && len(list) > 0 {
+		err = r.LogList(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return list, nil
+}
+
+// Separate gives the record its old values back and adds each other person to the household: by a
+// birth if she was born since the opening day, and otherwise by a first registration.
+func (r Repairer) Separate(ctx context.Context, person population.ID) (a registrar.Result, err error) {
+	for _, related := range []bool{true, false} { // the rules may refuse the relation or the mother
+		a, err = r.answer(ctx, person, func(v *register.View, c Case) []population.Entry {
+			es := []population.Entry{c.change(c.Old, c.restore, noteSeparated)}
+			for _, m := range c.Others {
+				es = append(es, c.add(v, m, related))
+			}
+			return es
+		})
+		if err != nil || a.Status == registrar.StatusRecorded {
+			break
+		}
+	}
+	return a, err
+}
+
+// Dismiss records that the import only corrected one person, whose present values are right.
+func (r Repairer) Dismiss(ctx context.Context, person population.ID) (registrar.Result, error) {
+	return r.answer(ctx, person, func(v *register.View, c Case) []population.Entry {
+		fields := []population.Field{population.FieldName, population.FieldBorn, population.FieldNumber}
+		return []population.Entry{c.change(memberOf(*v.Person(person)), fields, noteSame)}
+	})
+}
+
+func (r Repairer) answer(ctx context.Context, person population.ID, entries func(*register.View, Case) []population.Entry) (registrar.Result, error) {
+	cmd := registrar.Command{ConfirmAll: "đã xem giá trị cũ và mới"}
+	err := r.View(ctx, func(v *register.View) error {
+		if err := r.authorize(v); err != nil {
+			return err
+		}
+		c, ok := caseOf(v, person)
+		if !ok {
+			return ErrNoCase
+		}
+		// The key makes the entries one act. It is equal for concurrent answers, so only one is recorded.
+		past, err := v.History(population.Ref{Type: population.TypePerson, ID: person})
+		cmd.Key, cmd.Entries = registrar.OperationKey(journal.Seq(c.Seq), uint64(len(past))), entries(v, c)
+		return err
+	})
+	if err != nil {
+		return registrar.Result{}, err
+	}
+	return r.Registrar.Record(ctx, r.User, cmd)
+}
+
+// change returns the entry that sets fields to the values of m and closes the case. It has the date
+// of the last change, so that it overrides that one but precedes a later death or departure.
+func (c Case) change(m population.Member, fields []population.Field, note string) population.Entry {
+	if len(fields) == 0 {
+		fields = []population.Field{population.FieldName}
+	}
+	return population.Normalize(population.InformationChanged{
+		Common: population.Common{Note: note}, Person: c.Person, Changed: fields, To: m.Facts, Relation: m.Relation, Date: c.changed,
+	})
+}
+
+// add returns the entry that adds m to the household. Unless related is true, it states no kinship.
+func (c Case) add(v *register.View, m population.Member, related bool) population.Entry {
+	if !related || m.Relation == population.RelHead {
+		m.Relation = population.RelOther
+	}
+	m.Mother, m.Father, m.Spouse = 0, 0, 0
+	if m.Born.IsZero() || m.Born.First().Days() <= v.Opening().Date.Days() {
+		dates := []population.Date{c.Date, v.Household(c.Household).Opened, m.Born.First()}
+		on := slices.MaxFunc(dates, func(a, b population.Date) int { return a.Days() - b.Days() })
+		return population.PersonRegistered{Household: c.Household, Member: m, Date: on}
+	}
+	e := population.Birth{Household: c.Household, Child: m}
+	if m.Relation == population.RelChild && c.Old.Relation == population.RelChild {
+		e.Child.Mother = v.WithKin(v.Person(c.Person)).Mother
+	}
+	return e
+}
