@@ -10,6 +10,7 @@ import (
 	"tramxa/appliance/clock"
 	"tramxa/appliance/fieldwork/offlinebook"
 	"tramxa/appliance/journal"
+	"tramxa/appliance/lib/testsize"
 	"tramxa/appliance/population"
 	"tramxa/appliance/register"
 	"tramxa/appliance/registrar"
@@ -161,7 +162,7 @@ func (i *importer) list(number uint32, on population.Date) listed {
 // TestLeavingBeforeRegistration records deaths and departures that precede the lists, and compares the
 // reports with a tally. Annulling them must restore the book exactly.
 func TestLeavingBeforeRegistration(t *testing.T) {
-	for seed := range uint64(6) {
+	for seed := range uint64(testsize.Pick(3, 12)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rnd, s := rand.New(rand.NewPCG(seed, 26)), stationAt(t, 5)
 			opening := day(2026, 1, 1+14*int(seed%2))

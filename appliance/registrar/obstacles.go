@@ -100,11 +100,12 @@ func areaOf(e population.Entry) population.ID {
 // newest first.
 func (o *outlook) obstacles(later []uint64, today population.Date) []rules.Finding {
 	var causes, others []rules.Finding
-	named := map[journal.Seq]bool{} // imports
+	imports, commands := map[journal.Seq]bool{}, map[Key]bool{} // that a finding names
 	for _, seq := range later {
 		m, _ := o.Meta(seq)
 		e, live := o.View.Entry(seq)
-		if named[m.Envelope.Op] || !o.concerns(e) {
+		key := Key{m.Envelope.Device, m.Envelope.DeviceSeq}
+		if imports[m.Envelope.Op] || commands[key] || !o.concerns(e) {
 			continue
 		}
 		cause := o.breaks(population.LiveEntry{Seq: seq, Entry: e}, live)
@@ -119,7 +120,8 @@ func (o *outlook) obstacles(later []uint64, today population.Date) []rules.Findi
 		}
 		switch {
 		case cause:
-			causes, named[m.Envelope.Op] = append(causes, obstacle(o.View, seq)), o.IsImported(seq)
+			causes = append(causes, obstacle(o.View, seq))
+			imports[m.Envelope.Op], commands[key] = o.IsImported(seq), key != Key{}
 		case len(others) == 0:
 			others = append(others, obstacle(o.View, seq))
 		}
@@ -225,6 +227,11 @@ func obstacle(v *register.View, seq uint64) rules.Finding {
 		}
 		if live || f.Rule == "A11" {
 			return f
+		}
+	}
+	if lead, main := v.MainEntry(v.CommandSeqs(seq)); main != nil { // under which pages show the act
+		if _, leadLive := v.Entry(lead); leadLive == live {
+			seq, e = lead, main
 		}
 	}
 	f.Rule, f.Args = "A12", map[string]string{"kind": e.Kind().String(), "who": subjectName(v, e), "date": cmp.Or(e.When().String(), written), "seq": strconv.FormatUint(seq, 10)}

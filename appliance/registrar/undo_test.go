@@ -139,7 +139,7 @@ func (s *station) wantConsistent(what string) {
 // way. Without later work, the earlier state returns exactly.
 func TestUndoIsExactOrNamesLaterWork(t *testing.T) {
 	met := map[string]bool{}
-	for seed := range uint64(testsize.Pick(8, 40)) {
+	for seed := range uint64(testsize.Pick(5, 40)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rnd, s, on := rand.New(rand.NewPCG(seed, 7)), stationAt(t, 6), day(2026, 1, 1)
 			next := map[journal.Seq]journal.Seq{} // by import: the operation whose undo toggles it

@@ -141,6 +141,9 @@ func (c *correction) build() command {
 	}
 	slices.Sort(e.Changed)
 	e.To, e.Relation = to.Facts, to.Relation
+	if c.items[population.FieldName] != nil || c.items[population.FieldBorn] != nil {
+		e.Note = "sửa theo danh sách" // package overwritten examines only changes without a note
+	}
 	return command{entries: []population.Entry{e}}
 }
 

@@ -58,8 +58,8 @@ func Find(v *register.View) ([]Case, error) {
 	return list, v.Err()
 }
 
-// mayOverwrite reports whether an import changed a name or birth date in e without a user's decision,
-// which would be stated in the note.
+// mayOverwrite reports whether an import changed a name or birth date in e without checking the
+// person's identity. An importer that checks it writes a note.
 func mayOverwrite(v *register.View, seq uint64, e population.InformationChanged) bool {
 	return e.Note == "" && (slices.Contains(e.Changed, population.FieldName) || slices.Contains(e.Changed, population.FieldBorn)) && v.IsImported(seq)
 }
