@@ -105,11 +105,14 @@ func (o *outlook) obstacles(later []uint64, today population.Date) []rules.Findi
 		m, _ := o.Meta(seq)
 		e, live := o.View.Entry(seq)
 		key := Key{m.Envelope.Device, m.Envelope.DeviceSeq}
-		if imports[m.Envelope.Op] || commands[key] || !o.concerns(e) {
+		if imports[m.Envelope.Op] || commands[key] {
 			continue
 		}
 		cause := o.breaks(population.LiveEntry{Seq: seq, Entry: e}, live)
 		if !cause {
+			if !o.concerns(e) {
+				continue
+			}
 			n := rules.NewViolations(o.View, o, today, e)
 			if n == 0 {
 				continue
@@ -135,19 +138,19 @@ func (o *outlook) obstacles(later []uint64, today population.Date) []rules.Findi
 	return causes
 }
 
-// concerns reports whether the undo changes anything that e refers to or competes with.
+// concerns reports whether the undo changes a person or household of e, or gives another person her number.
 func (o *outlook) concerns(e population.Entry) bool {
 	return slices.ContainsFunc(population.RefFields(e), func(f population.RefField) bool {
 		switch {
-		case f.ID == 0:
+		case f.ID == 0, f.Type == population.TypeArea:
 			return false
-		case o.touched[f.ID], o.needed[f.ID], f.Type == population.TypeArea:
+		case o.touched[f.ID], o.needed[f.ID]:
 			return true
 		case f.Type == population.TypePerson:
 			p := o.View.Person(f.ID)
 			return p != nil && (o.touched[p.Household()] || slices.ContainsFunc(numbersOf(p), func(n string) bool { return len(o.numbers[n]) > 0 }))
 		}
-		return f.Type == population.TypeHousehold
+		return false
 	})
 }
 
