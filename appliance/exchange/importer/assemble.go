@@ -332,7 +332,8 @@ func (a *assembly) joinStrays() {
 
 // isStray reports whether the headless group g belongs to the group above it.
 func (a *assembly) isStray(above, g *group, below []group) bool {
-	if !above.head || !slices.Contains(above.Lines, g.Lines[0]-1) {
+	mayBeHead := g.Members[0].Relation == 0
+	if !above.head || mayBeHead || !slices.Contains(above.Lines, g.Lines[0]-1) {
 		return false
 	}
 	if a.key(above.hamlet) != a.key(g.hamlet) || above.area != 0 && g.area != 0 && above.area != g.area {
@@ -349,8 +350,7 @@ func (a *assembly) isStray(above, g *group, below []group) bool {
 	}
 	n := g.Number.Number
 	inOrder := above.Number.Number < n && (len(below) == 0 || n < below[0].Number.Number || below[0].Number.Number <= above.Number.Number)
-	headless := slices.ContainsFunc(g.Lost, func(l DroppedValue) bool { return l.Column == columnmap.ColRelation && l.Line == g.Lines[0] })
-	return !inOrder && !headless && !a.book.options.Book && (len(g.Members) == 1 || len(above.Members) == 1)
+	return !inOrder && !a.book.options.Book && (len(g.Members) == 1 || len(above.Members) == 1)
 }
 
 // finish sorts the members of a household, the head first if it has one, and adds the household to the Book.

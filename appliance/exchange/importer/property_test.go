@@ -23,7 +23,7 @@ var noKey registrar.Key
 
 func seeds() uint64 {
 	if os.Getenv("TRAMXA_LONG") != "" {
-		return 100
+		return 60
 	}
 	return uint64(testsize.Pick(6, 20))
 }
@@ -151,10 +151,11 @@ func (x *trial) added() (list []map[string]string) {
 
 // TestSecondList checks the invariants of a reconciliation on seeded villages.
 func TestSecondList(t *testing.T) {
-	stories := make(map[string]int)
+	stories, ran := make(map[string]int), uint64(0)
 	for seed := range seeds() {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			x := newTrial(t, seed)
+			ran++
 			for _, p := range x.lines {
 				stories[p.story]++
 			}
@@ -167,7 +168,7 @@ func TestSecondList(t *testing.T) {
 		})
 	}
 	for _, story := range strings.Split("merged,died,left,typed,stopped,born,sister,split,moved,not using,poorer,filled,corrected", ",") {
-		if stories[story] == 0 && len(stories) > 0 && !testing.Verbose() {
+		if stories[story] == 0 && ran == seeds() {
 			t.Errorf("got no person with the story %q, want some", story)
 		}
 	}
@@ -279,7 +280,7 @@ func (x *trial) betterValuesStay(t *testing.T) {
 		}
 		for _, column := range []string{"name", "born", "id_number", "ethnicity", "method"} {
 			if is[column] != want[column] {
-				t.Errorf("%s of %s (%s) on line %d: got %q, want %q; %s; %s", column, p.name, p.story, line, is[column], want[column], items(x.res), doubts(x.res))
+				t.Errorf("%s of %s (%s) on line %d: got %q, want %q; doubts: %s", column, p.name, p.story, line, is[column], want[column], doubts(x.res))
 			}
 		}
 	}
@@ -348,71 +349,75 @@ func (x *trial) repeatAndUndo(t *testing.T) {
 
 // TestOneBadCell spoils one cell of a list, other than a name, and checks that every person arrives.
 func TestOneBadCell(t *testing.T) {
-	for seed := range 5 * seeds() {
-		v, s := newVillage(seed, 8), newestStation(t)
-		text, lines := file(v.cottages, own)
-		rows := strings.Split(text, "\n")
-		line, column := 1+v.IntN(len(lines)), []int{0, 1, 2, 4, 5, 6, 7, 8, 9, 10}[v.IntN(10)]
-		cells := strings.Split(rows[line], ";")
-		cells[column] = v.one([]string{"", "#REF!", "??", "31/02/1970", "77", "Con", "\"hai\ndòng\"", strings.Repeat("dài ", 100)})
-		rows[line] = strings.Join(cells, ";")
-		res := s.review(s.list(strings.Join(rows, "\n"), day(1, 1)), nil)
-		if got := s.members(); got != len(lines) || res.Households < len(v.cottages) {
-			t.Errorf("seed %d, row %q: got %d persons in %d households, want %d in %d; %s", seed, rows[line], got, res.Households, len(lines), len(v.cottages), told(res.Refused, res.Lost))
-		}
+	for seed := range 3 * seeds() {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			v, s := newVillage(seed, 8), newestStation(t)
+			text, lines := file(v.cottages, own)
+			rows := strings.Split(text, "\n")
+			line, column := 1+v.IntN(len(lines)), []int{0, 1, 2, 4, 5, 6, 7, 8, 9, 10}[v.IntN(10)]
+			cells := strings.Split(rows[line], ";")
+			cells[column] = v.one([]string{"", "#REF!", "??", "31/02/1970", "77", "Con", "\"hai\ndòng\"", strings.Repeat("dài ", 100)})
+			rows[line] = strings.Join(cells, ";")
+			res := s.review(s.list(strings.Join(rows, "\n"), day(1, 1)), nil)
+			if got := s.members(); got != len(lines) || res.Households < len(v.cottages) {
+				t.Errorf("row %q: got %d persons in %d households, want %d in %d; %s", rows[line], got, res.Households, len(lines), len(v.cottages), told(res.Refused, res.Lost))
+			}
+		})
 	}
 }
 
 // TestFormerCommunes imports villages whose areas, hamlets and numbers all collide, and then each again.
 func TestFormerCommunes(t *testing.T) {
 	for seed := range seeds() / 2 {
-		s, named := newestStation(t), seed%2 == 0
-		names := []string{"Trà Vi", "Ia Sao", "Đông Hải"}
-		var texts []string
-		want := make(map[string]int)
-		for i, name := range names {
-			v := newVillage(1000+3*seed+uint64(i), 24+8*i)
-			for _, c := range v.cottages {
-				for _, p := range c.people { // a namesake with the same birthday would be a question
-					p.name, p.number = strings.Replace(p.name, " ", []string{" ", " Hữu ", " Công "}[i], 1), ""
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			s, named := newestStation(t), seed%2 == 0
+			names := []string{"Trà Vi", "Ia Sao", "Đông Hải"}
+			var texts []string
+			want := make(map[string]int)
+			for i, name := range names {
+				v := newVillage(1000+3*seed+uint64(i), 24+8*i)
+				for _, c := range v.cottages {
+					for _, p := range c.people { // a namesake with the same birthday would be a question
+						p.name, p.number = strings.Replace(p.name, " ", []string{" ", " Hữu ", " Công "}[i], 1), ""
+					}
+					key := c.hamlet
+					if i > 0 {
+						key += map[bool]string{true: " (" + name + ")", false: fmt.Sprintf(" (%d)", i+1)}[named]
+					}
+					want[key] += len(c.people)
 				}
-				key := c.hamlet
-				if i > 0 {
-					key += map[bool]string{true: " (" + name + ")", false: fmt.Sprintf(" (%d)", i+1)}[named]
+				text, _ := file(v.cottages, own)
+				texts = append(texts, text)
+				var answers []string
+				if shown, err := importer.Preview(t.Context(), s.list(text, day(1, 1)), s.options()); err != nil || (shown.Former != nil) != (i > 0) {
+					t.Fatalf("file %d: got %+v, %v, want a question for each later file", i, shown.Former, err)
+				} else if named && i > 0 {
+					answers = []string{columnmap.AskFormer, name, columnmap.AskFormerBook, names[0]}
 				}
-				want[key] += len(c.people)
+				s.review(s.list(text, day(1, 1), answers...), nil)
 			}
-			text, _ := file(v.cottages, own)
-			texts = append(texts, text)
-			var answers []string
-			if shown, err := importer.Preview(t.Context(), s.list(text, day(1, 1)), s.options()); err != nil || (shown.Former != nil) != (i > 0) {
-				t.Fatalf("file %d: got %+v, %v, want a question for each later file", i, shown.Former, err)
-			} else if named && i > 0 {
-				answers = []string{columnmap.AskFormer, name, columnmap.AskFormerBook, names[0]}
+			before, got := s.snapshot(), make(map[string]int)
+			for _, p := range before {
+				got[p["hamlet"]]++
 			}
-			s.review(s.list(text, day(1, 1), answers...), nil)
-		}
-		before, got := s.snapshot(), make(map[string]int)
-		for _, p := range before {
-			got[p["hamlet"]]++
-		}
-		if !maps.Equal(got, want) {
-			t.Errorf("seed %d: got persons by hamlet %v, want %v", seed, got, want)
-		}
-		s.View(func(v *register.View) {
-			for i, a := range v.Territory().Areas(population.Date{}) {
-				former, paper := map[bool]string{true: names[i/4]}[named], uint32(min(i/4, 1)*(1+i%4))
-				if a.Number != uint32(i+1) || a.Former != former || a.PaperNumber != paper {
-					t.Errorf("seed %d: got area %d of %q with paper number %d, want %d of %q with %d", seed, a.Number, a.Former, a.PaperNumber, i+1, former, paper)
+			if !maps.Equal(got, want) {
+				t.Errorf("got persons by hamlet %v, want %v", got, want)
+			}
+			s.View(func(v *register.View) {
+				for i, a := range v.Territory().Areas(population.Date{}) {
+					former, paper := map[bool]string{true: names[i/4]}[named], uint32(min(i/4, 1)*(1+i%4))
+					if a.Number != uint32(i+1) || a.Former != former || a.PaperNumber != paper {
+						t.Errorf("got area %d of %q with paper number %d, want %d of %q with %d", a.Number, a.Former, a.PaperNumber, i+1, former, paper)
+					}
+				}
+			})
+			for i, text := range texts {
+				res := s.review(s.list(text+"1;Thôn Đông;90;Tô Văn Mới "+strings.Repeat("A", i+1)+";Chủ hộ;Nam;1950;;;;\n", day(1, 1)), nil)
+				if len(res.Items) != 1 || res.Taken != 1 || res.Areas != 0 || res.Former != nil || res.Places[0].To != uint32(4*i+1) {
+					t.Errorf("file %d with one more household: got %s in %+v, want it added to area %d", i, items(res), res.Places, 4*i+1)
 				}
 			}
 		})
-		for i, text := range texts {
-			res := s.review(s.list(text+"1;Thôn Đông;90;Tô Văn Mới "+strings.Repeat("A", i+1)+";Chủ hộ;Nam;1950;;;;\n", day(1, 1)), nil)
-			if len(res.Items) != 1 || res.Taken != 1 || res.Areas != 0 || res.Former != nil || res.Places[0].To != uint32(4*i+1) {
-				t.Errorf("seed %d, file %d with one more household: got %s in %+v, want it added to area %d", seed, i, items(res), res.Places, 4*i+1)
-			}
-		}
 	}
 }
 

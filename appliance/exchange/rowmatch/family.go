@@ -117,23 +117,31 @@ func (m *matching) exactBids(f *family, bids []bid) []bid {
 		slices.Sort(near)
 		for _, at := range slices.Compact(near) {
 			e := x.compare(&m.people[at].identity)
-			if !e.numbered() && !e.fits() && m.out[i].Verdict != Sure {
+			weight := e.weight()
+			switch {
+			case e.numbered() || e.fits() || m.out[i].Verdict == Sure:
+				bids = append(bids, bid{row: int32(i), at: at})
+			case e.spelling && e.number != against && e.sex != against: // only the day differs
+				weight = 1
+			default:
 				continue
 			}
-			bids = append(bids, bid{row: int32(i), at: at})
 			for _, h := range m.people[at].houses {
 				if h < 0 {
 					break
 				}
 				if s := find(h); s.last != i+1 {
-					s.rows, s.weight, s.last = s.rows+1, s.weight+e.weight(), i+1
+					s.rows, s.weight, s.last = s.rows+1, s.weight+weight, i+1
 				}
 			}
 		}
 	}
 	supports = slices.DeleteFunc(supports, func(s support) bool {
 		most := 2*s.rows > min(f.to-f.from, int(m.houses[s.house].size))
-		return !(s.addressed && (most || s.weight >= 3) || s.rows >= 2 && (most && s.weight >= 3 || s.weight >= 5))
+		if s.addressed && (most || s.weight >= 3) || s.rows >= 2 && (most && s.weight >= 3 || s.weight >= 5) {
+			return false
+		}
+		return s.weight < 3 || f.to-f.from < 2 || !m.resembles(f, s.house) // one row is exact, and the others have errors
 	})
 	for _, s := range supports {
 		f.homes = append(f.homes, s.house)
