@@ -20,6 +20,7 @@ import (
 	"tramxa/appliance"
 	"tramxa/appliance/journal"
 	"tramxa/appliance/register"
+	"tramxa/cmd/tramxa/rehearsal/families"
 	"tramxa/replication/fsm"
 	"tramxa/service/node/cliout"
 	"tramxa/service/node/config"
@@ -52,6 +53,11 @@ type fixture struct {
 	shutDown   func()   // stops the station; idempotent
 	incomplete []string // what imports have left out
 	byName     bool     // slips give names instead of line numbers
+
+	defers      bool            // the officer leaves possible duplicates to their own page
+	firstFormer string          // the former commune of the first list
+	imported    []families.Line // of the lists so far
+	answers     map[string]int  // counts the officer's answers about lists, by kind
 }
 
 func (w *hubFixture) now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }

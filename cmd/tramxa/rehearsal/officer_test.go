@@ -31,8 +31,19 @@ func (b *browser) createAccount() {
 func (w *fixture) importList(name string, rows [][]string) {
 	w.t.Helper()
 	w.open("/nhap").upload("/nhap/tep", name, workbook(rows))
-	preview := func(n *html.Node) bool { return attr("action", "/nhap/vao")(n) || attr("class", "card ask")(n) }
-	for _, question := range findAll(w.await("preview", preview).page, tag("fieldset"), func(n *html.Node) bool { return attr("class", "card ask")(n.Parent) }) {
+	w.awaitPreview().finishImport(name)
+}
+
+func (w *fixture) awaitPreview() *fixture {
+	w.t.Helper()
+	w.await("preview", attr("action", "/nhap/cot"))
+	return w
+}
+
+// finishImport writes the previewed import, and notes what it has left out.
+func (w *fixture) finishImport(name string) {
+	w.t.Helper()
+	for _, question := range findAll(w.page, tag("fieldset"), func(n *html.Node) bool { return attr("class", "card ask")(n.Parent) }) {
 		if len(findAll(question, attr("checked", ""))) == 0 {
 			w.fail("the import has a question without a proposal: %s", textOf(question))
 		}
@@ -69,7 +80,7 @@ func (w *fixture) carryIn(periods []string, reports []map[string]int) {
 // openHousehold finds a household by area and number.
 func (w *fixture) openHousehold(h *families.Household) *browser {
 	w.t.Helper()
-	if w.open(fmt.Sprintf("/tim?q=%d-%d", h.Area.Number, h.Number)); strings.HasPrefix(w.url.Path, "/ho/") {
+	if w.open("/tim?q=" + label(h)); strings.HasPrefix(w.url.Path, "/ho/") {
 		return w.browser
 	}
 	return w.open(get(w.findIn(w.find(tag("main")), attr("href", "/ho/")), "href"))
@@ -122,7 +133,7 @@ func (w *fixture) checkRelations(h *families.Household) (corrected int) {
 // printedLine returns a person's line number on the household's printed A0 sheet.
 func (w *fixture) printedLine(h *families.Household, p *families.Person) string {
 	w.t.Helper()
-	out := w.command(w.commands, http.MethodGet, fmt.Sprintf("/v1/print/a0?blank=0&household=%d-%d", h.Area.Number, h.Number))
+	out := w.command(w.commands, http.MethodGet, "/v1/print/a0?blank=0&household="+label(h))
 	start := bytes.Index(out, []byte("%PDF"))
 	if start < 0 {
 		w.t.Fatalf("no sheet of household %d-%d: %s", h.Area.Number, h.Number, out)
@@ -194,7 +205,11 @@ func (w *fixture) keySlips(month time.Month, rows []families.Row) {
 		case families.WrongSex:
 			w.openHousehold(row.Home)
 			w.open("/nguoi/" + w.idOf(row.Who[0]))
-			w.open(get(w.find(attr("href", "/dinh-chinh/")), "href"))
+			for _, link := range findAll(w.page, attr("href", "/dinh-chinh/")) { // a list may have added entries since the birth
+				if len(findAll(w.open(get(link, "href")).page, attr("name", "child.sex"))) > 0 {
+					break
+				}
+			}
 			w.save("/dinh-chinh/", "child.sex", map[bool]string{true: "male", false: "female"}[row.Who[0].Male]).expect("Đã lưu")
 		}
 	}
@@ -278,7 +293,8 @@ func (w *fixture) mergeHamlets(into, from string, day time.Time) {
 	w.t.Helper()
 	w.open("/thon")
 	w.open(get(w.findIn(w.find(tag("tr"), says(into)), attr("href", "/thon/"), func(n *html.Node) bool { return strings.HasSuffix(get(n, "href"), "nhap") }), "href"))
-	w.save("/thon/", "hamlets", w.choice(from), "name", into, "date", day.Format("02/01/2006"))
+	other := w.find(tag("label"), func(n *html.Node) bool { return textOf(n) == from })
+	w.save("/thon/", "hamlets", get(w.findIn(other, tag("input")), "value"), "name", into, "date", day.Format("02/01/2006"))
 }
 
 func (w *fixture) replaceCollaborator(a *families.Area, day time.Time) {

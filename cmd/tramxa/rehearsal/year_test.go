@@ -24,13 +24,14 @@ func day(month time.Month, day int) time.Time {
 
 func monthName(month time.Month) string { return day(month, 1).Format("2006-01") }
 
-// TestFirstYear starts a station in the middle of a year from a commune's own files, keys
-// its slips until December, and compares every report with the simulation's tally.
+// TestFirstYear starts a station in the middle of a year from the files of three former communes, keys
+// its slips until December, imports a corrected list on the way, and compares every report with the
+// simulation's tally.
 func TestFirstYear(t *testing.T) {
 	if _, err := exec.LookPath("pdftotext"); err != nil {
 		t.Skip("skipped: pdftotext (poppler-utils) reads the line numbers from the printed sheets")
 	}
-	seeds := 2
+	seeds := 1
 	if os.Getenv("TRAMXA_LONG") == "1" {
 		seeds = 20
 	}
@@ -78,21 +79,23 @@ func duplicates(c *families.Commune, n int) map[*families.Household]*families.Pe
 
 func rehearse(t *testing.T, seed uint64, nonzero map[string]bool) {
 	opening := time.May + time.Month(seed%4)
-	c := families.New(seed, 500, 5, year, opening)
+	merged := families.NewMerged(seed, 500, year, opening)
+	c := merged.Commune
 	periods, reports := history(c, opening)
 
 	w := newFixture(t, day(opening+1, 3))
-	twice := duplicates(c, 3)
-	w.importList("so-A0.xlsx", c.PersonList(twice))
-	w.importList("BPTT.xlsx", c.FamilyPlanningList())
+	w.answers, w.defers = make(map[string]int), seed%3 != 1
+	for _, list := range merged.OpeningLists() {
+		w.importWithAnswers(list)
+		w.learnAreaNumbers(merged, list.Former)
+		w.answerDuplicates()
+	}
 	if len(w.incomplete) > 0 {
 		t.Errorf("the imports have left something out: %q", w.incomplete)
 	}
+	w.compareHouseholds(c, "at the opening")
 	w.importCollaborators(c.Collaborators())
 	w.carryIn(periods, reports)
-	for _, p := range twice {
-		w.mergeDuplicate(p)
-	}
 	corrected := 0
 	for _, h := range c.Households() {
 		if h.Intricate {
@@ -130,8 +133,8 @@ func rehearse(t *testing.T, seed uint64, nonzero map[string]bool) {
 		w.keySlips(month, rows)
 		switch month {
 		case time.October:
-			from := c.Areas[3+seed%2].Hamlet // the fifth has no collaborator
-			c.Areas[3+seed%2].Hamlet = c.Areas[2].Hamlet
+			from := c.Areas[4+seed%2].Hamlet // the sixth has no collaborator
+			c.Areas[4+seed%2].Hamlet = c.Areas[2].Hamlet
 			w.mergeHamlets(c.Areas[2].Hamlet, from, day(month, 15))
 		case time.November:
 			c.ReplaceCollaborator(c.Areas[1])
@@ -144,8 +147,13 @@ func rehearse(t *testing.T, seed uint64, nonzero map[string]bool) {
 		if month%3 == 0 {
 			finish("02-DSX", fmt.Sprintf("%d-Q%d", year, month/3), month-2, month)
 		}
+		if month == opening+3 && !t.Failed() {
+			w.importWithAnswers(merged.CorrectedList(append(merged.Formers, nil, nil)[(seed+4)%5]))
+			w.answerDuplicates()
+			w.compareHouseholds(c, "after the corrected list")
+		}
 	}
-	if t.Failed() {
+	if t.Logf("answers about lists: %v", w.answers); t.Failed() {
 		return
 	}
 	finish("03-DSX", fmt.Sprint(year), time.January, time.December)

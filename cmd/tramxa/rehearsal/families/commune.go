@@ -30,16 +30,21 @@ const (
 	OtherMethod
 )
 
-// A Person is a simulated person, inside or outside the commune.
-type Person struct {
+// Facts are the values that identify a person.
+type Facts struct {
 	Name      string
-	Male      bool
 	Born      time.Time
 	Number    string // identity number; "" for many
 	Insurance string
-	Relation  string // to the head, as the list writes it
-	Marital   MaritalStatus
-	Visitor   bool
+}
+
+// A Person is a simulated person, inside or outside the commune.
+type Person struct {
+	Facts    // as the commune has recorded them
+	Male     bool
+	Relation string // to the head, as the list writes it
+	Marital  MaritalStatus
+	Visitor  bool
 
 	Home           *Household // nil if dead or living elsewhere
 	Mother, Spouse *Person
@@ -57,6 +62,7 @@ type Person struct {
 	id        int
 	details   *details // nil until a Book records the person
 	unlisted  bool     // a child whom the list of persons omits
+	truth     *Facts   // if not nil, the person's own facts have a typing error
 }
 
 type pregnancy struct {
@@ -85,8 +91,10 @@ type Area struct {
 	Ethnicity    string
 	Households   []*Household
 
-	order      lineOrder
-	plainInLaw bool // children-in-law are listed as "Con"
+	paperNumber int    // in the book of its former commune
+	paperHamlet string // likewise
+	order       lineOrder
+	plainInLaw  bool // children-in-law are listed as "Con"
 }
 
 // A Commune is the state of the simulation.
@@ -205,8 +213,8 @@ func (p *Person) living() (sons, daughters int) {
 	return sons, daughters
 }
 
-// using returns the contraceptive method that a woman or her husband uses.
-func (p *Person) using() int {
+// Using returns the contraceptive method that a woman or her husband uses.
+func (p *Person) Using() int {
 	if p.method == None && p.pregnancy == nil && p.Marital == Married && p.Spouse.method == Vasectomy {
 		return Vasectomy
 	}

@@ -65,7 +65,7 @@ func (c *Commune) screen(p *Person, table int, tag string, first, basic, all int
 
 // planFamily lets a wife conceive, or start, change, renew or stop a method.
 func (c *Commune) planFamily(p *Person) {
-	if !c.fertileWife(p) || p.using() == Vasectomy || p.method == Ligation {
+	if !c.fertileWife(p) || p.Using() == Vasectomy || p.method == Ligation {
 		return
 	}
 	day, written := c.day()

@@ -42,7 +42,7 @@ func (c *Commune) familyName(a *Area) string {
 
 // person returns a new person who belongs to no household yet.
 func (c *Commune) person(a *Area, family string, male bool, born time.Time) *Person {
-	p := &Person{Male: male, Born: born, Marital: Single, family: family}
+	p := &Person{Facts: Facts{Born: born}, Male: male, Marital: Single, family: family}
 	switch {
 	case a.Ethnicity == jarai && male:
 		p.Name = family + " " + pick(c, clanStarts...) + pick(c, clanEnds...)

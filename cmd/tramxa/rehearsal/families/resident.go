@@ -113,7 +113,7 @@ func (p *Person) resident() Resident {
 		r.Ethnicity, r.Schooling, r.Residence, r.Declared = ethnicityCodes[d.ethnicity], d.schooling, d.residence, d.declared
 	}
 	if !p.Male {
-		r.Method = p.using()
+		r.Method = p.Using()
 		r.children = slices.DeleteFunc(slices.Clone(p.children), func(child *Person) bool { return child.dead })
 	}
 	if r.Sterilized = p.method == Vasectomy; p.Spouse != nil {

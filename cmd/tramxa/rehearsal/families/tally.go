@@ -86,9 +86,9 @@ func (c *Commune) stock() map[string]int {
 			continue
 		}
 		add("wives", true)
-		add("users", p.using() != None)
-		add("using "+itoa(p.using()), true)
-		if p.using() == None {
+		add("users", p.Using() != None)
+		add("using "+itoa(p.Using()), true)
+		if p.Using() == None {
 			add("two of one sex", sons+daughters == 2 && sons != 1)
 			add("three children", sons+daughters >= 3)
 			add("childless", sons+daughters == 0 && p.wed.Year() < c.year)
