@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"tramxa/appliance/population"
-	"tramxa/appliance/synthetic"
 	"tramxa/cmd/tramxa/demo"
 	"tramxa/service/node/cliout"
 )
@@ -47,8 +46,7 @@ func seedWhere(t *testing.T, persons int, wanted func([][]population.Entry) bool
 	now := time.Now()
 	this := population.MonthPeriod(now.Year(), int(now.Month()))
 	happens := func(p population.Period) bool {
-		c := synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Start: p.First(), Mint: demo.StationNumber, Unit: 23764})
-		return wanted(demo.GroupByCommand(c.GenerateMonth(p)))
+		return wanted(demo.GroupByCommand(demo.NewCommune(seed, persons, p).GenerateMonth(p)))
 	}
 	for seed = 1; !happens(this-1) || !happens(this); seed++ {
 		if seed == 100 {
@@ -70,6 +68,9 @@ func TestDemoOnceHubMatchesStation(t *testing.T) {
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&res); err != nil || dec.More() {
 		t.Fatalf("the answer is not one JSON object: %v", err)
+	}
+	if got := strings.Count(says.String(), "imported the book of the former commune"); got != 2 {
+		t.Errorf("got %d imports, want 2\n%s", got, says)
 	}
 	if !res.Reports || !res.States {
 		t.Errorf("station and hub do not agree: %+v", res)

@@ -2,56 +2,141 @@ package demo
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/csv"
+	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 	"time"
 
 	"tramxa/appliance/codelist"
+	"tramxa/appliance/exchange/columnmap"
 	"tramxa/appliance/exchange/importer"
 	"tramxa/appliance/population"
+	"tramxa/appliance/register"
 	"tramxa/appliance/reporting/report"
 	"tramxa/appliance/synthetic"
 	"tramxa/service/node/cliout"
 )
 
-// importBook creates the commune's users and areas and imports its register as of the first of
-// last month.
+// formerCommunes are two of the communes that became Ia Grai in 2025.
+var formerCommunes = [2]string{"Ia Kha", "Ia Bă"}
+
+// NewCommune returns the synthetic commune of a demo that plays the given month. It has at least two
+// hamlets, one for each former commune.
+func NewCommune(seed int64, persons int, month population.Period) *synthetic.Commune {
+	return synthetic.New(synthetic.Options{Seed: seed, Persons: persons, Hamlet: min(950, persons/2), Start: month.First(), Mint: StationNumber, Unit: 23764})
+}
+
+// importBook creates the commune's users and imports its register as of the first of last month, from
+// the files of two former communes that both number their areas from 1.
 func (d *Demo) importBook(ctx context.Context) error {
-	today := population.DateOf(time.Now())
-	d.Month = population.PeriodOf(today).Prev()
-	d.commune = synthetic.New(synthetic.Options{Seed: d.Options.Seed, Persons: d.Options.Persons,
-		Start: d.Month.First(), Mint: StationNumber, Unit: 23764})
-	for _, e := range d.commune.SetupEntries() {
-		if err := d.Station.RecordConfirmed(ctx, e); err != nil {
+	d.Month = population.PeriodOf(population.DateOf(time.Now())).Prev()
+	d.commune, d.ids = NewCommune(d.Options.Seed, d.Options.Persons, d.Month), make(map[population.ID]population.ID)
+	staff, collaborators := d.commune.Users[:2], d.commune.Users[2:]
+	for _, u := range staff {
+		if err := d.Station.RecordConfirmed(ctx, u); err != nil {
 			return err
 		}
 	}
-	file, err := bookCSV(d.commune)
+	rows, err := bookRows(d.commune)
 	if err != nil {
 		return err
 	}
-	book, err := importer.Read(bytes.NewReader(file), importer.ReadOptions{Today: today, Date: d.Month.First()})
+	areas := slices.Clone(d.commune.Areas)
+	border := len(areas) / 2
+	border = slices.IndexFunc(areas, func(a population.AreaDefined) bool { return a.Hamlet == areas[border].Hamlet })
+	if border == 0 {
+		border = slices.IndexFunc(areas, func(a population.AreaDefined) bool { return a.Hamlet != areas[0].Hamlet })
+	}
+	for i, part := range [][]population.AreaDefined{areas[:border], areas[border:]} {
+		if err := d.importFormer(ctx, i, part, rows); err != nil {
+			return fmt.Errorf("import the book of %s: %w", formerCommunes[i], err)
+		}
+	}
+	if err := d.Station.View(ctx, func(v *register.View) error { return d.learnIDs(v, areas) }); err != nil {
+		return err
+	}
+	for i, u := range collaborators {
+		if err := d.Station.RecordConfirmed(ctx, d.withBookIDs([]population.Entry{u, areas[i]})...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// importFormer imports the rows of the areas of the nth former commune, and sets each area's Number
+// and Hamlet to those that the import gave it.
+func (d *Demo) importFormer(ctx context.Context, n int, areas []population.AreaDefined, rows [][]string) error {
+	paper := make(map[string]string)
+	for i, a := range areas {
+		paper[strconv.Itoa(int(a.Number))] = strconv.Itoa(i + 1)
+	}
+	own := [][]string{rows[0]}
+	for _, row := range rows[1:] {
+		if number, ok := paper[row[0]]; ok {
+			own = append(own, append([]string{number}, row[1:]...))
+		}
+	}
+	var file bytes.Buffer
+	if err := csv.NewWriter(&file).WriteAll(own); err != nil {
+		return err
+	}
+	book, err := importer.Read(&file, importer.ReadOptions{Today: population.DateOf(time.Now()), Date: d.Month.First(),
+		Mapping: columnmap.Mapping{Answers: map[string]string{columnmap.AskFormer: formerCommunes[n]}}})
 	if err != nil {
 		return err
 	}
 	show := &cliout.ProgressPrinter{W: d.out}
-	res, err := importer.Run(ctx, book, importer.Options{Registrar: d.Station.Registrar(), Store: d.Station.Store(), Actor: 1, Source: "so-a0.csv", Unit: 23764,
+	res, err := importer.Run(ctx, book, importer.Options{Registrar: d.Station.Registrar(), Store: d.Station.Store(), Actor: 1, Source: fmt.Sprintf("so-a0-%d.csv", n+1), Unit: 23764,
 		Progress: func(stage string, done, total int) { show.Show(stage, int64(done), int64(total)) }})
 	if err != nil {
 		return err
 	}
 	if res.Taken != res.Lines {
-		return fmt.Errorf("the import accepted only %d of the demo's %d persons", res.Taken, res.Lines)
+		return fmt.Errorf("the import accepted only %d of %d persons", res.Taken, res.Lines)
 	}
-	fmt.Fprintf(d.out, "imported the book of %s: %d persons in %d households, %d users of contraception\n", d.Month.First(), res.Taken, res.Households, res.Health.Methods)
+	for _, p := range res.Places {
+		areas[p.Number-1].Number, areas[p.Number-1].Hamlet = p.To, p.Name
+	}
+	fmt.Fprintf(d.out, "imported the book of the former commune %s as of %s: %d persons in %d households, %d users of contraception\n",
+		formerCommunes[n], d.Month.First(), res.Taken, res.Households, res.Health.Methods)
 	return nil
 }
 
-// bookCSV returns the commune's register as an office would save it, with relatives' names and
-// health data (mục II).
-func bookCSV(c *synthetic.Commune) ([]byte, error) {
-	var plain, out bytes.Buffer
+// learnIDs fills d.ids. The areas have the generator's IDs and the register's numbers.
+func (d *Demo) learnIDs(v *register.View, areas []population.AreaDefined) error {
+	for _, a := range areas {
+		d.ids[a.ID] = v.AreaByNumber(a.Number)
+	}
+	for _, h := range d.commune.Households {
+		d.ids[h.ID] = v.HouseholdAt(d.ids[h.Area], h.Number)
+		members := slices.Sorted(slices.Values(v.Members(d.ids[h.ID]))) // in the order of the file
+		if len(members) != len(h.Members) {
+			return errors.Join(v.Err(), fmt.Errorf("imported household %s has %d members, want %d", h.Number, len(members), len(h.Members)))
+		}
+		for i, m := range h.Members {
+			d.ids[m.ID] = members[i]
+		}
+	}
+	return v.Err()
+}
+
+// withBookIDs replaces the generator's IDs in entries by those of the register, and returns entries.
+// The imports use as many IDs as the generator, so both give the same ID to a new person.
+func (d *Demo) withBookIDs(entries []population.Entry) []population.Entry {
+	for i, e := range entries {
+		entries[i] = population.MapIDs(e, func(id population.ID) population.ID { return cmp.Or(d.ids[id], id) })
+	}
+	return entries
+}
+
+// bookRows returns the commune's register as an office would save it, with relatives' names and
+// health data (mục II). The first column is the area's number.
+func bookRows(c *synthetic.Commune) ([][]string, error) {
+	var plain bytes.Buffer
 	if _, _, err := c.WriteCSV(&plain, synthetic.CSVOptions{}); err != nil {
 		return nil, err
 	}
@@ -77,13 +162,16 @@ func bookCSV(c *synthetic.Commune) ([]byte, error) {
 			line++
 		}
 	}
-	err = csv.NewWriter(&out).WriteAll(rows)
-	return out.Bytes(), err
+	return rows, nil
 }
 
 // monthCommands returns the commands of the demo's month: vital events first, then health entries.
 func (d *Demo) monthCommands() [][]population.Entry {
-	return append(GroupByCommand(d.commune.GenerateMonth(d.Month)), GroupByCommand(d.commune.HealthEvents(d.Month))...)
+	list := append(GroupByCommand(d.commune.GenerateMonth(d.Month)), GroupByCommand(d.commune.HealthEvents(d.Month))...)
+	for _, entries := range list {
+		d.withBookIDs(entries)
+	}
+	return list
 }
 
 // verifyMonth compares the month's report with the generator's counts.

@@ -115,6 +115,7 @@ type Demo struct {
 	stop    context.CancelFunc
 	served  chan error
 	commune *synthetic.Commune
+	ids     map[population.ID]population.ID // the register's ID for each of the generator's on the opening date
 	Month   population.Period
 	log     cliout.Logger
 
