@@ -92,10 +92,14 @@ func (m *matching) matchSingles(ctx context.Context, rows []int) error {
 func (m *matching) candidates(i int, similar *similarity) []evidence {
 	r, x := m.row(i), &m.probes[i]
 	near := append(m.holders(x), m.between(m.byName, nameOf, nameKey(x.loose, 0), nameKey(x.loose, 0xffff))...)
-	house := int32(-1)
-	if houses := m.addressed(&r, silent); len(houses) == 1 {
+	house, houses := int32(-1), m.addressed(&r, silent)
+	if len(houses) == 1 {
 		house = houses[0]
-		near = append(near, m.members(house)...)
+	}
+	if len(houses) <= maxCandidates { // each former commune may have a household with the row's numbers
+		for _, h := range houses {
+			near = append(near, m.members(h)...)
+		}
 	}
 	var scores map[int32]float64
 	if similar != nil {
