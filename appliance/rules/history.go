@@ -47,7 +47,7 @@ type walker struct {
 	seq    uint64
 	when   population.Date
 	left   uint64 // sequence of the entry that last took the person out of the book
-	wed    bool   // the person is married at first registration
+	wed    bool   // the person is married at first registration, or a correction says so
 }
 
 // historyViolations returns the contradictions in a person's entries: living in two households,
@@ -59,6 +59,9 @@ func historyViolations(id population.ID, live []population.LiveEntry) []violatio
 			for _, m := range membersOf(l.Entry) {
 				w.wed = w.wed || m.ID == id && m.Marital == population.Married
 			}
+		}
+		if e, ok := l.Entry.(population.InformationChanged); ok && e.Person == id && slices.Contains(e.Changed, population.FieldMarital) {
+			w.wed = w.wed || e.To.Marital == population.Married
 		}
 	}
 	for _, l := range population.InFoldOrder(live) {

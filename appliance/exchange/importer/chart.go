@@ -34,7 +34,7 @@ func (u *unit) planHealth(p *patient) {
 		if c.timeline = timeline.ForPerson(v, p.id); len(c.entries) > 0 {
 			c.count = timeline.NewReader(v).Children(person, population.PeriodOf(u.book.options.Today))
 		}
-		c.wed = person.Marital == population.Married || person.Marital == 0 && p.wed
+		c.wed = person.Marital == population.Married || p.wed && (person.Marital == 0 || u.writesMarital(p.id))
 		c.dated = u.wedded[p.id] || slices.ContainsFunc(timeline.LiveEntries(v, population.TypePerson, p.id), isMarriage)
 		c.marriage.B = 0
 		if s := v.Person(person.Spouse); s != nil && (s.Marital == population.Married || person.Stays[0].From.IsZero()) {
@@ -55,6 +55,13 @@ func (u *unit) planHealth(p *patient) {
 		c.pregnancy(row)
 		c.checks(row)
 	}
+}
+
+// writesMarital reports whether the unit gives a person the marital status of her row.
+func (u *unit) writesMarital(id population.ID) bool {
+	return slices.ContainsFunc(u.out.Items, func(it *Item) bool {
+		return it.Person == id && it.Written() && slices.ContainsFunc(it.Changes, func(c Change) bool { return c.Column == columnmap.ColMarital })
+	})
 }
 
 // counted adds the recorded entry e to the result.
@@ -321,11 +328,13 @@ func (c *chart) children(row healthRow, withMethod bool) {
 
 func isMarriage(l population.LiveEntry) bool { return l.Entry.Kind() == population.KindMarriage }
 
-// wedding queues the marriage entry of a childless wife, because the yearly report counts such couples
-// by length of marriage. A wedding after the register's opening date must come from a slip instead.
+// wedding queues the marriage entry of a wife with at most one child, because the yearly report counts
+// childless couples by length of marriage, and a child may die. A wedding after the register's opening
+// date must come from a slip instead.
 func (c *chart) wedding(row healthRow) {
 	switch {
-	case row.Wedding.IsZero() || row.Children > 0 || c.sex != population.Female || c.dated:
+	case row.Wedding.IsZero() || row.Children > 1 || c.sex != population.Female || c.dated:
+	case row.Children == 1 && (!c.wed || row.Wedding.Before(c.run.opened) != population.Yes): // no report lacks it yet
 	case !c.wed:
 		c.lose(row, columnmap.ColWedding, row.Wedding.Vi(), NotMarried)
 	case row.Wedding.Before(c.run.opened) != population.Yes:

@@ -1,0 +1,49 @@
+package importer_test
+
+import (
+	"testing"
+
+	"tramxa/appliance/exchange/columnmap"
+	"tramxa/appliance/exchange/importer"
+	"tramxa/appliance/population"
+	"tramxa/appliance/register"
+	"tramxa/appliance/register/timeline"
+)
+
+// TestWeddingOfBrideInTwoFiles imports a bride first as her parents' single daughter and then as a wife.
+func TestWeddingOfBrideInTwoFiles(t *testing.T) {
+	const heading = "Thôn;Địa bàn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh;Hôn nhân;Số CCCD;Số con;Ngày kết hôn\n"
+	for _, children := range []string{"0", "1"} {
+		s := newestStation(t)
+		s.take(heading + "Làng Kép;1;1;Lê Văn Sơn;Chủ hộ;Nam;02/03/1970;Góa\nLàng Kép;1;1;Lê Thị Mai;Con;Nữ;05/06/2000;Chưa kết hôn;064300000123\n")
+		o := s.options()
+		o.Decisions = importer.Decisions{string(importer.KindTwice): importer.Accept}
+		res := s.run(s.assemble(heading+"Làng Ốp;1;1;Vũ Văn Bảo;Chủ hộ;Nam;14/02/1998;Có vợ\nLàng Ốp;1;1;Lê Thị Mai;Vợ;Nữ;05/06/2000;Có chồng;064300000123;"+
+			children+";20/02/2024\n", columnmap.AskFormer, "Trà Vi"), o)
+		if len(res.Lost) > 0 {
+			t.Errorf("%s children: got the dropped values %+v, want none", children, res.Lost)
+		}
+		s.View(func(v *register.View) {
+			got, _ := timeline.NewReader(v).Wedding(v.Person(v.ByPersonalNumber("064300000123")[0]), population.PeriodOf(opening))
+			if want := population.MonthPeriod(2024, 2); got != want {
+				t.Errorf("%s children: got a wedding in %v, want %v", children, got, want)
+			}
+		})
+	}
+}
+
+// TestCandidatesByPaperNumbers looks for a woman whose name the book has shortened, by the numbers that
+// two former communes share.
+func TestCandidatesByPaperNumbers(t *testing.T) {
+	const heading = "Thôn;Địa bàn;Hộ số;Họ và tên;Quan hệ;Giới tính;Ngày sinh\n"
+	s := newestStation(t)
+	s.take(heading + "Làng Kép;1;1;Lê Văn Sơn;Chủ hộ;Nam;02/03/1970\n")
+	s.take(heading+"Làng Ốp;1;1;Nguyễn Trinh;Chủ hộ;Nữ;05/06/2000\n", columnmap.AskFormer, "Trà Vi")
+	res, err := importer.Preview(t.Context(), s.assemble("Địa bàn;Hộ số;Họ tên vợ;Năm sinh;BPTT\n1;1;Nguyễn Phương Trinh;2000;Vòng\n"), s.options())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(res.Doubts) != 1 || len(res.Doubts[0].Candidates) == 0 || res.Doubts[0].Candidates[0].Name != "Nguyễn Trinh" {
+		t.Errorf("got the doubts %+v, want one that offers Nguyễn Trinh", res.Doubts)
+	}
+}
