@@ -25,6 +25,7 @@ import (
 // preview is the result of a dry run of an import.
 type preview struct {
 	book   *importer.Book
+	labels *rowLabels
 	result *importer.Result
 	groups []importer.Group
 	cause  *importer.Cause // nil unless many rows are refused
@@ -125,19 +126,22 @@ func (s *Pages) previewImport(ctx context.Context, v intakeView, progress localu
 	if err != nil {
 		return nil, err
 	}
-	return s.previewBook(ctx, v, importer.Assemble(v.Plan, o), first, progress)
+	f := &preview{labels: readLabels(v.Plan), first: first}
+	f.book = importer.Assemble(v.Plan, o)
+	v.Plan.Release()
+	return s.previewBook(ctx, v, f, progress)
 }
 
-// previewBook computes the result of importing book, which was assembled from v.Plan. first is set
-// if the register is empty.
-func (s *Pages) previewBook(ctx context.Context, v intakeView, book *importer.Book, first bool, progress localui.Progress) (*preview, error) {
+// previewBook returns a new preview of the list in from, which was assembled from v.Plan.
+func (s *Pages) previewBook(ctx context.Context, v intakeView, from *preview, progress localui.Progress) (*preview, error) {
+	book, labels, first := from.book, from.labels, from.first
 	const candidates = 20 * sampleHomes
 	homes := slices.Clone(book.Households[:min(len(book.Households), candidates)])
 	res, err := importer.Preview(ctx, book, s.importOptions(v, i18n.Text{Vi: "Đang xem trước", En: "preparing the preview"}, progress))
 	if err != nil {
 		return nil, err
 	}
-	f := &preview{book: book, first: first, result: res, groups: res.Groups(), cause: res.MainCause(), doubts: uncertainRows(v.Plan, res.Doubts)}
+	f := &preview{book: book, labels: labels, first: first, result: res, groups: res.Groups(), cause: res.MainCause(), doubts: uncertainRows(book.Lines, labels, res.Doubts)}
 	if res.Known == 0 { // otherwise the groups show what changes
 		f.sample = slices.DeleteFunc(homes, func(h importer.Household) bool {
 			_, refused := slices.BinarySearchFunc(res.Refused, h.Lines[0], func(r importer.Refusal, line int) int { return cmp.Compare(r.Line, line) })
@@ -146,7 +150,7 @@ func (s *Pages) previewBook(ctx context.Context, v intakeView, book *importer.Bo
 		f.sample = f.sample[:min(len(f.sample), sampleHomes)]
 	}
 	return f, s.View(ctx, func(b *register.View) error {
-		f.outcome = outcomeOf(b, v.Plan, res)
+		f.outcome = outcomeOf(b, v.Plan, labels, res)
 		f.Date = book.Date()
 		return nil
 	})
@@ -169,7 +173,7 @@ func itemLines(lines columnmap.Lines, groups []importer.Group) iter.Seq[issueLin
 }
 
 // outcomeOf converts an import's result to a summary that can be shown after the uploaded file is deleted.
-func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) outcome {
+func outcomeOf(book *register.View, p *columnmap.Plan, labels *rowLabels, res *importer.Result) outcome {
 	o := outcome{Op: uint64(res.Op), Lines: res.Lines, Taken: res.Taken, Known: res.Known, Changed: res.Changed, Households: res.Households,
 		Aside: skippedRows(p), Unused: unusedOf(p), Health: res.Health}
 	open, kept := make(map[int]bool), make(map[int]bool) // lines with an open item, and with one that is not written
@@ -191,23 +195,9 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 	refused := slices.DeleteFunc(slices.Clone(res.Refused), func(r importer.Refusal) bool {
 		return r.Reason == importer.NewBirth || r.Reason == importer.Rejected // the groups show them
 	})
-	names := make(map[int]string)
-	for _, r := range refused {
-		names[r.Line] = ""
-	}
-	for _, l := range res.Lost {
-		names[l.Line] = ""
-	}
-	for _, d := range res.Duplicates {
-		names[d.Line], names[d.OtherLine] = "", ""
-	}
-	for x := range p.People() {
-		if _, wanted := names[x.At]; wanted {
-			names[x.At] = x.Member.Name
-		}
-	}
 	at := func(line int, c columnmap.Column, why storedText) issueLine {
-		h := issueLine{Name: names[line], Why: why}
+		h := issueLine{Why: why}
+		h.Name, _ = labels.of(line)
 		h.Sheet, h.Line = p.Locate(line)
 		if c != "" {
 			h.Column = storedText{Vi: c.Label("vi"), En: c.Label("en")}
@@ -237,7 +227,8 @@ func outcomeOf(book *register.View, p *columnmap.Plan, res *importer.Result) out
 		} else {
 			_, line := p.Locate(d.OtherLine)
 			n := strconv.Itoa(line)
-			h.Why = storedText{Vi: names[d.OtherLine] + " (dòng " + n + ")", En: names[d.OtherLine] + " (line " + n + ")"}
+			name, _ := labels.of(d.OtherLine)
+			h.Why = storedText{Vi: name + " (dòng " + n + ")", En: name + " (line " + n + ")"}
 		}
 		o.Doubles.add(h)
 	}
@@ -301,7 +292,7 @@ func (s *Pages) startImport(now intakeView, f *preview, by uint32, date populati
 		if err != nil {
 			return err
 		}
-		return s.imports.process(ctx, nil, progress)
+		return s.imports.process(ctx, progress)
 	})
 	return nil
 }
@@ -311,7 +302,7 @@ func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date 
 	o := s.importOptions(now, i18n.Text{Vi: "Đang ghi vào sổ", En: "importing into the book"}, progress)
 	o.Shown = f.result
 	if f.book.SetDate(date); date != f.Date {
-		dated, err := s.previewBook(ctx, now, f.book, f.first, progress)
+		dated, err := s.previewBook(ctx, now, f, progress)
 		if err != nil {
 			return err
 		}
@@ -326,7 +317,7 @@ func (s *Pages) runImport(ctx context.Context, now intakeView, f *preview, date 
 	}
 	var done outcome
 	err = s.View(ctx, func(b *register.View) error {
-		done = outcomeOf(b, now.Plan, res)
+		done = outcomeOf(b, now.Plan, f.labels, res)
 		return nil
 	})
 	if err != nil {

@@ -24,10 +24,7 @@ func isOpen(d importer.UncertainMatch) bool { return d.Chosen == "" && d.Reason 
 
 // uncertainRows describes the first maxUncertainRows doubtful rows: the open ones, then those with a
 // default, then the decided ones.
-func uncertainRows(p *columnmap.Plan, list []importer.UncertainMatch) []uncertainRow {
-	if len(list) == 0 {
-		return nil
-	}
+func uncertainRows(lines columnmap.Lines, labels *rowLabels, list []importer.UncertainMatch) []uncertainRow {
 	rank := func(d importer.UncertainMatch) int {
 		switch {
 		case isOpen(d) && len(d.Candidates) > 0:
@@ -42,15 +39,11 @@ func uncertainRows(p *columnmap.Plan, list []importer.UncertainMatch) []uncertai
 	list = slices.Clone(list)
 	slices.SortStableFunc(list, func(a, b importer.UncertainMatch) int { return rank(a) - rank(b) })
 	out := make([]uncertainRow, min(len(list), maxUncertainRows))
-	byLine := make(map[int]*uncertainRow)
 	for i := range out {
-		out[i].UncertainMatch, byLine[list[i].Line] = list[i], &out[i]
-		out[i].Sheet, out[i].Row = p.Locate(list[i].Line)
-	}
-	for x := range p.People() {
-		if v := byLine[x.At]; v != nil {
-			v.Name, v.Listed = x.Member.Name, joinFilled(x.Member.Born.Vi(), x.Hamlet, x.House, x.Kin.Spouse.Name, x.Kin.Mother.Name)
-		}
+		v := &out[i]
+		v.UncertainMatch = list[i]
+		v.Sheet, v.Row = lines.Locate(v.Line)
+		v.Name, v.Listed = labels.of(v.Line)
 	}
 	return out
 }

@@ -90,7 +90,7 @@ var errBusy = errors.New("a list is being processed")
 func (in *intake) snapshot() intakeView {
 	v := in.current()
 	if _, err := in.task.State(); err == nil && v.File != "" && v.Plan == nil && v.Found == nil && len(v.Result) == 0 {
-		in.read(nil)
+		in.read()
 	}
 	return v
 }
@@ -153,17 +153,7 @@ func (in *intake) reread(fn func(k *intakeState)) error {
 	if err := in.change(fn); err != nil {
 		return err
 	}
-	in.read(nil)
-	return nil
-}
-
-// decide stores the user's decisions and analyzes the list again. It reuses the parsed file.
-func (in *intake) decide(d importer.Decisions) error {
-	var plan *columnmap.Plan
-	if err := in.change(func(k *intakeState) { k.Decisions, plan = d, in.plan }); err != nil {
-		return err
-	}
-	in.read(plan)
+	in.read()
 	return nil
 }
 
@@ -221,21 +211,17 @@ func (in *intake) drop() error {
 	return errors.Join(in.o.Uploads.Remove(in.kind), in.o.Uploads.Remove(in.kind+"-state"))
 }
 
-// read starts analyzing the uploaded list in the background. If plan is nil, it parses the file first.
-func (in *intake) read(plan *columnmap.Plan) {
-	in.work(func(ctx context.Context, progress localui.Progress) error { return in.process(ctx, plan, progress) })
-}
+// read starts processing the uploaded list in the background.
+func (in *intake) read() { in.work(in.process) }
 
-// process analyzes the uploaded list and caches the result. If plan is nil, it parses the file first.
-func (in *intake) process(ctx context.Context, plan *columnmap.Plan, progress localui.Progress) (err error) {
+// process parses and analyzes the uploaded list, and caches the result.
+func (in *intake) process(ctx context.Context, progress localui.Progress) (err error) {
 	in.mu.Lock()
 	in.plan, in.found = nil, nil
-	v := intakeView{intakeState: in.state, Plan: plan}
+	v := intakeView{intakeState: in.state}
 	in.mu.Unlock()
-	if plan == nil {
-		if v.Plan, v.Found, err = in.parse(ctx, v); err != nil {
-			return err
-		}
+	if v.Plan, v.Found, err = in.parse(ctx, v); err != nil {
+		return err
 	}
 	if v.Plan != nil && len(v.Plan.Questions) == 0 { // otherwise the user must answer first
 		if v.Found, err = in.analyze(ctx, v, progress); err != nil {
