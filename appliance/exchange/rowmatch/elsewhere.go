@@ -12,11 +12,12 @@ import (
 type coverage struct {
 	houses []bool
 	areas  map[place][]int32 // by the list's place, if most of its families are known
+	// balance holds, by the list's place, the number of its known families less that of the others.
+	balance map[place]int
 }
 
 func (m *matching) coverage(families []family) coverage {
-	c := coverage{make([]bool, len(m.houses)), make(map[place][]int32)}
-	balance := make(map[place]int) // known families less the others
+	c := coverage{make([]bool, len(m.houses)), make(map[place][]int32), make(map[place]int)}
 	for _, f := range families {
 		r := m.row(f.from)
 		p := place{r.Area, r.Hamlet}
@@ -26,12 +27,12 @@ func (m *matching) coverage(families []family) coverage {
 			}
 		}
 		if len(f.homes) > 0 {
-			balance[p]++
+			c.balance[p]++
 		} else if f.to-f.from > 1 {
-			balance[p]--
+			c.balance[p]--
 		}
 	}
-	for p, n := range balance {
+	for p, n := range c.balance {
 		if n < 0 {
 			delete(c.areas, p)
 		}
@@ -56,7 +57,7 @@ func (m *matching) matchElsewhere(ctx context.Context, families []family) error 
 		h := m.people[at].houses[0]
 		return !m.claimed[at] && (c.houses[h] || covered[m.houses[h].area])
 	})
-	var bids, namesakes []bid
+	var bids, namesakes, repeats []bid
 	var open []int
 	for _, f := range families {
 		if err := ctx.Err(); err != nil {
@@ -69,23 +70,29 @@ func (m *matching) matchElsewhere(ctx context.Context, families []family) error 
 			open = append(open, i)
 			r, x := m.row(i), &m.probes[i]
 			areas, votes := c.areas[place{r.Area, r.Hamlet}], m.placeVotes(&r)
-			near := m.namesakes(x)
+			near, foreign := m.namesakes(x), c.balance[place{r.Area, r.Hamlet}] < 0
 			for _, at := range near[:min(len(near), 16*maxNamesakes)] {
 				p := &m.people[at]
 				e := x.compare(&p.identity)
-				if m.claimed[at] || !e.fits() || x.unnamed {
+				if !e.fits() || x.unnamed {
 					continue
 				}
 				h := m.houses[p.houses[0]]
 				missed := c.houses[p.houses[0]] && !p.gone // the list has her household, but not her
 				here := slices.Contains(areas, h.area)
+				if m.claimed[at] {
+					if e.spelling && (e.number == agrees || e.day == agrees && here) {
+						repeats = append(repeats, bid{row: int32(i), at: at})
+					}
+					continue
+				}
 				alone := f.to-f.from == 1 && h.size == int32(count(!p.gone)) && (!p.gone || len(m.members(p.houses[0])) == 1)
 				b := bid{row: int32(i), at: at, score: int32(8*e.weight() + 4*count(here) + 2*count(missed) + count(e.spelling))}
 				switch {
 				case e.day == agrees && e.spelling && (missed || here || alone || votes[h.area] == agrees || m.relatives(&r, at) == agrees),
 					e.born == agrees && e.spelling && here && alone:
 					b.verdict = Sure
-				case e.day == agrees && (p.gone || missed || here), e.born == agrees && (missed || here || alone && votes[h.area] != against && len(families) < maxNamesakes), here && alone:
+				case e.day == agrees && (p.gone || missed || here), e.born == agrees && (missed || here || alone && !foreign && votes[h.area] != against && len(families) < maxNamesakes), here && alone:
 					b.verdict = Likely
 				case e.day == agrees:
 					namesakes = append(namesakes, b)
@@ -116,6 +123,12 @@ func (m *matching) matchElsewhere(ctx context.Context, families []family) error 
 			*r = Result{}
 		} else if r.Verdict == Likely && r.Candidates[0] != r.Person {
 			r.Person, r.Record, r.Verdict = 0, 0, Ambiguous
+		}
+	}
+	for _, b := range repeats { // a list may have a bride in both of her households
+		if r := &m.out[b.row]; r.Verdict == None {
+			r.Verdict = Ambiguous
+			m.offer(int(b.row), b.at)
 		}
 	}
 	for _, b := range namesakes {

@@ -160,8 +160,8 @@ func (m *matching) exactBids(f *family, bids []bid) []bid {
 				home = max(home, 4*min(s.weight, 40)+2*count(s.addressed)+count(k == 0))
 			}
 		}
-		// Sisters may differ in one tone mark. Without a birthday, only the spelling tells them apart.
-		if !e.numbered() && (home == 0 || !e.spelling && e.born == silent) {
+		// Sisters may differ in one tone mark. Without a full birthday, only the spelling tells them apart.
+		if !e.numbered() && (home == 0 || !e.spelling && (e.born == silent || e.day != agrees && m.mayBeSiblings(int(b.row), b.at))) {
 			continue
 		}
 		b.verdict = Sure
@@ -169,6 +169,24 @@ func (m *matching) exactBids(f *family, bids []bid) []bid {
 		kept = append(kept, b)
 	}
 	return kept
+}
+
+// mayBeSiblings reports whether row i and a person whose name resembles the row's may be two children of one
+// family: their given names differ in a tone mark, or their names differ in a word.
+func (m *matching) mayBeSiblings(i int, at int32) bool {
+	x, p := &m.probes[i], &m.people[at]
+	if x.relation == p.relation && (x.relation == population.RelHead || x.relation == population.RelSpouse) {
+		return false
+	}
+	a, b := m.row(i).Name, m.facts(at).Name
+	if x.loose == p.loose {
+		return x.plain == p.plain && population.GivenName(population.StrictNameKey(a)) != population.GivenName(population.StrictNameKey(b))
+	}
+	short, long := strings.Fields(population.LooseNameKey(a)), strings.Fields(population.LooseNameKey(b))
+	if len(short) > len(long) {
+		short, long = long, short
+	}
+	return len(short) < len(long) && x.given != p.given || slices.ContainsFunc(short, func(w string) bool { return !slices.Contains(long, w) })
 }
 
 func count(b bool) int {
@@ -245,10 +263,12 @@ func (m *matching) judge(i int, at int32, home bool) (Verdict, int32) {
 	}
 	r, f := m.row(i), m.facts(at)
 	w := match.WeighPair(match.Person{Name: f.Name, Sex: f.Sex, Born: f.Born, Number: f.Number}, match.Person{Name: r.Name, Sex: r.Sex, Born: r.Born, Number: r.Number})
-	similar := e.name || w.Has(match.NameClose) || w.Has(match.NameOrder) || w.Has(match.NameTones) || isCut(f.Name, r.Name) || isCut(r.Name, f.Name)
+	cut := isCut(f.Name, r.Name) || isCut(r.Name, f.Name) || differInMark(f.Name, r.Name)
+	similar := e.name || w.Has(match.NameClose) || w.Has(match.NameOrder) || w.Has(match.NameTones) || cut
 	unnamed := (x.unnamed || p.unnamed) && e.sex != against
 	years := int(x.born.Year) - int(p.born.Year)
-	near := e.born != against || w.Has(match.BornClose) || w.Has(match.BornSwapped) || max(years, -years) <= 2
+	mistyped := w.Has(match.BornClose) || w.Has(match.BornSwapped)
+	near := e.born != against || mistyped || max(years, -years) <= 2
 	role := x.relation == p.relation
 	twoNumbers := e.number == against && !(w.Has(match.NumberClose) && e.spelling)
 	_, score := w.Bits()
@@ -262,17 +282,21 @@ func (m *matching) judge(i int, at int32, home bool) (Verdict, int32) {
 		if similar || e.born == agrees && e.sex != against {
 			verdict = Likely
 		}
+	case twoNumbers && home && role && !p.gone && x.strict == p.strict && e.day == agrees && e.sex != against && len(m.holders(x)) == 0:
+		verdict = Sure
 	case twoNumbers:
 		if e.spelling && near || similar && e.day == agrees {
 			verdict = Likely
 		}
+	case e.spelling && x.strict != p.strict && e.born == against && !mistyped && x.relation == population.RelChild:
+		verdict = Likely // without diacritics the name may be a sister's
 	case e.spelling && (e.born != against && (role || e.day == agrees) || near && e.sex != against && (role || e.day == against && !p.gone)):
 		verdict = Sure
 	case e.sex == against:
 		if e.spelling && near {
 			verdict = Likely
 		}
-	case !p.gone && e.day == agrees && (similar || unnamed), e.born == agrees && role && (isCut(f.Name, r.Name) || isCut(r.Name, f.Name)):
+	case !p.gone && e.day == agrees && (cut || unnamed || similar && !m.mayBeSiblings(i, at)), e.born == agrees && role && cut:
 		verdict = Sure
 	case e.spelling, e.day == agrees, (similar || unnamed) && (e.born != against || near && role):
 		verdict = Likely
@@ -284,4 +308,13 @@ func (m *matching) judge(i int, at int32, home bool) (Verdict, int32) {
 func isCut(short, name string) bool {
 	a, b := population.PlainNameKey(short), population.PlainNameKey(name)
 	return (strings.HasSuffix(a, " van") || strings.HasSuffix(a, " thi")) && strings.HasPrefix(b, a+" ")
+}
+
+// differInMark reports whether one name is the other followed by a letter that tells namesakes apart, as in "An (A)".
+func differInMark(a, b string) bool {
+	if a, b = population.StrictNameKey(a), population.StrictNameKey(b); len(a) > len(b) {
+		a, b = b, a
+	}
+	mark, ok := strings.CutPrefix(b, a+" ")
+	return ok && len(mark) == 1 && "a" <= mark && mark <= "d"
 }
