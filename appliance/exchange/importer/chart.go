@@ -172,7 +172,9 @@ func (c *chart) method(row healthRow) bool {
 	has, differs := false, false
 	state := population.FoldHealth(c.id, c.entries)
 	for _, m := range state.Methods {
-		ended := m.ToSeq != 0 && m.To.Before(e.Date) == population.Yes
+		ended := m.ToSeq != 0 && m.To.Before(e.Date) == population.Yes || slices.ContainsFunc(c.timeline.Spells, func(s timeline.MethodUse) bool {
+			return s.Seq == m.FromSeq && !s.To.IsZero() && s.To.Before(e.Date) == population.Yes // by a pregnancy or a birth
+		})
 		later := m.From.Before(row.Since) == population.Yes // the row's start is after that of m
 		has = has || m.Method == e.Method && !ended && !(later && e.How == columnmap.HowReplaced)
 		differs = differs || m.Method != e.Method && !ended && (row.Since.IsZero() || overlap(m.From, e.Date) || m.How == columnmap.HowBefore && !later)
