@@ -178,11 +178,20 @@ func (r *run) weighAreas(v *register.View, d *rowmatch.Directory, s survey, form
 		case at >= 0:
 			e.votes[found[at].Area]++
 			e.known++
-		case len(found) == 0 && len(e.named) > 0 && !h.Renumber && h.Members[0].Relation == population.RelHead && v.HouseholdAt(e.named[0], h.Number) != 0:
+		case r.isNewFamily(i) && len(e.named) > 0 && !h.Renumber && h.Members[0].Relation == population.RelHead && v.HouseholdAt(e.named[0], h.Number) != 0:
 			e.clashes++
 		}
 	}
 	return list
+}
+
+// isNewFamily reports whether the register lacks more than half of the members of household i of the file.
+func (r *run) isNewFamily(i int) bool {
+	known := 0
+	for _, row := range r.rowsOf(i) {
+		known += count(row.record != 0)
+	}
+	return 2*known < r.homes[i].size
 }
 
 // adds reports whether household i of the file has a new person and is not rejected.

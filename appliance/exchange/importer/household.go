@@ -35,6 +35,9 @@ type member struct {
 	placed      bool  // she is in the target, or a step puts her there
 }
 
+// returns reports whether m had left and the user has accepted her return.
+func (m *member) returns() bool { return m.state == rowGone && m.item != nil && m.item.Written() }
+
 // kin returns the family's members with their stated and inferred mothers and spouses.
 func (f *family) kin() []population.Member {
 	if f.inferred == nil {
@@ -100,7 +103,9 @@ func (u *unit) planHousehold(f *family) {
 				m.item.Choice = AsCorrection // the area's book begins with this file
 			}
 		case m.state == rowGone:
-			u.proposeReturn(f, m)
+			if u.proposeReturn(f, m); m.returns() {
+				m.id = m.person
+			}
 		}
 	}
 	if f.have == nil {

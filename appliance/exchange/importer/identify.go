@@ -157,6 +157,9 @@ func (r *run) matchMembers(ctx context.Context, v *register.View, d *rowmatch.Di
 // settle combines the match of a household's row with the user's answer, and lists what is uncertain.
 func (r *run) settle(v *register.View, line int, m rowmatch.Result, answer string) row {
 	doubt := UncertainMatch{Line: line, Reason: Chosen, MayAdd: true}
+	if answer == "" && m.Verdict == rowmatch.Ambiguous && !slices.ContainsFunc(m.Candidates, func(id population.ID) bool { return !r.wrote(v, v.Person(id)) }) {
+		m.Verdict = rowmatch.None // as it would have been without the interruption
+	}
 	switch {
 	case answer == NewRow, answer == "" && m.Verdict == rowmatch.None:
 		if answer == "" && len(m.Candidates) == 0 {
@@ -188,12 +191,19 @@ func (r *run) settle(v *register.View, line int, m rowmatch.Result, answer strin
 		out.state = rowGone
 	case m.Record != m.Person:
 		out.state = rowMerged
-	case r.op != 0 && p.Stays[0].FromSeq > uint64(r.op):
-		if meta, _ := v.Meta(p.Stays[0].FromSeq); meta.Envelope.Op == r.op {
-			out.state = rowWritten
-		}
+	case r.wrote(v, p):
+		out.state = rowWritten
 	}
 	return out
+}
+
+// wrote reports whether the interrupted import added p, which may be nil.
+func (r *run) wrote(v *register.View, p *population.Person) bool {
+	if p == nil || r.op == 0 || p.Stays[0].FromSeq <= uint64(r.op) {
+		return false
+	}
+	meta, _ := v.Meta(p.Stays[0].FromSeq)
+	return meta.Envelope.Op == r.op
 }
 
 // importedBefore returns, by line, the persons whom earlier imports of the same file added. Later edits

@@ -20,7 +20,7 @@ func (u *unit) planHead(f *family) {
 		return
 	}
 	old := u.v.Person(f.have.Head)
-	if f.headed = old != nil && head.person == timeline.CanonicalID(u.v, old.ID); f.headed || old == nil || !head.placed && (head.state != rowNew || head.item != nil) {
+	if f.headed = old != nil && head.person == timeline.CanonicalID(u.v, old.ID); f.headed || old == nil || !head.placed && !head.returns() && (head.state != rowNew || head.item != nil) {
 		return
 	}
 	kind := KindHead
@@ -84,6 +84,9 @@ func (u *unit) planPlace(f *family) {
 			e.Area = a.id
 		}
 		changes = append(changes, Change{columnmap.ColNumber, u.placeOf(f.have), u.newPlace(f)})
+	}
+	if f.number.IsZero() && !f.Renumber && f.Number != f.have.Number { // another household has the number
+		u.drop(DroppedValue{Line: m.line, Column: columnmap.ColNumber, Written: f.Number.String(), Reason: NumberTaken})
 	}
 	if f.Address != "" && !sameName(f.Address, f.have.Address) && !strings.Contains(population.PlainNameKey(f.have.Address), population.PlainNameKey(f.Address)) {
 		e.Address = f.Address

@@ -29,11 +29,14 @@ func (u *unit) house(id population.ID) *household {
 func (u *unit) moveKind(f *family, m *member, usual Kind) Kind {
 	stays := m.p.Stays
 	now := stays[len(stays)-1]
+	area := u.v.Household(now.Household).Area
+	// A later list of her own area tells where she has gone.
+	follows := now.From.Before(u.book.options.Date) == population.Yes && slices.Contains(u.areas[f.Area].same, area)
 	switch {
 	case slices.ContainsFunc(stays, func(s population.Stay) bool { return s.Household == f.id }),
 		now.In != population.CauseRegistered && u.book.options.Date.Before(now.From) == population.Yes:
 		return KindOverride
-	case len(stays) == 1 && u.imported(now.FromSeq) && !slices.ContainsFunc(u.families, func(o *family) bool { return o.id == now.Household }):
+	case len(stays) == 1 && !follows && u.imported(now.FromSeq) && !slices.ContainsFunc(u.families, func(o *family) bool { return o.id == now.Household }):
 		return KindTwice
 	}
 	return usual

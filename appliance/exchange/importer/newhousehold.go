@@ -24,7 +24,11 @@ func (u *unit) planNewHousehold(f *family) {
 	movers := slices.DeleteFunc(slices.Clone(f.members), func(m *member) bool { return m.state != rowKnown })
 	f.blocked = Refusal{Reason: Waiting}
 	head := f.head()
-	if head != nil && head.state == rowGone && head.item != nil && head.item.Written() && u.planReopening(f, head) {
+	if head != nil && head.returns() && u.planReopening(f, head) {
+		return
+	}
+	departed := f.id != 0 && head != nil && head.state == rowGone && head.p != nil && !head.p.Dead // the household has left
+	if departed && head.item != nil && head.item.Open() {
 		return
 	}
 	if why := u.areas[f.Area].refusal; why != nil {
@@ -42,10 +46,16 @@ func (u *unit) planNewHousehold(f *family) {
 	if len(founders) == 0 {
 		return
 	}
-	it := u.item(KindHousehold, f.Lines[0], founders[0].Name, 0)
+	kind := KindHousehold
+	if departed && head.item == nil { // since the list was made
+		kind = KindOverride
+	}
+	it := u.item(kind, f.Lines[0], founders[0].Name, 0)
 	it.Changes = u.describeHousehold(f, founders)
 	if !it.Written() {
-		f.blocked = Refusal{Reason: Rejected}
+		if it.Decided {
+			f.blocked = Refusal{Reason: Rejected}
+		}
 		return
 	}
 	f.target, f.since, f.headed = plannedHousehold(f.Lines[0]), u.book.options.Date, true

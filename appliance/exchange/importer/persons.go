@@ -18,7 +18,7 @@ func (u *unit) planPersons(f *family) {
 				u.planAddition(f, m)
 			}
 		case rowGone:
-			if m.item != nil && m.item.Written() && f.target != 0 {
+			if m.returns() && f.target != 0 {
 				u.add(f, m, AsArrival)
 			} else {
 				u.refuse(m, Refusal{Reason: LeftBook})
@@ -51,6 +51,9 @@ func describePerson(m *member) []Change {
 // planAddition proposes a new person who is not among the founders of a new household.
 func (u *unit) planAddition(f *family, m *member) {
 	if f.target == 0 {
+		if m.item != nil && m.item.Choice == Undecided && f.blocked.Reason == Waiting {
+			m.item.Changes = describePerson(m) // the birth is shown together with the decision that it waits for
+		}
 		u.refuse(m, f.blocked)
 		return
 	}

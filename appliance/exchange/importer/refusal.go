@@ -27,6 +27,7 @@ const (
 	OtherHamlet   Reason = "other_hamlet"
 	NoHead        Reason = "no_head"
 	NumberAgain   Reason = "number_again"
+	NumberTaken   Reason = "number_taken"
 	RuleRefused   Reason = "rule"
 	LeftBook      Reason = "left_book"
 	BookDiffers   Reason = "book_differs"

@@ -229,6 +229,7 @@ func (r *run) all(ctx context.Context) error {
 	sortLost(r.res.Lost)
 	slices.SortStableFunc(r.res.Doubts, func(a, b UncertainMatch) int { return a.Line - b.Line })
 	slices.SortStableFunc(r.res.Duplicates, func(a, b Duplicate) int { return a.Line - b.Line })
+	r.res.Duplicates = slices.Compact(r.res.Duplicates) // the match and the rules may find the same pair
 	slices.SortFunc(r.res.Items, func(a, b *Item) int {
 		return cmp.Or(a.Line-b.Line, cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Person, b.Person))
 	})

@@ -65,10 +65,17 @@ func (u *unit) kindOf(m *member, d rowmatch.Difference, s source) Kind {
 		return KindMarriage
 	case d.Field == population.FieldMarital && sincePassed && m.Marital == population.Divorced && (m.p.Marital == population.Married || m.p.Marital == population.Separated):
 		return KindDivorce
+	case d.Field == population.FieldMarital && sincePassed && m.Marital == population.Widowed && u.hasLivingSpouse(m.p):
+		return KindOverride // a death that the register lacks
 	case s.typed || d.Poorer:
 		return KindOverride
 	}
 	return KindCorrect
+}
+
+func (u *unit) hasLivingSpouse(p *population.Person) bool {
+	s := u.v.Person(p.Spouse)
+	return s != nil && s.Active() && p.Marital == population.Married
 }
 
 // importedFrom reports whether an import of this very file wrote the entry with the given sequence number.
