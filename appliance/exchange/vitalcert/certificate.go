@@ -26,6 +26,8 @@ type Certificate struct {
 	Child     Child           `json:"child,omitzero"`
 	Signature Signature       `json:"signature"`
 	Unread    []string        `json:"unread,omitempty"` // fields that are invalid, or required and missing
+
+	OldTag bool `json:"old_tag,omitempty"` // Person.Number is from SO_CMND_NND, which Mark omits
 }
 
 // Values of Certificate.Kind.
@@ -58,6 +60,9 @@ type Child struct {
 // signed. It is stored in idempotency keys in the journal, so its definition must not change.
 func (p Certificate) Mark() uint64 {
 	c := p.Child
+	if p.OldTag {
+		p.Person.Number = ""
+	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %d", []string{p.Kind, p.Number, p.Date.String(), p.Time, p.Person.Name, p.Person.Born.String(), p.Person.Number, c.Name, c.Sex}, c.Weight))
 	return binary.BigEndian.Uint64(sum[:]) >> 16
 }
@@ -90,7 +95,7 @@ func (l layout) read(el *etree.Element) Certificate {
 	f.want(l.date, f.text(l.date) != "")
 	f.want(l.name, f.text(l.name) != "")
 	if number, ok := population.NormalizePersonalNumber(cmp.Or(f.text(l.number), f.text("SO_CMND_NND"))); ok && strings.Trim(number, "0") != "" { // else a passport, or none
-		p.Person.Number = number
+		p.Person.Number, p.OldTag = number, f.text(l.number) == ""
 	}
 	if card, ok := population.NormalizeInsurance(cmp.Or(f.text(l.social), f.text(l.card))); ok {
 		p.Person.Insurance = population.InsuranceCore(card)

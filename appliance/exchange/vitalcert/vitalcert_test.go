@@ -110,6 +110,11 @@ func TestCertificateInBundle(t *testing.T) {
 		got := read(bundle("CT05", "<"+root+"><HOTEN_NND>Đỗ Thị Tươi</HOTEN_NND><SO_CMND_NND>064185000654</SO_CMND_NND><NGAY_SINH_CON>202610210830</NGAY_SINH_CON></"+root+">"))
 		if len(got) != 1 || got[0].Kind != Birth || got[0].Person.Number != "064185000654" {
 			t.Errorf("%s under CT05: got %+v, want one birth with the mother's number", root, got)
+			continue
+		}
+		released := Certificate{Kind: Birth, Date: got[0].Date, Time: "0830", Person: Person{Name: "Đỗ Thị Tươi"}} // as release 4f50703 read it
+		if got[0].ID() != released.ID() {
+			t.Errorf("%s under CT05: got ID %s, want %s", root, got[0].ID(), released.ID())
 		}
 	}
 	if _, err := Read(strings.NewReader(bundle("CT03", death))); !errors.Is(err, ErrNoCertificate) {
