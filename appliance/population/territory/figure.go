@@ -82,9 +82,10 @@ func (m *Map) sum(own map[*Hamlet]population.GivenFigure, h *Hamlet, end, day in
 }
 
 // figuresOf returns the newest value of a report figure for each hamlet, and the values entered under
-// names that no hamlet has had.
+// names that no hamlet has had. It adds up the values of spellings that were in use side by side.
 func (m *Map) figuresOf(month Figures, what population.Code, target bool) (own map[*Hamlet]population.GivenFigure, unknown map[string]uint64) {
 	own, unknown = make(map[*Hamlet]population.GivenFigure), make(map[string]uint64)
+	parts := make(map[*Hamlet][]population.GivenFigure)
 	for _, f := range month.Given {
 		if f.What != what || f.Target != target || f.Hamlet == "" {
 			continue
@@ -92,15 +93,62 @@ func (m *Map) figuresOf(month Figures, what population.Code, target bool) (own m
 		if h := m.hamletOf(f, month.Period); h == nil {
 			unknown[f.Hamlet] = f.Value
 		} else {
+			parts[h] = append(slices.DeleteFunc(parts[h], func(old population.GivenFigure) bool { return m.replaces(f, old) }), f)
+			f.Value = 0
+			for _, part := range parts[h] {
+				f.Value += part.Value
+			}
 			own[h] = f
 		}
 	}
 	return own, unknown
 }
 
+// replaces reports whether f replaces an earlier value of its hamlet. It does not if that value is under
+// another spelling that an area still had: earlier releases kept such spellings as separate hamlets.
+func (m *Map) replaces(f, old population.GivenFigure) bool {
+	if !isRespelling(f.Hamlet, old.Hamlet) {
+		return true
+	}
+	spellings := make(map[*area]string)
+	for _, p := range m.placements() {
+		for _, a := range p.areas {
+			if p.seq < f.Seq {
+				spellings[a] = p.name
+			}
+		}
+	}
+	return !slices.ContainsFunc(m.order, func(a *area) bool { return spellings[a] == old.Hamlet })
+}
+
+func isRespelling(a, b string) bool {
+	return a != b && population.StrictNameKey(a) == population.StrictNameKey(b)
+}
+
+// Replacing returns the entries that make e's values the only ones of its hamlet: zeros for the other
+// spellings that have such values, followed by e.
+func (month Figures) Replacing(e population.FiguresGiven) []population.Entry {
+	var spellings []string
+	for _, f := range month.Given {
+		if f.Target == e.Target && isRespelling(f.Hamlet, e.Hamlet) && !slices.Contains(spellings, f.Hamlet) {
+			spellings = append(spellings, f.Hamlet)
+		}
+	}
+	var entries []population.Entry
+	for _, name := range spellings {
+		zeros := population.FiguresGiven{Period: e.Period, Hamlet: name, Target: e.Target}
+		for _, f := range e.Figures {
+			zeros.Figures = append(zeros.Figures, population.Figure{What: f.What})
+		}
+		entries = append(entries, zeros)
+	}
+	return append(entries, e)
+}
+
 // hamletOf returns the hamlet that f.Hamlet referred to when the report figure f was entered.
 func (m *Map) hamletOf(f population.GivenFigure, p population.Period) *Hamlet {
-	known := func(n naming) bool { return n.name == f.Hamlet && n.seq < f.Seq }
+	key := population.StrictNameKey(f.Hamlet)
+	known := func(n naming) bool { return n.key == key && n.seq < f.Seq }
 	if slices.ContainsFunc(m.hamlets, func(h *Hamlet) bool { return slices.ContainsFunc(h.names, known) }) {
 		return m.find(lastDay(p.Last()), known)
 	}

@@ -151,7 +151,9 @@ func (s *Pages) targetsPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	e := population.FiguresGiven{Period: year.To, Hamlet: hamlet, Target: true}
 	wrong := false
+	var given territory.Figures
 	err = s.View(r.Context(), func(book *register.View) error {
+		given = report.FiguresOf(book, year.To)
 		h, set, err := targetsSet(book, year, hamlet)
 		if err != nil {
 			return err
@@ -184,7 +186,7 @@ func (s *Pages) targetsPost(w http.ResponseWriter, r *http.Request, v *localui.V
 	}
 	smallsort.Func(e.Figures, func(a, b population.Figure) int { return int(a.What) - int(b.What) })
 	if len(e.Figures) > 0 {
-		a, err := s.Record(r, v, e)
+		a, err := s.Record(r, v, given.Replacing(e)...)
 		if err != nil {
 			return err
 		}
