@@ -43,6 +43,13 @@ func TestUnitsAreDated(t *testing.T) {
 	}
 }
 
+func TestOtherColumnsProveTheOrderOfAUnitsDates(t *testing.T) {
+	u := mustUnits(t, "commune_code,kind,name,province_code,valid_from,Ngày ký\n00004,Phường,Ba Đình,01,7/1/2025,6/16/2025\n")
+	if got, _ := u.ByCode("00004", population.Date{}); got.From != day(2025, 7, 1) {
+		t.Errorf("got %v, want 2025-07-01", got.From)
+	}
+}
+
 func TestReadUnitsReportsInvalidLines(t *testing.T) {
 	in := "commune_code,kind,name,province_code,province\n" +
 		"00004,Phường,Ba Đình,01,Hà Nội\n" +

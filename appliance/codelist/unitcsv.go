@@ -9,6 +9,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	grid "tramxa/appliance/lib/tablereader"
@@ -96,13 +97,7 @@ func ReadUnits(r io.Reader) (*Units, []LineError, error) {
 	u := &Units{}
 	seen := make(map[string][]int)
 	var bad []LineError
-	var votes cellvalue.DateVotes
-	t.VisitRecords(unitLayout, func(rec grid.Record) {
-		votes.Add(rec.Get("valid_from"))
-		votes.Add(rec.Get("valid_to"))
-	})
-	dates, _ := votes.Decide("")
-	dates.Serial = true // no other date has five digits
+	dates := unitDates(t)
 	u.review = t.VisitRecords(unitLayout, func(rec grid.Record) {
 		unit, err := parseUnit(rec, dates)
 		if err == nil {
@@ -185,6 +180,27 @@ func parseUnit(rec grid.Record, dates cellvalue.DateFormat) (Unit, error) {
 		return u, errors.New("valid_to is before valid_from")
 	}
 	return u, nil
+}
+
+// unitDates returns the format of a list's dates. If they leave the order of day and month open, the
+// dates in the other columns decide it.
+func unitDates(t *grid.Table) cellvalue.DateFormat {
+	var own, all cellvalue.DateVotes
+	t.VisitRecords(unitLayout, func(rec grid.Record) {
+		own.Add(rec.Get("valid_from"))
+		own.Add(rec.Get("valid_to"))
+		for _, c := range rec.Cells {
+			if cellvalue.IsFullDate(c.Text) && !strings.ContainsFunc(c.Text, unicode.IsLetter) {
+				all.Add(c)
+			}
+		}
+	})
+	dates, _ := own.Decide("")
+	if others, _ := all.Decide(""); !own.ProvesOrder() {
+		dates.MonthFirst = others.MonthFirst
+	}
+	dates.Serial = true // no other date has five digits
+	return dates
 }
 
 // parseUnitDay parses a whole date. A year of two digits is in this century.
