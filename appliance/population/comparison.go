@@ -54,7 +54,7 @@ type ListCompared struct {
 	Date     Date   // the day of the comparison
 	Event    ListEvent
 	From, To Date   // the span that was compared, inclusive
-	Digest   []byte // SHA-256 of the list's file
+	Digest   []byte // SHA-256 of the list's events, whatever their order and the file's format
 	Both     uint32 // events in the list and in the register
 	Differ   uint32 // those of Both whose details differ
 	OnlyList uint32

@@ -245,9 +245,10 @@ func (o *Overview) sum() {
 	o.Total = t
 }
 
-// countsKey is the key of a commune's missing values and late events in hub.CachedResult.
+// comparisonsKey is the key of a register's comparisons in hub.CachedResult.
 type comparisonsKey struct{}
 
+// countsKey is the key of a commune's missing values and late events in hub.CachedResult.
 type countsKey struct {
 	commune, borders string
 	from, to         population.Period
