@@ -91,7 +91,8 @@ type matching struct {
 	row     func(int) Row
 	probes  []identity
 	out     []Result
-	claimed []bool // by person: a row is surely about her
+	claimed []bool  // by person: a row is surely about her
+	byYear  []int32 // positions in people by year of birth; built on demand
 }
 
 // Match is like the function [Match].

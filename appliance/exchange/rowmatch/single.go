@@ -24,6 +24,9 @@ func (e evidence) contradicted() bool {
 	return !e.supported() && (e.place == against || e.house == against || e.kin == against)
 }
 
+// alone reports whether neither a number nor household or relatives confirm the match.
+func (e evidence) alone() bool { return e.number != agrees && e.house != agrees && e.kin != agrees }
+
 func (e evidence) rank() float64 {
 	score := e.similarity + float64(3*e.number+e.born+e.day+e.place+e.house+e.kin)
 	if e.name {
@@ -55,7 +58,7 @@ func (m *matching) matchSingles(ctx context.Context, rows []int) error {
 			continue
 		}
 		m.settle(c.row, c.at)
-		m.out[c.row].Alone = c.number != agrees && c.house != agrees && c.kin != agrees
+		m.out[c.row].Alone = c.alone()
 	}
 	if len(rest) == 0 || m.ExactOnly {
 		return ctx.Err()
@@ -70,7 +73,14 @@ func (m *matching) matchSingles(ctx context.Context, rows []int) error {
 		e, verdict := m.decide(all)
 		if verdict == Sure {
 			m.settle(i, e.at)
+			m.out[i].Alone = e.alone()
 			continue
+		}
+		if verdict == None {
+			for _, at := range m.misspelled(i) {
+				verdict = Ambiguous
+				m.offer(i, at)
+			}
 		}
 		if verdict == Likely && !m.Repeats && (m.claimed[e.at] || likely[e.at]) || verdict == Likely && m.claimed[e.at] && e.day != agrees && e.number != agrees {
 			verdict = Ambiguous
